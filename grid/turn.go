@@ -104,8 +104,9 @@ type Parties interface {
 
 // Channels says what was said on a stream.
 type Channels interface {
-	// Last returns the number of the last message of a stream's channel; 0: there is none.
-	Last(key []byte) uint64
+	// Last returns the numbers of the last message of a stream's channel, and of the last update or
+	// removal of one; 0: there is none.
+	Last(key []byte) (message, change uint64)
 }
 
 // Origin identifies one incarnation of a node: no two starts of any node share one.

@@ -36,7 +36,6 @@ type Server struct {
 	sessions *sessions.Server
 	requests *requests.Server
 	http     *httpserver.Server // nil: HTTP requests are refused
-	repairer *repairer
 
 	mu struct {
 		sync.Mutex
@@ -80,9 +79,8 @@ func Start(o Options) (*Server, error) {
 	}
 	s.conns = conns.New(s.running, s.connOptions(policy))
 	s.sessions = sessions.New(s.conns, s.sessionOptions())
-	s.fan = broadcast.NewFanOut(s.conns, o.Shards.Origin(), o.Loops, o.Logger)
-	s.repairer = &repairer{calls: o.Calls, fan: s.fan, log: o.Logger, running: s.running}
-	s.fan.AskFor(s.repairer.repair)
+	s.fan = broadcast.NewFanOut(s.conns, o.Shards.Origin(), o.Loops,
+		broadcast.History(s.running, o.Calls), o.Logger)
 	s.requests = requests.New(s.conns, s.requestOptions())
 	s.storeLimits(o.Limits)
 	s.options.Shards.Listen(s.fan.HandlePushes) // nobody is served yet
@@ -170,7 +168,7 @@ func (s *Server) stop() {
 }
 
 func (s *Server) waitForWorkers() {
-	s.repairer.done.Wait()
+	s.fan.Wait()
 	s.requests.Wait()
 	s.sessions.Wait()
 	s.calls.Telemetry.Wait()

@@ -24,10 +24,11 @@ type SignalEvent struct {
 }
 
 // AtEvent says which message of a channel is the last, to members that may have lost
-// pushes: [stream, last].
+// pushes: [stream, last], and the change if there is one.
 type AtEvent struct {
-	Key  string // of the stream
-	Last uint64
+	Key    string // of the stream
+	Last   uint64
+	Change uint64 // the number of the last update or removal; 0: there is none
 }
 
 // EnvelopeEvent is what a module of the studio's has composed for clients that speak Nakama's
@@ -54,7 +55,11 @@ func DecodeEnvelopeEvent(in *pack.Cursor) (e EnvelopeEvent, err error) {
 
 // Append appends the event.
 func (e *AtEvent) Append(b []byte) []byte {
-	return pack.AppendUint(grid.AppendStream(pack.AppendArray(b, 2), e.Key), e.Last)
+	if e.Change == 0 {
+		return pack.AppendUint(grid.AppendStream(pack.AppendArray(b, 2), e.Key), e.Last)
+	}
+	b = pack.AppendUint(grid.AppendStream(pack.AppendArray(b, 3), e.Key), e.Last)
+	return pack.AppendUint(b, e.Change)
 }
 
 // DecodeAtEvent reads an AtEvent.
@@ -63,7 +68,10 @@ func DecodeAtEvent(in *pack.Cursor) (e AtEvent, err error) {
 	if e.Key, err = readStream(in); err != nil {
 		return e, err
 	}
-	e.Last = in.Uint()
+	if e.Last = in.Uint(); more > 0 {
+		e.Change = in.Uint()
+		more--
+	}
 	return e, in.End(more)
 }
 
@@ -72,15 +80,16 @@ func (e *MessageEvent) Append(b []byte) []byte {
 	return e.Message.append(grid.AppendStream(pack.AppendArray(b, 2), e.Key))
 }
 
-// NumberOf returns the number of the message that a push is about: a MessageEvent or an AtEvent.
-func NumberOf(kind grid.Kind, body []byte) uint64 {
+// NumbersOf returns the number of the message that a MessageEvent is about, and of its last update
+// or removal; 0: there was none.
+func NumbersOf(body []byte) (message, change uint64) {
 	in := pack.NewCursor(body)
 	in.Array()
 	in.Skip() // the stream
-	if kind != KindAt {
-		in.Array()
-	}
-	return in.Uint()
+	in.Array()
+	message = in.Uint()
+	in.Skip() // the time
+	return message, in.Uint()
 }
 
 // DecodeMessageEvent reads a MessageEvent.
@@ -138,11 +147,11 @@ func readStream(in *pack.Cursor) (string, error) {
 	return string(key), err
 }
 
-// Announce pushes to some gateways of a stream the number of its last message:
+// Announce pushes to some gateways of a stream the numbers of its last message and change:
 // grid.AnnouncedState.
 func (c *Channels) Announce(t *grid.Turn, key []byte, to []uint32) {
-	if last := c.Last(key); last > 0 {
-		at := AtEvent{Key: string(key), Last: last}
+	if last, change := c.Last(key); last > 0 {
+		at := AtEvent{Key: string(key), Last: last, Change: change}
 		t.Effects.PushNodes(t, to, key, KindAt, at.Append(t.Effects.Begin()))
 	}
 }

@@ -219,7 +219,7 @@ func (w *wire) apply(t *rapid.T, kind grid.Kind, r request) {
 // enter lets pushes come from now on, the first with the number of the last message.
 func (w *wire) enter() {
 	w.absent = false
-	last := w.channels.Last([]byte(lobby))
+	last, _ := w.channels.Last([]byte(lobby))
 	w.pushes = append(w.pushes, push{KindAt, Message{Seq: last}})
 }
 

@@ -1,6 +1,7 @@
 package chat
 
 import (
+	"iter"
 	"slices"
 
 	"github.com/thronggrid/throng/grid"
@@ -80,19 +81,38 @@ func (m *Message) unmarked() []byte {
 	return own.encode()
 }
 
-// pushShadowed pushes a message that is shadowed, or a change of it, to its sender and the studio's
-// servers; and if others are to be told, to them what they get of it.
+// views yields what each audience gets of a message that is shadowed: its sender, the studio's
+// servers, and if others are to be told, these.
+func (m *Message) views(others bool) iter.Seq2[grid.Audience, []byte] {
+	return func(yield func(grid.Audience, []byte) bool) {
+		if yield(grid.OfUser(nil, m.Sender), m.unmarked()) &&
+			yield(grid.OfServers(nil), m.encode()) && others {
+			yield(grid.OfOthers(nil, m.Sender), m.withoutSender(m.Revision))
+		}
+	}
+}
+
+// pushShadowed pushes a message that is shadowed, or a change of it.
 func pushShadowed(t *grid.Turn, key []byte, kind grid.Kind, m *Message, others bool) {
 	if t.Effects == nil {
 		return
 	}
-	push := func(to grid.Audience, message []byte) {
+	for to, message := range m.views(others) {
 		b := grid.AppendStream(pack.AppendArray(t.Effects.Begin(), 2), key)
 		t.Effects.BroadcastTo(t, key, to, kind, append(b, message...))
 	}
-	push(grid.OfUser(nil, m.Sender), m.unmarked())
-	push(grid.OfServers(nil), m.encode())
-	if others {
-		push(grid.OfOthers(nil, m.Sender), m.withoutSender(m.Revision))
+}
+
+// Pushes yields the pushes of an event whose message was read by the studio's server: the body for
+// each audience. A message that is not shadowed has one, for all.
+func (e *MessageEvent) Pushes(yield func(to grid.Audience, body []byte) bool) {
+	if !e.Message.Shadowed {
+		yield(nil, e.Append(nil))
+		return
+	}
+	for to, message := range e.Message.views(true) {
+		if !yield(to, append(grid.AppendStream(pack.AppendArray(nil, 2), e.Key), message...)) {
+			return
+		}
 	}
 }

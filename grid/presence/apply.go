@@ -132,7 +132,7 @@ func pushEntered(t *grid.Turn, r *EnterRequest, count int) {
 	}
 	event := EnteredEvent{Key: r.Key, Count: count}
 	if t.Channels != nil {
-		event.Last = t.Channels.Last(r.Key)
+		event.Last, event.Change = t.Channels.Last(r.Key)
 	}
 	to := grid.Address{Session: r.Session, Origin: r.Origin, Conn: r.Conn}
 	t.Effects.Push(to, KindEntered, event.append(t.Effects.Begin()))
@@ -182,7 +182,7 @@ func pushNews(t *grid.Turn, key []byte, had text, m *member, count int) {
 		directory.Resize(t, key, count+had.seen()-m.text.seen(), count)
 	}
 	was := ""
-	if m.text == unseen || grid.StreamKind(key[0]) == grid.StreamStatus {
+	if m.text == unseen || isStatus(key) {
 		_, was = had.cut() // of changes in rooms it is said to too many, too often
 	}
 	switch {

@@ -16,19 +16,28 @@ const (
 )
 
 // EnteredEvent tells a session that it is present on a stream, or is so through another
-// gateway: [stream, count, last]. What is sent to the stream's channel behind its last
-// message is pushed to the session; what was sent before may not have been.
+// gateway: [stream, count, last], and the change if there is one. What is sent to the stream's
+// channel behind its last message is pushed to the session; what was sent before may not have been.
 type EnteredEvent struct {
 	Key   []byte // of the stream
 	Count int    // presences that are not hidden, with this one if it is not
 	Last  uint64 // the number of the channel's last message; 0: there is none
 	// HasLast says that Last is known. Earlier servers do not say it.
 	HasLast bool
+	Change  uint64 // the number of the last update or removal of a message there; 0: there is none
 }
 
 func (e *EnteredEvent) append(b []byte) []byte {
-	b = grid.AppendStream(pack.AppendArray(b, 3), e.Key)
-	return pack.AppendUint(pack.AppendUint(b, uint64(e.Count)), e.Last)
+	fields := 3
+	if e.Change > 0 {
+		fields++
+	}
+	b = grid.AppendStream(pack.AppendArray(b, fields), e.Key)
+	b = pack.AppendUint(pack.AppendUint(b, uint64(e.Count)), e.Last)
+	if e.Change > 0 {
+		b = pack.AppendUint(b, e.Change)
+	}
+	return b
 }
 
 // DecodeEnteredEvent reads an EnteredEvent.
@@ -40,6 +49,10 @@ func DecodeEnteredEvent(in *pack.Cursor) (e EnteredEvent, err error) {
 	e.Count = size(in)
 	if e.HasLast = more > 0; e.HasLast {
 		e.Last = in.Uint()
+		more--
+	}
+	if more > 0 {
+		e.Change = in.Uint()
 		more--
 	}
 	return e, in.End(more)

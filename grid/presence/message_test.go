@@ -77,11 +77,11 @@ func TestRequestBytes(t *testing.T) {
 // lastOf is channels of which one has seven messages.
 type lastOf []byte
 
-func (key lastOf) Last(of []byte) uint64 {
+func (key lastOf) Last(of []byte) (message, change uint64) {
 	if bytes.Equal(key, of) {
-		return 7
+		return 7, 0
 	}
-	return 0
+	return 0, 0
 }
 
 // TestEventBytes pins what is pushed to gateways and clients.
@@ -113,7 +113,7 @@ func TestEventBytes(t *testing.T) {
 	}
 	in := pack.NewCursor(turn.Effects.Of(pushes[0].Body))
 	entered, err := DecodeEnteredEvent(&in)
-	if wanted := (EnteredEvent{goldKey, 1, 7, true}); err != nil || !reflect.DeepEqual(entered, wanted) {
+	if wanted := (EnteredEvent{goldKey, 1, 7, true, 0}); err != nil || !reflect.DeepEqual(entered, wanted) {
 		t.Errorf("%+v, %v", entered, err)
 	}
 	if err := e.Add(turn.Effects.Of(pushes[1].Body)); err != nil {

@@ -56,8 +56,15 @@ func (t text) after(turn *grid.Turn, r *EnterRequest) text {
 	case r.HasStatus:
 		status = view(statusOf(turn, r))
 	}
-	if t != unseen && status == was && r.Names == names {
+	called := r.Names
+	if t != unseen && names.Username != "" && isStatus(r.Key) {
+		called = names // followers on Nakama's SDKs would see a new name as going and coming
+	}
+	if t != unseen && status == was && called == names {
 		return t
 	}
-	return textOf(r.Names, status)
+	return textOf(called, status)
 }
+
+// isStatus says whether a stream is that of a user's status.
+func isStatus(key []byte) bool { return grid.StreamKind(key[0]) == grid.StreamStatus }

@@ -204,6 +204,9 @@ func (m model) enter(r *EnterRequest) (pushes []string) {
 	if r.HasStatus {
 		now.Status, now.hidden = string(r.Status), r.Hidden
 	}
+	if isStatus(r.Key) && old.Username != "" {
+		now.Names = old.Names
+	}
 	if now.hidden {
 		now.Names, now.Status = grid.Names{}, ""
 	}

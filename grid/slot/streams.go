@@ -41,8 +41,8 @@ func (s states) Present(key []byte, session grid.SessionID) bool {
 // Nodes appends the nodes that have members on a stream: grid.Members.
 func (s states) Nodes(key []byte, out []uint32) []uint32 { return s.members().Nodes(key, out) }
 
-// Last returns the number of the last message of a channel: grid.Channels.
-func (s states) Last(key []byte) uint64 { return s.channels().Last(key) }
+// Last returns the numbers of the last message of a channel, and of the last change: grid.Channels.
+func (s states) Last(key []byte) (message, change uint64) { return s.channels().Last(key) }
 
 // Came takes that a session is on the stream of a party: grid.Parties. Where nothing was written to
 // parties there are none, and nothing is.

@@ -134,7 +134,7 @@ func newAudience(t fataler, loops int) *audience {
 		HelloTimeout: time.Hour, PingAfter: time.Minute, WebSocket: policy, Logger: log,
 		Now: func() int64 { return 1 },
 	})
-	a.fan = NewFanOut(s, grid.OriginOf(1, 7), loops, log)
+	a.fan = NewFanOut(s, grid.OriginOf(1, 7), loops, nil, log)
 	for range loops {
 		l, h := new(testLoop), new(handTurned)
 		l.Init(a.fan, s, h, l, l)

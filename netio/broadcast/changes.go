@@ -53,6 +53,21 @@ func (f *FanOut) change(slot grid.Slot, key, body []byte) {
 	}
 }
 
+// pushChangesOf pushes the event of a stream at once, for something else is about to be pushed
+// there: games must hear of a player before they hear from him. Rooms with none but our own
+// clients, which may be very large, are spared that. Under mu.
+func (f *FanOut) pushChangesOf(key []byte) {
+	e := f.mu.changes.byKey[string(key)]
+	if e == nil || e.Empty() {
+		return
+	}
+	kind := grid.StreamKind(key[0])
+	if kind == grid.StreamMatch || kind == grid.StreamParty || f.mu.translated[string(key)] != nil {
+		f.pushChange(key, e)
+		e.Reset()
+	}
+}
+
 // pushChanges pushes the events of all streams.
 func (f *FanOut) pushChanges() {
 	f.mu.Lock()

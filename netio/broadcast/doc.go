@@ -22,7 +22,8 @@
 // Outcomes come to a loop by the same queue (queue.go), for a connection comes on a stream by one,
 // and gets what is pushed after that.
 //
-// Clients of other protocols cannot ask for what they missed: translated.go notices it for them.
+// Clients of other protocols cannot ask for what they missed: translated.go notices it for them,
+// and repair.go reads it.
 //
 // Pushes may be lost. A stream of which more waits than StreamBytesMax loses what is more, and all
 // its members are told.
@@ -32,8 +33,8 @@
 //	Loop, Member      the loop's goroutine: all without locks
 //	Loop.queue        the mutex of the loop's Inbox; the shards' goroutines, timers, loops
 //	                  that end a broadcast, and the loop
-//	FanOut.mu         the batch that gathers; the shards' goroutines, timers and loops. The
-//	                  Inbox of a loop may be locked under it
+//	FanOut.mu         the batch that gathers; the shards' goroutines, timers, loops and
+//	                  repairs. The Inbox of a loop may be locked under it
 //	an active batch   nobody changes it, but for translations, under a mutex of their own; the
 //	                  loop that is done last gives it back
 //	interest          atomic; each bit is its loop's

@@ -26,16 +26,17 @@ import (
 // beside it, with what has come up for other streams. Of one stream nothing is in two
 // broadcasts at a time, for it must arrive in order.
 type FanOut struct {
-	origin   grid.Origin
-	log      *slog.Logger
-	share    int // bytes of a stream in one broadcast
-	interest interest
-	loops    [conns.LoopsMax]atomic.Pointer[Loop]
-	answers  sync.Pool // of *grid.Outcomes
-	pause    *time.Timer
-	took     meter.Histogram // µs, by each broadcast
-	lost     atomic.Uint64   // pushes for whole streams that were dropped
-	missing  func(key string, from, to uint64)
+	origin    grid.Origin
+	log       *slog.Logger
+	share     int // bytes of a stream in one broadcast
+	interest  interest
+	loops     [conns.LoopsMax]atomic.Pointer[Loop]
+	answers   sync.Pool // of *grid.Outcomes
+	pause     *time.Timer
+	took      meter.Histogram // µs, by each broadcast
+	lost      atomic.Uint64   // pushes for whole streams that were dropped
+	history   ReadHistory
+	repairers sync.WaitGroup
 
 	// mu is taken by shards' goroutines, loops and timers. Loops' inboxes are locked
 	// under it.
@@ -51,13 +52,17 @@ type FanOut struct {
 		changes  changes
 		// translated are the streams with members that speak another protocol than frames.
 		translated map[string]*translated
+		broken     []*translated // those that wait for a repair
+		repairers  int           // goroutines that repair
 	}
 }
 
 // NewFanOut returns a fan-out for the connections of a server of so many loops at the most. Pushes
-// for single connections are those of an origin.
-func NewFanOut(s *conns.Server, origin grid.Origin, loops int, log *slog.Logger) *FanOut {
-	f := &FanOut{origin: origin, log: log, missing: func(string, uint64, uint64) {}}
+// for single connections are those of an origin. Repairs read with history.
+func NewFanOut(
+	s *conns.Server, origin grid.Origin, loops int, history ReadHistory, log *slog.Logger,
+) *FanOut {
+	f := &FanOut{origin: origin, log: log, history: history}
 	f.mu.translated = make(map[string]*translated)
 	f.share = min(BytesMax, s.ChokeBytes())
 	f.interest.lasting = loops > 64
@@ -70,10 +75,6 @@ func NewFanOut(s *conns.Server, origin grid.Origin, loops int, log *slog.Logger)
 	f.pause.Stop()
 	return f
 }
-
-// AskFor sets what is called with the numbers of messages of a channel that were not pushed here,
-// though clients need them that cannot ask. It must not block. Call it before anybody is served.
-func (f *FanOut) AskFor(missing func(key string, from, to uint64)) { f.missing = missing }
 
 // push adds a frame for an audience on a stream. Under mu.
 func (f *FanOut) push(
@@ -120,6 +121,7 @@ func (f *FanOut) Relay(
 ) error {
 	f.mu.Lock()
 	defer f.mu.Unlock()
+	f.pushChangesOf(key)
 	b, s := f.segment(slot, key)
 	if s == nil || f.interest.in(slot) != 0 && !f.add(b, s, to, kind, body) {
 		e := fault.New(fault.ResourceExhausted,

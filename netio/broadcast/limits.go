@@ -17,7 +17,10 @@ const (
 	ActiveMax = 4
 	// QueuedPushesMax is how many pushes for single connections may wait for a loop.
 	QueuedPushesMax = 1 << 16
+	// RepairMessagesMax is how many messages of a channel a repair reads.
+	RepairMessagesMax = 1000
 
+	repairersMax  = 16   // streams that are repaired at a time: one may wait for a leader
 	outcomesTurn  = 4096 // outcomes settled in a turn
 	pushesTurn    = 1024 // queued pushes handled in a turn
 	writesTurn    = 512  // connections that broadcasts write to in a turn

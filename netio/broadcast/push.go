@@ -29,8 +29,8 @@ func (f *FanOut) HandlePushes(e *grid.Effects) {
 			}
 		case p.Kind == presence.KindChange:
 			f.change(p.Slot, key, e.Of(p.Body))
-		case !p.Kind.ForGateways():
-			f.checkNumbers(key, p.Kind, e.Of(p.Body))
+		case !p.Kind.ForGateways() && f.inOrder(key, p.Kind, e.Of(p.Body)):
+			f.pushChangesOf(key)
 			f.push(p.Slot, key, e.Of(p.Audience), p.Kind, e.Of(p.Body))
 		}
 	}

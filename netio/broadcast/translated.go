@@ -9,13 +9,67 @@ import (
 
 // Clients of other protocols than frames take what they are pushed for all there is: they can
 // neither see that something was lost, nor ask for it. So on streams with such members no name of
-// who comes and goes is summed up, and messages that the numbers of a channel show to be missing
-// are asked for: see AskFor.
+// who comes and goes is summed up, and the messages of a channel, and their changes, are pushed in
+// the order of their numbers. What comes behind a gap is dropped, and read with what is missing:
+// repair.go.
 
 // translated is what is known of a stream with such members.
 type translated struct {
-	members int    // on all loops
-	last    uint64 // the number of the last message that was pushed here; 0: none is known
+	key               string
+	members           int // on all loops
+	messages, changes sequence
+	repairing         bool // it waits for a repair, or is being repaired
+}
+
+// sequence follows the numbers of a channel's messages, or of their changes.
+type sequence struct {
+	known    bool   // where to begin
+	pushed   uint64 // nothing is missing up to here
+	heard    uint64 // the highest number that is known to exist
+	repaired uint64 // the highest that was pushed by a repair: the original may still come
+}
+
+// begin says that all behind a number is wanted, unless there is a beginning.
+func (s *sequence) begin(last uint64) {
+	if !s.known {
+		s.known, s.pushed, s.heard = true, last, last
+	}
+}
+
+// hear notes that there is a number.
+func (s *sequence) hear(n uint64) {
+	s.begin(n)
+	s.heard = max(s.heard, n)
+}
+
+// admit says whether a push with a number goes out now. One number may have several pushes, each
+// for another audience.
+func (s *sequence) admit(n uint64) bool {
+	if s.hear(n); n <= s.repaired || n > s.pushed+1 {
+		return false
+	}
+	s.pushed = max(s.pushed, n)
+	return true
+}
+
+// skipTo says that a repair has dealt with all up to a number.
+func (s *sequence) skipTo(n uint64) {
+	if n > s.pushed {
+		s.pushed, s.repaired, s.heard = n, n, max(s.heard, n)
+	}
+}
+
+func (s *sequence) lacks() bool { return s.heard > s.pushed }
+
+func (x *translated) lacks() bool { return x.messages.lacks() || x.changes.lacks() }
+
+// hasPushed notes that there is a message, and says whether it was pushed, or was never wanted.
+func (x *translated) hasPushed(seq uint64) bool {
+	if !x.messages.known {
+		return true
+	}
+	x.messages.hear(seq)
+	return seq <= x.messages.pushed
 }
 
 // countTranslated counts a member that speaks another protocol. Statuses do not count: of each
@@ -28,71 +82,77 @@ func (f *FanOut) countTranslated(k *Member, key string) (counts bool) {
 	defer f.mu.Unlock()
 	x := f.mu.translated[key]
 	if x == nil {
-		x = new(translated)
+		x = &translated{key: key}
 		f.mu.translated[key] = x
 	}
 	x.members++
 	return true
 }
 
-// uncountTranslated counts it no longer.
+// uncountTranslated counts it no longer. With the last one repairs end: other members are told to
+// read what was dropped.
 func (f *FanOut) uncountTranslated(key string) {
 	f.mu.Lock()
-	defer f.mu.Unlock()
 	x := f.mu.translated[key]
-	if x.members--; x.members == 0 {
+	x.members--
+	abandoned := x.members == 0 && x.lacks()
+	if x.members == 0 {
 		delete(f.mu.translated, key)
+	}
+	if abandoned {
+		f.giveUp(x)
+	}
+	f.mu.Unlock()
+	if abandoned {
+		f.Start()
 	}
 }
 
-// HeardEntered notes the last message that a channel had when a connection of the loop came: the
-// body of a presence.KindEntered says it. What is behind it is for that one.
+// HeardEntered notes what the last message of a channel was, and the last change, when a connection
+// of the loop came: the body of a presence.KindEntered says it. What is behind it is for that one.
 func (l *Loop) HeardEntered(body []byte) {
 	in := pack.NewCursor(body)
 	e, err := presence.DecodeEnteredEvent(&in)
-	if err != nil {
+	if err != nil || !e.HasLast {
 		return
 	}
 	f := l.fan
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	if x := f.mu.translated[string(e.Key)]; x != nil && x.last == 0 {
-		x.last = e.Last
+	if x := f.mu.translated[string(e.Key)]; x != nil {
+		x.messages.begin(e.Last)
+		x.changes.begin(e.Change)
 	}
 }
 
-// checkNumbers asks for the messages that a push shows to be missing. Under mu.
-func (f *FanOut) checkNumbers(key []byte, kind grid.Kind, body []byte) {
-	if kind != chat.KindMessage && kind != chat.KindAt || len(f.mu.translated) == 0 {
-		return
-	}
+// inOrder says whether a push to a stream may go out now, and begins a repair if it shows that
+// something is missing. Under mu.
+func (f *FanOut) inOrder(key []byte, kind grid.Kind, body []byte) bool {
 	x := f.mu.translated[string(key)]
 	if x == nil {
-		return
+		return true
 	}
-	seq := chat.NumberOf(kind, body)
-	missing := seq // the first number that is not missing
-	if kind == chat.KindAt {
-		missing++
+	now := true
+	switch kind {
+	case chat.KindMessage:
+		seq, _ := chat.NumbersOf(body)
+		now = x.messages.admit(seq)
+	case chat.KindChanged:
+		seq, change := chat.NumbersOf(body)
+		x.changes.begin(change - 1)
+		x.changes.hear(change)
+		now = x.hasPushed(seq) && x.changes.admit(change)
+	case chat.KindAt:
+		in := pack.NewCursor(body)
+		if at, err := chat.DecodeAtEvent(&in); err == nil {
+			x.messages.hear(at.Last)
+			if at.Change > 0 { // else it may be an earlier release that does not say
+				x.changes.hear(at.Change)
+			}
+		}
 	}
-	if x.last > 0 && missing > x.last+1 {
-		f.missing(string(key), x.last+1, missing-1)
+	if x.lacks() {
+		f.repairSoon(x)
 	}
-	x.last = max(x.last, seq)
-}
-
-// PushAgain pushes a message that was missing: the body of a chat.KindMessage.
-func (f *FanOut) PushAgain(key string, body []byte) {
-	f.mu.Lock()
-	f.push(grid.SlotOf([]byte(key)), []byte(key), nil, chat.KindMessage, body)
-	f.mu.Unlock()
-	f.Start()
-}
-
-// GiveUp tells all members of a stream that they have missed something that nobody can bring.
-func (f *FanOut) GiveUp(key string) {
-	f.mu.Lock()
-	f.miss(grid.SlotOf([]byte(key)), []byte(key))
-	f.mu.Unlock()
-	f.Start()
+	return now
 }

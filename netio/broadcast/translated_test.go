@@ -1,61 +1,15 @@
 package broadcast
 
 import (
-	"fmt"
 	"math"
-	"slices"
 	"testing"
 	"testing/synctest"
 
 	"github.com/thronggrid/throng/grid"
-	"github.com/thronggrid/throng/grid/chat"
 	"github.com/thronggrid/throng/grid/pack"
 	"github.com/thronggrid/throng/grid/presence"
 	"github.com/thronggrid/throng/netio/wire"
 )
-
-// shards push to a stream, as the leader of its slot does.
-func (f *FanOut) shards(key []byte, kind grid.Kind, body []byte) {
-	var e grid.Effects
-	e.PushNodes(&grid.Turn{Slot: grid.SlotOf(key)}, nil, key, kind, append(e.Begin(), body...))
-	f.HandlePushes(&e)
-}
-
-// TestMissingMessages: what the numbers of a room show to be missing is asked for, once, if it has
-// members that cannot ask.
-func TestMissingMessages(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		a := newAudience(t, 1)
-		defer a.close()
-		key := streamKey(1)
-		var asked []string
-		a.fan.AskFor(func(of string, from, to uint64) {
-			asked = append(asked, fmt.Sprintf("%s %d-%d", of[1:], from, to))
-		})
-		say := func(seq uint64) {
-			e := chat.MessageEvent{Key: string(key), Message: chat.Message{Seq: seq, Time: 1, Content: "x"}}
-			a.fan.shards(key, chat.KindMessage, e.Append(nil))
-		}
-		last := func(seq uint64) {
-			at := chat.AtEvent{Key: string(key), Last: seq}
-			a.fan.shards(key, chat.KindAt, at.Append(nil))
-		}
-		say(1)
-		say(5) // nobody cares
-		a.fan.mu.translated[string(key)] = &translated{members: 1}
-		entered := grid.AppendStream(pack.AppendArray(nil, 3), key)
-		a.loops[0].HeardEntered(pack.AppendUint(pack.AppendUint(entered, 1), 6))
-		for _, seq := range []uint64{7, 8, 11, 12, 9} {
-			say(seq)
-		}
-		last(12)
-		last(14)
-		say(15)
-		if want := []string{"1 9-10", "1 13-14"}; !slices.Equal(asked, want) {
-			t.Errorf("asked for %q, want %q", asked, want)
-		}
-	})
-}
 
 // TestAllAreNamed who come and go, however many at once, if a stream has members that cannot ask.
 func TestAllAreNamed(t *testing.T) {

@@ -26,7 +26,7 @@ func connect(t testing.TB) (*Loop, *Conn, *connstest.Socket) {
 	c := conns.New(t.Context(), conns.Options{Loops: 1, ConnectionsMax: 1, UnauthenticatedMax: 1,
 		OutBytesMax: 1 << 20, HelloTimeout: time.Hour, Now: calls.Now, Logger: log})
 	s := New(c, Options{Running: t.Context(), Calls: calls, PendingMax: 10,
-		FanOut: broadcast.NewFanOut(c, 1, 1, log)})
+		FanOut: broadcast.NewFanOut(c, 1, 1, nil, log)})
 	l, k, socket := new(Loop), new(Conn), new(connstest.Socket)
 	l.Init(s, sessions.New(c, sessions.Options{Calls: calls, Logger: log}), noShards{}, connstest.Events{})
 	l.Open(socket, &k.Conn, k)

@@ -40,7 +40,7 @@ func farLoop(t *testing.T) (*Loop, *farShards) {
 	c := conns.New(t.Context(), conns.Options{Loops: 1, ConnectionsMax: 1 << 20,
 		UnauthenticatedMax: 1 << 20, HelloTimeout: time.Hour, Logger: log})
 	l := new(Loop)
-	l.Init(New(c, Options{Calls: calls}), broadcast.NewFanOut(c, 1, 1, log), shards, connstest.Events{}, nil)
+	l.Init(New(c, Options{Calls: calls}), broadcast.NewFanOut(c, 1, 1, nil, log), shards, connstest.Events{}, nil)
 	return l, shards
 }
 

@@ -1,0 +1,230 @@
+package broadcast
+
+import (
+	"fmt"
+	"math"
+	"slices"
+	"testing"
+
+	"pgregory.net/rapid"
+
+	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/chat"
+	"github.com/thronggrid/throng/grid/pack"
+	"github.com/thronggrid/throng/netio/wire"
+)
+
+// lossyRoom is a channel, and a gateway to which its pushes come when a test says so.
+type lossyRoom struct {
+	t        fataler
+	fan      *FanOut
+	key      []byte
+	messages []chat.Message
+	first    uint64 // those below are gone
+	changes  uint64
+	underWay []*grid.Effects
+	reading  func() // is called after each read of a repair
+}
+
+var shadowBanned, bystander = grid.ID{1}, grid.ID{2}
+
+func newLossyRoom(t fataler) *lossyRoom {
+	a := newAudience(t, 1)
+	defer a.stop()
+	r := &lossyRoom{t: t, fan: a.fan, key: streamKey(1), first: 1, reading: func() {}}
+	f := r.fan
+	f.history = r.read
+	f.interest.set(grid.SlotOf(r.key), 0)
+	for range ActiveMax { // so all that is pushed stays in the next broadcast
+		f.mu.active = append(f.mu.active, newBatch())
+	}
+	f.mu.repairers = repairersMax // so repairs wait for repair
+	f.mu.translated[string(r.key)] = &translated{key: string(r.key), members: 1}
+	entered := grid.AppendStream(pack.AppendArray(nil, 3), r.key)
+	a.loops[0].HeardEntered(pack.AppendUint(pack.AppendUint(entered, 1), 0))
+	return r
+}
+
+func (r *lossyRoom) repair() {
+	r.fan.mu.repairers++
+	r.fan.repairAll()
+}
+
+// read answers with pages of three messages.
+func (r *lossyRoom) read(q *chat.HistoryRequest) (page chat.HistoryReply, err error) {
+	defer r.reading()
+	last := uint64(len(r.messages))
+	from, to := max(q.From, r.first), min(max(q.From, r.first)+2, last)
+	if q.Backward {
+		if to = q.From; to == 0 {
+			to = last
+		}
+		from = max(to, r.first+2) - 2
+	}
+	if from <= to {
+		page.Messages = slices.Clone(r.messages[from-1 : to])
+	}
+	return page, nil
+}
+
+func (r *lossyRoom) push(kind grid.Kind, m chat.Message) {
+	e, event := new(grid.Effects), chat.MessageEvent{Key: string(r.key), Message: m}
+	turn := &grid.Turn{Slot: grid.SlotOf(r.key), Members: here{}}
+	for to, body := range event.Pushes {
+		e.BroadcastTo(turn, r.key, to, kind, append(e.Begin(), body...))
+	}
+	r.underWay = append(r.underWay, e)
+}
+
+// here is a stream with members on one node.
+type here struct{ grid.Members }
+
+func (here) Nodes(_ []byte, out []uint32) []uint32 { return append(out, 1) }
+
+func (r *lossyRoom) send(sender grid.ID) {
+	seq := uint64(len(r.messages) + 1)
+	r.messages = append(r.messages, chat.Message{Seq: seq, Time: 1, Sender: sender,
+		Content: fmt.Sprint("said ", seq), Shadowed: sender == shadowBanned})
+	r.push(chat.KindMessage, r.messages[seq-1])
+}
+
+func (r *lossyRoom) change(seq int, remove bool) {
+	m := &r.messages[seq-1]
+	if m.Removed {
+		return
+	}
+	r.changes++
+	m.Revision, m.Removed, m.Content = r.changes, remove, fmt.Sprint("changed ", r.changes)
+	r.push(chat.KindChanged, *m)
+}
+
+func (r *lossyRoom) lose(i int) { r.underWay = slices.Delete(r.underWay, i, i+1) }
+
+func (r *lossyRoom) deliver(i int) {
+	r.fan.HandlePushes(r.underWay[i])
+	r.lose(i)
+}
+
+// announce does what a new leader does.
+func (r *lossyRoom) announce() {
+	at := chat.AtEvent{Key: string(r.key), Last: uint64(len(r.messages)), Change: r.changes}
+	var e grid.Effects
+	e.PushNodes(&grid.Turn{Slot: grid.SlotOf(r.key)}, nil, r.key, chat.KindAt, at.Append(e.Begin()))
+	r.fan.HandlePushes(&e)
+}
+
+// screen returns what a player shows who believes each push, "" for what was removed; and whether
+// the player was told of a loss.
+func (r *lossyRoom) screen(user grid.ID) (shown []string, missed bool) {
+	s := r.fan.mu.next.find(r.key)
+	if s == nil {
+		return nil, false
+	}
+	for i, rest := 0, s.frames; len(rest) > 0; i++ {
+		f, size, _ := wire.Next(rest, math.MaxInt32)
+		rest = rest[size:]
+		if f.Kind == chat.KindAt || !s.chosen.none() && !s.chosen.has(i, &grid.Listener{User: user}) {
+			continue
+		}
+		in := pack.NewCursor(f.Body)
+		e, err := chat.DecodeMessageEvent(&in)
+		m, n := e.Message, uint64(len(shown))
+		switch {
+		case err != nil || m.Shadowed:
+			r.t.Fatalf("a player is pushed %+v: %v", m, err)
+		case f.Kind == chat.KindMessage && m.Seq == n+1:
+			shown = append(shown, m.Content)
+		case f.Kind == chat.KindChanged && m.Seq <= n:
+			shown[m.Seq-1] = m.Content
+		default:
+			r.t.Fatalf("behind message %d comes push %#x of message %d", n, f.Kind, m.Seq)
+		}
+	}
+	return shown, s.lost
+}
+
+// TestRepairModel: whichever pushes are lost or late, also during a repair, players get each message
+// once and in order, and end with its last content; and only its sender gets what is shadowed.
+func TestRepairModel(t *testing.T) {
+	rapid.Check(t, func(t *rapid.T) {
+		r := newLossyRoom(t)
+		step := func() {
+			what := rapid.IntRange(0, 7).Draw(t, "what")
+			switch n := len(r.underWay); {
+			case what < 2 || len(r.messages) == 0:
+				r.send(rapid.SampledFrom([]grid.ID{bystander, shadowBanned}).Draw(t, "sender"))
+			case what < 4:
+				r.change(rapid.IntRange(1, len(r.messages)).Draw(t, "seq"), what == 3)
+			case n == 0 || what == 4:
+				r.announce()
+			case what == 5:
+				r.lose(rapid.IntRange(0, n-1).Draw(t, "lost"))
+			default:
+				r.deliver(rapid.IntRange(0, n-1).Draw(t, "delivered"))
+			}
+		}
+		between := 20
+		r.reading = func() {
+			for ; between > 0 && rapid.Bool().Draw(t, "meanwhile"); between-- {
+				step()
+			}
+		}
+		for range rapid.IntRange(1, 60).Draw(t, "steps") {
+			if step(); rapid.IntRange(0, 5).Draw(t, "repair") == 5 {
+				r.repair()
+			}
+		}
+		between = 0
+		r.announce()
+		r.repair()
+		for len(r.underWay) > 0 {
+			r.deliver(0)
+		}
+		for _, user := range []grid.ID{bystander, shadowBanned} {
+			var want []string
+			for _, m := range r.messages {
+				if m.Removed || m.Shadowed && user != m.Sender {
+					m.Content = ""
+				}
+				want = append(want, m.Content)
+			}
+			if got, missed := r.screen(user); missed || !slices.Equal(got, want) {
+				t.Fatalf("%v shows %q, missed %v; want %q", user, got, missed, want)
+			}
+		}
+	})
+}
+
+// TestRepairGivesUp: members are told where the gateway cannot make them whole, and only there.
+func TestRepairGivesUp(t *testing.T) {
+	for name, x := range map[string]struct {
+		lost   func(r *lossyRoom) // after five messages that came
+		missed bool
+	}{
+		"a message is gone": {func(r *lossyRoom) { r.send(bystander); r.send(bystander); r.first = 7 }, true},
+		"too many messages": {func(r *lossyRoom) {
+			for range RepairMessagesMax + 1 {
+				r.send(bystander)
+			}
+		}, true},
+		"a changed message is gone": {func(r *lossyRoom) { r.change(1, true); r.first = 2 }, true},
+		"only older ones are gone":  {func(r *lossyRoom) { r.change(2, true); r.first = 2 }, false},
+		"the last socket has left": {func(r *lossyRoom) {
+			r.send(bystander)
+			r.announce()
+			r.fan.uncountTranslated(string(r.key))
+		}, true},
+	} {
+		r := newLossyRoom(t)
+		for range 5 {
+			r.send(bystander)
+			r.deliver(0)
+		}
+		x.lost(r)
+		r.announce()
+		r.repair()
+		if _, missed := r.screen(bystander); missed != x.missed {
+			t.Errorf("%s: members are told of a loss: %v", name, missed)
+		}
+	}
+}
