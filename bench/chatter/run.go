@@ -113,11 +113,8 @@ func (b *bench) send(ctx context.Context, p load.Plan) (load.Measured, error) {
 	if p.Dialect == nil {
 		p.Dialect = load.ThrongChat(b.rooms)
 	}
-	var children []*process.Process
-	for _, s := range b.servers {
-		children = append(children, s.Process())
-	}
-	m, err := load.Measure(ctx, p, b.options.Warm, load.Seconds(b.options.Seconds), children...)
+	m, err := load.Measure(ctx, p, b.options.Warm, load.Seconds(b.options.Seconds),
+		process.Processes(b.servers)...)
 	b.sent += m.Total
 	return m, err
 }

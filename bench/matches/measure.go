@@ -25,7 +25,7 @@ func (b *bench) measure(ctx context.Context) (m measured) {
 		g.mu.Unlock()
 	}
 	before, begin := b.received(), time.Now()
-	meter := process.NewMeter(b.server.Process())
+	meter := process.NewMeter(process.Processes(b.servers)...)
 	process.Pause(ctx, load.Seconds(b.options.Seconds))
 	n, took := b.received()-before, time.Since(begin)
 	return measured{float64(n) / took.Seconds(), meter.PerOp(n), meter.OwnPerOp(n)}

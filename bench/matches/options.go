@@ -11,6 +11,7 @@ import (
 
 // Options says what to measure.
 type Options struct {
+	Nodes   int           // 1 to process.NodesMax: the players of each match are spread over them
 	Matches int           // 1 to MatchesMax, of Players each
 	Rate    float64       // messages a second that each player sends, load.RateMin to RateMax
 	Seconds float64       // for which each load is measured, up to load.SecondsMax
@@ -38,11 +39,15 @@ const (
 
 // Defaults returns what is measured when nothing else is asked for.
 func Defaults() Options {
-	return Options{Matches: 50, Rate: 20, Seconds: 10, Warm: 2 * time.Second, Log: io.Discard}
+	return Options{Nodes: 1, Matches: 50, Rate: 20, Seconds: 10, Warm: 2 * time.Second,
+		Log: io.Discard}
 }
 
 // Check refuses what cannot be measured, by the names of the command's flags.
 func (o *Options) Check() error {
+	if err := process.CheckNodes(o.Nodes, 1); err != nil {
+		return err
+	}
 	if o.Matches < 1 || o.Matches > MatchesMax {
 		return fmt.Errorf("--matches %d: want 1 to %d", o.Matches, MatchesMax)
 	}

@@ -19,6 +19,7 @@ type player struct {
 	conn  net.Conn
 
 	in      []byte          // has come, and was not looked at
+	met     map[string]bool // the sessions that it knows to be in the match
 	session string          // as the server names it
 	next    [Players]uint64 // the number of the next message from each that is for this player
 	got     atomic.Int64    // messages that have come
@@ -31,7 +32,7 @@ type player struct {
 }
 
 func newPlayer(g *game, index int) *player {
-	p := &player{game: g, index: index}
+	p := &player{game: g, index: index, met: make(map[string]bool)}
 	for from := range p.next {
 		p.next[from] = nextFor(from, 0, index)
 	}
@@ -107,25 +108,48 @@ func (p *player) enter(name string) error {
 		return err
 	}
 	return p.read(func(text []byte) (bool, error) {
-		var answer struct {
-			Match *struct {
-				ID   string `json:"match_id"`
-				Self struct {
-					Session string `json:"session_id"`
-				}
-			}
-			Error json.RawMessage
-		}
-		if err := json.Unmarshal(text, &answer); err != nil || answer.Error != nil {
-			return true, fmt.Errorf("enter a match: %s, %v", text, err)
-		}
-		if answer.Match == nil {
-			return false, nil
-		}
-		p.session = answer.Match.Self.Session
-		p.game.setID(answer.Match.ID)
-		return true, nil
+		err := p.meet(text)
+		return p.session != "", err
 	})
+}
+
+// meetAll waits until the player knows that all are there, as a game does before it begins. Only
+// then its node knows where they are.
+func (p *player) meetAll() error {
+	if len(p.met) == Players {
+		return nil
+	}
+	return p.read(func(text []byte) (bool, error) {
+		err := p.meet(text)
+		return len(p.met) == Players, err
+	})
+}
+
+// meet notes whom a reply or a push shows to be in the match.
+func (p *player) meet(text []byte) error {
+	type presence struct {
+		Session string `json:"session_id"`
+	}
+	var e struct {
+		Match struct {
+			ID        string `json:"match_id"`
+			Self      presence
+			Presences []presence
+		}
+		Event struct{ Joins []presence } `json:"match_presence_event"`
+		Error json.RawMessage
+	}
+	if err := json.Unmarshal(text, &e); err != nil || e.Error != nil {
+		return fmt.Errorf("enter a match: %s, %v", text, err)
+	}
+	if e.Match.ID != "" {
+		p.session, p.met[e.Match.Self.Session] = e.Match.Self.Session, true
+		p.game.setID(e.Match.ID)
+	}
+	for _, other := range append(e.Match.Presences, e.Event.Joins...) {
+		p.met[other.Session] = true
+	}
+	return nil
 }
 
 // read hands over what comes, until that was all that is wanted.

@@ -26,7 +26,7 @@ const (
 type bench struct {
 	options *Options
 	report  *report.Report
-	server  *process.Throng
+	servers []*process.Throng
 	games   []*game
 	fast    atomic.Bool
 	stop    context.CancelCauseFunc
@@ -38,13 +38,13 @@ func Run(ctx context.Context, o Options) (r *report.Report, err error) {
 	b := &bench{options: &o, report: report.New("match")}
 	o.Server.Args = append([]string{"--session-requests-per-second", "0",
 		"--user-requests-per-second", "0"}, o.Server.Args...)
-	host, err := o.Server.Open(ctx)
+	own := process.Selection{Own: o.Server}
+	servers, _, end, err := own.OpenNodes(ctx, o.Nodes, o.Log, &b.report.Env)
 	if err != nil {
 		return nil, err
 	}
-	defer host.End(ctx, &err)
-	host.Describe(&b.report.Env)
-	b.server = host.Server
+	defer end(ctx, &err)
+	b.servers = servers
 	ctx, b.stop = context.WithCancelCause(ctx)
 	defer b.stop(nil)
 	defer b.leave()
@@ -73,16 +73,22 @@ func (b *bench) enter(ctx context.Context) error {
 	defer web.CloseIdleConnections()
 	err := load.Each(ctx, Players*len(b.games), connectors, func(i int) error {
 		p := b.games[i/Players].players[i%Players]
-		token, err := login(ctx, web, b.server.Addr, i)
+		addr := b.servers[i%len(b.servers)].Addr
+		token, err := login(ctx, web, addr, i)
 		if err != nil {
 			return err
 		}
-		if p.conn, err = connect(ctx, b.server.Addr, token); err != nil {
+		if p.conn, err = connect(ctx, addr, token); err != nil {
 			return err
 		}
 		return load.Within(ctx, p.conn, drainIn, func() error {
 			return p.enter(fmt.Sprintf("bench-%08x-%d", run, i/Players))
 		})
+	})
+	b.each(func(p *player) {
+		if err == nil {
+			err = load.Within(ctx, p.conn, drainIn, p.meetAll)
+		}
 	})
 	if err != nil {
 		return err

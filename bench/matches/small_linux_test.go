@@ -18,3 +18,15 @@ func TestInTheSmall(t *testing.T) {
 		t.Errorf("%+v, targets %+v", m, r.Targets)
 	}
 }
+
+// TestAcrossNodes: each match has players on all three nodes, who send 60 messages a second. All come,
+// once and in order.
+func TestAcrossNodes(t *testing.T) {
+	t.Parallel()
+	o := matches.Defaults()
+	o.Nodes, o.Matches, o.Rate, o.Seconds, o.Warm, o.Server = 3, 2, 60, 1, 0, small.Own(t)
+	r, err := matches.Run(t.Context(), o)
+	if m := small.Finish(t, o.Server, r, err); m["at the rate, deliveries"] == 0 || len(r.Checks) != 2 {
+		t.Errorf("%+v, checks %+v", m, r.Checks)
+	}
+}

@@ -57,6 +57,14 @@ func (s *Selection) OpenNodes(
 	return servers, c, c.End, nil
 }
 
+// Processes returns those of some servers: nil for one that is not the benchmark's own.
+func Processes(servers []*Throng) (all []*Process) {
+	for _, s := range servers {
+		all = append(all, s.Process())
+	}
+	return all
+}
+
 // OpenClusterAt is OpenCluster for nodes in certain places.
 func (o *Own) OpenClusterAt(
 	ctx context.Context, places []Place, args ...string,

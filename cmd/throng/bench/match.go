@@ -23,9 +23,12 @@ func newMatch() *cobra.Command {
 		Short: "Measure what players in matches send each other",
 		Long:  matchHelp,
 		Example: `  throng bench match
-  throng bench match --matches 1000 --rate 1 -o json`,
+  throng bench match --matches 1000 --rate 1 -o json
+  throng bench match --nodes 3 --matches 10 --rate 60`,
 	}
 	flags := cmd.Flags()
+	flags.IntVar(&o.Nodes, "nodes", o.Nodes,
+		"`number` of nodes, over which the players of each match are spread")
 	flags.IntVar(&o.Matches, "matches", o.Matches, "`number` of matches")
 	flags.Float64Var(&o.Rate, "rate", o.Rate,
 		"`messages` a second of each player at the steady rate")
