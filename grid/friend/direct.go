@@ -48,7 +48,7 @@ func entered(ctx context.Context, s grid.Services, c *grid.Caller, key []byte) e
 		other = grid.ID(key[17:])
 	}
 	there, err := members(ctx, &s, key)
-	if err != nil || other == c.User || slices.Contains(there, other) {
+	if err != nil || other == c.User || c.Shadowed || slices.Contains(there, other) {
 		return err
 	}
 	return outbox.Update(ctx, &s, func(tx *outbox.Tx) error {

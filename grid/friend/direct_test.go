@@ -1,6 +1,7 @@
 package friend_test
 
 import (
+	"errors"
 	"testing"
 
 	"github.com/thronggrid/throng/grid"
@@ -8,6 +9,7 @@ import (
 	"github.com/thronggrid/throng/grid/friend"
 	"github.com/thronggrid/throng/grid/notification"
 	"github.com/thronggrid/throng/grid/pack"
+	"github.com/thronggrid/throng/grid/party"
 	"github.com/thronggrid/throng/grid/session"
 	"github.com/thronggrid/throng/grid/slot/slottest"
 )
@@ -53,15 +55,35 @@ func TestMayJoin(t *testing.T) {
 	}
 }
 
+// TestMayJoinAParty: of two with a block between them only one may ask, for the leader could accept both.
+func TestMayJoinAParty(t *testing.T) {
+	shards := slottest.New()
+	p := newPlayersOn(t, shards, "ann", "bob", "cat")
+	p.connect(t, shards)
+	ann, bob, cat, team := p.all[0], p.all[1], p.all[2], &party.Request{Party: grid.ID{7}}
+	_, blocks := call.Do(t.Context(), p.calls, bob, friend.Block, &friend.ChangeRequest{Users: []grid.ID{cat.User}})
+	_, creates := call.Do(t.Context(), p.calls, ann, party.Create,
+		&party.SettingsRequest{Party: team.Party, Settings: party.Settings{Size: 3}})
+	_, asks := call.Do(t.Context(), p.calls, bob, party.Join, team)
+	if err := errors.Join(blocks, creates, asks); err != nil {
+		t.Fatal(err)
+	}
+	if _, err := call.Do(t.Context(), p.calls, cat, party.Join, team); err != friend.ErrApart {
+		t.Errorf("who was blocked asks, too: %v", err)
+	}
+}
+
 // TestInvitedToChat: who is not there is told once that somebody wants to chat, and who is there is
-// not.
+// not; nor is anybody told of a player who is shadow-banned.
 func TestInvitedToChat(t *testing.T) {
 	shards := slottest.New()
-	p := newPlayersOn(t, shards, "ann", "bob")
+	p := newPlayersOn(t, shards, "ann", "bob", "cat")
 	p.connect(t, shards)
-	for _, c := range []grid.Caller{p.all[0], p.all[0], p.all[1]} {
+	p.all[2].Shadowed = true
+	for _, two := range [][2]int{{0, 1}, {0, 1}, {1, 0}, {2, 0}} {
+		c := p.all[two[0]]
 		_, err := call.Do(t.Context(), p.calls, c, session.Enter,
-			&session.TrackRequest{Key: grid.DirectKey(p.all[0].User, p.all[1].User)})
+			&session.TrackRequest{Key: grid.DirectKey(c.User, p.all[two[1]].User)})
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -17,28 +17,37 @@ var ErrApart = fault.New(fault.PermissionDenied, "these players may not meet")
 
 // MayMeet refuses a player whom one of some others has blocked, or who has blocked one of them.
 func MayMeet(ctx context.Context, s *grid.Services, who grid.ID, others ...grid.ID) error {
-	keys := make([][]record.Value, len(others))
-	for i, other := range others {
-		keys[i] = (&side{user: who, other: other}).key()
-	}
 	err := s.Records.View(ctx, func(r record.Reader) error {
-		for some := range slices.Chunk(keys, record.RowsMax) {
-			rows, err := r.GetMany(Table, some...)
-			if err != nil {
-				return err
-			}
-			for _, row := range rows {
-				if row != nil && State(row.Columns[0].Uint()) >= Blocked {
-					return ErrApart
-				}
-			}
+		fine, err := Unblocked(r, who, others...)
+		if err == nil && len(fine) < len(others) {
+			return ErrApart
 		}
-		return nil
+		return err
 	})
 	if errors.Is(err, record.ErrNone) {
 		return nil
 	}
 	return err
+}
+
+// Unblocked returns those of some others who have not blocked a player, nor were blocked by him.
+func Unblocked(r record.Reader, who grid.ID, others ...grid.ID) (fine []grid.ID, _ error) {
+	for some := range slices.Chunk(others, record.RowsMax) {
+		keys := make([][]record.Value, len(some))
+		for i, other := range some {
+			keys[i] = (&side{user: who, other: other}).key()
+		}
+		rows, err := r.GetMany(Table, keys...)
+		if err != nil {
+			return nil, err
+		}
+		for i, row := range rows {
+			if row == nil || State(row.Columns[0].Uint()) < Blocked {
+				fine = append(fine, some[i])
+			}
+		}
+	}
+	return fine, nil
 }
 
 // membersMax is how many of those on a stream MayJoin looks at.

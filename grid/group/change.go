@@ -53,9 +53,9 @@ func (x *change) remove() error { return remove(x, &x.stored, x.takeOff) }
 // key returns that of the group's stream.
 func (x *change) key() []byte { return grid.AppendKey(nil, grid.StreamGroup, x.ID[:]) }
 
-// takeOff takes a user off the group's stream.
+// takeOff takes a user off the group's stream, who is to hear the note that says why.
 func (x *change) takeOff(user grid.ID) error {
-	return x.Send(user[:], session.KindLeave, session.LeaveCommand(user, 0, string(x.key())))
+	return x.SendLater(user[:], session.KindLeave, session.LeaveCommand(user, 0, string(x.key())))
 }
 
 // tell puts a note into the group's channel.

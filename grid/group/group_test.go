@@ -8,6 +8,7 @@ import (
 
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/fault"
+	"github.com/thronggrid/throng/grid/friend"
 	"github.com/thronggrid/throng/grid/group"
 	"github.com/thronggrid/throng/grid/notification"
 	"github.com/thronggrid/throng/grid/record"
@@ -226,6 +227,27 @@ func TestNotifications(t *testing.T) {
 	})
 	if err != nil || told[ann.User] != 1 || told[bob.User] != 1 {
 		t.Errorf("%v, %v", told, err)
+	}
+}
+
+// TestBlocks: across a block nobody is drawn into a group, or hears that the other wants to join.
+func TestBlocks(t *testing.T) {
+	w := newWorld(t, 2)
+	ann, bob := w.players[0], w.players[1]
+	must(w, ann, friend.Block, &friend.ChangeRequest{Users: []grid.ID{bob.User}})
+	hers, his := w.create(0, group.CreateRequest{Name: "Owls"}), w.create(1, group.CreateRequest{Name: "Trolls"})
+	must(w, bob, group.Add, &group.UsersRequest{Group: his, Users: []grid.ID{ann.User}})
+	must(w, bob, group.Join, &group.OneRequest{Group: hers})
+	err := w.store.View(t.Context(), func(r record.Reader) error {
+		for table, want := range map[*record.Table]int{notification.Table: 0, group.Members: 3} {
+			if page, err := r.Scan(table, record.Range{Limit: 10}); err != nil || len(page.Rows) != want {
+				t.Errorf("%s has %d rows, want %d: %v", table.Name, len(page.Rows), want, err)
+			}
+		}
+		return nil
+	})
+	if err != nil {
+		t.Fatal(err)
 	}
 }
 

@@ -7,6 +7,7 @@ import (
 	"github.com/thronggrid/throng/grid/account"
 	"github.com/thronggrid/throng/grid/chat"
 	"github.com/thronggrid/throng/grid/fault"
+	"github.com/thronggrid/throng/grid/friend"
 	"github.com/thronggrid/throng/grid/notification"
 	"github.com/thronggrid/throng/grid/record"
 )
@@ -80,6 +81,9 @@ func (s *service) join(ctx context.Context, c *grid.Caller, r *OneRequest) (Done
 			return err
 		}
 		admins, err := x.admins()
+		if err == nil {
+			admins, err = friend.Unblocked(x, user, admins...)
+		}
 		if err != nil {
 			return err
 		}

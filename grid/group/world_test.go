@@ -11,6 +11,7 @@ import (
 	"github.com/thronggrid/throng/grid/call"
 	"github.com/thronggrid/throng/grid/chat"
 	"github.com/thronggrid/throng/grid/clock"
+	"github.com/thronggrid/throng/grid/friend"
 	"github.com/thronggrid/throng/grid/group"
 	"github.com/thronggrid/throng/grid/notification"
 	"github.com/thronggrid/throng/grid/pack"
@@ -56,13 +57,14 @@ func (s *slots) Repeat(ctx context.Context, at grid.Slot, kind grid.Kind, body [
 func newWorld(t failer, players int) *world {
 	t.Helper()
 	store, err := stores.New(slices.Concat(
-		[]*record.Table{outbox.Table}, group.Feature.Tables, notification.Feature.Tables)...)
+		[]*record.Table{outbox.Table}, friend.Feature.Tables, group.Feature.Tables, notification.Feature.Tables)...)
 	if err != nil {
 		t.Fatal(err)
 	}
 	w := &world{failer: t, slots: &slots{Calls: slottest.New().Client()}, store: store,
 		ops: map[grid.Kind]*grid.Op{}, studio: &grid.Caller{User: grid.ID{9}, Server: true}}
-	for _, op := range group.Feature.Ops(grid.Services{Records: store, Calls: w.slots, Clock: clock.Real()}) {
+	s := grid.Services{Records: store, Calls: w.slots, Clock: clock.Real()}
+	for _, op := range append(group.Feature.Ops(s), friend.Feature.Ops(s)...) {
 		w.ops[op.Kind] = &op
 	}
 	accounts := account.Client{Calls: w.slots}

@@ -2,8 +2,10 @@ package party
 
 import (
 	"context"
+	"slices"
 
 	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/call"
 	"github.com/thronggrid/throng/grid/directory"
 	"github.com/thronggrid/throng/grid/friend"
 	"github.com/thronggrid/throng/grid/pack"
@@ -13,16 +15,25 @@ import (
 // door lets players into parties.
 type door struct{ grid.Services }
 
-// join takes a player into a party, or asks its leader, but for whom somebody there has blocked.
-// Doing it again does no harm.
+// join takes a player into a party, or asks its leader, but across a block: with a member, or with
+// somebody who has asked before, for the leader may accept both. Doing it again does no harm.
 func (d door) join(ctx context.Context, c *grid.Caller, r *Request) (reply JoinReply, err error) {
 	if err := c.CheckSession(); err != nil {
 		return reply, err
 	}
-	key, body := appendCommand(c, r.Party, 0, nil)
-	if err := friend.MayJoin(ctx, &d.Services, c, []byte(Key(r.Party))); err != nil {
+	studio := grid.Caller{User: c.User, Server: true, Script: true, Address: c.Address}
+	p, err := call.Do(ctx, d.Calls, studio, Get, r)
+	if err != nil {
 		return reply, err
 	}
+	var there []grid.ID
+	for _, m := range slices.Concat(p.Members, p.Requests) {
+		there = append(there, m.User)
+	}
+	if err := friend.MayMeet(ctx, &d.Services, c.User, there...); err != nil {
+		return reply, err
+	}
+	key, body := appendCommand(c, r.Party, 0, nil)
 	out, err := d.Calls.Repeat(ctx, grid.SlotOf(key), KindTake, body)
 	if err != nil {
 		return reply, err

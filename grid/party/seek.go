@@ -14,7 +14,7 @@ import (
 // ended.
 
 // seekEvery is how often a party asks whether the sessions are there yet that want to join it.
-const seekEvery = time.Minute
+const seekEvery = 3 * time.Second
 
 // dueAt returns what Parties.due has of a party: text, which sorts as the time does.
 func (p *party) dueAt(key []byte) string {

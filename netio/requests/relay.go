@@ -60,8 +60,7 @@ func (l *Loop) relay(k *Conn, op *grid.Op, q *telemetry.Request, f wire.Frame) e
 			return err
 		}
 	}
-	shadowed := l.Shadowed(&k.Client)
-	if shadowed {
+	if l.Shadowed(&k.Client) {
 		to = alone(to, &k.Client)
 	}
 	q.Slot = grid.SlotOf(key)
@@ -72,7 +71,7 @@ func (l *Loop) relay(k *Conn, op *grid.Op, q *telemetry.Request, f wire.Frame) e
 	if err := l.server.options.FanOut.Relay(q.Slot, key, to, op.Relay, body, ref); err != nil {
 		return err
 	}
-	if others := l.server.options.Relays; others != nil && !shadowed {
+	if others := l.server.options.Relays; others != nil {
 		others.RelayTo(to, q.Slot, key, op.Relay, body, outside)
 	}
 	if silent {
@@ -84,9 +83,12 @@ func (l *Loop) relay(k *Conn, op *grid.Op, q *telemetry.Request, f wire.Frame) e
 	return nil
 }
 
-// alone returns who gets a message of a shadow-banned player: the player's own session, if it would
-// be one of those who do, and else nobody.
+// alone returns who gets a message of a shadow-banned player: of one for all, the player's own
+// sessions; else this one, if it is one of those who do, or nobody.
 func alone(to grid.Audience, k *sessions.Client) grid.Audience {
+	if len(to) == 0 {
+		return grid.OfUser(nil, k.User)
+	}
 	if to.Has(&grid.Listener{Session: k.Session, User: k.User}) {
 		return grid.Only(nil, k.Session)
 	}

@@ -8,7 +8,7 @@ import (
 )
 
 // TestAlone: what a shadow-banned player relays comes to the player's own session, if it would without the
-// ban, and to no other.
+// ban, and to no other player; what is for all, to all of his sessions.
 func TestAlone(t *testing.T) {
 	var k sessions.Client
 	k.Session, k.User = 7, grid.ID{1}
@@ -24,7 +24,7 @@ func TestAlone(t *testing.T) {
 		to := alone(x.to, &k)
 		for s := range grid.SessionID(10) {
 			got := to.Has(&grid.Listener{Session: s, User: grid.ID{byte(s % 2)}})
-			if want := s == 7 && x.own; s != 0 && got != want {
+			if want := s == 7 && x.own || x.to == nil && s%2 == 1; s != 0 && got != want {
 				t.Errorf("%s: session %d gets it: %v", name, s, got)
 			}
 		}

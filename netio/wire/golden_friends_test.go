@@ -14,7 +14,7 @@ import (
 func (w *world) Micros() int64 { return w.at }
 
 // AfterFunc implements clock.Clock: nothing waits for this one.
-func (*world) AfterFunc(time.Duration, func()) clock.Timer { return nil }
+func (*world) AfterFunc(d time.Duration, f func()) clock.Timer { return time.AfterFunc(d, f) }
 
 // gateway notes what is pushed by who is no slot.
 type gateway struct{ world *world }

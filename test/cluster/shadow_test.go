@@ -86,8 +86,8 @@ func (o *operators) reads(room *client.Room, node int, want []string) {
 		case client.MessageSent:
 			got = append(got, said(&e.Message))
 		case client.Signaled:
-			if node != 1 {
-				o.Errorf("node %d shows a signal of a player who is shadow-banned", node)
+			if node == 2 {
+				o.Errorf("the witness sees a signal of a player who is shadow-banned")
 			}
 		}
 	}

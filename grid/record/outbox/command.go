@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"slices"
+	"time"
 
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/call"
@@ -14,23 +15,59 @@ import (
 
 // command is one for a slot.
 type command struct {
-	id   grid.ID
-	slot grid.Slot
-	kind grid.Kind
-	body []byte
-	err  error // of send
+	id    grid.ID
+	slot  grid.Slot
+	kind  grid.Kind
+	body  []byte
+	later bool  // it waits for those of its transaction that do not; that is not stored
+	err   error // of send
 }
 
 // commandsAtOnce is how many commands are read, sent and deleted together.
 const commandsAtOnce = 100
 
-// sortBySlot brings together what is for one slot, in its order.
+// laterMax is how long a command waits for those that are to come before it.
+const laterMax = 250 * time.Millisecond
+
+// sortBySlot brings together what is for one slot, in its order, and what is for later behind the
+// rest.
 func sortBySlot(commands []command) {
-	slices.SortStableFunc(commands, func(a, b command) int { return cmp.Compare(a.slot, b.slot) })
+	slices.SortStableFunc(commands, func(a, b command) int {
+		return cmp.Compare(a.rank(), b.rank())
+	})
 }
 
-// send sends sorted commands to their slots, several slots at a time.
+func (c *command) rank() int {
+	if c.later {
+		return grid.Slots + int(c.slot)
+	}
+	return int(c.slot)
+}
+
+// send sends sorted commands to their slots: those for later once the others have arrived, or take
+// long.
 func send(ctx context.Context, s *grid.Services, commands []command) {
+	n := slices.IndexFunc(commands, func(c command) bool { return c.later })
+	if n <= 0 {
+		sendAll(ctx, s, commands)
+		return
+	}
+	waiting, goOn := context.WithCancel(ctx)
+	defer s.Clock.AfterFunc(laterMax, goOn).Stop()
+	_ = call.Each(2, func(i int) error {
+		if i == 0 {
+			defer goOn()
+			sendAll(ctx, s, commands[:n])
+		} else {
+			<-waiting.Done()
+			sendAll(ctx, s, commands[n:])
+		}
+		return nil
+	})
+}
+
+// sendAll sends sorted commands, several slots at a time.
+func sendAll(ctx context.Context, s *grid.Services, commands []command) {
 	var slots [][]command
 	for from, i := 0, 1; i <= len(commands); i++ {
 		if i == len(commands) || commands[i].slot != commands[from].slot {

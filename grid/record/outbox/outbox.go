@@ -81,6 +81,14 @@ func (tx *Tx) Send(key []byte, kind grid.Kind, body []byte) error {
 		Columns: []record.Value{record.Int(tx.Now)}, Doc: c.append(nil)})
 }
 
+// SendLater is Send for a command that should arrive behind the others of the transaction. It does
+// not wait long for them, nor at all when the Sweeper sends it.
+func (tx *Tx) SendLater(key []byte, kind grid.Kind, body []byte) error {
+	err := tx.Send(key, kind, body)
+	tx.commands[len(tx.commands)-1].later = true
+	return err
+}
+
 // Push leaves an event, one msgpack array, for all sessions of a user. Several may come in any
 // order. It keeps the body.
 func (tx *Tx) Push(user grid.ID, kind grid.Kind, body []byte) {

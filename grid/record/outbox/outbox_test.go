@@ -148,3 +148,39 @@ func TestManySent(t *testing.T) {
 		}
 	})
 }
+
+// slowSlots note when each command arrives: that of kind 1 takes a while.
+type slowSlots struct {
+	slots
+	takes   time.Duration
+	arrived [3]time.Time
+}
+
+func (s *slowSlots) Repeat(_ context.Context, _ grid.Slot, kind grid.Kind, _ []byte) ([]byte, error) {
+	if kind == 1 {
+		time.Sleep(s.takes)
+	}
+	s.arrived[kind] = time.Now()
+	return nil, nil
+}
+
+// TestSentLater: such a command waits for the others, unless they take long.
+func TestSentLater(t *testing.T) {
+	for takes, want := range map[time.Duration]time.Duration{time.Millisecond: time.Millisecond,
+		3 * time.Second: 250 * time.Millisecond} {
+		synctest.Test(t, func(t *testing.T) {
+			store, err := memory.New(outbox.Table)
+			if err != nil {
+				t.Fatal(err)
+			}
+			to, begin := &slowSlots{takes: takes}, time.Now()
+			s := &grid.Services{Records: store, Calls: to, Clock: clock.Real()}
+			err = outbox.Update(t.Context(), s, func(tx *outbox.Tx) error {
+				return errors.Join(tx.SendLater([]byte("a"), 2, nil), tx.Send([]byte("b"), 1, nil))
+			})
+			if got := to.arrived[2].Sub(begin); err != nil || got != want {
+				t.Errorf("behind one that takes %v it arrives after %v: %v", takes, got, err)
+			}
+		})
+	}
+}
