@@ -71,9 +71,9 @@ type Options struct {
 	ConnectionsMax  int           // default: the limit of open files less listen.FilesReserve
 	FrameBytesMax   int           // of a client's frame with its head; default wire.FrameBytesMax
 	MessageBytesMax int           // of a message in another protocol; default wire.MessageBytesMax
-	OutBytesMax     int           // bytes waiting for a connection, else it is closed; default 1 MiB
+	OutBytesMax     int           // waiting for a connection, else it is closed; default 1 MiB
 	ReadsPerTurn    int           // answered at once in a loop's turn (see turnBytes); default 512
-	Workers         int           // goroutines for slow reads, and for tokens; default: two per core
+	Workers         int           // goroutines for slow reads and tokens; default: two per core
 	HelloTimeout    time.Duration // from accept to welcome; default 10 s
 	PingAfter       time.Duration // silence of a client before it is pinged; default 30 s
 	Grace           time.Duration // how long a session outlives its connection; default 60 s
@@ -120,8 +120,9 @@ func (o *Options) Validate() error {
 		return fmt.Errorf("an agent of %d bytes: want at most %d", len(o.Agent), wire.AgentBytesMax)
 	}
 	for _, n := range []int{
-		o.Loops, o.ConnectionsMax, o.FrameBytesMax, o.MessageBytesMax, o.OutBytesMax, o.ReadsPerTurn,
-		o.UnauthenticatedMax, o.Workers, o.PendingMax, int(o.PingAfter), int(o.Grace),
+		o.Loops, o.ConnectionsMax, o.FrameBytesMax, o.MessageBytesMax, o.OutBytesMax,
+		o.ReadsPerTurn, o.UnauthenticatedMax, o.Workers, o.PendingMax,
+		int(o.PingAfter), int(o.Grace),
 	} {
 		if n < 0 {
 			return fmt.Errorf("a limit of %d: leave it 0 for the default", n)
@@ -188,7 +189,8 @@ func (s *Server) connOptions(p *websocket.Policy) conns.Options {
 	o := &s.options
 	return conns.Options{
 		Loops: o.Loops, ConnectionsMax: s.connections, UnauthenticatedMax: o.UnauthenticatedMax,
-		FrameBytesMax: o.FrameBytesMax, MessageBytesMax: o.MessageBytesMax, OutBytesMax: o.OutBytesMax, ReadsPerTurn: o.ReadsPerTurn,
+		FrameBytesMax: o.FrameBytesMax, MessageBytesMax: o.MessageBytesMax,
+		OutBytesMax: o.OutBytesMax, ReadsPerTurn: o.ReadsPerTurn,
 		HelloTimeout: o.HelloTimeout, PingAfter: o.PingAfter, ReconnectAfter: o.ReconnectAfter,
 		WebSocket: p, Detect: o.Detect, TLS: o.TLS, HTTP: s.http,
 		Enroll: func(c net.Conn, context any) error { return listen.Enroll(s.engine, c, context) },

@@ -23,7 +23,7 @@ func serveLaps(t *testing.T, change func(*Options)) *serving {
 }
 
 // The laps in which a client is silent, until package conns does something.
-const lapsUntilPing, lapsUntilEnd = 3, 5
+const lapsUntilPing, lapsUntilEnd = 7, 13
 
 // laps lets the loop walk through its table so many times.
 func (s *serving) laps(n int) {

@@ -230,13 +230,32 @@ func TestChatOverTheRealtimeSocket(t *testing.T) {
 		`"channel_message_ack"`, id, `"code":1`)
 	ann.hears(`{"cid":"r","channel_message_remove":{"channel_id":"2...lobby","message_id":"`+id+`"}}`,
 		`"channel_message_ack"`, id, `"code":2`)
-	ann.hears(`{"cid":"x","channel_message_remove":{"channel_id":"2...lobby","message_id":"`+grid.ID{1}.String()+`"}}`,
-		`{"cid":"x","error":{"code":3,"message":"Could not find message to remove in channel history"}}`)
+	for id, says := range map[string]string{"abc": "Invalid message identifier",
+		id: "Could not find message to remove", grid.ID{1}.String(): "Could not find message to remove"} {
+		ann.hears(`{"cid":"x","channel_message_remove":{"channel_id":"2...lobby","message_id":"`+id+`"}}`,
+			`{"cid":"x","error":{"code":3,"message":"`+says)
+	}
 	h, err := room.History(t.Context(), 0, 10, false)
 	if err != nil || len(h.Messages) != 2 || !h.Messages[1].Removed {
 		t.Errorf("the room has %+v, %v", h.Messages, err)
 	}
 	ann.hears(`{"cid":"l","channel_leave":{"channel_id":"2...lobby"}}`, `{"cid":"l"}`)
+}
+
+// TestJoinsComeFirst: others hear that a player has joined a match before they get what he sends at once.
+func TestJoinsComeFirst(t *testing.T) {
+	addr, _ := program.Start(t, t.TempDir())
+	const create = `{"cid":"1","match_create":{"name":"duel"}}`
+	ann, bob := openSocket(t, addr, "token="+login(t, addr, "custom-ann")),
+		openSocket(t, addr, "token="+login(t, addr, "custom-bob"))
+	ann.hears(create, `"match_presence_event"`)
+	bob.send(create)
+	id := regexp.MustCompile(`"match_id":"[^"]*"`).FindString(bob.until(`"cid":"1"`))
+	bob.send(`{"match_data_send":{` + id + `,"op_code":1}}`)
+	if first := ann.until(`"custom-bob"`); !strings.Contains(first, `"joins"`) {
+		t.Errorf("the first that she hears of him is %s", first)
+	}
+	ann.until(`"match_data"`)
 }
 
 // TestPersistence: everybody sees of a player in a room whether what they say there is kept.
@@ -278,17 +297,26 @@ func TestStatusOverTheRealtimeSocket(t *testing.T) {
 	for _, s := range []*socket{ann, bob, cat} {
 		s.until(`"joins":[{"user_id":"`+bobs, `"status":"back"}],"leaves":[{`, `"status":"in the forest"}]}}`)
 	}
-	many := make([]string, 100) // more than a client may have unanswered requests
-	for i := range many {
-		many[i] = `"` + grid.UserID(wire.ProviderCustom, fmt.Sprint("custom-", i)).String() + `"`
-	}
 	for _, what := range []string{"follow", "unfollow"} {
-		cat.hears(`{"cid":"many","status_`+what+`":{"user_ids":[`+strings.Join(many, ",")+`]}}`, `{"cid":"many"`)
+		for round := range 3 { // more than a session has streams,
+			many := make([]string, 100) // and each time more than a client may have unanswered requests
+			for i := range many {
+				many[i] = `"` + grid.UserID(wire.ProviderCustom, fmt.Sprint("custom-", round, "-", i)).String() + `"`
+			}
+			cat.send(`{"cid":"many","status_` + what + `":{"user_ids":[` + strings.Join(many, ",") + `]}}`)
+			if got := cat.until(`{"cid":"many"`); strings.Contains(got, "error") {
+				t.Errorf("to %s 100 more: %s", what, got)
+			}
+		}
 	}
+	robert, err := client.Dial(t.Context(), addr, client.Options{Credential: client.Custom("custom-bob")})
+	program.Must(t, err)
+	defer robert.Close()
+	program.Must(t, robert.Rename(t.Context(), robert.User(), "robert"))
 	cat.hears(`{"cid":"2","status_unfollow":{"user_ids":["`+bobs+`"]}}`, `{"cid":"2"}`)
 	bob.hears(`{"cid":"3","status_update":{}}`, `{"cid":"3"}`)
 	for _, s := range []*socket{ann, bob} {
-		s.until(`"status_presence_event":{"leaves":[{"user_id":"`+bobs, `"status":"back"}]}}`)
+		s.until(`"status_presence_event":{"leaves":[{"user_id":"`+bobs, `"custom-bob","status":"back"}]}}`)
 	}
 	cat.send(`{"cid":"3","ping":{}}`)
 	cat.wants(`{"cid":"3","pong":{}}`)

@@ -147,8 +147,28 @@ func (e entry) mayEnter(t *grid.Turn, key []byte, hidden bool, most int) error {
 	if hidden && t.FeatureLevel < 2 {
 		return errNotHidden
 	}
-	if n := e.streams.count(); n >= most && e.streams.find(key) < 0 {
+	if e.streams.find(key) >= 0 {
+		return nil
+	}
+	n := e.streams.count()
+	// A welcome names all streams of a session that is resumed, and clients take StreamsMax. Where
+	// there is none, a player may follow all of a long list of friends.
+	if t.FeatureLevel >= 2 && e.secret == (Secret{}) {
+		followed := e.streams.followed(e.user)
+		if n -= followed; isFollowed(key, e.user) {
+			return checkFollowed(followed)
+		}
+	}
+	if n >= most {
 		return grid.StreamsPerSessionBound.Exceeded(fault.ResourceExhausted, n, most)
+	}
+	return nil
+}
+
+func checkFollowed(users int) error {
+	if users >= FollowedMax {
+		return fault.New(fault.ResourceExhausted,
+			"the session follows %d users, the most it may: unfollow some", users)
 	}
 	return nil
 }

@@ -7,6 +7,7 @@ import (
 
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/fault"
+	"github.com/thronggrid/throng/grid/gridtest"
 	"github.com/thronggrid/throng/grid/presence"
 )
 
@@ -34,6 +35,33 @@ func TestStreamsBound(t *testing.T) {
 	_, err = ask(w, c, KindTrack, &TrackRequest{room("beyond"), "", false}, DecodeTrackReply)
 	if fault.CodeOf(err) != fault.ResourceExhausted || !strings.Contains(err.Error(), "128") {
 		t.Errorf("one stream more than there may be at all: %v", err)
+	}
+}
+
+// TestFollowedBound: a session that cannot be resumed follows many users besides its streams, is
+// restored with them, and ends in one tick.
+func TestFollowedBound(t *testing.T) {
+	for secret, want := range map[Secret]int{{}: FollowedMax, {1}: StreamsMax} {
+		w := newWorld()
+		out, err := w.do(KindOpen, bodyOf(&OpenRequest{User: alice, Origin: gateway, Conn: 1, Secret: secret}))
+		c, n := caller(alice, gridtest.Whole(out, DecodeOpenReply).Session, gateway, 1), -1
+		for ; err == nil; n++ {
+			other := grid.ID{0xff, byte(n >> 8), byte(n)}
+			_, err = ask(w, c, KindTrack, &TrackRequest{string(grid.StatusKey(nil, other)), "", true}, DecodeTrackReply)
+		}
+		if n != want || fault.CodeOf(err) != fault.ResourceExhausted {
+			t.Errorf("%d users are followed, want %d: %v", n, want, err)
+		}
+		_, err = ask(w, c, KindTrack, &TrackRequest{room("a"), "", false}, DecodeTrackReply)
+		if (err == nil) != (want == FollowedMax) {
+			t.Errorf("a room besides %d users: %v", want, err)
+		}
+		w.Sessions = gridtest.Recode(t, Decode, w.Sessions)
+		w.detachOne(w.turn(), &DetachRequest{User: alice, Origin: gateway, Conn: 1, Grace: 1}, nil)
+		w.stamp++
+		if w.Tick(w.turn()); w.rows.Len() != 0 {
+			t.Errorf("a session that follows %d users outlives its grace", want)
+		}
 	}
 }
 

@@ -6,6 +6,7 @@ const (
 	SessionsOfServersMax = 4096    // and of the one user whom all servers are
 	SessionsPerSlotMax   = 1 << 18 // sessions of all users who share a slot
 	StreamsMax           = 128     // streams that one session is on
+	FollowedMax          = 1000    // users that one follows besides, if it cannot be resumed
 	SpentPerUserMax      = 256     // used refresh tokens of one user that have not expired,
 	SpentPerSlotMax      = 1 << 18 // and of all users who share a slot
 	ListMax              = 100     // sessions in one ListReply

@@ -229,7 +229,7 @@ func (s *Sessions) Sweep(t *grid.Turn, grace int64) {
 
 // Tick ends sessions whose grace is over at the turn's logical time, in order of their
 // deadlines, and drops used tokens that have expired. It does TickMax things at the most,
-// a stream that a session is on being one, and some if any is due.
+// a stream that a session is on being one; but a session with more is ended alone.
 func (s *Sessions) Tick(t *grid.Turn) {
 	budget := TickMax
 	for {
@@ -239,10 +239,10 @@ func (s *Sessions) Tick(t *grid.Turn) {
 		}
 		e, _ := s.find(&d.user, d.id)
 		cost := 1 + e.streams.count()
-		if cost > budget {
+		if cost > budget && budget < TickMax {
 			return
 		}
-		budget -= cost
+		budget = max(0, budget-cost)
 		s.end(t, e, Ended)
 	}
 	s.spent.expire(t.Stamp, budget)

@@ -106,7 +106,7 @@ func TestDecodeRefuses(t *testing.T) {
 		"stream of no bytes":  {stored(1, 0, sessionRow(1, 1, 0, "\x00")), "without a kind"},
 		"stream of no kind":   {stored(1, 0, sessionRow(1, 1, 0, "\x02\x07a")), "kind of stream"},
 		"stream twice":        {stored(1, 0, sessionRow(1, 1, 0, a+a)), "twice"},
-		"too many streams":    {stored(1, 0, sessionRow(1, 1, 0, many(129))), "more than 128"},
+		"too many streams":    {stored(1, 0, sessionRow(1, 1, 0, many(1129))), "more than 1128"},
 		"tokens not in order": {stored(0, 2, tokenRow(1, 5, 1), tokenRow(1, 4, 2)), "does not follow"},
 		"token of no session": {stored(0, 1, append(tokenRow(1, 5, 1)[:40], make([]byte, 8)...)), "zeros"},
 		"token twice":         {stored(0, 2, tokenRow(1, 5, 1), tokenRow(1, 5, 1)), "does not follow"},

@@ -29,6 +29,21 @@ func (s streams) count() int {
 	return n
 }
 
+// followed returns how many are the statuses of other users than one.
+func (s streams) followed(by grid.ID) (n int) {
+	for s != "" {
+		var key []byte
+		if key, s = s.first(); isFollowed(key, by) {
+			n++
+		}
+	}
+	return n
+}
+
+func isFollowed(key []byte, by grid.ID) bool {
+	return grid.StreamKind(key[0]) == grid.StreamStatus && !bytes.Equal(key[1:], by[:])
+}
+
 // find returns where a stream stands; -1: nowhere.
 func (s streams) find(key []byte) int {
 	for rest := s; rest != ""; {
@@ -63,8 +78,8 @@ func asStreams(b []byte) streams { return streams(unsafe.String(unsafe.SliceData
 func readStreams(b []byte) (streams, error) {
 	s, n := streams(b), 0
 	for rest := s; rest != ""; n++ {
-		if n == StreamsMax {
-			return "", fmt.Errorf("more than %d streams", StreamsMax)
+		if n == StreamsMax+FollowedMax {
+			return "", fmt.Errorf("more than %d streams", n)
 		}
 		if len(rest) < 1+int(rest[0]) {
 			return "", errors.New("streams that are cut off")

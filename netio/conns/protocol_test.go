@@ -89,7 +89,8 @@ func TestAnotherProtocol(t *testing.T) {
 // TestLongMessage: a message that is too long ends its connection, though it comes in pieces.
 func TestLongMessage(t *testing.T) {
 	l := newWebLoop(t)
-	for size, want := range map[int]websocket.Code{wire.MessageBytesMax: 0, wire.MessageBytesMax + 1: websocket.TooBig} {
+	const most = wire.MessageBytesMax
+	for size, want := range map[int]websocket.Code{most: 0, most + 1: websocket.TooBig} {
 		c := &fakeClient{k: new(Conn)}
 		l.Open(c, c.k, c.k)
 		c.k.speakWebSocket([]byte(upgradeRequest))

@@ -8,15 +8,26 @@ import (
 // A client may be gone though its connection is not: its process is frozen, or it is dead behind
 // a proxy that holds the connection. So a silent client is pinged, and disconnected if that brings
 // no sign of life, which is anything that comes. A timer for each connection would cost more than
-// all else that an idle one has. Instead the loop walks through its table, once in a lap of half
-// of PingAfter, and counts in each row the laps since something came.
+// all else that an idle one has. Instead the loop walks through its table, once in a lap of a
+// sixth of PingAfter, and counts in each row the laps since something came.
 //
 // What a loop could not hear counts for nothing: after a pause of the machine or of the loop,
 // however long, the walk goes on where it was, and what has come meanwhile is read first.
-const (
-	lapsUntilPing = 3 // so a client was silent for 1 to 1½ PingAfter when it is pinged,
-	lapsUntilEnd  = 5 // and for as long as that again when it is ended
-)
+const lapsPerPing = 6
+
+// patience is in which lap of a silence a client is pinged, and in which it is ended. The first lap
+// may be as good as over when the silence begins.
+type patience struct{ ping, end uint8 }
+
+// patience returns that for a client. Games on Nakama's SDKs cannot resume a session, and count on
+// others seeing them leave as soon as there: with the default PingAfter they are pinged after 15 s,
+// and ended 10 s later.
+func (k *Conn) patience() patience {
+	if k.Protocol() != nil {
+		return patience{ping: lapsPerPing/2 + 1, end: lapsPerPing}
+	}
+	return patience{ping: lapsPerPing + 1, end: 2*lapsPerPing + 1}
+}
 
 // walk is how far a loop is through its table.
 type walk struct {
@@ -26,8 +37,7 @@ type walk struct {
 
 // lapTicks returns how many ticks a lap takes.
 func (o *Options) lapTicks() int {
-	const laps = lapsUntilEnd - lapsUntilPing
-	return max(1, int(o.PingAfter/laps*ticksPerHello/o.HelloTimeout))
+	return max(1, int(o.PingAfter/lapsPerPing*ticksPerHello/o.HelloTimeout))
 }
 
 // watch has a dead client detected by pings, if it answers them. Those that were made before
@@ -54,7 +64,7 @@ func (l *Loop) findSilent(passed uint32) {
 		if !r.answers {
 			continue
 		}
-		if r.silent++; r.silent >= lapsUntilPing {
+		if r.silent++; r.silent > lapsPerPing/2 {
 			l.checkSilence(r)
 		}
 	}
@@ -70,12 +80,13 @@ func (l *Loop) findSilent(passed uint32) {
 func (l *Loop) checkSilence(r *row) {
 	k, kernelEnds := r.conn, l.server.options.KernelEndsUnread
 	l.now = k
-	switch {
+	switch waits := k.patience(); {
+	case r.silent < waits.ping:
 	case k.State != Open || kernelEnds && k.Unread() > 0:
 		r.silent = 0
-	case r.silent == lapsUntilPing:
+	case r.silent == waits.ping:
 		k.ping()
-	case r.silent >= lapsUntilEnd:
+	case r.silent >= waits.end:
 		l.Counts.Silent.Add(1)
 		k.Goodbye(wire.Silent)
 	}

@@ -10,11 +10,30 @@ func TestFrozenWithUnreadReplies(t *testing.T) {
 		l.server.options.KernelEndsUnread = kernelEnds
 		c := connect(l)
 		c.Unread = 1000
-		for range 3 * lapsUntilEnd {
+		for range 5 * lapsPerPing {
 			l.findSilent(uint32(l.server.options.lapTicks()))
 		}
 		if ended := c.k.State != Open; ended == kernelEnds {
 			t.Errorf("the kernel ends it is %v, and we have is %v", kernelEnds, ended)
+		}
+	}
+}
+
+// TestSilenceInAnotherProtocol: such a client is pinged after half of PingAfter, and gone before
+// PingAfter is over.
+func TestSilenceInAnotherProtocol(t *testing.T) {
+	l := newWebLoop(t)
+	c := &fakeClient{k: new(Conn)}
+	l.Open(c, c.k, c.k)
+	c.k.speakWebSocket([]byte(upgradeRequest))
+	c.k.Greet(true)
+	c.k.Welcome()
+	for lap := 1; lap <= 6; lap++ {
+		before := len(c.k.ws.control)
+		l.findSilent(uint32(l.server.options.lapTicks()))
+		pinged, ended := len(c.k.ws.control) > before, c.k.State != Open
+		if ended != (lap == 6) || !ended && pinged != (lap == 4) {
+			t.Errorf("in lap %d: pinged %v, ended %v", lap, pinged, ended)
 		}
 	}
 }

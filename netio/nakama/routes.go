@@ -43,6 +43,8 @@ func (s *Server) newRoutes() *http.ServeMux {
 		http.MethodGet: func(*request) (any, error) { return nil, nil }})
 	route(healthPath, anyone, methods{
 		http.MethodGet: func(*request) (any, error) { return empty{}, nil }})
+	route(socketPath, anyone, methods{ // on a kept-alive connection; upgrades go elsewhere
+		http.MethodGet: func(*request) (any, error) { return nil, errNoUpgrade }})
 
 	const authenticate = apiPath + "account/authenticate/"
 	login := func(path string, handle func(*request) (any, error)) {

@@ -18,6 +18,8 @@ const socketPath = "/ws"
 var (
 	errSocketToken = fault.New(fault.Unauthenticated, "Missing or invalid token")
 	errFormat      = fault.New(fault.InvalidArgument, "Invalid format parameter")
+	errNoUpgrade   = fault.New(fault.InvalidArgument,
+		"This is a WebSocket. Does a proxy drop the headers Upgrade and Connection?")
 )
 
 // formats are those of the realtime socket, as a client asks for them.

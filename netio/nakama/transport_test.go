@@ -26,6 +26,8 @@ func TestPaths(t *testing.T) {
 	}{
 		{"GET /healthcheck", "", 200, object{}},
 		{"POST /healthcheck", "", 501, method},
+		{"GET /ws", "", 400, object{"code": 3.0,
+			"message": "This is a WebSocket. Does a proxy drop the headers Upgrade and Connection?"}},
 		{"GET /nope", "", 404, notFound},
 		{"GET /v2/nope", "", 404, notFound},
 		{"GET /v2//leaderboard/best", "", 404, notFound},
@@ -60,12 +62,12 @@ func TestPaths(t *testing.T) {
 }
 
 // TestPrefixes: what is there is below the exported prefixes, so that whoever listens hands it over,
-// and there is something below each of them.
+// and there is something below each of them. The socket is not: event loops answer for it.
 func TestPrefixes(t *testing.T) {
 	w := newWorld(t)
 	used := make(map[string]bool)
 	for _, path := range []string{"/healthcheck", "/v2/account/authenticate/custom", "/v2/account/session/refresh",
-		"/v2/leaderboard/best", "/v2/storage", "/metrics", "/v3/account", "/ws"} {
+		"/v2/leaderboard/best", "/v2/storage", "/metrics", "/v3/account"} {
 		_, route := w.routes.Handler(httptest.NewRequest(http.MethodGet, path, nil))
 		at := slices.IndexFunc(Prefixes(), func(p string) bool { return strings.HasPrefix(path, p) })
 		if (at >= 0) != (route != "/") {

@@ -99,6 +99,7 @@ groups:
       - {limit: grid/session.SessionsOfServersMax, bounds: "sessions of all servers together", hit: RESOURCE_EXHAUSTED}
       - {limit: grid/session.SessionsPerSlotMax, hit: RESOURCE_EXHAUSTED}
       - {limit: grid/session.StreamsMax, hit: RESOURCE_EXHAUSTED}
+      - {limit: grid/session.FollowedMax, bounds: "users that a realtime socket follows, besides its streams", hit: RESOURCE_EXHAUSTED}
       - {limit: netio/wire.StreamsMax, bounds: "streams that a welcome names"}
       - {limit: grid/session.SpentPerUserMax, bounds: "used refresh tokens of one user that have not expired", hit: UNAUTHENTICATED}
       - {limit: grid/session.SpentPerSlotMax, bounds: "used refresh tokens of all users who share a slot", hit: UNAUTHENTICATED}
@@ -236,6 +237,7 @@ groups:
       - {limit: netio/broadcast.StreamBytesMax, bounds: "what may wait to be pushed of one stream", hit: "missed; a signal: RESOURCE_EXHAUSTED"}
       - {limit: netio/broadcast.PendingBytesMax, bounds: "what may wait to be pushed of all streams", hit: "missed; a signal: RESOURCE_EXHAUSTED"}
       - {limit: netio/broadcast.StreamsPendingMax, bounds: "streams of which something may wait to be pushed", hit: "missed; a signal: RESOURCE_EXHAUSTED"}
+      - {limit: netio/broadcast.RepairMessagesMax, bounds: "messages of a room that a gateway reads again for realtime sockets", hit: "missed; these sockets end"}
       - {limit: netio/broadcast.ActiveMax}
       - {limit: netio/broadcast.QueuedPushesMax, hit: missed}
       - {limit: shard/forward.MessageBytesMax, bounds: "a message of several pushes to another node", hit: "several messages are sent"}

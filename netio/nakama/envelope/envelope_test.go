@@ -232,3 +232,31 @@ func TestCamelCase(t *testing.T) {
 		t.Errorf("user ids are not read: %s", got)
 	}
 }
+
+// TestSlowWrite: behind a write that is not answered, others wait rather than get numbers that slots refuse,
+// and go on in order when it is.
+func TestSlowWrite(t *testing.T) {
+	var s Socket
+	leave := `{"party_close":{"party_id":"` + PartyID(grid.ID{1}) + `"}}`
+	answer := func(f wire.Frame) { s.AppendFrame(nil, wire.Frame{Flags: wire.Reply, ID: f.ID, Body: []byte{0x90}}) }
+	slow := ask(t, &s, leave)
+	for range grid.RequestsMax - 1 {
+		answer(ask(t, &s, leave))
+	}
+	for range 3 {
+		if frames, err := s.AppendRequest(nil, []byte(leave)); err != nil || len(s.AppendNext(frames)) > 0 {
+			t.Fatalf("a write beyond the window is sent: %x, %v", frames, err)
+		}
+	}
+	answer(slow)
+	frames := s.AppendNext(nil)
+	for i := range uint64(3) {
+		f, size, err := wire.Next(frames, len(frames))
+		in := pack.NewCursor(f.Body)
+		in.Array()
+		if number, lowest := in.Uint(), in.Uint(); err != nil || number != 65+i || lowest != 65 {
+			t.Fatalf("write %d goes on as number %d with lowest %d: %v", i, number, lowest, err)
+		}
+		frames = frames[size:]
+	}
+}

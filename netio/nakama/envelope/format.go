@@ -59,7 +59,8 @@ func (p Format) read(e *opened) (message, *failure) {
 		if field, found := unknown(e.name, e.body); found {
 			e.body = snakeNames(e.body)
 			if _, found = unknown(e.name, e.body); found {
-				return nil, badInput(fmt.Sprintf("The message %s has no field %.64q.", e.name, field))
+				return nil, badInput(
+					fmt.Sprintf("The message %s has no field %.64q.", e.name, field))
 			}
 		}
 	}

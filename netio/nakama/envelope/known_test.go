@@ -40,7 +40,8 @@ func TestUnknownField(t *testing.T) {
 			want = `has no field \"` + field + `\"`
 		}
 		f.Flags = wire.Reply
-		if got := s.AppendFrame(nil, f); want != "" && !bytes.Contains(got, []byte(want)) || want == "" && bytes.Contains(got, []byte("no field")) {
+		if got := s.AppendFrame(nil, f); want != "" && !bytes.Contains(got, []byte(want)) ||
+			want == "" && bytes.Contains(got, []byte("no field")) {
 			t.Errorf("%s is answered with %s, want %q", text, got, want)
 		}
 	}

@@ -109,7 +109,11 @@ func (p Format) AppendPush(text []byte, f wire.Frame) []byte {
 	case chat.KindMessage, chat.KindChanged:
 		e, err := chat.DecodeMessageEvent(&in)
 		if isNew := f.Kind == chat.KindMessage; err == nil && !(isNew && e.Message.Removed) {
-			return p.append(text, &push{Message: messageOf(e.Key, &e.Message)})
+			m := messageOf(e.Key, &e.Message)
+			if isNew && m.Code == alias.CodeUpdated { // before a repair has read it
+				m.Code = alias.CodeSent
+			}
+			return p.append(text, &push{Message: m})
 		}
 	case notification.KindNotified:
 		if all, err := notification.DecodeEvent(&in); err == nil {

@@ -65,13 +65,15 @@ type change struct {
 	Channel string `json:"channel_id" pb:"1"`
 	ID      string `json:"message_id" pb:"2"`
 
-	key     string
-	seq     uint64
-	changed bool
+	key string
+	seq uint64
 }
 
 // find looks which message is meant.
 func (m *change) find(missing *failure) (f *failure) {
+	if _, err := grid.ParseID(m.ID); err != nil {
+		return errMessageID
+	}
 	if m.key, f = keyOf(m.Channel); f != nil {
 		return f
 	}
@@ -81,21 +83,21 @@ func (m *change) find(missing *failure) (f *failure) {
 	return nil
 }
 
-// answered asks for the message once it is changed: the answer says when it was sent.
-func (m *change) answered(s *Socket, in *pack.Cursor, r *reply) ([]*call, bool, error) {
-	if !m.changed {
-		m.changed = true
-		return []*call{{kind: chat.KindHistory,
-			fields: &chat.HistoryRequest{Key: m.key, From: m.seq, Limit: 1}}}, false, nil
-	}
+// read asks for the message: only the answer says when it was sent.
+func (m *change) read() *call {
+	return &call{kind: chat.KindHistory,
+		fields: &chat.HistoryRequest{Key: m.key, From: m.seq, Limit: 1}}
+}
+
+// acknowledge returns the acknowledgement for the message that read has found; nil: it is gone.
+func (m *change) acknowledge(in *pack.Cursor) (*sent, error) {
 	h, err := chat.DecodeHistoryReply(in)
 	if err != nil || len(h.Messages) == 0 || h.Messages[0].Seq != m.seq {
-		r.Ack = sentIn(m.key, m.seq, 0, s.Username)
-		return nil, true, err
+		return nil, err
 	}
-	r.Ack = messageOf(m.key, &h.Messages[0])
-	r.Ack.Sender, r.Ack.Content = "", ""
-	return nil, true, nil
+	ack := messageOf(m.key, &h.Messages[0])
+	ack.Sender, ack.Content = "", ""
+	return ack, nil
 }
 
 // otherwise returns what a client is told whose message cannot be changed: whose it is, or whether
@@ -108,14 +110,17 @@ func otherwise(f, missing *failure) *failure {
 }
 
 var (
-	errNoUpdate = badInput("Could not find message to update in channel history")
-	errNoRemove = badInput("Could not find message to remove in channel history")
+	errMessageID = badInput("Invalid message identifier")
+	errNoUpdate  = badInput("Could not find message to update in channel history")
+	errNoRemove  = badInput("Could not find message to remove in channel history")
 )
 
 // messageUpdate gives a message of the user's another content.
 type messageUpdate struct {
 	change
 	Content string `json:"content" pb:"3"`
+
+	changed bool
 }
 
 func (m *messageUpdate) begin(*Socket) (*call, *failure) {
@@ -129,17 +134,48 @@ func (m *messageUpdate) begin(*Socket) (*call, *failure) {
 		fields: &chat.UpdateRequest{Key: m.key, Seq: m.seq, Content: m.Content}}, nil
 }
 
+func (m *messageUpdate) answered(
+	s *Socket, in *pack.Cursor, r *reply,
+) (next []*call, done bool, err error) {
+	if !m.changed {
+		m.changed = true
+		return []*call{m.read()}, false, nil
+	}
+	if r.Ack, err = m.acknowledge(in); r.Ack == nil {
+		r.Ack = sentIn(m.key, m.seq, 0, s.Username)
+	}
+	return nil, true, err
+}
+
 func (m *messageUpdate) failed(f *failure) *failure { return otherwise(f, errNoUpdate) }
 
-// messageRemove takes the content of a message of the user's away.
-type messageRemove struct{ change }
+// messageRemove takes the content of a message of the user's away. It reads first: the slot takes a
+// second removal for a repeated one, and SDKs are told that there is no such message.
+type messageRemove struct {
+	change
+	ack *sent
+}
 
 func (m *messageRemove) begin(*Socket) (*call, *failure) {
 	if f := m.find(errNoRemove); f != nil {
 		return nil, f
 	}
-	return &call{kind: chat.KindRemove, writes: true,
-		fields: &chat.RemoveRequest{Key: m.key, Seq: m.seq}}, nil
+	return m.read(), nil
+}
+
+func (m *messageRemove) answered(
+	_ *Socket, in *pack.Cursor, r *reply,
+) (next []*call, done bool, err error) {
+	if m.ack != nil {
+		m.ack.Code, r.Ack = alias.CodeRemoved, m.ack
+		return nil, true, nil
+	}
+	if m.ack, err = m.acknowledge(in); m.ack == nil || m.ack.Code == alias.CodeRemoved {
+		r.Error = errNoRemove
+		return nil, true, err
+	}
+	return []*call{{kind: chat.KindRemove, writes: true,
+		fields: &chat.RemoveRequest{Key: m.key, Seq: m.seq}}}, false, nil
 }
 
 func (m *messageRemove) failed(f *failure) *failure { return otherwise(f, errNoRemove) }

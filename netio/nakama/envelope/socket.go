@@ -17,11 +17,15 @@ const (
 	cidBytesMax = 128
 	// waitingMax is how many requests may be unanswered. Event loops let fewer wait that are large.
 	waitingMax = 1024
+	// heldMax is how many calls may wait behind a write that is slow.
+	heldMax = 256
 )
 
 var (
 	errMalformed = errors.New("received malformed payload")
 	errTooMany   = errors.New("too many messages are unanswered: wait for replies")
+	errHeld      = &failure{Message: "Too many messages wait behind a slow one: send it again.",
+		Context: map[string]string{"retry_ms": "1000"}}
 )
 
 // Socket translates for one connection.
@@ -41,7 +45,14 @@ type Socket struct {
 	written uint64              // the number of the last write
 	waiting map[uint32]*request // those that are not answered; nil: none
 	next    []byte              // frames of what follows from answers
+	held    []heldCall          // in their order
 	said    int64               // the time of the last message that is not kept
+}
+
+// heldCall waits until its write may have a number, or behind one that does.
+type heldCall struct {
+	id uint32
+	*call
 }
 
 // joined is how the session has joined a stream.
@@ -92,6 +103,33 @@ func (s *Socket) AppendOpening(frames []byte) []byte {
 	r := session.TrackRequest{Key: string(grid.StatusKey(nil, s.User)), Hidden: !s.Shown}
 	return s.append(frames, 0, new(request),
 		&call{kind: session.KindTrack, writes: true, again: true, fields: &r})
+}
+
+// appendInTurn appends the frame of a call, or holds it back. The numbers of unanswered writes lie
+// within grid.RequestsMax, which SDKs know nothing of: while one shard has no leader, a client that
+// goes on writing to others gets that far.
+func (s *Socket) appendInTurn(frames []byte, id uint32, c *call) []byte {
+	if len(s.held) > 0 || !s.mayNumber(c) {
+		s.held = append(s.held, heldCall{id, c})
+		return frames
+	}
+	return s.append(frames, id, s.waiting[id], c)
+}
+
+func (s *Socket) mayNumber(c *call) bool {
+	return !c.writes || c.again || s.written+1-s.lowest() < grid.RequestsMax
+}
+
+// release makes the calls that need to be held no longer.
+func (s *Socket) release() {
+	for ; len(s.held) > 0 && s.mayNumber(s.held[0].call); s.held = s.held[1:] {
+		if h := s.held[0]; s.waiting[h.id] != nil {
+			s.next = s.append(s.next, h.id, s.waiting[h.id], h.call)
+		}
+	}
+	if len(s.held) == 0 {
+		s.held = nil
+	}
 }
 
 // append appends the frame of a call.
@@ -162,15 +200,19 @@ func (s *Socket) AppendRequest(frames, text []byte) ([]byte, error) {
 			c, q.refusal = q.message.begin(s)
 		}
 	}
-	if q.refusal != nil {
-		q.message, c = nil, &call{}
+	if q.refusal == nil && len(s.held) >= heldMax {
+		q.refusal = errHeld
 	}
 	if s.waiting == nil {
 		s.waiting = make(map[uint32]*request)
 	}
 	s.last++
 	s.waiting[s.last] = q
-	return s.append(frames, s.last, q, c), nil
+	if q.refusal != nil {
+		q.message = nil
+		return s.append(frames, s.last, q, &call{}), nil
+	}
+	return s.appendInTurn(frames, s.last, c), nil
 }
 
 // AppendFrame implements conns.Translator.
@@ -233,7 +275,7 @@ func (s *Socket) goOn(text []byte, id uint32, q *request, in *pack.Cursor, r *re
 // ask makes the next calls of a message.
 func (s *Socket) ask(id uint32, next []*call) {
 	for _, c := range next {
-		s.next = s.append(s.next, id, s.waiting[id], c)
+		s.next = s.appendInTurn(s.next, id, c)
 	}
 }
 
@@ -246,6 +288,7 @@ func (s *Socket) reply(text []byte, id uint32, r *reply) []byte {
 
 // AppendNext implements conns.Translator.
 func (s *Socket) AppendNext(frames []byte) []byte {
+	s.release()
 	frames = append(frames, s.next...)
 	s.next = nil
 	return frames

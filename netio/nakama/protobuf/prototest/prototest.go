@@ -119,8 +119,8 @@ func (m Messages) new(name string) (*dynamicpb.Message, error) {
 
 // Fields returns the names of the fields of the message that is a field of another.
 func (m Messages) Fields(of, name string) (names []string) {
-	field := m.file.Messages().ByName(protoreflect.Name(of)).Fields().ByName(protoreflect.Name(name))
-	fields := field.Message().Fields()
+	outer := m.file.Messages().ByName(protoreflect.Name(of))
+	fields := outer.Fields().ByName(protoreflect.Name(name)).Message().Fields()
 	for i := range fields.Len() {
 		names = append(names, string(fields.Get(i).Name()))
 	}
