@@ -29,9 +29,11 @@ func (f *FanOut) HandlePushes(e *grid.Effects) {
 			}
 		case p.Kind == presence.KindChange:
 			f.change(p.Slot, key, e.Of(p.Body))
-		case !p.Kind.ForGateways() && f.inOrder(key, p.Kind, e.Of(p.Body)):
-			f.pushChangesOf(key)
-			f.push(p.Slot, key, e.Of(p.Audience), p.Kind, e.Of(p.Body))
+		case !p.Kind.ForGateways():
+			if f.admit(key, p.Kind, e.Of(p.Body)) {
+				f.pushChangesOf(key)
+				f.push(p.Slot, key, e.Of(p.Audience), p.Kind, e.Of(p.Body))
+			}
 		}
 	}
 	f.mu.Unlock()

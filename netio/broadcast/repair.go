@@ -48,11 +48,11 @@ func (f *FanOut) repairAll() {
 	for len(f.mu.broken) > 0 && !f.mu.closed {
 		x := f.mu.broken[0]
 		f.mu.broken[0], f.mu.broken = nil, f.mu.broken[1:]
-		messages, changes := x.messages, x.changes
+		messages, edits := x.messages, x.edits
 		f.mu.Unlock()
 		err := f.repairMessages(x, messages)
 		if err == nil {
-			err = f.repairChanges(x, changes)
+			err = f.repairEdits(x, edits)
 		}
 		f.mu.Lock()
 		if err != nil && x.lacks() && !f.mu.closed {
@@ -100,23 +100,22 @@ func (f *FanOut) repairMessages(x *translated, s sequence) error {
 	return nil
 }
 
-// repairChanges looks for the changes that were missing, from the newest message on, and pushes
-// them. A message shows only its last change. So one that is not found was either overtaken, or
-// made to a message that is too old to be read: only who has read all messages can tell.
-func (f *FanOut) repairChanges(x *translated, s sequence) error {
+// repairEdits looks for the edits that were missing among the newest messages, and pushes them. A
+// message shows only its last edit, so one that is not found counts as overtaken if a later one is.
+func (f *FanOut) repairEdits(x *translated, s sequence) error {
 	var changed []chat.Message
-	r := &chat.HistoryRequest{Key: x.key, Backward: true}
-	for read := 0; uint64(len(changed)) < s.heard-s.pushed; {
+	r, latest := &chat.HistoryRequest{Key: x.key, Backward: true}, s.pushed
+	for read := 0; uint64(len(changed)) < s.heard-s.pushed && read < RepairMessagesMax; {
 		page, err := f.history(r)
 		if err != nil {
 			return err
 		}
-		if read += len(page.Messages); len(page.Messages) == 0 || read > RepairMessagesMax {
-			return fault.New(fault.NotFound, "not all of changes %d to %d are in the newest "+
-				"messages", s.pushed+1, s.heard)
+		if len(page.Messages) == 0 {
+			break
 		}
+		read += len(page.Messages)
 		for _, m := range page.Messages {
-			if s.pushed < m.Revision && m.Revision <= s.heard {
+			if latest = max(latest, m.Revision); s.pushed < m.Revision && m.Revision <= s.heard {
 				changed = append(changed, m)
 			}
 		}
@@ -125,18 +124,21 @@ func (f *FanOut) repairChanges(x *translated, s sequence) error {
 			break
 		}
 	}
+	if latest < s.heard {
+		return fault.New(fault.NotFound, "edit %d is of none of the newest messages", s.heard)
+	}
 	slices.SortFunc(changed, func(a, b chat.Message) int {
 		return cmp.Compare(a.Revision, b.Revision)
 	})
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	for _, m := range changed {
-		if !x.hasPushed(m.Seq) {
-			return nil // the next repair brings the message, and then its change
+		if !x.hearMessage(m.Seq) {
+			return nil // the next repair brings the message, and then its edit
 		}
-		f.pushAgain(x, &x.changes, m.Revision, chat.KindChanged, m)
+		f.pushAgain(x, &x.edits, m.Revision, chat.KindChanged, m)
 	}
-	x.changes.skipTo(s.heard)
+	x.edits.skipTo(s.heard)
 	return nil
 }
 
@@ -148,6 +150,7 @@ func (f *FanOut) pushAgain(x *translated, s *sequence, n uint64, kind grid.Kind,
 	}
 	s.skipTo(n)
 	key, e := []byte(x.key), chat.MessageEvent{Key: x.key, Message: m}
+	f.pushChangesOf(key)
 	for to, body := range e.Pushes {
 		f.push(grid.SlotOf(key), key, to, kind, body)
 	}
@@ -157,7 +160,7 @@ func (f *FanOut) pushAgain(x *translated, s *sequence, n uint64, kind grid.Kind,
 // Under mu.
 func (f *FanOut) giveUp(x *translated) {
 	x.messages.skipTo(x.messages.heard)
-	x.changes.skipTo(x.changes.heard)
+	x.edits.skipTo(x.edits.heard)
 	key := []byte(x.key)
 	f.miss(grid.SlotOf(key), key)
 }

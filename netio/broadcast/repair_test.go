@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"math"
 	"slices"
+	"sync"
 	"testing"
 
 	"pgregory.net/rapid"
@@ -209,6 +210,15 @@ func TestRepairGivesUp(t *testing.T) {
 		}, true},
 		"a changed message is gone": {func(r *lossyRoom) { r.change(1, true); r.first = 2 }, true},
 		"only older ones are gone":  {func(r *lossyRoom) { r.change(2, true); r.first = 2 }, false},
+		"an edit was overtaken":     {func(r *lossyRoom) { r.change(5, false); r.change(5, true); r.first = 2 }, false},
+		"the last socket leaves during a repair": {func(r *lossyRoom) {
+			r.send(bystander)
+			r.change(6, false)
+			r.change(1, false)
+			r.deliver(2)
+			r.reading = sync.OnceFunc(func() { r.fan.uncountTranslated(string(r.key)) })
+			r.repair()
+		}, true},
 		"the last socket has left": {func(r *lossyRoom) {
 			r.send(bystander)
 			r.announce()

@@ -9,24 +9,24 @@ import (
 
 // Clients of other protocols than frames take what they are pushed for all there is: they can
 // neither see that something was lost, nor ask for it. So on streams with such members no name of
-// who comes and goes is summed up, and the messages of a channel, and their changes, are pushed in
-// the order of their numbers. What comes behind a gap is dropped, and read with what is missing:
-// repair.go.
+// who comes and goes is summed up, and the messages of a channel are pushed in the order of their
+// numbers, its edits (updates and removals) in that of their revisions. What comes behind a gap is
+// dropped, for all members here, and read with what is missing: repair.go.
 
 // translated is what is known of a stream with such members.
 type translated struct {
-	key               string
-	members           int // on all loops
-	messages, changes sequence
-	repairing         bool // it waits for a repair, or is being repaired
+	key             string
+	members         int // on all loops
+	messages, edits sequence
+	repairing       bool // it waits for a repair, or is being repaired
 }
 
-// sequence follows the numbers of a channel's messages, or of their changes.
+// sequence follows the numbers of a channel's messages, or the revisions of its edits.
 type sequence struct {
 	known    bool   // where to begin
 	pushed   uint64 // nothing is missing up to here
 	heard    uint64 // the highest number that is known to exist
-	repaired uint64 // the highest that was pushed by a repair: the original may still come
+	repaired uint64 // up to here repairs have pushed or given up: originals may still come
 }
 
 // begin says that all behind a number is wanted, unless there is a beginning.
@@ -61,10 +61,13 @@ func (s *sequence) skipTo(n uint64) {
 
 func (s *sequence) lacks() bool { return s.heard > s.pushed }
 
-func (x *translated) lacks() bool { return x.messages.lacks() || x.changes.lacks() }
+// lacks says whether there is something to repair, and somebody who needs it.
+func (x *translated) lacks() bool {
+	return x.members > 0 && (x.messages.lacks() || x.edits.lacks())
+}
 
-// hasPushed notes that there is a message, and says whether it was pushed, or was never wanted.
-func (x *translated) hasPushed(seq uint64) bool {
+// hearMessage notes that there is a message, and says whether it was pushed, or was never wanted.
+func (x *translated) hearMessage(seq uint64) bool {
 	if !x.messages.known {
 		return true
 	}
@@ -94,9 +97,8 @@ func (f *FanOut) countTranslated(k *Member, key string) (counts bool) {
 func (f *FanOut) uncountTranslated(key string) {
 	f.mu.Lock()
 	x := f.mu.translated[key]
-	x.members--
-	abandoned := x.members == 0 && x.lacks()
-	if x.members == 0 {
+	abandoned := x.members == 1 && x.lacks()
+	if x.members--; x.members == 0 {
 		delete(f.mu.translated, key)
 	}
 	if abandoned {
@@ -121,13 +123,13 @@ func (l *Loop) HeardEntered(body []byte) {
 	defer f.mu.Unlock()
 	if x := f.mu.translated[string(e.Key)]; x != nil {
 		x.messages.begin(e.Last)
-		x.changes.begin(e.Change)
+		x.edits.begin(e.Change)
 	}
 }
 
-// inOrder says whether a push to a stream may go out now, and begins a repair if it shows that
+// admit says whether a push to a stream may go out now, and begins a repair if it shows that
 // something is missing. Under mu.
-func (f *FanOut) inOrder(key []byte, kind grid.Kind, body []byte) bool {
+func (f *FanOut) admit(key []byte, kind grid.Kind, body []byte) bool {
 	x := f.mu.translated[string(key)]
 	if x == nil {
 		return true
@@ -139,15 +141,15 @@ func (f *FanOut) inOrder(key []byte, kind grid.Kind, body []byte) bool {
 		now = x.messages.admit(seq)
 	case chat.KindChanged:
 		seq, change := chat.NumbersOf(body)
-		x.changes.begin(change - 1)
-		x.changes.hear(change)
-		now = x.hasPushed(seq) && x.changes.admit(change)
+		x.edits.begin(change - 1)
+		x.edits.hear(change)
+		now = x.hearMessage(seq) && x.edits.admit(change)
 	case chat.KindAt:
 		in := pack.NewCursor(body)
 		if at, err := chat.DecodeAtEvent(&in); err == nil {
 			x.messages.hear(at.Last)
 			if at.Change > 0 { // else it may be an earlier release that does not say
-				x.changes.hear(at.Change)
+				x.edits.hear(at.Change)
 			}
 		}
 	}
