@@ -55,7 +55,7 @@ func TestMayJoin(t *testing.T) {
 	}
 }
 
-// TestMayJoinAParty: of two with a block between them only one may ask, for the leader could accept both.
+// TestMayJoinAParty: of two with a block between them who have both asked, only the first gets in.
 func TestMayJoinAParty(t *testing.T) {
 	shards := slottest.New()
 	p := newPlayersOn(t, shards, "ann", "bob", "cat")
@@ -64,12 +64,23 @@ func TestMayJoinAParty(t *testing.T) {
 	_, blocks := call.Do(t.Context(), p.calls, bob, friend.Block, &friend.ChangeRequest{Users: []grid.ID{cat.User}})
 	_, creates := call.Do(t.Context(), p.calls, ann, party.Create,
 		&party.SettingsRequest{Party: team.Party, Settings: party.Settings{Size: 3}})
-	_, asks := call.Do(t.Context(), p.calls, bob, party.Join, team)
-	if err := errors.Join(blocks, creates, asks); err != nil {
+	_, one := call.Do(t.Context(), p.calls, bob, party.Join, team)
+	_, other := call.Do(t.Context(), p.calls, cat, party.Join, team)
+	accept := func(c grid.Caller) error {
+		_, err := call.Do(t.Context(), p.calls, ann, party.Accept,
+			&party.MemberRequest{Party: team.Party, Session: c.Session})
+		return err
+	}
+	if err := errors.Join(blocks, creates, one, other, accept(bob)); err != nil {
 		t.Fatal(err)
 	}
+	refusal := accept(cat)
+	if now, err := call.Do(t.Context(), p.calls, ann, party.Get, team); refusal == nil || err != nil ||
+		len(now.Members) != 2 || len(now.Requests) != 0 {
+		t.Errorf("accepting who was blocked: %v; the party is %+v, %v", refusal, now, err)
+	}
 	if _, err := call.Do(t.Context(), p.calls, cat, party.Join, team); err != friend.ErrApart {
-		t.Errorf("who was blocked asks, too: %v", err)
+		t.Errorf("who was blocked asks again: %v", err)
 	}
 }
 

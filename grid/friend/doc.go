@@ -7,7 +7,7 @@
 //	List       whom a player has, by State and then by age
 //	OfFriends  the friends of friends
 //	Count      how many players have
-//	Unblocked  the same question about several, in a record transaction
+//	Unblocked  those of some players who have no block with one, in a record transaction
 //	MayMeet    refuses a player who is to come together with one, where a block is between them
 //
 // It also lets players onto the streams on which two talk (grid.StreamDirect), and a block takes

@@ -55,7 +55,7 @@ func (x *change) key() []byte { return grid.AppendKey(nil, grid.StreamGroup, x.I
 
 // takeOff takes a user off the group's stream, who is to hear the note that says why.
 func (x *change) takeOff(user grid.ID) error {
-	return x.SendLater(user[:], session.KindLeave, session.LeaveCommand(user, 0, string(x.key())))
+	return x.SendLast(user[:], session.KindLeave, session.LeaveCommand(user, 0, string(x.key())))
 }
 
 // tell puts a note into the group's channel.

@@ -53,7 +53,7 @@ func (s *Parties) apply(
 		} else if err == nil {
 			err = s.update(t, &r, to)
 		}
-	case KindAccept, KindRemove, KindPromote:
+	case KindLetIn, KindRemove, KindPromote:
 		var whom grid.SessionID
 		if err = r.decode(in, n, 1); err == nil {
 			whom, err = grid.ReadSession(in)
@@ -173,11 +173,11 @@ func (s *Parties) decide(
 		next.requests = without(p.requests, asks)
 	}
 	switch {
-	case kind == KindAccept && (len(p.members) >= p.Size || len(p.leaving) >= LeavingMax):
+	case kind == KindLetIn && (len(p.members) >= p.Size || len(p.leaving) >= LeavingMax):
 		return errFull
-	case kind == KindAccept && asks < 0:
+	case kind == KindLetIn && asks < 0:
 		return errNoRequest
-	case kind == KindAccept:
+	case kind == KindLetIn:
 		s.admit(t, r, &next, p.requests[asks])
 	case kind == KindRemove && asks >= 0:
 		s.put(t, r.key, &next)

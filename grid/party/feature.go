@@ -19,7 +19,7 @@ var Feature = grid.Feature{
 			Create.PreparedBy(prepareSettings),
 			Join.ServedBy(readRequest, door{s}.join, appendJoinReply),
 			Leave.PreparedBy(prepare),
-			Accept.PreparedBy(prepareMember),
+			Accept.ServedBy(readMemberRequest, door{s}.accept, appendNothing),
 			Remove.PreparedBy(prepareMember),
 			Promote.PreparedBy(prepareMember),
 			Update.PreparedBy(prepareSettings),
@@ -28,9 +28,10 @@ var Feature = grid.Feature{
 			List.ServedBy(directory.ReadSearch, door{s}.list, directory.AppendPage),
 		}
 	},
-	Internal: []grid.Op{{Kind: KindTake, Name: "party.take", Write: true, Idempotent: true}},
-	State:    grid.StateOf(New, DecodeState),
-	Things:   [2]string{"parties", "party_members"},
+	Internal: []grid.Op{{Kind: KindTake, Name: "party.take", Write: true, Idempotent: true},
+		{Kind: KindLetIn, Name: "party.let_in", Write: true}},
+	State:  grid.StateOf(New, DecodeState),
+	Things: [2]string{"parties", "party_members"},
 	Subject: grid.Subject{Name: "party", Key: (*pack.Cursor).Bytes, Text: func(key string) string {
 		id, _ := idOf([]byte(key))
 		return id.String()

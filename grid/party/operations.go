@@ -15,7 +15,7 @@ var (
 		Op: grid.Op{Kind: KindLeave, Name: "party.leave", Write: true, Idempotent: true,
 			Frees: true}, Decode: decodeNothing}
 	Accept = grid.Operation[*MemberRequest, struct{}]{
-		Op: grid.Op{Kind: KindAccept, Name: "party.accept", Write: true}, Decode: decodeNothing}
+		Op: grid.Op{Kind: KindAccept, Name: "party.accept", Changes: true}, Decode: decodeNothing}
 	Remove = grid.Operation[*MemberRequest, struct{}]{
 		Op:     grid.Op{Kind: KindRemove, Name: "party.remove", Write: true, Frees: true},
 		Decode: decodeNothing}

@@ -1,6 +1,7 @@
 package party
 
 import (
+	"cmp"
 	"context"
 	"slices"
 
@@ -15,22 +16,14 @@ import (
 // door lets players into parties.
 type door struct{ grid.Services }
 
-// join takes a player into a party, or asks its leader, but across a block: with a member, or with
-// somebody who has asked before, for the leader may accept both. Doing it again does no harm.
+// join takes a player into a party, or asks its leader, unless there is a block between him and a
+// member. Doing it again does no harm.
 func (d door) join(ctx context.Context, c *grid.Caller, r *Request) (reply JoinReply, err error) {
-	if err := c.CheckSession(); err != nil {
-		return reply, err
+	p, err := d.get(ctx, c, r.Party)
+	if err == nil {
+		err = d.mayMeet(ctx, c.User, &p)
 	}
-	studio := grid.Caller{User: c.User, Server: true, Script: true, Address: c.Address}
-	p, err := call.Do(ctx, d.Calls, studio, Get, r)
 	if err != nil {
-		return reply, err
-	}
-	var there []grid.ID
-	for _, m := range slices.Concat(p.Members, p.Requests) {
-		there = append(there, m.User)
-	}
-	if err := friend.MayMeet(ctx, &d.Services, c.User, there...); err != nil {
 		return reply, err
 	}
 	key, body := appendCommand(c, r.Party, 0, nil)
@@ -40,6 +33,39 @@ func (d door) join(ctx context.Context, c *grid.Caller, r *Request) (reply JoinR
 	}
 	in := pack.NewCursor(out)
 	return decodeJoinReply(&in)
+}
+
+// accept lets in who has asked. Members may have come since, and blocks: then he is declined, and
+// the leader is not told why.
+func (d door) accept(ctx context.Context, c *grid.Caller, r *MemberRequest) (_ struct{}, _ error) {
+	p, err := d.get(ctx, c, r.Party)
+	asks := slices.IndexFunc(p.Requests, func(m Member) bool { return m.Session == r.Session })
+	if asks >= 0 {
+		err = d.mayMeet(ctx, p.Requests[asks].User, &p)
+	}
+	kind, refusal := KindLetIn, error(nil)
+	if err == friend.ErrApart {
+		kind, refusal = KindRemove, errNoRequest
+	} else if err != nil {
+		return struct{}{}, err
+	}
+	key, body := appendMemberCommand(c, r, nil)
+	_, err = d.Calls.Command(ctx, grid.SlotOf(key), kind, body)
+	return struct{}{}, cmp.Or(err, refusal)
+}
+
+// get returns a party with its requests, whoever the caller is.
+func (d door) get(ctx context.Context, c *grid.Caller, id grid.ID) (Party, error) {
+	studio := grid.Caller{User: c.User, Server: true, Address: c.Address}
+	return call.Do(ctx, d.Calls, studio, Get, &Request{id})
+}
+
+func (d door) mayMeet(ctx context.Context, who grid.ID, p *Party) error {
+	there := make([]grid.ID, len(p.Members))
+	for i, m := range p.Members {
+		there[i] = m.User
+	}
+	return friend.MayMeet(ctx, &d.Services, who, there...)
 }
 
 // list returns parties for who looks for one.
@@ -86,20 +112,31 @@ func prepare(c *grid.Caller, in *pack.Cursor, n int, out []byte) (key, body []by
 func prepareMember(
 	c *grid.Caller, in *pack.Cursor, n int, out []byte,
 ) (key, body []byte, err error) {
-	party, err := readParty(in, n, 2)
-	if err != nil {
-		return nil, out, err
-	}
-	whom, err := grid.ReadSession(in)
+	r, err := readMemberRequest(in, n)
 	if err == nil {
 		err = c.CheckSession()
 	}
 	if err != nil {
 		return nil, out, err
 	}
-	key, body = appendCommand(c, party, 1, out)
-	return key, grid.AppendSession(body, whom), nil
+	key, body = appendMemberCommand(c, r, out)
+	return key, body, nil
 }
+
+func readMemberRequest(in *pack.Cursor, n int) (r *MemberRequest, err error) {
+	r = new(MemberRequest)
+	if r.Party, err = readParty(in, n, 2); err == nil {
+		r.Session, err = grid.ReadSession(in)
+	}
+	return r, err
+}
+
+func appendMemberCommand(c *grid.Caller, r *MemberRequest, b []byte) (key, body []byte) {
+	key, body = appendCommand(c, r.Party, 1, b)
+	return key, grid.AppendSession(body, r.Session)
+}
+
+func appendNothing(out []byte, _ struct{}) []byte { return pack.AppendArray(out, 0) }
 
 // prepareSettings turns a SettingsRequest into a body.
 func prepareSettings(

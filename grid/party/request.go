@@ -20,6 +20,8 @@ const (
 
 	// KindTake is the command that a join becomes.
 	KindTake grid.Kind = 0x0D81
+	// KindLetIn is the one that it becomes to accept somebody.
+	KindLetIn grid.Kind = 0x0D82
 )
 
 // SettingsRequest makes a party, or gives one other settings: [party, open, hidden, size, label].

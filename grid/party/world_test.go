@@ -172,6 +172,13 @@ func (w *world) do(by *grid.Caller, kind grid.Kind, r grid.Request) (reply []byt
 		}
 		kind = KindTake
 		_, body = appendCommand(by, q.Party, 0, nil)
+	} else if kind == KindAccept {
+		q, err := readMemberRequest(&in, n)
+		if err != nil {
+			return nil, err
+		}
+		kind = KindLetIn
+		_, body = appendMemberCommand(by, q, nil)
 	} else {
 		for _, op := range Feature.Ops(grid.Services{}) {
 			if op.Kind == kind {

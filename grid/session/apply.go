@@ -153,7 +153,7 @@ func (e entry) mayEnter(t *grid.Turn, key []byte, hidden bool, most int) error {
 	n := e.streams.count()
 	// A welcome names all streams of a session that is resumed, and clients take StreamsMax. Where
 	// there is none, a player may follow all of a long list of friends.
-	if t.FeatureLevel >= 2 && e.secret == (Secret{}) {
+	if t.FeatureLevel >= 2 && !e.resumable() {
 		followed := e.streams.followed(e.user)
 		if n -= followed; isFollowed(key, e.user) {
 			return checkFollowed(followed)

@@ -43,6 +43,9 @@ type row struct {
 	removals uint32
 }
 
+// resumable says whether a client has a secret to come back with.
+func (r *row) resumable() bool { return r.secret != Secret{} }
+
 // deadline is when the grace of a detached session ends.
 type deadline struct {
 	at   int64

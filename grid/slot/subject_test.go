@@ -25,7 +25,6 @@ func partySubjects() map[grid.Kind]subjectOf {
 	for kind, r := range map[grid.Kind]grid.Request{
 		party.KindCreate: &party.SettingsRequest{Party: id}, party.KindUpdate: &party.SettingsRequest{Party: id},
 		party.KindLeave: &party.Request{Party: id}, party.KindClose: &party.Request{Party: id},
-		party.KindAccept:  &party.MemberRequest{Party: id, Session: 9},
 		party.KindRemove:  &party.MemberRequest{Party: id, Session: 9},
 		party.KindPromote: &party.MemberRequest{Party: id, Session: 9},
 	} {

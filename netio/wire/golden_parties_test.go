@@ -26,7 +26,7 @@ func partyVectors(w *world) goldens {
 	w.ask(all, "party_get", "how the party is, with who asks to join, for the leader", &w.alice,
 		readOf(party.KindGet, grid.Leader, 52, one), names("stream"), whole)
 	w.ask(all, "party_accept", "the leader lets him in", &w.alice,
-		writeOf(party.KindAccept, 53, 2, 2, bob), about, nil)
+		readOf(party.KindAccept, grid.Leader, 53, bob), about[2:], nil)
 	w.ask(all, "party_promote", "the leader makes another one the leader", &w.alice,
 		writeOf(party.KindPromote, 54, 3, 3, bob), about, nil)
 	w.push(all, "party_led", "who leads the party now", party.KindLed, member)

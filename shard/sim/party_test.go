@@ -44,7 +44,9 @@ func (p *player) gather() {
 	case 2:
 		p.send(party.KindUpdate, &party.SettingsRequest{Party: id, Settings: settings})
 	case 3, 4, 5, 6:
-		if kind := party.KindAccept + grid.Kind(dice-3); whom != 0 && kind <= party.KindPromote {
+		if kind := party.KindAccept + grid.Kind(dice-3); whom != 0 && kind == party.KindAccept {
+			_, _ = p.serve(kind, about)
+		} else if whom != 0 && kind <= party.KindPromote {
 			p.send(kind, about)
 		}
 	case 7:

@@ -81,9 +81,9 @@ func (tx *Tx) Send(key []byte, kind grid.Kind, body []byte) error {
 		Columns: []record.Value{record.Int(tx.Now)}, Doc: c.append(nil)})
 }
 
-// SendLater is Send for a command that should arrive behind the others of the transaction. It does
+// SendLast is Send for a command that should arrive behind the others of the transaction. It does
 // not wait long for them, nor at all when the Sweeper sends it.
-func (tx *Tx) SendLater(key []byte, kind grid.Kind, body []byte) error {
+func (tx *Tx) SendLast(key []byte, kind grid.Kind, body []byte) error {
 	err := tx.Send(key, kind, body)
 	tx.commands[len(tx.commands)-1].later = true
 	return err

@@ -164,8 +164,8 @@ func (s *slowSlots) Repeat(_ context.Context, _ grid.Slot, kind grid.Kind, _ []b
 	return nil, nil
 }
 
-// TestSentLater: such a command waits for the others, unless they take long.
-func TestSentLater(t *testing.T) {
+// TestSentLast: such a command waits for the others, unless they take long.
+func TestSentLast(t *testing.T) {
 	for takes, want := range map[time.Duration]time.Duration{time.Millisecond: time.Millisecond,
 		3 * time.Second: 250 * time.Millisecond} {
 		synctest.Test(t, func(t *testing.T) {
@@ -176,7 +176,7 @@ func TestSentLater(t *testing.T) {
 			to, begin := &slowSlots{takes: takes}, time.Now()
 			s := &grid.Services{Records: store, Calls: to, Clock: clock.Real()}
 			err = outbox.Update(t.Context(), s, func(tx *outbox.Tx) error {
-				return errors.Join(tx.SendLater([]byte("a"), 2, nil), tx.Send([]byte("b"), 1, nil))
+				return errors.Join(tx.SendLast([]byte("a"), 2, nil), tx.Send([]byte("b"), 1, nil))
 			})
 			if got := to.arrived[2].Sub(begin); err != nil || got != want {
 				t.Errorf("behind one that takes %v it arrives after %v: %v", takes, got, err)

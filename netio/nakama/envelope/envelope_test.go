@@ -248,6 +248,7 @@ func TestSlowWrite(t *testing.T) {
 			t.Fatalf("a write beyond the window is sent: %x, %v", frames, err)
 		}
 	}
+	answer(ask(t, &s, `{"ping":{}}`))
 	answer(slow)
 	frames := s.AppendNext(nil)
 	for i := range uint64(3) {

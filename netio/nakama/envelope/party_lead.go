@@ -26,7 +26,7 @@ func (m *partyDecision) begin(*Socket) (*call, *failure) {
 		return nil, errPresence
 	}
 	id, f := partyOf(m.ID)
-	return &call{kind: m.op.Kind, writes: true,
+	return &call{kind: m.op.Kind, writes: m.op.Write,
 		fields: &party.MemberRequest{Party: id, Session: whom}}, f
 }
 

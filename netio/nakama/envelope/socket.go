@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/match"
 	"github.com/thronggrid/throng/grid/pack"
 	"github.com/thronggrid/throng/grid/party"
 	"github.com/thronggrid/throng/grid/presence"
@@ -107,14 +108,16 @@ func (s *Socket) AppendOpening(frames []byte) []byte {
 
 // appendInTurn appends the frame of a call, or holds it back. The numbers of unanswered writes lie
 // within grid.RequestsMax, which SDKs know nothing of: while one shard has no leader, a client that
-// goes on writing to others gets that far.
+// goes on writing to others gets that far. Pings and data wait for nothing: SDKs time out.
 func (s *Socket) appendInTurn(frames []byte, id uint32, c *call) []byte {
-	if len(s.held) > 0 || !s.mayNumber(c) {
+	if c.mayWait() && (len(s.held) > 0 || !s.mayNumber(c)) {
 		s.held = append(s.held, heldCall{id, c})
 		return frames
 	}
 	return s.append(frames, id, s.waiting[id], c)
 }
+
+func (c *call) mayWait() bool { return c.kind != wire.KindPing && c.kind != match.KindSend }
 
 func (s *Socket) mayNumber(c *call) bool {
 	return !c.writes || c.again || s.written+1-s.lowest() < grid.RequestsMax
@@ -200,7 +203,7 @@ func (s *Socket) AppendRequest(frames, text []byte) ([]byte, error) {
 			c, q.refusal = q.message.begin(s)
 		}
 	}
-	if q.refusal == nil && len(s.held) >= heldMax {
+	if q.refusal == nil && c.mayWait() && len(s.held) >= heldMax {
 		q.refusal = errHeld
 	}
 	if s.waiting == nil {

@@ -15,8 +15,8 @@ import (
 // Who follows a user is hidden on the user's status stream.
 
 const (
-	// usersMax is how many ids of users one message may have: a session is on no more streams.
-	usersMax = session.StreamsMax
+	// usersMax is how many ids of users one message may have.
+	usersMax = session.FollowedMax
 	// callsAtOnce is how many calls a message makes at a time: other messages need some, too.
 	callsAtOnce = 8
 )
