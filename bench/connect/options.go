@@ -36,8 +36,9 @@ const (
 	// waited for it to come to rest.
 	lookEvery = time.Second
 	restMax   = 2 * time.Minute
-	// stayEvery is the longest that a client is silent whom the server would end for that.
-	stayEvery = 15 * time.Second
+	// stayEvery is how often a client shows that it is there whom the server would end after 25 s.
+	// From one rest to the next it may be silent for twice as long, and while others connect.
+	stayEvery = 7 * time.Second
 )
 
 // Defaults returns what is measured when nothing else is asked for.
