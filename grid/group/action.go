@@ -4,7 +4,6 @@ import (
 	"context"
 
 	"github.com/thronggrid/throng/grid"
-	"github.com/thronggrid/throng/grid/friend"
 	"github.com/thronggrid/throng/grid/notification"
 )
 
@@ -46,9 +45,9 @@ func (s *service) act(ctx context.Context, c *grid.Caller, r *UsersRequest, a ac
 			if a.adds && !known {
 				return errUsers
 			}
-			done, err := x.do(&a, who, by, user, names)
+			done, err := x.do(&a, by, user, names)
 			if err == nil && done && a.adds {
-				err = notification.Add(x.Tx, notification.GroupAdd(who, x.ID, x.Name), user)
+				err = x.notify(notification.GroupAdd(who, x.ID, x.Name), user)
 			}
 			if err != nil {
 				return err
@@ -59,10 +58,8 @@ func (s *service) act(ctx context.Context, c *grid.Caller, r *UsersRequest, a ac
 }
 
 // do does something to one user, if there is anything to do. Nothing happens to the last
-// superadmin, and nobody is drawn into a group by somebody across a block.
-func (x *change) do(
-	a *action, who grid.ID, by State, user grid.ID, called grid.Names,
-) (done bool, err error) {
+// superadmin.
+func (x *change) do(a *action, by State, user grid.ID, called grid.Names) (done bool, err error) {
 	is, err := find(x, x.ID, user)
 	to := a.becomes(by, is.State)
 	if err != nil || to == is.State {
@@ -70,11 +67,6 @@ func (x *change) do(
 	}
 	if is.State == Superadmin {
 		if last, err := isLast(x, x.ID); err != nil || last {
-			return false, err
-		}
-	}
-	if a.adds && is.State != Request {
-		if fine, err := friend.Unblocked(x, who, user); err != nil || len(fine) == 0 {
 			return false, err
 		}
 	}

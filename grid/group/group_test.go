@@ -230,7 +230,7 @@ func TestNotifications(t *testing.T) {
 	}
 }
 
-// TestBlocks: across a block nobody is drawn into a group, or hears that the other wants to join.
+// TestBlocks: across a block nobody is notified of what the other does with groups.
 func TestBlocks(t *testing.T) {
 	w := newWorld(t, 2)
 	ann, bob := w.players[0], w.players[1]
@@ -239,7 +239,7 @@ func TestBlocks(t *testing.T) {
 	must(w, bob, group.Add, &group.UsersRequest{Group: his, Users: []grid.ID{ann.User}})
 	must(w, bob, group.Join, &group.OneRequest{Group: hers})
 	err := w.store.View(t.Context(), func(r record.Reader) error {
-		for table, want := range map[*record.Table]int{notification.Table: 0, group.Members: 3} {
+		for table, want := range map[*record.Table]int{notification.Table: 0, group.Members: 4} {
 			if page, err := r.Scan(table, record.Range{Limit: 10}); err != nil || len(page.Rows) != want {
 				t.Errorf("%s has %d rows, want %d: %v", table.Name, len(page.Rows), want, err)
 			}

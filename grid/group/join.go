@@ -81,15 +81,21 @@ func (s *service) join(ctx context.Context, c *grid.Caller, r *OneRequest) (Done
 			return err
 		}
 		admins, err := x.admins()
-		if err == nil {
-			admins, err = friend.Unblocked(x, user, admins...)
-		}
 		if err != nil {
 			return err
 		}
-		n := notification.GroupRequest(user, x.ID, names.Username)
-		return notification.Add(x.Tx, n, admins...)
+		return x.notify(notification.GroupRequest(user, x.ID, names.Username), admins...)
 	})
+}
+
+// notify tells some users what a player has done, unless there is a block between them: the name of
+// a group is a text of the player's choice.
+func (x *change) notify(n *notification.Notification, users ...grid.ID) error {
+	users, err := friend.Unblocked(x, n.Sender, users...)
+	if err != nil {
+		return err
+	}
+	return notification.Add(x.Tx, n, users...)
 }
 
 // toldMax is how many admins hear of a request to join: the superadmins first, then who is an admin
