@@ -34,6 +34,5 @@ func startScripts(scripts *lua.Runtime, edge *netio.Options, n lua.Node) error {
 	if err == nil {
 		err = edge.Calls.SetHooks(hooks)
 	}
-	edge.Ops = edge.Calls.Ops()
 	return err
 }

@@ -38,7 +38,7 @@ type Client struct {
 	options     Options
 	list        []grid.Op
 	ops         map[grid.Kind]*grid.Op // of list
-	hooks       map[grid.Kind]Hook
+	hooks       atomic.Pointer[map[grid.Kind]Hook]
 	stateLimits atomic.Pointer[grid.Limits]
 	rates       atomic.Pointer[Rates]
 

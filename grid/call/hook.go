@@ -5,7 +5,6 @@ import (
 
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/fault"
-	"github.com/thronggrid/throng/grid/pack"
 	"github.com/thronggrid/throng/grid/telemetry"
 )
 
@@ -19,45 +18,38 @@ type Hook struct {
 	After func(ctx context.Context, c *grid.Caller, fields []byte, n int, reply []byte)
 }
 
-// SetHooks sets the hooks of operations, before any edge has asked for Ops: event loops leave those
-// with a hook to workers.
+// SetHooks replaces the hooks of operations, at any time, from the next request on.
 func (c *Client) SetHooks(hooks map[grid.Kind]Hook) error {
 	for kind := range hooks {
 		if op := c.ops[kind]; op == nil || op.Relay != 0 {
 			return fault.New(fault.Unimplemented, "no hook can be set for kind %#04x", uint16(kind))
 		}
 	}
-	c.hooks = hooks
+	c.hooks.Store(&hooks)
 	return nil
 }
 
-// Ops returns the operations, for the edges that share the client. Nobody changes them. To event
-// loops one with a hook is one that may block.
-func (c *Client) Ops() []grid.Op {
-	if len(c.hooks) == 0 {
-		return c.list
-	}
-	all := make([]grid.Op, len(c.list))
-	for i := range c.list {
-		op := c.list[i]
-		if _, is := c.hooks[op.Kind]; is && op.Serve == nil {
-			op.Changes, op.Write = op.Write, false
-			op.Serve = func(
-				context.Context, *grid.Caller, *pack.Cursor, int, []byte,
-			) ([]byte, error) {
-				return nil, errFault // loops call Client.Serve
-			}
-		}
-		all[i] = op
-	}
-	return all
+// Hooked says whether an operation has a hook: event loops leave it to a worker then.
+func (c *Client) Hooked(kind grid.Kind) bool {
+	_, is := c.hookOf(kind)
+	return is
 }
+
+func (c *Client) hookOf(kind grid.Kind) (h Hook, is bool) {
+	if all := c.hooks.Load(); all != nil {
+		h, is = (*all)[kind]
+	}
+	return h, is
+}
+
+// Ops returns the operations, for the edges that share the client. Nobody changes them.
+func (c *Client) Ops() []grid.Op { return c.list }
 
 // runHooked is run for players, with the hook of the operation, if it has one.
 func (c *Client) runHooked(
 	ctx context.Context, caller *grid.Caller, r *telemetry.Request, q asked,
 ) (reply []byte, err error) {
-	hook, is := c.hooks[r.Kind]
+	hook, is := c.hookOf(r.Kind)
 	if !is || caller.Server || caller.Script {
 		return c.run(ctx, caller, r, q)
 	}

@@ -38,10 +38,8 @@ func TestHooks(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for _, op := range c.Ops() {
-		if (op.Serve != nil && op.Kind == chat.KindSend) || (op.Serve == nil && op.Kind == leaderboard.KindSubmit) {
-			t.Errorf("%s is served otherwise than it should be", op.Name)
-		}
+	if c.Hooked(chat.KindSend) || !c.Hooked(leaderboard.KindSubmit) {
+		t.Error("loops would leave other operations to workers than those with a hook")
 	}
 	_, err = call.Do(ctx, c, studio, leaderboard.Create,
 		&leaderboard.CreateRequest{Board: "a", Operator: leaderboard.Incr})

@@ -20,6 +20,12 @@ func (l *Loop) request(k *Conn, f wire.Frame, waiting int) bool {
 	}
 	l.ConfirmWelcome(&k.Client)
 	op, q := l.server.op(f.Kind), l.NewRequest(&k.Client, &f)
+	if op != nil && l.server.options.Calls.Hooked(f.Kind) && !k.Is(conns.IsServer) {
+		if l.admit(k, q) {
+			l.block(k, op, q, f)
+		}
+		return true
+	}
 	if op != nil && (op.Write || op.Relay != 0) {
 		if l.admit(k, q) {
 			l.change(k, op, q, f)
