@@ -69,6 +69,10 @@ type Op struct {
 	Since uint64
 	// ServerOnly says that players may not send it, but the studio's own server may.
 	ServerOnly bool
+	// OfSession says that it is about the caller's own session: who has no connection cannot ask.
+	OfSession bool
+	// Types are those of the declaration, for edges that have no code for each operation.
+	Types *Types
 
 	Prepare Prepare // called by Accept
 	// Serve, where set, answers the request in place of a slot, and may block: only Kind, Name and

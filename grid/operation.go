@@ -73,7 +73,7 @@ func (o Operation[Q, R]) ServedBy(
 	serve func(context.Context, *Caller, Q) (R, error),
 	write func(out []byte, reply R) []byte,
 ) Op {
-	op := o.Op
+	op := o.Typed()
 	op.Serve = func(
 		ctx context.Context, c *Caller, in *pack.Cursor, n int, out []byte,
 	) ([]byte, error) {

@@ -8,6 +8,7 @@ import (
 	"sync/atomic"
 
 	"github.com/thronggrid/throng/cmd/throng/config"
+	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/call"
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/netio/nakama"
@@ -29,7 +30,7 @@ var errAPIOff = fault.New(fault.Unauthenticated, "The HTTP API of this server is
 
 // openAPI returns the HTTP API.
 func (o *nodeOptions) openAPI(
-	ctx context.Context, calls *call.Client, level func() uint64,
+	ctx context.Context, calls *call.Client, gateways grid.Gateways, level func() uint64,
 ) (*api, error) {
 	c := o.config
 	keys, err := openTokenKeys(o.log, c)
@@ -41,8 +42,8 @@ func (o *nodeOptions) openAPI(
 	a.reload(c)
 	a.Server, err = nakama.New(nakama.Options{
 		Calls: calls, Keys: keys, Lives: livesOf(&c.Tokens),
-		ServerKey: o.serverKey,
-		APIKey:    cmp.Or(c.Clients.APIKey, defaultAPIKey), Refuse: a.refusal, Level: level,
+		ServerKey: o.serverKey, Gateways: gateways,
+		APIKey: cmp.Or(c.Clients.APIKey, defaultAPIKey), Refuse: a.refusal, Level: level,
 		Studio: o.studio, SingleSession: c.Clients.SingleSession,
 		Logger: o.log})
 	if err != nil {

@@ -28,7 +28,7 @@ func apiNode(t *testing.T, c *config.Config, shards *slottest.Shards, log io.Wri
 	c.Node.DataDir = t.TempDir()
 	o := nodeOptions{config: c, log: slog.New(slog.NewTextHandler(log, nil))}
 	calls := shards.Client()
-	a, err := o.openAPI(t.Context(), calls, nil)
+	a, err := o.openAPI(t.Context(), calls, nil, nil)
 	if err != nil {
 		t.Fatal(err)
 	}

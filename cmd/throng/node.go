@@ -121,7 +121,7 @@ func startNode(ctx context.Context, o nodeOptions) (_ *node, err error) {
 	edge := o.edge(n, services, real)
 	n.calls = edge.Calls
 	services.Calls, services.Gateways = n.calls, n.Forwarder
-	if n.api, err = o.openAPI(ctx, n.calls, n.level); err == nil {
+	if n.api, err = o.openAPI(ctx, n.calls, n.Forwarder, n.level); err == nil {
 		edge.HTTP, edge.Detect, edge.Logins = n.api, n.api.Detect, n.api.Logins()
 		edge.SetBackAt, err = n.Shards.SetBackAt()
 	}

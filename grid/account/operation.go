@@ -33,9 +33,11 @@ var (
 	LogoutAll = grid.Operation[*LogoutRequest, Done]{
 		Op:     grid.Op{Kind: KindLogoutAll, Name: "account.logout", Changes: true},
 		Decode: decodeDone}
+	// Rename gives a user another username.
 	Rename = grid.Operation[*RenameRequest, Done]{
 		Op:     grid.Op{Kind: KindRenameAccount, Name: "account.rename", Changes: true},
 		Decode: decodeDone}
+	// DisplayName gives a user another display name.
 	DisplayName = grid.Operation[*RenameRequest, Done]{
 		Op:     grid.Op{Kind: KindDisplayName, Name: "account.display_name", Changes: true},
 		Decode: decodeDone}

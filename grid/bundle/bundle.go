@@ -55,6 +55,12 @@ func parts(s grid.Services) map[grid.Kind]grid.Op {
 	return all
 }
 
+// Takes says whether a bundle may have writes of a kind.
+func Takes(kind grid.Kind) bool {
+	_, is := parts(grid.Services{})[kind]
+	return is
+}
+
 // bundles serves them.
 type bundles struct{ parts map[grid.Kind]grid.Op }
 

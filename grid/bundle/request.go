@@ -19,6 +19,9 @@ type Part struct {
 // Of returns a write of a bundle: what the operation would be asked by itself.
 func Of[Q grid.Request, R any](op grid.Operation[Q, R], q Q) Part { return Part{op.Kind, q} }
 
+// Kind returns the kind of the write.
+func (p Part) Kind() grid.Kind { return p.kind }
+
 // Fields is the number of fields that Append appends.
 func (r *Request) Fields() int { return 1 }
 

@@ -83,6 +83,9 @@ func New(o Options) *Client {
 	return c
 }
 
+// Declared returns the operations as their features list them. Nobody changes them.
+func (c *Client) Declared() []grid.Op { return c.list }
+
 // Now is the time, in ns, by which Users are bounded.
 func (c *Client) Now() int64 { return c.options.Now() }
 
@@ -112,6 +115,23 @@ func Do[Q grid.Request, R any](
 func (c *Client) Call(
 	ctx context.Context, caller grid.Caller, kind grid.Kind, q grid.Request,
 ) ([]byte, error) {
+	return c.call(ctx, caller, kind, asked{fields: q.Append(nil), n: q.Fields()})
+}
+
+// CallOnce is Call for a write whose caller may ask again, on any node: under the same name it is
+// done once, for as long as request ids are kept. Another request needs another name.
+func (c *Client) CallOnce(
+	ctx context.Context, caller grid.Caller, kind grid.Kind, q grid.Request, name grid.ID,
+) ([]byte, error) {
+	fields := q.Append(nil)
+	return c.call(ctx, caller, kind, asked{fields: fields, n: q.Fields(),
+		id: grid.RequestID{Client: name, Seq: 1, Low: 1, Mark: grid.MarkOf(fields)}})
+}
+
+// call serves a request, and counts it.
+func (c *Client) call(
+	ctx context.Context, caller grid.Caller, kind grid.Kind, q asked,
+) ([]byte, error) {
 	r := &telemetry.Request{Class: c.Telemetry.ClassOf(kind),
 		Ref: grid.Ref{Kind: kind, Slot: telemetry.NoSlot, Came: c.Now()}}
 	if r.Class == telemetry.Write {
@@ -119,7 +139,7 @@ func (c *Client) Call(
 	} else {
 		c.recorder.Reads.Add(1)
 	}
-	reply, err := c.runHooked(ctx, &caller, r, asked{fields: q.Append(nil), n: q.Fields()})
+	reply, err := c.runHooked(ctx, &caller, r, q)
 	if err != nil && (r.Class != telemetry.Write || r.Slot == telemetry.NoSlot) {
 		c.recorder.Failures.Add(1)
 	}

@@ -22,6 +22,13 @@ const (
 	NoteDemoted  Note = 9
 )
 
+// Words returns what the notes are called, by their numbers.
+func (Note) Words() []string {
+	return []string{0: "none", NoteJoined: "joined", NoteAdded: "added", NoteLeft: "left",
+		NoteKicked: "kicked", NotePromoted: "promoted", NoteBanned: "banned",
+		NoteDemoted: "demoted"}
+}
+
 // noSession stands where a note has no session of its sender.
 const noSession = 1
 

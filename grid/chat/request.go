@@ -41,7 +41,7 @@ const (
 // SendRequest sends a message to a channel: [stream, content]. A player's session
 // must be present on the stream.
 type SendRequest struct {
-	Key     string
+	Key     string `is:"stream"`
 	Content string // 1 to ContentBytesMax bytes of UTF-8
 }
 
@@ -57,7 +57,7 @@ func (r *SendRequest) Append(b []byte) []byte {
 // may do so with their own messages, until the tail no longer has them; servers
 // with all that are not gone.
 type UpdateRequest struct {
-	Key     string
+	Key     string `is:"stream"`
 	Seq     uint64
 	Content string // as in a SendRequest
 }
@@ -73,7 +73,7 @@ func (r *UpdateRequest) Append(b []byte) []byte {
 // RemoveRequest takes a message's content away for good: [stream, seq]. Who may
 // update a message may remove it. Once more does nothing.
 type RemoveRequest struct {
-	Key string
+	Key string `is:"stream"`
 	Seq uint64
 }
 
@@ -88,7 +88,7 @@ func (r *RemoveRequest) Append(b []byte) []byte {
 // SignalRequest pushes something to all that are on the stream now, and is then
 // forgotten: [stream, content, time]. The session must be present on the stream.
 type SignalRequest struct {
-	Key     string
+	Key     string `is:"stream"`
 	Content string // as in a SendRequest
 	Time    int64  // for the receivers, who may tell signals apart by it; 0: none, and left out
 }
@@ -112,7 +112,7 @@ func (r *SignalRequest) Append(b []byte) []byte {
 
 // HistoryRequest asks for messages of a channel: [stream, from, limit, backward].
 type HistoryRequest struct {
-	Key string
+	Key string `is:"stream"`
 	// From is the first number wanted: the lowest, or backward the highest; 0 is
 	// the end where the direction begins.
 	From     uint64
@@ -132,7 +132,7 @@ func (r *HistoryRequest) Append(b []byte) []byte {
 
 // InfoRequest asks which messages a channel has: [stream].
 type InfoRequest struct {
-	Key string
+	Key string `is:"stream"`
 }
 
 // Fields is the number of fields that Append appends.

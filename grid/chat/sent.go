@@ -25,7 +25,7 @@ type SentReply struct {
 
 // SentMessage is a message of a channel: [stream, message].
 type SentMessage struct {
-	Key string // of the channel's stream
+	Key string `is:"stream"` // of the channel's stream
 	Message
 }
 
@@ -60,7 +60,7 @@ const (
 )
 
 func serveSent(s *sentReader) grid.Op {
-	op := grid.Operation[*walk.Request, walk.Page]{Op: Sent.Op}
+	op := grid.Operation[*walk.Request, walk.Page]{Op: Sent.Typed()}
 	return op.ServedBy(walk.ReadRequest, s.page, walk.AppendPage)
 }
 

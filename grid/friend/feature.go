@@ -17,10 +17,13 @@ const (
 
 // The operations.
 var (
-	Add    = changing(KindAdd, "friend.add")
+	// Add invites players, or accepts their invitations.
+	Add = changing(KindAdd, "friend.add")
+	// Remove ends friendships, declines or withdraws invitations, and lifts blocks.
 	Remove = changing(KindRemove, "friend.remove")
-	Block  = changing(KindBlock, "friend.block")
-	List   = grid.Operation[*ListRequest, ListReply]{
+	// Block blocks players.
+	Block = changing(KindBlock, "friend.block")
+	List  = grid.Operation[*ListRequest, ListReply]{
 		Op: grid.Op{Kind: KindList, Name: "friend.list"}, Decode: decodeListReply}
 	OfFriends = grid.Operation[*OfFriendsRequest, OfFriendsReply]{
 		Op: grid.Op{Kind: KindOfFriends, Name: "friend.of_friends"}, Decode: decodeOfFriendsReply}

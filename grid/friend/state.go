@@ -19,6 +19,9 @@ const (
 	nobody  State = 5 // there is no row
 )
 
+// Words returns what the states are called, by their numbers.
+func (State) Words() []string { return []string{"friend", "sent", "received", "blocked"} }
+
 // tell makes the notification for the other, of a user with a name.
 type tell func(user grid.ID, name string) *notification.Notification
 

@@ -33,8 +33,10 @@ var (
 	Delete = grid.Operation[*DeleteRequest, DeleteReply]{
 		Op:     grid.Op{Kind: KindDelete, Name: "group.delete", Changes: true},
 		Decode: decodeDeleteReply}
+	// Join lets a user join an open group, or ask to join another.
 	Join = grid.Operation[*OneRequest, Done]{
 		Op: grid.Op{Kind: KindJoin, Name: "group.join", Changes: true}, Decode: decodeDone}
+	// Leave lets a user leave a group.
 	Leave = grid.Operation[*OneRequest, Done]{
 		Op: grid.Op{Kind: KindLeave, Name: "group.leave", Changes: true}, Decode: decodeDone}
 	// Add takes users in, whether they have asked or not.
@@ -43,6 +45,7 @@ var (
 	// Kick makes strangers of users: it also declines requests, and lifts bans.
 	Kick = grid.Operation[*UsersRequest, Done]{
 		Op: grid.Op{Kind: KindKick, Name: "group.kick", Changes: true}, Decode: decodeDone}
+	// Ban takes users out of a group, which they cannot join again.
 	Ban = grid.Operation[*UsersRequest, Done]{
 		Op: grid.Op{Kind: KindBan, Name: "group.ban", Changes: true}, Decode: decodeDone}
 	Rank = grid.Operation[*RankRequest, Done]{

@@ -18,6 +18,11 @@ const (
 	Banned  // cannot join
 )
 
+// Words returns what the states are called, by their numbers.
+func (State) Words() []string {
+	return []string{"none", "superadmin", "admin", "member", "request", "banned"}
+}
+
 // In says whether who is in this state is in the group.
 func (s State) In() bool { return s >= Superadmin && s <= Member }
 

@@ -36,7 +36,7 @@ func decodeOwnedReply(in *pack.Cursor) (r OwnedReply, err error) {
 }
 
 func serveOwned(calls grid.Calls) grid.Op {
-	op := grid.Operation[*walk.Request, walk.Page]{Op: Owned.Op}
+	op := grid.Operation[*walk.Request, walk.Page]{Op: Owned.Typed()}
 	return op.ServedBy(walk.ReadRequest,
 		func(ctx context.Context, _ *grid.Caller, r *walk.Request) (walk.Page, error) {
 			return walk.Slots(ctx, calls, kindOwned, r)

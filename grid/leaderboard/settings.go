@@ -96,6 +96,9 @@ var sorts = [...]string{"descending", "ascending"}
 
 func (s Sort) String() string { return word(sorts[:], int(s)) }
 
+// Words returns what the directions are called, by their numbers.
+func (Sort) Words() []string { return sorts[:] }
+
 // ParseSort returns the Sort whose String is given.
 func ParseSort(text string) (Sort, error) {
 	i, err := numberOf(sorts[:], "sort", text)
@@ -116,6 +119,9 @@ const (
 )
 
 var operators = [...]string{"best", "set", "incr", "decr"}
+
+// Words returns what the operators are called, by their numbers.
+func (Operator) Words() []string { return operators[:] }
 
 func (o Operator) check() error {
 	if o < Operator(len(operators)) {

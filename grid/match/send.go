@@ -12,7 +12,7 @@ const DataBytesMax = 16 << 10
 // SendRequest sends data: [stream, op code, data, [session id, …], reliable]. The session must be
 // on the stream, unless it is a studio's server's.
 type SendRequest struct {
-	Key    string           // of the stream: a match's, or a party's
+	Key    string           `is:"stream"` // of the stream: a match's, or a party's
 	OpCode int64            // what the data is, as the game has it
 	Data   []byte           // up to DataBytesMax
 	To     []grid.SessionID // up to grid.AudienceMax; none: all on the stream but the sender

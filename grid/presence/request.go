@@ -22,7 +22,7 @@ const (
 // ListRequest asks for the presences on a stream, in order of sessions:
 // [stream, after or nil, limit].
 type ListRequest struct {
-	Key   []byte         // of the stream
+	Key   []byte         `is:"stream"` // of the stream
 	After grid.SessionID // only sessions behind this one: Next of the page before, or zero
 	Limit int            // up to PageMembersMax, which is also what 0 stands for
 }
@@ -58,7 +58,7 @@ func (r *ListRequest) decode(in *pack.Cursor) (err error) {
 
 // CountRequest asks how many presences are on a stream: [stream].
 type CountRequest struct {
-	Key []byte // of the stream
+	Key []byte `is:"stream"` // of the stream
 }
 
 // Fields is the number of fields that Append appends.

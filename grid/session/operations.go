@@ -10,14 +10,14 @@ var (
 		Op: grid.Op{Kind: KindEnd, Name: "session.end", Write: true, Idempotent: true,
 			Frees: true}, Decode: DecodeEndReply}
 	Track = grid.Operation[*TrackRequest, TrackReply]{
-		Op:     grid.Op{Kind: KindTrack, Name: "presence.track", Write: true, Idempotent: true},
-		Decode: DecodeTrackReply}
+		Op: grid.Op{Kind: KindTrack, Name: "presence.track", Write: true, Idempotent: true,
+			OfSession: true}, Decode: DecodeTrackReply}
 	Enter = grid.Operation[*TrackRequest, TrackReply]{
-		Op:     grid.Op{Kind: KindEnter, Name: "presence.enter", Changes: true, Since: 2},
-		Decode: DecodeTrackReply}
+		Op: grid.Op{Kind: KindEnter, Name: "presence.enter", Changes: true, Since: 2,
+			OfSession: true}, Decode: DecodeTrackReply}
 	Untrack = grid.Operation[*UntrackRequest, TrackReply]{
 		Op: grid.Op{Kind: KindUntrack, Name: "presence.untrack", Write: true, Idempotent: true,
-			Frees: true}, Decode: DecodeTrackReply}
+			Frees: true, OfSession: true}, Decode: DecodeTrackReply}
 	Join = grid.Operation[*JoinRequest, JoinReply]{
 		Op: grid.Op{Kind: KindJoin, Name: "session.join", Write: true, Idempotent: true,
 			ServerOnly: true, Since: 2}, Decode: DecodeJoinReply}

@@ -19,14 +19,14 @@ type ListReply struct {
 // Session is one session of a ListReply.
 type Session struct {
 	ID       grid.SessionID
-	Opened   int64 // µs since 1970, by the slot's clock
-	Attached bool  // false: its connection was lost, and it waits to be resumed
-	Keys     []string
+	Opened   int64    // µs since 1970, by the slot's clock
+	Attached bool     // false: its connection was lost, and it waits to be resumed
+	Keys     []string `is:"stream"`
 }
 
 // TrackReply answers a TrackRequest or an UntrackRequest: [stream].
 type TrackReply struct {
-	Key string // of the stream
+	Key string `is:"stream"` // of the stream
 }
 
 // EndReply answers an EndRequest: [ended].

@@ -72,7 +72,7 @@ func (r *ListRequest) Append(b []byte) []byte {
 // another status: [stream, status], or true in place of the status. Track takes it for open
 // streams, and Enter, which takes longer, for all.
 type TrackRequest struct {
-	Key    string // of the stream
+	Key    string `is:"stream"` // of the stream
 	Status string // at most presence.StatusBytesMax bytes of UTF-8
 	Hidden bool   // others do not see it: the session gets what is pushed to the stream
 }
@@ -87,7 +87,7 @@ func (r *TrackRequest) Append(b []byte) []byte {
 
 // UntrackRequest ends the session's presence on a stream, if it has one: [stream].
 type UntrackRequest struct {
-	Key string // of the stream
+	Key string `is:"stream"` // of the stream
 }
 
 // Fields is the number of fields that Append appends.
@@ -101,7 +101,7 @@ func (r *UntrackRequest) Append(b []byte) []byte { return grid.AppendStream(b, r
 type JoinRequest struct {
 	User    grid.ID
 	Session grid.SessionID // 0: all
-	Key     string         // of the stream
+	Key     string         `is:"stream"` // of the stream
 	Status  string         // at most presence.StatusBytesMax bytes of UTF-8
 	Hidden  bool           // as in TrackRequest
 }
@@ -120,7 +120,7 @@ func (r *JoinRequest) Append(b []byte) []byte {
 type LeaveRequest struct {
 	User    grid.ID
 	Session grid.SessionID // 0: all
-	Key     string         // of the stream
+	Key     string         `is:"stream"` // of the stream
 }
 
 // Fields is the number of fields that Append appends.

@@ -14,6 +14,9 @@ const (
 	ByNone                // no player, not even its owner
 )
 
+// Words returns what the values are called, by their numbers.
+func (Access) Words() []string { return []string{"owner", "all", "none"} }
+
 // AnyNew is the Version of an object to write that must not be there yet.
 const AnyNew = "*"
 

@@ -29,6 +29,8 @@
 //	PUT    /v2/storage, /v2/storage/delete
 //	POST   /v2/storage
 //	GET    /v2/storage/{collection}, …/{user}
+//	POST   /v2/rpc/{id}, and GET                                 a token, or the server key
+//	POST   /v2/op/{name}, GET /v2/openapi.json                   the server key alone
 //	GET    /ws                                                   the realtime socket
 //
 // All else is answered as Nakama answers what is not there. Sockets belong to event loops, which

@@ -5,6 +5,7 @@ import (
 	"log/slog"
 	"time"
 
+	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/call"
 	"github.com/thronggrid/throng/netio/credential"
 )
@@ -27,9 +28,11 @@ type Options struct {
 	Lives credential.Lives
 	// APIKey is what Nakama calls the server key: each game has it built in, so it is no secret.
 	APIKey string
-	// ServerKey is what the studio's own servers show that call functions, which Nakama calls the
-	// HTTP key; "": none may.
+	// ServerKey is what the studio's own servers show that call functions or operations, which
+	// Nakama calls the HTTP key; "": none may.
 	ServerKey string
+	// Gateways get what these servers send to streams; nil: it is lost.
+	Gateways grid.Gateways
 	// Studio takes tokens of the studio's own account service; nil: none are taken.
 	Studio *credential.Studio
 	// SingleSession has players logged in once at a time: a login ends those of before.

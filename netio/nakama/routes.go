@@ -7,6 +7,7 @@ import (
 
 	"github.com/thronggrid/throng/grid/account"
 	"github.com/thronggrid/throng/grid/fault"
+	"github.com/thronggrid/throng/netio/operations"
 )
 
 var (
@@ -68,19 +69,7 @@ func (s *Server) newRoutes() *http.ServeMux {
 	route(apiPath+"account/", s.hasToken, nil)
 	route(apiPath+"user", s.hasToken, methods{http.MethodGet: s.getUsers})
 	route(apiPath+"user/", s.hasToken, nil)
-	for path, handle := range map[string]func(*request) (any, error){
-		"session/logout":        s.logout,
-		"account/link/custom":   s.link(account.Custom),
-		"account/link/device":   s.link(account.Device),
-		"account/link/email":    s.link(account.Email),
-		"account/unlink/custom": s.unlink(account.Custom),
-		"account/unlink/device": s.unlink(account.Device),
-		"account/unlink/email":  s.unlink(account.Email),
-		"account/link/apple":    notConfigured("Apple"),
-		"account/link/steam":    notConfigured("Steam"),
-		"account/link/facebook": noToken("Facebook"),
-		"account/link/google":   noToken("Google"),
-	} {
+	for path, handle := range s.linkRoutes() {
 		route(apiPath+path, s.hasToken, methods{http.MethodPost: handle})
 	}
 
@@ -102,6 +91,9 @@ func (s *Server) newRoutes() *http.ServeMux {
 		}
 	}
 
+	route(operations.Path+"{name}", s.hasServerKey, methods{http.MethodPost: s.callOperation})
+	route(operations.DocumentPath, s.hasServerKey, methods{http.MethodGet: s.describeOperations})
+
 	m.HandleFunc(apiPath+"rpc/{id}", s.serveRPC)
 	route(apiPath+"rpc", s.hasToken, nil)
 	route(apiPath+"rpc/", s.hasToken, nil)
@@ -111,6 +103,23 @@ func (s *Server) newRoutes() *http.ServeMux {
 	}
 	route("/", anyone, nil)
 	return m
+}
+
+// linkRoutes are the paths that change with what a player is logged in.
+func (s *Server) linkRoutes() map[string]func(*request) (any, error) {
+	return map[string]func(*request) (any, error){
+		"session/logout":        s.logout,
+		"account/link/custom":   s.link(account.Custom),
+		"account/link/device":   s.link(account.Device),
+		"account/link/email":    s.link(account.Email),
+		"account/unlink/custom": s.unlink(account.Custom),
+		"account/unlink/device": s.unlink(account.Device),
+		"account/unlink/email":  s.unlink(account.Email),
+		"account/link/apple":    notConfigured("Apple"),
+		"account/link/steam":    notConfigured("Steam"),
+		"account/link/facebook": noToken("Facebook"),
+		"account/link/google":   noToken("Google"),
+	}
 }
 
 // serve answers a request to a path. Nil methods: the path is not there.

@@ -1,8 +1,6 @@
 package nakama
 
 import (
-	"crypto/sha256"
-	"crypto/subtle"
 	"encoding/json"
 	"io"
 	"net/http"
@@ -77,8 +75,7 @@ func (s *Server) rpcCaller(q *request, query url.Values) (c grid.Caller, err err
 		key, shown = user, true
 	}
 	if shown {
-		got, want := sha256.Sum256([]byte(key)), sha256.Sum256([]byte(s.options.ServerKey))
-		if s.options.ServerKey == "" || subtle.ConstantTimeCompare(got[:], want[:]) != 1 {
+		if !s.isServerKey(key) {
 			return c, errHTTPKeyInvalid
 		}
 		return grid.Caller{Server: true}, nil
@@ -87,6 +84,9 @@ func (s *Server) rpcCaller(q *request, query url.Values) (c grid.Caller, err err
 		return c, errAnyKeyRequired
 	}
 	if err := s.hasToken(q); err != nil {
+		if err == errTokenInvalid && s.hasServerKey(q) == nil {
+			return grid.Caller{Server: true}, nil
+		}
 		return c, err
 	}
 	return q.caller(), nil

@@ -12,6 +12,7 @@ import (
 	"github.com/thronggrid/throng/grid/account"
 	"github.com/thronggrid/throng/grid/telemetry"
 	"github.com/thronggrid/throng/netio/credential"
+	"github.com/thronggrid/throng/netio/operations"
 )
 
 // Server answers Nakama's API. Any number of goroutines may call ServeHTTP.
@@ -21,6 +22,9 @@ type Server struct {
 	matches *credential.Matches
 	apiKey  [sha256.Size]byte // its hash, to compare in constant time
 	routes  *http.ServeMux
+
+	serverKey  [sha256.Size]byte // likewise
+	operations *operations.Server
 
 	accounts account.Client
 	guesses  *guesses
@@ -58,6 +62,10 @@ func New(o Options) (*Server, error) {
 		apiKey:   sha256.Sum256([]byte(o.APIKey)),
 		accounts: account.Client{Calls: o.Calls}, guesses: newGuesses(),
 		recorder: newLoginRecorder(o.Calls.Telemetry), reading: make(chan struct{}, readingMax)}
+	s.serverKey = sha256.Sum256([]byte(o.ServerKey))
+	if s.operations, err = operations.New(o.Calls, o.Gateways); err != nil {
+		return nil, err
+	}
 	s.routes = s.newRoutes()
 	return s, nil
 }

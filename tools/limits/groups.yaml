@@ -273,6 +273,7 @@ groups:
   - title: Nakama's API
     limits:
       - {limit: netio/nakama.BodyBytesMax, hit: HTTP status 400}
+      - {limit: netio/operations.KeyBytesMax, bounds: "an Idempotency-Key of another server", hit: HTTP status 400}
 
   - title: A cluster
     limits:

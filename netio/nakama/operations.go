@@ -1,0 +1,45 @@
+package nakama
+
+import (
+	"crypto/sha256"
+	"crypto/subtle"
+	"strings"
+
+	"github.com/thronggrid/throng/grid/fault"
+)
+
+// The studio's own servers call all operations here. That is no part of Nakama's API, but has its
+// port, its limits and its errors.
+
+var errServerKey = fault.New(fault.Unauthenticated, "This is for the studio's own servers: send "+
+	"the server key, as in Authorization: Bearer KEY. Tokens of players are not taken.")
+
+// hasServerKey lets in the studio's own servers.
+func (s *Server) hasServerKey(q *request) error {
+	key, is := strings.CutPrefix(q.Header.Get("Authorization"), "Bearer ")
+	if !is || !s.isServerKey(key) {
+		return errServerKey
+	}
+	return nil
+}
+
+// isServerKey compares in constant time.
+func (s *Server) isServerKey(key string) bool {
+	got := sha256.Sum256([]byte(key))
+	return s.options.ServerKey != "" && subtle.ConstantTimeCompare(got[:], s.serverKey[:]) == 1
+}
+
+func (s *Server) callOperation(q *request) (any, error) {
+	body, err := q.body()
+	if err != nil {
+		return nil, err
+	}
+	ctx, cancel := q.callContext()
+	defer cancel()
+	reply, err := s.operations.Call(ctx, q.PathValue("name"), body, q.Header.Get("Idempotency-Key"))
+	return encoded(reply), err
+}
+
+func (s *Server) describeOperations(*request) (any, error) {
+	return encoded(s.operations.Document()), nil
+}

@@ -1,0 +1,211 @@
+package operations
+
+import (
+	"bytes"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"maps"
+	"reflect"
+	"slices"
+	"strings"
+	"time"
+	"unicode/utf8"
+
+	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/fault"
+)
+
+// form is how the values of a type look in JSON.
+type form struct {
+	// read sets a value to what parse has made of JSON, which is not null.
+	read   func(to reflect.Value, tree any) *mistake
+	append func(b []byte, v reflect.Value) []byte
+
+	schema  object   // for the document, without what the following say
+	items   *form    // of an array
+	values  *form    // of a map
+	members []member // of a struct
+}
+
+// object is one of JSON.
+type object = map[string]any
+
+// set is read for what may be null.
+func (f *form) set(to reflect.Value, tree any) *mistake {
+	if tree == nil {
+		return nil
+	}
+	return f.read(to, tree)
+}
+
+// mistake is what is wrong with a request, and where.
+type mistake struct{ path, text string }
+
+func want(format string, a ...any) *mistake {
+	return &mistake{text: "want " + fmt.Sprintf(format, a...)}
+}
+
+// in puts a step before the path.
+func (m *mistake) in(step string) *mistake {
+	m.path = step + m.path
+	return m
+}
+
+func (m *mistake) fault() error {
+	if m.path == "" {
+		return fault.New(fault.InvalidArgument, "the body: %s", m.text)
+	}
+	return fault.New(fault.InvalidArgument, "%s: %s", strings.TrimPrefix(m.path, "."), m.text)
+}
+
+// parse returns the values of a text, with numbers as they were written.
+func parse(text []byte) (tree any, err error) {
+	in := json.NewDecoder(bytes.NewReader(text))
+	in.UseNumber()
+	switch err = in.Decode(&tree); {
+	case err == io.EOF:
+		return nil, nil
+	case err != nil:
+	case !utf8.Valid(text): // which the decoder would replace
+		err = errors.New("it is not UTF-8")
+	case len(bytes.TrimSpace(text[in.InputOffset():])) > 0:
+		err = errors.New("something follows its first value")
+	default:
+		return tree, nil
+	}
+	return nil, fault.New(fault.InvalidArgument, "the body is no JSON: %v", err)
+}
+
+// worded is a number that stands for one of a few words.
+type worded interface{ Words() []string }
+
+// formOf returns the form of a type, which a tag may say is that of the keys of streams.
+func formOf(t reflect.Type, stream bool) (*form, error) {
+	isBytes := t == reflect.TypeFor[[]byte]()
+	switch kind := t.Kind(); {
+	case stream && (isBytes || kind == reflect.String):
+		return streamForm(), nil
+	case isBytes:
+		return bytesForm(), nil
+	case t == reflect.TypeFor[grid.ID]():
+		return idForm(), nil
+	case t == reflect.TypeFor[grid.SessionID]():
+		return sessionForm(), nil
+	case t == reflect.TypeFor[time.Duration]():
+		return secondsForm(), nil
+	case kind == reflect.Uint8 && t.Implements(reflect.TypeFor[worded]()):
+		return wordForm(reflect.Zero(t).Interface().(worded).Words()), nil
+	case kind == reflect.String:
+		return textForm(), nil
+	case kind == reflect.Bool:
+		return boolForm(), nil
+	case kind >= reflect.Int && kind <= reflect.Uint64:
+		if t.PkgPath() != "" {
+			return nil, fmt.Errorf("what do the numbers of %v mean? make it a uint8 with Words", t)
+		}
+		return numberForm(t), nil
+	case kind == reflect.Struct:
+		return structForm(t)
+	case kind == reflect.Pointer:
+		return around(t, stream, pointerForm)
+	case kind == reflect.Slice:
+		return around(t, stream, sliceForm)
+	case kind == reflect.Map && t.Key() == reflect.TypeFor[string]():
+		return around(t, stream, mapForm)
+	}
+	return nil, fmt.Errorf("there is no form for %v", t)
+}
+
+// around returns the form of a type that has elements.
+func around(t reflect.Type, stream bool, of func(*form) *form) (*form, error) {
+	inner, err := formOf(t.Elem(), stream)
+	if err != nil {
+		return nil, err
+	}
+	return of(inner), nil
+}
+
+func pointerForm(inner *form) *form {
+	f := *inner
+	f.schema = maps.Clone(f.schema)
+	f.schema["nullable"] = true
+	if words, has := f.schema["enum"].([]any); has {
+		f.schema["enum"] = append(slices.Clip(words), nil)
+	}
+	f.read = func(to reflect.Value, tree any) *mistake {
+		to.Set(reflect.New(to.Type().Elem()))
+		return inner.read(to.Elem(), tree)
+	}
+	f.append = func(b []byte, v reflect.Value) []byte {
+		if v.IsNil() {
+			return append(b, "null"...)
+		}
+		return inner.append(b, v.Elem())
+	}
+	return &f
+}
+
+func sliceForm(inner *form) *form {
+	return &form{schema: object{"type": "array"}, items: inner,
+		read: func(to reflect.Value, tree any) *mistake {
+			all, is := tree.([]any)
+			if !is {
+				return want("an array")
+			}
+			to.Set(reflect.MakeSlice(to.Type(), len(all), len(all)))
+			for i, one := range all {
+				if m := inner.read(to.Index(i), one); m != nil {
+					return m.in(fmt.Sprintf("[%d]", i))
+				}
+			}
+			return nil
+		},
+		append: func(b []byte, v reflect.Value) []byte {
+			b = append(b, '[')
+			for i := range v.Len() {
+				b = inner.append(comma(b, i), v.Index(i))
+			}
+			return append(b, ']')
+		}}
+}
+
+func mapForm(inner *form) *form {
+	return &form{schema: object{"type": "object"}, values: inner,
+		read: func(to reflect.Value, tree any) *mistake {
+			all, is := tree.(object)
+			if !is {
+				return want("an object")
+			}
+			to.Set(reflect.MakeMapWithSize(to.Type(), len(all)))
+			for _, name := range slices.Sorted(maps.Keys(all)) {
+				v := reflect.New(to.Type().Elem()).Elem()
+				if m := inner.read(v, all[name]); m != nil {
+					return m.in(fmt.Sprintf(".%.64s", name))
+				}
+				to.SetMapIndex(reflect.ValueOf(name), v)
+			}
+			return nil
+		},
+		append: func(b []byte, v reflect.Value) []byte {
+			names := v.MapKeys()
+			slices.SortFunc(names, func(a, b reflect.Value) int {
+				return strings.Compare(a.String(), b.String())
+			})
+			b = append(b, '{')
+			for i, name := range names {
+				b = append(appendText(comma(b, i), name.String()), ':')
+				b = inner.append(b, v.MapIndex(name))
+			}
+			return append(b, '}')
+		}}
+}
+
+// comma appends what stands before the i-th of several values.
+func comma(b []byte, i int) []byte {
+	if i > 0 {
+		return append(b, ',')
+	}
+	return b
+}

@@ -1,0 +1,181 @@
+package operations
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"reflect"
+	"sync"
+
+	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/call"
+	"github.com/thronggrid/throng/grid/chat"
+	"github.com/thronggrid/throng/grid/fault"
+	"github.com/thronggrid/throng/grid/pack"
+	"github.com/thronggrid/throng/grid/push"
+)
+
+const (
+	// Path is followed by the name of an operation.
+	Path = "/v2/op/"
+	// DocumentPath is where the OpenAPI document is.
+	DocumentPath = "/v2/openapi.json"
+	// KeyBytesMax is how long an idempotency key may be.
+	KeyBytesMax = 255
+)
+
+// Server calls operations by their names.
+type Server struct {
+	calls    *call.Client
+	gateways grid.Gateways
+	byName   map[string]*operation
+	document func() []byte
+}
+
+// operation is one with its forms. One that needs a session has none.
+type operation struct {
+	grid.Op
+	request, reply *form
+	// decode returns the reply to a request, as its form wants it.
+	decode func(q grid.Request, in *pack.Cursor) (any, error)
+}
+
+// New returns a server of the client's operations. What is sent to streams goes to the gateways;
+// nil: it is lost.
+func New(calls *call.Client, gateways grid.Gateways) (*Server, error) {
+	all, err := derive(calls.Declared())
+	if err != nil {
+		return nil, err
+	}
+	return &Server{calls: calls, gateways: gateways, byName: all,
+		document: sync.OnceValue(func() []byte { return describe(all, builtIn()) })}, nil
+}
+
+// derive finds the forms of operations.
+func derive(ops []grid.Op) (map[string]*operation, error) {
+	all := make(map[string]*operation)
+	for _, op := range ops {
+		o := &operation{Op: op}
+		all[op.Name] = o
+		if op.OfSession || isBundle(&op) {
+			continue
+		}
+		if err := o.derive(); err != nil {
+			return nil, fmt.Errorf("operation %s has no JSON: %w; see go doc ./netio/operations",
+				op.Name, err)
+		}
+	}
+	deriveBundle(all)
+	return all, nil
+}
+
+func (o *operation) derive() (err error) {
+	t := o.Types
+	switch {
+	case t == nil:
+		return errors.New("its types are unknown: serve it by a method of its grid.Operation")
+	case t.Request.Kind() != reflect.Pointer || t.Request.Elem().Kind() != reflect.Struct ||
+		t.Reply.Kind() != reflect.Struct:
+		return errors.New("its request must be a pointer to a struct, and its reply a struct")
+	}
+	if o.request, err = formOf(t.Request.Elem(), false); err != nil {
+		return err
+	}
+	if o.OfStream && o.request.member("stream") == nil {
+		return errors.New("the key in its request lacks the tag `is:\"stream\"`")
+	}
+	o.decode = func(_ grid.Request, in *pack.Cursor) (any, error) { return t.Decode(in) }
+	o.reply, err = formOf(t.Reply, false)
+	return err
+}
+
+// Document returns the OpenAPI document. Nobody changes it.
+func (s *Server) Document() []byte { return s.document() }
+
+// Call calls an operation as the studio's server, and returns its reply. An empty body is {}. With
+// a key a write is done once, however often it is asked for; "": there is none.
+func (s *Server) Call(ctx context.Context, name string, body []byte, key string) ([]byte, error) {
+	o := s.byName[name]
+	switch {
+	case o == nil:
+		return nil, fault.New(fault.NotFound,
+			"there is no operation %.64q: %s lists them", name, DocumentPath)
+	case o.OfSession:
+		return nil, fault.New(fault.FailedPrecondition, "%s is about the caller's own session, "+
+			"and a request over HTTP has none: use the binary protocol", name)
+	case len(key) > KeyBytesMax:
+		return nil, fault.New(fault.InvalidArgument,
+			"an Idempotency-Key of %d bytes: use up to %d", len(key), KeyBytesMax)
+	case key != "" && !o.takesKey():
+		return nil, fault.New(fault.InvalidArgument, "%s keeps no record of its requests, so an "+
+			"Idempotency-Key would promise nothing: leave it out", name)
+	}
+	tree, err := parse(body)
+	if err != nil {
+		return nil, err
+	}
+	q, wrong := o.read(tree)
+	if wrong != nil {
+		return nil, wrong.fault()
+	}
+	out, err := s.ask(ctx, o, q, key)
+	if err != nil {
+		return nil, err
+	}
+	in := pack.NewCursor(out)
+	reply, err := o.decode(q, &in)
+	if err != nil { // the fault is not in what the caller sent, and a write is done
+		return nil, &fault.Error{Code: fault.Internal, Unknown: o.Write || o.Changes,
+			Message: fmt.Sprintf("decode the reply to %s: %v", name, err)}
+	}
+	return o.reply.append(nil, reflect.ValueOf(reply)), nil
+}
+
+// takesKey says whether asking again under a key does no more than asking once.
+func (o *operation) takesKey() bool { return !o.Changes && o.Relay == 0 }
+
+func (o *operation) read(tree any) (grid.Request, *mistake) {
+	q := reflect.New(o.Types.Request.Elem())
+	return q.Interface().(grid.Request), o.request.set(q.Elem(), tree)
+}
+
+func (s *Server) ask(
+	ctx context.Context, o *operation, q grid.Request, key string,
+) ([]byte, error) {
+	caller := chat.Speaker(grid.ID{}, grid.Names{})
+	switch {
+	case o.Relay != 0:
+		return pack.AppendArray(nil, 0), s.relay(&caller, o, q)
+	case key != "" && o.Write:
+		// The prefix keeps keys apart from the nonces of servers that speak the binary protocol.
+		name := grid.ClientID(caller.User, []byte("idempotency key "+key))
+		return s.calls.CallOnce(ctx, caller, o.Kind, q, name)
+	}
+	return s.calls.Call(ctx, caller, o.Kind, q)
+}
+
+var errAudience = fault.New(fault.InvalidArgument,
+	"to: over HTTP a message goes to all on the stream: leave it out, or use the binary protocol")
+
+// relay pushes a message to all on a stream.
+func (s *Server) relay(c *grid.Caller, o *operation, q grid.Request) error {
+	c.Limits = s.calls.StateLimits()
+	in := pack.NewCursor(q.Append(nil))
+	key, body, err := o.Accept(c, &in, q.Fields(), nil)
+	if err != nil {
+		return err
+	}
+	if o.Selects {
+		var to grid.Audience
+		if to, body, err = grid.CutAudience(body); err != nil {
+			return err
+		}
+		if string(to) != string(grid.AllBut(nil, c.Session)) {
+			return errAudience
+		}
+	}
+	if s.gateways != nil {
+		push.Sender{Gateways: s.gateways}.Stream(key, o.Relay, body)
+	}
+	return nil
+}

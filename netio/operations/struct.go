@@ -1,0 +1,116 @@
+package operations
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"reflect"
+	"slices"
+	"strings"
+	"time"
+	"unicode"
+)
+
+// member is a field of a struct, or of one that is embedded in it.
+type member struct {
+	*form
+	name  string
+	index []int
+	field string // as Comments name it
+}
+
+func (f *form) member(name string) *member {
+	if i := slices.IndexFunc(f.members, func(m member) bool { return m.name == name }); i >= 0 {
+		return &f.members[i]
+	}
+	return nil
+}
+
+func structForm(t reflect.Type) (*form, error) {
+	f := &form{schema: object{"type": "object"}, members: []member{}}
+	f.read, f.append = f.readStruct, f.appendStruct
+	return f, f.addFields(t, nil)
+}
+
+func (f *form) addFields(t reflect.Type, at []int) (err error) {
+	for field := range t.Fields() {
+		m := member{name: nameOf(field), index: slices.Concat(at, field.Index),
+			field: t.String() + "." + field.Name}
+		switch {
+		case field.Anonymous && field.Type.Kind() == reflect.Struct:
+			err = f.addFields(field.Type, m.index)
+		case !field.IsExported():
+			err = fmt.Errorf("%s is not exported", m.field)
+		case f.member(m.name) != nil:
+			err = fmt.Errorf("%s is the second field called %s", m.field, m.name)
+		default:
+			m.form, err = formOf(field.Type, field.Tag.Get("is") == "stream")
+			f.members = append(f.members, m)
+		}
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func nameOf(field reflect.StructField) string {
+	switch {
+	case field.Tag.Get("is") == "stream":
+		return strings.Replace(Name(field.Name), "key", "stream", 1)
+	case field.Type == reflect.TypeFor[time.Duration]():
+		return Name(field.Name) + "_seconds"
+	}
+	return Name(field.Name)
+}
+
+// Name returns what a field is called in JSON: AvatarURL is avatar_url, and IDs ids.
+func Name(field string) string {
+	var b strings.Builder
+	for i, r := range field {
+		if i > 0 && unicode.IsUpper(r) {
+			rest := field[i+1:]
+			word := rest != "" && rest != "s" && unicode.IsLower(rune(rest[0]))
+			if word || !unicode.IsUpper(rune(field[i-1])) {
+				b.WriteByte('_')
+			}
+		}
+		b.WriteRune(unicode.ToLower(r))
+	}
+	return b.String()
+}
+
+func (f *form) readStruct(to reflect.Value, tree any) *mistake {
+	all, is := tree.(object)
+	if !is {
+		return want("an object")
+	}
+	for _, name := range slices.Sorted(maps.Keys(all)) {
+		m := f.member(name)
+		if m == nil {
+			return &mistake{fmt.Sprintf(".%.64s", name), "there is no such field: " + f.known()}
+		}
+		if wrong := m.set(to.FieldByIndex(m.index), all[name]); wrong != nil {
+			return wrong.in("." + name)
+		}
+	}
+	return nil
+}
+
+// known says which members there are.
+func (f *form) known() string {
+	var names []string
+	for _, m := range f.members {
+		names = append(names, m.name)
+	}
+	return "use " + cmp.Or(strings.Join(names, ", "), "none")
+}
+
+func (f *form) appendStruct(b []byte, v reflect.Value) []byte {
+	b = append(b, '{')
+	for i, m := range f.members {
+		b = append(append(append(comma(b, i), '"'), m.name...), '"', ':')
+		b = m.append(b, v.FieldByIndex(m.index))
+	}
+	return append(b, '}')
+}

@@ -1,0 +1,83 @@
+package main
+
+import (
+	"reflect"
+	"regexp"
+	"strings"
+
+	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/netio/operations"
+)
+
+// comments returns those of operations, and of all fields of their requests and replies.
+func (s *source) comments(ops []grid.Op) operations.Comments {
+	c := operations.Comments{}
+	for _, op := range ops {
+		if op.Types == nil || op.OfSession {
+			continue
+		}
+		request := op.Types.Request
+		if request.Kind() == reflect.Pointer {
+			request = request.Elem()
+		}
+		text := s.ops[op.Name]
+		if text == "" {
+			text = strings.TrimPrefix(s.types[request.String()], request.Name()+" ")
+		}
+		if text != "" {
+			c[op.Name] = s.inWords(packageOf(request), "It "+text)
+		}
+		s.addComments(c, request)
+		s.addComments(c, op.Types.Reply)
+	}
+	return c
+}
+
+func packageOf(t reflect.Type) string { return strings.TrimSuffix(t.String(), t.Name()) }
+
+func (s *source) addComments(c operations.Comments, t reflect.Type) {
+	switch t.Kind() {
+	case reflect.Pointer, reflect.Slice, reflect.Map:
+		s.addComments(c, t.Elem())
+	case reflect.Struct:
+		for f := range t.Fields() {
+			name := t.String() + "." + f.Name
+			if text := s.fields[name]; text != "" && f.IsExported() {
+				c[name] = s.inWords(packageOf(t), text)
+			}
+			s.addComments(c, f.Type)
+		}
+	}
+}
+
+var (
+	// goName matches exported names, with the package or the type that they are of.
+	goName = regexp.MustCompile(`\b(\w+\.)?[A-Z]\w*`)
+	// onTheWire matches the array that a message is in the binary protocol.
+	onTheWire = regexp.MustCompile(`: \[[^.]*\]`)
+	nilWord   = regexp.MustCompile(`\b[Nn]il\b`)
+	// ownOrOthers matches what is said of players who ask about themselves.
+	ownOrOthers = regexp.MustCompile(
+		`zero: the caller('s)?([.;] [Oo]nly a server may name (others|another))?`)
+)
+
+// inWords returns a comment for who sees JSON, and no Go: limits are numbers, and fields have
+// their names there.
+func (s *source) inWords(pkg, comment string) string {
+	text := onTheWire.ReplaceAllString(strings.Join(strings.Fields(comment), " "), "")
+	text = ownOrOthers.ReplaceAllString(text, "a player's id")
+	text = nilWord.ReplaceAllString(text, "null")
+	return goName.ReplaceAllStringFunc(text, func(name string) string {
+		if value, is := s.number(pkg, name); is && isLimit(name) {
+			return value
+		}
+		if field := name[strings.LastIndex(name, ".")+1:]; s.isField[pkg+field] {
+			return "`" + operations.Name(field) + "`"
+		}
+		return name
+	})
+}
+
+func isLimit(name string) bool {
+	return strings.HasSuffix(name, "Max") || strings.HasSuffix(name, "Default") || name == "AnyNew"
+}

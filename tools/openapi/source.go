@@ -1,0 +1,111 @@
+package main
+
+import (
+	"cmp"
+	"go/ast"
+	"go/parser"
+	"go/token"
+	"go/types"
+	"io/fs"
+	"path/filepath"
+	"strconv"
+	"strings"
+)
+
+// source is what the packages of grid declare. Names have their package before them.
+type source struct {
+	types     map[string]string // comments
+	fields    map[string]string // comments, by type and field
+	isField   map[string]bool   // names of fields, without their types
+	ops       map[string]string // comments of variables, by the names of their operations
+	constants map[string]ast.Expr
+}
+
+func readSource(root string) (*source, error) {
+	s := &source{types: map[string]string{}, fields: map[string]string{}, ops: map[string]string{},
+		isField: map[string]bool{}, constants: map[string]ast.Expr{}}
+	root = filepath.Join(root, "grid")
+	err := filepath.WalkDir(root, func(p string, _ fs.DirEntry, err error) error {
+		if err != nil || !strings.HasSuffix(p, ".go") || strings.HasSuffix(p, "_test.go") {
+			return err
+		}
+		f, err := parser.ParseFile(token.NewFileSet(), p, nil, parser.ParseComments)
+		if err != nil {
+			return err
+		}
+		for _, d := range f.Decls {
+			if d, is := d.(*ast.GenDecl); is {
+				s.add(f.Name.Name+".", d)
+			}
+		}
+		return nil
+	})
+	return s, err
+}
+
+func (s *source) add(pkg string, d *ast.GenDecl) {
+	var alone string // the comment of a declaration without brackets
+	if !d.Lparen.IsValid() {
+		alone = d.Doc.Text()
+	}
+	for _, spec := range d.Specs {
+		switch spec := spec.(type) {
+		case *ast.TypeSpec:
+			s.types[pkg+spec.Name.Name] = cmp.Or(spec.Doc.Text(), alone)
+			if t, is := spec.Type.(*ast.StructType); is {
+				s.addFields(pkg, spec.Name.Name, t)
+			}
+		case *ast.ValueSpec:
+			for i, value := range spec.Values {
+				if d.Tok == token.CONST {
+					s.constants[pkg+spec.Names[i].Name] = value
+				} else if text := cmp.Or(spec.Doc.Text(), alone); text != "" {
+					s.addOp(value, spec.Names[i].Name, text)
+				}
+			}
+		}
+	}
+}
+
+func (s *source) addFields(pkg, of string, t *ast.StructType) {
+	for _, f := range t.Fields.List {
+		for _, name := range f.Names {
+			s.isField[pkg+name.Name] = true
+			s.fields[pkg+of+"."+name.Name] = f.Doc.Text() + f.Comment.Text()
+		}
+	}
+}
+
+// addOp keeps the comment of a variable under the texts in its value: one is the name of the
+// operation, if it is one.
+func (s *source) addOp(value ast.Expr, variable, comment string) {
+	ast.Inspect(value, func(n ast.Node) bool {
+		if text, is := n.(*ast.BasicLit); is && text.Kind == token.STRING {
+			name, _ := strconv.Unquote(text.Value)
+			if rest, begins := strings.CutPrefix(comment, variable+" "); begins {
+				s.ops[name] = rest
+			}
+		}
+		return true
+	})
+}
+
+// number returns the value of a constant that is made of numbers, and of others like it.
+func (s *source) number(pkg, name string) (string, bool) {
+	if other, rest, is := strings.Cut(name, "."); is {
+		pkg, name = other+".", rest
+	}
+	e := s.constants[pkg+name]
+	if e == nil {
+		return "", false
+	}
+	text := goName.ReplaceAllStringFunc(types.ExprString(e), func(name string) string {
+		value, _ := s.number(pkg, name)
+		return "(" + value + ")"
+	})
+	v, err := types.Eval(token.NewFileSet(), nil, token.NoPos, text)
+	if err != nil || v.Value == nil {
+		return "", false
+	}
+	return v.Value.String(), true
+}
