@@ -26,6 +26,8 @@ type Services struct {
 	Gateways Gateways
 	// Functions are those that the studio has added; nil: there are none.
 	Functions Functions
+	// Indexes answers storage.find from the node's indexes; nil: there are none.
+	Indexes Serve
 	// Calls is nil where operations are listed, and never served.
 	Calls Calls
 }

@@ -20,6 +20,7 @@ import (
 	"github.com/thronggrid/throng/grid/call"
 	"github.com/thronggrid/throng/grid/clock"
 	"github.com/thronggrid/throng/grid/gate"
+	"github.com/thronggrid/throng/grid/index"
 	"github.com/thronggrid/throng/grid/record/commit"
 	"github.com/thronggrid/throng/grid/record/outbox"
 	"github.com/thronggrid/throng/grid/slot"
@@ -76,6 +77,7 @@ type node struct {
 	clientTLS *clientTLS // nil: clients speak no TLS
 	bounds    *bounds
 	admin     *admin.Server // nil: there is none
+	indexes   *index.Indexes
 
 	logs    *nodeLogs
 	series  *series.Set // metrics that scripts make up
@@ -118,6 +120,8 @@ func startNode(ctx context.Context, o nodeOptions) (_ *node, err error) {
 	if scripts != nil {
 		services.Functions = scripts
 	}
+	n.indexes = index.New(index.Options{Records: services.Records, Clock: real, Log: o.log})
+	services.Indexes = n.indexes.Serve
 	edge := o.edge(n, services, real)
 	n.calls = edge.Calls
 	services.Calls, services.Gateways = n.calls, n.Forwarder
@@ -128,6 +132,9 @@ func startNode(ctx context.Context, o nodeOptions) (_ *node, err error) {
 	if err == nil && scripts != nil {
 		err = startScripts(scripts, &edge, lua.Node{
 			Calls: n.calls, Logins: n.api, Gateways: n.Forwarder})
+	}
+	if err == nil && scripts != nil {
+		err = scripts.SetIndexes(n.indexes)
 	}
 	if err == nil {
 		n.edge, err = netio.Start(edge)
@@ -276,6 +283,9 @@ func (n *node) stop(ctx context.Context) error {
 	}
 	if n.admin != nil {
 		errs = append(errs, n.admin.Shutdown(ctx))
+	}
+	if n.indexes != nil {
+		n.indexes.Close()
 	}
 	n.unwatchSpace()
 	n.bounds.close()

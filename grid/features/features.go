@@ -11,6 +11,7 @@ import (
 	"github.com/thronggrid/throng/grid/friend"
 	"github.com/thronggrid/throng/grid/function"
 	"github.com/thronggrid/throng/grid/group"
+	"github.com/thronggrid/throng/grid/index"
 	"github.com/thronggrid/throng/grid/leaderboard"
 	"github.com/thronggrid/throng/grid/match"
 	"github.com/thronggrid/throng/grid/notification"
@@ -41,4 +42,5 @@ var All = []grid.Feature{
 	directory.Feature,
 	function.Feature,
 	bundle.Feature,
+	index.Feature,
 }

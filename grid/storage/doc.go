@@ -30,6 +30,19 @@
 //	I1  An object is in storage_public exactly if its Read is ByAll.
 //	I2  A value is kept as it was sent.
 //
+// # Journals
+//
+// A collection that has an index (package index) has a Journal, which its writes keep in their own
+// transactions. Those to other collections only look at the first table, once a transaction.
+//
+//	storage_journals  0                                  {collection: [phase, last needed], …}
+//	storage_heads     collection, lane                   the number of the lane's last change
+//	storage_changes   collection, lane, number mod 4096  number, user_id, key
+//	storage_recent    collection, updated, user_id, key  a row for each object
+//
+//	I3  A lane's changes have numbers without gaps, in the order of their commits.
+//	I4  Once Journal.Begin has returned, storage_recent has exactly the collection's objects.
+//
 // # Errors and limits
 //
 // Errors of rules have Nakama's words, whatever the edge, because games compare them. See limits.go

@@ -31,7 +31,7 @@ func FuzzDocument(f *testing.F) {
 func FuzzReplies(f *testing.F) {
 	o := Object{Collection: "saves", Key: "slot1", Owner: grid.ID{1}, Value: "{}", Version: "ab", Created: 7}
 	f.Add(appendReadReply(nil, ReadReply{[]Object{o, o}}))
-	f.Add(appendListReply(nil, ListReply{[]Object{o}, []byte("next")}))
+	f.Add(AppendListReply(nil, ListReply{[]Object{o}, []byte("next")}))
 	f.Add(appendAck([]byte{0x91, 0x91}, &Ack{"ab", 7, 8}))
 	f.Fuzz(func(t *testing.T, reply []byte) {
 		for _, decode := range []func(*pack.Cursor) (any, error){
@@ -48,7 +48,7 @@ func FuzzReplies(f *testing.F) {
 		}) {
 			return
 		}
-		in = pack.NewCursor(appendListReply(nil, r))
+		in = pack.NewCursor(AppendListReply(nil, r))
 		if again, err := decodeListReply(&in); err != nil || !reflect.DeepEqual(again, r) {
 			t.Errorf("%+v comes back as %+v, %v", r, again, err)
 		}

@@ -16,10 +16,10 @@ var Feature = grid.Feature{
 		return []grid.Op{
 			put, drop,
 			Read.ServedBy(readNames, from.read, appendReadReply),
-			List.ServedBy(readList, from.list, appendListReply),
+			List.ServedBy(readList, from.list, AppendListReply),
 		}
 	},
-	Tables:     []*record.Table{Objects, Public},
+	Tables:     []*record.Table{Objects, Public, journals, heads, changes, recent},
 	DeleteUser: DeleteUser,
 	Limits: []grid.Limit{{Bound: grid.StorageValueBytesBound, Max: ValueBytesMax,
 		Default: ValueBytesDefault,

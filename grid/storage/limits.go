@@ -19,5 +19,9 @@ const (
 	// ReplacedBytesMax is how many bytes the objects have that one request replaces or deletes.
 	ReplacedBytesMax = 8 << 20
 
+	// JournalsMax is how many collections have a journal.
+	JournalsMax = 256
+
 	loadObjects = 16 // that are read at a time, until such a limit is reached
+	copyObjects = 64 // that are read at a time for a copy of a collection
 )

@@ -47,6 +47,9 @@ func (o *Object) ID() ObjectID {
 	return ObjectID{o.Collection, o.Key, o.Owner, o.Version}
 }
 
+// ReadBy says whether a caller may read the object.
+func (o *Object) ReadBy(c *grid.Caller) bool { return mayRead(c, o.Owner, o.Read) }
+
 // Ack says what a write made of one object.
 type Ack struct {
 	Version          string

@@ -58,7 +58,8 @@ type ListReply struct {
 	Next    []byte // for the next page; nil: there is none
 }
 
-func appendListReply(out []byte, r ListReply) []byte {
+// AppendListReply appends a page, as List.Decode reads it.
+func AppendListReply(out []byte, r ListReply) []byte {
 	return grid.AppendCursor(appendObjects(pack.AppendArray(out, 2), r.Objects), r.Next)
 }
 

@@ -20,7 +20,10 @@ func DeleteUser(ctx context.Context, store record.Store, user grid.ID) error {
 			if err != nil {
 				return err
 			}
-			for _, row := range page.Rows {
+			all := make([]change, len(page.Rows))
+			for i, row := range page.Rows {
+				all[i] = change{key: row.Key, was: new(stored)}
+				_ = all[i].was.decode(row.Doc) // one that is damaged goes all the same
 				if err := tx.Delete(Objects, row.Key...); err != nil {
 					return err
 				}
@@ -29,7 +32,7 @@ func DeleteUser(ctx context.Context, store record.Store, user grid.ID) error {
 				}
 			}
 			more = page.Next != nil
-			return nil
+			return journal(tx, int64(grid.SlotOf(user[:])), all)
 		})
 		if err != nil {
 			return err

@@ -38,6 +38,7 @@ func changed(body []byte, want func(*record.Table, ...record.Value)) {
 	in := pack.NewCursor(body)
 	in.Fields(2)
 	in.Skip()
+	want(journals, onlyRow...)
 	for range in.Array() {
 		more := in.Fields(3)
 		key := readKey(&in)
@@ -145,7 +146,7 @@ func write(tx record.Tx, now int64, body, out []byte) ([]byte, error) {
 		}
 		out = appendAck(out, &Ack{string(c.to.version), c.to.created, c.to.updated})
 	}
-	return out, nil
+	return out, journal(tx, now, all)
 }
 
 // publish keeps the public objects up to date.
@@ -160,7 +161,7 @@ func (c *change) publish(tx record.Tx, public bool) error {
 }
 
 // remove does a DeleteRequest, as prepareDelete has made it.
-func remove(tx record.Tx, _ int64, body, out []byte) ([]byte, error) {
+func remove(tx record.Tx, now int64, body, out []byte) ([]byte, error) {
 	in := pack.NewCursor(body)
 	in.Fields(2)
 	server := in.Bool()
@@ -191,5 +192,5 @@ func remove(tx record.Tx, _ int64, body, out []byte) ([]byte, error) {
 			return out, err
 		}
 	}
-	return pack.AppendArray(out, 0), nil
+	return pack.AppendArray(out, 0), journal(tx, now, all)
 }

@@ -9,6 +9,7 @@ import (
 
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/call"
+	"github.com/thronggrid/throng/grid/index"
 	"github.com/thronggrid/throng/grid/pack"
 	"github.com/thronggrid/throng/grid/session"
 	"github.com/thronggrid/throng/grid/slot/slottest"
@@ -42,8 +43,17 @@ func New(t testing.TB, files map[string]string, change ...func(*lua.Options)) *W
 		f(&options)
 	}
 	shards := slottest.New()
-	w := &World{TB: t, Calls: shards.Client(), shards: shards, Runtime: lua.New(options)}
+	var indexes *index.Indexes
+	calls := shards.Client(func(s *grid.Services) {
+		indexes = index.New(index.Options{Records: s.Records, Clock: s.Clock, Log: options.Log})
+		s.Indexes = indexes.Serve
+	})
+	t.Cleanup(indexes.Close)
+	w := &World{TB: t, Calls: calls, shards: shards, Runtime: lua.New(options)}
 	err = w.Runtime.Start(lua.Node{Calls: w.Calls, Logins: Logins{}, Gateways: &w.Pushes})
+	if err == nil {
+		err = w.Runtime.SetIndexes(indexes)
+	}
 	if err != nil {
 		t.Fatal(err)
 	}

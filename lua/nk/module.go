@@ -47,7 +47,7 @@ func Open(s *sandbox.State, h *Host) *lua.LTable {
 	t := s.NewTable()
 	for _, functions := range []map[string]lua.LGFunction{m.registers(), m.texts(), m.logs(),
 		m.encodings(), m.ciphers(), m.signatures(), m.times(), m.localcache(),
-		m.metrics()} {
+		m.metrics(), m.indexRegisters()} {
 		s.SetFuncs(t, functions)
 	}
 	for _, functions := range []map[string]lua.LGFunction{m.accounts(), m.boards(), m.records(),

@@ -15,6 +15,8 @@ func (m *Module) objects() map[string]lua.LGFunction {
 		"storage_read":   m.storageRead,
 		"storage_list":   m.storageList,
 		"storage_delete": m.storageDelete,
+
+		"storage_index_list": m.storageIndexList,
 	}
 }
 
@@ -83,12 +85,17 @@ func (m *Module) appendObjects(l *lua.LState, to *lua.LTable, all []storage.Obje
 	for i := range all {
 		o := &all[i]
 		m.state.Spend(len(o.Value) / 16)
-		to.Append(table(l, map[string]lua.LValue{"collection": text(o.Collection),
-			"key": text(o.Key), "user_id": text(o.Owner.String()), "version": text(o.Version),
-			"value": decode(l, o.Value), "permission_read": lua.LNumber(o.Read.Number()),
-			"permission_write": lua.LNumber(o.Write.Number()),
-			"create_time":      seconds(o.Created), "update_time": seconds(o.Updated)}))
+		to.Append(ObjectTable(l, o))
 	}
+}
+
+// ObjectTable returns a stored object as scripts get it. It may raise an error.
+func ObjectTable(l *lua.LState, o *storage.Object) *lua.LTable {
+	return table(l, map[string]lua.LValue{"collection": text(o.Collection),
+		"key": text(o.Key), "user_id": text(o.Owner.String()), "version": text(o.Version),
+		"value": decode(l, o.Value), "permission_read": lua.LNumber(o.Read.Number()),
+		"permission_write": lua.LNumber(o.Write.Number()),
+		"create_time":      seconds(o.Created), "update_time": seconds(o.Updated)})
 }
 
 // storageList returns objects of a user in a collection, or without one those that all may read,

@@ -3,6 +3,7 @@ package client
 import (
 	"context"
 
+	"github.com/thronggrid/throng/grid/index"
 	"github.com/thronggrid/throng/grid/storage"
 )
 
@@ -33,4 +34,10 @@ func (c *Client) ListObjects(
 	ctx context.Context, r storage.ListRequest,
 ) (storage.ListReply, error) {
 	return do(ctx, c, &storage.List, &r)
+}
+
+// FindObjects returns a page of the objects in an index that the server's modules have registered.
+// Only a server may.
+func (c *Client) FindObjects(ctx context.Context, r index.FindRequest) (storage.ListReply, error) {
+	return do(ctx, c, &index.Find, &r)
 }

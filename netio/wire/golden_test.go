@@ -68,6 +68,7 @@ func allVectors(t *testing.T) goldens {
 		partyVectors(newWorld(t)),
 		listVectors(newWorld(t)),
 		functionVectors(newWorld(t)),
+		indexVectors(newWorld(t)),
 		shadowVectors(newWorld(t)),
 	} {
 		for name := range more {

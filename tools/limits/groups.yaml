@@ -212,6 +212,16 @@ groups:
       - {limit: grid/storage.ReplacedBytesMax, bounds: "the objects that one request replaces or deletes", hit: RESOURCE_EXHAUSTED}
       - {limit: grid/storage.ReplyBytesMax, bounds: "values in one reply, unless it is a single one", hit: RESOURCE_EXHAUSTED}
       - {limit: grid/storage.PageBytesMax, bounds: "values in one reply to storage.list, unless it is a single one", hit: "it goes on with the next page"}
+      - {limit: grid/storage.JournalsMax, bounds: "collections that have an index, or had one in the last day", hit: RESOURCE_EXHAUSTED}
+      - {limit: grid/storage.JournalUnusedMax, bounds: "how long writes to a collection are noted for indexes that no node has any more", hit: its journal is deleted}
+      - {limit: grid/index.IndexesMax, bounds: "storage indexes", hit: the modules are refused}
+      - {limit: grid/index.NameBytesMax, bounds: "the name of an index", hit: the modules are refused}
+      - {limit: grid/index.FieldsMax, bounds: "fields of an index", hit: the modules are refused}
+      - {limit: grid/index.BytesMax, bounds: "the memory of one index on each node, roughly", hit: the oldest objects leave it}
+      - {limit: grid/index.ObjectBytesMax, bounds: "the memory of one object in an index, roughly", hit: it is left out}
+      - {limit: grid/index.OrderFieldsMax, bounds: "fields by which index.find sorts", hit: INVALID_ARGUMENT}
+      - {limit: grid/index.PageObjectsMax, bounds: "objects in one reply to index.find", hit: INVALID_ARGUMENT}
+      - {limit: grid/index.StepsMax, bounds: "steps of one query: for each object one a term, and for wildcards and regular expressions their length times its texts", hit: RESOURCE_EXHAUSTED}
 
   - title: Boards
     limits:

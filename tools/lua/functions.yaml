@@ -11,7 +11,8 @@
     - {names: [register_leaderboard_reset], missing: "nothing is called when a board is reset"}
     - {names: [register_tournament_end, register_tournament_reset], missing: "there are no tournaments"}
     - {names: [register_matchmaker_matched], missing: "there is no matchmaker"}
-    - {names: [register_storage_index, register_storage_index_filter], missing: "storage has no indexes of your own"}
+    - {names: [register_storage_index], differs: "at the top of a module, not in a function; all fields can be sorted by; up to 64 [indexes](howto/storage.md#indexes) of up to 1 GiB"}
+    - {names: [register_storage_index_filter], differs: "each node calls it when it takes an object into its index, not when that is written; an error leaves the object out"}
     - {names: [register_shutdown], missing: "nothing is called when a node stops"}
 
 - family: Server
@@ -73,7 +74,7 @@
     - {names: [storage_write, storage_delete], differs: "up to 128 objects a call"}
     - {names: [storage_list], differs: "without a user it lists only what all may read"}
     - {names: [storage_write_retry], missing: "read, write with the `version` that was read, and begin again if that fails"}
-    - {names: [storage_index_list], missing: "storage has no indexes of your own"}
+    - {names: [storage_index_list], differs: "the limit counts only what the caller may read; each term that holds adds its boost to the score; not in `run_once`"}
     - {names: [wallet_update], differs: "the ledger has each change, whatever the last argument is"}
     - {names: [wallets_update], differs: "likewise; up to 100 changes a call"}
     - {names: [wallet_ledger_list], differs: "the id of an entry is no UUID"}

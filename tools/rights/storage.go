@@ -6,11 +6,12 @@ import (
 
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/fault"
+	"github.com/thronggrid/throng/grid/index"
 	"github.com/thronggrid/throng/grid/storage"
 )
 
 // objectKeys are those of the objects in a scene.
-var objectKeys = []string{"save", "card", "rating", "map", "secret"}
+var objectKeys = []string{"save", "card", "rating", "map", "secret", "find"}
 
 // object returns one of them. They are in a collection of the scene's name, and say what they are.
 func (s *scene) object(key string) storage.Object {
@@ -25,6 +26,8 @@ func (s *scene) object(key string) storage.Object {
 		o.Owner, o.Read = grid.ID{}, storage.ByAll
 	case "secret":
 		o.Owner = grid.ID{}
+	case "find": // in the collection that has an index
+		o.Collection, o.Key = "finds", s.name
 	}
 	return o
 }
@@ -69,6 +72,12 @@ func reads() []rule {
 			return &storage.ListRequest{Collection: s.name, Public: true}
 		}),
 		sdk: "ListObjects", http: "GET /v2/storage/{name}?limit=100", shows: "a card",
+	}, {
+		what: "find objects by an index", may: studio,
+		ask: ask(index.Find, func(s *scene) *index.FindRequest {
+			return &index.FindRequest{Index: "finds", Query: `+key:"` + s.name + `"`}
+		}),
+		sdk: "FindObjects", shows: "a find",
 	}}
 }
 

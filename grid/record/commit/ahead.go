@@ -1,6 +1,8 @@
 package commit
 
 import (
+	"slices"
+
 	"github.com/thronggrid/throng/grid/record"
 )
 
@@ -17,6 +19,7 @@ type ahead struct {
 
 	tables []*record.Table // what is to be read
 	keys   [][]record.Value
+	firsts []int // where each table comes first in these
 }
 
 // place is where a row is.
@@ -25,10 +28,17 @@ type place struct {
 	key   string
 }
 
-// want asks for a row.
+// want asks for a row. One that all writes want is the first of its table, and is asked for once.
 func (a *ahead) want(t *record.Table, key ...record.Value) {
+	if i := slices.IndexFunc(a.firsts, func(at int) bool { return a.tables[at] == t }); i < 0 {
+		a.firsts = append(a.firsts, len(a.keys))
+	} else if slices.EqualFunc(a.keys[a.firsts[i]], key, same) {
+		return
+	}
 	a.tables, a.keys = append(a.tables, t), append(a.keys, key)
 }
+
+func same(a, b record.Value) bool { return a.Compare(b) == 0 }
 
 // begin asks for what some writes say that they will read.
 func (a *ahead) begin(requests []request, bodies []byte, from int) {
@@ -37,7 +47,7 @@ func (a *ahead) begin(requests []request, bodies []byte, from int) {
 	}
 	clear(a.rows)
 	clear(a.keys)
-	a.tables, a.keys = a.tables[:0], a.keys[:0]
+	a.tables, a.keys, a.firsts = a.tables[:0], a.keys[:0], a.firsts[:0]
 	for i := range requests {
 		r := &requests[i]
 		if r.op.Reads != nil {

@@ -50,9 +50,12 @@ func New() *Shards {
 	return &Shards{slots: make(map[grid.Slot]*slot.Slot), level: math.MaxUint64, records: records}
 }
 
-// Client returns a client that calls all operations.
-func (s *Shards) Client() *call.Client {
+// Client returns a client that calls all operations, with services that may be changed.
+func (s *Shards) Client(change ...func(*grid.Services)) *call.Client {
 	services := grid.Services{Records: s.records, Clock: clock.Real()}
+	for _, f := range change {
+		f(&services)
+	}
 	shards := commit.Over(s, commit.Options{
 		Ops: slot.Ops(&services), Records: s.records, Clock: written{s}})
 	return call.New(call.Options{Shards: shards, Ops: slot.Ops,

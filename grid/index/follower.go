@@ -1,0 +1,162 @@
+package index
+
+import (
+	"context"
+	"errors"
+	"sync"
+	"time"
+
+	"github.com/thronggrid/throng/grid/fault"
+	"github.com/thronggrid/throng/grid/storage"
+)
+
+// followEvery keeps an index that nobody asks from being left behind by its journal.
+const followEvery = time.Second
+
+// follower keeps one index up to date.
+type follower struct {
+	Definition
+	options *Options
+	journal storage.Journal
+	stop    context.CancelFunc
+	wake    chan struct{}
+
+	mu   sync.Mutex
+	next *round // has not begun
+
+	// These belong to its goroutine.
+	entries *entries // nil: they are to be made
+	at      storage.Position
+}
+
+// round is one look at the journal. Its fields are set when done is closed.
+type round struct {
+	done  chan struct{}
+	trees trees
+	err   error
+}
+
+func newRound() *round { return &round{done: make(chan struct{})} }
+
+var errReplaced = fault.New(fault.Unavailable, "the index is gone, or another one now: ask again")
+
+// current returns the index with all that was acknowledged before the call.
+func (f *follower) current(ctx context.Context) (*trees, error) {
+	f.mu.Lock()
+	r := f.next
+	f.mu.Unlock()
+	f.poke()
+	select {
+	case <-r.done:
+		return &r.trees, r.err
+	case <-ctx.Done():
+		return nil, &fault.Error{Code: fault.Unavailable, Retry: followEvery,
+			Message: "the index " + f.Name + " is still read from the record tables: ask again"}
+	}
+}
+
+func (f *follower) poke() {
+	select {
+	case f.wake <- struct{}{}:
+	default:
+	}
+}
+
+// run does rounds until the context ends.
+func (f *follower) run(ctx context.Context) {
+	timer := f.options.Clock.AfterFunc(followEvery, f.poke)
+	defer timer.Stop()
+	for failing := false; ; {
+		f.mu.Lock()
+		r := f.next
+		if ctx.Err() == nil {
+			f.next = newRound()
+		}
+		last := f.next == r // who come later find this one done
+		f.mu.Unlock()
+		if !last {
+			r.err = f.catchUp(ctx)
+		}
+		switch {
+		case ctx.Err() != nil:
+			r.err = errReplaced
+		case r.err == nil:
+			r.trees = trees{f.entries.all.Copy(), f.entries.postings.Copy()}
+		case !failing:
+			f.options.Log.Warn("a storage index cannot be brought up to date", "index", f.Name,
+				"error", r.err)
+		}
+		failing = r.err != nil
+		if close(r.done); last {
+			return
+		}
+		timer.Reset(followEvery)
+		select {
+		case <-f.wake:
+		case <-ctx.Done():
+		}
+	}
+}
+
+func (f *follower) catchUp(ctx context.Context) error {
+	if f.entries != nil {
+		if err := f.follow(ctx); !errors.Is(err, storage.ErrBehind) {
+			return err
+		}
+	}
+	began := f.options.Clock.Micros()
+	f.entries = newEntries()
+	if err := f.load(ctx, began); err != nil {
+		f.entries = nil
+		return err
+	}
+	f.options.Log.Info("a storage index was read", "index", f.Name, "entries", len(f.entries.byID),
+		"bytes", f.entries.bytes,
+		"took", time.Duration(f.options.Clock.Micros()-began)*time.Microsecond)
+	return nil
+}
+
+// follow takes what has changed.
+func (f *follower) follow(ctx context.Context) (err error) {
+	f.at, err = f.journal.Follow(ctx, f.at, f.Key, func(id storage.ObjectID, o *storage.Object) {
+		if e := f.admit(ctx, o); e != nil {
+			f.entries.put(e, f.Entries)
+		} else {
+			f.entries.remove(id)
+		}
+	})
+	return err
+}
+
+// load fills an empty index with the newest objects. It follows the journal after each page, which
+// else might leave it behind before it is finished.
+func (f *follower) load(ctx context.Context, now int64) (err error) {
+	if err = f.journal.Begin(ctx, now); err == nil {
+		f.at, err = f.journal.Position(ctx)
+	}
+	var cursor []byte
+	for room := true; room && err == nil; room = room && cursor != nil {
+		var ids []storage.ObjectID
+		if ids, cursor, err = f.journal.Newest(ctx, f.Key, cursor); err != nil {
+			return err
+		}
+		err = f.journal.Read(ctx, ids, func(_ storage.ObjectID, o *storage.Object) bool {
+			if e := f.admit(ctx, o); e != nil {
+				room = f.entries.put(e, f.Entries) && len(f.entries.byID) < f.Entries
+			}
+			return room
+		})
+		if err == nil {
+			err = f.follow(ctx)
+		}
+	}
+	return err
+}
+
+// admit returns the entry of an object; nil: it has none, or is gone.
+func (f *follower) admit(ctx context.Context, o *storage.Object) *entry {
+	if o == nil || f.Filter != nil && !f.Filter(ctx, o) {
+		return nil
+	}
+	return entryOf(&f.Definition, o)
+}

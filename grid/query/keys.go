@@ -1,0 +1,98 @@
+package query
+
+import (
+	"cmp"
+	"iter"
+	"math"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/cespare/xxhash/v2"
+)
+
+// What an index of many documents needs: to pass over most of them, and to sort the others.
+
+// Of returns the document of some values by their names, each as encoding/json decodes it.
+func Of(values map[string]any) Document {
+	var d Document
+	for name, v := range values {
+		d.add(name, v)
+	}
+	slices.SortStableFunc(d.values, func(a, b value) int { return strings.Compare(a.name, b.name) })
+	d.values = slices.Clone(d.values) // it is kept for long
+	return d
+}
+
+// Bytes returns about how much memory the document takes.
+func (d Document) Bytes() int {
+	n := d.bytes
+	for i := range d.values {
+		n += 56 + len(d.values[i].name)
+	}
+	return n
+}
+
+// Keys returns a hash of each value with its name; some may be the same.
+func (d Document) Keys() iter.Seq[uint64] {
+	return func(yield func(uint64) bool) {
+		for i := range d.values {
+			v := &d.values[i]
+			if !yield(keyOf(v.name, v.text, v.number, v.sort)) {
+				return
+			}
+		}
+	}
+}
+
+// Keys returns some that each document has among its own for which the query holds.
+func (q *Query) Keys() (keys []uint64) {
+	for i := range q.terms {
+		t := &q.terms[i]
+		if t.test == equal && t.name != "" && (t.sign == '+' || t.sign == 0 && len(q.terms) == 1) {
+			keys = append(keys, keyOf(t.name, t.text, t.number, t.sort))
+		}
+	}
+	return keys
+}
+
+// keyOf gives a number, and each text that says it, the same key: a term holds for either.
+func keyOf(name, text string, number float64, s sort) uint64 {
+	key := xxhash.Sum64String(name) * 0x9E3779B97F4A7C15
+	if s != isNumber {
+		var err error
+		if number, err = strconv.ParseFloat(text, 64); err != nil {
+			return key + xxhash.Sum64String(text)
+		}
+	}
+	if number == 0 { // with either sign
+		return key
+	}
+	return key + math.Float64bits(number)
+}
+
+// Compare orders documents by their first values with a name: numbers, then times, then other
+// texts, or all that backward. Those without one come last either way.
+func Compare(a, b Document, name string, backward bool) int {
+	x, y := a.first(name), b.first(name)
+	switch {
+	case x == y:
+		return 0
+	case x == nil:
+		return 1
+	case y == nil:
+		return -1
+	case backward:
+		x, y = y, x
+	}
+	rank := [...]int{isNumber: 0, isTime: 1, isText: 2}
+	return cmp.Or(rank[x.sort]-rank[y.sort], cmp.Compare(x.number, y.number),
+		strings.Compare(x.text, y.text))
+}
+
+func (d *Document) first(name string) *value {
+	if all := d.named(name); len(all) > 0 && all[0].name == name {
+		return &all[0]
+	}
+	return nil
+}

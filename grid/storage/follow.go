@@ -1,0 +1,157 @@
+package storage
+
+import (
+	"context"
+	"errors"
+	"slices"
+
+	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/record"
+)
+
+// Journal is how a copy of a collection is made, and kept up to date: Begin, Position and Newest,
+// and then Follow, again and again. Any goroutine may call its methods.
+type Journal struct {
+	Store      record.Store
+	Collection string
+}
+
+// Position is a moment of a journal: the number of the last change in each lane.
+type Position [lanes]uint64
+
+// ErrBehind says that the journal does not have what came behind a position: the copy is to be made
+// anew.
+var ErrBehind = errors.New("the journal of the collection has gone on too far")
+
+// Check says what is wrong with the name of the collection.
+func (j Journal) Check() error { return checkNames([]byte(j.Collection), []byte("any")) }
+
+func (j Journal) headKeys() (keys [][]record.Value) {
+	for lane := range uint64(lanes) {
+		keys = append(keys, []record.Value{record.String(j.Collection), record.Uint(lane)})
+	}
+	return keys
+}
+
+// get reads rows in a transaction of their own.
+func (j Journal) get(
+	ctx context.Context, t *record.Table, keys [][]record.Value,
+) (rows []*record.Row, err error) {
+	err = j.Store.View(ctx, func(r record.Reader) error {
+		rows, err = r.GetMany(t, keys...)
+		return err
+	})
+	return rows, err
+}
+
+// Position returns one behind all writes that were acknowledged before the call.
+func (j Journal) Position(ctx context.Context) (p Position, err error) {
+	rows, err := j.get(ctx, heads, j.headKeys())
+	if err != nil {
+		return p, err
+	}
+	for lane, row := range rows {
+		if row == nil {
+			return p, ErrBehind
+		}
+		p[lane] = row.Columns[0].Uint()
+	}
+	return p, nil
+}
+
+// Newest names some of the objects that have a key ("": any), those first that were written last.
+// It goes on behind a cursor, and returns the next one; nil: there are no more. What is written
+// meanwhile may be left out: Follow has it.
+func (j Journal) Newest(
+	ctx context.Context, key string, after []byte,
+) (ids []ObjectID, next []byte, err error) {
+	var page record.Page
+	err = j.Store.View(ctx, func(r record.Reader) error {
+		page, err = r.Scan(recent, record.Range{Backward: true, After: after, Limit: record.RowsMax,
+			Prefix: []record.Value{record.String(j.Collection)}})
+		return err
+	})
+	for _, row := range page.Rows {
+		if of := row.Key[3].Text(); key == "" || key == of {
+			ids = append(ids, ObjectID{Owner: row.Key[2].UUID(), Key: of})
+		}
+	}
+	return ids, page.Next, err
+}
+
+// Follow calls f for each object with a key ("": any) that was written or deleted behind a
+// position, with what it is now; nil: it is gone. It returns the position that the copy has then,
+// or ErrBehind.
+func (j Journal) Follow(
+	ctx context.Context, from Position, key string, f func(ObjectID, *Object),
+) (Position, error) {
+	to, err := j.Position(ctx)
+	if err != nil {
+		return from, err
+	}
+	var keys [][]record.Value
+	var numbers []uint64
+	for lane := range uint64(lanes) {
+		if to[lane] < from[lane] || to[lane]-from[lane] > laneChanges {
+			return from, ErrBehind
+		}
+		for n := from[lane] + 1; n <= to[lane]; n++ {
+			keys = append(keys, changeKey(record.String(j.Collection), lane, n))
+			numbers = append(numbers, n)
+		}
+	}
+	var ids []ObjectID
+	seen := make(map[ObjectID]bool)
+	for some := range slices.Chunk(keys, record.RowsMax) {
+		rows, err := j.get(ctx, changes, some)
+		if err != nil {
+			return from, err
+		}
+		for i, row := range rows {
+			if row == nil || row.Columns[0].Uint() != numbers[i] {
+				return from, ErrBehind
+			}
+			id := ObjectID{Owner: grid.ID(row.Columns[1].UUID()), Key: row.Columns[2].Text()}
+			if !seen[id] && (key == "" || key == id.Key) {
+				seen[id], ids = true, append(ids, id)
+			}
+		}
+		numbers = numbers[len(rows):]
+	}
+	err = j.Read(ctx, ids, func(id ObjectID, o *Object) bool { f(id, o); return true })
+	if err != nil {
+		return from, err
+	}
+	return to, nil
+}
+
+// Read calls f with objects of the collection, in their order and outside of transactions, until it
+// says false; nil: there is none such.
+func (j Journal) Read(
+	ctx context.Context, ids []ObjectID, f func(ObjectID, *Object) (more bool),
+) error {
+	for some := range slices.Chunk(ids, copyObjects) {
+		keys := make([][]record.Value, len(some))
+		for i, id := range some {
+			keys[i] = keyOf(id.Owner, j.Collection, id.Key)
+		}
+		rows, err := j.get(ctx, Objects, keys)
+		if err != nil {
+			return err
+		}
+		for i, row := range rows {
+			var o *Object
+			if row != nil {
+				var s stored
+				if err := s.decode(row.Doc); err != nil {
+					return err
+				}
+				o = new(s.object(row.Key))
+			}
+			if !f(some[i], o) {
+				return nil
+			}
+		}
+	}
+	return nil
+}

@@ -1,0 +1,239 @@
+package storage
+
+import (
+	"context"
+	"maps"
+	"slices"
+	"time"
+
+	"github.com/thronggrid/throng/grid/fault"
+	"github.com/thronggrid/throng/grid/pack"
+	"github.com/thronggrid/throng/grid/record"
+)
+
+// phase says how far the journal of a collection is.
+type phase uint64
+
+const (
+	absent   phase = iota
+	filling        // writes are noted; older objects are still looked for
+	complete       // all objects are among the recent ones
+	dropping       // writes are not noted; its rows are deleted
+)
+
+// listed is what the row of journals says of one: collection: [phase, used].
+type listed struct {
+	phase phase
+	used  int64 // when a node last said that it needs it, µs since 1970
+}
+
+// isWritten says whether the row of journals has writes to a collection noted.
+func isWritten(doc []byte, collection string) bool {
+	in := pack.NewCursor(doc)
+	for range in.Map() {
+		if string(in.String()) == collection {
+			in.Array()
+			return phase(in.Uint()) != dropping
+		}
+		in.Skip()
+	}
+	return false
+}
+
+func readJournals(r record.Reader) (map[string]listed, error) {
+	all := make(map[string]listed)
+	row, err := r.Get(journals, onlyRow...)
+	if row == nil || err != nil {
+		return all, err
+	}
+	in := pack.NewCursor(row.Doc)
+	for range in.Map() {
+		name, more := string(in.String()), in.Fields(2)
+		all[name] = listed{phase(in.Uint()), in.Int()}
+		if err := in.End(more); err != nil {
+			return nil, err
+		}
+	}
+	return all, in.Err()
+}
+
+// changeJournals has f change the list of journals, in a transaction.
+func changeJournals(
+	ctx context.Context, store record.Store, f func(record.Tx, map[string]listed) error,
+) error {
+	return store.Update(ctx, func(tx record.Tx) error {
+		was, err := readJournals(tx)
+		if err != nil {
+			return err
+		}
+		all := maps.Clone(was)
+		if err := f(tx, all); err != nil || maps.Equal(was, all) {
+			return err
+		}
+		if len(all) == 0 {
+			return tx.Delete(journals, onlyRow...)
+		}
+		doc := pack.AppendMap(nil, len(all))
+		for _, name := range slices.Sorted(maps.Keys(all)) {
+			doc = pack.AppendArray(pack.AppendString(doc, name), 2)
+			doc = pack.AppendInt(pack.AppendUint(doc, uint64(all[name].phase)), all[name].used)
+		}
+		return tx.Put(journals, &record.Row{Key: onlyRow, Doc: doc})
+	})
+}
+
+// Begin has the collection's writes noted from now on, by all nodes, and returns when the objects
+// from before are in the journal, too. The first time that reads all objects of all collections.
+func (j Journal) Begin(ctx context.Context, now int64) error {
+	for {
+		var is phase
+		err := changeJournals(ctx, j.Store, func(tx record.Tx, all map[string]listed) (err error) {
+			is, err = j.list(tx, all, now)
+			return err
+		})
+		switch {
+		case err != nil || is == complete:
+			return err
+		case is == filling:
+			err = j.fill(ctx)
+		default:
+			err = j.drop(ctx)
+		}
+		if err != nil {
+			return err
+		}
+	}
+}
+
+// list adds the journal to all, unless it is there.
+func (j Journal) list(tx record.Tx, all map[string]listed, now int64) (phase, error) {
+	if is := all[j.Collection].phase; is != absent {
+		all[j.Collection] = listed{is, now}
+		return is, nil
+	}
+	if len(all) >= JournalsMax {
+		return absent, fault.New(fault.ResourceExhausted, "%d collections have an index, or had "+
+			"one in the last day: there can be no more", len(all))
+	}
+	all[j.Collection] = listed{filling, now}
+	// Numbers begin at the time, so that who has followed an earlier journal is far behind.
+	for _, key := range j.headKeys() {
+		row := &record.Row{Key: key, Columns: []record.Value{record.Uint(uint64(now))}}
+		if err := tx.Put(heads, row); err != nil {
+			return absent, err
+		}
+	}
+	return filling, nil
+}
+
+// fill puts the objects that are there among the recent ones. Several nodes may, at the same time.
+func (j Journal) fill(ctx context.Context) error {
+	for in := (record.Range{Limit: record.RowsMax}); ; {
+		var page record.Page
+		err := j.Store.View(ctx, func(r record.Reader) (err error) {
+			page, err = r.Scan(Objects, in)
+			return err
+		})
+		if err != nil {
+			return err
+		}
+		var keys [][]record.Value
+		for _, row := range page.Rows {
+			if row.Key[1].Text() == j.Collection {
+				keys = append(keys, row.Key)
+			}
+		}
+		if in.After = page.Next; len(keys) == 0 && page.Next != nil {
+			continue
+		}
+		goesOn := false
+		err = changeJournals(ctx, j.Store, func(tx record.Tx, all map[string]listed) error {
+			is := all[j.Collection]
+			if goesOn = is.phase == filling && page.Next != nil; is.phase != filling {
+				return nil
+			}
+			if page.Next == nil {
+				all[j.Collection] = listed{complete, is.used}
+			}
+			return putRecent(tx, keys)
+		})
+		if err != nil || !goesOn {
+			return err
+		}
+	}
+}
+
+// putRecent reads objects once more, which may have changed, and puts them among the recent ones.
+func putRecent(tx record.Tx, keys [][]record.Value) error {
+	if len(keys) == 0 {
+		return nil
+	}
+	rows, err := tx.GetMany(Objects, keys...)
+	for _, row := range rows {
+		var s stored
+		if err == nil && row != nil {
+			if err = s.decode(row.Doc); err == nil {
+				err = tx.Put(recent, &record.Row{Key: recentKey(row.Key, s.updated)})
+			}
+		}
+	}
+	return err
+}
+
+// drop deletes the rows of a journal that is not written any more, and then takes it off the list.
+func (j Journal) drop(ctx context.Context) error {
+	in := record.Range{Prefix: []record.Value{record.String(j.Collection)}, Limit: record.RowsMax}
+	for more := true; more; {
+		err := changeJournals(ctx, j.Store, func(tx record.Tx, all map[string]listed) error {
+			if more = false; all[j.Collection].phase != dropping {
+				return nil
+			}
+			for _, t := range []*record.Table{changes, recent} {
+				page, err := tx.Scan(t, in)
+				for i := 0; err == nil && i < len(page.Rows); i++ {
+					err = tx.Delete(t, page.Rows[i].Key...)
+				}
+				if more = page.Next != nil; more || err != nil {
+					return err
+				}
+			}
+			delete(all, j.Collection)
+			return nil
+		})
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// JournalUnusedMax is how long a journal is kept of which no node says that it needs it.
+const JournalUnusedMax = 24 * time.Hour
+
+// KeepJournals says that the journals of some collections are still needed, and drops those of
+// which no node has said so for JournalUnusedMax.
+func KeepJournals(ctx context.Context, store record.Store, needed []string, now int64) error {
+	var unused []Journal
+	err := changeJournals(ctx, store, func(tx record.Tx, all map[string]listed) error {
+		unused = nil
+		for _, name := range slices.Sorted(maps.Keys(all)) {
+			is, j := all[name], Journal{store, name}
+			switch {
+			case slices.Contains(needed, name):
+				all[name] = listed{is.phase, now}
+			case now-is.used > JournalUnusedMax.Microseconds():
+				all[name], unused = listed{dropping, is.used}, append(unused, j)
+				for _, key := range j.headKeys() {
+					if err := tx.Delete(heads, key...); err != nil {
+						return err
+					}
+				}
+			}
+		}
+		return nil
+	})
+	for i := 0; err == nil && i < len(unused); i++ {
+		err = unused[i].drop(ctx)
+	}
+	return err
+}

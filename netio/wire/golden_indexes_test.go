@@ -1,0 +1,26 @@
+package wire
+
+import (
+	"context"
+
+	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/index"
+	"github.com/thronggrid/throng/grid/pack"
+	"github.com/thronggrid/throng/grid/storage"
+)
+
+// indexes finds one object, whatever it is asked.
+func indexes(_ context.Context, _ *grid.Caller, _ *pack.Cursor, _ int, out []byte) ([]byte, error) {
+	return storage.AppendListReply(out, storage.ListReply{Objects: []storage.Object{{Collection: "saves", Key: "slot1",
+		Value: `{"level":4}`, Version: "5a1f0c7e", Created: 17e14, Updated: 17e14}}}), nil
+}
+
+// indexVectors are about storage indexes.
+func indexVectors(w *world) goldens {
+	all := goldens{}
+	w.ask(all, "index_find", "the studio's server looks for the highest levels", &w.server,
+		readOf(index.KindFind, grid.Leader, 70, &index.FindRequest{Index: "by_level",
+			Query: "+value.level:>=4", Order: []string{"-value.level"}, Limit: 10}),
+		names("index", "query", "order", "limit", "reader", "cursor"), names("objects", "next"))
+	return all
+}
