@@ -12,8 +12,10 @@ import (
 	"github.com/thronggrid/throng/grid/function"
 	"github.com/thronggrid/throng/grid/group"
 	"github.com/thronggrid/throng/grid/index"
+	"github.com/thronggrid/throng/grid/job"
 	"github.com/thronggrid/throng/grid/leaderboard"
 	"github.com/thronggrid/throng/grid/match"
+	"github.com/thronggrid/throng/grid/module"
 	"github.com/thronggrid/throng/grid/notification"
 	"github.com/thronggrid/throng/grid/party"
 	"github.com/thronggrid/throng/grid/presence"
@@ -43,4 +45,6 @@ var All = []grid.Feature{
 	function.Feature,
 	bundle.Feature,
 	index.Feature,
+	job.Feature,
+	module.Feature,
 }

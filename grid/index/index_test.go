@@ -18,10 +18,10 @@ import (
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/clock"
 	"github.com/thronggrid/throng/grid/fault"
+	"github.com/thronggrid/throng/grid/index"
 	"github.com/thronggrid/throng/grid/pack"
 	"github.com/thronggrid/throng/grid/record"
 	"github.com/thronggrid/throng/grid/storage"
-	"github.com/thronggrid/throng/grid/index"
 	"github.com/thronggrid/throng/test/stores"
 )
 

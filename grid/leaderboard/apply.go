@@ -210,14 +210,14 @@ func (b *Boards) find(t *grid.Turn, key string, owner *grid.ID, by *sender) (s s
 	return s, nil
 }
 
-// begin returns the board of a spot, in the period that runs at a logical time.
-func (b *Boards) begin(s *spot, stamp int64) *board {
+// begin returns the board of a spot, in the period that runs in a turn.
+func (b *Boards) begin(t *grid.Turn, s *spot) *board {
 	x := s.board
 	if s.ended {
-		x = b.reset(x, stamp)
+		x = b.reset(t, x)
 	}
 	if s.crosses() {
-		return b.beginAside(s, x, stamp)
+		return b.beginAside(s, x, t.Stamp)
 	}
 	return x
 }
@@ -251,7 +251,7 @@ func (b *Boards) submit(t *grid.Turn, in *pack.Cursor, n int, out []byte) ([]byt
 	if err != nil {
 		return out, err
 	}
-	x = b.begin(&at, t.Stamp)
+	x = b.begin(t, &at)
 	old = at.old
 	changed := old == nil || score != old.Score || sub != old.Sub
 	if r.Metadata != "" && (changed || x.counts(&r, score, sub)) {
@@ -339,7 +339,7 @@ func (b *Boards) remove(t *grid.Turn, in *pack.Cursor, n int, out []byte) ([]byt
 		return out, err
 	}
 	if x.ended(t.Stamp) { // no read may show a record from now on that was not found here
-		x = b.reset(x, t.Stamp)
+		x = b.reset(t, x)
 	}
 	o, found := x.now.set.Find(&r.Owner)
 	if s := b.shade(x); !found && s != nil && !s.ended(t.Stamp) {

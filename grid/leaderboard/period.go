@@ -6,6 +6,7 @@ import (
 	"github.com/tidwall/btree"
 
 	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/job"
 	"github.com/thronggrid/throng/grid/leaderboard/cron"
 	"github.com/thronggrid/throng/grid/leaderboard/ranking"
 )
@@ -78,9 +79,18 @@ func (x *board) due() int64 {
 // expires returns the logical time from which on a period is no longer kept.
 func (x *board) expires(p *period) int64 { return (p.end + x.keep) * second }
 
-// reset begins a new period on a board whose last one has ended. A period without
+// reset begins a new period on a board whose last one has ended, and leaves a job for who wants to
+// know: once for a board, whatever stripes and shade it has.
+func (b *Boards) reset(t *grid.Turn, x *board) *board {
+	if x.part.of == 0 && !isShade(x.name) {
+		job.Add(t, job.Job{Handler: job.BoardReset, Subject: x.name, At: x.now.end})
+	}
+	return b.nextPeriod(x, t.Stamp)
+}
+
+// nextPeriod ends the period that runs. One without
 // records is not kept; nor are those that passed without a reset.
-func (b *Boards) reset(x *board, stamp int64) *board {
+func (b *Boards) nextPeriod(x *board, stamp int64) *board {
 	x = b.writableHead(x)
 	was, over := x.due(), x.now
 	x.gen, x.now = b.gen, period{end: x.endAfter(stamp), set: ranking.New(b.gen)}
@@ -176,7 +186,7 @@ func (b *Boards) Tick(t *grid.Turn) {
 		d, _ := b.timers.Min()
 		x, _ := b.byName.Get(d.name)
 		if x.ended(t.Stamp) {
-			b.dropEmptyShade(b.reset(x, t.Stamp))
+			b.dropEmptyShade(b.reset(t, x))
 			continue
 		}
 		x = b.writableHead(x)

@@ -57,7 +57,7 @@ func (b *Boards) place(t *grid.Turn, user *grid.ID, shadowed bool) {
 	for _, from := range b.misplaced(user, shadowed) {
 		x, _ := b.byName.Get(strings.TrimSuffix(from.name, shadeEnd))
 		if x.ended(t.Stamp) {
-			x = b.reset(x, t.Stamp)
+			x = b.reset(t, x)
 		}
 		shade := b.writable(b.openShade(x, t.Stamp)) // in the same period now
 		x = b.writable(x)

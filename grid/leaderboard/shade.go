@@ -41,7 +41,7 @@ func (b *Boards) openShade(x *board, stamp int64) *board {
 		s.now = period{end: x.now.end, set: ranking.New(b.gen)}
 		b.add(s)
 	case s.ended(stamp):
-		s = b.reset(s, stamp)
+		s = b.nextPeriod(s, stamp)
 	}
 	return s
 }

@@ -268,7 +268,8 @@ func TestPlace(t *testing.T) {
 		if err != nil || out[1] == 0xc3 != some {
 			t.Errorf("misplaced: %x, %v, want %v", out, err, some)
 		}
-		if _, err = at.Apply(&grid.Turn{Stamp: stamp, FeatureLevel: 2}, kindPlace, body, nil); err != nil {
+		turn := &grid.Turn{Stamp: stamp, FeatureLevel: 2, Outbox: nowhere{}}
+		if _, err = at.Apply(turn, kindPlace, body, nil); err != nil {
 			t.Fatal(err)
 		}
 	}

@@ -58,6 +58,9 @@ func (s *slots) at(slot grid.Slot) *Boards {
 
 // Send is grid.Outbox's.
 func (s *slots) Send(to grid.Slot, kind grid.Kind, body []byte) {
+	if kind&0xff00 != Feature.Kinds {
+		return // a job
+	}
 	s.messages = append(s.messages, message{to, kind, bytes.Clone(body)})
 }
 

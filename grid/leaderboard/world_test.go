@@ -60,7 +60,7 @@ func (b atLevel) write(c *grid.Caller, kind grid.Kind, stamp int64, r request) (
 	if err != nil {
 		return nil, err
 	}
-	out, err := b.Apply(&grid.Turn{Stamp: stamp, FeatureLevel: b.level}, kind, body, nil)
+	out, err := b.Apply(&grid.Turn{Stamp: stamp, FeatureLevel: b.level, Outbox: nowhere{}}, kind, body, nil)
 	clear(body) // nothing of it may have been kept
 	return out, err
 }
@@ -100,3 +100,8 @@ func cursorOf(s string) *pack.Cursor {
 	c := pack.NewCursor([]byte(s))
 	return &c
 }
+
+// nowhere is an outbox for the jobs that resets leave.
+type nowhere struct{}
+
+func (nowhere) Send(grid.Slot, grid.Kind, []byte) {}

@@ -34,7 +34,7 @@ func (b *Boards) writeRecord(t *grid.Turn, in *pack.Cursor, n int, out []byte) (
 	if err != nil {
 		return out, err
 	}
-	x := b.begin(&at, t.Stamp)
+	x := b.begin(t, &at)
 	if counts {
 		x = b.writable(x)
 		b.store(x, &at, &r, score, sub, t.Stamp)

@@ -1,0 +1,255 @@
+package job
+
+import (
+	"cmp"
+	"math"
+	"slices"
+
+	"github.com/tidwall/btree"
+
+	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/fault"
+	"github.com/thronggrid/throng/grid/leaderboard/cron"
+	"github.com/thronggrid/throng/grid/pack"
+)
+
+const second = 1_000_000 // µs
+
+// Jobs is the state of the slot that has them.
+type Jobs struct {
+	plan   Plan
+	timers []timer // of the plan's schedules; replaced, never written to
+	last   uint64  // the id of the last job
+	byID   btree.Map[uint64, *waiting]
+	bytes  int64
+}
+
+// timer is how a schedule stands.
+type timer struct {
+	at  int64  // when it is due next, in seconds; 0: never
+	job uint64 // the last one that it has made
+}
+
+// waiting is a job that is not done.
+type waiting struct {
+	Job
+	claim   int64    // the logical time of the last one, which names it; 0: there was none
+	until   int64    // when its lease ends
+	journal []string // in pieces; a clone may have them, but does not look behind its own
+	whole   int      // so many of them end with an entry
+	bytes   int
+}
+
+func (w *waiting) size() int64 { return int64(128 + len(w.Handler) + len(w.Subject) + w.bytes) }
+
+// New returns the state of a slot without jobs.
+func New() *Jobs { return &Jobs{} }
+
+// Clone returns the state as it is now, frozen.
+func (s *Jobs) Clone() *Jobs {
+	return &Jobs{s.plan, s.timers, s.last, *s.byID.Copy(), s.bytes}
+}
+
+// Sizes returns how many jobs wait or run, and how many schedules there are.
+func (s *Jobs) Sizes() (jobs, schedules grid.Size) {
+	n := int64(len(s.timers))
+	jobs = grid.Size{Count: int64(s.byID.Len()), Bytes: s.bytes}
+	return jobs, grid.Size{Count: n, Bytes: 128 * n}
+}
+
+// errLost answers a runner whose claim is not the last.
+var errLost = fault.New(fault.FailedPrecondition, "the job is done, or another node does it")
+
+// Apply executes one command. On an error, which is a *fault.Error, it has changed nothing.
+func (s *Jobs) Apply(t *grid.Turn, kind grid.Kind, body, out []byte) ([]byte, error) {
+	in, err := pack.NewCursor(body), error(nil)
+	switch kind {
+	case kindPlan:
+		var p Plan
+		if p, err = ReadPlan(&in); err == nil {
+			s.setPlan(t, p)
+		}
+	case kindAdd:
+		more := in.Fields(jobFields)
+		j := readJob(&in)
+		if err = cmp.Or(in.End(more), checkName(j.Subject)); err == nil &&
+			slices.Contains(s.plan.Handlers, j.Handler) {
+			s.add(j)
+		}
+	case kindClaim:
+		more := in.Fields(1)
+		version := in.Uint()
+		if err = in.End(more); err == nil {
+			return s.claim(t, version, out), nil
+		}
+	case kindNote:
+		err = s.note(t, &in)
+	case kindEnd:
+		more := in.Fields(2)
+		id, w := s.claimed(&in)
+		if err = in.End(more); err == nil && w != nil {
+			s.byID.Delete(id)
+			s.bytes -= w.size()
+		}
+	default:
+		err = grid.NoCommand(lacks, kind)
+	}
+	if err != nil {
+		return out, fault.Of(err)
+	}
+	return pack.AppendArray(out, 0), nil
+}
+
+// setPlan replaces the plan. A schedule that stays is due when it would have been.
+func (s *Jobs) setPlan(t *grid.Turn, p Plan) {
+	timers := make([]timer, len(p.Schedules))
+	for i, x := range p.Schedules {
+		if was := slices.Index(s.plan.Schedules, x); was >= 0 {
+			timers[i] = s.timers[was]
+		} else {
+			timers[i].at = x.after(t.Stamp)
+		}
+	}
+	s.plan, s.timers = p, timers
+}
+
+// after returns when a schedule is due next behind a logical time.
+func (s Schedule) after(stamp int64) int64 {
+	if at, found := cron.Next(s.Cron, stamp/second); found && at < math.MaxInt64/second {
+		return at
+	}
+	return 0
+}
+
+func (s *Jobs) add(j Job) {
+	if s.byID.Len() < WaitingMax {
+		s.last++
+		s.put(s.last, &waiting{Job: j})
+	}
+}
+
+func (s *Jobs) put(id uint64, w *waiting) {
+	if was, found := s.byID.Set(id, w); found {
+		s.bytes -= was.size()
+	}
+	s.bytes += w.size()
+}
+
+// next returns the oldest job that nobody has a lease on, for a runner with a version of the
+// modules; nil: there is none.
+func (s *Jobs) next(version uint64, now int64) (id uint64, w *waiting) {
+	if version != s.plan.Version {
+		return 0, nil
+	}
+	s.byID.Scan(func(n uint64, x *waiting) bool {
+		if x.until <= now {
+			id, w = n, x
+		}
+		return w == nil
+	})
+	return id, w
+}
+
+func (s *Jobs) claim(t *grid.Turn, version uint64, out []byte) []byte {
+	id, w := s.next(version, t.Stamp)
+	if w == nil {
+		return pack.AppendArray(out, 0)
+	}
+	now := *w
+	now.claim, now.until = t.Stamp, t.Stamp+lease.Microseconds()
+	for _, piece := range w.journal[w.whole:] {
+		now.bytes -= len(piece)
+	}
+	now.journal = slices.Clip(w.journal[:w.whole])
+	s.put(id, &now)
+	out = pack.AppendInt(pack.AppendUint(pack.AppendArray(out, 3+jobFields), id), now.claim)
+	return now.Job.append(pack.AppendUint(out, uint64(now.whole)))
+}
+
+// claimed reads an id and a claim, and returns the job if that is its last one.
+func (s *Jobs) claimed(in *pack.Cursor) (id uint64, w *waiting) {
+	id = in.Uint()
+	claim := in.Int()
+	if w, found := s.byID.Get(id); found && claim != 0 && w.claim == claim {
+		return id, w
+	}
+	return id, nil
+}
+
+// note renews a lease, and adds a piece to the journal unless that has it.
+func (s *Jobs) note(t *grid.Turn, in *pack.Cursor) error {
+	more := in.Fields(5)
+	id, w := s.claimed(in)
+	place, piece, last := in.Uint(), in.Bytes(), in.Bool()
+	switch err := in.End(more); {
+	case err != nil:
+		return err
+	case w == nil:
+		return errLost
+	case place > uint64(len(w.journal)) || len(piece) > pieceBytes:
+		return fault.New(fault.InvalidArgument, "this is not the next piece of the journal")
+	}
+	now := *w
+	now.until = t.Stamp + lease.Microseconds()
+	if len(piece) > 0 && place == uint64(len(w.journal)) {
+		if now.bytes += len(piece); now.bytes > JournalBytesMax {
+			return errJournal
+		}
+		if now.journal = append(w.journal, string(piece)); last {
+			now.whole = len(now.journal)
+		}
+	}
+	s.put(id, &now)
+	return nil
+}
+
+var errJournal = fault.New(fault.ResourceExhausted, "the job has read and written more than %d "+
+	"MiB, and may write no more: read less before writing", JournalBytesMax>>20)
+
+// Due implements grid.TimedState.
+func (s *Jobs) Due() int64 {
+	due := int64(math.MaxInt64)
+	for _, x := range s.timers {
+		if x.at != 0 {
+			due = min(due, x.at*second)
+		}
+	}
+	return due
+}
+
+// Tick implements grid.TimedState: it makes the jobs of the schedules that are due.
+func (s *Jobs) Tick(t *grid.Turn) {
+	s.timers = slices.Clone(s.timers)
+	for i, x := range s.timers {
+		if x.at == 0 || x.at*second > t.Stamp {
+			continue
+		}
+		if _, runs := s.byID.Get(x.job); !runs {
+			s.add(Job{Scheduled, s.plan.Schedules[i].Name, x.at})
+			s.timers[i].job = s.last
+		}
+		s.timers[i].at = s.plan.Schedules[i].after(t.Stamp)
+	}
+}
+
+// Query answers one query. It only reads.
+func (s *Jobs) Query(kind grid.Kind, body, out []byte) ([]byte, error) {
+	in := pack.NewCursor(body)
+	more := in.Fields(2)
+	which, n := in.Uint(), in.Int()
+	if err := in.End(more); err != nil {
+		return out, fault.Of(err)
+	}
+	switch kind {
+	case kindDue:
+		_, w := s.next(which, n)
+		return pack.AppendBool(pack.AppendArray(out, 1), w != nil), nil
+	case kindPiece:
+		w, found := s.byID.Get(which)
+		if !found || n < 0 || n >= int64(len(w.journal)) {
+			return out, errLost
+		}
+		return pack.AppendBytes(pack.AppendArray(out, 1), []byte(w.journal[n])), nil
+	}
+	return out, fault.New(fault.Unimplemented, "jobs have no query %#04x", uint16(kind))
+}

@@ -1,0 +1,81 @@
+package job
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/gridtest"
+	"github.com/thronggrid/throng/grid/pack"
+)
+
+const claimedAt = 7 * second
+
+func noteOf(place uint64, piece string, last bool) []byte {
+	b := pack.AppendUint((&claim{id: 1, stamp: claimedAt}).begin(5), place)
+	return pack.AppendBool(pack.AppendBytes(b, []byte(piece)), last)
+}
+
+type command struct {
+	kind grid.Kind
+	body []byte
+}
+
+// commands leave a job whose journal has a whole piece, and one of an entry that goes on.
+func commands() []command {
+	plan := Plan{1, []string{BoardReset}, []Schedule{{"tidy", "@daily"}}}
+	return []command{{kindPlan, plan.Append(nil)},
+		{kindAdd, (&Job{BoardReset, "race", 5}).append(pack.AppendArray(nil, jobFields))},
+		{kindClaim, []byte{0x91, 1}}, {kindNote, noteOf(0, "whole", true)},
+		{kindNote, noteOf(0, "whole", true)}, {kindNote, noteOf(1, "torn", false)}}
+}
+
+func sample(t testing.TB) *Jobs {
+	s := New()
+	for _, c := range commands() {
+		if _, err := s.Apply(&grid.Turn{Stamp: claimedAt}, c.kind, c.body, nil); err != nil {
+			t.Fatal(err)
+		}
+	}
+	return s
+}
+
+// TestJournal: a piece that comes twice is kept once, a claim drops an entry that is not whole, which no
+// clone notices, and a journal has an end.
+func TestJournal(t *testing.T) {
+	s := sample(t)
+	frozen := s.Clone()
+	before := string(gridtest.Encode(frozen))
+	s.claim(&grid.Turn{Stamp: claimedAt + lease.Microseconds()}, 1, nil)
+	w, _ := s.byID.Get(1)
+	if w.claim = claimedAt; len(w.journal) != 1 {
+		t.Fatalf("the journal is %q", w.journal)
+	}
+	piece, place, err := strings.Repeat("x", pieceBytes), uint64(0), error(nil)
+	for err == nil {
+		place++
+		_, err = s.Apply(&grid.Turn{}, kindNote, noteOf(place, piece, true), nil)
+	}
+	if err != errJournal || place != JournalBytesMax/pieceBytes || string(gridtest.Encode(frozen)) != before {
+		t.Errorf("piece %d: %v; or the clone has changed", place, err)
+	}
+}
+
+func FuzzCommands(f *testing.F) {
+	for _, c := range commands() {
+		f.Add(uint16(c.kind), c.body)
+	}
+	f.Fuzz(func(t *testing.T, kind uint16, body []byte) {
+		s := sample(t)
+		_, _ = s.Apply(&grid.Turn{Stamp: 99 * second}, grid.Kind(kind), body, nil)
+		_, _ = s.Query(grid.Kind(kind), body, nil)
+		gridtest.Recode(t, Decode, s)
+	})
+}
+
+func FuzzDecode(f *testing.F) {
+	gridtest.FuzzDecode(f, Decode, func(_ *testing.T, s *Jobs) {
+		s.Tick(&grid.Turn{Stamp: 1e15})
+		s.claim(&grid.Turn{Stamp: 1e15}, 1, nil)
+	}, New(), sample(f))
+}

@@ -1,0 +1,79 @@
+package job
+
+import (
+	"errors"
+	"fmt"
+	"math"
+
+	"github.com/thronggrid/throng/grid/pack"
+)
+
+// Encode writes the state: the plan; [last id, jobs, at, job, …] with the timer of each schedule;
+// and of each job [id, claim, until, whole, pieces, handler, subject, at] and then its pieces.
+func (s *Jobs) Encode(e *pack.Encoder) {
+	e.End(s.plan.Append(e.Begin()))
+	b := pack.AppendUint(pack.AppendArray(e.Begin(), 2+2*len(s.timers)), s.last)
+	b = pack.AppendUint(b, uint64(s.byID.Len()))
+	for _, x := range s.timers {
+		b = pack.AppendUint(pack.AppendInt(b, x.at), x.job)
+	}
+	e.End(b)
+	s.byID.Scan(func(id uint64, w *waiting) bool {
+		b := pack.AppendUint(pack.AppendArray(e.Begin(), 5+jobFields), id)
+		b = pack.AppendInt(pack.AppendInt(b, w.claim), w.until)
+		b = pack.AppendUint(pack.AppendUint(b, uint64(w.whole)), uint64(len(w.journal)))
+		e.End(w.Job.append(b))
+		for _, piece := range w.journal {
+			e.End(pack.AppendBytes(e.Begin(), []byte(piece)))
+		}
+		return e.Err() == nil
+	})
+}
+
+// Decode reads what Encode wrote. Whatever else it finds is an error.
+func Decode(d *pack.Decoder) (s *Jobs, err error) {
+	s = New()
+	if s.plan, err = ReadPlan(d.Next()); err != nil {
+		return nil, fmt.Errorf("the plan of jobs: %w", err)
+	}
+	in := d.Next()
+	more := in.Fields(2 + 2*len(s.plan.Schedules))
+	s.last = in.Uint()
+	count := in.Uint()
+	for range s.plan.Schedules {
+		s.timers = append(s.timers, timer{min(max(in.Int(), 0), math.MaxInt64/second), in.Uint()})
+	}
+	if err := in.End(more); err != nil {
+		return nil, fmt.Errorf("the timers of jobs: %w", err)
+	}
+	for i := range count {
+		if err := s.decodeJob(d); err != nil {
+			return nil, fmt.Errorf("job %d of %d: %w", i+1, count, err)
+		}
+	}
+	return s, nil
+}
+
+func (s *Jobs) decodeJob(d *pack.Decoder) error {
+	in := d.Next()
+	more := in.Fields(5 + jobFields)
+	id, w := in.Uint(), &waiting{claim: in.Int(), until: in.Int()}
+	whole, pieces := in.Uint(), in.Uint()
+	w.Job = readJob(in)
+	if err := in.End(more); err != nil {
+		return err
+	}
+	if before, _, _ := s.byID.Max(); id <= before || id > s.last || whole > pieces {
+		return errors.New("its numbers are not in order")
+	}
+	for w.whole = int(whole); pieces > 0; pieces-- {
+		in = d.Next()
+		piece := string(in.Bytes())
+		if in.Err() != nil {
+			return in.Err()
+		}
+		w.journal, w.bytes = append(w.journal, piece), w.bytes+len(piece)
+	}
+	s.put(id, w)
+	return nil
+}
