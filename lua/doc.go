@@ -2,7 +2,9 @@
 // that clients call, and what is to happen before or after a request.
 //
 //	Read      the modules of a directory, compiled
-//	Runtime   states that have run them, each of which serves one call at a time
+//	Engine    what all their versions share on a node
+//	Runtime   states that have run one version, each of which serves one call at a time
+//	deploy    which version runs, on all nodes alike; and its jobs
 //	sandbox   what Lua may, and how much of it
 //	nk        the module "nakama": what scripts can ask of the server
 //	value     JSON as values
@@ -11,5 +13,5 @@
 //	web       what they ask other servers
 //
 // Modules run at the edge, never in a command of a slot: what they change, they change by
-// operations, as every client does. A node that has none has none of this.
+// operations, as every client does.
 package lua

@@ -24,17 +24,17 @@ func (r *Runtime) Hooks() (map[grid.Kind]call.Hook, error) {
 		name := strings.ToLower(m.Name)
 		known[name] = m.Name
 		h := call.Hook{}
-		if r.registered[key{nk.Before, name}] {
+		if r.handlers[key{nk.Before, name}] != nil {
 			h.Before = r.before(&m)
 		}
-		if r.registered[key{nk.After, name}] {
+		if r.handlers[key{nk.After, name}] != nil {
 			h.After = r.after(&m)
 		}
 		if h.Before != nil || h.After != nil {
 			all[m.Kind] = h
 		}
 	}
-	for k := range r.registered {
+	for k := range r.handlers {
 		if (k.what == nk.Before || k.what == nk.After) && known[k.name] == "" {
 			return nil, fmt.Errorf("a module wants a hook for %s: there are hooks for %s", k.name,
 				strings.Join(slices.Sorted(maps.Values(known)), ", "))
@@ -52,13 +52,12 @@ func (r *Runtime) before(m *hook.Message) func(
 	return func(
 		ctx context.Context, c *grid.Caller, fields []byte, n int,
 	) (out []byte, _ int, err error) {
-		err = r.with(ctx, func(s *state) error {
+		err = r.call(ctx, key{nk.Before, lower(m.Name)}, func(s *invocation) error {
 			t, err := m.Table(s.LState, fields, n)
 			if err != nil {
 				return err
 			}
-			all, err := s.Run(ctx, r.options.Limits, s.functions[key{nk.Before, lower(m.Name)}], 1,
-				s.contextOf(c, nk.Before, ""), t)
+			all, err := s.run(ctx, 1, s.contextOf(c, nk.Before, ""), t)
 			if err != nil {
 				return r.fail(m.Name, err)
 			}
@@ -79,7 +78,7 @@ func (r *Runtime) before(m *hook.Message) func(
 func (r *Runtime) after(m *hook.Message) func(
 	context.Context, *grid.Caller, []byte, int, []byte) {
 	return func(ctx context.Context, c *grid.Caller, fields []byte, n int, reply []byte) {
-		err := r.with(ctx, func(s *state) error {
+		err := r.call(ctx, key{nk.After, lower(m.Name)}, func(s *invocation) error {
 			in, err := m.Table(s.LState, fields, n)
 			if err != nil {
 				return err
@@ -88,8 +87,7 @@ func (r *Runtime) after(m *hook.Message) func(
 			if err != nil {
 				return err
 			}
-			_, err = s.Run(ctx, r.options.Limits, s.functions[key{nk.After, lower(m.Name)}], 0,
-				s.contextOf(c, nk.After, ""), out, in)
+			_, err = s.run(ctx, 0, s.contextOf(c, nk.After, ""), out, in)
 			return err
 		})
 		if err != nil {

@@ -28,7 +28,7 @@ func (r *Runtime) SetIndexes(of *index.Indexes) error {
 // Indexes returns them, or what is wrong with them.
 func (r *Runtime) Indexes() ([]index.Definition, error) {
 	var all []index.Definition
-	for k := range r.registered {
+	for k := range r.handlers {
 		if k.what != nk.Index {
 			continue
 		}
@@ -36,13 +36,13 @@ func (r *Runtime) Indexes() ([]index.Definition, error) {
 		if err := json.Unmarshal([]byte(k.name), &d); err != nil {
 			return nil, err
 		}
-		if of := (key{nk.IndexFilter, d.Name}); r.registered[of] {
+		if of := (key{nk.IndexFilter, d.Name}); r.handlers[of] != nil {
 			d.Filter = (&filter{runtime: r, key: of}).admits
 		}
 		all = append(all, d)
 	}
 	slices.SortFunc(all, func(a, b index.Definition) int { return strings.Compare(a.Name, b.Name) })
-	for k := range r.registered {
+	for k := range r.handlers {
 		if k.what == nk.IndexFilter &&
 			!slices.ContainsFunc(all, func(d index.Definition) bool { return d.Name == k.name }) {
 			return nil, fmt.Errorf("the modules have a filter for the storage index %q, and no "+

@@ -1,14 +1,11 @@
 package lua
 
 import (
+	"cmp"
 	"context"
-	"errors"
 	"fmt"
 	"log/slog"
-	"regexp"
-	"runtime"
 	"slices"
-	"sync"
 	"time"
 
 	glua "github.com/yuin/gopher-lua"
@@ -17,6 +14,7 @@ import (
 	"github.com/thronggrid/throng/grid/account"
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/function"
+	"github.com/thronggrid/throng/grid/job"
 	"github.com/thronggrid/throng/lua/cache"
 	"github.com/thronggrid/throng/lua/nk"
 	"github.com/thronggrid/throng/lua/sandbox"
@@ -24,48 +22,66 @@ import (
 	"github.com/thronggrid/throng/lua/web"
 )
 
-// statesPerCore is how many calls may run at a time: most of them wait for the grid.
-const statesPerCore = 64
+// The limits of a call unless others are set.
+const (
+	DefaultTime    = 5 * time.Second
+	DefaultSteps   = 50_000_000
+	DefaultBytes   = 32 << 20
+	DefaultJobTime = 5 * time.Minute
+)
 
-// Options are those of New.
+// Options are those of NewEngine.
 type Options struct {
-	Modules *Modules
 	Limits  sandbox.Limits // of each call; zero fields: the defaults
+	JobTime time.Duration  // that a job may take; 0: the default
 	Log     *slog.Logger
-	Series  *series.Set // metrics that scripts make up; nil: nobody collects them
-	Web     web.Options // whom scripts may ask
+	Series  *series.Set      // metrics that scripts make up; nil: nobody collects them
+	Web     web.Options      // whom scripts may ask
+	Now     func() time.Time // what scripts take for the time; nil: time.Now
 }
 
-// defaults are the limits of a call unless others are set.
-var defaults = sandbox.Limits{Time: 5 * time.Second, Steps: 50_000_000, Bytes: 32 << 20}
-
-// Runtime calls the functions of modules. Any goroutine may use it.
-type Runtime struct {
+// Engine is what all versions of the modules share on a node. Any goroutine may use it.
+type Engine struct {
 	options Options
 	host    *sandbox.Host
-	nk      nk.Host
-	// registered are the functions that modules have registered when they ran first.
-	registered map[key]bool
-	busy       chan struct{} // a token for each call
+	shared  nk.Host
+	counts  *counts
+}
 
-	mu   sync.Mutex
-	idle []*state
+// NewEngine returns it.
+func NewEngine(o Options) *Engine {
+	l := &o.Limits
+	l.Time, l.Steps = cmp.Or(l.Time, DefaultTime), cmp.Or(l.Steps, DefaultSteps)
+	l.Bytes, o.JobTime = cmp.Or(l.Bytes, DefaultBytes), cmp.Or(o.JobTime, DefaultJobTime)
+	if o.Series == nil {
+		o.Series = series.New()
+	}
+	if o.Now == nil {
+		o.Now = time.Now
+	}
+	return &Engine{options: o, host: sandbox.NewHost(o.Now), counts: new(counts), shared: nk.Host{
+		Now: o.Now, Log: o.Log, Cache: cache.New(o.Now), Series: o.Series, Web: web.New(o.Web)}}
+}
+
+// Runtime calls the functions of one version of the modules. Any goroutine may use it.
+type Runtime struct {
+	*Engine
+	modules *Modules
+	nk      nk.Host
+	pool    pool
+	// handlers are what the modules have registered when they ran first, and schedules when those
+	// are due that have one.
+	handlers  map[key]*handler
+	schedules map[string]string
 }
 
 var _ grid.Functions = (*Runtime)(nil)
 
-// New returns what calls the functions of modules. Start comes before all else.
-func New(o Options) *Runtime {
-	if o.Limits == (sandbox.Limits{}) {
-		o.Limits = defaults
-	}
-	if o.Series == nil {
-		o.Series = series.New()
-	}
-	return &Runtime{options: o, host: sandbox.NewHost(),
-		nk: nk.Host{Log: o.Log, Cache: cache.New(time.Now), Series: o.Series,
-			Web: web.New(o.Web)},
-		busy: make(chan struct{}, statesPerCore*runtime.GOMAXPROCS(0))}
+// New returns what calls the functions of some modules. Start comes before all else.
+func (e *Engine) New(m *Modules) *Runtime {
+	r := &Runtime{Engine: e, modules: m, nk: e.shared}
+	r.pool.open, r.pool.busy = r.openMore, make(tokens, statesMax())
+	return r
 }
 
 // Node is what modules need of the node that they run on.
@@ -77,37 +93,39 @@ type Node struct {
 
 // Start runs the modules for the first time, which may call operations. The error is theirs.
 func (r *Runtime) Start(n Node) error {
-	r.nk.Calls, r.nk.Accounts = n.Calls, &account.Client{Calls: n.Calls}
+	r.nk.Calls, r.nk.Accounts = job.Journaled(n.Calls), &account.Client{Calls: n.Calls}
 	r.nk.Logins, r.nk.Gateways = n.Logins, n.Gateways
 	s, err := r.open()
 	if err != nil {
 		return err
 	}
-	r.registered = make(map[key]bool)
+	r.handlers, r.schedules = make(map[key]*handler), s.module.Schedules
 	for k := range s.functions {
-		r.registered[k] = true
+		r.handlers[k] = &handler{key: k, busy: make(tokens, statesMax()/2)}
 	}
-	defer r.keep(s)
+	defer r.pool.keep(s)
 	// Calls at the same time need copies: what keeps these from running shall be known now.
 	again, err := r.open()
 	if err != nil {
 		return fmt.Errorf("the modules run once, and not twice: %w", err)
 	}
-	defer r.keep(again)
+	defer r.pool.keep(again)
 	return r.runOnce(s)
 }
 
-// runOnce runs what modules have for the start of a node, in the order in which they said so.
+// runOnce runs what modules have for their start, in the order in which they said so.
 func (r *Runtime) runOnce(s *state) error {
 	var all []string
-	for k := range r.registered {
+	for k := range r.handlers {
 		if k.what == nk.Once {
 			all = append(all, k.name)
 		}
 	}
 	slices.Sort(all)
 	for _, where := range all {
-		_, err := s.Run(context.Background(), r.options.Limits, s.functions[key{nk.Once, where}], 0,
+		c := invocation{state: s, runtime: r, handler: r.handlers[key{nk.Once, where}],
+			limits: r.options.Limits}
+		_, err := c.run(context.Background(), 0,
 			s.contextOf(&grid.Caller{Server: true}, "run_once", ""))
 		if err != nil {
 			return fmt.Errorf("run_once: %w", err)
@@ -116,17 +134,29 @@ func (r *Runtime) runOnce(s *state) error {
 	return nil
 }
 
+var errModules = fault.New(fault.Internal, "the server's modules have failed: its log has more")
+
+// openMore returns a state for one more call at the same time.
+func (r *Runtime) openMore() (*state, error) {
+	s, err := r.open()
+	if err != nil {
+		r.options.Log.Error("the modules cannot run once more, for another call at the same time",
+			"error", err)
+		return nil, errModules
+	}
+	return s, nil
+}
+
 // Call implements grid.Functions.
 func (r *Runtime) Call(
-	ctx context.Context, c *grid.Caller, name, payload, query string,
+	ctx context.Context, by *grid.Caller, name, payload, query string,
 ) (reply string, err error) {
 	k := key{nk.RPC, lower(name)}
-	if !r.registered[k] {
+	if r.handlers[k] == nil {
 		return "", function.ErrNone
 	}
-	err = r.with(ctx, func(s *state) error {
-		all, err := s.Run(ctx, r.options.Limits, s.functions[k], 1,
-			s.contextOf(c, nk.RPC, query), glua.LString(payload))
+	err = r.call(ctx, k, func(c *invocation) error {
+		all, err := c.run(ctx, 1, c.contextOf(by, nk.RPC, query), glua.LString(payload))
 		if err != nil {
 			return r.fail(name, err)
 		}
@@ -141,88 +171,4 @@ func (r *Runtime) Call(
 		return nil
 	})
 	return reply, err
-}
-
-// with has a state do something.
-func (r *Runtime) with(ctx context.Context, f func(*state) error) error {
-	s, err := r.take(ctx)
-	if err != nil {
-		return err
-	}
-	defer r.put(s)
-	return f(s)
-}
-
-// fail makes the error that clients get of that of a script: its text, without the place in the
-// module, which the log has.
-func (r *Runtime) fail(name string, err error) error {
-	var raised *glua.ApiError
-	if errors.As(err, &raised) {
-		if t, is := raised.Object.(*glua.LTable); is { // error({message, code})
-			code, is := t.RawGetInt(2).(glua.LNumber)
-			if !is || code <= 0 || code > glua.LNumber(fault.Unauthenticated) {
-				code = glua.LNumber(fault.Internal)
-			}
-			return thrown(fault.Code(code), glua.LVAsString(t.RawGetInt(1)))
-		}
-	}
-	r.options.Log.Warn("a script failed", "function", name, "error", err)
-	if raised == nil {
-		return thrown(fault.Internal, err.Error())
-	}
-	return thrown(fault.Internal, place.ReplaceAllString(raised.Object.String(), ""))
-}
-
-// place is where in a module an error was raised.
-var place = regexp.MustCompile(`^[^: ]+\.lua:\d+: `)
-
-func thrown(code fault.Code, text string) error {
-	return &fault.Error{Code: code, Message: text, Thrown: true}
-}
-
-var errBusy = &fault.Error{Code: fault.Unavailable, Retry: time.Second,
-	Message: "as many scripts run as may: nothing was done; ask again"}
-
-// take returns an idle state, or a new one, as soon as one more may run.
-func (r *Runtime) take(ctx context.Context) (*state, error) {
-	select {
-	case r.busy <- struct{}{}:
-	case <-ctx.Done():
-		return nil, errBusy
-	}
-	r.mu.Lock()
-	n := len(r.idle)
-	if n > 0 {
-		s := r.idle[n-1]
-		r.idle = r.idle[:n-1]
-		r.mu.Unlock()
-		return s, nil
-	}
-	r.mu.Unlock()
-	s, err := r.open()
-	if err != nil {
-		<-r.busy
-		r.options.Log.Error("the modules cannot run once more, for another call at the same time",
-			"error", err)
-		return nil, errModules
-	}
-	return s, nil
-}
-
-var errModules = fault.New(fault.Internal, "the server's modules have failed: its log has more")
-
-// put takes back the state of a call that has ended.
-func (r *Runtime) put(s *state) {
-	r.keep(s)
-	<-r.busy
-}
-
-// keep leaves a state to the next call, unless nobody knows what it is like.
-func (r *Runtime) keep(s *state) {
-	if s.Spoiled() {
-		return
-	}
-	r.mu.Lock()
-	r.idle = append(r.idle, s)
-	r.mu.Unlock()
 }

@@ -20,29 +20,34 @@ func lower(name string) string { return strings.ToLower(name) }
 type state struct {
 	*sandbox.State
 	functions map[key]*glua.LFunction
+	module    *nk.Module
+	loaded    *glua.LTable // what require returns, by name
 }
 
 // open returns a new state.
 func (r *Runtime) open() (*state, error) {
 	log := r.options.Log
-	s := &state{r.host.New(func(text string) { log.Info(text) }), make(map[key]*glua.LFunction)}
+	s := &state{State: r.host.New(func(text string) { log.Info(text) }),
+		functions: make(map[key]*glua.LFunction)}
 	host := r.nk
 	host.Register = func(what, name string, fn *glua.LFunction) {
 		s.functions[key{what, name}] = fn
 	}
 	loaded := s.NewTable()
-	loaded.RawSetString("nakama", nk.Open(s.State, &host))
+	s.loaded = loaded
+	s.module = nk.Open(s.State, &host)
+	loaded.RawSetString("nakama", s.module.Table)
 	require := s.NewFunction(func(l *glua.LState) int {
-		return s.require(l, r.options.Modules, loaded)
+		return s.require(l, r.modules, loaded)
 	})
 	s.SetGlobal("require", require)
-	for _, name := range r.options.Modules.names {
+	for _, name := range r.modules.names {
 		_, err := s.Run(context.Background(), r.options.Limits, require, 0, glua.LString(name))
 		if err != nil {
 			return nil, fmt.Errorf("module %s: %w", name, err)
 		}
 	}
-	for k := range r.registered {
+	for k := range r.handlers {
 		if s.functions[k] == nil {
 			return nil, fmt.Errorf("the modules have registered %s %s the first time, and not now",
 				k.what, k.name)

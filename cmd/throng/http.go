@@ -30,7 +30,7 @@ func (n *node) startAdmin(o nodeOptions) (err error) {
 			Finalise: n.finalise, Forget: n.forget, Orders: orders{n}, Verify: n.verify,
 			Recovery: admin.Recovery{Look: n.lookAtLoss, Order: n.orderRecovery},
 			Call:     n.call, Hot: n.hot, Backup: n.backupTo(c.Node.DataDir),
-			Checkpoints: nodeCheckpoints{n}},
+			Checkpoints: nodeCheckpoints{n}, Modules: n.modules},
 	})
 	if err != nil {
 		return cannotListen("serve HTTP", "http_addr", err)

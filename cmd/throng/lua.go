@@ -16,9 +16,10 @@ import (
 )
 
 func newLua() *cobra.Command {
-	group := cli.Group("lua", "Check modules in Lua", "Work with the modules that lua_dir names.")
-	group.Example = "  throng lua check modules"
-	group.AddCommand(newLuaCheck())
+	group := cli.Group("lua", "Check and test modules in Lua",
+		"Work with the modules that lua_dir names.")
+	group.Example = "  throng lua check modules\n  throng lua test modules"
+	group.AddCommand(newLuaCheck(), newLuaTest())
 	return group
 }
 
@@ -30,12 +31,7 @@ func newLuaCheck() *cobra.Command {
 			"which keeps nothing. So it finds what would keep a node from starting: wrong\n" +
 			"syntax, modules that are not there, hooks that there are not, errors of modules.",
 		Example: "  throng lua check modules",
-		Args: func(_ *cobra.Command, args []string) error {
-			if len(args) != 1 {
-				return exit.Usagef("want one directory to check")
-			}
-			return nil
-		},
+		Args:    oneDirectory,
 		RunE: func(cmd *cobra.Command, args []string) (err error) {
 			dir, err := filepath.Abs(args[0])
 			if err != nil {
@@ -59,4 +55,11 @@ func newLuaCheck() *cobra.Command {
 			return err
 		},
 	}
+}
+
+func oneDirectory(_ *cobra.Command, args []string) error {
+	if len(args) != 1 {
+		return exit.Usagef("want one directory with modules")
+	}
+	return nil
 }

@@ -25,6 +25,7 @@ import (
 	"github.com/thronggrid/throng/grid/record/outbox"
 	"github.com/thronggrid/throng/grid/slot"
 	"github.com/thronggrid/throng/lua"
+	"github.com/thronggrid/throng/lua/deploy"
 	"github.com/thronggrid/throng/lua/series"
 	"github.com/thronggrid/throng/netio"
 	"github.com/thronggrid/throng/netio/admin"
@@ -74,6 +75,7 @@ type node struct {
 	outbox    *outbox.Sweeper // nil: there are no record tables
 	edge      *netio.Server
 	api       *api
+	scripts   *deploy.Node
 	clientTLS *clientTLS // nil: clients speak no TLS
 	bounds    *bounds
 	admin     *admin.Server // nil: there is none
@@ -113,15 +115,10 @@ func startNode(ctx context.Context, o nodeOptions) (_ *node, err error) {
 	if err := n.join(ctx, &o, real); err != nil {
 		return nil, errors.Join(err, n.stop(ctx))
 	}
-	scripts, err := o.openScripts(n.series)
-	if err != nil {
-		return nil, errors.Join(err, n.stop(ctx))
-	}
-	if scripts != nil {
-		services.Functions = scripts
-	}
 	n.indexes = index.New(index.Options{Records: services.Records, Clock: real, Log: o.log})
 	services.Indexes = n.indexes.Serve
+	n.scripts = o.newScripts(n, real)
+	services.Functions = n.scripts
 	edge := o.edge(n, services, real)
 	n.calls = edge.Calls
 	services.Calls, services.Gateways = n.calls, n.Forwarder
@@ -129,12 +126,9 @@ func startNode(ctx context.Context, o nodeOptions) (_ *node, err error) {
 		edge.HTTP, edge.Detect, edge.Logins = n.api, n.api.Detect, n.api.Logins()
 		edge.SetBackAt, err = n.Shards.SetBackAt()
 	}
-	if err == nil && scripts != nil {
-		err = startScripts(scripts, &edge, lua.Node{
+	if err == nil {
+		err = n.scripts.Start(ctx, n.calls, lua.Node{
 			Calls: n.calls, Logins: n.api, Gateways: n.Forwarder})
-	}
-	if err == nil && scripts != nil {
-		err = scripts.SetIndexes(n.indexes)
 	}
 	if err == nil {
 		n.edge, err = netio.Start(edge)
@@ -272,6 +266,7 @@ func (n *node) leave(ctx context.Context) {
 func (n *node) stop(ctx context.Context) error {
 	n.stops.Store(true)
 	n.space.GiveUp()
+	n.scripts.Close(ctx)
 	n.checkpoints.Load().close()
 	if n.outbox != nil {
 		n.outbox.Close()

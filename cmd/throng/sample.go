@@ -22,7 +22,7 @@ func (n *node) sample(s *admin.Sample) {
 		return
 	}
 	s.Incarnation = n.Shards.Incarnation()
-	s.Edge = n.edge.Stats()
+	s.Edge, s.Scripts = n.edge.Stats(), sampleScripts(n.scripts.Stats())
 	shards, space := n.Shards.Stats(), n.space.Stats()
 	var tables records.Stats
 	if n.records != nil {

@@ -1,38 +1,68 @@
 package main
 
 import (
-	"fmt"
-	"os"
+	"context"
 
+	"github.com/thronggrid/throng/grid/clock"
 	"github.com/thronggrid/throng/lua"
-	"github.com/thronggrid/throng/lua/series"
+	"github.com/thronggrid/throng/lua/deploy"
+	"github.com/thronggrid/throng/lua/sandbox"
 	"github.com/thronggrid/throng/lua/web"
-	"github.com/thronggrid/throng/netio"
+	"github.com/thronggrid/throng/netio/admin"
+	"github.com/thronggrid/throng/shard/meta"
 )
 
-// openScripts reads the studio's modules; nil: there are none.
-func (o *nodeOptions) openScripts(metrics *series.Set) (*lua.Runtime, error) {
-	dir := o.config.Scripts.Dir
-	if dir == "" {
-		return nil, nil
-	}
-	modules, err := lua.Read(os.DirFS(dir))
-	if err != nil {
-		return nil, fmt.Errorf("read the modules in %s: %w", dir, err)
-	}
+// newScripts returns what runs the studio's modules on a node.
+func (o *nodeOptions) newScripts(n *node, real clock.Clock) *deploy.Node {
 	c := &o.config.Scripts
-	return lua.New(lua.Options{Modules: modules, Log: o.log, Series: metrics,
-		Web: web.Options{Hosts: c.HTTPHosts, Private: c.HTTPPrivate}}), nil
+	return deploy.New(deploy.Options{Dir: c.Dir, Cluster: peersOf{n}, Clock: real,
+		Indexes: n.indexes,
+		Scripts: lua.Options{Log: o.log, Series: n.series, JobTime: c.JobTimeout,
+			Limits: sandbox.Limits{Time: c.Timeout, Steps: c.InstructionsMax, Bytes: c.BytesMax},
+			Web:    web.Options{Hosts: c.HTTPHosts, Private: c.HTTPPrivate}}})
 }
 
-// startScripts runs the modules, and sets the hooks that they have registered.
-func startScripts(scripts *lua.Runtime, edge *netio.Options, n lua.Node) error {
-	if err := scripts.Start(n); err != nil {
-		return err
+// peersOf is a deploy.Cluster.
+type peersOf struct{ *node }
+
+func (n peersOf) Self() uint32  { return n.Cluster.Number() }
+func (n peersOf) Alone() bool   { return len(n.Topology.Topology().Nodes) <= 1 }
+func (n peersOf) Level() uint64 { return n.level() }
+
+func (n peersOf) Live() (all []uint32) {
+	for _, x := range n.Topology.Topology().Nodes {
+		if x.State == meta.Live {
+			all = append(all, x.Number)
+		}
 	}
-	hooks, err := scripts.Hooks()
-	if err == nil {
-		err = edge.Calls.SetHooks(hooks)
+	return all
+}
+
+// modules says which version of the modules the nodes run, after a reload if that is wanted.
+func (n *node) modules(ctx context.Context, reload bool) (m admin.Modules, err error) {
+	if !n.serves.Load() {
+		return m, n.starting()
 	}
-	return err
+	if reload {
+		if err := n.scripts.Reload(ctx); err != nil {
+			return m, err
+		}
+	}
+	s, err := n.scripts.Status(ctx)
+	m = admin.Modules{Version: s.Version, Modules: append([]string{}, s.Modules...),
+		Nodes: []admin.ModulesNode{}}
+	for _, r := range s.Nodes {
+		x := admin.ModulesNode{Node: r.Node, Version: r.Runs}
+		if r.Tried == s.Version {
+			x.Error = r.Reason
+		}
+		m.Nodes = append(m.Nodes, x)
+	}
+	return m, err
+}
+
+func sampleScripts(s deploy.Stats) admin.Scripts {
+	return admin.Scripts{Version: s.Version, Calls: s.Calls, Failed: s.Failed, Stopped: s.Stopped,
+		Micros: s.Micros, Idle: s.Idle, Busy: s.Busy,
+		JobsDone: s.JobsDone, JobsFailed: s.JobsFailed}
 }

@@ -28,13 +28,10 @@ func TestScriptTokens(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	scripts, err := (&nodeOptions{config: c, log: n.api.log}).openScripts(nil)
-	if err == nil {
-		err = scripts.Start(lua.Node{Calls: n.calls, Logins: n.api})
-	}
-	if err != nil {
-		t.Fatal(err)
-	}
+	modules, err := lua.Read(os.DirFS(c.Scripts.Dir))
+	program.Must(t, err)
+	scripts := lua.NewEngine(lua.Options{Log: n.api.log}).New(modules)
+	program.Must(t, scripts.Start(lua.Node{Calls: n.calls, Logins: n.api}))
 	call := func(name, payload string) string {
 		t.Helper()
 		out, err := scripts.Call(t.Context(), &grid.Caller{Server: true}, name, payload, "")

@@ -38,7 +38,7 @@ func New(t testing.TB, files map[string]string, change ...func(*lua.Options)) *W
 	if err != nil {
 		t.Fatal(err)
 	}
-	options := lua.Options{Modules: modules, Log: slog.New(slog.DiscardHandler)}
+	options := lua.Options{Log: slog.New(slog.DiscardHandler)}
 	for _, f := range change {
 		f(&options)
 	}
@@ -49,7 +49,8 @@ func New(t testing.TB, files map[string]string, change ...func(*lua.Options)) *W
 		s.Indexes = indexes.Serve
 	})
 	t.Cleanup(indexes.Close)
-	w := &World{TB: t, Calls: calls, shards: shards, Runtime: lua.New(options)}
+	w := &World{TB: t, Calls: calls, shards: shards,
+		Runtime: lua.NewEngine(options).New(modules)}
 	err = w.Runtime.Start(lua.Node{Calls: w.Calls, Logins: Logins{}, Gateways: &w.Pushes})
 	if err == nil {
 		err = w.Runtime.SetIndexes(indexes)

@@ -2,11 +2,13 @@ package nk
 
 import (
 	"strconv"
+	"time"
 
 	lua "github.com/yuin/gopher-lua"
 
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/leaderboard"
+	"github.com/thronggrid/throng/grid/leaderboard/cron"
 )
 
 func (m *Module) boards() map[string]lua.LGFunction {
@@ -56,11 +58,23 @@ func (m *Module) boardCreate(l *lua.LState) int {
 	default:
 		l.ArgError(3, "expects sort order to be 'asc' or 'desc'")
 	}
+	r.Keep = keepFor(r.Schedule)
 	_, err := try(m, leaderboard.Create, &r)
 	if err != nil && fault.CodeOf(err) != fault.AlreadyExists {
 		l.RaiseError("error creating leaderboard: %s", fault.Of(err).Message)
 	}
 	return 0
+}
+
+// keepFor returns for how long a board with a schedule keeps periods that are over: Nakama keeps
+// all for good, on a disk. Callbacks read the last one, and games show "last week".
+func keepFor(schedule string) time.Duration {
+	if cron.Check(schedule) != nil {
+		return 0
+	}
+	first, _ := cron.Next(schedule, time.Now().Unix())
+	second, _ := cron.Next(schedule, first)
+	return min(max(7*24*time.Hour, 2*time.Duration(second-first)*time.Second), leaderboard.KeepMax)
 }
 
 func (m *Module) boardDelete(l *lua.LState) int {
@@ -109,6 +123,11 @@ func (m *Module) appendBoard(l *lua.LState, to *lua.LTable, name string) {
 	default:
 		l.RaiseError("error reading leaderboard: %s", fault.Of(err).Message)
 	}
+	to.Append(boardOf(l, name, &info))
+}
+
+// boardOf returns a board as scripts know it.
+func boardOf(l *lua.LState, name string, info *leaderboard.InfoReply) *lua.LTable {
 	sort := 1
 	if info.Sort == leaderboard.Ascending {
 		sort = 0
@@ -119,7 +138,7 @@ func (m *Module) appendBoard(l *lua.LState, to *lua.LTable, name string) {
 	if info.End != 0 {
 		members["next_reset"] = lua.LNumber(info.End)
 	}
-	to.Append(table(l, members))
+	return table(l, members)
 }
 
 // boardRanksDisable looks whether there is a board, and leaves its ranks: they take no memory that

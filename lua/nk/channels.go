@@ -1,8 +1,6 @@
 package nk
 
 import (
-	"time"
-
 	lua "github.com/yuin/gopher-lua"
 
 	"github.com/thronggrid/throng/grid"
@@ -85,7 +83,7 @@ func (m *Module) messageSend(l *lua.LState) int {
 			l.RaiseError("%s: it has %d bytes, and may have %d",
 				errSending, len(content), chat.ContentBytesMax)
 		}
-		ack.Time = time.Now().UnixMicro()
+		ack.Time = m.Now().UnixMicro()
 		ack.Seq = alias.BriefSeq(by.Session, ack.Time)
 		m.toStream([]byte(key), chat.KindSignaled,
 			chat.SignalBy(&by, key, content, ack.Time).Append(nil))

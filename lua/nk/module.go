@@ -8,6 +8,7 @@ package nk
 
 import (
 	"log/slog"
+	"time"
 
 	lua "github.com/yuin/gopher-lua"
 
@@ -26,6 +27,7 @@ type Host struct {
 	Logins   Logins
 	Gateways grid.Gateways // for what is sent to streams; nil: it is lost
 	Log      *slog.Logger
+	Now      func() time.Time
 	// Cache, Series and Web are those of all states.
 	Cache  *cache.Cache
 	Series *series.Set
@@ -37,16 +39,21 @@ type Host struct {
 // Module is the module as one state has it.
 type Module struct {
 	*Host
+	Table *lua.LTable // with the functions
+	// Schedules are those of the functions that register_cron was given, by their names.
+	Schedules map[string]string
+	Context   lua.LValue // of the call under way; nil: there is none
+
 	state *sandbox.State
 	once  int // functions for the start of the node
 }
 
-// Open returns the module's table.
-func Open(s *sandbox.State, h *Host) *lua.LTable {
-	m := &Module{Host: h, state: s}
+// Open returns the module for a state.
+func Open(s *sandbox.State, h *Host) *Module {
 	t := s.NewTable()
+	m := &Module{Host: h, Table: t, state: s}
 	for _, functions := range []map[string]lua.LGFunction{m.registers(), m.texts(), m.logs(),
-		m.encodings(), m.ciphers(), m.signatures(), m.times(), m.localcache(),
+		m.jobs(), m.encodings(), m.ciphers(), m.signatures(), m.times(), m.localcache(),
 		m.metrics(), m.indexRegisters()} {
 		s.SetFuncs(t, functions)
 	}
@@ -62,5 +69,5 @@ func Open(s *sandbox.State, h *Host) *lua.LTable {
 			}))
 		}
 	}
-	return t
+	return m
 }

@@ -21,7 +21,7 @@ func (m *Module) times() map[string]lua.LGFunction {
 
 // time returns the time in ms since 1970: now, or that of a table like os.time's.
 func (m *Module) time(l *lua.LState) int {
-	at := time.Now()
+	at := m.Now()
 	if l.GetTop() > 0 {
 		t := l.CheckTable(1)
 		part := func(name string, missing int) int {

@@ -56,14 +56,6 @@ func (c *clock) count() {
 	}
 }
 
-// Scripts that compute for longer than some milliseconds rest after each one more: else the rest of
-// the server would wait for the processor that they have, by the ten milliseconds that Go lets a
-// goroutine run.
-const (
-	quickLooks = 5
-	rest       = 2 * time.Millisecond
-)
-
 // budget is what is left of a call's limits. It is the context of the state: see the package
 // comment. Others that need a context get host, which ends as others do.
 type budget struct {
@@ -71,11 +63,14 @@ type budget struct {
 	limits Limits
 	parent context.Context
 	ends   time.Time
-	steps  int
+	steps  int    // until it looks next,
+	spare  int    // and behind that
+	work   int    // steps so far, and what else took time
 	millis uint32 // when it looked last,
 	next   uint64 // and when it weighs again, by what the process has allocated
 	before int    // what the script could reach before the call
-	looks  int    // how often it has looked, about once a millisecond
+	waited bool   // since it looked last
+	greedy bool   // it has asked for a string that is too long
 	err    error
 
 	host   context.Context // nil: nobody has needed it
@@ -106,16 +101,22 @@ func (b *budget) Value(key any) any           { return b.parent.Value(key) }
 
 // look checks all limits.
 func (b *budget) look() {
-	if b.state.computes {
-		if b.looks++; b.looks > quickLooks {
-			time.Sleep(rest) // with the turn, so that all who compute for long rest
-		}
-		b.state.host.turns.pass()
+	if b.err != nil {
+		b.steps = -1
+		return
+	}
+	left := b.spare + b.steps
+	if b.work += sliceSteps - b.steps; b.steps >= 0 && !b.waited {
+		b.work += tickSteps
+	}
+	b.steps, b.waited = min(left, sliceSteps), false
+	b.spare = left - b.steps
+	if b.work > quickSteps {
+		b.state.pace()
 	}
 	b.millis = b.state.host.millis.now.Load()
 	switch {
-	case b.err != nil:
-	case b.steps < 0:
+	case left < 0:
 		b.err = ErrSteps
 	case !time.Now().Before(b.ends):
 		b.err = ErrTime

@@ -20,6 +20,7 @@ func Compile(name, source string) (*Program, error) {
 		return nil, fmt.Errorf("%s has %d bytes: a module may have %d", name, len(source),
 			SourceBytesMax)
 	}
+	source = strings.TrimPrefix(source, "\ufeff")        // as some editors begin their files
 	if rest, is := strings.CutPrefix(source, "#!"); is { // the line stays, and has nothing
 		_, rest, _ = strings.Cut(rest, "\n")
 		source = "\n" + rest

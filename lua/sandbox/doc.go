@@ -13,7 +13,9 @@
 //
 // What runs in Go is never asked, so no library function does much at once: strings have a size at
 // most (StringBytesMax), patterns are matched by package pattern, and what goes through a text or a
-// table tells the budget. Expressions that concatenate many strings are compiled as several.
+// table tells the budget. The operator ".." is compiled as a call of such a function.
+//
+// A call that computes for long does so in the slow lane: lane.go.
 //
 // An error that a budget raises cannot be caught for good: the next instruction raises it again.
 //

@@ -54,14 +54,16 @@ func (s *State) openLibraries(print func(string)) {
 			t.RawSet(key, lua.LNil)
 		}
 	}
-	s.SetFuncs(global, map[string]lua.LGFunction{"print": func(l *lua.LState) int {
-		if print != nil {
-			print(joined(l))
-		}
-		return 0
-	}})
+	s.SetFuncs(global, map[string]lua.LGFunction{concatName: s.join,
+		"print": func(l *lua.LState) int {
+			if print != nil {
+				print(joined(l))
+			}
+			return 0
+		}})
 	s.openStrings(global.RawGetString(lua.StringLibName).(*lua.LTable), originals)
 	s.openTables(global.RawGetString(lua.TabLibName).(*lua.LTable), originals)
+	s.openTime(global.RawGetString(lua.OsLibName).(*lua.LTable), originals)
 	s.openCoroutines(global.RawGetString(lua.CoroutineLibName).(*lua.LTable), originals)
 }
 
@@ -75,6 +77,28 @@ func joined(l *lua.LState) string {
 		b.WriteString(l.ToStringMeta(l.Get(i)).String())
 	}
 	return b.String()
+}
+
+// openTime has the host say what the time is.
+func (s *State) openTime(t *lua.LTable, originals map[string]lua.LGFunction) {
+	of, date := originals["os.time"], originals["os.date"]
+	s.SetFuncs(t, map[string]lua.LGFunction{
+		"time": func(l *lua.LState) int {
+			if l.Get(1) != lua.LNil {
+				return of(l)
+			}
+			l.Push(lua.LNumber(s.host.now().Unix()))
+			return 1
+		},
+		"date": func(l *lua.LState) int {
+			format, at := l.OptString(1, "%c"), l.OptNumber(2, lua.LNumber(s.host.now().Unix()))
+			s.size(l, 32*len(format))
+			l.SetTop(0)
+			l.Push(lua.LString(format))
+			l.Push(at)
+			return date(l)
+		},
+	})
 }
 
 // openCoroutines has coroutines come out of the same budget.

@@ -13,7 +13,7 @@ import (
 
 var small = Limits{Time: 2 * time.Second, Steps: 20_000_000, Bytes: 16 << 20}
 
-var host = NewHost()
+var host = NewHost(time.Now)
 
 // run runs a text that returns one value.
 func run(t testing.TB, s *State, source string, limits Limits) (lua.LValue, error) {
@@ -56,6 +56,13 @@ func TestLibraries(t *testing.T) {
 		{`local f = coroutine.wrap(function(a) local b = coroutine.yield(a + 1) return b * 2 end)
 			return f(1) + f(5)`, "12"},
 		{`return "a" .. 1 .. "b" .. 2 .. "c" .. 3 .. "d" .. 4 .. "e" .. 5 .. "f"`, "a1b2c3d4e5f"},
+		{`return 0` + strings.Repeat(" .. 1", 150), "0" + strings.Repeat("1", 150)},
+		{`local function two() return "a", "b" end return two() .. two()`, "aa"},
+		{`return (function(...) return "x" .. ... end)("a", "b")`, "xa"},
+		{`return type(1 .. setmetatable({}, {__concat = function() return {} end}))`, "table"},
+		{`local t = setmetatable({}, {__concat = function(a, b) return b end}) return 1 .. t .. 2 .. 3`, "123"},
+		{`local t = {["a" .. 1] = "b" .. 2} return t.a1 .. #("x" .. "y")`, "b22"},
+		{"\ufeffreturn 1", "1"},
 		{`return type(os.time())`, "number"},
 		{`local found = "" for _, name in ipairs{"io", "debug", "load", "loadstring", "loadfile", "dofile", "require",
 			"module", "package", "getfenv", "setfenv", "newproxy", "collectgarbage", "channel", "_printregs"} do
@@ -83,9 +90,7 @@ func TestContained(t *testing.T) {
 			while true do end end)) end`, ErrTime},
 		{"a table that grows", `local t = {} while true do t[#t + 1] = {} end`, ErrMemory},
 		{"tables with a far element", `local t = {} for i = 1, 1e6 do t[i] = {[1000000] = 1} end`, ErrMemory},
-		{"a string that doubles", `local s = "x" while true do s = s .. s end`, ErrMemory},
-		{"a string of many", `local s = ("x"):rep(4e6) s = ` + strings.Repeat("s..", 30) + `s
-			while true do end`, ErrMemory},
+		{"long strings", `local s, t = ("x"):rep(1e6), {} while true do t[#t + 1] = s .. #t end`, ErrMemory},
 		{"arguments that grow", `local function f(...) return f(("x"):rep(1e6), ...) end f()`, ErrMemory},
 		{"texts in a closure", `local f = function() end while true do
 			local g, s = f, ("x"):rep(1e5) f = function() return g, s end end`, ErrMemory},
@@ -112,7 +117,7 @@ func TestContained(t *testing.T) {
 		runtime.ReadMemStats(&after)
 		took, grew := time.Since(began), int64(after.HeapSys)-int64(before.HeapSys)
 		t.Logf("%-30s %-40v %6d ms, heap grew by %d MiB", x.what, err, took.Milliseconds(), grew>>20)
-		if !errors.Is(err, x.want) || !s.Spoiled() {
+		if !errors.Is(err, x.want) || !s.Spoiled() || x.want != ErrTime && !s.Overreached(err) {
 			t.Errorf("%s: %v, want %v", x.what, err, x.want)
 		}
 		if grew > 256<<20 {
@@ -126,6 +131,9 @@ func TestErrors(t *testing.T) {
 	s := host.New(nil)
 	for _, x := range [][2]string{
 		{`local function f() return 1 + f() end f()`, "stack overflow"},
+		{`local s = ("x"):rep(3e6) s = s .. s .. s`, "a string of"},
+		{`local s = ("x"):rep(6e5) s = ` + strings.Repeat("s..", 30) + `s`, "a string of"},
+		{"local a\nreturn 'x' .. a", "test.lua:2: cannot perform concat operation between string and nil"},
 		{`return ("x"):rep(1e9)`, "a string has at most"},
 		{`return ("%999d"):format(1)`, "width or precision too long"},
 		{`local t = {} for i = 1, 100 do t[i] = ("x"):rep(1e5) end return table.concat(t)`, "a string of"},
@@ -144,14 +152,18 @@ func TestErrors(t *testing.T) {
 		if want != "" && (err == nil || !strings.Contains(err.Error(), want)) {
 			t.Errorf("%.80s\ngot  %.200v\nwant %s", source, err, want)
 		}
+		much := strings.Contains(want, "overflow") || strings.HasPrefix(want, "a string")
+		if strings.HasPrefix(want, "test.lua") && s.Overreached(err) || much && !s.Overreached(err) {
+			t.Errorf("%.80s has overreached: %v", source, !much)
+		}
 		if s.Spoiled() {
 			t.Fatalf("%.80s has spoiled the state", source)
 		}
 	}
 }
 
-// TestTurns: who computes for long lets others in, and so does who waits.
-func TestTurns(t *testing.T) {
+// TestSlowLane: who computes for long lets others in, and so does who waits.
+func TestSlowLane(t *testing.T) {
 	ctx, stop := context.WithCancel(t.Context())
 	defer stop()
 	p, err := Compile("test.lua", `while true do end`)
@@ -166,7 +178,7 @@ func TestTurns(t *testing.T) {
 			ended <- err
 		}()
 	}
-	if v, err := run(t, host.New(nil), `return 7`, small); err != nil || v.String() != "7" {
+	if v, err := run(t, host.New(nil), `for i = 1, 2e5 do end return 7`, small); err != nil || v.String() != "7" {
 		t.Errorf("%v, %v", v, err)
 	}
 	s := host.New(nil)
@@ -174,7 +186,7 @@ func TestTurns(t *testing.T) {
 		s.Wait(func() { stop(); <-ended })
 		return 0
 	}))
-	if _, err := run(t, s, `wait() return 1`, small); err != nil {
+	if _, err := run(t, s, `for i = 1, 2e5 do end wait() return 1`, small); err != nil {
 		t.Error(err)
 	}
 	for range 4*runtime.GOMAXPROCS(0) - 1 {

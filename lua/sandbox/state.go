@@ -3,6 +3,7 @@ package sandbox
 import (
 	"context"
 	"errors"
+	"strings"
 	"time"
 
 	lua "github.com/yuin/gopher-lua"
@@ -23,15 +24,16 @@ const arrayMax = 1 << 20
 // Host is what the states of a process share: there is one.
 type Host struct {
 	millis clock
-	turns  turns
+	lane   lane
+	now    func() time.Time
 }
 
-// NewHost returns it. No state may run yet.
-func NewHost() *Host {
+// NewHost returns it, with what scripts take for the time. No state may run yet.
+func NewHost(now func() time.Time) *Host {
 	if lua.MaxArrayIndex != arrayMax { // a variable of gopher-lua's package
 		lua.MaxArrayIndex = arrayMax
 	}
-	return &Host{turns: newTurns()}
+	return &Host{lane: newLane(), now: now}
 }
 
 // State runs programs.
@@ -41,8 +43,7 @@ type State struct {
 	budget  budget
 	base    int  // what it could reach when Settled was called
 	spoiled bool // a call has left it in a state that nobody knows
-	// computes says that it has one of the host's turns.
-	computes bool
+	inLane  bool // it has a token of the slow lane
 }
 
 // New returns a state with the libraries of Lua 5.1 that do no harm: all of string, table, math and
@@ -89,15 +90,12 @@ func (s *State) Run(
 ) ([]lua.LValue, error) {
 	s.host.millis.begin()
 	defer s.host.millis.end()
-	s.host.turns.begin()
-	s.computes = true
-	defer func() {
-		s.computes = false
-		s.host.turns.end()
-	}()
+	defer s.leaveLane()
 	b := &s.budget
 	*b = budget{state: s, limits: limits, parent: ctx, ends: time.Now().Add(limits.Time),
-		steps: limits.Steps, millis: s.host.millis.now.Load(), before: s.base}
+		millis: s.host.millis.now.Load(), before: s.base}
+	b.steps = min(limits.Steps, sliceSteps)
+	b.spare = limits.Steps - b.steps
 	top := s.GetTop()
 	err := s.CallByParam(lua.P{Fn: fn, NRet: results, Protect: true}, args...)
 	if b.cancel != nil {
@@ -118,6 +116,23 @@ func (s *State) Run(
 	}
 	s.SetTop(top)
 	return all, nil
+}
+
+// Overreached says whether the last call, which has failed so, wanted more of processors or memory
+// than it may have. One that has only waited for too long has not.
+func (s *State) Overreached(err error) bool {
+	var raised *lua.ApiError
+	switch b := &s.budget; {
+	case b.greedy, b.err == ErrSteps, b.err == ErrMemory:
+		return true
+	case b.err == ErrTime:
+		return b.work > quickSteps
+	case errors.As(err, &raised):
+		text, _ := raised.Object.(lua.LString)
+		return strings.HasSuffix(string(text), "stack overflow") ||
+			strings.HasSuffix(string(text), "registry overflow")
+	}
+	return false
 }
 
 // Stopped is the error of a script that has reached a limit.

@@ -10,10 +10,14 @@ import (
 
 // size refuses a string that is too long.
 func (s *State) size(l *lua.LState, bytes int) {
-	if bytes > StringBytesMax {
-		l.RaiseError("a string of %d bytes: at most %d", bytes, StringBytesMax)
+	if most := s.stringMax(); bytes > most {
+		s.budget.greedy = true
+		l.RaiseError("a string of %d bytes: at most %d", bytes, most)
 	}
 }
+
+// stringMax returns how long a string may be: so that a call has room for some.
+func (s *State) stringMax() int { return min(StringBytesMax, s.budget.limits.Bytes/2) }
 
 // openStrings sets the functions of the string library that may take long, or much.
 func (s *State) openStrings(t *lua.LTable, originals map[string]lua.LGFunction) {
@@ -33,8 +37,9 @@ func (s *State) rep(l *lua.LState) int {
 	if len(text) == 0 {
 		n = 0
 	}
-	if n > 0 && len(text) > StringBytesMax/n {
-		l.RaiseError("%d times %d bytes: a string has at most %d", n, len(text), StringBytesMax)
+	if most := s.stringMax(); n > 0 && len(text) > most/n {
+		s.budget.greedy = true
+		l.RaiseError("%d times %d bytes: a string has at most %d", n, len(text), most)
 	}
 	s.Spend(n * len(text) / 64)
 	l.Push(lua.LString(strings.Repeat(text, n)))

@@ -11,9 +11,8 @@ import (
 // them, and a stack that is full ends the process.
 const nestingMax = 10_000
 
-// operandsMax is how many strings one instruction concatenates. Each may be long, and the memory is
-// looked at behind the instruction.
-const operandsMax = 4
+// operandsMax is how many operands of ".." one call joins: each takes a register.
+const operandsMax = 16
 
 var errNesting = errors.New("expressions or blocks are nested too deep")
 
@@ -30,8 +29,8 @@ func walk(v reflect.Value, depth int) error {
 		if v.IsNil() {
 			return nil
 		}
-		if e, is := v.Interface().(*ast.StringConcatOpExpr); is && v.Kind() == reflect.Pointer {
-			return split(e, depth)
+		if e, is := v.Interface().(*ast.StringConcatOpExpr); is && v.CanSet() {
+			v.Set(reflect.ValueOf(callOf(e)))
 		}
 		return walk(v.Elem(), depth)
 	case reflect.Slice:
@@ -53,24 +52,28 @@ func walk(v reflect.Value, depth int) error {
 	return nil
 }
 
-// split has a chain a..b..c.., which is one instruction, compiled as several.
-func split(e *ast.StringConcatOpExpr, depth int) error {
-	for n := 2; ; n++ {
-		if err := walk(reflect.ValueOf(e.Lhs), depth+1); err != nil {
-			return err
-		}
-		next, is := e.Rhs.(*ast.StringConcatOpExpr)
-		if !is {
-			return walk(reflect.ValueOf(e.Rhs), depth+1)
-		}
-		if n%operandsMax == 0 {
-			// "x and x or nil" is x, and an expression of its own.
-			whole := &ast.LogicalOpExpr{Operator: "or", Lhs: next, Rhs: &ast.NilExpr{}}
-			whole.SetLine(next.Line())
-			whole.SetLastLine(next.LastLine())
-			whole.Rhs.SetLine(next.Line())
-			e.Rhs = whole
-		}
-		e = next
+// callOf returns the call that stands for a chain a..b..c: see State.join.
+func callOf(e *ast.StringConcatOpExpr) ast.Expr {
+	name := &ast.IdentExpr{Value: concatName}
+	call := &ast.FuncCallExpr{Func: name, AdjustRet: true}
+	for _, x := range []ast.Expr{name, call} {
+		x.SetLine(e.Line())
+		x.SetLastLine(e.LastLine())
 	}
+	var last ast.Expr = e
+	for len(call.Args) < operandsMax-1 {
+		chain, goesOn := last.(*ast.StringConcatOpExpr)
+		if !goesOn {
+			break
+		}
+		call.Args, last = append(call.Args, chain.Lhs), chain.Rhs
+	}
+	switch x := last.(type) { // an operand is one value, and a last argument all that it has
+	case *ast.FuncCallExpr:
+		x.AdjustRet = true
+	case *ast.Comma3Expr:
+		x.AdjustRet = true
+	}
+	call.Args = append(call.Args, last)
+	return call
 }

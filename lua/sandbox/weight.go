@@ -1,6 +1,8 @@
 package sandbox
 
 import (
+	"unsafe"
+
 	lua "github.com/yuin/gopher-lua"
 )
 
@@ -16,6 +18,15 @@ const (
 	threadBytes   = 32 << 10
 	userBytes     = 64
 )
+
+// sharedBytes is from which size on a string counts once, however many values it is.
+const sharedBytes = 1 << 10
+
+// memory is where a string lies.
+type memory struct {
+	at    *byte
+	bytes int
+}
 
 // scale weighs what can be reached from some values. What it has no way into, as what functions of
 // Go keep, it does not know.
@@ -44,8 +55,14 @@ func (s *State) weight(most int) int {
 func (x *scale) add(v lua.LValue) {
 	switch v := v.(type) {
 	case lua.LString:
+		if len(v) >= sharedBytes {
+			at := memory{unsafe.StringData(string(v)), len(v)}
+			if _, is := x.seen[at]; is {
+				return
+			}
+			x.seen[at] = struct{}{}
+		}
 		x.bytes += len(v)
-		return
 	case *lua.LTable, *lua.LFunction, *lua.LState, *lua.LUserData:
 		if _, is := x.seen[v]; is {
 			return

@@ -64,6 +64,8 @@ type Node struct {
 	Orders Orders
 	// Checkpoints are copies of the memory in a database; nil: there are none.
 	Checkpoints Checkpoints
+	// Modules says how the studio's modules stand, after it has reloaded them if it is to.
+	Modules func(ctx context.Context, reload bool) (Modules, error)
 	// Hot samples for a while what the node is busy with; nil: it cannot. It returns early
 	// with the error of a context that ends. Its errors are a client's.
 	Hot func(context.Context, HotQuery) (Hot, error)

@@ -39,6 +39,9 @@ func routeOf(path string) (route, bool) {
 		return route{methods: append(get, http.MethodPost), serve: (*Server).cluster}, true
 	case "/admin/checkpoint":
 		return route{methods: append(get, http.MethodPost), serve: (*Server).checkpoint}, true
+	case "/admin/lua":
+		methods := append(get, http.MethodPost)
+		return route{slow: true, methods: methods, serve: (*Server).modules}, true
 	case "/admin/finalise":
 		return route{methods: []string{http.MethodPost}, serve: (*Server).finalise}, true
 	case "/admin/forget":
@@ -125,9 +128,9 @@ func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	case !found:
 		fail(w, fault.New(fault.NotFound, "nothing is served under this path: "+
 			"there are /livez, /readyz, /metrics, /admin/call, /admin/checkpoint, /admin/cluster, "+
-			"/admin/drain, /admin/finalise, /admin/forget, /admin/moves, /admin/recover, "+
-			"/admin/reshard, /admin/transfer, /admin/verify, /admin/log-level, /admin/hot, "+
-			"/admin/backup and /debug/pprof/"))
+			"/admin/drain, /admin/finalise, /admin/forget, /admin/lua, /admin/moves, "+
+			"/admin/recover, /admin/reshard, /admin/transfer, /admin/verify, /admin/log-level, "+
+			"/admin/hot, /admin/backup and /debug/pprof/"))
 	case !slices.Contains(to.methods, r.Method):
 		head.Set("Allow", strings.Join(to.methods, ", "))
 		failAs(w, http.StatusMethodNotAllowed, fault.New(fault.Unimplemented,

@@ -24,6 +24,7 @@ type Sample struct {
 	Log      Log
 	Records  Records
 	Database Database
+	Scripts  Scripts
 	Engines  []Engine
 	Space    Space
 	Memory   Memory

@@ -102,10 +102,7 @@ func (l *Logins) Session(token string) (Login, error) { return readLogin(l.sessi
 func (l *Logins) Refresh(token string) (Login, error) { return readLogin(l.refresh, token) }
 
 func readLogin(v *verifier, token string) (Login, error) {
-	return new(loginClaims).readLogin(v, token)
-}
-
-func (c *loginClaims) readLogin(v *verifier, token string) (Login, error) {
+	c := new(loginClaims)
 	if _, err := v.read(token, c, &c.claims); err != nil {
 		return Login{}, err
 	}

@@ -19,7 +19,6 @@ import (
 type Server struct {
 	options Options
 	logins  *credential.Logins
-	recent  *credential.Recent // of their session tokens
 	matches *credential.Matches
 	apiKey  [sha256.Size]byte // its hash, to compare in constant time
 	routes  *http.ServeMux
@@ -31,9 +30,8 @@ type Server struct {
 	guesses  *guesses
 	recorder *telemetry.Recorder // of logins
 
-	deadlines deadlines
-	reading   chan struct{} // has one for each call of readFew that runs
-	sending   atomic.Int64  // bytes of answers that are being written
+	reading chan struct{} // has one for each call of readFew that runs
+	sending atomic.Int64  // bytes of answers that are being written
 }
 
 var _ http.Handler = (*Server)(nil)
@@ -64,7 +62,6 @@ func New(o Options) (*Server, error) {
 		apiKey:   sha256.Sum256([]byte(o.APIKey)),
 		accounts: account.Client{Calls: o.Calls}, guesses: newGuesses(),
 		recorder: newLoginRecorder(o.Calls.Telemetry), reading: make(chan struct{}, readingMax)}
-	s.recent = logins.Recent()
 	s.serverKey = sha256.Sum256([]byte(o.ServerKey))
 	if s.operations, err = operations.New(o.Calls, o.Gateways); err != nil {
 		return nil, err
@@ -75,7 +72,7 @@ func New(o Options) (*Server, error) {
 
 // ServeHTTP answers one request.
 func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
-	w.Header()["Cache-Control"] = neverCached
+	w.Header().Set("Cache-Control", "no-store, no-cache, must-revalidate")
 	if answered := allowOrigin(w, r); answered {
 		return
 	}

@@ -112,6 +112,13 @@ groups:
       - {limit: grid/function.NameBytesMax, hit: INVALID_ARGUMENT}
       - {limit: grid/function.PayloadBytesMax, hit: INVALID_ARGUMENT}
       - {limit: grid/function.ReplyBytesMax, hit: INTERNAL}
+      - {limit: grid/module.ArchiveBytesMax, hit: "the node does not start, or the reload is refused"}
+      - {limit: grid/module.ReasonBytesMax, bounds: "why a node cannot run some modules", hit: it is cut}
+      - {limit: grid/module.StagedMax, bounds: "how long a reload may keep others out that has lost its node"}
+      - {limit: grid/job.WaitingMax, hit: "further ones are dropped"}
+      - {limit: grid/job.SchedulesMax, hit: "the node does not start, or the reload is refused"}
+      - {limit: grid/job.NameBytesMax, bounds: "the name of a schedule", hit: an error in the module}
+      - {limit: grid/job.JournalBytesMax, hit: an error in the job}
 
   - title: Accounts
     limits:

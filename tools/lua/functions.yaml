@@ -7,17 +7,18 @@
   functions:
     - {names: [register_rpc]}
     - {names: [register_req_before, register_req_after, register_rt_before, register_rt_after], differs: "for [some requests](howto/scripts.md#hooks); another name keeps the server from starting"}
-    - {names: [run_once], differs: "each call counts, not the first alone, and the functions run when all modules are loaded"}
-    - {names: [register_leaderboard_reset], missing: "nothing is called when a board is reset"}
+    - {names: [run_once], differs: "each call counts, not the first alone, and the functions run when all modules are loaded: on each node, at its start and at each reload"}
+    - {names: [register_leaderboard_reset], differs: "it is [a job](howto/jobs.md): once in the cluster, also when a node dies in it"}
+    - {names: [register_cron], differs: "Nakama has none: `(function, name, schedule)` runs [a job](howto/jobs.md) whenever the schedule is due"}
     - {names: [register_tournament_end, register_tournament_reset], missing: "there are no tournaments"}
     - {names: [register_matchmaker_matched], missing: "there is no matchmaker"}
     - {names: [register_storage_index], differs: "at the top of a module, not in a function; all fields can be sorted by; up to 64 [indexes](howto/storage.md#indexes) of up to 1 GiB"}
     - {names: [register_storage_index_filter], differs: "each node calls it when it takes an object into its index, not when that is written; an error leaves the object out"}
-    - {names: [register_shutdown], missing: "nothing is called when a node stops"}
+    - {names: [register_shutdown], differs: "it has the time of any call, and clients are served meanwhile"}
 
 - family: Server
   functions:
-    - {names: [get_context], missing: "each function gets the context as its first argument"}
+    - {names: [get_context]}
     - {names: [get_config], missing: "scripts do not see the configuration"}
     - {names: [event], missing: "there is no stream of events"}
     - {names: [logger_debug, logger_info, logger_warn, logger_error]}
@@ -83,7 +84,7 @@
 
 - family: Leaderboards
   functions:
-    - {names: [leaderboard_create], differs: "a schedule has five fields, as for `cron_next`"}
+    - {names: [leaderboard_create], differs: "a schedule has five fields, as for `cron_next`; periods that are over are kept for a week, or two periods if that is longer, and at most 100 of them"}
     - {names: [leaderboard_delete]}
     - {names: [leaderboard_list, leaderboards_get_id], differs: "without `create_time`"}
     - {names: [leaderboard_ranks_disable], differs: "does nothing: ranks take no memory that could be freed"}

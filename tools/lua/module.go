@@ -17,9 +17,9 @@ type module map[string]func() bool
 
 // open returns the functions of the module, which has no server to call.
 func open() module {
-	s := sandbox.NewHost().New(func(string) {})
+	s := sandbox.NewHost(time.Now).New(func(string) {})
 	all := make(module)
-	nk.Open(s, &nk.Host{}).ForEach(func(name, f lua.LValue) {
+	nk.Open(s, &nk.Host{}).Table.ForEach(func(name, f lua.LValue) {
 		all[name.String()] = func() bool { return !refuses(s, f.(*lua.LFunction)) }
 	})
 	return all

@@ -35,7 +35,7 @@ func New() *cobra.Command {
   throng admin shards -o json`
 	group.AddCommand(newStatus(), newNodes(), newShards(), newLocate(), newCheck(), newLevel(),
 		newFinalise(), newForget(), newRecover(), newReshard(), newWatch(), newPause(), newResume(),
-		newCancel(), newNode(), newTransfer(), newVerify(), newCheckpoint(),
+		newCancel(), newNode(), newTransfer(), newVerify(), newCheckpoint(), newLua(),
 		board.New(), user.New())
 	return group
 }

@@ -3,20 +3,43 @@ package config
 import (
 	"errors"
 	"strings"
+	"time"
+
+	"github.com/thronggrid/throng/lua"
 )
 
 // Scripts says which modules of the studio's run in the server, and what they may do.
 type Scripts struct {
-	Dir         string   // empty: none
-	HTTPHosts   []string // that they may ask
-	HTTPPrivate bool     // also if their names have private addresses
+	Dir                 string // empty: none
+	Timeout, JobTimeout time.Duration
+	InstructionsMax     int
+	BytesMax            int
+	HTTPHosts           []string // that they may ask
+	HTTPPrivate         bool     // also if their names have private addresses
 }
 
 func (s *Scripts) keys() []Key {
 	return []Key{{
-		Name:  "lua_dir",
-		Doc:   "`directory` of modules in Lua, written as for Nakama, that run in the server",
+		Name: "lua_dir",
+		Doc: "`directory` of modules in Lua, written as for Nakama, that run in the " +
+			"server; a cluster that has modules keeps them until they are reloaded",
 		value: &path{text: text{at: &s.Dir, check: checkPath}},
+	}, {
+		Name:  "lua_timeout",
+		Doc:   "`time` that a call of a function or hook may take, with what it waits for",
+		value: span(&s.Timeout, lua.DefaultTime, 10*time.Millisecond, time.Minute, ""),
+	}, {
+		Name:  "lua_job_timeout",
+		Doc:   "`time` that a job may take: the callback for a board's reset, or one by a schedule",
+		value: span(&s.JobTimeout, lua.DefaultJobTime, time.Second, 24*time.Hour, ""),
+	}, {
+		Name:  "lua_instructions_max",
+		Doc:   "`number` of instructions that a call may execute; a job, ten times as many",
+		value: whole(&s.InstructionsMax, lua.DefaultSteps, 10_000, 1<<40, ""),
+	}, {
+		Name:  "lua_memory_max",
+		Doc:   "`size` of what a call or a job may hold",
+		value: size(&s.BytesMax, lua.DefaultBytes, 1<<20, 1<<30, ""),
 	}, {
 		Name: "lua_http_hosts",
 		Doc: "`hosts` that modules may ask over HTTP, api.example.com say, on any port " +

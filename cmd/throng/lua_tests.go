@@ -1,0 +1,84 @@
+package main
+
+import (
+	"encoding/json"
+	"fmt"
+	"log/slog"
+	"os"
+	"regexp"
+
+	"github.com/spf13/cobra"
+
+	"github.com/thronggrid/throng/cmd/throng/cli"
+	"github.com/thronggrid/throng/cmd/throng/exit"
+	"github.com/thronggrid/throng/grid/call"
+	"github.com/thronggrid/throng/lua"
+	"github.com/thronggrid/throng/lua/nk"
+	"github.com/thronggrid/throng/lua/tests"
+	"github.com/thronggrid/throng/netio/credential"
+	"github.com/thronggrid/throng/netio/nakama"
+)
+
+const luaTestHelp = `Run the files of a directory that end with _test.lua against its modules.
+
+Each case has a grid of its own in memory, and a clock that it moves: boards are reset and jobs run
+as it does. No server is needed, and nothing is kept. What modules log goes to standard error. The
+exit code is 1 if a case fails, or if there is none.`
+
+func newLuaTest() *cobra.Command {
+	var only, output string
+	cmd := &cobra.Command{
+		Use: "test DIR", Short: "Run the tests of the modules in a directory", Long: luaTestHelp,
+		Example: "  throng lua test modules\n  throng lua test modules --run weekly -o json",
+		Args:    oneDirectory,
+	}
+	cmd.Flags().StringVar(&only, "run", "", "run the cases whose file or name this `regexp` finds")
+	cli.AddOutput(cmd, &output)
+	cmd.RunE = func(cmd *cobra.Command, args []string) error {
+		if err := cli.CheckOutput(output); err != nil {
+			return err
+		}
+		filter, err := regexp.Compile(only)
+		if err != nil {
+			return exit.Usagef("--run: %v", err)
+		}
+		log := slog.New(slog.NewTextHandler(cmd.ErrOrStderr(), nil))
+		all, failed, w := []tests.Result{}, 0, cmd.OutOrStdout()
+		err = tests.Run(cmd.Context(), tests.Options{Dir: os.DirFS(args[0]), Only: filter,
+			Scripts: lua.Options{Log: log}, Logins: loginsOfTests}, func(r tests.Result) {
+			all = append(all, r)
+			line := fmt.Sprintf("ok   %v", r)
+			if r.Error != "" {
+				failed, line = failed+1, fmt.Sprintf("FAIL %v\n     %s", r, r.Error)
+			}
+			if output != "json" {
+				fmt.Fprintln(w, line)
+			}
+		})
+		if err != nil {
+			return fmt.Errorf("run the modules in %s: %w", args[0], err)
+		}
+		if output == "json" {
+			err = json.NewEncoder(w).Encode(all)
+		} else if failed == 0 && len(all) > 0 {
+			_, err = fmt.Fprintf(w, "%d passed\n", len(all))
+		}
+		switch {
+		case len(all) == 0:
+			return fmt.Errorf("%s has no such tests: their files end with _test.lua", args[0])
+		case failed > 0:
+			return fmt.Errorf("%d of %d failed", failed, len(all))
+		}
+		return err
+	}
+	return cmd
+}
+
+// loginsOfTests makes tokens as a node does, under a key that nobody else has.
+func loginsOfTests(calls *call.Client) (nk.Logins, error) {
+	keys, err := credential.ParseKeys(credential.DrawKeys())
+	if err != nil {
+		return nil, err
+	}
+	return nakama.New(nakama.Options{Calls: calls, APIKey: defaultAPIKey, Keys: keys})
+}

@@ -1,0 +1,230 @@
+package deploy_test
+
+import (
+	"log/slog"
+	"maps"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"sync"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/clock"
+	"github.com/thronggrid/throng/grid/index"
+	"github.com/thronggrid/throng/grid/slot/slottest"
+	"github.com/thronggrid/throng/lua"
+	"github.com/thronggrid/throng/lua/deploy"
+)
+
+// cluster is nodes on one grid in memory.
+type cluster struct {
+	*testing.T
+	shards *slottest.Shards
+
+	mu    sync.Mutex
+	known map[uint32]bool // whether they are live
+	level uint64
+}
+
+// inCluster runs a test in simulated time.
+func inCluster(t *testing.T, test func(*cluster)) {
+	synctest.Test(t, func(t *testing.T) {
+		c := &cluster{T: t, shards: slottest.New(), known: map[uint32]bool{}, level: 2}
+		c.shards.Tick(time.Now().UnixMicro())
+		t.Cleanup(func() { time.Sleep(time.Minute) }) // for timers that are left
+		test(c)
+	})
+}
+
+// pass lets seconds pass.
+func (c *cluster) pass(seconds int) {
+	for range seconds {
+		time.Sleep(time.Second)
+		c.shards.Tick(time.Now().UnixMicro())
+	}
+	synctest.Wait()
+}
+
+type node struct {
+	*deploy.Node
+	*cluster
+	number uint32
+	dir    string
+}
+
+func (n *node) Self() uint32 { return n.number }
+
+func (c *cluster) Live() []uint32 {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return slices.DeleteFunc(slices.Sorted(maps.Keys(c.known)), func(n uint32) bool { return !c.known[n] })
+}
+
+func (c *cluster) Alone() bool {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return len(c.known) == 1
+}
+
+func (c *cluster) Level() uint64 {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return c.level
+}
+
+func (c *cluster) set(change func()) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	change()
+}
+
+// says is a module whose function "say" returns a text.
+func says(text string) string {
+	return `local nk = require("nakama") nk.register_rpc(function() return "` + text + `" end, "say") `
+}
+
+// try starts a node that has a module; "": it has no directory.
+func (c *cluster) try(number uint32, module string) (*node, error) {
+	n := &node{cluster: c, number: number}
+	if module != "" {
+		n.dir = c.TempDir()
+		n.write(module)
+	}
+	c.set(func() { c.known[number] = true })
+	o := deploy.Options{Dir: n.dir, Cluster: n, Clock: clock.Real(),
+		Scripts: lua.Options{Log: slog.New(slog.DiscardHandler)}}
+	calls := c.shards.Client(func(s *grid.Services) {
+		o.Indexes = index.New(index.Options{Records: s.Records, Clock: s.Clock, Log: o.Scripts.Log})
+	})
+	n.Node = deploy.New(o)
+	c.Cleanup(func() { n.Close(c.Context()); o.Indexes.Close() })
+	return n, n.Start(c.Context(), calls, lua.Node{Calls: calls})
+}
+
+func (c *cluster) start(number uint32, module string) *node {
+	c.Helper()
+	n, err := c.try(number, module)
+	if err != nil {
+		c.Fatal(err)
+	}
+	return n
+}
+
+func (n *node) write(module string) {
+	if err := os.WriteFile(filepath.Join(n.dir, "main.lua"), []byte(module), 0o600); err != nil {
+		n.Fatal(err)
+	}
+}
+
+func (n *node) stop() {
+	n.Close(n.Context())
+	n.set(func() { n.known[n.number] = false })
+}
+
+func (c *cluster) allSay(want string, nodes ...*node) {
+	c.Helper()
+	for _, n := range nodes {
+		if got, _ := n.Call(c.Context(), &grid.Caller{Server: true}, "say", "", ""); got != want {
+			c.Errorf("node %d says %q, want %q", n.number, got, want)
+		}
+	}
+}
+
+// TestReload: on all nodes, or on none; who joins or comes back gets the modules of the others.
+func TestReload(t *testing.T) {
+	inCluster(t, func(c *cluster) {
+		const marks = `nk.register_rpc(function() nk.localcache_put("odd", true) end, "mark") `
+		one, two, three := c.start(1, says("old")+marks), c.start(2, ""), c.start(3, says("own"))
+		c.allSay("old", one, two, three)
+		if _, err := three.Call(c.Context(), &grid.Caller{Server: true}, "mark", "", ""); err != nil {
+			c.Fatal(err)
+		}
+		for module, why := range map[string]string{
+			says("new") + "local x = = 1":                                "syntax error",
+			says("new") + `nk.register_req_before(print, "Nonsense")`:    "nonsense",
+			says("new") + `nk.run_once(function() error("no way") end)`:  "no way",
+			says("new") + `nk.register_cron(print, "tidy", "sometimes")`: "give minute",
+			says("new") + `assert(not nk.localcache_get("odd"))`:         "node 3 cannot run",
+		} {
+			one.write(module)
+			if err := one.Reload(c.Context()); err == nil || !strings.Contains(strings.ToLower(err.Error()), why) {
+				c.Errorf("want %q: %v", why, err)
+			}
+			c.pass(2)
+			c.allSay("old", one, two, three)
+		}
+		one.write(says("new"))
+		two.Close(c.Context()) // and nobody knows yet
+		if err := one.Reload(c.Context()); err == nil || !strings.Contains(err.Error(), "nodes [2] have not") {
+			c.Errorf("with a node that does not answer: %v", err)
+		}
+		c.allSay("old", one, three)
+		two.stop()
+		if err := one.Reload(c.Context()); err != nil {
+			c.Fatal(err)
+		}
+		c.allSay("new", one, three, c.start(2, "local x = = 1"), c.start(4, says("own")))
+	})
+}
+
+// TestStart: a node alone runs what it has; the first that has modules brings them to a cluster; and until
+// an upgrade is finalised each node runs its own.
+func TestStart(t *testing.T) {
+	inCluster(t, func(c *cluster) {
+		for _, text := range []string{"first", "second", "second", ""} {
+			n := c.start(1, map[bool]string{true: says(text)}[text != ""])
+			c.allSay(text, n)
+			n.stop()
+		}
+		if _, err := c.try(1, `error("no way")`); err == nil || !strings.Contains(err.Error(), "no way") {
+			c.Errorf("a node alone starts with a module that fails: %v", err)
+		}
+	})
+	inCluster(t, func(c *cluster) {
+		one, two := c.start(1, ""), c.start(2, says("late"))
+		c.pass(2)
+		c.allSay("late", one, two)
+	})
+	inCluster(t, func(c *cluster) {
+		c.level = 1
+		one, two := c.start(1, says("own")), c.start(2, "")
+		c.pass(2)
+		c.allSay("own", one)
+		c.allSay("", two)
+		c.set(func() { c.level = 2 })
+		c.pass(3)
+		c.allSay("own", one, two)
+	})
+}
+
+// TestJobs: a schedule and a reset are run once in the cluster, and the end of a node on each.
+func TestJobs(t *testing.T) {
+	inCluster(t, func(c *cluster) {
+		const module = `local nk, user = require("nakama"), "4c2ae592-b2a7-445e-98ec-697694478b1c"
+			nk.leaderboard_create("race", false, "desc", "best", "*/2 * * * *")
+			nk.run_once(function() nk.leaderboard_record_write("race", user, "ann", 7) end)
+			nk.register_cron(function(context, due)
+				assert(due % 60 == 0 and nk.get_context() == context)
+				nk.wallet_update(user, {minutes = 1})
+			end, "count", "* * * * *")
+			nk.register_leaderboard_reset(function(context, board, reset)
+				for _, r in ipairs((nk.leaderboard_records_list(board.id, nil, 10, nil, reset))) do
+					nk.wallet_update(r.owner_id, {coins = r.score})
+				end
+			end)
+			nk.register_shutdown(function() nk.wallet_update(user, {ends = 1}) end)
+			nk.register_rpc(function()
+				local w = nk.wallet_update(user, {ends = 0})
+				return ("%d %d %d"):format(w.minutes, w.coins, w.ends)
+			end, "say")`
+		one, two := c.start(1, module), c.start(2, "")
+		c.start(3, "")
+		c.pass(250)
+		two.stop()
+		c.allSay("4 7 1", one)
+	})
+}

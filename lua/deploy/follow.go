@@ -1,0 +1,167 @@
+package deploy
+
+import (
+	"context"
+	"errors"
+	"sync/atomic"
+	"time"
+
+	"github.com/thronggrid/throng/grid/job"
+	"github.com/thronggrid/throng/grid/module"
+)
+
+// JobsMax is how many jobs a node runs at a time.
+const JobsMax = 8
+
+const (
+	lookEvery      = time.Second
+	lookOftenEvery = 20 * time.Millisecond // during a reload
+	askMax         = 5 * time.Second
+	tryAgainIn     = 10 * time.Second // a version in force that has failed here
+)
+
+// follow keeps up with the cluster until the context ends. What fails is tried again next time.
+func (n *Node) follow(ctx context.Context) {
+	timer := time.NewTimer(0)
+	defer timer.Stop()
+	for {
+		select {
+		case <-timer.C:
+		case <-n.wake:
+		case <-ctx.Done():
+			return
+		}
+		next := lookEvery
+		if n.shares() && n.look(ctx) {
+			next = lookOftenEvery
+		}
+		timer.Reset(next)
+	}
+}
+
+// look does what the status of the cluster asks of this node. It says whether a reload is under
+// way.
+func (n *Node) look(ctx context.Context) (reloads bool) {
+	s, err := n.status(ctx)
+	if err != nil {
+		return false
+	}
+	switch runs := n.current.Load(); {
+	case s.Version == 0 && runs != nil: // an upgrade was finalised
+		_ = n.publish(ctx, 0, runs)
+		return true
+	case s.Version != 0 && (runs == nil || runs.number != s.Version):
+		if v := n.try(ctx, s.Version); v != nil && v.err == nil {
+			if err := n.switchTo(v); err != nil {
+				n.log.Error("the node cannot switch to a version of the modules", "error", err)
+			}
+		}
+	}
+	if s.Staged != 0 {
+		n.try(ctx, s.Staged)
+	} else {
+		n.startJobs(ctx)
+	}
+	n.report(ctx, &s)
+	return s.Staged != 0
+}
+
+// try returns a version, and loads it unless that was just done; nil: it cannot be had now.
+func (n *Node) try(ctx context.Context, number uint64) *version {
+	v := n.tried.Load()
+	if v != nil && v.number == number && (v.err == nil || time.Since(v.at) < tryAgainIn) {
+		return v
+	}
+	archive, err := n.archive(ctx, number)
+	if err != nil {
+		return nil
+	}
+	if v = n.load(number, archive); v.err != nil {
+		n.log.Error("a version of the modules cannot run here", "version", number, "error", v.err)
+	}
+	return v
+}
+
+// report tells the cluster what this node runs and has tried, unless it knows.
+func (n *Node) report(ctx context.Context, s *module.Status) {
+	tried := n.tried.Load()
+	if tried == nil {
+		return
+	}
+	r := module.Report{Node: n.options.Cluster.Self(), Tried: tried.number}
+	if v := n.current.Load(); v != nil {
+		r.Runs = v.number
+	}
+	if tried.err != nil {
+		r.Reason = tried.err.Error()
+	}
+	if was := s.Of(r.Node); was.Runs != r.Runs || was.Tried != r.Tried ||
+		(was.Reason == "") != (r.Reason == "") {
+		ctx, cancel := context.WithTimeout(ctx, askMax)
+		defer cancel()
+		_ = n.modules.Report(ctx, r)
+	}
+}
+
+func (n *Node) status(ctx context.Context) (module.Status, error) {
+	ctx, cancel := context.WithTimeout(ctx, askMax)
+	defer cancel()
+	return n.modules.Status(ctx)
+}
+
+func (n *Node) archive(ctx context.Context, version uint64) ([]byte, error) {
+	ctx, cancel := context.WithTimeout(ctx, askMax)
+	defer cancel()
+	return n.modules.Archive(ctx, version)
+}
+
+func pause(ctx context.Context, d time.Duration) error {
+	select {
+	case <-time.After(d):
+		return nil
+	case <-ctx.Done():
+		return context.Cause(ctx)
+	}
+}
+
+// jobs are those of a node.
+type jobs struct {
+	running      chan struct{} // a token for each goroutine
+	done, failed atomic.Uint64
+}
+
+// startJobs starts one more goroutine, if there may be one, that runs jobs until none is left.
+func (n *Node) startJobs(ctx context.Context) {
+	if n.current.Load() == nil {
+		return
+	}
+	select {
+	case n.jobs.running <- struct{}{}:
+		n.done.Go(func() {
+			defer func() { <-n.jobs.running }()
+			for n.runJob(ctx) {
+			}
+		})
+	default:
+	}
+}
+
+// runJob runs the next job, and says whether to look for another.
+func (n *Node) runJob(ctx context.Context) bool {
+	v, runner := n.current.Load(), job.Runner{Calls: n.calls, Clock: n.options.Clock}
+	j, err := runner.RunNext(ctx, v.number, v.runtime.RunJob)
+	switch {
+	case j == nil:
+		return false
+	case errors.Is(err, job.ErrInterrupted):
+		n.log.Info("a job is left to the next node", "job", j.Handler, "of", j.Subject, "why", err)
+		return false
+	case err != nil:
+		n.jobs.failed.Add(1)
+		n.log.Error("a job has failed, and does not run again", "job", j.Handler, "of", j.Subject,
+			"due", time.Unix(j.At, 0).UTC(), "error", err)
+	default:
+		n.jobs.done.Add(1)
+	}
+	return true
+}

@@ -1,0 +1,255 @@
+package deploy
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"fmt"
+	"log/slog"
+	"os"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/call"
+	"github.com/thronggrid/throng/grid/clock"
+	"github.com/thronggrid/throng/grid/fault"
+	"github.com/thronggrid/throng/grid/function"
+	"github.com/thronggrid/throng/grid/index"
+	"github.com/thronggrid/throng/grid/module"
+	"github.com/thronggrid/throng/lua"
+)
+
+// Cluster is what a node knows of the others. Any goroutine may ask.
+type Cluster interface {
+	Self() uint32
+	Live() []uint32 // the nodes that run or start, as far as is known
+	Alone() bool    // there are no others, also none that are stopped
+	Level() uint64  // the feature level in force
+}
+
+// Options are those of New.
+type Options struct {
+	Dir     string // of this node's modules; "": it has none
+	Scripts lua.Options
+	Indexes *index.Indexes // of the node's storage
+	Cluster Cluster
+	Clock   clock.Clock
+}
+
+// Node runs the modules. Any goroutine may use it.
+type Node struct {
+	options  Options
+	log      *slog.Logger
+	engine   *lua.Engine
+	calls    *call.Client
+	services lua.Node
+	modules  module.Client
+
+	current atomic.Pointer[version] // nil: there are no modules
+	tried   atomic.Pointer[version] // the last one that was loaded, well or not
+	wake    chan struct{}
+	jobs    jobs
+
+	stop context.CancelFunc // nil: nothing was started
+	done sync.WaitGroup
+}
+
+var _ grid.Functions = (*Node)(nil)
+
+// version is one of the modules, loaded.
+type version struct {
+	number  uint64 // 0: the cluster does not have it
+	archive []byte
+	names   []string
+	runtime *lua.Runtime
+	hooks   map[grid.Kind]call.Hook
+	indexes []index.Definition
+	err     error // why it cannot run: then only the number is set, and when it was tried
+	at      time.Time
+}
+
+// New returns a node without modules. Start comes before all else.
+func New(o Options) *Node {
+	return &Node{options: o, log: o.Scripts.Log, engine: lua.NewEngine(o.Scripts),
+		wake: make(chan struct{}, 1), jobs: jobs{running: make(chan struct{}, JobsMax)}}
+}
+
+// Call implements grid.Functions.
+func (n *Node) Call(
+	ctx context.Context, c *grid.Caller, name, payload, query string,
+) (string, error) {
+	v := n.current.Load()
+	if v == nil {
+		return "", function.ErrNone
+	}
+	return v.runtime.Call(ctx, c, name, payload, query)
+}
+
+// Start runs the modules that this node is to run, and follows the cluster until Close.
+func (n *Node) Start(ctx context.Context, calls *call.Client, s lua.Node) error {
+	n.calls, n.services, n.modules = calls, s, module.Client{Calls: calls}
+	for began, again := time.Now(), true; again; {
+		err := n.begin(ctx, time.Since(began) > startMax)
+		if again = errors.As(err, new(passing)); err != nil && !again {
+			return err
+		}
+		if again {
+			n.log.Info("waiting for the modules of the cluster", "reason", err)
+			if err := pause(ctx, lookEvery); err != nil {
+				return err
+			}
+		}
+	}
+	ctx, n.stop = context.WithCancel(context.WithoutCancel(ctx))
+	n.done.Go(func() { n.follow(ctx) })
+	return nil
+}
+
+// startMax is for how long a node that starts tries modules of the cluster that fail.
+const startMax = 10 * time.Second
+
+// passing is an error of a start that is worth another try.
+type passing struct{ error }
+
+// begin finds the modules that the node is to run, and switches to them.
+func (n *Node) begin(ctx context.Context, last bool) error {
+	own, wrong := n.read()
+	var status module.Status
+	var theirs []byte
+	if n.shares() {
+		var err error
+		if status, err = n.status(ctx); err == nil && status.Version > 0 {
+			theirs, err = n.archive(ctx, status.Version)
+		}
+		if err != nil {
+			return passing{err}
+		}
+	}
+	same := wrong == nil && bytes.Equal(own, theirs)
+	if status.Version > 0 && (same || !n.options.Cluster.Alone()) {
+		if n.options.Dir != "" && !same {
+			n.log.Warn("the node runs the modules of the cluster, and not those of lua_dir, which "+
+				"differ: 'throng admin lua reload' at this node puts these in force",
+				"version", status.Version, "error", wrong)
+		}
+		v := n.load(status.Version, theirs)
+		switch {
+		case v.err == nil:
+			return n.switchTo(v)
+		case n.options.Cluster.Alone() || last && (same || own == nil):
+			return v.err
+		case !last:
+			return passing{v.err}
+		}
+		// Else a cluster whose nodes are all stopped could never be given other modules.
+		n.log.Error("the modules of the cluster fail: those of lua_dir take their place",
+			"error", v.err)
+	}
+	if wrong != nil || own == nil && status.Version == 0 {
+		return wrong
+	}
+	v := n.load(0, own)
+	if v.err != nil {
+		return v.err
+	}
+	return n.publish(ctx, status.Version, v)
+}
+
+// shares says whether the cluster can keep modules.
+func (n *Node) shares() bool { return n.options.Cluster.Level() >= module.Feature.Since }
+
+// publish puts a version in force in the place of another, and switches to it.
+func (n *Node) publish(ctx context.Context, was uint64, v *version) (err error) {
+	ctx, cancel := context.WithTimeout(ctx, askMax)
+	defer cancel()
+	now := *v
+	if n.shares() {
+		now.number, err = n.modules.Publish(ctx, was, v.archive, v.runtime.Plan())
+	}
+	switch {
+	case fault.CodeOf(err) == fault.InvalidArgument:
+		return err
+	case err != nil:
+		return passing{err}
+	}
+	return n.switchTo(&now)
+}
+
+// read returns the archive of the modules in the node's directory; nil: it has no directory.
+func (n *Node) read() ([]byte, error) {
+	dir := n.options.Dir
+	if dir == "" {
+		return nil, nil
+	}
+	modules, err := lua.Read(os.DirFS(dir))
+	if err != nil {
+		return nil, fmt.Errorf("read the modules in %s: %w", dir, err)
+	}
+	return modules.Archive(), nil
+}
+
+// load runs the modules of an archive for the first time. They serve nobody yet.
+func (n *Node) load(number uint64, archive []byte) *version {
+	v := &version{number: number, archive: archive}
+	modules, err := lua.Unpack(archive)
+	if err == nil {
+		v.names, v.runtime = modules.Names(), n.engine.New(modules)
+		err = v.runtime.Start(n.services)
+	}
+	if err == nil {
+		v.hooks, err = v.runtime.Hooks()
+	}
+	if err == nil {
+		v.indexes, err = v.runtime.Indexes()
+	}
+	if err == nil {
+		err = v.runtime.Plan().Check()
+	}
+	if err != nil {
+		v = &version{number: number, err: err, at: time.Now()}
+	}
+	n.tried.Store(v)
+	return v
+}
+
+// switchTo has a version serve the node's clients.
+func (n *Node) switchTo(v *version) error {
+	if err := errors.Join(n.calls.SetHooks(v.hooks), n.options.Indexes.Set(v.indexes)); err != nil {
+		return err
+	}
+	n.current.Store(v)
+	n.tried.Store(v)
+	n.log.Info("modules run", "version", v.number, "modules", len(v.names))
+	return nil
+}
+
+// Close stops jobs, which other nodes go on with, and calls what modules have for the end.
+func (n *Node) Close(ctx context.Context) {
+	if n == nil || n.stop == nil {
+		return
+	}
+	n.stop()
+	n.done.Wait()
+	n.stop = nil
+	if v := n.current.Load(); v != nil {
+		v.runtime.Shutdown(ctx)
+	}
+}
+
+// Stats are those of a node's scripts.
+type Stats struct {
+	lua.Stats
+	Version              uint64
+	JobsDone, JobsFailed uint64 // by this node
+}
+
+// Stats returns the counts so far.
+func (n *Node) Stats() Stats {
+	s := Stats{JobsDone: n.jobs.done.Load(), JobsFailed: n.jobs.failed.Load()}
+	if v := n.current.Load(); v != nil {
+		s.Stats, s.Version = v.runtime.Stats(), v.number
+	}
+	return s
+}

@@ -1,0 +1,80 @@
+package lua
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+
+	glua "github.com/yuin/gopher-lua"
+
+	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/job"
+	"github.com/thronggrid/throng/lua/nk"
+)
+
+// jobSteps is how many times the instructions of a call a job may execute.
+const jobSteps = 10
+
+func (k key) isJob() bool { return k.what == job.BoardReset || k.what == job.Scheduled }
+
+// Plan returns which jobs the modules want, once Start has run them.
+func (r *Runtime) Plan() *job.Plan {
+	p := &job.Plan{}
+	if r.handlers[key{job.BoardReset, ""}] != nil {
+		p.Handlers = []string{job.BoardReset}
+	}
+	for name, cron := range r.schedules {
+		p.Schedules = append(p.Schedules, job.Schedule{Name: name, Cron: cron})
+	}
+	slices.SortFunc(p.Schedules, func(a, b job.Schedule) int {
+		return strings.Compare(a.Name, b.Name)
+	})
+	return p
+}
+
+// RunJob calls the function for a job, if the modules have one: for job.Runner.
+func (r *Runtime) RunJob(ctx context.Context, j job.Job) error {
+	k := key{what: j.Handler}
+	if j.Handler == job.Scheduled {
+		k.name = j.Subject
+	}
+	if r.handlers[k] == nil {
+		return nil // it was left for other modules
+	}
+	ran := false
+	err := r.call(ctx, k, func(c *invocation) (err error) {
+		args := []glua.LValue{c.contextOf(&grid.Caller{Server: true}, j.Handler, "")}
+		if j.Handler == job.BoardReset {
+			board, err := c.module.Board(ctx, j.Subject)
+			if board == nil {
+				ran = err == nil // it was deleted
+				return err
+			}
+			args = append(args, board)
+		}
+		ran = true
+		c.limits.Time, c.limits.Steps = r.options.JobTime, jobSteps*c.limits.Steps
+		_, err = c.run(ctx, 0, append(args, glua.LNumber(j.At))...)
+		return err
+	})
+	if !ran {
+		return fmt.Errorf("%w: %w", job.ErrInterrupted, err)
+	}
+	return err
+}
+
+// Shutdown calls what the modules have for the end of a node.
+func (r *Runtime) Shutdown(ctx context.Context) {
+	k := key{what: nk.Shutdown}
+	if r.handlers[k] == nil {
+		return
+	}
+	err := r.call(ctx, k, func(c *invocation) error {
+		_, err := c.run(ctx, 0, c.contextOf(&grid.Caller{Server: true}, nk.Shutdown, ""))
+		return err
+	})
+	if err != nil {
+		_ = r.fail(k.what, err) // for the log
+	}
+}

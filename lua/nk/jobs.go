@@ -1,0 +1,65 @@
+package nk
+
+import (
+	"context"
+
+	lua "github.com/yuin/gopher-lua"
+
+	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/call"
+	"github.com/thronggrid/throng/grid/fault"
+	"github.com/thronggrid/throng/grid/job"
+	"github.com/thronggrid/throng/grid/leaderboard"
+)
+
+// Shutdown is what a function is registered for that runs when the node stops.
+const Shutdown = "shutdown"
+
+func (m *Module) jobs() map[string]lua.LGFunction {
+	only := func(what string) lua.LGFunction {
+		return func(l *lua.LState) int {
+			m.Register(what, "", l.CheckFunction(1))
+			return 0
+		}
+	}
+	return map[string]lua.LGFunction{
+		"register_leaderboard_reset": only(job.BoardReset),
+		"register_shutdown":          only(Shutdown),
+		"register_cron":              m.registerCron,
+		"get_context":                m.getContext,
+	}
+}
+
+// registerCron registers a function that the cluster runs once whenever a schedule is due.
+func (m *Module) registerCron(l *lua.LState) int {
+	fn, s := l.CheckFunction(1), job.Schedule{Name: l.CheckString(2), Cron: l.CheckString(3)}
+	check(l, "error registering the schedule", s.Check())
+	if m.Schedules == nil {
+		m.Schedules = make(map[string]string)
+	}
+	m.Schedules[s.Name] = s.Cron
+	m.Register(job.Scheduled, s.Name, fn)
+	return 0
+}
+
+func (m *Module) getContext(l *lua.LState) int {
+	if m.Context == nil { // the module is being loaded
+		l.Push(l.NewTable())
+	} else {
+		l.Push(m.Context)
+	}
+	return 1
+}
+
+// Board returns a board as the function gets it that hears of its reset; nil: there is none.
+func (m *Module) Board(ctx context.Context, name string) (*lua.LTable, error) {
+	info, err := call.Do(ctx, m.Calls, grid.Caller{Server: true, Script: true}, leaderboard.Info,
+		&leaderboard.InfoRequest{Board: name})
+	if err != nil {
+		if fault.CodeOf(err) == fault.NotFound {
+			err = nil
+		}
+		return nil, err
+	}
+	return boardOf(m.state.LState, name, &info), nil
+}

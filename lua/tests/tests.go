@@ -1,0 +1,126 @@
+// Package tests runs the tests of a studio's modules: the files beside them that end with
+// _test.lua.
+//
+// Each case has a grid of its own, in memory, on which the modules have just started, and a clock
+// that stands at Begin until the case moves it. Its file runs anew before it, so what a file does
+// outside of its cases is done for each. A file without cases is one. module.go has what tests can
+// call besides the module "nakama".
+//
+// All belongs to the goroutine that calls Run.
+package tests
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io/fs"
+	"regexp"
+	"time"
+
+	glua "github.com/yuin/gopher-lua"
+
+	"github.com/thronggrid/throng/grid/call"
+	"github.com/thronggrid/throng/lua"
+	"github.com/thronggrid/throng/lua/nk"
+	"github.com/thronggrid/throng/lua/sandbox"
+)
+
+// limits bound a case.
+var limits = sandbox.Limits{Time: time.Minute, Steps: 1 << 30, Bytes: 256 << 20}
+
+// Options are those of Run.
+type Options struct {
+	Dir     fs.FS
+	Only    *regexp.Regexp // runs the cases whose "file: name" it finds; nil: all
+	Scripts lua.Options    // but for Now
+	// Logins returns what makes the tokens of a grid's players.
+	Logins func(*call.Client) (nk.Logins, error)
+}
+
+// Result is that of a case.
+type Result struct {
+	File  string `json:"file"`
+	Name  string `json:"name"`            // "": the file is one case
+	Error string `json:"error,omitempty"` // "": it has passed
+}
+
+func (r Result) String() string {
+	if r.Name == "" {
+		return r.File
+	}
+	return r.File + ": " + r.Name
+}
+
+// Run runs all cases, and hands over the result of each. The error is one of the modules.
+func Run(ctx context.Context, o Options, each func(Result)) error {
+	modules, err := lua.Read(o.Dir)
+	if err != nil {
+		return err
+	}
+	files, err := lua.Tests(o.Dir)
+	for i := 0; err == nil && i < len(files); i++ {
+		err = (&file{&o, modules, files[i]}).run(ctx, each)
+	}
+	return err
+}
+
+// file is one with tests.
+type file struct {
+	*Options
+	modules *lua.Modules
+	path    string
+}
+
+// run runs the file once for each of its cases: the first run says how many there are.
+func (f *file) run(ctx context.Context, each func(Result)) error {
+	for i, more := 0, true; more; i++ {
+		w, err := newWorld(f.Options, f.modules)
+		if err != nil {
+			return err
+		}
+		r, failure := Result{File: f.path}, f.load(ctx, w)
+		if more = failure == nil && i+1 < len(w.cases); failure == nil && i < len(w.cases) {
+			r.Name = w.cases[i].name
+		}
+		wanted := f.Only == nil || f.Only.MatchString(r.String())
+		if wanted && r.Name != "" {
+			failure = w.script.Run(ctx, limits, w.cases[i].run)
+		}
+		w.close()
+		if ctx.Err() != nil {
+			return context.Cause(ctx)
+		}
+		if failure != nil {
+			r.Error = textOf(failure)
+		}
+		if wanted || failure != nil {
+			each(r)
+		}
+	}
+	return nil
+}
+
+// load runs the file's own code, which names its cases.
+func (f *file) load(ctx context.Context, w *world) error {
+	source, err := fs.ReadFile(f.Dir, f.path)
+	if err != nil {
+		return err
+	}
+	program, err := sandbox.Compile(f.path, string(source))
+	if err != nil {
+		return err
+	}
+	return w.script.Run(ctx, limits, w.script.State().Load(program))
+}
+
+// textOf returns what a script has raised, without its stack.
+func textOf(err error) string {
+	var raised *glua.ApiError
+	if !errors.As(err, &raised) {
+		return err.Error()
+	}
+	if t, is := raised.Object.(*glua.LTable); is { // error({message, code})
+		return fmt.Sprintf("%v (code %v)", t.RawGetInt(1), t.RawGetInt(2))
+	}
+	return raised.Object.String()
+}

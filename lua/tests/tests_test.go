@@ -1,0 +1,77 @@
+package tests_test
+
+import (
+	"log/slog"
+	"regexp"
+	"slices"
+	"testing"
+	"testing/fstest"
+
+	"github.com/thronggrid/throng/grid/call"
+	"github.com/thronggrid/throng/lua"
+	"github.com/thronggrid/throng/lua/luatest"
+	"github.com/thronggrid/throng/lua/nk"
+	"github.com/thronggrid/throng/lua/tests"
+)
+
+const game = `local nk = require("nakama")
+nk.register_rpc(function(context)
+	if not nk.localcache_get(context.user_id) then
+		nk.localcache_put(context.user_id, true, 60)
+		return context.username .. " " .. os.date("!%A %H:%M") .. " " .. nk.time() / 1000 - os.time()
+	end
+	error({"too soon", 9})
+end, "greet")
+nk.register_req_before(function(_, r) r.record.score = 1 return r end, "WriteLeaderboardRecord")
+nk.register_cron(function(_, due)
+	assert(os.time() == due and os.date("!%d", due) ~= "05", "a bad day")
+	nk.localcache_put("days", nk.localcache_get("days", 0) + 1)
+end, "count", "@daily")
+nk.register_storage_index("units", "army", "", {"power"}, {}, 100, false) return {answer = 42}`
+
+const cases = `local nk, test = require("nakama"), require("throng.test")
+local ada = test.player("ada")
+local function army()
+	nk.storage_write({{collection = "army", key = "knight", user_id = ada, value = {power = 7}}})
+	test.equal(#nk.storage_index_list("units", "+value.power:>5", 10), 1)
+end
+test.case("time", function()
+	test.equal(test.rpc("greet", "", ada), "ada Wednesday 12:00 0")
+	assert(select(2, pcall(test.rpc, "greet", "", ada)):find("too soon"))
+	test.advance(2 * 86400 + 120)
+	test.equal(test.rpc("greet", "", ada), "ada Friday 12:02 0")
+	test.equal(nk.localcache_get("days"), 2)
+end)
+test.case("a grid of its own", function() test.rpc("greet", "", ada) army() end)
+test.case("hook", function()
+	test.equal(test.before("WriteLeaderboardRecord", {record = {score = 9}}, ada), {record = {score = 1}})
+end)
+test.case("unequal", function() test.equal({a = 1, b = 2}, {b = 2}) end)
+test.case("job", function() test.advance(3 * 86400) end)`
+
+func run(t *testing.T, only *regexp.Regexp) (all []string) {
+	dir := fstest.MapFS{"game.lua": {Data: []byte(game)}, "game_test.lua": {Data: []byte(cases)},
+		"plain_test.lua": {Data: []byte(`assert(require("game").answer == 42)`)},
+		"wrong_test.lua": {Data: []byte(`error({"no", 3})`)}}
+	err := tests.Run(t.Context(), tests.Options{Dir: dir, Only: only,
+		Scripts: lua.Options{Log: slog.New(slog.DiscardHandler)},
+		Logins:  func(*call.Client) (nk.Logins, error) { return luatest.Logins{}, nil },
+	}, func(r tests.Result) { all = append(all, r.String()+" | "+r.Error) })
+	if err != nil {
+		t.Fatal(err)
+	}
+	return all
+}
+
+func TestRun(t *testing.T) {
+	want := []string{"game_test.lua: time | ", "game_test.lua: a grid of its own | ", "game_test.lua: hook | ",
+		`game_test.lua: unequal | game_test.lua:18: got {"a":1,"b":2}, want {"b":2}`,
+		"game_test.lua: job | game_test.lua:19: the job cron of count: game.lua:11: a bad day",
+		"plain_test.lua | ", "wrong_test.lua | no (code 3)"}
+	if got := run(t, nil); !slices.Equal(got, want) {
+		t.Errorf("got  %q\nwant %q", got, want)
+	}
+	if got := run(t, regexp.MustCompile("hook")); !slices.Equal(got, []string{want[2], want[6]}) {
+		t.Errorf("of those with a hook, and of files that fail: %q", got)
+	}
+}

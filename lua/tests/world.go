@@ -1,0 +1,113 @@
+package tests
+
+import (
+	"context"
+	"fmt"
+	"sync/atomic"
+	"time"
+
+	glua "github.com/yuin/gopher-lua"
+
+	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/call"
+	"github.com/thronggrid/throng/grid/clock"
+	"github.com/thronggrid/throng/grid/index"
+	"github.com/thronggrid/throng/grid/job"
+	"github.com/thronggrid/throng/grid/module"
+	"github.com/thronggrid/throng/grid/slot/slottest"
+	"github.com/thronggrid/throng/lua"
+)
+
+// Begin returns the time at which each case begins: noon of a Wednesday.
+func Begin() time.Time { return time.Date(2030, time.January, 2, 12, 0, 0, 0, time.UTC) }
+
+// world is the grid of one case, and its clock.
+type world struct {
+	micros  atomic.Int64
+	shards  *slottest.Shards
+	calls   *call.Client
+	indexes *index.Indexes
+	runtime *lua.Runtime
+	version uint64 // of the modules
+	script  lua.Script
+	cases   []testCase
+}
+
+type testCase struct {
+	name string
+	run  *glua.LFunction
+}
+
+// Micros implements clock.Clock.
+func (w *world) Micros() int64 { return w.micros.Load() }
+
+// AfterFunc implements clock.Clock. What waits does so in real time: no case moves its clock
+// meanwhile.
+func (*world) AfterFunc(d time.Duration, f func()) clock.Timer { return time.AfterFunc(d, f) }
+
+func (w *world) now() time.Time { return time.UnixMicro(w.Micros()) }
+
+// newWorld returns a grid on which some modules have started.
+func newWorld(o *Options, modules *lua.Modules) (*world, error) {
+	w := &world{shards: slottest.New()}
+	w.set(Begin().UnixMicro())
+	w.calls = w.shards.Client(func(s *grid.Services) {
+		w.indexes = index.New(index.Options{Records: s.Records, Clock: w, Log: o.Scripts.Log})
+		s.Clock, s.Indexes = w, w.indexes.Serve
+	})
+	scripts := o.Scripts
+	scripts.Now = w.now
+	w.runtime = lua.NewEngine(scripts).New(modules)
+	logins, err := o.Logins(w.calls)
+	if err == nil {
+		err = w.runtime.Start(lua.Node{Calls: w.calls, Logins: logins})
+	}
+	if err == nil {
+		_, err = w.runtime.Hooks()
+	}
+	if err == nil {
+		err = w.runtime.SetIndexes(w.indexes)
+	}
+	if err == nil {
+		w.version, err = module.Client{Calls: w.calls}.Publish(context.Background(), 0, nil,
+			w.runtime.Plan())
+	}
+	if err == nil {
+		w.script, err = w.runtime.NewScript()
+	}
+	if err != nil {
+		w.close()
+		return nil, err
+	}
+	w.script.Provide(moduleName, w.functions())
+	return w, nil
+}
+
+func (w *world) close() { w.indexes.Close() }
+
+func (w *world) set(micros int64) {
+	w.micros.Store(micros)
+	w.shards.Tick(micros)
+}
+
+// advance moves the clock, and stops wherever something is due to have it done.
+func (w *world) advance(ctx context.Context, by time.Duration) error {
+	for end := w.Micros() + by.Microseconds(); ; {
+		if err := w.runJobs(ctx); err != nil || w.Micros() == end {
+			return err
+		}
+		w.set(min(end, max(w.shards.Due(), w.Micros()+1)))
+	}
+}
+
+func (w *world) runJobs(ctx context.Context) error {
+	for {
+		j, err := job.Runner{Calls: w.calls, Clock: w}.RunNext(ctx, w.version, w.runtime.RunJob)
+		switch {
+		case j == nil:
+			return err
+		case err != nil:
+			return fmt.Errorf("the job %s of %s: %s", j.Handler, j.Subject, textOf(err))
+		}
+	}
+}
