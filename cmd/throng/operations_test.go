@@ -44,7 +44,6 @@ func TestOperationsOverHTTP(t *testing.T) {
 	ask("POST /v2/op/board.list", key, "", 200)
 	ask("GET /v2/op/board.list", key, "", 501)
 	ask("POST /v2/op/none", key, "", 404)
-	ask("POST /v2/rpc/none", key, "", 404)
 	ask("POST /v2/op/board.list", key, strings.Repeat(" ", nakama.BodyBytesMax+1), 400)
 	if text := ask("GET /v2/openapi.json", key, "", 200); !strings.Contains(text, `"/v2/op/board.list"`) {
 		t.Errorf("%.200s", text)

@@ -84,9 +84,6 @@ func (s *Server) rpcCaller(q *request, query url.Values) (c grid.Caller, err err
 		return c, errAnyKeyRequired
 	}
 	if err := s.hasToken(q); err != nil {
-		if err == errTokenInvalid && s.hasServerKey(q) == nil {
-			return grid.Caller{Server: true}, nil
-		}
 		return c, err
 	}
 	return q.caller(), nil
