@@ -6,6 +6,8 @@
 //	Send     tells some users, or all who have a session, for the studio's server
 //	List     what was kept for a player, the oldest first
 //	Delete   deletes some of it
+//	Get      some of it by ids, whoever has it, for the studio's server
+//	Edit     changes some of it, likewise
 //
 // # Tables
 //

@@ -10,6 +10,8 @@ const (
 	KindList   grid.Kind = 0x0901
 	KindDelete grid.Kind = 0x0902
 	KindSend   grid.Kind = 0x0903
+	KindGet    grid.Kind = 0x0904
+	KindEdit   grid.Kind = 0x0905
 )
 
 // The operations. Players ask for what they were told themselves.
@@ -22,6 +24,12 @@ var (
 	Send = grid.Operation[*SendRequest, SendReply]{
 		Op:     grid.Op{Kind: KindSend, Name: "notification.send", Changes: true, ServerOnly: true},
 		Decode: decodeSendReply}
+	Get = grid.Operation[*GetRequest, GetReply]{
+		Op:     grid.Op{Kind: KindGet, Name: "notification.get", ServerOnly: true},
+		Decode: decodeGetReply}
+	Edit = grid.Operation[*EditRequest, EditReply]{
+		Op:     grid.Op{Kind: KindEdit, Name: "notification.edit", Write: true, ServerOnly: true},
+		Decode: decodeEditReply}
 )
 
 // Feature is notifications as a node knows them.
@@ -33,6 +41,8 @@ var Feature = grid.Feature{
 			List.ServedBy(readList, reader{s.Records}.list, appendListReply),
 			Delete.CommittedBy(prepareDelete, remove),
 			Send.ServedBy(readSend, sender{&s}.send, appendSendReply),
+			Get.ServedBy(readGet, reader{s.Records}.get, appendGetReply),
+			Edit.CommittedBy(prepareEdit, edit),
 		}
 	},
 	Tables:     []*record.Table{Table, Counts},

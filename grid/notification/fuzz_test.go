@@ -28,6 +28,9 @@ func FuzzRequests(f *testing.F) {
 		notification.KindDelete: &notification.DeleteRequest{User: ann.User, IDs: []grid.ID{{1}, {2}}},
 		notification.KindSend: &notification.SendRequest{
 			Users: []grid.ID{ann.User, bob.User}, Notification: sample("news")},
+		notification.KindGet: &notification.GetRequest{IDs: []grid.ID{{1}}},
+		notification.KindEdit: &notification.EditRequest{
+			Changes: []notification.Change{{ID: grid.ID{1}, Content: "{}"}}},
 	} {
 		f.Add(byte(kind-notification.KindList), r.Append(nil))
 	}
@@ -37,7 +40,7 @@ func FuzzRequests(f *testing.F) {
 			in.Skip()
 		}
 		w := newWorldOver(t, nobody{})
-		_, err := w.serve(&studio, notification.KindList+grid.Kind(kind)%3, n, fields)
+		_, err := w.serve(&studio, notification.KindList+grid.Kind(kind)%5, n, fields)
 		if code := fault.CodeOf(err); code != fault.OK && code != fault.InvalidArgument {
 			t.Errorf("%x: %v", fields, err)
 		}

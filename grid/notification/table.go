@@ -16,6 +16,9 @@ const (
 	byOrigin = "by_origin"
 )
 
+// byID is the index that says whose a notification is.
+const byID = "by_id"
+
 // origin says who has caused a notification. Those of one origin never push out others.
 type origin uint8
 
@@ -39,7 +42,8 @@ var Table = &record.Table{
 		{Name: "number", Type: record.TypeUint}, {Name: "origin", Type: record.TypeUint}},
 	Indexes: []record.Index{
 		{Name: byNumber, Columns: []string{"user_id", "number"}},
-		{Name: byOrigin, Columns: []string{"user_id", "origin", "number"}}},
+		{Name: byOrigin, Columns: []string{"user_id", "origin", "number"}},
+		{Name: byID, Columns: []string{"id"}}},
 }
 
 // Counts has the highest number that each user has had, and how many rows there are by origin.

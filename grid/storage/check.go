@@ -29,6 +29,11 @@ var (
 	errCursor = fault.New(fault.InvalidArgument, "Malformed cursor was used.")
 )
 
+// IsVersionError says whether a write was refused because an object has another version.
+func IsVersionError(err error) bool {
+	return err != nil && fault.Of(err).Message == errVersion.Message
+}
+
 var errReplaced = fault.New(fault.ResourceExhausted, "the objects that are replaced or deleted "+
 	"have more than %d bytes: take fewer at a time", ReplacedBytesMax)
 

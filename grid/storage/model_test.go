@@ -100,7 +100,7 @@ func (m *model) remove(c *grid.Caller, batch []storage.ObjectID) (why string) {
 			o.Owner = c.User
 		}
 		was, there := next[nameOf(o)]
-		if !there || !c.Server && (o.Owner != c.User || was.Write == storage.ByNone) ||
+		if !c.Server && (!there || o.Owner != c.User || was.Write == storage.ByNone) ||
 			o.Version != "" && o.Version != was.Version {
 			return notDeleted
 		}

@@ -109,6 +109,7 @@ func readList(in *pack.Cursor, n int) (*ListRequest, error) {
 	if !in.Nil() {
 		r.Cursor = append(r.Cursor, in.Bytes()...)
 	}
+	r.Hidden = n > 4 && in.Bool()
 	switch {
 	case in.Err() != nil:
 		return nil, in.Err()
@@ -126,9 +127,12 @@ func (s reader) list(
 	ctx context.Context, c *grid.Caller, q *ListRequest,
 ) (reply ListReply, err error) {
 	err = s.store.View(ctx, func(r record.Reader) error {
-		if q.Public {
+		switch {
+		case q.Public && q.Hidden && c.Server:
+			reply, err = listAll(r, c, *q)
+		case q.Public:
 			reply, err = listPublic(r, c, q)
-		} else {
+		default:
 			reply, err = listOwn(r, c, q)
 		}
 		if len(q.Cursor) > 0 && fault.CodeOf(err) == fault.InvalidArgument {

@@ -129,10 +129,18 @@ type ListRequest struct {
 	Public bool
 	Limit  int    // up to PageObjectsMax; 0: as many
 	Cursor []byte // ListReply.Next of the page before; nil: from the first
+	// Hidden, with Public, asks for all other objects of the collection behind these, by their
+	// owners. Players get none. They are looked for among all objects, so pages may be empty.
+	Hidden bool
 }
 
 // Fields is the number of fields that Append appends.
-func (r *ListRequest) Fields() int { return 4 }
+func (r *ListRequest) Fields() int {
+	if r.Hidden {
+		return 5
+	}
+	return 4
+}
 
 // Append appends the fields of the request.
 func (r *ListRequest) Append(b []byte) []byte {
@@ -142,5 +150,8 @@ func (r *ListRequest) Append(b []byte) []byte {
 	} else {
 		b = pack.AppendBytes(b, r.Owner[:])
 	}
-	return pack.AppendBytes(pack.AppendInt(b, int64(r.Limit)), r.Cursor)
+	if b = pack.AppendBytes(pack.AppendInt(b, int64(r.Limit)), r.Cursor); r.Hidden {
+		b = pack.AppendBool(b, true)
+	}
+	return b
 }

@@ -178,6 +178,9 @@ func remove(tx record.Tx, now int64, body, out []byte) ([]byte, error) {
 	}
 	for i := range all {
 		c := &all[i]
+		if server && len(c.wanted) == 0 { // it wants the object gone, whatever there is
+			continue
+		}
 		if c.was == nil || !c.replaces() || c.was.write != ByOwner && !server ||
 			before(all, i) != nil { // it is gone already
 			return out, errDelete

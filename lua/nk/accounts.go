@@ -16,6 +16,7 @@ func (m *Module) accounts() map[string]lua.LGFunction {
 		"accounts_get_id":   m.accountsGet,
 		"account_update_id": m.accountUpdate,
 		"account_export_id": m.accountExport,
+		"account_import_id": m.accountImport,
 		"account_delete_id": func(l *lua.LState) int {
 			user := id(l, 1, "user ID")
 			_, err := try(m, account.Delete, &account.DeleteRequest{User: user})

@@ -136,6 +136,9 @@ func boardOf(l *lua.LState, name string, info *leaderboard.InfoReply) *lua.LTabl
 		"authoritative": lua.LBool(info.Authoritative), "sort_order": text(strconv.Itoa(sort)),
 		"operator": text(operatorNames[info.Operator])}
 	if info.End != 0 {
+		if began, is := cron.Prev(info.Schedule, info.End); is {
+			members["prev_reset"] = lua.LNumber(began)
+		}
 		members["next_reset"] = lua.LNumber(info.End)
 	}
 	return table(l, members)

@@ -15,6 +15,7 @@ func TestBoards(t *testing.T) {
 		assert(#all == 2 and all[1].id == "race" and all[1].metadata.map == "cave")
 		assert(all[1].authoritative and all[1].sort_order == "0" and all[1].operator == "best")
 		assert(all[1].next_reset > 0 and all[2].next_reset == nil)
+		assert(all[1].prev_reset < all[1].next_reset and all[2].prev_reset == nil)
 		assert(all[2].sort_order == "1" and all[2].operator == "increment")
 		assert(#nk.leaderboards_get_id({}) == 0)
 

@@ -30,6 +30,7 @@ func (m *Module) encodings() map[string]lua.LGFunction {
 		"uuid_v4":              m.uuidV4,
 		"uuid_bytes_to_string": m.uuidBytesToString,
 		"uuid_string_to_bytes": m.uuidStringToBytes,
+		"secure_random_bytes":  m.randomBytes,
 	}
 }
 
@@ -75,6 +76,16 @@ func (m *Module) base64Decode(bare *base64.Encoding, what string) lua.LGFunction
 		}
 		return m.made(l, string(data))
 	}
+}
+
+func (m *Module) randomBytes(l *lua.LState) int {
+	n := l.CheckInt(1)
+	if n < 1 || n > 1000 {
+		l.ArgError(1, "count must be 1-1000")
+	}
+	b := make([]byte, n)
+	m.Calls.Random(b)
+	return m.made(l, string(b))
 }
 
 func (m *Module) uuidV4(l *lua.LState) int {

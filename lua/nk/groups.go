@@ -64,8 +64,11 @@ func (m *Module) groupUpdate(l *lua.LState) int {
 	r := group.UpdateRequest{Group: id(l, 1, "group ID"), Name: optionalText(l, 3),
 		Language: optionalText(l, 5), Description: optionalText(l, 6),
 		AvatarURL: optionalText(l, 7), Most: l.OptInt(10, 0)}
-	if l.OptString(4, "") != "" {
-		l.ArgError(4, "expects no creator ID: who has created a group does not change")
+	if creator := optionalID(l, 4, "creator ID"); creator != (grid.ID{}) {
+		found := must(m, l, what, group.Get, &group.GetRequest{Groups: []grid.ID{r.Group}}).Groups
+		if len(found) > 0 && found[0].Creator != creator {
+			l.ArgError(4, "expects no other creator ID: who has created a group does not change")
+		}
 	}
 	if l.Get(8) != lua.LNil {
 		r.Open = new(l.CheckBool(8))

@@ -54,14 +54,14 @@ func Open(s *sandbox.State, h *Host) *Module {
 	m := &Module{Host: h, Table: t, state: s}
 	for _, functions := range []map[string]lua.LGFunction{m.registers(), m.texts(), m.logs(),
 		m.jobs(), m.encodings(), m.ciphers(), m.signatures(), m.times(), m.localcache(),
-		m.metrics(), m.indexRegisters()} {
+		m.metrics(), m.indexRegisters(), m.retries()} {
 		s.SetFuncs(t, functions)
 	}
 	for _, functions := range []map[string]lua.LGFunction{m.accounts(), m.boards(), m.records(),
 		m.notifications(), m.objects(), m.wallets(), m.http(), m.hashes(), m.users(),
 		m.authenticates(),
 		m.links(), m.sessions(), m.friends(), m.groups(), m.memberships(), m.streams(),
-		m.signals(), m.channels(), m.together()} {
+		m.signals(), m.channels(), m.together(), m.statuses(), m.matches()} {
 		for name, f := range functions {
 			t.RawSetString(name, s.NewFunction(func(l *lua.LState) (results int) {
 				s.Wait(func() { results = f(l) }) // for the grid, another server, or bcrypt

@@ -7,7 +7,6 @@ import (
 	"github.com/thronggrid/throng/grid/bundle"
 	"github.com/thronggrid/throng/grid/profile"
 	"github.com/thronggrid/throng/grid/storage"
-	"github.com/thronggrid/throng/grid/wallet"
 )
 
 func (m *Module) together() map[string]lua.LGFunction {
@@ -19,60 +18,29 @@ const errMulti = "error running multi update"
 // multiUpdate changes accounts, objects and wallets, all or none. The names of users are where all
 // others can see whether they are taken, and change last, one after the other.
 func (m *Module) multiUpdate(l *lua.LState) int {
-	var r bundle.Request
-	changes := optional(l, 4, changesIn)
-	if len(changes) > 0 {
-		r.Writes = append(r.Writes,
-			bundle.Of(wallet.Update, &wallet.UpdateRequest{Changes: changes}))
-	}
-	objects := optional(l, 2, written)
-	if len(objects) > 0 {
-		r.Writes = append(r.Writes,
-			bundle.Of(storage.Write, &storage.WriteRequest{Objects: objects}))
-	}
-	if gone := optional(l, 3, deleted); len(gone) > 0 {
-		r.Writes = append(r.Writes,
-			bundle.Of(storage.Delete, &storage.DeleteRequest{Objects: gone}))
-	}
+	b := batch{changes: optional(l, 4, changesIn), objects: optional(l, 2, written),
+		gone: optional(l, 3, deleted)}
 	accounts := optional(l, 1, accountsIn)
 	for i := range accounts {
 		if a := &accounts[i]; a.profile {
-			r.Writes = append(r.Writes, bundle.Of(profile.Update, &a.UpdateRequest))
+			b.others = append(b.others, bundle.Of(profile.Update, &a.UpdateRequest))
 		}
 	}
-	var replies [][]byte
-	if len(r.Writes) > 0 {
-		replies = must(m, l, errMulti, bundle.Write, &r).Replies
-	}
+	done, err := m.commit(&b)
+	check(l, errMulti, err)
 	for i := range accounts {
 		m.rename(l, &accounts[i])
 	}
-	m.pushMulti(l, changes, objects, replies)
-	return 2
-}
-
-// pushMulti pushes what was made of objects and wallets: nil if there are none.
-func (m *Module) pushMulti(
-	l *lua.LState, changes []wallet.Change, objects []storage.Object, replies [][]byte,
-) {
 	var acks, wallets lua.LValue = lua.LNil, lua.LNil
-	if len(changes) > 0 {
-		r, err := bundle.ReplyTo(wallet.Update, replies[0])
-		if err != nil {
-			l.RaiseError("%s: %s", errMulti, err)
-		}
-		wallets = changedTable(l, changes, m.around(l, errMulti, changes, r.Wallets))
-		replies = replies[1:]
+	if len(b.objects) > 0 {
+		acks = acksTable(l, b.objects, done.acks)
 	}
-	if len(objects) > 0 {
-		r, err := bundle.ReplyTo(storage.Write, replies[0])
-		if err != nil {
-			l.RaiseError("%s: %s", errMulti, err)
-		}
-		acks = acksTable(l, objects, r.Acks)
+	if len(b.changes) > 0 {
+		wallets = changedTable(l, b.changes, m.around(l, errMulti, b.changes, done.wallets))
 	}
 	l.Push(acks)
 	l.Push(wallets)
+	return 2
 }
 
 // optional reads an argument that may be missing.

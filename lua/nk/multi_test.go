@@ -18,7 +18,8 @@ func TestMultiUpdate(t *testing.T) {
 		assert(#wallets == 1 and wallets[1].updated.coins == 10 and wallets[1].previous.coins == 0)
 
 		refused("error running multi update: ", nk.multi_update, nil, {object("shield")}, {object("bow")}, pays(-11))
-		refused("error running multi update: ", nk.multi_update, nil, {object("shield")}, {object("none")}, pays(-1))
+		local stale = {collection = "things", key = "bow", user_id = user, version = "old"}
+		refused("error running multi update: ", nk.multi_update, nil, {object("shield")}, {stale}, pays(-1))
 		assert(#nk.storage_list(user, "things") == 2, "nothing is done if something is refused")
 		assert(nk.wallet_update(user, {coins = 1}).coins == 11)
 

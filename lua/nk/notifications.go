@@ -25,6 +25,7 @@ func (m *Module) notifications() map[string]lua.LGFunction {
 		"notifications_delete":    m.notificationsDelete,
 		"notifications_get_id":    m.notificationsGet,
 		"notifications_delete_id": m.notificationsDeleteID,
+		"notifications_update":    m.notificationsUpdate,
 	}
 }
 
@@ -149,40 +150,4 @@ func (m *Module) forget(l *lua.LState, user grid.ID, ids []grid.ID) {
 		must(m, l, "failed to delete notifications", notification.Delete,
 			&notification.DeleteRequest{User: user, IDs: some})
 	}
-}
-
-// whose returns the user in the second argument. Notifications are kept by their users, and are not
-// found without them.
-func whose(l *lua.LState) grid.ID {
-	user := optionalID(l, 2, "user_id")
-	if user == (grid.ID{}) {
-		l.ArgError(2, "expects user_id: notifications are found by their user and id")
-	}
-	return user
-}
-
-// notificationsGet returns those of some notifications of a user that there are.
-func (m *Module) notificationsGet(l *lua.LState) int {
-	wanted, user := ids(l, 1, "notification id"), whose(l)
-	out := l.NewTable()
-	m.eachKept(l, user, 2*notification.KeptMax, nil, func(n *notification.Notification) {
-		if !slices.Contains(wanted, n.ID) {
-			return
-		}
-		members := map[string]lua.LValue{"id": text(n.ID.String()), "user_id": text(user.String()),
-			"subject": text(n.Subject), "content": decode(l, n.Content),
-			"code": lua.LNumber(n.Code), "persistent": lua.LBool(n.Persistent),
-			"create_time": seconds(n.Created)}
-		if n.Sender != (grid.ID{}) {
-			members["sender_id"] = text(n.Sender.String())
-		}
-		out.Append(table(l, members))
-	})
-	l.Push(out)
-	return 1
-}
-
-func (m *Module) notificationsDeleteID(l *lua.LState) int {
-	m.forget(l, whose(l), ids(l, 1, "notification id"))
-	return 0
 }

@@ -33,7 +33,18 @@ func TestNotifications(t *testing.T) {
 		all, cursor = nk.notifications_list(user, 110)
 		assert(#all == 110 and #nk.notifications_list(user, 110, cursor) == 10)
 
-		refused("expects user_id", nk.notifications_get_id, {other})
+		local id = all[1].id
+		nk.notifications_update({{id = id, content = {i = "new"}, sender = other}, {id = other, subject = "None"}})
+		nk.notifications_update({{id = id, subject = "Changed"}, {id = id, user_id = other, subject = "Not his"}})
+		found = nk.notifications_get_id({id, other})
+		assert(#found == 1 and found[1].user_id == user and found[1].subject == "Changed")
+		assert(found[1].content.i == "new" and found[1].sender_id == other and found[1].code == 1)
+		assert(#nk.notifications_get_id({id}, other) == 0 and nk.notifications_list(user, 1)[1].id == id)
+		nk.notifications_delete_id({id})
+		assert(#nk.notifications_get_id({id}) == 0)
+
+		refused("expects id to be supplied", nk.notifications_update, {{subject = "a"}})
+		refused("use up to 8192", nk.notifications_update, {{id = id, content = {a = ("x"):rep(9000)}}})
 		refused("expects subject to be supplied", nk.notifications_send, {{user_id = user, content = {}, code = 1}})
 		refused("expects content to be provided", nk.notifications_send, {{user_id = user, subject = "a", code = 1}})
 		refused("a number above 0", nk.notifications_send, {{user_id = user, subject = "a", content = {}}})
@@ -44,9 +55,14 @@ func TestNotifications(t *testing.T) {
 }
 
 func TestNotifyAll(t *testing.T) {
-	w := luatest.New(t, luatest.Function(`
+	w := luatest.New(t, luatest.Function(refused+`
 		nk.notification_send_all("Hello", {}, 3, true)
-		assert(#nk.notifications_list(payload) == 1 and #nk.notifications_list(context.user_id) == 1)`))
+		assert(#nk.notifications_list(payload) == 1 and #nk.notifications_list(context.user_id) == 1)
+		local ids = {nk.notifications_list(payload)[1].id}
+		refused("several users have", nk.notifications_delete_id, ids)
+		refused("several users have", nk.notifications_update, {{id = ids[1], subject = "Bye"}})
+		nk.notifications_delete_id(ids, payload)
+		assert(nk.notifications_get_id(ids)[1].user_id == context.user_id)`))
 	ann := w.Connect(grid.UserID("custom", "ann"), 1)
 	w.CallAs(w.Connect(grid.UserID("custom", "bob"), 2), "test", ann.User.String())
 }

@@ -22,12 +22,10 @@ func (m *Module) objects() map[string]lua.LGFunction {
 
 // storageWrite writes objects, all or none, and says which versions they have now.
 func (m *Module) storageWrite(l *lua.LState) int {
-	r := storage.WriteRequest{Objects: written(l, 1)}
-	var acks []storage.Ack
-	if len(r.Objects) > 0 {
-		acks = must(m, l, "failed to write storage objects", storage.Write, &r).Acks
-	}
-	l.Push(acksTable(l, r.Objects, acks))
+	objects := written(l, 1)
+	acks, err := m.writeObjects(objects)
+	check(l, "failed to write storage objects", err)
+	l.Push(acksTable(l, objects, acks))
 	return 1
 }
 
@@ -71,14 +69,18 @@ func acksTable(l *lua.LState, objects []storage.Object, acks []storage.Ack) *lua
 
 // storageRead returns those of some objects that there are.
 func (m *Module) storageRead(l *lua.LState) int {
+	l.Push(m.readObjects(l, objectIDs(l, 1, "keys")))
+	return 1
+}
+
+func (m *Module) readObjects(l *lua.LState, names []storage.ObjectID) *lua.LTable {
 	out := l.NewTable()
-	for some := range slices.Chunk(objectIDs(l, 1, "keys"), storage.BatchObjectsMax) {
+	for some := range slices.Chunk(names, storage.BatchObjectsMax) {
 		r := storage.ReadRequest{Objects: some}
 		m.appendObjects(l, out,
 			must(m, l, "failed to read storage objects", storage.Read, &r).Objects)
 	}
-	l.Push(out)
-	return 1
+	return out
 }
 
 func (m *Module) appendObjects(l *lua.LState, to *lua.LTable, all []storage.Object) {
@@ -98,7 +100,12 @@ func ObjectTable(l *lua.LState, o *storage.Object) *lua.LTable {
 		"create_time":      seconds(o.Created), "update_time": seconds(o.Updated)})
 }
 
-// storageList returns objects of a user in a collection, or without one those that all may read,
+// shortPagesMax is how many requests of one storageList for the objects of all may bring less than
+// was asked for: one for the public ones, and one that looks for the others among all objects. Then
+// the script gets what there is, and a cursor. More would make each such call slow in a large game.
+const shortPagesMax = 2
+
+// storageList returns objects of a user in a collection, or without one those of all,
 // and the cursor of the next page. The last argument names a player, with whose rights it reads.
 func (m *Module) storageList(l *lua.LState) int {
 	r := storage.ListRequest{Owner: optionalID(l, 1, "user_id"), Collection: l.OptString(2, ""),
@@ -111,12 +118,15 @@ func (m *Module) storageList(l *lua.LState) int {
 	if player := optionalID(l, 5, "caller ID"); player != (grid.ID{}) {
 		by = grid.Caller{User: player}
 	}
+	r.Hidden = r.Public && by.Server
 	out := l.NewTable()
-	for limit > 0 { // a page of large objects ends early
+	for short := 0; limit > 0 && short < shortPagesMax; { // a page of large objects ends early
 		r.Limit = min(limit, storage.PageObjectsMax)
 		page := mustAs(m, l, by, "failed to list storage objects", storage.List, &r)
 		m.appendObjects(l, out, page.Objects)
-		limit -= len(page.Objects)
+		if limit -= len(page.Objects); r.Hidden && len(page.Objects) < r.Limit {
+			short++
+		}
 		if r.Cursor = page.Next; r.Cursor == nil {
 			break
 		}
@@ -128,7 +138,10 @@ func (m *Module) storageList(l *lua.LState) int {
 
 func (m *Module) storageDelete(l *lua.LState) int {
 	r := storage.DeleteRequest{Objects: objectIDs(l, 1, "object IDs")}
-	if len(r.Objects) > 0 {
+	if len(r.Objects) == 0 || len(r.Objects) > storage.BatchObjectsMax {
+		_, err := m.commit(&batch{gone: r.Objects})
+		check(l, "failed to remove storage", err)
+	} else {
 		must(m, l, "failed to remove storage", storage.Delete, &r)
 	}
 	return 0

@@ -78,8 +78,10 @@ type changed struct{ now, before wallet.Amounts }
 
 // changeWallets changes wallets, all or none. What a change does not name is as of behind the last.
 func (m *Module) changeWallets(l *lua.LState, failure string, changes []wallet.Change) []changed {
-	if len(changes) == 0 {
-		return nil
+	if len(changes) == 0 || len(changes) > wallet.ChangesMax {
+		done, err := m.commit(&batch{changes: changes})
+		check(l, failure, err)
+		return m.around(l, failure, changes, done.wallets)
 	}
 	r := must(m, l, failure, wallet.Update, &wallet.UpdateRequest{Changes: changes})
 	return m.around(l, failure, changes, r.Wallets)

@@ -23,6 +23,20 @@ func (c *Client) DeleteNotifications(ctx context.Context, r notification.DeleteR
 	return err
 }
 
+// NotificationsByID returns those of some notifications that are kept. Only a server may.
+func (c *Client) NotificationsByID(
+	ctx context.Context, r notification.GetRequest,
+) ([]notification.Kept, error) {
+	reply, err := do(ctx, c, &notification.Get, &r)
+	return reply.Notifications, err
+}
+
+// EditNotifications changes notifications that are kept, all or none. Only a server may.
+func (c *Client) EditNotifications(ctx context.Context, changes ...notification.Change) error {
+	_, err := do(ctx, c, &notification.Edit, &notification.EditRequest{Changes: changes})
+	return err
+}
+
 // Notify tells some users something, or all who have a session, and returns how many. Only a server
 // may. To tell very many takes several requests: after an error some were told, and who calls it
 // again tells them again, but for what is persistent and has an ID.

@@ -23,7 +23,8 @@ func (c *Client) ReadObjects(
 	return r.Objects, err
 }
 
-// DeleteObjects deletes objects, all of them or none: one that is not there is an error.
+// DeleteObjects deletes objects, all of them or none: one that is not there is an error, unless a
+// server names it without a version.
 func (c *Client) DeleteObjects(ctx context.Context, o ...storage.ObjectID) error {
 	_, err := do(ctx, c, &storage.Delete, &storage.DeleteRequest{Objects: o})
 	return err

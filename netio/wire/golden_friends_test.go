@@ -70,6 +70,13 @@ func friendVectors(w *world) goldens {
 		readOf(notification.KindSend, grid.Leader, 77, send),
 		names("users", "notification", "cursor"), names("users", "next"))
 	w.push(all, "notification_notified", "the player is told", notification.KindNotified, names("notifications"))
+	w.ask(all, "notification_edit", "a server changes what was kept", &w.server,
+		writeOf(notification.KindEdit, 79, 8, 8,
+			&notification.EditRequest{Changes: []notification.Change{{ID: news.ID, Content: `{"coins":0}`}}}),
+		names("seq", "low", "changes"), nil)
+	w.ask(all, "notification_get", "a server finds a notification by its id", &w.server,
+		readOf(notification.KindGet, grid.Leader, 80, &notification.GetRequest{IDs: []grid.ID{news.ID}}),
+		names("user id", "ids"), names("notifications"))
 	w.ask(all, "notification_delete", "a player deletes what was kept", &w.alice,
 		writeOf(notification.KindDelete, 78, 7, 7, &notification.DeleteRequest{IDs: []grid.ID{news.ID}}),
 		names("seq", "low", "user id", "ids"), nil)

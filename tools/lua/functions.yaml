@@ -19,7 +19,7 @@
 - family: Server
   functions:
     - {names: [get_context]}
-    - {names: [get_config], missing: "scripts do not see the configuration"}
+    - {names: [get_config], missing: "most of what it returns there are secret keys, and the others are not Throng's; settings of your own are in `context.env`"}
     - {names: [event], missing: "there is no stream of events"}
     - {names: [logger_debug, logger_info, logger_warn, logger_error]}
     - {names: [metrics_counter_add], differs: "names begin with `throng_custom_` in Prometheus, and a counter does not fall"}
@@ -38,7 +38,7 @@
     - {names: [base64_encode, base64url_encode, base16_encode, base16_decode]}
     - {names: [base64_decode, base64url_decode], differs: "take texts with padding and without, whatever the second argument is"}
     - {names: [uuid_v4, uuid_bytes_to_string, uuid_string_to_bytes]}
-    - {names: [secure_random_bytes], missing: "there are `uuid_v4` and `math.random`"}
+    - {names: [secure_random_bytes]}
     - {names: [aes128_encrypt, aes128_decrypt, aes256_encrypt, aes256_decrypt]}
     - {names: [md5_hash, sha256_hash, hmac_sha256_hash]}
     - {names: [rsa_sha256_hash, jwt_generate], differs: "an RSA key has up to 4,096 bits"}
@@ -53,7 +53,7 @@
     - {names: [account_update_id], differs: "username, display name and all else change one after the other, so an error may leave some of it done"}
     - {names: [account_delete_id], differs: "the second argument has no effect: deletions are not recorded"}
     - {names: [account_export_id], differs: "up to 8 MiB; [`throng admin user export`](commands.md) has no such limit"}
-    - {names: [account_import_id], missing: "an export cannot be read back"}
+    - {names: [account_import_id], differs: "objects get new times, and the ledger an entry; a new account needs a custom id or a device, may get another user id, and has no e-mail address"}
     - {names: [users_get_id], differs: "finds nobody by an id of Facebook"}
     - {names: [users_get_username, users_get_random, users_get_friend_status]}
     - {names: [users_ban_id, users_unban_id]}
@@ -72,21 +72,21 @@
 - family: Storage and wallets
   functions:
     - {names: [storage_read]}
-    - {names: [storage_write, storage_delete], differs: "up to 128 objects a call"}
-    - {names: [storage_list], differs: "without a user it lists only what all may read"}
-    - {names: [storage_write_retry], missing: "read, write with the `version` that was read, and begin again if that fails"}
+    - {names: [storage_write, storage_delete], differs: "up to 12,800 objects and 8 MiB a call"}
+    - {names: [storage_list], differs: "without a user and a caller it lists what all may read, and then looks for the rest among all objects, 10,000 a call: a page may be short, and have a cursor. An [index](howto/storage.md#indexes) is much faster"}
+    - {names: [storage_write_retry], differs: "an error of the function comes out as it was raised"}
     - {names: [storage_index_list], differs: "the limit counts only what the caller may read; each term that holds adds its boost to the score; not in `run_once`"}
     - {names: [wallet_update], differs: "the ledger has each change, whatever the last argument is"}
-    - {names: [wallets_update], differs: "likewise; up to 100 changes a call"}
+    - {names: [wallets_update], differs: "likewise; up to 10,000 changes a call"}
     - {names: [wallet_ledger_list], differs: "the id of an entry is no UUID"}
     - {names: [wallet_ledger_update], differs: "takes such an id"}
-    - {names: [multi_update], differs: "usernames and display names change last, one after the other, so all else may be done when one is refused; the ledger has each change; up to 128 objects, 100 wallets and 97 accounts"}
+    - {names: [multi_update], differs: "usernames and display names change last, one after the other, so all else may be done when one is refused; the ledger has each change; up to 100 parts a call, of which each is an account, 128 objects or 100 wallets"}
 
 - family: Leaderboards
   functions:
     - {names: [leaderboard_create], differs: "a schedule has five fields, as for `cron_next`; periods that are over are kept for a week, or two periods if that is longer, and at most 100 of them"}
     - {names: [leaderboard_delete]}
-    - {names: [leaderboard_list, leaderboards_get_id], differs: "without `create_time`"}
+    - {names: [leaderboard_list, leaderboards_get_id], differs: "without `create_time`: a board does not keep it"}
     - {names: [leaderboard_ranks_disable], differs: "does nothing: ranks take no memory that could be freed"}
     - {names: [leaderboard_record_write], differs: "metadata has up to 4 KiB"}
     - {names: [leaderboard_records_list], differs: "an empty table of owners is as none: the page is listed"}
@@ -102,7 +102,7 @@
 - family: Groups
   functions:
     - {names: [group_create], differs: "the creator is the first superadmin, whoever the third argument names; up to 10,000 members"}
-    - {names: [group_update], differs: "the creator does not change: naming one is an error"}
+    - {names: [group_update], differs: "the creator does not change: naming another one is an error"}
     - {names: [group_delete, groups_get_id, groups_get_random]}
     - {names: [groups_list], differs: "without a name the largest groups come first; up to 10,000 a call"}
     - {names: [group_user_join], differs: "who waits for a group that was opened since then joins it by asking again"}
@@ -115,8 +115,8 @@
     - {names: [notifications_send]}
     - {names: [notification_send_all], differs: "reaches who is online, and a persistent one is kept for them alone"}
     - {names: [notifications_list, notifications_delete]}
-    - {names: [notifications_get_id, notifications_delete_id], differs: "the id of the user must be given"}
-    - {names: [notifications_update], missing: "what was sent does not change"}
+    - {names: [notifications_get_id, notifications_delete_id], differs: "what was sent to all has one id, and needs the id of the user"}
+    - {names: [notifications_update], differs: "likewise, as `user_id` in the update; 100 at a time are changed together"}
 
 - family: Chat
   functions:
@@ -134,12 +134,13 @@
     - {names: [stream_user_kick], differs: "takes a table of presences, too"}
     - {names: [stream_send], differs: "up to 16 KiB of data; always reliable"}
     - {names: [stream_send_raw], differs: "likewise; an envelope has data or presences of a stream, a presence of a status, a message or presences of a channel, or notifications"}
-    - {names: [status_follow, status_unfollow], missing: "only players themselves follow others"}
+    - {names: [status_follow, status_unfollow], differs: "only for a session with a connection, and not for its own user"}
 
 - family: Matches, parties and tournaments
   functions:
-    - {names: [match_create, match_get, match_list, match_signal], missing: "no match runs in the server; players relay [their own](howto/matches.md)"}
-    - {names: [party_list], missing: "scripts do not see [parties](howto/parties.md)"}
+    - {names: [match_get, match_list], differs: "all matches are [relayed](howto/matches.md): a label or a query finds none"}
+    - {names: [match_create, match_signal], missing: "no match runs in the server"}
+    - {names: [party_list], differs: "never lists hidden parties; each has `party_id` and `max_size`, too"}
     - {names: [tournament_create, tournament_delete, tournament_add_attempt, tournament_join, tournament_list, tournament_ranks_disable, tournaments_get_id], missing: "there are no tournaments"}
     - {names: [tournament_record_write, tournament_record_delete, tournament_records_list, tournament_records_haystack], missing: "there are no tournaments"}
 

@@ -72,5 +72,18 @@ func notifications() []rule {
 			return &notification.SendRequest{Users: []grid.ID{s.user}, Notification: n}
 		}),
 		sdk: "Notify",
+	}, {
+		what: "find a notification by its id", may: studio,
+		ask: ask(notification.Get, func(s *scene) *notification.GetRequest {
+			return &notification.GetRequest{User: s.user, IDs: []grid.ID{s.news().ID}}
+		}),
+		sdk: "NotificationsByID", shows: "news for {name}",
+	}, {
+		what: "change a notification", may: studio,
+		ask: ask(notification.Edit, func(s *scene) *notification.EditRequest {
+			return &notification.EditRequest{Changes: []notification.Change{
+				{User: s.user, ID: s.news().ID, Subject: "old news"}}}
+		}),
+		sdk: "EditNotifications",
 	}}
 }

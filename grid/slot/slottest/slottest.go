@@ -81,7 +81,7 @@ func (s *Shards) draw(b []byte) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.drawn++
-	binary.BigEndian.PutUint64(b, s.drawn)
+	copy(b, binary.BigEndian.AppendUint64(nil, s.drawn))
 }
 
 // SetTime sets the time of the writes to come, in µs since 1970.

@@ -1,0 +1,117 @@
+package notification
+
+import (
+	"cmp"
+
+	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/fault"
+	"github.com/thronggrid/throng/grid/pack"
+	"github.com/thronggrid/throng/grid/record"
+)
+
+// EditRequest changes notifications that are kept, all or none, and tells nobody: [[[user or nil,
+// id, subject, content, sender or nil], …]]. One that is not there is no error.
+type EditRequest struct {
+	Changes []Change // up to PageMax
+}
+
+// Change is that of one notification. What is empty stays as it is.
+type Change struct {
+	User             grid.ID // as in a GetRequest
+	ID               grid.ID
+	Subject, Content string
+	Sender           grid.ID
+}
+
+const changeFields = 5
+
+// Fields is the number of fields that Append appends.
+func (r *EditRequest) Fields() int { return 1 }
+
+// Append appends the fields of the request.
+func (r *EditRequest) Append(b []byte) []byte {
+	b = pack.AppendArray(b, len(r.Changes))
+	for i := range r.Changes {
+		c := &r.Changes[i]
+		b = pack.AppendBytes(grid.AppendWhom(pack.AppendArray(b, changeFields), c.User), c.ID[:])
+		b = grid.AppendWhom(pack.AppendString(pack.AppendString(b, c.Subject), c.Content), c.Sender)
+	}
+	return b
+}
+
+func readEdit(in *pack.Cursor, n int) (r EditRequest, err error) {
+	if err := grid.CheckFields(n, 1); err != nil {
+		return r, err
+	}
+	count := in.Array()
+	if count > PageMax {
+		return r, fault.New(fault.InvalidArgument,
+			"%d notifications in one request: use up to %d", count, PageMax)
+	}
+	r.Changes = make([]Change, count)
+	for i := range r.Changes {
+		if err := r.Changes[i].decode(in); err != nil {
+			return r, err
+		}
+	}
+	return r, in.Err()
+}
+
+func (c *Change) decode(in *pack.Cursor) (err error) {
+	more := in.Fields(changeFields)
+	if c.User, err = grid.ReadWhom(in); err != nil {
+		return err
+	}
+	if c.ID, err = grid.ReadID(in); err != nil {
+		return err
+	}
+	c.Subject, c.Content = string(in.String()), string(in.String())
+	if c.Sender, err = grid.ReadWhom(in); err != nil {
+		return err
+	}
+	return in.End(more)
+}
+
+func (c *Change) apply(n *Notification) {
+	n.Subject, n.Content = cmp.Or(c.Subject, n.Subject), cmp.Or(c.Content, n.Content)
+	n.Sender = cmp.Or(c.Sender, n.Sender)
+}
+
+// EditReply says that they are changed, if they were there: [].
+type EditReply struct{}
+
+func decodeEditReply(in *pack.Cursor) (r EditReply, err error) { return r, in.End(in.Fields(0)) }
+
+// prepareEdit makes the body of an edit: the request, once it is checked.
+func prepareEdit(c *grid.Caller, in *pack.Cursor, n int, out []byte) (key, body []byte, err error) {
+	r, err := readEdit(in, n)
+	for i := 0; err == nil && i < len(r.Changes); i++ {
+		sound := Notification{Subject: "any", Content: "{}", Code: 1}
+		r.Changes[i].apply(&sound)
+		err = sound.check()
+	}
+	if err != nil {
+		return nil, out, err
+	}
+	return c.User[:], r.Append(pack.AppendArray(out, 1)), nil
+}
+
+func edit(tx record.Tx, _ int64, body, out []byte) ([]byte, error) {
+	in := pack.NewCursor(body)
+	r, err := readEdit(&in, in.Array())
+	if err != nil {
+		return out, err
+	}
+	for i := range r.Changes {
+		c := &r.Changes[i]
+		row, n, err := find(tx, c.User, c.ID)
+		if row != nil {
+			c.apply(&n)
+			err = tx.Put(Table, &record.Row{Key: row.Key, Columns: row.Columns, Doc: n.document()})
+		}
+		if err != nil {
+			return out, err
+		}
+	}
+	return pack.AppendArray(out, 0), nil
+}

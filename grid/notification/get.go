@@ -1,0 +1,121 @@
+package notification
+
+import (
+	"context"
+
+	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/fault"
+	"github.com/thronggrid/throng/grid/pack"
+	"github.com/thronggrid/throng/grid/record"
+)
+
+// GetRequest asks for notifications that are kept, by their ids: [user or nil, [id, …]].
+type GetRequest struct {
+	// User is whose they are; zero: whoever has each. What was sent to several has one id, and is
+	// refused without a user.
+	User grid.ID
+	IDs  []grid.ID // up to PageMax
+}
+
+// Fields is the number of fields that Append appends.
+func (r *GetRequest) Fields() int { return 2 }
+
+// Append appends the fields of the request.
+func (r *GetRequest) Append(b []byte) []byte {
+	return grid.AppendIDs(grid.AppendWhom(b, r.User), r.IDs)
+}
+
+func readGet(in *pack.Cursor, n int) (r *GetRequest, err error) {
+	if err := grid.CheckFields(n, 2); err != nil {
+		return nil, err
+	}
+	r = new(GetRequest)
+	if r.User, err = grid.ReadWhom(in); err != nil {
+		return nil, err
+	}
+	r.IDs, err = grid.ReadIDs(in, PageMax)
+	return r, err
+}
+
+// Kept is a notification with the user for whom it is kept.
+type Kept struct {
+	User grid.ID
+	Notification
+}
+
+// GetReply has those that there are, in the order asked: [[[user, notification], …]].
+type GetReply struct{ Notifications []Kept }
+
+func appendGetReply(out []byte, r GetReply) []byte {
+	out = pack.AppendArray(pack.AppendArray(out, 1), len(r.Notifications))
+	for i := range r.Notifications {
+		k := &r.Notifications[i]
+		out = k.append(pack.AppendBytes(pack.AppendArray(out, 2), k.User[:]))
+	}
+	return out
+}
+
+func decodeGetReply(in *pack.Cursor) (r GetReply, err error) {
+	more := in.Fields(1)
+	for range in.Array() {
+		var k Kept
+		behind := in.Fields(2)
+		if k.User, err = grid.ReadUser(in); err == nil {
+			err = k.decode(in)
+		}
+		if err == nil {
+			err = in.End(behind)
+		}
+		if err != nil {
+			return r, err
+		}
+		r.Notifications = append(r.Notifications, k)
+	}
+	return r, in.End(more)
+}
+
+func (s reader) get(
+	ctx context.Context, _ *grid.Caller, r *GetRequest,
+) (reply GetReply, err error) {
+	err = s.records.View(ctx, func(v record.Reader) error {
+		reply.Notifications = nil
+		for _, id := range r.IDs {
+			row, n, err := find(v, r.User, id)
+			if err != nil {
+				return err
+			}
+			if row != nil {
+				reply.Notifications = append(reply.Notifications, Kept{row.Key[0].UUID(), n})
+			}
+		}
+		return nil
+	})
+	return reply, err
+}
+
+// find returns the notification with an id, of a user or of the only one who has it, and its row;
+// nil: there is none.
+func find(r record.Reader, user, id grid.ID) (row *record.Row, n Notification, err error) {
+	if user != (grid.ID{}) {
+		row, err = r.Get(Table, record.UUID(user), record.UUID(id))
+	} else {
+		var page record.Page
+		page, err = r.Scan(Table,
+			record.Range{Index: byID, Prefix: []record.Value{record.UUID(id)}, Limit: 2})
+		if len(page.Rows) > 1 { // what is meant for one of them must not reach the others
+			return nil, n, fault.New(fault.InvalidArgument,
+				"several users have the notification %v: name the user", id)
+		}
+		if len(page.Rows) == 1 {
+			row = page.Rows[0]
+		}
+	}
+	if row == nil || err != nil {
+		return nil, n, err
+	}
+	n.ID, n.Persistent = id, true
+	if err := n.read(row.Doc); err != nil {
+		return nil, n, fault.New(fault.Internal, "the notification %v: %v", id, err)
+	}
+	return row, n, nil
+}
