@@ -11,11 +11,12 @@ import (
 	"github.com/thronggrid/throng/grid/slot/slottest"
 	"github.com/thronggrid/throng/netio"
 	"github.com/thronggrid/throng/netio/client"
+	"github.com/thronggrid/throng/netio/operations"
 )
 
-// TestCounter: the features of CONTRIBUTING.md are called by a game and from within a node, their
-// state outlives a restore, and what they have of a user goes with the account. TestContributing
-// runs it.
+// TestCounter: the features of CONTRIBUTING.md are called by a game, from within a node and as JSON,
+// their state outlives a restore, and what they have of a user goes with the account.
+// TestContributing runs it.
 func TestCounter(t *testing.T) {
 	shards := slottest.New()
 	calls := shards.Client()
@@ -61,4 +62,14 @@ func TestCounter(t *testing.T) {
 	}
 	within(counter.Add, 1, 1)
 	within(counter.Save, 1, 1)
+
+	others, err := operations.New(calls, nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, name := range []string{"counter.add", "counter.save"} {
+		if got, err := others.Call(t.Context(), name, []byte(`{"by":2}`), ""); string(got) != `{"total":2}` {
+			t.Errorf("%s as JSON: %s, %v", name, got, err)
+		}
+	}
 }
