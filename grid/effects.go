@@ -1,5 +1,7 @@
 package grid
 
+import "github.com/thronggrid/throng/grid/event"
+
 // Effects are the pushes of one entry: messages to sessions, sent by the node that
 // proposed it, and lost with that node. Nothing may depend on their arrival: who
 // missed one can find out by reading.
@@ -14,6 +16,8 @@ type Effects struct {
 	Due []Slot
 	// Comes says that a slot has begun to come from another shard, and Arrived that one is served.
 	Comes, Arrived bool
+	// Events takes what goes into the event stream: see Turn.Events. nil: there is none.
+	Events *event.Batch
 
 	start int
 }
@@ -97,5 +101,6 @@ func (e *Effects) Push(to Address, kind Kind, b []byte) {
 
 // Reset empties the effects for the next entry.
 func (e *Effects) Reset() {
-	*e = Effects{Pushes: e.Pushes[:0], Bytes: e.Bytes[:0], Nodes: e.Nodes[:0], Due: e.Due[:0]}
+	*e = Effects{Pushes: e.Pushes[:0], Bytes: e.Bytes[:0], Nodes: e.Nodes[:0], Due: e.Due[:0],
+		Events: e.Events}
 }

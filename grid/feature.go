@@ -4,6 +4,7 @@ import (
 	"context"
 	"slices"
 
+	"github.com/thronggrid/throng/grid/event"
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/record"
 )
@@ -31,6 +32,8 @@ type Feature struct {
 	Limits []Limit
 	// Subject is what commands change, for who looks for the busiest; none without a name.
 	Subject Subject
+	// Events are the types of the events that the feature adds to the event stream.
+	Events []*event.Type
 
 	// Closed are the kinds of streams on which players may be if Admit does not refuse them.
 	Closed []StreamKind

@@ -4,6 +4,7 @@ import (
 	"context"
 
 	"github.com/thronggrid/throng/grid/clock"
+	"github.com/thronggrid/throng/grid/event"
 	"github.com/thronggrid/throng/grid/record"
 )
 
@@ -20,6 +21,8 @@ type Services struct {
 	Admit func(ctx context.Context, c *Caller, key []byte) error
 	// Entered tells the feature of a closed stream who has come; slot.Ops sets it.
 	Entered func(ctx context.Context, c *Caller, key []byte)
+	// Events is for events that belong to no command and no transaction; nil: there is no stream.
+	Events *event.Stream
 	// Clock is for operations that wait; nil: they do not.
 	Clock clock.Clock
 	// Gateways are for package push; nil: what it sends is lost.

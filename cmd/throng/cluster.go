@@ -51,6 +51,9 @@ func (n *node) openShards(ctx context.Context, o *nodeOptions, real clock.Clock)
 	if err != nil {
 		return err
 	}
+	if err := n.openEvents(o, real); err != nil {
+		return err
+	}
 	return secret.RemoveUnfinished(o.config.Node.DataDir)
 }
 

@@ -68,6 +68,10 @@ func checkSecrets(c *config.Config) (wrong config.Mistakes) {
 			_, err := openStudio(&c.Tokens)
 			return err
 		}},
+		{"events_secret_file", c.Events.SecretFile, func(string) error {
+			_, err := readEventKeys(&c.Events)
+			return err
+		}},
 		{"tls_cert_file", c.Clients.TLSCertFile, func(string) error {
 			_, err := openClientTLS(&c.Clients)
 			return err

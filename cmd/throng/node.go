@@ -73,6 +73,7 @@ type node struct {
 
 	calls     *call.Client    // what all edges share
 	outbox    *outbox.Sweeper // nil: there are no record tables
+	events    events
 	edge      *netio.Server
 	api       *api
 	scripts   *deploy.Node
@@ -297,5 +298,6 @@ func (n *node) stop(ctx context.Context) error {
 	if n.database != nil {
 		n.database.Close()
 	}
+	n.events.close()
 	return errors.Join(errs...)
 }

@@ -24,7 +24,7 @@ import (
 func (n *node) openRecords(
 	ctx context.Context, o *nodeOptions, real clock.Clock,
 ) (s grid.Services, err error) {
-	s.Clock = real
+	s.Clock, s.Events = real, n.events.stream
 	url := o.config.Node.DatabaseURL
 	if err := n.checkDatabase(url != ""); err != nil {
 		return s, err
@@ -45,7 +45,7 @@ func (n *node) openRecords(
 	if err != nil {
 		return s, fmt.Errorf("open the record tables: %w", err)
 	}
-	s.Archive, s.Records = slot.OpenArchive(store), store
+	s.Archive, s.Records = slot.OpenArchive(store), s.Events.Over(store)
 	n.Shards.UseArchive(s.Archive)
 	return s, nil
 }

@@ -48,6 +48,7 @@ func (n *node) sample(s *admin.Sample) {
 		s.State.Unarchived, s.State.UnarchivedMicros = grid.Size{}, 0
 	}
 	sampleWaiting(s, &shards)
+	n.events.sample(s)
 	memory := n.memory.Stats()
 	s.Memory = admin.Memory{UsedBytes: memory.UsedBytes, LimitBytes: memory.LimitBytes,
 		High: memory.High}

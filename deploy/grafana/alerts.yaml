@@ -132,6 +132,17 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "messages on {{ $labels.instance }} wait to be archived for over 5 minutes: is the database slow?"
+      - alert: ThrongEventsDropped
+        expr: increase(throng_events_dropped_total{job="throng"}[10m]) > 0
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} drops events for its {{ $labels.to }}: its log says why"
+      - alert: ThrongEventsWait
+        expr: throng_events_age_seconds{job="throng"} > 120
+        for: 3m
+        labels: {severity: warning}
+        annotations:
+          summary: "events on {{ $labels.instance }} wait for its {{ $labels.to }} for over 2 minutes: is the receiver away?"
       - alert: ThrongDutiesWait
         expr: throng_duty_age_seconds{job="throng"} > 60
         for: 5m

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/event"
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/pack"
 )
@@ -113,6 +114,7 @@ func (a *Accounts) create(t *grid.Turn, r *body, out []byte) ([]byte, error) {
 		Identities: []Identity{r.identity}, Secret: r.secret}
 	a.setAccount(x)
 	a.setOwner(id, r.user)
+	x.tell(t, KindCreate, r, false)
 	return x.appendReply(out), nil
 }
 
@@ -137,6 +139,7 @@ func (a *Accounts) change(t *grid.Turn, kind grid.Kind, r *body) error {
 	if x == nil {
 		return errNone
 	}
+	wasBanned := x.Banned
 	switch kind {
 	case KindSetName:
 		if r.handle[0] != aName {
@@ -186,6 +189,7 @@ func (a *Accounts) change(t *grid.Turn, kind grid.Kind, r *body) error {
 		x.Renamed = t.Stamp / 1_000_000
 	}
 	a.setAccount(x)
+	x.tell(t, kind, r, wasBanned)
 	if renamed || kind == KindSetShadowed {
 		t.Sessions.Renamed(t, x.User) // which asks for the names, and the mark
 	}
@@ -252,4 +256,5 @@ func (a *Accounts) remove(t *grid.Turn, x *Account) {
 	a.users.set(string(x.User[:]), "")
 	a.owners.set(idHandle(x.User).key(), string(nobody[:]))
 	t.Sessions.EndAll(t, x.User, grid.LoggedOut)
+	t.Events().Add(accountDeleted, event.ID(x.User))
 }

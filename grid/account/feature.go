@@ -4,10 +4,11 @@ import "github.com/thronggrid/throng/grid"
 
 // Feature is accounts as a node knows them.
 var Feature = grid.Feature{
-	Kinds: 0x0500,
-	Since: 2,
-	Lacks: lacks,
-	Ops:   operations,
+	Kinds:  0x0500,
+	Events: events,
+	Since:  2,
+	Lacks:  lacks,
+	Ops:    operations,
 	Internal: []grid.Op{
 		{Kind: KindHold, Name: "account.hold", Write: true},
 		{Kind: KindSettle, Name: "account.settle", Write: true},

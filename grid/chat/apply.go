@@ -102,6 +102,7 @@ func (c *Channels) send(t *grid.Turn, r *sendCommand, out []byte) ([]byte, error
 	message := m.encode()
 	x.tail.push(c.gen, message)
 	x.last++
+	tellSent(t, r.key, &m)
 	c.finish(t, x, r.archive)
 	if m.Shadowed {
 		pushShadowed(t, r.key, KindMessage, &m, true)
@@ -187,6 +188,7 @@ func (c *Channels) change(t *grid.Turn, r *changeCommand, out []byte) ([]byte, e
 	}
 	x = c.writable(x)
 	x.tail.set(c.gen, i, message, t.Swap)
+	r.tell(t)
 	x.changes++
 	c.finish(t, x, r.archive)
 	if m.Shadowed {
@@ -241,6 +243,7 @@ func (c *Channels) amend(
 	}
 	x = c.writable(x)
 	x.amended = append(amended, message)
+	r.tell(t)
 	x.changes++
 	c.finish(t, x, true)
 	pushMessage(t, r.key, KindChanged, message)

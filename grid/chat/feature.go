@@ -10,8 +10,9 @@ const lacks = "chat has no command"
 
 // Feature is chat as a node knows it, without an archive.
 var Feature = grid.Feature{
-	Kinds: 0x0400,
-	Lacks: lacks,
+	Kinds:  0x0400,
+	Events: events,
+	Lacks:  lacks,
 	Ops: func(s grid.Services) []grid.Op {
 		return append(Ops(s.Archive), serveSent(&sentReader{s.Calls, s.Archive}))
 	},

@@ -8,6 +8,7 @@ import (
 	"github.com/thronggrid/throng/grid/chat"
 	"github.com/thronggrid/throng/grid/chat/history"
 	"github.com/thronggrid/throng/grid/directory"
+	"github.com/thronggrid/throng/grid/event/custom"
 	"github.com/thronggrid/throng/grid/friend"
 	"github.com/thronggrid/throng/grid/function"
 	"github.com/thronggrid/throng/grid/group"
@@ -47,4 +48,5 @@ var All = []grid.Feature{
 	index.Feature,
 	job.Feature,
 	module.Feature,
+	custom.Feature,
 }

@@ -2,6 +2,7 @@ package friend
 
 import (
 	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/event"
 	"github.com/thronggrid/throng/grid/notification"
 	"github.com/thronggrid/throng/grid/record"
 	"github.com/thronggrid/throng/grid/record/outbox"
@@ -81,6 +82,7 @@ func replace(tx *outbox.Tx, s *side, was State, whose string) error {
 	if err != nil {
 		return err
 	}
+	s.tell(tx.Events(), was)
 	return s.put(tx)
 }
 
@@ -104,7 +106,9 @@ func end(tx record.Tx, user, other grid.ID) error {
 		if _, err := recount(tx, s.user, s.state, nobody); err != nil {
 			return err
 		}
+		was := s.state
 		s.state = nobody
+		s.tell(event.Of(tx), was)
 		if err := s.put(tx); err != nil {
 			return err
 		}

@@ -2,6 +2,7 @@ package friend
 
 import (
 	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/event"
 	"github.com/thronggrid/throng/grid/record"
 )
 
@@ -38,8 +39,9 @@ func changing(kind grid.Kind, name string) grid.Operation[*ChangeRequest, Change
 
 // Feature is friends as a node knows them.
 var Feature = grid.Feature{
-	Kinds: 0x0A00,
-	Since: 2,
+	Kinds:  0x0A00,
+	Events: []*event.Type{friendChanged},
+	Since:  2,
 	Ops: func(s grid.Services) []grid.Op {
 		from, to := reader{s.Records}, newChanger(&s)
 		return []grid.Op{

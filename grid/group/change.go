@@ -5,6 +5,7 @@ import (
 
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/chat"
+	"github.com/thronggrid/throng/grid/event"
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/record"
 	"github.com/thronggrid/throng/grid/record/outbox"
@@ -84,6 +85,7 @@ func (x *change) move(s standing, to State, n chat.Note, called grid.Names) erro
 		s.Since = x.Now
 	}
 	s.State = to
+	s.tell(x.Events(), was)
 	if err := s.put(x); err != nil {
 		return err
 	}
@@ -158,6 +160,7 @@ func stateValue(s State) record.Value { return record.Uint(uint64(s.Number())) }
 
 // remove deletes a group with all that is known of its members, and calls gone for each of them.
 func remove(tx record.Tx, g *stored, gone func(user grid.ID) error) error {
+	event.Of(tx).Add(groupDeleted, event.ID(g.ID), event.Text(g.Name))
 	if err := tx.Delete(Groups, record.UUID(g.ID)); err != nil {
 		return err
 	}

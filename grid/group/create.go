@@ -5,6 +5,7 @@ import (
 	"context"
 
 	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/event"
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/record"
 	"github.com/thronggrid/throng/grid/record/outbox"
@@ -80,6 +81,8 @@ func (x *change) create(user grid.ID) error {
 	if err := x.takeName(); err != nil {
 		return err
 	}
+	x.Events().Add(groupCreated,
+		event.ID(x.ID), event.Text(x.Name), event.ID(user), event.Bool(x.Open))
 	if err := x.move(is, Superadmin, 0, grid.Names{}); err != nil {
 		return err
 	}

@@ -5,6 +5,7 @@ import (
 	"context"
 
 	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/event"
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/record"
 	"github.com/thronggrid/throng/grid/record/outbox"
@@ -49,6 +50,7 @@ func (s *service) edit(ctx context.Context, c *grid.Caller, r *UpdateRequest) (D
 			x.Open = *r.Open
 		}
 		x.Most, x.Updated = cmp.Or(r.Most, x.Most), x.Now
+		x.Events().Add(groupUpdated, event.ID(x.ID), event.Text(x.Name), event.Bool(x.Open))
 		return nil
 	})
 }

@@ -67,6 +67,7 @@ var (
 // Feature is groups as a node knows them.
 var Feature = grid.Feature{
 	Kinds:      0x0B00,
+	Events:     events,
 	Since:      2,
 	Ops:        ops,
 	Tables:     []*record.Table{Groups, Names, Members},

@@ -4,6 +4,7 @@ import (
 	"context"
 
 	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/event"
 	"github.com/thronggrid/throng/grid/record"
 )
 
@@ -40,6 +41,7 @@ func DeleteUser(ctx context.Context, store record.Store, user grid.ID) error {
 func forget(tx record.Tx, s standing) error {
 	was := s.State
 	s.State = None
+	s.tell(event.Of(tx), was)
 	if err := s.put(tx); err != nil {
 		return err
 	}
@@ -67,6 +69,8 @@ func inherit(tx record.Tx, group grid.ID) error {
 		return err
 	}
 	first := standingOf(page.Rows[0])
+	was := first.State
 	first.State = Superadmin
+	first.tell(event.Of(tx), was)
 	return first.put(tx)
 }

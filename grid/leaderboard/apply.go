@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/event"
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/leaderboard/ranking"
 	"github.com/thronggrid/throng/grid/pack"
@@ -125,6 +126,7 @@ func (b *Boards) create(
 		x.createStripes(t.Outbox)
 	}
 	b.add(x)
+	t.Events().Add(boardCreated, x.inEvent())
 	return pack.AppendBool(pack.AppendArray(out, 1), true), nil
 }
 
@@ -132,6 +134,7 @@ func (b *Boards) delete(r *DeleteRequest, t *grid.Turn, out []byte) []byte {
 	records := 0
 	x, deleted := b.get(r.Board)
 	if deleted {
+		t.Events().Add(boardDeleted, x.inEvent())
 		records = b.drop(x)
 		if x.stripes > 0 {
 			b.add(x.dropStripes(b.gen, t.Outbox))
@@ -272,6 +275,7 @@ func (b *Boards) submit(t *grid.Turn, in *pack.Cursor, n int, out []byte) ([]byt
 	if by.Username != "" && !x.now.isNamed(at.place, by.Names) {
 		b.noted += b.writable(x).now.setNames(at.place, by.Names)
 	}
+	x.tellScore(t, &r.Owner, score, sub, changed)
 	out = pack.AppendInt(pack.AppendArray(out, 3), x.sort.key(score))
 	out = pack.AppendInt(out, x.sort.key(sub))
 	return pack.AppendBool(out, changed), nil
@@ -350,6 +354,7 @@ func (b *Boards) remove(t *grid.Turn, in *pack.Cursor, n int, out []byte) ([]byt
 		x = b.writable(x)
 		b.noted -= x.now.remove(o)
 		b.records--
+		t.Events().Add(boardRemoved, x.inEvent(), event.ID(r.Owner))
 		b.dropEmptyShade(x)
 	}
 	return pack.AppendBool(pack.AppendArray(out, 1), found), nil

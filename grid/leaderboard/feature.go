@@ -10,8 +10,9 @@ const lacks = "boards have no command"
 
 // Feature is boards as a node knows them.
 var Feature = grid.Feature{
-	Kinds: 0x0100,
-	Lacks: lacks,
+	Kinds:  0x0100,
+	Events: events,
+	Lacks:  lacks,
 	Ops: func(s grid.Services) []grid.Op {
 		return append(Ops(), serveList(s.Calls), serveOwned(s.Calls))
 	},

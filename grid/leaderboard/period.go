@@ -6,6 +6,7 @@ import (
 	"github.com/tidwall/btree"
 
 	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/event"
 	"github.com/thronggrid/throng/grid/job"
 	"github.com/thronggrid/throng/grid/leaderboard/cron"
 	"github.com/thronggrid/throng/grid/leaderboard/ranking"
@@ -84,6 +85,7 @@ func (x *board) expires(p *period) int64 { return (p.end + x.keep) * second }
 func (b *Boards) reset(t *grid.Turn, x *board) *board {
 	if x.part.of == 0 && !isShade(x.name) {
 		job.Add(t, job.Job{Handler: job.BoardReset, Subject: x.name, At: x.now.end})
+		t.Events().Add(boardReset, x.inEvent(), event.Time(x.now.end*second))
 	}
 	return b.nextPeriod(x, t.Stamp)
 }

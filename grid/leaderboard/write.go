@@ -39,6 +39,7 @@ func (b *Boards) writeRecord(t *grid.Turn, in *pack.Cursor, n int, out []byte) (
 		x = b.writable(x)
 		b.store(x, &at, &r, score, sub, t.Stamp)
 	}
+	x.tellScore(t, &r.Owner, score, sub, counts)
 	rank, fields := 0, 2
 	switch {
 	case x.unranked:

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/event"
 	"github.com/thronggrid/throng/grid/record"
 	"github.com/thronggrid/throng/grid/record/outbox"
 )
@@ -23,6 +24,7 @@ func Add(tx *outbox.Tx, n *Notification, users ...grid.ID) (err error) {
 			return err
 		}
 	}
+	told.tell(tx.Events(), users...)
 	for _, user := range users {
 		tx.Push(user, KindNotified, told.Event())
 	}
@@ -95,6 +97,7 @@ func Forget(tx record.Tx, user grid.ID, ids ...grid.ID) error {
 			continue
 		}
 		deleted[row.Key[1].UUID()] = true
+		event.Of(tx).Add(notificationDeleted, event.ID(user), event.ID(row.Key[1].UUID()))
 		from := row.Columns[1].Uint()
 		c.kept[from] -= min(c.kept[from], 1)
 		if err := tx.Delete(Table, row.Key...); err != nil {

@@ -34,8 +34,9 @@ var (
 
 // Feature is notifications as a node knows them.
 var Feature = grid.Feature{
-	Kinds: 0x0900,
-	Since: 2,
+	Kinds:  0x0900,
+	Events: events,
+	Since:  2,
 	Ops: func(s grid.Services) []grid.Op {
 		return []grid.Op{
 			List.ServedBy(readList, reader{s.Records}.list, appendListReply),

@@ -7,6 +7,7 @@ import (
 
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/call"
+	"github.com/thronggrid/throng/grid/event"
 	"github.com/thronggrid/throng/grid/push"
 	"github.com/thronggrid/throng/grid/record"
 	"github.com/thronggrid/throng/grid/record/outbox"
@@ -52,6 +53,11 @@ func (s sender) tellAll(
 	if n.Created = begun; n.ID == (grid.ID{}) {
 		s.services.Calls.Random(n.ID[:])
 	}
+	if r.Cursor == nil && !n.Persistent {
+		to := s.services.Events.NewBatch()
+		n.tell(to, grid.ID{})
+		to.Flush()
+	}
 	for next < grid.Slots {
 		if s.services.Clock.Micros()-begun > sendingMax.Microseconds() {
 			reply.Next = binary.BigEndian.AppendUint16(nil, uint16(next))
@@ -88,6 +94,7 @@ func (s sender) tell(ctx context.Context, users []session.User, n *Notification)
 		var fresh []grid.ID
 		err := s.services.Records.Update(ctx, func(tx record.Tx) (err error) {
 			fresh, err = n.keep(tx, ids)
+			n.tell(event.Of(tx), fresh...)
 			return err
 		})
 		if err != nil {

@@ -11,9 +11,10 @@ const lacks = "parties have no command"
 
 // Feature is parties as a node knows them.
 var Feature = grid.Feature{
-	Kinds: 0x0D00,
-	Since: 2,
-	Lacks: lacks,
+	Kinds:  0x0D00,
+	Events: events,
+	Since:  2,
+	Lacks:  lacks,
 	Ops: func(s grid.Services) []grid.Op {
 		return []grid.Op{
 			Create.PreparedBy(prepareSettings),

@@ -76,6 +76,7 @@ func (s *Parties) put(t *grid.Turn, key []byte, p *party) {
 	}
 	if t != nil {
 		p.tell(t, key, old)
+		p.addEvents(t.Events(), key, old)
 	}
 	if len(p.members) == 0 {
 		s.byKey.Delete(view(key))

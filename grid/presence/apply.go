@@ -106,6 +106,7 @@ func (s *Streams) join(t *grid.Turn, x stream, r *EnterRequest) {
 	count := x.seen() + m.text.seen()
 	fresh := !x.on(m.origin)
 	s.add(r.Key, x, m)
+	m.tell(t, r.Key, matchJoined)
 	if fresh {
 		s.pushNodes(t, r.Key, 0)
 	}
@@ -166,6 +167,7 @@ func (s *Streams) leave(t *grid.Turn, r *LeaveRequest) {
 		return
 	}
 	count := x.seen() - m.text.seen()
+	m.tell(t, r.Key, matchLeft)
 	s.remove(r.Key, x, m)
 	if tell {
 		pushNews(t, r.Key, m.text, &member{session: m.session, user: m.user, text: unseen}, count)

@@ -7,9 +7,10 @@ const lacks = "presences have no command"
 
 // Feature is presences as a node knows them.
 var Feature = grid.Feature{
-	Kinds: 0x0300,
-	Lacks: lacks,
-	Ops:   func(grid.Services) []grid.Op { return Ops() },
+	Kinds:  0x0300,
+	Events: eventTypes,
+	Lacks:  lacks,
+	Ops:    func(grid.Services) []grid.Op { return Ops() },
 	Internal: []grid.Op{
 		{Kind: KindEnter, Name: "presence.enter", Write: true},
 		{Kind: KindLeave, Name: "presence.leave", Write: true},

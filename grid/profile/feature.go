@@ -3,6 +3,7 @@ package profile
 import (
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/account"
+	"github.com/thronggrid/throng/grid/event"
 	"github.com/thronggrid/throng/grid/record"
 )
 
@@ -23,7 +24,8 @@ var (
 
 // Feature is profiles as a node knows them.
 var Feature = grid.Feature{
-	Kinds: 0x0700,
+	Kinds:  0x0700,
+	Events: []*event.Type{profileUpdated},
 	Ops: func(s grid.Services) []grid.Op {
 		from := reader{s.Records, &account.Client{Calls: s.Calls}}
 		return []grid.Op{

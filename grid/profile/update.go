@@ -2,6 +2,7 @@ package profile
 
 import (
 	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/event"
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/pack"
 	"github.com/thronggrid/throng/grid/record"
@@ -101,6 +102,9 @@ func prepareUpdate(
 	return c.User[:], body, nil
 }
 
+var profileUpdated = event.NewType("profile.updated", "user",
+	"the avatar, language, location, time zone or metadata of a user were set")
+
 // update does an UpdateRequest, as prepareUpdate has made it.
 func update(tx record.Tx, now int64, body, out []byte) ([]byte, error) {
 	in := pack.NewCursor(body)
@@ -123,6 +127,7 @@ func update(tx record.Tx, now int64, body, out []byte) ([]byte, error) {
 		return out, err
 	}
 	p.Updated = now
+	event.Of(tx).Add(profileUpdated, event.ID(user))
 	row := &record.Row{Key: []record.Value{record.UUID(user)}, Doc: p.append(nil)}
 	return pack.AppendArray(out, 0), tx.Put(Table, row)
 }

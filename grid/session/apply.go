@@ -2,6 +2,7 @@ package session
 
 import (
 	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/event"
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/pack"
 	"github.com/thronggrid/throng/grid/presence"
@@ -236,6 +237,8 @@ func (s *Sessions) end(t *grid.Turn, e entry, why Reason) {
 		s.leave(t, e, key)
 	}
 	pushEnded(t, e, why)
+	t.Events().Add(sessionEnded, event.ID(e.user), e.id.InEvent(), event.Time(e.id.Opened()),
+		event.Text(reasonWords[why]))
 }
 
 // enter sends a stream that a session is on it, or bound to another gateway.

@@ -11,8 +11,9 @@ const lacks = "sessions have no command"
 
 // Feature is sessions as a node knows them.
 var Feature = grid.Feature{
-	Kinds: 0x0200,
-	Lacks: lacks,
+	Kinds:  0x0200,
+	Events: events,
+	Lacks:  lacks,
 	Ops: func(s grid.Services) []grid.Op {
 		return append(Ops(), Online.ServedBy(readOnline, seeker{s.Calls}.online, appendOnline),
 			Enter.ServedBy(readEnter, doorkeeper{s}.enter, appendEntered))

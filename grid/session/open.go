@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/event"
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/pack"
 	"github.com/thronggrid/throng/grid/presence"
@@ -78,6 +79,7 @@ func (s *Sessions) open(t *grid.Turn, r *OpenRequest, out []byte) ([]byte, error
 		s.spent.confirm(&r.User, issuedIn(&r.Spend))
 	}
 	s.put(entry{r.User, id, &row{secret: r.Secret, origin: r.Origin, conn: r.Conn}})
+	t.Events().Add(sessionStarted, event.ID(r.User), id.InEvent(), event.Bool(r.Server))
 	return appendOpened(out, id, r.User, called), nil
 }
 

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/event"
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/features"
 	"github.com/thronggrid/throng/grid/gate"
@@ -68,6 +69,14 @@ func Limits() (all []grid.Limit) {
 		all = append(all, features.All[i].Limits...)
 	}
 	slices.SortFunc(all, func(a, b grid.Limit) int { return cmp.Compare(a.Bound, b.Bound) })
+	return all
+}
+
+// Events lists the types of events of all features.
+func Events() (all []*event.Type) {
+	for i := range features.All {
+		all = append(all, features.All[i].Events...)
+	}
 	return all
 }
 

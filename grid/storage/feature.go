@@ -7,7 +7,8 @@ import (
 
 // Feature is storage as a node knows it.
 var Feature = grid.Feature{
-	Kinds: 0x0600,
+	Kinds:  0x0600,
+	Events: events,
 	Ops: func(s grid.Services) []grid.Op {
 		from := reader{s.Records}
 		put := Write.CommittedBy(prepareWrite, write)

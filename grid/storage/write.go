@@ -2,6 +2,7 @@ package storage
 
 import (
 	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/event"
 	"github.com/thronggrid/throng/grid/pack"
 	"github.com/thronggrid/throng/grid/record"
 )
@@ -144,6 +145,7 @@ func write(tx record.Tx, now int64, body, out []byte) ([]byte, error) {
 		if err := c.publish(tx, c.to.read == ByAll); err != nil {
 			return out, err
 		}
+		c.tell(event.Of(tx), objectWritten)
 		out = appendAck(out, &Ack{string(c.to.version), c.to.created, c.to.updated})
 	}
 	return out, journal(tx, now, all)
@@ -194,6 +196,7 @@ func remove(tx record.Tx, now int64, body, out []byte) ([]byte, error) {
 		if err := c.publish(tx, false); err != nil {
 			return out, err
 		}
+		c.tell(event.Of(tx), objectDeleted)
 	}
 	return pack.AppendArray(out, 0), journal(tx, now, all)
 }

@@ -2,6 +2,7 @@ package wallet
 
 import (
 	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/event"
 	"github.com/thronggrid/throng/grid/record"
 )
 
@@ -31,7 +32,8 @@ var (
 
 // Feature is wallets as a node knows them.
 var Feature = grid.Feature{
-	Kinds: 0x0800,
+	Kinds:  0x0800,
+	Events: []*event.Type{walletChanged},
 	Ops: func(s grid.Services) []grid.Op {
 		from := reader{s.Records}
 		return []grid.Op{

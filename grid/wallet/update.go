@@ -2,6 +2,7 @@ package wallet
 
 import (
 	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/event"
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/pack"
 	"github.com/thronggrid/throng/grid/record"
@@ -117,6 +118,7 @@ func update(tx record.Tx, now int64, body, out []byte) ([]byte, error) {
 		return out, err
 	}
 	entries := make([]*record.Row, len(changes))
+	amounts := make([]Amounts, len(changes))
 	reply := pack.AppendArray(pack.AppendArray(out, 1), len(changes))
 	for i := range changes {
 		c := &changes[i]
@@ -130,12 +132,13 @@ func update(tx record.Tx, now int64, body, out []byte) ([]byte, error) {
 		for currency := range c.Amounts {
 			then[currency] = w.amounts[currency]
 		}
-		reply = then.append(reply)
+		reply, amounts[i] = then.append(reply), then
 	}
 	for i := range changes {
 		if err := tx.Put(Entries, entries[i]); err != nil {
 			return out, err
 		}
+		changes[i].tell(event.Of(tx), entries[i].Key[1].Uint(), amounts[i])
 	}
 	for i := range changes {
 		user := changes[i].User

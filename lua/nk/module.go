@@ -61,7 +61,7 @@ func Open(s *sandbox.State, h *Host) *Module {
 		m.notifications(), m.objects(), m.wallets(), m.http(), m.hashes(), m.users(),
 		m.authenticates(),
 		m.links(), m.sessions(), m.friends(), m.groups(), m.memberships(), m.streams(),
-		m.signals(), m.channels(), m.together(), m.statuses(), m.matches()} {
+		m.signals(), m.channels(), m.together(), m.statuses(), m.matches(), m.events()} {
 		for name, f := range functions {
 			t.RawSetString(name, s.NewFunction(func(l *lua.LState) (results int) {
 				s.Wait(func() { results = f(l) }) // for the grid, another server, or bcrypt

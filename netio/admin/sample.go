@@ -31,6 +31,7 @@ type Sample struct {
 	State    State
 	Outbox   Outbox
 	Archive  Archive
+	Events   []Events
 }
 
 // Writes counts the outcomes of commands, of all shards together.

@@ -30,7 +30,7 @@ type methods map[string]func(*request) (answer any, err error)
 // unserved are the paths of Nakama's API, with all below them, of which this server has nothing
 // or not everything. What is not there is found missing as by Nakama: once the token is good.
 var unserved = []string{
-	"channel", "event", "iap", "leaderboard", "matchmaker", "session", "tournament",
+	"channel", "iap", "leaderboard", "matchmaker", "session", "tournament",
 }
 
 func (s *Server) newRoutes() *http.ServeMux {
@@ -85,7 +85,7 @@ func (s *Server) newRoutes() *http.ServeMux {
 
 	for _, routes := range []map[string]methods{
 		s.storageRoutes(), s.friendRoutes(), s.groupRoutes(), s.notificationRoutes(),
-		s.listRoutes()} {
+		s.listRoutes(), s.eventRoutes()} {
 		for path, to := range routes {
 			route(apiPath+path, s.hasToken, to)
 		}

@@ -69,6 +69,7 @@ func allVectors(t *testing.T) goldens {
 		listVectors(newWorld(t)),
 		functionVectors(newWorld(t)),
 		indexVectors(newWorld(t)),
+		publishVectors(newWorld(t)),
 		shadowVectors(newWorld(t)),
 	} {
 		for name := range more {

@@ -14,6 +14,9 @@ func (f *fsm) effectsOf(e *shard.Entry) *grid.Effects {
 		return nil // the meta group has none
 	}
 	if e.Origin == uint64(f.g.host.origin) && e.Number > f.g.after || actOnReplay {
+		if f.effects.Events == nil {
+			f.effects.Events = f.g.host.events.NewBatch()
+		}
 		return &f.effects
 	}
 	return nil
@@ -24,6 +27,7 @@ func (f *fsm) emit(effects *grid.Effects, bytes int) {
 	if effects == nil {
 		return
 	}
+	effects.Events.Flush()
 	h := f.g.host
 	if len(effects.Pushes) > 0 {
 		if listener := h.pushes.Load(); listener != nil {

@@ -11,6 +11,7 @@ import (
 	"github.com/thronggrid/throng/durable/wal"
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/clock"
+	"github.com/thronggrid/throng/grid/event"
 	"github.com/thronggrid/throng/grid/gate"
 	"github.com/thronggrid/throng/grid/slot"
 	"github.com/thronggrid/throng/shard"
@@ -47,6 +48,7 @@ type Host struct {
 	origin      grid.Origin // of the entries that this incarnation proposes
 	demands     map[grid.Kind]gate.Demand
 	pushes      atomic.Pointer[func(*grid.Effects)] // the listener for pushes
+	events      *event.Stream                       // nil: there is none
 	// clients opens shard clients that reach the whole cluster; nil: there are none.
 	clients func(grid.Deliver) grid.ShardClient
 	fences  atomic.Pointer[grid.Fences] // that slots are to be swept against

@@ -96,7 +96,7 @@ func TestProtocolListsAllKinds(t *testing.T) {
 func kindsInSources(t *testing.T) map[grid.Kind]string {
 	t.Helper()
 	var files []string
-	for _, dir := range []string{"../../grid/*/*.go", "../../netio/wire/*.go"} {
+	for _, dir := range []string{"../../grid/*/*.go", "../../grid/*/*/*.go", "../../netio/wire/*.go"} {
 		found, err := filepath.Glob(dir)
 		if err != nil {
 			t.Fatal(err)

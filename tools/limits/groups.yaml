@@ -120,6 +120,16 @@ groups:
       - {limit: grid/job.NameBytesMax, bounds: "the name of a schedule", hit: an error in the module}
       - {limit: grid/job.JournalBytesMax, hit: an error in the job}
 
+  - title: The event stream
+    limits:
+      - {limit: grid/event/custom.NameBytesMax, hit: INVALID_ARGUMENT}
+      - {limit: grid/event/custom.PropertiesMax, hit: INVALID_ARGUMENT}
+      - {limit: grid/event/custom.PropertiesBytesMax, bounds: "names and values of the properties of an event together", hit: INVALID_ARGUMENT}
+      - {limit: durable/spool.WaitingBytesMax, bounds: "events that wait in memory for the buffer", hit: new ones are dropped}
+      - {limit: durable/spool.TightBytesMax, bounds: "events that wait on a disk that is short of space", hit: new ones are dropped}
+      - {limit: durable/spool.BatchBytesMax, bounds: "the events of one batch"}
+      - {limit: netio/webhook.AttemptMax, bounds: "how long the webhook has for a batch", hit: it is sent again}
+
   - title: Accounts
     limits:
       - {limit: grid.NameBytesMax, hit: INVALID_ARGUMENT}

@@ -20,7 +20,7 @@
   functions:
     - {names: [get_context]}
     - {names: [get_config], missing: "most of what it returns there are secret keys, and the others are not Throng's; settings of your own are in `context.env`"}
-    - {names: [event], missing: "there is no stream of events"}
+    - {names: [event], differs: "it goes into [the event stream](howto/events.md) as `custom.studio`, whatever `external` says; up to 100 properties of 8 KiB together"}
     - {names: [logger_debug, logger_info, logger_warn, logger_error]}
     - {names: [metrics_counter_add], differs: "names begin with `throng_custom_` in Prometheus, and a counter does not fall"}
     - {names: [metrics_gauge_set, metrics_timer_record], differs: "names begin with `throng_custom_` in Prometheus"}

@@ -24,6 +24,7 @@ func groups() []group {
 		{"Matches", matches()},
 		{"Parties", parties()},
 		{"Functions", functions()},
+		{"Events", events()},
 	}
 }
 

@@ -46,7 +46,7 @@ func (v *stage) try(t *testing.T, r *rule, e *edge, c caller) {
 	if shown := r.shows != "" && strings.Contains(reply, s.fill(r.shows)); shown != (may && r.shows != "") {
 		t.Errorf("%s, by %s: shown %v, want %v: %.500s", callers[c], e.name, shown, !shown, reply)
 	}
-	if may && r.shows == "" {
+	if may && r.shows == "" && !r.idle {
 		program.Soon(t, "something has changed", func() bool { return v.look(s) != s.state })
 		v.clear()
 	} else if now := v.look(s); now != s.state {

@@ -34,6 +34,7 @@ type rule struct {
 
 	shows   string     // what the reply has for who may; "": nothing, but something changes
 	refused fault.Code // what the others are answered; zero: PERMISSION_DENIED
+	idle    bool       // nothing is shown, and nothing changes: it is only taken
 	hidden  bool       // there is no error for them: the reply lacks what is shown
 }
 

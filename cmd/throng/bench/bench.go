@@ -34,7 +34,8 @@ func New() *cobra.Command {
 	group.AddCommand(newRatings(), newCrash(), newPeer(), newBoards(),
 		newConnect(), newPresence(), newChat(), newResume(),
 		newDiskfull(), newIdle(), newNemesis(), newReshard(), newCheckpoint(), newRolling(),
-		newFailover(), newHTTP(), newSocial(), newMatch(), newLua(), newTLS(), newTLSBare())
+		newFailover(), newHTTP(), newSocial(), newMatch(), newLua(), newTLS(), newTLSBare(),
+		newEvents())
 	return group
 }
 

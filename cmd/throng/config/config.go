@@ -7,6 +7,7 @@ type Config struct {
 	Clients Clients
 	Tokens  Tokens
 	Scripts Scripts
+	Events  Events
 	HTTP    HTTP
 	Limits  Limits
 	State   State
@@ -30,6 +31,7 @@ func (c *Config) Sections() []Section {
 		{"Clients", c.Clients.keys()},
 		{"Tokens", c.Tokens.keys()},
 		{"Scripts", c.Scripts.keys()},
+		{"The event stream", c.Events.keys()},
 		{"The HTTP port", c.HTTP.keys()},
 		{"Limits", c.Limits.keys()},
 		{"Limits on the state", c.State.keys()},

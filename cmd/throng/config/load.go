@@ -68,6 +68,7 @@ func load(file found, s Sources) (*Config, error) {
 	wrong = append(wrong, c.Tokens.check(c)...)
 	wrong = append(wrong, c.Cluster.check(c)...)
 	wrong = append(wrong, c.Clients.check(c)...)
+	wrong = append(wrong, c.Events.check(c)...)
 	wrong = append(wrong, c.checkPorts()...)
 	if len(wrong) > 0 {
 		wrong.sort()

@@ -18,6 +18,7 @@ const (
 	RecordsMark = "records.facts" // their high-water mark
 	Snapshots   = "snapshots"     // those of all shards
 	Swap        = "swap"          // what waits for the database, while the node runs
+	Events      = "events"        // what waits for the receivers of the event stream
 )
 
 // Running says whether a node has a data directory open, and which process it is.

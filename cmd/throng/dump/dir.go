@@ -29,6 +29,7 @@ func knownFiles() map[string]string {
 		datadir.RecordsMark: "the last transaction: their high-water mark",
 		datadir.Snapshots:   "the newest snapshot of each shard",
 		datadir.Swap:        "what waits for the database; it is deleted at each start",
+		datadir.Events:      "events that wait for their receivers",
 		"ballast":           "room for a disk that is full; it holds nothing",
 		secret.Server.Base:  "a secret, which is not shown: the server key",
 		secret.Admin.Base:   "a secret, which is not shown: the admin token",

@@ -5,6 +5,7 @@ import (
 	"runtime/debug"
 
 	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/event"
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/record"
 )
@@ -179,6 +180,13 @@ type watched struct {
 	record.Tx
 	read    *ahead
 	touched bool
+}
+
+// Events implements event.Carrier. An event cannot be taken back either.
+func (x *watched) Events() *event.Batch {
+	b := event.Of(x.Tx)
+	x.touched = x.touched || b != nil
+	return b
 }
 
 func (x *watched) note(err error) { x.touched = x.touched || err != nil }

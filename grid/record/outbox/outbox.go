@@ -7,6 +7,7 @@ import (
 
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/call"
+	"github.com/thronggrid/throng/grid/event"
 	"github.com/thronggrid/throng/grid/push"
 	"github.com/thronggrid/throng/grid/record"
 )
@@ -28,11 +29,11 @@ type Tx struct {
 
 	services *grid.Services
 	commands []command
-	pushes   []event
+	pushes   []pushed
 }
 
-// event is one for the sessions of a user.
-type event struct {
+// pushed is an event for the sessions of a user.
+type pushed struct {
 	user grid.ID
 	kind grid.Kind
 	body []byte
@@ -66,6 +67,9 @@ func Update(ctx context.Context, s *grid.Services, f func(*Tx) error) error {
 	})
 }
 
+// Events implements event.Carrier.
+func (tx *Tx) Events() *event.Batch { return event.Of(tx.Tx) }
+
 // NewID returns a random id.
 func (tx *Tx) NewID() (id grid.ID) {
 	tx.services.Calls.Random(id[:])
@@ -92,5 +96,5 @@ func (tx *Tx) SendLast(key []byte, kind grid.Kind, body []byte) error {
 // Push leaves an event, one msgpack array, for all sessions of a user. Several may come in any
 // order. It keeps the body.
 func (tx *Tx) Push(user grid.ID, kind grid.Kind, body []byte) {
-	tx.pushes = append(tx.pushes, event{user, kind, body})
+	tx.pushes = append(tx.pushes, pushed{user, kind, body})
 }

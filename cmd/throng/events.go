@@ -1,0 +1,137 @@
+package main
+
+import (
+	"context"
+	"crypto/rand"
+	"errors"
+	"fmt"
+	mathrand "math/rand/v2"
+	"path/filepath"
+
+	"github.com/thronggrid/throng/cmd/throng/config"
+	"github.com/thronggrid/throng/cmd/throng/datadir"
+	"github.com/thronggrid/throng/cmd/throng/secret"
+	"github.com/thronggrid/throng/durable/linefile"
+	"github.com/thronggrid/throng/durable/spool"
+	"github.com/thronggrid/throng/grid/clock"
+	"github.com/thronggrid/throng/grid/event"
+	"github.com/thronggrid/throng/grid/slot"
+	"github.com/thronggrid/throng/netio/admin"
+	"github.com/thronggrid/throng/netio/webhook"
+)
+
+// The names of the receivers.
+const toWebhook, toFile = "webhook", "file"
+
+// events is the event stream of a node. The zero value is none.
+type events struct {
+	stream  *event.Stream
+	outlets []outlet
+	webhook *webhook.Sender // nil: there is none
+}
+
+// outlet is a receiver with a buffer of its own, so that one which is away holds up no other.
+type outlet struct {
+	name string // of its directory, and in logs and metrics
+	*spool.Spool
+}
+
+// openEvents opens the event stream, if there is to be one. The data directory is locked, and the
+// shards have not started.
+func (n *node) openEvents(o *nodeOptions, real clock.Clock) error {
+	c, e := &o.config.Events, &n.events
+	open := func(name string, deliver func(context.Context, []byte) error) error {
+		s, err := spool.Open(spool.Options{FS: o.files, BytesMax: c.BufferBytes,
+			Dir:   filepath.Join(o.config.Node.DataDir, datadir.Events, name),
+			Tight: n.diskTight, Deliver: deliver,
+			Clock: real, Random: mathrand.Int64N, Logger: o.log.With("to", name)})
+		if err != nil {
+			return fmt.Errorf("open the buffer of events: %w", err)
+		}
+		e.outlets = append(e.outlets, outlet{name, s})
+		return nil
+	}
+	if c.URL != "" {
+		keys, err := readEventKeys(c)
+		if err != nil {
+			return fmt.Errorf("read events_secret_file: %w", err)
+		}
+		e.webhook = webhook.New(c.URL, "throng/"+readVersion().Version, keys)
+		if err := open(toWebhook, e.webhook.Send); err != nil {
+			return err
+		}
+	}
+	if c.File != "" {
+		f := &linefile.File{Path: c.File, Bytes: c.FileBytes, Keep: c.FilesKept}
+		if err := f.Append(nil); err != nil {
+			return fmt.Errorf("write to events_file: %w", err)
+		}
+		err := open(toFile, func(_ context.Context, lines []byte) error { return f.Append(lines) })
+		if err != nil {
+			return err
+		}
+	}
+	if len(e.outlets) > 0 {
+		e.stream = event.NewStream(event.Options{Types: slot.Events(), Patterns: c.Types,
+			Take: e.take, Clock: real, Random: func(b []byte) { rand.Read(b) }})
+		n.Shards.UseEvents(e.stream)
+	}
+	return nil
+}
+
+// readEventKeys reads the keys that sign what is posted.
+func readEventKeys(c *config.Events) (keys [][]byte, err error) {
+	lines, err := secret.ReadLines(c.SecretFile)
+	if err != nil {
+		return nil, err
+	}
+	for i, line := range lines {
+		key, err := webhook.ParseSecret(line)
+		if err != nil {
+			return nil, fmt.Errorf("secret %d: %w", i+1, err)
+		}
+		keys = append(keys, key)
+	}
+	if len(keys) == 0 {
+		return nil, errors.New("the file has no secret")
+	}
+	return keys, nil
+}
+
+// diskTight says whether buffers of events must not grow. They stop well before the gate closes:
+// players are never refused for their sake.
+func (n *node) diskTight() bool {
+	s := n.space.Stats()
+	return s.Low || s.Full || s.Known && s.FreeBytes < 2*s.FreeMinBytes
+}
+
+func (e *events) take(lines []byte) {
+	for _, to := range e.outlets {
+		to.Take(lines)
+	}
+}
+
+// sample has zeros for a receiver that there is not: dashboards are the same for all nodes.
+func (e *events) sample(s *admin.Sample) {
+	for _, name := range []string{toWebhook, toFile} {
+		var st spool.Stats
+		for _, to := range e.outlets {
+			if to.name == name {
+				st = to.Stats()
+			}
+		}
+		s.Events = append(s.Events, admin.Events{To: name,
+			Emitted: st.Emitted, Delivered: st.Delivered, Dropped: st.Dropped,
+			Failures: st.Failures, BacklogBytes: st.BacklogBytes, Age: st.Age})
+	}
+}
+
+// close is called when nothing makes events any more.
+func (e *events) close() {
+	for _, to := range e.outlets {
+		to.Close()
+	}
+	if e.webhook != nil {
+		e.webhook.Close()
+	}
+}

@@ -1,0 +1,188 @@
+package spool
+
+import (
+	"context"
+	"errors"
+	"io"
+	"io/fs"
+	"time"
+
+	"github.com/cockroachdb/pebble/v2/vfs"
+)
+
+const (
+	// gatherFor is the pause after a batch that was not full: the next one grows meanwhile.
+	gatherFor = 50 * time.Millisecond
+	// The pause after a failure doubles from the first to the longest, unless the receiver asks for
+	// more: up to askedLongest.
+	pauseFirst   = 100 * time.Millisecond
+	pauseLongest = 10 * time.Second
+	askedLongest = 5 * time.Minute
+	// readTries is for how many seconds a file that cannot be read is not taken for lost.
+	readTries = 600
+)
+
+var errClosing = errors.New("the spool is closed")
+
+// deliverer is the goroutine that delivers.
+type deliverer struct {
+	*Spool
+	markFile vfs.File
+	raw      []byte // records, as they were read
+	lines    []byte // of them
+}
+
+func (d *deliverer) run(ctx context.Context) {
+	defer close(d.delivered)
+	defer d.markFile.Close()
+	for last := false; ctx.Err() == nil; {
+		in, at, found := d.next()
+		if !found {
+			d.oldest.Store(0)
+			if last {
+				return
+			}
+			select {
+			case <-d.wrote:
+			case <-d.written:
+				last = true
+			}
+			continue
+		}
+		to := d.read(in, at)
+		if to == at || len(d.lines) > 0 && !d.deliver(ctx) {
+			return
+		}
+		d.move(to)
+		if d.backlog() < BatchBytesMax {
+			d.pause(gatherFor)
+		}
+	}
+}
+
+// next returns the first segment with something behind the mark, and where that begins. It deletes
+// those before it, but for the newest of all, which may be written to.
+func (d *deliverer) next() (in segment, at int64, found bool) {
+	k := &d.disk
+	for {
+		k.Lock()
+		if len(k.segments) == 0 {
+			k.Unlock()
+			return in, 0, false
+		}
+		in = k.segments[0]
+		k.mark = max(k.mark, in.from)
+		at, found = k.mark, k.mark < in.to
+		over := !found && len(k.segments) > 1
+		if over {
+			k.segments = k.segments[1:]
+		}
+		k.Unlock()
+		if !over {
+			return in, at, found
+		}
+		if err := d.o.FS.Remove(d.path(nameOf(in.from))); err != nil {
+			d.o.Logger.Warn("a file of events that were delivered was not deleted", "error", err)
+		}
+	}
+}
+
+// read reads a batch of a segment into d.lines, and returns where the next one begins: at the same
+// place if the spool is closed before.
+func (d *deliverer) read(in segment, at int64) (to int64) {
+	size := int(min(in.to-at, BatchBytesMax+headBytes))
+	if cap(d.raw) < size {
+		d.raw = make([]byte, BatchBytesMax+headBytes)
+	}
+	d.lines = d.lines[:0]
+	name := d.path(nameOf(in.from))
+	n, err := d.readAt(name, d.raw[:size], at-in.from)
+	if err == errClosing {
+		return at
+	}
+	rest := d.raw[:n]
+	for {
+		lines, micros, size := cutRecord(rest)
+		if size == 0 {
+			break
+		}
+		if len(d.lines) == 0 {
+			d.oldest.Store(micros)
+		}
+		d.lines, rest = append(d.lines, lines...), rest[size:]
+	}
+	if len(d.lines) > 0 {
+		return at + int64(n-len(rest))
+	}
+	d.dropped.Add(1)
+	d.o.Logger.Warn("the buffer of events has a torn or damaged record, and the rest of its file "+
+		"is passed over", "file", name, "bytes", in.to-at, "error", err)
+	return in.to
+}
+
+// readAt reads as much as a file has. It tries for a while: a process that has no descriptor to
+// spare at the moment has not lost the file.
+func (d *deliverer) readAt(name string, b []byte, at int64) (n int, err error) {
+	for failed := 0; ; failed++ {
+		var f vfs.File
+		if f, err = d.o.FS.Open(name); err == nil {
+			n, err = f.ReadAt(b, at)
+			_ = f.Close() // nothing was written
+		}
+		if err == nil || errors.Is(err, io.EOF) {
+			return n, nil
+		}
+		if errors.Is(err, fs.ErrNotExist) || failed == readTries {
+			return n, err
+		}
+		if !d.pause(time.Second) {
+			return 0, errClosing
+		}
+	}
+}
+
+// deliver hands d.lines on until they are taken; false: the spool is closed before.
+func (d *deliverer) deliver(ctx context.Context) bool {
+	for pause, failed := pauseFirst, false; ; pause, failed = min(2*pause, pauseLongest), true {
+		err := d.o.Deliver(ctx, d.lines)
+		if err == nil {
+			if failed {
+				d.o.Logger.Info("events are being delivered again")
+			}
+			d.taken.Add(count(d.lines))
+			return true
+		}
+		if d.failures.Add(1); !failed && ctx.Err() == nil {
+			d.o.Logger.Warn("events are not being delivered: they wait in the buffer, and it is "+
+				"tried again", "error", err)
+		}
+		wait := pause/2 + time.Duration(d.o.Random(int64(pause/2))) // not all nodes at once
+		var asked interface{ RetryAfter() time.Duration }
+		if errors.As(err, &asked) {
+			wait = max(wait, min(asked.RetryAfter(), askedLongest))
+		}
+		if !d.pause(wait) {
+			return false
+		}
+	}
+}
+
+// move moves the mark.
+func (d *deliverer) move(to int64) {
+	d.disk.Lock()
+	d.disk.mark = to
+	d.disk.Unlock()
+	_, _ = d.markFile.WriteAt(appendMark(nil, to), 0) // if it fails, lines come again: I1
+}
+
+// pause waits for a while; false: the spool is closed before.
+func (d *deliverer) pause(long time.Duration) bool {
+	over := make(chan struct{})
+	defer d.o.Clock.AfterFunc(long, func() { close(over) }).Stop()
+	select {
+	case <-over:
+		return true
+	case <-d.written:
+		return false
+	}
+}

@@ -1,0 +1,187 @@
+package spool
+
+import (
+	"bytes"
+	"errors"
+	"time"
+
+	"github.com/cockroachdb/pebble/v2/vfs"
+
+	"github.com/thronggrid/throng/durable/disk"
+)
+
+const (
+	// syncEvery is rare because the syncs that players wait for are on the same disk.
+	syncEvery = time.Second
+	// recordBytes is the most that a record of several lines has, so that batches can be full.
+	recordBytes = 32 << 10
+	// segmentBytes is the size from which on the next segment is begun, in a spool that is large.
+	segmentBytes = 4 << 20
+	// calmFor is how long nothing must be dropped before the log says that it is over.
+	calmFor = 10 * time.Second
+)
+
+var (
+	errFull  = errors.New("the buffer is full: its receiver is away, or too slow")
+	errTight = errors.New("the disk of the data directory is short of space")
+	errLong  = errors.New("an event is too large")
+	errSlow  = errors.New("the disk is too slow, or has lost some")
+)
+
+// writer is the goroutine that writes.
+type writer struct {
+	*Spool
+	file   vfs.File // the newest segment; nil: the next record begins one
+	size   int64    // of that
+	dirty  bool     // it has something that is not synced
+	spare  []byte
+	record []byte
+
+	why      error  // the last cause for which the writer itself has dropped something
+	seen     uint64 // dropped lines that the log knows of
+	before   uint64 // those of them before the dropping began
+	dropping bool
+	dropTime int64 // µs: when the last were seen
+}
+
+func (w *writer) run() {
+	defer close(w.written)
+	tick := make(chan struct{}, 1)
+	timer := w.o.Clock.AfterFunc(syncEvery, func() { wake(tick) })
+	defer timer.Stop()
+	for {
+		select {
+		case <-w.came:
+			w.writeAll()
+		case <-tick:
+			w.sync()
+			timer.Reset(syncEvery)
+		case <-w.closing:
+			w.writeAll()
+			w.endSegment()
+			w.report()
+			return
+		}
+		w.report()
+	}
+}
+
+// writeAll writes what waits in memory.
+func (w *writer) writeAll() {
+	w.in.Lock()
+	all := w.in.lines
+	w.in.lines = w.spare[:0]
+	w.in.Unlock()
+	if w.spare = all; cap(all) > WaitingBytesMax/16 {
+		w.spare = nil
+	}
+	for len(all) > 0 {
+		n := bytes.LastIndexByte(all[:min(len(all), recordBytes)], '\n') + 1
+		if n == 0 {
+			line, _, _ := bytes.Cut(all, []byte{'\n'})
+			n = min(len(line)+1, len(all))
+		}
+		if err := w.write(all[:n]); err != nil {
+			w.why = err
+			w.dropped.Add(count(all[:n]))
+		}
+		all = all[n:]
+	}
+}
+
+// write appends a record.
+func (w *writer) write(lines []byte) error {
+	switch backlog := w.backlog() + int64(headBytes+len(lines)); {
+	case len(lines) > BatchBytesMax:
+		return errLong
+	case backlog > w.o.BytesMax:
+		return errFull
+	case backlog > TightBytesMax && w.o.Tight():
+		return errTight
+	}
+	if w.size >= min(segmentBytes, w.o.BytesMax/8) {
+		w.endSegment()
+	}
+	if w.file == nil {
+		if err := w.beginSegment(); err != nil {
+			return err
+		}
+	}
+	w.record = appendRecord(w.record[:0], lines, w.o.Clock.Micros())
+	if _, err := w.file.Write(w.record); err != nil {
+		w.endSegment() // nothing may stand behind a torn record
+		return err
+	}
+	w.size, w.dirty = w.size+int64(len(w.record)), true
+	w.disk.Lock()
+	w.disk.end += int64(len(w.record))
+	w.disk.segments[len(w.disk.segments)-1].to = w.disk.end
+	w.disk.Unlock()
+	wake(w.wrote)
+	return nil
+}
+
+func (w *writer) beginSegment() error {
+	from := w.disk.end // which only this goroutine changes
+	f, err := w.o.FS.Create(w.path(nameOf(from)), vfs.WriteCategoryUnspecified)
+	if err != nil {
+		return err
+	}
+	if err := disk.SyncDir(w.o.FS, w.o.Dir); err != nil {
+		return errors.Join(err, f.Close())
+	}
+	w.file = f
+	w.disk.Lock()
+	defer w.disk.Unlock()
+	// One that has stayed empty had the same name, and is this one now.
+	if n := len(w.disk.segments); n == 0 || w.disk.segments[n-1].from != from {
+		w.disk.segments = append(w.disk.segments, segment{from, from})
+	}
+	return nil
+}
+
+func (w *writer) endSegment() {
+	if w.file != nil {
+		w.sync()
+		_ = w.file.Close() // the sync has said what there is to say
+		w.file, w.size = nil, 0
+	}
+}
+
+func (w *writer) sync() {
+	if !w.dirty {
+		return
+	}
+	w.dirty = false
+	if err := w.file.SyncData(); err != nil {
+		w.o.Logger.Warn("the buffer of events was not synced: a power cut would lose some",
+			"error", err)
+	}
+}
+
+// report logs when dropping begins, and when it is over.
+func (w *writer) report() {
+	switch dropped := w.dropped.Load(); {
+	case dropped > w.seen:
+		if !w.dropping {
+			if w.why == nil {
+				w.why = errSlow
+			}
+			w.o.Logger.Error("events are being dropped", "why", w.why)
+			w.dropping, w.before = true, w.seen
+		}
+		w.seen, w.dropTime = dropped, w.o.Clock.Micros()
+	case w.dropping && w.o.Clock.Micros()-w.dropTime >= calmFor.Microseconds() && w.hasRoom():
+		w.o.Logger.Warn("events are no longer being dropped", "dropped", dropped-w.before)
+		w.dropping, w.why = false, nil
+	}
+}
+
+// hasRoom tells the end of dropping from a while without events.
+func (w *writer) hasRoom() bool {
+	most := w.o.BytesMax
+	if w.o.Tight() {
+		most = min(most, TightBytesMax)
+	}
+	return w.backlog() <= most*9/10
+}

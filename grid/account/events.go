@@ -1,0 +1,46 @@
+package account
+
+import (
+	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/event"
+)
+
+// The types of events. None has the id of an identity: who knows one can log in.
+var (
+	accountCreated = event.NewType("account.created", "user username provider",
+		"an account was made, by a login of this provider")
+	accountRenamed = event.NewType("account.renamed", "user username display_name",
+		"one of its two names has changed")
+	accountLinked = event.NewType("account.linked", "user provider",
+		"an id to log in with was linked, or its password was set")
+	accountUnlinked = event.NewType("account.unlinked", "user provider", "one was unlinked")
+	accountBanned   = event.NewType("account.banned", "user banned",
+		"a ban was set, or lifted")
+	accountShadowed = event.NewType("account.shadowed", "user shadowed",
+		"a shadow ban was set, or lifted")
+	accountDeleted = event.NewType("account.deleted", "user", "an account was deleted")
+
+	events = []*event.Type{accountCreated, accountRenamed, accountLinked, accountUnlinked,
+		accountBanned, accountShadowed, accountDeleted}
+)
+
+// tell adds the event for a command that has changed an account, which was banned before or not.
+func (x *Account) tell(t *grid.Turn, kind grid.Kind, r *body, wasBanned bool) {
+	to, user := t.Events(), event.ID(x.User)
+	switch kind {
+	case KindCreate:
+		to.Add(accountCreated, user, event.Text(x.Username), event.Text(r.identity.Provider))
+	case KindSetName, KindSetDisplayName:
+		to.Add(accountRenamed, user, event.Text(x.Username), event.Text(x.DisplayName))
+	case KindAddIdentity:
+		to.Add(accountLinked, user, event.Text(r.identity.Provider))
+	case KindRemoveIdentity:
+		to.Add(accountUnlinked, user, event.Text(r.identity.Provider))
+	case KindSetBanned:
+		if x.Banned != wasBanned {
+			to.Add(accountBanned, user, event.Bool(x.Banned))
+		}
+	case KindSetShadowed:
+		to.Add(accountShadowed, user, event.Bool(x.Shadowed))
+	}
+}

@@ -1,0 +1,37 @@
+package chat
+
+import (
+	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/event"
+)
+
+// The types of events.
+var (
+	chatSent = event.NewType("chat.sent", "channel number sender content shadowed",
+		"a message was stored, direct ones too; signals and the notes of groups have no event")
+	chatUpdated = event.NewType("chat.updated", "channel number by content",
+		"a message was edited")
+	chatRemoved = event.NewType("chat.removed", "channel number by", "a message was removed")
+
+	events = []*event.Type{chatSent, chatUpdated, chatRemoved}
+)
+
+// tellSent adds the event for a new message.
+func tellSent(t *grid.Turn, key []byte, m *Message) {
+	if to := t.Events(); to.Wants(chatSent) && m.Note == 0 {
+		to.Add(chatSent, grid.StreamInEvent(key), event.Int(m.Seq), event.ID(m.Sender),
+			event.Text(m.Content), event.Bool(m.Shadowed))
+	}
+}
+
+// tell adds the event for a change that was made.
+func (r *changeCommand) tell(t *grid.Turn) {
+	switch to := t.Events(); {
+	case to == nil:
+	case r.removed:
+		to.Add(chatRemoved, grid.StreamInEvent(r.key), event.Int(r.seq), event.ID(r.user))
+	default:
+		to.Add(chatUpdated, grid.StreamInEvent(r.key), event.Int(r.seq), event.ID(r.user),
+			event.Text(view(r.content)))
+	}
+}

@@ -1,0 +1,109 @@
+package event
+
+import (
+	"encoding/hex"
+	"encoding/json"
+	"strconv"
+	"time"
+	"unicode/utf8"
+)
+
+// Value is that of a field. It is no interface, so that making one allocates nothing.
+type Value struct {
+	sort   sort
+	number int64
+	text   string
+	id     [16]byte
+}
+
+type sort uint8
+
+const (
+	aNull sort = iota
+	aText
+	anInt
+	anID
+	aTime
+	asItIs
+)
+
+// Text returns text. Bytes that are not UTF-8 become U+FFFD.
+func Text(s string) Value { return Value{sort: aText, text: s} }
+
+// Int returns a whole number.
+func Int[T ~int | ~int64 | ~uint64](n T) Value { return Value{sort: anInt, number: int64(n)} }
+
+// Bool returns true or false.
+func Bool(b bool) Value { return Value{sort: asItIs, text: strconv.FormatBool(b)} }
+
+// ID returns a UUID; null for the zero one, which is nobody.
+func ID(id [16]byte) Value {
+	if id == [16]byte{} {
+		return Value{}
+	}
+	return Value{sort: anID, id: id}
+}
+
+// Time returns a time, from µs since 1970, as RFC 3339 writes it; null for 0.
+func Time(micros int64) Value {
+	if micros == 0 {
+		return Value{}
+	}
+	return Value{sort: aTime, number: micros}
+}
+
+// Map returns an object. It allocates: ask Batch.Wants first.
+func Map[V string | int64](m map[string]V) Value {
+	if len(m) == 0 {
+		return Value{sort: asItIs, text: "{}"}
+	}
+	b, _ := json.Marshal(m) // no such map fails
+	return Value{sort: asItIs, text: string(b)}
+}
+
+func (v *Value) append(b []byte) []byte {
+	switch v.sort {
+	case aText:
+		return appendText(b, v.text)
+	case anInt:
+		return strconv.AppendInt(b, v.number, 10)
+	case anID:
+		b = append(hex.AppendEncode(append(b, '"'), v.id[:4]), '-')
+		for i := 4; i < 10; i += 2 {
+			b = append(hex.AppendEncode(b, v.id[i:i+2]), '-')
+		}
+		return append(hex.AppendEncode(b, v.id[10:]), '"')
+	case aTime:
+		return appendTime(b, v.number)
+	case asItIs:
+		return append(b, v.text...)
+	}
+	return append(b, "null"...)
+}
+
+// appendTime writes whole seconds by the layout for which package time has a fast way.
+func appendTime(b []byte, micros int64) []byte {
+	t := time.UnixMicro(micros).UTC()
+	b = t.AppendFormat(append(b, '"'), time.RFC3339)
+	dot := len(b) - 1
+	b = strconv.AppendInt(b[:dot], int64(1_000_000+t.Nanosecond()/1000), 10)
+	b[dot] = '.' // in place of the 1 that has kept the zeros
+	return append(b, 'Z', '"')
+}
+
+// appendText appends a JSON string, which has no line break.
+func appendText(b []byte, s string) []byte {
+	const digits = "0123456789abcdef"
+	b = append(b, '"')
+	for _, r := range s {
+		switch {
+		case r == '"' || r == '\\':
+			b = append(b, '\\', byte(r))
+		case r < ' ':
+			b = append(b, '\\', 'u', '0', '0', digits[r>>4], digits[r&15])
+		default:
+			b = utf8.AppendRune(b, r)
+		}
+	}
+	return append(b, '"')
+}

@@ -1,0 +1,18 @@
+package friend
+
+import "github.com/thronggrid/throng/grid/event"
+
+var friendChanged = event.NewType("friend.changed", "user other state was",
+	"what another player is to a user has changed, told for each of the two: `friend`, `sent`, "+
+		"`received`, `blocked` or `none`")
+
+// stateWords are what events call the states. Who is blocked sees nothing, and so it is here.
+var stateWords = [...]string{Friend: "friend", Sent: "sent", Received: "received",
+	Blocked: "blocked", shunned: "none", nobody: "none"}
+
+// tell adds the event for a side that was in another state before.
+func (s *side) tell(to *event.Batch, was State) {
+	if is, was := stateWords[min(s.state, nobody)], stateWords[min(was, nobody)]; is != was {
+		to.Add(friendChanged, event.ID(s.user), event.ID(s.other), event.Text(is), event.Text(was))
+	}
+}

@@ -1,0 +1,28 @@
+package group
+
+import "github.com/thronggrid/throng/grid/event"
+
+// The types of events.
+var (
+	groupCreated = event.NewType("group.created", "group name creator open", "a group was made")
+	groupUpdated = event.NewType("group.updated", "group name open", "a group was edited")
+	groupDeleted = event.NewType("group.deleted", "group name",
+		"a group was deleted with all its members, or its last one has left")
+	groupMember = event.NewType("group.member_changed", "group user state was",
+		"a user stands otherwise to a group: `superadmin`, `admin`, `member`, `request`, "+
+			"`banned` or `none`")
+
+	events = []*event.Type{groupCreated, groupUpdated, groupDeleted, groupMember}
+)
+
+// stateWords are what events call the states.
+var stateWords = [...]string{None: "none", Superadmin: "superadmin", Admin: "admin",
+	Member: "member", Request: "request", Banned: "banned"}
+
+// tell adds the event for a user who stood otherwise to the group before.
+func (s *standing) tell(to *event.Batch, was State) {
+	if s.State != was {
+		to.Add(groupMember, event.ID(s.group), event.ID(s.User),
+			event.Text(stateWords[min(s.State, Banned)]), event.Text(stateWords[min(was, Banned)]))
+	}
+}

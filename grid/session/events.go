@@ -1,0 +1,20 @@
+package session
+
+import (
+	"github.com/thronggrid/throng/grid/event"
+)
+
+// The types of events.
+var (
+	sessionStarted = event.NewType("session.started", "user session server",
+		"a socket has opened a session; `server` says that it is one of your own servers")
+	sessionEnded = event.NewType("session.ended", "user session started reason",
+		"a session is over: `ended` (by a request, or after its grace), `replaced`, `made_room`, "+
+			"`elsewhere` or `banned`")
+
+	events = []*event.Type{sessionStarted, sessionEnded}
+)
+
+// reasonWords are what events call the reasons for which sessions end.
+var reasonWords = [...]string{Replaced: "replaced", Ended: "ended", MadeRoom: "made_room",
+	Elsewhere: "elsewhere", Banned: "banned"}

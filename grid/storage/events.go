@@ -1,0 +1,23 @@
+package storage
+
+import "github.com/thronggrid/throng/grid/event"
+
+// The types of events. Values are large and may be secret: who needs one reads it.
+var (
+	objectWritten = event.NewType("storage.written", "collection key owner version created",
+		"an object was written; `created` says that there was none before")
+	objectDeleted = event.NewType("storage.deleted", "collection key owner",
+		"an object was deleted on request")
+
+	events = []*event.Type{objectWritten, objectDeleted}
+)
+
+// tell adds the event for a change that was stored.
+func (c *change) tell(to *event.Batch, what *event.Type) {
+	if !to.Wants(what) {
+		return
+	}
+	values := []event.Value{event.Text(c.key[1].Text()), event.Text(c.key[2].Text()),
+		event.ID(c.key[0].UUID()), event.Text(string(c.to.version)), event.Bool(c.was == nil)}
+	to.Add(what, values[:len(what.Fields)]...)
+}

@@ -1,0 +1,47 @@
+package admin
+
+import "time"
+
+// Events is one receiver of the event stream, with its buffer.
+type Events struct {
+	To                          string // webhook, or file
+	Emitted, Delivered, Dropped uint64
+	Failures                    uint64
+	BacklogBytes                int64
+	Age                         time.Duration
+}
+
+// perReceiver is a metric with one number for each receiver of events.
+func perReceiver(name string, t Type, help string, get func(*Events) float64) Metric {
+	return Metric{Name: name, Type: t, Help: help, Labels: []string{"to"},
+		read: func(s *Sample, e *emitter) {
+			for i := range s.Events {
+				e.value(get(&s.Events[i]), []string{s.Events[i].To})
+			}
+		}}
+}
+
+// eventsTable is about the event stream.
+func eventsTable() []Metric {
+	return []Metric{
+		perReceiver("throng_events_emitted_total", Counter,
+			"Events that were made for the webhook, or the file.",
+			func(e *Events) float64 { return float64(e.Emitted) }),
+		perReceiver("throng_events_delivered_total", Counter,
+			"Events that it has taken, those that waited at the start too.",
+			func(e *Events) float64 { return float64(e.Delivered) }),
+		perReceiver("throng_events_dropped_total", Counter,
+			"Events that it will never get: the buffer was full, or the disk was short of space, "+
+				"slow or failing.",
+			func(e *Events) float64 { return float64(e.Dropped) }),
+		perReceiver("throng_events_failures_total", Counter,
+			"Attempts to deliver a batch of events that have failed.",
+			func(e *Events) float64 { return float64(e.Failures) }),
+		perReceiver("throng_events_backlog_bytes", Gauge,
+			"Size of the events that wait in the buffer, up to events_buffer_bytes.",
+			func(e *Events) float64 { return float64(e.BacklogBytes) }),
+		perReceiver("throng_events_age_seconds", Gauge,
+			"How long the oldest of them has waited; 0: none does.",
+			func(e *Events) float64 { return e.Age.Seconds() }),
+	}
+}
