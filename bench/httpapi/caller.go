@@ -29,8 +29,8 @@ const (
 type caller struct {
 	next   func(n uint64, op load.Op) Request // nil: it logs in
 	player int                                // who sends
-	token  string
-	want   string // is in the answer to the request under way
+	bearer string                             // the token, as it is shown
+	want   string                             // is in the answer to the request under way
 }
 
 // Players returns the dialect of connections that send the same requests, each as a player of its
@@ -66,7 +66,7 @@ func (c *caller) Open(conn net.Conn) error {
 		if size > 0 {
 			var session struct{ Token string }
 			err := json.Unmarshal(body, &session)
-			c.token = session.Token
+			c.bearer = "Bearer " + session.Token
 			return err
 		}
 	}
@@ -78,7 +78,7 @@ func (c *caller) Append(b []byte, n, _ uint64, op load.Op) []byte {
 	}
 	r := c.next(n, op)
 	c.want = r.Want
-	return appendRequest(b, r.Method, r.Path, "Bearer "+c.token, r.Body)
+	return appendRequest(b, r.Method, r.Path, c.bearer, r.Body)
 }
 
 func (c *caller) login(b []byte, player int) []byte {
@@ -90,10 +90,14 @@ func (c *caller) login(b []byte, player int) []byte {
 
 // appendRequest appends a request with what SDKs send along.
 func appendRequest(b []byte, method, path, authorization, body string) []byte {
-	return fmt.Appendf(b, "%s %s HTTP/1.1\r\nHost: throng\r\nAuthorization: %s\r\n"+
-		"Accept: application/json\r\nAccept-Encoding: gzip, deflate\r\n"+
-		"Content-Type: application/json\r\nContent-Length: %d\r\n\r\n%s",
-		method, path, authorization, len(body), body)
+	for _, text := range [...]string{method, " ", path,
+		" HTTP/1.1\r\nHost: throng\r\nAuthorization: ", authorization,
+		"\r\nAccept: application/json\r\nAccept-Encoding: gzip, deflate\r\n" +
+			"Content-Type: application/json\r\nContent-Length: "} {
+		b = append(b, text...)
+	}
+	b = strconv.AppendInt(b, int64(len(body)), 10)
+	return append(append(b, "\r\n\r\n"...), body...)
 }
 
 func (c *caller) Next(b []byte) (load.Reply, error) {
