@@ -67,6 +67,9 @@ type conn struct {
 	idle    *list.Element // nil: it is not; guarded by the server's mutex
 	once    sync.Once
 	place   Place
+
+	deadline deadline
+	passed   bool // the last Read has returned without reading
 }
 
 type connKey struct{}
@@ -74,15 +77,6 @@ type connKey struct{}
 // withConn lets a request find its connection.
 func withConn(ctx context.Context, c net.Conn) context.Context {
 	return context.WithValue(ctx, connKey{}, c)
-}
-
-func (c *conn) Read(b []byte) (int, error) {
-	if len(c.begun) > 0 {
-		n := copy(b, c.begun)
-		c.begun = c.begun[n:]
-		return n, nil
-	}
-	return c.Conn.Read(b)
 }
 
 // RemoteAddr is the client's address.

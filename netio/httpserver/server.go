@@ -57,6 +57,7 @@ type Server struct {
 	http    http.Server
 	in      *listener
 	returns sync.WaitGroup // of connections, under way
+	dates   dates
 
 	mu   sync.Mutex
 	shut bool

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"net/http"
 	"strings"
+	"time"
 
 	"github.com/thronggrid/throng/netio/websocket"
 )
@@ -40,6 +41,7 @@ func (s *Server) serve(w http.ResponseWriter, r *http.Request) {
 		// not tell. So nothing that comes behind it is taken for a request.
 		w.Header().Set("Connection", "close")
 	}
+	w.Header()["Date"] = s.dates.at(time.Now())
 	s.options.Handler.ServeHTTP(w, r)
 }
 
