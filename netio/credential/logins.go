@@ -102,7 +102,10 @@ func (l *Logins) Session(token string) (Login, error) { return readLogin(l.sessi
 func (l *Logins) Refresh(token string) (Login, error) { return readLogin(l.refresh, token) }
 
 func readLogin(v *verifier, token string) (Login, error) {
-	c := new(loginClaims)
+	return new(loginClaims).readLogin(v, token)
+}
+
+func (c *loginClaims) readLogin(v *verifier, token string) (Login, error) {
 	if _, err := v.read(token, c, &c.claims); err != nil {
 		return Login{}, err
 	}

@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"net/http"
 	"strconv"
+	"sync"
 	"time"
 
 	"github.com/thronggrid/throng/grid/fault"
@@ -50,15 +51,21 @@ func (s *Server) answer(w http.ResponseWriter, r *http.Request, status int, v an
 		w.WriteHeader(status)
 		return
 	}
-	body, err := encode(v)
+	room := rooms.Get().(*[roomBytes]byte)
+	defer rooms.Put(room)
+	body, err := encode(room[:0], v)
 	if err != nil { // there is no value here that has no JSON
 		s.options.Logger.Error("encode an answer of Nakama's API", "path", r.URL.Path, "error", err)
 		w.WriteHeader(http.StatusInternalServerError)
 		return
 	}
-	h.Set("Content-Type", "application/json")
-	h.Set("Vary", "Accept-Encoding")
-	if p := packingFor(r.Header.Get("Accept-Encoding")); p != nil && len(body) >= packedBytesMin {
+	h["Content-Type"], h["Vary"] = isJSON, variesByPacking
+	if len(body) < packedBytesMin {
+		w.WriteHeader(status) // net/http says how long it is
+		_, _ = w.Write(body)
+		return
+	}
+	if p := packingFor(r.Header.Get("Accept-Encoding")); p != nil {
 		body = p.pack(body)
 		h.Set("Content-Encoding", p.name)
 	}
@@ -87,9 +94,21 @@ var errSending = &fault.Error{Code: fault.ResourceExhausted, Retry: time.Second,
 // quickAnswer is an answer that is encoded without reflection.
 type quickAnswer interface{ appendTo(b []byte) []byte }
 
-func encode(v any) ([]byte, error) {
+// roomBytes is the size of the buffers that quick answers are encoded in, if they fit.
+const roomBytes = 2 << 10
+
+var rooms = sync.Pool{New: func() any { return new([roomBytes]byte) }}
+
+// The values of headers that answers share. Nobody changes them.
+var (
+	neverCached     = []string{"no-store, no-cache, must-revalidate"}
+	isJSON          = []string{"application/json"}
+	variesByPacking = []string{"Accept-Encoding"}
+)
+
+func encode(room []byte, v any) ([]byte, error) {
 	if quick, is := v.(quickAnswer); is {
-		return quick.appendTo(make([]byte, 0, 1024)), nil
+		return quick.appendTo(room), nil
 	}
 	return json.Marshal(v)
 }

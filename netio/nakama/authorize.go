@@ -58,7 +58,7 @@ func (s *Server) hasToken(q *request) (err error) {
 	if !ok {
 		return errTokenInvalid
 	}
-	if q.player, err = s.logins.Session(token); err != nil {
+	if q.player, err = s.recent.Session(token); err != nil {
 		return errTokenInvalid
 	}
 	if err := s.options.Calls.Admit(q.player.User); err != nil {

@@ -21,12 +21,7 @@ func (q *request) body() ([]byte, error) {
 	if q.ContentLength > BodyBytesMax {
 		return nil, errTooLarge
 	}
-	sent := http.MaxBytesReader(q.w, q.Body, BodyBytesMax)
-	in, err := unpack(sent, q.Header.Get("Content-Encoding"))
-	if err != nil {
-		return nil, bodyError(err)
-	}
-	b, err := io.ReadAll(io.LimitReader(in, BodyBytesMax+1))
+	b, err := q.readBody()
 	if q.now != nil {
 		q.came = q.now()
 	}
@@ -37,6 +32,23 @@ func (q *request) body() ([]byte, error) {
 		return nil, errTooLarge
 	}
 	return b, nil
+}
+
+// promisedBytesMax is how much room is made for a body that has not come yet.
+const promisedBytesMax = 4 << 10
+
+func (q *request) readBody() ([]byte, error) {
+	encoding := q.Header.Get("Content-Encoding")
+	if n := q.ContentLength; encoding == "" && n > 0 && n <= promisedBytesMax {
+		b := make([]byte, n)
+		_, err := io.ReadFull(q.Body, b)
+		return b, err
+	}
+	in, err := unpack(http.MaxBytesReader(q.w, q.Body, BodyBytesMax), encoding)
+	if err != nil {
+		return nil, err
+	}
+	return io.ReadAll(io.LimitReader(in, BodyBytesMax+1))
 }
 
 // bodyError is the error for who sent a body that cannot be read.

@@ -78,11 +78,16 @@ func appendTime(b []byte, micros int64) []byte {
 
 // appendText appends a text as encoding/json does.
 func appendText(b []byte, text string) []byte {
-	for _, c := range []byte(text) {
-		if c < ' ' || c >= 0x7f || c == '"' || c == '\\' || c == '<' || c == '>' || c == '&' {
+	start, done := len(b), 0
+	b = append(b, '"')
+	for i := range len(text) {
+		switch c := text[i]; {
+		case c == '"' || c == '\\': // as in each text that is JSON itself
+			b, done = append(append(b, text[done:i]...), '\\'), i
+		case c < ' ' || c >= 0x7f || c == '<' || c == '>' || c == '&':
 			quoted, _ := json.Marshal(text) // never fails for a text
-			return append(b, quoted...)
+			return append(b[:start], quoted...)
 		}
 	}
-	return append(append(append(b, '"'), text...), '"')
+	return append(append(b, text[done:]...), '"')
 }

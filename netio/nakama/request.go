@@ -13,19 +13,24 @@ import (
 // request is a request with who sent it.
 type request struct {
 	*http.Request
-	w      http.ResponseWriter
-	player credential.Login // who has shown a token, or logs in
+	w         http.ResponseWriter
+	deadlines *deadlines
+	player    credential.Login // who has shown a token, or logs in
 	// account is that of the player who has shown a token.
 	account *account.Account
 	now     func() int64 // for requests that are measured here, else nil
 	came    int64        // by now: when the body was there, too
 }
 
+func (s *Server) newRequest(w http.ResponseWriter, r *http.Request) *request {
+	return &request{Request: r, w: w, deadlines: &s.deadlines}
+}
+
 // callContext returns the context of a call to the shards. Its time begins here: how long the
 // client took to send its request does not count. It does not end with the request's, which does
 // when the client closes its half of the connection: it may still want the answer.
 func (q *request) callContext() (context.Context, context.CancelFunc) {
-	return context.WithTimeout(context.WithoutCancel(q.Context()), CallTimeout)
+	return q.deadlines.context(), func() {}
 }
 
 // do calls an operation with the rights of the player who asks.

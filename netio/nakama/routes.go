@@ -133,7 +133,7 @@ func (s *Server) serve(w http.ResponseWriter, r *http.Request, may authorize, to
 		s.fail(w, r, errMethod)
 		return
 	}
-	q := &request{Request: r, w: w}
+	q := s.newRequest(w, r)
 	if err := may(q); err != nil {
 		s.fail(w, r, err)
 		return

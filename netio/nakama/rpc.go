@@ -1,16 +1,18 @@
 package nakama
 
 import (
+	"bytes"
 	"encoding/json"
 	"io"
 	"net/http"
 	"net/url"
-	"strings"
+	"unicode/utf8"
 
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/call"
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/function"
+	"github.com/thronggrid/throng/netio/nakama/jsontext"
 )
 
 // Functions of the studio's are called by players, and by its servers, which show the key that
@@ -24,8 +26,10 @@ var (
 )
 
 // rpcReply is what a function has returned.
-type rpcReply struct {
-	Payload string `json:"payload"`
+type rpcReply struct{ payload string }
+
+func (r rpcReply) appendTo(b []byte) []byte {
+	return append(appendText(append(b, `{"payload":`...), r.payload), '}')
 }
 
 // rpcFailure is the answer with an error: Error has its text, or an empty object if the function
@@ -41,8 +45,11 @@ func (s *Server) serveRPC(w http.ResponseWriter, r *http.Request) {
 		s.fail(w, r, errMethod)
 		return
 	}
-	q := &request{Request: r, w: w}
-	query := r.URL.Query()
+	q := s.newRequest(w, r)
+	var query url.Values
+	if r.URL.RawQuery != "" {
+		query = r.URL.Query()
+	}
 	caller, err := s.rpcCaller(q, query)
 	var payload string
 	if err == nil && r.Method == http.MethodPost {
@@ -95,11 +102,13 @@ func (q *request) payload(raw bool) (text string, err error) {
 	if err != nil || raw || len(b) == 0 {
 		return string(b), err
 	}
-	if !strings.HasPrefix(strings.TrimLeft(string(b), " \t\r\n"), `"`) ||
-		json.Unmarshal(b, &text) != nil {
+	if b = bytes.Trim(b, " \t\r\n"); !json.Valid(b) || b[0] != '"' {
 		return "", errRPCBody
 	}
-	return text, nil
+	if !utf8.Valid(b) {
+		b = bytes.Map(func(r rune) rune { return r }, b) // mends it, as encoding/json would
+	}
+	return jsontext.Text(b)
 }
 
 // failRPC answers with the error of a call, or of its function.

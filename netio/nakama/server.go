@@ -19,6 +19,7 @@ import (
 type Server struct {
 	options Options
 	logins  *credential.Logins
+	recent  *credential.Recent // of their session tokens
 	matches *credential.Matches
 	apiKey  [sha256.Size]byte // its hash, to compare in constant time
 	routes  *http.ServeMux
@@ -30,8 +31,9 @@ type Server struct {
 	guesses  *guesses
 	recorder *telemetry.Recorder // of logins
 
-	reading chan struct{} // has one for each call of readFew that runs
-	sending atomic.Int64  // bytes of answers that are being written
+	deadlines deadlines
+	reading   chan struct{} // has one for each call of readFew that runs
+	sending   atomic.Int64  // bytes of answers that are being written
 }
 
 var _ http.Handler = (*Server)(nil)
@@ -62,6 +64,7 @@ func New(o Options) (*Server, error) {
 		apiKey:   sha256.Sum256([]byte(o.APIKey)),
 		accounts: account.Client{Calls: o.Calls}, guesses: newGuesses(),
 		recorder: newLoginRecorder(o.Calls.Telemetry), reading: make(chan struct{}, readingMax)}
+	s.recent = logins.Recent()
 	s.serverKey = sha256.Sum256([]byte(o.ServerKey))
 	if s.operations, err = operations.New(o.Calls, o.Gateways); err != nil {
 		return nil, err
@@ -72,7 +75,7 @@ func New(o Options) (*Server, error) {
 
 // ServeHTTP answers one request.
 func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
-	w.Header().Set("Cache-Control", "no-store, no-cache, must-revalidate")
+	w.Header()["Cache-Control"] = neverCached
 	if answered := allowOrigin(w, r); answered {
 		return
 	}

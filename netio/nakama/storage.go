@@ -188,7 +188,7 @@ func (s *Server) readFew(q *request, read func() (objectList, error)) (any, erro
 	if err != nil {
 		return nil, err
 	}
-	b, err := encode(all)
+	b, err := encode(nil, all)
 	return encoded(b), err
 }
 

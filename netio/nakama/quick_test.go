@@ -1,0 +1,47 @@
+package nakama
+
+import (
+	"encoding/json"
+	"net/http/httptest"
+	"strings"
+	"testing"
+	"testing/synctest"
+	"time"
+)
+
+// FuzzPayload: texts are read and written as encoding/json does it.
+func FuzzPayload(f *testing.F) {
+	for _, seed := range []string{`"a"`, ` "{\"a\":\"\\\"}" `, `"\u00e5\n<"`, "\"\xff\xfe\"",
+		`null`, `"a" "b"`, " ", `"`} {
+		f.Add(seed)
+	}
+	f.Fuzz(func(t *testing.T, text string) {
+		quoted, _ := json.Marshal(text)
+		if got := appendText([]byte("x"), text); string(got) != "x"+string(quoted) {
+			t.Errorf("%s, want %s", got[1:], quoted)
+		}
+		if text == "" || len(text) > BodyBytesMax {
+			return
+		}
+		var want *string
+		good := json.Unmarshal([]byte(text), &want) == nil && want != nil
+		q := &request{Request: httptest.NewRequest("POST", "/", strings.NewReader(text))}
+		if got, err := q.payload(false); (err == nil) != good || good && got != *want {
+			t.Errorf("%q, %v", got, err)
+		}
+	})
+}
+
+// TestDeadlines: each call has its time, whenever the one before began.
+func TestDeadlines(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		var d deadlines
+		for _, pause := range []time.Duration{0, 0, deadlineGrain, 1, deadlineGrain / 2, CallTimeout, time.Hour} {
+			<-time.After(pause)
+			end, _ := d.context().Deadline()
+			if left := time.Until(end); left < CallTimeout || left > CallTimeout+deadlineGrain {
+				t.Errorf("after %v a call has %v", pause, left)
+			}
+		}
+	})
+}
