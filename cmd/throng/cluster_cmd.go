@@ -46,7 +46,7 @@ const clusterNodesMax = 9
 // clusterOptions are the flags of the command.
 type clusterOptions struct {
 	nodes, port int
-	dir         string
+	dir, luaDir string
 	revive      time.Duration
 	database    databaseFlag
 	noDatabase  bool
@@ -73,6 +73,7 @@ func newCluster() *cobra.Command {
 	flags.StringVar(&o.dir, "dir", "data/cluster", "`directory` for all that the nodes keep")
 	flags.DurationVar(&o.revive, "revive", 5*time.Second,
 		"`time` after which a node that has ended starts again")
+	flags.StringVar(&o.luaDir, "lua-dir", "", "`directory` of modules in Lua that the nodes run")
 	o.database.add(cmd)
 	flags.BoolVar(&o.noDatabase, "no-database", false, "start and use no database")
 	return cmd
@@ -133,9 +134,11 @@ func runCluster(ctx context.Context, stdout, stderr io.Writer, o *clusterOptions
 			}
 		}
 	}
-	c, err := process.NewCluster(ctx, process.ClusterOptions{
-		Dir: dir, Places: places, Logs: dir, Limits: true,
-	})
+	options := process.ClusterOptions{Dir: dir, Places: places, Logs: dir, Limits: true}
+	if o.luaDir != "" {
+		options.Args = []string{"--lua-dir", o.luaDir}
+	}
+	c, err := process.NewCluster(ctx, options)
 	if err != nil {
 		return process.Outcome(ctx, err)
 	}
@@ -151,6 +154,11 @@ func runCluster(ctx context.Context, stdout, stderr io.Writer, o *clusterOptions
 			return c.Stop(context.WithoutCancel(ctx))
 		}
 		return err
+	}
+	if o.luaDir != "" { // a cluster that has run before has kept its modules
+		if _, err := c.Nodes[0].Admin(ctx, "lua", "reload"); err != nil {
+			return process.Outcome(ctx, err)
+		}
 	}
 	for _, n := range c.Nodes {
 		if err := o.notePID(n); err != nil {
