@@ -2,7 +2,12 @@ package scripts
 
 import (
 	"context"
+	_ "embed" // the module
+	"errors"
 	"fmt"
+	"net/http"
+	"os"
+	"path/filepath"
 	"slices"
 	"strings"
 	"sync"
@@ -13,91 +18,197 @@ import (
 	"github.com/thronggrid/throng/bench/process"
 	"github.com/thronggrid/throng/bench/report"
 	"github.com/thronggrid/throng/grid/leaderboard"
+	"github.com/thronggrid/throng/grid/storage"
 	"github.com/thronggrid/throng/netio/client"
 )
 
-// hostile are functions that never end, or want all there is.
-const hostile = `
-nk.register_rpc(function() while true do end end, "bad-loop")
-nk.register_rpc(function()
-  while true do pcall(function() while true do end end) end
-end, "bad-pcall")
-nk.register_rpc(function() coroutine.wrap(function() while true do end end)() end, "bad-coroutine")
-nk.register_rpc(function() local t = {} while true do t[#t + 1] = {} end end, "bad-table")
-nk.register_rpc(function() local s = "x" while true do s = s .. s end end, "bad-string")
-nk.register_rpc(function() local function f() return 1 + f() end return f() end, "bad-depth")
-nk.register_rpc(function() return (("a"):rep(1e4)):find((".-"):rep(20) .. "x") end, "bad-pattern")
-`
+//go:embed hostile.lua
+var hostile string
 
-// A player writes so often, whatever becomes of the others.
-const writeEvery = 10 * time.Millisecond
+const (
+	// Each of the others asks so often, and each hostile player as soon as the last call has
+	// failed, but at the most so often.
+	askEvery    = 2 * time.Millisecond
+	attackEvery = 100 * time.Millisecond
+	// growthMax is by how much the server's memory may grow meanwhile.
+	growthMax = 256 << 20
+)
 
-// besideHostile measures how long a player's writes take without hostile functions, and then while
-// each is called without end.
-func besideHostile(ctx context.Context, o *Options, host *process.Host, r *report.Report) error {
-	fmt.Fprintf(o.Log, "writes beside hostile functions, for %g s\n", 2*o.Seconds)
-	studio, err := host.Server.Dial(ctx, client.Options{})
+// siege has hostile scripts run on a server, beside others.
+type siege struct {
+	*Options
+	server     *process.Throng
+	dir, admin string // of the modules; the address of the admin port
+	report     *report.Report
+
+	attackers        sync.WaitGroup
+	failed, answered atomic.Int64
+}
+
+// run measures how long a player's writes and calls take without hostile scripts, and then from
+// the first call of those on.
+func (s *siege) run(ctx context.Context) error {
+	fmt.Fprintf(s.Log, "others without and with hostile scripts, for %g s each\n", s.Seconds)
+	if err := s.server.CreateBoards(ctx, "arena"); err != nil {
+		return err
+	}
+	attacks, done, err := s.attacks(ctx)
+	defer done()
 	if err != nil {
 		return err
+	}
+	before, err := s.others(ctx)
+	if err != nil {
+		return err
+	}
+	_ = s.server.Process().ResetPeak() // else the peak of the loads before counts, too
+	calm, _ := s.server.Process().Memory()
+	attack, end := context.WithCancel(ctx)
+	for _, one := range attacks {
+		s.attackers.Go(func() { s.repeat(attack, one) })
+	}
+	during, err := s.others(ctx)
+	end()
+	s.attackers.Wait()
+	if err != nil {
+		return err
+	}
+	s.report.Check("hostile functions and hooks fail", s.answered.Load() == 0,
+		"%d calls failed, %d were answered", s.failed.Load(), s.answered.Load())
+	if now, err := s.server.Process().Memory(); err == nil {
+		s.report.Check("memory is bounded", now.Peak-calm.RSS < growthMax,
+			"%d MiB before, %d at the most", calm.RSS>>20, now.Peak>>20)
+	}
+	for i, what := range []string{"writes", "calls"} {
+		s.report.Metric(what+" before, p99", before[i], "ms")
+		s.report.Metric(what+" beside hostile scripts, p99", during[i], "ms")
+		s.report.AtMost(what+" beside hostile scripts", during[i]/before[i], 1.5, "× before")
+	}
+	return s.reloadWrong(ctx)
+}
+
+// attacks returns what hostile players do, each on a connection that waits for it.
+func (s *siege) attacks(
+	ctx context.Context,
+) (all []func(context.Context) error, _ func(), _ error) {
+	var players []*client.Client
+	done := func() {
+		for _, c := range players {
+			_ = c.Close()
+		}
+	}
+	studio, err := s.server.Dial(ctx, client.Options{})
+	if err != nil {
+		return nil, done, err
 	}
 	defer studio.Close()
-	if _, err := studio.CreateBoard(ctx, leaderboard.CreateRequest{Board: "arena"}); err != nil {
-		return err
-	}
-	before, err := o.writes(ctx, studio)
-	if err != nil {
-		return err
-	}
-	attack, end := context.WithCancel(ctx)
-	var calls sync.WaitGroup
-	var stopped, answered atomic.Int64
-	for _, part := range strings.Split(hostile, `"bad-`)[1:] {
-		name, _, _ := strings.Cut(part, `"`)
-		c, err := host.Server.Dial(ctx, client.Options{}) // a connection waits for its function
+	names, err := studio.CallFunction(ctx, "hostile", "")
+	for i, name := range append(strings.Fields(names), "before", "after") {
 		if err != nil {
-			end()
+			break
+		}
+		var c *client.Client
+		id := client.Custom(fmt.Sprint("hostile-", i))
+		if c, err = s.server.Dial(ctx, client.Options{Credential: id}); err == nil {
+			players, all = append(players, c), append(all, attackBy(c, name))
+		}
+	}
+	return all, done, err
+}
+
+// attackBy returns a call that fails if the server does what it should.
+func attackBy(c *client.Client, name string) func(context.Context) error {
+	return func(ctx context.Context) (err error) {
+		switch name {
+		case "before":
+			_, err = c.WriteObjects(ctx, storage.Object{Collection: "c", Key: "k", Value: "{}"})
+		case "after": // whose hook is stopped, and nobody is told
+			id := storage.ObjectID{Collection: "c", Key: "k"}
+			if _, err := c.ReadObjects(ctx, id); err == nil {
+				return errors.New("it was served")
+			}
+			err = ctx.Err()
+		default:
+			_, err = c.CallFunction(ctx, name, "")
+		}
+		return err
+	}
+}
+
+func (s *siege) repeat(ctx context.Context, attack func(context.Context) error) {
+	for ctx.Err() == nil {
+		if attack(ctx) == nil {
+			s.answered.Add(1)
+		} else if ctx.Err() == nil {
+			s.failed.Add(1)
+		}
+		process.Pause(ctx, attackEvery)
+	}
+}
+
+// others returns the p99, in ms, of a player's writes to a board, and of another one's calls of a
+// function.
+func (s *siege) others(ctx context.Context) (p99 [2]float64, _ error) {
+	asks := [2]func(*client.Client) error{
+		func(c *client.Client) error {
+			_, err := c.Submit(ctx, leaderboard.SubmitRequest{Board: "arena", Score: 1})
+			return err
+		},
+		func(c *client.Client) error {
+			_, err := c.CallFunction(ctx, "echo", "hello")
+			return err
+		}}
+	err := load.Each(ctx, len(asks), len(asks), func(i int) error {
+		id := client.Custom(fmt.Sprint("bystander-", i))
+		c, err := s.server.Dial(ctx, client.Options{Credential: id})
+		if err != nil {
 			return err
 		}
 		defer c.Close()
-		calls.Go(func() {
-			for attack.Err() == nil {
-				if _, err := c.CallFunction(attack, "bad-"+name, ""); err == nil {
-					answered.Add(1)
-				} else if attack.Err() == nil {
-					stopped.Add(1)
-				}
+		var took []time.Duration
+		for end := time.Now().Add(load.Seconds(s.Seconds)); ; process.Pause(ctx, askEvery) {
+			began := time.Now()
+			if err := asks[i](c); err != nil {
+				return err
 			}
-		})
+			if took = append(took, time.Since(began)); began.After(end) {
+				break
+			}
+		}
+		slices.Sort(took)
+		p99[i] = took[len(took)*99/100].Seconds() * 1000
+		return nil
+	})
+	return p99, err
+}
+
+// reloadWrong has the server reload modules of which one has a syntax error.
+func (s *siege) reloadWrong(ctx context.Context) error {
+	token, err := os.ReadFile(filepath.Join(s.server.Dir(), "admin.token"))
+	if err == nil {
+		err = os.WriteFile(filepath.Join(s.dir, "wrong.lua"), []byte("local x = = 1"), 0o600)
 	}
-	during, err := o.writes(ctx, studio)
-	end()
-	calls.Wait()
 	if err != nil {
 		return err
 	}
-	r.Check("hostile functions are stopped", answered.Load() == 0,
-		"%d calls were stopped, %d answered", stopped.Load(), answered.Load())
-	r.Metric("writes before, p99", before.Seconds()*1000, "ms")
-	r.Metric("writes beside hostile functions, p99", during.Seconds()*1000, "ms")
-	r.AtMost("writes beside hostile functions", during.Seconds()/before.Seconds(), 1.5, "× before")
-	return nil
-}
-
-// writes returns the p99 of what writes take.
-func (o *Options) writes(ctx context.Context, c *client.Client) (p99 time.Duration, err error) {
-	var took []time.Duration
-	tick := time.NewTicker(writeEvery)
-	defer tick.Stop()
-	end := time.Now().Add(load.Seconds(o.Seconds))
-	for time.Now().Before(end) {
-		<-tick.C
-		began := time.Now()
-		_, err := c.Submit(ctx, leaderboard.SubmitRequest{Board: "arena", Owner: c.User()})
-		if err != nil {
-			return 0, err
-		}
-		took = append(took, time.Since(began))
+	r, err := http.NewRequestWithContext(ctx, http.MethodPost, "http://"+s.admin+"/admin/lua", nil)
+	if err != nil {
+		return err
 	}
-	slices.Sort(took)
-	return took[len(took)*99/100], nil
+	r.Header.Set("Authorization", "Bearer "+strings.TrimSpace(string(token)))
+	answer, err := http.DefaultClient.Do(r)
+	if err != nil {
+		return err
+	}
+	answer.Body.Close()
+	c, err := s.server.Dial(ctx, client.Options{})
+	if err != nil {
+		return err
+	}
+	defer c.Close()
+	echo, err := c.CallFunction(ctx, "echo", "hello")
+	s.report.Check("a reload with a syntax error changes nothing",
+		answer.StatusCode == http.StatusBadRequest && echo == "hello",
+		"it is answered with %s, and a call then with %q, %v", answer.Status, echo, err)
+	return nil
 }

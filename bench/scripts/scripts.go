@@ -1,6 +1,7 @@
 // Package scripts measures what functions cost that a studio has written in Lua: one that returns
 // what it is given, and one that counts to a thousand. Players call them over HTTP, one at a time
-// on connections that are kept, as Nakama's clients do.
+// on connections that are kept, as Nakama's clients do. Then it measures what others notice of
+// scripts that never end, or want all memory: hostile.go.
 package scripts
 
 import (
@@ -69,7 +70,12 @@ func Run(ctx context.Context, o Options) (r *report.Report, err error) {
 		return nil, err
 	}
 	r = report.New("lua")
-	o.Server.Args = append(slices.Clip(o.Server.Args), "--lua-dir", dir)
+	places, err := process.Loopback(1)
+	if err != nil {
+		return nil, err
+	}
+	admin := places[0].HTTP
+	o.Server.Args = append(slices.Clip(o.Server.Args), "--lua-dir", dir, "--http-addr", admin)
 	host, err := o.Server.Open(ctx)
 	if err != nil {
 		return nil, err
@@ -100,7 +106,8 @@ func Run(ctx context.Context, o Options) (r *report.Report, err error) {
 		r.Metric(f.what+", p99", m.Quantile(99), "ms")
 		r.AtLeast("T21 "+f.what, m.PerSecond()/f.nakama, f.times, "× Nakama")
 	}
-	if err := besideHostile(ctx, &o, host, r); err != nil {
+	s := &siege{Options: &o, server: host.Server, dir: dir, admin: admin, report: r}
+	if err := s.run(ctx); err != nil {
 		return nil, fmt.Errorf("beside hostile functions: %w", err)
 	}
 	return r, nil

@@ -13,7 +13,8 @@ import (
 )
 
 const luaHelp = `Measure functions that are written in Lua: players call one that returns what it
-is given, and one that counts to a thousand, over HTTP. Takes half a minute.`
+is given, and one that counts to a thousand, over HTTP. Then others write and call beside scripts
+that loop, or want all memory, and a reload with a syntax error is tried. Takes a minute.`
 
 func newLua() *cobra.Command {
 	o := scripts.Defaults()
