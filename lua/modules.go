@@ -73,6 +73,9 @@ func Read(dir fs.FS) (*Modules, error) {
 		m.programs[name], err = sandbox.Compile(file, string(source))
 		return err
 	})
+	if err == nil {
+		err = m.readData(dir)
+	}
 	slices.Sort(m.names)
 	return m, err
 }
@@ -82,6 +85,11 @@ const testEnding = "_test.lua"
 
 // walk calls a function with each Lua file of a directory.
 func walk(dir fs.FS, f func(file string) error) error {
+	return walkFor(dir, []string{".lua"}, f)
+}
+
+// walkFor is walk for files with other endings.
+func walkFor(dir fs.FS, endings []string, f func(file string) error) error {
 	return fs.WalkDir(dir, ".", func(file string, d fs.DirEntry, err error) error {
 		hidden := file != "." && strings.HasPrefix(path.Base(file), ".")
 		switch {
@@ -89,7 +97,7 @@ func walk(dir fs.FS, f func(file string) error) error {
 			return err
 		case hidden && d.IsDir():
 			return fs.SkipDir
-		case hidden || d.IsDir() || path.Ext(file) != ".lua":
+		case hidden || d.IsDir() || !slices.Contains(endings, path.Ext(file)):
 			return nil
 		}
 		return f(file)

@@ -30,6 +30,7 @@ func (r *Runtime) open() (*state, error) {
 	s := &state{State: r.host.New(func(text string) { log.Info(text) }),
 		functions: make(map[key]*glua.LFunction)}
 	host := r.nk
+	host.Files = r.modules.files
 	host.Register = func(what, name string, fn *glua.LFunction) {
 		s.functions[key{what, name}] = fn
 	}

@@ -31,6 +31,7 @@ func (m *Module) encodings() map[string]lua.LGFunction {
 		"uuid_bytes_to_string": m.uuidBytesToString,
 		"uuid_string_to_bytes": m.uuidStringToBytes,
 		"secure_random_bytes":  m.randomBytes,
+		"file_read":            m.fileRead,
 	}
 }
 

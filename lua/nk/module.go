@@ -32,6 +32,7 @@ type Host struct {
 	Cache  *cache.Cache
 	Series *series.Set
 	Web    *web.Client
+	Files  map[string][]byte // of the modules, by their paths
 	// Register notes a function of a script: what it is for, "rpc" say, and by which name.
 	Register func(what, name string, fn *lua.LFunction)
 }

@@ -29,7 +29,7 @@
     - {names: [localcache_delete, localcache_clear]}
     - {names: [http_request], differs: "asks only hosts that [`lua_http_hosts`](configuration.md) names; a name may stand for a private address only with `lua_http_private`; an answer has up to 8 MiB"}
     - {names: [sql_exec, sql_query], missing: "a single node has no SQL database, and the tables of several are not Nakama's"}
-    - {names: [file_read], missing: "scripts read no files"}
+    - {names: [file_read], differs: "reads the `.json`, `.csv` and `.txt` files that were beside the modules when these were loaded, up to 8 MiB in all: they count for the [size of the modules](limits.md), and all nodes get them"}
     - {names: [get_satori], missing: "Satori is not connected"}
 
 - family: Texts, codes and times
