@@ -20,7 +20,10 @@ type Caller struct {
 	Shadowed bool
 	// Script says that a script of the studio's asks in the user's place: no hook hears of it.
 	Script bool
-	Names  // for others to see; none where the edge does not know them
+	// Heard says that the hooks of the player's request are seen to: this operation calls none.
+	Heard  bool
+	Peer   *Peer // for scripts; nil: nothing is known
+	Names        // for others to see; none where the edge does not know them
 	Limits *Limits
 	Address
 }

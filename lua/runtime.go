@@ -38,6 +38,7 @@ type Options struct {
 	Series  *series.Set      // metrics that scripts make up; nil: nobody collects them
 	Web     web.Options      // whom scripts may ask
 	Now     func() time.Time // what scripts take for the time; nil: time.Now
+	Site    Site
 }
 
 // Engine is what all versions of the modules share on a node. Any goroutine may use it.

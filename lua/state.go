@@ -22,6 +22,7 @@ type state struct {
 	functions map[key]*glua.LFunction
 	module    *nk.Module
 	loaded    *glua.LTable // what require returns, by name
+	site      site
 }
 
 // open returns a new state.
@@ -34,6 +35,7 @@ func (r *Runtime) open() (*state, error) {
 	host.Register = func(what, name string, fn *glua.LFunction) {
 		s.functions[key{what, name}] = fn
 	}
+	s.site = siteOf(s.LState, &r.options.Site)
 	loaded := s.NewTable()
 	s.loaded = loaded
 	s.module = nk.Open(s.State, &host)

@@ -78,9 +78,11 @@ func benchmark(b *testing.B, kind grid.Kind, body []byte) {
 	most := Rate{PerSecondMax, BurstMax}
 	b.Run("rates=off", func(b *testing.B) { exchange(b, kind, body, &Limits{}) })
 	b.Run("rates=on", func(b *testing.B) { exchange(b, kind, body, &Limits{Session: most, User: most}) })
+	// A hook of another operation shall cost this one nothing.
+	b.Run("hooks=others", func(b *testing.B) { exchange(b, kind, body, &Limits{}, kindSay) })
 }
 
-func exchange(b *testing.B, kind grid.Kind, body []byte, limits *Limits) {
+func exchange(b *testing.B, kind grid.Kind, body []byte, limits *Limits, hooked ...grid.Kind) {
 	const conns, depth = 50, 64
 	shards := &echoShards{queue: make(chan func(), 1024)}
 	go func() {
@@ -95,6 +97,11 @@ func exchange(b *testing.B, kind grid.Kind, body []byte, limits *Limits) {
 		b.Fatal(err)
 	}
 	defer s.stop()
+	for _, kind := range hooked {
+		if err := s.calls.SetHooks(hooksOf(kind, nil)); err != nil {
+			b.Fatal(err)
+		}
+	}
 	v := &serving{Server: s, t: b}
 	one := request(kind, 0, 1, body)
 	var batch []byte

@@ -215,7 +215,7 @@ func (s *Server) requestOptions() requests.Options {
 	o := &s.options
 	return requests.Options{
 		Running: s.running, Ops: o.Ops, Calls: s.calls, FanOut: s.fan, Relays: o.Relays,
-		PendingMax:     o.PendingMax,
+		PendingMax: o.PendingMax, Logger: o.Logger,
 		ReconnectAfter: o.ReconnectAfter, Workers: o.Workers,
 	}
 }

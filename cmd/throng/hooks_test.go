@@ -26,12 +26,12 @@ nk.register_rt_before(function(context, envelope)
 end, "ChannelMessageSend")
 
 nk.register_req_before(function(context, payload)
-	payload.record.score = math.min(payload.record.score, 100)
+	payload.record.score = math.min(tonumber(payload.record.score), 100)
 	return payload
 end, "WriteLeaderboardRecord")
 
 nk.register_req_after(function(context, output, input)
-	nk.wallet_update(context.user_id, {writes = 1, score = input.record.score}, {}, false)
+	nk.wallet_update(context.user_id, {writes = 1, score = tonumber(input.record.score)}, {}, false)
 end, "WriteLeaderboardRecord")
 `
 

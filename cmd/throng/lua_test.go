@@ -20,7 +20,7 @@ func TestLuaCheck(t *testing.T) {
 		{`return {}`, true, "1 modules are right: [a]"},
 		{`local x = = 1`, false, "syntax error"},
 		{`require("b")`, false, "module a: a.lua:1: module b not found"},
-		{`require("nakama").register_req_before(print, "Nonsense")`, false, "there are hooks for AddFriends"},
+		{`require("nakama").register_req_before(print, "Nonsense")`, false, "there is no such request"},
 	} {
 		dir := t.TempDir()
 		program.Must(t, os.WriteFile(filepath.Join(dir, "a.lua"), []byte(x.source), 0o600))

@@ -2,6 +2,7 @@ package main
 
 import (
 	"context"
+	"os"
 
 	"github.com/thronggrid/throng/grid/clock"
 	"github.com/thronggrid/throng/lua"
@@ -19,6 +20,7 @@ func (o *nodeOptions) newScripts(n *node, real clock.Clock) *deploy.Node {
 		Indexes: n.indexes,
 		Scripts: lua.Options{Log: o.log, Series: n.series, JobTime: c.JobTimeout,
 			Limits: sandbox.Limits{Time: c.Timeout, Steps: c.InstructionsMax, Bytes: c.BytesMax},
+			Site:   scriptSite(c.Env),
 			Web:    web.Options{Hosts: c.HTTPHosts, Private: c.HTTPPrivate}}})
 }
 
@@ -65,4 +67,10 @@ func sampleScripts(s deploy.Stats) admin.Scripts {
 	return admin.Scripts{Version: s.Version, Calls: s.Calls, Failed: s.Failed, Stopped: s.Stopped,
 		Micros: s.Micros, Idle: s.Idle, Busy: s.Busy,
 		JobsDone: s.JobsDone, JobsFailed: s.JobsFailed}
+}
+
+// scriptSite returns what scripts are told of where they run.
+func scriptSite(env []string) lua.Site {
+	name, _ := os.Hostname() // else none
+	return lua.Site{Node: name, Version: readVersion().Version, Env: env}
 }

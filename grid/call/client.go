@@ -37,8 +37,9 @@ type Options struct {
 type Client struct {
 	options     Options
 	list        []grid.Op
-	ops         map[grid.Kind]*grid.Op // of list
-	hooks       atomic.Pointer[map[grid.Kind]Hook]
+	ops         map[grid.Kind]*grid.Op    // of list
+	hooks       atomic.Pointer[hookTable] // nil: there are none
+	repeats     repeats
 	stateLimits atomic.Pointer[grid.Limits]
 	rates       atomic.Pointer[Rates]
 
@@ -149,23 +150,20 @@ func (c *Client) call(
 	return reply, err
 }
 
-// Serve is Call for an event loop, on a worker's goroutine, of an operation that has a Serve, or a
-// hook: the loop has the array of the request, and counts it.
+// Serve is Call for an event loop, on a worker's goroutine, of an operation that has a Serve: the
+// loop has the array of the request, counts it, and sees to its hooks.
 func (c *Client) Serve(
 	ctx context.Context, caller grid.Caller, kind grid.Kind, request []byte,
 ) ([]byte, error) {
 	in := pack.NewCursor(request)
 	n := in.Array()
 	q := asked{n: n}
-	if op := c.ops[kind]; op != nil && op.Write && n >= 2 {
-		q.n, q.id = n-2, grid.RequestID{Client: caller.Client, Seq: in.Uint(), Low: in.Uint()}
-		q.id.Mark = grid.MarkOf(in.Rest())
-	}
 	if err := in.Err(); err != nil {
 		return nil, err
 	}
 	q.fields = in.Rest()
-	return c.runHooked(ctx, &caller, &telemetry.Request{Ref: grid.Ref{Kind: kind}}, q)
+	caller.Heard = true
+	return c.run(ctx, &caller, &telemetry.Request{Ref: grid.Ref{Kind: kind}}, q)
 }
 
 // asked is a request: its fields, and the id under which its client may send it again; zero: it

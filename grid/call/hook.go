@@ -5,62 +5,100 @@ import (
 
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/fault"
+	"github.com/thronggrid/throng/grid/pack"
 	"github.com/thronggrid/throng/grid/telemetry"
 )
 
-// Hook is what somebody has to say about an operation that players ask for, on whatever edge. What
-// the studio's servers and scripts ask for has none, so a hook may call the operation itself.
+// Hook is what somebody has to say about a request of a player. What the studio's servers and
+// scripts ask for has none, so a hook may ask for the same itself. Both functions may block, and
+// either may be nil.
 type Hook struct {
-	// Before returns the n fields of the request as they shall be; its error refuses the request.
-	// nil: there is nothing to say.
-	Before func(ctx context.Context, c *grid.Caller, fields []byte, n int) ([]byte, int, error)
-	// After hears of a request that was served, before its caller does. nil: likewise.
-	After func(ctx context.Context, c *grid.Caller, fields []byte, n int, reply []byte)
+	// Before returns the request as it shall be; its error refuses it.
+	Before func(ctx context.Context, c *grid.Caller, request []byte) ([]byte, error)
+	// After hears of a request that was served.
+	After func(ctx context.Context, c *grid.Caller, request, reply []byte)
 }
 
-// SetHooks replaces the hooks of operations, at any time, from the next request on.
-func (c *Client) SetHooks(hooks map[grid.Kind]Hook) error {
-	for kind := range hooks {
-		if op := c.ops[kind]; op == nil || op.Relay != 0 {
+// Hooks are all that are in force at a time. One request of Nakama's clients may take several
+// operations, or none, and is to call one hook once. So their edges look for hooks by name, and
+// mark the operations that follow (grid.Caller.Heard).
+type Hooks struct {
+	// Ops returns the hook for a request of an operation, nil if it has none, and does not block.
+	// Requests and replies are msgpack arrays; that of a write is without its numbers.
+	Ops map[grid.Kind]func(c *grid.Caller, request []byte) *Hook
+	// Named are for requests and replies in JSON: by the name of the request in Nakama's API,
+	// AddFriends, or of the member of its envelope, channel_join.
+	Named map[string]*Hook
+}
+
+// hookTable is Hooks for lookup: an event loop needs no hash to find that there is none.
+type hookTable struct {
+	ops   []func(*grid.Caller, []byte) *Hook // by kind
+	named map[string]*Hook
+}
+
+// SetHooks replaces the hooks, at any time. A request that is under way keeps those that it has.
+func (c *Client) SetHooks(h Hooks) error {
+	t := &hookTable{named: h.Named}
+	for kind, pick := range h.Ops {
+		if c.ops[kind] == nil {
 			return fault.New(fault.Unimplemented, "no hook can be set for kind %#04x", uint16(kind))
 		}
+		for len(t.ops) <= int(kind) {
+			t.ops = append(t.ops, nil)
+		}
+		t.ops[kind] = pick
 	}
-	c.hooks.Store(&hooks)
+	if len(h.Ops)+len(h.Named) == 0 {
+		t = nil
+	}
+	c.hooks.Store(t)
 	return nil
 }
 
-// Hooked says whether an operation has a hook: event loops leave it to a worker then.
-func (c *Client) Hooked(kind grid.Kind) bool {
-	_, is := c.hookOf(kind)
-	return is
+// Hooked returns what finds the hook for a request of an operation; nil: there is none for any.
+func (c *Client) Hooked(kind grid.Kind) func(c *grid.Caller, request []byte) *Hook {
+	if t := c.hooks.Load(); t != nil && int(kind) < len(t.ops) {
+		return t.ops[kind]
+	}
+	return nil
 }
 
-func (c *Client) hookOf(kind grid.Kind) (h Hook, is bool) {
-	if all := c.hooks.Load(); all != nil {
-		h, is = (*all)[kind]
+// HookNamed returns one of Hooks.Named; nil: there is none.
+func (c *Client) HookNamed(name string) *Hook {
+	if t := c.hooks.Load(); t != nil {
+		return t.named[name]
 	}
-	return h, is
+	return nil
 }
 
 // Ops returns the operations, for the edges that share the client. Nobody changes them.
 func (c *Client) Ops() []grid.Op { return c.list }
 
-// runHooked is run for players, with the hook of the operation, if it has one.
+// runHooked is run with the hook of the request, unless the caller's edge has seen to that. What
+// the operation asks of others in the caller's name is part of the same request.
 func (c *Client) runHooked(
 	ctx context.Context, caller *grid.Caller, r *telemetry.Request, q asked,
 ) (reply []byte, err error) {
-	hook, is := c.hookOf(r.Kind)
-	if !is || caller.Server || caller.Script {
+	exempt := caller.Server || caller.Script || caller.Heard
+	caller.Heard = true
+	pick := c.Hooked(r.Kind)
+	if exempt || pick == nil {
 		return c.run(ctx, caller, r, q)
 	}
-	if hook.Before != nil {
-		if q.fields, q.n, err = hook.Before(ctx, caller, q.fields, q.n); err != nil {
+	request := append(pack.AppendArray(nil, q.n), q.fields...)
+	hook := pick(caller, request)
+	if hook != nil && hook.Before != nil {
+		if request, err = hook.Before(ctx, caller, request); err != nil {
 			return nil, err
 		}
+		in := pack.NewCursor(request)
+		q.n = in.Array()
+		q.fields = in.Rest()
 	}
 	reply, err = c.run(ctx, caller, r, q)
-	if err == nil && hook.After != nil {
-		hook.After(ctx, caller, q.fields, q.n, reply)
+	if err == nil && hook != nil && hook.After != nil {
+		hook.After(ctx, caller, request, reply)
 	}
 	return reply, err
 }

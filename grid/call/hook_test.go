@@ -7,47 +7,38 @@ import (
 
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/call"
-	"github.com/thronggrid/throng/grid/chat"
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/leaderboard"
-	"github.com/thronggrid/throng/grid/match"
 	"github.com/thronggrid/throng/grid/pack"
 	"github.com/thronggrid/throng/grid/slot/slottest"
 )
 
-// TestHooks: a hook changes what a player asks for, refuses it, and hears what was served; scripts and the
-// studio's servers have none. A write that a loop is sent twice is done once.
+// TestHooks: a hook changes what a player asks for, refuses it, and hears what was served. Scripts and the studio's
+// servers have none, nor has a request whose edge has called it. Hooks are taken away at any time.
 func TestHooks(t *testing.T) {
-	c, ctx := slottest.New().Client(), t.Context()
-	if err := c.SetHooks(map[grid.Kind]call.Hook{match.KindSend: {}}); err == nil {
-		t.Error("a message that is relayed can have a hook")
-	}
-	half := func(f []byte) []byte {
-		return bytes.Replace(f, pack.AppendInt(nil, 1000), pack.AppendInt(nil, 500), 1)
-	}
-	heard := 0
-	err := c.SetHooks(map[grid.Kind]call.Hook{leaderboard.KindSubmit: {
-		Before: func(_ context.Context, _ *grid.Caller, f []byte, n int) ([]byte, int, error) {
-			if bytes.Contains(f, pack.AppendInt(nil, 13)) {
-				return nil, 0, fault.New(fault.OutOfRange, "unlucky")
+	c, ctx, heard := slottest.New().Client(), t.Context(), 0
+	hook := &call.Hook{
+		Before: func(_ context.Context, _ *grid.Caller, r []byte) ([]byte, error) {
+			if bytes.Contains(r, pack.AppendInt(nil, 13)) {
+				return nil, fault.New(fault.OutOfRange, "unlucky")
 			}
-			return half(f), n, nil
+			return bytes.Replace(r, pack.AppendInt(nil, 1000), pack.AppendInt(nil, 500), 1), nil
 		},
-		After: func(context.Context, *grid.Caller, []byte, int, []byte) { heard++ },
-	}})
-	if err != nil {
-		t.Fatal(err)
+		After: func(context.Context, *grid.Caller, []byte, []byte) { heard++ },
 	}
-	if c.Hooked(chat.KindSend) || !c.Hooked(leaderboard.KindSubmit) {
-		t.Error("loops would leave other operations to workers than those with a hook")
+	set := func(kind grid.Kind) error {
+		return c.SetHooks(call.Hooks{Ops: map[grid.Kind]func(*grid.Caller, []byte) *call.Hook{
+			kind: func(*grid.Caller, []byte) *call.Hook { return hook }}})
 	}
-	_, err = call.Do(ctx, c, studio, leaderboard.Create,
-		&leaderboard.CreateRequest{Board: "a", Operator: leaderboard.Incr})
-	if err != nil {
+	if set(0x7777) == nil {
+		t.Error("what is no operation can have a hook")
+	}
+	_, err := call.Do(ctx, c, studio, leaderboard.Create,
+		&leaderboard.CreateRequest{Board: "a", Operator: leaderboard.Set})
+	if err != nil || set(leaderboard.KindSubmit) != nil {
 		t.Fatal(err)
 	}
 	submit := func(by grid.Caller, score int64) int64 {
-		t.Helper()
 		r, err := call.Do(ctx, c, by, leaderboard.Submit,
 			&leaderboard.SubmitRequest{Board: "a", Owner: by.User, Score: score})
 		if err != nil {
@@ -56,19 +47,46 @@ func TestHooks(t *testing.T) {
 		return r.Score
 	}
 	ann, script := grid.Caller{User: grid.ID{2}}, grid.Caller{User: grid.ID{3}, Script: true}
-	got := [...]int64{submit(ann, 1000), submit(ann, 13), submit(script, 1000), submit(studio, 1000)}
-	if want := [...]int64{500, -int64(fault.OutOfRange), 1000, 1000}; got != want || heard != 1 {
+	got := [...]int64{submit(ann, 1000), submit(ann, 13), submit(script, 1000), submit(studio, 1000),
+		submit(grid.Caller{User: grid.ID{4}, Heard: true}, 1000)}
+	if want := [...]int64{500, -int64(fault.OutOfRange), 1000, 1000, 1000}; got != want || heard != 1 {
 		t.Errorf("%v, want %v; after %d", got, want, heard)
 	}
-	ann.Client = grid.ID{9}
-	r := leaderboard.SubmitRequest{Board: "a", Owner: ann.User, Score: 1000}
-	frame := r.Append(pack.AppendUint(pack.AppendUint(pack.AppendArray(nil, 2+r.Fields()), 1), 1))
-	for range 2 {
-		if _, err := c.Serve(ctx, ann, leaderboard.KindSubmit, frame); err != nil {
-			t.Fatal(err)
-		}
+	if err := c.SetHooks(call.Hooks{}); err != nil || submit(ann, 1000) != 1000 {
+		t.Errorf("the hook is still there: %v", err)
 	}
-	if now := submit(ann, 0); now != 1000 {
-		t.Errorf("the score is %d: it was 500, and the same request came twice", now)
+}
+
+// TestOnce: a write that comes again is what its hook has made of it the first time, until the node has seen many
+// others. One that was refused is asked about again.
+func TestOnce(t *testing.T) {
+	c, before, after := slottest.New().Client(), 0, 0
+	hook := &call.Hook{
+		Before: func(_ context.Context, _ *grid.Caller, r []byte) ([]byte, error) {
+			if before++; before == 1 {
+				return nil, grid.ErrRefused
+			}
+			return append(r, byte(before)), nil
+		},
+		After: func(context.Context, *grid.Caller, []byte, []byte) { after++ },
+	}
+	send := func(seq, low uint64, size int) byte {
+		h := c.Once(hook, grid.RequestID{Seq: seq, Low: low})
+		r, err := h.Before(t.Context(), nil, make([]byte, size))
+		if err != nil {
+			return 0
+		}
+		h.After(t.Context(), nil, r, nil)
+		return r[size]
+	}
+	got := [...]byte{send(2, 1, 0), send(2, 1, 0), send(2, 2, 0), send(3, 2, 0)}
+	if got != [...]byte{0, 2, 2, 3} || after != 2 {
+		t.Errorf("%v; after %d", got, after)
+	}
+	for seq := range uint64(3) {
+		send(4+seq, 2, call.RepeatsBytesMax/2)
+	}
+	if send(2, 2, 0) == 2 {
+		t.Error("nothing is forgotten")
 	}
 }

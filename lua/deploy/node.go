@@ -64,7 +64,7 @@ type version struct {
 	archive []byte
 	names   []string
 	runtime *lua.Runtime
-	hooks   map[grid.Kind]call.Hook
+	hooks   call.Hooks
 	indexes []index.Definition
 	err     error // why it cannot run: then only the number is set, and when it was tried
 	at      time.Time

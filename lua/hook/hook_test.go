@@ -2,104 +2,269 @@ package hook
 
 import (
 	"bytes"
+	"context"
+	"encoding/json"
+	"log/slog"
+	"os"
 	"strings"
 	"testing"
 
 	lua "github.com/yuin/gopher-lua"
 
 	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/account"
+	"github.com/thronggrid/throng/grid/call"
 	"github.com/thronggrid/throng/grid/chat"
+	"github.com/thronggrid/throng/grid/fault"
+	"github.com/thronggrid/throng/grid/group"
 	"github.com/thronggrid/throng/grid/leaderboard"
+	"github.com/thronggrid/throng/grid/match"
 	"github.com/thronggrid/throng/grid/pack"
+	"github.com/thronggrid/throng/grid/party"
+	"github.com/thronggrid/throng/grid/session"
 	"github.com/thronggrid/throng/grid/slot"
 	"github.com/thronggrid/throng/grid/storage"
 )
 
-func messageOf(name string) *Message {
-	for _, m := range Messages() {
-		if m.Name == name {
-			return &m
-		}
-	}
-	return nil
-}
+var (
+	ann, bob = grid.ID{1}, grid.ID{2}
+	ops      = slot.Ops(new(grid.Services))
+)
 
-// TestMessages: each is an operation that can have a hook, and there once.
-func TestMessages(t *testing.T) {
-	ops, seen := make(map[grid.Kind]bool), make(map[grid.Kind]bool)
-	for _, op := range slot.Ops(new(grid.Services)) {
-		ops[op.Kind] = op.Relay == 0
-	}
-	for _, m := range Messages() {
-		if !ops[m.Kind] || seen[m.Kind] {
-			t.Errorf("%s is kind %#04x", m.Name, uint16(m.Kind))
-		}
-		seen[m.Kind] = true
-	}
-}
+func arrayOf(q grid.Request) []byte { return q.Append(pack.AppendArray(nil, q.Fields())) }
 
-// TestChange: what a hook changes is changed in the request, and nothing else is.
-func TestChange(t *testing.T) {
-	l := lua.NewState()
-	defer l.Close()
-	write := leaderboard.WriteRequest{Board: "arena", Score: 500, Subscore: 7, Metadata: `{"map":1}`}
-	for _, x := range []struct {
-		message, source string
-		was, want       grid.Request
-	}{
-		{"WriteLeaderboardRecord", "t.record.score = 100", &write,
-			&leaderboard.WriteRequest{Board: "arena", Score: 100, Subscore: 7, Metadata: `{"map":1}`}},
-		{"ChannelMessageSend", `t.channel_message_send.channel_id = "2...hall"`,
-			&chat.SendRequest{Key: "\x02lobby", Content: "{}"}, &chat.SendRequest{Key: "\x02hall", Content: "{}"}},
-		{"WriteStorageObjects", `t.objects[1].value = "{}" table.remove(t.objects)`,
-			&storage.WriteRequest{Objects: []storage.Object{{Collection: "a", Key: "b", Value: "[]"}, {Key: "c"}}},
-			&storage.WriteRequest{Objects: []storage.Object{{Collection: "a", Key: "b", Value: "{}"}}}},
-	} {
-		m, fields := messageOf(x.message), x.was.Append(nil)
-		table, err := m.Table(l, fields, x.was.Fields())
-		if err != nil {
-			t.Fatal(err)
-		}
-		l.SetGlobal("t", table)
-		if err := l.DoString(x.source); err != nil {
-			t.Fatal(err)
-		}
-		got, n, err := m.Request(l, table, fields, x.was.Fields())
-		if want := x.want.Append(nil); err != nil || n != x.want.Fields() || !bytes.Equal(got, want) {
-			t.Errorf("%s: %x, %v; want %x", x.message, got, err, want)
-		}
-	}
-	table, _ := messageOf("WriteLeaderboardRecord").Table(l, write.Append(nil), write.Fields())
-	l.SetGlobal("t", table)
-	_ = l.DoString(`t.record.score = "many"`)
-	_, _, err := messageOf("WriteLeaderboardRecord").Request(l, table, write.Append(nil), write.Fields())
-	if err == nil || !strings.Contains(err.Error(), "record.score: want a whole number") {
-		t.Errorf("a score that is text: %v", err)
-	}
-}
-
-// FuzzRequest: what no hook changes is sent on as it came.
-func FuzzRequest(f *testing.F) {
-	write := leaderboard.WriteRequest{Board: "arena", Score: 500}
-	f.Add(uint8(0), write.Append(nil), uint8(write.Fields()))
-	f.Fuzz(func(t *testing.T, which uint8, fields []byte, n uint8) {
-		l := lua.NewState()
+// running returns the hooks of a script that has the request in t, and the reply in out.
+func running(t testing.TB, source string, names ...string) call.Hooks {
+	t.Helper()
+	run := func(request, reply any) (lua.LValue, error) {
+		l := lua.NewState(lua.Options{SkipOpenLibs: true})
 		defer l.Close()
-		all := Messages()
-		m := &all[int(which)%len(all)]
-		table, err := m.Table(l, fields, int(n))
-		if err != nil {
+		l.SetGlobal("t", ToLua(l, request))
+		l.SetGlobal("out", ToLua(l, reply))
+		err := l.DoString(source)
+		return l.Get(-1), err
+	}
+	scripts := make(map[string]Script)
+	for _, name := range names {
+		scripts[strings.ToLower(name)] = Script{
+			Before: func(_ context.Context, _ *grid.Caller, request any) (any, error) {
+				v, err := run(request, nil)
+				if err != nil {
+					return nil, fault.New(fault.Aborted, "%v", err)
+				}
+				return FromLua(v)
+			},
+			After: func(_ context.Context, _ *grid.Caller, reply, request any) error {
+				_, err := run(request, reply)
+				return err
+			}}
+	}
+	hooks, err := Join(scripts, ops, slog.New(slog.DiscardHandler))
+	if err != nil {
+		t.Fatal(err)
+	}
+	return hooks
+}
+
+// allNames returns those that hooks can be registered for.
+func allNames() (names []string) {
+	for _, r := range requests() {
+		names = append(names, r.name)
+	}
+	for _, all := range waysOf(ops) {
+		if name := all[len(all)-1].name; strings.Contains(name, ".") {
+			names = append(names, name)
+		}
+	}
+	return names
+}
+
+// TestEveryOperation: whatever a player sends has a hook if all names have one, and the docs have Nakama's.
+func TestEveryOperation(t *testing.T) {
+	hooks := running(t, "", allNames()...)
+	for _, op := range ops {
+		pick := hooks.Ops[op.Kind]
+		if (pick == nil) != op.ServerOnly {
+			t.Fatalf("%s: only for servers %v, has a hook %v", op.Name, op.ServerOnly, pick != nil)
+		}
+		for kind := range byte(grid.StreamCustom + 1) {
+			request := grid.AppendStream(pack.AppendArray(nil, 1), append([]byte{kind}, bob[:]...))
+			if pick != nil && pick(&grid.Caller{User: ann}, request) == nil {
+				t.Errorf("%s has no hook on streams of kind %d", op.Name, kind)
+			}
+		}
+	}
+	known := requests()
+	for _, v := range views() {
+		if known[strings.ToLower(v.name)] == nil || hooks.Ops[v.kind] == nil {
+			t.Errorf("kind %#04x is no operation of players, or %s no request", uint16(v.kind), v.name)
+		}
+	}
+	page, err := os.ReadFile("../../docs/howto/hooks.md")
+	for _, r := range known {
+		if !bytes.Contains(page, []byte("`"+r.name+"`")) {
+			t.Errorf("the page on hooks has no %s: %v", r.name, err)
+		}
+	}
+}
+
+// TestNames: what is wrong with a name is said, and one for what there is not is a warning.
+func TestNames(t *testing.T) {
+	for name, want := range map[string]string{
+		"nonsense": "no such request", "board.submit": "register it for WriteLeaderboardRecord",
+		"board.create": "players cannot", "apple": "no such request",
+		"authenticateapple": "WARN", "jointournament": "WARN", "matchmakeradd": "WARN", "wallet.get": "",
+	} {
+		var said strings.Builder
+		if _, err := Join(map[string]Script{name: {}}, ops, slog.New(slog.NewTextHandler(&said, nil))); err != nil {
+			said.WriteString(err.Error())
+		}
+		got := said.String()
+		if !strings.Contains(got, want) || want == "" && got != "" || strings.Count(got, "\n") > 1 {
+			t.Errorf("%s: %q, want %q", name, got, want)
+		}
+	}
+}
+
+// TestChange: what a hook changes is changed in an operation's request, and nothing else is.
+func TestChange(t *testing.T) {
+	id := func(kind grid.StreamKind, id grid.ID) string { return string(grid.AppendKey(nil, kind, id[:])) }
+	game, yes := id(grid.StreamMatch, bob), true
+	for _, x := range []struct {
+		name      string
+		kind      grid.Kind
+		source    string
+		was, want grid.Request
+	}{
+		{"WriteLeaderboardRecord", leaderboard.KindWrite,
+			`t.record.score = t.record.score .. "1" t.record.operator = 2`,
+			&leaderboard.WriteRequest{Board: "a", Owner: ann, Score: 1 << 55, Subscore: 7},
+			&leaderboard.WriteRequest{Board: "a", Owner: ann, Score: 10<<55 + 1, Subscore: 7,
+				Override: true, Operator: leaderboard.Set}},
+		{"WriteLeaderboardRecord", leaderboard.KindSubmit, `t.record.score = 9 t.record.metadata = "{}"`,
+			&leaderboard.SubmitRequest{Board: "a"}, &leaderboard.SubmitRequest{Board: "a", Score: 9, Metadata: "{}"}},
+		{"ChannelMessageSend", chat.KindSend, `t.channel_message_send.channel_id = "2...hall"`,
+			&chat.SendRequest{Key: "\x02lobby", Content: "\xff"}, &chat.SendRequest{Key: "\x02hall", Content: "\xff"}},
+		{"ChannelMessageSend", chat.KindSignal, `t.channel_message_send.content = "b"`,
+			&chat.SignalRequest{Key: "\x02a", Content: "a", Time: 5},
+			&chat.SignalRequest{Key: "\x02a", Content: "b", Time: 5}},
+		{"ChannelMessageUpdate", chat.KindUpdate, `t.channel_message_update.content = "b"`,
+			&chat.UpdateRequest{Key: "\x02a", Seq: 4, Content: "a"},
+			&chat.UpdateRequest{Key: "\x02a", Seq: 4, Content: "b"}},
+		{"ChannelJoin", session.KindTrack, `t.channel_join.target = t.channel_join.target .. "-eu"`,
+			&session.TrackRequest{Key: "\x02a", Status: "up"}, &session.TrackRequest{Key: "\x02a-eu", Status: "up"}},
+		{"ChannelJoin", session.KindEnter, `t.channel_join.type = t.channel_join.type + 1 t.channel_join.hidden = true`,
+			&session.TrackRequest{Key: grid.DirectKey(ann, bob)},
+			&session.TrackRequest{Key: id(grid.StreamGroup, bob), Hidden: true}},
+		{"StatusUpdate", session.KindTrack, `t.status_update.status = nil`,
+			&session.TrackRequest{Key: id(grid.StreamStatus, ann), Status: "rude"},
+			&session.TrackRequest{Key: id(grid.StreamStatus, ann), Hidden: true}},
+		{"StatusFollow", session.KindTrack, `t.status_follow.user_ids[1] = "` + grid.ID{3}.String() + `"`,
+			&session.TrackRequest{Key: id(grid.StreamStatus, bob), Hidden: true},
+			&session.TrackRequest{Key: id(grid.StreamStatus, grid.ID{3}), Hidden: true}},
+		{"MatchDataSend", match.KindSend, `local m = t.match_data_send m.op_code = m.op_code + 1 m.data = "Yg=="
+			m.presences[2] = nil`,
+			&match.SendRequest{Key: game, OpCode: 1, Data: []byte("a"), To: []grid.SessionID{5, 6}},
+			&match.SendRequest{Key: game, OpCode: 2, Data: []byte("b"), To: []grid.SessionID{5}}},
+		{"PartyCreate", party.KindCreate, `t.party_create.max_size = 4`,
+			&party.SettingsRequest{Party: bob, Settings: party.Settings{Size: 9, Label: "a"}},
+			&party.SettingsRequest{Party: bob, Settings: party.Settings{Size: 4, Label: "a"}}},
+		{"WriteStorageObjects", storage.KindWrite, `t.objects[1].permission_write = 0 t.objects[2] = nil`,
+			&storage.WriteRequest{Objects: []storage.Object{
+				{Collection: "a", Key: "b", Read: storage.ByNone}, {Key: "c"}}},
+			&storage.WriteRequest{Objects: []storage.Object{
+				{Collection: "a", Key: "b", Read: storage.ByNone, Write: storage.ByNone}}}},
+		{"UpdateGroup", group.KindUpdate, `t.open = true t.name = nil`,
+			&group.UpdateRequest{Group: bob, Name: new(string)}, &group.UpdateRequest{Group: bob, Open: &yes}},
+		{"UpdateAccount", account.Rename.Kind, `t.username = "b" t.location = "here"`,
+			&account.RenameRequest{Name: "a"}, &account.RenameRequest{Name: "b"}},
+		{"UpdateAccount", account.DisplayName.Kind, `t.display_name = nil`, &account.RenameRequest{Name: "a"}, nil},
+		{"chat.signal", chat.KindSignal, `t[1][2] = "b" t[2] = t[2] .. "!"`,
+			&chat.SignalRequest{Key: "\x10a", Content: "a", Time: 1 << 60},
+			&chat.SignalRequest{Key: "\x10b", Content: "a!", Time: 1 << 60}},
+		{"session.list", session.KindList, `t[1] = "` + bob.String() + `"`,
+			&session.ListRequest{}, &session.ListRequest{User: bob}},
+	} {
+		c, request := &grid.Caller{User: ann}, arrayOf(x.was)
+		got, err := running(t, x.source+" return t", x.name).Ops[x.kind](c, request).Before(t.Context(), c, request)
+		if x.want == nil && err != errTaken || x.want != nil && !bytes.Equal(got, arrayOf(x.want)) {
+			t.Errorf("%s, %s: %x, %v; want %+v", x.name, x.source, got, err, x.want)
+		}
+	}
+}
+
+// TestShapes: JSON is shown as Nakama shows it, however a client has written it.
+func TestShapes(t *testing.T) {
+	for _, x := range [][3]string{
+		{"WriteLeaderboardRecord",
+			`{"leaderboardId":"a","record":{"score":9007199254740993,"subscore":"0","operator":"SET"}}`,
+			`{"leaderboard_id":"a","record":{"operator":2,"score":"9007199254740993"}}`},
+		{"AuthenticateCustom", `{"account":{"id":"a","vars":{},"more":1},"create":["false"],"username":null}`,
+			`{"account":{"id":"a"},"create":false}`},
+		{"WriteStorageObjects", `{"objects":[{"key":"a","permissionRead":"0","version":""}]}`,
+			`{"objects":[{"key":"a","permission_read":0}]}`},
+		{"ListFriends", `{"limit":["1","2"]}`, ""},
+		{"ListFriends", `{"limit":1.5}`, ""},
+		{"AddFriends", `{"ids":[null]}`, ""},
+		{"ChannelJoin", `{"cid":"1","channel_leave":{}}`, ""},
+	} {
+		v, err := named{requests()[strings.ToLower(x[0])]}.show(nil, []byte(x[1]))
+		if got, _ := json.Marshal(v); (err == nil) != (x[2] != "") || err == nil && string(got) != x[2] {
+			t.Errorf("%s: %s, %v; want %s", x[1], got, err, x[2])
+		}
+	}
+}
+
+// TestWrongReturns: no hook makes a request of what is none, on any edge.
+func TestWrongReturns(t *testing.T) {
+	c := &grid.Caller{User: ann}
+	for source, want := range map[string]error{
+		"return nil": grid.ErrRefused, "return 5": errReturned, "return false": errReturned,
+		"return function() end": errReturned, "t[1], t[2], t[3], t[4], t[5] = t, t, t, t, t return t": errReturned,
+	} {
+		hooks := running(t, source, allNames()...)
+		check := func(name string, h *call.Hook, request []byte) {
+			_, err := h.Before(t.Context(), c, request)
+			if err != want && !strings.Contains("GetAccount DeleteAccount account.find account.delete", name) {
+				t.Errorf("%s, %s: %v", name, source, err)
+			}
+		}
+		for name, h := range hooks.Named {
+			check(name, h, []byte(`{"`+name+`":{}}`))
+		}
+		for _, op := range ops {
+			if empty := pack.AppendArray(nil, 0); !op.ServerOnly {
+				check(op.Name, hooks.Ops[op.Kind](c, empty), empty)
+			}
+		}
+	}
+}
+
+// FuzzRequest: what no hook changes is sent on as it came, and no bytes make a hook panic.
+func FuzzRequest(f *testing.F) {
+	f.Add(uint16(leaderboard.KindWrite), arrayOf(&leaderboard.WriteRequest{Board: "arena", Score: 500}))
+	f.Add(uint16(session.KindEnter), arrayOf(&session.TrackRequest{Key: grid.DirectKey(ann, bob)}))
+	f.Add(uint16(session.KindList), arrayOf(&session.ListRequest{User: ann}))
+	f.Add(uint16(storage.KindWrite), arrayOf(&storage.WriteRequest{Objects: make([]storage.Object, 2)}))
+	f.Add(uint16(0), []byte(`{"objects":[{"key":"a"}],"record":{"score":"1"}}`))
+	hooks, c := running(f, "return t", allNames()...), &grid.Caller{User: ann}
+	f.Fuzz(func(t *testing.T, kind uint16, request []byte) {
+		pick := hooks.Ops[grid.Kind(kind)]
+		if pick == nil {
+			for _, r := range requests() {
+				_, _ = named{r}.show(c, request)
+			}
 			return
 		}
-		in := pack.NewCursor(fields)
-		for range n {
-			in.Skip()
+		in := pack.NewCursor(request)
+		if !in.IsArray() {
+			return
 		}
-		fields = fields[:len(fields)-len(in.Rest())]
-		got, _, err := m.Request(l, table, fields, int(n))
-		if err != nil || !bytes.Equal(got, fields) {
-			t.Errorf("%s: %x, %v; want %x", m.Name, got, err, fields)
+		request = in.Raw()
+		got, err := pick(c, request).Before(t.Context(), c, request)
+		was, now := pack.NewCursor(request), pack.NewCursor(got)
+		if err == nil && (was.Array() != now.Array() || !bytes.Equal(was.Rest(), now.Rest())) {
+			t.Errorf("%x, want %x", got, request)
 		}
-		_, _ = m.Reply(l, fields)
 	})
 }

@@ -65,6 +65,10 @@ func (k *Conn) Head(kind grid.Kind, flags wire.Flags, id uint32) []byte {
 // End takes the frame that Head began. A buffer that has grown is written early.
 func (k *Conn) End(frames []byte) {
 	frames = wire.End(frames, k.out.start)
+	if len(k.loop.watched) > 0 && k.taken(frames) {
+		k.Drop(frames)
+		return
+	}
 	if k.ws != nil && k.ws.translator != nil {
 		frames = k.translateOut(frames)
 	}

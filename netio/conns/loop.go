@@ -37,6 +37,8 @@ type Handler interface {
 // Loop is what connections need beside one of gnet's event loops. Everything but Inbox, waker,
 // ticks, seen and Counts belongs to the loop's goroutine.
 type Loop struct {
+	watched map[*Conn]func(wire.Frame) bool // see Conn.Watch
+
 	server  *Server
 	events  gnet.EventLoop
 	handler Handler

@@ -3,11 +3,13 @@ package conns
 import (
 	"cmp"
 	"crypto/rand"
+	"errors"
 	"fmt"
 	"math"
 	"net/http"
 	"slices"
 
+	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/netio/websocket"
 	"github.com/thronggrid/throng/netio/wire"
 )
@@ -42,6 +44,13 @@ type Translator interface {
 	// be asked for that AppendNext has. It is called at each ping and pong.
 	Overdue()
 }
+
+// KindHook is a request that only translators send, to have a hook called for a message of theirs:
+// [name, message, reply or nil], as call.Hooks.Named has them. It is answered with [message].
+const KindHook grid.Kind = 0x0081
+
+// ErrKept is what Translator.AppendRequest returns for a message whose frames AppendNext will have.
+var ErrKept = errors.New("the message waits for others")
 
 // Detect returns who translates for a client that asks to speak WebSocket, and the hello that its
 // request stands for; nil: it speaks frames. The error is a *fault.Error, and refuses the client.
@@ -128,6 +137,10 @@ func (k *Conn) translate(e *websocket.Event) {
 	}
 	w.unfinished = nil
 	frames, err := w.translator.AppendRequest(l.asked[:0], text)
+	if err == ErrKept {
+		l.Budget--
+		return
+	}
 	if err != nil {
 		l.Counts.BadFrames.Add(1)
 		k.hangUp(websocket.PolicyViolation, err.Error())

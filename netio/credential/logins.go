@@ -25,6 +25,8 @@ type Login struct {
 	// Until is when the session token that Issue gives out expires, and no later than the refresh
 	// token, since a logout is remembered as long; zero: as Lives says.
 	Until time.Time
+	// Expires is when a token that was read does, in seconds since 1970. Issue does not look at it.
+	Expires int64
 }
 
 // Logins issues and verifies the tokens of Nakama's API: its SDKs read their claims.
@@ -110,6 +112,9 @@ func (c *loginClaims) readLogin(v *verifier, token string) (Login, error) {
 		return Login{}, err
 	}
 	g := Login{Username: c.Username, Vars: c.Vars, Version: c.Version}
+	if c.ExpiresAt != nil {
+		g.Expires = c.ExpiresAt.Unix()
+	}
 	var unnamed, nobody error
 	g.ID, unnamed = grid.ParseID(c.Login)
 	g.User, nobody = grid.ParseID(c.User)

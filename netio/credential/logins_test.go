@@ -50,16 +50,17 @@ func claimsOf(t *testing.T, token string) (c map[string]any) {
 
 func TestLoginsRoundTrip(t *testing.T) {
 	l, _ := someLogins(t, keyA)
-	w := issueLogin(t, l, ann())
+	w, issued := issueLogin(t, l, ann()), l.options.Now()
 	g, err := l.Session(w.Session)
 	if err != nil || g.ID == (grid.ID{}) {
 		t.Fatalf("%+v, %v", g, err)
 	}
 	want := ann()
-	want.ID = g.ID
+	want.ID, want.Expires = g.ID, issued.Add(l.Lives().Session).Unix()
 	if !reflect.DeepEqual(g, want) {
 		t.Errorf("the session token says %+v, want %+v", g, want)
 	}
+	want.Expires = issued.Add(l.Lives().Refresh).Unix()
 	if again, err := l.Refresh(w.Refresh); err != nil || !reflect.DeepEqual(again, want) {
 		t.Errorf("the refresh token says %+v, %v", again, err)
 	}

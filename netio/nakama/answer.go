@@ -25,7 +25,7 @@ func (s *Server) fail(w http.ResponseWriter, r *http.Request, err error) {
 	e := *fault.Of(err)
 	switch e.Code {
 	case fault.Internal, fault.DataLoss, fault.Unknown:
-		if err == errNameLong || err == errNotificationID {
+		if e.Thrown || err == errNameLong || err == errNotificationID {
 			break
 		}
 		s.options.Logger.Error("answer a request of Nakama's API",

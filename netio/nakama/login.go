@@ -25,7 +25,7 @@ func (s *Server) login(handle func(*request) (any, error)) func(*request) (any, 
 			if err := s.admitLogin(q); err != nil {
 				return nil, err
 			}
-			answer, err = handle(q)
+			answer, err = s.withHooks(q, handle)
 		}
 		r := telemetry.Request{Class: telemetry.Hello,
 			Ref: grid.Ref{Kind: kindLogin, Slot: telemetry.NoSlot, Came: q.came}}

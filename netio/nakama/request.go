@@ -20,6 +20,7 @@ type request struct {
 	account *account.Account
 	now     func() int64 // for requests that are measured here, else nil
 	came    int64        // by now: when the body was there, too
+	heard   bool         // its hooks are seen to
 }
 
 func (s *Server) newRequest(w http.ResponseWriter, r *http.Request) *request {
@@ -44,5 +45,16 @@ func do[Q grid.Request, R any](
 
 // caller returns the player who asks.
 func (q *request) caller() grid.Caller {
-	return grid.Caller{User: q.player.User, Names: q.account.Names, Shadowed: q.account.Shadowed}
+	c := grid.Caller{User: q.player.User, Heard: q.heard}
+	if c.Username = q.player.Username; q.account != nil {
+		c.Names, c.Shadowed = q.account.Names, q.account.Shadowed
+	}
+	return c
+}
+
+// withPeer returns a caller with what scripts are told of the request.
+func (q *request) withPeer(c grid.Caller) grid.Caller {
+	c.Peer = &grid.Peer{
+		Addr: q.RemoteAddr, Vars: q.player.Vars, Expires: q.player.Expires, Header: q.Header}
+	return c
 }

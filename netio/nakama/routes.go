@@ -142,7 +142,13 @@ func (s *Server) serve(w http.ResponseWriter, r *http.Request, may authorize, to
 		s.fail(w, r, errNotFound)
 		return
 	}
-	answer, err := handle(q)
+	var answer any
+	var err error
+	if q.account != nil { // logins see to their hooks when they have seen the key
+		answer, err = s.withHooks(q, handle)
+	} else {
+		answer, err = handle(q)
+	}
 	if err != nil {
 		s.fail(w, r, err)
 		return

@@ -62,8 +62,8 @@ func (s *Server) serveRPC(w http.ResponseWriter, r *http.Request) {
 	ctx, cancel := q.callContext()
 	defer cancel()
 	query.Del("http_key")
-	reply, err := call.Do(ctx, s.options.Calls, caller, function.Call, &function.Request{
-		Name: r.PathValue("id"), Payload: payload, Query: query.Encode()})
+	reply, err := call.Do(ctx, s.options.Calls, q.withPeer(caller), function.Call,
+		&function.Request{Name: r.PathValue("id"), Payload: payload, Query: query.Encode()})
 	switch {
 	case err != nil:
 		s.failRPC(w, r, err)

@@ -23,6 +23,7 @@ type Server struct {
 	matches *credential.Matches
 	apiKey  [sha256.Size]byte // its hash, to compare in constant time
 	routes  *http.ServeMux
+	hooked  map[[2]string]hookedRoute
 
 	serverKey  [sha256.Size]byte // likewise
 	operations *operations.Server
@@ -69,7 +70,7 @@ func New(o Options) (*Server, error) {
 	if s.operations, err = operations.New(o.Calls, o.Gateways); err != nil {
 		return nil, err
 	}
-	s.routes = s.newRoutes()
+	s.routes, s.hooked = s.newRoutes(), hookedRoutes()
 	return s, nil
 }
 

@@ -15,6 +15,9 @@ import (
 
 const socketPath = "/ws"
 
+// langBytesMax is how long the language of a socket may be; a longer one counts as none.
+const langBytesMax = 35
+
 var (
 	errSocketToken = fault.New(fault.Unauthenticated, "Missing or invalid token")
 	errFormat      = fault.New(fault.InvalidArgument, "Invalid format parameter")
@@ -58,7 +61,10 @@ func (s *Server) Detect(r *websocket.Request) (conns.Translator, *wire.Hello, er
 		return nil, nil, errSocketToken
 	}
 	socket := &envelope.Socket{Format: format, User: login.User, Username: login.Username,
-		Match: s.matches.Match}
+		Match: s.matches.Match, Hooks: s.options.Calls}
+	if lang := query.Get("lang"); lang != "en" && len(lang) <= langBytesMax {
+		socket.Language = strings.Clone(lang) // which would keep all of the request
+	}
 	socket.Shown, _ = strconv.ParseBool(query.Get("status"))
 	return socket, &wire.Hello{VersionMin: wire.Version, VersionMax: wire.Version,
 		Provider: wire.ProviderLogin, Credential: token, Agent: "nakama", AnswersPings: true}, nil

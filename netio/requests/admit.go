@@ -12,6 +12,11 @@ import (
 // admit applies the rate limits of a request's connection and user. If it returns false, the
 // request was answered with a refusal, and a client that floods was disconnected.
 func (l *Loop) admit(k *Conn, q *telemetry.Request) bool {
+	if k.rare != nil && k.rare.paid {
+		k.rare.paid = false
+		k.releaseRare()
+		return true
+	}
 	m := l.server.rates.Load()
 	if k.Is(conns.IsServer) || !m.Session.Bounds() && !m.User.Bounds() {
 		return true

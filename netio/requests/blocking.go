@@ -7,8 +7,10 @@ import (
 
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/fault"
+	"github.com/thronggrid/throng/grid/function"
 	"github.com/thronggrid/throng/grid/session"
 	"github.com/thronggrid/throng/grid/telemetry"
+	"github.com/thronggrid/throng/netio/conns"
 	"github.com/thronggrid/throng/netio/wire"
 )
 
@@ -23,8 +25,11 @@ var errBlocked = &fault.Error{Code: fault.ResourceExhausted, Retry: 100 * time.M
 	Message: "too many bytes wait behind a request of this connection that takes long: " +
 		"wait for its answer first"}
 
-// isBlocked reports whether a worker serves a request of the connection, so that others wait.
-func (k *Conn) isBlocked() bool { return k.rare != nil && k.rare.blocked != nil }
+// isBlocked reports whether a worker serves a request of the connection, or a hook waits for its
+// reply, so that others wait.
+func (k *Conn) isBlocked() bool {
+	return k.rare != nil && (k.rare.blocked != nil || k.rare.hooked != nil)
+}
 
 // block has a worker serve a request by a function that may block. Requests keep their order, so
 // what the connection sends meanwhile waits in gnet's buffer.
@@ -35,22 +40,39 @@ func (l *Loop) block(k *Conn, op *grid.Op, q *telemetry.Request, f wire.Frame) {
 		return
 	}
 	late, caller, body := *q, *l.Caller(&k.Client), bytes.Clone(f.Body)
+	if op.Kind == function.KindCall {
+		caller.Peer = l.Peer(&k.Client)
+	}
+	l.await(l.server.blockers, k, q, func(ctx context.Context) func() {
+		reply, err := l.server.options.Calls.Serve(ctx, caller, op.Kind, body)
+		return func() { l.answer(k, &late, reply, err) }
+	})
+}
+
+// await has one of some workers do something for a request, and the loop what that returns. Then
+// the connection goes on with what has waited.
+func (l *Loop) await(
+	w *conns.Workers, k *Conn, q *telemetry.Request, work func(context.Context) (then func()),
+) {
 	ctx, cancel := context.WithCancel(l.server.options.Running)
-	err := l.server.blockers.Submit(&k.Conn, func() func() {
+	err := w.Submit(&k.Conn, func() func() {
 		ctx, done := context.WithTimeout(ctx, BlockedTimeMax)
 		defer done()
-		reply, err := l.server.options.Calls.Serve(ctx, caller, op.Kind, body)
-		return func() { l.unblock(k, &late, reply, err) }
+		then := work(ctx)
+		return func() {
+			cancel()
+			k.rare.blocked = nil
+			k.releaseRare()
+			then()
+			k.ServeParked()
+		}
 	})
 	if err != nil {
 		cancel()
 		l.Fail(&k.Client, q, err)
 		return
 	}
-	if k.rare == nil {
-		k.rare = &rare{}
-	}
-	k.rare.blocked = cancel
+	k.busy().blocked = cancel
 	k.Pause()
 }
 
@@ -67,19 +89,15 @@ func (l *Loop) refuseBlocked(k *Conn, f wire.Frame, waiting int) bool {
 	return true
 }
 
-// unblock answers such a request, and goes on with what has waited.
-func (l *Loop) unblock(k *Conn, q *telemetry.Request, reply []byte, err error) {
-	k.rare.blocked()
-	k.rare.blocked = nil
-	k.releaseRare()
+// answer answers such a request.
+func (l *Loop) answer(k *Conn, q *telemetry.Request, reply []byte, err error) {
 	if err != nil {
 		l.Fail(&k.Client, q, err)
-	} else {
-		if q.Kind == session.KindEnter {
-			l.FollowSession(&k.Client) // it may have been taken off the stream meanwhile
-		}
-		l.Replied(q, fault.OK)
-		k.Answer(q.Kind, wire.Reply, q.ID, reply)
+		return
 	}
-	k.ServeParked()
+	if q.Kind == session.KindEnter {
+		l.FollowSession(&k.Client) // it may have been taken off the stream meanwhile
+	}
+	l.Replied(q, fault.OK)
+	k.Answer(q.Kind, wire.Reply, q.ID, reply)
 }

@@ -23,6 +23,16 @@ type rare struct {
 	serial uint32        // numbers them
 	// blocked ends the request that a worker serves; all that came later waits. nil: there is none.
 	blocked context.CancelFunc
+	hooked  *hooked // is being served, and all that came later waits; else nil
+	paid    bool    // the rates have counted the next request, with its hook
+}
+
+// busy returns what only busy connections have, which it is from now on.
+func (k *Conn) busy() *rare {
+	if k.rare == nil {
+		k.rare = &rare{}
+	}
+	return k.rare
 }
 
 // connOf returns what a connection is part of; nil for nil.
@@ -52,7 +62,7 @@ func (k *Conn) answered(op *grid.Op) {
 
 // releaseRare gives up what only busy connections have, if there is nothing in it.
 func (k *Conn) releaseRare() {
-	if r := k.rare; len(r.reads) == 0 && r.blocked == nil {
+	if r := k.rare; len(r.reads) == 0 && r.blocked == nil && r.hooked == nil && !r.paid {
 		k.rare = nil
 	}
 }

@@ -12,7 +12,8 @@
 //
 // An operation that has a function of its own, which may block, is left to a worker (blocking.go).
 // Until it is answered the connection is parked, so its requests keep their order, and pushes to it
-// go on. Its end ends the function's context.
+// go on. Its end ends the function's context. Hooks are called by workers in the same way, before
+// and after the loop serves their request (hook.go).
 //
 // # Limits of one client
 //

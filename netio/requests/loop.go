@@ -71,7 +71,7 @@ func (l *Loop) Serve(k *conns.Conn, f wire.Frame, waiting int) bool {
 // Settled implements conns.Handler.
 func (l *Loop) Settled(c *conns.Conn) bool {
 	k := connOf(c)
-	return !k.Opens() && k.rare == nil
+	return !k.Opens() && (k.rare == nil || len(k.rare.reads) == 0 && !k.isBlocked())
 }
 
 // Closed implements conns.Handler.
@@ -82,8 +82,9 @@ func (l *Loop) Closed(c *conns.Conn) {
 		calls.Users.Release(rate.Key(k.User), k.shared, calls.Now())
 	}
 	l.EndClient(&k.Client)
-	if k.isBlocked() {
+	if k.rare != nil && k.rare.blocked != nil {
 		k.rare.blocked()
 	}
+	k.Watch(nil)
 	k.rare, k.shared = nil, nil
 }

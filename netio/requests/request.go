@@ -30,6 +30,9 @@ func (l *Loop) stage(k *Conn, op *grid.Op, ref grid.Ref, f wire.Frame) error {
 	}
 	id := grid.RequestID{Client: k.ID, Seq: in.Uint(), Low: in.Uint()}
 	id.Mark = grid.MarkOf(in.Rest())
+	if k.rare != nil && k.rare.hooked != nil {
+		id.Mark = k.rare.hooked.id.Mark // it is the same request, whatever a hook makes of it
+	}
 	if err := in.Err(); err != nil {
 		return err
 	}

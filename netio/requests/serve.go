@@ -20,13 +20,11 @@ func (l *Loop) request(k *Conn, f wire.Frame, waiting int) bool {
 	}
 	l.ConfirmWelcome(&k.Client)
 	op, q := l.server.op(f.Kind), l.NewRequest(&k.Client, &f)
-	if op != nil && l.server.options.Calls.Hooked(f.Kind) && !k.Is(conns.IsServer) {
-		if l.admit(k, q) {
-			l.block(k, op, q, f)
-		}
-		return true
+	var h *hooked
+	if pick := l.server.options.Calls.Hooked(f.Kind); pick != nil {
+		h = l.hookOf(k, op, &f, pick)
 	}
-	if op != nil && (op.Write || op.Relay != 0) {
+	if h == nil && op != nil && (op.Write || op.Relay != 0) {
 		if l.admit(k, q) {
 			l.change(k, op, q, f)
 		}
@@ -40,7 +38,15 @@ func (l *Loop) request(k *Conn, f wire.Frame, waiting int) bool {
 		k.TooSlow()
 		return true
 	}
-	if l.admit(k, q) {
+	switch {
+	case f.Kind == conns.KindHook && k.Protocol() != nil:
+		l.Budget--
+		l.callNamed(k, q, f)
+	case !l.admit(k, q):
+	case h != nil:
+		l.Budget--
+		l.before(k, h, q)
+	default:
 		l.Budget--
 		l.ask(k, op, q, f)
 	}

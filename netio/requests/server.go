@@ -2,6 +2,7 @@ package requests
 
 import (
 	"context"
+	"log/slog"
 	"sync/atomic"
 	"time"
 
@@ -17,6 +18,7 @@ type Options struct {
 	Running context.Context // until the event loops have ended
 	Ops     []grid.Op       // the requests that are served
 	Calls   *call.Client    // what all edges share
+	Logger  *slog.Logger
 	FanOut  *broadcast.FanOut
 	Relays  Relays // takes signals to other nodes; nil: there are none
 
@@ -33,6 +35,7 @@ type Server struct {
 	readers   *conns.Workers // finish reads,
 	gatherers *conns.Workers // and those that other nodes are asked for
 	blockers  *conns.Workers // serve what may block
+	scripters *conns.Workers // call hooks: slow ones hold up no request that has none
 }
 
 // Rates bound the requests of one connection, and those of all connections of a user.
@@ -42,7 +45,7 @@ type Rates struct{ Session, User rate.Limit }
 func New(c *conns.Server, o Options) *Server {
 	s := &Server{options: o, ops: opTable(o.Ops),
 		readers: c.NewWorkers(o.Workers), gatherers: c.NewWorkers(o.Workers),
-		blockers: c.NewWorkers(BlockedMax)}
+		blockers: c.NewWorkers(BlockedMax), scripters: c.NewWorkers(BlockedMax)}
 	s.SetRates(new(Rates))
 	return s
 }
@@ -52,7 +55,8 @@ func (s *Server) SetRates(r *Rates) { s.rates.Store(r) }
 
 // Waiting returns how many reads wait for a worker.
 func (s *Server) Waiting() int {
-	return s.readers.Waiting() + s.gatherers.Waiting() + s.blockers.Waiting()
+	return s.readers.Waiting() + s.gatherers.Waiting() + s.blockers.Waiting() +
+		s.scripters.Waiting()
 }
 
 // Wait waits for the workers, which end with the event loops.
@@ -60,6 +64,7 @@ func (s *Server) Wait() {
 	s.readers.Wait()
 	s.gatherers.Wait()
 	s.blockers.Wait()
+	s.scripters.Wait()
 }
 
 // op returns what serves a kind, nil when nothing does.

@@ -60,7 +60,7 @@ func (l *Loop) Sender(q *telemetry.Request) telemetry.Sender {
 // Fail answers a request with an error.
 func (l *Loop) Fail(k *Client, q *telemetry.Request, err error) {
 	f := fault.Of(err)
-	if f.Code == fault.Internal {
+	if f.Code == fault.Internal && !f.Thrown { // what a script throws is logged by its name
 		l.server.options.Logger.Error("a request failed inside the server",
 			"kind", q.Kind, "error", err)
 	}

@@ -25,6 +25,7 @@ type identity struct {
 	// session; it expires at spendUntil, µs since 1970. Zero: none.
 	spend      grid.ID
 	spendUntil int64
+	token      token
 }
 
 // allowExpired lets a hello resume a session with an expired token, which opens none: a client
@@ -42,6 +43,10 @@ func (o *opening) allowExpired(id identity, err error) (identity, error) {
 // authenticate verifies a credential, and goes on with authenticated. What takes longer
 // than a loop may be busy goes to a worker (see conns.Workers).
 func (l *Loop) authenticate(k *Client, h *wire.Hello) {
+	if hook := l.server.loginHook(h); hook != nil {
+		l.authenticateHooked(k, *h, hook)
+		return
+	}
 	if h.Provider == wire.ProviderJWT {
 		l.authenticateStudio(k, h.Credential)
 		return
@@ -87,7 +92,8 @@ func (s *Server) identify(h *wire.Hello) (id identity, err error) {
 		}
 		login, err := s.options.Logins.Session(h.Credential)
 		return identity{user: login.User, known: session.ByLogin,
-			shown: session.Login{ID: login.ID, Version: login.Version}}, err
+			shown: session.Login{ID: login.ID, Version: login.Version},
+			token: token{login.Vars, login.Expires}}, err
 	default:
 		return id, fault.New(fault.Unauthenticated,
 			"there is no provider %q: see docs/protocol.md for those there are", h.Provider)

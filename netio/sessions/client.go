@@ -36,7 +36,7 @@ func (l *Loop) Caller(k *Client) *grid.Caller {
 	o := &l.server.options
 	l.sender = grid.Caller{
 		User: k.User, Client: k.ID, Server: k.Is(conns.IsServer), Limits: o.Calls.StateLimits(),
-		Names: k.Names, Shadowed: l.Shadowed(k),
+		Names: k.Names, Shadowed: l.Shadowed(k), Heard: true,
 		Address: grid.Address{Session: k.Session, Origin: o.Origin, Conn: k.Number()},
 	}
 	return &l.sender

@@ -60,6 +60,9 @@ func (l *Loop) authenticated(k *Client, id identity, err error) {
 	k.Mark(conns.IsServer, id.server)
 	o.spend, o.spendUntil = id.spend, id.spendUntil
 	o.known, o.login, o.shown = id.known, id.login, id.shown
+	if id.token.expires != 0 || id.token.vars != nil {
+		l.tokens[k] = id.token
+	}
 	l.openAs(k, id.user)
 }
 

@@ -85,6 +85,7 @@ type Loop struct {
 	asked   slotSet // for Recheck, under the mutex of the inbox
 
 	shadows map[*Client]struct{} // those whose users are shadowed: few, so others do not say it
+	tokens  map[*Client]token    // of those that have shown one of a login over HTTP
 
 	Recorder *telemetry.Recorder
 	Hellos   atomic.Uint64 // accepted
@@ -103,6 +104,7 @@ func (l *Loop) Init(
 ) {
 	l.server = s
 	l.detaching = make(map[uint64]*detach)
+	l.tokens = make(map[*Client]token)
 	l.shadows = make(map[*Client]struct{})
 	l.Recorder = s.options.Calls.Telemetry.NewRecorder()
 	l.Shards = shards.Open(l.Deliver)
@@ -138,6 +140,7 @@ func (l *Loop) EndClient(k *Client) {
 	}
 	l.End(&k.Member)
 	l.shadow(k, false)
+	delete(l.tokens, k)
 	k.opening = nil
 }
 

@@ -63,6 +63,7 @@ groups:
       - {limit: netio/conns.JobsMax, bounds: "jobs that wait for a worker, such as reads of history, reads at several nodes, tokens to verify, and accounts to make; for each sort", hit: RESOURCE_EXHAUSTED}
       - {limit: netio/requests.BlockedMax, hit: "others wait, up to 1,024; then RESOURCE_EXHAUSTED"}
       - {limit: netio/requests.BlockedTimeMax, bounds: "how long such a function may take", hit: UNAVAILABLE}
+      - {limit: grid/call.RepeatsBytesMax, bounds: "what a node remembers of writes that had a hook: 128 bytes each, and a request that was changed", hit: "the older half is forgotten; a write of these that is sent again calls its hooks again"}
       - {limit: netio/requests.GatherMax, bounds: "how long a read at several nodes waits for them", hit: UNAVAILABLE}
       - {limit: grid/telemetry.SlowRequestsMax, bounds: "slow requests that wait to be logged", hit: "they are counted, and not logged"}
       - {limit: netio/wire.AgentBytesMax, bounds: "the agent in hello", hit: INVALID_ARGUMENT}

@@ -5,7 +5,7 @@ import "maps"
 // A Change is a key whose value differs between two configurations.
 type Change struct {
 	Key        string
-	Old, New   string
+	Old, New   string // as they may be shown
 	Reloadable bool
 }
 
@@ -15,7 +15,7 @@ func (c *Config) Changes(next *Config) []Change {
 	after := next.Keys()
 	for i, k := range c.Keys() {
 		if was, is := k.Text(), after[i].Text(); was != is {
-			changes = append(changes, Change{k.Name, was, is, k.Reloadable})
+			changes = append(changes, Change{k.Name, k.Shown(), after[i].Shown(), k.Reloadable})
 		}
 	}
 	return changes

@@ -16,6 +16,7 @@ type Scripts struct {
 	BytesMax            int
 	HTTPHosts           []string // that they may ask
 	HTTPPrivate         bool     // also if their names have private addresses
+	Env                 []string // KEY=value
 }
 
 func (s *Scripts) keys() []Key {
@@ -50,7 +51,30 @@ func (s *Scripts) keys() []Key {
 		Doc: "`whether` the names of these hosts may stand for private addresses, those of this " +
 			"machine among them; an address that is itself in lua_http_hosts needs no leave",
 		value: &yesNo{at: &s.HTTPPrivate},
+	}, {
+		Name: "lua_env",
+		Doc: "`variables`, each KEY=value, that modules find in context.env; the values may be " +
+			"secrets, and are never shown (default none)",
+		value: &list{at: &s.Env, check: checkVariable, secret: true},
 	}}
+}
+
+// checkVariable wants KEY=value, and says nothing of what it is given instead.
+func checkVariable(pair string) error {
+	if name, _, is := strings.Cut(pair, "="); !is || name == "" {
+		return errors.New("want KEY=value for each, and no comma in a value")
+	}
+	return nil
+}
+
+// withoutValues returns KEY=value with the values hidden.
+func withoutValues(pairs []string) string {
+	shown := make([]string, len(pairs))
+	for i, pair := range pairs {
+		name, _, _ := strings.Cut(pair, "=")
+		shown[i] = name + "=xxxxx"
+	}
+	return strings.Join(shown, ",")
 }
 
 // checkHost wants a name or an address, and nothing around it.

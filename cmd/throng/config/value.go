@@ -100,17 +100,24 @@ func (v *yesNo) set(text string) error {
 
 // list is a value of several texts, each of which check looks at.
 type list struct {
-	at    *[]string
-	plain func(string) string // see text
-	check func(string) error
+	at     *[]string
+	plain  func(string) string // see text
+	check  func(string) error
+	secret bool // its texts are KEY=value, and no value is shown
 }
 
-func (v *list) String() string           { return strings.Join(*v.at, ",") }
-func (v *list) reset()                   { *v.at = nil }
-func (v *list) defaultText() string      { return "" }
-func (v *list) kind() string             { return "list" }
-func (v *list) bounds() string           { return "" }
-func (v *list) quote(text string) string { return strconv.Quote(shortened(text)) }
+func (v *list) String() string      { return strings.Join(*v.at, ",") }
+func (v *list) reset()              { *v.at = nil }
+func (v *list) defaultText() string { return "" }
+func (v *list) kind() string        { return "list" }
+func (v *list) bounds() string      { return "" }
+
+func (v *list) quote(text string) string {
+	if v.secret {
+		return "what is there"
+	}
+	return strconv.Quote(shortened(text))
+}
 
 // set takes texts with commas between them, one a line, or a list of JSON.
 func (v *list) set(text string) error {
@@ -139,7 +146,7 @@ func (v *list) setAll(texts []string) error {
 			return errors.New("want no empty text in the list")
 		}
 		if strings.Contains(t, ",") {
-			return fmt.Errorf("want a list of texts without commas, not %q", shortened(t))
+			return fmt.Errorf("want a list of texts without commas, not %s", v.quote(t))
 		}
 		if v.check != nil {
 			if err := v.check(t); err != nil {

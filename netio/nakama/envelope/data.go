@@ -140,7 +140,9 @@ type dataMessage struct {
 	OpCode    integer `json:"op_code" pb:"2"`
 	Data      []byte  `json:"data" pb:"3"`
 	Presences []struct {
-		Session string `json:"session_id" pb:"2"`
+		User     string `json:"user_id" pb:"1"` // for hooks
+		Session  string `json:"session_id" pb:"2"`
+		Username string `json:"username" pb:"3"` // likewise
 	} `json:"presences" pb:"4"`
 	Reliable bool `json:"reliable" pb:"5"`
 }

@@ -40,6 +40,9 @@
 // not know. Each message that clients send is a type (message), which says what to ask the shards,
 // one thing after the other, and makes the reply of the answers.
 //
+// A message that has a hook is given to it as JSON, whatever the format, and read again from what
+// the hook returns. Later ones wait until its hooks are finished (hook.go).
+//
 // To add a message, write its type into messages, or its reply into reply, or what is pushed into
 // push, and give each field its JSON name and its number in Nakama's protocol buffers, which
 // testdata/messages.txt has. TestNumbers and TestNumbersOut then hold it against them.

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/thronggrid/throng/grid"
+	hooks "github.com/thronggrid/throng/grid/call"
 	"github.com/thronggrid/throng/grid/match"
 	"github.com/thronggrid/throng/grid/pack"
 	"github.com/thronggrid/throng/grid/party"
@@ -36,7 +37,9 @@ type Socket struct {
 	Username string
 	Shown    bool // others shall see the user online from the beginning
 	// Match returns the id of the match that a token is for.
-	Match func(token string) (grid.ID, error)
+	Match    func(token string) (grid.ID, error)
+	Hooks    *hooks.Client // has those of messages; nil: there are none
+	Language string        // as scripts are told; "": English
 
 	session grid.SessionID
 	streams map[string]joined   // that it has joined, by key; nil: none
@@ -48,6 +51,7 @@ type Socket struct {
 	next    []byte              // frames of what follows from answers
 	held    []heldCall          // in their order
 	said    int64               // the time of the last message that is not kept
+	hooking *hooking            // nil: no message waits for a hook
 }
 
 // heldCall waits until its write may have a number, or behind one that does.
@@ -175,7 +179,7 @@ func (s *Socket) lowest() uint64 {
 // AppendRequest implements conns.Translator. What cannot be served becomes a request that no server
 // knows: so it is counted, and bounded by the rates of its client, as all are.
 func (s *Socket) AppendRequest(frames, text []byte) ([]byte, error) {
-	if s.Format == JSON {
+	if s.Format == JSON && s.hooking == nil && s.hookOf("match_data_send") == nil {
 		var data dataSend
 		if scanData(text, &data) {
 			if with, is := data.append(frames); is {
@@ -193,29 +197,56 @@ func (s *Socket) AppendRequest(frames, text []byte) ([]byte, error) {
 	if len(s.waiting) >= waitingMax {
 		return nil, errTooMany
 	}
-	q, c := &request{cid: e.cid}, (*call)(nil)
-	if q.message, q.refusal = s.Format.read(&e); q.refusal == nil {
-		if data, is := q.message.(*dataMessage); is {
-			if frames, q.refusal = data.append(frames); q.refusal == nil {
-				return frames, nil
-			}
-		} else {
-			c, q.refusal = q.message.begin(s)
+	// SDKs time their pings out, and a join that has lost its push goes on at one.
+	if s.hooking == nil || e.name == "ping" && s.hookOf(e.name) == nil {
+		return s.appendOpened(frames, &e), nil
+	}
+	if s.hooking.wait(text) {
+		return frames, conns.ErrKept
+	}
+	q := &request{cid: e.cid, refusal: errHeld}
+	return s.appendFirst(frames, s.await(q), q), nil
+}
+
+// appendOpened appends the first frame of an envelope's message.
+func (s *Socket) appendOpened(frames []byte, e *opened) []byte {
+	m, refusal := s.Format.read(e)
+	if hook := s.hookOf(e.name); hook != nil && refusal == nil {
+		return s.appendHooked(frames, e.name, &request{cid: e.cid, message: m}, hook)
+	}
+	if data, is := m.(*dataMessage); is {
+		if frames, refusal = data.append(frames); refusal == nil {
+			return frames
 		}
 	}
-	if q.refusal == nil && c.mayWait() && len(s.held) >= heldMax {
-		q.refusal = errHeld
-	}
+	q := &request{cid: e.cid, message: m, refusal: refusal}
+	return s.appendFirst(frames, s.await(q), q)
+}
+
+// await notes that a request is not answered, and returns its id.
+func (s *Socket) await(q *request) uint32 {
 	if s.waiting == nil {
 		s.waiting = make(map[uint32]*request)
 	}
 	s.last++
 	s.waiting[s.last] = q
+	return s.last
+}
+
+// appendFirst appends the first call of a request, or the one that stands for its refusal.
+func (s *Socket) appendFirst(frames []byte, id uint32, q *request) []byte {
+	var c *call
+	if q.refusal == nil {
+		c, q.refusal = q.message.begin(s)
+	}
+	if q.refusal == nil && c.mayWait() && len(s.held) >= heldMax {
+		q.refusal = errHeld
+	}
 	if q.refusal != nil {
 		q.message = nil
-		return s.append(frames, s.last, q, &call{}), nil
+		return s.append(frames, id, q, &call{})
 	}
-	return s.appendInTurn(frames, s.last, c), nil
+	return s.appendInTurn(frames, id, c)
 }
 
 // AppendFrame implements conns.Translator.
@@ -233,6 +264,9 @@ func (s *Socket) AppendFrame(text []byte, f wire.Frame) []byte {
 			}
 		}
 		return s.Format.AppendPush(text, f)
+	}
+	if f.Kind == conns.KindHook {
+		return s.hookAnswered(text, f)
 	}
 	q, is := s.waiting[f.ID]
 	if !is {
@@ -283,15 +317,24 @@ func (s *Socket) ask(id uint32, next []*call) {
 }
 
 func (s *Socket) reply(text []byte, id uint32, r *reply) []byte {
+	s.forget(id)
+	if !s.replied(id, r) {
+		return text
+	}
+	return s.Format.append(text, r)
+}
+
+// forget notes that nobody waits for the answer to a request.
+func (s *Socket) forget(id uint32) {
 	if delete(s.waiting, id); len(s.waiting) == 0 {
 		s.waiting = nil
 	}
-	return s.Format.append(text, r)
 }
 
 // AppendNext implements conns.Translator.
 func (s *Socket) AppendNext(frames []byte) []byte {
 	s.release()
+	s.catchUp()
 	frames = append(frames, s.next...)
 	s.next = nil
 	return frames

@@ -1,0 +1,197 @@
+package hook
+
+import (
+	"encoding/base64"
+	"strings"
+
+	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/alias"
+	"github.com/thronggrid/throng/grid/fault"
+	"github.com/thronggrid/throng/grid/pack"
+)
+
+// codec is how a value of a tree is written in an operation's request. read is not given nil.
+// append is given what a shape returns, and for nil appends what the operation takes for nothing.
+type codec struct {
+	read   func(in *pack.Cursor) (any, error)
+	append func(b []byte, v any) ([]byte, error)
+}
+
+// as returns a value if it is of a type, else the zero of that.
+func as[T any](v any) T {
+	x, _ := v.(T)
+	return x
+}
+
+// simple returns a codec that has no errors but those of the cursor.
+func simple[T any](read func(*pack.Cursor) T, add func([]byte, T) []byte) codec {
+	return codec{
+		func(in *pack.Cursor) (any, error) { return read(in), nil },
+		func(b []byte, v any) ([]byte, error) { return add(b, as[T](v)), nil },
+	}
+}
+
+func asText() codec {
+	return simple(func(in *pack.Cursor) string { return string(in.String()) },
+		pack.AppendString[string])
+}
+
+func asTruth() codec { return simple((*pack.Cursor).Bool, pack.AppendBool) }
+
+// asNumber is a number that is so much if a hook takes it away. It is not shown if it is 0 and that
+// is so, too: then it asks for the default.
+func asNumber(none int64) codec {
+	return codec{func(in *pack.Cursor) (any, error) {
+		if n := in.Int(); n != 0 || none != 0 {
+			return n, nil
+		}
+		return nil, nil
+	}, func(b []byte, v any) ([]byte, error) {
+		if v == nil {
+			v = none
+		}
+		n, err := integer(v)
+		return pack.AppendInt(b, n), err
+	}}
+}
+
+// maybe is nil for nothing.
+func maybe(c codec) codec {
+	return codec{c.read, func(b []byte, v any) ([]byte, error) {
+		if v == nil {
+			return pack.AppendNil(b), nil
+		}
+		return c.append(b, v)
+	}}
+}
+
+var errTaken = &fault.Error{Code: fault.PermissionDenied, Thrown: true,
+	Message: "the server's rules leave nothing of this request"}
+
+// needed is all that a request is about: a hook that takes it away refuses the request.
+func needed(c codec) codec {
+	return codec{c.read, func(b []byte, v any) ([]byte, error) {
+		if v == nil {
+			return b, errTaken
+		}
+		return c.append(b, v)
+	}}
+}
+
+func asID() codec {
+	return maybe(codec{func(in *pack.Cursor) (any, error) {
+		id, err := grid.ReadID(in)
+		return id.String(), err
+	}, func(b []byte, v any) ([]byte, error) {
+		id, err := grid.ParseID(as[string](v))
+		if err != nil {
+			return b, wrong(v, "a UUID")
+		}
+		return pack.AppendBytes(b, id[:]), nil
+	}})
+}
+
+// asBytes is bytes that are text in a tree.
+func asBytes(encode func([]byte) string, decode func(string) ([]byte, bool)) codec {
+	return codec{
+		func(in *pack.Cursor) (any, error) { return encode(in.Bytes()), nil },
+		func(b []byte, v any) ([]byte, error) {
+			bytes, is := decode(as[string](v))
+			if !is {
+				return b, wrong(v, "text of the sort that the hook was given")
+			}
+			return pack.AppendBytes(b, bytes), nil
+		}}
+}
+
+func asCursor() codec { return asBytes(alias.OfCursor, alias.Cursor) }
+
+func asData() codec {
+	return asBytes(base64.StdEncoding.EncodeToString, func(s string) ([]byte, bool) {
+		b, err := base64.StdEncoding.DecodeString(s)
+		return b, err == nil
+	})
+}
+
+// asPresence is a session.
+func asPresence() codec {
+	return codec{func(in *pack.Cursor) (any, error) {
+		s, err := grid.ReadSession(in)
+		return tree{"session_id": alias.OfSession(s).String()}, err
+	}, func(b []byte, v any) ([]byte, error) {
+		id, _ := grid.ParseID(as[string](as[tree](v)["session_id"]))
+		if alias.Session(id) == 0 {
+			return b, wrong(v, "a presence with a session_id")
+		}
+		return grid.AppendSession(b, alias.Session(id)), nil
+	}}
+}
+
+// asStream is a stream that is text in a tree.
+func asStream(show func(key []byte) string, keyOf func(string) (string, bool)) codec {
+	return codec{func(in *pack.Cursor) (any, error) {
+		key, err := grid.ReadStream(in, nil)
+		if err != nil {
+			return nil, err
+		}
+		return show(key), nil
+	}, func(b []byte, v any) ([]byte, error) {
+		key, is := keyOf(as[string](v))
+		if !is {
+			return b, wrong(v, "an id of the sort that the hook was given")
+		}
+		return grid.AppendStream(b, key), nil
+	}}
+}
+
+func asChannel() codec { return asStream(alias.OfChannel[[]byte], alias.Channel) }
+
+// asNamed is a stream that is shown as the id that names it, and an ending.
+func asNamed(kind grid.StreamKind, ending string) codec {
+	return asStream(func(key []byte) string {
+		var id grid.ID
+		copy(id[:], key[1:]) // the operation refuses streams of other kinds
+		return id.String() + ending
+	}, func(s string) (string, bool) {
+		name, _, _ := strings.Cut(s, ".")
+		id, err := grid.ParseID(name)
+		return string(grid.AppendKey(nil, kind, id[:])), err == nil
+	})
+}
+
+// listMax is how many elements of a list a hook is shown: no operation takes as many.
+const listMax = 10_000
+
+func asList(of codec) codec {
+	return codec{func(in *pack.Cursor) (_ any, err error) {
+		n := in.Array()
+		if n > listMax {
+			return nil, fault.New(fault.InvalidArgument, "a list of %d: that is too many", n)
+		}
+		all := make([]any, n)
+		for i := 0; i < n && err == nil; i++ {
+			all[i], err = of.read(in)
+		}
+		return all, err
+	}, func(b []byte, v any) (_ []byte, err error) {
+		all := as[[]any](v)
+		b = pack.AppendArray(b, len(all))
+		for i := 0; i < len(all) && err == nil; i++ {
+			b, err = of.append(b, all[i])
+		}
+		return b, err
+	}}
+}
+
+// asArray is an array of fields, and a table of their names.
+func asArray(all ...field) codec {
+	return codec{func(in *pack.Cursor) (any, error) {
+		return readFields(all, nil, in)
+	}, func(b []byte, v any) (_ []byte, err error) {
+		b = pack.AppendArray(b, len(all))
+		for i := 0; i < len(all) && err == nil; i++ {
+			b, err = all[i].appendTo(b, nil, as[tree](v))
+		}
+		return b, err
+	}}
+}

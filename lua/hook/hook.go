@@ -1,0 +1,109 @@
+package hook
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"log/slog"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/call"
+	"github.com/thronggrid/throng/grid/pack"
+)
+
+// Script is what modules have registered for one name. Either function may be nil. ToLua takes what
+// they are given.
+type Script struct {
+	// Before returns the request as it shall be, by FromLua; nil refuses it, as an error does.
+	Before func(ctx context.Context, c *grid.Caller, request any) (any, error)
+	After  func(ctx context.Context, c *grid.Caller, reply, request any) error
+}
+
+// Join returns the hooks that call scripts, which it is given by their names in lower case. It logs
+// a warning for each name of what this server has not, and later what goes wrong in hooks. The
+// error names one that nobody knows.
+func Join(scripts map[string]Script, ops []grid.Op, log *slog.Logger) (call.Hooks, error) {
+	hooks := call.Hooks{Named: make(map[string]*call.Hook),
+		Ops: make(map[grid.Kind]func(*grid.Caller, []byte) *call.Hook)}
+	known, ways := requests(), waysOf(ops)
+	for _, name := range slices.Sorted(maps.Keys(scripts)) {
+		if r := known[name]; r != nil {
+			s := &script{scripts[name], r.name, log}
+			hooks.Named[cmp.Or(r.envelope, r.name)] = s.hook(named{r})
+		} else if lacking(name) {
+			log.Warn("a module has a hook for what this server has not: it is never called",
+				"name", name)
+		} else if err := checkName(name, ops, ways); err != nil {
+			return call.Hooks{}, err
+		}
+	}
+	for kind, all := range ways {
+		found := make([]*call.Hook, len(all))
+		for i := range all {
+			v, name := &all[i], strings.ToLower(all[i].name)
+			if s, is := scripts[name]; is && known[name] != nil {
+				found[i] = (&script{s, v.name, log}).hook(viewed{known[name], v})
+			} else if is {
+				found[i] = (&script{s, v.name, log}).hook(listed{})
+			}
+		}
+		if slices.ContainsFunc(found, func(h *call.Hook) bool { return h != nil }) {
+			hooks.Ops[kind] = picker(all, found)
+		}
+	}
+	return hooks, nil
+}
+
+// waysOf returns the views of each operation that players may send. The last one has no when, and
+// the name of the operation if there is no better.
+func waysOf(ops []grid.Op) map[grid.Kind][]view {
+	of, ways := make(map[grid.Kind][]view), make(map[grid.Kind][]view)
+	for _, v := range views() {
+		of[v.kind] = append(of[v.kind], v)
+	}
+	for i := range ops {
+		op, all := &ops[i], of[ops[i].Kind]
+		if len(all) == 0 || all[len(all)-1].when != nil {
+			all = append(all, view{kind: op.Kind, name: op.Name})
+		}
+		if !op.ServerOnly {
+			ways[op.Kind] = all
+		}
+	}
+	return ways
+}
+
+// checkName says what is wrong with a name that is not Nakama's.
+func checkName(name string, ops []grid.Op, ways map[grid.Kind][]view) error {
+	i := slices.IndexFunc(ops, func(op grid.Op) bool { return op.Name == name })
+	if i < 0 {
+		return fmt.Errorf("a module wants a hook for %s, and there is no such request: "+
+			"docs/howto/hooks.md has their names", name)
+	}
+	all := ways[ops[i].Kind]
+	switch {
+	case all == nil:
+		return fmt.Errorf("a module wants a hook for %s, which players cannot ask for", name)
+	case all[len(all)-1].name != name:
+		return fmt.Errorf("a module wants a hook for %s: register it for %s, "+
+			"which holds on all edges", name, all[len(all)-1].name)
+	}
+	return nil
+}
+
+// picker returns what finds the hook of the view that a request is.
+func picker(all []view, hooks []*call.Hook) func(*grid.Caller, []byte) *call.Hook {
+	return func(c *grid.Caller, request []byte) *call.Hook {
+		in := pack.NewCursor(request)
+		in.Array()
+		for i := range all {
+			if all[i].when == nil || all[i].when(c, in) {
+				return hooks[i]
+			}
+		}
+		return nil
+	}
+}

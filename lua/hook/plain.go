@@ -1,0 +1,138 @@
+package hook
+
+import (
+	"reflect"
+	"strconv"
+
+	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/fault"
+	"github.com/thronggrid/throng/grid/pack"
+)
+
+// An operation that Nakama has no name for is shown as the protocol has it: an array is a list, and
+// 16 bytes are the text of a UUID. Other bytes, and numbers that Lua has not, are strings.
+
+var errPlain = fault.New(fault.InvalidArgument,
+	"the request has a value that no operation takes, or too many, or is nested too deeply")
+
+// readPlain reads any value. left is how many more there may be.
+func readPlain(in *pack.Cursor, depth int, left *int) (_ any, err error) {
+	if *left--; *left < 0 || depth > depthMax {
+		return nil, errPlain
+	}
+	switch in.Kind() {
+	case pack.KindNil:
+		in.Skip()
+		return nil, nil
+	case pack.KindBool:
+		return in.Bool(), nil
+	case pack.KindNumber:
+		return readNumber(in), in.Err()
+	case pack.KindString:
+		return string(in.String()), in.Err()
+	case pack.KindBytes:
+		b := in.Bytes()
+		if len(b) == len(grid.ID{}) {
+			return grid.ID(b).String(), nil
+		}
+		return string(b), in.Err()
+	case pack.KindArray:
+		var all []any
+		for n := in.Array(); n > 0 && err == nil; n-- {
+			var v any
+			v, err = readPlain(in, depth+1, left)
+			all = append(all, v)
+		}
+		return all, err
+	case pack.KindMap:
+		t := tree{}
+		for n := in.Map(); n > 0 && err == nil; n-- {
+			name := string(in.String())
+			t[name], err = readPlain(in, depth+1, left)
+		}
+		return t, err
+	}
+	return nil, errPlain
+}
+
+func readNumber(in *pack.Cursor) any {
+	signed := *in
+	n := signed.Int()
+	if signed.Err() != nil {
+		return strconv.FormatUint(in.Uint(), 10)
+	}
+	if *in = signed; n <= -exactMax || n >= exactMax {
+		return strconv.FormatInt(n, 10)
+	}
+	return float64(n)
+}
+
+func plain(b []byte) (any, error) {
+	in, left := pack.NewCursor(b), valuesMax
+	return readPlain(&in, 0, &left)
+}
+
+// appendPlain appends a value in the place of another, by which a string is text, bytes or a
+// number. In place of nothing a UUID is an id.
+func appendPlain(b []byte, v any, old []byte) (_ []byte, err error) {
+	if was, err := plain(old); err == nil && reflect.DeepEqual(was, v) {
+		return append(b, old...), nil
+	}
+	in := pack.NewCursor(old)
+	switch x := v.(type) {
+	case nil:
+		return pack.AppendNil(b), nil
+	case bool:
+		return pack.AppendBool(b, x), nil
+	case string:
+		switch id, err := grid.ParseID(x); {
+		case err == nil && in.Kind() != pack.KindString:
+			return pack.AppendBytes(b, id[:]), nil
+		case in.Kind() == pack.KindBytes:
+			return pack.AppendBytes(b, []byte(x)), nil
+		case in.Kind() != pack.KindNumber:
+			return pack.AppendString(b, x), nil
+		}
+	case []any:
+		return appendList(b, x, &in)
+	case tree:
+		if len(x) == 0 && in.Kind() != pack.KindMap {
+			return appendList(b, nil, &in)
+		}
+		b = pack.AppendMap(b, len(x))
+		for name, value := range x {
+			if b, err = appendPlain(pack.AppendString(b, name), value, nil); err != nil {
+				break
+			}
+		}
+		return b, err
+	}
+	n, err := integer(v)
+	return pack.AppendInt(b, n), err
+}
+
+// appendList appends a list in the place of what a cursor is at. Lua knows of no nil at the end of
+// one: those that were there stay.
+func appendList(b []byte, all []any, in *pack.Cursor) (_ []byte, err error) {
+	var old [][]byte
+	if in.IsArray() {
+		for range in.Array() {
+			old = append(old, in.Raw())
+		}
+	}
+	for len(all) < len(old) {
+		if next := pack.NewCursor(old[len(all)]); !next.Nil() {
+			break
+		}
+		all = append(all, nil)
+	}
+	b = pack.AppendArray(b, len(all))
+	for i := 0; i < len(all) && err == nil; i++ {
+		var was []byte
+		if i < len(old) {
+			was = old[i]
+		}
+		b, err = appendPlain(b, all[i], was)
+	}
+	return b, err
+}

@@ -1,0 +1,135 @@
+package hook
+
+import (
+	"cmp"
+	"maps"
+
+	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/alias"
+	"github.com/thronggrid/throng/grid/chat"
+	"github.com/thronggrid/throng/grid/directory"
+	"github.com/thronggrid/throng/grid/function"
+	"github.com/thronggrid/throng/grid/match"
+	"github.com/thronggrid/throng/grid/pack"
+	"github.com/thronggrid/throng/grid/party"
+)
+
+// stream returns the key of the stream that is the first field of the request.
+func (s *served) stream() string {
+	in := pack.NewCursor(s.request)
+	in.Array()
+	key, _ := grid.ReadStream(&in, nil) // it was served
+	return string(key)
+}
+
+// self returns the presence of who asks.
+func (s *served) self() tree { return presenceOf(s.User, s.Session, s.Username) }
+
+func presenceOf(user grid.ID, session grid.SessionID, name string) tree {
+	return tree{"user_id": user.String(), "session_id": alias.OfSession(session).String(),
+		"username": name}
+}
+
+// placed adds to a table what names the channel of a stream.
+func placed(key string, t tree) tree {
+	switch name := []byte(key[1:]); grid.StreamKind(key[0]) {
+	case grid.StreamGroup:
+		t["group_id"] = grid.ID(name).String()
+	case grid.StreamDirect:
+		t["user_id_one"] = grid.ID(name).String()
+		t["user_id_two"] = grid.ID(name[len(grid.ID{}):]).String()
+	default:
+		t["room_name"] = key[1:]
+	}
+	return t
+}
+
+// unread is a replier to which the request says all.
+func unread(show func(*served) tree) replier {
+	return func(s *served, _ *pack.Cursor) (tree, error) { return show(s), nil }
+}
+
+func channelReply() replier {
+	return unread(func(s *served) tree {
+		key := s.stream()
+		return tree{"channel": placed(key, tree{"id": alias.OfChannel(key), "self": s.self()})}
+	})
+}
+
+func ackOf(s *served, code int, kept bool) tree {
+	return placed(s.stream(), tree{"channel_id": s.asked["channel_id"], "code": code,
+		"message_id": s.asked["message_id"], "username": s.Username, "persistent": kept})
+}
+
+func ackReply(code int, kept bool) replier {
+	return unread(func(s *served) tree { return tree{"channel_message_ack": ackOf(s, code, kept)} })
+}
+
+func sentReply() replier {
+	return replyOf(chat.Send.Decode, func(s *served, r *chat.SendReply) tree {
+		t := ackOf(s, alias.CodeSent, true)
+		t["message_id"] = alias.OfMessage(s.stream(), r.Seq)
+		t["create_time"], t["update_time"] = timeOf(r.Time), timeOf(r.Time)
+		return tree{"channel_message_ack": t}
+	})
+}
+
+func historyReply() replier {
+	return replyOf(chat.History.Decode, func(s *served, r *chat.HistoryReply) tree {
+		key := s.stream()
+		return tree{"messages": each(r.Messages, func(m *chat.Message) tree {
+			return placed(key, tree{"channel_id": s.asked["channel_id"], "code": alias.Code(m),
+				"message_id": alias.OfMessage(key, m.Seq), "sender_id": alias.OfSender(m.Sender),
+				"username": m.Username, "content": alias.Content(m), "persistent": true,
+				"create_time": timeOf(m.Time), "update_time": timeOf(cmp.Or(m.Changed, m.Time))})
+		})}
+	})
+}
+
+func rpcReply() replier {
+	return replyOf(function.Call.Decode, func(s *served, r *function.Reply) tree {
+		return tree{"rpc": tree{"id": s.asked["id"], "payload": r.Payload}}
+	})
+}
+
+func matchReply() replier {
+	return unread(func(s *served) tree {
+		return tree{"match": tree{"match_id": s.asked["match_id"], "self": s.self()}}
+	})
+}
+
+func matchesReply() replier {
+	return replyOf(match.List.Decode, func(_ *served, r *directory.Page) tree {
+		return tree{"matches": each(r.Entries, func(e *directory.Entry) tree {
+			return tree{"match_id": e.ID.String() + matchEnding, "size": e.Size}
+		})}
+	})
+}
+
+func partyReply() replier {
+	return unread(func(s *served) tree {
+		t := maps.Clone(s.asked)
+		t["party_id"] = grid.ID([]byte(s.stream()[1:])).String() + partyEnding
+		t["self"], t["leader"], t["presences"] = s.self(), s.self(), []any{s.self()}
+		return tree{"party": t}
+	})
+}
+
+func askersReply() replier {
+	return replyOf(party.Get.Decode, func(s *served, r *party.Party) tree {
+		return tree{"party_join_request": tree{"party_id": s.asked["party_id"],
+			"presences": each(r.Requests, func(m *party.Member) tree {
+				return presenceOf(m.User, m.Session, m.Username)
+			})}}
+	})
+}
+
+func partiesReply() replier {
+	return replyOf(party.List.Decode, func(_ *served, r *directory.Page) tree {
+		return tree{"cursor": alias.OfCursor(r.Next),
+			"parties": each(r.Entries, func(e *directory.Entry) tree {
+				return tree{"party_id": e.ID.String() + partyEnding, "open": e.Open,
+					"max_size": e.Size, "label": e.Label}
+			})}
+	})
+}

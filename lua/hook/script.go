@@ -1,0 +1,187 @@
+package hook
+
+import (
+	"bytes"
+	"context"
+	"encoding/json"
+	"errors"
+	"log/slog"
+
+	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/call"
+	"github.com/thronggrid/throng/grid/fault"
+	"github.com/thronggrid/throng/grid/pack"
+)
+
+// edge is how requests and replies are written where they come.
+type edge interface {
+	// show returns a request as a script is given it.
+	show(c *grid.Caller, request []byte) (any, error)
+	// change returns the request for what a script has returned that was shown another.
+	change(c *grid.Caller, request []byte, shown, returned any) ([]byte, error)
+	// reply returns the reply to a request as a script is given it.
+	reply(c *grid.Caller, request []byte, shown any, reply []byte) (any, error)
+}
+
+// script is a Script with its name as people write it.
+type script struct {
+	Script
+	name string
+	log  *slog.Logger
+}
+
+// errReturned is what clients are told of a hook that has returned no request.
+var errReturned = &fault.Error{Code: fault.Internal, Thrown: true,
+	Message: "Could not complete runtime Before function."}
+
+func (s *script) hook(e edge) *call.Hook {
+	h := new(call.Hook)
+	if s.Before != nil {
+		h.Before = func(ctx context.Context, c *grid.Caller, request []byte) ([]byte, error) {
+			return s.before(ctx, e, c, request)
+		}
+	}
+	if s.After != nil {
+		h.After = func(ctx context.Context, c *grid.Caller, request, reply []byte) {
+			if err := s.after(ctx, e, c, request, reply); err != nil {
+				s.log.Warn("a script failed", "function", "after "+s.name, "error", err)
+			}
+		}
+	}
+	return h
+}
+
+func (s *script) before(
+	ctx context.Context, e edge, c *grid.Caller, request []byte,
+) ([]byte, error) {
+	shown, err := e.show(c, request)
+	if err != nil {
+		return nil, fault.New(fault.InvalidArgument, "%s cannot be read: %v", s.name, err)
+	}
+	returned, err := s.Before(ctx, c, shown)
+	var told *fault.Error
+	switch {
+	case err != nil:
+	case s.name == "GetAccount", s.name == "DeleteAccount": // there is nothing to return
+		return request, nil
+	case returned == nil:
+		return nil, grid.ErrRefused
+	default:
+		if request, err = e.change(c, request, shown, returned); err == nil {
+			return request, nil
+		}
+	}
+	if errors.As(err, &told) {
+		return nil, told
+	}
+	s.log.Warn("a script failed", "function", "before "+s.name,
+		"error", "it has returned no request: "+err.Error())
+	return nil, errReturned
+}
+
+func (s *script) after(ctx context.Context, e edge, c *grid.Caller, request, reply []byte) error {
+	shown, err := e.show(c, request)
+	if err != nil {
+		return err
+	}
+	answer, err := e.reply(c, request, shown, reply)
+	if err != nil {
+		return err
+	}
+	return s.After(ctx, c, answer, shown)
+}
+
+// named is the edge of a request in JSON.
+type named struct{ *request }
+
+func (n named) show(_ *grid.Caller, request []byte) (any, error) {
+	in := json.NewDecoder(bytes.NewReader(request))
+	in.UseNumber()
+	var v any
+	if err := in.Decode(&v); err != nil {
+		return nil, err
+	}
+	return n.shaped(v)
+}
+
+func (n named) change(_ *grid.Caller, _ []byte, _, returned any) ([]byte, error) {
+	t, err := n.shaped(returned)
+	if err != nil {
+		return nil, err
+	}
+	var b bytes.Buffer
+	out := json.NewEncoder(&b)
+	out.SetEscapeHTML(false) // a body that fitted before shall fit again
+	err = out.Encode(t)
+	return b.Bytes(), err
+}
+
+func (named) reply(_ *grid.Caller, _ []byte, _ any, reply []byte) (any, error) {
+	t := tree{}
+	err := json.Unmarshal(reply, &t)
+	return pruned(t), err
+}
+
+// viewed is the edge of an operation that has a view.
+type viewed struct {
+	request *request
+	*view
+}
+
+// inside returns a request without its envelope.
+func (v viewed) inside(shown any) tree {
+	if v.request.envelope != "" {
+		shown = as[tree](shown)[v.request.envelope]
+	}
+	return as[tree](shown)
+}
+
+func (v viewed) show(c *grid.Caller, request []byte) (any, error) {
+	in := pack.NewCursor(request)
+	t, err := readFields(v.fields, c, &in)
+	if err != nil {
+		return nil, err
+	}
+	if v.request.envelope != "" {
+		t = tree{v.request.envelope: t}
+	}
+	return v.request.shaped(t)
+}
+
+func (v viewed) change(c *grid.Caller, request []byte, shown, returned any) ([]byte, error) {
+	t, err := v.request.shaped(returned)
+	if err != nil {
+		return nil, err
+	}
+	return changeFields(v.fields, c, request, v.inside(shown), v.inside(t))
+}
+
+func (v viewed) reply(c *grid.Caller, request []byte, shown any, reply []byte) (any, error) {
+	if v.view.reply == nil {
+		return tree{}, nil
+	}
+	in := pack.NewCursor(reply)
+	t, err := v.view.reply(&served{c, request, v.inside(shown)}, &in)
+	return pruned(t), err
+}
+
+// listed is the edge of an operation that has none.
+type listed struct{}
+
+func (listed) show(_ *grid.Caller, request []byte) (any, error) {
+	if in := pack.NewCursor(request); !in.IsArray() {
+		return nil, errPlain
+	}
+	return plain(request)
+}
+
+func (listed) change(_ *grid.Caller, request []byte, _, returned any) ([]byte, error) {
+	if _, err := listOf(func(v any) (any, error) { return v, nil })(returned); err != nil {
+		return nil, err
+	}
+	return appendPlain(nil, returned, request)
+}
+
+func (listed) reply(_ *grid.Caller, _ []byte, _ any, reply []byte) (any, error) {
+	return plain(reply)
+}

@@ -1,0 +1,114 @@
+package hook
+
+import (
+	"bytes"
+	"fmt"
+	"strings"
+
+	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/pack"
+)
+
+// view says that an operation is a request of Nakama's.
+type view struct {
+	kind   grid.Kind
+	name   string
+	fields []field
+	reply  replier // nil: the table is empty
+	// when says whether a request, at whose first field the cursor is, is this one; nil: each is
+	// that no view before it has.
+	when func(c *grid.Caller, in pack.Cursor) bool
+}
+
+// field is one of an operation's request, and what of a tree stands for it. Hooks do not see the
+// zero one.
+type field struct {
+	read   func(c *grid.Caller, in *pack.Cursor, t tree) error
+	append func(b []byte, c *grid.Caller, t tree) ([]byte, error)
+}
+
+// at is a field that is one member of the tree, or after a dot of a table in it.
+func at(name string, c codec) field {
+	outer, inner, nested := strings.Cut(name, ".")
+	return field{func(_ *grid.Caller, in *pack.Cursor, t tree) (err error) {
+		if !nested {
+			t[name], err = c.read(in)
+			return err
+		}
+		if t[outer] == nil {
+			t[outer] = tree{}
+		}
+		as[tree](t[outer])[inner], err = c.read(in)
+		return err
+	}, func(b []byte, _ *grid.Caller, t tree) (_ []byte, err error) {
+		v := t[outer]
+		if nested {
+			v = as[tree](v)[inner]
+		}
+		if b, err = c.append(b, v); err != nil {
+			return b, fmt.Errorf("%s: %w", name, err)
+		}
+		return b, nil
+	}}
+}
+
+func (f field) appendTo(b []byte, c *grid.Caller, t tree) ([]byte, error) {
+	if f.append == nil {
+		return pack.AppendNil(b), nil
+	}
+	return f.append(b, c, t)
+}
+
+// readFields reads an array.
+func readFields(all []field, c *grid.Caller, in *pack.Cursor) (tree, error) {
+	t := make(tree, len(all))
+	for i := range in.Array() {
+		switch {
+		case i >= len(all) || all[i].read == nil:
+			in.Skip()
+		case in.Nil():
+		default:
+			if err := all[i].read(c, in, t); err != nil {
+				return nil, err
+			}
+		}
+	}
+	return t, in.Err()
+}
+
+// changeFields returns an array with those fields written anew in which two trees differ.
+func changeFields(all []field, c *grid.Caller, array []byte, was, now tree) ([]byte, error) {
+	in := pack.NewCursor(array)
+	n := in.Array()
+	values := make([][]byte, max(n, len(all)))
+	for i := range n {
+		values[i] = in.Raw()
+	}
+	for i, f := range all {
+		old, oldErr := f.appendTo(nil, c, was)
+		b, err := f.appendTo(nil, c, now)
+		switch {
+		case err != nil && (oldErr == nil || oldErr.Error() != err.Error()):
+			return nil, err
+		case err == nil && (oldErr != nil || !bytes.Equal(old, b)):
+			values[i], n = b, max(n, i+1)
+		case values[i] == nil: // the client has left it out, and a later one may be written
+			values[i] = b
+		}
+	}
+	return append(pack.AppendArray(nil, n), bytes.Join(values[:n], nil)...), in.Err()
+}
+
+// on says whether the first field is a stream of one of some kinds.
+func on(kinds ...grid.StreamKind) func(*grid.Caller, pack.Cursor) bool {
+	return func(_ *grid.Caller, in pack.Cursor) bool {
+		in.Array()
+		kind := in.Uint()
+		for _, k := range kinds {
+			if kind == uint64(k) {
+				return true
+			}
+		}
+		return false
+	}
+}

@@ -1,0 +1,160 @@
+package envelope
+
+import (
+	"bytes"
+	"encoding/json"
+
+	"github.com/thronggrid/throng/grid"
+	hooks "github.com/thronggrid/throng/grid/call"
+	"github.com/thronggrid/throng/grid/fault"
+	"github.com/thronggrid/throng/grid/match"
+	"github.com/thronggrid/throng/grid/pack"
+	"github.com/thronggrid/throng/netio/conns"
+	"github.com/thronggrid/throng/netio/wire"
+)
+
+// behindBytesMax is how much may wait behind a message whose hooks are not finished.
+const behindBytesMax = 256 << 10
+
+// hooking is the message whose hooks are not finished, and those that came later. They wait as
+// they came: what one means may depend on those before it.
+type hooking struct {
+	id       uint32 // of its request; 0: there is none, and the others may go on
+	name     string
+	envelope []byte // in JSON
+	hears    bool   // a hook wants to hear that it was served,
+	served   bool   // and it was
+	silent   bool   // its client wants no answer
+
+	behind [][]byte
+	bytes  int // of these
+}
+
+// hookOf returns the hook for messages of a name; nil: they have none.
+func (s *Socket) hookOf(name string) *hooks.Hook {
+	if s.Hooks == nil {
+		return nil
+	}
+	return s.Hooks.HookNamed(name)
+}
+
+// wait keeps a message until those before it have passed their hooks; false: too many wait.
+func (h *hooking) wait(text []byte) bool {
+	if len(h.behind) >= waitingMax/2 || h.bytes+len(text) > behindBytesMax {
+		return false
+	}
+	h.behind, h.bytes = append(h.behind, bytes.Clone(text)), h.bytes+len(text)
+	return true
+}
+
+// catchUp goes on with the messages that have waited, up to the next one that has a hook.
+func (s *Socket) catchUp() {
+	h := s.hooking
+	for h != nil && h.id == 0 {
+		if len(h.behind) == 0 {
+			s.hooking = nil
+			return
+		}
+		text := h.behind[0]
+		h.behind, h.bytes = h.behind[1:], h.bytes-len(text)
+		e, _ := s.Format.open(text) // as when it came
+		s.next = s.appendOpened(s.next, &e)
+	}
+}
+
+// appendHooked begins with a message that has a hook.
+func (s *Socket) appendHooked(frames []byte, name string, q *request, hook *hooks.Hook) []byte {
+	if s.hooking == nil {
+		s.hooking = new(hooking)
+	}
+	h := s.hooking
+	*h = hooking{id: s.await(q), name: name, hears: hook.After != nil,
+		behind: h.behind, bytes: h.bytes}
+	h.envelope, _ = json.Marshal(map[string]any{"cid": q.cid, name: q.message}) // all have JSON
+	if hook.Before == nil {
+		return s.serveHooked(frames, q)
+	}
+	return h.appendCall(frames, nil)
+}
+
+// appendCall appends the frame that calls the hook before the message, or with a reply after it.
+func (h *hooking) appendCall(frames, reply []byte) []byte {
+	start := len(frames)
+	frames = pack.AppendArray(wire.Begin(frames, conns.KindHook, 0, h.id), 3)
+	frames = pack.AppendBytes(pack.AppendString(frames, h.name), h.envelope)
+	if reply == nil {
+		return wire.End(pack.AppendNil(frames), start)
+	}
+	return wire.End(pack.AppendBytes(frames, reply), start)
+}
+
+// hookAnswered goes on when a hook has been called.
+func (s *Socket) hookAnswered(text []byte, f wire.Frame) []byte {
+	h := s.hooking
+	if h.served {
+		h.id = 0
+		return text
+	}
+	q := s.waiting[h.id]
+	if f.Flags&wire.Error != 0 {
+		e := failureOf(f.Body)
+		if e.of == fault.NotFound && e.Message == grid.ErrRefused.Message {
+			e.Code = codeUnrecognised
+		}
+		return s.reply(text, h.id, &reply{CID: q.cid, Error: e})
+	}
+	in := pack.NewCursor(f.Body)
+	in.Array()
+	h.envelope = bytes.Clone(in.Bytes())
+	e, _ := JSON.open(h.envelope) // what it cannot open has no message
+	q.message, q.refusal = JSON.read(&e)
+	s.next = s.serveHooked(s.next, q)
+	return text
+}
+
+// serveHooked appends the first frame of a message as its hook has left it. There always is one.
+func (s *Socket) serveHooked(frames []byte, q *request) []byte {
+	h, id := s.hooking, s.hooking.id
+	if !h.hears {
+		h.id = 0
+	}
+	data, is := q.message.(*dataMessage)
+	if !is {
+		return s.appendFirst(frames, id, q)
+	}
+	sent, refusal := data.append(nil)
+	if q.refusal = refusal; refusal != nil {
+		return s.appendFirst(frames, id, q)
+	}
+	start := len(frames)
+	switch {
+	case len(sent) == 0: // it is for no match that there may be
+		h.id, frames = 0, wire.End(append(wire.Begin(frames, wire.KindPing, 0, id),
+			wire.EmptyArray), start)
+	case h.hears: // only an answer says that it was sent
+		f, _, _ := wire.Next(sent, len(sent))
+		h.silent = true
+		return wire.End(append(wire.Begin(frames, match.KindSend, 0, id), f.Body...), start)
+	default:
+		frames = append(frames, sent...)
+	}
+	s.forget(id)
+	return frames
+}
+
+// replied has the hook after a message hear of its reply, and says whether the client does.
+func (s *Socket) replied(id uint32, r *reply) (tell bool) {
+	h := s.hooking
+	if h == nil || h.id != id {
+		return true
+	}
+	if h.served = r.Error == nil; h.served {
+		s.next = h.appendCall(s.next, appendJSON(nil, r))
+	} else {
+		h.id = 0
+	}
+	return !h.silent
+}
+
+// Lang returns Language, for scripts.
+func (s *Socket) Lang() string { return s.Language }
