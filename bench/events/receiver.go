@@ -152,13 +152,18 @@ func (h *receiver) note(text []byte) error {
 
 // await waits for the events of some writes, and returns those whose events have not come.
 func (h *receiver) await(ctx context.Context, all []write) (missing []write, err error) {
-	missing = slices.Clone(all)
+	came := func(w write) bool { return h.found[w] != "" }
 	for begun := time.Now(); ctx.Err() == nil; process.Pause(ctx, 20*time.Millisecond) {
 		h.mu.Lock()
-		missing = slices.DeleteFunc(missing, func(w write) bool { return h.found[w] != "" })
-		silent := min(time.Since(h.last), time.Since(begun))
+		for len(all) > 0 && came(all[0]) { // to look at all each time would hold up the batches
+			all = all[1:]
+		}
+		over := len(all) == 0 || min(time.Since(h.last), time.Since(begun)) > patience
+		if over {
+			missing = slices.DeleteFunc(slices.Clone(all), came)
+		}
 		h.mu.Unlock()
-		if len(missing) == 0 || silent > patience {
+		if over {
 			break
 		}
 	}
