@@ -161,3 +161,14 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "shard {{ $labels.shard }} of {{ $labels.instance }} does not keep up with its log"
+      - alert: ThrongJobFailed
+        expr: increase(throng_lua_jobs_failed_total{job="throng"}[15m]) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "a job has failed at {{ $labels.instance }}, and does not run again: its log says which"
+      - alert: ThrongScriptsAreStopped
+        expr: increase(throng_lua_stopped_total{job="throng"}[5m]) > 0
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "scripts meet their limits at {{ $labels.instance }}: its log names them"

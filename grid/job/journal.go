@@ -152,7 +152,7 @@ func (j *journal) read(
 	ctx context.Context, by grid.Caller, kind grid.Kind, q request,
 ) ([]byte, error) {
 	key := xxhash.Sum64(slices.Concat(by.User[:], q.fields)) + uint64(kind)
-	if before := j.reads[key]; len(before) > 0 {
+	if before := j.reads[key]; len(before) > 0 && !readAgain {
 		j.reads[key] = before[1:]
 		return before[0].reply, before[0].err
 	}

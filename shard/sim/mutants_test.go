@@ -53,6 +53,8 @@ var mutants = []struct {
 		"TestEnter", `who was just kicked enters`, "../../grid/session"},
 	{"mutant_rememberpeace", "a node lets players meet who have blocked each other on another one",
 		"TestStream", `enters by node .*: <nil>`, "../../grid/friend"},
+	{"mutant_readagain", "a job that another node goes on with takes another way than before",
+		"TestExactlyOnce", `coins, want|were paid, want|too much is taken`, "../../grid/job"},
 	{"mutant_anyprotocol", "what is pushed to a room is in one protocol for all who speak no frames",
 		"TestMixedRoom", `a member that speaks .* was sent`, "../../netio"},
 }
