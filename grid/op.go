@@ -140,6 +140,19 @@ type RequestID struct {
 	Mark   uint32 // MarkOf the request, to tell it from another under the same number
 }
 
+// What a write is answered that is sent again, and is not done again, when its outcome is not
+// there.
+var (
+	// ErrForgotten says that its number is below the client's lowest.
+	ErrForgotten = &fault.Error{Code: fault.Aborted, Unknown: true,
+		Message: "the request id was answered or given up before: its outcome is unknown here; " +
+			"read the state to learn whether it was done"}
+	// ErrDropped says that its reply was too large to be kept.
+	ErrDropped = &fault.Error{Code: fault.Aborted, Unknown: true,
+		Message: "the request was answered before, and its result was not kept; " +
+			"read the state to learn whether it was done"}
+)
+
 // MarkOf returns the fingerprint of a request: a hash of the fields that the client sent.
 func MarkOf(fields []byte) uint32 { return uint32(xxhash.Sum64(fields)) }
 

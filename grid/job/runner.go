@@ -159,5 +159,12 @@ func (r Runner) insist(
 // isPassing says whether a call may fare otherwise when it is made again.
 func isPassing(err error) bool {
 	e := fault.Of(err)
-	return e.Code != fault.Internal && (e.Retry > 0 || e.Unknown || e.Code == fault.Unavailable)
+	if e.Code == fault.Internal || Done(err) || e.Message == grid.ErrForgotten.Message {
+		return false
+	}
+	return e.Retry > 0 || e.Unknown || e.Code == fault.Unavailable
 }
+
+// Done says whether the error of a job's write is none: the write was done for a runner that died
+// before it had the reply, which was too large to be kept. The function should go on without it.
+func Done(err error) bool { return err != nil && fault.Of(err).Message == grid.ErrDropped.Message }

@@ -32,12 +32,6 @@ const (
 )
 
 var (
-	errForgotten = &fault.Error{Code: fault.Aborted, Unknown: true,
-		Message: "the request id was answered or given up before: its outcome is unknown here; " +
-			"read the state to learn whether it was done"}
-	errDropped = &fault.Error{Code: fault.Aborted, Unknown: true,
-		Message: "the request was answered before, and its result was not kept; " +
-			"read the state to learn whether it was done"}
 	errReused = fault.New(fault.InvalidArgument,
 		"this request number was used for another request of the same client: count on, "+
 			"or begin anew with another nonce")
@@ -150,7 +144,7 @@ func (t *requests) admit(
 		t.bytes -= r.forget(id.Low)
 	}
 	if id.Seq < r.low {
-		return 0, nil, errForgotten
+		return 0, nil, grid.ErrForgotten
 	}
 	if r.done&(1<<(id.Seq%64)) == 0 {
 		return o, nil, nil
@@ -160,7 +154,7 @@ func (t *requests) admit(
 	case was != mark:
 		return 0, nil, errReused
 	case len(prior) == 0:
-		return 0, nil, errDropped
+		return 0, nil, grid.ErrDropped
 	}
 	return o, prior, nil
 }

@@ -106,7 +106,7 @@ func TestALargeResultLeavesAMark(t *testing.T) {
 		t.Fatal(err)
 	}
 	r.record(o, 1, 7, make([]byte, ResultBytesMax+1))
-	if _, _, err := r.admit(&grid.RequestID{Seq: 1, Low: 1}, 7, 2); err != errDropped {
+	if _, _, err := r.admit(&grid.RequestID{Seq: 1, Low: 1}, 7, 2); err != grid.ErrDropped {
 		t.Fatalf("a dropped result answers %v", err)
 	}
 }
@@ -119,7 +119,7 @@ func TestKeptResultsAreBounded(t *testing.T) {
 		t.Fatal(err)
 	}
 	r.record(o, 1, 7, []byte{0})
-	if _, _, err := r.admit(&grid.RequestID{Seq: 1, Low: 1}, 7, 2); err != errDropped {
+	if _, _, err := r.admit(&grid.RequestID{Seq: 1, Low: 1}, 7, 2); err != grid.ErrDropped {
 		t.Fatalf("a result beyond the limit answers %v", err)
 	}
 }

@@ -6,6 +6,7 @@ import (
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/call"
 	"github.com/thronggrid/throng/grid/fault"
+	"github.com/thronggrid/throng/grid/job"
 )
 
 // do calls an operation with the rights of the studio's own server. An error is raised in the
@@ -35,7 +36,11 @@ func tryBy[Q grid.Request, R any](
 	m *Module, by grid.Caller, op grid.Operation[Q, R], q Q,
 ) (R, error) {
 	by.Script = true
-	return call.Do(m.state.CallContext(), m.Calls, by, op, q)
+	r, err := call.Do(m.state.CallContext(), m.Calls, by, op, q)
+	if job.Done(err) {
+		return r, nil // an empty result is better than a payout that ends here
+	}
+	return r, err
 }
 
 // must is do with an error that says what has failed.

@@ -9,12 +9,6 @@ import (
 )
 
 var (
-	errForgotten = &fault.Error{Code: fault.Aborted, Unknown: true,
-		Message: "the request id was answered or given up before: its outcome is unknown here; " +
-			"read the state to learn whether it was done"}
-	errDropped = &fault.Error{Code: fault.Aborted, Unknown: true,
-		Message: "the request was answered before, and its result was not kept; " +
-			"read the state to learn whether it was done"}
 	errReused = fault.New(fault.InvalidArgument,
 		"this request number was used for another request of the same client: count on, "+
 			"or begin anew with another nonce")
@@ -127,7 +121,7 @@ func (t *rows) admit(i int, id *grid.RequestID, kind grid.Kind, out []byte) ([]b
 		r.forget(id.Low)
 	}
 	if id.Seq < r.low {
-		return nil, errForgotten
+		return nil, grid.ErrForgotten
 	}
 	for j := range r.kept {
 		o := &r.kept[j]
@@ -139,7 +133,7 @@ func (t *rows) admit(i int, id *grid.RequestID, kind grid.Kind, out []byte) ([]b
 		case o.mark != markOf(id, kind):
 			return nil, errReused
 		case len(prior) == 0:
-			return nil, errDropped
+			return nil, grid.ErrDropped
 		}
 		return prior, nil
 	}

@@ -1,0 +1,47 @@
+package lua_test
+
+import (
+	"context"
+	"strings"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/lua"
+	"github.com/thronggrid/throng/lua/luatest"
+)
+
+// TestProbation: for a minute after a function has overreached, it may do little; other functions may do all.
+func TestProbation(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		defer time.Sleep(time.Minute) // for the sandbox's clock to stop
+		w := luatest.New(t, map[string]string{"a.lua": `local nk = require("nakama")
+			local function count(_, n) for i = 1, tonumber(n) do end return "done" end
+			nk.register_rpc(count, "count")
+			nk.register_rpc(function(...) return count(...) end, "other")`},
+			func(o *lua.Options) { o.Limits.Steps = 500_000 })
+		call := func(name, steps, want string, late bool) {
+			t.Helper()
+			began := time.Now()
+			got, err := w.Runtime.Call(context.Background(), &grid.Caller{Server: true}, name, steps, "")
+			if err != nil {
+				got = err.Error()
+			}
+			if took := time.Since(began); !strings.Contains(got, want) || (took >= time.Second) != late {
+				t.Errorf("%s to %s: %s after %v, want %s", name, steps, got, took, want)
+			}
+		}
+		call("count", "200000", "done", false)
+		call("count", "1000000000", "too many instructions", false)
+		call("count", "1000", "done", false)
+		call("other", "200000", "done", false)
+		time.Sleep(50 * time.Second)
+		call("count", "200000", "may do little", true)
+		time.Sleep(10 * time.Second)
+		call("count", "200000", "done", false)
+		if s := w.Runtime.Stats(); s.Calls != 6 || s.Stopped != 2 || s.Busy != 0 {
+			t.Errorf("%+v", s)
+		}
+	})
+}
