@@ -87,6 +87,7 @@ var hookedRequests = [][2]string{
 	{"DeleteNotifications", "DELETE notification?ids=BOB"},
 	{"ListMatches", "GET match?authoritative=false"},
 	{"ListParties", "GET party"},
+	{"Event", `POST event {"name":"won","properties":{"map":"a"}}`},
 	{"!Rpc", "POST rpc/none"},
 
 	{"Ping", `"ping":{}`},

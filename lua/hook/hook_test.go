@@ -15,6 +15,7 @@ import (
 	"github.com/thronggrid/throng/grid/account"
 	"github.com/thronggrid/throng/grid/call"
 	"github.com/thronggrid/throng/grid/chat"
+	"github.com/thronggrid/throng/grid/event/custom"
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/group"
 	"github.com/thronggrid/throng/grid/leaderboard"
@@ -179,6 +180,10 @@ func TestChange(t *testing.T) {
 		{"UpdateAccount", account.Rename.Kind, `t.username = "b" t.location = "here"`,
 			&account.RenameRequest{Name: "a"}, &account.RenameRequest{Name: "b"}},
 		{"UpdateAccount", account.DisplayName.Kind, `t.display_name = nil`, &account.RenameRequest{Name: "a"}, nil},
+		{"Event", custom.KindPublish, `t.properties.by = t.timestamp`,
+			&custom.Request{Name: "a", Properties: map[string]string{"map": "b"}, Timestamp: 1},
+			&custom.Request{Name: "a", Properties: map[string]string{"map": "b", "by": "1970-01-01T00:00:00Z"},
+				Timestamp: 1}},
 		{"chat.signal", chat.KindSignal, `t[1][2] = "b" t[2] = t[2] .. "!"`,
 			&chat.SignalRequest{Key: "\x10a", Content: "a", Time: 1 << 60},
 			&chat.SignalRequest{Key: "\x10b", Content: "a!", Time: 1 << 60}},

@@ -113,6 +113,7 @@ func otherRequests() map[string]members {
 		"ListUserGroups": {
 			"user_id": text, "limit": someNumber, "state": someNumber, "cursor": text},
 
+		"Event":               {"name": text, "properties": vars, "timestamp": text},
 		"ListNotifications":   {"limit": someNumber, "cacheable_cursor": text},
 		"DeleteNotifications": {"ids": texts},
 		"ListChannelMessages": {
@@ -175,7 +176,7 @@ func lacking(name string) bool {
 		"jointournament", "listtournaments", "listtournamentrecords",
 		"listtournamentrecordsaroundowner", "writetournamentrecord", "deletetournamentrecord",
 		"getmatchmakerstats", "matchmakeradd", "matchmakerremove", "partymatchmakeradd",
-		"partymatchmakerremove", "event", "pong":
+		"partymatchmakerremove", "pong":
 		return true
 	}
 	return false

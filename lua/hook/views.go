@@ -17,7 +17,7 @@ import (
 // views returns all. Of those of one operation the first one counts whose when holds.
 func views() []view {
 	return slices.Concat(accountViews(), boardViews(), storageViews(), friendViews(), groupViews(),
-		channelViews(), statusViews(), matchViews(), partyViews())
+		channelViews(), statusViews(), matchViews(), partyViews(), eventViews())
 }
 
 func fields(all ...field) []field { return all }

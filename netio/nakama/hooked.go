@@ -79,6 +79,7 @@ func hookedRoutes() map[[2]string]hookedRoute {
 		"GET group/{id}/user":     {"ListGroupUsers", group, page, ""},
 		"GET user/{id}/group":     {"ListUserGroups", "id=user_id", page, ""},
 
+		"POST event":          {name: "Event", body: wholeBody},
 		"GET notification":    {name: "ListNotifications", query: "limit cacheable_cursor"},
 		"DELETE notification": {name: "DeleteNotifications", query: "ids"},
 		"GET channel/{id}":    {"ListChannelMessages", "id=channel_id", "limit forward cursor", ""},

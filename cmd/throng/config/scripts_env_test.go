@@ -1,0 +1,30 @@
+package config
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+)
+
+// TestVariablesAreSecret: no value of lua_env is shown: not in the list of keys, as a change, or in a mistake.
+func TestVariablesAreSecret(t *testing.T) {
+	was, is := new(Config), new(Config)
+	is.Scripts.Env = []string{"KEY=hush"}
+	said := fmt.Sprint(was.Changes(is))
+	for _, k := range is.Keys() {
+		if k.Name != "lua_env" {
+			continue
+		}
+		said += k.Shown() + k.value.quote("KEY=hush")
+		for _, wrong := range []string{"hush", "KEY=a,hush", `["KEY=a,hush"]`} {
+			err := k.value.set(wrong)
+			if err == nil {
+				t.Errorf("%s is taken", wrong)
+			}
+			said += fmt.Sprint(err)
+		}
+	}
+	if strings.Contains(said, "hush") || strings.Count(said, "KEY=xxxxx") != 2 {
+		t.Error(said)
+	}
+}
