@@ -27,8 +27,9 @@ const (
 // handler is a function that the modules have registered, whichever state runs it.
 type handler struct {
 	key
-	busy  tokens       // half of the pool's: a function that waits for long leaves states to others
-	until atomic.Int64 // when its probation ends, ns since 1970
+	members sandbox.Members // of its context, that it can get at
+	busy    tokens          // half of the pool, so that one that waits leaves states to others
+	until   atomic.Int64    // when its probation ends, ns since 1970
 }
 
 // invocation is one call of a handler, in a state.
@@ -76,9 +77,8 @@ func (c *invocation) run(
 		limits.Steps = min(limits.Steps, probationSteps)
 		limits.Bytes = min(limits.Bytes, probationBytes)
 	}
-	c.module.Context = args[0]
 	all, err := c.Run(ctx, limits, c.functions[c.handler.key], results, args...)
-	c.module.Context = nil
+	c.origin = origin{}
 	counts := c.runtime.counts
 	counts.calls.Add(1)
 	counts.nanos.Add(uint64(time.Since(began)))

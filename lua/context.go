@@ -11,6 +11,7 @@ import (
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/alias"
 	"github.com/thronggrid/throng/lua/nk"
+	"github.com/thronggrid/throng/lua/sandbox"
 )
 
 // Site is what the context of each call says of where it runs.
@@ -35,53 +36,102 @@ func siteOf(l *glua.LState, s *Site) site {
 // contextMembersMax is how many members a context may have.
 const contextMembersMax = 14
 
-// contextOf returns the first argument of all functions: who calls, and how. Each call of a
-// function pays for it, so its tables are made no larger than they will be.
-func (s *state) contextOf(c *grid.Caller, mode, query string) *glua.LTable {
-	t, peer := s.CreateTable(0, contextMembersMax), c.Peer
+// origin is what the context of a call is made of.
+type origin struct {
+	caller      *grid.Caller
+	mode, query string
+}
+
+// contextOf returns the first argument of the function: who calls, and how. It has the members that
+// the function can get at.
+func (c *invocation) contextOf(by *grid.Caller, mode, query string) *glua.LTable {
+	c.origin = origin{by, mode, query}
+	return c.contextWith(c.handler.members, c.origin)
+}
+
+// context is what get_context returns: all of that of the call under way, or of a module that
+// loads.
+func (s *state) context() *glua.LTable {
+	if s.origin.caller == nil {
+		return s.contextWith(nil, origin{&grid.Caller{Server: true}, "run_once", ""})
+	}
+	return s.contextWith(nil, s.origin)
+}
+
+// members fills a table with those that are wanted.
+type members struct {
+	*glua.LTable
+	wanted sandbox.Members
+}
+
+func (m members) text(name, value string) {
+	if m.wanted.Has(name) {
+		m.RawSetString(name, glua.LString(value))
+	}
+}
+
+func (m members) made(name string, value func() glua.LValue) {
+	if m.wanted.Has(name) {
+		m.RawSetString(name, value())
+	}
+}
+
+// contextWith returns a context with some of its members. Each call pays for it, so its tables are
+// made no larger than they will be.
+func (s *state) contextWith(wanted sandbox.Members, o origin) *glua.LTable {
+	size, peer := contextMembersMax, o.caller.Peer
+	if wanted != nil {
+		size = min(size, len(wanted))
+	}
 	if peer == nil {
 		peer = new(grid.Peer)
 	}
-	t.RawSetString("env", s.site.env)
-	t.RawSetString("node", s.site.node)
-	t.RawSetString("version", s.site.version)
-	t.RawSetString("execution_mode", glua.LString(mode))
-	var header, params map[string][]string
-	if mode == nk.RPC {
-		header = peer.Header
-	}
-	if query != "" {
-		params, _ = url.ParseQuery(query) // what it cannot read it leaves out
-	}
-	t.RawSetString("headers", s.listsOf(header))
-	t.RawSetString("query_params", s.listsOf(params))
-	if c.User != (grid.ID{}) && !c.Server {
-		s.addPlayer(t, c, peer)
+	m := members{s.CreateTable(0, size), wanted}
+	m.made("env", func() glua.LValue { return s.site.env })
+	m.made("node", func() glua.LValue { return s.site.node })
+	m.made("version", func() glua.LValue { return s.site.version })
+	m.text("execution_mode", o.mode)
+	m.made("headers", func() glua.LValue {
+		if o.mode != nk.RPC {
+			return s.listsOf(nil)
+		}
+		return s.listsOf(peer.Header)
+	})
+	m.made("query_params", func() glua.LValue {
+		params, _ := url.ParseQuery(o.query) // what it cannot read it leaves out
+		return s.listsOf(params)
+	})
+	if c := o.caller; c.User != (grid.ID{}) && !c.Server {
+		s.addPlayer(m, c, peer)
 	}
 	if peer.Addr != "" {
 		host, port, _ := net.SplitHostPort(peer.Addr)
-		t.RawSetString("client_ip", glua.LString(host))
+		m.text("client_ip", host)
 		if port != "0" { // a proxy does not say it
-			t.RawSetString("client_port", glua.LString(port))
+			m.text("client_port", port)
 		}
 	}
-	return t
+	return m.LTable
 }
 
-func (s *state) addPlayer(t *glua.LTable, c *grid.Caller, peer *grid.Peer) {
-	t.RawSetString("user_id", glua.LString(c.User.String()))
-	t.RawSetString("username", glua.LString(c.Username))
-	t.RawSetString("user_session_exp", glua.LNumber(peer.Expires))
+func (s *state) addPlayer(m members, c *grid.Caller, peer *grid.Peer) {
+	m.made("user_id", func() glua.LValue { return glua.LString(c.User.String()) })
+	m.text("username", c.Username)
+	m.made("user_session_exp", func() glua.LValue { return glua.LNumber(peer.Expires) })
 	if len(peer.Vars) > 0 {
-		vars := s.CreateTable(0, len(peer.Vars))
-		for name, value := range peer.Vars {
-			vars.RawSetString(name, glua.LString(value))
-		}
-		t.RawSetString("vars", vars)
+		m.made("vars", func() glua.LValue {
+			vars := s.CreateTable(0, len(peer.Vars))
+			for name, value := range peer.Vars {
+				vars.RawSetString(name, glua.LString(value))
+			}
+			return vars
+		})
 	}
 	if c.Session != 0 {
-		t.RawSetString("session_id", glua.LString(alias.OfSession(c.Session).String()))
-		t.RawSetString("lang", glua.LString(cmp.Or(peer.Lang, "en")))
+		m.made("session_id", func() glua.LValue {
+			return glua.LString(alias.OfSession(c.Session).String())
+		})
+		m.text("lang", cmp.Or(peer.Lang, "en"))
 	}
 }
 

@@ -82,7 +82,8 @@ func (f *filter) ask(ctx context.Context, o *storage.Object) (is bool, err error
 	s := f.state
 	call := s.NewFunction(func(l *glua.LState) int {
 		l.Push(s.functions[f.key])
-		l.Push(s.contextOf(&grid.Caller{Server: true}, nk.IndexFilter, ""))
+		l.Push(s.contextWith(f.runtime.handlers[f.key].members,
+			origin{&grid.Caller{Server: true}, nk.IndexFilter, ""}))
 		l.Push(nk.ObjectTable(l, o))
 		l.Call(2, 1)
 		return 1

@@ -10,6 +10,8 @@ import (
 	"slices"
 	"strings"
 
+	glua "github.com/yuin/gopher-lua"
+
 	"github.com/thronggrid/throng/lua/sandbox"
 )
 
@@ -25,6 +27,16 @@ type Modules struct {
 
 // Names returns how the modules are called, in the order in which they run.
 func (m *Modules) Names() []string { return m.names }
+
+// members returns what a function of the modules can get at of its first argument.
+func (m *Modules) members(f *glua.LFunction) sandbox.Members {
+	for _, p := range m.programs {
+		if members, is := p.Members(f); is {
+			return members
+		}
+	}
+	return nil
+}
 
 // Archive returns the files of the modules, for Unpack: equal files as equal bytes.
 func (m *Modules) Archive() []byte {

@@ -101,8 +101,9 @@ func (r *Runtime) Start(n Node) error {
 		return err
 	}
 	r.handlers, r.schedules = make(map[key]*handler), s.module.Schedules
-	for k := range s.functions {
-		r.handlers[k] = &handler{key: k, busy: make(tokens, statesMax()/2)}
+	for k, f := range s.functions {
+		r.handlers[k] = &handler{key: k, members: r.modules.members(f),
+			busy: make(tokens, statesMax()/2)}
 	}
 	defer r.pool.keep(s)
 	// Calls at the same time need copies: what keeps these from running shall be known now.
@@ -127,7 +128,7 @@ func (r *Runtime) runOnce(s *state) error {
 		c := invocation{state: s, runtime: r, handler: r.handlers[key{nk.Once, where}],
 			limits: r.options.Limits}
 		_, err := c.run(context.Background(), 0,
-			s.contextOf(&grid.Caller{Server: true}, "run_once", ""))
+			c.contextOf(&grid.Caller{Server: true}, "run_once", ""))
 		if err != nil {
 			return fmt.Errorf("run_once: %w", err)
 		}

@@ -43,7 +43,7 @@ func (x Script) Provide(name string, functions map[string]glua.LGFunction) {
 // Registered returns a function that the modules have registered, and its context for a caller;
 // nil: there is none.
 func (x Script) Registered(what, name string, c *grid.Caller) (*glua.LFunction, glua.LValue) {
-	return x.s.functions[key{what, lower(name)}], x.s.contextOf(c, what, "")
+	return x.s.functions[key{what, lower(name)}], x.s.contextWith(nil, origin{c, what, ""})
 }
 
 // Run runs a function within some limits.

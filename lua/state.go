@@ -21,6 +21,7 @@ type state struct {
 	*sandbox.State
 	functions map[key]*glua.LFunction
 	module    *nk.Module
+	origin    origin       // of the call under way
 	loaded    *glua.LTable // what require returns, by name
 	site      site
 }
@@ -31,6 +32,7 @@ func (r *Runtime) open() (*state, error) {
 	s := &state{State: r.host.New(func(text string) { log.Info(text) }),
 		functions: make(map[key]*glua.LFunction)}
 	host := r.nk
+	host.Context = s.context
 	host.Files = r.modules.files
 	host.Register = func(what, name string, fn *glua.LFunction) {
 		s.functions[key{what, name}] = fn

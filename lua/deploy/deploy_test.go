@@ -208,7 +208,7 @@ func TestJobs(t *testing.T) {
 			nk.leaderboard_create("race", false, "desc", "best", "*/2 * * * *")
 			nk.run_once(function() nk.leaderboard_record_write("race", user, "ann", 7) end)
 			nk.register_cron(function(context, due)
-				assert(due % 60 == 0 and nk.get_context() == context)
+				assert(due % 60 == 0 and nk.get_context().execution_mode == "cron")
 				nk.wallet_update(user, {minutes = 1})
 			end, "count", "* * * * *")
 			nk.register_leaderboard_reset(function(context, board, reset)

@@ -43,11 +43,7 @@ func (m *Module) registerCron(l *lua.LState) int {
 }
 
 func (m *Module) getContext(l *lua.LState) int {
-	if m.Context == nil { // the module is being loaded
-		l.Push(l.NewTable())
-	} else {
-		l.Push(m.Context)
-	}
+	l.Push(m.Context())
 	return 1
 }
 

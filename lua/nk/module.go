@@ -33,6 +33,8 @@ type Host struct {
 	Series *series.Set
 	Web    *web.Client
 	Files  map[string][]byte // of the modules, by their paths
+	// Context returns the context of the call under way.
+	Context func() *lua.LTable
 	// Register notes a function of a script: what it is for, "rpc" say, and by which name.
 	Register func(what, name string, fn *lua.LFunction)
 }
@@ -43,7 +45,6 @@ type Module struct {
 	Table *lua.LTable // with the functions
 	// Schedules are those of the functions that register_cron was given, by their names.
 	Schedules map[string]string
-	Context   lua.LValue // of the call under way; nil: there is none
 
 	state *sandbox.State
 	once  int // functions for the start of the node

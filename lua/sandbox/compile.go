@@ -12,7 +12,10 @@ import (
 const SourceBytesMax = 1 << 20
 
 // Program is a compiled module, which any number of states may run.
-type Program struct{ proto *lua.FunctionProto }
+type Program struct {
+	proto   *lua.FunctionProto
+	members map[*lua.FunctionProto]Members
+}
 
 // Compile compiles a module. Its name is in all errors that come from it.
 func Compile(name, source string) (*Program, error) {
@@ -36,5 +39,5 @@ func Compile(name, source string) (*Program, error) {
 	if err != nil {
 		return nil, fmt.Errorf("%s", strings.TrimSpace(err.Error()))
 	}
-	return &Program{proto}, nil
+	return &Program{proto, membersOf(chunk, proto)}, nil
 }
