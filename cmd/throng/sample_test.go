@@ -43,7 +43,8 @@ func TestStateOf(t *testing.T) {
 		}
 	}
 	want := "boards records sessions tokens streams presences channels messages accounts names " +
-		"parties party_members listed_matches listed_parties requests duties"
+		"parties party_members listed_matches listed_parties jobs schedules module_versions " +
+		"requests duties"
 	if is := strings.Join(kinds, " "); is != want {
 		t.Errorf("the kinds are %s", is)
 	}

@@ -18,7 +18,7 @@ type Client struct {
 // Get returns a user's account. The error is NOT_FOUND if there is none.
 func (c *Client) Get(ctx context.Context, user grid.ID) (*Account, error) {
 	return accountIn(c.Calls.Query(ctx, grid.SlotOf(user[:]), KindGet,
-		pack.AppendBytes(pack.AppendArray(nil, 1), user[:])))
+		pack.AppendBytes(pack.AppendArray(make([]byte, 0, 24), 1), user[:])))
 }
 
 // accountIn reads the reply to KindGet, and to what replies as that.

@@ -1,6 +1,8 @@
 package account
 
 import (
+	"slices"
+
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/pack"
@@ -18,15 +20,13 @@ func (a *Accounts) Query(kind grid.Kind, b, out []byte) ([]byte, error) {
 	}
 	in := pack.NewCursor(b)
 	more := in.Fields(1)
-	var x *Account
+	var user grid.ID
 	var h handle
 	var err error
 	if kind == KindFind {
 		h, err = readHandle(&in)
 	} else {
-		var user grid.ID
 		user, err = grid.ReadUser(&in)
-		x = a.account(user)
 	}
 	if err == nil {
 		err = in.End(more)
@@ -36,10 +36,22 @@ func (a *Accounts) Query(kind grid.Kind, b, out []byte) ([]byte, error) {
 		return out, fault.Of(err)
 	case kind == KindFind:
 		return a.find(h, out)
-	case x == nil:
+	}
+	return a.get(user, out)
+}
+
+// get replies with a row as it is kept, without reading it: each request over HTTP asks for one.
+func (a *Accounts) get(user grid.ID, out []byte) ([]byte, error) {
+	row, found := a.users.get(string(user[:]))
+	if !found {
 		return out, errNone
 	}
-	return x.appendReply(out), nil
+	const shortArray, headBytes = 0x90, 32 // the first byte of a short array has its length, too
+	if row[0]&0xf0 != shortArray {
+		return a.account(user).appendReply(out), nil
+	}
+	out = pack.AppendArray(slices.Grow(out, headBytes+len(row)), 1+int(row[0]-shortArray))
+	return append(pack.AppendBytes(out, user[:]), row[1:]...), nil
 }
 
 func (a *Accounts) find(h handle, out []byte) ([]byte, error) {

@@ -13,6 +13,7 @@ type Limits struct {
 	Time  time.Duration // also of what it waits for
 	Steps int           // instructions
 	Bytes int           // that it can reach, besides what was there before
+	Slow  bool          // it moves to the slow lane after its first slice
 }
 
 // The errors of scripts that go beyond a limit.
@@ -111,7 +112,7 @@ func (b *budget) look() {
 	}
 	b.steps, b.waited = min(left, sliceSteps), false
 	b.spare = left - b.steps
-	if b.work > quickSteps {
+	if b.work > quickSteps || b.limits.Slow {
 		b.state.pace()
 	}
 	b.millis = b.state.host.millis.now.Load()
