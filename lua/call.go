@@ -87,7 +87,7 @@ func (c *invocation) run(
 		return all, nil
 	}
 	counts.failed.Add(1)
-	overreached := c.Overreached(err)
+	overreached := c.Overreached()
 	if overreached || errors.Is(err, sandbox.ErrTime) {
 		counts.stopped.Add(1)
 	}

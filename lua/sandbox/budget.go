@@ -110,7 +110,7 @@ func (b *budget) look() {
 	if b.work += sliceSteps - b.steps; b.steps >= 0 && !b.waited {
 		b.work += tickSteps
 	}
-	b.steps, b.waited = min(left, sliceSteps), false
+	b.steps = min(left, sliceSteps)
 	b.spare = left - b.steps
 	if b.work > quickSteps || b.limits.Slow {
 		b.state.pace()
@@ -124,6 +124,7 @@ func (b *budget) look() {
 	case b.parent.Err() != nil:
 		b.err = b.parent.Err()
 	default:
+		b.waited = false
 		b.weigh()
 	}
 	if b.err != nil {

@@ -12,7 +12,9 @@ import (
 const (
 	quickSteps = 100_000
 	sliceSteps = 15_000
-	rest       = time.Millisecond
+	// A rest is so many times as long as its slice: one that has kept the collector busy is long.
+	restTimes        = 4
+	restMin, restMax = time.Millisecond, 100 * time.Millisecond
 	// tickSteps is what a millisecond counts for: single instructions may take that long.
 	tickSteps = 5_000
 )
@@ -22,14 +24,21 @@ type lane chan struct{}
 
 func newLane() lane { return make(lane, max(1, runtime.GOMAXPROCS(0)/2)) }
 
-// pace begins the next slice of a call in the slow lane.
+// pace begins the next slice of a call in the slow lane, unless the call ends first.
 func (s *State) pace() {
+	if s.waits { // it would keep the token while it waits
+		return
+	}
 	if s.inLane {
-		time.Sleep(rest) // with the token, so that the lane rests, however many are in it
+		// With the token, so that the lane rests, however many are in it.
+		time.Sleep(min(max(restTimes*time.Since(s.sliceBegan), restMin), restMax))
 		s.leaveLane()
 	}
-	s.host.lane <- struct{}{}
-	s.inLane = true
+	select {
+	case s.host.lane <- struct{}{}:
+		s.inLane, s.sliceBegan = true, time.Now()
+	case <-s.budget.context().Done():
+	}
 }
 
 func (s *State) leaveLane() {
@@ -42,6 +51,8 @@ func (s *State) leaveLane() {
 // Wait calls a function that a script waits for, and lets others compute meanwhile.
 func (s *State) Wait(f func()) {
 	s.leaveLane()
+	was := s.waits
+	s.waits = true
+	defer func() { s.waits, s.budget.waited = was, true }() // f raises errors by panics
 	f()
-	s.budget.waited = true
 }

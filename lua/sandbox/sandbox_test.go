@@ -90,6 +90,7 @@ func TestContained(t *testing.T) {
 			while true do end end)) end`, ErrTime},
 		{"a table that grows", `local t = {} while true do t[#t + 1] = {} end`, ErrMemory},
 		{"tables with a far element", `local t = {} for i = 1, 1e6 do t[i] = {[1000000] = 1} end`, ErrMemory},
+		{"far elements", `local t = {} for i = 2e6, 1e9 do t[i] = true end`, ErrMemory},
 		{"long strings", `local s, t = ("x"):rep(1e6), {} while true do t[#t + 1] = s .. #t end`, ErrMemory},
 		{"arguments that grow", `local function f(...) return f(("x"):rep(1e6), ...) end f()`, ErrMemory},
 		{"texts in a closure", `local f = function() end while true do
@@ -117,7 +118,7 @@ func TestContained(t *testing.T) {
 		runtime.ReadMemStats(&after)
 		took, grew := time.Since(began), int64(after.HeapSys)-int64(before.HeapSys)
 		t.Logf("%-30s %-40v %6d ms, heap grew by %d MiB", x.what, err, took.Milliseconds(), grew>>20)
-		if !errors.Is(err, x.want) || !s.Spoiled() || x.want != ErrTime && !s.Overreached(err) {
+		if !errors.Is(err, x.want) || !s.Spoiled() || x.want != ErrTime && !s.Overreached() {
 			t.Errorf("%s: %v, want %v", x.what, err, x.want)
 		}
 		if grew > 256<<20 {
@@ -143,6 +144,7 @@ func TestErrors(t *testing.T) {
 		{`local a = nil; a.b = 1`, "test.lua:1:"},
 		{`return nosuch()`, "attempt to call"},
 		{`error("mine")`, "test.lua:1: mine"},
+		{`error("stack overflow")`, "test.lua:1: stack overflow"}, // a player's text, maybe
 		{"return " + strings.Repeat("{", 50_000), "syntax error"},
 		{"return " + strings.Repeat("- ", 50_000) + "1", "nested too deep"},
 		{"return " + strings.Repeat("(", 50_000) + "1" + strings.Repeat(")", 50_000) + " .. '' .. nosuch", ""},
@@ -152,8 +154,8 @@ func TestErrors(t *testing.T) {
 		if want != "" && (err == nil || !strings.Contains(err.Error(), want)) {
 			t.Errorf("%.80s\ngot  %.200v\nwant %s", source, err, want)
 		}
-		much := strings.Contains(want, "overflow") || strings.HasPrefix(want, "a string")
-		if strings.HasPrefix(want, "test.lua") && s.Overreached(err) || much && !s.Overreached(err) {
+		much := strings.HasPrefix(want, "a string")
+		if strings.HasPrefix(want, "test.lua") && s.Overreached() || much && !s.Overreached() {
 			t.Errorf("%.80s has overreached: %v", source, !much)
 		}
 		if s.Spoiled() {
@@ -193,6 +195,37 @@ func TestSlowLane(t *testing.T) {
 		if err := <-ended; !errors.Is(err, context.Canceled) {
 			t.Error(err)
 		}
+	}
+}
+
+// TestWaiting: who waits has no token of the slow lane, whatever it spends, and has not overreached when its time
+// is up.
+func TestWaiting(t *testing.T) {
+	s := host.New(nil)
+	s.SetGlobal("wait", s.NewFunction(func(*lua.LState) int {
+		s.Wait(func() {
+			if s.Spend(2 * quickSteps); s.inLane {
+				t.Error("it waits in the slow lane")
+			}
+			s.budget.ends = time.Now()
+		})
+		return 0
+	}))
+	_, err := run(t, s, `wait() while true do end`, Limits{Time: time.Minute, Steps: 1 << 40, Bytes: 1 << 30})
+	if !errors.Is(err, ErrTime) || s.Overreached() {
+		t.Errorf("%v; overreached: %v", err, s.Overreached())
+	}
+}
+
+// TestKept: a state in which short calls leave more and more is given up.
+func TestKept(t *testing.T) {
+	s := host.New(nil)
+	s.Settled()
+	for calls := 0; !s.Spoiled(); calls++ {
+		if calls*100_000 > 3*small.Bytes {
+			t.Fatalf("it is kept after %d calls", calls)
+		}
+		_, _ = run(t, s, `G = G or {} G[#G + 1] = ("x"):rep(1e5) return 1`, small)
 	}
 }
 

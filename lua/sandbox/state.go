@@ -3,7 +3,6 @@ package sandbox
 import (
 	"context"
 	"errors"
-	"strings"
 	"time"
 
 	lua "github.com/yuin/gopher-lua"
@@ -42,8 +41,12 @@ type State struct {
 	host    *Host
 	budget  budget
 	base    int  // what it could reach when Settled was called
-	spoiled bool // a call has left it in a state that nobody knows
-	inLane  bool // it has a token of the slow lane
+	spoiled bool // a call has left it in a state that nobody knows, or holding too much
+	kept    kept
+
+	waits      bool      // in Wait
+	inLane     bool      // it has a token of the slow lane,
+	sliceBegan time.Time // since then
 }
 
 // New returns a state with the libraries of Lua 5.1 that do no harm: all of string, table, math and
@@ -53,7 +56,7 @@ func (h *Host) New(print func(text string)) *State {
 	s := &State{host: h, LState: lua.NewState(lua.Options{
 		CallStackSize: callsMax, MinimizeStackMemory: true, SkipOpenLibs: true,
 		RegistrySize: registersFirst, RegistryMaxSize: registersMax,
-		RegistryGrowStep: registersFirst})}
+		RegistryGrowStep: registersMax / 8})}
 	s.budget = budget{state: s, parent: context.Background()}
 	s.openLibraries(print)
 	s.SetContext(&s.budget)
@@ -106,6 +109,7 @@ func (s *State) Run(
 		s.spoiled = true
 		return nil, &Stopped{b.err, trace(err)}
 	}
+	s.weighKept(limits.Bytes)
 	if err != nil {
 		s.SetTop(top)
 		return nil, err
@@ -118,21 +122,12 @@ func (s *State) Run(
 	return all, nil
 }
 
-// Overreached says whether the last call, which has failed so, wanted more of processors or memory
-// than it may have. One that has only waited for too long has not.
-func (s *State) Overreached(err error) bool {
-	var raised *lua.ApiError
-	switch b := &s.budget; {
-	case b.greedy, b.err == ErrSteps, b.err == ErrMemory:
-		return true
-	case b.err == ErrTime:
-		return b.work > quickSteps
-	case errors.As(err, &raised):
-		text, _ := raised.Object.(lua.LString)
-		return strings.HasSuffix(string(text), "stack overflow") ||
-			strings.HasSuffix(string(text), "registry overflow")
-	}
-	return false
+// Overreached says whether the last call, which has failed, wanted more of processors or memory
+// than it may have. One whose time ran out while it waited has not.
+func (s *State) Overreached() bool {
+	b := &s.budget
+	return b.greedy || b.err == ErrSteps || b.err == ErrMemory ||
+		b.err == ErrTime && b.work > quickSteps && !b.waited
 }
 
 // Stopped is the error of a script that has reached a limit.

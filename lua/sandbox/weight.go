@@ -51,6 +51,27 @@ func (s *State) weight(most int) int {
 	return x.bytes
 }
 
+// kept is when a state is weighed next between calls.
+type kept struct {
+	calls     int    // until it looks,
+	allocated uint64 // and what the process had allocated when it was weighed last
+}
+
+// weighKept spoils a state in which calls have left more than one may hold: short ones are never
+// weighed. The more there is to weigh, the more calls share the cost.
+func (s *State) weighKept(most int) {
+	const callsMin, bytesPerCall = 16, 4 << 10
+	if s.kept.calls--; s.kept.calls > 0 || s.base == 0 {
+		return
+	}
+	s.kept.calls = callsMin
+	if now := allocated(); now-s.kept.allocated >= uint64(most) {
+		weight := s.weight(s.base + most)
+		s.spoiled = weight > s.base+most
+		s.kept = kept{calls: max(callsMin, min(weight, 4*s.base)/bytesPerCall), allocated: now}
+	}
+}
+
 // add weighs a value, and notes to look at what it refers to.
 func (x *scale) add(v lua.LValue) {
 	switch v := v.(type) {
@@ -77,12 +98,14 @@ func (x *scale) open(v lua.LValue) {
 	case *lua.LTable:
 		x.bytes += tableBytes
 		x.add(v.Metatable)
-		if n := v.MaxN(); n > 0 {
+		n := v.MaxN()
+		if n > 0 {
 			x.bytes += max(arrayBytes, n*elementBytes)
 		}
 		entries := 0
 		v.ForEach(func(key, value lua.LValue) {
-			if _, is := key.(lua.LNumber); !is {
+			number, _ := key.(lua.LNumber)
+			if i := int(number); i < 1 || i > n || lua.LNumber(i) != number {
 				entries++
 				x.add(key)
 			}
