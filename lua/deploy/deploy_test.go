@@ -1,6 +1,7 @@
 package deploy_test
 
 import (
+	"fmt"
 	"log/slog"
 	"maps"
 	"os"
@@ -198,6 +199,22 @@ func TestStart(t *testing.T) {
 		c.set(func() { c.level = 2 })
 		c.pass(3)
 		c.allSay("own", one, two)
+	})
+}
+
+// TestFailingStart: a node that cannot run the cluster's modules brings its own only if no other node runs those.
+func TestFailingStart(t *testing.T) {
+	inCluster(t, func(c *cluster) {
+		end := time.Now().Unix() + 5
+		one := c.start(1, says("good")+fmt.Sprintf(`nk.run_once(function() assert(os.time() < %d, "late") end)`, end))
+		c.pass(10)
+		if _, err := c.try(2, says("stale")); err == nil || !strings.Contains(err.Error(), "late") {
+			c.Errorf("a node starts beside one that runs what it cannot: %v", err)
+		}
+		c.pass(2)
+		c.allSay("good", one)
+		one.stop()
+		c.allSay("mended", c.start(2, says("mended")))
 	})
 }
 

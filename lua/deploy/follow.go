@@ -46,10 +46,16 @@ func (n *Node) look(ctx context.Context) (reloads bool) {
 	if err != nil {
 		return false
 	}
-	switch runs := n.current.Load(); {
+	switch runs, tried := n.current.Load(), n.tried.Load(); {
 	case s.Version == 0 && runs != nil: // an upgrade was finalised
-		_ = n.publish(ctx, 0, runs)
-		return true
+		err := n.publish(ctx, 0, runs)
+		if err != nil && time.Since(n.refused) > time.Minute {
+			n.refused = time.Now()
+			n.log.Warn("the cluster has not taken the modules of this node", "error", err)
+		}
+		return err == nil
+	case s.Staged != 0 && tried != nil && tried.number == s.Staged:
+		// To load the version in force once more would make the node forget that one.
 	case s.Version != 0 && (runs == nil || runs.number != s.Version):
 		if v := n.try(ctx, s.Version); v != nil && v.err == nil {
 			if err := n.switchTo(v); err != nil {

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"log/slog"
 	"os"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -51,6 +52,8 @@ type Node struct {
 	tried   atomic.Pointer[version] // the last one that was loaded, well or not
 	wake    chan struct{}
 	jobs    jobs
+	failing time.Time // since when the cluster's modules fail at the node's start
+	refused time.Time // when the cluster has last refused the node's own, after an upgrade
 
 	stop context.CancelFunc // nil: nothing was started
 	done sync.WaitGroup
@@ -90,8 +93,8 @@ func (n *Node) Call(
 // Start runs the modules that this node is to run, and follows the cluster until Close.
 func (n *Node) Start(ctx context.Context, calls *call.Client, s lua.Node) error {
 	n.calls, n.services, n.modules = calls, s, module.Client{Calls: calls}
-	for began, again := time.Now(), true; again; {
-		err := n.begin(ctx, time.Since(began) > startMax)
+	for again := true; again; {
+		err := n.begin(ctx)
 		if again = errors.As(err, new(passing)); err != nil && !again {
 			return err
 		}
@@ -114,7 +117,7 @@ const startMax = 10 * time.Second
 type passing struct{ error }
 
 // begin finds the modules that the node is to run, and switches to them.
-func (n *Node) begin(ctx context.Context, last bool) error {
+func (n *Node) begin(ctx context.Context) error {
 	own, wrong := n.read()
 	var status module.Status
 	var theirs []byte
@@ -135,13 +138,20 @@ func (n *Node) begin(ctx context.Context, last bool) error {
 				"version", status.Version, "error", wrong)
 		}
 		v := n.load(status.Version, theirs)
-		switch {
-		case v.err == nil:
+		if v.err == nil {
 			return n.switchTo(v)
-		case n.options.Cluster.Alone() || last && (same || own == nil):
+		}
+		n.report(ctx, &status) // what it ran before it stopped must not count with the others
+		if n.failing.IsZero() {
+			n.failing = time.Now()
+		}
+		switch {
+		case n.options.Cluster.Alone():
 			return v.err
-		case !last:
+		case time.Since(n.failing) <= startMax:
 			return passing{v.err}
+		case same || own == nil || n.othersRun(&status):
+			return v.err
 		}
 		// Else a cluster whose nodes are all stopped could never be given other modules.
 		n.log.Error("the modules of the cluster fail: those of lua_dir take their place",
@@ -155,6 +165,14 @@ func (n *Node) begin(ctx context.Context, last bool) error {
 		return v.err
 	}
 	return n.publish(ctx, status.Version, v)
+}
+
+// othersRun says whether another node runs the version in force.
+func (n *Node) othersRun(s *module.Status) bool {
+	c := n.options.Cluster
+	return slices.ContainsFunc(c.Live(), func(node uint32) bool {
+		return node != c.Self() && s.Of(node).Runs == s.Version
+	})
 }
 
 // shares says whether the cluster can keep modules.
