@@ -112,6 +112,10 @@ func (r *Runtime) fail(name string, err error) error {
 			if !is || code <= 0 || code > glua.LNumber(fault.Unauthenticated) {
 				code = glua.LNumber(fault.Internal)
 			}
+			if t.RawGetInt(1) == glua.LNil {
+				r.options.Log.Warn("a script has raised a table without a text: want "+
+					"error({text, code})", "function", name)
+			}
 			return thrown(fault.Code(code), glua.LVAsString(t.RawGetInt(1)))
 		}
 	}

@@ -24,7 +24,8 @@ func newLua() *cobra.Command {
 }
 
 func newLuaCheck() *cobra.Command {
-	return &cobra.Command{
+	var env []string
+	cmd := &cobra.Command{
 		Use:   "check DIR",
 		Short: "Run the modules of a directory once, as a node does that starts",
 		Long: "Compile all modules of a directory, and run them once on a node of their own,\n" +
@@ -42,6 +43,9 @@ func newLuaCheck() *cobra.Command {
 				return err
 			}
 			node := process.Own{Args: []string{"--lua-dir", dir}}
+			for _, pair := range env {
+				node.Args = append(node.Args, "--lua-env", pair)
+			}
 			host, err := node.Open(cmd.Context())
 			if err != nil {
 				if _, cause, is := strings.Cut(err.Error(), notServing); is {
@@ -55,6 +59,13 @@ func newLuaCheck() *cobra.Command {
 			return err
 		},
 	}
+	addLuaEnv(cmd, &env)
+	return cmd
+}
+
+func addLuaEnv(cmd *cobra.Command, env *[]string) {
+	cmd.Flags().StringSliceVar(env, "lua-env", nil,
+		"`variables`, each KEY=value, that modules find in context.env")
 }
 
 func oneDirectory(_ *cobra.Command, args []string) error {

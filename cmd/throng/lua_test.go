@@ -18,13 +18,14 @@ func TestLuaCheck(t *testing.T) {
 		want   string
 	}{
 		{`return {}`, true, "1 modules are right: [a]"},
+		{`require("nakama").run_once(function(c) assert(c.env.K == "v") end)`, true, "1 modules are right"},
 		{`local x = = 1`, false, "syntax error"},
 		{`require("b")`, false, "module a: a.lua:1: module b not found"},
 		{`require("nakama").register_req_before(print, "Nonsense")`, false, "there is no such request"},
 	} {
 		dir := t.TempDir()
 		program.Must(t, os.WriteFile(filepath.Join(dir, "a.lua"), []byte(x.source), 0o600))
-		out, err := exec.Command("throng", "lua", "check", dir).CombinedOutput()
+		out, err := exec.Command("throng", "lua", "check", dir, "--lua-env", "K=v").CombinedOutput()
 		if (err == nil) != x.right || !strings.Contains(string(out), x.want) {
 			t.Errorf("%s: %s, %v; want %s", x.source, out, err, x.want)
 		}

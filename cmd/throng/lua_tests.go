@@ -27,12 +27,14 @@ exit code is 1 if a case fails, or if there is none.`
 
 func newLuaTest() *cobra.Command {
 	var only, output string
+	var env []string
 	cmd := &cobra.Command{
 		Use: "test DIR", Short: "Run the tests of the modules in a directory", Long: luaTestHelp,
 		Example: "  throng lua test modules\n  throng lua test modules --run weekly -o json",
 		Args:    oneDirectory,
 	}
 	cmd.Flags().StringVar(&only, "run", "", "run the cases whose file or name this `regexp` finds")
+	addLuaEnv(cmd, &env)
 	cli.AddOutput(cmd, &output)
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		if err := cli.CheckOutput(output); err != nil {
@@ -44,8 +46,9 @@ func newLuaTest() *cobra.Command {
 		}
 		log := slog.New(slog.NewTextHandler(cmd.ErrOrStderr(), nil))
 		all, failed, w := []tests.Result{}, 0, cmd.OutOrStdout()
-		err = tests.Run(cmd.Context(), tests.Options{Dir: os.DirFS(args[0]), Only: filter,
-			Scripts: lua.Options{Log: log}, Logins: loginsOfTests}, func(r tests.Result) {
+		o := tests.Options{Dir: os.DirFS(args[0]), Only: filter, Logins: loginsOfTests,
+			Scripts: lua.Options{Log: log, Site: scriptSite(env)}}
+		err = tests.Run(cmd.Context(), o, func(r tests.Result) {
 			all = append(all, r)
 			line := fmt.Sprintf("ok   %v", r)
 			if r.Error != "" {

@@ -68,6 +68,12 @@ func (w *world) rpc(l *glua.LState) int {
 	s := w.script.State()
 	s.Wait(func() {
 		reply, err := w.runtime.Call(s.CallContext(), by, name, payload, "")
+		if e, is := err.(*fault.Error); is && e.Thrown && e.Code != fault.Internal {
+			t := l.NewTable() // as the function has raised it
+			t.Append(glua.LString(e.Message))
+			t.Append(glua.LNumber(e.Code))
+			l.Error(t, 0)
+		}
 		raise(l, err)
 		l.Push(glua.LString(reply))
 	})

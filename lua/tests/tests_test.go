@@ -37,7 +37,7 @@ local function army()
 end
 test.case("time", function()
 	test.equal(test.rpc("greet", "", ada), "ada Wednesday 12:00 0")
-	assert(select(2, pcall(test.rpc, "greet", "", ada)):find("too soon"))
+	test.equal(select(2, pcall(test.rpc, "greet", "", ada)), {"too soon", 9})
 	test.advance(2 * 86400 + 120)
 	test.equal(test.rpc("greet", "", ada), "ada Friday 12:02 0")
 	test.equal(nk.localcache_get("days"), 2)
