@@ -32,6 +32,9 @@ func walk(v reflect.Value, depth int) error {
 		if e, is := v.Interface().(*ast.StringConcatOpExpr); is && v.CanSet() {
 			v.Set(reflect.ValueOf(callOf(e)))
 		}
+		if s, is := v.Interface().(*ast.AssignStmt); is && len(s.Lhs) > 1 && v.CanSet() {
+			v.Set(reflect.ValueOf(blockOf(s)))
+		}
 		return walk(v.Elem(), depth)
 	case reflect.Slice:
 		for i := range v.Len() {
@@ -68,12 +71,6 @@ func callOf(e *ast.StringConcatOpExpr) ast.Expr {
 		}
 		call.Args, last = append(call.Args, chain.Lhs), chain.Rhs
 	}
-	switch x := last.(type) { // an operand is one value, and a last argument all that it has
-	case *ast.FuncCallExpr:
-		x.AdjustRet = true
-	case *ast.Comma3Expr:
-		x.AdjustRet = true
-	}
-	call.Args = append(call.Args, last)
+	call.Args = append(call.Args, single(last))
 	return call
 }
