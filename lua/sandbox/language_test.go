@@ -63,3 +63,67 @@ func TestMembersInAssignments(t *testing.T) {
 		}
 	}
 }
+
+// TestCaughtErrors: closures stay with the locals that outlive an error, and keep the values of the others.
+func TestCaughtErrors(t *testing.T) {
+	var cases [][2]string
+	for _, fail := range []string{`error("x")`, `error({})`, `local _ = nil + 1`, `("x"):rep({})`, `crash()`,
+		`pcall(error) error("x")`, `pcall(type, 1) error("x")`, `xpcall(error, error) error("x")`,
+		`coroutine.wrap(error)("x")`, `table.sort({1, 2}, error)`, `local function f() return 1 + f() end f()`,
+		`local function f() assert(pcall(f)) end f()`, `unpack({}, 1, 1e5)`,
+	} {
+		for _, catch := range []string{`pcall(f)`, `xpcall(f, function(e) return e end)`, `xpcall(error, f)`,
+			`pcall(function() pcall(f) error("y") end)`} {
+			body := `local total, get, set = 0 local function add(n) total = total + n end add(1)
+				local function f() local own = 5 get, set = function() return own end, function(v) own = v end
+					own = 6; ` + fail + ` end
+				local ok = ` + catch + ` add(10) total = total + 100 add(1000)
+				local a, b, c, d, e, g, h, i = 0, 0, 0, 0, 0, 0, 0, 0
+				local kept = get() set(7) print(ok, total, kept, get(), a + b + c + d + e + g + h + i)`
+			const want = "false\t1111\t6\t7\t0"
+			cases = append(cases, [2]string{body, want},
+				[2]string{`coroutine.wrap(function() ` + body + ` end)()`, want},
+				[2]string{`assert(pcall(function() ` + body + ` end))`, want})
+		}
+	}
+	expectPrinted(t, append(cases, [][2]string{
+		{`print(pcall(function(...) return ... end, 1, nil, 3))`, "true\t1\tnil\t3"},
+		{`print(pcall(function() error("x") end))`, "false\ttest.lua:1: x"},
+		{`print(pcall(nil))`, "false\tattempt to call a nil value"},
+		{`print(pcall(setmetatable({}, {__call = function(_, a) return a end}), 1))`, "true\t1"},
+		{`print(xpcall(function(...) return 1, 2, ... end, print, 3))`, "true\t1\t2"},
+		{`print(xpcall(function() error({7}) end, function(e) return e[1], 8 end))`, "false\t7"},
+		{`print(coroutine.wrap(function() return pcall(type, 1) end)())`, "true\tnumber"},
+		{`local f = coroutine.wrap(function() error("x") end) pcall(f) print(pcall(f))`,
+			"false\ttest.lua:1: can not resume a dead thread"},
+		{`local get coroutine.resume(coroutine.create(function() local x = 4 get = function() return x end
+			pcall(error, "x") x = 5 error("y") end)) print(get())`, "5"},
+	}...))
+}
+
+// TestYieldAcrossGo: it is the error that it is in Lua 5.1, and other yields work.
+func TestYieldAcrossGo(t *testing.T) {
+	const refused = "false\ttest.lua:1: attempt to yield across metamethod/C-call boundary"
+	in := func(body string) string {
+		return `local yield = coroutine.yield print(coroutine.resume(coroutine.create(function() ` + body + ` end)))`
+	}
+	expectPrinted(t, [][2]string{
+		{`coroutine.wrap(function() print(pcall(coroutine.yield, 1)) end)()`, refused},
+		{in(`return xpcall(function() yield() end, function(e) return e end)`), "true\t" + refused},
+		{in(`table.sort({1, 2}, function() yield() end)`), refused},
+		{in(`return setmetatable({}, {__index = function() return yield() end}).x`), refused},
+		{in(`for _ in function() yield() end do end`), refused},
+		{in(`pcall(error) local function f() return yield(1) end f()`), "true\t1"},
+		{in(`setmetatable({}, {__call = function() yield(1) end})()`), "true\t1"},
+		{in(`return pcall(coroutine.wrap(function() yield(1) end))`), "true\ttrue\t1"},
+	})
+}
+
+func BenchmarkPcall(b *testing.B) {
+	limits := small
+	limits.Steps, limits.Time = 1<<40, 60*small.Time
+	source := fmt.Sprintf(`local function f(x) return x end for i = 1, %d do pcall(f, 1) end`, b.N)
+	if _, err := run(b, host.New(nil), source, limits); err != nil {
+		b.Fatal(err)
+	}
+}

@@ -65,6 +65,7 @@ func (s *State) openLibraries(print func(string)) {
 	s.openTables(global.RawGetString(lua.TabLibName).(*lua.LTable), originals)
 	s.openTime(global.RawGetString(lua.OsLibName).(*lua.LTable), originals)
 	s.openCoroutines(global.RawGetString(lua.CoroutineLibName).(*lua.LTable), originals)
+	s.openProtected()
 }
 
 // joined returns the arguments of a call as print writes them.
