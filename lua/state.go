@@ -42,6 +42,11 @@ func (r *Runtime) open() (*state, error) {
 	s.loaded = loaded
 	s.module = nk.Open(s.State, &host)
 	loaded.RawSetString("nakama", s.module.Table)
+	for _, name := range [...]string{"bit32", "coroutine", "math", "os", "string", "table"} {
+		if r.modules.programs[name] == nil { // else a module of that name would never run
+			loaded.RawSetString(name, s.GetGlobal(name))
+		}
+	}
 	require := s.NewFunction(func(l *glua.LState) int {
 		return s.require(l, r.modules, loaded)
 	})

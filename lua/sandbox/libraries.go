@@ -11,9 +11,9 @@ var safe = map[string][]string{
 	lua.BaseLibName: {"assert", "error", "getmetatable", "ipairs", "next", "pairs", "pcall",
 		"rawequal", "rawget", "rawset", "select", "setmetatable", "tonumber", "tostring", "type",
 		"unpack", "xpcall"},
-	lua.StringLibName:    {"byte", "char", "len", "lower", "reverse", "sub", "upper"},
-	lua.TabLibName:       {"getn", "insert", "maxn", "remove"},
-	lua.OsLibName:        {"clock", "date", "difftime", "time"},
+	lua.StringLibName:    {"byte", "char", "len", "reverse", "sub"},
+	lua.TabLibName:       {"getn", "maxn"},
+	lua.OsLibName:        {"clock", "difftime"},
 	lua.CoroutineLibName: {"create", "resume", "running", "status", "wrap", "yield"},
 }
 
@@ -61,9 +61,11 @@ func (s *State) openLibraries(print func(string)) {
 			}
 			return 0
 		}})
-	s.openStrings(global.RawGetString(lua.StringLibName).(*lua.LTable), originals)
-	s.openTables(global.RawGetString(lua.TabLibName).(*lua.LTable), originals)
-	s.openTime(global.RawGetString(lua.OsLibName).(*lua.LTable), originals)
+	s.openStrings(global.RawGetString(lua.StringLibName).(*lua.LTable))
+	s.openTables(global.RawGetString(lua.TabLibName).(*lua.LTable))
+	s.openNumbers(global.RawGetString(lua.MathLibName).(*lua.LTable), originals)
+	s.openBits()
+	s.openTime(global.RawGetString(lua.OsLibName).(*lua.LTable))
 	s.openCoroutines(global.RawGetString(lua.CoroutineLibName).(*lua.LTable), originals)
 	s.openProtected()
 }
@@ -78,28 +80,6 @@ func joined(l *lua.LState) string {
 		b.WriteString(l.ToStringMeta(l.Get(i)).String())
 	}
 	return b.String()
-}
-
-// openTime has the host say what the time is.
-func (s *State) openTime(t *lua.LTable, originals map[string]lua.LGFunction) {
-	of, date := originals["os.time"], originals["os.date"]
-	s.SetFuncs(t, map[string]lua.LGFunction{
-		"time": func(l *lua.LState) int {
-			if l.Get(1) != lua.LNil {
-				return of(l)
-			}
-			l.Push(lua.LNumber(s.host.now().Unix()))
-			return 1
-		},
-		"date": func(l *lua.LState) int {
-			format, at := l.OptString(1, "%c"), l.OptNumber(2, lua.LNumber(s.host.now().Unix()))
-			s.size(l, 32*len(format))
-			l.SetTop(0)
-			l.Push(lua.LString(format))
-			l.Push(at)
-			return date(l)
-		},
-	})
 }
 
 // openCoroutines has coroutines come out of the same budget.

@@ -2,6 +2,7 @@ package sandbox
 
 import (
 	"strings"
+	"unicode/utf8"
 
 	lua "github.com/yuin/gopher-lua"
 
@@ -20,16 +21,35 @@ func (s *State) size(l *lua.LState, bytes int) {
 func (s *State) stringMax() int { return min(StringBytesMax, s.budget.limits.Bytes/2) }
 
 // openStrings sets the functions of the string library that may take long, or much.
-func (s *State) openStrings(t *lua.LTable, originals map[string]lua.LGFunction) {
-	format := originals["string.format"]
+func (s *State) openStrings(t *lua.LTable) {
 	s.SetFuncs(t, map[string]lua.LGFunction{
 		"rep": s.rep, "find": s.find, "match": s.match, "gsub": s.gsub,
-		"gmatch": s.gmatch, "gfind": s.gmatch,
-		"format": func(l *lua.LState) int {
-			s.checkFormat(l)
-			return format(l)
-		},
+		"gmatch": s.gmatch, "gfind": s.gmatch, "format": s.format,
+		"lower": s.recase(strings.ToLower, 'A'), "upper": s.recase(strings.ToUpper, 'a'),
 	})
+}
+
+// recase returns lower or upper. Text in UTF-8 has all its letters changed, as in Nakama; in other
+// bytes, which Go would replace, only the 26 from first on.
+func (s *State) recase(change func(string) string, first byte) lua.LGFunction {
+	return func(l *lua.LState) int {
+		text := l.CheckString(1)
+		s.Spend(len(text) / 16)
+		if utf8.ValidString(text) {
+			text = change(text)
+			s.size(l, len(text)) // some letters are longer in the other case
+		} else {
+			b := []byte(text)
+			for i, c := range b {
+				if c-first < 26 {
+					b[i] ^= 'a' - 'A'
+				}
+			}
+			text = string(b)
+		}
+		l.Push(lua.LString(text))
+		return 1
+	}
 }
 
 func (s *State) rep(l *lua.LState) int {
@@ -44,38 +64,6 @@ func (s *State) rep(l *lua.LState) int {
 	s.Spend(n * len(text) / 64)
 	l.Push(lua.LString(strings.Repeat(text, n)))
 	return 1
-}
-
-// checkFormat refuses formats whose result could be too long.
-func (s *State) checkFormat(l *lua.LState) {
-	const digitsMax = 2 // of a width, and of a precision
-	text := l.CheckString(1)
-	most := len(text)
-	for i := 2; i <= l.GetTop(); i++ {
-		if v, is := l.Get(i).(lua.LString); is {
-			most += 4 * len(v) // %q writes more than there is
-		}
-	}
-	for i := 0; i < len(text); i++ {
-		if text[i] != '%' {
-			continue
-		}
-		most += 512
-		digits := 0
-		for i++; i < len(text) && strings.IndexByte("-+ #0123456789.", text[i]) >= 0; i++ {
-			switch c := text[i]; {
-			case c < '0' || c > '9':
-				digits = 0
-			case c > '0' || digits > 0: // else it is a flag
-				digits++
-			}
-			if digits > digitsMax {
-				l.RaiseError("invalid format (width or precision too long)")
-			}
-		}
-	}
-	s.Spend(most / 64)
-	s.size(l, most)
 }
 
 // place returns where a function begins to look that was given a place, the first argument with

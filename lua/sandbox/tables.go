@@ -8,19 +8,53 @@ import (
 )
 
 // openTables sets the functions of the table library that may take long.
-func (s *State) openTables(t *lua.LTable, originals map[string]lua.LGFunction) {
-	insert, remove := originals["table.insert"], originals["table.remove"]
-	moves := func(of lua.LGFunction) lua.LGFunction { // all elements behind a place
-		return func(l *lua.LState) int {
-			if l.GetTop() > 1 {
-				s.Spend(1 + l.CheckTable(1).MaxN()/64)
-			}
-			return of(l)
-		}
-	}
+func (s *State) openTables(t *lua.LTable) {
 	s.SetFuncs(t, map[string]lua.LGFunction{
-		"insert": moves(insert), "remove": moves(remove), "concat": s.concat, "sort": s.sort,
+		"insert": s.insert, "remove": s.remove, "concat": s.concat, "sort": s.sort,
 	})
+}
+
+// trim drops the nils behind the last element, which must exist: gopher-lua keeps them, and would
+// take them for elements and move them along.
+func trim(t *lua.LTable) {
+	last := lua.LNil
+	for last == lua.LNil {
+		last = t.Remove(-1)
+	}
+	t.Append(last)
+}
+
+func (s *State) insert(l *lua.LState) int {
+	t := l.CheckTable(1)
+	if l.GetTop() < 3 {
+		t.Append(l.CheckAny(2))
+		return 0
+	}
+	if n, at := t.Len(), int(s.checkNumber(l, 2)); at < 1 || at > n {
+		t.RawSetInt(at, l.Get(3))
+	} else {
+		s.Spend((n - at) / 64)
+		trim(t)
+		t.Insert(at, l.Get(3))
+	}
+	return 0
+}
+
+func (s *State) remove(l *lua.LState) int {
+	t := l.CheckTable(1)
+	n := t.Len()
+	at := n
+	if l.Get(2) != lua.LNil {
+		at = int(s.checkNumber(l, 2))
+	}
+	if at < 1 || at > n {
+		l.Push(lua.LNil)
+		return 1
+	}
+	s.Spend((n - at) / 64)
+	trim(t)
+	l.Push(t.Remove(at))
+	return 1
 }
 
 func (s *State) concat(l *lua.LState) int {

@@ -1,0 +1,83 @@
+package sandbox
+
+import (
+	"math"
+	"math/bits"
+
+	lua "github.com/yuin/gopher-lua"
+)
+
+// openBits adds bit32 of Lua 5.2, which Nakama has.
+func (s *State) openBits() {
+	of := func(f func(*lua.LState) uint32) lua.LGFunction {
+		return func(l *lua.LState) int {
+			l.Push(lua.LNumber(f(l)))
+			return 1
+		}
+	}
+	fold := func(all uint32, with func(a, b uint32) uint32) func(*lua.LState) uint32 {
+		return func(l *lua.LState) uint32 {
+			x := all
+			for i := 1; l.Get(i) != lua.LNil; i++ { // a nil ends them, as in Nakama
+				x = with(x, s.word(l, i))
+			}
+			return x
+		}
+	}
+	by := func(move func(x uint32, n int) uint32) lua.LGFunction {
+		return of(func(l *lua.LState) uint32 {
+			return move(s.word(l, 1), int(s.checkNumber(l, 2)))
+		})
+	}
+	and := fold(math.MaxUint32, func(a, b uint32) uint32 { return a & b })
+	s.SetGlobal("bit32", s.SetFuncs(s.CreateTable(0, 12), map[string]lua.LGFunction{
+		"band": of(and),
+		"bor":  of(fold(0, func(a, b uint32) uint32 { return a | b })),
+		"bxor": of(fold(0, func(a, b uint32) uint32 { return a ^ b })),
+		"bnot": of(func(l *lua.LState) uint32 { return ^s.word(l, 1) }),
+		"btest": func(l *lua.LState) int {
+			l.Push(lua.LBool(and(l) != 0))
+			return 1
+		},
+		"lshift":  by(shift),
+		"rshift":  by(func(x uint32, n int) uint32 { return shift(x, -n) }),
+		"lrotate": by(bits.RotateLeft32),
+		"rrotate": by(func(x uint32, n int) uint32 { return bits.RotateLeft32(x, -n) }),
+		"arshift": by(func(x uint32, n int) uint32 {
+			if n < 0 {
+				return shift(x, -n)
+			}
+			return uint32(int32(x) >> n)
+		}),
+		"extract": of(func(l *lua.LState) uint32 {
+			at, mask := bitField(l, 2)
+			return s.word(l, 1) & mask >> at
+		}),
+		"replace": of(func(l *lua.LState) uint32 {
+			at, mask := bitField(l, 3)
+			return s.word(l, 1)&^mask | s.word(l, 2)<<at&mask
+		}),
+	}))
+}
+
+// word returns an argument modulo 2^32.
+func (s *State) word(l *lua.LState, argument int) uint32 {
+	return uint32(int64(math.Mod(s.checkNumber(l, argument), 1<<32)))
+}
+
+// shift shifts to the left, or to the right if n is below 0.
+func shift(x uint32, n int) uint32 {
+	if n < 0 {
+		return x >> uint(-n)
+	}
+	return x << n
+}
+
+// bitField returns the bits that an argument and the next one name: the first, and how many.
+func bitField(l *lua.LState, argument int) (at int, mask uint32) {
+	at, width := l.CheckInt(argument), l.OptInt(argument+1, 1)
+	if at < 0 || width < 1 || width > 32-at {
+		l.RaiseError("trying to access non-existent bits")
+	}
+	return at, (1<<width - 1) << at
+}
