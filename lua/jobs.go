@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	glua "github.com/yuin/gopher-lua"
 
@@ -39,10 +40,14 @@ func (r *Runtime) RunJob(ctx context.Context, j job.Job) error {
 	if j.Handler == job.Scheduled {
 		k.name = j.Subject
 	}
+	defer r.logCourse(ctx, j)
 	if r.handlers[k] == nil {
+		if n := job.CourseOf(ctx).Before; n > 0 {
+			return fmt.Errorf("it has made %d writes, and its function is gone", n)
+		}
 		return nil // it was left for other modules
 	}
-	ran := false
+	ran, late := false, false
 	err := r.call(ctx, k, func(c *invocation) (err error) {
 		args := []glua.LValue{c.contextOf(&grid.Caller{Server: true}, j.Handler, "")}
 		if j.Handler == job.BoardReset {
@@ -55,13 +60,36 @@ func (r *Runtime) RunJob(ctx context.Context, j job.Job) error {
 		}
 		ran = true
 		c.limits.Time, c.limits.Steps = r.options.JobTime, jobSteps*c.limits.Steps
+		began := time.Now()
 		_, err = c.run(ctx, 0, append(args, glua.LNumber(j.At))...)
+		late = time.Since(began) >= c.limits.Time // the error may be that of a call, or caught
 		return err
 	})
 	if !ran {
 		return fmt.Errorf("%w: %w", job.ErrInterrupted, err)
 	}
+	if late && job.CourseOf(ctx).Waited {
+		return fmt.Errorf("%w: its time ran out after it had waited for the grid or the database",
+			job.ErrInterrupted)
+	}
 	return err
+}
+
+// logCourse logs what an operator may have to put right behind a run of a job.
+func (r *Runtime) logCourse(ctx context.Context, j job.Job) {
+	c := job.CourseOf(ctx)
+	log := r.options.Log.With("job", j.Handler, "of", j.Subject, "due", time.Unix(j.At, 0).UTC())
+	if c.Dropped > 0 {
+		r.options.Log.Error("resets of boards got no job, for too many jobs were waiting",
+			"dropped", c.Dropped, "most", job.WaitingMax)
+	}
+	if c.Reloaded {
+		log.Warn("a job went on with other modules than it began with", "writes_before", c.Before)
+	}
+	if c.Inexact+c.Late+c.Left > 0 {
+		log.Warn("a job that ran again did not write the same as before", "writes_before", c.Before,
+			"inexact", c.Inexact, "late", c.Late, "late_refused", c.Refused, "left", c.Left)
+	}
 }
 
 // Shutdown calls what the modules have for the end of a node.

@@ -1,11 +1,14 @@
 // Package job has what a cluster is to do once, on whichever node: the callback for a board that
-// was reset, or a function whose schedule is due. A job is done exactly once, though nodes die in
-// the middle of it.
+// was reset, or a function whose schedule is due. Though nodes die in the middle of a job, each
+// of its writes is done once, provided that they follow from what it has read by Journaled, that
+// the function stays the same, and that another node takes over while request ids are remembered.
+// docs/howto/jobs.md says what happens otherwise.
 //
 //	Plan      says which jobs are wanted; package module sends it with the modules
 //	Add       a slot's Apply leaves one, by its outbox
 //	Runner    takes jobs on a node, and runs a function for each
 //	Journaled its calls are noted, and answered from the notes when it runs again
+//	CourseOf  what a function should know, or log, of how its job has gone
 //
 // # How a job is done once
 //

@@ -13,7 +13,7 @@ import (
 const (
 	kindPlan  grid.Kind = 0x1381 // a Plan
 	kindAdd   grid.Kind = 0x1382 // a Job
-	kindClaim grid.Kind = 0x1383 // [version] → [] or [id, claim, pieces, handler, subject, at]
+	kindClaim grid.Kind = 0x1383 // [version] → [] or [id, claim, pieces, dropped, a Job's fields]
 	kindNote  grid.Kind = 0x1384 // [id, claim, place, piece, last]; with no piece it only renews
 	kindEnd   grid.Kind = 0x1385 // [id, claim]
 	kindDue   grid.Kind = 0x1391 // a query: [version, now] → [whether there is one to claim]

@@ -17,11 +17,12 @@ const second = 1_000_000 // µs
 
 // Jobs is the state of the slot that has them.
 type Jobs struct {
-	plan   Plan
-	timers []timer // of the plan's schedules; replaced, never written to
-	last   uint64  // the id of the last job
-	byID   btree.Map[uint64, *waiting]
-	bytes  int64
+	plan    Plan
+	timers  []timer // of the plan's schedules; replaced, never written to
+	last    uint64  // the id of the last job
+	byID    btree.Map[uint64, *waiting]
+	bytes   int64
+	dropped uint64 // jobs that found no room since the last claim
 }
 
 // timer is how a schedule stands.
@@ -38,6 +39,7 @@ type waiting struct {
 	journal []string // in pieces; a clone may have them, but does not look behind its own
 	whole   int      // so many of them end with an entry
 	bytes   int
+	dropped uint64 // those of Jobs, which its claims took over: Apply has no log, a runner has
 }
 
 func (w *waiting) size() int64 { return int64(128 + len(w.Handler) + len(w.Subject) + w.bytes) }
@@ -47,7 +49,7 @@ func New() *Jobs { return &Jobs{} }
 
 // Clone returns the state as it is now, frozen.
 func (s *Jobs) Clone() *Jobs {
-	return &Jobs{s.plan, s.timers, s.last, *s.byID.Copy(), s.bytes}
+	return &Jobs{s.plan, s.timers, s.last, *s.byID.Copy(), s.bytes, s.dropped}
 }
 
 // Sizes returns how many jobs wait or run, and how many schedules there are.
@@ -122,10 +124,13 @@ func (s Schedule) after(stamp int64) int64 {
 }
 
 func (s *Jobs) add(j Job) {
-	if s.byID.Len() < WaitingMax {
-		s.last++
-		s.put(s.last, &waiting{Job: j})
+	// Schedules always find room: they are few, and each has one job at a time.
+	if j.Handler != Scheduled && s.byID.Len() >= WaitingMax {
+		s.dropped++
+		return
 	}
+	s.last++
+	s.put(s.last, &waiting{Job: j})
 }
 
 func (s *Jobs) put(id uint64, w *waiting) {
@@ -157,13 +162,14 @@ func (s *Jobs) claim(t *grid.Turn, version uint64, out []byte) []byte {
 	}
 	now := *w
 	now.claim, now.until = t.Stamp, t.Stamp+lease.Microseconds()
+	now.dropped, s.dropped = now.dropped+s.dropped, 0
 	for _, piece := range w.journal[w.whole:] {
 		now.bytes -= len(piece)
 	}
 	now.journal = slices.Clip(w.journal[:w.whole])
 	s.put(id, &now)
-	out = pack.AppendInt(pack.AppendUint(pack.AppendArray(out, 3+jobFields), id), now.claim)
-	return now.Job.append(pack.AppendUint(out, uint64(now.whole)))
+	out = pack.AppendInt(pack.AppendUint(pack.AppendArray(out, 4+jobFields), id), now.claim)
+	return now.Job.append(pack.AppendUint(pack.AppendUint(out, uint64(now.whole)), now.dropped))
 }
 
 // claimed reads an id and a claim, and returns the job if that is its last one.

@@ -79,3 +79,22 @@ func FuzzDecode(f *testing.F) {
 		s.claim(&grid.Turn{Stamp: 1e15}, 1, nil)
 	}, New(), sample(f))
 }
+
+// TestTooManyWait: a reset that finds no room is counted for a runner to tell, and a schedule finds room.
+func TestTooManyWait(t *testing.T) {
+	s := sample(t)
+	for range WaitingMax + 1 {
+		s.add(Job{BoardReset, "race", 5})
+	}
+	s.Tick(&grid.Turn{Stamp: s.Due()})
+	if w, _ := s.byID.Get(s.timers[0].job); w == nil || w.Handler != Scheduled {
+		t.Errorf("the schedule's job is %+v", w)
+	}
+	for _, stamp := range []int64{1e12, 2e12} { // the first reply may be lost
+		in := pack.NewCursor(s.claim(&grid.Turn{Stamp: stamp}, 1, nil))
+		in.Array()
+		if _, _, _, dropped := in.Uint(), in.Int(), in.Uint(), in.Uint(); dropped != 2 || s.dropped != 0 {
+			t.Errorf("the claim tells of %d dropped jobs, want 2; %d are left to tell", dropped, s.dropped)
+		}
+	}
+}

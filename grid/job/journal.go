@@ -1,54 +1,20 @@
 package job
 
 import (
-	"bytes"
 	"context"
-	"encoding/binary"
-	"errors"
-	"slices"
 	"sync"
-
-	"github.com/cespare/xxhash/v2"
 
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/pack"
 )
 
-// Journaled returns calls of which those of jobs are noted. Others pass, and so does what is no
-// operation.
-func Journaled(calls grid.Calls) grid.Calls { return journaled{calls} }
-
-type journaled struct{ grid.Calls }
-
-type journalKey struct{}
-
-// Call implements grid.Calls.
-func (c journaled) Call(
-	ctx context.Context, by grid.Caller, kind grid.Kind, q grid.Request,
-) ([]byte, error) {
-	j, is := ctx.Value(journalKey{}).(*journal)
-	if !is {
-		return c.Calls.Call(ctx, by, kind, q)
-	}
-	j.mu.Lock()
-	defer j.mu.Unlock()
-	call, asked := j.read, request{q.Append(nil), q.Fields()}
-	if j.Calls.Changes(kind) {
-		call = j.write
-	}
-	reply, err := call(ctx, by, kind, asked)
-	if errors.As(err, new(unanswered)) {
-		j.stop(err) // lest the function take the error for a refusal, and go on
-	}
-	return reply, err
-}
-
 // What the entries of a journal begin with.
 const (
 	entryRead   = iota // [0, key, refused, reply or error]
 	entryWrite         // [1, kind, number of fields, fields]
 	entryAnswer        // [2, the write's number, refused, reply or error]
+	entryBegin         // [3, the version of the modules, false, nothing]
 )
 
 // journal is what a job has done so far.
@@ -57,11 +23,13 @@ type journal struct {
 	stop context.CancelCauseFunc
 
 	mu      sync.Mutex
-	reads   map[uint64][]answer    // of earlier runs, by their keys; not given again yet
-	writes  map[grid.Kind][]*write // likewise, in their order
-	written uint64                 // the number of the last write
-	fresh   []byte                 // entries that the slot does not have
-	full    bool                   // some did not fit
+	reads   map[uint64][]answer // of earlier runs, by their keys; not given again yet
+	earlier earlier             // their writes
+	open    *write              // the last of those, which may have no answer
+	course  Course
+	written uint64 // the number of the last write
+	fresh   []byte // entries that the slot does not have
+	full    bool   // some did not fit
 }
 
 type answer struct {
@@ -71,8 +39,11 @@ type answer struct {
 
 type write struct {
 	request
+	kind    grid.Kind
 	number  uint64
-	*answer // nil: it may or may not be done
+	*answer         // nil: it may or may not be done
+	taken   bool    // by a write of this run,
+	lent    *wanted // which is this one, if it is not the same
 }
 
 // request is one whose fields are written.
@@ -85,7 +56,7 @@ func (r request) Fields() int            { return r.n }
 func (r request) Append(b []byte) []byte { return append(b, r.fields...) }
 
 // load reads what earlier runs have noted.
-func (j *journal) load(ctx context.Context) error {
+func (j *journal) load(ctx context.Context, version uint64) error {
 	var all []byte
 	for place := range j.pieces {
 		query := pack.AppendUint(pack.AppendUint(pack.AppendArray(nil, 2), j.id), place)
@@ -99,7 +70,10 @@ func (j *journal) load(ctx context.Context) error {
 		in.Fields(1)
 		all = append(all, in.Bytes()...)
 	}
-	j.reads, j.writes = make(map[uint64][]answer), make(map[grid.Kind][]*write)
+	j.reads = make(map[uint64][]answer)
+	if j.pieces == 0 {
+		j.noteAnswer(entryBegin, version, nil, nil)
+	}
 	byNumber, in := make(map[uint64]*write), pack.NewCursor(all)
 	for len(in.Rest()) > 0 {
 		more := in.Fields(4)
@@ -108,8 +82,13 @@ func (j *journal) load(ctx context.Context) error {
 			j.reads[key] = append(j.reads[key], readAnswer(&in))
 		case entryWrite:
 			j.written++
-			w := &write{number: j.written, request: request{n: int(in.Uint()), fields: in.Bytes()}}
-			byNumber[w.number], j.writes[grid.Kind(key)] = w, append(j.writes[grid.Kind(key)], w)
+			w := &write{kind: grid.Kind(key), number: j.written,
+				request: request{n: int(in.Uint()), fields: in.Bytes()}}
+			byNumber[w.number], j.open = w, w
+			j.earlier.add(w)
+		case entryBegin:
+			readAnswer(&in)
+			j.course.Reloaded = key != version
 		default:
 			if a := readAnswer(&in); byNumber[key] != nil {
 				byNumber[key].answer = &a
@@ -119,6 +98,7 @@ func (j *journal) load(ctx context.Context) error {
 			return err
 		}
 	}
+	j.course.Before, j.course.Left = int(j.written), int(j.written)
 	return nil
 }
 
@@ -145,62 +125,6 @@ func (j *journal) noteAnswer(what, key uint64, reply []byte, err error) {
 	}
 	b := pack.AppendUint(pack.AppendUint(pack.AppendArray(j.fresh, 4), what), key)
 	j.fresh = pack.AppendBytes(pack.AppendBool(b, err != nil), reply)
-}
-
-// read answers as an earlier run was answered that asked the same, or else asks.
-func (j *journal) read(
-	ctx context.Context, by grid.Caller, kind grid.Kind, q request,
-) ([]byte, error) {
-	key := xxhash.Sum64(slices.Concat(by.User[:], q.fields)) + uint64(kind)
-	if before := j.reads[key]; len(before) > 0 && !readAgain {
-		j.reads[key] = before[1:]
-		return before[0].reply, before[0].err
-	}
-	reply, err := j.insist(ctx, func(ctx context.Context) ([]byte, error) {
-		return j.Calls.Call(ctx, by, kind, q)
-	})
-	j.noteAnswer(entryRead, key, reply, err)
-	return reply, err
-}
-
-// write does a write once.
-func (j *journal) write(
-	ctx context.Context, by grid.Caller, kind grid.Kind, q request,
-) ([]byte, error) {
-	w := j.earlier(kind, q)
-	if w == nil {
-		if err := j.noteWrite(ctx, kind, q); err != nil {
-			return nil, err
-		}
-		w = &write{request: q, number: j.written}
-	}
-	if w.answer != nil {
-		return w.reply, w.err
-	}
-	id := grid.RequestID{Seq: w.number, Low: w.number, Mark: grid.MarkOf(w.fields)}
-	binary.BigEndian.PutUint64(id.Client[:], j.id)
-	binary.BigEndian.PutUint64(id.Client[8:], xxhash.Sum64(j.Job.append(nil)))
-	reply, err := j.insist(ctx, func(ctx context.Context) ([]byte, error) {
-		return j.Calls.CallNumbered(ctx, by, kind, w.request, id)
-	})
-	j.noteAnswer(entryAnswer, w.number, reply, err)
-	return reply, err
-}
-
-// earlier returns the write of an earlier run that one stands for; nil: it is new. That is the same
-// request if there is one, and else the next of its kind: it may have a time in it, or a random id.
-func (j *journal) earlier(kind grid.Kind, q request) *write {
-	all := j.writes[kind]
-	if len(all) == 0 {
-		return nil
-	}
-	const near = 16 // calls that a function makes at a time come in any order
-	i := max(0, slices.IndexFunc(all[:min(near, len(all))],
-		func(w *write) bool { return bytes.Equal(w.fields, q.fields) }))
-	w := all[i]
-	copy(all[1:], all[:i])
-	j.writes[kind] = all[1:]
-	return w
 }
 
 // noteWrite gives the slot a write, and all that came before it.

@@ -4,7 +4,7 @@ import "time"
 
 // The limits of this feature.
 const (
-	WaitingMax      = 1 << 18  // jobs that wait or run
+	WaitingMax      = 1 << 18  // jobs that wait or run, beyond which only schedules add any
 	SchedulesMax    = 1000     // functions that have a schedule
 	NameBytesMax    = 256      // of a handler, and of what a job is about
 	JournalBytesMax = 32 << 20 // what one job reads before its last write, and writes

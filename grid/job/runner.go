@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"sync/atomic"
 	"time"
 
 	"github.com/thronggrid/throng/grid"
@@ -46,7 +47,7 @@ func (r Runner) RunNext(
 	defer stop(nil)
 	j := &journal{claim: c, stop: stop}
 	r.Clock.AfterFunc(renewEvery, func() { c.renew(running, stop) })
-	if err := j.load(running); err != nil {
+	if err := j.load(running, version); err != nil {
 		return &c.Job, fmt.Errorf("%w: read its journal: %w", ErrInterrupted, err)
 	}
 	failed := do(context.WithValue(running, journalKey{}, j), c.Job)
@@ -66,9 +67,11 @@ func (r Runner) RunNext(
 type claim struct {
 	Runner
 	Job
-	id     uint64
-	stamp  int64
-	pieces uint64 // that the journal had then
+	id      uint64
+	stamp   int64
+	pieces  uint64      // that the journal had then
+	dropped uint64      // see waiting
+	waited  atomic.Bool // a call had to be made again
 }
 
 // claim claims a job; nil: there is none. It looks first, so that an idle cluster writes nothing.
@@ -86,7 +89,8 @@ func (r Runner) claim(ctx context.Context, version uint64) (*claim, error) {
 	if in = pack.NewCursor(reply); err != nil || in.Array() == 0 {
 		return nil, err
 	}
-	c := &claim{Runner: r, id: in.Uint(), stamp: in.Int(), pieces: in.Uint(), Job: readJob(&in)}
+	c := &claim{Runner: r, id: in.Uint(), stamp: in.Int(), pieces: in.Uint(),
+		dropped: in.Uint(), Job: readJob(&in)}
 	if in.Err() != nil {
 		return nil, in.Err()
 	}
@@ -133,7 +137,7 @@ const tryMax = 10 * time.Second
 
 // insist makes a call until it is done or refused for good. When the context ends first though the
 // call was tried for in vain, the error is an unanswered.
-func (r Runner) insist(
+func (c *claim) insist(
 	ctx context.Context, call func(context.Context) ([]byte, error),
 ) ([]byte, error) {
 	for vain := error(nil); ; {
@@ -149,8 +153,9 @@ func (r Runner) insist(
 			return nil, unanswered{vain}
 		}
 		vain = err
+		c.waited.Store(true)
 		pause, over := context.WithCancel(ctx)
-		timer := r.Clock.AfterFunc(askAgainIn, over)
+		timer := c.Clock.AfterFunc(askAgainIn, over)
 		<-pause.Done()
 		timer.Stop()
 	}
@@ -159,12 +164,14 @@ func (r Runner) insist(
 // isPassing says whether a call may fare otherwise when it is made again.
 func isPassing(err error) bool {
 	e := fault.Of(err)
-	if e.Code == fault.Internal || Done(err) || e.Message == grid.ErrForgotten.Message {
+	if e.Code == fault.Internal || ReplyDropped(err) || e.Message == grid.ErrForgotten.Message {
 		return false
 	}
 	return e.Retry > 0 || e.Unknown || e.Code == fault.Unavailable
 }
 
-// Done says whether the error of a job's write is none: the write was done for a runner that died
-// before it had the reply, which was too large to be kept. The function should go on without it.
-func Done(err error) bool { return err != nil && fault.Of(err).Message == grid.ErrDropped.Message }
+// ReplyDropped says whether the error of a job's write is none: the write was done for a runner
+// that died before it had the reply, which was too large to be kept. The function should go on.
+func ReplyDropped(err error) bool {
+	return err != nil && fault.Of(err).Message == grid.ErrDropped.Message
+}

@@ -8,19 +8,20 @@ import (
 	"github.com/thronggrid/throng/grid/pack"
 )
 
-// Encode writes the state: the plan; [last id, jobs, at, job, …] with the timer of each schedule;
-// and of each job [id, claim, until, whole, pieces, handler, subject, at] and then its pieces.
+// Encode writes the state: the plan; [last id, dropped, jobs, at, job, …] with the timer of each
+// schedule; and of each job [id, claim, until, dropped, whole, pieces, handler, subject, at] and
+// then its pieces.
 func (s *Jobs) Encode(e *pack.Encoder) {
 	e.End(s.plan.Append(e.Begin()))
-	b := pack.AppendUint(pack.AppendArray(e.Begin(), 2+2*len(s.timers)), s.last)
-	b = pack.AppendUint(b, uint64(s.byID.Len()))
+	b := pack.AppendUint(pack.AppendArray(e.Begin(), 3+2*len(s.timers)), s.last)
+	b = pack.AppendUint(pack.AppendUint(b, s.dropped), uint64(s.byID.Len()))
 	for _, x := range s.timers {
 		b = pack.AppendUint(pack.AppendInt(b, x.at), x.job)
 	}
 	e.End(b)
 	s.byID.Scan(func(id uint64, w *waiting) bool {
-		b := pack.AppendUint(pack.AppendArray(e.Begin(), 5+jobFields), id)
-		b = pack.AppendInt(pack.AppendInt(b, w.claim), w.until)
+		b := pack.AppendUint(pack.AppendArray(e.Begin(), 6+jobFields), id)
+		b = pack.AppendUint(pack.AppendInt(pack.AppendInt(b, w.claim), w.until), w.dropped)
 		b = pack.AppendUint(pack.AppendUint(b, uint64(w.whole)), uint64(len(w.journal)))
 		e.End(w.Job.append(b))
 		for _, piece := range w.journal {
@@ -37,8 +38,8 @@ func Decode(d *pack.Decoder) (s *Jobs, err error) {
 		return nil, fmt.Errorf("the plan of jobs: %w", err)
 	}
 	in := d.Next()
-	more := in.Fields(2 + 2*len(s.plan.Schedules))
-	s.last = in.Uint()
+	more := in.Fields(3 + 2*len(s.plan.Schedules))
+	s.last, s.dropped = in.Uint(), in.Uint()
 	count := in.Uint()
 	for range s.plan.Schedules {
 		s.timers = append(s.timers, timer{min(max(in.Int(), 0), math.MaxInt64/second), in.Uint()})
@@ -56,8 +57,8 @@ func Decode(d *pack.Decoder) (s *Jobs, err error) {
 
 func (s *Jobs) decodeJob(d *pack.Decoder) error {
 	in := d.Next()
-	more := in.Fields(5 + jobFields)
-	id, w := in.Uint(), &waiting{claim: in.Int(), until: in.Int()}
+	more := in.Fields(6 + jobFields)
+	id, w := in.Uint(), &waiting{claim: in.Int(), until: in.Int(), dropped: in.Uint()}
 	whole, pieces := in.Uint(), in.Uint()
 	w.Job = readJob(in)
 	if err := in.End(more); err != nil {

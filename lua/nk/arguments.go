@@ -35,7 +35,7 @@ func ids(l *lua.LState, n int, what string) (all []grid.ID) {
 	if l.Get(n) == lua.LNil {
 		return nil
 	}
-	l.CheckTable(n).ForEach(func(_, v lua.LValue) {
+	values(l.CheckTable(n), func(v lua.LValue) {
 		x, err := grid.ParseID(lua.LVAsString(v))
 		if err != nil {
 			l.ArgError(n, "expects each "+what+" to be a valid identifier")
@@ -50,7 +50,7 @@ func texts(l *lua.LState, n int, what string) (all []string) {
 	if l.Get(n) == lua.LNil {
 		return nil
 	}
-	l.CheckTable(n).ForEach(func(_, v lua.LValue) {
+	values(l.CheckTable(n), func(v lua.LValue) {
 		x, is := v.(lua.LString)
 		if !is || x == "" {
 			l.ArgError(n, "expects each "+what+" to be a non-empty string")
@@ -114,11 +114,11 @@ func whole(v lua.LValue) int64 {
 // table returns a table with some members; nil ones are left out.
 func table(l *lua.LState, members map[string]lua.LValue) *lua.LTable {
 	t := l.NewTable()
-	for name, v := range members {
+	inOrder(members, func(name string, v lua.LValue) {
 		if v != nil {
 			t.RawSetString(name, v)
 		}
-	}
+	})
 	return t
 }
 

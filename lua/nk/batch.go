@@ -43,7 +43,7 @@ func (m *Module) commit(b *batch) (done batched, err error) {
 		return done, nil
 	}
 	reply, err := try(m, bundle.Write, &r)
-	if err != nil || len(reply.Replies) < writes { // see job.Done
+	if err != nil || len(reply.Replies) < writes { // see job.ReplyDropped
 		return done, err
 	}
 	done.wallets, err = joined(wallet.Update, reply.Replies[:wallets],

@@ -102,7 +102,7 @@ func (m *Module) boardList(l *lua.LState) int {
 // boardsGet returns those of some boards that there are.
 func (m *Module) boardsGet(l *lua.LState) int {
 	out := l.NewTable()
-	l.CheckTable(1).ForEach(func(_, v lua.LValue) {
+	values(l.CheckTable(1), func(v lua.LValue) {
 		name, is := v.(lua.LString)
 		if !is || name == "" {
 			l.ArgError(1, "each leaderboard id must be a string")

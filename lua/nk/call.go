@@ -37,7 +37,7 @@ func tryBy[Q grid.Request, R any](
 ) (R, error) {
 	by.Script = true
 	r, err := call.Do(m.state.CallContext(), m.Calls, by, op, q)
-	if job.Done(err) {
+	if job.ReplyDropped(err) {
 		return r, nil // an empty result is better than a payout that ends here
 	}
 	return r, err

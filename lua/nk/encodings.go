@@ -91,7 +91,7 @@ func (m *Module) randomBytes(l *lua.LState) int {
 
 func (m *Module) uuidV4(l *lua.LState) int {
 	var id uuid.UUID
-	m.Calls.Random(id[:])
+	m.draws().Random(id[:])
 	id[6] = id[6]&0x0f | 4<<4 // the version
 	id[8] = id[8]&0x3f | 0x80 // and the variant
 	return m.made(l, id.String())

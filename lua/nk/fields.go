@@ -11,7 +11,7 @@ import (
 
 // each calls f with the tables in a table.
 func each(l *lua.LState, n int, what string, f func(*lua.LTable)) {
-	l.CheckTable(n).ForEach(func(_, v lua.LValue) {
+	values(l.CheckTable(n), func(v lua.LValue) {
 		t, is := v.(*lua.LTable)
 		if !is {
 			l.ArgError(n, "expects a valid set of "+what)

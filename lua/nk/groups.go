@@ -50,7 +50,7 @@ func (m *Module) groupCreate(l *lua.LState) int {
 	if r.Most < 1 {
 		l.ArgError(9, "expects max_count to be >= 1")
 	}
-	m.Calls.Random(r.ID[:])
+	m.draws().Random(r.ID[:])
 	done, err := try(m, group.Create, &r)
 	check(l, "error while trying to create group", err)
 	l.Push(groupTable(l, &done.Group))
@@ -138,7 +138,7 @@ func (m *Module) groupsOf(
 // groupsRandom returns the groups whose ids come next to a random one, and then the first ones.
 func (m *Module) groupsRandom(l *lua.LState) int {
 	var from grid.ID
-	m.Calls.Random(from[:])
+	m.draws().Random(from[:])
 	var all []group.Group
 	count := countOf(l)
 	if count > 0 {

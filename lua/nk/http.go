@@ -62,9 +62,9 @@ func (m *Module) httpRequest(l *lua.LState) int {
 	}
 	m.state.Spend(len(answer.Body) / 16)
 	headers := l.NewTable()
-	for name, values := range answer.Header {
+	inOrder(answer.Header, func(name string, values []string) {
 		headers.RawSetString(name, lua.LString(values[0]))
-	}
+	})
 	l.Push(lua.LNumber(answer.Code))
 	l.Push(headers)
 	l.Push(lua.LString(answer.Body))

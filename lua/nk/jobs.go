@@ -42,6 +42,9 @@ func (m *Module) registerCron(l *lua.LState) int {
 	return 0
 }
 
+// draws returns the calls for random ids and picks, which are the same when a job runs again.
+func (m *Module) draws() grid.Calls { return job.Drawing(m.state.CallContext(), m.Calls) }
+
 func (m *Module) getContext(l *lua.LState) int {
 	l.Push(m.Context())
 	return 1

@@ -50,7 +50,7 @@ func (m *Module) notify(l *lua.LState, users []grid.ID, behind int) {
 
 // tell sends a notification to some users; none: to all who have a session.
 func (m *Module) tell(l *lua.LState, users []grid.ID, n notification.Notification) {
-	m.Calls.Random(n.ID[:])
+	m.draws().Random(n.ID[:])
 	r := notification.SendRequest{Users: users, Notification: n}
 	for {
 		r.Cursor = must(m, l, "failed to send notifications", notification.Send, &r).Next
@@ -131,16 +131,20 @@ func (m *Module) eachKept(
 // notificationsDelete deletes notifications, of which each is named with its user.
 func (m *Module) notificationsDelete(l *lua.LState) int {
 	all := make(map[grid.ID][]grid.ID)
+	var users []grid.ID // in the script's order, for a job that runs again
 	each(l, 1, "notifications", func(t *lua.LTable) {
 		id, err := grid.ParseID(member(t, "notification_id"))
 		if err != nil {
 			l.ArgError(1, "expects notification_id to be a valid UUID")
 		}
 		user := userOf(l, 1, t)
+		if all[user] == nil {
+			users = append(users, user)
+		}
 		all[user] = append(all[user], id)
 	})
-	for user, ids := range all {
-		m.forget(l, user, ids)
+	for _, user := range users {
+		m.forget(l, user, all[user])
 	}
 	return 0
 }

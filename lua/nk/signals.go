@@ -1,6 +1,7 @@
 package nk
 
 import (
+	"maps"
 	"slices"
 	"strings"
 
@@ -113,7 +114,7 @@ func (m *Module) connections(l *lua.LState, of []grid.SessionID) (all []grid.Add
 		}
 		return nil
 	}
-	for slot := range slots {
+	for _, slot := range slices.Sorted(maps.Keys(slots)) {
 		if err := session.EachUsers(m.state.CallContext(), m.Calls, slot, note); err != nil {
 			l.RaiseError("%s", err)
 		}

@@ -30,7 +30,8 @@ func (m *Module) users() map[string]lua.LGFunction {
 			return m.pushPeople(l, m.people(l, nil, texts(l, 1, "username")))
 		},
 		"users_get_random": func(l *lua.LState) int {
-			some, err := m.Accounts.Some(m.state.CallContext(), countOf(l))
+			accounts := account.Client{Calls: m.draws()}
+			some, err := accounts.Some(m.state.CallContext(), countOf(l))
 			check(l, "failed to get users", err)
 			return m.pushPeople(l, m.people(l, some, nil))
 		},

@@ -34,9 +34,7 @@ func amounts(l *lua.LState, n int, t *lua.LTable) wallet.Amounts {
 
 func amountsTable(l *lua.LState, all wallet.Amounts) *lua.LTable {
 	t := l.NewTable()
-	for currency, n := range all {
-		t.RawSetString(currency, lua.LNumber(n))
-	}
+	inOrder(all, func(currency string, n int64) { t.RawSetString(currency, lua.LNumber(n)) })
 	return t
 }
 

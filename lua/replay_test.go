@@ -1,0 +1,182 @@
+package lua_test
+
+import (
+	"context"
+	"errors"
+	"log/slog"
+	"strings"
+	"testing"
+	"testing/fstest"
+	"time"
+
+	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/account"
+	"github.com/thronggrid/throng/grid/call"
+	"github.com/thronggrid/throng/grid/clock"
+	"github.com/thronggrid/throng/grid/fault"
+	"github.com/thronggrid/throng/grid/job"
+	"github.com/thronggrid/throng/grid/module"
+	"github.com/thronggrid/throng/grid/slot/slottest"
+	"github.com/thronggrid/throng/lua"
+)
+
+// payday is a grid with a job that is due, and a node that can die in it.
+type payday struct {
+	*call.Client
+	t       *testing.T
+	shards  *slottest.Shards
+	now     int64
+	version uint64
+	runtime *lua.Runtime
+	log     strings.Builder
+	jobTime time.Duration
+	life    int // writes, behind the last of which the node dies
+	die     func()
+	away    int // so many queries for an account fail
+}
+
+func newPayday(t *testing.T, jobTime time.Duration, body string) *payday {
+	p := &payday{t: t, shards: slottest.New(), now: time.Now().UnixMicro(), jobTime: jobTime}
+	p.Client = p.shards.Client()
+	p.shards.Tick(p.now)
+	p.load(body)
+	p.now += (24 * time.Hour).Microseconds()
+	p.call("seed")
+	return p
+}
+
+// load puts modules in force whose job has a body; "": they have none.
+func (p *payday) load(body string) {
+	if body != "" {
+		body = `nk.register_cron(function() ` + body + ` end, "pay", "@daily")`
+	}
+	m, err := lua.Read(fstest.MapFS{"pay.lua": {Data: []byte(`local nk = require("nakama")
+		local function user() return (nk.authenticate_custom("the-winner")) end
+		local u = "00000000-0000-4000-8000-000000000001"
+		local function pay(by, note) return (nk.wallet_update(u, by, note)) end
+		nk.register_rpc(function()
+			pay({a = 1, b = 1, c = 1})
+			user()
+			for i = 1, 20 do nk.authenticate_custom("player-" .. i) end
+		end, "seed")
+		nk.register_rpc(function() return nk.json_encode(pay({a = 0})) end, "has") ` + body)}})
+	if err == nil {
+		log := slog.New(slog.NewTextHandler(&p.log, nil))
+		p.runtime = lua.NewEngine(lua.Options{JobTime: p.jobTime, Log: log}).New(m)
+		err = p.runtime.Start(lua.Node{Calls: p})
+	}
+	if err == nil {
+		p.version, err = module.Client{Calls: p}.Publish(p.t.Context(), p.version, nil, p.runtime.Plan())
+	}
+	if err != nil {
+		p.t.Fatal(err)
+	}
+}
+
+func (p *payday) call(name string) string {
+	out, err := p.runtime.Call(p.t.Context(), &grid.Caller{Server: true}, name, "", "")
+	if err != nil {
+		p.t.Fatal(err)
+	}
+	return out
+}
+
+func (p *payday) Micros() int64 { return p.now }
+
+// AfterFunc implements clock.Clock: pauses take no time, and nobody renews a lease.
+func (p *payday) AfterFunc(d time.Duration, f func()) clock.Timer {
+	if d >= time.Second {
+		f = func() {}
+	}
+	return time.AfterFunc(0, f)
+}
+
+func (p *payday) CallNumbered(
+	ctx context.Context, c grid.Caller, kind grid.Kind, q grid.Request, id grid.RequestID,
+) ([]byte, error) {
+	reply, err := p.Client.CallNumbered(ctx, c, kind, q, id)
+	if p.life--; p.life == 0 {
+		p.die()
+		return nil, fault.New(fault.Unavailable, "dead")
+	}
+	return reply, err
+}
+
+func (p *payday) Query(ctx context.Context, s grid.Slot, kind grid.Kind, body []byte) ([]byte, error) {
+	if kind == account.KindGet && p.away > 0 {
+		p.away--
+		return nil, fault.New(fault.Unavailable, "no leader")
+	}
+	return p.Client.Query(ctx, s, kind, body)
+}
+
+// run runs the job on a node that dies behind so many writes; 0: it does not.
+func (p *payday) run(life int) error {
+	p.now += (7 * time.Second).Microseconds()
+	p.shards.Tick(p.now)
+	ctx, die := context.WithCancel(p.t.Context())
+	defer die()
+	p.life, p.die = life, die
+	j, err := job.Runner{Calls: p, Clock: p}.RunNext(ctx, p.version, p.runtime.RunJob)
+	if j == nil || life > 0 && !errors.Is(err, job.ErrInterrupted) {
+		p.t.Fatalf("job %v: %v", j, err)
+	}
+	return err
+}
+
+// TestJobTakesTheSameWay: neither Go's order of maps nor what the server draws makes a second run differ.
+func TestJobTakesTheSameWay(t *testing.T) {
+	const body = `local seen = {}
+		for currency in pairs(pay({a = 0})) do seen[#seen + 1] = currency end
+		for name in pairs(nk.account_get_id(user())) do seen[#seen + 1] = name end
+		for _, x in ipairs(nk.users_get_random(3)) do seen[#seen + 1] = x.user_id end
+		pay({a = 0}, {seen = seen, id = nk.uuid_v4()})
+		local all = {}
+		for c in ("abcdefghijkl"):gmatch(".") do all[c] = {user_id = u, changeset = {a = 0}, metadata = {c = c}} end
+		nk.wallets_update(all)
+		for currency in pairs(pay({a = 0})) do pay({[currency] = 100}) end`
+	for range 3 {
+		p := newPayday(t, 0, body)
+		_ = p.run(5)
+		if err, has := p.run(0), p.call("has"); err != nil || has != `{"a":101,"b":101,"c":101}` || p.log.Len() > 0 {
+			t.Fatalf("%s, %v\n%s", has, err, &p.log)
+		}
+	}
+}
+
+// TestJobThatWritesOtherwise: what a second run adds is done once, and what differs is logged.
+func TestJobThatWritesOtherwise(t *testing.T) {
+	const old = `pay({a = 10}) pay({a = 100}) pay({b = 100})`
+	for _, c := range []struct{ name, body, has, logged, failure string }{
+		{"added", `pay({c = 5}) ` + old, `{"a":111,"b":101,"c":6}`, "inexact=0 late=1 late_refused=0 left=0", ""},
+		{"refused", `pay({c = -5}) ` + old, `{"a":111,"b":101,"c":1}`, "late=1 late_refused=1", ""},
+		{"other kind", `nk.multi_update(nil, nil, nil, {{user_id = u, changeset = {c = 5}}}) ` + old,
+			`{"a":111,"b":101,"c":6}`, "other modules", ""},
+		{"changed", `pay({a = 10}, {at = 2}) pay({a = 100}) pay({b = 100})`,
+			`{"a":111,"b":101,"c":1}`, "inexact=1", ""},
+		{"gone", "", `{"a":111,"b":1,"c":1}`, "left=2", "its function is gone"},
+	} {
+		p := newPayday(t, 0, old)
+		_ = p.run(2)
+		p.load(c.body)
+		err, has := p.run(0), p.call("has")
+		if (err == nil) != (c.failure == "") || err != nil && !strings.Contains(err.Error(), c.failure) ||
+			has != c.has || !strings.Contains(p.log.String(), c.logged) {
+			t.Errorf("%s: %s, %v\n%s", c.name, has, err, &p.log)
+		}
+	}
+}
+
+// TestJobInAnOutage: calls for accounts wait too, and only a job that has not waited is over when its time is.
+func TestJobInAnOutage(t *testing.T) {
+	p := newPayday(t, 300*time.Millisecond, `nk.account_get_id(user()) pay({a = 100})
+		while true do nk.bcrypt_hash("slowly") end`)
+	p.away = 3
+	if err := p.run(0); !errors.Is(err, job.ErrInterrupted) {
+		t.Fatalf("after an outage: %v", err)
+	}
+	if err, has := p.run(0), p.call("has"); err == nil || errors.Is(err, job.ErrInterrupted) ||
+		has != `{"a":101,"b":1,"c":1}` {
+		t.Errorf("without one: %s, %v", has, err)
+	}
+}
