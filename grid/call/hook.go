@@ -22,6 +22,14 @@ type Hook struct {
 // Hooks are all that are in force at a time. One request of Nakama's clients may take several
 // operations, or none, and is to call one hook once. So their edges look for hooks by name, and
 // mark the operations that follow (grid.Caller.Heard).
+//
+// Five places call them:
+//
+//	grid/call              Ops, for a player's call that no edge has seen to: an RPC over HTTP
+//	netio/requests         Ops, for frames; Named, when a translator asks (conns.KindHook)
+//	netio/sessions         Named, for a hello that logs in
+//	netio/nakama           Named, for the requests over HTTP that hookedRoutes lists
+//	netio/nakama/envelope  Named, for messages of the realtime socket, by way of netio/requests
 type Hooks struct {
 	// Ops returns the hook for a request of an operation, nil if it has none, and does not block.
 	// Requests and replies are msgpack arrays; that of a write is without its numbers.

@@ -4,12 +4,14 @@ import (
 	"bytes"
 	"context"
 	"testing"
+	"time"
 
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/call"
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/leaderboard"
 	"github.com/thronggrid/throng/grid/pack"
+	"github.com/thronggrid/throng/grid/slot"
 	"github.com/thronggrid/throng/grid/slot/slottest"
 )
 
@@ -71,7 +73,7 @@ func TestOnce(t *testing.T) {
 		After: func(context.Context, *grid.Caller, []byte, []byte) { after++ },
 	}
 	send := func(seq, low uint64, size int) byte {
-		h := c.Once(hook, grid.RequestID{Seq: seq, Low: low})
+		h := c.Once(hook, leaderboard.KindSubmit, grid.RequestID{Seq: seq, Low: low}, make([]byte, size))
 		r, err := h.Before(t.Context(), nil, make([]byte, size))
 		if err != nil {
 			return 0
@@ -88,5 +90,26 @@ func TestOnce(t *testing.T) {
 	}
 	if send(2, 2, 0) == 2 {
 		t.Error("nothing is forgotten")
+	}
+}
+
+// TestOnceEnds: a node forgets a write before slots do, however often it comes meanwhile.
+func TestOnceEnds(t *testing.T) {
+	now, before, after := time.Hour, 0, 0
+	c := call.New(call.Options{Now: func() int64 { return int64(now) }})
+	hook := &call.Hook{
+		Before: func(_ context.Context, _ *grid.Caller, r []byte) ([]byte, error) { before++; return r, nil },
+		After:  func(context.Context, *grid.Caller, []byte, []byte) { after++ },
+	}
+	for i, want := range []int{1, 1, 2, 2, 3} {
+		h := c.Once(hook, leaderboard.KindSubmit, grid.RequestID{Seq: 1}, nil)
+		h.Before(t.Context(), nil, nil)
+		if h.After(t.Context(), nil, nil, nil); before != want || after != want {
+			t.Fatalf("attempt %d: %d calls before and %d after, want %d", i, before, after, want)
+		}
+		now += call.RepeatsTimeMax / 2
+	}
+	if call.RepeatsTimeMax > slot.RowLife*time.Microsecond/2 {
+		t.Error("slots may forget a write that a node remembers")
 	}
 }

@@ -83,6 +83,7 @@ type testLoop struct{ Loop }
 
 func (*testLoop) Serve(*conns.Conn, wire.Frame, int) bool             { return true }
 func (*testLoop) AdmitPing(*conns.Conn) bool                          { return true }
+func (*testLoop) Blocked(*conns.Conn) bool                            { return false }
 func (*testLoop) Settled(*conns.Conn) bool                            { return true }
 func (*testLoop) Flush()                                              {}
 func (*testLoop) Pushed(*conns.Conn, grid.Address, grid.Kind, []byte) {}

@@ -22,6 +22,7 @@ type fakeHandler struct {
 
 func (*fakeHandler) Serve(*Conn, wire.Frame, int) bool { return true }
 func (*fakeHandler) AdmitPing(*Conn) bool              { return true }
+func (*fakeHandler) Blocked(*Conn) bool                { return false }
 func (*fakeHandler) Settled(*Conn) bool                { return true }
 func (*fakeHandler) Turn(bool) bool                    { return false }
 func (*fakeHandler) Flush()                            {}

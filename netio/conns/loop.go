@@ -19,6 +19,8 @@ type Handler interface {
 	Serve(k *Conn, f wire.Frame, waiting int) bool
 	// AdmitPing reports whether a ping of WebSocket is within the client's rates.
 	AdmitPing(k *Conn) bool
+	// Blocked reports whether the frames of a connection wait behind a request that takes long.
+	Blocked(k *Conn) bool
 	// TakePush takes off the first of the pushes that k.Links stands for: so many frames, as the
 	// client's protocol has them.
 	TakePush(k *Conn) (frames []byte, count int)

@@ -148,7 +148,9 @@ func (k *Conn) translate(e *websocket.Event) {
 	}
 	l.asked = frames
 	if len(frames) > 0 {
-		k.take(frames)
+		if !k.answerAhead(frames) {
+			k.take(frames)
+		}
 		return
 	}
 	l.Budget-- // it asks for nothing, as a ping of WebSocket

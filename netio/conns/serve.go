@@ -41,7 +41,7 @@ func (k *Conn) serveBytes() {
 		}
 		return // what came waits for the welcome
 	}
-	if came == 0 || k.Is(parked) && came < k.FrameMax() {
+	if came == 0 || k.Is(parked) && came < k.FrameMax() && !k.readsAhead() {
 		return
 	}
 	if k.ws != nil {

@@ -106,7 +106,13 @@ func (k *Conn) serveMessages() {
 	used, most := 0, k.FrameMax()
 	defer func() { l.traffic.bytesIn += uint64(used) }()
 	for k.State == Fresh || k.State == Open {
-		if left := len(b) - used; left == 0 || k.Is(parked) && len(w.rest)+left < most {
+		left := len(b) - used
+		if left == 0 {
+			break
+		}
+		// A close waits for what was sent before it.
+		if k.Is(parked) && len(w.rest)+left < most &&
+			(!k.readsAhead() || w.decoder.Closes(b[used:])) {
 			break
 		}
 		e, n, err := w.decoder.Next(b[used:min(len(b), used+most)])

@@ -1,6 +1,7 @@
 package nakama
 
 import (
+	"maps"
 	"net/http"
 	"net/url"
 	"path"
@@ -61,34 +62,10 @@ func (s *Server) newRoutes() *http.ServeMux {
 	login(apiPath+"account/session/refresh", s.refresh)
 	route(authenticate, s.hasKey, nil)
 
-	route(apiPath+"account", s.hasToken, methods{
-		http.MethodPut:    s.updateAccount,
-		http.MethodGet:    s.getAccount,
-		http.MethodDelete: s.deleteAccount,
-	})
 	route(apiPath+"account/", s.hasToken, nil)
-	route(apiPath+"user", s.hasToken, methods{http.MethodGet: s.getUsers})
 	route(apiPath+"user/", s.hasToken, nil)
-	for path, handle := range s.linkRoutes() {
-		route(apiPath+path, s.hasToken, methods{http.MethodPost: handle})
-	}
-
-	route(apiPath+"leaderboard/{id}", s.hasToken, methods{
-		http.MethodGet:    s.listRecords,
-		http.MethodPost:   s.writeRecord,
-		http.MethodDelete: s.deleteRecord,
-	})
-	route(apiPath+"leaderboard/{id}/owner/{owner}", s.hasToken, methods{
-		http.MethodGet: s.listAround})
-
-	route(apiPath+"channel/{id}", s.hasToken, methods{http.MethodGet: s.listMessages})
-
-	for _, routes := range []map[string]methods{
-		s.storageRoutes(), s.friendRoutes(), s.groupRoutes(), s.notificationRoutes(),
-		s.listRoutes(), s.eventRoutes()} {
-		for path, to := range routes {
-			route(apiPath+path, s.hasToken, to)
-		}
+	for path, to := range s.playerRoutes() {
+		route(apiPath+path, s.hasToken, to)
 	}
 
 	route(operations.Path+"{name}", s.hasServerKey, methods{http.MethodPost: s.callOperation})
@@ -103,6 +80,35 @@ func (s *Server) newRoutes() *http.ServeMux {
 	}
 	route("/", anyone, nil)
 	return m
+}
+
+// playerRoutes are the paths below apiPath for who shows a token. Each needs its entries in
+// hookedRoutes.
+func (s *Server) playerRoutes() map[string]methods {
+	all := map[string]methods{
+		"account": {
+			http.MethodPut:    s.updateAccount,
+			http.MethodGet:    s.getAccount,
+			http.MethodDelete: s.deleteAccount,
+		},
+		"user": {http.MethodGet: s.getUsers},
+		"leaderboard/{id}": {
+			http.MethodGet:    s.listRecords,
+			http.MethodPost:   s.writeRecord,
+			http.MethodDelete: s.deleteRecord,
+		},
+		"leaderboard/{id}/owner/{owner}": {http.MethodGet: s.listAround},
+		"channel/{id}":                   {http.MethodGet: s.listMessages},
+	}
+	for path, handle := range s.linkRoutes() {
+		all[path] = methods{http.MethodPost: handle}
+	}
+	for _, routes := range []map[string]methods{
+		s.storageRoutes(), s.friendRoutes(), s.groupRoutes(), s.notificationRoutes(),
+		s.listRoutes(), s.eventRoutes()} {
+		maps.Copy(all, routes)
+	}
+	return all
 }
 
 // linkRoutes are the paths that change with what a player is logged in.

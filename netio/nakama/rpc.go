@@ -62,6 +62,9 @@ func (s *Server) serveRPC(w http.ResponseWriter, r *http.Request) {
 	ctx, cancel := q.callContext()
 	defer cancel()
 	query.Del("http_key")
+	if caller.Server {
+		r.Header.Del("Authorization") // functions log their contexts, and pass them on
+	}
 	reply, err := call.Do(ctx, s.options.Calls, q.withPeer(caller), function.Call,
 		&function.Request{Name: r.PathValue("id"), Payload: payload, Query: query.Encode()})
 	switch {

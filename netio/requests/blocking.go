@@ -50,10 +50,10 @@ func (l *Loop) block(k *Conn, op *grid.Op, q *telemetry.Request, f wire.Frame) {
 }
 
 // await has one of some workers do something for a request, and the loop what that returns. Then
-// the connection goes on with what has waited.
+// the connection goes on with what has waited. False: too many jobs wait, and the request failed.
 func (l *Loop) await(
 	w *conns.Workers, k *Conn, q *telemetry.Request, work func(context.Context) (then func()),
-) {
+) bool {
 	ctx, cancel := context.WithCancel(l.server.options.Running)
 	err := w.Submit(&k.Conn, func() func() {
 		ctx, done := context.WithTimeout(ctx, BlockedTimeMax)
@@ -70,10 +70,11 @@ func (l *Loop) await(
 	if err != nil {
 		cancel()
 		l.Fail(&k.Client, q, err)
-		return
+		return false
 	}
 	k.busy().blocked = cancel
 	k.Pause()
+	return true
 }
 
 // refuseBlocked lets a frame wait that comes behind such a request, which returns false, or refuses
@@ -82,6 +83,11 @@ func (l *Loop) refuseBlocked(k *Conn, f wire.Frame, waiting int) bool {
 	if waiting < k.FrameMax() {
 		k.Pause()
 		return false
+	}
+	if k.rare != nil && k.rare.hooked != nil {
+		h := k.rare.hooked
+		h.refuses = true // the frame may have the kind and the id of that request
+		defer func() { h.refuses = false }()
 	}
 	if q := l.NewRequest(&k.Client, &f); l.admit(k, q) {
 		l.Fail(&k.Client, q, errBlocked)

@@ -51,6 +51,9 @@ func (k *Conn) pending() int {
 	return int(k.Jobs) + len(k.rare.reads)
 }
 
+// inFlight reports whether any request is unanswered.
+func (k *Conn) inFlight() bool { return k.Writes > 0 || k.pending() > 0 }
+
 // answered notes that one request less is in flight.
 func (k *Conn) answered(op *grid.Op) {
 	if op.Write && !op.Idempotent {

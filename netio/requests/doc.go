@@ -13,7 +13,8 @@
 // An operation that has a function of its own, which may block, is left to a worker (blocking.go).
 // Until it is answered the connection is parked, so its requests keep their order, and pushes to it
 // go on. Its end ends the function's context. Hooks are called by workers in the same way, before
-// and after the loop serves their request (hook.go).
+// and after the loop serves their request (hook.go). Only a ping of a translator goes ahead, which
+// package conns answers.
 //
 // # Limits of one client
 //
@@ -25,7 +26,7 @@
 // # Who owns what
 //
 // Loops and connections belong to the loop's goroutine, but for the counters. Server is never
-// changed, but for Rates, which are replaced.
+// changed, but for Rates, which are replaced, and its count of hooks that were not called.
 //
 // # Invariants
 //

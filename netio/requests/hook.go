@@ -3,6 +3,7 @@ package requests
 import (
 	"bytes"
 	"context"
+	"time"
 
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/call"
@@ -11,6 +12,9 @@ import (
 	"github.com/thronggrid/throng/netio/conns"
 	"github.com/thronggrid/throng/netio/wire"
 )
+
+// uncalledEvery is how often the log says that hooks are not called.
+const uncalledEvery = 10 * time.Second
 
 // hooked is a request that has a hook. Workers call that; the request itself is served by the loop
 // as all are, so it overtakes none, and may be a relay or put the session on a stream. All that
@@ -23,6 +27,7 @@ type hooked struct {
 	flags   wire.Flags
 	id      grid.RequestID // of a write
 	request []byte         // its array, without the numbers
+	refuses bool           // what is written now refuses a later request
 }
 
 // hookOf returns a request with its hook; nil: it has none, or is too malformed to be served.
@@ -51,10 +56,23 @@ func (l *Loop) hookOf(
 		return nil
 	}
 	if id.Seq != 0 && !op.Idempotent {
-		hook = l.server.options.Calls.Once(hook, id)
+		hook = l.server.options.Calls.Once(hook, op.Kind, id, request)
 	}
 	return &hooked{Hook: hook, caller: *caller, op: op, flags: f.Flags, id: id,
 		request: bytes.Clone(request)}
+}
+
+// awaitEarlier is refuseBlocked until all earlier requests are answered. The hook after a request
+// knows the reply by its kind and id, which the client chooses: none other may be under way.
+func (l *Loop) awaitEarlier(k *Conn, f wire.Frame, waiting int) bool {
+	k.Watch(func(wire.Frame) bool {
+		if !k.inFlight() {
+			k.Watch(nil)
+			k.Resume()
+		}
+		return false
+	})
+	return l.refuseBlocked(k, f, waiting)
 }
 
 // before has a worker call the hook before a request.
@@ -101,7 +119,7 @@ func (l *Loop) serveHooked(k *Conn, h *hooked) {
 
 // after takes the reply to a request, to be sent when a worker has called the hook after it.
 func (l *Loop) after(k *Conn, h *hooked, f wire.Frame) (taken bool) {
-	if f.Flags&wire.Reply == 0 || f.ID != h.q.ID || f.Kind != h.q.Kind {
+	if h.refuses || f.Flags&wire.Reply == 0 || f.ID != h.q.ID || f.Kind != h.q.Kind {
 		return false
 	}
 	k.Watch(nil)
@@ -123,11 +141,20 @@ func (l *Loop) after(k *Conn, h *hooked, f wire.Frame) (taken bool) {
 		if err == nil {
 			return true
 		}
-		l.server.options.Logger.Warn("too many hooks wait: one is not called", "after", h.op.Name)
+		l.uncalled(h.op.Name)
 	}
 	k.unhook()
 	k.Resume()
 	return false
+}
+
+// uncalled logs that the hook after a request is not called, unless that was said a moment ago.
+func (l *Loop) uncalled(name string) {
+	s := l.server
+	n, now, next := s.uncalled.Add(1), s.options.Calls.Now(), s.warnAt.Load()
+	if (n == 1 || now >= next) && s.warnAt.CompareAndSwap(next, now+int64(uncalledEvery)) {
+		s.options.Logger.Warn("too many hooks wait: one is not called", "after", name, "total", n)
+	}
 }
 
 // unhook lets other requests be served again, unless the connection has ended.
@@ -143,7 +170,8 @@ func (k *Conn) unhook() {
 func (l *Loop) callNamed(k *Conn, q *telemetry.Request, f wire.Frame) {
 	in := pack.NewCursor(bytes.Clone(f.Body))
 	in.Array()
-	hook, request := l.server.options.Calls.HookNamed(string(in.String())), in.Bytes()
+	name := string(in.String())
+	hook, request := l.server.options.Calls.HookNamed(name), in.Bytes()
 	before, reply := in.Nil(), []byte(nil)
 	if !before {
 		reply = in.Bytes()
@@ -152,7 +180,7 @@ func (l *Loop) callNamed(k *Conn, q *telemetry.Request, f wire.Frame) {
 	}
 	late, caller := *q, *l.Caller(&k.Client)
 	caller.Peer = l.Peer(&k.Client)
-	l.await(l.server.scripters, k, q, func(ctx context.Context) func() {
+	taken := l.await(l.server.scripters, k, q, func(ctx context.Context) func() {
 		var err error
 		switch {
 		case hook == nil: // modules were reloaded meanwhile
@@ -170,4 +198,7 @@ func (l *Loop) callNamed(k *Conn, q *telemetry.Request, f wire.Frame) {
 			l.answer(k, &late, pack.AppendBytes(pack.AppendArray(nil, 1), request), err)
 		}
 	})
+	if !taken && !before { // the client has its answer, and is told nothing of this
+		l.uncalled(name)
+	}
 }

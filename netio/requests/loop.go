@@ -68,6 +68,9 @@ func (l *Loop) Serve(k *conns.Conn, f wire.Frame, waiting int) bool {
 	return l.request(k.Owner().(*Conn), f, waiting)
 }
 
+// Blocked implements conns.Handler.
+func (l *Loop) Blocked(k *conns.Conn) bool { return connOf(k).isBlocked() }
+
 // Settled implements conns.Handler.
 func (l *Loop) Settled(c *conns.Conn) bool {
 	k := connOf(c)

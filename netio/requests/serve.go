@@ -42,6 +42,8 @@ func (l *Loop) request(k *Conn, f wire.Frame, waiting int) bool {
 	case f.Kind == conns.KindHook && k.Protocol() != nil:
 		l.Budget--
 		l.callNamed(k, q, f)
+	case h != nil && h.After != nil && k.inFlight():
+		return l.awaitEarlier(k, f, waiting)
 	case !l.admit(k, q):
 	case h != nil:
 		l.Budget--

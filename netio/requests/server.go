@@ -36,6 +36,9 @@ type Server struct {
 	gatherers *conns.Workers // and those that other nodes are asked for
 	blockers  *conns.Workers // serve what may block
 	scripters *conns.Workers // call hooks: slow ones hold up no request that has none
+
+	uncalled atomic.Uint64 // hooks after requests, for which no worker was free
+	warnAt   atomic.Int64  // ns: when the log may say so again
 }
 
 // Rates bound the requests of one connection, and those of all connections of a user.

@@ -105,6 +105,11 @@ func (d *Decoder) Next(b []byte) (e Event, used int, err error) {
 	return Event{}, len(b), nil
 }
 
+// Closes reports whether b, which Next has not seen, begins with a close frame.
+func (d *Decoder) Closes(b []byte) bool {
+	return d.left == 0 && len(b) > 0 && ws.OpCode(b[0]&0x0f) == ws.OpClose
+}
+
 // readHead reads the head of a frame and returns its size: 0 when it is not whole.
 func readHead(b []byte) (h ws.Header, size int, err error) {
 	if len(b) < 2 {

@@ -60,10 +60,11 @@ groups:
       - {limit: netio.BurstMax, bounds: "a configured burst of requests", hit: the server does not start}
       - {limit: grid/rate.RestingMax, hit: "some are forgotten, and may ask as after a rest"}
       - {limit: grid/call.WorkersMax, bounds: "requests of HTTP clients, and reads at several nodes, that the shards have at a time", hit: "more wait for a while, then UNAVAILABLE"}
-      - {limit: netio/conns.JobsMax, bounds: "jobs that wait for a worker, such as reads of history, reads at several nodes, tokens to verify, and accounts to make; for each sort", hit: RESOURCE_EXHAUSTED}
+      - {limit: netio/conns.JobsMax, bounds: "jobs that wait for a worker, such as reads of history, reads at several nodes, tokens to verify, accounts to make, and hooks; for each sort", hit: "RESOURCE_EXHAUSTED; a hook after a request is not called, and the log says so"}
       - {limit: netio/requests.BlockedMax, hit: "others wait, up to 1,024; then RESOURCE_EXHAUSTED"}
       - {limit: netio/requests.BlockedTimeMax, bounds: "how long such a function may take", hit: UNAVAILABLE}
       - {limit: grid/call.RepeatsBytesMax, bounds: "what a node remembers of writes that had a hook: 128 bytes each, and a request that was changed", hit: "the older half is forgotten; a write of these that is sent again calls its hooks again"}
+      - {limit: grid/call.RepeatsTimeMax, bounds: "how long a node remembers a write that had a hook", hit: "if it is sent again, it calls its hooks again"}
       - {limit: netio/requests.GatherMax, bounds: "how long a read at several nodes waits for them", hit: UNAVAILABLE}
       - {limit: grid/telemetry.SlowRequestsMax, bounds: "slow requests that wait to be logged", hit: "they are counted, and not logged"}
       - {limit: netio/wire.AgentBytesMax, bounds: "the agent in hello", hit: INVALID_ARGUMENT}

@@ -47,6 +47,26 @@ func (h *hooking) wait(text []byte) bool {
 	return true
 }
 
+var _ conns.Pinger = (*Socket)(nil)
+
+// HasRoom implements conns.Pinger. It keeps well within the bounds at which messages are refused.
+func (s *Socket) HasRoom() bool {
+	n, size := len(s.waiting), 0
+	if h := s.hooking; h != nil {
+		n, size = n+len(h.behind), h.bytes
+	}
+	return n < heldMax && size < behindBytesMax/2
+}
+
+// IsPing implements conns.Pinger. Other messages that ask nothing of the shards have such a frame
+// too, and keep their place.
+func (s *Socket) IsPing(f wire.Frame) (is bool) {
+	if q := s.waiting[f.ID]; q != nil && f.Kind == wire.KindPing {
+		_, is = q.message.(*ping)
+	}
+	return is
+}
+
 // catchUp goes on with the messages that have waited, up to the next one that has a hook.
 func (s *Socket) catchUp() {
 	h := s.hooking

@@ -1,0 +1,160 @@
+package netio
+
+import (
+	"bytes"
+	"context"
+	"fmt"
+	"sync/atomic"
+	"testing"
+
+	"github.com/gobwas/ws/wsutil"
+
+	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/call"
+	"github.com/thronggrid/throng/grid/fault"
+	"github.com/thronggrid/throng/grid/function"
+	"github.com/thronggrid/throng/grid/pack"
+	"github.com/thronggrid/throng/netio/conns"
+	"github.com/thronggrid/throng/netio/nakama/envelope"
+	"github.com/thronggrid/throng/netio/websocket"
+	"github.com/thronggrid/throng/netio/wire"
+)
+
+// sameMark returns two keys, of which a put of 1 to the first has the mark of a put of 13 to the second.
+func sameMark() (good, bad string) {
+	mark := func(k string, v int64) uint32 { return grid.MarkOf(pack.AppendInt(pack.AppendString(nil, k), v)) }
+	seen := make(map[uint32]string)
+	for i := range 100000 {
+		k := fmt.Sprint("a", i)
+		seen[mark(k, 1)] = k
+	}
+	for i := 0; good == ""; i++ {
+		bad = fmt.Sprint("b", i)
+		good = seen[mark(bad, 13)]
+	}
+	return good, bad
+}
+
+// That a write has passed its hook counts for no other with its number: neither of another kind, nor of the same mark.
+func TestHookPassesOneWrite(t *testing.T) {
+	s := serve(t, nil)
+	hooks := hooksOf(kindPut, &call.Hook{Before: func(_ context.Context, _ *grid.Caller, r []byte) ([]byte, error) {
+		if valueOf(r) == 13 {
+			return nil, grid.ErrRefused
+		}
+		return r, nil
+	}})
+	hooks.Ops[kindPanic] = func(*grid.Caller, []byte) *call.Hook {
+		return &call.Hook{Before: func(_ context.Context, _ *grid.Caller, r []byte) ([]byte, error) { return r, nil }}
+	}
+	if err := s.calls.SetHooks(hooks); err != nil {
+		t.Fatal(err)
+	}
+	p := s.login()
+	p.failure(p.send(kindPanic, 0, put(1, 2, "a", 13)), fault.OutOfRange)
+	p.failure(p.send(kindPut, 0, put(1, 1, "a", 13)), fault.NotFound)
+	good, bad := sameMark()
+	p.failure(p.send(kindPut, 0, put(1, 2, good, 1)), fault.OutOfRange)
+	p.failure(p.send(kindPut, 0, put(1, 1, bad, 13)), fault.NotFound)
+}
+
+// The hook after a request hears of its outcome, and not of that of an earlier one whose frame has the same id.
+func TestHookHearsItsOwnReply(t *testing.T) {
+	s := serve(t, nil)
+	var heard atomic.Int64
+	hook := &call.Hook{After: func(_ context.Context, _ *grid.Caller, r, _ []byte) { heard.Add(valueOf(r)) }}
+	err := s.calls.SetHooks(call.Hooks{Ops: map[grid.Kind]func(*grid.Caller, []byte) *call.Hook{
+		kindPut: func(_ *grid.Caller, r []byte) *call.Hook {
+			if v := valueOf(r); v == -1 || v == 7 {
+				return hook
+			}
+			return nil
+		}}})
+	if err != nil {
+		t.Fatal(err)
+	}
+	p := s.login()
+	var b []byte
+	values := []int64{5, -1, -2, 7} // the shards refuse those below zero
+	for i, v := range values {
+		b = wire.End(append(wire.Begin(b, kindPut, 0, 77), put(uint64(i+1), 1, "a", v)...), len(b))
+	}
+	p.write(b)
+	for _, v := range values {
+		if failed := p.frame().Flags&wire.Error != 0; failed != (v < 0) {
+			t.Errorf("the put of %d has failed: %v", v, failed)
+		}
+	}
+	if n := heard.Load(); n != 7 {
+		t.Errorf("the hook has heard of %d in all, want 7", n)
+	}
+}
+
+// A ping of the realtime socket goes ahead of a slow hook or function, and of what waits for these in its order.
+func TestPingGoesAhead(t *testing.T) {
+	for name, slow := range map[string]string{
+		"hook":     `{"cid":"1","channel_leave":{"channel_id":"2...lobby"}}`,
+		"function": `{"cid":"1","rpc":{"id":"f"}}`,
+	} {
+		t.Run(name, func(t *testing.T) {
+			begun, ends := make(chan struct{}), make(chan struct{})
+			var late atomic.Bool
+			wait := func(ctx context.Context) {
+				close(begun)
+				select {
+				case <-ends:
+				case <-ctx.Done():
+					late.Store(true)
+				}
+			}
+			var calls atomic.Pointer[call.Client]
+			s := serve(t, func(o *Options) {
+				o.Ops = append(o.Ops, grid.Op{Kind: function.KindCall, Name: "function.call",
+					Serve: func(ctx context.Context, _ *grid.Caller, _ *pack.Cursor, _ int, _ []byte) ([]byte, error) {
+						wait(ctx)
+						return nil, grid.ErrRefused
+					}})
+				o.Detect = func(r *websocket.Request) (conns.Translator, *wire.Hello, error) {
+					tr, h, err := detectEnvelopes(r)
+					tr.(*envelope.Socket).Hooks = calls.Load()
+					return tr, h, err
+				}
+			})
+			calls.Store(s.calls)
+			e := s.openEnvelopes("json", "player-json-1", "lobby")
+			err := s.calls.SetHooks(call.Hooks{Named: map[string]*call.Hook{"channel_leave": {
+				Before: func(ctx context.Context, _ *grid.Caller, _ []byte) ([]byte, error) {
+					wait(ctx)
+					return nil, grid.ErrRefused
+				}}}})
+			if err != nil {
+				t.Fatal(err)
+			}
+			send := func(text string) {
+				if err := wsutil.WriteClientText(e, []byte(text)); err != nil {
+					t.Fatal(err)
+				}
+			}
+			next := func(cid string) {
+				t.Helper()
+				b := e.reads()
+				for !bytes.Contains(b, []byte(`"cid"`)) {
+					b = e.reads()
+				}
+				if !bytes.Contains(b, []byte(`"cid":"`+cid+`"`)) || late.Load() {
+					t.Fatalf("got %s, want the answer to %s in time", b, cid)
+				}
+			}
+			send(slow)
+			<-begun
+			send(`{"cid":"2","ping":{}}`)
+			next("2")
+			send(`{"cid":"3","status_follow":{}}`)
+			send(`{"cid":"4","ping":{}}`)
+			next("4")
+			close(ends)
+			next("1")
+			next("3")
+		})
+	}
+}
