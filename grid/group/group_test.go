@@ -238,16 +238,16 @@ func TestBlocks(t *testing.T) {
 	hers, his := w.create(0, group.CreateRequest{Name: "Owls"}), w.create(1, group.CreateRequest{Name: "Trolls"})
 	must(w, bob, group.Add, &group.UsersRequest{Group: his, Users: []grid.ID{ann.User}})
 	must(w, bob, group.Join, &group.OneRequest{Group: hers})
-	err := w.store.View(t.Context(), func(r record.Reader) error {
-		for table, want := range map[*record.Table]int{notification.Table: 0, group.Members: 4} {
-			if page, err := r.Scan(table, record.Range{Limit: 10}); err != nil || len(page.Rows) != want {
-				t.Errorf("%s has %d rows, want %d: %v", table.Name, len(page.Rows), want, err)
-			}
+	for table, want := range map[*record.Table]int{notification.Table: 0, group.Members: 4} {
+		var rows int
+		err := w.store.View(t.Context(), func(r record.Reader) error {
+			page, err := r.Scan(table, record.Range{Limit: 10})
+			rows = len(page.Rows)
+			return err
+		})
+		if err != nil || rows != want {
+			t.Errorf("%s has %d rows, want %d: %v", table.Name, rows, want, err)
 		}
-		return nil
-	})
-	if err != nil {
-		t.Fatal(err)
 	}
 }
 

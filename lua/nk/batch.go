@@ -27,7 +27,8 @@ type batched struct {
 // commit does a batch: wallets, objects to write, those to delete, and then all else.
 func (m *Module) commit(b *batch) (done batched, err error) {
 	var r bundle.Request
-	for some := range slices.Chunk(b.changes, wallet.ChangesMax) {
+	changes := slices.DeleteFunc(slices.Clone(b.changes), isEmpty)
+	for some := range slices.Chunk(changes, wallet.ChangesMax) {
 		r.Writes = append(r.Writes, bundle.Of(wallet.Update, &wallet.UpdateRequest{Changes: some}))
 	}
 	wallets := len(r.Writes)

@@ -71,5 +71,17 @@ func Open(s *sandbox.State, h *Host) *Module {
 			}))
 		}
 	}
+	t.Metatable = s.SetFuncs(s.CreateTable(0, 1), map[string]lua.LGFunction{"__index": missing})
 	return m
+}
+
+// missing returns, for a name that the module has not, a function that says so: Lua's own error
+// does not name what was called.
+func missing(l *lua.LState) int {
+	name := l.ToString(2)
+	l.Push(l.NewFunction(func(l *lua.LState) int {
+		l.RaiseError("nakama.%s is not there: see docs/lua.md for what is, and why not", name)
+		return 0
+	}))
+	return 1
 }

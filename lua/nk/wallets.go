@@ -3,6 +3,7 @@ package nk
 import (
 	"maps"
 	"math"
+	"slices"
 
 	lua "github.com/yuin/gopher-lua"
 
@@ -76,7 +77,8 @@ type changed struct{ now, before wallet.Amounts }
 
 // changeWallets changes wallets, all or none. What a change does not name is as of behind the last.
 func (m *Module) changeWallets(l *lua.LState, failure string, changes []wallet.Change) []changed {
-	if len(changes) == 0 || len(changes) > wallet.ChangesMax {
+	if len(changes) == 0 || len(changes) > wallet.ChangesMax ||
+		slices.ContainsFunc(changes, isEmpty) {
 		done, err := m.commit(&batch{changes: changes})
 		check(l, failure, err)
 		return m.around(l, failure, changes, done.wallets)
@@ -85,14 +87,23 @@ func (m *Module) changeWallets(l *lua.LState, failure string, changes []wallet.C
 	return m.around(l, failure, changes, r.Wallets)
 }
 
-// around returns what wallets were before and after some changes, of which then has what each has
-// left of the currencies that it names.
+// isEmpty says that a change is none, which modules may ask for, and the grid refuses.
+func isEmpty(c wallet.Change) bool { return len(c.Amounts) == 0 }
+
+// around returns what wallets were before and after some changes, of which then has what each that
+// is not empty has left of the currencies that it names.
 func (m *Module) around(
 	l *lua.LState, failure string, changes []wallet.Change, then []wallet.Amounts,
 ) []changed {
 	all := make([]changed, len(changes))
-	for i, named := range then {
-		c := &changes[i]
+	for i, c := range changes {
+		var named wallet.Amounts
+		if !isEmpty(c) {
+			if len(then) == 0 { // see job.ReplyDropped
+				break
+			}
+			named, then = then[0], then[1:]
+		}
 		now := must(m, l, failure, wallet.Get, &wallet.GetRequest{User: c.User}).Amounts
 		if now == nil {
 			now = wallet.Amounts{}

@@ -25,6 +25,10 @@ func TestWallets(t *testing.T) {
 		assert(all[2].updated.coins == 5 and #nk.wallets_update({}) == 0)
 		refused("failed to update", nk.wallets_update, {{user_id = user, changeset = {coins = 1}},
 			{user_id = other, changeset = {coins = -6}}})
+		assert(nk.wallet_update(user, {}).coins == 8)
+		all = nk.wallets_update({{user_id = user, changeset = {}}, {user_id = other, changeset = {keys = 2}}})
+		assert(all[1].updated.coins == 8 and all[2].updated.keys == 2 and all[2].previous.keys == 0)
+		refused("nakama.sql_query is not there", nk.sql_query, "SELECT 1")
 		refused("expects changeset to be supplied", nk.wallets_update, {{user_id = user}})
 
 		local items, cursor = nk.wallet_ledger_list(user, 3)

@@ -217,6 +217,14 @@ func TestWaiting(t *testing.T) {
 	}
 }
 
+// TestFailedCoroutine: no later call finds itself in it.
+func TestFailedCoroutine(t *testing.T) {
+	s := host.New(nil)
+	if _, err := run(t, s, `coroutine.wrap(function() error("x") end)()`, small); err == nil || !s.Spoiled() {
+		t.Errorf("%v; spoiled: %v", err, s.Spoiled())
+	}
+}
+
 // TestKept: a state in which short calls leave more and more is given up.
 func TestKept(t *testing.T) {
 	s := host.New(nil)

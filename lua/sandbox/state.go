@@ -112,6 +112,8 @@ func (s *State) Run(
 	s.weighKept(limits.Bytes)
 	if err != nil {
 		s.SetTop(top)
+		// gopher-lua takes a wrapped coroutine that has failed for the one that runs.
+		s.spoiled = s.spoiled || s.running() != s.LState
 		return nil, err
 	}
 	all := make([]lua.LValue, results)

@@ -3,8 +3,12 @@ package abuse
 import (
 	"bytes"
 	"context"
+	"crypto/rand"
+	"encoding/base64"
 	"fmt"
 	"io/fs"
+	"net/http"
+	"net/http/httptest"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -70,6 +74,8 @@ type keeper struct {
 	file  string // the configuration
 	log   *transcript
 	ended func() error
+
+	webhook string // which refuses all events
 }
 
 // A transcript is what a process has printed so far.
@@ -122,6 +128,9 @@ func startKeeper(t *testing.T, format string) *keeper {
 			t.Fatal(err)
 		}
 	}
+	webhook := httptest.NewServer(http.NotFoundHandler())
+	t.Cleanup(webhook.Close)
+	k.webhook = webhook.URL
 	k.configure("log_level: debug")
 	out := newTranscript()
 	cmd := exec.Command("throng", "serve", "--config", k.file, "--log-format", format)
@@ -159,6 +168,7 @@ func (k *keeper) configure(more string) {
 	lines := []string{
 		more, "data_dir: " + k.dir, "client_addr: 127.0.0.1:0", "http_addr: 127.0.0.1:0",
 		"hello_timeout: 4s", "ballast_bytes: 1MiB", "slow_request: 1us", // all are
+		"events_url: " + k.webhook, "events_file: " + filepath.Join(k.dir, "events.jsonl"),
 	}
 	tokens := credential.DrawKeys() + credential.DrawKeys()
 	for _, s := range []struct{ key, base, text string }{
@@ -167,6 +177,7 @@ func (k *keeper) configure(more string) {
 		{"token_keys_file", "token.keys", strings.Join(strings.Fields(tokens)[:2], "\n") + "\n"},
 		{"jwt_key_file", "studio.secret", k.draw("the studio's secret") + "\n"},
 		{"cluster_secret_file", "cluster.secret", secret.Draw()},
+		{"events_secret_file", "events.secret", "whsec_" + base64.StdEncoding.EncodeToString([]byte(rand.Text()))},
 	} {
 		k.write(k.key(s.base), s.text)
 		lines = append(lines, s.key+": "+k.key(s.base))

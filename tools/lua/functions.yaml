@@ -24,7 +24,7 @@
     - {names: [logger_debug, logger_info, logger_warn, logger_error]}
     - {names: [metrics_counter_add], differs: "names begin with `throng_custom_` in Prometheus, and a counter does not fall"}
     - {names: [metrics_gauge_set, metrics_timer_record], differs: "names begin with `throng_custom_` in Prometheus"}
-    - {names: [localcache_put], differs: "keeps a copy, of what has a form in JSON, up to 1 MiB; a full cache forgets what was not asked for the longest"}
+    - {names: [localcache_put], differs: "keeps a copy, of what has a form in JSON (of a list, not its named members), up to 1 MiB; a full cache forgets what was not asked for the longest"}
     - {names: [localcache_get], differs: "returns a copy, which the script may change"}
     - {names: [localcache_delete, localcache_clear]}
     - {names: [http_request], differs: "asks only hosts that [`lua_http_hosts`](configuration.md) names; a name may stand for a private address only with `lua_http_private`; an answer has up to 8 MiB"}
@@ -72,11 +72,11 @@
 - family: Storage and wallets
   functions:
     - {names: [storage_read]}
-    - {names: [storage_write, storage_delete], differs: "up to 12,800 objects and 8 MiB a call"}
+    - {names: [storage_write, storage_delete], differs: "up to 12,800 objects and 8 MiB a call; an owner need not have an account"}
     - {names: [storage_list], differs: "without a user and a caller it lists what all may read, and then looks for the rest among all objects, 10,000 a call: a page may be short, and have a cursor. An [index](howto/storage.md#indexes) is much faster"}
     - {names: [storage_write_retry], differs: "an error of the function comes out as it was raised"}
     - {names: [storage_index_list], differs: "the limit counts only what the caller may read; each term that holds adds its boost to the score; not in `run_once`"}
-    - {names: [wallet_update], differs: "the ledger has each change, whatever the last argument is"}
+    - {names: [wallet_update], differs: "the ledger has each change, whatever the last argument is; the user need not have an account"}
     - {names: [wallets_update], differs: "likewise; up to 10,000 changes a call"}
     - {names: [wallet_ledger_list], differs: "the id of an entry is no UUID"}
     - {names: [wallet_ledger_update], differs: "takes such an id"}
