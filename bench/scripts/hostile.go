@@ -45,8 +45,8 @@ type siege struct {
 	failed, answered atomic.Int64
 }
 
-// run measures how long a player's writes and calls take without hostile scripts, and then from
-// the first call of those on.
+// run measures how long a player's writes and calls take without hostile scripts, from the first
+// call of those on, and once more behind that: by then they are on probation.
 func (s *siege) run(ctx context.Context) error {
 	fmt.Fprintf(s.Log, "others without and with hostile scripts, for %g s each\n", s.Seconds)
 	if err := s.server.CreateBoards(ctx, "arena"); err != nil {
@@ -68,6 +68,10 @@ func (s *siege) run(ctx context.Context) error {
 		s.attackers.Go(func() { s.repeat(attack, one) })
 	}
 	during, err := s.others(ctx)
+	var later [2]float64
+	if err == nil {
+		later, err = s.others(ctx)
+	}
 	end()
 	s.attackers.Wait()
 	if err != nil {
@@ -83,6 +87,8 @@ func (s *siege) run(ctx context.Context) error {
 		s.report.Metric(what+" before, p99", before[i], "ms")
 		s.report.Metric(what+" beside hostile scripts, p99", during[i], "ms")
 		s.report.AtMost(what+" beside hostile scripts", during[i]/before[i], 1.5, "× before")
+		s.report.Metric(what+" beside them later, p99", later[i], "ms")
+		s.report.AtMost(what+" beside them later", later[i]/before[i], 1.5, "× before")
 	}
 	return s.reloadWrong(ctx)
 }
