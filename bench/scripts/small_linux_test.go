@@ -13,7 +13,7 @@ func TestInTheSmall(t *testing.T) {
 	o.Conns, o.Seconds, o.Warm, o.Server = 3, 0.2, 0, small.Own(t)
 	r, err := scripts.Run(t.Context(), o)
 	m := small.Finish(t, o.Server, r, err)
-	if m["echo"] == 0 || m["1,000 steps, server CPU"] == 0 || len(r.Targets) != 4 || len(r.Checks) != 3 {
+	if m["echo"] == 0 || m["1,000 steps, server CPU"] == 0 || len(r.Targets) != 6 || len(r.Checks) != 3 {
 		t.Errorf("%+v, targets %+v", m, r.Targets)
 	}
 }
