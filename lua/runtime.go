@@ -61,7 +61,8 @@ func NewEngine(o Options) *Engine {
 		o.Now = time.Now
 	}
 	return &Engine{options: o, host: sandbox.NewHost(o.Now), counts: new(counts), shared: nk.Host{
-		Now: o.Now, Log: o.Log, Cache: cache.New(o.Now), Series: o.Series, Web: web.New(o.Web)}}
+		Now: o.Now, Log: o.Log, Cache: cache.New(o.Now), Series: o.Series, Web: web.New(o.Web),
+		Senders: make(chan struct{}, nk.SendersMax)}}
 }
 
 // Runtime calls the functions of one version of the modules. Any goroutine may use it.

@@ -11,53 +11,63 @@ import (
 )
 
 // KindSome is a query for some of the users of a slot who have accounts, in the order of their ids:
-// [from or nil] → [[user, …]].
+// [user or nil], behind whom they come → [[user, …]].
 const KindSome grid.Kind = 0x0590
 
 const (
 	// someMax is how many users the reply to a KindSome has.
 	someMax = 100
-	// someSlots is how many slots Some asks at once, at the most.
+	// someSlots is how many slots After asks at once, at the most.
 	someSlots = 256
 )
 
-// Some returns up to so many users who have accounts, each once: those whose ids follow a random
-// one, in the order of slots. Where there are few accounts it asks all slots, which takes a while.
-func (c *Client) Some(ctx context.Context, most int) (all []grid.ID, err error) {
-	var from grid.ID
-	c.Calls.Random(from[:])
-	first := int(grid.SlotOf(from[:]))
-	for begin, n := 0, 1; begin < grid.Slots && len(all) < most; n = min(2*n, someSlots) {
-		found := make([][]grid.ID, min(n, grid.Slots-begin))
-		err := call.Each(len(found), func(i int) (err error) {
-			at, behind := grid.Slot((first+begin+i)%grid.Slots), grid.ID{}
-			if begin+i == 0 {
-				behind = from
-			}
-			found[i], err = c.someOf(ctx, at, behind)
+// After returns up to so many users who have accounts, in the order of their slots and then of
+// their ids: those behind a user, who need not have one; the zero id: from the first. Fewer are the
+// last. Where there are few accounts it asks all slots, which takes a while.
+func (c *Client) After(ctx context.Context, user grid.ID, most int) (all []grid.ID, err error) {
+	slot := 0
+	if user != nobody {
+		slot = int(grid.SlotOf(user[:]))
+	}
+	for n := 1; slot < grid.Slots && len(all) < most; {
+		pages, behind := make([][]grid.ID, min(n, grid.Slots-slot)), make([]grid.ID, n)
+		behind[0] = user
+		err := call.Each(len(pages), func(i int) (err error) {
+			pages[i], err = c.someOf(ctx, grid.Slot(slot+i), behind[i])
 			return err
 		})
 		if err != nil {
 			return nil, err
 		}
-		all, begin = append(all, slices.Concat(found...)...), begin+len(found)
-	}
-	if len(all) < most { // those of the first slot that are before the random id
-		rest, err := c.someOf(ctx, grid.Slot(first), grid.ID{})
-		if err != nil {
-			return nil, err
-		}
-		for _, user := range rest {
-			if string(user[:]) < string(from[:]) {
-				all = append(all, user)
+		user, n = nobody, min(2*n, someSlots)
+		for _, page := range pages {
+			if all = append(all, page...); len(page) == someMax { // the slot has more
+				user, n = page[someMax-1], 1
+				break
 			}
+			slot++
 		}
 	}
 	return all[:min(len(all), most)], nil
 }
 
-func (c *Client) someOf(ctx context.Context, at grid.Slot, from grid.ID) ([]grid.ID, error) {
-	reply, err := c.Calls.Query(ctx, at, KindSome, grid.AppendWhom(pack.AppendArray(nil, 1), from))
+// Some returns up to so many users who have accounts, each once: those behind a random id.
+func (c *Client) Some(ctx context.Context, most int) ([]grid.ID, error) {
+	var from grid.ID
+	c.Calls.Random(from[:])
+	all, err := c.After(ctx, from, most)
+	if err != nil || len(all) == most {
+		return all, err
+	}
+	first, err := c.After(ctx, nobody, most-len(all))
+	if len(all) > 0 && slices.Contains(first, all[0]) {
+		first = first[:slices.Index(first, all[0])]
+	}
+	return append(all, first...), err
+}
+
+func (c *Client) someOf(ctx context.Context, at grid.Slot, last grid.ID) ([]grid.ID, error) {
+	reply, err := c.Calls.Query(ctx, at, KindSome, grid.AppendWhom(pack.AppendArray(nil, 1), last))
 	if err != nil {
 		return nil, err
 	}
@@ -74,7 +84,7 @@ func (c *Client) someOf(ctx context.Context, at grid.Slot, from grid.ID) ([]grid
 func (a *Accounts) some(b, out []byte) ([]byte, error) {
 	in := pack.NewCursor(b)
 	more := in.Fields(1)
-	from, err := grid.ReadWhom(&in)
+	last, err := grid.ReadWhom(&in)
 	if err == nil {
 		err = in.End(more)
 	}
@@ -82,8 +92,8 @@ func (a *Accounts) some(b, out []byte) ([]byte, error) {
 		return out, fault.Of(err)
 	}
 	var users []grid.ID
-	a.users.from(string(from[:]), func(row string) bool {
-		users = append(users, grid.ID([]byte(row[:len(from)])))
+	a.users.from(string(last[:])+afterAll, func(row string) bool {
+		users = append(users, grid.ID([]byte(row[:len(last)])))
 		return len(users) < someMax
 	})
 	return grid.AppendIDs(pack.AppendArray(out, 1), users), nil

@@ -3,7 +3,7 @@
 //
 //	Add      tells a user something, in a record transaction of another feature
 //	Forget   takes back what is kept of it
-//	Send     tells some users, or all who have a session, for the studio's server
+//	Send     tells some users, or all, for the studio's server
 //	List     what was kept for a player, the oldest first
 //	Delete   deletes some of it
 //	Get      some of it by ids, whoever has it, for the studio's server
@@ -36,5 +36,6 @@
 // # Failure and limits
 //
 // What is pushed may be lost, and what is not Persistent is gone then. Where there are no record
-// tables, requests fail, and say so. Whether a user has an account is not looked at. See limits.go.
+// tables, requests fail, and say so. Whether a user who is named has an account is not looked at.
+// See limits.go.
 package notification

@@ -20,7 +20,7 @@ const (
 	// slotsAtOnce is of how many slots all users are told before the time is looked at.
 	slotsAtOnce = 16
 	// sendingMax is when one request leaves the others to the next. It may take 10 s in all.
-	sendingMax = 3 * time.Second
+	sendingMax = time.Second
 	// rowsAtOnce is how many rows of a user are deleted at a time.
 	rowsAtOnce = 100
 )

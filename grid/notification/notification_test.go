@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/account"
 	"github.com/thronggrid/throng/grid/clock"
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/notification"
@@ -98,7 +99,8 @@ func TestPushed(t *testing.T) {
 	brief.Persistent = false
 	w.send(brief, ann.User, bob.User)
 	other := w.open(bob.User)
-	if n := w.send(sample("all"), []grid.ID{}...); n != 2 {
+	brief.Subject = "all"
+	if n := w.send(brief); n != 2 {
 		t.Errorf("%d were told", n)
 	}
 	heard := func(at grid.Address) (subjects string) {
@@ -112,13 +114,28 @@ func TestPushed(t *testing.T) {
 	}
 }
 
-// hasty is a clock on which a second goes by whenever somebody looks.
+// hasty is a clock on which two seconds go by whenever somebody looks.
 type hasty struct {
 	clock.Clock
 	seconds atomic.Int64
 }
 
-func (c *hasty) Micros() int64 { return c.seconds.Add(1) * 1_000_000 }
+func (c *hasty) Micros() int64 { return c.seconds.Add(2) * 1_000_000 }
+
+// sendAll tells all, and returns how many that were, and in how many requests.
+func (w *world) sendAll(n notification.Notification) (told, requests int) {
+	w.Helper()
+	r := notification.SendRequest{Notification: n}
+	for more := true; more; requests++ {
+		reply, err := do(w, studio, notification.Send, &r)
+		if err != nil {
+			w.Fatal(err)
+		}
+		told += reply.Users
+		r.Cursor, more = reply.Next, reply.Next != nil
+	}
+	return told, requests
+}
 
 // TestMany: where telling all takes long, several requests tell each user once, also many of one slot.
 func TestMany(t *testing.T) {
@@ -135,25 +152,47 @@ func TestMany(t *testing.T) {
 	}
 	brief := sample("brief")
 	brief.Persistent = false
-	for _, n := range []notification.Notification{brief, sample("kept")} {
-		clear(w.pushed)
-		r, told, requests := notification.SendRequest{Notification: n}, 0, 0
-		for more := true; more; requests++ {
-			reply, err := do(w, studio, notification.Send, &r)
-			if err != nil {
+	if told, requests := w.sendAll(brief); told != len(all) || requests < 2 || len(w.pushed) != len(all) {
+		t.Errorf("%d requests told %d users, on %d connections", requests, told, len(w.pushed))
+	}
+	for at, got := range w.pushed {
+		if len(got) != 1 || !all[at] {
+			t.Errorf("%+v was told %+v", at, got)
+		}
+	}
+}
+
+// TestKeptForAll: all who have an account find it, also who is away and many of one slot; who is
+// there hears it once, though it is sent again.
+func TestKeptForAll(t *testing.T) {
+	w := newWorld(t)
+	w.services.Clock = new(hasty)
+	w.begin()
+	accounts := account.Client{Calls: w.services.Calls}
+	var all []grid.ID
+	for i := 0; len(all) < notification.UsersMax+150; i++ {
+		id := account.Identity{Provider: account.Custom, ID: fmt.Sprintf("player-%d", i)}
+		if user := id.User(); i < notification.UsersMax || grid.SlotOf(user[:]) == 2000 {
+			r := account.Registration{Identity: id, Name: id.ID}
+			if _, _, err := accounts.Login(t.Context(), r, true); err != nil {
 				t.Fatal(err)
 			}
-			told += reply.Users
-			r.Cursor, more = reply.Next, reply.Next != nil
+			all = append(all, user)
 		}
-		if told != len(all) || requests < 2 || len(w.pushed) != len(all) {
-			t.Errorf("%d requests told %d users, on %d connections", requests, told, len(w.pushed))
+	}
+	there := w.open(all[0])
+	for range 2 {
+		if told, requests := w.sendAll(sample("gift")); told != len(all) || requests != 2 {
+			t.Errorf("%d requests told %d of %d users", requests, told, len(all))
 		}
-		for at, got := range w.pushed {
-			if len(got) != 1 || !all[at] {
-				t.Errorf("%+v was told %+v", at, got)
-			}
+	}
+	for _, user := range all {
+		if got, _ := w.list(grid.Caller{User: user}, 0, nil); got != "gift " {
+			t.Fatalf("%v has %q", user, got)
 		}
+	}
+	if len(w.pushed) != 1 || len(w.pushed[there]) != 1 {
+		t.Errorf("pushed were %+v", w.pushed)
 	}
 }
 

@@ -7,7 +7,9 @@ import (
 
 // SendRequest tells users something: [[user, …], notification, cursor or nil].
 type SendRequest struct {
-	Users []grid.ID // up to UsersMax; none: all who have a session now
+	// Users are up to UsersMax. None: all who have an account if it is persistent, else all who
+	// have a session now.
+	Users []grid.ID
 	// Notification has an ID so that a request that is sent again does not tell users twice what is
 	// persistent. Who asks does not say when it was created.
 	Notification Notification

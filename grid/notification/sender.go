@@ -4,12 +4,12 @@ import (
 	"context"
 	"encoding/binary"
 	"slices"
+	"sync/atomic"
 
 	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/account"
 	"github.com/thronggrid/throng/grid/call"
-	"github.com/thronggrid/throng/grid/event"
 	"github.com/thronggrid/throng/grid/push"
-	"github.com/thronggrid/throng/grid/record"
 	"github.com/thronggrid/throng/grid/record/outbox"
 	"github.com/thronggrid/throng/grid/session"
 )
@@ -17,96 +17,104 @@ import (
 // sender serves a SendRequest.
 type sender struct{ services *grid.Services }
 
-func (s sender) send(
-	ctx context.Context, c *grid.Caller, r *SendRequest,
-) (reply SendReply, err error) {
-	if len(r.Users) == 0 {
-		return s.tellAll(ctx, c, r)
-	}
-	for some := range slices.Chunk(r.Users, sentAtOnce) { // so that no transaction is large
-		err := outbox.Update(ctx, s.services, func(tx *outbox.Tx) error {
-			return Add(tx, &r.Notification, some...)
-		})
-		if err != nil {
-			return reply, err
-		}
-		reply.Users += len(some)
-	}
-	return reply, nil
-}
-
-// tellAll tells all who have a session, but for the servers, slot by slot, until its time is over.
-// Its cursor is the next slot.
-func (s sender) tellAll(
-	ctx context.Context, c *grid.Caller, r *SendRequest,
-) (reply SendReply, err error) {
-	next := 0
-	if r.Cursor != nil {
-		if len(r.Cursor) == 2 {
-			next = int(binary.BigEndian.Uint16(r.Cursor))
-		}
-		if next == 0 || next >= grid.Slots {
-			return reply, grid.ErrCursor
-		}
-	}
-	n, begun := r.Notification, s.services.Clock.Micros()
-	if n.Created = begun; n.ID == (grid.ID{}) {
+func (s sender) send(ctx context.Context, c *grid.Caller, r *SendRequest) (SendReply, error) {
+	n := r.Notification
+	if n.Created = s.services.Clock.Micros(); n.ID == (grid.ID{}) {
 		s.services.Calls.Random(n.ID[:])
 	}
-	if r.Cursor == nil && !n.Persistent {
+	switch {
+	case len(r.Users) > 0:
+		return SendReply{Users: len(r.Users)}, s.add(ctx, &n, r.Users)
+	case n.Persistent:
+		return s.keepForAll(ctx, &n, r.Cursor)
+	}
+	return s.pushToAll(ctx, &n, r.Cursor, c.User)
+}
+
+// add tells some users, in transactions that are not large.
+func (s sender) add(ctx context.Context, n *Notification, users []grid.ID) error {
+	parts := slices.Collect(slices.Chunk(users, sentAtOnce))
+	return call.Each(len(parts), func(i int) error {
+		return outbox.Update(ctx, s.services, func(tx *outbox.Tx) error {
+			return Add(tx, n, parts[i]...)
+		})
+	})
+}
+
+// late says that a request should leave those whom it has not told to the next.
+func (s sender) late(n *Notification) bool {
+	return s.services.Clock.Micros()-n.Created > sendingMax.Microseconds()
+}
+
+// keepForAll tells all who have an account, until its time is over. Its cursor is the last of them.
+func (s sender) keepForAll(
+	ctx context.Context, n *Notification, cursor []byte,
+) (reply SendReply, _ error) {
+	var last grid.ID
+	if cursor != nil && len(cursor) != len(last) {
+		return reply, grid.ErrCursor
+	}
+	copy(last[:], cursor)
+	accounts := account.Client{Calls: s.services.Calls}
+	for {
+		users, err := accounts.After(ctx, last, UsersMax)
+		if err == nil {
+			err = s.add(ctx, n, users)
+		}
+		if reply.Users += len(users); err != nil || len(users) < UsersMax {
+			return reply, err
+		}
+		if last = users[len(users)-1]; s.late(n) {
+			reply.Next = last[:]
+			return reply, nil
+		}
+	}
+}
+
+// pushToAll tells all who have a session, but for the servers, slot by slot, until its time is
+// over. Its cursor is the next slot.
+func (s sender) pushToAll(
+	ctx context.Context, n *Notification, cursor []byte, servers grid.ID,
+) (reply SendReply, _ error) {
+	next := 0
+	if cursor == nil {
 		to := s.services.Events.NewBatch()
 		n.tell(to, grid.ID{})
 		to.Flush()
+	} else if len(cursor) == 2 {
+		next = int(binary.BigEndian.Uint16(cursor))
 	}
-	for next < grid.Slots {
-		if s.services.Clock.Micros()-begun > sendingMax.Microseconds() {
+	if cursor != nil && next == 0 || next >= grid.Slots {
+		return reply, grid.ErrCursor
+	}
+	for {
+		var told atomic.Int64
+		err := call.Each(min(slotsAtOnce, grid.Slots-next), func(i int) error {
+			return session.EachUsers(ctx, s.services.Calls, grid.Slot(next+i),
+				func(users []session.User) error {
+					told.Add(s.push(n, users, servers))
+					return nil
+				})
+		})
+		reply.Users += int(told.Load())
+		if next += slotsAtOnce; err != nil || next >= grid.Slots {
+			return reply, err
+		}
+		if s.late(n) {
 			reply.Next = binary.BigEndian.AppendUint16(nil, uint16(next))
 			return reply, nil
 		}
-		told := make([]int, min(slotsAtOnce, grid.Slots-next))
-		err := call.Each(len(told), func(i int) error {
-			return session.EachUsers(ctx, s.services.Calls, grid.Slot(next+i),
-				func(users []session.User) error {
-					users = slices.DeleteFunc(users,
-						func(u session.User) bool { return u.ID == c.User })
-					told[i] += len(users)
-					return s.tell(ctx, users, &n)
-				})
-		})
-		if err != nil {
-			return reply, err
-		}
-		for _, users := range told {
-			reply.Users += users
-		}
-		next += len(told)
 	}
-	return reply, nil
 }
 
-// tell tells users whose connections are known.
-func (s sender) tell(ctx context.Context, users []session.User, n *Notification) error {
-	if n.Persistent && len(users) > 0 {
-		ids := make([]grid.ID, len(users))
-		for i := range users {
-			ids[i] = users[i].ID
-		}
-		var fresh []grid.ID
-		err := s.services.Records.Update(ctx, func(tx record.Tx) (err error) {
-			fresh, err = n.keep(tx, ids)
-			n.tell(event.Of(tx), fresh...)
-			return err
-		})
-		if err != nil {
-			return err
-		}
-		users = slices.DeleteFunc(users,
-			func(u session.User) bool { return !slices.Contains(fresh, u.ID) })
-	}
+// push tells users whose connections are known, but for one, and returns how many.
+func (s sender) push(n *Notification, users []session.User, but grid.ID) (told int64) {
 	var at []grid.Address
 	for _, u := range users {
-		at = append(at, u.At...)
+		if u.ID != but {
+			at, told = append(at, u.At...), told+1
+		}
 	}
 	push.Sender{Gateways: s.services.Gateways}.To(at, KindNotified, n.Event())
-	return nil
+	return told
 }

@@ -33,6 +33,8 @@ type Host struct {
 	Series *series.Set
 	Web    *web.Client
 	Files  map[string][]byte // of the modules, by their paths
+	// Senders has a token for each notification to all that is still sent after its call.
+	Senders chan struct{}
 	// Context returns the context of the call under way.
 	Context func() *lua.LTable
 	// Register notes a function of a script: what it is for, "rpc" say, and by which name.

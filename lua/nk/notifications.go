@@ -1,12 +1,15 @@
 package nk
 
 import (
+	"context"
 	"slices"
+	"time"
 
 	lua "github.com/yuin/gopher-lua"
 
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/alias"
+	"github.com/thronggrid/throng/grid/call"
 	"github.com/thronggrid/throng/grid/notification"
 )
 
@@ -48,13 +51,42 @@ func (m *Module) notify(l *lua.LState, users []grid.ID, behind int) {
 	m.tell(l, users, n)
 }
 
-// tell sends a notification to some users; none: to all who have a session.
+// SendersMax is how many notifications to all a node goes on with after their calls.
+const SendersMax = 8
+
+// tell sends a notification to some users; none: to all. A large game takes longer for that than a
+// call has, so what the first request leaves is sent after the call, if a sender is free.
 func (m *Module) tell(l *lua.LState, users []grid.ID, n notification.Notification) {
 	m.draws().Random(n.ID[:])
 	r := notification.SendRequest{Users: users, Notification: n}
 	for {
 		r.Cursor = must(m, l, "failed to send notifications", notification.Send, &r).Next
 		if r.Cursor == nil {
+			return
+		}
+		select {
+		case m.Senders <- struct{}{}:
+			go m.tellRest(r)
+			return
+		default:
+		}
+	}
+}
+
+// tellRest tells those behind a cursor.
+func (h *Host) tellRest(r notification.SendRequest) {
+	const tries, pause = 10, time.Second // a shard may be between two leaders
+	defer func() { <-h.Senders }()
+	for failed := 0; r.Cursor != nil; {
+		reply, err := call.Do(context.Background(), h.Calls,
+			grid.Caller{Server: true, Script: true}, notification.Send, &r)
+		if err == nil {
+			r.Cursor, failed = reply.Next, 0
+		} else if failed++; failed < tries {
+			time.Sleep(pause)
+		} else {
+			h.Log.Error("a notification to all has not reached all", "id", r.Notification.ID,
+				"subject", r.Notification.Subject, "error", err)
 			return
 		}
 	}

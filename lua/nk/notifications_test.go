@@ -1,9 +1,14 @@
 package nk_test
 
 import (
+	"context"
 	"testing"
+	"testing/fstest"
 
 	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/notification"
+	"github.com/thronggrid/throng/grid/pack"
+	"github.com/thronggrid/throng/lua"
 	"github.com/thronggrid/throng/lua/luatest"
 )
 
@@ -55,14 +60,51 @@ func TestNotifications(t *testing.T) {
 }
 
 func TestNotifyAll(t *testing.T) {
-	w := luatest.New(t, luatest.Function(refused+`
+	luatest.Run(t, refused+`
+		local ann, bob = nk.authenticate_custom("ann-is-away"), (nk.authenticate_custom("bob-is-away"))
 		nk.notification_send_all("Hello", {}, 3, true)
-		assert(#nk.notifications_list(payload) == 1 and #nk.notifications_list(context.user_id) == 1)
-		local ids = {nk.notifications_list(payload)[1].id}
+		assert(#nk.notifications_list(ann) == 1 and #nk.notifications_list(bob) == 1)
+		local ids = {nk.notifications_list(ann)[1].id}
 		refused("several users have", nk.notifications_delete_id, ids)
 		refused("several users have", nk.notifications_update, {{id = ids[1], subject = "Bye"}})
-		nk.notifications_delete_id(ids, payload)
-		assert(nk.notifications_get_id(ids)[1].user_id == context.user_id)`))
-	ann := w.Connect(grid.UserID("custom", "ann"), 1)
-	w.CallAs(w.Connect(grid.UserID("custom", "bob"), 2), "test", ann.User.String())
+		nk.notifications_delete_id(ids, ann)
+		assert(nk.notifications_get_id(ids)[1].user_id == bob)`)
+}
+
+// TestNotifyAllGoesOn: what takes longer than a request is finished after the call.
+func TestNotifyAllGoesOn(t *testing.T) {
+	w := luatest.New(t, nil)
+	modules, err := lua.Read(fstest.MapFS{"all.lua": {Data: []byte(`local nk = require("nakama")
+		nk.register_rpc(function() nk.notification_send_all("Hello", {}, 3, true) end, "test")`)}})
+	if err != nil {
+		t.Fatal(err)
+	}
+	calls := &pagedSends{Calls: w.Calls, cursors: make(chan byte)}
+	w.Runtime = w.Runtime.New(modules)
+	if err := w.Runtime.Start(lua.Node{Calls: calls}); err != nil {
+		t.Fatal(err)
+	}
+	w.Call("test", "")
+	if a, b := <-calls.cursors, <-calls.cursors; a != 1 || b != 2 {
+		t.Errorf("it goes on behind %d and %d", a, b)
+	}
+}
+
+// pagedSends answers a notification.send with three pages, and holds all but the first until the
+// test has read their cursors.
+type pagedSends struct {
+	grid.Calls
+	cursors chan byte
+}
+
+func (p *pagedSends) Call(_ context.Context, _ grid.Caller, _ grid.Kind, q grid.Request) ([]byte, error) {
+	next := []byte{1}
+	if cursor := q.(*notification.SendRequest).Cursor; cursor != nil {
+		if p.cursors <- cursor[0]; cursor[0] == 1 {
+			next = []byte{2}
+		} else {
+			next = nil
+		}
+	}
+	return grid.AppendCursor(pack.AppendUint(pack.AppendArray(nil, 2), 1), next), nil
 }

@@ -37,9 +37,9 @@ func (c *Client) EditNotifications(ctx context.Context, changes ...notification.
 	return err
 }
 
-// Notify tells some users something, or all who have a session, and returns how many. Only a server
-// may. To tell very many takes several requests: after an error some were told, and who calls it
-// again tells them again, but for what is persistent and has an ID.
+// Notify tells some users something, or all, and returns how many. Only a server may. To tell very
+// many takes several requests: after an error some were told, and who calls it again tells them
+// again, but for what is persistent and has an ID.
 func (c *Client) Notify(ctx context.Context, r notification.SendRequest) (users int, err error) {
 	if r.Notification.ID == (grid.ID{}) {
 		rand.Read(r.Notification.ID[:]) // so that it may be sent again

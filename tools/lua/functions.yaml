@@ -113,7 +113,7 @@
   functions:
     - {names: [notification_send], differs: "codes are above 0"}
     - {names: [notifications_send]}
-    - {names: [notification_send_all], differs: "reaches who is online, and a persistent one is kept for them alone"}
+    - {names: [notification_send_all], differs: "waits for about a second; who is not told by then is told after the call, unless the node ends first"}
     - {names: [notifications_list, notifications_delete]}
     - {names: [notifications_get_id, notifications_delete_id], differs: "what was sent to all has one id, and needs the id of the user"}
     - {names: [notifications_update], differs: "likewise, as `user_id` in the update; 100 at a time are changed together"}
