@@ -2,7 +2,7 @@
 // packages imports only those before it:
 //
 //	listen       has the event loops accept connections
-//	httpserver   lets net/http serve those that speak HTTP
+//	httpserver   serves those that speak HTTP, on goroutines
 //	conns        keeps the others: what their sockets speak, what waits for them, goodbyes
 //	broadcast    pushes to all who are on a stream
 //	sessions     hello, credentials, sessions that outlive their connections

@@ -143,7 +143,7 @@ func httpGet(t *testing.T, c net.Conn, path, headers string) (status int, text s
 }
 
 // TestWebSocketAfterHTTP: a request to speak WebSocket reaches an event loop on a connection that
-// net/http holds, plain and over TLS, and the connection keeps its place in all limits.
+// a goroutine holds, plain and over TLS, and the connection keeps its place in all limits.
 func TestWebSocketAfterHTTP(t *testing.T) {
 	for _, secured := range []bool{false, true} {
 		for _, path := range []string{"/", "/v2/x", "/ws?lang=en"} {

@@ -74,8 +74,8 @@ func Start(o Options) (*Server, error) {
 		return nil, fmt.Errorf("start the event loops: %w", err)
 	}
 	if o.HTTP != nil {
-		s.http = httpserver.Start(httpserver.Options{Handler: o.HTTP, Paths: o.HTTPPaths,
-			Addr: s.Addr(), Logger: o.Logger})
+		s.http = httpserver.New(
+			httpserver.Options{Handler: o.HTTP, Paths: o.HTTPPaths, Logger: o.Logger})
 	}
 	s.conns = conns.New(s.running, s.connOptions(policy))
 	s.sessions = sessions.New(s.conns, s.sessionOptions())

@@ -25,7 +25,7 @@
 //   - The handshake of TLS runs on a goroutine of its own, which the loop feeds; from then on the
 //     loop encrypts and decrypts (tls.go, package secure). Nothing can be said to a client during
 //     its handshake: who would get a goodbye is closed.
-//   - Other HTTP requests may wait, so their sockets are handed over to net/http (handover.go,
+//   - Other HTTP requests may wait, so their sockets are handed to goroutines (handover.go,
 //     package httpserver). They keep their place in all limits, and come back with a request to
 //     speak WebSocket.
 //

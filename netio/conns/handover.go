@@ -7,7 +7,7 @@ import (
 	"github.com/thronggrid/throng/netio/secure"
 )
 
-// serveHTTP hands a connection that has begun with a request in b over to net/http, or refuses it.
+// serveHTTP hands a connection that has begun with a request in b over, or refuses it.
 func (k *Conn) serveHTTP(b []byte) {
 	s := k.loop.server
 	p := &place{server: s, from: k.socket.RemoteAddr()}

@@ -1,82 +1,95 @@
 package httpserver
 
 import (
-	"net"
-	"sync"
+	"errors"
+	"io"
 	"time"
 )
 
-// Read is the socket's, but for two things that net/http does for each request, and that cost more
-// than a short request itself.
-//
-// While a handler runs, net/http reads one byte beside it, to learn whether the client has left,
-// and interrupts that read afterwards. No handler here cares: who has closed its half may still
-// want the answer. So that read ends at once, with nothing. Any other caller with room for one byte
-// asks again, and is served.
-//
-// And it sets six deadlines for one read: see deadline.
-func (c *conn) Read(b []byte) (int, error) {
-	if c.passed = cap(b) == 1 && !c.passed; c.passed {
-		return 0, nil
+var (
+	errHeadLarge = errors.New("the head of the request is too large")
+	errRefused   = errors.New("the request is refused, and its end is not known")
+)
+
+// Read reads what the loop had read, and then from the socket.
+func (c *conn) Read(b []byte) (n int, err error) {
+	switch {
+	case c.left == 0:
+		return 0, errHeadLarge
+	case c.left > 0:
+		b = b[:min(len(b), c.left)]
+		defer func() { c.left -= n }()
 	}
 	if len(c.begun) > 0 {
-		n := copy(b, c.begun)
+		n = copy(b, c.begun)
 		c.begun = c.begun[n:]
 		return n, nil
 	}
-	c.deadline.begin(c.Conn)
-	defer c.deadline.end()
+	if c.reads.moves() {
+		_ = c.SetReadDeadline(c.reads.set) // it fails for one that is closed, and so does the read
+	}
 	return c.Conn.Read(b)
 }
 
-// SetReadDeadline is the socket's; a read may end a little earlier.
-func (c *conn) SetReadDeadline(t time.Time) error {
-	c.deadline.want(c.Conn, t)
-	return nil
+// send writes to the client.
+func (c *conn) send(b []byte) error {
+	if c.writes.moves() {
+		_ = c.SetWriteDeadline(c.writes.set)
+	}
+	_, err := c.Write(b)
+	return err
 }
 
-// SetDeadline is the socket's.
-func (c *conn) SetDeadline(t time.Time) error {
-	c.deadline.want(c.Conn, t)
-	return c.Conn.SetWriteDeadline(t)
-}
-
-// deadline is that for reads. The socket, which has a timer for it, learns of it only when somebody
-// reads, and not if the one that it has is nearly as late.
+// deadline is that for reads, or for writes. The socket, which has a timer for it, learns of it
+// only when it is used, and not if the one that it has is nearly as late.
 type deadline struct {
-	mu          sync.Mutex
-	wanted, set time.Time // zero: none
-	reading     bool
+	wanted, set time.Time
+	slack       time.Duration // by which it may be early
 }
 
-// earlyParts says by which part of its time a read may end early.
+// earlyParts says by which part of its time a deadline may be early.
 const earlyParts = 64
 
-func (d *deadline) want(socket net.Conn, t time.Time) {
-	d.mu.Lock()
-	defer d.mu.Unlock()
-	if d.wanted = t; d.reading {
-		d.apply(socket)
+func (d *deadline) want(now time.Time, in time.Duration) {
+	d.wanted, d.slack = now.Add(in), in/earlyParts
+}
+
+// moves says whether the socket has to be told.
+func (d *deadline) moves() bool {
+	if early := d.wanted.Sub(d.set); early >= 0 && early <= d.slack {
+		return false
 	}
-}
-
-func (d *deadline) begin(socket net.Conn) {
-	d.mu.Lock()
-	defer d.mu.Unlock()
-	d.reading = true
-	early := d.wanted.Sub(d.set)
-	if early != 0 && (d.wanted.IsZero() || early < 0 || early > time.Until(d.wanted)/earlyParts) {
-		d.apply(socket)
-	}
-}
-
-func (d *deadline) end() {
-	d.mu.Lock()
-	defer d.mu.Unlock()
-	d.reading = false
-}
-
-func (d *deadline) apply(socket net.Conn) {
 	d.set = d.wanted
-	_ = socket.SetReadDeadline(d.set) // it fails for one that is closed, and so does the read
+	return true
+}
+
+// drainedBytesMax is how much of a body is read that its handler has left, to keep the connection.
+const drainedBytesMax = 256 << 10
+
+// body is that of the request under way.
+type body struct {
+	conn    *conn
+	from    io.Reader
+	expects bool  // the client waits to be told that it may send it
+	err     error // io.EOF: it was read whole
+}
+
+func (b *body) Read(to []byte) (n int, err error) {
+	if b.expects {
+		b.expects, b.err = false, b.conn.send([]byte("HTTP/1.1 100 Continue\r\n\r\n"))
+	}
+	if b.err == nil {
+		n, b.err = b.from.Read(to)
+	}
+	return n, b.err
+}
+
+func (b *body) Close() error { return nil }
+
+// drain says whether the body was read to its end, so that a request begins behind it.
+func (b *body) drain() bool {
+	if b.err == nil && !b.expects {
+		_, _ = io.CopyN(io.Discard, b, drainedBytesMax+1)
+	}
+	return b.err == io.EOF
 }

@@ -1,26 +1,31 @@
-// Package httpserver lets net/http serve connections that have begun on event loops.
+// Package httpserver serves HTTP/1.1 on connections that have begun on event loops.
 //
 // An HTTP request may wait, and an event loop must not: so a loop that sees one hands its socket
 // over, with the bytes that it has read. Each connection has a goroutine and buffers then, which
 // players' sockets have not, so there are at most ConnectionsMax. When there are as many, the one
 // that has been idle for the longest time makes room.
 //
+// net/http parses the requests, and handlers are those of net/http. The loop around them is ours
+// (request.go, response.go; docs/decisions/0022-http-loop.md says why). So a request's context
+// never ends, and an answer is not streamed: it is sent when the handler returns, or as it is
+// written if the handler has set a Content-Length.
+//
 // A connection keeps its Place in all limits until it ends. A request to speak WebSocket takes it
 // back to an event loop, also when others came before on the same connection (upgrade.go).
 //
-// The mutex of a Server guards what it counts; nothing else is locked under it.
+// The mutex of a Server guards its connections; nothing else is locked under it.
 package httpserver
 
 import (
 	"bytes"
-	"container/list"
 	"context"
 	"errors"
 	"log/slog"
-	"net"
+	"math"
 	"net/http"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/panjf2000/gnet/v2"
@@ -30,7 +35,7 @@ const (
 	// ConnectionsMax is how many connections may speak HTTP at a time.
 	ConnectionsMax = 4096
 
-	requestTimeout = 30 * time.Second // for a request to come whole, and for its answer to go
+	requestTimeout = 30 * time.Second // for a request to come whole; twice that for its answer to go
 	idleTimeout    = 2 * time.Minute
 	headerBytesMax = 16 << 10
 	// stopTimeout is how long a stopping server waits for requests that are being answered.
@@ -47,43 +52,27 @@ var (
 type Options struct {
 	Handler http.Handler
 	Paths   []string // how the paths begin whose requests are served
-	Addr    net.Addr // where clients connect
 	Logger  *slog.Logger
 }
 
 // Server is an HTTP server whose connections come from event loops. A nil one serves nothing.
 type Server struct {
-	options Options
-	http    http.Server
-	in      *listener
-	returns sync.WaitGroup // of connections, under way
-	dates   dates
+	options                     Options
+	requestTimeout, idleTimeout time.Duration
+	dates                       dates
+	closes                      atomic.Bool    // connections end behind their next answers
+	serving                     sync.WaitGroup // the goroutines of connections
+	returns                     sync.WaitGroup // of connections to loops, under way
 
-	mu   sync.Mutex
-	shut bool
-	open int
-	idle list.List // of *conn: those between two requests, the oldest first
+	mu    sync.Mutex
+	shut  bool
+	conns map[*conn]struct{}
 }
 
-// Start returns a server, which serves connections until Shutdown or Close.
-func Start(o Options) *Server {
-	s := newServer(o)
-	s.start()
-	return s
-}
-
-func newServer(o Options) *Server {
-	s := &Server{options: o, in: &listener{
-		addr: o.Addr, conns: make(chan net.Conn, ConnectionsMax), closed: make(chan struct{})}}
-	s.http = http.Server{Handler: http.HandlerFunc(s.serve), ReadTimeout: requestTimeout,
-		WriteTimeout: 2 * requestTimeout, IdleTimeout: idleTimeout,
-		MaxHeaderBytes: headerBytesMax, ConnState: s.noteState, ConnContext: withConn,
-		ErrorLog: slog.NewLogLogger(o.Logger.Handler(), slog.LevelWarn)}
-	return s
-}
-
-func (s *Server) start() {
-	go func() { _ = s.http.Serve(s.in) }() // ends with the listener
+// New returns a server, which serves connections until Shutdown or Close.
+func New(o Options) *Server {
+	return &Server{options: o, requestTimeout: requestTimeout, idleTimeout: idleTimeout,
+		conns: make(map[*conn]struct{})}
 }
 
 // Serves reports whether a request for a path is served.
@@ -99,78 +88,75 @@ func begins(path []byte, prefixes []string) bool {
 
 // Take serves a connection of an event loop, which has read begun of it. The loop closes it then,
 // and it leaves its place when it ends, or if this fails.
-func (s *Server) Take(c gnet.Conn, begun []byte, p Place) error {
-	if err := s.admit(); err != nil {
-		p.Leave()
-		return err
-	}
-	k := &conn{server: s, from: c.RemoteAddr(), begun: bytes.Clone(begun), place: p}
-	if err := k.move(c); err != nil {
-		k.end(false)
+func (s *Server) Take(from gnet.Conn, begun []byte, p Place) error {
+	c := &conn{server: s, from: from.RemoteAddr().String(), begun: bytes.Clone(begun), place: p}
+	err := c.move(from)
+	if err != nil {
 		s.options.Logger.Warn("an HTTP request cannot be served", "error", err)
-		return errNoSocket
+		err = errNoSocket
+	} else if err = s.admit(c); err != nil {
+		_ = c.socket.Close()
 	}
+	if err != nil {
+		p.Leave()
+	}
+	return err
+}
+
+// admit begins to serve a connection. When there are as many as there may be, the one that has been
+// idle for the longest time makes room.
+func (s *Server) admit(c *conn) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if s.shut {
-		go k.Close() // which takes the lock
-		return nil
+		return errStopping
 	}
-	s.in.conns <- k // has room for all that are open
+	for len(s.conns) >= ConnectionsMax {
+		var oldest *conn
+		since := int64(math.MaxInt64)
+		for c := range s.conns {
+			if idle := c.idle.Load(); idle > 0 && idle < since {
+				oldest, since = c, idle
+			}
+		}
+		if oldest == nil {
+			return errTooMany
+		}
+		s.dismiss(oldest)
+	}
+	s.conns[c] = struct{}{}
+	s.serving.Go(c.serve)
 	return nil
 }
 
-// admit counts a connection. When there are as many as there may be, the one that has been idle
-// for the longest time makes room.
-func (s *Server) admit() error {
-	s.mu.Lock()
-	oldest := s.idle.Front()
-	switch {
-	case s.shut:
-		s.mu.Unlock()
-		return errStopping
-	case s.open >= ConnectionsMax && oldest == nil:
-		s.mu.Unlock()
-		return errTooMany
-	case s.open < ConnectionsMax:
-		oldest = nil
-	default:
-		s.idle.Remove(oldest).(*conn).idle = nil
+// dismiss ends a connection if it is idle, under mu.
+func (s *Server) dismiss(c *conn) {
+	if idle := c.idle.Load(); idle > 0 && c.idle.CompareAndSwap(idle, dismissed) {
+		delete(s.conns, c)
+		go c.Close() // over TLS it says goodbye, which may take a while
 	}
-	s.open++
-	s.mu.Unlock()
-	if oldest != nil {
-		go oldest.Value.(*conn).Close() // over TLS it says goodbye, which may take a while
-	}
-	return nil
 }
 
 // release counts the end of a connection.
-func (s *Server) release() {
+func (s *Server) release(c *conn) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.open--
-}
-
-// noteState follows which connections are idle.
-func (s *Server) noteState(c net.Conn, state http.ConnState) {
-	k := c.(*conn)
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	if k.idle != nil {
-		s.idle.Remove(k.idle)
-		k.idle = nil
-	}
-	if state == http.StateIdle {
-		k.idle = s.idle.PushBack(k)
-	}
+	delete(s.conns, c)
 }
 
 // KeepAlive lets clients ask again on their connections, or has them connect anew, elsewhere,
 // after the requests that are being answered.
 func (s *Server) KeepAlive(is bool) {
-	if s != nil {
-		s.http.SetKeepAlivesEnabled(is)
+	if s == nil {
+		return
+	}
+	if s.closes.Store(!is); is {
+		return
+	}
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	for c := range s.conns {
+		s.dismiss(c)
 	}
 }
 
@@ -180,18 +166,27 @@ func (s *Server) Shutdown(ctx context.Context) {
 		return
 	}
 	s.refuse()
+	s.KeepAlive(false)
 	ctx, cancel := context.WithTimeout(ctx, stopTimeout)
 	defer cancel()
-	if s.http.Shutdown(ctx) != nil {
-		_ = s.http.Close()
-	}
+	go func() {
+		s.serving.Wait()
+		cancel()
+	}()
+	<-ctx.Done()
+	s.Close()
 }
 
 // Close cuts off all connections.
 func (s *Server) Close() {
-	if s != nil {
-		s.refuse()
-		_ = s.http.Close()
+	if s == nil {
+		return
+	}
+	s.refuse()
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	for c := range s.conns {
+		_ = c.socket.Close()
 	}
 }
 

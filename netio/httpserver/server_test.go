@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"io"
 	"log/slog"
+	"maps"
 	"net"
 	"net/http"
 	"regexp"
@@ -47,16 +48,15 @@ func (place) Admit(string) (string, func(), error)       { return "", nil, nil }
 func (place) Return(net.Conn, *secure.Conn, []byte) bool { return false }
 func (p place) Leave()                                   { p.open.Add(-1) }
 
-func serve(t *testing.T, timeout time.Duration, h http.HandlerFunc) *loops {
+func serve(t testing.TB, timeout time.Duration, h http.HandlerFunc) *loops {
 	log := slog.New(slog.DiscardHandler)
 	port, err := listen.Open("127.0.0.1:0", time.Minute, log)
 	if err != nil {
 		t.Fatal(err)
 	}
-	o := Options{Handler: h, Paths: []string{"/"}, Addr: port.Addr(), Logger: log}
-	l := &loops{Server: newServer(o), addr: port.Addr().String()}
-	l.http.ReadTimeout, l.http.IdleTimeout = timeout, timeout
-	l.start()
+	o := Options{Handler: h, Paths: []string{"/"}, Logger: log}
+	l := &loops{Server: New(o), addr: port.Addr().String()}
+	l.requestTimeout, l.idleTimeout = timeout, timeout
 	engine, err := gnet.NewClient(l, gnet.WithNumEventLoop(1))
 	if err != nil {
 		t.Fatal(err)
@@ -94,7 +94,7 @@ func ask(c net.Conn) (status int, err error) {
 	return r.StatusCode, nil
 }
 
-func (l *loops) dial(t *testing.T) net.Conn {
+func (l *loops) dial(t testing.TB) net.Conn {
 	c, err := net.Dial("tcp", l.addr)
 	if err != nil {
 		t.Fatal(err)
@@ -119,11 +119,14 @@ func TestIdleMakesRoom(t *testing.T) {
 			l.mu.Unlock()
 		}
 	}
-	wait(func() bool { return l.idle.Len() > 0 })
+	wait(func() bool { return slices.Collect(maps.Keys(l.conns))[0].idle.Load() > 0 })
+	busy, _ := net.Pipe()
 	fill := func(n int) {
 		l.mu.Lock()
 		defer l.mu.Unlock()
-		l.Server.open += n
+		for range n {
+			l.conns[&conn{socket: busy}] = struct{}{}
+		}
 	}
 	fill(ConnectionsMax - 1)
 	second := l.dial(t)
@@ -134,7 +137,7 @@ func TestIdleMakesRoom(t *testing.T) {
 		t.Errorf("the idle one has not made room: %v", err)
 	}
 	second.Close()
-	wait(func() bool { return l.Server.open == ConnectionsMax-1 }) // both have ended
+	wait(func() bool { return len(l.conns) == ConnectionsMax-1 }) // both have ended
 	fill(1)
 	third := l.dial(t)
 	if _, err := io.WriteString(third, "GET"); err != nil {
@@ -172,5 +175,30 @@ func TestSlowRequests(t *testing.T) {
 		if !slices.Equal(got, want) || err != nil {
 			t.Errorf("%q: answered with %v, %v, want %v", request, got, err, want)
 		}
+	}
+}
+
+// TestShutdown: a request under way is answered, and an idle connection closed.
+func TestShutdown(t *testing.T) {
+	begun, goOn := make(chan bool), make(chan bool)
+	l := serve(t, time.Minute, func(_ http.ResponseWriter, r *http.Request) {
+		if r.Method == http.MethodDelete {
+			begun <- true
+			<-goOn
+		}
+	})
+	idle, busy := l.dial(t), l.dial(t)
+	if status, err := ask(idle); status != http.StatusOK {
+		t.Fatal(status, err)
+	}
+	_, _ = io.WriteString(busy, "DELETE / HTTP/1.1\r\nHost: a\r\n\r\n")
+	<-begun
+	go l.Shutdown(t.Context())
+	if _, err := io.Copy(io.Discard, idle); err != nil {
+		t.Errorf("the idle one: %v", err)
+	}
+	goOn <- true
+	if r, err := http.ReadResponse(bufio.NewReader(busy), nil); err != nil || r.StatusCode != 200 || !r.Close {
+		t.Errorf("the busy one: %+v, %v", r, err)
 	}
 }

@@ -20,8 +20,7 @@ func (s *Server) findAccount(
 	q *request, r account.Registration, create bool,
 ) (x *account.Account, created bool, err error) {
 	if s.hasAccounts() {
-		ctx, cancel := q.callContext()
-		defer cancel()
+		ctx := q.callContext()
 		x, created, err = s.accounts.Login(ctx, r, create)
 		if fault.CodeOf(err) != fault.Unimplemented { // a shard may learn of the level later
 			return x, created, err
@@ -41,8 +40,7 @@ func (s *Server) accountOf(
 	if !s.hasAccounts() {
 		return &account.Account{User: l.User, Names: grid.Names{Username: l.Username}}, nil
 	}
-	ctx, cancel := q.callContext()
-	defer cancel()
+	ctx := q.callContext()
 	x, err := s.accounts.Get(ctx, l.User)
 	switch {
 	case err == nil && !x.Good(l.Version, l.ID, refresh):

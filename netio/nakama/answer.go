@@ -61,7 +61,7 @@ func (s *Server) answer(w http.ResponseWriter, r *http.Request, status int, v an
 	}
 	h["Content-Type"], h["Vary"] = isJSON, variesByPacking
 	if len(body) < packedBytesMin {
-		w.WriteHeader(status) // net/http says how long it is
+		w.WriteHeader(status) // the server says how long it is
 		_, _ = w.Write(body)
 		return
 	}

@@ -77,8 +77,7 @@ func (s *Server) enter(
 ) (answer any, err error) {
 	// What has just been made has no other logins, and without accounts nothing is known of any.
 	if s.options.SingleSession && !created && x.Version > 0 {
-		ctx, cancel := q.callContext()
-		defer cancel()
+		ctx := q.callContext()
 		if x, err = s.accounts.EndOthers(ctx, x.User); err != nil {
 			return nil, err
 		}

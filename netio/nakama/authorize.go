@@ -44,7 +44,7 @@ func (s *Server) checkKey(q *request) error {
 
 // admitLogin refuses a login that comes faster than those of its address may.
 func (s *Server) admitLogin(q *request) error {
-	from, _ := netip.ParseAddrPort(q.RemoteAddr) // net/http makes it
+	from, _ := netip.ParseAddrPort(q.RemoteAddr) // the server makes it
 	return s.options.Calls.AdmitLogin(from.Addr())
 }
 

@@ -18,8 +18,7 @@ func (s *Server) authenticateEmail(q *request) (any, error) {
 	if !s.hasAccounts() {
 		return nil, errNoAccounts
 	}
-	ctx, cancel := q.callContext()
-	defer cancel()
+	ctx := q.callContext()
 	var x *account.Account
 	created := false
 	if address == "" {

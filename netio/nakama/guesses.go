@@ -21,7 +21,7 @@ func newGuesses() *guesses { return &guesses{limit: rate.Every(4*time.Second, 20
 
 // admit refuses one more password for a user's account.
 func (g *guesses) admit(q *request, user grid.ID, now int64) error {
-	from, _ := netip.ParseAddrPort(q.RemoteAddr) // net/http makes it
+	from, _ := netip.ParseAddrPort(q.RemoteAddr) // the server makes it
 	address := rate.Network(from.Addr())
 	err := g.tried.Take(rate.Key(grid.ClientID(user, address[:])), &g.limit, now)
 	if err == nil {

@@ -29,8 +29,7 @@ func (s *Server) withHooks(q *request, handle func(*request) (any, error)) (any,
 	}
 	asked, err := route.read(q)
 	if err == nil && hook.Before != nil {
-		ctx, cancel := q.callContext()
-		defer cancel()
+		ctx := q.callContext()
 		caller := q.withPeer(q.caller())
 		if asked, err = hook.Before(ctx, &caller, asked); err == nil {
 			err = route.write(q, asked)
@@ -48,8 +47,7 @@ func (s *Server) withHooks(q *request, handle func(*request) (any, error)) (any,
 		q.player.Expires = login.Expires
 	}
 	reply, _ := encode(nil, answer) // who sends it says if that fails
-	ctx, cancel := q.callContext()
-	defer cancel()
+	ctx := q.callContext()
 	caller := q.withPeer(q.caller())
 	hook.After(ctx, &caller, asked, reply)
 	return answer, nil

@@ -17,8 +17,7 @@ func (s *Server) logout(q *request) (any, error) {
 	if !s.hasAccounts() {
 		return nil, errNoAccounts
 	}
-	ctx, cancel := q.callContext()
-	defer cancel()
+	ctx := q.callContext()
 	if err := s.Logout(ctx, q.player.User, token, refresh); err != nil {
 		return nil, err
 	}

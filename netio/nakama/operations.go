@@ -34,8 +34,7 @@ func (s *Server) callOperation(q *request) (any, error) {
 	if err != nil {
 		return nil, err
 	}
-	ctx, cancel := q.callContext()
-	defer cancel()
+	ctx := q.callContext()
 	reply, err := s.operations.Call(ctx, q.PathValue("name"), body, q.Header.Get("Idempotency-Key"))
 	return encoded(reply), err
 }

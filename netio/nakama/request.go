@@ -28,18 +28,14 @@ func (s *Server) newRequest(w http.ResponseWriter, r *http.Request) *request {
 }
 
 // callContext returns the context of a call to the shards. Its time begins here: how long the
-// client took to send its request does not count. It does not end with the request's, which does
-// when the client closes its half of the connection: it may still want the answer.
-func (q *request) callContext() (context.Context, context.CancelFunc) {
-	return q.deadlines.context(), func() {}
-}
+// client took to send its request does not count.
+func (q *request) callContext() context.Context { return q.deadlines.context() }
 
 // do calls an operation with the rights of the player who asks.
 func do[Q grid.Request, R any](
 	s *Server, q *request, op grid.Operation[Q, R], r Q,
 ) (R, error) {
-	ctx, cancel := q.callContext()
-	defer cancel()
+	ctx := q.callContext()
 	return call.Do(ctx, s.options.Calls, q.caller(), op, r)
 }
 

@@ -132,7 +132,7 @@ func (s *Server) linkRoutes() map[string]func(*request) (any, error) {
 func (s *Server) serve(w http.ResponseWriter, r *http.Request, may authorize, to methods) {
 	method := r.Method
 	if method == http.MethodHead {
-		method = http.MethodGet // net/http leaves the body out
+		method = http.MethodGet // the server leaves the body out
 	}
 	handle := to[method]
 	if handle == nil && to != nil {

@@ -59,8 +59,7 @@ func (s *Server) serveRPC(w http.ResponseWriter, r *http.Request) {
 		s.failRPC(w, r, err)
 		return
 	}
-	ctx, cancel := q.callContext()
-	defer cancel()
+	ctx := q.callContext()
 	query.Del("http_key")
 	if caller.Server {
 		r.Header.Del("Authorization") // functions log their contexts, and pass them on

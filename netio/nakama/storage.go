@@ -176,8 +176,7 @@ const readingMax = 16
 // readFew returns what a function reads, encoded. Few run at a time; what the client has yet to
 // send must have come before, or a slow one would hold up others.
 func (s *Server) readFew(q *request, read func() (objectList, error)) (any, error) {
-	ctx, cancel := q.callContext()
-	defer cancel()
+	ctx := q.callContext()
 	select {
 	case s.reading <- struct{}{}:
 		defer func() { <-s.reading }()

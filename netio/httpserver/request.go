@@ -1,0 +1,156 @@
+package httpserver
+
+import (
+	"bufio"
+	"io"
+	"net/http"
+	"runtime/debug"
+	"strings"
+	"time"
+)
+
+const (
+	// bufferBytes is how much a connection reads at a time.
+	bufferBytes = 4 << 10
+	// lingerTime is how long a client that still sends has to read why it should not.
+	lingerTime = 500 * time.Millisecond
+)
+
+// serve answers the requests of the connection, until it ends or is an event loop's again.
+func (c *conn) serve() {
+	returned := false
+	defer func() {
+		if cause := recover(); cause != nil {
+			c.server.options.Logger.Error("a request over HTTP has met a fault in the server",
+				"cause", cause, "stack", string(debug.Stack()))
+		}
+		if c.server.release(c); !returned {
+			c.place.Leave()
+			_ = c.Close()
+		}
+	}()
+	c.in, c.response = bufio.NewReaderSize(c, bufferBytes), response{conn: c, header: http.Header{}}
+	for w := &c.response; ; {
+		switch r := c.readRequest(); {
+		case r == nil:
+		case strings.EqualFold(r.Header.Get("Upgrade"), "websocket"):
+			if returned = c.giveBack(r); returned {
+				return
+			}
+		default:
+			c.handle(r)
+		}
+		if w.finish(); c.body.err != io.EOF {
+			c.linger()
+		}
+		if w.closes || !c.await() {
+			return
+		}
+	}
+}
+
+// await waits until another request begins.
+func (c *conn) await() bool {
+	now := time.Now()
+	c.reads.want(now, c.server.idleTimeout)
+	c.idle.Store(now.UnixNano())
+	if c.server.closes.Load() { // who has said so may have found the connection busy
+		return false
+	}
+	const blanksMax = 4 // some clients end a body with an empty line
+	for range blanksMax + 1 {
+		b, err := c.in.Peek(1)
+		if err != nil {
+			return false
+		}
+		if b[0] != '\r' && b[0] != '\n' {
+			return c.idle.Swap(0) != dismissed
+		}
+		_, _ = c.in.Discard(1)
+	}
+	return false
+}
+
+// readRequest returns the next request; nil: it is refused.
+func (c *conn) readRequest() *http.Request {
+	now := time.Now()
+	c.reads.want(now, c.server.requestTimeout)
+	c.writes.want(now, 2*c.server.requestTimeout)
+	c.response.begin(now)
+	c.body, c.left = body{err: errRefused}, headerBytesMax+bufferBytes-c.in.Buffered()
+	r, err := http.ReadRequest(c.in)
+	large := c.left == 0
+	c.left = -1
+	status, text := http.StatusBadRequest, "the request is malformed, or has not come whole"
+	switch {
+	case err == nil:
+		status, text = check(r)
+	case large:
+		status, text = http.StatusRequestHeaderFieldsTooLarge, errHeadLarge.Error()
+	}
+	if status != http.StatusOK {
+		refuse(&c.response, status, text)
+		return nil
+	}
+	r.RemoteAddr, c.response.bare = c.from, r.Method == http.MethodHead
+	// A request in chunks may have had a Content-Length too, by which a proxy finds another end:
+	// net/http does not tell. And it passes over a Transfer-Encoding of HTTP/1.0. So nothing that
+	// comes behind either is taken for a request.
+	c.response.closes = r.Close || len(r.TransferEncoding) > 0 || !r.ProtoAtLeast(1, 1)
+	if c.body.err = io.EOF; r.Body != http.NoBody {
+		c.body = body{conn: c, from: r.Body, expects: r.Header["Expect"] != nil && r.ProtoMinor > 0}
+		r.Body = &c.body
+	}
+	return r
+}
+
+// check returns what is wrong with a request that net/http has parsed; StatusOK: nothing.
+func check(r *http.Request) (status int, text string) {
+	for name := range r.Header {
+		if strings.IndexByte(name, ' ') >= 0 { // a proxy may have taken it for one without
+			return http.StatusBadRequest, "the name of a header has a space"
+		}
+	}
+	switch expect := r.Header["Expect"]; {
+	case r.ProtoMajor != 1:
+		return http.StatusHTTPVersionNotSupported, "speak HTTP/1.1"
+	case r.ProtoMinor > 0 && r.Host == "":
+		return http.StatusBadRequest, "the header Host is missing"
+	case r.ProtoMinor == 0 && hasBody(r.Method) && r.Header.Get("Content-Length") == "":
+		return http.StatusLengthRequired, "say how long the body is: send a Content-Length"
+	case expect != nil && !strings.EqualFold(expect[0], "100-continue"):
+		return http.StatusExpectationFailed, "expect 100-continue, or nothing"
+	}
+	return http.StatusOK, ""
+}
+
+// hasBody says whether requests of a method have a body. Proxies that speak HTTP/1.0 send others
+// without a Content-Length.
+func hasBody(method string) bool {
+	return method == http.MethodPost || method == http.MethodPut || method == http.MethodPatch
+}
+
+// handle has the handler answer a request.
+func (c *conn) handle(r *http.Request) {
+	if forwarded := r.Header["X-Forwarded-For"]; len(forwarded) > 0 {
+		client, done, err := c.place.Admit(strings.Join(forwarded, ","))
+		if err != nil {
+			refuse(&c.response, http.StatusServiceUnavailable, err.Error())
+			return
+		}
+		if done != nil {
+			defer done()
+			r.RemoteAddr = client
+		}
+	}
+	c.server.options.Handler.ServeHTTP(&c.response, r)
+}
+
+// linger lets a client read the answer though it still sends: a socket that is closed with unread
+// bytes resets the connection, and takes the answer with it.
+func (c *conn) linger() {
+	if half, is := c.Conn.(interface{ CloseWrite() error }); is && half.CloseWrite() == nil {
+		c.reads.want(time.Now(), lingerTime)
+		_, _ = io.Copy(io.Discard, c.in)
+	}
+}

@@ -1,0 +1,145 @@
+package httpserver
+
+import (
+	"net/http"
+	"strconv"
+	"sync"
+	"time"
+)
+
+// response is the answer to the request under way.
+type response struct {
+	conn   *conn
+	header http.Header
+	date   string
+	status int
+	bare   bool // it answers a HEAD, and has no body
+	closes bool // the connection ends behind it
+
+	held   *[]byte // of the body; nil: nothing
+	length int     // of the body so far
+	begun  bool    // the head is sent
+}
+
+// pooledBytesMax is up to which size a buffer serves again, and a body is copied behind its head to
+// leave in one write.
+const pooledBytesMax = 64 << 10
+
+var buffers = sync.Pool{New: func() any { return new([]byte) }}
+
+func recycle(b *[]byte) {
+	if *b = (*b)[:0]; cap(*b) <= pooledBytesMax {
+		buffers.Put(b)
+	}
+}
+
+func (w *response) begin(now time.Time) {
+	clear(w.header)
+	*w = response{conn: w.conn, header: w.header, date: w.conn.server.dates.at(now)}
+}
+
+// Header implements http.ResponseWriter.
+func (w *response) Header() http.Header { return w.header }
+
+// WriteHeader implements http.ResponseWriter.
+func (w *response) WriteHeader(status int) {
+	if w.status == 0 {
+		w.status = status
+	}
+}
+
+// Write implements http.ResponseWriter.
+func (w *response) Write(b []byte) (n int, err error) {
+	switch w.length += len(b); {
+	case w.bare:
+	case w.begun:
+		err = w.send(b)
+	case w.held == nil && w.header["Content-Length"] != nil:
+		err = w.sendHead(b)
+	default:
+		if w.held == nil {
+			w.held = buffers.Get().(*[]byte)
+		}
+		*w.held = append(*w.held, b...)
+	}
+	if err != nil {
+		return 0, err
+	}
+	return len(b), nil
+}
+
+// finish sends what the handler has left.
+func (w *response) finish() {
+	switch {
+	case w.held != nil:
+		_ = w.sendHead(*w.held)
+		recycle(w.held)
+	case !w.begun:
+		_ = w.sendHead(nil)
+	}
+	if said := w.header["Content-Length"]; said != nil && !w.bare {
+		w.closes = w.closes || said[0] != strconv.Itoa(w.length) // the client cannot find its end
+	}
+}
+
+// sendHead sends the head, and the beginning of the body.
+func (w *response) sendHead(body []byte) error {
+	w.WriteHeader(http.StatusOK)
+	w.begun, w.closes = true, !w.conn.body.drain() || w.closes || w.conn.server.closes.Load()
+	room := buffers.Get().(*[]byte)
+	defer recycle(room)
+	*room = w.appendHead(*room)
+	if len(*room)+len(body) <= pooledBytesMax {
+		*room = append(*room, body...)
+		return w.send(*room)
+	}
+	if err := w.send(*room); err != nil {
+		return err
+	}
+	return w.send(body)
+}
+
+func (w *response) send(b []byte) error {
+	err := w.conn.send(b)
+	w.closes = w.closes || err != nil
+	return err
+}
+
+func (w *response) appendHead(b []byte) []byte {
+	b = strconv.AppendInt(append(b, "HTTP/1.1 "...), int64(w.status), 10)
+	b = append(append(append(b, ' '), http.StatusText(w.status)...), "\r\n"...)
+	b = appendHeader(b, "Date", w.date)
+	for name, values := range w.header {
+		for _, value := range values {
+			b = appendHeader(b, name, value)
+		}
+	}
+	if w.header["Content-Length"] == nil {
+		b = strconv.AppendInt(append(b, "Content-Length: "...), int64(w.length), 10)
+		b = append(b, "\r\n"...)
+	}
+	if w.closes {
+		b = appendHeader(b, "Connection", "close")
+	}
+	return append(b, "\r\n"...)
+}
+
+// appendHeader appends a line. The value may be a user's text, which must not begin another.
+func appendHeader(b []byte, name, value string) []byte {
+	b = append(append(append(b, name...), ": "...), value...)
+	for i := len(b) - len(value); i < len(b); i++ {
+		if b[i] < ' ' && b[i] != '\t' {
+			b[i] = ' '
+		}
+	}
+	return append(b, "\r\n"...)
+}
+
+// refuse answers with a sentence. The connection ends then.
+func refuse(w *response, status int, text string) {
+	w.closes = true
+	if status == http.StatusServiceUnavailable {
+		w.header.Set("Retry-After", "1")
+	}
+	http.Error(w, text, status)
+}
