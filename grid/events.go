@@ -23,20 +23,6 @@ func (s SessionID) InEvent() event.Value {
 	return event.ID(id)
 }
 
-// streamWords are what events call the kinds of streams.
-var streamWords = [...]string{StreamStatus: "status", StreamRoom: "room", StreamDirect: "direct",
-	StreamGroup: "group", StreamMatch: "match", StreamParty: "party", StreamCustom: "custom"}
-
-// StreamInEvent returns the stream of a valid key as events have it: "room:lobby", or its kind and
-// its ids with colons between them. It allocates: ask event.Batch.Wants first.
-func StreamInEvent(key []byte) event.Value {
-	kind, name := StreamKind(key[0]), key[1:]
-	text := streamWords[kind]
-	if kind.ids() == 0 {
-		return event.Text(text + ":" + string(name))
-	}
-	for ; len(name) >= len(ID{}); name = name[len(ID{}):] {
-		text += ":" + ID(name).String()
-	}
-	return event.Text(text)
-}
+// StreamInEvent returns the stream of a key as events have it: see StreamText. It allocates: ask
+// event.Batch.Wants first.
+func StreamInEvent(key []byte) event.Value { return event.Text(StreamText(key)) }
