@@ -94,7 +94,7 @@ type Node struct {
 
 // Start runs the modules for the first time, which may call operations. The error is theirs.
 func (r *Runtime) Start(n Node) error {
-	r.nk.Calls = job.Journaled(n.Calls)
+	r.nk.Calls = job.WithHistory(n.Calls)
 	r.nk.Accounts = &account.Client{Calls: r.nk.Calls}
 	r.nk.Logins, r.nk.Gateways = n.Logins, n.Gateways
 	s, err := r.open()

@@ -11,25 +11,25 @@ import (
 	"github.com/thronggrid/throng/grid"
 )
 
-// Journaled returns calls of which the operations and queries of jobs are noted. Those of others
+// WithHistory returns calls of which the operations and queries of jobs are noted. Those of others
 // pass, and so do commands that are no operations.
-func Journaled(calls grid.Calls) grid.Calls { return journaled{calls} }
+func WithHistory(calls grid.Calls) grid.Calls { return withHistory{calls} }
 
-type journaled struct{ grid.Calls }
+type withHistory struct{ grid.Calls }
 
-type journalKey struct{}
+type historyKey struct{}
 
-// journalOf returns the journal of the job that a context is of; nil: it is of none.
-func journalOf(ctx context.Context) *journal {
-	j, _ := ctx.Value(journalKey{}).(*journal)
+// historyOf returns the history of the job that a context is of; nil: it is of none.
+func historyOf(ctx context.Context) *history {
+	j, _ := ctx.Value(historyKey{}).(*history)
 	return j
 }
 
 // Call implements grid.Calls.
-func (c journaled) Call(
+func (c withHistory) Call(
 	ctx context.Context, by grid.Caller, kind grid.Kind, q grid.Request,
 ) ([]byte, error) {
-	j := journalOf(ctx)
+	j := historyOf(ctx)
 	if j == nil {
 		return c.Calls.Call(ctx, by, kind, q)
 	}
@@ -42,10 +42,10 @@ func (c journaled) Call(
 }
 
 // Query implements grid.Calls.
-func (c journaled) Query(
+func (c withHistory) Query(
 	ctx context.Context, slot grid.Slot, kind grid.Kind, body []byte,
 ) ([]byte, error) {
-	j := journalOf(ctx)
+	j := historyOf(ctx)
 	if j == nil {
 		return c.Calls.Query(ctx, slot, kind, body)
 	}
@@ -54,9 +54,9 @@ func (c journaled) Query(
 }
 
 // Drawing returns calls whose Random gives a job the bytes that its earlier runs got. They lie in
-// the journal, so they are for ids and picks, not for secrets.
+// the history, so they are for ids and picks, not for secrets.
 func Drawing(ctx context.Context, calls grid.Calls) grid.Calls {
-	if j := journalOf(ctx); j != nil {
+	if j := historyOf(ctx); j != nil {
 		return drawing{calls, j}
 	}
 	return calls
@@ -64,18 +64,18 @@ func Drawing(ctx context.Context, calls grid.Calls) grid.Calls {
 
 type drawing struct {
 	grid.Calls
-	journal *journal
+	history *history
 }
 
 // Random implements grid.Calls.
 func (d drawing) Random(b []byte) {
 	key := uint64(len(b)) // which no hash is
-	if before, found := d.journal.recall(key); found {
+	if before, found := d.history.recall(key); found {
 		copy(b, before.reply)
 		return
 	}
 	d.Calls.Random(b)
-	d.journal.noteRead(key, b, nil)
+	d.history.noteRead(key, b, nil)
 }
 
 // keyOf returns what the answer to a read is found by.
@@ -85,7 +85,7 @@ func keyOf(kind grid.Kind, whose, body []byte) uint64 {
 
 // read answers as an earlier run was answered that asked the same, or else asks. It holds no lock
 // meanwhile: a function may ask hundreds of slots at once.
-func (j *journal) read(
+func (j *history) read(
 	ctx context.Context, key uint64, ask func(context.Context) ([]byte, error),
 ) ([]byte, error) {
 	if before, found := j.recall(key); found {
@@ -96,7 +96,7 @@ func (j *journal) read(
 	return j.decided(reply, err)
 }
 
-func (j *journal) recall(key uint64) (a answer, found bool) {
+func (j *history) recall(key uint64) (a answer, found bool) {
 	j.mu.Lock()
 	defer j.mu.Unlock()
 	before := j.reads[key]
@@ -107,7 +107,7 @@ func (j *journal) recall(key uint64) (a answer, found bool) {
 	return before[0], true
 }
 
-func (j *journal) noteRead(key uint64, reply []byte, err error) {
+func (j *history) noteRead(key uint64, reply []byte, err error) {
 	j.mu.Lock()
 	defer j.mu.Unlock()
 	j.noteAnswer(entryRead, key, reply, err)
@@ -115,7 +115,7 @@ func (j *journal) noteRead(key uint64, reply []byte, err error) {
 
 // decided stops the job at a call that got no answer, lest the function take the error for a
 // refusal, and go on.
-func (j *journal) decided(reply []byte, err error) ([]byte, error) {
+func (j *history) decided(reply []byte, err error) ([]byte, error) {
 	if errors.As(err, new(unanswered)) {
 		j.stop(err)
 	}
@@ -137,7 +137,7 @@ type Course struct {
 
 // CourseOf returns that of the job that a context is of.
 func CourseOf(ctx context.Context) (c Course) {
-	if j := journalOf(ctx); j != nil {
+	if j := historyOf(ctx); j != nil {
 		j.mu.Lock()
 		defer j.mu.Unlock()
 		c = j.course

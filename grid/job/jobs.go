@@ -36,7 +36,7 @@ type waiting struct {
 	Job
 	claim   int64    // the logical time of the last one, which names it; 0: there was none
 	until   int64    // when its lease ends
-	journal []string // in pieces; a clone may have them, but does not look behind its own
+	history []string // in pieces; a clone may have them, but does not look behind its own
 	whole   int      // so many of them end with an entry
 	bytes   int
 	dropped uint64 // those of Jobs, which its claims took over: Apply has no log, a runner has
@@ -163,10 +163,10 @@ func (s *Jobs) claim(t *grid.Turn, version uint64, out []byte) []byte {
 	now := *w
 	now.claim, now.until = t.Stamp, t.Stamp+lease.Microseconds()
 	now.dropped, s.dropped = now.dropped+s.dropped, 0
-	for _, piece := range w.journal[w.whole:] {
+	for _, piece := range w.history[w.whole:] {
 		now.bytes -= len(piece)
 	}
-	now.journal = slices.Clip(w.journal[:w.whole])
+	now.history = slices.Clip(w.history[:w.whole])
 	s.put(id, &now)
 	out = pack.AppendInt(pack.AppendUint(pack.AppendArray(out, 4+jobFields), id), now.claim)
 	return now.Job.append(pack.AppendUint(pack.AppendUint(out, uint64(now.whole)), now.dropped))
@@ -182,7 +182,7 @@ func (s *Jobs) claimed(in *pack.Cursor) (id uint64, w *waiting) {
 	return id, nil
 }
 
-// note renews a lease, and adds a piece to the journal unless that has it.
+// note renews a lease, and adds a piece to the history unless that has it.
 func (s *Jobs) note(t *grid.Turn, in *pack.Cursor) error {
 	more := in.Fields(5)
 	id, w := s.claimed(in)
@@ -192,25 +192,25 @@ func (s *Jobs) note(t *grid.Turn, in *pack.Cursor) error {
 		return err
 	case w == nil:
 		return errLost
-	case place > uint64(len(w.journal)) || len(piece) > pieceBytes:
-		return fault.New(fault.InvalidArgument, "this is not the next piece of the journal")
+	case place > uint64(len(w.history)) || len(piece) > pieceBytes:
+		return fault.New(fault.InvalidArgument, "this is not the next piece of the history")
 	}
 	now := *w
 	now.until = t.Stamp + lease.Microseconds()
-	if len(piece) > 0 && place == uint64(len(w.journal)) {
-		if now.bytes += len(piece); now.bytes > JournalBytesMax {
-			return errJournal
+	if len(piece) > 0 && place == uint64(len(w.history)) {
+		if now.bytes += len(piece); now.bytes > HistoryBytesMax {
+			return errHistory
 		}
-		if now.journal = append(w.journal, string(piece)); last {
-			now.whole = len(now.journal)
+		if now.history = append(w.history, string(piece)); last {
+			now.whole = len(now.history)
 		}
 	}
 	s.put(id, &now)
 	return nil
 }
 
-var errJournal = fault.New(fault.ResourceExhausted, "the job has read and written more than %d "+
-	"MiB, and may write no more: read less before writing", JournalBytesMax>>20)
+var errHistory = fault.New(fault.ResourceExhausted, "the job has read and written more than %d "+
+	"MiB, and may write no more: read less before writing", HistoryBytesMax>>20)
 
 // Due implements grid.TimedState.
 func (s *Jobs) Due() int64 {
@@ -252,10 +252,10 @@ func (s *Jobs) Query(kind grid.Kind, body, out []byte) ([]byte, error) {
 		return pack.AppendBool(pack.AppendArray(out, 1), w != nil), nil
 	case kindPiece:
 		w, found := s.byID.Get(which)
-		if !found || n < 0 || n >= int64(len(w.journal)) {
+		if !found || n < 0 || n >= int64(len(w.history)) {
 			return out, errLost
 		}
-		return pack.AppendBytes(pack.AppendArray(out, 1), []byte(w.journal[n])), nil
+		return pack.AppendBytes(pack.AppendArray(out, 1), []byte(w.history[n])), nil
 	}
 	return out, fault.New(fault.Unimplemented, "jobs have no query %#04x", uint16(kind))
 }

@@ -21,7 +21,7 @@ type command struct {
 	body []byte
 }
 
-// commands leave a job whose journal has a whole piece, and one of an entry that goes on.
+// commands leave a job whose history has a whole piece, and one of an entry that goes on.
 func commands() []command {
 	plan := Plan{1, []string{BoardReset}, []Schedule{{"tidy", "@daily"}}}
 	return []command{{kindPlan, plan.Append(nil)},
@@ -40,23 +40,23 @@ func sample(t testing.TB) *Jobs {
 	return s
 }
 
-// TestJournal: a piece that comes twice is kept once, a claim drops an entry that is not whole, which no
-// clone notices, and a journal has an end.
-func TestJournal(t *testing.T) {
+// TestHistory: a piece that comes twice is kept once, a claim drops an entry that is not whole, which no
+// clone notices, and a history has an end.
+func TestHistory(t *testing.T) {
 	s := sample(t)
 	frozen := s.Clone()
 	before := string(gridtest.Encode(frozen))
 	s.claim(&grid.Turn{Stamp: claimedAt + lease.Microseconds()}, 1, nil)
 	w, _ := s.byID.Get(1)
-	if w.claim = claimedAt; len(w.journal) != 1 {
-		t.Fatalf("the journal is %q", w.journal)
+	if w.claim = claimedAt; len(w.history) != 1 {
+		t.Fatalf("the history is %q", w.history)
 	}
 	piece, place, err := strings.Repeat("x", pieceBytes), uint64(0), error(nil)
 	for err == nil {
 		place++
 		_, err = s.Apply(&grid.Turn{}, kindNote, noteOf(place, piece, true), nil)
 	}
-	if err != errJournal || place != JournalBytesMax/pieceBytes || string(gridtest.Encode(frozen)) != before {
+	if err != errHistory || place != HistoryBytesMax/pieceBytes || string(gridtest.Encode(frozen)) != before {
 		t.Errorf("piece %d: %v; or the clone has changed", place, err)
 	}
 }

@@ -7,7 +7,7 @@ const (
 	WaitingMax      = 1 << 18  // jobs that wait or run, beyond which only schedules add any
 	SchedulesMax    = 1000     // functions that have a schedule
 	NameBytesMax    = 256      // of a handler, and of what a job is about
-	JournalBytesMax = 32 << 20 // what one job reads before its last write, and writes
+	HistoryBytesMax = 32 << 20 // what one job reads before its last write, and writes
 )
 
 const (
@@ -15,7 +15,7 @@ const (
 	lease = 5 * time.Second
 	// renewEvery is how often a runner says that it is there.
 	renewEvery = time.Second
-	// pieceBytes is how much of a journal one command has, or one reply.
+	// pieceBytes is how much of a history one command has, or one reply.
 	pieceBytes = 256 << 10
 	// askAgainIn is the pause before a call is made again that got no answer.
 	askAgainIn = 200 * time.Millisecond

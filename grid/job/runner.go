@@ -34,7 +34,7 @@ type Runner struct {
 var ErrInterrupted = errors.New("it was interrupted, and will go on")
 
 // RunNext runs the oldest job that nobody does, if the plan in force is of a version, and returns
-// it; nil: there is none. do makes its calls by Journaled, with the context that it is given, and
+// it; nil: there is none. do makes its calls by WithHistory, with the context that it is given, and
 // stops when that ends. The error is that of do, or of the grid.
 func (r Runner) RunNext(
 	ctx context.Context, version uint64, do func(context.Context, Job) error,
@@ -45,12 +45,12 @@ func (r Runner) RunNext(
 	}
 	running, stop := context.WithCancelCause(ctx)
 	defer stop(nil)
-	j := &journal{claim: c, stop: stop}
+	j := &history{claim: c, stop: stop}
 	r.Clock.AfterFunc(renewEvery, func() { c.renew(running, stop) })
 	if err := j.load(running, version); err != nil {
-		return &c.Job, fmt.Errorf("%w: read its journal: %w", ErrInterrupted, err)
+		return &c.Job, fmt.Errorf("%w: read its history: %w", ErrInterrupted, err)
 	}
-	failed := do(context.WithValue(running, journalKey{}, j), c.Job)
+	failed := do(context.WithValue(running, historyKey{}, j), c.Job)
 	if running.Err() != nil {
 		return &c.Job, fmt.Errorf("%w: %w", ErrInterrupted, context.Cause(running))
 	}
@@ -69,7 +69,7 @@ type claim struct {
 	Job
 	id      uint64
 	stamp   int64
-	pieces  uint64      // that the journal had then
+	pieces  uint64      // that the history had then
 	dropped uint64      // see waiting
 	waited  atomic.Bool // a call had to be made again
 }
@@ -102,7 +102,7 @@ func (c *claim) begin(fields int) []byte {
 	return pack.AppendInt(pack.AppendUint(pack.AppendArray(nil, fields), c.id), c.stamp)
 }
 
-// note adds a piece to the journal.
+// note adds a piece to the history.
 func (c *claim) note(ctx context.Context, place uint64, piece []byte, last bool) error {
 	body := pack.AppendBytes(pack.AppendUint(c.begin(5), place), piece)
 	_, err := c.command(ctx, kindNote, pack.AppendBool(body, last))

@@ -159,7 +159,7 @@ func TestExactlyOnce(t *testing.T) {
 		w := newWorld(t, job.Plan{Schedules: []job.Schedule{{Name: "pay", Cron: "1 0 * * *"}}})
 		do(w, leaderboard.Create, &leaderboard.CreateRequest{Board: "paid", Operator: leaderboard.Incr})
 		w.pass(time.Minute)
-		runs, calls := 0, job.Journaled(w.calls)
+		runs, calls := 0, job.WithHistory(w.calls)
 		pay := func(ctx context.Context, _ job.Job) error {
 			runs++
 			for i := range byte(3) {
@@ -211,7 +211,7 @@ func TestExactlyOnce(t *testing.T) {
 func TestPausedRunner(t *testing.T) {
 	w := newWorld(t, job.Plan{Schedules: []job.Schedule{{Name: "pay", Cron: "1 0 * * *"}}})
 	w.pass(time.Minute)
-	runner, calls := job.Runner{Calls: w.calls, Clock: w}, job.Journaled(w.calls)
+	runner, calls := job.Runner{Calls: w.calls, Clock: w}, job.WithHistory(w.calls)
 	pay := func(ctx context.Context, _ job.Job) error {
 		_, err := coins(ctx, calls, grid.ID{1}, 10, "")
 		return err

@@ -22,9 +22,9 @@ func (s *Jobs) Encode(e *pack.Encoder) {
 	s.byID.Scan(func(id uint64, w *waiting) bool {
 		b := pack.AppendUint(pack.AppendArray(e.Begin(), 6+jobFields), id)
 		b = pack.AppendUint(pack.AppendInt(pack.AppendInt(b, w.claim), w.until), w.dropped)
-		b = pack.AppendUint(pack.AppendUint(b, uint64(w.whole)), uint64(len(w.journal)))
+		b = pack.AppendUint(pack.AppendUint(b, uint64(w.whole)), uint64(len(w.history)))
 		e.End(w.Job.append(b))
-		for _, piece := range w.journal {
+		for _, piece := range w.history {
 			e.End(pack.AppendBytes(e.Begin(), []byte(piece)))
 		}
 		return e.Err() == nil
@@ -73,7 +73,7 @@ func (s *Jobs) decodeJob(d *pack.Decoder) error {
 		if in.Err() != nil {
 			return in.Err()
 		}
-		w.journal, w.bytes = append(w.journal, piece), w.bytes+len(piece)
+		w.history, w.bytes = append(w.history, piece), w.bytes+len(piece)
 	}
 	s.put(id, w)
 	return nil

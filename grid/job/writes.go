@@ -55,7 +55,7 @@ func (e *earlier) next(kind grid.Kind) *write {
 // write does a write once. It stands for the same one of an earlier run if there is one, and else
 // for the next of its kind: it may have a time in it. That is a guess, so the earlier one is only
 // lent: if the same one comes after all, the borrower moves on to the next, or is sent at last.
-func (j *journal) write(ctx context.Context, q *wanted) ([]byte, error) {
+func (j *history) write(ctx context.Context, q *wanted) ([]byte, error) {
 	j.mu.Lock()
 	defer j.mu.Unlock()
 	w := j.earlier.same(q)
@@ -84,7 +84,7 @@ func (j *journal) write(ctx context.Context, q *wanted) ([]byte, error) {
 }
 
 // borrowOrSend does a write that no earlier one is the same as.
-func (j *journal) borrowOrSend(
+func (j *history) borrowOrSend(
 	ctx context.Context, q *wanted,
 ) (reply []byte, isNew bool, err error) {
 	if w := j.earlier.next(q.kind); w != nil {
@@ -101,8 +101,8 @@ func (j *journal) borrowOrSend(
 	return reply, true, err
 }
 
-// send sends a write that the journal has, unless it has its answer too.
-func (j *journal) send(ctx context.Context, by grid.Caller, w *write) ([]byte, error) {
+// send sends a write that the history has, unless it has its answer too.
+func (j *history) send(ctx context.Context, by grid.Caller, w *write) ([]byte, error) {
 	if w.answer != nil {
 		return w.reply, w.err
 	}

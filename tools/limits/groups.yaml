@@ -120,7 +120,7 @@ groups:
       - {limit: grid/job.WaitingMax, hit: "further ones are dropped"}
       - {limit: grid/job.SchedulesMax, hit: "the node does not start, or the reload is refused"}
       - {limit: grid/job.NameBytesMax, bounds: "the name of a schedule", hit: an error in the module}
-      - {limit: grid/job.JournalBytesMax, hit: an error in the job}
+      - {limit: grid/job.HistoryBytesMax, hit: an error in the job}
 
   - title: The event stream
     limits:

@@ -9,7 +9,7 @@ import (
 	"github.com/thronggrid/throng/grid/pack"
 )
 
-// What the entries of a journal begin with.
+// What the entries of a history begin with.
 const (
 	entryRead   = iota // [0, key, refused, reply or error]
 	entryWrite         // [1, kind, number of fields, fields]
@@ -17,8 +17,8 @@ const (
 	entryBegin         // [3, the version of the modules, false, nothing]
 )
 
-// journal is what a job has done so far.
-type journal struct {
+// history is what a job has done so far.
+type history struct {
 	*claim
 	stop context.CancelCauseFunc
 
@@ -56,7 +56,7 @@ func (r request) Fields() int            { return r.n }
 func (r request) Append(b []byte) []byte { return append(b, r.fields...) }
 
 // load reads what earlier runs have noted.
-func (j *journal) load(ctx context.Context, version uint64) error {
+func (j *history) load(ctx context.Context, version uint64) error {
 	var all []byte
 	for place := range j.pieces {
 		query := pack.AppendUint(pack.AppendUint(pack.AppendArray(nil, 2), j.id), place)
@@ -112,14 +112,14 @@ func readAnswer(in *pack.Cursor) answer {
 }
 
 // noteAnswer keeps an answer for the slot, which gets it before the next write.
-func (j *journal) noteAnswer(what, key uint64, reply []byte, err error) {
+func (j *history) noteAnswer(what, key uint64, reply []byte, err error) {
 	if err != nil && isPassing(err) {
 		return
 	}
 	if err != nil {
 		reply = fault.Of(err).Append(nil)
 	}
-	if j.full = j.full || len(j.fresh)+len(reply) > JournalBytesMax; j.full {
+	if j.full = j.full || len(j.fresh)+len(reply) > HistoryBytesMax; j.full {
 		j.fresh = nil // a job that only reads from here on needs none of it
 		return
 	}
@@ -128,9 +128,9 @@ func (j *journal) noteAnswer(what, key uint64, reply []byte, err error) {
 }
 
 // noteWrite gives the slot a write, and all that came before it.
-func (j *journal) noteWrite(ctx context.Context, kind grid.Kind, q request) error {
+func (j *history) noteWrite(ctx context.Context, kind grid.Kind, q request) error {
 	if j.full {
-		return errJournal
+		return errHistory
 	}
 	b := pack.AppendUint(pack.AppendUint(pack.AppendArray(j.fresh, 4), entryWrite), uint64(kind))
 	b = pack.AppendBytes(pack.AppendUint(b, uint64(q.n)), q.fields)
