@@ -34,9 +34,12 @@ func (r *Runtime) open() (*state, error) {
 	host := r.nk
 	host.Context = s.context
 	host.Files = r.modules.files
-	host.Register = func(what, name string, fn *glua.LFunction) {
+	host.Register = func(what, name string, fn *glua.LFunction) bool {
+		again := s.functions[key{what, name}] != nil
 		s.functions[key{what, name}] = fn
+		return again
 	}
+	host.Warns = r.handlers == nil // once is enough: this is the first state
 	s.site = siteOf(s.LState, &r.options.Site)
 	loaded := s.NewTable()
 	s.loaded = loaded
@@ -63,6 +66,7 @@ func (r *Runtime) open() (*state, error) {
 				k.what, k.name)
 		}
 	}
+	s.module.Loaded = true
 	s.Settled()
 	return s, nil
 }

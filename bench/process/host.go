@@ -5,6 +5,7 @@ import (
 	"crypto/tls"
 	"errors"
 	"fmt"
+	"io"
 	"path/filepath"
 	"slices"
 
@@ -15,11 +16,12 @@ import (
 // Own says how a benchmark starts a Throng server of its own. The zero value starts
 // this very program in a temporary directory.
 type Own struct {
-	Program string   // the executable; "": the one that is running
-	Dir     string   // where temporary directories are made; "": the system's place
-	Heap    bool     // let the server's runtime tell its live heap
-	TLS     bool     // clients speak TLS with it
-	Args    []string // more arguments for the server
+	Program string    // the executable; "": the one that is running
+	Dir     string    // where temporary directories are made; "": the system's place
+	Heap    bool      // let the server's runtime tell its live heap
+	TLS     bool      // clients speak TLS with it
+	Args    []string  // more arguments for the server
+	Log     io.Writer // see ThrongOptions
 }
 
 // Selection says which Throng server a benchmark uses: one of its own, or one that
@@ -81,7 +83,7 @@ func (o *Own) start(ctx context.Context, h *Host) (*Throng, error) {
 	if err != nil {
 		return nil, err
 	}
-	options := ThrongOptions{Program: o.Program, Dir: dir, Heap: o.Heap, Args: o.Args}
+	options := ThrongOptions{Program: o.Program, Dir: dir, Heap: o.Heap, Args: o.Args, Log: o.Log}
 	if !o.TLS {
 		return StartThrong(ctx, options)
 	}

@@ -1,8 +1,11 @@
 package main
 
 import (
+	"bytes"
+	"encoding/json"
 	"errors"
 	"fmt"
+	"io"
 	"os"
 	"path/filepath"
 	"strings"
@@ -30,7 +33,9 @@ func newLuaCheck() *cobra.Command {
 		Short: "Run the modules of a directory once, as a node does that starts",
 		Long: "Compile all modules of a directory, and run them once on a node of their own,\n" +
 			"which keeps nothing. So it finds what would keep a node from starting: wrong\n" +
-			"syntax, modules that are not there, hooks that there are not, errors of modules.",
+			"syntax, modules that are not there, hooks that there are not, errors of modules.\n" +
+			"It warns, on standard error, of a name that is registered twice, and of a hook\n" +
+			"that is never called or is registered by the function for the other sort of names.",
 		Example: "  throng lua check modules",
 		Args:    oneDirectory,
 		RunE: func(cmd *cobra.Command, args []string) (err error) {
@@ -42,7 +47,9 @@ func newLuaCheck() *cobra.Command {
 			if err != nil {
 				return err
 			}
-			node := process.Own{Args: []string{"--lua-dir", dir}}
+			var log bytes.Buffer
+			node := process.Own{Log: &log,
+				Args: []string{"--lua-dir", dir, "--log-format", "json", "--log-level", "info"}}
 			for _, pair := range env {
 				node.Args = append(node.Args, "--lua-env", pair)
 			}
@@ -53,7 +60,10 @@ func newLuaCheck() *cobra.Command {
 				}
 				return err
 			}
-			defer host.End(cmd.Context(), &err)
+			if host.End(cmd.Context(), &err); err != nil {
+				return err
+			}
+			printWarnings(cmd.ErrOrStderr(), log.Bytes())
 			_, err = fmt.Fprintf(cmd.OutOrStdout(), "%d modules are right: %v\n",
 				len(modules.Names()), modules.Names())
 			return err
@@ -61,6 +71,18 @@ func newLuaCheck() *cobra.Command {
 	}
 	addLuaEnv(cmd, &env)
 	return cmd
+}
+
+// printWarnings prints what the log of a node says is odd about its modules.
+func printWarnings(w io.Writer, log []byte) {
+	for line := range bytes.Lines(log) {
+		var x struct{ Level, Msg, For, Name, Where string }
+		if json.Unmarshal(line, &x) == nil && x.Level == "WARN" &&
+			strings.HasPrefix(x.Msg, "a module ") {
+			about := strings.Fields(x.Where + " " + x.For + " " + x.Name)
+			fmt.Fprintf(w, "warning: %s (%s)\n", x.Msg, strings.Join(about, " "))
+		}
+	}
 }
 
 func addLuaEnv(cmd *cobra.Command, env *[]string) {

@@ -22,6 +22,10 @@ func TestLuaCheck(t *testing.T) {
 		{`local x = = 1`, false, "syntax error"},
 		{`require("b")`, false, "module a: a.lua:1: module b not found"},
 		{`require("nakama").register_req_before(print, "Nonsense")`, false, "there is no such request"},
+		{`local nk = require("nakama") nk.register_rpc(print, "f")
+			nk.register_rpc(print, "F")`, true, "only the last function is called (a.lua:2 rpc f)\n1 modules are"},
+		{`require("nakama").register_req_after(print, "MatchJoin")`, true, "use register_rt_after (a.lua:1 MatchJoin)"},
+		{`require("nakama").register_rt_before(print, "Pong")`, true, "it is never called (pong)"},
 	} {
 		dir := t.TempDir()
 		program.Must(t, os.WriteFile(filepath.Join(dir, "a.lua"), []byte(x.source), 0o600))

@@ -27,6 +27,13 @@ func (r *request) shaped(v any) (tree, error) {
 	return t, err
 }
 
+// Realtime says whether a name of Nakama's, in any case, is that of a message of the realtime
+// socket, and whether it is known at all.
+func Realtime(name string) (is, known bool) {
+	r := requests()[strings.ToLower(name)]
+	return r != nil && r.envelope != "", r != nil
+}
+
 // requests returns all, by their names in lower case.
 func requests() map[string]*request {
 	all := make(map[string]*request)

@@ -34,7 +34,7 @@ func (m *Module) indexRegisters() map[string]lua.LGFunction {
 			return 0
 		},
 		"register_storage_index_filter": func(l *lua.LState) int {
-			m.Register(IndexFilter, l.CheckString(1), l.CheckFunction(2))
+			m.register(l, IndexFilter, l.CheckString(1), l.CheckFunction(2))
 			return 0
 		},
 	}

@@ -66,8 +66,9 @@ func TestStorageIndexList(t *testing.T) {
 }
 
 func TestRegisterStorageIndex(t *testing.T) {
-	indexed(t, `
+	luatest.New(t, map[string]string{"a.lua": `local nk = require("nakama") ` + refused + `
 		local register = nk.register_storage_index
+		register("heroes", "heroes", "", {"level"}, {}, 100)
 		refused('failed to create storage index: there is an index "heroes" already', register,
 			"heroes", "a", "", {"b"}, {}, 1)
 		refused("the name of an index", register, "", "a", "", {"b"}, {}, 1)
@@ -75,5 +76,5 @@ func TestRegisterStorageIndex(t *testing.T) {
 		refused("1 to 64 fields", register, "x", "a", "", {}, {}, 1)
 		refused("room for an entry", register, "x", "a", "", {"b"}, {}, 0)
 		refused("expects each field", register, "x", "a", "", {1}, {}, 1)
-	`)
+	`})
 }

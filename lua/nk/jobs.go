@@ -16,9 +16,13 @@ import (
 const Shutdown = "shutdown"
 
 func (m *Module) jobs() map[string]lua.LGFunction {
+	return map[string]lua.LGFunction{"get_context": m.getContext}
+}
+
+func (m *Module) jobRegisters() map[string]lua.LGFunction {
 	only := func(what string) lua.LGFunction {
 		return func(l *lua.LState) int {
-			m.Register(what, "", l.CheckFunction(1))
+			m.register(l, what, "", l.CheckFunction(1))
 			return 0
 		}
 	}
@@ -26,7 +30,6 @@ func (m *Module) jobs() map[string]lua.LGFunction {
 		"register_leaderboard_reset": only(job.BoardReset),
 		"register_shutdown":          only(Shutdown),
 		"register_cron":              m.registerCron,
-		"get_context":                m.getContext,
 	}
 }
 
@@ -38,7 +41,7 @@ func (m *Module) registerCron(l *lua.LState) int {
 		m.Schedules = make(map[string]string)
 	}
 	m.Schedules[s.Name] = s.Cron
-	m.Register(job.Scheduled, s.Name, fn)
+	m.register(l, job.Scheduled, s.Name, fn)
 	return 0
 }
 

@@ -35,8 +35,11 @@ type Host struct {
 	Files  map[string][]byte // of the modules, by their paths
 	// Context returns the context of the call under way.
 	Context func() *lua.LTable
-	// Register notes a function of a script: what it is for, "rpc" say, and by which name.
-	Register func(what, name string, fn *lua.LFunction)
+	// Register notes a function of a script: what it is for, "rpc" say, and by which name. It
+	// says whether that had one before.
+	Register func(what, name string, fn *lua.LFunction) (again bool)
+	// Warns has what looks like a mistake in that logged, in messages that begin with "a module".
+	Warns bool
 }
 
 // Module is the module as one state has it.
@@ -45,6 +48,8 @@ type Module struct {
 	Table *lua.LTable // with the functions
 	// Schedules are those of the functions that register_cron was given, by their names.
 	Schedules map[string]string
+	// Loaded is set when all modules have run: from then on it is an error to register.
+	Loaded bool
 
 	state *sandbox.State
 	once  int // functions for the start of the node
@@ -56,7 +61,7 @@ func Open(s *sandbox.State, h *Host) *Module {
 	m := &Module{Host: h, Table: t, state: s}
 	for _, functions := range []map[string]lua.LGFunction{m.registers(), m.texts(), m.logs(),
 		m.jobs(), m.encodings(), m.ciphers(), m.signatures(), m.times(), m.localcache(),
-		m.metrics(), m.indexRegisters(), m.retries()} {
+		m.metrics(), m.retries()} {
 		s.SetFuncs(t, functions)
 	}
 	for _, functions := range []map[string]lua.LGFunction{m.accounts(), m.boards(), m.records(),

@@ -1,0 +1,43 @@
+package nk_test
+
+import (
+	"log/slog"
+	"strings"
+	"testing"
+
+	"github.com/thronggrid/throng/lua"
+	"github.com/thronggrid/throng/lua/luatest"
+)
+
+// TestRegisterWarns: once for each mistake, however many copies of the modules there are.
+func TestRegisterWarns(t *testing.T) {
+	for source, want := range map[string]string{
+		`nk.register_rpc(print, "f") nk.register_rpc(print, "F")`:                     "for=rpc name=f where=a.lua:1",
+		`for _ = 1, 2 do nk.register_rt_after(print, "Ping") end`:                     "for=after name=ping",
+		`for _ = 1, 2 do nk.register_cron(print, "c", "@daily") end`:                  "for=cron name=c",
+		`for _ = 1, 2 do nk.register_shutdown(print) end`:                             "for=shutdown",
+		`nk.register_req_before(print, "channeljoin")`:                                "use register_rt_before",
+		`nk.register_rt_after(print, "GetAccount")`:                                   "use register_req_after",
+		`nk.register_rt_before(print, "Ping") nk.register_rt_after(print, "Ping")`:    "",
+		`nk.register_req_after(print, "GetUsers") nk.register_rpc(print, "GetUsers")`: "",
+		`nk.register_rt_before(print, "wallet.get")`:                                  "",
+	} {
+		var log strings.Builder
+		luatest.New(t, map[string]string{"a.lua": `local nk = require("nakama") ` + source},
+			func(o *lua.Options) { o.Log = slog.New(slog.NewTextHandler(&log, nil)) })
+		if got := log.String(); strings.Count(got, "WARN") != min(1, len(want)) || !strings.Contains(got, want) {
+			t.Errorf("%s: want %q in\n%s", source, want, got)
+		}
+	}
+}
+
+// TestRegisterInACall: it would have no effect, so it is an error.
+func TestRegisterInACall(t *testing.T) {
+	luatest.Run(t, refused+`
+		refused("nakama.run_once works only while the modules load", nk.run_once, print)
+		for name, f in pairs(nk) do
+			if name:find("^register_") then
+				refused(name .. " works only while the modules load", f, print, "late", "@daily")
+			end
+		end`)
+}
