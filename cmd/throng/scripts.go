@@ -66,7 +66,7 @@ func (n *node) modules(ctx context.Context, reload bool) (m admin.Modules, err e
 func sampleScripts(s deploy.Stats) admin.Scripts {
 	return admin.Scripts{Version: s.Version, Calls: s.Calls, Failed: s.Failed, Stopped: s.Stopped,
 		Micros: s.Micros, Idle: s.Idle, Busy: s.Busy,
-		JobsDone: s.JobsDone, JobsFailed: s.JobsFailed}
+		JobsDone: s.JobsDone, JobsFailed: s.JobsFailed, JobsDropped: s.JobsDropped}
 }
 
 // scriptSite returns what scripts are told of where they run.

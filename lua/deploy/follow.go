@@ -134,6 +134,7 @@ func pause(ctx context.Context, d time.Duration) error {
 type jobs struct {
 	running      chan struct{} // a token for each goroutine
 	done, failed atomic.Uint64
+	dropped      atomic.Uint64 // resets, as the jobs have told that ended here
 }
 
 // startJobs starts one more goroutine, if there may be one, that runs jobs until none is left.
@@ -155,7 +156,11 @@ func (n *Node) startJobs(ctx context.Context) {
 // runJob runs the next job, and says whether to look for another.
 func (n *Node) runJob(ctx context.Context) bool {
 	v, runner := n.current.Load(), job.Runner{Calls: n.calls, Clock: n.options.Clock}
-	j, err := runner.RunNext(ctx, v.number, v.runtime.RunJob)
+	var dropped uint64
+	j, err := runner.RunNext(ctx, v.number, func(ctx context.Context, j job.Job) error {
+		dropped = job.CourseOf(ctx).Dropped
+		return v.runtime.RunJob(ctx, j)
+	})
 	switch {
 	case j == nil:
 		return false
@@ -169,5 +174,6 @@ func (n *Node) runJob(ctx context.Context) bool {
 	default:
 		n.jobs.done.Add(1)
 	}
+	n.jobs.dropped.Add(dropped) // not before, for each run of the job is told of them
 	return true
 }

@@ -261,11 +261,13 @@ type Stats struct {
 	lua.Stats
 	Version              uint64
 	JobsDone, JobsFailed uint64 // by this node
+	JobsDropped          uint64 // resets that got none; one node of the cluster counts each
 }
 
 // Stats returns the counts so far.
 func (n *Node) Stats() Stats {
-	s := Stats{JobsDone: n.jobs.done.Load(), JobsFailed: n.jobs.failed.Load()}
+	s := Stats{JobsDone: n.jobs.done.Load(), JobsFailed: n.jobs.failed.Load(),
+		JobsDropped: n.jobs.dropped.Load()}
 	if v := n.current.Load(); v != nil {
 		s.Stats, s.Version = v.runtime.Stats(), v.number
 	}

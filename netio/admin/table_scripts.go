@@ -7,6 +7,7 @@ type Scripts struct {
 	Micros                 uint64 // that all calls took
 	Idle, Busy             int    // states
 	JobsDone, JobsFailed   uint64
+	JobsDropped            uint64
 }
 
 // scriptsTable is about modules in Lua.
@@ -35,5 +36,9 @@ func scriptsTable() []Metric {
 		count("throng_lua_jobs_failed_total",
 			"Jobs that raised an error or met a limit, and do not run again.",
 			func(s *Sample) uint64 { return s.Scripts.JobsFailed }),
+		count("throng_lua_jobs_dropped_total",
+			"Resets of boards that got no job, for too many were waiting; the node that takes "+
+				"the next job counts them when that ends.",
+			func(s *Sample) uint64 { return s.Scripts.JobsDropped }),
 	}
 }

@@ -1,0 +1,51 @@
+package deploy
+
+import (
+	"log/slog"
+	"testing"
+	"testing/fstest"
+
+	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/clock"
+	"github.com/thronggrid/throng/grid/job"
+	"github.com/thronggrid/throng/grid/module"
+	"github.com/thronggrid/throng/grid/slot/slottest"
+	"github.com/thronggrid/throng/lua"
+)
+
+// outbox is one that sends at once.
+type outbox func(grid.Slot, grid.Kind, []byte)
+
+func (o outbox) Send(to grid.Slot, kind grid.Kind, body []byte) { o(to, kind, body) }
+
+// TestDroppedResets: those that find no room are counted, once.
+func TestDroppedResets(t *testing.T) {
+	must := func(err error) {
+		if err != nil {
+			t.Fatal(err)
+		}
+	}
+	const source = `require("nakama").register_leaderboard_reset(print)`
+	modules, err := lua.Read(fstest.MapFS{"a.lua": {Data: []byte(source)}})
+	must(err)
+	n := New(Options{Clock: clock.Real(), Scripts: lua.Options{Log: slog.New(slog.DiscardHandler)}})
+	n.calls = slottest.New().Client()
+	n.services.Calls = n.calls
+	v := n.load(0, modules.Archive())
+	must(v.err)
+	v.number, err = module.Client{Calls: n.calls}.Publish(t.Context(), 0, v.archive, v.runtime.Plan())
+	must(err)
+	n.current.Store(v)
+	turn := grid.Turn{FeatureLevel: 2, Outbox: outbox(func(to grid.Slot, kind grid.Kind, body []byte) {
+		_, err := n.calls.Command(t.Context(), to, kind, body)
+		must(err)
+	})}
+	for range job.WaitingMax + 3 {
+		job.Add(&turn, job.Job{Handler: job.BoardReset, Subject: "race"})
+	}
+	n.runJob(t.Context())
+	n.runJob(t.Context())
+	if s := n.Stats(); s.JobsDone != 2 || s.JobsDropped != 3 {
+		t.Errorf("%d jobs are done and %d dropped, want 2 and 3", s.JobsDone, s.JobsDropped)
+	}
+}
