@@ -180,3 +180,25 @@ func TestJobInAnOutage(t *testing.T) {
 		t.Errorf("without one: %s, %v", has, err)
 	}
 }
+
+// TestJobThatMakesAccounts: those are not in its history, so a second run finds what the first has made.
+func TestJobThatMakesAccounts(t *testing.T) {
+	p := newPayday(t, 0, `local id, _, created = nk.authenticate_custom("a-newcomer")
+		pay({a = 10}, {to = id}) pay({[created and "b" or "c"] = 100})`)
+	_ = p.run(1)
+	if err, has := p.run(0), p.call("has"); err != nil || has != `{"a":11,"b":1,"c":101}` || p.log.Len() > 0 {
+		t.Errorf("want the same account, which is not new: %s, %v\n%s", has, err, &p.log)
+	}
+	p = newPayday(t, 0, `nk.account_import_id('{"account":{"user":{"username":"new"},"custom_id":"a-newcomer"}}')`)
+	_ = p.run(1)
+	if err := p.run(0); err == nil || !strings.Contains(err.Error(), "already exists") {
+		t.Errorf("an import that makes the account: %v", err)
+	}
+	p = newPayday(t, 0, `nk.account_import_id('{"account":{"user":{},"wallet":"{\\"a\\":7}"}}',
+			(nk.authenticate_custom("a-newcomer")))
+		pay(nk.account_get_id((nk.authenticate_custom("a-newcomer"))).wallet)`)
+	_ = p.run(1)
+	if err, has := p.run(0), p.call("has"); err != nil || has != `{"a":8,"b":1,"c":1}` {
+		t.Errorf("an import into an account: %s, %v", has, err)
+	}
+}
