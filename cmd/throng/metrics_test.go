@@ -76,6 +76,18 @@ func TestMetrics(t *testing.T) {
 	}
 }
 
+// TestIndexMetrics: a storage index of the modules is in the metrics, by its name.
+func TestIndexMetrics(t *testing.T) {
+	t.Parallel()
+	modules := t.TempDir()
+	program.Must(t, os.WriteFile(filepath.Join(modules, "a.lua"), []byte(
+		`require("nakama").register_storage_index("levels", "saves", "", {"level"}, {}, 10)`), 0o600))
+	_, addr := program.ServeHTTP(t, t.TempDir(), "--lua-dir", modules)
+	if _, is := program.Scrape(t, addr).Values[`throng_storage_index_entries{index="levels"}`]; !is {
+		t.Error("the index has no metrics")
+	}
+}
+
 // names are what a file about metrics may name: a histogram by its three parts.
 func names() map[string]bool {
 	all := map[string]bool{}

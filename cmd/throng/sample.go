@@ -23,6 +23,9 @@ func (n *node) sample(s *admin.Sample) {
 	}
 	s.Incarnation = n.Shards.Incarnation()
 	s.Edge, s.Scripts = n.edge.Stats(), sampleScripts(n.scripts.Stats())
+	for _, x := range n.indexes.Stats() {
+		s.Indexes = append(s.Indexes, admin.Index(x))
+	}
 	shards, space := n.Shards.Stats(), n.space.Stats()
 	var tables records.Stats
 	if n.records != nil {

@@ -21,8 +21,9 @@ type follower struct {
 	stop    context.CancelFunc
 	wake    chan struct{}
 
-	mu   sync.Mutex
-	next *round // has not begun
+	mu    sync.Mutex
+	next  *round // has not begun
+	stats Stats  // as the last round has left them
 
 	// These belong to its goroutine.
 	entries *entries // nil: they are to be made
@@ -87,6 +88,7 @@ func (f *follower) run(ctx context.Context) {
 				"error", r.err)
 		}
 		failing = r.err != nil
+		f.count(failing)
 		if close(r.done); last {
 			return
 		}

@@ -25,6 +25,7 @@ type Sample struct {
 	Records  Records
 	Database Database
 	Scripts  Scripts
+	Indexes  []Index
 	Engines  []Engine
 	Space    Space
 	Memory   Memory

@@ -20,7 +20,8 @@ func (s Metrics) Documented(t testing.TB, alone bool) {
 	documented := map[string]bool{}
 	for _, m := range admin.Table() {
 		documented[m.Name] = true
-		missing := alone && slices.Contains(m.Labels, "node")
+		missing := alone && slices.Contains(m.Labels, "node") ||
+			slices.Contains(m.Labels, "index") // only modules make any
 		if s.Types[m.Name] != m.Type.String() && !missing {
 			t.Errorf("%s is exported as %q, want a %s", m.Name, s.Types[m.Name], m.Type)
 		}
