@@ -28,12 +28,9 @@ func (r *Runtime) SetIndexes(of *index.Indexes) error {
 // Indexes returns them, or what is wrong with them.
 func (r *Runtime) Indexes() ([]index.Definition, error) {
 	var all []index.Definition
-	for k := range r.handlers {
-		if k.what != nk.Index {
-			continue
-		}
+	for _, text := range r.indexes {
 		var d index.Definition
-		if err := json.Unmarshal([]byte(k.name), &d); err != nil {
+		if err := json.Unmarshal([]byte(text), &d); err != nil {
 			return nil, err
 		}
 		if of := (key{nk.IndexFilter, d.Name}); r.handlers[of] != nil {

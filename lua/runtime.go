@@ -75,6 +75,7 @@ type Runtime struct {
 	// are due that have one.
 	handlers  map[key]*handler
 	schedules map[string]string
+	indexes   []string // of storage, as JSON
 }
 
 var _ grid.Functions = (*Runtime)(nil)
@@ -126,6 +127,8 @@ func (r *Runtime) runOnce(s *state) error {
 		}
 	}
 	slices.Sort(all)
+	s.module.Starting = true
+	defer func() { s.module.Starting = false }()
 	for _, where := range all {
 		c := invocation{state: s, runtime: r, handler: r.handlers[key{nk.Once, where}],
 			limits: r.options.Limits}
@@ -133,6 +136,11 @@ func (r *Runtime) runOnce(s *state) error {
 			c.contextOf(&grid.Caller{Server: true}, "run_once", ""))
 		if err != nil {
 			return fmt.Errorf("run_once: %w", err)
+		}
+	}
+	for k := range s.functions {
+		if k.what == nk.Index {
+			r.indexes = append(r.indexes, k.name)
 		}
 	}
 	return nil

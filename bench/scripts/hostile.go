@@ -1,6 +1,7 @@
 package scripts
 
 import (
+	"cmp"
 	"context"
 	_ "embed" // the module
 	"errors"
@@ -41,14 +42,16 @@ type siege struct {
 	dir, admin string // of the modules; the address of the admin port
 	report     *report.Report
 
-	attackers        sync.WaitGroup
 	failed, answered atomic.Int64
 }
 
-// run measures how long a player's writes and calls take without hostile scripts, from the first
-// call of those on, and once more behind that: by then they are on probation.
+// round has the p99, in ms, of a player's writes and of another one's calls: without hostile
+// scripts, from the first call of those on, and once more behind that, when they are on probation.
+type round struct{ before, during, later [2]float64 }
+
+// run measures in rounds, for a p99 differs from one moment to the next on most machines.
 func (s *siege) run(ctx context.Context) error {
-	fmt.Fprintf(s.Log, "others without and with hostile scripts, for %g s each\n", s.Seconds)
+	fmt.Fprintf(s.Log, "others without and with hostile scripts, in %d rounds\n", s.Rounds)
 	if err := s.server.CreateBoards(ctx, "arena"); err != nil {
 		return err
 	}
@@ -57,25 +60,17 @@ func (s *siege) run(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	before, err := s.others(ctx)
-	if err != nil {
-		return err
-	}
 	_ = s.server.Process().ResetPeak() // else the peak of the loads before counts, too
 	calm, _ := s.server.Process().Memory()
-	attack, end := context.WithCancel(ctx)
-	for _, one := range attacks {
-		s.attackers.Go(func() { s.repeat(attack, one) })
-	}
-	during, err := s.others(ctx)
-	var later [2]float64
-	if err == nil {
-		later, err = s.others(ctx)
-	}
-	end()
-	s.attackers.Wait()
-	if err != nil {
-		return err
+	rounds := make([]round, s.Rounds)
+	for i := range rounds {
+		// Functions of new modules are not on probation.
+		if status, err := s.reload(ctx, fmt.Sprint("return ", i)); status != http.StatusOK {
+			return cmp.Or(err, fmt.Errorf("a reload is answered with %d", status))
+		}
+		if rounds[i], err = s.round(ctx, attacks); err != nil {
+			return err
+		}
 	}
 	s.report.Check("hostile functions and hooks fail", s.answered.Load() == 0,
 		"%d calls failed, %d were answered", s.failed.Load(), s.answered.Load())
@@ -83,14 +78,49 @@ func (s *siege) run(ctx context.Context) error {
 		s.report.Check("memory is bounded", now.Peak-calm.RSS < growthMax,
 			"%d MiB before, %d at the most", calm.RSS>>20, now.Peak>>20)
 	}
-	for i, what := range []string{"writes", "calls"} {
-		s.report.Metric(what+" before, p99", before[i], "ms")
-		s.report.Metric(what+" beside hostile scripts, p99", during[i], "ms")
-		s.report.AtMost(what+" beside hostile scripts", during[i]/before[i], 1.5, "× before")
-		s.report.Metric(what+" beside them later, p99", later[i], "ms")
-		s.report.AtMost(what+" beside them later", later[i]/before[i], 1.5, "× before")
-	}
+	s.compare(rounds)
 	return s.reloadWrong(ctx)
+}
+
+func (s *siege) round(
+	ctx context.Context, attacks []func(context.Context) error,
+) (r round, err error) {
+	if r.before, err = s.others(ctx); err != nil {
+		return r, err
+	}
+	var attackers sync.WaitGroup
+	defer attackers.Wait() // for their last calls: the next round is to begin calm
+	var over atomic.Bool
+	defer over.Store(true)
+	for _, attack := range attacks {
+		attackers.Go(func() {
+			for ; !over.Load() && ctx.Err() == nil; process.Pause(ctx, attackEvery) {
+				if attack(ctx) == nil {
+					s.answered.Add(1)
+				} else {
+					s.failed.Add(1)
+				}
+			}
+		})
+	}
+	if r.during, err = s.others(ctx); err == nil {
+		r.later, err = s.others(ctx)
+	}
+	return r, err
+}
+
+// compare reports the medians of the rounds.
+func (s *siege) compare(rounds []round) {
+	for i, what := range []string{"writes", "calls"} {
+		s.report.Metric(what+" before, p99",
+			report.MedianOf(rounds, func(r *round) float64 { return r.before[i] }), "ms")
+		s.report.AtMost(what+" beside hostile scripts",
+			report.MedianOf(rounds, func(r *round) float64 { return r.during[i] / r.before[i] }),
+			1.5, "× before")
+		s.report.AtMost(what+" beside them later",
+			report.MedianOf(rounds, func(r *round) float64 { return r.later[i] / r.before[i] }),
+			1.5, "× before")
+	}
 }
 
 // attacks returns what hostile players do, each on a connection that waits for it.
@@ -141,17 +171,6 @@ func attackBy(c *client.Client, name string) func(context.Context) error {
 	}
 }
 
-func (s *siege) repeat(ctx context.Context, attack func(context.Context) error) {
-	for ctx.Err() == nil {
-		if attack(ctx) == nil {
-			s.answered.Add(1)
-		} else if ctx.Err() == nil {
-			s.failed.Add(1)
-		}
-		process.Pause(ctx, attackEvery)
-	}
-}
-
 // others returns the p99, in ms, of a player's writes to a board, and of another one's calls of a
 // function.
 func (s *siege) others(ctx context.Context) (p99 [2]float64, _ error) {
@@ -172,7 +191,7 @@ func (s *siege) others(ctx context.Context) (p99 [2]float64, _ error) {
 		}
 		defer c.Close()
 		var took []time.Duration
-		for end := time.Now().Add(load.Seconds(s.Seconds)); ; process.Pause(ctx, askEvery) {
+		for end := time.Now().Add(load.Seconds(s.Seconds / 2)); ; process.Pause(ctx, askEvery) {
 			began := time.Now()
 			if err := asks[i](c); err != nil {
 				return err
@@ -188,25 +207,33 @@ func (s *siege) others(ctx context.Context) (p99 [2]float64, _ error) {
 	return p99, err
 }
 
-// reloadWrong has the server reload modules of which one has a syntax error.
-func (s *siege) reloadWrong(ctx context.Context) error {
+// reload has the server reload its modules, with one more, and returns the status of its answer.
+func (s *siege) reload(ctx context.Context, module string) (status int, _ error) {
 	token, err := os.ReadFile(filepath.Join(s.server.Dir(), "admin.token"))
 	if err == nil {
-		err = os.WriteFile(filepath.Join(s.dir, "wrong.lua"), []byte("local x = = 1"), 0o600)
+		err = os.WriteFile(filepath.Join(s.dir, "more.lua"), []byte(module), 0o600)
 	}
 	if err != nil {
-		return err
+		return 0, err
 	}
 	r, err := http.NewRequestWithContext(ctx, http.MethodPost, "http://"+s.admin+"/admin/lua", nil)
 	if err != nil {
-		return err
+		return 0, err
 	}
 	r.Header.Set("Authorization", "Bearer "+strings.TrimSpace(string(token)))
 	answer, err := http.DefaultClient.Do(r)
 	if err != nil {
+		return 0, err
+	}
+	return answer.StatusCode, answer.Body.Close()
+}
+
+// reloadWrong has the server reload modules of which one has a syntax error.
+func (s *siege) reloadWrong(ctx context.Context) error {
+	status, err := s.reload(ctx, "local x = = 1")
+	if err != nil {
 		return err
 	}
-	answer.Body.Close()
 	c, err := s.server.Dial(ctx, client.Options{})
 	if err != nil {
 		return err
@@ -214,7 +241,7 @@ func (s *siege) reloadWrong(ctx context.Context) error {
 	defer c.Close()
 	echo, err := c.CallFunction(ctx, "echo", "hello")
 	s.report.Check("a reload with a syntax error changes nothing",
-		answer.StatusCode == http.StatusBadRequest && echo == "hello",
-		"it is answered with %s, and a call then with %q, %v", answer.Status, echo, err)
+		status == http.StatusBadRequest && echo == "hello",
+		"it is answered with %d, and a call then with %q, %v", status, echo, err)
 	return nil
 }

@@ -41,19 +41,23 @@ type Options struct {
 	Conns   int           // each with a call in flight
 	Seconds float64       // for which each function is called
 	Warm    time.Duration // before that
+	Rounds  int           // beside hostile scripts, each of three times half as long
 	Server  process.Own
 	Log     io.Writer // progress for people
 }
 
 // Defaults returns what is measured when nothing else is asked for.
 func Defaults() Options {
-	return Options{Conns: 50, Seconds: 10, Warm: 2 * time.Second, Log: io.Discard}
+	return Options{Conns: 50, Seconds: 10, Warm: 2 * time.Second, Rounds: 5, Log: io.Discard}
 }
 
 // Check refuses what cannot be measured, by the names of the command's flags.
 func (o *Options) Check() error {
 	if o.Conns < 1 || o.Conns > httpapi.ConnsMax {
 		return fmt.Errorf("--conns %d: want 1 to %d", o.Conns, httpapi.ConnsMax)
+	}
+	if o.Rounds < 1 {
+		return fmt.Errorf("--rounds %d: want at least 1", o.Rounds)
 	}
 	return load.CheckSeconds(o.Seconds)
 }

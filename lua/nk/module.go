@@ -51,7 +51,8 @@ type Module struct {
 	// Schedules are those of the functions that register_cron was given, by their names.
 	Schedules map[string]string
 	// Loaded is set when all modules have run: from then on it is an error to register.
-	Loaded bool
+	Loaded   bool
+	Starting bool // the functions of run_once run
 
 	state *sandbox.State
 	once  int // functions for the start of the node

@@ -31,7 +31,8 @@ func (m *Module) registers() map[string]lua.LGFunction {
 	maps.Copy(all, m.indexRegisters())
 	for name, f := range all {
 		all[name] = func(l *lua.LState) int {
-			if m.Loaded {
+			// Nakama refuses an index that is there, so its modules register one in run_once.
+			if m.Loaded && !(m.Starting && name == "register_storage_index") {
 				l.RaiseError("nakama.%s works only while the modules load: call it at the top of "+
 					"a module, not in a function that runs later", name)
 			}

@@ -41,3 +41,13 @@ func TestRegisterInACall(t *testing.T) {
 			end
 		end`)
 }
+
+// TestIndexInRunOnce: that is where modules of Nakama's register one.
+func TestIndexInRunOnce(t *testing.T) {
+	w := luatest.New(t, map[string]string{"index.lua": `local nk = require("nakama")
+		nk.run_once(function() nk.register_storage_index("by_rank", "cards", "", {"rank"}, {}, 100) end)
+		nk.register_rpc(function() return tostring(#nk.storage_index_list("by_rank", "*", 10)) end, "count")`})
+	if got := w.Call("count", ""); got != "0" {
+		t.Errorf("the index has %s", got)
+	}
+}

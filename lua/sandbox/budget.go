@@ -67,12 +67,17 @@ type budget struct {
 	steps  int    // until it looks next,
 	spare  int    // and behind that
 	work   int    // steps so far, and what else took time
-	millis uint32 // when it looked last,
-	next   uint64 // and when it weighs again, by what the process has allocated
-	before int    // what the script could reach before the call
-	waited bool   // since it looked last
-	greedy bool   // it has asked for a string that is too long
+	millis uint32 // when it looked last
+	waited bool   // since then
+	greedy bool   // it has asked for a string that is too long, or too many values
 	err    error
+
+	// Go counts what the process allocates, not a goroutine: these are more than the script's own.
+	mark   uint64 // the count when it looked last
+	taken  int    // while the script computed,
+	paid   int    // of which the slow lane knows
+	room   int    // how much more it may be, waiting too, until it is weighed
+	before int    // what the script could reach before the call
 
 	host   context.Context // nil: nobody has needed it
 	cancel context.CancelFunc
@@ -112,10 +117,10 @@ func (b *budget) look() {
 	}
 	b.steps = min(left, sliceSteps)
 	b.spare = left - b.steps
+	b.count()
 	if b.work > quickSteps || b.limits.Slow {
 		b.state.pace()
 	}
-	b.millis = b.state.host.millis.now.Load()
 	switch {
 	case left < 0:
 		b.err = ErrSteps
@@ -127,27 +132,42 @@ func (b *budget) look() {
 		b.waited = false
 		b.weigh()
 	}
-	if b.err != nil {
+	if b.millis = b.state.host.millis.now.Load(); b.err != nil {
 		b.steps = -1 // so it looks again, and raises the error again, at each instruction
 	}
 }
 
-// weigh finds out what the script has come to hold, once it can be too much: to hold more takes at
-// least as much to be allocated.
-func (b *budget) weigh() {
+// count notes what was allocated since it last did.
+func (b *budget) count() {
 	now := allocated()
-	if b.next == 0 { // what a call can have taken in its first millisecond is little
-		b.next = now + uint64(b.limits.Bytes/4)
+	if b.mark == 0 { // what a call can have taken in its first millisecond is little
+		b.mark, b.room = now, b.limits.Bytes/4
 	}
-	if now < b.next {
+	if b.room -= int(now - b.mark); !b.waited {
+		b.taken += int(now - b.mark)
+	}
+	b.mark = now
+}
+
+// weigh finds out what the script has come to hold, once it can be too much: to hold more takes at
+// least as much to be allocated. That is work as the script's is, and done in slices.
+func (b *budget) weigh() {
+	if b.room > 0 {
 		return
 	}
 	most := b.before + b.limits.Bytes
-	left := most - b.state.weight(most)
+	left := most - b.state.weight(most, func() (goOn bool) {
+		b.count()
+		if b.work += sliceSteps; b.work > quickSteps || b.limits.Slow {
+			b.state.pace()
+		}
+		return time.Now().Before(b.ends)
+	})
 	if left < 0 {
 		b.err = ErrMemory
 	}
-	b.next = allocated() + uint64(max(left, b.limits.Bytes/8))
+	b.count()
+	b.room = max(left, b.limits.Bytes/8)
 }
 
 // allocated returns how much the process has allocated since it began.

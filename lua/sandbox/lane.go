@@ -2,6 +2,7 @@ package sandbox
 
 import (
 	"runtime"
+	"sync"
 	"time"
 )
 
@@ -11,7 +12,7 @@ import (
 // goroutine run.
 const (
 	quickSteps = 100_000
-	sliceSteps = 15_000
+	sliceSteps = 2_500
 	// A rest is so many times as long as its slice: one that has kept the collector busy is long.
 	restTimes        = 4
 	restMin, restMax = time.Millisecond, 100 * time.Millisecond
@@ -19,31 +20,66 @@ const (
 	tickSteps = 5_000
 )
 
-// lane has a token for each call that computes in the slow lane.
-type lane chan struct{}
+// What a script allocates costs the collector's time, on all cores and whenever it comes. So what
+// calls allocate beyond quickBytes each comes out of laneBytes a second for each token.
+const (
+	quickBytes = 2 << 20
+	laneBytes  = 16 << 20
+	creditMax  = 10 * time.Millisecond // so that rests count for it
+	debtMax    = time.Second           // else calls that are long over would hold up others
+)
 
-func newLane() lane { return make(lane, max(1, runtime.GOMAXPROCS(0)/2)) }
+// lane is the slow lane of a process.
+type lane struct {
+	tokens chan struct{} // one for each call that computes in it
+
+	mu   sync.Mutex
+	paid time.Time // until when what was allocated in it lasts
+}
+
+func newLane() *lane {
+	return &lane{tokens: make(chan struct{}, max(1, runtime.GOMAXPROCS(0)/2))}
+}
+
+// charge returns how long a call waits that has allocated so much.
+func (l *lane) charge(bytes int) time.Duration {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	wait := time.Duration(bytes/cap(l.tokens)) * time.Second / laneBytes
+	wait = min(max(time.Until(l.paid), -creditMax)+wait, debtMax)
+	l.paid = time.Now().Add(wait)
+	return wait
+}
 
 // pace begins the next slice of a call in the slow lane, unless the call ends first.
 func (s *State) pace() {
 	if s.waits { // it would keep the token while it waits
 		return
 	}
+	b, lane := &s.budget, s.host.lane
 	if s.inLane {
 		// With the token, so that the lane rests, however many are in it.
 		time.Sleep(min(max(restTimes*time.Since(s.sliceBegan), restMin), restMax))
 		s.leaveLane()
 	}
-	select {
-	case s.host.lane <- struct{}{}:
-		s.inLane, s.sliceBegan = true, time.Now()
-	case <-s.budget.context().Done():
+	if owed := b.taken - max(b.paid, quickBytes); owed > 0 {
+		b.paid = b.taken
+		select {
+		case <-time.After(lane.charge(owed)):
+		case <-b.context().Done():
+		}
 	}
+	select {
+	case lane.tokens <- struct{}{}:
+		s.inLane, s.sliceBegan = true, time.Now()
+	case <-b.context().Done():
+	}
+	b.mark = allocated() // what came meanwhile is others'
 }
 
 func (s *State) leaveLane() {
 	if s.inLane {
-		<-s.host.lane
+		<-s.host.lane.tokens
 		s.inLane = false
 	}
 }

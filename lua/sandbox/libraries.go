@@ -10,7 +10,7 @@ import (
 var safe = map[string][]string{
 	lua.BaseLibName: {"assert", "error", "getmetatable", "ipairs", "next", "pairs", "pcall",
 		"rawequal", "rawget", "rawset", "select", "setmetatable", "tonumber", "tostring", "type",
-		"unpack", "xpcall"},
+		"xpcall"},
 	lua.StringLibName:    {"byte", "char", "len", "reverse", "sub"},
 	lua.TabLibName:       {"getn", "maxn"},
 	lua.OsLibName:        {"clock", "difftime"},
@@ -54,7 +54,7 @@ func (s *State) openLibraries(print func(string)) {
 			t.RawSet(key, lua.LNil)
 		}
 	}
-	s.SetFuncs(global, map[string]lua.LGFunction{concatName: s.join,
+	s.SetFuncs(global, map[string]lua.LGFunction{concatName: s.join, "unpack": s.unpack,
 		"print": func(l *lua.LState) int {
 			if print != nil {
 				print(joined(l))

@@ -6,6 +6,7 @@ import (
 	"runtime"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	lua "github.com/yuin/gopher-lua"
@@ -106,7 +107,7 @@ func TestContained(t *testing.T) {
 			limits.Steps, limits.Time = 1_000_000, time.Minute
 		}
 		if x.want == ErrMemory {
-			limits.Time = time.Minute
+			limits.Time, limits.Bytes = time.Minute, 4<<20
 		}
 		s := host.New(nil)
 		s.Settled()
@@ -138,8 +139,8 @@ func TestErrors(t *testing.T) {
 		{`return ("x"):rep(1e9)`, "a string has at most"},
 		{`return ("%999d"):format(1)`, "width or precision too long"},
 		{`local t = {} for i = 1, 100 do t[i] = ("x"):rep(1e5) end return table.concat(t)`, "a string of"},
-		{`return (("x"):rep(1e6)):gsub("x", ("y"):rep(100))`, "a string of"},
-		{`return unpack({}, 1, 1e9)`, "registry overflow"},
+		{`return (("x"):rep(1e4)):gsub("x", ("y"):rep(1e4))`, "a string of"},
+		{`return unpack({}, 1, 1e9)`, "too many results"},
 		{`return ("a"):find("[")`, "malformed pattern"},
 		{`local a = nil; a.b = 1`, "test.lua:1:"},
 		{`return nosuch()`, "attempt to call"},
@@ -196,6 +197,20 @@ func TestSlowLane(t *testing.T) {
 			t.Error(err)
 		}
 	}
+}
+
+// TestAllocationsArePaced: beyond its first megabytes a call allocates no faster than the lane lets it.
+func TestAllocationsArePaced(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		s := (&Host{lane: &lane{tokens: make(chan struct{}, 1)}, now: time.Now}).New(nil)
+		s.host.millis.ticks.Store(true) // nobody counts milliseconds
+		began := time.Now()
+		_, err := run(t, s, `for i = 1, 34 do local s = ("x"):rep(2 ^ 20) end`,
+			Limits{Time: time.Hour, Steps: 1 << 30, Bytes: 1 << 30})
+		if want := 24 << 20 * time.Second / laneBytes; err != nil || time.Since(began) < want {
+			t.Errorf("it took %v, want %v or more: %v", time.Since(began), want, err)
+		}
+	})
 }
 
 // TestWaiting: who waits has no token of the slow lane, whatever it spends, and has not overreached when its time

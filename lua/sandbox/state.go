@@ -3,6 +3,7 @@ package sandbox
 import (
 	"context"
 	"errors"
+	"math"
 	"time"
 
 	lua "github.com/yuin/gopher-lua"
@@ -23,7 +24,7 @@ const arrayMax = 1 << 20
 // Host is what the states of a process share: there is one.
 type Host struct {
 	millis clock
-	lane   lane
+	lane   *lane
 	now    func() time.Time
 }
 
@@ -75,7 +76,7 @@ func (s *State) running() *lua.LState {
 }
 
 // Settled notes that all is there that the state shall keep: limits of memory count from here on.
-func (s *State) Settled() { s.base = s.weight(int(^uint(0) >> 1)) }
+func (s *State) Settled() { s.base = s.weight(math.MaxInt, nil) }
 
 // Spoiled says that the state is not to be used again.
 func (s *State) Spoiled() bool { return s.spoiled }

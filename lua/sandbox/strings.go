@@ -185,6 +185,7 @@ func (s *State) gsub(l *lua.LState) int {
 		b.WriteString(text[at:m.Start])
 		with := s.replacement(l, text, m, by)
 		s.size(l, b.Len()+len(with)+len(text)-m.End)
+		b.Grow(len(with)) // doubles it, which appending does not: that makes less garbage
 		b.WriteString(with)
 		if at = m.End; m.End == m.Start {
 			if at < len(text) {

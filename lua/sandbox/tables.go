@@ -14,6 +14,22 @@ func (s *State) openTables(t *lua.LTable) {
 	})
 }
 
+// unpack refuses too many values before the registers have grown for them.
+func (s *State) unpack(l *lua.LState) int {
+	t := l.CheckTable(1)
+	from, to := l.OptInt(2, 1), l.OptInt(3, t.Len())
+	if float64(to)-float64(from) >= registersMax {
+		s.budget.greedy = true
+		l.RaiseError("too many results to unpack")
+	}
+	n := 0
+	for ; from <= to && n <= to-from; n++ {
+		l.Push(t.RawGetInt(from + n))
+	}
+	s.Spend(n / 8)
+	return n
+}
+
 // trim drops the nils behind the last element, which must exist: gopher-lua keeps them, and would
 // take them for elements and move them along.
 func trim(t *lua.LTable) {
@@ -60,21 +76,20 @@ func (s *State) remove(l *lua.LState) int {
 func (s *State) concat(l *lua.LState) int {
 	t, separator := l.CheckTable(1), l.OptString(2, "")
 	from, to := l.OptInt(3, 1), l.OptInt(4, t.Len())
-	var b strings.Builder
+	var parts []string
+	size := -len(separator)
 	for i := from; i <= to; i++ {
 		v := t.RawGetInt(i)
 		if !lua.LVCanConvToString(v) {
 			l.RaiseError("invalid value (%s) at index %d in table for concat", v.Type(), i)
 		}
-		text := v.String()
-		s.Spend(1 + len(text)/64)
-		s.size(l, b.Len()+len(text)+len(separator))
-		b.WriteString(text)
-		if i < to {
-			b.WriteString(separator)
-		}
+		parts = append(parts, v.String())
+		size += len(parts[len(parts)-1]) + len(separator)
+		s.Spend(1)
+		s.size(l, size)
 	}
-	l.Push(lua.LString(b.String()))
+	s.Spend(max(size, 0) / 64)
+	l.Push(lua.LString(strings.Join(parts, separator)))
 	return 1
 }
 

@@ -1,49 +1,50 @@
 package sandbox
 
 import (
+	"reflect"
 	"unsafe"
 
 	lua "github.com/yuin/gopher-lua"
 )
 
-// What values take, about: a table without elements, and what comes with the first one and with
-// each.
+// What values take, about: a function, or a table without elements, and what comes with the first
+// one and with each.
 const (
-	tableBytes    = 104
-	arrayBytes    = 512 // for elements in the order of an array,
-	elementBytes  = 16
-	entriesBytes  = 1400 // and for those with any other key
-	entryBytes    = 64
-	functionBytes = 96
-	threadBytes   = 32 << 10
-	userBytes     = 64
+	objectBytes  = 104
+	arrayBytes   = 512 // for elements in the order of an array,
+	elementBytes = 16
+	entriesBytes = 1400 // and for those with any other key
+	entryBytes   = 64
+	threadBytes  = 32 << 10
 )
 
 // sharedBytes is from which size on a string counts once, however many values it is.
 const sharedBytes = 1 << 10
 
-// memory is where a string lies.
-type memory struct {
-	at    *byte
-	bytes int
-}
+// sliceValues is how many values are weighed in about the time of a slice.
+const sliceValues = 1000
 
 // scale weighs what can be reached from some values. What it has no way into, as what functions of
 // Go keep, it does not know.
 type scale struct {
 	bytes, most int
-	seen        map[any]struct{}
+	seen        map[unsafe.Pointer]struct{}
+	texts       map[unsafe.Pointer]int // how long the longest string is that begins there
 	todo        []lua.LValue
+
+	values int
+	pause  func() (goOn bool) // is called after each slice; nil: there are none
 }
 
-// weight returns how many bytes the script can reach; it stops above most.
-func (s *State) weight(most int) int {
-	x := scale{most: most, seen: make(map[any]struct{})}
+// weight returns how many bytes the script can reach. It stops above most, or if pause says so.
+func (s *State) weight(most int, pause func() (goOn bool)) int {
+	x := scale{most: most, pause: pause, seen: make(map[unsafe.Pointer]struct{}),
+		texts: make(map[unsafe.Pointer]int)}
 	x.add(s.G.Global)
 	x.add(s.G.Registry)
 	x.thread(s.LState)
 	x.add(s.running())
-	for len(x.todo) > 0 && x.bytes <= most {
+	for len(x.todo) > 0 && x.bytes <= x.most {
 		v := x.todo[len(x.todo)-1]
 		x.todo = x.todo[:len(x.todo)-1]
 		x.open(v)
@@ -66,7 +67,7 @@ func (s *State) weighKept(most int) {
 	}
 	s.kept.calls = callsMin
 	if now := allocated(); now-s.kept.allocated >= uint64(most) {
-		weight := s.weight(s.base + most)
+		weight := s.weight(s.base+most, nil)
 		s.spoiled = weight > s.base+most
 		s.kept = kept{calls: max(callsMin, min(weight, 4*s.base)/bytesPerCall), allocated: now}
 	}
@@ -74,21 +75,29 @@ func (s *State) weighKept(most int) {
 
 // add weighs a value, and notes to look at what it refers to.
 func (x *scale) add(v lua.LValue) {
+	if x.bytes > x.most {
+		return
+	}
+	if x.values++; x.values%sliceValues == 0 && x.pause != nil && !x.pause() {
+		x.most = -1
+	}
+	var at unsafe.Pointer
 	switch v := v.(type) {
 	case lua.LString:
-		if len(v) >= sharedBytes {
-			at := memory{unsafe.StringData(string(v)), len(v)}
-			if _, is := x.seen[at]; is {
-				return
-			}
-			x.seen[at] = struct{}{}
+		if x.bytes += len(v); len(v) >= sharedBytes {
+			at = unsafe.Pointer(unsafe.StringData(string(v)))
+			x.bytes -= min(len(v), x.texts[at])
+			x.texts[at] = max(len(v), x.texts[at])
 		}
-		x.bytes += len(v)
+		return
 	case *lua.LTable, *lua.LFunction, *lua.LState, *lua.LUserData:
-		if _, is := x.seen[v]; is {
-			return
-		}
-		x.seen[v] = struct{}{}
+		at = reflect.ValueOf(v).UnsafePointer()
+	default:
+		return
+	}
+	if _, is := x.seen[at]; !is {
+		x.seen[at] = struct{}{}
+		x.bytes += objectBytes
 		x.todo = append(x.todo, v)
 	}
 }
@@ -96,7 +105,6 @@ func (x *scale) add(v lua.LValue) {
 func (x *scale) open(v lua.LValue) {
 	switch v := v.(type) {
 	case *lua.LTable:
-		x.bytes += tableBytes
 		x.add(v.Metatable)
 		n := v.MaxN()
 		if n > 0 {
@@ -115,7 +123,7 @@ func (x *scale) open(v lua.LValue) {
 			x.bytes += entriesBytes + entries*entryBytes
 		}
 	case *lua.LFunction:
-		x.bytes += functionBytes + elementBytes*len(v.Upvalues)
+		x.bytes += elementBytes * len(v.Upvalues)
 		if v.Env != nil {
 			x.add(v.Env)
 		}
@@ -125,7 +133,6 @@ func (x *scale) open(v lua.LValue) {
 			}
 		}
 	case *lua.LUserData:
-		x.bytes += userBytes
 		x.add(v.Metatable)
 	case *lua.LState:
 		x.bytes += threadBytes

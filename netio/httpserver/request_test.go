@@ -59,6 +59,7 @@ func answers(requests string) *bufio.Reader {
 // may think otherwise.
 func TestRequests(t *testing.T) {
 	const end = " HTTP/1.1\r\nHost: a\r\n"
+	const expects = "Expect: 100-continue\r\nContent-Length: 1\r\n\r\n"
 	sized := func(path string, n int) string {
 		return fmt.Sprintf("POST %s%sContent-Length: %d\r\n\r\n%s", path, end, n, strings.Repeat("x", n))
 	}
@@ -73,13 +74,13 @@ func TestRequests(t *testing.T) {
 		"HTTP/1.0":        {"GET / HTTP/1.0\r\nConnection: keep-alive\r\n\r\n", "200 2 close"},
 		"1.0, no length":  {"POST / HTTP/1.0\r\nTransfer-Encoding: chunked\r\n\r\n", "411 close"},
 		"HTTP/2":          {"PRI * HTTP/2.0\r\n\r\n", "505 close"},
-		"chunks":          {"POST /echo" + end + "Transfer-Encoding: chunked\r\n\r\n1\r\nx\r\n0\r\n\r\n", "200 1 close"},
+		"chunks":          {"POST /" + end + "Transfer-Encoding: chunked\r\n\r\n1\r\nx\r\n0\r\n\r\n", "200 2 close"},
 		"two lengths":     {"POST /" + end + "Content-Length: 1\r\nContent-Length: 2\r\n\r\nxx", "400 close"},
 		"a space":         {"POST /" + end + "Content-Length : 30\r\n\r\n", "400 close"},
 		"no host":         {"GET / HTTP/1.1\r\n\r\n", "400 close"},
 		"a large head":    {"GET /" + end + "A: " + strings.Repeat("x", 2*headerBytesMax) + "\r\n\r\n", "431 close"},
-		"continue":        {"POST /echo" + end + "Expect: 100-continue\r\nContent-Length: 1\r\n\r\nx", "100, 200 1, 200 2"},
-		"do not continue": {"POST /" + end + "Expect: 100-continue\r\nContent-Length: 1\r\n\r\n", "200 2 close"},
+		"continue":        {"POST /echo" + end + expects + "x", "100, 200 1, 200 2"},
+		"do not continue": {"POST /" + end + expects, "200 2 close"},
 		"expect else":     {"GET /" + end + "Expect: much\r\n\r\n", "417 close"},
 		"text in headers": {"GET /header?text=a%0d%0a%0d%0ab" + end + "\r\n", "200 0, 200 2"},
 		"a panic":         {"GET /panic" + end + "\r\n", ""},

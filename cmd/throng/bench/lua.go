@@ -14,7 +14,7 @@ import (
 
 const luaHelp = `Measure functions that are written in Lua: players call one that returns what it
 is given, and one that counts to a thousand, over HTTP. Then others write and call beside scripts
-that loop, or want all memory, and a reload with a syntax error is tried. Takes a minute.`
+that loop, or want all memory, and a reload with a syntax error is tried. Takes two minutes.`
 
 func newLua() *cobra.Command {
 	o := scripts.Defaults()
@@ -28,6 +28,7 @@ func newLua() *cobra.Command {
 	flags := cmd.Flags()
 	flags.IntVar(&o.Conns, "conns", o.Conns, "`number` of connections")
 	cli.SecondsVar(flags, &o.Seconds, "seconds", "how many `seconds` each function is called")
+	flags.IntVar(&o.Rounds, "rounds", o.Rounds, "`number` of rounds beside hostile scripts")
 	serverflags.AddDir(cmd, &o.Server)
 	run := func(ctx context.Context, progress io.Writer) (*report.Report, error) {
 		o.Log = progress
