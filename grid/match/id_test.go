@@ -1,0 +1,25 @@
+package match
+
+import (
+	"testing"
+
+	"github.com/thronggrid/throng/grid"
+)
+
+// TestSorts: an id tells its sort, whatever it was made of, and its name leads back to it.
+func TestSorts(t *testing.T) {
+	for _, random := range []grid.ID{{}, {1, 2, 3}, NewID(TurnBased, grid.ID{9})} {
+		for _, sort := range []Sort{Relayed, Authoritative, TurnBased} {
+			id := NewID(sort, random)
+			if back, is := ParseName(Name(id)); SortOf(id) != sort || SortOfKey(Key(id)) != sort || back != id || !is {
+				t.Errorf("%s of sort %d is of %d, and leads to %v", Name(id), sort, SortOf(id), back)
+			}
+		}
+	}
+	relayed, run := grid.ID{1}.String(), NewID(Authoritative, grid.ID{1}).String()
+	for name, want := range map[string]bool{relayed + "." + Node: true, run + ".": true, run: false, "abc.": false} {
+		if id, is := ParseName(name); id != (grid.ID{}) || is != want {
+			t.Errorf("%s: %v, %v", name, id, is)
+		}
+	}
+}

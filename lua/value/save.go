@@ -1,0 +1,145 @@
+package value
+
+import (
+	"errors"
+	"fmt"
+	"math"
+
+	lua "github.com/yuin/gopher-lua"
+
+	"github.com/thronggrid/throng/grid/pack"
+)
+
+// What a script keeps for later, the state of a match say, has to come back as it was. JSON would
+// make text of numbers that are keys, spoil bytes, and copy a table that is in two places. So it is
+// saved as msgpack: nil, booleans and whole numbers as they are, a string as bytes, a table as a
+// map in the order of its pairs, and two things as arrays.
+const (
+	savedFraction = iota // [0, the bits of a number]
+	savedAgain           // [1, which of the tables before it is]
+)
+
+var errSaved = errors.New("it is no value that was saved")
+
+// Save appends a value, to at most so many bytes. Functions and coroutines cannot be saved, and
+// tables lose their metatables.
+func Save(b []byte, v lua.LValue, most int) ([]byte, error) {
+	s := saver{b: b, most: most, tables: make(map[*lua.LTable]int)}
+	err := s.save(v, 0)
+	return s.b, err
+}
+
+type saver struct {
+	b      []byte
+	most   int
+	tables map[*lua.LTable]int
+}
+
+func (s *saver) save(v lua.LValue, depth int) error {
+	switch v := v.(type) {
+	case *lua.LNilType:
+		s.b = pack.AppendNil(s.b)
+	case lua.LBool:
+		s.b = pack.AppendBool(s.b, bool(v))
+	case lua.LNumber:
+		const exact = 1 << 53
+		if n := float64(v); n == math.Trunc(n) && math.Abs(n) <= exact {
+			s.b = pack.AppendInt(s.b, int64(n))
+		} else {
+			s.pair(savedFraction, math.Float64bits(n))
+		}
+	case lua.LString:
+		s.b = pack.AppendBytes(s.b, []byte(v))
+	case *lua.LTable:
+		if err := s.table(v, depth+1); err != nil {
+			return err
+		}
+	default:
+		return fmt.Errorf("a %s cannot be saved", v.Type())
+	}
+	if len(s.b) > s.most {
+		return fmt.Errorf("it has more than %d bytes", s.most)
+	}
+	return nil
+}
+
+func (s *saver) pair(what, n uint64) {
+	s.b = pack.AppendUint(pack.AppendUint(pack.AppendArray(s.b, 2), what), n)
+}
+
+func (s *saver) table(t *lua.LTable, depth int) error {
+	if at, is := s.tables[t]; is {
+		s.pair(savedAgain, uint64(at))
+		return nil
+	}
+	if depth > depthMax {
+		return fmt.Errorf("its tables are nested deeper than %d", depthMax)
+	}
+	s.tables[t] = len(s.tables)
+	n := 0
+	t.ForEach(func(lua.LValue, lua.LValue) { n++ })
+	s.b = pack.AppendMap(s.b, n)
+	for key, v := t.Next(lua.LNil); key != lua.LNil; key, v = t.Next(key) {
+		if err := s.save(key, depth); err != nil {
+			return err
+		}
+		if err := s.save(v, depth); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// Load returns what Save has saved.
+func Load(l *lua.LState, saved []byte) (lua.LValue, error) {
+	r := loader{l: l, in: pack.NewCursor(saved)}
+	v := r.load(0)
+	if err := r.in.Done(); err != nil || r.wrong {
+		return nil, errors.Join(errSaved, err)
+	}
+	return v, nil
+}
+
+type loader struct {
+	l      *lua.LState
+	in     pack.Cursor
+	tables []*lua.LTable
+	wrong  bool
+}
+
+func (r *loader) load(depth int) lua.LValue {
+	switch kind := r.in.Kind(); {
+	case r.in.Nil():
+		return lua.LNil
+	case kind == pack.KindBool:
+		return lua.LBool(r.in.Bool())
+	case kind == pack.KindBytes:
+		return lua.LString(r.in.Bytes())
+	case kind == pack.KindMap && depth < depthMax:
+		return r.table(depth + 1)
+	case kind != pack.KindArray:
+		return lua.LNumber(r.in.Int())
+	}
+	switch fields, what, n := r.in.Array(), r.in.Uint(), r.in.Uint(); {
+	case fields == 2 && what == savedFraction:
+		return lua.LNumber(math.Float64frombits(n))
+	case fields == 2 && what == savedAgain && n < uint64(len(r.tables)):
+		return r.tables[n]
+	}
+	r.wrong = true
+	return lua.LNil
+}
+
+func (r *loader) table(depth int) lua.LValue {
+	t := r.l.CreateTable(0, 0)
+	r.tables = append(r.tables, t)
+	for n := r.in.Map(); n > 0 && !r.wrong && r.in.Err() == nil; n-- {
+		key := r.load(depth)
+		if number, is := key.(lua.LNumber); key == lua.LNil || is && math.IsNaN(float64(number)) {
+			r.wrong = true
+		} else {
+			t.RawSet(key, r.load(depth))
+		}
+	}
+	return t
+}
