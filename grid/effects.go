@@ -70,6 +70,11 @@ func (e *Effects) Broadcast(t *Turn, key []byte, kind Kind, b []byte) {
 // BroadcastTo is Broadcast to an audience.
 func (e *Effects) BroadcastTo(t *Turn, key []byte, to Audience, kind Kind, b []byte) {
 	e.Broadcast(t, key, kind, b)
+	e.Select(to)
+}
+
+// Select has the last push, which is to a stream, be for an audience on it.
+func (e *Effects) Select(to Audience) {
 	from := uint32(len(e.Bytes))
 	e.Bytes = append(e.Bytes, to...)
 	e.Pushes[len(e.Pushes)-1].Audience = Span{from, uint32(len(e.Bytes))}

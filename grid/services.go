@@ -31,6 +31,8 @@ type Services struct {
 	Functions Functions
 	// Indexes answers storage.find from the node's indexes; nil: there are none.
 	Indexes Serve
+	// Matches reaches authoritative matches; nil: none run.
+	Matches Matches
 	// Calls is nil where operations are listed, and never served.
 	Calls Calls
 }
@@ -39,6 +41,14 @@ type Services struct {
 type Functions interface {
 	// Call calls a function by its name. query has what came besides, as a URL has it.
 	Call(ctx context.Context, c *Caller, name, payload, query string) (string, error)
+}
+
+// Matches reaches the loops of authoritative matches, wherever they run: see package authoritative.
+type Matches interface {
+	// Place returns the id for a new match, which will run at a node that has little to do.
+	Place(ctx context.Context) ID
+	// Ask returns what the node that runs a match answers to a message.
+	Ask(ctx context.Context, match ID, message []byte) ([]byte, error)
 }
 
 // Gateways are those of all nodes, whose clients get events: shard/forward reaches them. It keeps

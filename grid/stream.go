@@ -159,3 +159,29 @@ func checkStreamName(name []byte) error {
 	}
 	return nil
 }
+
+// The id of a match that the server decides is a UUID of version 8, with a mark and its sort from
+// the seventh byte on. No UUID that is random, or made of a name, has that version.
+const (
+	matchMarkAt = 6
+	matchMark   = "\x8a\x7c\xb0"
+)
+
+// MarkMatch returns random bytes as the id of a match of a sort: see match.Sort.
+func MarkMatch(random ID, sort uint8) ID {
+	copy(random[matchMarkAt:], matchMark)
+	if random[matchMarkAt+len(matchMark)] = sort; sort == 0 {
+		random[matchMarkAt] = 0x4a
+	}
+	return random
+}
+
+// MatchSort returns the sort of the match whose stream has a key; 0 for other streams, too.
+func MatchSort[T string | []byte](key T) uint8 {
+	const at, end = 1 + matchMarkAt, 1 + matchMarkAt + len(matchMark)
+	if len(key) != 1+len(ID{}) || StreamKind(key[0]) != StreamMatch ||
+		string(key[at:end]) != matchMark {
+		return 0
+	}
+	return key[end]
+}

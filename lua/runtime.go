@@ -92,6 +92,8 @@ type Node struct {
 	Calls    grid.Calls
 	Logins   nk.Logins
 	Gateways grid.Gateways
+	// Starting, if set, is called before the functions of run_once, when matches can be opened.
+	Starting func()
 }
 
 // Start runs the modules for the first time, which may call operations. The error is theirs.
@@ -115,6 +117,9 @@ func (r *Runtime) Start(n Node) error {
 		return fmt.Errorf("the modules run once, and not twice: %w", err)
 	}
 	defer r.pool.keep(again)
+	if n.Starting != nil {
+		n.Starting()
+	}
 	return r.runOnce(s)
 }
 

@@ -16,7 +16,7 @@ type key struct{ what, name string }
 
 func lower(name string) string { return strings.ToLower(name) }
 
-// state has run all modules.
+// state is a sandbox with what modules need.
 type state struct {
 	*sandbox.State
 	functions map[key]*glua.LFunction
@@ -26,8 +26,8 @@ type state struct {
 	site      site
 }
 
-// open returns a new state.
-func (r *Runtime) open() (*state, error) {
+// newState returns a state in which no module has run. With warns it logs their mistakes.
+func (r *Runtime) newState(warns bool) *state {
 	log := r.options.Log
 	s := &state{State: r.host.New(func(text string) { log.Info(text) }),
 		functions: make(map[key]*glua.LFunction)}
@@ -39,7 +39,7 @@ func (r *Runtime) open() (*state, error) {
 		s.functions[key{what, name}] = fn
 		return again
 	}
-	host.Warns = r.handlers == nil // once is enough: this is the first state
+	host.Warns = warns
 	s.site = siteOf(s.LState, &r.options.Site)
 	loaded := s.NewTable()
 	s.loaded = loaded
@@ -50,10 +50,16 @@ func (r *Runtime) open() (*state, error) {
 			loaded.RawSetString(name, s.GetGlobal(name))
 		}
 	}
-	require := s.NewFunction(func(l *glua.LState) int {
+	s.SetGlobal("require", s.NewFunction(func(l *glua.LState) int {
 		return s.require(l, r.modules, loaded)
-	})
-	s.SetGlobal("require", require)
+	}))
+	return s
+}
+
+// open returns a new state that has run all modules.
+func (r *Runtime) open() (*state, error) {
+	s := r.newState(r.handlers == nil) // once is enough
+	require := s.GetGlobal("require")
 	for _, name := range r.modules.names {
 		_, err := s.Run(context.Background(), r.options.Limits, require, 0, glua.LString(name))
 		if err != nil {

@@ -27,13 +27,14 @@ const serverKeyBytes = 16 // of the shortest server key
 // Options are those of Start. Addr and Shards must be set; of the rest, zero
 // means the default.
 type Options struct {
-	Addr   string          // host:port; port 0: any
-	Loops  int             // event loops; default: one per core
-	Shards grid.Shards     // where requests go
-	Relays requests.Relays // takes signals to other nodes; nil: there are none
-	Ops    []grid.Op       // the requests that are served
-	Calls  *call.Client    // shared with other edges of these shards; nil: one is made
-	Logger *slog.Logger    // default: discards
+	Addr    string           // host:port; port 0: any
+	Loops   int              // event loops; default: one per core
+	Shards  grid.Shards      // where requests go
+	Matches requests.Matches // takes data for authoritative matches; nil: none run
+	Relays  requests.Relays  // takes signals to other nodes; nil: there are none
+	Ops     []grid.Op        // the requests that are served
+	Calls   *call.Client     // shared with other edges of these shards; nil: one is made
+	Logger  *slog.Logger     // default: discards
 
 	// ServerKey is what the studio's own server authenticates with, at least 16
 	// bytes. Empty: no server may connect.
@@ -215,7 +216,7 @@ func (s *Server) requestOptions() requests.Options {
 	o := &s.options
 	return requests.Options{
 		Running: s.running, Ops: o.Ops, Calls: s.calls, FanOut: s.fan, Relays: o.Relays,
-		PendingMax: o.PendingMax, Logger: o.Logger,
+		Matches: o.Matches, PendingMax: o.PendingMax, Logger: o.Logger,
 		ReconnectAfter: o.ReconnectAfter, Workers: o.Workers,
 	}
 }

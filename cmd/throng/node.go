@@ -17,6 +17,7 @@ import (
 	"github.com/thronggrid/throng/durable/disk"
 	records "github.com/thronggrid/throng/durable/record"
 	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/authoritative"
 	"github.com/thronggrid/throng/grid/call"
 	"github.com/thronggrid/throng/grid/clock"
 	"github.com/thronggrid/throng/grid/gate"
@@ -77,6 +78,7 @@ type node struct {
 	edge      *netio.Server
 	api       *api
 	scripts   *deploy.Node
+	matches   *authoritative.Host
 	clientTLS *clientTLS // nil: clients speak no TLS
 	bounds    *bounds
 	admin     *admin.Server // nil: there is none
@@ -120,8 +122,12 @@ func startNode(ctx context.Context, o nodeOptions) (_ *node, err error) {
 	services.Indexes = n.indexes.Serve
 	n.scripts = o.newScripts(n, real)
 	services.Functions = n.scripts
+	n.matches = n.HostMatches(
+		authoritative.Options{Open: n.scripts.OpenMatch, Clock: real, Log: o.log})
+	services.Matches = n.matches
 	edge := o.edge(n, services, real)
 	n.calls = edge.Calls
+	n.matches.Connect(n.calls)
 	services.Calls, services.Gateways = n.calls, n.Forwarder
 	if n.api, err = o.openAPI(ctx, n.calls, n.Forwarder, n.level); err == nil {
 		edge.HTTP, edge.Detect, edge.Logins = n.api, n.api.Detect, n.api.Logins()
@@ -132,6 +138,7 @@ func startNode(ctx context.Context, o nodeOptions) (_ *node, err error) {
 			Calls: n.calls, Logins: n.api, Gateways: n.Forwarder})
 	}
 	if err == nil {
+		n.matches.Follow()
 		n.edge, err = netio.Start(edge)
 	}
 	if err != nil {
@@ -170,7 +177,7 @@ func (o *nodeOptions) edge(n *node, s grid.Services, real clock.Clock) netio.Opt
 		Calls:  calls,
 		Limits: &limits,
 		Addr:   c.Clients.Addr, Loops: o.cores, Ops: calls.Ops(),
-		Shards: shards, Relays: n.Forwarder,
+		Shards: shards, Relays: n.Forwarder, Matches: n.matches,
 		Logger: o.log, Agent: "throng/" + readVersion().Version,
 		ServerKey: o.serverKey, Tokens: o.tokens, Studio: o.studio, TLS: o.clientTLS.config(),
 		HTTPPaths: nakama.Prefixes(),
@@ -273,6 +280,7 @@ func (n *node) stop(ctx context.Context) error {
 		n.outbox.Close()
 	}
 	n.handOver(ctx)
+	n.matches.Close(ctx)
 	var errs []error
 	if n.edge != nil {
 		errs = append(errs, n.edge.Shutdown(ctx))

@@ -13,7 +13,7 @@ import (
 
 // The kinds of what nodes and slots send.
 const (
-	kindTell   grid.Kind = 0x0E81 // [key, open, size, label], or [key] of what is not to be listed
+	kindTell   grid.Kind = 0x0E81 // an entry with its key, or [key] of what is not to be listed
 	kindSearch grid.Kind = 0x0E91 // a query: what a slot has for a Search
 )
 

@@ -42,7 +42,7 @@ func FuzzQuery(f *testing.F) {
 
 // FuzzApply applies whatever a log may have.
 func FuzzApply(f *testing.F) {
-	e := Entry{grid.ID{2}, true, 7, "größe"}
+	e := Entry{grid.ID{2}, true, 7, "größe", "arena", 20}
 	f.Add(e.appendRest(pack.AppendBytes(pack.AppendArray(nil, entryFields), []byte(key(grid.StreamMatch, 2)))))
 	f.Add(pack.AppendBytes(pack.AppendArray(nil, 1), []byte(key(grid.StreamMatch, 2))))
 	f.Fuzz(func(t *testing.T, body []byte) {
@@ -59,7 +59,7 @@ func FuzzApply(f *testing.F) {
 
 // FuzzPage reads whatever a server may answer.
 func FuzzPage(f *testing.F) {
-	f.Add(AppendPage(nil, Page{[]Entry{{grid.ID{1}, true, 4, "x"}}, make([]byte, 16)}))
+	f.Add(AppendPage(nil, Page{[]Entry{{grid.ID{1}, true, 4, "x", "", 0}}, make([]byte, 16)}))
 	f.Fuzz(func(t *testing.T, b []byte) {
 		in := pack.NewCursor(b)
 		p, err := DecodePage(&in)

@@ -5,29 +5,48 @@ import (
 	"slices"
 
 	"github.com/thronggrid/throng/grid"
-	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/pack"
 )
 
-// Entry is what lists say of a match or a party: [id, open, size, label].
+// Entry is what lists say of a match or a party: [id, open, size, label, module, rate].
 type Entry struct {
 	ID    grid.ID
 	Open  bool   // who joins is in at once
 	Size  int    // how many are in a match; of a party, the most that may be
 	Label string // what the game says of it
+	// Module is the handler of an authoritative match, and Rate its ticks in a second.
+	Module string
+	Rate   int
 }
 
 // entryFields is how many fields an entry has.
-const entryFields = 4
+const entryFields = 6
 
 // appendRest appends an entry without its id.
 func (e *Entry) appendRest(b []byte) []byte {
-	return pack.AppendString(pack.AppendUint(pack.AppendBool(b, e.Open), uint64(e.Size)), e.Label)
+	b = pack.AppendString(pack.AppendUint(pack.AppendBool(b, e.Open), uint64(e.Size)), e.Label)
+	return pack.AppendUint(pack.AppendString(b, e.Module), uint64(e.Rate))
 }
 
 // readRest reads what appendRest appended.
 func (e *Entry) readRest(in *pack.Cursor) {
 	e.Open, e.Size, e.Label = in.Bool(), readSize(in), string(in.String())
+	e.Module, e.Rate = string(in.String()), readSize(in)
+}
+
+// Append appends the array of an entry.
+func (e *Entry) Append(b []byte) []byte {
+	return e.appendRest(pack.AppendBytes(pack.AppendArray(b, entryFields), e.ID[:]))
+}
+
+// DecodeEntry reads what Append appended.
+func DecodeEntry(in *pack.Cursor) (e Entry, err error) {
+	more := in.Fields(entryFields)
+	if e.ID, err = grid.ReadID(in); err != nil {
+		return e, err
+	}
+	e.readRest(in)
+	return e, in.End(more)
 }
 
 // Page is what was found, in order of ids: [[entry, …], cursor or nil]. It may be less than was
@@ -42,8 +61,7 @@ type Page struct {
 func AppendPage(b []byte, p Page) []byte {
 	b = pack.AppendArray(pack.AppendArray(b, 2), len(p.Entries))
 	for i := range p.Entries {
-		e := &p.Entries[i]
-		b = e.appendRest(pack.AppendBytes(pack.AppendArray(b, entryFields), e.ID[:]))
+		b = p.Entries[i].Append(b)
 	}
 	return grid.AppendCursor(b, p.Next)
 }
@@ -52,13 +70,8 @@ func AppendPage(b []byte, p Page) []byte {
 func DecodePage(in *pack.Cursor) (p Page, err error) {
 	more := in.Fields(2)
 	for range in.Array() {
-		var e Entry
-		rest := in.Fields(entryFields)
-		if id := in.Bytes(); copy(e.ID[:], id) != len(id) || len(id) != len(e.ID) {
-			return p, fault.New(fault.InvalidArgument, "an id of %d bytes: want 16", len(id))
-		}
-		e.readRest(in)
-		if err := in.End(rest); err != nil {
+		e, err := DecodeEntry(in)
+		if err != nil {
 			return p, err
 		}
 		p.Entries = append(p.Entries, e)

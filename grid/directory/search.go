@@ -11,43 +11,65 @@ import (
 )
 
 // Search is a request for a page of what there is: [query, open or nil, min, max, limit, cursor or
-// nil].
+// nil, label or nil, authoritative or nil, empty].
 type Search struct {
-	Query    string // about the label: see package query. "": whatever it is
-	Open     *bool  // nil: either
-	Min, Max int    // sizes; a Max of 0 is none
-	Limit    int    // up to PageMax; 0 is that
-	Cursor   []byte // Page.Next of the page before; nil: from the first on
+	Query    string  // about the label: see package query. "": whatever it is
+	Open     *bool   // nil: either
+	Min, Max int     // sizes; a Max of 0 is none
+	Limit    int     // up to PageMax; 0 is that
+	Cursor   []byte  // Page.Next of the page before; nil: from the first on
+	Label    *string // the whole of it; nil: whatever it is
+	// Authoritative says which matches are wanted; nil: those and the relayed ones.
+	Authoritative *bool
+	Empty         bool // only those in which nobody is
 }
 
 // Fields is the number of fields that Append appends.
-func (s *Search) Fields() int { return 6 }
+func (s *Search) Fields() int { return 9 }
 
 // Append appends the fields of the request.
 func (s *Search) Append(b []byte) []byte {
-	b = pack.AppendString(b, s.Query)
-	if s.Open == nil {
+	b = appendFlag(pack.AppendString(b, s.Query), s.Open)
+	b = pack.AppendUint(pack.AppendUint(b, uint64(s.Min)), uint64(s.Max))
+	b = grid.AppendCursor(pack.AppendUint(b, uint64(s.Limit)), s.Cursor)
+	if s.Label == nil {
 		b = pack.AppendNil(b)
 	} else {
-		b = pack.AppendBool(b, *s.Open)
+		b = pack.AppendString(b, *s.Label)
 	}
-	b = pack.AppendUint(pack.AppendUint(b, uint64(s.Min)), uint64(s.Max))
-	return grid.AppendCursor(pack.AppendUint(b, uint64(s.Limit)), s.Cursor)
+	return pack.AppendBool(appendFlag(b, s.Authoritative), s.Empty)
+}
+
+func appendFlag(b []byte, is *bool) []byte {
+	if is == nil {
+		return pack.AppendNil(b)
+	}
+	return pack.AppendBool(b, *is)
+}
+
+func readFlag(in *pack.Cursor) *bool {
+	if in.Nil() {
+		return nil
+	}
+	return new(in.Bool())
 }
 
 // ReadSearch reads a request of n fields.
 func ReadSearch(in *pack.Cursor, n int) (*Search, error) {
 	s := new(Search)
-	if err := grid.CheckFields(n, s.Fields()); err != nil {
+	const needed = 6
+	if err := grid.CheckFields(n, needed); err != nil {
 		return nil, err
 	}
-	s.Query = string(in.String())
-	if !in.Nil() {
-		is := in.Bool()
-		s.Open = &is
-	}
+	s.Query, s.Open = string(in.String()), readFlag(in)
 	s.Min, s.Max, s.Limit = readSize(in), readSize(in), readSize(in)
-	s.Cursor = grid.ReadCursor(in)
+	if s.Cursor = grid.ReadCursor(in); n > needed && !in.Nil() {
+		s.Label = new(string(in.String()))
+	}
+	if n > needed+1 {
+		s.Authoritative = readFlag(in)
+	}
+	s.Empty = n > needed+2 && in.Bool()
 	if in.Err() != nil {
 		return nil, in.Err()
 	}
@@ -126,8 +148,9 @@ func (d *Directory) search(sort grid.StreamKind, s *Search, q *query.Query) (p P
 
 func (s *Search) limit() int { return cmp.Or(s.Limit, PageMax) }
 
-// wants says whether an entry is as the search wants it, but for the label.
+// wants says whether an entry is as the search wants it, but for the query.
 func (s *Search) wants(e *Entry) bool {
-	return (s.Open == nil || *s.Open == e.Open) &&
-		e.Size >= s.Min && (s.Max == 0 || e.Size <= s.Max)
+	return (s.Open == nil || *s.Open == e.Open) && (s.Label == nil || *s.Label == e.Label) &&
+		(s.Authoritative == nil || *s.Authoritative == (e.Rate > 0)) &&
+		e.Size >= s.Min && (s.Max == 0 && !s.Empty || e.Size <= s.Max)
 }

@@ -6,7 +6,7 @@ import (
 	"github.com/thronggrid/throng/grid/pack"
 )
 
-// Encode writes the state: [entries], and then [key, open, size, label] of each, by key. Equal
+// Encode writes the state: [entries], and then each with its key for its id, by key. Equal
 // states give equal bytes. It may run on a clone beside anything on the original, else as a query.
 func (d *Directory) Encode(e *pack.Encoder) {
 	e.End(pack.AppendUint(pack.AppendArray(e.Begin(), 1), uint64(d.byKey.Len())))

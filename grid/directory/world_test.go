@@ -44,7 +44,7 @@ func sample() *Directory {
 	d := New()
 	for i := range 5 {
 		k := key(grid.StreamMatch+grid.StreamKind(i%2), i)
-		e := Entry{grid.ID([]byte(k[1:])), i > 2, i, `{"level":` + string(rune('0'+i)) + "}"}
+		e := Entry{grid.ID([]byte(k[1:])), i > 2, i, `{"level":` + string(rune('0'+i)) + "}", "", 0}
 		if err := d.put(k, e); err != nil {
 			panic(err)
 		}

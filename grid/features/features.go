@@ -4,6 +4,7 @@ package features
 import (
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/account"
+	"github.com/thronggrid/throng/grid/authoritative"
 	"github.com/thronggrid/throng/grid/bundle"
 	"github.com/thronggrid/throng/grid/chat"
 	"github.com/thronggrid/throng/grid/chat/history"
@@ -49,4 +50,5 @@ var All = []grid.Feature{
 	job.Feature,
 	module.Feature,
 	custom.Feature,
+	authoritative.Feature,
 }

@@ -7,7 +7,7 @@ import (
 )
 
 // DataEvent is data as it is pushed: [stream, session id, user id, op code, data, reliable], and
-// the name of the sender if it has an account.
+// the name of the sender if it has an account. What the server sends has nil for both ids.
 type DataEvent struct {
 	Kind     grid.StreamKind // StreamMatch or StreamParty
 	ID       grid.ID         // of the match, or the party
@@ -24,7 +24,11 @@ func (e *DataEvent) Append(b []byte) []byte {
 	called := grid.Names{Username: e.Username}
 	b = pack.AppendArray(pack.AppendArray(b, 6+called.Fields()), 2)
 	b = pack.AppendBytes(pack.AppendUint(b, uint64(e.Kind)), e.ID[:])
-	b = pack.AppendBytes(grid.AppendSession(b, e.Session), e.Sender[:])
+	if e.Session == 0 {
+		b = pack.AppendNil(pack.AppendNil(b))
+	} else {
+		b = pack.AppendBytes(grid.AppendSession(b, e.Session), e.Sender[:])
+	}
 	b = pack.AppendBytes(pack.AppendInt(b, e.OpCode), e.Data)
 	return called.AppendLast(pack.AppendBool(b, e.Reliable))
 }
@@ -44,10 +48,11 @@ func DecodeDataEvent(in *pack.Cursor) (e DataEvent, err error) {
 		return e, fault.New(fault.InvalidArgument, "data on a stream that is no match or party")
 	}
 	e.Kind, e.ID = grid.StreamKind(key[0]), grid.ID(key[1:])
-	if e.Session, err = grid.ReadSession(in); err != nil {
+	if in.Nil() {
+		in.Skip()
+	} else if e.Session, err = grid.ReadSession(in); err != nil {
 		return e, err
-	}
-	if e.Sender, err = grid.ReadUser(in); err != nil {
+	} else if e.Sender, err = grid.ReadUser(in); err != nil {
 		return e, err
 	}
 	e.OpCode, e.Data, e.Reliable = in.Int(), in.Bytes(), in.Bool()

@@ -5,6 +5,7 @@ import (
 
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/directory"
+	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/friend"
 	"github.com/thronggrid/throng/grid/pack"
 )
@@ -39,7 +40,13 @@ var Feature = grid.Feature{
 	Admit:  admit,
 }
 
-// admit lets a player into every match whose id it knows, but to whom it may not meet.
+var errJoin = fault.New(fault.PermissionDenied,
+	"the server decides who is in this match: ask it with match.join")
+
+// admit lets a player into every relayed match whose id it knows, but to whom it may not meet.
 func admit(ctx context.Context, s grid.Services, c *grid.Caller, key []byte) error {
+	if SortOfKey(key) != Relayed {
+		return errJoin
+	}
 	return friend.MayJoin(ctx, &s, c, key)
 }

@@ -17,39 +17,17 @@ const (
 	TurnBased                 // the server, turn by turn: package turn
 )
 
-// The id of a match that is not relayed is a UUID of version 8, with a mark and its sort from the
-// seventh byte on. No UUID that is random, or made of a name, has that version.
-const (
-	markAt = 6
-	mark   = "\x8a\x7c\xb0"
-)
-
 // NewID returns the id of a match of a sort, made of random bytes.
-func NewID(sort Sort, random grid.ID) grid.ID {
-	copy(random[markAt:], mark)
-	if random[markAt+len(mark)] = byte(sort); sort == Relayed {
-		random[markAt] = 0x4a
-	}
-	return random
-}
+func NewID(sort Sort, random grid.ID) grid.ID { return grid.MarkMatch(random, uint8(sort)) }
 
 // SortOf returns the sort of the match with an id.
 func SortOf(id grid.ID) Sort {
-	s := Sort(id[markAt+len(mark)])
-	if s <= TurnBased && string(id[markAt:markAt+len(mark)]) == mark {
-		return s
-	}
-	return Relayed
+	var room [keyBytes]byte
+	return SortOfKey(grid.AppendKey(room[:0], grid.StreamMatch, id[:]))
 }
 
 // SortOfKey returns the sort of the match whose stream has a key; Relayed for other streams, too.
-func SortOfKey[T string | []byte](key T) Sort {
-	var id grid.ID
-	if len(key) == keyBytes && grid.StreamKind(key[0]) == grid.StreamMatch {
-		copy(id[:], key[1:])
-	}
-	return SortOf(id)
-}
+func SortOfKey[T string | []byte](key T) Sort { return Sort(grid.MatchSort(key)) }
 
 // Key returns the key of a match's stream, which is the routing key of all that there is of it.
 func Key(id grid.ID) []byte { return grid.AppendKey(nil, grid.StreamMatch, id[:]) }
@@ -58,13 +36,16 @@ func Key(id grid.ID) []byte { return grid.AppendKey(nil, grid.StreamMatch, id[:]
 // server that runs the match; here that may change.
 const Node = "nakama1"
 
-// Name returns what Nakama's clients and modules call a match.
-func Name(id grid.ID) string {
+// NodeOf returns what stands behind the dot in the name of a match.
+func NodeOf(id grid.ID) string {
 	if SortOf(id) == Relayed {
-		return id.String() + "."
+		return ""
 	}
-	return id.String() + "." + Node
+	return Node
 }
+
+// Name returns what Nakama's clients and modules call a match.
+func Name(id grid.ID) string { return id.String() + "." + NodeOf(id) }
 
 // ParseName returns the id of the match with a name. The zero id: the name is well formed, but
 // that of no match there may be.
@@ -74,7 +55,7 @@ func ParseName(name string) (id grid.ID, wellFormed bool) {
 	if !is || err != nil {
 		return grid.ID{}, false
 	}
-	if relayed := SortOf(id) == Relayed; relayed && node != "" || !relayed && node != Node {
+	if node != NodeOf(id) {
 		return grid.ID{}, true
 	}
 	return id, true

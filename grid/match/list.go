@@ -14,6 +14,17 @@ import (
 var List = grid.Operation[*directory.Search, directory.Page]{
 	Op: grid.Op{Kind: KindList, Name: "match.list"}, Decode: directory.DecodePage}
 
+// Narrow has a search say what Nakama's does by a label, "" for any, and by the largest size, if
+// there is one. Only authoritative matches have labels, or are empty.
+func Narrow(s *directory.Search, label string, most int, bounded bool) {
+	if s.Max, s.Empty = most, bounded && most == 0; label != "" && s.Query == "" {
+		s.Label = &label
+	}
+	if s.Authoritative == nil && (label != "" || s.Query != "") {
+		s.Authoritative = new(true)
+	}
+}
+
 type lists struct{ calls grid.Calls }
 
 // list returns matches for who looks for one. The directory knows how many play a large one only
@@ -22,23 +33,24 @@ func (l lists) list(
 	ctx context.Context, _ *grid.Caller, s *directory.Search,
 ) (directory.Page, error) {
 	about := *s
-	about.Min, about.Max = directory.Round(s.Min), directory.Round(s.Max)
+	about.Min = directory.Round(s.Min)
 	page, err := directory.Find(ctx, l.calls, grid.StreamMatch, &about)
 	if err != nil {
 		return page, err
 	}
 	err = call.Each(len(page.Entries), func(i int) error {
 		e := &page.Entries[i]
-		if e.Size <= directory.SizesExact {
+		if e.Size <= directory.SizesExact || SortOf(e.ID) != Relayed {
 			return nil
 		}
 		now, err := call.Do(ctx, l.calls, grid.Caller{Server: true}, presence.Count,
-			&presence.CountRequest{Key: grid.AppendKey(nil, grid.StreamMatch, e.ID[:])})
+			&presence.CountRequest{Key: Key(e.ID)})
 		e.Size = now.Count
 		return err
 	})
 	page.Entries = slices.DeleteFunc(page.Entries, func(e directory.Entry) bool {
-		return e.Size < max(s.Min, 1) || s.Max > 0 && e.Size > s.Max
+		return e.Size < s.Min || e.Size == 0 && SortOf(e.ID) == Relayed ||
+			s.Max > 0 && e.Size > s.Max
 	})
 	return page, err
 }

@@ -178,9 +178,9 @@ func (s *Streams) leave(t *grid.Turn, r *LeaveRequest) {
 }
 
 // pushNews pushes what others see of a presence that had a text: unseen, if there was none. How
-// many play a match it tells the directory, too.
+// many play a relayed match it tells the directory, too.
 func pushNews(t *grid.Turn, key []byte, had text, m *member, count int) {
-	if grid.StreamKind(key[0]) == grid.StreamMatch {
+	if grid.StreamKind(key[0]) == grid.StreamMatch && grid.MatchSort(key) == 0 {
 		directory.Resize(t, key, count+had.seen()-m.text.seen(), count)
 	}
 	was := ""

@@ -24,6 +24,16 @@ var errRemoved = &fault.Error{Code: fault.Aborted, Retry: 1,
 // doorkeeper lets players onto closed streams.
 type doorkeeper struct{ grid.Services }
 
+// EnterIf puts the caller's session on a closed stream, if a function does not refuse that, which
+// is asked in place of the stream's feature, perhaps more than once.
+func EnterIf(
+	ctx context.Context, s grid.Services, c *grid.Caller, key []byte, admit func() error,
+) error {
+	s.Admit = func(context.Context, *grid.Caller, []byte) error { return admit() }
+	_, err := doorkeeper{s}.enter(ctx, c, &TrackRequest{Key: string(key)})
+	return err
+}
+
 // enter serves a TrackRequest for any stream.
 func (d doorkeeper) enter(
 	ctx context.Context, c *grid.Caller, r *TrackRequest,

@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/authoritative"
 	"github.com/thronggrid/throng/grid/call"
 	"github.com/thronggrid/throng/grid/clock"
 	"github.com/thronggrid/throng/grid/fault"
@@ -48,12 +49,13 @@ type Node struct {
 	services lua.Node
 	modules  module.Client
 
-	current atomic.Pointer[version] // nil: there are no modules
-	tried   atomic.Pointer[version] // the last one that was loaded, well or not
-	wake    chan struct{}
-	jobs    jobs
-	failing time.Time // since when the cluster's modules fail at the node's start
-	refused time.Time // when the cluster has last refused the node's own, after an upgrade
+	current  atomic.Pointer[version]     // nil: there are no modules
+	tried    atomic.Pointer[version]     // the last one that was loaded, well or not
+	starting atomic.Pointer[lua.Runtime] // while its Start runs
+	wake     chan struct{}
+	jobs     jobs
+	failing  time.Time // since when the cluster's modules fail at the node's start
+	refused  time.Time // when the cluster has last refused the node's own, after an upgrade
 
 	stop context.CancelFunc // nil: nothing was started
 	done sync.WaitGroup
@@ -88,6 +90,20 @@ func (n *Node) Call(
 		return "", function.ErrNone
 	}
 	return v.runtime.Call(ctx, c, name, payload, query)
+}
+
+// OpenMatch is an authoritative.Open. A match keeps the version with which it has begun here.
+func (n *Node) OpenMatch(
+	module string, id grid.ID, d authoritative.Dispatcher,
+) (authoritative.Handler, error) {
+	r := n.starting.Load() // whose run_once may create a match
+	if v := n.current.Load(); v != nil && (r == nil || v.runtime.HasModule(module)) {
+		r = v.runtime
+	}
+	if r == nil {
+		return nil, fault.New(fault.NotFound, "there is no module %q: the node runs none", module)
+	}
+	return r.OpenMatch(module, id, d)
 }
 
 // Start runs the modules that this node is to run, and follows the cluster until Close.
@@ -214,7 +230,10 @@ func (n *Node) load(number uint64, archive []byte) *version {
 	modules, err := lua.Unpack(archive)
 	if err == nil {
 		v.names, v.runtime = modules.Names(), n.engine.New(modules)
-		err = v.runtime.Start(n.services)
+		services := n.services
+		services.Starting = func() { n.starting.Store(v.runtime) }
+		err = v.runtime.Start(services)
+		n.starting.Store(nil)
 	}
 	if err == nil {
 		v.hooks, err = v.runtime.Hooks()

@@ -3,12 +3,15 @@
 package luatest
 
 import (
+	"context"
 	"log/slog"
 	"testing"
 	"testing/fstest"
 
 	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/authoritative"
 	"github.com/thronggrid/throng/grid/call"
+	"github.com/thronggrid/throng/grid/clock"
 	"github.com/thronggrid/throng/grid/index"
 	"github.com/thronggrid/throng/grid/pack"
 	"github.com/thronggrid/throng/grid/session"
@@ -44,13 +47,17 @@ func New(t testing.TB, files map[string]string, change ...func(*lua.Options)) *W
 	}
 	shards := slottest.New()
 	var indexes *index.Indexes
+	runtime := lua.NewEngine(options).New(modules)
+	matches := authoritative.NewHost(authoritative.Options{Cluster: authoritative.Alone{},
+		Open: runtime.OpenMatch, Clock: clock.Real(), Log: options.Log})
 	calls := shards.Client(func(s *grid.Services) {
 		indexes = index.New(index.Options{Records: s.Records, Clock: s.Clock, Log: options.Log})
-		s.Indexes = indexes.Serve
+		s.Indexes, s.Matches = indexes.Serve, matches
 	})
+	matches.Connect(calls)
+	t.Cleanup(func() { matches.Close(context.Background()) })
 	t.Cleanup(indexes.Close)
-	w := &World{TB: t, Calls: calls, shards: shards,
-		Runtime: lua.NewEngine(options).New(modules)}
+	w := &World{TB: t, Calls: calls, shards: shards, Runtime: runtime}
 	err = w.Runtime.Start(lua.Node{Calls: w.Calls, Logins: Logins{}, Gateways: &w.Pushes})
 	if err == nil {
 		err = w.Runtime.SetIndexes(indexes)

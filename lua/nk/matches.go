@@ -2,12 +2,13 @@ package nk
 
 import (
 	"cmp"
-	"strings"
 
 	lua "github.com/yuin/gopher-lua"
 
 	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/authoritative"
 	"github.com/thronggrid/throng/grid/directory"
+	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/match"
 	"github.com/thronggrid/throng/grid/party"
 	"github.com/thronggrid/throng/grid/presence"
@@ -15,46 +16,79 @@ import (
 
 func (m *Module) matches() map[string]lua.LGFunction {
 	return map[string]lua.LGFunction{
+		"match_create": m.matchCreate, "match_signal": m.matchSignal,
 		"match_get": m.matchGet, "match_list": m.matchList, "party_list": m.partyList}
 }
 
-func matchTable(l *lua.LState, id grid.ID, size int) *lua.LTable {
-	return table(l, map[string]lua.LValue{"match_id": text(id.String() + "."),
-		"authoritative": lua.LFalse, "size": lua.LNumber(size)})
+func (m *Module) matchCreate(l *lua.LState) int {
+	r := authoritative.CreateRequest{Module: l.CheckString(1), Params: object(l, 2)}
+	l.Push(text(match.Name(must(m, l, "error creating match", authoritative.Create, &r).ID)))
+	return 1
 }
 
-// matchGet returns a relayed match; nil if nobody is in it. What stands behind the dot of an id
-// would be the server that runs it.
+// matchID returns the id of the match that an argument names; the zero id: there is none such.
+func matchID(l *lua.LState, n int, failure string) grid.ID {
+	id, is := match.ParseName(l.CheckString(n))
+	if !is {
+		l.RaiseError("%s: match id invalid", failure)
+	}
+	return id
+}
+
+func (m *Module) matchSignal(l *lua.LState) int {
+	const failure = "failed to signal match"
+	r := authoritative.SignalRequest{ID: matchID(l, 1, failure), Data: l.OptString(2, "")}
+	l.Push(text(must(m, l, failure, authoritative.Signal, &r).Data))
+	return 1
+}
+
+func matchTable(l *lua.LState, e directory.Entry) *lua.LTable {
+	t := table(l, map[string]lua.LValue{"match_id": text(match.Name(e.ID)),
+		"authoritative": lua.LBool(e.Rate > 0), "size": lua.LNumber(e.Size)})
+	if e.Rate > 0 {
+		t.RawSetString("label", text(e.Label))
+		t.RawSetString("tick_rate", lua.LNumber(e.Rate))
+		t.RawSetString("handler_name", text(e.Module))
+	}
+	return t
+}
+
+// matchGet returns a match; nil if it is over, or relayed and nobody is in it.
 func (m *Module) matchGet(l *lua.LState) int {
-	name, server, is := strings.Cut(l.CheckString(1), ".")
-	id, err := grid.ParseID(name)
-	if !is || err != nil {
-		l.RaiseError("failed to get match: match id invalid")
+	const failure = "failed to get match"
+	e := directory.Entry{ID: matchID(l, 1, failure)}
+	if match.SortOf(e.ID) == match.Relayed {
+		e.Size = must(m, l, failure, presence.Count,
+			&presence.CountRequest{Key: match.Key(e.ID)}).Count
+	} else {
+		var err error
+		e, err = try(m, authoritative.Get, &authoritative.GetRequest{ID: e.ID})
+		if fault.CodeOf(err) != fault.NotFound {
+			check(l, failure, err)
+		}
 	}
-	size := 0
-	if server == "" {
-		size = must(m, l, "failed to get match", presence.Count,
-			&presence.CountRequest{Key: grid.AppendKey(nil, grid.StreamMatch, id[:])}).Count
-	}
-	if size == 0 {
+	if e.Size == 0 && e.Rate == 0 {
 		l.Push(lua.LNil)
 	} else {
-		l.Push(matchTable(l, id, size))
+		l.Push(matchTable(l, e))
 	}
 	return 1
 }
 
-// matchList returns relayed matches. None of these has a label, or is empty.
+// matchList takes (limit, authoritative, label, min size, max size, query).
 func (m *Module) matchList(l *lua.LState) int {
-	limit, least, most := l.OptInt(1, 1), l.OptInt(4, 0), l.OptInt(5, -1)
-	authoritative, label, query := l.OptBool(2, false), l.OptString(3, ""), l.OptString(6, "")
-	var all []directory.Entry
-	fits := most < 0 || most >= max(least, 1)
-	if limit > 0 && fits && !authoritative && label == "" && query == "" {
-		all, _ = m.search(l, "failed to list matches", match.List,
-			directory.Search{Min: max(least, 0), Max: max(most, 0), Limit: limit})
+	s := directory.Search{Limit: l.OptInt(1, 1), Min: max(l.OptInt(4, 0), 0),
+		Query: l.OptString(6, "")}
+	if l.Get(2) != lua.LNil {
+		s.Authoritative = new(l.CheckBool(2))
 	}
-	l.Push(list(l, all, func(e directory.Entry) *lua.LTable { return matchTable(l, e.ID, e.Size) }))
+	most := l.OptInt(5, -1)
+	match.Narrow(&s, l.OptString(3, ""), max(most, 0), most >= 0)
+	var all []directory.Entry
+	if s.Limit > 0 && (most < 0 || most >= s.Min) {
+		all, _ = m.search(l, "failed to list matches", match.List, s)
+	}
+	l.Push(list(l, all, func(e directory.Entry) *lua.LTable { return matchTable(l, e) }))
 	return 1
 }
 

@@ -110,7 +110,7 @@ func (s *State) Run(
 		s.spoiled = true
 		return nil, &Stopped{b.err, trace(err)}
 	}
-	s.weighKept(limits.Bytes)
+	s.weighKept(limits.Bytes, limits.Time-time.Until(b.ends))
 	if err != nil {
 		s.SetTop(top)
 		// gopher-lua takes a wrapped coroutine that has failed for the one that runs.

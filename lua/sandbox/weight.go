@@ -2,6 +2,7 @@ package sandbox
 
 import (
 	"reflect"
+	"time"
 	"unsafe"
 
 	lua "github.com/yuin/gopher-lua"
@@ -54,15 +55,18 @@ func (s *State) weight(most int, pause func() (goOn bool)) int {
 
 // kept is when a state is weighed next between calls.
 type kept struct {
-	calls     int    // until it looks,
-	allocated uint64 // and what the process had allocated when it was weighed last
+	calls     int           // until it looks,
+	allocated uint64        // what the process had allocated when it was weighed last,
+	ran       time.Duration // and how long calls have taken since
 }
 
 // weighKept spoils a state in which calls have left more than one may hold: short ones are never
 // weighed. The more there is to weigh, the more calls share the cost.
-func (s *State) weighKept(most int) {
+func (s *State) weighKept(most int, took time.Duration) {
 	const callsMin, bytesPerCall = 16, 4 << 10
-	if s.kept.calls--; s.kept.calls > 0 || s.base == 0 {
+	const bytesPerNano = 2 // that a script allocates at the most
+	s.kept.ran += took
+	if s.kept.calls--; s.kept.calls > 0 || s.base == 0 || int(s.kept.ran)*bytesPerNano < most {
 		return
 	}
 	s.kept.calls = callsMin

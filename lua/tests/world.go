@@ -9,6 +9,7 @@ import (
 	glua "github.com/yuin/gopher-lua"
 
 	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/authoritative"
 	"github.com/thronggrid/throng/grid/call"
 	"github.com/thronggrid/throng/grid/clock"
 	"github.com/thronggrid/throng/grid/index"
@@ -27,6 +28,7 @@ type world struct {
 	shards  *slottest.Shards
 	calls   *call.Client
 	indexes *index.Indexes
+	matches *authoritative.Host
 	runtime *lua.Runtime
 	version uint64 // of the modules
 	script  lua.Script
@@ -51,10 +53,17 @@ func (w *world) now() time.Time { return time.UnixMicro(w.Micros()) }
 func newWorld(o *Options, modules *lua.Modules) (*world, error) {
 	w := &world{shards: slottest.New()}
 	w.set(Begin().UnixMicro())
+	w.matches = authoritative.NewHost(authoritative.Options{Cluster: authoritative.Alone{},
+		Clock: w, Log: o.Scripts.Log, Open: func(
+			module string, id grid.ID, d authoritative.Dispatcher,
+		) (authoritative.Handler, error) {
+			return w.runtime.OpenMatch(module, id, d)
+		}})
 	w.calls = w.shards.Client(func(s *grid.Services) {
 		w.indexes = index.New(index.Options{Records: s.Records, Clock: w, Log: o.Scripts.Log})
-		s.Clock, s.Indexes = w, w.indexes.Serve
+		s.Clock, s.Indexes, s.Matches = w, w.indexes.Serve, w.matches
 	})
+	w.matches.Connect(w.calls)
 	scripts := o.Scripts
 	scripts.Now = w.now
 	w.runtime = lua.NewEngine(scripts).New(modules)
@@ -83,7 +92,10 @@ func newWorld(o *Options, modules *lua.Modules) (*world, error) {
 	return w, nil
 }
 
-func (w *world) close() { w.indexes.Close() }
+func (w *world) close() {
+	w.matches.Close(context.Background())
+	w.indexes.Close()
+}
 
 func (w *world) set(micros int64) {
 	w.micros.Store(micros)

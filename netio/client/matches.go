@@ -4,9 +4,12 @@ import (
 	"bytes"
 	"context"
 	"crypto/rand"
+	"maps"
 	"strings"
 
 	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/authoritative"
+	"github.com/thronggrid/throng/grid/directory"
 	"github.com/thronggrid/throng/grid/match"
 	"github.com/thronggrid/throng/grid/pack"
 )
@@ -26,23 +29,52 @@ func (m *Match) ID() grid.ID { return m.id }
 func (c *Client) CreateMatch(ctx context.Context) (*Match, error) {
 	var id grid.ID
 	rand.Read(id[:]) // never fails
-	return c.JoinMatch(ctx, id)
+	return c.JoinMatch(ctx, match.NewID(match.Relayed, id))
 }
 
-// JoinMatch enters the match with an id, and returns once the session is there. There is a match
-// for every id: Count says whether anybody else plays it.
+// JoinMatch enters the match with an id, and returns once the session is there. There is a relayed
+// match for every other id than the server gives: Count says whether anybody else plays it.
 func (c *Client) JoinMatch(ctx context.Context, id grid.ID) (*Match, error) {
-	key := grid.AppendKey(nil, grid.StreamMatch, id[:])
-	s, err := c.track(ctx, &Stream{key: string(key)})
-	if err != nil {
+	return c.JoinMatchWith(ctx, id, nil)
+}
+
+// JoinMatchWith is JoinMatch with metadata for the handler of an authoritative match. If that
+// refuses, the error is PERMISSION_DENIED, with its reason.
+func (c *Client) JoinMatchWith(
+	ctx context.Context, id grid.ID, metadata map[string]string,
+) (*Match, error) {
+	s := &Stream{key: string(match.Key(id))}
+	if match.SortOf(id) == match.Authoritative {
+		r := &authoritative.JoinRequest{ID: id, Metadata: maps.Clone(metadata)}
+		s.enter = func() *call { return c.request(&authoritative.Join.Op, r) }
+	}
+	if _, err := c.track(ctx, s); err != nil {
 		return nil, err
 	}
 	return &Match{s, id}, nil
 }
 
+// StartMatch starts an authoritative match, and returns its id. Only a server may.
+func (c *Client) StartMatch(ctx context.Context, r authoritative.CreateRequest) (grid.ID, error) {
+	reply, err := do(ctx, c, &authoritative.Create, &r)
+	return reply.ID, err
+}
+
+// SignalMatch hands a text to the handler of one, and returns its answer. Only a server may.
+func (c *Client) SignalMatch(ctx context.Context, id grid.ID, data string) (string, error) {
+	r := authoritative.SignalRequest{ID: id, Data: data}
+	reply, err := do(ctx, c, &authoritative.Signal, &r)
+	return reply.Data, err
+}
+
+// GetMatch returns what lists say of an authoritative match.
+func (c *Client) GetMatch(ctx context.Context, id grid.ID) (directory.Entry, error) {
+	return do(ctx, c, &authoritative.Get, &authoritative.GetRequest{ID: id})
+}
+
 // Send sends data to the sessions that are named, or without any to all others in the match. What
 // it is the op code says, as the game has it. It returns when those on this node have been written
-// to.
+// to. In an authoritative match all goes to its handler.
 func (m *Match) Send(ctx context.Context, code int64, data []byte, to ...grid.SessionID) error {
 	_, err := do(ctx, m.client, &match.Send,
 		&match.SendRequest{Key: m.key, OpCode: code, Data: data, To: to})

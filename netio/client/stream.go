@@ -24,6 +24,7 @@ type Stream struct {
 	entered chan struct{} // closed when the session is on it, or was refused
 	hidden  bool          // from all others
 	party   bool          // of a party, which a session does not enter by itself
+	enter   func() *call  // returns the request that enters it; nil: that of other streams
 
 	// Guarded by Client.mu.
 	status  string
@@ -168,6 +169,9 @@ func (s *Stream) ask(ctx context.Context) error {
 }
 
 func (s *Stream) request(status string) *call {
+	if s.enter != nil {
+		return s.enter()
+	}
 	op := &session.Track.Op
 	if grid.StreamKind(s.key[0]).Closed() {
 		op = &session.Enter.Op

@@ -40,11 +40,14 @@ type matchList struct {
 }
 
 type matchOf struct {
-	ID   string `json:"match_id"`
-	Size int    `json:"size"`
+	ID            string  `json:"match_id"`
+	Authoritative bool    `json:"authoritative,omitempty"`
+	Label         *string `json:"label,omitempty"`
+	Size          int     `json:"size,omitempty"`
+	Rate          int     `json:"tick_rate,omitempty"`
+	Module        string  `json:"handler_name,omitempty"`
 }
 
-// listMatches lists relayed matches: no server runs any.
 func (s *Server) listMatches(q *request) (any, error) {
 	var limit, least, most number
 	var authoritative, label, query string
@@ -68,15 +71,18 @@ func (s *Server) listMatches(q *request) (any, error) {
 		return nil, errMaxSize
 	case least.set && most.set && least.value > most.value:
 		return nil, errSizes
-	case byServer != nil && *byServer, label != "", query != "", most.set && most.value == 0:
-		return matchList{}, nil // of these none are empty, or have a label
 	}
-	page, err := do(s, q, match.List, &directory.Search{
-		Min: int(least.value), Max: int(most.value), Limit: int(limit.value)})
+	search := &directory.Search{Query: query, Min: int(least.value), Limit: int(limit.value),
+		Authoritative: byServer}
+	match.Narrow(search, label, int(most.value), most.set)
+	page, err := do(s, q, match.List, search)
 	var out matchList
-	for i := range page.Entries {
-		e := &page.Entries[i]
-		out.Matches = append(out.Matches, matchOf{envelope.MatchID(e.ID), e.Size})
+	for _, e := range page.Entries {
+		m := matchOf{match.Name(e.ID), e.Rate > 0, nil, e.Size, e.Rate, e.Module}
+		if m.Authoritative {
+			m.Label = &e.Label
+		}
+		out.Matches = append(out.Matches, m)
 	}
 	return out, err
 }

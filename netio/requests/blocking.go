@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/authoritative"
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/function"
 	"github.com/thronggrid/throng/grid/session"
@@ -101,7 +102,7 @@ func (l *Loop) answer(k *Conn, q *telemetry.Request, reply []byte, err error) {
 		l.Fail(&k.Client, q, err)
 		return
 	}
-	if q.Kind == session.KindEnter {
+	if q.Kind == session.KindEnter || q.Kind == authoritative.KindJoin {
 		l.FollowSession(&k.Client) // it may have been taken off the stream meanwhile
 	}
 	l.Replied(q, fault.OK)

@@ -57,6 +57,9 @@ func (l *Loop) Flush() {
 		if others := l.server.options.Relays; others != nil {
 			others.Flush()
 		}
+		if matches := l.server.options.Matches; matches != nil {
+			matches.Flush()
+		}
 	}
 }
 

@@ -3,6 +3,7 @@ package requests
 import (
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/fault"
+	"github.com/thronggrid/throng/grid/match"
 	"github.com/thronggrid/throng/grid/pack"
 	"github.com/thronggrid/throng/grid/telemetry"
 	"github.com/thronggrid/throng/netio/conns"
@@ -19,6 +20,14 @@ type Relays interface {
 	RelayTo(
 		to grid.Audience, slot grid.Slot, key []byte, kind grid.Kind, body []byte, outside bool)
 	// Flush sends what was staged: each message reaches a node at most once.
+	Flush()
+}
+
+// Matches takes what players send to authoritative matches, in place of the other players. Its
+// methods may be called from any goroutine, and must not block.
+type Matches interface {
+	// Send hands an event to the match at a slot, or stages it for Flush. It keeps nothing of it.
+	Send(slot grid.Slot, event []byte)
 	Flush()
 }
 
@@ -60,10 +69,13 @@ func (l *Loop) relay(k *Conn, op *grid.Op, q *telemetry.Request, f wire.Frame) e
 			return err
 		}
 	}
+	q.Slot = grid.SlotOf(key)
+	if match.SortOfKey(key) == match.Authoritative && !k.Is(conns.IsServer) {
+		return l.toHandler(k, op, q, body, silent)
+	}
 	if l.Shadowed(&k.Client) {
 		to = alone(to, &k.Client)
 	}
-	q.Slot = grid.SlotOf(key)
 	ref := q.Ref
 	if silent {
 		ref = grid.Ref{}
@@ -80,6 +92,25 @@ func (l *Loop) relay(k *Conn, op *grid.Op, q *telemetry.Request, f wire.Frame) e
 		k.Jobs++
 	}
 	l.relayed = true
+	return nil
+}
+
+var errHandlerOnly = fault.New(fault.PermissionDenied,
+	"players of an authoritative match talk to its handler alone, with match.send")
+
+// toHandler hands a player's data to an authoritative match, and answers at once.
+func (l *Loop) toHandler(
+	k *Conn, op *grid.Op, q *telemetry.Request, event []byte, silent bool,
+) error {
+	if op.Relay != match.KindData || l.server.options.Matches == nil {
+		return errHandlerOnly
+	}
+	l.server.options.Matches.Send(q.Slot, event)
+	l.relayed = true
+	if l.Replied(q, fault.OK); !silent {
+		l.Budget--
+		k.Answer(q.Kind, wire.Reply, q.ID, []byte{wire.EmptyArray})
+	}
 	return nil
 }
 

@@ -20,7 +20,8 @@ type Options struct {
 	Calls   *call.Client    // what all edges share
 	Logger  *slog.Logger
 	FanOut  *broadcast.FanOut
-	Relays  Relays // takes signals to other nodes; nil: there are none
+	Matches Matches // nil: none run
+	Relays  Relays  // takes signals to other nodes; nil: there are none
 
 	PendingMax     int           // writes of a connection that may be unanswered; others likewise
 	ReconnectAfter time.Duration // named to clients that ask far too fast

@@ -16,7 +16,8 @@ func listVectors(w *world) goldens {
 		Settings: party.Settings{Open: true, Size: 4, Label: `{"map":"cave"}`}}))
 	w.serve(&w.alice, readOf(session.KindEnter, grid.Leader, 61,
 		&session.TrackRequest{Key: string(grid.AppendKey(nil, grid.StreamMatch, id[:]))}))
-	request, reply := names("query", "open", "min", "max", "limit", "cursor"), names("entries", "cursor")
+	request := names("query", "open", "min", "max", "limit", "cursor", "label", "authoritative", "empty")
+	reply := names("entries", "cursor")
 	w.ask(all, "party_list", "open parties in a cave", &w.bob, readOf(party.KindList, grid.Leader, 62,
 		&directory.Search{Query: "+label.map:cave", Open: &open, Limit: 10}), request, reply)
 	w.ask(all, "match_list", "matches that one to three play, from an id on", &w.bob, readOf(match.KindList,

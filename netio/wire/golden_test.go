@@ -65,6 +65,7 @@ func allVectors(t *testing.T) goldens {
 		nameVectors(w), enterVectors(newWorld(t)),
 		friendVectors(newWorld(t)), groupVectors(newWorld(t)),
 		matchVectors(newWorld(t)),
+		authoritativeVectors(newWorld(t)),
 		partyVectors(newWorld(t)),
 		listVectors(newWorld(t)),
 		functionVectors(newWorld(t)),

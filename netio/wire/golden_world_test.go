@@ -55,7 +55,7 @@ func newWorld(t *testing.T) *world {
 	w.records = records
 	ops := slot.Ops(&grid.Services{
 		Archive: archive{}, Calls: calls{world: w}, Records: records, Clock: w, Gateways: gateway{w},
-		Functions: functions{}, Indexes: indexes})
+		Functions: functions{}, Indexes: indexes, Matches: newHosts(w)})
 	for i := range ops {
 		w.ops[ops[i].Kind] = &ops[i]
 	}

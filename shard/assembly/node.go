@@ -8,6 +8,7 @@ import (
 	"github.com/hashicorp/raft"
 
 	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/authoritative"
 	"github.com/thronggrid/throng/shard"
 	"github.com/thronggrid/throng/shard/cluster"
 	"github.com/thronggrid/throng/shard/forward"
@@ -45,7 +46,8 @@ type Node struct {
 	changed chan struct{} // a token: the topology has changed
 	peers   peer.Peers
 	rafts   *raftnet.Net
-	mover   atomic.Pointer[migrate.Mover] // nil until Join has returned
+	mover   atomic.Pointer[migrate.Mover]      // nil until Join has returned
+	matches atomic.Pointer[authoritative.Host] // nil until HostMatches
 }
 
 // Open opens the data directory, and joins what does not depend on who the node is.
@@ -74,6 +76,7 @@ func Open(o Options) (*Node, error) {
 	n.Router = router.New(router.Options{Host: n.Shards, Peers: n.peers, Clock: h.Clock,
 		Repeatable: repeatable(), Replicas: n.replicas, Moved: n.moved})
 	n.peers.Watch(n.happened)
+	n.peers.Serve(peer.Matches, n.takeForMatches)
 	n.Shards.UseClients(n.Router.OpenInternal)
 	return n, nil
 }
@@ -87,7 +90,7 @@ func (n *Node) Join(ctx context.Context, o cluster.Options) (err error) {
 			Clock: o.Clock, Logger: o.Logger, Leader: func(s grid.Slot) uint32 {
 				return n.Router.Leader(n.Shards.ShardOf(s))
 			}})
-		n.Shards.Listen(n.Forwarder.Forward)
+		n.Shards.Listen(n.pushed)
 		begin(id)
 	}
 	o.Host, o.Meta, o.Changed, o.Peers = n.Shards, n.Topology, n.changed, n.peers
@@ -126,6 +129,15 @@ func (n *Node) Close() error {
 	return errors.Join(append(errs, n.Shards.Close())...)
 }
 
+// pushed takes the effects of an entry. Matches hear first, so that they know of a player before
+// that one can send them anything.
+func (n *Node) pushed(e *grid.Effects) {
+	if h := n.matches.Load(); h != nil {
+		h.Notice(e)
+	}
+	n.Forwarder.Forward(e)
+}
+
 // replicas appends the nodes that serve a shard's replicas.
 func (n *Node) replicas(number int, out []uint32) []uint32 {
 	if t := n.Topology.Topology(); number < len(t.Shards) {
@@ -147,6 +159,7 @@ func (n *Node) ready(from, to int) bool {
 func (n *Node) comes(number int, served bool) {
 	if served {
 		n.Forwarder.Leads(number, 0, true)
+		n.lookForMatches()
 	}
 	if m := n.mover.Load(); m != nil {
 		m.Kick()
@@ -160,6 +173,9 @@ func (n *Node) leads(group int, term uint64, leads bool) {
 	}
 	n.Router.Leads(group, term, leads)
 	n.Forwarder.Leads(group, term, leads)
+	if leads {
+		n.lookForMatches()
+	}
 	if m := n.mover.Load(); m != nil {
 		m.Kick()
 	}
@@ -172,6 +188,7 @@ func (n *Node) tableChanged(was *shard.Table) {
 		n.options.Doubt(func(s grid.Slot) bool { return n.Shards.ShardOf(s) != was.Shard(s) })
 	}
 	n.Router.TableChanged()
+	n.lookForMatches()
 	if m := n.mover.Load(); m != nil {
 		m.Kick()
 	}

@@ -20,8 +20,9 @@ const (
 	Pushes   Channel = 5 // pushes to sessions whose gateway is another node
 	Relays   Channel = 6 // messages to streams that do not go through the log
 	Members  Channel = 7 // membership: joins, heartbeats, leaders
+	Matches  Channel = 8 // requests and data for authoritative matches
 	// ChannelsEnd is above every channel.
-	ChannelsEnd = 8
+	ChannelsEnd = 9
 )
 
 const (

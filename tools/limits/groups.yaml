@@ -203,6 +203,22 @@ groups:
       - {limit: grid/match.DataBytesMax, bounds: "data that players in a match send in one message", hit: INVALID_ARGUMENT}
       - {limit: grid.AudienceMax, bounds: "sessions that such a message lists", hit: INVALID_ARGUMENT}
 
+  - title: Authoritative matches
+    limits:
+      - {limit: grid/authoritative.RateMax, bounds: "ticks in a second", hit: FAILED_PRECONDITION}
+      - {limit: grid/authoritative.LabelBytesMax, bounds: "the label of a match", hit: INVALID_ARGUMENT}
+      - {limit: grid/authoritative.ModuleBytesMax, bounds: "the name of its module", hit: INVALID_ARGUMENT}
+      - {limit: grid/authoritative.ParamsBytesMax, bounds: "its params, a signal, and the answer to one", hit: INVALID_ARGUMENT}
+      - {limit: grid/authoritative.MetadataBytesMax, bounds: "the metadata of a join", hit: INVALID_ARGUMENT}
+      - {limit: grid/authoritative.BroadcastBytesMax, bounds: "data that a handler sends", hit: an error in the script}
+      - {limit: grid/authoritative.StateBytesMax, bounds: "a state that is saved", hit: "no checkpoint is made, and the log says so"}
+      - {limit: grid/authoritative.PlayersMax, bounds: "sessions in a match", hit: RESOURCE_EXHAUSTED}
+      - {limit: grid/authoritative.InputsPerPlayerMax, bounds: "messages of a session that wait for a tick", hit: dropped and counted}
+      - {limit: grid/authoritative.InputBytesMax, bounds: "all that wait for it; beyond the half, one of each session", hit: dropped and counted}
+      - {limit: grid/authoritative.RequestsMax, bounds: "joins and signals that wait for a match", hit: RESOURCE_EXHAUSTED}
+      - {limit: grid/authoritative.MatchesPerSlotMax, bounds: "matches at one slot", hit: RESOURCE_EXHAUSTED}
+      - {limit: grid/authoritative.MatchesPerNodeMax, bounds: "matches of a node at which one more is created", hit: RESOURCE_EXHAUSTED}
+
   - title: Parties
     limits:
       - {limit: grid/party.MembersMax, hit: RESOURCE_EXHAUSTED}

@@ -138,8 +138,8 @@
 
 - family: Matches, parties and tournaments
   functions:
-    - {names: [match_get, match_list], differs: "all matches are [relayed](howto/matches.md): a label or a query finds none"}
-    - {names: [match_create, match_signal], missing: "no match runs in the server"}
+    - {names: [match_get, match_list], differs: "lists are in the order of ids, not by the score of a query"}
+    - {names: [match_create, match_signal], differs: "the match runs [at whichever node](howto/authoritative.md) has little to do"}
     - {names: [party_list], differs: "never lists hidden parties; each has `party_id` and `max_size`, too"}
     - {names: [tournament_create, tournament_delete, tournament_add_attempt, tournament_join, tournament_list, tournament_ranks_disable, tournaments_get_id], missing: "there are no tournaments"}
     - {names: [tournament_record_write, tournament_record_delete, tournament_records_list, tournament_records_haystack], missing: "there are no tournaments"}

@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/authoritative"
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/leaderboard"
 	"github.com/thronggrid/throng/grid/party"
@@ -86,6 +87,8 @@ func (s *cast) furnish(t *testing.T) {
 	}
 	_, err := studio.UpdateWallets(ctx, wallet.Change{User: s.user, Amounts: wallet.Amounts{"coins": 7}})
 	program.Must(t, err, studio.Link(ctx, s.user, s.device(), ""))
+	s.lobby, err = studio.StartMatch(ctx, authoritative.CreateRequest{Module: "lobby"})
+	program.Must(t, err)
 }
 
 // enter lets all into the rooms who are there, and lets the player say something and leave.

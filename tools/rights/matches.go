@@ -2,6 +2,7 @@ package main
 
 import (
 	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/authoritative"
 	"github.com/thronggrid/throng/grid/directory"
 	"github.com/thronggrid/throng/grid/match"
 	"github.com/thronggrid/throng/grid/presence"
@@ -22,7 +23,7 @@ func (s *scene) match(ofEve bool) string {
 func (s *scene) listsMatch() *directory.Search {
 	before := s.user
 	before[14], before[15] = 0, 0
-	return &directory.Search{Limit: 1, Cursor: before[:]}
+	return &directory.Search{Limit: 1, Cursor: before[:], Authoritative: new(false)}
 }
 
 func matches() []rule {
@@ -32,7 +33,7 @@ func matches() []rule {
 		})
 	}
 	return []rule{{
-		what: "enter a match whose id one knows", may: anyone,
+		what: "enter a relayed match whose id one knows", may: anyone,
 		ask: ask(session.Enter, func(s *scene) *session.TrackRequest {
 			return &session.TrackRequest{Key: s.match(true)}
 		}),
@@ -49,5 +50,25 @@ func matches() []rule {
 			return &presence.ListRequest{Key: []byte(s.match(true))}
 		}),
 		shows: "{eve}",
+	}, {
+		what: "start an authoritative match", may: studio, sdk: "StartMatch", idle: true,
+		ask: ask(authoritative.Create, func(*scene) *authoritative.CreateRequest {
+			return &authoritative.CreateRequest{Module: "lobby"}
+		}),
+	}, {
+		what: "join one, if its handler agrees", may: anyone, idle: true,
+		ask: ask(authoritative.Join, func(s *scene) *authoritative.JoinRequest {
+			return &authoritative.JoinRequest{ID: s.lobbies[1]}
+		}),
+	}, {
+		what: "see its label", may: anyone, shows: "the lobby",
+		ask: ask(authoritative.Get, func(s *scene) *authoritative.GetRequest {
+			return &authoritative.GetRequest{ID: s.lobbies[0]}
+		}),
+	}, {
+		what: "signal its handler", may: studio, shows: "the moon is full",
+		ask: ask(authoritative.Signal, func(s *scene) *authoritative.SignalRequest {
+			return &authoritative.SignalRequest{ID: s.lobbies[0], Data: "the moon is full"}
+		}),
 	}}
 }

@@ -15,6 +15,7 @@ type scene struct {
 	eve     grid.ID // another one, who is in both rooms, and does not show that she is online
 	eveIn   grid.SessionID
 	asks    grid.SessionID // asks to join the party that the player leads
+	lobby   grid.ID        // an authoritative match
 
 	token, refresh string // of a login over HTTP
 	expired        string // one of these tokens that was good a year ago

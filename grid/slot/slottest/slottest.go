@@ -8,6 +8,7 @@ package slottest
 
 import (
 	"bytes"
+	"crypto/sha256"
 	"encoding/binary"
 	"errors"
 	"math"
@@ -76,12 +77,15 @@ func (w written) Micros() int64 {
 // AfterFunc implements clock.Clock: nothing waits for this one.
 func (written) AfterFunc(time.Duration, func()) clock.Timer { return nil }
 
-// draw gives each worker of the client an id of its own.
+// draw fills in bytes that look random, and are the same in each run.
 func (s *Shards) draw(b []byte) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.drawn++
-	copy(b, binary.BigEndian.AppendUint64(nil, s.drawn))
+	for len(b) > 0 {
+		s.drawn++
+		sum := sha256.Sum256(binary.BigEndian.AppendUint64(nil, s.drawn))
+		b = b[copy(b, sum[:]):]
+	}
 }
 
 // SetTime sets the time of the writes to come, in µs since 1970.

@@ -119,11 +119,11 @@ func (m *dataSend) append(frames []byte) ([]byte, bool) {
 // appendSend appends the frame that sends data to a match: nobody is told how it ends. There is
 // none if the match has no id that there may be.
 func appendSend(frames, id []byte, r match.SendRequest) []byte {
-	if len(id) != idBytes+1 || id[idBytes] != '.' {
+	if len(id) <= idBytes || id[idBytes] != '.' {
 		return frames
 	}
 	name, is := parseID(id[:idBytes])
-	if !is {
+	if !is || string(id[idBytes+1:]) != match.NodeOf(name) {
 		return frames
 	}
 	var key [1 + len(name)]byte
@@ -190,7 +190,7 @@ func (m *dataMessage) failed(f *failure) *failure { return f }
 // matchData says that data has come.
 type matchData struct {
 	ID       string `json:"match_id" pb:"1"`
-	From     who    `json:"presence" pb:"2"`
+	From     *who   `json:"presence,omitempty" pb:"2"` // nil: the server
 	OpCode   int64  `json:"op_code,string" pb:"3"`
 	Data     []byte `json:"data" pb:"4"`
 	Reliable bool   `json:"reliable" pb:"5"`
@@ -201,18 +201,22 @@ func (p Format) appendData(b []byte, e *match.DataEvent) []byte {
 	if p == JSON {
 		return appendData(b, e)
 	}
-	return p.append(b, &push{MatchData: &matchData{MatchID(e.ID),
-		whoIs(e.Sender, e.Session, grid.Names{Username: e.Username}),
-		e.OpCode, e.Data, e.Reliable}})
+	m := &matchData{match.Name(e.ID), nil, e.OpCode, e.Data, e.Reliable}
+	if e.Session != 0 {
+		m.From = new(whoIs(e.Sender, e.Session, grid.Names{Username: e.Username}))
+	}
+	return p.append(b, &push{MatchData: m})
 }
 
 // appendData appends the text that says that data has come.
 func appendData(text []byte, e *match.DataEvent) []byte {
 	text = appendID(append(text, `{"match_data":{"match_id":"`...), e.ID)
-	text = appendID(append(text, `.","presence":{"user_id":"`...), e.Sender)
-	text = appendID(append(text, `","session_id":"`...), alias.OfSession(e.Session))
-	text = appendText(append(text, `","username":`...), e.Username)
-	text = append(text, '}')
+	text = append(append(append(text, '.'), match.NodeOf(e.ID)...), '"')
+	if e.Session != 0 {
+		text = appendID(append(text, `,"presence":{"user_id":"`...), e.Sender)
+		text = appendID(append(text, `","session_id":"`...), alias.OfSession(e.Session))
+		text = append(appendText(append(text, `","username":`...), e.Username), '}')
+	}
 	if e.OpCode != 0 {
 		text = strconv.AppendInt(append(text, `,"op_code":"`...), e.OpCode, 10)
 		text = append(text, '"')

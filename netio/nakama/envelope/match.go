@@ -1,12 +1,11 @@
 package envelope
 
 import (
-	"strings"
-
 	"github.com/google/uuid"
 
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/fault"
+	"github.com/thronggrid/throng/grid/match"
 	"github.com/thronggrid/throng/grid/pack"
 	"github.com/thronggrid/throng/grid/presence"
 	"github.com/thronggrid/throng/grid/session"
@@ -24,30 +23,28 @@ var (
 	errToken     = badInput("Invalid match token")
 )
 
-// MatchID returns how SDKs name a match: the part behind the dot would be a server's that runs it.
-func MatchID(id grid.ID) string { return id.String() + "." }
-
-// matchOf returns the key of the match with an id.
-func matchOf(id string) (key string, f *failure) {
-	name, node, is := strings.Cut(id, ".")
-	match, err := grid.ParseID(name)
-	switch {
-	case !is || err != nil:
+// matchOf returns the key of the match with a name.
+func matchOf(name string) (key string, f *failure) {
+	switch id, is := match.ParseName(name); {
+	case !is:
 		return "", errMatch
-	case node != "":
+	case id == grid.ID{}:
 		return "", errNoMatch
+	default:
+		return matchKey(id), nil
 	}
-	return matchKey(match), nil
 }
 
-func matchKey(id grid.ID) string { return string(grid.AppendKey(nil, grid.StreamMatch, id[:])) }
+func matchKey(id grid.ID) string { return string(match.Key(id)) }
 
 // matchState answers who has entered one.
 type matchState struct {
-	ID        string `json:"match_id" pb:"1"`
-	Size      int    `json:"size" pb:"4"`
-	Presences []who  `json:"presences,omitempty" pb:"5"`
-	Self      who    `json:"self" pb:"6"`
+	ID            string  `json:"match_id" pb:"1"`
+	Authoritative bool    `json:"authoritative,omitempty" pb:"2"`
+	Label         *string `json:"label,omitempty" pb:"3,value"`
+	Size          int     `json:"size,omitempty" pb:"4"`
+	Presences     []who   `json:"presences,omitempty" pb:"5"`
+	Self          who     `json:"self" pb:"6"`
 }
 
 type matchPresences struct {
@@ -85,7 +82,7 @@ func (m *matchEntry) count(s *Socket) {
 // reply returns the answer: size and presences count the session only if they are to.
 func (m *matchEntry) reply(s *Socket, size int) *matchState {
 	m.joined(s, joined{})
-	return &matchState{ID: MatchID(grid.ID([]byte(m.key[1:]))), Size: size, Presences: m.others,
+	return &matchState{ID: match.Name(grid.ID([]byte(m.key[1:]))), Size: size, Presences: m.others,
 		Self: whoIs(s.User, s.session, grid.Names{Username: s.Username})}
 }
 
@@ -118,7 +115,7 @@ func (m *matchCreate) answered(s *Socket, in *pack.Cursor, r *reply) ([]*call, b
 type matchJoin struct {
 	ID       string            `json:"match_id" pb:"1"`
 	Token    string            `json:"token" pb:"2"`
-	Metadata map[string]string `json:"metadata" pb:"3"` // for who runs the match: here nobody does
+	Metadata map[string]string `json:"metadata" pb:"3"` // for its handler
 
 	matchEntry
 	found bool // somebody is there, or need not be
@@ -138,6 +135,11 @@ func (m *matchJoin) begin(s *Socket) (_ *call, f *failure) {
 			return nil, errToken
 		}
 		m.key, m.found = matchKey(id), true
+	}
+	switch {
+	case match.SortOfKey(m.key) == match.Authoritative:
+		return m.askHandler(), nil
+	case m.found:
 		return m.enter(s, "", false), nil
 	}
 	return &call{kind: presence.KindCount,
@@ -145,6 +147,9 @@ func (m *matchJoin) begin(s *Socket) (_ *call, f *failure) {
 }
 
 func (m *matchJoin) answered(s *Socket, in *pack.Cursor, r *reply) ([]*call, bool, error) {
+	if match.SortOfKey(m.key) == match.Authoritative {
+		return nil, true, m.accepted(s, in, r)
+	}
 	if !m.found {
 		there, err := presence.Count.Decode(in)
 		if err != nil || there.Count == 0 {

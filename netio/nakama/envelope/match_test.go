@@ -75,7 +75,7 @@ func TestMatchJoin(t *testing.T) {
 		{text: `"match_join":{"match_id":"ID."}`, want: `"error":{"code":4,"message":"Match not found"}`},
 		{text: `"match_join":{"match_id":"ID."}`, there: []grid.SessionID{7, 8}, want: `"size":2`},
 		{text: `"match_join":{"match_id":"ID."}`, there: []grid.SessionID{7}, again: true, want: `"size":2`},
-		{text: `"match_join":{"token":"good"}`, want: `"match":{"match_id":"ID.","size":0,"self"`},
+		{text: `"match_join":{"token":"good"}`, want: `"match":{"match_id":"ID.","self"`},
 		{text: `"match_create":{}`, want: `"size":1`},
 		{text: `"match_create":{"name":"arena"}`, there: []grid.SessionID{7}, want: `"size":2`},
 	} {

@@ -98,7 +98,7 @@ func (p Format) AppendPush(text []byte, f wire.Frame) []byte {
 				alias.OfChannel(e.Key), members(e.Joined), members(e.Left), placeOf(e.Key)}})
 		case grid.StreamKind(e.Key[0]) == grid.StreamMatch:
 			return p.append(text, &push{MatchPresences: &matchPresences{
-				MatchID(grid.ID([]byte(e.Key[1:]))), presences(e.Joined), presences(e.Left)}})
+				match.Name(grid.ID([]byte(e.Key[1:]))), presences(e.Joined), presences(e.Left)}})
 		case grid.StreamKind(e.Key[0]) == grid.StreamParty:
 			return p.append(text, &push{PartyPresences: &partyPresences{
 				ID:    PartyID(grid.ID([]byte(e.Key[1:]))),

@@ -1,0 +1,84 @@
+package authoritative
+
+import (
+	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/directory"
+	"github.com/thronggrid/throng/grid/event"
+	"github.com/thronggrid/throng/grid/pack"
+)
+
+// The kinds of requests.
+const (
+	KindCreate grid.Kind = 0x2001
+	KindJoin   grid.Kind = 0x2002
+	KindSignal grid.Kind = 0x2003
+	KindGet    grid.Kind = 0x2004
+)
+
+// The kinds of what hosts send to slots. The body of a command is a change.
+const (
+	kindStart  grid.Kind = 0x2081
+	kindClaim  grid.Kind = 0x2082 // replies [checkpoint]
+	kindUpdate grid.Kind = 0x2083
+	kindEnd    grid.Kind = 0x2084
+	kindList   grid.Kind = 0x2091 // a query: [] → [[change, …]], without checkpoints
+)
+
+// lacks begins the error for other commands.
+const lacks = "authoritative matches have no command"
+
+// The operations.
+var (
+	Create = grid.Operation[*CreateRequest, CreateReply]{
+		Op:     grid.Op{Kind: KindCreate, Name: "match.create", Changes: true, ServerOnly: true},
+		Decode: decodeCreateReply}
+	Join = grid.Operation[*JoinRequest, JoinReply]{
+		Op:     grid.Op{Kind: KindJoin, Name: "match.join", Changes: true, OfSession: true},
+		Decode: decodeJoinReply}
+	Signal = grid.Operation[*SignalRequest, SignalReply]{
+		Op:     grid.Op{Kind: KindSignal, Name: "match.signal", Changes: true, ServerOnly: true},
+		Decode: decodeSignalReply}
+	Get = grid.Operation[*GetRequest, directory.Entry]{
+		Op: grid.Op{Kind: KindGet, Name: "match.get"}, Decode: directory.DecodeEntry}
+)
+
+// The types of events.
+var (
+	matchCreated = event.NewType("match.created", "match module label",
+		"an authoritative match was created")
+	matchResumed = event.NewType("match.moved", "match node", "another node has taken it over")
+	matchEnded   = event.NewType("match.ended", "match", "it is over, or was lost with its node")
+)
+
+// Feature is authoritative matches as a node knows them.
+var Feature = grid.Feature{
+	Kinds:  0x2000,
+	Events: []*event.Type{matchCreated, matchResumed, matchEnded},
+	Since:  2,
+	Lacks:  lacks,
+	Ops: func(s grid.Services) []grid.Op {
+		g := gateway{s}
+		return []grid.Op{
+			Create.ServedBy(readCreate, g.create, appendCreateReply),
+			Join.ServedBy(readJoin, g.join, appendJoinReply),
+			Signal.ServedBy(readSignal, g.signal, appendSignalReply),
+			Get.PreparedBy(prepareGet),
+		}
+	},
+	Internal: []grid.Op{
+		{Kind: kindStart, Name: "match.start", Write: true, Idempotent: true},
+		{Kind: kindClaim, Name: "match.claim", Write: true, Idempotent: true, Frees: true},
+		{Kind: kindUpdate, Name: "match.update", Write: true, Idempotent: true, Enters: true},
+		{Kind: kindEnd, Name: "match.end", Write: true, Idempotent: true, Frees: true},
+	},
+	State:  grid.StateOf(New, Decode),
+	Things: [2]string{"authoritative_matches", "match_checkpoints"},
+	Subject: grid.Subject{Name: "match", Key: func(in *pack.Cursor) []byte { return in.Bytes() },
+		Text: func(key string) string { return idOf([]byte(key)).String() }},
+}
+
+// idOf returns the id in the key of a match's stream.
+func idOf(key []byte) (id grid.ID) {
+	copy(id[:], key[min(1, len(key)):])
+	return id
+}

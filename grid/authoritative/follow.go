@@ -1,0 +1,104 @@
+package authoritative
+
+import (
+	"context"
+	"slices"
+
+	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/fault"
+	"github.com/thronggrid/throng/grid/pack"
+)
+
+// Follow has the host take over the matches of the slots that its node leads, from now on. Connect
+// comes before, and handlers can be opened.
+func (h *Host) Follow() {
+	h.Look()
+	h.done.Go(func() {
+		for range h.looks {
+			h.mu.RLock()
+			closed := h.closed
+			h.mu.RUnlock()
+			if closed {
+				return
+			}
+			if !h.look() && h.pause(h.ctx, againIn) {
+				h.Look()
+			}
+		}
+	})
+}
+
+// Look says that the node may lead other slots now. It does not block.
+func (h *Host) Look() {
+	select {
+	case h.looks <- struct{}{}:
+	default:
+	}
+}
+
+// look sees to it that each match of the node's slots has a loop, and says whether it could. All
+// slots take some milliseconds, and leaders change seldom.
+func (h *Host) look() (whole bool) {
+	ctx, cancel := context.WithTimeout(h.ctx, handOverMax)
+	defer cancel()
+	h.tellAll(leadChanged)
+	whole = true
+	for slot := range grid.Slot(grid.Slots) {
+		leads, leased := h.Cluster.Leads(slot)
+		if !leads || !leased {
+			whole = whole && !leads
+			continue
+		}
+		all, err := h.records(ctx, slot)
+		for _, r := range all {
+			h.start(r, (*loop).resume)
+		}
+		whole = whole && err == nil
+	}
+	return whole
+}
+
+func (h *Host) tellAll(n news) {
+	h.mu.RLock()
+	defer h.mu.RUnlock()
+	for _, l := range h.loops {
+		l.inbox.note(n)
+	}
+}
+
+// records returns those of a slot, without their checkpoints.
+func (h *Host) records(ctx context.Context, slot grid.Slot) (all []record, _ error) {
+	reply, err := h.slots().Query(ctx, slot, kindList, pack.AppendArray(nil, 0))
+	if fault.CodeOf(err) == fault.Unimplemented { // an upgrade is not finalised
+		return nil, nil
+	} else if err != nil {
+		return nil, err
+	}
+	in := pack.NewCursor(reply)
+	in.Fields(1)
+	for range in.Array() {
+		c, err := readChange(&in)
+		if err != nil {
+			return nil, err
+		}
+		all = append(all, c.record)
+	}
+	return all, nil
+}
+
+// confirm says whether the match is still this loop's: another leader may have claimed or ended it,
+// and players may have come and gone.
+func (l *loop) confirm() bool {
+	ctx, cancel := context.WithTimeout(l.host.ctx, handOverMax)
+	defer cancel()
+	all, err := l.host.records(ctx, l.slot)
+	if err != nil {
+		return false
+	}
+	l.doubts, l.changed = false, true
+	own := func(r record) bool { return r.ID == l.ID && r.epoch == l.epoch }
+	if !slices.ContainsFunc(all, own) {
+		l.over, l.deposed = errGone, true
+	}
+	return l.over == nil
+}

@@ -1,0 +1,85 @@
+package authoritative
+
+import (
+	"context"
+
+	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/fault"
+	"github.com/thronggrid/throng/grid/friend"
+	"github.com/thronggrid/throng/grid/match"
+	"github.com/thronggrid/throng/grid/pack"
+	"github.com/thronggrid/throng/grid/session"
+)
+
+// gateway serves requests at the node of who asks, by asking the match's host.
+type gateway struct{ grid.Services }
+
+var (
+	errNoHosts  = fault.New(fault.FailedPrecondition, "no authoritative matches run here")
+	errRejected = fault.New(fault.PermissionDenied, "Match join rejected")
+)
+
+func (g gateway) create(
+	ctx context.Context, _ *grid.Caller, r *CreateRequest,
+) (CreateReply, error) {
+	if g.Matches == nil {
+		return CreateReply{}, errNoHosts
+	}
+	id := g.Matches.Place(ctx)
+	_, err := g.Matches.Ask(ctx, id, r.Append(begin(askCreate, id, r.Fields())))
+	return CreateReply{id}, err
+}
+
+func (g gateway) signal(
+	ctx context.Context, _ *grid.Caller, r *SignalRequest,
+) (SignalReply, error) {
+	if g.Matches == nil {
+		return SignalReply{}, errNone
+	}
+	answer, err := g.Matches.Ask(ctx, r.ID, pack.AppendString(begin(askSignal, r.ID, 1), r.Data))
+	return SignalReply{string(answer)}, err
+}
+
+// join answers as soon as the session's slot has it on the stream. The handler hears of it a commit
+// later, so what it sends then comes behind the answer, as games of Nakama's expect.
+func (g gateway) join(ctx context.Context, c *grid.Caller, r *JoinRequest) (JoinReply, error) {
+	var reply JoinReply
+	if g.Matches == nil {
+		return reply, errNone
+	}
+	who := Applicant{Player: Player{c.Session, c.User, c.Username}, Metadata: r.Metadata}
+	if c.Peer != nil {
+		who.Peer = *c.Peer
+	}
+	err := session.EnterIf(ctx, g.Services, c, match.Key(r.ID), func() error {
+		err := friend.MayJoin(ctx, &g.Services, c, match.Key(r.ID))
+		if fault.CodeOf(err) == fault.PermissionDenied {
+			return errRejected // nobody learns who has blocked him
+		} else if err != nil {
+			return err
+		}
+		answer, err := g.Matches.Ask(ctx, r.ID, who.append(begin(askJoin, r.ID, applicantFields)))
+		if in := pack.NewCursor(answer); err == nil {
+			reply, err = decodeJoinReply(&in)
+		}
+		return err
+	})
+	return reply, err
+}
+
+// applicantFields is how many fields append appends.
+const applicantFields = 5
+
+func (a *Applicant) append(b []byte) []byte {
+	b = pack.AppendInt(pack.AppendString(a.Player.append(b), a.Peer.Addr), a.Peer.Expires)
+	return appendTexts(appendTexts(b, a.Peer.Vars), a.Metadata)
+}
+
+func readApplicant(in *pack.Cursor) (a Applicant, err error) {
+	if a.Player, err = readPlayer(in); err != nil {
+		return a, err
+	}
+	a.Peer = grid.Peer{Addr: string(in.String()), Expires: in.Int(), Vars: readTexts(in)}
+	a.Metadata = readTexts(in)
+	return a, in.Err()
+}

@@ -1,0 +1,227 @@
+package authoritative_test
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/authoritative"
+	"github.com/thronggrid/throng/grid/call"
+	"github.com/thronggrid/throng/grid/directory"
+	"github.com/thronggrid/throng/grid/fault"
+	"github.com/thronggrid/throng/grid/match"
+	"github.com/thronggrid/throng/grid/presence"
+	"github.com/thronggrid/throng/grid/session"
+)
+
+// tick is a little more than one, so that tests never meet a tick at its moment.
+const tick = 101 * time.Millisecond
+
+func (w *world) want(what string, got any, want string) {
+	w.Helper()
+	if !strings.Contains(fmt.Sprint(got), want) || want == "" && fmt.Sprint(got) != "" {
+		w.Errorf("%s: %v, want %q", what, got, want)
+	}
+}
+
+// is wants a match to answer so.
+func (w *world) is(id grid.ID, want string) {
+	w.Helper()
+	answer, err := w.signal(id, "")
+	w.want("the match", fmt.Sprint(answer, err), want)
+}
+
+// listed returns the label, size and module of what a query finds.
+func (w *world) listed(query string) (all string) {
+	w.told.take()
+	page, err := call.Do(w.Context(), w.calls, studio, match.List, &directory.Search{Query: query})
+	for _, e := range page.Entries {
+		all += fmt.Sprint(e.Label, " ", e.Size, " ", e.Module)
+	}
+	if err != nil {
+		w.Error(err)
+	}
+	return all
+}
+
+func (w *world) onStream(id grid.ID) int {
+	w.told.take()
+	r, _ := call.Do(w.Context(), w.calls, studio, presence.Count, &presence.CountRequest{Key: match.Key(id)})
+	return r.Count
+}
+
+// TestPlay: a match from its start to its end, at another node than its players.
+func TestPlay(t *testing.T) {
+	inWorld(t, func(w *world) {
+		id, ann, bob := w.create("plain"), w.player("ann"), w.player("bob")
+		w.want("listed", w.listed("+label.map:cave"), `{"map":"cave"} 0 plain`)
+		_, err := w.join(bob, id, "now")
+		w.want("a refusal", err, "PERMISSION_DENIED: say please")
+		_, err = call.Do(w.Context(), w.calls, bob, session.Enter, &session.TrackRequest{Key: string(match.Key(id))})
+		w.want("past the handler", err, "match.join")
+		for range 2 {
+			r, err := w.join(ann, id, "please")
+			w.want("a join", fmt.Sprint(r.Label, err), `{"map":"cave"}<nil>`)
+		}
+		w.send(ann, id, "say early") // before the match has heard that she is there
+		w.send(bob, id, "say outside")
+		time.Sleep(10 * tick)
+		w.want("told", w.told.take(), "bob asks; ann asks; 1 came")
+		w.want("pushed", w.pushed.take(), "7 early <nil>")
+		w.is(id, "tick 10, count 1")
+
+		w.send(ann, id, "label")
+		w.send(w.joined("cat", id), id, "kick")
+		time.Sleep(tick)
+		w.lead(1)
+		w.want("told", w.told.take(), "1 left")
+		w.want("listed", w.listed("+label.map:hill"), `{"map":"hill"} 1 plain`)
+
+		w.send(ann, id, "end")
+		time.Sleep(tick)
+		w.want("listed", w.listed(""), "")
+		w.want("on the stream", w.onStream(id), "0")
+		w.is(id, "NOT_FOUND")
+		w.want("logs", w.logs.take(), "")
+		_, err = call.Do(w.Context(), w.calls, studio, authoritative.Create,
+			&authoritative.CreateRequest{Module: "none"})
+		w.want("no module", err, "NOT_FOUND")
+	})
+}
+
+// TestFlood: who sends more than may wait loses his own data alone.
+func TestFlood(t *testing.T) {
+	inWorld(t, func(w *world) {
+		id := w.create("plain")
+		ann, bob := w.joined("ann", id), w.joined("bob", id)
+		for _, data := range []string{"", strings.Repeat("x", match.DataBytesMax)} {
+			for range 1000 {
+				w.send(bob, id, data)
+			}
+			w.send(ann, id, "say here")
+			time.Sleep(tick)
+			w.want("pushed", w.pushed.take(), "7 here")
+		}
+		w.is(id, fmt.Sprint("count ", authoritative.InputsPerPlayerMax+2+31))
+		w.want("dropped", w.hosts[1].Stats().Dropped, fmt.Sprint(2000-authoritative.InputsPerPlayerMax-31))
+	})
+}
+
+// TestSlowAndWrong: such handlers are named, and other matches tick on.
+func TestSlowAndWrong(t *testing.T) {
+	inWorld(t, func(w *world) {
+		plain, wrong := w.create("plain"), w.create("wrong")
+		w.send(w.joined("ann", wrong), wrong, "fail")
+		w.create("slow")
+		time.Sleep(30 * tick)
+		w.is(plain, "tick 30,")
+		w.is(wrong, "NOT_FOUND")
+		logs := w.logs.take()
+		w.want("logs", logs, `takes longer than a tick has" module=slow`)
+		w.want("logs", logs, `has failed, and ends" module=wrong`)
+		if s := w.hosts[1].Stats(); s.Running != 2 || s.Slow != 2 || s.Failed != 1 {
+			w.Errorf("%+v", s)
+		}
+	})
+}
+
+// TestHandOver: a match follows the lead of its slot as it is, and pauses while nobody leads.
+func TestHandOver(t *testing.T) {
+	inWorld(t, func(w *world) {
+		id := w.create("plain")
+		ann := w.joined("ann", id)
+		for i, next := range []uint32{2, 1, 1, 2} {
+			w.send(ann, id, "")
+			time.Sleep(tick)
+			w.leader.Store(7)
+			time.Sleep(10 * tick)
+			w.lead(next)
+			w.is(id, fmt.Sprintf("count %d", i+1))
+		}
+		answer, _ := w.signal(id, "")
+		if answer != "tick 4, count 4" && answer != "tick 5, count 4" || w.hosts[1].Stats().Running != 0 {
+			w.Errorf("%s, and %+v", answer, w.hosts[1].Stats())
+		}
+		w.want("told", w.told.take()+w.pushed.take()+w.logs.take(), "")
+	})
+}
+
+// TestNodeDies: a match goes on from its checkpoint, hears who has left since, and says so once; one without ends.
+// The node that was thought dead changes nothing any more.
+func TestNodeDies(t *testing.T) {
+	inWorld(t, func(w *world) {
+		saved, plain := w.create("saved"), w.create("plain")
+		ann, bob := w.joined("ann", saved), w.joined("bob", saved)
+		w.joined("cat", plain)
+		w.send(ann, saved, "")
+		time.Sleep(12 * tick)
+		w.send(ann, saved, "")
+		time.Sleep(tick)
+		_, err := call.Do(w.Context(), w.calls, bob, session.End, &session.EndRequest{Session: bob.Session})
+		if err != nil {
+			w.Fatal(err)
+		}
+		w.dead.Store(1)
+		w.lead(2)
+		w.is(saved, "tick 10, count 1")
+		w.want("told", w.told.take(), "1 left")
+		w.want("pushed", w.pushed.take(), `-1 {"reason":"resumed","tick":10}`)
+		w.is(plain, "NOT_FOUND")
+		w.want("on the stream", w.onStream(plain), "0")
+		w.want("logs", w.logs.take(), "lost with its node")
+
+		w.dead.Store(0)
+		w.lead(1)
+		time.Sleep(12 * tick)
+		w.is(saved, "count 1")
+		w.is(plain, "NOT_FOUND")
+		w.want("listed", w.listed(""), `{"map":"cave"} 1 saved`)
+	})
+}
+
+// TestStop: at a node that stops while it leads, a match makes a last checkpoint, or is told that it ends.
+func TestStop(t *testing.T) {
+	inWorld(t, func(w *world) {
+		saved, plain := w.create("saved"), w.create("plain")
+		w.send(w.joined("ann", saved), saved, "")
+		time.Sleep(tick)
+		w.hosts[1].Close(w.Context())
+		w.want("told", w.told.take(), "terminate")
+		w.lead(2)
+		w.is(saved, "tick 1, count 1")
+		w.is(plain, "NOT_FOUND")
+	})
+}
+
+// TestSpread: new matches go where there is less to do.
+func TestSpread(t *testing.T) {
+	inWorld(t, func(w *world) {
+		w.create("slow")
+		time.Sleep(5 * time.Second)
+		w.leader.Store(0)
+		w.hosts[2].Look()
+		time.Sleep(5 * time.Second)
+		busy := w.hosts[1+w.hosts[2].Stats().Running]
+		for range 50 {
+			w.create("plain")
+		}
+		if n := busy.Stats().Running; n > 3 {
+			w.Errorf("the node with a slow match has %d of 51", n)
+		}
+	})
+}
+
+// TestNoSuchMatch: nobody waits for one that there never was.
+func TestNoSuchMatch(t *testing.T) {
+	inWorld(t, func(w *world) {
+		began := time.Now()
+		for _, id := range []grid.ID{{1}, match.NewID(match.Authoritative, grid.ID{1})} {
+			_, err := w.join(w.player("ann"), id, "")
+			if fault.CodeOf(err) != fault.NotFound || time.Since(began) > 0 {
+				w.Errorf("%v after %v", err, time.Since(began))
+			}
+		}
+	})
+}

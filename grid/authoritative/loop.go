@@ -1,0 +1,212 @@
+package authoritative
+
+import (
+	"errors"
+	"fmt"
+	"runtime/debug"
+	"slices"
+	"time"
+
+	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/match"
+	"github.com/thronggrid/throng/grid/pack"
+)
+
+// loop runs one match. All but its inbox belongs to its goroutine.
+type loop struct {
+	host  *Host
+	key   []byte
+	slot  grid.Slot
+	inbox inbox
+
+	record  // as the slot shall have it, without a checkpoint
+	handler Handler
+	over    error // why the match ends; nil: it goes on
+	doubts  bool  // another node may have led since it last looked at its record
+	stops   bool  // the node does
+	deposed bool  // another loop has claimed it since
+	players
+	saving
+
+	tick     int64
+	due      int64 // when the next one is, in µs
+	led      int64 // when the node was last known to lead
+	load     int64 // its part of the host's
+	slow     int   // ticks
+	inputs   inputs
+	messages []Input
+	effects  grid.Effects
+}
+
+// errGone ends a loop whose match is not its to end.
+var errGone = errors.New("the match is no longer this node's")
+
+func newLoop(h *Host, r record) *loop {
+	key := match.Key(r.ID)
+	return &loop{host: h, key: key, slot: grid.SlotOf(key), record: r,
+		inbox: inbox{wake: make(chan struct{}, 1)}}
+}
+
+// run begins the match, and runs it until it is over, or another node's.
+func (l *loop) run(begin func(*loop) error) {
+	l.guarded(func() {
+		if l.over = begin(l); l.over != nil {
+			return
+		}
+		l.led = l.host.Clock.Micros()
+		l.due = l.led + l.period()
+		l.weigh(0)
+		timer := l.host.Clock.AfterFunc(0, l.inbox.ring)
+		defer timer.Stop()
+		for l.over == nil {
+			<-l.inbox.wake
+			timer.Reset(l.step())
+		}
+	})
+	l.host.load.Add(-l.load)
+	if !errors.Is(l.over, errGone) {
+		l.end()
+	}
+}
+
+// guarded has a fault in the server end one match, and not the node.
+func (l *loop) guarded(f func()) {
+	defer func() {
+		if cause := recover(); cause != nil {
+			l.over = fmt.Errorf("a fault in the server: %v\n%s", cause, debug.Stack())
+		}
+	}()
+	f()
+}
+
+func (l *loop) period() int64 { return time.Second.Microseconds() / int64(l.Rate) }
+
+// step does what there is to do, and returns when to look again.
+func (l *loop) step() time.Duration {
+	news, requests := l.inbox.take()
+	l.changed = l.changed || news&streamChanged != 0
+	l.stops = l.stops || news&nodeStops != 0
+	if news&saved != 0 {
+		l.noteSaved()
+	}
+	_, leased := l.host.Cluster.Leads(l.slot)
+	if l.doubts = l.doubts || !leased || news&leadChanged != 0; leased && l.doubts {
+		leased = l.confirm()
+	}
+	if leased && l.changed {
+		l.follow()
+	}
+	for _, r := range requests {
+		if l.over != nil || !leased && !r.paused {
+			r.done(nil, errElsewhere)
+		} else {
+			r.done(r.do(l))
+		}
+	}
+	now := l.host.Clock.Micros()
+	switch {
+	case l.over != nil:
+	case leased && l.stops:
+		l.stop()
+	case leased:
+		if l.led = now; now >= l.due {
+			now = l.doTick(now)
+		}
+		l.update(now)
+	case now-l.led > pausedMax.Microseconds() || l.host.ctx.Err() != nil:
+		l.over, l.deposed = errGone, true
+	default:
+		l.due = now + againIn.Microseconds()
+	}
+	return time.Duration(l.due-now) * time.Microsecond
+}
+
+// doTick has the handler do a tick, and returns the time behind it. Ticks whose time has passed
+// meanwhile are left out.
+func (l *loop) doTick(began int64) (now int64) {
+	l.host.lateness.Note(uint64(began - l.due))
+	l.host.ticks.Add(1)
+	inputs := l.takeInputs()
+	if l.over == nil {
+		l.over = l.handler.Loop(l.tick, inputs)
+	}
+	l.tick++
+	now, period := l.host.Clock.Micros(), l.period()
+	if l.due += period; l.due < now {
+		l.due += (now - l.due) / period * period
+	}
+	if l.weigh(now - began); now-began > period {
+		l.host.slow.Add(1)
+		if l.slow++; l.slow&(l.slow-1) == 0 { // it may be so for hours
+			l.host.Log.Warn("the handler of a match takes longer than a tick has",
+				"module", l.Module, "match", match.Name(l.ID), "times", l.slow,
+				"took", time.Duration(now-began)*time.Microsecond, "ticks_a_second", l.Rate)
+		}
+	}
+	return now
+}
+
+// weigh has the host's load follow what ticks take, in µs.
+func (l *loop) weigh(took int64) {
+	const besides, lag = 20, 8 // µs that a tick costs outside of its handler; ticks
+	change := (min(took, l.period())+besides)*int64(l.Rate) - l.load
+	if l.load > 0 {
+		change /= lag
+	}
+	l.load += change
+	l.host.load.Add(change)
+}
+
+// takeInputs returns what players have sent. That of a session which is on its way waits for it.
+func (l *loop) takeInputs() []Input {
+	l.inputs, l.messages = l.inbox.swap(l.inputs), l.messages[:0]
+	if l.changed || len(l.inputs.came) > 0 && len(l.expected) > 0 {
+		l.follow() // its news may have come with its data, a moment ago
+	}
+	in := pack.NewCursor(l.inputs.events)
+	for _, came := range l.inputs.came {
+		from := in.Offset()
+		e, _ := match.DecodeDataEvent(&in) // it was read before
+		if _, plays := l.present[e.Session]; plays {
+			l.messages = append(l.messages, Input{e, came})
+		} else if _, comes := l.expected[e.Session]; !comes ||
+			!l.inbox.add(e.Session, l.inputs.events[from:in.Offset()], came) {
+			l.host.dropped.Add(1)
+		}
+	}
+	return l.messages
+}
+
+func (l *loop) signal(data string) ([]byte, error) {
+	answer, err := l.handler.Signal(l.tick, data)
+	if l.over = err; err != nil && !errors.Is(err, ErrOver) {
+		return nil, errNone
+	}
+	return []byte(answer), tooLong("an answer", len(answer), ParamsBytesMax)
+}
+
+// Broadcast implements Dispatcher.
+func (l *loop) Broadcast(e match.DataEvent, to []grid.SessionID) {
+	if len(l.present) == 0 {
+		return
+	}
+	var room [8]uint32
+	nodes := l.host.Cluster.Gateways(l.slot, l.key, room[:0])
+	e.Kind, e.ID = grid.StreamMatch, l.ID
+	push := func() {
+		l.effects.PushNodes(&grid.Turn{Slot: l.slot}, nodes, l.key, match.KindData,
+			e.Append(l.effects.Begin()))
+	}
+	if to == nil {
+		push()
+	}
+	for few := range slices.Chunk(to, grid.AudienceMax) {
+		push()
+		l.effects.Select(grid.Only(nil, few...))
+	}
+	l.host.Gateways.Forward(&l.effects)
+	l.effects.Reset()
+}
+
+// SetLabel implements Dispatcher.
+func (l *loop) SetLabel(label string) { l.Label = label }

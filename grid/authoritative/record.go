@@ -1,0 +1,101 @@
+package authoritative
+
+import (
+	"bytes"
+	"cmp"
+	"fmt"
+
+	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/directory"
+	"github.com/thronggrid/throng/grid/fault"
+	"github.com/thronggrid/throng/grid/match"
+	"github.com/thronggrid/throng/grid/pack"
+)
+
+// record is what a slot has of a match.
+type record struct {
+	directory.Entry
+	host       grid.Origin
+	epoch      uint64 // counts the claims
+	version    uint64 // counts the updates, so that one that comes late or again does nothing
+	checkpoint []byte // what loop.save has made; nil: there is none
+}
+
+// change is the body of a host's command: the record as the host would have it, and who is to leave
+// the match. [key, entry, host, epoch, version, checkpoint, [player, …]].
+type change struct {
+	record
+	leave []Player
+}
+
+const changeFields = 7
+
+// checkpointBytesMax has room for a state, and for who plays.
+const checkpointBytesMax = 2 * StateBytesMax
+
+func (c *change) append(b []byte) []byte {
+	b = c.Entry.Append(pack.AppendBytes(pack.AppendArray(b, changeFields), match.Key(c.ID)))
+	b = pack.AppendUint(pack.AppendUint(pack.AppendUint(b, uint64(c.host)), c.epoch), c.version)
+	return appendPlayers(pack.AppendBytes(b, c.checkpoint), c.leave)
+}
+
+func readChange(in *pack.Cursor) (c change, err error) {
+	more := in.Fields(changeFields)
+	key := in.Bytes()
+	if c.Entry, err = directory.DecodeEntry(in); err != nil {
+		return c, err
+	}
+	c.host, c.epoch, c.version = grid.Origin(in.Uint()), in.Uint(), in.Uint()
+	if saved := in.Bytes(); len(saved) > 0 {
+		c.checkpoint = bytes.Clone(saved)
+	}
+	if c.leave, err = readPlayers(in); err != nil {
+		return c, err
+	}
+	if !bytes.Equal(key, match.Key(c.ID)) || match.SortOf(c.ID) != match.Authoritative {
+		return c, errNone
+	}
+	return c, cmp.Or(in.End(more), checkRate(c.Rate),
+		tooLong("a module's name", len(c.Module), ModuleBytesMax),
+		tooLong("a label", len(c.Label), LabelBytesMax),
+		tooLong("a checkpoint", len(c.checkpoint), checkpointBytesMax))
+}
+
+func checkRate(rate int) error {
+	if rate < 1 || rate > RateMax {
+		return fault.New(fault.InvalidArgument, "%d ticks a second: use 1 to %d", rate, RateMax)
+	}
+	return nil
+}
+
+// Encode writes the state: [records], and then each as a change, by key.
+func (s *Matches) Encode(e *pack.Encoder) {
+	e.End(pack.AppendUint(pack.AppendArray(e.Begin(), 1), uint64(s.byKey.Len())))
+	s.byKey.Scan(func(_ string, r *record) bool {
+		e.End((&change{record: *r}).append(e.Begin()))
+		return e.Err() == nil
+	})
+}
+
+// Decode reads what Encode wrote, and nothing behind it.
+func Decode(d *pack.Decoder) (*Matches, error) {
+	head := d.Next()
+	more := head.Fields(1)
+	count := head.Uint()
+	if err := head.End(more); err != nil {
+		return nil, fmt.Errorf("the head of authoritative matches: %w", err)
+	}
+	s, last := New(), grid.ID{}
+	for i := range count {
+		c, err := readChange(d.Next())
+		if err == nil && bytes.Compare(c.ID[:], last[:]) <= 0 {
+			err = fmt.Errorf("it does not follow %v", last)
+		}
+		if err != nil {
+			return nil, fmt.Errorf("match %d of %d: %w", i+1, count, err)
+		}
+		s.put(nil, nil, &c.record)
+		last = c.ID
+	}
+	return s, nil
+}

@@ -1,0 +1,135 @@
+package authoritative
+
+import (
+	"unsafe"
+
+	"github.com/tidwall/btree"
+
+	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/directory"
+	"github.com/thronggrid/throng/grid/event"
+	"github.com/thronggrid/throng/grid/fault"
+	"github.com/thronggrid/throng/grid/match"
+	"github.com/thronggrid/throng/grid/pack"
+	"github.com/thronggrid/throng/grid/session"
+)
+
+// Matches are the records of those that lie at one slot.
+type Matches struct {
+	byKey                btree.Map[string, *record]
+	matches, checkpoints grid.Size
+}
+
+// New returns the state of a slot without any.
+func New() *Matches { return &Matches{} }
+
+// Clone returns the state as it is now, frozen.
+func (s *Matches) Clone() *Matches { return &Matches{byKey: *s.byKey.Copy()} }
+
+// Sizes returns how many matches there are, and how many of them have a checkpoint.
+func (s *Matches) Sizes() (matches, checkpoints grid.Size) { return s.matches, s.checkpoints }
+
+var errDeposed = fault.New(fault.FailedPrecondition, "another host has claimed the match")
+
+// Apply executes one command of a host. To execute it again does no harm.
+func (s *Matches) Apply(t *grid.Turn, kind grid.Kind, body, out []byte) ([]byte, error) {
+	if kind < kindStart || kind > kindEnd {
+		return out, grid.NoCommand(lacks, kind)
+	}
+	in := pack.NewCursor(body)
+	c, err := readChange(&in)
+	if err != nil {
+		return out, fault.Of(err)
+	}
+	key, id := match.Key(c.ID), event.ID(c.ID)
+	was, found := s.byKey.Get(string(key))
+	switch {
+	case kind == kindStart && !found && s.byKey.Len() >= MatchesPerSlotMax:
+		return out, fault.New(fault.ResourceExhausted,
+			"this slot has %d matches, the most it may: create another", MatchesPerSlotMax)
+	case kind == kindStart && !found:
+		s.put(t, nil, &c.record)
+		t.Events().Add(matchCreated, id, event.Text(c.Module), event.Text(c.Label))
+	case !found:
+		return out, errNone
+	case kind == kindClaim && c.epoch == was.epoch+1:
+		next := *was
+		next.host, next.epoch = c.host, c.epoch
+		s.put(t, was, &next)
+		t.Events().Add(matchResumed, id, event.Int(int(c.host.Node())))
+	case c.host != was.host || c.epoch != was.epoch:
+		return out, errDeposed
+	case kind == kindUpdate && c.version > was.version:
+		if c.checkpoint == nil {
+			c.checkpoint = was.checkpoint
+		}
+		s.put(t, was, &c.record)
+		c.remove(t, key)
+	case kind == kindEnd:
+		s.count(was, -1)
+		s.byKey.Delete(string(key))
+		directory.Remove(t, key)
+		c.remove(t, key)
+		t.Events().Add(matchEnded, id)
+	}
+	if kind == kindClaim {
+		return pack.AppendBytes(pack.AppendArray(out, 1), was.checkpoint), nil
+	}
+	return pack.AppendArray(out, 0), nil
+}
+
+// remove takes those off the stream who are to leave.
+func (c *change) remove(t *grid.Turn, key []byte) {
+	for _, p := range c.leave {
+		t.Outbox.Send(grid.SlotOf(p.User[:]), session.KindLeave,
+			session.LeaveCommand(p.User, p.Session, string(key)))
+	}
+}
+
+// put has a record take the place of another, or of none. Without a turn nobody is told.
+func (s *Matches) put(t *grid.Turn, was, r *record) {
+	key := match.Key(r.ID)
+	if was != nil {
+		s.count(was, -1)
+	}
+	s.count(r, 1)
+	s.byKey.Set(string(key), r)
+	if t != nil && (was == nil || was.Entry != r.Entry) {
+		directory.Put(t, key, r.Entry)
+	}
+}
+
+func (s *Matches) count(r *record, by int64) {
+	const recordBytes = int64(unsafe.Sizeof(record{})) + 48
+	s.matches.Count += by
+	s.matches.Bytes += by * (recordBytes + int64(len(r.Module)+len(r.Label)))
+	if r.checkpoint != nil {
+		s.checkpoints.Count += by
+		s.checkpoints.Bytes += by * int64(len(r.checkpoint))
+	}
+}
+
+// Query answers a GetRequest, or lists the records for a node that has begun to lead.
+func (s *Matches) Query(kind grid.Kind, body, out []byte) ([]byte, error) {
+	switch kind {
+	case KindGet:
+		in := pack.NewCursor(body)
+		in.Fields(1)
+		r, found := s.byKey.Get(string(in.Bytes()))
+		if !found {
+			return out, errNone
+		}
+		return r.Entry.Append(out), nil
+	case kindList:
+		out = pack.AppendArray(pack.AppendArray(out, 1), s.byKey.Len())
+		s.byKey.Scan(func(_ string, r *record) bool {
+			c := change{record: *r}
+			c.checkpoint = nil
+			out = c.append(out)
+			return true
+		})
+		return out, nil
+	}
+	return out, fault.New(fault.Unimplemented,
+		"authoritative matches have no query %#04x", uint16(kind))
+}

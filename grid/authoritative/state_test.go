@@ -1,0 +1,132 @@
+package authoritative
+
+import (
+	"bytes"
+	"log/slog"
+	"testing"
+
+	"pgregory.net/rapid"
+
+	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/clock"
+	"github.com/thronggrid/throng/grid/directory"
+	"github.com/thronggrid/throng/grid/fault"
+	"github.com/thronggrid/throng/grid/gridtest"
+	"github.com/thronggrid/throng/grid/match"
+	"github.com/thronggrid/throng/grid/pack"
+)
+
+type nowhere struct{}
+
+func (nowhere) Send(grid.Slot, grid.Kind, []byte) {}
+
+func sample(n byte) *change {
+	return &change{record{Entry: directory.Entry{ID: match.NewID(match.Authoritative, grid.ID{n}), Rate: 10,
+		Module: "m"}, host: 1, checkpoint: []byte("first")}, []Player{{5, grid.ID{1}, "ann"}}}
+}
+
+func apply(s *Matches, kind grid.Kind, body []byte) ([]byte, error) {
+	return s.Apply(&grid.Turn{Outbox: nowhere{}}, kind, body, nil)
+}
+
+// TestModel: whatever comes late or again, a record is changed by the host of the last claim alone, never goes back,
+// and gives the next host its last checkpoint.
+func TestModel(t *testing.T) {
+	rapid.Check(t, func(t *rapid.T) {
+		s, model := New(), map[grid.ID]record{}
+		for range 60 {
+			c := sample(rapid.ByteRange(1, 2).Draw(t, "match"))
+			kind := grid.Kind(rapid.IntRange(int(kindStart), int(kindEnd)).Draw(t, "kind"))
+			c.host, c.epoch = grid.Origin(rapid.IntRange(1, 2).Draw(t, "host")), rapid.Uint64Max(2).Draw(t, "epoch")
+			c.version, c.checkpoint = rapid.Uint64Max(4).Draw(t, "version"), nil
+			if rapid.Bool().Draw(t, "saves") {
+				c.checkpoint = []byte{byte(c.version)}
+			}
+			was, found := model[c.ID]
+			frozen := s.Clone()
+			before := gridtest.Encode(frozen)
+			reply, err := apply(s, kind, c.append(nil))
+			next, own := was, found && was.host == c.host && was.epoch == c.epoch
+			claims, starts := found && kind == kindClaim && c.epoch == was.epoch+1, !found && kind == kindStart
+			switch {
+			case starts:
+				model[c.ID] = c.record
+			case claims:
+				next.host, next.epoch = c.host, c.epoch
+				model[c.ID] = next
+			case own && kind == kindEnd:
+				delete(model, c.ID)
+			case own && kind == kindUpdate && c.version > was.version:
+				if next.version = c.version; c.checkpoint != nil {
+					next.checkpoint = c.checkpoint
+				}
+				model[c.ID] = next
+			}
+			if (err == nil) != (own || claims || starts) || err == nil && kind == kindClaim &&
+				!bytes.HasSuffix(reply, pack.AppendBytes(nil, was.checkpoint)) {
+				t.Fatalf("%#x of %+v on %+v: %x, %v", kind, c, was, reply, err)
+			}
+			want := New()
+			for _, r := range model {
+				want.put(nil, nil, &r)
+			}
+			if !bytes.Equal(gridtest.Encode(s), gridtest.Encode(want)) ||
+				!bytes.Equal(gridtest.Encode(frozen), before) {
+				t.Fatalf("after %#x of %+v on %+v the state, or its clone, is another", kind, c, was)
+			}
+			s = gridtest.Recode(t, Decode, s)
+		}
+	})
+}
+
+func TestSlotIsFull(t *testing.T) {
+	s := New()
+	for i := range MatchesPerSlotMax + 1 {
+		c := sample(byte(i))
+		c.ID[1] = byte(i >> 8)
+		_, err := apply(s, kindStart, c.append(nil))
+		if (fault.CodeOf(err) == fault.ResourceExhausted) != (i == MatchesPerSlotMax) {
+			t.Fatalf("match %d: %v", i, err)
+		}
+	}
+}
+
+func FuzzDecode(f *testing.F) {
+	s := New()
+	_, _ = apply(s, kindStart, sample(1).append(nil))
+	use := func(_ *testing.T, s *Matches) { _, _ = apply(s, kindStart, sample(2).append(nil)) }
+	gridtest.FuzzDecode(f, Decode, use, s)
+}
+
+// FuzzMessages: no command, request of a client, message of a host or checkpoint does harm.
+func FuzzMessages(f *testing.F) {
+	c := sample(1)
+	who := Applicant{Player: c.leave[0], Metadata: map[string]string{"a": "b"}}
+	f.Add(c.append(nil))
+	f.Add(who.append(begin(askJoin, c.ID, applicantFields)))
+	f.Add((&JoinRequest{c.ID, who.Metadata}).Append(nil))
+	f.Add((&match.DataEvent{Kind: grid.StreamMatch, ID: c.ID}).Append([]byte{tellData}))
+	h := NewHost(Options{Cluster: Alone{}, Clock: clock.Real(), Log: slog.New(slog.DiscardHandler),
+		Open: func(string, grid.ID, Dispatcher) (Handler, error) { return nil, errNone }})
+	h.Connect(nil)
+	f.Fuzz(func(t *testing.T, b []byte) {
+		s := New()
+		for kind := kindStart; kind <= kindEnd; kind++ {
+			_, _ = apply(s, kind, b)
+			s = gridtest.Recode(t, Decode, s)
+		}
+		at := func() *pack.Cursor { return new(pack.NewCursor(b)) }
+		_, _ = readCreate(at(), 2)
+		_, _ = readJoin(at(), 2)
+		_, _ = readSignal(at(), 2)
+		_, _ = decodeJoinReply(at())
+		_, _ = readAnswer(b)
+		if newLoop(h, c.record).restore(b) == nil {
+			t.Error("a match goes on without a handler")
+		}
+		h.Take(b, nil)
+		answered := make(chan []byte, 1)
+		h.Take(b, func(answer []byte) { answered <- answer })
+		<-answered
+	})
+}

@@ -1,0 +1,115 @@
+package authoritative
+
+import (
+	"cmp"
+
+	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/directory"
+	"github.com/thronggrid/throng/grid/fault"
+	"github.com/thronggrid/throng/grid/match"
+	"github.com/thronggrid/throng/grid/pack"
+)
+
+// answer answers a request to a host, once.
+type answer func(reply []byte, err error)
+
+// Take takes a message of a host, and answers it once, if somebody waits: respond is not nil then,
+// and owns what it is given. It does not block, and keeps nothing of the message.
+func (h *Host) Take(message []byte, respond func([]byte)) {
+	if respond == nil {
+		if len(message) > 0 && message[0] == tellData {
+			h.takeData(message[1:])
+		}
+		return
+	}
+	done := func(reply []byte, err error) { respond(appendAnswer(reply, err)) }
+	if err := h.takeRequest(message, done); err != nil {
+		done(nil, err)
+	}
+}
+
+// takeData hands events to their matches.
+func (h *Host) takeData(events []byte) {
+	now := h.Clock.Micros()
+	for in := pack.NewCursor(events); len(in.Rest()) > 0; {
+		from := in.Offset()
+		e, err := match.DecodeDataEvent(&in)
+		if err != nil {
+			h.dropped.Add(1)
+			return
+		}
+		if l := h.loop(e.ID); l == nil || !l.inbox.add(e.Session, events[from:in.Offset()], now) {
+			h.dropped.Add(1)
+		}
+	}
+}
+
+// takeRequest sees to it that a request is answered, unless it returns an error.
+func (h *Host) takeRequest(message []byte, done answer) error {
+	if len(message) == 0 || h.calls.Load() == nil {
+		return errElsewhere
+	}
+	in := pack.NewCursor(message[1:])
+	n := in.Array()
+	id, err := grid.ReadID(&in)
+	if err != nil {
+		return err
+	}
+	r := request{done: done}
+	switch message[0] {
+	case askLoad:
+		done(pack.AppendInt(nil, h.load.Load()), nil)
+		return nil
+	case askCreate:
+		var q *CreateRequest
+		if q, err = readCreate(&in, n-1); err != nil {
+			return err
+		}
+		if started, err := h.create(id, q, done); started || err != nil {
+			return err
+		}
+		r.do = func(*loop) ([]byte, error) { return nil, nil } // it comes again
+	case askJoin:
+		var who Applicant
+		who, err = readApplicant(&in)
+		r.do = func(l *loop) ([]byte, error) { return l.attempt(&who) }
+	case askSignal:
+		data := string(in.String())
+		r.do = func(l *loop) ([]byte, error) { return l.signal(data) }
+	case askHandOver:
+		epoch := in.Uint()
+		r.do, r.paused = func(l *loop) ([]byte, error) { return l.handOver(epoch) }, true
+	default:
+		return fault.New(fault.Unimplemented, "hosts of matches have no request %d", message[0])
+	}
+	if err := cmp.Or(err, in.Err()); err != nil {
+		return err
+	}
+	if l := h.loop(id); l != nil {
+		return l.inbox.ask(r)
+	}
+	return errElsewhere
+}
+
+// create starts a match, unless it runs.
+func (h *Host) create(id grid.ID, q *CreateRequest, done answer) (started bool, _ error) {
+	if leads, _ := h.Cluster.Leads(grid.SlotOf(match.Key(id))); !leads {
+		return false, errElsewhere
+	}
+	h.mu.RLock()
+	full := len(h.loops) >= MatchesPerNodeMax
+	h.mu.RUnlock()
+	if full {
+		return false, fault.New(fault.ResourceExhausted,
+			"the node runs %d matches, the most it may: add nodes", MatchesPerNodeMax)
+	}
+	r := record{Entry: directory.Entry{ID: id, Open: true, Module: q.Module},
+		host: h.Cluster.Self()}
+	return h.start(r, func(l *loop) error {
+		err := l.create([]byte(q.Params))
+		if done(nil, err); err != nil {
+			return errGone
+		}
+		return nil
+	}), nil
+}

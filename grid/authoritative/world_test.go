@@ -1,0 +1,256 @@
+package authoritative_test
+
+import (
+	"bytes"
+	"errors"
+	"fmt"
+	"log/slog"
+	"strconv"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/authoritative"
+	"github.com/thronggrid/throng/grid/call"
+	"github.com/thronggrid/throng/grid/clock"
+	"github.com/thronggrid/throng/grid/fault"
+	"github.com/thronggrid/throng/grid/match"
+	"github.com/thronggrid/throng/grid/pack"
+	"github.com/thronggrid/throng/grid/session"
+	"github.com/thronggrid/throng/grid/slot/slottest"
+)
+
+var studio = grid.Caller{Server: true}
+
+// world is two nodes with hosts over one grid in memory, in simulated time. Clients are at the second.
+type world struct {
+	*testing.T
+	shards *slottest.Shards
+	calls  *call.Client
+	hosts  [3]*authoritative.Host // by their nodes
+	leader atomic.Uint32          // of all slots; 0: the first of even ones, the second of others
+	dead   atomic.Uint32
+	logs   journal
+	told   journal // what handlers were told
+	pushed journal
+}
+
+// journal has lines that any goroutine adds.
+type journal struct {
+	sync.Mutex
+	lines []string
+}
+
+func (j *journal) Write(b []byte) (int, error) {
+	j.Lock()
+	defer j.Unlock()
+	j.lines = append(j.lines, string(b))
+	return len(b), nil
+}
+
+// take returns what was added since it was called last, once all have done what they can.
+func (j *journal) take() string {
+	synctest.Wait()
+	j.Lock()
+	defer j.Unlock()
+	defer func() { j.lines = nil }()
+	return strings.Join(j.lines, "; ")
+}
+
+func inWorld(t *testing.T, test func(*world)) {
+	synctest.Test(t, func(t *testing.T) {
+		w := &world{T: t, shards: slottest.New()}
+		w.leader.Store(1)
+		for n := range uint32(2) {
+			w.hosts[n+1] = authoritative.NewHost(authoritative.Options{Cluster: node{w, n + 1}, Gateways: w,
+				Open: w.open, Clock: clock.Real(), Log: slog.New(slog.NewTextHandler(&w.logs, nil))})
+		}
+		w.calls = w.shards.Client(func(s *grid.Services) { s.Matches = w.hosts[2] })
+		for _, h := range w.hosts[1:] {
+			h.Connect(w.calls)
+			h.Follow()
+			defer h.Close(t.Context())
+		}
+		test(w)
+	})
+}
+
+// lead has a node lead all slots. Its host looks at them, as it does when their streams have changed.
+func (w *world) lead(node uint32) {
+	w.leader.Store(node)
+	w.hosts[node].Look()
+	synctest.Wait()
+}
+
+// node is an authoritative.Cluster.
+type node struct {
+	*world
+	number uint32
+}
+
+func (n node) Self() grid.Origin { return grid.OriginOf(n.number, 1) }
+
+func (n node) Leader(s grid.Slot) uint32 {
+	if leader := n.leader.Load(); leader != 0 {
+		return leader
+	}
+	return 1 + uint32(s%2)
+}
+
+func (n node) Leads(s grid.Slot) (bool, bool) {
+	return n.Leader(s) == n.number, n.Leader(s) == n.number
+}
+
+func (node) Gateways(_ grid.Slot, _ []byte, out []uint32) []uint32 { return append(out, 2) }
+
+func (n node) Tell(to uint32, message []byte) { n.hosts[to].Take(message, nil) }
+
+func (n node) Call(to uint32, message []byte, done func([]byte, error)) {
+	if to == n.dead.Load() {
+		done(nil, fault.New(fault.Unavailable, "the node is dead"))
+		return
+	}
+	n.hosts[to].Take(message, func(answer []byte) { done(answer, nil) })
+}
+
+// Forward implements grid.Gateways.
+func (w *world) Forward(e *grid.Effects) {
+	for _, p := range e.Pushes {
+		in := pack.NewCursor(e.Of(p.Body))
+		d, err := match.DecodeDataEvent(&in)
+		fmt.Fprint(&w.pushed, d.OpCode, " ", string(d.Data), " ", err)
+	}
+}
+
+func (*world) Relay(grid.Slot, []byte, grid.Kind, []byte, bool) {}
+func (*world) Flush()                                           {}
+
+func (w *world) create(module string) grid.ID {
+	w.Helper()
+	r, err := call.Do(w.Context(), w.calls, studio, authoritative.Create, &authoritative.CreateRequest{Module: module})
+	if err != nil {
+		w.Fatal(err)
+	}
+	return r.ID
+}
+
+func (w *world) signal(id grid.ID, data string) (string, error) {
+	r, err := call.Do(w.Context(), w.calls, studio, authoritative.Signal,
+		&authoritative.SignalRequest{ID: id, Data: data})
+	return r.Data, err
+}
+
+// player opens a session.
+func (w *world) player(name string) grid.Caller {
+	c := grid.Caller{User: grid.UserID("test", name), Names: grid.Names{Username: name},
+		Address: grid.Address{Origin: grid.OriginOf(2, 1), Conn: 1}}
+	in := pack.NewCursor(w.shards.Command(w, grid.SlotOf(c.User[:]), session.KindOpen,
+		&session.OpenRequest{User: c.User, Origin: c.Origin, Conn: c.Conn}))
+	opened, err := session.DecodeOpenReply(&in)
+	if err != nil {
+		w.Fatal(err)
+	}
+	c.Session = opened.Session
+	return c
+}
+
+func (w *world) join(c grid.Caller, id grid.ID, word string) (authoritative.JoinReply, error) {
+	return call.Do(w.Context(), w.calls, c, authoritative.Join,
+		&authoritative.JoinRequest{ID: id, Metadata: map[string]string{"word": word}})
+}
+
+// joined returns a player who is in a match, as its handler knows.
+func (w *world) joined(name string, id grid.ID) grid.Caller {
+	w.Helper()
+	c := w.player(name)
+	if _, err := w.join(c, id, "please"); err != nil {
+		w.Fatal(err)
+	}
+	w.lead(w.leader.Load())
+	w.told.take()
+	return c
+}
+
+func (w *world) send(c grid.Caller, id grid.ID, data string) {
+	e := match.DataEvent{Kind: grid.StreamMatch, ID: id, Session: c.Session, Sender: c.User, Data: []byte(data)}
+	w.hosts[2].Send(grid.SlotOf(match.Key(id)), e.Append(nil))
+	w.hosts[2].Flush()
+}
+
+// counter is a handler at 10 ticks a second, which counts what it is sent, and does what that says.
+type counter struct {
+	*world
+	authoritative.Dispatcher
+	module string
+	count  int
+}
+
+func (w *world) open(module string, _ grid.ID, d authoritative.Dispatcher) (authoritative.Handler, error) {
+	if module == "none" {
+		return nil, fault.New(fault.NotFound, "there is no module")
+	}
+	return &counter{world: w, Dispatcher: d, module: module}, nil
+}
+
+func (c *counter) Init([]byte) (s authoritative.Settings, _ error) {
+	if s.Rate, s.Label = 10, `{"map":"cave"}`; c.module == "saved" {
+		s.Checkpoint = time.Second
+	}
+	return s, nil
+}
+
+func (c *counter) Save() ([]byte, error) { return strconv.AppendInt(nil, int64(c.count), 10), nil }
+
+func (c *counter) Restore(_ int64, _ authoritative.Settings, state []byte) (err error) {
+	c.count, err = strconv.Atoi(string(state))
+	return err
+}
+
+func (c *counter) JoinAttempt(_ int64, who *authoritative.Applicant) (bool, string, error) {
+	fmt.Fprint(&c.told, who.Username, " asks")
+	return who.Metadata["word"] == "please", "say please", nil
+}
+
+func (c *counter) Join(_ int64, who []authoritative.Player) error {
+	fmt.Fprint(&c.told, len(who), " came")
+	return nil
+}
+
+func (c *counter) Leave(_ int64, who []authoritative.Player) error {
+	fmt.Fprint(&c.told, len(who), " left")
+	return nil
+}
+
+func (c *counter) Loop(_ int64, inputs []authoritative.Input) error {
+	if c.module == "slow" {
+		time.Sleep(time.Second)
+	}
+	for _, in := range inputs {
+		switch c.count++; {
+		case bytes.HasPrefix(in.Data, []byte("say ")):
+			c.Broadcast(match.DataEvent{OpCode: 7, Data: in.Data[4:]}, nil)
+		case string(in.Data) == "label":
+			c.SetLabel(`{"map":"hill"}`)
+		case string(in.Data) == "kick":
+			c.Kick(in.Session)
+		case string(in.Data) == "end":
+			return authoritative.ErrOver
+		case string(in.Data) == "fail":
+			return errors.New("the handler is wrong")
+		}
+	}
+	return nil
+}
+
+func (c *counter) Signal(tick int64, _ string) (string, error) {
+	return fmt.Sprintf("tick %d, count %d", tick, c.count), nil
+}
+
+func (c *counter) Terminate(int64) error {
+	fmt.Fprint(&c.told, "terminate")
+	return nil
+}

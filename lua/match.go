@@ -1,0 +1,217 @@
+package lua
+
+import (
+	"context"
+	"fmt"
+	"time"
+
+	glua "github.com/yuin/gopher-lua"
+
+	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/authoritative"
+	"github.com/thronggrid/throng/grid/fault"
+	"github.com/thronggrid/throng/grid/match"
+	"github.com/thronggrid/throng/lua/nk"
+	"github.com/thronggrid/throng/lua/sandbox"
+	"github.com/thronggrid/throng/lua/value"
+)
+
+// callbacks are the functions that the module of an authoritative match has to return.
+var callbacks = [...]string{"match_init", "match_join_attempt", "match_join", "match_leave",
+	"match_loop", "match_terminate", "match_signal"}
+
+// matchHandler is an authoritative.Handler. It has a state of its own, in which its module alone
+// has run: as with Nakama, what that keeps in its variables is the match's.
+type matchHandler struct {
+	*state
+	limits     sandbox.Limits
+	id         grid.ID
+	name       string
+	functions  *glua.LTable
+	context    *glua.LTable
+	dispatcher *nk.Dispatcher
+	kept       glua.LValue // the state of the match
+	args       []glua.LValue
+}
+
+// HasModule says whether there is a module of a name.
+func (r *Runtime) HasModule(name string) bool { return r.modules.programs[name] != nil }
+
+// OpenMatch is an authoritative.Open.
+func (r *Runtime) OpenMatch(
+	module string, id grid.ID, d authoritative.Dispatcher,
+) (authoritative.Handler, error) {
+	if !r.HasModule(module) {
+		return nil, fault.New(fault.NotFound, "there is no module %q", module)
+	}
+	h := &matchHandler{state: r.newState(false), limits: r.options.Limits, id: id, name: module}
+	all, err := h.Run(context.Background(), h.limits, h.GetGlobal("require"), 1,
+		glua.LString(module))
+	if err != nil {
+		return nil, h.failed("loading it", err)
+	}
+	var is bool
+	if h.functions, is = all[0].(*glua.LTable); !is {
+		return nil, h.wrong("it must return a table with the callbacks of a match")
+	}
+	for _, name := range callbacks {
+		if h.functions.RawGetString(name).Type() != glua.LTFunction {
+			return nil, h.wrong("%s not found or not a function", name)
+		}
+	}
+	h.module.Loaded = true
+	h.context = h.contextFor(&grid.Caller{Server: true})
+	h.dispatcher = h.module.NewDispatcher(d, h.context)
+	h.Settled()
+	return h, nil
+}
+
+func (h *matchHandler) contextFor(c *grid.Caller) *glua.LTable {
+	h.origin = origin{caller: &grid.Caller{Server: true}, mode: "match"}
+	t := h.contextWith(nil, origin{caller: c, mode: "match"})
+	t.RawSetString("match_id", glua.LString(match.Name(h.id)))
+	t.RawSetString("match_node", glua.LString(match.Node))
+	return t
+}
+
+// wrong returns the error for a module that does not do as it should.
+func (h *matchHandler) wrong(format string, args ...any) error {
+	return fault.New(fault.FailedPrecondition, "module %s: %s", h.name,
+		fmt.Sprintf(format, args...))
+}
+
+func (h *matchHandler) failed(in string, err error) error {
+	text := reason(err)
+	if at := line.FindString(err.Error() + stoppedAt(err)); at != "" {
+		text = at + ": " + text
+	}
+	return h.wrong("%s: %s", in, text)
+}
+
+// call calls a callback with the arguments that all have, and some more. It returns so many
+// results behind the state.
+func (h *matchHandler) call(
+	name string, of *glua.LTable, tick int64, results int, more ...glua.LValue,
+) ([]glua.LValue, error) {
+	h.args = append(append(h.args[:0], of, h.dispatcher.Table, glua.LNumber(tick), h.kept), more...)
+	all, err := h.Run(context.Background(), h.limits, h.functions.RawGetString(name), 1+results,
+		h.args...)
+	clear(h.args)
+	if err != nil {
+		return nil, h.failed(name, err)
+	}
+	h.dispatcher.SendDeferred()
+	switch h.kept = all[0]; {
+	case h.Spoiled():
+		return nil, h.failed(name, sandbox.ErrMemory)
+	case h.kept == glua.LNil:
+		err = authoritative.ErrOver
+	}
+	return all[1:], err
+}
+
+func (h *matchHandler) Init(params []byte) (s authoritative.Settings, err error) {
+	given := glua.LValue(glua.LNil)
+	if len(params) > 0 {
+		if given, err = value.FromJSON(h.LState, params); err != nil {
+			return s, fault.New(fault.InvalidArgument, "the params are no JSON: %v", err)
+		}
+	}
+	all, err := h.Run(context.Background(), h.limits, h.functions.RawGetString("match_init"), 3,
+		h.context, given)
+	if err != nil {
+		return s, h.failed("match_init", err)
+	}
+	rate, _ := all[1].(glua.LNumber)
+	label, isText := all[2].(glua.LString)
+	every := h.functions.RawGetString("checkpoint_seconds")
+	seconds, _ := every.(glua.LNumber)
+	switch h.kept = all[0]; {
+	case h.kept == glua.LNil || !isText:
+		return s, h.wrong("match_init must return a state, a tick rate and a label")
+	case !(rate >= 1 && rate <= authoritative.RateMax):
+		return s, h.wrong("match_init returned invalid tick rate, must be between 1 and %d",
+			authoritative.RateMax)
+	case every != glua.LNil && !(seconds >= 0.1 && seconds <= 3600):
+		return s, h.wrong("checkpoint_seconds must be a number from 0.1 to 3600")
+	}
+	s = authoritative.Settings{Rate: int(rate), Label: string(label),
+		Checkpoint: time.Duration(float64(seconds) * float64(time.Second))}
+	h.settle(s)
+	return s, nil
+}
+
+// settle has the context say how the match is run.
+func (h *matchHandler) settle(s authoritative.Settings) {
+	h.context.RawSetString("match_label", glua.LString(s.Label))
+	h.context.RawSetString("match_tick_rate", glua.LNumber(s.Rate))
+}
+
+func (h *matchHandler) Save() ([]byte, error) {
+	saved, err := value.Save(nil, h.kept, authoritative.StateBytesMax)
+	if err != nil {
+		return nil, h.wrong("the state of the match cannot be saved: %v", err)
+	}
+	return saved, nil
+}
+
+func (h *matchHandler) Restore(tick int64, s authoritative.Settings, saved []byte) (err error) {
+	if h.kept, err = value.Load(h.LState, saved); err != nil {
+		return err
+	}
+	if h.settle(s); h.functions.RawGetString("match_restore") != glua.LNil {
+		_, err = h.call("match_restore", h.context, tick, 0)
+	}
+	return err
+}
+
+func (h *matchHandler) JoinAttempt(
+	tick int64, who *authoritative.Applicant,
+) (accepted bool, why string, err error) {
+	of := h.contextFor(&grid.Caller{User: who.User, Names: grid.Names{Username: who.Username},
+		Peer: &who.Peer, Address: grid.Address{Session: who.Session}})
+	for _, name := range [...]string{"match_label", "match_tick_rate"} {
+		of.RawSetString(name, h.context.RawGetString(name))
+	}
+	metadata := h.CreateTable(0, len(who.Metadata))
+	for name, text := range who.Metadata {
+		metadata.RawSetString(name, glua.LString(text))
+	}
+	all, err := h.call("match_join_attempt", of, tick, 2,
+		h.dispatcher.Presence(who.Player), metadata)
+	if err != nil {
+		return false, "", err
+	}
+	if all[0].Type() != glua.LTBool {
+		return false, "", h.wrong("match_join_attempt must return a state, and true or false")
+	}
+	return all[0] == glua.LTrue, glua.LVAsString(all[1]), nil
+}
+
+func (h *matchHandler) Join(tick int64, who []authoritative.Player) error {
+	_, err := h.call("match_join", h.context, tick, 0, h.dispatcher.Joins(who))
+	return err
+}
+
+func (h *matchHandler) Leave(tick int64, who []authoritative.Player) error {
+	_, err := h.call("match_leave", h.context, tick, 0, h.dispatcher.Leaves(who))
+	return err
+}
+
+func (h *matchHandler) Loop(tick int64, inputs []authoritative.Input) error {
+	_, err := h.call("match_loop", h.context, tick, 0, h.dispatcher.Messages(inputs))
+	return err
+}
+
+func (h *matchHandler) Signal(tick int64, data string) (answer string, err error) {
+	all, err := h.call("match_signal", h.context, tick, 1, glua.LString(data))
+	if all != nil {
+		answer = glua.LVAsString(all[0])
+	}
+	return answer, err
+}
+
+func (h *matchHandler) Terminate(tick int64) error {
+	_, err := h.call("match_terminate", h.context, tick, 0, glua.LNumber(0))
+	return err
+}

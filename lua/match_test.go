@@ -1,0 +1,172 @@
+package lua_test
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+
+	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/authoritative"
+	"github.com/thronggrid/throng/grid/match"
+	"github.com/thronggrid/throng/lua/luatest"
+)
+
+// handlerWith returns the module of a match whose callbacks do nothing, but for some.
+func handlerWith(some string) string {
+	return `local M = {}
+	for _, name in ipairs{"join", "leave", "loop", "terminate", "signal"} do
+		M["match_" .. name] = function(_, _, _, state) return state end
+	end
+	function M.match_init() return {}, 5, "" end
+	function M.match_join_attempt(_, _, _, state) return state, true end
+	` + some + "\nreturn M"
+}
+
+// dispatched is an authoritative.Dispatcher that notes what it is told.
+type dispatched struct{ strings.Builder }
+
+func (d *dispatched) Broadcast(e match.DataEvent, to []grid.SessionID) {
+	fmt.Fprintf(d, "%d %s from %d to %v %v; ", e.OpCode, e.Data, e.Session, to, to == nil)
+}
+func (d *dispatched) Kick(s grid.SessionID) { fmt.Fprintf(d, "kick %d; ", s) }
+func (d *dispatched) SetLabel(label string) { fmt.Fprintf(d, "label %s; ", label) }
+
+func openMatch(t testing.TB, some string) (open func() (authoritative.Handler, error), d *dispatched) {
+	w, d := luatest.New(t, map[string]string{"game.lua": handlerWith(some)}), new(dispatched)
+	return func() (authoritative.Handler, error) {
+		return w.Runtime.OpenMatch("game", match.NewID(match.Authoritative, grid.ID{1}), d)
+	}, d
+}
+
+// TestMatchCallbacks: they get what Nakama's do, and a state that is saved goes on in another handler.
+func TestMatchCallbacks(t *testing.T) {
+	open, d := openMatch(t, `M.checkpoint_seconds = 0.5
+		local Game = {} Game.__index = Game
+		function Game:size() return #self.players end
+		function M.match_init(context, params)
+			assert(context.execution_mode == "match" and context.match_id:find("%.nakama1$"))
+			return setmetatable({players = {}, word = params.word}, Game), 20, "first"
+		end
+		function M.match_restore(_, _, _, state) return setmetatable(state, Game) end
+		function M.match_join_attempt(context, _, _, state, presence, metadata)
+			assert(context.user_id == presence.user_id and context.vars.team == "red")
+			assert(context.client_ip == "10.0.0.1")
+			return state, metadata.word == state.word, "not " .. presence.username .. " in " .. context.match_label
+		end
+		function M.match_join(_, _, _, state, presences) state.players = presences return state end
+		function M.match_loop(context, dispatcher, tick, state, messages)
+			local m = messages[1]
+			assert(context.match_tick_rate == 20 and m.receive_time_ms == 5 and m.reliable and messages[2].data == nil)
+			dispatcher.broadcast_message_deferred(1, "last")
+			dispatcher.broadcast_message(m.op_code, m.data .. tick, {[m.sender.user_id] = state.players[1]}, m.sender)
+			dispatcher.broadcast_message(2, nil, {})
+			dispatcher.match_kick(state.players)
+			dispatcher.match_label_update("second")
+			return state
+		end
+		function M.match_signal(context, _, _, state, data)
+			return nil, data .. state:size() .. context.match_label
+		end`)
+	h, err := open()
+	if err != nil {
+		t.Fatal(err)
+	}
+	s, err := h.Init([]byte(`{"word":"please"}`))
+	if fmt.Sprint(s, err) != "{20 first 500ms} <nil>" {
+		t.Fatal(s, err)
+	}
+	ann := authoritative.Player{Session: 7, User: grid.ID{1}, Username: "ann"}
+	is, why, err := h.JoinAttempt(0, &authoritative.Applicant{Player: ann,
+		Peer: grid.Peer{Addr: "10.0.0.1:5", Vars: map[string]string{"team": "red"}}})
+	if is || why != "not ann in first" || err != nil {
+		t.Error(is, why, err)
+	}
+	from := match.DataEvent{Session: 7, Sender: ann.User}
+	move := from
+	move.OpCode, move.Data, move.Reliable = 9, []byte("move"), true
+	if err := h.Join(0, []authoritative.Player{ann}); err != nil {
+		t.Fatal(err)
+	}
+	err = h.Loop(3, []authoritative.Input{{DataEvent: move, Came: 5999}, {DataEvent: from}})
+	const want = "9 move3 from 7 to [7] false; 2  from 0 to [] false; kick 7; label second; 1 last from 0 to [] true; "
+	if d.String() != want || err != nil {
+		t.Errorf("%s%v", d, err)
+	}
+	saved, _ := h.Save()
+	if h, _ = open(); h.Restore(4, s, saved) != nil {
+		t.Fatal("it does not go on")
+	}
+	if answer, err := h.Signal(4, "size "); answer != "size 1first" || err != authoritative.ErrOver {
+		t.Error(answer, err)
+	}
+}
+
+// TestMatchMistakes: each names its module and its cause.
+func TestMatchMistakes(t *testing.T) {
+	for some, want := range map[string]string{
+		`M.match_leave = nil`: "match_leave not found",
+		`M = 7`:               "must return a table",
+		`function M.match_init() return {}, 61, "" end`:                          "invalid tick rate",
+		`function M.match_init() return {}, 1 end`:                               "a state, a tick rate and a label",
+		`M.checkpoint_seconds = 0`:                                               "from 0.1 to 3600",
+		`function M.match_init() return {f = print}, 1, "" end`:                  "a function cannot be saved",
+		`function M.match_loop() error("wrong") end`:                             "match_loop: game.lua:7: wrong",
+		`function M.match_loop(_, d) d.match_kick({{}}) end`:                     "a valid session_id",
+		`function M.match_loop(_, d) d.broadcast_message(1, ("x"):rep(1e5)) end`: "up to 65536 bytes",
+		`function M.match_join_attempt(_, _, _, state) return state end`:         "true or false",
+	} {
+		open, _ := openMatch(t, some)
+		h, err := open()
+		for _, step := range []func(){
+			func() { _, err = h.Init(nil) }, func() { _, err = h.Save() }, func() { err = h.Loop(0, nil) },
+			func() { _, _, err = h.JoinAttempt(0, new(authoritative.Applicant)) },
+		} {
+			if err == nil {
+				step()
+			}
+		}
+		if text := fmt.Sprint(err); !strings.Contains(text, want) || !strings.Contains(text, "module game") {
+			t.Errorf("%s: %v", some, err)
+		}
+	}
+}
+
+// TestMatchFunctions: scripts create matches, also when the node starts, find them, and signal them.
+func TestMatchFunctions(t *testing.T) {
+	files := luatest.Function(`
+		local id = nk.match_create("game", {label = '{"level":4}'})
+		assert(nk.match_signal(id, "ping") == "got ping")
+		local m = nk.match_get(id)
+		assert(m.authoritative and m.size == 0 and m.tick_rate == 5 and m.handler_name == "game" and m.match_id == id)
+		assert(#nk.match_list(10) == 2 and #nk.match_list(10, false) == 0 and #nk.match_list(10, true, "", 1) == 0)
+		assert(nk.match_list(10, true, "lobby", 0, 0)[1].label == "lobby")
+		assert(#nk.match_list(10, nil, nil, nil, nil, "+label.level:>3") == 1)
+		local is, why = pcall(nk.match_create, "other")
+		assert(not is and why:find('no module "other"'))
+		assert(not pcall(nk.match_signal, "4c2ae592-b2a7-445e-98ec-697694478b1c.nakama1"))`)
+	files["game.lua"] = handlerWith(`local nk = require("nakama")
+		nk.run_once(function() nk.match_create("game", {label = "lobby"}) end)
+		function M.match_init(_, params) return {}, 5, params.label end
+		function M.match_signal(_, _, _, state, data) return state, "got " .. data end`)
+	luatest.New(t, files).Call("test", "")
+}
+
+// BenchmarkTick is what a tick costs whose handler does nothing.
+func BenchmarkTick(b *testing.B) {
+	open, _ := openMatch(b, "")
+	h, _ := open()
+	_, _ = h.Init(nil)
+	b.ReportAllocs()
+	for tick := int64(0); b.Loop(); tick++ {
+		_ = h.Loop(tick, nil)
+	}
+}
+
+// BenchmarkOpenMatch is what a match costs to begin, and about what it holds.
+func BenchmarkOpenMatch(b *testing.B) {
+	open, _ := openMatch(b, "")
+	b.ReportAllocs()
+	for b.Loop() {
+		_, _ = open()
+	}
+}

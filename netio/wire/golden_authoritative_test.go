@@ -1,0 +1,53 @@
+package wire
+
+import (
+	"context"
+
+	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/authoritative"
+	"github.com/thronggrid/throng/grid/clock"
+	"github.com/thronggrid/throng/grid/match"
+)
+
+// anybody is a handler that takes everybody.
+type anybody struct{ authoritative.Handler }
+
+func (anybody) Init([]byte) (authoritative.Settings, error) {
+	return authoritative.Settings{Rate: 1, Label: `{"map":"cave"}`}, nil
+}
+func (anybody) JoinAttempt(int64, *authoritative.Applicant) (bool, string, error) {
+	return true, "", nil
+}
+func (anybody) Signal(_ int64, data string) (string, error) { return "got " + data, nil }
+func (anybody) Loop(int64, []authoritative.Input) error     { return nil }
+func (anybody) Terminate(int64) error                       { return nil }
+
+// hosts has all matches get one id.
+type hosts struct{ *authoritative.Host }
+
+func newHosts(w *world) hosts {
+	h := authoritative.NewHost(authoritative.Options{Cluster: authoritative.Alone{}, Clock: clock.Real(),
+		Open: func(string, grid.ID, authoritative.Dispatcher) (authoritative.Handler, error) { return anybody{}, nil }})
+	h.Connect(calls{world: w})
+	w.Cleanup(func() { h.Close(context.Background()) })
+	return hosts{h}
+}
+
+func (hosts) Place(context.Context) grid.ID {
+	return match.NewID(match.Authoritative, grid.ID{0: 0x4d, 15: 0x02})
+}
+
+// authoritativeVectors are about matches that the server runs.
+func authoritativeVectors(w *world) goldens {
+	all, id := goldens{}, hosts{}.Place(w.Context())
+	w.ask(all, "match_create", "an authoritative match", &w.server, readOf(authoritative.KindCreate, grid.Leader, 80,
+		&authoritative.CreateRequest{Module: "arena", Params: `{"size":4}`}), names("module", "params"), names("id"))
+	w.ask(all, "match_get", "what lists say of it", &w.bob, readOf(authoritative.KindGet, grid.Leader, 81,
+		&authoritative.GetRequest{ID: id}), names("id"), names("id", "open", "size", "label", "module", "rate"))
+	w.ask(all, "match_signal", "a text for its handler", &w.server, readOf(authoritative.KindSignal, grid.Leader, 82,
+		&authoritative.SignalRequest{ID: id, Data: "ping"}), names("id", "data"), names("data"))
+	w.ask(all, "match_join", "a player joins it", &w.bob, readOf(authoritative.KindJoin, grid.Leader, 83,
+		&authoritative.JoinRequest{ID: id, Metadata: map[string]string{"team": "red"}}),
+		names("id", "metadata"), names("stream", "label", "players"))
+	return all
+}

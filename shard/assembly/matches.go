@@ -1,0 +1,65 @@
+package assembly
+
+import (
+	"errors"
+
+	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/authoritative"
+	"github.com/thronggrid/throng/grid/fault"
+	"github.com/thronggrid/throng/shard/peer"
+)
+
+// HostMatches returns the host of the node's authoritative matches, which hears from now on what
+// it has to. Join comes before; of the options the cluster and the gateways are filled in.
+func (n *Node) HostMatches(o authoritative.Options) *authoritative.Host {
+	o.Cluster, o.Gateways = hosts{n}, n.Forwarder
+	h := authoritative.NewHost(o)
+	n.matches.Store(h)
+	return h
+}
+
+// takeForMatches takes a message of another node's host.
+func (n *Node) takeForMatches(from grid.Origin, body []byte, answer func([]byte)) {
+	if h := n.matches.Load(); h != nil && from != 0 {
+		h.Take(body, answer)
+	} else if answer != nil {
+		answer(nil)
+	}
+}
+
+// lookForMatches says that the node may lead other slots now.
+func (n *Node) lookForMatches() {
+	if h := n.matches.Load(); h != nil {
+		h.Look()
+	}
+}
+
+// hosts is an authoritative.Cluster.
+type hosts struct{ *Node }
+
+func (n hosts) Self() grid.Origin { return n.Shards.Origin() }
+
+func (n hosts) Leader(s grid.Slot) uint32 { return n.Router.Leader(n.Shards.ShardOf(s)) }
+
+func (n hosts) Leads(s grid.Slot) (leads, leased bool) {
+	number := n.Shards.ShardOf(s)
+	return n.Shards.Serving(number), n.Shards.Confirmed(number)
+}
+
+func (n hosts) Gateways(s grid.Slot, key []byte, out []uint32) []uint32 {
+	return n.Shards.Nodes(s, key, out)
+}
+
+func (n hosts) Tell(node uint32, message []byte) {
+	_ = n.peers.Tell(node, peer.Matches, message) // data may be lost
+}
+
+func (n hosts) Call(node uint32, message []byte, done func([]byte, error)) {
+	n.peers.Call(node, peer.Matches, message, func(answer []byte, err error) {
+		if err != nil {
+			err = &fault.Error{Code: fault.Unavailable, Unknown: errors.Is(err, peer.ErrLost),
+				Message: err.Error()}
+		}
+		done(answer, err)
+	})
+}
