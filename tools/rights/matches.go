@@ -56,19 +56,19 @@ func matches() []rule {
 			return &authoritative.CreateRequest{Module: "lobby"}
 		}),
 	}, {
-		what: "join one, if its handler agrees", may: anyone, idle: true,
+		what: "join one, if its handler agrees", may: anyone,
 		ask: ask(authoritative.Join, func(s *scene) *authoritative.JoinRequest {
-			return &authoritative.JoinRequest{ID: s.lobbies[1]}
+			return &authoritative.JoinRequest{ID: s.lobby}
 		}),
 	}, {
 		what: "see its label", may: anyone, shows: "the lobby",
 		ask: ask(authoritative.Get, func(s *scene) *authoritative.GetRequest {
-			return &authoritative.GetRequest{ID: s.lobbies[0]}
+			return &authoritative.GetRequest{ID: s.lobby}
 		}),
 	}, {
 		what: "signal its handler", may: studio, shows: "the moon is full",
 		ask: ask(authoritative.Signal, func(s *scene) *authoritative.SignalRequest {
-			return &authoritative.SignalRequest{ID: s.lobbies[0], Data: "the moon is full"}
+			return &authoritative.SignalRequest{ID: s.lobby, Data: "the moon is full"}
 		}),
 	}}
 }
