@@ -44,7 +44,7 @@ func (r *Runtime) OpenMatch(
 	if !r.HasModule(module) {
 		return nil, fault.New(fault.NotFound, "there is no module %q", module)
 	}
-	h := &matchHandler{state: r.newState(false), limits: r.options.Limits, id: id, name: module}
+	h := &matchHandler{state: r.newState(true), limits: r.options.Limits, id: id, name: module}
 	all, err := h.Run(context.Background(), h.limits, h.GetGlobal("require"), 1,
 		glua.LString(module))
 	if err != nil {

@@ -1,12 +1,14 @@
 package lua_test
 
 import (
+	"errors"
 	"fmt"
 	"strings"
 	"testing"
 
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/authoritative"
+	"github.com/thronggrid/throng/grid/call"
 	"github.com/thronggrid/throng/grid/match"
 	"github.com/thronggrid/throng/lua/luatest"
 )
@@ -168,5 +170,27 @@ func BenchmarkOpenMatch(b *testing.B) {
 	b.ReportAllocs()
 	for b.Loop() {
 		_, _ = open()
+	}
+}
+
+// TestHookOfJoin: a client of the binary protocol does not get past the hook before MatchJoin.
+func TestHookOfJoin(t *testing.T) {
+	files := luatest.Function(`return nk.match_create("game")`)
+	files["game.lua"] = handlerWith(`require("nakama").register_rt_before(function(_, e)
+			assert(e.match_join.match_id:find("%.nakama1$"))
+			e.match_join.metadata.word = "not " .. e.match_join.metadata.word
+			return e
+		end, "MatchJoin")
+		function M.match_join_attempt(_, _, _, state, _, metadata) return state, false, metadata.word end`)
+	w := luatest.New(t, files)
+	hooks, err := w.Runtime.Hooks()
+	if err = errors.Join(err, w.Calls.SetHooks(hooks)); err != nil {
+		t.Fatal(err)
+	}
+	id, _ := match.ParseName(w.Call("test", ""))
+	_, err = call.Do(t.Context(), w.Calls, *w.Connect(grid.ID{1}, 1), authoritative.Join,
+		&authoritative.JoinRequest{ID: id, Metadata: map[string]string{"word": "now"}})
+	if fmt.Sprint(err) != "PERMISSION_DENIED: not now" {
+		t.Error(err)
 	}
 }

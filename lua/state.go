@@ -26,8 +26,9 @@ type state struct {
 	site      site
 }
 
-// newState returns a state in which no module has run. With warns it logs their mistakes.
-func (r *Runtime) newState(warns bool) *state {
+// newState returns a state in which no module has run. There may be thousands of those
+// of matches, so they are made as small as can be.
+func (r *Runtime) newState(ofMatch bool) *state {
 	log := r.options.Log
 	s := &state{State: r.host.New(func(text string) { log.Info(text) }),
 		functions: make(map[key]*glua.LFunction)}
@@ -39,11 +40,11 @@ func (r *Runtime) newState(warns bool) *state {
 		s.functions[key{what, name}] = fn
 		return again
 	}
-	host.Warns = warns
+	host.Warns = !ofMatch && r.handlers == nil // once is enough: this is the first state
 	s.site = siteOf(s.LState, &r.options.Site)
 	loaded := s.NewTable()
 	s.loaded = loaded
-	s.module = nk.Open(s.State, &host)
+	s.module = nk.Open(s.State, &host, ofMatch)
 	loaded.RawSetString("nakama", s.module.Table)
 	for _, name := range [...]string{"bit32", "coroutine", "math", "os", "string", "table"} {
 		if r.modules.programs[name] == nil { // else a module of that name would never run
@@ -58,7 +59,7 @@ func (r *Runtime) newState(warns bool) *state {
 
 // open returns a new state that has run all modules.
 func (r *Runtime) open() (*state, error) {
-	s := r.newState(r.handlers == nil) // once is enough
+	s := r.newState(false)
 	require := s.GetGlobal("require")
 	for _, name := range r.modules.names {
 		_, err := s.Run(context.Background(), r.options.Limits, require, 0, glua.LString(name))

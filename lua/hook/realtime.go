@@ -12,11 +12,8 @@ import (
 	"github.com/thronggrid/throng/grid/session"
 )
 
-// The ids of matches and parties end as the realtime socket has them.
-const (
-	matchEnding = "."
-	partyEnding = ".nakama1"
-)
+// partyEnding ends the id of a party, as the realtime socket has it.
+const partyEnding = ".nakama1"
 
 // The types of channel_join.
 const (
@@ -136,18 +133,6 @@ func statusViews() []view {
 		joining(view{name: "StatusFollow", fields: one, when: on(grid.StreamStatus)})...)
 	return append(all, view{kind: session.KindUntrack, name: "StatusUpdate", when: own},
 		view{session.KindUntrack, "StatusUnfollow", one, nil, on(grid.StreamStatus)})
-}
-
-func matchViews() []view {
-	id, matches := at("match_id", asNamed(grid.StreamMatch, matchEnding)), on(grid.StreamMatch)
-	return append(joining(view{0, "MatchJoin", fields(id), matchReply(), matches}),
-		view{session.KindUntrack, "MatchLeave", fields(id), nil, matches},
-		view{match.KindSend, "MatchDataSend", fields(id, at("op_code", asNumber(0)),
-			at("data", asData()), at("presences", asList(asPresence())), at("reliable", asTruth())),
-			nil, matches},
-		view{match.KindList, "ListMatches", fields(at("query", asText()), field{},
-			at("min_size", asNumber(0)), at("max_size", asNumber(0)), at("limit", asNumber(0))),
-			matchesReply(), nil})
 }
 
 func partyViews() []view {

@@ -9,7 +9,6 @@ import (
 	"github.com/thronggrid/throng/grid/chat"
 	"github.com/thronggrid/throng/grid/directory"
 	"github.com/thronggrid/throng/grid/function"
-	"github.com/thronggrid/throng/grid/match"
 	"github.com/thronggrid/throng/grid/pack"
 	"github.com/thronggrid/throng/grid/party"
 )
@@ -89,20 +88,6 @@ func historyReply() replier {
 func rpcReply() replier {
 	return replyOf(function.Call.Decode, func(s *served, r *function.Reply) tree {
 		return tree{"rpc": tree{"id": s.asked["id"], "payload": r.Payload}}
-	})
-}
-
-func matchReply() replier {
-	return unread(func(s *served) tree {
-		return tree{"match": tree{"match_id": s.asked["match_id"], "self": s.self()}}
-	})
-}
-
-func matchesReply() replier {
-	return replyOf(match.List.Decode, func(_ *served, r *directory.Page) tree {
-		return tree{"matches": each(r.Entries, func(e *directory.Entry) tree {
-			return tree{"match_id": e.ID.String() + matchEnding, "size": e.Size}
-		})}
 	})
 }
 

@@ -58,14 +58,44 @@ type Module struct {
 	once  int // functions for the start of the node
 }
 
-// Open returns the module for a state.
-func Open(s *sandbox.State, h *Host) *Module {
-	t := s.NewTable()
-	m := &Module{Host: h, Table: t, state: s}
+// Open returns the module for a state. A lazy one makes each function when it is first asked for,
+// which saves half of a state's memory; pairs finds only those then.
+func Open(s *sandbox.State, h *Host, lazy bool) *Module {
+	m := &Module{Host: h, Table: s.CreateTable(0, 0), state: s}
+	if !lazy {
+		m.bind("")
+	}
+	m.Table.Metatable = s.SetFuncs(s.CreateTable(0, 1), map[string]lua.LGFunction{
+		"__index": func(l *lua.LState) int {
+			if name := l.ToString(2); lazy && name != "" {
+				s.Spend(bindSteps)
+				if m.bind(name); m.Table.RawGetString(name) != lua.LNil {
+					l.Push(m.Table.RawGetString(name))
+					return 1
+				}
+			}
+			return missing(l)
+		}})
+	return m
+}
+
+// bindSteps is about what it takes to find a function.
+const bindSteps = 1000
+
+// bind puts the function of a name into the table; "": all.
+func (m *Module) bind(only string) {
+	s := m.state
+	set := func(name string, f lua.LGFunction) {
+		if only == "" || only == name {
+			m.Table.RawSetString(name, s.NewFunction(f))
+		}
+	}
 	for _, functions := range []map[string]lua.LGFunction{m.registers(), m.texts(), m.logs(),
 		m.jobs(), m.encodings(), m.ciphers(), m.signatures(), m.times(), m.localcache(),
 		m.metrics(), m.retries()} {
-		s.SetFuncs(t, functions)
+		for name, f := range functions {
+			set(name, f)
+		}
 	}
 	for _, functions := range []map[string]lua.LGFunction{m.accounts(), m.boards(), m.records(),
 		m.notifications(), m.objects(), m.wallets(), m.http(), m.hashes(), m.users(),
@@ -73,14 +103,12 @@ func Open(s *sandbox.State, h *Host) *Module {
 		m.links(), m.sessions(), m.friends(), m.groups(), m.memberships(), m.streams(),
 		m.signals(), m.channels(), m.together(), m.statuses(), m.matches(), m.events()} {
 		for name, f := range functions {
-			t.RawSetString(name, s.NewFunction(func(l *lua.LState) (results int) {
+			set(name, func(l *lua.LState) (results int) {
 				s.Wait(func() { results = f(l) }) // for the grid, another server, or bcrypt
 				return results
-			}))
+			})
 		}
 	}
-	t.Metatable = s.SetFuncs(s.CreateTable(0, 1), map[string]lua.LGFunction{"__index": missing})
-	return m
 }
 
 // missing returns, for a name that the module has not, a function that says so: Lua's own error
