@@ -172,3 +172,8 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "scripts meet their limits at {{ $labels.instance }}: its log names them"
+      - alert: ThrongMatchFailed
+        expr: increase(throng_matches_failed_total{job="throng"}[15m]) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "a match has ended by an error, or was lost with its node: the log of {{ $labels.instance }} says which"

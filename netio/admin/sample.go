@@ -25,6 +25,7 @@ type Sample struct {
 	Records  Records
 	Database Database
 	Scripts  Scripts
+	Matches  Matches
 	Indexes  []Index
 	Engines  []Engine
 	Space    Space

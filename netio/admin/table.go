@@ -47,7 +47,7 @@ var (
 func Table() []Metric {
 	return slices.Concat(nodeTable(), edgeTable(), writeTable(), shardTable(), peerTable(),
 		logTable(), recordTable(), databaseTable(), diskTable(), memoryTable(), stateTable(),
-		archiveTable(), scriptsTable(), indexesTable(), eventsTable())
+		archiveTable(), scriptsTable(), matchesTable(), indexesTable(), eventsTable())
 }
 
 // emitter takes the values of one metric, one for each combination of its labels.

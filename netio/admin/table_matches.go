@@ -1,0 +1,35 @@
+package admin
+
+import "github.com/thronggrid/throng/grid/meter"
+
+// Matches is what authoritative matches have done on the node.
+type Matches struct {
+	Running              int
+	Ticks, Slow, Dropped uint64
+	Resumed, Failed      uint64
+	Lateness             meter.Reading // µs per tick
+}
+
+// matchesTable is about authoritative matches.
+func matchesTable() []Metric {
+	return []Metric{
+		one("throng_matches_running", Gauge, "Authoritative matches that the node runs.",
+			func(s *Sample) float64 { return float64(s.Matches.Running) }),
+		count("throng_match_ticks_total", "Ticks of all of them.",
+			func(s *Sample) uint64 { return s.Matches.Ticks }),
+		count("throng_match_ticks_slow_total",
+			"Of these, those that took longer than the time between two: the log names the module.",
+			func(s *Sample) uint64 { return s.Matches.Slow }),
+		histogram("throng_match_tick_lateness_seconds", "How long after its time each tick began.",
+			times, func(s *Sample) *meter.Reading { return &s.Matches.Lateness }),
+		count("throng_match_inputs_dropped_total",
+			"Messages of players for which there was no room before the next tick, or no match.",
+			func(s *Sample) uint64 { return s.Matches.Dropped }),
+		count("throng_matches_resumed_total",
+			"Matches that have come from another node, or from a checkpoint.",
+			func(s *Sample) uint64 { return s.Matches.Resumed }),
+		count("throng_matches_failed_total",
+			"Matches that have ended by an error, or were lost with their node.",
+			func(s *Sample) uint64 { return s.Matches.Failed }),
+	}
+}
