@@ -17,6 +17,12 @@
 //	    other. A wrong one ends the run with an error.
 //	I2  All that was sent has come when the load is over.
 //
+// A run of authoritative matches starts them with a handler that does nothing, has four players
+// join each, and reads from the nodes' metrics how many ticks there are, and how late. It checks:
+//
+//	I3  There are as many ticks as are due.
+//	I4  Each match runs to the end, and its handler has all its players.
+//
 // Each player has a goroutine that reads, and sends what follows from that. At the steady rate one
 // goroutine for each match sends. The goroutine that calls Run does all else.
 package matches

@@ -3,10 +3,12 @@ package matches
 import (
 	"fmt"
 	"io"
+	"math"
 	"time"
 
 	"github.com/thronggrid/throng/bench/load"
 	"github.com/thronggrid/throng/bench/process"
+	"github.com/thronggrid/throng/grid/authoritative"
 )
 
 // Options says what to measure.
@@ -18,6 +20,10 @@ type Options struct {
 	Warm    time.Duration // before that
 	Server  process.Own
 	Log     io.Writer // progress for people
+
+	// Authoritative measures matches that the server runs, of AuthoritativePlayers each. Rate is
+	// their ticks a second then.
+	Authoritative bool
 }
 
 const (
@@ -37,6 +43,24 @@ const (
 	latencyMax = 10
 )
 
+// Of authoritative matches.
+const (
+	// AuthoritativePlayers is how many are in each.
+	AuthoritativePlayers = 4
+	// AuthoritativeMatches is how many there are when nothing else is asked for.
+	AuthoritativeMatches = 2000
+	// AuthoritativeRate is how often a second they tick then.
+	AuthoritativeRate = 10
+
+	// ticksPerCoreMin is how many ticks a second one core is to be enough for.
+	ticksPerCoreMin = AuthoritativeMatches * AuthoritativeRate
+	// latenessMax is by how many ms a tick may be late, but for one of a hundred.
+	latenessMax = 5
+	// ticksSlack is by how many ticks the count of a match may be off: the measured time cuts
+	// through some, and a busy machine holds some up.
+	ticksSlack = 3
+)
+
 // Defaults returns what is measured when nothing else is asked for.
 func Defaults() Options {
 	return Options{Nodes: 1, Matches: 50, Rate: 20, Seconds: 10, Warm: 2 * time.Second,
@@ -50,6 +74,11 @@ func (o *Options) Check() error {
 	}
 	if o.Matches < 1 || o.Matches > MatchesMax {
 		return fmt.Errorf("--matches %d: want 1 to %d", o.Matches, MatchesMax)
+	}
+	if o.Authoritative && (o.Rate != math.Ceil(o.Rate) || o.Rate < 1 ||
+		o.Rate > authoritative.RateMax) {
+		return fmt.Errorf("--rate %g: want a whole number of ticks a second, 1 to %d", o.Rate,
+			authoritative.RateMax)
 	}
 	if !(o.Rate >= load.RateMin && o.Rate <= RateMax) {
 		return fmt.Errorf("--rate %g: want %g to %d a second", o.Rate, load.RateMin, RateMax)

@@ -103,8 +103,12 @@ func (p *player) text(n uint64, due time.Time) []byte {
 
 // enter enters the match, which all of its players name alike.
 func (p *player) enter(name string) error {
-	ask := fmt.Appendf(nil, `{"cid":"1","match_create":{"name":%q}}`, name)
-	if _, err := p.conn.Write(appendFrame(nil, opText, ask)); err != nil {
+	return p.ask(fmt.Appendf(nil, `{"cid":"1","match_create":{"name":%q}}`, name))
+}
+
+// ask asks for a place in a match, and waits until the player has it.
+func (p *player) ask(text []byte) error {
+	if _, err := p.conn.Write(appendFrame(nil, opText, text)); err != nil {
 		return err
 	}
 	return p.read(func(text []byte) (bool, error) {

@@ -35,9 +35,12 @@ type bench struct {
 
 // Run measures. The error says that the benchmark could not run, or that a message was wrong.
 func Run(ctx context.Context, o Options) (r *report.Report, err error) {
-	b := &bench{options: &o, report: report.New("match")}
 	o.Server.Args = append([]string{"--session-requests-per-second", "0",
 		"--user-requests-per-second", "0"}, o.Server.Args...)
+	if o.Authoritative {
+		return runAuthoritative(ctx, &o)
+	}
+	b := &bench{options: &o, report: report.New("match")}
 	own := process.Selection{Own: o.Server}
 	servers, _, end, err := own.OpenNodes(ctx, o.Nodes, o.Log, &b.report.Env)
 	if err != nil {

@@ -30,3 +30,14 @@ func TestAcrossNodes(t *testing.T) {
 		t.Errorf("%+v, checks %+v", m, r.Checks)
 	}
 }
+
+func TestAuthoritative(t *testing.T) {
+	t.Parallel()
+	o := matches.Defaults()
+	o.Authoritative, o.Matches, o.Rate, o.Seconds, o.Warm, o.Server = true, 5, 10, 0.5, 0, small.Own(t)
+	r, err := matches.Run(t.Context(), o)
+	m := small.Finish(t, o.Server, r, err)
+	if m["ticks"] == 0 || m["lateness, p99 at most"] == 0 || len(r.Checks) != 3 || len(r.Targets) != 2 {
+		t.Errorf("%+v, targets %+v", m, r.Targets)
+	}
+}

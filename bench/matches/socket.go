@@ -84,7 +84,7 @@ func appendFrame(b []byte, op byte, text []byte) []byte {
 
 // nextFrame returns the frame of the server that b begins with, and its size; 0: it is not whole.
 func nextFrame(b []byte) (op byte, text []byte, size int, err error) {
-	if len(b) < 4 {
+	if len(b) < 2 || b[1] == 126 && len(b) < 4 {
 		return 0, nil, 0, nil
 	}
 	n, head := int(b[1]), 2

@@ -1,0 +1,112 @@
+package matches
+
+import (
+	"context"
+	"fmt"
+	"math"
+	"regexp"
+	"strconv"
+	"time"
+
+	"github.com/thronggrid/throng/bench/load"
+	"github.com/thronggrid/throng/bench/process"
+)
+
+// tally is what all nodes have counted of their matches.
+type tally struct {
+	running       []float64 // at each node
+	ticks, failed float64
+	within        map[float64]float64 // ticks that were no more than so many seconds late
+}
+
+// matchMetric finds a name, the bound of a bucket if it is one, and a value.
+var matchMetric = regexp.MustCompile(`(?m)^throng_(match\w+)(?:\{le="([^"]+)"\})? (\S+)$`)
+
+func (b *ticking) tally(ctx context.Context) (t tally, _ error) {
+	t.within = make(map[float64]float64)
+	for _, n := range b.cluster.Nodes {
+		text, err := n.Get(ctx, "/metrics")
+		if err != nil {
+			return t, err
+		}
+		t.add(string(text))
+	}
+	return t, nil
+}
+
+// add adds the metrics of a node. What is no number counts as 0, and fails a check.
+func (t *tally) add(metrics string) {
+	for _, m := range matchMetric.FindAllStringSubmatch(metrics, -1) {
+		value, _ := strconv.ParseFloat(m[3], 64)
+		switch m[1] {
+		case "matches_running":
+			t.running = append(t.running, value)
+		case "match_ticks_total":
+			t.ticks += value
+		case "matches_failed_total":
+			t.failed += value
+		case "match_tick_lateness_seconds_bucket":
+			bound, _ := strconv.ParseFloat(m[2], 64)
+			t.within[bound] += value
+		}
+	}
+}
+
+// lateness returns the least bound of a bucket, in ms, that some percent of the ticks since another
+// tally have kept. It is infinite if there is none, or were no ticks.
+func (t *tally) lateness(before *tally, percent float64) float64 {
+	least := math.Inf(1)
+	all := t.within[least] - before.within[least]
+	for bound, n := range t.within {
+		if all > 0 && 100*(n-before.within[bound]) >= percent*all {
+			least = min(least, bound)
+		}
+	}
+	return math.Round(least*1e6) / 1e3
+}
+
+// watch lets the matches tick, and reports what that has cost.
+func (b *ticking) watch(ctx context.Context) error {
+	o, r := b.options, b.report
+	fmt.Fprintf(o.Log, "each ticks %g times a second, for %g s\n", o.Rate, o.Seconds)
+	process.Pause(ctx, o.Warm)
+	asked := time.Now()
+	before, err := b.tally(ctx)
+	if err != nil {
+		return err
+	}
+	begin, meter := time.Now(), process.NewMeter(b.cluster.Processes()...)
+	process.Pause(ctx, load.Seconds(o.Seconds))
+	cpu, least := meter.PerOp(1), time.Since(begin).Seconds()
+	after, err := b.tally(ctx)
+	if err != nil {
+		return err
+	}
+	most := time.Since(asked).Seconds() // the nodes have counted for a time between the two
+
+	n, ticks := float64(o.Matches), after.ticks-before.ticks
+	perSecond, cores := ticks/((least+most)/2), cpu/1e6/least
+	r.Metric("ticks", perSecond, "1/s")
+	r.Metric("server CPU", cores, "cores")
+	r.Metric("server CPU for each tick", cores*1e6/perSecond, "µs")
+	for _, percent := range []float64{50, 99, 99.9} {
+		r.Metric(fmt.Sprintf("lateness, p%g at most", percent), after.lateness(&before, percent), "ms")
+	}
+	b.noteMemory("memory for each match, with its players")
+	running := 0.0
+	for i, at := range after.running {
+		if running += at; o.Nodes > 1 {
+			r.Metric(fmt.Sprintf("matches at node %d", i+1), at, "")
+		}
+	}
+	if cores >= 0 { // known
+		r.AtMost("T22", cores, n*o.Rate/ticksPerCoreMin, "cores")
+	}
+	r.AtMost("T22, p99", after.lateness(&before, 99), latenessMax, "ms")
+	low, high := n*max(o.Rate*least-ticksSlack, 0), n*(o.Rate*most+ticksSlack)
+	r.Check("there were as many ticks as are due", low <= ticks && ticks <= high,
+		"%.0f, want %.0f to %.0f", ticks, low, high)
+	r.Check("all matches run, and none has failed", running == n && after.failed == 0,
+		"%.0f of %.0f run, %.0f have failed", running, n, after.failed)
+	return nil
+}

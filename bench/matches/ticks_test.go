@@ -1,0 +1,29 @@
+package matches
+
+import (
+	"fmt"
+	"math"
+	"testing"
+)
+
+// TestLateness: percentiles are of the ticks between two tallies, of all nodes, and never below the truth.
+func TestLateness(t *testing.T) {
+	of := func(nodes ...[3]int) *tally {
+		sum := &tally{within: map[float64]float64{}}
+		for _, n := range nodes {
+			for i, bound := range []string{"0.001024", "0.008192", "+Inf"} {
+				sum.add(fmt.Sprintf("throng_match_tick_lateness_seconds_bucket{le=%q} %d\n", bound, n[i]))
+			}
+		}
+		return sum
+	}
+	before, after := of([3]int{0, 500, 500}), of([3]int{100, 600, 600}, [3]int{96, 99, 100})
+	for percent, want := range map[float64]float64{98: 1.024, 99: 8.192, 99.9: math.Inf(1)} {
+		if got := after.lateness(before, percent); got != want {
+			t.Errorf("p%g is %g, want %g", percent, got, want)
+		}
+	}
+	if got := after.lateness(after, 99); got <= latenessMax {
+		t.Errorf("no ticks meet the target, with %g", got)
+	}
+}
