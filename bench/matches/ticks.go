@@ -134,7 +134,8 @@ func (b *ticking) seat(ctx context.Context) error {
 		b.seated[i] = p
 		ask := fmt.Appendf(nil, `{"cid":"1","match_join":{"match_id":%q}}`,
 			match.Name(b.ids[i/AuthoritativePlayers]))
-		if err := load.Within(ctx, p.conn, drainIn, func() error { return p.ask(ask) }); err != nil {
+		err = load.Within(ctx, p.conn, drainIn, func() error { return p.ask(ask) })
+		if err != nil {
 			return err
 		}
 		b.players.Go(func() { // for pings

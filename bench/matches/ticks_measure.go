@@ -89,8 +89,8 @@ func (b *ticking) watch(ctx context.Context) error {
 	r.Metric("ticks", perSecond, "1/s")
 	r.Metric("server CPU", cores, "cores")
 	r.Metric("server CPU for each tick", cores*1e6/perSecond, "µs")
-	for _, percent := range []float64{50, 99, 99.9} {
-		r.Metric(fmt.Sprintf("lateness, p%g at most", percent), after.lateness(&before, percent), "ms")
+	for _, p := range []float64{50, 99, 99.9} {
+		r.Metric(fmt.Sprintf("lateness, p%g at most", p), after.lateness(&before, p), "ms")
 	}
 	b.noteMemory("memory for each match, with its players")
 	running := 0.0
