@@ -24,7 +24,7 @@ var layers = map[string][]string{
 	"cmd":     {"grid", "durable", "shard", "netio", "lua", "bench"},
 	"tools":   {"cmd", "grid", "durable", "shard", "netio", "lua"},
 	"docs":    {"grid", "netio/client"}, // examples
-	"test":    {"grid", "durable", "shard", "netio", "bench", "cmd"},
+	"test":    {"grid", "durable", "shard", "netio", "bench", "cmd", "docs/examples"},
 }
 
 func checkLayers(t *tree) []finding {

@@ -17,13 +17,18 @@ import (
 // jobSteps is how many times the instructions of a call a job may execute.
 const jobSteps = 10
 
-func (k key) isJob() bool { return k.what == job.BoardReset || k.what == job.Scheduled }
+// boardJobs are the handlers of the jobs that boards leave.
+var boardJobs = []string{job.BoardReset, job.TournamentEnd, job.TournamentReset}
+
+func (k key) isJob() bool { return k.what == job.Scheduled || slices.Contains(boardJobs, k.what) }
 
 // Plan returns which jobs the modules want, once Start has run them.
 func (r *Runtime) Plan() *job.Plan {
 	p := &job.Plan{}
-	if r.handlers[key{job.BoardReset, ""}] != nil {
-		p.Handlers = []string{job.BoardReset}
+	for _, handler := range boardJobs {
+		if r.handlers[key{handler, ""}] != nil {
+			p.Handlers = append(p.Handlers, handler)
+		}
 	}
 	for name, cron := range r.schedules {
 		p.Schedules = append(p.Schedules, job.Schedule{Name: name, Cron: cron})
@@ -50,18 +55,15 @@ func (r *Runtime) RunJob(ctx context.Context, j job.Job) error {
 	ran, late := false, false
 	err := r.call(ctx, k, func(c *invocation) (err error) {
 		args := []glua.LValue{c.contextOf(&grid.Caller{Server: true}, j.Handler, "")}
-		if j.Handler == job.BoardReset {
-			board, err := c.module.Board(ctx, j.Subject)
-			if board == nil {
-				ran = err == nil // it was deleted
-				return err
-			}
-			args = append(args, board)
+		rest, err := c.module.JobArguments(ctx, j)
+		if rest == nil {
+			ran = err == nil // its board was deleted
+			return err
 		}
 		ran = true
 		c.limits.Time, c.limits.Steps = r.options.JobTime, jobSteps*c.limits.Steps
 		began := time.Now()
-		_, err = c.run(ctx, 0, append(args, glua.LNumber(j.At))...)
+		_, err = c.run(ctx, 0, append(args, rest...)...)
 		late = time.Since(began) >= c.limits.Time // the error may be that of a call, or caught
 		return err
 	})

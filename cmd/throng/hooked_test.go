@@ -58,6 +58,12 @@ var hookedRequests = [][2]string{
 	{"ListLeaderboardRecords", "GET leaderboard/arena?limit=5&owner_ids=BOB"},
 	{"ListLeaderboardRecordsAroundOwner", "GET leaderboard/arena/owner/BOB?limit=5"},
 	{"DeleteLeaderboardRecord", "DELETE leaderboard/arena"},
+	{"ListTournaments", "GET tournament?category_end=7&limit=5"},
+	{"JoinTournament", "POST tournament/cup/join"},
+	{"WriteTournamentRecord", `PUT tournament/cup {"score":"5"}`},
+	{"ListTournamentRecords", "GET tournament/cup?limit=5&owner_ids=BOB"},
+	{"ListTournamentRecordsAroundOwner", "GET tournament/cup/owner/BOB?limit=5"},
+	{"DeleteTournamentRecord", "DELETE tournament/cup"},
 	{"WriteStorageObjects", `PUT storage {"objects":[{"collection":"a","key":"b","value":"{}"}]}`},
 	{"ReadStorageObjects", `POST storage {"object_ids":[{"collection":"a","key":"b"}]}`},
 	{"ListStorageObjects", "GET storage/a"},
@@ -128,6 +134,9 @@ func startModule(t *testing.T, source string, flags ...string) (addr string, stu
 	addr, _ = program.Start(t, dir, append(flags, "--lua-dir", modules, "--session-requests-per-second", "0")...)
 	studio = program.DialStudio(t, addr, dir)
 	_, err := studio.CreateBoard(t.Context(), leaderboard.CreateRequest{Board: "arena"})
+	program.Must(t, err)
+	_, err = studio.CreateBoard(t.Context(),
+		leaderboard.CreateRequest{Board: "cup", Tournament: &leaderboard.Rules{Duration: 3600}})
 	program.Must(t, err)
 	return addr, studio
 }

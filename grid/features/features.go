@@ -24,6 +24,7 @@ import (
 	"github.com/thronggrid/throng/grid/profile"
 	"github.com/thronggrid/throng/grid/session"
 	"github.com/thronggrid/throng/grid/storage"
+	"github.com/thronggrid/throng/grid/tournament"
 	"github.com/thronggrid/throng/grid/wallet"
 )
 
@@ -51,4 +52,5 @@ var All = []grid.Feature{
 	module.Feature,
 	custom.Feature,
 	authoritative.Feature,
+	tournament.Feature,
 }

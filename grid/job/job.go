@@ -46,7 +46,11 @@ func home() grid.Slot { return grid.SlotOf([]byte("\x00jobs")) }
 // The handlers that there are.
 const (
 	BoardReset = "leaderboard_reset" // its subject is the board
-	Scheduled  = "cron"              // its subject is the name of the schedule
+	// TournamentEnd is for a round that takes no more scores, TournamentReset for one whose period
+	// is over. Their subject is the board.
+	TournamentEnd   = "tournament_end"
+	TournamentReset = "tournament_reset"
+	Scheduled       = "cron" // its subject is the name of the schedule
 )
 
 // Job is something to do: [handler, subject, at].

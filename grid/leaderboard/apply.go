@@ -47,18 +47,22 @@ func (b *Boards) apply(
 	switch kind {
 	case KindSubmit:
 		return b.submit(t, in, n, out)
-	case KindWrite:
-		return b.writeRecord(t, in, n, out)
-	case KindRemove:
-		return b.remove(t, in, n, out)
+	case KindWrite, KindAttempt, KindJoin, KindAddAttempts:
+		return b.writeRecord(t, kind, in, n, out)
+	case KindRemove, KindWithdraw:
+		return b.remove(t, kind, in, n, out)
 	case KindCreate:
 		var r CreateRequest
 		if _, err := r.decode(in, n); err != nil {
 			return out, err
 		}
 		most := 0
-		if t.FeatureLevel >= 2 && r.readOptions(in, n) { // else it fails as in the last release
-			n--
+		if t.FeatureLevel >= 2 { // else it fails as in the last release
+			if are, err := r.readOptions(in, n); err != nil {
+				return out, err
+			} else if are {
+				n--
+			}
 		}
 		if n > createFields {
 			most = int(in.Uint())
@@ -99,7 +103,7 @@ func (b *Boards) create(
 		case x.leaving != 0:
 			return out, notYet("board %q was just deleted and is not gone from all its slots: "+
 				"ask again", x.name)
-		case x.settings != set:
+		case !x.isMadeWith(set):
 			return out, fault.New(fault.AlreadyExists,
 				"board %q exists, with sort %v, operator %v or other settings that differ: "+
 					"use those that board.info tells, or another name", x.name, x.sort, x.operator)
@@ -119,8 +123,13 @@ func (b *Boards) create(
 				"make this one without, or use another name", r.Board, StripedPerSlotMax)
 	}
 	set.schedule, set.metadata = strings.Clone(set.schedule), strings.Clone(set.metadata)
+	if set.rules != nil {
+		set = set.asTournament(t.Stamp / second)
+	}
 	x := &board{gen: b.gen, name: strings.Clone(r.Board), settings: set}
 	x.now = period{end: x.endAfter(t.Stamp), set: ranking.New(b.gen)}
+	x.window = x.windowAt(t.Stamp)
+	x.tellCatalog(t, true)
 	if x.stripes > 0 {
 		x.born = t.Stamp
 		x.createStripes(t.Outbox)
@@ -135,6 +144,7 @@ func (b *Boards) delete(r *DeleteRequest, t *grid.Turn, out []byte) []byte {
 	x, deleted := b.get(r.Board)
 	if deleted {
 		t.Events().Add(boardDeleted, x.inEvent())
+		x.tellCatalog(t, false)
 		records = b.drop(x)
 		if x.stripes > 0 {
 			b.add(x.dropStripes(b.gen, t.Outbox))
@@ -157,7 +167,9 @@ func (b *Boards) target(key string, owner *grid.ID, by sender) (*board, error) {
 	switch {
 	case *owner == (grid.ID{}):
 		return nil, errNobody
-	case x.authoritative && !by.server:
+	case (x.rules != nil) != by.tournament:
+		return nil, x.errOtherSort()
+	case x.authoritative && !by.server && !by.joins:
 		return nil, fault.New(fault.PermissionDenied,
 			"board %q is authoritative: only a server changes its records, with a server key",
 			displayName(x.name))
@@ -325,7 +337,9 @@ func add(a, b int64) (int64, bool) {
 	return sum, (sum > a) == (b > 0) && sum != math.MinInt64
 }
 
-func (b *Boards) remove(t *grid.Turn, in *pack.Cursor, n int, out []byte) ([]byte, error) {
+func (b *Boards) remove(
+	t *grid.Turn, kind grid.Kind, in *pack.Cursor, n int, out []byte,
+) ([]byte, error) {
 	var r RemoveRequest
 	if _, err := r.decode(in, n); err != nil {
 		return out, err
@@ -334,6 +348,7 @@ func (b *Boards) remove(t *grid.Turn, in *pack.Cursor, n int, out []byte) ([]byt
 	if err != nil {
 		return out, err
 	}
+	by.tournament = kind == KindWithdraw
 	x, err := b.target(r.Board, &r.Owner, by)
 	if err == errRedirect {
 		moved := r
@@ -349,6 +364,9 @@ func (b *Boards) remove(t *grid.Turn, in *pack.Cursor, n int, out []byte) ([]byt
 	if s := b.shade(x); !found && s != nil && !s.ended(t.Stamp) {
 		x = s
 		o, found = x.now.set.Find(&r.Owner)
+	}
+	if found && !by.server && x.countsAttempts(o) {
+		return out, ErrAttemptsUsed
 	}
 	if found {
 		x = b.writable(x)

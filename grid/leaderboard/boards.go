@@ -34,6 +34,7 @@ type board struct {
 	born    int64    // of a board with stripes: the logical time at which it was made
 	leaving uint64   // of one that was deleted: bits of the stripes that are not yet gone
 	part    stripe   // of a stripe: which one it is; else of is 0
+	window  opening  // of a tournament
 	now     period   // the one that runs: the only one that changes
 	past    []period // those that are over and kept, the oldest first; never changed in place
 }

@@ -32,12 +32,22 @@ func (r *CreateRequest) decode(in *pack.Cursor, n int) (name []byte, err error) 
 	return name, nil
 }
 
-// readOptions reads the options behind the other fields, of which there are n in all.
-func (r *CreateRequest) readOptions(in *pack.Cursor, n int) (are bool) {
+// readOptions reads the options behind the other fields, of which there are n in all, and checks
+// those of a tournament.
+func (r *CreateRequest) readOptions(in *pack.Cursor, n int) (are bool, err error) {
 	var set settings
 	are = n > createFields && set.readOptions(in)
-	r.Unranked = set.unranked
-	return are
+	r.Unranked, r.Tournament = set.unranked, set.rules
+	switch x := set.rules; {
+	case x == nil:
+		return are, nil
+	case in.Err() != nil:
+		return false, in.Err()
+	case x.End != 0 && x.End <= x.Start:
+		return false, fault.New(fault.InvalidArgument,
+			"a tournament from %d to %d: let it end after its start, or never", x.Start, x.End)
+	}
+	return are, set.rules.check(r.Stripes > 1)
 }
 
 // settings returns what the request asks for: views, as in the request.
@@ -45,7 +55,7 @@ func (r *CreateRequest) settings() settings {
 	return settings{
 		sort: r.Sort, operator: r.Operator, authoritative: r.Authoritative,
 		schedule: r.Schedule, keep: int64(r.Keep / time.Second), metadata: r.Metadata,
-		stripes: r.Stripes, unranked: r.Unranked,
+		stripes: r.Stripes, unranked: r.Unranked, rules: r.Tournament,
 	}
 }
 
@@ -136,6 +146,8 @@ type sender struct {
 	nameless   bool // the edge does not know the names, which the owner may have: see naming.go
 	asked      bool // the owner's slot has said them
 	shadowed   bool // others are not to notice the owner
+	// tournament says that the write is for one, and joins that it is no score. Its kind says both.
+	tournament, joins bool
 }
 
 // fields is how many fields the sender takes.

@@ -32,8 +32,9 @@ func (p *period) setNames(o ranking.Ordinal, names grid.Names) int {
 }
 
 func (p *period) replaceDetail(o ranking.Ordinal, d ranking.Detail) int {
-	grown := bytesOf(&d) - bytesOf(p.set.Detail(o))
+	was := bytesOf(p.set.Detail(o))
 	p.set.SetDetail(o, d)
+	grown := bytesOf(p.set.Detail(o)) - was
 	p.noted += grown
 	return grown
 }
@@ -62,11 +63,11 @@ func (p *period) remove(o ranking.Ordinal) int {
 
 // detail returns what a record has besides, nil for nothing.
 func (r *Record) detail() *ranking.Detail {
-	if r.Writes == 0 && r.Username == "" {
+	if r.Writes == 0 && r.Username == "" && r.ExtraAttempts == 0 {
 		return nil
 	}
 	return &ranking.Detail{Names: r.Names, Created: uint32(r.Created),
-		Updated: secondsOf(r.Stamp), Writes: uint32(r.Writes)}
+		Updated: secondsOf(r.Stamp), Writes: uint32(r.Writes), Extra: int32(r.ExtraAttempts)}
 }
 
 // bytesOf is about how much memory a detail takes, nil for none.

@@ -105,6 +105,12 @@
 // Records of shadow-banned players lie on a board beside the one that others read, its shade
 // (shade.go). Who has one there finds it where it would be: a query says who reads (seen.go).
 //
+// # Tournaments
+//
+// A board that is made with Rules is a tournament, and its periods are rounds (round.go). It is
+// read as any board is. Its records are changed by operations of their own, which Apply holds to
+// the rules (entrant.go); those of other boards are refused. Package tournament lists them.
+//
 // # Invariants
 //
 //	I1  Apply and Tick depend on nothing but the state, the logical time and the body: the
@@ -119,6 +125,8 @@
 //	I6  Only names of stripes and shades have the byte 0, and no client's request has one.
 //	I7  No record is in a stripe that is not its owner's.
 //	I8  What a query returns says nothing of records on shades, but of the reader's own.
+//	I9  A round of a tournament takes scores only while it is open, has at most MaxSize records,
+//	    and leaves one job when it closes and one when it is reset.
 //
 // # Ownership and failure
 //

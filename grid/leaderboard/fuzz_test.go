@@ -44,6 +44,22 @@ func sample(t testing.TB) (*Boards, int64) {
 	if _, err := do(b, &server, KindWrite, stamp, &written, DecodeWriteReply); err != nil {
 		t.Fatal(err)
 	}
+	// A tournament in which one has joined, and has an attempt more.
+	for _, c := range []struct {
+		kind grid.Kind
+		r    request
+	}{
+		{KindCreate, &CreateRequest{Board: "cup", Schedule: "@daily", Tournament: &Rules{
+			Duration: 86_000, End: 1_800_000_000, MaxSize: 2, MaxAttempts: 1, JoinRequired: true, Title: "Cup"}}},
+		{KindJoin, &JoinRequest{Board: "cup", Owner: person(1)}},
+		{KindAddAttempts, &AttemptsRequest{"cup", person(1), 1}},
+	} {
+		stamp++
+		if _, err := (atLevel{b, 2}).write(&server, c.kind, stamp, c.r); err != nil {
+			t.Fatal(err)
+		}
+	}
+	b.marks = false
 	// A board with stripes, one of its stripes, and one that is about to go.
 	o := &slots{}
 	for _, c := range []struct {
@@ -91,7 +107,11 @@ func requests() map[grid.Kind]request {
 		KindRemove: &RemoveRequest{"rüben", person(1)},
 		KindWrite: &WriteRequest{Board: "arena", Owner: person(2), Score: 7, Subscore: 3, Metadata: "a note",
 			Override: true, Operator: Incr, Names: grid.Names{Username: "ann", DisplayName: "Ann"}},
-		KindInfo: &InfoRequest{"arena"},
+		KindJoin:        &JoinRequest{"cup", person(2), grid.Names{Username: "bo"}},
+		KindAttempt:     &WriteRequest{Board: "cup", Owner: person(1), Score: 7},
+		KindAddAttempts: &AttemptsRequest{"cup", person(1), -1},
+		KindWithdraw:    &RemoveRequest{"cup", person(1)},
+		KindInfo:        &InfoRequest{"arena"},
 		KindPage: &PageRequest{Board: "arena", Rank: 2, Limit: 1000, Period: 5,
 			Cursor: aCursor},
 		KindAround: &AroundRequest{"rüben", person(3), 3, 0},
@@ -126,6 +146,7 @@ func seed(f *testing.F, write bool) {
 		tally := tallyRequest{key: key, places: []ranking.Record{{Owner: person(1)}, {Score: 9}}}
 		f.Add(uint16(kindTally), tally.Append([]byte{0x93}))
 	}
+	f.Add(uint16(KindJoin), (&WriteRequest{Board: "cup", Owner: person(2)}).appendBody(nil, sender{}))
 	o := &slots{}
 	x := board{name: "other", born: 77, settings: settings{stripes: 2}}
 	x.createStripes(o)
@@ -141,9 +162,13 @@ func decodeReply(kind grid.Kind, in *pack.Cursor) (err error) {
 		_, err = DecodeDeleteReply(in)
 	case KindSubmit:
 		_, err = DecodeSubmitReply(in)
-	case KindRemove:
+	case KindJoin:
+		_, err = decodeJoinReply(in)
+	case KindAddAttempts:
+		_, err = decodeAttemptsReply(in)
+	case KindRemove, KindWithdraw:
 		_, err = DecodeRemoveReply(in)
-	case KindWrite:
+	case KindWrite, KindAttempt:
 		_, err = DecodeWriteReply(in)
 	case KindInfo:
 		_, err = DecodeInfoReply(in)
@@ -249,6 +274,9 @@ func checkBody(t *testing.T, op *grid.Op, c *grid.Caller, key, body []byte) {
 	}
 	if err := run(); fault.CodeOf(err) == fault.InvalidArgument {
 		t.Fatalf("the state refuses what Prepare made: %v", err)
+	}
+	if op.Kind == KindJoin || op.Kind == KindAddAttempts {
+		return // their body is that of another request
 	}
 	in := pack.NewCursor(body)
 	again, same, err := op.Prepare(c, &in, in.Array(), nil)

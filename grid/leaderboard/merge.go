@@ -102,10 +102,10 @@ func (g *gather) info(out []byte) ([]byte, error) {
 	}
 	all.Records, all.Periods = records[all.End], nil
 	for end, n := range records {
-		if end < all.End && n > 0 {
+		if n > 0 && (end < all.End || all.End == 0 && end != 0) { // 0: a tournament has ended
 			all.Periods = append(all.Periods, Period{end, n})
 		}
 	}
 	slices.SortFunc(all.Periods, func(a, b Period) int { return int(a.End - b.End) })
-	return all.append(out), nil
+	return AppendInfoReply(out, &all), nil
 }

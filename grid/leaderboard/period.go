@@ -31,7 +31,10 @@ const endMax = 1 << 40
 
 // endAfter returns when a period ends that begins at a logical time.
 func (x *board) endAfter(stamp int64) int64 {
-	if x.schedule == "" {
+	switch {
+	case x.rules != nil && !x.rules.Ended(stamp/second):
+		return x.rules.Round(x.schedule, stamp/second).Reset
+	case x.rules != nil || x.schedule == "":
 		return 0
 	}
 	end, found := cron.Next(x.schedule, stamp/second)
@@ -64,12 +67,12 @@ func (x *board) records() int {
 	return n
 }
 
-// due returns the logical time at which the board is to be reset, or a period of it to be
-// dropped.
+// due returns the logical time at which the board is to be reset, a period of it to be
+// dropped, or a round to be closed.
 func (x *board) due() int64 {
-	at := int64(math.MaxInt64)
+	at := x.window.due()
 	if x.now.end != 0 {
-		at = x.now.end * second
+		at = min(at, x.now.end*second)
 	}
 	if len(x.past) > 0 {
 		at = min(at, x.expires(&x.past[0]))
@@ -78,13 +81,22 @@ func (x *board) due() int64 {
 }
 
 // expires returns the logical time from which on a period is no longer kept.
-func (x *board) expires(p *period) int64 { return (p.end + x.keep) * second }
+func (x *board) expires(p *period) int64 {
+	if x.rules != nil && p.end == x.rules.End {
+		return math.MaxInt64 // the last round of a tournament
+	}
+	return (p.end + x.keep) * second
+}
 
 // reset begins a new period on a board whose last one has ended, and leaves a job for who wants to
 // know: once for a board, whatever stripes and shade it has.
 func (b *Boards) reset(t *grid.Turn, x *board) *board {
 	if x.part.of == 0 && !isShade(x.name) {
-		job.Add(t, job.Job{Handler: job.BoardReset, Subject: x.name, At: x.now.end})
+		handler := job.BoardReset
+		if x.rules != nil {
+			x, handler = b.closeRound(t, x), job.TournamentReset
+		}
+		job.Add(t, job.Job{Handler: handler, Subject: x.name, At: x.now.end})
 		t.Events().Add(boardReset, x.inEvent(), event.Time(x.now.end*second))
 	}
 	return b.nextPeriod(x, t.Stamp)
@@ -96,6 +108,7 @@ func (b *Boards) nextPeriod(x *board, stamp int64) *board {
 	x = b.writableHead(x)
 	was, over := x.due(), x.now
 	x.gen, x.now = b.gen, period{end: x.endAfter(stamp), set: ranking.New(b.gen)}
+	x.window = x.windowAt(stamp)
 	if over.set.Len() > 0 {
 		past := append(make([]period, 0, len(x.past)+1), x.past...)
 		x.past = append(past, over)
@@ -189,6 +202,10 @@ func (b *Boards) Tick(t *grid.Turn) {
 		x, _ := b.byName.Get(d.name)
 		if x.ended(t.Stamp) {
 			b.dropEmptyShade(b.reset(t, x))
+			continue
+		}
+		if x.window.due() <= t.Stamp {
+			b.closeRound(t, x)
 			continue
 		}
 		x = b.writableHead(x)

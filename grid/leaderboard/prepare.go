@@ -17,6 +17,10 @@ func Ops() []grid.Op {
 		Submit.PreparedBy(r.prepareSubmit).ScatteredOver(stripes(KindSubmit)),
 		Write.PreparedBy(r.prepareWrite).ScatteredOver(stripes(KindWrite)),
 		Remove.PreparedBy(r.prepareRemove).ScatteredOver(stripes(KindRemove)),
+		Join.PreparedBy(r.prepareJoin).ScatteredOver(stripes(KindJoin)),
+		Attempt.PreparedBy(r.prepareWrite).ScatteredOver(stripes(KindAttempt)),
+		AddAttempts.PreparedBy(r.prepareAttempts).ScatteredOver(stripes(KindAddAttempts)),
+		Withdraw.PreparedBy(r.prepareRemove).ScatteredOver(stripes(KindWithdraw)),
 		Info.PreparedBy(prepareInfo).ScatteredOver(stripes(KindInfo)),
 		Page.PreparedBy(preparePage).ScatteredOver(stripes(KindPage)),
 		Around.PreparedBy(prepareAround).ScatteredOver(stripes(KindAround)),
@@ -29,7 +33,9 @@ func prepareCreate(
 ) (key, body []byte, err error) {
 	var r CreateRequest
 	if key, err = r.decode(in, n); err == nil {
-		r.readOptions(in, n)
+		_, err = r.readOptions(in, n)
+	}
+	if err == nil {
 		err = c.Limits.Check(grid.BoardMetadataBytesBound, len(r.Metadata))
 	}
 	if err == nil {

@@ -14,7 +14,8 @@ import (
 func TestOpsAreComplete(t *testing.T) {
 	names, kinds := map[string]bool{}, map[grid.Kind]bool{}
 	for _, op := range Ops() {
-		if op.Prepare == nil || !strings.HasPrefix(op.Name, "board.") || op.Kind>>8 != 1 {
+		if op.Prepare == nil || !strings.HasPrefix(op.Name, "board.") && !strings.HasPrefix(op.Name, "tournament.") ||
+			op.Kind>>8 != 1 {
 			t.Errorf("%+v", op)
 		}
 		if op.Write != (op.Kind < KindInfo) {
@@ -22,8 +23,8 @@ func TestOpsAreComplete(t *testing.T) {
 		}
 		names[op.Name], kinds[op.Kind] = true, true
 	}
-	if len(names) != 9 || len(kinds) != 9 {
-		t.Errorf("%d names, %d kinds, want 9", len(names), len(kinds))
+	if len(names) != 13 || len(kinds) != 13 {
+		t.Errorf("%d names, %d kinds, want 13", len(names), len(kinds))
 	}
 }
 

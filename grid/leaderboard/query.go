@@ -87,13 +87,13 @@ func (b *Boards) info(r *InfoRequest, reader *grid.ID, out []byte) ([]byte, erro
 		Sort: x.sort, Operator: x.operator, Records: now.len(),
 		Authoritative: x.authoritative, Schedule: x.schedule,
 		Keep: time.Duration(x.keep) * time.Second, Metadata: x.metadata,
-		Stripes: max(1, x.stripes), End: x.now.end, Unranked: x.unranked,
+		Stripes: max(1, x.stripes), End: x.now.end, Unranked: x.unranked, Tournament: x.rules,
 	}
 	for _, end := range b.ends(x, reader) {
 		p := b.see(x, end, reader)
 		reply.Periods = append(reply.Periods, Period{end, p.len()})
 	}
-	return reply.append(out), nil
+	return AppendInfoReply(out, &reply), nil
 }
 
 func (b *Boards) page(r *PageRequest, reader *grid.ID, out []byte) ([]byte, error) {

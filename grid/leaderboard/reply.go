@@ -34,7 +34,8 @@ type RemoveReply struct {
 }
 
 // InfoReply answers an InfoRequest: [sort, operator, records, authoritative,
-// schedule, keep, metadata, stripes, end, [[end, records], …], true if it is unranked].
+// schedule, keep, metadata, stripes, end, [[end, records], …], true if it is unranked,
+// the rules of a tournament].
 type InfoReply struct {
 	Sort          Sort
 	Operator      Operator
@@ -47,15 +48,18 @@ type InfoReply struct {
 	End           int64    // of the period that runs: seconds since 1970; 0: never
 	Periods       []Period // those that are over and have records, the oldest first
 	Unranked      bool
+	Tournament    *Rules // nil: the board is none
 }
 
 // infoFields is the length of an InfoReply's array.
 const infoFields = 10
 
-// append appends the reply.
-func (r *InfoReply) append(b []byte) []byte {
+// AppendInfoReply appends what DecodeInfoReply reads.
+func AppendInfoReply(b []byte, r *InfoReply) []byte {
 	fields := infoFields
-	if r.Unranked {
+	if r.Tournament != nil {
+		fields += 2
+	} else if r.Unranked {
 		fields++
 	}
 	b = pack.AppendUint(pack.AppendArray(b, fields), uint64(r.Sort))
@@ -72,8 +76,11 @@ func (r *InfoReply) append(b []byte) []byte {
 		b = pack.AppendInt(pack.AppendArray(b, 2), p.End)
 		b = pack.AppendUint(b, uint64(p.Records))
 	}
-	if r.Unranked {
-		b = pack.AppendBool(b, true)
+	if fields > infoFields {
+		b = pack.AppendBool(b, r.Unranked)
+	}
+	if r.Tournament != nil {
+		b = r.Tournament.append(b)
 	}
 	return b
 }
@@ -95,7 +102,7 @@ type PageReply struct {
 }
 
 // Record is one line of a board:
-// [owner, score, subscore, stamp, rank, metadata, names, created, writes].
+// [owner, score, subscore, stamp, rank, metadata, names, created, writes, extra attempts].
 type Record struct {
 	Owner           grid.ID
 	Score, Subscore int64
@@ -106,6 +113,8 @@ type Record struct {
 	// What follows only records have that a WriteRequest has written.
 	Created int64 // seconds since 1970
 	Writes  int   // how many the record is made of; 0: no WriteRequest has written it
+	// ExtraAttempts are those that the owner has beyond what a tournament's rules allow to all.
+	ExtraAttempts int
 }
 
 // WriteReply answers a WriteRequest: [record, end, true if the board is unranked].
@@ -180,6 +189,9 @@ func DecodeInfoReply(in *pack.Cursor) (r InfoReply, err error) {
 	if more > 0 {
 		r.Unranked, more = in.Bool(), more-1
 	}
+	if more > 0 && in.IsArray() {
+		r.Tournament, more = readRules(in), more-1
+	}
 	return r, in.End(more)
 }
 
@@ -234,6 +246,9 @@ func decodeRecord(in *pack.Cursor) (r Record, err error) {
 	if more >= detailFields {
 		more -= detailFields
 		r.Names, r.Created, r.Writes = grid.ReadNames(in).Clone(), in.Int(), size(in)
+		if more > 0 {
+			r.ExtraAttempts, more = int(int32(in.Int())), more-1
+		}
 	}
 	return r, in.End(more)
 }
@@ -257,6 +272,9 @@ func appendScore(
 	switch {
 	case d != nil:
 		fields += 1 + detailFields
+		if d.Extra != 0 {
+			fields++
+		}
 		if d.Writes > 0 {
 			stamp = int64(d.Updated) * second
 		}
@@ -277,6 +295,9 @@ func appendDetail(b []byte, note string, d *ranking.Detail) []byte {
 	}
 	if d != nil {
 		b = pack.AppendUint(pack.AppendUint(d.Names.Append(b), uint64(d.Created)), uint64(d.Writes))
+		if d.Extra != 0 {
+			b = pack.AppendInt(b, int64(d.Extra))
+		}
 	}
 	return b
 }

@@ -9,17 +9,21 @@ import (
 
 // The kinds of this feature's requests, commands and queries.
 const (
-	KindCreate grid.Kind = 0x0101
-	KindDelete grid.Kind = 0x0102
-	KindSubmit grid.Kind = 0x0103
-	KindRemove grid.Kind = 0x0104
-	KindWrite  grid.Kind = 0x0105
-	KindInfo   grid.Kind = 0x0110
-	KindPage   grid.Kind = 0x0111
-	KindAround grid.Kind = 0x0112
-	KindOwners grid.Kind = 0x0113
-	KindList   grid.Kind = 0x0114
-	KindOwned  grid.Kind = 0x0115
+	KindCreate      grid.Kind = 0x0101
+	KindDelete      grid.Kind = 0x0102
+	KindSubmit      grid.Kind = 0x0103
+	KindRemove      grid.Kind = 0x0104
+	KindWrite       grid.Kind = 0x0105
+	KindJoin        grid.Kind = 0x0106
+	KindAttempt     grid.Kind = 0x0107
+	KindAddAttempts grid.Kind = 0x0108
+	KindWithdraw    grid.Kind = 0x0109
+	KindInfo        grid.Kind = 0x0110
+	KindPage        grid.Kind = 0x0111
+	KindAround      grid.Kind = 0x0112
+	KindOwners      grid.Kind = 0x0113
+	KindList        grid.Kind = 0x0114
+	KindOwned       grid.Kind = 0x0115
 )
 
 // The internal kinds, of slots and edges: no client can send them.
@@ -61,6 +65,9 @@ type CreateRequest struct {
 	// Unranked says that the reply to a WriteRequest does not tell the rank, as Nakama's does not
 	// for boards that are made so.
 	Unranked bool
+	// Tournament makes the board a tournament, whose rounds are its periods; nil: it is none.
+	// A Keep of 0 is then a week, and the last round is kept for as long as the board is there.
+	Tournament *Rules
 }
 
 // Fields is the number of fields that Append appends: those behind the third

@@ -2,6 +2,7 @@ package leaderboard
 
 import (
 	"bytes"
+	"cmp"
 	"errors"
 	"fmt"
 	"math"
@@ -64,19 +65,23 @@ func decodeBoard(d *pack.Decoder, gen uint64) (*board, error) {
 	if more > 0 && x.readOptions(in) {
 		more--
 	}
+	if more > 0 && x.rules != nil {
+		x.window.read(in)
+		more--
+	}
 	if err := in.End(more); err != nil {
 		return nil, err
 	}
 	if err := checkName(bytes.TrimSuffix(name, []byte(shadeEnd))); err != nil {
 		return nil, err
 	}
-	if err := x.check(); err != nil {
+	if err := cmp.Or(x.check(), x.window.check()); err != nil {
 		return nil, fmt.Errorf("%q: %w", x.name, err)
 	}
 	if err := x.checkStripes(records); err != nil {
 		return nil, err
 	}
-	if periods > PeriodsMax || x.schedule == "" && (x.now.end != 0 || periods > 0) {
+	if periods > PeriodsMax || !x.hasPeriods() && (x.now.end != 0 || periods > 0) {
 		return nil, fmt.Errorf("%q: %d periods: at most %d, and none without a schedule",
 			x.name, periods, PeriodsMax)
 	}
@@ -176,7 +181,9 @@ func (x *board) decodeRow(in *pack.Cursor) (r ranking.Line, note string, err err
 	if more >= detailFields {
 		r.Detail = &ranking.Detail{Names: grid.ReadNames(in).Clone(),
 			Created: secondsOf(in.Int() * second), Writes: uint32(size(in))}
-		more -= detailFields
+		if more -= detailFields; more > 0 {
+			r.Detail.Extra, more = int32(in.Int()), more-1
+		}
 		if r.Detail.Writes > 0 {
 			r.Detail.Updated, r.Stamp = secondsOf(r.Stamp), x.sort.tie(&r.Owner)
 		}
@@ -191,7 +198,7 @@ func (x *board) decodeRow(in *pack.Cursor) (r ranking.Line, note string, err err
 	if !x.holds(&r.Owner) {
 		return r, "", errStripe
 	}
-	if r.Detail != nil && r.Detail.Writes == 0 && r.Detail.Username == "" {
+	if r.Detail != nil && r.Detail.Writes == 0 && r.Detail.Username == "" && r.Detail.Extra == 0 {
 		return r, "", errors.New("a record with a detail that says nothing")
 	}
 	return r, note, checkText("record's metadata", note, RecordMetadataBytesMax)

@@ -38,13 +38,17 @@ type settings struct {
 	stripes       int // 0: the board is not spread
 	// The options, which came after the last release.
 	unranked bool
+	rules    *Rules // of a tournament; nil: it is none
 }
 
 // hasOptions says whether the options are other than by default. Only then they are sent and
-// stored, and so they are an array of their own: [unranked].
-func (s *settings) hasOptions() bool { return s.unranked }
+// stored, and so they are an array of their own: [unranked, rules of a tournament].
+func (s *settings) hasOptions() bool { return s.unranked || s.rules != nil }
 
 func (s *settings) appendOptions(b []byte) []byte {
+	if s.rules != nil {
+		return s.rules.append(pack.AppendBool(pack.AppendArray(b, 2), s.unranked))
+	}
 	return pack.AppendBool(pack.AppendArray(b, 1), s.unranked)
 }
 
@@ -55,8 +59,14 @@ func (s *settings) readOptions(in *pack.Cursor) (are bool) {
 	}
 	more := in.Fields(1)
 	s.unranked = in.Bool()
+	if more > 0 && in.IsArray() {
+		s.rules, more = readRules(in), more-1
+	}
 	return in.End(more) == nil
 }
+
+// hasPeriods says whether a period of the board may end.
+func (s *settings) hasPeriods() bool { return s.schedule != "" || s.rules != nil }
 
 // check returns an error for who made the settings.
 func (s *settings) check() error {
@@ -77,6 +87,11 @@ func (s *settings) check() error {
 			"a board of %d stripes: use 1 to %d", s.stripes, StripesMax)
 	case s.schedule != "":
 		if err := cron.Check(s.schedule); err != nil {
+			return err
+		}
+	}
+	if s.rules != nil {
+		if err := s.rules.check(s.stripes > 1); err != nil {
 			return err
 		}
 	}

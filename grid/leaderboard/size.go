@@ -28,4 +28,10 @@ func (x *board) noted() int {
 }
 
 // texts is the bytes of a board's own texts.
-func (x *board) texts() int { return len(x.name) + len(x.schedule) + len(x.metadata) }
+func (x *board) texts() int {
+	n := len(x.name) + len(x.schedule) + len(x.metadata)
+	if x.rules != nil {
+		n += len(x.rules.Title) + len(x.rules.Description)
+	}
+	return n
+}

@@ -9,9 +9,10 @@ import (
 //
 //	head    [boards], and true behind it if cursors have a mark
 //	board   [name, sort, operator, records, authoritative, schedule, keep, metadata,
-//	        stripes, born, leaving, end, periods], and its options if it has any
-//	record  [owner, score, subscore, stamp, metadata, names, created, writes], those behind
-//	        the stamp only as far as there are any
+//	        stripes, born, leaving, end, periods], its options if it has any, and the
+//	        window of a tournament: [opens, closes, whether its closing is still to come]
+//	record  [owner, score, subscore, stamp, metadata, names, created, writes, extra attempts],
+//	        those behind the stamp only as far as there are any
 //	period  [end, records]
 //
 // Boards come in order of their names. Each is followed by the records of the
@@ -40,6 +41,9 @@ func (x *board) encode(e *pack.Encoder) {
 	if x.hasOptions() {
 		fields++
 	}
+	if x.rules != nil {
+		fields++
+	}
 	b := pack.AppendString(pack.AppendArray(e.Begin(), fields), x.name)
 	b = pack.AppendUint(b, uint64(x.sort))
 	b = pack.AppendUint(b, uint64(x.operator))
@@ -55,6 +59,9 @@ func (x *board) encode(e *pack.Encoder) {
 	b = pack.AppendUint(b, uint64(len(x.past)))
 	if x.hasOptions() {
 		b = x.appendOptions(b)
+	}
+	if x.rules != nil {
+		b = x.window.append(b)
 	}
 	e.End(b)
 	x.encodeRecords(e, &x.now)

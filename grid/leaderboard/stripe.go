@@ -2,6 +2,7 @@ package leaderboard
 
 import (
 	"bytes"
+	"cmp"
 	"errors"
 	"strconv"
 	"strings"
@@ -145,10 +146,13 @@ func (b *Boards) addStripe(in *pack.Cursor, n int) error {
 	if n > stripeFields {
 		set.readOptions(in)
 	}
+	if err == nil && set.rules != nil {
+		err = cmp.Or(in.Err(), set.check())
+	}
 	switch {
 	case err != nil:
 		return err
-	case end < 0 || end > endMax || set.stripes != 0 || set.schedule == "" && end != 0:
+	case end < 0 || end > endMax || set.stripes != 0 || !set.hasPeriods() && end != 0:
 		return fault.New(fault.InvalidArgument, "a stripe whose first period ends at %d", end)
 	case b.stripes >= StripesPerSlotMax:
 		return fault.New(fault.ResourceExhausted,
@@ -161,6 +165,7 @@ func (b *Boards) addStripe(in *pack.Cursor, n int) error {
 	x := &board{gen: b.gen, name: strings.Clone(key), settings: set}
 	x.part, _ = parseStripe(x.name)
 	x.now = period{end: end, set: ranking.New(b.gen)}
+	x.window = x.windowAt(cmp.Or(end, endMax)*second - 1) // of the root's round, however late
 	b.add(x)
 	return nil
 }

@@ -29,6 +29,10 @@ func TestClientsCannotNameStripes(t *testing.T) {
 			r.Board = key
 		case *RemoveRequest:
 			r.Board = key
+		case *JoinRequest:
+			r.Board = key
+		case *AttemptsRequest:
+			r.Board = key
 		case *InfoRequest:
 			r.Board = key
 		case *PageRequest:

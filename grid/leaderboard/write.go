@@ -8,8 +8,10 @@ import (
 	"github.com/thronggrid/throng/grid/pack"
 )
 
-// writeRecord executes a WriteRequest.
-func (b *Boards) writeRecord(t *grid.Turn, in *pack.Cursor, n int, out []byte) ([]byte, error) {
+// writeRecord executes a command whose body is a WriteRequest.
+func (b *Boards) writeRecord(
+	t *grid.Turn, kind grid.Kind, in *pack.Cursor, n int, out []byte,
+) ([]byte, error) {
 	var r WriteRequest
 	if _, err := r.decode(in, n); err != nil {
 		return out, err
@@ -21,6 +23,7 @@ func (b *Boards) writeRecord(t *grid.Turn, in *pack.Cursor, n int, out []byte) (
 	if r.Username != "" {
 		by.Names = r.Names
 	}
+	by.tournament, by.joins = kind != KindWrite, kind == KindJoin
 	at, err := b.find(t, r.Board, &r.Owner, &by)
 	if err == errRedirect {
 		moved := r // a copy, so that r stays on the stack
@@ -30,14 +33,31 @@ func (b *Boards) writeRecord(t *grid.Turn, in *pack.Cursor, n int, out []byte) (
 		return out, err
 	}
 	r.Names = by.Names
-	score, sub, counts, err := at.board.count(&r, at.old)
+	switch kind {
+	case KindJoin:
+		return b.join(t, &at, &r, out)
+	case KindAddAttempts:
+		return b.addAttempts(t, &at, &r, out)
+	}
+	return b.writeScore(t, &at, &r, out)
+}
+
+// writeScore writes a score at its spot.
+func (b *Boards) writeScore(t *grid.Turn, at *spot, r *WriteRequest, out []byte) ([]byte, error) {
+	var score, sub int64
+	counts, err := true, error(nil)
+	if at.board.rules != nil {
+		score, sub, err = b.attempt(at, r, t.Stamp)
+	} else {
+		score, sub, counts, err = at.board.count(r, at.old)
+	}
 	if err != nil {
 		return out, err
 	}
-	x := b.begin(t, &at)
+	x := b.begin(t, at)
 	if counts {
 		x = b.writable(x)
-		b.store(x, &at, &r, score, sub, t.Stamp)
+		b.store(x, at, r, score, sub, t.Stamp)
 	}
 	x.tellScore(t, &r.Owner, score, sub, counts)
 	rank, fields := 0, 2
@@ -68,8 +88,11 @@ func (b *Boards) store(x *board, at *spot, r *WriteRequest, score, sub, stamp in
 		if was := set.Detail(at.place); was != nil {
 			d = *was
 		}
-		if d.Writes == 0 { // it was only submitted to, at least once
-			d.Created, d.Writes = secondsOf(old.Stamp), 1
+		if d.Writes == 0 {
+			d.Created = secondsOf(old.Stamp)
+			if x.rules == nil { // it was submitted to, at least once; else its owner has joined
+				d.Writes = 1
+			}
 		}
 		if old.Score != score || old.Sub != sub || old.Stamp != tie {
 			set.Move(at.place, score, sub, tie)

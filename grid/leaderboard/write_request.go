@@ -46,10 +46,15 @@ func (r *WriteRequest) Append(b []byte) []byte {
 	} else {
 		b = pack.AppendNil(b)
 	}
-	if r.Names.Fields() == 0 {
+	return appendNames(b, r.Names)
+}
+
+// appendNames appends names, nil for none.
+func appendNames(b []byte, names grid.Names) []byte {
+	if names.Fields() == 0 {
 		return pack.AppendNil(b)
 	}
-	return r.Names.Append(b)
+	return names.Append(b)
 }
 
 // appendBody appends the command that the request is, from a sender.
@@ -96,12 +101,19 @@ func (e *routes) prepareWrite(
 ) (key, body []byte, err error) {
 	var r WriteRequest
 	if key, err = refuseStripeKey(r.decode(in, n)); err == nil {
-		err = onlyOwn(c, &r.Owner)
-	}
-	if err == nil {
 		err = c.Limits.Check(grid.RecordMetadataBytesBound, len(r.Metadata))
 	}
 	if err != nil {
+		return nil, out, err
+	}
+	return e.routeWrite(c, &r, key, out)
+}
+
+// routeWrite appends the command for a write, if the caller may name its owner and these names.
+func (e *routes) routeWrite(
+	c *grid.Caller, r *WriteRequest, key, out []byte,
+) (_, body []byte, err error) {
+	if err := onlyOwn(c, &r.Owner); err != nil {
 		return nil, out, err
 	}
 	if !c.Server {
@@ -114,5 +126,5 @@ func (e *routes) prepareWrite(
 	}
 	by := sender{server: c.Server, nameless: (r.Username == "" || c.Server) && r.Owner.IsDerived(),
 		shadowed: c.Shadowed}
-	return e.route(&r, &r.Owner, by, key, out)
+	return e.route(r, &r.Owner, by, key, out)
 }

@@ -18,6 +18,10 @@ import (
 func TestLevelOne(t *testing.T) {
 	released := map[grid.Kind]string{ // what these say where they know the feature
 		leaderboard.KindWrite: "boards have no command 0x0105",
+		0x0106:                "boards have no command 0x0106",
+		0x0107:                "boards have no command 0x0107",
+		0x0108:                "boards have no command 0x0108",
+		0x0109:                "boards have no command 0x0109",
 		0x0184:                "boards have no command 0x0184",
 		session.KindJoin:      "sessions have no command 0x0205",
 		session.KindLeave:     "sessions have no command 0x0206",

@@ -44,24 +44,30 @@ func TestSubject(t *testing.T) {
 	score := leaderboard.SubmitRequest{Board: "b", Owner: grid.ID{1}}
 	write := leaderboard.WriteRequest{Board: "b", Owner: grid.ID{1}}
 	record := leaderboard.RemoveRequest{Board: "b", Owner: grid.ID{1}}
+	entry := leaderboard.JoinRequest{Board: "b", Owner: grid.ID{1}}
+	more := leaderboard.AttemptsRequest{Board: "b", Owner: grid.ID{1}}
 	gone := leaderboard.DeleteRequest{Board: "b"}
 	end := session.EndRequest{Session: 9}
 	join := session.JoinRequest{User: caller.User, Key: string(grid.AppendKey(nil, grid.StreamRoom, "lobby"))}
 	leave := session.LeaveRequest{User: join.User, Key: join.Key}
 	requests := map[grid.Kind]subjectOf{
-		leaderboard.KindCreate: {board.Fields(), []func([]byte) []byte{board.Append}, "b"},
-		leaderboard.KindDelete: {gone.Fields(), []func([]byte) []byte{gone.Append}, "b"},
-		leaderboard.KindSubmit: {score.Fields(), []func([]byte) []byte{score.Append}, "b"},
-		leaderboard.KindWrite:  {write.Fields(), []func([]byte) []byte{write.Append}, "b"},
-		leaderboard.KindRemove: {record.Fields(), []func([]byte) []byte{record.Append}, "b"},
-		session.KindTrack:      {1, []func([]byte) []byte{room}, caller.User.String()},
-		session.KindUntrack:    {1, []func([]byte) []byte{room}, caller.User.String()},
-		session.KindEnd:        {end.Fields(), []func([]byte) []byte{end.Append}, caller.User.String()},
-		session.KindJoin:       {join.Fields(), []func([]byte) []byte{join.Append}, caller.User.String()},
-		session.KindLeave:      {leave.Fields(), []func([]byte) []byte{leave.Append}, caller.User.String()},
-		chat.KindSend:          {2, []func([]byte) []byte{room, text}, "lobby"},
-		chat.KindUpdate:        {3, []func([]byte) []byte{room, number, text}, "lobby"},
-		chat.KindRemove:        {2, []func([]byte) []byte{room, number}, "lobby"},
+		leaderboard.KindCreate:      {board.Fields(), []func([]byte) []byte{board.Append}, "b"},
+		leaderboard.KindDelete:      {gone.Fields(), []func([]byte) []byte{gone.Append}, "b"},
+		leaderboard.KindSubmit:      {score.Fields(), []func([]byte) []byte{score.Append}, "b"},
+		leaderboard.KindWrite:       {write.Fields(), []func([]byte) []byte{write.Append}, "b"},
+		leaderboard.KindAttempt:     {write.Fields(), []func([]byte) []byte{write.Append}, "b"},
+		leaderboard.KindWithdraw:    {record.Fields(), []func([]byte) []byte{record.Append}, "b"},
+		leaderboard.KindJoin:        {entry.Fields(), []func([]byte) []byte{entry.Append}, "b"},
+		leaderboard.KindAddAttempts: {more.Fields(), []func([]byte) []byte{more.Append}, "b"},
+		leaderboard.KindRemove:      {record.Fields(), []func([]byte) []byte{record.Append}, "b"},
+		session.KindTrack:           {1, []func([]byte) []byte{room}, caller.User.String()},
+		session.KindUntrack:         {1, []func([]byte) []byte{room}, caller.User.String()},
+		session.KindEnd:             {end.Fields(), []func([]byte) []byte{end.Append}, caller.User.String()},
+		session.KindJoin:            {join.Fields(), []func([]byte) []byte{join.Append}, caller.User.String()},
+		session.KindLeave:           {leave.Fields(), []func([]byte) []byte{leave.Append}, caller.User.String()},
+		chat.KindSend:               {2, []func([]byte) []byte{room, text}, "lobby"},
+		chat.KindUpdate:             {3, []func([]byte) []byte{room, number, text}, "lobby"},
+		chat.KindRemove:             {2, []func([]byte) []byte{room, number}, "lobby"},
 	}
 	maps.Copy(requests, partySubjects())
 	for _, op := range Ops(new(grid.Services)) {

@@ -107,7 +107,8 @@ func notificationsReply() replier {
 }
 
 func recordOf(s *served, r *leaderboard.Record) tree {
-	return tree{"leaderboard_id": s.asked["leaderboard_id"], "owner_id": r.Owner.String(),
+	board := cmp.Or(s.asked["leaderboard_id"], s.asked["tournament_id"])
+	return tree{"leaderboard_id": board, "owner_id": r.Owner.String(),
 		"username": r.Username, "score": longOf(r.Score), "subscore": longOf(r.Subscore),
 		"num_score": max(r.Writes, 1), "metadata": cmp.Or(r.Metadata, "{}"),
 		"rank": longOf(int64(r.Rank)), "create_time": timeOf(r.Created * 1e6),

@@ -37,7 +37,8 @@ func Realtime(name string) (is, known bool) {
 // requests returns all, by their names in lower case.
 func requests() map[string]*request {
 	all := make(map[string]*request)
-	for _, some := range []map[string]members{accountRequests(), otherRequests()} {
+	for _, some := range []map[string]members{accountRequests(), otherRequests(),
+		tournamentRequests()} {
 		for name, m := range some {
 			all[strings.ToLower(name)] = &request{name: name, members: m}
 		}
@@ -77,13 +78,17 @@ func accountRequests() map[string]members {
 	}
 }
 
+// scoreMembers are those of a score that is written.
+func scoreMembers() members {
+	return members{"score": long, "subscore": long, "metadata": text,
+		"operator": oneOf("NO_OVERRIDE", "BEST", "SET", "INCREMENT", "DECREMENT")}
+}
+
 func otherRequests() map[string]members {
 	texts, group := listOf(someText), members{"group_id": text}
 	users := members{"group_id": text, "user_ids": texts}
 	return map[string]members{
-		"WriteLeaderboardRecord": {"leaderboard_id": text, "record": members{
-			"score": long, "subscore": long, "metadata": text,
-			"operator": oneOf("NO_OVERRIDE", "BEST", "SET", "INCREMENT", "DECREMENT")}.shape},
+		"WriteLeaderboardRecord":  {"leaderboard_id": text, "record": scoreMembers().shape},
 		"DeleteLeaderboardRecord": {"leaderboard_id": text},
 		"ListLeaderboardRecords": {"leaderboard_id": text, "owner_ids": texts,
 			"limit": someNumber, "cursor": text, "expiry": someLong},
@@ -180,8 +185,6 @@ func lacking(name string) bool {
 		"validatepurchaseapple", "validatepurchasegoogle", "validatepurchasehuawei",
 		"validatepurchasefacebookinstant", "validatepurchasesamsung", "validatesubscriptionapple",
 		"validatesubscriptiongoogle", "getsubscription", "listsubscriptions",
-		"jointournament", "listtournaments", "listtournamentrecords",
-		"listtournamentrecordsaroundowner", "writetournamentrecord", "deletetournamentrecord",
 		"getmatchmakerstats", "matchmakeradd", "matchmakerremove", "partymatchmakeradd",
 		"partymatchmakerremove", "pong":
 		return true

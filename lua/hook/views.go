@@ -17,7 +17,8 @@ import (
 // views returns all. Of those of one operation the first one counts whose when holds.
 func views() []view {
 	return slices.Concat(accountViews(), boardViews(), storageViews(), friendViews(), groupViews(),
-		channelViews(), statusViews(), matchViews(), partyViews(), eventViews())
+		channelViews(), statusViews(), matchViews(), partyViews(), eventViews(),
+		tournamentViews())
 }
 
 func fields(all ...field) []field { return all }
@@ -58,21 +59,29 @@ func accountViews() []view {
 	return all
 }
 
+// scoreOf returns the first fields of a request that has a score for a board.
+func scoreOf(board field) []field {
+	return fields(board, field{}, at("record.score", asNumber(0)),
+		at("record.subscore", asNumber(0)))
+}
+
+// writeOf returns the fields of a leaderboard.WriteRequest.
+func writeOf(board field) []field {
+	// Nakama counts operators from 1.
+	operator := maybe(simple(func(in *pack.Cursor) int64 { return in.Int() + 1 },
+		func(b []byte, n int64) []byte { return pack.AppendInt(b, n-1) }))
+	return append(scoreOf(board), at("record.metadata", maybe(asText())),
+		at("record.operator", operator))
+}
+
 func boardViews() []view {
 	const limitDefault = 10
 	board, period := at("leaderboard_id", asText()), at("expiry", asNumber(0))
 	limit := at("limit", asNumber(limitDefault))
-	// Nakama counts operators from 1.
-	operator := maybe(simple(func(in *pack.Cursor) int64 { return in.Int() + 1 },
-		func(b []byte, n int64) []byte { return pack.AppendInt(b, n-1) }))
-	score := fields(board, field{}, at("record.score", asNumber(0)),
-		at("record.subscore", asNumber(0)))
 	return []view{
 		{leaderboard.KindSubmit, "WriteLeaderboardRecord",
-			append(score, at("record.metadata", asText())), submitReply(), nil},
-		{leaderboard.KindWrite, "WriteLeaderboardRecord",
-			append(score, at("record.metadata", maybe(asText())), at("record.operator", operator)),
-			recordReply(), nil},
+			append(scoreOf(board), at("record.metadata", asText())), submitReply(), nil},
+		{leaderboard.KindWrite, "WriteLeaderboardRecord", writeOf(board), recordReply(), nil},
 		{kind: leaderboard.KindRemove, name: "DeleteLeaderboardRecord", fields: fields(board)},
 		{leaderboard.KindPage, "ListLeaderboardRecords",
 			fields(board, field{}, limit, period), recordsReply("records"), nil},

@@ -33,6 +33,17 @@ func operatorIn(l *lua.LState, n int, name string) leaderboard.Operator {
 	return operator
 }
 
+func sortIn(l *lua.LState, n int) leaderboard.Sort {
+	switch l.OptString(n, "desc") {
+	case "asc", "ascending":
+		return leaderboard.Ascending
+	case "desc", "descending":
+	default:
+		l.ArgError(n, "expects sort order to be 'asc' or 'desc'")
+	}
+	return leaderboard.Descending
+}
+
 // operatorNames are what boards say of their operators.
 var operatorNames = map[leaderboard.Operator]string{leaderboard.Best: "best",
 	leaderboard.Set: "set", leaderboard.Incr: "increment", leaderboard.Decr: "decrement"}
@@ -50,14 +61,7 @@ func boardName(l *lua.LState) string {
 func (m *Module) boardCreate(l *lua.LState) int {
 	r := leaderboard.CreateRequest{Board: boardName(l), Authoritative: l.OptBool(2, false),
 		Operator: operatorIn(l, 4, l.OptString(4, "best")), Schedule: l.OptString(5, ""),
-		Metadata: object(l, 6), Unranked: !l.OptBool(7, false)}
-	switch l.OptString(3, "desc") {
-	case "asc", "ascending":
-		r.Sort = leaderboard.Ascending
-	case "desc", "descending":
-	default:
-		l.ArgError(3, "expects sort order to be 'asc' or 'desc'")
-	}
+		Metadata: object(l, 6), Unranked: !l.OptBool(7, false), Sort: sortIn(l, 3)}
 	r.Keep = keepFor(r.Schedule)
 	_, err := try(m, leaderboard.Create, &r)
 	if err != nil && fault.CodeOf(err) != fault.AlreadyExists {

@@ -10,6 +10,7 @@ import (
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/job"
 	"github.com/thronggrid/throng/grid/leaderboard"
+	"github.com/thronggrid/throng/grid/tournament"
 )
 
 // Shutdown is what a function is registered for that runs when the node stops.
@@ -28,6 +29,8 @@ func (m *Module) jobRegisters() map[string]lua.LGFunction {
 	}
 	return map[string]lua.LGFunction{
 		"register_leaderboard_reset": only(job.BoardReset),
+		"register_tournament_end":    only(job.TournamentEnd),
+		"register_tournament_reset":  only(job.TournamentReset),
 		"register_shutdown":          only(Shutdown),
 		"register_cron":              m.registerCron,
 	}
@@ -53,15 +56,29 @@ func (m *Module) getContext(l *lua.LState) int {
 	return 1
 }
 
-// Board returns a board as the function gets it that hears of its reset; nil: there is none.
-func (m *Module) Board(ctx context.Context, name string) (*lua.LTable, error) {
+// JobArguments returns what the function for a job gets behind its context; nil: the board that
+// the job is about was deleted.
+func (m *Module) JobArguments(ctx context.Context, j job.Job) ([]lua.LValue, error) {
+	if j.Handler == job.Scheduled {
+		return []lua.LValue{lua.LNumber(j.At)}, nil
+	}
 	info, err := call.Do(ctx, m.Calls, grid.Caller{Server: true, Script: true}, leaderboard.Info,
-		&leaderboard.InfoRequest{Board: name})
+		&leaderboard.InfoRequest{Board: j.Subject})
 	if err != nil {
 		if fault.CodeOf(err) == fault.NotFound {
 			err = nil
 		}
 		return nil, err
 	}
-	return boardOf(m.state.LState, name, &info), nil
+	l := m.state.LState
+	switch {
+	case j.Handler == job.BoardReset:
+		return []lua.LValue{boardOf(l, j.Subject, &info), lua.LNumber(j.At)}, nil
+	case info.Tournament == nil || info.Tournament.Created >= j.At: // another one has its name
+		return nil, nil
+	}
+	// As it was in the last second of the round, however late the job runs.
+	t := tournament.Tournament{Board: j.Subject, Info: info}.At(j.At - 1)
+	return []lua.LValue{tournamentOf(l, &t), lua.LNumber(t.Round.Closes),
+		lua.LNumber(t.Round.Reset)}, nil
 }

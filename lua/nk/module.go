@@ -99,7 +99,7 @@ func (m *Module) bind(only string) {
 	}
 	for _, functions := range []map[string]lua.LGFunction{m.accounts(), m.boards(), m.records(),
 		m.notifications(), m.objects(), m.wallets(), m.http(), m.hashes(), m.users(),
-		m.authenticates(),
+		m.authenticates(), m.tournaments(),
 		m.links(), m.sessions(), m.friends(), m.groups(), m.memberships(), m.streams(),
 		m.signals(), m.channels(), m.together(), m.statuses(), m.matches(), m.events()} {
 		for name, f := range functions {

@@ -36,7 +36,7 @@ func (m *Module) recordWrite(l *lua.LState) int {
 		r.Override, r.Operator = true, operatorIn(l, 7, over)
 	}
 	done := must(m, l, "error writing leaderboard record", leaderboard.Write, &r)
-	l.Push(record(l, r.Board, done.End, &done.Record))
+	l.Push(record(l, r.Board, done.End, nil, &done.Record))
 	return 1
 }
 
@@ -46,16 +46,16 @@ func (m *Module) recordDelete(l *lua.LState) int {
 	return 0
 }
 
-// maxNumScore is how often an owner may write a record, which only tournaments bound.
-const maxNumScore = 1_000_000
-
 // record returns a record as Nakama's functions do. One that only clients of the binary protocol
-// have submitted to is as if it had been written once.
-func record(l *lua.LState, board string, end int64, r *leaderboard.Record) *lua.LTable {
+// have submitted to is as if it had been written once. The rules are those of a tournament, or nil.
+func record(
+	l *lua.LState, board string, end int64, rules *leaderboard.Rules, r *leaderboard.Record,
+) *lua.LTable {
+	used, most := alias.Attempts(rules, r)
 	members := map[string]lua.LValue{"leaderboard_id": text(board),
 		"owner_id": text(r.Owner.String()), "score": lua.LNumber(r.Score),
 		"subscore": lua.LNumber(r.Subscore), "metadata": decodeText(l, r.Metadata),
-		"num_score": lua.LNumber(max(r.Writes, 1)), "max_num_score": lua.LNumber(maxNumScore),
+		"num_score": lua.LNumber(used), "max_num_score": lua.LNumber(most),
 		"rank": lua.LNumber(r.Rank), "update_time": seconds(r.Stamp),
 		"create_time": lua.LNumber(r.Created)}
 	if r.Writes == 0 {
@@ -76,6 +76,7 @@ type listing struct {
 	period   int64 // 0: the one that runs
 	end      int64
 	unranked bool
+	rules    *leaderboard.Rules // of a tournament
 	failure  string
 }
 
@@ -85,14 +86,14 @@ func (m *Module) listingOf(l *lua.LState, period int, failure string) listing {
 		l.ArgError(period, "expects expiry to be a time in seconds since 1970")
 	}
 	info := must(m, l, failure, leaderboard.Info, &leaderboard.InfoRequest{Board: x.board})
-	x.end, x.unranked = cmp.Or(x.period, info.End), info.Unranked
+	x.end, x.unranked, x.rules = cmp.Or(x.period, info.End), info.Unranked, info.Tournament
 	return x
 }
 
 func (x *listing) table(l *lua.LState, all []leaderboard.Record) *lua.LTable {
 	out := l.NewTable()
 	for i := range all {
-		out.Append(record(l, x.board, x.end, &all[i]))
+		out.Append(record(l, x.board, x.end, x.rules, &all[i]))
 	}
 	return out
 }

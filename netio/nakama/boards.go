@@ -78,10 +78,15 @@ func (s *Server) list(q *request, l listing) (any, error) {
 	if err != nil {
 		return nil, err
 	}
-	expiry := cmp.Or(l.expiry, info.End)
+	return s.listOf(q, l, &info)
+}
+
+// listOf is list for who knows what the board is.
+func (s *Server) listOf(q *request, l listing, info *leaderboard.InfoReply) (any, error) {
+	of := period{l.board, cmp.Or(l.expiry, info.End), info.Tournament}
 	var out recordList
 	if l.limit > 0 {
-		from, err := readCursor(l.board, expiry, l.cursor)
+		from, err := readCursor(l.board, of.expiry, l.cursor)
 		if err != nil {
 			return nil, err
 		}
@@ -94,14 +99,14 @@ func (s *Server) list(q *request, l listing) (any, error) {
 		if err != nil {
 			return nil, err
 		}
-		out = pageOf(q, l.board, expiry, &p)
+		out = pageOf(q, of, &p)
 	}
 	if len(l.owners) > 0 {
 		p, err := s.owners(q, l.board, l.expiry, l.owners)
 		if err != nil {
 			return nil, err
 		}
-		out.OwnerRecords = recordsOf(q, l.board, expiry, p.Records)
+		out.OwnerRecords = recordsOf(q, of, p.Records)
 		out.RankCount = p.Total
 	}
 	if info.Unranked {
@@ -110,24 +115,30 @@ func (s *Server) list(q *request, l listing) (any, error) {
 	return out, nil
 }
 
-func pageOf(q *request, board string, expiry int64, p *leaderboard.PageReply) recordList {
+func pageOf(q *request, of period, p *leaderboard.PageReply) recordList {
 	return recordList{
-		Records:   recordsOf(q, board, expiry, p.Records),
-		Next:      alias.OfBoardCursor(board, expiry, p.Next),
-		Previous:  alias.OfBoardCursor(board, expiry, p.Previous),
+		Records:   recordsOf(q, of, p.Records),
+		Next:      alias.OfBoardCursor(of.board, of.expiry, p.Next),
+		Previous:  alias.OfBoardCursor(of.board, of.expiry, p.Previous),
 		RankCount: p.Total,
 	}
 }
 
 // listAround answers with a player's neighbours; without a record there are none.
-func (s *Server) listAround(q *request) (any, error) {
+func (s *Server) listAround(q *request) (any, error) { return s.around(q, 1, s.info) }
+
+// around is listAround with so many records unless the request says it, on a board that a function
+// looks up.
+func (s *Server) around(
+	q *request, records int64, lookUp func(*request, string) (leaderboard.InfoReply, error),
+) (any, error) {
 	var limit, expiry number
 	var cursor string
 	err := q.query(fields{"limit": &limit, "cursor": &cursor, "expiry": &expiry})
 	if err != nil {
 		return nil, err
 	}
-	if limit, err = checkLimit(limit, aroundMax); err != nil {
+	if limit, err = checkLimit(limit.or(records), aroundMax); err != nil {
 		return nil, err
 	}
 	owner, err := uuid.Parse(q.PathValue("owner"))
@@ -135,12 +146,12 @@ func (s *Server) listAround(q *request) (any, error) {
 		return nil, fault.New(fault.InvalidArgument, "Invalid owner ID provided.")
 	}
 	board := q.PathValue("id")
-	if cursor != "" {
-		return s.list(q, listing{board, int(limit.value), nil, cursor, expiry.value})
-	}
-	info, err := s.info(q, board)
+	info, err := lookUp(q, board)
 	if err != nil {
 		return nil, err
+	}
+	if cursor != "" {
+		return s.listOf(q, listing{board, int(limit.value), nil, cursor, expiry.value}, &info)
 	}
 	if owner == uuid.Nil { // the board would take it for the caller
 		return recordList{}, nil
@@ -154,11 +165,19 @@ func (s *Server) listAround(q *request) (any, error) {
 	if err != nil {
 		return nil, err
 	}
-	out := pageOf(q, board, cmp.Or(expiry.value, info.End), &p)
+	out := pageOf(q, period{board, cmp.Or(expiry.value, info.End), info.Tournament}, &p)
 	if info.Unranked {
 		out.RankCount = 0
 	}
 	return out, nil
+}
+
+// or returns the number, or another if the request has none.
+func (n number) or(otherwise int64) number {
+	if !n.set {
+		n.value, n.set = otherwise, true
+	}
+	return n
 }
 
 // checkLimit returns a limit, 1 if there is none.

@@ -1,6 +1,9 @@
 package nakama
 
-import "strings"
+import (
+	"maps"
+	"strings"
+)
 
 // hookedRoute says how hooks know a request: as one object, whose members are in the path, the
 // query and the body.
@@ -25,7 +28,7 @@ func hookedRoutes() map[[2]string]hookedRoute {
 		objects = "user_id limit cursor"
 	)
 	all := make(map[[2]string]hookedRoute)
-	for at, r := range map[string]hookedRoute{
+	routes := map[string]hookedRoute{
 		"POST account/authenticate/custom": {"AuthenticateCustom", "", login, "account"},
 		"POST account/authenticate/device": {"AuthenticateDevice", "", login, "account"},
 		"POST account/authenticate/email":  {"AuthenticateEmail", "", login, "account"},
@@ -86,7 +89,9 @@ func hookedRoutes() map[[2]string]hookedRoute {
 		"GET party":           {name: "ListParties", query: "limit open query cursor"},
 		"GET match": {
 			name: "ListMatches", query: "limit authoritative label min_size max_size query"},
-	} {
+	}
+	maps.Copy(routes, hookedTournaments())
+	for at, r := range routes {
 		method, path, _ := strings.Cut(at, " ")
 		all[[2]string{method, apiPath + path}] = r
 	}

@@ -3,6 +3,7 @@ package nakama
 import (
 	"time"
 
+	"github.com/thronggrid/throng/grid/alias"
 	"github.com/thronggrid/throng/grid/leaderboard"
 )
 
@@ -14,7 +15,7 @@ type record struct {
 	DisplayName string    `json:"display_name,omitempty"` // which Nakama does not say
 	Score       int64     `json:"score,omitempty,string"`
 	Subscore    int64     `json:"subscore,omitempty,string"`
-	NumScore    int       `json:"num_score"`
+	NumScore    int       `json:"num_score,omitempty"`
 	Metadata    string    `json:"metadata"`
 	CreateTime  time.Time `json:"create_time,omitzero"`
 	UpdateTime  time.Time `json:"update_time,omitzero"`
@@ -32,21 +33,25 @@ type recordList struct {
 	RankCount    int      `json:"rank_count,omitempty,string"`
 }
 
-// maxNumScore is how often a player may submit, which only tournaments bound.
-const maxNumScore = 1_000_000
+// period is one of a board.
+type period struct {
+	board  string
+	expiry int64              // its end, in seconds since 1970; 0: never
+	rules  *leaderboard.Rules // of a tournament
+}
 
-// recordOf returns a record of a board's period, which ends at expiry, 0 for never. One that only
-// clients of the binary protocol have submitted to is as if it had been written once.
-func recordOf(q *request, board string, expiry int64, r *leaderboard.Record) record {
+// recordOf returns a record of a period.
+func recordOf(q *request, of period, r *leaderboard.Record) record {
 	out := record{
-		Board: board, Owner: r.Owner.String(), Score: r.Score, Subscore: r.Subscore,
-		Metadata: objectOf(r.Metadata), Rank: r.Rank, MaxNumScore: maxNumScore,
-		ExpiryTime: timeOf(expiry), UpdateTime: timeOf(r.Stamp / microsPerSecond),
-		CreateTime: timeOf(r.Created), NumScore: r.Writes, Username: r.Username,
+		Board: of.board, Owner: r.Owner.String(), Score: r.Score, Subscore: r.Subscore,
+		Metadata: objectOf(r.Metadata), Rank: r.Rank,
+		ExpiryTime: timeOf(of.expiry), UpdateTime: timeOf(r.Stamp / microsPerSecond),
+		CreateTime: timeOf(r.Created), Username: r.Username,
 		DisplayName: r.DisplayName,
 	}
+	out.NumScore, out.MaxNumScore = alias.Attempts(of.rules, r)
 	if r.Writes == 0 {
-		out.CreateTime, out.NumScore = out.UpdateTime, 1
+		out.CreateTime = out.UpdateTime
 	}
 	if out.Username == "" && r.Owner == q.player.User {
 		out.Username, out.DisplayName = q.account.Username, q.account.DisplayName
@@ -54,10 +59,10 @@ func recordOf(q *request, board string, expiry int64, r *leaderboard.Record) rec
 	return out
 }
 
-func recordsOf(q *request, board string, expiry int64, all []leaderboard.Record) []record {
+func recordsOf(q *request, of period, all []leaderboard.Record) []record {
 	out := make([]record, len(all))
 	for i := range all {
-		out[i] = recordOf(q, board, expiry, &all[i])
+		out[i] = recordOf(q, of, &all[i])
 	}
 	return out
 }

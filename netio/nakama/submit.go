@@ -8,8 +8,8 @@ import (
 	"github.com/thronggrid/throng/grid/leaderboard"
 )
 
-// writeRecord submits a player's score, and answers with the record as it is then.
-func (s *Server) writeRecord(q *request) (any, error) {
+// readWrite reads the score that a request has for a board.
+func readWrite(q *request) (*leaderboard.WriteRequest, error) {
 	var score, subscore number
 	var metadata string
 	var over operator
@@ -21,7 +21,7 @@ func (s *Server) writeRecord(q *request) (any, error) {
 	if metadata != "" && !grid.IsObject([]byte(metadata)) {
 		return nil, fault.New(fault.InvalidArgument, "Metadata value must be JSON, if provided.")
 	}
-	write := leaderboard.WriteRequest{
+	write := &leaderboard.WriteRequest{
 		Board: q.PathValue("id"), Score: score.value, Subscore: subscore.value}
 	if metadata != "" {
 		write.Metadata = arrange(metadata)
@@ -29,20 +29,34 @@ func (s *Server) writeRecord(q *request) (any, error) {
 	if over != 0 {
 		write.Override, write.Operator = true, leaderboard.Operator(over-1)
 	}
-	done, err := do(s, q, leaderboard.Write, &write)
+	return write, nil
+}
+
+// writeRecord submits a player's score, and answers with the record as it is then.
+func (s *Server) writeRecord(q *request) (any, error) {
+	write, err := readWrite(q)
+	if err != nil {
+		return nil, err
+	}
+	done, err := do(s, q, leaderboard.Write, write)
 	if fault.CodeOf(err) == fault.Unimplemented {
-		done, err = s.submit(q, &write)
+		done, err = s.submit(q, write)
 	}
 	if err != nil {
 		return nil, s.writeError(q, write.Board, err)
 	}
+	return s.written(q, period{board: write.Board, expiry: done.End}, &done), nil
+}
+
+// written returns the record of a write, with its rank.
+func (s *Server) written(q *request, of period, done *leaderboard.WriteReply) record {
 	if done.Record.Rank == 0 && !done.Unranked {
 		// To read it again may fail: it is written all the same, and no SDK must write it again.
-		if r, found, err := s.own(q, write.Board); err == nil && found {
+		if r, found, err := s.own(q, of.board); err == nil && found {
 			done.Record = r
 		}
 	}
-	return recordOf(q, write.Board, done.End, &done.Record), nil
+	return recordOf(q, of, &done.Record)
 }
 
 // submit writes a score in a cluster that is being upgraded: until that is finalised, all boards

@@ -58,6 +58,7 @@ func boardVectors(w *world) goldens {
 		writeOf(leaderboard.KindDelete, 9, 2, 1, &leaderboard.DeleteRequest{Board: "weekly"}),
 		names("seq", "low", "board"), names("deleted", "records"))
 	maps.Copy(all, seasonVectors(newWorld(w.T)))
+	maps.Copy(all, tournamentVectors(newWorld(w.T)))
 	maps.Copy(all, writeVectors(newWorld(w.T)))
 	return all
 }

@@ -23,6 +23,7 @@
 // (member_test.go): a group's, whose members are kicked and banned, and that of two who block each
 // other. Players also play a match (match_test.go), and gather in parties (party_test.go). One is
 // shadow-banned (shadow_test.go).
+// They contend for the places of a tournament (tournament_test.go).
 // Then the world heals (settle_test.go), and these must hold:
 //
 //	the clients' histories are linearizable, by porcupine (history_test.go) and a naive board
@@ -34,6 +35,7 @@
 //	in a closed room are none but those who may be there, who can all enter it
 //	the members of a party are the sessions on its stream, and its leader is one of them
 //	what the shadow-banned player says and scores is for that player alone
+//	the tournament takes no score against its rules
 //	every player got every message once and in order, and none was pushed twice; signals
 //	reach all that are in the room
 //

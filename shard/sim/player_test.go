@@ -211,6 +211,7 @@ func (p *player) play() {
 		p.compete()
 	case 14:
 		p.score()
+		p.enterCup()
 	default:
 		if p.on[r.key] {
 			r.send()

@@ -47,6 +47,8 @@ var minimums = map[string]int{
 	"messages that are hidden":              300,
 	"parties joined":                        200,
 	"parties looked at":                     200,
+	"scores in a tournament":                100,
+	"tournaments listed":                    100,
 	"names drawn":                           500,
 	"names set":                             500,
 	"names that were taken":                 500,

@@ -15,6 +15,7 @@ import (
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/leaderboard"
 	"github.com/thronggrid/throng/grid/storage"
+	"github.com/thronggrid/throng/grid/tournament"
 	"github.com/thronggrid/throng/netio/client"
 	"github.com/thronggrid/throng/test/postgres"
 	"github.com/thronggrid/throng/test/program"
@@ -263,6 +264,9 @@ func TestAClusterIsRestored(t *testing.T) {
 		program.Must(t, err)
 	}
 	say(studio, "before")
+	_, err := studio.CreateBoard(ctx, leaderboard.CreateRequest{Board: "cup",
+		Tournament: &leaderboard.Rules{Duration: 3600, MaxAttempts: 3}})
+	program.Must(t, err)
 	if number := o.checkpoint(0); o.checkpoint(1) != number+1 { // from whichever node
 		t.Error("the second checkpoint does not follow the first")
 	}
@@ -278,7 +282,7 @@ func TestAClusterIsRestored(t *testing.T) {
 		said, err := o.Nodes[0].Admin(ctx, "checkpoint", "status", "-o", "json")
 		return err == nil && strings.Contains(string(said), `"running":true`)
 	})
-	_, err := o.Nodes[1].Admin(ctx, "backup", file)
+	_, err = o.Nodes[1].Admin(ctx, "backup", file)
 	program.Must(t, err) // though a checkpoint was being made, which ends
 	if err := <-slow; err == nil {
 		t.Error("the slow checkpoint was made all the same")
@@ -298,6 +302,10 @@ func TestAClusterIsRestored(t *testing.T) {
 			if err != nil || len(page.Records) != 1 || page.Records[0].Score != 7 {
 				t.Errorf("the board is %+v, %v", page, err)
 			}
+			program.Soon(t, "the tournament is listed with its rules", func() bool {
+				p, _ := c.Tournaments(ctx, tournament.ListRequest{})
+				return len(p.Tournaments) == 1 && p.Tournaments[0].Info.Tournament.MaxAttempts == 3
+			})
 			h, err := c.Room("lobby").History(ctx, 0, 10, false)
 			if err != nil || len(h.Messages) != 2+again || h.Messages[1].Content != "after" {
 				t.Errorf("the lobby has %+v, %v", h, err)

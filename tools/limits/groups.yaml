@@ -276,6 +276,16 @@ groups:
       - {limit: grid/leaderboard.OwnersMax, bounds: "owners in one request to board.owners", hit: INVALID_ARGUMENT}
       - {limit: grid/leaderboard.CursorBytesMax, hit: INVALID_ARGUMENT}
 
+  - title: Tournaments
+    limits:
+      - {limit: grid/leaderboard.TitleBytesMax, hit: INVALID_ARGUMENT}
+      - {limit: grid/leaderboard.DescriptionBytesMax, hit: INVALID_ARGUMENT}
+      - {limit: grid/leaderboard.CategoryMax, hit: INVALID_ARGUMENT}
+      - {limit: grid/leaderboard.AttemptsMax, hit: "INVALID_ARGUMENT; no more are added"}
+      - {limit: grid/tournament/catalog.EntriesMax, bounds: "tournaments in lists, those that have ended and were not deleted included", hit: "one more works, and is not listed"}
+      - {limit: grid/tournament.PageMax, bounds: "tournaments in one page", hit: INVALID_ARGUMENT}
+      - {limit: grid/tournament.PageBytesMax, bounds: "the tournaments of one page", hit: "the page ends early, with a cursor"}
+
   - title: What is pushed
     limits:
       - {limit: netio/broadcast.BytesMax}

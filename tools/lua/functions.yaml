@@ -10,7 +10,7 @@
     - {names: [run_once], differs: "each call counts, not the first alone, and the functions run when all modules are loaded: on each node, at its start and at each reload"}
     - {names: [register_leaderboard_reset], differs: "it is [a job](howto/jobs.md): once in the cluster, also when a node dies in it"}
     - {names: [register_cron], differs: "Nakama has none: `(function, name, schedule)` runs [a job](howto/jobs.md) whenever the schedule is due"}
-    - {names: [register_tournament_end, register_tournament_reset], missing: "there are no tournaments"}
+    - {names: [register_tournament_end, register_tournament_reset], differs: "each is [a job](howto/jobs.md): once in the cluster, also when a node dies in it"}
     - {names: [register_matchmaker_matched], missing: "there is no matchmaker"}
     - {names: [register_storage_index], differs: "at the top of a module, not in a function; all fields can be sorted by; up to 64 [indexes](howto/storage.md#indexes) of up to 1 GiB"}
     - {names: [register_storage_index_filter], differs: "each node calls it when it takes an object into its index, not when that is written; an error leaves the object out"}
@@ -141,8 +141,11 @@
     - {names: [match_get, match_list], differs: "lists are in the order of ids, not by the score of a query"}
     - {names: [match_create, match_signal], differs: "the match runs [at whichever node](howto/authoritative.md) has little to do"}
     - {names: [party_list], differs: "never lists hidden parties; each has `party_id` and `max_size`, too"}
-    - {names: [tournament_create, tournament_delete, tournament_add_attempt, tournament_join, tournament_list, tournament_ranks_disable, tournaments_get_id], missing: "there are no tournaments"}
-    - {names: [tournament_record_write, tournament_record_delete, tournament_records_list, tournament_records_haystack], missing: "there are no tournaments"}
+    - {names: [tournament_create], differs: "a round that is over is kept for a week or two rounds, whichever is longer, and the last one for good: see [tournaments](howto/tournaments.md)"}
+    - {names: [tournament_list], differs: "start and end may be left out: then it lists those that have not ended"}
+    - {names: [tournament_ranks_disable], differs: "ranks stay: they cost nothing"}
+    - {names: [tournament_record_write], differs: "without an attempt left it raises an error, also where owners have to join"}
+    - {names: [tournament_delete, tournament_add_attempt, tournament_join, tournaments_get_id, tournament_record_delete, tournament_records_list, tournament_records_haystack]}
 
 - family: Purchases
   functions:

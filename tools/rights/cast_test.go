@@ -45,6 +45,7 @@ func (v *stage) scene(t *testing.T) *cast {
 	s.token, s.refresh = ann.token, ann.refresh
 	s.expired = v.expired(t, credential.Login{User: s.user, Username: s.name, Version: 1})
 	s.furnish(t)
+	s.compete(t, v.scenes)
 	s.befriend(t)
 	s.group(t)
 	s.enter(t)

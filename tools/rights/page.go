@@ -18,6 +18,7 @@ func groups() []group {
 		{"Storage", append(reads(), writes()...)},
 		{"Boards", boards()},
 		{"Scores", scores()},
+		{"Tournaments", tournaments()},
 		{"Sessions and statuses", sessions()},
 		{"Rooms", append(rooms(), talk()...)},
 		{"Messages", messages()},

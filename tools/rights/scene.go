@@ -1,6 +1,7 @@
 package main
 
 import (
+	"strconv"
 	"strings"
 
 	"github.com/thronggrid/throng/grid"
@@ -20,6 +21,7 @@ type scene struct {
 	token, refresh string // of a login over HTTP
 	expired        string // one of these tokens that was good a year ago
 	key            string // of the studio's server
+	cupsStart      int64  // of its tournaments: later than that of the scenes before
 }
 
 // What is there of the player: records on two boards, a message in a room that he has left, and
@@ -42,6 +44,7 @@ func room(name string) string { return string(grid.AppendKey(nil, grid.StreamRoo
 func (s *scene) fill(text string) string {
 	return strings.NewReplacer("{user}", s.user.String(), "{name}", s.name, "{eve}", s.eve.String(),
 		"{board}", s.board(), "{official}", s.official(), "{token}", s.token,
+		"{cups_start}", strconv.FormatInt(s.cupsStart, 10),
 		"{clan}", s.clan("clan").String(), "{team}", s.clan("team").String(),
 		"{guild}", s.clan("guild").String(), "{lodge}", s.clan("lodge").String(),
 		"{refresh}", s.refresh, "{expired}", s.expired, "{key}", s.key).Replace(text)

@@ -19,9 +19,10 @@ type Detail struct {
 	Created    uint32 // seconds since 1970
 	Updated    uint32 // seconds since 1970
 	Writes     uint32 // how many the record is made of; 0: it has names alone, or nothing
+	Extra      int32  // attempts that the owner has beyond those of all in a tournament
 }
 
-func (d *Detail) isNone() bool { return d.Writes == 0 && d.Username == "" }
+func (d *Detail) isNone() bool { return d.Writes == 0 && d.Username == "" && d.Extra == 0 }
 
 // Line is a record as it is read.
 type Line struct {

@@ -1,0 +1,146 @@
+package leaderboard
+
+import (
+	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/fault"
+	"github.com/thronggrid/throng/grid/leaderboard/ranking"
+	"github.com/thronggrid/throng/grid/pack"
+)
+
+// Why a tournament refuses. Each is known by its message, wherever it was made.
+var (
+	ErrEnded = fault.New(fault.FailedPrecondition,
+		"the tournament has ended: it takes nothing any more")
+	ErrClosed = fault.New(fault.FailedPrecondition,
+		"the tournament is not open now: tournament.get says when it is")
+	ErrFull = fault.New(fault.FailedPrecondition,
+		"the tournament is full: wait for its next round, or choose another one")
+	ErrNotJoined = fault.New(fault.FailedPrecondition,
+		"the owner has not joined this round of the tournament: send tournament.join first")
+	ErrNoAttempts = fault.New(fault.FailedPrecondition,
+		"the owner has used all attempts of this round: a server may add some")
+	ErrAttemptsUsed = fault.New(fault.PermissionDenied, "the record counts the attempts that "+
+		"its owner has used: only a server may remove it")
+)
+
+// errOtherSort is the error for a write of tournaments to a plain board, and the other way round.
+func (x *board) errOtherSort() error {
+	if x.rules == nil {
+		return fault.New(fault.NotFound, "board %q is no tournament: use board.write and "+
+			"board.remove", displayName(x.name))
+	}
+	return fault.New(fault.FailedPrecondition, "board %q is a tournament, which has rules: "+
+		"use tournament.write and tournament.remove", displayName(x.name))
+}
+
+// checkTime refuses what comes to a tournament too late, and a score that comes too early.
+func (s *spot) checkTime(stamp int64, score bool) error {
+	x, now := s.board, stamp/second
+	w := x.window
+	if s.ended {
+		w = x.windowAt(stamp)
+	}
+	switch {
+	case x.rules.Ended(now):
+		return ErrEnded
+	case now >= w.closes || score && now < w.opens:
+		return ErrClosed
+	}
+	return nil
+}
+
+// checkRoom refuses one owner more than a tournament is for. Those on its shade count, or there
+// would be too many once their ban is lifted.
+func (b *Boards) checkRoom(s *spot, stamp int64) error {
+	x := s.board
+	if x.rules.MaxSize == 0 || s.ended {
+		return nil
+	}
+	n := x.now.set.Len()
+	if shade := b.shade(x); shade != nil && !shade.ended(stamp) {
+		n += shade.now.set.Len()
+	}
+	if n >= x.rules.MaxSize {
+		return ErrFull
+	}
+	return nil
+}
+
+// detail returns a copy of what the owner's record has besides.
+func (s *spot) detail() (d ranking.Detail) {
+	on := s.board
+	if s.aside != nil {
+		on = s.aside
+	}
+	if s.old != nil && on.now.set.Detail(s.place) != nil {
+		d = *on.now.set.Detail(s.place)
+	}
+	return d
+}
+
+// attempt is board.count for a tournament, where each write counts that the rules allow.
+func (b *Boards) attempt(s *spot, r *WriteRequest, stamp int64) (score, sub int64, err error) {
+	rules, d, old := s.board.rules, s.detail(), s.old
+	switch err = s.checkTime(stamp, true); {
+	case err != nil:
+	case old == nil && rules.JoinRequired:
+		err = ErrNotJoined
+	case old == nil:
+		err = b.checkRoom(s, stamp)
+	case rules.MaxAttempts > 0 && int(d.Writes) >= rules.MaxAttempts+int(d.Extra):
+		err = ErrNoAttempts
+	case d.Writes == 0:
+		old = nil // the 0 of who has only joined is no score: no time could beat it
+	}
+	if err != nil {
+		return 0, 0, err
+	}
+	score, sub, _, err = s.board.count(r, old)
+	return score, sub, err
+}
+
+// join executes a JoinRequest, which has become a WriteRequest without a score.
+func (b *Boards) join(t *grid.Turn, at *spot, r *WriteRequest, out []byte) ([]byte, error) {
+	joins := at.board.rules.JoinRequired && at.old == nil
+	if joins {
+		if err := at.checkTime(t.Stamp, false); err != nil {
+			return out, err
+		}
+		if err := b.checkRoom(at, t.Stamp); err != nil {
+			return out, err
+		}
+		x := b.writable(b.begin(t, at))
+		place := x.now.set.Insert(&ranking.Record{Owner: r.Owner, Stamp: t.Stamp})
+		b.records++
+		if r.Username != "" {
+			b.noted += x.now.setNames(place, r.Names)
+		}
+	}
+	return pack.AppendBool(pack.AppendArray(out, 1), joins), nil
+}
+
+// addAttempts executes an AttemptsRequest, which has become a WriteRequest with the count as its
+// score.
+func (b *Boards) addAttempts(t *grid.Turn, at *spot, r *WriteRequest, out []byte) ([]byte, error) {
+	if err := at.checkTime(t.Stamp, false); err != nil {
+		return out, err
+	}
+	most := int64(at.board.rules.MaxAttempts)
+	adds := most > 0 && at.old != nil
+	if adds {
+		d, x := at.detail(), b.writable(b.begin(t, at))
+		count := max(-AttemptsMax, min(r.Score, AttemptsMax))
+		d.Extra = int32(max(0, min(most+int64(d.Extra)+count, AttemptsMax)) - most)
+		b.noted += x.now.replaceDetail(at.place, d)
+	}
+	return pack.AppendBool(pack.AppendArray(out, 1), adds), nil
+}
+
+// countsAttempts says whether to remove a record would give its owner attempts back.
+func (x *board) countsAttempts(o ranking.Ordinal) bool {
+	if x.rules == nil || x.rules.MaxAttempts == 0 {
+		return false
+	}
+	d := x.now.set.Detail(o)
+	return d != nil && (d.Writes > 0 || d.Extra < 0)
+}

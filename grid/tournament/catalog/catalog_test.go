@@ -1,0 +1,68 @@
+package catalog
+
+import (
+	"bytes"
+	"math/rand/v2"
+	"slices"
+	"testing"
+
+	"github.com/thronggrid/throng/grid/gridtest"
+	"github.com/thronggrid/throng/grid/pack"
+)
+
+func told(e Entry, listed bool) []byte {
+	return pack.AppendBool(e.Append(pack.AppendArray(nil, 2)), listed)
+}
+
+func all() *Search { return &Search{CategoryMax: 127, EndMax: Never, Limit: 100} }
+
+func sample() *Catalog {
+	c := New()
+	c.entries.Set(Entry{"cup", 5, 9, 1})
+	c.entries.Set(Entry{"league", 5, 0, 2})
+	return c
+}
+
+func TestModel(t *testing.T) {
+	dice := rand.New(rand.NewPCG(1, 2))
+	c, model := New(), []Entry{}
+	for range 500 {
+		clone, was := c.Clone(), gridtest.Encode(c)
+		e, listed := Entry{"ab"[dice.IntN(2):], dice.Int64N(3), 5 * dice.Int64N(3), dice.IntN(2)}, dice.IntN(2) == 0
+		if _, err := c.Apply(nil, KindTell, told(e, listed), nil); err != nil {
+			t.Fatal(err)
+		}
+		if model = slices.DeleteFunc(model, func(x Entry) bool { return x == e }); listed {
+			model = slices.Insert(model, len(slices.DeleteFunc(slices.Clone(model), e.before)), e)
+		}
+		want := pack.AppendArray(nil, len(model))
+		for _, e := range model {
+			want = e.Append(want)
+		}
+		c = gridtest.Recode(t, Decode, c)
+		got, err := c.Query(kindSearch, all().append(nil), nil)
+		if err != nil || !bytes.Equal(got, want) || !bytes.Equal(gridtest.Encode(clone), was) {
+			t.Fatalf("%x, %v: want %+v, and the clone as it was", got, err, model)
+		}
+	}
+}
+
+// FuzzApply applies, and asks for, whatever a log or a node may have.
+func FuzzApply(f *testing.F) {
+	f.Add(told(Entry{"cup", 5, 9, 1}, false))
+	f.Add(all().append(nil))
+	skip := func(in *pack.Cursor) error { in.Skip(); return in.Err() }
+	f.Fuzz(func(t *testing.T, body []byte) {
+		c := sample()
+		out, err := c.Query(kindSearch, body, []byte(gridtest.Before))
+		gridtest.CheckReply(t, out, err, skip)
+		out, err = c.Apply(nil, KindTell, body, []byte(gridtest.Before))
+		gridtest.CheckReply(t, out, err, skip)
+		gridtest.Recode(t, Decode, c)
+	})
+}
+
+// FuzzDecode reads whatever a snapshot may have.
+func FuzzDecode(f *testing.F) {
+	gridtest.FuzzDecode(f, Decode, func(_ *testing.T, c *Catalog) { c.entries.PopMin() }, New(), sample())
+}

@@ -1,0 +1,177 @@
+package tournament
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+
+	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/call"
+	"github.com/thronggrid/throng/grid/fault"
+	"github.com/thronggrid/throng/grid/leaderboard"
+	"github.com/thronggrid/throng/grid/pack"
+	"github.com/thronggrid/throng/grid/tournament/catalog"
+)
+
+// The limits of a page.
+const (
+	PageMax      = 100       // tournaments
+	PageBytesMax = 256 << 10 // behind so many it ends early
+)
+
+// NoEnd is the EndsBy of who asks for tournaments without an end.
+const NoEnd = -1
+
+// List lists tournaments: by their start, then with the latest end first and none last, then by
+// category and name.
+var List = grid.Operation[*ListRequest, Page]{
+	Op: grid.Op{Kind: KindList, Name: "tournament.list"}, Decode: decodePage}
+
+// ListRequest asks for tournaments: [first category, last category or nil, start, end, limit,
+// cursor or nil]. Times are seconds since 1970.
+type ListRequest struct {
+	FirstCategory int
+	LastCategory  *int  // nil: the highest
+	StartsFrom    int64 // only those that start then or later
+	// EndsBy asks for those that end then or earlier, though they have ended. 0: for all that have
+	// not ended; NoEnd: for those that never do.
+	EndsBy int64
+	Limit  int    // up to PageMax, which 0 is
+	Cursor []byte // the Next of the page before
+}
+
+const listFields = 6
+
+// Fields is the number of fields that Append appends.
+func (r *ListRequest) Fields() int { return listFields }
+
+// Append appends the fields of the request.
+func (r *ListRequest) Append(b []byte) []byte {
+	if b = pack.AppendInt(b, int64(r.FirstCategory)); r.LastCategory == nil {
+		b = pack.AppendNil(b)
+	} else {
+		b = pack.AppendInt(b, int64(*r.LastCategory))
+	}
+	b = pack.AppendInt(pack.AppendInt(b, r.StartsFrom), r.EndsBy)
+	return appendCursor(pack.AppendInt(b, int64(r.Limit)), r.Cursor)
+}
+
+func readList(in *pack.Cursor, n int) (*ListRequest, error) {
+	if err := grid.CheckFields(n, listFields); err != nil {
+		return nil, err
+	}
+	r := &ListRequest{FirstCategory: int(in.Int())}
+	if !in.Nil() {
+		last := int(in.Int())
+		r.LastCategory = &last
+	}
+	r.StartsFrom, r.EndsBy, r.Limit, r.Cursor = in.Int(), in.Int(), int(in.Int()), readCursor(in)
+	return r, in.Err()
+}
+
+func appendCursor(b, cursor []byte) []byte {
+	if len(cursor) == 0 {
+		return pack.AppendNil(b)
+	}
+	return pack.AppendBytes(b, cursor)
+}
+
+func readCursor(in *pack.Cursor) []byte {
+	if in.Nil() {
+		return nil
+	}
+	return bytes.Clone(in.Bytes())
+}
+
+// ErrCursor refuses the cursor of a ListRequest.
+var ErrCursor = fault.New(fault.InvalidArgument,
+	"the cursor is none that a list came with: send its bytes as they were, or leave it out")
+
+// search returns what the catalog is asked at a time.
+func (r *ListRequest) search(now int64) (s catalog.Search, err error) {
+	s = catalog.Search{CategoryMin: r.FirstCategory, CategoryMax: leaderboard.CategoryMax,
+		StartMin: r.StartsFrom, EndMax: catalog.Never, Limit: cmp.Or(r.Limit, PageMax)}
+	if r.LastCategory != nil {
+		s.CategoryMax = *r.LastCategory
+	}
+	switch {
+	case s.Limit < 1 || s.Limit > PageMax:
+		return s, fault.New(fault.InvalidArgument,
+			"a limit of %d tournaments: ask for 1 to %d", r.Limit, PageMax)
+	case r.EndsBy == 0:
+		s.EndMin = now + 1
+	case r.EndsBy == NoEnd:
+		s.EndMin = catalog.Never
+	default:
+		s.EndMax = min(r.EndsBy, catalog.Never-1)
+	}
+	if len(r.Cursor) > 0 {
+		in := pack.NewCursor(r.Cursor)
+		if s.After, err = catalog.ReadEntry(&in); err != nil || in.Done() != nil {
+			return s, ErrCursor
+		}
+	}
+	return s, nil
+}
+
+// Page answers a ListRequest: [[tournament, …], next or nil].
+type Page struct {
+	Tournaments []Tournament
+	Next        []byte // the Cursor of the next page; nil: there is none
+}
+
+func appendPage(b []byte, p Page) []byte {
+	b = pack.AppendArray(pack.AppendArray(b, 2), len(p.Tournaments))
+	for _, t := range p.Tournaments {
+		b = appendTournament(b, t)
+	}
+	return appendCursor(b, p.Next)
+}
+
+func decodePage(in *pack.Cursor) (p Page, err error) {
+	more := in.Fields(2)
+	for range in.Array() {
+		t, err := decodeTournament(in)
+		if err != nil {
+			return p, err
+		}
+		p.Tournaments = append(p.Tournaments, t)
+	}
+	p.Next = readCursor(in)
+	return p, in.End(more)
+}
+
+func (s server) list(ctx context.Context, c *grid.Caller, r *ListRequest) (p Page, err error) {
+	search, err := r.search(s.now())
+	if err != nil {
+		return p, err
+	}
+	limit := search.Limit
+	search.Limit++ // to see whether there are more
+	found, err := catalog.Find(ctx, s.Calls, search)
+	if err != nil {
+		return p, err
+	}
+	all := make([]Tournament, min(limit, len(found)))
+	err = call.Each(len(all), func(i int) (err error) {
+		all[i], err = s.get(ctx, c, &GetRequest{found[i].Name})
+		if fault.CodeOf(err) == fault.NotFound { // the catalog has yet to hear of that
+			return nil
+		}
+		return err
+	})
+	if err != nil {
+		return p, err
+	}
+	seen := 0
+	for size := 0; seen < len(all) && size < PageBytesMax; seen++ {
+		if t := all[seen]; t.Info.Tournament != nil {
+			p.Tournaments = append(p.Tournaments, t)
+			size += len(appendTournament(nil, t))
+		}
+	}
+	if seen < len(found) {
+		p.Next = found[seen-1].Append(nil)
+	}
+	return p, nil
+}

@@ -1,0 +1,143 @@
+package tournament
+
+import (
+	"cmp"
+	"context"
+
+	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/call"
+	"github.com/thronggrid/throng/grid/fault"
+	"github.com/thronggrid/throng/grid/leaderboard"
+	"github.com/thronggrid/throng/grid/leaderboard/cron"
+	"github.com/thronggrid/throng/grid/pack"
+	"github.com/thronggrid/throng/grid/tournament/catalog"
+)
+
+// The kinds of this feature's requests.
+const (
+	KindGet  grid.Kind = 0x2310
+	KindList grid.Kind = 0x2311
+)
+
+// Feature is the lists of tournaments as a node knows them.
+var Feature = grid.Feature{
+	Kinds: 0x2300,
+	Since: 2,
+	Lacks: catalog.Lacks,
+	Ops: func(s grid.Services) []grid.Op {
+		return []grid.Op{Get.ServedBy(readGet, server{s}.get, appendTournament),
+			List.ServedBy(readList, server{s}.list, appendPage)}
+	},
+	Internal: []grid.Op{
+		{Kind: catalog.KindTell, Name: "tournament.tell", Write: true, Idempotent: true}},
+	State:  grid.StateOf(catalog.New, catalog.Decode),
+	Things: [2]string{"tournaments"},
+}
+
+// Get says how a tournament stands.
+var Get = grid.Operation[*GetRequest, Tournament]{
+	Op: grid.Op{Kind: KindGet, Name: "tournament.get"}, Decode: decodeTournament}
+
+// GetRequest asks for a tournament: [board].
+type GetRequest struct {
+	Board string
+}
+
+// Fields is the number of fields that Append appends.
+func (r *GetRequest) Fields() int { return 1 }
+
+// Append appends the fields of the request.
+func (r *GetRequest) Append(b []byte) []byte { return pack.AppendString(b, r.Board) }
+
+func readGet(in *pack.Cursor, n int) (*GetRequest, error) {
+	if err := grid.CheckFields(n, 1); err != nil {
+		return nil, err
+	}
+	return &GetRequest{string(in.String())}, in.Err()
+}
+
+// Tournament is one at a time: [board, info, now, opens, closes, reset].
+type Tournament struct {
+	Board string
+	Info  leaderboard.InfoReply // its Tournament has the rules
+	Now   int64                 // the time, in seconds since 1970
+	Round leaderboard.Round     // the one then; the first before the start, the last behind the end
+}
+
+// At returns the tournament at another time.
+func (t Tournament) At(now int64) Tournament {
+	t.Now, t.Round = now, t.Info.Tournament.Round(t.Info.Schedule, now)
+	return t
+}
+
+// Size returns how many owners have a record in the round.
+func (t *Tournament) Size() int {
+	if t.Round.Reset == t.Info.End {
+		return t.Info.Records
+	}
+	for _, p := range t.Info.Periods {
+		if p.End == t.Round.Reset {
+			return p.Records
+		}
+	}
+	return 0
+}
+
+// CanEnter says whether the round is open, and has room for one more.
+func (t *Tournament) CanEnter() bool {
+	most := t.Info.Tournament.MaxSize
+	return t.Round.Open(t.Now) && (most == 0 || t.Size() < most)
+}
+
+// LastReset returns when the schedule was due the last time; 0: there is none, or the tournament
+// has not started.
+func (t *Tournament) LastReset() (at int64) {
+	if t.Info.Schedule != "" && t.Now >= t.Info.Tournament.Start {
+		at, _ = cron.Prev(t.Info.Schedule, t.Now+1)
+	}
+	return at
+}
+
+func appendTournament(b []byte, t Tournament) []byte {
+	b = leaderboard.AppendInfoReply(pack.AppendString(pack.AppendArray(b, 6), t.Board), &t.Info)
+	b = pack.AppendInt(pack.AppendInt(b, t.Now), t.Round.Opens)
+	return pack.AppendInt(pack.AppendInt(b, t.Round.Closes), t.Round.Reset)
+}
+
+func decodeTournament(in *pack.Cursor) (t Tournament, err error) {
+	more := in.Fields(6)
+	t.Board = string(in.String())
+	t.Info, err = leaderboard.DecodeInfoReply(in)
+	t.Now = in.Int()
+	t.Round = leaderboard.Round{Opens: in.Int(), Closes: in.Int(), Reset: in.Int()}
+	if err = cmp.Or(err, in.End(more)); err == nil && t.Info.Tournament == nil {
+		err = errNone(t.Board)
+	}
+	return t, err
+}
+
+func errNone(name string) error {
+	return fault.New(fault.NotFound, "there is no tournament %.128q: create it first, with "+
+		"board.create and a server key", name)
+}
+
+// server serves the operations.
+type server struct{ grid.Services }
+
+func (s server) now() int64 { return s.Clock.Micros() / 1_000_000 }
+
+func (s server) get(ctx context.Context, c *grid.Caller, r *GetRequest) (t Tournament, err error) {
+	by := *c
+	by.Heard = true
+	t.Board = r.Board
+	t.Info, err = call.Do(ctx, s.Calls, by, leaderboard.Info,
+		&leaderboard.InfoRequest{Board: r.Board})
+	switch code := fault.CodeOf(err); {
+	case code == fault.NotFound, code == fault.InvalidArgument, // no board can have such a name
+		err == nil && t.Info.Tournament == nil:
+		return t, errNone(r.Board)
+	case err != nil:
+		return t, err
+	}
+	return t.At(s.now()), nil
+}

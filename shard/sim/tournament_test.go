@@ -1,0 +1,57 @@
+package sim
+
+import (
+	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/leaderboard"
+	"github.com/thronggrid/throng/grid/pack"
+	"github.com/thronggrid/throng/grid/tournament"
+)
+
+// cup is a tournament for which the players contend, at whatever node: it has too few places and attempts.
+var cup = leaderboard.CreateRequest{Board: "cup", Schedule: "* * * * *",
+	Tournament: &leaderboard.Rules{Duration: 50, MaxSize: 2, MaxAttempts: 1, JoinRequired: true}}
+
+// enterCup does something to the tournament. Much is refused.
+func (p *player) enterCup() {
+	asServer := func(kind grid.Kind, r request) {
+		p.caller.Server = true
+		p.write(kind, r)
+		p.caller.Server = false
+	}
+	switch p.rand.IntN(5) {
+	case 0:
+		asServer(leaderboard.KindAddAttempts, &leaderboard.AttemptsRequest{Board: cup.Board, Owner: p.user, Count: 1})
+		p.lookAtCup()
+	case 1:
+		asServer(leaderboard.KindWithdraw, &leaderboard.RemoveRequest{Board: cup.Board, Owner: p.user})
+		p.lookAtCup()
+	default:
+		asServer(leaderboard.KindCreate, &cup)
+		p.write(leaderboard.KindJoin, &leaderboard.JoinRequest{Board: cup.Board})
+		a, fate := p.write(leaderboard.KindAttempt, &leaderboard.WriteRequest{Board: cup.Board, Score: 1})
+		if fate != done || a.status != 0 {
+			return
+		}
+		in := pack.NewCursor(a.body)
+		w, err := leaderboard.DecodeWriteReply(&in)
+		r := &w.Record
+		p.w.failIf(err != nil || r.Writes > 1+r.ExtraAttempts || r.Stamp/1e6%60 >= 50 || r.Rank > 2,
+			"the tournament has taken a score against its rules: %+v, %v", w, err)
+		p.w.count("scores in a tournament", 1)
+	}
+}
+
+// lookAtCup fails if the tournament has too many owners, or a list has something else.
+func (p *player) lookAtCup() {
+	if reply, err := p.serve(tournament.KindGet, &tournament.GetRequest{Board: cup.Board}); err == nil {
+		in := pack.NewCursor(reply)
+		t, err := tournament.Get.Decode(&in)
+		p.w.failIf(err != nil || t.Size() > 2, "the tournament is %+v: %v", t, err)
+	}
+	if reply, err := p.serve(tournament.KindList, &tournament.ListRequest{}); err == nil {
+		in := pack.NewCursor(reply)
+		page, err := tournament.List.Decode(&in)
+		p.w.failIf(err != nil || len(page.Tournaments) > 1, "listed are %+v: %v", page, err)
+		p.w.count("tournaments listed", len(page.Tournaments))
+	}
+}
