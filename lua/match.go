@@ -3,6 +3,7 @@ package lua
 import (
 	"context"
 	"fmt"
+	"maps"
 	"time"
 
 	glua "github.com/yuin/gopher-lua"
@@ -30,6 +31,7 @@ type matchHandler struct {
 	functions  *glua.LTable
 	context    *glua.LTable
 	dispatcher *nk.Dispatcher
+	code       *value.Code
 	kept       glua.LValue // the state of the match
 	args       []glua.LValue
 }
@@ -45,6 +47,8 @@ func (r *Runtime) OpenMatch(
 		return nil, fault.New(fault.NotFound, "there is no module %q", module)
 	}
 	h := &matchHandler{state: r.newState(true), limits: r.options.Limits, id: id, name: module}
+	h.OwnLane()
+	libraries := h.roots()
 	all, err := h.Run(context.Background(), h.limits, h.GetGlobal("require"), 1,
 		glua.LString(module))
 	if err != nil {
@@ -59,11 +63,30 @@ func (r *Runtime) OpenMatch(
 			return nil, h.wrong("%s not found or not a function", name)
 		}
 	}
-	h.module.Loaded = true
+	made := h.roots()
+	maps.DeleteFunc(made, func(name string, _ glua.LValue) bool { return libraries[name] != nil })
+	h.code, h.module.Loaded = value.CodeOf(made), true
 	h.context = h.contextFor(&grid.Caller{Server: true})
 	h.dispatcher = h.module.NewDispatcher(d, h.context)
 	h.Settled()
 	return h, nil
+}
+
+// roots returns the modules and the globals.
+func (h *matchHandler) roots() map[string]glua.LValue {
+	all := make(map[string]glua.LValue)
+	for prefix, t := range map[string]*glua.LTable{"": h.loaded, "_G.": h.G.Global} {
+		t.ForEach(func(name, v glua.LValue) { all[prefix+name.String()] = v })
+	}
+	return all
+}
+
+// keep notes the state of the match, where it counts for the limit of memory.
+func (h *matchHandler) keep(state glua.LValue) {
+	if state != h.kept {
+		h.kept = state
+		h.G.Registry.RawSetString("match", state)
+	}
 }
 
 func (h *matchHandler) contextFor(c *grid.Caller) *glua.LTable {
@@ -101,7 +124,7 @@ func (h *matchHandler) call(
 		return nil, h.failed(name, err)
 	}
 	h.dispatcher.SendDeferred()
-	switch h.kept = all[0]; {
+	switch h.keep(all[0]); {
 	case h.Spoiled():
 		return nil, h.failed(name, sandbox.ErrMemory)
 	case h.kept == glua.LNil:
@@ -126,7 +149,7 @@ func (h *matchHandler) Init(params []byte) (s authoritative.Settings, err error)
 	label, isText := all[2].(glua.LString)
 	every := h.functions.RawGetString("checkpoint_seconds")
 	seconds, _ := every.(glua.LNumber)
-	switch h.kept = all[0]; {
+	switch h.keep(all[0]); {
 	case h.kept == glua.LNil || !isText:
 		return s, h.wrong("match_init must return a state, a tick rate and a label")
 	case !(rate >= 1 && rate <= authoritative.RateMax):
@@ -141,24 +164,31 @@ func (h *matchHandler) Init(params []byte) (s authoritative.Settings, err error)
 	return s, nil
 }
 
-// settle has the context say how the match is run.
+// matchSteps is how many instructions the ticks of a second may take before they are paced: about
+// half of a core.
+const matchSteps = 6_000_000
+
+// settle notes how the match is run.
 func (h *matchHandler) settle(s authoritative.Settings) {
+	h.limits.Quick = matchSteps / s.Rate
 	h.context.RawSetString("match_label", glua.LString(s.Label))
 	h.context.RawSetString("match_tick_rate", glua.LNumber(s.Rate))
 }
 
 func (h *matchHandler) Save() ([]byte, error) {
-	saved, err := value.Save(nil, h.kept, authoritative.StateBytesMax)
+	saved, err := h.code.Save(nil, h.kept, authoritative.StateBytesMax)
 	if err != nil {
 		return nil, h.wrong("the state of the match cannot be saved: %v", err)
 	}
 	return saved, nil
 }
 
-func (h *matchHandler) Restore(tick int64, s authoritative.Settings, saved []byte) (err error) {
-	if h.kept, err = value.Load(h.LState, saved); err != nil {
-		return err
+func (h *matchHandler) Restore(tick int64, s authoritative.Settings, saved []byte) error {
+	state, err := h.code.Load(h.LState, saved)
+	if err != nil {
+		return h.wrong("the state of the match cannot be loaded: %v", err)
 	}
+	h.keep(state)
 	if h.settle(s); h.functions.RawGetString("match_restore") != glua.LNil {
 		_, err = h.call("match_restore", h.context, tick, 0)
 	}
@@ -193,7 +223,7 @@ func (h *matchHandler) Join(tick int64, who []authoritative.Player) error {
 	return err
 }
 
-func (h *matchHandler) Leave(tick int64, who []authoritative.Player) error {
+func (h *matchHandler) Leave(tick int64, who []authoritative.Leaver) error {
 	_, err := h.call("match_leave", h.context, tick, 0, h.dispatcher.Leaves(who))
 	return err
 }

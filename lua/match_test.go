@@ -47,9 +47,9 @@ func TestMatchCallbacks(t *testing.T) {
 		function Game:size() return #self.players end
 		function M.match_init(context, params)
 			assert(context.execution_mode == "match" and context.match_id:find("%.nakama1$"))
-			return setmetatable({players = {}, word = params.word}, Game), 20, "first"
+			return setmetatable({players = {}, word = params.word, f = Game.size}, Game), 20, "first"
 		end
-		function M.match_restore(_, _, _, state) return setmetatable(state, Game) end
+		function M.match_restore(_, _, tick, state) assert(getmetatable(state) == Game and tick == 4) return state end
 		function M.match_join_attempt(context, _, _, state, presence, metadata)
 			assert(context.user_id == presence.user_id and context.vars.team == "red")
 			assert(context.client_ip == "10.0.0.1")
@@ -129,6 +129,22 @@ func TestMatchMistakes(t *testing.T) {
 		}
 		if text := fmt.Sprint(err); !strings.Contains(text, want) || !strings.Contains(text, "module game") {
 			t.Errorf("%s: %v", some, err)
+		}
+	}
+}
+
+// TestMatchMemory: what a match gathers in short ticks counts, wherever it keeps it.
+func TestMatchMemory(t *testing.T) {
+	for _, where := range []string{"state", "own"} {
+		open, _ := openMatch(t, `local own = {}
+			function M.match_loop(_, _, tick, state) `+where+`[tick + 1] = ("x"):rep(2e4) return state end`)
+		h, _ := open()
+		_, err := h.Init(nil)
+		for tick := int64(0); err == nil && tick < 20_000; tick++ {
+			err = h.Loop(tick, nil)
+		}
+		if !strings.Contains(fmt.Sprint(err), "too much memory") {
+			t.Errorf("400 MB in %s: %v", where, err)
 		}
 	}
 }

@@ -38,12 +38,14 @@ func (r *Runtime) newState(ofMatch bool) *state {
 	host.Register = func(what, name string, fn *glua.LFunction) bool {
 		again := s.functions[key{what, name}] != nil
 		s.functions[key{what, name}] = fn
+		s.G.Registry.Append(fn) // so that what it keeps in its variables is weighed
 		return again
 	}
 	host.Warns = !ofMatch && r.handlers == nil // once is enough: this is the first state
 	s.site = siteOf(s.LState, &r.options.Site)
 	loaded := s.NewTable()
 	s.loaded = loaded
+	s.G.Registry.RawSetString("modules", loaded) // likewise
 	s.module = nk.Open(s.State, &host, ofMatch)
 	loaded.RawSetString("nakama", s.module.Table)
 	for _, name := range [...]string{"bit32", "coroutine", "math", "os", "string", "table"} {

@@ -15,7 +15,7 @@ func (Alone) Leader(grid.Slot) uint32 { return 1 }
 func (Alone) Leads(grid.Slot) (leads, leased bool) { return true, true }
 
 // Gateways implements Cluster.
-func (Alone) Gateways(_ grid.Slot, _ []byte, out []uint32) []uint32 { return append(out, 1) }
+func (Alone) Gateways(_ grid.Slot, _ []byte, out []uint32) []uint32 { return out }
 
 // Tell implements Cluster.
 func (Alone) Tell(uint32, []byte) {}

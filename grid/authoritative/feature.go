@@ -46,14 +46,14 @@ var (
 var (
 	matchCreated = event.NewType("match.created", "match module label",
 		"an authoritative match was created")
-	matchResumed = event.NewType("match.moved", "match node", "another node has taken it over")
-	matchEnded   = event.NewType("match.ended", "match", "it is over, or was lost with its node")
+	matchMoved = event.NewType("match.moved", "match node", "another node has claimed it")
+	matchEnded = event.NewType("match.ended", "match", "it is over, or was lost with its node")
 )
 
 // Feature is authoritative matches as a node knows them.
 var Feature = grid.Feature{
 	Kinds:  0x2000,
-	Events: []*event.Type{matchCreated, matchResumed, matchEnded},
+	Events: []*event.Type{matchCreated, matchMoved, matchEnded},
 	Since:  2,
 	Lacks:  lacks,
 	Ops: func(s grid.Services) []grid.Op {

@@ -39,7 +39,7 @@ func (h *Host) Look() {
 // look sees to it that each match of the node's slots has a loop, and says whether it could. All
 // slots take some milliseconds, and leaders change seldom.
 func (h *Host) look() (whole bool) {
-	ctx, cancel := context.WithTimeout(h.ctx, handOverMax)
+	ctx, cancel := context.WithTimeout(h.ctx, readMax)
 	defer cancel()
 	h.tellAll(leadChanged)
 	whole = true
@@ -89,16 +89,18 @@ func (h *Host) records(ctx context.Context, slot grid.Slot) (all []record, _ err
 // confirm says whether the match is still this loop's: another leader may have claimed or ended it,
 // and players may have come and gone.
 func (l *loop) confirm() bool {
-	ctx, cancel := context.WithTimeout(l.host.ctx, handOverMax)
+	ctx, cancel := context.WithTimeout(l.host.ctx, readMax)
 	defer cancel()
 	all, err := l.host.records(ctx, l.slot)
 	if err != nil {
 		return false
 	}
 	l.doubts, l.changed = false, true
-	own := func(r record) bool { return r.ID == l.ID && r.epoch == l.epoch }
-	if !slices.ContainsFunc(all, own) {
-		l.over, l.deposed = errGone, true
+	switch i := slices.IndexFunc(all, func(r record) bool { return r.ID == l.ID }); {
+	case i < 0:
+		l.over = errGone
+	case all[i].epoch != l.epoch:
+		l.claimed = l.host.Clock.Micros() // who has may be about to ask for it
 	}
-	return l.over == nil
+	return l.over == nil && l.claimed == 0
 }

@@ -17,14 +17,14 @@ type Handler interface {
 	Restore(tick int64, s Settings, state []byte) error
 	// Save returns the state, in up to StateBytesMax bytes.
 	Save() ([]byte, error)
-	// JoinAttempt decides whether a session may join.
+	// JoinAttempt decides whether a session may join. Join hears only of those that may.
 	JoinAttempt(tick int64, who *Applicant) (accepted bool, reason string, err error)
 	Join(tick int64, who []Player) error
-	Leave(tick int64, who []Player) error
+	Leave(tick int64, who []Leaver) error
 	// Loop is one tick, with what has come since the last. It keeps nothing of that.
 	Loop(tick int64, inputs []Input) error
 	Signal(tick int64, data string) (answer string, err error)
-	// Terminate says that the match ends because its node stops.
+	// Terminate says that the match ends because its node stops, or it cannot move.
 	Terminate(tick int64) error
 }
 
@@ -58,6 +58,12 @@ type Player struct {
 	Session  grid.SessionID
 	User     grid.ID
 	Username string
+}
+
+// Leaver is a session that has left.
+type Leaver struct {
+	Player
+	Disconnected bool // it has ended; else it has asked to leave, or was kicked
 }
 
 // Applicant is a session that asks to join.

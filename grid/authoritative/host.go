@@ -92,8 +92,8 @@ func (h *Host) start(r record, begin func(*loop) error) (started bool) {
 		h.mu.Lock()
 		delete(h.loops, r.ID)
 		h.mu.Unlock()
-		l.inbox.close()
-		if l.deposed {
+		l.inbox.close(errElsewhere)
+		if l.looks {
 			h.Look()
 		}
 	})
@@ -125,7 +125,7 @@ func (h *Host) Close(ctx context.Context) {
 	h.tellAll(nodeStops)
 	h.Look() // which ends it
 	defer context.AfterFunc(ctx, h.cancel)()
-	defer h.Clock.AfterFunc(askMax/2, h.cancel).Stop()
+	defer h.Clock.AfterFunc(stopMax, h.cancel).Stop()
 	h.done.Wait()
 	h.cancel()
 }

@@ -76,7 +76,8 @@ func TestPlay(t *testing.T) {
 		w.send(w.joined("cat", id), id, "kick")
 		time.Sleep(tick)
 		w.lead(1)
-		w.want("told", w.told.take(), "1 left")
+		time.Sleep(tick)
+		w.want("told", w.told.take(), "1 left, disconnected: false")
 		w.want("listed", w.listed("+label.map:hill"), `{"map":"hill"} 1 plain`)
 
 		w.send(ann, id, "end")
@@ -104,8 +105,8 @@ func TestFlood(t *testing.T) {
 			time.Sleep(tick)
 			w.want("pushed", w.pushed.take(), "7 here")
 		}
-		w.is(id, fmt.Sprint("count ", authoritative.InputsPerPlayerMax+2+31))
-		w.want("dropped", w.hosts[1].Stats().Dropped, fmt.Sprint(2000-authoritative.InputsPerPlayerMax-31))
+		w.is(id, fmt.Sprint("count ", authoritative.InputsPerPlayerMax+2+7))
+		w.want("dropped", w.hosts[1].Stats().Dropped, fmt.Sprint(2000-authoritative.InputsPerPlayerMax-7))
 	})
 }
 
@@ -165,19 +166,61 @@ func TestNodeDies(t *testing.T) {
 		}
 		w.dead.Store(1)
 		w.lead(2)
-		w.is(saved, "tick 10, count 1")
-		w.want("told", w.told.take(), "1 left")
-		w.want("pushed", w.pushed.take(), `-1 {"reason":"resumed","tick":10}`)
+		w.is(saved, "count 1")
+		w.want("told", w.told.take(), "1 left, disconnected: true")
+		w.want("pushed", w.pushed.take(), `-1 {"reason":"resumed","tick":`)
 		w.is(plain, "NOT_FOUND")
 		w.want("on the stream", w.onStream(plain), "0")
 		w.want("logs", w.logs.take(), "lost with its node")
 
 		w.dead.Store(0)
 		w.lead(1)
-		time.Sleep(12 * tick)
+		time.Sleep(30 * tick)
 		w.is(saved, "count 1")
 		w.is(plain, "NOT_FOUND")
 		w.want("listed", w.listed(""), `{"map":"cave"} 1 saved`)
+	})
+}
+
+// TestMoveInATick: whatever the last tick does while another node begins to lead, it counts, and no checkpoint
+// turns time back.
+func TestMoveInATick(t *testing.T) {
+	for _, x := range []struct{ then, want, told string }{
+		{"", "count 2", ""}, {"end", "NOT_FOUND", ""}, {"kick", "count 2", "1 left"},
+		{"closure", "NOT_FOUND", "terminate"},
+	} {
+		for _, leaders := range [][]uint32{{2}, {2, 1}} {
+			inWorld(t, func(w *world) {
+				id := w.create("saved")
+				ann := w.joined("ann", id)
+				w.send(ann, id, "wait")
+				w.send(ann, id, x.then)
+				time.Sleep(tick)
+				for _, next := range leaders {
+					w.lead(next)
+				}
+				for range 3 {
+					time.Sleep(3 * time.Second)
+					w.lead(w.leader.Load())
+				}
+				w.is(id, x.want)
+				w.want("told", w.told.take(), x.told)
+				w.want("pushed", w.pushed.take(), "")
+			})
+		}
+	}
+}
+
+// TestKickedAsksAgain: however soon, the handler decides anew.
+func TestKickedAsksAgain(t *testing.T) {
+	inWorld(t, func(w *world) {
+		id := w.create("plain")
+		ann := w.joined("ann", id)
+		w.send(ann, id, "kick")
+		time.Sleep(tick)
+		time.AfterFunc(time.Second, w.hosts[1].Look)
+		_, err := w.join(ann, id, "now")
+		w.want("a join", err, "say please")
 	})
 }
 

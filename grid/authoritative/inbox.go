@@ -19,9 +19,9 @@ const (
 
 // request is what a loop is asked.
 type request struct {
-	do     func(*loop) ([]byte, error)
-	done   answer
-	paused bool // it is served also while another node leads
+	do        func(*loop) ([]byte, error)
+	done      answer
+	handsOver bool // so it is served while another node leads
 }
 
 // inputs are DataEvents, back to back, and when each came.
@@ -32,14 +32,14 @@ type inputs struct {
 
 // inbox has what waits for a loop. Any goroutine may add to it.
 type inbox struct {
-	wake chan struct{} // a token: there is news, or a request, or it is time
+	wake chan struct{} // a token: there is something to do
 
 	mu       sync.Mutex
 	news     news
 	requests []request
 	inputs   inputs
-	counts   map[grid.SessionID]int // of the inputs
-	closed   bool
+	counts   map[grid.SessionID]grid.Size // of the inputs
+	closed   error                        // the answer in its place; nil: there is a loop
 }
 
 func (b *inbox) ring() {
@@ -63,9 +63,9 @@ func (b *inbox) ask(r request) error {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	switch {
-	case b.closed:
-		return errElsewhere
-	case len(b.requests) >= RequestsMax && !r.paused:
+	case b.closed != nil:
+		return b.closed
+	case len(b.requests) >= RequestsMax && !r.handsOver:
 		return errBusy
 	}
 	b.requests = append(b.requests, r)
@@ -74,19 +74,20 @@ func (b *inbox) ask(r request) error {
 }
 
 // add keeps a copy of an event for the next tick, if there is room. Each session has room of its
-// own, so who floods a match loses nobody else's data.
+// own, so it takes dozens who flood a match to lose others' data.
 func (b *inbox) add(from grid.SessionID, event []byte, came int64) bool {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	held := len(b.inputs.events) + len(event)
-	if n := b.counts[from]; n >= InputsPerPlayerMax || held > InputBytesMax ||
-		held > InputBytesMax/2 && n > 0 {
+	own := b.counts[from]
+	own = grid.Size{Count: own.Count + 1, Bytes: own.Bytes + int64(len(event))}
+	if own.Count > InputsPerPlayerMax || own.Bytes > PlayerBytesMax ||
+		len(b.inputs.events)+len(event) > InputBytesMax {
 		return false
 	}
 	if b.counts == nil {
-		b.counts = make(map[grid.SessionID]int)
+		b.counts = make(map[grid.SessionID]grid.Size)
 	}
-	b.counts[from]++
+	b.counts[from] = own
 	b.inputs = inputs{append(b.inputs.events, event...), append(b.inputs.came, came)}
 	return true
 }
@@ -113,13 +114,13 @@ func (b *inbox) swap(before inputs) inputs {
 	return now
 }
 
-// close answers what waits: the loop is gone.
-func (b *inbox) close() {
+// close answers what waits, and what comes, with an error.
+func (b *inbox) close(with error) {
 	b.mu.Lock()
-	b.closed = true
+	b.closed = with
 	b.mu.Unlock()
 	_, all := b.take()
 	for _, r := range all {
-		r.done(nil, errElsewhere)
+		r.done(nil, with)
 	}
 }

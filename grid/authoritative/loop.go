@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/match"
 	"github.com/thronggrid/throng/grid/pack"
 )
@@ -24,15 +25,16 @@ type loop struct {
 	over    error // why the match ends; nil: it goes on
 	doubts  bool  // another node may have led since it last looked at its record
 	stops   bool  // the node does
-	deposed bool  // another loop has claimed it since
+	looks   bool  // when it has ended, the match may need another loop here
 	players
 	saving
 
 	tick     int64
 	due      int64 // when the next one is, in µs
 	led      int64 // when the node was last known to lead
+	claimed  int64 // when it found that another node has claimed the match; 0: it has not
 	load     int64 // its part of the host's
-	slow     int   // ticks
+	slow     int   // how many ticks took too long
 	inputs   inputs
 	messages []Input
 	effects  grid.Effects
@@ -44,7 +46,9 @@ var errGone = errors.New("the match is no longer this node's")
 func newLoop(h *Host, r record) *loop {
 	key := match.Key(r.ID)
 	return &loop{host: h, key: key, slot: grid.SlotOf(key), record: r,
-		inbox: inbox{wake: make(chan struct{}, 1)}}
+		inbox: inbox{wake: make(chan struct{}, 1)}, players: players{
+			present: map[grid.SessionID]Player{}, expected: map[grid.SessionID]arrival{},
+			kicked: map[grid.SessionID]Player{}}}
 }
 
 // run begins the match, and runs it until it is over, or another node's.
@@ -55,7 +59,7 @@ func (l *loop) run(begin func(*loop) error) {
 		}
 		l.led = l.host.Clock.Micros()
 		l.due = l.led + l.period()
-		l.weigh(0)
+		l.noteLoad(0)
 		timer := l.host.Clock.AfterFunc(0, l.inbox.ring)
 		defer timer.Stop()
 		for l.over == nil {
@@ -89,20 +93,17 @@ func (l *loop) step() time.Duration {
 	if news&saved != 0 {
 		l.noteSaved()
 	}
-	_, leased := l.host.Cluster.Leads(l.slot)
-	if l.doubts = l.doubts || !leased || news&leadChanged != 0; leased && l.doubts {
-		leased = l.confirm()
-	}
-	if leased && l.changed {
-		l.follow()
-	}
+	l.doubts = l.doubts || news&leadChanged != 0
 	for _, r := range requests {
-		if l.over != nil || !leased && !r.paused {
+		if l.over == nil && (r.handsOver || l.ready()) {
+			r.done(r.do(l))
+		} else if errors.Is(l.over, errGone) || l.over == nil {
 			r.done(nil, errElsewhere)
 		} else {
-			r.done(r.do(l))
+			r.done(nil, errNone)
 		}
 	}
+	leased := l.ready()
 	now := l.host.Clock.Micros()
 	switch {
 	case l.over != nil:
@@ -113,12 +114,32 @@ func (l *loop) step() time.Duration {
 			now = l.doTick(now)
 		}
 		l.update(now)
-	case now-l.led > pausedMax.Microseconds() || l.host.ctx.Err() != nil:
-		l.over, l.deposed = errGone, true
+	case now-l.led > pausedMax.Microseconds() || l.host.ctx.Err() != nil ||
+		l.claimed != 0 && now-l.claimed > awayMax.Microseconds():
+		l.over, l.looks = errGone, true
 	default:
 		l.due = now + againIn.Microseconds()
 	}
 	return time.Duration(l.due-now) * time.Microsecond
+}
+
+// ready says whether the handler may be called now, and has told it who plays if so. Callbacks may
+// take longer than a lease lasts, so it is asked before each.
+func (l *loop) ready() bool {
+	for first := true; l.over == nil && l.claimed == 0; first = false {
+		if _, leased := l.host.Cluster.Leads(l.slot); !leased {
+			l.doubts = true
+			return false
+		}
+		if l.doubts && !l.confirm() {
+			return false
+		}
+		if !l.changed || !first {
+			return true
+		}
+		l.compare()
+	}
+	return false
 }
 
 // doTick has the handler do a tick, and returns the time behind it. Ticks whose time has passed
@@ -135,7 +156,7 @@ func (l *loop) doTick(began int64) (now int64) {
 	if l.due += period; l.due < now {
 		l.due += (now - l.due) / period * period
 	}
-	if l.weigh(now - began); now-began > period {
+	if l.noteLoad(now - began); now-began > period {
 		l.host.slow.Add(1)
 		if l.slow++; l.slow&(l.slow-1) == 0 { // it may be so for hours
 			l.host.Log.Warn("the handler of a match takes longer than a tick has",
@@ -146,8 +167,8 @@ func (l *loop) doTick(began int64) (now int64) {
 	return now
 }
 
-// weigh has the host's load follow what ticks take, in µs.
-func (l *loop) weigh(took int64) {
+// noteLoad has the host's load follow what ticks take, in µs.
+func (l *loop) noteLoad(took int64) {
 	const besides, lag = 20, 8 // µs that a tick costs outside of its handler; ticks
 	change := (min(took, l.period())+besides)*int64(l.Rate) - l.load
 	if l.load > 0 {
@@ -160,13 +181,16 @@ func (l *loop) weigh(took int64) {
 // takeInputs returns what players have sent. That of a session which is on its way waits for it.
 func (l *loop) takeInputs() []Input {
 	l.inputs, l.messages = l.inbox.swap(l.inputs), l.messages[:0]
-	if l.changed || len(l.inputs.came) > 0 && len(l.expected) > 0 {
-		l.follow() // its news may have come with its data, a moment ago
+	if len(l.inputs.came) > 0 && len(l.expected) > 0 {
+		l.compare() // its news may have come with its data, a moment ago
 	}
 	in := pack.NewCursor(l.inputs.events)
 	for _, came := range l.inputs.came {
 		from := in.Offset()
 		e, _ := match.DecodeDataEvent(&in) // it was read before
+		if _, kicked := l.kicked[e.Session]; kicked {
+			continue
+		}
 		if _, plays := l.present[e.Session]; plays {
 			l.messages = append(l.messages, Input{e, came})
 		} else if _, comes := l.expected[e.Session]; !comes ||
@@ -180,18 +204,19 @@ func (l *loop) takeInputs() []Input {
 func (l *loop) signal(data string) ([]byte, error) {
 	answer, err := l.handler.Signal(l.tick, data)
 	if l.over = err; err != nil && !errors.Is(err, ErrOver) {
-		return nil, errNone
+		return nil, fault.New(fault.FailedPrecondition, "the match has failed: %s",
+			fault.Of(err).Message)
 	}
 	return []byte(answer), tooLong("an answer", len(answer), ParamsBytesMax)
 }
 
 // Broadcast implements Dispatcher.
 func (l *loop) Broadcast(e match.DataEvent, to []grid.SessionID) {
-	if len(l.present) == 0 {
-		return
-	}
 	var room [8]uint32
 	nodes := l.host.Cluster.Gateways(l.slot, l.key, room[:0])
+	if len(nodes) == 0 {
+		return
+	}
 	e.Kind, e.ID = grid.StreamMatch, l.ID
 	push := func() {
 		l.effects.PushNodes(&grid.Turn{Slot: l.slot}, nodes, l.key, match.KindData,

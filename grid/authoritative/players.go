@@ -10,19 +10,22 @@ import (
 	"github.com/thronggrid/throng/grid/call"
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/presence"
+	"github.com/thronggrid/throng/grid/session"
 )
 
 // players are those of a loop. It compares them with the stream whenever that may have changed,
 // and so needs no event of who came and went, which would be lost with a leader.
 type players struct {
 	present  map[grid.SessionID]Player  // as the handler was told
-	expected map[grid.SessionID]arrival // whom it has accepted, and who are not there yet
+	expected map[grid.SessionID]arrival // who has asked to join, and is about to come
+	kicked   map[grid.SessionID]Player  // until they are off the stream
 	changed  bool                       // the stream may have
 }
 
 type arrival struct {
-	Player
-	until int64
+	Applicant
+	accepted bool // else it was present when it asked, but may have been leaving
+	until    int64
 }
 
 // sorted returns players in the order of their sessions.
@@ -33,7 +36,7 @@ func sorted(all map[grid.SessionID]Player) []Player {
 
 // onStream returns who is on the match's stream.
 func (l *loop) onStream() (map[grid.SessionID]Player, error) {
-	ctx, cancel := context.WithTimeout(l.host.ctx, handOverMax)
+	ctx, cancel := context.WithTimeout(l.host.ctx, readMax)
 	defer cancel()
 	all := make(map[grid.SessionID]Player)
 	for r := (presence.ListRequest{Key: l.key}); ; {
@@ -48,27 +51,62 @@ func (l *loop) onStream() (map[grid.SessionID]Player, error) {
 	}
 }
 
-// follow tells the handler who has left, and who has come.
-func (l *loop) follow() {
+// compare tells the handler who has left, and who has come.
+func (l *loop) compare() {
 	now, err := l.onStream()
 	if l.changed = err != nil; l.changed {
 		return
 	}
-	left, came := maps.Clone(l.present), maps.Clone(now)
-	for session := range now {
-		delete(left, session)
-		delete(l.expected, session)
-	}
-	for session := range l.present {
-		delete(came, session)
-	}
 	l.forgetLate()
-	if l.present, l.Size = now, len(now); len(left) > 0 && l.over == nil {
-		l.over = l.handler.Leave(l.tick, sorted(left))
+	maps.DeleteFunc(l.kicked, func(s grid.SessionID, _ Player) bool { return now[s] == Player{} })
+	var left []Leaver
+	for _, p := range sorted(l.present) {
+		if _, stays := now[p.Session]; !stays {
+			left = append(left, Leaver{p, l.hasEnded(p)})
+			delete(l.present, p.Session)
+		}
+	}
+	if len(left) > 0 && l.over == nil {
+		l.over = l.handler.Leave(l.tick, left)
+	}
+	var came []Player
+	for _, p := range sorted(now) {
+		if l.present[p.Session] == (Player{}) && l.kicked[p.Session] == (Player{}) && l.admits(p) {
+			came, l.present[p.Session] = append(came, p), p
+		}
 	}
 	if len(came) > 0 && l.over == nil {
-		l.over = l.handler.Join(l.tick, sorted(came))
+		l.over, l.last = l.handler.Join(l.tick, came), 0 // the next checkpoint is due at once
 	}
+	l.Size = len(l.present)
+}
+
+// admits says whether a session that has come onto the stream is in the match. The handler may not
+// have been asked: it goes on from a checkpoint before that, say.
+func (l *loop) admits(p Player) bool {
+	a := l.expected[p.Session]
+	delete(l.expected, p.Session)
+	if a.Player = p; !a.accepted && l.over == nil {
+		if a.accepted, _, l.over = l.handler.JoinAttempt(l.tick, &a.Applicant); !a.accepted {
+			l.kick(p)
+		}
+	}
+	return a.accepted
+}
+
+// hasEnded says whether a player's session has; a slot that does not answer has likely died with
+// the player's node.
+func (l *loop) hasEnded(p Player) bool {
+	ctx, cancel := context.WithTimeout(l.host.ctx, readMax/10)
+	defer cancel()
+	r, _ := call.Do(ctx, l.host.slots(), grid.Caller{Server: true, Script: true}, session.List,
+		&session.ListRequest{User: p.User})
+	for _, s := range r.Sessions {
+		if s.ID == p.Session {
+			return false
+		}
+	}
+	return true
 }
 
 func (l *loop) forgetLate() {
@@ -81,30 +119,38 @@ var errFull = fault.New(fault.ResourceExhausted,
 
 // attempt asks the handler whether a session may join, unless it has said so.
 func (l *loop) attempt(who *Applicant) ([]byte, error) {
+	if _, leaves := l.kicked[who.Session]; leaves {
+		return nil, errElsewhere // it is asked again
+	}
 	l.forgetLate()
 	_, plays := l.present[who.Session]
-	if _, comes := l.expected[who.Session]; !plays && !comes {
+	accepted := l.expected[who.Session].accepted
+	if !plays && !accepted {
 		if len(l.present)+len(l.expected) >= PlayersMax {
 			return nil, errFull
 		}
-		accepted, reason, err := l.handler.JoinAttempt(l.tick, who)
-		switch l.over = err; {
-		case err != nil || !accepted && reason == "":
+		var reason string
+		switch accepted, reason, l.over = l.handler.JoinAttempt(l.tick, who); {
+		case l.over != nil || !accepted && reason == "":
 			return nil, errRejected
 		case !accepted:
 			return nil, fault.New(fault.PermissionDenied, "%.1000s", reason)
-		case l.expected == nil:
-			l.expected = make(map[grid.SessionID]arrival)
 		}
-		l.expected[who.Session] = arrival{who.Player,
-			l.host.Clock.Micros() + arrivalMax.Microseconds()}
 	}
+	l.expect(*who, accepted)
 	return appendJoinReply(nil, JoinReply{string(l.key), l.Label, sorted(l.present)}), nil
 }
 
+func (l *loop) expect(who Applicant, accepted bool) {
+	l.expected[who.Session] = arrival{who, accepted,
+		l.host.Clock.Micros() + arrivalMax.Microseconds()}
+}
+
 // Kick implements Dispatcher.
-func (l *loop) Kick(session grid.SessionID) {
-	if p, plays := l.present[session]; plays && !slices.Contains(l.kicked, p) {
-		l.kicked = append(l.kicked, p)
+func (l *loop) Kick(s grid.SessionID) {
+	if p, plays := l.present[s]; plays && l.kicked[s] != p {
+		l.kick(p)
 	}
 }
+
+func (l *loop) kick(p Player) { l.kicked[p.Session], l.kicks = p, true }

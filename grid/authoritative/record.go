@@ -17,7 +17,7 @@ type record struct {
 	directory.Entry
 	host       grid.Origin
 	epoch      uint64 // counts the claims
-	version    uint64 // counts the updates, so that one that comes late or again does nothing
+	version    uint64 // counts the updates of a claim: one that comes late or again does nothing
 	checkpoint []byte // what loop.save has made; nil: there is none
 }
 

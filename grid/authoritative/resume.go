@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/match"
 	"github.com/thronggrid/throng/grid/pack"
 )
@@ -16,10 +17,10 @@ var errLost = errors.New("it was lost with its node, and has no checkpoint")
 // resume claims a match that another loop has run, and goes on with it.
 func (l *loop) resume() error {
 	last := l.record
-	l.record.host, l.epoch, l.told = l.host.Cluster.Self(), last.epoch+1, last.Entry
+	l.record.host, l.epoch, l.version = l.host.Cluster.Self(), last.epoch+1, 0
 	reply, err := l.host.command(kindClaim, &change{record: l.record})
 	if err != nil {
-		l.deposed = l.host.pause(l.host.ctx, againIn)
+		l.looks = l.host.pause(l.host.ctx, againIn)
 		return errGone
 	}
 	in := pack.NewCursor(reply)
@@ -29,6 +30,10 @@ func (l *loop) resume() error {
 	whole := err == nil
 	switch {
 	case whole:
+	case fault.CodeOf(err) == fault.NotFound:
+		return ErrOver
+	case fault.CodeOf(err) == fault.FailedPrecondition: // an old checkpoint would turn time back
+		return err
 	case len(checkpoint) == 0:
 		return fmt.Errorf("%w: %w", errLost, err)
 	default:
@@ -50,14 +55,20 @@ func (l *loop) askLastHost(last *record, hasCheckpoint bool) ([]byte, error) {
 	if last.host.Node() == l.host.Cluster.Self().Node() {
 		return nil, errors.New("it ran here before")
 	}
-	patience := askMax
-	if hasCheckpoint {
-		patience = handOverMax
-	}
-	ctx, cancel := context.WithTimeout(l.host.ctx, patience)
+	ctx, cancel := context.WithTimeout(l.host.ctx, busyMax)
 	defer cancel()
-	return l.host.ask(ctx, last.host.Node(),
-		pack.AppendUint(begin(askHandOver, l.ID, 1), last.epoch))
+	patience := awayMax
+	if hasCheckpoint {
+		patience = 2 * againIn // players wait
+	}
+	for until := l.host.Clock.Micros() + patience.Microseconds(); ; {
+		saved, err := l.host.ask(ctx, last.host.Node(),
+			pack.AppendUint(begin(askHandOver, l.ID, 1), last.epoch))
+		if fault.CodeOf(err) != fault.Unavailable || l.host.Clock.Micros() >= until ||
+			!l.host.pause(ctx, againIn) {
+			return saved, err
+		}
+	}
 }
 
 // handOver ends the loop, and returns what another needs to go on that has claimed the match.
@@ -65,25 +76,37 @@ func (l *loop) handOver(epoch uint64) ([]byte, error) {
 	if epoch != l.epoch {
 		return nil, errElsewhere
 	}
-	l.over, l.deposed = errGone, true
-	return l.save()
+	l.over, l.looks = errGone, true
+	saved, err := l.save()
+	if err != nil {
+		_ = l.handler.Terminate(l.tick) // it ends anyway
+		err = fault.New(fault.FailedPrecondition, "it cannot move: %s", fault.Of(err).Message)
+	}
+	return saved, err
 }
 
 // restore takes what save has made.
 func (l *loop) restore(saved []byte) (err error) {
 	in := pack.NewCursor(saved)
-	more := in.Fields(5)
+	more := in.Fields(savedFields)
 	l.tick, l.Label = in.Int(), string(in.String())
 	l.every = time.Duration(in.Int()) * time.Microsecond
-	players, err := readPlayers(&in)
+	accepted := make(map[grid.SessionID]Player)
+	for _, all := range []map[grid.SessionID]Player{l.present, accepted, l.kicked} {
+		some, wrong := readPlayers(&in)
+		for _, p := range some {
+			all[p.Session] = p
+		}
+		err = errors.Join(err, wrong)
+	}
 	state := in.Bytes()
 	if err = errors.Join(err, in.End(more)); err != nil {
 		return fmt.Errorf("read what was saved of it: %w", err)
 	}
-	l.present = make(map[grid.SessionID]Player, len(players))
-	for _, p := range players {
-		l.present[p.Session] = p
+	for _, p := range accepted {
+		l.expect(Applicant{Player: p}, true)
 	}
+	l.kicks = len(l.kicked) > 0
 	if l.handler, err = l.host.Open(l.Module, l.ID, l); err != nil {
 		return err
 	}

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"maps"
 	"time"
 
 	"github.com/thronggrid/throng/grid"
@@ -17,10 +18,10 @@ import (
 // waits.
 type saving struct {
 	told   directory.Entry // what the slot has, or is about to
-	kicked []Player        // of whom it has not been told
+	kicks  bool            // there are some of which it has not been told
 	every  time.Duration   // between two checkpoints; 0: there are none
 	last   int64           // when the last one was made
-	failed int             // checkpoints
+	failed int             // how many could not be made
 
 	outcome chan error // of the command under way; nil: there is none
 }
@@ -29,7 +30,7 @@ type saving struct {
 func (h *Host) command(kind grid.Kind, c *change) ([]byte, error) {
 	body, slot := c.append(nil), grid.SlotOf(match.Key(c.ID))
 	for {
-		ctx, cancel := context.WithTimeout(h.ctx, askMax)
+		ctx, cancel := context.WithTimeout(h.ctx, commandMax)
 		reply, err := h.slots().Repeat(ctx, slot, kind, body)
 		cancel()
 		if err == nil {
@@ -61,7 +62,7 @@ func (l *loop) create(params []byte) (err error) {
 		}
 	}
 	if _, err = l.host.command(kindStart, &c); fault.CodeOf(err) == fault.FailedPrecondition {
-		l.deposed = true // it was created by a leader whose answer was lost
+		l.looks = true // it was created by a leader whose answer was lost
 		return errElsewhere
 	}
 	return err
@@ -70,7 +71,7 @@ func (l *loop) create(params []byte) (err error) {
 // update begins to tell the slot what it does not know, unless a command is under way.
 func (l *loop) update(now int64) {
 	due := l.every > 0 && now-l.last >= l.every.Microseconds()
-	if l.outcome != nil || l.over != nil || !due && l.told == l.Entry && len(l.kicked) == 0 {
+	if l.outcome != nil || l.over != nil || !due && l.told == l.Entry && !l.kicks {
 		return
 	}
 	c, outcome := l.next(due, now), make(chan error, 1)
@@ -85,8 +86,8 @@ func (l *loop) update(now int64) {
 // next returns the next change, with a checkpoint or without.
 func (l *loop) next(checkpoint bool, now int64) *change {
 	l.version++
-	c := &change{l.record, l.kicked}
-	if l.told, l.kicked = l.Entry, nil; !checkpoint {
+	c := &change{l.record, sorted(l.kicked)}
+	if l.told, l.kicks = l.Entry, false; !checkpoint {
 		return c
 	}
 	var err error
@@ -102,22 +103,38 @@ func (l *loop) next(checkpoint bool, now int64) *change {
 
 // noteSaved takes the outcome of an update.
 func (l *loop) noteSaved() {
-	code := fault.CodeOf(<-l.outcome)
-	if l.outcome = nil; code == fault.FailedPrecondition || code == fault.NotFound {
-		l.over, l.deposed = errGone, true
+	if err := <-l.outcome; err != nil { // the match may be another's; else it is told again
+		l.doubts, l.told, l.kicks = true, directory.Entry{}, len(l.kicked) > 0
 	}
+	l.outcome = nil
 }
 
 // save returns all that another loop needs to go on: [tick, label, µs between checkpoints,
-// [player, …], state].
+// [who plays], [who is accepted], [who is kicked], state].
 func (l *loop) save() ([]byte, error) {
 	state, err := l.handler.Save()
 	if err = cmp.Or(err, tooLong("a state", len(state), StateBytesMax)); err != nil {
 		return nil, err
 	}
-	b := pack.AppendString(pack.AppendInt(pack.AppendArray(nil, 5), l.tick), l.Label)
-	b = appendPlayers(pack.AppendInt(b, l.every.Microseconds()), sorted(l.present))
+	b := pack.AppendString(pack.AppendInt(pack.AppendArray(nil, savedFields), l.tick), l.Label)
+	b = pack.AppendInt(b, l.every.Microseconds())
+	for _, all := range []map[grid.SessionID]Player{l.present, l.accepted(), l.kicked} {
+		b = appendPlayers(b, sorted(all))
+	}
 	return pack.AppendBytes(b, state), nil
+}
+
+const savedFields = 7
+
+// accepted returns who may join, and has not yet.
+func (l *loop) accepted() map[grid.SessionID]Player {
+	all := make(map[grid.SessionID]Player)
+	for session, a := range l.expected {
+		if a.accepted {
+			all[session] = a.Player
+		}
+	}
+	return all
 }
 
 // stop ends the loop of a node that stops while it leads.
@@ -137,10 +154,12 @@ func (l *loop) end() {
 		l.host.Log.Error("a match has failed, and ends", "module", l.Module,
 			"match", match.Name(l.ID), "tick", l.tick, "error", l.over)
 	}
-	l.inbox.close()
+	l.inbox.close(errNone)
 	there, _ := l.onStream() // who is missed stays on a stream on which nothing happens
-	for session, a := range l.expected {
-		there[session] = a.Player
+	maps.Copy(there, l.accepted())
+	_, err := l.host.command(kindEnd, &change{l.record, sorted(there)})
+	if fault.CodeOf(err) == fault.FailedPrecondition {
+		// Who has claimed it meanwhile asks for it, and ends it when it hears that it is over.
+		l.looks = l.host.pause(l.host.ctx, awayMax)
 	}
-	_, _ = l.host.command(kindEnd, &change{l.record, sorted(there)}) // else the next leader does
 }

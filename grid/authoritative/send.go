@@ -123,7 +123,7 @@ func (h *Host) Place(ctx context.Context) (best grid.ID) {
 
 // loadOf returns the load of a node; the most there is, if it does not say.
 func (h *Host) loadOf(ctx context.Context, node uint32) int64 {
-	ctx, cancel := context.WithTimeout(ctx, handOverMax)
+	ctx, cancel := context.WithTimeout(ctx, readMax)
 	defer cancel()
 	answer, _ := h.ask(ctx, node, begin(askLoad, grid.ID{}, 0))
 	in := pack.NewCursor(answer)

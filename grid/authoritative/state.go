@@ -54,9 +54,9 @@ func (s *Matches) Apply(t *grid.Turn, kind grid.Kind, body, out []byte) ([]byte,
 		return out, errNone
 	case kind == kindClaim && c.epoch == was.epoch+1:
 		next := *was
-		next.host, next.epoch = c.host, c.epoch
+		next.host, next.epoch, next.version = c.host, c.epoch, 0
 		s.put(t, was, &next)
-		t.Events().Add(matchResumed, id, event.Int(int(c.host.Node())))
+		t.Events().Add(matchMoved, id, event.Int(int(c.host.Node())))
 	case c.host != was.host || c.epoch != was.epoch:
 		return out, errDeposed
 	case kind == kindUpdate && c.version > was.version:

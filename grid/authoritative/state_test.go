@@ -52,7 +52,7 @@ func TestModel(t *testing.T) {
 			case starts:
 				model[c.ID] = c.record
 			case claims:
-				next.host, next.epoch = c.host, c.epoch
+				next.host, next.epoch, next.version = c.host, c.epoch, 0
 				model[c.ID] = next
 			case own && kind == kindEnd:
 				delete(model, c.ID)

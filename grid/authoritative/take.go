@@ -78,7 +78,7 @@ func (h *Host) takeRequest(message []byte, done answer) error {
 		r.do = func(l *loop) ([]byte, error) { return l.signal(data) }
 	case askHandOver:
 		epoch := in.Uint()
-		r.do, r.paused = func(l *loop) ([]byte, error) { return l.handOver(epoch) }, true
+		r.do, r.handsOver = func(l *loop) ([]byte, error) { return l.handOver(epoch) }, true
 	default:
 		return fault.New(fault.Unimplemented, "hosts of matches have no request %d", message[0])
 	}

@@ -203,7 +203,12 @@ func (c *counter) Init([]byte) (s authoritative.Settings, _ error) {
 	return s, nil
 }
 
-func (c *counter) Save() ([]byte, error) { return strconv.AppendInt(nil, int64(c.count), 10), nil }
+func (c *counter) Save() ([]byte, error) {
+	if c.count < 0 {
+		return nil, errors.New("there is a closure")
+	}
+	return strconv.AppendInt(nil, int64(c.count), 10), nil
+}
 
 func (c *counter) Restore(_ int64, _ authoritative.Settings, state []byte) (err error) {
 	c.count, err = strconv.Atoi(string(state))
@@ -220,8 +225,8 @@ func (c *counter) Join(_ int64, who []authoritative.Player) error {
 	return nil
 }
 
-func (c *counter) Leave(_ int64, who []authoritative.Player) error {
-	fmt.Fprint(&c.told, len(who), " left")
+func (c *counter) Leave(_ int64, who []authoritative.Leaver) error {
+	fmt.Fprint(&c.told, len(who), " left, disconnected: ", who[0].Disconnected)
 	return nil
 }
 
@@ -233,6 +238,10 @@ func (c *counter) Loop(_ int64, inputs []authoritative.Input) error {
 		switch c.count++; {
 		case bytes.HasPrefix(in.Data, []byte("say ")):
 			c.Broadcast(match.DataEvent{OpCode: 7, Data: in.Data[4:]}, nil)
+		case string(in.Data) == "wait":
+			time.Sleep(time.Second)
+		case string(in.Data) == "closure":
+			c.count = -1
 		case string(in.Data) == "label":
 			c.SetLabel(`{"map":"hill"}`)
 		case string(in.Data) == "kick":

@@ -14,8 +14,9 @@ const deferredMax = 128
 
 // The reasons for which a presence is in a list, as Nakama numbers them.
 const (
-	reasonJoin  = 1
-	reasonLeave = 3
+	reasonJoin       = 1
+	reasonLeave      = 3
+	reasonDisconnect = 4
 )
 
 // Dispatcher is what the callbacks of an authoritative match get to act on it, and makes their
@@ -38,6 +39,7 @@ type broadcast struct {
 // NewDispatcher returns that of a match, whose callbacks get a context.
 func (m *Module) NewDispatcher(of authoritative.Dispatcher, context *lua.LTable) *Dispatcher {
 	d := &Dispatcher{module: m, match: of, senders: make(map[grid.SessionID]*lua.LTable)}
+	m.match = member(context, "match_id")
 	d.Table = m.state.SetFuncs(m.state.CreateTable(0, 4), map[string]lua.LGFunction{
 		"broadcast_message": func(l *lua.LState) int {
 			b := d.read(l)
@@ -131,23 +133,24 @@ func (d *Dispatcher) Presence(p authoritative.Player) *lua.LTable {
 
 // Joins returns the presences of who has joined.
 func (d *Dispatcher) Joins(who []authoritative.Player) *lua.LTable {
-	return d.presences(who, reasonJoin)
+	return list(d.module.state.LState, who,
+		func(p authoritative.Player) *lua.LTable { return d.presenceFor(p, reasonJoin) })
 }
 
 // Leaves returns those of who has left.
-func (d *Dispatcher) Leaves(who []authoritative.Player) *lua.LTable {
-	for _, p := range who {
-		delete(d.senders, p.Session)
-	}
-	return d.presences(who, reasonLeave)
+func (d *Dispatcher) Leaves(who []authoritative.Leaver) *lua.LTable {
+	return list(d.module.state.LState, who, func(p authoritative.Leaver) *lua.LTable {
+		if delete(d.senders, p.Session); p.Disconnected {
+			return d.presenceFor(p.Player, reasonDisconnect)
+		}
+		return d.presenceFor(p.Player, reasonLeave)
+	})
 }
 
-func (d *Dispatcher) presences(who []authoritative.Player, reason lua.LNumber) *lua.LTable {
-	return list(d.module.state.LState, who, func(p authoritative.Player) *lua.LTable {
-		t := d.Presence(p)
-		t.RawSetString("reason", reason)
-		return t
-	})
+func (d *Dispatcher) presenceFor(p authoritative.Player, reason lua.LNumber) *lua.LTable {
+	t := d.Presence(p)
+	t.RawSetString("reason", reason)
+	return t
 }
 
 // Messages returns what players have sent.

@@ -38,6 +38,9 @@ func matchID(l *lua.LState, n int, failure string) grid.ID {
 func (m *Module) matchSignal(l *lua.LState) int {
 	const failure = "failed to signal match"
 	r := authoritative.SignalRequest{ID: matchID(l, 1, failure), Data: l.OptString(2, "")}
+	if match.Name(r.ID) == m.match {
+		l.RaiseError("%s: a match would wait for itself", failure)
+	}
 	l.Push(text(must(m, l, failure, authoritative.Signal, &r).Data))
 	return 1
 }

@@ -55,7 +55,8 @@ type Module struct {
 	Starting bool // the functions of run_once run
 
 	state *sandbox.State
-	once  int // functions for the start of the node
+	match string // the name of the authoritative match that it is of; "": none
+	once  int    // functions for the start of the node
 }
 
 // Open returns the module for a state. A lazy one makes each function when it is first asked for,

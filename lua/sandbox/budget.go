@@ -3,6 +3,7 @@ package sandbox
 import (
 	"context"
 	"errors"
+	"runtime"
 	"runtime/metrics"
 	"sync/atomic"
 	"time"
@@ -14,6 +15,7 @@ type Limits struct {
 	Steps int           // instructions
 	Bytes int           // that it can reach, besides what was there before
 	Slow  bool          // it moves to the slow lane after its first slice
+	Quick int           // instructions before it does otherwise, if more than most calls have
 }
 
 // The errors of scripts that go beyond a limit.
@@ -118,9 +120,7 @@ func (b *budget) look() {
 	b.steps = min(left, sliceSteps)
 	b.spare = left - b.steps
 	b.count()
-	if b.work > quickSteps || b.limits.Slow {
-		b.state.pace()
-	}
+	b.pace()
 	switch {
 	case left < 0:
 		b.err = ErrSteps
@@ -134,6 +134,17 @@ func (b *budget) look() {
 	}
 	if b.millis = b.state.host.millis.now.Load(); b.err != nil {
 		b.steps = -1 // so it looks again, and raises the error again, at each instruction
+	}
+}
+
+// pace has a call let others come first that has gone on for long.
+func (b *budget) pace() {
+	switch {
+	case b.work > max(quickSteps, b.limits.Quick) || b.limits.Slow:
+		b.state.pace()
+	case b.work > quickSteps:
+		b.paid = b.taken
+		runtime.Gosched()
 	}
 }
 
@@ -158,9 +169,8 @@ func (b *budget) weigh() {
 	most := b.before + b.limits.Bytes
 	left := most - b.state.weight(most, func() (goOn bool) {
 		b.count()
-		if b.work += sliceSteps; b.work > quickSteps || b.limits.Slow {
-			b.state.pace()
-		}
+		b.work += sliceSteps
+		b.pace()
 		return time.Now().Before(b.ends)
 	})
 	if left < 0 {

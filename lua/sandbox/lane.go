@@ -29,7 +29,7 @@ const (
 	debtMax    = time.Second           // else calls that are long over would hold up others
 )
 
-// lane is the slow lane of a process.
+// lane is the slow lane of a process, or of one state.
 type lane struct {
 	tokens chan struct{} // one for each call that computes in it
 
@@ -40,6 +40,9 @@ type lane struct {
 func newLane() *lane {
 	return &lane{tokens: make(chan struct{}, max(1, runtime.GOMAXPROCS(0)/2))}
 }
+
+// OwnLane gives a state a slow lane for itself: it waits for no others, and holds up none.
+func (s *State) OwnLane() { s.lane = &lane{tokens: make(chan struct{}, 1)} }
 
 // charge returns how long a call waits that has allocated so much.
 func (l *lane) charge(bytes int) time.Duration {
@@ -56,7 +59,7 @@ func (s *State) pace() {
 	if s.waits { // it would keep the token while it waits
 		return
 	}
-	b, lane := &s.budget, s.host.lane
+	b, lane := &s.budget, s.lane
 	if s.inLane {
 		// With the token, so that the lane rests, however many are in it.
 		time.Sleep(min(max(restTimes*time.Since(s.sliceBegan), restMin), restMax))
@@ -79,7 +82,7 @@ func (s *State) pace() {
 
 func (s *State) leaveLane() {
 	if s.inLane {
-		<-s.host.lane.tokens
+		<-s.lane.tokens
 		s.inLane = false
 	}
 }

@@ -40,6 +40,7 @@ func NewHost(now func() time.Time) *Host {
 type State struct {
 	*lua.LState
 	host    *Host
+	lane    *lane
 	budget  budget
 	base    int  // what it could reach when Settled was called
 	spoiled bool // a call has left it in a state that nobody knows, or holding too much
@@ -54,7 +55,7 @@ type State struct {
 // coroutine; of os what tells the time; none that reads files or compiles text. print writes to
 // where the text goes; nil: nowhere.
 func (h *Host) New(print func(text string)) *State {
-	s := &State{host: h, LState: lua.NewState(lua.Options{
+	s := &State{host: h, lane: h.lane, LState: lua.NewState(lua.Options{
 		CallStackSize: callsMax, MinimizeStackMemory: true, SkipOpenLibs: true,
 		RegistrySize: registersFirst, RegistryMaxSize: registersMax,
 		RegistryGrowStep: registersMax / 8})}

@@ -1,6 +1,7 @@
 package value
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"math"
@@ -13,23 +14,28 @@ import (
 // What a script keeps for later, the state of a match say, has to come back as it was. JSON would
 // make text of numbers that are keys, spoil bytes, and copy a table that is in two places. So it is
 // saved as msgpack: nil, booleans and whole numbers as they are, a string as bytes, a table as a
-// map in the order of its pairs, and two things as arrays.
+// map in the order of its pairs, and other things as arrays.
 const (
 	savedFraction = iota // [0, the bits of a number]
 	savedAgain           // [1, which of the tables before it is]
+	savedCode            // [2, its name in the Code]
+	savedObject          // [3, [a table, its metatable]]
 )
 
 var errSaved = errors.New("it is no value that was saved")
 
-// Save appends a value, to at most so many bytes. Functions and coroutines cannot be saved, and
-// tables lose their metatables.
-func Save(b []byte, v lua.LValue, most int) ([]byte, error) {
-	s := saver{b: b, most: most, tables: make(map[*lua.LTable]int)}
+// Save appends a value, to at most so many bytes. Functions and coroutines cannot be saved.
+func Save(b []byte, v lua.LValue, most int) ([]byte, error) { return new(Code).Save(b, v, most) }
+
+// Save is that of the package, but saves the code's functions, and metatables, by their names.
+func (c *Code) Save(b []byte, v lua.LValue, most int) ([]byte, error) {
+	s := saver{code: c, b: b, most: most, tables: make(map[*lua.LTable]int)}
 	err := s.save(v, 0)
 	return s.b, err
 }
 
 type saver struct {
+	code   *Code
 	b      []byte
 	most   int
 	tables map[*lua.LTable]int
@@ -55,12 +61,23 @@ func (s *saver) save(v lua.LValue, depth int) error {
 			return err
 		}
 	default:
-		return fmt.Errorf("a %s cannot be saved", v.Type())
+		if !s.named(v) {
+			return fmt.Errorf("a %s cannot be saved", v.Type())
+		}
 	}
 	if len(s.b) > s.most {
 		return fmt.Errorf("it has more than %d bytes", s.most)
 	}
 	return nil
+}
+
+// named appends the name of a value, if it has one.
+func (s *saver) named(v lua.LValue) bool {
+	name, has := s.code.names[v]
+	if has {
+		s.b = pack.AppendString(pack.AppendUint(pack.AppendArray(s.b, 2), savedCode), name)
+	}
+	return has
 }
 
 func (s *saver) pair(what, n uint64) {
@@ -76,6 +93,9 @@ func (s *saver) table(t *lua.LTable, depth int) error {
 		return fmt.Errorf("its tables are nested deeper than %d", depthMax)
 	}
 	s.tables[t] = len(s.tables)
+	if t.Metatable != lua.LNil {
+		s.b = pack.AppendArray(pack.AppendUint(pack.AppendArray(s.b, 2), savedObject), 2)
+	}
 	n := 0
 	t.ForEach(func(lua.LValue, lua.LValue) { n++ })
 	s.b = pack.AppendMap(s.b, n)
@@ -87,24 +107,34 @@ func (s *saver) table(t *lua.LTable, depth int) error {
 			return err
 		}
 	}
-	return nil
+	if t.Metatable == lua.LNil || s.named(t.Metatable) {
+		return nil
+	}
+	return s.save(t.Metatable, depth)
 }
 
 // Load returns what Save has saved.
-func Load(l *lua.LState, saved []byte) (lua.LValue, error) {
-	r := loader{l: l, in: pack.NewCursor(saved)}
+func Load(l *lua.LState, saved []byte) (lua.LValue, error) { return new(Code).Load(l, saved) }
+
+// Load returns what Save has saved, of this code or of one with the same names.
+func (c *Code) Load(l *lua.LState, saved []byte) (lua.LValue, error) {
+	r := loader{code: c, l: l, in: pack.NewCursor(saved)}
 	v := r.load(0)
-	if err := r.in.Done(); err != nil || r.wrong {
+	if r.wrong != nil {
+		return nil, r.wrong
+	}
+	if err := r.in.Done(); err != nil {
 		return nil, errors.Join(errSaved, err)
 	}
 	return v, nil
 }
 
 type loader struct {
+	code   *Code
 	l      *lua.LState
 	in     pack.Cursor
 	tables []*lua.LTable
-	wrong  bool
+	wrong  error
 }
 
 func (r *loader) load(depth int) lua.LValue {
@@ -120,23 +150,38 @@ func (r *loader) load(depth int) lua.LValue {
 	case kind != pack.KindArray:
 		return lua.LNumber(r.in.Int())
 	}
-	switch fields, what, n := r.in.Array(), r.in.Uint(), r.in.Uint(); {
-	case fields == 2 && what == savedFraction:
-		return lua.LNumber(math.Float64frombits(n))
-	case fields == 2 && what == savedAgain && n < uint64(len(r.tables)):
-		return r.tables[n]
+	switch fields, what := r.in.Array(), r.in.Uint(); {
+	case fields != 2:
+	case what == savedFraction:
+		return lua.LNumber(math.Float64frombits(r.in.Uint()))
+	case what == savedAgain:
+		if n := r.in.Uint(); n < uint64(len(r.tables)) {
+			return r.tables[n]
+		}
+	case what == savedCode:
+		name := string(r.in.String())
+		if v := r.code.values[name]; v != nil {
+			return v
+		}
+		r.wrong = fmt.Errorf("the modules have no %s any more", name)
+	case what == savedObject && depth < depthMax && r.in.Array() == 2:
+		t := r.table(depth + 1)
+		if meta, is := r.load(depth + 1).(*lua.LTable); is {
+			t.Metatable = meta
+			return t
+		}
 	}
-	r.wrong = true
+	r.wrong = cmp.Or(r.wrong, errSaved)
 	return lua.LNil
 }
 
-func (r *loader) table(depth int) lua.LValue {
+func (r *loader) table(depth int) *lua.LTable {
 	t := r.l.CreateTable(0, 0)
 	r.tables = append(r.tables, t)
-	for n := r.in.Map(); n > 0 && !r.wrong && r.in.Err() == nil; n-- {
+	for n := r.in.Map(); n > 0 && r.wrong == nil && r.in.Err() == nil; n-- {
 		key := r.load(depth)
 		if number, is := key.(lua.LNumber); key == lua.LNil || is && math.IsNaN(float64(number)) {
-			r.wrong = true
+			r.wrong = cmp.Or(r.wrong, errSaved)
 		} else {
 			t.RawSet(key, r.load(depth))
 		}

@@ -20,7 +20,7 @@ func saved(t testing.TB, source string) ([]byte, error) {
 
 const sample = `local shared = {1, 2, nil, 4}
 	local t = {z = 0.1, [7] = "\255\0", ["7"] = false, a = shared, b = shared, [shared] = -2^53, [-1.5] = 1/0, [0] = 0}
-	t.self = t return t`
+	t.self = t return setmetatable(t, {__index = {w = 3}})`
 
 // TestSave: a value comes back as it was, also with keys that are no text and tables in two places.
 func TestSave(t *testing.T) {
@@ -35,6 +35,7 @@ func TestSave(t *testing.T) {
 	}
 	l.SetGlobal("t", v)
 	if err := l.DoString(`assert(t.z == 0.1 and t[7] == "\255\0" and t["7"] == false and t.a == t.b and t[0] == 0)
+		assert(t.w == 3)
 		assert(t[t.a] == -2^53 and t[-1.5] == 1/0 and t.self == t and t.a[4] == 4 and t.a[3] == nil)`); err != nil {
 		t.Error(err)
 	}

@@ -8,7 +8,7 @@
 // net/http parses the requests, and handlers are those of net/http. The loop around them is ours
 // (request.go, response.go; docs/decisions/0022-http-loop.md says why). So a request's context
 // never ends, and an answer is not streamed: it is sent when the handler returns, or as it is
-// written if the handler has set a Content-Length.
+// written if the handler has set a Content-Length. Each has a body: no 1xx, 204 or 304.
 //
 // A connection keeps its Place in all limits until it ends. A request to speak WebSocket takes it
 // back to an event loop, also when others came before on the same connection (upgrade.go).

@@ -7,8 +7,8 @@ import (
 	"time"
 )
 
-// giveBack has an event loop serve the connection, which answers the request: as it came, for
-// net/http has checked it. False: the request is refused.
+// giveBack has an event loop serve the connection, which answers the request: written anew
+// from what net/http has parsed. False: the request is refused.
 func (c *conn) giveBack(r *http.Request) (returned bool) {
 	s, w := c.server, &c.response
 	s.mu.Lock()

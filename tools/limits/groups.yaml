@@ -214,7 +214,8 @@ groups:
       - {limit: grid/authoritative.StateBytesMax, bounds: "a state that is saved", hit: "no checkpoint is made, and the log says so"}
       - {limit: grid/authoritative.PlayersMax, bounds: "sessions in a match", hit: RESOURCE_EXHAUSTED}
       - {limit: grid/authoritative.InputsPerPlayerMax, bounds: "messages of a session that wait for a tick", hit: dropped and counted}
-      - {limit: grid/authoritative.InputBytesMax, bounds: "all that wait for it; beyond the half, one of each session", hit: dropped and counted}
+      - {limit: grid/authoritative.PlayerBytesMax, bounds: "these messages", hit: dropped and counted}
+      - {limit: grid/authoritative.InputBytesMax, bounds: "those of all sessions", hit: dropped and counted}
       - {limit: grid/authoritative.RequestsMax, bounds: "joins and signals that wait for a match", hit: RESOURCE_EXHAUSTED}
       - {limit: grid/authoritative.MatchesPerSlotMax, bounds: "matches at one slot", hit: RESOURCE_EXHAUSTED}
       - {limit: grid/authoritative.MatchesPerNodeMax, bounds: "matches of a node at which one more is created", hit: RESOURCE_EXHAUSTED}
