@@ -1,0 +1,56 @@
+local nk, test, arena = require("nakama"), require("throng.test"), require("arena")
+
+local ada = {user_id = "ada", session_id = "first", username = "Ada"}
+
+-- Ada stands at the left edge, and has rested. The callbacks are called as a match would call them.
+local function game()
+  local g = {state = arena.match_init(), ticks = 0, kicked = 0}
+  g.dispatcher = {broadcast_message = function() end, match_kick = function() g.kicked = g.kicked + 1 end}
+  function g.tick(...)
+    local messages = {}
+    for i, to in ipairs({...}) do
+      messages[i] = {sender = ada, op_code = 1, data = type(to) == "number" and nk.json_encode({x = to, y = 0}) or to}
+    end
+    g.ticks = g.ticks + 1
+    arena.match_loop({}, g.dispatcher, g.ticks, g.state, messages)
+  end
+  arena.match_join({}, g.dispatcher, 0, g.state, {ada})
+  g.ada = g.state.players.ada
+  g.ada.at = {x = 0, y = 0}
+  for _ = 1, 30 do g.tick() end
+  return g
+end
+
+test.case("who runs as fast as is allowed is believed", function()
+  local g = game()
+  for x = 1, 100 do g.tick(x) end
+  assert(g.ada.at.x == 100 and g.ada.strikes == 0)
+end)
+
+test.case("many small moves get no further than one", function()
+  local g = game()
+  g.tick(2, 4, 6, 8, 10, 12, 14)
+  assert(g.ada.at.x == 10 and g.ada.strikes == 1)
+end)
+
+test.case("what is no place on the field is refused", function()
+  local g = game()
+  for _, data in ipairs({-1, "", "7", "{}", '{"x":"1","y":0}'}) do g.tick(data) end
+  assert(g.ada.at.x == 0 and g.ada.strikes > 4)
+end)
+
+test.case("who goes on jumping is sent off, and stays out", function()
+  local g = game()
+  for _ = 1, 30 do g.tick(50) end
+  local _, accepted = arena.match_join_attempt({}, g.dispatcher, g.ticks, g.state, ada)
+  assert(g.ada.at.x == 0 and g.kicked == 1 and not accepted)
+end)
+
+test.case("a new session has the place of the old one, whose leave changes nothing", function()
+  local g = game()
+  g.tick(5)
+  arena.match_join({}, g.dispatcher, g.ticks, g.state, {{user_id = "ada", session_id = "second"}})
+  g.tick(6)
+  arena.match_leave({}, g.dispatcher, g.ticks, g.state, {ada})
+  assert(g.state.players.ada.at.x == 5 and g.ada.presence.session_id == "second")
+end)

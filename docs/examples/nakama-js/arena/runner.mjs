@@ -1,0 +1,67 @@
+// A player in the arena, with Nakama's client: what the page and the bots have in common.
+import { stayConnected } from '../together/connection.mjs';
+
+// As modules/arena.lua has them.
+const opMove = 1, opWorld = 2, opRefused = 3, opSentOff = 4;
+const opResumed = -1; // of the server itself: the match goes on from a checkpoint
+const step = 0.95; // a little less than is allowed in a tick
+
+/**
+ * Plays for as long as the program runs. The player moves at once, and the server says if that was too far.
+ *
+ * @param {object} player
+ * @param {string} player.name
+ * @param {string[]} player.nodes their URLs
+ * @param {string} [player.key] the API key
+ * @param {string} [player.match] the id of an arena; without one the server finds one
+ * @param {number} [player.haste] how many times too fast the player is
+ * @param {(world: object) => ({x: number, y: number} | undefined)} player.goal where to, in this tick
+ * @param {(world: object, me: string) => void} [player.sees] is called for each tick
+ * @param {(what: string, about: object) => void} player.told joined, refused, sent off, resumed, lost, or error
+ */
+export function run({ name, nodes, key = 'defaultkey', match, haste = 1, goal, sees, told }) {
+  let place, at;
+
+  function tick(world) {
+    const me = place.session.user_id, seen = world.players[me];
+    if (!seen) return;
+    at ??= seen;
+    const to = goal(world) ?? at, far = Math.hypot(to.x - at.x, to.y - at.y);
+    if (far > 0) {
+      const part = Math.min(1, step * haste / far);
+      at = part === 1 ? to : { x: at.x + (to.x - at.x) * part, y: at.y + (to.y - at.y) * part };
+      place.socket.sendMatchState(match, opMove, JSON.stringify({ x: at.x, y: at.y }))
+        .catch((error) => told('error', error));
+    }
+    sees?.({ ...world, players: { ...world.players, [me]: { ...seen, x: at.x, y: at.y } } }, me);
+  }
+
+  function onmatchdata({ op_code: op, data }) {
+    const said = JSON.parse(new TextDecoder().decode(data));
+    if (op === opWorld) tick(said);
+    if (op === opSentOff) told('sent off', said);
+    if (op === opRefused) {
+      at = said;
+      told('refused', said);
+    }
+    if (op === opResumed) {
+      at = undefined; // the last moves are undone: the next tick says where the player is
+      told('resumed', said);
+    }
+  }
+
+  return stayConnected(nodes, key, {
+    logIn: (client) => client.authenticateCustom(`arena-${name}`, true, name),
+    hears: { onmatchdata },
+    async enter(now) {
+      [place, at] = [now, undefined];
+      match ??= (await place.socket.rpc('arena_find')).payload;
+      await place.socket.joinMatch(match).catch((error) => {
+        if (error.code === 4) match = undefined; // it has ended: find another
+        throw error;
+      });
+      told('joined', { match, node: place.node });
+    },
+    lost: (node, why) => told('lost', { node, message: why.message }),
+  });
+}
