@@ -13,7 +13,7 @@ import (
 	"github.com/thronggrid/throng/test/program"
 )
 
-// TestBackupOfATournament: a dump counts it, and the node that is restored lists it and keeps its rules.
+// TestBackupOfATournament: operators see it, a dump counts it, and a node that is restored keeps its rules.
 func TestBackupOfATournament(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
@@ -29,7 +29,12 @@ func TestBackupOfATournament(t *testing.T) {
 		p, _ := c.Tournaments(t.Context(), tournament.ListRequest{})
 		return len(p.Tournaments) == 1
 	})
-	program.Run(t, "backup", "--http-addr", http, "--admin-token-file", filepath.Join(data, secret.Admin.Base), file)
+	node := []string{"--http-addr", http, "--admin-token-file", filepath.Join(data, secret.Admin.Base)}
+	shown := string(program.Run(t, append([]string{"admin", "board", "show", "cup"}, node...)...))
+	if !strings.Contains(strings.Join(strings.Fields(shown), " "), "duration 3600 s max size 0 max attempts 1") {
+		t.Errorf("the rules are not shown: %s", shown)
+	}
+	program.Run(t, append([]string{"backup", file}, node...)...)
 	if said := string(program.Run(t, "dump", file)); !strings.Contains(said, "1 tournaments") {
 		t.Errorf("the dump has no tournament: %s", said)
 	}

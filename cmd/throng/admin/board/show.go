@@ -18,7 +18,8 @@ import (
 const showHelp = `Show the settings of a leaderboard, and its first records.
 
 With -o json times are in UTC, "keep_seconds" says for how long periods are kept, and "ends"
-is missing where a board is never reset.`
+is missing where a board is never reset. "tournament" has the rules of a board that is one;
+there 0 is no limit.`
 
 // viewed is a board as it is shown. The names in JSON are stable.
 type viewed struct {
@@ -35,6 +36,28 @@ type viewed struct {
 	Ends          *time.Time `json:"ends,omitempty"`
 	Periods       []period   `json:"periods"` // that are over, the oldest first
 	Records       []record   `json:"records"` // the first
+	Tournament    *rules     `json:"tournament,omitempty"`
+}
+
+type rules struct {
+	Title        string     `json:"title"`
+	Category     int        `json:"category"`
+	Start        time.Time  `json:"start"`
+	End          *time.Time `json:"end,omitempty"`
+	Duration     int64      `json:"duration_seconds"`
+	MaxSize      int        `json:"max_size"`
+	MaxAttempts  int        `json:"max_attempts"`
+	JoinRequired bool       `json:"join_required"`
+}
+
+func (r *rules) print(w io.Writer) {
+	fmt.Fprintf(w, "tournament\t%s\ncategory\t%d\n", cli.Cell(r.Title), r.Category)
+	fmt.Fprintf(w, "start\t%s\n", r.Start.Format(time.RFC3339))
+	if r.End != nil {
+		fmt.Fprintf(w, "end\t%s\n", r.End.Format(time.RFC3339))
+	}
+	fmt.Fprintf(w, "duration\t%d s\nmax size\t%d\nmax attempts\t%d\njoin required\t%s\n",
+		r.Duration, r.MaxSize, r.MaxAttempts, cli.Yes(r.JoinRequired))
 }
 
 type period struct {
@@ -90,6 +113,10 @@ func (o *command) view(cmd *cobra.Command, name string, limit int) (*viewed, err
 		Keep: int64(is.Keep / time.Second), Metadata: is.Metadata, Stripes: is.Stripes,
 		Unranked: is.Unranked, Total: is.Records, Ends: atSecond(is.End),
 		Periods: []period{}, Records: []record{}}
+	if r := is.Tournament; r != nil {
+		v.Tournament = &rules{r.Title, r.Category, time.Unix(r.Start, 0).UTC(), atSecond(r.End),
+			r.Duration, r.MaxSize, r.MaxAttempts, r.JoinRequired}
+	}
 	for _, p := range is.Periods {
 		v.Periods = append(v.Periods, period{atSecond(p.End), p.Records})
 	}
@@ -114,6 +141,9 @@ func (v *viewed) print(w io.Writer) error {
 	fmt.Fprintf(t, "keep\t%s\n", days(time.Duration(v.Keep)*time.Second))
 	fmt.Fprintf(t, "stripes\t%d\nunranked\t%s\nmetadata\t%s\n", v.Stripes, cli.Yes(v.Unranked),
 		cli.Cell(v.Metadata))
+	if v.Tournament != nil {
+		v.Tournament.print(t)
+	}
 	fmt.Fprintf(t, "records\t%d\n", v.Total)
 	if v.Ends != nil {
 		fmt.Fprintf(t, "reset\t%s\n", v.Ends.Format(time.RFC3339))
