@@ -38,6 +38,9 @@ type Feature struct {
 	// Closed are the kinds of streams on which players may be if Admit does not refuse them.
 	Closed []StreamKind
 	Admit  func(ctx context.Context, s Services, c *Caller, key []byte) error
+	// Owns, where set, says which of these streams are the feature's. It goes before a feature that
+	// has all of their kind.
+	Owns func(key []byte) bool
 	// Entered, where set, hears which players have come onto such a stream by presence.enter. Its
 	// error is for the log of nobody: they are there.
 	Entered func(ctx context.Context, s Services, c *Caller, key []byte) error

@@ -44,8 +44,13 @@ type invocation struct {
 // call has a state run the function of a key: f makes its arguments, has it run, and reads what it
 // has returned.
 func (r *Runtime) call(ctx context.Context, k key, f func(*invocation) error) error {
+	return r.callIn(ctx, &r.pool, k, f)
+}
+
+// callIn is call for a state of some pool.
+func (r *Runtime) callIn(ctx context.Context, p *pool, k key, f func(*invocation) error) error {
 	c := invocation{runtime: r, handler: r.handlers[k], limits: r.options.Limits}
-	err := c.inState(ctx, f)
+	err := c.inState(ctx, p, f)
 	if c.late {
 		select {
 		case <-time.After(probationPause):
@@ -55,15 +60,15 @@ func (r *Runtime) call(ctx context.Context, k key, f func(*invocation) error) er
 	return err
 }
 
-func (c *invocation) inState(ctx context.Context, f func(*invocation) error) (err error) {
+func (c *invocation) inState(ctx context.Context, p *pool, f func(*invocation) error) (err error) {
 	if err := c.handler.busy.take(ctx); err != nil {
 		return err
 	}
 	defer c.handler.busy.give()
-	if c.state, err = c.runtime.pool.take(ctx); err != nil {
+	if c.state, err = p.take(ctx); err != nil {
 		return err
 	}
-	defer c.runtime.pool.put(c.state)
+	defer p.put(c.state)
 	return f(c)
 }
 
@@ -166,6 +171,9 @@ func (r *Runtime) Stats() Stats {
 	c := r.counts
 	s := Stats{Calls: c.calls.Load(), Failed: c.failed.Load(), Stopped: c.stopped.Load(),
 		Micros: c.nanos.Load() / 1000}
-	s.Idle, s.Busy = r.pool.count()
+	for _, p := range []*pool{&r.pool, &r.rules} {
+		idle, busy := p.count()
+		s.Idle, s.Busy = s.Idle+idle, s.Busy+busy
+	}
 	return s
 }

@@ -11,6 +11,7 @@ import (
 
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/job"
+	"github.com/thronggrid/throng/grid/turn"
 	"github.com/thronggrid/throng/lua/nk"
 )
 
@@ -20,7 +21,9 @@ const jobSteps = 10
 // boardJobs are the handlers of the jobs that boards leave.
 var boardJobs = []string{job.BoardReset, job.TournamentEnd, job.TournamentReset}
 
-func (k key) isJob() bool { return k.what == job.Scheduled || slices.Contains(boardJobs, k.what) }
+func (k key) isJob() bool {
+	return k.what == job.Scheduled || k.what == turn.JobEnded || slices.Contains(boardJobs, k.what)
+}
 
 // Plan returns which jobs the modules want, once Start has run them.
 func (r *Runtime) Plan() *job.Plan {
@@ -30,6 +33,7 @@ func (r *Runtime) Plan() *job.Plan {
 			p.Handlers = append(p.Handlers, handler)
 		}
 	}
+	p.Handlers = append(p.Handlers, r.turnJobs()...)
 	for name, cron := range r.schedules {
 		p.Schedules = append(p.Schedules, job.Schedule{Name: name, Cron: cron})
 	}
@@ -41,10 +45,25 @@ func (r *Runtime) Plan() *job.Plan {
 
 // RunJob calls the function for a job, if the modules have one: for job.Runner.
 func (r *Runtime) RunJob(ctx context.Context, j job.Job) error {
+	switch j.Handler {
+	case turn.JobDue:
+		return r.settle(ctx, j.Subject)
+	case turn.JobEnded:
+		return r.ended(ctx, j)
+	}
 	k := key{what: j.Handler}
 	if j.Handler == job.Scheduled {
 		k.name = j.Subject
 	}
+	return r.runJob(ctx, j, k, func(c *invocation) ([]glua.LValue, error) {
+		return c.module.JobArguments(ctx, j)
+	})
+}
+
+// runJob calls the function of a key for a job. arguments makes those behind its context.
+func (r *Runtime) runJob(
+	ctx context.Context, j job.Job, k key, arguments func(*invocation) ([]glua.LValue, error),
+) error {
 	defer r.logCourse(ctx, j)
 	if r.handlers[k] == nil {
 		if n := job.CourseOf(ctx).Before; n > 0 {
@@ -55,7 +74,7 @@ func (r *Runtime) RunJob(ctx context.Context, j job.Job) error {
 	ran, late := false, false
 	err := r.call(ctx, k, func(c *invocation) (err error) {
 		args := []glua.LValue{c.contextOf(&grid.Caller{Server: true}, j.Handler, "")}
-		rest, err := c.module.JobArguments(ctx, j)
+		rest, err := arguments(c)
 		if rest == nil {
 			ran = err == nil // its board was deleted
 			return err

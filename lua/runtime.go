@@ -71,6 +71,9 @@ type Runtime struct {
 	modules *Modules
 	nk      nk.Host
 	pool    pool
+	// rules has the states for those of turn-based games: functions that wait for them may have all
+	// of pool.
+	rules pool
 	// handlers are what the modules have registered when they ran first, and schedules when those
 	// are due that have one.
 	handlers  map[key]*handler
@@ -84,6 +87,7 @@ var _ grid.Functions = (*Runtime)(nil)
 func (e *Engine) New(m *Modules) *Runtime {
 	r := &Runtime{Engine: e, modules: m, nk: e.shared}
 	r.pool.open, r.pool.busy = r.openMore, make(tokens, statesMax())
+	r.rules.open, r.rules.busy = r.openMore, make(tokens, statesMax())
 	return r
 }
 

@@ -26,6 +26,7 @@ func bugs() map[string]bug {
 	return map[string]bug{
 		"ack-early":    {"mutant_ackearly", []string{cutOff}},
 		"lose-changes": {"mutant_losechanges", []string{addsShard, removesShard}},
+		playsTwice:     {"mutant_playtwice", []string{cutOff}},
 	}
 }
 

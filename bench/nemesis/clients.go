@@ -37,6 +37,7 @@ type crowd struct {
 	lobby   []*client.Stream // by talker
 	guild   *guild           // nil: there is no database
 	band    *band            // nil: a planted bug is looked for
+	duel    []*duelist       // none: another planted bug is looked for
 
 	again, resumed int // connections of clients that were replaced
 }
@@ -73,6 +74,9 @@ func connectClients(ctx context.Context, w *world, o *Options) (c *crowd, err er
 	}
 	if err == nil && o.Break == "" {
 		c.band, err = gather(ctx, w)
+	}
+	if err == nil && (o.Break == "" || o.Break == playsTwice) {
+		c.duel, err = challenge(ctx, w, c.players[0])
 	}
 	return c, err
 }
@@ -129,6 +133,9 @@ func (c *crowd) close() {
 	}
 	for _, p := range slices.Concat(c.players, c.savers) {
 		p.Close()
+	}
+	for _, d := range c.duel {
+		d.client.Close()
 	}
 	for _, t := range c.talkers {
 		t.client.Close()

@@ -102,6 +102,10 @@ func (b *bench) floors(r *report.Report, elections, installed float64) {
 	if p := b.crowd.band; p != nil {
 		r.Check("a party was looked at", p.checked > 0, "%d times", p.checked)
 	}
+	if d := b.crowd.duel; d != nil {
+		r.Check("both players of a turn-based match moved", min(d[0].made, d[1].made) > 0,
+			"%d and %d times", d[0].made, d[1].made)
+	}
 	b.recordsFloors(r)
 }
 

@@ -40,6 +40,7 @@
 //	blocks   must hold as soon as they are acknowledged, by all nodes: who is blocked cannot
 //	         enter the room of the two, join a party that the other is in, or be a friend, and
 //	         soon says nothing more where they have talked before: see feud
+//	duel     a turn-based match, must have each move once, however often it was sent: see duelist
 //	lobby    in the end must have exactly the sessions of those who chat, as all of them
 //	         see it
 //	errors   that clients saw must be such that may be: no board may be said not to be

@@ -17,6 +17,9 @@ func (r *round) startTogether(ctx context.Context, c *crowd, w *watch, draws fun
 			r.work.Go(func() { x.play(ctx, draws(4*ClientsMax+i), c.band, w, &r.stop) })
 		}
 	}
+	for i, d := range c.duel {
+		r.work.Go(func() { d.run(ctx, draws(6*ClientsMax+i), w, &r.stop) })
+	}
 	if r.feud != nil {
 		r.work.Go(func() { r.feud.run(ctx, draws(5*ClientsMax), w, &r.stop) })
 	}
@@ -39,6 +42,9 @@ func (b *bench) checkTogether(ctx context.Context, r *round) (err error) {
 	checks.Wait()
 	for _, v := range all {
 		b.found.add(v)
+	}
+	for _, d := range b.crowd.duel {
+		b.found.add(d.check(ctx))
 	}
 	return errors.Join(err, ctx.Err())
 }

@@ -25,6 +25,7 @@ import (
 	"github.com/thronggrid/throng/grid/session"
 	"github.com/thronggrid/throng/grid/storage"
 	"github.com/thronggrid/throng/grid/tournament"
+	"github.com/thronggrid/throng/grid/turn"
 	"github.com/thronggrid/throng/grid/wallet"
 )
 
@@ -53,4 +54,5 @@ var All = []grid.Feature{
 	custom.Feature,
 	authoritative.Feature,
 	tournament.Feature,
+	turn.Feature,
 }

@@ -15,6 +15,11 @@ import (
 // pass, and so do commands that are no operations.
 func WithHistory(calls grid.Calls) grid.Calls { return withHistory{calls} }
 
+// WithoutHistory returns a context whose calls are not noted, though it is that of a job.
+func WithoutHistory(ctx context.Context) context.Context {
+	return context.WithValue(ctx, historyKey{}, nil)
+}
+
 type withHistory struct{ grid.Calls }
 
 type historyKey struct{}

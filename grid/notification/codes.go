@@ -23,6 +23,23 @@ const (
 	CodeFriendRemove  = -9 // somebody is no friend any more
 )
 
+// The codes of what Nakama does not tell, at a distance from its own.
+const (
+	CodeYourTurn   = -100 // in a turn-based match
+	CodeMatchEnded = -101 // such a match has ended
+)
+
+// Turn returns what the players of a turn-based match are told, which their clients call by a name.
+func Turn(match grid.ID, name, game string, turn uint64) (yours, ended *Notification) {
+	content := struct {
+		Match string `json:"match_id"`
+		Game  string `json:"game"`
+		Turn  uint64 `json:"turn"`
+	}{name, game, turn}
+	return caused(grid.ID{}, CodeYourTurn, match, "It is your turn", content),
+		caused(grid.ID{}, CodeMatchEnded, match, "A match has ended", content)
+}
+
 // Chat tells that a user wants to chat.
 func Chat(who grid.ID, name string) *Notification {
 	return from(who, name, CodeChat, name+" wants to chat")

@@ -31,7 +31,7 @@ func Ops(s *grid.Services) (all []grid.Op) {
 		return admit(ctx, s, c, key)
 	}
 	s.Entered = func(ctx context.Context, c *grid.Caller, key []byte) {
-		if f := closedBy(grid.StreamKind(key[0])); f != nil && f.Entered != nil {
+		if f := closedBy(key); f != nil && f.Entered != nil {
 			_ = f.Entered(ctx, *s, c, key) // it is told once more, at the next entry
 		}
 	}
@@ -47,20 +47,24 @@ func admit(ctx context.Context, s *grid.Services, c *grid.Caller, key []byte) er
 	if c.Server || !kind.Closed() {
 		return nil
 	}
-	if f := closedBy(kind); f != nil {
+	if f := closedBy(key); f != nil {
 		return f.Admit(ctx, *s, c, key)
 	}
 	return fault.New(fault.Unimplemented, "nobody comes onto streams of kind %d", kind)
 }
 
-// closedBy returns the feature that lets players onto streams of a kind, if one does.
-func closedBy(kind grid.StreamKind) *grid.Feature {
+// closedBy returns the feature that lets players onto a stream, if one does.
+func closedBy(key []byte) (by *grid.Feature) {
 	for i := range features.All {
-		if f := &features.All[i]; slices.Contains(f.Closed, kind) {
+		switch f := &features.All[i]; {
+		case !slices.Contains(f.Closed, grid.StreamKind(key[0])):
+		case f.Owns == nil:
+			by = f
+		case f.Owns(key):
 			return f
 		}
 	}
-	return nil
+	return by
 }
 
 // Limits lists the limits of all features, in order of their bounds.

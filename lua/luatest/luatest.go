@@ -52,7 +52,7 @@ func New(t testing.TB, files map[string]string, change ...func(*lua.Options)) *W
 		Open: runtime.OpenMatch, Clock: clock.Real(), Log: options.Log})
 	calls := shards.Client(func(s *grid.Services) {
 		indexes = index.New(index.Options{Records: s.Records, Clock: s.Clock, Log: options.Log})
-		s.Indexes, s.Matches = indexes.Serve, matches
+		s.Indexes, s.Matches, s.Functions = indexes.Serve, matches, runtime
 	})
 	matches.Connect(calls)
 	t.Cleanup(func() { matches.Close(context.Background()) })

@@ -102,7 +102,8 @@ func (m *Module) bind(only string) {
 		m.notifications(), m.objects(), m.wallets(), m.http(), m.hashes(), m.users(),
 		m.authenticates(), m.tournaments(),
 		m.links(), m.sessions(), m.friends(), m.groups(), m.memberships(), m.streams(),
-		m.signals(), m.channels(), m.together(), m.statuses(), m.matches(), m.events()} {
+		m.signals(), m.channels(), m.together(), m.statuses(), m.matches(), m.events(),
+		m.turns()} {
 		for name, f := range functions {
 			set(name, func(l *lua.LState) (results int) {
 				s.Wait(func() { results = f(l) }) // for the grid, another server, or bcrypt

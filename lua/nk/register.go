@@ -22,6 +22,7 @@ const (
 // registered would be in one of their copies, and nobody would look for it there.
 func (m *Module) registers() map[string]lua.LGFunction {
 	all := map[string]lua.LGFunction{"register_rpc": m.registerRPC, "run_once": m.runOnce,
+		"register_turn_based": m.registerTurnBased,
 		"register_req_before": m.registerHook(Before, false),
 		"register_req_after":  m.registerHook(After, false),
 		"register_rt_before":  m.registerHook(Before, true),

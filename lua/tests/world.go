@@ -53,6 +53,9 @@ func (w *world) now() time.Time { return time.UnixMicro(w.Micros()) }
 func newWorld(o *Options, modules *lua.Modules) (*world, error) {
 	w := &world{shards: slottest.New()}
 	w.set(Begin().UnixMicro())
+	scripts := o.Scripts
+	scripts.Now = w.now
+	w.runtime = lua.NewEngine(scripts).New(modules)
 	w.matches = authoritative.NewHost(authoritative.Options{Cluster: authoritative.Alone{},
 		Clock: w, Log: o.Scripts.Log, Open: func(
 			module string, id grid.ID, d authoritative.Dispatcher,
@@ -61,12 +64,9 @@ func newWorld(o *Options, modules *lua.Modules) (*world, error) {
 		}})
 	w.calls = w.shards.Client(func(s *grid.Services) {
 		w.indexes = index.New(index.Options{Records: s.Records, Clock: w, Log: o.Scripts.Log})
-		s.Clock, s.Indexes, s.Matches = w, w.indexes.Serve, w.matches
+		s.Clock, s.Indexes, s.Matches, s.Functions = w, w.indexes.Serve, w.matches, w.runtime
 	})
 	w.matches.Connect(w.calls)
-	scripts := o.Scripts
-	scripts.Now = w.now
-	w.runtime = lua.NewEngine(scripts).New(modules)
 	logins, err := o.Logins(w.calls)
 	if err == nil {
 		err = w.runtime.Start(lua.Node{Calls: w.calls, Logins: logins})

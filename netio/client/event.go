@@ -13,6 +13,7 @@ import (
 	"github.com/thronggrid/throng/grid/party"
 	"github.com/thronggrid/throng/grid/presence"
 	"github.com/thronggrid/throng/grid/session"
+	"github.com/thronggrid/throng/grid/turn"
 	"github.com/thronggrid/throng/netio/wire"
 )
 
@@ -45,6 +46,8 @@ const (
 	LeaderChanged
 	// JoinAsked says to the leader of a party who asks to join it: see Party.Accept.
 	JoinAsked
+	// TurnChanged is what the player is shown of a turn-based match now. Turns may be left out.
+	TurnChanged
 )
 
 // Event is something that happened on a stream. What is not of its kind is zero.
@@ -58,6 +61,7 @@ type Event struct {
 	After    uint64                // of NumbersReset: up to here all is as it was
 	Settings party.Settings        // of PartyUpdated
 	Member   party.Member          // of LeaderChanged and JoinAsked
+	View     turn.View             // of TurnChanged
 }
 
 // fetchPause is how long to wait when a page of messages was of no use.
@@ -163,6 +167,10 @@ func (c *Client) onPush(f wire.Frame) {
 		c.onNotified(&in)
 		return
 	}
+	if f.Kind == turn.KindChanged {
+		c.onView(f.Body)
+		return
+	}
 	if f.Kind == session.KindRefused {
 		if r, err := session.DecodeRefused(&in); err == nil && c.mu.streams[r.Key] != nil {
 			c.removeStreamLocked(c.mu.streams[r.Key], fault.New(r.Code, "%s", r.Message))
@@ -207,6 +215,7 @@ func (c *Client) onPush(f wire.Frame) {
 func (s *Stream) onEntered(e *presence.EnteredEvent) {
 	if e.HasLast {
 		s.onLast(e.Last)
+		s.askView()
 	} else {
 		s.pushesLost()
 	}

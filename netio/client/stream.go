@@ -34,6 +34,7 @@ type Stream struct {
 	queue   []Event
 	dropped int
 	follow  *follow // of a room; else nil
+	turn    uint64  // of a turn-based match: the last that was queued
 }
 
 // QueueMax is how many events of one stream wait for Next. What comes then is
@@ -235,6 +236,7 @@ func (c *Client) pushesLost() {
 
 // pushesLost notes, under mu, that pushes of this stream may have been lost.
 func (s *Stream) pushesLost() {
+	s.askView()
 	if s.follow != nil {
 		s.follow.pushesLost()
 		s.signal()

@@ -73,6 +73,11 @@ func (l *Loop) relay(k *Conn, op *grid.Op, q *telemetry.Request, f wire.Frame) e
 	if match.SortOfKey(key) == match.Authoritative && !k.Is(conns.IsServer) {
 		return l.toHandler(k, op, q, body, silent)
 	}
+	if match.SortOfKey(key) == match.TurnBased && !k.Is(conns.IsServer) {
+		// Clients of Nakama's SDKs would take it for what the rules show them.
+		return fault.New(fault.PermissionDenied,
+			"players send no data in a turn-based match: move with turn.play")
+	}
 	if l.Shadowed(&k.Client) {
 		to = alone(to, &k.Client)
 	}

@@ -21,6 +21,7 @@ import (
 	"github.com/thronggrid/throng/grid/presence"
 	"github.com/thronggrid/throng/grid/session"
 	"github.com/thronggrid/throng/grid/slot"
+	"github.com/thronggrid/throng/grid/turn"
 )
 
 // rewrite makes the files of testdata anew. They never change for what is
@@ -67,6 +68,7 @@ func allVectors(t *testing.T) goldens {
 		matchVectors(newWorld(t)),
 		authoritativeVectors(newWorld(t)),
 		partyVectors(newWorld(t)),
+		turnVectors(newWorld(t)),
 		listVectors(newWorld(t)),
 		functionVectors(newWorld(t)),
 		indexVectors(newWorld(t)),
@@ -158,6 +160,7 @@ func pushes() map[grid.Kind]string {
 		chat.KindSignaled: "chat.signal", chat.KindAt: "chat.at",
 		chat.KindEnvelope:         "chat.envelope",
 		notification.KindNotified: "notification.notified",
+		turn.KindChanged:          "turn.changed",
 		match.KindData:            "match.data",
 		party.KindJoined:          "party.joined", party.KindUpdated: "party.updated", party.KindLed: "party.led",
 		party.KindAsked: "party.asked", party.KindEnded: "party.ended",

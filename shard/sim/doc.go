@@ -24,6 +24,7 @@
 // other. Players also play a match (match_test.go), and gather in parties (party_test.go). One is
 // shadow-banned (shadow_test.go).
 // They contend for the places of a tournament (tournament_test.go).
+// Two more move in a turn-based match (turn_test.go).
 // Then the world heals (settle_test.go), and these must hold:
 //
 //	the clients' histories are linearizable, by porcupine (history_test.go) and a naive board
@@ -34,6 +35,7 @@
 //	those present in a room are the sessions that are on it, and these are the players' own
 //	in a closed room are none but those who may be there, who can all enter it
 //	the members of a party are the sessions on its stream, and its leader is one of them
+//	each move in the turn-based match is made once, however often it is sent
 //	what the shadow-banned player says and scores is for that player alone
 //	the tournament takes no score against its rules
 //	every player got every message once and in order, and none was pushed twice; signals

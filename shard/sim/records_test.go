@@ -72,7 +72,7 @@ func (r *records) Update(ctx context.Context, f func(record.Tx) error) error {
 
 // services are what an edge has for the operations that it serves by itself.
 func (w *world) services(c *client) grid.Services {
-	return grid.Services{Archive: w.archive, Records: w.records, Clock: clock.Real(),
+	return grid.Services{Archive: w.archive, Records: w.records, Clock: clock.Real(), Functions: counting{},
 		Calls: edgeCalls{slotCalls{client: c}, make(chan struct{}, 1)}}
 }
 

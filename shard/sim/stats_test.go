@@ -49,6 +49,8 @@ var minimums = map[string]int{
 	"parties looked at":                     200,
 	"scores in a tournament":                100,
 	"tournaments listed":                    100,
+	"moves in turn-based matches":           500,
+	"moves that came after a timeout":       20,
 	"names drawn":                           500,
 	"names set":                             500,
 	"names that were taken":                 500,

@@ -56,6 +56,7 @@ type world struct {
 	records    *records
 	players    []*player
 	boardCycle *boardCycle
+	duelists   []*duelist
 
 	mu           sync.Mutex
 	until        time.Time // faults strike before
@@ -192,6 +193,7 @@ func newWorld(seed uint64, of size) *world {
 	}
 	w.pushes, w.archive, w.records = newPushDelivery(w), newArchive(w), newRecords(w)
 	w.boardCycle = w.newBoardCycle()
+	w.duelists = []*duelist{w.newDuelist(0), w.newDuelist(1)}
 	for n := range players {
 		w.players = append(w.players, w.newPlayer(n))
 	}
@@ -223,6 +225,7 @@ func (w *world) run() {
 		w.settleSignals()
 		w.settleBoards()
 		w.settleAccounts()
+		w.settleDuel()
 		w.failIf(!w.boardCycle.run(), "no board can be made and deleted in the healed world")
 		w.agrees()
 	}
@@ -318,6 +321,14 @@ func (w *world) live() {
 			for w.faulty() && w.failed() == nil {
 				p.play()
 				time.Sleep(time.Duration(p.rand.IntN(int(400 * time.Millisecond))))
+			}
+		})
+	}
+	for _, d := range w.duelists {
+		busy.Go(func() {
+			for w.faulty() && w.failed() == nil {
+				d.play()
+				time.Sleep(between(d.rand, 0, time.Second))
 			}
 		})
 	}

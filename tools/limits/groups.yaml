@@ -229,6 +229,17 @@ groups:
       - {limit: grid/party.PartiesPerSlotMax, hit: RESOURCE_EXHAUSTED}
       - {limit: grid/session.PartiesMax, bounds: "parties that one session is in", hit: RESOURCE_EXHAUSTED}
 
+  - title: Turn-based matches
+    limits:
+      - {limit: grid/turn.PlayersMax, bounds: "the players of a match", hit: INVALID_ARGUMENT}
+      - {limit: grid/turn.GameBytesMax, bounds: "the name of a game", hit: INVALID_ARGUMENT}
+      - {limit: grid/turn.DataBytesMax, bounds: "a move, the parameters of a match, and what one player is shown", hit: "the request fails"}
+      - {limit: grid/turn.StateBytesMax, bounds: "the state of a match with all that its players are shown", hit: INTERNAL}
+      - {limit: grid/turn.MatchesMax, bounds: "the matches of a player, with those that have ended and are kept", hit: RESOURCE_EXHAUSTED}
+      - {limit: grid/turn.SlotMatchesMax, bounds: "the matches of one slot", hit: RESOURCE_EXHAUSTED}
+      - {limit: grid/turn.PageMax, bounds: "matches that are listed at a time", hit: INVALID_ARGUMENT}
+      - {limit: grid/turn.TimeMax, bounds: "the time that rules give a turn", hit: INTERNAL}
+
   - title: Lists of matches and parties
     limits:
       - {limit: grid/directory.PageMax, hit: INVALID_ARGUMENT}

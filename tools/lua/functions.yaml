@@ -140,6 +140,7 @@
   functions:
     - {names: [match_get, match_list], differs: "lists are in the order of ids, not by the score of a query"}
     - {names: [match_create, match_signal], differs: "the match runs [at whichever node](howto/authoritative.md) has little to do"}
+    - {names: [register_turn_based, turn_match_create, turn_match_play, turn_match_leave, turn_match_get, turn_match_list], differs: "Nakama has none: see [turn-based matches](howto/turns.md)"}
     - {names: [party_list], differs: "never lists hidden parties; each has `party_id` and `max_size`, too"}
     - {names: [tournament_create], differs: "a round that is over is kept for a week or two rounds, whichever is longer, and the last one for good: see [tournaments](howto/tournaments.md)"}
     - {names: [tournament_list], differs: "start and end may be left out: then it lists those that have not ended"}

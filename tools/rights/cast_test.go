@@ -10,8 +10,11 @@ import (
 	"github.com/thronggrid/throng/grid/authoritative"
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/leaderboard"
+	"github.com/thronggrid/throng/grid/match"
 	"github.com/thronggrid/throng/grid/party"
+	"github.com/thronggrid/throng/grid/presence"
 	"github.com/thronggrid/throng/grid/session"
+	"github.com/thronggrid/throng/grid/turn"
 	"github.com/thronggrid/throng/grid/wallet"
 	"github.com/thronggrid/throng/netio/client"
 	"github.com/thronggrid/throng/netio/credential"
@@ -50,6 +53,7 @@ func (v *stage) scene(t *testing.T) *cast {
 	s.group(t)
 	s.enter(t)
 	s.gather(t)
+	s.challenge(t)
 	s.state = v.look(s)
 	v.set = s
 	return s
@@ -166,6 +170,19 @@ func (s *cast) gather(t *testing.T) {
 	})
 }
 
+// challenge begins the turn-based match.
+func (s *cast) challenge(t *testing.T) {
+	t.Helper()
+	studio := s.callers[studio].sdk
+	_, err := studio.CreateTurnMatch(t.Context(), *s.duel(0))
+	program.Must(t, err)
+	program.Soon(t, "the player's list has the match", func() bool {
+		page, err := studio.TurnMatches(t.Context(), turn.ListRequest{User: s.user})
+		program.Must(t, err)
+		return len(page.Matches) == 1
+	})
+}
+
 // look returns all that there is of the scene: what the rules show to the studio's server, what eve
 // has heard, and whether the player's token is good.
 func (v *stage) look(s *cast) string {
@@ -184,7 +201,11 @@ func (v *stage) look(s *cast) string {
 		}), &s.scene)
 		fmt.Fprintln(&b, "party", which, reply, fault.CodeOf(err))
 	}
-	_, err := v.http("Bearer "+s.token, "GET /v2/account")
+	there, err := s.callers[studio].frames.ask(ask(presence.Count, func(s *scene) *presence.CountRequest {
+		return &presence.CountRequest{Key: match.Key(s.inDuel().Match)}
+	}), &s.scene)
+	fmt.Fprintln(&b, "in the duel", there, fault.CodeOf(err))
+	_, err = v.http("Bearer "+s.token, "GET /v2/account")
 	fmt.Fprintln(&b, "token", fault.CodeOf(err))
 	_, err = s.ear.exchange(wire.KindPing, []byte{0x90})
 	fmt.Fprintln(&b, "eve", s.ear.heard, err)

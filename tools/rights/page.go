@@ -23,6 +23,7 @@ func groups() []group {
 		{"Rooms", append(rooms(), talk()...)},
 		{"Messages", messages()},
 		{"Matches", matches()},
+		{"Turn-based matches", turns()},
 		{"Parties", parties()},
 		{"Functions", functions()},
 		{"Events", events()},

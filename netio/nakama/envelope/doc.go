@@ -17,6 +17,7 @@
 //	match_create, _join,      relayed matches: the answer lists who plays. Of a name there is one
 //	  _leave                  match; a match in which nobody is cannot be joined, but by a token
 //	match_data_send           has no answer, unless it cannot be sent
+//	                          in a turn-based match it is a move: see turn.go
 //	party_create, _join,      players who stay together. Who joins an open party is answered once
 //	  _leave, _accept,        the session is there. party_data_send has an answer, too
 //	  _remove, _promote,

@@ -138,6 +138,7 @@ func (s *Socket) serveHooked(frames []byte, q *request) []byte {
 	if !h.hears {
 		h.id = 0
 	}
+	q.message = asMove(q.message)
 	data, is := q.message.(*dataMessage)
 	if !is {
 		return s.appendFirst(frames, id, q)

@@ -139,7 +139,8 @@ func (m *matchJoin) begin(s *Socket) (_ *call, f *failure) {
 	switch {
 	case match.SortOfKey(m.key) == match.Authoritative:
 		return m.askHandler(), nil
-	case m.found:
+	case m.found, match.SortOfKey(m.key) == match.TurnBased: // which is there without anybody
+		m.found = true
 		return m.enter(s, "", false), nil
 	}
 	return &call{kind: presence.KindCount,
@@ -168,6 +169,7 @@ func (m *matchJoin) answered(s *Socket, in *pack.Cursor, r *reply) ([]*call, boo
 		m.others = append(m.others, whoIs(s.User, s.session, grid.Names{Username: s.Username}))
 	}
 	r.Match = m.reply(s, len(m.others))
+	s.joinedTurnBased(m.key, r.Match)
 	return nil, true, nil
 }
 

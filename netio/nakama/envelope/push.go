@@ -12,6 +12,7 @@ import (
 	"github.com/thronggrid/throng/grid/notification"
 	"github.com/thronggrid/throng/grid/pack"
 	"github.com/thronggrid/throng/grid/presence"
+	"github.com/thronggrid/throng/grid/turn"
 	"github.com/thronggrid/throng/netio/wire"
 )
 
@@ -127,6 +128,8 @@ func (p Format) AppendPush(text []byte, f wire.Frame) []byte {
 		default:
 			return p.appendData(text, &e)
 		}
+	case turn.KindChanged:
+		return p.appendView(text, f.Body)
 	case chat.KindSignaled:
 		e, err := chat.DecodeSignalEvent(&in)
 		switch {

@@ -181,7 +181,7 @@ func (s *Socket) lowest() uint64 {
 func (s *Socket) AppendRequest(frames, text []byte) ([]byte, error) {
 	if s.Format == JSON && s.hooking == nil && s.hookOf("match_data_send") == nil {
 		var data dataSend
-		if scanData(text, &data) {
+		if scanData(text, &data) && !isTurnBased(data.ID) {
 			if with, is := data.append(frames); is {
 				return with, nil
 			}
@@ -214,6 +214,7 @@ func (s *Socket) appendOpened(frames []byte, e *opened) []byte {
 	if hook := s.hookOf(e.name); hook != nil && refusal == nil {
 		return s.appendHooked(frames, e.name, &request{cid: e.cid, message: m}, hook)
 	}
+	m = asMove(m)
 	if data, is := m.(*dataMessage); is {
 		if frames, refusal = data.append(frames); refusal == nil {
 			return frames
@@ -277,6 +278,9 @@ func (s *Socket) AppendFrame(text []byte, f wire.Frame) []byte {
 			}
 		}
 		return text
+	}
+	if m, is := q.message.(*turnCall); is {
+		return s.turnAnswered(text, f, m)
 	}
 	q.number = 0
 	r := reply{CID: q.cid, Error: q.refusal}

@@ -21,8 +21,8 @@ import (
 
 const exportHelp = `Write all that there is of a player, as one JSON object: account, profile and
 wallet as 'throng admin user show -o json' has them, and the lists "ledger", "objects", "friends",
-"groups", "notifications", "records" and "messages". Players may ask for it by law in many
-countries.
+"groups", "notifications", "records", "messages" and "matches", which are the turn-based ones.
+Players may ask for it by law in many countries.
 
 What the player does meanwhile may be in it or not. For a user id there need not be an account.`
 
@@ -53,7 +53,7 @@ func (o *command) export(cmd *cobra.Command, who *account.FindReply) error {
 	}{
 		{"ledger", o.ledger}, {"objects", o.objects},
 		{"friends", o.friends}, {"groups", o.groups}, {"notifications", o.notifications},
-		{"records", o.records}, {"messages", o.messages},
+		{"records", o.records}, {"messages", o.messages}, {"matches", o.matches},
 	} {
 		w.begin(list.name)
 		for cursor, more := []byte(nil), true; more; more = cursor != nil {

@@ -1,0 +1,116 @@
+package nemesis
+
+import (
+	"context"
+	_ "embed"
+	"fmt"
+	"math/rand/v2"
+	"os"
+	"path/filepath"
+	"strconv"
+	"sync/atomic"
+
+	"github.com/thronggrid/throng/bench/process"
+	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/fault"
+	"github.com/thronggrid/throng/grid/turn"
+	"github.com/thronggrid/throng/netio/client"
+)
+
+// duelName stands for the turn-based match where errors are counted.
+const duelName = "nemesis/duel"
+
+// playsTwice is the bug that a duel shows.
+const playsTwice = "play-twice"
+
+//go:embed duel.lua
+var duelRules []byte
+
+// writeRules writes the module of the duel into a directory.
+func writeRules(dir string) error {
+	return os.WriteFile(filepath.Join(dir, "duel.lua"), duelRules, 0o600)
+}
+
+// duelist is one of two players of a turn-based match, who move at the same time, each by another
+// node. A move is sent again until it has an answer, and sometimes once more.
+type duelist struct {
+	client  *client.Client
+	move    turn.PlayRequest // the last one,
+	pending bool             // which is to be sent again
+	made    int              // moves before it
+	found   verdict
+}
+
+// challenge connects the players, and begins their match. Close their clients, whatever the error.
+func challenge(ctx context.Context, w *world, by *client.Client) (all []*duelist, err error) {
+	r := turn.CreateRequest{Game: "nemesis"}
+	for i := range 2 {
+		c, err := connect(ctx, w, i+1, client.Custom(fmt.Sprintf("nemesis-duelist-%d", i)))
+		if err != nil {
+			return all, err
+		}
+		all, r.Players = append(all, &duelist{client: c}), append(r.Players, c.User())
+	}
+	var id grid.ID
+	id, err = by.CreateTurnMatch(ctx, r)
+	for _, d := range all {
+		d.move.Match = id
+	}
+	return all, err
+}
+
+// run moves until stop.
+func (d *duelist) run(ctx context.Context, random *rand.Rand, w *watch, stop *atomic.Bool) {
+	for !stop.Load() && ctx.Err() == nil {
+		if err := d.play(ctx, random.IntN(4) == 0); err != nil {
+			w.failed(duelName, err)
+		}
+		process.Pause(ctx, 8*rest(random)) // scores and messages are more
+	}
+}
+
+// play sends the next move, or the last one again. lose has it take no notice of the answer.
+func (d *duelist) play(ctx context.Context, lose bool) error {
+	ctx, cancel := context.WithTimeout(ctx, answerIn)
+	defer cancel()
+	if !d.pending {
+		v, err := d.client.TurnMatch(ctx, turn.Request{Match: d.move.Match})
+		if err != nil {
+			return err
+		}
+		d.sees(&v, d.made)
+		d.move.Turn, d.pending = v.Turn, true
+	}
+	switch v, err := d.client.PlayTurn(ctx, d.move); {
+	case fault.CodeOf(err) == fault.FailedPrecondition: // a timeout has come before it
+		d.pending = false
+	case err != nil:
+		return err
+	default:
+		if d.sees(&v, d.made+1); !lose {
+			d.made, d.pending = d.made+1, false
+		}
+	}
+	return nil
+}
+
+// sees compares what the player is shown with how many moves were made.
+func (d *duelist) sees(v *turn.View, want int) {
+	shown, _ := strconv.Atoi(v.Data)
+	if shown != want {
+		d.found.lost += max(want-shown, 0)
+		d.found.doubled += max(shown-want, 0)
+		d.found.say("%s: a player has made %d moves, and is shown %s", duelName, want, v.Data)
+		d.made += shown - want
+	}
+}
+
+// check makes one more move, and returns what was found since the last time.
+func (d *duelist) check(ctx context.Context) (v verdict) {
+	if err := d.play(ctx, false); err != nil {
+		d.found.lost++
+		d.found.say("%s: no move can be made: %v", duelName, err)
+	}
+	v, d.found = d.found, verdict{}
+	return v
+}

@@ -1,0 +1,191 @@
+package turn
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/fault"
+	"github.com/thronggrid/throng/grid/job"
+	"github.com/thronggrid/throng/grid/match"
+	"github.com/thronggrid/throng/grid/pack"
+)
+
+var (
+	// ErrNone is also what somebody is told who is not in the match.
+	ErrNone = fault.New(fault.NotFound, "there is no such match, or the player is not in it")
+	errRace = &fault.Error{Code: fault.Aborted, Retry: 1,
+		Message: "the match has gone on meanwhile: ask again"}
+)
+
+// Apply executes one command. On an error, which is a *fault.Error, it has changed nothing.
+func (s *Matches) Apply(t *grid.Turn, kind grid.Kind, body, out []byte) ([]byte, error) {
+	in, err := pack.NewCursor(body), error(nil)
+	switch kind {
+	case kindStep:
+		var deadline int64
+		if deadline, err = s.step(t, &in); err == nil {
+			return pack.AppendInt(pack.AppendArray(out, 1), deadline), nil
+		}
+	case kindTold:
+		err = s.told(t, &in)
+	case kindGone:
+		err = s.gone(t, &in)
+	case kindSeat:
+		err = s.applySeat(&in)
+	default:
+		err = grid.NoCommand(lacks, kind)
+	}
+	if err != nil {
+		return out, fault.Of(err)
+	}
+	return pack.AppendArray(out, 0), nil
+}
+
+// step makes a turn, or the match, and returns its deadline.
+func (s *Matches) step(t *grid.Turn, in *pack.Cursor) (deadline int64, _ error) {
+	x, err := readStep(in)
+	if err != nil {
+		return 0, err
+	}
+	m := s.find(x.match)
+	switch {
+	case x.cause == Begun && m == nil && s.byID.Len() >= SlotMatchesMax:
+		return 0, fault.New(fault.ResourceExhausted, "this slot has %d matches", SlotMatchesMax)
+	case x.cause == Begun && m == nil:
+		if m, err = newMatch(x.match, x.game, x.players); err != nil {
+			return 0, err
+		}
+		m.Created = t.Stamp
+	case x.cause == Begun || m == nil || m.Turn != x.turn || m.ended():
+		return 0, errRace
+	}
+	if m, err = m.after(&x); err != nil {
+		return 0, err
+	}
+	m.Deadline = t.Stamp + cmp.Or(x.Time, TimeDefault).Microseconds()
+	if m.ended() {
+		m.Deadline = t.Stamp + Kept.Microseconds()
+		job.Add(t, job.Job{Handler: JobEnded, Subject: m.ID.String(), At: t.Stamp / 1e6})
+	}
+	for _, p := range m.Players {
+		if x.cause == Begun || x.cause == Left && p.User == x.user {
+			m.seat(t, p.User, !p.Left)
+		}
+	}
+	s.store(t, m)
+	if t.Effects != nil && t.Members != nil {
+		m.push(t, t.Members.Nodes(match.Key(m.ID), nil))
+	}
+	return m.Deadline, nil
+}
+
+// newMatch returns one before its first turn.
+func newMatch(id grid.ID, game string, players []grid.ID) (*Match, error) {
+	switch {
+	case match.SortOf(id) != match.TurnBased:
+		return nil, fault.New(fault.InvalidArgument, "%v is no id of a turn-based match", id)
+	case game == "" || len(game) > GameBytesMax:
+		return nil, fault.New(fault.InvalidArgument,
+			"the name of a game has 1 to %d bytes", GameBytesMax)
+	case len(players) == 0:
+		return nil, fault.New(fault.InvalidArgument, "a match has 1 to %d players", PlayersMax)
+	}
+	m := &Match{ID: id, Game: game}
+	for i, user := range players {
+		if user == (grid.ID{}) || slices.Contains(players[:i], user) {
+			return nil, fault.New(fault.InvalidArgument, "%v is nobody, or is named twice", user)
+		}
+		m.Players = append(m.Players, Player{User: user})
+	}
+	return m, nil
+}
+
+// after returns the match after a step, but for its deadline.
+func (m *Match) after(x *step) (*Match, error) {
+	m = m.edited()
+	switch p := m.player(x.user); {
+	case x.cause != Moved && x.cause != Left:
+	case p == nil:
+		return nil, ErrNone
+	case x.cause == Moved:
+		p.named, p.mark = x.named, x.mark
+	default:
+		*p = Player{User: p.User, Left: true}
+	}
+	if err := x.check(m); err != nil {
+		return nil, err
+	}
+	m.Turn, m.State, m.late, m.retry, m.tries = m.Turn+1, x.State, false, 0, 0
+	for i := range m.Players {
+		p := &m.Players[i]
+		if !slices.Contains(x.Next, p.User) {
+			p.since = 0
+		} else if p.since == 0 || p.User == x.user || x.cause == TimedOut {
+			p.since = m.Turn
+		}
+		if p.gone && len(x.Next) == 0 { // the rules have nothing more to decide
+			*p = Player{User: p.User, Left: true}
+		}
+		if !p.Left && !p.gone {
+			p.view = x.Views[i]
+		}
+	}
+	return m, nil
+}
+
+// told notes that the notifications of a turn were sent.
+func (s *Matches) told(t *grid.Turn, in *pack.Cursor) error {
+	more := in.Fields(2)
+	id, err := grid.ReadID(in)
+	turn := in.Uint()
+	if err = cmp.Or(err, in.End(more)); err != nil {
+		return err
+	}
+	if m := s.find(id); m != nil && m.told < turn && turn <= m.Turn {
+		m = m.edited()
+		m.told = turn
+		s.store(t, m)
+	}
+	return nil
+}
+
+// gone takes a player out of a match that has ended. Of another one the rules hear, by a job.
+func (s *Matches) gone(t *grid.Turn, in *pack.Cursor) error {
+	id, user, err := readAbout(in)
+	m := s.find(id)
+	if err != nil || m == nil || m.player(user) == nil {
+		return err
+	}
+	m = m.edited()
+	if p := m.player(user); m.ended() {
+		*p = Player{User: user, Left: true}
+		m.seat(t, user, false)
+	} else {
+		p.gone, p.view, m.retry = true, "", t.Stamp
+	}
+	s.store(t, m)
+	return nil
+}
+
+// Query answers one query. It only reads.
+func (s *Matches) Query(kind grid.Kind, body, out []byte) ([]byte, error) {
+	in := pack.NewCursor(body)
+	if kind == kindSeats {
+		return s.querySeats(&in, out)
+	}
+	if kind != KindGet && kind != kindRead {
+		return out, fault.New(fault.Unimplemented, "matches have no query %#04x", uint16(kind))
+	}
+	id, user, err := readAbout(&in)
+	switch m := s.find(id); {
+	case err != nil:
+		return out, fault.Of(err)
+	case m != nil && kind == kindRead:
+		return m.append(out), nil
+	case m == nil || m.player(user) == nil:
+		return out, ErrNone
+	default:
+		return appendView(out, m.viewOf(m.player(user))), nil
+	}
+}

@@ -1,0 +1,95 @@
+package turn
+
+import (
+	"context"
+
+	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/match"
+	"github.com/thronggrid/throng/grid/pack"
+)
+
+// The kinds of requests, and of what is pushed.
+const (
+	KindCreate  grid.Kind = 0x2101
+	KindPlay    grid.Kind = 0x2102
+	KindLeave   grid.Kind = 0x2103
+	KindGet     grid.Kind = 0x2104
+	KindList    grid.Kind = 0x2105
+	KindSettle  grid.Kind = 0x2106
+	KindChanged grid.Kind = 0x21E1 // a View, to the sessions of its player on the match's stream
+)
+
+// The kinds of what nodes and slots send.
+const (
+	kindStep  grid.Kind = 0x2181 // a step → [deadline]
+	kindTold  grid.Kind = 0x2182 // [match, turn]
+	kindGone  grid.Kind = 0x2183 // [match, user]
+	kindSeat  grid.Kind = 0x2184 // [key, whether there is one]
+	kindRead  grid.Kind = 0x2191 // a query: [match, nil] → a Match
+	kindSeats grid.Kind = 0x2192 // a query: [user, behind, most] → [key, …]
+)
+
+// The handlers of the jobs that slots leave. Their subject is the id of a match.
+const (
+	JobDue   = "turn_due"   // is to call Settle
+	JobEnded = "turn_ended" // comes once, when the match has ended
+)
+
+// The operations. To send one again does no harm.
+var (
+	Create = grid.Operation[*CreateRequest, CreateReply]{
+		Op:     grid.Op{Kind: KindCreate, Name: "turn.create", Changes: true, ServerOnly: true},
+		Decode: decodeCreateReply}
+	Play = grid.Operation[*PlayRequest, View]{
+		Op: grid.Op{Kind: KindPlay, Name: "turn.play", Changes: true}, Decode: DecodeView}
+	Leave = grid.Operation[*Request, struct{}]{
+		Op: grid.Op{Kind: KindLeave, Name: "turn.leave", Changes: true}, Decode: decodeNothing}
+	Get = grid.Operation[*Request, View]{
+		Op: grid.Op{Kind: KindGet, Name: "turn.get"}, Decode: DecodeView}
+	List = grid.Operation[*ListRequest, ListReply]{
+		Op: grid.Op{Kind: KindList, Name: "turn.list"}, Decode: decodeListReply}
+	Settle = grid.Operation[*Request, struct{}]{
+		Op:     grid.Op{Kind: KindSettle, Name: "turn.settle", Changes: true, ServerOnly: true},
+		Decode: decodeNothing}
+)
+
+func decodeNothing(in *pack.Cursor) (struct{}, error) { return struct{}{}, in.End(in.Fields(0)) }
+func appendNothing(out []byte, _ struct{}) []byte     { return pack.AppendArray(out, 0) }
+
+// lacks begins the error for other commands.
+const lacks = "turn-based matches have no command"
+
+// Feature is turn-based matches as a node knows them.
+var Feature = grid.Feature{
+	Kinds: 0x2100,
+	Since: 2,
+	Lacks: lacks,
+	Ops: func(s grid.Services) []grid.Op {
+		r := referee{&s}
+		return []grid.Op{
+			Create.ServedBy(readCreate, r.create, appendCreateReply),
+			Play.ServedBy(readPlay, r.play, appendView),
+			Leave.ServedBy(readRequest, r.leave, appendNothing),
+			Get.PreparedBy(prepareGet),
+			List.ServedBy(readList, r.list, appendListReply),
+			Settle.ServedBy(readRequest, r.settle, appendNothing),
+		}
+	},
+	Internal: []grid.Op{
+		{Kind: kindStep, Name: "turn.step", Write: true},
+		{Kind: kindTold, Name: "turn.told", Write: true, Idempotent: true, Frees: true},
+		{Kind: kindGone, Name: "turn.gone", Write: true, Idempotent: true, Frees: true},
+		{Kind: kindSeat, Name: "turn.seat", Write: true, Idempotent: true},
+	},
+	Closed: []grid.StreamKind{grid.StreamMatch},
+	Owns:   func(key []byte) bool { return match.SortOfKey(key) == match.TurnBased },
+	Admit:  admit,
+	State:  grid.StateOf(New, Decode),
+	Things: [2]string{"turn_matches", "turn_seats"},
+}
+
+// admit lets the players of a match onto its stream.
+func admit(ctx context.Context, s grid.Services, c *grid.Caller, key []byte) error {
+	_, err := s.Calls.Query(ctx, grid.SlotOf(key), KindGet, about(grid.ID(key[1:]), c.User))
+	return err
+}

@@ -1,0 +1,110 @@
+package turn
+
+import (
+	"encoding/binary"
+	"math"
+
+	"github.com/tidwall/btree"
+
+	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/job"
+)
+
+// Matches is the state of one slot: the matches of its streams, and the lists of its users.
+type Matches struct {
+	byID  btree.Map[string, *Match]
+	wakes btree.Set[string] // of each match: see wakeKey
+	seats btree.Set[string] // see seatKey
+	bytes int64             // of the matches
+}
+
+// New returns the state of a slot without matches.
+func New() *Matches { return &Matches{} }
+
+// Clone returns the state as it is now, frozen.
+func (s *Matches) Clone() *Matches {
+	return &Matches{*s.byID.Copy(), *s.wakes.Copy(), *s.seats.Copy(), s.bytes}
+}
+
+// Sizes returns how many matches there are, and how many entries in the lists of players.
+func (s *Matches) Sizes() (matches, seats grid.Size) {
+	n := int64(s.seats.Len())
+	return grid.Size{Count: int64(s.byID.Len()), Bytes: s.bytes}, grid.Size{Count: n, Bytes: 80 * n}
+}
+
+// find returns a match; nil: there is none.
+func (s *Matches) find(id grid.ID) *Match {
+	m, _ := s.byID.Get(string(id[:]))
+	return m
+}
+
+// wakeKey orders matches by when they are to be seen to.
+func wakeKey(m *Match) string {
+	return string(append(binary.BigEndian.AppendUint64(nil, uint64(m.wake())), m.ID[:]...))
+}
+
+func (s *Matches) put(m *Match) {
+	if was, found := s.byID.Set(string(m.ID[:]), m); found {
+		s.bytes -= was.size()
+		s.wakes.Delete(wakeKey(was))
+	}
+	s.bytes += m.size()
+	s.wakes.Insert(wakeKey(m))
+}
+
+// store puts a match that has changed, with a job to come if something is due.
+func (s *Matches) store(t *grid.Turn, m *Match) {
+	if _, is := m.due(); !is && len(m.untold()) == 0 {
+		m.retry, m.tries = 0, 0
+	} else if m.retry == 0 {
+		m.retry = t.Stamp + retryFirst.Microseconds()
+	}
+	s.put(m)
+}
+
+func (s *Matches) remove(t *grid.Turn, m *Match) {
+	s.byID.Delete(string(m.ID[:]))
+	s.wakes.Delete(wakeKey(m))
+	s.bytes -= m.size()
+	for _, p := range m.Players {
+		if !p.Left {
+			m.seat(t, p.User, false)
+		}
+	}
+}
+
+// first returns the match that is to be seen to first; nil: there is none.
+func (s *Matches) first() *Match {
+	key, found := s.wakes.Min()
+	if !found {
+		return nil
+	}
+	m, _ := s.byID.Get(key[8:])
+	return m
+}
+
+// Due implements grid.TimedState.
+func (s *Matches) Due() int64 {
+	if m := s.first(); m != nil {
+		return m.wake()
+	}
+	return math.MaxInt64
+}
+
+// Tick implements grid.TimedState: it deletes matches that were kept long enough, and leaves jobs.
+func (s *Matches) Tick(t *grid.Turn) {
+	for n := 0; n < dueAtOnce && s.Due() <= t.Stamp; n++ {
+		m := s.first().edited()
+		if m.Deadline <= t.Stamp && (m.ended() || m.tries >= triesMax) {
+			s.remove(t, m)
+			continue
+		}
+		if m.Deadline <= t.Stamp && !m.late {
+			m.late, m.tries = true, 0
+		}
+		pause := min(retryFirst<<min(m.tries, 16), retryMax)
+		m.retry, m.tries = t.Stamp+pause.Microseconds(), m.tries+1
+		job.Add(t, job.Job{Handler: JobDue, Subject: m.ID.String(), At: t.Stamp / 1e6})
+		s.put(m)
+	}
+}

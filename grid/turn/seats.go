@@ -1,0 +1,91 @@
+package turn
+
+import (
+	"encoding/binary"
+	"strings"
+
+	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/fault"
+	"github.com/thronggrid/throng/grid/pack"
+)
+
+// A seat says at the slot of a user that the user is in a match. It has nothing that changes, so a
+// turn costs the slots of its players nothing.
+
+const (
+	idBytes   = len(grid.ID{})
+	seatBytes = idBytes + 8 + idBytes
+)
+
+// seatKey orders the matches of each user, the newest first.
+func seatKey(user grid.ID, m *Match) []byte {
+	return append(binary.BigEndian.AppendUint64(user[:], ^uint64(m.Created)), m.ID[:]...)
+}
+
+func matchOfSeat(key string) grid.ID { return grid.ID([]byte(key[seatBytes-idBytes:])) }
+
+// seat tells the slot of a user that the user is in the match, or not any more.
+func (m *Match) seat(t *grid.Turn, user grid.ID, is bool) {
+	body := pack.AppendBytes(pack.AppendArray(nil, 2), seatKey(user, m))
+	t.Outbox.Send(grid.SlotOf(user[:]), kindSeat, pack.AppendBool(body, is))
+}
+
+func (s *Matches) applySeat(in *pack.Cursor) error {
+	more := in.Fields(2)
+	key, is := string(in.Bytes()), in.Bool()
+	switch err := in.End(more); {
+	case err != nil:
+		return err
+	case len(key) != seatBytes:
+		return fault.New(fault.InvalidArgument, "a seat of %d bytes", len(key))
+	case is:
+		s.seats.Insert(key)
+	default:
+		s.seats.Delete(key)
+	}
+	return nil
+}
+
+// seatsOf returns up to so many seats of a user behind a place, which is a key without the user.
+func (s *Matches) seatsOf(user grid.ID, behind string, most int) (keys []string) {
+	prefix := string(user[:])
+	s.seats.Ascend(prefix+behind+"\x00", func(key string) bool {
+		if !strings.HasPrefix(key, prefix) || len(keys) == most {
+			return false
+		}
+		keys = append(keys, key)
+		return true
+	})
+	return keys
+}
+
+// querySeats answers kindSeats.
+func (s *Matches) querySeats(in *pack.Cursor, out []byte) ([]byte, error) {
+	more := in.Fields(3)
+	user, err := grid.ReadUser(in)
+	if err != nil {
+		return out, err
+	}
+	behind, most := string(in.Bytes()), min(in.Uint(), MatchesMax)
+	if err := in.End(more); err != nil {
+		return out, err
+	}
+	keys := s.seatsOf(user, behind, int(most))
+	out = pack.AppendArray(out, len(keys))
+	for _, key := range keys {
+		out = pack.AppendBytes(out, []byte(key))
+	}
+	return out, nil
+}
+
+// HasUser implements grid.PersonalState.
+func (s *Matches) HasUser(user grid.ID) bool { return len(s.seatsOf(user, "", 1)) > 0 }
+
+// DeleteUser implements grid.PersonalState: the user leaves all matches.
+func (s *Matches) DeleteUser(t *grid.Turn, user grid.ID) {
+	for _, key := range s.seatsOf(user, "", s.seats.Len()) {
+		s.seats.Delete(key)
+		id := matchOfSeat(key)
+		t.Outbox.Send(slotOf(id), kindGone, about(id, user))
+	}
+}

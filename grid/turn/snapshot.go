@@ -1,0 +1,50 @@
+package turn
+
+import (
+	"errors"
+	"fmt"
+
+	"github.com/thronggrid/throng/grid/pack"
+)
+
+// Encode writes the state: [matches, seats], each match, and the key of each seat.
+func (s *Matches) Encode(e *pack.Encoder) {
+	b := pack.AppendUint(pack.AppendArray(e.Begin(), 2), uint64(s.byID.Len()))
+	e.End(pack.AppendUint(b, uint64(s.seats.Len())))
+	s.byID.Scan(func(_ string, m *Match) bool {
+		e.End(m.append(e.Begin()))
+		return e.Err() == nil
+	})
+	s.seats.Scan(func(key string) bool {
+		e.End(pack.AppendBytes(e.Begin(), []byte(key)))
+		return e.Err() == nil
+	})
+}
+
+// Decode reads what Encode wrote. Whatever else it finds is an error.
+func Decode(d *pack.Decoder) (*Matches, error) {
+	s, in := New(), d.Next()
+	more := in.Fields(2)
+	matches, seats := in.Uint(), in.Uint()
+	if err := in.End(more); err != nil {
+		return nil, fmt.Errorf("the number of turn-based matches: %w", err)
+	}
+	for i := range matches {
+		m, err := readMatch(d.Next())
+		if err == nil && (m.wake() <= 0 || s.find(m.ID) != nil) {
+			err = errors.New("it is never due, or is there twice")
+		}
+		if err != nil {
+			return nil, fmt.Errorf("turn-based match %d of %d: %w", i+1, matches, err)
+		}
+		s.put(m)
+	}
+	for i := range seats {
+		key := d.Next().Bytes()
+		if len(key) != seatBytes {
+			return nil, fmt.Errorf("seat %d of %d in turn-based matches is damaged", i+1, seats)
+		}
+		s.seats.Insert(string(key))
+	}
+	return s, nil
+}

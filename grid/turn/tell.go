@@ -1,0 +1,58 @@
+package turn
+
+import (
+	"context"
+	"errors"
+
+	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/match"
+	"github.com/thronggrid/throng/grid/notification"
+	"github.com/thronggrid/throng/grid/pack"
+	"github.com/thronggrid/throng/grid/push"
+	"github.com/thronggrid/throng/grid/record"
+	"github.com/thronggrid/throng/grid/record/outbox"
+)
+
+// tell sends the notifications that are due, and tells the slot that it has.
+func (r referee) tell(ctx context.Context, m *Match) error {
+	users := m.untold()
+	if len(users) == 0 {
+		return nil
+	}
+	yours, ended := notification.Turn(m.ID, match.Name(m.ID), m.Game, m.Turn)
+	n := yours
+	if m.ended() {
+		n = ended
+	}
+	err := outbox.Update(ctx, r.Services, func(tx *outbox.Tx) error {
+		for i := 0; n == ended && i < len(users); i++ {
+			if err := notification.Forget(tx, users[i], yours.ID); err != nil {
+				return err
+			}
+		}
+		return notification.Add(tx, n, users...)
+	})
+	if errors.Is(err, record.ErrNone) {
+		err = r.tellPresent(ctx, n, users)
+	}
+	if err != nil {
+		return err
+	}
+	body := pack.AppendUint(pack.AppendBytes(pack.AppendArray(nil, 2), m.ID[:]), m.Turn)
+	_, err = r.Calls.Repeat(ctx, slotOf(m.ID), kindTold, body)
+	return err
+}
+
+// tellPresent is all that a cluster without record tables can do.
+func (r referee) tellPresent(
+	ctx context.Context, n *notification.Notification, users []grid.ID,
+) error {
+	n.Persistent, n.Created = false, r.Clock.Micros()
+	to := push.Sender{Calls: r.Calls, Gateways: r.Gateways}
+	for _, user := range users {
+		if _, err := to.User(ctx, user, notification.KindNotified, n.Event()); err != nil {
+			return err
+		}
+	}
+	return nil
+}

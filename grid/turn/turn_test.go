@@ -1,0 +1,157 @@
+package turn_test
+
+import (
+	"context"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/account"
+	"github.com/thronggrid/throng/grid/clock"
+	"github.com/thronggrid/throng/grid/fault"
+	"github.com/thronggrid/throng/grid/friend"
+	"github.com/thronggrid/throng/grid/job"
+	"github.com/thronggrid/throng/grid/module"
+	"github.com/thronggrid/throng/grid/pack"
+	"github.com/thronggrid/throng/grid/slot"
+	"github.com/thronggrid/throng/grid/turn"
+)
+
+// wantJobs has jobs be kept from now on. What it returns settles their matches, and counts them.
+func (w *world) wantJobs() (run func() int) {
+	ctx := context.Background()
+	version, err := module.Client{Calls: w.calls}.Publish(ctx, 0, nil, &job.Plan{Handlers: []string{turn.JobDue}})
+	if err != nil {
+		w.Fatal(err)
+	}
+	return func() (n int) {
+		for ; ; n++ {
+			j, _ := job.Runner{Calls: w.calls, Clock: clock.Real()}.RunNext(ctx, version,
+				func(_ context.Context, j job.Job) error {
+					id, _ := grid.ParseID(j.Subject)
+					_, err := try(w, server, turn.Settle, &turn.Request{Match: id})
+					return err
+				})
+			if j == nil {
+				return n
+			}
+		}
+	}
+}
+
+func (w *world) sees(id, user grid.ID, want string) {
+	w.Helper()
+	if v := do(w, turn.Get, &turn.Request{Match: id, User: user}); v.Data != want {
+		w.Fatal("the player sees", v.Data, "want", want)
+	}
+}
+
+// TestRaces: while the rules decide on a move, the same one comes by another node, or that of another player.
+func TestRaces(t *testing.T) {
+	w := newWorld(t)
+	id := w.create(1, users...)
+	for i, other := range []grid.ID{users[0], users[1]} {
+		w.rules.meanwhile = func() { _, _ = w.play(id, other, uint64(i+1), "012") }
+		if _, err := w.play(id, users[0], uint64(i+1), "012"); err != nil {
+			t.Fatal(err)
+		}
+	}
+	w.sees(id, users[2], "2 sees 0: 1:012 1:012 1:012 ")
+}
+
+// TestNotificationIsMadeUpFor: to the slot an edge that cannot send it is like one that dies after the commit.
+func TestNotificationIsMadeUpFor(t *testing.T) {
+	w := newWorld(t)
+	run := w.wantJobs()
+	id := w.create(1, users[:2]...)
+	_, _ = w.play(id, users[1], 1, "0")
+	if w.pass(time.Minute); run() != 0 {
+		t.Fatal("there is a job, though all were told")
+	}
+	w.tables.away.Store(true)
+	if _, err := w.play(id, users[0], 2, "1"); err != nil {
+		t.Fatal(err)
+	}
+	for _, away := range []bool{true, false} {
+		w.tables.away.Store(away)
+		if w.pass(time.Minute); run() != 1 {
+			t.Fatal("there is no job")
+		}
+		if told := w.told(users[1]); len(told) != 1 || strings.HasSuffix(told[0], `"turn":3}`) == away {
+			t.Fatal(told)
+		}
+	}
+	if w.pass(time.Minute); run() != 0 {
+		t.Fatal("there is a job, though all were told")
+	}
+}
+
+func TestDeletedAccount(t *testing.T) {
+	w := newWorld(t)
+	run := w.wantJobs()
+	id := w.create(1, users...)
+	_, err := w.calls.Repeat(t.Context(), grid.SlotOf(users[0][:]), slot.KindDeleteUser,
+		pack.AppendBytes(pack.AppendArray(nil, 1), users[0][:]))
+	if w.pass(time.Second); err != nil || run() != 1 {
+		t.Fatal("there is no job", err)
+	}
+	w.sees(id, users[1], "1 sees 0: 3: ")
+	_, err = try(w, server, turn.Get, &turn.Request{Match: id, User: users[0]})
+	if page := do(w, turn.List, &turn.ListRequest{User: users[0]}); err == nil || len(page.Matches) > 0 {
+		t.Fatal("the player is still there", page)
+	}
+}
+
+func TestMatchWithoutRulesGoes(t *testing.T) {
+	w := newWorld(t)
+	id := w.create(1, users...)
+	hours := 0
+	for err := error(nil); err == nil && hours < 1000; hours++ {
+		w.pass(time.Hour + time.Second)
+		_, err = turn.Read(t.Context(), w.calls, id)
+	}
+	if days := hours / 24; days != 31 {
+		t.Fatalf("it is there for %d days", days)
+	}
+}
+
+func TestCreateIsRefused(t *testing.T) {
+	w := newWorld(t)
+	rich, stranger := grid.ID{1}, grid.ID{2}
+	for i := range turn.MatchesMax {
+		w.create(i, rich)
+	}
+	var apart []grid.ID
+	for _, name := range []string{"blocks", "blocked"} {
+		id, _ := account.NewIdentity(account.Custom, name)
+		x, _, err := (&account.Client{Calls: w.calls}).Login(t.Context(), account.Registration{Identity: id}, true)
+		if err != nil {
+			t.Fatal(err)
+		}
+		apart = append(apart, x.User)
+	}
+	do(w, friend.Block, &friend.ChangeRequest{For: apart[0], Users: apart[1:]})
+	for name, c := range map[string]struct {
+		r    turn.CreateRequest
+		want fault.Code
+	}{
+		"nobody":      {turn.CreateRequest{Game: "g"}, fault.InvalidArgument},
+		"twice":       {turn.CreateRequest{Game: "g", Players: []grid.ID{stranger, stranger}}, fault.InvalidArgument},
+		"no game":     {turn.CreateRequest{Players: users[1:]}, fault.InvalidArgument},
+		"params":      {turn.CreateRequest{Game: "g", Players: users[1:], Params: "[]"}, fault.InvalidArgument},
+		"blocked":     {turn.CreateRequest{Game: "g", Players: apart}, fault.PermissionDenied},
+		"too many":    {turn.CreateRequest{Game: "g", Players: []grid.ID{stranger, rich}}, fault.ResourceExhausted},
+		"another one": {turn.CreateRequest{Game: "g", Players: users[1:], Key: grid.ID{1}}, fault.AlreadyExists},
+		"large view": {turn.CreateRequest{Game: "g", Players: users[1:],
+			Params: `{"a":"` + strings.Repeat("a", turn.DataBytesMax-8) + `"}`}, fault.Internal},
+	} {
+		if c.r.Key == (grid.ID{}) {
+			c.r.Key = grid.ID(slices.Repeat([]byte{9}, 16))
+		}
+		if _, err := try(w, server, turn.Create, &c.r); fault.CodeOf(err) != c.want {
+			t.Errorf("%s: %v, want %v", name, err, c.want)
+		}
+	}
+}

@@ -1,0 +1,75 @@
+package client
+
+import (
+	"context"
+	"crypto/rand"
+
+	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/match"
+	"github.com/thronggrid/throng/grid/pack"
+	"github.com/thronggrid/throng/grid/turn"
+)
+
+// CreateTurnMatch begins a turn-based match, and returns its id. Only a server may. A request
+// without a key gets a random one.
+func (c *Client) CreateTurnMatch(ctx context.Context, r turn.CreateRequest) (grid.ID, error) {
+	if r.Key == (grid.ID{}) {
+		_, _ = rand.Read(r.Key[:]) // never fails
+	}
+	reply, err := do(ctx, c, &turn.Create, &r)
+	return reply.Match, err
+}
+
+// PlayTurn makes a move, and returns what the player is shown then. To send it again does no harm.
+func (c *Client) PlayTurn(ctx context.Context, r turn.PlayRequest) (turn.View, error) {
+	return do(ctx, c, &turn.Play, &r)
+}
+
+// LeaveTurnMatch resigns, unless the match has ended, and takes it off the player's list.
+func (c *Client) LeaveTurnMatch(ctx context.Context, r turn.Request) error {
+	_, err := do(ctx, c, &turn.Leave, &r)
+	return err
+}
+
+// TurnMatch returns what a player is shown of a turn-based match.
+func (c *Client) TurnMatch(ctx context.Context, r turn.Request) (turn.View, error) {
+	return do(ctx, c, &turn.Get, &r)
+}
+
+// TurnMatches returns a page of a player's turn-based matches, the newest first.
+func (c *Client) TurnMatches(ctx context.Context, r turn.ListRequest) (turn.ListReply, error) {
+	return do(ctx, c, &turn.List, &r)
+}
+
+// WatchTurnMatch makes the session present in a turn-based match of its player's. Next gives the
+// match as it is, and then later turns, as TurnChanged. To leave the stream is not to resign.
+func (c *Client) WatchTurnMatch(ctx context.Context, id grid.ID) (*Stream, error) {
+	if match.SortOf(id) != match.TurnBased {
+		return nil, turn.ErrNone
+	}
+	return c.track(ctx, &Stream{key: string(match.Key(id))})
+}
+
+// askView reads the match of a stream, if it is a turn-based one, under mu.
+func (s *Stream) askView() {
+	if match.SortOfKey(s.key) != match.TurnBased {
+		return
+	}
+	k := s.client.request(&turn.Get.Op, &turn.Request{Match: grid.ID([]byte(s.key[1:]))})
+	k.hook = func(err error) {
+		if err == nil {
+			s.client.onView(k.reply)
+		}
+	}
+	s.client.enqueue(k)
+	s.client.wake()
+}
+
+// onView handles a view that was pushed, or read, under mu.
+func (c *Client) onView(body []byte) {
+	v, err := turn.DecodeView(new(pack.NewCursor(body)))
+	if s := c.mu.streams[string(match.Key(v.Match))]; err == nil && s != nil && v.Turn > s.turn {
+		s.turn = v.Turn
+		s.enqueue(Event{Kind: TurnChanged, View: v})
+	}
+}

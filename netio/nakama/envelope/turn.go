@@ -1,0 +1,132 @@
+package envelope
+
+import (
+	"encoding/json"
+	"errors"
+
+	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/fault"
+	"github.com/thronggrid/throng/grid/match"
+	"github.com/thronggrid/throng/grid/pack"
+	"github.com/thronggrid/throng/grid/turn"
+	"github.com/thronggrid/throng/netio/wire"
+)
+
+// Nakama has no turn-based matches, so SDKs use what they have for others. Data that is sent to one
+// is a move, whose op code is the turn that it is for. What comes back is data with JSON.
+
+// The op codes of that.
+const (
+	opView    = 1 // a turnView
+	opRefused = 2 // a turnRefusal
+)
+
+type turnView struct {
+	ID       string          `json:"match_id"`
+	Game     string          `json:"game"`
+	Turn     uint64          `json:"turn"`
+	Players  []string        `json:"players"`
+	Next     []string        `json:"next"`
+	Ended    bool            `json:"ended"`
+	Deadline int64           `json:"deadline"` // seconds since 1970
+	View     json.RawMessage `json:"view,omitempty"`
+}
+
+type turnRefusal struct {
+	Turn    uint64     `json:"turn"` // that the move has named; 0: the match could not be shown
+	Code    fault.Code `json:"code"`
+	Message string     `json:"message"`
+	Unknown bool       `json:"unknown"` // the move may have been made
+}
+
+func (p Format) appendView(text, body []byte) []byte {
+	v, err := turn.DecodeView(new(pack.NewCursor(body)))
+	if err != nil {
+		return text
+	}
+	texts := func(users []grid.ID) []string {
+		all := make([]string, len(users))
+		for i, user := range users {
+			all[i] = user.String()
+		}
+		return all
+	}
+	return p.appendTurn(text, v.Match, opView, turnView{match.Name(v.Match), v.Game, v.Turn,
+		texts(v.Players), texts(v.Next), len(v.Next) == 0, v.Deadline / 1e6, []byte(v.Data)})
+}
+
+func (p Format) appendTurn(text []byte, id grid.ID, code int64, what any) []byte {
+	data, err := json.Marshal(what)
+	if err != nil {
+		return text
+	}
+	return p.appendData(text, &match.DataEvent{
+		Kind: grid.StreamMatch, ID: id, OpCode: code, Data: data, Reliable: true})
+}
+
+// isTurnBased says whether the name of a match is that of a turn-based one, without garbage.
+func isTurnBased(name []byte) bool {
+	if len(name) <= idBytes+1 {
+		return false
+	}
+	id, is := parseID(name[:idBytes])
+	return is && match.SortOf(id) == match.TurnBased
+}
+
+// turnCall is a move, or asks for the view of a player who has joined.
+type turnCall struct {
+	kind grid.Kind
+	turn.PlayRequest
+}
+
+// asMove returns the move that a message is; or the message, if it is none.
+func asMove(m message) message {
+	data, is := m.(*dataMessage)
+	if !is || !isTurnBased([]byte(data.ID)) {
+		return m
+	}
+	id, _ := match.ParseName(data.ID)
+	return &turnCall{turn.KindPlay,
+		turn.PlayRequest{Match: id, Turn: uint64(max(data.OpCode, 0)), Data: data.Data}}
+}
+
+func (m *turnCall) begin(*Socket) (*call, *failure) {
+	if m.kind == turn.KindGet {
+		return &call{kind: m.kind, fields: &turn.Request{Match: m.Match}}, nil
+	}
+	return &call{kind: m.kind, fields: &m.PlayRequest}, nil
+}
+
+// answered is never called: Socket.turnAnswered is.
+func (m *turnCall) answered(*Socket, *pack.Cursor, *reply) ([]*call, bool, error) {
+	return nil, true, errors.ErrUnsupported
+}
+
+func (m *turnCall) failed(f *failure) *failure { return f }
+
+// joinedTurnBased has a player who has joined a match be sent its view, if it is a turn-based one.
+// That is read once the session is on the stream, so no turn falls between it and what is pushed.
+func (s *Socket) joinedTurnBased(key string, answer *matchState) {
+	if id := grid.ID([]byte(key[1:])); match.SortOf(id) == match.TurnBased {
+		answer.Authoritative = true
+		q := &request{message: &turnCall{turn.KindGet, turn.PlayRequest{Match: id}}}
+		s.next = s.appendFirst(s.next, s.await(q), q)
+	}
+}
+
+// turnAnswered appends what the player is sent of an answer: SDKs wait for none. A move that was
+// made is pushed.
+func (s *Socket) turnAnswered(text []byte, f wire.Frame, m *turnCall) []byte {
+	var r reply
+	switch {
+	case f.Flags&wire.Error != 0:
+		r.Error = failureOf(f.Body)
+		text = s.Format.appendTurn(text, m.Match, opRefused,
+			turnRefusal{m.Turn, r.Error.of, r.Error.Message, r.Error.Context["unknown"] != ""})
+	case m.kind == turn.KindGet:
+		text = s.Format.appendView(text, f.Body)
+	}
+	s.forget(f.ID)
+	s.replied(f.ID, &r)
+	return text
+}
