@@ -146,7 +146,7 @@ type Stats struct {
 	Dropped  uint64        // data of players for which there was no room, or no match
 	Resumed  uint64        // matches that have come from other nodes, or from checkpoints
 	Failed   uint64        // matches that have ended by an error, or were lost with their nodes
-	Lateness meter.Reading // by how many µs ticks began late
+	Lateness meter.Reading // by how many µs ticks began late, or were left out
 }
 
 // Stats returns the counts so far.

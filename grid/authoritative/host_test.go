@@ -122,7 +122,7 @@ func TestSlowAndWrong(t *testing.T) {
 		logs := w.logs.take()
 		w.want("logs", logs, `takes longer than a tick has" module=slow`)
 		w.want("logs", logs, `has failed, and ends" module=wrong`)
-		if s := w.hosts[1].Stats(); s.Running != 2 || s.Slow != 2 || s.Failed != 1 {
+		if s := w.hosts[1].Stats(); s.Running != 2 || s.Slow != 2 || s.Failed != 1 || s.Lateness.Count() < s.Ticks+16 {
 			w.Errorf("%+v", s)
 		}
 	})

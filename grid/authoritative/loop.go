@@ -154,7 +154,9 @@ func (l *loop) doTick(began int64) (now int64) {
 	l.tick++
 	now, period := l.host.Clock.Micros(), l.period()
 	if l.due += period; l.due < now {
-		l.due += (now - l.due) / period * period
+		missed := (now - l.due) / period
+		l.host.lateness.NoteMany(uint64(now-l.due), uint64(missed))
+		l.due += missed * period
 	}
 	if l.noteLoad(now - began); now-began > period {
 		l.host.slow.Add(1)
