@@ -20,6 +20,10 @@ type Turn struct {
 	Channels Channels
 	// Parties hears who comes onto the streams of this slot's parties, and leaves them.
 	Parties Parties
+	// Tickets hears of sessions and parties that change; nil: nothing does.
+	Tickets Tickets
+	// Addresses says where they are.
+	Addresses Addresses
 	// Users says who may have a session; nil: there are no accounts yet.
 	Users Users
 	// Sessions has those of them.

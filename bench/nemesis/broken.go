@@ -25,6 +25,7 @@ type bug struct {
 func bugs() map[string]bug {
 	return map[string]bug{
 		"ack-early":    {"mutant_ackearly", []string{cutOff}},
+		"keep-matched": {"mutant_keepmatched", []string{"killed"}},
 		"lose-changes": {"mutant_losechanges", []string{addsShard, removesShard}},
 		playsTwice:     {"mutant_playtwice", []string{cutOff}},
 	}

@@ -38,6 +38,7 @@ type crowd struct {
 	guild   *guild           // nil: there is no database
 	band    *band            // nil: a planted bug is looked for
 	duel    []*duelist       // none: another planted bug is looked for
+	queue   *queue
 
 	again, resumed int // connections of clients that were replaced
 }
@@ -71,6 +72,9 @@ func connectClients(ctx context.Context, w *world, o *Options) (c *crowd, err er
 	}
 	if w.database != nil {
 		c.guild, err = found(ctx, w)
+	}
+	if err == nil {
+		c.queue, err = lineUp(ctx, w)
 	}
 	if err == nil && o.Break == "" {
 		c.band, err = gather(ctx, w)
@@ -127,6 +131,9 @@ func connect(
 func (c *crowd) close() {
 	if c.guild != nil {
 		c.guild.close()
+	}
+	if c.queue != nil {
+		c.queue.close()
 	}
 	if c.band != nil {
 		c.band.close()

@@ -106,6 +106,9 @@ func (b *bench) floors(r *report.Report, elections, installed float64) {
 		r.Check("both players of a turn-based match moved", min(d[0].made, d[1].made) > 0,
 			"%d and %d times", d[0].made, d[1].made)
 	}
+	if q := b.crowd.queue; q != nil {
+		r.Check("tickets were matched", q.matches > 0, "%d", q.matches)
+	}
 	b.recordsFloors(r)
 }
 

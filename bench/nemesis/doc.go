@@ -37,6 +37,7 @@
 //	party    which players make, join, leave, lead and are removed from, must have one leader:
 //	         all members must be told who, and the others hear nothing, in frames as in
 //	         envelopes; nobody may be in one who is gone: see band
+//	tickets  of the matchmaker must be in one match at the most, and none may vanish: see queue
 //	blocks   must hold as soon as they are acknowledged, by all nodes: who is blocked cannot
 //	         enter the room of the two, join a party that the other is in, or be a friend, and
 //	         soon says nothing more where they have talked before: see feud

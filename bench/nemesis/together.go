@@ -20,6 +20,11 @@ func (r *round) startTogether(ctx context.Context, c *crowd, w *watch, draws fun
 	for i, d := range c.duel {
 		r.work.Go(func() { d.run(ctx, draws(6*ClientsMax+i), w, &r.stop) })
 	}
+	if q := c.queue; q != nil {
+		for i, x := range q.clients {
+			r.work.Go(func() { q.play(ctx, x, draws(9*ClientsMax+i), w, &r.stop) })
+		}
+	}
 	if r.feud != nil {
 		r.work.Go(func() { r.feud.run(ctx, draws(5*ClientsMax), w, &r.stop) })
 	}
@@ -40,6 +45,9 @@ func (b *bench) checkTogether(ctx context.Context, r *round) (err error) {
 		checks.Go(func() { all[2] = r.feud.check(ctx) })
 	}
 	checks.Wait()
+	if b.crowd.queue != nil {
+		b.found.add(b.crowd.queue.check())
+	}
 	for _, v := range all {
 		b.found.add(v)
 	}

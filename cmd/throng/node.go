@@ -22,6 +22,7 @@ import (
 	"github.com/thronggrid/throng/grid/clock"
 	"github.com/thronggrid/throng/grid/gate"
 	"github.com/thronggrid/throng/grid/index"
+	"github.com/thronggrid/throng/grid/matchmaker"
 	"github.com/thronggrid/throng/grid/record/commit"
 	"github.com/thronggrid/throng/grid/record/outbox"
 	"github.com/thronggrid/throng/grid/slot"
@@ -83,6 +84,7 @@ type node struct {
 	bounds    *bounds
 	admin     *admin.Server // nil: there is none
 	indexes   *index.Indexes
+	matcher   *matchmaker.Matcher
 
 	logs    *nodeLogs
 	series  *series.Set // metrics that scripts make up
@@ -147,6 +149,9 @@ func startNode(ctx context.Context, o nodeOptions) (_ *node, err error) {
 	if services.Records != nil {
 		n.outbox = outbox.Start(services, o.log)
 	}
+	n.matcher = matchmaker.Start(matchmaker.Options{Calls: n.calls, Clock: real, Log: o.log,
+		Records: services.Records, Hooks: n.scripts.Matchmaker,
+		Leads: func() bool { return n.LeadsSlot(matchmaker.Home()) }})
 	n.startCheckpoints(&o)
 	n.bounds = startBounds(grid.Limits(c.State), n.Shards.Sizes, n.calls.SetStateLimits)
 	n.serves.Store(true)
@@ -274,6 +279,7 @@ func (n *node) leave(ctx context.Context) {
 func (n *node) stop(ctx context.Context) error {
 	n.stops.Store(true)
 	n.space.GiveUp()
+	n.matcher.Close()
 	n.scripts.Close(ctx)
 	n.checkpoints.Load().close()
 	if n.outbox != nil {

@@ -17,6 +17,7 @@ import (
 	"github.com/thronggrid/throng/grid/job"
 	"github.com/thronggrid/throng/grid/leaderboard"
 	"github.com/thronggrid/throng/grid/match"
+	"github.com/thronggrid/throng/grid/matchmaker"
 	"github.com/thronggrid/throng/grid/module"
 	"github.com/thronggrid/throng/grid/notification"
 	"github.com/thronggrid/throng/grid/party"
@@ -55,4 +56,5 @@ var All = []grid.Feature{
 	authoritative.Feature,
 	tournament.Feature,
 	turn.Feature,
+	matchmaker.Feature,
 }

@@ -77,6 +77,9 @@ func (s *Parties) put(t *grid.Turn, key []byte, p *party) {
 	if t != nil {
 		p.tell(t, key, old)
 		p.addEvents(t.Events(), key, old)
+		if found && len(old.members) != len(p.members) && t.Tickets != nil {
+			t.Tickets.Regrouped(t, grid.ID(key[1:])) // they come and go one by one
+		}
 	}
 	if len(p.members) == 0 {
 		s.byKey.Delete(view(key))

@@ -60,3 +60,13 @@ func (s *Parties) Gone(t *grid.Turn, key []byte, session grid.SessionID) bool {
 	}
 	return at < 0 || len(p.members) > 1
 }
+
+// OfParty returns where the members of a party are, as grid.Addresses does.
+func (s *Parties) OfParty(key []byte) (all []grid.Address) {
+	if p, found := s.byKey.Get(view(key)); found {
+		for i := range p.members {
+			all = append(all, p.members[i].at)
+		}
+	}
+	return all
+}

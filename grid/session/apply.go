@@ -236,6 +236,9 @@ func (s *Sessions) end(t *grid.Turn, e entry, why Reason) {
 		key, rest = rest.first()
 		s.leave(t, e, key)
 	}
+	if t.Tickets != nil {
+		t.Tickets.Ended(t, e.user, e.id)
+	}
 	pushEnded(t, e, why)
 	t.Events().Add(sessionEnded, event.ID(e.user), e.id.InEvent(), event.Time(e.id.Opened()),
 		event.Text(reasonWords[why]))

@@ -176,6 +176,9 @@ func (s *Sessions) bind(t *grid.Turn, e entry, r *ResumeRequest) {
 	if e.ends == 0 && !e.isOf(r.Origin, r.Conn) {
 		pushEnded(t, e, Replaced)
 	}
+	if t.Tickets != nil {
+		t.Tickets.Resumed(t, e.user, now.address())
+	}
 	if e.origin == r.Origin {
 		return
 	}

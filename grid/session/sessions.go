@@ -92,6 +92,15 @@ func (s *Sessions) Attached(user grid.ID) (attached bool) {
 	return attached
 }
 
+// OfSession returns where a session is, as grid.Addresses does.
+func (s *Sessions) OfSession(user grid.ID, id grid.SessionID) (grid.Address, bool) {
+	e, found := s.find(&user, id)
+	if !found {
+		return grid.Address{}, false
+	}
+	return e.address(), true
+}
+
 // find returns a session.
 func (s *Sessions) find(user *grid.ID, id grid.SessionID) (entry, bool) {
 	return s.rows.Get(entry{user: *user, id: id})

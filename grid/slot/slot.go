@@ -35,6 +35,7 @@ func (s *Slot) Apply(t *grid.Turn, at int64, c *Command, out []byte) []byte {
 	s.outbox.begin(s.stamp, t.FeatureLevel)
 	t.Slot, t.Stamp, t.Outbox, t.Members, t.Channels = c.Slot, s.stamp, &s.outbox, s, s
 	t.Users, t.Sessions, t.Parties = nil, s, s
+	t.Tickets, t.Addresses = s, s
 	if t.FeatureLevel >= features.All[usersAt].Since {
 		t.Users = s.at(usersAt).(grid.Users)
 	}

@@ -2,6 +2,7 @@ package hook
 
 import (
 	"fmt"
+	"maps"
 	"strings"
 	"unicode"
 )
@@ -132,6 +133,7 @@ func otherRequests() map[string]members {
 			"channel_id": text, "limit": someNumber, "forward": someTruth, "cursor": text},
 		"ListMatches": {"limit": someNumber, "authoritative": someTruth, "label": someText,
 			"min_size": someNumber, "max_size": someNumber, "query": someText},
+		"GetMatchmakerStats": {},
 		"ListParties": {
 			"limit": someNumber, "open": someTruth, "query": someText, "cursor": someText},
 	}
@@ -142,7 +144,7 @@ func messages() map[string]members {
 	texts, party := listOf(someText), members{"party_id": text}
 	presence := members{"user_id": text, "session_id": text, "username": text}.shape
 	decision := members{"party_id": text, "presence": presence}
-	return map[string]members{
+	all := map[string]members{
 		"ChannelJoin": {
 			"target": text, "type": number, "persistence": someTruth, "hidden": someTruth},
 		"ChannelLeave":         {"channel_id": text},
@@ -170,6 +172,8 @@ func messages() map[string]members {
 		"Rpc":  {"id": text, "payload": text},
 		"Ping": {},
 	}
+	maps.Copy(all, ticketMessages())
+	return all
 }
 
 // lacking says whether a name in lower case is Nakama's for something that this server has not.
@@ -185,8 +189,7 @@ func lacking(name string) bool {
 		"validatepurchaseapple", "validatepurchasegoogle", "validatepurchasehuawei",
 		"validatepurchasefacebookinstant", "validatepurchasesamsung", "validatesubscriptionapple",
 		"validatesubscriptiongoogle", "getsubscription", "listsubscriptions",
-		"getmatchmakerstats", "matchmakeradd", "matchmakerremove", "partymatchmakeradd",
-		"partymatchmakerremove", "pong":
+		"pong":
 		return true
 	}
 	return false

@@ -18,7 +18,7 @@ import (
 func views() []view {
 	return slices.Concat(accountViews(), boardViews(), storageViews(), friendViews(), groupViews(),
 		channelViews(), statusViews(), matchViews(), partyViews(), eventViews(),
-		tournamentViews())
+		tournamentViews(), ticketViews())
 }
 
 func fields(all ...field) []field { return all }

@@ -30,6 +30,7 @@ func (m *Module) registers() map[string]lua.LGFunction {
 	}
 	maps.Copy(all, m.jobRegisters())
 	maps.Copy(all, m.indexRegisters())
+	maps.Copy(all, m.matchmakerRegisters())
 	for name, f := range all {
 		all[name] = func(l *lua.LState) int {
 			// Nakama refuses an index that is there, so its modules register one in run_once.

@@ -48,6 +48,7 @@ type Client struct {
 		streams   map[string]*Stream // by key: those the session is on, or will be
 		rejoining int                // streams to enter before writes may be sent
 		stats     Stats
+		matching  matching
 
 		callbacks []func() // Options.Disconnected and Reconnected, to be called in order
 		calling   bool     // a goroutine calls them

@@ -8,6 +8,7 @@ import (
 	"github.com/thronggrid/throng/grid/chat"
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/match"
+	"github.com/thronggrid/throng/grid/matchmaker"
 	"github.com/thronggrid/throng/grid/notification"
 	"github.com/thronggrid/throng/grid/pack"
 	"github.com/thronggrid/throng/grid/party"
@@ -48,6 +49,8 @@ const (
 	JoinAsked
 	// TurnChanged is what the player is shown of a turn-based match now. Turns may be left out.
 	TurnChanged
+	// TicketAdded says that the leader of a party has it wait for a match: see Client.Matched.
+	TicketAdded
 )
 
 // Event is something that happened on a stream. What is not of its kind is zero.
@@ -62,6 +65,7 @@ type Event struct {
 	Settings party.Settings        // of PartyUpdated
 	Member   party.Member          // of LeaderChanged and JoinAsked
 	View     turn.View             // of TurnChanged
+	Ticket   grid.ID               // of TicketAdded
 }
 
 // fetchPause is how long to wait when a page of messages was of no use.
@@ -169,6 +173,10 @@ func (c *Client) onPush(f wire.Frame) {
 	}
 	if f.Kind == turn.KindChanged {
 		c.onView(f.Body)
+		return
+	}
+	if f.Kind == matchmaker.KindMatched {
+		c.onMatched(&in)
 		return
 	}
 	if f.Kind == session.KindRefused {

@@ -7,6 +7,7 @@ import (
 
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/fault"
+	"github.com/thronggrid/throng/grid/matchmaker"
 	"github.com/thronggrid/throng/grid/pack"
 	"github.com/thronggrid/throng/grid/party"
 	"github.com/thronggrid/throng/netio/wire"
@@ -180,6 +181,10 @@ func (s *Stream) onParty(f wire.Frame) {
 				kind = JoinAsked
 			}
 			s.enqueue(Event{Kind: kind, Member: e.Member})
+		}
+	case matchmaker.KindQueued:
+		if q, err := matchmaker.DecodeQueued(&in); err == nil {
+			s.enqueue(Event{Kind: TicketAdded, Ticket: q.Ticket})
 		}
 	case party.KindEnded:
 		if e, err := party.DecodeEndedEvent(&in); err == nil {

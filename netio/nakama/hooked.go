@@ -89,6 +89,7 @@ func hookedRoutes() map[[2]string]hookedRoute {
 		"GET party":           {name: "ListParties", query: "limit open query cursor"},
 		"GET match": {
 			name: "ListMatches", query: "limit authoritative label min_size max_size query"},
+		"GET matchmaker/stats": {name: "GetMatchmakerStats"},
 	}
 	maps.Copy(routes, hookedTournaments())
 	for at, r := range routes {

@@ -31,7 +31,7 @@ type methods map[string]func(*request) (answer any, err error)
 // unserved are the paths of Nakama's API, with all below them, of which this server has nothing
 // or not everything. What is not there is found missing as by Nakama: once the token is good.
 var unserved = []string{
-	"channel", "iap", "leaderboard", "matchmaker", "session",
+	"channel", "iap", "leaderboard", "session",
 }
 
 func (s *Server) newRoutes() *http.ServeMux {
@@ -105,7 +105,7 @@ func (s *Server) playerRoutes() map[string]methods {
 	}
 	for _, routes := range []map[string]methods{
 		s.storageRoutes(), s.friendRoutes(), s.groupRoutes(), s.notificationRoutes(),
-		s.listRoutes(), s.eventRoutes(), s.tournamentRoutes()} {
+		s.listRoutes(), s.eventRoutes(), s.tournamentRoutes(), s.matchmakerRoutes()} {
 		maps.Copy(all, routes)
 	}
 	return all

@@ -61,7 +61,7 @@ func (s *Server) Detect(r *websocket.Request) (conns.Translator, *wire.Hello, er
 		return nil, nil, errSocketToken
 	}
 	socket := &envelope.Socket{Format: format, User: login.User, Username: login.Username,
-		Match: s.matches.Match, Hooks: s.options.Calls}
+		Match: s.matches.Match, Token: s.matchToken, Hooks: s.options.Calls}
 	if lang := query.Get("lang"); lang != "en" && len(lang) <= langBytesMax {
 		socket.Language = strings.Clone(lang) // which would keep all of the request
 	}

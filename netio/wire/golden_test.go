@@ -69,6 +69,7 @@ func allVectors(t *testing.T) goldens {
 		authoritativeVectors(newWorld(t)),
 		partyVectors(newWorld(t)),
 		turnVectors(newWorld(t)),
+		ticketVectors(newWorld(t)),
 		listVectors(newWorld(t)),
 		functionVectors(newWorld(t)),
 		indexVectors(newWorld(t)),

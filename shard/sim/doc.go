@@ -36,6 +36,7 @@
 //	in a closed room are none but those who may be there, who can all enter it
 //	the members of a party are the sessions on its stream, and its leader is one of them
 //	each move in the turn-based match is made once, however often it is sent
+//	no ticket is in two matches, outlives its session, or waits in vain (ticket_test.go)
 //	what the shadow-banned player says and scores is for that player alone
 //	the tournament takes no score against its rules
 //	every player got every message once and in order, and none was pushed twice; signals

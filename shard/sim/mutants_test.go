@@ -41,6 +41,8 @@ var mutants = []struct {
 		"TestSim", `is shadow-banned`, ""},
 	{"mutant_playtwice", "a move that is sent again is a second turn",
 		"TestSim", `a move is lost or made twice`, ""},
+	{"mutant_keepmatched", "the matcher of the next leader matches a ticket again",
+		"TestSim", `was matched twice`, ""},
 	{"mutant_losechanges", "a slot moves without what changed while it was copied",
 		movesTest, `the slot is not as if it had stayed|was answered|the board is`, ".."},
 	{"mutant_forgetids", "request ids do not move with their slot",

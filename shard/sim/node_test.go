@@ -143,6 +143,7 @@ func (n *node) open(l *life, o assembly.Options, err error) {
 	if n.now == l && err == nil {
 		l.at = at
 		go n.supervise(l, at)
+		go n.match(l, at.LeadsSlot)
 		return
 	}
 	closed := func() {

@@ -11,6 +11,7 @@ import (
 	"github.com/thronggrid/throng/grid/chat"
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/match"
+	"github.com/thronggrid/throng/grid/matchmaker"
 	"github.com/thronggrid/throng/grid/pack"
 	"github.com/thronggrid/throng/grid/session"
 )
@@ -219,6 +220,9 @@ func (p *player) play() {
 			p.track(session.KindTrack, r)
 		}
 	}
+	if p.rand.IntN(3) == 0 && p.connected() {
+		p.queue()
+	}
 	p.listen()
 }
 
@@ -264,6 +268,8 @@ func (p *player) listen() {
 			p.w.failIf(err != nil, "decode a signal: %v", err)
 			p.w.failIf(p.signals[e.Content], "%v was given the signal %q twice", p.user, e.Content)
 			p.signals[e.Content] = true
+		case matchmaker.KindMatched:
+			p.heardMatch(x.body)
 		case match.KindData:
 			p.played(x.body)
 		case chat.KindAt:

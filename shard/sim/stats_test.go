@@ -51,6 +51,7 @@ var minimums = map[string]int{
 	"tournaments listed":                    100,
 	"moves in turn-based matches":           500,
 	"moves that came after a timeout":       20,
+	"tickets matched":                       500,
 	"names drawn":                           500,
 	"names set":                             500,
 	"names that were taken":                 500,

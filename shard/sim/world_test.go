@@ -57,6 +57,7 @@ type world struct {
 	players    []*player
 	boardCycle *boardCycle
 	duelists   []*duelist
+	tickets    tickets
 
 	mu           sync.Mutex
 	until        time.Time // faults strike before
@@ -223,6 +224,7 @@ func (w *world) run() {
 		w.settlePresences()
 		w.settleRooms()
 		w.settleSignals()
+		w.settleTickets()
 		w.settleBoards()
 		w.settleAccounts()
 		w.settleDuel()

@@ -240,6 +240,23 @@ groups:
       - {limit: grid/turn.PageMax, bounds: "matches that are listed at a time", hit: INVALID_ARGUMENT}
       - {limit: grid/turn.TimeMax, bounds: "the time that rules give a turn", hit: INTERNAL}
 
+  - title: Matchmaker
+    limits:
+      - {limit: grid/matchmaker.TicketsPerPlayerMax, bounds: "tickets of a player, with those of his parties", hit: RESOURCE_EXHAUSTED}
+      - {limit: grid/matchmaker.TicketsMax, bounds: "tickets that wait in the cluster", hit: RESOURCE_EXHAUSTED}
+      - {limit: grid/matchmaker.PoolBytesMax, bounds: "all tickets that wait", hit: RESOURCE_EXHAUSTED}
+      - {limit: grid/matchmaker.CountMax, hit: INVALID_ARGUMENT}
+      - {limit: grid/matchmaker.PropertiesMax, bounds: "properties of a ticket", hit: INVALID_ARGUMENT}
+      - {limit: grid/matchmaker.PropertiesBytesMax, bounds: "the properties of a ticket, as JSON", hit: INVALID_ARGUMENT}
+      - {limit: grid/matchmaker.MatchBytesMax, bounds: "the properties of a ticket times its greatest count", hit: INVALID_ARGUMENT}
+      - {limit: grid/matchmaker.StagesMax, hit: INVALID_ARGUMENT}
+      - {limit: grid/matchmaker.QueriesBytesMax, bounds: "all queries of a ticket", hit: INVALID_ARGUMENT}
+      - {limit: grid/matchmaker.QueryStepsMax, bounds: "terms, wildcards and regular expressions of a ticket's query", hit: INVALID_ARGUMENT}
+      - {limit: grid/matchmaker.WaitMax, bounds: "a ticket's patience, and the time of a wider query", hit: INVALID_ARGUMENT}
+      - {limit: grid/matchmaker.UnconfirmedMax, bounds: "for how long a match is kept for a player who does not confirm it", hit: "it is dropped"}
+      - {limit: grid/matchmaker.HooksMax, bounds: "calls of `register_matchmaker_matched` at a time", hit: "the matchmaker waits"}
+      - {limit: grid/matchmaker.ChoicesMax, bounds: "groups that `register_matchmaker_override` is shown for one ticket at a time", hit: "others are shown later"}
+
   - title: Lists of matches and parties
     limits:
       - {limit: grid/directory.PageMax, hit: INVALID_ARGUMENT}

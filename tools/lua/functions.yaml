@@ -11,7 +11,8 @@
     - {names: [register_leaderboard_reset], differs: "it is [a job](howto/jobs.md): once in the cluster, also when a node dies in it"}
     - {names: [register_cron], differs: "Nakama has none: `(function, name, schedule)` runs [a job](howto/jobs.md) whenever the schedule is due"}
     - {names: [register_tournament_end, register_tournament_reset], differs: "each is [a job](howto/jobs.md): once in the cluster, also when a node dies in it"}
-    - {names: [register_matchmaker_matched], missing: "there is no matchmaker"}
+    - {names: [register_matchmaker_matched], differs: "entries have their `ticket`, too; it is [called again](howto/matchmaker.md#lua) if its node dies in it"}
+    - {names: [register_matchmaker_override], differs: "Nakama has it for Go alone: it [chooses among groups](howto/matchmaker.md#lua) that may be made"}
     - {names: [register_storage_index], differs: "at the top of a module, not in a function; all fields can be sorted by; up to 64 [indexes](howto/storage.md#indexes) of up to 1 GiB"}
     - {names: [register_storage_index_filter], differs: "each node calls it when it takes an object into its index, not when that is written; an error leaves the object out"}
     - {names: [register_shutdown], differs: "it has the time of any call, and clients are served meanwhile"}

@@ -11,6 +11,7 @@ import (
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/leaderboard"
 	"github.com/thronggrid/throng/grid/match"
+	"github.com/thronggrid/throng/grid/matchmaker"
 	"github.com/thronggrid/throng/grid/party"
 	"github.com/thronggrid/throng/grid/presence"
 	"github.com/thronggrid/throng/grid/session"
@@ -157,6 +158,7 @@ func (s *cast) gather(t *testing.T) {
 	for _, a := range s.callers {
 		do(a.frames, join(partyOfAll))
 	}
+	do(ann, ask(matchmaker.Add, func(s *scene) *matchmaker.Ticket { return ticket(s.user) }))
 	bob := s.callers[other].frames
 	do(bob, join(partyOfPlayer))
 	s.asks = bob.welcome.Session
@@ -200,6 +202,12 @@ func (v *stage) look(s *cast) string {
 			return &party.Request{Party: s.party(which + 1)}
 		}), &s.scene)
 		fmt.Fprintln(&b, "party", which, reply, fault.CodeOf(err))
+	}
+	for _, c := range []caller{own, other} {
+		reply, err := s.callers[c].frames.ask(ask(matchmaker.Get, func(*scene) *matchmaker.Request {
+			return new(matchmaker.Request)
+		}), &s.scene)
+		fmt.Fprintln(&b, "tickets", c, reply, fault.CodeOf(err))
 	}
 	there, err := s.callers[studio].frames.ask(ask(presence.Count, func(s *scene) *presence.CountRequest {
 		return &presence.CountRequest{Key: match.Key(s.inDuel().Match)}

@@ -25,6 +25,7 @@ func groups() []group {
 		{"Matches", matches()},
 		{"Turn-based matches", turns()},
 		{"Parties", parties()},
+		{"Matchmaker", tickets()},
 		{"Functions", functions()},
 		{"Events", events()},
 	}

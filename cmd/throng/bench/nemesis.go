@@ -60,7 +60,8 @@ func newNemesis() *cobra.Command {
 	flags.StringVar(&o.Break, "break", o.Break,
 		"`bug` to build the servers with: ack-early answers before a write is on a "+
 			"majority, lose-changes moves slots without their last changes, play-twice takes a "+
-			"move that is sent again for a second turn")
+			"move that is sent again for a second turn, keep-matched matches a ticket again "+
+			"after a failover")
 	flags.StringVar(&o.Keep, "keep", o.Keep,
 		"`directory` to leave the logs of the nodes in, and when a check does not hold, what "+
 			"they say of themselves and their data directories (default: all is removed)")

@@ -21,14 +21,18 @@ func appendSnake(b []byte, name []byte) []byte {
 }
 
 // snakeNames writes the names of all members so, in a valid value: it is read once, however deep it
-// is. Texts that are no names stay as they are.
+// is. Texts that are no names stay as they are, and so do the names that games give properties.
 func snakeNames(value []byte) []byte {
 	out := make([]byte, 0, len(value)+len(value)/8)
-	for len(value) > 0 {
+	for own := false; len(value) > 0; {
 		n := bytes.IndexByte(value, '"')
 		if n < 0 {
 			break
 		}
+		if !own && bytes.HasSuffix(out, []byte(`_properties"`)) {
+			own = bytes.IndexByte(value[:n], '{') >= 0
+		}
+		own = own && bytes.IndexByte(value[:n], '}') < 0
 		out, value = append(out, value[:n]...), value[n:]
 		end := 1
 		for value[end] != '"' {
@@ -38,7 +42,7 @@ func snakeNames(value []byte) []byte {
 			end++
 		}
 		text, rest := value[:end+1], value[end+1:]
-		if behind := bytes.TrimLeft(rest, " \t\r\n"); len(behind) > 0 && behind[0] == ':' {
+		if behind := bytes.TrimLeft(rest, " \t\r\n"); !own && len(behind) > 0 && behind[0] == ':' {
 			out = appendSnake(out, text)
 		} else {
 			out = append(out, text...)

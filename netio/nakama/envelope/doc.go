@@ -24,6 +24,8 @@
 //	  _update, _close,
 //	  _join_request_list,
 //	  _data_send
+//	matchmaker_add, _remove,  tickets. The socket confirms a match for its client, who hears of it
+//	  party_matchmaker_…      once: matchmaker_matched
 //
 //	channel_presence_event    who has come into a channel that the session is in, or has left it
 //	channel_message           a message of such a channel: sent, updated or removed

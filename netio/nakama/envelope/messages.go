@@ -18,6 +18,8 @@ var messages = map[string]func() message{
 	"match_create":            func() message { return new(matchCreate) },
 	"match_join":              func() message { return new(matchJoin) },
 	"match_leave":             func() message { return new(matchLeave) },
+	"matchmaker_add":          func() message { return new(ticketAdd) },
+	"matchmaker_remove":       func() message { return new(ticketRemove) },
 	"party_accept":            newPartyAccept,
 	"party_close":             func() message { return new(partyClose) },
 	"party_create":            func() message { return new(partyCreate) },
@@ -25,6 +27,8 @@ var messages = map[string]func() message{
 	"party_join":              func() message { return new(partyJoin) },
 	"party_join_request_list": func() message { return new(partyRequests) },
 	"party_leave":             func() message { return new(partyLeave) },
+	"party_matchmaker_add":    func() message { return new(partyTicketAdd) },
+	"party_matchmaker_remove": func() message { return new(partyTicketRemove) },
 	"party_promote":           newPartyPromote,
 	"party_remove":            newPartyRemove,
 	"party_update":            func() message { return new(partyUpdate) },
@@ -46,6 +50,9 @@ type reply struct {
 	PartyRequests *partyAsked `json:"party_join_request,omitempty" pb:"44"`
 	RPC           *rpc        `json:"rpc,omitempty" pb:"24"`
 	Error         *failure    `json:"error,omitempty" pb:"11"`
+
+	Ticket      *ticketOne   `json:"matchmaker_ticket,omitempty" pb:"22"`
+	PartyTicket *partyTicket `json:"party_matchmaker_ticket,omitempty" pb:"47"`
 }
 
 type ping struct{}

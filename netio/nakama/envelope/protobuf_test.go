@@ -145,8 +145,7 @@ func TestProtobuf(t *testing.T) {
 		{"\x0a\x01a\x82\x02\x00", `{"cid":"a","pong":{}}`},
 		{"\x0a\x01b", `{"cid":"b","error":{"code":2,"message":"There is no message beside the cid."}}`},
 		{"", `{"error":{"code":2,"message":"There is no message beside the cid."}}`},
-		{"\x0a\x01c\xea\x02\x00", `{"cid":"c","error":{"code":1,` +
-			`"message":"This server does not know the message \"party_matchmaker_add\"."}}`},
+		{"\x0a\x01c\xea\x02\x00", `{"cid":"c","error":{"code":3,"message":"Invalid minimum count, must be >= 2"}}`},
 		{"\x1a\x01\x0a", `{"error":{"code":3,"message":"The message channel_join cannot be read: unexpected EOF"}}`},
 		{"\x3a\x00", `{"error":{"code":3,"message":"Invalid channel identifier"}}`},
 	} {

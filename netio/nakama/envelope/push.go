@@ -34,6 +34,9 @@ type push struct {
 	PartyData      *partySent      `json:"party_data,omitempty" pb:"48"`
 	PartyPresences *partyPresences `json:"party_presence_event,omitempty" pb:"50"`
 	PartyUpdate    *partyUpdated   `json:"party_update,omitempty" pb:"51"`
+
+	Matched     *ticketMatched `json:"matchmaker_matched,omitempty" pb:"20"`
+	PartyTicket *partyTicket   `json:"party_matchmaker_ticket,omitempty" pb:"47"`
 }
 
 type channelPresences struct {

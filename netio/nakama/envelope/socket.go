@@ -7,6 +7,7 @@ import (
 	"github.com/thronggrid/throng/grid"
 	hooks "github.com/thronggrid/throng/grid/call"
 	"github.com/thronggrid/throng/grid/match"
+	"github.com/thronggrid/throng/grid/matchmaker"
 	"github.com/thronggrid/throng/grid/pack"
 	"github.com/thronggrid/throng/grid/party"
 	"github.com/thronggrid/throng/grid/presence"
@@ -38,8 +39,9 @@ type Socket struct {
 	Shown    bool // others shall see the user online from the beginning
 	// Match returns the id of the match that a token is for.
 	Match    func(token string) (grid.ID, error)
-	Hooks    *hooks.Client // has those of messages; nil: there are none
-	Language string        // as scripts are told; "": English
+	Token    func(match grid.ID) (string, error) // returns one
+	Hooks    *hooks.Client                       // has those of messages; nil: there are none
+	Language string                              // as scripts are told; "": English
 
 	session grid.SessionID
 	streams map[string]joined   // that it has joined, by key; nil: none
@@ -52,6 +54,8 @@ type Socket struct {
 	held    []heldCall          // in their order
 	said    int64               // the time of the last message that is not kept
 	hooking *hooking            // nil: no message waits for a hook
+
+	lastMatch int64 // the time of the last one that the matchmaker has made
 }
 
 // heldCall waits until its write may have a number, or behind one that does.
@@ -257,6 +261,10 @@ func (s *Socket) AppendFrame(text []byte, f wire.Frame) []byte {
 		switch f.Kind {
 		case presence.KindEntered, session.KindRefused:
 			return s.entered(text, f.Kind, &in)
+		case matchmaker.KindMatched:
+			return s.matched(text, &in)
+		case matchmaker.KindQueued:
+			return s.queued(text, &in)
 		case party.KindJoined:
 			return s.joinedParty(text, &in)
 		case party.KindEnded:

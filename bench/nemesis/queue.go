@@ -1,0 +1,138 @@
+package nemesis
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"math/rand/v2"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/thronggrid/throng/bench/process"
+	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/fault"
+	"github.com/thronggrid/throng/grid/matchmaker"
+	"github.com/thronggrid/throng/netio/client"
+)
+
+const (
+	// queueName stands for the matchmaker where errors are counted.
+	queueName = "nemesis/tickets"
+	queuers   = 5
+	// waitsFor is how long a player waits for a match before he takes his ticket back.
+	waitsFor = 2 * time.Second
+)
+
+// queue is players who wait for matches while faults come. A ticket is in one match at the most,
+// and in none once it was taken back; and while its session lasts it does not just vanish.
+type queue struct {
+	clients []*client.Client
+
+	mu      sync.Mutex
+	fates   map[grid.ID]grid.ID // the match of each ticket; zero: it was taken back
+	matches int                 // tickets that were matched
+	found   verdict
+}
+
+// lineUp connects the players. Close the queue, whatever the error.
+func lineUp(ctx context.Context, w *world) (*queue, error) {
+	q := &queue{fates: make(map[grid.ID]grid.ID)}
+	for i := range queuers {
+		c, err := connect(ctx, w, i, client.Custom(fmt.Sprintf("nemesis-queuer-%d", i)))
+		if err != nil {
+			return q, err
+		}
+		q.clients = append(q.clients, c)
+	}
+	return q, nil
+}
+
+func (q *queue) close() {
+	for _, c := range q.clients {
+		c.Close()
+	}
+}
+
+// play has a player wait for one match after the other until stop, and finish what he has begun.
+func (q *queue) play(
+	ctx context.Context, c *client.Client, random *rand.Rand, w *watch, stop *atomic.Bool,
+) {
+	for !stop.Load() && ctx.Err() == nil {
+		waiting, cancel := context.WithTimeout(ctx, answerIn)
+		if err := q.wait(waiting, c); err != nil && !refusedByParty(err) {
+			w.failed(queueName, err)
+		}
+		cancel()
+		process.Pause(ctx, 4*rest(random))
+	}
+}
+
+// wait adds a ticket, unless one is left from before, and finds out what becomes of it.
+func (q *queue) wait(ctx context.Context, c *client.Client) error {
+	session := c.Session()
+	s, err := c.Tickets(ctx)
+	if err != nil {
+		return err
+	}
+	if s.Matched != nil {
+		_, err = q.hear(ctx, c)
+		return err
+	}
+	if len(s.Tickets) == 0 {
+		id, err := c.AddTicket(ctx, matchmaker.Ticket{Min: 2, Max: 3, Patience: waitsFor / 8})
+		if s.Tickets = append(s.Tickets, id); err != nil {
+			return err
+		}
+	}
+	brief, cancel := context.WithTimeout(ctx, waitsFor)
+	defer cancel()
+	if is, _ := q.hear(brief, c); is {
+		return nil
+	}
+	if err = c.RemoveTicket(ctx, s.Tickets[0]); err == nil {
+		q.note(s.Tickets[0], grid.ID{})
+	}
+	if fault.CodeOf(err) != fault.NotFound {
+		return err
+	}
+	if _, err = q.hear(ctx, c); errors.Is(err, client.ErrNoTickets) && c.Session() == session {
+		q.mu.Lock()
+		defer q.mu.Unlock()
+		q.found.lost++
+		q.found.say("%s: ticket %v is gone, and its player has no match", queueName, s.Tickets[0])
+	}
+	return err
+}
+
+// hear waits for a match.
+func (q *queue) hear(ctx context.Context, c *client.Client) (bool, error) {
+	m, err := c.Matched(ctx)
+	for _, e := range m.Entrants {
+		q.note(e.Ticket, m.Match)
+	}
+	return err == nil, err
+}
+
+// note notes what has become of a ticket.
+func (q *queue) note(ticket, match grid.ID) {
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	switch was, is := q.fates[ticket]; {
+	case is && was != match:
+		q.found.doubled++
+		q.found.say("%s: ticket %v was matched twice, or taken back as well: %v and %v",
+			queueName, ticket, was, match)
+	case !is && match != grid.ID{}:
+		q.matches++
+	}
+	q.fates[ticket] = match
+}
+
+// check returns what was found since it was called last.
+func (q *queue) check() (v verdict) {
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	v, q.found = q.found, verdict{}
+	return v
+}

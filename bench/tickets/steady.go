@@ -1,0 +1,162 @@
+package tickets
+
+import (
+	"context"
+	"fmt"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/thronggrid/throng/bench/load"
+	"github.com/thronggrid/throng/bench/process"
+	"github.com/thronggrid/throng/grid/fault"
+	"github.com/thronggrid/throng/grid/matchmaker"
+	"github.com/thronggrid/throng/netio/client"
+)
+
+// waitMax is how long a player who comes waits for a match. Few give up: those with rare skills.
+const waitMax = 3 * time.Second
+
+// stay is the time for which a ticket has waited in vain, ns since the run began.
+type stay struct {
+	wish
+	from, to time.Duration
+}
+
+// arrivals are the players who come at the rate.
+type arrivals struct {
+	*bench
+	idle  chan *client.Client
+	added atomic.Int64
+
+	mu     sync.Mutex
+	vainly []stay
+}
+
+// steady measures a pool that is full.
+func (b *bench) steady(ctx context.Context) error {
+	if err := b.fill(ctx); err != nil {
+		return err
+	}
+	if err := b.connect(ctx, b.Connections()); err != nil {
+		return err
+	}
+	a := &arrivals{bench: b, idle: make(chan *client.Client, len(b.players))}
+	for _, c := range b.players {
+		a.idle <- c
+	}
+	fmt.Fprintf(b.Log, "%g tickets a second come, for %g s\n", b.Rate, b.Seconds)
+	coming, stop := context.WithCancel(ctx)
+	defer stop()
+	b.playing.Go(func() { a.come(ctx, coming) })
+	process.Pause(ctx, b.Warm)
+	a.measure(ctx)
+	stop()
+	b.playing.Wait()
+	left, err := b.waiting(ctx)
+	b.report.Check("the pool has just the tickets that suit nobody", left == b.Tickets,
+		"%d, want %d", left, b.Tickets)
+	missed := a.missed()
+	b.report.Check("no two waited in vain who suit each other", missed == 0,
+		"%d did, of %d who gave up after %v", missed, len(a.vainly), waitMax)
+	return err
+}
+
+// fill adds the tickets that wait. Their players go away and keep their sessions, as those do whose
+// connections are lost: one address has too few ports for all.
+func (b *bench) fill(ctx context.Context) error {
+	const each = matchmaker.TicketsPerPlayerMax
+	fmt.Fprintf(b.Log, "%d tickets are added, to wait\n", b.Tickets)
+	return load.Each(ctx, (b.Tickets+each-1)/each, connectors, func(i int) error {
+		c, err := b.dial(ctx, "picky", i)
+		if err != nil {
+			return err
+		}
+		defer c.Suspend()
+		for n := min(each, b.Tickets-i*each); n > 0 && err == nil; n-- {
+			_, err = c.AddTicket(ctx, drawPicky().ticket())
+		}
+		return err
+	})
+}
+
+// come has players queue at the rate, for as long as they are coming.
+func (a *arrivals) come(ctx, coming context.Context) {
+	for i, began := 0.0, time.Now(); coming.Err() == nil; i++ {
+		process.Pause(coming, time.Until(began.Add(load.Seconds(i/a.Rate))))
+		select {
+		case c := <-a.idle:
+			a.playing.Go(func() {
+				if err := a.queue(ctx, c); err != nil {
+					a.fail(err)
+				}
+				a.idle <- c
+			})
+		case <-coming.Done():
+		}
+	}
+}
+
+// queue has a player wait for one match.
+func (a *arrivals) queue(ctx context.Context, c *client.Client) error {
+	s := stay{wish: drawWish()}
+	id, err := c.AddTicket(ctx, a.ledger.issue(c.User(), s.wish))
+	if err != nil {
+		return fmt.Errorf("add a ticket: %w", err)
+	}
+	a.added.Add(1)
+	s.from = time.Since(a.ledger.began)
+	brief, cancel := context.WithTimeout(ctx, waitMax)
+	defer cancel()
+	m, err := c.Matched(brief)
+	if err != nil {
+		s.to = time.Since(a.ledger.began)
+		if err = c.RemoveTicket(ctx, id); err == nil {
+			a.mu.Lock()
+			defer a.mu.Unlock()
+			a.vainly = append(a.vainly, s)
+			return nil
+		}
+		if fault.CodeOf(err) == fault.NotFound { // in the last moment
+			m, err = c.Matched(ctx)
+		}
+	}
+	if err != nil {
+		return fmt.Errorf("wait for a match: %w", err)
+	}
+	a.ledger.hear(c.User(), &m)
+	return nil
+}
+
+func (a *arrivals) measure(ctx context.Context) {
+	a.ledger.reset()
+	before, began := a.added.Load(), time.Now()
+	meter := process.NewMeter(process.Processes(a.servers)...)
+	process.Pause(ctx, load.Seconds(a.Seconds))
+	n, took := a.added.Load()-before, time.Since(began)
+	cpu := meter.PerOp(n)
+	core := 100 * cpu * float64(n) / float64(took.Microseconds())
+	a.report.Metric("new tickets", float64(n)/took.Seconds(), "1/s")
+	a.report.Metric("server CPU", cpu, "µs/ticket")
+	a.report.Metric("server CPU, of a core", core, "%")
+	if m, err := a.servers[0].Process().Memory(); err == nil {
+		a.report.Metric("memory of a node", float64(m.RSS>>20), "MiB")
+	}
+	a.report.AtMost("T22, found", a.ledger.note(a.report), foundInMax, "ms")
+	if cpu > 0 { // known
+		a.report.AtMost("T22, CPU", core, coreMax, "% of a core")
+	}
+}
+
+// missed returns how many matches of two were possible for over a second, and were not made.
+func (a *arrivals) missed() (n int) {
+	for i, s := range a.vainly {
+		for _, o := range a.vainly[:i] {
+			together := min(s.to, o.to) - max(s.from, o.from)
+			if s.size == 2 && together > foundInMax*time.Millisecond && s.suits(o.wish) {
+				n++
+			}
+		}
+	}
+	return n
+}

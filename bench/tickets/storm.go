@@ -1,0 +1,133 @@
+package tickets
+
+import (
+	"context"
+	"fmt"
+	"math/rand/v2"
+	"sync/atomic"
+	"time"
+
+	"github.com/thronggrid/throng/bench/load"
+	"github.com/thronggrid/throng/bench/process"
+	"github.com/thronggrid/throng/grid/fault"
+	"github.com/thronggrid/throng/grid/matchmaker"
+	"github.com/thronggrid/throng/netio/client"
+)
+
+const (
+	// dozen is how many players in a row suit each other: so there is a match for each, of 2, 3 or
+	// 4.
+	dozen = 12
+	// matchedIn is how long after the last player has come all must have their matches.
+	matchedIn = time.Minute
+)
+
+// wishOf returns that of a player. Dozens with the same mode and region differ in their skills, by
+// more than they accept, or by so little that all suit each other.
+func wishOf(player int) wish {
+	n := player / dozen
+	return wish{mode: n % modes, region: n / modes % regions, size: 2 + n%modes%3,
+		skill: n/(modes*regions)%5*3*window + rand.IntN(window), ping: pingMin}
+}
+
+// storm has players queue while nodes are killed.
+func (b *bench) storm(ctx context.Context) error {
+	if err := b.connect(ctx, b.Players/dozen*dozen); err != nil {
+		return err
+	}
+	fmt.Fprintf(b.Log, "they queue within %g s, while the leader of the pool is killed\n",
+		b.Seconds)
+	patience, cancel := context.WithTimeout(ctx, load.Seconds(b.Seconds)+matchedIn)
+	defer cancel()
+	var forgotten atomic.Int64
+	for i, c := range b.players {
+		b.playing.Go(func() {
+			process.Pause(ctx, load.Seconds(b.Seconds*rand.Float64()))
+			if err := b.queueOnce(patience, c, i); err != nil && forgotten.Add(1) == 1 {
+				fmt.Fprintf(b.Log, "player %d has no match: %v\n", i, err)
+			}
+		})
+	}
+	kills := 0
+	end := time.Now().Add(load.Seconds(b.Seconds))
+	for ; kills == 0 || time.Now().Before(end); kills++ {
+		process.Pause(ctx, load.Seconds(b.Seconds/6))
+		if err := b.kill(ctx); err != nil {
+			return err
+		}
+	}
+	b.playing.Wait()
+	b.report.Metric("nodes killed", float64(kills), "")
+	b.ledger.note(b.report)
+	b.report.Check("nobody is forgotten", forgotten.Load() == 0,
+		"%d of %d players have no match", forgotten.Load(), len(b.players))
+	return b.checkOnce(ctx)
+}
+
+// queueOnce has a player wait for a match, by one to three tickets.
+func (b *bench) queueOnce(ctx context.Context, c *client.Client, i int) error {
+	for n := range 1 + i%matchmaker.TicketsPerPlayerMax {
+		_, err := c.AddTicket(ctx, b.ledger.issue(c.User(), wishOf(i)))
+		if n > 0 && fault.CodeOf(err) == fault.FailedPrecondition {
+			break // the first is matched already
+		} else if err != nil {
+			return err
+		}
+	}
+	m, err := c.Matched(ctx)
+	if err == nil {
+		b.ledger.hear(c.User(), &m)
+	}
+	return err
+}
+
+// kill kills the node that leads the pool, and starts it again once another one does.
+func (b *bench) kill(ctx context.Context) error {
+	n, err := b.leader(ctx)
+	if err != nil {
+		return err
+	}
+	fmt.Fprintf(b.Log, "node %d is killed\n", n.Number())
+	n.Kill()
+	if _, err = b.waiting(ctx); err == nil { // which that one answers
+		err = n.Start(ctx)
+	}
+	if err != nil {
+		return err
+	}
+	return b.cluster.Ready(ctx)
+}
+
+// leader waits until a node leads the pool.
+func (b *bench) leader(ctx context.Context) (*process.Node, error) {
+	ctx, cancel := context.WithTimeout(ctx, process.ReadyWait)
+	defer cancel()
+	for ; ctx.Err() == nil; process.Pause(ctx, 50*time.Millisecond) {
+		leaders, _ := b.cluster.Leaders(ctx) // else it is asked again
+		if n := leaders[b.Table.Shard(matchmaker.Home())]; n != nil {
+			return n, nil
+		}
+	}
+	return nil, fmt.Errorf("wait for a node to lead the pool: %w", context.Cause(ctx))
+}
+
+// checkOnce checks that nobody has a second match, or a ticket for one.
+func (b *bench) checkOnce(ctx context.Context) error {
+	var twice atomic.Int64
+	err := load.Each(ctx, len(b.players), connectors, func(i int) error {
+		c := b.players[i]
+		s, err := c.Tickets(ctx)
+		if b.ledger.matches[c.User()] > 1 || s.Deciding ||
+			s.Matched != nil && b.ledger.tickets[s.Matched.Ticket].match != s.Matched.Match {
+			twice.Add(1)
+		}
+		return err
+	})
+	if err != nil {
+		return err
+	}
+	left, err := b.waiting(ctx)
+	b.report.Check("nobody is in two matches", twice.Load() == 0 && left == 0,
+		"%d of %d players are, and %d tickets are left", twice.Load(), len(b.players), left)
+	return err
+}

@@ -1,0 +1,149 @@
+package matchmaker
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/fault"
+	"github.com/thronggrid/throng/grid/pack"
+)
+
+var (
+	errNoTicket = fault.New(fault.NotFound,
+		"this session waits by no such ticket: it was matched, or has ended")
+	errTooMany = fault.New(fault.ResourceExhausted,
+		"a player has %d tickets, the most there may be: remove one first", TicketsPerPlayerMax)
+	errFull = fault.New(fault.ResourceExhausted,
+		"as many tickets wait as the matchmaker holds: add this one later")
+	errMatched = fault.New(fault.FailedPrecondition,
+		"a player was matched, and has not confirmed that: see matchmaker.get")
+	errElsewhere = fault.New(fault.FailedPrecondition,
+		"a player waits in a later session: remove those tickets first")
+)
+
+// Apply executes one command and appends its reply, one array, to out. On an error, which is a
+// *fault.Error, it has changed nothing and returns out as it was. It keeps nothing of body.
+func (p *pool) Apply(t *grid.Turn, kind grid.Kind, body, out []byte) ([]byte, error) {
+	in := pack.NewCursor(body)
+	var missing []int64
+	var err error
+	switch kind {
+	case KindAdd, kindPut:
+		err = p.add(t, &in)
+	case KindRemove:
+		err = p.takeBack(t, &in)
+	case KindConfirm:
+		err = p.confirm(&in)
+	case kindTake:
+		missing, err = p.take(t, &in)
+	case kindName:
+		err = p.name(t, &in)
+	case kindWatch, kindMoved, kindEnded:
+		err = p.hearOfSession(t, kind, &in)
+	case kindWatchParty, kindUnwatchParty, kindRegrouped:
+		err = p.hearOfParty(t, kind, &in)
+	default:
+		err = grid.NoCommand(lacks, kind)
+	}
+	if err != nil {
+		return out, fault.Of(err)
+	}
+	return appendList(out, missing, pack.AppendInt), nil
+}
+
+func (p *pool) add(t *grid.Turn, in *pack.Cursor) error {
+	more := in.Fields(3)
+	by := grid.Address{Origin: grid.Origin(in.Uint()), Conn: in.Uint()}
+	e, err := readEntry(in)
+	if err = cmp.Or(err, in.End(more)); err != nil {
+		return err
+	}
+	if x, _ := p.own(e.members[0]); p.waiting(x, e.ID) != nil || p.matchedBy(x, e.ID) {
+		return nil // it was sent again
+	}
+	if err := p.admit(e); err != nil {
+		return err
+	}
+	e.number = t.Stamp
+	for _, m := range e.members {
+		// A game that connects anew does not know that its last session may linger. If that were
+		// matched, others would wait in vain for it.
+		if x, found := p.player(m.User); found && x.at.Session != m.Session {
+			p.forget(t, x)
+		}
+	}
+	for _, m := range e.members {
+		x, found := p.player(m.User)
+		if by.Session = m.Session; !found {
+			x = player{user: m.User, at: by}
+			sendOfSession(t, grid.SlotOf(m.User[:]), kindWatch, m.User, by)
+		}
+		x.tickets = append(slices.Clip(x.tickets), e.number)
+		p.put(x)
+		by = grid.Address{} // where the others are their slots will say
+	}
+	p.enter(e)
+	if e.party != (grid.ID{}) {
+		e.watchParty(t)
+	}
+	return nil
+}
+
+// admit says why the pool does not take a ticket.
+func (p *pool) admit(e *entry) error {
+	if p.tickets.Len() >= TicketsMax || p.bytes+e.size() > PoolBytesMax {
+		return errFull
+	}
+	for _, m := range e.members {
+		switch x, _ := p.player(m.User); {
+		case x.at.Session > m.Session:
+			return errElsewhere
+		case x.at.Session < m.Session:
+		case x.match != 0: // else who adds three tickets in a row could be matched by each
+			return errMatched
+		case len(x.tickets) >= TicketsPerPlayerMax:
+			return errTooMany
+		}
+	}
+	return nil
+}
+
+// waiting returns the ticket with an id that a player waits by; nil: there is none.
+func (p *pool) waiting(x player, id grid.ID) *entry {
+	for _, number := range x.tickets {
+		if e, _ := p.tickets.Get(number); e.ID == id {
+			return e
+		}
+	}
+	return nil
+}
+
+// matchedBy says whether a player has a match, by the ticket with an id.
+func (p *pool) matchedBy(x player, id grid.ID) bool {
+	m, found := p.matches.Get(x.match)
+	return found && m.ticketOf(x.user).ID == id
+}
+
+// takeBack removes a ticket. Each member of a party may: he could as well leave it.
+func (p *pool) takeBack(t *grid.Turn, in *pack.Cursor) error {
+	by, id, err := readOwn(in)
+	if err != nil {
+		return err
+	}
+	x, _ := p.own(by)
+	e := p.waiting(x, id)
+	if e == nil {
+		return errNoTicket
+	}
+	p.remove(t, e.number)
+	return nil
+}
+
+func (p *pool) confirm(in *pack.Cursor) error {
+	by, id, err := readOwn(in)
+	if x, _ := p.own(by); err == nil && x.due != 0 && p.matchedBy(x, id) {
+		p.release(x)
+	}
+	return err
+}

@@ -1,0 +1,31 @@
+package matchmaker
+
+import (
+	"fmt"
+	"math/rand/v2"
+	"testing"
+)
+
+// BenchmarkTicket is what the index takes for a ticket that comes, is searched for, and goes, among
+// 100,000 of 8 modes and 6 regions who want a better ping than anybody has.
+func BenchmarkTicket(b *testing.B) {
+	x, r := newIndex(), rand.New(rand.NewPCG(1, 2))
+	add := func(number int, more string) *waiter {
+		mode, region, skill := r.IntN(8), r.IntN(6), int(1500+300*r.NormFloat64())
+		return x.add(&entry{number: int64(number), members: []Member{memberOf(1)}, Ticket: Ticket{Min: 2, Max: 2,
+			Properties: fmt.Sprintf(`{"mode":"m%d","region":"r%d","skill":%d,"ping":%d}`, mode, region, skill,
+				20+r.IntN(99)),
+			Query: fmt.Sprintf(
+				"+properties.mode:m%d +properties.region:r%d +properties.skill:>=%d +properties.skill:<=%d %s",
+				mode, region, skill-150, skill+150, more)}}, 0)
+	}
+	for i := range 100_000 {
+		add(1+i, "+properties.ping:<20")
+	}
+	s := search{index: &x, want: 1}
+	for b.Loop() {
+		w := add(0, "")
+		s.find(w)
+		x.remove(w)
+	}
+}

@@ -1,0 +1,97 @@
+package matchmaker
+
+import (
+	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/event"
+)
+
+// The kinds of this feature's requests, commands and pushes.
+const (
+	KindAdd      grid.Kind = 0x2201
+	KindAddParty grid.Kind = 0x2202
+	KindRemove   grid.Kind = 0x2203
+	KindGet      grid.Kind = 0x2204
+	KindConfirm  grid.Kind = 0x2205
+	KindStats    grid.Kind = 0x2206
+
+	kindPut     grid.Kind = 0x2281 // as the command of KindAdd, for a party
+	kindTake    grid.Kind = 0x2282 // [scripted, [proposal, …]] → [missing ticket, …]
+	kindName    grid.Kind = 0x2283 // [match's number, the id that the script gave; zero: none]
+	kindChanges grid.Kind = 0x2284 // see pool.changes
+	kindUnnamed grid.Kind = 0x2285 // see pool.listUnnamed
+
+	// Messages between the pool and the slots of users and parties: see watch.go.
+	kindWatch        grid.Kind = 0x2286 // [user, session, origin, conn]
+	kindMoved        grid.Kind = 0x2287 // the same
+	kindEnded        grid.Kind = 0x2288 // the same
+	kindWatchParty   grid.Kind = 0x2289 // [party, ticket's number, ticket, [session, …]]
+	kindUnwatchParty grid.Kind = 0x228A // [party, ticket's number]
+	kindRegrouped    grid.Kind = 0x228B // the same
+
+	// KindMatched is pushed to each player of a match until he confirms it: a Matched.
+	KindMatched grid.Kind = 0x22E1
+	// KindQueued is pushed to the members of a party whose leader has added a ticket: a Queued.
+	KindQueued grid.Kind = 0x22E2
+)
+
+// The operations of the matchmaker.
+var (
+	// Add leaves a ticket for the caller's session.
+	Add = grid.Operation[*Ticket, struct{}]{Decode: decodeNothing,
+		Op: grid.Op{Kind: KindAdd, Name: "matchmaker.add", Write: true, OfSession: true}}
+	// AddParty leaves one for all members of a party that the caller leads.
+	AddParty = grid.Operation[*PartyRequest, struct{}]{Decode: decodeNothing,
+		Op: grid.Op{Kind: KindAddParty, Name: "matchmaker.add_party", Changes: true,
+			OfSession: true}}
+	// Remove takes a ticket back that the caller waits by. Then it is in no match.
+	Remove = grid.Operation[*TicketRequest, struct{}]{Decode: decodeNothing,
+		Op: grid.Op{Kind: KindRemove, Name: "matchmaker.remove", Write: true, OfSession: true,
+			Frees: true}}
+	// Get asks what the caller's session waits for.
+	Get = grid.Operation[*Request, Status]{Decode: decodeStatus,
+		Op: grid.Op{Kind: KindGet, Name: "matchmaker.get", OfSession: true}}
+	// Confirm says that the caller knows the match of a ticket.
+	Confirm = grid.Operation[*TicketRequest, struct{}]{Decode: decodeNothing,
+		Op: grid.Op{Kind: KindConfirm, Name: "matchmaker.confirm", Write: true, Idempotent: true,
+			OfSession: true, Frees: true}}
+	// GetStats asks how many tickets wait, and how long the last ones did.
+	GetStats = grid.Operation[*Request, Stats]{Decode: decodeStats,
+		Op: grid.Op{Kind: KindStats, Name: "matchmaker.stats"}}
+)
+
+// lacks begins the error for other commands.
+const lacks = "the matchmaker has no command"
+
+// homeKey is the routing key of the pool.
+const homeKey = "matchmaker"
+
+// Home returns the slot of the pool. The node that leads it runs the Matcher.
+func Home() grid.Slot { return grid.SlotOf(homeKey) }
+
+var playerMatched = event.NewType("matchmaker.matched", "match ticket user session",
+	"a player was matched with others")
+
+// Feature is the matchmaker as a node knows it.
+var Feature = grid.Feature{
+	Kinds:  0x2200,
+	Since:  2,
+	Lacks:  lacks,
+	Events: []*event.Type{playerMatched},
+	Ops: func(s grid.Services) []grid.Op {
+		return []grid.Op{
+			Add.PreparedBy(prepareAdd),
+			AddParty.ServedBy(readPartyRequest, desk{s.Calls}.addParty, appendNothing),
+			Remove.PreparedBy(prepareTicket),
+			Get.PreparedBy(prepareGet),
+			Confirm.PreparedBy(prepareTicket),
+			GetStats.PreparedBy(prepareStats),
+		}
+	},
+	Internal: []grid.Op{
+		{Kind: kindPut, Name: "matchmaker.put", Write: true},
+		{Kind: kindTake, Name: "matchmaker.take", Write: true, Idempotent: true, Frees: true},
+		{Kind: kindName, Name: "matchmaker.name", Write: true, Idempotent: true, Frees: true},
+	},
+	State:  grid.StateOf(newPool, decodePool),
+	Things: [2]string{"tickets", "ticket_holders"},
+}

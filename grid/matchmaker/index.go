@@ -1,0 +1,203 @@
+package matchmaker
+
+import (
+	"cmp"
+	"math"
+	"slices"
+
+	"github.com/cespare/xxhash/v2"
+	"github.com/tidwall/btree"
+
+	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/query"
+)
+
+// crossedMax is how many pairs of a text and a number of one ticket are listed.
+const crossedMax = 64
+
+// index finds the tickets that may suit one. It has a list of the tickets with each value of a
+// property, and of all. Where the value is a text, and for all, there is also a list for each
+// numeric property, in its order: so a query for a mode and a range of skills reads those alone.
+type index struct {
+	tickets map[int64]*waiter
+	lists   *btree.BTreeG[posting]
+	counts  map[uint64]count // by the keys of values
+
+	// By their places, which lists have: so those have no pointers for the collector to follow.
+	waiters  []*waiter
+	sketches []sketch
+	free     []int32
+}
+
+// all is the key of the value that every ticket has.
+const all = 0
+
+// count is how many tickets have a value.
+type count struct {
+	tickets   int32
+	uncrossed int32 // of these, that are not in its lists by numbers
+}
+
+// posting is a ticket in a list.
+type posting struct {
+	list   uint64
+	value  float64
+	number int64
+	place  int32
+	// offers and needs have a bit for each key of the ticket's properties, and for each that its
+	// query demands. Most tickets of a long list are passed over by these.
+	offers, needs uint32
+}
+
+func postingLess(a, b posting) bool {
+	switch {
+	case a.list != b.list:
+		return a.list < b.list
+	case a.value != b.value:
+		return a.value < b.value
+	}
+	return a.number < b.number
+}
+
+// waiter is a ticket as a Matcher has it.
+type waiter struct {
+	*entry
+	properties    query.Document
+	stage         int
+	query         *query.Query  // of the stage; nil: it cannot be read
+	ranges        []query.Range // that it demands
+	place         int32
+	offers, needs uint32
+
+	due      int64            // its place in Matcher.due
+	searched bool             // at least once
+	tries    int              // searches whose groups the script did not take
+	resume   *posting         // where its last search was cut off; nil: it was not
+	apart    map[grid.ID]bool // users with a block between them and its players
+}
+
+func newIndex() index {
+	return index{tickets: make(map[int64]*waiter), counts: make(map[uint64]count),
+		lists: btree.NewBTreeGOptions(postingLess, btree.Options{NoLocks: true})}
+}
+
+func bitOf(key uint64) uint32 { return 1 << (key * 0x9E3779B97F4A7C15 >> 59) }
+
+func listOf(key uint64, name string) uint64 { return key*31 + xxhash.Sum64String(name) }
+
+// add adds a ticket, with the query that it has at a time.
+func (x *index) add(e *entry, now int64) *waiter {
+	w := &waiter{entry: e, properties: query.Flatten("properties", cmp.Or(e.Properties, "{}"))}
+	for key := range w.properties.Keys() {
+		w.offers |= bitOf(key)
+	}
+	w.ask(w.stageAt(now))
+	if n := len(x.free); n > 0 {
+		w.place, x.free = x.free[n-1], x.free[:n-1]
+	} else {
+		w.place = int32(len(x.waiters))
+		x.waiters, x.sketches = append(x.waiters, nil), append(x.sketches, sketch{})
+	}
+	x.tickets[e.number], x.waiters[w.place], x.sketches[w.place] = w, w, w.sketch()
+	x.list(w, 1)
+	return w
+}
+
+func (x *index) remove(w *waiter) {
+	delete(x.tickets, w.number)
+	x.waiters[w.place], x.free = nil, append(x.free, w.place)
+	x.list(w, -1)
+}
+
+// widen gives a ticket the query that it has at a time.
+func (x *index) widen(w *waiter, now int64) {
+	if stage, needed := w.stageAt(now), w.needs; stage != w.stage {
+		if w.ask(stage); w.needs != needed {
+			x.list(w, 0)
+		}
+		x.sketches[w.place] = w.sketch()
+	}
+}
+
+func (w *waiter) stageAt(now int64) (stage int) {
+	for stage < len(w.Wider) && w.number+w.Wider[stage].After.Microseconds() <= now {
+		stage++
+	}
+	return stage
+}
+
+func (w *waiter) ask(stage int) {
+	w.stage, w.needs, w.ranges, w.resume = stage, 0, nil, nil
+	if w.query, _ = query.Parse(w.queryAt(stage)); w.query != nil {
+		w.ranges = w.query.Ranges()
+		for _, key := range w.query.Keys() {
+			w.needs |= bitOf(key)
+		}
+	}
+}
+
+// list adds a ticket to its lists (1), writes it there again (0), or takes it out (-1).
+func (x *index) list(w *waiter, by int32) {
+	post := func(list uint64, value float64) {
+		if p := (posting{list, value, w.number, w.place, w.offers, w.needs}); by < 0 {
+			x.lists.Delete(p)
+		} else {
+			x.lists.Set(p)
+		}
+	}
+	under := func(key uint64, crossed bool) {
+		c := x.counts[key]
+		if post(key, 0); crossed {
+			for name, value := range w.properties.Numbers() {
+				post(listOf(key, name), value)
+			}
+		} else {
+			c.uncrossed += by
+		}
+		if c.tickets += by; c.tickets == 0 {
+			delete(x.counts, key)
+		} else {
+			x.counts[key] = c
+		}
+	}
+	texts, numbers := w.properties.Counts()
+	under(all, true)
+	for key, isText := range w.properties.Values() {
+		under(key, isText && texts*numbers <= crossedMax)
+	}
+}
+
+// scan calls f with the tickets for which a ticket's query may hold, and whose queries may hold for
+// it, from where its last search was cut off, until f returns false. It returns how many it has
+// passed over.
+func (x *index) scan(w *waiter, f func(posting) bool) (passed int) {
+	key := uint64(all)
+	for _, k := range w.query.Keys() {
+		if x.counts[k].tickets <= x.counts[key].tickets {
+			key = k
+		}
+	}
+	from, to := posting{list: key, value: math.Inf(-1)}, math.Inf(1)
+	if len(w.ranges) > 0 && x.counts[key].uncrossed == 0 {
+		closed := slices.IndexFunc(w.ranges,
+			func(r query.Range) bool { return r.Max-r.Min < math.Inf(1) })
+		r := w.ranges[max(closed, 0)]
+		from, to = posting{list: listOf(key, r.Name), value: r.Min}, r.Max
+	}
+	if w.resume != nil && w.resume.list == from.list {
+		from = *w.resume
+	}
+	own := &x.sketches[w.place]
+	x.lists.Ascend(from, func(p posting) bool {
+		if p.list != from.list || p.value > to {
+			return false
+		}
+		if p.needs&^w.offers != 0 || w.needs&^p.offers != 0 || p.place == w.place ||
+			own.refuses(&x.sketches[p.place]) || x.sketches[p.place].refuses(own) {
+			passed++
+			return true
+		}
+		return f(p)
+	})
+	return passed
+}

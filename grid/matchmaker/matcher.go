@@ -1,0 +1,200 @@
+package matchmaker
+
+import (
+	"context"
+	"fmt"
+	"log/slog"
+	"math"
+	"sync"
+	"time"
+
+	"github.com/tidwall/btree"
+
+	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/clock"
+	"github.com/thronggrid/throng/grid/pack"
+	"github.com/thronggrid/throng/grid/record"
+)
+
+const (
+	// A Matcher looks so often while tickets wait, and while none does. What comes in between is
+	// matched together, with one command.
+	lookEvery, idleLookEvery = 100 * time.Millisecond, 250 * time.Millisecond
+	// lately is for how long a ticket is new, and searched for before older ones.
+	lately = time.Second
+	// idleAfter is how long no ticket has come when a Matcher without any is idle.
+	idleAfter = 10 * time.Second
+	never     = math.MaxInt64
+)
+
+// Options are those of Start.
+type Options struct {
+	Calls grid.Calls
+	Clock clock.Clock
+	// Leads says whether this node leads Home. Two matchers at a time do no harm.
+	Leads   func() bool
+	Records record.Store // says who has blocked whom; nil: nobody has
+	Hooks   func() Hooks // returns those in force; nil: there are none
+	Log     *slog.Logger
+}
+
+// Matcher makes matches while its node leads Home.
+type Matcher struct {
+	Options
+	stop context.CancelFunc
+	done sync.WaitGroup
+
+	index
+	due     *btree.BTreeG[*waiter] // that are to be searched for, in this order
+	backlog []int64                // tickets that had no search while they were new, in order
+	count   int64                  // of the pool's journal; -1: nothing was read yet
+	last    int64                  // the number of the last ticket that was read
+	unnamed int64                  // of the last match that waits for the script
+	named   int64                  // of the last one that it was asked for
+	naming  chan struct{}          // a token for each of those calls
+	blind   int64                  // until when blocks are not looked for
+}
+
+// Start starts a node's Matcher.
+func Start(o Options) *Matcher {
+	m := newMatcher(o)
+	ctx, stop := context.WithCancel(context.Background())
+	m.stop = stop
+	m.done.Go(func() { m.run(ctx) })
+	return m
+}
+
+func newMatcher(o Options) *Matcher {
+	if o.Hooks == nil {
+		o.Hooks = func() Hooks { return Hooks{} }
+	}
+	m := &Matcher{Options: o, naming: make(chan struct{}, HooksMax)}
+	m.reset()
+	return m
+}
+
+// Close stops the Matcher, if there is one. The next leader's goes on where it has left off.
+func (m *Matcher) Close() {
+	if m != nil {
+		m.stop()
+		m.done.Wait()
+	}
+}
+
+func (m *Matcher) reset() {
+	m.index, m.backlog, m.count, m.last = newIndex(), nil, -1, 0
+	m.due = btree.NewBTreeGOptions(func(a, b *waiter) bool {
+		return a.due < b.due || a.due == b.due && a.number < b.number
+	}, btree.Options{NoLocks: true})
+}
+
+func (m *Matcher) run(ctx context.Context) {
+	for ctx.Err() == nil {
+		var more bool
+		var err error
+		if m.Leads() {
+			more, err = m.round(ctx)
+		} else if m.count >= 0 {
+			m.reset()
+			m.named = 0
+		}
+		switch {
+		case err != nil: // the shard has no leader, most likely, of which others tell
+			m.Log.Debug("the matchmaker tries again", "error", err)
+			m.pause(ctx, lookEvery)
+		case len(m.tickets) == 0 && m.last < m.Clock.Micros()-idleAfter.Microseconds():
+			m.pause(ctx, idleLookEvery)
+		case !more:
+			m.pause(ctx, lookEvery)
+		}
+	}
+}
+
+func (m *Matcher) pause(ctx context.Context, d time.Duration) {
+	pause, over := context.WithCancel(ctx)
+	defer m.Clock.AfterFunc(d, over).Stop()
+	<-pause.Done()
+}
+
+// follow brings the index up to the pool.
+func (m *Matcher) follow(ctx context.Context) error {
+	for {
+		reply, err := m.Calls.Query(ctx, Home(), kindChanges,
+			pack.AppendInt(pack.AppendInt(pack.AppendArray(nil, 2), m.count), m.last))
+		if err != nil {
+			return fmt.Errorf("read the pool: %w", err)
+		}
+		in := pack.NewCursor(reply)
+		c, err := decodeChanges(&in)
+		if err != nil {
+			return fmt.Errorf("decode the pool: %w", err)
+		}
+		if c.anew {
+			m.reset()
+		}
+		m.drop(c.ended)
+		now := m.Clock.Micros()
+		for _, e := range c.added {
+			m.last = e.number
+			m.due.Set(m.add(e, now))
+		}
+		if m.count, m.unnamed = c.count, c.unnamed; !c.more {
+			return nil
+		}
+	}
+}
+
+// drop forgets tickets.
+func (m *Matcher) drop(numbers []int64) {
+	for _, number := range numbers {
+		if w := m.tickets[number]; w != nil {
+			m.schedule(w, never)
+			m.remove(w)
+		}
+	}
+}
+
+// schedule says when a ticket is searched for next.
+func (m *Matcher) schedule(w *waiter, at int64) {
+	if w.due != never {
+		m.due.Delete(w)
+	}
+	if w.due = at; at != never {
+		m.due.Set(w)
+	}
+}
+
+// nextDue returns the ticket to search for next; nil: there is none for now. After a failover, or a
+// rush, those that come must not wait for all that are there: most of these have no match anyway.
+func (m *Matcher) nextDue(now int64) *waiter {
+	for w, found := m.due.Min(); found && w.due <= now; w, found = m.due.Min() {
+		if w.due != 0 || w.searched || w.number >= now-lately.Microseconds() {
+			return w
+		}
+		m.schedule(w, w.next(now))
+		m.backlog = append(m.backlog, w.number)
+	}
+	for n := len(m.backlog); n > 0; n-- {
+		w := m.tickets[m.backlog[n-1]]
+		if m.backlog = m.backlog[:n-1]; w != nil {
+			return w
+		}
+	}
+	return nil
+}
+
+// next returns when a ticket for which there is no group asks for less. Until then only another
+// ticket can make a difference, whose search finds this one.
+func (w *waiter) next(now int64) int64 {
+	at := int64(never)
+	if w.stage < len(w.Wider) {
+		at = w.number + w.Wider[w.stage].After.Microseconds()
+	}
+	if w.Min < w.Max && w.waited() > now {
+		at = min(at, w.waited())
+	}
+	if w.resume != nil {
+		at = min(at, now+time.Second.Microseconds())
+	}
+	return at
+}

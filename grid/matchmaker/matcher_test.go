@@ -1,0 +1,281 @@
+package matchmaker
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"pgregory.net/rapid"
+
+	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/query"
+)
+
+// step adds a ticket for some sessions, lets time pass, and says which matches are made then.
+type step struct {
+	who  []grid.SessionID
+	t    Ticket
+	pass time.Duration
+	want string
+}
+
+func who(all ...grid.SessionID) []grid.SessionID { return all }
+
+func of(least, most int) Ticket { return Ticket{Min: least, Max: most} }
+
+func skilled(size, skill, from, to int) Ticket {
+	return Ticket{Min: size, Max: size, Properties: fmt.Sprintf(`{"s":%d}`, skill),
+		Query: fmt.Sprintf("+properties.s:>=%d +properties.s:<=%d", from, to)}
+}
+
+func TestWhoIsMatched(t *testing.T) {
+	const patience, second = PatienceDefault, time.Second
+	wider, even := skilled(2, 5, 5, 5), Ticket{Min: 2, Max: 6, Multiple: 2}
+	wider.Wider = []Stage{{3 * second, "properties.s:6"}, {9 * second, "properties.s:7"}}
+	picky := func(name string) Ticket {
+		return Ticket{Min: 2, Max: 2, Query: "properties.kind:host", Properties: `{"map":"` + name + `"}`}
+	}
+	host := Ticket{Min: 2, Max: 2, Query: "* properties.map:cave^2", Properties: `{"kind":"host"}`}
+	for name, steps := range map[string][]step{
+		"a full match at once": {{who(1), of(2, 3), 0, ""}, {who(2), of(2, 3), 0, ""},
+			{who(3), of(2, 3), 0, "[1 2 3]"}},
+		"fewer, later": {{who(1), of(2, 4), second, ""}, {who(2), of(2, 4), patience - 2*second, ""},
+			{who(3), of(2, 4), second, "[1 2 3]"}},
+		"who has waited takes who comes": {{who(1), of(2, 4), patience, ""}, {who(2), of(2, 4), 0, "[1 2]"}},
+		"but not who wants more": {{who(1), of(2, 3), patience, ""}, {who(2), of(2, 4), 0, ""},
+			{pass: patience, want: "[1 2]"}},
+		"a full match waits for the other": {{who(1), of(2, 4), 0, ""}, {who(2), of(2, 2), 0, ""},
+			{pass: patience, want: "[1 2]"}},
+		"never too few": {{who(1), of(3, 4), 0, ""}, {who(2), of(2, 4), 2 * patience, ""}},
+		"a multiple": {{who(1), even, 0, ""}, {who(2), of(2, 6), 0, ""},
+			{who(3), even, patience, "[1 2]"}},
+		"both agree": {{who(1), skilled(2, 1, 0, 9), 0, ""}, {who(2), skilled(2, 2, 2, 9), 0, ""},
+			{who(3), skilled(2, 3, 2, 2), 0, "[2 3]"}},
+		"all agree, though the oldest is left out": {{who(1), skilled(3, 1, 0, 5), 0, ""},
+			{who(2), skilled(3, 8, 5, 9), 0, ""},
+			{who(3), skilled(3, 9, 5, 9), 0, ""}, {who(4), skilled(3, 5, 0, 9), 0, "[2 3 4]"}},
+		"wider and wider": {{who(1), wider, 0, ""}, {who(2), skilled(2, 7, 0, 9), 3 * second, ""}, {pass: 5 * second},
+			{pass: second, want: "[1 2]"}},
+		"the best, then the oldest": {{who(1), picky("hill"), 0, ""}, {who(2), picky("cave"), 0, ""},
+			{who(3), picky("hill"), 0, ""},
+			{who(4), host, 0, "[2 4]"}, {who(5), host, 0, "[1 5]"}},
+		"parties stay whole": {{who(1, 2, 3), of(4, 4), 0, ""}, {who(4, 5), of(4, 4), 0, ""},
+			{who(6, 7), of(4, 4), 0, "[4 5 6 7]"},
+			{who(8), of(4, 4), 0, "[1 2 3 8]"}},
+		"a party alone only if it is full": {{who(1, 2), of(2, 4), patience, ""}, {who(3, 4), of(2, 2), 0, "[3 4]"}},
+		"not with himself, and once": {{who(1), of(2, 2), 0, ""}, {who(1), of(2, 2), 0, ""},
+			{who(2), of(2, 2), 0, "[1 2]"},
+			{who(3), of(2, 2), 0, ""}},
+		"by his later session": {{who(1), of(2, 2), 0, ""}, {who(1001), of(2, 2), 0, ""},
+			{who(2), of(2, 2), 0, "[2 1001]"}},
+	} {
+		for _, failing := range []bool{false, true} {
+			w := newWorld(t)
+			for i, s := range steps {
+				if len(s.who) > 0 {
+					_, err := w.add(s.t, s.who...)
+					w.must(err)
+				}
+				// In these two it matters who searches first.
+				if failing && name != "the best, then the oldest" && name != "a multiple" {
+					w.failOver()
+				}
+				if got := fmt.Sprint(w.groups(w.pass(s.pass))); got != "["+s.want+"]" {
+					t.Errorf("%s, with failovers %v, step %d: %s, want [%s]", name, failing, i, got, s.want)
+				}
+			}
+		}
+	}
+}
+
+// drawTicket returns one for a match of a fixed size, with terms that the index knows and others.
+func drawTicket(t *rapid.T) Ticket {
+	pick := func(all ...string) string { return rapid.SampledFrom(all).Draw(t, "") }
+	var many string
+	if rapid.IntRange(0, 5).Draw(t, "") == 0 { // more than are crossed
+		for i := range 9 {
+			many += fmt.Sprintf(`"t%d":"x","n%d":1,`, i, i)
+		}
+	}
+	x := Ticket{Min: rapid.IntRange(2, 4).Draw(t, "size"), Properties: "{" + many +
+		pick(``, `"m":"a",`, `"m":"b",`, `"m":1,`, `"m":"1",`) + pick(`"s":0`, `"s":1`, `"s":2.5`, `"s":-1`, `"s":"1"`,
+		`"o":1`) + "}"}
+	x.Max = x.Min
+	for range rapid.IntRange(0, 2).Draw(t, "terms") {
+		x.Query += pick("+", "+", "-", "") + "properties." +
+			pick("m:a", "m:1", "m:/a|b/", "s:>=1", "s:>0", "s:<=1", "s:<2.5", "s:1", "n1:>0") + " "
+	}
+	return x
+}
+
+// suit says, without any index, whether some tickets may be in one match.
+func suit(group []*entry) bool {
+	for _, a := range group {
+		q, _ := query.Parse(a.Query)
+		for _, b := range group {
+			if _, is := q.Match(query.Flatten("properties", b.Properties)); a != b && !is {
+				return false
+			}
+		}
+	}
+	return heads(group) > 0
+}
+
+// possible says whether a match can be made of a group and some more tickets, by trying all ways.
+func possible(group, from []*entry) bool {
+	n := heads(group)
+	if len(group) > 0 && !slices.ContainsFunc(group, func(e *entry) bool { return e.Max != n }) {
+		return true
+	}
+	for i, e := range from {
+		if next := append(slices.Clip(group), e); n < 4 && suit(next) && possible(next, from[i+1:]) {
+			return true
+		}
+	}
+	return false
+}
+
+// TestNoMatchIsWrongOrMissed holds the matcher against a search of all groups.
+func TestNoMatchIsWrongOrMissed(t *testing.T) {
+	rapid.Check(t, func(t *rapid.T) {
+		w, added := newWorld(t), map[grid.ID]*entry{}
+		for range rapid.IntRange(5, 30).Draw(t, "rounds") {
+			for range rapid.IntRange(1, 3).Draw(t, "tickets") {
+				s := grid.SessionID(rapid.IntRange(1, 20).Draw(t, "session"))
+				if id, err := w.add(drawTicket(t), who(s, s+1)[:1+rapid.IntRange(0, 5).Draw(t, "")/5]...); err == nil {
+					_, added[id], _ = w.pool.tickets.Max()
+				}
+			}
+			if rapid.IntRange(0, 9).Draw(t, "") == 0 {
+				w.failOver()
+			}
+			all := w.pass(0)
+			for _, m := range all {
+				var group []*entry
+				for _, e := range m.Entrants {
+					group = append(group, added[e.Ticket])
+				}
+				if !suit(group) || !possible(group, nil) {
+					t.Fatalf("a wrong match: %+v", m)
+				}
+			}
+			if w.groups(all); possible(nil, w.pool.tickets.Values()) {
+				t.Fatalf("a match is possible, and not made")
+			}
+		}
+		w.matcher.drop(w.pool.tickets.Keys())
+		if w.must(w.matcher.follow(t.Context())); w.matcher.lists.Len()+len(w.matcher.counts)+w.matcher.due.Len() > 0 {
+			t.Fatalf("the index has something, and no tickets")
+		}
+	})
+}
+
+// TestASearchReadsLittle: of many tickets it tries those of its mode, within its range.
+func TestASearchReadsLittle(t *testing.T) {
+	x := newIndex()
+	for i := range 10_000 {
+		x.add(&entry{number: int64(i), Ticket: Ticket{
+			Properties: fmt.Sprintf(`{"mode":"m%d","skill":%d}`, i%10, i/10),
+			Query:      "+properties.mode:m3 +properties.skill:>=500 +properties.skill:<=519"}}, 0)
+	}
+	tried := 0
+	if passed := x.scan(x.tickets[5003], func(posting) bool { tried++; return true }); tried != 19 || passed != 1 {
+		t.Errorf("it tries %d tickets, and passes over %d; want 19, and itself", tried, passed)
+	}
+}
+
+// TestACostlySearchGoesOn: one that is cut off, for others to have their turn, finds its match later.
+func TestACostlySearchGoesOn(t *testing.T) {
+	w := newWorld(t)
+	long := Ticket{Min: 2, Max: 2, Query: "+properties.seeks:>0",
+		Properties: `{"a":"` + strings.Repeat("x", 3000) + `"}`}
+	for s := range grid.SessionID(3) {
+		_, err := w.add(long, 1+s)
+		w.must(err)
+	}
+	long.Properties = `{"a":"y"}`
+	_, err := w.add(long, 4)
+	w.must(err)
+	_, err = w.add(Ticket{Min: 2, Max: 2, Query: "properties.a:/y|z{200}/", Properties: `{"seeks":1}`}, 5)
+	w.must(err)
+	w.must(w.matcher.follow(t.Context()))
+	for _, x := range w.matcher.tickets { // they have searched before he came
+		if x.members[0].Session < 5 {
+			w.matcher.schedule(x, never)
+		}
+	}
+	var got []string
+	for range 4 {
+		got = append(got, fmt.Sprint(w.groups(w.pass(time.Second))))
+	}
+	if fmt.Sprint(got) != "[[] [] [] [[4 5]]]" {
+		t.Errorf("second by second: %v", got)
+	}
+}
+
+// TestWhoComesGoesFirst: after a failover a new ticket does not wait for the searches of all old ones.
+func TestWhoComesGoesFirst(t *testing.T) {
+	w := newWorld(t)
+	for i := range int64(2 * roundStepsMax / seedSteps) {
+		w.pool.enter(&entry{number: 1 + i, members: []Member{memberOf(9)},
+			Ticket: Ticket{Min: 2, Max: 2, Query: "+a:b"}})
+	}
+	w.add(of(2, 2), 1)
+	w.add(of(2, 2), 2)
+	if more, err := w.matcher.round(t.Context()); !more || err != nil || len(w.told) != 2 {
+		t.Errorf("after one round there is more: %v, %v; told are %v", more, err, w.told)
+	}
+}
+
+// TestAScriptNamesTheMatch: also one that the last leader has left, and its players hear of one answer.
+func TestAScriptNamesTheMatch(t *testing.T) {
+	w := newWorld(t)
+	called, answer := make(chan []Entrant), make(chan grid.ID)
+	w.hooks.Matched = func(_ context.Context, tickets []Entrant) grid.ID {
+		called <- tickets
+		return <-answer
+	}
+	w.add(of(2, 2), 1)
+	w.add(of(2, 2), 2)
+	first := w.matcher
+	_, err := first.round(t.Context())
+	if w.must(err); len(<-called) != 2 || !w.status(1).Deciding || len(w.told) > 0 {
+		t.Fatalf("while the script runs: %+v, and told are %v", w.status(1), w.told)
+	}
+	w.hooks.Matched = func(context.Context, []Entrant) grid.ID { return grid.ID{7} }
+	w.failOver()
+	all := w.pass(0)
+	answer <- grid.ID{8}
+	first.done.Wait()
+	if all = append(all, w.pass(time.Second)...); len(all) != 4 ||
+		slices.ContainsFunc(all, func(m told) bool { return m.Match != grid.ID{7} || !m.Named }) {
+		t.Errorf("told are %+v", all)
+	}
+}
+
+// TestAScriptChooses: it is shown other partners in time, and what it gets wrong is left out.
+func TestAScriptChooses(t *testing.T) {
+	w := newWorld(t)
+	w.hooks.Override = func(_ context.Context, tickets []Entrant, groups [][]int) (chosen [][]int) {
+		for _, g := range groups {
+			if a, b := tickets[g[0]].Members[0].Session, tickets[g[1]].Members[0].Session; a == 19 && b == 20 {
+				chosen = append(chosen, []int{g[0], g[0]}, g, g, nil)
+			}
+		}
+		return chosen
+	}
+	for s := range grid.SessionID(20) {
+		w.add(of(2, 2), 1+s)
+	}
+	var all []told
+	for range 4 {
+		all = append(all, w.pass(4*time.Second)...)
+		if got := fmt.Sprint(w.groups(all)); got == "[[19 20]]" && len(all) == 2 && w.pool.tickets.Len() == 18 {
+			return
+		}
+	}
+	t.Errorf("told are %+v", all)
+}

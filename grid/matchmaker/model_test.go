@@ -1,0 +1,233 @@
+package matchmaker
+
+import (
+	"bytes"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"pgregory.net/rapid"
+
+	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/fault"
+	"github.com/thronggrid/throng/grid/gridtest"
+	"github.com/thronggrid/throng/grid/pack"
+	"github.com/thronggrid/throng/grid/party"
+)
+
+// naive is the pool as two lists.
+type naive struct {
+	waiting []*entry
+	matched map[grid.SessionID]grid.ID // by which ticket
+}
+
+func (n *naive) of(s grid.SessionID) (ids []grid.ID) {
+	for _, e := range n.waiting {
+		if slices.Contains(e.members, memberOf(s)) {
+			ids = append(ids, e.ID)
+		}
+	}
+	return ids
+}
+
+func (n *naive) drop(which func(*entry) bool) { n.waiting = slices.DeleteFunc(n.waiting, which) }
+
+func (n *naive) forget(s grid.SessionID) {
+	n.drop(func(e *entry) bool { return slices.Contains(e.members, memberOf(s)) })
+	delete(n.matched, s)
+}
+
+// admit returns the code with which a ticket is answered, and makes room for one that is taken.
+func (n *naive) admit(sessions []grid.SessionID) fault.Code {
+	has := func(s grid.SessionID) bool { return len(n.of(s)) > 0 || n.matched[s] != grid.ID{} }
+	for _, s := range sessions {
+		if has(s+1000) || n.matched[s] != (grid.ID{}) {
+			return fault.FailedPrecondition
+		} else if len(n.of(s)) == TicketsPerPlayerMax {
+			return fault.ResourceExhausted
+		}
+	}
+	for _, s := range sessions {
+		if s > 1000 {
+			n.forget(s - 1000)
+		}
+	}
+	return fault.OK
+}
+
+// take makes a match of two tickets, if both wait and are of other players.
+func (n *naive) take(a, b *entry) {
+	if !slices.Contains(n.waiting, a) || !slices.Contains(n.waiting, b) ||
+		slices.ContainsFunc(a.members, func(m Member) bool { return b.has(m.User) }) {
+		return
+	}
+	for _, e := range []*entry{a, b} {
+		for _, m := range e.members {
+			n.forget(m.Session)
+			n.matched[m.Session] = e.ID
+		}
+	}
+}
+
+// TestModel: the pool does what the lists do, whatever matchers propose, with clones and restores in
+// between.
+func TestModel(t *testing.T) {
+	all := who(1, 2, 3, 4, 1001, 1002)
+	rapid.Check(t, func(t *rapid.T) {
+		w, n := newWorld(t), &naive{matched: map[grid.SessionID]grid.ID{}}
+		ever := []*entry{{number: 1, members: []Member{memberOf(1)}}}
+		session := func() grid.SessionID { return rapid.SampledFrom(all).Draw(t, "session") }
+		ticket := func() *entry { return rapid.SampledFrom(ever[max(0, len(ever)-6):]).Draw(t, "ticket") }
+		var clone *pool
+		var cloned []byte
+		t.Repeat(map[string]func(*rapid.T){
+			"add": func(t *rapid.T) {
+				sessions := rapid.SampledFrom([][]grid.SessionID{{session()}, {session()}, {3, 4}, {4, 1001}}).Draw(t,
+					"who")
+				want := n.admit(sessions)
+				if _, err := w.add(of(2, 4), sessions...); fault.CodeOf(err) != want {
+					t.Fatalf("%v, want %v", err, want)
+				}
+				if _, e, _ := w.pool.tickets.Max(); want == fault.OK {
+					n.waiting, ever = append(n.waiting, e), append(ever, e)
+				}
+			},
+			"remove": func(t *rapid.T) {
+				s, e := session(), ticket()
+				want := slices.Contains(n.of(s), e.ID)
+				if err := w.write(prepareTicket, KindRemove, s, &TicketRequest{e.ID}); (err == nil) != want {
+					t.Fatalf("%v, want it to be there: %v", err, want)
+				}
+				n.drop(func(x *entry) bool { return want && x == e })
+			},
+			"propose": func(*rapid.T) {
+				a, b := ticket(), ticket()
+				w.must(w.matcher.propose(t.Context(), [][]*waiter{{{entry: a}, {entry: b}}}, false))
+				n.take(a, b)
+			},
+			"confirm": func(*rapid.T) {
+				s, e := session(), ticket()
+				if w.must(w.write(prepareTicket, KindConfirm, s, &TicketRequest{e.ID})); n.matched[s] == e.ID {
+					delete(n.matched, s)
+				}
+			},
+			"end": func(*rapid.T) { // and the next session has its number
+				s := session()
+				w.end(s)
+				w.deliver()
+				delete(w.ended, s)
+				n.forget(s)
+			},
+			"regroup": func(*rapid.T) {
+				id := partyOf(session())
+				w.turn(func(t *grid.Turn) { w.pool.Regrouped(t, id) })
+				n.drop(func(e *entry) bool { return e.party == id })
+			},
+			"restore": func(*rapid.T) { w.failOver() },
+			"clone":   func(*rapid.T) { clone, cloned = w.pool.Clone(), gridtest.Encode(w.pool) },
+			"": func(t *rapid.T) {
+				w.deliver()
+				for _, s := range all {
+					got, by := w.status(s), grid.ID{}
+					if got.Matched != nil {
+						by = got.Matched.Ticket
+					}
+					if !slices.Equal(got.Tickets, n.of(s)) || by != n.matched[s] {
+						t.Fatalf("session %d has %+v, want %v and a match by %v", s, got, n.of(s), n.matched[s])
+					}
+				}
+				if len(n.matched) == 0 && w.pool.matches.Len() > 0 || w.pool.parties.Len() > len(n.waiting) {
+					t.Fatalf("something is kept for nobody")
+				}
+				if clone != nil && !bytes.Equal(gridtest.Encode(clone), cloned) {
+					t.Fatalf("a clone has changed")
+				}
+			},
+		})
+	})
+}
+
+// TestAMatchIsToldUntilItIsConfirmed: also where a session is resumed, and not for ever.
+func TestAMatchIsToldUntilItIsConfirmed(t *testing.T) {
+	w := newWorld(t)
+	w.add(of(2, 2), 1)
+	w.add(of(2, 2), 2)
+	first := w.pass(0)
+	if w.groups(first[:1]); len(first) != 2 || len(w.pass(time.Second/2)) > 0 {
+		t.Fatalf("at first %+v", first)
+	}
+	w.failOver()
+	if again := w.pass(time.Second); len(again) != 1 || again[0].Time != first[1].Time || again[0].to != first[1].to {
+		t.Errorf("after a second %+v", again)
+	}
+	at := grid.Address{Session: 2, Origin: 5, Conn: 6}
+	w.turn(func(t *grid.Turn) { w.pool.Resumed(t, memberOf(2).User, at) })
+	if moved := w.pass(0); len(moved) != 1 || moved[0].to != at {
+		t.Errorf("once it is resumed %+v", moved)
+	}
+	if last := w.pass(UnconfirmedMax); len(last) > 0 || w.pool.players.Len()+w.pool.matches.Len() > 0 {
+		t.Errorf("in the end %+v", last)
+	}
+}
+
+// TestWhatChangesOnTheWay: a session ends, or a party changes, before its slot hears of the ticket.
+func TestWhatChangesOnTheWay(t *testing.T) {
+	w := newWorld(t)
+	w.add(of(9, 9), 1)
+	w.end(1)
+	w.add(of(9, 9), 2, 3)
+	w.parties[party.Key(partyOf(2))] = who(2, 4)
+	if w.deliver(); w.pool.tickets.Len()+w.pool.players.Len()+w.pool.parties.Len() > 0 {
+		t.Errorf("%d tickets wait", w.pool.tickets.Len())
+	}
+}
+
+// TestATicketThatIsSentAgain is taken once, though it was matched meanwhile.
+func TestATicketThatIsSentAgain(t *testing.T) {
+	w := newWorld(t)
+	for i := range 3 {
+		w.drawn = 0
+		_, err := w.add(of(2, 2), 1, 2)
+		if w.must(err); w.pool.tickets.Len() != 1-i/2 {
+			t.Errorf("%d tickets wait, after %d tries", w.pool.tickets.Len(), i+1)
+		}
+		if i == 1 {
+			w.pass(0)
+		}
+	}
+}
+
+func TestRefusedTickets(t *testing.T) {
+	long := func(n int) string { return `{"a":"` + strings.Repeat("x", n) + `"}` }
+	var many string
+	for i := range PropertiesMax {
+		many += `"` + string(rune('α'+i)) + `":1,`
+	}
+	for want, x := range map[string]Ticket{
+		"1 to 2 players": of(1, 2), "3 to 2 players": of(3, 2), "2 to 257": of(2, CountMax+1),
+		"must divide":        {Min: 3, Max: 4, Multiple: 2},
+		"wrong at character": {Min: 2, Max: 2, Wider: []Stage{{1, "a:>>"}}},
+		"comes later":        {Min: 2, Max: 2, Wider: []Stage{{time.Second, ""}, {time.Second, ""}}},
+		"17 wider":           {Min: 2, Max: 2, Wider: make([]Stage, StagesMax+1)},
+		"a patience":         {Min: 2, Max: 2, Patience: -time.Second},
+		"steps":              {Min: 2, Max: 2, Query: "/a{600}/"},
+		"together":           {Min: 2, Max: 2, Query: long(QueriesBytesMax)},
+		"no JSON object":     {Min: 2, Max: 2, Properties: "[1]"},
+		"neither":            {Min: 2, Max: 2, Properties: `{"a":[1]}`},
+		"65 properties":      {Min: 2, Max: 2, Properties: "{" + many + `"a":1}`},
+		"up to 4096":         {Min: 2, Max: 2, Properties: long(PropertiesBytesMax)},
+		"up to 1024":         {Min: 2, Max: CountMax, Properties: long(1024)},
+	} {
+		in := pack.NewCursor(x.Append(nil))
+		_, _, err := prepareAdd(callerOf(1), &in, x.Fields(), nil)
+		if fault.CodeOf(err) != fault.InvalidArgument || !strings.Contains(err.Error(), want) {
+			t.Errorf("%v, want %q", err, want)
+		}
+	}
+	for _, sessions := range [][]grid.SessionID{{1, 2, 3}, {1, 1001}} {
+		if _, err := newWorld(t).add(of(2, 2), sessions...); fault.CodeOf(err) != fault.InvalidArgument {
+			t.Errorf("the party %v for a match of two: %v", sessions, err)
+		}
+	}
+}

@@ -1,0 +1,190 @@
+package matchmaker
+
+import (
+	"cmp"
+	"slices"
+	"unsafe"
+
+	"github.com/tidwall/btree"
+
+	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/pack"
+)
+
+// pool is the matchmaker's state in a slot. That of Home has all tickets; any slot may have
+// watches.
+type pool struct {
+	tickets btree.Map[int64, *entry]  // that wait, by their numbers
+	players btree.Map[string, player] // by their users
+	matches btree.Map[int64, made]    // that some player has not confirmed, by their numbers
+	made    int64                     // the number of the last match
+	last    []Wait
+	watches
+
+	// What follows from these:
+	bytes   int               // of the tickets that wait
+	due     btree.Set[string] // of players with a match to be told: the time, and the user
+	unnamed btree.Set[int64]  // matches that wait for the script
+
+	journal
+}
+
+var _ grid.Tickets = (*pool)(nil)
+
+// entry is a ticket in the pool.
+type entry struct {
+	number int64 // the slot's time when it was added
+	Ticket
+	party   grid.ID
+	members []Member // who has added it comes first
+}
+
+// player is a user who has tickets, or a match.
+type player struct {
+	user    grid.ID
+	at      grid.Address // without an origin until the user's slot has said it
+	tickets []int64
+	match   int64 // 0: none
+	due     int64 // when the match is pushed again; 0: it is not named yet
+}
+
+// made is a match.
+type made struct {
+	id      grid.ID
+	named   bool  // by the script
+	time    int64 // 0: it waits for the script
+	tickets []*entry
+	left    int // players who have it
+}
+
+func newPool() *pool { return &pool{} }
+
+// Clone returns the state as it is now, frozen.
+func (p *pool) Clone() *pool {
+	return &pool{tickets: *p.tickets.Copy(), players: *p.players.Copy(), matches: *p.matches.Copy(),
+		made: p.made, last: p.last, watches: watches{*p.sessions.Copy(), *p.parties.Copy()}}
+}
+
+// Sizes returns how many tickets wait, and how many players have some, or a match.
+func (p *pool) Sizes() (tickets, players grid.Size) {
+	n := int64(p.players.Len())
+	return grid.Size{Count: int64(p.tickets.Len()), Bytes: int64(p.bytes)},
+		grid.Size{Count: n, Bytes: n*(int64(unsafe.Sizeof(player{}))+48) +
+			int64(12*p.sessions.Len()+48*p.parties.Len())}
+}
+
+// size returns about how much memory a ticket takes.
+func (e *entry) size() int {
+	n := int(unsafe.Sizeof(*e)) + e.bytes() + len(e.Wider)*int(unsafe.Sizeof(Stage{}))
+	for _, m := range e.members {
+		n += int(unsafe.Sizeof(m)) + len(m.Username) + len(m.DisplayName)
+	}
+	return n
+}
+
+func (e *entry) has(user grid.ID) bool {
+	return slices.ContainsFunc(e.members, func(m Member) bool { return m.User == user })
+}
+
+func (e *entry) entrant() Entrant { return Entrant{e.ID, e.party, e.Properties, e.members} }
+
+// append appends the ticket's fields, and [number, party, [member, …]], in one array.
+func (e *entry) append(b []byte) []byte {
+	b = pack.AppendInt(e.Ticket.Append(pack.AppendArray(b, ticketFields+3)), e.number)
+	return appendList(pack.AppendBytes(b, e.party[:]), e.members, appendMember)
+}
+
+func readEntry(in *pack.Cursor) (*entry, error) {
+	e, more := new(entry), in.Fields(ticketFields+3)
+	var errs [3]error
+	errs[0], e.number = e.Ticket.read(in), in.Int()
+	e.party, errs[1] = readID(in)
+	e.members, errs[2] = readList(in, readMember)
+	if err := cmp.Or(cmp.Or(errs[:]...), in.End(more)); err != nil {
+		return nil, err
+	}
+	if n := len(e.members); n == 0 || n > e.Max {
+		return nil, invalid("a party of %d for a match of up to %d: ask for a larger one", n, e.Max)
+	}
+	for i, m := range e.members {
+		if slices.ContainsFunc(e.members[:i], func(o Member) bool { return o.User == m.User }) {
+			return nil, invalid("%v is in the party with two sessions: remove one", m.User)
+		}
+	}
+	return e, nil
+}
+
+func (p *pool) player(user grid.ID) (player, bool) { return p.players.Get(string(user[:])) }
+
+// own returns a player, if it is by a session that he has tickets, or a match.
+func (p *pool) own(m Member) (player, bool) {
+	if x, found := p.player(m.User); found && x.at.Session == m.Session {
+		return x, true
+	}
+	return player{}, false
+}
+
+// put puts a player in the place of the one that there was. Who has nothing is left out.
+func (p *pool) put(x player) {
+	key := string(x.user[:])
+	var was player
+	if len(x.tickets) == 0 && x.match == 0 {
+		was, _ = p.players.Delete(key)
+	} else {
+		was, _ = p.players.Set(key, x)
+	}
+	if was.due != 0 {
+		p.due.Delete(was.dueKey())
+	}
+	if x.due != 0 {
+		p.due.Insert(x.dueKey())
+	}
+}
+
+// enter puts a ticket into the pool, but not into the lists of its players.
+func (p *pool) enter(e *entry) {
+	p.tickets.Set(e.number, e)
+	p.bytes += e.size()
+}
+
+// remove ends a ticket, if it waits.
+func (p *pool) remove(t *grid.Turn, number int64) {
+	e, found := p.tickets.Delete(number)
+	if !found {
+		return
+	}
+	p.bytes -= e.size()
+	p.note(number)
+	for _, m := range e.members {
+		x, _ := p.player(m.User)
+		x.tickets = slices.DeleteFunc(slices.Clone(x.tickets),
+			func(n int64) bool { return n == number })
+		p.put(x)
+	}
+	if e.party != (grid.ID{}) {
+		sendOfParty(t, slotOfParty(e.party), kindUnwatchParty, e.party, number)
+	}
+}
+
+// forget ends all tickets of a player, and drops his match.
+func (p *pool) forget(t *grid.Turn, x player) {
+	for _, number := range x.tickets {
+		p.remove(t, number)
+	}
+	if x.match != 0 {
+		p.release(x)
+	}
+}
+
+// release takes his match from a player. It is kept for as long as one of them has it.
+func (p *pool) release(x player) {
+	if m, _ := p.matches.Get(x.match); m.left > 1 {
+		m.left--
+		p.matches.Set(x.match, m)
+	} else {
+		p.matches.Delete(x.match)
+		p.unnamed.Delete(x.match)
+	}
+	x.match, x.due = 0, 0
+	p.put(x)
+}

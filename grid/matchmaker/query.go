@@ -1,0 +1,127 @@
+package matchmaker
+
+import (
+	"cmp"
+
+	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/fault"
+	"github.com/thronggrid/throng/grid/pack"
+)
+
+const (
+	// journalMax is how many tickets may end before a Matcher has to read the pool anew.
+	journalMax = 1 << 17
+	// pageBytes is about how much a Matcher reads at once.
+	pageBytes = 512 << 10
+)
+
+// journal has the numbers of the last tickets that have ended. It is no state: each replica counts
+// from its own start, and a Matcher follows the one of its node. Should it miss something all the
+// same, the pool says so when that is proposed.
+type journal struct {
+	ended []int64
+	count int64 // of all that were noted
+}
+
+func (j *journal) note(number int64) {
+	if len(j.ended) == journalMax {
+		j.ended = append([]int64(nil), j.ended[journalMax/2:]...)
+	}
+	j.ended = append(j.ended, number)
+	j.count++
+}
+
+// Query appends the reply to a query to out.
+func (p *pool) Query(kind grid.Kind, body, out []byte) (reply []byte, err error) {
+	in := pack.NewCursor(body)
+	switch kind {
+	case KindGet:
+		reply, err = p.status(&in, out)
+	case KindStats:
+		oldest, _, _ := p.tickets.Min()
+		reply = pack.AppendInt(pack.AppendArray(out, 3), int64(p.tickets.Len()))
+		reply = appendList(pack.AppendInt(reply, oldest), p.last, appendWaited)
+	case kindChanges:
+		reply, err = p.changes(&in, out)
+	case kindUnnamed:
+		reply, err = p.listUnnamed(&in, out)
+	default:
+		err = fault.New(fault.Unimplemented, "the matchmaker has no query %#04x", uint16(kind))
+	}
+	if err != nil {
+		return out, fault.Of(err)
+	}
+	return reply, nil
+}
+
+func (p *pool) status(in *pack.Cursor, out []byte) ([]byte, error) {
+	by, _, err := readOwn(in)
+	x, _ := p.own(by)
+	out = appendList(pack.AppendArray(out, 3), x.tickets, func(b []byte, number int64) []byte {
+		e, _ := p.tickets.Get(number)
+		return pack.AppendBytes(b, e.ID[:])
+	})
+	if out = pack.AppendBool(out, x.match != 0 && x.due == 0); x.due == 0 {
+		return pack.AppendNil(out), err
+	}
+	m, _ := p.matches.Get(x.match)
+	return m.appendFor(out, x.user), err
+}
+
+// changes is what has become of the pool since a Matcher has asked last.
+type changes struct {
+	anew    bool     // the journal does not reach so far: added begins with the first ticket
+	count   int64    // of the journal
+	ended   []int64  // numbers of tickets
+	added   []*entry // in order
+	more    bool     // were added
+	unnamed int64    // the number of the last match that waits for the script; 0: none does
+}
+
+// changes answers [the journal's count or -1, the number of the last ticket] with the fields of
+// changes.
+func (p *pool) changes(in *pack.Cursor, out []byte) ([]byte, error) {
+	more := in.Fields(2)
+	count, after := in.Int(), in.Int()
+	anew := count > p.count || count < p.count-int64(len(p.ended))
+	if anew {
+		count, after = p.count, 0
+	}
+	out = pack.AppendInt(pack.AppendBool(pack.AppendArray(out, 6), anew), p.count)
+	out = appendList(out, p.ended[len(p.ended)-int(p.count-count):], pack.AppendInt)
+	var added []*entry
+	bytes := 0
+	p.tickets.Ascend(after+1, func(_ int64, e *entry) bool {
+		added, bytes = append(added, e), bytes+e.size()
+		return bytes < pageBytes
+	})
+	unnamed, _ := p.unnamed.Max()
+	out = pack.AppendBool(appendList(out, added, appendEntry), bytes >= pageBytes)
+	return pack.AppendInt(out, unnamed), in.End(more)
+}
+
+func appendEntry(b []byte, e *entry) []byte { return e.append(b) }
+
+func decodeChanges(in *pack.Cursor) (c changes, _ error) {
+	more := in.Fields(6)
+	var errs [2]error
+	c.anew, c.count = in.Bool(), in.Int()
+	c.ended, errs[0] = readList(in, readNumber)
+	c.added, errs[1] = readList(in, readEntry)
+	c.more, c.unnamed = in.Bool(), in.Int()
+	return c, cmp.Or(errs[0], errs[1], in.End(more))
+}
+
+// listUnnamed answers [a match's number] with the next ones that wait for the script: [[number,
+// [entrant, …]], …].
+func (p *pool) listUnnamed(in *pack.Cursor, out []byte) ([]byte, error) {
+	more := in.Fields(1)
+	var page []byte
+	n := 0
+	p.unnamed.Ascend(in.Int()+1, func(number int64) bool {
+		m, _ := p.matches.Get(number)
+		page, n = m.appendEntrants(pack.AppendInt(pack.AppendArray(page, 2), number)), n+1
+		return len(page) < pageBytes
+	})
+	return append(pack.AppendArray(out, n), page...), in.End(more)
+}

@@ -1,0 +1,163 @@
+package matchmaker
+
+import (
+	"context"
+
+	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/call"
+	"github.com/thronggrid/throng/grid/fault"
+	"github.com/thronggrid/throng/grid/pack"
+	"github.com/thronggrid/throng/grid/party"
+)
+
+// PartyRequest adds a ticket for a party: the fields of the ticket, and then the party's id.
+type PartyRequest struct {
+	Ticket
+	Party grid.ID
+}
+
+// Fields is the number of fields that Append appends.
+func (r *PartyRequest) Fields() int { return ticketFields + 1 }
+
+// Append appends the fields of the request.
+func (r *PartyRequest) Append(b []byte) []byte {
+	return pack.AppendBytes(r.Ticket.Append(b), r.Party[:])
+}
+
+// TicketRequest is about one of the caller's tickets: [ticket].
+type TicketRequest struct{ Ticket grid.ID }
+
+// Fields is the number of fields that Append appends.
+func (r *TicketRequest) Fields() int { return 1 }
+
+// Append appends the fields of the request.
+func (r *TicketRequest) Append(b []byte) []byte { return pack.AppendBytes(b, r.Ticket[:]) }
+
+// Request has nothing to say: [].
+type Request struct{}
+
+// Fields is the number of fields that Append appends.
+func (*Request) Fields() int { return 0 }
+
+// Append appends the fields of the request.
+func (*Request) Append(b []byte) []byte { return b }
+
+func readID(in *pack.Cursor) (grid.ID, error) {
+	b := in.Bytes()
+	if err := in.Err(); err != nil {
+		return grid.ID{}, err
+	}
+	if len(b) != len(grid.ID{}) {
+		return grid.ID{}, invalid("an id of %d bytes: use %d", len(b), len(grid.ID{}))
+	}
+	return grid.ID(b), nil
+}
+
+// readTicket reads the ticket with which a client's request of n fields begins.
+func readTicket(in *pack.Cursor, n, want int) (t Ticket, err error) {
+	if err = grid.CheckFields(n, want); err == nil {
+		err = t.read(in)
+	}
+	if err != nil {
+		return t, err
+	}
+	return t, t.checkTexts()
+}
+
+func prepareAdd(c *grid.Caller, in *pack.Cursor, n int, out []byte) (key, body []byte, err error) {
+	t, err := readTicket(in, n, ticketFields)
+	if err == nil {
+		err = c.CheckSession()
+	}
+	if err != nil {
+		return nil, out, err
+	}
+	e := entry{Ticket: t, members: []Member{{c.Session, c.User, c.Names}}}
+	return []byte(homeKey), e.appendCommand(out, c), nil
+}
+
+// appendCommand appends the command that adds a ticket: [origin, conn, entry].
+func (e *entry) appendCommand(b []byte, by *grid.Caller) []byte {
+	b = pack.AppendUint(pack.AppendArray(b, 3), uint64(by.Origin))
+	return e.append(pack.AppendUint(b, by.Conn))
+}
+
+func readPartyRequest(in *pack.Cursor, n int) (r *PartyRequest, err error) {
+	r = new(PartyRequest)
+	if r.Ticket, err = readTicket(in, n, r.Fields()); err == nil {
+		r.Party, err = readID(in)
+	}
+	return r, err
+}
+
+// desk takes the tickets of parties.
+type desk struct{ calls grid.Calls }
+
+// addParty adds a ticket for the members that a party has now. If these change before the pool has
+// it, the party's slot says so. The pool takes no ticket twice, so doing it again does no harm.
+func (d desk) addParty(ctx context.Context, c *grid.Caller, r *PartyRequest) (_ struct{}, _ error) {
+	if err := c.CheckSession(); err != nil {
+		return struct{}{}, err
+	}
+	studio := grid.Caller{User: c.User, Server: true, Address: c.Address}
+	p, err := call.Do(ctx, d.calls, studio, party.Get, &party.Request{Party: r.Party})
+	if err != nil {
+		return struct{}{}, err
+	}
+	if p.Leader != c.Session {
+		return struct{}{}, fault.New(fault.PermissionDenied, "only the party's leader may do that")
+	}
+	e := entry{Ticket: r.Ticket, party: r.Party, members: []Member{{c.Session, c.User, c.Names}}}
+	for _, m := range p.Members {
+		if m.Session != c.Session {
+			e.members = append(e.members, Member(m))
+		}
+	}
+	_, err = d.calls.Command(ctx, Home(), kindPut, e.appendCommand(nil, c))
+	return struct{}{}, err
+}
+
+// prepareTicket turns a TicketRequest into [user, session, ticket].
+func prepareTicket(
+	c *grid.Caller, in *pack.Cursor, n int, out []byte,
+) (key, body []byte, err error) {
+	if err := grid.CheckFields(n, 1); err != nil {
+		return nil, out, err
+	}
+	id, err := readID(in)
+	if err != nil {
+		return nil, out, err
+	}
+	return prepareOwn(c, id, out)
+}
+
+func prepareGet(c *grid.Caller, _ *pack.Cursor, _ int, out []byte) (key, body []byte, err error) {
+	return prepareOwn(c, grid.ID{}, out)
+}
+
+func prepareOwn(c *grid.Caller, ticket grid.ID, out []byte) (key, body []byte, err error) {
+	if err := c.CheckSession(); err != nil {
+		return nil, out, err
+	}
+	body = grid.AppendSession(pack.AppendBytes(pack.AppendArray(out, 3), c.User[:]), c.Session)
+	return []byte(homeKey), pack.AppendBytes(body, ticket[:]), nil
+}
+
+// readOwn reads what prepareOwn has made.
+func readOwn(in *pack.Cursor) (by Member, ticket grid.ID, err error) {
+	more := in.Fields(3)
+	if by.User, err = grid.ReadUser(in); err != nil {
+		return by, ticket, err
+	}
+	if by.Session, err = grid.ReadSession(in); err != nil {
+		return by, ticket, err
+	}
+	if ticket, err = readID(in); err != nil {
+		return by, ticket, err
+	}
+	return by, ticket, in.End(more)
+}
+
+func prepareStats(_ *grid.Caller, _ *pack.Cursor, _ int, out []byte) (key, body []byte, err error) {
+	return []byte(homeKey), pack.AppendArray(out, 0), nil
+}

@@ -1,0 +1,219 @@
+package matchmaker
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/thronggrid/throng/grid"
+)
+
+// What one search does at the most. A step is about one term of a query.
+const (
+	candidatesMin  = 128 // that it chooses from, or four times the greatest count
+	searchStepsMax = 1 << 20
+	anchorsMax     = 4 // patient tickets that it tries to build a smaller match around
+	// A size is given up after so many looks at a pair, beside those that finding it takes at once.
+	// To try all ways would take for ever where there is none.
+	detoursMax = 4000
+)
+
+// search looks for groups that one ticket may be in.
+type search struct {
+	*index
+	now  int64
+	busy map[grid.ID]bool // players who are in a group already
+	want int              // groups
+
+	seed       *waiter
+	candidates []candidate
+	agreed     []int8 // for each pair of candidates: 1, -1, or 0 while it is not known
+	steps      int
+	looks      int // left for this size
+	groups     [][]*waiter
+}
+
+// candidate is a ticket that suits the seed, and the other way round.
+type candidate struct {
+	*waiter
+	score float64
+}
+
+// find returns groups with a ticket: the largest first, then those that it scores highest, then
+// those that have waited longest.
+func (s *search) find(seed *waiter) [][]*waiter {
+	s.seed, s.candidates, s.groups, s.steps = seed, s.candidates[:0], nil, 0
+	if len(seed.members) == seed.Max {
+		return [][]*waiter{{seed}}
+	}
+	if seed.query == nil {
+		return nil
+	}
+	players := s.gather()
+	if players < seed.Min || len(s.candidates) == 0 {
+		return nil
+	}
+	s.agreed = append(s.agreed[:0], make([]int8, len(s.candidates)*len(s.candidates))...)
+	anchors := s.anchors()
+	for size := min(seed.Max, players); size >= seed.Min && len(s.groups) == 0; size-- {
+		if !seed.accepts(size) || size == len(seed.members) {
+			continue
+		}
+		if size == seed.Max || s.patient(seed) {
+			s.fill(size, -1)
+		}
+		for _, i := range anchors {
+			s.fill(size, i)
+		}
+	}
+	return s.groups
+}
+
+// gather finds the candidates, and returns how many players they have with the seed.
+func (s *search) gather() (players int) {
+	seed, most := s.seed, max(candidatesMin, 4*s.seed.Max)
+	players = len(seed.members)
+	var cut *posting
+	passed := s.scan(seed, func(p posting) bool {
+		if s.steps > searchStepsMax/2 {
+			cut = new(p)
+			return false
+		}
+		w := s.waiters[p.place]
+		if score, is := s.agree(seed, w); is && !s.isBusy(w) {
+			s.candidates = append(s.candidates, candidate{w, score})
+			players += len(w.members)
+		}
+		return len(s.candidates) < most
+	})
+	seed.resume, s.steps = cut, s.steps+passed/8
+	slices.SortFunc(s.candidates, func(a, b candidate) int {
+		return cmp.Or(cmp.Compare(b.score, a.score), cmp.Compare(a.number, b.number))
+	})
+	if n := len(s.candidates); n > 0 { // a script that has declined the first ones is shown others
+		first := seed.tries * s.want % n
+		s.candidates = append(s.candidates, s.candidates[:first]...)[first:]
+	}
+	return players
+}
+
+func (s *search) isBusy(w *waiter) bool {
+	return slices.ContainsFunc(w.members, func(m Member) bool { return s.busy[m.User] })
+}
+
+// agree says whether two tickets may be in one match, and how the first scores the second.
+func (s *search) agree(a, b *waiter) (score float64, is bool) {
+	s.steps += len(a.members) * len(b.members)
+	if b.query == nil || max(a.Min, b.Min, len(a.members)+len(b.members)) > min(a.Max, b.Max) {
+		return 0, false
+	}
+	s.steps += a.query.Cost(b.properties)
+	if score, is = a.query.Match(b.properties); !is {
+		return 0, false
+	}
+	s.steps += b.query.Cost(a.properties)
+	if _, is = b.query.Match(a.properties); !is {
+		return 0, false
+	}
+	return score, !a.shuns(b) && !b.shuns(a)
+}
+
+func (w *waiter) shuns(other *waiter) bool {
+	return slices.ContainsFunc(other.members,
+		func(m Member) bool { return w.has(m.User) || w.apart[m.User] })
+}
+
+func (w *waiter) accepts(size int) bool {
+	return w.Min <= size && size <= w.Max && size%max(w.Multiple, 1) == 0
+}
+
+// waited returns when a ticket has waited long enough for its greatest count.
+func (w *waiter) waited() int64 {
+	return w.number + cmp.Or(w.Patience, PatienceDefault).Microseconds()
+}
+
+func (s *search) patient(w *waiter) bool { return w.waited() <= s.now }
+
+// anchors returns the candidates that have waited long enough, and so take a seed that has not into
+// a match below its greatest count, unless that is greater than their own.
+func (s *search) anchors() (some []int) {
+	if s.seed.Min == s.seed.Max || s.patient(s.seed) {
+		return nil
+	}
+	for i, c := range s.candidates {
+		if len(some) < anchorsMax && c.Max >= s.seed.Max && s.patient(c.waiter) {
+			some = append(some, i)
+		}
+	}
+	return some
+}
+
+// fill looks for groups of a size, with one of the candidates unless that is -1.
+func (s *search) fill(size, anchor int) {
+	first := s.seed
+	if anchor >= 0 {
+		first = s.candidates[anchor].waiter
+	}
+	if !first.accepts(size) || len(s.groups) > 0 {
+		return
+	}
+	content := size // who wants no more than this need not have waited
+	if s.patient(first) {
+		content = first.Max
+	}
+	var from []int
+	for i, c := range s.candidates {
+		if i != anchor && c.accepts(size) && (c.Max <= content || s.patient(c.waiter)) {
+			from = append(from, i)
+		}
+	}
+	s.steps += len(s.candidates)
+	s.looks = detoursMax + size*len(from)
+	group, need := []*waiter{s.seed}, size-len(s.seed.members)
+	if anchor >= 0 {
+		group, need, from = append(group, first), need-len(first.members), s.suiting(anchor, from)
+	}
+	s.grow(group, need, from)
+}
+
+// grow adds so many players to a group, of candidates that suit all who are in it.
+func (s *search) grow(group []*waiter, need int, from []int) {
+	if need == 0 {
+		s.groups = append(s.groups, slices.Clone(group))
+		return
+	}
+	left := 0
+	for _, i := range from {
+		left += len(s.candidates[i].members)
+	}
+	for at, i := range from {
+		if left < need || s.looks < 0 || s.steps > searchStepsMax || len(s.groups) >= s.want {
+			return
+		}
+		w := s.candidates[i].waiter
+		left -= len(w.members)
+		switch rest := need - len(w.members); {
+		case rest == 0:
+			s.grow(append(group, w), 0, nil)
+		case rest > 0:
+			s.grow(append(group, w), rest, s.suiting(i, from[at+1:]))
+		}
+	}
+}
+
+// suiting returns those of some candidates that may be in a match with one.
+func (s *search) suiting(i int, from []int) (some []int) {
+	s.looks, s.steps = s.looks-len(from), s.steps+len(from)/4
+	for _, j := range from {
+		known := &s.agreed[i*len(s.candidates)+j]
+		if *known == 0 {
+			*known = -1
+			if _, is := s.agree(s.candidates[i].waiter, s.candidates[j].waiter); is {
+				*known = 1
+			}
+		}
+		if *known > 0 {
+			some = append(some, j)
+		}
+	}
+	return some
+}

@@ -1,0 +1,186 @@
+package matchmaker
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"slices"
+
+	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/pack"
+)
+
+// Encode writes the state, each part in the order of its keys:
+//
+//	[tickets, matches, players, sessions, parties, last match, [wait, …]]
+//	entry                                    of each ticket
+//	[number, id, named, time, tickets]       of each match, followed by the entries of these
+//	[user, session, origin, conn, [ticket's number, …], match, due]
+//	[session]                                that is watched
+//	[party and ticket's number]              likewise
+func (p *pool) Encode(e *pack.Encoder) {
+	end := func(b []byte) bool {
+		e.End(b)
+		return e.Err() == nil
+	}
+	b := pack.AppendArray(e.Begin(), 7)
+	for _, n := range [...]int{
+		p.tickets.Len(), p.matches.Len(), p.players.Len(), p.sessions.Len(), p.parties.Len()} {
+		b = pack.AppendUint(b, uint64(n))
+	}
+	end(appendList(pack.AppendInt(b, p.made), p.last, appendWaited))
+	p.tickets.Scan(func(_ int64, t *entry) bool { return end(t.append(e.Begin())) })
+	p.matches.Scan(func(number int64, m made) bool {
+		b := pack.AppendBytes(pack.AppendInt(pack.AppendArray(e.Begin(), 5), number), m.id[:])
+		b = pack.AppendInt(pack.AppendBool(b, m.named), m.time)
+		end(pack.AppendInt(b, int64(len(m.tickets))))
+		for _, t := range m.tickets {
+			end(t.append(e.Begin()))
+		}
+		return e.Err() == nil
+	})
+	p.players.Scan(func(_ string, x player) bool {
+		b := appendAddress(pack.AppendArray(e.Begin(), addressFields+3), x.user, x.at)
+		b = appendList(b, x.tickets, pack.AppendInt)
+		return end(pack.AppendInt(pack.AppendInt(b, x.match), x.due))
+	})
+	p.sessions.Scan(func(s grid.SessionID) bool {
+		return end(grid.AppendSession(pack.AppendArray(e.Begin(), 1), s))
+	})
+	p.parties.Scan(func(key string) bool {
+		return end(pack.AppendBytes(pack.AppendArray(e.Begin(), 1), []byte(key)))
+	})
+}
+
+var errUnsound = errors.New("it does not fit the others")
+
+// decodePool reads what Encode wrote, and nothing behind it. Whatever else it finds is an error; it
+// allocates no more than in proportion to what it has read.
+func decodePool(d *pack.Decoder) (_ *pool, err error) {
+	p, in := newPool(), d.Next()
+	more := in.Fields(7)
+	parts := [...]struct {
+		name   string
+		count  uint64
+		decode func(*pack.Decoder) error
+	}{{"ticket", in.Uint(), p.decodeTicket}, {"match", in.Uint(), p.decodeMatch},
+		{"player", in.Uint(), p.decodePlayer}, {"session", in.Uint(), p.decodeSession},
+		{"party", in.Uint(), p.decodeParty}}
+	p.made = in.Int()
+	p.last, err = readList(in, readWaited)
+	if err = cmp.Or(err, in.End(more)); err != nil {
+		return nil, fmt.Errorf("the head of the matchmaker's pool: %w", err)
+	}
+	for _, part := range parts {
+		for i := range part.count {
+			if err := part.decode(d); err != nil {
+				return nil, fmt.Errorf("the matchmaker's %s %d of %d: %w",
+					part.name, i+1, part.count, err)
+			}
+		}
+	}
+	if !p.sound() {
+		return nil, errors.New("the matchmaker has a ticket, or a match, without its players")
+	}
+	return p, nil
+}
+
+func (p *pool) decodeTicket(d *pack.Decoder) error {
+	e, err := readEntry(d.Next())
+	if err != nil {
+		return err
+	}
+	if last, _, _ := p.tickets.Max(); e.number <= last {
+		return errUnsound
+	}
+	p.enter(e)
+	return nil
+}
+
+func (p *pool) decodeMatch(d *pack.Decoder) (err error) {
+	var m made
+	in := d.Next()
+	more := in.Fields(5)
+	number := in.Int()
+	m.id, err = readID(in)
+	m.named, m.time = in.Bool(), in.Int()
+	count := in.Uint()
+	for err = cmp.Or(err, in.End(more)); err == nil && count > 0; count-- {
+		var e *entry
+		e, err = readEntry(d.Next())
+		m.tickets = append(m.tickets, e)
+	}
+	if err != nil {
+		return err
+	}
+	if last, _, _ := p.matches.Max(); number <= last || number > p.made || heads(m.tickets) == 0 {
+		return errUnsound
+	}
+	if p.matches.Set(number, m); m.time == 0 {
+		p.unnamed.Insert(number)
+	}
+	return nil
+}
+
+func (p *pool) decodePlayer(d *pack.Decoder) error {
+	var x player
+	var errs [2]error
+	in := d.Next()
+	more := in.Fields(addressFields + 3)
+	x.user, x.at, errs[0] = readAddress(in)
+	x.tickets, errs[1] = readList(in, readNumber)
+	x.match, x.due = in.Int(), in.Int()
+	if err := cmp.Or(errs[0], errs[1], in.End(more)); err != nil {
+		return err
+	}
+	for _, number := range x.tickets {
+		if e, found := p.tickets.Get(number); !found || !e.has(x.user) {
+			return errUnsound
+		}
+	}
+	m, _ := p.matches.Get(x.match)
+	if _, twice := p.player(x.user); twice || x.due < 0 || (x.due == 0) != (m.time == 0) ||
+		x.match != 0 && (m.ticketOf(x.user) == nil || len(x.tickets) > 0 && !keepMatched) {
+		return errUnsound
+	}
+	if m.left++; x.match != 0 {
+		p.matches.Set(x.match, m)
+	}
+	p.put(x)
+	return nil
+}
+
+func (p *pool) decodeSession(d *pack.Decoder) error {
+	in := d.Next()
+	more := in.Fields(1)
+	session, err := grid.ReadSession(in)
+	p.sessions.Insert(session)
+	return cmp.Or(err, in.End(more))
+}
+
+func (p *pool) decodeParty(d *pack.Decoder) error {
+	in := d.Next()
+	more := in.Fields(1)
+	key := string(in.Bytes())
+	if p.parties.Insert(key); len(key) != partyWatchBytes {
+		return cmp.Or(in.Err(), errUnsound)
+	}
+	return in.End(more)
+}
+
+// sound says whether each ticket is in the lists of all its players, and each match is somebody's.
+func (p *pool) sound() bool {
+	is := true
+	p.tickets.Scan(func(number int64, e *entry) bool {
+		for _, m := range e.members {
+			x, _ := p.own(m)
+			is = is && slices.Contains(x.tickets, number)
+		}
+		return is
+	})
+	p.matches.Scan(func(_ int64, m made) bool {
+		is = is && (m.left > 0 || keepMatched)
+		return is
+	})
+	return is
+}

@@ -1,0 +1,201 @@
+package matchmaker
+
+import (
+	"cmp"
+	"encoding/binary"
+	"math"
+	"slices"
+	"time"
+
+	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/event"
+	"github.com/thronggrid/throng/grid/pack"
+)
+
+const (
+	lastMax = 10 // waits that Stats has
+	// A match is pushed again after as long as it has waited, but within these.
+	againMin, againMax = time.Second, 15 * time.Second
+	// tickMax and tickBytesMax are about how much one Tick pushes.
+	tickMax, tickBytesMax = 256, 1 << 20
+)
+
+// proposal is a group that a Matcher has found: [match, [ticket's number, …]].
+type proposal struct {
+	match   grid.ID
+	tickets []int64
+}
+
+func appendProposal(b []byte, g proposal) []byte {
+	return appendList(pack.AppendBytes(pack.AppendArray(b, 2), g.match[:]), g.tickets,
+		pack.AppendInt)
+}
+
+func readProposal(in *pack.Cursor) (g proposal, err error) {
+	more := in.Fields(2)
+	if g.match, err = readID(in); err == nil {
+		g.tickets, err = readList(in, readNumber)
+	}
+	return g, cmp.Or(err, in.End(more))
+}
+
+// take makes a match of each group whose tickets all wait, and returns those that do not.
+func (p *pool) take(t *grid.Turn, in *pack.Cursor) (missing []int64, _ error) {
+	more := in.Fields(2)
+	scripted := in.Bool()
+	groups, err := readList(in, readProposal)
+	if err = cmp.Or(err, in.End(more)); err != nil {
+		return nil, err
+	}
+	for _, g := range groups {
+		m := made{id: g.match}
+		for _, number := range g.tickets {
+			if e, found := p.tickets.Get(number); found {
+				m.tickets = append(m.tickets, e)
+			} else {
+				missing = append(missing, number)
+			}
+		}
+		if m.left = heads(m.tickets); m.left == 0 || len(m.tickets) < len(g.tickets) {
+			continue
+		}
+		if p.open(t, m); !scripted {
+			p.announce(t, p.made, m)
+		}
+	}
+	return missing, nil
+}
+
+// heads returns how many players some tickets have; 0: one is there twice, or they are too many.
+func heads(tickets []*entry) int {
+	seen := make(map[grid.ID]bool)
+	for _, e := range tickets {
+		for _, m := range e.members {
+			if seen[m.User] || len(seen) == CountMax {
+				return 0
+			}
+			seen[m.User] = true
+		}
+	}
+	return len(seen)
+}
+
+// open gives players a match in the place of all their tickets.
+func (p *pool) open(t *grid.Turn, m made) {
+	p.made++
+	p.matches.Set(p.made, m)
+	p.unnamed.Insert(p.made)
+	var ending []int64
+	for _, e := range m.tickets {
+		kept := p.last[max(0, len(p.last)+1-lastMax):]
+		p.last = append(slices.Clip(kept), Wait{e.number, t.Stamp})
+		for _, member := range e.members {
+			x, _ := p.player(member.User)
+			x.match = p.made
+			p.put(x)
+			ending = append(ending, x.tickets...)
+		}
+	}
+	for _, number := range ending { // not before: who has neither is dropped
+		if keepMatched {
+			p.note(number)
+		} else {
+			p.remove(t, number)
+		}
+	}
+}
+
+// name gives a match the id that the script has for it. Of two answers the first counts.
+func (p *pool) name(t *grid.Turn, in *pack.Cursor) error {
+	more := in.Fields(2)
+	number := in.Int()
+	id, err := readID(in)
+	if err = cmp.Or(err, in.End(more)); err != nil || !p.unnamed.Contains(number) {
+		return err
+	}
+	m, _ := p.matches.Get(number)
+	if id != (grid.ID{}) {
+		m.id, m.named = id, true
+	}
+	p.announce(t, number, m)
+	return nil
+}
+
+// announce tells its players of a match.
+func (p *pool) announce(t *grid.Turn, number int64, m made) {
+	m.time = t.Stamp
+	p.matches.Set(number, m)
+	p.unnamed.Delete(number)
+	for _, e := range m.tickets {
+		for _, member := range e.members {
+			if x, _ := p.player(member.User); x.match == number {
+				p.tell(t, x)
+				t.Events().Add(playerMatched, event.ID(m.id), event.ID(e.ID), event.ID(x.user),
+					x.at.Session.InEvent())
+			}
+		}
+	}
+}
+
+// tell pushes a player his match, notes when to do it again, and returns about how large that was.
+func (p *pool) tell(t *grid.Turn, x player) (bytes int) {
+	m, _ := p.matches.Get(x.match)
+	x.due = t.Stamp + min(max(t.Stamp-m.time, againMin.Microseconds()), againMax.Microseconds())
+	p.put(x)
+	if t.Effects != nil && x.at.Origin != 0 {
+		t.Effects.Push(x.at, KindMatched, m.appendFor(t.Effects.Begin(), x.user))
+	}
+	for _, e := range m.tickets {
+		bytes += e.size()
+	}
+	return bytes
+}
+
+// ticketOf returns the ticket by which a user is in the match; nil: he is not.
+func (m *made) ticketOf(user grid.ID) *entry {
+	for _, e := range m.tickets {
+		if e.has(user) {
+			return e
+		}
+	}
+	return nil
+}
+
+// appendFor appends the Matched of one of its players.
+func (m *made) appendFor(b []byte, user grid.ID) []byte {
+	b = pack.AppendBytes(pack.AppendBytes(pack.AppendArray(b, 5), m.ticketOf(user).ID[:]), m.id[:])
+	return m.appendEntrants(pack.AppendInt(pack.AppendBool(b, m.named), m.time))
+}
+
+func (m *made) appendEntrants(b []byte) []byte {
+	return appendList(b, m.tickets,
+		func(b []byte, e *entry) []byte { return appendEntrant(b, e.entrant()) })
+}
+
+// dueKey returns what pool.due has of a player: text, which sorts as the time does.
+func (x *player) dueKey() string {
+	var room [8 + len(x.user)]byte
+	return string(append(binary.BigEndian.AppendUint64(room[:0], uint64(x.due)), x.user[:]...))
+}
+
+// Due implements grid.TimedState.
+func (p *pool) Due() int64 {
+	first, found := p.due.Min()
+	if !found {
+		return math.MaxInt64
+	}
+	return int64(binary.BigEndian.Uint64([]byte(first[:8])))
+}
+
+// Tick implements grid.TimedState: it pushes matches again that are not confirmed.
+func (p *pool) Tick(t *grid.Turn) {
+	for n, bytes := 0, 0; n < tickMax && bytes < tickBytesMax && p.Due() <= t.Stamp; n++ {
+		first, _ := p.due.Min()
+		x, _ := p.players.Get(first[8:])
+		if m, _ := p.matches.Get(x.match); t.Stamp-m.time >= UnconfirmedMax.Microseconds() {
+			p.release(x)
+		} else {
+			bytes += p.tell(t, x)
+		}
+	}
+}

@@ -1,0 +1,183 @@
+package matchmaker
+
+import (
+	"cmp"
+	"encoding/json"
+	"math"
+	"time"
+	"unicode/utf8"
+
+	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/fault"
+	"github.com/thronggrid/throng/grid/pack"
+	"github.com/thronggrid/throng/grid/query"
+)
+
+// Ticket says what a player, or a party, is like, and whom it wants to play with: [id, query,
+// properties, min, max, multiple, patience ms, [[after ms, query], …]].
+type Ticket struct {
+	ID grid.ID // drawn by who adds it
+	// Query must hold for each other ticket of the match, whose properties it calls
+	// "properties.NAME": see package query. "": it holds for all.
+	Query string
+	// Properties is a JSON object of strings and numbers; "": there are none.
+	Properties string
+	Min, Max   int // players in the match, the ticket's own included: 2 to CountMax
+	Multiple   int // their number is a multiple of this, which divides Min and Max; 0: any
+	// Patience is for how long the ticket waits for Max players before it takes fewer; 0:
+	// PatienceDefault.
+	Patience time.Duration
+	Wider    []Stage // in order of their times
+}
+
+// Stage is a query that takes the place of a ticket's last one once the ticket has waited so long.
+type Stage struct {
+	After time.Duration
+	Query string
+}
+
+const ticketFields = 8
+
+// Fields is the number of fields that Append appends.
+func (t *Ticket) Fields() int { return ticketFields }
+
+// Append appends the fields of the ticket.
+func (t *Ticket) Append(b []byte) []byte {
+	b = pack.AppendString(pack.AppendString(pack.AppendBytes(b, t.ID[:]), t.Query), t.Properties)
+	b = pack.AppendInt(pack.AppendInt(b, int64(t.Min)), int64(t.Max))
+	b = appendWait(pack.AppendInt(b, int64(t.Multiple)), t.Patience)
+	b = pack.AppendArray(b, len(t.Wider))
+	for _, s := range t.Wider {
+		b = pack.AppendString(appendWait(pack.AppendArray(b, 2), s.After), s.Query)
+	}
+	return b
+}
+
+// appendWait rounds up: a moment must not become none, which stands for the default.
+func appendWait(b []byte, d time.Duration) []byte {
+	if d%time.Millisecond > 0 {
+		return pack.AppendInt(b, d.Milliseconds()+1)
+	}
+	return pack.AppendInt(b, d.Milliseconds())
+}
+
+func readCount(in *pack.Cursor) int { return int(max(-1, min(in.Int(), math.MaxInt32))) }
+
+func readWait(in *pack.Cursor) time.Duration {
+	return time.Duration(readCount(in)) * time.Millisecond
+}
+
+func invalid(format string, args ...any) error {
+	return fault.New(fault.InvalidArgument, format, args...)
+}
+
+// read reads what Append appended, and checks all but the meaning of its texts.
+func (t *Ticket) read(in *pack.Cursor) (err error) {
+	if t.ID, err = readID(in); err != nil {
+		return err
+	}
+	t.Query, t.Properties = string(in.String()), string(in.String())
+	t.Min, t.Max, t.Multiple, t.Patience = readCount(in), readCount(in), readCount(in), readWait(in)
+	stages := in.Array()
+	if stages > StagesMax {
+		return invalid("a ticket with %d wider queries: use up to %d", stages, StagesMax)
+	}
+	for range stages {
+		more := in.Fields(2)
+		t.Wider = append(t.Wider, Stage{readWait(in), string(in.String())})
+		_ = in.End(more) // the cursor keeps the error
+	}
+	return cmp.Or(in.Err(), t.checkCounts(), t.checkSizes(), t.checkTimes())
+}
+
+func (t *Ticket) checkCounts() error {
+	switch step := max(t.Multiple, 1); {
+	case t.Min < 2 || t.Max < t.Min || t.Max > CountMax:
+		return invalid("a match of %d to %d players: use 2 to %d, the least count first",
+			t.Min, t.Max, CountMax)
+	case t.Multiple < 0 || t.Min%step != 0 || t.Max%step != 0:
+		return invalid("a multiple of %d: it must divide %d and %d", t.Multiple, t.Min, t.Max)
+	}
+	return nil
+}
+
+func (t *Ticket) checkSizes() error {
+	most := min(PropertiesBytesMax, MatchBytesMax/max(t.Max, 1))
+	switch queries := t.bytes() - len(t.Properties); {
+	case len(t.Properties) > most:
+		return invalid("properties of %d bytes: use up to %d for a match of %d",
+			len(t.Properties), most, t.Max)
+	case queries > QueriesBytesMax:
+		return invalid("queries of %d bytes together: use up to %d", queries, QueriesBytesMax)
+	}
+	return nil
+}
+
+func (t *Ticket) checkTimes() error {
+	if t.Patience < 0 || t.Patience > WaitMax {
+		return invalid("a patience of %v: use up to %v", t.Patience, WaitMax)
+	}
+	var last time.Duration
+	for _, s := range t.Wider {
+		if s.After <= last || s.After > WaitMax {
+			return invalid("a wider query after %v: each comes later than the last, within %v",
+				s.After, WaitMax)
+		}
+		last = s.After
+	}
+	return nil
+}
+
+// bytes returns the size of the ticket's texts.
+func (t *Ticket) bytes() int {
+	n := len(t.Query) + len(t.Properties)
+	for _, s := range t.Wider {
+		n += len(s.Query)
+	}
+	return n
+}
+
+// queryAt returns the query of a stage: the ticket's first is 0.
+func (t *Ticket) queryAt(stage int) string {
+	if stage == 0 {
+		return t.Query
+	}
+	return t.Wider[stage-1].Query
+}
+
+// checkTexts says what is wrong with the queries and the properties. That is for the edge: what
+// replicas accept must not depend on the parsers of their releases.
+func (t *Ticket) checkTexts() error {
+	oneByte := query.Flatten("", "x")
+	for stage := range 1 + len(t.Wider) {
+		q, err := query.Parse(t.queryAt(stage))
+		if err != nil {
+			return err
+		}
+		if steps := q.Cost(oneByte); steps > QueryStepsMax {
+			return invalid("a query of %d steps, with its wildcards and regular expressions: "+
+				"use up to %d", steps, QueryStepsMax)
+		}
+	}
+	all, err := Properties(t.Properties)
+	if len(all) > PropertiesMax {
+		return invalid("%d properties: use up to %d", len(all), PropertiesMax)
+	}
+	return err
+}
+
+// Properties returns those of a ticket by their names: each is a string or a float64.
+func Properties(text string) (all map[string]any, _ error) {
+	if text != "" && (!utf8.ValidString(text) || json.Unmarshal([]byte(text), &all) != nil) {
+		return nil, invalid("the properties %.64q are no JSON object", text)
+	}
+	for _, v := range all {
+		switch v.(type) {
+		case string, float64:
+		default:
+			return nil, invalid("of the properties %.64q one is neither a string nor a number",
+				text)
+		}
+	}
+	return all, nil
+}

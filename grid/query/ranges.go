@@ -1,0 +1,78 @@
+package query
+
+import (
+	"iter"
+	"math"
+	"slices"
+)
+
+// What an index needs that keeps documents in the order of their numbers.
+
+// Values is Keys, and says of each value whether it is a text.
+func (d Document) Values() iter.Seq2[uint64, bool] {
+	return func(yield func(uint64, bool) bool) {
+		for i := range d.values {
+			v := &d.values[i]
+			if !yield(keyOf(v.name, v.text, v.number, v.sort), v.sort != isNumber) {
+				return
+			}
+		}
+	}
+}
+
+// Numbers returns the values that are numbers, with their names.
+func (d Document) Numbers() iter.Seq2[string, float64] {
+	return func(yield func(string, float64) bool) {
+		for i := range d.values {
+			if v := &d.values[i]; v.sort == isNumber && !yield(v.name, v.number) {
+				return
+			}
+		}
+	}
+}
+
+// Counts returns how many of the values are texts, and how many numbers.
+func (d Document) Counts() (texts, numbers int) {
+	for range d.Numbers() {
+		numbers++
+	}
+	return len(d.values) - numbers, numbers
+}
+
+// Range is the numbers from Min to Max, both included, that have a name.
+type Range struct {
+	Name     string
+	Min, Max float64
+}
+
+// Ranges returns those in which the numbers lie of each document for which the query holds, and
+// that has no arrays: one for each name.
+func (q *Query) Ranges() (all []Range) {
+	for i := range q.terms {
+		t := &q.terms[i]
+		if !q.bounds(t) {
+			continue
+		}
+		at := slices.IndexFunc(all, func(r Range) bool { return r.Name == t.name })
+		if at < 0 {
+			at, all = len(all), append(all, Range{t.name, math.Inf(-1), math.Inf(1)})
+		}
+		switch r := &all[at]; t.test {
+		case less:
+			r.Max = min(r.Max, math.Nextafter(t.number, math.Inf(-1)))
+		case atMost:
+			r.Max = min(r.Max, t.number)
+		case more:
+			r.Min = max(r.Min, math.Nextafter(t.number, math.Inf(1)))
+		default:
+			r.Min = max(r.Min, t.number)
+		}
+	}
+	return all
+}
+
+// bounds says whether a term demands a number that is less than one, or more.
+func (q *Query) bounds(t *term) bool {
+	return less <= t.test && t.test <= atLeast && t.sort == isNumber &&
+		(t.sign == '+' || t.sign == 0 && len(q.terms) == 1)
+}

@@ -1,0 +1,169 @@
+package hook
+
+import (
+	"encoding/json"
+	"fmt"
+	"maps"
+	"time"
+
+	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/alias"
+	"github.com/thronggrid/throng/grid/matchmaker"
+	"github.com/thronggrid/throng/grid/pack"
+)
+
+// Where a ticket has its properties.
+const textsAt, numbersAt = "string_properties", "numeric_properties"
+
+// ticketMessages are those of the realtime socket for the matchmaker.
+func ticketMessages() map[string]members {
+	add := members{"min_count": number, "max_count": number, "query": text,
+		"count_multiple": someNumber, textsAt: vars, numbersAt: reals}
+	forParty := maps.Clone(add)
+	forParty["party_id"] = text
+	return map[string]members{
+		"MatchmakerAdd": add, "MatchmakerRemove": {"ticket": text},
+		"PartyMatchmakerAdd": forParty, "PartyMatchmakerRemove": {"party_id": text, "ticket": text},
+	}
+}
+
+// reals are numbers by any names.
+func reals(v any) (_ any, err error) {
+	t, is := v.(tree)
+	if !is {
+		return nil, wrong(v, "a table of numbers")
+	}
+	out := make(tree, len(t))
+	for name, value := range t {
+		switch n := value.(type) {
+		case float64:
+			out[name] = n
+		case int64:
+			out[name] = float64(n)
+		case json.Number:
+			out[name], err = n.Float64()
+		default:
+			err = wrong(value, "a number")
+		}
+		if err != nil {
+			return nil, fmt.Errorf("%.32s: %w", name, err)
+		}
+	}
+	if len(out) == 0 {
+		return nil, nil
+	}
+	return out, nil
+}
+
+func ticketViews() []view {
+	multiple := codec{func(in *pack.Cursor) (any, error) { return max(in.Int(), 1), nil },
+		asNumber(0).append}
+	add := fields(field{}, at("query", asText()), ofTicket(readProperties, appendProperties),
+		at("min_count", asNumber(0)), at("max_count", asNumber(0)), at("count_multiple", multiple),
+		ofTicket(readPatience, appendPatience), ofTicket(readWider, appendWider))
+	id := asID()
+	party := codec{func(in *pack.Cursor) (any, error) {
+		v, err := id.read(in)
+		return as[string](v) + partyEnding, err
+	}, func(b []byte, v any) ([]byte, error) {
+		name := as[string](v)
+		return id.append(b, name[:max(0, len(name)-len(partyEnding))])
+	}}
+	return []view{
+		{matchmaker.KindAdd, "MatchmakerAdd", add, ticketReply("matchmaker_ticket"), nil},
+		{matchmaker.KindAddParty, "PartyMatchmakerAdd", append(add, at("party_id", party)),
+			ticketReply("party_matchmaker_ticket"), nil},
+		{kind: matchmaker.KindRemove, name: "MatchmakerRemove", fields: fields(at("ticket", id))},
+		{matchmaker.KindStats, "GetMatchmakerStats", nil, statsReply(), nil},
+	}
+}
+
+// ofTicket is a field of a ticket that Nakama's properties stand for.
+func ofTicket(
+	read func(*pack.Cursor, tree) error, add func([]byte, *matchmaker.Ticket) []byte,
+) field {
+	return field{func(_ *grid.Caller, in *pack.Cursor, t tree) error { return read(in, t) },
+		func(b []byte, _ *grid.Caller, t tree) ([]byte, error) {
+			ticket, err := alias.Ticket(mapOf[string](t[textsAt]), mapOf[float64](t[numbersAt]))
+			return add(b, &ticket), err
+		}}
+}
+
+func mapOf[T any](v any) map[string]T {
+	all := make(map[string]T)
+	for name, value := range as[tree](v) {
+		all[name] = as[T](value)
+	}
+	return all
+}
+
+func setProperty(t tree, where, name string, v any) {
+	if t[where] == nil {
+		t[where] = tree{}
+	}
+	as[tree](t[where])[name] = v
+}
+
+func readProperties(in *pack.Cursor, t tree) error {
+	all, err := matchmaker.Properties(string(in.String()))
+	for name, v := range all {
+		if _, is := v.(string); is {
+			setProperty(t, textsAt, name, v)
+		} else {
+			setProperty(t, numbersAt, name, v)
+		}
+	}
+	return err
+}
+
+func appendProperties(b []byte, t *matchmaker.Ticket) []byte {
+	return pack.AppendString(b, t.Properties)
+}
+
+func readPatience(in *pack.Cursor, t tree) error {
+	if ms := in.Int(); ms != 0 {
+		setProperty(t, numbersAt, alias.Patience, float64(ms)/1000)
+	}
+	return nil
+}
+
+func appendPatience(b []byte, t *matchmaker.Ticket) []byte {
+	return pack.AppendInt(b, t.Patience.Milliseconds())
+}
+
+func readWider(in *pack.Cursor, t tree) (err error) {
+	for n := in.Array(); n > 0 && err == nil; n-- {
+		more := in.Fields(2)
+		setProperty(t, textsAt, alias.OfStage(time.Duration(in.Int())*time.Millisecond),
+			string(in.String()))
+		err = in.End(more)
+	}
+	return err
+}
+
+func appendWider(b []byte, t *matchmaker.Ticket) []byte {
+	b = pack.AppendArray(b, len(t.Wider))
+	for _, s := range t.Wider {
+		b = pack.AppendString(pack.AppendInt(pack.AppendArray(b, 2), s.After.Milliseconds()),
+			s.Query)
+	}
+	return b
+}
+
+func ticketReply(name string) replier {
+	return unread(func(s *served) tree {
+		in := pack.NewCursor(s.request)
+		in.Array()
+		id, _ := asID().read(&in) // it was served
+		return tree{name: tree{"ticket": id, "party_id": s.asked["party_id"]}}
+	})
+}
+
+func statsReply() replier {
+	return replyOf(matchmaker.GetStats.Decode, func(_ *served, r *matchmaker.Stats) tree {
+		return tree{"ticket_count": r.Tickets, "oldest_ticket_create_time": timeOf(r.Oldest),
+			"completions": each(r.Last, func(w *matchmaker.Wait) tree {
+				return tree{"create_time": timeOf(w.Added), "complete_time": timeOf(w.Matched)}
+			})}
+	})
+}

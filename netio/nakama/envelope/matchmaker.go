@@ -1,0 +1,189 @@
+package envelope
+
+import (
+	"github.com/google/uuid"
+
+	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/alias"
+	"github.com/thronggrid/throng/grid/fault"
+	"github.com/thronggrid/throng/grid/matchmaker"
+	"github.com/thronggrid/throng/grid/pack"
+	"github.com/thronggrid/throng/grid/party"
+)
+
+var (
+	errTicket        = badInput("Invalid matchmaker ticket")
+	errNoTicket      = badInput("Matchmaker ticket not found")
+	errNoPartyTicket = badInput("Error closing party: matchmaker ticket not found") // sic
+)
+
+// ticketAdd leaves a ticket with the matchmaker.
+type ticketAdd struct {
+	Min      int                `json:"min_count" pb:"1"`
+	Max      int                `json:"max_count" pb:"2"`
+	Query    string             `json:"query" pb:"3"`
+	Texts    map[string]string  `json:"string_properties" pb:"4"`
+	Numbers  map[string]float64 `json:"numeric_properties" pb:"5"`
+	Multiple *int               `json:"count_multiple" pb:"6,value"`
+
+	id grid.ID
+}
+
+// ticketOne names a ticket.
+type ticketOne struct {
+	Ticket string `json:"ticket" pb:"1"`
+}
+
+// ticket returns what the message asks for.
+func (m *ticketAdd) ticket() (t matchmaker.Ticket, _ *failure) {
+	multiple := 1
+	if m.Multiple != nil {
+		multiple = *m.Multiple
+	}
+	switch {
+	case m.Min < 2:
+		return t, badInput("Invalid minimum count, must be >= 2")
+	case m.Max < m.Min:
+		return t, badInput("Invalid maximum count, must be >= minimum count")
+	case multiple < 1:
+		return t, badInput("Invalid count multiple, must be >= 1")
+	case m.Min%multiple != 0:
+		return t, badInput("Invalid count multiple for minimum count, must divide")
+	case m.Max%multiple != 0:
+		return t, badInput("Invalid count multiple for maximum count, must divide")
+	}
+	t, err := alias.Ticket(m.Texts, m.Numbers)
+	if err != nil {
+		return t, badInput(fault.Of(err).Message)
+	}
+	t.ID, t.Query, t.Min, t.Max, t.Multiple = grid.ID(uuid.New()), m.Query, m.Min, m.Max, multiple
+	return t, nil
+}
+
+func (m *ticketAdd) begin(*Socket) (*call, *failure) {
+	t, f := m.ticket()
+	m.id = t.ID
+	return &call{kind: matchmaker.KindAdd, writes: true, fields: &t}, f
+}
+
+func (m *ticketAdd) answered(_ *Socket, _ *pack.Cursor, r *reply) ([]*call, bool, error) {
+	r.Ticket = &ticketOne{m.id.String()}
+	return nil, true, nil
+}
+
+// failed says what Nakama does, whatever the reason. That is in the context.
+func (*ticketAdd) failed(f *failure) *failure {
+	if f.Context != nil {
+		return f
+	}
+	return &failure{Message: "Error adding to matchmaker",
+		Context: map[string]string{"reason": f.Message}}
+}
+
+func (m *ticketAdd) adds() grid.ID { return m.id }
+
+// ticketRemove takes a ticket back.
+type ticketRemove struct{ ticketOne }
+
+func (m *ticketRemove) begin(*Socket) (*call, *failure) { return removal(m.Ticket) }
+
+func removal(ticket string) (*call, *failure) {
+	if ticket == "" {
+		return nil, errTicket
+	}
+	id, _ := grid.ParseID(ticket) // else the zero id, which none has
+	return &call{kind: matchmaker.KindRemove, writes: true,
+		fields: &matchmaker.TicketRequest{Ticket: id}}, nil
+}
+
+func (*ticketRemove) answered(*Socket, *pack.Cursor, *reply) ([]*call, bool, error) {
+	return nil, true, nil
+}
+
+func (*ticketRemove) failed(f *failure) *failure {
+	if f.of == fault.NotFound {
+		return errNoTicket
+	}
+	return f
+}
+
+// partyTicketAdd leaves a ticket for a party.
+type partyTicketAdd struct {
+	ID       string             `json:"party_id" pb:"1"`
+	Min      int                `json:"min_count" pb:"2"`
+	Max      int                `json:"max_count" pb:"3"`
+	Query    string             `json:"query" pb:"4"`
+	Texts    map[string]string  `json:"string_properties" pb:"5"`
+	Numbers  map[string]float64 `json:"numeric_properties" pb:"6"`
+	Multiple *int               `json:"count_multiple" pb:"7,value"`
+
+	id grid.ID
+}
+
+// partyTicket names a ticket of a party.
+type partyTicket struct {
+	ID     string `json:"party_id" pb:"1"`
+	Ticket string `json:"ticket" pb:"2"`
+}
+
+func (m *partyTicketAdd) begin(*Socket) (_ *call, f *failure) {
+	var r matchmaker.PartyRequest
+	add := ticketAdd{Min: m.Min, Max: m.Max, Query: m.Query, Texts: m.Texts, Numbers: m.Numbers,
+		Multiple: m.Multiple}
+	if r.Ticket, f = add.ticket(); f == nil {
+		r.Party, f = partyOf(m.ID)
+	}
+	m.id = r.ID
+	return &call{kind: matchmaker.KindAddParty, fields: &r}, f
+}
+
+func (m *partyTicketAdd) answered(_ *Socket, _ *pack.Cursor, r *reply) ([]*call, bool, error) {
+	r.PartyTicket = &partyTicket{m.ID, m.id.String()}
+	return nil, true, nil
+}
+
+func (*partyTicketAdd) failed(f *failure) *failure {
+	const doing = "adding party to matchmaker"
+	switch {
+	case f.Context != nil:
+		return f
+	case f.of == fault.NotFound, f.of == fault.PermissionDenied:
+		return partyFailed(doing, "", f)
+	}
+	return badInput("Error " + doing + ": " + f.Message)
+}
+
+func (m *partyTicketAdd) adds() grid.ID { return m.id }
+
+// partyTicketRemove takes the ticket of a party back, which Nakama lets only its leader do.
+type partyTicketRemove struct {
+	partyTicket
+	remove *call
+	leads  bool
+}
+
+func (m *partyTicketRemove) begin(*Socket) (_ *call, f *failure) {
+	if m.remove, f = removal(m.Ticket); f != nil {
+		return nil, f
+	}
+	return (&partyOne{m.ID}).call(&party.Get.Op)
+}
+
+func (m *partyTicketRemove) answered(s *Socket, in *pack.Cursor, r *reply) ([]*call, bool, error) {
+	if m.leads {
+		return nil, true, nil
+	}
+	p, err := party.Decode(in)
+	if m.leads = err == nil && p.Leader == s.session; !m.leads {
+		r.Error = m.failed(&failure{of: fault.PermissionDenied})
+		return nil, true, err
+	}
+	return []*call{m.remove}, false, nil
+}
+
+func (m *partyTicketRemove) failed(f *failure) *failure {
+	if m.leads && f.of == fault.NotFound {
+		return errNoPartyTicket
+	}
+	return partyFailed("closing party", "party closed", f)
+}

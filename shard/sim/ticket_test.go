@@ -1,0 +1,223 @@
+package sim
+
+import (
+	"context"
+	"encoding/binary"
+	"fmt"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/fault"
+	"github.com/thronggrid/throng/grid/matchmaker"
+	"github.com/thronggrid/throng/grid/pack"
+)
+
+// tickets is what players know of theirs.
+type tickets struct {
+	mu      sync.Mutex
+	drawn   uint64
+	matched map[grid.ID]matchmaker.Matched // the first that was heard of each
+	removed map[grid.ID]bool               // as the pool has said
+}
+
+// matcherCalls are those of a node's matcher, of which several goroutines make some.
+type matcherCalls struct {
+	grid.Calls
+	client *client
+	node   int
+	turn   chan struct{} // has one while a call is under way: a client has one at a time
+}
+
+func (c matcherCalls) take() (give func()) {
+	c.turn <- struct{}{}
+	c.client.node = c.node
+	return func() { <-c.turn }
+}
+
+// Random implements grid.Calls.
+func (c matcherCalls) Random(b []byte) {
+	defer c.take()()
+	slotCalls{client: c.client}.Random(b)
+}
+
+// Query implements grid.Calls.
+func (c matcherCalls) Query(_ context.Context, s grid.Slot, kind grid.Kind, body []byte) ([]byte, error) {
+	defer c.take()()
+	return c.client.query(grid.Leader, s, kind, body)
+}
+
+// Repeat implements grid.Calls.
+func (c matcherCalls) Repeat(_ context.Context, s grid.Slot, kind grid.Kind, body []byte) ([]byte, error) {
+	defer c.take()()
+	if a, fate := c.client.attempt(kind, s, grid.RequestID{}, body); fate == done && a.status == 0 {
+		return a.body, nil
+	}
+	return nil, errDown
+}
+
+// match runs the matcher of a life, until that ends. Every other life has a script, which names
+// another match whenever it is asked.
+func (n *node) match(l *life, leads func(grid.Slot) bool) {
+	w := n.w
+	var hooks matchmaker.Hooks
+	if (l.number+n.index)%2 == 0 {
+		hooks.Matched = func(context.Context, []matchmaker.Entrant) grid.ID {
+			time.Sleep(300 * time.Millisecond)
+			return w.drawID()
+		}
+	}
+	c := w.newClient(1000+w.conn(), newNumbers(4))
+	m := matchmaker.Start(matchmaker.Options{Clock: l.clock, Log: w.log, Records: w.records,
+		Calls: matcherCalls{client: c, node: n.index, turn: make(chan struct{}, 1)},
+		Leads: func() bool { return leads(matchmaker.Home()) }, Hooks: func() matchmaker.Hooks { return hooks }})
+	<-l.ctx.Done()
+	m.Close()
+}
+
+// drawID returns an id that nothing else has.
+func (w *world) drawID() (id grid.ID) {
+	w.tickets.mu.Lock()
+	defer w.tickets.mu.Unlock()
+	if w.tickets.drawn++; w.tickets.drawn == 1 {
+		w.tickets.matched, w.tickets.removed = map[grid.ID]matchmaker.Matched{}, map[grid.ID]bool{}
+	}
+	binary.BigEndian.PutUint64(id[8:], w.tickets.drawn)
+	return id
+}
+
+// newTicket returns one that suits all others after a second.
+func (p *player) newTicket() *matchmaker.Ticket {
+	mode := p.rand.IntN(2)
+	return &matchmaker.Ticket{ID: p.w.drawID(), Min: 2, Max: 2 + p.rand.IntN(2), Patience: time.Second,
+		Properties: fmt.Sprintf(`{"mode":%d}`, mode), Query: fmt.Sprintf("+properties.mode:%d", mode),
+		Wider: []matchmaker.Stage{{After: time.Second, Query: "*"}}}
+}
+
+// queue does something with tickets.
+func (p *player) queue() {
+	switch p.rand.IntN(8) {
+	case 0:
+		_, _ = p.ask(grid.Leader, matchmaker.KindStats, new(matchmaker.Request))
+	case 1:
+		p.takeBack()
+	case 2:
+		_, _ = p.serve(matchmaker.KindAddParty,
+			&matchmaker.PartyRequest{Ticket: *p.newTicket(), Party: p.w.party(p.rand.IntN(parties))})
+	default:
+		p.write(matchmaker.KindAdd, p.newTicket())
+	}
+}
+
+// status asks what the session waits for, and takes its match.
+func (p *player) status() (s matchmaker.Status, ok bool) {
+	reply, ok := p.read(grid.Leader, matchmaker.KindGet, new(matchmaker.Request))
+	if ok {
+		in := pack.NewCursor(reply)
+		var err error
+		s, err = matchmaker.Get.Decode(&in)
+		p.w.failIf(err != nil, "decode tickets: %v", err)
+	}
+	if s.Matched != nil {
+		p.matched(s.Matched)
+	}
+	return s, ok
+}
+
+// takeBack removes a ticket, if there is one.
+func (p *player) takeBack() {
+	s, _ := p.status()
+	id := grid.ID{0: 1}
+	if len(s.Tickets) > 0 {
+		id = s.Tickets[0]
+	}
+	if a, fate := p.write(matchmaker.KindRemove, &matchmaker.TicketRequest{Ticket: id}); fate == done &&
+		fault.Code(a.status) == fault.OK {
+		t := &p.w.tickets
+		t.mu.Lock()
+		_, is := t.matched[id]
+		t.removed[id] = true
+		t.mu.Unlock()
+		p.w.failIf(is, "ticket %v was removed, though it was matched", id)
+	}
+}
+
+// heardMatch takes a match that was pushed.
+func (p *player) heardMatch(body []byte) {
+	in := pack.NewCursor(body)
+	m, err := matchmaker.DecodeMatched(&in)
+	p.w.failIf(err != nil, "decode a match: %v", err)
+	p.matched(&m)
+}
+
+// matched fails unless a match is the only one of its tickets, and confirms it.
+func (p *player) matched(m *matchmaker.Matched) {
+	t, fresh := &p.w.tickets, 0
+	var wrong string
+	var users []grid.ID
+	t.mu.Lock()
+	for _, e := range m.Entrants {
+		switch was, is := t.matched[e.Ticket]; {
+		case t.removed[e.Ticket]:
+			wrong = fmt.Sprintf("ticket %v was matched, though it was removed", e.Ticket)
+		case !is:
+			t.matched[e.Ticket], fresh = *m, fresh+1
+		case was.Match != m.Match || was.Time != m.Time:
+			wrong = fmt.Sprintf("ticket %v was matched twice: %v and %v", e.Ticket, was.Match, m.Match)
+		}
+		for _, member := range e.Members {
+			if slices.Contains(users, member.User) {
+				wrong = fmt.Sprintf("%v was matched with himself", member.User)
+			}
+			users = append(users, member.User)
+		}
+	}
+	t.mu.Unlock()
+	p.w.failIf(wrong != "", "%s", wrong)
+	p.w.failIf(!slices.Contains(users, p.user), "%v is told of a match of %v", p.user, users)
+	p.w.count("tickets matched", fresh)
+	if p.gate != nil {
+		p.send(matchmaker.KindConfirm, &matchmaker.TicketRequest{Ticket: m.Ticket})
+	}
+}
+
+// settleTickets has all players wait for a match. It fails unless soon no two wait who may meet, and
+// no ticket is left of a session that has ended.
+func (w *world) settleTickets() {
+	for _, p := range w.players {
+		if p.connected() {
+			p.status()
+			p.write(matchmaker.KindAdd, p.newTicket())
+		}
+	}
+	w.await(settleWithin, func() string {
+		var waiting []*player
+		own := make(map[grid.ID]bool)
+		for _, p := range w.players {
+			if p.listen(); !p.connected() {
+				continue
+			}
+			s, ok := p.status()
+			if !ok || s.Deciding || s.Matched != nil {
+				return fmt.Sprintf("%v waits for %+v", p.user, s)
+			}
+			for _, id := range s.Tickets {
+				own[id] = true
+			}
+			if len(s.Tickets) > 0 {
+				waiting = append(waiting, p)
+			}
+		}
+		reply, ok := w.players[0].read(grid.Leader, matchmaker.KindStats, new(matchmaker.Request))
+		in := pack.NewCursor(reply)
+		if stats, err := matchmaker.GetStats.Decode(&in); !ok || err != nil || stats.Tickets != len(own) {
+			return fmt.Sprintf("%d tickets wait, and players have %d", stats.Tickets, len(own))
+		}
+		// The first two may have blocked each other, or some may wait together, as a party.
+		if len(waiting) > 2 && len(own) >= len(waiting) {
+			return fmt.Sprintf("%d players are forgotten, with %d tickets", len(waiting), len(own))
+		}
+		return ""
+	})
+}
