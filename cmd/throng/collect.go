@@ -16,6 +16,9 @@ const (
 	// garbageMin is how many bytes may do so in any case: a small node would
 	// otherwise collect all the time.
 	garbageMin = 16 << 20
+	// scriptsGarbageMin takes its place where modules run. Lua makes much garbage, and each
+	// collection is a pause for all.
+	scriptsGarbageMin = 64 << 20
 	// garbageShareMax bounds what garbageMin makes of an empty node.
 	garbageShareMax = 400
 	collectEvery    = time.Second
@@ -23,11 +26,14 @@ const (
 
 // collectEarly sets the pace of the garbage collector, and again whenever what is
 // in use has changed, until ctx is done. GOGC in the environment wins.
-func collectEarly(ctx context.Context) {
+func collectEarly(ctx context.Context, scripts bool) {
 	if os.Getenv("GOGC") != "" {
 		return
 	}
-	share := garbageShare
+	share, least := garbageShare, uint64(garbageMin)
+	if scripts {
+		least = scriptsGarbageMin
+	}
 	debug.SetGCPercent(share)
 	go func() {
 		ticker := time.NewTicker(collectEvery)
@@ -40,7 +46,7 @@ func collectEarly(ctx context.Context) {
 				return
 			}
 			metrics.Read(live)
-			next := shareOf(live[0].Value.Uint64())
+			next := shareOf(live[0].Value.Uint64(), least)
 			if next*10 > share*11 || next*11 < share*10 { // else it is not worth stopping for
 				share = next
 				debug.SetGCPercent(share)
@@ -49,8 +55,8 @@ func collectEarly(ctx context.Context) {
 	}()
 }
 
-// shareOf returns the share of so many bytes in use that may become garbage.
-func shareOf(live uint64) int {
-	share := garbageMin * 100 / max(1, live)
+// shareOf returns the share of so many bytes in use that may become garbage: at least so many.
+func shareOf(live, least uint64) int {
+	share := least * 100 / max(1, live)
 	return int(min(max(share, garbageShare), garbageShareMax))
 }

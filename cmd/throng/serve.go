@@ -152,7 +152,7 @@ func start(ctx context.Context, o nodeOptions) (*node, error) {
 	}
 	c := o.config
 	o.cores = raiseProcs()
-	collectEarly(ctx)
+	collectEarly(ctx, c.Scripts.Dir != "")
 	if err := checkFree("serve clients", "client_addr", c.Clients.Addr); err != nil {
 		return nil, err
 	}

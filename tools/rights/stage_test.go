@@ -25,7 +25,7 @@ type stage struct {
 func newStage(t *testing.T) *stage {
 	dir := t.TempDir()
 	v := &stage{addr: program.Serve(t, dir, "--session-requests-per-second", "0",
-		"--lua-dir", "testdata")}
+		"--lua-dir", "testdata", "--session-grace", "1h")} // else earlier scenes change while later ones are looked at
 	keys, err := os.ReadFile(filepath.Join(dir, secret.TokenKeys))
 	program.Must(t, err)
 	v.tokens = string(keys)
