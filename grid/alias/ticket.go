@@ -25,6 +25,9 @@ func OfStage(after time.Duration) string {
 	return wider + strconv.FormatFloat(after.Seconds(), 'f', -1, 64)
 }
 
+// IsStage says whether a string property stands for a wider query.
+func IsStage(name string) bool { return strings.HasPrefix(name, wider) }
+
 // Ticket returns one with the properties, the patience and the wider queries that Nakama's
 // properties say. Of a text and a number with one name the number counts.
 func Ticket(texts map[string]string, numbers map[string]float64) (t matchmaker.Ticket, _ error) {

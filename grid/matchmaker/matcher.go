@@ -183,8 +183,9 @@ func (m *Matcher) nextDue(now int64) *waiter {
 	return nil
 }
 
-// next returns when a ticket for which there is no group asks for less. Until then only another
-// ticket can make a difference, whose search finds this one.
+// next returns when a ticket for which there is no group asks for less, or its search goes on.
+// Until then it is left to the searches of others. So a group that the limits of a search have
+// hidden is not looked for again just because tickets that were in the way have left.
 func (w *waiter) next(now int64) int64 {
 	at := int64(never)
 	if w.stage < len(w.Wider) {

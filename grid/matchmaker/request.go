@@ -94,7 +94,8 @@ func readPartyRequest(in *pack.Cursor, n int) (r *PartyRequest, err error) {
 type desk struct{ calls grid.Calls }
 
 // addParty adds a ticket for the members that a party has now. If these change before the pool has
-// it, the party's slot says so. The pool takes no ticket twice, so doing it again does no harm.
+// it, the party's slot says so. Doing it again adds nothing while the ticket waits, or its match
+// is not confirmed; after that the pool has forgotten the id, and takes it as a new ticket.
 func (d desk) addParty(ctx context.Context, c *grid.Caller, r *PartyRequest) (_ struct{}, _ error) {
 	if err := c.CheckSession(); err != nil {
 		return struct{}{}, err

@@ -48,9 +48,25 @@ func (s *search) find(seed *waiter) [][]*waiter {
 	if seed.query == nil {
 		return nil
 	}
-	players := s.gather()
+	from := seed.resume
+	if s.choose(s.gather(nil)); len(s.groups) == 0 && len(s.candidates) == s.most() {
+		// They may all want the same place in the match, and hide those who would take another.
+		spent := s.steps
+		seed.resume, s.candidates, s.steps = from, s.candidates[:0], 0
+		s.choose(s.gather(new(roles)))
+		s.steps += spent
+	}
+	return s.groups
+}
+
+// most returns how many candidates a search chooses from.
+func (s *search) most() int { return max(candidatesMin, 4*s.seed.Max) }
+
+// choose looks for groups among the candidates, who have so many players with the seed.
+func (s *search) choose(players int) {
+	seed := s.seed
 	if players < seed.Min || len(s.candidates) == 0 {
-		return nil
+		return
 	}
 	s.agreed = append(s.agreed[:0], make([]int8, len(s.candidates)*len(s.candidates))...)
 	anchors := s.anchors()
@@ -65,12 +81,12 @@ func (s *search) find(seed *waiter) [][]*waiter {
 			s.fill(size, i)
 		}
 	}
-	return s.groups
 }
 
-// gather finds the candidates, and returns how many players they have with the seed.
-func (s *search) gather() (players int) {
-	seed, most := s.seed, max(candidatesMin, 4*s.seed.Max)
+// gather finds the candidates, and returns how many players they have with the seed. With roles it
+// takes only some of each.
+func (s *search) gather(r *roles) (players int) {
+	seed, most := s.seed, s.most()
 	players = len(seed.members)
 	var cut *posting
 	passed := s.scan(seed, func(p posting) bool {
@@ -79,7 +95,7 @@ func (s *search) gather() (players int) {
 			return false
 		}
 		w := s.waiters[p.place]
-		if score, is := s.agree(seed, w); is && !s.isBusy(w) {
+		if score, is := s.agree(seed, w); is && !s.isBusy(w) && (r == nil || r.admit(s, w)) {
 			s.candidates = append(s.candidates, candidate{w, score})
 			players += len(w.members)
 		}

@@ -145,7 +145,7 @@ func (w *world) pass(d time.Duration) (all []told) {
 }
 
 func memberOf(session grid.SessionID) Member {
-	return Member{Session: session, User: grid.ID{byte(session % 1000), 1}}
+	return Member{Session: session, User: grid.ID{byte(session % 1000), 1, byte(session % 1000 >> 8)}}
 }
 
 func callerOf(session grid.SessionID) *grid.Caller {

@@ -27,6 +27,19 @@ func ticketMessages() map[string]members {
 	}
 }
 
+// dropStages takes the client's wider queries out of a ticket whose query a hook has changed: they
+// would replace it, and a hook that was written for Nakama knows nothing of them.
+func dropStages(shown, returned any) {
+	for _, envelope := range []string{"matchmaker_add", "party_matchmaker_add"} {
+		was, now := as[tree](as[tree](shown)[envelope]), as[tree](as[tree](returned)[envelope])
+		if was["query"] != now["query"] {
+			maps.DeleteFunc(as[tree](now[textsAt]), func(name string, query any) bool {
+				return alias.IsStage(name) && as[tree](was[textsAt])[name] == query
+			})
+		}
+	}
+}
+
 // reals are numbers by any names.
 func reals(v any) (_ any, err error) {
 	t, is := v.(tree)

@@ -104,11 +104,12 @@ func (n named) show(_ *grid.Caller, request []byte) (any, error) {
 	return n.shaped(v)
 }
 
-func (n named) change(_ *grid.Caller, _ []byte, _, returned any) ([]byte, error) {
+func (n named) change(_ *grid.Caller, _ []byte, shown, returned any) ([]byte, error) {
 	t, err := n.shaped(returned)
 	if err != nil {
 		return nil, err
 	}
+	dropStages(shown, t)
 	var b bytes.Buffer
 	out := json.NewEncoder(&b)
 	out.SetEscapeHTML(false) // a body that fitted before shall fit again
@@ -153,6 +154,7 @@ func (v viewed) change(c *grid.Caller, request []byte, shown, returned any) ([]b
 	if err != nil {
 		return nil, err
 	}
+	dropStages(shown, t)
 	return changeFields(v.fields, c, request, v.inside(shown), v.inside(t))
 }
 
