@@ -151,7 +151,7 @@ func (h *matchHandler) Init(params []byte) (s authoritative.Settings, err error)
 	seconds, _ := every.(glua.LNumber)
 	switch h.keep(all[0]); {
 	case h.kept == glua.LNil || !isText:
-		return s, h.wrong("match_init must return a state, a tick rate and a label")
+		return s, h.wrong("match_init must return a state, a tick rate and a label, a string")
 	case !(rate >= 1 && rate <= authoritative.RateMax):
 		return s, h.wrong("match_init returned invalid tick rate, must be between 1 and %d",
 			authoritative.RateMax)

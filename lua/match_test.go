@@ -10,6 +10,7 @@ import (
 	"github.com/thronggrid/throng/grid/authoritative"
 	"github.com/thronggrid/throng/grid/call"
 	"github.com/thronggrid/throng/grid/match"
+	"github.com/thronggrid/throng/grid/pack"
 	"github.com/thronggrid/throng/lua/luatest"
 )
 
@@ -130,6 +131,22 @@ func TestMatchMistakes(t *testing.T) {
 		if text := fmt.Sprint(err); !strings.Contains(text, want) || !strings.Contains(text, "module game") {
 			t.Errorf("%s: %v", some, err)
 		}
+	}
+}
+
+// TestMatchKeepsNoInput: what a handler keeps of a message stays as it is when its bytes are used again.
+func TestMatchKeepsNoInput(t *testing.T) {
+	open, _ := openMatch(t, `function M.match_loop(_, _, _, _, messages) return messages[1] end
+		function M.match_signal(_, _, _, m) return m, m.sender.username .. m.data end`)
+	h, _ := open()
+	_, _ = h.Init(nil)
+	sent := (&match.DataEvent{Kind: grid.StreamMatch, Session: 7, Sender: grid.ID{1}, Username: "ann",
+		Data: []byte(" moves")}).Append(nil)
+	e, _ := match.DecodeDataEvent(new(pack.NewCursor(sent)))
+	_ = h.Loop(0, []authoritative.Input{{DataEvent: e}})
+	clear(sent)
+	if said, err := h.Signal(1, ""); said != "ann moves" {
+		t.Errorf("%q, %v", said, err)
 	}
 }
 

@@ -1,6 +1,8 @@
 package nk
 
 import (
+	"strings"
+
 	lua "github.com/yuin/gopher-lua"
 
 	"github.com/thronggrid/throng/grid"
@@ -160,8 +162,8 @@ func (d *Dispatcher) Messages(inputs []authoritative.Input) *lua.LTable {
 		in := &inputs[i]
 		sender := d.senders[in.Session]
 		if sender == nil {
-			sender = d.Presence(
-				authoritative.Player{Session: in.Session, User: in.Sender, Username: in.Username})
+			sender = d.Presence(authoritative.Player{Session: in.Session, User: in.Sender,
+				Username: strings.Clone(in.Username)}) // a view of what the next tick overwrites
 			d.senders[in.Session] = sender
 		}
 		t := d.module.state.CreateTable(0, 5)
