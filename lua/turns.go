@@ -133,7 +133,8 @@ func outcomeOf(state, next, seconds glua.LValue) (o turn.Outcome, err error) {
 		o.Next = append(o.Next, id)
 	}
 	if n, is := seconds.(glua.LNumber); is && float64(n) <= turn.TimeMax.Seconds() {
-		// What is left of an earlier deadline may be less than nothing.
+		// What is left of an earlier deadline may be nothing, or less: the turn then times out at
+		// once. A Time of 0 would stand for nil.
 		o.Time = max(time.Duration(max(n, 0)*glua.LNumber(time.Second)), time.Millisecond)
 	} else if seconds != glua.LNil {
 		return o, fmt.Errorf("the rules may give a turn up to %.0f seconds", turn.TimeMax.Seconds())

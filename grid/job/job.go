@@ -51,6 +51,9 @@ const (
 	TournamentEnd   = "tournament_end"
 	TournamentReset = "tournament_reset"
 	Scheduled       = "cron" // its subject is the name of the schedule
+	// TurnDue is for a turn-based match, its subject. The slot of that adds it again and again
+	// until nothing is due, so one is left out while another waits, or if there is little room.
+	TurnDue = "turn_due"
 )
 
 // Job is something to do: [handler, subject, at].

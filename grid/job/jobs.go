@@ -21,6 +21,7 @@ type Jobs struct {
 	timers  []timer // of the plan's schedules; replaced, never written to
 	last    uint64  // the id of the last job
 	byID    btree.Map[uint64, *waiting]
+	turns   btree.Set[string] // the subjects of the jobs for TurnDue that were never claimed
 	bytes   int64
 	dropped uint64 // jobs that found no room since the last claim
 }
@@ -49,7 +50,7 @@ func New() *Jobs { return &Jobs{} }
 
 // Clone returns the state as it is now, frozen.
 func (s *Jobs) Clone() *Jobs {
-	return &Jobs{s.plan, s.timers, s.last, *s.byID.Copy(), s.bytes, s.dropped}
+	return &Jobs{s.plan, s.timers, s.last, *s.byID.Copy(), *s.turns.Copy(), s.bytes, s.dropped}
 }
 
 // Sizes returns how many jobs wait or run, and how many schedules there are.
@@ -124,6 +125,10 @@ func (s Schedule) after(stamp int64) int64 {
 }
 
 func (s *Jobs) add(j Job) {
+	// These come again, so they leave room for jobs that do not.
+	if j.Handler == TurnDue && (s.turns.Contains(j.Subject) || s.byID.Len() >= WaitingMax/2) {
+		return
+	}
 	// Schedules always find room: they are few, and each has one job at a time.
 	if j.Handler != Scheduled && s.byID.Len() >= WaitingMax {
 		s.dropped++
@@ -138,6 +143,9 @@ func (s *Jobs) put(id uint64, w *waiting) {
 		s.bytes -= was.size()
 	}
 	s.bytes += w.size()
+	if w.Handler == TurnDue && w.claim == 0 {
+		s.turns.Insert(w.Subject)
+	}
 }
 
 // next returns the oldest job that nobody has a lease on, for a runner with a version of the
@@ -159,6 +167,9 @@ func (s *Jobs) claim(t *grid.Turn, version uint64, out []byte) []byte {
 	id, w := s.next(version, t.Stamp)
 	if w == nil {
 		return pack.AppendArray(out, 0)
+	}
+	if w.Handler == TurnDue && w.claim == 0 { // it may miss what becomes due from now on
+		s.turns.Delete(w.Subject)
 	}
 	now := *w
 	now.claim, now.until = t.Stamp, t.Stamp+lease.Microseconds()

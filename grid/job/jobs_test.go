@@ -98,3 +98,25 @@ func TestTooManyWait(t *testing.T) {
 		}
 	}
 }
+
+// TestTurnsDoNotPileUp: one job waits for a match, also after a restart, and all leave room for others.
+func TestTurnsDoNotPileUp(t *testing.T) {
+	s := New()
+	add := func(want int) {
+		t.Helper()
+		if s.add(Job{TurnDue, "match", int64(s.last)}); s.byID.Len() != want {
+			t.Fatalf("there are %d jobs, want %d", s.byID.Len(), want)
+		}
+	}
+	add(1)
+	s = gridtest.Recode(t, Decode, s).Clone()
+	add(1)
+	s.claim(&grid.Turn{Stamp: claimedAt}, 0, nil)
+	add(2)
+	s.claim(&grid.Turn{Stamp: claimedAt + lease.Microseconds()}, 0, nil) // the first one again
+	add(2)
+	for s = New(); s.byID.Len() < WaitingMax/2; {
+		s.add(Job{BoardReset, "race", 5})
+	}
+	add(WaitingMax / 2)
+}

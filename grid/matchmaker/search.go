@@ -11,7 +11,7 @@ import (
 const (
 	candidatesMin  = 128 // that it chooses from, or four times the greatest count
 	searchStepsMax = 1 << 20
-	anchorsMax     = 4 // patient tickets that it tries to build a smaller match around
+	anchorsMax     = 4 // tickets out of patience that it tries to build a smaller match around
 	// A size is given up after so many looks at a pair, beside those that finding it takes at once.
 	// To try all ways would take for ever where there is none.
 	detoursMax = 4000
@@ -74,7 +74,7 @@ func (s *search) choose(players int) {
 		if !seed.accepts(size) || size == len(seed.members) {
 			continue
 		}
-		if size == seed.Max || s.patient(seed) {
+		if size == seed.Max || s.hasWaited(seed) {
 			s.fill(size, -1)
 		}
 		for _, i := range anchors {
@@ -147,16 +147,17 @@ func (w *waiter) waited() int64 {
 	return w.number + cmp.Or(w.Patience, PatienceDefault).Microseconds()
 }
 
-func (s *search) patient(w *waiter) bool { return w.waited() <= s.now }
+// hasWaited says whether the patience of a ticket has run out.
+func (s *search) hasWaited(w *waiter) bool { return w.waited() <= s.now }
 
 // anchors returns the candidates that have waited long enough, and so take a seed that has not into
 // a match below its greatest count, unless that is greater than their own.
 func (s *search) anchors() (some []int) {
-	if s.seed.Min == s.seed.Max || s.patient(s.seed) {
+	if s.seed.Min == s.seed.Max || s.hasWaited(s.seed) {
 		return nil
 	}
 	for i, c := range s.candidates {
-		if len(some) < anchorsMax && c.Max >= s.seed.Max && s.patient(c.waiter) {
+		if len(some) < anchorsMax && c.Max >= s.seed.Max && s.hasWaited(c.waiter) {
 			some = append(some, i)
 		}
 	}
@@ -173,12 +174,12 @@ func (s *search) fill(size, anchor int) {
 		return
 	}
 	content := size // who wants no more than this need not have waited
-	if s.patient(first) {
+	if s.hasWaited(first) {
 		content = first.Max
 	}
 	var from []int
 	for i, c := range s.candidates {
-		if i != anchor && c.accepts(size) && (c.Max <= content || s.patient(c.waiter)) {
+		if i != anchor && c.accepts(size) && (c.Max <= content || s.hasWaited(c.waiter)) {
 			from = append(from, i)
 		}
 	}

@@ -16,6 +16,7 @@ var (
 	ErrNone = fault.New(fault.NotFound, "there is no such match, or the player is not in it")
 	errRace = &fault.Error{Code: fault.Aborted, Retry: 1,
 		Message: "the match has gone on meanwhile: ask again"}
+	errLate = fault.New(fault.FailedPrecondition, "the deadline of the turn has passed")
 )
 
 // Apply executes one command. On an error, which is a *fault.Error, it has changed nothing.
@@ -29,8 +30,10 @@ func (s *Matches) Apply(t *grid.Turn, kind grid.Kind, body, out []byte) ([]byte,
 		}
 	case kindTold:
 		err = s.told(t, &in)
-	case kindGone:
-		err = s.gone(t, &in)
+	case kindDismiss:
+		err = s.dismiss(t, &in)
+	case kindDeleted:
+		err = s.deleted(t, &in)
 	case kindSeat:
 		err = s.applySeat(&in)
 	default:
@@ -59,6 +62,8 @@ func (s *Matches) step(t *grid.Turn, in *pack.Cursor) (deadline int64, _ error) 
 		m.Created = t.Stamp
 	case x.cause == Begun || m == nil || m.Turn != x.turn || m.ended():
 		return 0, errRace
+	case x.cause == Moved && m.Deadline <= t.Stamp:
+		return 0, errLate
 	}
 	if m, err = m.after(&x); err != nil {
 		return 0, err
@@ -127,7 +132,7 @@ func (m *Match) after(x *step) (*Match, error) {
 		if p.gone && len(x.Next) == 0 { // the rules have nothing more to decide
 			*p = Player{User: p.User, Left: true}
 		}
-		if !p.Left && !p.gone {
+		if p.present() {
 			p.view = x.Views[i]
 		}
 	}
@@ -150,8 +155,21 @@ func (s *Matches) told(t *grid.Turn, in *pack.Cursor) error {
 	return nil
 }
 
-// gone takes a player out of a match that has ended. Of another one the rules hear, by a job.
-func (s *Matches) gone(t *grid.Turn, in *pack.Cursor) error {
+// dismiss takes a match that has ended off the list of a player.
+func (s *Matches) dismiss(t *grid.Turn, in *pack.Cursor) error {
+	id, user, err := readAbout(in)
+	if m := s.find(id); err == nil && m != nil && m.ended() && m.player(user) != nil {
+		m = m.edited()
+		*m.player(user) = Player{User: user, dismissed: true}
+		m.seat(t, user, false)
+		s.store(t, m)
+	}
+	return err
+}
+
+// deleted notes that the account of a player is deleted. Unless the match has ended the rules hear
+// of it, by a job.
+func (s *Matches) deleted(t *grid.Turn, in *pack.Cursor) error {
 	id, user, err := readAbout(in)
 	m := s.find(id)
 	if err != nil || m == nil || m.player(user) == nil {
@@ -159,7 +177,7 @@ func (s *Matches) gone(t *grid.Turn, in *pack.Cursor) error {
 	}
 	m = m.edited()
 	if p := m.player(user); m.ended() {
-		*p = Player{User: user, Left: true}
+		*p = Player{User: user, dismissed: true}
 		m.seat(t, user, false)
 	} else {
 		p.gone, p.view, m.retry = true, "", t.Stamp

@@ -23,7 +23,7 @@
 //	    move of that player. So one that is sent again is not made again.
 //	I3  A player gets nothing of the state but the view that the rules have made for that player.
 //	I4  Whose turn it is gets a notification, at least once, unless the match goes on before.
-//	I5  Every match has a deadline. It is deleted Kept after its end.
+//	I5  Every match has a deadline, after which no move counts. It is deleted Kept after its end.
 //
 // # Ownership and failure
 //

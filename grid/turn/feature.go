@@ -4,6 +4,7 @@ import (
 	"context"
 
 	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/job"
 	"github.com/thronggrid/throng/grid/match"
 	"github.com/thronggrid/throng/grid/pack"
 )
@@ -21,17 +22,18 @@ const (
 
 // The kinds of what nodes and slots send.
 const (
-	kindStep  grid.Kind = 0x2181 // a step → [deadline]
-	kindTold  grid.Kind = 0x2182 // [match, turn]
-	kindGone  grid.Kind = 0x2183 // [match, user]
-	kindSeat  grid.Kind = 0x2184 // [key, whether there is one]
-	kindRead  grid.Kind = 0x2191 // a query: [match, nil] → a Match
-	kindSeats grid.Kind = 0x2192 // a query: [user, behind, most] → [key, …]
+	kindStep    grid.Kind = 0x2181 // a step → [deadline]
+	kindTold    grid.Kind = 0x2182 // [match, turn]
+	kindDeleted grid.Kind = 0x2183 // [match, user]: the account is deleted
+	kindSeat    grid.Kind = 0x2184 // [key, whether there is one]
+	kindDismiss grid.Kind = 0x2185 // [match, user]: off the list, after the end
+	kindRead    grid.Kind = 0x2191 // a query: [match, nil] → a Match
+	kindSeats   grid.Kind = 0x2192 // a query: [user, behind, most] → [key, …]
 )
 
 // The handlers of the jobs that slots leave. Their subject is the id of a match.
 const (
-	JobDue   = "turn_due"   // is to call Settle
+	JobDue   = job.TurnDue  // is to call Settle
 	JobEnded = "turn_ended" // comes once, when the match has ended
 )
 
@@ -78,7 +80,8 @@ var Feature = grid.Feature{
 	Internal: []grid.Op{
 		{Kind: kindStep, Name: "turn.step", Write: true},
 		{Kind: kindTold, Name: "turn.told", Write: true, Idempotent: true, Frees: true},
-		{Kind: kindGone, Name: "turn.gone", Write: true, Idempotent: true, Frees: true},
+		{Kind: kindDeleted, Name: "turn.deleted", Write: true, Idempotent: true, Frees: true},
+		{Kind: kindDismiss, Name: "turn.dismiss", Write: true, Idempotent: true, Frees: true},
 		{Kind: kindSeat, Name: "turn.seat", Write: true, Idempotent: true},
 	},
 	Closed: []grid.StreamKind{grid.StreamMatch},

@@ -29,14 +29,19 @@ type Match struct {
 // Player is one of a match.
 type Player struct {
 	User grid.ID
-	Left bool
+	Left bool // before the end: has resigned, or the account was deleted
 
 	view  string
 	since uint64 // the turn from which on the player may move; 0: it is not the player's turn
 	named uint64 // the turn that the player's last move has named,
 	mark  uint64 // and a hash of that move
 	gone  bool   // the account is deleted, and the rules have not heard of it
+	// dismissed: the match was taken off the list after its end, which changes no result.
+	dismissed bool
 }
+
+// present says whether the player is still shown the match, and told of it.
+func (p *Player) present() bool { return !p.Left && !p.gone && !p.dismissed }
 
 // Next returns whose turn it is; nobody's: the match has ended.
 func (m *Match) Next() (users []grid.ID) {
@@ -52,10 +57,10 @@ func (m *Match) ended() bool {
 	return !slices.ContainsFunc(m.Players, func(p Player) bool { return p.since > 0 })
 }
 
-// player returns one who has not left; nil: there is none such.
+// player returns one who has neither left nor dismissed the match; nil: there is none such.
 func (m *Match) player(user grid.ID) *Player {
 	for i := range m.Players {
-		if p := &m.Players[i]; p.User == user && !p.Left {
+		if p := &m.Players[i]; p.User == user && !p.Left && !p.dismissed {
 			return p
 		}
 	}
@@ -66,7 +71,7 @@ func (m *Match) player(user grid.ID) *Player {
 func (m *Match) untold() (users []grid.ID) {
 	over := m.ended() && m.told < m.Turn
 	for _, p := range m.Players {
-		if !p.Left && !p.gone && (over || p.since > m.told) {
+		if p.present() && (over || p.since > m.told) {
 			users = append(users, p.User)
 		}
 	}
@@ -74,13 +79,14 @@ func (m *Match) untold() (users []grid.ID) {
 }
 
 // due returns what the rules have to hear of, though no player asks.
-func (m *Match) due() (e Event, is bool) {
-	for _, p := range m.Players {
-		if p.gone {
-			return Event{Cause: Left, User: p.User}, true
-		}
+func (m *Match) due() (events []Event) {
+	if i := slices.IndexFunc(m.Players, func(p Player) bool { return p.gone }); i >= 0 {
+		events = append(events, Event{Cause: Left, User: m.Players[i].User})
 	}
-	return Event{Cause: TimedOut}, m.late
+	if m.late {
+		events = append(events, Event{Cause: TimedOut})
+	}
+	return events
 }
 
 // wake returns when the slot has to see to the match.
@@ -109,7 +115,7 @@ func (m *Match) size() int64 {
 func slotOf(id grid.ID) grid.Slot { return grid.SlotOf(match.Key(id)) }
 
 // append appends [id, game, turn, state, created, deadline, late, told, retry, tries, [[user, left,
-// view, since, named, mark, gone], …]].
+// view, since, named, mark, gone, dismissed], …]].
 func (m *Match) append(b []byte) []byte {
 	b = pack.AppendString(pack.AppendBytes(pack.AppendArray(b, 11), m.ID[:]), m.Game)
 	b = pack.AppendBytes(pack.AppendUint(b, m.Turn), m.State)
@@ -117,9 +123,9 @@ func (m *Match) append(b []byte) []byte {
 	b = pack.AppendUint(pack.AppendInt(pack.AppendUint(b, m.told), m.retry), m.tries)
 	b = pack.AppendArray(b, len(m.Players))
 	for _, p := range m.Players {
-		b = pack.AppendBool(pack.AppendBytes(pack.AppendArray(b, 7), p.User[:]), p.Left)
+		b = pack.AppendBool(pack.AppendBytes(pack.AppendArray(b, 8), p.User[:]), p.Left)
 		b = pack.AppendUint(pack.AppendUint(pack.AppendString(b, p.view), p.since), p.named)
-		b = pack.AppendBool(pack.AppendUint(b, p.mark), p.gone)
+		b = pack.AppendBool(pack.AppendBool(pack.AppendUint(b, p.mark), p.gone), p.dismissed)
 	}
 	return b
 }
@@ -138,12 +144,12 @@ func readMatch(in *pack.Cursor) (_ *Match, err error) {
 	}
 	m.Players = make([]Player, n)
 	for i := range m.Players {
-		p, more := &m.Players[i], in.Fields(7)
+		p, more := &m.Players[i], in.Fields(8)
 		if p.User, err = grid.ReadUser(in); err != nil {
 			return nil, err
 		}
 		p.Left, p.view, p.since = in.Bool(), string(in.String()), in.Uint()
-		p.named, p.mark, p.gone = in.Uint(), in.Uint(), in.Bool()
+		p.named, p.mark, p.gone, p.dismissed = in.Uint(), in.Uint(), in.Bool(), in.Bool()
 		_ = in.End(more) // the error stays
 	}
 	return m, in.End(more)

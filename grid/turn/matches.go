@@ -54,7 +54,7 @@ func (s *Matches) put(m *Match) {
 
 // store puts a match that has changed, with a job to come if something is due.
 func (s *Matches) store(t *grid.Turn, m *Match) {
-	if _, is := m.due(); !is && len(m.untold()) == 0 {
+	if len(m.due()) == 0 && len(m.untold()) == 0 {
 		m.retry, m.tries = 0, 0
 	} else if m.retry == 0 {
 		m.retry = t.Stamp + retryFirst.Microseconds()
@@ -67,7 +67,7 @@ func (s *Matches) remove(t *grid.Turn, m *Match) {
 	s.wakes.Delete(wakeKey(m))
 	s.bytes -= m.size()
 	for _, p := range m.Players {
-		if !p.Left {
+		if !p.Left && !p.dismissed {
 			m.seat(t, p.User, false)
 		}
 	}
@@ -95,7 +95,7 @@ func (s *Matches) Due() int64 {
 func (s *Matches) Tick(t *grid.Turn) {
 	for n := 0; n < dueAtOnce && s.Due() <= t.Stamp; n++ {
 		m := s.first().edited()
-		if m.Deadline <= t.Stamp && (m.ended() || m.tries >= triesMax) {
+		if m.Deadline <= t.Stamp && (m.ended() || m.late && m.tries >= triesMax) {
 			s.remove(t, m)
 			continue
 		}

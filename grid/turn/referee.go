@@ -89,6 +89,9 @@ func (r referee) play(ctx context.Context, c *grid.Caller, q *PlayRequest) (v Vi
 		case q.Turn < p.since && !playTwice || q.Turn > m.Turn:
 			return fault.New(fault.FailedPrecondition,
 				"the move is for turn %d, and the match is at turn %d", q.Turn, m.Turn)
+		case m.late:
+			_ = r.timeOut(ctx, m) // else a job does it
+			return errLate
 		default:
 			if m, err = r.decide(ctx, m, Event{Moved, user, string(q.Data)}, move); err != nil {
 				return err
@@ -111,7 +114,9 @@ func (r referee) leave(ctx context.Context, c *grid.Caller, q *Request) (none st
 		switch {
 		case m.player(user) == nil:
 		case m.ended():
-			_, err = r.Calls.Repeat(ctx, slotOf(m.ID), kindGone, about(m.ID, user))
+			_, err = r.Calls.Repeat(ctx, slotOf(m.ID), kindDismiss, about(m.ID, user))
+		case m.late && r.timeOut(ctx, m): // or leaving would take the timeout away
+			err = errRace
 		default:
 			_, err = r.decide(ctx, m, Event{Cause: Left, User: user}, step{})
 		}
@@ -120,15 +125,24 @@ func (r referee) leave(ctx context.Context, c *grid.Caller, q *Request) (none st
 	return none, unlessNone(err)
 }
 
+// timeOut does not wait for the job of a deadline that has passed; true: the match has gone on.
+func (r referee) timeOut(ctx context.Context, m *Match) bool {
+	_, err := r.decide(ctx, m, Event{Cause: TimedOut}, step{})
+	return err == nil || isRace(err)
+}
+
 // settle has the rules decide what is due, and sends the notifications that are.
 func (r referee) settle(ctx context.Context, _ *grid.Caller, q *Request) (none struct{}, _ error) {
 	return none, unlessNone(r.race(ctx, q.Match, func(m *Match) error {
-		e, is := m.due()
-		if !is {
-			return r.tell(ctx, m)
+		var failed error // rules that fail for one event hold up nothing else
+		for _, e := range m.due() {
+			_, err := r.decide(ctx, m, e, step{})
+			if err == nil || isRace(err) {
+				return errRace // more may be due
+			}
+			failed = cmp.Or(failed, err)
 		}
-		_, err := r.decide(ctx, m, e, step{})
-		return cmp.Or(err, error(errRace)) // more may be due
+		return cmp.Or(failed, r.tell(ctx, m))
 	}))
 }
 

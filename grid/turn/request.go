@@ -47,7 +47,7 @@ func prepareGet(c *grid.Caller, in *pack.Cursor, n int, out []byte) (key, body [
 
 // CreateRequest begins a match: [key, game, [user, …], params].
 type CreateRequest struct {
-	// Key is random: the id of the match is made of it, so a request that is sent again makes no
+	// Key is unique: the id of the match is made of it, so a request that is sent again makes no
 	// second match.
 	Key     grid.ID
 	Game    string    // the name under which a module has registered the rules

@@ -38,7 +38,7 @@ type Event struct {
 type Outcome struct {
 	State []byte
 	Next  []grid.ID     // whose turn it is; nobody's: the match has ended
-	Time  time.Duration // that they have; 0: TimeDefault
+	Time  time.Duration // that they have; 0 is "not said", and means TimeDefault
 	Views []string      // what each of the players is shown, in their order: JSON
 }
 

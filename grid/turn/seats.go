@@ -86,6 +86,6 @@ func (s *Matches) DeleteUser(t *grid.Turn, user grid.ID) {
 	for _, key := range s.seatsOf(user, "", s.seats.Len()) {
 		s.seats.Delete(key)
 		id := matchOfSeat(key)
-		t.Outbox.Send(slotOf(id), kindGone, about(id, user))
+		t.Outbox.Send(slotOf(id), kindDeleted, about(id, user))
 	}
 }

@@ -88,17 +88,75 @@ func TestNotificationIsMadeUpFor(t *testing.T) {
 	}
 }
 
+func (w *world) deleteAccount(user grid.ID) {
+	if _, err := w.calls.Repeat(context.Background(), grid.SlotOf(user[:]), slot.KindDeleteUser,
+		pack.AppendBytes(pack.AppendArray(nil, 1), user[:])); err != nil {
+		w.Fatal(err)
+	}
+}
+
+// TestLeavingAfterTheEnd is no resignation, to the function that pays.
+func TestLeavingAfterTheEnd(t *testing.T) {
+	w := newWorld(t)
+	id := w.create(1, users...)
+	do(w, turn.Leave, &turn.Request{Match: id, User: users[2]})
+	_, _ = w.play(id, users[0], 2, "end")
+	do(w, turn.Leave, &turn.Request{Match: id, User: users[0]})
+	w.deleteAccount(users[1])
+	m, err := turn.Read(t.Context(), w.calls, id)
+	if err != nil || m.Players[0].Left || m.Players[1].Left || !m.Players[2].Left {
+		t.Fatalf("%+v, %v", m, err)
+	}
+}
+
+// TestAfterTheDeadline: though no job has run, neither a move nor who leaves takes the timeout away.
+func TestAfterTheDeadline(t *testing.T) {
+	w := newWorld(t)
+	run := w.wantJobs()
+	id := w.create(1, users...)
+	w.rules.meanwhile = func() { w.pass(turnTime + time.Second) }
+	for _, want := range []string{"1 sees 0: ", "1 sees 0: 2: "} { // it passes during the move, and before it
+		if _, err := w.play(id, users[0], 1, "1"); fault.CodeOf(err) != fault.FailedPrecondition {
+			t.Fatal("a late move is answered", err)
+		}
+		w.sees(id, users[1], want)
+	}
+	for range 5 {
+		w.pass(turnTime + time.Second)
+	}
+	do(w, turn.Leave, &turn.Request{Match: id, User: users[0]})
+	w.sees(id, users[1], "1 sees 0: 2: 2: 3: ")
+	if n := run(); n != 1 {
+		t.Fatal(n, "jobs have waited for one match")
+	}
+}
+
+// TestBrokenLeave: the timeout comes, also if the rules have failed for more than a month before it.
+func TestBrokenLeave(t *testing.T) {
+	for _, hours := range []int{1, 800} {
+		w := newWorld(t)
+		run := w.wantJobs()
+		w.rules.broken, w.rules.longer = []turn.Cause{turn.Left}, time.Duration(hours-1)*time.Hour
+		id := w.create(1, users...)
+		w.deleteAccount(users[0])
+		for range hours {
+			w.pass(time.Hour + time.Millisecond)
+		}
+		run()
+		w.sees(id, users[1], "1 sees 0: 2: ")
+	}
+}
+
 func TestDeletedAccount(t *testing.T) {
 	w := newWorld(t)
 	run := w.wantJobs()
 	id := w.create(1, users...)
-	_, err := w.calls.Repeat(t.Context(), grid.SlotOf(users[0][:]), slot.KindDeleteUser,
-		pack.AppendBytes(pack.AppendArray(nil, 1), users[0][:]))
-	if w.pass(time.Second); err != nil || run() != 1 {
-		t.Fatal("there is no job", err)
+	w.deleteAccount(users[0])
+	if w.pass(time.Second); run() != 1 {
+		t.Fatal("there is no job")
 	}
 	w.sees(id, users[1], "1 sees 0: 3: ")
-	_, err = try(w, server, turn.Get, &turn.Request{Match: id, User: users[0]})
+	_, err := try(w, server, turn.Get, &turn.Request{Match: id, User: users[0]})
 	if page := do(w, turn.List, &turn.ListRequest{User: users[0]}); err == nil || len(page.Matches) > 0 {
 		t.Fatal("the player is still there", page)
 	}

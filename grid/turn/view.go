@@ -55,7 +55,7 @@ func DecodeView(in *pack.Cursor) (v View, err error) {
 func (m *Match) push(t *grid.Turn, nodes []uint32) {
 	e, key := t.Effects, match.Key(m.ID)
 	for i := range m.Players {
-		if p := &m.Players[i]; !p.Left && !p.gone {
+		if p := &m.Players[i]; p.present() {
 			e.PushNodes(t, nodes, key, KindChanged, appendView(e.Begin(), m.viewOf(p)))
 			e.Select(grid.OfUser(nil, p.User))
 		}

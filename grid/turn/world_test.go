@@ -29,7 +29,9 @@ const turnTime = time.Hour
 // refused. After a timeout, and when somebody leaves, it is the turn of all who are still there, unless that is one.
 type rules struct {
 	grid.Functions
-	meanwhile func() // is called once, during a decision
+	meanwhile func()        // is called once, during a decision
+	broken    []turn.Cause  // for which they fail
+	longer    time.Duration // than turnTime is a turn
 }
 
 func (r *rules) Decide(_ context.Context, m *turn.Match, e turn.Event) (o turn.Outcome, _ error) {
@@ -37,10 +39,10 @@ func (r *rules) Decide(_ context.Context, m *turn.Match, e turn.Event) (o turn.O
 		r.meanwhile = nil
 		f()
 	}
-	if e.Data == "no" {
+	if e.Data == "no" || slices.Contains(r.broken, e.Cause) {
 		return o, fault.New(fault.InvalidArgument, "no")
 	}
-	o.State, o.Time = fmt.Appendf(slices.Clip(m.State), "%d:%s ", e.Cause, e.Data), turnTime
+	o.State, o.Time = fmt.Appendf(slices.Clip(m.State), "%d:%s ", e.Cause, e.Data), turnTime+r.longer
 	for i, p := range m.Players {
 		o.Views = append(o.Views, fmt.Sprint(i, " sees ", string(o.State)))
 		there := !p.Left && (e.Cause != turn.Left || p.User != e.User)

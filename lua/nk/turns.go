@@ -1,6 +1,7 @@
 package nk
 
 import (
+	"crypto/sha256"
 	"slices"
 
 	lua "github.com/yuin/gopher-lua"
@@ -75,7 +76,12 @@ func (m *Module) turnCreate(l *lua.LState) int {
 			r.Params = encode(l, params)
 		}
 	}
-	m.draws().Random(r.Key[:])
+	if key := l.OptString(4, ""); key != "" {
+		sum := sha256.Sum256([]byte(r.Game + "\x00" + key))
+		copy(r.Key[:], sum[:])
+	} else {
+		m.draws().Random(r.Key[:])
+	}
 	turnDo(m, l, turn.Create, &r)
 	l.Push(text(match.Name(match.NewID(match.TurnBased, r.Key))))
 	return 1

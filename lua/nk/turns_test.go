@@ -27,6 +27,12 @@ func TestTurnRules(t *testing.T) {
 	nk.turn_match_leave(id, a)
 	local list, cursor = nk.turn_match_list(b)
 	assert(#list == 1 and list[1].ended and list[1].view.alone and cursor == nil and #nk.turn_match_list(a) == 0)
+	nk.turn_match_leave(id, b)
+	local left = nk.turn_match_get(id).left
+	assert(left[a] and not left[b] and #nk.turn_match_list(b) == 0, "who leaves after the end has not resigned")
+	local function keyed(key, ...) return nk.turn_match_create("cards", {...}, {cards = 3}, key) end
+	assert(keyed("one", a, b) == keyed("one", a, b) and #nk.turn_match_list(b) == 1)
+	assert(keyed("two", a, b) ~= keyed("one", a, b) and select(2, pcall(keyed, "one", b, a))[2] == 6)
 	assert(select(2, pcall(nk.turn_match_create, "chess", {a}))[1]:find("no module has rules"))`)
 	files["cards.lua"] = `local nk = require("nakama")
 	local moves = {
