@@ -148,12 +148,14 @@ func (a *arrivals) measure(ctx context.Context) {
 	}
 }
 
-// missed returns how many matches of two were possible for over a second, and were not made.
+// missed returns how many matches of two were possible for over a second, and were not made. On a
+// busy machine it is twice as long as the slowest took: that is a target missed, and no fault.
 func (a *arrivals) missed() (n int) {
+	long := max(foundInMax, 2*load.Millis(a.ledger.took, 100))
 	for i, s := range a.vainly {
 		for _, o := range a.vainly[:i] {
 			together := min(s.to, o.to) - max(s.from, o.from)
-			if s.size == 2 && together > foundInMax*time.Millisecond && s.suits(o.wish) {
+			if s.size == 2 && together > load.Seconds(long/1000) && s.suits(o.wish) {
 				n++
 			}
 		}

@@ -33,8 +33,8 @@ func drawWish() wish {
 }
 
 // drawPicky returns that of a player who waits. Tickets that suited each other would not, so each
-// asks for one thing more than anybody has, in one of four ways. Of the last the index knows
-// nothing: that shows only when the query is tried.
+// asks for one thing more than anybody has, in one of four ways. The last is a wildcard, of which
+// there are nine: a search tries each of these once.
 func drawPicky() wish {
 	w := drawWish()
 	switch rand.IntN(4) {

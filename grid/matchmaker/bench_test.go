@@ -7,7 +7,7 @@ import (
 )
 
 // BenchmarkTicket is what the index takes for a ticket that comes, is searched for, and goes, among
-// 100,000 of 8 modes and 6 regions who want a better ping than anybody has.
+// 100,000 of 8 modes and 6 regions who each want something that nobody has.
 func BenchmarkTicket(b *testing.B) {
 	x, r := newIndex(), rand.New(rand.NewPCG(1, 2))
 	add := func(number int, more string) *waiter {
@@ -20,7 +20,7 @@ func BenchmarkTicket(b *testing.B) {
 				mode, region, skill-150, skill+150, more)}}, 0)
 	}
 	for i := range 100_000 {
-		add(1+i, "+properties.ping:<20")
+		add(1+i, "+properties."+[]string{"ping:<20", "map:a", "lobby:b", "version:2.*"}[i%4])
 	}
 	s := search{index: &x, want: 1}
 	for b.Loop() {

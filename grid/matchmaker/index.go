@@ -3,6 +3,7 @@ package matchmaker
 import (
 	"cmp"
 	"math"
+	"math/bits"
 	"slices"
 
 	"github.com/cespare/xxhash/v2"
@@ -12,12 +13,13 @@ import (
 	"github.com/thronggrid/throng/grid/query"
 )
 
-// crossedMax is how many pairs of a text and a number of one ticket are listed.
-const crossedMax = 64
+// In how many lists one ticket is for a text and a number, and for two texts.
+const crossedMax, pairedMax = 64, 32
 
 // index finds the tickets that may suit one. It has a list of the tickets with each value of a
 // property, and of all. Where the value is a text, and for all, there is also a list for each
 // numeric property, in its order: so a query for a mode and a range of skills reads those alone.
+// Two texts have such lists together, too: a mode and a region, say.
 type index struct {
 	tickets map[int64]*waiter
 	lists   *btree.BTreeG[posting]
@@ -36,6 +38,7 @@ const all = 0
 type count struct {
 	tickets   int32
 	uncrossed int32 // of these, that are not in its lists by numbers
+	unpaired  int32 // and not in those that it has with other texts
 }
 
 // posting is a ticket in a list.
@@ -44,9 +47,9 @@ type posting struct {
 	value  float64
 	number int64
 	place  int32
-	// offers and needs have a bit for each key of the ticket's properties, and for each that its
+	// offers and needs have two bits for each key of the ticket's properties, and for each that its
 	// query demands. Most tickets of a long list are passed over by these.
-	offers, needs uint32
+	offers, needs uint64
 }
 
 func postingLess(a, b posting) bool {
@@ -67,7 +70,7 @@ type waiter struct {
 	query         *query.Query  // of the stage; nil: it cannot be read
 	ranges        []query.Range // that it demands
 	place         int32
-	offers, needs uint32
+	offers, needs uint64
 
 	due      int64            // its place in Matcher.due
 	searched bool             // at least once
@@ -81,7 +84,13 @@ func newIndex() index {
 		lists: btree.NewBTreeGOptions(postingLess, btree.Options{NoLocks: true})}
 }
 
-func bitOf(key uint64) uint32 { return 1 << (key * 0x9E3779B97F4A7C15 >> 59) }
+func bitsOf(key uint64) uint64 {
+	key *= 0x9E3779B97F4A7C15
+	return 1<<(key>>58) | 1<<(key>>52&63)
+}
+
+// pairOf returns the key of having two values, in any order.
+func pairOf(a, b uint64) uint64 { return bits.RotateLeft64(min(a, b), 21)*33 + max(a, b) }
 
 func listOf(key uint64, name string) uint64 { return key*31 + xxhash.Sum64String(name) }
 
@@ -89,7 +98,7 @@ func listOf(key uint64, name string) uint64 { return key*31 + xxhash.Sum64String
 func (x *index) add(e *entry, now int64) *waiter {
 	w := &waiter{entry: e, properties: query.Flatten("properties", cmp.Or(e.Properties, "{}"))}
 	for key := range w.properties.Keys() {
-		w.offers |= bitOf(key)
+		w.offers |= bitsOf(key)
 	}
 	w.ask(w.stageAt(now))
 	if n := len(x.free); n > 0 {
@@ -131,7 +140,7 @@ func (w *waiter) ask(stage int) {
 	if w.query, _ = query.Parse(w.queryAt(stage)); w.query != nil {
 		w.ranges = w.query.Ranges()
 		for _, key := range w.query.Keys() {
-			w.needs |= bitOf(key)
+			w.needs |= bitsOf(key)
 		}
 	}
 }
@@ -145,8 +154,11 @@ func (x *index) list(w *waiter, by int32) {
 			x.lists.Set(p)
 		}
 	}
-	under := func(key uint64, crossed bool) {
+	under := func(key uint64, crossed, paired bool) {
 		c := x.counts[key]
+		if !paired {
+			c.unpaired += by
+		}
 		if post(key, 0); crossed {
 			for name, value := range w.properties.Numbers() {
 				post(listOf(key, name), value)
@@ -161,22 +173,43 @@ func (x *index) list(w *waiter, by int32) {
 		}
 	}
 	texts, numbers := w.properties.Counts()
-	under(all, true)
+	paired := texts*(texts-1)/2*(1+numbers) <= pairedMax
+	under(all, true, false)
+	var before []uint64
 	for key, isText := range w.properties.Values() {
-		under(key, isText && texts*numbers <= crossedMax)
+		if under(key, isText && texts*numbers <= crossedMax, isText && paired); isText && paired {
+			for _, other := range before {
+				under(pairOf(key, other), true, false)
+			}
+			before = append(before, key)
+		}
 	}
+}
+
+// rarest returns the key, or the pair of two, that the fewest tickets have.
+func (x *index) rarest(keys []uint64) (best uint64) {
+	least := x.counts[all].tickets
+	try := func(key uint64) {
+		if n := x.counts[key].tickets; n <= least {
+			best, least = key, n
+		}
+	}
+	for i, key := range keys {
+		try(key)
+		for _, other := range keys[:i] {
+			if other != key && x.counts[key].unpaired+x.counts[other].unpaired == 0 {
+				try(pairOf(key, other))
+			}
+		}
+	}
+	return best
 }
 
 // scan calls f with the tickets for which a ticket's query may hold, and whose queries may hold for
 // it, from where its last search was cut off, until f returns false. It returns how many it has
 // passed over.
 func (x *index) scan(w *waiter, f func(posting) bool) (passed int) {
-	key := uint64(all)
-	for _, k := range w.query.Keys() {
-		if x.counts[k].tickets <= x.counts[key].tickets {
-			key = k
-		}
-	}
+	key := x.rarest(w.query.Keys())
 	from, to := posting{list: key, value: math.Inf(-1)}, math.Inf(1)
 	if len(w.ranges) > 0 && x.counts[key].uncrossed == 0 {
 		closed := slices.IndexFunc(w.ranges,

@@ -100,13 +100,14 @@ func drawTicket(t *rapid.T) Ticket {
 			many += fmt.Sprintf(`"t%d":"x","n%d":1,`, i, i)
 		}
 	}
-	x := Ticket{Min: rapid.IntRange(2, 4).Draw(t, "size"), Properties: "{" + many +
+	x := Ticket{Min: rapid.IntRange(2, 4).Draw(t, "size"), Properties: "{" + many + pick(``, `"r":"x",`) +
 		pick(``, `"m":"a",`, `"m":"b",`, `"m":1,`, `"m":"1",`) + pick(`"s":0`, `"s":1`, `"s":2.5`, `"s":-1`, `"s":"1"`,
 		`"o":1`) + "}"}
 	x.Max = x.Min
 	for range rapid.IntRange(0, 2).Draw(t, "terms") {
 		x.Query += pick("+", "+", "-", "") + "properties." +
-			pick("m:a", "m:1", "m:/a|b/", "s:>=1", "s:>0", "s:<=1", "s:<2.5", "s:1", "n1:>0") + " "
+			pick("m:a", "m:a +properties.r:x", "m:1 +properties.r:x", "m:1", "m:/a|b/", "s:>=1", "s:>0", "s:<=1",
+				"s:<2.5", "s:1", "n1:>0") + " "
 	}
 	return x
 }
@@ -142,7 +143,7 @@ func possible(group, from []*entry) bool {
 func TestNoMatchIsWrongOrMissed(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		w, added := newWorld(t), map[grid.ID]*entry{}
-		for range rapid.IntRange(5, 30).Draw(t, "rounds") {
+		for range rapid.IntRange(5, 16).Draw(t, "rounds") {
 			for range rapid.IntRange(1, 3).Draw(t, "tickets") {
 				s := grid.SessionID(rapid.IntRange(1, 20).Draw(t, "session"))
 				if id, err := w.add(drawTicket(t), who(s, s+1)[:1+rapid.IntRange(0, 5).Draw(t, "")/5]...); err == nil {

@@ -26,7 +26,8 @@ type search struct {
 
 	seed       *waiter
 	candidates []candidate
-	agreed     []int8 // for each pair of candidates: 1, -1, or 0 while it is not known
+	agreed     []int8          // for each pair of candidates: 1, -1, or 0 while it is not known
+	rests      map[uint64]bool // see restHolds
 	steps      int
 	looks      int // left for this size
 	groups     [][]*waiter
@@ -88,6 +89,7 @@ func (s *search) choose(players int) {
 func (s *search) gather(r *roles) (players int) {
 	seed, most := s.seed, s.most()
 	players = len(seed.members)
+	clear(s.rests)
 	var cut *posting
 	passed := s.scan(seed, func(p posting) bool {
 		if s.steps > searchStepsMax/2 {
@@ -95,6 +97,9 @@ func (s *search) gather(r *roles) (players int) {
 			return false
 		}
 		w := s.waiters[p.place]
+		if rest := s.sketches[p.place].rest; rest != 0 && !s.restHolds(rest, w) {
+			return true
+		}
 		if score, is := s.agree(seed, w); is && !s.isBusy(w) && (r == nil || r.admit(s, w)) {
 			s.candidates = append(s.candidates, candidate{w, score})
 			players += len(w.members)
@@ -110,6 +115,21 @@ func (s *search) gather(r *roles) (players int) {
 		s.candidates = append(s.candidates, s.candidates[:first]...)[first:]
 	}
 	return players
+}
+
+// restHolds says whether the seed is as a ticket's wildcards, regular expressions and exclusions
+// want it. No index knows these, but a game's tickets have the same few: each is tried once.
+func (s *search) restHolds(rest uint64, w *waiter) bool {
+	holds, known := s.rests[rest]
+	if s.steps++; !known {
+		if s.rests == nil {
+			s.rests = make(map[uint64]bool)
+		}
+		s.steps += w.query.Cost(s.seed.properties)
+		holds = w.query.RestHolds(s.seed.properties)
+		s.rests[rest] = holds
+	}
+	return holds
 }
 
 func (s *search) isBusy(w *waiter) bool {

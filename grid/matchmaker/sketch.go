@@ -9,13 +9,13 @@ import (
 // sketched is how many numbers, and how many ranges, a sketch has.
 const sketched = 3
 
-// sketch has the first numbers of a ticket, and the first ranges that its query demands, in one
-// line of a processor's cache. A list is in the order of one number, and says nothing of the
-// others, nor of what its tickets want. To try a query takes some ten lines, wherever they are.
+// sketch has the first numbers of a ticket, and the first ranges that its query demands, in little
+// memory. A list is in the order of one number, and says nothing of the others, nor of what its
+// tickets want. To try a query misses a processor's cache some ten times.
 type sketch struct {
 	names, ranged    [sketched]uint32 // hashes; 0: there are no more
 	values, from, to [sketched]float32
-	_                uint32
+	rest             uint64 // query.Query.Rest
 }
 
 func hashOf(name string) uint32 { return uint32(xxhash.Sum64String(name)) | 1 }
@@ -24,6 +24,9 @@ func hashOf(name string) uint32 { return uint32(xxhash.Sum64String(name)) | 1 }
 func near(x float64) float32 { return float32(max(-math.MaxFloat32, min(x, math.MaxFloat32))) }
 
 func (w *waiter) sketch() (s sketch) {
+	if w.query != nil {
+		s.rest = w.query.Rest()
+	}
 	i := 0
 	for name, value := range w.properties.Numbers() {
 		if i < sketched {
