@@ -168,7 +168,8 @@ func TestRealtimeSocket(t *testing.T) {
 	if err := welcome(t.Context(), studio, ann.String()); err != nil {
 		t.Fatal(err)
 	}
-	s.wants(`"stream_data":{"stream":{"mode":2,"label":"arena"},"data":"the doors open"`)
+	// That she is there may be said first.
+	s.until(`"stream_data":{"stream":{"mode":2,"label":"arena"},"data":"the doors open"`)
 
 	_ = s.Close()
 	program.Soon(t, "the session has ended with its socket", func() bool {

@@ -85,8 +85,11 @@ func (c *conn) readRequest() *http.Request {
 	switch {
 	case err == nil:
 		status, text = check(r)
+		c.response.old = !r.ProtoAtLeast(1, 1)
 	case large:
 		status, text = http.StatusRequestHeaderFieldsTooLarge, errHeadLarge.Error()
+	case strings.HasPrefix(err.Error(), "unsupported transfer encoding"):
+		status, text = http.StatusNotImplemented, "send the body as it is, or in chunks"
 	}
 	if status != http.StatusOK {
 		refuse(&c.response, status, text)

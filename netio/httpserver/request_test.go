@@ -75,6 +75,7 @@ func TestRequests(t *testing.T) {
 		"1.0, no length":  {"POST / HTTP/1.0\r\nTransfer-Encoding: chunked\r\n\r\n", "411 close"},
 		"HTTP/2":          {"PRI * HTTP/2.0\r\n\r\n", "505 close"},
 		"chunks":          {"POST /" + end + "Transfer-Encoding: chunked\r\n\r\n1\r\nx\r\n0\r\n\r\n", "200 2 close"},
+		"another coding":  {"POST /" + end + "Transfer-Encoding: br\r\n\r\n", "501 close"},
 		"two lengths":     {"POST /" + end + "Content-Length: 1\r\nContent-Length: 2\r\n\r\nxx", "400 close"},
 		"a space":         {"POST /" + end + "Content-Length : 30\r\n\r\n", "400 close"},
 		"no host":         {"GET / HTTP/1.1\r\n\r\n", "400 close"},

@@ -14,6 +14,7 @@ type response struct {
 	date   string
 	status int
 	bare   bool // it answers a HEAD, and has no body
+	old    bool // it answers HTTP/1.0
 	closes bool // the connection ends behind it
 
 	held   *[]byte // of the body; nil: nothing
@@ -106,7 +107,11 @@ func (w *response) send(b []byte) error {
 }
 
 func (w *response) appendHead(b []byte) []byte {
-	b = strconv.AppendInt(append(b, "HTTP/1.1 "...), int64(w.status), 10)
+	version := "HTTP/1.1 "
+	if w.old {
+		version = "HTTP/1.0 "
+	}
+	b = strconv.AppendInt(append(b, version...), int64(w.status), 10)
 	b = append(append(append(b, ' '), http.StatusText(w.status)...), "\r\n"...)
 	b = appendHeader(b, "Date", w.date)
 	for name, values := range w.header {

@@ -4,6 +4,7 @@ import (
 	"fmt"
 
 	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/authoritative"
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/match"
 	"github.com/thronggrid/throng/grid/pack"
@@ -17,6 +18,9 @@ var matchKey = string(grid.AppendKey(nil, grid.StreamMatch, make([]byte, len(gri
 // says for which session it is, 0 for all.
 func (p *player) compete() {
 	if !p.on[matchKey] {
+		none := authoritative.GetRequest{ID: match.NewID(match.Authoritative, grid.ID{})} // no node here hosts any
+		_, err := p.ask(grid.Leader, authoritative.KindGet, &none)
+		p.w.failIf(err == nil, "a match is found that nobody has created")
 		if _, err := p.serve(session.KindEnter, &session.TrackRequest{Key: matchKey}); err == nil {
 			p.mu.Lock()
 			p.on[matchKey] = true

@@ -1,11 +1,17 @@
 package cluster_test
 
 import (
+	"bytes"
 	"context"
 	"fmt"
+	"io"
+	"net/http"
+	"net/http/httptest"
 	"os"
 	"path/filepath"
 	"strconv"
+	"strings"
+	"sync/atomic"
 	"testing"
 
 	"github.com/thronggrid/throng/grid/authoritative"
@@ -40,7 +46,8 @@ func TestAuthoritative(t *testing.T) {
 	for i, seconds := range []string{"nil", "0.1"} {
 		program.Must(t, os.WriteFile(filepath.Join(dir, modules[i]+".lua"), fmt.Appendf(nil, adding, seconds), 0o600))
 	}
-	o := operate(t, 0, nil, "--lua-dir", dir)
+	moved, flags := hearsOfMoves(t)
+	o := operate(t, 0, nil, append(flags, "--lua-dir", dir)...)
 	ctx, stop := context.WithTimeout(t.Context(), 2*program.Patience)
 	defer stop()
 	studio, err := o.Dial(ctx, 0, client.Options{})
@@ -78,6 +85,7 @@ func TestAuthoritative(t *testing.T) {
 			t.Fatalf("after a stop match %d has got %q: %v", i, count, err)
 		}
 	}
+	program.Soon(t, "an event says that a match has moved", moved.Load)
 	o.reviveAll()
 
 	o.Nodes[2].Kill()
@@ -103,4 +111,18 @@ func TestAuthoritative(t *testing.T) {
 	if lost == 0 || lost == len(all)/2 || resumed == 0 {
 		t.Errorf("%d were lost, and %d resumed", lost, resumed)
 	}
+}
+
+// hearsOfMoves starts a receiver of events, and returns the flags by which nodes post to it.
+func hearsOfMoves(t *testing.T) (moved *atomic.Bool, flags []string) {
+	moved = new(atomic.Bool)
+	hears := httptest.NewServer(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
+		if events, _ := io.ReadAll(r.Body); bytes.Contains(events, []byte(`"match.moved"`)) {
+			moved.Store(true)
+		}
+	}))
+	t.Cleanup(hears.Close)
+	secret := filepath.Join(t.TempDir(), "secret")
+	program.Must(t, os.WriteFile(secret, []byte("whsec_"+strings.Repeat("abcd", 8)), 0o600))
+	return moved, []string{"--events-url", hears.URL, "--events-secret-file", secret}
 }

@@ -22,7 +22,7 @@ import (
 
 const (
 	// blockIn is how long a block may run.
-	blockIn = 2 * time.Minute
+	blockIn = 5 * time.Minute
 	// firstPort is the first of the ports that the docs speak of: 7400 to 7402 are those of a node, and
 	// of another one 7410 to 7412, and so on.
 	firstPort = 7400

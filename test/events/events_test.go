@@ -20,11 +20,13 @@ import (
 	"github.com/thronggrid/throng/bench/process"
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/account"
+	"github.com/thronggrid/throng/grid/authoritative"
 	"github.com/thronggrid/throng/grid/bundle"
 	"github.com/thronggrid/throng/grid/event/custom"
 	"github.com/thronggrid/throng/grid/friend"
 	"github.com/thronggrid/throng/grid/group"
 	"github.com/thronggrid/throng/grid/leaderboard"
+	"github.com/thronggrid/throng/grid/matchmaker"
 	"github.com/thronggrid/throng/grid/notification"
 	"github.com/thronggrid/throng/grid/party"
 	"github.com/thronggrid/throng/grid/profile"
@@ -42,7 +44,10 @@ nk.register_rpc(function(context)
   assert(not pcall(nk.event, "") and not pcall(nk.event, "n", {a = 1}) and not pcall(nk.event, "n", {}, 0))
   nk.event("paid", {what = "sword"}, 86400, true)
   nk.wallet_update(context.user_id, {coins = 10}, {why = "gift"}, true)
-end, "pay")`
+end, "pay")
+local function over() end
+return {match_init = function() return {}, 60, "brief" end, match_loop = over, match_join_attempt = over,
+  match_join = over, match_leave = over, match_signal = over, match_terminate = over}`
 
 func must[T any](v T, err error) T {
 	if err != nil {
@@ -115,6 +120,7 @@ func TestEachFeatureTells(t *testing.T) {
 	s.records()
 	s.groups()
 	s.together()
+	s.play()
 	s.accounts()
 
 	all := strings.Join(s.lines(), "")
@@ -122,8 +128,8 @@ func TestEachFeatureTells(t *testing.T) {
 		t.Errorf("a secret is among\n%s", all)
 	}
 	for _, e := range slot.Events() {
-		// A reset takes a minute here: package leaderboard tests it.
-		if !strings.Contains(all, `"type":"`+e.Name+`"`) && e.Name != "board.reset" {
+		// A reset takes a minute here: package leaderboard tests it. A move takes a cluster, whose test does.
+		if !strings.Contains(all, `"type":"`+e.Name+`"`) && e.Name != "board.reset" && e.Name != "match.moved" {
 			t.Errorf("this story has no %s", e.Name)
 		}
 	}
@@ -224,6 +230,16 @@ func (s *story) together() {
 	program.Must(s, p.Update(ctx, party.Settings{Label: "x"}), p.Leave(ctx), his.End(ctx))
 	s.want("party.created P true false 2", "party.joined P ada", "party.led P ada", "party.joined P bob",
 		"party.updated P false false 2 x", "party.left P ada", "party.led P bob", "party.left P bob", "party.ended P")
+}
+
+func (s *story) play() {
+	ctx := s.Context()
+	s.names = append(s.names, must(s.studio.StartMatch(ctx, authoritative.CreateRequest{Module: "pay"})).String(), "A")
+	s.want("match.created A pay brief", "match.ended A")
+	for _, c := range []*client.Client{s.ada, s.player("cat")} {
+		must(c.AddTicket(ctx, matchmaker.Ticket{Query: "*", Min: 2, Max: 2}))
+	}
+	s.want("account.created cat", "session.started cat", "matchmaker.matched", "matchmaker.matched")
 }
 
 func (s *story) accounts() {
