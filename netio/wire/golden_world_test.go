@@ -3,6 +3,7 @@ package wire
 import (
 	"bytes"
 	"context"
+	"sync"
 	"testing"
 
 	"github.com/thronggrid/throng/grid"
@@ -23,6 +24,7 @@ import (
 // that it always answers the same.
 type world struct {
 	*testing.T
+	writing            sync.Mutex
 	ops                map[grid.Kind]*grid.Op
 	slot               *slot.Slot
 	records            record.Store
@@ -96,6 +98,8 @@ func (c calls) Repeat(ctx context.Context, at grid.Slot, kind grid.Kind, body []
 }
 
 func (c calls) Command(_ context.Context, at grid.Slot, kind grid.Kind, body []byte) ([]byte, error) {
+	c.world.writing.Lock() // an outbox sends to several slots at once
+	defer c.world.writing.Unlock()
 	return c.world.writeAt(at, kind, body), nil
 }
 
