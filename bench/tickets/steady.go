@@ -56,7 +56,10 @@ func (b *bench) steady(ctx context.Context) error {
 	left, err := b.waiting(ctx)
 	b.report.Check("the pool has just the tickets that suit nobody", left == b.Tickets,
 		"%d, want %d", left, b.Tickets)
-	missed := a.missed()
+	b.report.AtMost("T22, pairs that waited in vain", float64(a.missed(foundInMax)), 0, "pairs")
+	// On a busy machine that is a target missed. It is a fault once they have waited twice as long
+	// as the slowest match took.
+	missed := a.missed(max(foundInMax, 2*load.Millis(a.ledger.took, 100)))
 	b.report.Check("no two waited in vain who suit each other", missed == 0,
 		"%d did, of %d who gave up after %v", missed, len(a.vainly), waitMax)
 	return err
@@ -148,10 +151,8 @@ func (a *arrivals) measure(ctx context.Context) {
 	}
 }
 
-// missed returns how many matches of two were possible for over a second, and were not made. On a
-// busy machine it is twice as long as the slowest took: that is a target missed, and no fault.
-func (a *arrivals) missed() (n int) {
-	long := max(foundInMax, 2*load.Millis(a.ledger.took, 100))
+// missed returns how many matches of two were possible for over so many ms, and were not made.
+func (a *arrivals) missed(long float64) (n int) {
 	for i, s := range a.vainly {
 		for _, o := range a.vainly[:i] {
 			together := min(s.to, o.to) - max(s.from, o.from)

@@ -168,8 +168,13 @@ func TestRealtimeSocket(t *testing.T) {
 	if err := welcome(t.Context(), studio, ann.String()); err != nil {
 		t.Fatal(err)
 	}
-	// That she is there may be said first.
-	s.until(`"stream_data":{"stream":{"mode":2,"label":"arena"},"data":"the doors open"`)
+	two := s.until() + s.until() // that she is there may be said before the data, or behind it
+	for _, want := range []string{`"stream_data":{"stream":{"mode":2,"label":"arena"},"data":"the doors open"`,
+		`"channel_presence_event":{"channel_id":"2...arena","joins":[{"user_id":"` + ann.String()} {
+		if !strings.Contains(two, want) {
+			t.Errorf("got %s, want %s", two, want)
+		}
+	}
 
 	_ = s.Close()
 	program.Soon(t, "the session has ended with its socket", func() bool {

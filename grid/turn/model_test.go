@@ -49,7 +49,7 @@ type model struct {
 
 func (m *model) draw(t *rapid.T) (*game, int) {
 	if len(m.games) == 0 {
-		t.Skip()
+		m.begin(t)
 	}
 	return rapid.SampledFrom(m.games).Draw(t, "game"), rapid.IntRange(0, 2).Draw(t, "player")
 }
