@@ -89,3 +89,9 @@ func (o Operation[Q, R]) ServedBy(
 	}
 	return op
 }
+
+// AppendNothing appends the reply of an operation that has none but that it was done.
+func AppendNothing(out []byte, _ struct{}) []byte { return pack.AppendArray(out, 0) }
+
+// DecodeNothing reads it.
+func DecodeNothing(in *pack.Cursor) (struct{}, error) { return struct{}{}, in.End(in.Fields(0)) }

@@ -7,6 +7,7 @@ import (
 
 	"github.com/jackc/pgx/v5/pgconn"
 
+	"github.com/thronggrid/throng/grid/clock"
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/record"
 )
@@ -80,12 +81,7 @@ func (s *Store) patient(ctx context.Context) (context.Context, context.CancelCau
 
 // rest waits for a while.
 func (s *Store) rest(ctx context.Context, d time.Duration) {
-	over := make(chan struct{})
-	defer s.options.Clock.AfterFunc(d, func() { close(over) }).Stop()
-	select {
-	case <-over:
-	case <-ctx.Done():
-	}
+	_ = clock.Sleep(ctx, s.options.Clock, d)
 }
 
 // conflicts says whether the database could not order a transaction among others.

@@ -6,6 +6,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/clock"
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/pack"
 	"github.com/thronggrid/throng/grid/session"
@@ -97,12 +98,7 @@ func (k keeper) awaitGateways(ctx context.Context, user grid.ID) error {
 		if !in.Bool() {
 			return in.Err()
 		}
-		over := make(chan struct{})
-		timer := k.services.Clock.AfterFunc(pause, func() { close(over) })
-		select {
-		case <-over:
-		case <-ctx.Done():
-			timer.Stop()
+		if clock.Sleep(ctx, k.services.Clock, pause) != nil {
 			return nil
 		}
 	}

@@ -132,10 +132,7 @@ func (h *Host) Close(ctx context.Context) {
 
 // pause waits for a while, and says whether the context lasts.
 func (h *Host) pause(ctx context.Context, d time.Duration) bool {
-	over, cancel := context.WithCancel(ctx)
-	defer h.Clock.AfterFunc(d, cancel).Stop()
-	<-over.Done()
-	return ctx.Err() == nil
+	return clock.Sleep(ctx, h.Clock, d) == nil && ctx.Err() == nil
 }
 
 // Stats are those of a host since its start.

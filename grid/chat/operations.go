@@ -2,7 +2,6 @@ package chat
 
 import (
 	"github.com/thronggrid/throng/grid"
-	"github.com/thronggrid/throng/grid/pack"
 )
 
 // The operations on channels.
@@ -19,13 +18,10 @@ var (
 		Decode: DecodeChangeReply}
 	Signal = grid.Operation[*SignalRequest, struct{}]{
 		Op:     grid.Op{Kind: KindSignal, Name: "chat.signal", Relay: KindSignaled},
-		Decode: decodeNothing}
+		Decode: grid.DecodeNothing}
 	History = grid.Operation[*HistoryRequest, HistoryReply]{
 		Op:     grid.Op{Kind: KindHistory, Name: "chat.history", OfStream: true},
 		Decode: DecodeHistoryReply}
 	Info = grid.Operation[*InfoRequest, InfoReply]{
 		Op: grid.Op{Kind: KindInfo, Name: "chat.info", OfStream: true}, Decode: DecodeInfoReply}
 )
-
-// decodeNothing reads an empty reply.
-func decodeNothing(in *pack.Cursor) (struct{}, error) { return struct{}{}, in.End(in.Fields(0)) }

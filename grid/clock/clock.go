@@ -4,6 +4,7 @@
 package clock
 
 import (
+	"context"
 	"sync/atomic"
 	"time"
 )
@@ -23,6 +24,18 @@ type Timer interface {
 	Stop() bool
 	// Reset lets the call happen d from now.
 	Reset(d time.Duration) bool
+}
+
+// Sleep waits for d on a clock, or until the context ends: then it returns why.
+func Sleep(ctx context.Context, c Clock, d time.Duration) error {
+	over := make(chan struct{})
+	defer c.AfterFunc(d, func() { close(over) }).Stop()
+	select {
+	case <-over:
+		return nil
+	case <-ctx.Done():
+		return context.Cause(ctx)
+	}
 }
 
 // Keeper combines two clocks: a monotonic one that nobody sets, but that may stand still while

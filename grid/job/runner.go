@@ -154,10 +154,7 @@ func (c *claim) insist(
 		}
 		vain = err
 		c.waited.Store(true)
-		pause, over := context.WithCancel(ctx)
-		timer := c.Clock.AfterFunc(askAgainIn, over)
-		<-pause.Done()
-		timer.Stop()
+		_ = clock.Sleep(ctx, c.Clock, askAgainIn)
 	}
 }
 

@@ -7,7 +7,6 @@ import (
 	"github.com/thronggrid/throng/grid/directory"
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/friend"
-	"github.com/thronggrid/throng/grid/pack"
 )
 
 const (
@@ -23,7 +22,7 @@ const (
 var Send = grid.Operation[*SendRequest, struct{}]{
 	Op: grid.Op{Kind: KindSend, Name: "match.send", Relay: KindData, Selects: true, OfStream: true,
 		Since: 2},
-	Decode: func(in *pack.Cursor) (struct{}, error) { return struct{}{}, in.End(in.Fields(0)) },
+	Decode: grid.DecodeNothing,
 }
 
 // Feature is matches as a node knows them.

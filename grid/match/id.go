@@ -32,8 +32,8 @@ func SortOfKey[T string | []byte](key T) Sort { return Sort(grid.MatchSort(key))
 // Key returns the key of a match's stream, which is the routing key of all that there is of it.
 func Key(id grid.ID) []byte { return grid.AppendKey(nil, grid.StreamMatch, id[:]) }
 
-// Node stands behind the dot in the name of a match that is not relayed. With Nakama it is the
-// server that runs the match; here that may change.
+// Node stands behind the dot in the name of a party, or of a match that is not relayed. With
+// Nakama it is the server that has it; here that may change.
 const Node = "nakama1"
 
 // NodeOf returns what stands behind the dot in the name of a match.

@@ -37,21 +37,21 @@ const (
 // The operations of the matchmaker.
 var (
 	// Add leaves a ticket for the caller's session.
-	Add = grid.Operation[*Ticket, struct{}]{Decode: decodeNothing,
+	Add = grid.Operation[*Ticket, struct{}]{Decode: grid.DecodeNothing,
 		Op: grid.Op{Kind: KindAdd, Name: "matchmaker.add", Write: true, OfSession: true}}
 	// AddParty leaves one for all members of a party that the caller leads.
-	AddParty = grid.Operation[*PartyRequest, struct{}]{Decode: decodeNothing,
+	AddParty = grid.Operation[*PartyRequest, struct{}]{Decode: grid.DecodeNothing,
 		Op: grid.Op{Kind: KindAddParty, Name: "matchmaker.add_party", Changes: true,
 			OfSession: true}}
 	// Remove takes a ticket back that the caller waits by. Then it is in no match.
-	Remove = grid.Operation[*TicketRequest, struct{}]{Decode: decodeNothing,
+	Remove = grid.Operation[*TicketRequest, struct{}]{Decode: grid.DecodeNothing,
 		Op: grid.Op{Kind: KindRemove, Name: "matchmaker.remove", Write: true, OfSession: true,
 			Frees: true}}
 	// Get asks what the caller's session waits for.
 	Get = grid.Operation[*Request, Status]{Decode: decodeStatus,
 		Op: grid.Op{Kind: KindGet, Name: "matchmaker.get", OfSession: true}}
 	// Confirm says that the caller knows the match of a ticket.
-	Confirm = grid.Operation[*TicketRequest, struct{}]{Decode: decodeNothing,
+	Confirm = grid.Operation[*TicketRequest, struct{}]{Decode: grid.DecodeNothing,
 		Op: grid.Op{Kind: KindConfirm, Name: "matchmaker.confirm", Write: true, Idempotent: true,
 			OfSession: true, Frees: true}}
 	// GetStats asks how many tickets wait, and how long the last ones did.
@@ -80,7 +80,7 @@ var Feature = grid.Feature{
 	Ops: func(s grid.Services) []grid.Op {
 		return []grid.Op{
 			Add.PreparedBy(prepareAdd),
-			AddParty.ServedBy(readPartyRequest, desk{s.Calls}.addParty, appendNothing),
+			AddParty.ServedBy(readPartyRequest, desk{s.Calls}.addParty, grid.AppendNothing),
 			Remove.PreparedBy(prepareTicket),
 			Get.PreparedBy(prepareGet),
 			Confirm.PreparedBy(prepareTicket),

@@ -5,6 +5,7 @@ import (
 	"fmt"
 
 	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/clock"
 	"github.com/thronggrid/throng/grid/pack"
 )
 
@@ -104,6 +105,6 @@ func (m *Matcher) name(ctx context.Context, hooks Hooks, number int64, tickets [
 		if _, err := m.Calls.Repeat(ctx, Home(), kindName, body); err == nil {
 			return
 		}
-		m.pause(ctx, lookEvery)
+		_ = clock.Sleep(ctx, m.Clock, lookEvery)
 	}
 }

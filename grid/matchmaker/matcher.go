@@ -101,19 +101,13 @@ func (m *Matcher) run(ctx context.Context) {
 		switch {
 		case err != nil: // the shard has no leader, most likely, of which others tell
 			m.Log.Debug("the matchmaker tries again", "error", err)
-			m.pause(ctx, lookEvery)
+			_ = clock.Sleep(ctx, m.Clock, lookEvery)
 		case len(m.tickets) == 0 && m.last < m.Clock.Micros()-idleAfter.Microseconds():
-			m.pause(ctx, idleLookEvery)
+			_ = clock.Sleep(ctx, m.Clock, idleLookEvery)
 		case !more:
-			m.pause(ctx, lookEvery)
+			_ = clock.Sleep(ctx, m.Clock, lookEvery)
 		}
 	}
-}
-
-func (m *Matcher) pause(ctx context.Context, d time.Duration) {
-	pause, over := context.WithCancel(ctx)
-	defer m.Clock.AfterFunc(d, over).Stop()
-	<-pause.Done()
 }
 
 // follow brings the index up to the pool.

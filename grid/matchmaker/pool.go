@@ -9,6 +9,7 @@ import (
 
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/pack"
+	"github.com/thronggrid/throng/grid/party"
 )
 
 // pool is the matchmaker's state in a slot. That of Home has all tickets; any slot may have
@@ -91,7 +92,7 @@ func (e *entry) entrant() Entrant { return Entrant{e.ID, e.party, e.Properties, 
 // append appends the ticket's fields, and [number, party, [member, …]], in one array.
 func (e *entry) append(b []byte) []byte {
 	b = pack.AppendInt(e.Ticket.Append(pack.AppendArray(b, ticketFields+3)), e.number)
-	return appendList(pack.AppendBytes(b, e.party[:]), e.members, appendMember)
+	return appendList(pack.AppendBytes(b, e.party[:]), e.members, party.AppendMember)
 }
 
 func readEntry(in *pack.Cursor) (*entry, error) {
@@ -99,7 +100,7 @@ func readEntry(in *pack.Cursor) (*entry, error) {
 	var errs [3]error
 	errs[0], e.number = e.Ticket.read(in), in.Int()
 	e.party, errs[1] = readID(in)
-	e.members, errs[2] = readList(in, readMember)
+	e.members, errs[2] = readList(in, party.ReadMember)
 	if err := cmp.Or(cmp.Or(errs[:]...), in.End(more)); err != nil {
 		return nil, err
 	}

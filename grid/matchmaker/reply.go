@@ -5,33 +5,11 @@ import (
 
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/pack"
+	"github.com/thronggrid/throng/grid/party"
 )
 
-// Member is a session that waits by a ticket: [session, user], and the user's names if there are
-// any.
-type Member struct {
-	Session    grid.SessionID
-	User       grid.ID
-	grid.Names // what the user was called when the ticket was added
-}
-
-func appendMember(b []byte, m Member) []byte {
-	b = grid.AppendSession(pack.AppendArray(b, 2+m.Names.Fields()), m.Session)
-	return m.Names.AppendLast(pack.AppendBytes(b, m.User[:]))
-}
-
-func readMember(in *pack.Cursor) (m Member, err error) {
-	more := in.Fields(2)
-	if m.Session, err = grid.ReadSession(in); err != nil {
-		return m, err
-	}
-	if m.User, err = grid.ReadUser(in); err != nil {
-		return m, err
-	}
-	names, more := grid.ReadLastNames(in, more)
-	m.Names = names.Clone()
-	return m, in.End(more)
-}
+// Member is a session that waits by a ticket, with what its user was called when that was added.
+type Member = party.Member
 
 // Entrant is a ticket as others see it: [ticket, party, properties, [member, …]].
 type Entrant struct {
@@ -43,7 +21,7 @@ type Entrant struct {
 
 func appendEntrant(b []byte, e Entrant) []byte {
 	b = pack.AppendBytes(pack.AppendBytes(pack.AppendArray(b, 4), e.Ticket[:]), e.Party[:])
-	return appendList(pack.AppendString(b, e.Properties), e.Members, appendMember)
+	return appendList(pack.AppendString(b, e.Properties), e.Members, party.AppendMember)
 }
 
 func readEntrant(in *pack.Cursor) (e Entrant, _ error) {
@@ -52,7 +30,7 @@ func readEntrant(in *pack.Cursor) (e Entrant, _ error) {
 	e.Ticket, errs[0] = readID(in)
 	e.Party, errs[1] = readID(in)
 	e.Properties = string(in.String())
-	e.Members, errs[2] = readList(in, readMember)
+	e.Members, errs[2] = readList(in, party.ReadMember)
 	return e, cmp.Or(cmp.Or(errs[:]...), in.End(more))
 }
 
@@ -136,10 +114,6 @@ func decodeStats(in *pack.Cursor) (s Stats, err error) {
 	s.Last, err = readList(in, readWaited)
 	return s, cmp.Or(err, in.End(more))
 }
-
-func decodeNothing(in *pack.Cursor) (struct{}, error) { return struct{}{}, in.End(in.Fields(0)) }
-
-func appendNothing(out []byte, _ struct{}) []byte { return pack.AppendArray(out, 0) }
 
 func appendList[T any](b []byte, all []T, one func([]byte, T) []byte) []byte {
 	b = pack.AppendArray(b, len(all))

@@ -72,7 +72,8 @@ func prepareAdd(c *grid.Caller, in *pack.Cursor, n int, out []byte) (key, body [
 	if err != nil {
 		return nil, out, err
 	}
-	e := entry{Ticket: t, members: []Member{{c.Session, c.User, c.Names}}}
+	e := entry{Ticket: t, members: []Member{
+		{Session: c.Session, User: c.User, Names: c.Names}}}
 	return []byte(homeKey), e.appendCommand(out, c), nil
 }
 
@@ -108,7 +109,8 @@ func (d desk) addParty(ctx context.Context, c *grid.Caller, r *PartyRequest) (_ 
 	if p.Leader != c.Session {
 		return struct{}{}, fault.New(fault.PermissionDenied, "only the party's leader may do that")
 	}
-	e := entry{Ticket: r.Ticket, party: r.Party, members: []Member{{c.Session, c.User, c.Names}}}
+	e := entry{Ticket: r.Ticket, party: r.Party, members: []Member{
+		{Session: c.Session, User: c.User, Names: c.Names}}}
 	for _, m := range p.Members {
 		if m.Session != c.Session {
 			e.members = append(e.members, Member(m))

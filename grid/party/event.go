@@ -47,7 +47,7 @@ func DecodeMemberEvent(in *pack.Cursor) (e MemberEvent, err error) {
 	if e.Party, err = readID(in); err != nil {
 		return e, err
 	}
-	if e.Member, err = readMember(in); err != nil {
+	if e.Member, err = ReadMember(in); err != nil {
 		return e, err
 	}
 	return e, in.End(more)

@@ -20,7 +20,7 @@ var Feature = grid.Feature{
 			Create.PreparedBy(prepareSettings),
 			Join.ServedBy(readRequest, door{s}.join, appendJoinReply),
 			Leave.PreparedBy(prepare),
-			Accept.ServedBy(readMemberRequest, door{s}.accept, appendNothing),
+			Accept.ServedBy(readMemberRequest, door{s}.accept, grid.AppendNothing),
 			Remove.PreparedBy(prepareMember),
 			Promote.PreparedBy(prepareMember),
 			Update.PreparedBy(prepareSettings),

@@ -50,7 +50,7 @@ func FuzzRequests(f *testing.F) {
 		if err != nil {
 			return
 		}
-		decode := func(in *pack.Cursor) error { _, err := decodeNothing(in); return err }
+		decode := func(in *pack.Cursor) error { _, err := grid.DecodeNothing(in); return err }
 		switch grid.Kind(kind) {
 		case KindJoin:
 			decode = func(in *pack.Cursor) error { _, err := decodeJoinReply(in); return err }

@@ -9,30 +9,33 @@ import (
 var (
 	Create = grid.Operation[*SettingsRequest, struct{}]{
 		Op:     grid.Op{Kind: KindCreate, Name: "party.create", Write: true, OfSession: true},
-		Decode: decodeNothing}
+		Decode: grid.DecodeNothing}
 	Join = grid.Operation[*Request, JoinReply]{
 		Op:     grid.Op{Kind: KindJoin, Name: "party.join", Changes: true, OfSession: true},
 		Decode: decodeJoinReply}
 	Leave = grid.Operation[*Request, struct{}]{
 		Op: grid.Op{Kind: KindLeave, Name: "party.leave", Write: true, Idempotent: true,
-			OfSession: true, Frees: true}, Decode: decodeNothing}
+			OfSession: true, Frees: true}, Decode: grid.DecodeNothing}
 	// Accept lets in a session that has asked to join.
 	Accept = grid.Operation[*MemberRequest, struct{}]{
-		Op: grid.Op{Kind: KindAccept, Name: "party.accept", Changes: true}, Decode: decodeNothing}
+		Op:     grid.Op{Kind: KindAccept, Name: "party.accept", Changes: true},
+		Decode: grid.DecodeNothing}
 	// Remove takes a member out, or declines a request to join.
 	Remove = grid.Operation[*MemberRequest, struct{}]{
 		Op:     grid.Op{Kind: KindRemove, Name: "party.remove", Write: true, Frees: true},
-		Decode: decodeNothing}
+		Decode: grid.DecodeNothing}
 	// Promote makes a member the leader.
 	Promote = grid.Operation[*MemberRequest, struct{}]{
-		Op: grid.Op{Kind: KindPromote, Name: "party.promote", Write: true}, Decode: decodeNothing}
+		Op:     grid.Op{Kind: KindPromote, Name: "party.promote", Write: true},
+		Decode: grid.DecodeNothing}
 	// Update gives a party other settings. Its size stays as it is.
 	Update = grid.Operation[*SettingsRequest, struct{}]{
-		Op: grid.Op{Kind: KindUpdate, Name: "party.update", Write: true}, Decode: decodeNothing}
+		Op:     grid.Op{Kind: KindUpdate, Name: "party.update", Write: true},
+		Decode: grid.DecodeNothing}
 	// Close ends a party.
 	Close = grid.Operation[*Request, struct{}]{
 		Op:     grid.Op{Kind: KindClose, Name: "party.close", Write: true, Frees: true},
-		Decode: decodeNothing}
+		Decode: grid.DecodeNothing}
 	// Get asks for a party, with its members.
 	Get = grid.Operation[*Request, Party]{
 		Op: grid.Op{Kind: KindGet, Name: "party.get"}, Decode: Decode}

@@ -53,13 +53,14 @@ type Member struct {
 	grid.Names // what the user is called
 }
 
-func (m *Member) append(b []byte) []byte {
+// AppendMember appends the array of one.
+func AppendMember(b []byte, m Member) []byte {
 	b = grid.AppendSession(pack.AppendArray(b, 2+m.Names.Fields()), m.Session)
 	return m.Names.AppendLast(pack.AppendBytes(b, m.User[:]))
 }
 
-// readMember reads what append appended.
-func readMember(in *pack.Cursor) (m Member, err error) {
+// ReadMember reads it.
+func ReadMember(in *pack.Cursor) (m Member, err error) {
 	more := in.Fields(2)
 	if m.Session, err = grid.ReadSession(in); err != nil {
 		return m, err
@@ -79,7 +80,7 @@ func readMembers(in *pack.Cursor) ([]Member, error) {
 	}
 	all := make([]Member, 0, min(n, MembersMax))
 	for range n {
-		m, err := readMember(in)
+		m, err := ReadMember(in)
 		if err != nil {
 			return nil, err
 		}

@@ -136,8 +136,6 @@ func appendMemberCommand(c *grid.Caller, r *MemberRequest, b []byte) (key, body 
 	return key, grid.AppendSession(body, r.Session)
 }
 
-func appendNothing(out []byte, _ struct{}) []byte { return pack.AppendArray(out, 0) }
-
 // prepareSettings turns a SettingsRequest into a body.
 func prepareSettings(
 	c *grid.Caller, in *pack.Cursor, n int, out []byte,

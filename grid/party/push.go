@@ -22,7 +22,7 @@ func appendMembers(b []byte, all []member) []byte {
 	b = pack.AppendArray(b, len(all))
 	for i := range all {
 		m := all[i].seen()
-		b = m.append(b)
+		b = AppendMember(b, m)
 	}
 	return b
 }
@@ -48,7 +48,7 @@ func pushMember(t *grid.Turn, key []byte, to *member, kind grid.Kind, about *mem
 	if t.Effects != nil {
 		m := about.seen()
 		b := grid.AppendStream(pack.AppendArray(t.Effects.Begin(), 2), key)
-		t.Effects.Push(to.at, kind, m.append(b))
+		t.Effects.Push(to.at, kind, AppendMember(b, m))
 	}
 }
 

@@ -75,6 +75,3 @@ func decodeJoinReply(in *pack.Cursor) (r JoinReply, err error) {
 	}
 	return r, in.End(more)
 }
-
-// decodeNothing reads an empty reply.
-func decodeNothing(in *pack.Cursor) (struct{}, error) { return struct{}{}, in.End(in.Fields(0)) }

@@ -6,7 +6,6 @@ import (
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/job"
 	"github.com/thronggrid/throng/grid/match"
-	"github.com/thronggrid/throng/grid/pack"
 )
 
 // The kinds of requests, and of what is pushed.
@@ -45,18 +44,15 @@ var (
 	Play = grid.Operation[*PlayRequest, View]{
 		Op: grid.Op{Kind: KindPlay, Name: "turn.play", Changes: true}, Decode: DecodeView}
 	Leave = grid.Operation[*Request, struct{}]{
-		Op: grid.Op{Kind: KindLeave, Name: "turn.leave", Changes: true}, Decode: decodeNothing}
+		Op: grid.Op{Kind: KindLeave, Name: "turn.leave", Changes: true}, Decode: grid.DecodeNothing}
 	Get = grid.Operation[*Request, View]{
 		Op: grid.Op{Kind: KindGet, Name: "turn.get"}, Decode: DecodeView}
 	List = grid.Operation[*ListRequest, ListReply]{
 		Op: grid.Op{Kind: KindList, Name: "turn.list"}, Decode: decodeListReply}
 	Settle = grid.Operation[*Request, struct{}]{
 		Op:     grid.Op{Kind: KindSettle, Name: "turn.settle", Changes: true, ServerOnly: true},
-		Decode: decodeNothing}
+		Decode: grid.DecodeNothing}
 )
-
-func decodeNothing(in *pack.Cursor) (struct{}, error) { return struct{}{}, in.End(in.Fields(0)) }
-func appendNothing(out []byte, _ struct{}) []byte     { return pack.AppendArray(out, 0) }
 
 // lacks begins the error for other commands.
 const lacks = "turn-based matches have no command"
@@ -71,10 +67,10 @@ var Feature = grid.Feature{
 		return []grid.Op{
 			Create.ServedBy(readCreate, r.create, appendCreateReply),
 			Play.ServedBy(readPlay, r.play, appendView),
-			Leave.ServedBy(readRequest, r.leave, appendNothing),
+			Leave.ServedBy(readRequest, r.leave, grid.AppendNothing),
 			Get.PreparedBy(prepareGet),
 			List.ServedBy(readList, r.list, appendListReply),
-			Settle.ServedBy(readRequest, r.settle, appendNothing),
+			Settle.ServedBy(readRequest, r.settle, grid.AppendNothing),
 		}
 	},
 	Internal: []grid.Op{

@@ -13,7 +13,7 @@ import (
 )
 
 // partyEnding ends the id of a party, as the realtime socket has it.
-const partyEnding = ".nakama1"
+const partyEnding = "." + match.Node
 
 // The types of channel_join.
 const (

@@ -8,12 +8,13 @@ import (
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/alias"
 	"github.com/thronggrid/throng/grid/fault"
+	"github.com/thronggrid/throng/grid/match"
 	"github.com/thronggrid/throng/grid/presence"
 	"github.com/thronggrid/throng/grid/session"
 )
 
 // node is what presences have for the node of their session: here modules see one.
-const node = "nakama1"
+const node = match.Node
 
 func (m *Module) streams() map[string]lua.LGFunction {
 	return map[string]lua.LGFunction{

@@ -121,15 +121,7 @@ func (m *Mover) run() {
 }
 
 // rest waits for a while.
-func (m *Mover) rest(d time.Duration) {
-	over := make(chan struct{})
-	timer := m.Clock.AfterFunc(d, func() { close(over) })
-	defer timer.Stop()
-	select {
-	case <-over:
-	case <-m.ctx.Done():
-	}
-}
+func (m *Mover) rest(d time.Duration) { _ = clock.Sleep(m.ctx, m.Clock, d) }
 
 // settleAll does what the table asks of slots that are leaving shards that this node leads, or
 // coming to them, all at once: requests wait for some. It says whether all of it was done.

@@ -8,6 +8,7 @@ import (
 
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/fault"
+	"github.com/thronggrid/throng/grid/match"
 	"github.com/thronggrid/throng/grid/pack"
 	"github.com/thronggrid/throng/grid/party"
 	"github.com/thronggrid/throng/netio/wire"
@@ -15,7 +16,7 @@ import (
 
 // partyNode stands behind the dot of a party's id, where Nakama has the name of a server: here a
 // party is on none for long.
-const partyNode = "nakama1"
+const partyNode = match.Node
 
 var (
 	errParty     = badInput("Invalid party ID")
