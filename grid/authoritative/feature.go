@@ -24,6 +24,9 @@ const (
 	kindList   grid.Kind = 0x2091 // a query: [] → [[change, …]], without checkpoints
 )
 
+// kindStarted is an effect of kindStart for the host of the node that leads: [].
+const kindStarted grid.Kind = 0x20F1
+
 // lacks begins the error for other commands.
 const lacks = "authoritative matches have no command"
 

@@ -105,10 +105,14 @@ func (h *Host) start(r record, begin func(*loop) error) (started bool) {
 func (h *Host) Notice(e *grid.Effects) {
 	for i := range e.Pushes {
 		p := &e.Pushes[i]
-		if p.Kind == presence.KindChange && match.SortOfKey(e.Of(p.Stream)) == match.Authoritative {
-			if l := h.loop(idOf(e.Of(p.Stream))); l != nil {
-				l.inbox.note(streamChanged)
-			}
+		if p.Kind != presence.KindChange && p.Kind != kindStarted ||
+			match.SortOfKey(e.Of(p.Stream)) != match.Authoritative {
+			continue
+		}
+		if l := h.loop(idOf(e.Of(p.Stream))); l != nil {
+			l.inbox.note(streamChanged)
+		} else if p.Kind == kindStarted {
+			h.Look() // the leader before has created it, and its command has come here
 		}
 	}
 }

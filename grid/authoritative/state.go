@@ -49,6 +49,9 @@ func (s *Matches) Apply(t *grid.Turn, kind grid.Kind, body, out []byte) ([]byte,
 			"this slot has %d matches, the most it may: create another", MatchesPerSlotMax)
 	case kind == kindStart && !found:
 		s.put(t, nil, &c.record)
+		if e := t.Effects; e != nil {
+			e.PushNodes(t, nil, key, kindStarted, pack.AppendArray(e.Begin(), 0))
+		}
 		t.Events().Add(matchCreated, id, event.Text(c.Module), event.Text(c.Label))
 	case !found:
 		return out, errNone

@@ -91,6 +91,24 @@ func TestSlotIsFull(t *testing.T) {
 	}
 }
 
+// TestStartedElsewhere: a match is taken over whose start is committed after its node has ceased to lead, and after
+// the next one has looked.
+func TestStartedElsewhere(t *testing.T) {
+	for _, runsHere := range []bool{false, true} {
+		h, c := NewHost(Options{}), sample(1)
+		if runsHere {
+			h.loops[c.ID] = newLoop(h, c.record)
+		}
+		turn := grid.Turn{Outbox: nowhere{}, Effects: new(grid.Effects)}
+		if _, err := New().Apply(&turn, kindStart, c.append(nil), nil); err != nil {
+			t.Fatal(err)
+		}
+		if h.Notice(turn.Effects); (len(h.looks) == 0) != runsHere {
+			t.Errorf("it runs here: %v; the host looks %d times", runsHere, len(h.looks))
+		}
+	}
+}
+
 func FuzzDecode(f *testing.F) {
 	s := New()
 	_, _ = apply(s, kindStart, sample(1).append(nil))
