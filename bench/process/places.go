@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"net"
+	"time"
 
 	"github.com/thronggrid/throng/bench/lan"
 )
@@ -14,15 +15,15 @@ const (
 	portMin = 20_000
 	portMax = 32_000
 	draws   = 1000
+	heldFor = 5 * time.Minute
 )
 
 // Loopback returns places for n nodes on 127.0.0.1, on ports that are free now.
 func Loopback(n int) ([]Place, error) {
 	places := make([]Place, n)
-	taken := map[int]bool{}
 	for i := range places {
 		for _, addr := range []*string{&places[i].Client, &places[i].HTTP, &places[i].Peer} {
-			port, err := freePort(taken)
+			port, err := freePort()
 			if err != nil {
 				return nil, err
 			}
@@ -61,20 +62,24 @@ func Namespaces(s *lan.Switch, n int) []Place {
 	return places
 }
 
-func freePort(taken map[int]bool) (int, error) {
+// freePort draws a port, and holds the one of UDP with its number for a while: by that others who
+// draw, in whichever process, know that a node is about to listen there, or to listen again.
+func freePort() (int, error) {
 	for range draws {
 		port := portMin + rand.IntN(portMax-portMin)
-		if taken[port] {
-			continue
+		addr := fmt.Sprintf("127.0.0.1:%d", port)
+		held, err := net.ListenPacket("udp", addr)
+		if err != nil {
+			continue // somebody has drawn it
 		}
-		l, err := net.Listen("tcp", fmt.Sprintf("127.0.0.1:%d", port))
+		time.AfterFunc(heldFor, func() { _ = held.Close() })
+		l, err := net.Listen("tcp", addr)
 		if err != nil {
 			continue // somebody has it
 		}
 		if err := l.Close(); err != nil {
 			return 0, fmt.Errorf("look for a free port: %w", err)
 		}
-		taken[port] = true
 		return port, nil
 	}
 	return 0, fmt.Errorf("no port of 127.0.0.1 from %d to %d seems free", portMin, portMax)
