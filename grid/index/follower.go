@@ -45,8 +45,8 @@ var errReplaced = fault.New(fault.Unavailable, "the index is gone, or another on
 func (f *follower) current(ctx context.Context) (*trees, error) {
 	f.mu.Lock()
 	r := f.next
-	f.mu.Unlock()
 	f.poke()
+	f.mu.Unlock()
 	select {
 	case <-r.done:
 		return &r.trees, r.err
@@ -70,6 +70,10 @@ func (f *follower) run(ctx context.Context) {
 	for failing := false; ; {
 		f.mu.Lock()
 		r := f.next
+		select {
+		case <-f.wake: // who has poked waits for this round, and needs no other
+		default:
+		}
 		if ctx.Err() == nil {
 			f.next = newRound()
 		}
