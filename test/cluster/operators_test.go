@@ -25,7 +25,7 @@ func operate(t *testing.T, more int, prepare func(*process.Cluster), args ...str
 	places, err := process.Loopback(3 + more)
 	program.Must(t, err)
 	c, err := process.NewCluster(t.Context(), process.ClusterOptions{Program: program.Path(t), Dir: t.TempDir(),
-		Places: places, Args: append(args, "--shards", "2")})
+		Places: places, Args: append([]string{"--shards", "2"}, args...)})
 	program.Must(t, err)
 	t.Cleanup(c.Kill)
 	if prepare != nil {
@@ -35,7 +35,10 @@ func operate(t *testing.T, more int, prepare func(*process.Cluster), args ...str
 	for _, n := range c.Nodes[:3] {
 		program.Must(t, n.Start(t.Context()))
 	}
-	program.Soon(t, "three replicas", func() bool { h := o.holds(); return h[1] == 2 && h[2] == 2 && h[3] == 2 })
+	program.Soon(t, "three replicas", func() bool {
+		h := o.holds()
+		return h[1] >= 2 && h[2] == h[1] && h[3] == h[1]
+	})
 	c.Key = c.Nodes[0].Key
 	return o
 }
