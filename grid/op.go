@@ -54,6 +54,9 @@ type Op struct {
 	// Enters says that a write opens a session, and nothing else: it is taken longer than others
 	// too, though not as long.
 	Enters bool
+	// Patient says that nobody needs the answer to a write within some dozen milliseconds: an event
+	// loop may keep it that long, to share an entry of the log with others.
+	Patient bool
 	// Relay, where not zero, makes this a message that never goes through the log:
 	// it is pushed, under this kind, to all sessions on the stream whose key Prepare
 	// returns, if the caller is one of them. The body is the push.

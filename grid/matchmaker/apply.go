@@ -97,6 +97,7 @@ func (p *pool) admit(e *entry) error {
 	}
 	for _, m := range e.members {
 		switch x, _ := p.player(m.User); {
+		case x.idle():
 		case x.at.Session > m.Session:
 			return errElsewhere
 		case x.at.Session < m.Session:

@@ -38,7 +38,8 @@ const (
 var (
 	// Add leaves a ticket for the caller's session.
 	Add = grid.Operation[*Ticket, struct{}]{Decode: grid.DecodeNothing,
-		Op: grid.Op{Kind: KindAdd, Name: "matchmaker.add", Write: true, OfSession: true}}
+		Op: grid.Op{Kind: KindAdd, Name: "matchmaker.add", Write: true, OfSession: true,
+			Patient: true}}
 	// AddParty leaves one for all members of a party that the caller leads.
 	AddParty = grid.Operation[*PartyRequest, struct{}]{Decode: grid.DecodeNothing,
 		Op: grid.Op{Kind: KindAddParty, Name: "matchmaker.add_party", Changes: true,
@@ -53,7 +54,7 @@ var (
 	// Confirm says that the caller knows the match of a ticket.
 	Confirm = grid.Operation[*TicketRequest, struct{}]{Decode: grid.DecodeNothing,
 		Op: grid.Op{Kind: KindConfirm, Name: "matchmaker.confirm", Write: true, Idempotent: true,
-			OfSession: true, Frees: true}}
+			OfSession: true, Frees: true, Patient: true}}
 	// GetStats asks how many tickets wait, and how long the last ones did.
 	GetStats = grid.Operation[*Request, Stats]{Decode: decodeStats,
 		Op: grid.Op{Kind: KindStats, Name: "matchmaker.stats"}}

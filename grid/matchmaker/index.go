@@ -2,7 +2,6 @@ package matchmaker
 
 import (
 	"cmp"
-	"math"
 	"math/bits"
 	"slices"
 
@@ -20,19 +19,33 @@ const crossedMax, pairedMax = 64, 32
 // property, and of all. Where the value is a text, and for all, there is also a list for each
 // numeric property, in its order: so a query for a mode and a range of skills reads those alone.
 // Two texts have such lists together, too: a mode and a region, say.
+//
+// The newest tickets are in none of these, and each search reads them all: most end within seconds,
+// and to enter a dozen lists and leave them takes longer than that.
 type index struct {
-	tickets map[int64]*waiter
-	lists   *btree.BTreeG[posting]
-	counts  map[uint64]count // by the keys of values
+	tickets  map[int64]*waiter
+	lists    *btree.BTreeG[posting]
+	counts   map[uint64]count // by the keys of values
+	rests    map[uint64]*rest // by their hashes
+	searches int              // so far
+
+	recent    []posting // in order of their numbers
+	recentMax int
 
 	// By their places, which lists have: so those have no pointers for the collector to follow.
 	waiters  []*waiter
 	sketches []sketch
 	free     []int32
+
+	batch  []posting // of a scan, with their sketches
+	sifted [batchMax]sketch
 }
 
-// all is the key of the value that every ticket has.
-const all = 0
+// recentMax is how many tickets are in no list.
+const recentMax = 1024
+
+// all is the key of the value that every ticket has, and recent stands for the list of the newest.
+const all, recent = 0, 1
 
 // count is how many tickets have a value.
 type count struct {
@@ -47,8 +60,8 @@ type posting struct {
 	value  float64
 	number int64
 	place  int32
-	// offers and needs have two bits for each key of the ticket's properties, and for each that its
-	// query demands. Most tickets of a long list are passed over by these.
+	// offers and needs have three bits for each key of the ticket's properties, and for each that
+	// its query demands. Most tickets of a long list are passed over by these.
 	offers, needs uint64
 }
 
@@ -79,14 +92,15 @@ type waiter struct {
 	apart    map[grid.ID]bool // users with a block between them and its players
 }
 
-func newIndex() index {
+func newIndex(recentMax int) index {
 	return index{tickets: make(map[int64]*waiter), counts: make(map[uint64]count),
+		rests: make(map[uint64]*rest), recentMax: recentMax,
 		lists: btree.NewBTreeGOptions(postingLess, btree.Options{NoLocks: true})}
 }
 
 func bitsOf(key uint64) uint64 {
 	key *= 0x9E3779B97F4A7C15
-	return 1<<(key>>58) | 1<<(key>>52&63)
+	return 1<<(key>>58) | 1<<(key>>52&63) | 1<<(key>>46&63)
 }
 
 // pairOf returns the key of having two values, in any order.
@@ -94,7 +108,7 @@ func pairOf(a, b uint64) uint64 { return bits.RotateLeft64(min(a, b), 21)*33 + m
 
 func listOf(key uint64, name string) uint64 { return key*31 + xxhash.Sum64String(name) }
 
-// add adds a ticket, with the query that it has at a time.
+// add adds a ticket behind all others, with the query that it has at a time.
 func (x *index) add(e *entry, now int64) *waiter {
 	w := &waiter{entry: e, properties: query.Flatten("properties", cmp.Or(e.Properties, "{}"))}
 	for key := range w.properties.Keys() {
@@ -107,24 +121,49 @@ func (x *index) add(e *entry, now int64) *waiter {
 		w.place = int32(len(x.waiters))
 		x.waiters, x.sketches = append(x.waiters, nil), append(x.sketches, sketch{})
 	}
-	x.tickets[e.number], x.waiters[w.place], x.sketches[w.place] = w, w, w.sketch()
-	x.list(w, 1)
+	x.tickets[e.number], x.waiters[w.place] = w, w
+	x.draw(w)
+	if x.recent = append(x.recent, w.posting(recent, 0)); len(x.recent) > x.recentMax {
+		x.list(x.waiters[x.recent[0].place], 1)
+		x.recent = x.recent[1:]
+	}
 	return w
 }
 
 func (x *index) remove(w *waiter) {
 	delete(x.tickets, w.number)
 	x.waiters[w.place], x.free = nil, append(x.free, w.place)
-	x.list(w, -1)
+	x.erase(w)
+	if i, is := x.findRecent(w.number); is {
+		x.recent = slices.Delete(x.recent, i, i+1)
+	} else {
+		x.list(w, -1)
+	}
+}
+
+// findRecent returns where a ticket is among the newest, or would be.
+func (x *index) findRecent(number int64) (i int, is bool) {
+	return slices.BinarySearchFunc(x.recent, number,
+		func(p posting, number int64) int { return cmp.Compare(p.number, number) })
+}
+
+func (w *waiter) posting(list uint64, value float64) posting {
+	return posting{list, value, w.number, w.place, w.offers, w.needs}
 }
 
 // widen gives a ticket the query that it has at a time.
 func (x *index) widen(w *waiter, now int64) {
-	if stage, needed := w.stageAt(now), w.needs; stage != w.stage {
-		if w.ask(stage); w.needs != needed {
-			x.list(w, 0)
-		}
-		x.sketches[w.place] = w.sketch()
+	stage, needed := w.stageAt(now), w.needs
+	if stage == w.stage {
+		return
+	}
+	x.erase(w)
+	w.ask(stage)
+	x.draw(w)
+	if i, is := x.findRecent(w.number); is {
+		x.recent[i].needs = w.needs
+	} else if w.needs != needed {
+		x.list(w, 0)
 	}
 }
 
@@ -148,7 +187,7 @@ func (w *waiter) ask(stage int) {
 // list adds a ticket to its lists (1), writes it there again (0), or takes it out (-1).
 func (x *index) list(w *waiter, by int32) {
 	post := func(list uint64, value float64) {
-		if p := (posting{list, value, w.number, w.place, w.offers, w.needs}); by < 0 {
+		if p := w.posting(list, value); by < 0 {
 			x.lists.Delete(p)
 		} else {
 			x.lists.Set(p)
@@ -184,53 +223,4 @@ func (x *index) list(w *waiter, by int32) {
 			before = append(before, key)
 		}
 	}
-}
-
-// rarest returns the key, or the pair of two, that the fewest tickets have.
-func (x *index) rarest(keys []uint64) (best uint64) {
-	least := x.counts[all].tickets
-	try := func(key uint64) {
-		if n := x.counts[key].tickets; n <= least {
-			best, least = key, n
-		}
-	}
-	for i, key := range keys {
-		try(key)
-		for _, other := range keys[:i] {
-			if other != key && x.counts[key].unpaired+x.counts[other].unpaired == 0 {
-				try(pairOf(key, other))
-			}
-		}
-	}
-	return best
-}
-
-// scan calls f with the tickets for which a ticket's query may hold, and whose queries may hold for
-// it, from where its last search was cut off, until f returns false. It returns how many it has
-// passed over.
-func (x *index) scan(w *waiter, f func(posting) bool) (passed int) {
-	key := x.rarest(w.query.Keys())
-	from, to := posting{list: key, value: math.Inf(-1)}, math.Inf(1)
-	if len(w.ranges) > 0 && x.counts[key].uncrossed == 0 {
-		closed := slices.IndexFunc(w.ranges,
-			func(r query.Range) bool { return r.Max-r.Min < math.Inf(1) })
-		r := w.ranges[max(closed, 0)]
-		from, to = posting{list: listOf(key, r.Name), value: r.Min}, r.Max
-	}
-	if w.resume != nil && w.resume.list == from.list {
-		from = *w.resume
-	}
-	own := &x.sketches[w.place]
-	x.lists.Ascend(from, func(p posting) bool {
-		if p.list != from.list || p.value > to {
-			return false
-		}
-		if p.needs&^w.offers != 0 || w.needs&^p.offers != 0 || p.place == w.place ||
-			own.refuses(&x.sketches[p.place]) || x.sketches[p.place].refuses(own) {
-			passed++
-			return true
-		}
-		return f(p)
-	})
-	return passed
 }

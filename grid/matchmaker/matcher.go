@@ -17,14 +17,12 @@ import (
 )
 
 const (
-	// A Matcher looks so often while tickets wait, and while none does. What comes in between is
-	// matched together, with one command.
-	lookEvery, idleLookEvery = 100 * time.Millisecond, 250 * time.Millisecond
+	// A Matcher looks so often. What comes in between is matched together, with one command, and
+	// who is in a group by then needs no search of his own.
+	lookEvery = 250 * time.Millisecond
 	// lately is for how long a ticket is new, and searched for before older ones.
 	lately = time.Second
-	// idleAfter is how long no ticket has come when a Matcher without any is idle.
-	idleAfter = 10 * time.Second
-	never     = math.MaxInt64
+	never  = math.MaxInt64
 )
 
 // Options are those of Start.
@@ -69,6 +67,7 @@ func newMatcher(o Options) *Matcher {
 		o.Hooks = func() Hooks { return Hooks{} }
 	}
 	m := &Matcher{Options: o, naming: make(chan struct{}, HooksMax)}
+	m.recentMax = recentMax
 	m.reset()
 	return m
 }
@@ -82,7 +81,7 @@ func (m *Matcher) Close() {
 }
 
 func (m *Matcher) reset() {
-	m.index, m.backlog, m.count, m.last = newIndex(), nil, -1, 0
+	m.index, m.backlog, m.count, m.last = newIndex(m.recentMax), nil, -1, 0
 	m.due = btree.NewBTreeGOptions(func(a, b *waiter) bool {
 		return a.due < b.due || a.due == b.due && a.number < b.number
 	}, btree.Options{NoLocks: true})
@@ -98,13 +97,10 @@ func (m *Matcher) run(ctx context.Context) {
 			m.reset()
 			m.named = 0
 		}
-		switch {
-		case err != nil: // the shard has no leader, most likely, of which others tell
+		if err != nil { // the shard has no leader, most likely, of which others tell
 			m.Log.Debug("the matchmaker tries again", "error", err)
-			_ = clock.Sleep(ctx, m.Clock, lookEvery)
-		case len(m.tickets) == 0 && m.last < m.Clock.Micros()-idleAfter.Microseconds():
-			_ = clock.Sleep(ctx, m.Clock, idleLookEvery)
-		case !more:
+		}
+		if err != nil || !more {
 			_ = clock.Sleep(ctx, m.Clock, lookEvery)
 		}
 	}

@@ -168,7 +168,8 @@ func TestNoMatchIsWrongOrMissed(t *testing.T) {
 			}
 		}
 		w.matcher.drop(w.pool.tickets.Keys())
-		if w.must(w.matcher.follow(t.Context())); w.matcher.lists.Len()+len(w.matcher.counts)+w.matcher.due.Len() > 0 {
+		if w.must(w.matcher.follow(t.Context())); w.matcher.lists.Len()+len(w.matcher.counts)+
+			w.matcher.due.Len()+len(w.matcher.recent)+len(w.matcher.rests) > 0 {
 			t.Fatalf("the index has something, and no tickets")
 		}
 	})
@@ -176,15 +177,16 @@ func TestNoMatchIsWrongOrMissed(t *testing.T) {
 
 // TestASearchReadsLittle: of many tickets it tries those of its mode, within its range.
 func TestASearchReadsLittle(t *testing.T) {
-	x := newIndex()
+	x := newIndex(0)
 	for i := range 10_000 {
 		x.add(&entry{number: int64(i), Ticket: Ticket{
 			Properties: fmt.Sprintf(`{"mode":"m%d","skill":%d}`, i%10, i/10),
 			Query:      "+properties.mode:m3 +properties.skill:>=500 +properties.skill:<=519"}}, 0)
 	}
 	tried := 0
-	if passed := x.scan(x.tickets[5003], func(posting) bool { tried++; return true }); tried != 19 || passed != 1 {
-		t.Errorf("it tries %d tickets, and passes over %d; want 19, and itself", tried, passed)
+	looked := x.scan(x.tickets[5003], func(posting, *sketch) bool { tried++; return true })
+	if tried != 19 || looked != 20 {
+		t.Errorf("it tries %d tickets, and looks at %d; want 19, and itself too", tried, looked)
 	}
 }
 

@@ -166,8 +166,25 @@ func TestAMatchIsToldUntilItIsConfirmed(t *testing.T) {
 	if moved := w.pass(0); len(moved) != 1 || moved[0].to != at {
 		t.Errorf("once it is resumed %+v", moved)
 	}
-	if last := w.pass(UnconfirmedMax); len(last) > 0 || w.pool.players.Len()+w.pool.matches.Len() > 0 {
+	if last := w.pass(UnconfirmedMax); len(last) > 0 || w.pool.matches.Len() > 0 {
 		t.Errorf("in the end %+v", last)
+	}
+}
+
+// TestASessionIsWatchedOnce: its next ticket takes no message, and nothing of it is left when it has ended.
+func TestASessionIsWatchedOnce(t *testing.T) {
+	w := newWorld(t)
+	for _, want := range []int{1, 0} {
+		id, err := w.add(of(2, 2), 1)
+		if w.must(err); len(w.outbox) != want {
+			t.Errorf("%d messages, want %d", len(w.outbox), want)
+		}
+		w.deliver()
+		w.must(w.write(prepareTicket, KindRemove, 1, &TicketRequest{id}))
+	}
+	w.end(1)
+	if w.deliver(); w.pool.players.Len()+w.pool.sessions.Len() > 0 {
+		t.Errorf("the session is still known")
 	}
 }
 
@@ -178,7 +195,7 @@ func TestWhatChangesOnTheWay(t *testing.T) {
 	w.end(1)
 	w.add(of(9, 9), 2, 3)
 	w.parties[party.Key(partyOf(2))] = who(2, 4)
-	if w.deliver(); w.pool.tickets.Len()+w.pool.players.Len()+w.pool.parties.Len() > 0 {
+	if w.deliver(); w.pool.tickets.Len()+w.pool.parties.Len() > 0 {
 		t.Errorf("%d tickets wait", w.pool.tickets.Len())
 	}
 }

@@ -1,6 +1,7 @@
 package matchmaker
 
 import (
+	"bytes"
 	"cmp"
 	"slices"
 	"unsafe"
@@ -15,10 +16,10 @@ import (
 // pool is the matchmaker's state in a slot. That of Home has all tickets; any slot may have
 // watches.
 type pool struct {
-	tickets btree.Map[int64, *entry]  // that wait, by their numbers
-	players btree.Map[string, player] // by their users
-	matches btree.Map[int64, made]    // that some player has not confirmed, by their numbers
-	made    int64                     // the number of the last match
+	tickets btree.Map[int64, *entry] // that wait, by their numbers
+	players *btree.BTreeG[player]    // in order of their users
+	matches btree.Map[int64, made]   // that some player has not confirmed, by their numbers
+	made    int64                    // the number of the last match
 	last    []Wait
 	watches
 
@@ -40,7 +41,8 @@ type entry struct {
 	members []Member // who has added it comes first
 }
 
-// player is a user who has tickets, or a match.
+// player is a user who has tickets or a match, or had some in a session that goes on: that is
+// watched, and the next ticket needs no message to its slot.
 type player struct {
 	user    grid.ID
 	at      grid.Address // without an origin until the user's slot has said it
@@ -58,15 +60,22 @@ type made struct {
 	left    int // players who have it
 }
 
-func newPool() *pool { return &pool{} }
+// idle says whether a player has neither tickets nor a match.
+func (x *player) idle() bool { return len(x.tickets) == 0 && x.match == 0 }
+
+func newPool() *pool {
+	return &pool{players: btree.NewBTreeGOptions(
+		func(a, b player) bool { return bytes.Compare(a.user[:], b.user[:]) < 0 },
+		btree.Options{NoLocks: true})}
+}
 
 // Clone returns the state as it is now, frozen.
 func (p *pool) Clone() *pool {
-	return &pool{tickets: *p.tickets.Copy(), players: *p.players.Copy(), matches: *p.matches.Copy(),
+	return &pool{tickets: *p.tickets.Copy(), players: p.players.Copy(), matches: *p.matches.Copy(),
 		made: p.made, last: p.last, watches: watches{*p.sessions.Copy(), *p.parties.Copy()}}
 }
 
-// Sizes returns how many tickets wait, and how many players have some, or a match.
+// Sizes returns how many tickets wait, and how many players the pool knows.
 func (p *pool) Sizes() (tickets, players grid.Size) {
 	n := int64(p.players.Len())
 	return grid.Size{Count: int64(p.tickets.Len()), Bytes: int64(p.bytes)},
@@ -115,9 +124,9 @@ func readEntry(in *pack.Cursor) (*entry, error) {
 	return e, nil
 }
 
-func (p *pool) player(user grid.ID) (player, bool) { return p.players.Get(string(user[:])) }
+func (p *pool) player(user grid.ID) (player, bool) { return p.players.Get(player{user: user}) }
 
-// own returns a player, if it is by a session that he has tickets, or a match.
+// own returns a player, if it is by a session that the pool knows him.
 func (p *pool) own(m Member) (player, bool) {
 	if x, found := p.player(m.User); found && x.at.Session == m.Session {
 		return x, true
@@ -125,15 +134,9 @@ func (p *pool) own(m Member) (player, bool) {
 	return player{}, false
 }
 
-// put puts a player in the place of the one that there was. Who has nothing is left out.
+// put puts a player in the place of the one that there was.
 func (p *pool) put(x player) {
-	key := string(x.user[:])
-	var was player
-	if len(x.tickets) == 0 && x.match == 0 {
-		was, _ = p.players.Delete(key)
-	} else {
-		was, _ = p.players.Set(key, x)
-	}
+	was, _ := p.players.Set(x)
 	if was.due != 0 {
 		p.due.Delete(was.dueKey())
 	}
@@ -167,7 +170,7 @@ func (p *pool) remove(t *grid.Turn, number int64) {
 	}
 }
 
-// forget ends all tickets of a player, and drops his match.
+// forget ends all tickets of a player, drops his match, and him.
 func (p *pool) forget(t *grid.Turn, x player) {
 	for _, number := range x.tickets {
 		p.remove(t, number)
@@ -175,6 +178,7 @@ func (p *pool) forget(t *grid.Turn, x player) {
 	if x.match != 0 {
 		p.release(x)
 	}
+	p.players.Delete(x)
 }
 
 // release takes his match from a player. It is kept for as long as one of them has it.

@@ -2,6 +2,7 @@ package matchmaker
 
 import (
 	"cmp"
+	"slices"
 
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/fault"
@@ -96,7 +97,8 @@ func (p *pool) changes(in *pack.Cursor, out []byte) ([]byte, error) {
 		return bytes < pageBytes
 	})
 	unnamed, _ := p.unnamed.Max()
-	out = pack.AppendBool(appendList(out, added, appendEntry), bytes >= pageBytes)
+	out = appendList(slices.Grow(out, bytes), added, appendEntry)
+	out = pack.AppendBool(out, bytes >= pageBytes)
 	return pack.AppendInt(out, unnamed), in.End(more)
 }
 

@@ -26,8 +26,7 @@ type search struct {
 
 	seed       *waiter
 	candidates []candidate
-	agreed     []int8          // for each pair of candidates: 1, -1, or 0 while it is not known
-	rests      map[uint64]bool // see restHolds
+	agreed     []int8 // for each pair of candidates: 1, -1, or 0 while it is not known
 	steps      int
 	looks      int // left for this size
 	groups     [][]*waiter
@@ -89,24 +88,24 @@ func (s *search) choose(players int) {
 func (s *search) gather(r *roles) (players int) {
 	seed, most := s.seed, s.most()
 	players = len(seed.members)
-	clear(s.rests)
+	s.searches++
 	var cut *posting
-	passed := s.scan(seed, func(p posting) bool {
+	looked := s.scan(seed, func(p posting, of *sketch) bool {
 		if s.steps > searchStepsMax/2 {
 			cut = new(p)
 			return false
 		}
-		w := s.waiters[p.place]
-		if rest := s.sketches[p.place].rest; rest != 0 && !s.restHolds(rest, w) {
+		if of.rest != 0 && !s.restHolds(s.rests[of.rest]) {
 			return true
 		}
+		w := s.waiters[p.place]
 		if score, is := s.agree(seed, w); is && !s.isBusy(w) && (r == nil || r.admit(s, w)) {
 			s.candidates = append(s.candidates, candidate{w, score})
 			players += len(w.members)
 		}
 		return len(s.candidates) < most
 	})
-	seed.resume, s.steps = cut, s.steps+passed/8
+	seed.resume, s.steps = cut, s.steps+looked/8
 	slices.SortFunc(s.candidates, func(a, b candidate) int {
 		return cmp.Or(cmp.Compare(b.score, a.score), cmp.Compare(a.number, b.number))
 	})
@@ -117,19 +116,13 @@ func (s *search) gather(r *roles) (players int) {
 	return players
 }
 
-// restHolds says whether the seed is as a ticket's wildcards, regular expressions and exclusions
-// want it. No index knows these, but a game's tickets have the same few: each is tried once.
-func (s *search) restHolds(rest uint64, w *waiter) bool {
-	holds, known := s.rests[rest]
-	if s.steps++; !known {
-		if s.rests == nil {
-			s.rests = make(map[uint64]bool)
-		}
-		s.steps += w.query.Cost(s.seed.properties)
-		holds = w.query.RestHolds(s.seed.properties)
-		s.rests[rest] = holds
+// restHolds says whether the seed is as the rest of a query wants it.
+func (s *search) restHolds(r *rest) bool {
+	if s.steps++; r.search != s.searches {
+		s.steps += r.query.Cost(s.seed.properties)
+		r.search, r.holds = s.searches, r.query.RestHolds(s.seed.properties)
 	}
-	return holds
+	return r.holds
 }
 
 func (s *search) isBusy(w *waiter) bool {

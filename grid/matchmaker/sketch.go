@@ -4,6 +4,8 @@ import (
 	"math"
 
 	"github.com/cespare/xxhash/v2"
+
+	"github.com/thronggrid/throng/grid/query"
 )
 
 // sketched is how many numbers, and how many ranges, a sketch has.
@@ -16,9 +18,44 @@ type sketch struct {
 	names, ranged    [sketched]uint32 // hashes; 0: there are no more
 	values, from, to [sketched]float32
 	rest             uint64 // query.Query.Rest
+	offers, needs    uint32 // as those of a posting, with other bits: few are mistaken by both
+}
+
+// rest is the wildcards, regular expressions and exclusions of a query. No index knows these, but a
+// game's tickets have the same few: a search tries each once.
+type rest struct {
+	query   *query.Query // any that has them
+	tickets int
+	search  int // the last one that has tried them, and what it has found
+	holds   bool
+}
+
+// draw makes the sketch of a ticket.
+func (x *index) draw(w *waiter) {
+	x.sketches[w.place] = w.sketch()
+	if hash := x.sketches[w.place].rest; hash != 0 {
+		if x.rests[hash] == nil {
+			x.rests[hash] = &rest{query: w.query}
+		}
+		x.rests[hash].tickets++
+	}
+}
+
+// erase undoes what draw did.
+func (x *index) erase(w *waiter) {
+	if hash := x.sketches[w.place].rest; hash != 0 {
+		if x.rests[hash].tickets--; x.rests[hash].tickets == 0 {
+			delete(x.rests, hash)
+		}
+	}
 }
 
 func hashOf(name string) uint32 { return uint32(xxhash.Sum64String(name)) | 1 }
+
+func otherBitsOf(key uint64) uint32 {
+	key *= 0xD6E8FEB86659FD93
+	return 1<<(key>>59) | 1<<(key>>54&31)
+}
 
 // near rounds a number. Those that were in order stay so, or become equal.
 func near(x float64) float32 { return float32(max(-math.MaxFloat32, min(x, math.MaxFloat32))) }
@@ -26,6 +63,12 @@ func near(x float64) float32 { return float32(max(-math.MaxFloat32, min(x, math.
 func (w *waiter) sketch() (s sketch) {
 	if w.query != nil {
 		s.rest = w.query.Rest()
+		for _, key := range w.query.Keys() {
+			s.needs |= otherBitsOf(key)
+		}
+	}
+	for key := range w.properties.Keys() {
+		s.offers |= otherBitsOf(key)
 	}
 	i := 0
 	for name, value := range w.properties.Numbers() {
@@ -41,6 +84,9 @@ func (w *waiter) sketch() (s sketch) {
 
 // refuses says whether the query of one ticket cannot hold for another.
 func (s *sketch) refuses(other *sketch) bool {
+	if s.needs&^other.offers != 0 {
+		return true
+	}
 	for i := 0; i < sketched && s.ranged[i] != 0; i++ {
 		for j, name := range other.names {
 			if name == s.ranged[i] && (other.values[j] < s.from[i] || other.values[j] > s.to[i]) {

@@ -39,7 +39,7 @@ func (p *pool) Encode(e *pack.Encoder) {
 		}
 		return e.Err() == nil
 	})
-	p.players.Scan(func(_ string, x player) bool {
+	p.players.Scan(func(x player) bool {
 		b := appendAddress(pack.AppendArray(e.Begin(), addressFields+3), x.user, x.at)
 		b = appendList(b, x.tickets, pack.AppendInt)
 		return end(pack.AppendInt(pack.AppendInt(b, x.match), x.due))

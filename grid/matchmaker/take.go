@@ -96,7 +96,7 @@ func (p *pool) open(t *grid.Turn, m made) {
 			ending = append(ending, x.tickets...)
 		}
 	}
-	for _, number := range ending { // not before: who has neither is dropped
+	for _, number := range ending {
 		if keepMatched {
 			p.note(number)
 		} else {
@@ -191,7 +191,7 @@ func (p *pool) Due() int64 {
 func (p *pool) Tick(t *grid.Turn) {
 	for n, bytes := 0, 0; n < tickMax && bytes < tickBytesMax && p.Due() <= t.Stamp; n++ {
 		first, _ := p.due.Min()
-		x, _ := p.players.Get(first[8:])
+		x, _ := p.player(grid.ID([]byte(first[8:])))
 		if m, _ := p.matches.Get(x.match); t.Stamp-m.time >= UnconfirmedMax.Microseconds() {
 			p.release(x)
 		} else {

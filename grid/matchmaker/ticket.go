@@ -1,14 +1,16 @@
 package matchmaker
 
 import (
+	"bytes"
 	"cmp"
 	"encoding/json"
 	"math"
+	"strconv"
 	"time"
-	"unicode/utf8"
 
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/fault"
+	"github.com/thronggrid/throng/grid/jsontext"
 	"github.com/thronggrid/throng/grid/pack"
 	"github.com/thronggrid/throng/grid/query"
 )
@@ -145,10 +147,12 @@ func (t *Ticket) queryAt(stage int) string {
 	return t.Wider[stage-1].Query
 }
 
+// oneByte is the document by which the cost of a query is judged.
+var oneByte = query.Flatten("", "x")
+
 // checkTexts says what is wrong with the queries and the properties. That is for the edge: what
 // replicas accept must not depend on the parsers of their releases.
 func (t *Ticket) checkTexts() error {
-	oneByte := query.Flatten("", "x")
 	for stage := range 1 + len(t.Wider) {
 		q, err := query.Parse(t.queryAt(stage))
 		if err != nil {
@@ -159,25 +163,38 @@ func (t *Ticket) checkTexts() error {
 				"use up to %d", steps, QueryStepsMax)
 		}
 	}
-	all, err := Properties(t.Properties)
-	if len(all) > PropertiesMax {
-		return invalid("%d properties: use up to %d", len(all), PropertiesMax)
+	return checkProperties(t.Properties)
+}
+
+// checkProperties makes no garbage but a copy: it runs on an event loop for each ticket.
+func checkProperties(text string) error {
+	if text == "" {
+		return nil
 	}
-	return err
+	b := bytes.TrimLeft([]byte(text), " \t\r\n")
+	if !grid.IsObject(b) {
+		return invalid("the properties %.64q are no JSON object", text)
+	}
+	n := 0
+	for name, rest := jsontext.Next(b[1:]); name != nil; name, rest = jsontext.Next(rest) {
+		var value []byte
+		if value, rest = jsontext.Next(rest); value[0] != '"' {
+			if _, err := strconv.ParseFloat(string(value), 64); err != nil {
+				return invalid("of the properties %.64q one is neither a string nor a number", text)
+			}
+		}
+		n++
+	}
+	if n > PropertiesMax {
+		return invalid("%d properties: use up to %d", n, PropertiesMax)
+	}
+	return nil
 }
 
 // Properties returns those of a ticket by their names: each is a string or a float64.
-func Properties(text string) (all map[string]any, _ error) {
-	if text != "" && (!utf8.ValidString(text) || json.Unmarshal([]byte(text), &all) != nil) {
-		return nil, invalid("the properties %.64q are no JSON object", text)
+func Properties(text string) (all map[string]any, err error) {
+	if err = checkProperties(text); err == nil && text != "" {
+		err = json.Unmarshal([]byte(text), &all)
 	}
-	for _, v := range all {
-		switch v.(type) {
-		case string, float64:
-		default:
-			return nil, invalid("of the properties %.64q one is neither a string nor a number",
-				text)
-		}
-	}
-	return all, nil
+	return all, err
 }

@@ -5,7 +5,6 @@ import (
 	"iter"
 	"math"
 	"slices"
-	"strconv"
 	"strings"
 
 	"github.com/cespare/xxhash/v2"
@@ -60,8 +59,8 @@ func (q *Query) Keys() (keys []uint64) {
 func keyOf(name, text string, number float64, s sort) uint64 {
 	key := xxhash.Sum64String(name) * 0x9E3779B97F4A7C15
 	if s != isNumber {
-		var err error
-		if number, err = strconv.ParseFloat(text, 64); err != nil {
+		var is bool
+		if number, is = numberOf(text); !is {
 			return key + xxhash.Sum64String(text)
 		}
 	}

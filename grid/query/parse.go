@@ -19,6 +19,7 @@ func Parse(text string) (*Query, error) {
 		return nil, fault.New(fault.InvalidArgument, "the query %q is not UTF-8: send text", text)
 	}
 	q, in := &Query{one: true}, scanner{text: text}
+	q.terms = make([]term, 0, min(1+strings.Count(text, " "), TermsMax))
 	for in.skipSpace(); in.at < len(text); in.skipSpace() {
 		if len(q.terms) == TermsMax {
 			return nil, in.wrong(in.at, "there are more than %d terms", TermsMax)
@@ -174,6 +175,9 @@ func (s *scanner) boost(t *term) error {
 }
 
 func numberOf(text string) (float64, bool) {
+	if text == "" || text[0] > '9' { // most are words, and an error takes memory
+		return 0, false
+	}
 	n, err := strconv.ParseFloat(text, 64)
 	return n, err == nil && !math.IsInf(n, 0) && !math.IsNaN(n)
 }

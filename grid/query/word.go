@@ -22,7 +22,7 @@ func (s *scanner) word(ends string) (w word, err error) {
 		ends = `"`
 	}
 	from := s.at
-	for s.at < len(s.text) && !strings.Contains(ends, s.text[s.at:s.at+1]) {
+	for s.at < len(s.text) && strings.IndexByte(ends, s.text[s.at]) < 0 {
 		if s.text[s.at] == '\\' {
 			s.at++
 		}
@@ -62,6 +62,9 @@ func (w *word) each(f func(r rune, plain bool)) {
 
 // text returns the word without its escapes.
 func (w *word) text() string {
+	if !strings.Contains(w.raw, `\`) {
+		return w.raw
+	}
 	var b strings.Builder
 	w.each(func(r rune, _ bool) { b.WriteRune(r) })
 	return b.String()

@@ -7,8 +7,8 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/thronggrid/throng/grid/jsontext"
 	"github.com/thronggrid/throng/grid/storage"
-	"github.com/thronggrid/throng/netio/nakama/jsontext"
 )
 
 // list is an array in a body, whose elements are read later.

@@ -12,7 +12,7 @@ import (
 	"github.com/thronggrid/throng/grid/call"
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/function"
-	"github.com/thronggrid/throng/netio/nakama/jsontext"
+	"github.com/thronggrid/throng/grid/jsontext"
 )
 
 // Functions of the studio's are called by players, and by its servers, which show the key that

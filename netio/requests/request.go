@@ -60,7 +60,11 @@ func (l *Loop) stage(k *Conn, op *grid.Op, ref grid.Ref, f wire.Frame) error {
 	} else {
 		k.Writes++
 	}
-	l.Staged = true
+	if op.Patient {
+		l.StagedPatient()
+	} else {
+		l.Staged = true
+	}
 	return nil
 }
 

@@ -1,0 +1,56 @@
+package sessions
+
+import (
+	"sync/atomic"
+	"time"
+)
+
+const (
+	// lingerMax is how long a patient write waits for others. An entry of the log costs as much
+	// processor time as some dozen commands in it, and a thousand writes a second come one by one.
+	lingerMax = 50 * time.Millisecond
+	// If fewer than lingerWorth have come together, their senders are few, or each waits for the
+	// last: the next lingerPause leave at once.
+	lingerWorth, lingerPause = 8, 256
+)
+
+// linger keeps the patient writes of a loop until any other leaves, or for lingerMax.
+type linger struct {
+	timer  *time.Timer
+	over   atomic.Bool // it has fired
+	staged int
+	prompt int // how many are still to leave at once
+}
+
+// StagedPatient notes that Shards has a write that need not leave in this event.
+func (l *Loop) StagedPatient() {
+	w := &l.linger
+	if w.prompt > 0 {
+		w.prompt--
+		l.Staged = true
+	} else if w.staged++; w.staged == 1 {
+		w.timer.Reset(lingerMax)
+	}
+}
+
+// initLinger begins with a pause, for nothing says yet that many come.
+func (l *Loop) initLinger() {
+	l.linger.prompt = lingerPause
+	l.linger.timer = time.AfterFunc(time.Hour, func() {
+		l.linger.over.Store(true)
+		l.Post()
+	})
+	l.linger.timer.Stop()
+}
+
+// endLinger lets the patient writes leave, if it is their time.
+func (l *Loop) endLinger() {
+	w := &l.linger
+	if w.staged == 0 || !l.Staged && !l.Shutdown && !w.over.Load() {
+		return
+	}
+	if w.timer.Stop(); w.over.Swap(false) && w.staged < lingerWorth {
+		w.prompt = lingerPause
+	}
+	w.staged, l.Staged = 0, true
+}
