@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/event"
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/job"
 	"github.com/thronggrid/throng/grid/match"
@@ -79,10 +80,28 @@ func (s *Matches) step(t *grid.Turn, in *pack.Cursor) (deadline int64, _ error) 
 		}
 	}
 	s.store(t, m)
+	m.addEvents(t.Events(), &x)
 	if t.Effects != nil && t.Members != nil {
 		m.push(t, t.Members.Nodes(match.Key(m.ID), nil))
 	}
 	return m.Deadline, nil
+}
+
+// addEvents tells of the step by which a match has become what it is.
+func (m *Match) addEvents(to *event.Batch, x *step) {
+	switch id := event.ID(m.ID); x.cause {
+	case Begun:
+		to.Add(turnCreated, id, event.Text(m.Game))
+	case Moved:
+		to.Add(turnPlayed, id, event.Int(x.turn), event.ID(x.user))
+	case TimedOut:
+		to.Add(turnMissed, id, event.Int(x.turn))
+	case Left:
+		to.Add(turnLeft, id, event.Int(x.turn), event.ID(x.user))
+	}
+	if m.ended() {
+		to.Add(turnEnded, event.ID(m.ID), event.Text(m.Game))
+	}
 }
 
 // newMatch returns one before its first turn.

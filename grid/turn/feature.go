@@ -4,6 +4,7 @@ import (
 	"context"
 
 	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/event"
 	"github.com/thronggrid/throng/grid/job"
 	"github.com/thronggrid/throng/grid/match"
 )
@@ -57,11 +58,22 @@ var (
 // lacks begins the error for other commands.
 const lacks = "turn-based matches have no command"
 
+// The types of events. They have no moves and no state, which a game may keep secret.
+var (
+	turnCreated = event.NewType("turn.created", "match game", "a turn-based match was created")
+	turnPlayed  = event.NewType("turn.played", "match turn user", "a player has moved in it")
+	turnMissed  = event.NewType("turn.timed_out", "match turn", "nobody has, until the deadline")
+	turnLeft    = event.NewType("turn.left", "match turn user",
+		"a player has resigned, or the account was deleted")
+	turnEnded = event.NewType("turn.ended", "match game", "the match is over")
+)
+
 // Feature is turn-based matches as a node knows them.
 var Feature = grid.Feature{
-	Kinds: 0x2100,
-	Since: 2,
-	Lacks: lacks,
+	Kinds:  0x2100,
+	Since:  2,
+	Lacks:  lacks,
+	Events: []*event.Type{turnCreated, turnPlayed, turnMissed, turnLeft, turnEnded},
 	Ops: func(s grid.Services) []grid.Op {
 		r := referee{&s}
 		return []grid.Op{

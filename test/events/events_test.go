@@ -32,6 +32,7 @@ import (
 	"github.com/thronggrid/throng/grid/profile"
 	"github.com/thronggrid/throng/grid/slot"
 	"github.com/thronggrid/throng/grid/storage"
+	"github.com/thronggrid/throng/grid/turn"
 	"github.com/thronggrid/throng/grid/wallet"
 	"github.com/thronggrid/throng/netio/client"
 	"github.com/thronggrid/throng/test/program"
@@ -46,6 +47,9 @@ nk.register_rpc(function(context)
   nk.wallet_update(context.user_id, {coins = 10}, {why = "gift"}, true)
 end, "pay")
 local function over() end
+local function first(_, match) return {}, match.players[1] end
+nk.register_turn_based({init = first, move = first, view = function() return {} end,
+  leave = function(_, match) return {}, match.players[1], 0 end}, "duel")
 return {match_init = function() return {}, 60, "brief" end, match_loop = over, match_join_attempt = over,
   match_join = over, match_leave = over, match_signal = over, match_terminate = over}`
 
@@ -63,6 +67,7 @@ type story struct {
 	studio, ada, bob *client.Client
 	names            []string // ids, and what they are called in what is wanted
 	seen             int      // lines
+	turns            int      // the line from which on turns notify their players, when they like
 }
 
 func (s *story) player(name string) *client.Client {
@@ -74,7 +79,12 @@ func (s *story) player(name string) *client.Client {
 
 func (s *story) lines() []string {
 	all := strings.SplitAfter(string(must(os.ReadFile(s.file))), "\n")
-	return all[:len(all)-1] // the last is not whole
+	all = all[:len(all)-1] // the last is not whole
+	if s.turns == 0 {
+		return all
+	}
+	return append(all[:s.turns], slices.DeleteFunc(all[s.turns:],
+		func(line string) bool { return strings.Contains(line, `"type":"notification.`) })...)
 }
 
 // want waits for events, each its type and how the values of its data begin, in any order. No others
@@ -240,6 +250,14 @@ func (s *story) play() {
 		must(c.AddTicket(ctx, matchmaker.Ticket{Query: "*", Min: 2, Max: 2}))
 	}
 	s.want("account.created cat", "session.started cat", "matchmaker.matched", "matchmaker.matched")
+
+	s.turns = s.seen
+	id := must(s.studio.CreateTurnMatch(ctx,
+		turn.CreateRequest{Key: grid.ID{1}, Game: "duel", Players: []grid.ID{s.ada.User(), s.bob.User()}}))
+	s.names = append(s.names, id.String(), "T")
+	must(s.ada.PlayTurn(ctx, turn.PlayRequest{Match: id, Turn: 1, Data: []byte("hush")}))
+	program.Must(s, s.bob.LeaveTurnMatch(ctx, turn.Request{Match: id}))
+	s.want("turn.created T duel", "turn.played T 1 ada", "turn.left T 2 bob", "turn.timed_out T 3", "turn.ended T duel")
 }
 
 func (s *story) accounts() {
