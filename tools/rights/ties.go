@@ -27,6 +27,7 @@ func allTies() []ties {
 			{"talk with the other alone", "yynn"},
 			{"read what both have said there", "yynn"},
 			{"join a match that the other plays", "yynn"},
+			{"join one that a module runs", "yynn"},
 			{"join a party in which the other is", "yynn"},
 			{"follow whether the other is online", "yyyy"},
 		},

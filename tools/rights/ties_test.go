@@ -14,6 +14,7 @@ import (
 
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/account"
+	"github.com/thronggrid/throng/grid/authoritative"
 	"github.com/thronggrid/throng/grid/friend"
 	guild "github.com/thronggrid/throng/grid/group"
 	"github.com/thronggrid/throng/grid/leaderboard"
@@ -42,6 +43,7 @@ type pair struct {
 	group   grid.ID
 	party   grid.ID
 	match   grid.ID
+	lobby   grid.ID // an authoritative match
 }
 
 func meet(t *testing.T, addrs [3]string, studio *client.Client, name string) *pair {
@@ -125,15 +127,8 @@ var tries = map[string][]func(context.Context, *pair) bool{
 				grid.ID([]byte(key[17:])).String() + ".")
 		},
 	},
-	"join a match that the other plays": {
-		func(ctx context.Context, p *pair) bool {
-			m, err := p.he.sdk.JoinMatch(ctx, p.match)
-			return err == nil && m.Leave(ctx) == nil
-		},
-		func(_ context.Context, p *pair) bool {
-			return p.he.tell(`"match_join":{"match_id":"` + p.match.String() + `."}`)
-		},
-	},
+	"join a match that the other plays": joins(func(p *pair) grid.ID { return p.match }, "."),
+	"join one that a module runs":       joins(func(p *pair) grid.ID { return p.lobby }, ".nakama1"),
 	"join a party in which the other is": {
 		func(ctx context.Context, p *pair) bool {
 			m, err := p.he.sdk.JoinParty(ctx, p.party)
@@ -232,6 +227,19 @@ func (p *pair) act(ctx context.Context) error {
 	return err
 }
 
+// joins returns his tries to join a match, whose id has an ending with Nakama's clients.
+func joins(match func(*pair) grid.ID, ending string) []func(context.Context, *pair) bool {
+	return []func(context.Context, *pair) bool{
+		func(ctx context.Context, p *pair) bool {
+			m, err := p.he.sdk.JoinMatch(ctx, match(p))
+			return err == nil && m.Leave(ctx) == nil
+		},
+		func(_ context.Context, p *pair) bool {
+			return p.he.tell(`"match_join":{"match_id":"` + match(p).String() + ending + `"}`)
+		},
+	}
+}
+
 // reads says whether a client finds in the room what he has said.
 func (p *pair) reads(ctx context.Context, c *client.Client) bool {
 	h, err := c.Room(p.he.id).History(ctx, 0, 10, true)
@@ -321,7 +329,8 @@ func (p *pair) stand(ctx context.Context, how string) error {
 // TestTies: each edge of one node lets a player do what the tables say, by how he stands to somebody at
 // another node.
 func TestTies(t *testing.T) {
-	addrs, key := nodes.Start(t, "--shards", "2", "--database-url", postgres.Start(t).Empty(t))
+	addrs, key := nodes.Start(t, "--shards", "2", "--lua-dir", "testdata",
+		"--database-url", postgres.Start(t).Empty(t))
 	studio, err := client.Dial(t.Context(), addrs[2], client.Options{Credential: client.ServerKey(key)})
 	program.Must(t, err)
 	defer studio.Close()
@@ -340,6 +349,10 @@ func TestTies(t *testing.T) {
 				in, err := p.she.sdk.CreateParty(ctx, party.Settings{Open: true, Size: 8})
 				program.Must(t, err)
 				p.match, p.party = m.ID(), in.ID()
+				p.lobby, err = studio.StartMatch(ctx, authoritative.CreateRequest{Module: "lobby"})
+				program.Must(t, err)
+				_, err = p.she.sdk.JoinMatch(ctx, p.lobby)
+				program.Must(t, err)
 				program.Must(t, p.stand(ctx, how))
 				if how != "who was banned" {
 					program.Must(t, p.act(ctx))
