@@ -40,10 +40,8 @@ func Ticket(texts map[string]string, numbers map[string]float64) (t matchmaker.T
 			all[name] = text
 		}
 	}
-	slices.SortFunc(t.Wider, func(a,
-		b matchmaker.Stage) int {
-		return cmp.Compare(a.After, b.After)
-	})
+	slices.SortFunc(t.Wider,
+		func(a, b matchmaker.Stage) int { return cmp.Compare(a.After, b.After) })
 	for name, number := range numbers {
 		if name == Patience {
 			t.Patience = cmp.Or(wait(number), time.Millisecond)

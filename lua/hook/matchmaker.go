@@ -27,14 +27,16 @@ func ticketMessages() map[string]members {
 	}
 }
 
-// dropStages takes the client's wider queries out of a ticket whose query a hook has changed: they
-// would replace it, and a hook that was written for Nakama knows nothing of them.
-func dropStages(shown, returned any) {
+// dropStages takes the client's wider queries out of the ticket that is made of what a hook has
+// returned, unless that says keep_wider: they would replace the query that it has set or checked,
+// and a hook that was written for Nakama knows nothing of them. Clients cannot say keep_wider, for
+// what a hook is shown has no such member.
+func dropStages(shown, returned, made any) {
 	for _, envelope := range []string{"matchmaker_add", "party_matchmaker_add"} {
-		was, now := as[tree](as[tree](shown)[envelope]), as[tree](as[tree](returned)[envelope])
-		if was["query"] != now["query"] {
-			maps.DeleteFunc(as[tree](now[textsAt]), func(name string, query any) bool {
-				return alias.IsStage(name) && as[tree](was[textsAt])[name] == query
+		of := func(v any) tree { return as[tree](as[tree](v)[envelope]) }
+		if !as[bool](of(returned)["keep_wider"]) {
+			maps.DeleteFunc(as[tree](of(made)[textsAt]), func(name string, query any) bool {
+				return alias.IsStage(name) && as[tree](of(shown)[textsAt])[name] == query
 			})
 		}
 	}

@@ -9,17 +9,17 @@ import (
 	"github.com/thronggrid/throng/grid/matchmaker"
 )
 
-// TestAChangedQueryHolds: the client's wider queries go with its query, and the hook's stay.
-func TestAChangedQueryHolds(t *testing.T) {
+// TestAQueryHolds that a hook has seen: the client's wider queries go unless it keeps them, and its own stay.
+func TestAQueryHolds(t *testing.T) {
 	clients := matchmaker.Stage{After: time.Millisecond, Query: "*"}
 	hooks := matchmaker.Stage{After: 9 * time.Second, Query: "c"}
-	for query, want := range map[string][]matchmaker.Stage{"a": {clients, hooks}, "b": {hooks}} {
+	for keeps, want := range map[string][]matchmaker.Stage{"add.keep_wider = true": {clients, hooks}, "": {hooks}} {
 		all := running(t, `local add = t.matchmaker_add or t.party_matchmaker_add
-			add.query, add.string_properties["throng.wider.9"] = "`+query+`", "c" return t`,
+			add.string_properties["throng.wider.9"] = "c" `+keeps+` return t`,
 			"MatchmakerAdd", "PartyMatchmakerAdd")
 		c := &grid.Caller{User: ann}
 		was := matchmaker.Ticket{Query: "a", Properties: `{"m":"x"}`, Wider: []matchmaker.Stage{clients}}
-		now := matchmaker.Ticket{Query: query, Properties: was.Properties, Wider: want}
+		now := matchmaker.Ticket{Query: "a", Properties: was.Properties, Wider: want}
 		for kind, x := range map[grid.Kind][2]grid.Request{
 			matchmaker.KindAdd: {&was, &now},
 			matchmaker.KindAddParty: {&matchmaker.PartyRequest{Ticket: was, Party: bob},
@@ -33,10 +33,11 @@ func TestAChangedQueryHolds(t *testing.T) {
 		}
 		for _, name := range []string{"matchmaker_add", "party_matchmaker_add"} {
 			got, err := all.Named[name].Before(t.Context(), c,
-				[]byte(`{"`+name+`":{"query":"a","stringProperties":{"m":"x","throng.wider.0.001":"*"}}}`))
+				[]byte(`{"`+name+`":{"query":"a","keep_wider":true,`+
+					`"stringProperties":{"m":"x","throng.wider.0.001":"*"}}}`))
 			if bytes.Count(got, []byte("throng.wider.")) != len(want) ||
 				!bytes.Contains(got, []byte(`"m":"x"`)) || !bytes.Contains(got, []byte(`.9":"c"`)) {
-				t.Errorf("%s, with the query %s: %s, %v", name, query, got, err)
+				t.Errorf("%s, with %q: %s, %v", name, keeps, got, err)
 			}
 		}
 	}

@@ -109,7 +109,7 @@ func (n named) change(_ *grid.Caller, _ []byte, shown, returned any) ([]byte, er
 	if err != nil {
 		return nil, err
 	}
-	dropStages(shown, t)
+	dropStages(shown, returned, t)
 	var b bytes.Buffer
 	out := json.NewEncoder(&b)
 	out.SetEscapeHTML(false) // a body that fitted before shall fit again
@@ -154,7 +154,7 @@ func (v viewed) change(c *grid.Caller, request []byte, shown, returned any) ([]b
 	if err != nil {
 		return nil, err
 	}
-	dropStages(shown, t)
+	dropStages(shown, returned, t)
 	return changeFields(v.fields, c, request, v.inside(shown), v.inside(t))
 }
 
