@@ -41,6 +41,7 @@ type Matcher struct {
 	Options
 	stop context.CancelFunc
 	done sync.WaitGroup
+	counters
 
 	index
 	due     *btree.BTreeG[*waiter] // that are to be searched for, in this order
@@ -97,6 +98,7 @@ func (m *Matcher) run(ctx context.Context) {
 			m.reset()
 			m.named = 0
 		}
+		m.behind.Store(int64(len(m.backlog)))
 		if err != nil { // the shard has no leader, most likely, of which others tell
 			m.Log.Debug("the matchmaker tries again", "error", err)
 		}

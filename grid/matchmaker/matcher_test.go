@@ -217,6 +217,9 @@ func TestACostlySearchGoesOn(t *testing.T) {
 	if fmt.Sprint(got) != "[[] [] [] [[4 5]]]" {
 		t.Errorf("second by second: %v", got)
 	}
+	if c := w.matcher.Counts(); c.Groups != 1 || c.CutOff != 3 || c.Searches != 4 {
+		t.Errorf("it has counted %+v", c)
+	}
 }
 
 // TestWhoComesGoesFirst: after a failover a new ticket does not wait for the searches of all old ones.

@@ -74,6 +74,9 @@ func (m *Matcher) searchDue(choice bool) (groups [][]*waiter, more bool) {
 		m.widen(w, s.now)
 		w.searched = true
 		some := s.find(w)
+		if m.searched.Add(1); w.resume != nil {
+			m.cutOff.Add(1)
+		}
 		next := w.next(s.now)
 		if choice && len(some) > 0 {
 			next = min(next, s.now+time.Second.Microseconds()<<min(w.tries, 2))
@@ -164,6 +167,7 @@ func (m *Matcher) propose(ctx context.Context, groups [][]*waiter, scripted bool
 			}
 			return appendProposal(b, g)
 		})
+	m.proposed.Add(uint64(len(groups)))
 	reply, err := m.Calls.Repeat(ctx, Home(), kindTake, body)
 	if err != nil {
 		return fmt.Errorf("propose matches: %w", err)

@@ -16,24 +16,25 @@ type Sample struct {
 	Started     time.Time
 	LinesLost   uint64 // of what the process logs
 
-	Edge     netio.Stats
-	Writes   Writes
-	Raft     Raft
-	Shards   []Shard
-	Peers    Peers
-	Log      Log
-	Records  Records
-	Database Database
-	Scripts  Scripts
-	Matches  Matches
-	Indexes  []Index
-	Engines  []Engine
-	Space    Space
-	Memory   Memory
-	State    State
-	Outbox   Outbox
-	Archive  Archive
-	Events   []Events
+	Edge       netio.Stats
+	Writes     Writes
+	Raft       Raft
+	Shards     []Shard
+	Peers      Peers
+	Log        Log
+	Records    Records
+	Database   Database
+	Scripts    Scripts
+	Matches    Matches
+	Matchmaker Matchmaker
+	Indexes    []Index
+	Engines    []Engine
+	Space      Space
+	Memory     Memory
+	State      State
+	Outbox     Outbox
+	Archive    Archive
+	Events     []Events
 }
 
 // Writes counts the outcomes of commands, of all shards together.

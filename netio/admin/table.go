@@ -47,7 +47,8 @@ var (
 func Table() []Metric {
 	return slices.Concat(nodeTable(), edgeTable(), writeTable(), shardTable(), peerTable(),
 		logTable(), recordTable(), databaseTable(), diskTable(), memoryTable(), stateTable(),
-		archiveTable(), scriptsTable(), matchesTable(), indexesTable(), eventsTable())
+		archiveTable(), scriptsTable(), matchesTable(), matchmakerTable(), indexesTable(),
+		eventsTable())
 }
 
 // emitter takes the values of one metric, one for each combination of its labels.

@@ -33,3 +33,25 @@ func matchesTable() []Metric {
 			func(s *Sample) uint64 { return s.Matches.Failed }),
 	}
 }
+
+// Matchmaker is what the node has done while it led the pool of tickets.
+type Matchmaker struct {
+	Searches, CutOff, Groups uint64
+	Backlog                  int
+}
+
+func matchmakerTable() []Metric {
+	return []Metric{
+		count("throng_matchmaker_searches_total", "Searches for others who suit a ticket.",
+			func(s *Sample) uint64 { return s.Matchmaker.Searches }),
+		count("throng_matchmaker_searches_cut_total",
+			"Of these, those that took too long, and go on a second later: the queries are costly.",
+			func(s *Sample) uint64 { return s.Matchmaker.CutOff }),
+		count("throng_matchmaker_groups_total",
+			"Groups that were found: each becomes a match, unless one of its tickets has ended.",
+			func(s *Sample) uint64 { return s.Matchmaker.Groups }),
+		one("throng_matchmaker_backlog", Gauge,
+			"Tickets that have waited for over a second for their first search on this node.",
+			func(s *Sample) float64 { return float64(s.Matchmaker.Backlog) }),
+	}
+}
