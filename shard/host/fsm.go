@@ -132,6 +132,10 @@ func (f *fsm) apply(term, index uint64, data []byte) {
 	if e.Count == 0 {
 		f.marked(index, &e)
 	}
+	// Before the answers: who begins to watch after one shall not see its command.
+	if w := f.g.host.watcher.Load(); w != nil && f.g.machine != nil {
+		w.note(f.g.number, data)
+	}
 	if b != nil {
 		now := f.g.host.clock.Micros()
 		f.g.host.batcher.took.Store(now - b.proposed)
@@ -148,9 +152,6 @@ func (f *fsm) apply(term, index uint64, data []byte) {
 		f.g.host.putBatch(b)
 	}
 	f.emit(effects, len(data))
-	if w := f.g.host.watcher.Load(); w != nil && f.g.machine != nil {
-		w.note(f.g.number, data)
-	}
 }
 
 // execute executes the commands of an entry.
