@@ -69,10 +69,14 @@ func (p *pool) put(s *state) {
 	p.busy.give()
 }
 
-// keep leaves a state to the next call, unless nobody knows what it is like.
+// keep leaves a state to the next call. One of which nobody knows what it is like is replaced now:
+// else another call than the one that has spoiled it would wait for the modules to run.
 func (p *pool) keep(s *state) {
 	if s.Spoiled() {
-		return
+		var err error
+		if s, err = p.open(); err != nil {
+			return
+		}
 	}
 	p.mu.Lock()
 	p.idle = append(p.idle, s)
