@@ -18,7 +18,7 @@ var matchKey = string(grid.AppendKey(nil, grid.StreamMatch, make([]byte, len(gri
 // says for which session it is, 0 for all.
 func (p *player) compete() {
 	if !p.on[matchKey] {
-		none := authoritative.GetRequest{ID: match.NewID(match.Authoritative, grid.ID{})} // no node here hosts any
+		none := authoritative.GetRequest{ID: match.NewID(match.Authoritative, grid.ID{})}
 		_, err := p.ask(grid.Leader, authoritative.KindGet, &none)
 		p.w.failIf(err == nil, "a match is found that nobody has created")
 		if _, err := p.serve(session.KindEnter, &session.TrackRequest{Key: matchKey}); err == nil {
@@ -52,6 +52,11 @@ func (p *player) compete() {
 func (p *player) played(body []byte) {
 	in := pack.NewCursor(body)
 	e, err := match.DecodeDataEvent(&in)
+	if e.OpCode == authoritative.OpResumed {
+		p.w.count("players told that a match was resumed", 1)
+		return
+	}
+	p.echo = string(e.Data)
 	mine := e.OpCode == int64(p.at.Session) || e.OpCode == 0 && e.Session != p.at.Session
 	p.w.failIf(err != nil || !mine, "session %v is given the data %+v, %v", p.at.Session, e, err)
 	p.w.count("data of matches received", 1)

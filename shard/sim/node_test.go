@@ -12,6 +12,7 @@ import (
 
 	"github.com/thronggrid/throng/durable/disk"
 	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/authoritative"
 	"github.com/thronggrid/throng/grid/gate"
 	"github.com/thronggrid/throng/shard"
 	"github.com/thronggrid/throng/shard/assembly"
@@ -46,11 +47,12 @@ type life struct {
 	ctx    context.Context // ends with the process
 	end    context.CancelFunc
 
-	at      *assembly.Node // nil until it serves; guarded by the node's mu
-	leaving atomic.Bool    // it stops cleanly
-	cut     atomic.Bool    // its gateway must serve nobody
-	doubts  atomic.Uint64  // counts how often pushes to sessions may have been lost
-	over    atomic.Int64   // ns: when it first ceased to serve clients; 0: it serves them
+	matches *authoritative.Host // set before it serves
+	at      *assembly.Node      // nil until it serves; guarded by the node's mu
+	leaving atomic.Bool         // it stops cleanly
+	cut     atomic.Bool         // its gateway must serve nobody
+	doubts  atomic.Uint64       // counts how often pushes to sessions may have been lost
+	over    atomic.Int64        // ns: when it first ceased to serve clients; 0: it serves them
 }
 
 // stopServing notes that a life serves no clients from now on.
@@ -142,6 +144,7 @@ func (n *node) open(l *life, o assembly.Options, err error) {
 	defer n.mu.Unlock()
 	if n.now == l && err == nil {
 		l.at = at
+		n.hostMatches(l, at)
 		go n.supervise(l, at)
 		go n.match(l, at.LeadsSlot)
 		return
@@ -248,6 +251,7 @@ func (n *node) stop(l *life) {
 		ctx, cancel := context.WithTimeout(l.ctx, 3*time.Second)
 		defer cancel()
 		_ = at.Shards.HandOver(ctx)
+		l.matches.Close(ctx)
 		time.Sleep(time.Second) // players notice, and their sessions are detached
 		_ = at.Cluster.Leave(ctx)
 		if !n.whileAlive(l.number, func() { l.at = nil }) {

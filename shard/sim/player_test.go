@@ -36,6 +36,7 @@ type player struct {
 	// player has forgotten.
 	contested bool
 	doubts    uint64  // of the gateway, up to which the session is known to be bound
+	echo      string  // the data of a match that was for this session, and came last
 	scored    int64   // the last score that was submitted
 	scores    []int64 // that the player's record may have by now
 

@@ -73,7 +73,7 @@ func (r *records) Update(ctx context.Context, f func(record.Tx) error) error {
 // services are what an edge has for the operations that it serves by itself.
 func (w *world) services(c *client) grid.Services {
 	return grid.Services{Archive: w.archive, Records: w.records, Clock: clock.Real(), Functions: counting{},
-		Calls: edgeCalls{slotCalls{client: c}, make(chan struct{}, 1)}}
+		Matches: edgeMatches{c}, Calls: edgeCalls{slotCalls{client: c}, make(chan struct{}, 1)}}
 }
 
 // edgeCalls are those of an edge that may die before it has told the slots what follows from what

@@ -58,6 +58,8 @@ type world struct {
 	boardCycle *boardCycle
 	duelists   []*duelist
 	tickets    tickets
+	fighters   []*fighter
+	arena      arena
 
 	mu           sync.Mutex
 	until        time.Time // faults strike before
@@ -198,6 +200,10 @@ func newWorld(seed uint64, of size) *world {
 	for n := range players {
 		w.players = append(w.players, w.newPlayer(n))
 	}
+	w.arena.bouts = make(map[grid.ID]*bout)
+	for n := range fighters {
+		w.fighters = append(w.fighters, w.newFighter(n))
+	}
 	return w
 }
 
@@ -228,6 +234,7 @@ func (w *world) run() {
 		w.settleBoards()
 		w.settleAccounts()
 		w.settleDuel()
+		w.settleBouts()
 		w.failIf(!w.boardCycle.run(), "no board can be made and deleted in the healed world")
 		w.agrees()
 	}
@@ -331,6 +338,14 @@ func (w *world) live() {
 			for w.faulty() && w.failed() == nil {
 				d.play()
 				time.Sleep(between(d.rand, 0, time.Second))
+			}
+		})
+	}
+	for _, f := range w.fighters {
+		busy.Go(func() {
+			for w.faulty() && w.failed() == nil {
+				f.fight()
+				time.Sleep(between(f.rand, 0, 600*time.Millisecond))
 			}
 		})
 	}

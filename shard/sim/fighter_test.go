@@ -1,0 +1,156 @@
+package sim
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/authoritative"
+	"github.com/thronggrid/throng/grid/fault"
+	"github.com/thronggrid/throng/grid/match"
+	"github.com/thronggrid/throng/grid/pack"
+)
+
+const (
+	fighters = 2
+	// bouts is how many authoritative matches they play. The last has no checkpoints, and may be lost.
+	bouts       = 3
+	plainParams = `"plain"`
+)
+
+// fighter is a player who does nothing but play those. A session joins each match once, and never leaves it.
+type fighter struct {
+	*player
+	joined map[*bout]grid.SessionID
+	sent   int // numbers the inputs
+}
+
+func (w *world) newFighter(n int) *fighter {
+	return &fighter{player: w.newPlayer(players + n), joined: make(map[*bout]grid.SessionID)}
+}
+
+// bouts returns the matches that were created.
+func (w *world) bouts() []*bout {
+	w.arena.mu.Lock()
+	defer w.arena.mu.Unlock()
+	return w.arena.played
+}
+
+// fight does one random thing. The first fighter's studio creates the matches.
+func (f *fighter) fight() {
+	all := f.w.bouts()
+	switch {
+	case f.number == players && len(all) < bouts && f.rand.IntN(2) == 0:
+		f.create(len(all) == bouts-1)
+	case f.disconnected() != "" || len(all) == 0:
+	case f.rand.IntN(40) == 0:
+		f.cut()
+	default:
+		if b := all[f.rand.IntN(len(all))]; f.join(b) {
+			f.input(b)
+			f.input(b)
+		}
+	}
+	f.listen()
+}
+
+// studio asks any node, as the studio's server.
+func (f *fighter) studio(kind grid.Kind, r request) ([]byte, error) {
+	f.node = f.rand.IntN(len(f.w.nodes))
+	in := pack.NewCursor(r.Append(nil))
+	return f.ops[kind].Serve(context.Background(), &grid.Caller{Server: true}, &in, r.Fields(), nil)
+}
+
+func (f *fighter) create(plain bool) {
+	r := authoritative.CreateRequest{Module: "bout"}
+	if plain {
+		r.Params = plainParams
+	}
+	reply, err := f.studio(authoritative.KindCreate, &r)
+	if err != nil {
+		f.w.failIf(!passing(err) && fault.CodeOf(err) != fault.ResourceExhausted, "create a match: %v", err)
+		return
+	}
+	made, err := authoritative.Create.Decode(new(pack.NewCursor(reply)))
+	f.w.failIf(err != nil, "decode a new match: %v", err)
+	a := &f.w.arena
+	b := a.bout(made.ID)
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	b.plain, a.played = plain, append(a.played, b)
+}
+
+// join joins a match unless the session has, and says whether it is in it.
+func (f *fighter) join(b *bout) bool {
+	key := string(match.Key(b.id))
+	if f.joined[b] == f.at.Session {
+		f.w.failIf(!f.on[key] && !b.plain, "session %v is no longer in match %v", f.at.Session, b.id)
+		return f.on[key]
+	}
+	f.node = f.gate.index
+	_, err := f.serve(authoritative.KindJoin, &authoritative.JoinRequest{ID: b.id})
+	switch code := fault.CodeOf(err); {
+	case err == nil:
+		f.mu.Lock()
+		defer f.mu.Unlock()
+		f.on[key], f.joined[b] = true, f.at.Session
+	case code == fault.FailedPrecondition: // the session is over
+		f.cut()
+	default: // whether a match is lost is seen in the end
+		f.w.failIf(!passing(err) && code != fault.NotFound, "join a match: %v", err)
+	}
+	return err == nil
+}
+
+// input sends one, as an event loop does, and returns it. Its op code names the connection.
+func (f *fighter) input(b *bout) string {
+	f.sent++
+	e := match.DataEvent{Kind: grid.StreamMatch, ID: b.id, Session: f.at.Session, Sender: f.user,
+		OpCode: int64(f.at.Conn), Data: fmt.Append(nil, f.sent, " of player ", f.number)}
+	if f.reaches(f.gate) && f.gate.gateway() == f.life {
+		f.life.matches.Send(grid.SlotOf(match.Key(b.id)), e.Append(nil))
+		f.life.matches.Flush()
+	}
+	return string(e.Data)
+}
+
+// echoed says whether a match answers an input.
+func (f *fighter) echoed(b *bout) bool {
+	if f.disconnected() != "" || !f.join(b) {
+		return false
+	}
+	input := f.input(b)
+	time.Sleep(600 * time.Millisecond) // a tick, and the ways
+	f.listen()
+	return f.echo == input
+}
+
+// settleBouts fails unless each match with checkpoints runs, hears its players and has no others. One without
+// does so, too, or is said to be over.
+func (w *world) settleBouts() {
+	for _, b := range w.bouts() {
+		w.await(settleWithin, func() string {
+			reply, err := w.fighters[0].studio(authoritative.KindSignal, &authoritative.SignalRequest{ID: b.id})
+			if fault.CodeOf(err) == fault.NotFound {
+				w.failIf(!b.plain, "match %v is lost, though it has checkpoints", b.id)
+				w.count("matches lost without a checkpoint", 1)
+				return ""
+			}
+			var sessions []grid.SessionID
+			for _, f := range w.fighters {
+				if !f.echoed(b) {
+					return fmt.Sprintf("match %v does not answer %v: %v", b.id, f.user, err)
+				}
+				sessions = append(sessions, f.at.Session)
+			}
+			slices.Sort(sessions)
+			if has, _ := authoritative.Signal.Decode(new(pack.NewCursor(reply))); has.Data != fmt.Sprint(sessions) {
+				return fmt.Sprintf("match %v has the players %s, want %v: %v", b.id, has.Data, sessions, err)
+			}
+			w.count("authoritative matches that went on", 1)
+			return ""
+		})
+	}
+}

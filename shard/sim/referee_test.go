@@ -1,0 +1,179 @@
+package sim
+
+import (
+	"bytes"
+	"fmt"
+	"maps"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/authoritative"
+	"github.com/thronggrid/throng/grid/match"
+)
+
+// arena is what the world knows of its authoritative matches.
+type arena struct {
+	mu     sync.Mutex
+	bouts  map[grid.ID]*bout
+	played []*bout     // those that were acknowledged
+	saves  []boutState // all that handlers have saved; a checkpoint names one by its index
+	acked  []int       // those of them that were committed as checkpoints
+}
+
+// bout is one of those matches, through all its handlers.
+type bout struct {
+	id    grid.ID
+	plain bool     // it has no checkpoints
+	last  *referee // which has ticked last; guarded by the arena's mu
+}
+
+// boutState is the state of a handler.
+type boutState struct {
+	bout    *bout
+	tick    int64
+	saves   []int // that it has come through: its lineage
+	inputs  map[string]bool
+	players map[grid.SessionID]bool // true: is in the match; false: has left
+}
+
+func (s boutState) clone() boutState {
+	s.saves, s.inputs, s.players = slices.Clone(s.saves), maps.Clone(s.inputs), maps.Clone(s.players)
+	return s
+}
+
+func (a *arena) bout(id grid.ID) *bout {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	if a.bouts[id] == nil {
+		a.bouts[id] = &bout{id: id}
+	}
+	return a.bouts[id]
+}
+
+// saveMark begins a saved state, by which it is found in a command.
+const saveMark = "saved state "
+
+// committed notes the checkpoint in a command that was acknowledged, if there is one.
+func (a *arena) committed(body []byte) {
+	var n int
+	_, name, _ := bytes.Cut(body, []byte(saveMark))
+	if _, err := fmt.Sscanf(string(name), "%d;", &n); err == nil {
+		a.mu.Lock()
+		defer a.mu.Unlock()
+		a.acked = append(a.acked, n)
+	}
+}
+
+// referee is an authoritative.Handler, which echoes inputs, and fails the run if it is told what cannot be.
+type referee struct {
+	authoritative.Dispatcher
+	w     *world
+	bout  *bout
+	alive func(func()) // calls it while the node has power
+	state boutState
+	ran   bool
+	heard map[int64]int // the number of the last input, by connection
+}
+
+func (r *referee) Init(params []byte) (authoritative.Settings, error) {
+	r.state = boutState{bout: r.bout, inputs: map[string]bool{}, players: map[grid.SessionID]bool{}}
+	r.heard = map[int64]int{}
+	if string(params) == plainParams {
+		return authoritative.Settings{Rate: 2}, nil
+	}
+	return authoritative.Settings{Rate: 4, Checkpoint: time.Second}, nil
+}
+
+func (r *referee) Save() ([]byte, error) {
+	a := &r.w.arena
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	n := len(a.saves)
+	r.state.saves = append(r.state.saves, n)
+	a.saves = append(a.saves, r.state.clone())
+	return fmt.Appendf(nil, "%s%d;", saveMark, n), nil
+}
+
+func (r *referee) Restore(tick int64, _ authoritative.Settings, saved []byte) error {
+	var n int
+	if _, err := fmt.Sscanf(string(saved), saveMark+"%d;", &n); err != nil {
+		return err
+	}
+	a := &r.w.arena
+	a.mu.Lock()
+	r.state, r.heard = a.saves[n].clone(), map[int64]int{}
+	how := "matches handed over"
+	if slices.Contains(a.acked, n) {
+		how = "matches resumed from a checkpoint"
+	}
+	a.mu.Unlock()
+	r.w.count(how, 1)
+	r.w.log.Info("restore", "match", r.bout.id, "tick", tick, "state", n, "how", how)
+	return nil
+}
+
+func (r *referee) JoinAttempt(int64, *authoritative.Applicant) (bool, string, error) {
+	return true, "", nil
+}
+
+func (r *referee) Join(_ int64, who []authoritative.Player) error {
+	for _, p := range who {
+		_, was := r.state.players[p.Session]
+		r.w.failIf(was, "match %v is told again that session %v has joined", r.bout.id, p.Session)
+		r.state.players[p.Session] = true
+	}
+	return nil
+}
+
+func (r *referee) Leave(_ int64, who []authoritative.Leaver) error {
+	for _, p := range who {
+		r.w.failIf(!r.state.players[p.Session], "session %v leaves match %v, and is not in it", p.Session, r.bout.id)
+		r.state.players[p.Session] = false
+	}
+	return nil
+}
+
+func (r *referee) Loop(tick int64, inputs []authoritative.Input) error {
+	w, s := r.w, &r.state
+	r.alive(r.runsAlone)
+	w.failIf(tick != s.tick, "match %v does tick %d on the state of tick %d", r.bout.id, tick, s.tick)
+	s.tick++
+	for _, in := range inputs {
+		var n int
+		_, _ = fmt.Sscan(string(in.Data), &n)
+		w.failIf(s.inputs[string(in.Data)], "match %v gets the input %q twice", r.bout.id, in.Data)
+		w.failIf(n < r.heard[in.OpCode], "match %v gets the input %q out of order", r.bout.id, in.Data)
+		w.failIf(!s.players[in.Session], "match %v gets the input %q of an outsider", r.bout.id, in.Data)
+		s.inputs[string(in.Data)], r.heard[in.OpCode] = true, n
+		r.Broadcast(match.DataEvent{OpCode: int64(in.Session), Data: in.Data}, []grid.SessionID{in.Session})
+	}
+	w.count("inputs of authoritative matches", len(inputs))
+	return nil
+}
+
+// runsAlone fails if another handler has done a tick since the last one of this.
+func (r *referee) runsAlone() {
+	r.w.arena.mu.Lock()
+	deposed := r.ran && r.bout.last != r
+	r.ran, r.bout.last = true, r
+	r.w.arena.mu.Unlock()
+	r.w.failIf(deposed, "match %v runs at two nodes", r.bout.id)
+}
+
+// Signal fails unless the state has come through all committed checkpoints, and answers who plays.
+func (r *referee) Signal(int64, string) (string, error) {
+	a := &r.w.arena
+	a.mu.Lock()
+	lost := slices.IndexFunc(a.acked, func(n int) bool {
+		return a.saves[n].bout == r.bout && !slices.Contains(r.state.saves, n)
+	})
+	a.mu.Unlock()
+	r.w.failIf(lost >= 0, "match %v went back behind a checkpoint that was committed", r.bout.id)
+	players := maps.Clone(r.state.players)
+	maps.DeleteFunc(players, func(_ grid.SessionID, plays bool) bool { return !plays })
+	return fmt.Sprint(slices.Sorted(maps.Keys(players))), nil
+}
+
+func (r *referee) Terminate(int64) error { return nil }
