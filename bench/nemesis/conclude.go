@@ -109,6 +109,11 @@ func (b *bench) floors(r *report.Report, elections, installed float64) {
 	if q := b.crowd.queue; q != nil {
 		r.Check("tickets were matched", q.matches > 0, "%d", q.matches)
 	}
+	r.Check("tournaments ended", b.cupsEnded > 0, "%d callbacks were heard", b.cupsEnded)
+	f, resumedMin := b.fought, len(b.faults)/faultsPerResume
+	r.Check("authoritative matches went on", f.compared > 0 && f.resumed >= resumedMin,
+		"%d runs were compared; %d moves, %d of them from a checkpoint, floor %d", f.compared,
+		f.moves, f.resumed, resumedMin)
 	b.recordsFloors(r)
 }
 

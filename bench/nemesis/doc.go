@@ -42,6 +42,9 @@
 //	         enter the room of the two, join a party that the other is in, or be a friend, and
 //	         soon says nothing more where they have talked before: see feud
 //	duel     a turn-based match, must have each move once, however often it was sent: see duelist
+//	arena    authoritative matches with checkpoints must go on, from no earlier than the last one
+//	         that was committed, get no input twice, and keep their players: see arena, lineage
+//	cups     tournaments that close during a fault must have their callback heard once: see cups
 //	lobby    in the end must have exactly the sessions of those who chat, as all of them
 //	         see it
 //	errors   that clients saw must be such that may be: no board may be said not to be
@@ -57,8 +60,8 @@
 //
 // A run ends with the first round that finds something. So that a run in which little happened
 // cannot pass there are floors: of faults and their sorts, of writes a second, of elections, of
-// snapshots installed, of batches of objects, of looks at the group and the party, and of faults of
-// the database.
+// snapshots installed, of batches of objects, of looks at the group and the party, of matches
+// that went on from a checkpoint, and of faults of the database.
 //
 // # Its own proof
 //

@@ -2,11 +2,8 @@ package nemesis
 
 import (
 	"context"
-	_ "embed"
 	"fmt"
 	"math/rand/v2"
-	"os"
-	"path/filepath"
 	"strconv"
 	"sync/atomic"
 
@@ -22,14 +19,6 @@ const duelName = "nemesis/duel"
 
 // playsTwice is the bug that a duel shows.
 const playsTwice = "play-twice"
-
-//go:embed duel.lua
-var duelRules []byte
-
-// writeRules writes the module of the duel into a directory.
-func writeRules(dir string) error {
-	return os.WriteFile(filepath.Join(dir, "duel.lua"), duelRules, 0o600)
-}
 
 // duelist is one of two players of a turn-based match, who move at the same time, each by another
 // node. A move is sent again until it has an answer, and sometimes once more.

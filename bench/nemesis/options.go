@@ -46,6 +46,8 @@ const (
 	faultsPerElection, faultsPerSnapshot = 4, 30
 	// faultsPerDatabase is the same for faults of the database: two kinds of some twenty.
 	faultsPerDatabase = 20
+	// faultsPerResume is the same for matches that go on from a checkpoint.
+	faultsPerResume = 10
 )
 
 // Defaults returns what is done when nothing else is asked for.

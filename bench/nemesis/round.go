@@ -37,6 +37,7 @@ type round struct {
 	shelf   *shelf
 	records bool            // there is a database: for objects, and all messages of rooms
 	feud    *feud           // nil: there is no database
+	arena   *arena          // nil: a planted bug is looked for
 	members [][]*roomMember // by talker, and room
 
 	stop          atomic.Bool
@@ -118,7 +119,12 @@ func (r *round) open(ctx context.Context, w *world, c *crowd) (err error) {
 		}
 		r.members = append(r.members, members)
 	}
-	return nil
+	if r.arena != nil {
+		if err := r.arena.open(creating, w, c.players[0]); err != nil {
+			return err
+		}
+	}
+	return r.openCups(creating, c.players[0])
 }
 
 // start lets the clients work, until halt.
@@ -168,6 +174,10 @@ func (r *round) leave(ctx context.Context) {
 	r.members = nil
 	if r.feud != nil {
 		r.feud.close()
+	}
+	if r.arena != nil {
+		r.arena.close()
+		r.arena = nil
 	}
 }
 

@@ -48,7 +48,9 @@ type bench struct {
 	silent       time.Duration // the longest that a board or room took no write
 	worked       time.Duration // by clients, in all rounds
 	batches      int           // of objects, acknowledged
-	before       float64       // writes a second, until the first fault
+	fought       fought
+	cupsEnded    int     // tournaments whose callbacks were heard
+	before       float64 // writes a second, until the first fault
 	found        verdict
 	ghosts       []string // what is wrong with who is present
 	stalled      []string
@@ -126,12 +128,13 @@ func (b *bench) noteFinding(ctx context.Context, err error) error {
 }
 
 // bad says whether something was found for which it is no use to go on. A history that cannot
-// be does not say which write is lost: to show a planted bug, a run goes on until one is named.
+// be does not say which write is lost or doubled: to show a planted bug, a run goes on until one is
+// named.
 func (b *bench) bad() bool {
 	_, _, _, unexpected, _ := b.watch.totals()
 	found := b.found.bad() || unexpected > 0
 	if b.options.Break != "" {
-		found = b.found.lost > 0
+		found = b.found.lost+b.found.doubled > 0
 	}
 	return found || len(b.stalled)+len(b.ended)+len(b.undone) > 0
 }
@@ -142,6 +145,9 @@ func (b *bench) round(ctx context.Context, number int) error {
 		return err
 	}
 	r := newRound(number, b.begin, b.world.database != nil)
+	if b.options.Break == "" {
+		r.arena = new(arena)
+	}
 	defer r.leave(ctx)
 	if err := r.open(ctx, b.world, b.crowd); err != nil {
 		return err
@@ -226,7 +232,12 @@ func (b *bench) recheck(ctx context.Context, r *round, c *client.Client) error {
 	if err != nil {
 		return err
 	}
-	for _, v := range []verdict{boards, rooms, objects} {
+	ends, heard, err := r.checkCups(ctx, c)
+	if err != nil {
+		return err
+	}
+	b.cupsEnded += heard
+	for _, v := range []verdict{boards, rooms, objects, ends} {
 		b.found.add(v)
 	}
 	return nil

@@ -258,7 +258,7 @@ func TestVerdict(t *testing.T) {
 			options: &o, report: report.New("nemesis"), watch: newWatch(), counters: newCounters(3),
 			crowd: &crowd{}, world: w, snapshotsMin: 1,
 			faults: []report.Fault{{Sort: wiped, NextWrite: 0.1, AllWrites: 0.5}, {Sort: databaseKilled}},
-			before: 100, worked: time.Second, batches: 1,
+			before: 100, worked: time.Second, batches: 1, cupsEnded: 1, fought: fought{compared: 1},
 		}
 		for range 100/rateShare + 1 {
 			b.watch.ack("x", time.Now())
@@ -291,6 +291,8 @@ func TestVerdict(t *testing.T) {
 		"the planted bug was found":                        func(b *bench) { b.options.Break = "ack-early" },
 		"objects were written":                             func(b *bench) { b.batches = 0 },
 		"the database failed":                              func(b *bench) { b.faults = b.faults[:1] },
+		"tournaments ended":                                func(b *bench) { b.cupsEnded = 0 },
+		"authoritative matches went on":                    func(b *bench) { b.faults = slices.Repeat(b.faults, faultsPerResume) },
 		"leaders changed":                                  func(b *bench) { clear(b.counters.sums) },
 		"snapshots were installed":                         func(b *bench) { b.counters.sums[installedMetric] = 0 },
 	} {

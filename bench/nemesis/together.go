@@ -25,15 +25,20 @@ func (r *round) startTogether(ctx context.Context, c *crowd, w *watch, draws fun
 			r.work.Go(func() { q.play(ctx, x, draws(9*ClientsMax+i), w, &r.stop) })
 		}
 	}
+	if r.arena != nil {
+		for i := range r.arena.players {
+			r.work.Go(func() { r.arena.play(ctx, i, draws(10*ClientsMax+i), w, &r.stop) })
+		}
+	}
 	if r.feud != nil {
 		r.work.Go(func() { r.feud.run(ctx, draws(5*ClientsMax), w, &r.stop) })
 	}
 }
 
-// checkTogether checks who hears the group, who is in the party, and who is kept apart: all at
-// once, for each waits more than it works.
+// checkTogether checks who hears the group, who is in the party, who is kept apart, and the
+// matches: all at once, for each waits more than it works.
 func (b *bench) checkTogether(ctx context.Context, r *round) (err error) {
-	var all [3]verdict
+	var all [4]verdict
 	var checks sync.WaitGroup
 	if b.crowd.guild != nil {
 		checks.Go(func() { all[0], err = b.crowd.guild.check(ctx) })
@@ -43,6 +48,9 @@ func (b *bench) checkTogether(ctx context.Context, r *round) (err error) {
 	}
 	if r.feud != nil {
 		checks.Go(func() { all[2] = r.feud.check(ctx) })
+	}
+	if r.arena != nil {
+		checks.Go(func() { all[3] = r.arena.check(ctx, &b.fought) })
 	}
 	checks.Wait()
 	if b.crowd.queue != nil {

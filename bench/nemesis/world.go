@@ -79,14 +79,11 @@ func open(ctx context.Context, o *Options) (w *world, err error) {
 		"--dead-after", deadAfter.String(), "--session-grace", sessionGrace.String(),
 		"--snapshot-log-bytes", strconv.Itoa(snapshotLogBytes),
 	}
-	modules, err := w.scratch.Dir("modules")
-	if err == nil {
-		err = writeRules(modules)
-	}
+	scripts, err := writeModules(w.scratch.Path)
 	if err != nil {
 		return w, err
 	}
-	args = append(args, "--lua-dir", modules)
+	args = append(args, "--lua-dir", scripts)
 	if o.Break == "" { // no bug needs records
 		more, err := w.startDatabase(ctx)
 		if err != nil {
