@@ -268,3 +268,27 @@ func TestNoSuchMatch(t *testing.T) {
 		}
 	})
 }
+
+// TestEarlyDataStaysInOrder: what a session has sent before it is on the stream waits for it, and is not overtaken by
+// what comes while the handler is busy.
+func TestEarlyDataStaysInOrder(t *testing.T) {
+	inWorld(t, func(w *world) {
+		id, ann := w.create("greets"), w.player("ann")
+		err := w.admit(ann, id)
+		if err == nil {
+			_, err = w.join(w.player("bob"), id, "please")
+		}
+		if err != nil {
+			w.Fatal(err)
+		}
+		w.send(ann, id, "say first")
+		time.Sleep(tick) // the handler greets bob
+		w.send(ann, id, "say second")
+		time.Sleep(20 * tick)
+		if _, err := w.join(ann, id, "please"); err != nil {
+			w.Fatal(err)
+		}
+		time.Sleep(20 * tick)
+		w.want("pushed", w.pushed.take(), "7 first <nil>; 7 second <nil>")
+	})
+}

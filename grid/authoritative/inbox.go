@@ -5,6 +5,8 @@ import (
 
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/fault"
+	"github.com/thronggrid/throng/grid/match"
+	"github.com/thronggrid/throng/grid/pack"
 )
 
 // news is what a loop is told of.
@@ -28,6 +30,22 @@ type request struct {
 type inputs struct {
 	events []byte
 	came   []int64
+}
+
+func (s *inputs) add(event []byte, came int64) {
+	s.events, s.came = append(s.events, event...), append(s.came, came)
+}
+
+// all yields each, and its bytes.
+func (s *inputs) all(yield func(Input, []byte) bool) {
+	in := pack.NewCursor(s.events)
+	for _, came := range s.came {
+		from := in.Offset()
+		e, _ := match.DecodeDataEvent(&in) // it was read before
+		if !yield(Input{e, came}, s.events[from:in.Offset()]) {
+			return
+		}
+	}
 }
 
 // inbox has what waits for a loop. Any goroutine may add to it.
@@ -78,6 +96,11 @@ func (b *inbox) ask(r request) error {
 func (b *inbox) add(from grid.SessionID, event []byte, came int64) bool {
 	b.mu.Lock()
 	defer b.mu.Unlock()
+	return b.put(from, event, came)
+}
+
+// put is add, under mu.
+func (b *inbox) put(from grid.SessionID, event []byte, came int64) bool {
 	own := b.counts[from]
 	own = grid.Size{Count: own.Count + 1, Bytes: own.Bytes + int64(len(event))}
 	if own.Count > InputsPerPlayerMax || own.Bytes > PlayerBytesMax ||
@@ -88,8 +111,26 @@ func (b *inbox) add(from grid.SessionID, event []byte, came int64) bool {
 		b.counts = make(map[grid.SessionID]grid.Size)
 	}
 	b.counts[from] = own
-	b.inputs = inputs{append(b.inputs.events, event...), append(b.inputs.came, came)}
+	b.inputs.add(event, came)
 	return true
+}
+
+// putBack has inputs wait for one more tick, before those that have come since they were taken. It
+// returns how many have no room then.
+func (b *inbox) putBack(early inputs) (dropped uint64) {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	since := b.inputs
+	b.inputs = inputs{}
+	clear(b.counts)
+	for _, part := range []inputs{early, since} {
+		for in, event := range part.all {
+			if !b.put(in.Session, event, in.Came) {
+				dropped++
+			}
+		}
+	}
+	return dropped
 }
 
 // take returns the news and requests.

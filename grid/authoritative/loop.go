@@ -10,7 +10,6 @@ import (
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/match"
-	"github.com/thronggrid/throng/grid/pack"
 )
 
 // loop runs one match. All but its inbox belongs to its goroutine.
@@ -186,19 +185,21 @@ func (l *loop) takeInputs() []Input {
 	if len(l.inputs.came) > 0 && len(l.expected) > 0 {
 		l.compare() // its news may have come with its data, a moment ago
 	}
-	in := pack.NewCursor(l.inputs.events)
-	for _, came := range l.inputs.came {
-		from := in.Offset()
-		e, _ := match.DecodeDataEvent(&in) // it was read before
-		if _, kicked := l.kicked[e.Session]; kicked {
+	var early inputs
+	for in, event := range l.inputs.all {
+		if _, kicked := l.kicked[in.Session]; kicked {
 			continue
 		}
-		if _, plays := l.present[e.Session]; plays {
-			l.messages = append(l.messages, Input{e, came})
-		} else if _, comes := l.expected[e.Session]; !comes ||
-			!l.inbox.add(e.Session, l.inputs.events[from:in.Offset()], came) {
+		if _, plays := l.present[in.Session]; plays {
+			l.messages = append(l.messages, in)
+		} else if _, comes := l.expected[in.Session]; comes {
+			early.add(event, in.Came)
+		} else {
 			l.host.dropped.Add(1)
 		}
+	}
+	if len(early.came) > 0 {
+		l.host.dropped.Add(l.inbox.putBack(early))
 	}
 	return l.messages
 }

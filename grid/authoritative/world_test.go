@@ -2,6 +2,8 @@ package authoritative_test
 
 import (
 	"bytes"
+	"cmp"
+	"context"
 	"errors"
 	"fmt"
 	"log/slog"
@@ -163,6 +165,25 @@ func (w *world) join(c grid.Caller, id grid.ID, word string) (authoritative.Join
 		&authoritative.JoinRequest{ID: id, Metadata: map[string]string{"word": word}})
 }
 
+// admit has the handler accept a player who does not come onto the stream yet.
+func (w *world) admit(c grid.Caller, id grid.ID) error {
+	calls := w.shards.Client(func(s *grid.Services) { s.Matches = asksOnly{w.hosts[2]} })
+	_, err := call.Do(w.Context(), calls, c, authoritative.Join,
+		&authoritative.JoinRequest{ID: id, Metadata: map[string]string{"word": "please"}})
+	if fault.CodeOf(err) == fault.Aborted {
+		return nil
+	}
+	return err
+}
+
+// asksOnly is a grid.Matches whose answers are lost.
+type asksOnly struct{ grid.Matches }
+
+func (m asksOnly) Ask(ctx context.Context, id grid.ID, message []byte) ([]byte, error) {
+	_, err := m.Matches.Ask(ctx, id, message)
+	return nil, cmp.Or(err, error(fault.New(fault.Aborted, "the answer is lost")))
+}
+
 // joined returns a player who is in a match, as its handler knows.
 func (w *world) joined(name string, id grid.ID) grid.Caller {
 	w.Helper()
@@ -221,7 +242,9 @@ func (c *counter) JoinAttempt(_ int64, who *authoritative.Applicant) (bool, stri
 }
 
 func (c *counter) Join(_ int64, who []authoritative.Player) error {
-	fmt.Fprint(&c.told, len(who), " came")
+	if fmt.Fprint(&c.told, len(who), " came"); c.module == "greets" {
+		time.Sleep(time.Second)
+	}
 	return nil
 }
 
