@@ -10,6 +10,7 @@ import (
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/authoritative"
 	"github.com/thronggrid/throng/grid/directory"
+	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/match"
 	"github.com/thronggrid/throng/grid/pack"
 )
@@ -74,11 +75,22 @@ func (c *Client) GetMatch(ctx context.Context, id grid.ID) (directory.Entry, err
 
 // Send sends data to the sessions that are named, or without any to all others in the match. What
 // it is the op code says, as the game has it. It returns when those on this node have been written
-// to. In an authoritative match all goes to its handler.
+// to. In an authoritative match all goes to its handler. Data comes at most once: if the connection
+// ends before the answer, the error is UNAVAILABLE and Unknown.
 func (m *Match) Send(ctx context.Context, code int64, data []byte, to ...grid.SessionID) error {
 	_, err := do(ctx, m.client, &match.Send,
 		&match.SendRequest{Key: m.key, OpCode: code, Data: data, To: to})
 	return err
+}
+
+// unansweredData returns the error for data that was sent on a connection which has ended; nil for
+// other calls. Data has no number, so sent again it might come twice.
+func unansweredData(k *call) *fault.Error {
+	if k.kind != match.KindSend || !k.maybeDone {
+		return nil
+	}
+	return &fault.Error{Code: fault.Unavailable, Unknown: true,
+		Message: "the connection has ended before the answer: the data may have come, or not"}
 }
 
 // onData handles data that was pushed, under mu.

@@ -1,0 +1,40 @@
+package client
+
+import (
+	"sync/atomic"
+	"testing"
+
+	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/fault"
+	"github.com/thronggrid/throng/grid/match"
+	"github.com/thronggrid/throng/grid/pack"
+	"github.com/thronggrid/throng/grid/presence"
+	"github.com/thronggrid/throng/grid/session"
+	"github.com/thronggrid/throng/netio/wire"
+)
+
+// Data of a match that was unanswered when the connection ended may have come, and is not sent again.
+func TestDataIsSentOnce(t *testing.T) {
+	id := match.NewID(match.Relayed, grid.ID{1})
+	var came atomic.Int32
+	s := &script{serve: func(c *scripted, f wire.Frame) {
+		switch {
+		case f.Kind == session.KindEnter:
+			key := match.Key(id)
+			c.reply(f, grid.AppendStream(pack.AppendArray(nil, 1), key))
+			b := grid.AppendStream(pack.AppendArray(wire.Begin(nil, presence.KindEntered, 0, 0), 2), key)
+			c.Write(wire.End(pack.AppendUint(b, 1), 0))
+		case f.Kind == match.KindSend && came.Add(1) == 1:
+			c.Close()
+		case f.Kind == match.KindSend:
+			c.reply(f, []byte{0x90})
+		}
+	}}
+	m := must[*Match](t)(connect(t, startScript(t, s), Custom("player-x")).JoinMatch(within(t), id))
+	if err := m.Send(within(t), 1, nil); fault.CodeOf(err) != fault.Unavailable || !fault.Of(err).Unknown {
+		t.Errorf("data without an answer: %v", err)
+	}
+	if err := m.Send(within(t), 2, nil); err != nil || came.Load() != 2 {
+		t.Errorf("%d came, of two: %v", came.Load(), err)
+	}
+}
