@@ -292,7 +292,7 @@ func TestVerdict(t *testing.T) {
 		"objects were written":                             func(b *bench) { b.batches = 0 },
 		"the database failed":                              func(b *bench) { b.faults = b.faults[:1] },
 		"tournaments ended":                                func(b *bench) { b.cupsEnded = 0 },
-		"authoritative matches went on":                    func(b *bench) { b.faults = slices.Repeat(b.faults, faultsPerResume) },
+		"authoritative matches went on":                    func(b *bench) { b.fought.compared = 0 },
 		"leaders changed":                                  func(b *bench) { clear(b.counters.sums) },
 		"snapshots were installed":                         func(b *bench) { b.counters.sums[installedMetric] = 0 },
 	} {

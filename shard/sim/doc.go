@@ -24,7 +24,8 @@
 // other. Players also play a match (match_test.go), and gather in parties (party_test.go). One is
 // shadow-banned (shadow_test.go).
 // They contend for the places of a tournament (tournament_test.go).
-// Two more move in a turn-based match (turn_test.go).
+// Two more move in a turn-based match (turn_test.go). Another two (fighter_test.go) play
+// authoritative matches, which the nodes host (host_test.go) with a Go handler (referee_test.go).
 // Then the world heals (settle_test.go), and these must hold:
 //
 //	the clients' histories are linearizable, by porcupine (history_test.go) and a naive board
@@ -36,6 +37,8 @@
 //	in a closed room are none but those who may be there, who can all enter it
 //	the members of a party are the sessions on its stream, and its leader is one of them
 //	each move in the turn-based match is made once, however often it is sent
+//	an authoritative match runs at one node at a time, gets no input twice, and with checkpoints
+//	goes on with its players, from no earlier than the last one that was committed
 //	no ticket is in two matches, outlives its session, or waits in vain (ticket_test.go)
 //	what the shadow-banned player says and scores is for that player alone
 //	the tournament takes no score against its rules

@@ -21,8 +21,10 @@ shards are added and removed, and nodes drained, removed and added again, by the
 of throng admin. After each fault the histories that the clients recorded are checked:
 boards must be linearizable, and no acknowledged score, message or batch of objects may be
 lost, doubled, or given to anybody out of order. Groups and parties must be heard by their
-members alone, and nobody may meet who has blocked him. In the end nobody may be present
-who is gone, and all replicas must be equal.
+members alone, and nobody may meet who has blocked him. No ticket may be matched twice,
+and no turn made twice. Authoritative matches must go on from their last checkpoint, with
+their players, and the end of a tournament must be heard once. In the end nobody may be
+present who is gone, and all replicas must be equal.
 
 The report lists each fault with the writes of its window, the time to the next
 acknowledged write and to one on every board and room, and the errors that clients saw. It
