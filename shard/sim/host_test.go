@@ -12,7 +12,7 @@ import (
 	"github.com/thronggrid/throng/shard/assembly"
 )
 
-// hostMatches gives a life the host of authoritative matches that a server has, until it ends.
+// hostMatches gives a life the host of authoritative matches that a server has.
 func (n *node) hostMatches(l *life, at *assembly.Node) {
 	w := n.w
 	alive := func(f func()) { n.whileAlive(l.number, f) }
@@ -23,7 +23,6 @@ func (n *node) hostMatches(l *life, at *assembly.Node) {
 	l.matches.Connect(hostCalls{w: w, alive: alive, Calls: calls.New(
 		calls.Options{Shards: at.Router, Ops: slot.Ops, Random: w.draw, Now: clock.Nanos()})})
 	l.matches.Follow()
-	context.AfterFunc(l.ctx, func() { l.matches.Close(l.ctx) })
 }
 
 // hostCalls are those of a host, whose checkpoints are noted when they are acknowledged.

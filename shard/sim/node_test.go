@@ -337,7 +337,10 @@ func (n *node) fall(life int, wipe bool) bool {
 	n.goOn(l)
 	l.space.Close()
 	if at != nil {
-		n.w.background.Go(func() { _ = at.Close() })
+		n.w.background.Go(func() {
+			l.matches.Close(l.ctx)
+			_ = at.Close()
+		})
 	}
 	n.w.restartLater(n)
 	return true
@@ -355,6 +358,7 @@ func (n *node) close() {
 	l.end()
 	n.goOn(l)
 	if l.at != nil {
+		l.matches.Close(l.ctx)
 		n.w.count("elections", elections(l.at))
 		n.w.failIf(l.at.Close() != nil, "node %d does not close", n.index)
 	}
