@@ -46,8 +46,9 @@ const (
 	faultsPerElection, faultsPerSnapshot = 4, 30
 	// faultsPerDatabase is the same for faults of the database: two kinds of some twenty.
 	faultsPerDatabase = 20
-	// faultsPerResume is the same for matches that go on from a checkpoint.
-	faultsPerResume = 10
+	// faultsPerResume is the same for matches that go on from a checkpoint: most faults leave
+	// their host able to hand them over.
+	faultsPerResume = 30
 )
 
 // Defaults returns what is done when nothing else is asked for.
