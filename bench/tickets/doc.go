@@ -3,6 +3,7 @@
 // Without Options.Kill the pool is filled with tickets that wait, and then players come at a rate,
 // who are matched with each other and queue again (steady.go). Those that wait have the modes,
 // regions and skills of those who come (ticket.go), so the index cannot tell the two apart.
+// Before that as many come who only ask something: that shows what of the cost is any request's.
 //
 // With it players queue once each, by up to three tickets, while the node that leads the pool is
 // killed again and again (storm.go).

@@ -45,14 +45,14 @@ func (b *bench) steady(ctx context.Context) error {
 	for _, c := range b.players {
 		a.idle <- c
 	}
+	fmt.Fprintf(b.Log, "%g requests a second come that do next to nothing\n", b.Rate)
+	var bare float64
+	a.while(ctx, a.ask, func() { _, bare = a.load(ctx, b.Seconds/4) })
 	fmt.Fprintf(b.Log, "%g tickets a second come, for %g s\n", b.Rate, b.Seconds)
-	coming, stop := context.WithCancel(ctx)
-	defer stop()
-	b.playing.Go(func() { a.come(ctx, coming) })
-	process.Pause(ctx, b.Warm)
-	a.measure(ctx)
-	stop()
-	b.playing.Wait()
+	a.while(ctx, a.queue, func() {
+		process.Pause(ctx, b.Warm)
+		a.measure(ctx, bare)
+	})
 	left, err := b.waiting(ctx)
 	b.report.Check("the pool has just the tickets that suit nobody", left == b.Tickets,
 		"%d, want %d", left, b.Tickets)
@@ -83,14 +83,26 @@ func (b *bench) fill(ctx context.Context) error {
 	})
 }
 
-// come has players queue at the rate, for as long as they are coming.
-func (a *arrivals) come(ctx, coming context.Context) {
+// visit is what a player does who comes.
+type visit func(context.Context, *client.Client) error
+
+// while has players come for as long as f runs, and waits for the last.
+func (a *arrivals) while(ctx context.Context, v visit, f func()) {
+	coming, stop := context.WithCancel(ctx)
+	a.playing.Go(func() { a.come(ctx, coming, v) })
+	f()
+	stop()
+	a.playing.Wait()
+}
+
+// come has players come at the rate.
+func (a *arrivals) come(ctx, coming context.Context, v visit) {
 	for i, began := 0.0, time.Now(); coming.Err() == nil; i++ {
 		process.Pause(coming, time.Until(began.Add(load.Seconds(i/a.Rate))))
 		select {
 		case c := <-a.idle:
 			a.playing.Go(func() {
-				if err := a.queue(ctx, c); err != nil {
+				if err := v(ctx, c); err != nil {
 					a.fail(err)
 				}
 				a.idle <- c
@@ -98,6 +110,14 @@ func (a *arrivals) come(ctx, coming context.Context) {
 		case <-coming.Done():
 		}
 	}
+}
+
+// ask has a player send one request that is answered from memory. What that costs is what a server
+// takes to wake for it, and to answer.
+func (a *arrivals) ask(ctx context.Context, c *client.Client) error {
+	_, err := c.MatchmakerStats(ctx)
+	a.added.Add(1)
+	return err
 }
 
 // queue has a player wait for one match.
@@ -131,23 +151,29 @@ func (a *arrivals) queue(ctx context.Context, c *client.Client) error {
 	return nil
 }
 
-func (a *arrivals) measure(ctx context.Context) {
-	a.ledger.reset()
+// load returns how many players come in a second, and how many % of a core the servers take.
+func (a *arrivals) load(ctx context.Context, seconds float64) (rate, core float64) {
 	before, began := a.added.Load(), time.Now()
 	meter := process.NewMeter(process.Processes(a.servers)...)
-	process.Pause(ctx, load.Seconds(a.Seconds))
-	n, took := a.added.Load()-before, time.Since(began)
-	cpu := meter.PerOp(n)
-	core := 100 * cpu * float64(n) / float64(took.Microseconds())
-	a.report.Metric("new tickets", float64(n)/took.Seconds(), "1/s")
-	a.report.Metric("server CPU", cpu, "µs/ticket")
+	process.Pause(ctx, load.Seconds(seconds))
+	took := time.Since(began)
+	return float64(a.added.Load()-before) / took.Seconds(), 100 * meter.PerOp(took.Microseconds())
+}
+
+func (a *arrivals) measure(ctx context.Context, bare float64) {
+	a.ledger.reset()
+	rate, core := a.load(ctx, a.Seconds)
+	a.report.Metric("new tickets", rate, "1/s")
+	a.report.Metric("server CPU", core*1e4/rate, "µs/ticket")
 	a.report.Metric("server CPU, of a core", core, "%")
+	a.report.Metric("the same for as many bare requests", bare, "%")
 	if m, err := a.servers[0].Process().Memory(); err == nil {
 		a.report.Metric("memory of a node", float64(m.RSS>>20), "MiB")
 	}
 	a.report.AtMost("T22, found", a.ledger.note(a.report), foundInMax, "ms")
-	if cpu > 0 { // known
+	if core > 0 { // known
 		a.report.AtMost("T22, CPU", core, coreMax, "% of a core")
+		a.report.AtMost("T22, CPU beyond bare requests", core-bare, coreMax, "% of a core")
 	}
 }
 
