@@ -37,8 +37,9 @@ type lane struct {
 	paid time.Time // until when what was allocated in it lasts
 }
 
+// newLane returns one for half of the cores: a node runs twice as many goroutines as it has those.
 func newLane() *lane {
-	return &lane{tokens: make(chan struct{}, max(1, runtime.GOMAXPROCS(0)/2))}
+	return &lane{tokens: make(chan struct{}, max(1, runtime.GOMAXPROCS(0)/4))}
 }
 
 // OwnLane gives a state a slow lane for itself: it waits for no others, and holds up none.
