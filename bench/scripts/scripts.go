@@ -48,7 +48,7 @@ type Options struct {
 
 // Defaults returns what is measured when nothing else is asked for.
 func Defaults() Options {
-	return Options{Conns: 50, Seconds: 10, Warm: 2 * time.Second, Rounds: 5, Log: io.Discard}
+	return Options{Conns: 50, Seconds: 10, Warm: 2 * time.Second, Rounds: 9, Log: io.Discard}
 }
 
 // Check refuses what cannot be measured, by the names of the command's flags.
