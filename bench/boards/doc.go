@@ -17,7 +17,9 @@
 //	           probe in all slices of a kind, and the highest resident set
 //	restart    SIGKILL under load, once the server has logged 16 MiB of commands
 //	           behind its newest snapshot; time from starting the program to the
-//	           first answered read; the median of several, and the worst
+//	           first answered read; the median of several, and the worst. In turn
+//	           with these Redis is killed, with the same board in a snapshot and as many
+//	           commands behind it, and timed likewise
 //
 // Of several nodes something else is measured: submits on a board for each of their shards,
 // over connections to all of them.

@@ -92,7 +92,7 @@ func (b *replicated) fast(ctx context.Context) error {
 	b.report.Metric("submits, CPU of the load", m.OwnCPU, "µs/op")
 	b.report.Metric("submits, p50", m.Quantile(50), "ms")
 	b.report.Metric("submits, p99", m.Quantile(99), "ms")
-	b.report.AtLeast("T12 rate", b.rate, 80_000, "submits/s")
+	b.report.AtLeast("T12 rate", b.rate, 150_000, "submits/s")
 	return nil
 }
 
@@ -119,6 +119,6 @@ func (b *replicated) half(ctx context.Context) error {
 	b.report.Metric("at half the rate, p99", m.Quantile(99), "ms")
 	b.report.Metric("fsync meanwhile, p50", load.Millis(syncs, 50), "ms")
 	b.report.Metric("fsync meanwhile, p99", sync, "ms")
-	b.report.AtMost("T12 p99", m.Quantile(99)/sync, 4, "× an fsync's")
+	b.report.AtMost("T12 p99", m.Quantile(99)/sync, 3, "× an fsync's")
 	return nil
 }

@@ -14,6 +14,7 @@ type Options struct {
 	Members  int     // of the board, of several together, at least 1
 	Seconds  float64 // how long to update it, up to load.SecondsMax; each load of several nodes
 	Restarts int     // how often to kill and restart a server alone, at least 1
+	Redis    string  // the redis-server program
 	Server   process.Own
 	Table    load.Table // of Nodes shards; nil: not known
 	Log      io.Writer  // progress for people
@@ -21,7 +22,8 @@ type Options struct {
 
 // Defaults returns what is measured when nothing else is asked for.
 func Defaults() Options {
-	return Options{Nodes: 1, Members: 1_000_000, Seconds: 120, Restarts: 5, Log: io.Discard}
+	return Options{Nodes: 1, Members: 1_000_000, Seconds: 120, Restarts: 7,
+		Redis: "redis-server", Log: io.Discard}
 }
 
 // Check refuses what cannot be measured, by the names of the command's flags.

@@ -2,6 +2,7 @@ package boards
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"time"
@@ -23,12 +24,18 @@ const (
 	tailWait = 5 * time.Minute
 )
 
-// restarts kills and restarts the server under load, and reports T7.
-func (b *bench) restarts(ctx context.Context) error {
-	var all []float64
+// restarts kills and restarts the server under load, in turn with Redis, and reports T7.
+func (b *bench) restarts(ctx context.Context) (err error) {
+	r, err := b.startRival(ctx)
+	if err != nil {
+		return err
+	}
+	defer func() { err = errors.Join(err, r.close()) }()
+	var own, theirs, ratios []float64
 	whole := true
 	for i := range b.options.Restarts {
-		if err := b.tail(ctx, uint64(10+i)); err != nil {
+		logged, err := b.tail(ctx, uint64(10+i))
+		if err != nil {
 			return err
 		}
 		begin := time.Now()
@@ -39,24 +46,36 @@ func (b *bench) restarts(ctx context.Context) error {
 		if err != nil {
 			return err
 		}
-		whole = whole && records == b.options.Members
-		all = append(all, took.Seconds())
+		whole, own = whole && records == b.options.Members, append(own, took.Seconds())
 		fmt.Fprintf(b.options.Log,
-			"restart %d: ready after %.2f s, first read after %.2f s, %d records\n",
-			i+1, b.host.Server.Took.Seconds(), took.Seconds(), records)
+			"restart %d, behind %d commands: ready after %.2f s, first read after %.2f s\n",
+			i+1, logged, b.host.Server.Took.Seconds(), took.Seconds())
+		if r == nil {
+			continue
+		}
+		if took, err = b.restartRival(ctx, r, logged); err != nil {
+			return err
+		}
+		fmt.Fprintf(b.options.Log, "%s: first read after %.2f s\n", r.Name, took.Seconds())
+		theirs, ratios = append(theirs, took.Seconds()), append(ratios, own[i]/took.Seconds())
 	}
-	b.report.Check("the board is whole after every restart", whole, "%d restarts", len(all))
-	b.report.Metric("restart, worst", slices.Max(all), "s")
-	b.report.AtMost("T7", report.Median(all), 2, "s")
+	b.report.Check("the board is whole after every restart", whole, "%d restarts", len(own))
+	b.report.Metric("restart, worst", slices.Max(own), "s")
+	b.report.MedianAtMost("T7", own, 2, "s")
+	if r != nil {
+		b.report.Metric("restart", report.Median(own), "s")
+		b.report.Peer(r.Name, r.Config).Metric("restart", report.Median(theirs), "s")
+		b.report.MedianAtMost("T7 beside Redis", ratios, 1, "× Redis")
+	}
 	return nil
 }
 
 // tail loads the server until it has taken a snapshot and its log behind that is
-// long enough, and kills it at full speed.
-func (b *bench) tail(ctx context.Context, seed uint64) error {
+// long enough, kills it at full speed, and returns how many commands are in that log at least.
+func (b *bench) tail(ctx context.Context, seed uint64) (int64, error) {
 	g, err := b.start(ctx, seed)
 	if err != nil {
-		return err
+		return 0, err
 	}
 	watch := files{dir: b.host.Server.Dir()}
 	watch.look()
@@ -71,13 +90,13 @@ func (b *bench) tail(ctx context.Context, seed uint64) error {
 		}
 		if ctx.Err() != nil || time.Now().After(deadline) {
 			g.Stop()
-			return fmt.Errorf("the server never had %d commands behind a snapshot: %w",
+			return 0, fmt.Errorf("the server never had %d commands behind a snapshot: %w",
 				tailCommands, ctx.Err())
 		}
 	}
 	b.host.Server.Kill()
 	g.Stop() // its error is the kill
-	return nil
+	return logged, nil
 }
 
 // firstRead connects and asks for a rank; it returns the board's size and the

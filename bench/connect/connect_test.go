@@ -26,7 +26,7 @@ func TestMemoryIsTheSlope(t *testing.T) {
 		speech speech
 		met    string
 	}{
-		{600, false, frames{}, "T1"}, {1280, false, frames{}, "T1"}, {1281, false, frames{}, ""},
+		{300, false, frames{}, "T1"}, {614, false, frames{}, "T1"}, {615, false, frames{}, ""},
 		{12 << 10, true, frames{}, "T24"}, {12<<10 + 1, true, frames{}, ""},
 		{2 << 10, false, envelopes{}, "T20 memory"}, {2<<10 + 1, false, envelopes{}, ""},
 	} {

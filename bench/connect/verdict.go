@@ -73,7 +73,7 @@ func (b *bench) target() target {
 	case b.options.Server.TLS:
 		return target{"T24", 12}
 	}
-	return target{"T1", 1.25}
+	return target{"T1", 0.6}
 }
 
 // noteMemory reports the slope between two sizes of the crowd, which leaves out what the server

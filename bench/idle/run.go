@@ -37,7 +37,7 @@ func Run(ctx context.Context, o Options) (*report.Report, error) {
 	r.Metric("goroutines of a node", all.goroutines, "")
 	r.Metric("goroutines of a node with one shard", few.goroutines, "")
 	r.Metric("CPU of a node with one shard", few.cpu*100, "% of a core")
-	r.AtMost("T15 CPU", all.cpu*100, 5, "% of a core")
+	r.AtMost("T15 CPU", all.cpu*100, 2, "% of a core")
 	r.AtMost("T15 heap", heap/(1<<10), 64, "KiB a replica")
 	r.AtMost("T15 goroutines", goroutines, 7, "a replica")
 	return r, nil

@@ -3,6 +3,7 @@ package load
 import (
 	"context"
 	"fmt"
+	"math/rand/v2"
 	"time"
 
 	"github.com/thronggrid/throng/bench/process"
@@ -63,4 +64,16 @@ func Preload(
 		return 0, fmt.Errorf("%d scores were submitted, want %d", s.Ops, want)
 	}
 	return s.PerSecond(), nil
+}
+
+// First returns the first n operations of each connection's source.
+func First(n int, of func(int, *rand.Rand) Source) func(int, *rand.Rand) Source {
+	return func(conn int, r *rand.Rand) Source {
+		left, next := n, of(conn, r)
+		return func() (Op, bool) {
+			left--
+			op, more := next()
+			return op, more && left >= 0
+		}
+	}
 }

@@ -1,6 +1,7 @@
 package peer
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"math/rand/v2"
@@ -15,10 +16,10 @@ type rounds struct {
 }
 
 // alternate measures both servers in turn.
-func (b *bench) alternate(ctx context.Context, target, label string, w work) (*rounds, error) {
+func (b *bench) alternate(ctx context.Context, label string, w work) (*rounds, error) {
 	rs := &rounds{}
 	d := load.Seconds(b.options.Seconds)
-	for i := range b.options.rounds(target) {
+	for i := range cmp.Or(b.options.Rounds, roundsDefault) {
 		pair := [2]sample{}
 		seed := rand.Uint64() // both do the same operations
 		for k := range pair {
@@ -31,9 +32,9 @@ func (b *bench) alternate(ctx context.Context, target, label string, w work) (*r
 		}
 		rs.throng, rs.redis = append(rs.throng, pair[0]), append(rs.redis, pair[1])
 		fmt.Fprintf(b.options.Log, "%s round %d: throng %.0f/s %.2f µs CPU p50 %.2f p99 %.2f ms | "+
-			"redis %.0f/s %.2f µs CPU p50 %.2f p99 %.2f ms | %.2f × (load %.2f, %.2f µs)\n",
+			"%s %.0f/s %.2f µs CPU p50 %.2f p99 %.2f ms | %.2f × (load %.2f, %.2f µs)\n",
 			label, i+1, pair[0].rate, pair[0].cpu, pair[0].p50, pair[0].p99,
-			pair[1].rate, pair[1].cpu, pair[1].p50, pair[1].p99,
+			b.redis.Name, pair[1].rate, pair[1].cpu, pair[1].p50, pair[1].p99,
 			pair[0].rate/pair[1].rate, pair[0].ownCPU, pair[1].ownCPU)
 	}
 	b.note(label, rs)
@@ -54,23 +55,25 @@ func (b *bench) note(label string, rs *rounds) {
 	}
 }
 
-// What a sample has, as methods for report.MedianOf and ratio.
+// What a sample has, as methods for report.MedianOf and ratios.
 func (s *sample) getRate() float64   { return s.rate }
 func (s *sample) getCPU() float64    { return s.cpu }
 func (s *sample) getP50() float64    { return s.p50 }
 func (s *sample) getP99() float64    { return s.p99 }
 func (s *sample) getOwnCPU() float64 { return s.ownCPU }
 
-// throngs is the median over the rounds of Throng's figure.
-func (rs *rounds) throngs(get func(*sample) float64) float64 {
-	return report.MedianOf(rs.throng, get)
+// throngs returns Throng's figure of each round, by a divisor.
+func (rs *rounds) throngs(get func(*sample) float64, by float64) (all []float64) {
+	for i := range rs.throng {
+		all = append(all, get(&rs.throng[i])/by)
+	}
+	return all
 }
 
-// ratio is the median over the rounds of Throng's figure by Redis's.
-func (rs *rounds) ratio(get func(*sample) float64) float64 {
-	var r []float64
+// ratios returns Throng's figure by the peer's, of each round.
+func (rs *rounds) ratios(get func(*sample) float64) (all []float64) {
 	for i := range rs.throng {
-		r = append(r, get(&rs.throng[i])/get(&rs.redis[i]))
+		all = append(all, get(&rs.throng[i])/get(&rs.redis[i]))
 	}
-	return report.Median(r)
+	return all
 }

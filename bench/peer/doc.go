@@ -7,6 +7,9 @@
 // back with CONFIG GET and reported. It never rewrites its file during the run,
 // and takes no snapshots: work that Throng does not spare itself.
 //
+// Or it is any server of that protocol at an address. Its processor time is not
+// known then, and its settings are its owner's.
+//
 // Both hold two boards (sorted sets) of a million members: the same 16-byte
 // owners, scores of 40 bits. Throng's boards have names whose slots lie in
 // different halves of all slots, so that two shards serve one each. Differences

@@ -14,13 +14,16 @@ import (
 type Options struct {
 	Members int         // on each of the two boards, at least 1
 	Seconds float64     // measured time of each short run, up to load.SecondsMax
-	Rounds  int         // alternations; 0: 5, and 7 for T4
+	Rounds  int         // alternations; 0: roundsDefault
 	Only    []string    // of Comparisons; none: all
 	Redis   string      // the redis-server program
+	Addr    string      // of a server that runs already, in the place of that
 	Server  process.Own // how to start Throng
 	Table   load.Table  // that of such a server; nil: not known
 	Log     io.Writer   // progress for people
 }
+
+const roundsDefault = 7
 
 // Comparisons returns the targets that can be compared.
 func Comparisons() []string { return []string{"T3", "T4", "T5", "T8", "T9"} }
@@ -53,13 +56,3 @@ func (o *Options) wants(target string) bool {
 
 // wantsBoards says whether any comparison needs the boards.
 func (o *Options) wantsBoards() bool { return o.wants("T3") || o.wants("T4") || o.wants("T5") }
-
-func (o *Options) rounds(target string) int {
-	switch {
-	case o.Rounds > 0:
-		return o.Rounds
-	case target == "T4":
-		return 7
-	}
-	return 5
-}

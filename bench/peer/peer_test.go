@@ -1,9 +1,8 @@
 package peer
 
 import (
-	"bufio"
 	"math/rand/v2"
-	"os/exec"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -11,6 +10,7 @@ import (
 	"go.uber.org/goleak"
 
 	"github.com/thronggrid/throng/bench/load"
+	"github.com/thronggrid/throng/bench/redis"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
@@ -20,57 +20,34 @@ func TestRatiosAreTakenWithinRounds(t *testing.T) {
 		throng: []sample{{rate: 30}, {rate: 20}, {rate: 100}},
 		redis:  []sample{{rate: 10}, {rate: 20}, {rate: 50}},
 	}
-	if got := rs.ratio((*sample).getRate); got != 2 { // of 3, 1 and 2
+	if got := rs.ratios((*sample).getRate); !slices.Equal(got, []float64{3, 1, 2}) {
 		t.Errorf("ratio %g", got)
-	}
-}
-
-func TestReadWords(t *testing.T) {
-	for in, want := range map[string]string{
-		"+OK\r\n": "OK", ":5\r\n": "5", "$3\r\na\r\n\r\n": "a\r\n", "*2\r\n$1\r\na\r\n:1\r\n": "a|1",
-		"-ERR\r\n": "", "$-1\r\n": "", "$9999999999\r\n": "", "x\r\n": "", "": "", "*2\r\n:1\r\n": "",
-	} {
-		words, err := readWords(bufio.NewReader(strings.NewReader(in)))
-		if got := strings.Join(words, "|"); got != want || (err != nil) != (want == "") {
-			t.Errorf("%q: %q, %v", in, got, err)
-		}
 	}
 }
 
 func TestWhatIsCompared(t *testing.T) {
 	o := Defaults()
 	o.Only = []string{"T4"}
-	if o.wants("T3") || !o.wants("T4") || o.rounds("T4") != 7 || o.rounds("T3") != 5 || !o.wantsBoards() {
+	if o.wants("T3") || !o.wants("T4") || !o.wantsBoards() {
 		t.Errorf("%+v", o)
 	}
-	o.Only, o.Rounds = []string{"T8"}, 2
-	if o.wantsBoards() || o.rounds("T8") != 2 {
+	if o.Only = []string{"T8"}; o.wantsBoards() {
 		t.Errorf("%+v", o)
 	}
 }
 
 // The real Redis: the load's requests and checks fit it.
 func TestLoadAgainstRedis(t *testing.T) {
-	program, err := exec.LookPath("redis-server")
-	if err != nil {
-		t.Fatal("make test installs what this test needs: apt-get install redis-server")
-	}
-	r, err := startRedis(t.Context(), program, t.TempDir())
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer r.child.Kill()
-	if r.config["appendfsync"] != "always" || r.version == "" {
-		t.Errorf("version %q, configuration %v", r.version, r.config)
-	}
+	r := startRedis(t)
 	const members = 500
-	s := side{name: "redis", addr: r.addr, child: r.child, boards: load.Redis(load.Boards(nil, boards), members)}
-	if _, err := load.Preload(t.Context(), []string{r.addr}, s.boards, boards, members); err != nil {
+	s := side{name: "redis", addr: r.Addr, child: r.Process, boards: load.Redis(load.Boards(nil, boards), members)}
+	if _, err := load.Preload(t.Context(), []string{r.Addr}, s.boards, boards, members); err != nil {
 		t.Fatal(err)
 	}
 	for _, kind := range []load.Kind{load.Submit, load.Rank, load.Around} {
 		g, err := load.Start(t.Context(), load.Plan{
-			Addrs: []string{r.addr}, Conns: 4, Depth: 8, Dialect: s.boards, Source: some(kind, members, 500),
+			Addrs: []string{r.Addr}, Conns: 4, Depth: 8, Dialect: s.boards,
+			Source: load.First(500, load.Random(kind, boards, members)),
 		})
 		if err != nil {
 			t.Fatal(err)
@@ -84,21 +61,13 @@ func TestLoadAgainstRedis(t *testing.T) {
 // The chat that Redis is compared with: every message of a room is heard by its
 // members, and every signal by the audience.
 func TestChatAgainstRedis(t *testing.T) {
-	program, err := exec.LookPath("redis-server")
-	if err != nil {
-		t.Fatal("make test installs what this test needs: apt-get install redis-server")
-	}
-	r, err := startRedis(t.Context(), program, t.TempDir())
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer r.child.Kill()
+	r := startRedis(t)
 	const talkers, each = 4, 50
 	talk := func(int, *rand.Rand) load.Source {
 		left := each
 		return func() (load.Op, bool) { left--; return load.Op{Kind: load.Say}, left >= 0 }
 	}
-	g, err := load.Start(t.Context(), load.Plan{Addrs: []string{r.addr}, Conns: talkers, Depth: 8, Sliding: true,
+	g, err := load.Start(t.Context(), load.Plan{Addrs: []string{r.Addr}, Conns: talkers, Depth: 8, Sliding: true,
 		Dialect: load.RedisChat(load.Rooms(nil, "room", 1)), Source: talk})
 	if err != nil {
 		t.Fatal(err)
@@ -110,12 +79,12 @@ func TestChatAgainstRedis(t *testing.T) {
 	if s.Ops != talkers*each || s.Pushes < each { // a member that is done reads no more
 		t.Errorf("%d messages, %d heard", s.Ops, s.Pushes)
 	}
-	a, err := load.Listen(t.Context(), r.addr, 3, func(int) load.Listener { return load.RedisListener("large") })
+	a, err := load.Listen(t.Context(), r.Addr, 3, func(int) load.Listener { return load.RedisListener("large") })
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer a.Close()
-	g, err = load.Start(t.Context(), load.Plan{Addrs: []string{r.addr}, Conns: 2, Depth: 4, Sliding: true,
+	g, err = load.Start(t.Context(), load.Plan{Addrs: []string{r.Addr}, Conns: 2, Depth: 4, Sliding: true,
 		Dialect: load.RedisSignals("large"), Source: talk})
 	if err != nil {
 		t.Fatal(err)
@@ -128,14 +97,35 @@ func TestChatAgainstRedis(t *testing.T) {
 	}
 }
 
-// some makes n random operations a connection.
-func some(kind load.Kind, members, n int) func(int, *rand.Rand) load.Source {
-	return func(conn int, r *rand.Rand) load.Source {
-		left, random := n, load.Random(kind, boards, members)(conn, r)
-		return func() (load.Op, bool) {
-			left--
-			op, _ := random()
-			return op, left >= 0
+func startRedis(t *testing.T) *redis.Server {
+	r, err := redis.Start(t.Context(), "redis-server", t.TempDir())
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(r.Kill)
+	return r
+}
+
+// TestABorrowedServer keeps what it has, and nothing of the bench's.
+func TestABorrowedServer(t *testing.T) {
+	ctx, r := t.Context(), startRedis(t)
+	b := &bench{options: &Options{Addr: r.Addr}, names: []string{"board"}, rooms: []string{"room"}}
+	do := func(args ...string) []string {
+		words, err := r.Do(ctx, args...)
+		if err != nil {
+			t.Fatal(err)
 		}
+		return words
+	}
+	do("SET", "theirs", "1")
+	if err := b.borrow(ctx); err != nil {
+		t.Fatal(err)
+	}
+	do("SET", "room", "1")
+	if err := b.borrow(ctx); err == nil || !strings.Contains(err.Error(), "delete board room") {
+		t.Errorf("with a key in the way: %v", err)
+	}
+	if err := b.release(ctx); err != nil || !slices.Equal(do("KEYS", "*"), []string{"theirs"}) {
+		t.Errorf("%v; left are %v", err, do("KEYS", "*"))
 	}
 }

@@ -4,11 +4,14 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"strconv"
+	"strings"
 	"time"
 
 	"github.com/thronggrid/throng/bench/load"
 	"github.com/thronggrid/throng/bench/process"
+	"github.com/thronggrid/throng/bench/redis"
 	"github.com/thronggrid/throng/bench/report"
 )
 
@@ -24,8 +27,9 @@ type bench struct {
 	report  *report.Report
 	peer    *report.Peer
 	host    *process.Host
-	redis   *redis
-	names   []string
+	redis   *redis.Server
+	names   []string // of the boards
+	rooms   []string
 	sides   [2]*side // Throng, Redis
 }
 
@@ -38,10 +42,16 @@ func Redis(ctx context.Context, o Options) (r *report.Report, err error) {
 	}
 	defer func() { err = errors.Join(err, scratch.Close()) }()
 	b := &bench{options: &o, report: report.New("peer redis")}
-	if b.redis, err = startRedis(ctx, o.Redis, scratch.Path); err != nil {
+	b.names, b.rooms = load.Boards(o.Table, boards), load.Rooms(o.Table, "room", rooms)
+	if o.Addr == "" {
+		b.redis, err = redis.Start(ctx, o.Redis, scratch.Path)
+	} else {
+		err = b.borrow(ctx)
+	}
+	if err != nil {
 		return nil, process.Outcome(ctx, err)
 	}
-	defer b.redis.child.Kill()
+	defer func() { err = errors.Join(err, b.release(context.WithoutCancel(ctx))) }()
 	if b.host, err = o.Server.Open(ctx); err != nil {
 		return nil, err
 	}
@@ -60,16 +70,41 @@ func Redis(ctx context.Context, o Options) (r *report.Report, err error) {
 	return b.report, nil
 }
 
+// borrow takes the server at the address, unless the bench would overwrite something there.
+func (b *bench) borrow(ctx context.Context) (err error) {
+	if b.redis, err = redis.At(ctx, b.options.Addr); err != nil {
+		return err
+	}
+	keys := slices.Concat(b.names, b.rooms)
+	there, err := b.redis.Do(ctx, append([]string{"EXISTS"}, keys...)...)
+	if err == nil && !slices.Equal(there, []string{"0"}) {
+		err = fmt.Errorf("%s has some of the keys that the bench writes: delete %s", b.redis.Addr,
+			strings.Join(keys, " "))
+	}
+	return err
+}
+
+// release ends the peer, or deletes the keys of the bench from one that was borrowed.
+func (b *bench) release(ctx context.Context) (err error) {
+	if b.redis.Kill(); b.redis.Process == nil {
+		_, err = b.redis.Do(ctx, slices.Concat([]string{"DEL"}, b.names, b.rooms)...)
+	}
+	return err
+}
+
 // prepare says how to speak to both sides, and fills their boards.
 func (b *bench) prepare(ctx context.Context) error {
 	b.host.Describe(&b.report.Env)
-	b.report.Env.Versions["redis"] = b.redis.version
-	b.peer = b.report.Peer("redis", b.redis.config)
-	c := b.redis.config
-	b.report.Check("redis fsyncs before it answers",
-		c["appendonly"] == "yes" && c["appendfsync"] == "always",
-		"appendonly %s, appendfsync %s", c["appendonly"], c["appendfsync"])
-	b.names = load.Boards(b.options.Table, boards)
+	name, c := b.redis.Name, b.redis.Config
+	b.report.Env.Versions[name] = b.redis.Version
+	b.peer = b.report.Peer(name, c)
+	if b.redis.Process != nil || b.redis.Durable() {
+		b.report.Check(name+" fsyncs before it answers", b.redis.Durable(),
+			"appendonly %s, appendfsync %s", c["appendonly"], c["appendfsync"])
+	} else {
+		fmt.Fprintf(b.options.Log, "%s does not say that it fsyncs before it answers, as Throng "+
+			"does: their writes are not alike\n", name)
+	}
 	b.sides = [2]*side{
 		{name: "throng", addr: b.host.Server.Addr, child: b.host.Server.Process(),
 			boards: load.Throng(b.host.Server.Key, b.names, b.options.Members),
@@ -78,7 +113,7 @@ func (b *bench) prepare(ctx context.Context) error {
 				return load.ThrongSignals(b.host.Server.Key, room)
 			},
 			listener: load.ThrongListener},
-		{name: "redis", addr: b.redis.addr, child: b.redis.child,
+		{name: name, addr: b.redis.Addr, child: b.redis.Process,
 			boards: load.Redis(b.names, b.options.Members), chat: load.RedisChat,
 			signals:  load.RedisSignals,
 			listener: func(_ int, room string) load.Listener { return load.RedisListener(room) }},
@@ -110,50 +145,51 @@ func (b *bench) fill(ctx context.Context) error {
 
 // compare runs the works and notes the targets.
 func (b *bench) compare(ctx context.Context) error {
-	r := b.report
+	r, rate, cpu, p99 := b.report, (*sample).getRate, (*sample).getCPU, (*sample).getP99
+	peer := "× " + title(b.redis.Name)
 	for _, t := range []struct {
 		target, label string
 		work          work
 		note          func(rs *rounds)
 	}{
 		{"T3", "submit 50×64", b.onBoards(load.Submit, 50, 64), func(rs *rounds) {
-			r.AtLeast("T3", rs.ratio((*sample).getRate), 2.5, "× Redis")
-			r.AtMost("T3 CPU", rs.ratio((*sample).getCPU), 0.55, "× Redis")
+			r.MedianAtLeast("T3", rs.ratios(rate), 5, peer)
+			if b.redis.Process != nil {
+				r.MedianAtMost("T3 CPU", rs.ratios(cpu), 0.55, peer)
+			}
 		}},
 		{"T4", "submit 50×1", b.onBoards(load.Submit, 50, 1), func(rs *rounds) {
-			r.AtLeast("T4 at 50", rs.ratio((*sample).getRate), 1, "× Redis")
-			r.AtMost("T4 at 50, p99", rs.ratio((*sample).getP99), 1.2, "× Redis")
+			r.MedianAtLeast("T4 at 50", rs.ratios(rate), 1.3, peer)
+			r.MedianAtMost("T4 at 50, p99", rs.ratios(p99), 1, peer)
 		}},
 		{"T4", "submit 500×1", b.onBoards(load.Submit, 500, 1), func(rs *rounds) {
-			r.AtLeast("T4 at 500", rs.ratio((*sample).getRate), 1.1, "× Redis")
-			r.AtMost("T4 at 500, p99", rs.ratio((*sample).getP99), 1.2, "× Redis")
+			r.MedianAtLeast("T4 at 500", rs.ratios(rate), 1.5, peer)
+			r.MedianAtMost("T4 at 500, p99", rs.ratios(p99), 1, peer)
 		}},
 		{"T5", "rank 50×64", b.onBoards(load.Rank, 50, 64), func(rs *rounds) {
-			r.AtLeast("T5 rank", rs.ratio((*sample).getRate), 2.5, "× Redis")
-			r.AtMost("T5 rank, CPU", rs.throngs((*sample).getCPU), 3, "µs")
+			r.MedianAtLeast("T5 rank", rs.ratios(rate), 5, peer)
+			r.MedianAtMost("T5 rank, CPU", rs.throngs(cpu, 1), 3, "µs")
 		}},
 		{"T5", "around 50×64", b.onBoards(load.Around, 50, 64), func(rs *rounds) {
-			r.AtLeast("T5 around", rs.ratio((*sample).getRate), 1.3, "× Redis")
-			r.AtMost("T5 around, CPU", rs.throngs((*sample).getCPU), 4, "µs")
+			r.MedianAtLeast("T5 around", rs.ratios(rate), 10, peer)
+			r.MedianAtMost("T5 around, CPU", rs.throngs(cpu, 1), 4, "µs")
 		}},
 		{"T8", "chat 64×8", b.chatting, func(rs *rounds) {
-			r.AtLeast("T8", rs.ratio((*sample).getRate), 0.8, "× Redis")
+			r.MedianAtLeast("T8", rs.ratios(rate), 1.2, peer)
 		}},
 		{"T9", "fan-out 4×1", signalling(4, 1), func(rs *rounds) {
-			r.AtLeast("T9 at 4", rs.ratio((*sample).getRate), 0.9, "× Redis")
-			r.AtLeast("T9 at 4, Nakama", rs.throngs((*sample).getRate)/load.NakamaFan4, 2.5,
-				"× Nakama")
+			r.MedianAtLeast("T9 at 4", rs.ratios(rate), 1.2, peer)
+			r.MedianAtLeast("T9 at 4, Nakama", rs.throngs(rate, load.NakamaFan4), 2.5, "× Nakama")
 		}},
 		{"T9", "fan-out 8×8", signalling(8, 8), func(rs *rounds) {
-			r.AtLeast("T9 at 64", rs.ratio((*sample).getRate), 1.2, "× Redis")
-			r.AtLeast("T9 at 64, Nakama", rs.throngs((*sample).getRate)/load.NakamaFan64, 20,
-				"× Nakama")
+			r.MedianAtLeast("T9 at 64", rs.ratios(rate), 2.5, peer)
+			r.MedianAtLeast("T9 at 64, Nakama", rs.throngs(rate, load.NakamaFan64), 20, "× Nakama")
 		}},
 	} {
 		if !b.options.wants(t.target) {
 			continue
 		}
-		rs, err := b.alternate(ctx, t.target, t.label, t.work)
+		rs, err := b.alternate(ctx, t.label, t.work)
 		if err != nil {
 			return err
 		}
@@ -164,6 +200,8 @@ func (b *bench) compare(ctx context.Context) error {
 	return nil
 }
 
+func title(name string) string { return strings.ToUpper(name[:1]) + name[1:] }
+
 // sizes checks that both servers hold what was put in, and no more.
 func (b *bench) sizes(ctx context.Context) error {
 	for _, name := range b.names {
@@ -171,13 +209,13 @@ func (b *bench) sizes(ctx context.Context) error {
 		if err != nil {
 			return err
 		}
-		card, err := b.redis.command(ctx, "ZCARD", name)
+		card, err := b.redis.Do(ctx, "ZCARD", name)
 		if err != nil {
 			return err
 		}
 		b.report.Check("board "+name+" is whole",
 			n == b.options.Members && card[0] == strconv.Itoa(b.options.Members),
-			"%d records, %s in redis, want %d", n, card[0], b.options.Members)
+			"%d records, %s in %s, want %d", n, card[0], b.redis.Name, b.options.Members)
 	}
 	return nil
 }

@@ -26,8 +26,8 @@ func faultRows(fs []Fault) [][]string {
 	rows := [][]string{{"at", "what", "sort", "writes", "next write", "everywhere", "errors"}}
 	for _, f := range fs {
 		rows = append(rows, []string{
-			number(f.At) + " s", f.Target, f.Sort, number(float64(f.Operations)),
-			number(f.NextWrite) + " s", number(f.AllWrites) + " s", f.Saw(),
+			Number(f.At) + " s", f.Target, f.Sort, Number(float64(f.Operations)),
+			Number(f.NextWrite) + " s", Number(f.AllWrites) + " s", f.Saw(),
 		})
 	}
 	return rows

@@ -4,7 +4,9 @@ import (
 	"encoding/json"
 	"fmt"
 	"io"
+	"maps"
 	"math"
+	"strings"
 )
 
 // Report is the outcome of one benchmark.
@@ -42,11 +44,16 @@ type Peer struct {
 
 // Target is a number that the project has set itself.
 type Target struct {
-	ID    string  `json:"id"` // "T3": the table of targets in docs/benchmarks.md
-	Value float64 `json:"value"`
-	Want  string  `json:"want"` // "≥ 2.5 × Redis"
-	Met   bool    `json:"met"`
+	ID    string    `json:"id"` // "T3": the table of targets in docs/benchmarks.md
+	Value float64   `json:"value"`
+	Want  string    `json:"want"` // "≥ 2.5 × Redis"
+	Met   bool      `json:"met"`
+	Limit float64   `json:"limit"`
+	Runs  []float64 `json:"runs,omitempty"` // of which the value is the median
 }
+
+// IsUpper says whether the limit is one that the value shall not exceed.
+func (t Target) IsUpper() bool { return strings.HasPrefix(t.Want, "≤") }
 
 // New returns an empty report of the benchmark called name, on this machine.
 func New(name string) *Report {
@@ -81,17 +88,55 @@ func (p *Peer) Metric(name string, value float64, unit string) {
 
 // AtLeast notes a target that is met from limit up.
 func (r *Report) AtLeast(id string, value, limit float64, unit string) {
-	r.target(id, value, fmt.Sprintf("≥ %g %s", limit, unit), value >= limit)
+	r.target(id, value, limit, fmt.Sprintf("≥ %g %s", limit, unit), value >= limit)
 }
 
 // AtMost notes a target that is met up to limit.
 func (r *Report) AtMost(id string, value, limit float64, unit string) {
-	r.target(id, value, fmt.Sprintf("≤ %g %s", limit, unit), value <= limit)
+	r.target(id, value, limit, fmt.Sprintf("≤ %g %s", limit, unit), value <= limit)
 }
 
-func (r *Report) target(id string, value float64, want string, met bool) {
+// MedianAtLeast is AtLeast for the median of some runs.
+func (r *Report) MedianAtLeast(id string, runs []float64, limit float64, unit string) {
+	r.AtLeast(id, Median(runs), limit, unit)
+	r.noteRuns(runs)
+}
+
+// MedianAtMost is AtMost for the median of some runs.
+func (r *Report) MedianAtMost(id string, runs []float64, limit float64, unit string) {
+	r.AtMost(id, Median(runs), limit, unit)
+	r.noteRuns(runs)
+}
+
+func (r *Report) noteRuns(runs []float64) {
+	t := &r.Targets[len(r.Targets)-1]
+	for _, v := range runs {
+		t.Runs = append(t.Runs, finite(v))
+	}
+}
+
+func (r *Report) target(id string, value, limit float64, want string, met bool) {
 	met = met && !math.IsNaN(value) && !math.IsInf(value, 0)
-	r.Targets = append(r.Targets, Target{ID: id, Value: finite(value), Want: want, Met: met})
+	r.Targets = append(r.Targets,
+		Target{ID: id, Value: finite(value), Want: want, Met: met, Limit: limit})
+}
+
+// Add notes all that another report has, with a name before those of its checks and metrics.
+func (r *Report) Add(name string, part *Report) {
+	for _, c := range part.Checks {
+		r.Check(name+": "+c.Name, c.OK, "%s", c.Detail)
+	}
+	for _, m := range part.Metrics {
+		r.Metric(name+": "+m.Name, m.Value, m.Unit)
+	}
+	for _, p := range part.Peers {
+		peer := r.Peer(p.Name, p.Config)
+		for _, m := range p.Metrics {
+			peer.Metric(name+": "+m.Name, m.Value, m.Unit)
+		}
+	}
+	r.Targets, r.Faults = append(r.Targets, part.Targets...), append(r.Faults, part.Faults...)
+	maps.Copy(r.Env.Versions, part.Env.Versions)
 }
 
 func finite(v float64) float64 {

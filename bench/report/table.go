@@ -37,7 +37,7 @@ func (r *Report) WriteTable(w io.Writer) error {
 func metricRows(ms []Metric) [][]string {
 	var rows [][]string
 	for _, m := range ms {
-		rows = append(rows, []string{m.Name, number(m.Value) + " " + m.Unit})
+		rows = append(rows, []string{m.Name, Number(m.Value) + " " + m.Unit})
 	}
 	return rows
 }
@@ -57,7 +57,7 @@ func targetRows(ts []Target) [][]string {
 		if !t.Met {
 			met = "MISSED"
 		}
-		rows = append(rows, []string{t.ID, met, number(t.Value), "want " + t.Want})
+		rows = append(rows, []string{t.ID, met, Number(t.Value), "want " + t.Want})
 	}
 	return rows
 }
@@ -101,9 +101,9 @@ func section(b *strings.Builder, title string, rows [][]string) {
 	}
 }
 
-// number prints with about four significant digits, and whole numbers with
+// Number prints with about four significant digits, and whole numbers with
 // thousands kept apart.
-func number(v float64) string {
+func Number(v float64) string {
 	if v == math.Trunc(v) || math.Abs(v) >= 1000 {
 		s := strconv.FormatFloat(math.Abs(math.Round(v)), 'f', 0, 64)
 		for i := len(s) - 3; i > 0; i -= 3 {

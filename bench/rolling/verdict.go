@@ -36,7 +36,7 @@ func (b *bench) conclude() {
 		failed += n
 	}
 	r.AtMost("T14, errors", float64(failed), 0, "errors that players saw")
-	r.AtMost("T14, longest stall", millis(worst), 250, "ms")
+	r.AtMost("T14, longest stall", millis(worst), 100, "ms")
 }
 
 func millis(d time.Duration) float64 { return float64(d.Microseconds()) / 1000 }

@@ -34,7 +34,7 @@ func New() *cobra.Command {
 	group.AddCommand(newRatings(), newCrash(), newPeer(), newBoards(),
 		newConnect(), newPresence(), newChat(), newResume(),
 		newDiskfull(), newIdle(), newNemesis(), newReshard(), newCheckpoint(), newRolling(),
-		newMatchmaker(),
+		newMatchmaker(), newAll(),
 		newFailover(), newHTTP(), newSocial(), newMatch(), newLua(), newTLS(), newTLSBare(),
 		newEvents())
 	return group

@@ -16,8 +16,8 @@ import (
 
 const boardsHelp = `Measure what a large board costs: memory per record after minutes of updates,
 what a snapshot under full write load does to submits and memory, and how fast
-a killed server serves again. Takes a few minutes and about a gigabyte in the
-temporary directory.
+a killed server serves again, beside Redis if the machine has it. Takes a few
+minutes and about a gigabyte in the temporary directory.
 
 With --nodes 3, measure what replicas cost: how many submits a second a cluster of
 real servers takes when each is on the disks of a majority before it is answered,
@@ -45,6 +45,8 @@ func newBoards() *cobra.Command {
 		"how many `seconds` to update it (with --nodes 15, each of two loads)")
 	flags.IntVar(&o.Restarts, "restarts", o.Restarts,
 		"`number` of times to kill and restart the server; not with --nodes")
+	flags.StringVar(&o.Redis, "redis", o.Redis,
+		"the redis-server `program` with whose restarts those are compared; not with --nodes")
 	serverflags.AddDir(cmd, &o.Server)
 	check := func() error {
 		if err := o.Check(); err != nil || o.Nodes == 1 {

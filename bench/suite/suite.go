@@ -1,0 +1,156 @@
+// Package suite runs the benches of the grid one after the other, and makes one report of theirs,
+// and a page. Each runs as a program of its own: so none inherits the heap of another, and the page
+// can name the very command line that a reader has to type.
+package suite
+
+import (
+	"bytes"
+	"context"
+	"encoding/json"
+	"fmt"
+	"io"
+	"os"
+	"os/exec"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/thronggrid/throng/bench/peer"
+	"github.com/thronggrid/throng/bench/process"
+	"github.com/thronggrid/throng/bench/report"
+)
+
+// Options says what to measure.
+type Options struct {
+	Program string    // throng
+	Only    []string  // of Targets; none: all
+	Redis   string    // the redis-server program
+	Dir     string    // in which the benches make their temporary ones; "": the system's
+	Report  string    // the directory for the page; "": there is none
+	Log     io.Writer // progress for people
+}
+
+// part is one bench.
+type part struct {
+	Name    string // of its file
+	Args    []string
+	targets []string
+	Report  report.Report
+}
+
+func parts() []part {
+	of := func(name, args string, targets ...string) part {
+		return part{Name: name, Args: strings.Fields(args), targets: targets}
+	}
+	return []part{
+		of("connect", "connect -n 14000", "T1", "T2"),
+		of("peer", "peer redis", peer.Comparisons()...),
+		of("boards", "boards", "T6", "T7", "T11"),
+		of("replicas", "boards --nodes 3", "T12"),
+		of("failover", "failover", "T13"),
+		of("rolling", "rolling", "T14"),
+		of("idle", "idle --nodes 3 --shards 64", "T15"),
+	}
+}
+
+// Targets returns those that are measured.
+func Targets() (all []string) {
+	for _, p := range parts() {
+		all = append(all, p.targets...)
+	}
+	return all
+}
+
+// Check refuses what cannot be measured, by the names of the command's flags.
+func (o *Options) Check() error {
+	for _, target := range o.Only {
+		if !slices.Contains(Targets(), target) {
+			return fmt.Errorf("--only %s: want one of %s", target, strings.Join(Targets(), ", "))
+		}
+	}
+	return nil
+}
+
+// chosen returns the parts that are to run, with all their arguments.
+func (o *Options) chosen() (all []part) {
+	for _, p := range parts() {
+		wanted := slices.DeleteFunc(slices.Clone(p.targets),
+			func(t string) bool { return len(o.Only) > 0 && !slices.Contains(o.Only, t) })
+		if p.Name == "peer" && len(wanted) < len(p.targets) {
+			p.Args = append(p.Args, "--only", strings.Join(wanted, ","))
+		}
+		if o.Redis != "" && (p.Name == "peer" || p.Name == "boards") {
+			p.Args = append(p.Args, "--redis", o.Redis)
+		}
+		if o.Dir != "" {
+			p.Args = append(p.Args, "--dir", o.Dir)
+		}
+		if len(wanted) > 0 {
+			all = append(all, p)
+		}
+	}
+	return all
+}
+
+// Run measures. A bench that cannot run is a check that does not hold, and the others run all the
+// same.
+func Run(ctx context.Context, o Options) (*report.Report, error) {
+	if o.Report != "" { // now, and not a quarter of an hour later
+		if err := os.MkdirAll(o.Report, 0o755); err != nil {
+			return nil, fmt.Errorf("--report: %w", err)
+		}
+	}
+	r, all, began := report.New("all"), o.chosen(), time.Now()
+	for i := range all {
+		p := &all[i]
+		fmt.Fprintf(o.Log, "%d of %d: %s\n", i+1, len(all), p.Command())
+		err := p.run(ctx, &o)
+		if ctx.Err() != nil {
+			return nil, process.Outcome(ctx, ctx.Err())
+		}
+		if err != nil {
+			p.Report = *report.New(p.Name)
+			p.Report.Check("it ran", false, "%v", err)
+		}
+		r.Add(p.Name, &p.Report)
+	}
+	if o.Report == "" {
+		return r, nil
+	}
+	return r, writePage(o.Report, page{began.UTC(), r, all})
+}
+
+// Command returns what to type for this part alone.
+func (p *part) Command() string { return "throng bench " + strings.Join(p.Args, " ") }
+
+func (p *part) run(ctx context.Context, o *Options) error {
+	cmd := exec.CommandContext(ctx, o.Program,
+		slices.Concat([]string{"bench"}, p.Args, []string{"-o", "json"})...)
+	var out bytes.Buffer
+	last := lastLine{Writer: o.Log}
+	cmd.Stdout, cmd.Stderr = &out, &last
+	process.Bind(cmd)
+	// So that it ends its servers and removes their directories.
+	cmd.Cancel = func() error { return cmd.Process.Signal(os.Interrupt) }
+	cmd.WaitDelay = 2 * process.StopWait
+	err := cmd.Run() // which fails, too, when there is a report with a check that did not hold
+	if wrong := json.Unmarshal(out.Bytes(), &p.Report); wrong != nil && err == nil {
+		return fmt.Errorf("read its report: %w", wrong)
+	} else if wrong != nil {
+		return fmt.Errorf("%w: %s", err, last.line)
+	}
+	return nil
+}
+
+// lastLine passes all on, and keeps the last thing that was written.
+type lastLine struct {
+	io.Writer
+	line string
+}
+
+func (l *lastLine) Write(b []byte) (int, error) {
+	if text := bytes.TrimSpace(b); len(text) > 0 {
+		l.line = string(text[bytes.LastIndexByte(text, '\n')+1:])
+	}
+	return l.Writer.Write(b)
+}

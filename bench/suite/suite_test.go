@@ -1,0 +1,63 @@
+//go:build unix
+
+package suite
+
+import (
+	"io"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/thronggrid/throng/bench/report"
+)
+
+// program answers as throng bench does: with a report, with one whose check did not hold, or with none.
+const program = `#!/bin/sh
+case "$*" in
+"bench peer redis --only T3 --redis r -o json") echo '{"checks": [{"name": "<b>", "ok": true}],
+  "metrics": [{"name": "rate", "value": 3000}], "peers": [{"name": "redis", "metrics": [{"name": "rate", "value": 7}]}],
+  "targets": [{"id": "T3", "value": 6, "want": "≥ 2 ×", "met": true, "limit": 2, "runs": [2, 6, 99]}]}';;
+"bench rolling -o json") echo '{"checks": [{"name": "whole", "detail": "1 lost"}]}'; exit 1;;
+*) echo begun >&2; echo "no room" >&2; exit 1;;
+esac`
+
+// TestRun: the report and the page have what each bench has said, also behind one that has failed.
+func TestRun(t *testing.T) {
+	dir := t.TempDir()
+	o := Options{Program: filepath.Join(dir, "throng"), Only: []string{"T3", "T13", "T14"}, Redis: "r",
+		Report: filepath.Join(dir, "new"), Log: io.Discard}
+	if err := os.WriteFile(o.Program, []byte(program), 0o700); err != nil {
+		t.Fatal(err)
+	}
+	r, err := Run(t.Context(), o)
+	if err != nil || r.OK || len(r.Checks) != 3 || len(r.Targets) != 1 || r.Metrics[0].Name != "peer: rate" {
+		t.Fatalf("%+v, %v", r, err)
+	}
+	page, err := os.ReadFile(filepath.Join(o.Report, "index.html"))
+	for _, want := range []string{"A check did not hold", "throng bench peer redis --only T3", "&lt;b&gt;",
+		`3,000<td class="n">7`, `<circle cx="150"`, "exit status 1: no room", "1 lost", `href="rolling.json"`} {
+		if !strings.Contains(string(page), want) {
+			t.Errorf("the page lacks %s: %v", want, err)
+		}
+	}
+	if _, err := os.Stat(filepath.Join(o.Report, "rolling.json")); err != nil {
+		t.Error(err)
+	}
+}
+
+// TestBetterIsRight of the limit, for either sort of it.
+func TestBetterIsRight(t *testing.T) {
+	r := report.New("")
+	r.AtLeast("", 9, 3, "")
+	r.AtLeast("", 0, 3, "")
+	r.AtMost("", 1, 3, "")
+	r.AtMost("", 3, 3, "")
+	r.AtMost("", 0, 0, "")
+	r.AtMost("", 1, 0, "")
+	for i, want := range []float64{300, 0, 300, 150, 150, 0} {
+		if x := r.Targets[i]; place(x, x.Value) != want {
+			t.Errorf("%+v is at %g, want %g", x, place(x, x.Value), want)
+		}
+	}
+}
