@@ -14,7 +14,7 @@ import (
 
 const luaHelp = `Measure functions that are written in Lua: players call one that returns what it
 is given, and one that counts to a thousand, over HTTP. Then others write and call beside scripts
-that loop, or want all memory, and a reload with a syntax error is tried. Takes two minutes.`
+that loop, or want all memory, and a reload with a syntax error is tried. Takes three minutes.`
 
 func newLua() *cobra.Command {
 	o := scripts.Defaults()
