@@ -147,6 +147,26 @@ func TestANewLeaderIsTriedAtOnce(t *testing.T) {
 	})
 }
 
+// A write that was staged for a leader who is cut off does not wait for it when it is flushed behind an election.
+func TestALeaderChangesBeforeTheFlush(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		w := newWorld(3)
+		defer w.end()
+		w.lead(w.table.Shard(0), 2)
+		synctest.Wait()
+		w.net.Cut(1, 2, true)
+		c := w.caller(1)
+		id := c.write(t, 0, 1, 1)
+		w.lead(w.table.Shard(0), 3)
+		time.Sleep(50 * time.Millisecond)
+		c.client.Flush()
+		time.Sleep(50 * time.Millisecond)
+		if synctest.Wait(); c.times(id) != 1 || c.err(id) != nil {
+			t.Errorf("answered %d times, %v", c.times(id), c.err(id))
+		}
+	})
+}
+
 // Moved is called once for each leader, wherever it leads.
 func TestMovedIsCalled(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {

@@ -50,6 +50,7 @@ func (r *Router) link(node uint32) *link {
 // batch is what a client sends to a node at once.
 type batch struct {
 	number uint32
+	moves  uint32 // the router's when it was begun
 	*link
 	until int64  // µs: the deadline of its requests
 	bytes []byte // the message
@@ -159,7 +160,7 @@ func (c *client) batch(node uint32) *batch {
 	}
 	c.inFlight.Unlock()
 	c.last++
-	b.number, b.link = c.last, c.router.link(node)
+	b.number, b.link, b.moves = c.last, c.router.link(node), c.router.moves.Load()
 	b.bytes = appendHead(b.bytes[:0], c.own, c.number, b.number)
 	c.staged = append(c.staged, b)
 	return b
@@ -185,7 +186,7 @@ func (c *client) send(b *batch) {
 	r := c.router
 	b.open, b.until = len(b.items), r.deadline()
 	b.inFlight.Add(int64(len(b.bytes)))
-	node, number := b.node, b.number
+	node, number, moves := b.node, b.number, b.moves
 	var message []byte
 	if node != 0 {
 		message = slices.Clone(b.bytes)
@@ -197,7 +198,9 @@ func (c *client) send(b *batch) {
 		c.giveUp(func(f *batch, _ *item) bool { return f.number == number }, false)
 		return
 	}
-	r.arm()
+	if r.arm(); r.moves.Load() != moves { // while it was staged, where no sweep has seen it
+		r.lookAgain()
+	}
 }
 
 // reuse keeps a batch to be used again. Called under inFlight.

@@ -48,8 +48,7 @@ func (r *Router) learn(number int, l leadership) {
 			return
 		}
 		if at.CompareAndSwap(uint64(was), uint64(l)) {
-			r.moved.Store(true)
-			r.kick()
+			r.TableChanged()
 			if r.Moved != nil && l.node() != 0 {
 				r.Moved(number)
 			}
@@ -75,6 +74,12 @@ func (r *Router) correct(number int, node uint32, knew leadership) {
 
 // TableChanged has all that waits tried again: other shards may serve its slots.
 func (r *Router) TableChanged() {
+	r.moves.Add(1)
+	r.lookAgain()
+}
+
+// lookAgain has all that waits, or is in flight, held against the leaders as they are now.
+func (r *Router) lookAgain() {
 	r.moved.Store(true)
 	r.kick()
 }

@@ -65,6 +65,7 @@ type Router struct {
 	leaders [shard.ShardsMax]atomic.Uint64 // see leadership
 	wake    chan struct{}                  // of run
 	moved   atomic.Bool                    // a shard has another leader
+	moves   atomic.Uint32                  // how often one had
 	armed   atomic.Bool                    // a timer will wake run after a pause
 	soon    atomic.Bool                    // one will sooner
 	stop    chan struct{}
