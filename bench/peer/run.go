@@ -96,6 +96,7 @@ func (b *bench) release(ctx context.Context) (err error) {
 func (b *bench) prepare(ctx context.Context) error {
 	b.host.Describe(&b.report.Env)
 	name, c := b.redis.Name, b.redis.Config
+	b.report.Bench = "peer " + name
 	b.report.Env.Versions[name] = b.redis.Version
 	b.peer = b.report.Peer(name, c)
 	if b.redis.Process != nil || b.redis.Durable() {

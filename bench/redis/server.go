@@ -75,7 +75,7 @@ func (s *Server) Kill() {
 // Restart starts a server again that was killed, and waits until it has loaded its files.
 func (s *Server) Restart(ctx context.Context) (err error) {
 	if s.Process, err = process.Start(s.command); err != nil {
-		return fmt.Errorf("%w (name it with --redis; Debian: apt-get install redis-server)", err)
+		return fmt.Errorf("%w (install it, or name it with --redis)", err)
 	}
 	err = s.await(ctx, func(ctx context.Context) error {
 		_, err := s.Do(ctx, "DBSIZE") // refused while it loads
@@ -88,7 +88,7 @@ func (s *Server) Restart(ctx context.Context) (err error) {
 	return nil
 }
 
-// Rewrite has the server replace its log by a snapshot, and waits for that.
+// Rewrite has the bench's own server replace its log by a snapshot, and waits for that.
 func (s *Server) Rewrite(ctx context.Context) error {
 	if _, err := s.Do(ctx, "BGREWRITEAOF"); err != nil {
 		return err

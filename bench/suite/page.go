@@ -29,7 +29,9 @@ const plotWidth, plotFactor = 300, 3
 // place returns where a value of a target is in its plot: the better, the further right.
 func place(t report.Target, value float64) float64 {
 	better := math.Log(value/t.Limit) / math.Log(plotFactor)
-	if math.IsNaN(better) { // none was measured, or both are 0
+	if value < 0 { // none was measured
+		return 0
+	} else if value == t.Limit { // 0, too
 		better = 0
 	}
 	if t.IsUpper() {

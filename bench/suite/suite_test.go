@@ -55,7 +55,8 @@ func TestBetterIsRight(t *testing.T) {
 	r.AtMost("", 3, 3, "")
 	r.AtMost("", 0, 0, "")
 	r.AtMost("", 1, 0, "")
-	for i, want := range []float64{300, 0, 300, 150, 150, 0} {
+	r.AtMost("", -1, 3, "")
+	for i, want := range []float64{300, 0, 300, 150, 150, 0, 0} {
 		if x := r.Targets[i]; place(x, x.Value) != want {
 			t.Errorf("%+v is at %g, want %g", x, place(x, x.Value), want)
 		}
