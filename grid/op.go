@@ -54,9 +54,10 @@ type Op struct {
 	// Enters says that a write opens a session, and nothing else: it is taken longer than others
 	// too, though not as long.
 	Enters bool
-	// Patient says that nobody needs the answer to a write within some dozen milliseconds: an event
-	// loop may keep it that long, to share an entry of the log with others.
-	Patient bool
+	// Lingers says that an event loop may keep a write for some dozen milliseconds, to share an
+	// entry of the log with others. All but the later writes of that loop overtake it: so nothing
+	// may count on its effect before it is answered.
+	Lingers bool
 	// Relay, where not zero, makes this a message that never goes through the log:
 	// it is pushed, under this kind, to all sessions on the stream whose key Prepare
 	// returns, if the caller is one of them. The body is the push.

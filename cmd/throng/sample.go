@@ -24,7 +24,7 @@ func (n *node) sample(s *admin.Sample) {
 	s.Incarnation = n.Shards.Incarnation()
 	s.Edge, s.Scripts = n.edge.Stats(), sampleScripts(n.scripts.Stats())
 	s.Matches = admin.Matches(n.matches.Stats())
-	s.Matchmaker = admin.Matchmaker(n.matcher.Counts())
+	s.Matchmaker = admin.Matchmaker(n.matcher.Work())
 	for _, x := range n.indexes.Stats() {
 		s.Indexes = append(s.Indexes, admin.Index(x))
 	}

@@ -9,7 +9,7 @@ import (
 // BenchmarkTicket is what the index takes for a ticket that comes, is searched for, and goes, among
 // 100,000 of 8 modes and 6 regions who each want something that nobody has.
 func BenchmarkTicket(b *testing.B) {
-	x, r := newIndex(recentMax), rand.New(rand.NewPCG(1, 2))
+	x, r := newIndex(unlistedMax), rand.New(rand.NewPCG(1, 2))
 	add := func(number int, more string) *waiter {
 		mode, region, skill := r.IntN(8), r.IntN(6), int(1500+300*r.NormFloat64())
 		return x.add(&entry{number: int64(number), members: []Member{memberOf(1)}, Ticket: Ticket{Min: 2, Max: 2,

@@ -39,7 +39,7 @@ var (
 	// Add leaves a ticket for the caller's session.
 	Add = grid.Operation[*Ticket, struct{}]{Decode: grid.DecodeNothing,
 		Op: grid.Op{Kind: KindAdd, Name: "matchmaker.add", Write: true, OfSession: true,
-			Patient: true}}
+			Lingers: true}}
 	// AddParty leaves one for all members of a party that the caller leads.
 	AddParty = grid.Operation[*PartyRequest, struct{}]{Decode: grid.DecodeNothing,
 		Op: grid.Op{Kind: KindAddParty, Name: "matchmaker.add_party", Changes: true,
@@ -54,7 +54,7 @@ var (
 	// Confirm says that the caller knows the match of a ticket.
 	Confirm = grid.Operation[*TicketRequest, struct{}]{Decode: grid.DecodeNothing,
 		Op: grid.Op{Kind: KindConfirm, Name: "matchmaker.confirm", Write: true, Idempotent: true,
-			OfSession: true, Frees: true, Patient: true}}
+			OfSession: true, Frees: true}}
 	// GetStats asks how many tickets wait, and how long the last ones did.
 	GetStats = grid.Operation[*Request, Stats]{Decode: decodeStats,
 		Op: grid.Op{Kind: KindStats, Name: "matchmaker.stats"}}
@@ -94,5 +94,5 @@ var Feature = grid.Feature{
 		{Kind: kindName, Name: "matchmaker.name", Write: true, Idempotent: true, Frees: true},
 	},
 	State:  grid.StateOf(newPool, decodePool),
-	Things: [2]string{"tickets", "ticket_holders"},
+	Things: [2]string{"tickets", "matchmaker_players"},
 }

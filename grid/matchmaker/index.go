@@ -30,7 +30,7 @@ type index struct {
 	searches int              // so far
 
 	recent    []posting // in order of their numbers
-	recentMax int
+	recentMax int       // unlistedMax, but in tests
 
 	// By their places, which lists have: so those have no pointers for the collector to follow.
 	waiters  []*waiter
@@ -41,8 +41,8 @@ type index struct {
 	sifted [batchMax]sketch
 }
 
-// recentMax is how many tickets are in no list.
-const recentMax = 1024
+// unlistedMax is how many tickets are in no list at the most.
+const unlistedMax = 1024
 
 // all is the key of the value that every ticket has, and recent stands for the list of the newest.
 const all, recent = 0, 1

@@ -39,13 +39,14 @@ type Options struct {
 // Matcher makes matches while its node leads Home.
 type Matcher struct {
 	Options
-	stop context.CancelFunc
-	done sync.WaitGroup
-	counters
+	stop   context.CancelFunc
+	done   sync.WaitGroup
+	totals totals
 
 	index
 	due     *btree.BTreeG[*waiter] // that are to be searched for, in this order
 	backlog []int64                // tickets that had no search while they were new, in order
+	cut     map[int64]bool         // tickets whose searches were cut off, and are to go on
 	count   int64                  // of the pool's journal; -1: nothing was read yet
 	last    int64                  // the number of the last ticket that was read
 	unnamed int64                  // of the last match that waits for the script
@@ -68,7 +69,7 @@ func newMatcher(o Options) *Matcher {
 		o.Hooks = func() Hooks { return Hooks{} }
 	}
 	m := &Matcher{Options: o, naming: make(chan struct{}, HooksMax)}
-	m.recentMax = recentMax
+	m.recentMax = unlistedMax
 	m.reset()
 	return m
 }
@@ -83,6 +84,7 @@ func (m *Matcher) Close() {
 
 func (m *Matcher) reset() {
 	m.index, m.backlog, m.count, m.last = newIndex(m.recentMax), nil, -1, 0
+	m.cut = make(map[int64]bool)
 	m.due = btree.NewBTreeGOptions(func(a, b *waiter) bool {
 		return a.due < b.due || a.due == b.due && a.number < b.number
 	}, btree.Options{NoLocks: true})
@@ -98,7 +100,7 @@ func (m *Matcher) run(ctx context.Context) {
 			m.reset()
 			m.named = 0
 		}
-		m.behind.Store(int64(len(m.backlog)))
+		m.totals.backlog.Store(int64(len(m.backlog)))
 		if err != nil { // the shard has no leader, most likely, of which others tell
 			m.Log.Debug("the matchmaker tries again", "error", err)
 		}
@@ -128,6 +130,11 @@ func (m *Matcher) follow(ctx context.Context) error {
 		now := m.Clock.Micros()
 		for _, e := range c.added {
 			m.last = e.number
+			if len(m.cut) > 0 && len(m.recent) > 0 && len(m.recent) == m.recentMax {
+				// One enters the lists, maybe where such a search has been: so it looks itself.
+				w := m.waiters[m.recent[0].place]
+				m.schedule(w, min(w.due, now))
+			}
 			m.due.Set(m.add(e, now))
 		}
 		if m.count, m.unnamed = c.count, c.unnamed; !c.more {
@@ -142,6 +149,7 @@ func (m *Matcher) drop(numbers []int64) {
 		if w := m.tickets[number]; w != nil {
 			m.schedule(w, never)
 			m.remove(w)
+			delete(m.cut, number)
 		}
 	}
 }

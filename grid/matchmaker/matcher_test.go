@@ -217,8 +217,30 @@ func TestACostlySearchGoesOn(t *testing.T) {
 	if fmt.Sprint(got) != "[[] [] [] [[4 5]]]" {
 		t.Errorf("second by second: %v", got)
 	}
-	if c := w.matcher.Counts(); c.Groups != 1 || c.CutOff != 3 || c.Searches != 4 {
+	if c := w.matcher.Work(); c.Groups != 1 || c.CutOff != 3 || c.Searches != 4 {
 		t.Errorf("it has counted %+v", c)
+	}
+}
+
+// TestWhoEntersTheListsLooksAgain while a search is cut off: that may have been at its place already.
+func TestWhoEntersTheListsLooksAgain(t *testing.T) {
+	w := newWorld(t)
+	add := func(s grid.SessionID, query, properties string) {
+		_, err := w.add(Ticket{Min: 2, Max: 2, Query: query, Properties: properties}, s)
+		w.must(err)
+	}
+	for s := range grid.SessionID(3) {
+		add(1+s, "+properties.seeks:>0", `{"n":5,"a":"`+strings.Repeat("x", 3000)+`"}`)
+	}
+	add(4, "+properties.seeks:>0", `{"n":1,"a":"y"}`)
+	w.pass(0)
+	add(5, "+properties.n:>0 +properties.a:/y|z{200}/", `{"seeks":1}`)
+	if got := w.pass(0); len(got) > 0 || len(w.matcher.cut) != 1 {
+		t.Fatalf("the search was not cut off: %+v", got)
+	}
+	add(6, "+nobody:1", "")
+	if got := fmt.Sprint(w.groups(w.pass(0))); got != "[[4 5]]" {
+		t.Errorf("matched are %s", got)
 	}
 }
 

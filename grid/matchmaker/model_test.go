@@ -195,8 +195,8 @@ func TestWhatChangesOnTheWay(t *testing.T) {
 	w.end(1)
 	w.add(of(9, 9), 2, 3)
 	w.parties[party.Key(partyOf(2))] = who(2, 4)
-	if w.deliver(); w.pool.tickets.Len()+w.pool.parties.Len() > 0 {
-		t.Errorf("%d tickets wait", w.pool.tickets.Len())
+	if w.deliver(); w.pool.tickets.Len()+w.pool.parties.Len() > 0 || w.pool.players.Len() != 2 {
+		t.Errorf("%d tickets wait, of %d players", w.pool.tickets.Len(), w.pool.players.Len())
 	}
 }
 

@@ -74,8 +74,10 @@ func (m *Matcher) searchDue(choice bool) (groups [][]*waiter, more bool) {
 		m.widen(w, s.now)
 		w.searched = true
 		some := s.find(w)
-		if m.searched.Add(1); w.resume != nil {
-			m.cutOff.Add(1)
+		m.totals.searches.Add(1)
+		if delete(m.cut, w.number); w.resume != nil {
+			m.cut[w.number] = true
+			m.totals.cutOff.Add(1)
 		}
 		next := w.next(s.now)
 		if choice && len(some) > 0 {
@@ -167,7 +169,7 @@ func (m *Matcher) propose(ctx context.Context, groups [][]*waiter, scripted bool
 			}
 			return appendProposal(b, g)
 		})
-	m.proposed.Add(uint64(len(groups)))
+	m.totals.groups.Add(uint64(len(groups)))
 	reply, err := m.Calls.Repeat(ctx, Home(), kindTake, body)
 	if err != nil {
 		return fmt.Errorf("propose matches: %w", err)

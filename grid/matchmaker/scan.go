@@ -23,11 +23,10 @@ func (x *index) scan(w *waiter, f func(posting, *sketch) bool) (looked int) {
 		}
 		return goOn
 	}
-	next, there := 0, false
+	next := 0
 	if w.resume != nil && w.resume.list == recent {
-		next, there = x.findRecent(w.resume.number)
-	}
-	if next == 0 && !there { // also if where it was cut off is in the lists by now
+		next, _ = x.findRecent(w.resume.number)
+	} else {
 		from, to := x.span(w)
 		x.lists.Ascend(from,
 			func(p posting) bool { return p.list == from.list && p.value <= to && look(&p) })

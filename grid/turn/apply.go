@@ -89,7 +89,8 @@ func (s *Matches) step(t *grid.Turn, in *pack.Cursor) (deadline int64, _ error) 
 
 // addEvents tells of the step by which a match has become what it is.
 func (m *Match) addEvents(to *event.Batch, x *step) {
-	switch id := event.ID(m.ID); x.cause {
+	id := event.ID(m.ID)
+	switch x.cause {
 	case Begun:
 		to.Add(turnCreated, id, event.Text(m.Game))
 	case Moved:
@@ -100,7 +101,7 @@ func (m *Match) addEvents(to *event.Batch, x *step) {
 		to.Add(turnLeft, id, event.Int(x.turn), event.ID(x.user))
 	}
 	if m.ended() {
-		to.Add(turnEnded, event.ID(m.ID), event.Text(m.Game))
+		to.Add(turnEnded, id, event.Text(m.Game))
 	}
 }
 

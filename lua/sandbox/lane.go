@@ -37,7 +37,7 @@ type lane struct {
 	paid time.Time // until when what was allocated in it lasts
 }
 
-// newLane returns one for half of the cores: a node runs twice as many goroutines as it has those.
+// newLane returns one for half of the cores: a node sets GOMAXPROCS to twice their number.
 func newLane() *lane {
 	return &lane{tokens: make(chan struct{}, max(1, runtime.GOMAXPROCS(0)/4))}
 }

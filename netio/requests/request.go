@@ -60,8 +60,8 @@ func (l *Loop) stage(k *Conn, op *grid.Op, ref grid.Ref, f wire.Frame) error {
 	} else {
 		k.Writes++
 	}
-	if op.Patient {
-		l.StagedPatient()
+	if op.Lingers {
+		l.Linger()
 	} else {
 		l.Staged = true
 	}

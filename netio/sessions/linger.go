@@ -6,7 +6,7 @@ import (
 )
 
 const (
-	// lingerMax is how long a patient write waits for others. An entry of the log costs as much
+	// lingerMax is how long a write waits for others. An entry of the log costs as much
 	// processor time as some dozen commands in it, and a thousand writes a second come one by one.
 	lingerMax = 50 * time.Millisecond
 	// If fewer than lingerWorth have come together, their senders are few, or each waits for the
@@ -14,7 +14,8 @@ const (
 	lingerWorth, lingerPause = 8, 256
 )
 
-// linger keeps the patient writes of a loop until any other leaves, or for lingerMax.
+// linger keeps writes that may wait (grid.Op.Lingers) until the loop gives the shards anything
+// else, or for lingerMax.
 type linger struct {
 	timer  *time.Timer
 	over   atomic.Bool // it has fired
@@ -22,13 +23,14 @@ type linger struct {
 	prompt int // how many are still to leave at once
 }
 
-// StagedPatient notes that Shards has a write that need not leave in this event.
-func (l *Loop) StagedPatient() {
+// Linger notes that Shards has a write that need not leave in this event.
+func (l *Loop) Linger() {
 	w := &l.linger
 	if w.prompt > 0 {
 		w.prompt--
 		l.Staged = true
 	} else if w.staged++; w.staged == 1 {
+		w.over.Store(false) // the last may have fired as it was stopped
 		w.timer.Reset(lingerMax)
 	}
 }
@@ -43,7 +45,7 @@ func (l *Loop) initLinger() {
 	l.linger.timer.Stop()
 }
 
-// endLinger lets the patient writes leave, if it is their time.
+// endLinger lets the lingering writes leave, if it is their time.
 func (l *Loop) endLinger() {
 	w := &l.linger
 	if w.staged == 0 || !l.Staged && !l.Shutdown && !w.over.Load() {

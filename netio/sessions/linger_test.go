@@ -5,7 +5,7 @@ import (
 	"time"
 )
 
-// TestLinger: patient writes leave with any other, when their time is over, or at shutdown. Once they have waited in
+// TestLinger: lingering writes leave with any other, when their time is over, or at shutdown. Once they have waited in
 // vain, the next ones do not.
 func TestLinger(t *testing.T) {
 	over := func(l *Loop) { l.linger.over.Store(true) }
@@ -23,14 +23,14 @@ func TestLinger(t *testing.T) {
 		l := new(Loop)
 		l.linger.timer = time.AfterFunc(time.Hour, func() {})
 		for range x.writes {
-			l.StagedPatient()
+			l.Linger()
 		}
 		x.then(l)
 		if l.endLinger(); l.Staged != x.leave {
 			t.Errorf("behind %s they leave: %v", name, l.Staged)
 		}
 		l.Staged = false
-		if l.StagedPatient(); l.Staged != x.prompt {
+		if l.Linger(); l.Staged != x.prompt {
 			t.Errorf("behind %s the next one leaves at once: %v", name, l.Staged)
 		}
 	}

@@ -71,7 +71,8 @@ func (s *scene) waits(c *client.Client) bool {
 func TestMatchmaker(t *testing.T) {
 	addr := program.Serve(t, t.TempDir(), "--lua-dir", "testdata")
 	for mode, play := range map[string]func(*scene){"party": aParty, "gone": whoIsGone, "resumed": whoComesBack,
-		"blocks": blocks, "named": aNamedMatch, "broken": aBrokenHook, "close": anOverride, "hooked": hooks} {
+		"blocks": blocks, "named": aNamedMatch, "broken": aBrokenHook, "close": anOverride, "hooked": hooks,
+		"many": aTicketThatLingers} {
 		t.Run(mode, func(t *testing.T) {
 			ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 			defer cancel()
@@ -182,5 +183,15 @@ func hooks(s *scene) {
 	if got := m.Entrants[0].Properties; !strings.Contains(got, `"real":3.5,"widens":"*"`) ||
 		strings.Contains(got, "claimed") {
 		s.Errorf("her properties are %s", got)
+	}
+}
+
+// aTicketThatLingers is answered though nothing else comes: of so many at least one waits for others.
+func aTicketThatLingers(s *scene) {
+	c := s.dial("a", nil)
+	for range 300 {
+		id, err := c.AddTicket(s.ctx, s.ticket(2, ""))
+		program.Must(s, err)
+		program.Must(s, c.RemoveTicket(s.ctx, id))
 	}
 }
