@@ -50,7 +50,7 @@ func TestSnapshotTargets(t *testing.T) {
 	var before, during phase
 	before.add(stats(1000, 1), stats(10, 1000), 200<<20, 80<<20)
 	before.add(stats(1000, 1), stats(10, 1000), 201<<20, 80<<20)
-	during.add(stats(500, 1), stats(10, 1400), 300<<20, 80<<20)
+	during.add(stats(950, 1), stats(10, 1200), 300<<20, 80<<20)
 	b := &bench{options: &Options{}, report: report.New("boards"), emptyRSS: 100 << 20}
 	b.noteSnapshots(1, &before, &during)
 	for _, x := range b.report.Targets {

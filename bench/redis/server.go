@@ -75,7 +75,8 @@ func (s *Server) Kill() {
 // Restart starts a server again that was killed, and waits until it has loaded its files.
 func (s *Server) Restart(ctx context.Context) (err error) {
 	if s.Process, err = process.Start(s.command); err != nil {
-		return fmt.Errorf("%w (install it, or name it with --redis)", err)
+		return fmt.Errorf("%w (name it with --redis; for Redis on Debian: "+
+			"apt-get install redis-server)", err)
 	}
 	err = s.await(ctx, func(ctx context.Context) error {
 		_, err := s.Do(ctx, "DBSIZE") // refused while it loads

@@ -17,9 +17,10 @@ import (
 const peerHelp = `Compare Throng with %[1]s on this machine: the same boards, messages, pipelining
 and connections, in short runs that alternate between the two.
 
-%[2]s is started by the bench, with an append-only file that is fsynced
-before each answer, which is what Throng promises. Its effective configuration is
-read back and printed. Ratios are taken between neighbours in time; the median counts.
+%[2]s is started by the bench (Debian: apt-get install %[2]s), with
+an append-only file that is fsynced before each answer, which is what Throng
+promises. Its effective configuration is read back and printed. Ratios are taken
+between neighbours in time; the median counts.
 
 With --addr the peer is any server of that protocol that runs already, and asks for no
 password. It is measured as it is set up. The bench refuses to begin if one of its
