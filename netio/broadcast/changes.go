@@ -15,6 +15,7 @@ type changes struct {
 	bytes  int // of what was added, at the most
 	body   []byte
 	timer  *time.Timer
+	pushed time.Time // the last events
 }
 
 func (c *changes) init(f *FanOut) {
@@ -39,7 +40,7 @@ func (f *FanOut) change(slot grid.Slot, key, body []byte) {
 	e := c.byKey[string(key)]
 	if e == nil {
 		if len(c.byKey) == 0 {
-			c.timer.Reset(changesPause)
+			c.timer.Reset(max(changesGather, changesPause-time.Since(c.pushed)))
 		}
 		e = c.take()
 		c.byKey[string(key)] = e
@@ -82,7 +83,7 @@ func (f *FanOut) pushChanges() {
 		c.byKey = make(map[string]*presence.Events)
 	}
 	clear(c.byKey)
-	c.bytes = 0
+	c.bytes, c.pushed = 0, time.Now()
 	f.mu.Unlock()
 	f.Start()
 }

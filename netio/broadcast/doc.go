@@ -7,9 +7,9 @@
 // The shards' goroutines hand pushes to the fan-out, which copies each once (push.go). One for a
 // single connection is queued for its loop, for the number of a connection says where it is. One
 // for a stream is encoded into the next batch, if any loop has members on streams of that slot
-// (interest.go); changes of presences are summed up for changesPause first (changes.go). Messages
-// that clients relay without the log take the same way (FanOut.Relay). They may be for some of
-// those on the stream only: that is looked at when a connection is written to (choice.go).
+// (interest.go); changes of presences are summed up for changesPause at the most (changes.go).
+// Messages that clients relay without the log take the same way (FanOut.Relay). They may be for
+// some of those on the stream only: that is looked at when a connection is written to (choice.go).
 //
 // All loops with members get the same batch, note what each of their connections gets of it, and
 // write to each once (write.go), together with replies if there are some. When the last is done,

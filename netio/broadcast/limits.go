@@ -28,6 +28,7 @@ const (
 	pauseMin      = 50 * time.Microsecond // less is not waited
 	patience      = 2 * time.Millisecond  // before others begin beside a broadcast
 	changesPause  = 50 * time.Millisecond // between two events of a stream's presences
+	changesGather = 20 * time.Millisecond // before the first, behind a calm
 	changeBytes   = 64                    // what a change takes beside its bytes
 	eventsKept    = 64                    // presence.Events that are kept
 	segmentsKept  = 1024                  // of a broadcast
