@@ -43,13 +43,14 @@ test: ## Run all tests
 	@echo "this takes some minutes, the first time up to ten; packages report as they end"
 	@go list -export -deps ./cmd/throng >/dev/null # else several tests compile it at once
 	@# The longest first. make check vets, and make mutants plants bugs.
-	go test -vet=off -skip '^TestMutants$$' ./test/... ./...
+	@# Go's cache of results does not know that many tests run the program.
+	go test -count=1 -vet=off -skip '^TestMutants$$' ./test/... ./...
 
 # Compiling for the race detector takes as long as all tests do without it.
 race: ## Run the tests of the server's packages with the race detector, and the abuse of a server
 	@.ci/test-needs
 	CGO_ENABLED=1 go test -race -vet=off ./durable/... ./grid/... ./netio/... ./shard/...
-	CGO_ENABLED=1 go test -race -vet=off -parallel 1 -run '^TestAbuse' ./test/abuse
+	CGO_ENABLED=1 go test -count=1 -race -vet=off -parallel 1 -run '^TestAbuse' ./test/abuse
 
 check: ## Check formatting, vet, other systems, staticcheck, the house rules, go.mod, generated files
 	@out=$$(gofmt -l .); [ -z "$$out" ] || { echo "not formatted, run make fmt:"; echo "$$out"; exit 1; }
