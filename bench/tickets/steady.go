@@ -3,6 +3,7 @@ package tickets
 import (
 	"context"
 	"fmt"
+	"math/rand/v2"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -26,11 +27,12 @@ type stay struct {
 // arrivals are the players who come at the rate.
 type arrivals struct {
 	*bench
-	idle  chan *client.Client
+	idle  chan struct{} // a token for each of resting
 	added atomic.Int64
 
-	mu     sync.Mutex
-	vainly []stay
+	mu      sync.Mutex
+	resting []*client.Client
+	vainly  []stay
 }
 
 // steady measures a pool that is full.
@@ -41,9 +43,9 @@ func (b *bench) steady(ctx context.Context) error {
 	if err := b.connect(ctx, b.Connections()); err != nil {
 		return err
 	}
-	a := &arrivals{bench: b, idle: make(chan *client.Client, len(b.players))}
+	a := &arrivals{bench: b, idle: make(chan struct{}, len(b.players))}
 	for _, c := range b.players {
-		a.idle <- c
+		a.rest(c)
 	}
 	fmt.Fprintf(b.Log, "%g requests a second come that do next to nothing\n", b.Rate)
 	var bare float64
@@ -100,16 +102,35 @@ func (a *arrivals) come(ctx, coming context.Context, v visit) {
 	for i, began := 0.0, time.Now(); coming.Err() == nil; i++ {
 		process.Pause(coming, time.Until(began.Add(load.Seconds(i/a.Rate))))
 		select {
-		case c := <-a.idle:
+		case <-a.idle:
+			c := a.draw()
 			a.playing.Go(func() {
 				if err := v(ctx, c); err != nil {
 					a.fail(err)
 				}
-				a.idle <- c
+				a.rest(c)
 			})
 		case <-coming.Done():
 		}
 	}
+}
+
+func (a *arrivals) rest(c *client.Client) {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	a.resting = append(a.resting, c)
+	a.idle <- struct{}{}
+}
+
+// draw takes any player who rests. In the order in which they were answered, those of one event
+// loop would come by the hundred, and then those of another.
+func (a *arrivals) draw() *client.Client {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	i, last := rand.IntN(len(a.resting)), len(a.resting)-1
+	c := a.resting[i]
+	a.resting[i], a.resting = a.resting[last], a.resting[:last]
+	return c
 }
 
 // ask has a player send one request that is answered from memory. What that costs is what a server

@@ -18,6 +18,10 @@ func Listen(
 	e := engine{what: what, log: log, latch: latch}
 	stalls := &Stalls{clock: c}
 	o.Logger = e
+	// The usual one wakes an idle node ten times a second, to see whether more compactions may
+	// run at once. Here that is one, always, and its end begins the next.
+	o.Experimental.CompactionScheduler =
+		pebble.NewConcurrencyLimitSchedulerWithNoPeriodicGrantingForTest()
 	o.EventListener = &pebble.EventListener{
 		BackgroundError: func(err error) {
 			_ = latch.Fail(fmt.Errorf("the background work of %s failed: %w", what, err))

@@ -47,14 +47,14 @@ var (
 	// Remove takes a ticket back that the caller waits by. Then it is in no match.
 	Remove = grid.Operation[*TicketRequest, struct{}]{Decode: grid.DecodeNothing,
 		Op: grid.Op{Kind: KindRemove, Name: "matchmaker.remove", Write: true, OfSession: true,
-			Frees: true}}
+			Frees: true, Lingers: true}}
 	// Get asks what the caller's session waits for.
 	Get = grid.Operation[*Request, Status]{Decode: decodeStatus,
 		Op: grid.Op{Kind: KindGet, Name: "matchmaker.get", OfSession: true}}
 	// Confirm says that the caller knows the match of a ticket.
 	Confirm = grid.Operation[*TicketRequest, struct{}]{Decode: grid.DecodeNothing,
 		Op: grid.Op{Kind: KindConfirm, Name: "matchmaker.confirm", Write: true, Idempotent: true,
-			OfSession: true, Frees: true}}
+			OfSession: true, Frees: true, Lingers: true}}
 	// GetStats asks how many tickets wait, and how long the last ones did.
 	GetStats = grid.Operation[*Request, Stats]{Decode: decodeStats,
 		Op: grid.Op{Kind: KindStats, Name: "matchmaker.stats"}}
@@ -81,7 +81,8 @@ var Feature = grid.Feature{
 	Ops: func(s grid.Services) []grid.Op {
 		return []grid.Op{
 			Add.PreparedBy(prepareAdd),
-			AddParty.ServedBy(readPartyRequest, desk{s.Calls}.addParty, grid.AppendNothing),
+			AddParty.ServedBy(readPartyRequest, desk{s.Calls, s.Clock}.addParty,
+				grid.AppendNothing),
 			Remove.PreparedBy(prepareTicket),
 			Get.PreparedBy(prepareGet),
 			Confirm.PreparedBy(prepareTicket),

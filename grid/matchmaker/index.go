@@ -23,11 +23,13 @@ const crossedMax, pairedMax = 64, 32
 // The newest tickets are in none of these, and each search reads them all: most end within seconds,
 // and to enter a dozen lists and leave them takes longer than that.
 type index struct {
-	tickets  map[int64]*waiter
-	lists    *btree.BTreeG[posting]
-	counts   map[uint64]count // by the keys of values
-	rests    map[uint64]*rest // by their hashes
-	searches int              // so far
+	tickets   map[int64]*waiter
+	lists     *btree.BTreeG[posting]
+	counts    map[uint64]count // by the keys of values
+	rests     map[uint64]*rest // by their hashes
+	restsMade uint32
+	searches  int        // so far
+	refused   [64]uint32 // rests that do not hold in this search: see refusal
 
 	recent    []posting // in order of their numbers
 	recentMax int       // unlistedMax, but in tests
@@ -60,6 +62,7 @@ type posting struct {
 	value  float64
 	number int64
 	place  int32
+	rest   uint32 // its number; 0: the query has none
 	// offers and needs have three bits for each key of the ticket's properties, and for each that
 	// its query demands. Most tickets of a long list are passed over by these.
 	offers, needs uint64
@@ -81,7 +84,9 @@ type waiter struct {
 	properties    query.Document
 	stage         int
 	query         *query.Query  // of the stage; nil: it cannot be read
-	ranges        []query.Range // that it demands
+	keys          []uint64      // that it demands,
+	ranges        []query.Range // and likewise
+	rest          *rest         // of that query; nil: it has none
 	place         int32
 	offers, needs uint64
 
@@ -95,7 +100,7 @@ type waiter struct {
 func newIndex(recentMax int) index {
 	return index{tickets: make(map[int64]*waiter), counts: make(map[uint64]count),
 		rests: make(map[uint64]*rest), recentMax: recentMax,
-		lists: btree.NewBTreeGOptions(postingLess, btree.Options{NoLocks: true})}
+		lists: btree.NewBTreeGOptions(postingLess, btree.Options{NoLocks: true, Degree: 96})}
 }
 
 func bitsOf(key uint64) uint64 {
@@ -148,21 +153,26 @@ func (x *index) findRecent(number int64) (i int, is bool) {
 }
 
 func (w *waiter) posting(list uint64, value float64) posting {
-	return posting{list, value, w.number, w.place, w.offers, w.needs}
+	p := posting{list, value, w.number, w.place, 0, w.offers, w.needs}
+	if w.rest != nil {
+		p.rest = w.rest.number
+	}
+	return p
 }
 
 // widen gives a ticket the query that it has at a time.
 func (x *index) widen(w *waiter, now int64) {
-	stage, needed := w.stageAt(now), w.needs
+	stage, was := w.stageAt(now), w.posting(recent, 0)
 	if stage == w.stage {
 		return
 	}
 	x.erase(w)
 	w.ask(stage)
 	x.draw(w)
+	p := w.posting(recent, 0)
 	if i, is := x.findRecent(w.number); is {
-		x.recent[i].needs = w.needs
-	} else if w.needs != needed {
+		x.recent[i] = p
+	} else if p != was {
 		x.list(w, 0)
 	}
 }
@@ -175,10 +185,10 @@ func (w *waiter) stageAt(now int64) (stage int) {
 }
 
 func (w *waiter) ask(stage int) {
-	w.stage, w.needs, w.ranges, w.resume = stage, 0, nil, nil
+	w.stage, w.needs, w.keys, w.ranges, w.resume = stage, 0, nil, nil, nil
 	if w.query, _ = query.Parse(w.queryAt(stage)); w.query != nil {
-		w.ranges = w.query.Ranges()
-		for _, key := range w.query.Keys() {
+		w.keys, w.ranges = w.query.Keys(), w.query.Ranges()
+		for _, key := range w.keys {
 			w.needs |= bitsOf(key)
 		}
 	}

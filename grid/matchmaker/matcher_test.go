@@ -184,7 +184,7 @@ func TestASearchReadsLittle(t *testing.T) {
 			Query:      "+properties.mode:m3 +properties.skill:>=500 +properties.skill:<=519"}}, 0)
 	}
 	tried := 0
-	looked := x.scan(x.tickets[5003], func(posting, *sketch) bool { tried++; return true })
+	looked := x.scan(x.tickets[5003], func(posting) bool { tried++; return true })
 	if tried != 19 || looked != 20 {
 		t.Errorf("it tries %d tickets, and looks at %d; want 19, and itself too", tried, looked)
 	}

@@ -72,7 +72,8 @@ func newPool() *pool {
 // Clone returns the state as it is now, frozen.
 func (p *pool) Clone() *pool {
 	return &pool{tickets: *p.tickets.Copy(), players: p.players.Copy(), matches: *p.matches.Copy(),
-		made: p.made, last: p.last, watches: watches{*p.sessions.Copy(), *p.parties.Copy()}}
+		made: p.made, last: slices.Clone(p.last),
+		watches: watches{*p.sessions.Copy(), *p.parties.Copy()}}
 }
 
 // Sizes returns how many tickets wait, and how many players the pool knows.

@@ -5,6 +5,7 @@ import (
 
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/call"
+	"github.com/thronggrid/throng/grid/clock"
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/pack"
 	"github.com/thronggrid/throng/grid/party"
@@ -91,8 +92,14 @@ func readPartyRequest(in *pack.Cursor, n int) (r *PartyRequest, err error) {
 	return r, err
 }
 
+// putsMax is how often the ticket of a party is tried.
+const putsMax = 4
+
 // desk takes the tickets of parties.
-type desk struct{ calls grid.Calls }
+type desk struct {
+	calls grid.Calls
+	clock clock.Clock
+}
 
 // addParty adds a ticket for the members that a party has now. If these change before the pool has
 // it, the party's slot says so. Doing it again adds nothing while the ticket waits, or its match
@@ -113,11 +120,22 @@ func (d desk) addParty(ctx context.Context, c *grid.Caller, r *PartyRequest) (_ 
 		{Session: c.Session, User: c.User, Names: c.Names}}}
 	for _, m := range p.Members {
 		if m.Session != c.Session {
-			e.members = append(e.members, Member(m))
+			e.members = append(e.members, m)
 		}
 	}
-	_, err = d.calls.Command(ctx, Home(), kindPut, e.appendCommand(nil, c))
-	return struct{}{}, err
+	return struct{}{}, d.put(ctx, e.appendCommand(nil, c))
+}
+
+// put adds a party's ticket. A leader who queues again as soon as he knows of a match is quicker
+// than the confirmations of the others, which linger: so he waits for them a little.
+func (d desk) put(ctx context.Context, command []byte) error {
+	for tries := 1; ; tries++ {
+		_, err := d.calls.Command(ctx, Home(), kindPut, command)
+		if fault.CodeOf(err) != fault.FailedPrecondition || tries == putsMax || d.clock == nil ||
+			clock.Sleep(ctx, d.clock, grid.LingerMax) != nil {
+			return err
+		}
+	}
 }
 
 // prepareTicket turns a TicketRequest into [user, session, ticket].

@@ -13,10 +13,12 @@ const batchMax = 64
 // scan calls f with the tickets for which a ticket's query may hold, and whose queries may hold for
 // it, from where its last search was cut off, until f returns false. It returns how many it has
 // looked at.
-func (x *index) scan(w *waiter, f func(posting, *sketch) bool) (looked int) {
+func (x *index) scan(w *waiter, f func(posting) bool) (looked int) {
 	goOn := true
+	x.searches, x.refused = x.searches+1, [len(x.refused)]uint32{}
 	look := func(p *posting) bool {
-		if looked++; p.needs&^w.offers == 0 && w.needs&^p.offers == 0 && p.place != w.place {
+		if looked++; p.needs&^w.offers == 0 && w.needs&^p.offers == 0 && p.place != w.place &&
+			(p.rest == 0 || *x.refusal(p.rest) != p.rest) {
 			if x.batch = append(x.batch, *p); len(x.batch) == batchMax {
 				goOn = x.sift(w, f)
 			}
@@ -38,9 +40,12 @@ func (x *index) scan(w *waiter, f func(posting, *sketch) bool) (looked int) {
 	return looked
 }
 
+// refusal returns where it is noted that the rest with a number does not hold in this search.
+func (x *index) refusal(rest uint32) *uint32 { return &x.refused[rest%uint32(len(x.refused))] }
+
 // span returns the part of a list that a ticket's search has to read.
 func (x *index) span(w *waiter) (from posting, to float64) {
-	key := x.rarest(w.query.Keys())
+	key := x.rarest(w.keys)
 	from, to = posting{list: key, value: math.Inf(-1)}, math.Inf(1)
 	if len(w.ranges) > 0 && x.counts[key].uncrossed == 0 {
 		closed := slices.IndexFunc(w.ranges,
@@ -75,14 +80,14 @@ func (x *index) rarest(keys []uint64) (best uint64) {
 
 // sift empties the batch. It calls f with those whose sketches agree with a ticket's, until f
 // returns false.
-func (x *index) sift(w *waiter, f func(posting, *sketch) bool) bool {
+func (x *index) sift(w *waiter, f func(posting) bool) bool {
 	batch, own := x.batch, &x.sketches[w.place]
 	x.batch = x.batch[:0]
 	for i := range batch { // nothing else, so that the processor fetches many at a time
 		x.sifted[i] = x.sketches[batch[i].place]
 	}
 	for i := range batch {
-		if s := &x.sifted[i]; !s.refuses(own) && !own.refuses(s) && !f(batch[i], s) {
+		if s := &x.sifted[i]; !s.refuses(own) && !own.refuses(s) && !f(batch[i]) {
 			return false
 		}
 	}

@@ -88,17 +88,20 @@ func (s *search) choose(players int) {
 func (s *search) gather(r *roles) (players int) {
 	seed, most := s.seed, s.most()
 	players = len(seed.members)
-	s.searches++
 	var cut *posting
-	looked := s.scan(seed, func(p posting, of *sketch) bool {
+	looked := s.scan(seed, func(p posting) bool {
 		if s.steps > searchStepsMax/2 {
 			cut = new(p)
 			return false
 		}
-		if of.rest != 0 && !s.restHolds(s.rests[of.rest]) {
+		if p.rest != 0 && *s.refusal(p.rest) == p.rest {
 			return true
 		}
 		w := s.waiters[p.place]
+		if p.rest != 0 && !s.restHolds(w.rest) {
+			*s.refusal(p.rest) = p.rest
+			return true
+		}
 		if score, is := s.agree(seed, w); is && !s.isBusy(w) && (r == nil || r.admit(s, w)) {
 			s.candidates = append(s.candidates, candidate{w, score})
 			players += len(w.members)

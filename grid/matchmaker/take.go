@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"encoding/binary"
 	"math"
-	"slices"
 	"time"
 
 	"github.com/thronggrid/throng/grid"
@@ -88,7 +87,7 @@ func (p *pool) open(t *grid.Turn, m made) {
 	var ending []int64
 	for _, e := range m.tickets {
 		kept := p.last[max(0, len(p.last)+1-lastMax):]
-		p.last = append(slices.Clip(kept), Wait{e.number, t.Stamp})
+		p.last = append(kept, Wait{e.number, t.Stamp})
 		for _, member := range e.members {
 			x, _ := p.player(member.User)
 			x.match = p.made

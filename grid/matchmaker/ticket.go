@@ -147,18 +147,15 @@ func (t *Ticket) queryAt(stage int) string {
 	return t.Wider[stage-1].Query
 }
 
-// oneByte is the document by which the cost of a query is judged.
-var oneByte = query.Flatten("", "x")
-
 // checkTexts says what is wrong with the queries and the properties. That is for the edge: what
 // replicas accept must not depend on the parsers of their releases.
 func (t *Ticket) checkTexts() error {
 	for stage := range 1 + len(t.Wider) {
-		q, err := query.Parse(t.queryAt(stage))
+		steps, err := query.Check(t.queryAt(stage))
 		if err != nil {
 			return err
 		}
-		if steps := q.Cost(oneByte); steps > QueryStepsMax {
+		if steps > QueryStepsMax {
 			return invalid("a query of %d steps, with its wildcards and regular expressions: "+
 				"use up to %d", steps, QueryStepsMax)
 		}

@@ -11,25 +11,12 @@ import (
 
 // Parse reads a query string. The error is a client's.
 func Parse(text string) (*Query, error) {
-	switch {
-	case len(text) > BytesMax:
-		return nil, fault.New(fault.InvalidArgument,
-			"a query of %d bytes: use up to %d", len(text), BytesMax)
-	case !utf8.ValidString(text):
-		return nil, fault.New(fault.InvalidArgument, "the query %q is not UTF-8: send text", text)
-	}
-	q, in := &Query{one: true}, scanner{text: text}
-	q.terms = make([]term, 0, min(1+strings.Count(text, " "), TermsMax))
-	for in.skipSpace(); in.at < len(text); in.skipSpace() {
-		if len(q.terms) == TermsMax {
-			return nil, in.wrong(in.at, "there are more than %d terms", TermsMax)
-		}
-		t, steps, err := in.term()
-		if err != nil {
-			return nil, err
-		}
-		q.terms = append(q.terms, t)
-		q.steps += steps
+	q := &Query{one: true, terms: make([]term, 0, min(1+strings.Count(text, " "), TermsMax))}
+	err := eachTerm(text, func(t term, steps int) {
+		q.terms, q.steps = append(q.terms, t), q.steps+steps
+	})
+	if err != nil {
+		return nil, err
 	}
 	plain := 0
 	for i := range q.terms {
@@ -42,6 +29,36 @@ func Parse(text string) (*Query, error) {
 	}
 	q.one = q.one && plain > 0
 	return q, nil
+}
+
+// Check returns the error of Parse, and keeps nothing. steps is the query's Cost for a document of
+// one byte.
+func Check(text string) (steps int, err error) {
+	err = eachTerm(text, func(_ term, more int) { steps += 1 + more })
+	return 1 + steps, err
+}
+
+// eachTerm calls f with each term, and the steps that it takes for each byte of a text.
+func eachTerm(text string, f func(t term, steps int)) error {
+	switch {
+	case len(text) > BytesMax:
+		return fault.New(fault.InvalidArgument,
+			"a query of %d bytes: use up to %d", len(text), BytesMax)
+	case !utf8.ValidString(text):
+		return fault.New(fault.InvalidArgument, "the query %q is not UTF-8: send text", text)
+	}
+	in, n := scanner{text: text}, 0
+	for in.skipSpace(); in.at < len(text); in.skipSpace() {
+		if n++; n > TermsMax {
+			return in.wrong(in.at, "there are more than %d terms", TermsMax)
+		}
+		t, steps, err := in.term()
+		if err != nil {
+			return err
+		}
+		f(t, steps)
+	}
+	return nil
 }
 
 // scanner reads a query from its front to its end.

@@ -138,6 +138,10 @@ func FuzzQuery(f *testing.F) {
 	}
 	f.Fuzz(func(t *testing.T, query, content string) {
 		q, err := Parse(query)
+		steps, checked := Check(query)
+		if (err == nil) != (checked == nil) || err == nil && steps != q.Cost(Flatten("", "x")) {
+			t.Fatalf("%q: Parse says %v; Check %v, and %d steps", query, err, checked, steps)
+		}
 		if err != nil {
 			if fault.CodeOf(err) != fault.InvalidArgument {
 				t.Fatal(err)

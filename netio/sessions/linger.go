@@ -3,19 +3,16 @@ package sessions
 import (
 	"sync/atomic"
 	"time"
+
+	"github.com/thronggrid/throng/grid"
 )
 
-const (
-	// lingerMax is how long a write waits for others. An entry of the log costs as much
-	// processor time as some dozen commands in it, and a thousand writes a second come one by one.
-	lingerMax = 50 * time.Millisecond
-	// If fewer than lingerWorth have come together, their senders are few, or each waits for the
-	// last: the next lingerPause leave at once.
-	lingerWorth, lingerPause = 8, 256
-)
+// If fewer than lingerWorth have come together, their senders are few, or each waits for the last:
+// the next lingerPause leave at once.
+const lingerWorth, lingerPause = 8, 256
 
 // linger keeps writes that may wait (grid.Op.Lingers) until the loop gives the shards anything
-// else, or for lingerMax.
+// else, or for grid.LingerMax.
 type linger struct {
 	timer  *time.Timer
 	over   atomic.Bool // it has fired
@@ -31,7 +28,7 @@ func (l *Loop) Linger() {
 		l.Staged = true
 	} else if w.staged++; w.staged == 1 {
 		w.over.Store(false) // the last may have fired as it was stopped
-		w.timer.Reset(lingerMax)
+		w.timer.Reset(grid.LingerMax)
 	}
 }
 
