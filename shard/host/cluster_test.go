@@ -7,6 +7,7 @@ import (
 	"slices"
 	"sync"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/cockroachdb/pebble/v2/vfs"
@@ -118,6 +119,10 @@ func (c *cluster) crash(node uint32) {
 }
 
 func (c *cluster) close() {
+	for node := range c.hosts { // Raft's transport in memory panics at the error of one that closes
+		c.cut(node)
+	}
+	synctest.Wait()
 	for _, h := range c.hosts {
 		if err := h.Close(); err != nil {
 			c.t.Error(err)

@@ -92,14 +92,7 @@ func (g *Group) recall() {
 		g.host.clock.AfterFunc(recallPause, g.recall)
 		return
 	}
-	r := g.raft.Load()
-	c := r.ReloadableConfig()
-	c.HeartbeatTimeout = g.host.options.HeartbeatTimeout
-	c.ElectionTimeout = c.HeartbeatTimeout
-	if err := r.ReloadConfig(c); err != nil { // it is what all others run with
-		g.host.fatal(fmt.Errorf("let %s stand again: %w", groupName(g.number), err))
-		return
-	}
+	g.setTimeout(g.host.options.HeartbeatTimeout)
 	g.recalling.Store(false)
 }
 

@@ -112,6 +112,7 @@ func (h *Host) runOwn() {
 	h.batching.Go(func() { h.batcher.run(h.stop) })
 	h.working.Go(func() { h.dispatcher.run(h.stop) })
 	h.working.Go(func() { h.membership.run(h.stop) })
+	h.working.Go(func() { h.watchLeaders(h.stop) })
 	if a := h.dispatcher.archiver; a != nil {
 		h.archiving.Go(func() { a.run(h.stop) })
 	}

@@ -38,6 +38,9 @@ type transport struct {
 	dropped logEnd               // see keyDropped
 	dead    *atomic.Bool         // see Host.fatal
 
+	timeout time.Duration // Options.HeartbeatTimeout
+	heard   atomic.Int64  // µs: when a leader has sent something last
+
 	// leaderCommit is the commit index that a leader sent first, 0 until one did.
 	leaderCommit atomic.Uint64
 	// begins returns the first index that the log keeps, 0 if it is empty.
@@ -56,7 +59,7 @@ func newTransport(
 	dropped logEnd, begins func() (uint64, error), dead *atomic.Bool,
 ) *transport {
 	t := &transport{Transport: inner, lease: l, clock: l.clock, stalled: stalled,
-		dropped: dropped, begins: begins, dead: dead, stop: make(chan struct{})}
+		dropped: dropped, begins: begins, dead: dead, timeout: quiet, stop: make(chan struct{})}
 	if quiet > 0 { // by a timer: a wall clock that is set does not make that pass sooner
 		t.quiet.Store(true)
 		t.clock.AfterFunc(quiet, func() { t.quiet.Store(false) })
@@ -114,6 +117,7 @@ func (t *transport) screen(command any) error {
 	if !ok {
 		return nil
 	}
+	t.heard.Store(t.clock.Micros())
 	if a.LeaderCommitIndex > 0 {
 		t.leaderCommit.CompareAndSwap(0, a.LeaderCommitIndex)
 	}
@@ -255,19 +259,6 @@ func (t *transport) RequestVote(id raft.ServerID, target raft.ServerAddress,
 		return errDropped
 	}
 	return t.Transport.RequestVote(id, target, args, resp)
-}
-
-// RequestPreVote asks another node whether it would vote for this one.
-func (t *transport) RequestPreVote(id raft.ServerID, target raft.ServerAddress,
-	args *raft.RequestPreVoteRequest, resp *raft.RequestPreVoteResponse) error {
-	if t.lacks(args) {
-		return errDropped
-	}
-	inner, ok := t.Transport.(raft.WithPreVote)
-	if !ok {
-		return errors.New("the transport has no pre-vote")
-	}
-	return inner.RequestPreVote(id, target, args, resp)
 }
 
 // SetHeartbeatHandler does nothing: heartbeats are handled as all requests. Handled

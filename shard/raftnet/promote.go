@@ -31,10 +31,10 @@ type RaftState struct {
 	Voters   []raft.ServerID // of the latest configuration
 }
 
-// rank is a node's place among the voters but for one, which is gone: 0 campaigns first. It
+// Rank is a node's place among the voters but for one, which is gone: 0 campaigns first. It
 // depends on the group, so that leaders of many groups are not all replaced by one node's.
 // -1: it has no vote.
-func (s *RaftState) rank(self, gone raft.ServerID, group uint32) int {
+func (s *RaftState) Rank(self, gone raft.ServerID, group uint32) int {
 	voters := slices.Clone(s.Voters)
 	voters = slices.DeleteFunc(voters, func(v raft.ServerID) bool { return v == gone })
 	slices.Sort(voters)
@@ -73,7 +73,7 @@ func (t *Transport) leaderGone(leader raft.ServerID) {
 	if !was.Follower || was.Leader != leader {
 		return
 	}
-	rank := was.rank(ServerID(t.self), leader, t.number)
+	rank := was.Rank(ServerID(t.self), leader, t.number)
 	if rank < 0 {
 		return
 	}

@@ -1,0 +1,107 @@
+package host
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"time"
+
+	"github.com/hashicorp/raft"
+
+	"github.com/thronggrid/throng/grid/clock"
+)
+
+// Shares of HeartbeatTimeout.
+const (
+	// turnShare is the time between two replicas that stand in place of a silent leader: enough for
+	// the first to write its term to disk, and to ask for votes.
+	turnShare = 5
+	// heardShare is how much later than the transport Raft may have heard of its leader.
+	heardShare = 30
+)
+
+// askAgainMax is how often a candidate asks again for a pre-vote that was refused.
+const askAgainMax = 2
+
+// watchLeaders has replicas stand for election as soon as they may, until stop is closed. Raft
+// looks at random times whether its leader is silent, and would see that after up to three times
+// HeartbeatTimeout. This only says when to look: all that is decided, Raft decides.
+func (h *Host) watchLeaders(stop <-chan struct{}) {
+	wake := make(chan struct{}, 1)
+	t := timer{clock: h.clock, at: neverAt, wake: func() {
+		select {
+		case wake <- struct{}{}:
+		default:
+		}
+	}}
+	defer t.stop()
+	for {
+		now := h.clock.Micros()
+		next := now + h.options.HeartbeatTimeout.Microseconds()
+		for _, g := range *h.roster.Load() {
+			next = min(next, g.lookAtLeader(now))
+		}
+		t.set(next)
+		select {
+		case <-wake:
+		case <-stop:
+			return
+		}
+	}
+}
+
+// lookAtLeader has Raft look at a leader that has been silent until this replica's turn. It returns
+// when to be called again, µs.
+func (g *Group) lookAtLeader(now int64) int64 {
+	if g.raft.Load() == nil {
+		return neverAt
+	}
+	s, timeout := g.raftState(), g.host.options.HeartbeatTimeout
+	rank := s.Rank(g.lease.self, s.Leader, uint32(g.number))
+	if !s.Follower || s.Leader == "" || rank < 0 {
+		return neverAt
+	}
+	turn := timeout + timeout/heardShare + time.Duration(rank)*timeout/turnShare
+	if at := g.trans.heard.Load() + turn.Microseconds(); at > now {
+		return at
+	}
+	// Raft looks whenever its time-out becomes shorter. Neither is less than a lease counts on.
+	for _, d := range []time.Duration{timeout + 1, timeout} {
+		g.setTimeout(d)
+	}
+	return now + (timeout / turnShare).Microseconds()
+}
+
+// setTimeout says how long Raft waits for a leader, and for an election.
+func (g *Group) setTimeout(d time.Duration) {
+	r := g.raft.Load()
+	c := r.ReloadableConfig()
+	c.HeartbeatTimeout, c.ElectionTimeout = d, d
+	if err := r.ReloadConfig(c); err != nil { // it is what all others run with
+		g.host.fatal(fmt.Errorf("set the time-outs of %s: %w", groupName(g.number), err))
+	}
+}
+
+// RequestPreVote asks another node whether it would vote for this one. One whose turn has not come
+// refuses, for it still has a leader; and it may lack entries, and so not be elected when it has.
+// So it is asked again between two turns, which is much sooner than Raft would.
+func (t *transport) RequestPreVote(id raft.ServerID, target raft.ServerAddress,
+	args *raft.RequestPreVoteRequest, resp *raft.RequestPreVoteResponse) error {
+	if t.lacks(args) {
+		return errDropped
+	}
+	inner, ok := t.Transport.(raft.WithPreVote)
+	if !ok {
+		return errors.New("the transport has no pre-vote")
+	}
+	for again, heard := 0, t.heard.Load(); ; again++ {
+		err := inner.RequestPreVote(id, target, args, resp)
+		if err != nil || resp.Granted || resp.Term >= args.Term || again == askAgainMax {
+			return err
+		}
+		_ = clock.Sleep(context.Background(), t.clock, t.timeout*3/(2*turnShare))
+		if t.heard.Load() != heard { // of a leader
+			return nil
+		}
+	}
+}

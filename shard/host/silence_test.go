@@ -1,0 +1,42 @@
+package host
+
+import (
+	"fmt"
+	"testing"
+	"testing/synctest"
+	"time"
+)
+
+// TestASilentLeaderIsReplacedInTime: not before its lease is over, and within a few turns, whichever of the others
+// lacks entries.
+func TestASilentLeaderIsReplacedInTime(t *testing.T) {
+	for _, behind := range []uint32{0, 1, 2, 3} {
+		t.Run(fmt.Sprintf("node %d is behind", behind), func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) { replaceSilent(t, behind) })
+		})
+	}
+}
+
+func replaceSilent(t *testing.T, behind uint32) {
+	c := newCluster(t)
+	defer c.close()
+	for node := uint32(1); node <= 3; node++ {
+		c.start(node, 1, 2, 3)
+	}
+	c.until("a leader", func() bool { n, _ := c.leader(); return n != 0 })
+	w := c.writes()
+	defer w.gone.Wait()
+	defer close(w.stop)
+	time.Sleep(2 * defaultHeartbeat)
+	was, _ := c.leader()
+	if behind != 0 && behind != was {
+		c.ends[[2]uint32{was, 0}].Disconnect(servers(behind)[0].Address)
+		time.Sleep(60 * time.Millisecond) // two writes
+	}
+	c.cut(was)
+	began := time.Now()
+	c.until("another leader", func() bool { n, _ := c.leader(); return n != 0 && n != was })
+	if took := time.Since(began); took < defaultHeartbeat-defaultHeartbeat/driftShare || took > 2200*time.Millisecond {
+		t.Errorf("node %d was replaced after %v", was, took)
+	}
+}
