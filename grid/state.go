@@ -36,6 +36,13 @@ type TimedState interface {
 	Tick(t *Turn)
 }
 
+// PrefetchedState is so large that its commands mostly wait for memory. Many can do that at once.
+type PrefetchedState interface {
+	// Prefetch reads what some commands of a kind will, which are about to be applied, or not. It
+	// changes nothing, and keeps nothing of their bodies, which nobody has checked.
+	Prefetch(kind Kind, bodies [][]byte)
+}
+
 // SweptState has things that belong to gateways.
 type SweptState interface {
 	// Sweep gives up what belongs to gateways that are dead (Turn.Fences), after a grace in µs.

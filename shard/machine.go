@@ -28,6 +28,7 @@ type Machine struct {
 	applied uint64      // log index of the last entry applied
 
 	turn grid.Turn // the applier's
+	run  run       // likewise
 }
 
 // NewMachine returns an empty shard.
@@ -48,28 +49,28 @@ type Results interface {
 // its pushes to effects; nil when nobody acts on them. An error means that the
 // entry cannot be understood: the node must stop, I3. Called by the applier.
 func (m *Machine) Apply(index uint64, e *Entry, results Results, effects *grid.Effects) error {
-	var c slot.Command
 	if e.Level > m.level {
 		m.setLevel(e.Level)
 	}
 	m.turn.Fences, m.turn.FeatureLevel, m.turn.Effects = m.fences, m.level, effects
-	for more := true; more; {
+	defer m.run.release()
+	for {
+		more, err := m.run.read(e)
+		m.prefetch(&m.run)
 		m.mu.Lock()
 		m.applied = index
-		for left := bytesPerLock; left > 0; left -= commandBytes + len(c.Body) {
-			var err error
-			if more, err = e.Next(&c); err != nil || !more {
-				m.mu.Unlock()
-				return err
-			}
+		for i := range m.run.commands {
+			c := &m.run.commands[i]
 			if c.Kind == slot.KindSweep {
-				m.sweep(e.At, &c)
+				m.sweep(e.At, c)
 			}
-			results.Done(m.apply(e.At, &c, results.Buffer()))
+			results.Done(m.apply(e.At, c, results.Buffer()))
 		}
 		m.mu.Unlock()
+		if !more {
+			return err
+		}
 	}
-	return nil
 }
 
 // setLevel sets the feature level that is in force from now on.

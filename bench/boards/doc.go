@@ -16,8 +16,8 @@
 //	           directory, counts as during, the others as before; p99 of the
 //	           probe in all slices of a kind, and the highest resident set
 //	restart    SIGKILL under load, once the server has logged 16 MiB of commands
-//	           behind its newest snapshot; time from starting the program to the
-//	           first answered read; the median of several, and the worst. In turn
+//	           or more since its newest snapshot was begun; time from starting the program
+//	           to the first answered read; the median of several, and the worst. In turn
 //	           with these Redis is killed, with the same board in a snapshot and as many
 //	           commands behind it, and timed likewise
 //

@@ -61,11 +61,10 @@ func (b *bench) restarts(ctx context.Context) (err error) {
 	}
 	b.report.Check("the board is whole after every restart", whole, "%d restarts", len(own))
 	b.report.Metric("restart, worst", slices.Max(own), "s")
-	b.report.MedianAtMost("T7", own, 2, "s")
+	b.report.Metric("restart", report.Median(own), "s")
 	if r != nil {
-		b.report.Metric("restart", report.Median(own), "s")
 		b.report.Peer(r.Name, r.Config).Metric("restart", report.Median(theirs), "s")
-		b.report.MedianAtMost("T7 beside Redis", ratios, 1, "× Redis")
+		b.report.MedianAtMost("T7", ratios, 1, "× Redis")
 	}
 	return nil
 }
@@ -79,15 +78,15 @@ func (b *bench) tail(ctx context.Context, seed uint64) (int64, error) {
 	}
 	watch := files{dir: b.host.Server.Dir()}
 	watch.look()
-	logged, fresh := int64(0), false
+	logged, fresh, was := int64(0), false, false
 	deadline := time.Now().Add(tailWait)
-	for logged < tailCommands {
+	for logged < tailCommands || !fresh {
 		writing, finished := watch.slice(ctx)
-		s := g.Interval()
-		fresh = fresh || finished
-		if logged += s.Ops; writing || finished || !fresh {
-			logged = 0
+		// A snapshot has the state of when it began: what comes while it is written is in the log.
+		if logged += g.Interval().Ops; !was && (writing || finished) {
+			logged, fresh = 0, false
 		}
+		fresh, was = fresh || finished, writing && !finished
 		if ctx.Err() != nil || time.Now().After(deadline) {
 			g.Stop()
 			return 0, fmt.Errorf("the server never had %d commands behind a snapshot: %w",

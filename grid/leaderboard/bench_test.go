@@ -56,6 +56,20 @@ func BenchmarkBoards(b *testing.B) {
 		b.ReportMetric((gridtest.Heap()-before)/benchRecords, "B/record")
 	})
 	b.Run("submit", func(b *testing.B) { gridtest.Measure(b, x.update) })
+	b.Run("submit-64-prefetched", func(b *testing.B) {
+		bodies := make([][]byte, 64)
+		gridtest.Measure(b, func() {
+			for i := range bodies {
+				r := SubmitRequest{Board: "season-7", Owner: x.who(), Score: x.chance.Int64N(1 << 40)}
+				bodies[i] = r.Append(pack.AppendArray(bodies[i][:0], r.Fields()))
+			}
+			x.boards.Prefetch(KindSubmit, bodies)
+			for _, body := range bodies {
+				x.stamp++
+				x.out, x.failed = x.boards.Apply(&grid.Turn{Stamp: x.stamp}, KindSubmit, body, x.out[:0])
+			}
+		})
+	})
 	owner := [1]grid.ID{}
 	owners := OwnersRequest{Board: "season-7", Owners: owner[:]}
 	b.Run("rank-of-owner", func(b *testing.B) {

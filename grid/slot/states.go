@@ -122,6 +122,12 @@ func (s states) Swap(disk swap.Disk) {
 	}
 }
 
+// Prefetched returns the state that a kind belongs to, if that reads ahead; else nil.
+func (s states) Prefetched(kind grid.Kind) grid.PrefetchedState {
+	f, _ := s.feature(kind).(grid.PrefetchedState)
+	return f
+}
+
 // archives says whether something waits to be archived.
 func (s states) archives() bool {
 	for _, f := range s {

@@ -16,7 +16,8 @@
 // A leaf holds nothing but scores and ordinals, 12 bytes a record and no
 // pointers: a record's other fields are read only where scores are equal. So a
 // record costs about 65 bytes in all, and an update touches one line of the
-// index, the record, and two leaves; the rest is in the processor's caches.
+// index, the record, and two leaves; the rest is in the processor's caches. Prefetch reads
+// these for many updates at once.
 //
 // # Order
 //

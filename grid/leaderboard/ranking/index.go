@@ -172,6 +172,9 @@ func (x *index) build(t *table) bool {
 		x.parts[i] = newPart(t, roomFor(n))
 	}
 	for o := range t.next {
+		if o%PrefetchMax == 0 {
+			x.prefetchHomes(t, o)
+		}
 		owner := &t.at(o).Owner
 		h := hash(owner)
 		p := &x.parts[x.part(h)]

@@ -1,6 +1,9 @@
 package ranking
 
-import "slices"
+import (
+	"math/bits"
+	"slices"
+)
 
 // The shape of the tree. Low is the least that a node other than the root
 // holds; one that sinks to thin is merged with a neighbour if both together
@@ -91,10 +94,19 @@ func (l *leaf) level(r *leaf, m int) {
 // child returns the number of the child that a record is below: the last whose
 // bound is not above the record.
 func (b *branch) child(k *Record) int {
-	lo, hi := 1, b.n
+	const sign = 1 << 63
+	at, score := 0, k.Score
+	for n := b.n; n > 1; n -= n / 2 { // without jumps, which a processor would mostly guess wrong
+		_, above := bits.Sub64(uint64(score)^sign, uint64(b.score[at+n/2])^sign, 0)
+		at += n / 2 & int(above-1)
+	}
+	if at == 0 || b.score[at] < score {
+		return at
+	}
+	lo, hi := 1, at+1 // among equal scores the rest decides
 	for lo < hi {
 		m := int(uint(lo+hi) >> 1)
-		if s := b.score[m]; k.Score < s || k.Score == s && k.tie().before(&b.tie[m]) {
+		if b.score[m] == score && k.tie().before(&b.tie[m]) {
 			hi = m
 		} else {
 			lo = m + 1

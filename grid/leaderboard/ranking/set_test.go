@@ -60,6 +60,22 @@ func compare(t rapid.TB, s *Set, m model, frozen bool) {
 			t.Fatalf("owner of rank %d: found %v", i, ok)
 		}
 	}
+	prefetch(t, s, m[:min(len(m), PrefetchMax-1)])
+}
+
+// prefetch reads ahead for some records, and for an owner who has none.
+func prefetch(t rapid.TB, s *Set, some model) {
+	t.Helper()
+	owners := []grid.ID{{0xff}}
+	for i := range some {
+		owners = append(owners, some[i].Owner)
+	}
+	s.Prefetch(owners, func(i int, from *Record) (Record, bool) {
+		if (from == nil) != (i == 0) || i > 0 && *from != some[i-1] {
+			t.Fatalf("owner %d is said to have %+v", i, from)
+		}
+		return Record{Owner: owners[i], Score: math.MaxInt64 * int64(i%3-1)}, true
+	})
 }
 
 // seek looks for a record that may be in the set.

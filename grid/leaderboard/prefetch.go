@@ -1,0 +1,52 @@
+package leaderboard
+
+import (
+	"slices"
+
+	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/leaderboard/ranking"
+	"github.com/thronggrid/throng/grid/pack"
+)
+
+var _ grid.PrefetchedState = (*Boards)(nil)
+
+// Prefetch implements grid.PrefetchedState, for the scores that go to the same board as the first.
+func (b *Boards) Prefetch(kind grid.Kind, bodies [][]byte) {
+	if b.records < ranking.PrefetchFrom || kind != KindSubmit && kind != KindWrite {
+		return
+	}
+	for some := range slices.Chunk(bodies, ranking.PrefetchMax) {
+		b.prefetch(some)
+	}
+}
+
+func (b *Boards) prefetch(bodies [][]byte) {
+	var owners [ranking.PrefetchMax]grid.ID
+	var scores [ranking.PrefetchMax][2]int64
+	var x *board
+	n := 0
+	for _, body := range bodies {
+		in := pack.NewCursor(body)
+		var r SubmitRequest // a WriteRequest begins with the same fields
+		if _, err := r.decode(&in, min(in.Array(), 4)); err != nil {
+			continue
+		}
+		if x == nil {
+			if x, _ = b.get(r.Board); x == nil || x.now.set.Len() < ranking.PrefetchFrom {
+				return
+			}
+		}
+		if r.Board == x.name {
+			owners[n], scores[n] = r.Owner, [2]int64{x.sort.key(r.Score), x.sort.key(r.Subscore)}
+			n++
+		}
+	}
+	if n == 0 {
+		return
+	}
+	x.now.set.Prefetch(owners[:n], func(i int, from *ranking.Record) (ranking.Record, bool) {
+		score, sub, err := x.result(from, scores[i][0], scores[i][1])
+		return ranking.Record{Owner: owners[i], Score: score, Sub: sub, Stamp: byOwner},
+			err == nil && (from == nil || score != from.Score || sub != from.Sub)
+	})
+}

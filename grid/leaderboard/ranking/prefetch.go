@@ -1,0 +1,116 @@
+package ranking
+
+import "github.com/thronggrid/throng/grid"
+
+// An update of a large set waits for memory half a dozen times, each time for what the last has
+// brought. A processor can wait for a dozen lines at once, if their addresses are known. So
+// Prefetch takes each step for many owners before it takes the next, and reads in loops that do
+// nothing else: Go has no instruction that only asks for a line.
+const (
+	// PrefetchMax is for how many owners Prefetch reads at a time.
+	PrefetchMax = 32
+	// PrefetchFrom is the size from which a set gains by it: smaller ones stay in the caches.
+	PrefetchFrom = 1 << 15
+
+	wordsPerLine = 8
+)
+
+// Prefetch reads what it takes to move the records of some owners, or to insert them, so that it is
+// in the processor's caches then. to says where the i-th is to go from where it is (nil: nowhere),
+// if it goes. The result means nothing: without one a compiler may leave the reads out.
+func (s *Set) Prefetch(owners []grid.ID, to func(i int, from *Record) (Record, bool)) (sum int64) {
+	var room [2 * PrefetchMax]Record
+	keys := room[:0]
+	sum = s.index.prefetch(&s.table, owners)
+	for i := range owners {
+		var from *Record
+		if o, found := s.Find(&owners[i]); found {
+			from = s.table.at(o)
+		}
+		if k, goes := to(i, from); goes {
+			if keys = append(keys, k); from != nil {
+				keys = append(keys, *from)
+			}
+		}
+	}
+	return sum + s.prefetchLeaves(keys)
+}
+
+// prefetch reads the slots of owners, and the records that are most likely theirs.
+func (x *index) prefetch(t *table, owners []grid.ID) (sum int64) {
+	var hashes [PrefetchMax]uint64
+	var parts [PrefetchMax]*part
+	n := 0
+	for i := 0; i < len(owners) && x.n > 0; i++ {
+		hashes[n] = hash(&owners[i])
+		if parts[n] = &x.parts[x.part(hashes[n])]; parts[n].n > 0 {
+			n++
+		}
+	}
+	for i, p := range parts[:n] {
+		sum += int64(p.slots[p.home(hashes[i])])
+	}
+	var room [PrefetchMax]Ordinal
+	likely := room[:0]
+	for i, p := range parts[:n] {
+		tag, low := p.tag(hashes[i]), uint32(1)<<p.bits-1
+		for at := p.home(hashes[i]); p.slots[at] != 0; at = p.after(at) {
+			if p.slots[at]&^low == tag {
+				likely = append(likely, p.ordinal(at))
+				break
+			}
+		}
+	}
+	for _, o := range likely {
+		r := t.at(o) // which may lie in two lines
+		sum += int64(r.Owner[0]) + r.Stamp
+	}
+	return sum
+}
+
+// prefetchHomes reads where the next records of a table, from one on, are to be entered.
+//
+//go:noinline
+func (x *index) prefetchHomes(t *table, from Ordinal) (sum uint32) {
+	var room [PrefetchMax]*uint32
+	homes := room[:min(PrefetchMax, t.next-from)]
+	for i := range homes {
+		h := hash(&t.at(from + Ordinal(i)).Owner)
+		p := &x.parts[x.part(h)]
+		homes[i] = &p.slots[p.home(h)]
+	}
+	for _, home := range homes {
+		sum += *home
+	}
+	return sum
+}
+
+// prefetchLeaves reads the leaves in which records belong, and the branches above them.
+func (s *Set) prefetchLeaves(keys []Record) (sum int64) {
+	var room [2 * PrefetchMax]node
+	var kids [2 * PrefetchMax]int
+	at := room[:len(keys)]
+	for i := range at {
+		at[i] = s.root
+	}
+	for len(at) > 0 && at[0].b != nil { // I3
+		for _, n := range at {
+			for i := 0; i < branchMax; i += wordsPerLine {
+				sum += n.b.score[i]
+			}
+		}
+		for i, n := range at {
+			kids[i] = n.b.child(&keys[i])
+		}
+		for i, n := range at {
+			sum += int64(n.b.count[kids[i]])
+			at[i] = n.b.kid[kids[i]]
+		}
+	}
+	for _, n := range at {
+		for i := 0; i < leafMax; i += 2 * wordsPerLine {
+			sum += int64(n.l.ord[i]) + n.l.score[i] + n.l.score[i+wordsPerLine]
+		}
+	}
+	return sum
+}
