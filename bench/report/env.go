@@ -14,8 +14,9 @@ type Env struct {
 	MemoryMiB int64             `json:"memory_mib"`
 	Kernel    string            `json:"kernel"`
 	Go        string            `json:"go"`
-	Versions  map[string]string `json:"versions"` // of the servers that were run
-	Flags     map[string]string `json:"flags"`    // of the command, which notes them
+	Versions  map[string]string `json:"versions"`                 // of the servers that were run
+	Flags     map[string]string `json:"flags"`                    // of the command, which notes them
+	Stolen    float64           `json:"stolen_percent,omitempty"` // likewise: see Ticks.StolenSince
 }
 
 // readEnv describes this machine. What the system does not tell stays empty.
@@ -35,8 +36,12 @@ func readEnv() Env {
 
 // Line is the environment in one line.
 func (e Env) Line() string {
-	return fmt.Sprintf("%s, %d cores, %d MiB, %s, %s",
+	line := fmt.Sprintf("%s, %d cores, %d MiB, %s, %s",
 		e.Machine, e.Cores, e.MemoryMiB, e.Kernel, e.Go)
+	if e.Stolen >= 1 {
+		line += fmt.Sprintf("; its host took %.0f %% of the time away", e.Stolen)
+	}
+	return line
 }
 
 func modelName(cpuinfo string) string {

@@ -114,3 +114,13 @@ func TestFaultsAreATable(t *testing.T) {
 		}
 	}
 }
+
+func TestStolen(t *testing.T) {
+	was, now := parseTicks("cpu  10 0 10 70 0 0 0 10 0 0\ncpu0 1"), parseTicks("cpu  40 0 30 90 5 0 0 35 7 0\n")
+	if got := now.StolenSince(was); got != 25 {
+		t.Errorf("%v %% were stolen, want 25", got)
+	}
+	if got := parseTicks("").StolenSince(parseTicks("")); got != 0 {
+		t.Errorf("%v %% were stolen where nothing is known", got)
+	}
+}

@@ -58,10 +58,12 @@ func command(
 		}
 		ctx, stop := cli.UntilSignal(cmd.Context())
 		defer stop()
+		began := report.ReadTicks()
 		r, err := run(ctx, cmd.ErrOrStderr())
 		if err != nil {
 			return err
 		}
+		r.Env.Stolen = report.ReadTicks().StolenSince(began)
 		noteFlags(r, cmd.Flags())
 		return printReport(cmd, output, r)
 	}

@@ -1,0 +1,85 @@
+package record
+
+import (
+	"bytes"
+	"slices"
+
+	"github.com/cockroachdb/pebble/v2"
+
+	"github.com/thronggrid/throng/grid/record"
+)
+
+// runMin is from how many neighbours it pays to ask for their whole range at once. Filters know
+// single keys alone, so that question reads a block of each level.
+const runMin = 8
+
+var _ record.Adder = (*tx)(nil)
+
+// Add implements record.Adder. Rows that follow each other, as a room's messages do, are not looked
+// for one by one.
+func (x *tx) Add(t *record.Table, rows ...*record.Row) error {
+	s, err := x.shape(t)
+	if err != nil {
+		return err
+	}
+	for _, r := range rows {
+		if err := t.CheckKey(r.Key); err != nil {
+			return x.Fail(err)
+		}
+	}
+	for len(rows) > 0 {
+		n := 1
+		for n < len(rows) && follows(rows[n-1].Key, rows[n].Key) {
+			n++
+		}
+		if err := x.addRun(s, t, rows[:n]); err != nil {
+			return err
+		}
+		rows = rows[n:]
+	}
+	return nil
+}
+
+// follows says whether a key is greater than another, and differs in its last column alone.
+func follows(a, b []record.Value) bool {
+	last := len(a) - 1
+	return a[last].Compare(b[last]) < 0 && slices.EqualFunc(a[:last], b[:last],
+		func(a, b record.Value) bool { return a.Compare(b) == 0 })
+}
+
+func (x *tx) addRun(s *shape, t *record.Table, rows []*record.Row) (err error) {
+	vacant := false
+	if len(rows) >= runMin {
+		if vacant, err = x.isVacant(s, rows[0].Key, rows[len(rows)-1].Key); err != nil {
+			return err
+		}
+	}
+	for _, r := range rows {
+		var stored []byte
+		if !vacant {
+			x.key = s.appendRowKey(x.key[:0], r.Key)
+			stored, err = x.find(s, x.key)
+		}
+		if err == nil && stored == nil {
+			err = x.Put(t, r)
+		}
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// isVacant says whether there is no row from one key to another, these included.
+func (x *tx) isVacant(s *shape, first, last []record.Value) (bool, error) {
+	it, err := x.seeker(s)
+	if err != nil {
+		return false, err
+	}
+	from, end := s.appendRowKey(nil, first), append(s.appendRowKey(nil, last), 0)
+	some := it.SeekGEWithLimit(from, end) == pebble.IterValid && bytes.Compare(it.Key(), end) < 0
+	if err := it.Error(); err != nil {
+		return false, x.unreadable(s, err)
+	}
+	return !some, nil
+}

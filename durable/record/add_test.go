@@ -1,0 +1,54 @@
+package record
+
+import (
+	"testing"
+
+	"github.com/cockroachdb/pebble/v2/vfs"
+	"pgregory.net/rapid"
+
+	"github.com/thronggrid/throng/grid/record"
+)
+
+// TestAddReplacesNothing: runs of rows land where there are none, be these stored, deleted, or of the same transaction.
+func TestAddReplacesNothing(t *testing.T) {
+	table := &record.Table{Name: "lines", Columns: []record.Column{{Name: "by", Type: record.TypeUint}},
+		Key: []record.Column{{Name: "room", Type: record.TypeUint}, {Name: "n", Type: record.TypeUint}}}
+	key := func(at [2]uint64) []record.Value { return []record.Value{record.Uint(at[0]), record.Uint(at[1])} }
+	rapid.Check(t, func(r *rapid.T) {
+		s := mustOpen(t, testOptions(t, vfs.NewMem(), table))
+		defer s.Close()
+		model, by := map[[2]uint64]uint64{}, uint64(0)
+		step := func(tx record.Tx) error {
+			var rows []*record.Row
+			for range rapid.IntRange(1, 3).Draw(r, "runs") {
+				at := [2]uint64{rapid.Uint64Max(1).Draw(r, "room"), rapid.Uint64Max(40).Draw(r, "from")}
+				if rapid.IntRange(0, 3).Draw(r, "deletes") == 0 && len(rows) == 0 {
+					delete(model, at)
+					must(t, tx.Delete(table, key(at)...))
+					continue
+				}
+				for range rapid.SampledFrom([]int{1, runMin, 2 * runMin}).Draw(r, "rows") {
+					if by++; model[at] == 0 {
+						model[at] = by
+					}
+					rows = append(rows, &record.Row{Key: key(at), Columns: []record.Value{record.Uint(by)}})
+					at[1]++
+				}
+			}
+			return tx.(record.Adder).Add(table, rows...)
+		}
+		for range 3 {
+			must(t, s.Update(t.Context(), func(tx record.Tx) error { must(t, step(tx)); return step(tx) }))
+		}
+		must(t, s.View(t.Context(), func(from record.Reader) error {
+			for i := range uint64(2 * 60) {
+				at := [2]uint64{i / 60, i % 60}
+				row, err := from.Get(table, key(at)...)
+				if err != nil || (row == nil) != (model[at] == 0) || row != nil && row.Columns[0].Uint() != model[at] {
+					r.Fatalf("%v has %v, %v; want row %d", at, row, err, model[at])
+				}
+			}
+			return nil
+		}))
+	})
+}
