@@ -15,8 +15,8 @@ type Env struct {
 	Kernel    string            `json:"kernel"`
 	Go        string            `json:"go"`
 	Versions  map[string]string `json:"versions"`                 // of the servers that were run
-	Flags     map[string]string `json:"flags"`                    // of the command, which notes them
-	Stolen    float64           `json:"stolen_percent,omitempty"` // likewise: see Ticks.StolenSince
+	Flags     map[string]string `json:"flags"`                    // noted by the command
+	Stolen    float64           `json:"stolen_percent,omitempty"` // see StolenSince
 }
 
 // readEnv describes this machine. What the system does not tell stays empty.

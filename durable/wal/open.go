@@ -61,7 +61,7 @@ func (db *DB) open() error {
 	if err := verifyFiles(o.FS, o.FS.PathJoin(o.Dir, logName)); err != nil {
 		return err
 	}
-	options, stalls, release := pebbleOptions(o, db.fs, db.latch)
+	options, stalls, release := db.pebbleOptions()
 	defer release()
 	db.stalls = stalls
 	dir := o.FS.PathJoin(o.Dir, logName)
