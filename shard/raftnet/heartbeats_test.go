@@ -97,6 +97,7 @@ func TestHeartbeatsLeaveTogether(t *testing.T) {
 		if took := time.Since(begin); took != heartbeatWait/2 || len(h.terms) != 6 {
 			t.Errorf("%d requests came, the last after %v", len(h.terms), took)
 		}
+		fillPipeline(t, pipeline)
 		if err := errors.Join(pipeline.Close(), first.Close(), second.Close()); err != nil {
 			t.Error(err)
 		}
@@ -105,4 +106,18 @@ func TestHeartbeatsLeaveTogether(t *testing.T) {
 		here.Wait()
 		there.Wait()
 	})
+}
+
+// fillPipeline makes more requests without entries than there is room for, as a leader does that hands over: it
+// does not wait for those to be sent with the next heartbeats.
+func fillPipeline(t *testing.T, p raft.AppendPipeline) {
+	begin := time.Now()
+	for range pipelineMax + 1 {
+		if _, err := p.AppendEntries(&raft.AppendEntriesRequest{Term: 7}, &raft.AppendEntriesResponse{}); err != nil {
+			t.Fatal(err)
+		}
+	}
+	if took := time.Since(begin); took > 0 {
+		t.Errorf("a full pipeline has waited for %v", took)
+	}
 }

@@ -70,6 +70,9 @@ func (p *pipeline) enter() error {
 		return nil
 	default:
 	}
+	// What has taken the room may wait to be sent: a leader that hands over makes many requests
+	// without entries, and takes no writes meanwhile.
+	p.t.net.heartbeats.flush()
 	late := make(chan struct{})
 	timer := p.t.net.options.Clock.AfterFunc(callTimeout, func() { close(late) })
 	defer timer.Stop()
