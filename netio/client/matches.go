@@ -61,7 +61,8 @@ func (c *Client) StartMatch(ctx context.Context, r authoritative.CreateRequest) 
 	return reply.ID, err
 }
 
-// SignalMatch hands a text to the handler of one, and returns its answer. Only a server may.
+// SignalMatch hands a text to the handler of one, and returns its answer. Only a server may. Like
+// StartMatch and Match.Send it is not sent again when the connection ends before the answer.
 func (c *Client) SignalMatch(ctx context.Context, id grid.ID, data string) (string, error) {
 	r := authoritative.SignalRequest{ID: id, Data: data}
 	reply, err := do(ctx, c, &authoritative.Signal, &r)
@@ -83,14 +84,17 @@ func (m *Match) Send(ctx context.Context, code int64, data []byte, to ...grid.Se
 	return err
 }
 
-// unansweredData returns the error for data that was sent on a connection which has ended; nil for
-// other calls. Data has no number, so sent again it might come twice.
-func unansweredData(k *call) *fault.Error {
-	if k.kind != match.KindSend || !k.maybeDone {
+// notAgain returns the error for data, a signal or the start of a match that was sent on a
+// connection which has ended; nil for other calls. These have no number, so sent again they might
+// be done twice.
+func notAgain(k *call) *fault.Error {
+	once := k.kind == match.KindSend || k.kind == authoritative.KindSignal ||
+		k.kind == authoritative.KindCreate
+	if !once || !k.maybeDone {
 		return nil
 	}
 	return &fault.Error{Code: fault.Unavailable, Unknown: true,
-		Message: "the connection has ended before the answer: the data may have come, or not"}
+		Message: "the connection has ended before the answer: the request may have come, or not"}
 }
 
 // onData handles data that was pushed, under mu.

@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/authoritative"
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/match"
 	"github.com/thronggrid/throng/grid/pack"
@@ -36,5 +37,23 @@ func TestDataIsSentOnce(t *testing.T) {
 	}
 	if err := m.Send(within(t), 2, nil); err != nil || came.Load() != 2 {
 		t.Errorf("%d came, of two: %v", came.Load(), err)
+	}
+}
+
+// So it is with a signal to the handler of a match, and with its start.
+func TestSignalsAndStartsAreSentOnce(t *testing.T) {
+	var came atomic.Int32
+	s := &script{serve: func(c *scripted, f wire.Frame) {
+		if f.Kind == authoritative.KindSignal || f.Kind == authoritative.KindCreate {
+			came.Add(1)
+			c.Close()
+		}
+	}}
+	c := connect(t, startScript(t, s), Custom("player-x"))
+	id := match.NewID(match.Authoritative, grid.ID{1})
+	_, signal := c.SignalMatch(within(t), id, "")
+	_, start := c.StartMatch(within(t), authoritative.CreateRequest{Module: "arena"})
+	if signal == nil || start == nil || !fault.Of(signal).Unknown || !fault.Of(start).Unknown || came.Load() != 2 {
+		t.Errorf("%d came, of two: %v, and %v", came.Load(), signal, start)
 	}
 }

@@ -92,7 +92,7 @@ func (c *Client) detach(why error) {
 	c.mu.leaving, c.mu.lost = true, time.Now()
 	c.mu.writes.reset(slots)
 	c.mu.reads.reset(slots)
-	c.mu.reads.expire(unansweredData)
+	c.mu.reads.expire(notAgain)
 	c.mu.Unlock()
 	c.wake()
 }
