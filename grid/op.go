@@ -60,7 +60,7 @@ type Op struct {
 	// too, though not as long.
 	Enters bool
 	// Lingers says that an event loop may keep a write for up to LingerMax, to share an
-	// entry of the log with others. All but the later writes of that loop overtake it: so nothing
+	// entry of the log with others. All but the later changes of that loop overtake it: so nothing
 	// may count on its effect before it is answered.
 	Lingers bool
 	// Relay, where not zero, makes this a message that never goes through the log:

@@ -65,6 +65,8 @@ func (b *bench) restarts(ctx context.Context) (err error) {
 	if r != nil {
 		b.report.Peer(r.Name, r.Config).Metric("restart", report.Median(theirs), "s")
 		b.report.MedianAtMost("T7", ratios, 1, "× Redis")
+	} else {
+		b.report.MedianAtMost("T7 without Redis", own, 2, "s")
 	}
 	return nil
 }

@@ -18,8 +18,9 @@ func Listen(
 	e := engine{what: what, log: log, latch: latch}
 	stalls := &Stalls{clock: c}
 	o.Logger = e
-	// The usual one wakes an idle node ten times a second, to see whether more compactions may
-	// run at once. Here that is one, always, and its end begins the next.
+	// Pebble's usual scheduler wakes an idle node ten times a second, to see whether more
+	// compactions may run at once. Here that is one, always, and its end begins the next.
+	o.CompactionConcurrencyRange = func() (int, int) { return 1, 1 }
 	o.Experimental.CompactionScheduler =
 		pebble.NewConcurrencyLimitSchedulerWithNoPeriodicGrantingForTest()
 	o.EventListener = &pebble.EventListener{

@@ -98,23 +98,39 @@ const putsMax = 4
 // desk takes the tickets of parties.
 type desk struct {
 	calls grid.Calls
-	clock clock.Clock
+	clock clock.Clock // nil: it does not wait
 }
 
 // addParty adds a ticket for the members that a party has now. If these change before the pool has
 // it, the party's slot says so. Doing it again adds nothing while the ticket waits, or its match
 // is not confirmed; after that the pool has forgotten the id, and takes it as a new ticket.
 func (d desk) addParty(ctx context.Context, c *grid.Caller, r *PartyRequest) (_ struct{}, _ error) {
+	return struct{}{}, d.whileMatched(ctx, func() error { return d.put(ctx, c, r) })
+}
+
+// whileMatched calls f again, for a little while, if a player has a match. A leader who queues as
+// soon as he knows of one is quicker than the confirmations of the others, which linger.
+func (d desk) whileMatched(ctx context.Context, f func() error) error {
+	for tries := 1; ; tries++ {
+		err := f()
+		if err == nil || fault.Of(err).Message != errMatched.Message || tries == putsMax ||
+			d.clock == nil || clock.Sleep(ctx, d.clock, grid.LingerMax) != nil {
+			return err
+		}
+	}
+}
+
+func (d desk) put(ctx context.Context, c *grid.Caller, r *PartyRequest) error {
 	if err := c.CheckSession(); err != nil {
-		return struct{}{}, err
+		return err
 	}
 	studio := grid.Caller{User: c.User, Server: true, Address: c.Address}
 	p, err := call.Do(ctx, d.calls, studio, party.Get, &party.Request{Party: r.Party})
 	if err != nil {
-		return struct{}{}, err
+		return err
 	}
 	if p.Leader != c.Session {
-		return struct{}{}, fault.New(fault.PermissionDenied, "only the party's leader may do that")
+		return fault.New(fault.PermissionDenied, "only the party's leader may do that")
 	}
 	e := entry{Ticket: r.Ticket, party: r.Party, members: []Member{
 		{Session: c.Session, User: c.User, Names: c.Names}}}
@@ -123,19 +139,8 @@ func (d desk) addParty(ctx context.Context, c *grid.Caller, r *PartyRequest) (_ 
 			e.members = append(e.members, m)
 		}
 	}
-	return struct{}{}, d.put(ctx, e.appendCommand(nil, c))
-}
-
-// put adds a party's ticket. A leader who queues again as soon as he knows of a match is quicker
-// than the confirmations of the others, which linger: so he waits for them a little.
-func (d desk) put(ctx context.Context, command []byte) error {
-	for tries := 1; ; tries++ {
-		_, err := d.calls.Command(ctx, Home(), kindPut, command)
-		if fault.CodeOf(err) != fault.FailedPrecondition || tries == putsMax || d.clock == nil ||
-			clock.Sleep(ctx, d.clock, grid.LingerMax) != nil {
-			return err
-		}
-	}
+	_, err = d.calls.Command(ctx, Home(), kindPut, e.appendCommand(nil, c))
+	return err
 }
 
 // prepareTicket turns a TicketRequest into [user, session, ticket].

@@ -56,7 +56,13 @@ func (c *Client) RemoveTicket(ctx context.Context, ticket grid.ID) error {
 
 // Tickets returns what the session waits for.
 func (c *Client) Tickets(ctx context.Context) (matchmaker.Status, error) {
-	return do(ctx, c, &matchmaker.Get, new(matchmaker.Request))
+	s, err := do(ctx, c, &matchmaker.Get, new(matchmaker.Request))
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if s.Matched != nil && s.Matched.Time <= c.mu.matching.last { // the confirmation is on its way
+		s.Matched = nil
+	}
+	return s, err
 }
 
 // MatchmakerStats returns how many tickets wait, and how long the last ones did.

@@ -40,6 +40,9 @@ func (l *Loop) block(k *Conn, op *grid.Op, q *telemetry.Request, f wire.Frame) {
 		l.Fail(&k.Client, q, err)
 		return
 	}
+	if op.Changes {
+		l.FlushLingering()
+	}
 	late, caller, body := *q, *l.Caller(&k.Client), bytes.Clone(f.Body)
 	if op.Kind == function.KindCall {
 		caller.Peer = l.Peer(&k.Client)

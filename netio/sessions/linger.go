@@ -32,6 +32,15 @@ func (l *Loop) Linger() {
 	}
 }
 
+// FlushLingering gives the shards the writes that linger, before a worker changes something.
+func (l *Loop) FlushLingering() {
+	if l.linger.staged > 0 {
+		l.linger.timer.Stop()
+		l.linger.staged = 0
+		l.Shards.Flush()
+	}
+}
+
 // initLinger begins with a pause, for nothing says yet that many come.
 func (l *Loop) initLinger() {
 	l.linger.prompt = lingerPause

@@ -3,6 +3,8 @@ package sessions
 import (
 	"testing"
 	"time"
+
+	"github.com/thronggrid/throng/grid"
 )
 
 // TestLinger: lingering writes leave with any other, when their time is over, or at shutdown. Once they have waited in
@@ -33,5 +35,24 @@ func TestLinger(t *testing.T) {
 		if l.Linger(); l.Staged != x.prompt {
 			t.Errorf("behind %s the next one leaves at once: %v", name, l.Staged)
 		}
+	}
+}
+
+// flushes counts how often a shard client is flushed.
+type flushes struct {
+	grid.ShardClient
+	n int
+}
+
+func (f *flushes) Flush() { f.n++ }
+
+// TestWhatLingersLeavesBeforeAWorkerChanges: and once.
+func TestWhatLingersLeavesBeforeAWorkerChanges(t *testing.T) {
+	l, shards := new(Loop), new(flushes)
+	l.Shards, l.linger.timer = shards, time.AfterFunc(time.Hour, func() {})
+	l.Linger()
+	l.FlushLingering()
+	if l.FlushLingering(); shards.n != 1 {
+		t.Errorf("the shards were flushed %d times", shards.n)
 	}
 }

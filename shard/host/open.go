@@ -112,6 +112,7 @@ func (g *Group) start(snapshots raft.SnapshotStore, founders []uint32) error {
 	}
 	g.trans = newTransport(h.innerTransport(g.number), g.lease, h.db.Stalled,
 		h.options.HeartbeatTimeout, dropped, g.log.FirstIndex, &h.dead)
+	g.trans.leaving = g.stop
 	g.trans.applied = func() uint64 {
 		if r := g.raft.Load(); r != nil {
 			return r.AppliedIndex()

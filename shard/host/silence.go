@@ -1,23 +1,20 @@
 package host
 
 import (
-	"context"
 	"errors"
 	"fmt"
 	"time"
 
 	"github.com/hashicorp/raft"
-
-	"github.com/thronggrid/throng/grid/clock"
 )
 
-// Shares of HeartbeatTimeout.
+// What HeartbeatTimeout is divided by.
 const (
-	// turnShare is the time between two replicas that stand in place of a silent leader: enough for
-	// the first to write its term to disk, and to ask for votes.
-	turnShare = 5
-	// heardShare is how much later than the transport Raft may have heard of its leader.
-	heardShare = 30
+	// For the time between two replicas that stand in place of a silent leader: enough for the
+	// first to write its term to disk, and to ask for votes.
+	apartDivisor = 5
+	// For how much later than the transport Raft may have heard of its leader.
+	heardDivisor = 30
 )
 
 // askAgainMax is how often a candidate asks again for a pre-vote that was refused.
@@ -61,15 +58,15 @@ func (g *Group) lookAtLeader(now int64) int64 {
 	if !s.Follower || s.Leader == "" || rank < 0 {
 		return neverAt
 	}
-	turn := timeout + timeout/heardShare + time.Duration(rank)*timeout/turnShare
-	if at := g.trans.heard.Load() + turn.Microseconds(); at > now {
+	wait := timeout + timeout/heardDivisor + time.Duration(rank)*timeout/apartDivisor
+	if at := g.trans.heard.Load() + wait.Microseconds(); at > now {
 		return at
 	}
-	// Raft looks whenever its time-out becomes shorter. Neither is less than a lease counts on.
+	// Raft (1.8) looks whenever its time-out becomes shorter. No lease counts on more than either.
 	for _, d := range []time.Duration{timeout + 1, timeout} {
 		g.setTimeout(d)
 	}
-	return now + (timeout / turnShare).Microseconds()
+	return now + (timeout / apartDivisor).Microseconds()
 }
 
 // setTimeout says how long Raft waits for a leader, and for an election.
@@ -99,7 +96,14 @@ func (t *transport) RequestPreVote(id raft.ServerID, target raft.ServerAddress,
 		if err != nil || resp.Granted || resp.Term >= args.Term || again == askAgainMax {
 			return err
 		}
-		_ = clock.Sleep(context.Background(), t.clock, t.timeout*3/(2*turnShare))
+		over := make(chan struct{})
+		pause := t.clock.AfterFunc(t.timeout*3/(2*apartDivisor), func() { close(over) })
+		select {
+		case <-over:
+		case <-t.leaving: // Raft waits for this before it ends
+			pause.Stop()
+			return nil
+		}
 		if t.heard.Load() != heard { // of a leader
 			return nil
 		}

@@ -38,8 +38,9 @@ type transport struct {
 	dropped logEnd               // see keyDropped
 	dead    *atomic.Bool         // see Host.fatal
 
-	timeout time.Duration // Options.HeartbeatTimeout
-	heard   atomic.Int64  // µs: when a leader has sent something last
+	timeout time.Duration   // Options.HeartbeatTimeout
+	leaving <-chan struct{} // closed when the replica is to stop
+	heard   atomic.Int64    // µs: when a leader has sent something last
 
 	// leaderCommit is the commit index that a leader sent first, 0 until one did.
 	leaderCommit atomic.Uint64
@@ -55,14 +56,14 @@ type transport struct {
 }
 
 func newTransport(
-	inner raft.Transport, l *lease, stalled func() time.Duration, quiet time.Duration,
+	inner raft.Transport, l *lease, stalled func() time.Duration, timeout time.Duration,
 	dropped logEnd, begins func() (uint64, error), dead *atomic.Bool,
 ) *transport {
 	t := &transport{Transport: inner, lease: l, clock: l.clock, stalled: stalled,
-		dropped: dropped, begins: begins, dead: dead, timeout: quiet, stop: make(chan struct{})}
-	if quiet > 0 { // by a timer: a wall clock that is set does not make that pass sooner
+		dropped: dropped, begins: begins, dead: dead, timeout: timeout, stop: make(chan struct{})}
+	if timeout > 0 { // by a timer: a wall clock that is set does not make that pass sooner
 		t.quiet.Store(true)
-		t.clock.AfterFunc(quiet, func() { t.quiet.Store(false) })
+		t.clock.AfterFunc(timeout, func() { t.quiet.Store(false) })
 	}
 	if hook, ok := inner.(Hook); ok {
 		t.hook = hook
