@@ -33,11 +33,17 @@ func IsStage(name string) bool { return strings.HasPrefix(name, wider) }
 func Ticket(texts map[string]string, numbers map[string]float64) (t matchmaker.Ticket, _ error) {
 	all := make(map[string]any, len(texts)+len(numbers))
 	for name, text := range texts {
-		if after, is := strings.CutPrefix(name, wider); is {
-			seconds, _ := strconv.ParseFloat(after, 64) // else 0, which is refused
-			t.Wider = append(t.Wider, matchmaker.Stage{After: wait(seconds), Query: text})
-		} else {
+		after, isStage := strings.CutPrefix(name, wider)
+		switch seconds, err := strconv.ParseFloat(after, 64); {
+		case name == Patience:
+			return t, fault.New(fault.InvalidArgument, "%s is a text: make it numeric", Patience)
+		case !isStage:
 			all[name] = text
+		case err != nil:
+			return t, fault.New(fault.InvalidArgument,
+				"the property %.64q: end its name with seconds, as in %s2.5", name, wider)
+		default:
+			t.Wider = append(t.Wider, matchmaker.Stage{After: wait(seconds), Query: text})
 		}
 	}
 	slices.SortFunc(t.Wider,
