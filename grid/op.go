@@ -11,9 +11,9 @@ import (
 	"github.com/thronggrid/throng/grid/record"
 )
 
-// LingerMax is how long a write waits for others if its Op.Lingers. An entry of the log costs as
+// LingerTime is how long a write waits for others if its Op.Lingers. An entry of the log costs as
 // much processor time as some dozen commands in it, and a thousand writes a second come one by one.
-const LingerMax = 100 * time.Millisecond
+const LingerTime = 100 * time.Millisecond
 
 // Caller is who sent a request: one authenticated session.
 type Caller struct {
@@ -59,7 +59,7 @@ type Op struct {
 	// Enters says that a write opens a session, and nothing else: it is taken longer than others
 	// too, though not as long.
 	Enters bool
-	// Lingers says that an event loop may keep a write for up to LingerMax, to share an
+	// Lingers says that an event loop may keep a write for up to LingerTime, to share an
 	// entry of the log with others. All but the later changes of that loop overtake it: so nothing
 	// may count on its effect before it is answered.
 	Lingers bool

@@ -15,14 +15,14 @@ func (b *Boards) Prefetch(kind grid.Kind, bodies [][]byte) {
 	if b.records < ranking.PrefetchFrom || kind != KindSubmit && kind != KindWrite {
 		return
 	}
-	for some := range slices.Chunk(bodies, ranking.PrefetchMax) {
+	for some := range slices.Chunk(bodies, ranking.PrefetchBatch) {
 		b.prefetch(some)
 	}
 }
 
 func (b *Boards) prefetch(bodies [][]byte) {
-	var owners [ranking.PrefetchMax]grid.ID
-	var scores [ranking.PrefetchMax][2]int64
+	var owners [ranking.PrefetchBatch]grid.ID
+	var scores [ranking.PrefetchBatch][2]int64
 	var x *board
 	n := 0
 	for _, body := range bodies {

@@ -114,7 +114,7 @@ func (d desk) whileMatched(ctx context.Context, f func() error) error {
 	for tries := 1; ; tries++ {
 		err := f()
 		if err == nil || fault.Of(err).Message != errMatched.Message || tries == putsMax ||
-			d.clock == nil || clock.Sleep(ctx, d.clock, grid.LingerMax) != nil {
+			d.clock == nil || clock.Sleep(ctx, d.clock, grid.LingerTime) != nil {
 			return err
 		}
 	}

@@ -12,7 +12,7 @@ import (
 const lingerWorth, lingerPause = 8, 256
 
 // linger keeps writes that may wait (grid.Op.Lingers) until the loop gives the shards anything
-// else, or for grid.LingerMax.
+// else, or for grid.LingerTime.
 type linger struct {
 	timer  *time.Timer
 	over   atomic.Bool // it has fired
@@ -28,7 +28,7 @@ func (l *Loop) Linger() {
 		l.Staged = true
 	} else if w.staged++; w.staged == 1 {
 		w.over.Store(false) // the last may have fired as it was stopped
-		w.timer.Reset(grid.LingerMax)
+		w.timer.Reset(grid.LingerTime)
 	}
 }
 

@@ -172,7 +172,7 @@ func (x *index) build(t *table) bool {
 		x.parts[i] = newPart(t, roomFor(n))
 	}
 	for o := range t.next {
-		if o%PrefetchMax == 0 {
+		if o%PrefetchBatch == 0 {
 			x.prefetchHomes(t, o)
 		}
 		owner := &t.at(o).Owner

@@ -7,8 +7,8 @@ import "github.com/thronggrid/throng/grid"
 // Prefetch takes each step for many owners before it takes the next, and reads in loops that do
 // nothing else: Go has no instruction that only asks for a line.
 const (
-	// PrefetchMax is for how many owners Prefetch reads at a time.
-	PrefetchMax = 32
+	// PrefetchBatch is for how many owners Prefetch reads at a time.
+	PrefetchBatch = 32
 	// PrefetchFrom is the size from which a set gains by it: smaller ones stay in the caches.
 	PrefetchFrom = 1 << 15
 
@@ -19,7 +19,7 @@ const (
 // in the processor's caches then. to says where the i-th is to go from where it is (nil: nowhere),
 // if it goes. The result means nothing: without one a compiler may leave the reads out.
 func (s *Set) Prefetch(owners []grid.ID, to func(i int, from *Record) (Record, bool)) (sum int64) {
-	var room [2 * PrefetchMax]Record
+	var room [2 * PrefetchBatch]Record
 	keys := room[:0]
 	sum = s.index.prefetch(&s.table, owners)
 	for i := range owners {
@@ -38,8 +38,8 @@ func (s *Set) Prefetch(owners []grid.ID, to func(i int, from *Record) (Record, b
 
 // prefetch reads the slots of owners, and the records that are most likely theirs.
 func (x *index) prefetch(t *table, owners []grid.ID) (sum int64) {
-	var hashes [PrefetchMax]uint64
-	var parts [PrefetchMax]*part
+	var hashes [PrefetchBatch]uint64
+	var parts [PrefetchBatch]*part
 	n := 0
 	for i := 0; i < len(owners) && x.n > 0; i++ {
 		hashes[n] = hash(&owners[i])
@@ -50,7 +50,7 @@ func (x *index) prefetch(t *table, owners []grid.ID) (sum int64) {
 	for i, p := range parts[:n] {
 		sum += int64(p.slots[p.home(hashes[i])])
 	}
-	var room [PrefetchMax]Ordinal
+	var room [PrefetchBatch]Ordinal
 	likely := room[:0]
 	for i, p := range parts[:n] {
 		tag, low := p.tag(hashes[i]), uint32(1)<<p.bits-1
@@ -72,8 +72,8 @@ func (x *index) prefetch(t *table, owners []grid.ID) (sum int64) {
 //
 //go:noinline
 func (x *index) prefetchHomes(t *table, from Ordinal) (sum uint32) {
-	var room [PrefetchMax]*uint32
-	homes := room[:min(PrefetchMax, t.next-from)]
+	var room [PrefetchBatch]*uint32
+	homes := room[:min(PrefetchBatch, t.next-from)]
 	for i := range homes {
 		h := hash(&t.at(from + Ordinal(i)).Owner)
 		p := &x.parts[x.part(h)]
@@ -87,8 +87,8 @@ func (x *index) prefetchHomes(t *table, from Ordinal) (sum uint32) {
 
 // prefetchLeaves reads the leaves in which records belong, and the branches above them.
 func (s *Set) prefetchLeaves(keys []Record) (sum int64) {
-	var room [2 * PrefetchMax]node
-	var kids [2 * PrefetchMax]int
+	var room [2 * PrefetchBatch]node
+	var kids [2 * PrefetchBatch]int
 	at := room[:len(keys)]
 	for i := range at {
 		at[i] = s.root

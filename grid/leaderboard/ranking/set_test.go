@@ -60,7 +60,7 @@ func compare(t rapid.TB, s *Set, m model, frozen bool) {
 			t.Fatalf("owner of rank %d: found %v", i, ok)
 		}
 	}
-	prefetch(t, s, m[:min(len(m), PrefetchMax-1)])
+	prefetch(t, s, m[:min(len(m), PrefetchBatch-1)])
 }
 
 // prefetch reads ahead for some records, and for an owner who has none.
