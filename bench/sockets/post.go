@@ -64,7 +64,10 @@ func refusal(a *http.Response, text []byte) error {
 		Message string
 	}
 	if json.Unmarshal(text, &said) != nil || said.Code == fault.OK {
-		return fault.New(fault.Internal, "%s: %.200s", a.Status, text)
+		if a.StatusCode != http.StatusServiceUnavailable {
+			return fault.New(fault.Internal, "%s: %.200s", a.Status, text)
+		}
+		said.Code, said.Message = fault.Unavailable, string(text) // the connection was turned away
 	}
 	e := fault.New(said.Code, "%s", said.Message)
 	switch said.Code {
