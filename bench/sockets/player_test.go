@@ -92,8 +92,9 @@ func TestOutcomes(t *testing.T) {
 		{"a write without a leader", answer(409, fault.Aborted), true, false, "why"},
 		{"a full disk", answer(429, fault.ResourceExhausted), false, true, "why"},
 		{"no leader", answer(503, fault.Unavailable), false, true, "why"},
-		{"one that shuts down", func(w http.ResponseWriter, _ *http.Request) { http.Error(w, "why", 503) },
-			false, true, "why"},
+		{"one that shuts down", func(w http.ResponseWriter, _ *http.Request) {
+			http.Error(w, "why", http.StatusServiceUnavailable)
+		}, false, true, "why"},
 		{"no board", answer(404, fault.NotFound), false, false, "why"},
 		{"a proxy", func(w http.ResponseWriter, _ *http.Request) { w.WriteHeader(502) }, false, false, "502"},
 	} {
