@@ -14,7 +14,7 @@ type run struct {
 
 // read decodes the next commands of an entry, and says whether it has more.
 func (r *run) read(e *Entry) (more bool, err error) {
-	r.commands = r.commands[:0]
+	r.release()
 	var c slot.Command
 	for left := bytesPerLock; left > 0; left -= commandBytes + len(c.Body) {
 		if more, err = e.Next(&c); !more {
@@ -25,10 +25,10 @@ func (r *run) read(e *Entry) (more bool, err error) {
 	return more, err
 }
 
-// release lets go of the entry.
+// release lets go of the commands, which are parts of their entry.
 func (r *run) release() {
-	clear(r.commands[:cap(r.commands)])
-	clear(r.bodies[:cap(r.bodies)])
+	clear(r.commands)
+	r.commands = r.commands[:0]
 }
 
 // prefetch shows slots the commands that they are about to get: see grid.PrefetchedState.
@@ -57,5 +57,6 @@ func (m *Machine) prefetch(r *run) {
 		if len(r.bodies) >= prefetchMin {
 			state.Prefetch(c.Kind, r.bodies)
 		}
+		clear(r.bodies)
 	}
 }

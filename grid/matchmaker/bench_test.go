@@ -9,7 +9,7 @@ import (
 // BenchmarkTicket is what the index takes for a ticket that comes, is searched for, and goes, among
 // 100,000 of 8 modes and 6 regions who each want something that nobody has.
 func BenchmarkTicket(b *testing.B) {
-	x, r := newIndex(unlistedMax), rand.New(rand.NewPCG(1, 2))
+	x, r := newIndex(usualSizes), rand.New(rand.NewPCG(1, 2))
 	add := func(number int, more string) *waiter {
 		mode, region, skill := r.IntN(8), r.IntN(6), int(1500+300*r.NormFloat64())
 		return x.add(&entry{number: int64(number), members: []Member{memberOf(1)}, Ticket: Ticket{Min: 2, Max: 2,
@@ -22,7 +22,7 @@ func BenchmarkTicket(b *testing.B) {
 	for i := range 100_000 {
 		add(1+i, "+properties."+[]string{"ping:<20", "map:a", "lobby:b", "version:2.*"}[i%4])
 	}
-	s := search{index: &x, want: 1}
+	s := search{scan: scan{index: &x}, want: 1}
 	for b.Loop() {
 		w := add(1e6, "")
 		s.find(w)

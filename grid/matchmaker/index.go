@@ -2,37 +2,25 @@ package matchmaker
 
 import (
 	"cmp"
-	"math/bits"
 	"slices"
-
-	"github.com/cespare/xxhash/v2"
-	"github.com/tidwall/btree"
 
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/query"
 )
 
-// In how many lists one ticket is for a text and a number, and for two texts.
-const crossedMax, pairedMax = 64, 32
-
-// index finds the tickets that may suit one. It has a list of the tickets with each value of a
-// property, and of all. Where the value is a text, and for all, there is also a list for each
-// numeric property, in its order: so a query for a mode and a range of skills reads those alone.
-// Two texts have such lists together, too: a mode and a region, say.
+// index finds the tickets that may suit one, in lists. Those of a shape that many have are in lists
+// of their own, which a search reads only if its ticket is as that shape wants it: who waits long
+// mostly asks for something that few have.
 //
-// The newest tickets are in none of these, and each search reads them all: most end within seconds,
-// and to enter a dozen lists and leave them takes longer than that.
+// The newest tickets are in no list, and each search reads them all: most end within seconds, and
+// to enter a dozen lists and leave them takes longer than that.
 type index struct {
 	tickets   map[int64]*waiter
-	lists     *btree.BTreeG[posting]
-	counts    map[uint64]count // by the keys of values
-	rests     map[uint64]*rest // by their hashes
-	restsMade uint32
-	searches  int        // so far
-	refused   [64]uint32 // rests that do not hold in this search: see refusal
-
+	shapes    shapes
+	lists     []*lists  // the mixed ones, then those of shapes; in order of their numbers
 	recent    []posting // in order of their numbers
-	recentMax int       // unlistedMax, but in tests
+	listsMade int
+	sizes
 
 	// By their places, which lists have: so those have no pointers for the collector to follow.
 	waiters  []*waiter
@@ -43,40 +31,16 @@ type index struct {
 	sifted [batchMax]sketch
 }
 
-// unlistedMax is how many tickets are in no list at the most.
-const unlistedMax = 1024
-
-// all is the key of the value that every ticket has, and recent stands for the list of the newest.
-const all, recent = 0, 1
-
-// count is how many tickets have a value.
-type count struct {
-	tickets   int32
-	uncrossed int32 // of these, that are not in its lists by numbers
-	unpaired  int32 // and not in those that it has with other texts
+// sizes are the numbers of tickets from which an index changes its ways. Tests have small ones.
+type sizes struct {
+	recentMax int // that are in no list
+	apartMin  int // of a shape, for it to get lists
 }
 
-// posting is a ticket in a list.
-type posting struct {
-	list   uint64
-	value  float64
-	number int64
-	place  int32
-	rest   uint32 // its number; 0: the query has none
-	// offers and needs have three bits for each key of the ticket's properties, and for each that
-	// its query demands. Most tickets of a long list are passed over by these.
-	offers, needs uint64
-}
+var usualSizes = sizes{recentMax: 1024, apartMin: 16}
 
-func postingLess(a, b posting) bool {
-	switch {
-	case a.list != b.list:
-		return a.list < b.list
-	case a.value != b.value:
-		return a.value < b.value
-	}
-	return a.number < b.number
-}
+// Each search tries the shapes that have lists: so there are few, and none of many steps.
+const apartMax, apartStepsMax = 64, 64
 
 // waiter is a ticket as a Matcher has it.
 type waiter struct {
@@ -86,32 +50,22 @@ type waiter struct {
 	query         *query.Query  // of the stage; nil: it cannot be read
 	keys          []uint64      // that it demands,
 	ranges        []query.Range // and likewise
-	rest          *rest         // of that query; nil: it has none
+	shape         *shape        // of that query
+	lists         *lists        // that it is in, unless it is recent
 	place         int32
 	offers, needs uint64
 
 	due      int64            // its place in Matcher.due
 	searched bool             // at least once
 	tries    int              // searches whose groups the script did not take
-	resume   *posting         // where its last search was cut off; nil: it was not
+	resume   *position        // where its last search was cut off; nil: it was not
 	apart    map[grid.ID]bool // users with a block between them and its players
 }
 
-func newIndex(recentMax int) index {
-	return index{tickets: make(map[int64]*waiter), counts: make(map[uint64]count),
-		rests: make(map[uint64]*rest), recentMax: recentMax,
-		lists: btree.NewBTreeGOptions(postingLess, btree.Options{NoLocks: true, Degree: 96})}
+func newIndex(s sizes) index {
+	return index{tickets: make(map[int64]*waiter), shapes: shapes{byKey: make(map[string]*shape)},
+		lists: []*lists{newLists(0, nil)}, sizes: s}
 }
-
-func bitsOf(key uint64) uint64 {
-	key *= 0x9E3779B97F4A7C15
-	return 1<<(key>>58) | 1<<(key>>52&63) | 1<<(key>>46&63)
-}
-
-// pairOf returns the key of having two values, in any order.
-func pairOf(a, b uint64) uint64 { return bits.RotateLeft64(min(a, b), 21)*33 + max(a, b) }
-
-func listOf(key uint64, name string) uint64 { return key*31 + xxhash.Sum64String(name) }
 
 // add adds a ticket behind all others, with the query that it has at a time.
 func (x *index) add(e *entry, now int64) *waiter {
@@ -119,7 +73,6 @@ func (x *index) add(e *entry, now int64) *waiter {
 	for key := range w.properties.Keys() {
 		w.offers |= bitsOf(key)
 	}
-	w.ask(w.stageAt(now))
 	if n := len(x.free); n > 0 {
 		w.place, x.free = x.free[n-1], x.free[:n-1]
 	} else {
@@ -127,9 +80,9 @@ func (x *index) add(e *entry, now int64) *waiter {
 		x.waiters, x.sketches = append(x.waiters, nil), append(x.sketches, sketch{})
 	}
 	x.tickets[e.number], x.waiters[w.place] = w, w
-	x.draw(w)
-	if x.recent = append(x.recent, w.posting(recent, 0)); len(x.recent) > x.recentMax {
-		x.list(x.waiters[x.recent[0].place], 1)
+	x.ask(w, w.stageAt(now))
+	if x.recent = append(x.recent, w.posting(all, 0)); len(x.recent) > x.recentMax {
+		x.list(x.waiters[x.recent[0].place])
 		x.recent = x.recent[1:]
 	}
 	return w
@@ -138,12 +91,12 @@ func (x *index) add(e *entry, now int64) *waiter {
 func (x *index) remove(w *waiter) {
 	delete(x.tickets, w.number)
 	x.waiters[w.place], x.free = nil, append(x.free, w.place)
-	x.erase(w)
 	if i, is := x.findRecent(w.number); is {
 		x.recent = slices.Delete(x.recent, i, i+1)
 	} else {
-		x.list(w, -1)
+		x.unlist(w)
 	}
+	x.shapes.leave(w.shape)
 }
 
 // findRecent returns where a ticket is among the newest, or would be.
@@ -153,28 +106,24 @@ func (x *index) findRecent(number int64) (i int, is bool) {
 }
 
 func (w *waiter) posting(list uint64, value float64) posting {
-	p := posting{list, value, w.number, w.place, 0, w.offers, w.needs}
-	if w.rest != nil {
-		p.rest = w.rest.number
-	}
-	return p
+	return posting{list, value, w.number, w.place, w.shape.place, w.offers, w.needs}
 }
 
 // widen gives a ticket the query that it has at a time.
 func (x *index) widen(w *waiter, now int64) {
-	stage, was := w.stageAt(now), w.posting(recent, 0)
+	stage, was := w.stageAt(now), w.shape
 	if stage == w.stage {
 		return
 	}
-	x.erase(w)
-	w.ask(stage)
-	x.draw(w)
-	p := w.posting(recent, 0)
+	needs := w.needs
+	x.ask(w, stage)
 	if i, is := x.findRecent(w.number); is {
-		x.recent[i] = p
-	} else if p != was {
-		x.list(w, 0)
+		x.recent[i] = w.posting(all, 0)
+	} else if w.shape != was || w.needs != needs {
+		x.unlist(w)
+		x.list(w)
 	}
+	x.shapes.leave(was)
 }
 
 func (w *waiter) stageAt(now int64) (stage int) {
@@ -184,7 +133,8 @@ func (w *waiter) stageAt(now int64) (stage int) {
 	return stage
 }
 
-func (w *waiter) ask(stage int) {
+// ask gives a ticket the query of a stage.
+func (x *index) ask(w *waiter, stage int) {
 	w.stage, w.needs, w.keys, w.ranges, w.resume = stage, 0, nil, nil, nil
 	if w.query, _ = query.Parse(w.queryAt(stage)); w.query != nil {
 		w.keys, w.ranges = w.query.Keys(), w.query.Ranges()
@@ -192,45 +142,26 @@ func (w *waiter) ask(stage int) {
 			w.needs |= bitsOf(key)
 		}
 	}
+	w.shape, x.sketches[w.place] = x.shapes.join(w), w.sketch()
 }
 
-// list adds a ticket to its lists (1), writes it there again (0), or takes it out (-1).
-func (x *index) list(w *waiter, by int32) {
-	post := func(list uint64, value float64) {
-		if p := w.posting(list, value); by < 0 {
-			x.lists.Delete(p)
-		} else {
-			x.lists.Set(p)
-		}
+// list puts a ticket into the lists of its shape, or the mixed ones.
+func (x *index) list(w *waiter) {
+	s := w.shape
+	if s.lists == nil && s.tickets >= x.apartMin && len(x.lists) <= apartMax &&
+		s.query != nil && s.query.Steps() <= apartStepsMax {
+		x.listsMade++
+		s.lists = newLists(x.listsMade, s)
+		x.lists = append(x.lists, s.lists)
 	}
-	under := func(key uint64, crossed, paired bool) {
-		c := x.counts[key]
-		if !paired {
-			c.unpaired += by
-		}
-		if post(key, 0); crossed {
-			for name, value := range w.properties.Numbers() {
-				post(listOf(key, name), value)
-			}
-		} else {
-			c.uncrossed += by
-		}
-		if c.tickets += by; c.tickets == 0 {
-			delete(x.counts, key)
-		} else {
-			x.counts[key] = c
-		}
-	}
-	texts, numbers := w.properties.Counts()
-	paired := texts*(texts-1)/2*(1+numbers) <= pairedMax
-	under(all, true, false)
-	var before []uint64
-	for key, isText := range w.properties.Values() {
-		if under(key, isText && texts*numbers <= crossedMax, isText && paired); isText && paired {
-			for _, other := range before {
-				under(pairOf(key, other), true, false)
-			}
-			before = append(before, key)
-		}
+	w.lists = cmp.Or(s.lists, x.lists[0])
+	w.lists.change(w, 1)
+}
+
+func (x *index) unlist(w *waiter) {
+	l := w.lists
+	if l.change(w, -1); l.shape != nil && len(l.counts) == 0 {
+		l.shape.lists = nil
+		x.lists = slices.DeleteFunc(x.lists, func(o *lists) bool { return o == l })
 	}
 }

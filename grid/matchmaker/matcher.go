@@ -69,7 +69,7 @@ func newMatcher(o Options) *Matcher {
 		o.Hooks = func() Hooks { return Hooks{} }
 	}
 	m := &Matcher{Options: o, naming: make(chan struct{}, HooksMax)}
-	m.recentMax = unlistedMax
+	m.sizes = usualSizes
 	m.reset()
 	return m
 }
@@ -83,7 +83,7 @@ func (m *Matcher) Close() {
 }
 
 func (m *Matcher) reset() {
-	m.index, m.backlog, m.count, m.last = newIndex(m.recentMax), nil, -1, 0
+	m.index, m.backlog, m.count, m.last = newIndex(m.sizes), nil, -1, 0
 	m.cut = make(map[int64]bool)
 	m.due = btree.NewBTreeGOptions(func(a, b *waiter) bool {
 		return a.due < b.due || a.due == b.due && a.number < b.number

@@ -168,25 +168,27 @@ func TestNoMatchIsWrongOrMissed(t *testing.T) {
 			}
 		}
 		w.matcher.drop(w.pool.tickets.Keys())
-		if w.must(w.matcher.follow(t.Context())); w.matcher.lists.Len()+len(w.matcher.counts)+
-			w.matcher.due.Len()+len(w.matcher.recent)+len(w.matcher.rests) > 0 {
+		if w.must(w.matcher.follow(t.Context())); len(w.matcher.lists) > 1 ||
+			w.matcher.lists[0].postings.Len()+len(w.matcher.lists[0].counts)+
+				w.matcher.due.Len()+len(w.matcher.recent)+len(w.matcher.shapes.byKey) > 0 {
 			t.Fatalf("the index has something, and no tickets")
 		}
 	})
 }
 
-// TestASearchReadsLittle: of many tickets it tries those of its mode, within its range.
+// TestASearchReadsLittle: of many tickets it tries those of its mode, within its range, and looks at none of a
+// shape that it cannot suit, once that has lists.
 func TestASearchReadsLittle(t *testing.T) {
-	x := newIndex(0)
-	for i := range 10_000 {
-		x.add(&entry{number: int64(i), Ticket: Ticket{
-			Properties: fmt.Sprintf(`{"mode":"m%d","skill":%d}`, i%10, i/10),
-			Query:      "+properties.mode:m3 +properties.skill:>=500 +properties.skill:<=519"}}, 0)
+	x := newIndex(sizes{apartMin: 2})
+	more := []string{"", "+properties.map:a", "+properties.ping:<9", "-properties.mode:m*"}
+	for i := range 40_000 {
+		x.add(&entry{number: int64(1 + i), Ticket: Ticket{
+			Properties: fmt.Sprintf(`{"mode":"m%d","skill":%d,"ping":9}`, i/4%10, i/40),
+			Query:      "+properties.mode:m3 +properties.skill:>=500 +properties.skill:<=519 " + more[i%4]}}, 0)
 	}
-	tried := 0
-	looked := x.scan(x.tickets[5003], func(posting) bool { tried++; return true })
-	if tried != 19 || looked != 20 {
-		t.Errorf("it tries %d tickets, and looks at %d; want 19, and itself too", tried, looked)
+	tried, s := 0, scan{index: &x, seed: x.tickets[1+4*5003]}
+	if s.each(func(*waiter) bool { tried++; return true }); tried != 19 || s.looked != 20 {
+		t.Errorf("it tries %d tickets, and looks at %d; want 19, and itself too", tried, s.looked)
 	}
 }
 

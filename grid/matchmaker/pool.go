@@ -3,6 +3,7 @@ package matchmaker
 import (
 	"bytes"
 	"cmp"
+	"encoding/binary"
 	"slices"
 	"unsafe"
 
@@ -64,9 +65,14 @@ type made struct {
 func (x *player) idle() bool { return len(x.tickets) == 0 && x.match == 0 }
 
 func newPool() *pool {
-	return &pool{players: btree.NewBTreeGOptions(
-		func(a, b player) bool { return bytes.Compare(a.user[:], b.user[:]) < 0 },
-		btree.Options{NoLocks: true})}
+	return &pool{players: btree.NewBTreeGOptions(playerLess, btree.Options{NoLocks: true})}
+}
+
+func playerLess(a, b player) bool {
+	if x, y := binary.BigEndian.Uint64(a.user[:]), binary.BigEndian.Uint64(b.user[:]); x != y {
+		return x < y
+	}
+	return bytes.Compare(a.user[:], b.user[:]) < 0
 }
 
 // Clone returns the state as it is now, frozen.

@@ -57,7 +57,8 @@ func (m *Matcher) round(ctx context.Context) (more bool, _ error) {
 // searchDue searches for the tickets that are due. Groups that a script is to choose from may have
 // tickets in common.
 func (m *Matcher) searchDue(choice bool) (groups [][]*waiter, more bool) {
-	s := search{index: &m.index, now: m.Clock.Micros(), busy: make(map[grid.ID]bool), want: 1}
+	s := search{now: m.Clock.Micros(), busy: make(map[grid.ID]bool), want: 1}
+	s.index = &m.index
 	if choice {
 		s.want = ChoicesMax
 	}

@@ -1,95 +1,103 @@
 package matchmaker
 
-import (
-	"math"
-	"slices"
-
-	"github.com/thronggrid/throng/grid/query"
-)
+import "math"
 
 // batchMax is how many sketches a scan reads at a time.
 const batchMax = 64
 
-// scan calls f with the tickets for which a ticket's query may hold, and whose queries may hold for
-// it, from where its last search was cut off, until f returns false. It returns how many it has
-// looked at.
-func (x *index) scan(w *waiter, f func(posting) bool) (looked int) {
-	goOn := true
-	x.searches, x.refused = x.searches+1, [len(x.refused)]uint32{}
-	look := func(p *posting) bool {
-		if looked++; p.needs&^w.offers == 0 && w.needs&^p.offers == 0 && p.place != w.place &&
-			(p.rest == 0 || *x.refusal(p.rest) != p.rest) {
-			if x.batch = append(x.batch, *p); len(x.batch) == batchMax {
-				goOn = x.sift(w, f)
-			}
+// position is where a scan is: at a posting of the lists with a number, or among the recent.
+type position struct {
+	lists int
+	posting
+}
+
+const amongRecent = math.MaxInt
+
+// scan is the part of a search that reads the index.
+type scan struct {
+	*index
+	seed  *waiter
+	steps int
+
+	take    func(*waiter) bool
+	lists   int // the number of those that are read
+	looked  int
+	stopped bool
+}
+
+// each calls take with the tickets for which the seed's query may hold, and whose queries may hold
+// for it, until that returns false. A scan of too many steps is cut off, and the seed's next one
+// goes on from there.
+func (s *scan) each(take func(*waiter) bool) {
+	from := position{lists: -1}
+	if s.seed.resume != nil {
+		from = *s.seed.resume
+	}
+	s.seed.resume, s.take, s.looked, s.stopped = nil, take, 0, false
+	s.shapes.search++
+	for _, l := range s.index.lists {
+		if !s.stopped && l.number >= from.lists && (l.shape == nil || s.holds(l.shape.place)) {
+			s.read(l, from)
 		}
-		return goOn
 	}
 	next := 0
-	if w.resume != nil && w.resume.list == recent {
-		next, _ = x.findRecent(w.resume.number)
-	} else {
-		from, to := x.span(w)
-		x.lists.Ascend(from,
-			func(p posting) bool { return p.list == from.list && p.value <= to && look(&p) })
+	if s.lists = amongRecent; from.lists == amongRecent {
+		next, _ = s.findRecent(from.number)
 	}
-	for ; goOn && next < len(x.recent); next++ {
-		look(&x.recent[next])
+	for ; !s.stopped && next < len(s.recent); next++ {
+		s.look(&s.recent[next])
 	}
-	x.sift(w, f)
-	return looked
+	s.sift()
+	s.steps += s.looked / 8
 }
 
-// refusal returns where it is noted that the rest with a number does not hold in this search.
-func (x *index) refusal(rest uint32) *uint32 { return &x.refused[rest%uint32(len(x.refused))] }
-
-// span returns the part of a list that a ticket's search has to read.
-func (x *index) span(w *waiter) (from posting, to float64) {
-	key := x.rarest(w.keys)
-	from, to = posting{list: key, value: math.Inf(-1)}, math.Inf(1)
-	if len(w.ranges) > 0 && x.counts[key].uncrossed == 0 {
-		closed := slices.IndexFunc(w.ranges,
-			func(r query.Range) bool { return r.Max-r.Min < math.Inf(1) })
-		r := w.ranges[max(closed, 0)]
-		from, to = posting{list: listOf(key, r.Name), value: r.Min}, r.Max
+// read looks at the part of some lists that the seed's query asks for.
+func (s *scan) read(l *lists, resume position) {
+	from, to := l.span(s.seed)
+	if s.lists = l.number; resume.lists == l.number && resume.list == from.list {
+		from = resume.posting
 	}
-	if w.resume != nil && w.resume.list == from.list {
-		from = *w.resume
-	}
-	return from, to
-}
-
-// rarest returns the key, or the pair of two, that the fewest tickets have.
-func (x *index) rarest(keys []uint64) (best uint64) {
-	least := x.counts[all].tickets
-	try := func(key uint64) {
-		if n := x.counts[key].tickets; n <= least {
-			best, least = key, n
-		}
-	}
-	for i, key := range keys {
-		try(key)
-		for _, other := range keys[:i] {
-			if other != key && x.counts[key].unpaired+x.counts[other].unpaired == 0 {
-				try(pairOf(key, other))
-			}
-		}
-	}
-	return best
-}
-
-// sift empties the batch. It calls f with those whose sketches agree with a ticket's, until f
-// returns false.
-func (x *index) sift(w *waiter, f func(posting) bool) bool {
-	batch, own := x.batch, &x.sketches[w.place]
-	x.batch = x.batch[:0]
-	for i := range batch { // nothing else, so that the processor fetches many at a time
-		x.sifted[i] = x.sketches[batch[i].place]
-	}
-	for i := range batch {
-		if s := &x.sifted[i]; !s.refuses(own) && !own.refuses(s) && !f(batch[i]) {
+	l.postings.Ascend(from, func(p posting) bool {
+		if p.list != from.list || p.value > to {
 			return false
 		}
+		s.look(&p)
+		return !s.stopped
+	})
+	s.sift()
+}
+
+// look adds a ticket to the batch, unless its posting rules it out.
+func (s *scan) look(p *posting) {
+	w := s.seed
+	if s.looked++; p.needs&^w.offers == 0 && w.needs&^p.offers == 0 && p.place != w.place &&
+		!s.shapes.refuses(p.shape) {
+		if s.batch = append(s.batch, *p); len(s.batch) == batchMax {
+			s.sift()
+		}
 	}
-	return true
+}
+
+func (s *scan) holds(shape int32) bool {
+	is, steps := s.shapes.holds(shape, s.seed)
+	s.steps += steps
+	return is
+}
+
+// sift empties the batch, and takes those whose sketches and shapes agree with the seed.
+func (s *scan) sift() {
+	batch, own := s.batch, &s.sketches[s.seed.place]
+	s.batch = s.batch[:0]
+	for i := range batch { // nothing else, so that the processor fetches many at a time
+		s.sifted[i] = s.sketches[batch[i].place]
+	}
+	for i := 0; i < len(batch) && !s.stopped; i++ {
+		switch p, other := &batch[i], &s.sifted[i]; {
+		case other.refuses(own) || own.refuses(other):
+		case s.steps > searchStepsMax/2:
+			s.seed.resume, s.stopped = &position{s.lists, *p}, true
+		case s.holds(p.shape):
+			s.stopped = !s.take(s.waiters[p.place])
+		}
+	}
 }

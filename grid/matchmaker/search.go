@@ -19,16 +19,14 @@ const (
 
 // search looks for groups that one ticket may be in.
 type search struct {
-	*index
+	scan
 	now  int64
 	busy map[grid.ID]bool // players who are in a group already
 	want int              // groups
 
-	seed       *waiter
 	candidates []candidate
 	agreed     []int8 // for each pair of candidates: 1, -1, or 0 while it is not known
-	steps      int
-	looks      int // left for this size
+	looks      int    // left for this size
 	groups     [][]*waiter
 }
 
@@ -88,27 +86,13 @@ func (s *search) choose(players int) {
 func (s *search) gather(r *roles) (players int) {
 	seed, most := s.seed, s.most()
 	players = len(seed.members)
-	var cut *posting
-	looked := s.scan(seed, func(p posting) bool {
-		if s.steps > searchStepsMax/2 {
-			cut = new(p)
-			return false
-		}
-		if p.rest != 0 && *s.refusal(p.rest) == p.rest {
-			return true
-		}
-		w := s.waiters[p.place]
-		if p.rest != 0 && !s.restHolds(w.rest) {
-			*s.refusal(p.rest) = p.rest
-			return true
-		}
+	s.each(func(w *waiter) bool {
 		if score, is := s.agree(seed, w); is && !s.isBusy(w) && (r == nil || r.admit(s, w)) {
 			s.candidates = append(s.candidates, candidate{w, score})
 			players += len(w.members)
 		}
 		return len(s.candidates) < most
 	})
-	seed.resume, s.steps = cut, s.steps+looked/8
 	slices.SortFunc(s.candidates, func(a, b candidate) int {
 		return cmp.Or(cmp.Compare(b.score, a.score), cmp.Compare(a.number, b.number))
 	})
@@ -117,15 +101,6 @@ func (s *search) gather(r *roles) (players int) {
 		s.candidates = append(s.candidates, s.candidates[:first]...)[first:]
 	}
 	return players
-}
-
-// restHolds says whether the seed is as the rest of a query wants it.
-func (s *search) restHolds(r *rest) bool {
-	if s.steps++; r.search != s.searches {
-		s.steps += r.query.Cost(s.seed.properties)
-		r.search, r.holds = s.searches, r.query.RestHolds(s.seed.properties)
-	}
-	return r.holds
 }
 
 func (s *search) isBusy(w *waiter) bool {

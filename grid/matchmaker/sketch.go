@@ -4,8 +4,6 @@ import (
 	"math"
 
 	"github.com/cespare/xxhash/v2"
-
-	"github.com/thronggrid/throng/grid/query"
 )
 
 // sketched is how many numbers, and how many ranges, a sketch has.
@@ -18,42 +16,6 @@ type sketch struct {
 	names, ranged    [sketched]uint32 // hashes; 0: there are no more
 	values, from, to [sketched]float32
 	offers, needs    uint16 // as those of a posting, with other bits: few are mistaken by both
-}
-
-// rest is the wildcards, regular expressions and exclusions of a query. No index knows these, but a
-// game's tickets have the same few: a search tries each once.
-type rest struct {
-	hash    uint64       // query.Query.Rest
-	number  uint32       // by which postings name it
-	query   *query.Query // any that has them
-	tickets int
-	search  int // the last one that has tried them, and what it has found
-	holds   bool
-}
-
-// draw makes the sketch of a ticket, and finds the rest of its query.
-func (x *index) draw(w *waiter) {
-	x.sketches[w.place] = w.sketch()
-	if w.query == nil {
-		return
-	}
-	if hash := w.query.Rest(); hash != 0 {
-		if x.rests[hash] == nil {
-			x.restsMade = max(1, x.restsMade+1)
-			x.rests[hash] = &rest{hash: hash, number: x.restsMade, query: w.query}
-		}
-		w.rest = x.rests[hash]
-		w.rest.tickets++
-	}
-}
-
-// erase undoes what draw did.
-func (x *index) erase(w *waiter) {
-	if r := w.rest; r != nil {
-		if w.rest, r.tickets = nil, r.tickets-1; r.tickets == 0 {
-			delete(x.rests, r.hash)
-		}
-	}
 }
 
 func hashOf(name string) uint32 { return uint32(xxhash.Sum64String(name)) | 1 }

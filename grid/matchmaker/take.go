@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"encoding/binary"
 	"math"
+	"slices"
 	"time"
 
 	"github.com/thronggrid/throng/grid"
@@ -86,8 +87,8 @@ func (p *pool) open(t *grid.Turn, m made) {
 	p.unnamed.Insert(p.made)
 	var ending []int64
 	for _, e := range m.tickets {
-		kept := p.last[max(0, len(p.last)+1-lastMax):]
-		p.last = append(kept, Wait{e.number, t.Stamp})
+		p.last = append(slices.Delete(p.last, 0, max(0, len(p.last)+1-lastMax)),
+			Wait{e.number, t.Stamp})
 		for _, member := range e.members {
 			x, _ := p.player(member.User)
 			x.match = p.made

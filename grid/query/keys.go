@@ -18,7 +18,7 @@ func Of(values map[string]any) Document {
 	for name, v := range values {
 		d.add(name, v)
 	}
-	slices.SortStableFunc(d.values, func(a, b value) int { return strings.Compare(a.name, b.name) })
+	slices.SortStableFunc(d.values, byName)
 	d.values = slices.Clone(d.values) // it is kept for long
 	return d
 }
@@ -47,13 +47,15 @@ func (d Document) Keys() iter.Seq[uint64] {
 // Keys returns some that each document has among its own for which the query holds.
 func (q *Query) Keys() (keys []uint64) {
 	for i := range q.terms {
-		t := &q.terms[i]
-		if t.test == equal && t.name != "" && (t.sign == '+' || t.sign == 0 && len(q.terms) == 1) {
+		if t := &q.terms[i]; q.isKey(t) {
+			keys = slices.Grow(keys, len(q.terms)-i)
 			keys = append(keys, keyOf(t.name, t.text, t.number, t.sort))
 		}
 	}
 	return keys
 }
+
+func (q *Query) isKey(t *term) bool { return t.test == equal && t.name != "" && q.demands(t) }
 
 // keyOf gives a number, and each text that says it, the same key: a term holds for either.
 func keyOf(name, text string, number float64, s sort) uint64 {

@@ -31,11 +31,11 @@ func Parse(text string) (*Query, error) {
 	return q, nil
 }
 
-// Check returns the error of Parse, and keeps nothing. steps is the query's Cost for a document of
-// one byte.
+// Check returns the error of Parse, or the Steps of the query, and keeps nothing.
 func Check(text string) (steps int, err error) {
-	err = eachTerm(text, func(_ term, more int) { steps += 1 + more })
-	return 1 + steps, err
+	var terms, perByte int
+	err = eachTerm(text, func(_ term, more int) { terms, perByte = terms+1, perByte+more })
+	return cost(terms, perByte, 1), err
 }
 
 // eachTerm calls f with each term, and the steps that it takes for each byte of a text.
@@ -76,7 +76,9 @@ func (s *scanner) wrong(at int, format string, args ...any) error {
 }
 
 func (s *scanner) skipSpace() {
-	s.at = len(s.text) - len(strings.TrimLeft(s.text[s.at:], " \t\r\n"))
+	for s.at < len(s.text) && classes[s.text[s.at]]&space != 0 {
+		s.at++
+	}
 }
 
 // take passes over a prefix, if it comes next.
@@ -96,7 +98,7 @@ func (s *scanner) term() (t term, steps int, err error) {
 		s.at++
 	}
 	from := s.at
-	w, err := s.word(" \t\r\n:^~")
+	w, err := s.word(space | colon | suffix)
 	if err == nil && s.take(":") {
 		if t.name = w.text(); t.name == "" {
 			return t, 0, s.wrong(from, "a name is missing before the colon")
@@ -108,6 +110,7 @@ func (s *scanner) term() (t term, steps int, err error) {
 	if err != nil {
 		return t, 0, err
 	}
+	t.source = s.text[from:s.at]
 	return t, steps, s.boost(&t)
 }
 
@@ -124,7 +127,7 @@ func (s *scanner) value(t *term) (steps int, err error) {
 	case s.take("<"):
 		compares = less
 	}
-	w, err := s.word(" \t\r\n^~")
+	w, err := s.word(space | suffix)
 	if err != nil {
 		return 0, err
 	}
@@ -164,7 +167,7 @@ func (t *term) find(s *scanner, w word) (steps int, err error) {
 		if err != nil {
 			return 0, s.wrong(w.at, "%v", err)
 		}
-	case w.isWild():
+	case w.has&wildcard != 0:
 		t.test, t.wild = like, w.pattern()
 		steps = 1 + len(t.wild)/4 // they are cheaper than those of a regular expression
 	}
@@ -185,7 +188,7 @@ func (s *scanner) boost(t *term) error {
 		}
 		t.boost = number
 		s.at += end
-	case s.at < len(s.text) && !strings.ContainsRune(" \t\r\n", rune(s.text[s.at])):
+	case s.at < len(s.text) && classes[s.text[s.at]]&space == 0:
 		return s.wrong(s.at, "a space is missing between two terms")
 	}
 	return nil

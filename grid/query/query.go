@@ -14,14 +14,15 @@ type Query struct {
 
 // term is something that a value with a name may be.
 type term struct {
-	sign  byte    // '+', '-', or 0
-	name  string  // "": any value
-	boost float64 // in the score
+	source string  // as it was written, without its sign and boost
+	name   string  // "": any value
+	boost  float64 // in the score
+	sign   byte    // '+', '-', or 0
 	test
 
+	sort   sort    // of what it compares with; isNumber, too, if the text may be one
 	text   string  // that the value is
 	number float64 // that it is, or compares with
-	sort   sort    // of what it compares with; isNumber, too, if the text may be one
 	wild   []rune  // a text with wildcards
 	regexp *regexp.Regexp
 }
@@ -58,7 +59,12 @@ func (q *Query) Match(d Document) (score float64, is bool) {
 }
 
 // Cost returns about how many steps Match takes for a document.
-func (q *Query) Cost(d Document) int { return 1 + len(q.terms) + q.steps*d.bytes }
+func (q *Query) Cost(d Document) int { return cost(len(q.terms), q.steps, d.bytes) }
+
+// Steps returns the Cost for a document of one byte.
+func (q *Query) Steps() int { return cost(len(q.terms), q.steps, 1) }
+
+func cost(terms, perByte, bytes int) int { return 1 + terms + perByte*bytes }
 
 func (t *term) holds(d *Document) bool {
 	if t.test == anything {

@@ -1,7 +1,9 @@
 package query
 
 import (
+	"fmt"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 
@@ -135,11 +137,14 @@ func TestMatchMakesNoGarbage(t *testing.T) {
 func FuzzQuery(f *testing.F) {
 	for _, query := range []string{"+label.map:ca* -label.level:>=4^2 x", `label.ö:"a b"`, `a:/b|c/ a\:b`, "*"} {
 		f.Add(query, label)
+		f.Add(query, ` {"map" : "cave", "level":-4e1,"":"2026-01-31"}`)
+		f.Add(query, `{"map":"cave","map":1}`)
 	}
+	byAll := func(a, b value) int { return strings.Compare(fmt.Sprint(a), fmt.Sprint(b)) }
 	f.Fuzz(func(t *testing.T, query, content string) {
 		q, err := Parse(query)
 		steps, checked := Check(query)
-		if (err == nil) != (checked == nil) || err == nil && steps != q.Cost(Flatten("", "x")) {
+		if (err == nil) != (checked == nil) || err == nil && steps != q.Steps() {
 			t.Fatalf("%q: Parse says %v; Check %v, and %d steps", query, err, checked, steps)
 		}
 		if err != nil {
@@ -152,6 +157,14 @@ func FuzzQuery(f *testing.F) {
 		score, holds := q.Match(d)
 		if score < 0 || !holds && score > 0 {
 			t.Fatalf("%q: %v, %v", query, score, holds)
+		}
+		if holds && !q.ShapeHolds(d) {
+			t.Fatalf("%q holds for %q, and its shape does not", query, content)
+		}
+		if want := decoded("label", content); d.bytes != want.bytes ||
+			!slices.Equal(slices.SortedFunc(slices.Values(d.values), byAll),
+				slices.SortedFunc(slices.Values(want.values), byAll)) {
+			t.Fatalf("%q is %v, and for encoding/json %v", content, d, want)
 		}
 		strict := Query{terms: append([]term{}, q.terms...)}
 		for i := range strict.terms {

@@ -1,12 +1,9 @@
 package query
 
 import (
-	"fmt"
 	"iter"
 	"math"
 	"slices"
-
-	"github.com/cespare/xxhash/v2"
 )
 
 // What an index needs that keeps documents in the order of their numbers.
@@ -76,32 +73,8 @@ func (q *Query) Ranges() (all []Range) {
 
 // bounds says whether a term demands a number that is less than one, or more.
 func (q *Query) bounds(t *term) bool {
-	return less <= t.test && t.test <= atLeast && t.sort == isNumber &&
-		(t.sign == '+' || t.sign == 0 && len(q.terms) == 1)
+	return less <= t.test && t.test <= atLeast && t.sort == isNumber && q.demands(t)
 }
 
-// Rest returns a hash of what a query demands, or forbids, beside its Keys and Ranges; 0: nothing.
-// RestHolds says the same of all queries with one hash.
-func (q *Query) Rest() (hash uint64) {
-	for i := range q.terms {
-		if t := &q.terms[i]; q.isRest(t) {
-			hash = xxhash.Sum64(fmt.Appendf(nil, "%d %d %q %d %q %v %d %v",
-				hash, t.sign, t.name, t.test, t.text, t.number, t.sort, t.wild))
-		}
-	}
-	return hash
-}
-
-// RestHolds says whether a document is as these terms want it. If not, the query does not hold.
-func (q *Query) RestHolds(d Document) bool {
-	for i := range q.terms {
-		if t := &q.terms[i]; q.isRest(t) && t.holds(&d) != (t.sign == '+') {
-			return false
-		}
-	}
-	return true
-}
-
-func (q *Query) isRest(t *term) bool {
-	return t.sign == '-' || t.sign == '+' && !q.bounds(t) && (t.test != equal || t.name == "")
-}
+// demands says whether the query holds only if a term does.
+func (q *Query) demands(t *term) bool { return t.sign == '+' || t.sign == 0 && len(q.terms) == 1 }

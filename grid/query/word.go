@@ -13,22 +13,38 @@ type word struct {
 	raw    string
 	at     int // where it stands
 	quoted bool
+	has    class // the characters in it that have no \ before them
 }
 
+// class is a set of the characters that end words, or mean something in them.
+type class uint8
+
+const (
+	space class = 1 << iota
+	colon
+	suffix
+	quote
+	escape
+	wildcard
+)
+
+var classes = [256]class{' ': space, '\t': space, '\r': space, '\n': space, ':': colon,
+	'^': suffix, '~': suffix, '"': quote, '\\': escape, '*': wildcard, '?': wildcard}
+
 // word reads up to one of some characters, or what is in quotes.
-func (s *scanner) word(ends string) (w word, err error) {
+func (s *scanner) word(ends class) (w word, err error) {
 	w.at = s.at
 	if w.quoted = s.take(`"`); w.quoted {
-		ends = `"`
+		ends = quote
 	}
-	from := s.at
-	for s.at < len(s.text) && strings.IndexByte(ends, s.text[s.at]) < 0 {
-		if s.text[s.at] == '\\' {
-			s.at++
+	from, at := s.at, s.at
+	for ; at < len(s.text) && classes[s.text[at]]&ends == 0; at++ {
+		c := classes[s.text[at]]
+		if w.has |= c; c == escape {
+			at++
 		}
-		s.at++
 	}
-	s.at = min(s.at, len(s.text))
+	s.at = min(at, len(s.text))
 	w.raw = s.text[from:s.at]
 	if w.quoted && !s.take(`"`) {
 		return w, s.wrong(w.at, "the quotes are not closed")
@@ -62,18 +78,12 @@ func (w *word) each(f func(r rune, plain bool)) {
 
 // text returns the word without its escapes.
 func (w *word) text() string {
-	if !strings.Contains(w.raw, `\`) {
+	if w.has&escape == 0 {
 		return w.raw
 	}
 	var b strings.Builder
 	w.each(func(r rune, _ bool) { b.WriteRune(r) })
 	return b.String()
-}
-
-// isWild says whether there are wildcards in the word.
-func (w *word) isWild() (is bool) {
-	w.each(func(r rune, plain bool) { is = is || !plain && (r == '*' || r == '?') })
-	return is
 }
 
 // pattern returns the word with wildcards, for fits.

@@ -1,0 +1,145 @@
+package matchmaker
+
+import (
+	"math"
+	"math/bits"
+	"slices"
+
+	"github.com/cespare/xxhash/v2"
+	"github.com/tidwall/btree"
+
+	"github.com/thronggrid/throng/grid/query"
+)
+
+// In how many lists one ticket is for a text and a number, and for two texts.
+const crossedMax, pairedMax = 64, 32
+
+// lists has a list of the tickets with each value of a property, and of all. Where the value is a
+// text, and for all, there is also a list for each numeric property, in its order: so a query for a
+// mode and a range of skills reads those alone. Two texts have such lists together, too: a mode and
+// a region, say.
+type lists struct {
+	number   int
+	shape    *shape // that all its tickets have; nil: they are mixed
+	postings *btree.BTreeG[posting]
+	counts   map[uint64]count // by the keys of values
+}
+
+// all is the key of the value that every ticket has.
+const all = 0
+
+// count is how many tickets have a value.
+type count struct {
+	tickets   int32
+	uncrossed int32 // of these, that are not in its lists by numbers
+	unpaired  int32 // and not in those that it has with other texts
+}
+
+// posting is a ticket in a list.
+type posting struct {
+	list   uint64
+	value  float64
+	number int64
+	place  int32
+	shape  int32 // its place
+	// offers and needs have three bits for each key of the ticket's properties, and for each that
+	// its query demands. Most tickets of a long list are passed over by these.
+	offers, needs uint64
+}
+
+func postingLess(a, b posting) bool {
+	switch {
+	case a.list != b.list:
+		return a.list < b.list
+	case a.value != b.value:
+		return a.value < b.value
+	}
+	return a.number < b.number
+}
+
+func newLists(number int, s *shape) *lists {
+	return &lists{number: number, shape: s, counts: make(map[uint64]count),
+		postings: btree.NewBTreeGOptions(postingLess, btree.Options{NoLocks: true})}
+}
+
+func bitsOf(key uint64) uint64 {
+	key *= 0x9E3779B97F4A7C15
+	return 1<<(key>>58) | 1<<(key>>52&63) | 1<<(key>>46&63)
+}
+
+// pairOf returns the key of having two values, in any order.
+func pairOf(a, b uint64) uint64 { return bits.RotateLeft64(min(a, b), 21)*33 + max(a, b) }
+
+func listOf(key uint64, name string) uint64 { return key*31 + xxhash.Sum64String(name) }
+
+// change adds a ticket (1), or takes it out (-1).
+func (l *lists) change(w *waiter, by int32) {
+	post := func(list uint64, value float64) {
+		if p := w.posting(list, value); by < 0 {
+			l.postings.Delete(p)
+		} else {
+			l.postings.Set(p)
+		}
+	}
+	under := func(key uint64, crossed, paired bool) {
+		c := l.counts[key]
+		if !paired {
+			c.unpaired += by
+		}
+		if post(key, 0); crossed {
+			for name, value := range w.properties.Numbers() {
+				post(listOf(key, name), value)
+			}
+		} else {
+			c.uncrossed += by
+		}
+		if c.tickets += by; c.tickets == 0 {
+			delete(l.counts, key)
+		} else {
+			l.counts[key] = c
+		}
+	}
+	texts, numbers := w.properties.Counts()
+	paired := texts*(texts-1)/2*(1+numbers) <= pairedMax
+	under(all, true, false)
+	var before []uint64
+	for key, isText := range w.properties.Values() {
+		if under(key, isText && texts*numbers <= crossedMax, isText && paired); isText && paired {
+			for _, other := range before {
+				under(pairOf(key, other), true, false)
+			}
+			before = append(before, key)
+		}
+	}
+}
+
+// span returns the part of a list that a ticket's search has to read.
+func (l *lists) span(w *waiter) (from posting, to float64) {
+	key := l.rarest(w.keys)
+	if len(w.ranges) == 0 || l.counts[key].uncrossed > 0 {
+		return posting{list: key, value: math.Inf(-1)}, math.Inf(1)
+	}
+	closed := slices.IndexFunc(w.ranges,
+		func(r query.Range) bool { return r.Max-r.Min < math.Inf(1) })
+	r := w.ranges[max(closed, 0)]
+	return posting{list: listOf(key, r.Name), value: r.Min}, r.Max
+}
+
+// rarest returns the key, or the pair of two, that the fewest tickets have.
+func (l *lists) rarest(keys []uint64) (best uint64) {
+	least := l.counts[all].tickets
+	try := func(key uint64) {
+		if n := l.counts[key].tickets; n <= least {
+			best, least = key, n
+		}
+	}
+	for i, key := range keys {
+		try(key)
+		for _, other := range keys[:i] {
+			if other != key && l.counts[key].unpaired+l.counts[other].unpaired == 0 {
+				try(pairOf(key, other))
+			}
+		}
+	}
+	return best
+}
