@@ -13,7 +13,7 @@ import (
 
 // LingerTime is how long a write waits for others if its Op.Lingers. An entry of the log costs as
 // much processor time as some dozen commands in it, and a thousand writes a second come one by one.
-const LingerTime = 100 * time.Millisecond
+const LingerTime = 200 * time.Millisecond
 
 // Caller is who sent a request: one authenticated session.
 type Caller struct {

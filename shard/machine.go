@@ -2,7 +2,9 @@ package shard
 
 import (
 	"io"
+	"math"
 	"sync"
+	"sync/atomic"
 
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/fault"
@@ -26,6 +28,9 @@ type Machine struct {
 	fences  grid.Fences // the lowest live incarnations
 	level   uint64      // the highest feature level that an entry had
 	applied uint64      // log index of the last entry applied
+
+	// due is when something is due at the earliest, µs. It rises under mu for reading.
+	due atomic.Int64
 
 	turn grid.Turn // the applier's
 	run  run       // likewise
@@ -83,6 +88,7 @@ func (m *Machine) setLevel(level uint64) {
 // apply executes a command at its slot.
 func (m *Machine) apply(at int64, c *slot.Command, out []byte) []byte {
 	if slot.IsMove(c.Kind) && m.level >= 2 { // the last release does not know it
+		m.expect(0) // a slot may come
 		return m.applyMove(c, out)
 	}
 	p := &m.slots.page(c.Slot)[c.Slot%slotsPerPage]
@@ -104,6 +110,7 @@ func (m *Machine) apply(at int64, c *slot.Command, out []byte) []byte {
 	}
 	out = p.slot.Apply(&m.turn, at, c, out)
 	p.due = p.slot.Due()
+	m.expect(p.due)
 	return out
 }
 
@@ -156,19 +163,31 @@ var empty = slot.New()
 // Due appends the slots in which something is due at a time, µs. Any goroutine
 // may call it.
 func (m *Machine) Due(now int64, out []grid.Slot) []grid.Slot {
+	if now < m.due.Load() {
+		return out
+	}
 	m.mu.RLock()
 	defer m.mu.RUnlock()
+	first := int64(math.MaxInt64)
 	for i, p := range &m.slots {
 		if p == nil {
 			continue
 		}
 		for k := range p {
-			if p[k].due <= now {
+			if first = min(first, p[k].due); p[k].due <= now {
 				out = append(out, grid.Slot(i*slotsPerPage+k))
 			}
 		}
 	}
+	m.due.Store(first)
 	return out
+}
+
+// expect notes when something is due in a slot, under mu.
+func (m *Machine) expect(due int64) {
+	if due < m.due.Load() {
+		m.due.Store(due)
+	}
 }
 
 // Pending appends the slots that have outbox messages, or something to archive.
@@ -313,4 +332,5 @@ func (m *Machine) take(from *Machine) {
 	defer m.mu.Unlock()
 	m.slots.close()
 	m.slots, m.fences, m.level, m.applied = from.slots, from.fences, from.level, from.applied
+	m.expect(0)
 }

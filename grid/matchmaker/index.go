@@ -3,9 +3,6 @@ package matchmaker
 import (
 	"cmp"
 	"slices"
-
-	"github.com/thronggrid/throng/grid"
-	"github.com/thronggrid/throng/grid/query"
 )
 
 // index finds the tickets that may suit one, in lists. Those of a shape that many have are in lists
@@ -42,26 +39,6 @@ var usualSizes = sizes{recentMax: 1024, apartMin: 16}
 // Each search tries the shapes that have lists: so there are few, and none of many steps.
 const apartMax, apartStepsMax = 64, 64
 
-// waiter is a ticket as a Matcher has it.
-type waiter struct {
-	*entry
-	properties    query.Document
-	stage         int
-	query         *query.Query  // of the stage; nil: it cannot be read
-	keys          []uint64      // that it demands,
-	ranges        []query.Range // and likewise
-	shape         *shape        // of that query
-	lists         *lists        // that it is in, unless it is recent
-	place         int32
-	offers, needs uint64
-
-	due      int64            // its place in Matcher.due
-	searched bool             // at least once
-	tries    int              // searches whose groups the script did not take
-	resume   *position        // where its last search was cut off; nil: it was not
-	apart    map[grid.ID]bool // users with a block between them and its players
-}
-
 func newIndex(s sizes) index {
 	return index{tickets: make(map[int64]*waiter), shapes: shapes{byKey: make(map[string]*shape)},
 		lists: []*lists{newLists(0, nil)}, sizes: s}
@@ -69,10 +46,7 @@ func newIndex(s sizes) index {
 
 // add adds a ticket behind all others, with the query that it has at a time.
 func (x *index) add(e *entry, now int64) *waiter {
-	w := &waiter{entry: e, properties: query.Flatten("properties", cmp.Or(e.Properties, "{}"))}
-	for key := range w.properties.Keys() {
-		w.offers |= bitsOf(key)
-	}
+	w := &waiter{entry: e}
 	if n := len(x.free); n > 0 {
 		w.place, x.free = x.free[n-1], x.free[:n-1]
 	} else {
@@ -105,10 +79,6 @@ func (x *index) findRecent(number int64) (i int, is bool) {
 		func(p posting, number int64) int { return cmp.Compare(p.number, number) })
 }
 
-func (w *waiter) posting(list uint64, value float64) posting {
-	return posting{list, value, w.number, w.place, w.shape.place, w.offers, w.needs}
-}
-
 // widen gives a ticket the query that it has at a time.
 func (x *index) widen(w *waiter, now int64) {
 	stage, was := w.stageAt(now), w.shape
@@ -126,21 +96,15 @@ func (x *index) widen(w *waiter, now int64) {
 	x.shapes.leave(was)
 }
 
-func (w *waiter) stageAt(now int64) (stage int) {
-	for stage < len(w.Wider) && w.number+w.Wider[stage].After.Microseconds() <= now {
-		stage++
-	}
-	return stage
-}
-
 // ask gives a ticket the query of a stage.
 func (x *index) ask(w *waiter, stage int) {
-	w.stage, w.needs, w.keys, w.ranges, w.resume = stage, 0, nil, nil, nil
-	if w.query, _ = query.Parse(w.queryAt(stage)); w.query != nil {
-		w.keys, w.ranges = w.query.Keys(), w.query.Ranges()
-		for _, key := range w.keys {
-			w.needs |= bitsOf(key)
-		}
+	w.stage, w.parsed, w.resume, w.offers, w.needs = stage, nil, nil, 0, 0
+	w.parse()
+	for key := range w.properties.Keys() {
+		w.offers |= bitsOf(key)
+	}
+	for _, key := range w.keys {
+		w.needs |= bitsOf(key)
 	}
 	w.shape, x.sketches[w.place] = x.shapes.join(w), w.sketch()
 }
@@ -156,6 +120,7 @@ func (x *index) list(w *waiter) {
 	}
 	w.lists = cmp.Or(s.lists, x.lists[0])
 	w.lists.change(w, 1)
+	w.shelve()
 }
 
 func (x *index) unlist(w *waiter) {

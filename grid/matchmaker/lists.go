@@ -74,6 +74,7 @@ func listOf(key uint64, name string) uint64 { return key*31 + xxhash.Sum64String
 
 // change adds a ticket (1), or takes it out (-1).
 func (l *lists) change(w *waiter, by int32) {
+	w.parse()
 	post := func(list uint64, value float64) {
 		if p := w.posting(list, value); by < 0 {
 			l.postings.Delete(p)

@@ -75,6 +75,7 @@ func (m *Matcher) searchDue(choice bool) (groups [][]*waiter, more bool) {
 		m.widen(w, s.now)
 		w.searched = true
 		some := s.find(w)
+		w.shelve()
 		m.totals.searches.Add(1)
 		if delete(m.cut, w.number); w.resume != nil {
 			m.cut[w.number] = true

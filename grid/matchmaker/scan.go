@@ -35,6 +35,7 @@ func (s *scan) each(take func(*waiter) bool) {
 	}
 	s.seed.resume, s.take, s.looked, s.stopped = nil, take, 0, false
 	s.shapes.search++
+	s.steps += s.seed.parse()
 	for _, l := range s.index.lists {
 		if !s.stopped && l.number >= from.lists && (l.shape == nil || s.holds(l.shape.place)) {
 			s.read(l, from)
@@ -97,6 +98,7 @@ func (s *scan) sift() {
 		case s.steps > searchStepsMax/2:
 			s.seed.resume, s.stopped = &position{s.lists, *p}, true
 		case s.holds(p.shape):
+			s.steps += s.waiters[p.place].parse()
 			s.stopped = !s.take(s.waiters[p.place])
 		}
 	}

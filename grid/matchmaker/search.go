@@ -43,7 +43,7 @@ func (s *search) find(seed *waiter) [][]*waiter {
 	if len(seed.members) == seed.Max {
 		return [][]*waiter{{seed}}
 	}
-	if seed.query == nil {
+	if seed.shape.query == nil {
 		return nil
 	}
 	from := seed.resume
@@ -110,7 +110,7 @@ func (s *search) isBusy(w *waiter) bool {
 // agree says whether two tickets may be in one match, and how the first scores the second.
 func (s *search) agree(a, b *waiter) (score float64, is bool) {
 	s.steps += len(a.members) * len(b.members)
-	if b.query == nil || max(a.Min, b.Min, len(a.members)+len(b.members)) > min(a.Max, b.Max) {
+	if max(a.Min, b.Min, len(a.members)+len(b.members)) > min(a.Max, b.Max) {
 		return 0, false
 	}
 	s.steps += a.query.Cost(b.properties)

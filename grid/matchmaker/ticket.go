@@ -78,7 +78,9 @@ func (t *Ticket) read(in *pack.Cursor) (err error) {
 	if t.ID, err = readID(in); err != nil {
 		return err
 	}
-	t.Query, t.Properties = string(in.String()), string(in.String())
+	query, properties := in.String(), in.String()
+	both := string(query) + string(properties) // one piece of memory
+	t.Query, t.Properties = both[:len(query)], both[len(query):]
 	t.Min, t.Max, t.Multiple, t.Patience = readCount(in), readCount(in), readCount(in), readWait(in)
 	stages := in.Array()
 	if stages > StagesMax {

@@ -111,10 +111,21 @@ func (d *Document) addText(name, of string) {
 	d.bytes += len(of)
 }
 
+// fewValues is up to how many it is quicker to look at each.
+const fewValues = 12
+
 // named returns the values with a name, and behind them others: all, if the name is empty.
 func (d *Document) named(name string) []value {
 	if name == "" {
 		return d.values
+	}
+	if len(d.values) <= fewValues { // most names differ in their lengths
+		for i := range d.values {
+			if d.values[i].name == name {
+				return d.values[i:]
+			}
+		}
+		return nil
 	}
 	from, _ := slices.BinarySearchFunc(d.values, name,
 		func(v value, name string) int { return strings.Compare(v.name, name) })
