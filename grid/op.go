@@ -13,7 +13,13 @@ import (
 
 // LingerTime is how long a write waits for others if its Op.Lingers. An entry of the log costs as
 // much processor time as some dozen commands in it, and a thousand writes a second come one by one.
-const LingerTime = 200 * time.Millisecond
+const LingerTime = 250 * time.Millisecond
+
+// LingerLeft returns how long writes linger from a time on, µs since 1970. All event loops of a
+// cluster let theirs go at the same moments, so that they share entries, or turns of the disk.
+func LingerLeft(now int64) time.Duration {
+	return LingerTime - time.Duration(now)*time.Microsecond%LingerTime
+}
 
 // Caller is who sent a request: one authenticated session.
 type Caller struct {

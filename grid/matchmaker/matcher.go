@@ -17,9 +17,10 @@ import (
 )
 
 const (
-	// A Matcher looks so often. What comes in between is matched together, with one command, and
-	// who is in a group by then needs no search of his own.
-	lookEvery = 250 * time.Millisecond
+	// A Matcher looks so long after each moment at which tickets cease to linger. What has come
+	// since the last is matched together, with one command, and who is in a group by then needs no
+	// search of his own.
+	lookAfter = 20 * time.Millisecond
 	// lately is for how long a ticket is new, and searched for before older ones.
 	lately = time.Second
 	never  = math.MaxInt64
@@ -105,7 +106,7 @@ func (m *Matcher) run(ctx context.Context) {
 			m.Log.Debug("the matchmaker tries again", "error", err)
 		}
 		if err != nil || !more {
-			_ = clock.Sleep(ctx, m.Clock, lookEvery)
+			_ = clock.Sleep(ctx, m.Clock, grid.LingerLeft(m.Clock.Micros()-lookAfter.Microseconds()))
 		}
 	}
 }

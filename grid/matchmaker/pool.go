@@ -115,6 +115,7 @@ func readEntry(in *pack.Cursor) (*entry, error) {
 	e, more := new(entry), in.Fields(ticketFields+3)
 	var errs [3]error
 	errs[0], e.number = e.Ticket.read(in), in.Int()
+	e.keep()
 	e.party, errs[1] = readID(in)
 	e.members, errs[2] = readList(in, party.ReadMember)
 	if err := cmp.Or(cmp.Or(errs[:]...), in.End(more)); err != nil {

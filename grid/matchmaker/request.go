@@ -54,7 +54,7 @@ func readID(in *pack.Cursor) (grid.ID, error) {
 	return grid.ID(b), nil
 }
 
-// readTicket reads the ticket with which a client's request of n fields begins.
+// readTicket reads the ticket with which a client's request of n fields begins: see read.
 func readTicket(in *pack.Cursor, n, want int) (t Ticket, err error) {
 	if err = grid.CheckFields(n, want); err == nil {
 		err = t.read(in)
@@ -87,6 +87,7 @@ func (e *entry) appendCommand(b []byte, by *grid.Caller) []byte {
 func readPartyRequest(in *pack.Cursor, n int) (r *PartyRequest, err error) {
 	r = new(PartyRequest)
 	if r.Ticket, err = readTicket(in, n, r.Fields()); err == nil {
+		r.keep()
 		r.Party, err = readID(in)
 	}
 	return r, err

@@ -6,7 +6,9 @@ import (
 	"encoding/json"
 	"math"
 	"strconv"
+	"strings"
 	"time"
+	"unsafe"
 
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/fault"
@@ -73,14 +75,13 @@ func invalid(format string, args ...any) error {
 	return fault.New(fault.InvalidArgument, format, args...)
 }
 
-// read reads what Append appended, and checks all but the meaning of its texts.
+// read reads what Append appended, and checks all but the meaning of its texts. These are parts of
+// what it reads, until keep is called.
 func (t *Ticket) read(in *pack.Cursor) (err error) {
 	if t.ID, err = readID(in); err != nil {
 		return err
 	}
-	query, properties := in.String(), in.String()
-	both := string(query) + string(properties) // one piece of memory
-	t.Query, t.Properties = both[:len(query)], both[len(query):]
+	t.Query, t.Properties = view(in.String()), view(in.String())
 	t.Min, t.Max, t.Multiple, t.Patience = readCount(in), readCount(in), readCount(in), readWait(in)
 	stages := in.Array()
 	if stages > StagesMax {
@@ -88,10 +89,27 @@ func (t *Ticket) read(in *pack.Cursor) (err error) {
 	}
 	for range stages {
 		more := in.Fields(2)
-		t.Wider = append(t.Wider, Stage{readWait(in), string(in.String())})
+		t.Wider = append(t.Wider, Stage{readWait(in), view(in.String())})
 		_ = in.End(more) // the cursor keeps the error
 	}
 	return cmp.Or(in.Err(), t.checkCounts(), t.checkSizes(), t.checkTimes())
+}
+
+func view(b []byte) string { return unsafe.String(unsafe.SliceData(b), len(b)) }
+
+// keep gives the texts that were read memory of their own.
+func (t *Ticket) keep() {
+	var all strings.Builder
+	all.Grow(t.bytes())
+	own := func(text *string) {
+		all.WriteString(*text)
+		*text = all.String()[all.Len()-len(*text):]
+	}
+	own(&t.Query)
+	own(&t.Properties)
+	for i := range t.Wider {
+		own(&t.Wider[i].Query)
+	}
 }
 
 func (t *Ticket) checkCounts() error {
@@ -165,16 +183,20 @@ func (t *Ticket) checkTexts() error {
 	return checkProperties(t.Properties)
 }
 
-// checkProperties makes no garbage but a copy: it runs on an event loop for each ticket.
+// checkProperties makes no garbage for usual ones: it runs on an event loop for each ticket.
 func checkProperties(text string) error {
-	if text == "" {
+	n, fits := 0, true
+	if text == "" || jsontext.Plain(text, func(_, value string) {
+		n++
+		fits = fits && n <= PropertiesMax && (value[0] == '"' || len(value) < 300) // as a float64
+	}) && fits {
 		return nil
 	}
 	b := bytes.TrimLeft([]byte(text), " \t\r\n")
 	if !grid.IsObject(b) {
 		return invalid("the properties %.64q are no JSON object", text)
 	}
-	n := 0
+	n = 0
 	for name, rest := jsontext.Next(b[1:]); name != nil; name, rest = jsontext.Next(rest) {
 		var value []byte
 		if value, rest = jsontext.Next(rest); value[0] != '"' {

@@ -6,7 +6,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/jsontext"
 )
 
@@ -51,33 +50,24 @@ func decoded(name, content string) (d Document) {
 	return d
 }
 
-// plain is decoded for the usual case, in a third of the time: an object of numbers and texts,
-// without escapes, and no name twice.
+// plain is decoded for the usual case, in a quarter of the time: see jsontext.Plain.
 func plain(name, content string) (d Document, is bool) {
-	b := []byte(content)
-	if strings.Contains(content, `\`) || !grid.IsObject(b) {
-		return d, false
-	}
-	rest := b[strings.IndexByte(content, '{')+1:]
-	next := func() (s string) { // a part of content, and no copy
-		var found []byte
-		found, rest = jsontext.Next(rest)
-		return content[len(b)-len(rest)-len(found) : len(b)-len(rest)]
-	}
 	d.values = make([]value, 0, strings.Count(content, `":`))
-	for key := next(); key != ""; key = next() {
-		key, v := name+"."+key[1:len(key)-1], next()
-		if v[0] == '"' {
+	fits := true
+	is = jsontext.Plain(content, func(key, v string) {
+		if key = name + "." + key; v[0] == '"' {
 			d.addText(key, v[1:len(v)-1])
 		} else if n, is := numberOf(v); is {
 			d.values = append(d.values, value{name: key, number: n, sort: isNumber})
 		} else {
-			return d, false
+			fits = false
 		}
-	}
+	})
 	slices.SortFunc(d.values, byName)
-	n := len(d.values)
-	return d, n == len(slices.CompactFunc(d.values, func(a, b value) bool { return a.name == b.name }))
+	for i := 1; i < len(d.values); i++ { // of two with one name the last would count
+		is = is && d.values[i-1].name != d.values[i].name
+	}
+	return d, is && fits
 }
 
 func byName(a, b value) int { return strings.Compare(a.name, b.name) }

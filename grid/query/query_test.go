@@ -137,8 +137,10 @@ func TestMatchMakesNoGarbage(t *testing.T) {
 func FuzzQuery(f *testing.F) {
 	for _, query := range []string{"+label.map:ca* -label.level:>=4^2 x", `label.ö:"a b"`, `a:/b|c/ a\:b`, "*"} {
 		f.Add(query, label)
-		f.Add(query, ` {"map" : "cave", "level":-4e1,"":"2026-01-31"}`)
-		f.Add(query, `{"map":"cave","map":1}`)
+		f.Add(query, ` {"map" : "cave", "level":-4.5,"":"2026-01-31"}`)
+	}
+	for _, content := range []string{`{"a":"b","a":1}`, `{"a":01}`, `{"a":1.}`, `{"a":1,}`, `{"a":1}}`, `{"a":"\n"}`} {
+		f.Add("*", content)
 	}
 	byAll := func(a, b value) int { return strings.Compare(fmt.Sprint(a), fmt.Sprint(b)) }
 	f.Fuzz(func(t *testing.T, query, content string) {

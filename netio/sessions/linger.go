@@ -28,8 +28,7 @@ func (l *Loop) Linger() {
 		l.Staged = true
 	} else if w.staged++; w.staged == 1 {
 		w.over.Store(false) // the last may have fired as it was stopped
-		// All loops wait until the same moment: they share an entry, or at least a turn of the disk.
-		w.timer.Reset(grid.LingerTime - time.Duration(l.Nanos())%grid.LingerTime)
+		w.timer.Reset(grid.LingerLeft(time.Now().UnixMicro()))
 	}
 }
 

@@ -1,0 +1,68 @@
+package jsontext
+
+import (
+	"strings"
+	"unicode/utf8"
+)
+
+// Plain says whether any text is an object as most are: of numbers without an exponent, and texts
+// without escapes. It calls f with each member that it has found so far; a text has its quotes, a
+// name has not. For others it takes json.Valid, and Next.
+func Plain(text string, f func(name, value string)) bool {
+	rest, is := strings.CutPrefix(trim(text), "{")
+	for is {
+		var name, value string
+		if name, rest = cutText(trim(rest)); name == "" {
+			return false
+		}
+		if rest, is = strings.CutPrefix(trim(rest), ":"); !is {
+			return false
+		}
+		if value, rest = cutText(trim(rest)); value == "" {
+			value, rest = cutNumber(rest)
+		}
+		if value == "" {
+			return false
+		}
+		f(name[1:len(name)-1], value)
+		if rest, is = strings.CutPrefix(trim(rest), ","); !is {
+			return strings.HasPrefix(rest, "}") && trim(rest[1:]) == "" && utf8.ValidString(text)
+		}
+	}
+	return false
+}
+
+func trim(s string) string {
+	for s != "" && (s[0] == ' ' || s[0] == '\t' || s[0] == '\r' || s[0] == '\n') {
+		s = s[1:]
+	}
+	return s
+}
+
+func cutText(s string) (text, rest string) {
+	for i := 1; i < len(s) && s[0] == '"' && s[i] >= ' ' && s[i] != '\\'; i++ {
+		if s[i] == '"' {
+			return s[:i+1], s[i+1:]
+		}
+	}
+	return "", s
+}
+
+func cutNumber(s string) (number, rest string) {
+	rest = strings.TrimPrefix(s, "-")
+	n := digits(rest)
+	if n == 0 || n > 1 && rest[0] == '0' {
+		return "", s
+	}
+	if rest = rest[n:]; strings.HasPrefix(rest, ".") && digits(rest[1:]) > 0 {
+		rest = rest[1+digits(rest[1:]):]
+	}
+	return s[:len(s)-len(rest)], rest
+}
+
+func digits(s string) (n int) {
+	for n < len(s) && '0' <= s[n] && s[n] <= '9' {
+		n++
+	}
+	return n
+}
