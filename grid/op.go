@@ -69,6 +69,9 @@ type Op struct {
 	// entry of the log with others. All but the later changes of that loop overtake it: so nothing
 	// may count on its effect before it is answered.
 	Lingers bool
+	// Receipt says that a write only tells that a push has come, which is pushed again otherwise.
+	// Clients may do without its answer.
+	Receipt bool
 	// Relay, where not zero, makes this a message that never goes through the log:
 	// it is pushed, under this kind, to all sessions on the stream whose key Prepare
 	// returns, if the caller is one of them. The body is the push.

@@ -50,6 +50,8 @@ type Ref struct {
 	ID   uint32 // the frame id to echo
 	Kind Kind
 	Slot Slot // where it is served
+	// Silent says that the client wants an answer only if the request is refused.
+	Silent bool
 }
 
 // Deliver takes outcomes to the client they belong to. It is called on a shard's

@@ -183,6 +183,9 @@ func (m *Machine) Due(now int64, out []grid.Slot) []grid.Slot {
 	return out
 }
 
+// FirstDue returns a time, µs, before which nothing is due. Any goroutine may call it.
+func (m *Machine) FirstDue() int64 { return m.due.Load() }
+
 // expect notes when something is due in a slot, under mu.
 func (m *Machine) expect(due int64) {
 	if due < m.due.Load() {

@@ -54,7 +54,7 @@ var (
 	// Confirm says that the caller knows the match of a ticket.
 	Confirm = grid.Operation[*TicketRequest, struct{}]{Decode: grid.DecodeNothing,
 		Op: grid.Op{Kind: KindConfirm, Name: "matchmaker.confirm", Write: true, Idempotent: true,
-			OfSession: true, Frees: true, Lingers: true}}
+			OfSession: true, Frees: true, Lingers: true, Receipt: true}}
 	// GetStats asks how many tickets wait, and how long the last ones did.
 	GetStats = grid.Operation[*Request, Stats]{Decode: decodeStats,
 		Op: grid.Op{Kind: KindStats, Name: "matchmaker.stats"}}

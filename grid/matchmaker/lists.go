@@ -47,6 +47,9 @@ type posting struct {
 	offers, needs uint64
 }
 
+// suits says whether a ticket may have what another needs, and the other way round.
+func (p *posting) suits(offers, needs uint64) bool { return p.needs&^offers|needs&^p.offers == 0 }
+
 func postingLess(a, b posting) bool {
 	switch {
 	case a.list != b.list:

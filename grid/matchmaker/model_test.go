@@ -183,7 +183,7 @@ func TestASessionIsWatchedOnce(t *testing.T) {
 		w.must(w.write(prepareTicket, KindRemove, 1, &TicketRequest{id}))
 	}
 	w.end(1)
-	if w.deliver(); w.pool.players.Len()+w.pool.sessions.Len() > 0 {
+	if w.deliver(); w.pool.players.len()+w.pool.sessions.Len() > 0 {
 		t.Errorf("the session is still known")
 	}
 }
@@ -195,8 +195,8 @@ func TestWhatChangesOnTheWay(t *testing.T) {
 	w.end(1)
 	w.add(of(9, 9), 2, 3)
 	w.parties[party.Key(partyOf(2))] = who(2, 4)
-	if w.deliver(); w.pool.tickets.Len()+w.pool.parties.Len() > 0 || w.pool.players.Len() != 2 {
-		t.Errorf("%d tickets wait, of %d players", w.pool.tickets.Len(), w.pool.players.Len())
+	if w.deliver(); w.pool.tickets.Len()+w.pool.parties.Len() > 0 || w.pool.players.len() != 2 {
+		t.Errorf("%d tickets wait, of %d players", w.pool.tickets.Len(), w.pool.players.len())
 	}
 }
 

@@ -1,9 +1,7 @@
 package matchmaker
 
 import (
-	"bytes"
 	"cmp"
-	"encoding/binary"
 	"slices"
 	"unsafe"
 
@@ -18,9 +16,9 @@ import (
 // watches.
 type pool struct {
 	tickets btree.Map[int64, *entry] // that wait, by their numbers
-	players *btree.BTreeG[player]    // in order of their users
-	matches btree.Map[int64, made]   // that some player has not confirmed, by their numbers
-	made    int64                    // the number of the last match
+	players players
+	matches btree.Map[int64, made] // that some player has not confirmed, by their numbers
+	made    int64                  // the number of the last match
 	last    []Wait
 	watches
 
@@ -42,16 +40,6 @@ type entry struct {
 	members []Member // who has added it comes first
 }
 
-// player is a user who has tickets or a match, or had some in a session that goes on: that is
-// watched, and the next ticket needs no message to its slot.
-type player struct {
-	user    grid.ID
-	at      grid.Address // without an origin until the user's slot has said it
-	tickets []int64
-	match   int64 // 0: none
-	due     int64 // when the match is pushed again; 0: it is not named yet
-}
-
 // made is a match.
 type made struct {
 	id      grid.ID
@@ -61,32 +49,20 @@ type made struct {
 	left    int // players who have it
 }
 
-// idle says whether a player has neither tickets nor a match.
-func (x *player) idle() bool { return len(x.tickets) == 0 && x.match == 0 }
-
-func newPool() *pool {
-	return &pool{players: btree.NewBTreeGOptions(playerLess, btree.Options{NoLocks: true})}
-}
-
-func playerLess(a, b player) bool {
-	if x, y := binary.BigEndian.Uint64(a.user[:]), binary.BigEndian.Uint64(b.user[:]); x != y {
-		return x < y
-	}
-	return bytes.Compare(a.user[:], b.user[:]) < 0
-}
+func newPool() *pool { return &pool{players: newPlayers()} }
 
 // Clone returns the state as it is now, frozen.
 func (p *pool) Clone() *pool {
-	return &pool{tickets: *p.tickets.Copy(), players: p.players.Copy(), matches: *p.matches.Copy(),
+	return &pool{tickets: *p.tickets.Copy(), players: p.players.clone(), matches: *p.matches.Copy(),
 		made: p.made, last: slices.Clone(p.last),
 		watches: watches{*p.sessions.Copy(), *p.parties.Copy()}}
 }
 
 // Sizes returns how many tickets wait, and how many players the pool knows.
 func (p *pool) Sizes() (tickets, players grid.Size) {
-	n := int64(p.players.Len())
+	n := int64(p.players.len())
 	return grid.Size{Count: int64(p.tickets.Len()), Bytes: int64(p.bytes)},
-		grid.Size{Count: n, Bytes: n*(int64(unsafe.Sizeof(player{}))+48) +
+		grid.Size{Count: n, Bytes: n*(int64(unsafe.Sizeof(row{}))+96) +
 			int64(12*p.sessions.Len()+48*p.parties.Len())}
 }
 
@@ -132,7 +108,7 @@ func readEntry(in *pack.Cursor) (*entry, error) {
 	return e, nil
 }
 
-func (p *pool) player(user grid.ID) (player, bool) { return p.players.Get(player{user: user}) }
+func (p *pool) player(user grid.ID) (player, bool) { return p.players.get(user) }
 
 // own returns a player, if it is by a session that the pool knows him.
 func (p *pool) own(m Member) (player, bool) {
@@ -144,7 +120,7 @@ func (p *pool) own(m Member) (player, bool) {
 
 // put puts a player in the place of the one that there was.
 func (p *pool) put(x player) {
-	was, _ := p.players.Set(x)
+	was := p.players.set(x)
 	if was.due != 0 {
 		p.due.Delete(was.dueKey())
 	}
@@ -186,7 +162,7 @@ func (p *pool) forget(t *grid.Turn, x player) {
 	if x.match != 0 {
 		p.release(x)
 	}
-	p.players.Delete(x)
+	p.players.delete(x.user)
 }
 
 // release takes his match from a player. It is kept for as long as one of them has it.

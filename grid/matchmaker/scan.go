@@ -45,9 +45,13 @@ func (s *scan) each(take func(*waiter) bool) {
 	if s.lists = amongRecent; from.lists == amongRecent {
 		next, _ = s.findRecent(from.number)
 	}
-	for ; !s.stopped && next < len(s.recent); next++ {
-		s.look(&s.recent[next])
+	offers, needs, recent := s.seed.offers, s.seed.needs, s.recent[next:]
+	for i := 0; i < len(recent) && !s.stopped; i++ {
+		if recent[i].suits(offers, needs) {
+			s.look(&recent[i])
+		}
 	}
+	s.looked += len(recent) / 4
 	s.sift()
 	s.steps += s.looked / 8
 }
@@ -70,8 +74,7 @@ func (s *scan) read(l *lists, resume position) {
 
 // look adds a ticket to the batch, unless its posting rules it out.
 func (s *scan) look(p *posting) {
-	w := s.seed
-	if s.looked++; p.needs&^w.offers == 0 && w.needs&^p.offers == 0 && p.place != w.place &&
+	if s.looked++; p.suits(s.seed.offers, s.seed.needs) && p.place != s.seed.place &&
 		!s.shapes.refuses(p.shape) {
 		if s.batch = append(s.batch, *p); len(s.batch) == batchMax {
 			s.sift()

@@ -87,7 +87,10 @@ func (s *search) gather(r *roles) (players int) {
 	seed, most := s.seed, s.most()
 	players = len(seed.members)
 	s.each(func(w *waiter) bool {
-		if score, is := s.agree(seed, w); is && !s.isBusy(w) && (r == nil || r.admit(s, w)) {
+		if s.isBusy(w) {
+			return true
+		}
+		if score, is := s.agree(seed, w); is && (r == nil || r.admit(s, w)) {
 			s.candidates = append(s.candidates, candidate{w, score})
 			players += len(w.members)
 		}

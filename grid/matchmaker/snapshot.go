@@ -25,7 +25,7 @@ func (p *pool) Encode(e *pack.Encoder) {
 	}
 	b := pack.AppendArray(e.Begin(), 7)
 	for _, n := range [...]int{
-		p.tickets.Len(), p.matches.Len(), p.players.Len(), p.sessions.Len(), p.parties.Len()} {
+		p.tickets.Len(), p.matches.Len(), p.players.len(), p.sessions.Len(), p.parties.Len()} {
 		b = pack.AppendUint(b, uint64(n))
 	}
 	end(appendList(pack.AppendInt(b, p.made), p.last, appendWaited))
@@ -39,7 +39,7 @@ func (p *pool) Encode(e *pack.Encoder) {
 		}
 		return e.Err() == nil
 	})
-	p.players.Scan(func(x player) bool {
+	p.players.inOrder.Scan(func(x *row) bool {
 		b := appendAddress(pack.AppendArray(e.Begin(), addressFields+3), x.user, x.at)
 		b = appendList(b, x.tickets, pack.AppendInt)
 		return end(pack.AppendInt(pack.AppendInt(b, x.match), x.due))

@@ -18,6 +18,7 @@ type call struct {
 	write      bool
 	idempotent bool // a write that may be done again: it has no number, and goes with the reads
 	changes    bool // it is no write, and changes something by other operations
+	silent     bool // an idempotent write that is done with once it is sent
 	fields     int
 	body       []byte // the encoded fields, without the array's head
 
@@ -46,7 +47,11 @@ func (c *call) appendFrame(b []byte, low uint64) []byte {
 	start := len(b)
 	switch {
 	case c.idempotent:
-		b = wire.Begin(b, c.kind, 0, uint32(c.seq)<<1|1)
+		var flags wire.Flags
+		if c.silent {
+			flags = wire.NoReply
+		}
+		b = wire.Begin(b, c.kind, flags, uint32(c.seq)<<1|1)
 		b = pack.AppendArray(b, c.fields+2)
 		b = pack.AppendUint(b, 0)
 		b = pack.AppendUint(b, 0)

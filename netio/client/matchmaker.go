@@ -21,7 +21,8 @@ var ErrNoTickets = fault.New(fault.NotFound, "this session has no ticket: it was
 // matching is what a client knows of its match, under mu.
 type matching struct {
 	pushed *matchmaker.Matched // that Matched has yet to return; nil: none
-	last   int64               // the time of the last one that it has returned
+	last   int64               // the time of the last one that it has returned,
+	ticket grid.ID             // and its ticket
 	came   chan struct{}       // closed when one is pushed; nil: nobody waits
 }
 
@@ -29,15 +30,34 @@ type matching struct {
 // there is none. Matched returns the match.
 func (c *Client) AddTicket(ctx context.Context, t matchmaker.Ticket) (grid.ID, error) {
 	_, err := do(ctx, c, &matchmaker.Add, withID(&t))
+	if c.reconfirms(ctx, err) {
+		_, err = do(ctx, c, &matchmaker.Add, &t)
+	}
 	return t.ID, err
 }
 
 // AddTicket has all members of the party wait for one match. It is for the leader; the others get
 // the event TicketAdded. Client.Matched returns the match to each.
 func (p *Party) AddTicket(ctx context.Context, t matchmaker.Ticket) (grid.ID, error) {
-	_, err := do(ctx, p.client, &matchmaker.AddParty,
-		&matchmaker.PartyRequest{Ticket: *withID(&t), Party: p.id})
+	r := &matchmaker.PartyRequest{Ticket: *withID(&t), Party: p.id}
+	_, err := do(ctx, p.client, &matchmaker.AddParty, r)
+	if p.client.reconfirms(ctx, err) {
+		_, err = do(ctx, p.client, &matchmaker.AddParty, r)
+	}
 	return t.ID, err
+}
+
+// reconfirms confirms the last match again, and says so, if a ticket may have been refused because
+// its first confirmation was lost.
+func (c *Client) reconfirms(ctx context.Context, refusal error) bool {
+	c.mu.Lock()
+	x := c.mu.matching
+	c.mu.Unlock()
+	if x.last == 0 || fault.CodeOf(refusal) != fault.FailedPrecondition {
+		return false
+	}
+	_, err := do(ctx, c, &matchmaker.Confirm, &matchmaker.TicketRequest{Ticket: x.ticket})
+	return err == nil
 }
 
 func withID(t *matchmaker.Ticket) *matchmaker.Ticket {
@@ -109,7 +129,7 @@ func (c *Client) nextMatch() (*matchmaker.Matched, <-chan struct{}) {
 	defer c.mu.Unlock()
 	x := &c.mu.matching
 	if m := x.pushed; m != nil {
-		x.pushed, x.last = nil, m.Time
+		x.pushed, x.last, x.ticket = nil, m.Time, m.Ticket
 		c.confirmMatch(m)
 		return m, nil
 	}
@@ -123,7 +143,7 @@ func (c *Client) nextMatch() (*matchmaker.Matched, <-chan struct{}) {
 func (c *Client) confirmMatch(m *matchmaker.Matched) {
 	if c.mu.err == nil {
 		k := c.request(&matchmaker.Confirm.Op, &matchmaker.TicketRequest{Ticket: m.Ticket})
-		k.hook = func(error) {} // if it fails the match is pushed again
+		k.silent, k.hook = true, func(error) {} // if it fails the match is pushed again
 		c.enqueue(k)
 		c.wake()
 	}

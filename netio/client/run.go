@@ -151,7 +151,9 @@ func (c *Client) gather(buf []byte, epoch uint64) ([]byte, bool) {
 			if k == nil {
 				break
 			}
-			buf = c.send(buf, k, now)
+			if buf = c.send(buf, k, now); k.silent {
+				w.remove(k)
+			}
 		}
 	}
 	return buf, false

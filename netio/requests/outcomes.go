@@ -66,6 +66,7 @@ func (l *Loop) settleRequest(k *Conn, op *grid.Op, o *grid.Outcomes, i int) {
 	case q.Kind == session.KindTrack, q.Kind == session.KindUntrack:
 		l.FollowPresence(&k.Client, q.Kind, body)
 	}
-	l.Replied(q, fault.OK)
-	k.Answer(q.Kind, wire.Reply, q.ID, body)
+	if l.Replied(q, fault.OK); !q.Silent {
+		k.Answer(q.Kind, wire.Reply, q.ID, body)
+	}
 }

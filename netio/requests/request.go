@@ -51,7 +51,7 @@ func (l *Loop) stage(k *Conn, op *grid.Op, ref grid.Ref, f wire.Frame) error {
 	if err != nil {
 		return err
 	}
-	ref.Slot = grid.SlotOf(key)
+	ref.Slot, ref.Silent = grid.SlotOf(key), op.Receipt && f.Flags&wire.NoReply != 0
 	if err := l.Shards.Write(ref.Slot, f.Kind, id, body, ref); err != nil {
 		return err
 	}

@@ -47,7 +47,7 @@ const (
 	Error Flags = 1 << 1
 )
 
-// NoReply is the flag of a relay that has no reply, unless it is refused.
+// NoReply is the flag of a relay, or a receipt, that has no reply, unless it is refused.
 const NoReply Flags = 1 << 2
 
 // LevelFlags returns the flags of a read request at a level.

@@ -2,6 +2,7 @@ package host
 
 import (
 	"slices"
+	"sync/atomic"
 	"time"
 
 	"github.com/thronggrid/throng/grid"
@@ -32,8 +33,9 @@ type dispatcher struct {
 	table *shard.Table // that this round goes by; nil: there is none yet
 	last  uint32       // number of the newest term
 	deliveries
-	ticking slotSet // slots that a KindDue is under way to
-	lookAt  int64   // when to look what is due, µs; neverAt: this node leads nothing
+	ticking  slotSet      // slots that a KindDue is under way to
+	lookAt   int64        // before which it is not looked what is due, µs
+	firstDue atomic.Int64 // that it has seen in the groups that it leads, µs
 
 	slots    []grid.Slot // used again
 	body     []byte      // used again
@@ -59,7 +61,7 @@ const (
 )
 
 func newDispatcher(h *Host) *dispatcher {
-	d := &dispatcher{host: h, lookAt: neverAt}
+	d := &dispatcher{host: h}
 	d.in.wake = make(chan struct{}, 1)
 	d.timer = timer{clock: h.clock, wake: d.in.kick, at: neverAt}
 	d.deliveries = newDeliveries()

@@ -8,8 +8,9 @@ import (
 )
 
 const (
-	// dueEvery is how often slots are checked for due work.
-	dueEvery = 100 * time.Millisecond
+	// dueEvery is how often slots are checked for due work at the most, dueIdle at the least: the
+	// clock may be set.
+	dueEvery, dueIdle = 100 * time.Millisecond, 2 * time.Second
 	// dueAgain is how soon that is done again after a slot did some of it.
 	dueAgain = 5 * time.Millisecond
 )
@@ -17,15 +18,27 @@ const (
 // tickAll runs the due work of slots, in all groups that this node leads. It
 // returns when it is to be called again, µs.
 func (d *dispatcher) tickAll(now int64) int64 {
-	if now < d.lookAt {
-		return d.lookAt
+	if len(d.led) == 0 {
+		return neverAt
 	}
-	d.lookAt = neverAt
+	d.firstDue.Store(neverAt) // whoever brings something forward meanwhile wakes this again
+	first, looks := now+dueIdle.Microseconds(), now >= d.lookAt
 	for _, g := range d.led {
-		d.tick(g, now)
-		d.lookAt = now + dueEvery.Microseconds()
+		if looks && g.machine.FirstDue() <= now {
+			d.tick(g, now)
+			d.lookAt = now + dueEvery.Microseconds()
+		}
+		first = min(first, g.machine.FirstDue())
 	}
-	return d.lookAt
+	d.firstDue.Store(first)
+	return max(first, d.lookAt)
+}
+
+// expect is called by the applier of a group that this node leads, after each entry.
+func (d *dispatcher) expect(due int64) {
+	if due < d.firstDue.Load() {
+		d.in.kick()
+	}
 }
 
 // tick proposes a KindDue to each slot of a group in which something is due.

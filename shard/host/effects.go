@@ -37,7 +37,7 @@ func (f *fsm) emit(effects *grid.Effects, bytes int) {
 	if (effects.Comes || effects.Arrived) && h.options.Comes != nil {
 		h.options.Comes(f.g.number, effects.Arrived)
 	}
-	if len(effects.Due) > 0 {
+	if h.dispatcher.expect(f.g.machine.FirstDue()); len(effects.Due) > 0 {
 		h.dispatcher.in.pending(effects.Due, bytes)
 	}
 	invariant.Poison(effects.Bytes)
