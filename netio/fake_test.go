@@ -17,6 +17,7 @@ const (
 	kindPut   grid.Kind = 0x0501 // [key, value] → [value before]
 	kindPanic grid.Kind = 0x0502 // [key]: Prepare panics
 	kindGet   grid.Kind = 0x0511 // [key] → [value]
+	kindGot   grid.Kind = 0x0509 // kindPut, as a receipt
 	kindFill  grid.Kind = 0x0512 // [bytes] → [that many bytes]
 	kindTrap  grid.Kind = 0x0513 // [key]: the shard client panics
 	kindBlock grid.Kind = 0x0515 // [key] → [value]: blocks the loop for a while
@@ -37,6 +38,7 @@ const partsRead = "parts read"
 func fakeOps(s *fakeShards) []grid.Op {
 	return append(session.Ops(), []grid.Op{
 		{Kind: kindPut, Name: "fake.put", Write: true, Prepare: fields(2), Scatter: fakeScatter{s}},
+		{Kind: kindGot, Name: "fake.got", Write: true, Idempotent: true, Receipt: true, Prepare: fields(2)},
 		{Kind: kindSum, Name: "fake.sum", Prepare: fields(1), Scatter: fakeScatter{s}},
 		{Kind: kindPanic, Name: "fake.panic", Write: true, Prepare: preparePanic},
 		{Kind: kindGet, Name: "fake.get", Prepare: fields(1)},

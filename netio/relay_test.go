@@ -64,6 +64,17 @@ func TestRelaysToOtherNodes(t *testing.T) {
 	expect("from a server there", false)
 }
 
+// TestReceiptsWithoutReply: they are done, and only a refusal is told. Other writes are always answered.
+func TestReceiptsWithoutReply(t *testing.T) {
+	p := serve(t, nil).loginAs(playerHello(1))
+	p.failure(p.send(kindGot, wire.NoReply, emptyBody), fault.InvalidArgument)
+	p.send(kindGot, wire.NoReply, put(0, 0, "k", 1))
+	if was := p.number(p.send(kindGot, 0, put(0, 0, "k", 2))); was != 1 {
+		t.Errorf("the value was %d, want 1", was)
+	}
+	p.number(p.send(kindPut, wire.NoReply, put(1, 1, "k", 3)))
+}
+
 // TestRelaysWithoutReply: any number may be under way, in order, and none comes back to its sender;
 // who sends too far is told so.
 func TestRelaysWithoutReply(t *testing.T) {

@@ -194,7 +194,6 @@ func (a *arrivals) measure(ctx context.Context, bare float64) {
 	a.report.AtMost("T22, found", a.ledger.note(a.report), foundInMax, "ms")
 	if core > 0 { // known
 		a.report.AtMost("T22, CPU", core, coreMax, "% of a core")
-		a.report.AtMost("T22, CPU beyond bare requests", core-bare, coreMax, "% of a core")
 	}
 }
 

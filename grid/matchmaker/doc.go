@@ -35,7 +35,7 @@
 //
 // # Who owns what, and failure
 //
-// The pool belongs to who applies its slot's entries; what it holds is never changed, but replaced.
+// The pool belongs to who applies its slot's entries; what a clone has of it is never changed.
 // The index belongs to the goroutine of its Matcher. It is no state: the node that leads next makes
 // it anew.
 //

@@ -107,6 +107,31 @@ func TestParseRefuses(t *testing.T) {
 	}
 }
 
+// TestShapes: queries have one shape if they differ in no more than values, limits and what they only prefer.
+func TestShapes(t *testing.T) {
+	shapes := map[string]int{}
+	for i, alike := range [][]string{
+		{"", "a:1 b:2"},
+		{"+a:x", `+a:"y z"`, "+a:1 b:2"},
+		{"+b:x"}, {"-a:x"}, {"-a:y"}, {"+x"}, {"+y"},
+		{"+a:>1 +b:x", "+a:>2^3 +b:y"},
+		{"+a:<1 +b:x"}, {`+a:>"2026-01-31"`}, {`+a:>"2026-02-01"`},
+		{"+a:x*"}, {"+a:y*"}, {"+a:/x/"},
+	} {
+		for j, text := range alike {
+			q, err := Parse(text)
+			if err != nil {
+				t.Fatal(err)
+			}
+			shape := string(q.AppendShape(nil))
+			if was, known := shapes[shape]; known != (j > 0) || known && was != i {
+				t.Errorf("%q has the shape of set %d (%v), and is of %d", text, was, known, i)
+			}
+			shapes[shape] = i
+		}
+	}
+}
+
 // TestFits compares wildcards with what regular expressions make of them.
 func TestFits(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {

@@ -12,7 +12,7 @@ import (
 const lingerWorth, lingerPause = 8, 256
 
 // linger keeps writes that may wait (grid.Op.Lingers) until the loop gives the shards anything
-// else, or for grid.LingerTime.
+// else, or for up to grid.LingerTime.
 type linger struct {
 	timer  *time.Timer
 	over   atomic.Bool // it has fired

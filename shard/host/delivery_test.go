@@ -375,7 +375,7 @@ func TestWhatIsDueIsDoneToTheEnd(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		h := open(t, vfs.NewMem(), nil)
 		c := newCaller(t, h)
-		const sessions, grace = 5 * session.TickMax, 10 * time.Second
+		const sessions, grace = 5 * session.TickMax, dueIdle / 4
 		for i := range sessions {
 			c.open(h, userOf(1), uint64(i+1), true).track(i%3, "")
 		}

@@ -1,0 +1,48 @@
+package client
+
+import (
+	"sync/atomic"
+	"testing"
+
+	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/fault"
+	"github.com/thronggrid/throng/grid/matchmaker"
+	"github.com/thronggrid/throng/grid/pack"
+	"github.com/thronggrid/throng/netio/wire"
+)
+
+// TestALostConfirmation: the first one wants no answer, so the next ticket has to see to it.
+func TestALostConfirmation(t *testing.T) {
+	var lost atomic.Int64
+	matched := false
+	s := &script{serve: func(k *scripted, f wire.Frame) {
+		switch {
+		case f.Flags&wire.NoReply != 0:
+			lost.Add(1)
+		case f.Kind == matchmaker.KindConfirm:
+			matched = false
+			k.reply(f, []byte{wire.EmptyArray})
+		case matched:
+			k.fail(f, fault.Error{Code: fault.FailedPrecondition, Message: "not confirmed"})
+		default:
+			matched = true
+			k.reply(f, []byte{wire.EmptyArray})
+			id, b := grid.ID{1}, pack.AppendArray(wire.Begin(nil, matchmaker.KindMatched, 0, 0), 5)
+			b = pack.AppendBool(pack.AppendBytes(pack.AppendBytes(b, id[:]), id[:]), false)
+			k.Write(wire.End(pack.AppendArray(pack.AppendInt(b, int64(k.frames)), 0), 0))
+		}
+	}}
+	c := impatient(t, startScript(t, s))
+	const rounds = 2 * slots // none may keep its place in the window
+	for range rounds {
+		if _, err := c.AddTicket(within(t), matchmaker.Ticket{Min: 2, Max: 2}); err != nil {
+			t.Fatal(err)
+		}
+		if _, err := c.Matched(within(t)); err != nil {
+			t.Fatal(err)
+		}
+	}
+	if n := lost.Load(); n < rounds-1 {
+		t.Errorf("%d confirmations of %d wanted no answer", n, rounds)
+	}
+}
