@@ -369,13 +369,29 @@ func TestASweepIsRepeatedUntilItIsCommitted(t *testing.T) {
 	})
 }
 
+// TestWhatIsDueSoonWakesTheDispatcher, which nothing else does for a session that is on no stream.
+func TestWhatIsDueSoonWakesTheDispatcher(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		h := open(t, vfs.NewMem(), nil)
+		c := newCaller(t, h)
+		c.open(h, userOf(1), 1, true)
+		synctest.Wait()
+		r := session.DetachRequest{User: userOf(1), Origin: h.Origin(), Conn: 1, Grace: dueEvery.Microseconds()}
+		c.must(grid.SlotOf(r.User[:]), session.KindDetach, body(r.Fields(), r.Append))
+		time.Sleep(2 * dueEvery)
+		if synctest.Wait(); len(sessionsOf(t, h, userOf(1))) > 0 {
+			t.Error("the session has outlived its grace")
+		}
+	})
+}
+
 // TestWhatIsDueIsDoneToTheEnd detaches more sessions at once than one command
 // ends: all are gone soon after their grace, and not before.
 func TestWhatIsDueIsDoneToTheEnd(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		h := open(t, vfs.NewMem(), nil)
 		c := newCaller(t, h)
-		const sessions, grace = 5 * session.TickMax, dueIdle / 4
+		const sessions, grace = 5 * session.TickMax, 10 * time.Second
 		for i := range sessions {
 			c.open(h, userOf(1), uint64(i+1), true).track(i%3, "")
 		}
