@@ -90,6 +90,21 @@ func TestHookHearsItsOwnReply(t *testing.T) {
 	}
 }
 
+// A request with a hook after it waits for an earlier receipt, though that has no answer.
+func TestHookBehindAReceipt(t *testing.T) {
+	s := serve(t, nil)
+	hook := &call.Hook{After: func(context.Context, *grid.Caller, []byte, []byte) {}}
+	if err := s.calls.SetHooks(hooksOf(kindPut, hook)); err != nil {
+		t.Fatal(err)
+	}
+	p := s.login()
+	b := wire.End(append(wire.Begin(nil, kindGot, wire.NoReply, 1), put(0, 0, "a", 5)...), 0)
+	p.write(wire.End(append(wire.Begin(b, kindPut, 0, 2), put(1, 1, "a", 6)...), len(b)))
+	if was := p.number(2); was != 5 {
+		t.Errorf("the value was %d, want 5", was)
+	}
+}
+
 // A ping of the realtime socket goes ahead of a slow hook or function, and of what waits for these in its order.
 func TestPingGoesAhead(t *testing.T) {
 	for name, slow := range map[string]string{

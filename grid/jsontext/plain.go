@@ -10,6 +10,9 @@ import (
 // name has not. For others it takes json.Valid, and Next.
 func Plain(text string, f func(name, value string)) bool {
 	rest, is := strings.CutPrefix(trim(text), "{")
+	if is && trim(rest) == "}" {
+		return true
+	}
 	for is {
 		var name, value string
 		if name, rest = cutText(trim(rest)); name == "" {

@@ -105,6 +105,6 @@ func (m *Matcher) name(ctx context.Context, hooks Hooks, number int64, tickets [
 		if _, err := m.Calls.Repeat(ctx, Home(), kindName, body); err == nil {
 			return
 		}
-		_ = clock.Sleep(ctx, m.Clock, grid.LingerTime)
+		_ = clock.Sleep(ctx, m.Clock, nameAgain)
 	}
 }

@@ -30,14 +30,14 @@ type index struct {
 
 // sizes are the numbers of tickets from which an index changes its ways. Tests have small ones.
 type sizes struct {
-	recentMax int // that are in no list
-	apartMin  int // of a shape, for it to get lists
+	recentMax   int // that are in no list
+	ownListsMin int // of a shape, for it to get lists
 }
 
-var usualSizes = sizes{recentMax: 1024, apartMin: 16}
+var usualSizes = sizes{recentMax: 1024, ownListsMin: 16}
 
 // Each search tries the shapes that have lists: so there are few, and none of many steps.
-const apartMax, apartStepsMax = 64, 64
+const ownListsMax, ownListsStepsMax = 64, 64
 
 func newIndex(s sizes) index {
 	return index{tickets: make(map[int64]*waiter), shapes: shapes{byKey: make(map[string]*shape)},
@@ -112,8 +112,8 @@ func (x *index) ask(w *waiter, stage int) {
 // list puts a ticket into the lists of its shape, or the mixed ones.
 func (x *index) list(w *waiter) {
 	s := w.shape
-	if s.lists == nil && s.tickets >= x.apartMin && len(x.lists) <= apartMax &&
-		s.query != nil && s.query.Steps() <= apartStepsMax {
+	if s.lists == nil && s.tickets >= x.ownListsMin && len(x.lists) <= ownListsMax &&
+		s.query != nil && s.query.Steps() <= ownListsStepsMax {
 		x.listsMade++
 		s.lists = newLists(x.listsMade, s)
 		x.lists = append(x.lists, s.lists)

@@ -21,6 +21,8 @@ const (
 	// since the last is matched together, with one command, and who is in a group by then needs no
 	// search of his own.
 	lookAfter = 20 * time.Millisecond
+	// nameAgain is the pause after the pool was not told the id of a match.
+	nameAgain = 250 * time.Millisecond
 	// lately is for how long a ticket is new, and searched for before older ones.
 	lately = time.Second
 	never  = math.MaxInt64

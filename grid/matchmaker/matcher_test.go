@@ -179,7 +179,7 @@ func TestNoMatchIsWrongOrMissed(t *testing.T) {
 // TestASearchReadsLittle: of many tickets it tries those of its mode, within its range, and looks at none of a
 // shape that it cannot suit, once that has lists.
 func TestASearchReadsLittle(t *testing.T) {
-	x := newIndex(sizes{apartMin: 2})
+	x := newIndex(sizes{ownListsMin: 2})
 	more := []string{"", "+properties.map:a", "+properties.ping:<9", "-properties.mode:m*"}
 	for i := range 40_000 {
 		x.add(&entry{number: int64(1 + i), Ticket: Ticket{
@@ -187,8 +187,26 @@ func TestASearchReadsLittle(t *testing.T) {
 			Query:      "+properties.mode:m3 +properties.skill:>=500 +properties.skill:<=519 " + more[i%4]}}, 0)
 	}
 	tried, s := 0, scan{index: &x, seed: x.tickets[1+4*5003]}
-	if s.each(func(*waiter) bool { tried++; return true }); tried != 19 || s.looked != 20 {
+	if s.each(candidatesMin, func(*waiter) bool { tried++; return true }); tried != 19 || s.looked != 20 {
 		t.Errorf("it tries %d tickets, and looks at %d; want 19, and itself too", tried, s.looked)
+	}
+}
+
+// TestACrowdOfOneShapeHidesNoOther: who has waited longest is taken, though his lists are read last.
+func TestACrowdOfOneShapeHidesNoOther(t *testing.T) {
+	x := newIndex(sizes{})
+	add := func(number int, ticket Ticket) *waiter {
+		ticket.Min, ticket.Max = 2, 2
+		return x.add(&entry{number: int64(number), Ticket: ticket, members: []Member{memberOf(grid.SessionID(number))}}, 0)
+	}
+	first := add(1, Ticket{Query: "+properties.nobody:1", Wider: []Stage{{time.Second, "+properties.rare:*"}}})
+	for i := range 2 * candidatesMin {
+		add(2+i, Ticket{Query: "+properties.rare:a"})
+	}
+	x.widen(first, 2*time.Second.Microseconds())
+	s := search{scan: scan{index: &x}, want: 1}
+	if got := s.find(add(999, Ticket{Properties: `{"rare":"a"}`})); len(got) != 1 || got[0][1] != first {
+		t.Errorf("the groups are %v", got)
 	}
 }
 

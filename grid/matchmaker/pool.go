@@ -51,7 +51,7 @@ type made struct {
 
 func newPool() *pool { return &pool{players: newPlayers()} }
 
-// Clone returns the state as it is now, frozen.
+// Clone returns the state as it is now, frozen, to be encoded.
 func (p *pool) Clone() *pool {
 	return &pool{tickets: *p.tickets.Copy(), players: p.players.clone(), matches: *p.matches.Copy(),
 		made: p.made, last: slices.Clone(p.last),

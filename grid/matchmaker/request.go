@@ -54,7 +54,8 @@ func readID(in *pack.Cursor) (grid.ID, error) {
 	return grid.ID(b), nil
 }
 
-// readTicket reads the ticket with which a client's request of n fields begins: see read.
+// readTicket reads the ticket with which a client's request of n fields begins. Its texts are
+// gone with the request, unless Ticket.keep is called.
 func readTicket(in *pack.Cursor, n, want int) (t Ticket, err error) {
 	if err = grid.CheckFields(n, want); err == nil {
 		err = t.read(in)

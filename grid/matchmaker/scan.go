@@ -20,46 +20,42 @@ type scan struct {
 	steps int
 
 	take    func(*waiter) bool
-	lists   int // the number of those that are read
+	reading int // the number of the lists
+	room    int // for tickets of those
 	looked  int
-	stopped bool
 }
 
 // each calls take with the tickets for which the seed's query may hold, and whose queries may hold
-// for it, until that returns false. A scan of too many steps is cut off, and the seed's next one
-// goes on from there.
-func (s *scan) each(take func(*waiter) bool) {
-	from := position{lists: -1}
+// for it, until that has taken the most. Each shape with lists has as much room, or a crowd of one
+// would hide all of later ones. A scan of too many steps is cut off, and the seed's next one goes
+// on from there.
+func (s *scan) each(most int, take func(*waiter) (taken bool)) {
+	from, left := position{lists: -1}, most
 	if s.seed.resume != nil {
 		from = *s.seed.resume
 	}
-	s.seed.resume, s.take, s.looked, s.stopped = nil, take, 0, false
+	s.seed.resume, s.take, s.looked = nil, take, 0
 	s.shapes.search++
 	s.steps += s.seed.parse()
-	for _, l := range s.index.lists {
-		if !s.stopped && l.number >= from.lists && (l.shape == nil || s.holds(l.shape.place)) {
+	for _, l := range s.lists {
+		if s.reading, s.room = l.number, most; l.number >= from.lists && s.seed.resume == nil {
 			s.read(l, from)
+			left -= most - s.room
 		}
 	}
-	next := 0
-	if s.lists = amongRecent; from.lists == amongRecent {
-		next, _ = s.findRecent(from.number)
+	if s.reading, s.room = amongRecent, left; s.seed.resume == nil {
+		s.readRecent(from)
 	}
-	offers, needs, recent := s.seed.offers, s.seed.needs, s.recent[next:]
-	for i := 0; i < len(recent) && !s.stopped; i++ {
-		if recent[i].suits(offers, needs) {
-			s.look(&recent[i])
-		}
-	}
-	s.looked += len(recent) / 4
-	s.sift()
 	s.steps += s.looked / 8
 }
 
-// read looks at the part of some lists that the seed's query asks for.
+// read looks at the part of some lists that the seed's query asks for, if their shape holds.
 func (s *scan) read(l *lists, resume position) {
+	if s.cutsOff(new(posting)) || l.shape != nil && !s.holds(l.shape.place) {
+		return
+	}
 	from, to := l.span(s.seed)
-	if s.lists = l.number; resume.lists == l.number && resume.list == from.list {
+	if resume.lists == l.number && resume.list == from.list {
 		from = resume.posting
 	}
 	l.postings.Ascend(from, func(p posting) bool {
@@ -67,9 +63,33 @@ func (s *scan) read(l *lists, resume position) {
 			return false
 		}
 		s.look(&p)
-		return !s.stopped
+		return s.room > 0
 	})
 	s.sift()
+}
+
+func (s *scan) readRecent(resume position) {
+	offers, needs, recent := s.seed.offers, s.seed.needs, s.recent
+	if resume.lists == amongRecent {
+		next, _ := s.findRecent(resume.number)
+		recent = recent[next:]
+	}
+	for i := 0; i < len(recent) && s.room > 0; i++ {
+		if recent[i].suits(offers, needs) { // few do: the others are spared the call
+			s.look(&recent[i])
+		}
+	}
+	s.looked += len(recent) / 4
+	s.sift()
+}
+
+// cutsOff ends a scan before a posting, if it has taken too many steps.
+func (s *scan) cutsOff(p *posting) bool {
+	if s.steps <= searchStepsMax/2 {
+		return false
+	}
+	s.seed.resume, s.room = &position{s.reading, *p}, 0
+	return true
 }
 
 // look adds a ticket to the batch, unless its posting rules it out.
@@ -95,14 +115,14 @@ func (s *scan) sift() {
 	for i := range batch { // nothing else, so that the processor fetches many at a time
 		s.sifted[i] = s.sketches[batch[i].place]
 	}
-	for i := 0; i < len(batch) && !s.stopped; i++ {
-		switch p, other := &batch[i], &s.sifted[i]; {
-		case other.refuses(own) || own.refuses(other):
-		case s.steps > searchStepsMax/2:
-			s.seed.resume, s.stopped = &position{s.lists, *p}, true
-		case s.holds(p.shape):
-			s.steps += s.waiters[p.place].parse()
-			s.stopped = !s.take(s.waiters[p.place])
+	for i := 0; i < len(batch) && s.room > 0; i++ {
+		p, other := &batch[i], &s.sifted[i]
+		if other.refuses(own) || own.refuses(other) || s.cutsOff(p) || !s.holds(p.shape) {
+			continue
+		}
+		// It stays parsed: who was tried once will be again.
+		if s.steps += s.waiters[p.place].parse(); s.take(s.waiters[p.place]) {
+			s.room--
 		}
 	}
 }

@@ -85,20 +85,23 @@ func (s *search) choose(players int) {
 // takes only some of each.
 func (s *search) gather(r *roles) (players int) {
 	seed, most := s.seed, s.most()
-	players = len(seed.members)
-	s.each(func(w *waiter) bool {
+	s.each(most, func(w *waiter) (taken bool) {
 		if s.isBusy(w) {
-			return true
+			return false
 		}
-		if score, is := s.agree(seed, w); is && (r == nil || r.admit(s, w)) {
+		score, is := s.agree(seed, w)
+		if taken = is && (r == nil || r.admit(s, w)); taken {
 			s.candidates = append(s.candidates, candidate{w, score})
-			players += len(w.members)
 		}
-		return len(s.candidates) < most
+		return taken
 	})
 	slices.SortFunc(s.candidates, func(a, b candidate) int {
 		return cmp.Or(cmp.Compare(b.score, a.score), cmp.Compare(a.number, b.number))
 	})
+	s.candidates, players = s.candidates[:min(most, len(s.candidates))], len(seed.members)
+	for _, c := range s.candidates {
+		players += len(c.members)
+	}
 	if n := len(s.candidates); n > 0 { // a script that has declined the first ones is shown others
 		first := seed.tries * s.want % n
 		s.candidates = append(s.candidates, s.candidates[:first]...)[first:]

@@ -6,9 +6,9 @@ import (
 	"github.com/thronggrid/throng/grid/query"
 )
 
-// shape is what the queries of tickets have in common that differ in their values alone: the names
-// that they demand, their wildcards, regular expressions and exclusions. A game has few, and a
-// search tries each once.
+// shape is what the queries of tickets have in common that differ only in the values and
+// ranges that they demand: the names of those, and their wildcards, regular expressions and
+// exclusions. A game has few, and a search tries each once.
 type shape struct {
 	key     string        // query.Query.AppendShape
 	query   *query.Query  // any that has it; nil: they cannot be read

@@ -95,6 +95,7 @@ func (t *Ticket) read(in *pack.Cursor) (err error) {
 	return cmp.Or(in.Err(), t.checkCounts(), t.checkSizes(), t.checkTimes())
 }
 
+// view returns bytes as a text, which is good for as long as they are.
 func view(b []byte) string { return unsafe.String(unsafe.SliceData(b), len(b)) }
 
 // keep gives the texts that were read memory of their own.

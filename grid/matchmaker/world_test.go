@@ -55,7 +55,7 @@ func (w *world) failOver() {
 	w.pool = gridtest.Recode(w, decodePool, w.pool)
 	w.matcher = newMatcher(Options{Calls: w, Clock: w, Log: slog.New(slog.DiscardHandler),
 		Hooks: func() Hooks { return w.hooks }})
-	w.matcher.sizes = sizes{recentMax: 2, apartMin: 2}
+	w.matcher.sizes = sizes{recentMax: 2, ownListsMin: 2}
 }
 
 func (w *world) Micros() int64 {

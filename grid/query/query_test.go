@@ -164,7 +164,8 @@ func FuzzQuery(f *testing.F) {
 		f.Add(query, label)
 		f.Add(query, ` {"map" : "cave", "level":-4.5,"":"2026-01-31"}`)
 	}
-	for _, content := range []string{`{"a":"b","a":1}`, `{"a":01}`, `{"a":1.}`, `{"a":1,}`, `{"a":1}}`, `{"a":"\n"}`} {
+	for _, content := range []string{`{}`, `{"a":"b","a":1}`, `{"a":01}`, `{"a":1.}`, `{"a":1,}`,
+		`{"a":1}}`, `{"a":"\n"}`} {
 		f.Add("*", content)
 	}
 	byAll := func(a, b value) int { return strings.Compare(fmt.Sprint(a), fmt.Sprint(b)) }

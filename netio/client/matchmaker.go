@@ -3,6 +3,7 @@ package client
 import (
 	"context"
 	"crypto/rand"
+	"slices"
 	"time"
 
 	"github.com/thronggrid/throng/grid"
@@ -21,50 +22,52 @@ var ErrNoTickets = fault.New(fault.NotFound, "this session has no ticket: it was
 // matching is what a client knows of its match, under mu.
 type matching struct {
 	pushed *matchmaker.Matched // that Matched has yet to return; nil: none
-	last   int64               // the time of the last one that it has returned,
-	ticket grid.ID             // and its ticket
+	last   int64               // the time of the last one that it has returned
+	doubt  grid.ID             // its ticket, while the confirmation may be lost unnoticed
 	came   chan struct{}       // closed when one is pushed; nil: nobody waits
 }
 
 // AddTicket has the session wait for a match, and returns the id of the ticket, which it draws if
 // there is none. Matched returns the match.
 func (c *Client) AddTicket(ctx context.Context, t matchmaker.Ticket) (grid.ID, error) {
-	_, err := do(ctx, c, &matchmaker.Add, withID(&t))
-	if c.reconfirms(ctx, err) {
-		_, err = do(ctx, c, &matchmaker.Add, &t)
-	}
-	return t.ID, err
+	return addTicket(ctx, c, &matchmaker.Add, &t, &t)
 }
 
 // AddTicket has all members of the party wait for one match. It is for the leader; the others get
 // the event TicketAdded. Client.Matched returns the match to each.
 func (p *Party) AddTicket(ctx context.Context, t matchmaker.Ticket) (grid.ID, error) {
-	r := &matchmaker.PartyRequest{Ticket: *withID(&t), Party: p.id}
-	_, err := do(ctx, p.client, &matchmaker.AddParty, r)
-	if p.client.reconfirms(ctx, err) {
-		_, err = do(ctx, p.client, &matchmaker.AddParty, r)
-	}
-	return t.ID, err
+	r := &matchmaker.PartyRequest{Ticket: t, Party: p.id}
+	return addTicket(ctx, p.client, &matchmaker.AddParty, r, &r.Ticket)
 }
 
-// reconfirms confirms the last match again, and says so, if a ticket may have been refused because
-// its first confirmation was lost.
-func (c *Client) reconfirms(ctx context.Context, refusal error) bool {
-	c.mu.Lock()
-	x := c.mu.matching
-	c.mu.Unlock()
-	if x.last == 0 || fault.CodeOf(refusal) != fault.FailedPrecondition {
-		return false
-	}
-	_, err := do(ctx, c, &matchmaker.Confirm, &matchmaker.TicketRequest{Ticket: x.ticket})
-	return err == nil
-}
-
-func withID(t *matchmaker.Ticket) *matchmaker.Ticket {
+// addTicket sends a request that has a ticket. The last match is confirmed again where it would
+// matter if that was lost: the ticket is refused then, or taken for the last one if it has its id.
+func addTicket[Q grid.Request](ctx context.Context, c *Client, op *grid.Operation[Q, struct{}], q Q,
+	t *matchmaker.Ticket,
+) (_ grid.ID, err error) {
 	if t.ID == (grid.ID{}) {
 		_, _ = rand.Read(t.ID[:]) // never fails
 	}
-	return t
+	c.mu.Lock()
+	doubt := c.mu.matching.doubt
+	c.mu.Unlock()
+	again := t.ID == doubt
+	if !again {
+		_, err = do(ctx, c, op, q)
+		again = doubt != grid.ID{} && fault.CodeOf(err) == fault.FailedPrecondition
+	}
+	if again {
+		_, err = do(ctx, c, &matchmaker.Confirm, &matchmaker.TicketRequest{Ticket: doubt})
+		if err == nil {
+			_, err = do(ctx, c, op, q)
+		}
+	}
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if err == nil && c.mu.matching.doubt == doubt {
+		c.mu.matching.doubt = grid.ID{}
+	}
+	return t.ID, err
 }
 
 // RemoveTicket takes back a ticket of the session, or of its party. NOT_FOUND says that it was
@@ -129,8 +132,10 @@ func (c *Client) nextMatch() (*matchmaker.Matched, <-chan struct{}) {
 	defer c.mu.Unlock()
 	x := &c.mu.matching
 	if m := x.pushed; m != nil {
-		x.pushed, x.last, x.ticket = nil, m.Time, m.Ticket
-		c.confirmMatch(m)
+		x.pushed, x.last, x.doubt = nil, m.Time, m.Ticket
+		// The leader of a party could not make up for the lost confirmation of a member.
+		c.confirmMatch(m, !slices.ContainsFunc(m.Entrants,
+			func(e matchmaker.Entrant) bool { return e.Party != grid.ID{} }))
 		return m, nil
 	}
 	if x.came == nil {
@@ -140,10 +145,10 @@ func (c *Client) nextMatch() (*matchmaker.Matched, <-chan struct{}) {
 }
 
 // confirmMatch queues the confirmation, under mu: before any ticket that is added next.
-func (c *Client) confirmMatch(m *matchmaker.Matched) {
+func (c *Client) confirmMatch(m *matchmaker.Matched, silent bool) {
 	if c.mu.err == nil {
 		k := c.request(&matchmaker.Confirm.Op, &matchmaker.TicketRequest{Ticket: m.Ticket})
-		k.silent, k.hook = true, func(error) {} // if it fails the match is pushed again
+		k.silent, k.hook = silent, func(error) {} // if it fails the match is pushed again
 		c.enqueue(k)
 		c.wake()
 	}
@@ -159,7 +164,7 @@ func (c *Client) onMatched(in *pack.Cursor) {
 func (c *Client) matched(m *matchmaker.Matched) {
 	x := &c.mu.matching
 	if m.Time <= x.last {
-		c.confirmMatch(m)
+		c.confirmMatch(m, false)
 		return
 	}
 	if x.pushed = m; x.came != nil {

@@ -1,6 +1,7 @@
 package client
 
 import (
+	"bytes"
 	"sync/atomic"
 	"testing"
 
@@ -11,10 +12,11 @@ import (
 	"github.com/thronggrid/throng/netio/wire"
 )
 
-// TestALostConfirmation: the first one wants no answer, so the next ticket has to see to it.
+// TestALostConfirmation: the first one wants no answer, so the next ticket has to see to it, be its id
+// a new one or the same.
 func TestALostConfirmation(t *testing.T) {
 	var lost atomic.Int64
-	matched := false
+	id, matched := grid.ID([]byte("the first ticket")), false
 	s := &script{serve: func(k *scripted, f wire.Frame) {
 		switch {
 		case f.Flags&wire.NoReply != 0:
@@ -22,20 +24,22 @@ func TestALostConfirmation(t *testing.T) {
 		case f.Kind == matchmaker.KindConfirm:
 			matched = false
 			k.reply(f, []byte{wire.EmptyArray})
+		case matched && bytes.Contains(f.Body, id[:]): // as the pool does
+			k.reply(f, []byte{wire.EmptyArray})
 		case matched:
 			k.fail(f, fault.Error{Code: fault.FailedPrecondition, Message: "not confirmed"})
 		default:
 			matched = true
 			k.reply(f, []byte{wire.EmptyArray})
-			id, b := grid.ID{1}, pack.AppendArray(wire.Begin(nil, matchmaker.KindMatched, 0, 0), 5)
+			b := pack.AppendArray(wire.Begin(nil, matchmaker.KindMatched, 0, 0), 5)
 			b = pack.AppendBool(pack.AppendBytes(pack.AppendBytes(b, id[:]), id[:]), false)
 			k.Write(wire.End(pack.AppendArray(pack.AppendInt(b, int64(k.frames)), 0), 0))
 		}
 	}}
 	c := impatient(t, startScript(t, s))
 	const rounds = 2 * slots // none may keep its place in the window
-	for range rounds {
-		if _, err := c.AddTicket(within(t), matchmaker.Ticket{Min: 2, Max: 2}); err != nil {
+	for i := range rounds {
+		if _, err := c.AddTicket(within(t), matchmaker.Ticket{ID: []grid.ID{id, {}}[i%2], Min: 2, Max: 2}); err != nil {
 			t.Fatal(err)
 		}
 		if _, err := c.Matched(within(t)); err != nil {

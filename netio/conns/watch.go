@@ -21,6 +21,13 @@ func (k *Conn) Watch(takes func(wire.Frame) bool) {
 	l.watched[k] = takes
 }
 
+// Omit shows who watches a connection a reply that its client does without.
+func (k *Conn) Omit(f wire.Frame) {
+	if takes := k.loop.watched[k]; takes != nil {
+		takes(f)
+	}
+}
+
 // taken says whether who watches takes the frame that b ends with.
 func (k *Conn) taken(b []byte) bool {
 	takes := k.loop.watched[k]

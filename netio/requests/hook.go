@@ -65,6 +65,7 @@ func (l *Loop) hookOf(
 // awaitEarlier is refuseBlocked until all earlier requests are answered. The hook after a request
 // knows the reply by its kind and id, which the client chooses: none other may be under way.
 func (l *Loop) awaitEarlier(k *Conn, f wire.Frame, waiting int) bool {
+	l.FlushLingering()
 	k.Watch(func(wire.Frame) bool {
 		if !k.inFlight() {
 			k.Watch(nil)
@@ -132,7 +133,7 @@ func (l *Loop) after(k *Conn, h *hooked, f wire.Frame) (taken bool) {
 			h.After(ctx, &h.caller, h.request, reply)
 			return func() {
 				k.unhook()
-				if h.op.Relay == 0 || h.flags&wire.NoReply == 0 {
+				if h.op.Relay == 0 && !h.op.Receipt || h.flags&wire.NoReply == 0 {
 					k.Answer(h.q.Kind, wire.Reply, h.q.ID, reply)
 				}
 				k.ServeParked()

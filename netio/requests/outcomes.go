@@ -66,7 +66,9 @@ func (l *Loop) settleRequest(k *Conn, op *grid.Op, o *grid.Outcomes, i int) {
 	case q.Kind == session.KindTrack, q.Kind == session.KindUntrack:
 		l.FollowPresence(&k.Client, q.Kind, body)
 	}
-	if l.Replied(q, fault.OK); !q.Silent {
+	if l.Replied(q, fault.OK); q.Silent {
+		k.Omit(wire.Frame{Kind: q.Kind, Flags: wire.Reply, ID: q.ID, Body: body})
+	} else {
 		k.Answer(q.Kind, wire.Reply, q.ID, body)
 	}
 }

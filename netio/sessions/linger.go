@@ -32,7 +32,8 @@ func (l *Loop) Linger() {
 	}
 }
 
-// FlushLingering gives the shards the writes that linger, before a worker changes something.
+// FlushLingering gives the shards the writes that linger, before a worker changes something, or a
+// request waits for them.
 func (l *Loop) FlushLingering() {
 	if l.linger.staged > 0 {
 		l.linger.timer.Stop()

@@ -9,7 +9,7 @@ import (
 
 const (
 	// dueEvery is how often slots are checked for due work at the most, dueIdle at the least: the
-	// clock may be set.
+	// clock may be set forward.
 	dueEvery, dueIdle = 100 * time.Millisecond, 2 * time.Second
 	// dueAgain is how soon that is done again after a slot did some of it.
 	dueAgain = 5 * time.Millisecond
@@ -34,7 +34,7 @@ func (d *dispatcher) tickAll(now int64) int64 {
 	return max(first, d.lookAt)
 }
 
-// expect is called by the applier of a group that this node leads, after each entry.
+// expect is called by an applier after each entry that this node has proposed.
 func (d *dispatcher) expect(due int64) {
 	if due < d.firstDue.Load() {
 		d.in.kick()
