@@ -18,6 +18,7 @@ const (
 	kindPanic grid.Kind = 0x0502 // [key]: Prepare panics
 	kindGet   grid.Kind = 0x0511 // [key] → [value]
 	kindGot   grid.Kind = 0x0509 // kindPut, as a receipt
+	kindLate  grid.Kind = 0x050a // kindPut, which lingers
 	kindFill  grid.Kind = 0x0512 // [bytes] → [that many bytes]
 	kindTrap  grid.Kind = 0x0513 // [key]: the shard client panics
 	kindBlock grid.Kind = 0x0515 // [key] → [value]: blocks the loop for a while
@@ -39,6 +40,7 @@ func fakeOps(s *fakeShards) []grid.Op {
 	return append(session.Ops(), []grid.Op{
 		{Kind: kindPut, Name: "fake.put", Write: true, Prepare: fields(2), Scatter: fakeScatter{s}},
 		{Kind: kindGot, Name: "fake.got", Write: true, Idempotent: true, Receipt: true, Prepare: fields(2)},
+		{Kind: kindLate, Name: "fake.late", Write: true, Idempotent: true, Lingers: true, Prepare: fields(2)},
 		{Kind: kindSum, Name: "fake.sum", Prepare: fields(1), Scatter: fakeScatter{s}},
 		{Kind: kindPanic, Name: "fake.panic", Write: true, Prepare: preparePanic},
 		{Kind: kindGet, Name: "fake.get", Prepare: fields(1)},

@@ -108,7 +108,8 @@ func (m *Matcher) run(ctx context.Context) {
 			m.Log.Debug("the matchmaker tries again", "error", err)
 		}
 		if err != nil || !more {
-			_ = clock.Sleep(ctx, m.Clock, grid.LingerLeft(m.Clock.Micros()-lookAfter.Microseconds()))
+			pause := grid.LingerLeft(m.Clock.Micros() - lookAfter.Microseconds())
+			_ = clock.Sleep(ctx, m.Clock, pause)
 		}
 	}
 }

@@ -197,7 +197,8 @@ func TestACrowdOfOneShapeHidesNoOther(t *testing.T) {
 	x := newIndex(sizes{})
 	add := func(number int, ticket Ticket) *waiter {
 		ticket.Min, ticket.Max = 2, 2
-		return x.add(&entry{number: int64(number), Ticket: ticket, members: []Member{memberOf(grid.SessionID(number))}}, 0)
+		player := memberOf(grid.SessionID(number))
+		return x.add(&entry{number: int64(number), Ticket: ticket, members: []Member{player}}, 0)
 	}
 	first := add(1, Ticket{Query: "+properties.nobody:1", Wider: []Stage{{time.Second, "+properties.rare:*"}}})
 	for i := range 2 * candidatesMin {

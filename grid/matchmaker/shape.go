@@ -42,7 +42,8 @@ func (x *shapes) join(w *waiter) *shape {
 		if n := len(x.free); n > 0 {
 			s.place, x.free = x.free[n-1], x.free[:n-1]
 		} else {
-			s.place, x.all, x.verdicts = int32(len(x.all)), append(x.all, nil), append(x.verdicts, 0)
+			s.place = int32(len(x.all))
+			x.all, x.verdicts = append(x.all, nil), append(x.verdicts, 0)
 		}
 		x.byKey[s.key], x.all[s.place] = s, s
 	}

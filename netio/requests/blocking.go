@@ -41,7 +41,7 @@ func (l *Loop) block(k *Conn, op *grid.Op, q *telemetry.Request, f wire.Frame) {
 		return
 	}
 	if op.Changes {
-		l.FlushLingering()
+		l.overtakeNone(k)
 	}
 	late, caller, body := *q, *l.Caller(&k.Client), bytes.Clone(f.Body)
 	if op.Kind == function.KindCall {

@@ -5,10 +5,11 @@
 //
 // Frames are decoded where they lie in the inbound buffer of gnet (serve.go). A write is prepared
 // into the loop's scratch buffer and staged on the loop's shard client, which is flushed at the end
-// of the event (request.go); its outcome is the reply (outcomes.go). A read is answered at once,
-// its reply appended behind the frame's head in the connection's outgoing buffer. Reads that wait
-// for a leader or another node are kept meanwhile (remote.go), those of several slots are gathered
-// (scatter.go). A message to all on a stream is relayed without the log (relay.go).
+// of the event (request.go); its outcome is the reply (outcomes.go). Some wait for others first
+// (linger.go). A read is answered at once, its reply appended behind the frame's head in the
+// connection's outgoing buffer. Reads that wait for a leader or another node are kept meanwhile
+// (remote.go), those of several slots are gathered (scatter.go). A message to all on a stream is
+// relayed without the log (relay.go).
 //
 // An operation that has a function of its own, which may block, is left to a worker (blocking.go).
 // Until it is answered the connection is parked, so its requests keep their order, and pushes to it

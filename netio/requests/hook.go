@@ -65,7 +65,7 @@ func (l *Loop) hookOf(
 // awaitEarlier is refuseBlocked until all earlier requests are answered. The hook after a request
 // knows the reply by its kind and id, which the client chooses: none other may be under way.
 func (l *Loop) awaitEarlier(k *Conn, f wire.Frame, waiting int) bool {
-	l.FlushLingering()
+	l.overtakeNone(k)
 	k.Watch(func(wire.Frame) bool {
 		if !k.inFlight() {
 			k.Watch(nil)

@@ -27,7 +27,8 @@ type Loop struct {
 	remote    bool           // of which some is not served here
 	failure   []byte         // the encoded error of a batch of outcomes
 	refusal   fault.Error    // of the request being served, if it came too fast
-	relayed   bool           // the fan-out has something to begin with
+	linger    linger
+	relayed   bool // the fan-out has something to begin with
 
 	Dropped atomic.Uint64 // outcomes for connections that were gone
 	Floods  atomic.Uint64 // connections closed for far too many requests
@@ -36,6 +37,7 @@ type Loop struct {
 // Init makes a loop ready, and lets it take turns.
 func (l *Loop) Init(r *Server, s *sessions.Server, shards grid.Shards, e gnet.EventLoop) {
 	l.server, l.gathering.Read = r, l.readSlot
+	l.linger.init(l.Post)
 	l.Loop.Init(s, r.options.FanOut, shards, e, l)
 }
 
@@ -50,6 +52,9 @@ func (l *Loop) Turn(ticked bool) (more bool) {
 
 // Flush implements conns.Handler: it gives the shards and the fan-out what was staged for them.
 func (l *Loop) Flush() {
+	if len(l.linger.writes) > 0 && (l.Staged || l.Shutdown || l.linger.isOver()) {
+		l.stageLingering()
+	}
 	l.Loop.Flush()
 	if l.relayed {
 		l.relayed = false
@@ -83,6 +88,9 @@ func (l *Loop) Settled(c *conns.Conn) bool {
 // Closed implements conns.Handler.
 func (l *Loop) Closed(c *conns.Conn) {
 	k := connOf(c)
+	if k.inFlight() { // what was read is done
+		l.stageLingering()
+	}
 	if k.shared != nil {
 		calls := l.server.options.Calls
 		calls.Users.Release(rate.Key(k.User), k.shared, calls.Now())

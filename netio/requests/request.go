@@ -11,16 +11,19 @@ import (
 	"github.com/thronggrid/throng/netio/wire"
 )
 
-// writeRequest stages a write: [seq, low, fields …].
+// writeRequest takes a write: [seq, low, fields …].
 func (l *Loop) writeRequest(k *Conn, op *grid.Op, q *telemetry.Request, f wire.Frame) {
 	l.Recorder.Writes.Add(1)
-	if err := l.stage(k, op, q.Ref, f); err != nil {
+	if !op.Lingers {
+		l.overtakeNone(k)
+	}
+	if err := l.takeWrite(k, op, q, f); err != nil {
 		l.Budget-- // a refusal is answered at once, like a read
 		l.Fail(&k.Client, q, err)
 	}
 }
 
-func (l *Loop) stage(k *Conn, op *grid.Op, ref grid.Ref, f wire.Frame) error {
+func (l *Loop) takeWrite(k *Conn, op *grid.Op, q *telemetry.Request, f wire.Frame) error {
 	l.cursor = pack.NewCursor(f.Body)
 	in := &l.cursor
 	n := in.Array()
@@ -47,24 +50,33 @@ func (l *Loop) stage(k *Conn, op *grid.Op, ref grid.Ref, f wire.Frame) error {
 	if op.Idempotent {
 		id = grid.RequestID{}
 	}
-	key, body, err := l.prepare(k, op, n-2)
-	if err != nil {
-		return err
-	}
-	ref.Slot, ref.Silent = grid.SlotOf(key), op.Receipt && f.Flags&wire.NoReply != 0
-	if err := l.Shards.Write(ref.Slot, f.Kind, id, body, ref); err != nil {
-		return err
+	w := write{op, *q, id}
+	w.q.Silent = op.Receipt && f.Flags&wire.NoReply != 0
+	if !op.Lingers || !l.linger.keeps(&w, n-2, in.Rest()) {
+		if err := l.stage(k, &w, n-2); err != nil {
+			return err
+		}
 	}
 	if op.Idempotent {
 		k.Jobs++
 	} else {
 		k.Writes++
 	}
-	if op.Lingers {
-		l.Linger()
-	} else {
-		l.Staged = true
+	return nil
+}
+
+// stage gives the shard client a write, whose n fields are at the cursor.
+func (l *Loop) stage(k *Conn, w *write, n int) error {
+	key, body, err := l.prepare(k, w.op, n)
+	if err != nil {
+		return err
 	}
+	ref := w.q.Ref
+	ref.Slot = grid.SlotOf(key)
+	if err := l.Shards.Write(ref.Slot, ref.Kind, w.id, body, ref); err != nil {
+		return err
+	}
+	l.Staged = true
 	return nil
 }
 

@@ -70,7 +70,6 @@ type Loop struct {
 	server *Server
 	Shards grid.ShardClient
 	Staged bool // Shards has something to flush
-	linger linger
 
 	served  telemetry.Request   // being served; here so as not to be copied or allocated,
 	sender  grid.Caller         // who sent it, likewise
@@ -109,7 +108,6 @@ func (l *Loop) Init(
 	l.shadows = make(map[*Client]struct{})
 	l.Recorder = s.options.Calls.Telemetry.NewRecorder()
 	l.Shards = shards.Open(l.Deliver)
-	l.initLinger()
 	l.Loop.Init(f, s.conns, e, h, h)
 }
 
@@ -128,7 +126,7 @@ func (l *Loop) TendSessions(ticked bool) (more bool) {
 // Flush gives the shards what was staged, and counts the answers of the event, which are about to
 // be written.
 func (l *Loop) Flush() {
-	if l.endLinger(); l.Staged {
+	if l.Staged {
 		l.Staged = false
 		l.Shards.Flush()
 	}

@@ -1,0 +1,35 @@
+package requests
+
+import (
+	"testing"
+	"time"
+)
+
+// TestLinger: writes linger after a pause, until their time is over or they are too large. Once few have waited in
+// vain, the next ones do not.
+func TestLinger(t *testing.T) {
+	for name, x := range map[string]struct {
+		writes, bytes        int
+		fired, over, pausing bool
+	}{
+		"nothing":         {1, 1, false, false, false},
+		"large ones":      {2, lingerBytesMax / 2, false, true, false},
+		"the time of few": {lingerWorth - 1, 1, true, true, true},
+		"that of many":    {lingerWorth, 1, true, true, false},
+	} {
+		l := new(Loop)
+		g := &l.linger
+		g.prompt, g.timer = lingerPause, time.AfterFunc(time.Hour, func() {})
+		for i := range lingerPause + x.writes {
+			if g.keeps(new(write), 1, make([]byte, x.bytes)) != (i >= lingerPause) {
+				t.Fatalf("write %d is kept, or not, wrongly", i)
+			}
+		}
+		if g.over.Store(x.fired); g.isOver() != x.over {
+			t.Errorf("behind %s it is over: %v", name, !x.over)
+		}
+		if l.stageLingering(); len(g.writes) > 0 || g.keeps(new(write), 1, nil) == x.pausing {
+			t.Errorf("behind %s there is a pause: %v", name, !x.pausing)
+		}
+	}
+}
