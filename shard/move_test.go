@@ -242,7 +242,8 @@ func (w *moving) compare(t *rapid.T) {
 		t.Fatal("both shards serve the slot")
 	}
 	digest := func(m *Machine) uint64 { return m.slots.get(movingSlot).Digest() }
-	if w.epoch == 0 && !w.late && digest(w.shards[w.at]) != digest(w.still) {
+	if m := w.shards[w.at]; w.epoch == 0 && !w.late &&
+		(m.slots.get(movingSlot) == nil || digest(m) != digest(w.still)) {
 		t.Fatal("the slot is not as if it had stayed")
 	}
 }
