@@ -27,8 +27,8 @@ type Loop struct {
 	remote    bool           // of which some is not served here
 	failure   []byte         // the encoded error of a batch of outcomes
 	refusal   fault.Error    // of the request being served, if it came too fast
-	linger    linger
-	relayed   bool // the fan-out has something to begin with
+	linger    linger         // writes that wait for others
+	relayed   bool           // the fan-out has something to begin with
 
 	Dropped atomic.Uint64 // outcomes for connections that were gone
 	Floods  atomic.Uint64 // connections closed for far too many requests
