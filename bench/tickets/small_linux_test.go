@@ -12,7 +12,7 @@ func TestInTheSmall(t *testing.T) {
 	o := tickets.Defaults()
 	o.Tickets, o.Rate, o.Seconds, o.Warm, o.Server = 200, 200, 1, 0, small.Own(t)
 	r, err := tickets.Run(t.Context(), o)
-	if m := small.Finish(t, o.Server, r, err); m["new tickets"] == 0 || len(r.Checks) != 4 || len(r.Targets) != 4 {
+	if m := small.Finish(t, o.Server, r, err); m["new tickets"] == 0 || len(r.Checks) != 4 || len(r.Targets) != 3 {
 		t.Errorf("%+v, checks %+v, targets %+v", m, r.Checks, r.Targets)
 	}
 }
