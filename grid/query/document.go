@@ -50,7 +50,7 @@ func decoded(name, content string) (d Document) {
 	return d
 }
 
-// plain is decoded for the usual case, in a quarter of the time: see jsontext.Plain.
+// plain is decoded for the usual case, without the garbage of encoding/json: see jsontext.Plain.
 func plain(name, content string) (d Document, is bool) {
 	d.values = make([]value, 0, strings.Count(content, `":`))
 	fits := true

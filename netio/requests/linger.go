@@ -15,7 +15,7 @@ const lingerWorth, lingerPause, lingerBytesMax = 8, 256, 256 << 10
 
 // linger keeps writes that may wait (grid.Op.Lingers) until the loop gives the shards anything
 // else, or for up to grid.LingerTime. They are prepared only then: a loop that has just woken finds
-// nothing in its caches, and takes three times as long for one as it does for the next.
+// nothing in its caches, and takes much longer for one than it does for the next.
 type linger struct {
 	timer  *time.Timer
 	over   atomic.Bool // it has fired
