@@ -184,12 +184,21 @@ func (b *Boards) target(key string, owner *grid.ID, by sender) (*board, error) {
 // spot is where a record is written.
 type spot struct {
 	board *board
-	old   *ranking.Record // the owner's, until the board is written to; nil: there is none
-	place ranking.Ordinal // of old
+	found bool            // the owner has a record,
+	was   ranking.Record  // this one,
+	place ranking.Ordinal // which is here
 	ended bool            // the period has ended, and this is the first write of the next one
 	// aside is the shade that has the record; nil: none does. See shade.go.
 	aside  *board
 	hidden bool // the record is to be there
+}
+
+// old returns the record that the owner has, nil for none.
+func (s *spot) old() *ranking.Record {
+	if !s.found {
+		return nil
+	}
+	return &s.was
 }
 
 // find returns where an owner's record is, or is to be.
@@ -202,7 +211,7 @@ func (b *Boards) find(t *grid.Turn, key string, owner *grid.ID, by *sender) (s s
 		return s, err
 	}
 	if s.ended = s.board.ended(t.Stamp); !s.ended {
-		s.place, s.old, _ = s.board.now.locate(owner)
+		s.place, s.was, s.found = s.board.now.locate(owner)
 	}
 	if b.shades > 0 {
 		s.lookAside(b, t.Stamp, owner)
@@ -217,7 +226,7 @@ func (b *Boards) find(t *grid.Turn, key string, owner *grid.ID, by *sender) (s s
 	if s.ended {
 		return s, nil
 	}
-	if s.old == nil && s.board.now.set.Len() >= BoardRecordsMax {
+	if !s.found && s.board.now.set.Len() >= BoardRecordsMax {
 		return s, fault.New(fault.ResourceExhausted,
 			"board %q has %d records, the most it may: spread owners over several boards",
 			displayName(s.board.name), BoardRecordsMax)
@@ -261,13 +270,12 @@ func (b *Boards) submit(t *grid.Turn, in *pack.Cursor, n int, out []byte) ([]byt
 	if err != nil {
 		return out, err
 	}
-	x, old := at.board, at.old
+	x, old := at.board, at.old()
 	score, sub, err := x.result(old, x.sort.key(r.Score), x.sort.key(r.Subscore))
 	if err != nil {
 		return out, err
 	}
 	x = b.begin(t, &at)
-	old = at.old
 	changed := old == nil || score != old.Score || sub != old.Sub
 	if r.Metadata != "" && (changed || x.counts(&r, score, sub)) {
 		x = b.writable(x)

@@ -189,10 +189,9 @@ func (x *board) appendRecord(b []byte, p *period, l *ranking.Line, rank int) []b
 }
 
 // locate returns the record of an owner.
-func (p *period) locate(owner *grid.ID) (ranking.Ordinal, *ranking.Record, bool) {
-	o, found := p.set.Find(owner)
-	if !found {
-		return 0, nil, false
+func (p *period) locate(owner *grid.ID) (o ranking.Ordinal, r ranking.Record, found bool) {
+	if o, found = p.set.Find(owner); !found {
+		return 0, r, false
 	}
 	return o, p.set.At(o), true
 }

@@ -72,7 +72,7 @@ func (s *spot) detail() (d ranking.Detail) {
 	if s.aside != nil {
 		on = s.aside
 	}
-	if s.old != nil && on.now.set.Detail(s.place) != nil {
+	if s.found && on.now.set.Detail(s.place) != nil {
 		d = *on.now.set.Detail(s.place)
 	}
 	return d
@@ -80,7 +80,7 @@ func (s *spot) detail() (d ranking.Detail) {
 
 // attempt is board.count for a tournament, where each write counts that the rules allow.
 func (b *Boards) attempt(s *spot, r *WriteRequest, stamp int64) (score, sub int64, err error) {
-	rules, d, old := s.board.rules, s.detail(), s.old
+	rules, d, old := s.board.rules, s.detail(), s.old()
 	switch err = s.checkTime(stamp, true); {
 	case err != nil:
 	case old == nil && rules.JoinRequired:
@@ -101,7 +101,7 @@ func (b *Boards) attempt(s *spot, r *WriteRequest, stamp int64) (score, sub int6
 
 // join executes a JoinRequest, which has become a WriteRequest without a score.
 func (b *Boards) join(t *grid.Turn, at *spot, r *WriteRequest, out []byte) ([]byte, error) {
-	joins := at.board.rules.JoinRequired && at.old == nil
+	joins := at.board.rules.JoinRequired && !at.found
 	if joins {
 		if err := at.checkTime(t.Stamp, false); err != nil {
 			return out, err
@@ -126,7 +126,7 @@ func (b *Boards) addAttempts(t *grid.Turn, at *spot, r *WriteRequest, out []byte
 		return out, err
 	}
 	most := int64(at.board.rules.MaxAttempts)
-	adds := most > 0 && at.old != nil
+	adds := most > 0 && at.found
 	if adds {
 		d, x := at.detail(), b.writable(b.begin(t, at))
 		count := max(-AttemptsMax, min(r.Score, AttemptsMax))

@@ -14,7 +14,7 @@ func (s *spot) lacksName(t *grid.Turn, by *sender) bool {
 	switch {
 	case !by.nameless || by.asked || t.FeatureLevel < 2:
 		return false
-	case s.old == nil:
+	case !s.found:
 		// A server may know the name, but not whether others are to notice the record.
 		return by.Username == "" || by.server
 	case by.Username != "":

@@ -44,9 +44,11 @@ func (b *Boards) prefetch(bodies [][]byte) {
 	if n == 0 {
 		return
 	}
-	x.now.set.Prefetch(owners[:n], func(i int, from *ranking.Record) (ranking.Record, bool) {
-		score, sub, err := x.result(from, scores[i][0], scores[i][1])
+	to := func(i int, from ranking.Record, found bool) (ranking.Record, bool) {
+		at := spot{found: found, was: from}
+		score, sub, err := x.result(at.old(), scores[i][0], scores[i][1])
 		return ranking.Record{Owner: owners[i], Score: score, Sub: sub, Stamp: byOwner},
-			err == nil && (from == nil || score != from.Score || sub != from.Sub)
-	})
+			err == nil && (!found || score != from.Score || sub != from.Sub)
+	}
+	x.now.set.Prefetch(owners[:n], to)
 }

@@ -55,12 +55,12 @@ func (b *Boards) dropEmptyShade(x *board) {
 
 // lookAside finds the record of an owner who has none on the board: it may be on the shade.
 func (s *spot) lookAside(b *Boards, stamp int64, owner *grid.ID) {
-	if s.old != nil {
+	if s.found {
 		return
 	}
 	if x := b.shade(s.board); x != nil && !x.ended(stamp) {
 		if place, old, found := x.now.locate(owner); found {
-			s.place, s.old, s.aside = place, old, x
+			s.place, s.was, s.found, s.aside = place, old, true, x
 		}
 	}
 }
@@ -77,10 +77,9 @@ func (b *Boards) beginAside(s *spot, x *board, stamp int64) *board {
 	if s.hidden {
 		x = b.openShade(x, stamp)
 	}
-	if s.old != nil && from.name != x.name {
+	if s.found && from.name != x.name {
 		from, x = b.writable(from), b.writable(x)
 		s.place = moveRecord(&from.now, &x.now, s.place)
-		s.old = x.now.set.At(s.place)
 		b.dropEmptyShade(from)
 	}
 	return x
@@ -92,6 +91,7 @@ func (b *Boards) rank(x *board, place ranking.Ordinal) int {
 		return x.now.set.Rank(place) + 1
 	}
 	seen, _ := b.byName.Get(strings.TrimSuffix(x.name, shadeEnd))
-	before, _ := seen.now.set.Seek(x.now.set.At(place))
+	own := x.now.set.At(place)
+	before, _ := seen.now.set.Seek(&own)
 	return before + 1
 }

@@ -5,7 +5,7 @@ import "github.com/thronggrid/throng/grid"
 // About what things take beside their texts, in bytes.
 const (
 	boardBytes  = 1600 // one with few records
-	recordBytes = 66
+	recordBytes = 52   // between one without a subscore and one with
 	noteBytes   = 48
 	detailBytes = 56
 )

@@ -49,7 +49,7 @@ func (b *Boards) writeScore(t *grid.Turn, at *spot, r *WriteRequest, out []byte)
 	if at.board.rules != nil {
 		score, sub, err = b.attempt(at, r, t.Stamp)
 	} else {
-		score, sub, counts, err = at.board.count(r, at.old)
+		score, sub, counts, err = at.board.count(r, at.old())
 	}
 	if err != nil {
 		return out, err
@@ -80,7 +80,7 @@ func (b *Boards) writeScore(t *grid.Turn, at *spot, r *WriteRequest, out []byte)
 func (b *Boards) store(x *board, at *spot, r *WriteRequest, score, sub, stamp int64) {
 	set, tie := x.now.set, x.sort.tie(&r.Owner)
 	d := ranking.Detail{Created: secondsOf(stamp)}
-	if at.old == nil {
+	if !at.found {
 		at.place = set.Insert(&ranking.Record{Owner: r.Owner, Score: score, Sub: sub, Stamp: tie})
 		b.records++
 	} else {

@@ -38,7 +38,7 @@ func (b *Builder) Add(r *Line) error {
 	if s.n == RecordsMax {
 		return ErrSize
 	}
-	if s.n > 0 && !s.table.at(Ordinal(s.n-1)).Before(&r.Record) {
+	if s.n > 0 && !s.table.before(Ordinal(s.n-1), &r.Record) {
 		return ErrOrder
 	}
 	o := s.table.add(&r.Record, s.gen)
@@ -49,7 +49,7 @@ func (b *Builder) Add(r *Line) error {
 		b.leaves = append(b.leaves, subtree{first: o, kid: node{l: &leaf{gen: s.gen}}})
 	}
 	last := &b.leaves[len(b.leaves)-1]
-	last.kid.l.insert(last.kid.l.n, r.Score, o)
+	last.kid.l.insert(int(last.count), r.Score, o)
 	last.count++
 	s.n++
 	return nil
@@ -63,6 +63,9 @@ func (b *Builder) Set() (*Set, error) {
 	}
 	if !s.index.build(&s.table) {
 		return nil, ErrOwner
+	}
+	for _, t := range b.leaves {
+		t.kid.l.scale(&s.table)
 	}
 	b.balance()
 	level := b.leaves
@@ -83,7 +86,7 @@ func (b *Builder) balance() {
 	if y.kid.l.n >= leafLow {
 		return
 	}
-	x.kid.l.level(y.kid.l, (x.kid.l.n+y.kid.l.n)/2)
+	x.kid.l.level(&b.set.table, y.kid.l, int(x.count+y.count)/2)
 	x.count, y.count = uint32(x.kid.l.n), uint32(y.kid.l.n)
 	y.first = y.kid.l.ord[0]
 }
@@ -94,10 +97,10 @@ func (s *Set) gather(kids []subtree) []subtree {
 	level := make([]subtree, 0, branches)
 	for i := range branches {
 		below := kids[len(kids)*i/branches : len(kids)*(i+1)/branches]
-		br := &branch{gen: s.gen, n: len(below)}
+		br := newBranch(s.gen, len(below))
 		up := subtree{first: below[0].first, kid: node{b: br}}
 		for j, k := range below {
-			br.setBound(j, s.table.at(k.first))
+			br.setBound(j, s.At(k.first))
 			br.count[j], br.kid[j] = k.count, k.kid
 			up.count += k.count
 		}

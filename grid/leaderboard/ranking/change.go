@@ -18,7 +18,7 @@ func (s *Set) link(k *Record, o Ordinal) {
 		b.count[i]++
 		n = s.writableKid(b, i)
 	}
-	n.l.insert(s.place(n.l, k), k.Score, o)
+	n.l.insert(n.l.place(&s.table, k), k.Score, o)
 	s.n++
 }
 
@@ -43,37 +43,9 @@ func (s *Set) unlink(k *Record, o Ordinal) {
 	}
 }
 
-// place returns where a record belongs in a leaf.
-func (s *Set) place(l *leaf, k *Record) int {
-	lo, hi := 0, l.n
-	for lo < hi {
-		m := int(uint(lo+hi) >> 1)
-		if l.score[m] <= k.Score {
-			lo = m + 1
-		} else {
-			hi = m
-		}
-	}
-	// Among equal scores the new record is mostly the last, being the youngest;
-	// so the last is compared first.
-	if lo == 0 || l.score[lo-1] < k.Score || s.table.at(l.ord[lo-1]).Before(k) {
-		return lo
-	}
-	lo, hi = 0, lo-1
-	for lo < hi {
-		m := int(uint(lo+hi) >> 1)
-		if l.score[m] < k.Score || s.table.at(l.ord[m]).Before(k) {
-			lo = m + 1
-		} else {
-			hi = m
-		}
-	}
-	return lo
-}
-
 // growRoot puts a branch above the root.
 func (s *Set) growRoot() {
-	b := &branch{gen: s.gen, n: 1}
+	b := newBranch(s.gen, 1)
 	b.kid[0], b.count[0] = s.root, uint32(s.n)
 	s.root = node{b: b}
 }
@@ -86,7 +58,7 @@ func (s *Set) makeRoom(b *branch, i int) {
 		return
 	}
 	if b.kid[i].b != nil {
-		b.insert(i+1, node{b: &branch{gen: s.gen}})
+		b.insert(i+1, node{b: newBranch(s.gen, 0)})
 	} else {
 		b.insert(i+1, node{l: &leaf{gen: s.gen}})
 	}
@@ -125,10 +97,10 @@ func (s *Set) level(b *branch, i, m int) {
 	x, y := s.writableKid(b, i), s.writableKid(b, i+1)
 	both := b.count[i] + b.count[i+1]
 	if x.b == nil {
-		x.l.level(y.l, m)
+		x.l.level(&s.table, y.l, m)
 		b.count[i] = uint32(x.l.n)
 		if y.l.n > 0 {
-			b.setBound(i+1, s.table.at(y.l.ord[0]))
+			b.setBound(i+1, s.At(y.l.ord[0]))
 		}
 	} else {
 		x.b.level(y.b, m)

@@ -2,6 +2,7 @@ package ranking
 
 import (
 	"fmt"
+	"math"
 
 	"pgregory.net/rapid"
 )
@@ -68,8 +69,8 @@ func (c *checker) node(n node, root bool, low, high *Record, depth int) int {
 		}
 		total += got
 	}
-	for _, kid := range b.kid[b.n:] {
-		if kid != (node{}) {
+	for i := b.n; i < branchMax; i++ {
+		if b.kid[i] != (node{}) || b.score[i] != math.MaxInt64 {
 			c.failf("a branch keeps a child behind its end")
 		}
 	}
@@ -92,12 +93,12 @@ func (c *checker) records(l *leaf, root bool, low, high *Record, depth int) int 
 		c.failf("leaves at depths %d and %d", c.leaf-1, depth)
 	}
 	for i, o := range l.ord[:l.n] {
-		r := c.set.table.at(o)
+		r := new(c.set.At(o))
 		switch {
 		case c.seen[o]:
 			c.failf("ordinal %d twice", o)
-		case r.Score != l.score[i]:
-			c.failf("score %d in a leaf, %d in the record", l.score[i], r.Score)
+		case l.hint[i] != l.hintOf(r.Score):
+			c.failf("hint %d in a leaf, %d of the record", l.hint[i], l.hintOf(r.Score))
 		case c.last != nil && !c.last.Before(r):
 			c.failf("%v not before %v", *c.last, *r)
 		case low != nil && r.Before(low):
@@ -108,7 +109,7 @@ func (c *checker) records(l *leaf, root bool, low, high *Record, depth int) int 
 		c.seen[o] = true
 		c.last = r
 	}
-	return l.n
+	return int(l.n)
 }
 
 func (c *checker) index() {
@@ -138,7 +139,7 @@ func (c *checker) index() {
 		c.failf("%d entries in the index for %d records", entries, s.n)
 	}
 	for o := range c.seen {
-		if got, ok := s.Find(&s.table.at(o).Owner); !ok || got != o {
+		if got, ok := s.Find(s.table.owner(o)); !ok || got != o {
 			c.failf("the index has %d, %v for ordinal %d", got, ok, o)
 		}
 	}

@@ -4,19 +4,19 @@
 //
 // It has three parts:
 //
-//	table   the records, 40 bytes each, in pages of 256; a record stays where it
-//	        is, and its place is its ordinal, 32 bits
-//	tree    a B+tree of (score, ordinal) in rank order; each branch counts the
+//	table   the records, 32 bytes each, or 40 with subscores, in pages of 256; a
+//	        record stays where it is, and its place is its ordinal, 32 bits
+//	tree    a B+tree of ordinals in rank order; each branch counts the
 //	        records below each of its children, and that gives ranks
 //	index   a hash table of ordinals, from owner to record
 //
 // Records may have a Detail, which lies beside their page: a page of which none has one costs
 // nothing more.
 //
-// A leaf holds nothing but scores and ordinals, 12 bytes a record and no
-// pointers: a record's other fields are read only where scores are equal. So a
-// record costs about 65 bytes in all, and an update touches one line of the
-// index, the record, and two leaves; the rest is in the processor's caches. Prefetch reads
+// A leaf holds nothing but ordinals and 16 bits of their scores, 6 bytes a record and no
+// pointers: records are read only where those bits are equal. So a
+// record costs about 48 bytes in all, and an update touches one line of the
+// index, the record, two leaves and the branches above them. Prefetch reads
 // these for many updates at once.
 //
 // # Order
@@ -27,7 +27,7 @@
 //
 // # Forks
 //
-// Fork returns a successor of the set in O(pages of the table): about 160 bytes are
+// Fork returns a successor of the set in O(pages of the table): about 190 bytes are
 // copied for 1,000 records. Both share all nodes and pages, which are copied on write:
 // each has the generation that may write it, and the successor has a new one. The
 // predecessor is frozen: it may be read by Read, Seek, At and Len, on any goroutine,

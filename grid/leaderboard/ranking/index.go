@@ -83,7 +83,7 @@ func (p *part) locate(t *table, owner *grid.ID, h uint64) (slot int, found bool)
 		if s == 0 {
 			return 0, false
 		}
-		if s&^low == tag && t.at(Ordinal(s&low-1)).Owner == *owner {
+		if s&^low == tag && *t.owner(Ordinal(s&low - 1)) == *owner {
 			return i, true
 		}
 	}
@@ -123,7 +123,7 @@ func (p *part) reserve(t *table, o Ordinal) {
 	for i, s := range old.slots {
 		if s != 0 {
 			o := old.ordinal(i)
-			p.put(hash(&t.at(o).Owner), o)
+			p.put(hash(t.owner(o)), o)
 		}
 	}
 }
@@ -152,7 +152,7 @@ func (x *index) grow(t *table) {
 			continue
 		}
 		o := old.ordinal(i)
-		h := hash(&t.at(o).Owner)
+		h := hash(t.owner(o))
 		p := &x.parts[x.part(h)]
 		p.reserve(t, o)
 		p.put(h, o)
@@ -166,7 +166,7 @@ func (x *index) build(t *table) bool {
 	x.parts = make([]part, (x.n+partRecords-1)/partRecords)
 	sizes := make([]int, len(x.parts))
 	for o := range t.next {
-		sizes[x.part(hash(&t.at(o).Owner))]++
+		sizes[x.part(hash(t.owner(o)))]++
 	}
 	for i, n := range sizes {
 		x.parts[i] = newPart(t, roomFor(n))
@@ -175,7 +175,7 @@ func (x *index) build(t *table) bool {
 		if o%PrefetchBatch == 0 {
 			x.prefetchHomes(t, o)
 		}
-		owner := &t.at(o).Owner
+		owner := t.owner(o)
 		h := hash(owner)
 		p := &x.parts[x.part(h)]
 		if _, found := p.locate(t, owner, h); found {
@@ -198,7 +198,7 @@ func (x *index) remove(t *table, owner *grid.ID) {
 	p.n--
 	x.n--
 	for i := p.after(gap); p.slots[i] != 0; i = p.after(i) {
-		home := p.home(hash(&t.at(p.ordinal(i)).Owner))
+		home := p.home(hash(t.owner(p.ordinal(i))))
 		// What lies between its home and here may move into the gap if the gap
 		// lies there too; distances are counted backwards around the ring.
 		if p.back(i, home) >= p.back(i, gap) {

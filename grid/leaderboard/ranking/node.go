@@ -1,16 +1,13 @@
 package ranking
 
-import (
-	"math/bits"
-	"slices"
-)
+import "math"
 
 // The shape of the tree. Low is the least that a node other than the root
 // holds; one that sinks to thin is merged with a neighbour if both together
 // hold no more than join; a full one gives to a neighbour that holds no more
 // than roomy before it is split.
 const (
-	leafMax   = 62 // 760 bytes, in the size class of 768
+	leafMax   = 82 // 512 bytes, which is a size class
 	leafLow   = leafMax / 3
 	leafThin  = leafMax * 9 / 20
 	leafJoin  = leafMax * 17 / 20
@@ -23,20 +20,11 @@ const (
 	branchRoomy = branchMax * 3 / 4
 )
 
-// leaf holds records in rank order. The ordinals come first: who looks for one
-// reads nothing else.
-type leaf struct {
-	gen   uint64
-	n     int
-	ord   [leafMax]Ordinal
-	score [leafMax]int64
-}
-
 // branch holds nodes in rank order.
 type branch struct {
 	gen   uint64
 	n     int
-	score [branchMax]int64  // the bounds' scores
+	score [branchMax]int64  // the bounds' scores; behind the last, the greatest that there is
 	count [branchMax]uint32 // records below each child
 	tie   [branchMax]tie    // the rest of the bounds, read where scores are equal
 	kid   [branchMax]node
@@ -54,52 +42,21 @@ func (n node) entries() int {
 	if n.b != nil {
 		return n.b.n
 	}
-	return n.l.n
-}
-
-// position returns where a record is that must be there.
-func (l *leaf) position(o Ordinal) int { return slices.Index(l.ord[:l.n], o) }
-
-func (l *leaf) insert(i int, score int64, o Ordinal) {
-	copy(l.ord[i+1:l.n+1], l.ord[i:l.n])
-	copy(l.score[i+1:l.n+1], l.score[i:l.n])
-	l.ord[i], l.score[i] = o, score
-	l.n++
-}
-
-func (l *leaf) remove(i int) {
-	copy(l.ord[i:l.n-1], l.ord[i+1:l.n])
-	copy(l.score[i:l.n-1], l.score[i+1:l.n])
-	l.n--
-}
-
-// level moves records between a leaf and the one that follows it, so that l
-// holds m and r the others.
-func (l *leaf) level(r *leaf, m int) {
-	d := m - l.n // how many move from r to l
-	if d >= 0 {
-		copy(l.ord[l.n:], r.ord[:d])
-		copy(l.score[l.n:], r.score[:d])
-		copy(r.ord[:], r.ord[d:r.n])
-		copy(r.score[:], r.score[d:r.n])
-	} else {
-		copy(r.ord[-d:], r.ord[:r.n])
-		copy(r.score[-d:], r.score[:r.n])
-		copy(r.ord[:], l.ord[m:l.n])
-		copy(r.score[:], l.score[m:l.n])
-	}
-	l.n, r.n = l.n+d, r.n-d
+	return int(n.l.n)
 }
 
 // child returns the number of the child that a record is below: the last whose
 // bound is not above the record.
 func (b *branch) child(k *Record) int {
-	const sign = 1 << 63
-	at, score := 0, k.Score
-	for n := b.n; n > 1; n -= n / 2 { // without jumps, which a processor would mostly guess wrong
-		_, above := bits.Sub64(uint64(score)^sign, uint64(b.score[at+n/2])^sign, 0)
-		at += n / 2 & int(above-1)
-	}
+	// First the group of eight, then the child in it. So all lines of a branch that is not in the
+	// processor's cache are asked for at once, which halving would do one after the other.
+	s, score := &b.score, k.Score
+	at := 8 * (reaches(s[8], score) + reaches(s[16], score) + reaches(s[24], score) +
+		reaches(s[32], score) + reaches(s[40], score) + reaches(s[48], score) +
+		reaches(s[56], score))
+	at += 4 * reaches(s[at+4], score)
+	at += 2 * reaches(s[at+2], score)
+	at = min(at+reaches(s[at+1], score), b.n-1)
 	if at == 0 || b.score[at] < score {
 		return at
 	}
@@ -115,6 +72,30 @@ func (b *branch) child(k *Record) int {
 	return lo - 1
 }
 
+// reaches returns 1 if a score is not below a bound, else 0. That is compiled without a jump, which
+// a processor would mostly guess wrong.
+func reaches(bound, score int64) int {
+	if bound <= score {
+		return 1
+	}
+	return 0
+}
+
+// newBranch returns a branch of n children, which are yet to be set.
+func newBranch(gen uint64, n int) *branch {
+	b := &branch{gen: gen, n: branchMax}
+	b.resize(n)
+	return b
+}
+
+// resize sets the number of children. Those that it cuts off are forgotten.
+func (b *branch) resize(n int) {
+	for i := n; i < b.n; i++ {
+		b.score[i], b.kid[i] = math.MaxInt64, node{}
+	}
+	b.n = n
+}
+
 // before returns how many records are below the children before i.
 func (b *branch) before(i int) int {
 	n := 0
@@ -124,7 +105,7 @@ func (b *branch) before(i int) int {
 	return n
 }
 
-func (b *branch) setBound(i int, k *Record) { b.score[i], b.tie[i] = k.Score, *k.tie() }
+func (b *branch) setBound(i int, k Record) { b.score[i], b.tie[i] = k.Score, *k.tie() }
 
 // insert puts a node without records before child i.
 func (b *branch) insert(i int, kid node) {
@@ -138,8 +119,7 @@ func (b *branch) insert(i int, kid node) {
 
 func (b *branch) remove(i int) {
 	b.take(i, b, i+1, b.n)
-	b.n--
-	b.kid[b.n] = node{}
+	b.resize(b.n - 1)
 }
 
 // take copies children from to upto of another branch, with their bounds, over
@@ -159,11 +139,10 @@ func (b *branch) level(r *branch, m int) {
 	if d >= 0 {
 		b.take(b.n, r, 0, d)
 		r.take(0, r, d, r.n)
-		clear(r.kid[r.n-d : r.n])
 	} else {
 		r.take(-d, r, 0, r.n)
 		r.take(0, b, m, b.n)
-		clear(b.kid[m:b.n])
 	}
-	b.n, r.n = b.n+d, r.n-d
+	b.resize(m)
+	r.resize(r.n - d)
 }

@@ -16,20 +16,23 @@ const (
 )
 
 // Prefetch reads what it takes to move the records of some owners, or to insert them, so that it is
-// in the processor's caches then. to says where the i-th is to go from where it is (nil: nowhere),
-// if it goes. The result means nothing: without one a compiler may leave the reads out.
-func (s *Set) Prefetch(owners []grid.ID, to func(i int, from *Record) (Record, bool)) (sum int64) {
+// in the processor's caches then. to says where the i-th is to go from where it is, if it is found,
+// and whether it goes. The result means nothing: without one a compiler may leave the reads out.
+func (s *Set) Prefetch(
+	owners []grid.ID, to func(i int, from Record, found bool) (Record, bool),
+) (sum int64) {
 	var room [2 * PrefetchBatch]Record
 	keys := room[:0]
 	sum = s.index.prefetch(&s.table, owners)
 	for i := range owners {
-		var from *Record
-		if o, found := s.Find(&owners[i]); found {
-			from = s.table.at(o)
+		var from Record
+		o, found := s.Find(&owners[i])
+		if found {
+			s.table.read(o, &from)
 		}
-		if k, goes := to(i, from); goes {
-			if keys = append(keys, k); from != nil {
-				keys = append(keys, *from)
+		if k, goes := to(i, from, found); goes {
+			if keys = append(keys, k); found {
+				keys = append(keys, from)
 			}
 		}
 	}
@@ -62,8 +65,8 @@ func (x *index) prefetch(t *table, owners []grid.ID) (sum int64) {
 		}
 	}
 	for _, o := range likely {
-		r := t.at(o) // which may lie in two lines
-		sum += int64(r.Owner[0]) + r.Stamp
+		row := t.row(o) // which may lie in two lines
+		sum += int64(row[0] + row[len(row)-1])
 	}
 	return sum
 }
@@ -75,7 +78,7 @@ func (x *index) prefetchHomes(t *table, from Ordinal) (sum uint32) {
 	var room [PrefetchBatch]*uint32
 	homes := room[:min(PrefetchBatch, t.next-from)]
 	for i := range homes {
-		h := hash(&t.at(from + Ordinal(i)).Owner)
+		h := hash(t.owner(from + Ordinal(i)))
 		p := &x.parts[x.part(h)]
 		homes[i] = &p.slots[p.home(h)]
 	}
@@ -109,7 +112,7 @@ func (s *Set) prefetchLeaves(keys []Record) (sum int64) {
 	}
 	for _, n := range at {
 		for i := 0; i < leafMax; i += 2 * wordsPerLine {
-			sum += int64(n.l.ord[i]) + n.l.score[i] + n.l.score[i+wordsPerLine]
+			sum += int64(n.l.ord[i]) + int64(n.l.hint[i])
 		}
 	}
 	return sum

@@ -31,8 +31,11 @@ func (s *Set) Len() int { return s.n }
 // Find returns the ordinal of an owner's record.
 func (s *Set) Find(owner *grid.ID) (Ordinal, bool) { return s.index.find(&s.table, owner) }
 
-// At returns a record: a view to read, valid until the set changes.
-func (s *Set) At(o Ordinal) *Record { return s.table.at(o) }
+// At returns a record.
+func (s *Set) At(o Ordinal) (r Record) {
+	s.table.read(o, &r)
+	return r
+}
 
 // Detail returns what a record has besides: a view to read, valid until the set changes; nil if
 // there is nothing.
@@ -42,14 +45,14 @@ func (s *Set) Detail(o Ordinal) *Detail { return s.table.detail(o) }
 func (s *Set) SetDetail(o Ordinal, d Detail) { s.table.setDetail(o, d, s.gen) }
 
 // Line returns a record with what it has besides.
-func (s *Set) Line(o Ordinal) Line { return Line{*s.table.at(o), s.table.detail(o)} }
+func (s *Set) Line(o Ordinal) Line { return Line{s.At(o), s.table.detail(o)} }
 
 // Rank returns how many records are before one.
 func (s *Set) Rank(o Ordinal) int {
-	k := s.table.at(o)
+	k := s.At(o)
 	n, rank := s.root, 0
 	for n.b != nil {
-		i := n.b.child(k)
+		i := n.b.child(&k)
 		rank += n.b.before(i)
 		n = n.b.kid[i]
 	}
@@ -65,8 +68,8 @@ func (s *Set) Seek(k *Record) (before int, there bool) {
 		before += n.b.before(i)
 		n = n.b.kid[i]
 	}
-	i := s.place(n.l, k)
-	return before + i, i < n.l.n && *s.table.at(n.l.ord[i]) == *k
+	i := n.l.place(&s.table, k)
+	return before + i, i < int(n.l.n) && s.At(n.l.ord[i]) == *k
 }
 
 // Read copies the records from a position on, counted from 0, and returns how
@@ -78,12 +81,13 @@ func (s *Set) Read(from int, dst []Line) int { return s.read(s.root, from, dst) 
 // read is Read of the records below a node.
 func (s *Set) read(n node, skip int, dst []Line) int {
 	if n.b == nil {
-		ord := n.l.ord[min(skip, n.l.n):n.l.n]
+		ord := n.l.ord[min(skip, int(n.l.n)):n.l.n]
 		ord = ord[:min(len(dst), len(ord))]
 		for i, o := range ord {
-			dst[i].Record = *s.table.at(o)
+			dst[i].Score = s.table.score(o)
 		}
 		for i, o := range ord { // in a loop of its own, to keep the one above so tight
+			s.table.read(o, &dst[i].Record)
 			dst[i].Detail = s.table.detail(o)
 		}
 		return len(ord)
@@ -111,22 +115,23 @@ func (s *Set) Insert(r *Record) Ordinal {
 	}
 	o := s.table.add(r, s.gen)
 	s.index.add(&s.table, &r.Owner, o)
-	s.link(s.table.at(o), o)
+	s.link(r, o)
 	return o
 }
 
 // Move gives a record a new place in the order.
 func (s *Set) Move(o Ordinal, score, sub, stamp int64) {
-	s.unlink(s.table.at(o), o)
-	r := s.table.writable(o, s.gen)
+	r := s.At(o)
+	s.unlink(&r, o)
 	r.Score, r.Sub, r.Stamp = score, sub, stamp
-	s.link(r, o)
+	s.table.write(o, &r, s.gen)
+	s.link(&r, o)
 }
 
 // Delete removes a record; its ordinal is then free.
 func (s *Set) Delete(o Ordinal) {
-	r := s.table.at(o)
-	s.unlink(r, o)
+	r := s.At(o)
+	s.unlink(&r, o)
 	s.index.remove(&s.table, &r.Owner)
 	s.table.remove(o, s.gen)
 }

@@ -56,7 +56,7 @@ func compare(t rapid.TB, s *Set, m model, frozen bool) {
 	}
 	for i := range m {
 		o, ok := s.Find(&m[i].Owner)
-		if !ok || *s.At(o) != m[i] || s.Rank(o) != i {
+		if !ok || s.At(o) != m[i] || s.Rank(o) != i {
 			t.Fatalf("owner of rank %d: found %v", i, ok)
 		}
 	}
@@ -70,8 +70,8 @@ func prefetch(t rapid.TB, s *Set, some model) {
 	for i := range some {
 		owners = append(owners, some[i].Owner)
 	}
-	s.Prefetch(owners, func(i int, from *Record) (Record, bool) {
-		if (from == nil) != (i == 0) || i > 0 && *from != some[i-1] {
+	s.Prefetch(owners, func(i int, from Record, found bool) (Record, bool) {
+		if found != (i > 0) || found && from != some[i-1] {
 			t.Fatalf("owner %d is said to have %+v", i, from)
 		}
 		return Record{Owner: owners[i], Score: math.MaxInt64 * int64(i%3-1)}, true
@@ -127,10 +127,20 @@ type frozen struct {
 	want model
 }
 
+// scores are ways in which those of a board may lie.
+var scores = []func(*rand.Rand) int64{
+	func(*rand.Rand) int64 { return 0 },
+	func(r *rand.Rand) int64 { return r.Int64N(4) },
+	func(r *rand.Rand) int64 { return r.Int64N(1 << 40) },
+	func(r *rand.Rand) int64 { return int64(r.Uint64()) },                    // further apart than an int64 can say
+	func(r *rand.Rand) int64 { return int64(r.Uint64()<<58) + r.Int64N(50) }, // closer than hints can
+}
+
 func TestSetAgainstSortedSlice(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		owners := rapid.SampledFrom([]int{3, 200, 3000}).Draw(t, "owners")
-		scores := rapid.SampledFrom([]int64{1, 4, 1 << 40}).Draw(t, "scores")
+		score := scores[rapid.IntRange(0, len(scores)-1).Draw(t, "scores")]
+		subs := rapid.SampledFrom([]int64{1, 300}).Draw(t, "records to one with a subscore")
 		chance := rand.New(rand.NewPCG(rapid.Uint64().Draw(t, "seed"), 0))
 		s, m := New(1), model{}
 		var kept []frozen
@@ -138,7 +148,8 @@ func TestSetAgainstSortedSlice(t *testing.T) {
 			grows := rapid.IntRange(1, 9).Draw(t, "inserts of ten")
 			for range rapid.IntRange(0, 2*owners).Draw(t, "changes") {
 				change(s, &m, owner(chance.IntN(owners)), chance.IntN(10) < grows, Record{
-					Score: chance.Int64N(scores), Sub: chance.Int64N(3), Stamp: int64(len(m)/3) + chance.Int64N(2),
+					Score: score(chance), Sub: chance.Int64N(3) * ((chance.Int64N(subs) + 1) / subs),
+					Stamp: int64(len(m)/3) + chance.Int64N(2),
 				})
 			}
 			check(t, s, false)

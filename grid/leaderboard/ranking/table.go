@@ -1,14 +1,29 @@
 package ranking
 
-import "slices"
+import (
+	"encoding/binary"
+	"slices"
+
+	"github.com/thronggrid/throng/grid"
+)
 
 // Ordinal is the place of a record in its set: valid until the record is
 // deleted.
 type Ordinal uint32
 
 const (
-	pageRecords    = 256 // 10,240 bytes: exactly one of Go's size classes
+	pageRecords    = 256 // 8,192 or 10,240 bytes: both are size classes of Go
 	pageRecordsMin = 8   // a page begins so small, for there may be many small sets
+)
+
+// Where the fields of a record lie in its row, behind the owner, and how wide a row is. Most boards
+// have no subscores: their rows are narrow, and two fill a line of the processor's cache.
+const (
+	scoreAt = 16
+	stampAt = 24
+	subAt   = 32
+	narrow  = subAt
+	wide    = subAt + 8
 )
 
 // table holds records in pages.
@@ -19,34 +34,83 @@ type table struct {
 }
 
 type page struct {
-	gen     uint64 // the only generation that may write what follows
-	records []Record
+	gen   uint64 // the only generation that may write what follows
+	rows  []byte
+	width int // of a row: wide from when a record of the page has had a subscore
 	// details are in the places of their records, up to the last that has one; nil: none has. A
 	// slice itself would make the list of pages so large that reads miss the cache.
 	details *[]Detail
 }
 
-// own copies the page for a generation, with room for so many records.
-func (p *page) own(gen uint64, room int) {
-	p.gen, p.records = gen, append(make([]Record, 0, room), p.records...)
-	if p.details != nil {
+// own copies the page for a generation, with room for so many rows of a width.
+func (p *page) own(gen uint64, room, width int) {
+	rows := make([]byte, len(p.rows)/p.width*width, room*width)
+	if width == p.width {
+		copy(rows, p.rows)
+	} else {
+		for i := range len(p.rows) / narrow {
+			copy(rows[i*wide:], p.rows[i*narrow:][:narrow])
+		}
+	}
+	if p.details != nil && p.gen != gen {
 		own := slices.Clone(*p.details)
 		p.details = &own
 	}
+	p.gen, p.rows, p.width = gen, rows, width
 }
 
-// at returns a record to read.
-func (t *table) at(o Ordinal) *Record {
-	return &t.pages[o/pageRecords].records[o%pageRecords]
-}
-
-// writable returns a record to write, in a page that is copied if a predecessor shares it.
-func (t *table) writable(o Ordinal, gen uint64) *Record {
+// row returns the bytes of a record, to read.
+func (t *table) row(o Ordinal) []byte {
 	p := &t.pages[o/pageRecords]
-	if p.gen != gen {
-		p.own(gen, cap(p.records))
+	return p.rows[int(o%pageRecords)*p.width:][:p.width]
+}
+
+func field(row []byte, at int) int64 { return int64(binary.LittleEndian.Uint64(row[at:])) }
+
+func (t *table) owner(o Ordinal) *grid.ID { return (*grid.ID)(t.row(o)) }
+
+func (t *table) score(o Ordinal) int64 { return field(t.row(o), scoreAt) }
+
+// read copies a record.
+func (t *table) read(o Ordinal, r *Record) {
+	row := t.row(o)
+	r.Owner, r.Score, r.Stamp, r.Sub = grid.ID(row), field(row, scoreAt), field(row, stampAt), 0
+	if len(row) == wide {
+		r.Sub = field(row, subAt)
 	}
-	return &p.records[o%pageRecords]
+}
+
+// before says whether a stored record ranks before another.
+func (t *table) before(o Ordinal, k *Record) bool {
+	var r Record
+	t.read(o, &r)
+	return r.Before(k)
+}
+
+// writable returns the page of a record to write, with rows of a width at least. It is copied if a
+// predecessor shares it.
+func (t *table) writable(o Ordinal, gen uint64, width int) *page {
+	p := &t.pages[o/pageRecords]
+	if p.gen != gen || p.width < width {
+		p.own(gen, cap(p.rows)/p.width, max(p.width, width))
+	}
+	return p
+}
+
+// write stores a record in a place that there is.
+func (t *table) write(o Ordinal, r *Record, gen uint64) {
+	width := narrow
+	if r.Sub != 0 {
+		width = wide
+	}
+	t.writable(o, gen, width)
+	row := t.row(o)
+	*(*grid.ID)(row) = r.Owner
+	binary.LittleEndian.PutUint64(row[scoreAt:], uint64(r.Score))
+	binary.LittleEndian.PutUint64(row[stampAt:], uint64(r.Stamp))
+	if len(row) == wide {
+		binary.LittleEndian.PutUint64(row[subAt:], uint64(r.Sub))
+	}
 }
 
 // detail returns what a record has besides, to read; nil if there is nothing.
@@ -60,8 +124,7 @@ func (t *table) detail(o Ordinal) *Detail {
 
 // setDetail sets what a record has besides.
 func (t *table) setDetail(o Ordinal, d Detail, gen uint64) {
-	t.writable(o, gen)
-	p, i := &t.pages[o/pageRecords], int(o%pageRecords)
+	p, i := t.writable(o, gen, narrow), int(o%pageRecords)
 	if p.details == nil {
 		p.details = new([]Detail)
 	}
@@ -72,23 +135,29 @@ func (t *table) setDetail(o Ordinal, d Detail, gen uint64) {
 }
 
 // add stores a record and returns its place.
-func (t *table) add(r *Record, gen uint64) Ordinal {
+func (t *table) add(r *Record, gen uint64) (o Ordinal) {
 	if n := len(t.free); n > 0 {
-		o := t.free[n-1]
-		t.free = t.free[:n-1]
-		*t.writable(o, gen) = *r
-		return o
+		o, t.free = t.free[n-1], t.free[:n-1]
+	} else {
+		o = t.extend(gen)
 	}
+	t.write(o, r, gen)
+	return o
+}
+
+// extend makes a place behind all others.
+func (t *table) extend(gen uint64) Ordinal {
 	o := t.next
 	t.next++
-	if o%pageRecords == 0 {
-		t.pages = append(t.pages, page{gen: gen})
+	n := int(o % pageRecords)
+	if n == 0 {
+		t.pages = append(t.pages, page{gen: gen, width: narrow})
 	}
 	p := &t.pages[len(t.pages)-1]
-	if n := len(p.records); n == cap(p.records) || p.gen != gen {
-		p.own(gen, min(pageRecords, max(pageRecordsMin, 2*n)))
+	if len(p.rows) == cap(p.rows) || p.gen != gen {
+		p.own(gen, min(pageRecords, max(pageRecordsMin, 2*n)), p.width)
 	}
-	p.records = append(p.records, *r)
+	p.rows = p.rows[:len(p.rows)+p.width]
 	return o
 }
 
