@@ -132,7 +132,7 @@
 // # Limits
 //
 // KeyBytesMax and ValueBytesMax bound stable values and settings, which are all
-// kept in memory. Memory is at most three memtables, the cache, and a ring per
+// kept in memory. Memory is at most six memtables, the cache, and a ring per
 // group. Deleting from the front keeps about RetainBytes and happens in steps of
 // at least a quarter of them. Bytes and BytesSince are up to 64 KiB and one entry
 // too high. A start reads all entries: some 60 ms for 16 MiB.

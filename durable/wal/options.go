@@ -13,7 +13,7 @@ import (
 
 // Sizes that apply where Options leaves a zero.
 const (
-	DefaultMemTableBytes = 8 << 20
+	DefaultMemTableBytes = 4 << 20
 	DefaultCacheBytes    = 1 << 20
 	DefaultRingBytes     = 1 << 20
 	DefaultRetainBytes   = 16 << 20
@@ -46,7 +46,7 @@ type Options struct {
 	// AtRest is for who only reads: nothing is compacted.
 	AtRest bool
 
-	MemTableBytes uint64        // one memtable of Pebble; it may hold three
+	MemTableBytes uint64        // one memtable of Pebble; it holds two, and six in a burst
 	CacheBytes    int64         // Pebble's block cache; few reads get that far
 	RingBytes     int           // newest entries kept in memory, per group
 	RetainBytes   int64         // entries kept on disk though raft has deleted them, per group

@@ -19,7 +19,7 @@ func (db *DB) pebbleOptions() (*pebble.Options, *disk.Stalls, func()) {
 		Cache:                       cache,
 		FormatMajorVersion:          o.Formats.At(1),
 		MemTableSize:                o.MemTableBytes,
-		MemTableStopWritesThreshold: 3,
+		MemTableStopWritesThreshold: 6,
 		L0CompactionThreshold:       4,
 		L0StopWritesThreshold:       24,
 		MaxOpenFiles:                128,

@@ -144,7 +144,7 @@ func (f *fsm) apply(term, index uint64, data []byte) {
 		steps := b.steps(f.took, now)
 		for i := range b.parts {
 			if f.collect.moving {
-				b.parts[i].returnMoving(f.g.host)
+				b.parts[i].returnMoving(f.g.host, b)
 			}
 			b.parts[i].out.Steps = steps
 			b.parts[i].client.deliver(b.parts[i].out)

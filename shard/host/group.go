@@ -130,7 +130,7 @@ func (g *Group) fail(b *batch, err error) {
 	for i := range b.parts {
 		p := &b.parts[i]
 		p.out.Err = err
-		p.out.Bytes, p.commands = p.commands, p.out.Bytes
+		p.out.Bytes = append(p.out.Bytes[:0], b.commands[p.from:p.to]...)
 		p.client.deliver(p.out)
 	}
 	g.host.putBatch(b)

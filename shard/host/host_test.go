@@ -391,8 +391,8 @@ func TestEntriesAreBounded(t *testing.T) {
 	}
 	total := 0
 	for _, b := range q.batches {
-		if b.count > EntryCommandsMax || b.bytes > EntryBytesMax {
-			t.Errorf("a batch of %d commands, %d bytes", b.count, b.bytes)
+		if b.count > EntryCommandsMax || len(b.commands) > EntryBytesMax {
+			t.Errorf("a batch of %d commands, %d bytes", b.count, len(b.commands))
 		}
 		total += b.count
 	}

@@ -7,16 +7,17 @@ import (
 
 // returnMoving gives back the commands of a part that were not executed, because another shard
 // serves their slots, or will in a moment: who has sent them sends them there.
-func (p *part) returnMoving(h *Host) {
+func (p *part) returnMoving(h *Host, b *batch) {
 	back, rest := h.takeOutcomes(), h.takeOutcomes()
-	in := pack.NewCursor(p.commands)
+	commands := b.commands[p.from:p.to]
+	in := pack.NewCursor(commands)
 	for i, ref := range p.out.Refs {
 		from := in.Offset()
 		in.Skip()
 		status, body := p.out.Body(i)
 		if status == shard.StatusMoving {
 			back.Refs = append(back.Refs, ref)
-			back.Bytes = append(back.Bytes, p.commands[from:in.Offset()]...)
+			back.Bytes = append(back.Bytes, commands[from:in.Offset()]...)
 			continue
 		}
 		rest.Refs = append(rest.Refs, ref)

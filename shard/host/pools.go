@@ -15,7 +15,6 @@ const keptBytesMax = 256 << 10
 type pools struct {
 	batches  sync.Pool
 	outcomes sync.Pool
-	bytes    sync.Pool
 	recycle  func(*grid.Outcomes)
 }
 
@@ -28,27 +27,13 @@ func (p *pools) takeBatch() *batch {
 
 // putBatch takes a batch whose outcomes were handed on.
 func (p *pools) putBatch(b *batch) {
-	for i := range b.parts {
-		p.putBytes(b.parts[i].commands)
-	}
-	clear(b.parts)
-	*b = batch{parts: b.parts[:0]}
-	p.batches.Put(b)
-}
-
-func (p *pools) takeBytes() []byte {
-	if b, ok := p.bytes.Get().(*[]byte); ok {
-		return (*b)[:0]
-	}
-	return nil
-}
-
-func (p *pools) putBytes(b []byte) {
-	if cap(b) == 0 || cap(b) > keptBytesMax {
+	if cap(b.commands) > keptBytesMax {
 		return
 	}
-	invariant.Poison(b)
-	p.bytes.Put(&b)
+	invariant.Poison(b.commands)
+	clear(b.parts)
+	*b = batch{commands: b.commands[:0], parts: b.parts[:0]}
+	p.batches.Put(b)
 }
 
 func (p *pools) takeOutcomes() *grid.Outcomes {

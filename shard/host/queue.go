@@ -12,18 +12,18 @@ import (
 // part is a run of commands of one shard client in an entry.
 type part struct {
 	client   *client
-	commands []byte // encoded back to back
+	from, to int // where they are in the batch's
 	out      *grid.Outcomes
 }
 
 // batch becomes one entry. Its commands stay in the order in which shard clients flushed them:
 // who closes a connection after all its requests may do so through another client.
 type batch struct {
-	number uint64 // the entry's, set when it is proposed
-	count  int    // commands
-	bytes  int
-	parts  []part
-	round  *round // in which it left; nil: by itself
+	number   uint64 // the entry's, set when it is proposed
+	count    int    // commands
+	commands []byte // encoded back to back
+	parts    []part
+	round    *round // in which it left; nil: by itself
 
 	staged   int64 // µs: when its first command came
 	proposed int64 // µs: when it became an entry
@@ -34,8 +34,7 @@ func (b *batch) part(c *client) *part {
 	if n := len(b.parts); n > 0 && b.parts[n-1].client == c {
 		return &b.parts[n-1]
 	}
-	b.parts = append(b.parts,
-		part{client: c, commands: c.host.takeBytes(), out: c.host.takeOutcomes()})
+	b.parts = append(b.parts, part{client: c, from: len(b.commands), out: c.host.takeOutcomes()})
 	return &b.parts[len(b.parts)-1]
 }
 
@@ -52,12 +51,8 @@ func (b *batch) steps(took, now int64) grid.Steps {
 // encode returns the entry's bytes. They are kept by the log's ring and by
 // Raft, so they are never reused.
 func (b *batch) encode(e *shard.Entry) []byte {
-	data := make([]byte, 0, shard.EntryHeadBytesMax+b.bytes)
-	data = e.AppendHead(data)
-	for i := range b.parts {
-		data = append(data, b.parts[i].commands...)
-	}
-	return data
+	data := make([]byte, 0, shard.EntryHeadBytesMax+len(b.commands))
+	return append(e.AppendHead(data), b.commands...)
 }
 
 // queue holds the commands of one group that wait to be proposed, as batches
@@ -84,10 +79,10 @@ func (q *queue) add(c *client, s *stage) error {
 		b := q.last(c, s.ends[from]-at)
 		to := b.fits(s.ends, from, at)
 		p := b.part(c)
-		p.commands = append(p.commands, s.commands[at:s.ends[to-1]]...)
+		b.commands = append(b.commands, s.commands[at:s.ends[to-1]]...)
+		p.to = len(b.commands)
 		p.out.Refs = append(p.out.Refs, s.refs[from:to]...)
 		b.count += to - from
-		b.bytes += s.ends[to-1] - at
 		from, at = to, s.ends[to-1]
 	}
 	return nil
@@ -110,7 +105,7 @@ func (q *queue) last(c *client, bytes int) *batch {
 // of any size.
 func (b *batch) room(commands, bytes int) bool {
 	return b.count == 0 ||
-		b.count+commands <= EntryCommandsMax && b.bytes+bytes <= EntryBytesMax
+		b.count+commands <= EntryCommandsMax && len(b.commands)+bytes <= EntryBytesMax
 }
 
 // fits returns the end of the longest run of commands from one on that the
@@ -118,7 +113,7 @@ func (b *batch) room(commands, bytes int) bool {
 func (b *batch) fits(ends []int, from, at int) int {
 	to := from + 1
 	for to < len(ends) && b.count+to+1-from <= EntryCommandsMax &&
-		b.bytes+ends[to]-at <= EntryBytesMax {
+		len(b.commands)+ends[to]-at <= EntryBytesMax {
 		to++
 	}
 	return to
@@ -140,7 +135,7 @@ func (q *queue) take(begins, room bool) *batch {
 	n := copy(q.batches, q.batches[1:])
 	q.batches[n] = nil
 	q.batches = q.batches[:n]
-	q.bytes.Add(-int64(b.bytes))
+	q.bytes.Add(-int64(len(b.commands)))
 	return b
 }
 

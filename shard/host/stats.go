@@ -129,7 +129,7 @@ func (q *queue) waiting() (commands int, bytes, since int64) {
 	defer q.mu.Unlock()
 	for _, b := range q.batches {
 		commands += b.count
-		bytes += int64(b.bytes)
+		bytes += int64(len(b.commands))
 	}
 	if len(q.batches) > 0 {
 		since = q.batches[0].staged
