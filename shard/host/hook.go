@@ -9,7 +9,7 @@ type Hook interface {
 	// delivers it, which it does not block. If it returns an error, that is the answer,
 	// and Raft does not get the request. It is called once, before Consumer.
 	Screen(screen func(command any) error)
-	// OnAnswer sets a function that sees each answer that comes through a pipeline before Raft
+	// OnAnswer sets a function that sees each answer or failure of a pipeline before Raft
 	// does, on a goroutine that it does not block. It is called once, before Consumer. The
 	// future's Start is when the request was sent, or earlier.
 	OnAnswer(see func(from raft.ServerID, answered raft.AppendFuture))

@@ -29,6 +29,7 @@ type Host struct {
 	db         *wal.DB
 	swap       *swapfile.Disk // nil: at rest
 	batcher    *batcher
+	beat       beat
 	dispatcher *dispatcher
 	membership membership
 	count      counters
@@ -95,6 +96,7 @@ func Open(o Options) (*Host, error) {
 	h.pools.recycle = h.putOutcomes
 	h.watch.change = make(chan struct{})
 	h.batcher = newBatcher(h)
+	h.beat.clock, h.beat.every = o.Clock, o.HeartbeatTimeout.Microseconds()/beatsDivisor
 	h.membership = newMembership(h)
 	h.level.Store(1)
 	h.roster.Store(new([]*Group))

@@ -142,7 +142,7 @@ func TestARoundThatNobodyAnswers(t *testing.T) {
 	})
 }
 
-func emptyLog() (uint64, error) { return 0, nil }
+var emptyLog = raft.NewInmemStore()
 
 func wrapped(c clock.Clock, quiet, stalled time.Duration) (*transport, *raft.InmemTransport) {
 	_, inner := raft.NewInmemTransport("a")

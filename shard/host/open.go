@@ -24,8 +24,8 @@ const (
 	// trailingLogs is the least number of entries that Raft keeps behind a
 	// snapshot; the log itself keeps more, by bytes.
 	trailingLogs = 128
-	// commitTimeout is how often an idle leader sends entries to
-	// followers; it costs idle nodes more than heartbeats do.
+	// commitTimeout is how long after its last entries a leader tells followers that they are
+	// committed, at the least.
 	commitTimeout = 250 * time.Millisecond
 	// snapshotPause is when a snapshot is tried again after one has failed.
 	snapshotPause = time.Minute
@@ -111,8 +111,8 @@ func (g *Group) start(snapshots raft.SnapshotStore, founders []uint32) error {
 		conf.HeartbeatTimeout, conf.ElectionTimeout = never, never
 	}
 	g.trans = newTransport(h.innerTransport(g.number), g.lease, h.db.Stalled,
-		h.options.HeartbeatTimeout, dropped, g.log.FirstIndex, &h.dead)
-	g.trans.leaving = g.stop
+		h.options.HeartbeatTimeout, dropped, g.log, &h.dead)
+	g.trans.leaving, g.trans.beat = g.stop, &h.beat
 	g.trans.applied = func() uint64 {
 		if r := g.raft.Load(); r != nil {
 			return r.AppliedIndex()
@@ -182,7 +182,7 @@ func (h *Host) raftConfig(g *Group) *raft.Config {
 	c.LocalID = serverID(h.node)
 	c.HeartbeatTimeout = h.options.HeartbeatTimeout
 	c.ElectionTimeout = h.options.HeartbeatTimeout
-	c.LeaderLeaseTimeout = h.options.HeartbeatTimeout / 2
+	c.LeaderLeaseTimeout = 2 * h.options.HeartbeatTimeout / beatsDivisor
 	c.CommitTimeout = commitTimeout
 	c.BatchApplyCh = true
 	c.ShutdownOnRemove = false // the node learns from the topology what it has to drop

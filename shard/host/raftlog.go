@@ -51,6 +51,9 @@ func (l raftLog) StoreLogs(all []*raft.Log) error {
 	for _, e := range all {
 		l.note(e)
 	}
+	if l.g.trans != nil { // else the group is being founded
+		l.g.trans.quiescence.endAll()
+	}
 	return nil
 }
 

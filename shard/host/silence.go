@@ -34,7 +34,7 @@ func (h *Host) watchLeaders(stop <-chan struct{}) {
 	defer t.stop()
 	for {
 		now := h.clock.Micros()
-		next := now + h.options.HeartbeatTimeout.Microseconds()
+		next := h.beat.last(now) + (beatsDivisor-1)*h.beat.every
 		for _, g := range *h.roster.Load() {
 			next = min(next, g.lookAtLeader(now))
 		}
@@ -59,14 +59,22 @@ func (g *Group) lookAtLeader(now int64) int64 {
 		return neverAt
 	}
 	wait := timeout + timeout/heardDivisor + time.Duration(rank)*timeout/apartDivisor
-	if at := g.trans.heard.Load() + wait.Microseconds(); at > now {
+	heard := g.trans.heard.Load()
+	if now-heard < (timeout / 2).Microseconds() {
+		g.look() // all at the same beat, before their own timers wake the node one by one
+	}
+	if at := heard + wait.Microseconds(); at > now {
 		return at
 	}
-	// Raft (1.8) looks whenever its time-out becomes shorter. No lease counts on more than either.
-	for _, d := range []time.Duration{timeout + 1, timeout} {
-		g.setTimeout(d)
-	}
+	g.look()
 	return now + (timeout / apartDivisor).Microseconds()
+}
+
+// look has Raft look whether its leader is silent, and set its timer anew. It (1.8) does whenever
+// its time-out becomes shorter. No lease counts on more than either.
+func (g *Group) look() {
+	g.setTimeout(g.host.options.HeartbeatTimeout + 1)
+	g.setTimeout(g.host.options.HeartbeatTimeout)
 }
 
 // setTimeout says how long Raft waits for a leader, and for an election.

@@ -44,10 +44,12 @@ type transport struct {
 
 	// leaderCommit is the commit index that a leader sent first, 0 until one did.
 	leaderCommit atomic.Uint64
-	// begins returns the first index that the log keeps, 0 if it is empty.
-	begins func() (uint64, error)
+	log          logBounds
 	// applied returns the last index that Raft has applied; nil: none.
 	applied func() uint64
+
+	beat       *beat
+	quiescence quiescence
 
 	incoming chan raft.RPC
 	stop     chan struct{}
@@ -55,12 +57,18 @@ type transport struct {
 	done     sync.WaitGroup
 }
 
+// logBounds says which entries a log keeps; 0 if it is empty.
+type logBounds interface {
+	FirstIndex() (uint64, error)
+	LastIndex() (uint64, error)
+}
+
 func newTransport(
 	inner raft.Transport, l *lease, stalled func() time.Duration, timeout time.Duration,
-	dropped logEnd, begins func() (uint64, error), dead *atomic.Bool,
+	dropped logEnd, log logBounds, dead *atomic.Bool,
 ) *transport {
 	t := &transport{Transport: inner, lease: l, clock: l.clock, stalled: stalled,
-		dropped: dropped, begins: begins, dead: dead, timeout: timeout, stop: make(chan struct{})}
+		dropped: dropped, log: log, dead: dead, timeout: timeout, stop: make(chan struct{})}
 	if timeout > 0 { // by a timer: a wall clock that is set does not make that pass sooner
 		t.quiet.Store(true)
 		t.clock.AfterFunc(timeout, func() { t.quiet.Store(false) })
@@ -139,7 +147,7 @@ func (t *transport) older(command any) bool {
 // not the answer, would send them, or an older snapshot, for ever. What a snapshot has is
 // committed, so the leader has it, too.
 func (t *transport) spare(a *raft.AppendEntriesRequest) {
-	first, err := t.begins()
+	first, err := t.log.FirstIndex()
 	if err != nil || a.PrevLogEntry+1 > first || a.PrevLogEntry == 0 && len(a.Entries) == 0 {
 		return
 	}
@@ -187,6 +195,9 @@ func (t *transport) campaign() {
 // AppendEntries sends entries or a heartbeat, and counts its answer.
 func (t *transport) AppendEntries(id raft.ServerID, target raft.ServerAddress,
 	args *raft.AppendEntriesRequest, resp *raft.AppendEntriesResponse) error {
+	if isHeartbeat(args) {
+		t.quiescence.wait(id)
+	}
 	for {
 		sent, err := t.sending(args.Term)
 		if err != nil {
@@ -297,34 +308,27 @@ func (t *transport) AppendEntriesPipeline(
 		return nil, err
 	}
 	if t.hook != nil {
-		return gated{inner, t}, nil
+		return &gated{AppendPipeline: inner, t: t, id: id}, nil
 	}
 	return newPipeline(inner, t, id), nil
 }
 
-// gated is a pipeline whose answers the hook reports.
-type gated struct {
-	raft.AppendPipeline
-	t *transport
-}
-
-// AppendEntries sends a request unless this node must be silent.
-func (p gated) AppendEntries(args *raft.AppendEntriesRequest,
-	resp *raft.AppendEntriesResponse) (raft.AppendFuture, error) {
-	if _, err := p.t.sending(args.Term); err != nil {
-		return nil, err
-	}
-	return p.AppendPipeline.AppendEntries(args, resp)
-}
-
 // onAnswer counts an answer that came through a pipeline.
 func (t *transport) onAnswer(from raft.ServerID, f raft.AppendFuture) {
-	t.answered(from, f.Request(), f.Response(), f.Start().UnixMicro())
+	if f.Error() == nil {
+		t.answered(from, f.Request(), f.Response(), f.Start().UnixMicro())
+	}
+	if f.Error() != nil || !f.Response().Success {
+		t.quiescence.end(from) // Raft goes on without the pipeline
+	}
 }
 
 // hurry says whether somebody waits for the answers to heartbeats.
 func (t *transport) hurry(on bool) {
 	if t.hook != nil {
 		t.hook.Hurry(on)
+	}
+	if t.quiescence.hurried.Store(on); on {
+		t.quiescence.endAll()
 	}
 }

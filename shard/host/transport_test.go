@@ -33,7 +33,7 @@ func TestEntriesBehindASnapshotComeTwice(t *testing.T) {
 	}
 	l := newLease(clock.Real(), "a", time.Second, threeVoters)
 	tr := newTransport(inner, l, func() time.Duration { return 0 }, 0, logEnd{},
-		log.FirstIndex, new(atomic.Bool))
+		log, new(atomic.Bool))
 	r, err := raft.NewRaft(conf, &raft.MockFSM{}, log, log, snapshots, tr)
 	if err != nil {
 		t.Fatal(err)

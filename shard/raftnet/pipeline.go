@@ -96,7 +96,7 @@ func (p *pipeline) began() time.Time { return time.UnixMicro(p.t.net.options.Clo
 func (p *pipeline) end(f *future, r reply) {
 	f.err = p.t.net.read(r, p.node, f.resp)
 	close(f.done)
-	if f.err == nil && p.t.onAnswer != nil {
+	if p.t.onAnswer != nil {
 		p.t.onAnswer(p.id, f)
 	}
 	select {

@@ -71,7 +71,7 @@ func newTransport(n *Net, self, number uint32) *Transport {
 // must not block.
 func (t *Transport) Screen(f func(command any) error) { t.screen = f }
 
-// OnAnswer sets a function that sees each answer that comes through a pipeline before Raft does. It
+// OnAnswer sets a function that sees each answer or failure of a pipeline before Raft does. It
 // is called before Raft is started; the function is called on connections' goroutines and must
 // not block.
 func (t *Transport) OnAnswer(f func(from raft.ServerID, answered raft.AppendFuture)) {

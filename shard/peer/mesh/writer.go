@@ -1,6 +1,9 @@
 package mesh
 
-import "net"
+import (
+	"net"
+	"runtime"
+)
 
 // write writes what is queued, all of it at once, until the connection has ended.
 func (c *conn) write() {
@@ -41,6 +44,9 @@ func (c *conn) take(box *outbox) bool {
 		}
 		c.mu.Unlock()
 		<-c.wake
+		// Who is woken runs next, and would write each frame by itself, though others are about to
+		// add theirs: the groups that answer the heartbeats of one beat.
+		runtime.Gosched()
 	}
 }
 
