@@ -9,6 +9,7 @@ import (
 
 	"github.com/HdrHistogram/hdrhistogram-go"
 
+	"github.com/thronggrid/throng/bench/floor"
 	"github.com/thronggrid/throng/bench/load"
 )
 
@@ -48,7 +49,7 @@ func (s *syncs) run() error {
 		if _, err := s.file.Write(b); err != nil {
 			return err
 		}
-		if err := syncData(s.file); err != nil {
+		if err := floor.SyncData(s.file); err != nil {
 			return err
 		}
 		load.Record(s.took, time.Since(due))

@@ -10,49 +10,50 @@ import (
 	"github.com/thronggrid/throng/bench/report"
 )
 
-// rounds are the samples of one work, both sides of each round.
+// rounds are the samples of one work, of each side in each round.
 type rounds struct {
 	throng, redis []sample
+	floor         []sample // none: it has no floor
 }
 
-// alternate measures both servers in turn.
-func (b *bench) alternate(ctx context.Context, label string, w work) (*rounds, error) {
-	rs := &rounds{}
-	d := load.Seconds(b.options.Seconds)
+// alternate measures the servers in turn, and the floor with them if the work has one.
+func (b *bench) alternate(ctx context.Context, c *comparison) (*rounds, error) {
+	sides := []*side{b.throng, b.other}
+	if c.floored {
+		sides = append(sides, b.floor)
+	}
+	var all [3][]sample
 	for i := range cmp.Or(b.options.Rounds, roundsDefault) {
-		pair := [2]sample{}
-		seed := rand.Uint64() // both do the same operations
-		for k := range pair {
-			at := (i + k) % 2 // who goes first changes
-			s, err := w(ctx, b.sides[at], d, seed)
+		seed := rand.Uint64() // all do the same operations
+		for k := range sides {
+			at := (i + k) % len(sides) // who goes first changes
+			s, err := c.work(ctx, sides[at], load.Seconds(b.options.Seconds), seed)
 			if err != nil {
 				return nil, err
 			}
-			pair[at] = s
+			all[at] = append(all[at], s)
 		}
-		rs.throng, rs.redis = append(rs.throng, pair[0]), append(rs.redis, pair[1])
-		fmt.Fprintf(b.options.Log, "%s round %d: throng %.0f/s %.2f µs CPU p50 %.2f p99 %.2f ms | "+
-			"%s %.0f/s %.2f µs CPU p50 %.2f p99 %.2f ms | %.2f × (load %.2f, %.2f µs)\n",
-			label, i+1, pair[0].rate, pair[0].cpu, pair[0].p50, pair[0].p99,
-			b.redis.Name, pair[1].rate, pair[1].cpu, pair[1].p50, pair[1].p99,
-			pair[0].rate/pair[1].rate, pair[0].ownCPU, pair[1].ownCPU)
+		line := fmt.Sprintf("%s round %d:", c.label, i+1)
+		for at, side := range sides {
+			s := &all[at][i]
+			line += fmt.Sprintf(" %s %.0f/s %.2f µs CPU (load %.2f) p50 %.2f p99 %.2f ms |",
+				side.name, s.rate, s.cpu, s.ownCPU, s.p50, s.p99)
+		}
+		fmt.Fprintf(b.options.Log, "%s %.2f ×\n", line, all[0][i].rate/all[1][i].rate)
 	}
-	b.note(label, rs)
-	return rs, nil
+	for at, side := range sides {
+		side.note(c.label, all[at])
+	}
+	return &rounds{all[0], all[1], all[2]}, nil
 }
 
-// note reports the medians.
-func (b *bench) note(label string, rs *rounds) {
-	for _, part := range []struct {
-		samples []sample
-		metric  func(name string, value float64, unit string)
-	}{{rs.throng, b.report.Metric}, {rs.redis, b.peer.Metric}} {
-		part.metric(label+" rate", report.MedianOf(part.samples, (*sample).getRate), "1/s")
-		part.metric(label+" server CPU", report.MedianOf(part.samples, (*sample).getCPU), "µs/op")
-		part.metric(label+" p50", report.MedianOf(part.samples, (*sample).getP50), "ms")
-		part.metric(label+" p99", report.MedianOf(part.samples, (*sample).getP99), "ms")
-		part.metric(label+" load CPU", report.MedianOf(part.samples, (*sample).getOwnCPU), "µs/op")
-	}
+// note reports the medians of a side.
+func (s *side) note(label string, samples []sample) {
+	s.metric(label+" rate", report.MedianOf(samples, (*sample).getRate), "1/s")
+	s.metric(label+" server CPU", report.MedianOf(samples, (*sample).getCPU), "µs/op")
+	s.metric(label+" p50", report.MedianOf(samples, (*sample).getP50), "ms")
+	s.metric(label+" p99", report.MedianOf(samples, (*sample).getP99), "ms")
+	s.metric(label+" load CPU", report.MedianOf(samples, (*sample).getOwnCPU), "µs/op")
 }
 
 // What a sample has, as methods for report.MedianOf and ratios.
@@ -71,9 +72,14 @@ func (rs *rounds) throngs(get func(*sample) float64, by float64) (all []float64)
 }
 
 // ratios returns Throng's figure by the peer's, of each round.
-func (rs *rounds) ratios(get func(*sample) float64) (all []float64) {
-	for i := range rs.throng {
-		all = append(all, get(&rs.throng[i])/get(&rs.redis[i]))
+func (rs *rounds) ratios(get func(*sample) float64) []float64 { return rs.byPeer(rs.throng, get) }
+
+// floors returns the floor's figure by the peer's, of each round.
+func (rs *rounds) floors(get func(*sample) float64) []float64 { return rs.byPeer(rs.floor, get) }
+
+func (rs *rounds) byPeer(samples []sample, get func(*sample) float64) (all []float64) {
+	for i := range samples {
+		all = append(all, get(&samples[i])/get(&rs.redis[i]))
 	}
 	return all
 }

@@ -25,6 +25,9 @@
 // the median of the rounds counts: the noise of a shared machine hits both.
 // Processor time is user and system of the server process.
 //
+// Where system calls bound a work, a third server takes its turn, which does nothing but these:
+// package floor.
+//
 // Loads are closed, in step (see package load). One goroutine runs everything
 // but the loads' connections.
 package peer

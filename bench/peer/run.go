@@ -25,12 +25,13 @@ const settle = 2 * time.Second
 type bench struct {
 	options *Options
 	report  *report.Report
-	peer    *report.Peer
 	host    *process.Host
 	redis   *redis.Server
 	names   []string // of the boards
 	rooms   []string
-	sides   [2]*side // Throng, Redis
+
+	throng, other *side
+	floor         *side // nil: no work has one
 }
 
 // Redis compares. The error says that the benchmark could not run, or that an
@@ -58,6 +59,12 @@ func Redis(ctx context.Context, o Options) (r *report.Report, err error) {
 	defer b.host.End(ctx, &err)
 	if err := b.prepare(ctx); err != nil {
 		return nil, err
+	}
+	if o.wants("T4") || o.wants("T9") {
+		if err := b.startFloor(ctx, scratch.Path); err != nil {
+			return nil, err
+		}
+		defer b.floor.child.Kill()
 	}
 	if err := b.compare(ctx); err != nil {
 		return nil, err
@@ -98,7 +105,6 @@ func (b *bench) prepare(ctx context.Context) error {
 	name, c := b.redis.Name, b.redis.Config
 	b.report.Bench = "peer " + name
 	b.report.Env.Versions[name] = b.redis.Version
-	b.peer = b.report.Peer(name, c)
 	if b.redis.Process != nil || b.redis.Durable() {
 		b.report.Check(name+" fsyncs before it answers", b.redis.Durable(),
 			"appendonly %s, appendfsync %s", c["appendonly"], c["appendfsync"])
@@ -106,19 +112,18 @@ func (b *bench) prepare(ctx context.Context) error {
 		fmt.Fprintf(b.options.Log, "%s does not say that it fsyncs before it answers, as Throng "+
 			"does: their writes are not alike\n", name)
 	}
-	b.sides = [2]*side{
-		{name: "throng", addr: b.host.Server.Addr, child: b.host.Server.Process(),
-			boards: load.Throng(b.host.Server.Key, b.names, b.options.Members),
-			chat:   load.ThrongChat,
-			signals: func(room string) func(int) load.Dialect {
-				return load.ThrongSignals(b.host.Server.Key, room)
-			},
-			listener: load.ThrongListener},
-		{name: name, addr: b.redis.Addr, child: b.redis.Process,
-			boards: load.Redis(b.names, b.options.Members), chat: load.RedisChat,
-			signals:  load.RedisSignals,
-			listener: func(_ int, room string) load.Listener { return load.RedisListener(room) }},
-	}
+	b.throng = &side{name: "throng", addr: b.host.Server.Addr, child: b.host.Server.Process(),
+		metric: b.report.Metric,
+		boards: load.Throng(b.host.Server.Key, b.names, b.options.Members), chat: load.ThrongChat,
+		signals: func(room string) func(int) load.Dialect {
+			return load.ThrongSignals(b.host.Server.Key, room)
+		},
+		listener: load.ThrongListener}
+	b.other = &side{name: name, addr: b.redis.Addr, child: b.redis.Process,
+		metric: b.report.Peer(name, c).Metric,
+		boards: load.Redis(b.names, b.options.Members), chat: load.RedisChat,
+		signals:  load.RedisSignals,
+		listener: func(_ int, room string) load.Listener { return load.RedisListener(room) }}
 	if !b.options.wantsBoards() {
 		return nil
 	}
@@ -131,7 +136,7 @@ func (b *bench) fill(ctx context.Context) error {
 		return err
 	}
 	members := b.options.Members
-	for _, s := range b.sides {
+	for _, s := range []*side{b.throng, b.other} {
 		fmt.Fprintf(b.options.Log, "%s: preloading %d boards of %d members\n", s.name, boards,
 			members)
 		rate, err := load.Preload(ctx, []string{s.addr}, s.boards, boards, members)
@@ -143,65 +148,6 @@ func (b *bench) fill(ctx context.Context) error {
 	process.Pause(ctx, settle)
 	return nil
 }
-
-// compare runs the works and notes the targets.
-func (b *bench) compare(ctx context.Context) error {
-	r, rate, cpu, p99 := b.report, (*sample).getRate, (*sample).getCPU, (*sample).getP99
-	peer := "× " + title(b.redis.Name)
-	for _, t := range []struct {
-		target, label string
-		work          work
-		note          func(rs *rounds)
-	}{
-		{"T3", "submit 50×64", b.onBoards(load.Submit, 50, 64), func(rs *rounds) {
-			r.MedianAtLeast("T3", rs.ratios(rate), 5, peer)
-			if b.redis.Process != nil {
-				r.MedianAtMost("T3 CPU", rs.ratios(cpu), 0.55, peer)
-			}
-		}},
-		{"T4", "submit 50×1", b.onBoards(load.Submit, 50, 1), func(rs *rounds) {
-			r.MedianAtLeast("T4 at 50", rs.ratios(rate), 1.3, peer)
-			r.MedianAtMost("T4 at 50, p99", rs.ratios(p99), 1, peer)
-		}},
-		{"T4", "submit 500×1", b.onBoards(load.Submit, 500, 1), func(rs *rounds) {
-			r.MedianAtLeast("T4 at 500", rs.ratios(rate), 1.5, peer)
-			r.MedianAtMost("T4 at 500, p99", rs.ratios(p99), 1, peer)
-		}},
-		{"T5", "rank 50×64", b.onBoards(load.Rank, 50, 64), func(rs *rounds) {
-			r.MedianAtLeast("T5 rank", rs.ratios(rate), 5, peer)
-			r.MedianAtMost("T5 rank, CPU", rs.throngs(cpu, 1), 3, "µs")
-		}},
-		{"T5", "around 50×64", b.onBoards(load.Around, 50, 64), func(rs *rounds) {
-			r.MedianAtLeast("T5 around", rs.ratios(rate), 10, peer)
-			r.MedianAtMost("T5 around, CPU", rs.throngs(cpu, 1), 4, "µs")
-		}},
-		{"T8", "chat 64×8", b.chatting, func(rs *rounds) {
-			r.MedianAtLeast("T8", rs.ratios(rate), 1.2, peer)
-		}},
-		{"T9", "fan-out 4×1", signalling(4, 1), func(rs *rounds) {
-			r.MedianAtLeast("T9 at 4", rs.ratios(rate), 1.2, peer)
-			r.MedianAtLeast("T9 at 4, Nakama", rs.throngs(rate, load.NakamaFan4), 2.5, "× Nakama")
-		}},
-		{"T9", "fan-out 8×8", signalling(8, 8), func(rs *rounds) {
-			r.MedianAtLeast("T9 at 64", rs.ratios(rate), 2.5, peer)
-			r.MedianAtLeast("T9 at 64, Nakama", rs.throngs(rate, load.NakamaFan64), 20, "× Nakama")
-		}},
-	} {
-		if !b.options.wants(t.target) {
-			continue
-		}
-		rs, err := b.alternate(ctx, t.label, t.work)
-		if err != nil {
-			return err
-		}
-		t.note(rs)
-	}
-	r.Check("every answer was right", true, "the load checks each and ends at the first that is "+
-		"not")
-	return nil
-}
-
-func title(name string) string { return strings.ToUpper(name[:1]) + name[1:] }
 
 // sizes checks that both servers hold what was put in, and no more.
 func (b *bench) sizes(ctx context.Context) error {

@@ -9,11 +9,12 @@ import (
 	"github.com/thronggrid/throng/bench/process"
 )
 
-// side is one of the two servers.
+// side is one of the servers.
 type side struct {
-	name  string
-	addr  string
-	child *process.Process
+	name   string
+	addr   string
+	child  *process.Process
+	metric func(name string, value float64, unit string) // notes one in the report
 
 	// How it is spoken to.
 	boards   func(depth int) load.Dialect

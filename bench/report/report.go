@@ -15,7 +15,7 @@ type Report struct {
 	OK      bool     `json:"ok"` // every check held; kept by Check
 	Checks  []Check  `json:"checks"`
 	Metrics []Metric `json:"metrics"`
-	Peers   []Peer   `json:"peers"`
+	Peers   []*Peer  `json:"peers"`
 	Targets []Target `json:"targets"`
 	Faults  []Fault  `json:"faults,omitempty"` // of benches that cause them
 	Env     Env      `json:"env"`
@@ -50,6 +50,22 @@ type Target struct {
 	Met   bool      `json:"met"`
 	Limit float64   `json:"limit"`
 	Runs  []float64 `json:"runs,omitempty"` // of which the value is the median
+
+	// Floor is the value of a server that does nothing but the system calls, in the same run; 0:
+	// there is none. AtFloor says that the target's own is within a tenth of it, or better.
+	Floor   float64 `json:"floor,omitempty"`
+	AtFloor bool    `json:"at_floor,omitempty"`
+}
+
+// Verdict says in a word or two how a target stands.
+func (t Target) Verdict() string {
+	switch {
+	case t.Met:
+		return "met"
+	case t.AtFloor:
+		return "at floor"
+	}
+	return "MISSED"
 }
 
 // IsUpper says whether the limit is one that the value shall not exceed.
@@ -59,7 +75,7 @@ func (t Target) IsUpper() bool { return strings.HasPrefix(t.Want, "≤") }
 func New(name string) *Report {
 	return &Report{
 		Bench: name, Env: readEnv(),
-		Checks: []Check{}, Metrics: []Metric{}, Peers: []Peer{}, Targets: []Target{},
+		Checks: []Check{}, Metrics: []Metric{}, Peers: []*Peer{}, Targets: []Target{},
 	}
 }
 
@@ -75,10 +91,10 @@ func (r *Report) Metric(name string, value float64, unit string) {
 	r.Metrics = append(r.Metrics, Metric{Name: name, Value: finite(value), Unit: unit})
 }
 
-// Peer adds a peer and returns it, to be filled until Peer is called again.
+// Peer adds a peer and returns it, to be filled.
 func (r *Report) Peer(name string, config map[string]string) *Peer {
-	r.Peers = append(r.Peers, Peer{Name: name, Config: config, Metrics: []Metric{}})
-	return &r.Peers[len(r.Peers)-1]
+	r.Peers = append(r.Peers, &Peer{Name: name, Config: config, Metrics: []Metric{}})
+	return r.Peers[len(r.Peers)-1]
 }
 
 // Metric notes a measured number of the peer.
@@ -106,6 +122,19 @@ func (r *Report) MedianAtLeast(id string, runs []float64, limit float64, unit st
 func (r *Report) MedianAtMost(id string, runs []float64, limit float64, unit string) {
 	r.AtMost(id, Median(runs), limit, unit)
 	r.noteRuns(runs)
+}
+
+// Floor adds to the last target, which is a median, what the floor had in each of its runs.
+func (r *Report) Floor(runs []float64) {
+	t := &r.Targets[len(r.Targets)-1]
+	shares := make([]float64, len(runs))
+	for i := range runs {
+		shares[i] = t.Runs[i] / runs[i]
+	}
+	t.Floor, t.AtFloor = finite(Median(runs)), Median(shares) >= 0.9
+	if t.IsUpper() {
+		t.AtFloor = t.Value >= 0 && Median(shares) <= 1.1
+	}
 }
 
 func (r *Report) noteRuns(runs []float64) {

@@ -124,3 +124,18 @@ func TestStolen(t *testing.T) {
 		t.Errorf("%v %% were stolen where nothing is known", got)
 	}
 }
+
+func TestATargetIsAtItsFloorWithinATenth(t *testing.T) {
+	r := New("floors")
+	for _, floor := range []float64{1.1, 1.2} {
+		r.MedianAtLeast("rate", []float64{1, 2, 9}, 5, "×")
+		r.Floor([]float64{floor, 2 * floor, 1})
+		r.MedianAtMost("p99", []float64{floor - 0.01, 2 * (floor - 0.01), 9}, 1, "×")
+		r.Floor([]float64{1, 2, 1})
+	}
+	for i, want := range []string{"at floor", "at floor", "MISSED", "MISSED"} {
+		if got := r.Targets[i]; got.Verdict() != want || got.Met {
+			t.Errorf("%+v is %q, want %q", got, got.Verdict(), want)
+		}
+	}
+}

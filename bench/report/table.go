@@ -53,11 +53,11 @@ func configRows(config map[string]string) [][]string {
 func targetRows(ts []Target) [][]string {
 	var rows [][]string
 	for _, t := range ts {
-		met := "met"
-		if !t.Met {
-			met = "MISSED"
+		row := []string{t.ID, t.Verdict(), Number(t.Value), "want " + t.Want}
+		if t.Floor != 0 {
+			row = append(row, "floor "+Number(t.Floor))
 		}
-		rows = append(rows, []string{t.ID, met, Number(t.Value), "want " + t.Want})
+		rows = append(rows, row)
 	}
 	return rows
 }

@@ -63,7 +63,7 @@ func writePage(dir string, p page) error {
 }
 
 // peerValues returns what each peer has for a metric; "": nothing.
-func peerValues(peers []report.Peer, name string) []string {
+func peerValues(peers []*report.Peer, name string) []string {
 	all := make([]string, len(peers))
 	for i, p := range peers {
 		for _, m := range p.Metrics {

@@ -36,7 +36,7 @@ func New() *cobra.Command {
 		newDiskfull(), newIdle(), newNemesis(), newReshard(), newCheckpoint(), newRolling(),
 		newMatchmaker(), newAll(),
 		newFailover(), newHTTP(), newSocial(), newMatch(), newLua(), newTLS(), newTLSBare(),
-		newEvents())
+		newFloor(), newEvents())
 	return group
 }
 

@@ -8,7 +8,9 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/thronggrid/throng/bench/floor"
 	"github.com/thronggrid/throng/bench/peer"
+	"github.com/thronggrid/throng/bench/process"
 	"github.com/thronggrid/throng/bench/report"
 	"github.com/thronggrid/throng/cmd/throng/cli"
 	"github.com/thronggrid/throng/cmd/throng/serverflags"
@@ -20,7 +22,8 @@ and connections, in short runs that alternate between the two.
 %[2]s is started by the bench (Debian: apt-get install %[2]s), with
 an append-only file that is fsynced before each answer, which is what Throng
 promises. Its effective configuration is read back and printed. Ratios are taken
-between neighbours in time; the median counts.
+between neighbours in time; the median counts. Where system calls bound the work,
+a server that does nothing else takes its turn, too: the floor.
 
 With --addr the peer is any server of that protocol that runs already, and asks for no
 password. It is measured as it is set up. The bench refuses to begin if one of its
@@ -65,4 +68,21 @@ func newRedis(title string) *cobra.Command {
 		return peer.Redis(ctx, o)
 	}
 	return command(cmd, o.Check, run)
+}
+
+// newFloor returns what throng bench peer runs as the floor.
+func newFloor() *cobra.Command {
+	return &cobra.Command{
+		Use: peer.FloorCommand + " DIRECTORY", Hidden: true, Args: cobra.ExactArgs(1),
+		Short: "Do the system calls of writes and signals, and nothing else",
+		RunE: func(cmd *cobra.Command, args []string) error {
+			places, err := process.Loopback(1)
+			if err != nil {
+				return err
+			}
+			return floor.Serve(cmd.Context(), places[0].Client, args[0], func() {
+				fmt.Fprintf(cmd.OutOrStdout(), "ready client=%s\n", places[0].Client)
+			})
+		},
+	}
 }

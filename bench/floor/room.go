@@ -1,0 +1,113 @@
+package floor
+
+import (
+	"slices"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/panjf2000/gnet/v2"
+
+	"github.com/thronggrid/throng/grid/chat"
+	"github.com/thronggrid/throng/netio/wire"
+)
+
+// patience is how long signals wait for as many others as were in flight lately. What costs is the
+// number of writes, and there are fewest if each has all.
+const patience = 10 * time.Millisecond
+
+// room writes signals to its members, one broadcast at a time.
+type room struct {
+	mu      sync.Mutex
+	loops   []*loop
+	next    *broadcast  // nil: nothing waits
+	writing bool        // one is under way
+	most    int         // signals that are in flight, as far as is known
+	late    *time.Timer // ends the wait of next
+}
+
+// broadcast is signals that are written together.
+type broadcast struct {
+	frames  []byte
+	signals int
+	answers map[gnet.Conn][]byte
+	left    atomic.Int32 // loops that have not written it
+}
+
+func (r *room) add(l *loop) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.loops = append(r.loops, l)
+}
+
+// leave is for a connection that is closed, on its loop.
+func (r *room) leave(l *loop, c gnet.Conn) {
+	// A copy, for a write that fails closes its connection in the middle of a broadcast.
+	if i := slices.Index(l.members, c); i >= 0 {
+		l.members = slices.Concat(l.members[:i], l.members[i+1:])
+	}
+}
+
+func (r *room) signal(c gnet.Conn, f wire.Frame) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if r.next == nil {
+		r.next = &broadcast{answers: make(map[gnet.Conn][]byte)}
+	}
+	b := r.next
+	b.frames = wire.End(append(wire.Begin(b.frames, chat.KindSignaled, 0, 0), f.Body...),
+		len(b.frames))
+	b.answers[c] = appendEmpty(b.answers[c], f.Kind, wire.Reply, f.ID)
+	b.signals++
+	r.advance()
+}
+
+// advance begins the next broadcast if it may, or sets the time when it does. Under mu.
+func (r *room) advance() {
+	switch b := r.next; {
+	case b == nil || r.writing:
+	case b.signals >= r.most:
+		r.begin()
+	case r.late == nil:
+		r.late = time.AfterFunc(patience, func() {
+			r.mu.Lock()
+			defer r.mu.Unlock()
+			if r.next == b {
+				r.begin()
+			}
+		})
+	}
+}
+
+// begin has all loops write the next broadcast. Under mu.
+func (r *room) begin() {
+	b := r.next
+	if r.late != nil {
+		r.late.Stop()
+	}
+	r.next, r.writing, r.late = nil, true, nil
+	b.left.Store(int32(len(r.loops)))
+	for _, l := range r.loops {
+		l.later(func() {
+			for _, c := range l.members {
+				_, _ = c.Write(b.frames)
+			}
+			if b.left.Add(-1) == 0 {
+				r.end(b)
+			}
+		})
+	}
+}
+
+// end answers the signals of a broadcast that all loops have written.
+func (r *room) end(b *broadcast) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if r.writing, r.most = false, b.signals; r.next != nil {
+		r.most += r.next.signals
+	}
+	for c, answers := range b.answers {
+		_ = c.AsyncWrite(answers, nil)
+	}
+	r.advance()
+}
