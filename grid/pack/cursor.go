@@ -3,7 +3,6 @@ package pack
 import (
 	"encoding/binary"
 	"fmt"
-	"math"
 )
 
 // DepthMax is how deep arrays and maps may nest in what Skip passes over. An
@@ -112,44 +111,75 @@ func (c *Cursor) view(at int, n uint64, want string) []byte {
 	return c.buf[from:c.off:c.off]
 }
 
+// short is view for n bytes behind a head, which are known to be there. Most values are short and
+// whole, and without it each would take three calls.
+func (c *Cursor) short(head, n int) []byte {
+	c.off += head + n
+	return c.buf[c.off-n : c.off : c.off]
+}
+
+// sizes has, by its format byte, how many bytes a value takes whose format says it all; else 0.
+var sizes = func() (of [256]uint8) {
+	for f := range of {
+		if f < fixMap || f >= fixNegative {
+			of[f] = 1
+		} else if f&0xe0 == fixStr {
+			of[f] = uint8(1 + f&0x1f)
+		}
+	}
+	for i := range 4 {
+		of[codeUint8+i], of[codeInt8+i] = 1+1<<i, 1+1<<i
+	}
+	for i := range 5 {
+		of[codeFixExt1+i] = 2 + 1<<i // a type byte, then 1, 2, 4, 8 or 16
+	}
+	of[codeNil], of[codeFalse], of[codeTrue], of[codeFloat32], of[codeFloat64] = 1, 1, 1, 5, 9
+	return of
+}()
+
 // Int consumes a whole number that fits 64 signed bits, in any msgpack form.
-func (c *Cursor) Int() int64 {
+func (c *Cursor) Int() (v int64) {
+	b := c.buf[c.off:]
+	if len(b) == 0 || len(b) < int(sizes[b[0]]) {
+		return c.noInt()
+	}
+	switch f := b[0]; f {
+	case codeUint8:
+		v = int64(b[1])
+	case codeUint16:
+		v = int64(binary.BigEndian.Uint16(b[1:]))
+	case codeUint32:
+		v = int64(binary.BigEndian.Uint32(b[1:]))
+	case codeInt8:
+		v = int64(int8(b[1]))
+	case codeInt16:
+		v = int64(int16(binary.BigEndian.Uint16(b[1:])))
+	case codeInt32:
+		v = int64(int32(binary.BigEndian.Uint32(b[1:])))
+	case codeUint64, codeInt64:
+		if v = int64(binary.BigEndian.Uint64(b[1:])); v < 0 && f == codeUint64 {
+			return c.noInt()
+		}
+	default:
+		if f >= fixMap && f < fixNegative {
+			return c.noInt()
+		}
+		v = int64(int8(f))
+	}
+	c.off += int(sizes[b[0]])
+	return v
+}
+
+// noInt notes why what comes next is nothing for Int, and returns 0.
+func (c *Cursor) noInt() int64 {
 	const want = "a whole number"
 	at := c.off
-	f, ok := c.head(want)
-	if !ok {
+	if f, _ := c.head(want); f < codeUint8 || f > codeInt64 {
+		c.mismatch(at, want)
 		return 0
 	}
-	switch {
-	case f < fixMap:
-		return int64(f)
-	case f >= fixNegative:
-		return int64(int8(f))
-	}
-	switch f {
-	case codeUint8:
-		return int64(c.number(at, 1, want))
-	case codeUint16:
-		return int64(c.number(at, 2, want))
-	case codeUint32:
-		return int64(c.number(at, 4, want))
-	case codeUint64:
-		v := c.number(at, 8, want)
-		if v > math.MaxInt64 {
-			c.fail(at, "a number of at most 63 bits", "a larger one")
-			return 0
-		}
-		return int64(v)
-	case codeInt8:
-		return int64(int8(c.number(at, 1, want)))
-	case codeInt16:
-		return int64(int16(c.number(at, 2, want)))
-	case codeInt32:
-		return int64(int32(c.number(at, 4, want)))
-	case codeInt64:
-		return int64(c.number(at, 8, want))
-	}
-	c.mismatch(at, want)
+	c.number(at, int(sizes[c.buf[at]])-1, want)
+	c.fail(at, "a number of at most 63 bits", "a larger one") // unless it was cut short
 	return 0
 }
 
@@ -210,6 +240,9 @@ func isArray(head byte) bool {
 // String consumes a string and returns a view of it. It is not checked to be
 // UTF-8: who needs text checks it.
 func (c *Cursor) String() []byte {
+	if b := c.buf[c.off:]; len(b) > 0 && b[0]&0xe0 == fixStr && len(b) > int(b[0]&0x1f) {
+		return c.short(1, int(b[0]&0x1f))
+	}
 	const want = "a string"
 	at := c.off
 	f, ok := c.head(want)
@@ -233,6 +266,9 @@ func (c *Cursor) String() []byte {
 
 // Bytes consumes a byte field (bin) and returns a view of it.
 func (c *Cursor) Bytes() []byte {
+	if b := c.buf[c.off:]; len(b) > 1 && b[0] == codeBin8 && len(b) > 1+int(b[1]) {
+		return c.short(2, int(b[1]))
+	}
 	const want = "bytes"
 	at := c.off
 	f, ok := c.head(want)
@@ -253,7 +289,13 @@ func (c *Cursor) Bytes() []byte {
 
 // Array consumes the head of an array and returns its number of elements,
 // which is at most the number of bytes that remain.
-func (c *Cursor) Array() int { return c.nested(fixArray, codeArray16, 1, "an array") }
+func (c *Cursor) Array() int {
+	if b := c.buf[c.off:]; len(b) > 0 && b[0]&0xf0 == fixArray && len(b) > int(b[0]&0x0f) {
+		c.off++
+		return int(b[0] & 0x0f)
+	}
+	return c.nested(fixArray, codeArray16, 1, "an array")
+}
 
 // Fields consumes the head of an array of at least want elements, and returns how
 // many more it has: elements that a later version has appended, for End.
@@ -377,9 +419,12 @@ func (c *Cursor) scalar(want string) int {
 		return 0
 	}
 	at, f := c.off, c.buf[c.off]
-	switch {
-	case f < fixMap || f >= fixNegative:
-		c.off++
+	switch size := int(sizes[f]); {
+	case size > 0 && size <= len(c.buf)-at:
+		c.off += size
+		return 0
+	case f >= codeBin8 && f <= codeBin32:
+		c.Bytes()
 		return 0
 	case f&0xf0 == fixMap || f == codeMap16 || f == codeMap32:
 		return 2 * c.Map()
@@ -391,31 +436,16 @@ func (c *Cursor) scalar(want string) int {
 	}
 	c.off++
 	switch f {
-	case codeNil, codeFalse, codeTrue:
-	case codeUint8, codeInt8:
-		c.view(at, 1, want)
-	case codeUint16, codeInt16:
-		c.view(at, 2, want)
-	case codeUint32, codeInt32, codeFloat32:
-		c.view(at, 4, want)
-	case codeUint64, codeInt64, codeFloat64:
-		c.view(at, 8, want)
-	case codeBin8:
-		c.view(at, c.number(at, 1, want), want)
-	case codeBin16:
-		c.view(at, c.number(at, 2, want), want)
-	case codeBin32:
-		c.view(at, c.number(at, 4, want), want)
-	case codeFixExt1, codeFixExt2, codeFixExt4, codeFixExt8, codeFixExtF:
-		c.view(at, 1+1<<(f-codeFixExt1), want) // a type byte, then 1, 2, 4, 8 or 16
 	case codeExt8:
 		c.view(at, 1+c.number(at, 1, want), want)
 	case codeExt16:
 		c.view(at, 1+c.number(at, 2, want), want)
 	case codeExt32:
 		c.view(at, 1+c.number(at, 4, want), want)
-	default:
+	case codeNever:
 		c.mismatch(at, want)
+	default:
+		c.view(at, uint64(sizes[f])-1, want) // it is cut short
 	}
 	return 0
 }

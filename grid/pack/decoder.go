@@ -37,6 +37,9 @@ func (d *Decoder) nextChunk() {
 	if errors.Is(err, io.EOF) {
 		err = io.ErrUnexpectedEOF
 	}
+	if err != nil {
+		b = nil // a cursor that has failed is at its end
+	}
 	d.in = Cursor{buf: b, err: err}
 }
 

@@ -31,6 +31,18 @@ var empty = func() []grid.State {
 	return all
 }()
 
+// timed and archived are the places in features.All of the states that are asked after each command.
+var timed, archived = placesOf[grid.TimedState](), placesOf[grid.ArchivedState]()
+
+func placesOf[State any]() (at []int) {
+	for i, f := range empty {
+		if _, is := f.(State); is {
+			at = append(at, i)
+		}
+	}
+	return at
+}
+
 // states are the features' states, in the order of features.All; nil where nothing was written to
 // one yet, or never is, and all together until something is written to the first.
 type states []grid.State
@@ -84,9 +96,9 @@ func (s states) clone() states {
 // due returns when the first of the features has something to do.
 func (s states) due() int64 {
 	due := int64(math.MaxInt64)
-	for _, f := range s {
-		if f, ok := f.(grid.TimedState); ok {
-			due = min(due, f.Due())
+	for _, i := range timed {
+		if s != nil && s[i] != nil {
+			due = min(due, s[i].(grid.TimedState).Due())
 		}
 	}
 	return due
@@ -130,8 +142,8 @@ func (s states) Prefetched(kind grid.Kind) grid.PrefetchedState {
 
 // archives says whether something waits to be archived.
 func (s states) archives() bool {
-	for _, f := range s {
-		if f, ok := f.(grid.ArchivedState); ok && f.Pending() {
+	for _, i := range archived {
+		if s != nil && s[i] != nil && s[i].(grid.ArchivedState).Pending() {
 			return true
 		}
 	}
