@@ -26,7 +26,7 @@ const (
 type batcher struct {
 	host   *Host
 	wake   chan struct{}
-	round  *round
+	round  atomic.Pointer[round]
 	began  int64         // µs: when the round did
 	late   timer         // looks whether the round takes too long
 	took   atomic.Int64  // µs: an entry that was done lately
@@ -40,8 +40,9 @@ type round struct {
 }
 
 func newBatcher(h *Host) *batcher {
-	b := &batcher{host: h, wake: make(chan struct{}, 1), round: new(round),
+	b := &batcher{host: h, wake: make(chan struct{}, 1),
 		visits: make(chan struct{}), ended: make(chan struct{})}
+	b.round.Store(new(round))
 	b.late = timer{clock: h.clock, wake: b.kick, at: neverAt}
 	return b
 }
@@ -107,8 +108,8 @@ func (b *batcher) gather(all []proposal) []proposal {
 			continue
 		}
 		if joins {
-			next.round = b.round
-			b.round.open.Add(1)
+			next.round = b.round.Load()
+			next.round.open.Add(1)
 		}
 		g.inFlight.Add(1)
 		g.log.Announce()
@@ -117,17 +118,21 @@ func (b *batcher) gather(all []proposal) []proposal {
 	return all
 }
 
+// inRound says whether a round is under way. Small batches wait for its end, at which the batcher
+// is woken anyway. Any goroutine may call it.
+func (b *batcher) inRound() bool { return b.round.Load().open.Load() > 0 }
+
 // roundBegins says whether the round before is over, and begins a new one then.
 func (b *batcher) roundBegins() bool {
 	now := b.host.clock.Micros()
-	if b.round.open.Load() > 0 {
+	if b.inRound() {
 		late := b.began + min(max(2*b.took.Load(), patienceMin.Microseconds()),
 			patienceMax.Microseconds())
 		if now < late {
 			b.late.setOnce(late)
 			return false
 		}
-		b.round = new(round) // those of the old one are waited for no more
+		b.round.Store(new(round)) // those of the old one are waited for no more
 	}
 	b.began = now
 	return true

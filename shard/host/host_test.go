@@ -386,7 +386,7 @@ func TestEntriesAreBounded(t *testing.T) {
 		s.add([]byte("a command of thirty-two bytes ..."), grid.Ref{})
 	}
 	var q queue
-	if err := q.add(l, s); err != nil {
+	if _, err := q.add(l, s); err != nil {
 		t.Fatal(err)
 	}
 	total := 0
@@ -414,7 +414,7 @@ func TestClientsKeepTheirOrder(t *testing.T) {
 	for i := range want {
 		s := &stage{}
 		s.add([]byte{want[i]}, grid.Ref{})
-		if err := q.add(clients[i%2], s); err != nil {
+		if _, err := q.add(clients[i%2], s); err != nil {
 			t.Fatal(err)
 		}
 	}

@@ -28,7 +28,7 @@ func (h *Host) ProposeTo(group int, command *slot.Command, done func(reply []byt
 	}}
 	s := stage{group: g} // not one of the client's, which has as many as there are groups
 	s.add(command.Append(nil), grid.Ref{Kind: command.Kind})
-	if err := g.queue.add(c, &s); err != nil {
+	if _, err := g.queue.add(c, &s); err != nil {
 		c.refuse(&s, err)
 		return
 	}

@@ -65,13 +65,13 @@ type queue struct {
 	closed  error    // why nothing is accepted any more
 }
 
-// add appends what a client has staged, on the client's goroutine. It
-// returns the error that every command has then met.
-func (q *queue) add(c *client, s *stage) error {
+// add appends what a client has staged, on the client's goroutine, and says whether a large
+// batch waits now. The error is what every command has met.
+func (q *queue) add(c *client, s *stage) (large bool, err error) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
 	if q.closed != nil {
-		return q.closed
+		return false, q.closed
 	}
 	q.bytes.Add(int64(len(s.commands)))
 	from, at := 0, 0 // the first command that is not added, and where it begins
@@ -85,7 +85,12 @@ func (q *queue) add(c *client, s *stage) error {
 		b.count += to - from
 		from, at = to, s.ends[to-1]
 	}
-	return nil
+	return q.hasLarge(), nil
+}
+
+// hasLarge says whether the oldest batch, which there is, need not wait for a round. Under mu.
+func (q *queue) hasLarge() bool {
+	return len(q.batches) > 1 || q.batches[0].count >= earlyCommandsMin
 }
 
 // last returns the batch that grows, with room for a command of some bytes.
@@ -128,8 +133,7 @@ func (q *queue) take(begins, room bool) *batch {
 		return nil
 	}
 	b := q.batches[0]
-	large := len(q.batches) > 1 || b.count >= earlyCommandsMin
-	if !begins && (!room || !large) {
+	if !begins && (!room || !q.hasLarge()) {
 		return nil
 	}
 	n := copy(q.batches, q.batches[1:])

@@ -86,11 +86,11 @@ func TestQueueIsSeen(t *testing.T) {
 	var s stage
 	s.add(make([]byte, EntryBytesMax), grid.Ref{})
 	s.add(make([]byte, 100), grid.Ref{})
-	if err := g.queue.add(l, &s); err != nil {
+	if _, err := g.queue.add(l, &s); err != nil {
 		t.Fatal(err)
 	}
 	c.at += 70
-	if err := g.queue.add(l, &s); err != nil {
+	if _, err := g.queue.add(l, &s); err != nil {
 		t.Fatal(err)
 	}
 	commands, bytes, since := g.queue.waiting()
