@@ -27,15 +27,24 @@ func (x *tx) Add(t *record.Table, rows ...*record.Row) error {
 			return x.Fail(err)
 		}
 	}
+	// All are looked for before any is written: see reader.
+	var absent [][]*record.Row
 	for len(rows) > 0 {
 		n := 1
 		for n < len(rows) && follows(rows[n-1].Key, rows[n].Key) {
 			n++
 		}
-		if err := x.addRun(s, t, rows[:n]); err != nil {
+		if absent, err = x.appendAbsent(absent, s, rows[:n]); err != nil {
 			return err
 		}
 		rows = rows[n:]
+	}
+	for _, run := range slices.Backward(absent) { // of two with one key the first stays
+		for _, r := range run {
+			if err := x.put(s, t, r, true); err != nil {
+				return err
+			}
+		}
 	}
 	return nil
 }
@@ -47,27 +56,24 @@ func follows(a, b []record.Value) bool {
 		func(a, b record.Value) bool { return a.Compare(b) == 0 })
 }
 
-func (x *tx) addRun(s *shape, t *record.Table, rows []*record.Row) (err error) {
-	vacant := false
-	if len(rows) >= runMin {
-		if vacant, err = x.isVacant(s, rows[0].Key, rows[len(rows)-1].Key); err != nil {
-			return err
+// appendAbsent appends those parts of a run of rows whose keys are not there.
+func (x *tx) appendAbsent(
+	absent [][]*record.Row, s *shape, run []*record.Row,
+) ([][]*record.Row, error) {
+	if len(run) >= runMin {
+		if vacant, err := x.isVacant(s, run[0].Key, run[len(run)-1].Key); vacant || err != nil {
+			return append(absent, run), err
 		}
 	}
-	for _, r := range rows {
-		var stored []byte
-		if !vacant {
-			x.key = s.appendRowKey(x.key[:0], r.Key)
-			stored, err = x.find(s, x.key)
-		}
-		if err == nil && stored == nil {
-			err = x.Put(t, r)
-		}
-		if err != nil {
-			return err
+	for i, r := range run {
+		x.key = s.appendRowKey(x.key[:0], r.Key)
+		if stored, err := x.find(s, x.key); err != nil {
+			return nil, err
+		} else if stored == nil {
+			absent = append(absent, run[i:i+1])
 		}
 	}
-	return nil
+	return absent, nil
 }
 
 // isVacant says whether there is no row from one key to another, these included.

@@ -4,7 +4,7 @@
 // # How data flows
 //
 // Update takes the write lock, so that there is one writer at a time, and gathers what its
-// function puts in an indexed batch, which is also what the function reads through. The
+// function puts in a batch, which the function also reads through if it reads after that. The
 // batch is applied to Pebble without a sync, and the lock released. Then the call waits
 // until a sync covers it: a group commit, one sync for all that were applied when it began
 // (syncer.go). Transactions that write are numbered, and once the sync is done, the number

@@ -77,11 +77,13 @@ func (r *recent) set(key, value []byte) {
 	place[0] = recentRow{hash: hash, b: b, key: len(key)}
 }
 
-// hide is for a key that a transaction writes.
-func (r *recent) hide(key []byte) {
-	if place, _, at := r.find(key); at >= 0 {
+// hide is for a key that a transaction writes. It says whether that is remembered.
+func (r *recent) hide(key []byte) bool {
+	place, _, at := r.find(key)
+	if at >= 0 {
 		place[at].hidden = true
 	}
+	return at >= 0
 }
 
 // forget makes room. What is free lies last, to be taken first.

@@ -27,7 +27,11 @@ func (x *tx) Scan(t *record.Table, r record.Range) (page record.Page, err error)
 	}
 	var o pebble.IterOptions
 	o.LowerBound, o.UpperBound = s.bounds(b)
-	it, err := x.from.NewIter(&o)
+	from, err := x.reader(s)
+	if err != nil {
+		return page, err
+	}
+	it, err := from.NewIter(&o)
 	if err != nil {
 		return page, x.unreadable(s, err)
 	}

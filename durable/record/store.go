@@ -119,8 +119,7 @@ func (s *Store) write(
 	defer func() { <-s.writing }()
 	seen = s.syncs.begun.Load()
 	x := &tx{Attempt: record.NewAttempt(ctx), store: s, shapes: s.shapes.Load(),
-		batch: s.pebble.NewIndexedBatch(), scratch: s.scratch}
-	x.from = x.batch
+		from: s.pebble, batch: s.pebble.NewBatch(), scratch: s.scratch}
 	defer x.release()
 	if err := x.Begin(); err != nil {
 		return seen, false, err
@@ -136,7 +135,9 @@ func (s *Store) write(
 	s.count.written.Add(1)
 	s.count.bytes.Add(uint64(x.batch.Len()))
 	seen, err = s.syncs.apply(x.batch)
-	s.recent.applied(x.batch)
+	if x.hid {
+		s.recent.applied(x.batch)
+	}
 	return seen, true, err
 }
 

@@ -18,9 +18,10 @@ type tx struct {
 	scratch
 	store  *Store
 	shapes *shapes
-	from   pebble.Reader    // a snapshot, or the batch
+	from   pebble.Reader    // a snapshot; in an Update the database, or the batch: see reader
 	batch  *pebble.Batch    // nil in a View
 	rows   *pebble.Iterator // finds rows by their keys; nil: none was looked for yet
+	hid    bool             // it has written a row that recent has
 }
 
 // scratch is what keys and values are encoded in. Updates hand it on.
@@ -41,28 +42,52 @@ var _ record.Tx = (*tx)(nil)
 // release gives up what the transaction holds.
 func (x *tx) release() error {
 	_ = x.End(nil)
-	from, rows := x.from, x.rows
-	if x.from, x.rows = nil, nil; from == nil {
+	from, batch := x.from, x.batch
+	if x.from, x.batch = nil, nil; from == nil {
 		return nil
 	}
-	if rows != nil {
-		if err := rows.Close(); err != nil {
-			return errors.Join(err, from.Close())
-		}
+	if batch != nil {
+		from = batch
 	}
-	return from.Close()
+	return errors.Join(x.closeSeeker(), from.Close())
+}
+
+func (x *tx) closeSeeker() (err error) {
+	if x.rows != nil {
+		err, x.rows = x.rows.Close(), nil
+	}
+	return err
+}
+
+// reader returns what the transaction reads from. An Update reads the database itself, which nobody
+// else changes meanwhile, until it reads after it has written: only then does its batch need an
+// index.
+func (x *tx) reader(s *shape) (pebble.Reader, error) {
+	if x.batch == nil || x.batch.Empty() || x.batch.Indexed() {
+		return x.from, nil
+	}
+	plain := x.batch
+	x.batch = x.store.pebble.NewIndexedBatch()
+	x.from = x.batch
+	if err := errors.Join(x.closeSeeker(), x.batch.Apply(plain, nil), plain.Close()); err != nil {
+		return nil, x.unreadable(s, err)
+	}
+	return x.from, nil
 }
 
 // seeker returns what finds rows by their keys, with all that the transaction has written.
 func (x *tx) seeker(s *shape) (*pebble.Iterator, error) {
+	from, err := x.reader(s)
+	if err != nil {
+		return nil, err
+	}
 	if x.rows != nil {
-		if x.batch != nil {
+		if x.batch != nil && x.batch.Indexed() {
 			x.rows.SetOptions(&x.store.seeks) // which shows what was written since
 		}
 		return x.rows, nil
 	}
-	var err error
-	if x.rows, err = x.from.NewIter(&x.store.seeks); err != nil {
+	if x.rows, err = from.NewIter(&x.store.seeks); err != nil {
 		return nil, x.unreadable(s, err)
 	}
 	return x.rows, nil
@@ -191,6 +216,11 @@ func (x *tx) Put(t *record.Table, r *record.Row) error {
 	if err != nil {
 		return err
 	}
+	return x.put(s, t, r, false)
+}
+
+// put is Put. Of a row that is new, recent has nothing.
+func (x *tx) put(s *shape, t *record.Table, r *record.Row, isNew bool) (err error) {
 	if err := x.CheckPut(t, r); err != nil {
 		return err
 	}
@@ -204,7 +234,9 @@ func (x *tx) Put(t *record.Table, r *record.Row) error {
 			return err
 		}
 	}
-	x.store.recent.hide(x.key)
+	if !isNew && x.store.recent.hide(x.key) {
+		x.hid = true
+	}
 	x.value = appendValue(x.value[:0], x.key, r, s.written)
 	if err := x.batch.Set(x.key, x.value, nil); err != nil {
 		return x.Fail(fmt.Errorf("put into the table %s: %w", t.Name, err))
@@ -231,7 +263,9 @@ func (x *tx) Delete(t *record.Table, key ...record.Value) error {
 			return err
 		}
 	}
-	x.store.recent.hide(x.key)
+	if x.store.recent.hide(x.key) {
+		x.hid = true
+	}
 	if err := x.batch.Delete(x.key, nil); err != nil {
 		return x.Fail(fmt.Errorf("delete from the table %s: %w", t.Name, err))
 	}
