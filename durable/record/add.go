@@ -40,10 +40,15 @@ func (x *tx) Add(t *record.Table, rows ...*record.Row) error {
 		rows = rows[n:]
 	}
 	for _, run := range slices.Backward(absent) { // of two with one key the first stays
+		before := x.batch.Len()
 		for _, r := range run {
 			if err := x.put(s, t, r, true); err != nil {
 				return err
 			}
+		}
+		if key := run[0].Key; len(run) >= runMin {
+			x.key = s.appendRowKey(x.key[:0], key[:len(key)-1])
+			x.store.appends.add(x.key, x.batch.Len()-before)
 		}
 	}
 	return nil

@@ -40,6 +40,9 @@ func Open(o Options) (*Store, error) {
 	options, stalls, release := pebbleOptions(o, s.fs, s.latch)
 	defer release()
 	s.stalls = stalls
+	s.appends.least = int(o.MemTableBytes / busyShare)
+	options.EventListener.FlushBegin = s.appends.flushBegins
+	options.Experimental.SpanPolicyFunc = s.appends.tableEnd
 	options.Lock = lock
 	if s.pebble, err = pebble.Open(dir, options); err != nil {
 		err = disk.Damage(dir, s.latch, err)

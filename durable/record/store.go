@@ -34,6 +34,7 @@ type Store struct {
 	writing chan struct{} // the write lock
 	recent  *recent       // of its holder, and so is scratch
 	scratch scratch
+	appends appends
 	seeks   pebble.IterOptions // of what finds rows by their keys; never changed
 	count   counters
 	last    uint64 // see Last
