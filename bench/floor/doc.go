@@ -1,5 +1,6 @@
 // Package floor is a server that does only what no server can leave out: the system calls. What a
-// load gets from it is about the most that this machine gives, beside that load.
+// load gets from it is a baseline: about the most that this machine gives beside that load, though
+// no proof that nothing could be faster.
 //
 // It speaks as much of Throng's protocol as package load needs, checks nothing, and keeps nothing:
 //

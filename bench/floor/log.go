@@ -80,7 +80,9 @@ func (g *log) commit() {
 	g.at += int64(n)
 	from := 0
 	for _, w := range g.waiting {
-		_, _ = w.conn.Write(g.answers[from:w.end])
+		if w.conn.Context() != nil { // else it is closed, and its descriptor may be another's
+			_, _ = w.conn.Write(g.answers[from:w.end])
+		}
 		from = w.end
 	}
 	g.bodies, g.answers, g.waiting = g.bodies[:0], g.answers[:0], g.waiting[:0]

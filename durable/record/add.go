@@ -27,7 +27,8 @@ func (x *tx) Add(t *record.Table, rows ...*record.Row) error {
 			return x.Fail(err)
 		}
 	}
-	// All are looked for before any is written: see reader.
+	// All are looked for first, so that a table without indexes is not read after it is written to:
+	// see reader.
 	var absent [][]*record.Row
 	for len(rows) > 0 {
 		n := 1

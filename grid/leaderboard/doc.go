@@ -138,7 +138,8 @@
 // here panic, or allocate beyond their own size's proportion. All limits are in
 // settings.go.
 //
-// A slot's memory is about 65 bytes a record, and 56 and the names more with a detail.
+// A slot's memory is about 48 bytes a record, 8 more with subscores, and 56 and the names more
+// with a detail.
 // A board keeps the memory of the most records it had in a period until that is over,
 // it is deleted or the slot restored.
 package leaderboard

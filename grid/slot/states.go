@@ -31,7 +31,7 @@ var empty = func() []grid.State {
 	return all
 }()
 
-// timed and archived are the places in features.All of the states that are asked after each command.
+// timed and archived are the places in features.All of states that are asked after each command.
 var timed, archived = placesOf[grid.TimedState](), placesOf[grid.ArchivedState]()
 
 func placesOf[State any]() (at []int) {

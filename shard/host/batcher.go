@@ -118,8 +118,8 @@ func (b *batcher) gather(all []proposal) []proposal {
 	return all
 }
 
-// inRound says whether a round is under way. Small batches wait for its end, at which the batcher
-// is woken anyway. Any goroutine may call it.
+// inRound says whether a round is under way. Small batches wait for its end, or for the timer
+// late, and both wake the batcher. Any goroutine may call it.
 func (b *batcher) inRound() bool { return b.round.Load().open.Load() > 0 }
 
 // roundBegins says whether the round before is over, and begins a new one then.

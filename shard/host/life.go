@@ -173,7 +173,7 @@ func (h *Host) erase(number int) error {
 // to answer. A leader without a quorum steps down by itself, which answers too.
 func (h *Host) retire(groups []*Group) error {
 	for _, g := range groups {
-		g.quiesce()
+		g.refuseAll()
 	}
 	if h.running {
 		h.batcher.awaitProposed()

@@ -113,6 +113,7 @@ func (g *Group) start(snapshots raft.SnapshotStore, founders []uint32) error {
 	g.trans = newTransport(h.innerTransport(g.number), g.lease, h.db.Stalled,
 		h.options.HeartbeatTimeout, dropped, g.log, &h.dead)
 	g.trans.leaving, g.trans.beat = g.stop, &h.beat
+	g.trans.leads = func(term uint64) bool { return g.leads(&leadership{term}) }
 	g.trans.applied = func() uint64 {
 		if r := g.raft.Load(); r != nil {
 			return r.AppliedIndex()
@@ -222,8 +223,8 @@ func (g *Group) keepLogShort() {
 	}
 }
 
-// quiesce refuses new requests from now on and wakes those that wait here.
-func (g *Group) quiesce() {
+// refuseAll refuses new requests from now on and wakes those that wait here.
+func (g *Group) refuseAll() {
 	close(g.stop)
 	g.queue.close(errNotServing)
 	g.confirms.close(errNotServing)

@@ -54,10 +54,10 @@ func (b *beat) strike() {
 
 // quiescence knows which followers of a group are quiescent. Any goroutine may call its methods.
 type quiescence struct {
-	hurried atomic.Bool // somebody waits for heartbeats: none becomes so
+	hurried atomic.Bool // somebody waits for heartbeats, so no follower becomes quiescent
 
 	mu   sync.Mutex
-	ends map[raft.ServerID]chan struct{} // each is closed when that follower is no longer
+	ends map[raft.ServerID]chan struct{} // by follower; closed when its quiescence ends
 }
 
 // begin makes a follower quiescent, and returns what is closed when that ends.
@@ -103,7 +103,8 @@ func (q *quiescence) wait(id raft.ServerID) {
 	}
 }
 
-// gated is a pipeline whose answers the hook reports. It belongs to one goroutine of Raft's.
+// gated is a pipeline whose answers the hook reports. It belongs to one goroutine of Raft's, and
+// blocks that for as long as the follower is quiescent.
 type gated struct {
 	raft.AppendPipeline
 	t  *transport
@@ -118,9 +119,9 @@ type gated struct {
 func (p *gated) AppendEntries(args *raft.AppendEntriesRequest,
 	resp *raft.AppendEntriesResponse) (raft.AppendFuture, error) {
 	// What comes sooner than Raft's timer has somebody waiting for it: who hands over leadership.
-	stale := len(args.Entries) == 0 && args.LeaderCommitIndex == p.commit &&
+	repeats := len(args.Entries) == 0 && args.LeaderCommitIndex == p.commit &&
 		p.t.clock.Micros()-p.sent >= commitTimeout.Microseconds()
-	if !stale {
+	if !repeats {
 		return p.send(args, resp)
 	}
 	ended := p.t.quiescence.begin(p.id) // first: whatever happens after the look below ends it
@@ -132,6 +133,9 @@ func (p *gated) AppendEntries(args *raft.AppendEntriesRequest,
 	for err == nil {
 		select {
 		case <-p.t.beat.next():
+			if !p.t.leads(args.Term) { // its beats would keep others from being elected
+				return f, nil
+			}
 			f, err = p.send(args, new(raft.AppendEntriesResponse))
 		case <-ended:
 			return f, nil

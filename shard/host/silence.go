@@ -34,7 +34,7 @@ func (h *Host) watchLeaders(stop <-chan struct{}) {
 	defer t.stop()
 	for {
 		now := h.clock.Micros()
-		next := h.beat.last(now) + (beatsDivisor-1)*h.beat.every
+		next := h.beat.last(now) + (beatsDivisor-1)*h.beat.every // the last before a time-out
 		for _, g := range *h.roster.Load() {
 			next = min(next, g.lookAtLeader(now))
 		}
@@ -60,8 +60,10 @@ func (g *Group) lookAtLeader(now int64) int64 {
 	}
 	wait := timeout + timeout/heardDivisor + time.Duration(rank)*timeout/apartDivisor
 	heard := g.trans.heard.Load()
-	if now-heard < (timeout / 2).Microseconds() {
-		g.look() // all at the same beat, before their own timers wake the node one by one
+	// All look at the same beat, before their own timers wake the node one by one. Not one that has
+	// just started: if it has refused all that it has heard, it would stand during a lease.
+	if now-heard < (timeout/2).Microseconds() && !g.trans.quiet.Load() {
+		g.look()
 	}
 	if at := heard + wait.Microseconds(); at > now {
 		return at

@@ -5,6 +5,8 @@ import (
 	"testing"
 	"testing/synctest"
 	"time"
+
+	"github.com/hashicorp/raft"
 )
 
 // TestASilentLeaderIsReplacedInTime: not before its lease is over, and within a few turns, whichever of the others
@@ -39,4 +41,27 @@ func replaceSilent(t *testing.T, behind uint32) {
 	if took := time.Since(began); took < defaultHeartbeat-defaultHeartbeat/driftShare || took > 2200*time.Millisecond {
 		t.Errorf("node %d was replaced after %v", was, took)
 	}
+}
+
+// TestAReplicaThatHasJustStartedDoesNotStand, even if it has refused all that its leader has sent: a lease may rest on
+// what it answered before.
+func TestAReplicaThatHasJustStartedDoesNotStand(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c := newCluster(t)
+		defer c.close()
+		g, leader := c.start(1, 1, 2, 3).Group(0), c.join(2, 0)
+		from, to := servers(2)[0], servers(1)[0]
+		ahead := raft.AppendEntriesRequest{Term: 2, PrevLogEntry: 9, PrevLogTerm: 2, RPCHeader: raft.RPCHeader{
+			ProtocolVersion: raft.ProtocolVersionMax, ID: []byte(from.ID), Addr: []byte(from.Address)}}
+		var answer raft.AppendEntriesResponse
+		if err := leader.AppendEntries(to.ID, to.Address, &ahead, &answer); err != nil || answer.Success {
+			t.Fatalf("%+v, %v", answer, err)
+		}
+		for range 14 {
+			g.lookAtLeader(time.Now().UnixMicro())
+			if time.Sleep(defaultHeartbeat / 15); g.Raft().State() != raft.Follower {
+				t.Fatalf("it is a %v", g.Raft().State())
+			}
+		}
+	})
 }

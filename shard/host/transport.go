@@ -48,6 +48,7 @@ type transport struct {
 	// applied returns the last index that Raft has applied; nil: none.
 	applied func() uint64
 
+	leads      func(term uint64) bool // says whether Raft does, at this moment
 	beat       *beat
 	quiescence quiescence
 
@@ -315,11 +316,12 @@ func (t *transport) AppendEntriesPipeline(
 
 // onAnswer counts an answer that came through a pipeline.
 func (t *transport) onAnswer(from raft.ServerID, f raft.AppendFuture) {
+	if f.Error() != nil || !f.Response().Success { // Raft goes on without the pipeline
+		t.lease.missed(from, f.Request().Term, true)
+		t.quiescence.end(from)
+	}
 	if f.Error() == nil {
 		t.answered(from, f.Request(), f.Response(), f.Start().UnixMicro())
-	}
-	if f.Error() != nil || !f.Response().Success {
-		t.quiescence.end(from) // Raft goes on without the pipeline
 	}
 }
 

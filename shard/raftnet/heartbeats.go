@@ -10,7 +10,7 @@ import (
 )
 
 // heartbeatWait is how long a heartbeat waits for others. The leader of a group has one for each
-// follower every 225 ms or so, and a new commit index hardly less often. One that is sent
+// follower every 225 ms or so, and at each beat of the node while all is idle. One that is sent
 // alone costs both nodes system calls and wake-ups; those of many groups together cost
 // hardly more. It is short beside the time-out that heartbeats are there to prevent.
 const heartbeatWait = 100 * time.Millisecond

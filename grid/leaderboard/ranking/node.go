@@ -50,7 +50,7 @@ func (n node) entries() int {
 func (b *branch) child(k *Record) int {
 	// First the group of eight, then the child in it. So all lines of a branch that is not in the
 	// processor's cache are asked for at once, which halving would do one after the other.
-	s, score := &b.score, k.Score
+	s, score := (*[8 * 8]int64)(&b.score), k.Score
 	at := 8 * (reaches(s[8], score) + reaches(s[16], score) + reaches(s[24], score) +
 		reaches(s[32], score) + reaches(s[40], score) + reaches(s[48], score) +
 		reaches(s[56], score))

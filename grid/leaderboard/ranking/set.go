@@ -83,10 +83,10 @@ func (s *Set) read(n node, skip int, dst []Line) int {
 	if n.b == nil {
 		ord := n.l.ord[min(skip, int(n.l.n)):n.l.n]
 		ord = ord[:min(len(dst), len(ord))]
-		for i, o := range ord {
+		for i, o := range ord { // only to have all records in the cache for the next loop
 			dst[i].Score = s.table.score(o)
 		}
-		for i, o := range ord { // in a loop of its own, to keep the one above so tight
+		for i, o := range ord {
 			s.table.read(o, &dst[i].Record)
 			dst[i].Detail = s.table.detail(o)
 		}
