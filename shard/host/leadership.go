@@ -1,6 +1,9 @@
 package host
 
 import (
+	"errors"
+	"time"
+
 	"github.com/hashicorp/raft"
 )
 
@@ -122,8 +125,25 @@ func (g *Group) beginTerm() *leadership {
 	r := g.raft.Load()
 	term := r.CurrentTerm()
 	if !skipBarrier &&
-		(r.Barrier(0).Error() != nil || r.CurrentTerm() != term || r.State() != raft.Leader) {
+		(g.barrier() != nil || r.CurrentTerm() != term || r.State() != raft.Leader) {
 		return nil
 	}
 	return &leadership{term}
+}
+
+// barrierPause is when a barrier is tried again.
+const barrierPause = 5 * time.Millisecond
+
+// barrier waits until all that is in the log is committed and applied. A node that gets its
+// leadership back at once may find Raft still refusing entries, for the transfer that it has made.
+func (g *Group) barrier() error {
+	for {
+		err := g.raft.Load().Barrier(0).Error()
+		if !errors.Is(err, raft.ErrLeadershipTransferInProgress) {
+			return err
+		}
+		if err := sleep(g.host.clock, barrierPause, g.stop); err != nil {
+			return err
+		}
+	}
 }

@@ -100,7 +100,7 @@ func (g *Group) checkMayLead(now int64) {
 func (g *Group) transfer() error {
 	r := g.raft.Load()
 	term, all := r.CurrentTerm(), g.voters()
-	if err := r.Barrier(0).Error(); err != nil {
+	if err := g.barrier(); err != nil {
 		return fmt.Errorf("wait until others follow: %w", err)
 	}
 	at := slices.Index(all, g.lease.self)

@@ -106,13 +106,8 @@ func (t *transport) RequestPreVote(id raft.ServerID, target raft.ServerAddress,
 		if err != nil || resp.Granted || resp.Term >= args.Term || again == askAgainMax {
 			return err
 		}
-		over := make(chan struct{})
-		pause := t.clock.AfterFunc(t.timeout*3/(2*apartDivisor), func() { close(over) })
-		select {
-		case <-over:
-		case <-t.leaving: // Raft waits for this before it ends
-			pause.Stop()
-			return nil
+		if sleep(t.clock, t.timeout*3/(2*apartDivisor), t.leaving) != nil {
+			return nil // Raft waits for this before it ends
 		}
 		if t.heard.Load() != heard { // of a leader
 			return nil

@@ -59,19 +59,7 @@ func (s *timeSlices) pause() error {
 	if worked < workFor {
 		return nil
 	}
-	err := s.rest(min(worked, time.Second) * restShare)
+	err := sleep(s.clock, min(worked, time.Second)*restShare, s.stop)
 	s.since = s.clock.Micros()
 	return err
-}
-
-func (s *timeSlices) rest(d time.Duration) error {
-	over := make(chan struct{})
-	timer := s.clock.AfterFunc(d, func() { close(over) })
-	defer timer.Stop()
-	select {
-	case <-over:
-		return nil
-	case <-s.stop:
-		return errStopping
-	}
 }
