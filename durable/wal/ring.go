@@ -1,7 +1,7 @@
 package wal
 
-// ringBytesFirst is how large a ring's buffer is at first.
-const ringBytesFirst = 16 << 10
+// ringBytesFirst is how large a ring's buffer is at first: idle replicas are many.
+const ringBytesFirst = 1 << 10
 
 // ring keeps the stored form of a group's newest entries in one buffer, so that
 // reading a recent entry never asks Pebble and writing one makes no garbage once
