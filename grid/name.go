@@ -3,7 +3,6 @@ package grid
 import (
 	"strings"
 	"unicode/utf8"
-	"unsafe"
 
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/pack"
@@ -29,9 +28,9 @@ func ReadNames(in *pack.Cursor) (n Names) {
 	if in.IsArray() {
 		more = in.Fields(1)
 	}
-	n.Username = view(in.String())
+	n.Username = pack.View(in.String())
 	if more > 0 {
-		n.DisplayName = view(in.String())
+		n.DisplayName = pack.View(in.String())
 		more--
 	}
 	_ = in.End(more) // the cursor keeps the error
@@ -46,8 +45,6 @@ func ReadLastNames(in *pack.Cursor, more int) (n Names, left int) {
 	}
 	return ReadNames(in), more - 1
 }
-
-func view(b []byte) string { return unsafe.String(unsafe.SliceData(b), len(b)) }
 
 // Check says what is wrong with the names of a user, or with none.
 func (n Names) Check() error {

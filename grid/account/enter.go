@@ -79,7 +79,7 @@ func (a *Accounts) Names(user grid.ID) (n grid.Names) {
 	more := in.Fields(accountFields)
 	next := func() string { // a part of the row, which never changes
 		text := in.String()
-		return unsafe.String(unsafe.SliceData(text), len(text))
+		return pack.View(text)
 	}
 	n.Username = next()
 	if more >= renamedFields && in.End(accountFields-1) == nil {

@@ -3,7 +3,8 @@ package account
 import (
 	"encoding/binary"
 	"sort"
-	"unsafe"
+
+	"github.com/thronggrid/throng/grid/pack"
 )
 
 // page has some rows of a table in their order: their texts, then where each ends, and how many
@@ -32,7 +33,7 @@ func newPage(rows []string) page {
 		b = binary.LittleEndian.AppendUint32(b, uint32(end))
 	}
 	b = binary.LittleEndian.AppendUint32(b, uint32(len(rows)))
-	return page(unsafe.String(unsafe.SliceData(b), len(b))) // nobody else has b
+	return page(pack.View(b)) // nobody else has b
 }
 
 // number reads one that begins so many bytes before the end.

@@ -79,7 +79,7 @@ func (c *Channels) send(t *grid.Turn, r *sendCommand, out []byte) ([]byte, error
 		return out, fault.New(fault.FailedPrecondition,
 			"this session is not in the room: join it, with presence.track, and then send")
 	}
-	x, found := c.byKey.Get(view(r.key))
+	x, found := c.byKey.Get(pack.View(r.key))
 	switch {
 	case !found && r.most > 0:
 		return out, grid.ChannelsBound.Exceeded(fault.ResourceExhausted, r.most+1, r.most)
@@ -97,7 +97,7 @@ func (c *Channels) send(t *grid.Turn, r *sendCommand, out []byte) ([]byte, error
 	}
 	x.keep = r.keep
 	m := Message{Seq: x.last + 1, Time: t.Stamp,
-		Sender: r.user, Session: r.session, Content: view(r.content),
+		Sender: r.user, Session: r.session, Content: pack.View(r.content),
 		Note: r.note, Names: r.names, Shadowed: r.shadowed}
 	message := m.encode()
 	x.tail.push(c.gen, message)
@@ -152,7 +152,7 @@ func pushMessage(t *grid.Turn, key []byte, kind grid.Kind, message []byte) {
 }
 
 func (c *Channels) change(t *grid.Turn, r *changeCommand, out []byte) ([]byte, error) {
-	x, found := c.byKey.Get(view(r.key))
+	x, found := c.byKey.Get(pack.View(r.key))
 	if !found || r.seq == 0 || r.seq > x.last {
 		return out, fault.New(fault.NotFound, "the room has no message %d: was it sent?", r.seq)
 	}
@@ -177,7 +177,7 @@ func (c *Channels) change(t *grid.Turn, r *changeCommand, out []byte) ([]byte, e
 		return appendRevision(out, m.Revision), nil
 	}
 	m.Note = 0
-	m.Revision, m.Content, m.Removed = x.changes+1, view(r.content), r.removed
+	m.Revision, m.Content, m.Removed = x.changes+1, pack.View(r.content), r.removed
 	m.Changed = changedAt(t, r)
 	seen := !m.Shadowed // by others, until now
 	m.Shadowed = m.Shadowed || r.shadowed && !r.removed
@@ -235,8 +235,8 @@ func (c *Channels) amend(
 			return out, errRemoved(r.seq)
 		}
 	}
-	m := Message{Seq: r.seq, Revision: x.changes + 1, Content: view(r.content), Removed: r.removed,
-		Changed: changedAt(t, r)}
+	m := Message{Seq: r.seq, Revision: x.changes + 1, Content: pack.View(r.content),
+		Removed: r.removed, Changed: changedAt(t, r)}
 	message := m.encode()
 	if size+len(message) > AmendmentsBytesMax {
 		return out, errLags

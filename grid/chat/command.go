@@ -96,7 +96,7 @@ func (c *sendCommand) decode(in *pack.Cursor, n int) (err error) {
 	if err = checkKeep(c.keep); err != nil || c.note > 0 {
 		return err
 	}
-	return checkContent(view(c.content))
+	return checkContent(pack.View(c.content))
 }
 
 // checkKeep says what is wrong with what a tail is to keep.
@@ -158,7 +158,7 @@ func (c *changeCommand) decode(in *pack.Cursor, n int) (err error) {
 	if in.Err() != nil || c.removed {
 		return in.Err()
 	}
-	return checkContent(view(c.content))
+	return checkContent(pack.View(c.content))
 }
 
 // historyQuery is [key, from, limit, backward, archive, user or nil]: nil is the studio's server.
@@ -242,7 +242,7 @@ func (r *ArchivedRequest) decode(in *pack.Cursor, n int) error {
 	if err := grid.CheckFields(n, 3); err != nil {
 		return err
 	}
-	r.Key = view(in.Bytes())
+	r.Key = pack.View(in.Bytes())
 	r.Seq, r.Change = in.Uint(), in.Uint()
 	return in.Err()
 }

@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"strings"
 	"unicode/utf8"
-	"unsafe"
 
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/fault"
@@ -103,7 +102,7 @@ func readMessage(in *pack.Cursor) (m Message, err error) {
 	if m.Removed = in.Nil(); !m.Removed {
 		var text []byte
 		text, m.Note = readText(in)
-		m.Content = view(text)
+		m.Content = pack.View(text)
 	}
 	m.Names, m.Changed, more = readEnd(in, more)
 	if more > 0 {
@@ -217,6 +216,3 @@ func checkContent(content string) error {
 	}
 	return nil
 }
-
-// view returns bytes as a string that changes with them.
-func view(b []byte) string { return unsafe.String(unsafe.SliceData(b), len(b)) }

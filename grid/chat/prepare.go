@@ -184,5 +184,5 @@ func readContent(c *grid.Caller, in *pack.Cursor) ([]byte, error) {
 	if err := c.Limits.Check(grid.ContentBytesBound, len(content)); err != nil {
 		return nil, err
 	}
-	return content, checkContent(view(content))
+	return content, checkContent(pack.View(content))
 }

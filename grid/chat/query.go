@@ -52,7 +52,7 @@ func (c *Channels) query(kind grid.Kind, in *pack.Cursor, n int, out []byte) ([]
 // Last returns the numbers of the last message of a channel, and of the last update or removal; 0:
 // there is none. Like Query it may run beside other queries.
 func (c *Channels) Last(key []byte) (message, change uint64) {
-	if x, ok := c.byKey.Get(view(key)); ok {
+	if x, ok := c.byKey.Get(pack.View(key)); ok {
 		return x.last, x.changes
 	}
 	return 0, 0
@@ -60,7 +60,7 @@ func (c *Channels) Last(key []byte) (message, change uint64) {
 
 func (c *Channels) info(q *infoQuery, out []byte) []byte {
 	var first, last uint64
-	if x, ok := c.byKey.Get(view(q.key)); ok {
+	if x, ok := c.byKey.Get(pack.View(q.key)); ok {
 		first, last = x.oldestOf(q.archive), x.last
 	}
 	return pack.AppendUint(pack.AppendUint(pack.AppendArray(out, 2), first), last)
@@ -77,7 +77,7 @@ func (x *channel) oldestOf(archive bool) uint64 {
 
 // history answers from the tail, as far as that goes.
 func (c *Channels) history(q *historyQuery, out []byte) ([]byte, error) {
-	x, ok := c.byKey.Get(view(q.key))
+	x, ok := c.byKey.Get(pack.View(q.key))
 	if !ok {
 		return appendPage(out, 0, 0, nil), nil
 	}

@@ -3,6 +3,7 @@ package chat
 import (
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/event"
+	"github.com/thronggrid/throng/grid/pack"
 )
 
 // The types of events.
@@ -32,6 +33,6 @@ func (r *changeCommand) tell(t *grid.Turn) {
 		to.Add(chatRemoved, grid.StreamInEvent(r.key), event.Int(r.seq), event.ID(r.user))
 	default:
 		to.Add(chatUpdated, grid.StreamInEvent(r.key), event.Int(r.seq), event.ID(r.user),
-			event.Text(view(r.content)))
+			event.Text(pack.View(r.content)))
 	}
 }

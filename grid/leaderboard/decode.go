@@ -25,7 +25,7 @@ func (r *CreateRequest) decode(in *pack.Cursor, n int) (name []byte, err error) 
 		return nil, err
 	}
 	*r = CreateRequest{
-		Board: view(name), Sort: s.sort, Operator: s.operator, Authoritative: s.authoritative,
+		Board: pack.View(name), Sort: s.sort, Operator: s.operator, Authoritative: s.authoritative,
 		Schedule: s.schedule, Keep: time.Duration(s.keep) * time.Second, Metadata: s.metadata,
 		Stripes: s.stripes,
 	}
@@ -94,7 +94,7 @@ func decodeSettings(in *pack.Cursor, n int) (s settings, err error) {
 
 func (r *DeleteRequest) decode(in *pack.Cursor, n int) (name []byte, err error) {
 	name, err = boardName(in, n, 1)
-	r.Board = view(name)
+	r.Board = pack.View(name)
 	return name, err
 }
 
@@ -103,7 +103,7 @@ func (r *SubmitRequest) decode(in *pack.Cursor, n int) (name []byte, err error) 
 	if err != nil {
 		return nil, err
 	}
-	r.Board = view(name)
+	r.Board = pack.View(name)
 	if r.Owner, err = ownerOrCaller(in); err != nil {
 		return nil, err
 	}
@@ -130,7 +130,7 @@ func (r *RemoveRequest) decode(in *pack.Cursor, n int) (name []byte, err error) 
 	if err != nil {
 		return nil, err
 	}
-	*r = RemoveRequest{Board: view(name)}
+	*r = RemoveRequest{Board: pack.View(name)}
 	if n > 1 {
 		r.Owner, err = ownerOrCaller(in)
 	}
@@ -209,7 +209,7 @@ func decodeSender(in *pack.Cursor, n, known int) (s sender, err error) {
 
 func (r *InfoRequest) decode(in *pack.Cursor, n int) (name []byte, err error) {
 	name, err = boardName(in, n, 1)
-	r.Board = view(name)
+	r.Board = pack.View(name)
 	return name, err
 }
 
@@ -218,7 +218,7 @@ func (r *PageRequest) decode(in *pack.Cursor, n int) (name []byte, err error) {
 	if err != nil {
 		return nil, err
 	}
-	*r = PageRequest{Board: view(name)}
+	*r = PageRequest{Board: pack.View(name)}
 	rank, period := in.Int(), int64(0)
 	if r.Limit, err = limit(in); err != nil {
 		return nil, err
@@ -251,7 +251,7 @@ func (r *AroundRequest) decode(in *pack.Cursor, n int) (name []byte, err error) 
 	if err != nil {
 		return nil, err
 	}
-	r.Board = view(name)
+	r.Board = pack.View(name)
 	if r.Owner, err = ownerOrCaller(in); err != nil {
 		return nil, err
 	}

@@ -92,7 +92,7 @@ func (e *routes) prepareJoin(
 	if key, err = refuseStripeKey(boardName(in, n, 3)); err != nil {
 		return nil, out, err
 	}
-	r := WriteRequest{Board: view(key)}
+	r := WriteRequest{Board: pack.View(key)}
 	if r.Owner, err = ownerOrCaller(in); err != nil {
 		return nil, out, err
 	}
@@ -114,7 +114,7 @@ func (e *routes) prepareAttempts(
 	if key, err = refuseStripeKey(boardName(in, n, 3)); err != nil {
 		return nil, out, err
 	}
-	r := WriteRequest{Board: view(key)}
+	r := WriteRequest{Board: pack.View(key)}
 	if in.Nil() {
 		return nil, out, fault.New(fault.InvalidArgument, "name the owner who gets the attempts")
 	}

@@ -5,7 +5,6 @@ import (
 	"math"
 	"unicode"
 	"unicode/utf8"
-	"unsafe"
 
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/fault"
@@ -61,7 +60,7 @@ func checkRunes(name []byte) error {
 				"the board's name %q is not UTF-8: send text", name)
 		}
 		if unicode.IsControl(r) {
-			if s, ok := parseStripe(view(name)); ok {
+			if s, ok := parseStripe(pack.View(name)); ok {
 				return checkName(name[:len(s.name)])
 			}
 			return errControl(name)
@@ -116,7 +115,7 @@ func text(in *pack.Cursor) string {
 	if in.Nil() {
 		return ""
 	}
-	return view(in.String())
+	return pack.View(in.String())
 }
 
 // number reads a number of at most 8 bits: what is higher is 255, and no
@@ -131,6 +130,3 @@ func limit(in *pack.Cursor) (int, error) {
 	}
 	return int(n), in.Err()
 }
-
-// view returns bytes as a string that changes with them.
-func view(b []byte) string { return unsafe.String(unsafe.SliceData(b), len(b)) }

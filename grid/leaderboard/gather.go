@@ -75,7 +75,7 @@ func (s *scatter) gather(
 	if err != nil {
 		return out, err
 	}
-	g, err := s.open(view(name), end, part, read)
+	g, err := s.open(pack.View(name), end, part, read)
 	if err != nil {
 		return out, err
 	}

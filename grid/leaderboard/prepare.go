@@ -87,7 +87,7 @@ func (e *routes) prepareSubmit(
 		return key, r.appendBody(out, by), nil
 	}
 	var room [keyBytesMax]byte
-	r.Board = view(s.append(room[:0]))
+	r.Board = pack.View(s.append(room[:0]))
 	body = r.appendBody(out, by)
 	return keyOf(body[len(out):]), body, nil
 }

@@ -187,7 +187,7 @@ func (b *Boards) owners(
 	if err != nil {
 		return out, err
 	}
-	x, out, err := b.lookup(view(name), out)
+	x, out, err := b.lookup(pack.View(name), out)
 	if err != nil {
 		return out, err
 	}

@@ -72,7 +72,7 @@ func (r *routes) Learn(body []byte) {
 	in := pack.NewCursor(body)
 	if in.Array() > 0 {
 		if key := in.String(); in.Err() == nil {
-			r.learn(view(key))
+			r.learn(pack.View(key))
 		}
 	}
 }

@@ -5,6 +5,7 @@ import (
 
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/leaderboard/ranking"
+	"github.com/thronggrid/throng/grid/pack"
 )
 
 // What shadow-banned players submit lies beside a board, on its shade: another board at the same
@@ -27,7 +28,7 @@ func (b *Boards) shade(x *board) *board {
 		return nil
 	}
 	var room [keyBytesMax + len(shadeEnd)]byte
-	s, _ := b.byName.Get(view(append(append(room[:0], x.name...), shadeEnd...)))
+	s, _ := b.byName.Get(pack.View(append(append(room[:0], x.name...), shadeEnd...)))
 	return s
 }
 

@@ -210,10 +210,10 @@ func stripeKey(in *pack.Cursor, n, want int) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	if s, ok := parseStripe(view(key)); !ok || s.number == 0 {
+	if s, ok := parseStripe(pack.View(key)); !ok || s.number == 0 {
 		return "", fault.New(fault.InvalidArgument, "%q is not the key of a stripe", key)
 	}
-	return view(key), nil
+	return pack.View(key), nil
 }
 
 // write is what all changes of a record can do.
@@ -269,7 +269,7 @@ func (b *Boards) tally(in *pack.Cursor, n int, reader *grid.ID, out []byte) ([]b
 	if err != nil {
 		return out, err
 	}
-	x, out, err := b.lookup(view(key), out)
+	x, out, err := b.lookup(pack.View(key), out)
 	if err != nil {
 		return out, err
 	}

@@ -70,7 +70,7 @@ func (r *WriteRequest) decode(in *pack.Cursor, n int) (name []byte, err error) {
 	if err != nil {
 		return nil, err
 	}
-	*r = WriteRequest{Board: view(name)}
+	*r = WriteRequest{Board: pack.View(name)}
 	if r.Owner, err = ownerOrCaller(in); err != nil {
 		return nil, err
 	}

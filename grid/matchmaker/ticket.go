@@ -8,7 +8,6 @@ import (
 	"strconv"
 	"strings"
 	"time"
-	"unsafe"
 
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/fault"
@@ -81,7 +80,7 @@ func (t *Ticket) read(in *pack.Cursor) (err error) {
 	if t.ID, err = readID(in); err != nil {
 		return err
 	}
-	t.Query, t.Properties = view(in.String()), view(in.String())
+	t.Query, t.Properties = pack.View(in.String()), pack.View(in.String())
 	t.Min, t.Max, t.Multiple, t.Patience = readCount(in), readCount(in), readCount(in), readWait(in)
 	stages := in.Array()
 	if stages > StagesMax {
@@ -89,14 +88,11 @@ func (t *Ticket) read(in *pack.Cursor) (err error) {
 	}
 	for range stages {
 		more := in.Fields(2)
-		t.Wider = append(t.Wider, Stage{readWait(in), view(in.String())})
+		t.Wider = append(t.Wider, Stage{readWait(in), pack.View(in.String())})
 		_ = in.End(more) // the cursor keeps the error
 	}
 	return cmp.Or(in.Err(), t.checkCounts(), t.checkSizes(), t.checkTimes())
 }
-
-// view returns bytes as a text, which is good for as long as they are.
-func view(b []byte) string { return unsafe.String(unsafe.SliceData(b), len(b)) }
 
 // keep gives the texts that were read memory of their own.
 func (t *Ticket) keep() {

@@ -3,6 +3,7 @@ package pack
 import (
 	"encoding/binary"
 	"fmt"
+	"unsafe"
 )
 
 // DepthMax is how deep arrays and maps may nest in what Skip passes over. An
@@ -263,6 +264,9 @@ func (c *Cursor) String() []byte {
 	c.mismatch(at, want)
 	return nil
 }
+
+// View returns bytes as a string without a copy: it changes with them.
+func View(b []byte) string { return unsafe.String(unsafe.SliceData(b), len(b)) }
 
 // Bytes consumes a byte field (bin) and returns a view of it.
 func (c *Cursor) Bytes() []byte {

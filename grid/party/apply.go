@@ -83,7 +83,7 @@ func (s *Parties) apply(
 }
 
 func (s *Parties) create(t *grid.Turn, r *command, to Settings) error {
-	switch _, found := s.byKey.Get(view(r.key)); {
+	switch _, found := s.byKey.Get(pack.View(r.key)); {
 	case found:
 		return fault.New(fault.AlreadyExists, "there is a party with this id: draw another one")
 	case s.byKey.Len() >= PartiesPerSlotMax:
@@ -115,7 +115,7 @@ func sendAdmitted(t *grid.Turn, key []byte, m *member, streams int) {
 
 // take makes who asks a member of an open party, and has the leader of another one decide.
 func (s *Parties) take(t *grid.Turn, r *command, out []byte) ([]byte, error) {
-	p, found := s.byKey.Get(view(r.key))
+	p, found := s.byKey.Get(pack.View(r.key))
 	switch {
 	case !found:
 		return out, errNone
@@ -149,7 +149,7 @@ func (s *Parties) take(t *grid.Turn, r *command, out []byte) ([]byte, error) {
 
 // led returns the party, if who asks may do with it what its leader may.
 func (s *Parties) led(r *command) (*party, error) {
-	p, found := s.byKey.Get(view(r.key))
+	p, found := s.byKey.Get(pack.View(r.key))
 	switch {
 	case !found:
 		return nil, errNone
@@ -234,7 +234,7 @@ func (s *Parties) remove(t *grid.Turn, key []byte, p *party, at int) {
 
 // leave ends the membership of who asks, if there is one, or withdraws that it asks for one.
 func (s *Parties) leave(t *grid.Turn, r *command) {
-	p, found := s.byKey.Get(view(r.key))
+	p, found := s.byKey.Get(pack.View(r.key))
 	if !found {
 		return
 	}

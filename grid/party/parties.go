@@ -8,6 +8,7 @@ import (
 
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/directory"
+	"github.com/thronggrid/throng/grid/pack"
 )
 
 // Parties is the state of all parties of one slot.
@@ -69,7 +70,7 @@ func (s *Parties) count(p *party, by int) {
 // put puts a party in the place of the one that there was; without members it ends. Without a turn
 // it is one of a snapshot, which nobody need hear of.
 func (s *Parties) put(t *grid.Turn, key []byte, p *party) {
-	old, found := s.byKey.Get(view(key))
+	old, found := s.byKey.Get(pack.View(key))
 	if found {
 		s.count(old, -1)
 		s.due.Delete(old.dueAt(key))
@@ -82,7 +83,7 @@ func (s *Parties) put(t *grid.Turn, key []byte, p *party) {
 		}
 	}
 	if len(p.members) == 0 {
-		s.byKey.Delete(view(key))
+		s.byKey.Delete(pack.View(key))
 		return
 	}
 	if len(p.requests) > 0 {
@@ -127,6 +128,3 @@ func (s *Parties) Sizes() (parties, members grid.Size) {
 
 // partyBytes is about what a party costs beside its members and texts.
 const partyBytes = int64(unsafe.Sizeof(party{})) + 48
-
-// view returns bytes as a string that changes with them.
-func view(b []byte) string { return unsafe.String(unsafe.SliceData(b), len(b)) }

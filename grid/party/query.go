@@ -25,7 +25,7 @@ func (s *Parties) Query(kind grid.Kind, body, out []byte) ([]byte, error) {
 	if err := r.decode(&in, n, 0); err != nil {
 		return out, fault.Of(err)
 	}
-	p, found := s.byKey.Get(view(r.key))
+	p, found := s.byKey.Get(pack.View(r.key))
 	switch {
 	case !found:
 		return out, errNone

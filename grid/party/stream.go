@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/pack"
 )
 
 // Came implements grid.Parties: a member is on the stream, and hears how the party is if it has
@@ -11,7 +12,7 @@ import (
 func (s *Parties) Came(
 	t *grid.Turn, key []byte, user grid.ID, at grid.Address, called grid.Names,
 ) error {
-	p, found := s.byKey.Get(view(key))
+	p, found := s.byKey.Get(pack.View(key))
 	if !found {
 		return errNone
 	}
@@ -37,7 +38,7 @@ func (s *Parties) Came(
 
 // Gone implements grid.Parties.
 func (s *Parties) Gone(t *grid.Turn, key []byte, session grid.SessionID) bool {
-	p, found := s.byKey.Get(view(key))
+	p, found := s.byKey.Get(pack.View(key))
 	if !found {
 		return false
 	}
@@ -63,7 +64,7 @@ func (s *Parties) Gone(t *grid.Turn, key []byte, session grid.SessionID) bool {
 
 // OfParty returns where the members of a party are, as grid.Addresses does.
 func (s *Parties) OfParty(key []byte) (all []grid.Address) {
-	if p, found := s.byKey.Get(view(key)); found {
+	if p, found := s.byKey.Get(pack.View(key)); found {
 		for i := range p.members {
 			all = append(all, p.members[i].at)
 		}

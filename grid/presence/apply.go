@@ -47,7 +47,7 @@ func (s *Streams) apply(t *grid.Turn, kind grid.Kind, in *pack.Cursor, n int) er
 }
 
 func (s *Streams) enter(t *grid.Turn, r *EnterRequest) error {
-	x, _ := s.byKey.Get(view(r.Key))
+	x, _ := s.byKey.Get(pack.View(r.Key))
 	old := x.find(r.Session)
 	if old == nil {
 		s.join(t, x, r)
@@ -81,7 +81,7 @@ func (s *Streams) rebind(t *grid.Turn, key []byte, x stream, old, m *member) {
 	if old.origin == m.origin || x.len() == 1 {
 		return // there was one gateway, and there is
 	}
-	if x, _ = s.byKey.Get(view(key)); fresh || !x.on(old.origin) {
+	if x, _ = s.byKey.Get(pack.View(key)); fresh || !x.on(old.origin) {
 		s.pushNodes(t, key, old.origin)
 	}
 }
@@ -158,7 +158,7 @@ func (s *Streams) full(x stream) *fault.Error {
 }
 
 func (s *Streams) leave(t *grid.Turn, r *LeaveRequest) {
-	x, _ := s.byKey.Get(view(r.Key))
+	x, _ := s.byKey.Get(pack.View(r.Key))
 	m := x.find(r.Session)
 	// Of a party that has ended all leave, and none of them need hear of the others.
 	tell := t.Parties == nil || grid.StreamKind(r.Key[0]) != grid.StreamParty ||
@@ -172,7 +172,7 @@ func (s *Streams) leave(t *grid.Turn, r *LeaveRequest) {
 	if tell {
 		pushNews(t, r.Key, m.text, &member{session: m.session, user: m.user, text: unseen}, count)
 	}
-	if x, _ = s.byKey.Get(view(r.Key)); !x.on(m.origin) {
+	if x, _ = s.byKey.Get(pack.View(r.Key)); !x.on(m.origin) {
 		s.pushNodes(t, r.Key, m.origin)
 	}
 }

@@ -170,10 +170,10 @@ func (e *Events) list(b []byte, what what, n int) []byte {
 		if what == left {
 			fields = 2
 		}
-		names := grid.Names{Username: view(m.username), DisplayName: view(m.displayName)}
+		names := grid.Names{Username: pack.View(m.username), DisplayName: pack.View(m.displayName)}
 		was := ""
 		if what != joined {
-			was = view(m.before)
+			was = pack.View(m.before)
 		}
 		b = pack.AppendArray(b, fields+endFields(names, was))
 		b = grid.AppendSession(b, m.session)

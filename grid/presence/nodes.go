@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/pack"
 )
 
 // shares is how many members of a group each gateway has: derived from the members, in
@@ -44,7 +45,7 @@ func (s *shares) remove(o grid.Origin) {
 // Nodes appends the numbers of the nodes that have members on the stream of a key, in
 // rising order. Like Query it may run beside other queries.
 func (s *Streams) Nodes(key []byte, out []uint32) []uint32 {
-	x, _ := s.byKey.Get(view(key))
+	x, _ := s.byKey.Get(pack.View(key))
 	return x.nodes(out)
 }
 

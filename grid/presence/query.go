@@ -53,7 +53,7 @@ func (s *Streams) read(in *pack.Cursor, n, want int) (stream, error) {
 		return stream{}, err
 	}
 	key, err := readKey(in)
-	x, _ := s.byKey.Get(view(key))
+	x, _ := s.byKey.Get(pack.View(key))
 	return x, err
 }
 

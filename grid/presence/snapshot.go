@@ -131,7 +131,7 @@ func decodeMember(in *pack.Cursor) (*member, error) {
 		return nil, err
 	}
 	names, more := grid.ReadLastNames(in, more)
-	if m.text = textOf(names, view(status)); hidden {
+	if m.text = textOf(names, pack.View(status)); hidden {
 		m.text = unseen
 	}
 	return m, end(in, more, names.Check())

@@ -1,11 +1,10 @@
 package presence
 
 import (
-	"unsafe"
-
 	"github.com/tidwall/btree"
 
 	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/pack"
 )
 
 // Streams is the state of all streams of one slot.
@@ -53,7 +52,7 @@ func (s *Streams) Clone() *Streams {
 // Present says whether a session is present on the stream of a key, hidden or not. Like Query it
 // may run beside other queries.
 func (s *Streams) Present(key []byte, session grid.SessionID) bool {
-	x, _ := s.byKey.Get(view(key))
+	x, _ := s.byKey.Get(pack.View(key))
 	return x.find(session) != nil
 }
 
@@ -88,7 +87,7 @@ func (s *Streams) replace(key []byte, x stream, old, m *member) {
 // remove takes a member, which is there, off a stream.
 func (s *Streams) remove(key []byte, x stream, m *member) {
 	if x.len() == 1 {
-		s.byKey.Delete(view(key))
+		s.byKey.Delete(pack.View(key))
 		s.keys -= len(key)
 	} else {
 		s.writable(key, x.group).delete(m.session)
@@ -159,6 +158,3 @@ func (x stream) all(f func(*member) bool) {
 	x.group.shown.each(0, f)
 	x.group.hidden.each(0, f)
 }
-
-// view returns bytes as a string that changes with them.
-func view(b []byte) string { return unsafe.String(unsafe.SliceData(b), len(b)) }

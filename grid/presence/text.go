@@ -1,6 +1,9 @@
 package presence
 
-import "github.com/thronggrid/throng/grid"
+import (
+	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/pack"
+)
 
 // text is what a presence says: the lengths of its user's names, in three bytes, these, and the
 // status; "" if there is none of it. Strings of their own would take more than half as much again
@@ -54,7 +57,7 @@ func (t text) after(turn *grid.Turn, r *EnterRequest) text {
 	case r.Hidden, !r.HasStatus && t == unseen:
 		return unseen
 	case r.HasStatus:
-		status = view(statusOf(turn, r))
+		status = pack.View(statusOf(turn, r))
 	}
 	called := r.Names
 	if t != unseen && names.Username != "" && isStatus(r.Key) {

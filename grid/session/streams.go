@@ -7,6 +7,7 @@ import (
 	"unsafe"
 
 	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/pack"
 )
 
 // streams are the keys of the streams that a session is on, in the order in which
@@ -72,7 +73,7 @@ func (s streams) without(at int) streams {
 }
 
 // asStreams makes bytes that nothing else uses into streams, without a copy.
-func asStreams(b []byte) streams { return streams(unsafe.String(unsafe.SliceData(b), len(b))) }
+func asStreams(b []byte) streams { return streams(pack.View(b)) }
 
 // readStreams checks what a snapshot has for streams, and copies it.
 func readStreams(b []byte) (streams, error) {
