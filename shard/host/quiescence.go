@@ -14,7 +14,7 @@ import (
 // its requests. With nothing to do, a node with 64 replicas would be woken 300 times a second. So
 // once a follower has all that there is, both are kept in the transport: the follower is quiescent.
 // One of them repeats its last request at each beat of the node, with those of all other groups.
-// Raft gets the answers as ever, and no time-out changes. See docs/decisions/0026-quiescence.md.
+// Raft gets the answers as ever. See docs/decisions/0026-quiescence.md.
 
 // beatsDivisor is what HeartbeatTimeout is divided by for the time between two beats. Raft steps
 // down when it has had no answer for two of them.

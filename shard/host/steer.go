@@ -224,12 +224,7 @@ func (g *Group) handOver(ctx context.Context) error {
 		if err == nil || r.State() != raft.Leader {
 			return nil
 		}
-		over := make(chan struct{})
-		timer := g.host.clock.AfterFunc(handOverPause, func() { close(over) })
-		select {
-		case <-over:
-		case <-ctx.Done():
-			timer.Stop()
+		if sleep(g.host.clock, handOverPause, ctx.Done()) != nil {
 			return ctx.Err()
 		}
 	}
