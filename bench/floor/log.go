@@ -36,7 +36,7 @@ func newLog(dir string, fail func(error)) (*log, error) {
 	if err != nil {
 		return nil, err
 	}
-	// In pieces: large writes leave large pages in the cache, of which a sync writes all.
+	// In pieces: large writes may leave large pages in the cache, which make syncs dearer.
 	page := make([]byte, os.Getpagesize())
 	for n := 0; n < logBytes && err == nil; n += len(page) {
 		_, err = f.Write(page)

@@ -1,7 +1,6 @@
 package floor
 
 import (
-	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -38,14 +37,6 @@ func (r *room) add(l *loop) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	r.loops = append(r.loops, l)
-}
-
-// leave is for a connection that is closed, on its loop.
-func (r *room) leave(l *loop, c gnet.Conn) {
-	// A copy, for a write that fails closes its connection in the middle of a broadcast.
-	if i := slices.Index(l.members, c); i >= 0 {
-		l.members = slices.Concat(l.members[:i], l.members[i+1:])
-	}
 }
 
 func (r *room) signal(c gnet.Conn, f wire.Frame) {

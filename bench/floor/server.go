@@ -3,6 +3,7 @@ package floor
 import (
 	"context"
 	"errors"
+	"slices"
 	"sync"
 
 	"github.com/panjf2000/gnet/v2"
@@ -83,7 +84,7 @@ func (s *server) OnOpen(c gnet.Conn) ([]byte, gnet.Action) {
 // OnClose implements gnet.EventHandler.
 func (s *server) OnClose(c gnet.Conn, _ error) gnet.Action {
 	if l, is := c.Context().(*loop); is {
-		s.room.leave(l, c)
+		l.leave(c)
 	}
 	return gnet.None
 }
@@ -120,6 +121,14 @@ func (s *server) OnTraffic(c gnet.Conn) gnet.Action {
 		default:
 			return gnet.Close
 		}
+	}
+}
+
+// leave is for a connection that is closed.
+func (l *loop) leave(c gnet.Conn) {
+	// A copy, for a write that fails closes its connection in the middle of a broadcast.
+	if i := slices.Index(l.members, c); i >= 0 {
+		l.members = slices.Concat(l.members[:i], l.members[i+1:])
 	}
 }
 

@@ -60,7 +60,8 @@ func Redis(ctx context.Context, o Options) (r *report.Report, err error) {
 	if err := b.prepare(ctx); err != nil {
 		return nil, err
 	}
-	if o.wants("T4") || o.wants("T9") {
+	floored := func(c comparison) bool { return c.floored && o.wants(c.target) }
+	if slices.ContainsFunc(b.comparisons(), floored) {
 		if err := b.startFloor(ctx, scratch.Path); err != nil {
 			return nil, err
 		}
