@@ -77,9 +77,7 @@ func (f *pacedFile) Write(b []byte) (n int, err error) {
 	err = f.SyncData()
 	took := time.Duration(p.clock.Micros()-began) * time.Microsecond
 	if pause := min(paceShare*took, pauseMost); pause > 0 {
-		over := make(chan struct{})
-		p.clock.AfterFunc(pause, func() { close(over) })
-		<-over
+		clock.Wait(p.clock, pause, nil)
 	}
 	return n, err
 }

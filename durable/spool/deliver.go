@@ -8,6 +8,8 @@ import (
 	"time"
 
 	"github.com/cockroachdb/pebble/v2/vfs"
+
+	"github.com/thronggrid/throng/grid/clock"
 )
 
 const (
@@ -176,13 +178,4 @@ func (d *deliverer) move(to int64) {
 }
 
 // pause waits for a while; false: the spool is closed before.
-func (d *deliverer) pause(long time.Duration) bool {
-	over := make(chan struct{})
-	defer d.o.Clock.AfterFunc(long, func() { close(over) }).Stop()
-	select {
-	case <-over:
-		return true
-	case <-d.written:
-		return false
-	}
-}
+func (d *deliverer) pause(long time.Duration) bool { return clock.Wait(d.o.Clock, long, d.written) }

@@ -26,16 +26,24 @@ type Timer interface {
 	Reset(d time.Duration) bool
 }
 
-// Sleep waits for d on a clock, or until the context ends: then it returns why.
-func Sleep(ctx context.Context, c Clock, d time.Duration) error {
+// Wait waits for d on a clock, and reports false if stop is closed before; nil never is.
+func Wait(c Clock, d time.Duration, stop <-chan struct{}) bool {
 	over := make(chan struct{})
 	defer c.AfterFunc(d, func() { close(over) }).Stop()
 	select {
 	case <-over:
-		return nil
-	case <-ctx.Done():
+		return true
+	case <-stop:
+		return false
+	}
+}
+
+// Sleep is Wait until a context ends: then it returns why.
+func Sleep(ctx context.Context, c Clock, d time.Duration) error {
+	if !Wait(c, d, ctx.Done()) {
 		return context.Cause(ctx)
 	}
+	return nil
 }
 
 // Keeper combines two clocks: a monotonic one that nobody sets, but that may stand still while

@@ -91,15 +91,7 @@ func (x *Indexes) named(name string) *follower {
 
 // keepJournals has those journals dropped that no node needs any more, until Close.
 func (x *Indexes) keepJournals() {
-	for {
-		due := make(chan struct{})
-		timer := x.options.Clock.AfterFunc(keepEvery, func() { close(due) })
-		select {
-		case <-due:
-		case <-x.ctx.Done():
-			timer.Stop()
-			return
-		}
+	for clock.Wait(x.options.Clock, keepEvery, x.ctx.Done()) {
 		var needed []string
 		x.mu.Lock()
 		for _, f := range x.byName {

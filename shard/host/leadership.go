@@ -5,6 +5,8 @@ import (
 	"time"
 
 	"github.com/hashicorp/raft"
+
+	"github.com/thronggrid/throng/grid/clock"
 )
 
 // leadership is one term in which this node leads.
@@ -142,8 +144,8 @@ func (g *Group) barrier() error {
 		if !errors.Is(err, raft.ErrLeadershipTransferInProgress) {
 			return err
 		}
-		if err := sleep(g.host.clock, barrierPause, g.stop); err != nil {
-			return err
+		if !clock.Wait(g.host.clock, barrierPause, g.stop) {
+			return errStopping
 		}
 	}
 }

@@ -6,6 +6,8 @@ import (
 	"time"
 
 	"github.com/hashicorp/raft"
+
+	"github.com/thronggrid/throng/grid/clock"
 )
 
 // What HeartbeatTimeout is divided by.
@@ -106,7 +108,7 @@ func (t *transport) RequestPreVote(id raft.ServerID, target raft.ServerAddress,
 		if err != nil || resp.Granted || resp.Term >= args.Term || again == askAgainMax {
 			return err
 		}
-		if sleep(t.clock, t.timeout*3/(2*apartDivisor), t.leaving) != nil {
+		if !clock.Wait(t.clock, t.timeout*3/(2*apartDivisor), t.leaving) {
 			return nil // Raft waits for this before it ends
 		}
 		if t.heard.Load() != heard { // of a leader

@@ -9,6 +9,8 @@ import (
 	"time"
 
 	"github.com/hashicorp/raft"
+
+	"github.com/thronggrid/throng/grid/clock"
 )
 
 // caughtUpEntries is how many entries a learner may lack and still become a voter.
@@ -224,7 +226,7 @@ func (g *Group) handOver(ctx context.Context) error {
 		if err == nil || r.State() != raft.Leader {
 			return nil
 		}
-		if sleep(g.host.clock, handOverPause, ctx.Done()) != nil {
+		if !clock.Wait(g.host.clock, handOverPause, ctx.Done()) {
 			return ctx.Err()
 		}
 	}

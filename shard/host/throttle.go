@@ -59,7 +59,9 @@ func (s *timeSlices) pause() error {
 	if worked < workFor {
 		return nil
 	}
-	err := sleep(s.clock, min(worked, time.Second)*restShare, s.stop)
+	if !clock.Wait(s.clock, min(worked, time.Second)*restShare, s.stop) {
+		return errStopping
+	}
 	s.since = s.clock.Micros()
-	return err
+	return nil
 }

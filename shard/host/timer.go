@@ -63,16 +63,3 @@ func (t *timer) stop() {
 func longer(last, least, most time.Duration) time.Duration {
 	return min(max(2*last, least), most)
 }
-
-// sleep waits for a while, or returns errStopping when stop is closed.
-func sleep(c clock.Clock, d time.Duration, stop <-chan struct{}) error {
-	over := make(chan struct{})
-	timer := c.AfterFunc(d, func() { close(over) })
-	defer timer.Stop()
-	select {
-	case <-over:
-		return nil
-	case <-stop:
-		return errStopping
-	}
-}

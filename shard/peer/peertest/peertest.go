@@ -137,20 +137,13 @@ func (d *Node) deliver(w *link, to *Node) {
 			w.queue = w.queue[1:]
 			d.mu.Unlock()
 			if d.net.Delay != nil {
-				d.net.wait(d.net.Delay())
+				clock.Wait(d.net.clock, d.net.Delay(), nil)
 			}
 			if !d.net.loses(d.origin.Node(), to.origin.Node()) {
 				to.take(d.origin, p)
 			}
 		}
 	}
-}
-
-// wait returns after a time.
-func (n *Network) wait(d time.Duration) {
-	over := make(chan struct{})
-	n.clock.AfterFunc(d, func() { close(over) })
-	<-over
 }
 
 // take serves a message that has come.
