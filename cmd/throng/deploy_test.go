@@ -5,6 +5,7 @@ import (
 	"net/netip"
 	"net/url"
 	"os"
+	"os/exec"
 	"path/filepath"
 	"regexp"
 	"slices"
@@ -118,6 +119,27 @@ func TestDeployedCluster(t *testing.T) {
 					t.Errorf("%s has the volume %s, which there is not", name, v)
 				}
 			}
+		}
+	}
+}
+
+// The image is built from what .dockerignore lets through: that is all that the program is made of.
+func TestImageGetsAllFolders(t *testing.T) {
+	text, err := os.ReadFile(filepath.Join(root, ".dockerignore"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	packages, err := exec.Command("go", "list", "-deps", ".").Output()
+	if err != nil {
+		t.Fatal(err)
+	}
+	found := regexp.MustCompile(`(?m)^github.com/thronggrid/throng/(\w+)`).FindAllSubmatch(packages, -1)
+	if len(found) == 0 {
+		t.Fatalf("no package of ours in %s", packages)
+	}
+	for _, folder := range found {
+		if line := "!" + string(folder[1]); !slices.Contains(strings.Fields(string(text)), line) {
+			t.Fatalf(".dockerignore lacks the line %s", line)
 		}
 	}
 }
