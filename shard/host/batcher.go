@@ -15,14 +15,16 @@ const (
 // batcher decides, for all groups of the node, when a batch becomes an entry.
 // Raft's cost is per entry and per fsync, not per command. So the small batches
 // of all groups leave together, in rounds, when those of the round before are
-// answered: one fsync then serves them all. A large batch leaves as soon as its group has
+// answered: one fsync then serves them all. A full batch leaves as soon as its group has
 // room. It is one goroutine, started by Host.
 //
-// Two simpler designs were measured first. Each group for itself: two groups
+// Other designs were measured. Each group for itself: two groups
 // fall out of phase and double the fsyncs. Whoever has something to propose
 // proposes it at once, without this goroutine: its switch is what gives the
 // loops' commands a moment to gather, and 500 connections that write one at a
-// time cost a fifth more CPU a command without it.
+// time cost a fifth more CPU a command without it. Batches that leave from 128 commands on: their
+// clients fall into more groups, each with its own fsync and its own writes to sockets, and chat
+// costs a tenth more.
 type batcher struct {
 	host   *Host
 	wake   chan struct{}

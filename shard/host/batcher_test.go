@@ -5,6 +5,8 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/cockroachdb/pebble/v2/vfs"
+
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/leaderboard"
 	"github.com/thronggrid/throng/grid/slot"
@@ -45,6 +47,34 @@ func TestShardWithoutMajority(t *testing.T) {
 		}
 		if err := <-lost; err == nil {
 			t.Error("a write was done without a majority")
+		}
+	})
+}
+
+// Between rounds a batch leaves only when it can grow no more.
+func TestOnlyAFullBatchLeavesEarly(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		var q queue
+		c := &client{host: open(t, vfs.NewMem(), nil)}
+		add := func(commands int) (full bool) {
+			var s stage
+			for range commands {
+				s.add([]byte{0}, grid.Ref{})
+			}
+			full, _ = q.add(c, &s)
+			return full
+		}
+		if add(EntryCommandsMax-1) || q.take(false, true) != nil {
+			t.Fatal("a batch with room for more may leave")
+		}
+		if !add(2) || q.take(false, false) != nil {
+			t.Fatal("a full batch is not noticed, or leaves though its group has no room")
+		}
+		if b := q.take(false, true); b == nil || b.count != EntryCommandsMax {
+			t.Fatalf("the full batch is %+v", b)
+		}
+		if q.take(false, true) != nil || q.take(true, true).count != 1 {
+			t.Error("the rest does not wait for the next round")
 		}
 	})
 }

@@ -122,9 +122,9 @@ func (c *client) Flush() {
 		s := &c.stages[i]
 		g := s.group
 		if len(s.refs) > 0 {
-			if large, err := g.queue.add(c, s); err != nil {
+			if full, err := g.queue.add(c, s); err != nil {
 				c.refuse(s, err)
-			} else if large || !c.host.batcher.inRound() {
+			} else if full || !c.host.batcher.inRound() {
 				wake = true
 			}
 		}

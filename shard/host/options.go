@@ -95,10 +95,9 @@ const (
 	EntryCommandsMax = 1024
 	// EntryBytesMax is about how large an entry grows.
 	EntryBytesMax = 64 << 10
-	// entriesInFlightMax is how many entries of a group may wait for the disk;
-	// a second one leaves early only when earlyCommandsMin commands wait for it.
+	// entriesInFlightMax is how many entries of a group may wait for the disk: a second one leaves
+	// early only when it is full.
 	entriesInFlightMax = 3
-	earlyCommandsMin   = 128
 	// QueueBytesMax is how many bytes of commands may wait for a group's log.
 	QueueBytesMax = 64 << 20
 

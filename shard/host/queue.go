@@ -65,9 +65,9 @@ type queue struct {
 	closed  error    // why nothing is accepted any more
 }
 
-// add appends what a client has staged, on the client's goroutine, and says whether a large
+// add appends what a client has staged, on the client's goroutine, and says whether a full
 // batch waits now. The error is what every command has met.
-func (q *queue) add(c *client, s *stage) (large bool, err error) {
+func (q *queue) add(c *client, s *stage) (full bool, err error) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
 	if q.closed != nil {
@@ -85,13 +85,12 @@ func (q *queue) add(c *client, s *stage) (large bool, err error) {
 		b.count += to - from
 		from, at = to, s.ends[to-1]
 	}
-	return q.hasLarge(), nil
+	return q.hasFull(), nil
 }
 
-// hasLarge says whether the oldest batch, which there is, need not wait for a round. Under mu.
-func (q *queue) hasLarge() bool {
-	return len(q.batches) > 1 || q.batches[0].count >= earlyCommandsMin
-}
+// hasFull says whether the oldest batch can grow no more, and so need not wait for a round. Under
+// mu.
+func (q *queue) hasFull() bool { return len(q.batches) > 1 }
 
 // last returns the batch that grows, with room for a command of some bytes.
 func (q *queue) last(c *client, bytes int) *batch {
@@ -125,7 +124,7 @@ func (b *batch) fits(ends []int, from, at int) int {
 }
 
 // take removes the oldest batch if it may be proposed: when a round begins, or
-// when it is large and there is room for one more.
+// when it is full and there is room for one more.
 func (q *queue) take(begins, room bool) *batch {
 	q.mu.Lock()
 	defer q.mu.Unlock()
@@ -133,7 +132,7 @@ func (q *queue) take(begins, room bool) *batch {
 		return nil
 	}
 	b := q.batches[0]
-	if !begins && (!room || !q.hasLarge()) {
+	if !begins && (!room || !q.hasFull()) {
 		return nil
 	}
 	n := copy(q.batches, q.batches[1:])
