@@ -74,6 +74,9 @@ type Outcomes struct {
 	// Confirmed says that these are reads that Confirm staged; if Err is nil, the leader
 	// was confirmed.
 	Confirmed bool
+	// Pushes says that the entry has pushes, which the listener of Shards.Listen gets next, on this
+	// goroutine. Who is that listener may keep the replies until then, and write both together.
+	Pushes bool
 	// Steps says where the time of these commands went; zero where nobody has looked.
 	Steps Steps
 

@@ -31,7 +31,8 @@ type FanOut struct {
 	share     int // bytes of a stream in one broadcast
 	interest  interest
 	loops     [conns.LoopsMax]atomic.Pointer[Loop]
-	answers   sync.Pool // of *grid.Outcomes
+	unwoken   [conns.LoopsMax / 64]atomic.Uint64 // loops: see wakeLater
+	answers   sync.Pool                          // of *grid.Outcomes
 	pause     *time.Timer
 	took      meter.Histogram // µs, by each broadcast
 	lost      atomic.Uint64   // pushes for whole streams that were dropped
@@ -164,10 +165,15 @@ func (f *FanOut) Start() {
 	f.launch(b)
 }
 
+// mayBegin says whether there is something to broadcast, and room for it. Under mu.
+func (f *FanOut) mayBegin() bool {
+	some := len(f.mu.next.segments) > 0 || f.mu.next.lost
+	return some && !f.mu.closed && len(f.mu.active) < ActiveMax
+}
+
 // nextDue returns the broadcast that may begin now, nil when there is none. Under mu.
 func (f *FanOut) nextDue() *batch {
-	nothing := len(f.mu.next.segments) == 0 && !f.mu.next.lost
-	if f.mu.closed || nothing || len(f.mu.active) == ActiveMax {
+	if !f.mayBegin() {
 		return nil
 	}
 	now := time.Now()

@@ -2,6 +2,7 @@ package broadcast
 
 import (
 	"math/bits"
+	"time"
 
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/presence"
@@ -11,21 +12,25 @@ import (
 // HandlePushes takes the pushes of one entry: the function that Shards.Listen is given. Those
 // of other nodes come to it too, on any goroutine. All is copied once, here.
 func (f *FanOut) HandlePushes(e *grid.Effects) {
-	if len(e.Pushes) == 0 {
-		return
-	}
-	var woken [conns.LoopsMax / 64]uint64
+	defer f.wake()
+	f.launch(f.gather(e))
+}
+
+// gather copies pushes, and returns the broadcast that begins with them, if there is room for one.
+// It waits for no other and for no pause, which are for relays: the replies to these commands are
+// written now, and the next entry has to wait for a disk.
+func (f *FanOut) gather(e *grid.Effects) *batch {
 	f.mu.Lock()
+	defer f.mu.Unlock()
 	if f.mu.closed {
-		f.mu.Unlock()
-		return
+		return nil
 	}
 	for i := range e.Pushes {
 		p := &e.Pushes[i]
 		switch key := e.Of(p.Stream); {
 		case len(key) == 0:
 			if n := conns.LoopOfNumber(p.To.Conn); f.queuePush(n, p, e.Of(p.Body)) {
-				woken[n/64] |= bit(n)
+				f.wakeLater(n)
 			}
 		case p.Kind == presence.KindChange:
 			f.change(p.Slot, key, e.Of(p.Body))
@@ -36,15 +41,19 @@ func (f *FanOut) HandlePushes(e *grid.Effects) {
 			}
 		}
 	}
-	f.mu.Unlock()
-	f.wake(&woken)
-	f.Start()
+	if !f.mayBegin() {
+		return nil
+	}
+	return f.take(time.Now())
 }
 
-// wake posts a turn to each of some loops.
-func (f *FanOut) wake(loops *[conns.LoopsMax / 64]uint64) {
-	for i, word := range loops {
-		for ; word != 0; word &= word - 1 {
+// wakeLater has a loop woken when pushes are handled next.
+func (f *FanOut) wakeLater(loop int) { f.unwoken[loop/64].Or(bit(loop)) }
+
+// wake posts a turn to the loops for which that was put off.
+func (f *FanOut) wake() {
+	for i := range f.unwoken {
+		for word := f.unwoken[i].Swap(0); word != 0; word &= word - 1 {
 			f.loops[64*i+bits.TrailingZeros64(word)].Load().Post()
 		}
 	}

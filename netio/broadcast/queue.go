@@ -28,7 +28,11 @@ func (l *Loop) Deliver(o *grid.Outcomes) {
 		}
 		l.queue.outcomes = append(l.queue.outcomes, o)
 		l.queue.enqueued++
-		l.PostTurn()
+		if o.Pushes {
+			l.fan.wakeLater(l.Number())
+		} else {
+			l.PostTurn()
+		}
 	}
 	l.Inbox.Unlock()
 	if !open {

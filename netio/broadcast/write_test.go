@@ -59,6 +59,9 @@ func (a *audience) acts() map[string]func(*rapid.T) {
 				a.publish(stream.Draw(t, "stream"), size.Draw(t, "size"))
 			}
 		},
+		"entry": func(t *rapid.T) {
+			a.fan.HandlePushes(a.entry(stream.Draw(t, "stream"), size.Draw(t, "size")))
+		},
 		"burst": func(t *rapid.T) {
 			n := stream.Draw(t, "stream")
 			for range rapid.IntRange(1, 5).Draw(t, "times") {

@@ -69,7 +69,9 @@ func TestPushesFollowOutcomes(t *testing.T) {
 		order := make(chan string, 4*entries)
 		h.Listen(func(e *grid.Effects) { order <- "pushes" })
 		client := h.Open(func(o *grid.Outcomes) {
-			order <- "outcomes"
+			if order <- "outcomes"; !o.Pushes {
+				t.Error("the outcomes do not say that pushes follow")
+			}
 			o.Release()
 		})
 		for n := range uint64(entries) {

@@ -141,12 +141,12 @@ func (f *fsm) apply(term, index uint64, data []byte) {
 		f.g.host.batcher.took.Store(now - b.proposed)
 		f.g.host.batcher.settled(f.g, b)
 		f.g.host.count.applied(b, &f.collect.tally, f.took, now)
-		steps := b.steps(f.took, now)
+		steps, pushes := b.steps(f.took, now), effects != nil && len(effects.Pushes) > 0
 		for i := range b.parts {
 			if f.collect.moving {
 				b.parts[i].returnMoving(f.g.host, b)
 			}
-			b.parts[i].out.Steps = steps
+			b.parts[i].out.Steps, b.parts[i].out.Pushes = steps, pushes
 			b.parts[i].client.deliver(b.parts[i].out)
 		}
 		f.g.host.putBatch(b)

@@ -1,0 +1,69 @@
+package broadcast
+
+import (
+	"testing"
+	"testing/synctest"
+
+	"github.com/thronggrid/throng/grid"
+)
+
+// entry returns the effects of an entry that pushes a message to all members of a stream.
+func (a *audience) entry(stream, size int) *grid.Effects {
+	e, key := new(grid.Effects), streamKey(stream)
+	e.Broadcast(&grid.Turn{Slot: grid.SlotOf(key)}, key, kindSaid, a.message(stream, size))
+	return e
+}
+
+// ask returns the outcome of a request of a client, of an entry that has pushes.
+func (c *client) ask() *grid.Outcomes {
+	c.id++
+	c.k.Jobs++
+	c.relays[c.id] = pendingRelay{message{n: -1}, c}
+	return &grid.Outcomes{Refs: []grid.Ref{{Conn: c.k.Number(), ID: c.id}}, Pushes: true}
+}
+
+// The reply to a command and what it pushes leave in one write, also while the broadcast of another
+// shard's entry is under way.
+func TestRepliesLeaveWithTheirPushes(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		a := newAudience(t, 1)
+		defer a.close()
+		l := a.loops[0]
+		clients := []*client{a.connect(l, 0), a.connect(l, 1)}
+		before := l.Counts.Flushes.Load()
+		for stream, c := range clients {
+			if l.Deliver(c.ask()); stream == 0 && a.hands[0].wanted.Load() {
+				t.Error("the loop was woken before the pushes were there")
+			}
+			a.fan.HandlePushes(a.entry(stream, 0))
+		}
+		a.turn(l)
+		for stream, c := range clients {
+			if c.streams[stream].heard != 1 {
+				t.Errorf("the message of stream %d has not come", stream)
+			}
+		}
+		if writes := l.Counts.Flushes.Load() - before; writes != 2 || len(a.relays) > 0 {
+			t.Errorf("%d writes to two clients, %d requests without a reply", writes, len(a.relays))
+		}
+	})
+}
+
+// A reply that has waited for pushes leaves though they are for others, or the fan-out is closed.
+func TestRepliesWaitForNoBroadcast(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		a := newAudience(t, 2)
+		defer a.close()
+		c := a.connect(a.loops[1])
+		a.connect(a.loops[0], 0)
+		for _, when := range []string{"open", "closed"} {
+			c.loop.Deliver(c.ask())
+			a.fan.HandlePushes(a.entry(0, 0))
+			if !a.hands[1].wanted.Load() {
+				t.Errorf("%s: the loop with the reply was not woken", when)
+			}
+			a.turn(c.loop)
+			a.fan.Close()
+		}
+	})
+}
