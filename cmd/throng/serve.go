@@ -18,6 +18,7 @@ import (
 	"github.com/thronggrid/throng/cmd/throng/cli"
 	"github.com/thronggrid/throng/cmd/throng/config"
 	"github.com/thronggrid/throng/cmd/throng/datadir"
+	"github.com/thronggrid/throng/cmd/throng/heap"
 	"github.com/thronggrid/throng/cmd/throng/secret"
 	"github.com/thronggrid/throng/durable/backup"
 	"github.com/thronggrid/throng/durable/disk"
@@ -152,7 +153,8 @@ func start(ctx context.Context, o nodeOptions) (*node, error) {
 	}
 	c := o.config
 	o.cores = raiseProcs()
-	collectEarly(ctx, c.Scripts.Dir != "")
+	heap.CollectEarly(ctx, c.Scripts.Dir != "")
+	heap.UseHugePages(ctx)
 	if err := checkFree("serve clients", "client_addr", c.Clients.Addr); err != nil {
 		return nil, err
 	}

@@ -1,4 +1,4 @@
-package main
+package heap
 
 import (
 	"context"
@@ -21,12 +21,13 @@ const (
 	scriptsGarbageMin = 64 << 20
 	// garbageShareMax bounds what garbageMin makes of an empty node.
 	garbageShareMax = 400
-	collectEvery    = time.Second
+	// lookEvery is how often the heap is looked at.
+	lookEvery = time.Second
 )
 
-// collectEarly sets the pace of the garbage collector, and again whenever what is
+// CollectEarly sets the pace of the garbage collector, and again whenever what is
 // in use has changed, until ctx is done. GOGC in the environment wins.
-func collectEarly(ctx context.Context, scripts bool) {
+func CollectEarly(ctx context.Context, scripts bool) {
 	if os.Getenv("GOGC") != "" {
 		return
 	}
@@ -36,7 +37,7 @@ func collectEarly(ctx context.Context, scripts bool) {
 	}
 	debug.SetGCPercent(share)
 	go func() {
-		ticker := time.NewTicker(collectEvery)
+		ticker := time.NewTicker(lookEvery)
 		defer ticker.Stop()
 		live := []metrics.Sample{{Name: "/gc/heap/live:bytes"}}
 		for {
