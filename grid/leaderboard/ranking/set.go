@@ -92,17 +92,13 @@ func (s *Set) read(n node, skip int, dst []Line) int {
 		}
 		return len(ord)
 	}
+	i := 0
+	for ; i < n.b.n && skip >= int(n.b.count[i]); i++ {
+		skip -= int(n.b.count[i])
+	}
 	done := 0
-	for i, kid := range n.b.kid[:n.b.n] {
-		if c := int(n.b.count[i]); skip >= c {
-			skip -= c
-			continue
-		}
-		done += s.read(kid, skip, dst[done:])
-		if done == len(dst) {
-			break
-		}
-		skip = 0
+	for ; i < n.b.n && done < len(dst); i, skip = i+1, 0 {
+		done += s.read(n.b.kid[i], skip, dst[done:])
 	}
 	return done
 }
