@@ -37,9 +37,10 @@ func roomKey(name string) string { return string(grid.AppendKey(nil, grid.Stream
 
 // speaker makes up the messages of one user.
 type speaker struct {
-	load    uint32 // names the load, so that no two messages ever are the same
-	user    int    // from 0; its room is that modulo their number
-	content [ContentBytes]byte
+	load      uint32 // names the load, so that no two messages ever are the same
+	user      int    // from 0; its room is that modulo their number
+	content   [ContentBytes]byte
+	headBytes int // of content, which all its messages have
 }
 
 // speakers returns a function that makes one user after the other.
@@ -53,13 +54,17 @@ func speakers() func() speaker {
 
 // text makes the content of the n-th message, which says when it was to be sent.
 func (s *speaker) text(n uint64, due time.Time) string {
-	b := fmt.Appendf(s.content[:0], "%08x user %d message %d due %d ", s.load, s.user, n,
-		due.UnixMicro())
-	for len(b) < ContentBytes {
-		b = append(b, '.')
+	if s.headBytes == 0 {
+		s.headBytes = len(fmt.Appendf(s.content[:0], "%08x user %d message ", s.load, s.user))
 	}
-	return string(b[:ContentBytes])
+	b := strconv.AppendUint(s.content[:s.headBytes], n, 10)
+	b = append(strconv.AppendInt(append(b, " due "...), due.UnixMicro(), 10), ' ')
+	copy(s.content[len(b):], padding)
+	return string(s.content[:])
 }
+
+// padding fills up a content.
+var padding = strings.Repeat(".", ContentBytes)
 
 // Speaker returns which user of a chat load said a message, from 0; false: none.
 func Speaker(content string) (user int, ok bool) {

@@ -70,7 +70,7 @@ func (r *redisChat) Append(b []byte, n, _ uint64, op Op) []byte {
 	for _, words := range [2][]string{
 		{"XADD", r.room, "MAXLEN", "~", chatTail, "*", "m", text}, {"PUBLISH", r.room, text},
 	} {
-		b = fmt.Appendf(b, "*%d\r\n", len(words))
+		b = append(b, '*', byte('0'+len(words)), '\r', '\n')
 		for _, w := range words {
 			b = r.write.bulk(b, w)
 		}
