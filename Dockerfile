@@ -11,8 +11,8 @@ COPY go.mod go.sum ./
 RUN go mod download
 COPY . .
 ARG VERSION=
-RUN CGO_ENABLED=0 go build -trimpath -ldflags "-s -w -X main.version=$VERSION" \
-        -o /out/throng ./cmd/throng \
+RUN CGO_ENABLED=0 go build -trimpath -pgo cmd/throng/cpu.pgo \
+        -ldflags "-s -w -X main.version=$VERSION" -o /out/throng ./cmd/throng \
     && mkdir -p /out/data /out/keys /out/tmp && chmod 1777 /out/tmp
 
 FROM scratch

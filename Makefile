@@ -3,11 +3,13 @@
 
 FUZZTIME ?= 30s
 SEEDS    ?= 2000
+# Not default.pgo, with which go test ./... would compile everything twice.
+PGO      ?= cmd/throng/cpu.pgo
 VERSION  ?= $(shell git describe --tags --always --dirty)
 TARGETS  ?= linux/amd64 linux/arm64 darwin/amd64 darwin/arm64 windows/amd64
 
 .DEFAULT_GOAL := help
-.PHONY: help build run cluster release test race check generate bench fuzz soak mutants fmt
+.PHONY: help build run cluster release test race check generate profile bench fuzz soak mutants fmt
 
 # So that check and test compile what they need once: as for a release, and as
 # test/program does. The race detector alone needs C; the tag keeps Pebble
@@ -22,7 +24,7 @@ help: ## Show this list
 
 build: ## Build bin/throng
 	@[ -e bin/throng ] || echo "the first build takes some minutes, and says nothing meanwhile"
-	go build -o bin/throng ./cmd/throng
+	go build -pgo $(PGO) -o bin/throng ./cmd/throng
 
 run: build ## Build, and serve clients on 127.0.0.1:7400 with data in ./data
 	bin/throng serve --data-dir ./data
@@ -34,8 +36,8 @@ release: ## Build dist/ for Linux, macOS and Windows: static binaries, and their
 	@rm -rf dist && mkdir dist
 	for target in $(TARGETS); do os=$${target%/*} arch=$${target#*/}; \
 		[ $$os = windows ] && end=.exe || end=; \
-		CGO_ENABLED=0 GOOS=$$os GOARCH=$$arch go build -trimpath -ldflags "-s -w -X main.version=$(VERSION)" \
-			-o dist/throng-$$os-$$arch$$end ./cmd/throng || exit 1; done
+		CGO_ENABLED=0 GOOS=$$os GOARCH=$$arch go build -trimpath -pgo $(PGO) \
+			-ldflags "-s -w -X main.version=$(VERSION)" -o dist/throng-$$os-$$arch$$end ./cmd/throng || exit 1; done
 	cd dist && sha256sum throng-* > SHA256SUMS
 
 test: ## Run all tests
@@ -65,6 +67,9 @@ check: ## Check formatting, vet, other systems, staticcheck, the house rules, go
 
 generate: ## Make all generated files anew: docs, and Go sources
 	go generate ./...
+
+profile: ## Record the profile anew by which build and release optimise
+	go run ./tools/pgo cmd/throng/cpu.pgo
 
 bench: ## Run the Go benchmarks; see docs/benchmarks.md for those against peers
 	go test -run '^$$' -bench . -benchmem ./...

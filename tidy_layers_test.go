@@ -22,7 +22,7 @@ var layers = map[string][]string{
 	"lua":     {"grid"},
 	"bench":   {"grid", "netio/client", "netio/wire"},
 	"cmd":     {"grid", "durable", "shard", "netio", "lua", "bench"},
-	"tools":   {"cmd", "grid", "durable", "shard", "netio", "lua"},
+	"tools":   {"cmd", "grid", "durable", "shard", "netio", "lua", "bench"},
 	"docs":    {"grid", "netio/client"}, // examples
 	"test":    {"grid", "durable", "shard", "netio", "bench", "cmd", "docs/examples"},
 }
