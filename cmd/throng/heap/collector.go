@@ -21,8 +21,7 @@ const (
 	scriptsGarbageMin = 64 << 20
 	// garbageShareMax bounds what garbageMin makes of an empty node.
 	garbageShareMax = 400
-	// lookEvery is how often the heap is looked at.
-	lookEvery = time.Second
+	collectEvery    = time.Second
 )
 
 // CollectEarly sets the pace of the garbage collector, and again whenever what is
@@ -37,7 +36,7 @@ func CollectEarly(ctx context.Context, scripts bool) {
 	}
 	debug.SetGCPercent(share)
 	go func() {
-		ticker := time.NewTicker(lookEvery)
+		ticker := time.NewTicker(collectEvery)
 		defer ticker.Stop()
 		live := []metrics.Sample{{Name: "/gc/heap/live:bytes"}}
 		for {

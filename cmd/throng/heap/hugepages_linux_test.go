@@ -1,12 +1,10 @@
 package heap
 
 import (
-	"os"
+	"bytes"
+	"encoding/binary"
 	"slices"
 	"testing"
-	"unsafe"
-
-	"golang.org/x/sys/unix"
 )
 
 func TestAnonymous(t *testing.T) {
@@ -18,44 +16,33 @@ func TestAnonymous(t *testing.T) {
 7f0000000000-7f0000400000 rw-s 00000000 00:01 7 /dev/zero (deleted)
 7f0000400000-7f0000800000 rw-p 00000000 fe:00 99 /data/a file
 `
-	want := []span{{0x03291000, 0x052e3000}, {0x170cae400000, 0x170cbd000000}}
+	want := []mapping{{0x03291000, 0x052e3000}, {0x170cae400000, 0x170cbd000000}}
 	if got := slices.Collect(anonymous([]byte(maps))); !slices.Equal(got, want) {
 		t.Errorf("got %x, want %x", got, want)
 	}
 }
 
-// Only what is all but resident is collapsed, or memory that was given back would be taken again;
-// and only whole huge pages, few at a time.
+// Only what is all but resident is collapsed, or memory that was given back would be taken again.
 func TestDense(t *testing.T) {
-	if os.Getpagesize() != smallBytes {
-		return // UseHugePages does nothing there
-	}
-	absent := []int{0, 0, 0, absentMax + 1, absentMax, hugeBytes / smallBytes, 0, 0}
-	memory, err := unix.Mmap(-1, 0, (len(absent)+1)*hugeBytes, unix.PROT_READ|unix.PROT_WRITE,
-		unix.MAP_PRIVATE|unix.MAP_ANONYMOUS)
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer unix.Munmap(memory)
-	_ = unix.Madvise(memory, unix.MADV_NOHUGEPAGE) // a kernel that refuses has none
-	skip := -uintptr(unsafe.Pointer(&memory[0])) % hugeBytes
-	pages := memory[skip:]
-	for i, n := range absent {
-		for at := n * smallBytes; at < hugeBytes; at += smallBytes {
-			pages[i*hugeBytes+at] = 1
+	const present, swapped, pages = 1<<63 | 1<<56, 1 << 62, hugeBytes / smallBytes
+	var pagemap []byte
+	for _, absent := range []int{0, 0, absentMax + 1, absentMax, pages, 0} {
+		for page := range pages {
+			entry := uint64(present)
+			if page < absent {
+				entry = swapped * uint64(page%2)
+			}
+			pagemap = binary.LittleEndian.AppendUint64(pagemap, entry)
 		}
 	}
-	at := func(page uintptr) uintptr { return uintptr(unsafe.Pointer(&pages[0])) + page*hugeBytes }
-	for _, c := range []struct {
-		of   span
-		want []span
-	}{
-		{span{at(0), at(8)}, []span{{at(0), at(2)}, {at(2), at(3)}, {at(4), at(5)}, {at(6), at(8)}}},
-		{span{at(0) + smallBytes, at(8) - smallBytes}, []span{{at(1), at(3)}, {at(4), at(5)}, {at(6), at(7)}}},
-		{span{at(0) + smallBytes, at(1) + smallBytes}, nil},
+	for m, want := range map[mapping][]uintptr{
+		{0, 6 * hugeBytes}:                     {0, hugeBytes, 3 * hugeBytes, 5 * hugeBytes},
+		{smallBytes, 6*hugeBytes - smallBytes}: {hugeBytes, 3 * hugeBytes},
+		{smallBytes, hugeBytes + smallBytes}:   nil,
+		{5 * hugeBytes, 9 * hugeBytes}:         {5 * hugeBytes}, // the rest cannot be read
 	} {
-		if got := slices.Collect(c.of.dense()); !slices.Equal(got, c.want) {
-			t.Errorf("of %x: got %x, want %x", c.of, got, c.want)
+		if got := slices.Collect(m.dense(bytes.NewReader(pagemap))); !slices.Equal(got, want) {
+			t.Errorf("of %x: got %x, want %x", m, got, want)
 		}
 	}
 }
