@@ -8,7 +8,9 @@ type Shards interface {
 	Open(deliver Deliver) ShardClient
 	// Listen hands all pushes to a function, in the order in which each shard made
 	// them; before, they are dropped. It is called on the shards' goroutines, must
-	// not block, and may keep nothing of the effects.
+	// not block, and may keep nothing of the effects. The listener may hold back the replies of
+	// outcomes with PushesFollow until that call: so whoever stands between must pass on every
+	// call, also one of whose pushes none is for this node.
 	Listen(pushes func(*Effects))
 	// Origin returns this incarnation of the node.
 	Origin() Origin
@@ -74,9 +76,8 @@ type Outcomes struct {
 	// Confirmed says that these are reads that Confirm staged; if Err is nil, the leader
 	// was confirmed.
 	Confirmed bool
-	// Pushes says that the entry has pushes, which the listener of Shards.Listen gets next, on this
-	// goroutine. Who is that listener may keep the replies until then, and write both together.
-	Pushes bool
+	// PushesFollow says that the entry has pushes, and the listener is called next: see Listen.
+	PushesFollow bool
 	// Steps says where the time of these commands went; zero where nobody has looked.
 	Steps Steps
 

@@ -15,11 +15,13 @@
 // write to each once (write.go), together with replies if there are some. When the last is done,
 // the relayed messages are answered and what has come up meanwhile makes the next broadcast, after
 // a pause of at most a tenth of what the last one took, and of 2 ms (fanout.go, pace.go). One that
-// takes longer than patience is overtaken by others, without what is for the same streams. The
-// pushes of an entry overtake at once, and a loop is woken for its outcomes only when they are
-// there: so both leave in one write. Replies wait for nothing else. In a turn of a loop broadcasts
-// write to writesTurn connections, all together and each its share, so that a small one is soon
-// through beside a large.
+// takes longer than patience is overtaken by others, without what is for the same streams. In a
+// turn of a loop broadcasts write to writesTurn connections, all together and each its share, so
+// that a small one is soon through beside a large.
+//
+// Replies wait for no broadcast. But for those of an entry with pushes a loop is woken only when
+// these are copied, and their broadcast begins at once. So as a rule both leave in one write: not
+// if the stream is in a broadcast under way, ActiveMax are, or the shard is led elsewhere.
 //
 // Outcomes come to a loop by the same queue (queue.go), for a connection comes on a stream by one,
 // and gets what is pushed after that.

@@ -23,8 +23,9 @@ import (
 // the number of writes that costs.
 //
 // A broadcast that takes long, since it has a very large room, is overtaken: others begin
-// beside it, with what has come up for other streams. Of one stream nothing is in two
-// broadcasts at a time, for it must arrive in order.
+// beside it, with what has come up for other streams. So is any by the pushes of an entry whose
+// replies are written here. Of one stream nothing is in two broadcasts at a time, for it must
+// arrive in order.
 type FanOut struct {
 	origin    grid.Origin
 	log       *slog.Logger

@@ -10,16 +10,17 @@ import (
 )
 
 // HandlePushes takes the pushes of one entry: the function that Shards.Listen is given. Those
-// of other nodes come to it too, on any goroutine. All is copied once, here.
+// of other nodes come to it too, with their relays, and those that no entry has made, on any
+// goroutine. All is copied once, here.
 func (f *FanOut) HandlePushes(e *grid.Effects) {
 	defer f.wake()
 	f.launch(f.gather(e))
 }
 
-// gather copies pushes, and returns the broadcast that begins with them, if there is room for one.
-// It waits for no other and for no pause, which are for relays: the replies to these commands are
-// written now, and the next entry has to wait for a disk.
+// gather copies pushes, and returns the broadcast that begins now, if one does. When replies wait
+// for them that is at once, beside those under way, so that both leave in one write.
 func (f *FanOut) gather(e *grid.Effects) *batch {
+	replies := f.anyUnwoken()
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	if f.mu.closed {
@@ -41,14 +42,24 @@ func (f *FanOut) gather(e *grid.Effects) *batch {
 			}
 		}
 	}
-	if !f.mayBegin() {
-		return nil
+	if replies && f.mayBegin() {
+		return f.take(time.Now())
 	}
-	return f.take(time.Now())
+	return f.nextDue()
 }
 
 // wakeLater has a loop woken when pushes are handled next.
 func (f *FanOut) wakeLater(loop int) { f.unwoken[loop/64].Or(bit(loop)) }
+
+// anyUnwoken says whether a loop waits for that.
+func (f *FanOut) anyUnwoken() bool {
+	for i := range f.unwoken {
+		if f.unwoken[i].Load() != 0 {
+			return true
+		}
+	}
+	return false
+}
 
 // wake posts a turn to the loops for which that was put off.
 func (f *FanOut) wake() {

@@ -19,7 +19,7 @@ func (c *client) ask() *grid.Outcomes {
 	c.id++
 	c.k.Jobs++
 	c.relays[c.id] = pendingRelay{message{n: -1}, c}
-	return &grid.Outcomes{Refs: []grid.Ref{{Conn: c.k.Number(), ID: c.id}}, Pushes: true}
+	return &grid.Outcomes{Refs: []grid.Ref{{Conn: c.k.Number(), ID: c.id}}, PushesFollow: true}
 }
 
 // The reply to a command and what it pushes leave in one write, also while the broadcast of another
@@ -45,6 +45,21 @@ func TestRepliesLeaveWithTheirPushes(t *testing.T) {
 		}
 		if writes := l.Counts.Flushes.Load() - before; writes != 2 || len(a.relays) > 0 {
 			t.Errorf("%d writes to two clients, %d requests without a reply", writes, len(a.relays))
+		}
+	})
+}
+
+// Pushes for which no reply waits, as the signals of other nodes, gather behind a broadcast.
+func TestOtherPushesGather(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		a := newAudience(t, 1)
+		defer a.close()
+		a.connect(a.loops[0], 0, 1, 2)
+		for stream := range 3 {
+			a.fan.HandlePushes(a.entry(stream, 0))
+		}
+		if s := a.fan.Stats(); s.Active != 1 || s.Waits != 2 {
+			t.Errorf("%d broadcasts are under way, %d streams wait; want 1 and 2", s.Active, s.Waits)
 		}
 	})
 }

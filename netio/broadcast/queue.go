@@ -28,7 +28,7 @@ func (l *Loop) Deliver(o *grid.Outcomes) {
 		}
 		l.queue.outcomes = append(l.queue.outcomes, o)
 		l.queue.enqueued++
-		if o.Pushes {
+		if o.PushesFollow {
 			l.fan.wakeLater(l.Number())
 		} else {
 			l.PostTurn()

@@ -69,7 +69,7 @@ func TestPushesFollowOutcomes(t *testing.T) {
 		order := make(chan string, 4*entries)
 		h.Listen(func(e *grid.Effects) { order <- "pushes" })
 		client := h.Open(func(o *grid.Outcomes) {
-			if order <- "outcomes"; !o.Pushes {
+			if order <- "outcomes"; !o.PushesFollow {
 				t.Error("the outcomes do not say that pushes follow")
 			}
 			o.Release()

@@ -146,7 +146,7 @@ func (f *fsm) apply(term, index uint64, data []byte) {
 			if f.collect.moving {
 				b.parts[i].returnMoving(f.g.host, b)
 			}
-			b.parts[i].out.Steps, b.parts[i].out.Pushes = steps, pushes
+			b.parts[i].out.Steps, b.parts[i].out.PushesFollow = steps, pushes
 			b.parts[i].client.deliver(b.parts[i].out)
 		}
 		f.g.host.putBatch(b)
