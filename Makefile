@@ -11,9 +11,9 @@ TARGETS  ?= linux/amd64 linux/arm64 darwin/amd64 darwin/arm64 windows/amd64
 .DEFAULT_GOAL := help
 .PHONY: help build run cluster release test race check generate profile bench fuzz soak mutants fmt
 
-# So that check and test compile what they need once: as for a release, and as
-# test/program does. The race detector alone needs C; the tag keeps Pebble
-# from compiling zstd in C then, which takes a minute.
+# So that check and test compile what they need once: as for a release but for
+# its profile, and as test/program does. The race detector alone needs C; the
+# tag keeps Pebble from compiling zstd in C then, which takes a minute.
 check test race: export CGO_ENABLED = 0
 # A program with the race detector waits for a second before it ends, else.
 race: export GORACE = atexit_sleep_ms=0

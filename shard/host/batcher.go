@@ -24,7 +24,8 @@ const (
 // loops' commands a moment to gather, and 500 connections that write one at a
 // time cost a fifth more CPU a command without it. Batches that leave from 128 commands on: their
 // clients fall into more groups, each with its own fsync and its own writes to sockets, and chat
-// costs a tenth more.
+// costs a tenth more. The price of waiting is that a shard whose batches do not fill goes at the
+// pace of the slowest in its round.
 type batcher struct {
 	host   *Host
 	wake   chan struct{}

@@ -67,9 +67,10 @@ func TestOnlyAFullBatchLeavesEarly(t *testing.T) {
 		if add(EntryCommandsMax-1) || q.take(false, true) != nil {
 			t.Fatal("a batch with room for more may leave")
 		}
-		if !add(2) || q.take(false, false) != nil {
+		if !add(1) || q.take(false, false) != nil {
 			t.Fatal("a full batch is not noticed, or leaves though its group has no room")
 		}
+		add(1)
 		if b := q.take(false, true); b == nil || b.count != EntryCommandsMax {
 			t.Fatalf("the full batch is %+v", b)
 		}

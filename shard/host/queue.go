@@ -88,9 +88,9 @@ func (q *queue) add(c *client, s *stage) (full bool, err error) {
 	return q.hasFull(), nil
 }
 
-// hasFull says whether the oldest batch can grow no more, and so need not wait for a round. Under
-// mu.
-func (q *queue) hasFull() bool { return len(q.batches) > 1 }
+// hasFull says whether the oldest batch, which there is, can grow no more, and so need not wait for
+// a round. Under mu.
+func (q *queue) hasFull() bool { return len(q.batches) > 1 || !q.batches[0].room(1, 1) }
 
 // last returns the batch that grows, with room for a command of some bytes.
 func (q *queue) last(c *client, bytes int) *batch {
