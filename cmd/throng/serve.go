@@ -18,7 +18,6 @@ import (
 	"github.com/thronggrid/throng/cmd/throng/cli"
 	"github.com/thronggrid/throng/cmd/throng/config"
 	"github.com/thronggrid/throng/cmd/throng/datadir"
-	"github.com/thronggrid/throng/cmd/throng/heap"
 	"github.com/thronggrid/throng/cmd/throng/secret"
 	"github.com/thronggrid/throng/durable/backup"
 	"github.com/thronggrid/throng/durable/disk"
@@ -153,8 +152,7 @@ func start(ctx context.Context, o nodeOptions) (*node, error) {
 	}
 	c := o.config
 	o.cores = raiseProcs()
-	heap.CollectEarly(ctx, c.Scripts.Dir != "")
-	heap.UseHugePages(ctx)
+	collectEarly(ctx, c.Scripts.Dir != "")
 	if err := checkFree("serve clients", "client_addr", c.Clients.Addr); err != nil {
 		return nil, err
 	}

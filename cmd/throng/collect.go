@@ -1,4 +1,4 @@
-package heap
+package main
 
 import (
 	"context"
@@ -24,9 +24,9 @@ const (
 	collectEvery    = time.Second
 )
 
-// CollectEarly sets the pace of the garbage collector, and again whenever what is
+// collectEarly sets the pace of the garbage collector, and again whenever what is
 // in use has changed, until ctx is done. GOGC in the environment wins.
-func CollectEarly(ctx context.Context, scripts bool) {
+func collectEarly(ctx context.Context, scripts bool) {
 	if os.Getenv("GOGC") != "" {
 		return
 	}

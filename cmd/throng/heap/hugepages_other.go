@@ -1,8 +1,0 @@
-//go:build !linux
-
-package heap
-
-import "context"
-
-// UseHugePages does nothing: only Linux can be asked for them.
-func UseHugePages(context.Context) {}
