@@ -17,7 +17,10 @@ const (
 
 // Prefetch reads what it takes to move the records of some owners, or to insert them, so that it is
 // in the processor's caches then. to says where the i-th is to go from where it is, if it is found,
-// and whether it goes. The result means nothing: without one a compiler may leave the reads out.
+// and whether it goes. The result means nothing: without one a compiler may leave the reads out,
+// as it would where it inlines this into a caller that drops it.
+//
+//go:noinline
 func (s *Set) Prefetch(
 	owners []grid.ID, to func(i int, from Record, found bool) (Record, bool),
 ) (sum int64) {
