@@ -3,6 +3,7 @@ package peer
 import (
 	"fmt"
 	"io"
+	"net"
 	"slices"
 	"strings"
 
@@ -40,6 +41,9 @@ func (o *Options) Check() error {
 		return fmt.Errorf("--members %d: want at least 1", o.Members)
 	case o.Rounds < 0:
 		return fmt.Errorf("--rounds %d: want at least 1, or 0 for the default", o.Rounds)
+	}
+	if _, _, err := net.SplitHostPort(o.Addr); err != nil && o.Addr != "" {
+		return fmt.Errorf("--addr %s: want host:port", o.Addr)
 	}
 	for _, target := range o.Only {
 		if !slices.Contains(Comparisons(), target) {

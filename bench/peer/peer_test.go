@@ -122,10 +122,17 @@ func TestABorrowedServer(t *testing.T) {
 		t.Fatal(err)
 	}
 	do("SET", "room", "1")
-	if err := b.borrow(ctx); err == nil || !strings.Contains(err.Error(), "delete board room") {
+	if err := b.borrow(ctx); err == nil || !strings.Contains(err.Error(), "overwrite (room)") {
 		t.Errorf("with a key in the way: %v", err)
 	}
 	if err := b.release(ctx); err != nil || !slices.Equal(do("KEYS", "*"), []string{"theirs"}) {
 		t.Errorf("%v; left are %v", err, do("KEYS", "*"))
+	}
+	do("CONFIG", "SET", "requirepass", "secret")
+	if err := b.borrow(ctx); err == nil || !strings.Contains(err.Error(), "asks for a password") {
+		t.Errorf("with a password: %v", err)
+	}
+	if r.Kill(); b.release(ctx) == nil {
+		t.Error("keys that were left behind are not told of")
 	}
 }

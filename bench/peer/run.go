@@ -83,21 +83,33 @@ func (b *bench) borrow(ctx context.Context) (err error) {
 	if b.redis, err = redis.At(ctx, b.options.Addr); err != nil {
 		return err
 	}
-	keys := slices.Concat(b.names, b.rooms)
-	there, err := b.redis.Do(ctx, append([]string{"EXISTS"}, keys...)...)
-	if err == nil && !slices.Equal(there, []string{"0"}) {
-		err = fmt.Errorf("%s has some of the keys that the bench writes: delete %s", b.redis.Addr,
-			strings.Join(keys, " "))
+	var there []string
+	for _, key := range slices.Concat(b.names, b.rooms) {
+		n, err := b.redis.Do(ctx, "EXISTS", key)
+		if err != nil {
+			return err
+		}
+		if !slices.Equal(n, []string{"0"}) {
+			there = append(there, key)
+		}
 	}
-	return err
+	if len(there) > 0 {
+		return fmt.Errorf("%s has keys that the bench would overwrite (%s): name an empty server",
+			b.redis.Addr, strings.Join(there, " "))
+	}
+	return nil
 }
 
 // release ends the peer, or deletes the keys of the bench from one that was borrowed.
-func (b *bench) release(ctx context.Context) (err error) {
-	if b.redis.Kill(); b.redis.Process == nil {
-		_, err = b.redis.Do(ctx, slices.Concat([]string{"DEL"}, b.names, b.rooms)...)
+func (b *bench) release(ctx context.Context) error {
+	if b.redis.Kill(); b.redis.Process != nil {
+		return nil
 	}
-	return err
+	keys := slices.Concat(b.names, b.rooms)
+	if _, err := b.redis.Do(ctx, append([]string{"DEL"}, keys...)...); err != nil {
+		return fmt.Errorf("delete the bench's keys (%s): %w", strings.Join(keys, " "), err)
+	}
+	return nil
 }
 
 // prepare says how to speak to both sides, and fills their boards.

@@ -3,6 +3,7 @@ package redis
 import (
 	"bufio"
 	"context"
+	"errors"
 	"fmt"
 	"io"
 	"net"
@@ -53,6 +54,9 @@ func readWords(r *bufio.Reader) ([]string, error) {
 			continue
 		case '$', '*':
 		default:
+			if strings.HasPrefix(text, "NOAUTH") {
+				return nil, errors.New("the server asks for a password: name one that does not")
+			}
 			return nil, fmt.Errorf("redis answered %q", line)
 		}
 		n, err := strconv.Atoi(text)

@@ -19,6 +19,7 @@ var pageText string
 // page is what the template gets.
 type page struct {
 	Began time.Time
+	Only  string // the value of that flag
 	All   *report.Report
 	Parts []part
 }

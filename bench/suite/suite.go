@@ -5,6 +5,7 @@ package suite
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"encoding/json"
 	"fmt"
@@ -58,6 +59,7 @@ func Targets() (all []string) {
 	for _, p := range parts() {
 		all = append(all, p.targets...)
 	}
+	slices.SortFunc(all, func(a, b string) int { return cmp.Or(len(a)-len(b), cmp.Compare(a, b)) })
 	return all
 }
 
@@ -117,7 +119,7 @@ func Run(ctx context.Context, o Options) (*report.Report, error) {
 	if o.Report == "" {
 		return r, nil
 	}
-	return r, writePage(o.Report, page{began.UTC(), r, all})
+	return r, writePage(o.Report, page{began.UTC(), strings.Join(o.Only, ","), r, all})
 }
 
 // Command returns what to type for this part alone.

@@ -19,8 +19,8 @@ import (
 const peerHelp = `Compare Throng with %[1]s on this machine: the same boards, messages, pipelining
 and connections, in short runs that alternate between the two.
 
-%[2]s is started by the bench (Debian: apt-get install %[2]s), with
-an append-only file that is fsynced before each answer, which is what Throng
+%[2]s is started by the bench (Redis on Debian: apt-get install redis-server),
+with an append-only file that is fsynced before each answer, which is what Throng
 promises. Its effective configuration is read back and printed. Ratios are taken
 between neighbours in time; the median counts. Where system calls bound the work,
 a server that does nothing else takes its turn, too: the floor.
