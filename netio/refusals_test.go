@@ -12,13 +12,13 @@ import (
 // enough for the close frame of a WebSocket.
 func TestLimitsAreNamed(t *testing.T) {
 	s := serve(t, func(o *Options) {
-		o.ConnectionsMax, o.HelloTimeout, o.FrameBytesMax = 2, time.Second, 5000
+		o.ConnectionsMax, o.HelloTimeout, o.FrameBytesMax = 1, time.Second, 5000
 	})
-	late := s.dial()
-	p := s.login()
+	p := s.login() // one without a session might be displaced
 	says(t, s.dial().goodbye(wire.Overloaded), "connections_max")
 	p.write([]byte{0, 1, 0, 0})
 	says(t, p.goodbye(wire.BadFrame), "frame_bytes_max", "5000")
+	late := serve(t, func(o *Options) { o.HelloTimeout = time.Second }).dial()
 	says(t, late.goodbye(wire.HelloLate), "hello_timeout")
 	limit := Rate{1, 1}.limit("user_requests_per_second")
 	flooding := limit.Flooding()

@@ -16,7 +16,6 @@ import (
 // how long it was busy, and for how long somebody has left it alone.
 type slowDisk struct {
 	vfs.FS
-	clock.Timer               // of no use
 	busy, paused atomic.Int64 // µs
 }
 
@@ -24,8 +23,7 @@ func (d *slowDisk) Micros() int64 { return d.busy.Load() + d.paused.Load() }
 
 func (d *slowDisk) AfterFunc(after time.Duration, f func()) clock.Timer {
 	d.paused.Add(after.Microseconds())
-	f()
-	return d
+	return time.AfterFunc(0, f)
 }
 
 func (d *slowDisk) Create(name string, c vfs.DiskWriteCategory) (vfs.File, error) {
