@@ -2,6 +2,7 @@ package sim
 
 import (
 	"context"
+	"fmt"
 	"log/slog"
 	"math/rand/v2"
 	"sync"
@@ -114,4 +115,20 @@ func (w *world) sweep(n uint64) {
 			_ = outbox.Sweep(context.Background(), &s, slog.New(slog.DiscardHandler))
 		}
 	}
+}
+
+// settleOutbox fails unless all that follows from records arrives in the healed world. Until then
+// rooms are not at rest: a sweep may still add a note that somebody came or went.
+func (w *world) settleOutbox() {
+	w.await(followsWithin, func() (problem string) {
+		err := w.records.View(context.Background(), func(tx record.Reader) error {
+			page, err := tx.Scan(outbox.Table, record.Range{Limit: 1})
+			if err == nil && len(page.Rows) > 0 {
+				problem = fmt.Sprintf("the command %v is still in the outbox", page.Rows[0].Key[0].UUID())
+			}
+			return err
+		})
+		w.failIf(err != nil, "read the outbox: %v", err)
+		return problem
+	})
 }

@@ -227,6 +227,7 @@ func (w *world) run() {
 		w.removeMembers()
 		w.settles()
 		w.settleMembers()
+		w.settleOutbox()
 		w.settlePresences()
 		w.settleRooms()
 		w.settleSignals()
