@@ -10,7 +10,6 @@ import (
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/authoritative"
 	"github.com/thronggrid/throng/grid/directory"
-	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/match"
 	"github.com/thronggrid/throng/grid/pack"
 )
@@ -82,19 +81,6 @@ func (m *Match) Send(ctx context.Context, code int64, data []byte, to ...grid.Se
 	_, err := do(ctx, m.client, &match.Send,
 		&match.SendRequest{Key: m.key, OpCode: code, Data: data, To: to})
 	return err
-}
-
-// notAgain returns the error for data, a signal or the start of a match that was sent on a
-// connection which has ended; nil for other calls. These have no number, so sent again they might
-// be done twice.
-func notAgain(k *call) *fault.Error {
-	once := k.kind == match.KindSend || k.kind == authoritative.KindSignal ||
-		k.kind == authoritative.KindCreate
-	if !once || !k.maybeDone {
-		return nil
-	}
-	return &fault.Error{Code: fault.Unavailable, Unknown: true,
-		Message: "the connection has ended before the answer: the request may have come, or not"}
 }
 
 // onData handles data that was pushed, under mu.

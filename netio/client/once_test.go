@@ -6,6 +6,7 @@ import (
 
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/authoritative"
+	"github.com/thronggrid/throng/grid/chat"
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/match"
 	"github.com/thronggrid/throng/grid/pack"
@@ -55,5 +56,24 @@ func TestSignalsAndStartsAreSentOnce(t *testing.T) {
 	_, start := c.StartMatch(within(t), authoritative.CreateRequest{Module: "arena"})
 	if signal == nil || start == nil || !fault.Of(signal).Unknown || !fault.Of(start).Unknown || came.Load() != 2 {
 		t.Errorf("%d came, of two: %v, and %v", came.Load(), signal, start)
+	}
+}
+
+// So it is with a signal to a room.
+func TestRoomSignalsAreSentOnce(t *testing.T) {
+	var came atomic.Int32
+	s := &script{serve: func(c *scripted, f wire.Frame) {
+		if f.Kind == chat.KindSignal && came.Add(1) == 1 {
+			c.Close()
+		} else if f.Kind == chat.KindSignal {
+			c.reply(f, []byte{0x90})
+		}
+	}}
+	r := connect(t, startScript(t, s), Custom("player-x")).Room("lobby")
+	if err := r.Signal(within(t), "typing"); fault.CodeOf(err) != fault.Unavailable || !fault.Of(err).Unknown {
+		t.Errorf("a signal without an answer: %v", err)
+	}
+	if err := r.Signal(within(t), "done"); err != nil || came.Load() != 2 {
+		t.Errorf("%d came, of two: %v", came.Load(), err)
 	}
 }

@@ -1,0 +1,24 @@
+package client
+
+import (
+	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/authoritative"
+	"github.com/thronggrid/throng/grid/fault"
+)
+
+// sentOnce says whether an operation may be done twice if it is sent again, and must not be: what
+// is relayed, a signal to a match and its start have no number and no id.
+func sentOnce(op *grid.Op) bool {
+	return op.Relay != 0 || op.Kind == authoritative.KindSignal ||
+		op.Kind == authoritative.KindCreate
+}
+
+// notAgain returns the error for such a call that was sent on a connection which has ended; nil for
+// others.
+func notAgain(k *call) *fault.Error {
+	if !k.once || !k.maybeDone {
+		return nil
+	}
+	return &fault.Error{Code: fault.Unavailable, Unknown: true,
+		Message: "the connection has ended before the answer: the request may have come, or not"}
+}
