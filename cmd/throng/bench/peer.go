@@ -2,6 +2,7 @@ package bench
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"io"
 	"strings"
@@ -61,13 +62,18 @@ func newRedis(title string) *cobra.Command {
 			", with commas between them")
 	flags.StringVar(&o.Redis, "redis", o.Redis, "the server's `program`")
 	flags.StringVar(&o.Addr, "addr", "", "`host:port` of a server that runs already")
-	cmd.MarkFlagsMutuallyExclusive("redis", "addr")
 	serverflags.AddDir(cmd, &o.Server)
 	run := func(ctx context.Context, progress io.Writer) (*report.Report, error) {
 		o.Log, o.Table = progress, shardsAlone()
 		return peer.Redis(ctx, o)
 	}
-	return command(cmd, o.Check, run)
+	check := func() error {
+		if flags.Changed("redis") && o.Addr != "" {
+			return errors.New("--redis starts a server, --addr takes one that runs: give one")
+		}
+		return o.Check()
+	}
+	return command(cmd, check, run)
 }
 
 // newFloor returns what throng bench peer runs as the floor.
