@@ -27,8 +27,7 @@ func Run(ctx context.Context, o Options) (r *report.Report, err error) {
 	b := &bench{
 		options: &o, report: report.New("chat"),
 		// A server that runs already may know rooms of an earlier run.
-		rooms: load.Rooms(o.Table, fmt.Sprintf("bench-%08x", rand.Uint32()),
-			load.Talkers/load.RoomTalkers),
+		rooms: load.Rooms(o.Table, fmt.Sprintf("bench-%08x", rand.Uint32()), load.TalkRooms),
 	}
 	servers, _, end, err := o.Server.OpenNodes(ctx, o.Nodes, o.Log, &b.report.Env)
 	if err != nil {

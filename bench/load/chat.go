@@ -21,7 +21,14 @@ const (
 	RoomTalkers  = 4   // so many in each room,
 	TalkerWindow = 8   // each with so many messages in flight in a closed loop,
 	ContentBytes = 128 // of this size
+
+	TalkRooms = Talkers / RoomTalkers // how many rooms that makes
 )
+
+// Chat returns the plan of that chat in a closed loop, without addresses.
+func Chat(dialect func(depth int) Dialect) Plan {
+	return Plan{Conns: Talkers, Depth: TalkerWindow, Sliding: true, Dialect: dialect, Source: Talk}
+}
 
 // Talk returns sources of operations that send messages, without end.
 func Talk(int, *rand.Rand) Source {
@@ -48,15 +55,14 @@ func speakers() func() speaker {
 	next := speaker{load: rand.Uint32(), user: -1}
 	return func() speaker {
 		next.user++
+		head := fmt.Appendf(next.content[:0], "%08x user %d message ", next.load, next.user)
+		next.headBytes = len(head)
 		return next
 	}
 }
 
 // text makes the content of the n-th message, which says when it was to be sent.
 func (s *speaker) text(n uint64, due time.Time) string {
-	if s.headBytes == 0 {
-		s.headBytes = len(fmt.Appendf(s.content[:0], "%08x user %d message ", s.load, s.user))
-	}
 	b := strconv.AppendUint(s.content[:s.headBytes], n, 10)
 	b = append(strconv.AppendInt(append(b, " due "...), due.UnixMicro(), 10), ' ')
 	copy(s.content[len(b):], padding)

@@ -11,17 +11,13 @@ import (
 // listeners is how many the room has that is signalled to.
 const listeners = 1000
 
-// rooms is how many small ones there are.
-const rooms = load.Talkers / load.RoomTalkers
-
 // chatting is the work of sending durable messages in small rooms.
 func (b *bench) chatting(
 	ctx context.Context, s *side, d time.Duration, seed uint64,
 ) (sample, error) {
-	return s.measure(ctx, d, load.Plan{
-		Conns: load.Talkers, Depth: load.TalkerWindow, Sliding: true, Seed: seed,
-		Dialect: s.chat(b.rooms), Source: load.Talk,
-	})
+	p := load.Chat(s.chat(b.rooms))
+	p.Seed = seed
+	return s.measure(ctx, d, p)
 }
 
 // signalling returns the work of showing messages, which are kept nowhere, to a

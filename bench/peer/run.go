@@ -43,7 +43,7 @@ func Redis(ctx context.Context, o Options) (r *report.Report, err error) {
 	}
 	defer func() { err = errors.Join(err, scratch.Close()) }()
 	b := &bench{options: &o, report: report.New("peer redis")}
-	b.names, b.rooms = load.Boards(o.Table, boards), load.Rooms(o.Table, "room", rooms)
+	b.names, b.rooms = load.Boards(o.Table, boards), load.Rooms(o.Table, "room", load.TalkRooms)
 	if o.Addr == "" {
 		b.redis, err = redis.Start(ctx, o.Redis, scratch.Path)
 	} else {

@@ -80,12 +80,11 @@ func works(ctx context.Context, c *process.Cluster) ([]load.Plan, error) {
 		return load.Plan{Addrs: c.Addrs(), Conns: 50, Depth: depth, Dialect: boards,
 			Source: load.Random(kind, len(names), members)}
 	}
-	rooms := load.Rooms(nil, "room", load.Talkers/load.RoomTalkers)
+	chat := load.Chat(load.ThrongChat(load.Rooms(nil, "room", load.TalkRooms)))
+	chat.Addrs = c.Addrs()
 	return []load.Plan{
 		on(load.Submit, load.DepthMax), on(load.Submit, 1),
-		on(load.Rank, load.DepthMax), on(load.Around, load.DepthMax),
-		{Addrs: c.Addrs(), Conns: load.Talkers, Depth: load.TalkerWindow, Sliding: true,
-			Dialect: load.ThrongChat(rooms), Source: load.Talk},
+		on(load.Rank, load.DepthMax), on(load.Around, load.DepthMax), chat,
 	}, nil
 }
 
