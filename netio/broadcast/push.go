@@ -18,7 +18,8 @@ func (f *FanOut) HandlePushes(e *grid.Effects) {
 }
 
 // gather copies pushes, and returns the broadcast that begins now, if one does. When replies wait
-// for them that is at once, beside those under way, so that both leave in one write.
+// for pushes that is at once, beside those under way, so that both leave in one write. They may be
+// the replies of another shard's entry: then a broadcast begins early, which does no harm.
 func (f *FanOut) gather(e *grid.Effects) *batch {
 	replies := f.anyUnwoken()
 	f.mu.Lock()
@@ -64,6 +65,9 @@ func (f *FanOut) anyUnwoken() bool {
 // wake posts a turn to the loops for which that was put off.
 func (f *FanOut) wake() {
 	for i := range f.unwoken {
+		if f.unwoken[i].Load() == 0 { // as most are: that is cheaper than a swap
+			continue
+		}
 		for word := f.unwoken[i].Swap(0); word != 0; word &= word - 1 {
 			f.loops[64*i+bits.TrailingZeros64(word)].Load().Post()
 		}
