@@ -20,6 +20,8 @@ const (
 	// settleWithin is how long it may take to be as it should: silent nodes are declared
 	// dead, wiped ones join once that is done, and replicas are made anew.
 	settleWithin = 8 * deadAfter
+	// markedWithin is how long followers take to hear that an entry is committed, and some more.
+	markedWithin = time.Second
 )
 
 // heal ends all that is wrong with the world, and starts the nodes that are down.
@@ -185,9 +187,37 @@ func (w *world) topology() *meta.Topology {
 
 // agrees fails unless all replicas of every group come to the same state. A node may learn only now
 // that it was declared dead, stop, and be started again after a while.
-func (w *world) agrees() { w.await(settleWithin, w.disagreement) }
+//
+// They are compared behind a mark in the log. Matches go on writing, and followers hear late what is
+// committed: there may never be a moment at which all have applied the same.
+func (w *world) agrees() {
+	w.await(settleWithin, func() string {
+		before := w.mark()
+		time.Sleep(markedWithin)
+		return w.disagreement(before)
+	})
+}
 
-func (w *world) disagreement() string {
+// mark has the leaders mark their logs, and returns the most that was applied of each before.
+func (w *world) mark() map[int]uint64 {
+	before := make(map[int]uint64)
+	for i := range w.topology().Shards {
+		for _, n := range w.nodes {
+			if at, _ := n.running(); at != nil {
+				s, _ := at.Shards.Status(i)
+				before[i] = max(before[i], s.Applied)
+			}
+		}
+		for _, n := range w.nodes {
+			if at, _ := n.running(); at != nil {
+				at.Shards.Mark(i)
+			}
+		}
+	}
+	return before
+}
+
+func (w *world) disagreement(before map[int]uint64) string {
 	t := w.topology()
 	for i := range t.Shards {
 		var states []string
@@ -196,10 +226,14 @@ func (w *world) disagreement() string {
 			if at == nil {
 				return fmt.Sprintf("node %d does not serve", n.index)
 			}
-			if g := at.Shards.Group(i); g != nil {
-				applied, digest := g.Digest()
-				states = append(states, fmt.Sprintf("%d:%x", applied, digest))
+			s, has := at.Shards.Status(i)
+			if !has {
+				continue
 			}
+			if s.Digest.Index <= before[i] {
+				return fmt.Sprintf("node %d has not come to a mark of shard %d", n.index, i)
+			}
+			states = append(states, fmt.Sprintf("%d:%x", s.Digest.Index, s.Digest.Sum))
 		}
 		if len(states) != len(t.Shards[i].Replicas) || len(slices.Compact(slices.Clone(states))) > 1 {
 			return fmt.Sprintf("the replicas of shard %d, which are to be on %v, are %q", i,
