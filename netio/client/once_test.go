@@ -59,21 +59,33 @@ func TestSignalsAndStartsAreSentOnce(t *testing.T) {
 	}
 }
 
-// So it is with a signal to a room.
+// So it is with a signal to a room, unless it has crossed the goodbye of a server that shuts down: that
+// one has not read it, and a restart is to cause no error.
 func TestRoomSignalsAreSentOnce(t *testing.T) {
-	var came atomic.Int32
-	s := &script{serve: func(c *scripted, f wire.Frame) {
-		if f.Kind == chat.KindSignal && came.Add(1) == 1 {
-			c.Close()
-		} else if f.Kind == chat.KindSignal {
-			c.reply(f, []byte{0x90})
+	for _, shutdown := range []bool{false, true} {
+		var came atomic.Int32
+		s := &script{serve: func(c *scripted, f wire.Frame) {
+			switch {
+			case f.Kind != chat.KindSignal:
+			case came.Add(1) > 1:
+				c.reply(f, []byte{0x90})
+			case shutdown:
+				c.goodbye(wire.Shutdown)
+				fallthrough
+			default:
+				c.Close()
+			}
+		}}
+		r := connect(t, startScript(t, s), Custom("player-x")).Room("lobby")
+		err, want := r.Signal(within(t), "typing"), int32(2)
+		if shutdown {
+			want++
 		}
-	}}
-	r := connect(t, startScript(t, s), Custom("player-x")).Room("lobby")
-	if err := r.Signal(within(t), "typing"); fault.CodeOf(err) != fault.Unavailable || !fault.Of(err).Unknown {
-		t.Errorf("a signal without an answer: %v", err)
-	}
-	if err := r.Signal(within(t), "done"); err != nil || came.Load() != 2 {
-		t.Errorf("%d came, of two: %v", came.Load(), err)
+		if shutdown && err != nil || !shutdown && (fault.CodeOf(err) != fault.Unavailable || !fault.Of(err).Unknown) {
+			t.Errorf("shutdown %v: a signal without an answer: %v", shutdown, err)
+		}
+		if err := r.Signal(within(t), "done"); err != nil || came.Load() != want {
+			t.Errorf("shutdown %v: %d came, want %d: %v", shutdown, came.Load(), want, err)
+		}
 	}
 }

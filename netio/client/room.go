@@ -151,7 +151,7 @@ func (r *Room) Remove(ctx context.Context, seq uint64) (chat.ChangeReply, error)
 }
 
 // Signal sends something to all who are in the room now. It is stored nowhere, and comes at
-// most once: if the connection ends before the answer, the error is UNAVAILABLE and Unknown.
+// most once: if the connection breaks before the answer, the error is UNAVAILABLE and Unknown.
 func (r *Room) Signal(ctx context.Context, content string) error {
 	q := chat.SignalRequest{Key: r.key, Content: content}
 	k := r.client.begin(&chat.Signal.Op, q.Fields())

@@ -45,7 +45,7 @@ func (c *Client) serve(l *link) {
 	}()
 	why := c.readFrom(l)
 	l.conn.Close()
-	c.detach(why)
+	c.detach(l, why)
 	<-written
 }
 
@@ -83,7 +83,7 @@ func (c *Client) welcomed(l *link) {
 }
 
 // detach stops the writer.
-func (c *Client) detach(why error) {
+func (c *Client) detach(l *link, why error) {
 	c.mu.Lock()
 	if !errors.As(why, new(refusal)) { // else end reports it
 		c.disconnected(why)
@@ -92,7 +92,7 @@ func (c *Client) detach(why error) {
 	c.mu.leaving, c.mu.lost = true, time.Now()
 	c.mu.writes.reset(slots)
 	c.mu.reads.reset(slots)
-	c.mu.reads.expire(notAgain)
+	c.mu.reads.expire(l.notAgain)
 	c.mu.Unlock()
 	c.wake()
 }
