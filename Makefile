@@ -48,10 +48,17 @@ test: ## Run all tests
 	@# Go's cache of results does not know that many tests run the program.
 	go test -count=1 -vet=off -skip '^TestMutants$$' ./test/... ./...
 
+# The server's packages whose tests use synctest; with -v, the others.
+synctested = $(shell go list -f '{{.ImportPath}} {{.TestImports}} {{.XTestImports}}' \
+	./shard/... ./durable/... ./grid/... ./netio/... | grep $(1) testing/synctest | cut -d ' ' -f 1)
+
 # Compiling for the race detector takes as long as all tests do without it.
+# With Go 1.26 it crashes when two timers of a synctest bubble fire at once, for
+# they share its state: so those tests have one processor.
 race: ## Run the tests of the server's packages with the race detector, and the abuse of a server
 	@.ci/test-needs
-	CGO_ENABLED=1 go test -race -vet=off ./durable/... ./grid/... ./netio/... ./shard/...
+	CGO_ENABLED=1 go test -race -vet=off -cpu 1 -timeout 20m $(call synctested)
+	CGO_ENABLED=1 go test -race -vet=off $(call synctested,-v)
 	CGO_ENABLED=1 go test -count=1 -race -vet=off -parallel 1 -run '^TestAbuse' ./test/abuse
 
 check: ## Check formatting, vet, other systems, staticcheck, the house rules, go.mod, generated files
