@@ -175,7 +175,9 @@ func (w *world) removeMembers() {
 	for _, x := range w.players[1:] {
 		deal(group.KindKick, x) // which lifts a ban, too
 		deal(group.KindAdd, x)
-		w.await(healWithin, x.disconnected)
+		if w.await(healWithin, x.disconnected); w.failed() != nil {
+			return
+		}
 		if p.rand.IntN(2) == 0 {
 			var entry sync.WaitGroup
 			entry.Go(func() { x.enterClosed(x.rooms[1]) })

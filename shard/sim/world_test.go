@@ -223,21 +223,13 @@ func (w *world) run() {
 	go w.net.run()
 	survey := w.survey()
 	w.live()
-	if w.failed() == nil {
-		w.removeMembers()
-		w.settles()
-		w.settleMembers()
-		w.settleOutbox()
-		w.settlePresences()
-		w.settleRooms()
-		w.settleSignals()
-		w.settleTickets()
-		w.settleBoards()
-		w.settleAccounts()
-		w.settleDuel()
-		w.settleBouts()
-		w.failIf(!w.boardCycle.run(), "no board can be made and deleted in the healed world")
-		w.agrees()
+	cycles := func() { w.failIf(!w.boardCycle.run(), "no board can be made and deleted in the healed world") }
+	for _, step := range []func(){w.removeMembers, w.settles, w.settleMembers, w.settleOutbox,
+		w.settlePresences, w.settleRooms, w.settleSignals, w.settleTickets, w.settleBoards,
+		w.settleAccounts, w.settleDuel, w.settleBouts, cycles, w.agrees} {
+		if w.failed() == nil { // each counts on those before
+			step()
+		}
 	}
 	survey()
 	w.close()
