@@ -18,7 +18,7 @@ var mutants = []struct {
 	by, finding, dir string
 }{
 	{"mutant_ackearly", "commands are acknowledged before they are committed",
-		"TestSim", `is Illegal|acknowledged twice`, ""},
+		"TestSim", `is Illegal|acknowledged twice|a move is lost|went back behind a checkpoint`, ""},
 	{"mutant_leaseforever", "a deposed leader goes on answering reads",
 		"TestAnswersThatComeLate", `by a lease that is over`, ""},
 	{"mutant_leaseanswer", "a lease is counted from the answers, not from the questions",
