@@ -18,7 +18,6 @@ type call struct {
 	write      bool
 	idempotent bool // a write that may be done again: it has no number, and goes with the reads
 	changes    bool // it is no write, and changes something by other operations
-	once       bool // it is not sent again on another connection
 	silent     bool // an idempotent write that is done with once it is sent
 	fields     int
 	body       []byte // the encoded fields, without the array's head

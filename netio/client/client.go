@@ -164,8 +164,7 @@ func (c *Client) begin(op *grid.Op, fields int, o ...ReadOption) *call {
 	k := c.pool.Get().(*call)
 	*k = call{
 		kind: op.Kind, write: op.Write, idempotent: op.Write && op.Idempotent,
-		changes: op.Changes, once: sentOnce(op), fields: fields,
-		body: k.body[:0], done: k.done, reply: k.reply[:0],
+		changes: op.Changes, fields: fields, body: k.body[:0], done: k.done, reply: k.reply[:0],
 	}
 	k.ask(o)
 	return k
