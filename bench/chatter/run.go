@@ -47,7 +47,7 @@ func Run(ctx context.Context, o Options) (r *report.Report, err error) {
 func (b *bench) closed(ctx context.Context) error {
 	fmt.Fprintf(b.options.Log, "%d senders in %d rooms, as fast as they go, for %g s\n",
 		load.Talkers, len(b.rooms), b.options.Seconds)
-	m, err := b.send(ctx, load.Plan{Depth: load.TalkerWindow, Sliding: true})
+	m, err := b.send(ctx, load.Chat(load.ThrongChat(b.rooms)))
 	if err != nil {
 		return err
 	}
@@ -109,9 +109,6 @@ func notePushes(r *report.Report, when string, m *load.Measured) {
 func (b *bench) send(ctx context.Context, p load.Plan) (load.Measured, error) {
 	p.Addrs, p.TLS = b.userAddrs(), b.servers[0].TLS
 	p.Conns, p.Seed, p.Source = load.Talkers, 1, load.Talk
-	if p.Dialect == nil {
-		p.Dialect = load.ThrongChat(b.rooms)
-	}
 	m, err := load.Measure(ctx, p, b.options.Warm, load.Seconds(b.options.Seconds),
 		process.Processes(b.servers)...)
 	b.sent += m.Total
