@@ -99,10 +99,11 @@ func TestOutcomes(t *testing.T) {
 		{"a proxy", func(w http.ResponseWriter, _ *http.Request) { w.WriteHeader(502) }, false, false, "502"},
 	} {
 		s := httptest.NewServer(c.serve)
-		if c.serve == nil {
-			s.Close()
+		url := s.URL
+		if c.serve == nil { // not a port that was closed: a child of another test may hold it yet
+			url = "http://127.0.0.1:1"
 		}
-		_, err := post(t.Context(), s.Client(), s.URL, "", "")
+		_, err := post(t.Context(), s.Client(), url, "", "")
 		if e := fault.Of(err); err == nil || e.Unknown != c.unknown || e.Retry > 0 != c.again ||
 			!strings.Contains(e.Message, c.says) {
 			t.Errorf("%s: %+v", c.name, err)
