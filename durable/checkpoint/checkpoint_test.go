@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"io"
 	"slices"
+	"sync"
 	"testing"
 
 	"github.com/klauspost/compress/zstd"
@@ -132,6 +133,8 @@ func TestTheLastCheckpointIsWhole(t *testing.T) {
 			}
 			if _, err = s.Save(t.Context(), source); err == nil {
 				may = nil
+			} else if !errors.Is(err, errBroken) {
+				t.Fatalf("nothing has broken, and: %v", err)
 			}
 			may = append(may, now)
 			check(t, store, may)
@@ -145,6 +148,27 @@ func TestTheLastCheckpointIsWhole(t *testing.T) {
 		check(t, store, []world{is})
 		checkRest(t, store, last)
 	})
+}
+
+// TestAWriterIsOvertaken: of two that write at a time, the one who began later makes the checkpoint.
+func TestAWriterIsOvertaken(t *testing.T) {
+	store := mustOpen(t)
+	slow, quick := saver(store, 1000), saver(store, 2000)
+	overtake := sync.OnceValue(func() error {
+		_, err := quick.Save(t.Context(), world{{"quick"}}.source())
+		return err
+	})
+	slow.Pause = func(context.Context, int) error { return overtake() }
+	if _, err := slow.Save(t.Context(), world{{"slow"}}.source()); !errors.Is(err, errOther) {
+		t.Errorf("who was overtaken: %v", err)
+	}
+	source, err := Load(t.Context(), store)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if got, err := read(source); err != nil || got[0][0] != "quick" {
+		t.Errorf("loaded is %v, %v", got, err)
+	}
 }
 
 // check says whether what is loaded is one of some worlds.

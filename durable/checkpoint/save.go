@@ -109,8 +109,12 @@ func (s *Saver) putLoose(tx record.Tx, sums []sum) error {
 // begin makes this the one who writes, and removes what others have begun.
 func (s *Saver) begin(ctx context.Context) (err error) {
 	s.batch, s.size, s.next = nil, 0, 0
-	if s.has != nil {
-		return nil
+	if s.has != nil { // which holds unless another has written since
+		err := s.update(ctx, func(record.Tx) error { return nil })
+		if !errors.Is(err, errOther) {
+			return err
+		}
+		s.has = nil
 	}
 	s.Random(s.run[:])
 	err = s.Store.Update(ctx, func(tx record.Tx) error {
