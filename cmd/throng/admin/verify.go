@@ -80,6 +80,10 @@ func verifyShard(
 	for until := time.Now().Add(digestsAgain); ; {
 		v, err := inquire[admin.Verified](ctx, t, http.MethodGet,
 			fmt.Sprintf("/admin/verify?shard=%d", s.Shard), "the slots")
+		if err == nil && s.Leader == 0 && len(v.Missing) == 0 { // none has ordered new digests
+			return nil, fmt.Errorf("shard %d has no leader, so its replicas were not compared; "+
+				"'throng admin status' says what to do", s.Shard)
+		}
 		if err != nil || v.Replicas >= there || time.Now().After(until) {
 			return v, err
 		}

@@ -32,3 +32,17 @@ func TestVerifyWithoutANode(t *testing.T) {
 		t.Errorf("it ends with %v", err)
 	}
 }
+
+// TestVerifyWithoutALeader: digests that are left from an earlier time do not show that replicas are alike.
+func TestVerifyWithoutALeader(t *testing.T) {
+	node := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+		_ = json.NewEncoder(w).Encode(admin.Verified{Shard: 7, Entry: 5, Replicas: 2})
+	}))
+	defer node.Close()
+	s := admin.ClusterShard{Shard: 7, Replicas: []admin.ClusterReplica{
+		{Node: 1, Answers: true}, {Node: 2, Answers: true}}}
+	_, err := verifyShard(t.Context(), &adminclient.Client{Addr: node.Listener.Addr().String()}, &s)
+	if exit.Code(err) != exit.Failed || !strings.Contains(err.Error(), "shard 7 has no leader") {
+		t.Errorf("it ends with %v", err)
+	}
+}
