@@ -229,7 +229,7 @@ func (n *Node) Finalise(ctx context.Context, level uint64) error {
 // Forget removes a dead node from the topology; if it ever comes back it is a new node. It is
 // refused for a node that is not dead, and while a shard counts on its replica.
 func (n *Node) Forget(ctx context.Context, node uint32) error {
-	return n.Propose(ctx, &meta.Forget{Number: node})
+	return n.Order(ctx, &meta.Forget{Number: node})
 }
 
 // Propose has the meta group execute a command, which may be done again without harm. It is tried
