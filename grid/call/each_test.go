@@ -4,6 +4,10 @@ import (
 	"errors"
 	"sync/atomic"
 	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/thronggrid/throng/grid"
 )
 
 // TestEach: each number is called once; after an error, or a fault, no more than are under way.
@@ -33,4 +37,22 @@ func TestEach(t *testing.T) {
 		}
 	}()
 	_ = Each(n, func(i int) error { return []error{nil}[i] })
+}
+
+// TestEachSlot: all slots are asked within the time that a request has, though their nodes are far away.
+func TestEachSlot(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		const roundTrip, given = 50 * time.Millisecond, 8 * time.Second
+		var asked [grid.Slots]int
+		began := time.Now()
+		err := EachSlot(func(slot grid.Slot) error { asked[slot]++; time.Sleep(roundTrip); return nil })
+		if took := time.Since(began); err != nil || took > given {
+			t.Errorf("it takes %v: %v", took, err)
+		}
+		for slot, times := range asked {
+			if times != 1 {
+				t.Fatalf("slot %d was asked %d times", slot, times)
+			}
+		}
+	})
 }

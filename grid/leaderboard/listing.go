@@ -28,7 +28,7 @@ func serveList(calls grid.Calls) grid.Op {
 	return List.ServedBy(readList,
 		func(ctx context.Context, _ *grid.Caller, r *ListRequest) (ListReply, error) {
 			l := listing{ListRequest: *r, calls: calls}
-			err := call.Each(grid.Slots, func(i int) error { return l.ask(ctx, grid.Slot(i)) })
+			err := call.EachSlot(func(slot grid.Slot) error { return l.ask(ctx, slot) })
 			if fault.CodeOf(err) == fault.Unimplemented {
 				err = fault.New(fault.Unimplemented, "a node of the cluster has a version that "+
 					"cannot list boards: ask again when all are upgraded")

@@ -18,8 +18,8 @@ import (
 func ShadowUser(ctx context.Context, calls grid.Calls, user grid.ID, shadowed bool) error {
 	body := pack.AppendBytes(pack.AppendArray(nil, 2), user[:])
 	body = pack.AppendBool(body, shadowed)
-	return call.Each(grid.Slots, func(i int) error {
-		reply, err := calls.Query(ctx, grid.Slot(i), kindMisplaced, body)
+	return call.EachSlot(func(slot grid.Slot) error {
+		reply, err := calls.Query(ctx, slot, kindMisplaced, body)
 		if err != nil {
 			return err
 		}
@@ -29,7 +29,7 @@ func ShadowUser(ctx context.Context, calls grid.Calls, user grid.ID, shadowed bo
 		if err := in.End(more); err != nil || !some {
 			return err
 		}
-		_, err = calls.Repeat(ctx, grid.Slot(i), kindPlace, body)
+		_, err = calls.Repeat(ctx, slot, kindPlace, body)
 		return err
 	})
 }

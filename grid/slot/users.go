@@ -16,8 +16,8 @@ const kindHasUser grid.Kind = 0x00F6
 // deleteUser deletes what slots, the archive and record tables have of a user.
 func deleteUser(ctx context.Context, s *grid.Services, user grid.ID) error {
 	body := pack.AppendBytes(pack.AppendArray(nil, 1), user[:])
-	err := call.Each(grid.Slots, func(i int) error {
-		reply, err := s.Calls.Query(ctx, grid.Slot(i), kindHasUser, body)
+	err := call.EachSlot(func(slot grid.Slot) error {
+		reply, err := s.Calls.Query(ctx, slot, kindHasUser, body)
 		if err != nil {
 			return err
 		}
@@ -27,7 +27,7 @@ func deleteUser(ctx context.Context, s *grid.Services, user grid.ID) error {
 		if err := in.End(more); err != nil || !has {
 			return err
 		}
-		_, err = s.Calls.Repeat(ctx, grid.Slot(i), KindDeleteUser, body)
+		_, err = s.Calls.Repeat(ctx, slot, KindDeleteUser, body)
 		return err
 	})
 	if err != nil {
