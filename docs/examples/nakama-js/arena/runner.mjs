@@ -20,17 +20,17 @@ const step = 0.95; // a little less than is allowed in a tick
  * @param {(what: string, about: object) => void} player.told joined, refused, sent off, resumed, lost, or error
  */
 export function run({ name, nodes, key = 'defaultkey', match, haste = 1, goal, sees, told }) {
-  let place, at;
+  let place, at, putBack; // the last: how often the player was put back, as far as it knows
 
   function tick(world) {
     const me = place.session.user_id, seen = world.players[me];
     if (!seen) return;
-    at ??= seen;
+    if (!at || putBack !== seen.put_back) [at, putBack] = [seen, seen.put_back];
     const to = goal(world) ?? at, far = Math.hypot(to.x - at.x, to.y - at.y);
     if (far > 0) {
       const part = Math.min(1, step * haste / far);
       at = part === 1 ? to : { x: at.x + (to.x - at.x) * part, y: at.y + (to.y - at.y) * part };
-      place.socket.sendMatchState(match, opMove, JSON.stringify({ x: at.x, y: at.y }))
+      place.socket.sendMatchState(match, opMove, JSON.stringify({ x: at.x, y: at.y, put_back: putBack }))
         .catch((error) => told('error', error));
     }
     sees?.({ ...world, players: { ...world.players, [me]: { ...seen, x: at.x, y: at.y } } }, me);
@@ -40,10 +40,7 @@ export function run({ name, nodes, key = 'defaultkey', match, haste = 1, goal, s
     const said = JSON.parse(new TextDecoder().decode(data));
     if (op === opWorld) tick(said);
     if (op === opSentOff) told('sent off', said);
-    if (op === opRefused) {
-      at = said;
-      told('refused', said);
-    }
+    if (op === opRefused) told('refused', said);
     if (op === opResumed) {
       at = undefined; // the last moves are undone: the next tick says where the player is
       told('resumed', said);

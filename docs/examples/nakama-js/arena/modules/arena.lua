@@ -12,7 +12,7 @@ local PLAYERS_MAX = 16
 local AWAY_MAX = 60 * RATE -- ticks for which a place is kept, and an empty arena
 local BANNED_FOR = 600 * RATE
 
-local OP_MOVE = 1 -- of players: {x, y}
+local OP_MOVE = 1 -- of players: {x, y, put_back}, the last as the world has it
 local OP_WORLD, OP_REFUSED, OP_SENT_OFF = 2, 3, 4 -- of the server
 
 local M = {checkpoint_seconds = 0.25}
@@ -43,7 +43,8 @@ function M.match_join(_, dispatcher, _, state, presences)
     if state.banned[user] then -- with another session, since this one was accepted
       dispatcher.match_kick({presence})
     else
-      local p = state.players[user] or {at = somewhere(), name = presence.username, coins = 0, way = 0, strikes = 0}
+      local p = state.players[user] or
+        {at = somewhere(), name = presence.username, coins = 0, way = 0, strikes = 0, put_back = 0}
       if p.presence then dispatcher.match_kick({p.presence}) end -- the newest session plays
       p.presence, p.left, state.players[user] = presence, nil, p
     end
@@ -66,9 +67,12 @@ function M.match_leave(_, _, tick, state, presences)
 end
 
 -- move is the check of velocity. Way is earned by ticks and spent by moves, so many small moves get no further than one.
+-- Moves that a player made before learning of being put back are passed over: all of them are too far, and to count
+-- them would send off whoever has a slow line.
 local function move(p, data)
   local read, to = pcall(nk.json_decode, data)
   if not (read and type(to) == "table" and on_field(to.x) and on_field(to.y)) then return false end
+  if to.put_back ~= p.put_back then return true end
   local far = distance(p.at, to)
   if far > p.way then return false end
   p.at, p.way = {x = to.x, y = to.y}, p.way - far
@@ -76,7 +80,7 @@ local function move(p, data)
 end
 
 local function refuse(dispatcher, tick, state, p)
-  p.strikes = p.strikes + 1
+  p.strikes, p.put_back = p.strikes + 1, p.put_back + 1
   if p.strikes < STRIKES_MAX then
     return dispatcher.broadcast_message(OP_REFUSED, nk.json_encode(p.at), {p.presence})
   end
@@ -95,13 +99,10 @@ function M.match_loop(_, dispatcher, tick, state, messages)
     if p.left and tick - p.left > AWAY_MAX then state.players[user] = nil end
   end
 
-  -- One strike in a tick at the most: after a lost message, all that an honest player has under way is too far.
-  local refused = {}
   for _, m in ipairs(messages) do
     local p = m.op_code == OP_MOVE and playing(state, m.sender)
-    if p and not refused[p] then
+    if p then
       if not move(p, m.data) then
-        refused[p] = true
         refuse(dispatcher, tick, state, p)
       elseif distance(p.at, state.coin) <= REACH then
         p.coins, state.coin = p.coins + 1, somewhere()
@@ -112,7 +113,8 @@ function M.match_loop(_, dispatcher, tick, state, messages)
   local world = {tick = tick, coin = state.coin, players = {}}
   for user, p in pairs(state.players) do
     if p.presence then
-      world.players[user], state.used = {name = p.name, x = p.at.x, y = p.at.y, coins = p.coins}, tick
+      world.players[user] = {name = p.name, x = p.at.x, y = p.at.y, coins = p.coins, put_back = p.put_back}
+      state.used = tick
     end
   end
   if tick - state.used > AWAY_MAX then return nil end

@@ -9,7 +9,8 @@ local function game()
   function g.tick(...)
     local messages = {}
     for i, to in ipairs({...}) do
-      messages[i] = {sender = ada, op_code = 1, data = type(to) == "number" and nk.json_encode({x = to, y = 0}) or to}
+      if type(to) == "number" then to = nk.json_encode({x = to, y = 0, put_back = g.known or g.ada.put_back}) end
+      messages[i] = {sender = ada, op_code = 1, data = to}
     end
     g.ticks = g.ticks + 1
     arena.match_loop({}, g.dispatcher, g.ticks, g.state, messages)
@@ -31,6 +32,16 @@ test.case("many small moves get no further than one", function()
   local g = game()
   g.tick(2, 4, 6, 8, 10, 12, 14)
   assert(g.ada.at.x == 10 and g.ada.strikes == 1)
+end)
+
+test.case("who learns late of being put back has one strike, and goes on then", function()
+  local g = game()
+  g.known = 0
+  for x = 11, 70 do g.tick(x) end -- three seconds
+  assert(g.ada.at.x == 0 and g.ada.put_back == 1 and g.kicked == 0)
+  g.known = 1
+  g.tick(1)
+  assert(g.ada.at.x == 1)
 end)
 
 test.case("what is no place on the field is refused", function()
