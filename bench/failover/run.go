@@ -117,6 +117,10 @@ func (b *bench) round(ctx context.Context, n int, kind *faultKind) error {
 		return fmt.Errorf("node %d after it was %s: %w", f.node, kind.name, err)
 	}
 	b.awaitAll(ctx, &f)
+	process.Await(ctx, recoverIn, func() bool { // a node may be back before there were so many
+		now, _ := b.load.Totals()
+		return now-acked >= windowWritesMin
+	})
 	f.acked, f.failed = b.load.Totals()
 	f.since(acked, failed)
 	b.faults = append(b.faults, f)

@@ -32,7 +32,10 @@ func Deliver(
 	m.Total = g.Interval().Ops
 	before, _ := a.Received()
 	meter := process.NewMeter(servers...)
-	process.Pause(ctx, d)
+	Window(ctx, d, func() bool {
+		now, _ := a.Received()
+		return g.stop.Load() || now > before && g.hasNews()
+	})
 	m.Stats = g.Interval()
 	after, _ := a.Received()
 	m.Total += m.Ops
@@ -46,7 +49,7 @@ func Deliver(
 		return m, err
 	}
 	if m.Ops == 0 {
-		return m, fmt.Errorf("nothing was delivered in %v: measure for longer", d)
+		return m, fmt.Errorf("nothing was delivered in %v", m.Elapsed.Round(time.Second))
 	}
 	return m, nil
 }

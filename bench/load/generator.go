@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"math/rand/v2"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -120,6 +121,15 @@ func (g *Generator) Interval() Stats {
 	g.mu.since = now
 	g.mu.Unlock()
 	return s
+}
+
+// hasNews reports whether a request was answered in this interval, or the load has ended.
+func (g *Generator) hasNews() bool {
+	return g.stop.Load() || slices.ContainsFunc(g.conns, func(c *conn) bool {
+		c.mu.Lock()
+		defer c.mu.Unlock()
+		return c.mu.ops > 0
+	})
 }
 
 // Wait returns when all sources are at their end and all replies have come.

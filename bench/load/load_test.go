@@ -248,13 +248,25 @@ func TestOpenLoopKeepsTheRate(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	begin := time.Now()
 	if err := g.Wait(); err != nil {
 		t.Fatal(err)
 	}
 	// 400 at 2,000 a second are due over 200 ms, give or take 10 of its deviations of 10 ms.
-	if s, took := g.Interval(), time.Since(begin); s.Ops != n || took < 100*time.Millisecond {
-		t.Errorf("%d operations in %v", s.Ops, took)
+	if s := g.Interval(); s.Ops != n || s.Elapsed < 100*time.Millisecond {
+		t.Errorf("%d operations in %v", s.Ops, s.Elapsed)
+	}
+}
+
+// A stall that is longer than the time of a measurement is no failure: it is measured until an answer comes.
+func TestMeasureOutlastsAStall(t *testing.T) {
+	m, err := Measure(t.Context(), Plan{
+		Addrs: []string{redisFake(t, -1)}, Conns: 1, Depth: 1, Dialect: Redis([]string{"b0"}, 0),
+		Source: func(int, *rand.Rand) Source {
+			return func() (Op, bool) { time.Sleep(50 * time.Millisecond); return Op{}, true }
+		},
+	}, 0, time.Millisecond)
+	if err != nil || m.Ops == 0 {
+		t.Errorf("%d operations, %v", m.Ops, err)
 	}
 }
 

@@ -17,6 +17,16 @@ type Measured struct {
 	OwnCPU float64 // µs of this process's
 }
 
+// stallMax is how much longer is measured while nothing at all was counted.
+const stallMax = 10 * time.Second
+
+// Window waits for as long as something is measured. A busy machine may stand still for all of a
+// short time, so it goes on until something was counted, or for stallMax.
+func Window(ctx context.Context, d time.Duration, counted func() bool) {
+	process.Pause(ctx, d)
+	process.Await(ctx, stallMax, counted)
+}
+
 // Measure runs a load for a while to warm up, and then for as long as it is
 // measured. The servers are those that the plan names; nil: not the benchmark's own.
 func Measure(
@@ -29,14 +39,14 @@ func Measure(
 	process.Pause(ctx, warm)
 	before := g.Interval()
 	meter := process.NewMeter(servers...)
-	process.Pause(ctx, d)
+	Window(ctx, d, g.hasNews)
 	m.Stats = g.Interval()
 	m.CPU, m.OwnCPU = meter.PerOp(m.Ops), meter.OwnPerOp(m.Ops)
 	if err := g.Stop(); err != nil {
 		return m, err
 	}
 	if m.Ops == 0 {
-		return m, fmt.Errorf("no request was answered in %v: measure for longer", d)
+		return m, fmt.Errorf("no request was answered in %v", m.Elapsed.Round(time.Second))
 	}
 	after := g.Interval()
 	m.Total = before.Ops + m.Ops + after.Ops

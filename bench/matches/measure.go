@@ -26,7 +26,7 @@ func (b *bench) measure(ctx context.Context) (m measured) {
 	}
 	before, begin := b.received(), time.Now()
 	meter := process.NewMeter(process.Processes(b.servers)...)
-	process.Pause(ctx, load.Seconds(b.options.Seconds))
+	load.Window(ctx, load.Seconds(b.options.Seconds), func() bool { return b.received() > before })
 	n, took := b.received()-before, time.Since(begin)
 	return measured{float64(n) / took.Seconds(), meter.PerOp(n), meter.OwnPerOp(n)}
 }

@@ -108,14 +108,14 @@ func (b *bench) awaitConsistent(ctx context.Context) error {
 	return b.await(ctx, func() (bool, error) { return b.inconsistent() == 0, nil })
 }
 
-// comeAndGo enters and leaves the room until a moment, and counts both.
+// comeAndGo enters and leaves the room until a moment, at least once, and counts both.
 func (b *bench) comeAndGo(ctx context.Context, number int, until time.Time) (n int64, err error) {
 	m := member{number: number}
 	if err := m.connect(ctx, b.host.Server); err != nil {
 		return 0, err
 	}
 	defer m.drop()
-	for ; time.Now().Before(until) && err == nil; n += 2 {
+	for ; (n == 0 || time.Now().Before(until)) && err == nil; n += 2 {
 		err = m.talk(ctx, func(conn net.Conn) error {
 			if err := load.Enter(conn, b.key, ""); err != nil {
 				return err

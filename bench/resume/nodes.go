@@ -4,8 +4,6 @@ import (
 	"context"
 	"fmt"
 	"time"
-
-	"github.com/thronggrid/throng/bench/process"
 )
 
 // kill ends the nth node in turn with SIGKILL and waits until all its sessions go on at other
@@ -15,9 +13,7 @@ func (b *bench) kill(ctx context.Context, n int) error {
 	lost := b.count(func(m *member) bool { return m.lose(node.Addr) })
 	begin := time.Now()
 	node.Kill()
-	for b.count((*member).disconnected) > 0 && time.Since(begin) < settleIn && ctx.Err() == nil {
-		process.Pause(ctx, 10*time.Millisecond)
-	}
+	b.awaitBack(ctx)
 	took := time.Since(begin)
 	b.lost += lost
 	b.back = max(b.back, took)

@@ -118,6 +118,7 @@ func (b *bench) chat(ctx context.Context) error {
 			}
 			continue
 		}
+		b.awaitBack(ctx) // who is cut again before that loses one connection, and counts for two
 		cut := 0
 		for _, k := range rand.Perm(len(b.members))[:len(b.members)/cutPart] {
 			if b.members[k].cut() {
@@ -151,12 +152,14 @@ func (b *bench) talk(sending, ctx context.Context, part int) {
 
 // settle waits until every member is back and was given what its room has.
 func (b *bench) settle(ctx context.Context) {
-	for end := time.Now().Add(settleIn); time.Now().Before(end) && ctx.Err() == nil; {
-		if b.count((*member).behind) == 0 && b.count((*member).disconnected) == 0 {
-			return
-		}
-		process.Pause(ctx, 10*time.Millisecond)
-	}
+	process.Await(ctx, settleIn, func() bool {
+		return b.count((*member).behind) == 0 && b.count((*member).disconnected) == 0
+	})
+}
+
+// awaitBack waits until every member is back.
+func (b *bench) awaitBack(ctx context.Context) {
+	process.Await(ctx, settleIn, func() bool { return b.count((*member).disconnected) == 0 })
 }
 
 // count counts the members of whom something is so.

@@ -176,7 +176,7 @@ func (a *arrivals) queue(ctx context.Context, c *client.Client) error {
 func (a *arrivals) load(ctx context.Context, seconds float64) (rate, core float64) {
 	before, began := a.added.Load(), time.Now()
 	meter := process.NewMeter(process.Processes(a.servers)...)
-	process.Pause(ctx, load.Seconds(seconds))
+	load.Window(ctx, load.Seconds(seconds), func() bool { return a.added.Load() > before })
 	took := time.Since(began)
 	return float64(a.added.Load()-before) / took.Seconds(), 100 * meter.PerOp(took.Microseconds())
 }
