@@ -30,8 +30,9 @@ func readShadow(in *pack.Cursor, n int) (*ShadowRequest, error) {
 	return &ShadowRequest{r.User, r.Banned}, nil
 }
 
-// shadow returns once the gateways know it, and what the user did before has moved: so all that
-// others read from then on is as it should be. To do it again does no harm.
+// shadow returns once the gateways know it, as far as awaitGateways waits for them, and what the
+// user did before has moved: so all that others read from then on is as it should be. To do it
+// again does no harm.
 func (k keeper) shadow(
 	ctx context.Context, c *grid.Caller, r *ShadowRequest,
 ) (done Done, err error) {
