@@ -175,7 +175,8 @@ func TestWebSocketAfterHTTP(t *testing.T) {
 				p.send(wire.KindHello, 0, h.Append(nil))
 				p.welcomed()
 				p.works()
-				if v := s.Stats(); v.Connections != 1 || v.Accepted != 1 || v.Upgraded != 1 {
+				s.until("the first loop has let go", func() bool { return s.Stats().Connections == 1 })
+				if v := s.Stats(); v.Accepted != 1 || v.Upgraded != 1 {
 					t.Errorf("%+v", v)
 				}
 				if !secured { // else the refusal comes over TLS

@@ -311,12 +311,19 @@ func TestOpeningDeadline(t *testing.T) {
 // Connections that never say hello do not lock others out: after a moment the oldest
 // make room, when there are too many, and when there is no room for any more.
 func TestUnauthenticatedMax(t *testing.T) {
-	s := serve(t, func(o *Options) { o.Loops, o.UnauthenticatedMax, o.HelloTimeout = 1, 4, 3*time.Second })
+	const moment = 20 // ticks
+	s := serveLaps(t, func(o *Options) { o.UnauthenticatedMax = 4 })
 	first := s.login()
 	var idle []*peer
 	for range 6 {
 		idle = append(idle, s.dial())
 	}
+	s.until("all have come", func() bool { return s.Stats().Connections == 7 })
+	s.laps(moment - 1)
+	if v := s.Stats(); v.Displaced != 0 {
+		t.Errorf("%d were displaced too early", v.Displaced)
+	}
+	s.laps(1)
 	says(t, idle[0].goodbye(wire.Overloaded), "unauthenticated_max")
 	idle[1].goodbye(wire.Overloaded)
 	first.works()
@@ -326,17 +333,14 @@ func TestUnauthenticatedMax(t *testing.T) {
 		t.Errorf("%d were displaced", v.Displaced)
 	}
 
-	s = serve(t, func(o *Options) { o.Loops, o.ConnectionsMax, o.HelloTimeout = 1, 2, 3*time.Second })
+	s = serveLaps(t, func(o *Options) { o.ConnectionsMax = 2 })
 	silent := s.dial()
 	first = s.login()
-	s.dial().goodbye(wire.Overloaded) // the silent one has its moment
-	s.until("there is room for another", func() bool {
-		p := s.dial()
-		h := aHello()
-		p.write(request(wire.KindHello, 0, 1, h.Append(nil)))
-		f, err := p.next()
-		return err == nil && f.Kind == wire.KindHello
-	})
+	early, h := s.dial(), aHello()
+	early.send(wire.KindHello, 0, h.Append(nil))
+	early.goodbye(wire.Overloaded) // the silent one has its moment
+	s.laps(moment)
+	s.login().works()
 	silent.goodbye(wire.Overloaded)
 	first.works()
 }

@@ -15,12 +15,6 @@ import (
 // TestAddresses: a client that knows several nodes takes the first that lets it in, and
 // goes on with another at once when that one says goodbye, whatever pause it asks for.
 func TestAddresses(t *testing.T) {
-	nobody, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
-	closed := nobody.Addr().String()
-	nobody.Close()
 	later := wire.Goodbye{Reason: wire.Shutdown, After: time.Hour}
 	first := &script{serve: func(c *scripted, f wire.Frame) {
 		c.submitted(f)
@@ -28,7 +22,7 @@ func TestAddresses(t *testing.T) {
 		c.Close()
 	}}
 	second := &script{serve: func(c *scripted, f wire.Frame) { c.submitted(f) }}
-	list := closed + ", " + startScript(t, first) + "," + startScript(t, second)
+	list := "127.0.0.1:1, " + startScript(t, first) + "," + startScript(t, second)
 	c := connect(t, list, Custom("somebody"))
 	for range 3 {
 		r := leaderboard.SubmitRequest{Board: "weekly", Score: 1}

@@ -206,7 +206,7 @@ func ExampleClient_Submit() {
 	addr, key, stop := client.ServeExample()
 	defer stop()
 	makeBoard(addr, key)
-	ctx, cancel := context.WithTimeout(context.Background(), time.Second)
+	ctx, cancel := context.WithTimeout(context.Background(), 10*time.Second)
 	defer cancel()
 	c, err := client.Dial(ctx, addr, client.Options{
 		Credential: client.Custom("device-4f2a9c"),

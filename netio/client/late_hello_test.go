@@ -41,9 +41,10 @@ func TestSessionTakenByALateHello(t *testing.T) {
 			}
 		},
 	}
-	c := connectWith(t, startScript(t, s), Options{
-		Credential: Custom("player-x"), PingEvery: time.Hour, HelloIn: 100 * time.Millisecond,
-	})
+	c := connectWith(t, startScript(t, s), Options{Credential: Custom("player-x"), PingEvery: time.Hour})
+	c.mu.Lock()
+	c.options.HelloIn = 100 * time.Millisecond // only now: the first hello is not said again
+	c.mu.Unlock()
 	if err := submit(within(t), c); err != nil {
 		t.Errorf("replaced by its own: %v", err)
 	}

@@ -75,10 +75,16 @@ func TestDialRefused(t *testing.T) {
 	}
 
 	silent := startScript(t, &script{hello: func(*scripted, wire.Frame) {}})
-	_, err = Dial(ctx, silent, Options{Credential: Custom("player-0001"), HelloIn: 10 * time.Millisecond})
-	check(t, err, fault.Unavailable, false)
-	if !strings.Contains(err.Error(), whichPort) {
-		t.Errorf("%v: it does not say what may be wrong", err)
+	// On a busy machine the time may be over before hello is said.
+	for in := 10 * time.Millisecond; ; in *= 2 {
+		_, err = Dial(ctx, silent, Options{Credential: Custom("player-0001"), HelloIn: in})
+		check(t, err, fault.Unavailable, false)
+		if strings.Contains(err.Error(), whichPort) {
+			break
+		}
+		if ctx.Err() != nil {
+			t.Fatalf("%v: it does not say what may be wrong", err)
+		}
 	}
 }
 

@@ -104,9 +104,9 @@ func TestContextEnds(t *testing.T) {
 	check(t, submit(short, c), fault.DeadlineExceeded, false)
 	check(t, read(short, c), fault.DeadlineExceeded, false)
 	// What changes something by other operations may be done as well.
-	brief, end := context.WithTimeout(ctx, 50*time.Millisecond)
-	defer end()
-	check(t, c.Rename(brief, grid.ID{}, "Ann"), fault.DeadlineExceeded, true)
+	untilSent, end := context.WithCancel(ctx)
+	go func() { <-arrived; end() }()
+	check(t, c.Rename(untilSent, grid.ID{}, "Ann"), fault.Cancelled, true)
 	cancel()
 	wg.Wait()
 	// Those that were given up still hold their places: the server has not answered.

@@ -3,7 +3,6 @@ package client
 import (
 	"bytes"
 	"context"
-	"runtime"
 	"testing"
 	"time"
 
@@ -81,7 +80,7 @@ func TestResumedWhileEnteringAgain(t *testing.T) {
 func TestSignalWhileEnteringAgain(t *testing.T) {
 	s := &script{}
 	var entering wire.Frame
-	refused := false
+	refused, begun := false, make(chan struct{})
 	s.hello = func(c *scripted, f wire.Frame) {
 		c.welcome(f, wire.Welcome{Session: grid.SessionID(c.number)})
 	}
@@ -92,6 +91,7 @@ func TestSignalWhileEnteringAgain(t *testing.T) {
 			c.Close()
 		case f.Kind == session.KindTrack:
 			entering = wire.Frame{Kind: f.Kind, ID: f.ID, Body: bytes.Clone(f.Body)}
+			close(begun)
 		case f.Kind == chat.KindSignal && !refused:
 			refused = true
 			c.fail(f, fault.Error{Code: fault.FailedPrecondition, Message: "not on that stream"})
@@ -102,9 +102,7 @@ func TestSignalWhileEnteringAgain(t *testing.T) {
 	}
 	c := connect(t, startScript(t, s), Custom("player-x"))
 	r := must[*Room](t)(c.Join(within(t), "lobby", JoinOptions{FromStart: true}))
-	for c.Session() != 2 {
-		runtime.Gosched()
-	}
+	awaits(t, begun)
 	if err := r.Signal(within(t), "typing"); err != nil {
 		t.Error(err)
 	}

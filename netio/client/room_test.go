@@ -153,6 +153,7 @@ func TestCutLinesLoseNothing(t *testing.T) {
 		}
 	}
 	talking.Wait()
+	must[int](t)(a.Count(ctx)) // all may have come before the first cut: this needs a connection
 	if s := ann.Stats(); s.Connects < 2 || s.Resumed != s.Connects-1 {
 		t.Errorf("%+v: want a session that was resumed each time", s)
 	}

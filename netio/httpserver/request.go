@@ -75,7 +75,7 @@ func (c *conn) await() bool {
 func (c *conn) readRequest() *http.Request {
 	now := time.Now()
 	c.reads.want(now, c.server.requestTimeout)
-	c.writes.want(now, 2*c.server.requestTimeout)
+	c.writes.want(now, answerTimeout)
 	c.response.begin(now)
 	c.body, c.left = body{err: errRefused}, headerBytesMax+bufferBytes-c.in.Buffered()
 	r, err := http.ReadRequest(c.in)

@@ -35,7 +35,8 @@ const (
 	// ConnectionsMax is how many connections may speak HTTP at a time.
 	ConnectionsMax = 4096
 
-	requestTimeout = 30 * time.Second // for a request to come whole; twice that for its answer
+	requestTimeout = 30 * time.Second // for a request to come whole
+	answerTimeout  = time.Minute      // for its answer to be sent, from the same moment
 	idleTimeout    = 2 * time.Minute
 	headerBytesMax = 16 << 10
 	// stopTimeout is how long a stopping server waits for requests that are being answered.
