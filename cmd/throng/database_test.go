@@ -49,12 +49,12 @@ func TestDatabaseIsWatched(t *testing.T) {
 	}
 
 	program.Must(t, write())
-	if is, code := status(); !*is.DatabaseAnswers || code != exit.OK {
-		t.Errorf("it answers, and the status is %+v, with exit code %d", is, code)
-	}
-	if down, most := is("down"), is("connections_limit"); down != 0 || most < 1 {
-		t.Errorf("it answers, and down is %v, with %v connections", down, most)
-	}
+	// A database that takes a second to answer counts as down for a while.
+	program.Soon(t, "the status says that it answers", func() bool {
+		is, code := status()
+		return *is.DatabaseAnswers && code == exit.OK
+	})
+	program.Soon(t, "the metrics say so", func() bool { return is("down") == 0 && is("connections_limit") >= 1 })
 	p.Conflicts.Store(3)
 	program.Soon(t, "a transaction is begun anew", func() bool {
 		_ = write()

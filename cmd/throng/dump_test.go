@@ -56,6 +56,10 @@ func dumpedNode(t *testing.T) (data, file, restored string) {
 				t.Fatal(err)
 			}
 		}
+		program.Soon(t, "all is archived", func() bool {
+			n, known := program.Scrape(t, http).Values["throng_unarchived_messages"]
+			return known && n == 0
+		})
 		program.Run(t, "backup", "--http", http, "--admin-token-file", filepath.Join(data, secret.Admin.Base),
 			"--with-keys", file)
 	})

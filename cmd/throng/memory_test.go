@@ -50,9 +50,7 @@ func TestMemoryLimitRefusesBeforeTheServerDies(t *testing.T) {
 	if err != nil || info.Records != recordsEach {
 		t.Errorf("a read gives %+v, %v", info, err)
 	}
-	short, end := context.WithTimeout(ctx, 300*time.Millisecond)
-	late, err := throng.Dial(short, client.Options{Credential: client.Custom("late-comer")})
-	end()
+	late, err := throng.Dial(ctx, client.Options{Credential: client.Custom("late-comer")})
 	if err == nil {
 		late.Close()
 	}

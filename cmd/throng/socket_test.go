@@ -165,16 +165,13 @@ func TestRealtimeSocket(t *testing.T) {
 		heard = e.Kind == client.Signaled && e.Signal.Content == "ready?"
 	}
 
-	if err := welcome(t.Context(), studio, ann.String()); err != nil {
-		t.Fatal(err)
-	}
-	two := s.until() + s.until() // that she is there may be said before the data, or behind it
-	for _, want := range []string{`"stream_data":{"stream":{"mode":2,"label":"arena"},"data":"the doors open"`,
-		`"channel_presence_event":{"channel_id":"2...arena","joins":[{"user_id":"` + ann.String()} {
-		if !strings.Contains(two, want) {
-			t.Errorf("got %s, want %s", two, want)
-		}
-	}
+	// As docs/examples/nakama-js/README.md says.
+	arena := string(grid.AppendKey(nil, grid.StreamRoom, "arena"))
+	_, err = studio.JoinFor(t.Context(), session.JoinRequest{User: ann, Key: arena})
+	program.Must(t, err)
+	s.wants(`"channel_presence_event":{"channel_id":"2...arena","joins":[{"user_id":"` + ann.String())
+	program.Must(t, studio.Room("arena").Signal(t.Context(), "the doors open"))
+	s.wants(`"stream_data":{"stream":{"mode":2,"label":"arena"},"data":"the doors open"`)
 
 	_ = s.Close()
 	program.Soon(t, "the session has ended with its socket", func() bool {
@@ -349,20 +346,6 @@ func TestRealtimeSocketShows(t *testing.T) {
 	}
 	_ = s.Close()
 	program.Soon(t, "the player is offline", func() bool { return !online() })
-}
-
-// welcome puts a player into a room, as docs/examples/nakama-js/README.md says, and signals there.
-func welcome(ctx context.Context, studio *client.Client, userID string) error {
-	player, err := grid.ParseID(userID)
-	if err != nil {
-		return err
-	}
-	arena := string(grid.AppendKey(nil, grid.StreamRoom, "arena"))
-	_, err = studio.JoinFor(ctx, session.JoinRequest{User: player, Key: arena})
-	if err != nil {
-		return err
-	}
-	return studio.Room("arena").Signal(ctx, "the doors open")
 }
 
 // TestRealtimeSocketRefuses: who may not in learns why in HTTP, and what is no envelope ends a socket.

@@ -121,7 +121,7 @@ func TestYieldAcrossGo(t *testing.T) {
 
 func BenchmarkPcall(b *testing.B) {
 	limits := small
-	limits.Steps, limits.Time = 1<<40, 60*small.Time
+	limits.Steps, limits.Time = 1<<40, 4*small.Time
 	source := fmt.Sprintf(`local function f(x) return x end for i = 1, %d do pcall(f, 1) end`, b.N)
 	if _, err := run(b, host.New(nil), source, limits); err != nil {
 		b.Fatal(err)

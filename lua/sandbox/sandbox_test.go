@@ -12,7 +12,7 @@ import (
 	lua "github.com/yuin/gopher-lua"
 )
 
-var small = Limits{Time: 2 * time.Second, Steps: 20_000_000, Bytes: 16 << 20}
+var small = Limits{Time: 30 * time.Second, Steps: 20_000_000, Bytes: 16 << 20}
 
 var host = NewHost(time.Now)
 

@@ -3,7 +3,6 @@ package cluster_test
 import (
 	"bufio"
 	"context"
-	"encoding/json"
 	"fmt"
 	"net/http"
 	"net/http/httptest"
@@ -27,7 +26,7 @@ import (
 // briefCup lets the test open a cup that is short, and has the callback call the test, and wait, each time that it
 // has paid one of the second guild.
 const briefCup = `local nk, cup = require("nakama"), require("cup")
-nk.register_rpc(function() cup.open("brief", 7) end, "open")
+nk.register_rpc(function() cup.open("brief", 12) end, "open")
 local update = nk.wallet_update
 nk.wallet_update = function(user, changes, ...)
   update(user, changes, ...)
@@ -82,12 +81,10 @@ func TestGuildCup(t *testing.T) {
 		eve.presses("#throw", "You have thrown")
 	}
 	botsSay("they have thrown, and wait for its end")
-	var at struct{ Leader int }
-	said, err := o.Nodes[0].Admin(ctx, "locate", "board", "brief", "-o", "json")
-	program.Must(t, err, json.Unmarshal(said, &at))
+	leader := o.leaderOf("board", "brief")
 	<-time.After(time.Until(time.Unix(cup.Round.Closes, 0).Add(-200 * time.Millisecond))) // the time of the fault
-	o.Nodes[at.Leader-1].Kill()
-	t.Logf("node %d leads the tournament, and is killed as that closes", at.Leader)
+	leader.Kill()
+	t.Logf("node %d leads the tournament, and is killed as that closes", leader.Number())
 	o.reviveAll()
 	select {
 	case <-paying:

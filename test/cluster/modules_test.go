@@ -2,7 +2,6 @@ package cluster_test
 
 import (
 	"context"
-	"encoding/json"
 	"fmt"
 	"net/http"
 	"net/http/httptest"
@@ -80,7 +79,8 @@ func TestModules(t *testing.T) {
 	})
 	defer over.Wait()
 	defer close(goOn)
-	for i, whom := range []func() *process.Node{o.runsAScript, o.leadsTheRace} {
+	leadsTheRace := func() *process.Node { return o.leaderOf("board", "race") }
+	for i, whom := range []func() *process.Node{o.runsAScript, leadsTheRace} {
 		select {
 		case <-stumbled:
 		case <-played:
@@ -138,13 +138,4 @@ func (o *operators) runsAScript() (runs *process.Node) {
 		return count == 1
 	})
 	return runs
-}
-
-func (o *operators) leadsTheRace() *process.Node {
-	var at struct{ Leader int }
-	program.Soon(o.T, "the board has a leader", func() bool {
-		said, err := o.Nodes[0].Admin(o.Context(), "locate", "board", "race", "-o", "json")
-		return err == nil && json.Unmarshal(said, &at) == nil && at.Leader > 0
-	})
-	return o.Nodes[at.Leader-1]
 }

@@ -69,6 +69,17 @@ func (o *operators) says(node int, want string, args ...string) {
 	}
 }
 
+// leaderOf returns the node that leads a board, say, or a slot.
+func (o *operators) leaderOf(kind, name string) *process.Node {
+	o.Helper()
+	var at struct{ Leader int }
+	program.Soon(o.T, "the "+kind+" has a leader", func() bool {
+		said, err := o.Nodes[0].Admin(o.Context(), "locate", kind, name, "-o", "json")
+		return err == nil && json.Unmarshal(said, &at) == nil && at.Leader > 0
+	})
+	return o.Nodes[at.Leader-1]
+}
+
 // holds returns how many replicas each node has, by its number.
 func (o *operators) holds() map[int]int {
 	o.Helper()

@@ -2,7 +2,6 @@ package cluster_test
 
 import (
 	"context"
-	"encoding/json"
 	"fmt"
 	"net/url"
 	"strings"
@@ -59,11 +58,9 @@ func TestTicTacToe(t *testing.T) {
 		return connections == 0
 	})
 
-	var at struct{ Leader int }
-	said, err := o.Nodes[0].Admin(t.Context(), "locate", "slot", fmt.Sprint(grid.SlotOf(match.Key(id))), "-o", "json")
-	program.Must(t, err, json.Unmarshal(said, &at))
-	o.Nodes[at.Leader-1].Kill()
-	t.Logf("both have disconnected, and node %d is killed, which led the match", at.Leader)
+	leader := o.leaderOf("slot", fmt.Sprint(grid.SlotOf(match.Key(id))))
+	leader.Kill()
+	t.Logf("both have disconnected, and node %d is killed, which led the match", leader.Number())
 
 	bots, stop = g.bot()
 	defer stop()
@@ -84,7 +81,7 @@ func TestTicTacToe(t *testing.T) {
 			t.Errorf("the bot is shown what is for Ada: %s", e.View.Data)
 		}
 	}
-	studio, err := o.Dial(t.Context(), at.Leader%3, client.Options{})
+	studio, err := o.Dial(t.Context(), leader.Number()%3, client.Options{})
 	program.Must(t, err)
 	defer studio.Close()
 	program.Soon(t, "the winner is paid", func() bool {

@@ -109,10 +109,15 @@ func (o *operators) left(node int) int {
 	return moves.Left
 }
 
-// come waits until no slot is on its way, and there are so many shards.
+// come waits until no slot is on its way, and there are so many shards, each with a leader: one that
+// got no slots may not have elected its first yet.
 func (o *operators) come(shards int) {
 	o.Helper()
 	program.Soon(o.T, "all slots have come", func() bool { return o.left(0) == 0 && o.shards() == shards })
+	program.Soon(o.T, "all shards have leaders", func() bool {
+		leaders, err := o.Leaders(o.Context())
+		return err == nil && len(leaders) == shards
+	})
 }
 
 // confirmLate has an operator confirm a plan when another one has changed the shards: it is not carried out.

@@ -230,6 +230,9 @@ func home(t *testing.T, top string) string {
 
 func script(t *testing.T, name, text string) {
 	t.Helper()
+	// A child that is forked meanwhile has the file open until its exec, and none can run it so long.
+	syscall.ForkLock.RLock()
+	defer syscall.ForkLock.RUnlock()
 	if err := os.WriteFile(name, []byte("#!/bin/sh\n"+text+"\n"), 0o700); err != nil {
 		t.Fatal(err)
 	}

@@ -14,7 +14,6 @@ import (
 	"slices"
 	"strings"
 	"sync"
-	"sync/atomic"
 	"testing"
 
 	"github.com/thronggrid/throng/bench/process"
@@ -273,12 +272,11 @@ func (s *story) accounts() {
 // TestKilled: what waits outlasts SIGKILL, and the log that is replayed makes no events again.
 func TestKilled(t *testing.T) {
 	t.Parallel()
-	var there atomic.Bool
 	var mu sync.Mutex
 	var scores []int
 	hook := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		var all []struct{ Data struct{ Score int } }
-		if b, _ := io.ReadAll(r.Body); !there.Load() || json.Unmarshal(b, &all) != nil {
+		if b, _ := io.ReadAll(r.Body); r.URL.Path == "/away" || json.Unmarshal(b, &all) != nil {
 			w.WriteHeader(http.StatusServiceUnavailable)
 			return
 		}
@@ -292,10 +290,14 @@ func TestKilled(t *testing.T) {
 	dir, secret, file := t.TempDir(), filepath.Join(t.TempDir(), "secret"), filepath.Join(t.TempDir(), "events")
 	program.Must(t, os.WriteFile(secret, []byte("whsec_"+strings.Repeat("A", 32)), 0o600))
 	admin := program.FreeAddr(t)
-	server := must(process.StartThrong(t.Context(), process.ThrongOptions{
-		Program: program.Path(t), Dir: dir, HTTP: admin, Args: []string{"--events-url", hook.URL,
-			"--events-secret-file", secret, "--events-file", file, "--events-types", "board.scored"}}))
-	t.Cleanup(server.Kill)
+	start := func(path string) *process.Throng { // so a request of the killed server is known as such
+		server := must(process.StartThrong(t.Context(), process.ThrongOptions{
+			Program: program.Path(t), Dir: dir, HTTP: admin, Args: []string{"--events-url", hook.URL + path,
+				"--events-secret-file", secret, "--events-file", file, "--events-types", "board.scored"}}))
+		t.Cleanup(server.Kill)
+		return server
+	}
+	server := start("/away")
 	score := func(score int64) {
 		c := must(server.Dial(t.Context(), client.Options{}))
 		defer c.Close()
@@ -310,8 +312,7 @@ func TestKilled(t *testing.T) {
 			!strings.Contains(metrics, `throng_events_backlog_bytes{to="webhook"} 0`)
 	})
 	server.Kill()
-	there.Store(true)
-	program.Must(t, server.Start(t.Context()))
+	server = start("/there")
 	score(2)
 	program.Soon(t, "the second has come", func() bool {
 		mu.Lock()
