@@ -214,14 +214,11 @@ func (r *round) recheckRooms(ctx context.Context, c *client.Client) (v verdict, 
 
 // awaitDelivery waits until every member has received all messages of a room.
 func (r *round) awaitDelivery(ctx context.Context, at int) {
-	for end := time.Now().Add(deliverIn); time.Now().Before(end) && ctx.Err() == nil; {
+	process.Await(ctx, deliverIn, func() bool {
 		last := r.rooms[at].end()
 		behind := func(s []*roomMember) bool { return s[at].last.Load() < last }
-		if !slices.ContainsFunc(r.members, behind) {
-			return
-		}
-		process.Pause(ctx, 5*time.Millisecond)
-	}
+		return !slices.ContainsFunc(r.members, behind)
+	})
 }
 
 // checkBoards reads all boards through a client and checks their histories.
