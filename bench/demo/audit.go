@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/thronggrid/throng/bench/internal/readback"
+	"github.com/thronggrid/throng/bench/load"
 	"github.com/thronggrid/throng/bench/process"
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/leaderboard"
@@ -35,7 +36,7 @@ func watch(ctx context.Context, do func(context.Context)) {
 
 func (d *demo) readRooms(ctx context.Context) {
 	for i := range d.ledgers {
-		// On an error, the next audit reads the room again.
+		// Errors are ignored, because the room is read again a second later.
 		_ = d.ledgers[i].readTail(ctx, d.backend.Room(d.room(i)))
 	}
 }
@@ -48,7 +49,7 @@ func (d *demo) readBoard(ctx context.Context) {
 	}
 	points, records, err := d.points(ctx)
 	if err != nil {
-		return // the next audit reads the board again
+		return // the leaderboard is read again a second later
 	}
 	behind, names := int64(0), make(map[grid.ID]string, len(d.bots))
 	for i := range d.bots {
@@ -123,8 +124,8 @@ func (d *demo) verify(ctx context.Context) (s Summary, err error) {
 		Bots: len(d.bots), SDKBots: int(d.counters.sdks.Load()),
 		Pushes: now.pushes, Unknown: d.counters.unknown.Load(),
 		Kills: d.counters.kills.Load(), Longest: d.counters.longest.Seconds() * 1000,
-		P50: float64(d.counters.total.ValueAtQuantile(50)) / 1000,
-		P99: float64(d.counters.total.ValueAtQuantile(99)) / 1000, Wrong: []string{},
+		P50: load.Millis(d.counters.total, 50),
+		P99: load.Millis(d.counters.total, 99), Wrong: []string{},
 	}
 	if err := d.verifyRooms(ctx, &s); err != nil {
 		return s, err

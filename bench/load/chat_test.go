@@ -20,7 +20,8 @@ func frame(kind grid.Kind, flags wire.Flags, id uint32, body []byte) []byte {
 	return wire.End(append(wire.Begin(nil, kind, flags, id), body...), 0)
 }
 
-// message returns a minimal chat push, [stream, [seq]], which is all that the dialect reads.
+// message returns a chat push that holds only a stream key and the message's sequence number. The load generator reads
+// no other fields.
 func message(seq uint64) []byte {
 	b := pack.AppendUint(pack.AppendArray(pack.AppendNil(pack.AppendArray(nil, 2)), 1), seq)
 	return frame(chat.KindMessage, 0, 0, b)
@@ -90,7 +91,7 @@ func TestSignalsAreCounted(t *testing.T) {
 	}
 }
 
-// Message contents are unique across loads and identify their sender.
+// Generated chat messages identify their sender, and two load generators never produce the same text.
 func TestContentsTellTheirSpeaker(t *testing.T) {
 	seen := map[string]bool{}
 	for range 2 {

@@ -14,7 +14,8 @@ import (
 
 const readBytes = 32 << 10
 
-// conn is one connection of a load. Only its goroutine uses the fields outside mu.
+// conn is one connection of a Generator. The statistics in mu are shared; only the connection's own
+// goroutine uses the other fields.
 type conn struct {
 	g       *Generator
 	net     net.Conn
@@ -41,12 +42,6 @@ type conn struct {
 		ops     int64
 		pushes  int64
 		latency *hdrhistogram.Histogram
-	}
-}
-
-func (c *conn) run() {
-	if err := c.loop(); err != nil {
-		c.g.fail(err)
 	}
 }
 

@@ -59,7 +59,7 @@ func Start(ctx context.Context, p Plan) (*Generator, error) {
 	g.free = context.AfterFunc(ctx, func() { g.fail(context.Cause(ctx)) })
 	g.mu.since = time.Now()
 	for _, c := range g.conns {
-		g.wg.Go(c.run)
+		g.wg.Go(func() { g.fail(c.loop()) })
 	}
 	return g, nil
 }
@@ -83,11 +83,12 @@ func newConn(ctx context.Context, g *Generator, p *Plan, i int) (*conn, error) {
 	return c, nil
 }
 
-// fail notes the first error and ends the load at once.
+// fail records err as the load's error and ends the load at once. It does nothing if err is nil or
+// the load has already failed.
 func (g *Generator) fail(err error) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	if g.mu.err == nil {
+	if err != nil && g.mu.err == nil {
 		g.mu.err = err
 		g.stop.Store(true)
 		g.closeAll()

@@ -70,7 +70,7 @@ func TestRedisDialectSendsWhatRedisTakes(t *testing.T) {
 	}
 }
 
-// The Redis dialect rejects wrong replies.
+// The load generator rejects Redis replies that do not fit the request.
 func TestRedisAnswersAreChecked(t *testing.T) {
 	for _, c := range []struct {
 		kind    Kind

@@ -194,7 +194,7 @@ func Seconds(s float64) time.Duration { return time.Duration(s * float64(time.Se
 // twoStep is a Dialect in which an operation can need a second request. The dialect asks for that
 // request by setting Reply.More on the first reply.
 type twoStep interface {
-	// Again appends an operation's second request to b. The slot argument comes from the first
-	// reply.
+	// Again appends an operation's second request to b. The slot argument identifies the operation;
+	// it is the Reply.Slot of the first reply.
 	Again(b []byte, slot int) []byte
 }

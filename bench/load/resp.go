@@ -41,11 +41,11 @@ func (r *redis) Append(b []byte, n, _ uint64, op Op) []byte {
 	r.order = append(r.order, slot)
 	if op.Kind == Submit {
 		b = append(b, "*4\r\n$4\r\nZADD\r\n"...)
-		b = r.bulk(b, r.boards[op.Board])
+		b = appendBulk(b, r.boards[op.Board])
 		b = r.integer(b, op.Score)
 	} else {
 		b = append(b, "*3\r\n$8\r\nZREVRANK\r\n"...)
-		b = r.bulk(b, r.boards[op.Board])
+		b = appendBulk(b, r.boards[op.Board])
 	}
 	b = append(b, "$16\r\n"...)
 	return append(AppendOwner(b, op.Member), "\r\n"...)
@@ -56,23 +56,29 @@ func (r *redis) Again(b []byte, slot int) []byte {
 	a.again = true
 	r.order = append(r.order, slot)
 	b = append(b, "*5\r\n$9\r\nZREVRANGE\r\n"...)
-	b = r.bulk(b, r.boards[a.op.Board])
+	b = appendBulk(b, r.boards[a.op.Board])
 	b = r.integer(b, int64(max(0, a.rank-aroundRecords/2)))
 	b = r.integer(b, int64(a.rank+aroundRecords/2))
 	return append(b, "$10\r\nWITHSCORES\r\n"...)
 }
 
-func (r *redis) bulk(b []byte, s string) []byte {
+// appendCommand appends a Redis command of up to nine words.
+func appendCommand(b []byte, words ...string) []byte {
+	b = append(b, '*', byte('0'+len(words)), '\r', '\n')
+	for _, w := range words {
+		b = appendBulk(b, w)
+	}
+	return b
+}
+
+func appendBulk[T string | []byte](b []byte, s T) []byte {
 	b = strconv.AppendInt(append(b, '$'), int64(len(s)), 10)
 	b = append(append(b, "\r\n"...), s...)
 	return append(b, "\r\n"...)
 }
 
 func (r *redis) integer(b []byte, v int64) []byte {
-	digits := strconv.AppendInt(r.number[:0], v, 10)
-	b = strconv.AppendInt(append(b, '$'), int64(len(digits)), 10)
-	b = append(append(b, "\r\n"...), digits...)
-	return append(b, "\r\n"...)
+	return appendBulk(b, strconv.AppendInt(r.number[:0], v, 10))
 }
 
 func (r *redis) Next(b []byte) (Reply, error) {

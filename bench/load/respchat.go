@@ -23,7 +23,6 @@ const chatTail = "256"
 type redisChat struct {
 	speaker
 	room    string
-	write   redis        // used only for encoding
 	publish redisSignals // parses the replies to PUBLISH
 }
 
@@ -31,46 +30,35 @@ func (r *redisChat) Open(conn net.Conn) error { return subscribe(conn, r.room) }
 
 // subscribe switches a connection to RESP3 and subscribes it to a channel.
 func subscribe(conn net.Conn, room string) error {
-	var w redis
-	b := w.bulk(w.bulk([]byte("*2\r\n"), "HELLO"), "3")
-	b = w.bulk(w.bulk(append(b, "*2\r\n"...), "SUBSCRIBE"), room)
+	b := appendCommand(appendCommand(nil, "HELLO", "3"), "SUBSCRIBE", room)
 	if _, err := conn.Write(b); err != nil {
 		return fmt.Errorf("subscribe: %w", err)
 	}
 	var in []byte
 	buf := make([]byte, 4<<10)
 	for replies := 0; replies < 2; {
+		size, err := respSize(in)
+		if err != nil {
+			return err
+		}
+		if size > 0 {
+			in = in[size:]
+			replies++
+			continue
+		}
 		n, err := conn.Read(buf)
 		if err != nil {
 			return fmt.Errorf("wait to be subscribed: %w", err)
 		}
 		in = append(in, buf[:n]...)
-		for {
-			size, err := respSize(in)
-			if err != nil {
-				return err
-			}
-			if size == 0 {
-				break
-			}
-			in = in[size:]
-			replies++
-		}
 	}
 	return nil
 }
 
 func (r *redisChat) Append(b []byte, n, _ uint64, op Op) []byte {
 	text := r.text(n, op.Due)
-	for _, words := range [2][]string{
-		{"XADD", r.room, "MAXLEN", "~", chatTail, "*", "m", text}, {"PUBLISH", r.room, text},
-	} {
-		b = append(b, '*', byte('0'+len(words)), '\r', '\n')
-		for _, w := range words {
-			b = r.write.bulk(b, w)
-		}
-	}
-	return b
+	b = appendCommand(b, "XADD", r.room, "MAXLEN", "~", chatTail, "*", "m", text)
+	return appendCommand(b, "PUBLISH", r.room, text)
 }
 
 func (r *redisChat) Next(b []byte) (Reply, error) {

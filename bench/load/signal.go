@@ -13,7 +13,8 @@ import (
 
 func signal() string { return ("signal " + padding)[:ContentBytes] }
 
-// ThrongSignals returns the dialect of backends that send non-durable signals to a room.
+// ThrongSignals returns a Dialect that logs in as a backend and sends signals to a room. A signal
+// is a message that is delivered but not stored.
 func ThrongSignals(serverKey, room string) func(depth int) Dialect {
 	return func(depth int) Dialect {
 		return &throngSignals{
@@ -85,9 +86,7 @@ func (t *throngListener) Count(b []byte) (messages, used int, err error) {
 // RedisSignals returns the dialect that publishes to a Redis channel.
 func RedisSignals(room string) func(depth int) Dialect {
 	return func(depth int) Dialect {
-		var w redis
-		b := w.bulk(w.bulk(w.bulk([]byte("*3\r\n"), "PUBLISH"), room), signal())
-		return &redisSignals{request: b, depth: depth}
+		return &redisSignals{request: appendCommand(nil, "PUBLISH", room, signal()), depth: depth}
 	}
 }
 
@@ -117,8 +116,7 @@ func (r *redisSignals) Next(b []byte) (Reply, error) {
 
 // RedisListener returns a listener that subscribes to a Redis channel.
 func RedisListener(room string) Listener {
-	var w redis
-	push := w.bulk(w.bulk(w.bulk([]byte(">3\r\n"), "message"), room), signal())
+	push := appendBulk(appendBulk(appendBulk([]byte(">3\r\n"), "message"), room), signal())
 	return &redisListener{room: room, push: push}
 }
 

@@ -89,8 +89,8 @@ func NewCluster(ctx context.Context, o ClusterOptions) (*Cluster, error) {
 		}
 		c.Nodes = append(c.Nodes, n)
 	}
-	// Node 1 bootstraps the cluster only if no other node has data. Otherwise it must join the
-	// other nodes, even if its own data is gone.
+	// If any other node has data, the cluster already exists. Node 1 must then join that cluster
+	// instead of bootstrapping a new one, even if its own data is gone.
 	c.Nodes[0].founder = !slices.ContainsFunc(c.Nodes[1:], (*Node).hasData)
 	return c, nil
 }

@@ -201,7 +201,7 @@ func (c *Cluster) Describe(e *report.Env) {
 // failure to *err.
 func (c *Cluster) End(ctx context.Context, err *error) {
 	if *err != nil {
-		c.Kill() // a clean shutdown no longer matters
+		c.Kill() // the run has failed, so skip the graceful shutdown
 	}
 	*err = Outcome(ctx, errors.Join(*err, c.Stop(ctx)))
 	c.Kill()

@@ -5,23 +5,24 @@ import (
 	"errors"
 	"io"
 	"os"
+	"regexp"
+	"strconv"
 	"strings"
 	"sync"
+	"sync/atomic"
 )
 
 type tail struct {
-	mu struct {
-		sync.Mutex
-		b []byte // the child's latest output, at most 2 × LogTailBytes
-	}
+	mu sync.Mutex
+	b  []byte // the child's latest output, at most 2 × LogTailBytes
 }
 
 func (t *tail) Write(b []byte) (int, error) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	t.mu.b = append(t.mu.b, b...)
-	if n := len(t.mu.b) - LogTailBytes; n > LogTailBytes {
-		t.mu.b = append(t.mu.b[:0], t.mu.b[n:]...)
+	t.b = append(t.b, b...)
+	if n := len(t.b) - LogTailBytes; n > LogTailBytes {
+		t.b = append(t.b[:0], t.b[n:]...)
 	}
 	return len(b), nil
 }
@@ -29,7 +30,7 @@ func (t *tail) Write(b []byte) (int, error) {
 func (t *tail) String() string {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	return string(t.mu.b[max(0, len(t.mu.b)-LogTailBytes):])
+	return string(t.b[max(0, len(t.b)-LogTailBytes):])
 }
 
 // logFile is a writer that appends to a path. It opens the file per Write, so it needs no Close.
@@ -69,4 +70,37 @@ func (w *lineWriter) Write(b []byte) (int, error) {
 	}
 	w.partial = b[max(end, len(b)-LogTailBytes):]
 	return n, nil
+}
+
+// heapTrace reads the lines that the Go runtime writes with GODEBUG=gctrace=1:
+//
+//	gc 7 @1.2s 1%: … ms clock, … ms cpu, 40->41->21 MB, 42 MB goal, …
+//
+// In "40->41->21 MB", the last number is the live heap after the collection.
+type heapTrace struct{ bytes atomic.Pointer[int64] }
+
+func (h *heapTrace) live() (int64, bool) {
+	if n := h.bytes.Load(); n != nil {
+		return *n, true
+	}
+	return 0, false
+}
+
+var gcLine = regexp.MustCompile(`^gc .* \d+->\d+->(\d+) MB,`)
+
+func liveHeap(line string) (int64, bool) {
+	m := gcLine.FindStringSubmatch(line)
+	if m == nil {
+		return 0, false
+	}
+	n, err := strconv.ParseInt(m[1], 10, 64)
+	return n << 20, err == nil
+}
+
+func (h *heapTrace) writer() io.Writer {
+	return &lineWriter{line: func(line string) {
+		if n, ok := liveHeap(line); ok {
+			h.bytes.Store(&n)
+		}
+	}}
 }

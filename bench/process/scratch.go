@@ -1,6 +1,7 @@
 package process
 
 import (
+	"cmp"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -8,8 +9,8 @@ import (
 	"strings"
 )
 
-// Scratch is a temporary directory, locked by the process that uses it. An unlocked one can
-// therefore be recognized as abandoned.
+// Scratch is a temporary directory, locked by the process that uses it. The lock ends with that
+// process, so an unlocked directory is known to be abandoned.
 type Scratch struct {
 	Path string
 	lock *os.File
@@ -21,9 +22,7 @@ const ScratchName = "throng-scratch-"
 // NewScratch creates a temporary directory in parent, or in os.TempDir if parent is "". It first
 // removes abandoned scratch directories there.
 func NewScratch(parent string) (*Scratch, error) {
-	if parent == "" {
-		parent = os.TempDir()
-	}
+	parent = cmp.Or(parent, os.TempDir())
 	removeStale(parent)
 	path, err := os.MkdirTemp(parent, ScratchName)
 	if err != nil {

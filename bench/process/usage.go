@@ -72,7 +72,7 @@ type Meter struct {
 // measured.
 func NewMeter(children ...*Process) Meter {
 	m := Meter{children: children, own: SelfCPU()}
-	m.then, _ = m.used() // on a failure, PerOp fails too and returns NaN
+	m.then, _ = m.used() // if CPU time is unreadable, PerOp returns NaN
 	return m
 }
 

@@ -6,6 +6,7 @@ import (
 	"io"
 	"maps"
 	"math"
+	"slices"
 	"strings"
 	"time"
 )
@@ -59,8 +60,8 @@ type Target struct {
 	AtFloor bool    `json:"at_floor,omitempty"`
 }
 
-// Verdict returns "met" or "MISSED". It returns "at floor" for a missed target if the baseline
-// server did little better.
+// Verdict returns "met" or "MISSED". It returns "at floor" for a missed target if a baseline server
+// that only makes system calls did little better (see AtFloor).
 func (t Target) Verdict() string {
 	switch {
 	case t.Met:
@@ -203,4 +204,23 @@ func Examples(findings []string) string {
 		return ""
 	}
 	return ": " + strings.Join(findings[:min(len(findings), 5)], "; ")
+}
+
+// Median returns the median, or 0 for an empty slice.
+func Median(of []float64) float64 {
+	v := slices.Sorted(slices.Values(of))
+	n := len(v)
+	if n == 0 {
+		return 0
+	}
+	return (v[(n-1)/2] + v[n/2]) / 2
+}
+
+// MedianOf returns the median of the values that the callback extracts from the samples.
+func MedianOf[T any](samples []T, get func(*T) float64) float64 {
+	var v []float64
+	for i := range samples {
+		v = append(v, get(&samples[i]))
+	}
+	return Median(v)
 }

@@ -66,7 +66,8 @@ func Do(ctx context.Context, name string, c Config, bench Func) (*report.Report,
 	return r.Report, nil
 }
 
-// Sub runs part of a benchmark with its own servers and cleanups. The part shares r's report.
+// Sub runs one phase of a benchmark on a new Runner, whose servers stop when the phase ends. The
+// phase adds its results to r's report.
 func (r *Runner) Sub(ctx context.Context, part Func) (err error) {
 	running, cancel := context.WithCancelCause(ctx)
 	sub := &Runner{Report: r.Report, Config: r.Config, cancel: cancel}

@@ -132,7 +132,8 @@ type Timing struct {
 	Seconds float64
 }
 
-// Measure runs a load and measures it. A plan without addresses is spread over all servers.
+// Measure runs a load and measures it. If p.Addrs is nil, the connections are spread over all
+// servers.
 func (r *Runner) Measure(ctx context.Context, t Timing, p load.Plan) (load.Measured, error) {
 	if p.TLS = r.Server.TLS; p.Addrs == nil {
 		p.Addrs = r.Addrs()

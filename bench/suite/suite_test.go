@@ -47,7 +47,8 @@ func TestRun(t *testing.T) {
 	}
 }
 
-// Better values are plotted right of the limit, for both upper and lower bounds.
+// The HTML report plots a result that beats its target to the right of the target, whether the target is an upper or a
+// lower bound.
 func TestBetterIsRight(t *testing.T) {
 	r := report.New("")
 	r.AtLeast("", 9, 3, "")

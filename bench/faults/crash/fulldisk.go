@@ -1,6 +1,7 @@
 package crash
 
 import (
+	"cmp"
 	"context"
 	"slices"
 	"strings"
@@ -70,10 +71,7 @@ func (h *fullDisk) fillDisk(ctx context.Context, p power.Pace) error {
 		err = f.Hold(ctx, holdFor)
 	}
 	reads = h.probe.reads.Load() - reads
-	if released := f.Release(); err == nil {
-		err = released
-	}
-	if err != nil {
+	if err = cmp.Or(err, f.Release()); err != nil {
 		return err
 	}
 	took, ok := h.recover(ctx)

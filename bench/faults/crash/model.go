@@ -63,8 +63,8 @@ func (b *board) apply(v value, o op) value {
 	return n
 }
 
-// subscore derives a subscore from a score. The function is linear, so the relation still holds on
-// boards that add up submissions.
+// subscore derives a subscore from a score. A record in which the two do not match was only partly
+// written. The function is linear, so they also match on boards that add up submissions.
 func subscore(score int64) int64 { return 2 * score }
 
 // halved reports whether the score and subscore come from different writes.
@@ -88,16 +88,12 @@ func (m model) possible(k key) []value {
 // answered updates the model from a write's reply. If none of the record's possible values could
 // have led to that reply, it returns an error, but still stores the value from the reply.
 func (m model) answered(b *board, k key, o op, got value, removed bool) error {
-	var after []value
 	for _, v := range m.possible(k) {
 		n := b.apply(v, o)
 		if o.remove && v.present == removed || !o.remove && n == got {
-			after = append(after, n)
+			m[k] = []value{n} // after a reply, only one value is possible
+			return nil
 		}
-	}
-	if len(after) > 0 {
-		m[k] = after[:1] // after a reply, only one value is possible
-		return nil
 	}
 	err := fmt.Errorf("%v on %s: %+v returned %+v (removed %v); possible prior values: %+v",
 		k.owner, k.board, o, got, removed, m.possible(k))

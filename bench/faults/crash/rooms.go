@@ -17,10 +17,14 @@ const deliveryTimeout = 20 * time.Second
 // verifyRooms compares all rooms with the talkers' models. The talkers must have stopped sending.
 func verifyRooms(ctx context.Context, talkers []*talker) (messages int, f faults, err error) {
 	for i := range chatRooms {
-		all, err := readRoom(ctx, talkers[0], i, &f)
+		var all []chat.Message
+		last, err := readback.Messages(ctx, talkers[0].rooms[i], func(m chat.Message) {
+			all = append(all, m)
+		})
 		if err != nil {
-			return messages, f, err
+			return messages, f, fmt.Errorf("room %d: %w", i, err)
 		}
+		all = numbered(i, all, last, &f)
 		messages += len(all)
 		compareRoom(i, all, talkers, &f)
 		awaitReceivers(ctx, i, uint64(len(all)), talkers, &f)
@@ -37,17 +41,6 @@ func verifyRooms(ctx context.Context, talkers []*talker) (messages int, f faults
 		}
 	}
 	return messages, f, nil
-}
-
-func readRoom(ctx context.Context, t *talker, room int, f *faults) ([]chat.Message, error) {
-	var all []chat.Message
-	last, err := readback.Messages(ctx, t.rooms[room], func(m chat.Message) {
-		all = append(all, m)
-	})
-	if err != nil {
-		return nil, fmt.Errorf("room %d: %w", room, err)
-	}
-	return numbered(room, all, last, f), nil
 }
 
 // numbered checks that the messages are numbered consecutively from 1 to last. It returns the

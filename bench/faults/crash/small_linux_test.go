@@ -9,7 +9,7 @@ import (
 	"github.com/thronggrid/throng/bench/needs"
 )
 
-// The run fills the disk three times, once at each fill speed. Mounting the disk needs root.
+// The server survives a full disk three times: filled at once, quickly and slowly. Mounting the disk needs root.
 func TestSmallFullDisk(t *testing.T) {
 	needs.Met(t, power.Check())
 	t.Parallel()

@@ -136,8 +136,7 @@ func (w *worker) take(x *write) error {
 	possible := w.model.possible(x.key)
 	if err := w.model.answered(x.board, x.key, x.op, got, removed); err != nil {
 		if x.op.remove {
-			w.faults.lost++ // server and model disagree on whether the record existed
-			w.faults.example("%v", err)
+			w.faults.lose("%v", err) // server and model disagree on whether the record existed
 			return nil
 		}
 		var want []value

@@ -28,7 +28,8 @@ func Defaults() Options {
 
 const (
 	recoveryTimeout = 30 * time.Second
-	// lasts is the minimum length of a pause or partition. It exceeds a leader's lease.
+	// lasts is the minimum length of a pause or partition. It exceeds the time for which a leader
+	// may serve reads without hearing from its followers.
 	lasts     = 2 * time.Second
 	pollEvery = 5 * time.Millisecond
 )

@@ -8,7 +8,8 @@ import (
 	"github.com/thronggrid/throng/bench/runner"
 )
 
-// The failover time targets apply to each shard's outage. A shard that never recovers fails the benchmark.
+// The time that each shard went without writes is compared with the failover targets. A shard that never recovers fails
+// the benchmark.
 func TestVerdict(t *testing.T) {
 	const ms = time.Millisecond
 	for _, c := range []struct {

@@ -31,7 +31,8 @@ const (
 // adminKinds returns the faults that are throng admin commands, sent to the target node.
 func (w *world) adminKinds() []faultKind {
 	const brief, long = time.Second, 4 * time.Second
-	// These faults need no end step, because awaitAdmin waits for the migrations to finish.
+	// Adding or removing a shard is never undone, so these faults have no end step. The benchmark
+	// waits for their slot migrations in awaitAdmin.
 	all := []faultKind{
 		{name: addsShard, least: brief, most: 2 * brief, order: true,
 			begin: addShard, end: nothing},
@@ -199,7 +200,7 @@ func (s *status) holds() int {
 
 func (s *status) oldest() int {
 	if len(s.Shards) == 0 {
-		return 0 // cannot happen; the admin command would report it
+		return 0 // unreachable: a cluster always has a shard
 	}
 	return s.Shards[0].Shard
 }

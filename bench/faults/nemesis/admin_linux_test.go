@@ -64,7 +64,8 @@ func giveOrders(t *testing.T, w *world) {
 	refusals(t, asked, shards)
 }
 
-// refusals checks which rejections of admin commands count as transient.
+// refusals sends admin commands that the cluster must reject, and checks which of the errors mayRefuse accepts as
+// transient.
 func refusals(t *testing.T, n *process.Node, shards int) {
 	t.Helper()
 	all := "1"

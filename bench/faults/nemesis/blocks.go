@@ -74,7 +74,8 @@ func (f *blockLoad) run(ctx context.Context, random *rand.Rand) (err error) {
 		f.blocked = err == nil
 		return err
 	}
-	// Skip the first client, which must stay in the direct chat for the final check.
+	// Skip the blocked player's first client. It must stay in the direct chat, so that check can
+	// later verify that its messages are rejected.
 	x := f.others[1+random.IntN(len(f.others)-1)]
 	// Ignore rejections by the party: after abandoning a join, a player cannot rejoin at once.
 	return ignoreRefusal(f.try(ctx, x, &f.found))
@@ -122,8 +123,7 @@ func (f *blockLoad) check(ctx context.Context) (v verdict) {
 			break
 		}
 	}
-	v.add(f.found)
-	f.found = verdict{}
+	v.add(f.found.take())
 	return v
 }
 

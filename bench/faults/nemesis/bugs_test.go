@@ -7,7 +7,7 @@ import (
 	"time"
 )
 
-// An interrupted build leaves no files outside its directory.
+// Interrupting the compilation of a server with a planted bug leaves no files outside the build directory.
 func TestBuildInterrupted(t *testing.T) {
 	dir, temp := t.TempDir(), t.TempDir()
 	t.Setenv("TMPDIR", temp)

@@ -13,12 +13,11 @@ import (
 // written returns a leaderboard history in which one client submits the scores one after another.
 func written(o leaderboard.Operator, scores ...int64) *history {
 	h := newHistory("board", o)
-	client := h.enter()
 	n := boardModel{}
 	for at, score := range scores {
 		i := input{action: submits, operator: o, owner: 1, score: score}
 		next, got, changed := n.submit(i)
-		h.known(client, i, output{score: got, changed: changed}, int64(at*10), int64(at*10+5))
+		h.known(i, output{score: got, changed: changed}, int64(at*10), int64(at*10+5))
 		n = next
 	}
 	return h
@@ -46,7 +45,7 @@ func TestRightHistoriesPass(t *testing.T) {
 	}
 	for _, final := range []int64{8, 12} { // the unanswered write of 4 points may or may not be applied
 		h := written(leaderboard.Incr, 5, 3)
-		h.unknown(1, input{action: submits, operator: leaderboard.Incr, owner: 1, score: 4}, 30)
+		h.unknown(input{action: submits, operator: leaderboard.Incr, owner: 1, score: 4}, 30)
 		if v := checked(h, seen{1, final, 1}); v.bad() {
 			t.Errorf("%d: %+v", final, v)
 		}
@@ -75,14 +74,14 @@ func TestLostAndDoubledWritesAreFound(t *testing.T) {
 	}
 }
 
-// The linearizability check finds errors that totals cannot show, such as a stale read, or an acknowledged write that
-// was overwritten by an earlier write.
+// The linearizability check finds errors that adding up the submitted scores cannot show, such as a stale read, or an
+// acknowledged write that was overwritten by an earlier write.
 func TestHistoriesThatCannotBe(t *testing.T) {
 	stale := written(leaderboard.Set, 5, 3)
-	stale.known(stale.enter(), input{action: ranks, owner: 1}, output{records: []seen{{1, 5, 1}}}, 16, 17)
+	stale.known(input{action: ranks, owner: 1}, output{records: []seen{{1, 5, 1}}}, 16, 17)
 	undone := written(leaderboard.Set, 5, 3)
 	wrongRank := written(leaderboard.Set, 5)
-	wrongRank.known(wrongRank.enter(), input{action: pages}, output{records: []seen{{1, 5, 2}}}, 6, 7)
+	wrongRank.known(input{action: pages}, output{records: []seen{{1, 5, 2}}}, 6, 7)
 	for name, v := range map[string]verdict{
 		"a stale read":       checked(stale, seen{1, 3, 1}),
 		"an older write won": checked(undone, seen{1, 5, 1}),
@@ -98,7 +97,7 @@ func TestHistoryTooLongToCheckIsUnknown(t *testing.T) {
 	h := newHistory("board", leaderboard.Incr)
 	for n := range 40 { // concurrent writes and an impossible result force a search of all orders
 		i := input{action: submits, operator: leaderboard.Incr, owner: 1, score: int64(1) << n}
-		h.unknown(h.enter(), i, 0)
+		h.unknown(i, 0)
 	}
 	v := h.check([]seen{{1, 1<<40 + 1, 1}}, later, later+1, time.Millisecond)
 	if v.unknown != 1 || !v.bad() {

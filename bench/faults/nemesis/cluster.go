@@ -139,10 +139,7 @@ func (w *world) setUpProxies() ([]process.Place, error) {
 // nodeOf returns the node that owns a local socket address. It finds processes in /proc by their
 // data directory, because the PID of a node that is still starting is not recorded yet.
 func (w *world) nodeOf(addr net.Addr) int {
-	files, err := filepath.Glob("/proc/[0-9]*/cmdline")
-	if err != nil {
-		return lan.Clients
-	}
+	files, _ := filepath.Glob("/proc/[0-9]*/cmdline") // fails only for a bad pattern
 	var pids, nodes []int
 	for _, file := range files {
 		line, _ := os.ReadFile(file) // empty if the process has exited

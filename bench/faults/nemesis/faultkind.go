@@ -48,8 +48,9 @@ func (w *world) faultKinds() []faultKind {
 	everyone := func(n int, f lan.Fault) { w.rules.Isolate(n, f, true) }
 	all := []faultKind{
 		{name: "killed", least: brief, most: 2 * brief, begin: kill, end: start},
-		// The pause is longer than a leader's lease. By the time a paused leader resumes, it has
-		// been replaced and must not answer requests.
+		// The pause is longer than a leader's lease, the time for which it may serve reads without
+		// hearing from its followers. By the time a paused leader resumes, it has been replaced and
+		// must not answer requests.
 		{name: "paused", least: 3 * time.Second, most: 8 * time.Second, begin: pause, end: resume},
 		linkFault(cutOff, 2*brief, long, peers, cut),
 		linkFault("deaf to its peers", 2*brief, long, w.rules.BlockInbound, cut),
@@ -63,7 +64,7 @@ func (w *world) faultKinds() []faultKind {
 	if w.proxies == nil {
 		all = append(all, linkFault("cut off from all", 2*brief, long, everyone, cut))
 	} else {
-		all = append(all, faultKind{name: "connections reset", begin: w.reset, end: nothing})
+		all = append(all, faultKind{name: "connections reset", begin: reset, end: nothing})
 	}
 	if w.nodes >= 5 {
 		all = append(all, faultKind{name: "killed with the next", least: brief, most: 2 * brief,
@@ -151,7 +152,7 @@ func startTwo(ctx context.Context, w *world, n *process.Node) error {
 	return errors.Join(start(ctx, w, n), <-ended)
 }
 
-func (w *world) reset(_ context.Context, _ *world, n *process.Node) error {
+func reset(_ context.Context, w *world, n *process.Node) error {
 	w.proxies.Reset(n.Number())
 	return nil
 }

@@ -96,7 +96,8 @@ const (
 	// as on a busy machine, the check is repeated.
 	probeWait = 500 * time.Millisecond
 	// settleTimeout limits the wait for membership changes to take effect. If a node dies while it
-	// handles a kick, the kick's effects can be delayed by ten seconds plus one outbox sweep.
+	// handles a kick, the kick's effects can be delayed by ten seconds plus the time until another
+	// node scans the database for undelivered effects.
 	settleTimeout = 40 * time.Second
 )
 

@@ -2,7 +2,6 @@ package nemesis
 
 import (
 	"cmp"
-	"fmt"
 	"slices"
 
 	"github.com/anishathalye/porcupine"
@@ -131,9 +130,4 @@ func step(state, in, out any) (bool, any) {
 	}
 }
 
-func model() porcupine.Model {
-	return porcupine.Model{
-		Init: func() any { return boardModel{} }, Step: step, Equal: same,
-		DescribeOperation: func(in, out any) string { return fmt.Sprintf("%+v → %+v", in, out) },
-	}
-}
+var model = porcupine.Model{Init: func() any { return boardModel{} }, Step: step, Equal: same}

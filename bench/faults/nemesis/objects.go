@@ -134,8 +134,7 @@ func (s *objectSet) double(format string, args ...any) { s.note(&s.found.doubled
 // note records only the first violation, because every later read would repeat it.
 func (s *objectSet) note(count *int, format string, args ...any) {
 	if !s.found.bad() {
-		*count++
-		s.found.say("%s: %s", s.name, fmt.Sprintf(format, args...))
+		s.found.count(count, 1, "%s: %s", s.name, fmt.Sprintf(format, args...))
 	}
 }
 
@@ -144,8 +143,7 @@ func (s *objectSet) note(count *int, format string, args ...any) {
 func (s *objectSet) take() (v verdict, acked int) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	v, s.found = s.found, verdict{}
-	return v, s.acked
+	return s.found.take(), s.acked
 }
 
 // saver updates objects with conditional writes. It has its own client, because a request that

@@ -16,7 +16,8 @@ import (
 
 const partyName = "nemesis/party"
 
-// seats is the party size. It leaves room for dead sessions that have not been detected yet.
+// seats is the party's member limit. It is far above the number of players, because a lost session
+// keeps its seat until the server detects the loss.
 const seats = 64
 
 // partyLoad is a set of players who create, join and leave a party, and remove and promote each
@@ -133,19 +134,16 @@ func (c *partyUser) ensureJoined(ctx context.Context, b *partyLoad) error {
 // probe makes the party leader, in[0], send test messages, and checks that only the members receive
 // them. It also checks that the members agree on who leads the party.
 func (b *partyLoad) probe(ctx context.Context, in []*partyUser) (v verdict) {
-	first, last := 0, 0
-	for i := range probes {
-		if last = int(b.opCode.Add(1)); i == 0 {
-			first = last
-		}
-		if err := in[0].place.Send(ctx, int64(last)); err != nil {
+	first := int(b.opCode.Load()) + 1
+	for range probes {
+		if err := in[0].place.Send(ctx, b.opCode.Add(1)); err != nil {
 			v.count(&v.apart, 1, "%s: the leader, %s, cannot send: %v", partyName, in[0].who, err)
 			return v
 		}
 	}
 	process.Pause(ctx, probeWait)
 	for _, c := range b.users {
-		n, member := c.has(first, last+1), slices.Contains(in, c)
+		n, member := c.has(first, first+probes), slices.Contains(in, c)
 		switch {
 		case member && c != in[0] && n < probes:
 			v.count(&v.lost, probes-n, "%s: %s missed %d messages", partyName, c.who, probes-n)

@@ -8,7 +8,8 @@ import (
 	"github.com/thronggrid/throng/bench/runner"
 )
 
-// Every planted bug is found. The builds are slow, so only make soak and make mutants run this.
+// The benchmark detects each bug that can be deliberately compiled into the server. Building these servers is slow, so
+// only make soak and make mutants run this test.
 func TestPlantedBugIsFound(t *testing.T) {
 	for name := range bugs() {
 		t.Run(name, func(t *testing.T) { findPlanted(t, name) })

@@ -158,7 +158,7 @@ func (r *round) leave(ctx context.Context) {
 	ctx, cancel := context.WithTimeout(ctx, callTimeout)
 	defer cancel()
 	for _, s := range slices.Concat(r.members...) {
-		_ = s.room.Leave(ctx) // stale presences expire anyway
+		_ = s.room.Leave(ctx) // on an error, the presence ends with its session
 	}
 	r.guests.Close()
 	r.members, r.matchLoad, r.blockLoad = nil, nil, nil
@@ -261,9 +261,7 @@ func (b *bench) checkTogether(ctx context.Context, r *round) (err error) {
 		checks.Go(func() { all[3] = r.matchLoad.check(ctx, &b.matchStats) })
 	}
 	checks.Wait()
-	if b.crowd.queue != nil {
-		b.found.add(b.crowd.queue.check())
-	}
+	b.found.add(b.crowd.queue.check())
 	for _, v := range all {
 		b.found.add(v)
 	}
@@ -294,7 +292,7 @@ type actor struct {
 // the most frequent operation.
 func (r *round) actors(c *crowd, w *watch) (all []actor) {
 	for _, x := range c.players {
-		all = append(all, actor{"scores", pauseMax, newScorer(x, w, r).ask})
+		all = append(all, actor{"scores", pauseMax, (&scorer{x, w, r}).ask})
 	}
 	for _, t := range c.talkers {
 		t.round, t.watch = r, w

@@ -95,17 +95,14 @@ func (b *bench) runRounds(ctx context.Context) error {
 // noteFinding records an unexpected reply, a node failure or a failed admin command for the report.
 // It returns any other error.
 func (b *bench) noteFinding(ctx context.Context, err error) error {
-	var answer *fault.Error
-	var failed failure
-	var refused refusal
 	switch {
 	case ctx.Err() != nil:
 		return err
-	case errors.As(err, &failed):
+	case errors.As(err, new(failure)):
 		b.ended = append(b.ended, err.Error())
-	case errors.As(err, &refused):
+	case errors.As(err, new(refusal)):
 		b.undone = append(b.undone, err.Error())
-	case errors.As(err, &answer):
+	case errors.As(err, new(*fault.Error)):
 		b.watch.noteUnexpected("%v", err)
 	default:
 		return err

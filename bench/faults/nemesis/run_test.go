@@ -158,8 +158,8 @@ func TestWatchRecordsLongestGap(t *testing.T) {
 	}
 }
 
-// A board or room may go 15 s without a write. That limit is extended for two concurrent faults, unless one is a
-// database fault.
+// The benchmark fails if a leaderboard or room accepts no write for 15 s. Two concurrent node faults extend that limit,
+// because they can leave a shard without a quorum. A database fault does not extend it.
 func TestSilenceIsBounded(t *testing.T) {
 	one := []plannedFault{{lasts: 5 * time.Second}}
 	database := plannedFault{kind: faultKind{database: true}, lasts: 5 * time.Second}

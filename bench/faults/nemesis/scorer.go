@@ -19,19 +19,10 @@ type scorer struct {
 	client *client.Client
 	watch  *watch
 	round  *round
-	names  []int // the scorer's client ID in each board's history
 }
 
-func newScorer(c *client.Client, w *watch, r *round) *scorer {
-	p := &scorer{client: c, watch: w, round: r}
-	for _, h := range r.boards {
-		p.names = append(p.names, h.enter())
-	}
-	return p
-}
-
-// drawInput returns a random request. It removes records only from Set boards, because the ledger
-// cannot check a record's sum or best score after a removal.
+// drawInput returns a random request. It removes records only from Set boards, because the
+// benchmark cannot check a record's sum or best score after a removal.
 func drawInput(h *history, random *rand.Rand) input {
 	i := input{
 		operator: h.operator, owner: random.IntN(ownersEach), score: 1 + random.Int64N(1000),
@@ -50,8 +41,7 @@ func drawInput(h *history, random *rand.Rand) input {
 }
 
 func (p *scorer) ask(ctx context.Context, random *rand.Rand) error {
-	at := random.IntN(len(p.round.boards))
-	h := p.round.boards[at]
+	h := p.round.boards[random.IntN(len(p.round.boards))]
 	i := drawInput(h, random)
 	begin, called := time.Now(), p.round.now()
 	o, err := p.do(ctx, h.name, i, random.IntN(4) == 0)
@@ -59,13 +49,13 @@ func (p *scorer) ask(ctx context.Context, random *rand.Rand) error {
 	writes := i.action == submits || i.action == removes
 	switch {
 	case err == nil:
-		h.known(p.names[at], i, o, called, returned)
+		h.known(i, o, called, returned)
 		if writes {
 			p.watch.ack(h.name, begin)
 		}
 	case errors.Is(ctx.Err(), context.Canceled) && !writes: // the run is over
 	case p.watch.failed(h.name, err) && writes:
-		p.names[at] = h.unknown(p.names[at], i, called)
+		h.unknown(i, called)
 	}
 	return nil
 }

@@ -8,13 +8,15 @@ import (
 	"github.com/thronggrid/throng/bench/runner"
 )
 
-// Three nodes pass all checks after a fault or two. The run is too short to require a leader change.
+// A three-node cluster passes the benchmark's checks after a fault or two. The check that leaders changed is exempt,
+// because so few faults may not hit a leader.
 func TestSmallRun(t *testing.T) {
 	t.Parallel()
 	o := nemesis.Defaults()
 	o.Nodes, o.Minutes, o.Clients, o.Seed = 3, 0.05, 3, 1
 	r, err := runner.Do(t.Context(), "nemesis", small.Config(t), o.Run)
-	// A stalled machine can fail the checks that depend on the wall clock, so they get a second run.
+	// A stalled machine can fail the checks that depend on the wall clock, so repeat the benchmark if only those checks
+	// failed.
 	if err == nil && small.OnlyFailed(r, "writes soon went on after every fault", "writes kept coming") {
 		r, err = runner.Do(t.Context(), "nemesis", small.Config(t), o.Run)
 	}

@@ -45,8 +45,7 @@ func (q *queue) wait(ctx context.Context, c *client.Client) error {
 		return err
 	}
 	if s.Matched != nil {
-		_, err = q.receive(ctx, c)
-		return err
+		return q.receive(ctx, c)
 	}
 	if len(s.Tickets) == 0 {
 		id, err := c.AddTicket(ctx, matchmaker.Ticket{Min: 2, Max: 3, Patience: waitsFor / 8})
@@ -56,7 +55,7 @@ func (q *queue) wait(ctx context.Context, c *client.Client) error {
 	}
 	brief, cancel := context.WithTimeout(ctx, waitsFor)
 	defer cancel()
-	if is, _ := q.receive(brief, c); is {
+	if q.receive(brief, c) == nil {
 		return nil
 	}
 	if err = c.RemoveTicket(ctx, s.Tickets[0]); err == nil {
@@ -65,7 +64,7 @@ func (q *queue) wait(ctx context.Context, c *client.Client) error {
 	if fault.CodeOf(err) != fault.NotFound {
 		return err
 	}
-	if _, err = q.receive(ctx, c); errors.Is(err, client.ErrNoTickets) && c.Session() == session {
+	if err = q.receive(ctx, c); errors.Is(err, client.ErrNoTickets) && c.Session() == session {
 		q.mu.Lock()
 		defer q.mu.Unlock()
 		q.found.lose("%s: ticket %v vanished without a match", queueName, s.Tickets[0])
@@ -73,12 +72,12 @@ func (q *queue) wait(ctx context.Context, c *client.Client) error {
 	return err
 }
 
-func (q *queue) receive(ctx context.Context, c *client.Client) (bool, error) {
+func (q *queue) receive(ctx context.Context, c *client.Client) error {
 	m, err := c.Matched(ctx)
 	for _, e := range m.Entrants {
 		q.note(e.Ticket, m.Match)
 	}
-	return err == nil, err
+	return err
 }
 
 func (q *queue) note(ticket, match grid.ID) {
@@ -94,11 +93,10 @@ func (q *queue) note(ticket, match grid.ID) {
 	q.fates[ticket] = match
 }
 
-func (q *queue) check() (v verdict) {
+func (q *queue) check() verdict {
 	q.mu.Lock()
 	defer q.mu.Unlock()
-	v, q.found = q.found, verdict{}
-	return v
+	return q.found.take()
 }
 
 func (q *queue) actors() (all []actor) {

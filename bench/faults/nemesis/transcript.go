@@ -148,7 +148,5 @@ type message struct {
 func (t *transcript) take() verdict {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	v := t.found
-	t.found = verdict{}
-	return v
+	return t.found.take()
 }

@@ -6,7 +6,6 @@ import (
 	"math/rand/v2"
 	"strconv"
 
-	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/turn"
 	"github.com/thronggrid/throng/netio/client"
@@ -35,8 +34,7 @@ func startTurnMatch(ctx context.Context, w *world, by *client.Client) (all []*tu
 		}
 		all, r.Players = append(all, &turnUser{client: c}), append(r.Players, c.User())
 	}
-	var id grid.ID
-	id, err = by.CreateTurnMatch(ctx, r)
+	id, err := by.CreateTurnMatch(ctx, r)
 	for _, d := range all {
 		d.move.Match = id
 	}
@@ -80,12 +78,11 @@ func (d *turnUser) checkView(v *turn.View, want int) {
 }
 
 // check makes one more move and returns the violations found since the previous call.
-func (d *turnUser) check(ctx context.Context) (v verdict) {
+func (d *turnUser) check(ctx context.Context) verdict {
 	if err := d.play(ctx, false); err != nil {
 		d.found.lose("%s: cannot move: %v", turnName, err)
 	}
-	v, d.found = d.found, verdict{}
-	return v
+	return d.found.take()
 }
 
 func (d *turnUser) act(ctx context.Context, random *rand.Rand) error {

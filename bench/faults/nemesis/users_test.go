@@ -2,7 +2,8 @@ package nemesis
 
 import "testing"
 
-// Message numbers are parsed on both protocols, and duplicate or late messages are detected.
+// A simulated group member reads the number in each chat message, in Throng's and in Nakama's format. It counts
+// messages that arrive twice or out of order.
 func TestGroupUserReceives(t *testing.T) {
 	m := &groupUser{inbox: inbox{received: map[int]bool{}}, since: map[int]bool{}}
 	for _, text := range []string{`{"n":1}`, `{"channel_message":{"content":"{\"n\":2}"}}`,
@@ -25,8 +26,8 @@ func TestGroupUserReceives(t *testing.T) {
 	}
 }
 
-// A party member tells data messages from leader changes. It detects duplicate messages, but accepts messages in any
-// order.
+// A simulated party member distinguishes data messages from leader changes. It detects duplicate messages, but accepts
+// messages in any order.
 func TestPartyUserReceives(t *testing.T) {
 	c := &partyUser{inbox: inbox{received: map[int]bool{}}}
 	for _, code := range []int64{2, 0, 0, 1} {

@@ -31,6 +31,12 @@ func (v *verdict) add(o verdict) {
 	v.texts = append(v.texts, o.texts...)
 }
 
+// take returns the violations in v, and clears v.
+func (v *verdict) take() (found verdict) {
+	found, *v = *v, verdict{}
+	return found
+}
+
 func (v *verdict) bad() bool {
 	return v.illegal+v.unknown+v.lost+v.doubled+v.leaked+v.apart+v.bypassed > 0
 }

@@ -37,7 +37,8 @@ const (
 // removed lists the initial shards that are removed under load.
 var removed = []string{"1", "2"}
 
-// removedAlone is the shard that is removed without load.
+// removedAlone is the shard that is removed after the players stop writing, to measure migration at
+// full speed.
 const removedAlone = "3"
 
 // Defaults returns the default options.
@@ -108,15 +109,14 @@ func (o *Options) Run(ctx context.Context, r *runner.Runner) (err error) {
 	return nil
 }
 
-// freeze returns the longest time that a migration kept any slot frozen.
+// freeze returns the longest time for which a migration blocked writes to any slot.
 func (b *bench) freeze(ctx context.Context) (longest time.Duration, err error) {
 	for _, n := range b.Cluster.Nodes {
 		counted, err := n.Metrics(ctx)
 		if err != nil {
 			return 0, err
 		}
-		seconds := counted["throng_slots_longest_freeze_seconds"]
-		longest = max(longest, time.Duration(seconds*float64(time.Second)))
+		longest = max(longest, load.Seconds(counted["throng_slots_longest_freeze_seconds"]))
 	}
 	return longest, nil
 }

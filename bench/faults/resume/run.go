@@ -120,7 +120,8 @@ func (b *bench) chat(ctx context.Context) error {
 			}
 			continue
 		}
-		// Wait for earlier reconnects, or one disconnect could be counted twice.
+		// Wait until all clients have reconnected. Otherwise a client that is still disconnected
+		// could be counted as losing its connection twice.
 		b.awaitReconnects(ctx)
 		cut := 0
 		for _, k := range rand.Perm(len(b.members))[:len(b.members)/cutPart] {
@@ -139,7 +140,7 @@ func (b *bench) chat(ctx context.Context) error {
 // talk is one of the sender goroutines. It sends messages from its share of the sessions in turn,
 // until the first context ends. A send that is in flight is allowed to finish.
 func (b *bench) talk(sending, ctx context.Context, part int) {
-	gap := time.Duration(float64(time.Second) * senders / b.options.Rate)
+	gap := load.Seconds(senders / b.options.Rate)
 	due := time.Now()
 	for n := 0; sending.Err() == nil; n++ {
 		m := b.members[(n*senders+part)%len(b.members)]

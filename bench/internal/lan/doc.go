@@ -1,6 +1,6 @@
 // Package lan is a network between cluster nodes in which each one-way link can be cut, delayed or
-// made lossy. Node 0 is the benchmark with its clients. Rules holds the faults, can change at any
-// time and is safe for concurrent use. Two transports apply them:
+// made lossy. Node 0 stands for the benchmark process and its clients. Rules holds the faults, can
+// change at any time and is safe for concurrent use. Two transports apply them:
 //
 //   - Switch puts each node in a network namespace with a TUN device, and forwards every packet
 //     through this process, so TCP sees real loss. It needs no bridge or netem, which some

@@ -73,8 +73,7 @@ func (p *Proxies) accept(l net.Listener, to int) {
 // join proxies an accepted connection to its target, first waiting while the link is cut.
 func (p *Proxies) join(near *net.TCPConn, to int) {
 	x := &pair{from: p.nodeOf(near.RemoteAddr()), to: to, near: near}
-	stop := context.AfterFunc(p.life, func() { near.Close() })
-	defer stop()
+	defer context.AfterFunc(p.life, func() { near.Close() })()
 	if !p.await(x.from, to) || !p.await(to, x.from) {
 		near.Close()
 		return
@@ -88,8 +87,7 @@ func (p *Proxies) join(near *net.TCPConn, to int) {
 	x.far = far.(*net.TCPConn)
 	p.pairs.Store(x, nil)
 	defer p.pairs.Delete(x)
-	stopFar := context.AfterFunc(p.life, func() { far.Close() })
-	defer stopFar()
+	defer context.AfterFunc(p.life, func() { far.Close() })()
 	var both sync.WaitGroup
 	both.Go(func() { p.pump(x.from, x.to, near, x.far) })
 	both.Go(func() { p.pump(x.to, x.from, x.far, near) })

@@ -17,8 +17,8 @@ const (
 	pingFrame  = 0x89
 	pongFrame  = 0x8a
 
-	// masked is the header bit that announces a 4-byte mask, which client frames must have. An
-	// all-zero mask is safe here, because there is no proxy.
+	// masked is the header bit that announces a 4-byte mask, which client frames must have. Masks
+	// exist to protect HTTP proxies, and benchmarks use none, so an all-zero mask is safe.
 	masked    = 0x80
 	maskBytes = 4
 )

@@ -18,7 +18,7 @@ type link struct {
 	conn    net.Conn
 	replies chan *envelope // the reply to the one request in flight
 
-	once sync.Once
+	drop func()        // closes the socket; may be called repeatedly
 	lost chan struct{} // closed when the socket is lost
 }
 
@@ -62,15 +62,22 @@ type buffered struct {
 func (b *buffered) Read(p []byte) (int, error) { return b.in.Read(p) }
 
 func newLink(url string, s session, conn net.Conn) *link {
+	lost := make(chan struct{})
+	drop := sync.OnceFunc(func() {
+		close(lost)
+		conn.Close()
+	})
 	return &link{url: url, session: s, conn: &buffered{conn, bufio.NewReader(conn)},
-		replies: make(chan *envelope, 1), lost: make(chan struct{})}
+		replies: make(chan *envelope, 1), lost: lost, drop: drop}
 }
 
-func (l *link) drop() {
-	l.once.Do(func() {
-		close(l.lost)
-		l.conn.Close()
-	})
+func (l *link) isLost() bool {
+	select {
+	case <-l.lost:
+		return true
+	default:
+		return false
+	}
 }
 
 var errLost = &fault.Error{Code: fault.Unavailable, Unknown: true,

@@ -125,12 +125,7 @@ func (p *Nakama) Listen(ctx context.Context, take func(content string)) {
 
 // link returns the current connection, waiting for a reconnect if necessary.
 func (p *Nakama) link(ctx context.Context) (*link, error) {
-	for {
-		select {
-		case <-p.sending.lost:
-		default:
-			return p.sending, nil
-		}
+	for p.sending.isLost() {
 		select {
 		case p.sending = <-p.links:
 		case <-ctx.Done():
@@ -138,6 +133,7 @@ func (p *Nakama) link(ctx context.Context) (*link, error) {
 				Message: "could not reconnect to any node"}
 		}
 	}
+	return p.sending, nil
 }
 
 // codeFailed is the only error code on Nakama's socket after which a request may still have been
@@ -167,7 +163,7 @@ func (p *Nakama) Say(ctx context.Context, text string) (seq uint64, content stri
 		return 0, "", fmt.Errorf("unexpected reply to a message: %+v", e)
 	}
 	id, err := grid.ParseID(e.Ack.ID)
-	// the message ID ends in the sequence number
+	// The last 8 bytes of a message ID are the message's sequence number in its room.
 	return binary.BigEndian.Uint64(id[8:]), string(b), err
 }
 

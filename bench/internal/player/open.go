@@ -24,7 +24,8 @@ const (
 // Open upgrades a new connection to a realtime socket, and shows the token's player as online.
 func Open(conn net.Conn, token string) error { return upgrade(conn, token, true) }
 
-// Shown waits for the socket's first push, which shows its player as online.
+// Shown waits for a new realtime socket's first push, the status event that announces its player as
+// online.
 func Shown(conn net.Conn) error { return await(conn, `"status_presence_event"`) }
 
 // Ping sends a WebSocket ping and waits for the pong.

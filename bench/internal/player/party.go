@@ -128,14 +128,7 @@ func (c *PartySocket) Send(ctx context.Context, code int64) error {
 func (c *PartySocket) Close() { c.link.drop() }
 
 // Lost reports whether the socket is closed.
-func (c *PartySocket) Lost() bool {
-	select {
-	case <-c.link.lost:
-		return true
-	default:
-		return false
-	}
-}
+func (c *PartySocket) Lost() bool { return c.link.isLost() }
 
 func (c *PartySocket) do(ctx context.Context, name string, fields map[string]any) error {
 	fields["party_id"] = c.party

@@ -115,7 +115,7 @@ func TestOutcomes(t *testing.T) {
 	}
 }
 
-// A request on a lost socket has an unknown outcome.
+// If the socket closes before the reply arrives, the error reports that the request may have been applied.
 func TestALostAnswerIsUnknown(t *testing.T) {
 	client, server := net.Pipe()
 	l := newLink("", session{}, client)

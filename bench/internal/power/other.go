@@ -4,7 +4,7 @@ package power
 
 import "os"
 
-// Stubs that are never reached, because Check fails outside Linux.
+// These stubs are never called, because Check reports that disks cannot be simulated outside Linux.
 
 func mayMount() bool                           { return false }
 func attach(string) (*os.File, error)          { return nil, errUnsupported }

@@ -94,7 +94,7 @@ func TestCutKeepsOnlyWhatWasSynced(t *testing.T) {
 func TestDiskOfTheDeadIsUnmounted(t *testing.T) {
 	needs.Met(t, Check())
 	parent := t.TempDir()
-	// An unlocked scratch directory looks as if its process has died.
+	// A running benchmark locks its scratch directory, so this unlocked one looks abandoned.
 	dir := filepath.Join(parent, process.ScratchName+"of the dead")
 	if err := os.Mkdir(dir, 0o700); err != nil {
 		t.Fatal(err)

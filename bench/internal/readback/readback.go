@@ -1,3 +1,4 @@
+// Package readback reads whole leaderboards, chat histories and presence lists, page by page.
 package readback
 
 import (

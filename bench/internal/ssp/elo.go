@@ -8,9 +8,7 @@ import (
 )
 
 func (p *parser) elo(rest []byte) {
-	for len(rest) > 0 {
-		var part []byte
-		part, rest, _ = bytes.Cut(rest, []byte(" "))
+	for part := range bytes.SplitSeq(rest, []byte(" ")) {
 		if part = bytes.Trim(part, "\t"); len(part) > 0 {
 			p.group(part)
 		}
@@ -38,15 +36,11 @@ func (p *parser) group(part []byte) {
 		return
 	}
 	g := group{year: year, line: p.line, from: len(p.values)}
-	for more := true; more; {
-		var value []byte
-		value, tail, more = bytes.Cut(tail, []byte(","))
+	for value := range bytes.SplitSeq(tail, []byte(",")) {
 		p.values = append(p.values, p.rating(value))
 	}
 	g.to = len(p.values)
-	for i := range p.groups {
-		g.again = g.again || p.groups[i].year == year
-	}
+	g.again = slices.ContainsFunc(p.groups, func(o group) bool { return o.year == year })
 	p.groups = append(p.groups, g)
 }
 

@@ -6,8 +6,8 @@ import (
 	"io"
 )
 
-// Tokens counts four-digit numbers on "%Elo" lines, except years. It is independent of the parser,
-// and so can prove that Read dropped nothing silently.
+// Tokens counts four-digit numbers on "%Elo" lines, except years. These numbers are ratings. Tokens
+// does not use the parser, so comparing the two counts shows whether Read silently dropped any.
 func Tokens(r io.Reader) (int, error) {
 	s := bufio.NewScanner(r)
 	s.Buffer(make([]byte, 64<<10), LineBytesMax)

@@ -44,8 +44,8 @@ func (s *totals) watch(ctx context.Context) {
 	}
 }
 
-// held reports whether a write started during the memory compaction, or while servers were
-// recovering from it.
+// held reports whether a write may have been delayed by the kernel's memory compaction: the write
+// started during the compaction, or while servers were catching up afterwards.
 func (c compaction) held(w write) bool {
 	return w.due.After(c.from.Add(-pollEvery)) && w.due.Before(c.to.Add(catchUp))
 }

@@ -4,7 +4,11 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"path/filepath"
+	"slices"
 	"time"
+
+	"github.com/HdrHistogram/hdrhistogram-go"
 
 	"github.com/thronggrid/throng/bench/load"
 	"github.com/thronggrid/throng/bench/process"
@@ -24,7 +28,8 @@ const (
 	sliceTime = 100 * time.Millisecond
 	pollEvery = 10 * time.Millisecond
 	warmUp    = 2 * time.Second
-	// patience is how long the load may be extended to observe a snapshot.
+	// patience is how much longer the load may run if the server has not finished a snapshot by the
+	// planned end.
 	patience = time.Minute
 	logEvery = 10 * time.Second
 )
@@ -147,3 +152,56 @@ func (b *bench) noteMemory(before, during *phase) {
 	r.AtMost("T6 heap", (heap-float64(b.emptyHeap))/n, 60, "B a record")
 	r.AtMost("T6 RSS", (report.Median(before.rss)-float64(b.emptyRSS))/n, 100, "B a record")
 }
+
+type files struct {
+	dir  string
+	done []string // paths of the finished snapshot files
+}
+
+// poll reports whether a snapshot is being written, and whether one finished since the last call.
+func (f *files) poll() (writing, finished bool) {
+	// Glob fails only on a bad pattern.
+	unfinished, _ := filepath.Glob(filepath.Join(f.dir, "snapshots", "*", "*.tmp"))
+	done, _ := filepath.Glob(filepath.Join(f.dir, "snapshots", "*", "*.snap"))
+	finished = slices.ContainsFunc(done, func(name string) bool {
+		return !slices.Contains(f.done, name)
+	})
+	f.done = done
+	return len(unfinished) > 0, finished
+}
+
+// phase aggregates measurements, either for the time during snapshots or for the time between them.
+type phase struct {
+	slices  int
+	ops     int64
+	seconds float64
+	latency *hdrhistogram.Histogram // latency of the light fixed-rate load, in µs
+	load    *hdrhistogram.Histogram // latency of the full-speed load, in µs
+	rss     []float64               // RSS in bytes, per time slice
+	heap    []float64               // live heap in bytes, per time slice
+}
+
+func (p *phase) add(s, probe load.Stats, rss, heap int64) {
+	if p.latency == nil {
+		p.latency, p.load = probe.Latency, s.Latency
+	} else {
+		p.latency.Merge(probe.Latency)
+		p.load.Merge(s.Latency)
+	}
+	p.slices++
+	p.ops += s.Ops
+	p.seconds += s.Elapsed.Seconds()
+	p.rss, p.heap = append(p.rss, float64(rss)), append(p.heap, float64(heap))
+}
+
+// p99 returns the 99th percentile in milliseconds, or 0 for a nil histogram.
+func p99(h *hdrhistogram.Histogram) float64 {
+	if h == nil {
+		return 0
+	}
+	return load.Millis(h, 99)
+}
+
+func (p *phase) rate() float64 { return float64(p.ops) / p.seconds }
+
+func highest(bytes []float64) float64 { return slices.Max(append(bytes, 0)) }

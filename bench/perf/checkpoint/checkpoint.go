@@ -92,10 +92,9 @@ func (b *bench) open(
 
 // saved is the JSON output of throng admin checkpoint now.
 type saved struct {
-	Made    time.Time
-	Bytes   int64
-	Took    float64
-	Written int64
+	Made  time.Time
+	Bytes int64
+	Took  float64
 }
 
 // save takes a checkpoint, limited to rate bytes per second.

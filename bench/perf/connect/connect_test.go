@@ -19,7 +19,7 @@ func met(r *report.Report) map[string]bool {
 }
 
 func TestMemoryIsTheSlope(t *testing.T) {
-	const base = 300 << 20 // fixed overhead, which must not count
+	const base = 300 << 20 // the server's fixed memory, which must not count as session memory
 	for _, c := range []struct {
 		each     int64 // bytes a session
 		tls      bool
@@ -61,7 +61,8 @@ func TestLoginsAreComparedRoundByRound(t *testing.T) {
 	}
 }
 
-// Memory has settled when it has not fallen for a while, even if it rose.
+// lowWater.look returns the time since the server's resident memory (RSS) last reached a new low. A rise in RSS does
+// not restart that time.
 func TestMemoryComesToRest(t *testing.T) {
 	var c lowWater
 	for i, step := range []struct {
@@ -69,7 +70,7 @@ func TestMemoryComesToRest(t *testing.T) {
 		rss  int64
 		rest time.Duration
 	}{
-		{0, 1000, 0}, {1, 1000, 1}, {2, 1200, 2}, {3, 996, 3}, // a fall of under 0.5% is ignored
+		{0, 1000, 0}, {1, 1000, 1}, {2, 1200, 2}, {3, 996, 3}, // 996 is within 0.5% of 1000, so not a new low
 		{4, 994, 0}, {5, 990, 1}, {6, 800, 0}, {9, 5000, 3},
 	} {
 		if got := c.look(step.rss, step.at); got != step.rest {

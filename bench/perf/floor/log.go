@@ -14,7 +14,8 @@ import (
 // logBytes is the log's fixed size. It is overwritten in place, so syncs change no metadata.
 const logBytes = 4 << 20
 
-// log is an event loop's log file, with the batch of score submissions waiting to be written.
+// log is the baseline server's write-ahead log for one event loop, with the batch of score
+// submissions waiting to be written.
 type log struct {
 	file    *os.File
 	fail    func(error)
@@ -47,8 +48,9 @@ func newLog(dir string, fail func(error)) (*log, error) {
 	return &log{file: f, fail: fail}, nil
 }
 
-// submit queues a score submission and its reply until the next sync. The request's body is [seq,
-// low, board, owner, score …].
+// submit queues a score submission and its reply until the next sync. It reads only the score,
+// which follows four other fields: the request's number, the number of the oldest unanswered
+// request, the leaderboard and the owner.
 func (g *log) submit(l *loop, c gnet.Conn, f wire.Frame) {
 	in := pack.NewCursor(f.Body)
 	in.Array()
@@ -67,8 +69,8 @@ func (g *log) submit(l *loop, c gnet.Conn, f wire.Frame) {
 	g.waiting = append(g.waiting[:n], waiter{c, len(g.answers)})
 }
 
-// commit writes and syncs the pending submissions, and then sends their replies. It blocks the
-// event loop, which avoids goroutine wakeups.
+// commit writes and syncs the pending submissions, and then sends their replies. It deliberately
+// blocks the event loop, which saves the cost of waking another goroutine.
 func (g *log) commit() {
 	if g.at+int64(len(g.bodies)) > logBytes {
 		g.at = 0

@@ -75,7 +75,8 @@ func goesTo(from int, n uint64, to int) bool {
 	return to != from
 }
 
-// isListed reports whether the n-th message has an explicit recipient list.
+// isListed reports whether a player's n-th message names its recipients instead of going to the
+// whole match.
 func isListed(n uint64) bool { return n%8 == 7 }
 
 // send sends match messages until the player's total reaches the until argument.

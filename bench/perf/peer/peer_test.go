@@ -36,7 +36,7 @@ func TestWhatIsCompared(t *testing.T) {
 	}
 }
 
-// The leaderboard dialect works against a real Redis.
+// The load generator can submit scores and read ranks on a real Redis.
 func TestLoadAgainstRedis(t *testing.T) {
 	r := startRedis(t)
 	const members = 500
@@ -58,7 +58,7 @@ func TestLoadAgainstRedis(t *testing.T) {
 	}
 }
 
-// On a real Redis, room members receive chat messages and the audience receives every signal.
+// On a real Redis, room members receive chat messages and subscribers receive every published message.
 func TestChatAgainstRedis(t *testing.T) {
 	r := startRedis(t)
 	const talkers, each = 4, 50

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"net"
+	"sync/atomic"
 	"time"
 
 	"github.com/thronggrid/throng/bench/load"
@@ -35,18 +36,17 @@ func (b *bench) churn(ctx context.Context) error {
 	before := b.sum()
 	meter, begin := process.NewMeter(b.Server.Process()), time.Now()
 	stop := begin.Add(load.Seconds(b.options.Seconds))
-	changes := make([]int64, Churners)
-	err := load.Each(ctx, Churners, Churners, func(i int) (err error) {
-		changes[i], err = b.joinAndLeave(ctx, len(b.members)+i, stop)
+	var changes atomic.Int64
+	err := load.Each(ctx, Churners, Churners, func(i int) error {
+		n, err := b.joinAndLeave(ctx, len(b.members)+i, stop)
+		changes.Add(n)
 		return err
 	})
 	if err != nil {
 		return err
 	}
 	c.took = time.Since(begin)
-	for _, n := range changes {
-		c.changes += n
-	}
+	c.changes = changes.Load()
 	c.cpu = meter.PerOp(c.changes)
 	if err := b.present(ctx, "those who came and went have gone", b.members); err != nil {
 		return err

@@ -76,7 +76,7 @@ func TestInconsistentMembersAreCounted(t *testing.T) {
 	b := &bench{members: []*member{{}, {}, {}}}
 	for range 2 {
 		b.members[0].observer.add(event(0, 0, 4))
-		b.members[1].observer.add(event(0, 0, 3)) // wrong: three members and the watcher make four
+		b.members[1].observer.add(event(0, 0, 3)) // wrong size: three members and the observing session make four
 	}
 	b.members[2].observer.add(event(0, 0, 3))
 	b.members[2].observer.add(event(0, 0, 4))

@@ -6,6 +6,8 @@ import (
 	"math"
 	"os"
 	"strings"
+	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/thronggrid/throng/bench/internal/player"
@@ -50,9 +52,12 @@ type play struct {
 	model   *model
 	dump    *os.File // receives the final leaderboard; may be nil
 	clients []*client.Client
-	sent    *submitter
 	asked   map[ssp.List]bool // the rating lists whose top ten is shown
 	tokens  int               // ratings in the file, counted independently of the parser
+
+	acked   atomic.Int64  // ratings acknowledged so far
+	halfway chan struct{} // closed when half of the ratings are acknowledged
+	once    sync.Once     // closes halfway
 }
 
 // connect starts the server, connects the clients and creates an empty leaderboard.
@@ -74,10 +79,7 @@ func (p *play) connect(ctx context.Context) (err error) {
 // is set, it restarts the server halfway.
 func (p *play) submit(ctx context.Context) error {
 	file := p.model.file
-	p.sent = &submitter{
-		clients: p.clients, board: boardName, model: p.model,
-		half: int64(file.Ratings / 2), halfway: make(chan struct{}),
-	}
+	p.halfway = make(chan struct{})
 	meter := process.NewMeter(p.Server.Process())
 	again := make(chan restarted, 1)
 	if p.options.Restart {
@@ -85,11 +87,11 @@ func (p *play) submit(ctx context.Context) error {
 	}
 	begin := time.Now()
 	for i, l := range file.Lists() {
-		if err := p.sent.list(ctx, i, l); err != nil {
+		if err := p.list(ctx, i, l); err != nil {
 			return err
 		}
 		if i+1 == len(file.Lists()) || file.Lists()[i+1].Year != l.Year {
-			n := p.sent.acked.Load()
+			n := p.acked.Load()
 			rate := float64(n) / time.Since(begin).Seconds()
 			p.Logf("%v: %d ratings, %.0f/s", l, n, rate)
 		}
@@ -99,7 +101,7 @@ func (p *play) submit(ctx context.Context) error {
 			}
 		}
 	}
-	took, acked := time.Since(begin), p.sent.acked.Load()
+	took, acked := time.Since(begin), p.acked.Load()
 	p.Metric("ratings submitted", float64(acked), "")
 	p.Metric("submit time", took.Seconds(), "s")
 	p.Metric("submit rate", float64(acked)/took.Seconds(), "1/s")
@@ -119,12 +121,12 @@ func (p *play) submit(ctx context.Context) error {
 // restart kills and restarts the server halfway through, with submits in flight.
 func (p *play) restart(ctx context.Context) (r restarted) {
 	select {
-	case <-p.sent.halfway:
+	case <-p.halfway:
 	case <-ctx.Done():
 		return restarted{}
 	}
 	p.Server.Kill()
-	r.acked = p.sent.acked.Load()
+	r.acked = p.acked.Load()
 	p.Logf("killed the server after %d ratings", r.acked)
 	if err := p.Server.Start(ctx); err != nil {
 		p.Fail(fmt.Errorf("restart the server halfway: %w", err))
@@ -136,7 +138,7 @@ func (p *play) restart(ctx context.Context) (r restarted) {
 }
 
 func (p *play) showTop(ctx context.Context, index int, l ssp.List) error {
-	top, err := p.model.top(ctx, p.clients[0], boardName, index)
+	top, err := p.model.top(ctx, p.clients[0], index)
 	if err != nil {
 		return err
 	}

@@ -24,10 +24,10 @@ type place struct {
 
 // top reads the top ten of a rating list from the leaderboard, including all players tied for tenth
 // place.
-func (m *model) top(ctx context.Context, c *client.Client, name string, list int) ([]place, error) {
+func (m *model) top(ctx context.Context, c *client.Client, list int) ([]place, error) {
 	var out []place
 	for rank := 1; ; rank += topPage {
-		p, err := c.Page(ctx, leaderboard.PageRequest{Board: name, Rank: rank, Limit: topPage})
+		p, err := c.Page(ctx, leaderboard.PageRequest{Board: boardName, Rank: rank, Limit: topPage})
 		if err != nil {
 			return nil, fmt.Errorf("read the top ten: %w", err)
 		}
@@ -73,11 +73,9 @@ func (m *model) wrong(top []place, l ssp.List) string {
 	}
 	slices.Sort(ratings)
 	slices.Reverse(ratings)
-	want := len(ratings)
-	if want > topPlaces {
-		for want = topPlaces; want < len(ratings) && ratings[want] == ratings[want-1]; {
-			want++
-		}
+	want := min(topPlaces, len(ratings))
+	for want < len(ratings) && ratings[want] == ratings[want-1] {
+		want++
 	}
 	if len(top) != want {
 		return fmt.Sprintf("%d players, want %d", len(top), want)

@@ -15,23 +15,23 @@ import (
 )
 
 // sums checks that no rating was dropped silently (invariant I1 in doc.go).
-func (p *play) sums(tokens int) {
+func (p *play) sums() {
 	f := p.model.file
 	refused := 0
 	for _, x := range f.Refused {
 		refused += x.Ratings
 	}
-	acked := int(p.sent.acked.Load())
+	acked := int(p.acked.Load())
 	p.Metric("players", float64(len(f.Players)), "")
 	p.Metric("lists", float64(len(f.Lists())), "")
 	p.Metric("pieces of the file refused", float64(len(f.Refused)), "")
 	said, ok := whole(f)
 	p.Check("the file is whole", ok, "%s", said)
 	p.Check("every rating of the file was submitted",
-		acked == f.Ratings && f.Ratings+refused == tokens,
+		acked == f.Ratings && f.Ratings+refused == p.tokens,
 		"%d acknowledged, %d parsed; the file has %d four-digit numbers, "+
 			"%d of them in %d malformed pieces",
-		acked, f.Ratings, tokens, refused, len(f.Refused))
+		acked, f.Ratings, p.tokens, refused, len(f.Refused))
 }
 
 // whole compares the number of players parsed with the count in the file's header. No other check
@@ -45,7 +45,7 @@ func whole(f *ssp.File) (said string, ok bool) {
 }
 
 func (p *play) verify(ctx context.Context) error {
-	p.sums(p.tokens)
+	p.sums()
 	c := p.clients[0]
 	b, err := readback.Board(ctx, c, boardName)
 	if err != nil {
@@ -58,7 +58,7 @@ func (p *play) verify(ctx context.Context) error {
 		"%d records, %d differences%s", len(b), differences, report.Examples(first))
 	wrong := p.model.stamps(b)
 	p.Check("stamps in order of the lists", wrong == 0, "%d of %d wrong", wrong, len(b))
-	if differences, err = askOwners(ctx, c, boardName, b); err != nil {
+	if differences, err = askOwners(ctx, c, b); err != nil {
 		return err
 	}
 	p.Check("ranks by owner as on the pages", differences == 0,
@@ -78,10 +78,10 @@ func (p *play) verify(ctx context.Context) error {
 }
 
 // askOwners reads every record by owner, and counts the ones that differ from b.
-func askOwners(ctx context.Context, c *client.Client, name string, b board) (int, error) {
+func askOwners(ctx context.Context, c *client.Client, b board) (int, error) {
 	differences := 0
 	for part := range slices.Chunk(b, leaderboard.OwnersMax) {
-		r := leaderboard.OwnersRequest{Board: name}
+		r := leaderboard.OwnersRequest{Board: boardName}
 		for i := range part {
 			r.Owners = append(r.Owners, part[i].Owner)
 		}

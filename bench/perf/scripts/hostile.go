@@ -146,7 +146,7 @@ func attackBy(c *client.Client, name string) func(context.Context) error {
 		switch name {
 		case "before":
 			_, err = c.WriteObjects(ctx, storage.Object{Collection: "c", Key: "k", Value: "{}"})
-		case "after": // the hook is aborted, but the request succeeds
+		case "after": // the server aborts the after hook, but the read itself succeeds
 			id := storage.ObjectID{Collection: "c", Key: "k"}
 			if _, err := c.ReadObjects(ctx, id); err == nil {
 				return errors.New("the read succeeded despite its hook")

@@ -14,7 +14,7 @@ func TestSmallRun(t *testing.T) {
 	o := scripts.Defaults()
 	o.Conns, o.Seconds, o.Warm, o.Rounds = 3, 0.2, 0, 2
 	r, m := small.Run(t, func(ctx context.Context, r *runner.Runner) error {
-		// The timeout is generous, because it also applies to the harmless scripts.
+		// The Lua timeout that stops hostile scripts also applies to ordinary ones, so it must be generous.
 		r.Config.Args = []string{"--lua-timeout", "2s"}
 		return o.Run(ctx, r)
 	})

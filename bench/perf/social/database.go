@@ -13,13 +13,11 @@ import (
 
 const dropTimeout = 30 * time.Second
 
-type database struct{ url string }
-
-// use makes the run's server use the database, and empties the database when the run ends. It
-// rejects a database that already has tables, because they belong to someone else and would affect
-// the results.
-func (d database) use(ctx context.Context, r *runner.Runner) error {
-	conn, err := pgx.Connect(ctx, d.url)
+// useDatabase makes the run's server use the database, and empties the database when the run ends.
+// It rejects a database that already has tables, because they belong to someone else and would
+// affect the results.
+func useDatabase(ctx context.Context, r *runner.Runner, url string) error {
+	conn, err := pgx.Connect(ctx, url)
 	if err != nil {
 		return fmt.Errorf("--database: %w", err) // the error omits the password
 	}
@@ -36,12 +34,12 @@ func (d database) use(ctx context.Context, r *runner.Runner) error {
 			"use a new one from CREATE DATABASE", tables)
 	}
 	r.Env.Versions["database"], _, _ = strings.Cut(version, " (")
-	r.Config.Args = append(r.Config.Args, "--database-url", d.url)
+	r.Config.Args = append(r.Config.Args, "--database-url", url)
 	r.Cleanup(func() error {
 		if r.Server == nil { // the server never started, so any tables may not be ours
 			return nil
 		}
-		if err := d.drop(); err != nil {
+		if err := dropTables(url); err != nil {
 			return fmt.Errorf("--database: drop the benchmark's tables: %w", err)
 		}
 		return nil
@@ -49,10 +47,10 @@ func (d database) use(ctx context.Context, r *runner.Runner) error {
 	return nil
 }
 
-func (d database) drop() error {
+func dropTables(url string) error {
 	ctx, cancel := context.WithTimeout(context.Background(), dropTimeout)
 	defer cancel()
-	conn, err := pgx.Connect(ctx, d.url)
+	conn, err := pgx.Connect(ctx, url)
 	if err != nil {
 		return err
 	}

@@ -52,7 +52,7 @@ const (
 func (o *Options) Run(ctx context.Context, r *runner.Runner) error {
 	target, least := "T18", float64(batchesMin)
 	if o.Database != "" {
-		if err := (database{o.Database}).use(ctx, r); err != nil {
+		if err := useDatabase(ctx, r, o.Database); err != nil {
 			return err
 		}
 		target, least = "T18 in a database", inDatabaseMin

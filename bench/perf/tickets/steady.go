@@ -59,8 +59,8 @@ func (b *bench) steady(ctx context.Context) error {
 	b.Check("the pool has just the tickets that suit nobody", left == b.options.Tickets,
 		"%d, want %d", left, b.options.Tickets)
 	b.AtMost("T22, pairs that waited in vain", float64(a.missed(foundInMax)), 0, "pairs")
-	// The target above can be missed on a busy machine. The pass/fail check is more lenient: it
-	// allows twice the latency of the slowest match.
+	// On a busy machine, compatible players may wait longer than the target of foundInMax. The run
+	// therefore fails only if a pair also waited twice as long as the slowest successful match.
 	missed := a.missed(max(foundInMax, 2*load.Millis(a.ledger.took, 100)))
 	b.Check("no two waited in vain who suit each other", missed == 0,
 		"%d pairs among %d players who gave up after %v", missed, len(a.unmatched), waitMax)

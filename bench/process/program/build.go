@@ -63,7 +63,8 @@ var built = sync.OnceValues(func() (string, error) {
 	return Build("", flags...)
 })
 
-// Mutant builds throng with the planted bug that a build tag selects, and returns its path.
+// Mutant builds throng with a deliberate bug, selected by a build tag, and returns the binary's
+// path.
 func Mutant(t testing.TB, tag string) string {
 	t.Helper()
 	path, err := Build("", append([]string{Link + next}, strings.Fields(Flags+","+tag)...)...)
@@ -84,11 +85,10 @@ func Build(source string, flags ...string) (path string, err error) {
 		cmd := exec.Command("go", append(args, command)...)
 		cmd.Dir, cmd.Env = source, append(os.Environ(), cgo)
 		out, err := cmd.Output()
+		if exit, ok := errors.AsType[*exec.ExitError](err); ok {
+			err = fmt.Errorf("%w: %s", err, exit.Stderr)
+		}
 		if err != nil {
-			var exit *exec.ExitError
-			if errors.As(err, &exit) {
-				err = fmt.Errorf("%w: %s", err, exit.Stderr)
-			}
 			return "", fmt.Errorf("build throng: %w", err)
 		}
 		path := strings.TrimSpace(string(out))

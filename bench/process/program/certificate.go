@@ -29,9 +29,7 @@ func PeerCertificate(t testing.TB) []string {
 	Must(t, err)
 	write := func(base, kind string, der []byte) string {
 		file := filepath.Join(t.TempDir(), base)
-		if err := os.WriteFile(file, pem.EncodeToMemory(&pem.Block{Type: kind, Bytes: der}), 0o600); err != nil {
-			t.Fatal(err)
-		}
+		Must(t, os.WriteFile(file, pem.EncodeToMemory(&pem.Block{Type: kind, Bytes: der}), 0o600))
 		return file
 	}
 	public := write("peer.pem", "CERTIFICATE", certificate)

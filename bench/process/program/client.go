@@ -1,12 +1,17 @@
 package program
 
 import (
+	"bufio"
 	"bytes"
+	"context"
 	"io"
+	"net"
 	"net/http"
 	"os/exec"
 	"path/filepath"
 	"testing"
+
+	"github.com/gobwas/ws"
 
 	"github.com/thronggrid/throng/bench/process"
 	"github.com/thronggrid/throng/netio/client"
@@ -50,3 +55,20 @@ func Fetch(t testing.TB, addr, path, token string) (status int, body string) {
 	Must(t, err)
 	return a.StatusCode, string(text)
 }
+
+// DialWebSocket opens a WebSocket. Unlike the connection from ws.Dial, the result also returns the
+// frames that arrived together with the handshake response.
+func DialWebSocket(ctx context.Context, url string) (net.Conn, error) {
+	conn, buffered, _, err := ws.Dial(ctx, url)
+	if err != nil || buffered == nil {
+		return conn, err
+	}
+	return bufferedConn{conn, buffered}, nil
+}
+
+type bufferedConn struct {
+	net.Conn
+	reader *bufio.Reader
+}
+
+func (c bufferedConn) Read(b []byte) (int, error) { return c.reader.Read(b) }

@@ -12,8 +12,8 @@ import (
 	"github.com/thronggrid/throng/netio/admin"
 )
 
-// Documented checks that the exported metrics match the documented ones. Set alone for a single
-// node, which has no per-peer metrics.
+// Documented checks that the exported metrics match the documented ones. Pass true for alone if the
+// metrics come from a single node, which has no per-peer metrics.
 func (s Metrics) Documented(t testing.TB, alone bool) {
 	t.Helper()
 	page, err := os.ReadFile(filepath.Join(Root(t), "docs/reference/metrics.md"))
