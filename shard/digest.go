@@ -60,9 +60,9 @@ type SlotDigest struct {
 	Sum  uint64
 }
 
-// EncodeDigest writes a snapshot of a cloned machine and returns its digest. The pause callback is
-// called frequently, and may block or abort the encoding with an error. The optional last callback
-// receives every slot's digest.
+// EncodeDigest writes a snapshot of a cloned machine and returns the machine's digest. It calls
+// pause frequently, which may block, or return an error to abort the encoding. If each is not nil,
+// it receives every slot's digest.
 func (m *Machine) EncodeDigest(
 	w io.Writer, pause func() error, each func(SlotDigest),
 ) (digest uint64, err error) {

@@ -16,11 +16,11 @@ import (
 // incoming is a slot that is migrating to this shard. A coroutine decodes the parts as they arrive,
 // so that no single command takes long.
 type incoming struct {
-	next  uint64 // number of the next part
-	sum   uint64 // checksum of the received parts
-	whole bool   // all parts have arrived
+	next  uint64 // sequence number of the next chunk of slot data expected
+	sum   uint64 // checksum of the slot data received so far
+	whole bool   // all of the slot's data has arrived
 
-	parts  [][]byte // received parts, kept until slot is decoded
+	parts  [][]byte // received chunks, kept until the slot's initial copy is decoded
 	slot   *slot.Slot
 	fences grid.Fences // dead node incarnations that the slot has already cleaned up
 
@@ -82,7 +82,8 @@ func nextSum(sum uint64, part []byte) uint64 {
 	return d.Sum64()
 }
 
-// build decodes the slot's copy and replays the commands that follow it.
+// build decodes the initial copy of a migrating slot. It then replays the commands that the source
+// shard executed after making the copy.
 func (in *incoming) build(d *pack.Decoder) error {
 	if in.slot == nil {
 		fences, err := grid.ReadFences(d.Next())
@@ -118,7 +119,8 @@ func (in *incoming) build(d *pack.Decoder) error {
 	}
 }
 
-// partReader reads the received parts as one stream, suspending the decoder until more arrive.
+// partReader reads the received chunks of a migrating slot as one stream. When it runs out of data,
+// it suspends the decoding coroutine until more arrives.
 type partReader struct {
 	in   *incoming
 	wait func(struct{}) bool

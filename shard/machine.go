@@ -195,8 +195,8 @@ func (m *Machine) lowerDue(due int64) {
 	}
 }
 
-// Pending appends the slots that have outbox messages, or something to archive. It is safe for
-// concurrent use.
+// Pending appends to out the slots that have undelivered outbox messages or unarchived chat
+// messages. It is safe for concurrent use.
 func (m *Machine) Pending(out []grid.Slot) []grid.Slot {
 	m.mu.RLock()
 	defer m.mu.RUnlock()

@@ -56,8 +56,8 @@ func (t *Table) Migration(s grid.Slot) (m Migration, is bool) {
 	return m, is
 }
 
-// For returns the shard that should execute a command: the slot's owner, or the migration target
-// for steps that run there.
+// For returns the shard that should execute a command of the given kind on slot s. That is the
+// slot's owner, except for the migration commands that the target shard executes.
 func (t *Table) For(s grid.Slot, kind grid.Kind) int {
 	if slot.ForDestination(kind) {
 		if m, is := t.Migration(s); is {
@@ -83,9 +83,9 @@ func (t *Table) next() *Table {
 	return &c
 }
 
-// Reshard returns a table with the given number of additional shards and a migration for each
-// destination. The destinations must be sorted by slot. The order argument is the ID of the reshard
-// request.
+// Reshard returns a copy of the table that has add more shards, and a pending migration for each
+// destination in all. The destinations must be sorted by slot. The order argument is the ID of the
+// reshard request.
 func (t *Table) Reshard(order uint64, add int, all []Destination) *Table {
 	c := t.next()
 	c.order = order
@@ -112,7 +112,7 @@ func (t *Table) WithPace(p Pace) *Table {
 	return c
 }
 
-// Pace returns how fast slots are to move.
+// Pace returns the speed limit for slot migrations.
 func (t *Table) Pace() Pace { return t.pace }
 
 // Uses reports whether a shard owns any slot or is the target of a migration.
@@ -127,8 +127,8 @@ func (t *Table) Order() uint64 { return t.order }
 // Planned returns how many migrations the last reshard request started with.
 func (t *Table) Planned() int { return t.planned }
 
-// Restart returns a table in which the given moves have a new epoch, or nil if none of them is in
-// progress.
+// Restart returns a copy of the table in which the given migrations start over, under a new epoch.
+// It returns nil if none of them is in progress.
 func (t *Table) Restart(all []Move) *Table {
 	return t.change(all, func(c *Table, i int) { c.migrations[i].Epoch = c.Version })
 }
@@ -148,9 +148,9 @@ func (t *Table) Switch(all []Move) *Table {
 	})
 }
 
-// change returns a modified copy of the table, or nil if none of the given moves is still in
-// progress. For each move in progress, the callback receives the copy and the move's index in its
-// migrations field.
+// change copies the table and calls each(c, i) for every migration in all that is still in
+// progress, where c is the copy and i is an index into c.migrations. It returns the copy, or nil if
+// no such migration is in progress.
 func (t *Table) change(all []Move, each func(c *Table, i int)) *Table {
 	c, changed := t.next(), false
 	for _, m := range all {

@@ -34,7 +34,7 @@ var ErrMoving = &fault.Error{Code: fault.Unavailable,
 // or has moved to another shard. It is not a fault.Code.
 const StatusMoving = 0xfc
 
-// place is a slot's position in a machine's pages.
+// place locates one slot in the paged array that holds a Machine's slots.
 type place struct {
 	*page
 	slot grid.Slot
@@ -149,8 +149,8 @@ func (m *Machine) applyElsewhere(at int64, c *slot.Command, x *move, out []byte)
 	return pack.AppendArray(append(out, byte(fault.OK)), 0)
 }
 
-// beginMove starts recording a slot's changes. If an older attempt froze the slot, it is served
-// again.
+// beginMove starts a migration attempt on the source shard, which records the slot's changes from
+// then on. If an older attempt froze the slot, the shard resumes serving the slot.
 func (m *Machine) beginMove(epoch uint64, x *move, p place) error {
 	switch {
 	case epoch == x.epoch && x.out == nil:
@@ -218,8 +218,8 @@ func (x *move) leave(t *grid.Turn, kind grid.Kind, b *slot.Move, p place) error 
 	return nil
 }
 
-// takePart receives a part of an incoming slot. The first part of a new epoch discards any earlier
-// attempt.
+// takePart receives one chunk of a slot that is migrating to this shard. The first chunk of a new
+// attempt (a higher epoch) discards the data of any earlier attempt.
 func (m *Machine) takePart(b *slot.Move, x *move, p place) error {
 	if b.Epoch > x.epoch {
 		switch {

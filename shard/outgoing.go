@@ -21,19 +21,20 @@ type outgoing struct {
 	// copy is the slot's state at the start of the migration. It is set only on the sending
 	// replica, and TakeCopy clears it.
 	copy   *slot.Slot
-	fences grid.Fences // dead node incarnations as of the copy
+	fences grid.Fences // node incarnations known to be dead when the slot was copied
 	held   *slot.Slot  // the slot, once it is taken out of service for the handover
 
 	first      uint64   // sequence number of changes[0]
-	changes    [][]byte // changes not yet acknowledged; each is immutable
+	changes    [][]byte // immutable encoded commands that the target has not acknowledged
 	bytes      int
 	overflowed bool // ChangesBytesMax was exceeded and the changes were dropped
 }
 
 const changeFields = 4
 
-// keep records a command that the slot is about to execute, so that the target shard can replay it.
-// The format is [entry time, feature level, fences, command].
+// keep records a command that a departing slot is about to execute, so that the target shard can
+// replay the command. The format is [log entry time, feature level, dead node incarnations,
+// command].
 func (o *outgoing) keep(at int64, level uint64, fences grid.Fences, c *slot.Command) {
 	if o.overflowed {
 		return
@@ -71,9 +72,9 @@ func (o *outgoing) clone() *outgoing {
 	return &c
 }
 
-// TakeCopy returns the slot and the shard's Fences as they were when a migration started. It
-// returns nil if this replica has no copy or the copy was already taken. It is safe for concurrent
-// use.
+// TakeCopy returns the copy of slot s that was made when its migration started, and the node
+// incarnations that were dead at that time. It returns nil if this replica has no copy or the copy
+// was already taken. It is safe for concurrent use.
 func (m *Machine) TakeCopy(s grid.Slot, epoch uint64) (*slot.Slot, grid.Fences) {
 	m.mu.Lock()
 	defer m.mu.Unlock()

@@ -6,8 +6,8 @@ import (
 	"github.com/thronggrid/throng/grid/pack"
 )
 
-// partBytes is the approximate size of one part of a migrating slot. It is small because each part
-// is a command that delays others on the target.
+// partBytes is the approximate size of the chunks in which a migrating slot is sent. Chunks are
+// small because the target shard applies each as a command, which delays client commands.
 const partBytes = 16 << 10
 
 // Parts splits a migrating slot into parts: first its initial copy, then the later changes.
@@ -29,7 +29,8 @@ func (p *Parts) Copy(s *slot.Slot, fences grid.Fences) error {
 	return p.flush(e)
 }
 
-// Changes sends changes that Machine.Changes has returned.
+// Changes sends the commands that the slot executed after it was copied, as returned by
+// Machine.Changes.
 func (p *Parts) Changes(all [][]byte) error {
 	e := pack.NewEncoder(p)
 	for _, c := range all {

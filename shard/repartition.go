@@ -20,8 +20,8 @@ type DetachedSlots struct {
 	level  uint64
 }
 
-// served is the epoch given to a slot that is in service. It is the maximum, so that such a slot is
-// preferred to any copy made by a migration.
+// served is the value in DetachedSlots.epochs for a slot that its shard was serving. The highest
+// value wins, so such a slot is preferred to any copy made by a migration.
 const served = math.MaxUint64
 
 // Add reads the snapshot of one shard. All snapshots must be from the same point in time.
@@ -31,9 +31,8 @@ func (l *DetachedSlots) Add(r io.Reader) error {
 	}, func(number int, s *slot.Slot) {
 		l.offer(grid.Slot(number), s, served)
 	}, func(number grid.Slot, x *move) {
-		// Near the end of a migration, neither shard serves the slot. Accept either the source's
-		// frozen copy or the target's fully received copy. The source may already have deleted its
-		// own.
+		// Near the end of a migration, neither shard serves the slot. Use the source's frozen copy
+		// or, since the source may already have deleted that, the target's fully received copy.
 		switch {
 		case x.out != nil && x.out.held != nil:
 			l.offer(number, x.out.held, x.epoch)

@@ -8,7 +8,8 @@ import (
 	"github.com/thronggrid/throng/grid/core/slot"
 )
 
-// slotsPerPage is small because a shard's slots are scattered over the whole slot range.
+// slotsPerPage is the number of consecutive slots that are allocated together. A shard's slots are
+// scattered over the whole slot range, so larger pages would be mostly empty.
 const slotsPerPage = 16
 
 // slots is a sparse, paged array of a machine's slots. A node has many machines, and most own only

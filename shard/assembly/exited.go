@@ -18,8 +18,8 @@ type exits struct {
 }
 
 // Exited returns the nodes that have exited or gone silent but have not been declared dead yet. For
-// each node, the result holds the lost incarnation's number plus one. The call is cheap and safe
-// for concurrent use.
+// each such node, the result holds the lowest incarnation that may be alive, which is one above the
+// lost incarnation. The call is cheap and safe for concurrent use.
 func (n *Node) Exited() grid.Fences {
 	if f := n.exits.fences.Load(); f != nil {
 		return *f
@@ -34,7 +34,8 @@ func (n *Node) updateExits(e peer.Event, t *meta.Topology) {
 	defer n.exits.mu.Unlock()
 	fences := slices.Clone(n.Exited())
 	lost := e.State == peer.Gone || e.Silent
-	if lost && t.Level >= 3 { // older replicas do not know session.KindRelease
+	// Sessions of exited nodes are released by session.KindRelease, which needs level 3.
+	if lost && t.Level >= 3 {
 		fences = fences.With(e.Node + 1)
 	}
 	fences = slices.DeleteFunc(fences, func(fence grid.Origin) bool {

@@ -156,10 +156,10 @@ func (n *Node) ready(from, to int) bool {
 		len(t.Shards[to].Voters) >= len(t.Shards[from].Voters)
 }
 
-// slotArriving is called when a slot starts migrating to a shard that this node leads. It wakes the
-// migrate.Mover, which checks the migration against the slot table. It is called again, with served
-// set, when the shard starts serving the slot. That call also sends the state of the slot's streams
-// to the gateways.
+// slotArriving is called twice for a slot that migrates to a shard led by this node: when the
+// transfer starts, and with served set when the shard starts serving the slot. Both calls wake the
+// migrate.Mover, which compares the migration with the slot table. The second also resends the
+// state of the slot's streams to the gateways.
 func (n *Node) slotArriving(number int, served bool) {
 	if served {
 		n.Forwarder.Leads(number, 0, true)

@@ -42,7 +42,7 @@ func (n *Node) Backup(
 }
 
 // Cut calls f with the state of all shards at one point in time. The nodes keep that state until f
-// returns or a backup preempts it.
+// returns. A concurrent call to Backup has priority, and makes them discard the state early.
 func (n *Node) Cut(ctx context.Context, f func(*backup.Source) error) error {
 	return n.cutFor(ctx, false, f)
 }
@@ -227,8 +227,9 @@ func encodeNothing(w io.Writer) (uint64, error) {
 	return shard.NewMachine().Clone().EncodeDigest(w, func() error { return nil }, nil)
 }
 
-// restoreFences returns the incarnation data needed to restore a backup as node 1. The first result
-// is at least node 1's current incarnation. The second marks all other nodes as dead.
+// restoreFences prepares a backup for being restored as node 1. Node 1 has been started at most
+// starts times, so the restored node continues counting incarnations from there. The gone result
+// marks all other nodes as dead.
 func restoreFences(t *meta.Topology) (starts uint64, gone grid.Fences) {
 	for _, o := range t.Fences() {
 		if o.Node() == founderNumber {

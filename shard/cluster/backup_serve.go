@@ -24,10 +24,12 @@ const (
 )
 
 const (
-	// heldMax limits how long shards stay paused, in case the coordinator has died.
+	// heldMax limits how long a backup may pause this node's shards, in case the node that
+	// coordinates the backup dies.
 	heldMax = time.Second
-	// idleMax is how long clones are kept without a request, and keepEvery is the coordinator's
-	// keepalive interval. The client that downloads the backup may stall for 30 seconds.
+	// A node discards the shard copies that it made for a backup after idleMax without a request.
+	// The coordinating node sends a keepalive every keepEvery, because the client that downloads
+	// the backup may stall for 30 seconds.
 	idleMax, keepEvery = 2 * time.Minute, 20 * time.Second
 	// pieceBytes is how much of a shard's backup is sent per message. It is limited because
 	// heartbeats queue behind these messages.
@@ -44,7 +46,8 @@ type cutRequest struct {
 	answer func([]byte)
 }
 
-// appendCut encodes the request for a backup step as [aboutCut, backup ID, step, shard].
+// appendCut encodes a request to perform one step of the backup with the given ID. Only the
+// cutPiece step uses the shard number.
 func appendCut(id uint64, step cutStep, shard int) []byte {
 	b := pack.AppendUint(appendSubject(nil, aboutCut, 3), id)
 	return pack.AppendUint(pack.AppendUint(b, uint64(step)), uint64(shard))
@@ -146,7 +149,7 @@ type cutShards struct {
 	*host.Cut
 	all []host.Cloned
 
-	// The shard that is being read.
+	// number is the shard whose snapshot is being sent to the coordinator.
 	number int
 	from   *io.PipeReader // nil if no shard is being read
 	ended  chan uint64    // receives the digest when encoding ends

@@ -21,9 +21,9 @@ const (
 )
 
 // checkJoin runs when an existing cluster member restarts. It contacts the addresses in
-// Options.Join that are not known peers. If a node there belongs to another cluster, checkJoin
-// fails, since the operator may have intended that cluster. Otherwise it stores the addresses,
-// since the peers may have moved.
+// Options.Join that are not known peers, and stores them, since a peer's address may have changed.
+// It fails if a node at such an address belongs to another cluster, because the operator may have
+// meant this node to join that cluster.
 func (n *Node) checkJoin(ctx context.Context) error {
 	found, err := n.discover(ctx, n.self.peers)
 	if err != nil {
@@ -105,7 +105,7 @@ func (n *Node) checkRemoved() error {
 	return nil
 }
 
-// address answers with this node's number and address.
+// address encodes this node's number and peer address, as the reply to a discovery request.
 func (n *Node) address() []byte {
 	return appendPeers(nil, []peer.Node{{Number: n.self.number, Address: n.options.Addresses.Peer}})
 }

@@ -84,9 +84,9 @@ func (n *Node) current(t *meta.Topology) bool {
 	return n.liveness.registered.Load() && t.Version >= n.liveness.since.Load()
 }
 
-// applyShard starts, reconfigures or drops this node's replica of a shard. Dropping and
-// reconfiguring require a current topology: an old one would make the leader remove replicas that
-// were added since.
+// applyShard starts, reconfigures or drops this node's replica of a shard. It drops or reconfigures
+// only if current is set, meaning that s comes from an up-to-date topology. An old topology would
+// make the leader remove replicas that were added since.
 func (n *Node) applyShard(number int, s *meta.Shard, current bool) error {
 	if s.Retired() {
 		return n.endShard(number, current)

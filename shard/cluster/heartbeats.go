@@ -36,9 +36,9 @@ func (s *heartbeats) note(b *heartbeat, now int64) {
 // was paused and missed heartbeats.
 const pauseMax = 5 * time.Second
 
-// leads records whether this node is the meta leader, and returns that same flag. After an election
-// or a process pause, this node has missed heartbeats. It then restarts the measurement of each
-// node's silence, so that healthy nodes do not appear dead.
+// leads records whether this node is the meta leader, and returns the leads argument. After an
+// election or a process pause, this node has missed heartbeats. Each node's silence is then
+// measured from now, so that healthy nodes do not appear dead.
 func (s *heartbeats) leads(leads bool, term uint64, now int64) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()

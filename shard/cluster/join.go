@@ -116,8 +116,8 @@ func (n *Node) join(ctx context.Context) error {
 	}
 }
 
-// isFinalRefusal reports whether a peer's refusal will persist until the configuration changes.
-// This includes dialing the node's own address.
+// isFinalRefusal reports whether err is a refused peer connection that retrying cannot fix without
+// a configuration change. One example is a node that dials its own address.
 func isFinalRefusal(err error) bool {
 	var r *peer.Refusal
 	return errors.As(err, &r) && (r.Final() || r.Reason == peer.Itself)

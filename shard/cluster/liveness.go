@@ -13,8 +13,8 @@ import (
 )
 
 const (
-	// heartbeatsPerDeath is the number of heartbeats per DeadAfter period. heartbeatMax caps the
-	// interval.
+	// A node sends heartbeatsPerDeath heartbeats per Options.DeadAfter, and at least one per
+	// heartbeatMax.
 	heartbeatsPerDeath = 10
 	heartbeatMax       = time.Second
 	// levelMin is the lowest feature level that this program can work at.
@@ -142,7 +142,8 @@ func (n *Node) found() {
 	})
 }
 
-// waitsFor logs why startup is blocked, once per reason and not before logWaitAfter.
+// waitsFor logs that startup is blocked by err. It logs each distinct error once, and nothing until
+// startup has taken logWaitAfter.
 func (n *Node) waitsFor(what string, err error) {
 	if n.sinceStart() >= logWaitAfter && n.liveness.logged.first(err.Error()) {
 		n.log.Info("waiting to "+what, "error", err)

@@ -10,7 +10,8 @@ import (
 	"github.com/thronggrid/throng/shard/peer"
 )
 
-// subject is the type of a message on the Members channel.
+// subject is the type of a message on the Members channel. A message is a msgpack array that starts
+// with its subject. The comments below list the elements of each array.
 type subject uint64
 
 const (
@@ -18,13 +19,13 @@ const (
 	aboutPropose   subject = 2  // a command for the meta group: [2, kind, command]
 	aboutHeartbeat subject = 3  // a heartbeat: [3, heartbeat]
 	aboutLastSeen  subject = 4  // request the age of each node's last heartbeat: [4]
-	aboutTransfer  subject = 5  // transfer a group's leadership: [5, group, term, to]
+	aboutTransfer  subject = 5  // transfer leadership: [5, group, leader's term, new leader]
 	aboutStatus    subject = 6  // request the node's status: [6, whether to compute digests]
 	aboutInventory subject = 7  // list the node's replicas for a forced recovery: [7]
 	aboutRecovery  subject = 8  // ask the node to join a forced recovery: [8, plan]
 	aboutAddress   subject = 9  // the node's number and address: [9]
 	aboutSlots     subject = 10 // the digests of a shard's slots: [10, shard]
-	aboutCut       subject = 11 // a step of a backup: [11, backup, step, shard]
+	aboutCut       subject = 11 // a step of a backup: [11, backup ID, cutStep, shard]
 )
 
 // outcome is the first field of a reply to another node. It indicates whether the request
@@ -32,8 +33,9 @@ const (
 type outcome uint64
 
 const (
-	outcomeDone     outcome = 0 // success: [0, body]
-	outcomeRedirect outcome = 1 // retry at the meta leader: [1, node or 0 if unknown, address]
+	outcomeDone outcome = 0 // success: [0, body]
+	// Retry at the meta leader: [1, leader's number or 0 if unknown, leader's address].
+	outcomeRedirect outcome = 1
 	outcomeRefused  outcome = 2 // failure: [2, error]
 )
 
@@ -127,8 +129,8 @@ type Replica struct {
 	Index    uint64
 	Voters   []uint32
 	Learners []uint32
-	// Digest is the last requested digest, and Bytes is the approximate state size. Heartbeats omit
-	// both.
+	// Digest is the hash of the replica's state, as last computed on request. Bytes is the
+	// approximate size of that state. Only surveys fill in these two fields; heartbeats omit them.
 	Digest host.Digest
 	Bytes  uint64
 }

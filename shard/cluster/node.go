@@ -209,7 +209,7 @@ func (n *Node) Close() error {
 	return nil
 }
 
-// proposeTimeout is how long an answer of the meta group is waited for.
+// proposeTimeout is how long Propose waits for the meta group to accept a command.
 const proposeTimeout = 2 * time.Second
 
 // Leave announces a graceful shutdown, so that the cluster does not wait for this node. Call it

@@ -41,8 +41,8 @@ type Options struct {
 	Replicas int
 	// Expected is the shard and replica count that a cluster must have for this node to join.
 	Expected Shape
-	// Keys are the cluster's initial secrets. A cluster stores them in its topology if that has no
-	// keys yet. A single node does not store them there.
+	// Keys are the cluster's initial secrets. They are stored in the topology, unless the topology
+	// already has keys or this is a single node.
 	Keys meta.Keys
 	// Secrets returns the secrets that this node uses now. The function or its result may be nil.
 	Secrets func() *Secrets

@@ -25,7 +25,7 @@ func (n *Node) sinceStart() time.Duration {
 // readiness tracks why the node cannot serve clients yet.
 type readiness struct {
 	mu    sync.Mutex
-	check func() error // returns nil when ready; set by the follow goroutine
+	check func() error // returns nil if the node is ready; set by Node.follow
 }
 
 // update makes later readiness checks use the given topology.

@@ -10,7 +10,8 @@ import (
 	"github.com/thronggrid/throng/shard/peer"
 )
 
-// reconciler drives the cluster towards the topology, while this node leads the meta group.
+// reconciler holds the meta leader's state between calls to Node.reconcile, which proposes topology
+// changes and balances shard leaders.
 type reconciler struct {
 	inFlight atomic.Int32 // number of proposed commands that await a result
 	next     int64        // earliest time for the next leader balancing, in µs
@@ -64,7 +65,8 @@ func (n *Node) balance(t *meta.Topology, w *world, now int64) {
 	}
 }
 
-// world is the cluster state that the meta leader derives from heartbeats.
+// world is the meta leader's view of which nodes are alive and which node leads each shard. It is
+// derived from heartbeats.
 type world struct {
 	meta.World
 	terms   map[int]uint64 // the leader's term, by shard

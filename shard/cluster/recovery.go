@@ -98,7 +98,8 @@ func (n *Node) loadRecovery() error {
 	return n.recovery.decode(b)
 }
 
-// awaits reports whether the given node is a survivor in this node's pending recovery.
+// awaits reports whether a forced recovery is pending on this node, and the recovery plan lists the
+// given node as a survivor.
 func (n *Node) awaits(node uint32) bool {
 	return n.recovering.Load() && slices.ContainsFunc(n.recovery.survivors,
 		func(p peer.Node) bool { return p.Number == node })

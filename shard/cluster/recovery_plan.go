@@ -27,8 +27,8 @@ type Loss struct {
 	Asked      uint32 // the node that produced this report
 	Survivors  []uint32
 	Lost       []LostNode
-	// Unsure is true if the queried node has no topology yet, so Groups may omit shards that lost
-	// all replicas.
+	// Unsure is true if the queried node has no topology yet. The node then knows only the shards
+	// that some survivor has a replica of, so Groups may be incomplete.
 	Unsure bool
 	// Groups lists the Raft groups that no longer have a majority of their voters.
 	Groups []LostGroup
@@ -46,7 +46,8 @@ type LostNode struct {
 
 // LostGroup is a Raft group that has lost its quorum of voters.
 type LostGroup struct {
-	// Tail is the log tail of the most up-to-date replica. Its Index is 0 if no replica survives.
+	// Tail describes where the log of the most up-to-date surviving replica ends. Its Index is 0 if
+	// no replica survives.
 	host.Tail
 	From uint32 // the surviving node whose replica the group is rebuilt from
 }
@@ -70,9 +71,9 @@ func (n *Node) inventory() (*inventory, error) {
 		generation: n.generation, reaches: n.connections.connected(), tails: tails}, err
 }
 
-// takeInventory replies with the data needed to plan a forced recovery: [generation, connected
-// nodes, replicas]. Each replica is a host.Tail, which describes the end of its log: [group,
-// current term, last entry's term, last index, time, voters].
+// takeInventory replies to a node that is planning a forced recovery. The reply holds the number of
+// this node's latest recovery, the peers that it is connected to, and where the log of each local
+// replica ends (host.Tail).
 func (n *Node) takeInventory(answer func([]byte)) {
 	r, err := n.inventory()
 	if err != nil {
@@ -118,7 +119,8 @@ func (r *inventory) decode(b []byte) error {
 // lossTimeout is how long to wait for a node to list its replicas and connections.
 const lossTimeout = 3 * time.Second
 
-// Loss collects the inventories of all nodes and plans a forced recovery.
+// Loss asks all nodes which replicas and connections they have, and plans a forced recovery from
+// the replies.
 func (n *Node) Loss(ctx context.Context) (*Loss, error) {
 	own, err := n.inventory()
 	if err != nil {

@@ -9,8 +9,9 @@ import (
 )
 
 // keyRejected is the setting that records why the cluster permanently rejected this data directory.
-// The rejection must be stored because every restart raises the incarnation. A stale copy of a
-// directory would otherwise be accepted after enough restarts.
+// The cluster recognizes a stale copy of a directory by its low incarnation number, but every
+// restart raises that number. Without this setting, the copy would be accepted after enough
+// restarts.
 const keyRejected = "outcast"
 
 // checkRejected returns an error if the cluster has permanently rejected this data directory.
@@ -48,7 +49,8 @@ func superseded(err error) bool {
 	return errors.As(err, &f) && f.Code == fault.Aborted && !f.Unknown
 }
 
-// noteRejected asks the heartbeat goroutine to call reject.
+// noteRejected reports that the cluster has permanently rejected this node. The heartbeat goroutine
+// then stores the reason and stops the node.
 func (n *Node) noteRejected(why error) {
 	select {
 	case n.rejected <- why:

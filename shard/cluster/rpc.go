@@ -55,9 +55,9 @@ func (n *Node) call(to uint32, body []byte, done peer.Done) {
 	n.peers.Call(to, peer.Members, body, done)
 }
 
-// collect queries several nodes concurrently. The first callback sends each request, and the second
-// receives the replies one at a time. The result has an error for each node that failed or timed
-// out.
+// collect queries several nodes concurrently. It calls ask to send request i, for each i below
+// nodes, and passes the replies to take, one at a time. Element i of the result is an error if
+// request i failed or timed out.
 func (n *Node) collect(
 	ctx context.Context, nodes int, timeout time.Duration, ask func(i int, answered peer.Done),
 	take func(i int, body []byte) error,

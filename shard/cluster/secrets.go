@@ -11,7 +11,7 @@ import (
 
 // Secrets describes the secrets that a node uses.
 type Secrets struct {
-	// Shared are the keys for new nodes that have none configured.
+	// Shared holds the keys that a joining node adopts if it has no keys configured.
 	Shared meta.Keys
 	// Fingerprints maps each secret's name to fingerprints of its values, which show whether two
 	// nodes have the same secrets.
@@ -50,7 +50,8 @@ func (n *Node) updateKeys(t *meta.Topology) meta.Command {
 	return &meta.SetKeys{Tokens: keys.Tokens, Server: keys.Server, Version: t.Keys.Set}
 }
 
-// appendFingerprints appends [[name, fingerprint…]…].
+// appendFingerprints encodes one array per secret, which holds the secret's name followed by the
+// fingerprints of its values.
 func appendFingerprints(b []byte, all map[string][]string) []byte {
 	b = pack.AppendArray(b, len(all))
 	for _, name := range slices.Sorted(maps.Keys(all)) {

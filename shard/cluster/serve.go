@@ -114,8 +114,8 @@ func (n *Node) takeTransfer(in *pack.Cursor, answer func([]byte)) {
 	answer(done(nil))
 }
 
-// appendJoin encodes a join request as [aboutJoin, command, forwarded (0 or 1), expected shard
-// count, expected replica count].
+// appendJoin encodes a request to join the cluster. The command is an encoded meta.Join. The passed
+// argument is 1 if a member is forwarding the request to the meta leader, and 0 otherwise.
 func appendJoin(b, command []byte, passed uint64, expected Shape) []byte {
 	b = appendSubject(b, aboutJoin, 4)
 	b = pack.AppendBytes(b, command)

@@ -50,8 +50,10 @@ const (
 	versionBytesMax = 64
 )
 
-// status encodes this node's state: [version, heartbeat, [digest index and sum per replica], disk
-// full, memory full, [bytes per replica], database ID, database unavailable, secret fingerprints].
+// status encodes this node's reply to a survey, which NodeStatus.decode reads. In order, it holds
+// the program version, a heartbeat, each replica's digest, whether disk and memory are full, each
+// replica's size, the database's ID, whether the database is down, and the fingerprints of the
+// node's secrets.
 func (n *Node) status() []byte {
 	b := pack.AppendString(pack.AppendArray(nil, statusFields+6), n.options.Version)
 	s := n.heartbeat()
@@ -74,7 +76,7 @@ func (n *Node) status() []byte {
 	return appendFingerprints(b, n.secrets().Fingerprints)
 }
 
-// markLed requests a digest from all replicas of the groups that this node leads.
+// markLed makes every replica of the groups that this node leads compute a hash of its state.
 func (n *Node) markLed() {
 	for group := range host.MetaGroup + 1 {
 		n.host.Mark(group)

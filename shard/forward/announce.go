@@ -23,13 +23,13 @@ type announcer struct {
 	stepping sync.Mutex // held while Forwarder.step runs
 	mu       struct {
 		sync.Mutex
-		next   reasons     // events that the next pass will handle
+		next   reasons     // leader changes and reconnects for the next pass over the slots
 		timer  clock.Timer // nil if no step is scheduled
 		closed bool
 	}
 
 	// The stepping mutex guards the remaining fields.
-	now     reasons // events that the current pass is handling
+	now     reasons // leader changes and reconnects that the current pass handles
 	slot    grid.Slot
 	after   string // the key of the stream that was scanned last
 	effects grid.Effects
@@ -148,7 +148,7 @@ func (n *announcer) recipients(nodes []uint32) []uint32 {
 	return n.to
 }
 
-// flush sends the pushes that were collected while scanning for stream state to resend.
+// flush sends the pushes that Forwarder.scan has collected.
 func (f *Forwarder) flush() {
 	n := &f.announcer
 	if n.toAll {

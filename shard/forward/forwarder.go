@@ -156,7 +156,8 @@ func (f *Forwarder) takePushes(from grid.Origin, body []byte, answer func([]byte
 	f.close(in)
 }
 
-// keep caches a stream's node set, which the stream's leader has pushed to this gateway.
+// keep caches the list of nodes that have members on a stream. The list is the body of push p,
+// which the leader of the stream's shard sent.
 func (f *Forwarder) keep(in *inbox, p *grid.Push) {
 	if err := in.set.Decode(in.Of(p.Body)); err != nil {
 		f.refused.Add(1)
@@ -165,7 +166,8 @@ func (f *Forwarder) keep(in *inbox, p *grid.Push) {
 	f.sets.keep(in.Of(p.Stream), &in.set)
 }
 
-// open decodes a message. It returns nil if the message is invalid.
+// open decodes a message of pushes or signals from another node. It returns nil if the message is
+// invalid.
 func (f *Forwarder) open(from grid.Origin, body []byte, answer func([]byte)) *inbox {
 	if answer != nil {
 		answer(nil) // these channels have no replies, so complete the call immediately

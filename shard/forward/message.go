@@ -21,7 +21,7 @@ const (
 	hasAudience  = 1 << 15 // flag in the key length: an audience follows
 )
 
-// Values of a message's action byte.
+// The first byte of a message tells the receiving node what to do with the pushes that follow.
 const (
 	push   byte = 1 // deliver the pushes
 	passOn byte = 2 // deliver the pushes and forward them to their streams' other nodes

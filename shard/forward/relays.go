@@ -33,7 +33,7 @@ func (f *Forwarder) RelayTo(
 	leader := uint32(0)
 	if len(nodes) == 0 && outside {
 		if leader = f.options.Leader(slot); leader == f.self {
-			// Pass nil, because the stack buffer above would escape to the heap.
+			// Do not pass room here: an interface call would make it escape to the heap.
 			nodes = f.options.State.Nodes(slot, key, nil)
 		}
 	}

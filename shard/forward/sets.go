@@ -9,8 +9,8 @@ import (
 )
 
 // sets caches, for each stream, the nodes that have members on it. Only streams with both local and
-// remote members are cached. An entry is removed when the leader reports that this is no longer the
-// case. If that report is lost, the entry is eventually evicted.
+// remote members are cached. An entry is removed when the shard leader reports that the stream has
+// lost all local or all remote members. If that report is lost, the entry is eventually evicted.
 type sets struct {
 	self uint32
 	mu   struct {

@@ -41,13 +41,14 @@ type archiver struct {
 	outcomes []*grid.Outcomes  // reusable buffer
 }
 
-// acks holds the acknowledgements for the rows collected from one slot.
+// acks holds the commands that tell one slot that its chat messages are archived.
 type acks struct {
 	slot grid.Slot
 	done []grid.Done // acknowledgement commands, which must be sent in order
 }
 
-// ackLast is the grid.Ref.ID that marks a slot's final acknowledgement in a round.
+// A slot may need several commands to mark its messages as archived. The last one has ackLast as
+// its grid.Ref.ID, so that the archiver knows when the slot is done.
 const ackLast = 1
 
 func newArchiver(h *Host, to grid.Archive) *archiver {
@@ -76,8 +77,8 @@ func (a *archiver) run(stop <-chan struct{}) {
 	}
 }
 
-// handleOutcomes processes the results of acknowledgements and requeues their slots, which may have
-// more to archive or need a retry.
+// handleOutcomes processes the results of the commands that marked messages as archived. It
+// requeues the slots, which may have more to archive or need a retry.
 func (a *archiver) handleOutcomes() {
 	var again slotSet
 	a.outcomes = a.in.answers(a.outcomes)
@@ -196,8 +197,8 @@ func (a *archiver) acknowledge(k *acks) error {
 	return nil
 }
 
-// result records a success or failure. Failures increase the backoff, and only the first in a row
-// is logged.
+// result records whether an archiving operation succeeded. Each failure increases the backoff. Only
+// the first of consecutive failures is logged.
 func (a *archiver) result(err error) {
 	a.host.count.archiveFails.Store(err != nil)
 	switch log := a.host.options.Logger; {

@@ -74,7 +74,8 @@ func (b *backlog) answer(o *grid.Outcomes) {
 	b.kick()
 }
 
-// answers removes and returns all queued outcomes. The argument is reused as the next buffer.
+// answers removes and returns the queued results of the archiver's commands. It reuses old, the
+// slice from the previous call, as the new queue.
 func (b *backlog) answers(old []*grid.Outcomes) []*grid.Outcomes {
 	clear(old)
 	b.mu.Lock()

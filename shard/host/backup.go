@@ -78,8 +78,9 @@ func (h *Host) backupNode(version string) (n backup.Node, err error) {
 // restoredNode is the number of the node that a backup is restored to.
 const restoredNode = 1
 
-// BackupNode returns the settings of the single node that a backup is restored to. The starts
-// argument is node 1's incarnation, and the fences mark the cluster's other nodes as dead.
+// BackupNode returns the settings of the single node (node 1) that a backup is restored to. The
+// starts argument is node 1's current incarnation, and gone marks the cluster's other nodes as
+// dead.
 func (h *Host) BackupNode(
 	version string, starts uint64, gone grid.Fences, t *shard.Table,
 ) (backup.Node, error) {

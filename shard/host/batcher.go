@@ -99,8 +99,8 @@ func (b *batcher) run(stop <-chan struct{}) {
 	}
 }
 
-// gather takes the batches that are ready from all queues and announces them to the log, so that
-// they share an fsync.
+// gather takes the command batches that are ready from all groups' queues, and appends them to all.
+// It tells the write-ahead log to expect the batches, so that they share an fsync.
 func (b *batcher) gather(all []proposal) []proposal {
 	begins := b.roundBegins()
 	for _, g := range *b.host.roster.Load() {
@@ -121,9 +121,9 @@ func (b *batcher) gather(all []proposal) []proposal {
 	return all
 }
 
-// inRound reports whether the latest round of proposals is still in flight. If so, there is no need
-// to wake the batcher for a small batch, because it wakes when the round ends or times out. inRound
-// is safe for concurrent use.
+// inRound reports whether the latest round of proposals is still in flight. If so, a caller that
+// queues a small batch need not wake the batcher, which wakes anyway when the round ends or times
+// out. inRound is safe for concurrent use.
 func (b *batcher) inRound() bool { return b.round.Load().open.Load() > 0 }
 
 // roundBegins starts a new round and returns true if the previous round has finished or timed out.

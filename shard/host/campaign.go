@@ -7,11 +7,13 @@ import (
 )
 
 // campaigner is a Raft transport that starts an election as soon as the leader's process exits.
+// UseState gives it access to the replica's Raft state.
 type campaigner interface {
 	UseState(state func() raftnet.RaftState)
 }
 
-// raftState returns the state of the group's Raft.
+// raftState returns this replica's role, leader, term and voters, which determine whether and when
+// it starts an election.
 func (g *Group) raftState() raftnet.RaftState {
 	r := g.raft.Load()
 	term := r.CurrentTerm() // read the term before the leader; see raftnet.RaftState

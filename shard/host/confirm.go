@@ -82,8 +82,8 @@ func (c *confirms) none() bool {
 	return len(c.waiting) == 0
 }
 
-// confirmReads is the worker that confirms all waiting reads with one heartbeat round at a time. It
-// exits when this node stops leading.
+// confirmReads runs while this node leads the group. It repeatedly takes all waiting linearizable
+// reads, and answers them after one round of heartbeats has confirmed the leadership.
 func (g *Group) confirmReads() {
 	for {
 		if w := g.confirms.take(); len(w) > 0 {

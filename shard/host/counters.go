@@ -52,8 +52,8 @@ func (c *counters) left(b *batch, bytes int) {
 	c.entryBytes.Record(uint64(bytes))
 }
 
-// applied records a batch's latencies and outcomes. The last two arguments are the times, in µs,
-// when applying started and finished.
+// applied records the latencies and results of a batch of commands. Applying the batch started at
+// took and finished at now, both in µs.
 func (c *counters) applied(b *batch, t *tally, took, now int64) {
 	n := uint64(b.count)
 	c.committed.RecordMany(micros(b.proposed, took), n)

@@ -51,7 +51,7 @@ func (c *Cut) release() {
 	c.held = nil
 }
 
-// End resumes the shards, frees the clones' memory and allows another Cut.
+// End resumes the shards, frees the memory of the shard copies, and allows another backup to start.
 func (c *Cut) End() {
 	c.release()
 	if trim := c.host.options.Trim; trim != nil {
@@ -105,7 +105,8 @@ func (c *Cut) pause() error {
 	return c.work.pause()
 }
 
-// Paced wraps w with throttling. Time spent blocked in w does not count against the time slice.
+// Paced returns a writer that writes to w and sleeps periodically, to limit the backup's CPU use.
+// Time spent blocked in w does not count as CPU use.
 func (c *Cut) Paced(w io.Writer) io.Writer { return pacedWriter{w, c} }
 
 type pacedWriter struct {
@@ -123,8 +124,9 @@ func (p pacedWriter) Write(b []byte) (int, error) {
 	return n, err
 }
 
-// turnstile is a lock that the applier takes for each entry. A backup can hold it closed while
-// waiting for other nodes, which is too long to keep a mutex locked.
+// turnstile is a lock that is taken while each log entry is applied. A backup pauses a shard by
+// holding the turnstile closed. The backup may wait for other nodes meanwhile, which takes too long
+// for keeping a plain mutex locked.
 type turnstile struct {
 	sync.Mutex
 	held bool

@@ -44,7 +44,7 @@ type pair struct{ from, to grid.Slot }
 // retry.
 type delivery struct {
 	serial int64  // unique ID, used to match a result to this delivery
-	term   uint32 // groupTerm.number when the delivery started
+	term   uint32 // the leadership (groupTerm.number) in which the delivery started
 	last   uint64 // number of the last outbox message that is in progress
 	bytes  int
 	until  int64 // end of the backoff in µs; 0 while in flight
@@ -91,9 +91,9 @@ func (d *dispatcher) full() bool {
 	return len(d.active) >= deliveriesMax || d.bytes >= deliveryBytesMax
 }
 
-// wants reports whether the outbox that is being scanned may send messages to the given slot now.
-// The scan holds the state machine's read lock, so it asks first to avoid needless work under that
-// lock.
+// wants reports whether the slot whose outbox is being scanned may send messages to the given slot
+// now. The scan calls wants before encoding the messages, to avoid needless work under the state
+// machine's read lock.
 func (d *dispatcher) wants(to grid.Slot) bool {
 	if _, busy := d.active[pair{d.asked, to}]; busy || d.full() {
 		return false // the slot is rescanned after a completion or retry
@@ -105,7 +105,8 @@ func (d *dispatcher) wants(to grid.Slot) bool {
 	return true
 }
 
-// offer sends the messages for one receiver. Called under the machine's read lock.
+// offer sends outbox messages from the slot that is being scanned to one receiving slot. The body
+// holds the messages up to number last. The caller holds the machine's read lock.
 func (d *dispatcher) offer(to grid.Slot, last uint64, body []byte) {
 	p := pair{d.asked, to}
 	d.serial++
@@ -181,7 +182,8 @@ func (d *dispatcher) retry(now int64) {
 	d.backingOff, d.retryAt = kept, next
 }
 
-// abandon forgets the deliveries for which the callback returns true.
+// abandon stops tracking the outbox deliveries that the callback selects. Their results will be
+// ignored.
 func (d *dispatcher) abandon(which func(from grid.Slot, term uint32) bool) {
 	for p, c := range d.active {
 		if !which(p.from, c.term) {

@@ -52,14 +52,15 @@ func (h *Host) Mark(number int) {
 	g.raft.Load().ApplyLog(raft.Log{Data: e.AppendHead(nil)}, 0)
 }
 
-// marked starts computing the state's digest when a digest request (see Mark) is applied.
+// marked starts hashing the replica's state. It is called for the empty log entry that Host.Mark
+// proposes to request such a hash.
 func (f *fsm) marked(index uint64, e *shard.Entry) {
 	g := f.g
 	if g.host.clock.Micros()-e.At > markLife.Microseconds() {
 		return
 	}
 	if g.machine == nil {
-		// This state machine is small enough to hash synchronously.
+		// The meta group's state is small enough to hash synchronously.
 		g.note(&digested{Digest: Digest{index, g.state.Digest()}})
 		return
 	}

@@ -112,7 +112,8 @@ func (d *dispatcher) round() {
 	d.timer.set(next)
 }
 
-// begin loads a group's pending work when this node becomes its leader.
+// begin is called when this node becomes the leader of g. It finds the group's slots that have
+// outbox messages to deliver or chat messages to archive.
 func (d *dispatcher) begin(g *Group) {
 	if d.host.options.Offline {
 		d.allSwept(g) // leave the cleanup of old sessions to the next normal start
@@ -146,7 +147,8 @@ func (d *dispatcher) follow(t *shard.Table) {
 	}
 }
 
-// notePending records which slots have pending work, if this node leads them.
+// notePending queues the slots that have new work for outbox delivery and for archiving. It skips
+// slots that this node does not lead.
 func (d *dispatcher) notePending() {
 	for s := range d.events.pending.all() {
 		if d.term(s).number == 0 {

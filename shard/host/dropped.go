@@ -95,9 +95,9 @@ func (g *Group) awaitCatchUp() {
 	g.catchingUp.Store(false)
 }
 
-// candidateBehind reports whether to refuse a vote or pre-vote request. It matters only for a
-// replica that was dropped and added again: the candidate's log must be at least as up to date as
-// the log that was deleted here (see keyDropped). The candidate may be this node.
+// candidateBehind reports whether command is a vote or pre-vote request that must be refused. If
+// this replica was once dropped, a candidate's log must be at least as up to date as the log that
+// was deleted here (see keyDropped). The rule also applies when this node is the candidate.
 func (t *transport) candidateBehind(command any) bool {
 	switch r := command.(type) {
 	case *raft.RequestVoteRequest:

@@ -21,8 +21,8 @@ func (f *fsm) effectsOf(e *shard.Entry) *grid.Effects {
 	return nil
 }
 
-// emit passes an entry's pushes to the listener and its pending work to the dispatcher. The last
-// argument is the entry's size.
+// emit passes a log entry's pushes to the listener, and notifies the dispatcher of slots with new
+// outbox or archive work. The bytes argument is the entry's size.
 func (f *fsm) emit(effects *grid.Effects, bytes int) {
 	if effects == nil {
 		return

@@ -37,7 +37,8 @@ func (h *Host) watchLeaders(stop <-chan struct{}) {
 	defer t.stop()
 	for {
 		now := h.clock.Micros()
-		next := h.beat.last(now) + (beatsDivisor-1)*h.beat.every // the last tick before a timeout
+		// Wake on the last heartbeat tick before an election timer that is reset now expires.
+		next := h.beat.last(now) + (beatsDivisor-1)*h.beat.every
 		for _, g := range *h.roster.Load() {
 			next = min(next, g.checkLeader(now))
 		}
@@ -63,10 +64,10 @@ func (g *Group) checkLeader(now int64) int64 {
 	}
 	wait := timeout + timeout/slackDivisor + time.Duration(rank)*timeout/staggerDivisor
 	lastContact := g.trans.lastContact.Load()
-	// Reset the election timer while the leader is healthy. This is done for all replicas together,
-	// so that their timers do not wake the node one by one. A replica that has just started is
-	// skipped: it may not have accepted a request yet, so the reset would make it campaign while
-	// the leader's lease is still valid.
+	// While the leader is healthy, reset Raft's election timer before it fires. Otherwise each
+	// replica's timer would wake an idle node separately. Skip a replica that has just started: its
+	// Raft may not have accepted a request yet, and would react to the reset by starting an
+	// election during the leader's lease.
 	if now-lastContact < (timeout/2).Microseconds() && !g.trans.quiet.Load() {
 		g.resetElectionTimer()
 	}
@@ -77,9 +78,10 @@ func (g *Group) checkLeader(now int64) int64 {
 	return now + (timeout / staggerDivisor).Microseconds()
 }
 
-// resetElectionTimer makes Raft check for a silent leader and reset its election timer. Raft 1.8
-// does that whenever its timeout is shortened, so this function raises the timeout by 1 ns and
-// lowers it again. Raising it first ensures that the timeout is never shorter than a lease.
+// resetElectionTimer makes Raft check for a silent leader and reset its election timer. The Raft
+// library (v1.8) does both whenever its timeout is shortened, so this function raises the timeout
+// by 1 ns and lowers it again. The opposite order would briefly shorten the timeout on which leader
+// leases rely.
 func (g *Group) resetElectionTimer() {
 	g.setTimeout(g.host.options.HeartbeatTimeout + 1)
 	g.setTimeout(g.host.options.HeartbeatTimeout)
@@ -95,9 +97,9 @@ func (g *Group) setTimeout(d time.Duration) {
 	}
 }
 
-// RequestPreVote sends a pre-vote request. If it is rejected, RequestPreVote retries much sooner
-// than Raft would, because the voter may simply not have noticed yet that the leader is silent. We
-// cannot count on that voter to become leader itself, since its log may be too short to win.
+// RequestPreVote sends a pre-vote request, and retries a rejection much sooner than Raft would. The
+// voter may simply not have noticed yet that the leader is silent. Waiting for that voter to start
+// its own election would not do, since its log may be too short to win.
 func (t *transport) RequestPreVote(id raft.ServerID, target raft.ServerAddress,
 	args *raft.RequestPreVoteRequest, resp *raft.RequestPreVoteResponse) error {
 	if t.candidateBehind(args) {

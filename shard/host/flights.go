@@ -27,7 +27,8 @@ func (f *flights) add(one flight) {
 	f.waiting = append(f.waiting, one)
 }
 
-// take removes and returns all pending proposals. The argument is reused as the next buffer.
+// take removes and returns all pending proposals. It reuses old, the slice from the previous call,
+// as the new list.
 func (f *flights) take(old []flight) []flight {
 	clear(old)
 	f.mu.Lock()
@@ -43,8 +44,8 @@ func (f *flights) none() bool {
 	return len(f.waiting) == 0
 }
 
-// watch waits for proposals and reports failures to their clients. Successful proposals are
-// answered when they are applied. It exits when this node stops leading.
+// watch waits for Raft proposals and reports failures to their clients. It returns when this node
+// stops leading. Successful proposals are answered by fsm.apply instead.
 func (g *Group) watch() {
 	var all []flight
 	for {

@@ -28,8 +28,8 @@ type commitPoint struct {
 	at    int64
 }
 
-// observe records the leader's commit index as of a local time. The last argument is this replica's
-// applied index.
+// observe records that the leader's commit index was index at local time at (µs). The applied
+// argument is the last log index that this replica has applied.
 func (f *freshness) observe(index uint64, at int64, applied uint64) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
@@ -44,7 +44,8 @@ func (f *freshness) observe(index uint64, at int64, applied uint64) {
 	}
 }
 
-// settle advances f.asOf for each observed commit index that is now applied. The caller holds mu.
+// settle checks whether this replica has applied the commit indexes that the leader reported. For
+// each one applied, the state is known to be current as of that report's time. The caller holds mu.
 func (f *freshness) settle(applied func(index uint64) bool) {
 	for f.first.index != 0 && (f.first.index <= f.settled || applied(f.first.index)) {
 		f.settled = max(f.settled, f.first.index)

@@ -38,7 +38,7 @@ type fsm struct {
 	}
 
 	// sinceSnapshot is the total size of the entries applied since the last snapshot began.
-	// stateBytes is that snapshot's uncompressed size.
+	// stateBytes is the uncompressed size of the last snapshot.
 	sinceSnapshot atomic.Int64
 	stateBytes    atomic.Int64
 	snapshotting  atomic.Bool // a snapshot is being taken
@@ -131,8 +131,8 @@ func (f *fsm) apply(term, index uint64, data []byte) {
 	if e.Count == 0 {
 		f.marked(index, &e)
 	}
-	// Count the commands before replying, so that a Watch started after the reply does not include
-	// them.
+	// If Host.Watch is measuring hot spots, count the entry's commands. Count before replying, so
+	// that a Watch started after the reply does not include them.
 	if w := f.g.host.watcher.Load(); w != nil && f.g.machine != nil {
 		w.note(f.g.number, data)
 	}
@@ -154,7 +154,7 @@ func (f *fsm) apply(term, index uint64, data []byte) {
 	f.emit(effects, len(data))
 }
 
-// execute executes the commands of an entry.
+// execute applies a log entry to the state machine. It blocks while a backup has paused the shard.
 func (f *fsm) execute(term, index uint64, e *shard.Entry, effects *grid.Effects) error {
 	f.between.enter()
 	defer f.between.leave()
@@ -255,8 +255,8 @@ func (s *frozen) Persist(sink raft.SnapshotSink) error {
 	return nil
 }
 
-// Release drops the cloned state and calls Options.Trim, because the freed memory can be as large
-// as the whole state.
+// Release drops the cloned state. That can free as much memory as the whole state uses, so Release
+// also calls Options.Trim to return the memory to the operating system.
 func (s *frozen) Release() {
 	s.write = nil
 	if trim := s.g.host.options.Trim; trim != nil {

@@ -28,15 +28,16 @@ type Group struct {
 	lease     *lease
 	trans     *transport
 	// configured is the log index of the latest stored Raft configuration, which may be
-	// uncommitted. Raft does not expose this index. If it is zero, the latest committed
-	// configuration applies.
+	// uncommitted. Raft does not expose this index. Zero means that Raft is using the latest
+	// committed configuration.
 	configured atomic.Uint64
 	raft       atomic.Pointer[raft.Raft]
-	catchingUp atomic.Bool // must not stand for election yet; see keyDropped
+	catchingUp atomic.Bool // a re-added replica must not campaign yet; see keyDropped
 	fsm        *fsm
 	fresh      freshness
-	// after is the node's last proposal number at the time this replica started. Entries with that
-	// number or lower are being replayed, so their pushes must not be sent again.
+	// after is the number of the last entry that this node proposed before this replica started. An
+	// entry with that number or a lower one is being replayed, so its pushes must not be sent
+	// again.
 	after uint64
 
 	// snapshotIndex and snapshotBytes describe the snapshot loaded at startup, if any.
@@ -56,8 +57,8 @@ type Group struct {
 	again      chan struct{} // asks Group.lead to recheck Options.MayLead
 	led        chan struct{} // closed when Group.lead returns
 	// leaderToken is a semaphore that is held while this node starts a leadership term, and
-	// permanently after shutdown. A mutex would block the simulation, whose clock does not advance
-	// while a goroutine waits for a mutex.
+	// permanently after shutdown. It is not a mutex, because the fake clock of simulation tests
+	// does not advance while a goroutine waits for a mutex.
 	leaderToken chan struct{}
 	steering    steering // progress toward the configuration set by SetMembers
 	// serving is set while this node is the leader and has applied all entries committed by earlier
@@ -153,8 +154,8 @@ func (g *Group) voters() []raft.ServerID {
 }
 
 // readLeader answers a query if this node is the leader. It checks the lease after reading, so that
-// a process pause cannot yield a stale reply. It also checks that Raft is still the leader, because
-// this node could have voted for another while the lease was valid.
+// a process pause cannot yield a stale reply. It also checks that the local Raft instance is still
+// in the leader state, because this node could have voted for another while the lease was valid.
 func (g *Group) readLeader(s grid.Slot, kind grid.Kind, body, out []byte) ([]byte, error) {
 	r := g.serving.Load()
 	if r == nil {

@@ -2,24 +2,28 @@ package host
 
 import "github.com/hashicorp/raft"
 
-// Hook is an optional extension of raft.Transport. Without it, each replica needs an extra
-// goroutine between the transport and Raft.
+// Hook is an optional extension of raft.Transport that lets the host observe and filter Raft's
+// messages. For a transport without it, each replica runs an extra goroutine to do so.
+//
+// The host calls Screen, OnAnswer and TrackFreshness once each, before it starts Raft.
 type Hook interface {
-	// Screen sets a non-blocking filter for incoming requests. If the filter returns an error, the
-	// request fails without reaching Raft. It is called once, before Consumer.
+	// Screen registers a filter that the transport calls for each incoming Raft request. If the
+	// filter returns an error, the request fails without reaching Raft. The filter must not block.
 	Screen(screen func(command any) error)
-	// OnAnswer sets a non-blocking callback that sees each pipeline reply or failure before Raft
-	// does. The future's Start is at or before the send time. It is called once, before Consumer.
+	// OnAnswer registers a callback that the transport calls when a pipelined AppendEntries request
+	// gets a reply or fails, before Raft sees the result. The callback must not block. Leader
+	// leases are measured from answered.Start(), so that time must not be later than the moment the
+	// request was sent.
 	OnAnswer(see func(from raft.ServerID, answered raft.AppendFuture))
-	// TrackFreshness lets followers measure how stale their state is. The first callback returns
-	// the commit index on a leader with a lease, and 0 elsewhere. On a follower, the second
-	// callback receives that index and a local time (µs) from before the leader read it. Both run
-	// on any goroutine and must not block. TrackFreshness is called once, before Consumer.
+	// TrackFreshness registers two callbacks that let followers measure how stale their state is.
+	// On the leader, the transport calls newest to get the commit index, which is 0 without a
+	// lease. On a follower, it passes that index to observe, along with a local time (µs) from
+	// before the leader read the index. Both callbacks run on any goroutine and must not block.
 	TrackFreshness(newest func() uint64, observe func(index uint64, before int64))
 	// Hurry(true) notifies the transport that a read is waiting for heartbeat replies. At other
 	// times the transport may delay heartbeats slightly.
 	Hurry(on bool)
-	// Inject hands Raft a request as if a node had sent it. It returns once Raft has taken
-	// it, or the transport is closed.
+	// Inject passes a request to the local Raft instance as if another node had sent it. Inject
+	// returns once Raft has received the request, or the transport is closed.
 	Inject(raft.RPC)
 }

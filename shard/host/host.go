@@ -35,8 +35,9 @@ type Host struct {
 	count      counters
 	watcher    atomic.Pointer[watch] // set during Watch
 
-	// table is nil until SetTable. The groups array holds the running replicas by number, and
-	// roster lists them in order. Hold the Host.changing semaphore to modify groups or roster.
+	// The slot table is nil until SetTable. The groups array holds the running replicas, indexed by
+	// group number, and roster lists the same replicas without gaps. Hold the Host.changing
+	// semaphore to modify groups or roster.
 	table    atomic.Pointer[shard.Table]
 	groups   [MetaGroup + 1]atomic.Pointer[Group]
 	roster   atomic.Pointer[[]*Group]
@@ -53,7 +54,7 @@ type Host struct {
 	clients func(grid.Deliver) grid.ShardClient
 	fences  atomic.Pointer[grid.Fences] // each node's lowest incarnation that is not dead
 	level   atomic.Uint64               // feature level written into new entries
-	numbers atomic.Uint64               // last proposal number
+	numbers atomic.Uint64               // sequence number of the last log entry proposed here
 
 	dead      atomic.Bool // Fatal was called
 	backingUp atomic.Bool // a backup is being taken
@@ -151,8 +152,8 @@ func (h *Host) Open(deliver grid.Deliver) grid.ShardClient {
 	return &client{host: h, deliver: deliver, gate: h.options.Gate}
 }
 
-// OpenInternal returns a shard client for internal commands. These commands bypass Options.Gate,
-// because they free space on a node that is running out.
+// OpenInternal returns a shard client for the server's own background commands. They are accepted
+// even when Options.Gate rejects writes for lack of disk or memory, because they free space.
 func (h *Host) OpenInternal(deliver grid.Deliver) grid.ShardClient {
 	return &client{host: h, deliver: deliver}
 }

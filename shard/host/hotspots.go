@@ -144,7 +144,8 @@ func (w *watch) heat() *Heat {
 	return h
 }
 
-// merge adds one shard's counts. A striped board, for example, appears in several shards.
+// merge adds one shard's command counts to the totals in into. Counts for the same key are summed,
+// since an item such as a striped leaderboard can span several shards.
 func merge(into map[string]meter.Heavy, found []meter.Heavy) map[string]meter.Heavy {
 	if into == nil {
 		into = make(map[string]meter.Heavy, len(found))

@@ -12,7 +12,7 @@ type events struct {
 	pending  slotSet // slots with new outbox messages, or with something new to archive
 	bytes    int     // total size of the log entries that created the pending work
 	outcomes []*grid.Outcomes
-	fences   bool // SetFences was called
+	fences   bool // the set of dead node incarnations may have grown
 }
 
 // leaderChange records that this node gained or lost a group's leadership.
@@ -84,7 +84,7 @@ func (i *inbox) answer(o *grid.Outcomes) {
 	i.kick()
 }
 
-// take moves all queued events into the argument, whose old buffers the inbox reuses.
+// take moves all queued events to *into. The inbox reuses the slices that *into held before.
 func (i *inbox) take(into *events) {
 	into.changes, into.outcomes = into.changes[:0], into.outcomes[:0]
 	into.pending, into.bytes, into.fences = slotSet{}, 0, false

@@ -34,7 +34,8 @@ func (g *Group) lead() {
 	}
 }
 
-// won begins a leadership term, if this node may lead.
+// won handles Raft's notification that this node was elected. It starts serving requests, unless
+// Options.MayLead forbids this node to lead.
 func (g *Group) won() {
 	if g.Serving() {
 		g.lost() // end the previous term if it is still being served
@@ -94,7 +95,9 @@ func (g *Group) lostUnserved() {
 
 // resign stops serving as the leader of the given term.
 func (g *Group) resign(r *leadership) {
-	g.fresh.led(g.lease.proven(r.term)) // do this first, so that stale reads can report their age
+	// First record when the state was last known to be current. Once this node stops serving, stale
+	// reads need that time to report their age.
+	g.fresh.led(g.lease.proven(r.term))
 	if !g.serving.CompareAndSwap(r, nil) {
 		return
 	}
@@ -115,8 +118,8 @@ func (g *Group) notify(term uint64, leads bool) {
 	}
 }
 
-// leads reports whether Raft currently leads in r's term. This becomes false before Raft votes for
-// another node.
+// leads reports whether the local Raft instance is still the leader in r's term. The result turns
+// false before this node votes for another node.
 func (g *Group) leads(r *leadership) bool {
 	at := g.raft.Load()
 	return at.State() == raft.Leader && at.CurrentTerm() == r.term

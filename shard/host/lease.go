@@ -45,7 +45,7 @@ type lease struct {
 		ended  uint64                // highest term whose lease was revoked
 		change *sync.Cond            // signaled on a reply, a new term or close
 		closed bool
-		looked uint64 // number of calls to refresh
+		looked uint64 // counts calls to refresh, which signal a possible change of voters
 		past   proof  // last confirmed leadership under the previous lease
 	}
 }
@@ -121,8 +121,8 @@ func (l *lease) stored(id raft.ServerID) (index uint64, sent int64) {
 }
 
 // refresh recomputes the lease after the voters may have changed. It also resets the failure counts
-// of non-voters. Raft sends one last request to a removed server, and a high count could make that
-// request block in lease.missed.
+// of non-voters. Raft sends one last request to a removed server, and after many failures
+// lease.missed would block that request until the server answers.
 func (l *lease) refresh() {
 	l.mu.Lock()
 	defer l.mu.Unlock()

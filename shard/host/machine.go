@@ -8,7 +8,7 @@ import (
 )
 
 // Machine is a group's replicated state machine, implemented by shard.Machine and meta.Machine.
-// Only the applier calls its methods, except Query.
+// Except for Query, its methods are called only by the goroutine that applies log entries.
 type Machine interface {
 	// Apply executes all commands of the entry at a log index, in order. It returns one
 	// outcome for each, and appends its pushes to effects, if that is not nil. An error means

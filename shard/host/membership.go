@@ -53,7 +53,8 @@ func (m *membership) run(stop <-chan struct{}) {
 	}
 }
 
-// round looks at all groups that this node leads. It returns when to look again, in µs.
+// round starts any needed membership change or leadership transfer in the groups that this node
+// leads. It returns the time of the next check, in µs.
 func (m *membership) round() int64 {
 	now, next := m.host.clock.Micros(), int64(neverAt)
 	for _, g := range *m.host.roster.Load() {
@@ -94,12 +95,12 @@ func (g *Group) checkMayLead(now int64) {
 	}
 }
 
-// transfer gives up leadership because Options.MayLead returned false. It tries the voters that
-// follow this node in the configuration, so that repeated transfers eventually reach a node that
-// may lead. If no voter accepts, this node steps down.
+// transfer gives up leadership because Options.MayLead returned false. It tries the other voters in
+// configuration order, starting after this node, so that repeated transfers eventually reach a node
+// that may lead. If no voter accepts, this node steps down.
 //
-// A newly elected leader does not know which followers are up to date, so transfer first commits a
-// Raft barrier.
+// A newly elected leader does not know which followers are up to date. To find out, transfer first
+// replicates an empty entry (a Raft barrier).
 func (g *Group) transfer() error {
 	r := g.raft.Load()
 	term, all := r.CurrentTerm(), g.voters()
@@ -116,7 +117,7 @@ func (g *Group) transfer() error {
 			return nil
 		}
 	}
-	g.lease.end(term) // stop sending, which forces an election
+	g.lease.end(term) // this stops the heartbeats, which forces an election
 	return errNotTaken
 }
 

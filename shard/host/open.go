@@ -21,8 +21,8 @@ import (
 var keyTerm = []byte("CurrentTerm")
 
 const (
-	// trailingLogs is the minimum number of entries that Raft retains after taking a snapshot.
-	// Package wal retains more, by size.
+	// trailingLogs is the minimum number of log entries that Raft retains after taking a snapshot.
+	// The write-ahead log retains further entries, up to Options.RetainBytes.
 	trailingLogs = 128
 	// commitTimeout is how long an idle leader waits before sending followers the commit index.
 	commitTimeout = 250 * time.Millisecond
@@ -265,8 +265,8 @@ func (w slogWriter) Write(b []byte) (int, error) {
 	return len(b), nil
 }
 
-// isRedundant reports whether a Raft log line is redundant. Lost connections and empty new replicas
-// would otherwise be logged once per group.
+// isRedundant reports whether a Raft log line is about a lost connection or a new replica's empty
+// log. Raft repeats such lines for every group, so they are logged only at debug level.
 func isRedundant(line string) bool {
 	for _, old := range []string{
 		"failed to heartbeat to", "failed to appendEntries to", "failed to contact",

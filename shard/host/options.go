@@ -24,8 +24,8 @@ type Options struct {
 	Dir string // data directory
 	// Clock provides the time for log entries and leader leases.
 	Clock clock.Clock
-	// Fatal is called once, with what broke, when the node must stop: a failed
-	// disk, or a log that cannot be understood. It should not return.
+	// Fatal is called once, with the cause, when the node must stop because its disk failed or its
+	// log cannot be decoded. Fatal should not return.
 	Fatal  func(error)
 	Logger *slog.Logger
 
@@ -51,9 +51,9 @@ type Options struct {
 	// It is called again, with served set to true, when the shard starts serving the slot. It must
 	// not block.
 	OnIncoming func(group int, served bool)
-	// MayLead, if set, reports whether this node may be a leader. If it returns false, the node
-	// transfers its leadership. It is called after winning an election and then once a second,
-	// except on a sole voter. It must be safe for concurrent use.
+	// MayLead, if set, reports whether this node may be a leader. If not, the node transfers its
+	// leadership. MayLead is called after winning an election and then once a second. A group's
+	// only voter leads regardless. MayLead must be safe for concurrent use.
 	MayLead func() bool
 
 	// Archive, if set, stores messages so that they can be evicted from memory. Its methods must
@@ -76,8 +76,8 @@ type Options struct {
 	// Trim, if set, is called after a snapshot is written, so that the caller can release the
 	// memory that the snapshot used.
 	Trim func()
-	// RetainBytes is how much snapshotted log a group retains for lagging replicas. The default is
-	// wal.DefaultRetainBytes.
+	// RetainBytes is how many bytes of log entries a group keeps for lagging replicas after a
+	// snapshot has covered those entries. The default is wal.DefaultRetainBytes.
 	RetainBytes int64
 }
 

@@ -94,7 +94,7 @@ func (p *pipeline) pass() bool {
 			p.t.answered(p.id, f.Request(), f.Response(), at)
 			success = f.Response().Success
 		} else {
-			p.t.lease.missed(p.id, f.Request().Term, true) // Raft falls back to single requests
+			p.t.lease.missed(p.id, f.Request().Term, true) // after a failure, Raft stops pipelining
 		}
 	case <-p.stop:
 		return false

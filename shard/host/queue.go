@@ -24,13 +24,14 @@ type batch struct {
 	count    int    // number of commands
 	commands []byte // concatenated encoded commands
 	parts    []part
-	round    *round // nil if the batch was full and was proposed on its own
+	round    *round // the batches proposed together with this one; nil if proposed alone
 
 	staged   int64 // when the first command was queued, in µs
 	proposed int64 // when the batch was proposed to Raft, in µs
 }
 
-// part returns the batch's last part if it belongs to the client, and otherwise appends a new part.
+// part returns the run of commands to which client c's next commands are appended. It starts a new
+// run unless c also added the batch's last command.
 func (b *batch) part(c *client) *part {
 	if n := len(b.parts); n > 0 && b.parts[n-1].client == c {
 		return &b.parts[n-1]
@@ -106,15 +107,16 @@ func (q *queue) last(c *client, bytes int) *batch {
 	return b
 }
 
-// room reports whether the given commands and bytes fit. An empty batch accepts any size.
+// room reports whether the batch has room for the given number of additional commands and bytes. An
+// empty batch accepts any size.
 func (b *batch) room(commands, bytes int) bool {
 	return b.count == 0 ||
 		b.count+commands <= EntryCommandsMax && len(b.commands)+bytes <= EntryBytesMax
 }
 
-// fits returns the largest index n such that commands[from:n] fit in the batch. At least one
-// command is always included. The slice holds each command's end offset, and the last argument is
-// the byte offset of commands[from].
+// fits determines how many of a client's buffered commands fit in the batch, starting with command
+// number from, which begins at byte offset at. Command i ends at offset ends[i]. The result is the
+// number of the first command left out. At least one command is always included.
 func (b *batch) fits(ends []int, from, at int) int {
 	to := from + 1
 	for to < len(ends) && b.count+to+1-from <= EntryCommandsMax &&

@@ -121,9 +121,9 @@ type gated struct {
 // up, it blocks until there is something new to send.
 func (p *gated) AppendEntries(args *raft.AppendEntriesRequest,
 	resp *raft.AppendEntriesResponse) (raft.AppendFuture, error) {
-	// Treat the follower as idle only if this is an empty request that Raft repeats every
-	// commitTimeout. An empty request that comes sooner is part of a leadership transfer and must
-	// not be blocked.
+	// On an idle group, Raft repeats the same empty request every commitTimeout. Only such a repeat
+	// marks the follower as idle. An empty request that comes sooner is part of a leadership
+	// transfer and must not be blocked.
 	repeats := len(args.Entries) == 0 && args.LeaderCommitIndex == p.commit &&
 		p.t.clock.Micros()-p.sent >= commitTimeout.Microseconds()
 	if !repeats {
@@ -138,7 +138,7 @@ func (p *gated) AppendEntries(args *raft.AppendEntriesRequest,
 	for err == nil {
 		select {
 		case <-p.t.beat.next():
-			if !p.t.leads(args.Term) { // more heartbeats would prevent an election
+			if !p.t.leads(args.Term) { // a former leader's heartbeats would prevent an election
 				return f, nil
 			}
 			f, err = p.send(args, new(raft.AppendEntriesResponse))

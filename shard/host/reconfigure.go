@@ -129,8 +129,8 @@ func (g *Group) steer() bool {
 	return more
 }
 
-// change performs one membership change and waits for it. The last argument is the log index of the
-// configuration that the change was planned for.
+// change performs one membership change and waits for it. The change fails unless the group's
+// configuration is still the one at log index from.
 func (g *Group) change(does action, id raft.ServerID, from uint64) error {
 	r, addr := g.raft.Load(), raft.ServerAddress(id)
 	switch does {
@@ -174,8 +174,9 @@ func (h *Host) Transfer(number int, to uint32) error {
 	return nil
 }
 
-// HandOver concurrently transfers every leadership to an up-to-date voter, where one exists. It
-// returns when all transfers have finished or ctx is done.
+// HandOver transfers the leadership of every group that this node leads to an up-to-date voter,
+// where one exists. It returns when all transfers, which run concurrently, have finished or ctx is
+// done.
 func (h *Host) HandOver(ctx context.Context) error {
 	done := make(chan error)
 	n := 0

@@ -154,8 +154,8 @@ func (h *Host) Drop(number int) error {
 	return nil
 }
 
-// erase deletes a group's log and then its snapshots. A replica can start from a snapshot without a
-// log, but not the reverse.
+// erase deletes a group's log and then its snapshots. This order is safe if the node crashes in
+// between, because a replica can start from a snapshot alone, but not from a truncated log alone.
 func (h *Host) erase(number int) error {
 	log, err := h.db.Log(uint32(number))
 	if err != nil {

@@ -90,7 +90,8 @@ func (h *Host) UseDatabase(id grid.ID) error {
 	return h.PutSetting(DatabaseSetting, append([]byte{databaseOurs}, id[:]...))
 }
 
-// TakeDatabase records that the node is to take a database over from its previous cluster.
+// TakeDatabase records that this restored node must claim the given database, which still belongs
+// to the cluster that was backed up.
 func (h *Host) TakeDatabase(id grid.ID) error {
 	return h.PutSetting(DatabaseSetting, append([]byte{databaseToTake}, id[:]...))
 }
@@ -105,8 +106,8 @@ func (h *Host) StoredTable() (*shard.Table, error) {
 	return shard.DecodeTable(b)
 }
 
-// Gone returns fences that mark the other nodes of a restored cluster as dead, so that their
-// sessions end.
+// Gone returns the other nodes of the cluster whose backup this node was restored from. The result
+// marks their incarnations as dead, so that their sessions end.
 func (h *Host) Gone() (grid.Fences, error) {
 	b, err := h.Setting(keyGone)
 	if err != nil || b == nil {

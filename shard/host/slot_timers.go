@@ -9,7 +9,7 @@ import (
 
 const (
 	// dueEvery and dueIdle are the minimum and maximum intervals between scans for expired slot
-	// timers. The maximum covers clocks that jump forward.
+	// timers. The maximum ensures that timers still fire promptly if the clock jumps forward.
 	dueEvery, dueIdle = 100 * time.Millisecond, 2 * time.Second
 	// dueAgain is the delay before rescanning after a slot has processed timers.
 	dueAgain = 5 * time.Millisecond
@@ -57,8 +57,9 @@ func (d *dispatcher) tick(g *Group, now int64) {
 	}
 }
 
-// ticked handles the result of a KindDue command and schedules another scan. Expired timers may
-// remain, because a slot processes a limited number per command, and none while its outbox is full.
+// ticked handles the result of the command that fires slot s's expired timers, and schedules
+// another scan. Expired timers may remain, because a slot fires a limited number per command, and
+// none while its outbox is full.
 func (d *dispatcher) ticked(s grid.Slot, err error) {
 	d.ticking.remove(s)
 	if err == nil {

@@ -19,8 +19,9 @@ type Status struct {
 	Voters, Learners []uint32
 	// ConfigurationIndex is the log index of the committed configuration, or 0 if unknown.
 	ConfigurationIndex uint64
-	// Configured is the log index of the configuration that Raft uses. It may be uncommitted and
-	// already make this replica a voter.
+	// Configured is the log index of the latest Raft configuration in this replica's log. Raft uses
+	// a configuration before it is committed, so this replica may be a voter even if Voters omits
+	// it.
 	Configured uint64
 
 	// Digest is the state hash computed for the latest Host.Mark request. Its Index is 0 if there

@@ -5,9 +5,8 @@ import (
 	"github.com/thronggrid/throng/grid/core/slot"
 )
 
-// sweepAll proposes the missing sweeps in all shards that this node leads. A sweep is a command
-// that detaches the sessions of a node's dead incarnations (see SetFences). It returns when to call
-// it again, in µs.
+// sweepAll proposes commands that detach the sessions of dead node incarnations (see SetFences), in
+// each shard that this node leads. It returns the time of the next check, in µs.
 func (d *dispatcher) sweepAll(now int64) int64 {
 	next := int64(neverAt)
 	for _, g := range d.led {
@@ -20,8 +19,8 @@ func (d *dispatcher) sweepAll(now int64) int64 {
 	return next
 }
 
-// sweep proposes a KindSweep command for each dead node that the group has not cleaned up after.
-// The commands are addressed to the group's first slot.
+// sweep proposes a KindSweep command for each dead node whose sessions the shard has not detached
+// yet. Such a command affects all of the shard's slots, but is addressed to the first.
 func (d *dispatcher) sweep(t *groupTerm) {
 	t.sweepAt, t.unswept = neverAt, false
 	var missing []grid.Origin
@@ -55,8 +54,8 @@ func (h *Host) firstSlot(number int) (grid.Slot, bool) {
 	return 0, false
 }
 
-// swept handles the result of a KindSweep command. Once none is in flight, it schedules another
-// check of the group.
+// swept handles the result of a command that detaches a dead node's sessions. After the last such
+// result, it schedules another check for dead nodes, with a backoff if any command failed.
 func (d *dispatcher) swept(t *groupTerm, err error) {
 	t.sweeps--
 	t.unswept = t.unswept || err != nil

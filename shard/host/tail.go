@@ -143,13 +143,17 @@ func votersOf(c raft.Configuration) (all []uint32) {
 	return all
 }
 
-// ForceSoleVoter makes this node the sole voter of a group that has permanently lost its majority,
-// by appending a configuration entry. The node then becomes leader and commits its whole log.
+// ForceSoleVoter revives a Raft group that has permanently lost its majority. It appends a
+// configuration in which this node is the only voter. The replica must be stopped. When it starts,
+// it elects itself and commits its whole log.
 //
-// The replica must be stopped. The given term must exceed every term that any replica has seen, to
-// preserve Raft's log matching property. The Tail is where the log is expected to end. If the log
-// ends elsewhere, the call does nothing, so repeating it is safe. If the Tail's Index is 0, the
-// group restarts empty.
+// The from argument names the group and the entry at which the local log should end. If from.Index
+// is 0, no replica survived and the group restarts empty. If the log ends at any other entry, as it
+// does after a successful call, ForceSoleVoter does nothing.
+//
+// The new entry gets the given term, which must be higher than any term that a replica has seen.
+// Otherwise another replica could hold a different entry with the same index and term, and Raft
+// would assume that the two are equal.
 func (h *Host) ForceSoleVoter(from *Tail, term uint64) error {
 	if err := h.begin(); err != nil {
 		return err

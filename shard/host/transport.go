@@ -138,7 +138,8 @@ func (t *transport) screen(command any) error {
 
 // older reports whether a request would install a snapshot that is older than this replica's state.
 // Such a request must be rejected, or Raft would discard later entries that the leader relies on.
-// It can come from a leftover replication goroutine after a server is removed and added again.
+// After a server is removed and added again, the leader's old replication goroutine may still send
+// such a snapshot.
 func (t *transport) older(command any) bool {
 	s, is := command.(*raft.InstallSnapshotRequest)
 	return is && t.applied != nil && s.LastLogIndex < t.applied()
@@ -162,8 +163,9 @@ func (t *transport) trimCompacted(a *raft.AppendEntriesRequest) {
 	}
 }
 
-// early reports whether command requests a vote too soon after startup. Leadership transfers are
-// exempt, because the old leader has already ended its lease.
+// early reports whether command requests a vote so soon after startup that a leader lease, which
+// this node extended before it restarted, may still be valid. Leadership transfers are exempt,
+// because the old leader has already ended its lease.
 func (t *transport) early(command any) bool {
 	switch r := command.(type) {
 	case *raft.RequestVoteRequest:
@@ -317,7 +319,7 @@ func (t *transport) AppendEntriesPipeline(
 
 // onAnswer records a pipelined request's reply for the lease.
 func (t *transport) onAnswer(from raft.ServerID, f raft.AppendFuture) {
-	if f.Error() != nil || !f.Response().Success { // Raft falls back to single requests
+	if f.Error() != nil || !f.Response().Success { // after a failure, Raft stops pipelining
 		t.lease.missed(from, f.Request().Term, true)
 		t.quiescence.end(from)
 	}

@@ -59,8 +59,8 @@ func (w *worker) kick() {
 	}
 }
 
-// leave calls the callback under the worker's lock to decide whether the worker should exit, and
-// returns the result. After a true result, the next worker.call starts a new goroutine.
+// leave reports whether the worker goroutine should exit, as decided by done. It calls done under
+// the worker's lock, so that new work is either seen by done or starts a new goroutine.
 func (w *worker) leave(done func() bool) bool {
 	w.mu.Lock()
 	defer w.mu.Unlock()

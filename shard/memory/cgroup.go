@@ -69,9 +69,9 @@ func (h *hierarchy) limit(system fs.FS, group string) (least int64) {
 	}
 	for at := path.Join("/", below); ; at = path.Dir(at) {
 		for _, file := range h.files {
-			// the file may not exist
+			// A missing file means that there is no limit.
 			text, _ := fs.ReadFile(system, path.Join(h.mount, at, file)[1:])
-			// "max" gives 0, unlimited
+			// The text "max" fails to parse and gives 0, which means unlimited.
 			n, _ := strconv.ParseInt(string(bytes.TrimSpace(text)), 10, 64)
 			least = lower(least, n)
 		}

@@ -142,8 +142,8 @@ func (c *Start) apply(t *Topology, at int64) (uint32, bool, error) {
 				"copies of one data directory; stop one and empty its copy",
 			c.Incarnation, n.Number)
 	case c.Incarnation == n.Incarnation && n.State != Live:
-		// This is a retry from a node that missed the reply to its registration and has since been
-		// declared dead. The reply to its first heartbeat will notify it that it is dead.
+		// The node missed the reply to its registration, was declared dead, and is now retrying.
+		// Change nothing: the reply to its first heartbeat will report that it is dead.
 		return n.Number, false, nil
 	}
 	if err := t.CheckLevels(c.Profile.LevelMin, c.Profile.LevelMax); err != nil {

@@ -160,8 +160,8 @@ func checkReplicas(n int) error {
 	return nil
 }
 
-// checkFirstKeys is like checkKeys but also accepts no keys. A single node stores its keys
-// elsewhere, and a new cluster briefly has none.
+// checkFirstKeys validates a cluster's session token keys and server key, which may also be absent
+// altogether. A single node stores its keys elsewhere, and a new cluster briefly has none.
 func checkFirstKeys(tokens [][]byte, server []byte) error {
 	if len(tokens)+len(server) == 0 {
 		return nil

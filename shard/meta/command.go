@@ -45,8 +45,9 @@ type Command interface {
 	decode(in *pack.Cursor)
 	// check validates the fields without reference to a topology.
 	check() error
-	// apply modifies t and reports whether anything changed. On error t may be partly modified, and
-	// the caller must discard it.
+	// apply executes the command on t at the given time (µs). It returns the number of the affected
+	// node, or 0, and whether t changed. On error t may be partly modified, and the caller must
+	// discard it.
 	apply(t *Topology, at int64) (number uint32, changed bool, err error)
 }
 
@@ -65,9 +66,9 @@ type Bootstrap struct {
 	Gone grid.Fences
 }
 
-// Join assigns a number to a new node and returns it in Reply.Number. It is idempotent. If a
-// stopped node has the same peer address, Join assumes that it is the same machine with its data
-// lost. The old node is then declared dead, so that its replicas move.
+// Join assigns a number to a new node and returns the number in Reply.Number. It is idempotent. If
+// a stopped node has the same peer address, the new node is taken to be that machine after losing
+// its data. The stopped node is then declared dead, so that its replicas move.
 type Join struct{ Profile }
 
 // Start registers a new incarnation of a node and marks it live.
@@ -93,7 +94,8 @@ type Leave struct {
 // new number.
 type Forget struct{ Number uint32 }
 
-// Place assigns a shard's replicas to nodes. It fails if the placement has changed since Version.
+// Place assigns a shard's replicas to nodes. Version is the topology version that the decision was
+// based on. The command fails if the shard's placement has changed since.
 type Place struct {
 	Shard    int
 	Replicas []uint32 // sorted by number
@@ -111,14 +113,16 @@ type Report struct {
 // level.
 type SetLevel struct{ Level uint64 }
 
-// SetKeys replaces the keys. It fails if they have changed since Version.
+// SetKeys replaces the cluster's session token keys and server key. It fails if they have changed
+// since the topology version given by Version.
 type SetKeys struct {
 	Tokens  [][]byte
 	Server  []byte
 	Version uint64
 }
 
-// SetReplicas sets the replication factor. It fails if that has changed since Version.
+// SetReplicas sets the number of replicas per shard. It fails if that number has changed since the
+// topology version given by Version.
 type SetReplicas struct {
 	Replicas int
 	Version  uint64
@@ -138,7 +142,8 @@ type Reshard struct {
 	Order uint64
 }
 
-// Restart gives slot migrations a new epoch, which invalidates their current attempts.
+// Restart makes slot migrations start over. Each gets a new attempt number (epoch), so that shards
+// ignore commands from the earlier attempt.
 type Restart struct{ Moves []shard.Move }
 
 // Switch completes migrations by assigning the slots to their target shards. It skips moves that
@@ -171,7 +176,7 @@ type Reply struct {
 	Number  uint32 // the affected node, or 0
 }
 
-// Append appends the reply, [version, number].
+// Append encodes the reply as [topology version, node number].
 func (r *Reply) Append(b []byte) []byte {
 	b = pack.AppendArray(b, 2)
 	b = pack.AppendUint(b, r.Version)

@@ -13,8 +13,8 @@ const foundFields = 9
 // Kind returns KindBootstrap.
 func (c *Bootstrap) Kind() grid.Kind { return KindBootstrap }
 
-// Append appends [cluster, incarnation, nonce, profile, level, replicas, table, [token key…],
-// server key]. If Gone is not empty, it is added as a last field.
+// Append encodes the command as an array of its fields in declaration order. Gone is omitted if it
+// is empty.
 func (c *Bootstrap) Append(b []byte) []byte {
 	fields := foundFields
 	if len(c.Gone) > 0 {
@@ -56,7 +56,7 @@ func (c *Bootstrap) decode(in *pack.Cursor) {
 // Kind returns KindJoin.
 func (c *Join) Kind() grid.Kind { return KindJoin }
 
-// Append appends [profile].
+// Append encodes the command as an array that holds the joining node's Profile.
 func (c *Join) Append(b []byte) []byte { return c.Profile.append(pack.AppendArray(b, 1)) }
 
 func (c *Join) decode(in *pack.Cursor) {
@@ -68,7 +68,7 @@ func (c *Join) decode(in *pack.Cursor) {
 // Kind returns KindStart.
 func (c *Start) Kind() grid.Kind { return KindStart }
 
-// Append appends [number, incarnation, nonce, profile].
+// Append encodes the command as an array of its fields in declaration order.
 func (c *Start) Append(b []byte) []byte {
 	b = pack.AppendUint(pack.AppendArray(b, 4), uint64(c.Number))
 	b = pack.AppendUint(b, c.Incarnation)
@@ -86,7 +86,7 @@ func (c *Start) decode(in *pack.Cursor) {
 // Kind returns KindDead.
 func (c *DeclareDead) Kind() grid.Kind { return KindDead }
 
-// Append appends [number, incarnation].
+// Append encodes the command as [node number, node's incarnation].
 func (c *DeclareDead) Append(b []byte) []byte { return appendPair(b, c.Number, c.Incarnation) }
 
 func (c *DeclareDead) decode(in *pack.Cursor) { c.Number, c.Incarnation = decodePair(in) }
@@ -94,7 +94,7 @@ func (c *DeclareDead) decode(in *pack.Cursor) { c.Number, c.Incarnation = decode
 // Kind returns KindLeave.
 func (c *Leave) Kind() grid.Kind { return KindLeave }
 
-// Append appends [number, incarnation].
+// Append encodes the command as [node number, node's incarnation].
 func (c *Leave) Append(b []byte) []byte { return appendPair(b, c.Number, c.Incarnation) }
 
 func (c *Leave) decode(in *pack.Cursor) { c.Number, c.Incarnation = decodePair(in) }
@@ -114,7 +114,7 @@ func decodePair(in *pack.Cursor) (node uint32, incarnation uint64) {
 // Kind returns KindForget.
 func (c *Forget) Kind() grid.Kind { return KindForget }
 
-// Append appends [number].
+// Append encodes the command as [node number].
 func (c *Forget) Append(b []byte) []byte {
 	return pack.AppendUint(pack.AppendArray(b, 1), uint64(c.Number))
 }
@@ -128,7 +128,7 @@ func (c *Forget) decode(in *pack.Cursor) {
 // Kind returns KindPlace.
 func (c *Place) Kind() grid.Kind { return KindPlace }
 
-// Append appends [shard, [replica…], version].
+// Append encodes the command as [shard number, [node number…], topology version].
 func (c *Place) Append(b []byte) []byte {
 	b = pack.AppendUint(pack.AppendArray(b, 3), uint64(c.Shard))
 	b = appendNumbers(b, c.Replicas)
@@ -144,7 +144,7 @@ func (c *Place) decode(in *pack.Cursor) {
 // Kind returns KindReport.
 func (c *Report) Kind() grid.Kind { return KindReport }
 
-// Append appends [shard, configuration].
+// Append encodes the command as [shard number, Raft configuration].
 func (c *Report) Append(b []byte) []byte {
 	b = pack.AppendUint(pack.AppendArray(b, 2), uint64(c.Shard))
 	return c.Configuration.append(b)
@@ -160,7 +160,7 @@ func (c *Report) decode(in *pack.Cursor) {
 // Kind returns KindSetLevel.
 func (c *SetLevel) Kind() grid.Kind { return KindSetLevel }
 
-// Append appends [level].
+// Append encodes the command as [feature level].
 func (c *SetLevel) Append(b []byte) []byte {
 	return pack.AppendUint(pack.AppendArray(b, 1), c.Level)
 }
@@ -174,7 +174,7 @@ func (c *SetLevel) decode(in *pack.Cursor) {
 // Kind returns KindSetKeys.
 func (c *SetKeys) Kind() grid.Kind { return KindSetKeys }
 
-// Append appends [[token key…], server key, version].
+// Append encodes the command as [[session token key…], server key, topology version].
 func (c *SetKeys) Append(b []byte) []byte {
 	b = appendKeys(pack.AppendArray(b, 3), c.Tokens)
 	return pack.AppendUint(pack.AppendBytes(b, c.Server), c.Version)
@@ -189,7 +189,7 @@ func (c *SetKeys) decode(in *pack.Cursor) {
 // Kind returns KindSetReplicas.
 func (c *SetReplicas) Kind() grid.Kind { return KindSetReplicas }
 
-// Append appends [replicas, version].
+// Append encodes the command as [replicas per shard, topology version].
 func (c *SetReplicas) Append(b []byte) []byte {
 	b = pack.AppendUint(pack.AppendArray(b, 2), uint64(c.Replicas))
 	return pack.AppendUint(b, c.Version)

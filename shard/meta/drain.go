@@ -43,7 +43,7 @@ func (n *Node) open() bool { return n.State == Live && !n.Drains }
 // Kind returns KindDrain.
 func (c *Drain) Kind() grid.Kind { return KindDrain }
 
-// Append appends [node, undo].
+// Append encodes the command as [node number, whether to stop draining].
 func (c *Drain) Append(b []byte) []byte {
 	return pack.AppendBool(pack.AppendUint(pack.AppendArray(b, 2), uint64(c.Number)), c.Undo)
 }

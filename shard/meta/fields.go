@@ -31,7 +31,7 @@ func (p *Profile) decode(in *pack.Cursor) {
 	_ = in.End(more)
 }
 
-// append appends [term, index, [voter…], [learner…]].
+// append encodes a Raft configuration as [term, log index, voting nodes, non-voting nodes].
 func (c *Configuration) append(b []byte) []byte {
 	b = pack.AppendUint(pack.AppendArray(b, 4), c.Term)
 	b = pack.AppendUint(b, c.Index)
@@ -62,7 +62,7 @@ func decodeNumbers(in *pack.Cursor) []uint32 {
 	return numbers
 }
 
-// appendKeys appends [key…].
+// appendKeys encodes session token keys as an array of byte strings.
 func appendKeys(b []byte, keys [][]byte) []byte {
 	b = pack.AppendArray(b, len(keys))
 	for _, k := range keys {

@@ -21,8 +21,9 @@ const machineFormat = 1
 
 // Machine is the state machine of the meta group.
 type Machine struct {
-	now     atomic.Pointer[Topology] // the latest applied topology
-	applied uint64                   // last applied log index; owned by the applier
+	now atomic.Pointer[Topology] // the latest applied topology
+	// last applied log index; used only by the goroutine that applies entries
+	applied uint64
 	changed func(*Topology)
 }
 
@@ -97,8 +98,8 @@ func (m *Machine) Applied() uint64 { return m.applied }
 // Digest returns a hash of the whole state, equal for equal states. It is safe for concurrent use.
 func (m *Machine) Digest() uint64 { return xxhash.Sum64(m.Topology().Append(nil)) }
 
-// Snapshot captures the state and returns a function that writes it and returns its size. Only the
-// applier may call Snapshot, but the function can run on any goroutine.
+// Snapshot captures the current state. The returned function writes that state, returns its size,
+// and may run on any goroutine. Call Snapshot only on the goroutine that applies entries.
 func (m *Machine) Snapshot() func(io.Writer) (int64, error) {
 	t, applied := m.Topology(), m.applied
 	return func(w io.Writer) (int64, error) {
@@ -121,8 +122,8 @@ func (m *Machine) Reset() {
 	m.put(&Topology{})
 }
 
-// Decode replaces the state with a snapshot and returns its size. On error the machine is
-// unchanged. Only the applier may call it.
+// Decode replaces the state with a snapshot and returns the snapshot's size. On error the machine
+// is unchanged. Call Decode only on the goroutine that applies entries.
 func (m *Machine) Decode(r io.Reader) (int64, error) {
 	c := &counter{r: bufio.NewReader(r)}
 	d := pack.NewDecoder(c)

@@ -180,7 +180,7 @@ func slotIn(in *pack.Cursor) grid.Slot { return grid.Slot(min(in.Uint(), math.Ma
 // Kind returns KindRestart.
 func (c *Restart) Kind() grid.Kind { return KindRestart }
 
-// Append appends [slot, epoch, …].
+// Append encodes the command as one flat array with the Slot and Epoch of each migration.
 func (c *Restart) Append(b []byte) []byte { return appendMoves(b, c.Moves) }
 
 func (c *Restart) decode(in *pack.Cursor) { c.Moves = decodeMoves(in) }
@@ -188,7 +188,7 @@ func (c *Restart) decode(in *pack.Cursor) { c.Moves = decodeMoves(in) }
 // Kind returns KindSwitch.
 func (c *Switch) Kind() grid.Kind { return KindSwitch }
 
-// Append appends [slot, epoch, …].
+// Append encodes the command as one flat array with the Slot and Epoch of each migration.
 func (c *Switch) Append(b []byte) []byte { return appendMoves(b, c.Moves) }
 
 func (c *Switch) decode(in *pack.Cursor) { c.Moves = decodeMoves(in) }
@@ -211,7 +211,7 @@ func decodeMoves(in *pack.Cursor) (all []shard.Move) {
 // Kind returns KindCancel.
 func (c *Cancel) Kind() grid.Kind { return KindCancel }
 
-// Append appends [].
+// Append encodes the command as an empty array.
 func (c *Cancel) Append(b []byte) []byte { return pack.AppendArray(b, 0) }
 
 func (c *Cancel) decode(in *pack.Cursor) { _ = in.End(in.Array()) }
@@ -219,7 +219,8 @@ func (c *Cancel) decode(in *pack.Cursor) { _ = in.End(in.Array()) }
 // Kind returns KindSetPace.
 func (c *SetPace) Kind() grid.Kind { return KindSetPace }
 
-// Append appends [paused, rate], with nil for a setting that is unchanged.
+// Append encodes the command as [paused, bytes per second], with nil for a setting that is
+// unchanged.
 func (c *SetPace) Append(b []byte) []byte {
 	b = pack.AppendArray(b, 2)
 	if c.Paused != nil {
@@ -247,7 +248,7 @@ func (c *SetPace) decode(in *pack.Cursor) {
 // Kind returns KindRetire.
 func (c *Retire) Kind() grid.Kind { return KindRetire }
 
-// Append appends [shard].
+// Append encodes the command as [shard number].
 func (c *Retire) Append(b []byte) []byte {
 	return pack.AppendUint(pack.AppendArray(b, 1), uint64(c.Shard))
 }

@@ -22,7 +22,7 @@ const (
 	AddressBytesMax = 256
 	// ZoneBytesMax is the longest name of a zone.
 	ZoneBytesMax = 64
-	// KeyBytesMax is the longest key.
+	// KeyBytesMax is the maximum length of a session token key or server key.
 	KeyBytesMax = 256
 	// TokenKeysMax is how many session-token keys are kept, the newest first.
 	TokenKeysMax = 2
@@ -36,7 +36,8 @@ type Topology struct {
 	// Version increases with every change. It is 0 until the cluster is bootstrapped.
 	Version uint64
 	Cluster grid.ID
-	// Level is the feature level that was finalised.
+	// Level is the cluster's feature level, which determines the commands that nodes may use. An
+	// operator raises it after upgrading all nodes.
 	Level uint64
 	// Replicas is the desired number of replicas per shard.
 	Replicas int
@@ -80,7 +81,8 @@ type Node struct {
 	Number uint32
 	// Incarnation is the node's latest registered incarnation, or 0 if it has never started.
 	Incarnation uint64
-	// Nonce is random per incarnation and detects a second process on a copied data directory.
+	// Nonce is a random number that the node picks at each start. Two processes that run on copies
+	// of one data directory have the same incarnation, but different nonces.
 	Nonce uint64
 	State State
 	// Since is when the node entered its State, in µs on the meta leader's clock.
@@ -200,7 +202,8 @@ func (t *Topology) Fences() grid.Fences {
 	return append(fences, gone...)
 }
 
-// fence returns the node's current incarnation if the node is live, and otherwise the next one.
+// fence returns the node's lowest incarnation that is not dead: the current one if the node is
+// live, and otherwise the next.
 func (n *Node) fence() grid.Origin {
 	if n.State == Live {
 		return grid.OriginOf(n.Number, n.Incarnation)

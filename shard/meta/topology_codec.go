@@ -162,7 +162,8 @@ func (t *Topology) decodeHead(d *pack.Decoder) (nodes, shards int, err error) {
 	return nodes, shards, err
 }
 
-// checkSettings validates the settings, which must be absent before bootstrap.
+// checkSettings validates the replica count and keys of a decoded topology. If the cluster has not
+// been founded, the topology must have version 0 and no keys.
 func (t *Topology) checkSettings(founded bool) error {
 	if !founded {
 		if t.Version > 0 || len(t.Keys.Tokens)+len(t.Keys.Server) > 0 {
@@ -188,8 +189,8 @@ func checkFences(fences grid.Fences) error {
 	return nil
 }
 
-// checkStored is like check but accepts the empty configuration of a group that has not reported
-// yet.
+// checkStored validates a Raft configuration from a stored topology. The configuration may be
+// empty, because the group's leader may not have reported it yet.
 func (c *Configuration) checkStored() error {
 	if len(c.Voters) == 0 && len(c.Learners) == 0 {
 		return nil

@@ -62,9 +62,10 @@ func (r *Router) forget(number int, l leadership) {
 	r.leaders[number].CompareAndSwap(uint64(l), uint64(leads(0, l.term())))
 }
 
-// correct updates a shard's leader after a node has rejected a request. The knew argument is the
-// leader and term that the node reported. A rejection from an older term is ignored, because the
-// node may have become leader since and would not announce that again.
+// correct updates a shard's recorded leader after node has rejected a request as "not the leader".
+// The knew argument is the leader and term that node reported. A rejection from an older term than
+// the recorded one is ignored: node may have won the newer term since, and announces that only
+// once.
 func (r *Router) correct(number int, node uint32, knew leadership) {
 	was := leadership(r.leaders[number].Load())
 	if was.node() == node && knew.node() != node && knew.term() >= was.term() {

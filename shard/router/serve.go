@@ -13,9 +13,9 @@ import (
 	"github.com/thronggrid/throng/shard/peer"
 )
 
-// remote executes the commands forwarded by one other node. It stores each command's return address
-// in a grid.Ref: Conn holds the client and batch numbers, ID holds the index in the batch, and Came
-// holds the sender's incarnation.
+// remote executes the commands forwarded by one other node. To route a result back, it tags each
+// command with a grid.Ref: Conn holds the sender's client and batch numbers, ID holds the command's
+// index in the batch, and Came holds the sender's incarnation.
 type remote struct {
 	router *Router
 	node   uint32

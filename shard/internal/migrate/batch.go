@@ -12,8 +12,8 @@ import (
 )
 
 const (
-	// Migrating slots are frozen once at most changesFew changes remain to be sent. Client requests
-	// wait while these last changes are transferred.
+	// Migrating slots stop serving (are frozen) once at most changesFew of their recorded commands
+	// remain to be sent. Client requests wait while these last commands are transferred.
 	changesFew = 64
 	// The source shard deletes a slot's recorded changes once keptMax of them have been delivered
 	// to the target.
@@ -25,7 +25,8 @@ var (
 	errCancelled   = fault.New(fault.Aborted, "the slot's migration was cancelled or restarted")
 )
 
-// batch is a set of slots that leave a shard together, so that their steps share log entries.
+// batch is a set of slots that migrate from a shard together, so that their migration commands
+// share log entries.
 type batch struct {
 	*Mover
 	*sender
@@ -111,8 +112,8 @@ func (b *batch) send() error {
 	return b.wait(0)
 }
 
-// activate starts serving the slots on their targets. This is only a shortcut: the targets' leaders
-// would do it once they see the new table.
+// activate tells the target shards to start serving the migrated slots. Their leaders would do so
+// anyway on seeing the new slot table, but a direct command is faster.
 func (b *batch) activate() error {
 	for _, x := range b.moves {
 		err := b.write(x.Slot, slot.KindMoveActivate,
@@ -206,7 +207,8 @@ func (b *batch) forget() error {
 	return b.proposeAll(all)
 }
 
-// steps executes one step on the source shard for every slot in the batch.
+// steps executes a migration command of the given kind on the source shard, for every slot in the
+// batch.
 func (b *batch) steps(kind grid.Kind) error {
 	all := make([]step, len(b.moves))
 	for i, x := range b.moves {

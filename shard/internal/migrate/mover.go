@@ -35,8 +35,8 @@ type Options struct {
 	Open   func(grid.Deliver) grid.ShardClient
 	Clock  clock.Clock
 	Logger *slog.Logger
-	// Ready reports whether the target shard has as many replicas as the source. A new shard may
-	// not yet.
+	// Ready reports whether a migration's target shard has as many replicas as its source. A newly
+	// created shard may still be adding replicas.
 	Ready func(from, to int) bool
 	// Propose has the meta group execute a command.
 	Propose func(context.Context, meta.Command) error
@@ -47,7 +47,7 @@ const (
 	// at a time.
 	batchMax   = 64
 	batchesMax = 2
-	// pause is the delay before retrying a failed or blocked step.
+	// pause is the delay before retrying a migration step that failed or could not start.
 	pause = 200 * time.Millisecond
 )
 
@@ -143,8 +143,8 @@ func (m *Mover) settleAll(t *shard.Table) bool {
 	return m.proposeAll(all) == nil
 }
 
-// due returns the step that the table requires for a migrating slot, or false if the migration
-// should just continue.
+// due compares migration x on the given shard with the slot table, and returns the command that
+// finishes or cancels the migration. It returns false if the migration should just continue.
 func due(t *shard.Table, number int, x shard.Moving) (kind grid.Kind, wanted bool) {
 	at, is := t.Migration(x.Slot)
 	here, under := t.Shard(x.Slot) == number, is && at.Epoch >= x.Epoch
@@ -165,8 +165,8 @@ func due(t *shard.Table, number int, x shard.Moving) (kind grid.Kind, wanted boo
 	return slot.KindMoveDiscard, true
 }
 
-// begin starts as many outgoing batches as are allowed. It returns false if a migration is waiting
-// for its target to get enough replicas.
+// begin starts sending batches of slots to their target shards, up to batchesMax at a time. It
+// returns false if a migration is waiting for its target to get enough replicas.
 func (m *Mover) begin(t *shard.Table) bool {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -219,7 +219,7 @@ func (m *Mover) frozen(t *shard.Table) map[grid.Slot]bool {
 	return all
 }
 
-// beginBatch sends slots on a goroutine. The caller holds mu.
+// beginBatch starts a goroutine that migrates a batch of slots. The caller holds mu.
 func (m *Mover) beginBatch(b *batch) {
 	m.batches++
 	for _, x := range b.moves {
@@ -246,7 +246,8 @@ func (m *Mover) beginBatch(b *batch) {
 	})
 }
 
-// notMoved logs why a batch must restart.
+// notMoved logs why the migration of a batch of slots failed. The busy argument means that the
+// slots changed faster than the changes could be sent.
 func (m *Mover) notMoved(b *batch, busy bool, err error) {
 	if busy && len(b.moves) == 1 {
 		m.Logger.Warn("a slot cannot move, because it changes faster than it is sent: raise the "+

@@ -10,7 +10,7 @@ import (
 )
 
 const (
-	// stepsMax is how many steps of a batch may be in progress to other shards.
+	// stepsMax is how many migration commands one sender may have in flight to target shards.
 	stepsMax = 4 * batchMax
 	// inFlightMax is the approximate limit on copied bytes in flight. Client writes to the target
 	// queue behind them.
@@ -70,7 +70,7 @@ func (s *sender) wait(left int) error {
 	return nil
 }
 
-// take waits for one answer.
+// take waits for the result of one migration command.
 func (s *sender) take() error {
 	var late chan struct{} // nil means no timeout
 	if s.urgent {

@@ -13,9 +13,9 @@ type pending struct {
 	vote     uint64 // term of a vote request; 0 for other requests
 }
 
-// submit filters a peer's request and passes it to Raft. The callback receives Raft's reply, and
-// the reader supplies snapshot data. On error the caller must reply itself. It runs on a
-// connection's goroutine.
+// submit passes a peer's request to Raft, unless the Screen filter rejects the request. For a
+// snapshot, r supplies the data. Raft's reply goes to answer. If submit returns an error, the
+// caller must reply instead. It runs on a connection's goroutine.
 func (t *Transport) submit(command any, r io.Reader, answer func([]byte)) error {
 	if t.screen != nil {
 		if err := t.screen(command); err != nil {

@@ -174,7 +174,7 @@ func decodeRequest(k kind, in *reader, from raft.RPCHeader) (command any, term u
 	return command, term, err
 }
 
-// Values of a reply's first byte.
+// The first byte of a reply shows whether a Raft response or an error text follows.
 const (
 	answered = 0
 	failed   = 1

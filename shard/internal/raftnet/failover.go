@@ -22,12 +22,15 @@ const (
 
 var errOldTimeoutNow = errors.New("the leadership transfer is from an older term")
 
-// RaftState is the state of a group's Raft.
+// RaftState is a replica's view of its group's leadership, from which it decides when to start an
+// election.
 type RaftState struct {
 	Follower bool
 	Leader   raft.ServerID
-	Term     uint64          // read this before Leader; the reverse order is unsafe
-	Voters   []raft.ServerID // from the latest configuration
+	// Term must be read from Raft before Leader. Otherwise an old leader could be paired with its
+	// successor's term.
+	Term   uint64
+	Voters []raft.ServerID // from the latest configuration
 }
 
 // Rank returns a voter's position, starting at 0, in the order in which voters campaign to replace
@@ -100,9 +103,9 @@ func (t *Transport) withdraw() {
 	}
 }
 
-// decided records how this node answered another candidate's vote request. Candidates campaign one
-// after another, so if this node is waiting for its turn, it moves up one place. The caller holds
-// mu.
+// decided records whether this node granted another candidate's vote request. Candidates campaign
+// one after another, and that candidate has had its turn, so any campaign scheduled on this node
+// moves one place earlier. The caller holds mu.
 func (t *Transport) decided(term uint64, given bool) {
 	if given {
 		t.mu.votedTerm = max(t.mu.votedTerm, term)

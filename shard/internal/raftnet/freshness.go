@@ -16,8 +16,9 @@ type freshness struct {
 	index  uint64
 }
 
-// TrackFreshness lets followers bound their staleness. It implements host.Hook and must be called
-// before Raft starts. The callbacks run on any goroutine and must not block.
+// TrackFreshness registers the callbacks with which followers measure how stale their state is, as
+// described in host.Hook. Call it before Raft starts. The callbacks run on any goroutine and must
+// not block.
 func (t *Transport) TrackFreshness(
 	newest func() uint64, observe func(index uint64, before int64),
 ) {

@@ -47,8 +47,9 @@ func New(o Options) *Net {
 	return n
 }
 
-// Transport returns a group's transport, given this node's number. The transport receives requests
-// from the call to Consumer until Close. Only one per group may be open.
+// Transport returns the Raft transport for a group. The self argument is this node's number. The
+// transport accepts requests after its Consumer method is called, and until it is closed. A group
+// may have only one open transport.
 func (n *Net) Transport(self, group uint32) *Transport { return newTransport(n, self, group) }
 
 // open starts routing a group's incoming requests to t.
@@ -76,7 +77,8 @@ func (n *Net) forget(t *Transport) {
 
 var errNotHere = errors.New("this node has no replica of the group")
 
-// take serves a request of another node. Called on a connection's goroutine.
+// take decodes a Raft request from another node and passes it to the group's transport. It runs on
+// a connection's goroutine.
 func (n *Net) take(from grid.Origin, body []byte, answer func([]byte)) {
 	if answer == nil {
 		return
@@ -107,7 +109,9 @@ func (n *Net) take(from grid.Origin, body []byte, answer func([]byte)) {
 	}
 }
 
-// nodeChanged is called when the state of a node changes.
+// nodeChanged handles a peer that has disconnected: it aborts the snapshots that the peer was
+// sending. If the peer's process has exited, it also schedules elections in the groups that the
+// peer led.
 func (n *Net) nodeChanged(e peer.Event) {
 	if e.State != peer.Up {
 		n.times.forget(e.Node.Node())
@@ -152,7 +156,7 @@ func headerOf(node uint32) raft.RPCHeader {
 	return raft.RPCHeader{ProtocolVersion: raft.ProtocolVersionMax, ID: name, Addr: name}
 }
 
-// begin returns the header of a request with room for its fields.
+// begin encodes the header of a Raft request into a new buffer, with capacity for room more bytes.
 func begin(group uint32, k kind, room int) []byte {
 	b := make([]byte, 0, binary.MaxVarintLen32+1+room)
 	return append(binary.AppendUvarint(b, uint64(group)), byte(k))

@@ -63,7 +63,8 @@ func (p *pipeline) AppendEntries(args *raft.AppendEntriesRequest,
 	return f, nil
 }
 
-// enter waits for room for one more request.
+// enter waits until fewer than pipelineMax requests are in flight, and reserves a place for one
+// more.
 func (p *pipeline) enter() error {
 	select {
 	case p.room <- struct{}{}:

@@ -44,7 +44,8 @@ type arrived struct {
 	answer func([]byte)
 }
 
-// takePiece serves a piece of a snapshot. Called on a connection's goroutine.
+// takePiece handles one chunk of a snapshot that another node is sending. It runs on a connection's
+// goroutine.
 func (n *Net) takePiece(from grid.Origin, body []byte, answer func([]byte)) {
 	if answer == nil {
 		return
@@ -171,7 +172,8 @@ func (t *Transport) endThis(s *incoming, err error) {
 	t.endLocked(s, err)
 }
 
-// endLocked is endThis with the lock held.
+// endLocked ends the incoming snapshot s, unless s is nil or has already ended. The caller holds
+// mu.
 func (t *Transport) endLocked(s *incoming, err error) {
 	if s != nil && t.mu.snapshot == s {
 		t.mu.snapshot = nil

@@ -74,7 +74,8 @@ func decodeSnapshot(in *reader, from raft.RPCHeader) (*raft.InstallSnapshotReque
 	return r, in.end()
 }
 
-// sending is an outgoing snapshot transfer. Only the Raft goroutine that sends it uses it.
+// sending is an outgoing snapshot transfer. It belongs to the Raft goroutine that called
+// InstallSnapshot.
 type sending struct {
 	t        *Transport
 	node     uint32
@@ -153,7 +154,7 @@ func (s *sending) send(as pieceType, body []byte) {
 	})
 }
 
-// wait waits for the next answer.
+// wait waits for the reply to the oldest unanswered snapshot chunk.
 func (s *sending) wait(timeout time.Duration) (reply, error) {
 	late := make(chan struct{})
 	timer := s.t.net.options.Clock.AfterFunc(timeout, func() { close(late) })

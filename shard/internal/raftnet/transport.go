@@ -67,12 +67,14 @@ func newTransport(n *Net, self, number uint32) *Transport {
 		consumer: make(chan raft.RPC, requestsMax)}
 }
 
-// Screen sets a non-blocking filter for incoming requests, which rejects one by returning an error.
-// It runs on connection goroutines. Call Screen before starting Raft.
+// Screen registers a filter for incoming Raft requests. If f returns an error, the request fails
+// without reaching Raft. The filter runs on connection goroutines and must not block. Call Screen
+// before starting Raft.
 func (t *Transport) Screen(f func(command any) error) { t.screen = f }
 
-// OnAnswer sets a callback that sees each pipeline reply or failure before Raft does. The callback
-// runs on connection goroutines and must not block. Call OnAnswer before starting Raft.
+// OnAnswer registers a callback for pipelined AppendEntries requests. The callback runs on a
+// connection's goroutine when a request gets a reply or fails, before Raft sees the result. It must
+// not block. Call OnAnswer before starting Raft.
 func (t *Transport) OnAnswer(f func(from raft.ServerID, answered raft.AppendFuture)) {
 	t.onAnswer = f
 }
@@ -86,8 +88,8 @@ func (t *Transport) Hurry(on bool) {
 	}
 }
 
-// Inject hands Raft a request as if a node had sent it. It returns once Raft has taken it,
-// or the transport is closed.
+// Inject passes a request to the local Raft instance as if another node had sent it. Inject returns
+// once the request is queued for Raft, or the transport is closed.
 func (t *Transport) Inject(rpc raft.RPC) {
 	select {
 	case t.consumer <- rpc:
@@ -201,8 +203,8 @@ type reply struct {
 	err    error
 }
 
-// read decodes a reply into resp. It must not run after the call has returned, because Raft reuses
-// responses.
+// read decodes a peer's reply into resp. Raft reuses resp once its request has completed, so read
+// must not be called for a reply that arrives after a timeout.
 func (n *Net) read(r reply, node uint32, resp any) error {
 	if r.err != nil {
 		return r.err

@@ -3,10 +3,11 @@ package raftnet
 import "github.com/hashicorp/raft"
 
 // admit edits an incoming vote request to bypass Raft's check that the candidate is a voter. This
-// replica's configuration may be too old to list the candidate. If it refused its vote, and were
-// itself too far behind to win, the group might never elect a leader.
+// replica's configuration may be too old to list the candidate. If this replica refused to vote,
+// and were too far behind to win an election itself, the group might never elect a leader.
 //
-// This is safe because a candidate that is missing a committed configuration cannot get a majority.
+// Skipping the check is safe, because a candidate whose log is missing a committed configuration
+// cannot get a majority.
 func (t *Transport) admit(command any) {
 	switch r := command.(type) {
 	case *raft.RequestVoteRequest:

@@ -29,7 +29,7 @@ type conn struct {
 	link *link
 	wake chan struct{} // wakes the writer goroutine
 
-	// These are set before the conn is passed to the link's goroutine.
+	// The handshake and first fields are set before any goroutine reads or writes the socket.
 	handshake *handshake
 	first     []byte // our final handshake message, written before any frame
 

@@ -103,10 +103,9 @@ func (m *Mesh) dialHandshake(g *handshake, check func(*hello) *peer.Refusal) err
 	return nil
 }
 
-// acceptHandshake runs the accepting side of the handshake, but does not send the final message
-// that accepts or refuses the connection. The returned seal function builds and signs that message.
-// refusal is the reason to refuse the peer, if one was found. If err is not nil, the message must
-// not be sent.
+// acceptHandshake runs the accepting side of the handshake, except for the final message, which
+// accepts or refuses the connection. The caller builds that message with seal and sends it, unless
+// err is set. If the handshake found a reason to refuse the peer, refusal holds the reason.
 func (m *Mesh) acceptHandshake(g *handshake) (
 	seal func(*peer.Refusal) []byte, refusal *peer.Refusal, err error,
 ) {

@@ -47,7 +47,7 @@ type hello struct {
 	purpose     purpose
 	number      uint32 // the sender's node number, or 0 if it has not joined
 	cluster     grid.ID
-	generation  uint32 // the sender's cluster generation, raised by a forced recovery
+	generation  uint32 // number of the sender's latest forced cluster recovery
 	incarnation uint64
 	levelMin    uint64
 	levelMax    uint64

@@ -34,7 +34,8 @@ type verdict struct {
 	key    []byte // the cluster secret that matched this message's HMAC, once received
 }
 
-// encode serializes the verdict and appends its HMAC. If proven is false, zeros replace the HMAC.
+// encode serializes the verdict and appends its HMAC. If proven is false, the peer has failed to
+// authenticate, and gets zeros in place of the HMAC.
 func (v *verdict) encode(key []byte, r role, hellos [2][]byte, proven bool) []byte {
 	b := make([]byte, 0, verdictFixed+len(v.text)+proofBytes)
 	b = binary.BigEndian.AppendUint16(b, uint16(v.reason))
