@@ -58,10 +58,7 @@ func (in *incoming) add(number uint64, data []byte) error {
 	in.sum = nextSum(in.sum, data)
 	in.next++
 	in.feed(slices.Clone(data))
-	if in.err != nil {
-		return in.err
-	}
-	return nil
+	return in.err
 }
 
 // feed passes one received chunk of a migrating slot's data to the decoder.

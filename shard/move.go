@@ -228,9 +228,7 @@ func (m *Machine) takePart(b *slot.Move, x *move, p place) error {
 		case x.out != nil || p.page[p.at].slot != nil:
 			return errHere
 		}
-		if x.in != nil {
-			x.in.close()
-		}
+		x.close()
 		x.epoch, x.in, x.gone = b.Epoch, newIncoming(), false
 		if m.turn.Effects != nil {
 			m.turn.Effects.Comes = true

@@ -33,7 +33,7 @@ func (m *Machine) encodeTo(w io.Writer, each func(int, *slot.Slot) error) (int64
 	if err != nil {
 		return 0, fmt.Errorf("start compressing a snapshot: %w", err)
 	}
-	c := &counter{w: z}
+	c := &ByteCounter{W: z}
 	e := pack.NewEncoder(c)
 	err = m.encode(e, each)
 	if err == nil {
@@ -45,19 +45,7 @@ func (m *Machine) encodeTo(w io.Writer, each func(int, *slot.Slot) error) (int64
 	if err := z.Close(); err != nil {
 		return 0, fmt.Errorf("finish compressing a snapshot: %w", err)
 	}
-	return c.n, nil
-}
-
-// counter counts the bytes that go through it.
-type counter struct {
-	w io.Writer
-	n int64
-}
-
-func (c *counter) Write(b []byte) (int, error) {
-	n, err := c.w.Write(b)
-	c.n += int64(n)
-	return n, err
+	return c.N, nil
 }
 
 func (m *Machine) encode(e *pack.Encoder, each func(int, *slot.Slot) error) error {
@@ -121,18 +109,6 @@ func (m *Machine) Decode(r io.Reader) (int64, error) {
 	return size, nil
 }
 
-// countingReader counts the bytes that are read through it.
-type countingReader struct {
-	r io.Reader
-	n int64
-}
-
-func (t *countingReader) Read(b []byte) (int, error) {
-	n, err := t.r.Read(b)
-	t.n += int64(n)
-	return n, err
-}
-
 // head is a snapshot's header.
 type head struct {
 	level   uint64
@@ -153,9 +129,9 @@ func decode(
 		return 0, fmt.Errorf("start decompressing a snapshot: %w", err)
 	}
 	defer z.Close()
-	size := &countingReader{r: bufio.NewReaderSize(z, 64<<10)}
+	size := &ByteCounter{R: bufio.NewReaderSize(z, 64<<10)}
 	err = decodeValues(pack.NewDecoder(size), begin, each, moved)
-	return size.n, err
+	return size.N, err
 }
 
 func decodeValues(
@@ -217,4 +193,25 @@ func decodeHead(in *pack.Cursor) (h head, err error) {
 		return h, fmt.Errorf("decode a snapshot's header: %w", err)
 	}
 	return h, nil
+}
+
+// ByteCounter measures a snapshot while it is read from R or written to W.
+type ByteCounter struct {
+	R io.Reader
+	W io.Writer
+	N int64 // bytes read or written so far
+}
+
+// Read implements io.Reader.
+func (c *ByteCounter) Read(b []byte) (int, error) {
+	n, err := c.R.Read(b)
+	c.N += int64(n)
+	return n, err
+}
+
+// Write implements io.Writer.
+func (c *ByteCounter) Write(b []byte) (int, error) {
+	n, err := c.W.Write(b)
+	c.N += int64(n)
+	return n, err
 }

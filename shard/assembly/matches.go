@@ -39,7 +39,7 @@ type hosts struct{ *Node }
 
 func (n hosts) Self() grid.Origin { return n.Shards.Origin() }
 
-func (n hosts) Leader(s grid.Slot) uint32 { return n.Router.Leader(n.Shards.ShardOf(s)) }
+func (n hosts) Leader(s grid.Slot) uint32 { return n.slotLeader(s) }
 
 func (n hosts) Leads(s grid.Slot) (leads, leased bool) {
 	number := n.Shards.ShardOf(s)

@@ -13,6 +13,7 @@ import (
 	"github.com/thronggrid/throng/shard/cluster"
 	"github.com/thronggrid/throng/shard/forward"
 	"github.com/thronggrid/throng/shard/host"
+	"github.com/thronggrid/throng/shard/internal/chans"
 	"github.com/thronggrid/throng/shard/internal/migrate"
 	"github.com/thronggrid/throng/shard/internal/raftnet"
 	"github.com/thronggrid/throng/shard/meta"
@@ -56,10 +57,7 @@ func Open(o Options) (*Node, error) {
 	n := &Node{options: o, changed: make(chan struct{}, 1)}
 	n.Topology = meta.NewMachine(func(t *meta.Topology) {
 		n.updateExits(peer.Event{}, t)
-		select {
-		case n.changed <- struct{}{}:
-		default:
-		}
+		chans.Wake(n.changed)
 	})
 	h := o.Host
 	h.Meta, h.Leads = n.Topology, n.leads
@@ -89,9 +87,7 @@ func (n *Node) Join(ctx context.Context, o cluster.Options) (err error) {
 	begin := o.Begin
 	o.Begin = func(id cluster.Identity) {
 		n.Forwarder = forward.New(forward.Options{Self: id.Origin, Peers: n.peers, State: n.Shards,
-			Clock: o.Clock, Logger: o.Logger, Leader: func(s grid.Slot) uint32 {
-				return n.Router.Leader(n.Shards.ShardOf(s))
-			}})
+			Clock: o.Clock, Logger: o.Logger, Leader: n.slotLeader})
 		n.Shards.Listen(n.pushed)
 		begin(id)
 	}
@@ -165,9 +161,7 @@ func (n *Node) slotArriving(number int, served bool) {
 		n.Forwarder.Leads(number, 0, true)
 		n.wakeMatchHost()
 	}
-	if m := n.mover.Load(); m != nil {
-		m.Kick()
-	}
+	n.wakeMover()
 }
 
 // leads is called when this node begins to lead a group, or no longer does.
@@ -180,9 +174,7 @@ func (n *Node) leads(group int, term uint64, leads bool) {
 	if leads {
 		n.wakeMatchHost()
 	}
-	if m := n.mover.Load(); m != nil {
-		m.Kick()
-	}
+	n.wakeMover()
 }
 
 // tableChanged is called when the slot table changes. Pushes from the previous owners of moved
@@ -193,9 +185,7 @@ func (n *Node) tableChanged(was *shard.Table) {
 	}
 	n.Router.TableChanged()
 	n.wakeMatchHost()
-	if m := n.mover.Load(); m != nil {
-		m.Kick()
-	}
+	n.wakeMover()
 }
 
 // leaderChanged is called when a shard's leader changes. Pushes from the old leader may have been
@@ -211,7 +201,16 @@ func (n *Node) peerChanged(e peer.Event) {
 	if e.State != peer.Up {
 		return
 	}
-	n.options.PushesLost(func(s grid.Slot) bool {
-		return n.Router.Leader(n.Shards.ShardOf(s)) == e.Node.Node()
-	})
+	n.options.PushesLost(func(s grid.Slot) bool { return n.slotLeader(s) == e.Node.Node() })
+}
+
+// LeadsSlot reports whether this node is the last known leader of the slot's shard.
+func (n *Node) LeadsSlot(s grid.Slot) bool { return n.slotLeader(s) == n.Shards.Origin().Node() }
+
+func (n *Node) slotLeader(s grid.Slot) uint32 { return n.Router.Leader(n.Shards.ShardOf(s)) }
+
+func (n *Node) wakeMover() {
+	if m := n.mover.Load(); m != nil {
+		m.Kick()
+	}
 }

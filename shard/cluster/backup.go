@@ -10,6 +10,7 @@ import (
 
 	"github.com/thronggrid/throng/durable/backup"
 	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/core/clock"
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/pack"
 	"github.com/thronggrid/throng/shard"
@@ -54,7 +55,8 @@ func (n *Node) cutFor(
 	defer b.end()
 	source, err := b.cut()
 	for range cutTries - 1 {
-		if err == nil || fault.CodeOf(err) != fault.Unavailable || n.sleep(ctx, cutPause) != nil {
+		if err == nil || fault.CodeOf(err) != fault.Unavailable ||
+			clock.Sleep(ctx, n.clock, cutPause) != nil {
 			break
 		}
 		b.end()
@@ -101,15 +103,8 @@ func (b *clusterBackup) askAll(step cutStep, take func(node uint32, body []byte)
 
 // keep sends keepalives until the backup is written, so that the nodes retain their shard clones.
 func (b *clusterBackup) keep(written <-chan struct{}) {
-	for {
-		late := b.after(keepEvery)
-		select {
-		case <-late.c:
-			b.tell(cutKeep)
-		case <-written:
-			late.stop()
-			return
-		}
+	for clock.Wait(b.clock, keepEvery, written) {
+		b.tell(cutKeep)
 	}
 }
 

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/thronggrid/throng/grid/core/clock"
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/pack"
 	"github.com/thronggrid/throng/shard/meta"
@@ -36,14 +37,7 @@ func (n *Node) checkJoin(ctx context.Context) error {
 // topology provides the addresses. Polling is the only way to find peers if all addresses have
 // changed. If the cluster has removed this node, keepDiscovering stops the node.
 func (n *Node) keepDiscovering() {
-	for !n.liveness.registered.Load() {
-		late := n.after(discoverPause)
-		select {
-		case <-late.c:
-		case <-n.stop:
-			late.stop()
-			return
-		}
+	for !n.liveness.registered.Load() && clock.Wait(n.clock, discoverPause, n.stop) {
 		found, err := n.discover(context.Background(), *n.others.Load())
 		if err == nil {
 			err = n.checkRemoved()

@@ -129,15 +129,14 @@ func (n *Node) applyShard(number int, s *meta.Shard, current bool) error {
 
 // endShard drops the local replica of a retired shard, if there is one.
 func (n *Node) endShard(number int, current bool) error {
-	_, held := n.host.Status(number) // replaying an old topology may have restarted the replica
-	if !held && current {
-		var err error
-		if held, err = n.host.Holds(number); err != nil {
+	if !current {
+		return nil
+	}
+	// Replaying an old topology may have restarted the replica.
+	if _, running := n.host.Status(number); !running {
+		if held, err := n.host.Holds(number); err != nil || !held {
 			return err
 		}
-	}
-	if !held || !current {
-		return nil
 	}
 	n.log.Info("dropping the replica of a retired shard", "shard", number)
 	if err := n.host.Drop(number); err != nil {

@@ -1,6 +1,7 @@
 package cluster
 
 import (
+	"maps"
 	"sync"
 	"time"
 
@@ -57,11 +58,7 @@ func (s *heartbeats) leads(leads bool, term uint64, now int64) bool {
 func (s *heartbeats) all() (by map[uint32]lastHeartbeat, from int64) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	by = make(map[uint32]lastHeartbeat, len(s.by))
-	for node, at := range s.by {
-		by[node] = at
-	}
-	return by, s.from
+	return maps.Clone(s.by), s.from
 }
 
 // takeLastSeen replies with the time since each node's last heartbeat, as a list of [node, µs]
@@ -87,7 +84,7 @@ func decodeLastSeen(body []byte) (map[uint32]time.Duration, error) {
 	silent := make(map[uint32]time.Duration)
 	for range in.Array() {
 		more := in.Fields(2)
-		node, micros := uint32(min(in.Uint(), 1<<32-1)), min(in.Uint(), silentMicrosMax)
+		node, micros := readNumber(&in), min(in.Uint(), silentMicrosMax)
 		if in.End(more) != nil {
 			break
 		}

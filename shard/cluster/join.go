@@ -8,8 +8,10 @@ import (
 	"time"
 
 	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/core/clock"
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/pack"
+	"github.com/thronggrid/throng/shard/internal/chans"
 	"github.com/thronggrid/throng/shard/meta"
 	"github.com/thronggrid/throng/shard/peer"
 )
@@ -49,9 +51,9 @@ func (w *joinReply) decode(b []byte) error {
 	if w.cluster, err = readID(&in); err != nil {
 		return fmt.Errorf("decode the join reply: %w", err)
 	}
-	w.number = uint32(min(in.Uint(), 1<<32-1))
+	w.number = readNumber(&in)
 	w.peers = readPeers(&in)
-	w.generation = uint32(min(in.Uint(), 1<<32-1))
+	w.generation = readNumber(&in)
 	if more > 0 {
 		w.setBackAt = in.Int()
 		more--
@@ -110,7 +112,7 @@ func (n *Node) join(ctx context.Context) error {
 			}
 		}
 		n.waits("the cluster cannot be joined yet at " + strings.Join(reasons, "; at "))
-		if err := n.sleep(ctx, joinPause); err != nil {
+		if err := clock.Sleep(ctx, n.clock, joinPause); err != nil {
 			return fmt.Errorf("join the cluster: %w", err)
 		}
 	}
@@ -142,10 +144,7 @@ func (n *Node) askToJoin(ctx context.Context, address string, command []byte) (*
 					err = w.decode(body)
 				}
 			}
-			select {
-			case answered <- result{&w, err}:
-			default:
-			}
+			chans.TrySend(answered, result{&w, err})
 		})
 	late := n.after(joinTimeout)
 	defer late.stop()

@@ -68,10 +68,10 @@ func (s *membership) decode(b []byte) error {
 	if s.cluster, err = readID(&in); err != nil {
 		return err
 	}
-	s.number = uint32(min(in.Uint(), 1<<32-1))
+	s.number = readNumber(&in)
 	s.alone = in.Bool()
 	s.peers = readPeers(&in)
-	s.generation = uint32(min(in.Uint(), 1<<32-1))
+	s.generation = readNumber(&in)
 	if err := in.End(more); err != nil {
 		return fmt.Errorf("decode the cluster membership: %w", err)
 	}
@@ -81,7 +81,7 @@ func (s *membership) decode(b []byte) error {
 func readPeers(in *pack.Cursor) (peers []peer.Node) {
 	n := in.Array()
 	for i := 0; i+1 < n && in.Err() == nil; i += 2 {
-		p := peer.Node{Number: uint32(min(in.Uint(), 1<<32-1)), Address: string(in.String())}
+		p := peer.Node{Number: readNumber(in), Address: string(in.String())}
 		if len(peers) < nodesMax && len(p.Address) <= addressBytesMax {
 			peers = append(peers, p)
 		}

@@ -73,7 +73,7 @@ func answerOf(answer []byte) (body []byte, leader peer.Node, again bool, err err
 	case o == outcomeDone:
 		body = in.Bytes()
 	case o == outcomeRedirect:
-		leader.Number, again = uint32(min(in.Uint(), 1<<32-1)), true
+		leader.Number, again = readNumber(&in), true
 		if more > 0 {
 			leader.Address = string(in.String())
 			more--
@@ -107,7 +107,7 @@ func (t *transfer) append(b []byte) []byte {
 func (t *transfer) decode(in *pack.Cursor) {
 	t.group = int(min(in.Uint(), 1<<31))
 	t.term = in.Uint()
-	t.to = uint32(min(in.Uint(), 1<<32-1))
+	t.to = readNumber(in)
 }
 
 // heartbeat is the periodic message that shows a node is alive. It also reports the state of the

@@ -13,6 +13,7 @@ import (
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/core/clock"
 	"github.com/thronggrid/throng/shard/host"
+	"github.com/thronggrid/throng/shard/internal/chans"
 	"github.com/thronggrid/throng/shard/meta"
 	"github.com/thronggrid/throng/shard/peer"
 )
@@ -181,12 +182,7 @@ func (n *Node) SingleNode() bool { return n.self.alone }
 func (n *Node) Number() uint32 { return n.self.number }
 
 // kick wakes the goroutine that applies topology changes to this node.
-func (n *Node) kick() {
-	select {
-	case n.again <- struct{}{}:
-	default:
-	}
-}
+func (n *Node) kick() { chans.Wake(n.again) }
 
 // end records the error that forces this node to stop.
 func (n *Node) end(err error) {
@@ -244,7 +240,7 @@ func (n *Node) Propose(ctx context.Context, c meta.Command) error {
 func (n *Node) Order(ctx context.Context, c meta.Command) error {
 	version, err := n.proposed(ctx, c)
 	for err == nil && n.meta.Topology().Version < version {
-		err = n.sleep(ctx, readyEvery)
+		err = clock.Sleep(ctx, n.clock, readyEvery)
 	}
 	return err
 }
@@ -272,7 +268,7 @@ func (n *Node) proposed(ctx context.Context, c meta.Command) (version uint64, er
 		case <-ctx.Done():
 			return 0, ctx.Err()
 		}
-		if err := n.sleep(ctx, registerPause); err != nil {
+		if err := clock.Sleep(ctx, n.clock, registerPause); err != nil {
 			return 0, err
 		}
 	}

@@ -5,9 +5,11 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"sync"
+	"sync/atomic"
 	"time"
 
+	"github.com/thronggrid/throng/grid/core/clock"
+	"github.com/thronggrid/throng/shard/internal/chans"
 	"github.com/thronggrid/throng/shard/meta"
 )
 
@@ -24,23 +26,16 @@ func (n *Node) sinceStart() time.Duration {
 
 // readiness tracks why the node cannot serve clients yet.
 type readiness struct {
-	mu    sync.Mutex
-	check func() error // returns nil if the node is ready; set by Node.follow
+	check atomic.Pointer[func() error] // returns nil if the node is ready; set by Node.follow
 }
 
 // update makes later readiness checks use the given topology.
 func (r *readiness) update(n *Node, t *meta.Topology) {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	r.check = func() error { return n.checkReady(t) }
+	r.check.Store(new(func() error { return n.checkReady(t) }))
 }
 
 // need sets a fixed reason why the node is not ready. It is used before a topology is available.
-func (r *readiness) need(check error) {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	r.check = func() error { return check }
-}
+func (r *readiness) need(reason error) { r.check.Store(new(func() error { return reason })) }
 
 // checkReady returns why clients cannot be served yet.
 func (n *Node) checkReady(t *meta.Topology) error {
@@ -78,13 +73,10 @@ func (n *Node) waits(reason string) {
 func (n *Node) Ready(ctx context.Context) error {
 	said, logged := "", ""
 	for {
-		n.ready.mu.Lock()
-		check := n.ready.check
-		n.ready.mu.Unlock()
 		err := errors.New("the cluster topology is not known yet, which requires a majority " +
 			"of its nodes")
-		if check != nil {
-			if err = check(); err == nil {
+		if check := n.ready.check.Load(); check != nil {
+			if err = (*check)(); err == nil {
 				return nil
 			}
 		}
@@ -97,12 +89,10 @@ func (n *Node) Ready(ctx context.Context) error {
 			n.log.Info("waiting for the cluster", "reason", text)
 			logged = text
 		}
-		select {
-		case <-n.ended.done:
+		if chans.Closed(n.ended.done) {
 			return n.ended.err
-		default:
 		}
-		if stop := n.sleep(ctx, readyEvery); stop != nil {
+		if stop := clock.Sleep(ctx, n.clock, readyEvery); stop != nil {
 			return fmt.Errorf("wait for the cluster: %w: %w", err, stop)
 		}
 	}

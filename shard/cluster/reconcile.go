@@ -119,8 +119,4 @@ func same(a, b *meta.Configuration) bool {
 		slices.Equal(a.Learners, b.Learners)
 }
 
-func sorted(numbers []uint32) []uint32 {
-	out := slices.Clone(numbers)
-	slices.Sort(out)
-	return out
-}
+func sorted(numbers []uint32) []uint32 { return slices.Sorted(slices.Values(numbers)) }

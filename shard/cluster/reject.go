@@ -5,6 +5,7 @@ import (
 	"fmt"
 
 	"github.com/thronggrid/throng/grid/fault"
+	"github.com/thronggrid/throng/shard/internal/chans"
 	"github.com/thronggrid/throng/shard/peer"
 )
 
@@ -51,9 +52,4 @@ func superseded(err error) bool {
 
 // noteRejected reports that the cluster has permanently rejected this node. The heartbeat goroutine
 // then stores the reason and stops the node.
-func (n *Node) noteRejected(why error) {
-	select {
-	case n.rejected <- why:
-	default:
-	}
-}
+func (n *Node) noteRejected(why error) { chans.TrySend(n.rejected, why) }

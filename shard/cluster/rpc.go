@@ -6,8 +6,10 @@ import (
 	"slices"
 	"time"
 
+	"github.com/thronggrid/throng/grid/core/clock"
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/shard/host"
+	"github.com/thronggrid/throng/shard/internal/chans"
 	"github.com/thronggrid/throng/shard/meta"
 	"github.com/thronggrid/throng/shard/peer"
 )
@@ -130,10 +132,8 @@ func (n *Node) noteLeader(leader peer.Node) {
 	if leader.Address == "" || others != nil && slices.ContainsFunc(*others, known) {
 		return
 	}
-	select {
-	case n.discovered <- []peer.Node{leader}:
-	default: // safe to drop, since the next redirect repeats the address
-	}
+	// Dropping the address is safe, since the next redirect repeats it.
+	chans.TrySend(n.discovered, []peer.Node{leader})
 }
 
 // propose has the meta leader propose a command.
@@ -147,3 +147,17 @@ func isPermanent(err error) bool {
 	return errors.As(err, &f) && f.Retry == 0 && !f.Unknown &&
 		f.Code != fault.Unavailable && f.Code != fault.ResourceExhausted
 }
+
+// deadline is a timer that closes c when it expires.
+type deadline struct {
+	c     chan struct{}
+	timer clock.Timer
+}
+
+// after returns a deadline that expires after d.
+func (n *Node) after(d time.Duration) deadline {
+	c := make(chan struct{})
+	return deadline{c, n.clock.AfterFunc(d, func() { close(c) })}
+}
+
+func (d deadline) stop() { d.timer.Stop() }

@@ -6,7 +6,9 @@ import (
 	"sync"
 	"time"
 
+	"github.com/thronggrid/throng/grid/core/clock"
 	"github.com/thronggrid/throng/grid/fault"
+	"github.com/thronggrid/throng/shard/internal/chans"
 )
 
 // transfers queues the leadership transfers that this node has been asked to make.
@@ -24,10 +26,7 @@ func (o *transfers) add(t transfer) {
 	}
 	o.all[t.group] = t
 	o.mu.Unlock()
-	select {
-	case o.wake <- struct{}{}:
-	default:
-	}
+	chans.Wake(o.wake)
 }
 
 func (o *transfers) take() map[int]transfer {
@@ -66,7 +65,7 @@ func (n *Node) Transfer(ctx context.Context, number int, to uint32) error {
 				"may be behind", to, number)
 		default:
 		}
-		if err := n.sleep(ctx, transferEvery); err != nil {
+		if err := clock.Sleep(ctx, n.clock, transferEvery); err != nil {
 			return err
 		}
 	}

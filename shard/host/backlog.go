@@ -4,6 +4,7 @@ import (
 	"sync"
 
 	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/shard/internal/chans"
 )
 
 // backlog is the archiver's queue. It holds the slots with unarchived messages and the results of
@@ -19,12 +20,7 @@ type backlog struct {
 	closed   bool // the archiver has stopped
 }
 
-func (b *backlog) kick() {
-	select {
-	case b.wake <- struct{}{}:
-	default:
-	}
-}
+func (b *backlog) kick() { chans.Wake(b.wake) }
 
 // note queues slots with unarchived messages and adds their approximate size to the backlog. It
 // wakes the archiver if the queue was empty or has just reached archiveBytesSoon.
@@ -87,14 +83,10 @@ func (b *backlog) answers(old []*grid.Outcomes) []*grid.Outcomes {
 
 // close releases all queued outcomes and discards future ones.
 func (b *backlog) close() {
-	for _, o := range b.shut() {
-		o.Release()
-	}
-}
-
-func (b *backlog) shut() []*grid.Outcomes {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	b.closed = true
-	return b.outcomes
+	for _, o := range b.outcomes {
+		o.Release()
+	}
 }

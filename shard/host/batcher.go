@@ -3,6 +3,8 @@ package host
 import (
 	"sync/atomic"
 	"time"
+
+	"github.com/thronggrid/throng/shard/internal/chans"
 )
 
 // The batcher proposes the batches of all shards together, in rounds, and waits for each round to
@@ -64,12 +66,7 @@ type proposal struct {
 }
 
 // kick wakes the batcher to check the groups' command queues. It never blocks.
-func (b *batcher) kick() {
-	select {
-	case b.wake <- struct{}{}:
-	default:
-	}
-}
+func (b *batcher) kick() { chans.Wake(b.wake) }
 
 func (b *batcher) run(stop <-chan struct{}) {
 	defer close(b.ended)

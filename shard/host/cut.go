@@ -54,9 +54,7 @@ func (c *Cut) release() {
 // End resumes the shards, frees the memory of the shard copies, and allows another backup to start.
 func (c *Cut) End() {
 	c.release()
-	if trim := c.host.options.Trim; trim != nil {
-		trim()
-	}
+	c.host.options.Trim()
 	c.host.backingUp.Store(false)
 }
 

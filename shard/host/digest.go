@@ -72,9 +72,7 @@ func (f *fsm) marked(index uint64, e *shard.Entry) {
 		if err == nil { // encoding fails only if the replica is stopping
 			g.note(&digested{Digest{index, sum}, slots})
 		}
-		if trim := g.host.options.Trim; trim != nil {
-			trim() // the memory of the clone is garbage now
-		}
+		g.host.options.Trim() // the memory of the clone is garbage now
 	})
 }
 

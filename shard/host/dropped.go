@@ -9,6 +9,7 @@ import (
 	"github.com/hashicorp/raft"
 
 	"github.com/thronggrid/throng/durable/wal"
+	"github.com/thronggrid/throng/shard/internal/chans"
 )
 
 // logEnd identifies a log's last entry, which Raft compares in elections.
@@ -82,10 +83,8 @@ func (g *Group) end() logEnd {
 // awaitCatchUp lets a re-added replica stand for election once its log is as up to date as before
 // it was dropped.
 func (g *Group) awaitCatchUp() {
-	select {
-	case <-g.stop:
+	if chans.Closed(g.stop) {
 		return
-	default:
 	}
 	if g.end().before(g.trans.dropped) {
 		g.host.clock.AfterFunc(catchUpPause, g.awaitCatchUp)

@@ -3,6 +3,7 @@ package host
 import (
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/core/invariant"
+	"github.com/thronggrid/throng/grid/event"
 	"github.com/thronggrid/throng/shard"
 )
 
@@ -46,3 +47,7 @@ func (f *fsm) emit(effects *grid.Effects, bytes int) {
 	}
 	effects.Reset()
 }
+
+// UseEvents sets the event stream, which may be nil, for entries that this node proposes. Call it
+// before starting any group.
+func (h *Host) UseEvents(s *event.Stream) { h.events = s }

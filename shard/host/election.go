@@ -8,6 +8,8 @@ import (
 	"github.com/hashicorp/raft"
 
 	"github.com/thronggrid/throng/grid/core/clock"
+	"github.com/thronggrid/throng/shard/internal/chans"
+	"github.com/thronggrid/throng/shard/internal/raftnet"
 )
 
 // Each election delay is HeartbeatTimeout divided by one of these constants.
@@ -28,12 +30,7 @@ const preVoteRetries = 2
 // still makes the decision.
 func (h *Host) watchLeaders(stop <-chan struct{}) {
 	wake := make(chan struct{}, 1)
-	t := timer{clock: h.clock, at: neverAt, wake: func() {
-		select {
-		case wake <- struct{}{}:
-		default:
-		}
-	}}
+	t := timer{clock: h.clock, at: neverAt, wake: func() { chans.Wake(wake) }}
 	defer t.stop()
 	for {
 		now := h.clock.Micros()
@@ -121,4 +118,20 @@ func (t *transport) RequestPreVote(id raft.ServerID, target raft.ServerAddress,
 			return nil
 		}
 	}
+}
+
+// campaigner is a Raft transport that starts an election as soon as the leader's process exits.
+// UseState gives it access to the replica's Raft state.
+type campaigner interface {
+	UseState(state func() raftnet.RaftState)
+}
+
+// raftState returns this replica's role, leader, term and voters, which determine whether and when
+// it starts an election.
+func (g *Group) raftState() raftnet.RaftState {
+	r := g.raft.Load()
+	term := r.CurrentTerm() // read the term before the leader; see raftnet.RaftState
+	_, leader := r.LeaderWithID()
+	return raftnet.RaftState{Follower: r.State() == raft.Follower && !g.catchingUp.Load(),
+		Leader: leader, Term: term, Voters: g.voters()}
 }

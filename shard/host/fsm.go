@@ -259,9 +259,7 @@ func (s *frozen) Persist(sink raft.SnapshotSink) error {
 // also calls Options.Trim to return the memory to the operating system.
 func (s *frozen) Release() {
 	s.write = nil
-	if trim := s.g.host.options.Trim; trim != nil {
-		trim()
-	}
+	s.g.host.options.Trim()
 }
 
 // collector distributes the results of an entry's commands to the clients that sent them. If the

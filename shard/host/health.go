@@ -5,6 +5,8 @@ import (
 	"time"
 
 	"github.com/hashicorp/raft"
+
+	"github.com/thronggrid/throng/shard/internal/chans"
 )
 
 // lagMax is how many committed entries a ready replica may have left to apply, about one second's
@@ -59,12 +61,7 @@ func (h *Health) Ready() bool {
 // Health returns the current health of the shards. It is safe for concurrent use, takes a few µs
 // per shard and does not block requests.
 func (h *Host) Health() Health {
-	out := Health{DiskStall: h.db.Stalled(), Failed: h.dead.Load()}
-	select {
-	case <-h.stop:
-		out.Stopping = true
-	default:
-	}
+	out := Health{DiskStall: h.db.Stalled(), Failed: h.dead.Load(), Stopping: chans.Closed(h.stop)}
 	switch {
 	case out.Failed:
 		out.Reason = "the node has failed and is exiting: see its log"

@@ -4,6 +4,7 @@ import (
 	"sync"
 
 	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/shard/internal/chans"
 )
 
 // events holds the dispatcher's pending notifications.
@@ -32,12 +33,7 @@ type inbox struct {
 }
 
 // kick wakes the dispatcher.
-func (i *inbox) kick() {
-	select {
-	case i.wake <- struct{}{}:
-	default:
-	}
-}
+func (i *inbox) kick() { chans.Wake(i.wake) }
 
 // leads notifies the dispatcher that this node gained or lost a group's leadership.
 func (i *inbox) leads(g *Group, leads bool) {

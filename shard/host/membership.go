@@ -7,6 +7,8 @@ import (
 	"time"
 
 	"github.com/hashicorp/raft"
+
+	"github.com/thronggrid/throng/shard/internal/chans"
 )
 
 const (
@@ -32,12 +34,7 @@ type membership struct {
 func newMembership(h *Host) membership { return membership{host: h, wake: make(chan struct{}, 1)} }
 
 // kick wakes the membership goroutine to check all groups. It never blocks.
-func (m *membership) kick() {
-	select {
-	case m.wake <- struct{}{}:
-	default:
-	}
-}
+func (m *membership) kick() { chans.Wake(m.wake) }
 
 // run checks the groups whenever it is woken, until the stop channel is closed.
 func (m *membership) run(stop <-chan struct{}) {
@@ -88,10 +85,7 @@ func (g *Group) checkMayLead(now int64) {
 			g.step(g.transfer)
 		}
 	case !g.Serving():
-		select {
-		case g.again <- struct{}{}:
-		default:
-		}
+		chans.Wake(g.again)
 	}
 }
 

@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"io"
 	"log/slog"
 	"strings"
 	"time"
@@ -15,6 +14,7 @@ import (
 	"github.com/thronggrid/throng/durable/snapshot"
 	"github.com/thronggrid/throng/durable/wal"
 	"github.com/thronggrid/throng/shard"
+	"github.com/thronggrid/throng/shard/internal/chans"
 )
 
 // keyTerm is the key under which Raft keeps its term.
@@ -209,10 +209,8 @@ func (g *Group) run() {
 func (g *Group) takeSnapshot() {
 	err := g.raft.Load().Snapshot().Error()
 	g.fsm.snapshotting.Store(false)
-	select {
-	case <-g.stop: // stopping aborts the snapshot
+	if chans.Closed(g.stop) { // stopping aborts the snapshot
 		return
-	default:
 	}
 	if err != nil && !errors.Is(err, raft.ErrNothingNewToSnapshot) {
 		g.host.options.Logger.Warn("failed to take a snapshot; will retry",
@@ -246,8 +244,6 @@ func (g *Group) shutDown() error {
 
 // slogWriter forwards Raft's log lines to a slog.Logger.
 type slogWriter struct{ to *slog.Logger }
-
-var _ io.Writer = slogWriter{}
 
 func (w slogWriter) Write(b []byte) (int, error) {
 	line := strings.TrimSpace(string(b))

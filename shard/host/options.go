@@ -1,8 +1,8 @@
 package host
 
 import (
+	"cmp"
 	"errors"
-	"fmt"
 	"log/slog"
 	"strconv"
 	"strings"
@@ -15,6 +15,7 @@ import (
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/core/clock"
 	"github.com/thronggrid/throng/grid/core/gate"
+	"github.com/thronggrid/throng/shard/internal/raftnet"
 )
 
 // Options configures a Host. FS, Dir, Clock, Fatal and Logger are required, and the other fields
@@ -108,20 +109,17 @@ func (o *Options) setDefaults() error {
 	if o.FS == nil || o.Dir == "" || o.Clock == nil || o.Fatal == nil || o.Logger == nil {
 		return errors.New("open the shards: FS, Dir, Clock, Fatal and Logger must be set")
 	}
-	if o.SessionGrace == 0 {
-		o.SessionGrace = defaultGrace
-	}
-	if o.HeartbeatTimeout == 0 {
-		o.HeartbeatTimeout = defaultHeartbeat
-	}
-	if o.LogBytesMax == 0 {
-		o.LogBytesMax = defaultLogBytes
+	o.SessionGrace = cmp.Or(o.SessionGrace, defaultGrace)
+	o.HeartbeatTimeout = cmp.Or(o.HeartbeatTimeout, defaultHeartbeat)
+	o.LogBytesMax = cmp.Or(o.LogBytesMax, defaultLogBytes)
+	if o.Trim == nil {
+		o.Trim = func() {}
 	}
 	return nil
 }
 
 // serverID returns the name of a node in Raft's configurations.
-func serverID(node uint32) raft.ServerID { return raft.ServerID(fmt.Sprintf("node-%d", node)) }
+func serverID(node uint32) raft.ServerID { return raftnet.ServerID(node) }
 
 // nodeOf returns the node number in a Raft server ID, or 0 if the ID is invalid.
 func nodeOf(id raft.ServerID) uint32 {

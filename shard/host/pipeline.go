@@ -4,6 +4,8 @@ import (
 	"sync"
 
 	"github.com/hashicorp/raft"
+
+	"github.com/thronggrid/throng/shard/internal/chans"
 )
 
 // pipelineDepth is the maximum number of AppendEntries requests that may await a reply.
@@ -39,10 +41,8 @@ func newPipeline(inner raft.AppendPipeline, t *transport, id raft.ServerID) *pip
 // AppendEntries sends a request. Called by one goroutine of Raft.
 func (p *pipeline) AppendEntries(args *raft.AppendEntriesRequest,
 	resp *raft.AppendEntriesResponse) (raft.AppendFuture, error) {
-	select {
-	case <-p.broken:
+	if chans.Closed(p.broken) {
 		return nil, raft.ErrPipelineShutdown
-	default:
 	}
 	at, err := p.t.sending(args.Term)
 	if err != nil {

@@ -3,6 +3,8 @@ package host
 import (
 	"io"
 	"time"
+
+	"github.com/thronggrid/throng/shard/internal/chans"
 )
 
 // progressEvery is the interval between progress log lines while a node is starting.
@@ -44,10 +46,8 @@ func (h *Host) reportReplay() {
 	}
 	var again func()
 	again = func() {
-		select {
-		case <-h.stop:
+		if chans.Closed(h.stop) {
 			return
-		default:
 		}
 		for i, g := range groups {
 			last, err := g.log.LastIndex()

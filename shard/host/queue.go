@@ -2,6 +2,7 @@ package host
 
 import (
 	"math"
+	"slices"
 	"sync"
 	"sync/atomic"
 
@@ -139,9 +140,7 @@ func (q *queue) take(begins, room bool) *batch {
 	if !begins && (!room || !q.hasFull()) {
 		return nil
 	}
-	n := copy(q.batches, q.batches[1:])
-	q.batches[n] = nil
-	q.batches = q.batches[:n]
+	q.batches = slices.Delete(q.batches, 0, 1)
 	q.bytes.Add(-int64(len(b.commands)))
 	return b
 }

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/thronggrid/throng/grid/core/clock"
+	"github.com/thronggrid/throng/shard/internal/chans"
 )
 
 const (
@@ -50,10 +51,8 @@ func newTimeSlices(c clock.Clock, stop <-chan struct{}) *timeSlices {
 
 // pause sleeps if the goroutine has run for at least workFor since its last sleep.
 func (s *timeSlices) pause() error {
-	select {
-	case <-s.stop:
+	if chans.Closed(s.stop) {
 		return errStopping
-	default:
 	}
 	worked := time.Duration(s.clock.Micros()-s.since) * time.Microsecond
 	if worked < workFor {

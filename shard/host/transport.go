@@ -151,7 +151,7 @@ func (t *transport) older(command any) bool {
 // no longer in the log.
 func (t *transport) trimCompacted(a *raft.AppendEntriesRequest) {
 	first, err := t.log.FirstIndex()
-	if err != nil || a.PrevLogEntry+1 > first || a.PrevLogEntry == 0 && len(a.Entries) == 0 {
+	if err != nil || a.PrevLogEntry+1 > first || isHeartbeat(a) {
 		return
 	}
 	a.PrevLogEntry, a.PrevLogTerm = 0, 0
@@ -248,11 +248,9 @@ func (t *transport) answered(id raft.ServerID, args *raft.AppendEntriesRequest,
 		t.lease.refused(id, args.Term)
 		return
 	}
-	stored := uint64(0) // the follower's last matching index; 0 for a heartbeat
+	stored := args.PrevLogEntry // the follower's last matching index; 0 for a heartbeat
 	if n := len(args.Entries); n > 0 {
 		stored = args.Entries[n-1].Index
-	} else {
-		stored = args.PrevLogEntry
 	}
 	if leaseFromAnswer {
 		sent = t.clock.Micros()

@@ -1,6 +1,10 @@
 package host
 
-import "sync"
+import (
+	"sync"
+
+	"github.com/thronggrid/throng/shard/internal/chans"
+)
 
 // goroutines tracks a replica's short-lived goroutines, so that shutdown can wait for them.
 type goroutines struct {
@@ -52,12 +56,7 @@ func (w *worker) call(c *goroutines, work func()) bool {
 }
 
 // kick wakes the worker, if it is running, to check for work or exit.
-func (w *worker) kick() {
-	select {
-	case w.wake <- struct{}{}:
-	default:
-	}
-}
+func (w *worker) kick() { chans.Wake(w.wake) }
 
 // leave reports whether the worker goroutine should exit, as decided by done. It calls done under
 // the worker's lock, so that new work is either seen by done or starts a new goroutine.

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"log/slog"
 	"runtime"
+	"runtime/debug"
 	"sync"
 	"time"
 
@@ -180,4 +181,17 @@ func size(bytes int64) string {
 		return fmt.Sprintf("%.1f GiB", float64(bytes)/(1<<30))
 	}
 	return fmt.Sprintf("%.1f MiB", float64(bytes)/(1<<20))
+}
+
+// lowerSoftLimit lowers the Go runtime's memory limit to at most the given value. The returned
+// function restores the old limit, unless the limit has changed again.
+func lowerSoftLimit(limit int64) (restore func()) {
+	previous := debug.SetMemoryLimit(-1)
+	limit = min(limit, previous)
+	debug.SetMemoryLimit(limit)
+	return sync.OnceFunc(func() {
+		if debug.SetMemoryLimit(-1) == limit {
+			debug.SetMemoryLimit(previous)
+		}
+	})
 }

@@ -103,7 +103,7 @@ func (m *Machine) Digest() uint64 { return xxhash.Sum64(m.Topology().Append(nil)
 func (m *Machine) Snapshot() func(io.Writer) (int64, error) {
 	t, applied := m.Topology(), m.applied
 	return func(w io.Writer) (int64, error) {
-		c := &counter{w: w}
+		c := &shard.ByteCounter{W: w}
 		e := pack.NewEncoder(c)
 		b := pack.AppendUint(pack.AppendArray(e.Begin(), 2), machineFormat)
 		e.End(pack.AppendUint(b, applied))
@@ -111,7 +111,7 @@ func (m *Machine) Snapshot() func(io.Writer) (int64, error) {
 		if err := e.Flush(); err != nil {
 			return 0, fmt.Errorf("encode a snapshot of the topology: %w", err)
 		}
-		return c.n, nil
+		return c.N, nil
 	}
 }
 
@@ -125,7 +125,7 @@ func (m *Machine) Reset() {
 // Decode replaces the state with a snapshot and returns the snapshot's size. On error the machine
 // is unchanged. Call Decode only on the goroutine that applies entries.
 func (m *Machine) Decode(r io.Reader) (int64, error) {
-	c := &counter{r: bufio.NewReader(r)}
+	c := &shard.ByteCounter{R: bufio.NewReader(r)}
 	d := pack.NewDecoder(c)
 	in := d.Next()
 	more := in.Fields(2)
@@ -143,24 +143,5 @@ func (m *Machine) Decode(r io.Reader) (int64, error) {
 	}
 	m.applied = applied
 	m.put(t)
-	return c.n, nil
-}
-
-// counter counts the bytes that are read or written through it.
-type counter struct {
-	w io.Writer
-	r io.Reader
-	n int64
-}
-
-func (c *counter) Write(b []byte) (int, error) {
-	n, err := c.w.Write(b)
-	c.n += int64(n)
-	return n, err
-}
-
-func (c *counter) Read(b []byte) (int, error) {
-	n, err := c.r.Read(b)
-	c.n += int64(n)
-	return n, err
+	return c.N, nil
 }

@@ -291,10 +291,8 @@ func (c *client) delivered(o *grid.Outcomes) {
 	}
 	if o.Confirmed {
 		o.Err = grid.ErrRemote
-		c.deliver(o)
-		return
 	}
-	if len(o.Bytes) == 0 {
+	if o.Confirmed || len(o.Bytes) == 0 {
 		c.deliver(o)
 		return
 	}

@@ -2,6 +2,8 @@ package router
 
 import (
 	"encoding/binary"
+	"maps"
+	"slices"
 
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/shard"
@@ -108,10 +110,7 @@ func (r *Router) Leads(number int, term uint64, begins bool) {
 	}
 	r.learn(number, l)
 	r.mu.Lock()
-	nodes := make([]uint32, 0, len(r.mu.up))
-	for n := range r.mu.up {
-		nodes = append(nodes, n)
-	}
+	nodes := slices.Collect(maps.Keys(r.mu.up))
 	r.mu.Unlock()
 	for _, n := range nodes {
 		_ = r.Peers.Tell(n, peer.Requests, appendLeads([]byte{leadsMessage}, number, term))

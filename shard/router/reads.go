@@ -7,6 +7,7 @@ import (
 	"github.com/thronggrid/throng/grid/core/slot"
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/pack"
+	"github.com/thronggrid/throng/shard/internal/chans"
 )
 
 var errReadsFull = &fault.Error{Code: fault.ResourceExhausted, Retry: pause,
@@ -69,12 +70,7 @@ func (q *reads) add(a query) error {
 	return nil
 }
 
-func (q *reads) kick() {
-	select {
-	case q.wake <- struct{}{}:
-	default:
-	}
-}
+func (q *reads) kick() { chans.Wake(q.wake) }
 
 func (q *reads) run() {
 	for {

@@ -1,6 +1,7 @@
 package router
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -113,7 +114,7 @@ func (r *Router) holdAgain(serial uint64, unknown bool, now int64) {
 		r.kick()
 		return
 	}
-	r.armSoon(soon)
+	r.kickAfter(soon, &r.soon)
 	r.arm()
 }
 
@@ -236,7 +237,7 @@ func (r *Router) tryAll(moved bool) bool {
 	for _, t := range over {
 		t.client.fail(t.ref, t.outcome())
 	}
-	slices.SortFunc(ready, func(a, b try) int { return int(int64(a.serial) - int64(b.serial)) })
+	slices.SortFunc(ready, func(a, b try) int { return cmp.Compare(a.serial, b.serial) })
 	for _, t := range ready {
 		r.try(t.serial, t.task)
 	}

@@ -1,6 +1,7 @@
 package router
 
 import (
+	"cmp"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -9,6 +10,7 @@ import (
 	"github.com/thronggrid/throng/grid/core/clock"
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/shard"
+	"github.com/thronggrid/throng/shard/internal/chans"
 	"github.com/thronggrid/throng/shard/peer"
 )
 
@@ -67,7 +69,7 @@ type Router struct {
 	moved   atomic.Bool                    // a leader or the slot table has changed
 	moves   atomic.Uint32                  // counts leader and slot table changes
 	armed   atomic.Bool                    // the regular retry timer is pending
-	soon    atomic.Bool                    // the short retry timer (armSoon) is pending
+	soon    atomic.Bool                    // the timer for a shorter backoff is pending
 	stop    chan struct{}
 	closing sync.Once
 	running sync.WaitGroup
@@ -97,9 +99,7 @@ var _ grid.Shards = (*Router)(nil)
 // New starts a router and registers its message handlers with o.Peers, which must not be started
 // yet. Call Close to stop the router.
 func New(o Options) *Router {
-	if o.Timeout == 0 {
-		o.Timeout = defaultTimeout
-	}
+	o.Timeout = cmp.Or(o.Timeout, defaultTimeout)
 	r := &Router{Options: o, wake: make(chan struct{}, 1), stop: make(chan struct{})}
 	r.mu.remotes, r.mu.up = make(map[uint32]*remote), make(map[uint32]bool)
 	r.mu.tasks, r.mu.links = make(map[uint64]*task), make(map[uint32]*link)
@@ -194,28 +194,17 @@ func (r *Router) answerAll(chosen func(*client) bool) {
 }
 
 // kick wakes the retry goroutine.
-func (r *Router) kick() {
-	select {
-	case r.wake <- struct{}{}:
-	default:
-	}
-}
-
-// armSoon wakes the retry goroutine after a short delay, unless such a timer is already pending.
-func (r *Router) armSoon(after time.Duration) {
-	if r.soon.CompareAndSwap(false, true) {
-		r.Clock.AfterFunc(after, func() {
-			r.soon.Store(false)
-			r.kick()
-		})
-	}
-}
+func (r *Router) kick() { chans.Wake(r.wake) }
 
 // arm wakes the retry goroutine after the maximum backoff, unless such a timer is already pending.
-func (r *Router) arm() {
-	if !r.armed.Load() && r.armed.CompareAndSwap(false, true) {
-		r.Clock.AfterFunc(pause, func() {
-			r.armed.Store(false)
+func (r *Router) arm() { r.kickAfter(pause, &r.armed) }
+
+// kickAfter starts a timer that wakes the retry goroutine after d. The pending flag is set while
+// the timer runs, and prevents a second timer.
+func (r *Router) kickAfter(d time.Duration, pending *atomic.Bool) {
+	if !pending.Load() && pending.CompareAndSwap(false, true) {
+		r.Clock.AfterFunc(d, func() {
+			pending.Store(false)
 			r.kick()
 		})
 	}

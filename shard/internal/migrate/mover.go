@@ -14,6 +14,7 @@ import (
 	"github.com/thronggrid/throng/grid/core/slot"
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/shard"
+	"github.com/thronggrid/throng/shard/internal/chans"
 	"github.com/thronggrid/throng/shard/meta"
 )
 
@@ -80,12 +81,7 @@ func Start(o Options) *Mover {
 }
 
 // Kick wakes the mover after the table or this node's leaderships change.
-func (m *Mover) Kick() {
-	select {
-	case m.wake <- struct{}{}:
-	default:
-	}
-}
+func (m *Mover) Kick() { chans.Wake(m.wake) }
 
 // LongestFreeze returns the longest time, in µs, that a slot was unavailable while this node
 // migrated it.

@@ -4,6 +4,8 @@ import (
 	"encoding/binary"
 	"errors"
 	"fmt"
+	"maps"
+	"slices"
 	"strconv"
 	"strings"
 	"sync"
@@ -50,7 +52,10 @@ func New(o Options) *Net {
 // Transport returns the Raft transport for a group. The self argument is this node's number. The
 // transport accepts requests after its Consumer method is called, and until it is closed. A group
 // may have only one open transport.
-func (n *Net) Transport(self, group uint32) *Transport { return newTransport(n, self, group) }
+func (n *Net) Transport(self, group uint32) *Transport {
+	return &Transport{net: n, self: self, number: group, stop: make(chan struct{}),
+		consumer: make(chan raft.RPC, requestsMax)}
+}
 
 // open starts routing a group's incoming requests to t.
 func (n *Net) open(t *Transport) {
@@ -113,19 +118,15 @@ func (n *Net) take(from grid.Origin, body []byte, answer func([]byte)) {
 // sending. If the peer's process has exited, it also schedules elections in the groups that the
 // peer led.
 func (n *Net) nodeChanged(e peer.Event) {
-	if e.State != peer.Up {
-		n.times.forget(e.Node.Node())
+	if e.State == peer.Up {
+		return
 	}
+	n.times.forget(e.Node.Node())
 	n.mu.RLock()
-	all := make([]*Transport, 0, len(n.groups))
-	for _, t := range n.groups {
-		all = append(all, t)
-	}
+	all := slices.Collect(maps.Values(n.groups))
 	n.mu.RUnlock()
 	for _, t := range all {
-		if e.State != peer.Up {
-			t.cutSnapshot(e.Node.Node())
-		}
+		t.cutSnapshot(e.Node.Node())
 		if e.State == peer.Gone {
 			t.leaderGone(ServerID(e.Node.Node()))
 		}

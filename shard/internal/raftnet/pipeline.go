@@ -51,7 +51,8 @@ func (p *pipeline) AppendEntries(args *raft.AppendEntriesRequest,
 		return nil, err
 	}
 	raise(&p.t.led, args.Term)
-	f := &future{args: args, resp: resp, began: p.began(), done: make(chan struct{})}
+	began := time.UnixMicro(p.t.net.options.Clock.Micros())
+	f := &future{args: args, resp: resp, began: began, done: make(chan struct{})}
 	body := p.t.entries(p.node, args)
 	r := request{p.node, body, func(answer []byte, err error) { p.end(f, reply{answer, err}) }}
 	if len(args.Entries) == 0 { // a commit index update can wait to be batched
@@ -88,9 +89,6 @@ func (p *pipeline) enter() error {
 		return raft.ErrTransportShutdown
 	}
 }
-
-// began returns the current time, which is recorded as a request's send time.
-func (p *pipeline) began() time.Time { return time.UnixMicro(p.t.net.options.Clock.Micros()) }
 
 // end passes a reply to Raft on the connection's goroutine. The p.ready channel is large enough
 // that this never blocks.

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"slices"
 
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/core/clock"
@@ -94,36 +95,29 @@ func (t *Transport) beginSnapshot(from uint32, id uint64, in *reader, answer fun
 	return nil
 }
 
-// takePiece queues a snapshot chunk for Raft to read.
+// takePiece validates a snapshot chunk and queues it for Raft to read. It aborts the snapshot if
+// the sender has given up or sends too fast.
 func (t *Transport) takePiece(from uint32, p *piece, body []byte, answer func([]byte)) error {
-	a := arrived{append([]byte(nil), body...), p.pieceType == pieceLast, answer}
-	s, err := t.queuePiece(from, p, a)
-	if err != nil && s != nil {
-		t.endThis(s, err)
-	}
-	return err
-}
-
-// queuePiece validates and queues a snapshot chunk. If it returns both an error and a snapshot, the
-// caller must abort that snapshot.
-func (t *Transport) queuePiece(from uint32, p *piece, a arrived) (*incoming, error) {
+	a := arrived{slices.Clone(body), p.pieceType == pieceLast, answer}
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	s := t.mu.snapshot
 	if s == nil || s.from != from || s.id != p.id || s.next != p.number {
-		return nil, errNoPiece
+		return errNoPiece
 	}
 	if p.pieceType == pieceAbort {
-		return s, errAborted
+		t.endLocked(s, errAborted)
+		return errAborted
 	}
 	select {
 	case s.pieces <- a: // send under the lock, so that finish sees every queued chunk
 	default:
-		return s, errBusy // the sender exceeded windowMax
+		t.endLocked(s, errBusy)
+		return errBusy // the sender exceeded windowMax
 	}
 	s.next++
 	s.timer.Reset(pieceTimeout)
-	return s, nil
+	return nil
 }
 
 // Read returns received snapshot data and acknowledges each consumed piece.
@@ -187,19 +181,15 @@ func (t *Transport) endLocked(s *incoming, err error) {
 // endSnapshot ends the snapshot that is being received.
 func (t *Transport) endSnapshot(err error) {
 	t.mu.Lock()
-	s := t.mu.snapshot
-	t.mu.Unlock()
-	if s != nil {
-		t.endThis(s, err)
-	}
+	defer t.mu.Unlock()
+	t.endLocked(t.mu.snapshot, err)
 }
 
 // cutSnapshot ends a snapshot from a node whose connection was lost.
 func (t *Transport) cutSnapshot(from uint32) {
 	t.mu.Lock()
-	s := t.mu.snapshot
-	t.mu.Unlock()
-	if s != nil && s.from == from {
-		t.endThis(s, errSenderCut)
+	defer t.mu.Unlock()
+	if s := t.mu.snapshot; s != nil && s.from == from {
+		t.endLocked(s, errSenderCut)
 	}
 }

@@ -62,11 +62,6 @@ var (
 	_ raft.WithClose   = (*Transport)(nil)
 )
 
-func newTransport(n *Net, self, number uint32) *Transport {
-	return &Transport{net: n, self: self, number: number, stop: make(chan struct{}),
-		consumer: make(chan raft.RPC, requestsMax)}
-}
-
 // Screen registers a filter for incoming Raft requests. If f returns an error, the request fails
 // without reaching Raft. The filter runs on connection goroutines and must not block. Call Screen
 // before starting Raft.

@@ -9,6 +9,7 @@ import (
 	"net"
 
 	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/shard/internal/chans"
 	"github.com/thronggrid/throng/shard/peer"
 )
 
@@ -24,11 +25,7 @@ func (m *Mesh) Ask(address string, c peer.Channel, body []byte, done peer.Done) 
 	case len(body) > askBytesMax:
 		m.fails.add(done, peer.ErrTooLarge)
 	default:
-		m.running.Add(1)
-		go func() {
-			defer m.running.Done()
-			done(m.ask(address, c, body))
-		}()
+		m.running.Go(func() { done(m.ask(address, c, body)) })
 	}
 }
 
@@ -93,9 +90,7 @@ func (m *Mesh) verify(n *node, them *hello) {
 	if m.mu.closed {
 		return
 	}
-	m.running.Add(1)
-	go func() {
-		defer m.running.Done()
+	m.running.Go(func() {
 		address := cmp.Or(them.address, n.address())
 		err := m.dialFor(address, func(h *hello) *peer.Refusal {
 			if h.origin() != them.origin() || h.instance != them.instance {
@@ -110,7 +105,7 @@ func (m *Mesh) verify(n *node, them *hello) {
 				"its `advertise_peer_addr` or check the firewall", "node", n.number,
 				"address", address, "err", err)
 		}
-	}()
+	})
 }
 
 // askOver sends one request over an established connection and waits for the reply.
@@ -190,10 +185,7 @@ func (m *Mesh) serveAsk(ctx context.Context, cancel func(), g *handshake, verdic
 	}
 	answers := make(chan []byte, 1)
 	handler(from, body, func(body []byte) {
-		select {
-		case answers <- body:
-		default: // ignore a second reply from the handler
-		}
+		chans.TrySend(answers, body) // ignore a second reply from the handler
 	})
 	select {
 	case answer := <-answers:

@@ -6,6 +6,7 @@ import (
 	"sync/atomic"
 
 	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/shard/internal/chans"
 	"github.com/thronggrid/throng/shard/peer"
 )
 
@@ -88,12 +89,7 @@ func (c *conn) add(h head, body []byte) {
 }
 
 // nudge wakes the connection's writer goroutine.
-func (c *conn) nudge() {
-	select {
-	case c.wake <- struct{}{}:
-	default:
-	}
-}
+func (c *conn) nudge() { chans.Wake(c.wake) }
 
 // control queues a ping or pong, even if the send queue is full.
 func (c *conn) control(h head, body []byte) {

@@ -28,8 +28,7 @@ func (f *failures) add(done peer.Done, err error) {
 	f.mu.waiting = append(f.mu.waiting, failure{done, err})
 	if !f.mu.running {
 		f.mu.running = true
-		f.running.Add(1)
-		go f.run()
+		f.running.Go(f.run)
 	}
 }
 
@@ -40,7 +39,6 @@ func (f *failures) addAll(calls map[uint64]peer.Done, err error) {
 }
 
 func (f *failures) run() {
-	defer f.running.Done()
 	for {
 		f.mu.Lock()
 		now := f.mu.waiting

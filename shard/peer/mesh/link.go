@@ -1,6 +1,7 @@
 package mesh
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"sync"
@@ -9,6 +10,7 @@ import (
 
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/core/clock"
+	"github.com/thronggrid/throng/shard/internal/chans"
 	"github.com/thronggrid/throng/shard/peer"
 )
 
@@ -45,12 +47,7 @@ func newLink(n *node, p purpose) *link {
 }
 
 // nudge wakes the link's goroutine.
-func (l *link) nudge() {
-	select {
-	case l.wake <- struct{}{}:
-	default:
-	}
-}
+func (l *link) nudge() { chans.Wake(l.wake) }
 
 // send queues a message on the link's current connection. The done callback receives the reply, or
 // is nil for a one-way message.
@@ -76,10 +73,7 @@ func (l *link) open() *conn {
 	if l.node.links[forMain].senders.Load() == nil {
 		return nil // the main link is down, so do not queue messages for this node
 	}
-	c := l.mu.next
-	if c == nil {
-		c = l.mu.live
-	}
+	c := cmp.Or(l.mu.next, l.mu.live)
 	if c == nil {
 		c = newConn(l)
 		l.mu.opening = c
@@ -91,7 +85,6 @@ func (l *link) open() *conn {
 
 // run connects to the peer and reads its messages, reconnecting until the link is closed.
 func (l *link) run() {
-	defer l.mesh.running.Done()
 	defer close(l.ended)
 	if l.before != nil {
 		<-l.before
@@ -225,10 +218,7 @@ func (l *link) admit(g *handshake, seal func(*peer.Refusal) []byte) *peer.Refusa
 		return unknown(&g.them)
 	}
 	lower := g.us.number < g.them.number // the lower node number wins simultaneous dials
-	have := l.mu.next
-	if have == nil {
-		have = l.mu.live
-	}
+	have := cmp.Or(l.mu.next, l.mu.live)
 	switch {
 	case have != nil && have.origin() != g.them.origin():
 		// The peer has restarted, so the existing connection is dead.

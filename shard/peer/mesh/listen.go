@@ -6,8 +6,8 @@ import (
 	"net"
 	"sync"
 	"sync/atomic"
-	"time"
 
+	"github.com/thronggrid/throng/grid/core/clock"
 	"github.com/thronggrid/throng/shard/peer"
 )
 
@@ -23,15 +23,9 @@ type inbound struct {
 	notices notices
 }
 
-func (g *inbound) open() { g.life, g.end = context.WithCancel(context.Background()) }
-
-// close aborts all incoming handshakes and one-off calls.
-func (g *inbound) close() { g.end() }
-
 // accept accepts connections until the listener closes. It drops new ones while too many handshakes
 // are in progress.
 func (m *Mesh) accept() {
-	defer m.running.Done()
 	for m.life.Err() == nil {
 		raw, err := m.listener.Accept()
 		if errors.Is(err, net.ErrClosed) {
@@ -39,7 +33,7 @@ func (m *Mesh) accept() {
 		}
 		if err != nil { // for example, the process is out of file descriptors
 			m.o.Logger.Error("failed to accept a peer connection", "err", err)
-			m.pause(keepaliveEvery)
+			clock.Wait(m.o.Clock, keepaliveEvery, m.life.Done())
 			continue
 		}
 		m.begun.Add(1)
@@ -49,24 +43,13 @@ func (m *Mesh) accept() {
 			raw.Close()
 			continue
 		}
-		m.running.Add(1)
-		go m.receive(raw)
+		m.running.Go(func() { m.receive(raw) })
 	}
-}
-
-// pause sleeps for d, or until the mesh closes.
-func (m *Mesh) pause(d time.Duration) {
-	ctx, cancel := context.WithCancel(m.life)
-	timer := m.o.Clock.AfterFunc(d, cancel)
-	<-ctx.Done()
-	timer.Stop()
-	cancel()
 }
 
 // receive runs the handshake on an accepted connection. It then passes the connection to the peer's
 // link, or serves a one-off call (Ask) on it.
 func (m *Mesh) receive(raw net.Conn) {
-	defer m.running.Done()
 	ctx, cancel := context.WithCancel(m.life)
 	defer cancel()
 	stop := context.AfterFunc(ctx, func() { raw.Close() })

@@ -1,6 +1,7 @@
 package mesh
 
 import (
+	"context"
 	"encoding/binary"
 	"errors"
 	"fmt"
@@ -61,7 +62,7 @@ func Open(o Options) (*Mesh, error) {
 	m.self.Store(&self{o.Number, o.Cluster, o.Generation})
 	m.nodes.Store(&map[uint32]*node{})
 	m.mu.leaving = map[uint32]*node{}
-	m.inbound.open()
+	m.life, m.end = context.WithCancel(context.Background())
 	if o.Listen != "" {
 		var err error
 		if m.listener, err = o.Network.Listen(o.Listen); err != nil {
@@ -107,17 +108,15 @@ func (m *Mesh) Start() {
 		m.start(n)
 	}
 	if m.listener != nil {
-		m.running.Add(1)
-		go m.accept()
+		m.running.Go(m.accept)
 	}
 	m.mu.keepalive = m.o.Clock.AfterFunc(keepaliveEvery, m.newKeepalive())
 }
 
 // start starts the goroutines that connect to the peer n.
 func (m *Mesh) start(n *node) {
-	m.running.Add(len(n.links))
 	for _, l := range n.links {
-		go l.run()
+		m.running.Go(l.run)
 	}
 }
 
@@ -139,7 +138,7 @@ func (m *Mesh) Close() {
 	if m.listener != nil {
 		m.listener.Close()
 	}
-	m.inbound.close()
+	m.end() // abort the handshakes and one-off calls in progress
 	for _, n := range nodes {
 		n.close(errClosing)
 	}
@@ -191,11 +190,10 @@ func (m *Mesh) SetNodes(nodes []peer.Node) {
 	}
 	m.nodes.Store(&next)
 	m.nodesKnown.Store(true)
-	gone := maps.Clone(old)
-	for number := range next {
-		delete(gone, number)
-	}
-	for number, n := range gone {
+	for number, n := range old {
+		if next[number] != nil {
+			continue
+		}
 		n.close(errRemoved)
 		if m.mu.started {
 			m.mu.leaving[number] = n

@@ -5,6 +5,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/thronggrid/throng/shard/internal/chans"
 	"github.com/thronggrid/throng/shard/peer"
 )
 
@@ -171,12 +172,5 @@ func (n *node) follow(old *node) {
 
 // left reports whether the goroutines of both links to the peer have exited.
 func (n *node) left() bool {
-	for _, l := range n.links {
-		select {
-		case <-l.ended:
-		default:
-			return false
-		}
-	}
-	return true
+	return chans.Closed(n.links[forMain].ended) && chans.Closed(n.links[forBulk].ended)
 }

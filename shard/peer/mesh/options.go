@@ -1,6 +1,7 @@
 package mesh
 
 import (
+	"cmp"
 	"context"
 	"crypto/tls"
 	"errors"
@@ -124,8 +125,6 @@ func (o *Options) validate() error {
 	case o.QueueBytesMax < 0:
 		return fmt.Errorf("mesh: QueueBytesMax is %d but must not be negative", o.QueueBytesMax)
 	}
-	if o.QueueBytesMax == 0 {
-		o.QueueBytesMax = queueBytesDefault
-	}
+	o.QueueBytesMax = cmp.Or(o.QueueBytesMax, queueBytesDefault)
 	return nil
 }

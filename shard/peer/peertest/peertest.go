@@ -7,11 +7,14 @@
 package peertest
 
 import (
+	"maps"
+	"slices"
 	"sync"
 	"time"
 
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/core/clock"
+	"github.com/thronggrid/throng/shard/internal/chans"
 	"github.com/thronggrid/throng/shard/peer"
 )
 
@@ -89,12 +92,8 @@ func (n *Network) Join(origin grid.Origin) *Node {
 // ended.
 func (d *Node) Start() {
 	d.net.mu.Lock()
-	others := make([]*Node, 0, len(d.net.nodes))
-	for number, o := range d.net.nodes {
-		if number != d.origin.Node() {
-			others = append(others, o)
-		}
-	}
+	delete(d.net.nodes, d.origin.Node())
+	others := slices.Collect(maps.Values(d.net.nodes))
 	d.net.nodes[d.origin.Node()] = d
 	d.net.mu.Unlock()
 	for _, o := range others {
@@ -145,10 +144,8 @@ func (d *Node) deliver(w *link, to *Node) {
 
 // take dispatches an incoming message or reply.
 func (d *Node) take(from grid.Origin, p message) {
-	select {
-	case <-d.stop:
+	if chans.Closed(d.stop) {
 		return
-	default:
 	}
 	if p.answer {
 		if c, ok := d.answered(p.id); ok {
@@ -186,10 +183,7 @@ func (d *Node) send(to uint32, p message) error {
 		return peer.ErrUnreachable
 	}
 	w.queue = append(w.queue, p)
-	select {
-	case w.wake <- struct{}{}:
-	default:
-	}
+	chans.Wake(w.wake)
 	return nil
 }
 
@@ -262,10 +256,7 @@ func (d *Node) End() {
 		if d.net.nodes[d.origin.Node()] == d {
 			delete(d.net.nodes, d.origin.Node())
 		}
-		others := make([]*Node, 0, len(d.net.nodes))
-		for _, o := range d.net.nodes {
-			others = append(others, o)
-		}
+		others := slices.Collect(maps.Values(d.net.nodes))
 		d.net.mu.Unlock()
 		d.mu.Lock()
 		d.ended = true
