@@ -9,8 +9,8 @@ import (
 	"github.com/thronggrid/throng/grid/presence"
 )
 
-// TestAHigherLevelIsInForceFromItsFirstEntryOn also checks that neither a snapshot nor a later entry with a lower
-// feature level reverts the level.
+// TestAHigherLevelIsInForceFromItsFirstEntryOn checks that a log entry can raise a shard's feature level, and that
+// neither a snapshot nor a later entry with a lower level reverts it.
 func TestAHigherLevelIsInForceFromItsFirstEntryOn(t *testing.T) {
 	grid.NextRelease = "yes"
 	defer func() { grid.NextRelease = "" }()

@@ -25,7 +25,7 @@ type moving struct {
 	seq    uint64
 	live   uint64 // incarnation of node 1
 
-	epoch uint64 // epoch of the current move, or 0
+	epoch uint64 // number of the current migration attempt, or 0 if there is none
 	last  uint64 // highest migration epoch used so far
 	parts Parts
 	sent  uint64   // number of the next change to send
@@ -131,7 +131,7 @@ func (w *moving) sweep(t *rapid.T) {
 	w.swept = w.swept || w.shards[w.at].slots.get(movingSlot) == nil
 }
 
-// step has a shard execute a step of the move in progress.
+// step executes a command of the current slot migration on shard m, and returns its status.
 func (w *moving) step(t *rapid.T, m int, kind grid.Kind, b slot.Move) fault.Code {
 	b.Epoch = w.epoch
 	c := slot.Command{Kind: kind, Body: b.Append(nil)}
@@ -147,7 +147,7 @@ func (w *moving) must(t *rapid.T, m int, kind grid.Kind, b slot.Move) {
 	}
 }
 
-// begin starts or restarts a move.
+// begin starts a new attempt to migrate the slot to the other shard.
 func (w *moving) begin(t *rapid.T) {
 	w.last++
 	w.epoch, w.sent, w.begun, w.swept = w.last, 0, false, false

@@ -11,7 +11,7 @@ import (
 	"github.com/thronggrid/throng/grid"
 )
 
-// checkEven: every shard has the mean number of slots, rounded down or up.
+// checkEven checks that every shard has the mean number of slots, rounded down or up.
 func checkEven(t interface{ Fatalf(string, ...any) }, table *Table) {
 	n := table.Shards()
 	count := make([]int, n)

@@ -63,8 +63,8 @@ func TestAnOldTopologyForgetsNobody(t *testing.T) {
 	}
 }
 
-// A redirect may name a meta leader that joined while this node was down. The node must stay connected to it to learn
-// the new topology.
+// A redirect may name a meta leader that joined while this node was down. This node must stay connected to that leader
+// to learn the new topology.
 func TestALeaderThatNobodyHadHeardOf(t *testing.T) {
 	n := testNode(t, vfs.NewMem())
 	n.liveness.registered.Store(true)
@@ -168,7 +168,8 @@ func TestNodesOf(t *testing.T) {
 	}
 }
 
-// An outdated report does not drop a replica that may be a voter in a newer configuration.
+// An outdated Raft configuration in the topology must not make a node drop its replica, which may be a voter in a newer
+// configuration.
 func TestALateReportDropsNoReplica(t *testing.T) {
 	for _, at := range []struct {
 		reported meta.Configuration

@@ -6,8 +6,8 @@ import (
 	"github.com/thronggrid/throng/shard/meta"
 )
 
-// TestANewTermIsReported checks that a new Raft term is recorded in the topology. A removed replica that has seen the
-// term is not dropped until then.
+// TestANewTermIsReported checks that a new Raft term is recorded in the topology even if the members are unchanged. A
+// node drops a removed replica only after the topology has reached that replica's term.
 func TestANewTermIsReported(t *testing.T) {
 	voters := []uint32{2, 3, 4}
 	topology := &meta.Topology{Shards: []meta.Shard{

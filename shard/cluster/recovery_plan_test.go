@@ -11,7 +11,7 @@ import (
 	"github.com/thronggrid/throng/shard/peer"
 )
 
-// twoOfFive returns the inventories of the two survivors of a five-node cluster.
+// twoOfFive returns the replicas and connections that the two survivors of a five-node cluster report.
 func twoOfFive() []inventory {
 	tail := func(group int, current, term, index uint64, voters ...uint32) host.Tail {
 		return host.Tail{Group: group, Current: current, Term: term, Index: index, At: 9, Voters: voters}

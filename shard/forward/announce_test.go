@@ -78,7 +78,8 @@ func TestReconnectedNodeGetsAnnouncements(t *testing.T) {
 	}
 }
 
-// TestALargeShardIsAnnouncedInSteps checks that each step is bounded and no stream is skipped.
+// TestALargeShardIsAnnouncedInSteps checks that a new leader resends the state of many streams in small batches, and
+// skips no stream.
 func TestALargeShardIsAnnouncedInSteps(t *testing.T) {
 	w := newWorld(1, 2)
 	w.leader = 1

@@ -42,8 +42,8 @@ func TestSignalsGoStraight(t *testing.T) {
 	}
 }
 
-// TestTheNewestSetHolds checks that a stream's newest node set wins. A set is cached only if it contains this node and
-// at least one other.
+// TestTheNewestSetHolds checks that the forwarder keeps the newest list of nodes with members on a stream. A list is
+// cached only if it contains this node and at least one other.
 func TestTheNewestSetHolds(t *testing.T) {
 	w := newWorld(1, 2, 3)
 	n := w.nodes[1]
@@ -91,7 +91,8 @@ func TestSetsAreBounded(t *testing.T) {
 	}
 }
 
-// TestSignalsFromOutside checks that signals go through the leader if the node set is unknown.
+// TestSignalsFromOutside checks that a non-member's signal goes through the shard leader if the sending node does not
+// know which nodes have members on the stream.
 func TestSignalsFromOutside(t *testing.T) {
 	for name, x := range map[string]struct {
 		leader  uint32

@@ -19,7 +19,7 @@ type world struct {
 	members map[string][]uint32
 	cut     map[[2]uint32]bool // broken links, keyed by {sender, receiver}
 	sent    int                // total number of messages sent
-	steps   []func()           // pending announcer steps
+	steps   []func()           // pending timer callbacks
 	streams []stream           // the leader's streams, sorted by slot and key
 }
 
@@ -84,7 +84,7 @@ func (n *node) record(e *grid.Effects) {
 	}
 }
 
-// show formats a push, without its nodes.
+// show formats a push, omitting its destination nodes.
 func show(e *grid.Effects, h *grid.Push) string {
 	return fmt.Sprintf("%#x %d %+v %q %q", h.Kind, h.Slot, h.To, e.Of(h.Stream), e.Of(h.Body))
 }

@@ -190,7 +190,7 @@ func TestMessagesAreArchivedInBatches(t *testing.T) {
 	})
 }
 
-// TestMuchIsArchivedSoon checks that a large backlog does not wait for the interval.
+// TestMuchIsArchivedSoon checks that a large backlog of chat messages is archived without the usual batching delay.
 func TestMuchIsArchivedSoon(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s := newFakeArchive()

@@ -172,8 +172,9 @@ func (l *lossy) AppendEntries(_ raft.ServerID, _ raft.ServerAddress,
 	return nil
 }
 
-// Raft sees only a few failures, which keeps its backoff short. Entries are resent after the next heartbeat reply, even
-// a rejection, so that Raft learns of a higher term.
+// The transport reports only the first few failed requests to Raft, which keeps Raft's backoff short. After that it
+// resends the entries whenever the follower answers a heartbeat. It does so even if the heartbeat was rejected, because
+// only a reply to entries tells Raft of a higher term.
 func TestRaftHearsOfFewFailures(t *testing.T) {
 	t.Run("of a follower", func(t *testing.T) { hearsOfFewFailures(t, 1) })
 	t.Run("of who was a candidate meanwhile", func(t *testing.T) { hearsOfFewFailures(t, 2) })

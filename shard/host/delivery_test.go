@@ -365,7 +365,8 @@ func TestASweepIsRepeatedUntilItIsCommitted(t *testing.T) {
 	})
 }
 
-// TestWhatIsDueSoonWakesTheDispatcher uses a session without streams, so that only its timer can wake the dispatcher.
+// TestWhatIsDueSoonWakesTheDispatcher checks that a newly set slot timer fires on time. The session has no streams, so
+// no outbox message wakes the dispatcher in the timer's place.
 func TestWhatIsDueSoonWakesTheDispatcher(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		h := open(t, vfs.NewMem(), nil)

@@ -351,7 +351,8 @@ func TestAConfirmFlushedAfterCloseIsAnswered(t *testing.T) {
 	}
 }
 
-// TestLateNewsOfALostLeadership checks that a stale notification does not end a newer term.
+// TestLateNewsOfALostLeadership checks that a delayed notification of lost leadership does not stop a node that has
+// since been elected again.
 func TestLateNewsOfALostLeadership(t *testing.T) {
 	h := open(t, vfs.NewMem(), nil)
 	c := newCaller(t, h)

@@ -78,8 +78,8 @@ func TestADroppedReplicaKeepsItsVote(t *testing.T) {
 	})
 }
 
-// TestADroppedReplicaStillCounts drops one of the two replicas that hold all acknowledged entries. It must not vote for
-// the lagging third.
+// TestADroppedReplicaStillCounts drops one of the two replicas that hold all acknowledged entries. When the dropped
+// replica restarts empty, it must not vote for the third replica, which lags behind.
 func TestADroppedReplicaStillCounts(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t)
@@ -208,7 +208,7 @@ func TestAPowerCutDuringADrop(t *testing.T) {
 	}
 }
 
-// TestWhatADroppedReplicaHeldIsAnswered drops a replica with writes in flight.
+// TestWhatADroppedReplicaHeldIsAnswered checks that writes in flight get a result when their replica is dropped.
 func TestWhatADroppedReplicaHeldIsAnswered(t *testing.T) {
 	h := open(t, vfs.NewMem(), nil)
 	c := newCaller(t, h)

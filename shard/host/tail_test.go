@@ -71,7 +71,8 @@ func TestAMinorityGoesOnAlone(t *testing.T) {
 	})
 }
 
-// TestReformWithoutAReplica checks that a group without survivors restarts with an empty log, once.
+// TestReformWithoutAReplica checks that a forced recovery restarts a group with an empty log if no replica survived,
+// and that repeating the recovery changes nothing.
 func TestReformWithoutAReplica(t *testing.T) {
 	h := openShards(t, vfs.NewMem(), 1, nil)
 	for range 2 {

@@ -14,7 +14,7 @@ import (
 	"github.com/thronggrid/throng/shard"
 )
 
-// exchange is a command and its answer.
+// exchange is a topology command and its expected result.
 type exchange struct {
 	command Command
 	number  uint32 // expected Reply.Number
@@ -225,7 +225,8 @@ func TestGoldenBytes(t *testing.T) {
 		"9402cd03849101910291cf0000020000000004 table 9601010702"+"01"+profile1+"939101019400009090939101019400009090")
 }
 
-// TestARestoredClusterHasNewNodes checks that node numbers are not reused and the old nodes are fenced.
+// TestARestoredClusterHasNewNodes checks that a restored cluster treats the original cluster's other nodes as dead, and
+// does not reuse their numbers.
 func TestARestoredClusterHasNewNodes(t *testing.T) {
 	gone := grid.Fences{grid.OriginOf(2, 7), grid.OriginOf(5, 1)}
 	l := newLog()

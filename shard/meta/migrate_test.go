@@ -107,7 +107,7 @@ func TestDrain(t *testing.T) {
 	}
 }
 
-// TestWishes checks that an operator's request becomes one command that lists each slot's destination.
+// TestWishes checks that an operator's resharding request becomes one command that lists each slot's destination.
 func TestWishes(t *testing.T) {
 	l := newLog()
 	founded := found(4)

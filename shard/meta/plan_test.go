@@ -353,7 +353,8 @@ func TestPlanComesToRest(t *testing.T) {
 	})
 }
 
-// Each node is declared dead after its own DeadAfter, which it also uses to close its sessions.
+// Each node is declared dead after its own DeadAfter setting, because an isolated node decides by that setting when to
+// close its sessions.
 func TestANodeIsDeadAfterItsOwnTime(t *testing.T) {
 	p := newFakeCluster(1)
 	slow, quick := p.add("a"), p.add("a")

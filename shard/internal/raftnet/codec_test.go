@@ -22,7 +22,8 @@ func entriesOf(t *rapid.T) *raft.AppendEntriesRequest {
 	return r
 }
 
-// TestEntriesAreReadAsTheyWereWritten also checks that truncated input is rejected.
+// TestEntriesAreReadAsTheyWereWritten checks that AppendEntries requests survive encoding and decoding, and that
+// truncated input is rejected.
 func TestEntriesAreReadAsTheyWereWritten(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		r := entriesOf(t)

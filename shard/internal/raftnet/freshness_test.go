@@ -8,7 +8,8 @@ import (
 	"github.com/thronggrid/throng/shard/peer"
 )
 
-// Only a leader sends freshness, and it echoes the receiver's latest timestamp.
+// Only a leader sends the data from which a follower computes its staleness: the commit index, and the latest timestamp
+// received from that follower.
 func TestFreshnessOfAppends(t *testing.T) {
 	n := New(Options{Peers: peer.NoPeers{}, Clock: clock.Real(), Random: rand.Int64N})
 	tr := n.Transport(1, 9)

@@ -203,7 +203,7 @@ func (g *group) until(what string, is func() bool) {
 	g.t.Fatalf("not within 20 s: %s", what)
 }
 
-// TestReplication: entries reach all replicas in the leader's order.
+// TestReplication checks that log entries reach all replicas in the leader's order.
 func TestReplication(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		g := newGroup(t, time.Millisecond)

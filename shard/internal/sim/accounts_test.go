@@ -76,7 +76,7 @@ func (w *world) newRegistrar(n uint64) *registrar {
 	return r
 }
 
-// operate does one random thing with an account.
+// operate reads, logs in to or renames a random account.
 func (r *registrar) operate() {
 	if r.rand.IntN(8) == 0 {
 		r.draw()
@@ -130,7 +130,7 @@ func (r *registrar) observe(in naming) (err error) {
 	return err
 }
 
-// nameOf returns the name of an account, "" if there is none.
+// nameOf returns the username from an account lookup, or "" if the account does not exist.
 func nameOf(x *account.Account, err error) (string, error) {
 	switch {
 	case err == nil:

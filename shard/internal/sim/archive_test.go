@@ -53,7 +53,7 @@ func (a *archive) Store(rows []grid.ArchiveRow) error {
 	return nil
 }
 
-// Read gives the rows of a range.
+// Read passes the archived messages in a range of sequence numbers to each.
 func (a *archive) Read(key string, r grid.ArchiveRange, each func(seq uint64, message []byte) bool) error {
 	a.mu.Lock()
 	defer a.mu.Unlock()

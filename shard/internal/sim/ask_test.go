@@ -121,7 +121,7 @@ func (c *client) attemptAt(kind grid.Kind, s grid.Slot, id grid.RequestID, body 
 	case fault.Code(a.status) == fault.ResourceExhausted && strings.Contains(string(a.body), "disk_free_min"):
 		c.w.count("commands refused for want of space", 1) // the leader's disk is full
 		return a, failed
-	case fault.Code(a.status) == fault.Unavailable: // the slot is waiting for other slots
+	case fault.Code(a.status) == fault.Unavailable: // the slot rejects commands while it waits for other slots
 		return a, failed
 	}
 	return a, done
@@ -139,7 +139,8 @@ func (c *client) read(level grid.Level, kind grid.Kind, r request) ([]byte, bool
 			return reply, true
 		}
 		code := fault.CodeOf(err)
-		if code == fault.NotFound && level != grid.Stale { // a stale replica may just be lagging
+		// A stale read retries NotFound, because the replica may just be lagging.
+		if code == fault.NotFound && level != grid.Stale {
 			return nil, true
 		}
 		c.w.failIf(code != fault.Unavailable && code != fault.NotFound, "read: %v", err)

@@ -7,7 +7,7 @@ import (
 )
 
 // TestANewLeaderHasAll crashes a leader right after it acknowledges a score, before the followers learn of the commit.
-// Slow disks delay the next leader in applying the entry, and it must not answer reads until then.
+// Slow disks delay the next leader in applying the score. That leader must not answer reads until it has done so.
 func TestANewLeaderHasAll(t *testing.T) {
 	for seed := range uint64(3) {
 		synctest.Test(t, func(t *testing.T) {

@@ -105,7 +105,7 @@ func (c *client) open(n *node, at *assembly.Node, life int) grid.ShardClient {
 	})
 }
 
-// answersOf copies outcomes.
+// answersOf copies the results out of o, whose buffers are reused.
 func answersOf(o *grid.Outcomes) (all []answer) {
 	for i, r := range o.Refs {
 		a := answer{try: r.ID, err: o.Err, confirmed: o.Confirmed}

@@ -106,7 +106,7 @@ func (s *endpoint) knows(o *endpoint) bool {
 	return slices.ContainsFunc(s.nodes, func(n peer.Node) bool { return n.Number == o.origin.Node() })
 }
 
-// enqueue queues something that comes from another node. The caller holds the lock.
+// enqueue queues a message or connection event from endpoint o. The caller holds the network's lock.
 func (s *endpoint) enqueue(o *endpoint, i item) {
 	if s.closed {
 		return
@@ -222,8 +222,8 @@ func (s *endpoint) answered(id uint64) (call, bool) {
 	return c, ok
 }
 
-// send sends a message to a node. If a link is given, the send fails unless that link is still current. The optional
-// callback receives the reply.
+// send sends a message to a node. If only is not nil, the send fails unless only is still the current connection to
+// that node. The optional callback receives the reply.
 func (s *endpoint) send(node uint32, only *link, p message, done ...peer.Done) error {
 	n := s.net
 	n.mu.Lock()

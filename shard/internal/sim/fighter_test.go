@@ -33,7 +33,7 @@ func (w *world) newFighter(n int) *fighter {
 	return &fighter{player: p, joined: make(map[*bout]grid.SessionID)}
 }
 
-// bouts returns the matches that were created.
+// bouts returns the authoritative matches whose creation was acknowledged.
 func (w *world) bouts() []*bout {
 	w.arena.mu.Lock()
 	defer w.arena.mu.Unlock()

@@ -62,7 +62,8 @@ func withLeader(t *testing.T, try func(w *world, old *node)) {
 	}
 }
 
-// readsOld deposes a leader whose replies are delayed, and reports whether it then serves a stale read.
+// readsOld delays the followers' replies to a leader, and then partitions that leader. It reports whether the old
+// leader serves outdated data after a new leader has accepted a write.
 func (w *world) readsOld(old *node) bool {
 	const d = 8 * time.Second
 	w.net.setLate("", old.addr, 2*time.Second)

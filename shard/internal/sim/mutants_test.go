@@ -13,8 +13,8 @@ import (
 // mutants lists the planted bugs. Each is enabled by a build tag.
 var mutants = []struct {
 	tag, bug string
-	// These are the test that must fail, a regexp for its output, and its directory if it is in
-	// another package. The regexp keeps an unrelated failure from counting.
+	// The by field names the test that must fail, and dir is its directory if it is in another package. The test's
+	// output must match the regexp in finding, so that an unrelated failure does not count.
 	by, finding, dir string
 }{
 	{"mutant_ackearly", "commands are acknowledged before they are committed",
@@ -63,7 +63,7 @@ var mutants = []struct {
 		"TestMixedRoom", `a member that speaks .* was sent`, "../../../netio"},
 }
 
-// movesTest is a test in package shard.
+// movesTest is the test in package shard that must find the planted bugs in slot migration.
 const movesTest = "TestASlotThatMovesIsAsOneThatStays"
 
 // TestMutants builds each planted bug and checks that the expected test finds it. It does not use the race detector,

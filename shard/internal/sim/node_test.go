@@ -50,7 +50,7 @@ type life struct {
 	at      *assembly.Node      // nil until the process is ready; guarded by node.mu
 	leaving atomic.Bool         // a graceful shutdown is in progress
 	cut     atomic.Bool         // the node is isolated and must refuse clients
-	doubts  atomic.Uint64       // counts how often pushes to sessions may have been lost
+	doubts  atomic.Uint64       // counts the events in which pushes to sessions may have been lost
 	over    atomic.Int64        // when the process first stopped serving, in ns, or 0
 }
 

@@ -15,7 +15,7 @@ import (
 // aroundLimit is the page size when reading the records ranked around an owner.
 const aroundLimit = 3
 
-// operate does one random operation and records it.
+// operate performs a random leaderboard operation and adds it to the linearizability history.
 func (c *client) operate() {
 	c.observe(c.choose(), []grid.Level{grid.Leader, grid.Leader, grid.Linearizable, grid.Stale}[c.rand.IntN(4)])
 }
@@ -35,10 +35,10 @@ func (c *client) choose() input {
 	return in
 }
 
-// endAt returns the end of the period that a time is in.
+// endAt returns the end, in Unix seconds, of the leaderboard period that contains stamp (µs).
 func endAt(stamp int64) int64 { return (stamp/1e6/periodSeconds + 1) * periodSeconds }
 
-// observe does an operation and records it.
+// observe performs a leaderboard operation and adds it to the linearizability history.
 func (c *client) observe(in input, level grid.Level) {
 	called := c.w.event()
 	out, fate := c.do(in, level)
@@ -193,7 +193,7 @@ func ownerID(n int) grid.ID { return grid.ID{byte(n), 1} }
 // fields encodes a request's fields as an array, which is the form of a command body.
 func fields(r request) []byte { return r.Append(pack.AppendArray(nil, r.Fields())) }
 
-// create makes the boards of a run; false when that did not succeed in time.
+// create creates the simulation's leaderboards, and reports whether that succeeded in time.
 func (c *client) create() bool {
 	c.patient = true
 	for i := range boards {

@@ -47,7 +47,7 @@ type push struct {
 	pushed
 }
 
-// pushesOf copies pushes.
+// pushesOf copies the pushes out of e, whose buffers are reused.
 func pushesOf(e *grid.Effects) (all []push) {
 	for _, one := range e.Pushes {
 		all = append(all, push{one.To, slices.Clone(e.Of(one.Stream)), slices.Clone(e.Of(one.Audience)),
@@ -92,7 +92,7 @@ func (p *pushDelivery) relay(
 	})
 }
 
-// once fails if a gateway gets a message or a change a second time.
+// once fails the run if a gateway receives the same chat message or edit twice.
 func (p *pushDelivery) once(n *node, one *push) {
 	in := pack.NewCursor(one.body)
 	e, err := chat.DecodeMessageEvent(&in)

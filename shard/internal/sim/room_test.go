@@ -127,7 +127,7 @@ func (r *roomLog) take() {
 	}
 }
 
-// history reads a page forward.
+// history reads a page of the room's messages, oldest first, starting at sequence number from.
 func (r *roomLog) history(from uint64) (*chat.HistoryReply, bool) {
 	q := chat.HistoryRequest{Key: r.key, From: from, Limit: 1 + r.p.rand.IntN(chat.HistoryMessagesMax)}
 	level := []grid.Level{grid.Leader, grid.Linearizable}[r.p.rand.IntN(2)]

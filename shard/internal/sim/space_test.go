@@ -59,7 +59,7 @@ func (d *simDisk) usage() vfs.DiskUsage {
 	return vfs.DiskUsage{TotalBytes: diskBytes, AvailBytes: diskBytes}
 }
 
-// watch opens the disk.Space for a process.
+// watch starts monitoring the disk's free space for one server process.
 func (d *simDisk) watch(dir string, c clock.Clock, g *gate.Gate) (*disk.Space, error) {
 	return disk.OpenSpace(disk.SpaceOptions{FS: spaceFS{d.mem, d}, Dir: dir, Clock: c, Gate: g,
 		FreeMin: diskFreeMin, BallastBytes: ballastBytes})

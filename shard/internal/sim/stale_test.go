@@ -7,7 +7,7 @@ import (
 // written holds every score ever submitted, by board and owner. A stale read may return any of these scores.
 type written map[[2]int]map[int64]bool
 
-// willWrite notes a submission before it is sent.
+// willWrite records a score before it is submitted, so that a stale read may return it.
 func (w *world) willWrite(in input) {
 	w.mu.Lock()
 	defer w.mu.Unlock()

@@ -86,7 +86,7 @@ func (w *world) drawID() (id grid.ID) {
 	return id
 }
 
-// newTicket returns a ticket that matches all others after a second.
+// newTicket returns a matchmaker ticket that accepts any opponent after waiting for a second.
 func (p *player) newTicket() *matchmaker.Ticket {
 	mode := p.rand.IntN(2)
 	return &matchmaker.Ticket{ID: p.w.drawID(), Min: 2, Max: 2 + p.rand.IntN(2), Patience: time.Second,
@@ -124,7 +124,7 @@ func (p *player) status() (s matchmaker.Status, ok bool) {
 	return s, ok
 }
 
-// takeBack removes a ticket, if there is one.
+// takeBack removes one of the player's matchmaker tickets. If there is none, it sends an unknown ticket ID.
 func (p *player) takeBack() {
 	s, _ := p.status()
 	id := grid.ID{0: 1}

@@ -70,8 +70,8 @@ func FuzzHello(f *testing.F) {
 	})
 }
 
-// FuzzVerdict checks that a handshake HMAC becomes invalid if the verdict, the sender's role or a hello message
-// changes.
+// FuzzVerdict checks that the HMAC on a handshake's final message becomes invalid if that message, the sender's role or
+// a hello message changes.
 func FuzzVerdict(f *testing.F) {
 	key, hellos := []byte("a secret of the cluster"), [2][]byte{[]byte("one"), []byte("two")}
 	v := verdict{reason: peer.BadClock, clock: 7, text: "what to do"}
