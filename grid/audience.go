@@ -18,7 +18,8 @@ type Audience []byte
 // AudienceMax is the maximum number of sessions that an Audience can list.
 const AudienceMax = 252
 
-// These tags are the first byte of an Audience that selects by user instead of by session.
+// These tags are the first byte of an Audience that selects one user, all other players or all
+// backends. Lower first bytes count the listed sessions.
 const (
 	ofUser byte = AudienceMax + 1 + iota
 	ofOthers

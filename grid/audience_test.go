@@ -11,7 +11,8 @@ import (
 func TestAudience(t *testing.T) {
 	for name, x := range map[string]struct {
 		audience []byte
-		has      [4]bool // expected result per session i; its user is i%2, and session 3 is a backend
+		// has[i] is whether the audience should include session i, which belongs to user i%2. Session 3 is a backend.
+		has [4]bool
 	}{
 		"all":     {nil, [4]bool{true, true, true, true}},
 		"all but": {grid.AllBut(nil, 2), [4]bool{true, true, false, true}},

@@ -12,7 +12,8 @@ type Effects struct {
 	Pushes []Push
 	Bytes  []byte   // backing buffer for the byte spans in Pushes
 	Nodes  []uint32 // backing buffer for Push.Nodes
-	// Due lists the slots that have new messages to deliver or archive. It may contain duplicates.
+	// Due lists the slots that have new outbox messages to deliver, or new chat messages to
+	// archive. It may contain duplicates.
 	Due []Slot
 	// The Comes flag is set when a slot starts migrating to this shard. The Arrived flag is set
 	// when this shard starts serving a migrated slot.
@@ -50,7 +51,8 @@ type Address struct {
 // Of returns the range of e.Bytes that s describes.
 func (e *Effects) Of(s Span) []byte { return e.Bytes[s.From:s.To] }
 
-// Begin returns the buffer to which the next push's body is appended.
+// Begin starts a new push. Append the push's body to the returned buffer, and pass the result to
+// Broadcast or Push.
 func (e *Effects) Begin() []byte {
 	e.start = len(e.Bytes)
 	return e.Bytes

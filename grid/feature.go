@@ -38,7 +38,8 @@ type Feature struct {
 	// Events are the types of the events that the feature adds to the event stream.
 	Events []*event.Type
 
-	// Closed lists the stream kinds that players can join only if Admit allows it.
+	// Closed lists this feature's members-only stream kinds. A player can join such a stream only
+	// if Admit returns nil.
 	Closed []StreamKind
 	Admit  func(ctx context.Context, s Services, c *Caller, key []byte) error
 	// Owns, if set, reports whether this feature controls access to the given stream. It lets two

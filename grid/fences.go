@@ -1,7 +1,9 @@
 package grid
 
 import (
+	"cmp"
 	"fmt"
+	"slices"
 
 	"github.com/thronggrid/throng/grid/pack"
 )
@@ -10,7 +12,7 @@ import (
 // all earlier incarnations of that node are dead. The slice is sorted by node and immutable.
 type Fences []Origin
 
-// Dead reports whether an incarnation has ended.
+// Dead reports whether the run of a node that o identifies is known to have ended.
 func (f Fences) Dead(o Origin) bool {
 	for _, at := range f {
 		if at.Node() == o.Node() {
@@ -20,8 +22,8 @@ func (f Fences) Dead(o Origin) bool {
 	return false
 }
 
-// Below returns the fences that f has not reached yet. It selects each fence of its argument for
-// which f has either an older fence for the same node, or no fence for that node.
+// Below returns the elements of other that tell f something new. Such an element either declares
+// more runs of its node dead than f does, or belongs to a node that f does not list.
 func (f Fences) Below(other Fences) (missing Fences) {
 	for _, want := range other {
 		at := Origin(0)
@@ -39,23 +41,13 @@ func (f Fences) Below(other Fences) (missing Fences) {
 
 // With returns a copy of f in which all earlier incarnations of o's node are dead.
 func (f Fences) With(o Origin) Fences {
-	out := make(Fences, 0, len(f)+1)
-	for _, at := range f {
-		if at.Node() < o.Node() {
-			out = append(out, at)
-		}
+	out := slices.Clone(f)
+	i, found := slices.BinarySearchFunc(f, o.Node(),
+		func(at Origin, node uint32) int { return cmp.Compare(at.Node(), node) })
+	if !found {
+		return slices.Insert(out, i, o)
 	}
-	out = append(out, o)
-	for _, at := range f {
-		if at.Node() == o.Node() {
-			out[len(out)-1] = max(at, o)
-		}
-	}
-	for _, at := range f {
-		if at.Node() > o.Node() {
-			out = append(out, at)
-		}
-	}
+	out[i] = max(out[i], o)
 	return out
 }
 

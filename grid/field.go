@@ -1,7 +1,10 @@
 package grid
 
 import (
+	"bytes"
 	"encoding/binary"
+	"encoding/json"
+	"unicode/utf8"
 
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/pack"
@@ -102,4 +105,10 @@ func CheckKey(key []byte) error {
 		return fault.New(fault.InvalidArgument, "a stream without a kind: send [kind, name]")
 	}
 	return checkStream(StreamKind(key[0]), key[1:])
+}
+
+// IsObject reports whether text is a valid JSON object.
+func IsObject(text []byte) bool {
+	return bytes.HasPrefix(bytes.TrimLeft(text, " \t\r\n"), []byte("{")) &&
+		json.Valid(text) && utf8.Valid(text)
 }

@@ -14,12 +14,13 @@ const (
 	PageRecordsBound                      // page_records_max
 	StripesBound                          // stripes_max, per board
 	StreamsPerSessionBound                // streams_per_session_max
-	// An edge does not count boards or channels. It receives each of the next two limits only while
-	// that limit is reached, and then rejects requests that would create another board or channel.
+	// Prepare cannot count boards or channels. The node therefore sets BoardsBound or ChannelsBound
+	// only while that limit is reached. While the bound is set, requests that would create another
+	// board or channel are rejected.
 	BoardsBound   // boards_max
 	ChannelsBound // channels_max
-	// TailBytesBound never rejects a request. Its value travels with each chat message, and the
-	// channel trims its in-memory tail to that size.
+	// TailBytesBound never rejects a request. Its value travels with each chat message, and limits
+	// how many bytes of recent messages the channel keeps in memory.
 	TailBytesBound         // chat_tail_bytes
 	StorageValueBytesBound // storage_value_bytes_max
 	bounds
@@ -65,8 +66,9 @@ type Limit struct {
 // Limits holds the configured value of each Bound. Zero, or a value above the built-in maximum,
 // selects that maximum. A nil *Limits is all zeros.
 //
-// Only edges see the configuration. Prepare checks the limits that depend only on the request.
-// Limits that depend on state travel in the command, so that all replicas apply it identically.
+// Only the node that receives a request reads the configuration. Prepare checks the limits that
+// depend only on the request. Limits that depend on state travel in the command, so that all
+// replicas apply it identically.
 type Limits [bounds]int
 
 // Of returns the value of a bound, or 0 if it is not set.

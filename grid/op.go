@@ -33,7 +33,8 @@ type Caller struct {
 	Shadowed bool
 	// Script is set when a script calls on the user's behalf. Such calls run no hooks.
 	Script bool
-	// Heard makes the operation skip hooks, because they are run elsewhere for this request.
+	// Heard makes the operation skip script hooks. It is set when the transport or an enclosing
+	// operation already runs the hooks for the client's request.
 	Heard  bool
 	Peer   *Peer // client details for scripts; nil if unknown
 	Names        // the caller's names as other users see them; empty if unknown
@@ -80,8 +81,8 @@ type Op struct {
 	// Selects marks a Relay operation that can choose its recipients. The body from Prepare starts
 	// with an Audience, and the rest of the body is pushed only to that audience.
 	Selects bool
-	// OfStream is set if the routing key is a stream key. Players can access a closed stream only
-	// while they are on it; see Closes.
+	// OfStream is set if the routing key is a stream key. If the stream is members-only, a player
+	// must have joined it to use the operation; see Closes.
 	OfStream bool
 	// Open, if nonzero, exempts one stream kind from the membership check of OfStream. Any player
 	// may use this operation on streams of that kind.
@@ -94,7 +95,8 @@ type Op struct {
 	ServerOnly bool
 	// OfSession marks an operation on the caller's own session, which requires a connection.
 	OfSession bool
-	// Types holds the declared request and reply types, for edges that work by reflection.
+	// Types holds the declared request and reply types, for transports that encode them by
+	// reflection, such as the JSON API.
 	Types *Types
 
 	Prepare Prepare // validates the request and converts it to a command or query
@@ -123,7 +125,7 @@ type Op struct {
 }
 
 // Accept checks the caller's permission and calls Prepare to convert the request to a command or
-// query. Every edge goes through Accept.
+// query. Every transport must call Accept instead of calling Prepare directly.
 func (o *Op) Accept(
 	c *Caller, in *pack.Cursor, n int, out []byte,
 ) (key, body []byte, err error) {

@@ -2,13 +2,14 @@ package grid
 
 import (
 	"context"
+	"reflect"
 
 	"github.com/thronggrid/throng/grid/pack"
 	"github.com/thronggrid/throng/grid/record"
 )
 
-// Operation declares an operation with request type Q and reply type R, for callers on any edge. A
-// feature declares each operation once, as a variable such as leaderboard.Submit.
+// Operation declares an operation with request type Q and reply type R, for callers on any
+// transport. A feature declares each operation once, as a variable such as leaderboard.Submit.
 type Operation[Q Request, R any] struct {
 	// Op describes how to call the operation. The handler is attached in Feature.Ops.
 	Op
@@ -99,3 +100,31 @@ func AppendNothing(out []byte, _ struct{}) []byte { return pack.AppendArray(out,
 
 // DecodeNothing decodes an empty reply.
 func DecodeNothing(in *pack.Cursor) (struct{}, error) { return struct{}{}, in.End(in.Fields(0)) }
+
+// Types describes an Operation's request and reply types for reflection.
+type Types struct {
+	Request reflect.Type // a pointer type that implements Request
+	Reply   reflect.Type
+	Decode  func(*pack.Cursor) (any, error) // decodes the reply
+}
+
+// Typed returns the Op with its Types field filled in from Q and R. If the field is already set it
+// is kept, because the handler may use different types than callers do.
+func (o Operation[Q, R]) Typed() Op {
+	if o.Types == nil {
+		decode := o.Decode
+		o.Types = &Types{reflect.TypeFor[Q](), reflect.TypeFor[R](),
+			func(in *pack.Cursor) (any, error) { return decode(in) }}
+	}
+	return o.Op
+}
+
+// PreparedBy returns an Op that validates requests with the given function and executes them in one
+// slot. It also records the request and reply types in Op.Types.
+func (o Operation[Q, R]) PreparedBy(prepare Prepare) Op { return o.Typed().PreparedBy(prepare) }
+
+// CommittedBy returns an Op that runs in a record transaction, as Op.CommittedBy does. It also
+// records the request and reply types in Op.Types.
+func (o Operation[Q, R]) CommittedBy(prepare Prepare, commit Commit) Op {
+	return o.Typed().CommittedBy(prepare, commit)
+}

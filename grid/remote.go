@@ -16,7 +16,8 @@ var ErrRemote = errors.New("the slot is served by another node: it is asked")
 // ShardClient.Read signals the same condition with ErrPartial. StatusPartial is not a fault.Code.
 const StatusPartial = 0xfe
 
-// staleFields is the length of the [age, reply] array that answers a Stale read.
+// staleFields is the length of the array that answers a Stale read. Its elements are the age of the
+// data and the query's reply.
 const staleFields = 2
 
 // BeginStale appends the prefix of a Stale read's [age, reply] array; the caller appends the reply.

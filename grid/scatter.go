@@ -2,7 +2,9 @@ package grid
 
 import (
 	"fmt"
+	"slices"
 
+	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/pack"
 )
 
@@ -50,7 +52,8 @@ func (e *Redirect) Error() string { return fmt.Sprintf("the command belongs to s
 // redirectFields is the number of fields in an encoded Redirect.
 const redirectFields = 5
 
-// Append encodes the redirect with the command's request id: [slot, seq, low, mark, body].
+// Append encodes the redirect as an array of the destination slot, the Seq, Low and Mark fields of
+// the command's request id, and the command's body.
 func (e *Redirect) Append(b []byte, id *RequestID) []byte {
 	b = pack.AppendUint(pack.AppendArray(b, redirectFields), uint64(e.Slot))
 	b = pack.AppendUint(b, id.Seq)
@@ -59,8 +62,8 @@ func (e *Redirect) Append(b []byte, id *RequestID) []byte {
 	return pack.AppendBytes(b, e.Body)
 }
 
-// ReadRedirect decodes the output of Redirect.Append. Body aliases the input, and id.Client is left
-// for the edge to fill in.
+// ReadRedirect decodes the output of Redirect.Append. Body aliases the input, and id.Client is not
+// encoded, so the caller must fill it in.
 func ReadRedirect(outcome []byte) (e Redirect, id RequestID, err error) {
 	in := pack.NewCursor(outcome)
 	n := in.Array()
@@ -77,4 +80,60 @@ func ReadRedirect(outcome []byte) (e Redirect, id RequestID, err error) {
 	}
 	e.Slot, id.Mark = Slot(slot), uint32(mark)
 	return e, id, nil
+}
+
+// Gathering assembles the reply to a read that spans several slots. A Gathering handles one read at
+// a time.
+type Gathering struct {
+	Level Level // the consistency level at which the slots are queried
+	// Read queries one slot.
+	Read Read
+
+	age ReplyAge
+	cut Read // g.readPart, cached to avoid an allocation per read
+}
+
+// Finish appends the complete reply to out, given the partial reply from the first slot. On error
+// it returns out unchanged.
+func (g *Gathering) Finish(s Scatter, body, part, out []byte) ([]byte, error) {
+	g.age = ReplyAge{Level: g.Level}
+	if g.cut == nil {
+		g.cut = g.readPart
+	}
+	part, err := g.age.Cut(part)
+	if err != nil {
+		return out, err
+	}
+	reply, err := s.Gather(body, part, g.cut, out)
+	if err != nil {
+		return out, err
+	}
+	if g.Level == Stale {
+		var room [16]byte
+		reply = slices.Insert(reply, len(out), g.age.Begin(room[:0])...)
+	}
+	return reply, nil
+}
+
+// readPart queries one slot. A reply to a Stale read starts with the age of its data, which
+// readPart records and removes.
+func (g *Gathering) readPart(slot Slot, kind Kind, body, out []byte) ([]byte, error) {
+	reply, err := g.Read(slot, kind, body, out)
+	if err != nil || g.Level != Stale {
+		return reply, err
+	}
+	part, err := g.age.Cut(reply[len(out):])
+	if err != nil {
+		return out, err
+	}
+	return append(reply[:len(out)], part...), nil
+}
+
+// Follow records a redirect so that later commands go directly to the right slot.
+func (o *Op) Follow(to *Redirect) error {
+	if o.Scatter == nil {
+		return fault.New(fault.Internal, "%s does not support redirects", o.Name)
+	}
+	o.Scatter.Learn(to.Body)
+	return nil
 }

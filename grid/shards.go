@@ -1,7 +1,7 @@
 package grid
 
-// Shards gives edges access to slots. Package shard/host implements it for the slots that this node
-// leads, and shard/router for the whole cluster.
+// Shards gives the client-facing transports (edges) access to slots. Package shard/host implements
+// it for the slots that this node leads, and shard/router for the whole cluster.
 type Shards interface {
 	// Open returns a new client that passes the results of its requests to the callback. It may be
 	// called from any goroutine.

@@ -123,3 +123,10 @@ type Subject struct {
 	// Text formats a key for display. It is nil if keys are already readable.
 	Text func(key string) string
 }
+
+// Size is a count of objects and their estimated memory use, which is the length of their strings
+// plus a measured average overhead.
+type Size struct{ Count, Bytes int64 }
+
+// Plus returns the sum of two sizes.
+func (s Size) Plus(o Size) Size { return Size{s.Count + o.Count, s.Bytes + o.Bytes} }

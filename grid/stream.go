@@ -176,7 +176,8 @@ const (
 	matchMark   = "\x8a\x7c\xb0"
 )
 
-// MarkMatch turns random bytes into a match id that encodes the match type. See match.Sort.
+// MarkMatch turns random bytes into a match id that encodes the match type, such as authoritative
+// or turn-based. The sort argument is a match.Sort.
 func MarkMatch(random ID, sort uint8) ID {
 	copy(random[matchMarkAt:], matchMark)
 	if random[matchMarkAt+len(matchMark)] = sort; sort == 0 {

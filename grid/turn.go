@@ -7,7 +7,7 @@ import "github.com/thronggrid/throng/grid/core/swap"
 type Turn struct {
 	Slot  Slot
 	Stamp int64 // the slot's logical time in microseconds; strictly increasing
-	// Fences records which incarnations of gateway nodes are dead.
+	// Fences records which runs of each node have ended, and with them their client connections.
 	Fences Fences
 	// FeatureLevel is the active feature level. It selects between old and new rules in Apply.
 	FeatureLevel uint64
@@ -26,8 +26,8 @@ type Turn struct {
 	Users Users
 	// Sessions gives access to the sessions of this slot's users.
 	Sessions Sessions
-	// Effects collects pushes. It is nil on a follower and during replay, when none are sent. The
-	// state must never depend on it.
+	// Effects collects pushes. It is nil on a follower and during replay, when none are sent. A
+	// command must change the state in the same way whether or not Effects is nil.
 	Effects *Effects
 	// Swap stores unused parts of the state on disk. It may be nil.
 	Swap swap.Disk
@@ -127,3 +127,24 @@ func (o Origin) Node() uint32 { return uint32(o >> incarnationBits) }
 
 // Incarnation returns the number that identifies this run of the node.
 func (o Origin) Incarnation() uint64 { return uint64(o) & (1<<incarnationBits - 1) }
+
+// Tickets is notified of changes to this slot's sessions and parties, which may hold matchmaker
+// tickets.
+type Tickets interface {
+	// Resumed is called when a session moves to a new connection.
+	Resumed(t *Turn, user ID, at Address)
+	// NamesChanged is called when a session's user gets a new username or display name.
+	NamesChanged(t *Turn, user ID, session SessionID, names Names)
+	// Ended is called when a session ends.
+	Ended(t *Turn, user ID, session SessionID)
+	// Regrouped is called when a member joins or leaves a party.
+	Regrouped(t *Turn, party ID)
+}
+
+// Addresses locates the connections of this slot's sessions and party members.
+type Addresses interface {
+	// OfSession returns a session's current or last address, or false if the session has ended.
+	OfSession(user ID, session SessionID) (Address, bool)
+	// OfParty returns the addresses of the members of the party with the given stream key.
+	OfParty(key []byte) []Address
+}

@@ -9,7 +9,8 @@ import (
 	"pgregory.net/rapid"
 )
 
-// TestUserIDGolden pins derived user ids. Changing them would orphan stored players.
+// TestUserIDGolden checks that credentials always give the same user ids. If the ids changed, players would lose access
+// to their stored data.
 func TestUserIDGolden(t *testing.T) {
 	for _, tc := range []struct{ provider, id, want string }{
 		{"custom", "carlsen", "3bba2a60-2e1f-5158-bc46-d12c023a70c2"},
@@ -42,7 +43,8 @@ func TestDerivedIDs(t *testing.T) {
 	})
 }
 
-// TestSlotGolden pins the slot hash. Changing it would orphan stored boards.
+// TestSlotGolden checks that keys always hash to the same slots. If the hash changed, requests would look for stored
+// boards in the wrong slots.
 func TestSlotGolden(t *testing.T) {
 	for key, want := range map[string]Slot{
 		"":               2457, // the key's xxhash64 is ef46db3751d8e999

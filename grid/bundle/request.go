@@ -7,8 +7,8 @@ import (
 	"github.com/thronggrid/throng/grid/pack"
 )
 
-// Request lists writes to execute atomically. Encoding: [[[kind, [field, …]], …]]. Build each write
-// with the Of function.
+// Request lists writes to execute atomically. Encoding: [[[message kind, [request field, …]], …]].
+// Build each write with the Of function.
 type Request struct{ Writes []Part }
 
 // Part is one write of a bundle.

@@ -6,7 +6,8 @@ import (
 )
 
 const (
-	// source is the CloudEvents source. It is constant because ids are unique across the cluster.
+	// source is the CloudEvents source. CloudEvents requires ids to be unique per source. Event ids
+	// are unique across the cluster, so all nodes can share one source.
 	source = "/throng"
 	noSlot = -1
 	// keptBytes is the size of the largest buffer that a batch reuses.

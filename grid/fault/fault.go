@@ -83,12 +83,10 @@ func Of(err error) *Error {
 	if e, is := err.(*Error); is { // fast path, to keep a flood of rejections cheap
 		return e
 	}
-	var e *Error
-	if errors.As(err, &e) {
+	if e, is := errors.AsType[*Error](err); is {
 		return e
 	}
-	var p *pack.Error
-	if errors.As(err, &p) {
+	if p, is := errors.AsType[*pack.Error](err); is {
 		return New(InvalidArgument,
 			"the message cannot be decoded: %v; see docs/protocol.md for its fields", p)
 	}

@@ -41,7 +41,7 @@ func TestRoundTrip(t *testing.T) {
 func TestLaterFieldsAreSkipped(t *testing.T) {
 	want := fault.New(fault.NotFound, "no such board")
 	b := want.Append(nil)
-	b[0] = 0x97 // change the array header from 4 fields to 7
+	b[0] = 0x97 // make the msgpack array header declare 7 fields instead of 4
 	b = pack.AppendBool(b, false)
 	b = pack.AppendArray(b, 1)
 	b = pack.AppendString(b, "what a later version knows")

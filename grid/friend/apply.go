@@ -1,8 +1,11 @@
 package friend
 
 import (
+	"context"
+
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/event"
+	"github.com/thronggrid/throng/grid/internal/tables"
 	"github.com/thronggrid/throng/grid/notification"
 	"github.com/thronggrid/throng/grid/record"
 	"github.com/thronggrid/throng/grid/record/outbox"
@@ -63,8 +66,8 @@ func apply(tx *outbox.Tx, by requester, other grid.ID, do change) error {
 	return notification.Add(tx, news, other)
 }
 
-// replace stores one user's row of a relationship if its state has changed. It also updates the
-// user's relationship counts and enforces RelationsMax.
+// replace stores one user's row of a relationship if its state differs from the previous state,
+// was. It also updates the user's relationship counts and enforces RelationsMax.
 func replace(tx *outbox.Tx, s *side, was State, whose string) error {
 	if s.state == was {
 		return nil
@@ -128,4 +131,21 @@ func leaveDirectStream(tx *outbox.Tx, user, other grid.ID) error {
 		}
 	}
 	return nil
+}
+
+// DeleteUser deletes all of a user's relationships, including the other players' rows for them. It
+// works in batches and is safe to retry.
+func DeleteUser(ctx context.Context, store record.Store, user grid.ID) error {
+	owned := record.Range{Prefix: []record.Value{record.UUID(user)}, Limit: rowsAtOnce}
+	return tables.Drain(ctx, store, Table, owned, func(tx record.Tx, page record.Page) error {
+		for _, row := range page.Rows {
+			if err := end(tx, user, row.Key[1].UUID()); err != nil {
+				return err
+			}
+		}
+		if page.Next != nil {
+			return nil
+		}
+		return tx.Delete(Counts, record.UUID(user))
+	})
 }

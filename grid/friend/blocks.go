@@ -8,6 +8,7 @@ import (
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/core/call"
 	"github.com/thronggrid/throng/grid/fault"
+	"github.com/thronggrid/throng/grid/internal/tables"
 	"github.com/thronggrid/throng/grid/presence"
 	"github.com/thronggrid/throng/grid/record"
 )
@@ -34,11 +35,7 @@ func MayMeet(ctx context.Context, s *grid.Services, who grid.ID, others ...grid.
 // the player.
 func Unblocked(r record.Reader, who grid.ID, others ...grid.ID) (fine []grid.ID, _ error) {
 	for some := range slices.Chunk(others, record.RowsMax) {
-		keys := make([][]record.Value, len(some))
-		for i, other := range some {
-			keys[i] = (&side{user: who, other: other}).key()
-		}
-		rows, err := r.GetMany(Table, keys...)
+		rows, err := r.GetMany(Table, tables.Keys(some, record.UUID(who))...)
 		if err != nil {
 			return nil, err
 		}
@@ -54,8 +51,8 @@ func Unblocked(r record.Reader, who grid.ID, others ...grid.ID) (fine []grid.ID,
 // membersMax is the number of stream members that MayJoin checks for blocks.
 const membersMax = 1000
 
-// MayJoin returns ErrApart if there is a block between the caller and any user on the stream. See
-// MayJoinWith for an exception.
+// MayJoin returns ErrApart if there is a block between the caller and any user on the stream.
+// Blocks are ignored if the caller already has a place in the match; see MayJoinWith.
 func MayJoin(ctx context.Context, s *grid.Services, c *grid.Caller, key []byte) error {
 	there, err := members(ctx, s, key)
 	if err != nil || len(there) == 0 {

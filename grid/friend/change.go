@@ -25,8 +25,6 @@ type changer struct {
 	accounts *account.Client
 }
 
-func newChanger(s *grid.Services) changer { return changer{s, &account.Client{Calls: s.Calls}} }
-
 func (s changer) add(
 	ctx context.Context, c *grid.Caller, r *ChangeRequest,
 ) (reply ChangeReply, err error) {

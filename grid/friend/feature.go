@@ -2,6 +2,7 @@ package friend
 
 import (
 	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/account"
 	"github.com/thronggrid/throng/grid/event"
 	"github.com/thronggrid/throng/grid/record"
 )
@@ -43,7 +44,7 @@ var Feature = grid.Feature{
 	Events: []*event.Type{friendChanged},
 	Since:  2,
 	Ops: func(s grid.Services) []grid.Op {
-		from, to := reader{s.Records}, newChanger(&s)
+		from, to := reader{s.Records}, changer{&s, &account.Client{Calls: s.Calls}}
 		return []grid.Op{
 			Add.ServedBy(readChange, to.add, appendChangeReply),
 			Remove.ServedBy(readChange, to.remove, appendChangeReply),

@@ -5,12 +5,13 @@ import (
 
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/fault"
+	"github.com/thronggrid/throng/grid/internal/tables"
 	"github.com/thronggrid/throng/grid/pack"
 	"github.com/thronggrid/throng/grid/record"
 )
 
 // ListRequest lists a user's relationships, ordered by State and then by age. Encoding: [user or
-// nil, state or nil, limit, cursor], optionally followed by [user id, …].
+// nil, state or nil, limit, cursor], optionally followed by Among.
 //
 //codec:generate request read=readList
 type ListRequest struct {
@@ -63,7 +64,12 @@ func (s reader) list(
 		return reply, err
 	}
 	if len(r.Among) > 0 {
-		return s.among(ctx, user, r)
+		keys := tables.Keys(r.Among, record.UUID(user))
+		rows, err := tables.GetMany(ctx, s.records, Table, keys...)
+		if err == nil {
+			reply.Entries, err = r.entries(rows)
+		}
+		return reply, err
 	}
 	rows := record.Range{Index: byState, Limit: r.Limit, Prefix: []record.Value{record.UUID(user)}}
 	if r.State != nil {
@@ -75,50 +81,29 @@ func (s reader) list(
 	if rows.After, err = grid.PositionOf(list, r.Cursor); err != nil {
 		return reply, err
 	}
-	err = s.records.View(ctx, func(v record.Reader) error {
-		page, err := v.Scan(Table, rows)
-		if err != nil {
-			return err
-		}
-		reply = ListReply{Next: grid.CursorOf(list, page.Next)}
-		for _, row := range page.Rows {
-			var x side
-			if err := x.read(row); err != nil {
-				return err
-			}
-			reply.Entries = append(reply.Entries, x.entry())
-		}
-		return nil
-	})
+	page, err := tables.Scan(ctx, s.records, Table, rows)
+	if err != nil {
+		return reply, err
+	}
+	reply.Next = grid.CursorOf(list, page.Next)
+	reply.Entries, err = r.entries(page.Rows)
 	return reply, err
 }
 
-func (s *side) entry() Entry { return Entry{s.other, s.state, s.updated, s.metadata} }
-
-// among lists the user's relationships with the users in r.Among.
-func (s reader) among(
-	ctx context.Context, user grid.ID, r *ListRequest,
-) (reply ListReply, err error) {
-	keys := make([][]record.Value, len(r.Among))
-	for i, other := range r.Among {
-		keys[i] = []record.Value{record.UUID(user), record.UUID(other)}
-	}
-	err = s.records.View(ctx, func(v record.Reader) error {
-		rows, err := v.GetMany(Table, keys...)
-		reply = ListReply{}
-		for _, row := range rows {
-			var x side
-			if row == nil {
-				continue
-			}
-			if err := x.read(row); err != nil {
-				return err
-			}
-			if x.state <= Blocked && (r.State == nil || *r.State == x.state) {
-				reply.Entries = append(reply.Entries, x.entry())
-			}
+// entries converts rows of Table to friend list entries. It skips nil rows, rows that are hidden
+// from the user, and rows that do not match r.State.
+func (r *ListRequest) entries(rows []*record.Row) (all []Entry, _ error) {
+	for _, row := range rows {
+		if row == nil {
+			continue
 		}
-		return err
-	})
-	return reply, err
+		var x side
+		if err := x.read(row); err != nil {
+			return nil, err
+		}
+		if x.state <= Blocked && (r.State == nil || *r.State == x.state) {
+			all = append(all, Entry{x.other, x.state, x.updated, x.metadata})
+		}
+	}
+	return all, nil
 }

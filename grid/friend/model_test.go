@@ -68,7 +68,8 @@ func (m *model) end(t two) {
 	}
 }
 
-// tell stores a notification from t[0] to t[1], replacing any with the same sender and code.
+// tell records that player t[0] sent a notification to player t[1]. It replaces any earlier notification with the same
+// sender and code.
 func (m *model) tell(t two, code int) {
 	m.forget(t, code)
 	m.told[t[1]] = append(m.told[t[1]], told{t[0], code})
@@ -78,7 +79,7 @@ func (m *model) forget(t two, code int) {
 	m.told[t[1]] = slices.DeleteFunc(m.told[t[1]], func(x told) bool { return x == told{t[0], code} })
 }
 
-// state returns t[0]'s view of the relationship with t[1], or false if t[0] sees none.
+// state returns the state that player t[1] has in the friend list of player t[0], or false if t[1] is not listed.
 func (m *model) state(t two) (s friend.State, is bool) {
 	switch {
 	case m.blocked[t]:

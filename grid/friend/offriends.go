@@ -4,6 +4,7 @@ import (
 	"context"
 
 	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/pack"
 	"github.com/thronggrid/throng/grid/record"
 )
 
@@ -56,4 +57,121 @@ func (s reader) ofFriends(
 		return err
 	})
 	return reply, err
+}
+
+// walk is an iterator over friends of friends. It visits the user's friends, oldest first, and
+// reads each friend's own friend list.
+type walk struct {
+	record.Reader
+	user  grid.ID
+	limit int
+
+	before []byte  // position in the user's list just before the current friend, or nil
+	friend grid.ID // the current friend, or zero if not known yet
+	after  []byte  // position in the current friend's own list; nil at the start
+
+	looked int
+	found  []Acquaintance
+	next   []byte
+}
+
+// resume restores the iterator's position from the previous page's cursor (see walk.stop).
+func (w *walk) resume(position []byte) (err error) {
+	if position == nil {
+		return nil
+	}
+	in := pack.NewCursor(position)
+	more := in.Fields(3)
+	w.before = in.Bytes()
+	if w.friend, err = grid.ReadID(&in); err != nil {
+		return err
+	}
+	w.after = in.Bytes()
+	return in.End(more)
+}
+
+// friendsOf returns the index range to scan for a user's friends, starting after a cursor position.
+func friendsOf(user grid.ID, after []byte, limit int) record.Range {
+	return record.Range{Index: byState, After: after, Limit: limit,
+		Prefix: []record.Value{record.UUID(user), record.Uint(uint64(Friend))}}
+}
+
+func (w *walk) run() error {
+	for {
+		friends, err := w.Scan(Table, friendsOf(w.user, w.before, OfFriendsMax))
+		if err != nil {
+			return err
+		}
+		for _, row := range friends.Rows {
+			friend := grid.ID(row.Key[1].UUID())
+			if friend != w.friend {
+				w.friend, w.after = friend, nil
+			}
+			if full, err := w.friends(); full || err != nil {
+				return err
+			}
+			w.before = positionOf(row)
+		}
+		if friends.Next == nil {
+			return nil
+		}
+	}
+}
+
+// positionOf returns the cursor position from which a scan continues after the given row.
+func positionOf(row *record.Row) []byte { return Table.AppendPosition(nil, 0, row) }
+
+// friends adds the current friend's own friends to w.found, and reports whether the page must end.
+func (w *walk) friends() (full bool, err error) {
+	for w.looked++; ; {
+		page, err := w.Scan(Table, friendsOf(w.friend, w.after, OfFriendsMax))
+		if err != nil {
+			return false, err
+		}
+		known, err := w.excluded(page.Rows)
+		if err != nil {
+			return false, err
+		}
+		for i, row := range page.Rows {
+			if w.looked++; !known[i] {
+				if len(w.found) == w.limit {
+					w.stop()
+					return true, nil
+				}
+				w.found = append(w.found, Acquaintance{w.friend, row.Key[1].UUID()})
+			}
+			w.after = positionOf(row)
+		}
+		if w.looked >= examinedMax {
+			w.stop()
+			return true, nil
+		}
+		if page.Next == nil {
+			return false, nil
+		}
+	}
+}
+
+// excluded reports, for each row, whether to leave its player out of the results. It excludes the
+// user, the user's friends, and players who block or are blocked by the user.
+func (w *walk) excluded(rows []*record.Row) ([]bool, error) {
+	known, keys := make([]bool, len(rows)), make([][]record.Value, len(rows))
+	for i, row := range rows {
+		keys[i] = []record.Value{record.UUID(w.user), row.Key[1]}
+		known[i] = row.Key[1].UUID() == w.user
+	}
+	between, err := w.GetMany(Table, keys...)
+	for i, row := range between {
+		if row != nil {
+			state := State(row.Columns[0].Uint())
+			known[i] = state == Friend || state >= Blocked
+		}
+	}
+	return known, err
+}
+
+// stop ends the current page, and stores the cursor position of the next page in w.next.
+func (w *walk) stop() {
+	b := pack.AppendBytes(pack.AppendArray(nil, 3), w.before)
+	w.next = pack.AppendBytes(pack.AppendBytes(b, w.friend[:]), w.after)
 }

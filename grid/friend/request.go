@@ -7,7 +7,7 @@ import (
 )
 
 // ChangeRequest names the players to add, remove or block. Encoding: [user or nil, [user id, …],
-// [name, …], metadata], optionally followed by note. Unknown players are skipped.
+// [name, …], metadata], optionally followed by Note. Unknown players are skipped.
 //
 //codec:generate request
 type ChangeRequest struct {

@@ -160,7 +160,8 @@ func (s *membership) put(tx record.Tx) error {
 
 func stateValue(s State) record.Value { return record.Uint(uint64(s.Number())) }
 
-// remove deletes a group and all its membership rows. It calls gone for each member.
+// remove deletes a group and all its membership rows. It calls the gone callback with each member's
+// user id.
 func remove(tx record.Tx, g *stored, gone func(user grid.ID) error) error {
 	event.Of(tx).Add(groupDeleted, event.ID(g.ID), event.Text(g.Name))
 	if err := tx.Delete(Groups, record.UUID(g.ID)); err != nil {

@@ -399,51 +399,6 @@ func decodePlacesReply(in *pack.Cursor) (r PlacesReply, err error) {
 	return r, err
 }
 
-// appendCreateReply appends r to b as a msgpack array.
-func appendCreateReply(b []byte, r CreateReply) []byte {
-	b = pack.AppendArray(b, 1)
-	b = r.Group.append(b)
-	return b
-}
-
-// decodeCreateReply decodes one CreateReply, skipping any fields that a later version added.
-func decodeCreateReply(in *pack.Cursor) (r CreateReply, err error) {
-	more := in.Fields(1)
-	if err = r.Group.decode(in); err != nil {
-		return r, err
-	}
-	err = in.End(more)
-	return r, err
-}
-
-// appendDeleteReply appends r to b as a msgpack array.
-func appendDeleteReply(b []byte, r DeleteReply) []byte {
-	b = pack.AppendArray(b, 1)
-	b = pack.AppendBool(b, r.Deleted)
-	return b
-}
-
-// decodeDeleteReply decodes one DeleteReply, skipping any fields that a later version added.
-func decodeDeleteReply(in *pack.Cursor) (r DeleteReply, err error) {
-	more := in.Fields(1)
-	r.Deleted = in.Bool()
-	err = in.End(more)
-	return r, err
-}
-
-// appendDone appends r to b as a msgpack array.
-func appendDone(b []byte, r Done) []byte {
-	b = pack.AppendArray(b, 0)
-	return b
-}
-
-// decodeDone decodes one Done, skipping any fields that a later version added.
-func decodeDone(in *pack.Cursor) (r Done, err error) {
-	more := in.Fields(0)
-	err = in.End(more)
-	return r, err
-}
-
 // Fields returns the number of fields that Append appends.
 func (r *CreateRequest) Fields() int {
 	return 9
@@ -603,4 +558,49 @@ func readDelete(in *pack.Cursor, n int) (r *DeleteRequest, err error) {
 		return r, err
 	}
 	return r, in.Err()
+}
+
+// appendCreateReply appends r to b as a msgpack array.
+func appendCreateReply(b []byte, r CreateReply) []byte {
+	b = pack.AppendArray(b, 1)
+	b = r.Group.append(b)
+	return b
+}
+
+// decodeCreateReply decodes one CreateReply, skipping any fields that a later version added.
+func decodeCreateReply(in *pack.Cursor) (r CreateReply, err error) {
+	more := in.Fields(1)
+	if err = r.Group.decode(in); err != nil {
+		return r, err
+	}
+	err = in.End(more)
+	return r, err
+}
+
+// appendDeleteReply appends r to b as a msgpack array.
+func appendDeleteReply(b []byte, r DeleteReply) []byte {
+	b = pack.AppendArray(b, 1)
+	b = pack.AppendBool(b, r.Deleted)
+	return b
+}
+
+// decodeDeleteReply decodes one DeleteReply, skipping any fields that a later version added.
+func decodeDeleteReply(in *pack.Cursor) (r DeleteReply, err error) {
+	more := in.Fields(1)
+	r.Deleted = in.Bool()
+	err = in.End(more)
+	return r, err
+}
+
+// appendDone appends r to b as a msgpack array.
+func appendDone(b []byte, r Done) []byte {
+	b = pack.AppendArray(b, 0)
+	return b
+}
+
+// decodeDone decodes one Done, skipping any fields that a later version added.
+func decodeDone(in *pack.Cursor) (r Done, err error) {
+	more := in.Fields(0)
+	err = in.End(more)
+	return r, err
 }

@@ -15,9 +15,8 @@ var (
 	events = []*event.Type{groupCreated, groupUpdated, groupDeleted, groupMember}
 )
 
-// stateWords holds the membership state names used in events.
-var stateWords = [...]string{None: "none", Superadmin: "superadmin", Admin: "admin",
-	Member: "member", Request: "request", Banned: "banned"}
+// stateWords holds the membership state names used in events, indexed by State.
+var stateWords = None.Words()
 
 // addEvent adds a group.member_changed event if the user's state has changed.
 func (s *membership) addEvent(to *event.Batch, was State) {

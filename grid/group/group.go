@@ -7,7 +7,7 @@ import (
 )
 
 // Group holds a group's public fields. It is encoded as [id, creator, name, description, language,
-// avatar URL, metadata, open, members, most, created, updated].
+// avatar URL, metadata, open, member count, member limit, creation time, update time].
 //
 //codec:generate append=.append decode=.decode
 type Group struct {

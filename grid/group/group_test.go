@@ -259,7 +259,7 @@ func TestDeleteUser(t *testing.T) {
 	all := []grid.ID{w.players[1].User, w.players[2].User}
 	must(w, w.players[0], group.Add, &group.UsersRequest{Group: id, Users: all})
 	must(w, w.players[0], group.Rank, &group.RankRequest{Group: id, Users: all[1:], State: group.Admin})
-	must(w, w.players[3], group.Join, &group.OneRequest{Group: id}) // this request stays pending
+	must(w, w.players[3], group.Join, &group.OneRequest{Group: id}) // this join request is never accepted
 	for left, heir := range []int{2, 1, -1} {
 		gone := []int{0, 2, 1}[left]
 		for range 2 {
@@ -280,5 +280,5 @@ func TestDeleteUser(t *testing.T) {
 			t.Errorf("%d is gone, and there are %+v and %+v", gone, groups, members)
 		}
 	}
-	w.create(1, group.CreateRequest{Name: "Owls"}) // the name is free again
+	w.create(1, group.CreateRequest{Name: "Owls"}) // the deleted group's name can be reused
 }

@@ -8,9 +8,9 @@ import (
 	"github.com/thronggrid/throng/grid/record"
 )
 
-// ListRequest searches for groups. Encoding: [name, language, open or nil, members, limit, cursor],
-// optionally followed by from. A search by name is ordered by name. Other searches return the
-// largest groups first.
+// ListRequest searches for groups. Encoding: [name, language, open or nil, maximum member count,
+// limit, cursor], optionally followed by From. A search by name is ordered by name.
+// Other searches return the largest groups first.
 //
 //codec:generate request read=readList
 type ListRequest struct {

@@ -23,8 +23,8 @@ type UsersRequest struct {
 	Users []grid.ID `codec:"users=UsersMax"`
 }
 
-// RankRequest promotes or demotes members. Encoding: [group, [user, …], state or nil, up]. If
-// neither State nor Up is set, each member is demoted by one rank.
+// RankRequest promotes or demotes members. Encoding: [group, [user, …], new rank or nil, whether to
+// promote]. If neither State nor Up is set, each member is demoted by one rank.
 //
 //codec:generate request read=readRank required=3
 type RankRequest struct {

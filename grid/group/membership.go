@@ -2,22 +2,22 @@ package group
 
 import "github.com/thronggrid/throng/grid"
 
-// Standing is a user's membership in a group. Encoding: [user, state, since].
+// Standing is a user's membership in a group. Encoding: [user, state, join time].
 type Standing struct {
 	User  grid.ID `codec:"uncheckedID"`
 	State State   `codec:"state"`
 	Since int64   // when the user joined or asked to join, in µs since 1970
 }
 
-// Place is a group together with a user's membership in it. Encoding: [group, state, since].
+// Place is a group together with a user's membership in it. Encoding: [group, state, join time].
 type Place struct {
 	Group Group
 	State State `codec:"state"`
 	Since int64 // when the user joined or asked to join, in µs since 1970
 }
 
-// MembersRequest lists a group's members and join requests, ordered by State and then by Since:
-// [group, state or nil, limit, cursor].
+// MembersRequest lists a group's members and join requests, ordered by State and then by join time.
+// Encoding: [group, state or nil, limit, cursor].
 //
 //codec:generate request read=readMembers
 type MembersRequest struct {
@@ -27,7 +27,7 @@ type MembersRequest struct {
 	Cursor []byte // Next from the previous page, or nil
 }
 
-// PlacesRequest lists a user's groups, ordered by the user's State and then by Since. Encoding:
+// PlacesRequest lists a user's groups, ordered by the user's State and then by join time. Encoding:
 // [user or nil, state or nil, limit, cursor].
 //
 //codec:generate request read=readPlaces
@@ -39,7 +39,7 @@ type PlacesRequest struct {
 	Cursor []byte // Next from the previous page, or nil
 }
 
-// MembersReply is a page of a group's members. Encoding: [[[user, state, since], …], cursor or
+// MembersReply is a page of a group's members. Encoding: [[[user, state, join time], …], cursor or
 // nil].
 //
 //codec:generate append=appendMembersReply decode=decodeMembersReply
@@ -48,7 +48,8 @@ type MembersReply struct {
 	Next    []byte `codec:"cursor"` // cursor of the next page, or nil on the last page
 }
 
-// PlacesReply is a page of a user's groups. Encoding: [[[group, state, since], …], cursor or nil].
+// PlacesReply is a page of a user's groups. Encoding: [[[group, state, join time], …], cursor or
+// nil].
 //
 //codec:generate append=appendPlacesReply decode=decodePlacesReply
 type PlacesReply struct {

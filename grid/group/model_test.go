@@ -55,7 +55,7 @@ var verbs = map[string]verb{
 type model struct {
 	*world
 	id    grid.ID
-	stand []byte // each player's state, as '0' to '4' or '-'
+	stand []byte // each player's membership: Nakama's state number as a digit, or '-' for none
 	open  bool
 	most  int
 	said  []note // system messages in the group's channel

@@ -5,6 +5,7 @@ import (
 
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/fault"
+	"github.com/thronggrid/throng/grid/internal/tables"
 	"github.com/thronggrid/throng/grid/record"
 )
 
@@ -22,61 +23,39 @@ func (s reader) list(
 	if err != nil {
 		return reply, err
 	}
-	err = s.store.View(ctx, func(tx record.Reader) error {
-		page, err := tx.Scan(Groups, r.rows(after))
-		if err != nil {
-			return err
-		}
-		reply = ListReply{Next: grid.CursorOf(list, page.Next)}
-		for _, row := range page.Rows {
-			g, err := groupOf(row)
-			if err != nil {
-				return err
-			}
-			reply.Groups = append(reply.Groups, g.Group)
-		}
-		return nil
-	})
-	return reply, err
+	page, err := tables.Scan(ctx, s.store, Groups, r.rows(after))
+	if err != nil {
+		return reply, err
+	}
+	return listOf(page.Rows, grid.CursorOf(list, page.Next))
 }
 
 // get returns the requested groups, omitting any that do not exist.
 func (s reader) get(
 	ctx context.Context, _ *grid.Caller, r *GetRequest,
 ) (reply ListReply, err error) {
-	err = s.store.View(ctx, func(tx record.Reader) error {
-		all, err := loadMany(tx, r.Groups)
-		reply = ListReply{}
-		for _, g := range all {
-			if g != nil {
-				reply.Groups = append(reply.Groups, g.Group)
-			}
-		}
-		return err
-	})
-	return reply, err
+	rows, err := tables.GetMany(ctx, s.store, Groups, tables.Keys(r.Groups)...)
+	if err != nil {
+		return reply, err
+	}
+	return listOf(rows, nil)
 }
 
-// loadMany returns the group for each id, with nil for a group that does not exist.
-func loadMany(tx record.Reader, ids []grid.ID) ([]*stored, error) {
-	keys := make([][]record.Value, len(ids))
-	for i, id := range ids {
-		keys[i] = []record.Value{record.UUID(id)}
-	}
-	rows, err := tx.GetMany(Groups, keys...)
-	if err != nil {
-		return nil, err
-	}
-	all := make([]*stored, len(ids))
-	for i, row := range rows {
+// listOf builds a reply from rows of the Groups table and the next page's cursor. It skips nil
+// rows.
+func listOf(rows []*record.Row, next []byte) (ListReply, error) {
+	reply := ListReply{Next: next}
+	for _, row := range rows {
 		if row == nil {
 			continue
 		}
-		if all[i], err = groupOf(row); err != nil {
-			return nil, err
+		g, err := groupOf(row)
+		if err != nil {
+			return reply, err
 		}
+		reply.Groups = append(reply.Groups, g.Group)
 	}
-	return all, nil
+	return reply, nil
 }
 
 // inStates narrows a scan of the Members table to users in state s. If s is None, it selects all
@@ -101,17 +80,11 @@ func (s reader) members(
 	}
 	in := inStates(record.Range{Index: ofGroup, Limit: r.Limit, After: after,
 		Prefix: []record.Value{record.UUID(r.Group)}}, r.State)
-	err = s.store.View(ctx, func(tx record.Reader) error {
-		page, err := tx.Scan(Members, in)
-		if err != nil {
-			return err
-		}
-		reply = MembersReply{Next: grid.CursorOf(list, page.Next)}
-		for _, row := range page.Rows {
-			reply.Members = append(reply.Members, membershipOf(row).Standing)
-		}
-		return nil
-	})
+	page, err := tables.Scan(ctx, s.store, Members, in)
+	reply.Next = grid.CursorOf(list, page.Next)
+	for _, row := range page.Rows {
+		reply.Members = append(reply.Members, membershipOf(row).Standing)
+	}
 	return reply, err
 }
 
@@ -142,14 +115,20 @@ func (s reader) places(
 		for i, row := range page.Rows {
 			ids[i] = membershipOf(row).group
 		}
-		groups, err := loadMany(tx, ids)
+		groups, err := tx.GetMany(Groups, tables.Keys(ids)...)
 		if err != nil {
 			return err
 		}
 		for i, row := range page.Rows {
-			if g, is := groups[i], membershipOf(row); g != nil {
-				reply.Places = append(reply.Places, Place{g.Group, is.State, is.Since})
+			if groups[i] == nil {
+				continue
 			}
+			g, err := groupOf(groups[i])
+			if err != nil {
+				return err
+			}
+			is := membershipOf(row)
+			reply.Places = append(reply.Places, Place{g.Group, is.State, is.Since})
 		}
 		return nil
 	})

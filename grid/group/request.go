@@ -6,7 +6,7 @@ import (
 )
 
 // CreateRequest creates a group with a player as its superadmin. Encoding: [id or nil, user or nil,
-// name, description, language, avatar URL, metadata, open, most].
+// name, description, language, avatar URL, metadata, open, member limit].
 //
 //codec:generate request read=readCreate
 type CreateRequest struct {
@@ -40,7 +40,7 @@ func checkMaxCount(most int) error {
 }
 
 // UpdateRequest changes a group. Encoding: [group, name, description, language, avatar URL,
-// metadata, open, most]. Nil fields are unchanged, and "" clears a field.
+// metadata, open, member limit]. Nil fields are unchanged, and "" clears a field.
 //
 //codec:generate request read=readUpdate
 type UpdateRequest struct {
@@ -84,3 +84,18 @@ func (r *UpdateRequest) validate() error {
 //
 //codec:generate request read=readDelete
 type DeleteRequest struct{ Group grid.ID }
+
+// CreateReply has the group that was created. Encoding: [group].
+//
+//codec:generate append=appendCreateReply decode=decodeCreateReply
+type CreateReply struct{ Group Group }
+
+// DeleteReply reports whether the group existed. Encoding: [deleted].
+//
+//codec:generate append=appendDeleteReply decode=decodeDeleteReply
+type DeleteReply struct{ Deleted bool }
+
+// Done is the empty reply to a successful request. Encoding: [].
+//
+//codec:generate append=appendDone decode=decodeDone
+type Done struct{}

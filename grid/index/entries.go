@@ -103,7 +103,8 @@ type trees struct {
 	postings *btree.BTreeG[posting]
 }
 
-// entries holds the objects in one storage index, in modifiable form.
+// entries holds the objects in one storage index. Only the goroutine that updates the index uses
+// it; queries read copies of its trees.
 type entries struct {
 	trees
 	byID  map[storage.ObjectID]*entry // keyed by owner and key, without the collection

@@ -320,7 +320,8 @@ func TestAJournalThatNobodyNeedsGoes(t *testing.T) {
 	if got := w.rows(); got != 3 {
 		t.Fatalf("%d rows for three objects", got)
 	}
-	w.want(x, "", "b a") // the node still uses the dropped change journal, so it must recreate it
+	// The index's change journal was dropped, so this query must make the node recreate the journal.
+	w.want(x, "", "b a")
 }
 
 func TestSetReplacesIndexes(t *testing.T) {

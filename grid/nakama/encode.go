@@ -2,8 +2,8 @@ package nakama
 
 import "encoding/json"
 
-// EncodeJSON returns the JSON of a reply, using buf if it can. A reply with an AppendJSON method is
-// encoded without reflection.
+// EncodeJSON returns the JSON of a reply, usually in a new slice. A reply with an AppendJSON method
+// is instead appended to buf, without reflection.
 func EncodeJSON(buf []byte, reply any) ([]byte, error) {
 	if r, ok := reply.(interface{ AppendJSON([]byte) []byte }); ok {
 		return r.AppendJSON(buf), nil

@@ -7,7 +7,8 @@ import (
 )
 
 func TestNormalize(t *testing.T) {
-	long := `{"a":[` + strings.Repeat("1,", 2040) + `1]}` // adding spaces would exceed the size limit
+	// Normalizing this JSON adds a space after each comma, which would exceed the metadata size limit.
+	long := `{"a":[` + strings.Repeat("1,", 2040) + `1]}`
 	for given, want := range map[string]string{
 		`{}`:               `{}`,
 		`{"map":"forest"}`: `{"map": "forest"}`,

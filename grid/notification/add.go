@@ -6,6 +6,7 @@ import (
 
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/event"
+	"github.com/thronggrid/throng/grid/internal/tables"
 	"github.com/thronggrid/throng/grid/record"
 	"github.com/thronggrid/throng/grid/record/outbox"
 )
@@ -58,9 +59,12 @@ func (n *Notification) store(tx record.Tx, users []grid.ID) (fresh []grid.ID, er
 		}
 		if c.kept[from] > KeptMax {
 			c.kept[from]--
-			oldest := record.Range{Index: byOrigin, Limit: 1,
-				Prefix: []record.Value{record.UUID(user), record.Uint(uint64(from))}}
-			if _, err := deleteRange(tx, oldest); err != nil {
+			oldest, err := tx.Scan(Table, record.Range{Index: byOrigin, Limit: 1,
+				Prefix: []record.Value{record.UUID(user), record.Uint(uint64(from))}})
+			if err == nil {
+				err = tables.Delete(tx, Table, oldest.Rows)
+			}
+			if err != nil {
 				return nil, err
 			}
 		}
@@ -78,11 +82,7 @@ func (n *Notification) store(tx record.Tx, users []grid.ID) (fresh []grid.ID, er
 
 // Forget deletes up to DeletedMax of a user's stored notifications. Unknown ids are ignored.
 func Forget(tx record.Tx, user grid.ID, ids ...grid.ID) error {
-	keys := make([][]record.Value, len(ids))
-	for i, id := range ids {
-		keys[i] = []record.Value{record.UUID(user), record.UUID(id)}
-	}
-	rows, err := tx.GetMany(Table, keys...)
+	rows, err := tx.GetMany(Table, tables.Keys(ids, record.UUID(user))...)
 	if err != nil {
 		return err
 	}

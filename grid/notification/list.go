@@ -6,6 +6,7 @@ import (
 
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/fault"
+	"github.com/thronggrid/throng/grid/internal/tables"
 	"github.com/thronggrid/throng/grid/record"
 )
 
@@ -49,23 +50,20 @@ func (s reader) list(
 		}
 		last = min(binary.BigEndian.Uint64(r.Cursor), record.UintMax-1)
 	}
-	err = s.records.View(ctx, func(v record.Reader) error {
-		page, err := v.Scan(Table, record.Range{Index: byNumber, Limit: r.Limit,
-			Prefix: []record.Value{record.UUID(user)}, From: []record.Value{record.Uint(last + 1)}})
-		if err != nil {
-			return err
+	page, err := tables.Scan(ctx, s.records, Table, record.Range{Index: byNumber, Limit: r.Limit,
+		Prefix: []record.Value{record.UUID(user)}, From: []record.Value{record.Uint(last + 1)}})
+	if err != nil {
+		return reply, err
+	}
+	reply.Notifications = make([]Notification, len(page.Rows))
+	for i, row := range page.Rows {
+		n := &reply.Notifications[i]
+		n.ID, n.Persistent = row.Key[1].UUID(), true
+		if err := n.read(row.Doc); err != nil {
+			return reply, fault.New(fault.Internal, "decode notification %v: %v", n.ID, err)
 		}
-		reply.Notifications = make([]Notification, len(page.Rows))
-		for i, row := range page.Rows {
-			n := &reply.Notifications[i]
-			n.ID, n.Persistent = row.Key[1].UUID(), true
-			if err := n.read(row.Doc); err != nil {
-				return fault.New(fault.Internal, "decode notification %v: %v", n.ID, err)
-			}
-			last = row.Columns[0].Uint()
-		}
-		return nil
-	})
+		last = row.Columns[0].Uint()
+	}
 	reply.Next = binary.BigEndian.AppendUint64(nil, last)
-	return reply, err
+	return reply, nil
 }

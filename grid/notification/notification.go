@@ -22,17 +22,6 @@ type Notification struct {
 	Persistent bool    // stored until deleted; otherwise only online users receive it
 }
 
-func readAll(in *pack.Cursor) (all []Notification, err error) {
-	for range in.Array() {
-		var n Notification
-		if err := n.decode(in); err != nil {
-			return nil, err
-		}
-		all = append(all, n)
-	}
-	return all, in.Err()
-}
-
 // KindNotified is the push that delivers notifications to all sessions of a user. DecodeEvent
 // decodes its body.
 const KindNotified grid.Kind = 0x09E1
@@ -45,8 +34,12 @@ func (n *Notification) Event() []byte {
 // DecodeEvent returns the notifications in a KindNotified push. Encoding: [[notification, …]].
 func DecodeEvent(in *pack.Cursor) (all []Notification, err error) {
 	more := in.Fields(1)
-	if all, err = readAll(in); err != nil {
-		return nil, err
+	for range in.Array() {
+		var n Notification
+		if err := n.decode(in); err != nil {
+			return nil, err
+		}
+		all = append(all, n)
 	}
 	return all, in.End(more)
 }

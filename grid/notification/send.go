@@ -1,6 +1,18 @@
 package notification
 
-import "github.com/thronggrid/throng/grid"
+import (
+	"context"
+	"encoding/binary"
+	"slices"
+	"sync/atomic"
+
+	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/account"
+	"github.com/thronggrid/throng/grid/core/call"
+	"github.com/thronggrid/throng/grid/core/push"
+	"github.com/thronggrid/throng/grid/record/outbox"
+	"github.com/thronggrid/throng/grid/session"
+)
 
 // SendRequest sends a notification to users. Encoding: [[user, …], notification, cursor or nil].
 //
@@ -23,11 +35,118 @@ func (r *SendRequest) validate() error {
 	return r.Notification.check()
 }
 
-// SendReply holds the number of users notified. Encoding: [users, next or nil].
+// SendReply holds the number of users notified. Encoding: [user count, next cursor or nil].
 //
 //codec:generate append=appendSendReply decode=decodeSendReply
 type SendReply struct {
 	Users int `codec:"uint"`
 	// Next is the cursor with which to continue a broadcast, or nil if it is complete.
 	Next []byte `codec:"cursor"`
+}
+
+// sender serves a SendRequest.
+type sender struct{ services *grid.Services }
+
+func (s sender) send(ctx context.Context, c *grid.Caller, r *SendRequest) (SendReply, error) {
+	n := r.Notification
+	if n.Created = s.services.Clock.Micros(); n.ID == (grid.ID{}) {
+		s.services.Calls.Random(n.ID[:])
+	}
+	switch {
+	case len(r.Users) > 0:
+		return SendReply{Users: len(r.Users)}, s.add(ctx, &n, r.Users)
+	case n.Persistent:
+		return s.storeForAll(ctx, &n, r.Cursor)
+	}
+	return s.pushToAll(ctx, &n, r.Cursor, c.User)
+}
+
+// add notifies users, in transactions of up to sentAtOnce recipients.
+func (s sender) add(ctx context.Context, n *Notification, users []grid.ID) error {
+	parts := slices.Collect(slices.Chunk(users, sentAtOnce))
+	return call.Each(len(parts), func(i int) error {
+		return outbox.Update(ctx, s.services, func(tx *outbox.Tx) error {
+			return Add(tx, n, parts[i]...)
+		})
+	})
+}
+
+// outOfTime reports whether this request has spent longer than sendingMax on broadcasting n.
+func (s sender) outOfTime(n *Notification) bool {
+	return s.services.Clock.Micros()-n.Created > sendingMax.Microseconds()
+}
+
+// storeForAll sends a persistent notification to every account. After sendingMax it stops, and
+// returns the last user id as the cursor.
+func (s sender) storeForAll(
+	ctx context.Context, n *Notification, cursor []byte,
+) (reply SendReply, _ error) {
+	var last grid.ID
+	if cursor != nil && len(cursor) != len(last) {
+		return reply, grid.ErrCursor
+	}
+	copy(last[:], cursor)
+	accounts := account.Client{Calls: s.services.Calls}
+	for {
+		users, err := accounts.After(ctx, last, UsersMax)
+		if err == nil {
+			err = s.add(ctx, n, users)
+		}
+		if reply.Users += len(users); err != nil || len(users) < UsersMax {
+			return reply, err
+		}
+		if last = users[len(users)-1]; s.outOfTime(n) {
+			reply.Next = last[:]
+			return reply, nil
+		}
+	}
+}
+
+// pushToAll pushes a notification to all online users except the backend, slot by slot. After
+// sendingMax it stops, and returns the next slot as the cursor.
+func (s sender) pushToAll(
+	ctx context.Context, n *Notification, cursor []byte, servers grid.ID,
+) (reply SendReply, _ error) {
+	next := 0
+	if cursor == nil {
+		to := s.services.Events.NewBatch()
+		n.addEvents(to, grid.ID{})
+		to.Flush()
+	} else if len(cursor) == 2 {
+		next = int(binary.BigEndian.Uint16(cursor))
+	}
+	if cursor != nil && next == 0 || next >= grid.Slots {
+		return reply, grid.ErrCursor
+	}
+	for {
+		var sent atomic.Int64
+		err := call.Each(min(slotsAtOnce, grid.Slots-next), func(i int) error {
+			return session.EachUsers(ctx, s.services.Calls, grid.Slot(next+i),
+				func(users []session.User) error {
+					sent.Add(s.push(n, users, servers))
+					return nil
+				})
+		})
+		reply.Users += int(sent.Load())
+		if next += slotsAtOnce; err != nil || next >= grid.Slots {
+			return reply, err
+		}
+		if s.outOfTime(n) {
+			reply.Next = binary.BigEndian.AppendUint16(nil, uint16(next))
+			return reply, nil
+		}
+	}
+}
+
+// push pushes a notification to the listed users, apart from one excluded user id. It returns the
+// number of users notified.
+func (s sender) push(n *Notification, users []session.User, except grid.ID) (sent int64) {
+	var at []grid.Address
+	for _, u := range users {
+		if u.ID != except {
+			at, sent = append(at, u.At...), sent+1
+		}
+	}
+	push.Sender{Gateways: s.services.Gateways}.To(at, KindNotified, n.Event())
+	return sent
 }

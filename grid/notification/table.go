@@ -4,6 +4,7 @@ import (
 	"context"
 
 	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/internal/tables"
 	"github.com/thronggrid/throng/grid/pack"
 	"github.com/thronggrid/throng/grid/record"
 )
@@ -66,12 +67,10 @@ type count struct {
 }
 
 func loadCounts(r record.Reader, users []grid.ID) ([]count, error) {
-	keys, all := make([][]record.Value, len(users)), make([]count, len(users))
-	for i, user := range users {
-		keys[i], all[i].user = []record.Value{record.UUID(user)}, user
-	}
-	rows, err := r.GetMany(Counts, keys...)
+	all := make([]count, len(users))
+	rows, err := r.GetMany(Counts, tables.Keys(users)...)
 	for i, row := range rows {
+		all[i].user = users[i]
 		if row != nil {
 			all[i].last = row.Columns[0].Uint()
 			all[i].kept = [...]uint64{row.Columns[1].Uint(), row.Columns[2].Uint()}
@@ -123,31 +122,11 @@ func (n *Notification) read(doc []byte) (err error) {
 
 // DeleteUser deletes all of a user's notifications, in batches. It is safe to retry.
 func DeleteUser(ctx context.Context, store record.Store, user grid.ID) error {
-	for more := true; more; {
-		err := store.Update(ctx, func(tx record.Tx) (err error) {
-			all := record.Range{Prefix: []record.Value{record.UUID(user)}, Limit: rowsAtOnce}
-			if more, err = deleteRange(tx, all); err != nil || more {
-				return err
-			}
-			return tx.Delete(Counts, record.UUID(user))
-		})
-		if err != nil {
+	owned := record.Range{Prefix: []record.Value{record.UUID(user)}, Limit: rowsAtOnce}
+	return tables.Drain(ctx, store, Table, owned, func(tx record.Tx, page record.Page) error {
+		if err := tables.Delete(tx, Table, page.Rows); err != nil || page.Next != nil {
 			return err
 		}
-	}
-	return nil
-}
-
-// deleteRange deletes up to r.Limit stored notifications in r, and reports whether more remain.
-func deleteRange(tx record.Tx, r record.Range) (more bool, err error) {
-	page, err := tx.Scan(Table, r)
-	if err != nil {
-		return false, err
-	}
-	for _, row := range page.Rows {
-		if err := tx.Delete(Table, row.Key...); err != nil {
-			return false, err
-		}
-	}
-	return page.Next != nil, nil
+		return tx.Delete(Counts, record.UUID(user))
+	})
 }

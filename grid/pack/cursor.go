@@ -456,30 +456,3 @@ func (c *Cursor) scalar(want string) int {
 	}
 	return 0
 }
-
-// formatName describes a format byte's type for error messages.
-func formatName(f byte) string {
-	switch {
-	case f < fixMap || f >= fixNegative || f >= codeUint8 && f <= codeInt64:
-		return "a number"
-	case f&0xf0 == fixMap || f == codeMap16 || f == codeMap32:
-		return "a map"
-	case isArray(f):
-		return "an array"
-	case f&0xe0 == fixStr || f == codeStr8 || f == codeStr16 || f == codeStr32:
-		return "a string"
-	}
-	switch f {
-	case codeNil:
-		return "nil"
-	case codeFalse, codeTrue:
-		return "a boolean"
-	case codeBin8, codeBin16, codeBin32:
-		return "bytes"
-	case codeFloat32, codeFloat64:
-		return "a fraction"
-	case codeNever:
-		return "the byte 0xc1, which msgpack never uses"
-	}
-	return "an extension"
-}

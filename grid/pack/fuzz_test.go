@@ -34,7 +34,9 @@ func FuzzSkip(f *testing.F) {
 		if c.Err() != nil {
 			return
 		}
-		want, err := oracleEnd(b) // the reference library trusts lengths, but Skip has checked them
+		// The reference library allocates whatever length the input declares, so call it only after Skip has validated
+		// b.
+		want, err := oracleEnd(b)
 		if err != nil || c.Offset() != want {
 			t.Fatalf("% x: taken to %d, the oracle says %d, %v", b, c.Offset(), want, err)
 		}

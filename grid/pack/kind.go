@@ -20,7 +20,12 @@ func (c *Cursor) Kind() Kind {
 	if c.err != nil || c.off >= len(c.buf) {
 		return KindOther
 	}
-	switch f := c.buf[c.off]; {
+	return kindOf(c.buf[c.off])
+}
+
+// kindOf returns the type of a value that starts with the msgpack format byte f.
+func kindOf(f byte) Kind {
+	switch {
 	case f < fixMap || f >= fixNegative || f >= codeUint8 && f <= codeInt64:
 		return KindNumber
 	case f&0xf0 == fixMap || f == codeMap16 || f == codeMap32:
@@ -38,3 +43,18 @@ func (c *Cursor) Kind() Kind {
 	}
 	return KindOther
 }
+
+// formatName describes a format byte's type for error messages.
+func formatName(f byte) string {
+	switch f {
+	case codeFloat32, codeFloat64:
+		return "a fraction"
+	case codeNever:
+		return "the byte 0xc1, which msgpack never uses"
+	}
+	return kindNames[kindOf(f)]
+}
+
+var kindNames = [...]string{KindOther: "an extension", KindNil: "nil", KindBool: "a boolean",
+	KindNumber: "a number", KindString: "a string", KindBytes: "bytes", KindArray: "an array",
+	KindMap: "a map"}

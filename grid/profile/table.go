@@ -3,8 +3,10 @@ package profile
 import (
 	"context"
 	"fmt"
+	"slices"
 
 	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/internal/tables"
 	"github.com/thronggrid/throng/grid/pack"
 	"github.com/thronggrid/throng/grid/record"
 )
@@ -37,16 +39,11 @@ func (p *Profile) append(b []byte) []byte {
 // decode reads a profile from its database document, skipping unknown fields.
 func (p *Profile) decode(doc []byte) error {
 	in, texts := pack.NewCursor(doc), p.texts()
-fields:
 	for range in.Map() {
 		name := string(in.String())
-		for i := range names {
-			if names[i] == name {
-				*texts[i] = string(in.String())
-				continue fields
-			}
-		}
-		if name == updated {
+		if i := slices.Index(names[:], name); i >= 0 {
+			*texts[i] = string(in.String())
+		} else if name == updated {
 			p.Updated = in.Int()
 		} else {
 			in.Skip()
@@ -57,11 +54,7 @@ fields:
 
 // load returns the users' profiles. A user without a stored profile gets an empty one.
 func load(r record.Reader, users ...grid.ID) ([]Profile, error) {
-	keys := make([][]record.Value, len(users))
-	for i, user := range users {
-		keys[i] = []record.Value{record.UUID(user)}
-	}
-	rows, err := r.GetMany(Table, keys...)
+	rows, err := r.GetMany(Table, tables.Keys(users)...)
 	if err != nil {
 		return nil, err
 	}

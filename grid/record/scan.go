@@ -64,7 +64,7 @@ func (r *Range) Bounds(t *Table) (b Bounds, err error) {
 }
 
 // resume narrows the scan bounds b to the rows after the pagination cursor. It never widens b, so a
-// cursor from another range is harmless.
+// cursor from another range cannot expose rows outside this range.
 func (r *Range) resume(b *Bounds, columns []Column) error {
 	if len(r.After) == 0 {
 		return nil

@@ -19,7 +19,7 @@ var allTypes = []record.Column{
 	{Name: "id", Type: record.TypeUUID},
 }
 
-// The stored encoding must not change.
+// The byte encoding of tuples must not change, because it is stored on disk.
 func TestTupleBytes(t *testing.T) {
 	values := []record.Value{
 		record.Bytes([]byte{0, 1, 0, 0xff}), record.String("é"), record.Uint(258), record.Int(-2),

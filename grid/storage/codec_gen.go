@@ -7,6 +7,15 @@ import (
 	"github.com/thronggrid/throng/grid/pack"
 )
 
+// appendAck appends r to b as a msgpack array.
+func appendAck(b []byte, r Ack) []byte {
+	b = pack.AppendArray(b, 3)
+	b = pack.AppendString(b, r.Version)
+	b = pack.AppendInt(b, r.Created)
+	b = pack.AppendInt(b, r.Updated)
+	return b
+}
+
 // decodeWriteReply decodes one WriteReply, skipping any fields that a later version added.
 func decodeWriteReply(in *pack.Cursor) (r WriteReply, err error) {
 	more := in.Fields(1)

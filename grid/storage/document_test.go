@@ -32,7 +32,7 @@ func FuzzReplies(f *testing.F) {
 	o := Object{Collection: "saves", Key: "slot1", Owner: grid.ID{1}, Value: "{}", Version: "ab", Created: 7}
 	f.Add(appendReadReply(nil, ReadReply{[]Object{o, o}}))
 	f.Add(AppendListReply(nil, ListReply{[]Object{o}, []byte("next")}))
-	f.Add(appendAck([]byte{0x91, 0x91}, &Ack{"ab", 7, 8}))
+	f.Add(appendAck([]byte{0x91, 0x91}, Ack{"ab", 7, 8}))
 	f.Fuzz(func(t *testing.T, reply []byte) {
 		for _, decode := range []func(*pack.Cursor) (any, error){
 			func(in *pack.Cursor) (any, error) { return decodeWriteReply(in) },

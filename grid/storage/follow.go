@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/internal/tables"
 	"github.com/thronggrid/throng/grid/record"
 )
 
@@ -35,21 +36,10 @@ func (j Journal) headKeys() (keys [][]record.Value) {
 	return keys
 }
 
-// get reads the table rows with the given keys, in a new read-only transaction.
-func (j Journal) get(
-	ctx context.Context, t *record.Table, keys [][]record.Value,
-) (rows []*record.Row, err error) {
-	err = j.Store.View(ctx, func(r record.Reader) error {
-		rows, err = r.GetMany(t, keys...)
-		return err
-	})
-	return rows, err
-}
-
 // Position returns the journal's current position. It includes all writes that were acknowledged
 // before the call.
 func (j Journal) Position(ctx context.Context) (p Position, err error) {
-	rows, err := j.get(ctx, heads, j.headKeys())
+	rows, err := tables.GetMany(ctx, j.Store, heads, j.headKeys()...)
 	if err != nil {
 		return p, err
 	}
@@ -68,12 +58,8 @@ func (j Journal) Position(ctx context.Context) (p Position, err error) {
 func (j Journal) Newest(
 	ctx context.Context, key string, after []byte,
 ) (ids []ObjectID, next []byte, err error) {
-	var page record.Page
-	err = j.Store.View(ctx, func(r record.Reader) error {
-		page, err = r.Scan(recent, record.Range{Backward: true, After: after, Limit: record.RowsMax,
-			Prefix: []record.Value{record.String(j.Collection)}})
-		return err
-	})
+	page, err := tables.Scan(ctx, j.Store, recent, record.Range{Backward: true, After: after,
+		Prefix: []record.Value{record.String(j.Collection)}, Limit: record.RowsMax})
 	for _, row := range page.Rows {
 		if of := row.Key[3].Text(); key == "" || key == of {
 			ids = append(ids, ObjectID{Owner: row.Key[2].UUID(), Key: of})
@@ -106,7 +92,7 @@ func (j Journal) Follow(
 	var ids []ObjectID
 	seen := make(map[ObjectID]bool)
 	for some := range slices.Chunk(keys, record.RowsMax) {
-		rows, err := j.get(ctx, changes, some)
+		rows, err := tables.GetMany(ctx, j.Store, changes, some...)
 		if err != nil {
 			return from, err
 		}
@@ -138,7 +124,7 @@ func (j Journal) Read(
 		for i, id := range some {
 			keys[i] = keyOf(id.Owner, j.Collection, id.Key)
 		}
-		rows, err := j.get(ctx, Objects, keys)
+		rows, err := tables.GetMany(ctx, j.Store, Objects, keys...)
 		if err != nil {
 			return err
 		}

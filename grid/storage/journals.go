@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/thronggrid/throng/grid/fault"
+	"github.com/thronggrid/throng/grid/internal/tables"
 	"github.com/thronggrid/throng/grid/pack"
 	"github.com/thronggrid/throng/grid/record"
 )
@@ -22,7 +23,7 @@ const (
 )
 
 // listed holds the phase and last use of one collection's change journal. It is stored in the
-// storage_journals table as [phase, used].
+// storage_journals table as an array of these two fields.
 type listed struct {
 	phase phase
 	used  int64 // when a node last renewed the journal, in Unix microseconds
@@ -107,7 +108,8 @@ func (j Journal) list(tx record.Tx, all map[string]listed, now int64) (phase, er
 	}
 	all[j.Collection] = listed{filling, now}
 	// Start the change numbers at the current time. A reader that holds a position in an earlier,
-	// dropped journal of this collection then gets ErrBehind.
+	// dropped journal of this collection is then far behind the new numbers, so it gets ErrBehind
+	// and rebuilds its copy.
 	for _, key := range j.headKeys() {
 		row := &record.Row{Key: key, Columns: []record.Value{record.Uint(uint64(now))}}
 		if err := tx.Put(heads, row); err != nil {
@@ -121,11 +123,7 @@ func (j Journal) list(tx record.Tx, all map[string]listed, now int64) (phase, er
 // update time. Several nodes may run fill at once.
 func (j Journal) fill(ctx context.Context) error {
 	for in := (record.Range{Limit: record.RowsMax}); ; {
-		var page record.Page
-		err := j.Store.View(ctx, func(r record.Reader) (err error) {
-			page, err = r.Scan(Objects, in)
-			return err
-		})
+		page, err := tables.Scan(ctx, j.Store, Objects, in)
 		if err != nil {
 			return err
 		}
@@ -183,8 +181,8 @@ func (j Journal) drop(ctx context.Context) error {
 			}
 			for _, t := range []*record.Table{changes, recent} {
 				page, err := tx.Scan(t, in)
-				for i := 0; err == nil && i < len(page.Rows); i++ {
-					err = tx.Delete(t, page.Rows[i].Key...)
+				if err == nil {
+					err = tables.Delete(tx, t, page.Rows)
 				}
 				if more = page.Next != nil; more || err != nil {
 					return err

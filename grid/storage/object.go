@@ -51,6 +51,8 @@ func (o *Object) ID() ObjectID {
 func (o *Object) ReadBy(c *grid.Caller) bool { return mayRead(c, o.Owner, o.Read) }
 
 // Ack is the result of writing one object.
+//
+//codec:generate append=appendAck
 type Ack struct {
 	Version          string
 	Created, Updated int64 // Unix time in microseconds

@@ -9,7 +9,7 @@ import (
 )
 
 // wantedFields is the number of fields per object in a storage write command. Encoding: [owner,
-// collection, key, expected version, value, new version, read, write].
+// collection, key, expected version, value, new version, read permission, write permission].
 const wantedFields = 8
 
 // prepareWrite validates a storage write request and builds the command body. Encoding: [caller is

@@ -7,20 +7,14 @@ import (
 )
 
 // WriteReply has one Ack for each object, in the order in which they were sent. Encoding: [acks],
-// each [version, created, updated].
+// each [new version, creation time, update time].
 //
 //codec:generate decode=decodeWriteReply
 type WriteReply struct{ Acks []Ack }
 
-const ackFields = 3
-
-func appendAck(b []byte, a *Ack) []byte {
-	b = pack.AppendString(pack.AppendArray(b, ackFields), a.Version)
-	return pack.AppendInt(pack.AppendInt(b, a.Created), a.Updated)
-}
-
 // ReadReply lists, in request order, the objects that exist and that the caller may read:
-// [objects], each [collection, key, owner or nil, value, version, read, write, created, updated].
+// [objects], each [collection, key, owner or nil, value, version, read permission, write
+// permission, creation time, update time].
 //
 //codec:generate append=appendReadReply decode=decodeReadReply
 type ReadReply struct{ Objects []Object }

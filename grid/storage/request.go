@@ -14,7 +14,7 @@ const (
 )
 
 // WriteRequest writes objects, all or none. Encoding: [objects], each [collection, key, owner or
-// nil, value, version, read, write].
+// nil, value, expected version, read permission, write permission].
 type WriteRequest struct{ Objects []Object }
 
 // Fields is the number of fields that Append appends.
@@ -26,7 +26,10 @@ func (r *WriteRequest) Append(b []byte) []byte {
 	for i := range r.Objects {
 		o := &r.Objects[i]
 		b = pack.AppendArray(b, writtenFields)
-		b = o.appendHead(b)
+		b = pack.AppendString(pack.AppendString(b, o.Collection), o.Key)
+		b = pack.AppendString(appendOwner(b, o.Owner), o.Value)
+		b = pack.AppendString(b, o.Version)
+		b = appendAccess(appendAccess(b, o.Read), o.Write)
 	}
 	return b
 }
@@ -37,22 +40,8 @@ const (
 	nameFields    = 4
 )
 
-// appendHead appends all of the object's fields except its timestamps. Write requests and replies
-// both start with these fields.
-func (o *Object) appendHead(b []byte) []byte {
-	b = pack.AppendString(pack.AppendString(b, o.Collection), o.Key)
-	b = pack.AppendString(appendOwner(b, o.Owner), o.Value)
-	b = pack.AppendString(b, o.Version)
-	return pack.AppendUint(pack.AppendUint(b, uint64(o.Read.Number())), uint64(o.Write.Number()))
-}
-
 // appendOwner appends an owner's user id, or msgpack nil if there is no owner.
-func appendOwner(b []byte, id grid.ID) []byte {
-	if id == (grid.ID{}) {
-		return pack.AppendNil(b)
-	}
-	return pack.AppendBytes(b, id[:])
-}
+func appendOwner(b []byte, id grid.ID) []byte { return grid.AppendWhom(b, id) }
 
 // The numbers that Nakama uses for storage permissions.
 const (

@@ -1,8 +1,11 @@
 package storage
 
 import (
+	"context"
+
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/fault"
+	"github.com/thronggrid/throng/grid/internal/tables"
 	"github.com/thronggrid/throng/grid/pack"
 	"github.com/thronggrid/throng/grid/record"
 )
@@ -97,4 +100,28 @@ func (s *stored) object(key []record.Value) Object {
 	return Object{Owner: key[0].UUID(), Collection: key[1].Text(), Key: key[2].Text(),
 		Value: string(s.value), Version: string(s.version), Read: s.read, Write: s.write,
 		Created: s.created, Updated: s.updated}
+}
+
+// userRows is the number of objects that DeleteUser deletes per transaction.
+const userRows = 100
+
+// DeleteUser deletes a user's objects in batches. It is safe to retry. Objects written concurrently
+// may survive.
+func DeleteUser(ctx context.Context, store record.Store, user grid.ID) error {
+	owned := record.Range{Prefix: []record.Value{record.UUID(user)}, Limit: userRows}
+	return tables.Drain(ctx, store, Objects, owned, func(tx record.Tx, page record.Page) error {
+		all := make([]change, len(page.Rows))
+		for i, row := range page.Rows {
+			all[i] = change{key: row.Key, was: new(stored)}
+			// ignore errors, so that corrupt objects are deleted too
+			_ = all[i].was.decode(row.Doc)
+			if err := tx.Delete(Objects, row.Key...); err != nil {
+				return err
+			}
+			if err := tx.Delete(Public, publicKey(row.Key)...); err != nil {
+				return err
+			}
+		}
+		return journal(tx, int64(grid.SlotOf(user[:])), all)
+	})
 }

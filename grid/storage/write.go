@@ -146,7 +146,7 @@ func write(tx record.Tx, now int64, body, out []byte) ([]byte, error) {
 			return out, err
 		}
 		c.emitEvent(event.Of(tx), objectWritten)
-		out = appendAck(out, &Ack{string(c.to.version), c.to.created, c.to.updated})
+		out = appendAck(out, Ack{string(c.to.version), c.to.created, c.to.updated})
 	}
 	return out, journal(tx, now, all)
 }

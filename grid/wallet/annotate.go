@@ -7,27 +7,17 @@ import (
 	"github.com/thronggrid/throng/grid/record"
 )
 
-// AnnotateRequest replaces the metadata of a ledger entry. Encoding: [user, number, metadata].
+// AnnotateRequest replaces the metadata of a ledger entry. Encoding: [user, entry number,
+// metadata].
 //
-//codec:generate request
+//codec:generate request read=.decode
 type AnnotateRequest struct {
-	User     grid.ID
-	Number   uint64 // the number of the ledger entry
-	Metadata string // a JSON object
+	User     grid.ID `codec:"user"`
+	Number   uint64  // the number of the ledger entry
+	Metadata string  // a JSON object
 }
 
-func (r *AnnotateRequest) decode(in *pack.Cursor) (err error) {
-	if r.User, err = grid.ReadUser(in); err != nil {
-		return err
-	}
-	r.Number = in.Uint()
-	metadata := in.String()
-	if err := in.Err(); err != nil {
-		return err
-	}
-	r.Metadata = string(metadata)
-	return checkMetadata(metadata)
-}
+func (r *AnnotateRequest) validate() error { return checkMetadata([]byte(r.Metadata)) }
 
 // checkMetadata validates a ledger entry's metadata.
 func checkMetadata(metadata []byte) error {
@@ -52,10 +42,7 @@ func prepareAnnotate(
 	c *grid.Caller, in *pack.Cursor, n int, out []byte,
 ) (key, body []byte, err error) {
 	var r AnnotateRequest
-	if err = grid.CheckFields(n, r.Fields()); err == nil {
-		err = r.decode(in)
-	}
-	if err != nil {
+	if err := r.decode(in, n); err != nil {
 		return nil, out, err
 	}
 	return c.User[:], r.Append(pack.AppendArray(out, r.Fields())), nil
@@ -63,9 +50,8 @@ func prepareAnnotate(
 
 func annotate(tx record.Tx, _ int64, body, out []byte) ([]byte, error) {
 	in := pack.NewCursor(body)
-	in.Fields(3)
 	var r AnnotateRequest
-	if err := r.decode(&in); err != nil {
+	if err := r.decode(&in, in.Array()); err != nil {
 		return out, err
 	}
 	var row *record.Row

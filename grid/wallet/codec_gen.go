@@ -20,6 +20,23 @@ func (r *AnnotateRequest) Append(b []byte) []byte {
 	return b
 }
 
+// decode decodes a request of n fields whose array header has already been read.
+func (r *AnnotateRequest) decode(in *pack.Cursor, n int) (err error) {
+	*r = AnnotateRequest{}
+	if err = grid.CheckFields(n, 3); err != nil {
+		return err
+	}
+	if r.User, err = grid.ReadUser(in); err != nil {
+		return err
+	}
+	r.Number = in.Uint()
+	r.Metadata = string(in.String())
+	if err = in.Err(); err != nil {
+		return err
+	}
+	return r.validate()
+}
+
 // decodeAnnotateReply decodes one AnnotateReply, skipping any fields that a later version added.
 func decodeAnnotateReply(in *pack.Cursor) (r AnnotateReply, err error) {
 	more := in.Fields(1)
@@ -170,6 +187,23 @@ func (r *Change) append(b []byte) []byte {
 	b = r.Amounts.append(b)
 	b = pack.AppendString(b, r.Metadata)
 	return b
+}
+
+// readChange decodes one Change, skipping any fields that a later version added.
+func readChange(in *pack.Cursor) (r Change, err error) {
+	more := in.Fields(3)
+	if r.User, err = grid.ReadUser(in); err != nil {
+		return r, err
+	}
+	if r.Amounts, err = readAmounts(in); err != nil {
+		return r, err
+	}
+	r.Metadata = string(in.String())
+	if err = in.End(more); err != nil {
+		return r, err
+	}
+	err = r.validate()
+	return r, err
 }
 
 // Fields returns the number of fields that Append appends.

@@ -6,6 +6,7 @@ import (
 
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/fault"
+	"github.com/thronggrid/throng/grid/internal/tables"
 	"github.com/thronggrid/throng/grid/pack"
 	"github.com/thronggrid/throng/grid/record"
 )
@@ -60,16 +61,8 @@ type reader struct{ records record.Store }
 func (s reader) ledger(
 	ctx context.Context, _ *grid.Caller, r *LedgerRequest,
 ) (reply LedgerReply, err error) {
-	err = s.records.View(ctx, func(v record.Reader) (err error) {
-		reply, err = page(v, r)
-		return err
-	})
-	return reply, err
-}
-
-func page(v record.Reader, r *LedgerRequest) (reply LedgerReply, err error) {
-	page, err := v.Scan(Entries, record.Range{Prefix: []record.Value{record.UUID(r.User)},
-		After: r.Cursor, Backward: true, Limit: r.Limit})
+	page, err := tables.Scan(ctx, s.records, Entries, record.Range{After: r.Cursor, Backward: true,
+		Prefix: []record.Value{record.UUID(r.User)}, Limit: r.Limit})
 	if err != nil {
 		return reply, err
 	}

@@ -1,9 +1,11 @@
 package wallet
 
 import (
+	"context"
 	"fmt"
 
 	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/internal/tables"
 	"github.com/thronggrid/throng/grid/pack"
 	"github.com/thronggrid/throng/grid/record"
 )
@@ -102,4 +104,15 @@ func parseEntry(row *record.Row) (e Entry, err error) {
 		return e, fmt.Errorf("entry %d in the ledger of %v: %w", e.Number, row.Key[0], err)
 	}
 	return e, nil
+}
+
+// DeleteUser deletes a user's wallet and ledger in batches. It is safe to retry.
+func DeleteUser(ctx context.Context, store record.Store, user grid.ID) error {
+	owned := record.Range{Prefix: []record.Value{record.UUID(user)}, Limit: PageEntriesMax}
+	return tables.Drain(ctx, store, Entries, owned, func(tx record.Tx, page record.Page) error {
+		if err := tables.Delete(tx, Entries, page.Rows); err != nil || page.Next != nil {
+			return err
+		}
+		return tx.Delete(Table, record.UUID(user))
+	})
 }

@@ -10,14 +10,12 @@ import (
 
 // Change is a change to one user's wallet.
 //
-//codec:generate append=.append
+//codec:generate append=.append decode=readChange
 type Change struct {
-	User     grid.ID
-	Amounts  Amounts // amounts to add; negative amounts are deducted
+	User     grid.ID `codec:"user"`
+	Amounts  Amounts `codec:"amounts"` // amounts to add; negative amounts are deducted
 	Metadata string  // optional JSON object to store in the ledger
 }
-
-const changeFields = 3
 
 // UpdateRequest applies wallet changes atomically and in order. Encoding: [[change, …]], each
 // [user, [[currency, amount], …], metadata]. A user may appear more than once.
@@ -25,24 +23,11 @@ const changeFields = 3
 //codec:generate request
 type UpdateRequest struct{ Changes []Change }
 
-func readChange(in *pack.Cursor) (c Change, err error) {
-	more := in.Fields(changeFields)
-	if c.User, err = grid.ReadUser(in); err != nil {
-		return c, err
-	}
-	if c.Amounts, err = readAmounts(in); err != nil {
-		return c, err
-	}
-	metadata := in.String()
-	if err := in.End(more); err != nil {
-		return c, err
-	}
-	c.Metadata = string(metadata)
+func (c *Change) validate() error {
 	if len(c.Amounts) == 0 {
-		return c, fault.New(fault.InvalidArgument,
-			"the change for %v has no currencies", c.User)
+		return fault.New(fault.InvalidArgument, "the change for %v has no currencies", c.User)
 	}
-	return c, checkMetadata(metadata)
+	return checkMetadata([]byte(c.Metadata))
 }
 
 func readChanges(in *pack.Cursor) ([]Change, error) {

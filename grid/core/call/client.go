@@ -214,7 +214,8 @@ func (c *Client) run(
 	return reply, err
 }
 
-// ask sends a command or query to its slot through a worker.
+// ask takes a worker from the pool, uses it to send a command or query to r.Slot, and waits for the
+// reply.
 func (c *Client) ask(
 	ctx context.Context, op *grid.Op, r *telemetry.Request, id grid.RequestID, body []byte,
 ) ([]byte, error) {
@@ -330,4 +331,19 @@ func (c *Client) put(w *worker) {
 	c.idle = append(c.idle, w)
 	c.mu.Unlock()
 	<-c.busy
+}
+
+// Changes reports whether the operation of the given kind can modify state.
+func (c *Client) Changes(kind grid.Kind) bool {
+	op := c.ops[kind]
+	return op != nil && (op.Write || op.Changes)
+}
+
+// CallNumbered is like CallOnce, but takes a full request ID instead of an idempotency key. A
+// series of writes can then share one client ID, so a slot needs only one deduplication entry for
+// the whole series.
+func (c *Client) CallNumbered(
+	ctx context.Context, caller grid.Caller, kind grid.Kind, q grid.Request, id grid.RequestID,
+) ([]byte, error) {
+	return c.call(ctx, caller, kind, asked{fields: q.Append(nil), n: q.Fields(), id: id})
 }

@@ -192,7 +192,7 @@ func TestTelemetry(t *testing.T) {
 		ShardOf: func(grid.Slot) int { return 7 }})
 	player := grid.Caller{User: grid.ID{2}}
 	c.Telemetry.SetSlow(1)
-	for _, name := range []string{"a", "b", "c", "d"} { // these names cover local and remote slots
+	for _, name := range []string{"a", "b", "c", "d"} { // these board names hash to both local and remote slots
 		create := &leaderboard.CreateRequest{Board: name}
 		if _, err := call.Do(t.Context(), c, studio, leaderboard.Create, create); err != nil {
 			t.Fatal(err)

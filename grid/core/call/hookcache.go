@@ -15,8 +15,9 @@ import (
 // as repeatBytes, plus the request's size if the hook modified it.
 const RepeatsBytesMax = 8 << 20
 
-// RepeatsTimeMax is how long a write's hook result is cached. It must be well below slot.RowLife.
-// After RowLife, a slot applies a retried write as a new one, so its hooks must run again.
+// RepeatsTimeMax is how long a write's hook result is cached. It must be well below slot.RowLife,
+// the time for which slots remember request ids. After that time, a slot applies a retried write as
+// a new one, so its hooks must run again.
 const RepeatsTimeMax = 5 * time.Minute
 
 const repeatBytes = 128
@@ -102,7 +103,8 @@ func (c *Client) Once(h *Hook, kind grid.Kind, numbers grid.RequestID, request [
 	return &once
 }
 
-// passed records the result of a write's before hook.
+// passed records that a write's before hook accepted it. The was argument is the original request,
+// and made is the request that the hook returned.
 func (r *repeats) passed(id digest, was, made []byte, now int64) repeat {
 	r.Lock()
 	defer r.Unlock()

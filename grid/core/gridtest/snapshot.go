@@ -31,33 +31,16 @@ func stream(encode func(*pack.Encoder)) []byte {
 	if err := e.Flush(); err != nil {
 		panic(err) // chunks.Write never fails
 	}
-	return out.join()
+	return bytes.Join(out, nil)
 }
 
 // chunks is an io.Writer that collects its input. A growing bytes.Buffer would copy a large state
 // five times, which is slow under the race detector.
-type chunks struct {
-	all   [][]byte
-	bytes int
-}
+type chunks [][]byte
 
 func (c *chunks) Write(b []byte) (int, error) {
-	kept := make([]byte, len(b))
-	c.bytes += copy(kept, b)
-	c.all = append(c.all, kept)
+	*c = append(*c, bytes.Clone(b))
 	return len(b), nil
-}
-
-func (c *chunks) join() []byte {
-	if len(c.all) == 1 {
-		return c.all[0]
-	}
-	out := make([]byte, c.bytes)
-	n := 0
-	for _, b := range c.all {
-		n += copy(out[n:], b)
-	}
-	return out
 }
 
 // Restore decodes a state from a snapshot and rejects trailing data.

@@ -19,7 +19,7 @@ func TestBucketIsThatOfTokens(t *testing.T) {
 		r := perSecond(rate, rapid.IntRange(1, 50).Draw(t, "burst"))
 		now := int64(1)
 		var bucket int64
-		tokens, since := r.burst, now // tokens are measured in nanoseconds of refill time
+		tokens, since := r.burst, now // One token is represented by the nanoseconds that it takes to refill.
 		for range rapid.IntRange(1, 200).Draw(t, "requests") {
 			now += rapid.Int64Range(0, 3*r.interval).Draw(t, "pause")
 			tokens, since = min(r.burst, tokens+now-since), now

@@ -16,8 +16,8 @@ type Command struct {
 	Body []byte // msgpack array from Op.Prepare; points into the log entry's buffer
 }
 
-// commandFields is the length of a command's array:
-// [slot, kind, client, seq, low, mark, body].
+// commandFields is the length of an encoded Command. Its elements are Slot, Kind, the four fields
+// of ID (Client, Seq, Low and Mark) and Body.
 const commandFields = 7
 
 // Append appends the command in its log format.
@@ -33,7 +33,7 @@ func (c *Command) Append(b []byte) []byte {
 }
 
 // mark returns a fingerprint for detecting a different request that reuses the request id. Hashing
-// Body would not work, because it includes the session, which may differ on a retry.
+// Body would not work, because Body includes the caller's session id, which may differ on a retry.
 func (c *Command) mark() uint32 { return c.ID.Mark ^ uint32(c.Kind) }
 
 // Decode reads one command. Body aliases the cursor's input.

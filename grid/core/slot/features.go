@@ -10,6 +10,7 @@ import (
 	"github.com/thronggrid/throng/grid/event"
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/internal/features"
+	"github.com/thronggrid/throng/grid/internal/tables"
 	"github.com/thronggrid/throng/grid/record"
 	"github.com/thronggrid/throng/grid/record/commit"
 	recordoutbox "github.com/thronggrid/throng/grid/record/outbox"
@@ -156,15 +157,12 @@ func OnlyStored(ctx context.Context, s grid.Services) (what string, err error) {
 }
 
 // anyRow returns a phrase that names the first non-empty table, or "" if all tables are empty.
-func anyRow(ctx context.Context, s record.Store, tables []*record.Table) (what string, err error) {
-	for _, t := range tables {
-		err := s.View(ctx, func(r record.Reader) error {
-			page, err := r.Scan(t, record.Range{Limit: 1})
-			if err == nil && len(page.Rows) > 0 {
-				what = "rows of the table " + t.Name
-			}
-			return err
-		})
+func anyRow(ctx context.Context, s record.Store, all []*record.Table) (what string, err error) {
+	for _, t := range all {
+		page, err := tables.Scan(ctx, s, t, record.Range{Limit: 1})
+		if len(page.Rows) > 0 {
+			what = "rows of the table " + t.Name
+		}
 		if what != "" || err != nil {
 			return what, err
 		}

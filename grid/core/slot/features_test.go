@@ -36,8 +36,8 @@ func TestFeaturesAreApart(t *testing.T) {
 	}
 }
 
-// TestCommitsAreWrites checks that operations that run in a record transaction have Op.Write set. Otherwise edges would
-// treat them as slot reads.
+// TestCommitsAreWrites checks that every operation with a Commit function has Op.Write set. Otherwise its requests
+// would be sent to a slot as reads.
 func TestCommitsAreWrites(t *testing.T) {
 	for _, op := range Ops(new(grid.Services)) {
 		if op.Commit != nil && !op.Write {

@@ -10,6 +10,8 @@ import (
 )
 
 // Internal commands, which only nodes can propose. Each body's fields are shown in brackets.
+// "Source" and "destination" are the slots that send and receive outbox messages, and "number" is a
+// message's sequence number.
 const (
 	KindDeliver      grid.Kind = 0x00F1 // applies outbox messages: [source, number, kind, body, …]
 	KindAcknowledged grid.Kind = 0x00F2 // drops delivered messages: [destination, last number]
@@ -20,14 +22,15 @@ const (
 
 const retryFull = time.Second
 
-// AppendAcknowledged appends the body of KindAcknowledged.
+// AppendAcknowledged appends the body of a KindAcknowledged command, which confirms that the given
+// slot has applied all outbox messages numbered up to last.
 func AppendAcknowledged(b []byte, to grid.Slot, last uint64) []byte {
 	b = pack.AppendArray(b, 2)
 	b = pack.AppendUint(b, uint64(to))
 	return pack.AppendUint(b, last)
 }
 
-// AppendDue appends the body of KindDue.
+// AppendDue appends the empty body of a KindDue command, which runs a slot's scheduled work.
 func AppendDue(b []byte) []byte { return pack.AppendArray(b, 0) }
 
 // Sweep is the body of KindSweep, which declares a node's earlier incarnations dead. shard.Machine
@@ -77,7 +80,9 @@ func (s *Slot) applyInternal(t *grid.Turn, kind grid.Kind, body, out []byte) ([]
 	case KindAcknowledged:
 		err = s.acknowledged(body)
 	case KindDue:
-		s.tick(t)
+		if !s.outbox.full() {
+			s.tick(t)
+		}
 	case KindSweep:
 		var w Sweep
 		if err = w.Decode(body); err == nil {
@@ -153,12 +158,4 @@ func (s *Slot) acknowledged(body []byte) error {
 	}
 	s.outbox.acknowledge(grid.Slot(to), last)
 	return nil
-}
-
-// tick runs a bounded amount of scheduled work, unless the outbox is full.
-func (s *Slot) tick(t *grid.Turn) {
-	if s.outbox.full() {
-		return
-	}
-	s.states.tick(t)
 }

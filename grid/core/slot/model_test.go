@@ -27,7 +27,7 @@ type world struct {
 	now     int64
 	sum     int64 // expected total of the scores
 	senders [4]sender
-	frozen  *Slot // a clone whose encoding must stay equal to w.was
+	frozen  *Slot // an earlier clone of the slot; w.was holds its original encoding
 	was     []byte
 }
 
@@ -76,7 +76,7 @@ func (w *world) send(t *rapid.T) {
 	w.first(t, s, id)
 }
 
-// first delivers a request that the slot has not seen before.
+// first applies a request that the slot has not seen before, as opposed to a retry.
 func (w *world) first(t *rapid.T, s *sender, id grid.RequestID) {
 	out := w.apply(id)
 	if code(out) == fault.Aborted && id.Seq < s.low {

@@ -130,7 +130,8 @@ func settle(t *rapid.T, slots []*Slot, target grid.Slot) {
 // TestWhatAnOlderReplicaSendsArrives checks that messages from a slot force-recovered to an earlier state are not
 // mistaken for duplicates.
 func TestWhatAnOlderReplicaSendsArrives(t *testing.T) {
-	for level, want := range map[uint64]int64{1: 3, 2: 4} { // level 1 keeps the older release's behaviour
+	// At feature level 1, message numbers are reused as in the older release, so the new message is dropped.
+	for level, want := range map[uint64]int64{1: 3, 2: 4} {
 		const from, to = grid.Slot(1), grid.Slot(9)
 		turn := &grid.Turn{FeatureLevel: level}
 		source, destination := New(), New()
@@ -224,7 +225,8 @@ func TestInternalCommandsWithBadBodies(t *testing.T) {
 	}
 }
 
-// TestOnlyWhatIsWantedIsEncoded checks that filtered-out destinations cost almost nothing, however full the outbox is.
+// TestOnlyWhatIsWantedIsEncoded checks that Deliveries does almost no work for the destination slots that its filter
+// rejects, however many messages are queued for them.
 func TestOnlyWhatIsWantedIsEncoded(t *testing.T) {
 	s := New()
 	for to := range grid.Slot(100) {

@@ -16,7 +16,8 @@ const (
 	RowLife = 10 * 60 * 1_000_000
 	// RowsMax is how many clients may have request ids in one slot.
 	RowsMax = 1 << 18
-	// ResultBytesMax is the size of the largest result that is stored for retries.
+	// ResultBytesMax is the size of the largest result that a slot stores for answering a retried
+	// write.
 	ResultBytesMax = 512
 	// KeptBytesMax limits the total size of a slot's stored results. Above it, the slot records
 	// only that a request completed.
@@ -245,7 +246,8 @@ func (r *row) result(seq uint64) (mark uint32, result []byte) {
 	return 0, nil
 }
 
-// kept decodes the first stored result in b. n is its encoded size.
+// kept decodes the first entry in b, which has the format of row.kept. It returns the request's
+// sequence number and fingerprint, the entry's size in bytes, and the request's stored result.
 func kept(b []byte) (seq uint64, mark uint32, n int, result []byte) {
 	seq, i := binary.Uvarint(b)
 	mark = binary.LittleEndian.Uint32(b[i:])

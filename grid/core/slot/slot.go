@@ -126,7 +126,7 @@ func appendError(out []byte, err error) []byte {
 func (s *Slot) Stamp() int64 { return s.stamp }
 
 // Due returns the logical time of the next scheduled work. It returns math.MaxInt64 if there is
-// none or the outbox is full.
+// none. It does the same while the outbox is full, because scheduled work is paused then.
 func (s *Slot) Due() int64 {
 	if s.outbox.full() {
 		return math.MaxInt64

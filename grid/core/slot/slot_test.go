@@ -215,7 +215,7 @@ func BenchmarkSnapshot(b *testing.B) {
 	b.Run("small", func(b *testing.B) { gridtest.MeasureSnapshot(b, Decode, small) })
 }
 
-// A retry is recognised even if its body names a different session.
+// A retried write is recognised by its request id, even if the client has reconnected with a different session.
 func TestAskingAgainWithAnotherBodyIsTheSameRequest(t *testing.T) {
 	s := New()
 	s.Apply(&grid.Turn{}, 1, create("b", leaderboard.Incr), nil)

@@ -116,7 +116,8 @@ func (s states) tick(t *grid.Turn) {
 	}
 }
 
-// sweep releases the resources of dead gateways in each feature.
+// sweep tells each feature to release the sessions and other resources of clients whose node has
+// died, after a grace period in microseconds.
 func (s states) sweep(t *grid.Turn, grace int64) {
 	if forgetGrace {
 		grace = 0

@@ -18,19 +18,11 @@ type members interface {
 	Scan(after string, most int, each func(key string, nodes []uint32)) (last string, more bool)
 }
 
-// find returns the index of the feature whose state implements T.
-func find[T any]() int {
-	for i, f := range empty {
-		if _, ok := f.(T); ok {
-			return i
-		}
-	}
-	panic("a feature is missing in package features")
-}
+// find returns the index in features.All of the feature whose state implements T. It panics if
+// there is none.
+func find[T any]() int { return placesOf[T]()[0] }
 
 func (s states) members() members { return s.at(membersAt).(members) }
-
-func (s states) channels() grid.Channels { return s.at(channelsAt).(grid.Channels) }
 
 // Present implements grid.Members.
 func (s states) Present(key []byte, session grid.SessionID) bool {
@@ -41,7 +33,9 @@ func (s states) Present(key []byte, session grid.SessionID) bool {
 func (s states) Nodes(key []byte, out []uint32) []uint32 { return s.members().Nodes(key, out) }
 
 // Last implements grid.Channels.
-func (s states) Last(key []byte) (message, change uint64) { return s.channels().Last(key) }
+func (s states) Last(key []byte) (message, change uint64) {
+	return s.at(channelsAt).(grid.Channels).Last(key)
+}
 
 // Came implements grid.Parties. If this slot has no party state, the call goes to the empty state
 // that all slots share. That state contains no parties, so the call cannot modify it.

@@ -2,7 +2,8 @@ package slot
 
 import "github.com/thronggrid/throng/grid"
 
-// The session and party features each implement one half of grid.Addresses.
+// These interfaces split grid.Addresses into its two methods, because the session feature
+// implements one and the party feature the other.
 type (
 	sessionAddresses interface {
 		OfSession(user grid.ID, session grid.SessionID) (grid.Address, bool)

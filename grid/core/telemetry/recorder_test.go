@@ -31,7 +31,8 @@ func TestWritten(t *testing.T) {
 	}
 }
 
-// Replies are counted by kind and code. Unknown kinds and codes share counters.
+// Replies are counted by request kind and status code. All unknown kinds count as one kind, and unknown codes count as
+// the highest known code.
 func TestAnswered(t *testing.T) {
 	all := New(Options{Ops: []grid.Op{{Kind: 0x0101, Name: "a.write", Write: true}}})
 	all.Add(0x0002, "ping", Other)

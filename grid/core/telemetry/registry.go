@@ -53,8 +53,8 @@ func New(o Options) *Registry {
 	return r
 }
 
-// Add registers a request kind that an edge handles itself. Call Add before any such request
-// arrives and before creating the Recorder that counts those requests.
+// Add registers a request kind that has no grid.Op, because a transport handles it directly. Call
+// Add before any such request arrives and before creating the Recorder that counts those requests.
 func (r *Registry) Add(kind grid.Kind, name string, c Class) { r.kinds.add(kind, name, c) }
 
 // ClassOf returns a request kind's default latency class.

@@ -1,4 +1,5 @@
-// Package walk paginates over a user's data in all slots.
+// Package walk lists a user's data that may be in any slot, such as leaderboard records. It queries
+// the slots in order and returns the results in pages.
 package walk
 
 import (

@@ -15,7 +15,7 @@ import (
 const label = `{"map":"cave","level":4,"below":-2.5,"open":true,"tags":["fast","fun"],"team":{"name":"the owls"},
 	"since":"2026-02-01T10:00:00Z","mode":"a:b","none":null,"text":"4","star":"a*b","empty":"","ö":"größe"}`
 
-// TestMatch checks which queries match a label.
+// TestMatch checks which query strings match a sample JSON document.
 func TestMatch(t *testing.T) {
 	d := Flatten("label", label)
 	for query, want := range map[string]bool{

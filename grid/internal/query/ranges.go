@@ -32,7 +32,7 @@ func (d Document) Numbers() iter.Seq2[string, float64] {
 	}
 }
 
-// Counts returns the numbers of string and numeric values.
+// Counts returns how many of the document's values are strings, and how many are numbers.
 func (d Document) Counts() (texts, numbers int) {
 	for range d.Numbers() {
 		numbers++
@@ -72,7 +72,7 @@ func (q *Query) Ranges() (all []Range) {
 	return all
 }
 
-// bounds reports whether t is a required numeric inequality.
+// bounds reports whether t is a numeric comparison that must match, such as +level:>4.
 func (q *Query) bounds(t *term) bool {
 	return less <= t.test && t.test <= atLeast && t.sort == isNumber && q.demands(t)
 }

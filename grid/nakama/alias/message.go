@@ -27,8 +27,9 @@ func Message(key, id string) (seq uint64) {
 	return binary.BigEndian.Uint64(parsed[8:])
 }
 
-// BriefSeq returns a substitute sequence number for an unstored message. It never equals the number
-// of a stored message.
+// BriefSeq returns a substitute sequence number for a chat message that is delivered but not
+// stored, given its sender and its time in Unix microseconds. The result never equals the number of
+// a stored message.
 func BriefSeq(sender grid.ID, micros int64) uint64 {
 	return briefBit | (xxhash.Sum64(sender[:]) + uint64(micros))
 }

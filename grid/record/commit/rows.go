@@ -1,10 +1,13 @@
 package commit
 
 import (
+	"math"
+	"slices"
 	"time"
 
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/fault"
+	"github.com/thronggrid/throng/grid/pack"
 	"github.com/thronggrid/throng/grid/record"
 )
 
@@ -151,13 +154,8 @@ func markOf(id *grid.RequestID, kind grid.Kind) uint32 { return id.Mark ^ uint32
 // forget drops the stored results of writes numbered below low, because the client will not retry
 // those writes.
 func (r *row) forget(low uint64) {
-	rest := r.kept[:0]
-	for _, o := range r.kept {
-		if o.seq >= low {
-			rest = append(rest, o)
-		}
-	}
-	r.low, r.kept = low, rest
+	r.low = low
+	r.kept = slices.DeleteFunc(r.kept, func(o outcome) bool { return o.seq < low })
 }
 
 // keep saves the result of write i of the batch, for answering retries. The result is in
@@ -215,4 +213,51 @@ func (t *rows) store(tx record.Tx, now int64, out []byte) error {
 		return nil
 	}
 	return t.expiry.expire(tx, current-2, renewed*expiresMax)
+}
+
+// append encodes the stored results of a client's writes as a msgpack map: "low" is the client's
+// lowest unanswered sequence number, "period" is the 10-minute period of its last write, and
+// "outcomes" lists [sequence number, request fingerprint, result] for each write. The out argument
+// holds the results of the current batch of writes.
+func (r *row) append(b, out []byte) []byte {
+	b = pack.AppendMap(b, 3)
+	b = pack.AppendUint(pack.AppendString(b, "low"), r.low)
+	b = pack.AppendUint(pack.AppendString(b, "period"), r.period)
+	b = pack.AppendArray(pack.AppendString(b, "outcomes"), len(r.kept))
+	for i := range r.kept {
+		o := &r.kept[i]
+		b = pack.AppendUint(pack.AppendArray(b, 3), o.seq)
+		b = pack.AppendBytes(pack.AppendUint(b, uint64(o.mark)), o.bytes(out))
+	}
+	return b
+}
+
+// decode reads a client's stored write results from doc, skipping unknown fields. The results alias
+// doc.
+func (r *row) decode(doc []byte) error {
+	in := pack.NewCursor(doc)
+	for range in.Map() {
+		switch string(in.String()) {
+		case "low":
+			r.low = in.Uint()
+		case "period":
+			r.period = in.Uint()
+		case "outcomes":
+			n := in.Array()
+			if n > grid.RequestsMax {
+				return fault.New(fault.Internal, "%d outcomes: at most %d", n, grid.RequestsMax)
+			}
+			r.kept = make([]outcome, 0, n+1)
+			for range n {
+				more := in.Fields(3)
+				o := outcome{seq: in.Uint(), mark: uint32(min(in.Uint(), math.MaxUint32))}
+				o.stored = in.Bytes()
+				_ = in.End(more)
+				r.kept = append(r.kept, o)
+			}
+		default:
+			in.Skip()
+		}
+	}
+	return in.Done()
 }

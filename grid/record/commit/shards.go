@@ -71,7 +71,8 @@ func (q *queue) reset() {
 	q.requests, q.bodies = q.requests[:0], q.bodies[:0]
 }
 
-// Over wraps s so that it also accepts writes to record tables.
+// Over returns a grid.Shards that executes writes to record tables itself, and passes all other
+// requests to s.
 func Over(s grid.Shards, o Options) grid.Shards {
 	if o.Records == nil {
 		o.Records = record.None{}

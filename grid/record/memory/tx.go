@@ -1,10 +1,6 @@
 package memory
 
-import (
-	"github.com/tidwall/btree"
-
-	"github.com/thronggrid/throng/grid/record"
-)
+import "github.com/thronggrid/throng/grid/record"
 
 // tx is one attempt of a transaction.
 type tx struct {
@@ -108,9 +104,9 @@ func (x *tx) Put(t *record.Table, r *record.Row) error {
 	if replaced {
 		in.unindex(t, old)
 	}
-	in.eachIndex(t, row, func(rows *btree.Map[string, *record.Row], position string) {
-		rows.Set(position, row)
-	})
+	for i := range in.indexes {
+		in.indexes[i].Set(string(t.AppendPosition(nil, i, row)), row)
+	}
 	return nil
 }
 
@@ -130,15 +126,7 @@ func (x *tx) Delete(t *record.Table, key ...record.Value) error {
 }
 
 func (in *table) unindex(t *record.Table, old *record.Row) {
-	in.eachIndex(t, old, func(rows *btree.Map[string, *record.Row], position string) {
-		rows.Delete(position)
-	})
-}
-
-func (in *table) eachIndex(
-	t *record.Table, row *record.Row, f func(rows *btree.Map[string, *record.Row], position string),
-) {
 	for i := range in.indexes {
-		f(&in.indexes[i], string(t.AppendPosition(nil, i, row)))
+		in.indexes[i].Delete(string(t.AppendPosition(nil, i, old)))
 	}
 }

@@ -10,6 +10,7 @@ import (
 
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/core/clock"
+	"github.com/thronggrid/throng/grid/internal/tables"
 	"github.com/thronggrid/throng/grid/record"
 )
 
@@ -110,30 +111,21 @@ func sweepRange(
 ) (failed error) {
 	r.Limit = commandsAtOnce
 	for more := true; more; {
-		var commands []command
-		var next []byte
-		err := s.Records.View(ctx, func(tx record.Reader) error {
-			page, err := tx.Scan(Table, r)
-			if err != nil {
-				return err
-			}
-			commands = commands[:0]
-			for _, row := range page.Rows {
-				c := command{id: row.Key[0].UUID()}
-				if err := c.decode(row.Doc); err != nil {
-					return err
-				}
-				if row.Columns[0].Int() < s.Clock.Micros()-overdue.Microseconds() && !noSweep {
-					commands = append(commands, c)
-				}
-			}
-			next = page.Next
-			return nil
-		})
+		page, err := tables.Scan(ctx, s.Records, Table, r)
 		if err != nil {
 			return err
 		}
-		r.After, more = next, next != nil // advance outside the View, which may be retried
+		r.After, more = page.Next, page.Next != nil
+		var commands []command
+		for _, row := range page.Rows {
+			c := command{id: row.Key[0].UUID()}
+			if err := c.decode(row.Doc); err != nil {
+				return err
+			}
+			if row.Columns[0].Int() < s.Clock.Micros()-overdue.Microseconds() && !noSweep {
+				commands = append(commands, c)
+			}
+		}
 		sortBySlot(commands)
 		send(ctx, s, commands)
 		for i := range commands {

@@ -9,7 +9,6 @@ import (
 
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/fault"
-	"github.com/thronggrid/throng/grid/pack"
 )
 
 // The limits of this feature.
@@ -27,56 +26,29 @@ var Call = grid.Operation[*Request, Reply]{
 	Op: grid.Op{Kind: KindCall, Name: "function.call", Changes: true}, Decode: decodeReply}
 
 // Request is a call to an RPC function, encoded as [name, payload, query].
+//
+//codec:generate request read=read required=1
 type Request struct {
 	Name    string // the function's name, case-insensitive
 	Payload string // passed to the function unchanged
 	Query   string // the URL query string, for calls over HTTP
 }
 
-// Fields implements grid.Request.
-func (r *Request) Fields() int { return 3 }
-
-// Append implements grid.Request.
-func (r *Request) Append(b []byte) []byte {
-	b = pack.AppendString(pack.AppendString(b, r.Name), r.Payload)
-	return pack.AppendString(b, r.Query)
-}
-
 // Reply is an RPC function's result, encoded as [payload].
+//
+//codec:generate append=appendReply decode=decodeReply
 type Reply struct{ Payload string }
 
-func decodeReply(in *pack.Cursor) (r Reply, err error) {
-	more := in.Fields(1)
-	r.Payload = string(in.String())
-	return r, in.End(more)
-}
-
-func appendReply(out []byte, r Reply) []byte {
-	return pack.AppendString(pack.AppendArray(out, 1), r.Payload)
-}
-
-func read(in *pack.Cursor, n int) (*Request, error) {
-	if err := grid.CheckFields(n, 1); err != nil {
-		return nil, err
-	}
-	r := &Request{Name: string(in.String())}
-	if n > 1 {
-		r.Payload = string(in.String())
-	}
-	if n > 2 {
-		r.Query = string(in.String())
-	}
+func (r *Request) validate() error {
 	switch {
-	case in.Err() != nil:
-		return nil, in.Err()
 	case r.Name == "" || len(r.Name) > NameBytesMax || !utf8.ValidString(r.Name):
-		return nil, fault.New(fault.InvalidArgument,
+		return fault.New(fault.InvalidArgument,
 			"the name of a function has 1 to %d bytes of UTF-8", NameBytesMax)
 	case len(r.Payload)+len(r.Query) > PayloadBytesMax:
-		return nil, fault.New(fault.InvalidArgument, "a payload of %d bytes: use up to %d",
+		return fault.New(fault.InvalidArgument, "a payload of %d bytes: use up to %d",
 			len(r.Payload)+len(r.Query), PayloadBytesMax)
 	}
-	return r, nil
+	return nil
 }
 
 // ErrNone is returned for an unknown function name.

@@ -32,12 +32,10 @@ func simple[T any](read func(*pack.Cursor) T, add func([]byte, T) []byte) codec 
 	}
 }
 
-func asText() codec {
-	return simple(func(in *pack.Cursor) string { return string(in.String()) },
-		pack.AppendString[string])
-}
+var asText = simple(func(in *pack.Cursor) string { return string(in.String()) },
+	pack.AppendString[string])
 
-func asBool() codec { return simple((*pack.Cursor).Bool, pack.AppendBool) }
+var asBool = simple((*pack.Cursor).Bool, pack.AppendBool)
 
 // asNumber returns a codec for an integer field, whose default value is the none argument. If a
 // hook removes the field, the codec writes the default. If both the default and the request's value
@@ -81,18 +79,16 @@ func required(c codec) codec {
 	}}
 }
 
-func asID() codec {
-	return maybe(codec{func(in *pack.Cursor) (any, error) {
-		id, err := grid.ReadID(in)
-		return id.String(), err
-	}, func(b []byte, v any) ([]byte, error) {
-		id, err := grid.ParseID(as[string](v))
-		if err != nil {
-			return b, wrong(v, "a UUID")
-		}
-		return pack.AppendBytes(b, id[:]), nil
-	}})
-}
+var asID = maybe(codec{func(in *pack.Cursor) (any, error) {
+	id, err := grid.ReadID(in)
+	return id.String(), err
+}, func(b []byte, v any) ([]byte, error) {
+	id, err := grid.ParseID(as[string](v))
+	if err != nil {
+		return b, wrong(v, "a UUID")
+	}
+	return pack.AppendBytes(b, id[:]), nil
+}})
 
 // asBytes returns a codec for bytes that hooks see as text.
 func asBytes(encode func([]byte) string, decode func(string) ([]byte, bool)) codec {
@@ -107,29 +103,25 @@ func asBytes(encode func([]byte) string, decode func(string) ([]byte, bool)) cod
 		}}
 }
 
-func asCursor() codec { return asBytes(alias.OfCursor, alias.Cursor) }
+var asCursor = asBytes(alias.OfCursor, alias.Cursor)
 
-func asData() codec {
-	return asBytes(base64.StdEncoding.EncodeToString, func(s string) ([]byte, bool) {
-		b, err := base64.StdEncoding.DecodeString(s)
-		return b, err == nil
-	})
-}
+var asData = asBytes(base64.StdEncoding.EncodeToString, func(s string) ([]byte, bool) {
+	b, err := base64.StdEncoding.DecodeString(s)
+	return b, err == nil
+})
 
-// asPresence returns a codec for a session ID. Hooks see the ID as a presence object with a
+// asPresence is the codec for a session ID. Hooks see the ID as a presence object with a
 // session_id field.
-func asPresence() codec {
-	return codec{func(in *pack.Cursor) (any, error) {
-		s, err := grid.ReadSession(in)
-		return tree{"session_id": alias.OfSession(s).String()}, err
-	}, func(b []byte, v any) ([]byte, error) {
-		id, _ := grid.ParseID(as[string](as[tree](v)["session_id"]))
-		if alias.Session(id) == 0 {
-			return b, wrong(v, "a presence with a session_id")
-		}
-		return grid.AppendSession(b, alias.Session(id)), nil
-	}}
-}
+var asPresence = codec{func(in *pack.Cursor) (any, error) {
+	s, err := grid.ReadSession(in)
+	return tree{"session_id": alias.OfSession(s).String()}, err
+}, func(b []byte, v any) ([]byte, error) {
+	id, _ := grid.ParseID(as[string](as[tree](v)["session_id"]))
+	if alias.Session(id) == 0 {
+		return b, wrong(v, "a presence with a session_id")
+	}
+	return grid.AppendSession(b, alias.Session(id)), nil
+}}
 
 // asStream returns a codec for a stream key that hooks see as text.
 func asStream(show func(key []byte) string, keyOf func(string) (string, bool)) codec {
@@ -148,7 +140,7 @@ func asStream(show func(key []byte) string, keyOf func(string) (string, bool)) c
 	}}
 }
 
-func asChannel() codec { return asStream(alias.OfChannel[[]byte], alias.Channel) }
+var asChannel = asStream(alias.OfChannel[[]byte], alias.Channel)
 
 // asNamed returns a codec for a stream key that hooks see as a UUID followed by the given suffix.
 func asNamed(kind grid.StreamKind, ending string) codec {

@@ -10,7 +10,7 @@ import (
 )
 
 func eventViews() []view {
-	return []view{{kind: custom.KindPublish, name: "Event", fields: fields(at("name", asText()),
+	return []view{{kind: custom.KindPublish, name: "Event", fields: fields(at("name", asText),
 		at("properties", codec{readPairs, appendPairs}),
 		at("timestamp", codec{readTime, appendTime}))}}
 }

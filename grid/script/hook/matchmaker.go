@@ -64,10 +64,10 @@ func reals(v any) (_ any, err error) {
 func ticketViews() []view {
 	multiple := codec{func(in *pack.Cursor) (any, error) { return max(in.Int(), 1), nil },
 		asNumber(0).append}
-	add := fields(field{}, at("query", asText()), ofTicket(readProperties, appendProperties),
+	add := fields(field{}, at("query", asText), ofTicket(readProperties, appendProperties),
 		at("min_count", asNumber(0)), at("max_count", asNumber(0)), at("count_multiple", multiple),
 		ofTicket(readPatience, appendPatience), ofTicket(readWider, appendWider))
-	id := asID()
+	id := asID
 	party := codec{func(in *pack.Cursor) (any, error) {
 		v, err := id.read(in)
 		return as[string](v) + partyEnding, err
@@ -80,7 +80,7 @@ func ticketViews() []view {
 		{matchmaker.KindAddParty, "PartyMatchmakerAdd", append(add, at("party_id", party)),
 			ticketReply("party_matchmaker_ticket"), nil},
 		{kind: matchmaker.KindRemove, name: "MatchmakerRemove", fields: fields(at("ticket", id))},
-		{matchmaker.KindStats, "GetMatchmakerStats", nil, statsReply(), nil},
+		{matchmaker.KindStats, "GetMatchmakerStats", nil, statsReply, nil},
 	}
 }
 
@@ -161,13 +161,11 @@ func ticketReply(name string) replier {
 	return fromRequest(func(s *served) tree {
 		in := pack.NewCursor(s.request)
 		in.Array()
-		id, _ := asID().read(&in) // cannot fail, because the request was already served
+		id, _ := asID.read(&in) // cannot fail, because the request was already served
 		return tree{name: tree{"ticket": id, "party_id": s.asked["party_id"]}}
 	})
 }
 
-func statsReply() replier {
-	return replyOf(matchmaker.GetStats.Decode, func(_ *served, r *matchmaker.Stats) tree {
-		return treeOf(nakama.NewMatchmakerStats(r))
-	})
-}
+var statsReply = replyOf(matchmaker.GetStats.Decode, func(_ *served, r *matchmaker.Stats) tree {
+	return treeOf(nakama.NewMatchmakerStats(r))
+})

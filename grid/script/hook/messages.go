@@ -8,7 +8,11 @@ func messages() map[string]members {
 	texts, party := listOf(someText), members{"party_id": text}
 	presence := members{"user_id": text, "session_id": text, "username": text}.shape
 	decision := members{"party_id": text, "presence": presence}
-	all := map[string]members{
+	ticket := members{"min_count": number, "max_count": number, "query": text,
+		"count_multiple": someNumber, textsAt: vars, numbersAt: reals}
+	partyTicket := maps.Clone(ticket)
+	partyTicket["party_id"] = text
+	return map[string]members{
 		"ChannelJoin": {
 			"target": text, "type": number, "persistence": someBool, "hidden": someBool},
 		"ChannelLeave":         {"channel_id": text},
@@ -29,25 +33,15 @@ func messages() map[string]members {
 		"PartyAccept": decision, "PartyRemove": decision, "PartyPromote": decision,
 		"PartyJoinRequestList": party,
 
+		"MatchmakerAdd": ticket, "MatchmakerRemove": {"ticket": text},
+		"PartyMatchmakerAdd":    partyTicket,
+		"PartyMatchmakerRemove": {"party_id": text, "ticket": text},
+
 		"StatusUpdate":   {"status": someText},
 		"StatusFollow":   {"user_ids": texts, "usernames": texts},
 		"StatusUnfollow": {"user_ids": texts},
 
 		"Rpc":  {"id": text, "payload": text},
 		"Ping": {},
-	}
-	maps.Copy(all, ticketMessages())
-	return all
-}
-
-// ticketMessages returns the fields of each realtime matchmaker request, with their validators.
-func ticketMessages() map[string]members {
-	add := members{"min_count": number, "max_count": number, "query": text,
-		"count_multiple": someNumber, textsAt: vars, numbersAt: reals}
-	forParty := maps.Clone(add)
-	forParty["party_id"] = text
-	return map[string]members{
-		"MatchmakerAdd": add, "MatchmakerRemove": {"ticket": text},
-		"PartyMatchmakerAdd": forParty, "PartyMatchmakerRemove": {"party_id": text, "ticket": text},
 	}
 }

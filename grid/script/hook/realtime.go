@@ -32,7 +32,7 @@ func joining(v view) []view {
 
 func channelViews() []view {
 	channels := on(grid.StreamRoom, grid.StreamDirect, grid.StreamGroup)
-	id, content := at("channel_id", asChannel()), at("content", asText())
+	id, content := at("channel_id", asChannel), at("content", asText)
 	message := field{func(_ *grid.Caller, in *pack.Cursor, t tree) error {
 		key, _ := alias.Channel(as[string](t["channel_id"]))
 		t["message_id"] = alias.OfMessage(key, in.Uint())
@@ -43,10 +43,10 @@ func channelViews() []view {
 	}}
 	forward := codec{func(in *pack.Cursor) (any, error) { return !in.Bool(), nil },
 		func(b []byte, v any) ([]byte, error) { return pack.AppendBool(b, v == false), nil }}
-	return append(joining(view{name: "ChannelJoin", reply: channelReply(), when: channels,
+	return append(joining(view{name: "ChannelJoin", reply: channelReply, when: channels,
 		fields: fields(field{readTarget, appendTarget}, field{readJoinFlags, appendJoinFlags})}),
 		view{session.KindUntrack, "ChannelLeave", fields(id), nil, channels},
-		view{chat.KindSend, "ChannelMessageSend", fields(id, content), sentReply(), channels},
+		view{chat.KindSend, "ChannelMessageSend", fields(id, content), sentReply, channels},
 		view{chat.KindSignal, "ChannelMessageSend", fields(id, content),
 			ackReply(alias.CodeSent, false), channels},
 		view{chat.KindUpdate, "ChannelMessageUpdate", fields(id, message, content),
@@ -55,9 +55,9 @@ func channelViews() []view {
 			ackReply(alias.CodeRemoved, true), channels},
 		view{chat.KindHistory, "ListChannelMessages", fields(id, field{},
 			at("limit", asNumber(chat.HistoryMessagesMax)), at("forward", forward)),
-			historyReply(), channels},
-		view{function.KindCall, "Rpc", fields(at("id", asText()), at("payload", asText())),
-			rpcReply(), nil})
+			historyReply, channels},
+		view{function.KindCall, "Rpc", fields(at("id", asText), at("payload", asText)),
+			rpcReply, nil})
 }
 
 // readTarget converts a channel's stream key to the type and target fields of channel_join.
@@ -139,11 +139,11 @@ func statusViews() []view {
 
 func partyViews() []view {
 	id := at("party_id", asNamed(grid.StreamParty, partyEnding))
-	decision := fields(id, at("presence", asPresence()))
-	open, hidden, label := at("open", asBool()), at("hidden", asBool()), at("label", asText())
+	decision := fields(id, at("presence", asPresence))
+	open, hidden, label := at("open", asBool), at("hidden", asBool), at("label", asText)
 	return []view{
 		{party.KindCreate, "PartyCreate",
-			fields(field{}, open, hidden, at("max_size", asNumber(0)), label), partyReply(), nil},
+			fields(field{}, open, hidden, at("max_size", asNumber(0)), label), partyReply, nil},
 		{kind: party.KindUpdate, name: "PartyUpdate",
 			fields: fields(id, open, hidden, field{}, label)},
 		{kind: party.KindJoin, name: "PartyJoin", fields: fields(id)},
@@ -153,11 +153,11 @@ func partyViews() []view {
 		{kind: party.KindAccept, name: "PartyAccept", fields: decision},
 		{kind: party.KindRemove, name: "PartyRemove", fields: decision},
 		{kind: party.KindPromote, name: "PartyPromote", fields: decision},
-		{party.KindGet, "PartyJoinRequestList", fields(id), joinRequestsReply(), nil},
+		{party.KindGet, "PartyJoinRequestList", fields(id), joinRequestsReply, nil},
 		{kind: match.KindSend, name: "PartyDataSend",
-			fields: fields(id, at("op_code", asNumber(0)), at("data", asData()))},
-		{party.KindList, "ListParties", fields(at("query", asText()), at("open", maybe(asBool())),
-			field{}, field{}, at("limit", asNumber(0)), at("cursor", asCursor())),
-			partiesReply(), nil},
+			fields: fields(id, at("op_code", asNumber(0)), at("data", asData))},
+		{party.KindList, "ListParties", fields(at("query", asText), at("open", maybe(asBool)),
+			field{}, field{}, at("limit", asNumber(0)), at("cursor", asCursor)),
+			partiesReply, nil},
 	}
 }

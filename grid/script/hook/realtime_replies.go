@@ -41,12 +41,10 @@ func fromRequest(show func(*served) tree) replier {
 	return func(s *served, _ *pack.Cursor) (tree, error) { return show(s), nil }
 }
 
-func channelReply() replier {
-	return fromRequest(func(s *served) tree {
-		key := s.stream()
-		return tree{"channel": withTarget(key, tree{"id": alias.OfChannel(key), "self": s.self()})}
-	})
-}
+var channelReply = fromRequest(func(s *served) tree {
+	key := s.stream()
+	return tree{"channel": withTarget(key, tree{"id": alias.OfChannel(key), "self": s.self()})}
+})
 
 func ackOf(s *served, code int, kept bool) tree {
 	return withTarget(s.stream(), tree{"channel_id": s.asked["channel_id"], "code": code,
@@ -59,50 +57,38 @@ func ackReply(code int, kept bool) replier {
 	})
 }
 
-func sentReply() replier {
-	return replyOf(chat.Send.Decode, func(s *served, r *chat.SendReply) tree {
-		t := ackOf(s, alias.CodeSent, true)
-		t["message_id"] = alias.OfMessage(s.stream(), r.Seq)
-		t["create_time"], t["update_time"] = timeOf(r.Time), timeOf(r.Time)
-		return tree{"channel_message_ack": t}
-	})
-}
+var sentReply = replyOf(chat.Send.Decode, func(s *served, r *chat.SendReply) tree {
+	t := ackOf(s, alias.CodeSent, true)
+	t["message_id"] = alias.OfMessage(s.stream(), r.Seq)
+	t["create_time"], t["update_time"] = timeOf(r.Time), timeOf(r.Time)
+	return tree{"channel_message_ack": t}
+})
 
-func historyReply() replier {
-	return replyOf(chat.History.Decode, func(s *served, r *chat.HistoryReply) tree {
-		key := s.stream()
-		return tree{"messages": each(r.Messages, func(m *chat.Message) tree {
-			return treeOf(nakama.NewChannelMessage(key, m))
-		})}
-	})
-}
+var historyReply = replyOf(chat.History.Decode, func(s *served, r *chat.HistoryReply) tree {
+	key := s.stream()
+	return tree{"messages": each(r.Messages, func(m *chat.Message) tree {
+		return treeOf(nakama.NewChannelMessage(key, m))
+	})}
+})
 
-func rpcReply() replier {
-	return replyOf(function.Call.Decode, func(s *served, r *function.Reply) tree {
-		return tree{"rpc": tree{"id": s.asked["id"], "payload": r.Payload}}
-	})
-}
+var rpcReply = replyOf(function.Call.Decode, func(s *served, r *function.Reply) tree {
+	return tree{"rpc": tree{"id": s.asked["id"], "payload": r.Payload}}
+})
 
-func partyReply() replier {
-	return fromRequest(func(s *served) tree {
-		t := maps.Clone(s.asked)
-		t["party_id"] = grid.ID([]byte(s.stream()[1:])).String() + partyEnding
-		t["self"], t["leader"], t["presences"] = s.self(), s.self(), []any{s.self()}
-		return tree{"party": t}
-	})
-}
+var partyReply = fromRequest(func(s *served) tree {
+	t := maps.Clone(s.asked)
+	t["party_id"] = grid.ID([]byte(s.stream()[1:])).String() + partyEnding
+	t["self"], t["leader"], t["presences"] = s.self(), s.self(), []any{s.self()}
+	return tree{"party": t}
+})
 
-func joinRequestsReply() replier {
-	return replyOf(party.Get.Decode, func(s *served, r *party.Party) tree {
-		return tree{"party_join_request": tree{"party_id": s.asked["party_id"],
-			"presences": each(r.Requests, func(m *party.Member) tree {
-				return presenceOf(m.User, m.Session, m.Username)
-			})}}
-	})
-}
+var joinRequestsReply = replyOf(party.Get.Decode, func(s *served, r *party.Party) tree {
+	return tree{"party_join_request": tree{"party_id": s.asked["party_id"],
+		"presences": each(r.Requests, func(m *party.Member) tree {
+			return presenceOf(m.User, m.Session, m.Username)
+		})}}
+})
 
-func partiesReply() replier {
-	return replyOf(party.List.Decode, func(_ *served, r *directory.Page) tree {
-		return pageTree("parties", r.Next, treesOf(r.Entries, nakama.NewParty))
-	})
-}
+var partiesReply = replyOf(party.List.Decode, func(_ *served, r *directory.Page) tree {
+	return pageTree("parties", r.Next, treesOf(r.Entries, nakama.NewParty))
+})

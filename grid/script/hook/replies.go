@@ -37,12 +37,11 @@ func replyOf[R any](decode func(*pack.Cursor) (R, error), show func(*served, *R)
 	}
 }
 
-func submitReply() replier {
-	return replyOf(leaderboard.Submit.Decode, func(s *served, r *leaderboard.SubmitReply) tree {
+var submitReply = replyOf(leaderboard.Submit.Decode,
+	func(s *served, r *leaderboard.SubmitReply) tree {
 		return tree{"leaderboard_id": s.asked["leaderboard_id"], "owner_id": s.User.String(),
 			"username": s.Username, "score": longOf(r.Score), "subscore": longOf(r.Subscore)}
 	})
-}
 
 func recordsReply(name string) replier {
 	return replyOf(leaderboard.Page.Decode, func(s *served, r *leaderboard.PageReply) tree {
@@ -57,11 +56,10 @@ func recordOf(s *served, expiry int64, r *leaderboard.Record) tree {
 		"display_name", "max_num_score")
 }
 
-func recordReply() replier {
-	return replyOf(leaderboard.Write.Decode, func(s *served, r *leaderboard.WriteReply) tree {
+var recordReply = replyOf(leaderboard.Write.Decode,
+	func(s *served, r *leaderboard.WriteReply) tree {
 		return recordOf(s, r.End, &r.Record)
 	})
-}
 
 func pageTree(name string, next []byte, items any) tree {
 	return tree{name: items, "cursor": alias.OfCursor(next)}
@@ -75,22 +73,18 @@ func withUserID(entry any, id grid.ID) tree {
 	return t
 }
 
-func accountReply() replier {
-	return replyOf(account.Find.Decode, func(_ *served, r *account.FindReply) tree {
-		u := profile.User{ID: r.User, Names: r.Names, Created: r.Created}
-		return treeOf(nakama.NewAccount(nakama.NewUser(&u), r.Identities, nil),
-			"wallet", "metadata", "online", "edge_count", "update_time")
-	})
-}
+var accountReply = replyOf(account.Find.Decode, func(_ *served, r *account.FindReply) tree {
+	u := profile.User{ID: r.User, Names: r.Names, Created: r.Created}
+	return treeOf(nakama.NewAccount(nakama.NewUser(&u), r.Identities, nil),
+		"wallet", "metadata", "online", "edge_count", "update_time")
+})
 
-func usersReply() replier {
-	return replyOf(profile.Get.Decode, func(_ *served, r *profile.GetReply) tree {
-		return tree{"users": treesOf(r.Users, nakama.NewUser, "online", "edge_count")}
-	})
-}
+var usersReply = replyOf(profile.Get.Decode, func(_ *served, r *profile.GetReply) tree {
+	return tree{"users": treesOf(r.Users, nakama.NewUser, "online", "edge_count")}
+})
 
-func notificationsReply() replier {
-	return replyOf(notification.List.Decode, func(_ *served, r *notification.ListReply) tree {
+var notificationsReply = replyOf(notification.List.Decode,
+	func(_ *served, r *notification.ListReply) tree {
 		return tree{"cacheable_cursor": alias.OfCursor(r.Next),
 			"notifications": each(r.Notifications, func(n *notification.Notification) tree {
 				t := treeOf(nakama.NewNotification(n))
@@ -98,72 +92,54 @@ func notificationsReply() replier {
 				return t
 			})}
 	})
-}
 
-func acksReply() replier {
-	return replyOf(storage.Write.Decode, func(s *served, r *storage.WriteReply) tree {
-		objects := as[[]any](s.asked["objects"])
-		acks := r.Acks[:min(len(r.Acks), len(objects))]
-		return tree{"acks": each(acks, func(a *storage.Ack) tree {
-			o := as[tree](objects[0])
-			objects = objects[1:]
-			return treeOf(nakama.NewStorageObjectAck(&storage.Object{Owner: s.User,
-				Collection: as[string](o["collection"]), Key: as[string](o["key"])}, a))
-		})}
-	})
-}
+var acksReply = replyOf(storage.Write.Decode, func(s *served, r *storage.WriteReply) tree {
+	objects := as[[]any](s.asked["objects"])
+	acks := r.Acks[:min(len(r.Acks), len(objects))]
+	return tree{"acks": each(acks, func(a *storage.Ack) tree {
+		o := as[tree](objects[0])
+		objects = objects[1:]
+		return treeOf(nakama.NewStorageObjectAck(&storage.Object{Owner: s.User,
+			Collection: as[string](o["collection"]), Key: as[string](o["key"])}, a))
+	})}
+})
 
-func objectsReply() replier {
-	return replyOf(storage.Read.Decode, func(_ *served, r *storage.ReadReply) tree {
-		return tree{"objects": treesOf(r.Objects, nakama.NewStorageObject)}
-	})
-}
+var objectsReply = replyOf(storage.Read.Decode, func(_ *served, r *storage.ReadReply) tree {
+	return tree{"objects": treesOf(r.Objects, nakama.NewStorageObject)}
+})
 
-func objectPageReply() replier {
-	return replyOf(storage.List.Decode, func(_ *served, r *storage.ListReply) tree {
-		return pageTree("objects", r.Next, treesOf(r.Objects, nakama.NewStorageObject))
-	})
-}
+var objectPageReply = replyOf(storage.List.Decode, func(_ *served, r *storage.ListReply) tree {
+	return pageTree("objects", r.Next, treesOf(r.Objects, nakama.NewStorageObject))
+})
 
-func friendsReply() replier {
-	return replyOf(friend.List.Decode, func(_ *served, r *friend.ListReply) tree {
-		return pageTree("friends", r.Next, each(r.Entries, func(e *friend.Entry) tree {
-			return withUserID(nakama.NewFriend(e, nakama.User{}), e.User)
-		}))
-	})
-}
+var friendsReply = replyOf(friend.List.Decode, func(_ *served, r *friend.ListReply) tree {
+	return pageTree("friends", r.Next, each(r.Entries, func(e *friend.Entry) tree {
+		return withUserID(nakama.NewFriend(e, nakama.User{}), e.User)
+	}))
+})
 
-func acquaintancesReply() replier {
-	return replyOf(friend.OfFriends.Decode, func(_ *served, r *friend.OfFriendsReply) tree {
+var acquaintancesReply = replyOf(friend.OfFriends.Decode,
+	func(_ *served, r *friend.OfFriendsReply) tree {
 		return pageTree("friends_of_friends", r.Next,
 			each(r.All, func(e *friend.Acquaintance) tree {
 				return withUserID(nakama.NewFriendOfFriend(e, nakama.User{}), e.User)
 			}))
 	})
-}
 
-func groupReply() replier {
-	return replyOf(group.Create.Decode, func(_ *served, r *group.CreateReply) tree {
-		return treeOf(nakama.NewGroup(&r.Group))
-	})
-}
+var groupReply = replyOf(group.Create.Decode, func(_ *served, r *group.CreateReply) tree {
+	return treeOf(nakama.NewGroup(&r.Group))
+})
 
-func groupsReply() replier {
-	return replyOf(group.List.Decode, func(_ *served, r *group.ListReply) tree {
-		return pageTree("groups", r.Next, treesOf(r.Groups, nakama.NewGroup))
-	})
-}
+var groupsReply = replyOf(group.List.Decode, func(_ *served, r *group.ListReply) tree {
+	return pageTree("groups", r.Next, treesOf(r.Groups, nakama.NewGroup))
+})
 
-func membersReply() replier {
-	return replyOf(group.ListMembers.Decode, func(_ *served, r *group.MembersReply) tree {
-		return pageTree("group_users", r.Next, each(r.Members, func(e *group.Standing) tree {
-			return withUserID(nakama.NewGroupUser(e, nakama.User{}), e.User)
-		}))
-	})
-}
+var membersReply = replyOf(group.ListMembers.Decode, func(_ *served, r *group.MembersReply) tree {
+	return pageTree("group_users", r.Next, each(r.Members, func(e *group.Standing) tree {
+		return withUserID(nakama.NewGroupUser(e, nakama.User{}), e.User)
+	}))
+})
 
-func userGroupsReply() replier {
-	return replyOf(group.Places.Decode, func(_ *served, r *group.PlacesReply) tree {
-		return pageTree("user_groups", r.Next, treesOf(r.Places, nakama.NewUserGroup))
-	})
-}
+var userGroupsReply = replyOf(group.Places.Decode, func(_ *served, r *group.PlacesReply) tree {
+	return pageTree("user_groups", r.Next, treesOf(r.Places, nakama.NewUserGroup))
+})

@@ -3,6 +3,7 @@ package hook
 import (
 	"bytes"
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/thronggrid/throng/grid"
@@ -110,11 +111,6 @@ func on(kinds ...grid.StreamKind) func(*grid.Caller, pack.Cursor) bool {
 	return func(_ *grid.Caller, in pack.Cursor) bool {
 		in.Array()
 		kind := in.Uint()
-		for _, k := range kinds {
-			if kind == uint64(k) {
-				return true
-			}
-		}
-		return false
+		return slices.ContainsFunc(kinds, func(k grid.StreamKind) bool { return uint64(k) == kind })
 	}
 }

@@ -9,12 +9,21 @@ import (
 	"github.com/thronggrid/throng/grid/pack"
 )
 
-// The types of entries in a job's history. Each entry is an array that starts with its type.
+// The types of entries in a job's history, which is the log of calls that is replayed if the job
+// runs again. Each entry is an array of four elements: its type and the three described below.
 const (
-	entryRead   = iota // a read's result: [0, request hash, failed, reply or error]
-	entryWrite         // a write request: [1, kind, number of fields, fields]
-	entryAnswer        // a write's result: [2, write number, failed, reply or error]
-	entryBegin         // the job's first start: [3, modules version, false, empty]
+	// entryRead records the result of a read: the request's hash, a flag that is true if the read
+	// failed, and the encoded reply or error.
+	entryRead = iota
+	// entryWrite records a write before it is sent: the request's grid.Kind, its number of fields,
+	// and the encoded fields.
+	entryWrite
+	// entryAnswer records the result of a write: the write's position among the job's writes
+	// (starting at 1), a flag that is true if the write failed, and the encoded reply or error.
+	entryAnswer
+	// entryBegin records which version of the script modules first ran the job. The version is
+	// followed by two unused elements, false and empty bytes.
+	entryBegin
 )
 
 // history records a job's reads and writes. When the job runs again, it replays the recorded
@@ -30,7 +39,7 @@ type history struct {
 	course  Replay
 	written uint64 // sequence number of the job's latest write
 	fresh   []byte // encoded history entries not yet sent to the job slot
-	full    bool   // history entries were lost, so further writes are rejected
+	full    bool   // some calls could not be recorded, so the job may not write
 }
 
 type answer struct {

@@ -10,8 +10,8 @@ import (
 )
 
 // The kinds of the job slot's commands and queries. A runner holds a job through a lease,
-// identified by a claim stamp. A job's history is transferred in chunks. The bodies and replies
-// are:
+// identified by a claim stamp. A job's history is transferred in chunks. "Dropped" counts the jobs
+// that did not fit in the queue. The bodies and replies are:
 //
 //	kindClaim  [modules version] → [] or [job id, claim, chunk count, dropped, Job fields…]
 //	kindNote   [job id, claim, chunk index, chunk, whether the chunk ends an entry]
@@ -65,7 +65,7 @@ const (
 	TurnDue = "turn_due"
 )
 
-// Job is a unit of work, encoded as [handler, subject, at].
+// Job is a unit of work, encoded as [job type, subject, due time].
 type Job struct {
 	Handler string // the type of job
 	Subject string // the leaderboard, schedule or match that the job is for
@@ -90,8 +90,8 @@ func Add(t *grid.Turn, j Job) {
 	}
 }
 
-// Plan lists the jobs that the modules handle, encoded as [version, [handler, …], [[name, cron],
-// …]].
+// Plan lists the jobs that the modules handle, encoded as [modules version, [job type, …],
+// [[schedule name, cron expression], …]].
 type Plan struct {
 	Version   uint64 // the modules' version; runners with another version get no jobs
 	Handlers  []string

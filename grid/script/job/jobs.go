@@ -131,7 +131,8 @@ func (s *Jobs) add(j Job) {
 	if j.Handler == TurnDue && (s.turns.Contains(j.Subject) || s.byID.Len() >= WaitingMax/2) {
 		return
 	}
-	// Scheduled jobs are never dropped: there are few schedules, with one job each.
+	// Scheduled jobs may exceed the queue's limit. They cannot grow the queue much, because there
+	// are at most SchedulesMax schedules, with one job each.
 	if j.Handler != Scheduled && s.byID.Len() >= WaitingMax {
 		s.dropped++
 		return

@@ -91,7 +91,7 @@ func TestTooManyWait(t *testing.T) {
 	if w, _ := s.byID.Get(s.timers[0].job); w == nil || w.Handler != Scheduled {
 		t.Errorf("the schedule's job is %+v", w)
 	}
-	for _, stamp := range []int64{1e12, 2e12} { // claim twice, as if the first reply were lost
+	for _, stamp := range []int64{1e12, 2e12} { // claim the job twice, as if the first claim's reply were lost
 		in := pack.NewCursor(s.claim(&grid.Turn{Stamp: stamp}, 1, nil))
 		in.Array()
 		if _, _, _, dropped := in.Uint(), in.Int(), in.Uint(), in.Uint(); dropped != 2 || s.dropped != 0 {

@@ -105,7 +105,7 @@ func TestWhichJobs(t *testing.T) {
 	}
 }
 
-// mortal is a node that crashes just before or after one of its calls, and randomly loses replies.
+// mortal simulates a node that crashes just before or after one of its calls, and randomly loses replies.
 type mortal struct {
 	*call.Client
 	t    *rapid.T
@@ -187,7 +187,7 @@ func TestExactlyOnce(t *testing.T) {
 			if die(); j != nil && err != nil && !errors.Is(err, job.ErrInterrupted) {
 				t.Fatal(err)
 			}
-			if err := w.shards.Freeze()(); err != nil { // round trip through a snapshot
+			if err := w.shards.Freeze()(); err != nil { // restore all slots from their snapshots
 				t.Fatal(err)
 			}
 			w.pass(6 * time.Second)

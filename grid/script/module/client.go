@@ -24,7 +24,7 @@ func (c Client) Status(ctx context.Context) (Status, error) {
 	return readStatus(&in)
 }
 
-// Archive returns the files of the active or the staged version.
+// Archive returns the compressed module files of the given version, which must be active or staged.
 func (c Client) Archive(ctx context.Context, version uint64) ([]byte, error) {
 	reply, err := c.Calls.Query(ctx, home(), kindArchive, begin(1, version))
 	if err != nil {

@@ -5,14 +5,16 @@ import (
 	"github.com/thronggrid/throng/grid/pack"
 )
 
-// Status is the deployment state of a cluster's modules, encoded as [version, staged, [report, …]].
+// Status is the deployment state of a cluster's modules, encoded as [active version, staged
+// version, [node's Report, …]].
 type Status struct {
 	Version uint64 // the active version, or 0 if none was ever deployed
 	Staged  uint64 // the staged version, or 0
 	Reports []Report
 }
 
-// Report is a node's latest deployment state, encoded as [node, runs, tried, reason].
+// Report is a node's latest deployment state, encoded as [node number, running version, last
+// version tried, load error].
 type Report struct {
 	Node   uint32
 	Runs   uint64 // the modules version that the node is running

@@ -33,7 +33,8 @@ func hmacHash(c Call) {
 	c.Return(mac.Sum(nil))
 }
 
-// runBcrypt runs a hash computation. It cannot be interrupted, so a node runs only a few at a time.
+// runBcrypt runs a hash computation. A bcrypt hash cannot be interrupted, so a node runs only a few
+// at a time.
 func (c Call) runBcrypt(cost int, run func()) {
 	c.Spend(bcryptSteps << cost)
 	if !c.backend.Calls.Compute(c.CallContext(), run) {

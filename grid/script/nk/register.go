@@ -34,8 +34,8 @@ const (
 	TurnEnded   = turn.JobEnded
 )
 
-// whileLoading declares a function that modules may call only while they load. A later registration
-// would take effect on one node only.
+// whileLoading declares a function that modules may call only while they load. Every node loads the
+// modules, but a later call runs on one node, so its registration would take effect only there.
 func whileLoading(name string, run func(Call)) Function {
 	return Function{Name: name, Run: func(c Call) {
 		if c.Loaded {

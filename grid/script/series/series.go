@@ -8,6 +8,7 @@ package series
 import (
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 	"sync"
@@ -84,10 +85,7 @@ func (s *Set) Describe(chan<- *prometheus.Desc) {}
 // Collect implements prometheus.Collector.
 func (s *Set) Collect(out chan<- prometheus.Metric) {
 	s.mu.Lock()
-	all := make([]prometheus.Metric, 0, len(s.series))
-	for _, m := range s.series {
-		all = append(all, m)
-	}
+	all := slices.Collect(maps.Values(s.series))
 	s.mu.Unlock()
 	for _, m := range all {
 		out <- m

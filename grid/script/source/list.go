@@ -5,6 +5,7 @@
 package source
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -90,11 +91,7 @@ func (l *lister) warn(format string, args ...any) {
 	l.Warnings = append(l.Warnings, fmt.Sprintf(format, args...))
 }
 
-func (l *lister) fail(err error) {
-	if l.err == nil {
-		l.err = err
-	}
-}
+func (l *lister) fail(err error) { l.err = cmp.Or(l.err, err) }
 
 func (l *lister) search(f *folder) {
 	if l.entries > entriesMax || f.linked && !l.admit(f) {

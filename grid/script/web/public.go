@@ -1,6 +1,9 @@
 package web
 
-import "net/netip"
+import (
+	"net/netip"
+	"slices"
+)
 
 // reserved lists non-public ranges that package netip does not recognize. Some tunnel to other
 // addresses or reach cloud metadata services.
@@ -27,10 +30,5 @@ func isPublic(ip netip.Addr) bool {
 	if !ip.IsGlobalUnicast() || ip.IsPrivate() || ip.Is6() && !worldwide.Contains(ip) {
 		return false
 	}
-	for _, p := range reserved {
-		if p.Contains(ip) {
-			return false
-		}
-	}
-	return true
+	return !slices.ContainsFunc(reserved, func(p netip.Prefix) bool { return p.Contains(ip) })
 }
