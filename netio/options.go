@@ -1,6 +1,7 @@
 package netio
 
 import (
+	"cmp"
 	"crypto/rand"
 	"crypto/tls"
 	"fmt"
@@ -153,22 +154,21 @@ func (o *Options) Validate() error {
 }
 
 func (o *Options) defaults() {
-	setDefault(&o.Loops, min(runtime.NumCPU(), conns.LoopsMax))
-	setDefault(&o.FrameBytesMax, wire.FrameBytesMax)
-	setDefault(&o.MessageBytesMax, wire.MessageBytesMax)
-	setDefault(&o.PendingMax, grid.RequestsMax)
-	setDefault(&o.OutBytesMax, 1<<20)
-	setDefault(&o.ReadsPerTurn, 512)
-	setDefault(&o.UnauthenticatedMax, 4096)
-	setDefault(&o.Workers, 2*runtime.NumCPU())
-	setDefault(&o.HelloTimeout, 10*time.Second)
-	setDefault(&o.PingAfter, 30*time.Second)
-	setDefault(&o.Grace, time.Minute)
-	setDefault(&o.ReconnectAfter, 500*time.Millisecond)
-	setDefault(&o.Agent, "throng")
+	o.Loops = cmp.Or(o.Loops, min(runtime.NumCPU(), conns.LoopsMax))
+	o.FrameBytesMax = cmp.Or(o.FrameBytesMax, wire.FrameBytesMax)
+	o.MessageBytesMax = cmp.Or(o.MessageBytesMax, wire.MessageBytesMax)
+	o.PendingMax = cmp.Or(o.PendingMax, grid.RequestsMax)
+	o.OutBytesMax = cmp.Or(o.OutBytesMax, 1<<20)
+	o.ReadsPerTurn = cmp.Or(o.ReadsPerTurn, 512)
+	o.UnauthenticatedMax = cmp.Or(o.UnauthenticatedMax, 4096)
+	o.Workers = cmp.Or(o.Workers, 2*runtime.NumCPU())
+	o.HelloTimeout = cmp.Or(o.HelloTimeout, 10*time.Second)
+	o.PingAfter = cmp.Or(o.PingAfter, 30*time.Second)
+	o.Grace = cmp.Or(o.Grace, time.Minute)
+	o.ReconnectAfter = cmp.Or(o.ReconnectAfter, 500*time.Millisecond)
+	o.Agent = cmp.Or(o.Agent, "throng")
 	if o.Limits == nil {
-		m := DefaultLimits()
-		o.Limits = &m
+		o.Limits = new(DefaultLimits())
 	}
 	if o.Logger == nil {
 		o.Logger = slog.New(slog.DiscardHandler)
@@ -177,12 +177,6 @@ func (o *Options) defaults() {
 		o.Calls = call.New(call.Options{Shards: o.Shards, Logger: o.Logger,
 			Ops:    func(*grid.Services) []grid.Op { return o.Ops },
 			Random: func(b []byte) { rand.Read(b) }, Now: clock.Nanos()})
-	}
-}
-
-func setDefault[T comparable](field *T, value T) {
-	if *field == *new(T) {
-		*field = value
 	}
 }
 

@@ -100,15 +100,10 @@ func (s *Server) loopOf(e gnet.EventLoop) *requests.Loop {
 	defer s.mu.Unlock()
 	l := s.mu.loops[e]
 	if l == nil {
-		l = s.newLoop(e)
+		l = new(requests.Loop)
+		l.Init(s.requests, s.sessions, s.options.Shards, e)
 		s.mu.loops[e] = l
 	}
-	return l
-}
-
-func (s *Server) newLoop(e gnet.EventLoop) *requests.Loop {
-	l := new(requests.Loop)
-	l.Init(s.requests, s.sessions, s.options.Shards, e)
 	return l
 }
 
@@ -163,15 +158,11 @@ func (s *Server) stop() {
 		s.fan.Close()
 		s.stopped()
 		s.conns.Wait()
-		s.waitForWorkers()
+		s.fan.Wait()
+		s.requests.Wait()
+		s.sessions.Wait()
+		s.calls.Telemetry.Wait()
 	})
-}
-
-func (s *Server) waitForWorkers() {
-	s.fan.Wait()
-	s.requests.Wait()
-	s.sessions.Wait()
-	s.calls.Telemetry.Wait()
 }
 
 // SetServerKeys replaces Options.ServerKey with keys, one per line. Open sessions stay open.

@@ -86,11 +86,10 @@ func (s *Server) Stats() Stats {
 		t.PushesLost += conns.PushesLost.Load()
 		t.WebSockets += conns.WebSockets.Load()
 		t.Unread += conns.Unread.Load()
-		framesIn, bytesIn, framesOut, bytesOut := conns.Traffic()
-		t.FramesIn += framesIn
-		t.BytesIn += bytesIn
-		t.FramesOut += framesOut
-		t.BytesOut += bytesOut
+		t.FramesIn += conns.FramesIn.Load()
+		t.BytesIn += conns.BytesIn.Load()
+		t.FramesOut += conns.FramesOut.Load()
+		t.BytesOut += conns.BytesOut.Load()
 	}
 	return t
 }

@@ -74,8 +74,6 @@ func (s *stream) Write(b []byte) (int, error) {
 	return n, err
 }
 
-var _ io.Writer = (*stream)(nil)
-
 // Backup writes a backup of the node. It stops when the context ends or a write fails. If it fails
 // before writing anything, the client receives the error as the response.
 type Backup func(context.Context, io.Writer, BackupQuery) error

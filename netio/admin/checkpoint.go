@@ -37,30 +37,22 @@ type Checkpoints interface {
 
 // checkpoint responds with a description of the latest checkpoint. A POST request starts a new
 // checkpoint instead, limited to ?rate= bytes per second.
-func (s *Server) checkpoint(w http.ResponseWriter, r *http.Request) {
+func (s *Server) checkpoint(r *http.Request) (any, error) {
 	all, q := s.options.Node.Checkpoints, r.URL.Query()
 	if all == nil {
-		fail(w, errNoCluster)
-		return
+		return nil, errNoCluster
 	}
 	if r.Method == http.MethodPost {
 		rate := int64(0)
 		if q.Has("rate") {
 			var err error
 			if rate, err = strconv.ParseInt(q.Get("rate"), 10, 64); err != nil || rate < 1 {
-				fail(w, fault.New(fault.InvalidArgument,
-					"?rate= must be a number of bytes per second"))
-				return
+				return nil, fault.New(fault.InvalidArgument,
+					"?rate= must be a number of bytes per second")
 			}
 		}
-		s.finishAction(w, "a checkpoint was started over HTTP",
+		return s.finishAction("a checkpoint was started over HTTP",
 			all.Begin(rate), "order", q.Encode())
-		return
 	}
-	c, err := all.Last(r.Context())
-	if err != nil {
-		fail(w, err)
-		return
-	}
-	answer(w, http.StatusOK, c)
+	return all.Last(r.Context())
 }

@@ -130,21 +130,19 @@ type ClusterReplica struct {
 // the hashes.
 type Survey func(_ context.Context, digests bool) (*Cluster, error)
 
-func (s *Server) cluster(w http.ResponseWriter, r *http.Request) {
+func (s *Server) cluster(r *http.Request) (any, error) {
 	if s.options.Node.Survey == nil {
-		fail(w, fault.New(fault.Unimplemented, "this node cannot report cluster status"))
-		return
+		return nil, fault.New(fault.Unimplemented, "this node cannot report cluster status")
 	}
 	c, err := s.options.Node.Survey(r.Context(), r.Method == http.MethodPost)
 	if err == nil {
 		err = s.locate(c, r.URL.Query().Get("slot"))
 	}
 	if err != nil {
-		fail(w, err)
-		return
+		return nil, err
 	}
 	c.diagnose()
-	answer(w, http.StatusOK, c)
+	return c, nil
 }
 
 // locate sets c.Place to the shard that serves the slot. It does nothing if slot is empty.
@@ -164,37 +162,32 @@ func (s *Server) locate(c *Cluster, slot string) error {
 var errNoCluster = fault.New(fault.Unimplemented, "this node is not part of a cluster")
 
 // finalise raises the cluster's feature level to the value of the query parameter "level".
-func (s *Server) finalise(w http.ResponseWriter, r *http.Request) {
+func (s *Server) finalise(r *http.Request) (any, error) {
 	if s.options.Node.Finalise == nil {
-		fail(w, errNoCluster)
-		return
+		return nil, errNoCluster
 	}
 	to, err := strconv.ParseUint(r.URL.Query().Get("level"), 10, 64)
 	if err != nil {
-		fail(w, fault.New(fault.InvalidArgument, "?level= must be a feature level number"))
-		return
+		return nil, fault.New(fault.InvalidArgument, "?level= must be a feature level number")
 	}
 	if err := s.options.Node.Finalise(r.Context(), to); err != nil {
-		fail(w, err)
-		return
+		return nil, err
 	}
 	s.options.Logger.Warn("the feature level was finalised over HTTP", "level", to)
-	answer(w, http.StatusOK, struct {
+	return struct {
 		Level uint64 `json:"level"`
-	}{to})
+	}{to}, nil
 }
 
 // forget removes a dead node from the cluster. The query parameter "node" gives the node's number.
-func (s *Server) forget(w http.ResponseWriter, r *http.Request) {
+func (s *Server) forget(r *http.Request) (any, error) {
 	if s.options.Node.Forget == nil {
-		fail(w, errNoCluster)
-		return
+		return nil, errNoCluster
 	}
 	node, err := strconv.ParseUint(r.URL.Query().Get("node"), 10, 16)
 	if err != nil {
-		fail(w, fault.New(fault.InvalidArgument, "?node= must be the number of a dead node"))
-		return
+		return nil, fault.New(fault.InvalidArgument, "?node= must be the number of a dead node")
 	}
 	err = s.options.Node.Forget(r.Context(), uint32(node))
-	s.finishAction(w, "a dead node was forgotten over HTTP", err, "node", node)
+	return s.finishAction("a dead node was forgotten over HTTP", err, "node", node)
 }

@@ -32,8 +32,8 @@
 //
 // # Metrics
 //
-// Table defines each metric and how to read it from a Sample, which the node fills in. Both
-// /metrics and docs/reference/metrics.md are generated from it, so they cannot disagree.
+// The table_*.go files define each metric and take its value from a Sample, which the node fills
+// in. Both /metrics and docs/reference/metrics.md come from these tables, so they cannot disagree.
 //
 // # Concurrency
 //

@@ -43,27 +43,8 @@ func answer(w http.ResponseWriter, status int, body any) {
 
 // statusOf returns the HTTP status for an error code.
 func statusOf(c fault.Code) int {
-	switch c {
-	case fault.OK:
-		return http.StatusOK
-	case fault.InvalidArgument, fault.FailedPrecondition, fault.OutOfRange:
-		return http.StatusBadRequest
-	case fault.Unauthenticated:
-		return http.StatusUnauthorized
-	case fault.PermissionDenied:
-		return http.StatusForbidden
-	case fault.NotFound:
-		return http.StatusNotFound
-	case fault.AlreadyExists, fault.Aborted:
-		return http.StatusConflict
-	case fault.ResourceExhausted:
-		return http.StatusTooManyRequests
-	case fault.Unimplemented:
-		return http.StatusNotImplemented
-	case fault.Unavailable:
-		return http.StatusServiceUnavailable
-	case fault.DeadlineExceeded:
-		return http.StatusGatewayTimeout
+	if c == fault.Cancelled { // Code.HTTP would return the non-standard status 499
+		return http.StatusInternalServerError
 	}
-	return http.StatusInternalServerError
+	return c.HTTP()
 }

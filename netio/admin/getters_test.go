@@ -23,14 +23,14 @@ const amount = 3_000_000
 // read returns the value of every metric for s, keyed by metric name and labels.
 func read(s *Sample) map[string]string {
 	out := map[string]string{}
-	for _, m := range Table() {
+	for _, m := range metricsOf(s) {
 		name := func(labels []string) string {
 			for i := range labels {
 				labels[i] = m.Labels[i] + "=" + labels[i]
 			}
 			return strings.TrimSuffix(m.Name+"{"+strings.Join(labels, ",")+"}", "{}")
 		}
-		m.read(s, &emitter{
+		m.emit(&emitter{
 			value: func(v float64, labels []string) { out[name(labels)] = fmt.Sprint(v) },
 			histogram: func(r *meter.Reading, labels []string) {
 				out[name(labels)] = fmt.Sprint(r.Count(), " of ", float64(r.Sum)*m.Buckets.Scale)

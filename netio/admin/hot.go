@@ -42,22 +42,15 @@ type HotRow struct {
 	Over     uint64 `json:"over"`     // by how much Requests may exceed the true count
 }
 
-func (s *Server) hot(w http.ResponseWriter, r *http.Request) {
+func (s *Server) hot(r *http.Request) (any, error) {
 	if s.options.Node.Hot == nil {
-		fail(w, fault.New(fault.Unimplemented, "this node does not support hot key sampling"))
-		return
+		return nil, fault.New(fault.Unimplemented, "this node does not support hot key sampling")
 	}
 	q, err := readHot(r.URL.Query())
 	if err != nil {
-		fail(w, err)
-		return
+		return nil, err
 	}
-	found, err := s.options.Node.Hot(r.Context(), q)
-	if err != nil {
-		fail(w, err)
-		return
-	}
-	answer(w, http.StatusOK, found)
+	return s.options.Node.Hot(r.Context(), q)
 }
 
 // readHot parses a query string such as ?kind=boards&seconds=5.

@@ -16,37 +16,20 @@ type level struct {
 	Level string `json:"level"`
 }
 
-// levelOf parses a log level name and reports whether it is valid.
-func levelOf(name string) (slog.Level, bool) {
-	switch strings.ToLower(name) {
-	case "debug":
-		return slog.LevelDebug, true
-	case "info":
-		return slog.LevelInfo, true
-	case "warn":
-		return slog.LevelWarn, true
-	case "error":
-		return slog.LevelError, true
-	}
-	return 0, false
-}
-
 func nameOf(of slog.Level) string { return strings.ToLower(of.String()) }
 
 // logLevel returns the log level. PUT first sets it from a body such as {"level": "debug"} or
 // debug.
-func (s *Server) logLevel(w http.ResponseWriter, r *http.Request) {
+func (s *Server) logLevel(r *http.Request) (any, error) {
 	v := s.options.Level
 	if v == nil {
-		fail(w, fault.New(fault.Unimplemented,
-			"this node's log level is fixed: restart it with another log_level"))
-		return
+		return nil, fault.New(fault.Unimplemented,
+			"this node's log level is fixed: restart it with another log_level")
 	}
 	if r.Method == http.MethodPut {
 		to, err := readLevel(r.Body)
 		if err != nil {
-			fail(w, err)
-			return
+			return nil, err
 		}
 		if was := v.Level(); was != to {
 			v.Set(to)
@@ -54,7 +37,7 @@ func (s *Server) logLevel(w http.ResponseWriter, r *http.Request) {
 				"from", nameOf(was), "to", nameOf(to))
 		}
 	}
-	answer(w, http.StatusOK, level{nameOf(v.Level())})
+	return level{nameOf(v.Level())}, nil
 }
 
 func readLevel(body io.Reader) (slog.Level, error) {
@@ -73,8 +56,11 @@ func readLevel(body io.Reader) (slog.Level, error) {
 			return 0, fault.New(fault.InvalidArgument, "the body is not valid JSON: %v", err)
 		}
 	}
-	if to, ok := levelOf(asked.Level); ok {
-		return to, nil
+	levels := []slog.Level{slog.LevelDebug, slog.LevelInfo, slog.LevelWarn, slog.LevelError}
+	for _, to := range levels {
+		if nameOf(to) == strings.ToLower(asked.Level) {
+			return to, nil
+		}
 	}
 	return 0, fault.New(fault.InvalidArgument, "want one of debug, info, warn, error: %s",
 		`{"level": "debug"}`)

@@ -20,7 +20,7 @@ const scrapesMax = 4
 func newMetrics(n *Node) (http.Handler, error) {
 	registry := prometheus.NewRegistry()
 	all := []prometheus.Collector{
-		newCollector(Table(), n.Sample),
+		newCollector(n.Sample),
 		collectors.NewGoCollector(),
 		collectors.NewProcessCollector(collectors.ProcessCollectorOpts{}),
 	}
@@ -37,7 +37,7 @@ func newMetrics(n *Node) (http.Handler, error) {
 
 // collector is a prometheus.Collector for Throng's built-in metrics, which Table defines.
 type collector struct {
-	rows   []row
+	descs  []*prometheus.Desc // in the order of Table
 	sample func(*Sample)
 
 	mu struct {
@@ -46,16 +46,10 @@ type collector struct {
 	}
 }
 
-// row is a metric with its description for Prometheus.
-type row struct {
-	Metric
-	desc *prometheus.Desc
-}
-
-func newCollector(table []Metric, sample func(*Sample)) *collector {
+func newCollector(sample func(*Sample)) *collector {
 	c := &collector{sample: sample}
-	for _, m := range table {
-		c.rows = append(c.rows, row{m, prometheus.NewDesc(m.Name, m.Help, m.Labels, nil)})
+	for _, m := range Table() {
+		c.descs = append(c.descs, prometheus.NewDesc(m.Name, m.Help, m.Labels, nil))
 	}
 	return c
 }
@@ -63,8 +57,8 @@ func newCollector(table []Metric, sample func(*Sample)) *collector {
 // Describe sends the descriptor of every metric. Prometheus calls it when the collector is
 // registered.
 func (c *collector) Describe(out chan<- *prometheus.Desc) {
-	for i := range c.rows {
-		out <- c.rows[i].desc
+	for _, desc := range c.descs {
+		out <- desc
 	}
 }
 
@@ -75,24 +69,24 @@ func (c *collector) Collect(out chan<- prometheus.Metric) {
 	defer c.mu.Unlock()
 	c.mu.sample = Sample{}
 	c.sample(&c.mu.sample)
-	for i := range c.rows {
-		c.rows[i].collect(&c.mu.sample, out)
+	for i, m := range metricsOf(&c.mu.sample) {
+		m.collect(c.descs[i], out)
 	}
 }
 
-// collect reads one metric's values from the sample and sends them to out.
-func (m *row) collect(s *Sample, out chan<- prometheus.Metric) {
+// collect sends the metric's values to out.
+func (m *Metric) collect(desc *prometheus.Desc, out chan<- prometheus.Metric) {
 	kind := prometheus.CounterValue
 	if m.Type == Gauge {
 		kind = prometheus.GaugeValue
 	}
-	m.read(s, &emitter{
+	m.emit(&emitter{
 		value: func(v float64, labels []string) {
-			out <- prometheus.MustNewConstMetric(m.desc, kind, v, labels...)
+			out <- prometheus.MustNewConstMetric(desc, kind, v, labels...)
 		},
 		histogram: func(r *meter.Reading, labels []string) {
 			below := m.Buckets.below(r)
-			out <- prometheus.MustNewConstHistogram(m.desc, r.Count(),
+			out <- prometheus.MustNewConstHistogram(desc, r.Count(),
 				float64(r.Sum)*m.Buckets.Scale, below, labels...)
 		},
 	})

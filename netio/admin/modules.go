@@ -20,19 +20,17 @@ type ModulesNode struct {
 
 // modules responds with the script version that each node runs. A POST request reloads the scripts
 // first.
-func (s *Server) modules(w http.ResponseWriter, r *http.Request) {
+func (s *Server) modules(r *http.Request) (any, error) {
 	look, reload := s.options.Node.Modules, r.Method == http.MethodPost
 	if look == nil {
-		fail(w, errNoCluster)
-		return
+		return nil, errNoCluster
 	}
 	m, err := look(r.Context(), reload)
 	if err != nil {
-		fail(w, err)
-		return
+		return nil, err
 	}
 	if reload {
 		s.options.Logger.Warn("the modules were reloaded over HTTP", "version", m.Version)
 	}
-	answer(w, http.StatusOK, m)
+	return m, nil
 }

@@ -58,24 +58,13 @@ type Recovery struct {
 	Order func(ctx context.Context, plan string) error
 }
 
-func (s *Server) recovery(w http.ResponseWriter, r *http.Request) {
+func (s *Server) recovery(r *http.Request) (any, error) {
 	do := &s.options.Node.Recovery
 	if do.Assess == nil {
-		fail(w, fault.New(fault.Unimplemented, "this node cannot recover a cluster"))
-		return
+		return nil, fault.New(fault.Unimplemented, "this node cannot recover a cluster")
 	}
 	if r.Method == http.MethodPost {
-		if err := do.Order(r.Context(), r.URL.Query().Get("plan")); err != nil {
-			fail(w, err)
-			return
-		}
-		answer(w, http.StatusOK, struct{}{})
-		return
+		return struct{}{}, do.Order(r.Context(), r.URL.Query().Get("plan"))
 	}
-	l, err := do.Assess(r.Context())
-	if err != nil {
-		fail(w, err)
-		return
-	}
-	answer(w, http.StatusOK, l)
+	return do.Assess(r.Context())
 }

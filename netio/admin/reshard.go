@@ -87,38 +87,28 @@ type NextMove struct {
 // resharding returns migration progress for a GET request. A POST previews the change given by
 // ?add=, ?remove=, ?slots=&to= or ?balance=1. To apply the change, the POST must also pass the
 // preview's version as ?version=.
-func (s *Server) resharding(w http.ResponseWriter, r *http.Request) {
+func (s *Server) resharding(r *http.Request) (any, error) {
 	o := s.options.Node.Controller
 	if o == nil {
-		fail(w, errNoCluster)
-		return
+		return nil, errNoCluster
 	}
 	if r.Method != http.MethodPost {
-		answer(w, http.StatusOK, o.Moves())
-		return
+		return o.Moves(), nil
 	}
 	q := r.URL.Query()
 	wish, err := readWish(q)
 	if err != nil {
-		fail(w, err)
-		return
+		return nil, err
 	}
 	if !q.Has("version") {
-		p, err := o.Plan(r.Context(), wish)
-		if err != nil {
-			fail(w, err)
-			return
-		}
-		answer(w, http.StatusOK, p)
-		return
+		return o.Plan(r.Context(), wish)
 	}
 	version, err := strconv.ParseUint(q.Get("version"), 10, 64)
 	if err != nil {
-		fail(w, fault.New(fault.InvalidArgument, "?version= must be the version of a plan"))
-		return
+		return nil, fault.New(fault.InvalidArgument, "?version= must be the version of a plan")
 	}
 	err = o.Reshard(r.Context(), wish, version)
-	s.finishAction(w, "resharding was started over HTTP", err, "wish", q.Encode())
+	return s.finishAction("resharding was started over HTTP", err, "wish", q.Encode())
 }
 
 func readWish(q url.Values) (*ReshardRequest, error) {
@@ -167,18 +157,17 @@ func readWish(q url.Values) (*ReshardRequest, error) {
 
 // moves pauses, resumes or cancels slot migration, as the query parameter "do" requests. The
 // parameter "rate" sets the speed in bytes per second.
-func (s *Server) moves(w http.ResponseWriter, r *http.Request) {
+func (s *Server) moves(r *http.Request) (any, error) {
 	o, q := s.options.Node.Controller, r.URL.Query()
 	if o == nil {
-		fail(w, errNoCluster)
-		return
+		return nil, errNoCluster
 	}
 	var rate *uint64
 	if q.Has("rate") {
 		n, err := strconv.ParseUint(q.Get("rate"), 10, 64)
 		if err != nil {
-			fail(w, fault.New(fault.InvalidArgument, "?rate= must be a number of bytes per second"))
-			return
+			return nil, fault.New(fault.InvalidArgument,
+				"?rate= must be a number of bytes per second")
 		}
 		rate = &n
 	}
@@ -193,12 +182,13 @@ func (s *Server) moves(w http.ResponseWriter, r *http.Request) {
 	default:
 		err = fault.New(fault.InvalidArgument, "?do= must be pause, resume or cancel")
 	}
-	s.finishAction(w, "slot migration settings were changed over HTTP", err, "order", q.Encode())
+	return s.finishAction("slot migration settings were changed over HTTP", err,
+		"order", q.Encode())
 }
 
 // drain moves all replicas off the node given in the query string. With ?undo=1, it instead lets
 // the node host replicas again.
-func (s *Server) drain(w http.ResponseWriter, r *http.Request) {
+func (s *Server) drain(r *http.Request) (any, error) {
 	o, q := s.options.Node.Controller, r.URL.Query()
 	node, err := strconv.ParseUint(q.Get("node"), 10, 16)
 	switch {
@@ -209,12 +199,12 @@ func (s *Server) drain(w http.ResponseWriter, r *http.Request) {
 	default:
 		err = o.Drain(r.Context(), uint32(node), q.Has("undo"))
 	}
-	s.finishAction(w, "a node's drain state was changed over HTTP", err, "order", q.Encode())
+	return s.finishAction("a node's drain state was changed over HTTP", err, "order", q.Encode())
 }
 
 // transfer makes a node the leader of a shard. The query parameters "node" and "shard" identify
 // them.
-func (s *Server) transfer(w http.ResponseWriter, r *http.Request) {
+func (s *Server) transfer(r *http.Request) (any, error) {
 	o, q := s.options.Node.Controller, r.URL.Query()
 	number, errShard := strconv.Atoi(q.Get("shard"))
 	node, err := strconv.ParseUint(q.Get("node"), 10, 16)
@@ -226,16 +216,15 @@ func (s *Server) transfer(w http.ResponseWriter, r *http.Request) {
 	default:
 		err = o.Transfer(r.Context(), number, uint32(node))
 	}
-	s.finishAction(w, "shard leadership was transferred over HTTP", err, "order", q.Encode())
+	return s.finishAction("shard leadership was transferred over HTTP", err, "order", q.Encode())
 }
 
-// finishAction sends the response to an operator's action: err if it is not nil, and otherwise an
+// finishAction returns the response to an operator's action: err if it is not nil, and otherwise an
 // empty object. It logs the action if it succeeded.
-func (s *Server) finishAction(w http.ResponseWriter, what string, err error, args ...any) {
+func (s *Server) finishAction(what string, err error, args ...any) (any, error) {
 	if err != nil {
-		fail(w, err)
-		return
+		return nil, err
 	}
 	s.options.Logger.Warn(what, args...)
-	answer(w, http.StatusOK, struct{}{})
+	return struct{}{}, nil
 }

@@ -18,60 +18,61 @@ type route struct {
 	open    bool     // served without the admin token
 	slow    bool     // use the longer WriteTimeout instead of AnswerTimeout
 	methods []string // allowed HTTP methods; includes HEAD if it includes GET
-	serve   func(*Server, http.ResponseWriter, *http.Request)
+	serve   handler
 }
 
-var get = []string{http.MethodGet, http.MethodHead}
+type handler func(*Server, http.ResponseWriter, *http.Request)
+
+// asJSON returns a handler that sends the result or the error of serve as a JSON response.
+func asJSON(serve func(*Server, *http.Request) (any, error)) handler {
+	return func(s *Server, w http.ResponseWriter, r *http.Request) {
+		if body, err := serve(s, r); err != nil {
+			fail(w, err)
+		} else {
+			answer(w, http.StatusOK, body)
+		}
+	}
+}
+
+var (
+	get     = []string{http.MethodGet, http.MethodHead}
+	getPost = []string{http.MethodGet, http.MethodHead, http.MethodPost}
+	getPut  = []string{http.MethodGet, http.MethodHead, http.MethodPut}
+	post    = []string{http.MethodPost}
+)
+
+var routes = map[string]route{
+	"/livez":            {methods: get, serve: (*Server).live, open: true},
+	"/readyz":           {methods: get, serve: (*Server).ready, open: true},
+	"/metrics":          {methods: get, serve: (*Server).scrape, open: true},
+	"/admin/backup":     {methods: post, serve: (*Server).backup, slow: true},
+	"/admin/call":       {methods: post, serve: (*Server).call},
+	"/admin/checkpoint": {methods: getPost, serve: asJSON((*Server).checkpoint)},
+	"/admin/cluster":    {methods: getPost, serve: asJSON((*Server).cluster)},
+	"/admin/drain":      {methods: post, serve: asJSON((*Server).drain)},
+	"/admin/finalise":   {methods: post, serve: asJSON((*Server).finalise)},
+	"/admin/forget":     {methods: post, serve: asJSON((*Server).forget)},
+	"/admin/hot":        {methods: get, serve: asJSON((*Server).hot), slow: true},
+	"/admin/log-level":  {methods: getPut, serve: asJSON((*Server).logLevel)},
+	"/admin/lua":        {methods: getPost, serve: asJSON((*Server).modules), slow: true},
+	"/admin/moves":      {methods: post, serve: asJSON((*Server).moves)},
+	"/admin/recover":    {methods: getPost, serve: asJSON((*Server).recovery)},
+	"/admin/reshard":    {methods: getPost, serve: asJSON((*Server).resharding)},
+	"/admin/transfer":   {methods: post, serve: asJSON((*Server).transfer)},
+	"/admin/verify":     {methods: get, serve: asJSON((*Server).verify)},
+}
 
 // routeOf returns the route for path and reports whether it exists.
 func routeOf(path string) (route, bool) {
-	switch path {
-	case "/livez":
-		return route{open: true, methods: get, serve: (*Server).live}, true
-	case "/readyz":
-		return route{open: true, methods: get, serve: (*Server).ready}, true
-	case "/metrics":
-		return route{open: true, methods: get, serve: (*Server).scrape}, true
-	case "/admin/log-level":
-		return route{methods: append(get, http.MethodPut), serve: (*Server).logLevel}, true
-	case "/admin/cluster":
-		return route{methods: append(get, http.MethodPost), serve: (*Server).cluster}, true
-	case "/admin/checkpoint":
-		return route{methods: append(get, http.MethodPost), serve: (*Server).checkpoint}, true
-	case "/admin/lua":
-		methods := append(get, http.MethodPost)
-		return route{slow: true, methods: methods, serve: (*Server).modules}, true
-	case "/admin/finalise":
-		return route{methods: []string{http.MethodPost}, serve: (*Server).finalise}, true
-	case "/admin/forget":
-		return route{methods: []string{http.MethodPost}, serve: (*Server).forget}, true
-	case "/admin/reshard":
-		return route{methods: append(get, http.MethodPost), serve: (*Server).resharding}, true
-	case "/admin/verify":
-		return route{methods: get, serve: (*Server).verify}, true
-	case "/admin/moves":
-		return route{methods: []string{http.MethodPost}, serve: (*Server).moves}, true
-	case "/admin/drain":
-		return route{methods: []string{http.MethodPost}, serve: (*Server).drain}, true
-	case "/admin/transfer":
-		return route{methods: []string{http.MethodPost}, serve: (*Server).transfer}, true
-	case "/admin/recover":
-		return route{methods: append(get, http.MethodPost), serve: (*Server).recovery}, true
-	case "/admin/call":
-		return route{methods: []string{http.MethodPost}, serve: (*Server).call}, true
-	case "/admin/hot":
-		return route{slow: true, methods: get, serve: (*Server).hot}, true
-	case "/admin/backup":
-		return route{slow: true, methods: []string{http.MethodPost}, serve: (*Server).backup}, true
-	}
 	if profile, ok := strings.CutPrefix(path, "/debug/pprof/"); ok {
 		return route{slow: true, methods: get, serve: profiler(profile)}, true
 	}
-	return route{}, false
+	r, found := routes[path]
+	return r, found
 }
 
 // profiler returns the HTTP handler for the named pprof profile.
-func profiler(name string) func(*Server, http.ResponseWriter, *http.Request) {
+func profiler(name string) handler {
 	serve := pprof.Index // serves the index page and every profile not listed below
 	switch name {
 	case "cmdline":

@@ -1,7 +1,9 @@
 package admin
 
 import (
+	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/thronggrid/throng/grid/core/meter"
 )
@@ -27,7 +29,7 @@ type Metric struct {
 	// Buckets holds the bucket bounds. It is set only for histograms.
 	Buckets Buckets
 
-	read func(*Sample, *emitter)
+	emit func(*emitter) // reports the values in the Sample that was passed to metricsOf
 }
 
 // Buckets defines histogram bounds as the powers of two from 1<<From to 1<<To.
@@ -44,11 +46,14 @@ var (
 )
 
 // Table returns all metrics, in the order in which they are documented.
-func Table() []Metric {
-	return slices.Concat(nodeTable(), edgeTable(), writeTable(), shardTable(), peerTable(),
-		logTable(), recordTable(), databaseTable(), diskTable(), memoryTable(), stateTable(),
-		archiveTable(), scriptsTable(), matchesTable(), matchmakerTable(), indexesTable(),
-		eventsTable())
+func Table() []Metric { return metricsOf(new(Sample)) }
+
+// metricsOf returns all metrics with their values in s. The list has the same order for every s.
+func metricsOf(s *Sample) []Metric {
+	return slices.Concat(nodeTable(s), connectionTable(s), requestTable(s), trafficTable(s),
+		writeTable(s), shardTable(s), peerTable(s), logTable(s), recordTable(s), databaseTable(s),
+		diskTable(s), memoryTable(s), stateTable(s), archiveTable(s), scriptsTable(s),
+		matchesTable(s), matchmakerTable(s), indexesTable(s), eventsTable(s))
 }
 
 // emitter receives a metric's values, one per label combination.
@@ -57,19 +62,46 @@ type emitter struct {
 	histogram func(r *meter.Reading, labels []string)
 }
 
-// one defines a metric that has a single value and no labels.
-func one(name string, t Type, help string, get func(*Sample) float64) Metric {
-	return Metric{Name: name, Type: t, Help: help,
-		read: func(s *Sample, e *emitter) { e.value(get(s), nil) }}
+// gauge returns a gauge without labels.
+func gauge[N int | int64 | uint64 | float64](name, help string, v N) Metric {
+	return Metric{Name: name, Type: Gauge, Help: help,
+		emit: func(e *emitter) { e.value(float64(v), nil) }}
 }
 
-// count returns a counter without labels.
-func count(name, help string, get func(*Sample) uint64) Metric {
-	return one(name, Counter, help, func(s *Sample) float64 { return float64(get(s)) })
+// counter returns a counter without labels.
+func counter[N int | int64 | uint64 | float64](name, help string, v N) Metric {
+	return Metric{Name: name, Type: Counter, Help: help,
+		emit: func(e *emitter) { e.value(float64(v), nil) }}
 }
 
 // histogram returns a histogram without labels.
-func histogram(name, help string, b Buckets, get func(*Sample) *meter.Reading) Metric {
+func histogram(name, help string, b Buckets, r *meter.Reading) Metric {
 	return Metric{Name: name, Type: Histogram, Help: help, Buckets: b,
-		read: func(s *Sample, e *emitter) { e.histogram(get(s), nil) }}
+		emit: func(e *emitter) { e.histogram(r, nil) }}
+}
+
+// perItem returns a constructor for metrics that have one value per item, such as one per shard.
+// The metrics have a single label, and labelOf returns that label's value for an item.
+func perItem[T any](
+	label string, items []T, labelOf func(*T) string,
+) func(name string, t Type, help string, get func(*T) float64) Metric {
+	return func(name string, t Type, help string, get func(*T) float64) Metric {
+		return Metric{Name: name, Type: t, Help: help, Labels: []string{label},
+			emit: func(e *emitter) {
+				for i := range items {
+					e.value(get(&items[i]), []string{labelOf(&items[i])})
+				}
+			}}
+	}
+}
+
+// Document returns a Markdown table that describes every exported metric.
+func Document() string {
+	var b strings.Builder
+	b.WriteString("| metric | type | labels | description |\n| --- | --- | --- | --- |\n")
+	for _, m := range Table() {
+		labels := strings.Join(m.Labels, ", ")
+		fmt.Fprintf(&b, "| `%s` | %s | %s | %s |\n", m.Name, m.Type, labels, m.Help)
+	}
+	return b.String()
 }

@@ -9,25 +9,22 @@ type Database struct {
 	CheckpointMicros            uint64 // age of the last checkpoint, or 0 if there is none
 }
 
-func databaseTable() []Metric {
+func databaseTable(s *Sample) []Metric {
 	return []Metric{
-		one("throng_database_down", Gauge,
+		gauge("throng_database_down",
 			"1 while the database that database_url names does not answer within a second, else 0.",
-			func(s *Sample) float64 { return number(s.Database.Down) }),
-		one("throng_database_connections", Gauge,
-			"Database connections in use by a transaction.",
-			func(s *Sample) float64 { return float64(s.Database.Connections) }),
-		one("throng_database_connections_limit", Gauge,
+			number(s.Database.Down)),
+		gauge("throng_database_connections",
+			"Database connections in use by a transaction.", s.Database.Connections),
+		gauge("throng_database_connections_limit",
 			"Maximum database connections (pool_max_conns in database_url); 0 without a database.",
-			func(s *Sample) float64 { return float64(s.Database.ConnectionsMax) }),
-		count("throng_database_retries_total",
-			"Transactions retried after a conflict or a lost connection.",
-			func(s *Sample) uint64 { return s.Database.Retries }),
-		count("throng_database_failed_total",
-			"Database transactions that failed or were not confirmed.",
-			func(s *Sample) uint64 { return s.Database.Failed }),
-		one("throng_checkpoint_age_seconds", Gauge,
+			s.Database.ConnectionsMax),
+		counter("throng_database_retries_total",
+			"Transactions retried after a conflict or a lost connection.", s.Database.Retries),
+		counter("throng_database_failed_total",
+			"Database transactions that failed or were not confirmed.", s.Database.Failed),
+		gauge("throng_checkpoint_age_seconds",
 			"Age of the state in the latest database checkpoint; 0 if there is none.",
-			func(s *Sample) float64 { return seconds(s.Database.CheckpointMicros) }),
+			seconds(s.Database.CheckpointMicros)),
 	}
 }

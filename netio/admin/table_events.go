@@ -11,17 +11,8 @@ type Events struct {
 	Age                         time.Duration
 }
 
-// perReceiver defines a metric with one value for each destination of the event stream.
-func perReceiver(name string, t Type, help string, get func(*Events) float64) Metric {
-	return Metric{Name: name, Type: t, Help: help, Labels: []string{"to"},
-		read: func(s *Sample, e *emitter) {
-			for i := range s.Events {
-				e.value(get(&s.Events[i]), []string{s.Events[i].To})
-			}
-		}}
-}
-
-func eventsTable() []Metric {
+func eventsTable(s *Sample) []Metric {
+	perReceiver := perItem("to", s.Events, func(e *Events) string { return e.To })
 	return []Metric{
 		perReceiver("throng_events_emitted_total", Counter,
 			"Events emitted for the webhook or file.",

@@ -8,25 +8,16 @@ type Index struct {
 	Current bool
 }
 
-// perIndex defines a gauge with one value for each storage index.
-func perIndex(name, help string, get func(*Index) float64) Metric {
-	return Metric{Name: name, Type: Gauge, Help: help, Labels: []string{"index"},
-		read: func(s *Sample, e *emitter) {
-			for i := range s.Indexes {
-				e.value(get(&s.Indexes[i]), []string{s.Indexes[i].Name})
-			}
-		}}
-}
-
-func indexesTable() []Metric {
+func indexesTable(s *Sample) []Metric {
+	perIndex := perItem("index", s.Indexes, func(x *Index) string { return x.Name })
 	return []Metric{
-		perIndex("throng_storage_index_entries",
+		perIndex("throng_storage_index_entries", Gauge,
 			"Objects in a storage index. The oldest are evicted at its registered limit.",
 			func(x *Index) float64 { return float64(x.Entries) }),
-		perIndex("throng_storage_index_memory_bytes",
+		perIndex("throng_storage_index_memory_bytes", Gauge,
 			"Estimated memory used by a storage index. The oldest objects are evicted at 1 GiB.",
 			func(x *Index) float64 { return float64(x.Bytes) }),
-		perIndex("throng_storage_index_current",
+		perIndex("throng_storage_index_current", Gauge,
 			"1 if the index's last refresh succeeded; 0 if it failed or the index is still "+
 				"loading.",
 			func(x *Index) float64 { return number(x.Current) }),

@@ -20,18 +20,9 @@ type Peer struct {
 	AheadMicros             int64 // the peer's clock minus this node's clock
 }
 
-// perPeer defines a metric with one value for each of the other nodes.
-func perPeer(name string, t Type, help string, get func(*Peer) float64) Metric {
-	return Metric{Name: name, Type: t, Help: help, Labels: []string{"node"},
-		read: func(s *Sample, e *emitter) {
-			for i := range s.Peers.Nodes {
-				p := &s.Peers.Nodes[i]
-				e.value(get(p), []string{strconv.Itoa(p.Number)})
-			}
-		}}
-}
-
-func peerTable() []Metric {
+func peerTable(s *Sample) []Metric {
+	perPeer := perItem("node", s.Peers.Nodes,
+		func(p *Peer) string { return strconv.Itoa(p.Number) })
 	return []Metric{
 		perPeer("throng_peer_up", Gauge, "1 while messages reach the node, else 0.",
 			func(p *Peer) float64 { return number(p.Up) }),
@@ -50,10 +41,8 @@ func peerTable() []Metric {
 			func(p *Peer) float64 { return float64(p.BytesIn) }),
 		perPeer("throng_peer_sent_bytes_total", Counter, "Bytes to the node.",
 			func(p *Peer) float64 { return float64(p.BytesOut) }),
-		count("throng_peer_handshakes_total", "Incoming peer handshakes.",
-			func(s *Sample) uint64 { return s.Peers.Handshakes }),
-		count("throng_peer_handshakes_failed_total",
-			"Incoming peer handshakes that were rejected or did not complete.",
-			func(s *Sample) uint64 { return s.Peers.Failed }),
+		counter("throng_peer_handshakes_total", "Incoming peer handshakes.", s.Peers.Handshakes),
+		counter("throng_peer_handshakes_failed_total",
+			"Incoming peer handshakes that were rejected or did not complete.", s.Peers.Failed),
 	}
 }

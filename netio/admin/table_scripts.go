@@ -10,34 +10,28 @@ type Scripts struct {
 	JobsDropped            uint64
 }
 
-func scriptsTable() []Metric {
+func scriptsTable(s *Sample) []Metric {
 	return []Metric{
-		one("throng_lua_version", Gauge,
-			"Version of the running Lua modules; 0 if none are deployed.",
-			func(s *Sample) float64 { return float64(s.Scripts.Version) }),
-		count("throng_lua_calls_total", "Calls of functions, hooks and jobs.",
-			func(s *Sample) uint64 { return s.Scripts.Calls }),
-		count("throng_lua_failed_total", "Script calls that raised an error or were stopped.",
-			func(s *Sample) uint64 { return s.Scripts.Failed }),
-		count("throng_lua_stopped_total",
+		gauge("throng_lua_version",
+			"Version of the running Lua modules; 0 if none are deployed.", s.Scripts.Version),
+		counter("throng_lua_calls_total", "Calls of functions, hooks and jobs.", s.Scripts.Calls),
+		counter("throng_lua_failed_total", "Script calls that raised an error or were stopped.",
+			s.Scripts.Failed),
+		counter("throng_lua_stopped_total",
 			"Script calls stopped by a time, instruction or memory limit; see the log.",
-			func(s *Sample) uint64 { return s.Scripts.Stopped }),
-		one("throng_lua_seconds_total", Counter,
-			"Total duration of script calls, including waiting.",
-			func(s *Sample) float64 { return seconds(s.Scripts.Micros) }),
-		one("throng_lua_states_busy", Gauge,
-			"Script calls in progress; each function may have 1,024.",
-			func(s *Sample) float64 { return float64(s.Scripts.Busy) }),
-		one("throng_lua_states_idle", Gauge, "Lua stacks that are kept for later calls.",
-			func(s *Sample) float64 { return float64(s.Scripts.Idle) }),
-		count("throng_lua_jobs_done_total", "Jobs completed on this node.",
-			func(s *Sample) uint64 { return s.Scripts.JobsDone }),
-		count("throng_lua_jobs_failed_total",
+			s.Scripts.Stopped),
+		counter("throng_lua_seconds_total",
+			"Total duration of script calls, including waiting.", seconds(s.Scripts.Micros)),
+		gauge("throng_lua_states_busy",
+			"Script calls in progress; each function may have 1,024.", s.Scripts.Busy),
+		gauge("throng_lua_states_idle", "Lua stacks that are kept for later calls.",
+			s.Scripts.Idle),
+		counter("throng_lua_jobs_done_total", "Jobs completed on this node.", s.Scripts.JobsDone),
+		counter("throng_lua_jobs_failed_total",
 			"Jobs that raised an error or exceeded a limit. They are not retried.",
-			func(s *Sample) uint64 { return s.Scripts.JobsFailed }),
-		count("throng_lua_jobs_dropped_total",
+			s.Scripts.JobsFailed),
+		counter("throng_lua_jobs_dropped_total",
 			"Board reset jobs dropped because the queue was full. They are counted by the node "+
-				"that finishes the next job.",
-			func(s *Sample) uint64 { return s.Scripts.JobsDropped }),
+				"that finishes the next job.", s.Scripts.JobsDropped),
 	}
 }

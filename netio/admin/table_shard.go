@@ -6,38 +6,22 @@ import (
 	"github.com/thronggrid/throng/grid/core/meter"
 )
 
-// perShard defines a metric with one value for each shard.
-func perShard(name string, t Type, help string, get func(*Shard) float64) Metric {
-	return Metric{Name: name, Type: t, Help: help, Labels: []string{"shard"},
-		read: func(s *Sample, e *emitter) {
-			for i := range s.Shards {
-				e.value(get(&s.Shards[i]), []string{strconv.Itoa(s.Shards[i].Number)})
-			}
-		}}
-}
-
-// ofShards returns a histogram metric that sums the readings of all shards.
-func ofShards(name, help string, b Buckets, get func(*Shard) *meter.Reading) Metric {
-	return histogram(name, help, b, func(s *Sample) *meter.Reading {
-		var sum meter.Reading
-		for i := range s.Shards {
-			sum.Add(get(&s.Shards[i]))
-		}
-		return &sum
-	})
-}
-
-func shardTable() []Metric {
+func shardTable(s *Sample) []Metric {
+	perShard := perItem("shard", s.Shards, func(s *Shard) string { return strconv.Itoa(s.Number) })
+	var durations, sizes meter.Reading
+	for i := range s.Shards {
+		durations.Add(&s.Shards[i].SnapshotMicros)
+		sizes.Add(&s.Shards[i].SnapshotSizes)
+	}
 	return []Metric{
-		one("throng_elections_total", Counter,
-			"Shard and meta group elections won by this node.",
-			func(s *Sample) float64 { return float64(s.Raft.Elections) }),
-		one("throng_snapshots_installed_total", Counter,
+		counter("throng_elections_total",
+			"Shard and meta group elections won by this node.", s.Raft.Elections),
+		counter("throng_snapshots_installed_total",
 			"Snapshots received from leaders that no longer had the required log entries.",
-			func(s *Sample) float64 { return float64(s.Raft.Installed) }),
-		one("throng_slots_longest_freeze_seconds", Gauge,
+			s.Raft.Installed),
+		gauge("throng_slots_longest_freeze_seconds",
 			"Longest unavailability of slots migrating from this node since it started.",
-			func(s *Sample) float64 { return seconds(s.Raft.FreezeMicros) }),
+			seconds(s.Raft.FreezeMicros)),
 		perShard("throng_shard_served", Gauge,
 			"1 when the shard has a leader that serves, else 0.",
 			func(s *Shard) float64 { return number(s.Served) }),
@@ -66,12 +50,10 @@ func shardTable() []Metric {
 			func(s *Shard) float64 { return float64(s.SnapshotsFailed) }),
 		perShard("throng_snapshots_running", Gauge, "Snapshots that are being written.",
 			func(s *Shard) float64 { return float64(s.SnapshotsRunning) }),
-		ofShards("throng_snapshot_seconds", "How long a snapshot took until it was durable.",
-			Buckets{From: 10, To: 30, Scale: 1e-6},
-			func(s *Shard) *meter.Reading { return &s.SnapshotMicros }),
-		ofShards("throng_snapshot_size_bytes", "Size of snapshot files.",
-			Buckets{From: 10, To: 34, Scale: 1},
-			func(s *Shard) *meter.Reading { return &s.SnapshotSizes }),
+		histogram("throng_snapshot_seconds", "How long a snapshot took until it was durable.",
+			Buckets{From: 10, To: 30, Scale: 1e-6}, &durations),
+		histogram("throng_snapshot_size_bytes", "Size of snapshot files.",
+			Buckets{From: 10, To: 34, Scale: 1}, &sizes),
 	}
 }
 

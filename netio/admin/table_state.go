@@ -36,64 +36,50 @@ type Archive struct {
 	Failing bool          // the last batch of messages could not be stored
 }
 
-// ofKinds defines a gauge with one value for each kind of in-memory data, such as boards or
-// sessions.
-func ofKinds(name, help string, get func(*grid.Size) int64) Metric {
-	return Metric{Name: name, Type: Gauge, Help: help, Labels: []string{"kind"},
-		read: func(s *Sample, e *emitter) {
-			for i := range s.State.Usage {
-				h := &s.State.Usage[i]
-				e.value(float64(get(&h.Size)), []string{h.Kind})
-			}
-		}}
-}
-
-func stateTable() []Metric {
+func stateTable(s *Sample) []Metric {
+	perKind := perItem("kind", s.State.Usage, func(u *Usage) string { return u.Kind })
 	return []Metric{
-		ofKinds("throng_state_things", "How much the state holds of each kind: boards, "+
+		perKind("throng_state_things", Gauge, "How much the state holds of each kind: boards, "+
 			"records, sessions, tokens (used, not expired), streams, presences, channels, "+
 			"messages (in memory), accounts, names (of accounts, and reserved), requests "+
 			"(clients whose requests are remembered), duties (messages in outboxes, from "+
 			"one slot to another).",
-			func(z *grid.Size) int64 { return z.Count }),
-		ofKinds("throng_state_memory_bytes", "Estimated memory used by each kind of state.",
-			func(z *grid.Size) int64 { return z.Bytes }),
-		one("throng_duty_age_seconds", Gauge,
+			func(u *Usage) float64 { return float64(u.Size.Count) }),
+		perKind("throng_state_memory_bytes", Gauge, "Estimated memory used by each kind of state.",
+			func(u *Usage) float64 { return float64(u.Size.Bytes) }),
+		gauge("throng_duty_age_seconds",
 			"Age of the oldest unacknowledged slot-to-slot outbox message; 0 if there is none.",
-			func(s *Sample) float64 { return seconds(s.State.OldestMicros) }),
+			seconds(s.State.OldestMicros)),
 		{
 			Name: "throng_deliveries", Type: Gauge, Labels: []string{"state"},
 			Help: "Outbox deliveries by state: under_way, or resting (waiting to retry).",
-			read: func(s *Sample, e *emitter) {
+			emit: func(e *emitter) {
 				e.value(float64(s.Outbox.InFlight), []string{"under_way"})
 				e.value(float64(s.Outbox.Resting), []string{"resting"})
 			},
 		},
-		one("throng_deliveries_size_bytes", Gauge, "Bytes of the deliveries under way.",
-			func(s *Sample) float64 { return float64(s.Outbox.Bytes) }),
-		count("throng_deliveries_failed_total", "Deliveries that failed and are tried again.",
-			func(s *Sample) uint64 { return s.Outbox.Failed }),
+		gauge("throng_deliveries_size_bytes", "Bytes of the deliveries under way.", s.Outbox.Bytes),
+		counter("throng_deliveries_failed_total", "Deliveries that failed and are tried again.",
+			s.Outbox.Failed),
 	}
 }
 
-func archiveTable() []Metric {
+func archiveTable(s *Sample) []Metric {
 	return []Metric{
-		one("throng_unarchived_messages", Gauge,
-			"Chat messages and edits not yet archived.",
-			func(s *Sample) float64 { return float64(s.State.Unarchived.Count) }),
-		one("throng_unarchived_size_bytes", Gauge, "Estimated memory used by unarchived messages.",
-			func(s *Sample) float64 { return float64(s.State.Unarchived.Bytes) }),
-		one("throng_unarchived_age_seconds", Gauge,
+		gauge("throng_unarchived_messages",
+			"Chat messages and edits not yet archived.", s.State.Unarchived.Count),
+		gauge("throng_unarchived_size_bytes", "Estimated memory used by unarchived messages.",
+			s.State.Unarchived.Bytes),
+		gauge("throng_unarchived_age_seconds",
 			"Age of the oldest unarchived message; 0 if none is known.",
-			func(s *Sample) float64 { return seconds(s.State.UnarchivedMicros) }),
+			seconds(s.State.UnarchivedMicros)),
 		histogram("throng_archive_seconds", "How long each batch of the archiver took to store.",
-			times, func(s *Sample) *meter.Reading { return &s.Archive.Stores }),
-		count("throng_archive_stored_total", "Chat messages and edits archived.",
-			func(s *Sample) uint64 { return s.Archive.Rows }),
-		count("throng_archive_failed_total", "Archive batches that failed and will be retried.",
-			func(s *Sample) uint64 { return s.Archive.Failed }),
-		one("throng_archive_failing", Gauge,
+			times, &s.Archive.Stores),
+		counter("throng_archive_stored_total", "Chat messages and edits archived.", s.Archive.Rows),
+		counter("throng_archive_failed_total", "Archive batches that failed and will be retried.",
+			s.Archive.Failed),
+		gauge("throng_archive_failing",
 			"1 while the archiver's last batch has failed, and messages wait on the disk, else 0.",
-			func(s *Sample) float64 { return number(s.Archive.Failing) }),
+			number(s.Archive.Failing)),
 	}
 }

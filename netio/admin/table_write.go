@@ -1,8 +1,6 @@
 package admin
 
-import "github.com/thronggrid/throng/grid/core/meter"
-
-func writeTable() []Metric {
+func writeTable(s *Sample) []Metric {
 	return []Metric{
 		{
 			Name: "throng_command_seconds", Type: Histogram,
@@ -10,7 +8,7 @@ func writeTable() []Metric {
 			Help: "How long commands took in each step: queue (until proposed), commit (until " +
 				"replicated and synced), apply (until executed), and total. All commands of an " +
 				"entry count as its first.",
-			read: func(s *Sample, e *emitter) {
+			emit: func(e *emitter) {
 				e.histogram(&s.Writes.Queue, []string{"queue"})
 				e.histogram(&s.Writes.Commit, []string{"commit"})
 				e.histogram(&s.Writes.Apply, []string{"apply"})
@@ -21,7 +19,7 @@ func writeTable() []Metric {
 			Name: "throng_commands_total", Type: Counter, Labels: []string{"outcome"},
 			Help: "Commands by outcome: done, error (returned by a slot), elsewhere (redirected " +
 				"to another slot), unknown, refused (no leader) or full (queue full).",
-			read: func(s *Sample, e *emitter) {
+			emit: func(e *emitter) {
 				w := &s.Writes
 				e.value(float64(w.Done), []string{"done"})
 				e.value(float64(w.Errors), []string{"error"})
@@ -32,8 +30,8 @@ func writeTable() []Metric {
 			},
 		},
 		histogram("throng_entry_commands", "Commands in each entry that was proposed.", counts,
-			func(s *Sample) *meter.Reading { return &s.Writes.EntryCommands }),
+			&s.Writes.EntryCommands),
 		histogram("throng_entry_size_bytes", "Bytes of each entry that was proposed.", bytes,
-			func(s *Sample) *meter.Reading { return &s.Writes.EntryBytes }),
+			&s.Writes.EntryBytes),
 	}
 }

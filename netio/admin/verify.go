@@ -31,20 +31,13 @@ type DifferentSlot struct {
 // Verify compares a shard's replicas, using the state hashes that they last computed.
 type Verify func(_ context.Context, shard int) (*Verified, error)
 
-func (s *Server) verify(w http.ResponseWriter, r *http.Request) {
+func (s *Server) verify(r *http.Request) (any, error) {
 	if s.options.Node.Verify == nil {
-		fail(w, errNoCluster)
-		return
+		return nil, errNoCluster
 	}
 	shard, err := strconv.ParseUint(r.URL.Query().Get("shard"), 10, 16)
 	if err != nil {
-		fail(w, fault.New(fault.InvalidArgument, "?shard= must be a shard number"))
-		return
+		return nil, fault.New(fault.InvalidArgument, "?shard= must be a shard number")
 	}
-	v, err := s.options.Node.Verify(r.Context(), int(shard))
-	if err != nil {
-		fail(w, err)
-		return
-	}
-	answer(w, http.StatusOK, v)
+	return s.options.Node.Verify(r.Context(), int(shard))
 }

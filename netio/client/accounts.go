@@ -21,34 +21,29 @@ func (c *Client) FindAccount(
 // Ban prevents a user from logging in, ends their sessions and revokes their tokens. It requires
 // the server key.
 func (c *Client) Ban(ctx context.Context, user grid.ID) error {
-	_, err := do(ctx, c, &account.Ban, &account.BanRequest{User: user, Banned: true})
-	return err
+	return exec(ctx, c, &account.Ban, &account.BanRequest{User: user, Banned: true})
 }
 
 // Unban lifts a user's ban. It requires the server key.
 func (c *Client) Unban(ctx context.Context, user grid.ID) error {
-	_, err := do(ctx, c, &account.Ban, &account.BanRequest{User: user})
-	return err
+	return exec(ctx, c, &account.Ban, &account.BanRequest{User: user})
 }
 
 // Shadow sets or lifts a shadow ban, which hides a user's messages and scores from other players
 // without the user's knowledge. It requires the server key.
 func (c *Client) Shadow(ctx context.Context, user grid.ID, shadowed bool) error {
-	_, err := do(ctx, c, &account.Shadow, &account.ShadowRequest{User: user, Shadowed: shadowed})
-	return err
+	return exec(ctx, c, &account.Shadow, &account.ShadowRequest{User: user, Shadowed: shadowed})
 }
 
 // Rename changes a username, which must be unique. Players pass their own id or the zero id.
 func (c *Client) Rename(ctx context.Context, user grid.ID, name string) error {
-	_, err := do(ctx, c, &account.Rename, &account.RenameRequest{User: user, Name: name})
-	return err
+	return exec(ctx, c, &account.Rename, &account.RenameRequest{User: user, Name: name})
 }
 
 // SetDisplayName changes a user's display name, which need not be unique. An empty name removes it.
 // Players pass their own id or the zero id.
 func (c *Client) SetDisplayName(ctx context.Context, user grid.ID, name string) error {
-	_, err := do(ctx, c, &account.DisplayName, &account.RenameRequest{User: user, Name: name})
-	return err
+	return exec(ctx, c, &account.DisplayName, &account.RenameRequest{User: user, Name: name})
 }
 
 // Link adds a login identity to a user. A new custom id or e-mail address replaces the old one, but
@@ -59,9 +54,8 @@ func (c *Client) SetDisplayName(ctx context.Context, user grid.ID, name string) 
 func (c *Client) Link(
 	ctx context.Context, user grid.ID, i account.Identity, password string,
 ) error {
-	_, err := do(ctx, c, &account.Link,
+	return exec(ctx, c, &account.Link,
 		&account.LinkRequest{User: user, Identity: i, Password: password})
-	return err
 }
 
 // Unlink removes a login identity from a user. For a custom id or e-mail address, i.ID may be
@@ -71,23 +65,20 @@ func (c *Client) Link(
 // automatic retry after a lost connection can also return this error, if the first attempt
 // succeeded.
 func (c *Client) Unlink(ctx context.Context, user grid.ID, i account.Identity) error {
-	_, err := do(ctx, c, &account.Unlink, &account.UnlinkRequest{User: user, Identity: i})
-	return err
+	return exec(ctx, c, &account.Unlink, &account.UnlinkRequest{User: user, Identity: i})
 }
 
 // LogoutAll revokes a user's tokens, but does not end open sessions. The binary protocol's session
 // tokens cannot be revoked; they expire after an hour by default. Players pass their own id or the
 // zero id.
 func (c *Client) LogoutAll(ctx context.Context, user grid.ID) error {
-	_, err := do(ctx, c, &account.LogoutAll, &account.LogoutRequest{User: user})
-	return err
+	return exec(ctx, c, &account.LogoutAll, &account.LogoutRequest{User: user})
 }
 
 // DeleteAccount deletes a user's account and data and ends their sessions. Leftover data is deleted
 // even if the account does not exist. Players pass their own id or the zero id.
 func (c *Client) DeleteAccount(ctx context.Context, user grid.ID) error {
-	_, err := do(ctx, c, &account.Delete, &account.DeleteRequest{User: user})
-	return err
+	return exec(ctx, c, &account.Delete, &account.DeleteRequest{User: user})
 }
 
 // OwnedRecords returns a page of a user's records across all boards. cursor is the previous page's

@@ -185,6 +185,14 @@ func do[Q grid.Request, R any](
 	return finish(ctx, c, c.request(&op.Op, q, o...), op.Decode)
 }
 
+// exec sends an operation, waits for its reply and returns only the error.
+func exec[Q grid.Request, R any](
+	ctx context.Context, c *Client, op *grid.Operation[Q, R], q Q,
+) error {
+	_, err := do(ctx, c, op, q)
+	return err
+}
+
 // submit queues calls, unless the client has ended.
 func (c *Client) submit(calls ...*call) error {
 	now := time.Now()

@@ -23,12 +23,10 @@ func (c *Client) Close() error {
 	}
 	ended, k := c.beginClose()
 	if k != nil {
-		late := time.NewTimer(c.closeIn)
-		defer late.Stop()
 		select {
 		case <-k.done:
 		case <-ended:
-		case <-late.C:
+		case <-time.After(c.closeIn):
 		}
 		c.close()
 	}

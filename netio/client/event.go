@@ -157,38 +157,33 @@ func (s *Stream) enqueue(e Event) {
 // onPush handles a pushed frame. Undecodable frames are assumed to come from a newer server and are
 // ignored. The caller holds mu.
 func (c *Client) onPush(f wire.Frame) {
+	in := pack.NewCursor(f.Body)
 	switch f.Kind {
 	case wire.KindMissed:
 		c.pushesLost()
-		return
 	case wire.KindPing:
 		c.mu.ping = true
 		c.wake()
-		return
-	}
-	in := pack.NewCursor(f.Body)
-	if f.Kind == notification.KindNotified {
+	case notification.KindNotified:
 		c.onNotified(&in)
-		return
-	}
-	if f.Kind == turn.KindChanged {
+	case turn.KindChanged:
 		c.onView(f.Body)
-		return
-	}
-	if f.Kind == matchmaker.KindMatched {
+	case matchmaker.KindMatched:
 		c.onMatched(&in)
-		return
-	}
-	if f.Kind == session.KindRefused {
+	case session.KindRefused:
 		if r, err := session.DecodeRefused(&in); err == nil && c.mu.streams[r.Key] != nil {
 			c.removeStreamLocked(c.mu.streams[r.Key], fault.New(r.Code, "%s", r.Message))
 		}
-		return
+	default:
+		if s := c.streamOf(f.Body); s != nil {
+			s.onPush(f)
+		}
 	}
-	s := c.streamOf(f.Body)
-	if s == nil {
-		return
-	}
+}
+
+// onPush handles a frame that the server pushed for this stream. The caller holds Client.mu.
+func (s *Stream) onPush(f wire.Frame) {
+	in := pack.NewCursor(f.Body)
 	switch f.Kind {
 	case presence.KindEntered:
 		if e, err := presence.DecodeEnteredEvent(&in); err == nil {

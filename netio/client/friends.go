@@ -9,21 +9,18 @@ import (
 
 // AddFriends sends friend requests, or accepts pending requests from the same players.
 func (c *Client) AddFriends(ctx context.Context, r friend.ChangeRequest) error {
-	_, err := do(ctx, c, &friend.Add, &r)
-	return err
+	return exec(ctx, c, &friend.Add, &r)
 }
 
 // RemoveFriends ends friendships, declines and withdraws invitations, and lifts blocks.
 func (c *Client) RemoveFriends(ctx context.Context, r friend.ChangeRequest) error {
-	_, err := do(ctx, c, &friend.Remove, &r)
-	return err
+	return exec(ctx, c, &friend.Remove, &r)
 }
 
 // BlockPlayers blocks players and removes any friendship or request with them. RemoveFriends lifts
 // the block.
 func (c *Client) BlockPlayers(ctx context.Context, r friend.ChangeRequest) error {
-	_, err := do(ctx, c, &friend.Block, &r)
-	return err
+	return exec(ctx, c, &friend.Block, &r)
 }
 
 // Friends returns a page of a user's friends, invitations and blocked players.

@@ -19,47 +19,40 @@ func (c *Client) CreateGroup(ctx context.Context, r group.CreateRequest) (group.
 
 // UpdateGroup changes the fields set in r. It requires the group's admin role.
 func (c *Client) UpdateGroup(ctx context.Context, r group.UpdateRequest) error {
-	_, err := do(ctx, c, &group.Update, &r)
-	return err
+	return exec(ctx, c, &group.Update, &r)
 }
 
 // DeleteGroup deletes a group if it exists. It requires the group's superadmin role.
 func (c *Client) DeleteGroup(ctx context.Context, id grid.ID) error {
-	_, err := do(ctx, c, &group.Delete, &group.DeleteRequest{Group: id})
-	return err
+	return exec(ctx, c, &group.Delete, &group.DeleteRequest{Group: id})
 }
 
 // JoinGroup joins an open group, or requests to join a closed one. A zero user means the caller;
 // naming another user requires the server key.
 func (c *Client) JoinGroup(ctx context.Context, id, user grid.ID) error {
-	_, err := do(ctx, c, &group.Join, &group.OneRequest{Group: id, User: user})
-	return err
+	return exec(ctx, c, &group.Join, &group.OneRequest{Group: id, User: user})
 }
 
 // LeaveGroup leaves a group or withdraws a join request. A zero user means the caller; naming
 // another user requires the server key.
 func (c *Client) LeaveGroup(ctx context.Context, id, user grid.ID) error {
-	_, err := do(ctx, c, &group.Leave, &group.OneRequest{Group: id, User: user})
-	return err
+	return exec(ctx, c, &group.Leave, &group.OneRequest{Group: id, User: user})
 }
 
 // AddToGroup adds users to a group, with or without a join request. It requires the admin role.
 func (c *Client) AddToGroup(ctx context.Context, id grid.ID, users ...grid.ID) error {
-	_, err := do(ctx, c, &group.Add, &group.UsersRequest{Group: id, Users: users})
-	return err
+	return exec(ctx, c, &group.Add, &group.UsersRequest{Group: id, Users: users})
 }
 
 // KickFromGroup removes members, declines join requests and lifts bans. It requires the admin role.
 func (c *Client) KickFromGroup(ctx context.Context, id grid.ID, users ...grid.ID) error {
-	_, err := do(ctx, c, &group.Kick, &group.UsersRequest{Group: id, Users: users})
-	return err
+	return exec(ctx, c, &group.Kick, &group.UsersRequest{Group: id, Users: users})
 }
 
 // BanFromGroup removes users from a group and prevents them from rejoining. It requires the admin
 // role.
 func (c *Client) BanFromGroup(ctx context.Context, id grid.ID, users ...grid.ID) error {
-	_, err := do(ctx, c, &group.Ban, &group.UsersRequest{Group: id, Users: users})
-	return err
+	return exec(ctx, c, &group.Ban, &group.UsersRequest{Group: id, Users: users})
 }
 
 // RankInGroup changes members' roles to superadmin, admin or member. Admins may make any change
@@ -67,8 +60,7 @@ func (c *Client) BanFromGroup(ctx context.Context, id grid.ID, users ...grid.ID)
 func (c *Client) RankInGroup(
 	ctx context.Context, id grid.ID, users []grid.ID, to group.State,
 ) error {
-	_, err := do(ctx, c, &group.Rank, &group.RankRequest{Group: id, Users: users, State: to})
-	return err
+	return exec(ctx, c, &group.Rank, &group.RankRequest{Group: id, Users: users, State: to})
 }
 
 // ListGroups searches groups, and returns a page of them.

@@ -120,9 +120,7 @@ func (l *link) helloReply(f wire.Frame) (done bool, err error) {
 	if err := l.welcome.Decode(&in); err != nil {
 		return false, refusal{fault.New(fault.Internal, "decode hello reply: %v", err)}
 	}
-	if l.welcome.RequestsMax == 0 {
-		l.welcome.RequestsMax = 1
-	}
+	l.welcome.RequestsMax = max(l.welcome.RequestsMax, 1)
 	return true, nil
 }
 

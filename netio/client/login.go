@@ -228,3 +228,13 @@ func (c *Client) takeTokens() {
 		c.keep(*t, given)
 	}
 }
+
+// Tokens requests tokens for logging in later with SessionToken or RefreshToken. Only players have
+// tokens.
+func (c *Client) Tokens(ctx context.Context) (wire.Tokens, error) {
+	k := c.begin(&grid.Op{Kind: wire.KindToken}, 0)
+	return finish(ctx, c, k, func(in *pack.Cursor) (t wire.Tokens, err error) {
+		err = t.Decode(in)
+		return t, err
+	})
+}

@@ -78,9 +78,8 @@ func (c *Client) GetMatch(ctx context.Context, id grid.ID) (directory.Entry, err
 // authoritative match, all data goes to the handler. Delivery is at most once: if the connection
 // ends before the reply, the error is UNAVAILABLE with Unknown set.
 func (m *Match) Send(ctx context.Context, code int64, data []byte, to ...grid.SessionID) error {
-	_, err := do(ctx, m.client, &match.Send,
+	return exec(ctx, m.client, &match.Send,
 		&match.SendRequest{Key: m.key, OpCode: code, Data: data, To: to})
-	return err
 }
 
 // onData queues pushed match data as an event. The caller holds mu.
@@ -89,4 +88,9 @@ func (s *Stream) onData(in *pack.Cursor) {
 		e.Data, e.Username = bytes.Clone(e.Data), strings.Clone(e.Username)
 		s.enqueue(Event{Kind: DataReceived, Data: e})
 	}
+}
+
+// Matches returns a page of running matches, sorted by id. An entry's size is its player count.
+func (c *Client) Matches(ctx context.Context, s directory.Search) (directory.Page, error) {
+	return do(ctx, c, &match.List, &s)
 }

@@ -56,13 +56,13 @@ func addTicket[Q grid.Request](ctx context.Context, c *Client, op *grid.Operatio
 	c.mu.Unlock()
 	again := t.ID == unconfirmed
 	if !again {
-		_, err = do(ctx, c, op, q)
+		err = exec(ctx, c, op, q)
 		again = unconfirmed != grid.ID{} && fault.CodeOf(err) == fault.FailedPrecondition
 	}
 	if again {
-		_, err = do(ctx, c, &matchmaker.Confirm, &matchmaker.TicketRequest{Ticket: unconfirmed})
+		err = exec(ctx, c, &matchmaker.Confirm, &matchmaker.TicketRequest{Ticket: unconfirmed})
 		if err == nil {
-			_, err = do(ctx, c, op, q)
+			err = exec(ctx, c, op, q)
 		}
 	}
 	c.mu.Lock()
@@ -76,8 +76,7 @@ func addTicket[Q grid.Request](ctx context.Context, c *Client, op *grid.Operatio
 // RemoveTicket cancels a ticket of the session or its party. It returns NOT_FOUND if the ticket was
 // already matched or has ended.
 func (c *Client) RemoveTicket(ctx context.Context, ticket grid.ID) error {
-	_, err := do(ctx, c, &matchmaker.Remove, &matchmaker.TicketRequest{Ticket: ticket})
-	return err
+	return exec(ctx, c, &matchmaker.Remove, &matchmaker.TicketRequest{Ticket: ticket})
 }
 
 // Tickets returns the session's matchmaking status.

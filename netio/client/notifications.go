@@ -19,8 +19,7 @@ func (c *Client) Notifications(
 
 // DeleteNotifications deletes the given stored notifications.
 func (c *Client) DeleteNotifications(ctx context.Context, r notification.DeleteRequest) error {
-	_, err := do(ctx, c, &notification.Delete, &r)
-	return err
+	return exec(ctx, c, &notification.Delete, &r)
 }
 
 // NotificationsByID returns stored notifications by id, omitting missing ones. It requires the
@@ -34,8 +33,7 @@ func (c *Client) NotificationsByID(
 
 // EditNotifications updates stored notifications atomically. It requires the server key.
 func (c *Client) EditNotifications(ctx context.Context, changes ...notification.Change) error {
-	_, err := do(ctx, c, &notification.Edit, &notification.EditRequest{Changes: changes})
-	return err
+	return exec(ctx, c, &notification.Edit, &notification.EditRequest{Changes: changes})
 }
 
 // Notify sends a notification to the given users, or to all users, and returns the number of

@@ -1,6 +1,7 @@
 package client
 
 import (
+	"cmp"
 	"context"
 	"crypto/tls"
 	"errors"
@@ -141,9 +142,7 @@ func (o *Options) hello(resume *wire.ResumeToken) wire.Hello {
 }
 
 func (o *Options) defaults() {
-	if o.Agent == "" {
-		o.Agent = "throng-go"
-	}
+	o.Agent = cmp.Or(o.Agent, "throng-go")
 	if o.Dial == nil {
 		o.Dial = func(ctx context.Context, addr string) (net.Conn, error) {
 			var d net.Dialer
@@ -153,20 +152,11 @@ func (o *Options) defaults() {
 	if o.TLS != nil {
 		o.Dial = overTLS(o.Dial, o.TLS)
 	}
-	for _, d := range []struct {
-		field *time.Duration
-		value time.Duration
-	}{
-		{&o.HelloIn, 5 * time.Second},
-		{&o.PingEvery, 10 * time.Second},
-		{&o.BackoffMin, 20 * time.Millisecond},
-		{&o.BackoffMax, 2 * time.Second},
-		{&o.Patience, 15 * time.Second},
-	} {
-		if *d.field == 0 {
-			*d.field = d.value
-		}
-	}
+	o.HelloIn = cmp.Or(o.HelloIn, 5*time.Second)
+	o.PingEvery = cmp.Or(o.PingEvery, 10*time.Second)
+	o.BackoffMin = cmp.Or(o.BackoffMin, 20*time.Millisecond)
+	o.BackoffMax = cmp.Or(o.BackoffMax, 2*time.Second)
+	o.Patience = cmp.Or(o.Patience, 15*time.Second)
 }
 
 // overTLS wraps dial with a TLS handshake. config.ServerName defaults to the address's host.

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/directory"
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/matchmaker"
 	"github.com/thronggrid/throng/grid/pack"
@@ -32,8 +33,7 @@ func (c *Client) CreateParty(ctx context.Context, s party.Settings) (*Party, err
 	var id grid.ID
 	_, _ = rand.Read(id[:]) // never fails
 	return c.enterParty(ctx, id, func() error {
-		_, err := do(ctx, c, &party.Create, &party.SettingsRequest{Party: id, Settings: s})
-		return err
+		return exec(ctx, c, &party.Create, &party.SettingsRequest{Party: id, Settings: s})
 	})
 }
 
@@ -41,8 +41,7 @@ func (c *Client) CreateParty(ctx context.Context, s party.Settings) (*Party, err
 // until the leader accepts the request or ctx ends.
 func (c *Client) JoinParty(ctx context.Context, id grid.ID) (*Party, error) {
 	return c.enterParty(ctx, id, func() error {
-		_, err := do(ctx, c, &party.Join, &party.Request{Party: id})
-		return err
+		return exec(ctx, c, &party.Join, &party.Request{Party: id})
 	})
 }
 
@@ -60,12 +59,10 @@ func (c *Client) enterParty(ctx context.Context, id grid.ID, ask func() error) (
 		return nil, err
 	}
 	for err == nil {
-		timer := time.NewTimer(enterEvery)
 		select {
 		case <-p.entered:
-			timer.Stop()
 			return p, p.failure()
-		case <-timer.C:
+		case <-time.After(enterEvery):
 			// poll, in case the join push was lost
 			switch _, lost := p.Get(ctx); fault.CodeOf(lost) {
 			case fault.OK:
@@ -74,7 +71,6 @@ func (c *Client) enterParty(ctx context.Context, id grid.ID, ask func() error) (
 				c.removeStream(p.Stream, lost)
 			}
 		case <-ctx.Done():
-			timer.Stop()
 			err = fault.New(contextCode(ctx.Err()),
 				"the party was not joined before the call's context ended")
 		}
@@ -107,8 +103,7 @@ func (c *Client) abandonParty(p *Party, err error) {
 // Leave leaves the party. If the session is the leader, the longest-standing member takes over.
 func (p *Party) Leave(ctx context.Context) error {
 	p.client.removeStream(p.Stream, fault.New(fault.Cancelled, "the party was left"))
-	_, err := do(ctx, p.client, &party.Leave, &party.Request{Party: p.id})
-	return err
+	return exec(ctx, p.client, &party.Leave, &party.Request{Party: p.id})
 }
 
 // Get returns the party's current state.
@@ -123,36 +118,27 @@ func (p *Party) Send(ctx context.Context, code int64, data []byte, to ...grid.Se
 
 // Accept approves a join request. Only the leader may call it.
 func (p *Party) Accept(ctx context.Context, session grid.SessionID) error {
-	return p.decide(ctx, &party.Accept, session)
+	return exec(ctx, p.client, &party.Accept, &party.MemberRequest{Party: p.id, Session: session})
 }
 
 // Remove removes a member or declines a join request. Only the leader may call it.
 func (p *Party) Remove(ctx context.Context, session grid.SessionID) error {
-	return p.decide(ctx, &party.Remove, session)
+	return exec(ctx, p.client, &party.Remove, &party.MemberRequest{Party: p.id, Session: session})
 }
 
 // Promote makes another member the leader. Only the leader may call it.
 func (p *Party) Promote(ctx context.Context, session grid.SessionID) error {
-	return p.decide(ctx, &party.Promote, session)
-}
-
-func (p *Party) decide(
-	ctx context.Context, op *grid.Operation[*party.MemberRequest, struct{}], s grid.SessionID,
-) error {
-	_, err := do(ctx, p.client, op, &party.MemberRequest{Party: p.id, Session: s})
-	return err
+	return exec(ctx, p.client, &party.Promote, &party.MemberRequest{Party: p.id, Session: session})
 }
 
 // Update changes the party's settings, except its size. Only the leader may call it.
 func (p *Party) Update(ctx context.Context, s party.Settings) error {
-	_, err := do(ctx, p.client, &party.Update, &party.SettingsRequest{Party: p.id, Settings: s})
-	return err
+	return exec(ctx, p.client, &party.Update, &party.SettingsRequest{Party: p.id, Settings: s})
 }
 
 // End disbands the party. Only the leader may call it.
 func (p *Party) End(ctx context.Context) error {
-	_, err := do(ctx, p.client, &party.Close, &party.Request{Party: p.id})
-	return err
+	return exec(ctx, p.client, &party.Close, &party.Request{Party: p.id})
 }
 
 // onParty handles a push about a party. The caller holds mu.
@@ -201,4 +187,9 @@ func whyEnded(why party.Why) error {
 		return fault.New(fault.PermissionDenied, "the party's leader has declined")
 	}
 	return fault.New(fault.Cancelled, "the party has ended")
+}
+
+// Parties returns a page of visible parties, sorted by id. An entry's size is its member limit.
+func (c *Client) Parties(ctx context.Context, s directory.Search) (directory.Page, error) {
+	return do(ctx, c, &party.List, &s)
 }

@@ -18,8 +18,7 @@ func (c *Client) Users(ctx context.Context, r profile.GetRequest) ([]profile.Use
 // UpdateProfile changes the fields set in r. Players may change their own profile, except its
 // metadata.
 func (c *Client) UpdateProfile(ctx context.Context, r profile.UpdateRequest) error {
-	_, err := do(ctx, c, &profile.Update, &r)
-	return err
+	return exec(ctx, c, &profile.Update, &r)
 }
 
 // Wallet returns a user's balances. Players pass their own id or the zero id.

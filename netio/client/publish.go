@@ -14,6 +14,5 @@ func (c *Client) Publish(ctx context.Context, r custom.Request) error {
 	if r.ID == (grid.ID{}) {
 		rand.Read(r.ID[:]) // never fails
 	}
-	_, err := do(ctx, c, &custom.Publish, &r)
-	return err
+	return exec(ctx, c, &custom.Publish, &r)
 }

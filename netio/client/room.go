@@ -98,7 +98,7 @@ func (c *Client) join(ctx context.Context, key string, o JoinOptions) (*Room, er
 		return nil, err
 	}
 	if !o.FromStart {
-		info, err := c.info(ctx, s.key, nil)
+		info, err := do(ctx, c, &chat.Info, &chat.InfoRequest{Key: s.key})
 		if err != nil {
 			c.abandonStream(s, err)
 			return nil, err
@@ -182,9 +182,4 @@ func (c *Client) history(
 	k := c.begin(&chat.History.Op, q.Fields(), o...)
 	k.body = q.Append(k.body)
 	return finish(ctx, c, k, chat.History.Decode)
-}
-
-func (c *Client) info(ctx context.Context, key string, o []ReadOption) (chat.InfoReply, error) {
-	q := chat.InfoRequest{Key: key}
-	return do(ctx, c, &chat.Info, &q, o...)
 }

@@ -294,10 +294,8 @@ func (c *Client) fail(f *fault.Error) {
 
 // sleep waits until d elapses, the channel is closed or ctx ends. It returns ctx.Err().
 func sleep(ctx context.Context, d time.Duration, enough <-chan struct{}) error {
-	t := time.NewTimer(d)
-	defer t.Stop()
 	select {
-	case <-t.C:
+	case <-time.After(d):
 	case <-enough:
 	case <-ctx.Done():
 	}

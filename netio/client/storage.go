@@ -25,8 +25,7 @@ func (c *Client) ReadObjects(
 // DeleteObjects deletes objects atomically. Deleting a missing object is an error, unless the
 // caller is a backend and specifies no version.
 func (c *Client) DeleteObjects(ctx context.Context, o ...storage.ObjectID) error {
-	_, err := do(ctx, c, &storage.Delete, &storage.DeleteRequest{Objects: o})
-	return err
+	return exec(ctx, c, &storage.Delete, &storage.DeleteRequest{Objects: o})
 }
 
 // ListObjects returns a page of the objects of a collection.

@@ -80,14 +80,11 @@ func (c *Client) track(ctx context.Context, s *Stream) (*Stream, error) {
 			c.abandonStream(s, err)
 			return nil, err
 		}
-		timer := time.NewTimer(enterEvery)
 		select {
 		case <-s.entered:
-			timer.Stop()
 			return s, s.failure()
-		case <-timer.C:
+		case <-time.After(enterEvery):
 		case <-ctx.Done():
-			timer.Stop()
 			err := fault.New(contextCode(ctx.Err()),
 				"the stream was not entered before the call's context ended")
 			c.abandonStream(s, err)

@@ -28,8 +28,7 @@ func (c *Client) PlayTurn(ctx context.Context, r turn.PlayRequest) (turn.View, e
 // LeaveTurnMatch removes a match from the player's list. If the match is still running, the player
 // resigns.
 func (c *Client) LeaveTurnMatch(ctx context.Context, r turn.Request) error {
-	_, err := do(ctx, c, &turn.Leave, &r)
-	return err
+	return exec(ctx, c, &turn.Leave, &r)
 }
 
 // TurnMatch returns a player's view of a turn-based match.

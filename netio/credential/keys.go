@@ -123,16 +123,6 @@ func (k Keys) current() *keySet {
 	return set
 }
 
-// find returns the secret of the key with the given id, or nil if there is none.
-func (k *keySet) find(id string) []byte {
-	for i := range k.list {
-		if k.list[i].id == id {
-			return k.list[i].secret
-		}
-	}
-	return nil
-}
-
 // sign returns a token with the given claims, signed with the current signing key.
 func (k Keys) sign(c jwt.Claims) (string, error) {
 	payload, err := json.Marshal(c)
@@ -155,8 +145,10 @@ func (k Keys) verifier(
 	what, remedy string, now func() time.Time, more ...jwt.ParserOption,
 ) *verifier {
 	key := func(id string) any {
-		if secret := k.current().find(id); secret != nil {
-			return secret
+		for _, key := range k.current().list {
+			if key.id == id {
+				return key.secret
+			}
 		}
 		return nil
 	}

@@ -1,9 +1,17 @@
 package nakama
 
 import (
+	"bufio"
+	"compress/flate"
+	"compress/gzip"
+	"compress/zlib"
+	"errors"
+	"io"
 	"net/http"
+	"strings"
 
 	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/fault"
 	api "github.com/thronggrid/throng/grid/nakama"
 )
 
@@ -21,4 +29,81 @@ type request struct {
 func (s *Server) newRequest(w http.ResponseWriter, r *http.Request) *request {
 	return &request{Request: r, w: w, Call: api.Call{Service: &s.service, Calls: s.options.Calls,
 		Peer: grid.Peer{Addr: r.RemoteAddr, Header: r.Header}}}
+}
+
+// body reads and decompresses the request body. BodyBytesMax applies both before and after
+// decompression, which stops decompression bombs early.
+func (q *request) body() ([]byte, error) {
+	if q.ContentLength > BodyBytesMax {
+		return nil, api.ErrTooLarge
+	}
+	b, err := q.readBody()
+	if q.now != nil {
+		q.received = q.now()
+	}
+	switch {
+	case err != nil:
+		return nil, bodyError(err)
+	case len(b) > BodyBytesMax:
+		return nil, api.ErrTooLarge
+	}
+	return b, nil
+}
+
+// preallocBytesMax is the largest Content-Length for which the buffer is allocated in advance.
+const preallocBytesMax = 4 << 10
+
+func (q *request) readBody() ([]byte, error) {
+	encoding := q.Header.Get("Content-Encoding")
+	if n := q.ContentLength; encoding == "" && n > 0 && n <= preallocBytesMax {
+		b := make([]byte, n)
+		_, err := io.ReadFull(q.Body, b)
+		return b, err
+	}
+	in, err := decompress(http.MaxBytesReader(q.w, q.Body, BodyBytesMax), encoding)
+	if err != nil {
+		return nil, err
+	}
+	return io.ReadAll(io.LimitReader(in, BodyBytesMax+1))
+}
+
+// bodyError converts an error from reading the body to a client error.
+func bodyError(err error) error {
+	var large *http.MaxBytesError
+	if errors.As(err, &large) {
+		return api.ErrTooLarge
+	}
+	if e := (*fault.Error)(nil); errors.As(err, &e) {
+		return e
+	}
+	return fault.New(fault.InvalidArgument, "cannot read the body: %v", err)
+}
+
+// decompress returns a reader that decompresses a body. An empty body is valid in any encoding.
+func decompress(sent io.Reader, encoding string) (io.Reader, error) {
+	encoding = strings.ToLower(strings.TrimSpace(encoding))
+	if encoding == "" || encoding == "identity" {
+		return sent, nil
+	}
+	in := bufio.NewReader(sent)
+	head, err := in.Peek(2)
+	if len(head) == 0 && err == io.EOF {
+		return in, nil
+	}
+	switch encoding {
+	case gzipped.name:
+		return gzip.NewReader(in)
+	case deflated.name:
+		if isZlib(head) { // the standard requires the zlib wrapper, but many clients omit it
+			return zlib.NewReader(in)
+		}
+		return flate.NewReader(in), nil
+	}
+	return nil, fault.New(fault.InvalidArgument,
+		"the body is encoded as %.32q: use gzip, deflate, or nothing", encoding)
+}
+
+// isZlib reports whether head is a zlib header: the deflate method and a valid checksum.
+func isZlib(head []byte) bool {
+	return len(head) == 2 && head[0]&0x0f == 8 && (int(head[0])<<8|int(head[1]))%31 == 0
 }

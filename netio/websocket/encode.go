@@ -23,13 +23,3 @@ func appendHead(b []byte, first byte, n int) []byte {
 	}
 	return binary.BigEndian.AppendUint64(append(b, first, 127), uint64(n))
 }
-
-// Message turns the payload in b[HeadBytesMax:] into a binary WebSocket message, without copying.
-// It writes the frame header into the space before the payload, and returns the slice to send.
-func Message(b []byte) []byte {
-	var room [HeadBytesMax]byte
-	head := AppendHead(room[:0], len(b)-HeadBytesMax)
-	start := HeadBytesMax - len(head)
-	copy(b[start:], head)
-	return b[start:]
-}

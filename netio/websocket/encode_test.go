@@ -16,19 +16,16 @@ func TestMessage(t *testing.T) {
 	for _, n := range []int{0, 1, 125, 126, 127, 65535, 65536, 1 << 20} {
 		payload := long(n)
 		want := append(head(ws.Header{Fin: true, OpCode: ws.OpBinary, Length: int64(n)}), payload...)
-		got := Message(append(make([]byte, HeadBytesMax), payload...))
+		got := append(AppendHead(nil, n), payload...)
 		if !bytes.Equal(got, want) {
 			t.Errorf("%d bytes: the message begins with %.12x, want %.12x", n, got, want)
-		}
-		if shared := append(AppendHead(nil, n), payload...); !bytes.Equal(shared, want) {
-			t.Errorf("%d bytes: the head differs", n)
 		}
 	}
 }
 
 func TestMessageAllocatesNothing(t *testing.T) {
 	b := make([]byte, HeadBytesMax+300)
-	if n := testing.AllocsPerRun(100, func() { Message(b) }); n > 0 {
+	if n := testing.AllocsPerRun(100, func() { AppendHead(b[:0], len(b)) }); n > 0 {
 		t.Errorf("%v allocations", n)
 	}
 }

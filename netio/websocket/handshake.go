@@ -7,6 +7,7 @@ import (
 	"io"
 	"net/http"
 	"net/url"
+	"slices"
 	"strings"
 
 	"github.com/gobwas/ws"
@@ -194,22 +195,12 @@ func (p *Policy) header(key, value []byte) error {
 	case "Transfer-Encoding":
 		return errBody
 	case "Origin":
-		return p.origin(value)
-	}
-	return nil
-}
-
-// origin validates the Origin header.
-func (p *Policy) origin(value []byte) error {
-	if len(p.origins) == 0 {
-		return nil
-	}
-	for _, o := range p.origins {
-		if strings.EqualFold(o, string(value)) {
-			return nil
+		matches := func(origin string) bool { return strings.EqualFold(origin, string(value)) }
+		if len(p.origins) > 0 && !slices.ContainsFunc(p.origins, matches) {
+			return errOrigin
 		}
 	}
-	return errOrigin
+	return nil
 }
 
 // exchange is an in-memory io.ReadWriter that supplies the request and collects the response.

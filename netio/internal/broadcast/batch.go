@@ -2,6 +2,7 @@ package broadcast
 
 import (
 	"encoding/binary"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -71,11 +72,7 @@ func (s *segment) empty() bool { return len(s.frames) == 0 && !s.lost }
 func (b *batch) newSegment(slot grid.Slot, key string) *segment {
 	n := len(b.segments)
 	b.index[key] = int32(n)
-	if n < cap(b.segments) {
-		b.segments = b.segments[:n+1]
-	} else {
-		b.segments = append(b.segments, segment{})
-	}
+	b.segments = slices.Grow(b.segments, 1)[:n+1]
 	s := &b.segments[n]
 	*s = segment{key: key, slot: slot, frames: s.frames[:0], acks: s.acks[:0], // reuse the buffers
 		chosen: s.chosen.empty(), translations: s.translations[:0]}
@@ -207,7 +204,9 @@ func (b *batch) in(p conns.Protocol, s *segment) (frames []byte, ends []uint32) 
 			return t.messages, t.ends
 		}
 	}
-	t := s.newTranslation()
+	n := len(s.translations)
+	s.translations = slices.Grow(s.translations, 1)[:n+1] // keeps an earlier batch's buffers
+	t := &s.translations[n]
 	t.protocol, t.messages, t.ends = p, t.messages[:0], t.ends[:0]
 	if s.chosen.none() {
 		t.messages = conns.Translate(t.messages, p, s.frames)
@@ -220,16 +219,6 @@ func (b *batch) in(p conns.Protocol, s *segment) (frames []byte, ends []uint32) 
 		from = end
 	}
 	return t.messages, t.ends
-}
-
-// newTranslation adds an entry for another protocol's encoding of the frames, reusing old buffers.
-func (s *segment) newTranslation() *translation {
-	if n := len(s.translations); n < cap(s.translations) {
-		s.translations = s.translations[:n+1]
-	} else {
-		s.translations = append(s.translations, translation{})
-	}
-	return &s.translations[len(s.translations)-1]
 }
 
 // lengthBytes is the size of a frame's length field, which does not count itself.

@@ -17,13 +17,8 @@ type LoopCounts struct {
 	Pushes      atomic.Uint64 // pushes written
 	PushesLost  atomic.Uint64 // pushes dropped because the client was not reading
 	Panics      atomic.Uint64 // recovered panics
-	traffic     trafficCount
-}
 
-// Traffic returns how many frames and bytes went in and out.
-func (c *LoopCounts) Traffic() (framesIn, bytesIn, framesOut, bytesOut uint64) {
-	t := &c.traffic
-	return t.framesIn.Load(), t.bytesIn.Load(), t.framesOut.Load(), t.bytesOut.Load()
+	FramesIn, BytesIn, FramesOut, BytesOut atomic.Uint64
 }
 
 // ServerCounts holds connection statistics across all loops.
@@ -44,4 +39,20 @@ func (c *ServerCounts) LastLimitedIP() string {
 		return ""
 	}
 	return network(c.crowd.Load()).String()
+}
+
+// traffic counts the frames and bytes of one loop event, to avoid an atomic operation per frame.
+type traffic struct{ framesIn, bytesIn, framesOut, bytesOut uint64 }
+
+// addTraffic adds one event's traffic to the totals and resets t.
+func (c *LoopCounts) addTraffic(t *traffic) {
+	if t.bytesIn > 0 {
+		c.FramesIn.Add(t.framesIn)
+		c.BytesIn.Add(t.bytesIn)
+	}
+	if t.framesOut > 0 || t.bytesOut > 0 {
+		c.FramesOut.Add(t.framesOut)
+		c.BytesOut.Add(t.bytesOut)
+	}
+	*t = traffic{}
 }

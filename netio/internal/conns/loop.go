@@ -176,7 +176,7 @@ func (l *Loop) EndEvent() {
 	l.handler.Flush()
 	l.flush()
 	l.handler.Flush() // a failed write may have closed a connection and staged more work
-	l.Counts.traffic.add(&l.traffic)
+	l.Counts.addTraffic(&l.traffic)
 	if n := int64(l.stalled.len()); n != l.Counts.Unread.Load() {
 		l.Counts.Unread.Store(n)
 	}

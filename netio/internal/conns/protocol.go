@@ -189,7 +189,7 @@ func (k *Conn) translateOut(b []byte) []byte {
 		l.said = text
 	}
 	if b = b[:k.out.start]; len(text) > 0 {
-		b = appendMessage(b, t.Protocol(), text)
+		b = append(appendHead(b, t.Protocol(), len(text)), text...)
 	}
 	k.askNext()
 	return t.AppendReleased(b)
@@ -230,11 +230,6 @@ func Translate(messages []byte, p Protocol, frames []byte) []byte {
 		}
 	}
 	return messages
-}
-
-// appendMessage appends text as a WebSocket message of protocol p.
-func appendMessage(b []byte, p Protocol, text []byte) []byte {
-	return append(appendHead(b, p, len(text)), text...)
 }
 
 // appendHead appends the WebSocket header for a message of n bytes.

@@ -56,12 +56,6 @@ func (k *Conn) refuseProxy(b []byte, size int, peer netip.Addr) (used int) {
 	return len(b)
 }
 
-// forwardedFor counts the connection under the client address in an X-Forwarded-For header. It
-// returns the reason to reject the client, or "".
-func (k *Conn) forwardedFor(forwarded string) (why string) {
-	return k.countForClient(k.loop.server.clientBehind(k.socket.RemoteAddr(), forwarded))
-}
-
 // clientBehind returns the client address in X-Forwarded-For. It returns the zero Addr if the
 // header is empty or its sender is not a trusted proxy.
 func (s *Server) clientBehind(from net.Addr, forwarded string) netip.Addr {

@@ -66,8 +66,6 @@ func (t *table) remove(k *Conn) {
 	t.live--
 }
 
-func (t *table) len() int { return t.live }
-
 // LoopOfNumber returns the number of the loop that a connection belongs to.
 func LoopOfNumber(number uint64) int { return int(number >> loopShift) }
 

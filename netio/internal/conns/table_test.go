@@ -10,7 +10,7 @@ func TestTable(t *testing.T) {
 	a, b, c := &Conn{}, &Conn{}, &Conn{}
 	tab.add(a)
 	tab.add(b)
-	if tab.get(a.Number()) != a || tab.get(b.Number()) != b || tab.len() != 2 {
+	if tab.get(a.Number()) != a || tab.get(b.Number()) != b || tab.live != 2 {
 		t.Fatal("what was added is not found")
 	}
 	tab.remove(a)

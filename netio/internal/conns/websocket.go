@@ -48,7 +48,8 @@ func (k *Conn) upgradeWebSocket(b []byte) (used int) {
 		return 0
 	}
 	if v == websocket.Upgraded {
-		if text := k.forwardedFor(r.Forwarded); text != "" {
+		client := l.server.clientBehind(k.socket.RemoteAddr(), r.Forwarded)
+		if text := k.countForClient(client); text != "" {
 			l.server.Counts.Rejected.Add(1)
 			v, used = websocket.Refused, len(b)
 			response = websocket.AppendRefusal(response[:0], http.StatusServiceUnavailable, text)

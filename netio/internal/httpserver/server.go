@@ -77,12 +77,8 @@ func New(o Options) *Server {
 
 // Serves reports whether the path starts with one of the prefixes in Options.Paths.
 func (s *Server) Serves(path []byte) bool {
-	return s != nil && begins(path, s.options.Paths)
-}
-
-func begins(path []byte, prefixes []string) bool {
-	return slices.ContainsFunc(prefixes, func(p string) bool {
-		return bytes.HasPrefix(path, []byte(p))
+	return s != nil && slices.ContainsFunc(s.options.Paths, func(prefix string) bool {
+		return bytes.HasPrefix(path, []byte(prefix))
 	})
 }
 

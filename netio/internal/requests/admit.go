@@ -61,10 +61,10 @@ func (l *Loop) flooded(k *Conn, r *rate.Limit, after time.Duration) {
 		After: max(after, l.server.options.ReconnectAfter)})
 }
 
-// admitPing rate-limits a WebSocket ping. Such pings cannot get an error reply and may precede
-// hello.
-func (l *Loop) admitPing(k *Conn) bool {
-	m := l.server.rates.Load()
+// AdmitPing implements conns.Handler. It rate-limits a WebSocket ping. Such pings cannot get an
+// error reply and may precede hello.
+func (l *Loop) AdmitPing(c *conns.Conn) bool {
+	k, m := connOf(c), l.server.rates.Load()
 	if k.Is(conns.IsServer) || !m.Session.Bounds() || l.IsKeepalive() {
 		return true
 	}

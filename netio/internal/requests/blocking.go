@@ -106,7 +106,7 @@ func (l *Loop) refuseBlocked(k *Conn, f wire.Frame, waiting int) bool {
 	return true
 }
 
-// answer sends the result of a blocking request.
+// answer sends the result of a request that ran on a worker.
 func (l *Loop) answer(k *Conn, q *telemetry.Request, reply []byte, err error) {
 	if err != nil {
 		l.Fail(&k.Client, q, err)

@@ -11,7 +11,6 @@ import (
 	"github.com/thronggrid/throng/grid/pack"
 	"github.com/thronggrid/throng/netio/internal/conns"
 	"github.com/thronggrid/throng/netio/internal/sessions"
-	"github.com/thronggrid/throng/netio/wire"
 )
 
 // Loop serves the requests of an event loop's connections. Everything but the counters belongs to
@@ -67,14 +66,6 @@ func (l *Loop) Flush() {
 			matches.Flush()
 		}
 	}
-}
-
-// AdmitPing implements conns.Handler.
-func (l *Loop) AdmitPing(k *conns.Conn) bool { return l.admitPing(connOf(k)) }
-
-// Serve implements conns.Handler.
-func (l *Loop) Serve(k *conns.Conn, f wire.Frame, waiting int) bool {
-	return l.request(k.Owner().(*Conn), f, waiting)
 }
 
 // Blocked implements conns.Handler.

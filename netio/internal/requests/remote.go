@@ -27,10 +27,7 @@ type pendingRead struct {
 func (l *Loop) addPendingRead(
 	k *Conn, q *telemetry.Request, level grid.Level, body []byte,
 ) grid.Ref {
-	if k.rare == nil {
-		k.rare = new(rare)
-	}
-	k.rare.serial++
+	k.busy().serial++
 	ref := q.Ref
 	ref.ID = k.rare.serial
 	k.rare.reads = append(k.rare.reads,
@@ -142,7 +139,7 @@ func (l *Loop) complete(
 ) error {
 	late := *q
 	late.Class = telemetry.Archive
-	return l.readInWorker(l.server.readers, k, op, late, func() ([]byte, error) {
+	return l.readInWorker(l.server.readers, k, late, func() ([]byte, error) {
 		a := grid.ReplyAge{Level: level}
 		part, err := a.Cut(part)
 		if err != nil {
@@ -154,18 +151,11 @@ func (l *Loop) complete(
 
 // readInWorker computes a read's reply on a worker. It returns errLater on success.
 func (l *Loop) readInWorker(
-	w *conns.Workers, k *Conn, op *grid.Op, late telemetry.Request, work func() ([]byte, error),
+	w *conns.Workers, k *Conn, late telemetry.Request, work func() ([]byte, error),
 ) error {
 	err := w.Submit(&k.Conn, func() func() {
 		reply, err := work()
-		return func() {
-			if err != nil {
-				l.Fail(&k.Client, &late, err)
-				return
-			}
-			l.Replied(&late, fault.OK)
-			k.Answer(op.Kind, wire.Reply, late.ID, reply)
-		}
+		return func() { l.answer(k, &late, reply, err) }
 	})
 	if err != nil {
 		return err

@@ -46,7 +46,7 @@ func (l *Loop) gatherRemote(
 	late := *q
 	late.Class = telemetry.Remote
 	s := l.server
-	return l.readInWorker(s.gatherers, k, op, late, func() ([]byte, error) {
+	return l.readInWorker(s.gatherers, k, late, func() ([]byte, error) {
 		ctx, cancel := context.WithTimeout(s.options.Running, GatherMax)
 		defer cancel()
 		return s.options.Calls.Gather(ctx, op, level, body, part)

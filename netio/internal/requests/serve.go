@@ -8,9 +8,10 @@ import (
 	"github.com/thronggrid/throng/netio/wire"
 )
 
-// request serves a frame, or returns false to leave it queued. The last argument is the number of
-// unprocessed input bytes on the connection.
-func (l *Loop) request(k *Conn, f wire.Frame, waiting int) bool {
+// Serve implements conns.Handler. It serves a frame, or returns false to leave the frame queued.
+// The waiting argument is the number of unprocessed input bytes on the connection.
+func (l *Loop) Serve(c *conns.Conn, f wire.Frame, waiting int) bool {
+	k := c.Owner().(*Conn)
 	if k.State == conns.Fresh {
 		l.Hello(&k.Client, f)
 		return true

@@ -47,18 +47,17 @@ func (l *Loop) authenticate(k *Client, h *wire.Hello) {
 		return
 	}
 	if h.Provider == wire.ProviderJWT {
-		l.authenticateStudio(k, h.Credential)
+		l.authenticateJWT(k, h.Credential)
 		return
 	}
 	id, err := l.server.identify(h)
 	l.authenticated(k, id, err)
 }
 
-// authenticateStudio verifies a backend's JWT on a worker, because that can be slow.
-func (l *Loop) authenticateStudio(k *Client, token string) {
-	studio := l.server.options.BackendJWT
+// authenticateJWT verifies a backend's JWT on a worker, because that can be slow.
+func (l *Loop) authenticateJWT(k *Client, token string) {
 	err := l.server.tokenWorkers.Submit(&k.Conn, func() func() {
-		id, err := studio.Verify(token)
+		id, err := l.server.options.BackendJWT.Verify(token)
 		return func() { l.authenticated(k, identityOf(id), err) }
 	})
 	if err != nil {

@@ -2,6 +2,7 @@ package sessions
 
 import (
 	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/session"
 	"github.com/thronggrid/throng/netio/internal/broadcast"
 	"github.com/thronggrid/throng/netio/internal/conns"
 )
@@ -41,4 +42,28 @@ func (l *Loop) Caller(k *Client) *grid.Caller {
 		Address: grid.Address{Session: k.Session, Origin: o.Origin, Conn: k.Number()},
 	}
 	return &l.sender
+}
+
+// binding returns the request fields that identify k's session and connection to the user's slot.
+func (l *Loop) binding(k *Client) session.ConfirmRequest {
+	return session.ConfirmRequest{
+		User: k.User, Session: k.Session, Origin: l.server.options.Origin, Conn: k.Number()}
+}
+
+// shadow records whether the connection's user is shadow-banned.
+func (l *Loop) shadow(k *Client, is bool) {
+	if is {
+		l.shadows[k] = struct{}{}
+	} else if len(l.shadows) > 0 {
+		delete(l.shadows, k)
+	}
+}
+
+// Shadowed reports whether the connection's user is shadow-banned.
+func (l *Loop) Shadowed(k *Client) bool {
+	if len(l.shadows) == 0 {
+		return false
+	}
+	_, is := l.shadows[k]
+	return is
 }

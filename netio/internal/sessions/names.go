@@ -22,8 +22,7 @@ func (l *Loop) named(k *Client, r *session.BoundReply) {
 		return
 	}
 	q := session.KnowsRequest{Name: r.Username, Shadowed: r.Shadowed}
-	q.ConfirmRequest = session.ConfirmRequest{
-		User: k.User, Session: k.Session, Origin: l.server.options.Origin, Conn: k.Number()}
+	q.ConfirmRequest = l.binding(k)
 	l.nameAcknowledged(k, l.command(k.Number(), &k.User, session.KindKnows, &q))
 }
 

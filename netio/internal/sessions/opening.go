@@ -133,13 +133,7 @@ func (l *Loop) openSession(k *Client) {
 }
 
 // command queues one of the gateway's session commands for a user's slot.
-func (l *Loop) command(
-	number uint64, user *grid.ID, kind grid.Kind,
-	r interface {
-		Fields() int
-		Append([]byte) []byte
-	},
-) error {
+func (l *Loop) command(number uint64, user *grid.ID, kind grid.Kind, r grid.Request) error {
 	l.scratch = r.Append(pack.AppendArray(l.scratch[:0], r.Fields()))
 	err := l.Shards.Write(grid.SlotOf(user[:]), kind, grid.RequestID{}, l.scratch,
 		grid.Ref{Conn: number, Kind: kind})
@@ -252,9 +246,7 @@ func (l *Loop) ConfirmWelcome(k *Client) {
 }
 
 func (l *Loop) confirmWelcome(k *Client) {
-	r := session.ConfirmRequest{
-		User: k.User, Session: k.Session, Origin: l.server.options.Origin, Conn: k.Number(),
-	}
+	r := l.binding(k)
 	err := l.command(k.Number(), &k.User, session.KindConfirm, &r)
 	k.Mark(unconfirmed, err != nil)
 }

@@ -137,9 +137,7 @@ func (l *Loop) FollowSession(k *Client) { l.askBound(k, grid.SlotOf(k.User[:])) 
 // askBound asks the user's slot whether k's session still belongs to this connection.
 func (l *Loop) askBound(k *Client, slot grid.Slot) {
 	k.Blame()
-	q := session.ConfirmRequest{
-		User: k.User, Session: k.Session, Origin: l.server.options.Origin, Conn: k.Number(),
-	}
+	q := l.binding(k)
 	l.scratch = q.Append(pack.AppendArray(l.scratch[:0], q.Fields()))
 	var room [16]byte
 	reply, err := l.Shards.Read(slot, grid.Leader, session.KindBound, l.scratch, room[:0])

@@ -4,6 +4,8 @@ import (
 	"github.com/thronggrid/throng/grid"
 	api "github.com/thronggrid/throng/grid/nakama"
 	"github.com/thronggrid/throng/grid/nakama/alias"
+	"github.com/thronggrid/throng/grid/pack"
+	"github.com/thronggrid/throng/grid/presence"
 )
 
 var (
@@ -54,4 +56,96 @@ type channel struct {
 	Presences []member `json:"presences,omitempty" pb:"2"`
 	Self      member   `json:"self" pb:"3"`
 	api.ChannelTarget
+}
+
+// presencesMax limits the presences listed in the reply to a join.
+const presencesMax = 1000
+
+// The types of channels.
+const (
+	typeRoom   = 1 // 0 also means room
+	typeDirect = 2
+	typeGroup  = 3
+)
+
+// channelJoin is the channel_join message. Its reply lists the channel's presences.
+type channelJoin struct {
+	Target      string `json:"target" pb:"1"`
+	Type        int    `json:"type" pb:"2"`
+	Persistence *bool  `json:"persistence" pb:"3,value"` // defaults to true
+	Hidden      bool   `json:"hidden" pb:"4,value"`
+
+	entry
+}
+
+func (m *channelJoin) begin(s *Socket) (_ *call, f *failure) {
+	if m.key, f = m.target(s); f != nil {
+		return nil, f
+	}
+	status := ""
+	if !m.keeps() {
+		status = presence.NotKept
+	}
+	return m.enter(s, status, m.Hidden), nil
+}
+
+// keeps reports whether the session's messages are persistent.
+func (m *channelJoin) keeps() bool { return m.Persistence == nil || *m.Persistence }
+
+// target returns the stream key of the requested channel.
+func (m *channelJoin) target(s *Socket) (key string, f *failure) {
+	switch m.Type {
+	case 0, typeRoom:
+		return roomNamed(m.Target)
+	case typeDirect:
+		other, err := readID(m.Target)
+		if err != nil {
+			return "", badTarget("Invalid user ID in direct message join")
+		}
+		return grid.DirectKey(s.User, other), nil
+	case typeGroup:
+		group, err := readID(m.Target)
+		if err != nil {
+			return "", badTarget("Invalid group ID in group channel join")
+		}
+		return groupKey(group), nil
+	}
+	return "", badInput("Invalid channel type")
+}
+
+func (m *channelJoin) answered(s *Socket, in *pack.Cursor, r *reply) ([]*call, bool, error) {
+	next, done, err := m.take(in)
+	if !done {
+		return next, false, err
+	}
+	var all []member
+	for _, p := range m.there {
+		if m.again || p.Session != s.session {
+			all = append(all, memberOf(&p))
+		}
+	}
+	m.joined(s, joined{brief: !m.keeps()})
+	self := member{s.self(), m.keeps()}
+	r.Channel = &channel{alias.OfChannel(m.key), all, self, api.NewChannelTarget(m.key)}
+	return nil, true, nil
+}
+
+// channelLeave leaves a channel.
+type channelLeave struct {
+	basicMessage
+	Channel string `json:"channel_id" pb:"1"`
+
+	key string
+}
+
+func (m *channelLeave) begin(*Socket) (_ *call, f *failure) {
+	if m.key, f = keyOf(m.Channel); f != nil {
+		return nil, f
+	}
+	return leave(m.key), nil
+}
+
+func (m *channelLeave) answered(s *Socket, _ *pack.Cursor, _ *reply) ([]*call, bool, error) {
+	delete(s.streams, m.key)
+	return nil, true, nil
 }

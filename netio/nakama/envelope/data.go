@@ -12,7 +12,6 @@ import (
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/match"
 	"github.com/thronggrid/throng/grid/nakama/alias"
-	"github.com/thronggrid/throng/grid/pack"
 	"github.com/thronggrid/throng/netio/wire"
 )
 
@@ -141,6 +140,7 @@ func appendSend(frames, id []byte, r match.SendRequest) []byte {
 
 // dataMessage is the slow path for match_data_send, used for protobuf and unusual JSON.
 type dataMessage struct {
+	basicMessage
 	ID        string  `json:"match_id" pb:"1"`
 	OpCode    integer `json:"op_code" pb:"2"`
 	Data      []byte  `json:"data" pb:"3"`
@@ -192,12 +192,6 @@ func (m *dataMessage) append(frames []byte) ([]byte, *failure) {
 // begin only satisfies the message interface. It is never called, because match data is sent
 // without waiting for a reply.
 func (m *dataMessage) begin(*Socket) (*call, *failure) { return nil, errSession }
-
-func (m *dataMessage) answered(*Socket, *pack.Cursor, *reply) ([]*call, bool, error) {
-	return nil, true, nil
-}
-
-func (m *dataMessage) failed(f *failure) *failure { return f }
 
 // matchData is the match_data push.
 type matchData struct {

@@ -76,6 +76,7 @@ func (s *Socket) Overdue() {
 
 // entry tracks a client message that first joins a stream and then lists the stream's presences.
 type entry struct {
+	basicMessage
 	key     string
 	again   bool // the session had already joined
 	asked   bool // the session's slot has accepted the join
@@ -127,8 +128,6 @@ func (e *entry) joined(s *Socket, how joined) {
 	}
 	s.streams[e.key] = how
 }
-
-func (e *entry) failed(f *failure) *failure { return f }
 
 func (e *entry) awaits() []string {
 	if e.entered {

@@ -44,13 +44,13 @@ func (p Format) read(e *opened) (message, *failure) {
 		}
 		return nil, badInput("There is more than one message: send them one by one.")
 	}
-	begin := messages[e.name]
-	if begin == nil && p == JSON {
-		if name := string(appendSnake(nil, []byte(e.name))); messages[name] != nil {
-			begin, e.name = messages[name], name
+	create := messages[e.name].create
+	if create == nil && p == JSON {
+		if name := string(appendSnake(nil, []byte(e.name))); messages[name].create != nil {
+			create, e.name = messages[name].create, name
 		}
 	}
-	if begin == nil {
+	if create == nil {
 		return nil, &failure{Code: codeUnrecognised,
 			Message: fmt.Sprintf("This server does not know the message %.64q.", e.name)}
 	}
@@ -63,7 +63,7 @@ func (p Format) read(e *opened) (message, *failure) {
 			}
 		}
 	}
-	m, err := begin(), error(nil)
+	m, err := create(), error(nil)
 	if p == Protobuf {
 		err = codecs[e.name].Read(e.body, m)
 	} else {

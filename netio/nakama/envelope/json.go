@@ -42,19 +42,11 @@ func openJSON(b []byte) (e opened, err error) {
 	}
 }
 
-// buffer is an io.Writer that appends to a slice.
-type buffer []byte
-
-func (b *buffer) Write(p []byte) (int, error) {
-	*b = append(*b, p...)
-	return len(p), nil
-}
-
 // appendJSON appends an envelope.
 func appendJSON(b []byte, envelope any) []byte {
-	text := buffer(b)
-	if json.NewEncoder(&text).Encode(envelope) != nil {
+	text := bytes.NewBuffer(b)
+	if json.NewEncoder(text).Encode(envelope) != nil {
 		return b // unreachable: every envelope type can be encoded
 	}
-	return text[:len(text)-1] // drop the newline
+	return text.Bytes()[:text.Len()-1] // drop the newline
 }

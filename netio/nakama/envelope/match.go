@@ -6,6 +6,7 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/authoritative"
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/match"
 	"github.com/thronggrid/throng/grid/pack"
@@ -89,7 +90,7 @@ func (m *matchEntry) count(s *Socket) {
 func (m *matchEntry) reply(s *Socket, size int) *matchState {
 	m.joined(s, joined{})
 	return &matchState{ID: match.Name(grid.ID([]byte(m.key[1:]))), Size: size, Presences: m.others,
-		Self: newPresence(s.User, s.session, grid.Names{Username: s.Username})}
+		Self: s.self()}
 }
 
 // matchCreate joins a new match or, if Name is set, the match with that name.
@@ -173,8 +174,7 @@ func (m *matchJoin) answered(s *Socket, in *pack.Cursor, r *reply) ([]*call, boo
 	}
 	m.count(s)
 	if m.again && m.self > 0 {
-		m.others = append(m.others,
-			newPresence(s.User, s.session, grid.Names{Username: s.Username}))
+		m.others = append(m.others, s.self())
 	}
 	r.Match = m.reply(s, len(m.others))
 	s.joinedTurnBased(m.key, r.Match)
@@ -189,6 +189,7 @@ func leave(key string) *call {
 
 // matchLeave leaves a match.
 type matchLeave struct {
+	basicMessage
 	ID string `json:"match_id" pb:"1"`
 
 	key string
@@ -206,4 +207,37 @@ func (m *matchLeave) answered(s *Socket, _ *pack.Cursor, _ *reply) ([]*call, boo
 	return nil, true, nil
 }
 
-func (m *matchLeave) failed(f *failure) *failure { return f }
+// askHandler returns the call that joins an authoritative match.
+func (m *matchJoin) askHandler() *call {
+	m.entered = true // no need to wait for a push that confirms the join
+	return &call{kind: authoritative.KindJoin,
+		fields: &authoritative.JoinRequest{ID: grid.ID([]byte(m.key[1:])), Metadata: m.Metadata}}
+}
+
+// accepted builds the reply after the match handler has accepted the join.
+func (m *matchJoin) accepted(s *Socket, in *pack.Cursor, r *reply) error {
+	joined, err := authoritative.Join.Decode(in)
+	if err != nil {
+		return err
+	}
+	for _, p := range joined.Players {
+		m.others = append(m.others,
+			newPresence(p.User, p.Session, grid.Names{Username: p.Username}))
+	}
+	r.Match = m.reply(s, len(m.others))
+	r.Match.Authoritative, r.Match.Label = true, &joined.Label
+	return nil
+}
+
+// failed maps a join error to Nakama's, keeping the match handler's reason.
+func (m *matchJoin) failed(f *failure) *failure {
+	switch {
+	case match.SortOfKey(m.key) == match.Relayed:
+		return m.matchEntry.failed(f)
+	case f.of == fault.NotFound:
+		return errNoMatch
+	case f.of == fault.PermissionDenied:
+		return &failure{Code: codeRejected, Message: f.Message}
+	}
+	return f
+}

@@ -85,7 +85,10 @@ func (*ticketAdd) failed(f *failure) *failure {
 func (m *ticketAdd) adds() grid.ID { return m.id }
 
 // ticketRemove is the matchmaker_remove message.
-type ticketRemove struct{ ticketOne }
+type ticketRemove struct {
+	basicMessage
+	ticketOne
+}
 
 func (m *ticketRemove) begin(*Socket) (*call, *failure) { return removal(m.Ticket) }
 
@@ -96,10 +99,6 @@ func removal(ticket string) (*call, *failure) {
 	id, _ := grid.ParseID(ticket) // an invalid id becomes zero, which matches no ticket
 	return &call{kind: matchmaker.KindRemove, writes: true,
 		fields: &matchmaker.TicketRequest{Ticket: id}}, nil
-}
-
-func (*ticketRemove) answered(*Socket, *pack.Cursor, *reply) ([]*call, bool, error) {
-	return nil, true, nil
 }
 
 func (*ticketRemove) failed(f *failure) *failure {

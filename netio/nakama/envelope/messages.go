@@ -1,42 +1,47 @@
 package envelope
 
 import (
+	"google.golang.org/protobuf/encoding/protowire"
+
 	api "github.com/thronggrid/throng/grid/nakama"
 	"github.com/thronggrid/throng/grid/pack"
 	"github.com/thronggrid/throng/grid/script/function"
 	"github.com/thronggrid/throng/netio/wire"
 )
 
-// messages maps each client message name to its constructor.
-var messages = map[string]func() message{
-	"ping":                    func() message { return new(ping) },
-	"channel_join":            func() message { return new(channelJoin) },
-	"channel_leave":           func() message { return new(channelLeave) },
-	"channel_message_send":    func() message { return new(messageSend) },
-	"channel_message_update":  func() message { return new(messageUpdate) },
-	"channel_message_remove":  func() message { return new(messageRemove) },
-	"match_data_send":         func() message { return new(dataMessage) },
-	"match_create":            func() message { return new(matchCreate) },
-	"match_join":              func() message { return new(matchJoin) },
-	"match_leave":             func() message { return new(matchLeave) },
-	"matchmaker_add":          func() message { return new(ticketAdd) },
-	"matchmaker_remove":       func() message { return new(ticketRemove) },
-	"party_accept":            newPartyAccept,
-	"party_close":             func() message { return new(partyClose) },
-	"party_create":            func() message { return new(partyCreate) },
-	"party_data_send":         func() message { return new(partyData) },
-	"party_join":              func() message { return new(partyJoin) },
-	"party_join_request_list": func() message { return new(partyRequests) },
-	"party_leave":             func() message { return new(partyLeave) },
-	"party_matchmaker_add":    func() message { return new(partyTicketAdd) },
-	"party_matchmaker_remove": func() message { return new(partyTicketRemove) },
-	"party_promote":           newPartyPromote,
-	"party_remove":            newPartyRemove,
-	"party_update":            func() message { return new(partyUpdate) },
-	"rpc":                     func() message { return new(rpc) },
-	"status_follow":           func() message { return new(statusFollow) },
-	"status_unfollow":         func() message { return new(statusUnfollow) },
-	"status_update":           func() message { return new(statusUpdate) },
+// messages lists the messages that a client may send, by name.
+var messages = map[string]struct {
+	number protowire.Number // the message's field number in a protobuf envelope
+	create func() message
+}{
+	"ping":                    {32, func() message { return new(ping) }},
+	"channel_join":            {3, func() message { return new(channelJoin) }},
+	"channel_leave":           {4, func() message { return new(channelLeave) }},
+	"channel_message_send":    {7, func() message { return new(messageSend) }},
+	"channel_message_update":  {8, func() message { return new(messageUpdate) }},
+	"channel_message_remove":  {9, func() message { return new(messageRemove) }},
+	"match_data_send":         {15, func() message { return new(dataMessage) }},
+	"match_create":            {13, func() message { return new(matchCreate) }},
+	"match_join":              {16, func() message { return new(matchJoin) }},
+	"match_leave":             {17, func() message { return new(matchLeave) }},
+	"matchmaker_add":          {19, func() message { return new(ticketAdd) }},
+	"matchmaker_remove":       {21, func() message { return new(ticketRemove) }},
+	"party_accept":            {40, newPartyAccept},
+	"party_close":             {42, func() message { return new(partyClose) }},
+	"party_create":            {35, func() message { return new(partyCreate) }},
+	"party_data_send":         {49, func() message { return new(partyData) }},
+	"party_join":              {36, func() message { return new(partyJoin) }},
+	"party_join_request_list": {43, func() message { return new(partyRequests) }},
+	"party_leave":             {37, func() message { return new(partyLeave) }},
+	"party_matchmaker_add":    {45, func() message { return new(partyTicketAdd) }},
+	"party_matchmaker_remove": {46, func() message { return new(partyTicketRemove) }},
+	"party_promote":           {38, newPartyPromote},
+	"party_remove":            {41, newPartyRemove},
+	"party_update":            {51, func() message { return new(partyUpdate) }},
+	"rpc":                     {24, func() message { return new(rpc) }},
+	"status_follow":           {26, func() message { return new(statusFollow) }},
+	"status_unfollow":         {28, func() message { return new(statusUnfollow) }},
+	"status_update":           {29, func() message { return new(statusUpdate) }},
 }
 
 // reply is the envelope for a response.

@@ -89,6 +89,7 @@ func (m *partyEnter) arrived(string) []*call {
 
 // partyCreate makes a party, which the session leads.
 type partyCreate struct {
+	basicMessage
 	Open   bool   `json:"open" pb:"1"`
 	Size   int    `json:"max_size" pb:"2"`
 	Label  string `json:"label" pb:"3"`
@@ -102,25 +103,20 @@ func (m *partyCreate) begin(*Socket) (*call, *failure) {
 		return nil, errPartySize
 	}
 	m.id = grid.ID(uuid.New())
+	settings := party.Settings{Open: m.Open, Hidden: m.Hidden, Size: m.Size, Label: m.Label}
 	return &call{kind: party.KindCreate, writes: true,
-		fields: &party.SettingsRequest{Party: m.id, Settings: m.settings()}}, nil
-}
-
-func (m *partyCreate) settings() party.Settings {
-	return party.Settings{Open: m.Open, Hidden: m.Hidden, Size: m.Size, Label: m.Label}
+		fields: &party.SettingsRequest{Party: m.id, Settings: settings}}, nil
 }
 
 func (m *partyCreate) answered(s *Socket, _ *pack.Cursor, r *reply) ([]*call, bool, error) {
 	if !m.enter(s) {
 		return nil, false, nil
 	}
-	self := newPresence(s.User, s.session, grid.Names{Username: s.Username})
+	self := s.self()
 	r.Party = &partyState{ID: api.PartyID(m.id), Open: m.Open, Hidden: m.Hidden, Size: m.Size,
 		Label: m.Label, Self: self, Leader: self, Presences: []who{self}}
 	return nil, true, nil
 }
-
-func (m *partyCreate) failed(f *failure) *failure { return f }
 
 // partyJoin joins an open party or requests to join a closed one.
 type partyJoin struct {

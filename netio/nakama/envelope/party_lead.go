@@ -10,6 +10,7 @@ import (
 
 // partyDecision is a leader's request to accept, remove or promote a session.
 type partyDecision struct {
+	basicMessage
 	ID       string `json:"party_id" pb:"1"`
 	Presence *who   `json:"presence" pb:"2"`
 
@@ -28,10 +29,6 @@ func (m *partyDecision) begin(*Socket) (*call, *failure) {
 	id, f := partyOf(m.ID)
 	return &call{kind: m.op.Kind, writes: m.op.Write,
 		fields: &party.MemberRequest{Party: id, Session: target}}, f
-}
-
-func (m *partyDecision) answered(*Socket, *pack.Cursor, *reply) ([]*call, bool, error) {
-	return nil, true, nil
 }
 
 func (m *partyDecision) failed(f *failure) *failure { return partyFailed(m.doing, m.none, f) }
@@ -53,6 +50,7 @@ func newPartyPromote() message {
 
 // partyUpdate changes a party's label and its open and hidden flags.
 type partyUpdate struct {
+	basicMessage
 	ID     string `json:"party_id" pb:"1"`
 	Label  string `json:"label" pb:"2"`
 	Open   bool   `json:"open" pb:"3"`
@@ -64,10 +62,6 @@ func (m *partyUpdate) begin(*Socket) (*call, *failure) {
 	to := party.Settings{Open: m.Open, Hidden: m.Hidden, Label: m.Label}
 	return &call{kind: party.KindUpdate, writes: true,
 		fields: &party.SettingsRequest{Party: id, Settings: to}}, f
-}
-
-func (*partyUpdate) answered(*Socket, *pack.Cursor, *reply) ([]*call, bool, error) {
-	return nil, true, nil
 }
 
 func (*partyUpdate) failed(f *failure) *failure {
@@ -98,6 +92,7 @@ func (m *partyRequests) failed(f *failure) *failure {
 
 // partyData is the party_data_send message, which sends data to the party's other members.
 type partyData struct {
+	basicMessage
 	ID     string  `json:"party_id" pb:"1"`
 	OpCode integer `json:"op_code" pb:"2"`
 	Data   []byte  `json:"data" pb:"3"`
@@ -107,10 +102,6 @@ func (m *partyData) begin(*Socket) (*call, *failure) {
 	id, f := partyOf(m.ID)
 	return &call{kind: match.KindSend, fields: &match.SendRequest{Key: party.Key(id),
 		OpCode: int64(m.OpCode), Data: m.Data, Reliable: true}}, f
-}
-
-func (*partyData) answered(*Socket, *pack.Cursor, *reply) ([]*call, bool, error) {
-	return nil, true, nil
 }
 
 func (*partyData) failed(f *failure) *failure {

@@ -9,46 +9,13 @@ import (
 	"github.com/thronggrid/throng/netio/nakama/protobuf"
 )
 
-// names maps envelope field numbers to client message names. It may include unsupported messages,
-// so that errors can name them.
-var names = map[protowire.Number]string{
-	3:  "channel_join",
-	4:  "channel_leave",
-	7:  "channel_message_send",
-	8:  "channel_message_update",
-	9:  "channel_message_remove",
-	13: "match_create",
-	15: "match_data_send",
-	16: "match_join",
-	17: "match_leave",
-	19: "matchmaker_add",
-	21: "matchmaker_remove",
-	24: "rpc",
-	26: "status_follow",
-	28: "status_unfollow",
-	29: "status_update",
-	32: "ping",
-	33: "pong",
-	35: "party_create",
-	36: "party_join",
-	37: "party_leave",
-	38: "party_promote",
-	40: "party_accept",
-	41: "party_remove",
-	42: "party_close",
-	43: "party_join_request_list",
-	45: "party_matchmaker_add",
-	46: "party_matchmaker_remove",
-	49: "party_data_send",
-	51: "party_update",
-}
-
-const cidNumber = 1
+// Numbers of the envelope fields that are not requests.
+const cidNumber, pongNumber = 1, 33
 
 var (
-	codecs     = codecsOf(messages) // keyed by message name
-	replyCodec = codecOf(new(reply))
-	pushCodec  = codecOf(new(push))
+	names, codecs = indexMessages()
+	replyCodec    = codecOf(new(reply))
+	pushCodec     = codecOf(new(push))
 )
 
 // codecOf returns the codec for the struct that p points to. It ignores invalid tags, which
@@ -58,12 +25,14 @@ func codecOf(p any) *protobuf.Codec {
 	return c
 }
 
-func codecsOf(messages map[string]func() message) map[string]*protobuf.Codec {
-	all := make(map[string]*protobuf.Codec, len(messages))
-	for name, begin := range messages {
-		all[name] = codecOf(begin())
+// indexMessages returns the client messages' names by field number, and their codecs by name.
+func indexMessages() (map[protowire.Number]string, map[string]*protobuf.Codec) {
+	byNumber := map[protowire.Number]string{pongNumber: "pong"}
+	byName := make(map[string]*protobuf.Codec)
+	for name, m := range messages {
+		byNumber[m.number], byName[name] = name, codecOf(m.create())
 	}
-	return all
+	return byNumber, byName
 }
 
 // openProtobuf parses a protobuf envelope. As usual in protobuf, the last message wins and unknown

@@ -103,8 +103,8 @@ func TestNumbers(t *testing.T) {
 	for _, name := range names {
 		open(name, struct{}{})
 	}
-	for name, begin := range messages {
-		m := filled(t, begin())
+	for name, kind := range messages {
+		m := filled(t, kind.create())
 		e := open(name, m)
 		if got, f := Protobuf.read(&e); f != nil || !reflect.DeepEqual(got, m) {
 			t.Errorf("%s is read as %+v, %v; want %+v", name, got, f, m)

@@ -230,3 +230,25 @@ func newPresence(user grid.ID, session grid.SessionID, called grid.Names) who {
 	return who{User: user.String(), Session: alias.OfSession(session).String(),
 		Username: called.Username, DisplayName: called.DisplayName}
 }
+
+// self returns the presence of the socket's own session.
+func (s *Socket) self() who {
+	return newPresence(s.User, s.session, grid.Names{Username: s.Username})
+}
+
+type notifications struct {
+	All []api.Notification `json:"notifications" pb:"1"`
+}
+
+// notified builds a notifications push. As in Nakama, the push lists the zero id as the sender of a
+// backend's notifications.
+func notified(all []notification.Notification) *notifications {
+	out := &notifications{make([]api.Notification, len(all))}
+	for i := range all {
+		out.All[i] = api.NewNotification(&all[i])
+		if all[i].Code > 0 {
+			out.All[i].SenderID = all[i].Sender.String()
+		}
+	}
+	return out
+}

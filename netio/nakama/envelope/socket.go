@@ -93,17 +93,22 @@ type message interface {
 	failed(f *failure) *failure
 }
 
+// basicMessage provides default methods for the message types that embed it: the client gets an
+// empty reply after the first shard call, and errors are passed on unchanged.
+type basicMessage struct{}
+
+func (basicMessage) answered(*Socket, *pack.Cursor, *reply) ([]*call, bool, error) {
+	return nil, true, nil
+}
+
+func (basicMessage) failed(f *failure) *failure { return f }
+
 // call is a request to the shards.
 type call struct {
 	kind   grid.Kind
-	fields fields // nil if the request has no fields
+	fields grid.Request // nil if the request has no fields
 	writes bool
 	again  bool // the write is idempotent and needs no sequence number
-}
-
-type fields interface {
-	Fields() int
-	Append(b []byte) []byte
 }
 
 // Protocol implements conns.Translator.

@@ -51,6 +51,7 @@ type status struct {
 
 // statusUpdate sets the user's status. A nil Status makes the user appear offline.
 type statusUpdate struct {
+	basicMessage
 	Status *string `json:"status" pb:"1,value"`
 }
 
@@ -65,12 +66,6 @@ func (m *statusUpdate) begin(s *Socket) (*call, *failure) {
 	}
 	return &call{kind: session.KindTrack, writes: true, again: true, fields: &r}, nil
 }
-
-func (*statusUpdate) answered(*Socket, *pack.Cursor, *reply) ([]*call, bool, error) {
-	return nil, true, nil
-}
-
-func (*statusUpdate) failed(f *failure) *failure { return f }
 
 // usersOf parses the user ids in a client message. It fails if there are more than usersMax.
 func usersOf(ids []string) ([]grid.ID, *failure) {
@@ -103,6 +98,7 @@ func statusKeys(users []grid.ID, but grid.ID) (keys []string) {
 // statusFollow subscribes to users' statuses and returns the users who are online. It joins all
 // their streams before listing presences, so no change is missed.
 type statusFollow struct {
+	basicMessage
 	Users []string `json:"user_ids" pb:"1"`
 	Names []string `json:"usernames" pb:"2"`
 
@@ -185,10 +181,9 @@ func (m *statusFollow) arrived(key string) []*call {
 	return m.list()
 }
 
-func (m *statusFollow) failed(f *failure) *failure { return f }
-
 // statusUnfollow unsubscribes from users' statuses.
 type statusUnfollow struct {
+	basicMessage
 	Users []string `json:"user_ids" pb:"1"`
 
 	calls
@@ -201,8 +196,7 @@ func (m *statusUnfollow) begin(s *Socket) (*call, *failure) {
 	}
 	m.Users = nil
 	for _, key := range statusKeys(users, s.User) {
-		m.todo = append(m.todo, &call{kind: session.KindUntrack, writes: true, again: true,
-			fields: &session.UntrackRequest{Key: key}})
+		m.todo = append(m.todo, leave(key))
 	}
 	m.open = 1
 	return &call{kind: wire.KindPing}, nil
@@ -212,5 +206,3 @@ func (m *statusUnfollow) answered(*Socket, *pack.Cursor, *reply) ([]*call, bool,
 	next, all := m.done()
 	return next, all, nil
 }
-
-func (m *statusUnfollow) failed(f *failure) *failure { return f }

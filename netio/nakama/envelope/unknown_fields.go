@@ -11,13 +11,13 @@ import (
 // are not checked, since SDKs echo them unchanged.
 
 // known maps each message name to the set of its JSON field names.
-var known = namesOf(messages)
+var known = fieldNames()
 
-func namesOf(messages map[string]func() message) map[string]map[string]bool {
+func fieldNames() map[string]map[string]bool {
 	all := make(map[string]map[string]bool, len(messages))
-	for name, begin := range messages {
+	for name, m := range messages {
 		all[name] = make(map[string]bool)
-		for _, f := range reflect.VisibleFields(reflect.TypeOf(begin()).Elem()) {
+		for _, f := range reflect.VisibleFields(reflect.TypeOf(m.create()).Elem()) {
 			if text, is := f.Tag.Lookup("json"); is {
 				field, _, _ := strings.Cut(text, ",")
 				all[name][field] = true
