@@ -54,7 +54,8 @@ func writesInFlight(s *serving, p *peer, most int) {
 	for i := range ids {
 		ids[i] = p.send(kindPut, 0, put(uint64(i)+1, 1, "a", int64(i)))
 	}
-	// A client may reuse request ids, so checking the id range alone would not limit outstanding writes.
+	// Reuse sequence number 1, which is still in the allowed range. The server must count the outstanding writes,
+	// because a check of the range alone would accept any number of such repeats.
 	p.tooMany(p.send(kindPut, 0, put(1, 1, "a", 1)))
 	s.shards.release()
 	for i, id := range ids {

@@ -159,7 +159,8 @@ func TestMissedForWantOfRoom(t *testing.T) {
 	}
 
 	change := func(status string) []byte {
-		// The change is a status update (2), and the stream has 1 presence.
+		// Encode a presence change. Its first field is the kind of change (2 is a status update), and its second is the
+		// number of presences on the stream.
 		b := pack.AppendUint(pack.AppendUint(pack.AppendArray(nil, 5), 2), 1)
 		b = pack.AppendBytes(grid.AppendSession(b, p.welcome.Session), p.welcome.User[:])
 		return pack.AppendString(b, status)

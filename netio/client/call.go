@@ -40,8 +40,10 @@ type call struct {
 // frameExtra is the maximum number of bytes that appendFrame adds to a body.
 const frameExtra = wire.HeadBytes + 5 + 9 + 9
 
-// appendFrame appends the call's frame. Writes with a request id get even frame ids, and all other
-// calls get odd ones.
+// appendFrame appends the call's frame. Deduplicated writes and all other calls are numbered
+// separately, so the frame id is the sequence number plus a low bit that tells them apart: 0 for
+// those writes, and 1 for the rest. The low argument is the sequence number of the oldest
+// unanswered write.
 func (c *call) appendFrame(b []byte, low uint64) []byte {
 	start := len(b)
 	switch {

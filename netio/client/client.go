@@ -170,8 +170,8 @@ func (c *Client) begin(op *grid.Op, fields int, o ...ReadOption) *call {
 	return k
 }
 
-// request returns a call with r encoded in it. r escapes to the heap, so hot paths call begin and
-// append the request themselves.
+// request returns a call whose body is the encoding of r. Passing r as an interface allocates it on
+// the heap, so hot paths instead use Client.begin and encode the request themselves.
 func (c *Client) request(op *grid.Op, r grid.Request, o ...ReadOption) *call {
 	k := c.begin(op, r.Fields(), o...)
 	k.body = r.Append(k.body)
@@ -286,8 +286,8 @@ func contextCode(cause error) fault.Code {
 	return fault.Cancelled
 }
 
-// decoded decodes a reply. For a write, a decoding error is marked Unknown because the write was
-// applied.
+// decoded decodes the successful reply to call k. If that fails for a write, the error has Unknown
+// set, so that the caller does not assume that the write had no effect.
 func decoded[T any](k *call, decode func(*pack.Cursor) (T, error)) (v T, err error) {
 	reply := k.reply
 	if !k.write && k.level == grid.Stale {

@@ -34,7 +34,7 @@ func FuzzAnswers(f *testing.F) {
 			k.inFlight = true
 		}
 		l := &link{in: b}
-		// Use a time past the retry limit, so that no timer is started.
+		// Pretend that RetryFor has passed, so that error replies fail their calls instead of starting retry timers.
 		l.frames(func(f wire.Frame) { c.answer(f, time.Now().Add(RetryFor)) })
 		for _, k := range calls {
 			held := c.mu.writes.find(uint32(k.seq)) == k

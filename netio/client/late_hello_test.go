@@ -43,7 +43,8 @@ func TestSessionTakenByALateHello(t *testing.T) {
 	}
 	c := connectWith(t, startScript(t, s), Options{Credential: Custom("player-x"), PingEvery: time.Hour})
 	c.mu.Lock()
-	// Shorten the timeout only after Dial, which does not retry a late hello.
+	// Shorten the handshake timeout only now. Dial does not retry, so a short timeout could make it fail on a busy
+	// machine.
 	c.options.HelloIn = 100 * time.Millisecond
 	c.mu.Unlock()
 	if err := submit(within(t), c); err != nil {

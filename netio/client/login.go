@@ -160,9 +160,10 @@ func (c *Client) newCredential(ctx context.Context) (Credential, error) {
 	return Credential{}, retryable(fault.New(fault.Unavailable, "no new credential: %v", a.err))
 }
 
-// keep stores new tokens. If the login used the application's refresh token, they replace that
-// token. Otherwise they are kept as a fallback credential. The client's next frame invalidates the
-// old refresh token, so the run goroutine calls keep before sending anything.
+// keep stores newly issued tokens. If the login used the application's refresh token, the new
+// refresh token replaces it. Otherwise the tokens become a fallback credential. Call keep before
+// sending another frame, because the server invalidates the old refresh token when that frame
+// arrives.
 func (c *Client) keep(t wire.Tokens, used Credential) {
 	c.mu.Lock()
 	mine := used != c.mu.login.given || used.provider != wire.ProviderRefresh

@@ -75,8 +75,8 @@ func (p *loginServer) cut(takes Credential) {
 	p.script.cut()
 }
 
-// failsOf returns a function that submits a score and expects the given error code. It ignores whether the error's
-// outcome is unknown.
+// failsOf returns a function that submits a score and expects the given error code. That function ignores the error's
+// Unknown flag.
 func failsOf(t *testing.T, c *Client) func(fault.Code) {
 	return func(want fault.Code) {
 		t.Helper()

@@ -21,10 +21,14 @@ var ErrNoTickets = fault.New(fault.NotFound, "this session has no ticket: it was
 
 // matching is the client's matchmaking state, guarded by Client.mu.
 type matching struct {
-	pushed      *matchmaker.Matched // a match that Client.Matched has yet to return, or nil
-	last        int64               // timestamp of the last match that Client.Matched returned
-	unconfirmed grid.ID             // a matched ticket whose confirmation may have been lost
-	came        chan struct{}       // closed when a match arrives; nil if nobody is waiting
+	pushed *matchmaker.Matched // a match that Client.Matched has yet to return, or nil
+	last   int64               // timestamp of the last match that Client.Matched returned
+	came   chan struct{}       // closed when a match arrives; nil if nobody is waiting
+
+	// unconfirmed is the ticket of the last result that Client.Matched returned, or zero. The
+	// client tells the server that it received each result, but that message may be lost. The
+	// ticket is kept so that AddTicket can send the message again.
+	unconfirmed grid.ID
 }
 
 // AddTicket enters the session into matchmaking and returns the ticket id, generating one if t.ID
@@ -137,9 +141,9 @@ func (c *Client) nextMatch() (*matchmaker.Matched, <-chan struct{}) {
 	x := &c.mu.matching
 	if m := x.pushed; m != nil {
 		x.pushed, x.last, x.unconfirmed = nil, m.Time, m.Ticket
-		// Confirmations normally need no reply, because AddTicket resends a lost one. A party
-		// leader cannot do that for other members, so request a reply if the match includes a
-		// party.
+		// Normally ask for no reply to the confirmation: if it is lost, this client's next
+		// AddTicket resends it. In a party, only the leader adds tickets, so the other members
+		// would never resend theirs. Ask for a reply if the match includes a party.
 		c.confirmMatch(m, !slices.ContainsFunc(m.Entrants,
 			func(e matchmaker.Entrant) bool { return e.Party != grid.ID{} }))
 		return m, nil
@@ -150,7 +154,8 @@ func (c *Client) nextMatch() (*matchmaker.Matched, <-chan struct{}) {
 	return nil, x.came
 }
 
-// confirmMatch queues the match's confirmation ahead of any new ticket. The caller holds mu.
+// confirmMatch queues the request that tells the server that result m was received, ahead of any
+// new ticket. If silent is set, the server replies only on error. The caller holds mu.
 func (c *Client) confirmMatch(m *matchmaker.Matched, silent bool) {
 	if c.mu.err == nil {
 		k := c.request(&matchmaker.Confirm.Op, &matchmaker.TicketRequest{Ticket: m.Ticket})

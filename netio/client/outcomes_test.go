@@ -97,7 +97,8 @@ func TestContextEnds(t *testing.T) {
 	for range grid.RequestsMax {
 		<-arrived
 	}
-	// The next write is never sent and a read changes nothing, so neither has an unknown outcome.
+	// The limit on outstanding writes is reached, so the next write is never sent. A read changes nothing. Neither
+	// call's error may therefore report an unknown outcome.
 	short, stop := context.WithTimeout(ctx, 5*time.Millisecond)
 	defer stop()
 	check(t, submit(short, c), fault.DeadlineExceeded, false)

@@ -41,7 +41,8 @@ func (s *store) all() []wire.Tokens {
 	return s.tokens
 }
 
-// A player who has only a refresh token always holds a valid one, even if handshake replies or sessions are lost.
+// A player who logs in with a single-use refresh token must always be left with a valid token, even if the reply with
+// the replacement is lost or the session ends.
 func TestRefreshTokenAlone(t *testing.T) {
 	m := newMemory(t)
 	n := serveMemory(t, m, "127.0.0.1:0")

@@ -43,7 +43,7 @@ func says(t *testing.T, r *Room, what string, n int) {
 	}
 }
 
-// hears expects the n numbered messages that the says helper sent, and returns the last one.
+// hears reads n numbered chat messages from a room, checks their text, and returns the last one.
 func hears(t *testing.T, r *Room, what string, n int) (last Event) {
 	t.Helper()
 	for i := range n {

@@ -56,9 +56,10 @@ func (c *Client) state(now time.Time) []byte {
 	return b
 }
 
-// readState decodes the result of State. Corrupt or incompatible data is ignored, because an error
-// would lock the player out permanently. Writes older than RetryFor are dropped, because the server
-// may have forgotten their ids.
+// readState decodes the result of Client.State. It treats corrupt or incompatible data as empty,
+// because a game that loads the same data at every start could otherwise never connect. Writes
+// older than RetryFor are dropped: the server may have forgotten their request ids, and would then
+// apply them twice.
 func readState(b []byte, now time.Time) *saved {
 	s, in := &saved{resume: &wire.ResumeToken{}}, pack.NewCursor(b)
 	if n := in.Array(); n != 5 || in.Uint() != stateVersion || copy(s.user[:], in.Bytes()) == 0 ||

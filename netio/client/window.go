@@ -8,8 +8,9 @@ import (
 	"github.com/thronggrid/throng/grid/fault"
 )
 
-// slots is the capacity of a window's ring buffer. It divides 1<<31, so a frame id still maps to
-// the right index after wrapping around.
+// slots is the capacity of a window's ring buffer. A frame id carries only the low 31 bits of a
+// call's sequence number. The capacity must divide 1<<31, so that those bits select the same index
+// as the full number.
 const slots = grid.RequestsMax
 
 // window is a sliding window of outstanding reads or writes, plus the calls queued behind it.

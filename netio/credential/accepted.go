@@ -32,7 +32,8 @@ func (a *Accepted) Set(secrets string) {
 func (a *Accepted) Has(presented string) bool {
 	first, rest, multiline := strings.Cut(trimBlanks(presented), "\n")
 	first = trimBlanks(first)
-	return a.has(first) || multiline && a.has(first+rest) // xxd may split one key over two lines
+	// Also try joining the lines, because "xxd -p" wraps a single long key over two lines.
+	return a.has(first) || multiline && a.has(first+rest)
 }
 
 func (a *Accepted) has(secret string) bool {

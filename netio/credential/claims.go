@@ -13,8 +13,8 @@ import (
 )
 
 // claims holds the standard JWT claims. They are parsed by hand, because encoding/json accepts
-// duplicate names and ignores their case. With such a token, another parser could see a different
-// user than we do.
+// duplicate names and ignores their case. If a token had both "sub" and "Sub", Throng and another
+// parser could then disagree about which user it names.
 type claims struct {
 	Issuer    string           `json:"iss,omitempty"`
 	Audience  jwt.ClaimStrings `json:"aud,omitempty"`

@@ -89,7 +89,7 @@ func (l *Logins) CheckVars(vars map[string]string) error {
 		return nil
 	}
 	longest := strings.Repeat(`"`, grid.NameBytesMax)
-	// ASCII gives the longest token
+	// Test the worst case: escaping non-ASCII characters makes the token longer.
 	_, err := l.Issue(Login{Vars: vars, Username: longest, ASCII: true})
 	return err
 }

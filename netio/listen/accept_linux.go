@@ -160,10 +160,10 @@ func (p *Port) Close() {
 	}
 }
 
-// acceptFailed keeps an event loop running when accept fails. gnet stops the loop if errors.Is
-// matches the error with ErrAcceptSocket, so this package replaces that variable with an
-// acceptFailed. The type is not comparable, which forces errors.Is to call its Is method. That
-// method returns false.
+// acceptFailed keeps an event loop running when accept fails. In that case gnet returns its global
+// ErrAcceptSocket, and stops the loop if errors.Is matches the result with that same variable. This
+// package stores an acceptFailed in the variable to defeat the match. The slice field makes the
+// type incomparable, so errors.Is cannot use == and calls the Is method, which returns false.
 type acceptFailed struct {
 	ports *sync.Map // all Ports that are accepting connections
 	_     []byte

@@ -54,8 +54,8 @@ func Enroll(engine *gnet.Client, c net.Conn, context any) error {
 	return err
 }
 
-// forgetZones clears the IPv6 zones in c's addresses, because gnet would reuse and overwrite their
-// memory.
+// forgetZones clears the IPv6 zone names, such as "eth0", in c's addresses. Otherwise gnet would
+// reuse the memory of those strings as buffers and overwrite it.
 func forgetZones(c net.Conn) {
 	for _, a := range []net.Addr{c.LocalAddr(), c.RemoteAddr()} {
 		if tcp, ok := a.(*net.TCPAddr); ok {

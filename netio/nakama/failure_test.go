@@ -69,7 +69,8 @@ func TestFaults(t *testing.T) {
 	}
 }
 
-// TestWrittenIsNoError checks that a score write succeeds even if the record cannot be read back.
+// TestWrittenIsNoError checks that a stored score is reported as a success, even if the reads that complete the
+// response then fail.
 func TestWrittenIsNoError(t *testing.T) {
 	l := newLeague(t)
 	l.breakAfter(0)

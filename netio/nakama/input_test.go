@@ -126,7 +126,8 @@ func TestWrongJSON(t *testing.T) {
 	}
 }
 
-// TestText checks that invalid Unicode is rejected, because replacing it could produce another player's ID.
+// TestText checks that a login ID with invalid Unicode is rejected. Replacing the invalid characters with U+FFFD could
+// make two different IDs equal.
 func TestText(t *testing.T) {
 	refuses(t, "{\"id\":\"custom-\xff\"}", "not valid UTF-8")
 	refuses(t, `{"id":"custom-\ud800"}`, "not valid Unicode")

@@ -6,7 +6,8 @@ import (
 	"github.com/thronggrid/throng/grid/fault"
 )
 
-// kindLogin is the request kind for login metrics. The binary protocol does not use it.
+// kindLogin is the request kind under which metrics count HTTP logins. No frame of the binary
+// protocol has this kind.
 const kindLogin grid.Kind = 0x0080
 
 // newLoginRecorder returns the recorder for HTTP login metrics. Logins share a latency class with

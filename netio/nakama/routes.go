@@ -67,7 +67,7 @@ func (s *Server) newRoutes(methods []api.Method) *http.ServeMux {
 	}
 	add("GET /{$}", anyone, constant(nil, nil))
 	add("GET "+healthPath, anyone, constant(api.Empty{}, nil))
-	// only non-WebSocket requests get here
+	// The event loops handle WebSocket upgrades, so this route sees only plain HTTP requests.
 	add("GET "+socketPath, anyone, constant(nil, errNoUpgrade))
 	add("POST "+operations.Path+"{name}", s.hasServerKey, s.callOperation)
 	add("GET "+operations.DocumentPath, s.hasServerKey, s.describeOperations)

@@ -27,9 +27,10 @@ func (s *Server) Token(
 	return t.Session, t.SessionUntil.Unix(), err
 }
 
-// isJavaScriptSDK reports whether a request appears to come from nakama-js, which needs ASCII
-// tokens. That SDK sends "Accept: application/json" from a browser or Node. The .NET SDK does not
-// run there, and Unity in a browser sets no Accept header.
+// isJavaScriptSDK reports whether a request appears to come from nakama-js, which can decode only
+// tokens with ASCII claims. It looks for "Accept: application/json" together with headers typical
+// of a browser or Node.js. Other SDKs do not match: the .NET SDK runs in neither, and Unity in a
+// browser sets no Accept header.
 func isJavaScriptSDK(h http.Header) bool {
 	return h.Get("Accept") == "application/json" &&
 		(h.Get("Sec-Fetch-Mode") != "" || strings.HasPrefix(h.Get("User-Agent"), "Mozilla/"))
@@ -93,8 +94,8 @@ func (s *Server) Logout(ctx context.Context, user grid.ID, token, refresh string
 }
 
 func (s *Server) revoke(ctx context.Context, login credential.Login, refresh bool) error {
-	// A refreshed token has the same login ID and may outlive this one. Remember the logout for a
-	// refresh token's full lifetime.
+	// Refreshing keeps the login ID, so the login may have other tokens that expire later than the
+	// one being revoked. To cover them, remember the logout for a refresh token's full lifetime.
 	until := s.options.Now().Add(s.logins.Lifetimes().Refresh + credential.Leeway)
 	return s.service.Accounts.Logout(ctx, login.User, login.ID, refresh, until.UnixMicro())
 }

@@ -25,8 +25,9 @@ const (
 	SniffBytes = 4
 )
 
-// IsHTTP reports whether b starts with an HTTP method. This cannot match the binary protocol,
-// because capital letters never form a valid frame length.
+// IsHTTP reports whether b starts with an HTTP method. A frame of the binary protocol never
+// matches: it starts with a big-endian length, and a capital letter in the first byte would mean
+// over 1 GiB.
 func IsHTTP(b []byte) bool {
 	if len(b) < SniffBytes || string(b[:SniffBytes]) == "PROX" { // a PROXY protocol header
 		return false

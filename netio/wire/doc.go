@@ -19,7 +19,7 @@
 //
 //	bit 0     REPLY  this frame answers the request with its kind and id
 //	bit 1     ERROR  the reply is an error: [code, message, retry ms, unknown]
-//	bit 2     see NoReply
+//	bit 2     NO REPLY  the client wants a reply only on error; see NoReply
 //	bits 4–5  LEVEL  of a read request: 0 leader, 1 linearizable, 2 stale
 //
 // Other bits are sent as 0 and ignored.
@@ -69,7 +69,8 @@
 // nonce is 8 to 32 random bytes that scope the client's request ids; keep it across reconnects.
 // agent names the client software in at most 128 bytes. resume is the previous welcome's 24-byte
 // resume token (session id and secret), or nil or absent for a new session. The optional "answers
-// pings" promises that the client responds to a pushed ping with its own.
+// pings" promises that the client responds to a pushed ping with its own. The optional "comes back"
+// marks an automatic reconnect, which does not count as a login.
 //
 // In the reply, "requests max" limits outstanding writes and, separately, linearizable reads;
 // excess requests fail with RESOURCE_EXHAUSTED. "frame bytes max" limits client frames, including

@@ -196,8 +196,9 @@ func fields(c *pack.Cursor, want int, message string) (int, error) {
 	return n, nil
 }
 
-// small reads an unsigned integer and clamps it to the given bit width, so a large value from a
-// newer version cannot wrap to a known one.
+// small reads an unsigned integer, and caps it at the largest value that fits in the given number
+// of bits. Truncating instead could turn a newer version's large code into a small code with
+// another meaning.
 func small(c *pack.Cursor, bits int) uint64 {
 	return min(c.Uint(), math.MaxUint64>>(64-bits))
 }

@@ -18,8 +18,8 @@ import (
 	"github.com/thronggrid/throng/netio/wire"
 )
 
-// audience is a FanOut with manually stepped loops and model clients that check what they receive. It runs inside
-// synctest.
+// audience is a test fixture: a FanOut, event loops that the test runs step by step, and fake clients that check every
+// frame they receive. It uses the fake clock of testing/synctest.
 type audience struct {
 	t         fataler
 	fan       *FanOut
@@ -185,7 +185,7 @@ func (c *client) join(stream int) {
 func (c *client) leave(stream int) {
 	if !c.ended {
 		c.loop.Leave(c.k, streamKey(stream))
-		// A client that has left no longer expects a KindMissed.
+		// A client that has left the stream need not be notified of the messages that it missed there.
 		c.streams[stream].is, c.streams[stream].missedUntold = false, false
 	}
 }

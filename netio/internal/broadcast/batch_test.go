@@ -81,8 +81,8 @@ func TestBroadcastMemory(t *testing.T) {
 	}
 }
 
-// If so many streams have pending pushes that a loss cannot be attributed to one stream, the members of every stream
-// get KindMissed once.
+// Once StreamsPendingMax streams have pending pushes, the server cannot record which stream a dropped push belonged to.
+// The members of every stream must then get one loss notice (KindMissed).
 func TestTooManyStreams(t *testing.T) {
 	const held = 1000
 	synctest.Test(t, func(t *testing.T) {

@@ -136,8 +136,9 @@ func (f *FanOut) Relay(
 	return nil
 }
 
-// segment finds or creates a stream's pending segment. It returns nil if too many streams are
-// pending. The caller holds mu.
+// segment returns the buffer for a stream's unsent frames, creating it if needed, and the batch
+// that contains the buffer. Both are nil if too many streams have unsent frames. The caller holds
+// mu.
 func (f *FanOut) segment(slot grid.Slot, key []byte) (*batch, *segment) {
 	for _, b := range [...]*batch{f.mu.next, f.mu.held} {
 		if s := b.find(key); s != nil {

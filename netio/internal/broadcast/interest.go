@@ -18,8 +18,9 @@ type interest struct {
 	sharedBits bool // bits are shared between loops, so they are never cleared
 }
 
-// in returns a bitmap of the loops with subscribers in slot s. It must load i.joining first,
-// because a loop updates i.slots before clearing its bit in i.joining.
+// The in method returns a bitmap of the event loops that may have subscribers in slot s. A loop
+// that handles a join first sets its bit in i.slots, and then clears its bit in i.joining. Loading
+// the two in the opposite order ensures that at least one of the bits is seen.
 func (i *interest) in(s grid.Slot) uint64 {
 	joining := i.joining.Load()
 	return i.slots[s].Load() | joining

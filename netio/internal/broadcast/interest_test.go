@@ -28,7 +28,8 @@ func TestInterestIsNeverLost(t *testing.T) {
 		}
 	}()
 	defer looked.Store(times)
-	// Without two free cores, each round takes a scheduler time slice, so fewer rounds run.
+	// Limit the test's duration. Without two free cores, the goroutines take turns and each round lasts a whole
+	// scheduler time slice.
 	end := time.Now().Add(2 * time.Second)
 	for n := int32(0); n < times && time.Now().Before(end); n++ {
 		i.joining.Or(bit(0))

@@ -55,8 +55,8 @@ type Loop struct {
 
 	parts    []part        // this loop's share of active batches, oldest first
 	targets  []*conns.Conn // reusable buffer for a broadcast's recipient list
-	links    []link
-	unlinked int32 // 1-based head of the free list in links; 0 if empty
+	links    []link        // the nodes of all connections' write lists
+	unlinked int32         // 1-based head of the free list in links; 0 if empty
 
 	queue queue
 	Late  atomic.Uint64 // pushes dropped because the connection had closed

@@ -2,5 +2,6 @@
 
 package broadcast
 
-// anyProtocol switches a deliberate bug for mutation testing. See mutant_anyprotocol.go.
+// anyProtocol is false in normal builds. The build tag mutant_anyprotocol sets it, which enables a
+// deliberate bug: clients may receive broadcasts encoded for the wrong protocol.
 const anyProtocol = false

@@ -43,8 +43,8 @@ func (l *Loop) Deliver(o *grid.Outcomes) {
 	}
 }
 
-// join subscribes the loop to all pushes until its pending joins are processed. The caller holds
-// the Inbox lock.
+// join makes the loop receive the pushes of all streams, until the loop has handled the stream
+// joins in its queue. A new member therefore misses no push. The caller holds the Inbox lock.
 func (l *Loop) join() {
 	if !l.queue.joining {
 		l.queue.joining = true
@@ -77,8 +77,9 @@ func (l *Loop) enqueueBroadcast(b *batch) bool {
 	return true
 }
 
-// enqueuePush queues a push for one connection; the caller must wake the loop. Pushes that end a
-// session or change its streams are rare and are never dropped.
+// enqueuePush queues a push for one connection, and reports whether the caller must wake the loop.
+// If the queue is full, the push is dropped, unless it ends a session or changes a session's
+// streams. Such pushes are rare.
 func (l *Loop) enqueuePush(p *grid.Push, body []byte) bool {
 	l.Inbox.Lock()
 	defer l.Inbox.Unlock()
@@ -173,9 +174,9 @@ func (l *Loop) handleQueue(outcomes, pushes int) {
 	}
 }
 
-// settleSome handles up to n command results and returns how much of n is left. The second argument
-// is a backlog position: work stops when l.released reaches it. Each result is dequeued before it
-// is handled, so a panic affects only one connection.
+// settleSome handles up to n command results, and returns how much of n is left. It stops early
+// once the total number of handled result batches (l.released) equals the argument until. Each
+// result is dequeued before it is handled, so a result that causes a panic is not handled again.
 func (l *Loop) settleSome(n int, until uint64) int {
 	for l.first < len(l.backlog) && l.released < until {
 		o := l.backlog[l.first]

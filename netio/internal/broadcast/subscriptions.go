@@ -13,7 +13,8 @@ type rooms struct {
 	perSlot [grid.Slots]uint32 // number of rooms per slot
 }
 
-// room is a stream's subscribers on one loop. Most are status streams with a single member.
+// room holds one stream's subscribers on one event loop. Most streams carry a user's online status
+// and have a single member, so the first member is stored inline.
 type room struct {
 	key     string
 	members []*Member // unordered

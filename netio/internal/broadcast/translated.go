@@ -45,8 +45,9 @@ func (s *sequence) hear(n uint64) {
 	s.heard = max(s.heard, n)
 }
 
-// admit reports whether the push numbered n can be sent now. One number may have several pushes,
-// for different audiences.
+// admit reports whether the push for message or edit number n can be sent now: no earlier number is
+// missing, and n has not already been refetched. The same number may be admitted repeatedly,
+// because a message can have separate pushes for different recipients.
 func (s *sequence) admit(n uint64) bool {
 	if s.hear(n); n <= s.repaired || n > s.pushed+1 {
 		return false

@@ -45,9 +45,10 @@ func (l *Loop) assignParts() {
 	}
 }
 
-// assign prepends segment s to the write list of each of the stream's members. To keep segments in
-// order, callers assign them in reverse. A connection's list can hold segments from several
-// batches, and the next write to the connection sends them all.
+// assign schedules one stream's frames (segment s) for each of the stream's members on this loop.
+// It adds s to the front of each member's write list, so callers must assign a batch's segments in
+// reverse order. A list can hold segments from several batches, and the next write to the
+// connection sends them all.
 func (l *Loop) assign(p *part, s *segment) {
 	if s.loops&bit(l.Number()) == 0 || len(s.frames) == 0 {
 		return
@@ -160,8 +161,8 @@ func (l *Loop) writePart(p *part, n int) bool {
 	return true
 }
 
-// missLost notifies the members of streams that lost frames. It runs after the remaining frames are
-// written.
+// missLost notifies the members of each stream for which pushes were dropped from batch b. It runs
+// after the rest of b has been written.
 func (l *Loop) missLost(b *batch) {
 	for i := range b.segments {
 		s := &b.segments[i]

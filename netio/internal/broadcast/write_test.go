@@ -13,11 +13,12 @@ import (
 // With two active broadcasts, writing to manyMembers connections takes more than one loop iteration.
 const manyMembers = writesTurn/2 + 10
 
-// Under random joins, leaves, stalls and failures, members get every push in order, or KindMissed, before the sender is
-// acknowledged.
+// Clients join, leave, stall and fail at random. Each member must get every push in order, or be notified of the loss
+// (KindMissed). A sender must not be acknowledged before its message is accounted for in one of these ways.
 func TestWriteBroadcasts(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		// Wrapping t hides its deadline from rapid, because the deadline uses the real clock.
+		// Wrap t to hide its Deadline method from package rapid. That deadline is in real time, but this test uses a
+		// fake clock.
 		rapid.Check(struct{ rapid.TB }{t}, func(t *rapid.T) {
 			a := newAudience(t, 2)
 			defer a.close()

@@ -27,7 +27,7 @@ type Conn struct {
 
 	need     int32  // input bytes required before parsing again
 	deadline uint32 // tick at which a handshake, slow reader or close times out
-	Links    int32  // the Handler's reference to this connection's pending pushes; 0 if none
+	Links    int32  // head of the list of unsent broadcasts, set by the Handler; 0 if empty
 	Writes   uint8  // write requests that are not answered yet
 	Jobs     uint8  // worker jobs and other deferred replies in flight
 	State    State
@@ -37,7 +37,7 @@ type Conn struct {
 // Marks are the flags of a connection.
 type Marks uint8
 
-// The connection flags. The two bits starting at MarksAbove are reserved for higher layers.
+// The connection flags. MarksAbove and the next higher bit are left for package sessions to define.
 const (
 	parked   Marks = 1 << iota // input is deferred to a later loop iteration
 	stalled                    // listed among the loop's slow readers

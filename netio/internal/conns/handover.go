@@ -79,7 +79,8 @@ func (k *Conn) resume(r *returned) {
 	defer l.recoverPanic()
 	r.taken = true
 	if at, is := k.socket.RemoteAddr().(*net.TCPAddr); is {
-		// Restore the real client address. Overwriting it is safe, because gnet does not share it.
+		// Restore the client address that a proxy may have reported. The address can be overwritten
+		// in place, because gnet does not share it between connections.
 		*at = *r.from.(*net.TCPAddr)
 	}
 	if r.session != nil {

@@ -123,9 +123,9 @@ func (l *Loop) Post() {
 	}
 }
 
-// PostTurn is like Post, but the caller holds the Inbox lock and has checked Inbox.Closed. The lock
-// ensures that gnet's Execute is not called after shutdown. Execute would then write to a closed
-// file descriptor, whose number may have been reused.
+// PostTurn schedules a call to Run, unless one is pending. The caller holds the Inbox lock and has
+// checked that Inbox.Closed is false. Without the lock, gnet's Execute could run after shutdown and
+// write to a closed file descriptor, whose number may have been reused.
 func (l *Loop) PostTurn() {
 	if !l.Inbox.posted {
 		l.Inbox.posted = l.events.Execute(context.Background(), l) == nil

@@ -70,8 +70,9 @@ func (k *Conn) write(b []byte) {
 	if err := k.transmit(b); err != nil || k.State == Gone {
 		return // gnet has closed the connection
 	}
-	// Compare the limit with the backlog from before this write, because a single reply is allowed
-	// to exceed it. Skip connections that were sent a goodbye, since they already have a deadline.
+	// Compare OutBytesMax with the output that was unread before this write, because a single reply
+	// may exceed that limit. Skip connections that were sent a goodbye, since a timeout will close
+	// them anyway.
 	switch waiting := k.Unread(); {
 	case before > l.server.options.OutBytesMax && k.State < Leaving:
 		l.Counts.SlowReaders.Add(1)

@@ -34,8 +34,9 @@ func (k *Conn) readsAhead() bool {
 	return p != nil && p.HasRoom()
 }
 
-// answerAhead answers a ping that would otherwise wait, and reports whether it consumed the frame.
-// A rate-limited ping waits like any other request.
+// answerAhead answers a client's ping ahead of the slow request that is blocking the connection. It
+// returns false if the caller must still serve the frame, for example because the frame is not a
+// ping or exceeds the rate limit.
 func (k *Conn) answerAhead(frames []byte) bool {
 	p := k.pinger()
 	if p == nil {

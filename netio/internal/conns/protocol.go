@@ -51,12 +51,16 @@ type Translator interface {
 	AppendReleased(messages []byte) []byte
 }
 
-// KindHook is the request that a translator sends to run the script hook for a client message (see
-// call.Hooks.Named). The body is [name, message, reply or nil] and the reply is [message].
+// KindHook is an internal request with which a Translator runs a script hook for a client's
+// message. The body is an array of three fields: the message's name, such as "channel_join"; the
+// message as JSON; and the server's JSON response to that message. A nil response selects the
+// before-hook, and any other selects the after-hook. The reply has one field: the client's message,
+// which a before-hook may have changed.
 const KindHook grid.Kind = 0x0081
 
 // ErrKept is returned by Translator.AppendRequest when a client message must wait behind earlier
-// ones. AppendNext returns the message's request frames later.
+// messages. It is not a failure: a later call to Translator.AppendNext returns the message's
+// request frames.
 var ErrKept = errors.New("the message is queued behind others")
 
 // Detect selects the protocol for a WebSocket upgrade request. It returns nil for the binary
@@ -221,7 +225,8 @@ func Translate(messages []byte, p Protocol, frames []byte) []byte {
 			break // unreachable: the server encoded these frames
 		}
 		frames = frames[size:]
-		// Append the payload first, then insert the header, whose size depends on it.
+		// The size of a WebSocket header depends on the payload's length, so append the payload
+		// first and then insert the header before it.
 		var room [websocket.HeadBytesMax]byte
 		start := len(messages)
 		messages = p.AppendPush(messages, f)
@@ -240,7 +245,8 @@ func appendHead(b []byte, p Protocol, n int) []byte {
 	return websocket.AppendTextHead(b, n)
 }
 
-// TranslateAs passes the user's current name to the connection's translator, if it needs one.
+// TranslateAs passes the current username to the connection's translator, if that has a SetUsername
+// method. Nakama's replies include the username.
 func (k *Conn) TranslateAs(username string) {
 	if k.ws == nil || username == "" {
 		return

@@ -7,8 +7,8 @@ import (
 	"github.com/thronggrid/throng/netio/wire"
 )
 
-// This file holds the messages for clients that exceed a limit. A configuration key must appear in
-// the first 123 bytes, which is all that a WebSocket close frame holds.
+// This file holds the messages for clients that exceed a limit. Each message names the limit's
+// configuration key within its first 123 bytes, because a WebSocket close frame cuts off the rest.
 
 const tooEager = "too much data before the welcome: wait for it before sending more"
 

@@ -104,8 +104,9 @@ func (k *Conn) park() {
 // bytes accumulate, frames are served or rejected despite the pause.
 func (k *Conn) Pause() { k.Mark(parked, true) }
 
-// ServeWaiting checks slow readers, serves deferred input in order until the read budget is spent,
-// and then handles worker results.
+// ServeWaiting does the work that earlier loop iterations postponed. It checks whether slow readers
+// have caught up, serves buffered requests until l.Budget is used up, and then handles finished
+// worker jobs.
 func (l *Loop) ServeWaiting() {
 	for range min(l.stalled.len(), stalledTurn) {
 		if k := l.table.get(l.stalled.take()); k != nil {

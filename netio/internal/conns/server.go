@@ -156,5 +156,6 @@ func (s *Server) Close() {
 	}
 }
 
-// Wait waits for the waker goroutines, which exit when the running context ends.
+// Wait waits for the goroutines that wake the event loops. They exit when the context passed to New
+// ends.
 func (s *Server) Wait() { s.wakers.Wait() }

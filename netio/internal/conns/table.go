@@ -69,7 +69,8 @@ func (t *table) remove(k *Conn) {
 // LoopOfNumber returns the number of the loop that a connection belongs to.
 func LoopOfNumber(number uint64) int { return int(number >> loopShift) }
 
-// Find is like Get, but also marks the connection as the one to close if the current event panics.
+// Find returns the connection with the given number, or nil if it has closed. It also marks that
+// connection as the one to close if the current event panics.
 func (l *Loop) Find(number uint64) *Conn {
 	l.now = l.table.get(number)
 	return l.now

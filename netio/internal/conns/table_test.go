@@ -4,7 +4,8 @@ import (
 	"testing"
 )
 
-// A connection number finds its connection until that is removed. It never finds a later connection in the same row.
+// Looking up a connection by number succeeds until the connection is removed. The old number must not match a later
+// connection that reuses the same table row.
 func TestTable(t *testing.T) {
 	var tab table
 	a, b, c := &Conn{}, &Conn{}, &Conn{}

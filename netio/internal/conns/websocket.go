@@ -174,7 +174,8 @@ func (k *Conn) take(piece []byte) {
 	w.rest = append(w.rest[:0], w.rest[used:]...)
 }
 
-// hangUp is like Goodbye but sends only a WebSocket close frame.
+// hangUp stops serving requests, and closes the connection with the given WebSocket close code and
+// text. Unlike Goodbye, it sends no goodbye frame first.
 func (k *Conn) hangUp(c websocket.Code, text string) {
 	k.ws.code, k.ws.text = c, text
 	k.begin()

@@ -40,8 +40,9 @@ func (c *conn) send(b []byte) error {
 	return err
 }
 
-// deadline is a lazily applied read or write deadline. To save timer updates, it is set on the
-// socket only before I/O, and only if it has moved by more than slack.
+// deadline is a read or write deadline that is applied lazily, to save timer updates. The socket is
+// updated only before I/O, and only if its current deadline would fire too late, or too early by
+// more than slack.
 type deadline struct {
 	wanted, set time.Time
 	slack       time.Duration // how early the deadline may fire

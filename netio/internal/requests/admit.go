@@ -47,7 +47,8 @@ func (l *Loop) admit(k *Conn, q *telemetry.Request) bool {
 	return false
 }
 
-// spend takes one token from the connection's rate limit bucket. See rate.Limit.
+// spend charges one request to the connection's rate limit. The result is zero if the request is
+// within the limit.
 func (l *Loop) spend(k *Conn, m *Rates, now int64) (over int64) {
 	k.bucket, over = m.Session.Take(k.bucket, now)
 	return over

@@ -48,8 +48,9 @@ func (l *Loop) block(k *Conn, op *grid.Op, q *telemetry.Request, f wire.Frame) {
 	}
 	late, caller, body := *q, *l.Caller(&k.Client), bytes.Clone(f.Body)
 	workers := l.server.blockers
-	// A join waits in its match's queue. Run it in the large script worker pool, so that one
-	// crowded match cannot occupy all the workers for blocking operations.
+	// A request to join an authoritative match occupies a worker until the match handles it. Use
+	// the large script worker pool, so that one crowded match cannot occupy all the workers for
+	// blocking operations.
 	if op.Kind == function.KindCall || op.Kind == authoritative.KindJoin {
 		workers, caller.Peer = l.server.scripters, l.Peer(&k.Client)
 	}

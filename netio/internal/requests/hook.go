@@ -32,8 +32,9 @@ type hooked struct {
 	refuses bool
 }
 
-// hookOf pairs a request with its hook. It returns nil if there is no hook or the request is
-// malformed. Translators run the hooks for other protocols.
+// hookOf pairs a request with its script hook. It returns nil if there is no hook, the request is
+// malformed or the client is a backend. It also returns nil for Nakama clients, whose hooks run
+// through callNamed.
 func (l *Loop) hookOf(
 	k *Conn, op *grid.Op, f *wire.Frame, pick func(*grid.Caller, []byte) *call.Hook,
 ) *hooked {

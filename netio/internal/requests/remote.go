@@ -35,7 +35,7 @@ func (l *Loop) addPendingRead(
 	return ref
 }
 
-// confirm delays a linearizable read until the shard has confirmed its leadership.
+// confirm delays a linearizable read until this node has confirmed that it still leads the shard.
 func (l *Loop) confirm(k *Conn, q *telemetry.Request, body []byte) error {
 	if err := l.checkPending(k); err != nil {
 		return err

@@ -11,7 +11,8 @@ import (
 	"github.com/thronggrid/throng/netio/wire"
 )
 
-// writeRequest serves a write. The body is the request id (seq, low) followed by the fields.
+// writeRequest serves a write. The frame's body holds the write's sequence number, the client's
+// lowest unanswered sequence number, and then the operation's fields.
 func (l *Loop) writeRequest(k *Conn, op *grid.Op, q *telemetry.Request, f wire.Frame) {
 	l.Recorder.Writes.Add(1)
 	if !op.Lingers {
@@ -90,8 +91,8 @@ func (l *Loop) checkPendingWrites(k *Conn, op *grid.Op) error {
 	return l.checkLimit(int(k.Writes), "writes")
 }
 
-// checkLimit returns an error if n outstanding requests reach PendingMax. The string describes the
-// requests in the error message.
+// checkLimit returns an error if n, a count of unanswered requests, has reached PendingMax. The
+// sort argument names those requests in the error message, for example "writes".
 func (l *Loop) checkLimit(n int, sort string) error {
 	most := l.server.options.PendingMax
 	if n < most {

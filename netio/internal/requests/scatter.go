@@ -53,8 +53,8 @@ func (l *Loop) gatherRemote(
 	})
 }
 
-// redirect resubmits a command to the slot named in a redirect. On success the request remains
-// pending.
+// redirect handles a slot's answer that a command belongs to another slot, by resubmitting the
+// command there. On success, the client's request remains unanswered until that slot replies.
 func (l *Loop) redirect(k *Conn, op *grid.Op, ref grid.Ref, outcome []byte) error {
 	e, id, err := grid.ReadRedirect(outcome)
 	if err != nil {

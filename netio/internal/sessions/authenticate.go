@@ -27,9 +27,9 @@ type identity struct {
 	token      token
 }
 
-// allowExpired lets an expired token resume a session, but not open a new one. The client was
-// already authenticated, and would have kept the session had it stayed connected. To lock a user
-// out, end the session.
+// allowExpired lets an expired token resume a session, but not open a new one. Resuming grants
+// nothing extra, because a client that had stayed connected would also have kept its session. Token
+// expiry therefore does not lock a user out; ending the session does.
 func (o *opening) allowExpired(id identity, err error) (identity, error) {
 	var old *credential.Expired
 	if o.resume == nil || !errors.As(err, &old) {

@@ -71,8 +71,9 @@ func (l *Loop) detached(number uint64, err error) {
 	}
 }
 
-// openedLate handles a session that finished opening after its connection closed. It schedules
-// another detach command.
+// openedLate handles a session that finished opening after its connection closed. The first report
+// of the disconnect may have reached the slot before the session existed, so openedLate schedules
+// another.
 func (l *Loop) openedLate(number uint64) {
 	d := l.detaching[number]
 	if d == nil {

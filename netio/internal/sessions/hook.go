@@ -88,7 +88,8 @@ func (s *Server) login(
 	id.token.vars = r.Account.Vars
 	x, created, err := s.accounts.Login(ctx,
 		account.Registration{Identity: who, Name: r.Username}, r.Create)
-	// Accounts are unavailable until an upgrade is finalised.
+	// A cluster that is upgrading from a release without accounts cannot store them until the
+	// upgrade is finalised. Let the player log in without an account.
 	if fault.CodeOf(err) == fault.Unimplemented {
 		x, err = &account.Account{User: who.User()}, nil
 	}

@@ -16,7 +16,7 @@ import (
 	"github.com/thronggrid/throng/netio/internal/conns"
 )
 
-// Options configures New. See netio.Options for details.
+// Options configures New. Most fields are copied from netio.Options, which documents them in full.
 type Options struct {
 	Origin grid.Origin  // identifies this gateway
 	Calls  *call.Client // executes operations for all client protocols

@@ -26,7 +26,8 @@ func (l *Loop) named(k *Client, r *session.BoundReply) {
 	l.nameAcknowledged(k, l.command(k.Number(), &k.User, session.KindKnows, &q))
 }
 
-// nameAcknowledged schedules a recheck if acknowledging the name failed with a retryable error.
+// nameAcknowledged handles the result of telling the user's slot that this gateway has the new
+// username. After a retryable error, it schedules another check of that slot's sessions.
 func (l *Loop) nameAcknowledged(k *Client, err error) {
 	if err != nil && fault.Of(err).Retry > 0 {
 		l.recheck.failed.add(grid.SlotOf(k.User[:]))

@@ -8,7 +8,8 @@ import (
 	"github.com/thronggrid/throng/netio/internal/conns"
 )
 
-// Pushed implements Handler.
+// Pushed handles a push that is addressed to one connection's session. It implements
+// broadcast.Handler.
 func (l *Loop) Pushed(c *conns.Conn, to grid.Address, kind grid.Kind, body []byte) {
 	k := sessionOf(c)
 	switch {

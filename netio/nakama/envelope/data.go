@@ -25,7 +25,7 @@ type dataSend struct {
 	Data     []byte // base64
 	Reliable bool
 
-	few   [toMax]grid.SessionID // few[:count] are the recipients
+	few   [toMax]grid.SessionID // the recipients; only the first count entries are used
 	count int
 }
 

@@ -27,7 +27,8 @@ type pendingJoin struct {
 	early   []byte
 }
 
-// HoldEarly implements conns.Translator.
+// HoldEarly buffers a stream's broadcasts while the client's request to join the stream is
+// unanswered. It returns the messages to send now. It implements conns.Translator.
 func (s *Socket) HoldEarly(key string, messages []byte) []byte {
 	i := slices.IndexFunc(s.joins, func(j pendingJoin) bool { return j.key == key })
 	if i < 0 {
@@ -46,7 +47,8 @@ func (s *Socket) HoldEarly(key string, messages []byte) []byte {
 	return messages
 }
 
-// AppendReleased implements conns.Translator.
+// AppendReleased appends the broadcasts that were buffered for joins that have now been answered.
+// It implements conns.Translator.
 func (s *Socket) AppendReleased(messages []byte) []byte {
 	s.joins = slices.DeleteFunc(s.joins, func(j pendingJoin) bool {
 		answered := s.waiting[j.request] == nil

@@ -57,7 +57,8 @@ func (s *Socket) enters(key string) (id uint32, first enterer) {
 // patience is how long to wait, at least, before a join confirmation is considered lost.
 const patience = 5 * time.Second
 
-// Overdue implements conns.Translator.
+// Overdue resumes the client messages that were already waiting for a join confirmation at the
+// previous check, assuming that the confirmation was lost. It implements conns.Translator.
 func (s *Socket) Overdue() {
 	now := time.Now()
 	if now.Sub(s.at) < patience {

@@ -104,7 +104,7 @@ func TestLostPush(t *testing.T) {
 func TestShown(t *testing.T) {
 	s, hello := Socket{User: grid.ID{1}, Shown: true}, []byte("hello")
 	hidden := Socket{User: grid.ID{1}}
-	// A hidden presence encodes true (0xc3) instead of a status.
+	// The request to join as a hidden presence must end with true, which is 0xc3 in MessagePack.
 	if b := hidden.AppendOpening(nil); !bytes.HasSuffix(b, []byte{0xc3}) {
 		t.Errorf("who is not to be seen asks with %x", b)
 	}
@@ -235,7 +235,8 @@ func TestCamelCase(t *testing.T) {
 	}
 }
 
-// TestSlowWrite checks that writes too far ahead of a slow write are queued, and sent in order once it completes.
+// TestSlowWrite leaves one write unanswered while the client sends many more. The socket must queue the writes beyond
+// the limit (grid.RequestsMax), and send them in order once the first is answered.
 func TestSlowWrite(t *testing.T) {
 	var s Socket
 	leave := `{"party_close":{"party_id":"` + api.PartyID(grid.ID{1}) + `"}}`

@@ -49,8 +49,8 @@ func (h *hooking) wait(text []byte) bool {
 
 var _ conns.Pinger = (*Socket)(nil)
 
-// HasRoom implements conns.Pinger. It returns false well before the queue is full enough to reject
-// messages.
+// HasRoom reports whether the socket can queue more client messages. It leaves a wide margin below
+// the limits at which messages are rejected. It implements conns.Pinger.
 func (s *Socket) HasRoom() bool {
 	n, size := len(s.waiting), 0
 	if h := s.hooking; h != nil {
@@ -59,8 +59,9 @@ func (s *Socket) HasRoom() bool {
 	return n < heldMax && size < behindBytesMax/2
 }
 
-// IsPing implements conns.Pinger. It matches only pings from the client. The translator also uses
-// ping frames as placeholders for other messages, and those must stay in order.
+// IsPing reports whether f stands for a ping that the client sent. The socket also generates ping
+// frames as placeholders for other messages; those must not be answered out of order. IsPing
+// implements conns.Pinger.
 func (s *Socket) IsPing(f wire.Frame) (is bool) {
 	if q := s.waiting[f.ID]; q != nil && f.Kind == wire.KindPing {
 		_, is = q.message.(*ping)

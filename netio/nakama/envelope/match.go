@@ -64,8 +64,8 @@ type matchEntry struct {
 	self   int // 1 if the session is among the presences, else 0
 }
 
-// failed returns a generic rejection, so the player cannot tell that a participant has blocked
-// them.
+// failed replaces a permission error with a generic rejection. The joining player must not learn of
+// being blocked by someone in the match.
 func (m *matchEntry) failed(f *failure) *failure {
 	if f.of == fault.PermissionDenied {
 		return errRejected
@@ -85,8 +85,9 @@ func (m *matchEntry) count(s *Socket) {
 	}
 }
 
-// reply records the join and returns the reply. It reports size as the player count, which may or
-// may not include this session.
+// reply records that the session has joined the match, and returns the response for the client. The
+// caller supplies the player count (size), because match_create counts this session but a first
+// match_join does not.
 func (m *matchEntry) reply(s *Socket, size int) *matchState {
 	m.joined(s, joined{})
 	return &matchState{ID: match.Name(grid.ID([]byte(m.key[1:]))), Size: size, Presences: m.others,

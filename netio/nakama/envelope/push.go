@@ -116,8 +116,9 @@ func (p Format) AppendPush(text []byte, f wire.Frame) []byte {
 		e, err := chat.DecodeMessageEvent(&in)
 		if isNew := f.Kind == chat.KindMessage; err == nil && !(isNew && e.Message.Removed) {
 			m := api.NewChannelMessage(e.Key, &e.Message)
-			// A missed message may have been edited before it was refetched. It is still new to the
-			// client.
+			// When the gateway refetches a message whose push was lost, the message may already
+			// have been edited. The client never saw the original, so report the message as sent
+			// instead of updated.
 			if isNew && m.Code == alias.CodeUpdated {
 				m.Code = alias.CodeSent
 			}

@@ -114,8 +114,8 @@ type call struct {
 // Protocol implements conns.Translator.
 func (s *Socket) Protocol() conns.Protocol { return s.Format }
 
-// AppendOpening subscribes the socket to its user's status, without a reply to the client. It
-// implements conns.Translator.
+// AppendOpening appends the request that joins the user's own status stream. The client gets no
+// reply to that request. AppendOpening implements conns.Translator.
 func (s *Socket) AppendOpening(frames []byte) []byte {
 	r := session.TrackRequest{Key: string(grid.StatusKey(nil, s.User)), Hidden: !s.Shown}
 	return s.append(frames, 0, new(request),
@@ -192,8 +192,9 @@ func (s *Socket) lowest() uint64 {
 	return low
 }
 
-// AppendRequest implements conns.Translator. An invalid message becomes a request of an unknown
-// kind, so it is counted and rate-limited like any other.
+// AppendRequest converts a client message to a request frame. It implements conns.Translator. An
+// invalid message becomes a placeholder frame that the server rejects, so that invalid messages
+// also count towards metrics and rate limits.
 func (s *Socket) AppendRequest(frames, text []byte) ([]byte, error) {
 	if s.Format == JSON && s.hooking == nil && s.hookOf("match_data_send") == nil {
 		var data dataSend
@@ -213,8 +214,8 @@ func (s *Socket) AppendRequest(frames, text []byte) ([]byte, error) {
 	if len(s.waiting) >= waitingMax {
 		return nil, errTooMany
 	}
-	// Pings bypass the hook queue, because SDKs time out on a late pong. A ping also unblocks joins
-	// whose confirmation was lost.
+	// A ping does not wait for an earlier message's script hook, because SDKs time out on a late
+	// pong. Handling a ping also calls Overdue, which resumes joins whose confirmation was lost.
 	if s.hooking == nil || e.name == "ping" && s.hookOf(e.name) == nil {
 		return s.appendOpened(frames, &e), nil
 	}
@@ -274,7 +275,8 @@ func (s *Socket) appendFirst(frames []byte, id uint32, q *request) []byte {
 	return s.appendInTurn(frames, id, c)
 }
 
-// AppendFrame implements conns.Translator.
+// AppendFrame appends the Nakama message, if any, for a reply or push frame. It implements
+// conns.Translator.
 func (s *Socket) AppendFrame(text []byte, f wire.Frame) []byte {
 	in := pack.NewCursor(f.Body)
 	if f.Flags&wire.Reply == 0 {
@@ -365,7 +367,8 @@ func (s *Socket) forget(id uint32) {
 	}
 }
 
-// AppendNext implements conns.Translator.
+// AppendNext appends the follow-up and queued requests that are now ready to be served. It
+// implements conns.Translator.
 func (s *Socket) AppendNext(frames []byte) []byte {
 	s.release()
 	s.catchUp()

@@ -83,8 +83,8 @@ func usersOf(ids []string) ([]grid.ID, *failure) {
 	return all, nil
 }
 
-// statusKeys returns the keys of the users' status streams, without duplicates. The second argument
-// is a user to skip.
+// statusKeys returns the keys of the users' status streams, without duplicates. It omits the user
+// in the second argument, so that players do not follow or unfollow themselves.
 func statusKeys(users []grid.ID, but grid.ID) (keys []string) {
 	for _, user := range users {
 		key := string(grid.StatusKey(nil, user))
@@ -103,7 +103,7 @@ type statusFollow struct {
 	Names []string `json:"usernames" pb:"2"`
 
 	users []grid.ID
-	found bool     // no usernames need resolving
+	found bool     // Names is empty, so no user ids need to be looked up
 	keys  []string // status stream keys
 	calls
 	awaited []string // the keys of the streams that the session is not on yet

@@ -7,8 +7,9 @@ import (
 	"github.com/thronggrid/throng/grid/core/jsontext"
 )
 
-// Unknown fields are rejected, because they are usually typos such as "opne" for "open". Presences
-// are not checked, since SDKs echo them unchanged.
+// A client message with an unknown field is rejected, because the field is usually a typo such as
+// "opne" for "open". Nested presence objects are not checked, since SDKs send them back as they
+// received them from the server.
 
 // known maps each message name to the set of its JSON field names.
 var known = fieldNames()
