@@ -3,7 +3,9 @@
 package cli
 
 import (
+	"bufio"
 	"context"
+	"errors"
 	"fmt"
 	"os"
 	"os/signal"
@@ -65,6 +67,16 @@ func findByName(cmd *cobra.Command, name string) (paths []string) {
 	return paths
 }
 
+// Args requires exactly n positional arguments, and otherwise fails with the given usage message.
+func Args(n int, message string) cobra.PositionalArgs {
+	return func(_ *cobra.Command, args []string) error {
+		if len(args) != n {
+			return exit.Usagef("%s", message)
+		}
+		return nil
+	}
+}
+
 // OneFile requires exactly one argument, a file name.
 func OneFile(cmd *cobra.Command, args []string) error {
 	if len(args) != 1 || args[0] == "" {
@@ -113,10 +125,13 @@ func UntilSignal(parent context.Context) (_ context.Context, stop func()) {
 	}
 }
 
-// Plural formats a count with a regular noun, as in "1 record" or "2 records".
-func Plural(n int, noun string) string {
-	if n != 1 {
-		noun += "s"
+// Confirm prompts the user and returns an error unless the answer is "yes". A command that calls it
+// must offer a --yes flag for scripts.
+func Confirm(cmd *cobra.Command, question string) error {
+	fmt.Fprint(cmd.ErrOrStderr(), question+" Type yes: ")
+	answer, _ := bufio.NewReader(cmd.InOrStdin()).ReadString('\n')
+	if strings.TrimSpace(answer) != "yes" {
+		return errors.New("not confirmed, so nothing was changed; use --yes in scripts")
 	}
-	return fmt.Sprintf("%d %s", n, noun)
+	return nil
 }

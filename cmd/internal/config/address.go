@@ -15,8 +15,8 @@ import (
 // wss, which would wrongly suggest that the scheme enables TLS.
 var url = regexp.MustCompile(`^(?:tcp|http|ws)://([^/]*)/?$`)
 
-// numbers matches all-numeric hosts, which must be valid IPv4 addresses. It excludes short forms
-// such as 127.1, which are left to the resolver.
+// numbers matches all-numeric hosts, which must be valid IPv4 addresses. The pattern excludes short
+// forms such as 127.1, which are left to the resolver.
 var numbers = regexp.MustCompile(`^[0-9]{2,}$|^[0-9]+(\.[0-9]+){3,}$`)
 
 // plainAddr normalizes unambiguous forms, such as http://host:port and *:port, to host:port.

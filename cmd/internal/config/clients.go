@@ -1,9 +1,12 @@
 package config
 
 import (
+	"errors"
 	"fmt"
 	"strings"
 	"time"
+
+	"github.com/thronggrid/throng/netio/websocket"
 )
 
 // Clients configures the client port.
@@ -94,4 +97,31 @@ func (c *Clients) check(all *Config) Mistakes {
 		return nil
 	}
 	return Mistakes{all.mistake("tls_cert_file", " and tls_key_file must be set together")}
+}
+
+// plainOrigin normalizes a web origin to the form that browsers send: lower case, without a
+// trailing slash or default port.
+func plainOrigin(origin string) string {
+	origin = strings.TrimSuffix(strings.ToLower(origin), "/")
+	for scheme, port := range map[string]string{"https://": ":443", "http://": ":80"} {
+		if strings.HasPrefix(origin, scheme) {
+			origin = strings.TrimSuffix(origin, port)
+		}
+	}
+	return origin
+}
+
+func checkOrigin(origin string) error {
+	switch {
+	case origin == "*":
+		return errors.New("list each origin, or leave the list empty to allow all")
+	case strings.Contains(origin, "*"):
+		return errors.New("list each origin: wildcards are not supported")
+	case origin == "null":
+		return errors.New("want an origin: null is what browsers send for pages that have none")
+	case strings.ContainsFunc(origin, func(r rune) bool { return r > '~' }):
+		return errors.New("want the origin in ASCII, as browsers send it (xn--…)")
+	}
+	_, err := websocket.NewPolicy([]string{origin})
+	return err
 }

@@ -115,13 +115,8 @@ func (k *Cluster) check(c *Config) (wrong Mistakes) {
 	if k.Clustered() {
 		wrong = append(wrong, k.checkAdvertised(c)...)
 	}
-	files := 0
-	for _, f := range []string{k.TLSCertFile, k.TLSKeyFile, k.TLSCAFile} {
-		if f != "" {
-			files++
-		}
-	}
-	if files > 0 && files < 3 {
+	hasCert := k.TLSCertFile != ""
+	if (k.TLSKeyFile != "") != hasCert || (k.TLSCAFile != "") != hasCert {
 		wrong = append(wrong, c.mistake("peer_tls_cert_file",
 			", peer_tls_key_file and peer_tls_ca_file must be set together"))
 	}

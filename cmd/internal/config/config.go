@@ -1,5 +1,7 @@
 package config
 
+import "maps"
+
 // Config is a node's configuration. Create one with Load or Default; the zero value is not usable.
 type Config struct {
 	Node      Node
@@ -68,4 +70,43 @@ func (c *Config) FileError(key string, err error) Mistake { return c.mistake(key
 // mistake returns a Mistake that points to the file line, variable or flag that set the key.
 func (c *Config) mistake(key, format string, args ...any) Mistake {
 	return c.origins[key].mistake(key, format, args...)
+}
+
+// A Change is a key whose value differs between two configurations.
+type Change struct {
+	Key        string
+	Old, New   string // with secrets redacted
+	Reloadable bool
+}
+
+// Changes returns the keys whose values differ between c and next, in declaration order.
+func (c *Config) Changes(next *Config) []Change {
+	var changes []Change
+	after := next.Keys()
+	for i, k := range c.Keys() {
+		if was, is := k.Text(), after[i].Text(); was != is {
+			changes = append(changes,
+				Change{k.Name, k.Redacted(), after[i].Redacted(), k.Reloadable})
+		}
+	}
+	return changes
+}
+
+// Reloaded returns a copy of c in which the reloadable keys have their values from the new
+// configuration.
+func (c *Config) Reloaded(next *Config) *Config {
+	merged := *c
+	merged.origins = maps.Clone(c.origins)
+	after := next.Keys()
+	for i, k := range merged.Keys() {
+		if !k.Reloadable {
+			continue
+		}
+		_ = k.value.set(after[i].Text()) // already validated
+		delete(merged.origins, k.Name)
+		if origin, set := next.origins[k.Name]; set {
+			merged.origins[k.Name] = origin
+		}
+	}
+	return &merged
 }

@@ -7,7 +7,7 @@ import (
 	"testing"
 )
 
-// TestYAML checks that the generated file loads back to the same configuration.
+// TestYAML checks that loading the output of Config.YAML yields the same configuration.
 func TestYAML(t *testing.T) {
 	odd, err := Load(Sources{Flags: []Setting{
 		{"jwt_issuer", "Straße \t\"x\" # 1: \u2028\U0001F600"}, {"jwt_algorithms", "RS256,ES256"},

@@ -2,9 +2,9 @@ package config
 
 import (
 	"context"
-	"fmt"
 	"net"
 	"net/netip"
+	"slices"
 	"strings"
 )
 
@@ -23,9 +23,8 @@ func Resolver(ctx context.Context) Lookup {
 // shared them with other nodes.
 func (c *Config) Exposure(lookup Lookup) Mistakes {
 	wrong := c.exposed("client_addr", c.Clients.Addr, lookup,
-		c.unnamed("server_key_file", "token_keys_file"))
-	wrong = append(wrong,
-		c.exposed("http_addr", c.HTTP.Addr, lookup, c.unnamed("admin_token_file"))...)
+		"server_key_file", "token_keys_file")
+	wrong = append(wrong, c.exposed("http_addr", c.HTTP.Addr, lookup, "admin_token_file")...)
 	if c.Cluster.Clustered() {
 		wrong = append(wrong, c.exposedToPeers(lookup)...)
 	}
@@ -41,46 +40,30 @@ func (c *Config) CheckPeering(lookup Lookup) Mistakes {
 }
 
 func (c *Config) exposedToPeers(lookup Lookup) Mistakes {
-	return c.exposed("peer_addr", c.Cluster.PeerAddr, lookup, c.unnamedPeerSecret())
+	if c.Cluster.TLSCertFile != "" { // with peer TLS, no cluster secret is generated
+		return nil
+	}
+	return c.exposed("peer_addr", c.Cluster.PeerAddr, lookup, "cluster_secret_file")
 }
 
 // exposed returns an error if addr is not a loopback address and its port uses auto-generated
-// secrets. The unnamed argument lists that port's secret file settings that are unset.
-func (c *Config) exposed(key, addr string, lookup Lookup, unnamed []Key) Mistakes {
-	if len(unnamed) == 0 || !BeyondLoopback(addr, lookup) {
-		return nil
-	}
+// secrets. The secrets argument lists the configuration keys for that port's secret files. A secret
+// is auto-generated if its key is unset.
+func (c *Config) exposed(key, addr string, lookup Lookup, secrets ...string) Mistakes {
 	origin := c.Origin(key)
-	names := make([]string, len(unnamed))
-	for i, k := range unnamed {
-		names[i] = origin.spell(k.Name)
+	var names []string
+	for _, k := range c.Keys() {
+		if slices.Contains(secrets, k.Name) && k.Text() == "" {
+			names = append(names, origin.spell(k.Name))
+		}
+	}
+	if len(names) == 0 || !BeyondLoopback(addr, lookup) {
+		return nil
 	}
 	return Mistakes{origin.mistake(key,
 		" %q is reachable from the network, so it cannot use auto-generated secrets: set %s "+
 			"('throng keys DIR' creates them), or listen on 127.0.0.1",
 		addr, strings.Join(names, " and "))}
-}
-
-// unnamedPeerSecret returns the key cluster_secret_file if the peer port would rely on an
-// auto-generated secret. It returns nil if that key is set or peer TLS is configured.
-func (c *Config) unnamedPeerSecret() []Key {
-	if c.Cluster.TLSCertFile != "" {
-		return nil
-	}
-	return c.unnamed("cluster_secret_file")
-}
-
-// unnamed looks up configuration keys by name, and returns the ones whose value is empty.
-func (c *Config) unnamed(names ...string) []Key {
-	var none []Key
-	for _, k := range c.Keys() {
-		for _, name := range names {
-			if k.Name == name && k.Text() == "" {
-				none = append(none, k)
-			}
-		}
-	}
-	return none
 }
 
 // BeyondLoopback reports whether other machines may be able to reach addr. It returns false for an
@@ -93,25 +76,10 @@ func BeyondLoopback(addr string, lookup Lookup) bool {
 	case host == "":
 		return true
 	}
-	ips, err := resolve(host, lookup)
-	if err != nil {
-		return false
-	}
-	for _, ip := range ips {
-		if !ip.Unmap().IsLoopback() {
-			return true
-		}
-	}
-	return false
-}
-
-func resolve(host string, lookup Lookup) ([]netip.Addr, error) {
+	remote := func(ip netip.Addr) bool { return !ip.Unmap().IsLoopback() }
 	if ip, err := netip.ParseAddr(host); err == nil {
-		return []netip.Addr{ip}, nil
+		return remote(ip)
 	}
 	ips, err := lookup(host)
-	if err != nil {
-		return nil, fmt.Errorf("resolve %s: %w", host, err)
-	}
-	return ips, nil
+	return err == nil && slices.ContainsFunc(ips, remote)
 }

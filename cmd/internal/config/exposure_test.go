@@ -7,7 +7,7 @@ import (
 	"testing"
 )
 
-// lookup is a fake resolver with three hosts.
+// lookup is a fake DNS resolver that knows three host names.
 func lookup(host string) ([]netip.Addr, error) {
 	switch host {
 	case "here":
@@ -74,7 +74,8 @@ func TestExposure(t *testing.T) {
 	}
 }
 
-// TestPeering checks that CheckPeering finds errors even if neither bootstrap nor join is set.
+// TestPeering checks that CheckPeering finds unsafe or unusable peer port settings even if neither bootstrap nor join
+// is set.
 func TestPeering(t *testing.T) {
 	tls := []Setting{{"peer_tls_cert_file", "a"}, {"peer_tls_key_file", "b"}, {"peer_tls_ca_file", "c"}}
 	for name, tc := range map[string]struct {

@@ -4,7 +4,8 @@ import (
 	"testing"
 )
 
-// FuzzFile checks that any file is either rejected with valid line numbers or survives a round trip through YAML.
+// FuzzFile checks that any configuration file is either rejected with valid line numbers, or yields the same
+// configuration when written as YAML and loaded again.
 func FuzzFile(f *testing.F) {
 	for _, seed := range []string{
 		"", "shards: 2\n", "shards: x\nshards: 3", "websocket_origins: [https://a.example]", "- a", "a: [",

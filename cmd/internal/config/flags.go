@@ -1,6 +1,10 @@
 package config
 
-import "github.com/spf13/pflag"
+import (
+	"cmp"
+
+	"github.com/spf13/pflag"
+)
 
 // Flags collects the configuration flags of a command line.
 type Flags struct {
@@ -12,7 +16,7 @@ type Flags struct {
 // parsed.
 func AddFlags(flags *pflag.FlagSet) *Flags {
 	f := &Flags{}
-	f.AddFile(flags)
+	flags.StringVar(&f.file, "config", "", "YAML configuration `file` (default $"+FileVariable+")")
 	for _, k := range Default().Keys() {
 		usage := k.Doc
 		if within := k.Range(); within != "" {
@@ -27,20 +31,10 @@ func AddFlags(flags *pflag.FlagSet) *Flags {
 	return f
 }
 
-// AddFile registers only --config.
-func (f *Flags) AddFile(flags *pflag.FlagSet) {
-	flags.StringVar(&f.file, "config", "",
-		"YAML configuration `file` (default $"+FileVariable+")")
-}
-
 // Sources returns the inputs for Load: the configuration file's name, the given environment and the
 // parsed flags.
 func (f *Flags) Sources(environ []string) Sources {
-	s := Sources{File: f.file, Environ: environ, Flags: f.settings}
-	if s.File == "" {
-		s.File = fileIn(environ)
-	}
-	return s
+	return Sources{File: cmp.Or(f.file, fileIn(environ)), Environ: environ, Flags: f.settings}
 }
 
 // flagValue records a flag's value without validating it, so that Load can report all errors at

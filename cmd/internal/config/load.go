@@ -65,11 +65,8 @@ func load(file found, s Sources) (*Config, error) {
 		}
 		c.origins[k.Name] = e.origin
 	}
-	wrong = append(wrong, c.Tokens.check(c)...)
-	wrong = append(wrong, c.Cluster.check(c)...)
-	wrong = append(wrong, c.Clients.check(c)...)
-	wrong = append(wrong, c.Events.check(c)...)
-	wrong = append(wrong, c.checkPorts()...)
+	wrong = slices.Concat(wrong, c.Tokens.check(c), c.Cluster.check(c), c.Clients.check(c),
+		c.Events.check(c), c.checkPorts())
 	if len(wrong) > 0 {
 		wrong.sort()
 		return nil, wrong

@@ -45,7 +45,7 @@ func TestPrecedence(t *testing.T) {
 	}
 }
 
-// TestTypes sets a key of each type from each source.
+// TestTypes loads configuration keys of each value type, from a file, the environment and flags.
 func TestTypes(t *testing.T) {
 	c, err := Load(Sources{
 		File: written(t, `
@@ -79,7 +79,7 @@ jwt_key_file: "studio.pem"
 	}
 }
 
-// TestMistakes checks that each error has a location and a remedy.
+// TestMistakes checks that each configuration error shows where the value was set and how to fix it.
 func TestMistakes(t *testing.T) {
 	for name, tc := range map[string]struct {
 		file    string
@@ -204,7 +204,8 @@ func TestFileThatIsNotThere(t *testing.T) {
 	}
 }
 
-// TestEachFieldHasAKey checks that every field has exactly one key, and key names are unique.
+// TestEachFieldHasAKey checks that every field in Config's sections is set by exactly one configuration key. It also
+// checks that key names are unique.
 func TestEachFieldHasAKey(t *testing.T) {
 	c := Default()
 	fields := 0

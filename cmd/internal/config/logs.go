@@ -22,15 +22,13 @@ func (l *Logs) Level() slog.Level {
 	return level
 }
 
-// Levels returns the names of the levels that log_level takes.
-func Levels() []string { return []string{"debug", "info", "warn", "error"} }
-
 func (l *Logs) keys() []Key {
 	return []Key{{
 		Name:       "log_level",
 		Doc:        "minimum log `level`",
 		Reloadable: true,
-		value:      &text{at: &l.LevelName, def: "info", oneOf: Levels()},
+		value: &text{at: &l.LevelName, def: "info",
+			oneOf: []string{"debug", "info", "warn", "error"}},
 	}, {
 		Name:  "log_format",
 		Doc:   "log `format`; auto selects text on a terminal and json otherwise",

@@ -185,5 +185,11 @@ func formatDuration(n int64) string {
 	if strings.HasSuffix(s, "h0m") {
 		s = strings.TrimSuffix(s, "0m")
 	}
-	return strings.TrimPrefix(s, "+")
+	return s
+}
+
+// ParseDuration is like time.ParseDuration, but also accepts days of 24 hours, such as 28d.
+func ParseDuration(text string) (time.Duration, error) {
+	d, err := parseDuration(text)
+	return time.Duration(d), err
 }

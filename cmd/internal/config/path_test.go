@@ -7,7 +7,7 @@ import (
 	"testing"
 )
 
-// An unusual directory name is accepted unless it is clearly a mistake.
+// A data directory may have an unusual name, unless the name is clearly a mistake such as an unexpanded variable.
 func TestDirectories(t *testing.T) {
 	t.Chdir(t.TempDir())
 	for _, dir := range []string{"there", "~there", `a\b`} {

@@ -45,7 +45,7 @@ func TestFilesOfOtherTools(t *testing.T) {
 	}
 }
 
-// TestFilesThatAreRefused checks that each error names the line to change and how to change it.
+// TestFilesThatAreRefused checks that the error for a malformed configuration file names the faulty line and a fix.
 func TestFilesThatAreRefused(t *testing.T) {
 	for text, want := range map[string]string{
 		"shards: 2\nclient_addr: [::1]:7400\n":     ":2: invalid YAML: a value that begins with [ must be quoted",
@@ -90,7 +90,8 @@ func TestFilesThatAreRefused(t *testing.T) {
 	}
 }
 
-// TestValuesOfOtherTools checks that unambiguous spellings of a value are accepted and ambiguous ones rejected.
+// TestValuesOfOtherTools checks that a configuration value may be written in other tools' notations, unless the
+// notation is ambiguous (such as MB for a size).
 func TestValuesOfOtherTools(t *testing.T) {
 	for _, tc := range []struct{ key, text, want string }{
 		{"client_addr", "localhost:7400", "localhost:7400"},

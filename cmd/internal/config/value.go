@@ -72,15 +72,12 @@ func (v *text) set(text string) error {
 	return nil
 }
 
-// yesNo is a value that is true or false.
-type yesNo struct {
-	at  *bool
-	def bool
-}
+// yesNo is a boolean setting that defaults to false.
+type yesNo struct{ at *bool }
 
 func (v *yesNo) String() string           { return strconv.FormatBool(*v.at) }
-func (v *yesNo) reset()                   { *v.at = v.def }
-func (v *yesNo) defaultText() string      { return strconv.FormatBool(v.def) }
+func (v *yesNo) reset()                   { *v.at = false }
+func (v *yesNo) defaultText() string      { return "false" }
 func (v *yesNo) kind() string             { return "true or false" }
 func (v *yesNo) bounds() string           { return "" }
 func (v *yesNo) quote(text string) string { return bare(text) }
@@ -125,7 +122,7 @@ func (v *list) set(text string) error {
 	if strings.HasPrefix(text, "[") && json.Unmarshal([]byte(text), &parts) == nil {
 		return v.setAll(parts)
 	}
-	// templates often leave a trailing comma
+	// Ignore a trailing comma, which templates that generate a list often leave.
 	text = strings.TrimRight(strings.ReplaceAll(text, "\n", ","), ", \t")
 	if text == "" {
 		return v.setAll(nil)

@@ -68,7 +68,7 @@ func TestContributing(t *testing.T) {
 	}
 }
 
-// withCounter returns the source of the feature list with the example's features appended.
+// withCounter returns the source of features.go, with the example features from CONTRIBUTING.md added to its list.
 func withCounter(t *testing.T) string {
 	t.Helper()
 	list, err := os.ReadFile("grid/internal/features/features.go")

@@ -10,7 +10,8 @@ import (
 	"unicode/utf8"
 )
 
-// Size limits. A tab counts as tabColumns. Tests may be wider so that table rows fit on one line.
+// Size limits for Go files, functions and lines. A tab counts as tabColumns columns. Lines in tests may be wider, so
+// that table rows fit on one line.
 const (
 	fileLinesMax   = 800
 	funcLinesMax   = 80

@@ -54,7 +54,7 @@ func NewLimiter(out slog.Handler, most int, now func() time.Time) *Limiter {
 func (l *Limiter) Allow(most int) { l.most.Store(int64(most)) }
 
 // Handler returns the handler that loggers write to.
-func (l *Limiter) Handler() slog.Handler { return &handler{limiter: l, out: l.out} }
+func (l *Limiter) Handler() slog.Handler { return &handler{l, l.out} }
 
 // Flush logs how many repeats of each message were dropped in the rate-limiting windows that have
 // ended.
@@ -134,12 +134,7 @@ func (l *Limiter) logDropped(ended []*window) {
 // handler is a rate-limited slog.Handler. Handlers derived from it share its limiter.
 type handler struct {
 	limiter *Limiter
-	out     slog.Handler
-}
-
-// Enabled implements slog.Handler.
-func (h *handler) Enabled(ctx context.Context, level slog.Level) bool {
-	return h.out.Enabled(ctx, level)
+	slog.Handler
 }
 
 // Handle implements slog.Handler.
@@ -149,15 +144,15 @@ func (h *handler) Handle(ctx context.Context, r slog.Record) error {
 	if !may {
 		return nil
 	}
-	return h.out.Handle(ctx, r)
+	return h.Handler.Handle(ctx, r)
 }
 
 // WithAttrs implements slog.Handler.
 func (h *handler) WithAttrs(attrs []slog.Attr) slog.Handler {
-	return &handler{h.limiter, h.out.WithAttrs(attrs)}
+	return &handler{h.limiter, h.Handler.WithAttrs(attrs)}
 }
 
 // WithGroup implements slog.Handler.
 func (h *handler) WithGroup(name string) slog.Handler {
-	return &handler{h.limiter, h.out.WithGroup(name)}
+	return &handler{h.limiter, h.Handler.WithGroup(name)}
 }

@@ -97,9 +97,9 @@ func (q *Queue) start() {
 	}
 }
 
-// idle reports whether the writer goroutine has exited. The goroutine that watches for a stalled
-// log reader calls it, and must exit if it returns true, because idle then records that watcher as
-// stopped.
+// idle reports whether the writer goroutine has exited. It is called by the goroutine that watches
+// for a stalled log reader. A true result also marks that watcher as stopped, so the watcher must
+// then exit.
 func (q *Queue) idle() bool {
 	q.mu.Lock()
 	defer q.mu.Unlock()

@@ -32,13 +32,13 @@ func (r *reading) Write(p []byte) (int, error) {
 		r.room -= len(p)
 		return r.out.Write(p)
 	}
-	n, _ := r.out.Write(p[:min(len(p)-2, r.room)]) // cut off more than just the newline
+	n, _ := r.out.Write(p[:min(len(p)-2, r.room)]) // a partial write must lose text, not only the newline
 	r.room -= n
 	return n, r.fails
 }
 
-// TestNobodyWaitsForAReader checks that logging does not block on a stalled reader, and a notice replaces the lost
-// lines.
+// TestNobodyWaitsForAReader checks that logging does not block if the process that reads the log stalls. It also checks
+// that a notice appears in place of the lost lines.
 func TestNobodyWaitsForAReader(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		var out bytes.Buffer
@@ -72,7 +72,8 @@ func TestNobodyWaitsForAReader(t *testing.T) {
 	})
 }
 
-// TestWhatWasLostIsTold checks that lost lines are reported once writing works again, without waiting for a new line.
+// TestWhatWasLostIsTold checks that the number of lost log lines is logged once writing works again, even if nothing
+// else is logged.
 func TestWhatWasLostIsTold(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		var out bytes.Buffer

@@ -25,10 +25,7 @@ func (TCP) Dial(ctx context.Context, address string) (net.Conn, error) {
 	if errors.Is(err, syscall.ECONNREFUSED) {
 		return nil, fmt.Errorf("%w: %w", mesh.ErrRefused, err)
 	}
-	if err != nil {
-		return nil, err
-	}
-	return c, nil
+	return c, err
 }
 
 // TryListen checks that addr is available by listening on it briefly. An empty addr is accepted.

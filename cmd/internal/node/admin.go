@@ -1,11 +1,17 @@
 package node
 
 import (
+	"context"
+	"errors"
+	"io"
 	"path/filepath"
+	"slices"
+	"strings"
 
 	"github.com/thronggrid/throng/cmd/internal/secret"
 	"github.com/thronggrid/throng/durable/disk"
 	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/netio"
 	"github.com/thronggrid/throng/netio/admin"
 	"github.com/thronggrid/throng/shard/host"
@@ -29,7 +35,7 @@ func (n *Node) startAdmin() (err error) {
 			ShardOf:  func(s grid.Slot) int { return n.core.Shards.ShardOf(s) },
 			Finalise: n.finalise, Forget: n.forget, Controller: orders{n}, Verify: n.verify,
 			Recovery: admin.Recovery{Assess: n.planRecovery, Order: n.startRecovery},
-			Call:     n.call, Hot: n.hot, Backup: n.backupTo(c.Node.DataDir),
+			Call:     n.call, Hot: n.hot, Backup: n.backup,
 			Checkpoints: nodeCheckpoints{n}, Modules: n.modules},
 	})
 	if err != nil {
@@ -66,4 +72,64 @@ func healthOf(h *admin.Health, edge *netio.Stats, space *disk.SpaceStats, shards
 		h.Shards = append(h.Shards,
 			admin.ShardHealth{Shard: s.Shard, Served: s.Led, Lag: s.Lag})
 	}
+}
+
+// call runs an operation for the admin API, with the same rights as the backend.
+func (n *Node) call(ctx context.Context, operation string, q grid.Request) ([]byte, error) {
+	if !n.ready.Load() {
+		return nil, n.errNotReady()
+	}
+	ops := n.calls.Ops()
+	i := slices.IndexFunc(ops, func(o grid.Op) bool { return o.Name == operation })
+	if i < 0 {
+		return nil, fault.New(fault.Unimplemented,
+			"this node has no operation %.64q: docs/protocol.md lists them", operation)
+	}
+	return n.calls.Call(ctx, grid.Caller{Server: true}, ops[i].Kind, q)
+}
+
+// backup writes a backup of this node, or of its whole cluster, to w.
+func (n *Node) backup(ctx context.Context, w io.Writer, q admin.BackupQuery) error {
+	if !n.ready.Load() {
+		return fault.New(fault.Unavailable, "the node is starting; retry once it is ready")
+	}
+	o := host.BackupOptions{Version: n.version, Records: n.records}
+	var err error
+	if q.Keys {
+		if o.Secrets, err = secret.ReadForBackup(n.config.Node.DataDir); err != nil {
+			return err
+		}
+	}
+	if n.records == nil { // cluster backups exclude record tables, which are in the database
+		_, err = n.core.Cluster.Backup(ctx, w, o.Version, o.Secrets)
+	} else {
+		_, err = n.core.Shards.Backup(ctx, w, o)
+	}
+	return err
+}
+
+// hotMax is the maximum number of rows in a hot-spot report.
+const hotMax = 20
+
+// hot counts the commands that this node applies for the duration q.For, and returns the busiest
+// slots, boards or channels.
+func (n *Node) hot(ctx context.Context, q admin.HotQuery) (admin.Hot, error) {
+	if !n.ready.Load() {
+		return admin.Hot{}, fault.New(fault.Unavailable, "the node is starting; retry later")
+	}
+	heat, err := n.core.Shards.Watch(ctx, q.For)
+	if err = errors.Join(err, ctx.Err()); err != nil {
+		return admin.Hot{}, err
+	}
+	rows := heat.Slots
+	if q.Kind != "slots" {
+		rows = heat.Items[strings.TrimSuffix(q.Kind, "s")]
+	}
+	out := admin.Hot{Kind: q.Kind, Seconds: float64(heat.Micros) / 1e6,
+		Requests: heat.Commands, Top: []admin.HotRow{}}
+	for _, r := range rows[:min(len(rows), hotMax)] {
+		out.Top = append(out.Top, admin.HotRow{
+			Name: r.Name, Slot: int(r.Slot), Requests: r.Commands, Over: r.Over})
+	}
+	return out, nil
 }

@@ -65,8 +65,7 @@ func lossOf(l *cluster.Loss) *admin.Loss {
 			at.Group = "meta"
 		}
 		if g.At != 0 {
-			newest := time.UnixMicro(g.At).UTC()
-			at.Newest = &newest
+			at.Newest = new(time.UnixMicro(g.At).UTC())
 		}
 		out.Groups = append(out.Groups, at)
 	}

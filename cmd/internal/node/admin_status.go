@@ -24,8 +24,7 @@ func (n *Node) survey(ctx context.Context, digests bool) (*admin.Cluster, error)
 	}
 	c := clusterOf(s, !n.clustered)
 	if n.database != nil {
-		answers := n.database.available()
-		c.DatabaseAnswers = &answers
+		c.DatabaseAnswers = new(n.database.available())
 		if age := n.checkpoints.Load().Age(); age > 0 {
 			c.CheckpointAge = new(age.Seconds())
 		}
@@ -75,8 +74,7 @@ func clusterOf(s *cluster.Survey, alone bool) *admin.Cluster {
 		c.Shards = append(c.Shards, group)
 	}
 	voters, _ := meta.Voters(t)
-	group := groupOf(s, host.MetaGroup, voters, &t.Meta)
-	c.Meta = &group
+	c.Meta = new(groupOf(s, host.MetaGroup, voters, &t.Meta))
 	for i := range t.Nodes {
 		c.Nodes = append(c.Nodes, nodeOf(&t.Nodes[i], s.Nodes[t.Nodes[i].Number], c.Shards))
 	}
@@ -133,8 +131,7 @@ func nodeOf(
 		DiskFull: seen.DiskFull, MemoryFull: seen.MemoryFull,
 		DatabaseAway: seen.DatabaseDown, Drains: n.Drains, Keys: seen.Fingerprints}
 	if seen.Silent >= 0 {
-		silent := seen.Silent.Seconds()
-		out.Silent = &silent
+		out.Silent = new(seen.Silent.Seconds())
 	}
 	for i := range shards {
 		if shards[i].Leader == n.Number {

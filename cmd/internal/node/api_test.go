@@ -83,7 +83,8 @@ func TestAPILives(t *testing.T) {
 	}
 }
 
-// TestAPIBounds checks that the HTTP API applies the current state limits, not the ones from startup.
+// TestAPIBounds checks that the HTTP API applies the current limits on game data, not the limits that were set at
+// startup.
 func TestAPIBounds(t *testing.T) {
 	shards, c := slottest.New(), config.Default()
 	_, err := shards.Client().Call(t.Context(), grid.Caller{User: grid.ID{1}, Server: true},

@@ -4,10 +4,14 @@ import (
 	"cmp"
 	"context"
 	"crypto/rand"
+	"fmt"
 	mathrand "math/rand/v2"
+	"os"
+	"path/filepath"
 	"runtime/debug"
 
 	"github.com/thronggrid/throng/cmd/internal/config"
+	"github.com/thronggrid/throng/cmd/internal/datadir"
 	"github.com/thronggrid/throng/cmd/internal/secret"
 	records "github.com/thronggrid/throng/durable/record"
 	"github.com/thronggrid/throng/grid"
@@ -30,7 +34,8 @@ func (n *Node) openShards(ctx context.Context) (err error) {
 		Host: host.Options{
 			FS: n.files, Dir: n.config.Node.DataDir, Clock: n.clock, Logger: n.log,
 			Trim: debug.FreeOSMemory, SessionGrace: n.config.Clients.SessionGrace,
-			Fatal: n.fatal, Space: n.space, Gate: &n.gate, MayLead: n.mayLead,
+			Fatal: n.fatal, Space: n.space, Gate: &n.gate,
+			MayLead:     func() bool { return !n.stopping.Load() },
 			LogBytesMax: n.config.Node.SnapshotLogBytes,
 			RetainBytes: n.config.Node.RetainedLogBytes(),
 		},
@@ -88,11 +93,10 @@ func (n *Node) join(ctx context.Context) error {
 	if err := n.expected().Check(t); err != nil {
 		return err
 	}
-	err = n.migrateRecords(ctx, t.Level)
-	if err == nil {
-		err = n.checkPeerDatabases(ctx)
+	if err := n.migrateRecords(ctx, t.Level); err != nil {
+		return err
 	}
-	if err != nil {
+	if err := n.checkPeerDatabases(ctx); err != nil {
 		return err
 	}
 	if n.database != nil && n.database.ID() != (grid.ID{}) || n.database == nil && n.clustered {
@@ -156,11 +160,8 @@ type routedShards struct {
 
 var _ grid.Shards = routedShards{}
 
-// Listen subscribes to pushes, including those forwarded by other nodes.
+// Listen subscribes to pushes, including pushes forwarded by other nodes.
 func (w routedShards) Listen(pushes func(*grid.Effects)) { w.forwarder.Listen(pushes) }
-
-// mayLead reports whether this node may lead Raft groups. It returns false during shutdown.
-func (n *Node) mayLead() bool { return !n.stopping.Load() }
 
 // setIsolated is called with true when the node loses contact with its cluster. The node then
 // answers pending requests and closes all sessions. A call with false resumes serving.
@@ -177,4 +178,29 @@ func (n *Node) sessions() int {
 		return 0
 	}
 	return int(n.edge.Stats().Connections)
+}
+
+// checkJoins returns an error if a node with data from running as a single node is configured to
+// join a cluster. The cluster has its own shards and cannot use that data.
+func (n *Node) checkJoins() error {
+	dir := n.config.Node.DataDir
+	_, err := os.Stat(filepath.Join(dir, datadir.Records))
+	if err == nil && !n.wasMember && len(n.config.Cluster.Join) > 0 {
+		return fmt.Errorf("the data directory %s belongs to a single node and cannot join "+
+			"others: start with an empty --data-dir. To keep its data, run throng records copy "+
+			"--from %[1]s --to URL, start it with --bootstrap instead of --join, and let the "+
+			"others join it. A cluster's backup is restored to one node only, which starts with "+
+			"--bootstrap", dir)
+	}
+	return nil
+}
+
+// storeSlotTable saves a single node's slot-to-shard table in the data directory, so that an
+// offline backup can read the table.
+func storeSlotTable(h *host.Host, t *shard.Table) error {
+	was, err := h.StoredTable()
+	if err != nil || was != nil && was.Version >= t.Version {
+		return err
+	}
+	return h.PutSetting(host.TableSetting, t.Append(nil))
 }

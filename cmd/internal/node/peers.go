@@ -26,7 +26,8 @@ func (n *Node) openPeers(ctx context.Context, h *host.Host) (peer.Peers, error) 
 	if err != nil {
 		return nil, err
 	}
-	n.clustered = n.config.Cluster.Clustered() || is.Known && !is.SingleNode
+	n.wasMember = is.Known && !is.SingleNode
+	n.clustered = n.config.Cluster.Clustered() || n.wasMember
 	if !n.clustered {
 		return peer.NoPeers{}, nil
 	}
@@ -35,19 +36,17 @@ func (n *Node) openPeers(ctx context.Context, h *host.Host) (peer.Peers, error) 
 	if wrong := n.config.CheckPeering(config.Resolver(ctx)); len(wrong) > 0 {
 		return nil, wrong
 	}
-	known := is.Known && !is.SingleNode
-	n.wasMember = known
-	if err := n.checkJoins(known); err != nil {
+	if err := n.checkJoins(); err != nil {
 		return nil, err
 	}
-	if err := n.openMesh(h.Incarnation(), known); err != nil {
+	if err := n.openMesh(h.Incarnation()); err != nil {
 		return nil, err
 	}
 	return n.mesh, nil
 }
 
-// openMesh opens the peer port. Pass known as true if the node is already a cluster member.
-func (n *Node) openMesh(incarnation uint64, known bool) error {
+// openMesh opens the peer port. The incarnation is the number of times this node has started.
+func (n *Node) openMesh(incarnation uint64) error {
 	c := &n.config.Cluster
 	if err := checkFree("serve other nodes", "peer_addr", c.PeerAddr); err != nil {
 		return err
@@ -56,7 +55,7 @@ func (n *Node) openMesh(incarnation uint64, known bool) error {
 	if err != nil {
 		return err
 	}
-	secret, extra, err := clusterSecrets(n.log, n.config, known)
+	secret, extra, err := clusterSecrets(n.log, n.config, n.wasMember)
 	if err != nil {
 		return err
 	}

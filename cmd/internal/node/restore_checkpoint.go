@@ -1,6 +1,7 @@
 package node
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -73,7 +74,6 @@ func loadCheckpoint(
 		return nil, err
 	}
 	var all shard.DetachedSlots
-	shards := 0
 	for i := range b.Shards {
 		out, in := io.Pipe()
 		go func() {
@@ -85,13 +85,10 @@ func loadCheckpoint(
 		if err != nil {
 			return nil, err
 		}
-		shards++
 	}
 	if err := slot.Recover(ctx, db, all.Slot); err != nil {
 		return nil, err
 	}
-	if c.Node.Shards > 0 {
-		shards = c.Node.Shards
-	}
+	shards := cmp.Or(c.Node.Shards, len(b.Shards))
 	return host.Spread(b, &all, shard.NewTable(shards)), nil
 }

@@ -70,7 +70,8 @@ func TestSecretsOfOtherTools(t *testing.T) {
 	}
 }
 
-// TestStudioSecretsOfOtherTools checks that a JWT may be signed with the decoded secret or the raw file contents.
+// TestStudioSecretsOfOtherTools saves a JWT secret in various text encodings. A JWT must be accepted whether it is
+// signed with the decoded text or with the file's raw bytes.
 func TestStudioSecretsOfOtherTools(t *testing.T) {
 	secret := strings.Repeat("secret, ", 8) + "secret"
 	c := config.Default()

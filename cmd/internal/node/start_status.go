@@ -36,10 +36,7 @@ func describeUnreachable(peers []mesh.PeerStats) (all []string) {
 			continue
 		}
 		if gone++; gone <= unreachableListMax {
-			why := p.Failure
-			if why == "" {
-				why = "it has not answered yet"
-			}
+			why := cmp.Or(p.Failure, "it has not answered yet")
 			all = append(all,
 				fmt.Sprintf("node %d (%s) is unreachable: %s", p.Node, cmp.Or(p.Address, "-"), why))
 		}

@@ -16,7 +16,8 @@ import (
 	"github.com/thronggrid/throng/cmd/internal/secret"
 )
 
-// TestWhatCannotBeReadIsNotMissing checks that an unreadable file, here a symlink loop, is never replaced.
+// TestWhatCannotBeReadIsNotMissing checks that the node never treats an unreadable file, here a symlink loop, as
+// missing and replaces it.
 func TestWhatCannotBeReadIsNotMissing(t *testing.T) {
 	dir := t.TempDir()
 	names := []string{"server.key", "token.keys", "admin.token", "log.facts", "records", "today.throng", "node-1", "n1"}

@@ -4,6 +4,7 @@
 package secret
 
 import (
+	"cmp"
 	"crypto/rand"
 	"encoding/hex"
 	"errors"
@@ -43,10 +44,7 @@ const TokenKeys = "token.keys"
 
 // In returns the given file name or, if that is "", the secret's default path in dataDir.
 func (s File) In(file, dataDir string) string {
-	if file != "" {
-		return file
-	}
-	return filepath.Join(dataDir, s.Base)
+	return cmp.Or(file, filepath.Join(dataDir, s.Base))
 }
 
 // Open reads the keys in a secret file. If the file name is "", Open uses the default file in

@@ -18,6 +18,7 @@ import (
 	"github.com/thronggrid/throng/cmd/internal/cli/admin/user"
 	"github.com/thronggrid/throng/cmd/internal/cli/adminclient"
 	"github.com/thronggrid/throng/cmd/internal/cli/exit"
+	"github.com/thronggrid/throng/grid/core/clock"
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/netio/admin"
 )
@@ -60,11 +61,7 @@ func (v *view) command() *cobra.Command {
 	cmd := &cobra.Command{Use: v.use, Short: v.short, Long: v.long, Args: cli.NoArgs,
 		Example: fmt.Sprintf("  throng admin %s\n  throng admin %[1]s -o json", v.use)}
 	t.Join(cmd, func(cmd *cobra.Command, _ []string) error {
-		ask := fetchStatus
-		if v.digests {
-			ask = digests
-		}
-		c, err := ask(cmd.Context(), &t.Client)
+		c, err := fetchCluster(cmd.Context(), &t.Client, v.digests)
 		if err != nil {
 			return err
 		}
@@ -84,8 +81,23 @@ const (
 	electionPause = 200 * time.Millisecond
 )
 
-// fetchStatus fetches the cluster's status, retrying for up to electionWait while a group has no
-// leader.
+// sleep waits for d. It returns false early if ctx is done.
+func sleep(ctx context.Context, d time.Duration) bool {
+	return clock.Wait(clock.Real(), d, ctx.Done())
+}
+
+// fetchCluster fetches the cluster's status, optionally with new digests of all replicas' states.
+func fetchCluster(
+	ctx context.Context, t *adminclient.Client, withDigests bool,
+) (*admin.Cluster, error) {
+	if withDigests {
+		return digests(ctx, t)
+	}
+	return fetchStatus(ctx, t)
+}
+
+// fetchStatus fetches the cluster's status, retrying for up to electionWait while a Raft group has
+// no leader.
 func fetchStatus(ctx context.Context, t *adminclient.Client) (*admin.Cluster, error) {
 	for until := time.Now().Add(electionWait); ; {
 		c, err := fetchStatusOnce(ctx, t, http.MethodGet)
@@ -93,16 +105,14 @@ func fetchStatus(ctx context.Context, t *adminclient.Client) (*admin.Cluster, er
 		if err != nil || !slices.ContainsFunc(c.Groups(), lacks) || time.Now().After(until) {
 			return c, err
 		}
-		select {
-		case <-time.After(electionPause):
-		case <-ctx.Done():
+		if !sleep(ctx, electionPause) {
 			return c, nil
 		}
 	}
 }
 
 // fetchStatusOnce fetches the cluster's status without retrying. If the method is POST, the request
-// also makes the replicas start computing digests.
+// also makes the replicas start computing digests of their state.
 func fetchStatusOnce(
 	ctx context.Context, t *adminclient.Client, method string,
 ) (*admin.Cluster, error) {
@@ -129,6 +139,19 @@ func fetch[T any](
 		return nil, fmt.Errorf("decode the node's response about %s: %w", what, err)
 	}
 	return out, nil
+}
+
+// post finds the node, sends it a POST request for path, and prints the message done. If there is
+// no reply, the error tells the user to check the outcome with the command named in see.
+func post(cmd *cobra.Command, t *adminclient.Client, path, see, done string) error {
+	if err := t.Find(); err != nil {
+		return err
+	}
+	if err := t.Do(cmd.Context(), path, see); err != nil {
+		return err
+	}
+	_, err := fmt.Fprintln(cmd.OutOrStdout(), done)
+	return err
 }
 
 func newStatus() *cobra.Command {

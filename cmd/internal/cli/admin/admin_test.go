@@ -56,7 +56,7 @@ func TestExitCodeOfAStatus(t *testing.T) {
 	}
 }
 
-// The table marks replicas that are in an unusual state.
+// The table of 'throng admin shards' marks replicas that are learners, leaving, lagging or unreachable.
 func TestPrintShards(t *testing.T) {
 	c := &admin.Cluster{Shards: []admin.ClusterShard{{Replicas: []admin.ClusterReplica{
 		{Node: 1, Voter: true, Wanted: true, Answers: true, Applied: 50},

@@ -150,11 +150,7 @@ func examine(ctx context.Context, t *adminclient.Client, withDigests bool) (*ver
 	if err := t.Find(); err != nil {
 		return nil, err
 	}
-	ask := fetchStatus
-	if withDigests {
-		ask = digests
-	}
-	c, err := ask(ctx, t)
+	c, err := fetchCluster(ctx, t, withDigests)
 	if err != nil {
 		return nil, err
 	}

@@ -83,9 +83,7 @@ func makeCheckpoint(
 		return nil, err
 	}
 	for {
-		select {
-		case <-time.After(watchEvery):
-		case <-cmd.Context().Done():
+		if !sleep(cmd.Context(), watchEvery) {
 			return nil, context.Cause(cmd.Context())
 		}
 		c, err := lastCheckpoint(cmd, t)

@@ -49,17 +49,15 @@ func digests(ctx context.Context, t *adminclient.Client) (*admin.Cluster, error)
 		if err != nil {
 			return nil, err
 		}
-		select {
-		case <-time.After(pause):
-		case <-ctx.Done():
+		if !sleep(ctx, pause) {
 			return nil, errors.New("the replicas did not compute their digests within " +
 				digestsWait.String() + ": inspect the shards without --digests")
 		}
 	}
 }
 
-// leadersMoved reports whether any group's term has changed. If so, the log entry that triggers the
-// digests may have been lost with the old leader.
+// leadersMoved reports whether the term of any Raft group has changed between two status reports.
+// If so, the log entry that triggers the digests may have been lost with the old leader.
 func leadersMoved(before, now *admin.Cluster) bool {
 	return !slices.EqualFunc(before.Groups(), now.Groups(), func(a, b *admin.ClusterShard) bool {
 		return a.Term == b.Term

@@ -2,7 +2,6 @@ package admin
 
 import (
 	"fmt"
-	"time"
 
 	"github.com/spf13/cobra"
 
@@ -68,9 +67,7 @@ func waitForDrain(cmd *cobra.Command, t *adminclient.Client, node uint32) error 
 			fmt.Fprintf(cmd.ErrOrStderr(), "%d replicas are left\n", left)
 		}
 		last = left
-		select {
-		case <-time.After(watchEvery):
-		case <-cmd.Context().Done():
+		if !sleep(cmd.Context(), watchEvery) {
 			return nil
 		}
 	}

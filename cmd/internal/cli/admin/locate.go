@@ -5,7 +5,6 @@ import (
 	"io"
 	"net/http"
 	"strconv"
-	"strings"
 
 	"github.com/spf13/cobra"
 
@@ -110,19 +109,11 @@ func (l *location) find(cmd *cobra.Command, c *adminclient.Client, slot grid.Slo
 }
 
 func (l *location) print(w io.Writer) error {
-	nodes := make([]string, len(l.Replicas))
-	for i, n := range l.Replicas {
-		nodes[i] = fmt.Sprint(n)
-	}
-	leader := "none"
-	if l.Leader != 0 {
-		leader = fmt.Sprint(l.Leader)
-	}
 	t := cli.NewTable(w)
 	if l.Kind != "slot" {
 		fmt.Fprintf(t, "%s\t%s\n", l.Kind, cli.Cell(l.Key))
 	}
-	fmt.Fprintf(t, "slot\t%d\nshard\t%d\nleader\t%s\nreplicas\t%s\n", l.Slot, l.Shard, leader,
-		strings.Join(nodes, ", "))
+	fmt.Fprintf(t, "slot\t%d\nshard\t%d\nleader\t%s\nreplicas\t%s\n", l.Slot, l.Shard,
+		leaderCell(l.Leader), commas(l.Replicas))
 	return t.Flush()
 }

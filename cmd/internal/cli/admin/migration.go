@@ -40,7 +40,8 @@ func newWatch() *cobra.Command {
 func watch(cmd *cobra.Command, t *adminclient.Command, once bool) error {
 	began, first, said := time.Now(), -1, false
 	for {
-		m, err := movesOf(cmd, &t.Client)
+		m, err := fetch[admin.Moves](cmd.Context(), &t.Client, http.MethodGet, "/admin/reshard",
+			"the migration")
 		if err != nil {
 			return err
 		}
@@ -59,9 +60,7 @@ func watch(cmd *cobra.Command, t *adminclient.Command, once bool) error {
 		if said = true; err != nil || m.Left == 0 || once {
 			return err
 		}
-		select {
-		case <-time.After(watchEvery):
-		case <-cmd.Context().Done():
+		if !sleep(cmd.Context(), watchEvery) {
 			return nil
 		}
 	}
@@ -86,11 +85,6 @@ func printMoves(w io.Writer, m *admin.Moves, seen int, in time.Duration) error {
 	return err
 }
 
-func movesOf(cmd *cobra.Command, t *adminclient.Client) (*admin.Moves, error) {
-	return fetch[admin.Moves](cmd.Context(), t, http.MethodGet, "/admin/reshard",
-		"the migration")
-}
-
 // newMoves returns a command that pauses, resumes or cancels a migration.
 func newMoves(use, short, long, done string) *cobra.Command {
 	var t adminclient.Client
@@ -98,14 +92,7 @@ func newMoves(use, short, long, done string) *cobra.Command {
 		Use: use, Short: short, Long: long + "\n\n" + adminclient.Help, Args: cli.NoArgs,
 		Example: "  throng admin " + use,
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			if err := t.Find(); err != nil {
-				return err
-			}
-			if err := t.Do(cmd.Context(), "/admin/moves?do="+use, seeMoves); err != nil {
-				return err
-			}
-			_, err := fmt.Fprintln(cmd.OutOrStdout(), done)
-			return err
+			return post(cmd, &t, "/admin/moves?do="+use, seeMoves, done)
 		},
 	}
 	t.AddFlags(cmd.Flags())

@@ -56,20 +56,16 @@ func nodeCommand(use, short, long, path, done string) *cobra.Command {
 func nodeCommandWith(t *adminclient.Client, use, short, long, path, done string) *cobra.Command {
 	verb, _, _ := strings.Cut(use, " ")
 	cmd := &cobra.Command{
-		Use: use, Short: short, Long: long + "\n\n" + adminclient.Help, Args: oneNode,
+		Use: use, Short: short, Long: long + "\n\n" + adminclient.Help,
+		Args:    cli.Args(1, "want one node number from 'throng admin nodes'"),
 		Example: fmt.Sprintf("  throng admin node %s 3", verb),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			node, err := parseNode(args[0])
-			if err == nil {
-				err = t.Find()
+			if err != nil {
+				return err
 			}
-			if err == nil {
-				err = t.Do(cmd.Context(), fmt.Sprintf(path, node), "throng admin nodes")
-			}
-			if err == nil {
-				_, err = fmt.Fprintf(cmd.OutOrStdout(), done+"\n", node)
-			}
-			return err
+			return post(cmd, t, fmt.Sprintf(path, node), "throng admin nodes",
+				fmt.Sprintf(done, node))
 		},
 	}
 	t.AddFlags(cmd.Flags())
@@ -77,14 +73,6 @@ func nodeCommandWith(t *adminclient.Client, use, short, long, path, done string)
 	return cmd
 }
 
-func oneNode(_ *cobra.Command, args []string) error {
-	if len(args) != 1 {
-		return exit.Usagef("want one node number from 'throng admin nodes'")
-	}
-	return nil
-}
-
-// parseNode parses a node number.
 func parseNode(text string) (uint32, error) {
 	node, err := strconv.ParseUint(text, 10, 16)
 	if err != nil || node == 0 {
@@ -100,12 +88,7 @@ func newTransfer() *cobra.Command {
 		Use: "transfer-leader SHARD NODE", Short: "Make a node the leader of a shard",
 		Long:    transferHelp + "\n\n" + adminclient.Help,
 		Example: "  throng admin transfer-leader 0 2",
-		Args: func(_ *cobra.Command, args []string) error {
-			if len(args) != 2 {
-				return exit.Usagef("want a shard number and a node number")
-			}
-			return nil
-		},
+		Args:    cli.Args(2, "want a shard number and a node number"),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			number, err := strconv.ParseUint(args[0], 10, 16)
 			if err != nil || number >= shard.ShardsMax {
@@ -113,21 +96,31 @@ func newTransfer() *cobra.Command {
 					cli.Quote(args[0]))
 			}
 			node, err := parseNode(args[1])
-			if err == nil {
-				err = t.Find()
+			if err != nil {
+				return err
 			}
-			if err == nil {
-				err = t.Do(cmd.Context(),
-					fmt.Sprintf("/admin/transfer?shard=%d&node=%d", number, node),
-					"throng admin shards")
-			}
-			if err == nil {
-				_, err = fmt.Fprintf(cmd.OutOrStdout(), "node %d leads shard %d\n", node, number)
-			}
-			return err
+			return post(cmd, &t, fmt.Sprintf("/admin/transfer?shard=%d&node=%d", number, node),
+				"throng admin shards", fmt.Sprintf("node %d leads shard %d", node, number))
 		},
 	}
 	t.AddFlags(cmd.Flags())
 	cmd.ValidArgsFunction = completer(&t, shardChoices, nodeChoices)
+	return cmd
+}
+
+const forgetHelp = `Remove a dead or stopped node from the cluster's node list. This is the
+same as 'throng admin node remove'. NODE is the number shown by 'throng
+admin nodes'.
+
+A lost node stays listed as dead in case it returns, and its replacement gets a
+new number. The list holds at most 1,024 nodes, including dead ones.
+
+The command fails if the node is running or a shard still depends on its
+replica. A removed node cannot rejoin until its data directory is emptied.`
+
+func newForget() *cobra.Command {
+	cmd := nodeCommand("forget NODE", "Remove a permanently lost node", forgetHelp,
+		"/admin/forget?node=%d", "node %d is forgotten")
+	cmd.Example = "  throng admin nodes\n  throng admin forget 4"
 	return cmd
 }

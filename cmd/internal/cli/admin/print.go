@@ -114,17 +114,21 @@ func printShards(w io.Writer, c *admin.Cluster, digests bool) error {
 	return t.Flush()
 }
 
+func leaderCell(node uint32) string {
+	if node == 0 {
+		return "none"
+	}
+	return fmt.Sprint(node)
+}
+
 // groupCells formats a Raft group's leader, term, applied index and replicas as table cells.
 func groupCells(s *admin.ClusterShard) string {
-	leader := "none"
-	if s.Leader != 0 {
-		leader = fmt.Sprint(s.Leader)
-	}
 	var replicas []string
 	for i := range s.Replicas {
 		replicas = append(replicas, replicaText(&s.Replicas[i]))
 	}
-	return fmt.Sprintf("%s\t%d\t%d\t%s", leader, s.Term, s.Applied, strings.Join(replicas, ", "))
+	return fmt.Sprintf("%s\t%d\t%d\t%s", leaderCell(s.Leader), s.Term, s.Applied,
+		strings.Join(replicas, ", "))
 }
 
 // replicaText formats a replica as its node number, followed by any unusual conditions.

@@ -163,10 +163,7 @@ func (o *reshardFlags) run(cmd *cobra.Command) error {
 		return err
 	}
 	if p.Moves == 0 && o.add == 0 && len(o.remove) == 0 {
-		if o.rate != "" {
-			err = o.setRate(cmd.Context())
-		}
-		return err
+		return o.setRate(cmd.Context())
 	}
 	if !o.yes {
 		if err := cli.Confirm(cmd, "\nMove them?"); err != nil {
@@ -177,17 +174,19 @@ func (o *reshardFlags) run(cmd *cobra.Command) error {
 	if err := o.Do(cmd.Context(), "/admin/reshard?"+o.query.Encode(), seeMoves); err != nil {
 		return err
 	}
-	if o.rate != "" {
-		if err := o.setRate(cmd.Context()); err != nil {
-			return fmt.Errorf("the migration started, but its rate could not be changed: %w", err)
-		}
+	if err := o.setRate(cmd.Context()); err != nil {
+		return fmt.Errorf("the migration started, but its rate could not be changed: %w", err)
 	}
 	fmt.Fprintln(cmd.ErrOrStderr(), "migration started: follow it with 'throng admin watch'")
 	return nil
 }
 
-// setRate sets how many bytes per second each node may send during a migration.
+// setRate sets how many bytes per second each node may send during a migration. It does nothing
+// without --rate.
 func (o *reshardFlags) setRate(ctx context.Context) error {
+	if o.rate == "" {
+		return nil
+	}
 	return o.Do(ctx, fmt.Sprintf("/admin/moves?rate=%d", o.bytes), seeMoves)
 }
 

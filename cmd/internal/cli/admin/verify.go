@@ -88,9 +88,7 @@ func verifyShard(
 		if err != nil || v.Replicas >= there || time.Now().After(until) {
 			return v, err
 		}
-		select {
-		case <-time.After(digestsPause):
-		case <-ctx.Done():
+		if !sleep(ctx, digestsPause) {
 			return nil, context.Cause(ctx)
 		}
 	}

@@ -13,7 +13,8 @@ import (
 	"github.com/thronggrid/throng/netio/admin"
 )
 
-// TestVerifyWithoutANode checks that replicas on an unreachable node are listed instead of waited for.
+// TestVerifyWithoutANode checks that 'throng admin verify' lists the replicas on an unreachable node instead of waiting
+// for them.
 func TestVerifyWithoutANode(t *testing.T) {
 	var asked atomic.Int32
 	node := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
@@ -33,7 +34,8 @@ func TestVerifyWithoutANode(t *testing.T) {
 	}
 }
 
-// TestVerifyWithoutALeader checks that stale digests do not count as proof that replicas are identical.
+// TestVerifyWithoutALeader checks that 'throng admin verify' fails for a shard without a leader. Such a shard has only
+// stale digests, which do not prove that its replicas are identical.
 func TestVerifyWithoutALeader(t *testing.T) {
 	node := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
 		_ = json.NewEncoder(w).Encode(admin.Verified{Shard: 7, Entry: 5, Replicas: 2})

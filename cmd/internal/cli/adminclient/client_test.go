@@ -16,7 +16,8 @@ import (
 	"github.com/thronggrid/throng/cmd/internal/secret"
 )
 
-// TestFind checks that Find uses the node's address, even if the configuration file has since become invalid.
+// TestFind checks that Client.Find determines the node's HTTP address, even if the configuration file became invalid
+// after the node started.
 func TestFind(t *testing.T) {
 	file := filepath.Join(t.TempDir(), "throng.yaml")
 	for _, c := range []struct{ file, variable, want string }{
@@ -42,7 +43,8 @@ func TestFind(t *testing.T) {
 	}
 }
 
-// TestAStrangerGetsNoToken checks that root does not send the token to another user who took over the node's port.
+// TestAStrangerGetsNoToken checks that a command run by root does not send the admin token to another OS user who is
+// listening on the node's port.
 func TestAStrangerGetsNoToken(t *testing.T) {
 	if os.Getuid() != 0 {
 		needs.Met(t, errors.New("only root may give files away"))

@@ -12,7 +12,7 @@ import (
 	"github.com/thronggrid/throng/cmd/internal/cli/exit"
 )
 
-// TestAnInterruptedBackup checks that the command exits with 130 and leaves no files.
+// TestAnInterruptedBackup checks that 'throng backup' exits with code 130 after Ctrl-C and leaves no files.
 func TestAnInterruptedBackup(t *testing.T) {
 	t.Parallel()
 	ctx, interrupt := context.WithCancelCause(t.Context())

@@ -37,7 +37,7 @@ func (c *command) reject(message string, invalid func() bool) {
 	})
 }
 
-// intFlag adds an integer flag with an inclusive range. Like all flags here, it defaults to *p.
+// intFlag adds an integer flag with an inclusive range. The current value of *p is the default.
 func (c *command) intFlag(p *int, name string, low, high int, usage string) {
 	c.Flags().IntVar(p, name, *p, usage)
 	c.check(func() error {
@@ -85,7 +85,7 @@ func (c *command) seedFlag(p *uint64) {
 }
 
 // onlyFlag adds --only, which limits a benchmark to some of the given performance targets, such as
-// T3.
+// T3 in docs/reference/benchmarks.md.
 func (c *command) onlyFlag(p *[]string, targets []string) {
 	c.Flags().StringSliceVar(p, "only", nil,
 		"comma-separated `targets` to measure, out of "+strings.Join(targets, ", ")+
@@ -132,26 +132,19 @@ func (c *command) protocolFlag(runJSON runner.Func, allowed ...string) {
 	protocol := c.Flags().String("protocol", "",
 		"client `protocol`: binary, or json as in Nakama's SDKs (default binary)")
 	c.check(func() error {
-		if *protocol == protocolJSON {
+		switch *protocol {
+		case "", "binary":
+			return nil
+		case "json":
 			c.run = runJSON
+			return checkJSONFlags(c.Flags(), append(allowed, "protocol", "output", "dir"))
 		}
-		return checkProtocol(c.Flags(), *protocol, allowed...)
+		return fmt.Errorf("--protocol %s: want binary or json", *protocol)
 	})
 }
 
-// protocolJSON is the value of --protocol for the protocol of Nakama's SDKs.
-const protocolJSON = "json"
-
-// checkProtocol validates --protocol. With JSON, it rejects every flag that is not in allowed.
-func checkProtocol(flags *pflag.FlagSet, protocol string, allowed ...string) error {
-	switch protocol {
-	case "", "binary":
-		return nil
-	case protocolJSON:
-	default:
-		return fmt.Errorf("--protocol %s: want binary or json", protocol)
-	}
-	allowed = append(allowed, "protocol", "output", "dir")
+// checkJSONFlags rejects the flags that were set but are not allowed with --protocol json.
+func checkJSONFlags(flags *pflag.FlagSet, allowed []string) error {
 	var others []string
 	flags.Visit(func(f *pflag.Flag) {
 		if !slices.Contains(allowed, f.Name) {

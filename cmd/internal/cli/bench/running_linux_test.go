@@ -12,8 +12,8 @@ import (
 
 func TestMain(m *testing.M) { program.Main(m) }
 
-// A benchmark can use an already running server and leaves it unchanged. If only one side uses TLS, the error explains
-// the mismatch.
+// A benchmark can use an already running server and leaves that server unchanged. If only the benchmark or only the
+// server uses TLS, the error explains the mismatch.
 func TestOnARunningServer(t *testing.T) {
 	t.Parallel()
 	keys := t.TempDir()

@@ -8,6 +8,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"sync"
 
 	"github.com/thronggrid/throng/bench/postgres"
 	"github.com/thronggrid/throng/bench/process"
@@ -48,7 +49,8 @@ func (o *clusterOptions) openDatabase(
 			return stop, fmt.Errorf("start the database in %s: %w", home, err)
 		}
 		stop = o.superviseDatabase(ctx, stdout, p)
-		// Nine nodes with ten connections each stay within PostgreSQL's connection limit.
+		// With ten connections per node, even the largest local cluster (nine nodes) stays within
+		// PostgreSQL's connection limit.
 		o.database.URL, o.ownDatabase = p.URL()+"&pool_max_conns=10", true
 	}
 	// The URL may contain a password, so keep it off the nodes' command lines.
@@ -62,9 +64,8 @@ func (o *clusterOptions) superviseDatabase(
 	// Ignore the cancellation of ctx, so that the database keeps running until the nodes have
 	// stopped.
 	serve, end := context.WithCancel(context.WithoutCancel(ctx))
-	tended := make(chan struct{})
-	go func() {
-		defer close(tended)
+	var supervisor sync.WaitGroup
+	supervisor.Go(func() {
 		for {
 			err := p.Wait(serve)
 			if serve.Err() != nil {
@@ -77,10 +78,10 @@ func (o *clusterOptions) superviseDatabase(
 				fmt.Fprintln(stdout, err)
 			}
 		}
-	}()
+	})
 	return func() {
 		end()
-		<-tended
+		supervisor.Wait()
 	}
 }
 

@@ -177,18 +177,15 @@ func screenNodes(b *strings.Builder, f *demo.Frame) {
 		return
 	}
 	b.WriteString("  node   state      leads   sessions\n")
+	down := 0
 	for _, n := range f.Nodes {
 		fmt.Fprintf(b, "  %-6d %-8s ", n.Number, n.State)
 		if n.State == demo.Serves {
 			fmt.Fprintf(b, "%7d %10d", n.Leads, n.Sessions)
-		}
-		b.WriteByte('\n')
-	}
-	down := 0
-	for _, n := range f.Nodes {
-		if n.State != demo.Serves {
+		} else {
 			down++
 		}
+		b.WriteByte('\n')
 	}
 	longest := "none was killed yet"
 	if 2*down >= len(f.Nodes) {

@@ -14,7 +14,8 @@ import (
 	"github.com/thronggrid/throng/cmd/internal/cli/terminaltest"
 )
 
-// TestScreenFits checks that a frame fits the terminal without scrolling, and starts with the hint on how to quit.
+// TestScreenFits checks that the demo's display fits the terminal without scrolling, and starts with the hint on how to
+// quit.
 func TestScreenFits(t *testing.T) {
 	f := demo.Frame{Addr: "127.0.0.1:7400", KeyFile: "/tmp/server.key"}
 	for _, rows := range []uint16{1, 2, 5, 23, 24, 60} {
@@ -35,8 +36,8 @@ func TestScreenFits(t *testing.T) {
 	}
 }
 
-// TestScreenIsGivenBack checks that every way of ending the demo restores the terminal and stops drawing. A second
-// signal can then safely kill the process.
+// TestScreenIsGivenBack checks that every way of ending the demo restores the terminal and stops drawing. Otherwise a
+// second signal could kill the process and leave the terminal in raw mode.
 func TestScreenIsGivenBack(t *testing.T) {
 	for name, end := range map[string]func(cancel func(), person *os.File){
 		"a signal": func(cancel func(), _ *os.File) { cancel() },

@@ -19,23 +19,21 @@ import (
 )
 
 // knownFiles maps the file names of a data directory to their descriptions.
-func knownFiles() map[string]string {
-	return map[string]string{
-		datadir.Lock:        "held while a node runs on the directory",
-		datadir.PIDFile:     "the process id of the running or killed node",
-		datadir.Log:         "the log of all shards",
-		datadir.LogMarks:    "the high-water mark of the log",
-		datadir.Records:     "the record tables",
-		datadir.RecordsMark: "the high-water mark of the record tables",
-		datadir.Snapshots:   "the newest snapshot of each shard",
-		datadir.Swap:        "data waiting for the database; deleted at each start",
-		datadir.Events:      "events waiting for delivery",
-		"ballast":           "space reserved in case the disk fills up",
-		secret.Server.Base:  "a secret, which is not shown: the server key",
-		secret.Admin.Base:   "a secret, which is not shown: the admin token",
-		secret.TokenKeys:    "a secret, which is not shown: the keys of session tokens",
-		backup.Unfinished:   "marks an interrupted restore: remove the directory",
-	}
+var knownFiles = map[string]string{
+	datadir.Lock:        "held while a node runs on the directory",
+	datadir.PIDFile:     "the process id of the running or killed node",
+	datadir.Log:         "the log of all shards",
+	datadir.LogMarks:    "the high-water mark of the log",
+	datadir.Records:     "the record tables",
+	datadir.RecordsMark: "the high-water mark of the record tables",
+	datadir.Snapshots:   "the newest snapshot of each shard",
+	datadir.Swap:        "data waiting for the database; deleted at each start",
+	datadir.Events:      "events waiting for delivery",
+	"ballast":           "space reserved in case the disk fills up",
+	secret.Server.Base:  "a secret, which is not shown: the server key",
+	secret.Admin.Base:   "a secret, which is not shown: the admin token",
+	secret.TokenKeys:    "a secret, which is not shown: the keys of session tokens",
+	backup.Unfinished:   "marks an interrupted restore: remove the directory",
 }
 
 // directory dumps a data directory. If a node is running on it, the log and the record tables are
@@ -83,7 +81,6 @@ func (d *dumper) files(path string) error {
 	if err != nil {
 		return err
 	}
-	known := knownFiles()
 	for _, e := range entries {
 		info, err := e.Info()
 		if errors.Is(err, fs.ErrNotExist) {
@@ -96,7 +93,7 @@ func (d *dumper) files(path string) error {
 		if !e.IsDir() {
 			bytes = info.Size()
 		}
-		what := known[e.Name()]
+		what := knownFiles[e.Name()]
 		switch {
 		case what != "":
 		case strings.HasPrefix(e.Name(), secret.TempPrefix):
@@ -115,7 +112,7 @@ func (d *dumper) files(path string) error {
 // file prints a file's size, mode and description, but not its contents.
 func (d *dumper) file(path string, info fs.FileInfo) {
 	d.section("file", []field{{"file", path}, {"bytes", info.Size()},
-		{"mode", info.Mode().String()}, {"what", knownFiles()[filepath.Base(path)]}})
+		{"mode", info.Mode().String()}, {"what", knownFiles[filepath.Base(path)]}})
 }
 
 // newestSnapshots prints a summary of every snapshot under dir. It returns the log index of each

@@ -3,6 +3,7 @@
 package dump
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"io"
@@ -144,10 +145,7 @@ func (f *options) run(cmd *cobra.Command, path string) error {
 	if err == nil {
 		err = what.dump(d)
 	}
-	if ended := d.end(path); err == nil {
-		err = ended
-	}
-	return err
+	return cmp.Or(err, d.end(path))
 }
 
 // checkFlags rejects flags that do not apply to the kind of data being dumped.
@@ -195,9 +193,17 @@ func (l *list) next() bool {
 	return true
 }
 
-// end prints how many rows were omitted.
+// end prints how many rows --limit omitted, and how to see them.
 func (l *list) end() {
-	l.d.more(l.of, l.left, fmt.Sprintf("--limit %d, or --limit 0 for all", l.shown+l.left))
+	if l.left == 0 {
+		return
+	}
+	how := fmt.Sprintf("--limit %d, or --limit 0 for all", l.shown+l.left)
+	if l.d.json {
+		l.d.object("more", []field{{"of", l.of}, {"left", l.left}, {"see", how}})
+		return
+	}
+	l.d.say("more", fmt.Sprintf("… and %d more of these: see them with %s", l.left, how))
 }
 
 // clearingWriter is a writer that clears the progress bar before each write, because both may share
@@ -230,6 +236,5 @@ func headOf(path string) ([]byte, error) {
 		return nil, err
 	}
 	defer f.Close()
-	b, err := io.ReadAll(io.LimitReader(f, headBytes))
-	return b, err
+	return io.ReadAll(io.LimitReader(f, headBytes))
 }

@@ -10,7 +10,7 @@ import (
 	"github.com/thronggrid/throng/cmd/internal/cli/exit"
 )
 
-// TestRefuses checks that unrecognized paths are rejected and left unchanged.
+// TestRefuses checks that 'throng dump' rejects paths that hold no Throng data, and leaves them unchanged.
 func TestRefuses(t *testing.T) {
 	dir := t.TempDir()
 	file := filepath.Join(dir, "file")

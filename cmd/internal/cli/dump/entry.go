@@ -23,7 +23,8 @@ type entryList struct {
 	commands *list // applies --limit to the list of commands within the entries
 }
 
-// entry prints one log entry. A corrupt entry has already been counted as damage.
+// entry prints one Raft log entry. If f is marked as corrupt, entry does not count it as damage,
+// because the inspection of the log has already counted it.
 func (l *entryList) entry(f wal.Found) bool {
 	line := []field{{"shard", l.group}, {"index", f.Index}, {"term", nil}, {"kind", nil},
 		{"bytes", nil}, {"at", nil}, {"by", nil}, {"commands", nil}, {"what", nil}}

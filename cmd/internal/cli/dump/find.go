@@ -42,7 +42,7 @@ func findFile(path string, info fs.FileInfo) (*dumpable, error) {
 	case name == datadir.RecordsMark:
 		return &dumpable{"a facts file", path, nil,
 			func(d *dumper) error { return d.recordMark(dir) }}, nil
-	case knownFiles()[name] != "":
+	case knownFiles[name] != "":
 		return &dumpable{"a file of a node", path, nil,
 			func(d *dumper) error { d.file(path, info); return nil }}, nil
 	case backup.HasMagic(head), strings.HasSuffix(path, ".throng"):

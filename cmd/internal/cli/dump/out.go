@@ -75,14 +75,11 @@ func (o *printer) row(of string, fields []field) {
 }
 
 func (o *printer) cells(fields []field, text func(field) string) {
-	var line strings.Builder
-	for i, f := range fields {
-		if i > 0 {
-			line.WriteByte('\t')
-		}
-		line.WriteString(text(f))
+	var line []string
+	for _, f := range fields {
+		line = append(line, text(f))
 	}
-	_, err := fmt.Fprintln(o.table, line.String())
+	_, err := fmt.Fprintln(o.table, strings.Join(line, "\t"))
 	o.note(err)
 }
 
@@ -117,18 +114,6 @@ func (o *printer) allDamaged(d *disk.Damages) {
 		o.damaged(err)
 	}
 	o.damage += d.Count - uint64(len(d.Named))
-}
-
-// more prints how many rows were omitted and how to see them.
-func (o *printer) more(of string, left int, how string) {
-	if left <= 0 {
-		return
-	}
-	if o.json {
-		o.object("more", []field{{"of", of}, {"left", left}, {"see", how}})
-		return
-	}
-	o.say("more", fmt.Sprintf("… and %d more of these: see them with %s", left, how))
 }
 
 // end flushes the output, and returns an error if writing failed or damage was found.
@@ -189,7 +174,7 @@ func cell(value any) string {
 	case nil:
 		return ""
 	case bool:
-		return map[bool]string{true: "yes", false: "no"}[v]
+		return cli.Yes(v)
 	case time.Time:
 		return v.Format("2006-01-02T15:04:05.000000Z07:00")
 	case []string:

@@ -4,6 +4,7 @@ import (
 	"encoding/hex"
 	"errors"
 	"fmt"
+	"slices"
 
 	"github.com/thronggrid/throng/cmd/internal/cli"
 	"github.com/thronggrid/throng/cmd/internal/cli/exit"
@@ -74,25 +75,20 @@ func (d *dumper) rowsOf(x *records.Inspection) error {
 }
 
 func rowLine(t *record.Table, f *records.Found) (line []field) {
-	for i, c := range t.Key {
+	for _, c := range slices.Concat(t.Key, t.Columns) {
 		line = append(line, field{c.Name, nil})
-		if f.Row != nil {
-			line[i].value = valueOf(f.Row.Key[i])
-		}
 	}
-	for i, c := range t.Columns {
-		line = append(line, field{c.Name, nil})
-		if f.Row != nil {
-			line[len(t.Key)+i].value = valueOf(f.Row.Columns[i])
-		}
+	if f.Row == nil {
+		wrong := fmt.Sprintf("%s: key %x", f.Wrong, f.Key)
+		return append(line, field{"document_bytes", nil}, field{"wrong", wrong})
 	}
-	var document, wrong any
-	if f.Row != nil {
-		document = len(f.Row.Doc)
-	} else {
-		wrong = fmt.Sprintf("%s: key %x", f.Wrong, f.Key)
+	for i := range t.Key {
+		line[i].value = valueOf(f.Row.Key[i])
 	}
-	return append(line, field{"document_bytes", document}, field{"wrong", wrong})
+	for i := range t.Columns {
+		line[len(t.Key)+i].value = valueOf(f.Row.Columns[i])
+	}
+	return append(line, field{"document_bytes", len(f.Row.Doc)}, field{"wrong", nil})
 }
 
 // valueOf converts a column value for printing. Bytes that look like a stream key are shown as

@@ -16,16 +16,13 @@ import (
 // kinds.
 type holdings []slot.Category
 
-func holdingsOf(z *slot.Sizes) (out holdings) {
+func holdingsOf(z *slot.Sizes) holdings {
 	all := append(slices.Clone(z.Categories), slot.Category{Name: "clients", Size: z.Requests},
 		slot.Category{Name: "duties", Size: z.Outbox},
 		slot.Category{Name: "unarchived", Size: z.Unarchived})
-	for _, h := range all {
-		if h.Count > 0 || h.Bytes > 0 {
-			out = append(out, h)
-		}
-	}
-	return out
+	return slices.DeleteFunc(all, func(c slot.Category) bool {
+		return c.Count <= 0 && c.Bytes <= 0
+	})
 }
 
 func (h holdings) String() string {
@@ -81,7 +78,7 @@ func (d *dumper) missing() {
 	}
 }
 
-// kinds prints the count and size of each kind of data.
+// kinds prints the count and size of each kind of data in z, such as leaderboards.
 func (d *dumper) kinds(z *slot.Sizes) {
 	for _, h := range holdingsOf(z) {
 		var since any

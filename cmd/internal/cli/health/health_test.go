@@ -12,7 +12,7 @@ import (
 	"github.com/thronggrid/throng/cmd/internal/node"
 )
 
-// TestHealth covers a healthy node, a missing node and wildcard addresses.
+// TestHealth runs the health check against a healthy node, a node that is not running, and wildcard addresses.
 func TestHealth(t *testing.T) {
 	t.Parallel()
 	c := config.Default()

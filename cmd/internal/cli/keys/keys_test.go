@@ -23,7 +23,7 @@ func TestKeysPair(t *testing.T) {
 				t.Errorf("without %s: %v", lost, err)
 			}
 			for _, base := range []string{"tls.pem", "tls.key"} {
-				_ = os.Remove(filepath.Join(dir, base)) // one of the two is already gone
+				_ = os.Remove(filepath.Join(dir, base)) // the test has already removed one of these files
 			}
 		}
 		program.Must(t, again())
@@ -33,7 +33,7 @@ func TestKeysPair(t *testing.T) {
 	}
 }
 
-// TestKeysHosts checks that hosts are normalized and invalid ones are rejected.
+// TestKeysHosts checks that 'throng keys --tls' normalizes valid host names and rejects invalid ones.
 func TestKeysHosts(t *testing.T) {
 	for given, want := range map[string]string{
 		"localhost, 127.0.0.1":        "localhost 127.0.0.1",

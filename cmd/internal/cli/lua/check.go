@@ -45,7 +45,9 @@ func newLuaCheck() *cobra.Command {
 		}
 		logged, err := startModules(cmd.Context(), modules, env)
 		warnings := slices.Concat(modules.Skipped(), modules.Warnings(), logged)
-		printWarnings(cmd.ErrOrStderr(), warnings)
+		for _, text := range warnings {
+			fmt.Fprintln(cmd.ErrOrStderr(), "warning:", text)
+		}
 		if err != nil {
 			return err
 		}
@@ -75,8 +77,8 @@ func readLuaPath(path string) (*lua.Modules, error) {
 	return lua.ReadFile(dir, file)
 }
 
-// startModules starts a temporary node with a copy of the modules, and returns the warnings that it
-// logged while running them.
+// startModules starts a temporary node with a copy of the modules, and returns the warnings that
+// the node logged while running the modules.
 func startModules(ctx context.Context, m *lua.Modules, env []string) (_ []string, err error) {
 	dir, err := os.MkdirTemp("", "throng-modules-")
 	if err != nil {

@@ -3,7 +3,6 @@ package lua
 
 import (
 	"fmt"
-	"io"
 	"io/fs"
 	"os"
 	"path/filepath"
@@ -12,7 +11,6 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/thronggrid/throng/cmd/internal/cli"
-	"github.com/thronggrid/throng/cmd/internal/cli/exit"
 	"github.com/thronggrid/throng/grid/script/source"
 	"github.com/thronggrid/throng/lua"
 )
@@ -31,18 +29,7 @@ func addLuaEnv(cmd *cobra.Command, env *[]string) {
 		"KEY=value `variables` for context.env")
 }
 
-func oneLuaPath(_ *cobra.Command, args []string) error {
-	if len(args) != 1 {
-		return exit.Usagef("want one directory with modules, or one Lua file")
-	}
-	return nil
-}
-
-func printWarnings(w io.Writer, warnings []string) {
-	for _, text := range warnings {
-		fmt.Fprintln(w, "warning:", text)
-	}
-}
+var oneLuaPath = cli.Args(1, "want one directory with modules, or one Lua file")
 
 // openLuaPath returns the module directory for a path. If the path is a file, it also returns the
 // file's name in that directory.

@@ -46,18 +46,15 @@ func (p *Bar) Begin(what string, size int64) {
 func (p *Bar) Part(name string) { p.at = name }
 
 // Reader wraps r so that reading from it advances the bar.
-func (p *Bar) Reader(r io.Reader) io.Reader { return &counted{r, p} }
+func (p *Bar) Reader(r io.Reader) io.Reader { return io.TeeReader(r, counter{p}) }
 
-type counted struct {
-	r io.Reader
-	p *Bar
-}
+// counter advances a bar by the number of bytes written.
+type counter struct{ *Bar }
 
-func (c *counted) Read(b []byte) (int, error) {
-	n, err := c.r.Read(b)
-	c.p.bytes += int64(n)
-	c.p.draw()
-	return n, err
+func (c counter) Write(b []byte) (int, error) {
+	c.bytes += int64(len(b))
+	c.draw()
+	return len(b), nil
 }
 
 // Count shows a row count instead of the bar.

@@ -1,7 +1,6 @@
 package root
 
 import (
-	"encoding/json"
 	"slices"
 
 	"github.com/spf13/cobra"
@@ -39,9 +38,7 @@ func newDescribe() *cobra.Command {
 		Long:    "Describe all commands and their flags as JSON, for generating the reference.",
 		Example: "  throng describe",
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			out := json.NewEncoder(cmd.OutOrStdout())
-			out.SetIndent("", "  ")
-			return out.Encode(described(cmd.Root()))
+			return cli.PrintIndentedJSON(cmd.OutOrStdout(), described(cmd.Root()))
 		},
 	}
 }

@@ -1,7 +1,7 @@
 package root
 
 import (
-	"encoding/json"
+	"cmp"
 	"fmt"
 	"runtime"
 	"runtime/debug"
@@ -52,12 +52,7 @@ func readVersion(version string) versionInfo {
 	if !ok {
 		return v
 	}
-	switch {
-	case version != "":
-		v.Version = version
-	case build.Main.Version != "":
-		v.Version = build.Main.Version
-	}
+	v.Version = cmp.Or(version, build.Main.Version, v.Version)
 	for _, s := range build.Settings {
 		switch s.Key {
 		case "vcs.revision":
@@ -71,9 +66,7 @@ func readVersion(version string) versionInfo {
 
 func printVersion(cmd *cobra.Command, output string, v versionInfo) error {
 	if output == "json" {
-		e := json.NewEncoder(cmd.OutOrStdout())
-		e.SetIndent("", "  ")
-		return e.Encode(v)
+		return cli.PrintIndentedJSON(cmd.OutOrStdout(), v)
 	}
 	t := cli.NewTable(cmd.OutOrStdout())
 	fmt.Fprintf(t, "throng\t%s\n", v.Version)

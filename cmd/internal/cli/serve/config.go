@@ -1,7 +1,8 @@
 package serve
 
 import (
-	"encoding/json"
+	"cmp"
+	"context"
 	"errors"
 	"fmt"
 	"io"
@@ -68,10 +69,7 @@ func newConfigShow() *cobra.Command {
 func showTable(w io.Writer, c *config.Config, origin bool) error {
 	table := cli.NewTable(w)
 	for _, k := range c.Keys() {
-		value := k.Redacted()
-		if value == "" {
-			value = `""`
-		}
+		value := cmp.Or(k.Redacted(), `""`)
 		if origin {
 			fmt.Fprintf(table, "%s\t%s\t%s\n", k.Name, value, c.Origin(k.Name).Of(k.Name))
 		} else {
@@ -96,9 +94,7 @@ func showJSON(w io.Writer, c *config.Config) error {
 		keys = append(keys,
 			shownKey{k.Name, k.Redacted(), c.Origin(k.Name).Of(k.Name), k.Default(), k.Reloadable})
 	}
-	encoder := json.NewEncoder(w)
-	encoder.SetIndent("", "  ")
-	return encoder.Encode(struct {
+	return cli.PrintIndentedJSON(w, struct {
 		Keys []shownKey `json:"keys"`
 	}{keys})
 }
@@ -112,12 +108,7 @@ func newConfigCheck() *cobra.Command {
 			"refers to are also checked if they exist on this machine. Each error is reported\n" +
 			"with its line number, and the exit code is then 2.",
 		Example: "  throng config check throng.yaml\n  throng config check throng.yaml -o json",
-		Args: func(_ *cobra.Command, args []string) error {
-			if len(args) != 1 {
-				return exit.Usagef("want one file to check")
-			}
-			return nil
-		},
+		Args:    cli.Args(1, "want one file to check"),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if err := cli.CheckOutput(output); err != nil {
 				return err
@@ -157,9 +148,7 @@ func checkedJSON(w io.Writer, err error) error {
 	for _, m := range wrong {
 		mistakes = append(mistakes, checkedMistake{m.Origin.File, m.Origin.Line, m.String()})
 	}
-	encoder := json.NewEncoder(w)
-	encoder.SetIndent("", "  ")
-	return encoder.Encode(struct {
+	return cli.PrintIndentedJSON(w, struct {
 		OK       bool             `json:"ok"`
 		Errors   []checkedMistake `json:"errors"`
 		Mistakes []checkedMistake `json:"mistakes"` // deprecated alias of Errors
@@ -187,4 +176,35 @@ func newConfigDoc() *cobra.Command {
 	cmd.Flags().BoolVar(&markdown, "markdown", false,
 		"print the Markdown reference page instead")
 	return cmd
+}
+
+// loadConfig loads a configuration, and returns a usage error if it is invalid.
+func loadConfig(s config.Sources) (*config.Config, error) {
+	c, err := config.Load(s)
+	return c, asUsage(err)
+}
+
+// asUsage marks err as a usage error if an invalid configuration caused it.
+func asUsage(err error) error {
+	if errors.As(err, new(config.Mistakes)) {
+		return exit.AsUsage(err)
+	}
+	return err
+}
+
+// loadToServe loads and validates a configuration for "throng serve". It also returns an error if a
+// port is reachable from the network and uses auto-generated secrets.
+func loadToServe(ctx context.Context, s config.Sources) (*config.Config, error) {
+	c, err := loadConfig(s)
+	if err != nil {
+		return nil, err
+	}
+	return c, usageOf(c.Exposure(config.Resolver(ctx)))
+}
+
+func usageOf(wrong config.Mistakes) error {
+	if len(wrong) > 0 {
+		return exit.AsUsage(wrong)
+	}
+	return nil
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/spf13/cobra"
 	"golang.org/x/term"
 
+	"github.com/thronggrid/throng/cmd/internal/cli/exit"
 	"github.com/thronggrid/throng/cmd/internal/logging"
 )
 
@@ -46,7 +47,7 @@ func watchSignals(
 }
 
 // forwardHangups forwards SIGHUP to toReload until ctx is done. If the signal means that the
-// terminal was closed, it runs the callback instead.
+// terminal was closed, it calls closed instead.
 func forwardHangups(
 	ctx context.Context, hangups <-chan os.Signal, toReload chan<- os.Signal, closed func(),
 ) {
@@ -74,9 +75,7 @@ func forwardHangups(
 func exitOnNextSignal() {
 	signals := make(chan os.Signal, 1)
 	signal.Notify(signals, os.Interrupt, syscall.SIGTERM)
-	if s, ok := (<-signals).(syscall.Signal); ok {
-		os.Exit(128 + int(s))
-	}
+	os.Exit(exit.Code(exit.BySignal(<-signals)))
 }
 
 // abortOnPanic makes a panic abort the process with SIGABRT. By default Go exits with 2, our code

@@ -34,9 +34,9 @@ var abuses = []struct {
 	{"say hello a byte at a time", trickleHello},
 }
 
-// TestAbuse runs all abuses concurrently against one server, over TCP and WebSocket, alongside thousands of connections
-// that never log in. Each abuser must get an error or be disconnected, memory must stay bounded, and a well-behaved
-// client must be served throughout without reconnecting.
+// TestAbuse runs every kind of misbehaving client concurrently against one server, over TCP and WebSocket, alongside
+// thousands of connections that never log in. Each misbehaving client must get an error or be disconnected, and the
+// server's memory must stay bounded. A well-behaved client must be served throughout without reconnecting.
 func TestAbuse(t *testing.T) {
 	t.Parallel()
 	v := startVictim(t)

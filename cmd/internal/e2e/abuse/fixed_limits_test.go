@@ -94,7 +94,7 @@ func sessionLimits(a *abuser) {
 	one.ping()
 }
 
-// requestLimits sends each field at its maximum size, and then one larger.
+// requestLimits sends requests with each field at its maximum size, and again with the field just over that size.
 func requestLimits(a *abuser) {
 	g := a.backend()
 	text := func(n int) string { return strings.Repeat("x", n) }

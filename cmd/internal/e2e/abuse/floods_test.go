@@ -139,7 +139,8 @@ func readTrickling(a *abuser) {
 	a.checkHealthy()
 }
 
-// encodeWrite encodes a write without a request number.
+// encodeWrite encodes a write request for the binary protocol, without the request number that the server uses to
+// detect retries.
 func encodeWrite(r interface {
 	Fields() int
 	Append([]byte) []byte

@@ -54,7 +54,7 @@ func startVictim(t *testing.T, flags ...string) *victim {
 	return v
 }
 
-// largeRoom is a room whose history is large.
+// largeRoom is the name of a chat room with a long history, which tests read to get large replies.
 const largeRoom = "quarry"
 
 // startGoodClient runs a well-behaved client until the test ends.
@@ -80,7 +80,7 @@ func (v *victim) startGoodClient() {
 	var took []time.Duration
 	go func() {
 		defer close(ended)
-		pace := time.NewTicker(4 * time.Millisecond) // avoids using a whole CPU
+		pace := time.NewTicker(4 * time.Millisecond) // pacing keeps this client from using a whole CPU
 		defer pace.Stop()
 		for ; ctx.Err() == nil; <-pace.C {
 			began := time.Now()
@@ -205,7 +205,7 @@ type webConn struct {
 }
 
 func (c *webConn) Write(b []byte) (int, error) {
-	return len(b), wsutil.WriteClientBinary(c.Conn, bytes.Clone(b)) // clone, because masking modifies the bytes
+	return len(b), wsutil.WriteClientBinary(c.Conn, bytes.Clone(b)) // WebSocket masking would modify b
 }
 
 func (c *webConn) Read(b []byte) (n int, err error) {

@@ -79,7 +79,8 @@ func smuggle(a *abuser) {
 		if got := statuses(said); !slices.Equal(got, []string{c.status}) {
 			a.Errorf("%s: answered with %v, want %s: %.200q", what, got, c.status, said)
 		}
-		// the server's name appears only in the reply to a successful login
+		// The server sends its name only after a successful login, so finding the name proves that the appended login
+		// frame was processed.
 		if bytes.Contains(said, []byte("throng/")) {
 			a.Errorf("%s: a frame behind it was served: %.200q", what, said)
 		}

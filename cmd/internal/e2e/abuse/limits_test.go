@@ -149,7 +149,7 @@ func (a *abuser) backend() *guest {
 
 func writeTooMany(a *abuser) {
 	g := a.backend()
-	// The requests are sent in one write, so the server reads them all before it answers the first.
+	// Send all requests in a single socket write, so that the server reads them all before it answers the first.
 	r := chat.SendRequest{Key: roomKey("none"), Content: "x"}
 	b := pack.AppendUint(pack.AppendUint(pack.AppendArray(nil, r.Fields()+2), 1), 1)
 	if n := a.refusals(g, chat.KindSend, r.Append(b), 3*grid.RequestsMax, "pending_requests_max"); n == 0 {

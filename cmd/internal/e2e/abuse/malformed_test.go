@@ -21,7 +21,7 @@ import (
 	"github.com/thronggrid/throng/netio/wire"
 )
 
-// speakOther opens connections with an invalid frame or a frame other than hello.
+// speakOther opens connections whose first frame is either invalid or not a login (hello) message.
 func speakOther(a *abuser) {
 	h := aHello(a.user())
 	for what, c := range map[string]struct {
@@ -55,7 +55,7 @@ func speakOther(a *abuser) {
 	a.checkHealthy()
 }
 
-// speakOtherWeb breaks the rules of WebSocket.
+// speakOtherWeb sends invalid WebSocket frames and checks the status with which the server closes the connection.
 func (a *abuser) speakOtherWeb() {
 	for what, c := range map[string]struct {
 		frame []byte
@@ -89,7 +89,7 @@ func (a *abuser) refused(what string, h wire.Hello, code fault.Code, r wire.Reas
 	g.goodbye(r)
 }
 
-// sayBadHello sends hellos with invalid fields.
+// sayBadHello sends login (hello) messages with invalid fields.
 func sayBadHello(a *abuser) {
 	for what, spoil := range map[string]func(*wire.Hello){
 		"a short id":       func(h *wire.Hello) { h.Credential = "12345" },
@@ -111,7 +111,8 @@ func sayBadHello(a *abuser) {
 	a.checkHealthy()
 }
 
-// tokensAt issues tokens for a user as if the current time were at. The text argument holds the signing keys.
+// tokensAt issues a user's session and refresh tokens, dated at the given time. The text argument holds the signing
+// keys.
 func (a *abuser) tokensAt(text string, at time.Time, user string) wire.Tokens {
 	a.Helper()
 	keys, err := credential.ParseKeys(text)
@@ -175,7 +176,7 @@ func (g *guest) confirms() {
 	g.ask(session.KindUntrack, encodeWrite(&session.UntrackRequest{Key: roomKey("none")}), fault.OK)
 }
 
-// replayRefreshToken reuses a spent refresh token.
+// replayRefreshToken tries to log in with a single-use refresh token that has already been used.
 func replayRefreshToken(a *abuser) {
 	var w wire.Tokens
 	in := pack.NewCursor(a.login().ask(wire.KindToken, []byte{0x90}, fault.OK).Body)

@@ -32,7 +32,8 @@ func TestReloadRates(t *testing.T) {
 	if err := v.process.Signal(syscall.SIGHUP); err != nil {
 		t.Fatal(err)
 	}
-	for code := fault.OK; code != fault.ResourceExhausted; { // if never throttled, the connection times out
+	// a read timeout ends the loop if the rate limit never applies
+	for code := fault.OK; code != fault.ResourceExhausted; {
 		code = g.code(g.reply(g.send(wire.KindPing, []byte{0x90})))
 	}
 }

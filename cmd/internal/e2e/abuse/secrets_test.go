@@ -166,7 +166,7 @@ func (k *secretServer) configure(more string) {
 	k.Helper()
 	lines := []string{
 		more, "data_dir: " + k.dir, "client_addr: 127.0.0.1:0", "http_addr: 127.0.0.1:0",
-		// makes every request appear in the slow request log
+		// A tiny slow_request threshold makes the server log every request.
 		"hello_timeout: 4s", "ballast_bytes: 1MiB", "slow_request: 1us",
 		"events_url: " + k.webhook, "events_file: " + filepath.Join(k.dir, "events.jsonl"),
 	}
@@ -189,7 +189,8 @@ func (k *secretServer) configure(more string) {
 	text := strings.Join(lines, "\n")
 	for _, key := range config.Default().Keys() {
 		if key.File() && !strings.Contains(text, key.Name+": ") &&
-			!strings.Contains(key.Name, "tls_") { // skip TLS files, which hold no single word to search for
+			// Skip TLS files, because a PEM key is not a single word that the test could search for.
+			!strings.Contains(key.Name, "tls_") {
 			k.Fatalf("the key %s names a secret: set it here, so that it is looked for", key.Name)
 		}
 	}
@@ -226,8 +227,8 @@ func (k *secretServer) checkNoSecrets(where, text string) {
 	}
 }
 
-// checkStored fails the test if stored data contains a secret. Login ids are allowed, because GET /v2/account returns
-// them to their owner.
+// checkStored fails the test if stored data contains a secret. Players' login ids are allowed: the server must store
+// them so that GET /v2/account can return them.
 func (k *secretServer) checkStored(where, text string) {
 	k.Helper()
 	for _, name := range k.find(text) {

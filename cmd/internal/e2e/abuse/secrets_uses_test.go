@@ -167,7 +167,7 @@ func badCredential(h wire.Hello) client.Credential {
 	return client.Custom(h.Credential + strings.Repeat("x", 128)) // exceeds the length limit
 }
 
-// breakHellos sends credentials in slow, truncated and malformed hellos, over TCP and WebSocket.
+// breakHellos sends credentials in slow, truncated and malformed login (hello) messages, over TCP and WebSocket.
 func (k *secretServer) breakHellos() {
 	k.Helper()
 	whole := func(name string) []byte {
@@ -175,7 +175,8 @@ func (k *secretServer) breakHellos() {
 		return frameOf(wire.KindHello, 1, h.Append(nil))
 	}
 	var slow []*guest
-	wrong := map[*guest]string{} // open all before checking, because some close only on a timeout
+	// Open all connections before checking any, so that the waits for the server's login timeout overlap.
+	wrong := map[*guest]string{}
 	for _, web := range []bool{false, true} {
 		k.web = web
 		half := whole("an id in a slow hello")
@@ -225,7 +226,7 @@ func (k *secretServer) begins(bytes []byte) *guest {
 	return g
 }
 
-// noResume returns an encoded hello that is cut off before its resume token.
+// noResume returns an encoded login (hello) message that is cut off before its last field, the resume token.
 func noResume(id string) []byte {
 	h := aHello(id)
 	b := h.Append(nil)

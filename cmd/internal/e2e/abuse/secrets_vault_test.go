@@ -44,7 +44,8 @@ func (v *vault) add(name, secret string) {
 	}
 }
 
-// addToken registers only a JWT's signature as a secret, because the rest is useless without it.
+// addToken registers a JWT's signature as a secret to search for. The header and claims are useless without the
+// signature.
 func (v *vault) addToken(name, token string) {
 	v.add(name, token[strings.LastIndexByte(token, '.')+1:])
 }
@@ -60,7 +61,7 @@ func (v *vault) addBytes(name string, secret []byte) {
 		v.addForm(name+" in hex", strings.ToUpper(hex.EncodeToString(part)))
 		v.addForm(name+" as numbers", strings.Trim(fmt.Sprint(part), "[]"))
 		v.addForm(name+" as numbers", strings.ReplaceAll(strings.Trim(fmt.Sprint(part), "[]"), " ", ","))
-		for before := range 3 { // base64 output depends on the offset modulo 3
+		for before := range 3 { // base64 encodes 3 bytes at a time, so a secret has three possible encodings
 			whole := append(make([]byte, before), part...)
 			from, to := (before*8+5)/6, len(whole)*8/6
 			v.addForm(name+" in base64", base64.StdEncoding.EncodeToString(whole)[from:to])

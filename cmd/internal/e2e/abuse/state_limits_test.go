@@ -16,9 +16,12 @@ import (
 	"github.com/thronggrid/throng/grid/leaderboard"
 )
 
-// TestLimitsOfTheState reaches boards_max and channels_max, which are checked against counts taken every second.
-// Existing boards and rooms keep working. Creation succeeds again after boards are deleted or the limit is raised with
-// SIGHUP.
+// TestLimitsOfTheState creates leaderboards and chat rooms until the server rejects new ones because of the settings
+// boards_max and channels_max. The server counts boards and rooms only once a second, so it may accept more than the
+// limit at first.
+//
+// Existing boards and rooms must keep working at the limit. New ones must be accepted again once the test has deleted
+// boards, or raised the limit and reloaded the configuration.
 func TestLimitsOfTheState(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()

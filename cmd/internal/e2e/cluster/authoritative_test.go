@@ -21,8 +21,9 @@ import (
 	"github.com/thronggrid/throng/netio/client"
 )
 
-// adding is a match module that broadcasts how many distinct op codes it has received. Match data can be lost during
-// migration, so players resend each op code until it is echoed. The payload is the attempt number.
+// adding is a Lua match module that broadcasts how many distinct op codes it has received. Match data can be lost while
+// a match moves to another node, so players resend each op code until the match echoes it. The payload of each message
+// is the number of the send attempt.
 const adding = `local function same(_, _, _, state) return state end
 return {
   checkpoint_seconds = %s,
@@ -43,8 +44,9 @@ return {
   match_join = same, match_leave = same, match_terminate = same,
 }`
 
-// TestAuthoritative checks that matches on three nodes receive a player's first message. When a node stops, its matches
-// migrate with their state. When one is killed, matches with checkpoints resume and the others end.
+// TestAuthoritative checks that authoritative matches on three nodes receive a player's first message. When a node
+// stops cleanly, its matches must move to other nodes with their state. When a node is killed, its matches must resume
+// if they have a checkpoint, and end otherwise.
 func TestAuthoritative(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
@@ -53,7 +55,8 @@ func TestAuthoritative(t *testing.T) {
 		program.Must(t, os.WriteFile(filepath.Join(dir, modules[i]+".lua"), fmt.Appendf(nil, adding, seconds), 0o600))
 	}
 	moved, flags := watchMoves(t)
-	o := startCluster(t, 0, nil, append(flags, "--lua-dir", dir, "--shards", "3")...) // one leader per node
+	// three shards, so each node leads one
+	o := startCluster(t, 0, nil, append(flags, "--lua-dir", dir, "--shards", "3")...)
 	ctx, stop := context.WithTimeout(t.Context(), 2*program.Patience)
 	defer stop()
 	backend, err := o.Dial(ctx, 0, client.Options{})
@@ -90,7 +93,8 @@ func TestAuthoritative(t *testing.T) {
 		}
 		return true
 	})
-	for _, m := range all { // wait for each match to migrate, after which it answers signals
+	// A match answers signals only once it has moved to its new node, so this loop waits for all moves.
+	for _, m := range all {
 		_, err := backend.SignalMatch(ctx, m.ID(), "")
 		program.Must(t, err)
 	}

@@ -40,7 +40,7 @@ func TestAStartSaysWhatItWaitsFor(t *testing.T) {
 	})
 }
 
-// waits starts a node that cannot become ready, and waits until it reports why.
+// waits starts a node that cannot become ready, and waits until that node reports the reason.
 func waits(t *testing.T, http, dir string, args []string, want ...string) {
 	t.Helper()
 	cmd := exec.Command("throng", program.ServeArgs(dir, args...)...)

@@ -64,7 +64,7 @@ func TestClusterCommand(t *testing.T) {
 	})
 }
 
-// friends tracks two players who share a room.
+// friends tracks the messages and scores of two test players who share a chat room.
 type friends struct {
 	t      *testing.T
 	both   [2]*friend

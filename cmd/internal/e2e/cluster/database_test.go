@@ -69,7 +69,7 @@ func TestNodesShareADatabase(t *testing.T) {
 	}
 }
 
-// counter returns the value and version of a player's counter.
+// counter reads the storage object that the test uses as a player's counter, and returns its value and version.
 func (o *testCluster) counter(c *client.Client) (n int, version string, err error) {
 	objects, err := c.ReadObjects(o.Context(),
 		storage.ObjectID{Collection: "saves", Key: "counter", Owner: c.User()})
@@ -242,7 +242,7 @@ func TestDatabaseOutage(t *testing.T) {
 	program.Must(t, err)
 }
 
-// unarchived returns the largest number of unarchived messages on any node.
+// unarchived returns the largest backlog, on any node, of chat messages that are not yet stored in the database.
 func (o *testCluster) unarchived() (most float64) {
 	for _, n := range o.Nodes[:3] {
 		most = max(most, program.Scrape(o, n.Place.HTTP).Values["throng_unarchived_messages"])
@@ -250,9 +250,9 @@ func (o *testCluster) unarchived() (most float64) {
 	return most
 }
 
-// TestAClusterIsRestored loses all nodes and disks, and restores from the database into one node with a different shard
-// count. All writes up to the last checkpoint must survive, as must chat messages that were archived after it. The
-// database then belongs to the new cluster, which can be restored in turn.
+// TestAClusterIsRestored destroys all nodes and their disks, and restores the cluster from the database into one node
+// with a different shard count. All writes up to the last checkpoint must survive, as must chat messages that reached
+// the database after that checkpoint. The new cluster must then own the database, and be restorable in the same way.
 func TestAClusterIsRestored(t *testing.T) {
 	t.Parallel()
 	url, ctx := postgres.Start(t).Empty(t), t.Context()

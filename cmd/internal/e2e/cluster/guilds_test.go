@@ -23,8 +23,9 @@ import (
 	"github.com/thronggrid/throng/netio/client"
 )
 
-// briefCup is a module that lets the test open a short tournament. After each payout to a member of the second-placed
-// guild, it blocks on an HTTP request to the test.
+// briefCup is a Lua module that lets the test open a short tournament. After paying a prize to a member of the
+// second-placed guild, the module blocks on an HTTP request to the test, so that the test can kill the node in the
+// middle of the payout.
 const briefCup = `local nk, cup = require("nakama"), require("cup")
 nk.register_rpc(function() cup.open("brief", 12) end, "open")
 local update = nk.wallet_update
@@ -34,8 +35,9 @@ nk.wallet_update = function(user, changes, ...)
 end
 `
 
-// TestGuildCup plays the guilds example's tournament on three nodes, with bots and a browser player. It kills the node
-// that leads the tournament's shard just before the end. It then kills the node that is paying the prizes.
+// TestGuildCup plays the guilds example's tournament on three nodes, with bots and a browser player. Just before the
+// tournament ends, the test kills the node that leads the tournament's shard. It then kills the node that is paying the
+// prizes.
 func TestGuildCup(t *testing.T) {
 	t.Parallel()
 	ctx, stop := context.WithTimeout(t.Context(), 3*program.Patience)

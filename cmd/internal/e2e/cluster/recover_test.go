@@ -19,7 +19,7 @@ import (
 	"github.com/thronggrid/throng/netio/client"
 )
 
-// lossy is a cluster that loses most of its nodes.
+// lossy is a three-node test cluster for recovering from the permanent loss of two nodes.
 type lossy struct {
 	*process.Cluster
 	token string // the file with the admin token

@@ -212,8 +212,9 @@ func TestRefusedClock(t *testing.T) {
 	d.said(t, "synchronize them with NTP or chrony")
 }
 
-// TestRefusedOldCopy checks that a node started from an outdated copy of its data directory is rejected. This must hold
-// even after the copy has been started more often than the original. The nodes authenticate with certificates only.
+// TestRefusedOldCopy checks that the cluster rejects a node that starts from an outdated copy of its data directory.
+// The copy must stay rejected even when repeated starts have raised its start count (incarnation) above the original's.
+// The nodes authenticate with certificates only.
 func TestRefusedOldCopy(t *testing.T) {
 	certificates := program.PeerCertificate(t)
 	d := newFirstNode(t, certificates...)

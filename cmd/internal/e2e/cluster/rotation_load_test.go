@@ -49,8 +49,8 @@ func (l *rotationLoad) awaitProgress() {
 		func() bool { return l.rounds.Load() > rounds+4 && l.batches.Load() > batches })
 }
 
-// round logs in at the first node, and then tries each secret in s on the second node. The valid argument is whether
-// the nodes should accept the secrets. It returns the session token.
+// round logs in at the node from, and then tries each secret in s on the node to. Set valid if the nodes should accept
+// these secrets. It returns the session token.
 func (l *rotationLoad) round(from, to *rotatingNode, s secretSet, token string, valid bool) string {
 	basic := "Basic " + base64.StdEncoding.EncodeToString([]byte(s["api"]+":"))
 	token = cmp.Or(token,

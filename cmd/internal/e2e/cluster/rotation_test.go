@@ -166,7 +166,9 @@ func TestRotateAllSecrets(t *testing.T) {
 		c.stop()
 		c.write(t, s[0], s[1])
 		c.start(t)
-		status := a.awaitStatus(t, "on nodes 1, 3;", []int{8, 7, 8}[step]) // 7: reordered CAs count as equal
+		// The numbers are how many secrets differ between nodes in each step. The second step has one fewer, because it
+		// only reorders the CA certificates and their order is ignored.
+		status := a.awaitStatus(t, "on nodes 1, 3;", []int{8, 7, 8}[step])
 		for name := range old {
 			for _, value := range []string{old[name], next[name]} {
 				if name != "api" && strings.Contains(status+a.log(), value[30:46]) { // the API key is public

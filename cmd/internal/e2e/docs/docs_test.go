@@ -23,7 +23,7 @@ func TestMain(m *testing.M) { program.Main(m) }
 // norunMax limits the number of code blocks marked norun. Each must give a reason.
 const norunMax = 30
 
-// TestDocs runs each page's code blocks in order. See docs/internals/testing.md.
+// TestDocs runs the code blocks of each documentation page in order. See docs/internals/testing.md.
 func TestDocs(t *testing.T) {
 	norun := 0
 	for _, p := range page.All(t, root) {

@@ -20,8 +20,8 @@ const exampleNode = "../../../../docs/examples/node"
 
 const exampleRoom = "lobby"
 
-// TestNodeExample runs the Node.js client against a server and the golden vectors, to show that docs/protocol.md is
-// enough to write a correct client.
+// TestNodeExample runs the example Node.js client against a server and against recorded protocol messages. This shows
+// that docs/protocol.md is enough to write a correct client.
 func TestNodeExample(t *testing.T) {
 	needsNode(t)
 	t.Parallel()
@@ -128,8 +128,8 @@ func runNode(t *testing.T, file string, args ...string) {
 	}
 }
 
-// readExample returns one file of the example. It reads them all, so that a change to any of them invalidates the test
-// cache.
+// readExample returns one file of the Node.js example. It also reads the example's other files, because go test
+// invalidates a cached result only if a file that the test opened has changed.
 func readExample(t *testing.T, name string) string {
 	t.Helper()
 	files, err := filepath.Glob(filepath.Join(exampleNode, "*.*"))

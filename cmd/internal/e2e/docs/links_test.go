@@ -12,7 +12,8 @@ import (
 	"github.com/thronggrid/throng/cmd/internal/e2e/page"
 )
 
-// Patterns for local links and headings. Code blocks are removed first because they can resemble both.
+// Patterns for links, code blocks and headings in Markdown. Code blocks are removed before the other patterns are
+// applied, because code can look like a link or a heading.
 var (
 	links    = regexp.MustCompile(`\]\(([^)#:]*)(?:#([^)]*))?\)`)
 	fences   = regexp.MustCompile("(?ms)^ *```.*?^ *```$")

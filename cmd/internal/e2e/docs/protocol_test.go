@@ -143,7 +143,7 @@ func goesOverTheWire(kind grid.Kind) bool {
 	return low > 0 && low < 0x80 || low >= 0xe0 && low < 0xf0
 }
 
-// TestProtocolListsAllReasons checks the table of close reasons against package wire.
+// TestProtocolListsAllReasons checks that docs/protocol.md lists the same connection close reasons as package wire.
 func TestProtocolListsAllReasons(t *testing.T) {
 	var want, got []string
 	for _, e := range wire.Reasons() {
@@ -157,7 +157,8 @@ func TestProtocolListsAllReasons(t *testing.T) {
 	}
 }
 
-// TestProtocolListsAllCodes checks that every error code is in the table or listed as never sent.
+// TestProtocolListsAllCodes checks that docs/protocol.md has every error code, either in its table of codes or among
+// the codes that are never sent.
 func TestProtocolListsAllCodes(t *testing.T) {
 	page := readProtocol(t)
 	names := map[string]string{}
@@ -194,7 +195,7 @@ func TestProtocolExample(t *testing.T) {
 	}
 }
 
-// TestProtocolLimits checks the table of limits against the constants.
+// TestProtocolLimits checks that the table of limits in docs/protocol.md matches the Go constants.
 func TestProtocolLimits(t *testing.T) {
 	limits := map[string][]int{
 		"frame from a client":              {wire.HelloBytesMax, wire.FrameBytesMax},

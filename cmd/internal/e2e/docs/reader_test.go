@@ -21,7 +21,7 @@ import (
 )
 
 const (
-	// blockTimeout is how long a block may run.
+	// blockTimeout is how long one code block from the documentation may run.
 	blockTimeout = 5 * time.Minute
 	// firstPort is the lowest port in the docs. The first node uses 7400 to 7402, the second 7410 to 7412, and so on.
 	firstPort = 7400
@@ -78,7 +78,7 @@ func newReader(t *testing.T) *reader {
 	return r
 }
 
-// checkout creates the simulated checkout.
+// checkout creates a temporary stand-in for the repository, in which the documentation's commands run.
 func (r *reader) checkout(top string) {
 	entries, err := os.ReadDir(root)
 	r.must(err)
@@ -97,7 +97,7 @@ serve) shift; exec throng serve --client-addr 127.0.0.1:7400 --http-addr 127.0.0
 cluster) shift; exec throng cluster --port "$(echo :7400 | cut -c2-)" "$@" ;;
 *) THRONG_HTTP_ADDR=${THRONG_HTTP_ADDR:-127.0.0.1:7401} exec throng "$@" ;;
 esac`, "exec throng", "exec "+program.Path(r.t))))
-	// The binary already exists, so make skips its build target.
+	// Wrap make so that it skips the build target, because the test already provides bin/throng.
 	script(r.t, filepath.Join(top, "path", "make"), `exec `+lookPath(r.t, "make")+` -o build "$@"`)
 }
 
@@ -192,7 +192,7 @@ func (r *reader) file(b *page.Block) {
 	r.must(os.WriteFile(filepath.Join(r.here(), b.Opts["file"]), []byte(r.ports.Replace(b.Text)), 0o600))
 }
 
-// here returns the working directory of the next sh block.
+// here returns the working directory in which the page's next shell code block will run.
 func (r *reader) here() string {
 	out, err := r.command(context.Background(), r.resume()+"pwd").Output()
 	r.must(err)

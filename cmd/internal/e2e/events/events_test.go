@@ -65,8 +65,8 @@ type story struct {
 	studio, ada, bob *client.Client
 	names            []string // pairs of an id and the readable name that replaces it
 	seen             int      // number of event lines checked so far
-	// turns is the index of the first event line after turn-based matches began, or 0. Notification events from there
-	// on are ignored, because these matches send them late.
+	// turns is the index of the first event line after the test began playing turn-based matches, or 0. Notification
+	// events from that line on are ignored, because turn-based matches send their notifications asynchronously.
 	turns int
 }
 
@@ -272,7 +272,8 @@ func (s *story) accounts() {
 	s.want("account.banned ada true", "session.ended ada", "account.deleted bob")
 }
 
-// TestKilled checks that undelivered events survive SIGKILL and that log replay does not emit events again.
+// TestKilled checks that undelivered events survive SIGKILL. It also checks that replaying the Raft log at the next
+// start does not emit old events again.
 func TestKilled(t *testing.T) {
 	t.Parallel()
 	var mu sync.Mutex

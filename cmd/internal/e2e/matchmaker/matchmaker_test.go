@@ -19,7 +19,8 @@ import (
 
 func TestMain(m *testing.M) { program.Main(m) }
 
-// scenario is a test scenario. Its players use a unique game mode so that they match only each other.
+// scenario is one matchmaker test on a shared server. Its players use a unique game mode, so that they are matched only
+// with each other.
 type scenario struct {
 	*testing.T
 	ctx        context.Context
@@ -40,7 +41,7 @@ func (s *scenario) ticket(size int, more string) matchmaker.Ticket {
 		Properties: fmt.Sprintf(`{"mode":%q%s}`, s.mode, more)}
 }
 
-// queue connects a player and adds a ticket.
+// queue connects a player and adds a matchmaker ticket for a match of the given size.
 func (s *scenario) queue(name string, size int, more string) *client.Client {
 	s.Helper()
 	c := s.dial(name, nil)
@@ -159,7 +160,8 @@ func aNamedMatch(s *scenario) {
 	}
 }
 
-// aBrokenHook checks that players get a relayed match if the hook returns an invalid id.
+// aBrokenHook checks that matched players get a relayed match if the Lua hook that picks their match returns an invalid
+// id.
 func aBrokenHook(s *scenario) {
 	const more = `,"match":"no id"`
 	if m := s.together(s.queue("ann", 2, more), s.queue("bob", 2, more)); m.Named {
@@ -167,7 +169,8 @@ func aBrokenHook(s *scenario) {
 	}
 }
 
-// anOverride checks that the override hook can restrict matches to players of similar skill.
+// anOverride checks that a Lua hook which overrides the matchmaker's choices can restrict matches to players of similar
+// skill.
 func anOverride(s *scenario) {
 	ann, bob := s.queue("ann", 2, `,"skill":1`), s.queue("bob", 2, `,"skill":50`)
 	if s.together(bob, s.queue("cat", 2, `,"skill":51.5`)); !s.waits(ann) {
@@ -189,8 +192,8 @@ func hooks(s *scenario) {
 	}
 }
 
-// aTicketThatLingers checks that a ticket delayed for batching gets a reply even if no further ticket arrives. It adds
-// 300 tickets so that at least one is delayed.
+// aTicketThatLingers covers a matchmaker ticket that the server holds back to batch it with later tickets. The client
+// must get a reply even if no further ticket arrives. The test adds 300 tickets so that at least one is held back.
 func aTicketThatLingers(s *scenario) {
 	c := s.dial("a", nil)
 	for range 300 {

@@ -48,8 +48,8 @@ func TestPartyRequestFollowsTheAccount(t *testing.T) {
 	})
 }
 
-// TestHeirOfAGroup checks which member becomes a group's next superadmin. Each case lists the members by seniority, and
-// + marks an existing superadmin.
+// TestHeirOfAGroup checks which member becomes a group's next superadmin. Each case lists the members in the order in
+// which they joined, and + marks an existing superadmin.
 func TestHeirOfAGroup(t *testing.T) {
 	for _, c := range []struct{ members, want []string }{
 		{[]string{"banned", "shadowed", "honest"}, []string{"honest"}},

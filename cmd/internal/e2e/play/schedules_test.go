@@ -29,7 +29,8 @@ func TestSchedulesAcrossAnUpgrade(t *testing.T) {
 		w.want("new syntax in a job", publish("0 0 L * *"), fault.InvalidArgument)
 		w.shards.SetLevel(3)
 		w.want("a job", publish(stepAndMonday), fault.OK)
-		w.shards.Tick(time.Now().Add(time.Hour).UnixMicro()) // expire request ids, so that the job is the next timer
+		// Let the stored ids of earlier requests expire, so that the next timer due is the scheduled job's.
+		w.shards.Tick(time.Now().Add(time.Hour).UnixMicro())
 		w.want("the job is due", time.UnixMicro(w.shards.Due()).UTC().Format("01-02"), "01-03")
 		for _, c := range [][3]string{{"old", stepAndMonday, "05-01"}, {"new", stepAndMonday, "01-03"},
 			{"new", stepAndMonday, "01-03"}, {"last", "0 0 L * *", "01-31"}} {

@@ -80,8 +80,8 @@ func TestBlockAfterMatchmaking(t *testing.T) {
 	})
 }
 
-// TestRelease checks that sessions on a lost gateway are removed from their parties and lose their matchmaker tickets.
-// Resumable sessions must not be ended.
+// TestRelease checks that sessions which were connected to a lost node are removed from their parties and lose their
+// matchmaker tickets. Resumable sessions must not be ended.
 func TestRelease(t *testing.T) {
 	inWorld(t, func(w *world) {
 		healthy, lost := w.connect("ada"), w.connectAt("ada", 2, session.Secret{})

@@ -1,4 +1,4 @@
-// Package play_test tests game features in combination, on a grid in memory.
+// Package play_test tests game features in combination, using in-memory shards instead of a server.
 package play_test
 
 import (
@@ -84,7 +84,8 @@ func (w *world) connectAt(name string, node uint32, secret session.Secret) grid.
 		Address: grid.Address{Session: r.Session, Origin: open.Origin, Conn: open.Conn}}
 }
 
-// startMatcher starts the matchmaker. It returns a map that collects the usernames passed to the override hook.
+// startMatcher starts the matchmaker. It returns a map that collects the usernames on the tickets which the matchmaker
+// proposes to match.
 func (w *world) startMatcher() map[string]bool {
 	seen := map[string]bool{}
 	override := func(_ context.Context, tickets []matchmaker.Entrant, groups [][]int) [][]int {

@@ -44,8 +44,8 @@ func say(t *testing.T, s game.Server, content string) {
 	s.AwaitArchive(t)
 }
 
-// checkLobby checks the lobby's archived history. It sends one more message, and then enough filler that the earlier
-// messages must be read from the database.
+// checkLobby checks the history of the test's chat room. It sends one more message, followed by enough filler to push
+// the earlier messages out of memory, so that they must be read from the database.
 func checkLobby(t *testing.T, s game.Server, want ...string) {
 	t.Helper()
 	say(t, s, "restored")

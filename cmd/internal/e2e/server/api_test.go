@@ -19,7 +19,8 @@ func apiKeyOf(key string) string {
 	return "Basic " + base64.StdEncoding.EncodeToString([]byte(key+":"))
 }
 
-// TestReloadAPI checks that adding trusted proxies disables the default API key, and removing them enables it again.
+// TestReloadAPI checks that setting trusted_proxies on a running node disables the publicly known default API key,
+// because a proxy makes the node reachable from outside. Clearing the setting must enable the key again.
 func TestReloadAPI(t *testing.T) {
 	file := filepath.Join(t.TempDir(), "throng.yaml")
 	write := func(text string) { program.Must(t, os.WriteFile(file, []byte(text), 0o600)) }

@@ -27,7 +27,8 @@ var largeRecords = flag.Int("records", 20_000,
 const (
 	largeBoards = 10
 	largeRooms  = 10
-	largePhase  = 10 * time.Microsecond // measuring time per record for the baseline without a backup
+	// largePhase times the number of records is how long the test measures the node without a backup.
+	largePhase = 10 * time.Microsecond
 )
 
 // TestABackupOfALargeNode logs a node's memory use and request latency with and without a backup. It fails only if the

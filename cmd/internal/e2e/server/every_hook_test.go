@@ -16,7 +16,7 @@ import (
 )
 
 // spy is a Lua module that registers before and after hooks. The test replaces NAMES with the requests to hook. The RPC
-// "heard" returns the hooks that ran since its last call, and its payload sets how the hooks behave next.
+// "heard" returns the hooks that ran since the RPC was last called. The RPC's payload sets how the hooks behave next.
 const spy = `
 local nk = require("nakama")
 local function hear(what) nk.localcache_put("heard", nk.localcache_get("heard", "") .. what .. " ") end
@@ -296,7 +296,7 @@ func TestLoginHooks(t *testing.T) {
 	}
 }
 
-// referee is a module that doubles op codes and rejects op code 13.
+// referee is a Lua module whose hook doubles the op code of each match data message, and rejects op code 13.
 const referee = `
 local nk = require("nakama")
 nk.register_rt_before(function(context, envelope)

@@ -13,8 +13,8 @@ import (
 	"github.com/thronggrid/throng/netio/client"
 )
 
-// TestStudioTokenOverHTTP checks that an external JWT sent as a custom id identifies the same player as on the binary
-// protocol.
+// TestStudioTokenOverHTTP logs in over HTTP with an external JWT in place of a custom id. The JWT must identify the
+// same player as it does on the binary protocol.
 func TestStudioTokenOverHTTP(t *testing.T) {
 	dir := t.TempDir()
 	secret, file := strings.Repeat("s", 32), filepath.Join(dir, "jwt.key")

@@ -101,7 +101,8 @@ func TestBlockedLog(t *testing.T) {
 	}
 }
 
-// TestTheSecondSignalOfAContainer checks that a second signal also terminates PID 1, with that signal's exit code.
+// TestTheSecondSignalOfAContainer runs a node as PID 1, as in a container. A second SIGTERM must end the node
+// immediately, with exit code 128 plus the signal's number.
 func TestTheSecondSignalOfAContainer(t *testing.T) {
 	t.Parallel()
 	first := &syscall.SysProcAttr{Cloneflags: syscall.CLONE_NEWPID}

@@ -14,8 +14,8 @@ import (
 	"github.com/thronggrid/throng/cmd/internal/cli/root"
 )
 
-// TestMain makes the test binary act as the throng command. The usual binary, program.Path, is built with a simulated
-// next feature level, so these tests could not read the data that it writes.
+// TestMain makes the test binary act as the throng command. Other tests run the binary at program.Path, but that is
+// built with a simulated future feature level, and writes data that the code in this test binary cannot read.
 func TestMain(m *testing.M) {
 	if err := program.RaiseParallelism(); err != nil {
 		panic(err)

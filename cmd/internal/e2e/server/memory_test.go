@@ -24,7 +24,8 @@ func TestMemoryLimitRefusesBeforeTheServerDies(t *testing.T) {
 	t.Parallel()
 	const limit = 64 << 20
 	dir := t.TempDir()
-	// Run a binary built without the race detector, which is too costly for 64 MiB of records.
+	// Run a binary built without the race detector, because writing 64 MiB of records is too costly with the detector
+	// on.
 	addr, server := program.StartCommand(t, exec.Command(program.Path(t),
 		program.ServeArgs(dir, "--memory-limit", fmt.Sprint(limit))...))
 	ctx, cancel := context.WithTimeout(t.Context(), program.Patience)

@@ -60,7 +60,7 @@ func TestRootWorksOnAServicesData(t *testing.T) {
 	}
 }
 
-// killedAsRoot starts a node as root on the service's directory, and kills it.
+// killedAsRoot starts a node as root on a data directory that belongs to another user, and kills the node.
 func killedAsRoot(t *testing.T, dir, data string) {
 	t.Helper()
 	serve := exec.Command("sh", "-c", "umask 077; exec ./throng serve --data-dir "+data+

@@ -49,7 +49,7 @@ func TestRefusedOrders(t *testing.T) {
 			t.Errorf("%s: exit code %d, %s, want %d and %q", line, code, said, want.code, want.text)
 		}
 	}
-	// The node must reject a plan whose slot table version is newer than its own.
+	// The node must reject a resharding plan that was made for a newer slot table than the node has.
 	r, err := http.NewRequestWithContext(t.Context(), http.MethodPost,
 		"http://"+addr+"/admin/reshard?add=1&version=99", http.NoBody)
 	program.Must(t, err)

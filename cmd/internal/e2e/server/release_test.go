@@ -79,7 +79,8 @@ func checkReleaseServes(t *testing.T, inside func(...string) *exec.Cmd) {
 	}
 }
 
-// TestUnit checks that systemd accepts the unit and its cluster drop-in, without installing the program.
+// TestUnit checks that systemd accepts throng.service and its drop-in file for clusters. The test does not install the
+// program.
 func TestUnit(t *testing.T) {
 	analyze, err := exec.LookPath("systemd-analyze")
 	needs.Met(t, err)

@@ -83,7 +83,8 @@ func (n *slowNode) until(text string) (line string) {
 func (n *slowNode) reload(text string) {
 	n.t.Helper()
 	n.write(text)
-	// Send SIGHUP twice. Reloads run in order, so once the second is logged, the first has finished.
+	// Send SIGHUP twice. Reloads run one at a time, so a log line from the second reload proves that the first has
+	// finished.
 	for _, said := range []string{`"key":"slow_request"`, "nothing has changed"} {
 		if err := n.process.Signal(syscall.SIGHUP); err != nil {
 			n.t.Fatal(err)

@@ -301,7 +301,7 @@ func TestStatusOverTheRealtimeSocket(t *testing.T) {
 		s.until(`"joins":[{"user_id":"`+bobs, `"status":"back"}],"leaves":[{`, `"status":"in the forest"}]}}`)
 	}
 	for _, what := range []string{"follow", "unfollow"} {
-		for round := range 3 { // three rounds exceed a session's limit on streams
+		for round := range 3 { // three rounds follow more users than a session's limit on streams
 			many := make([]string, 100) // more users than the limit on pending requests
 			for i := range many {
 				many[i] = `"` + grid.UserID(wire.ProviderCustom, fmt.Sprint("custom-", round, "-", i)).String() + `"`

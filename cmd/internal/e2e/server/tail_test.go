@@ -85,8 +85,8 @@ func (k *talk) say() {
 	*k.sent++
 }
 
-// until sends batches of messages until the callback accepts the number of messages in memory. It then verifies the
-// whole history.
+// until sends batches of chat messages until enough returns true for the number of messages that the room holds in
+// memory. It then verifies the room's whole history.
 func (k *talk) until(say int, enough func(held int) bool) {
 	k.Helper()
 	for end := time.Now().Add(program.Patience); ; time.Sleep(time.Millisecond) {

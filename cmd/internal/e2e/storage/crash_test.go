@@ -47,7 +47,7 @@ type history struct {
 	over    bool
 }
 
-// note records a batch's outcome and reports whether the client should keep writing.
+// note records the outcome of a batch of storage writes, and reports whether the client should keep writing.
 func (h *history) note(name string, b *batch) (more bool) {
 	h.Lock()
 	defer h.Unlock()
@@ -124,7 +124,7 @@ func start(t *testing.T, dir, addr string) (kill func()) {
 	return ended
 }
 
-// read returns the shared objects, or nil if the read fails.
+// read returns the storage objects with the given keys, or nil if the read fails.
 func read(t *testing.T, c *client.Client, keys []string) []storage.Object {
 	ids := make([]storage.ObjectID, len(keys))
 	for i, key := range keys {
@@ -137,7 +137,7 @@ func read(t *testing.T, c *client.Client, keys []string) []storage.Object {
 	return found
 }
 
-// write conditionally replaces a random set of objects.
+// write replaces a random set of storage objects in one batch, on condition that none has changed since it was read.
 func write(t *testing.T, c *client.Client, h *history, name string) (more bool) {
 	var keys []string
 	for _, i := range rand.Perm(objects)[:together] {

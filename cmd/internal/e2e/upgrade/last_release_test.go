@@ -58,8 +58,8 @@ func singleNode(t *testing.T, old string) {
 	g.Finish(t, upgraded.Node)
 }
 
-// stoppedNode restores an offline backup made by the last release. Such backups do not record that the node used a
-// database.
+// stoppedNode restores a backup that the last release made of a stopped node. Such a backup does not record that the
+// node used a database.
 func stoppedNode(t *testing.T, old string) {
 	dir, url := t.TempDir(), postgres.Start(t).Empty(t)
 	var g *game.Game

@@ -32,7 +32,8 @@ func buildRelease(t *testing.T, release string) (path string, err error) {
 	return build(t, dir), nil
 }
 
-// build compiles throng from the source directory. Unlike program.Path, the binary has no simulated next feature level.
+// build compiles throng from the source directory. The result is an ordinary binary, whereas the binary that other
+// tests use (program.Path) simulates a future feature level.
 func build(t *testing.T, source string) string {
 	t.Helper()
 	// Only this test uses the binary, so skip optimisation to compile faster.

@@ -38,7 +38,7 @@ type keptBoard struct {
 	Records map[int64][]leaderboard.Record // keyed by the end time of the board's period
 }
 
-// releasedBoards are boards of every kind.
+// releasedBoards lists the leaderboards in the test data of earlier releases. There is one of every kind.
 var releasedBoards = []leaderboard.CreateRequest{
 	{Board: "best", Metadata: `{"title":"Best"}`},
 	{Board: "laps", Sort: leaderboard.Ascending, Authoritative: true},

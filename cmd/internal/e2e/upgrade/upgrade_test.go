@@ -113,7 +113,8 @@ func newUpgrade(t *testing.T, throng string, args ...string) *upgrade {
 	return u
 }
 
-// write keeps submitting scores and changing a status. The simulated next feature level handles statuses differently.
+// write keeps submitting scores and changing the player's status. Status changes are included because the test binary's
+// simulated future feature level applies them differently.
 func (u *upgrade) write(ctx context.Context) {
 	for {
 		_, err := u.player.Submit(ctx, leaderboard.SubmitRequest{Board: upgradeBoard, Score: u.writes.Load() + 1})
@@ -152,7 +153,7 @@ func (u *upgrade) stop() {
 	if err != nil {
 		u.Fatal(err)
 	}
-	// The cancelled write may have been applied too.
+	// The write that was in flight when the writer was cancelled may have been applied, so allow one more point.
 	if got, want := page.Records[0].Score, u.writes.Load(); got != want && got != want+1 {
 		u.Errorf("a score of %d, and %d was acknowledged", got, want)
 	}

@@ -73,8 +73,9 @@ func TestRoundTrip(t *testing.T) {
 
 func TestDecodeOtherVersions(t *testing.T) {
 	for wire, want := range map[string]sample{
-		"\x92\xa1a\xc0":                    {Name: "a"},             // only the required fields
-		"\x95\xa0\xc0\xc0\x90\x01":         {},                      // Edit is ignored without Remove
+		"\x92\xa1a\xc0": {Name: "a"}, // only the required fields
+		// Edit is ignored without Remove, because the two fields are grouped
+		"\x95\xa0\xc0\xc0\x90\x01":         {},
 		"\x97\xa0\xc0\xc0\x90\x01\xc3\x90": {Edit: 1, Remove: true}, // an unknown trailing field is skipped
 		"\x94\xa0\xc0\xc0\x91\x92\x7f\xc0": {Items: []item{{9}}},    // Count is clamped; an unknown field is skipped
 	} {

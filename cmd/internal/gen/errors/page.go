@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"strings"
 
+	"github.com/thronggrid/throng/cmd/internal/cli"
 	"github.com/thronggrid/throng/cmd/internal/gen/generated"
 )
 
@@ -38,7 +39,7 @@ func (t *table) reasonsPart() string {
 	b.WriteString("| reason | name | reconnect | the SDK's error |\n| --- | --- | --- | --- |\n")
 	for _, r := range t.Reasons {
 		fmt.Fprintf(&b, "| %d | [%s](#%s) | %s | %s |\n",
-			r.Number, r.Name, r.anchor(), yes(r.Reconnect), r.Code)
+			r.Number, r.Name, r.anchor(), cli.Yes(r.Reconnect), r.Code)
 	}
 	for _, r := range t.Reasons {
 		fmt.Fprintf(&b, "\n### %d %s\n\n%s\n\n",
@@ -52,13 +53,6 @@ func (t *table) reasonsPart() string {
 // anchor returns the Markdown anchor of the reason's heading.
 func (r *reason) anchor() string {
 	return fmt.Sprintf("%d-%s", r.Number, strings.ReplaceAll(r.Name, " ", "-"))
-}
-
-func yes(b bool) string {
-	if b {
-		return "yes"
-	}
-	return "no"
 }
 
 // item writes a Markdown list item with who as its bold label. It skips the item if text is the

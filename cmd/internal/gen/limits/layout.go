@@ -2,6 +2,7 @@ package main
 
 import (
 	"bytes"
+	"cmp"
 	"fmt"
 	"maps"
 	"regexp"
@@ -11,6 +12,9 @@ import (
 	"time"
 
 	"go.yaml.in/yaml/v3"
+
+	"github.com/thronggrid/throng/cmd/internal/cli"
+	"github.com/thronggrid/throng/cmd/internal/config"
 )
 
 // layout is the parsed form of groups.yaml.
@@ -42,22 +46,16 @@ func readLayout(source []byte) (*layout, error) {
 
 // missing returns the limit constants that groups.yaml does not list.
 func (l *layout) missing(found map[string]limit) []string {
-	named := map[string]bool{}
+	rest := maps.Clone(found)
 	for _, name := range l.None {
-		named[name] = true
+		delete(rest, name)
 	}
 	for _, g := range l.Groups {
 		for _, line := range g.Limits {
-			named[line.Limit] = true
+			delete(rest, line.Limit)
 		}
 	}
-	var out []string
-	for _, name := range slices.Sorted(maps.Keys(found)) {
-		if !named[name] {
-			out = append(out, name)
-		}
-	}
-	return out
+	return slices.Sorted(maps.Keys(rest))
 }
 
 // tables renders a Markdown table for each group of limits in groups.yaml.
@@ -93,10 +91,7 @@ func (n *line) row(found map[string]limit) (string, error) {
 	if f.unknown {
 		return "", fmt.Errorf("the value of %s cannot be evaluated: write it as a number", n.Limit)
 	}
-	bounds := n.Bounds
-	if bounds == "" {
-		bounds = f.comment
-	}
+	bounds := cmp.Or(n.Bounds, f.comment)
 	if bounds == "" {
 		return "", fmt.Errorf("%s has no comment: add one that describes the limit", n.Limit)
 	}
@@ -166,4 +161,37 @@ func span(d time.Duration) string {
 		}
 	}
 	return d.String()
+}
+
+// keyTables renders one table for each configuration section that contains limits.
+func (l *layout) keyTables() (string, error) {
+	var b strings.Builder
+	named := 0
+	for _, s := range config.Default().Sections() {
+		title, limits := l.Sections[s.Title]
+		if !limits {
+			continue
+		}
+		if b.Len() > 0 {
+			b.WriteByte('\n')
+		}
+		fmt.Fprintf(&b, "### %s\n\n"+
+			"| key | applies to | default | range | reloads | if exceeded |\n"+
+			"| --- | --- | --- | --- | --- | --- |\n", title)
+		for _, k := range s.Keys {
+			hit, ok := l.Keys[k.Name]
+			if !ok {
+				return "", fmt.Errorf("add %s to keys, with the effect of exceeding it", k.Name)
+			}
+			named++
+			doc := strings.ReplaceAll(k.Doc, "`", "")
+			fmt.Fprintf(&b, "| `%s` | %s | %s | %s | %s | %s |\n",
+				k.Name, doc, k.Default(), k.Range(), cli.Yes(k.Reloadable), linked(hit))
+		}
+	}
+	if named != len(l.Keys) {
+		return "", fmt.Errorf("keys has %d entries but only %d are known limits: remove the rest",
+			len(l.Keys), named)
+	}
+	return b.String(), nil
 }

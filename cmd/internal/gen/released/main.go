@@ -110,16 +110,10 @@ func exported(p *types.Package) (all []types.Object) {
 // methods.
 func (l *listing) reach(t types.Type) {
 	switch t := t.(type) {
-	case *types.Pointer:
-		l.reach(t.Elem())
-	case *types.Slice:
-		l.reach(t.Elem())
-	case *types.Array:
-		l.reach(t.Elem())
 	case *types.Map:
 		l.reach(t.Key())
 		l.reach(t.Elem())
-	case *types.Chan:
+	case interface{ Elem() types.Type }: // a pointer, slice, array or channel
 		l.reach(t.Elem())
 	case *types.Signature:
 		for _, tuple := range []*types.Tuple{t.Params(), t.Results()} {

@@ -27,7 +27,7 @@ import (
 type liveFixture struct {
 	fixture
 	callers map[caller]*actor
-	eveConn *wireClient // Eve's connection
+	eveConn *wireClient // the connection of the second test player, Eve
 	state   string      // the fixture's observable state right after setup
 }
 
@@ -60,7 +60,7 @@ func (v *testServer) fixture(t *testing.T) *liveFixture {
 	return s
 }
 
-// player logs a player in on every protocol. HTTP comes first because it sets the username.
+// player logs a player in on every protocol. The HTTP login comes first, because that login sets the username.
 func (v *testServer) player(t *testing.T, name string) *actor {
 	t.Helper()
 	id := "id-of-" + name
@@ -184,8 +184,8 @@ func (s *liveFixture) createTurnMatch(t *testing.T) {
 	})
 }
 
-// snapshot returns the fixture's observable state: the backend's reply to every read, the pushes that Eve has received,
-// and whether the player's token is valid.
+// snapshot returns the test fixture's observable state: the backend's reply to every read, the pushes that the second
+// player (Eve) has received, and whether the first player's token is valid.
 func (v *testServer) snapshot(s *liveFixture) string {
 	var b strings.Builder
 	for _, g := range groups() {

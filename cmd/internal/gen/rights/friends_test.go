@@ -9,8 +9,8 @@ import (
 	"github.com/thronggrid/throng/grid/notification"
 )
 
-// befriend makes Eve a friend of the fixture's player and of the other calling player. It also sends the fixture's
-// player a notification.
+// befriend makes the test player Eve a friend of both players who send requests: the owner of the fixture's data and
+// the outsider. It also sends the owner a notification.
 func (s *liveFixture) befriend(t *testing.T) {
 	t.Helper()
 	ctx, backend := t.Context(), s.callers[backend].sdk

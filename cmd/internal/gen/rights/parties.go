@@ -21,7 +21,7 @@ func (s *fixture) party(which byte) grid.ID {
 	return id
 }
 
-// listsParty returns a search for Eve's party, whose label is the fixture's name.
+// listsParty returns a search that finds the party of the second test player (Eve) by its label.
 func (s *fixture) listsParty() *directory.Search {
 	return &directory.Search{Query: "+label:" + s.name}
 }

@@ -1,9 +1,14 @@
 package main
 
-import "strings"
+import (
+	"slices"
+	"strings"
+
+	"github.com/thronggrid/throng/cmd/internal/cli"
+)
 
 // relationTable lists permissions that depend on a player's relationship to another player, a group
-// or the game. Its test puts the two players on different nodes.
+// or the game. The tests of these permissions connect the two players involved to different nodes.
 type relationTable struct {
 	title     string
 	relations []string // the column headings
@@ -66,17 +71,11 @@ func documentRelations(all []relationTable) string {
 		}
 		b.WriteString("### " + t.title + "\n\n")
 		row(&b, "", t.relations...)
-		heads := make([]string, len(t.relations))
-		for i := range heads {
-			heads[i] = "---"
-		}
-		row(&b, "---", heads...)
+		row(&b, "---", slices.Repeat([]string{"---"}, len(t.relations))...)
 		for _, r := range t.rules {
 			cells := make([]string, len(r.may))
 			for i, may := range r.may {
-				if cells[i] = "no"; may == 'y' {
-					cells[i] = "yes"
-				}
+				cells[i] = cli.Yes(may == 'y')
 			}
 			row(&b, r.what, cells...)
 		}

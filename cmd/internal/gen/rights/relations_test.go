@@ -35,7 +35,8 @@ type person struct {
 	cid    int
 }
 
-// pair holds the acting player, the other player, and the objects that they share.
+// pair holds two test players: one attempts an action that involves the other. It also holds the group, party and
+// matches that the actions use.
 type pair struct {
 	player, other *person
 	backend       *client.Client
@@ -98,8 +99,8 @@ func (x *person) tell(message string) bool {
 	}
 }
 
-// tries maps each row of the relationship tables to functions that attempt its action, one per protocol. Each function
-// undoes its own changes.
+// tries maps each action in relationTables, such as "send a friend request", to functions that attempt the action, one
+// per protocol. Each function undoes its own changes.
 var tries = map[string][]func(context.Context, *pair) bool{
 	"send a friend request": {
 		func(ctx context.Context, p *pair) bool {
@@ -274,7 +275,7 @@ func (x *person) shows(request, text string) bool {
 	return strings.Contains(reply, text)
 }
 
-// invited reports whether the other player has received a friend request, and withdraws it.
+// invited reports whether p.other has received a friend request from p.player, and withdraws that request.
 func (p *pair) invited(ctx context.Context) bool {
 	state := friend.Received
 	all, err := p.other.sdk.Friends(ctx, friend.ListRequest{State: &state})

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"fmt"
 	"strings"
 
@@ -53,9 +54,4 @@ func documentTokens(all []token) string {
 
 // answer returns the error code expected when this credential is used to log in over the binary
 // protocol.
-func (t *token) answer() fault.Code {
-	if t.hello == fault.OK {
-		return fault.Unauthenticated
-	}
-	return t.hello
-}
+func (t *token) answer() fault.Code { return cmp.Or(t.hello, fault.Unauthenticated) }

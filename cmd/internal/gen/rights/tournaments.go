@@ -5,8 +5,8 @@ import (
 	"github.com/thronggrid/throng/grid/tournament"
 )
 
-// cup and final name the fixture's two tournaments, which both limit attempts. The player has
-// joined the first and used an attempt in the second.
+// cup and final name the test fixture's two tournaments, which both limit the attempts per player.
+// The fixture's player has joined the cup, and has used an attempt in the final.
 func (s *fixture) cup() string   { return s.name + "-cup" }
 func (s *fixture) final() string { return s.name + "-final" }
 

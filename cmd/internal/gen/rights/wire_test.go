@@ -43,7 +43,8 @@ func dialWire(addr, provider, credential string) (*wireClient, error) {
 	return w, err
 }
 
-// ask sends a request and returns the reply as text. Writes are sent without a request number.
+// ask sends a request and returns the reply as text. Writes omit the request number that the server uses to detect
+// retries.
 func (w *wireClient) ask(r *request, s *fixture) (string, error) {
 	q := r.about(s)
 	var body []byte

@@ -67,7 +67,8 @@ func Open(
 	return n, n.Shards.Ready(ctx)
 }
 
-// start starts the shards without their meta group.
+// start starts the shards from the stored slot table. The meta group, which normally supplies that
+// table, is not started.
 func (n *Node) start(dir string) error {
 	is, err := cluster.ReadMembership(n.Shards)
 	if err != nil {

@@ -62,6 +62,5 @@ func atSecond(seconds int64) *time.Time {
 	if seconds == 0 {
 		return nil
 	}
-	t := time.Unix(seconds, 0).UTC()
-	return &t
+	return new(time.Unix(seconds, 0).UTC())
 }

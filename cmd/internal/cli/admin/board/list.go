@@ -3,7 +3,6 @@ package board
 import (
 	"fmt"
 	"io"
-	"text/tabwriter"
 
 	"github.com/spf13/cobra"
 
@@ -87,15 +86,11 @@ func (l *list) print(w io.Writer, boards []leaderboard.Listed, first bool) error
 		v := listRow{b.Board, b.Records, b.Sort.String(), b.Operator.String(), b.Authoritative,
 			b.Schedule, b.Stripes}
 		if !l.JSON() {
-			v.print(t)
+			fmt.Fprintf(t, "%s\t%d\t%s\t%s\t%s\t%s\t%d\n", cli.Cell(v.Board), v.Records, v.Sort,
+				v.Operator, cli.Yes(v.Authoritative), cli.Dash(v.Schedule), v.Stripes)
 		} else if err := cli.PrintJSON(w, v); err != nil {
 			return err
 		}
 	}
 	return t.Flush()
-}
-
-func (v *listRow) print(t *tabwriter.Writer) {
-	fmt.Fprintf(t, "%s\t%d\t%s\t%s\t%s\t%s\t%d\n", cli.Cell(v.Board), v.Records, v.Sort, v.Operator,
-		cli.Yes(v.Authoritative), cli.Dash(v.Schedule), v.Stripes)
 }

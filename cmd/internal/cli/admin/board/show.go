@@ -3,7 +3,6 @@ package board
 import (
 	"fmt"
 	"io"
-	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -88,13 +87,10 @@ func newShow() *cobra.Command {
 			return exit.Usagef("--limit %d: want 0 to %d", limit, leaderboard.PageRecordsMax)
 		}
 		v, err := o.view(cmd, name, limit)
-		switch {
-		case err != nil:
+		if err != nil {
 			return err
-		case o.JSON():
-			return cli.PrintJSON(cmd.OutOrStdout(), v)
 		}
-		return v.print(cmd.OutOrStdout())
+		return o.Print(cmd, v, v.print)
 	})
 	cmd.Flags().IntVar(&limit, "limit", limit, "`number` of records to show, from 0 to 1000")
 	return cmd
@@ -155,9 +151,7 @@ func (v *details) print(w io.Writer) error {
 	}
 	fmt.Fprintln(w)
 	t = cli.NewTable(w)
-	fmt.Fprintln(t, strings.Join(
-		[]string{"rank", "owner", "username", "display name", "score", "subscore", "since",
-			"metadata"}, "\t"))
+	fmt.Fprintln(t, "rank\towner\tusername\tdisplay name\tscore\tsubscore\tsince\tmetadata")
 	for i := range v.Records {
 		r := &v.Records[i]
 		fmt.Fprintf(t, "%d\t%s\t%s\t%s\t%d\t%d\t%s\t%s\n", r.Rank, r.Owner,

@@ -41,12 +41,7 @@ func newDelete() *cobra.Command {
 		if err != nil {
 			return err
 		}
-		if o.JSON() {
-			return cli.PrintJSON(cmd.OutOrStdout(), viewOf(who))
-		}
-		_, err = fmt.Fprintf(cmd.OutOrStdout(), "%s (%s) is deleted\n",
-			cli.Quote(who.Username), who.User)
-		return err
+		return o.changed(cmd, who, "is deleted")
 	})
 	cmd.Flags().BoolVar(&sure, "yes", false, "skip the confirmation prompt")
 	return cmd

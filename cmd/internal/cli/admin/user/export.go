@@ -4,20 +4,12 @@ import (
 	"encoding/json"
 	"fmt"
 	"io"
-	"time"
 
 	"github.com/spf13/cobra"
 
-	"github.com/thronggrid/throng/cmd/internal/cli/adminclient"
-	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/account"
-	"github.com/thronggrid/throng/grid/chat"
 	"github.com/thronggrid/throng/grid/core/jsontext"
-	"github.com/thronggrid/throng/grid/core/walk"
 	"github.com/thronggrid/throng/grid/fault"
-	"github.com/thronggrid/throng/grid/leaderboard"
-	"github.com/thronggrid/throng/grid/storage"
-	"github.com/thronggrid/throng/grid/wallet"
 )
 
 const exportHelp = `Export all of a player's data as one JSON object, for example to answer a
@@ -51,18 +43,19 @@ func (o *command) export(cmd *cobra.Command, who *account.FindReply) error {
 	}
 	w := &document{to: cmd.OutOrStdout()}
 	w.write(head[:len(head)-1])
+	e := exporter{cmd.Context(), &o.Client, who.User}
 	for _, list := range []struct {
 		name string
-		page func(*cobra.Command, grid.ID, []byte) (items []any, next []byte, err error)
+		page func(cursor []byte) (items []any, next []byte, err error)
 	}{
-		{"ledger", o.ledger}, {"objects", o.objects},
-		{"friends", o.friends}, {"groups", o.groups}, {"notifications", o.notifications},
-		{"records", o.records}, {"messages", o.messages}, {"matches", o.matches},
+		{"ledger", e.ledger}, {"objects", e.objects},
+		{"friends", e.friends}, {"groups", e.groups}, {"notifications", e.notifications},
+		{"records", e.records}, {"messages", e.messages}, {"matches", e.matches},
 	} {
 		w.begin(list.name)
 		for cursor, more := []byte(nil), true; more; more = cursor != nil {
 			var items []any
-			items, cursor, err = list.page(cmd, who.User, cursor)
+			items, cursor, err = list.page(cursor)
 			if fault.CodeOf(err) == fault.FailedPrecondition {
 				err = nil // a cluster without a database has no record tables to export
 			}
@@ -108,80 +101,4 @@ func (w *document) add(item any) {
 	w.write([]byte("\n"))
 	w.write(b)
 	w.comma = true
-}
-
-func (o *command) ledger(
-	cmd *cobra.Command, user grid.ID, cursor []byte,
-) (items []any, next []byte, err error) {
-	page, err := adminclient.Call(cmd.Context(), &o.Client, wallet.Ledger,
-		&wallet.LedgerRequest{User: user, Cursor: cursor})
-	for _, e := range page.Entries {
-		items = append(items, struct {
-			Number   uint64          `json:"number"`
-			Time     time.Time       `json:"time"`
-			Amounts  wallet.Amounts  `json:"amounts"`
-			Metadata json.RawMessage `json:"metadata,omitempty"`
-		}{e.Number, time.UnixMicro(e.Time).UTC(), e.Amounts, json.RawMessage(e.Metadata)})
-	}
-	return items, page.Next, err
-}
-
-func (o *command) objects(
-	cmd *cobra.Command, user grid.ID, cursor []byte,
-) (items []any, next []byte, err error) {
-	page, err := adminclient.Call(cmd.Context(), &o.Client, storage.List,
-		&storage.ListRequest{Owner: user, Cursor: cursor})
-	for _, x := range page.Objects {
-		items = append(items, struct {
-			Collection string          `json:"collection"`
-			Key        string          `json:"key"`
-			Value      json.RawMessage `json:"value"`
-			Created    time.Time       `json:"created"`
-			Updated    time.Time       `json:"updated"`
-		}{x.Collection, x.Key, json.RawMessage(x.Value), time.UnixMicro(x.Created).UTC(),
-			time.UnixMicro(x.Updated).UTC()})
-	}
-	return items, page.Next, err
-}
-
-func (o *command) records(
-	cmd *cobra.Command, user grid.ID, cursor []byte,
-) (items []any, next []byte, err error) {
-	page, err := adminclient.Call(cmd.Context(), &o.Client, leaderboard.Owned,
-		&walk.Request{User: user, Cursor: cursor})
-	for _, x := range page.Records {
-		item := struct {
-			Board    string     `json:"board"`
-			Ends     *time.Time `json:"ends,omitempty"` // end of the record's period
-			Score    int64      `json:"score"`
-			Subscore int64      `json:"subscore"`
-			Metadata string     `json:"metadata,omitempty"`
-			Time     time.Time  `json:"time"`
-		}{x.Board, nil, x.Record.Score, x.Record.Subscore, x.Record.Metadata,
-			time.UnixMicro(x.Record.Stamp).UTC()}
-		if x.End != 0 {
-			end := time.Unix(x.End, 0).UTC()
-			item.Ends = &end
-		}
-		items = append(items, item)
-	}
-	return items, page.Next, err
-}
-
-func (o *command) messages(
-	cmd *cobra.Command, user grid.ID, cursor []byte,
-) (items []any, next []byte, err error) {
-	page, err := adminclient.Call(cmd.Context(), &o.Client, chat.Sent,
-		&walk.Request{User: user, Cursor: cursor})
-	for _, m := range page.Messages {
-		items = append(items, struct {
-			Room    string    `json:"room"`
-			Channel string    `json:"channel"` // the channel id, formatted as in the event stream
-			Number  uint64    `json:"number"`
-			Time    time.Time `json:"time"`
-			Content string    `json:"content"`
-		}{grid.ChannelName(m.Key), grid.StreamText([]byte(m.Key)), m.Seq,
-			time.UnixMicro(m.Time).UTC(), m.Content})
-	}
-	return items, page.Next, err
 }

@@ -54,7 +54,8 @@ func newFind() *cobra.Command {
 			"  throng admin user find device:4f1c2d3e-phone -o json",
 	}
 	o.setUp(cmd, func(cmd *cobra.Command, who *account.FindReply) error {
-		return o.print(cmd.OutOrStdout(), viewOf(who))
+		v := viewOf(who)
+		return o.Print(cmd, v, v.print)
 	})
 	return cmd
 }
@@ -74,7 +75,7 @@ func newShow() *cobra.Command {
 		if err := o.add(cmd, v, who.User); err != nil {
 			return err
 		}
-		return o.print(cmd.OutOrStdout(), v)
+		return o.Print(cmd, v, v.print)
 	})
 	return cmd
 }
@@ -120,10 +121,7 @@ func (o *command) add(cmd *cobra.Command, v *details, user grid.ID) error {
 	return err
 }
 
-func (o *command) print(w io.Writer, v *details) error {
-	if o.JSON() {
-		return cli.PrintJSON(w, v)
-	}
+func (v *details) print(w io.Writer) error {
 	t := cli.NewTable(w)
 	fmt.Fprintf(t, "user\t%s\nusername\t%s\ndisplay name\t%s\ncreated\t%s\n", v.User,
 		cli.Cell(v.Username), cli.Cell(v.DisplayName), v.Created.Format(time.RFC3339))
