@@ -8,8 +8,10 @@ import (
 
 	glua "github.com/yuin/gopher-lua"
 
+	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/script/callback"
 	"github.com/thronggrid/throng/grid/script/nk"
+	"github.com/thronggrid/throng/lua/internal/compile"
 	"github.com/thronggrid/throng/lua/sandbox"
 )
 
@@ -27,7 +29,7 @@ const (
 // A handler holds the state of one registered Lua function, shared by all its calls.
 type handler struct {
 	key     nk.Key
-	members sandbox.Members // the context fields that the function can read
+	members compile.Members // the context fields that the function can read
 	profile *sandbox.Profile
 	calls   chan struct{} // semaphore that limits concurrent calls
 	until   atomic.Int64  // the function has reduced limits until this time, in Unix ns
@@ -129,4 +131,33 @@ func (r *Runtime) Stats() Stats {
 		Micros: c.nanos.Load() / 1000}
 	s.Idle, s.Busy = r.instance.Load().count()
 	return s
+}
+
+const (
+	// CallsMax is how many calls of one script function may be in progress on a node.
+	CallsMax = 1024
+	// admissionWait is how long a new call waits if CallsMax calls are already in progress. The
+	// wait is long enough for a burst of quick calls to finish. It is kept short so that the
+	// callers of a stuck function do not pile up and hold connections.
+	admissionWait = 500 * time.Millisecond
+)
+
+// admit reserves one of the function's CallsMax places for concurrent calls. If all are taken, it
+// waits briefly and then fails.
+func (h *handler) admit(ctx context.Context) error {
+	select {
+	case h.calls <- struct{}{}:
+		return nil
+	default: // the common case needs no timer
+	}
+	select {
+	case h.calls <- struct{}{}:
+		return nil
+	case <-time.After(admissionWait):
+	case <-ctx.Done():
+	}
+	err := fault.New(fault.Unavailable,
+		"%d calls of this function are in progress; nothing was done, retry later", CallsMax)
+	err.Retry = time.Second
+	return err
 }

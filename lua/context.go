@@ -11,7 +11,7 @@ import (
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/nakama/alias"
 	"github.com/thronggrid/throng/grid/script/nk"
-	"github.com/thronggrid/throng/lua/sandbox"
+	"github.com/thronggrid/throng/lua/internal/compile"
 )
 
 // Site holds the information about the node that scripts see in their context table.
@@ -63,7 +63,7 @@ func (s *state) context() *glua.LTable {
 // members builds a script's context table, and skips the fields that the script never reads.
 type members struct {
 	*glua.LTable
-	wanted sandbox.Members
+	wanted compile.Members
 }
 
 func (m members) text(name, value string) {
@@ -80,7 +80,7 @@ func (m members) made(name string, value func() glua.LValue) {
 
 // contextWith builds a script's context table with only the wanted fields, or with all fields if
 // wanted is nil. It runs on every call, so it sizes its tables exactly.
-func (s *state) contextWith(wanted sandbox.Members, o origin) *glua.LTable {
+func (s *state) contextWith(wanted compile.Members, o origin) *glua.LTable {
 	size, peer := contextMembersMax, o.caller.Peer
 	if wanted != nil {
 		size = min(size, len(wanted))
@@ -121,13 +121,7 @@ func (s *state) addPlayer(m members, c *grid.Caller, peer *grid.Peer) {
 	m.text("username", c.Username)
 	m.made("user_session_exp", func() glua.LValue { return glua.LNumber(peer.Expires) })
 	if len(peer.Vars) > 0 {
-		m.made("vars", func() glua.LValue {
-			vars := s.CreateTable(0, len(peer.Vars))
-			for name, value := range peer.Vars {
-				vars.RawSetString(name, glua.LString(value))
-			}
-			return vars
-		})
+		m.made("vars", func() glua.LValue { return s.stringsOf(peer.Vars) })
 	}
 	if c.Session != 0 {
 		m.made("session_id", func() glua.LValue {
@@ -146,6 +140,14 @@ func (s *state) listsOf(all map[string][]string) *glua.LTable {
 			list.Append(glua.LString(v))
 		}
 		t.RawSetString(name, list)
+	}
+	return t
+}
+
+func (s *state) stringsOf(all map[string]string) *glua.LTable {
+	t := s.CreateTable(0, len(all))
+	for name, value := range all {
+		t.RawSetString(name, glua.LString(value))
 	}
 	return t
 }

@@ -42,7 +42,7 @@ func (r *Runtime) before(k nk.Key) func(context.Context, *grid.Caller, any) (any
 			if err != nil {
 				return r.Fail("before "+k.Name, err)
 			}
-			returned, err = hookFromLua(all[0])
+			returned, err = hookFromLua(all[0], 0, new(hook.ValuesMax))
 			return err
 		})
 		return returned, err
@@ -92,12 +92,8 @@ func hookToLua(l *glua.LState, v any) glua.LValue {
 	return glua.LNil
 }
 
-func hookFromLua(v glua.LValue) (any, error) {
-	left := hook.ValuesMax
-	return readHookValue(v, 0, &left)
-}
-
-func readHookValue(v glua.LValue, depth int, left *int) (_ any, err error) {
+// hookFromLua converts a hook's result to Go values. left counts how many more values it may hold.
+func hookFromLua(v glua.LValue, depth int, left *int) (_ any, err error) {
 	if *left--; *left < 0 || depth > hook.DepthMax {
 		return nil, errHookTable
 	}
@@ -114,7 +110,7 @@ func readHookValue(v glua.LValue, depth int, left *int) (_ any, err error) {
 		var all []any
 		for i, n := 1, v.MaxN(); i <= n && err == nil; i++ {
 			all = append(all, nil)
-			all[i-1], err = readHookValue(v.RawGetInt(i), depth+1, left)
+			all[i-1], err = hookFromLua(v.RawGetInt(i), depth+1, left)
 		}
 		if all != nil {
 			return all, err
@@ -122,7 +118,7 @@ func readHookValue(v glua.LValue, depth int, left *int) (_ any, err error) {
 		t := map[string]any{}
 		v.ForEach(func(name, value glua.LValue) {
 			if err == nil {
-				t[name.String()], err = readHookValue(value, depth+1, left)
+				t[name.String()], err = hookFromLua(value, depth+1, left)
 			}
 		})
 		return t, err

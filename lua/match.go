@@ -229,10 +229,7 @@ func (h *matchHandler) JoinAttempt(
 	for _, name := range [...]string{"match_label", "match_tick_rate"} {
 		of.RawSetString(name, h.context.RawGetString(name))
 	}
-	metadata := h.CreateTable(0, len(who.Metadata))
-	for name, text := range who.Metadata {
-		metadata.RawSetString(name, glua.LString(text))
-	}
+	metadata := h.stringsOf(who.Metadata)
 	all, err := h.call("match_join_attempt", of, tick, 2, h.presence(who.Player, 0), metadata)
 	if err != nil {
 		return false, "", err

@@ -9,8 +9,8 @@ import (
 
 	glua "github.com/yuin/gopher-lua"
 
+	"github.com/thronggrid/throng/lua/internal/compile"
 	"github.com/thronggrid/throng/lua/internal/lint"
-	"github.com/thronggrid/throng/lua/sandbox"
 )
 
 // modulesMax is the maximum number of modules.
@@ -19,7 +19,7 @@ const modulesMax = 1000
 // Modules is an immutable set of compiled modules and their data files.
 type Modules struct {
 	names    []string // module names, in load order
-	programs map[string]*sandbox.Program
+	programs map[string]*compile.Program
 	files    map[string][]byte // file contents, by path
 	analyses map[string]*lint.File
 	called   map[string]bool // nakama functions called without an existence check
@@ -35,7 +35,7 @@ func (m *Modules) Names() []string { return m.names }
 func (m *Modules) Tests() []string { return m.tests }
 
 // members returns the context fields that a registered function can read, or nil for all fields.
-func (m *Modules) members(f *glua.LFunction) sandbox.Members {
+func (m *Modules) members(f *glua.LFunction) compile.Members {
 	for _, p := range m.programs {
 		if members, is := p.Members(f); is {
 			return members

@@ -11,7 +11,6 @@ import (
 	"github.com/thronggrid/throng/grid/script/source"
 	"github.com/thronggrid/throng/lua/internal/compile"
 	"github.com/thronggrid/throng/lua/internal/lint"
-	"github.com/thronggrid/throng/lua/sandbox"
 )
 
 // TestModule is the module that test files require.
@@ -68,7 +67,7 @@ func ReadFile(dir fs.FS, file string) (*Modules, error) {
 
 // File is a compiled Lua file.
 type File struct {
-	Program  *sandbox.Program
+	Program  *compile.Program
 	Analysis *lint.File
 	Err      error // why reading or compiling failed; Program and Analysis are then nil
 
@@ -89,7 +88,7 @@ func Compile(dir fs.FS, file string) File {
 		code, f.Err = source.Lua(file, f.content)
 	}
 	if f.Err == nil {
-		f.Program, f.Err = sandbox.Compile(file, code)
+		f.Program, f.Err = compile.Module(file, code)
 	}
 	if f.Err == nil {
 		f.Analysis = lint.Parse(file, code)
@@ -107,7 +106,7 @@ type reader struct {
 
 func newReader(dir fs.FS) *reader {
 	return &reader{dir: dir, paths: map[string]string{}, Modules: &Modules{
-		programs: map[string]*sandbox.Program{}, files: map[string][]byte{},
+		programs: map[string]*compile.Program{}, files: map[string][]byte{},
 		analyses: map[string]*lint.File{}}}
 }
 
@@ -135,7 +134,12 @@ func (r *reader) add(f File) {
 func (r *reader) addNeeded(files []string) []string {
 	for {
 		i := slices.IndexFunc(files, func(file string) bool {
-			return r.any(func(f *lint.File) bool { return f.Needs(source.ModuleName(file)) })
+			for _, f := range r.analyses {
+				if f.Needs(source.ModuleName(file)) {
+					return true
+				}
+			}
+			return false
 		})
 		if i < 0 {
 			return files
@@ -143,16 +147,6 @@ func (r *reader) addNeeded(files []string) []string {
 		r.add(Compile(r.dir, files[i]))
 		files = slices.Delete(files, i, i+1)
 	}
-}
-
-// any reports whether at least one module satisfies the condition.
-func (r *reader) any(condition func(*lint.File) bool) bool {
-	for _, f := range r.analyses {
-		if condition(f) {
-			return true
-		}
-	}
-	return false
 }
 
 func (r *reader) finish(data []string) (*Modules, error) {

@@ -302,7 +302,7 @@ func TestARestoreIsWholeOrRefused(t *testing.T) {
 				t.Fatal(err)
 			}
 			err = s.View(context.Background(), func(r record.Reader) error {
-				_, digest, err := DigestRows(r, s.Tables(), nil)
+				_, digest, err := DigestRows(r, s.Tables())
 				if digest != wrote.Parts[4].Digest {
 					t.Errorf("cut at sync %d: the records have the digest %x", n, digest)
 				}

@@ -112,6 +112,14 @@ func (p Part) follows(before Part) bool {
 	return p.Shard == 0 && p.Kind == before.Kind+1
 }
 
+// lastPart returns the last element of parts, or the zero Part if there is none.
+func lastPart(parts []Part) Part {
+	if len(parts) == 0 {
+		return Part{}
+	}
+	return parts[len(parts)-1]
+}
+
 func castagnoli() *crc32.Table { return crc32.MakeTable(crc32.Castagnoli) }
 
 // appendHead appends the file header and returns its checksum. The made argument is the backup's

@@ -1,6 +1,7 @@
 package backup
 
 import (
+	"cmp"
 	"fmt"
 	"io"
 
@@ -38,9 +39,7 @@ func (n *Node) Encode() []byte {
 	b = pack.AppendUint(b, uint64(n.Number))
 	b = pack.AppendArray(b, len(n.Settings))
 	for _, s := range n.Settings {
-		b = pack.AppendArray(b, 2)
-		b = pack.AppendString(b, s.Key)
-		b = pack.AppendBytes(b, s.Value)
+		b = appendPair(b, s.Key, s.Value)
 	}
 	return b
 }
@@ -57,6 +56,10 @@ func (n *Node) Decode(b []byte) error {
 	return endValue(&in, more)
 }
 
+func appendPair(b []byte, key string, value []byte) []byte {
+	return pack.AppendBytes(pack.AppendString(pack.AppendArray(b, 2), key), value)
+}
+
 // pairs decodes a list of [string, bytes] pairs and passes each pair to the callback.
 func pairs(in *pack.Cursor, each func(key, value []byte)) {
 	for range min(in.Array(), settingsMax) {
@@ -71,19 +74,12 @@ func pairs(in *pack.Cursor, each func(key, value []byte)) {
 
 // endValue finishes decoding a msgpack array and rejects trailing bytes. The more argument is the
 // number of unread fields to skip.
-func endValue(in *pack.Cursor, more int) error {
-	if err := in.End(more); err != nil {
-		return err
-	}
-	return in.Done()
-}
+func endValue(in *pack.Cursor, more int) error { return cmp.Or(in.End(more), in.Done()) }
 
 func encodeSecrets(secrets []Secret) []byte {
 	b := pack.AppendArray(pack.AppendArray(nil, 1), len(secrets))
 	for _, s := range secrets {
-		b = pack.AppendArray(b, 2)
-		b = pack.AppendString(b, s.Name)
-		b = pack.AppendBytes(b, s.Text)
+		b = appendPair(b, s.Name, s.Text)
 	}
 	return b
 }

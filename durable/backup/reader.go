@@ -3,6 +3,7 @@ package backup
 import (
 	"bufio"
 	"bytes"
+	"cmp"
 	"encoding/binary"
 	"errors"
 	"fmt"
@@ -68,9 +69,7 @@ func (r *Reader) Parts() []Part { return r.parts }
 
 // fail records err if it is the first error, and returns the first error.
 func (r *Reader) fail(err error) error {
-	if r.err == nil {
-		r.err = err
-	}
+	r.err = cmp.Or(r.err, err)
 	return r.err
 }
 
@@ -127,11 +126,7 @@ func (r *Reader) value(want int, decode func(*pack.Cursor)) error {
 	r.rest = nil
 	more := in.Fields(want)
 	decode(&in)
-	err := in.End(more)
-	if err == nil {
-		err = in.Done()
-	}
-	if err != nil {
+	if err := endValue(&in, more); err != nil {
 		return r.corrupt("the block before byte %d: %v", r.offset, err)
 	}
 	return nil
@@ -158,15 +153,11 @@ func (r *Reader) Next() error {
 }
 
 func (r *Reader) begin() error {
-	var before Part
-	if n := len(r.parts); n > 0 {
-		before = r.parts[n-1]
-	}
 	p := Part{Offset: r.offset - blockHeadBytes - uint64(len(r.rest))}
 	if err := r.value(beginFields, p.decodeBegin); err != nil {
 		return err
 	}
-	if !p.follows(before) || len(r.parts) == PartsMax {
+	if !p.follows(lastPart(r.parts)) || len(r.parts) == PartsMax {
 		return r.corrupt("%s at byte %d is out of order", p.Name(), p.Offset)
 	}
 	r.parts, r.open = append(r.parts, p), true
@@ -179,7 +170,7 @@ func (r *Reader) end() error {
 	if !bytes.Equal(r.rest, appendIndex(nil, r.parts, r.number-1)) {
 		return r.corrupt("the index does not match the contents")
 	}
-	if n := len(r.parts); n == 0 || r.parts[n-1].Kind < KindRecords {
+	if lastPart(r.parts).Kind < KindRecords {
 		return r.corrupt("the records part is missing")
 	}
 	if _, err := r.r.ReadByte(); !errors.Is(err, io.EOF) {

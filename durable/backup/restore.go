@@ -132,8 +132,8 @@ func (t *Target) restoreParts(r *Reader) (sum Summary, err error) {
 		shard: func(p Part, data io.Reader) (uint64, error) {
 			return t.restoreShard(db, p, data, t.Voters(sum.Node.Number))
 		},
-		rows:    func() (rows, digest uint64, err error) { return t.restoreRows(r) },
-		secrets: t.restoreSecrets,
+		rows:   func() (rows, digest uint64, err error) { return t.restoreRows(r) },
+		secret: t.Secret,
 	})
 	return sum, errors.Join(err, db.Close()) // Close also records where each Raft log ends
 }
@@ -173,15 +173,6 @@ func (t *Target) restoreShard(
 func (t *Target) snapshots(p Part) (*snapshot.Store, error) {
 	return snapshot.Open(snapshot.Options{FS: t.FS, Dir: t.Dir, Group: uint32(p.Shard),
 		Clock: t.Clock, Fatal: func(error) {}, Logger: t.Logger})
-}
-
-func (t *Target) restoreSecrets(secrets []Secret) error {
-	for _, s := range secrets {
-		if err := t.Secret(s); err != nil {
-			return err
-		}
-	}
-	return nil
 }
 
 // readBack verifies the restored data against the backup's digests.

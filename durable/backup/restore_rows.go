@@ -106,7 +106,7 @@ func (t *Target) readRows() (rows, digest uint64, err error) {
 		return 0, 0, err
 	}
 	err = s.View(context.Background(), func(r record.Reader) error {
-		rows, digest, err = DigestRows(r, s.Tables(), nil)
+		rows, digest, err = DigestRows(r, s.Tables())
 		return err
 	})
 	return rows, digest, errors.Join(err, s.Close())

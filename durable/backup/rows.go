@@ -62,33 +62,18 @@ func appendRow(b, key, columns []byte, document int) []byte {
 	return pack.AppendUint(b, uint64(document))
 }
 
-// DigestRows returns the row count and the hash that a backup of the tables would have. If pause is
-// not nil, it is called after each page of rows, and can abort the scan by returning an error.
-func DigestRows(
-	from record.Reader, tables []*record.Table, pause func() error,
-) (rows, digest uint64, err error) {
-	d := newRowsDigest()
-	var key, columns []byte
-	err = scan(from, tables, func(t *record.Table) error {
-		d.table(t.Name, schema.Encode(t))
-		return nil
-	}, func(r *record.Row) error {
-		key = record.AppendTuple(key[:0], r.Key...)
-		columns = record.AppendTuple(columns[:0], r.Columns...)
-		d.row(key, columns, r.Doc)
-		rows++
-		return nil
-	}, pause)
-	return rows, d.Sum64(), err
+// DigestRows returns the row count and the hash that a backup of the tables would have.
+func DigestRows(from record.Reader, tables []*record.Table) (rows, digest uint64, err error) {
+	e := rowsEncoder{e: pack.NewEncoder(io.Discard), digest: newRowsDigest()}
+	err = e.scan(from, tables, nil)
+	return e.rows, e.digest.Sum64(), err
 }
 
-// scan reads the tables page by page, and runs the callbacks for each table, row and page.
-func scan(
-	from record.Reader, tables []*record.Table,
-	table func(*record.Table) error, row func(*record.Row) error, pause func() error,
-) error {
+// scan encodes the tables and all their rows. If pause is not nil, it is called after each page of
+// rows, and can abort the scan by returning an error.
+func (e *rowsEncoder) scan(from record.Reader, tables []*record.Table, pause func() error) error {
 	for _, t := range tables {
-		if err := table(t); err != nil {
+		if err := e.table(t); err != nil {
 			return err
 		}
 		for at := (record.Range{Limit: record.RowsMax}); ; {
@@ -97,7 +82,7 @@ func scan(
 				return fmt.Errorf("read the table %s: %w", t.Name, err)
 			}
 			for _, r := range page.Rows {
-				if err := row(r); err != nil {
+				if err := e.row(r); err != nil {
 					return err
 				}
 			}
@@ -125,7 +110,7 @@ func (w *Writer) writeRows(s *Source) error {
 		return fmt.Errorf("start compressing the records: %w", err)
 	}
 	to := rowsEncoder{e: pack.NewEncoder(z), digest: newRowsDigest()}
-	err = scan(s.Records, s.Tables, to.table, to.row, s.Pause)
+	err = to.scan(s.Records, s.Tables, s.Pause)
 	if err == nil {
 		to.e.End(appendUints(to.e.Begin(), valueEnd, uint64(len(s.Tables)), to.rows))
 		err = to.e.Flush()
@@ -190,10 +175,8 @@ func (r *Reader) ReadRows(
 	}
 	defer z.Close()
 	d := rowsDecoder{d: pack.NewDecoder(z), digest: newRowsDigest()}
-	for more := true; more; {
-		if more, err = d.value(table, row); err != nil {
-			break
-		}
+	for more := true; more && err == nil; {
+		more, err = d.value(table, row)
 	}
 	if err == nil {
 		err = d.d.Done()

@@ -20,16 +20,16 @@ func Verify(r *Reader, digests Digests) (sum Summary, err error) {
 			return r.ReadRows(func(*record.Table) error { return nil },
 				func(*record.Table, *record.Row) error { return nil })
 		},
-		secrets: func([]Secret) error { return nil },
+		secret: func(Secret) error { return nil },
 	})
 }
 
 // visitor holds one callback for each kind of data in a backup file.
 type visitor struct {
-	node    func(*Node) error // may be nil
-	shard   func(Part, io.Reader) (digest uint64, err error)
-	rows    func() (rows, digest uint64, err error)
-	secrets func([]Secret) error
+	node   func(*Node) error // may be nil
+	shard  func(Part, io.Reader) (digest uint64, err error)
+	rows   func() (rows, digest uint64, err error)
+	secret func(Secret) error
 }
 
 // walk passes each part of a backup to the visitor, which computes the part's digest. It fails if
@@ -67,8 +67,9 @@ func (v *visitor) part(r *Reader, sum *Summary) (err error) {
 		rows, digest, err = v.rows()
 	case KindKeys:
 		var secrets []Secret
-		if secrets, err = r.Secrets(); err == nil {
-			err = v.secrets(secrets)
+		secrets, err = r.Secrets()
+		for i := 0; i < len(secrets) && err == nil; i++ {
+			err = v.secret(secrets[i])
 		}
 	}
 	if corrupt := new(CorruptionError); errors.As(err, &corrupt) {

@@ -54,10 +54,7 @@ func (w *Writer) flush(kind byte) {
 
 // Begin starts the next part of the backup file. It uses only p's Kind, Shard, Term and Index.
 func (w *Writer) Begin(p Part) error {
-	var before Part
-	if n := len(w.parts); n > 0 {
-		before = w.parts[n-1]
-	}
+	before := lastPart(w.parts)
 	if w.err == nil && (w.open || !p.follows(before) || len(w.parts) == PartsMax) {
 		w.err = fmt.Errorf("write the backup: %s cannot follow %s", p.Name(), before.Name())
 	}

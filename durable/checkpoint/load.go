@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"slices"
 
 	"github.com/thronggrid/throng/durable/backup"
 	"github.com/thronggrid/throng/grid/record"
@@ -74,16 +75,10 @@ func Last(ctx context.Context, store record.Store) (Info, error) {
 // chunks reads and verifies the chunks with the given hashes, and passes them to the callback in
 // order.
 func chunks(ctx context.Context, store record.Store, sums []sum, each func([]byte) error) error {
-	for len(sums) > 0 {
-		some := sums[:min(len(sums), batchChunks)]
-		sums = sums[len(some):]
-		keys := make([][]record.Value, len(some))
-		for i, k := range some {
-			keys[i] = []record.Value{record.UUID(k)}
-		}
+	for some := range slices.Chunk(sums, batchChunks) {
 		var rows []*record.Row
 		if err := store.View(ctx, func(r record.Reader) (err error) {
-			rows, err = r.GetMany(chunksTable, keys...)
+			rows, err = r.GetMany(chunksTable, chunkKeys(some)...)
 			return err
 		}); err != nil {
 			return err

@@ -197,10 +197,7 @@ func (s *Saver) saveShard(
 		err = s.flush(ctx)
 	}
 	info.chunks, info.pages = uint64(len(sums)), uint64(len(sums)+pageSums-1)/pageSums
-	for page := range info.pages {
-		if err != nil {
-			break
-		}
+	for page := uint64(0); page < info.pages && err == nil; page++ {
 		part := sums[page*pageSums : min(uint64(len(sums)), (page+1)*pageSums)]
 		err = s.update(ctx, func(tx record.Tx) error {
 			return tx.Put(pagesTable, &record.Row{Doc: wrap(joinSums(part)), Key: []record.Value{
@@ -243,9 +240,7 @@ func (s *Saver) flush(ctx context.Context) error {
 }
 
 func (s *Saver) remove(ctx context.Context, t *record.Table, keys [][]record.Value) error {
-	for len(keys) > 0 {
-		some := keys[:min(len(keys), deletedRows)]
-		keys = keys[len(some):]
+	for some := range slices.Chunk(keys, deletedRows) {
 		if err := s.update(ctx, func(tx record.Tx) error {
 			for _, key := range some {
 				if err := tx.Delete(t, key...); err != nil {
@@ -263,24 +258,12 @@ func (s *Saver) remove(ctx context.Context, t *record.Table, keys [][]record.Val
 // sweep deletes the chunks that the latest checkpoint does not use, and the chunk lists of all
 // other checkpoints.
 func (s *Saver) sweep(ctx context.Context) error {
-	if err := s.forget(ctx, func(sums []sum) error {
-		var keys [][]record.Value
-		for _, k := range sums {
-			if !s.has[k] {
-				keys = append(keys, []record.Value{record.UUID(k)})
-			}
-		}
-		return s.remove(ctx, chunksTable, keys)
-	}); err != nil {
+	if err := s.deleteLoose(ctx); err != nil {
 		return err
 	}
 	var stale [][]record.Value
 	for after := []byte(nil); ; {
-		var page record.Page
-		err := s.Store.View(ctx, func(r record.Reader) (err error) {
-			page, err = r.Scan(pagesTable, record.Range{Limit: record.RowsMax, After: after})
-			return err
-		})
+		page, err := s.scan(ctx, pagesTable, record.Range{Limit: record.RowsMax, After: after})
 		if err != nil {
 			return err
 		}
@@ -295,31 +278,33 @@ func (s *Saver) sweep(ctx context.Context) error {
 	}
 }
 
-// forget empties the checkpoint_loose table. It passes each row's chunk hashes to the callback
-// before deleting the row.
-func (s *Saver) forget(ctx context.Context, each func([]sum) error) error {
+// deleteLoose empties the checkpoint_loose table. Before deleting a row, it deletes the chunks that
+// the row lists, unless the latest checkpoint uses them.
+func (s *Saver) deleteLoose(ctx context.Context) error {
 	for {
-		var row *record.Row
-		err := s.Store.View(ctx, func(r record.Reader) error {
-			page, err := r.Scan(looseTable, record.Range{Limit: 1})
-			row = nil
-			if len(page.Rows) > 0 {
-				row = page.Rows[0]
-			}
-			return err
-		})
-		if err != nil || row == nil {
+		page, err := s.scan(ctx, looseTable, record.Range{Limit: 1})
+		if err != nil || len(page.Rows) == 0 {
 			return err
 		}
-		sums, err := appendSums(nil, row)
+		sums, err := appendSums(nil, page.Rows[0])
 		if err == nil {
-			err = each(sums)
+			unused := slices.DeleteFunc(sums, func(k sum) bool { return s.has[k] })
+			err = s.remove(ctx, chunksTable, chunkKeys(unused))
 		}
 		if err == nil {
-			err = s.remove(ctx, looseTable, [][]record.Value{row.Key})
+			err = s.remove(ctx, looseTable, [][]record.Value{page.Rows[0].Key})
 		}
 		if err != nil {
 			return err
 		}
 	}
+}
+
+func (s *Saver) scan(ctx context.Context, t *record.Table, r record.Range) (record.Page, error) {
+	var page record.Page
+	err := s.Store.View(ctx, func(from record.Reader) (err error) {
+		page, err = from.Scan(t, r)
+		return err
+	})
+	return page, err
 }

@@ -161,3 +161,10 @@ func joinSums(sums []sum) []byte {
 	}
 	return b
 }
+
+func chunkKeys(sums []sum) (keys [][]record.Value) {
+	for _, k := range sums {
+		keys = append(keys, []record.Value{record.UUID(k)})
+	}
+	return keys
+}

@@ -35,9 +35,22 @@ type Damages struct {
 	Count uint64  // total number of errors
 }
 
-// Add records an error.
+// Add records err, unless it is nil.
 func (d *Damages) Add(err error) {
+	if err == nil {
+		return
+	}
 	if d.Count++; len(d.Named) < namedMax {
 		d.Named = append(d.Named, err)
 	}
+}
+
+// Collect records err and returns nil if err is a *CorruptionError. It returns other errors
+// unchanged.
+func (d *Damages) Collect(err error) error {
+	if _, corrupt := errors.AsType[*CorruptionError](err); !corrupt {
+		return err
+	}
+	d.Add(err)
+	return nil
 }

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"io/fs"
 	"slices"
+	"strings"
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 )
@@ -52,4 +53,27 @@ func SyncDir(fs vfs.FS, dir string) error {
 		return fmt.Errorf("sync directory %s: %w", dir, err)
 	}
 	return nil
+}
+
+// Foreign reports whether name is a file that operating systems or file managers create by
+// themselves, such as lost+found. A directory with only such files counts as empty.
+func Foreign(name string) bool {
+	return strings.HasPrefix(name, ".") || // such as .snapshot, .Trash-1000, .DS_Store or .nfs0001
+		slices.ContainsFunc([]string{
+			"lost+found", "aquota.user", "aquota.group", "@eaDir", "#recycle", "#snapshot",
+			"System Volume Information", "$RECYCLE.BIN", "desktop.ini", "Thumbs.db",
+		}, func(known string) bool { return strings.EqualFold(known, name) })
+}
+
+// WithoutForeign removes the names of system-created files, such as lost+found. See Foreign.
+func WithoutForeign(names []string) []string { return slices.DeleteFunc(names, Foreign) }
+
+// LockError describes a failure to take a file lock. It mentions a competing process only if the
+// lock file could be opened.
+func LockError(what string, err error) error {
+	if errors.As(err, new(*fs.PathError)) {
+		return fmt.Errorf("lock %s: %w", what, err)
+	}
+	return fmt.Errorf("lock %s: %w; if another throng is running on it, stop that process or "+
+		"give this one a directory of its own", what, err)
 }

@@ -1,6 +1,7 @@
 package disk
 
 import (
+	"errors"
 	"fmt"
 	"log/slog"
 
@@ -56,4 +57,26 @@ func (e engine) Errorf(format string, args ...any) { e.log.Error(fmt.Sprintf(for
 // continue, because no write reaches the disk after a recorded failure.
 func (e engine) Fatalf(format string, args ...any) {
 	_ = e.latch.Fail(fmt.Errorf("the storage engine of "+e.what+" failed: "+format, args...))
+}
+
+// ErrStop ends a Scan early, without an error, when the callback returns it.
+var ErrStop = errors.New("stop the scan")
+
+// Scan passes each key in [low, high) and its value to the callback, and stops at the first error.
+// A nil bound means no limit. The callback must not retain its arguments.
+func Scan(db *pebble.DB, low, high []byte, each func(key, value []byte) error) error {
+	it, err := db.NewIter(&pebble.IterOptions{LowerBound: low, UpperBound: high})
+	if err != nil {
+		return err
+	}
+	for ok := it.First(); ok; ok = err == nil && it.Next() {
+		var value []byte
+		if value, err = it.ValueAndErr(); err == nil {
+			err = each(it.Key(), value)
+		}
+	}
+	if err == ErrStop {
+		err = nil
+	}
+	return errors.Join(err, it.Error(), it.Close())
 }

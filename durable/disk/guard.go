@@ -3,7 +3,6 @@ package disk
 import (
 	"fmt"
 	"os"
-	"sync"
 	"sync/atomic"
 
 	"github.com/cockroachdb/pebble/v2/vfs"
@@ -27,8 +26,7 @@ type Guard struct {
 	before func(name string) error
 	pace   atomic.Pointer[pace] // throttles background writes; nil if throttling is off
 
-	frozen sync.Once
-	void   *vfs.MemFS // receives all writes after a disk failure
+	void *vfs.MemFS // receives all writes after a disk failure
 }
 
 // NewGuard wraps fs in a Guard. If space is nil, a full disk is treated like any other failure. The
@@ -39,7 +37,7 @@ func NewGuard(
 	if before == nil {
 		before = func(string) error { return nil }
 	}
-	return &Guard{FS: fs, latch: latch, space: space, before: before}
+	return &Guard{FS: fs, latch: latch, space: space, before: before, void: vfs.NewMem()}
 }
 
 // do runs a disk operation (the first callback), and retries it while the disk is full. After any
@@ -64,7 +62,6 @@ func (g *Guard) once(what, name string, real, void func() error) error {
 		}
 		_ = g.latch.Fail(fmt.Errorf("%s %s: %w", what, name, err))
 	}
-	g.frozen.Do(func() { g.void = vfs.NewMem() })
 	return void()
 }
 
@@ -140,7 +137,6 @@ func (g *Guard) ReuseForWrite(
 // created there.
 func (g *Guard) Open(name string, opts ...vfs.OpenOption) (vfs.File, error) {
 	if g.latch.Err() != nil {
-		g.frozen.Do(func() { g.void = vfs.NewMem() })
 		if f, err := g.void.Open(name, opts...); err == nil {
 			return f, nil
 		}

@@ -5,12 +5,10 @@ import "sync/atomic"
 // Latch permanently records the first disk failure. The page cache cannot be trusted after a failed
 // sync, so all later operations return that failure.
 type Latch struct {
-	first atomic.Pointer[failure]
+	first atomic.Pointer[error]
 	armed atomic.Bool
 	fatal func(error)
 }
-
-type failure struct{ err error }
 
 // NewLatch returns a latch that passes its first failure to the callback. Until Arm is called,
 // failures are only recorded, so that a store that is still opening can return them as errors.
@@ -26,7 +24,7 @@ func (l *Latch) Armed() bool { return l.armed.Load() }
 // Fail records err if it is the first failure, and returns the first failure. It may be called from
 // any goroutine, even while Pebble's locks are held.
 func (l *Latch) Fail(err error) error {
-	if l.first.CompareAndSwap(nil, &failure{err: err}) && l.armed.Load() {
+	if l.first.CompareAndSwap(nil, &err) && l.armed.Load() {
 		l.fatal(err)
 	}
 	return l.Err()
@@ -35,7 +33,7 @@ func (l *Latch) Fail(err error) error {
 // Err returns the first recorded failure, or nil.
 func (l *Latch) Err() error {
 	if f := l.first.Load(); f != nil {
-		return f.err
+		return *f
 	}
 	return nil
 }

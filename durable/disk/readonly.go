@@ -22,12 +22,8 @@ func refuse(what, name string) error {
 	return &fs.PathError{Op: what, Path: name, Err: ErrReadOnly}
 }
 
-type noLock struct{}
-
-func (noLock) Close() error { return nil }
-
 // Lock implements vfs.FS.
-func (readOnly) Lock(string) (io.Closer, error) { return noLock{}, nil }
+func (readOnly) Lock(string) (io.Closer, error) { return io.NopCloser(nil), nil }
 
 // Unwrap implements vfs.FS.
 func (r readOnly) Unwrap() vfs.FS { return r.FS }

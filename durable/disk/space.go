@@ -1,10 +1,12 @@
 package disk
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"log/slog"
 	"sync"
+	"syscall"
 	"time"
 
 	"github.com/cockroachdb/pebble/v2/vfs"
@@ -76,9 +78,7 @@ func OpenSpace(o SpaceOptions) (*Space, error) {
 	if o.FS == nil || o.Dir == "" || o.Clock == nil {
 		return nil, errors.New("watch the disk: FS, Dir and Clock must be set")
 	}
-	if o.Logger == nil {
-		o.Logger = slog.New(slog.DiscardHandler)
-	}
+	o.Logger = cmp.Or(o.Logger, slog.New(slog.DiscardHandler))
 	s := &Space{o: o, stop: make(chan struct{})}
 	s.mu.polled = make(chan struct{})
 	s.measure()
@@ -255,4 +255,9 @@ func (s *Space) Close() {
 	s.giveUp()
 	s.o.Gate.Open(gate.DiskLow)
 	s.o.Gate.Open(gate.DiskFull)
+}
+
+// IsFull reports whether err means that the disk is full or a quota is exceeded.
+func IsFull(err error) bool {
+	return vfs.IsNoSpaceError(err) || errors.Is(err, syscall.EDQUOT)
 }

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"slices"
 
 	"github.com/cockroachdb/pebble/v2"
 	"github.com/cockroachdb/pebble/v2/sstable"
@@ -27,9 +28,7 @@ type View struct {
 // LockHolder. If damage prevents opening, the error is a *CorruptionError.
 func OpenView(fs vfs.FS, dir string) (*View, error) {
 	v := &View{fs: ReadOnly(fs), dir: dir, latch: NewLatch(func(error) {})}
-	cache := pebble.NewCache(viewCacheBytes)
-	defer cache.Unref()
-	o := &pebble.Options{FS: v.fs, ReadOnly: true, Cache: cache, MaxOpenFiles: 128,
+	o := &pebble.Options{FS: v.fs, ReadOnly: true, CacheSize: viewCacheBytes, MaxOpenFiles: 128,
 		FormatMajorVersion: OwnFormats().At(1)}
 	o.Logger = engine{what: dir, log: slog.New(slog.DiscardHandler), latch: v.latch}
 	// Reads already return corruption errors, so disable the default report.
@@ -52,12 +51,10 @@ func (v *View) VerifyTables(damaged func(error)) {
 		damaged(v.Damage(err))
 		return
 	}
-	for _, level := range levels {
-		for _, t := range level {
-			path := v.fs.PathJoin(v.dir, t.BackingSSTNum.String()+".sst")
-			if err := v.verifyTable(path); err != nil {
-				damaged(Corrupt(path, err.Error()))
-			}
+	for _, t := range slices.Concat(levels...) {
+		path := v.fs.PathJoin(v.dir, t.BackingSSTNum.String()+".sst")
+		if err := v.verifyTable(path); err != nil {
+			damaged(Corrupt(path, err.Error()))
 		}
 	}
 }

@@ -1,9 +1,7 @@
 package record
 
 import (
-	"bytes"
 	"encoding/binary"
-	"errors"
 	"fmt"
 
 	"github.com/cockroachdb/pebble/v2"
@@ -63,34 +61,29 @@ func (s *Store) buildSome(b *pebble.Batch, at *shape) (rows int, done bool, err 
 	if len(from) > 0 {
 		low = append(low, 0) // resume after the last indexed key
 	}
-	it, err := s.pebble.NewIter(&pebble.IterOptions{LowerBound: low,
-		UpperBound: record.Successor(at.appendHead(nil, record.ByKey))})
-	if err != nil {
-		return 0, false, s.fail(fmt.Errorf("read the table %s: %w", at.Name, err))
-	}
-	last, entry := low, []byte(nil)
-	ok := it.First()
-	for ; ok && err == nil && rows < buildRowsMax && b.Len() < buildBytesMax; ok = it.Next() {
-		var value []byte
-		if value, err = it.ValueAndErr(); err != nil {
-			break
+	last, entry, done := []byte(nil), []byte(nil), true
+	high := record.Successor(at.appendHead(nil, record.ByKey))
+	err = disk.Scan(s.pebble, low, high, func(rowKey, value []byte) (err error) {
+		if rows == buildRowsMax || b.Len() >= buildBytesMax {
+			done = false
+			return disk.ErrStop
 		}
-		row, reason := at.decodeRow(it.Key(), value)
+		row, reason := at.decodeRow(rowKey, value)
 		if reason != "" {
-			err = disk.Corrupt(rowName(at, it.Key()), reason)
-			break
+			return disk.Corrupt(rowName(at, rowKey), reason)
 		}
 		for i := at.built; i < at.kept && err == nil; i++ {
 			entry = at.appendIndexKey(entry[:0], i, row)
 			err = b.Set(entry, nil, nil)
 		}
-		last = append(last[:0], it.Key()...)
+		last = append(last[:0], rowKey...)
 		rows++
-	}
-	if err = errors.Join(err, it.Error(), it.Close()); err != nil {
+		return err
+	})
+	if err != nil {
 		return rows, false, s.fail(fmt.Errorf("read the table %s: %w", at.Name, err))
 	}
-	if !ok {
+	if done {
 		return rows, true, b.Delete(key, nil)
 	}
 	return rows, false, b.Set(key, encodeBuild(key, last[rowHeadBytes:]), nil)
@@ -103,12 +96,7 @@ func buildKey(id uint32) []byte {
 
 // encodeBuild encodes the progress of an index build. upTo is the key of the last indexed row, or
 // empty if no row is indexed yet.
-func encodeBuild(key, upTo []byte) []byte {
-	value := append(make([]byte, disk.SealBytes, disk.SealBytes+len(upTo)), upTo...)
-	value[0] = storeVersion
-	disk.Seal(key, value)
-	return value
-}
+func encodeBuild(key, upTo []byte) []byte { return sealed(key, upTo) }
 
 func decodeBuild(key, value []byte) (id uint32, upTo []byte, ok bool) {
 	if len(key) != rowHeadBytes || key[0] != buildPrefix || !disk.Sealed(key, value) ||
@@ -121,16 +109,12 @@ func decodeBuild(key, value []byte) (id uint32, upTo []byte, ok bool) {
 // builtUpTo returns the last row key that an index build has covered.
 func (s *Store) builtUpTo(at *shape) ([]byte, error) {
 	key := buildKey(at.id)
-	value, closer, err := s.pebble.Get(key)
+	value, err := readValue(s.pebble, key)
 	if err != nil {
 		return nil, s.fail(fmt.Errorf("read the index build progress of table %s: %w",
 			at.Name, err))
 	}
-	_, upTo, ok := decodeBuild(key, bytes.Clone(value))
-	if err := closer.Close(); err != nil {
-		return nil, s.fail(fmt.Errorf("read the index build progress of table %s: %w",
-			at.Name, err))
-	}
+	_, upTo, ok := decodeBuild(key, value)
 	if !ok {
 		return nil, s.fail(disk.Corrupt("the index build progress of the table "+at.Name,
 			"its checksum does not match"))

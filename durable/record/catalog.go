@@ -40,27 +40,17 @@ func catalogKey(name string) []byte { return append([]byte{catalogPrefix}, name.
 // load reads the catalog. Its keys sort before all other keys in the store.
 func (c *catalog) load(db *pebble.DB) error {
 	c.tables, c.builds = map[string]catalogEntry{}, map[uint32]bool{}
-	it, err := db.NewIter(nil)
-	if err != nil {
-		return fmt.Errorf("read the catalog: %w", err)
-	}
-	for ok := it.First(); ok && err == nil; ok = it.Next() {
-		key := it.Key()
-		if key[0] > buildPrefix && c.found {
-			break
-		}
-		var value []byte
-		if value, err = it.ValueAndErr(); err != nil {
-			break
-		}
+	return disk.Scan(db, nil, nil, func(key, value []byte) error {
 		switch {
 		case key[0] == catalogPrefix || !c.found:
-			err = c.add(key, value)
+			return c.add(key, value)
 		case key[0] == buildPrefix:
-			err = c.addBuild(key, value)
+			return c.addBuild(key, value)
+		case key[0] > buildPrefix:
+			return disk.ErrStop
 		}
-	}
-	return errors.Join(err, it.Error(), it.Close())
+		return nil
+	})
 }
 
 // add validates and loads one stored catalog entry.
@@ -116,16 +106,14 @@ func (c *catalog) complete(tables []*record.Table, b *pebble.Batch) (*shapes, er
 			return nil, fmt.Errorf("write the catalog: %w", err)
 		}
 	}
-	all := &shapes{of: map[*record.Table]*shape{}}
-	names := map[string]bool{}
+	all := &shapes{of: map[*record.Table]*shape{}, looks: map[string]*record.Table{}}
 	for _, t := range tables {
 		if err := t.Check(); err != nil {
 			return nil, err
 		}
-		if names[t.Name] {
+		if all.looks[t.Name] != nil {
 			return nil, fmt.Errorf("the table %q is named twice", t.Name)
 		}
-		names[t.Name] = true
 		entry, ok := c.tables[t.Name]
 		if !ok {
 			c.last++
@@ -158,12 +146,8 @@ func (c *catalog) shape(t *record.Table, id uint32, version int) *shape {
 // others adds the storage layouts of tables that exist on disk but were not listed in
 // Options.Tables.
 func (c *catalog) others(all *shapes) error {
-	named := map[string]bool{}
-	for t := range all.of {
-		named[t.Name] = true
-	}
 	for name, entry := range c.tables {
-		if named[name] {
+		if all.looks[name] != nil {
 			continue
 		}
 		t, err := schema.Decode(name, entry.schema)
@@ -175,19 +159,10 @@ func (c *catalog) others(all *shapes) error {
 	return nil
 }
 
-func storeEntry() []byte {
-	value := make([]byte, disk.SealBytes)
-	value[0] = storeVersion
-	disk.Seal(catalogKey(""), value)
-	return value
-}
+func storeEntry() []byte { return sealed(catalogKey(""), nil) }
 
 func (e catalogEntry) encode(name string) []byte {
-	value := append(make([]byte, 0, 64), storeVersion, 0, 0, 0, 0)
-	value = binary.BigEndian.AppendUint32(value, e.id)
-	value = append(value, e.schema...)
-	disk.Seal(catalogKey(name), value)
-	return value
+	return sealed(catalogKey(name), append(binary.BigEndian.AppendUint32(nil, e.id), e.schema...))
 }
 
 // decodeCatalogEntry decodes a table's entry after its checksum has been verified.

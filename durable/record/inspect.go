@@ -1,13 +1,14 @@
 package record
 
 import (
+	"bytes"
+	"encoding/binary"
 	"errors"
 	"fmt"
 	"io/fs"
 	"maps"
 	"slices"
 
-	"github.com/cockroachdb/pebble/v2"
 	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"github.com/thronggrid/throng/durable/disk"
@@ -58,7 +59,7 @@ func InspectMark(fsys vfs.FS, dir string) (last uint64, err error) {
 	if err != nil {
 		return 0, fmt.Errorf("open %s: %w", path, err)
 	}
-	last, err = readMark(f, path, make([]byte, len(markMagic)+numberBytes))
+	last, err = readMark(f, path)
 	return last, errors.Join(err, f.Close())
 }
 
@@ -78,9 +79,7 @@ func Inspect(fsys vfs.FS, dir string) (*Inspection, error) {
 		return nil, err
 	}
 	if x.pebble, err = disk.OpenView(fsys, path); err != nil {
-		var corrupt *disk.CorruptionError
-		if errors.As(err, &corrupt) {
-			x.Damage.Add(err)
+		if x.Damage.Collect(err) == nil {
 			return x, nil
 		}
 		return nil, err
@@ -111,9 +110,7 @@ func (x *Inspection) read() error {
 		x.Last = last
 		err = check(last, x.Known)
 	}
-	if err != nil {
-		x.Damage.Add(x.pebble.Damage(err))
-	}
+	x.Damage.Add(x.pebble.Damage(err))
 	x.scan(rowPrefix, func(key, value []byte) error {
 		s, count, err := x.tableOf(key, rowHeadBytes)
 		if err != nil {
@@ -162,13 +159,8 @@ func (x *Inspection) readCatalog() error {
 	c := catalog{tables: map[string]catalogEntry{}, builds: map[uint32]bool{}}
 	var newer error
 	x.scan(catalogPrefix, func(key, value []byte) error {
-		err := c.add(key, value)
-		var corrupt *disk.CorruptionError
-		if err != nil && !errors.As(err, &corrupt) {
-			newer = errors.Join(newer, err)
-			return nil
-		}
-		return err
+		newer = errors.Join(newer, x.Damage.Collect(c.add(key, value)))
+		return nil
 	})
 	if newer != nil {
 		return newer
@@ -194,22 +186,71 @@ func (x *Inspection) readCatalog() error {
 // Rows passes a table's rows to the callback in key order, until the callback returns false.
 func (x *Inspection) Rows(t *Stored, each func(Found) bool) {
 	s := x.shapes[t.Number]
-	low := s.appendHead(nil, record.ByKey)
-	it, err := x.pebble.NewIter(&pebble.IterOptions{LowerBound: low,
-		UpperBound: record.Successor(s.appendHead(nil, record.ByKey))})
-	if err != nil {
-		return // Inspect has already reported this error
-	}
-	more := true
-	for ok := it.First(); ok && more; ok = it.Next() {
-		f := Found{Key: slices.Clone(it.Key())}
-		value, err := it.ValueAndErr()
-		if err != nil {
-			break
+	low, high := s.bounds(record.Bounds{Index: record.ByKey})
+	// Ignore read errors, which Inspect has already reported.
+	_ = disk.Scan(x.pebble.DB, low, high, func(key, value []byte) error {
+		f := Found{Key: slices.Clone(key), Bytes: len(value)}
+		if f.Row, f.Wrong = s.decodeRow(f.Key, value); !each(f) {
+			return disk.ErrStop
 		}
-		f.Bytes = len(value)
-		f.Row, f.Wrong = s.decodeRow(f.Key, value)
-		more = each(f)
+		return nil
+	})
+}
+
+// scan runs the callback for every key with the prefix and collects the errors. After a read error
+// it skips to the next sstable.
+func (x *Inspection) scan(prefix byte, load func(key, value []byte) error) {
+	from, end := []byte{prefix}, []byte{prefix + 1}
+	for from != nil && bytes.Compare(from, end) < 0 {
+		last := slices.Clone(from)
+		err := disk.Scan(x.pebble.DB, from, end, func(key, value []byte) error {
+			last = append(last[:0], key...)
+			x.Damage.Add(load(key, value))
+			return nil
+		})
+		if err == nil {
+			return
+		}
+		x.hidden = true
+		from = x.nextBoundary(last)
+		x.Damage.Add(fmt.Errorf("read after key %q: %w", last, x.pebble.Damage(err)))
 	}
-	_ = it.Close() // errors were already reported by Inspect
+}
+
+// nextBoundary returns the first sstable boundary after key, or nil.
+func (x *Inspection) nextBoundary(key []byte) (next []byte) {
+	levels, err := x.pebble.SSTables()
+	if err != nil {
+		return nil
+	}
+	for _, t := range slices.Concat(levels...) {
+		end := append(slices.Clone(t.Largest.UserKey), 0)
+		for _, at := range [][]byte{t.Smallest.UserKey, end} {
+			if bytes.Compare(at, key) > 0 && (next == nil || bytes.Compare(at, next) < 0) {
+				next = at
+			}
+		}
+	}
+	return next
+}
+
+// tableOf returns the table that a row key or index key belongs to.
+func (x *Inspection) tableOf(key []byte, headBytes int) (*shape, *Stored, error) {
+	if len(key) < headBytes {
+		return nil, nil, unknownKey(key)
+	}
+	id := binary.BigEndian.Uint32(key[1:])
+	if x.shapes[id] == nil {
+		return nil, nil, unknownKey(key)
+	}
+	return x.shapes[id], x.counts[id], nil
+}
+
+func unknownKey(key []byte) error {
+	return disk.Corrupt(fmt.Sprintf("the key %q of the record tables", key),
+		"it belongs to no table")
+}
+
+func rowName(s *shape, key []byte) string {
+	return fmt.Sprintf("the row %q of the table %s", key[rowHeadBytes:], s.Name)
 }

@@ -1,6 +1,7 @@
 package record
 
 import (
+	"bytes"
 	"encoding/binary"
 	"errors"
 	"fmt"
@@ -42,9 +43,18 @@ func decodeNumber(key, value []byte) (n uint64, ok bool) {
 	return binary.BigEndian.Uint64(value[disk.SealBytes:]), true
 }
 
+// readValue returns a copy of the value that Pebble stores under key.
+func readValue(db *pebble.DB, key []byte) ([]byte, error) {
+	value, closer, err := db.Get(key)
+	if err != nil {
+		return nil, err
+	}
+	return bytes.Clone(value), closer.Close()
+}
+
 // lastNumber reads the number of the last transaction that Pebble has; 0 means none.
 func lastNumber(db *pebble.DB) (uint64, error) {
-	value, closer, err := db.Get(numberKey())
+	value, err := readValue(db, numberKey())
 	if errors.Is(err, pebble.ErrNotFound) {
 		return 0, nil
 	}
@@ -52,9 +62,6 @@ func lastNumber(db *pebble.DB) (uint64, error) {
 		return 0, fmt.Errorf("read the number of the last transaction: %w", err)
 	}
 	n, ok := decodeNumber(numberKey(), value)
-	if err := closer.Close(); err != nil {
-		return 0, fmt.Errorf("read the number of the last transaction: %w", err)
-	}
 	if !ok {
 		return 0, disk.Corrupt("the number of the last transaction", "its checksum does not match")
 	}
@@ -77,16 +84,15 @@ func openMark(fs vfs.FS, dir string) (m *mark, n uint64, err error) {
 	if err != nil {
 		return nil, 0, fmt.Errorf("open %s: %w", path, err)
 	}
-	b := make([]byte, len(markMagic)+numberBytes)
-	if n, err = readMark(f, path, b); err != nil {
+	if n, err = readMark(f, path); err != nil {
 		return nil, 0, errors.Join(err, f.Close())
 	}
-	return &mark{file: f, b: b}, n, nil
+	return &mark{file: f}, n, nil
 }
 
-// readMark reads the transaction number from the high-water mark file. b is a scratch buffer of the
-// file's size.
-func readMark(f io.ReaderAt, path string, b []byte) (n uint64, err error) {
+// readMark reads the transaction number from the high-water mark file.
+func readMark(f io.ReaderAt, path string) (n uint64, err error) {
+	b := make([]byte, len(markMagic)+numberBytes)
 	read, err := f.ReadAt(b, 0)
 	if err != nil && !errors.Is(err, io.EOF) {
 		return 0, fmt.Errorf("read %s: %w", path, err)

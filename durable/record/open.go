@@ -37,8 +37,7 @@ func Open(o Options) (*Store, error) {
 		seeks:    pebble.IterOptions{UseL6Filters: true}}
 	s.life.over = make(chan struct{})
 	s.fs = disk.NewGuard(o.FS, s.latch, o.Space, nil)
-	options, stalls, release := pebbleOptions(o, s.fs, s.latch)
-	defer release()
+	options, stalls := pebbleOptions(o, s.fs, s.latch)
 	s.stalls = stalls
 	s.appends.least = int(o.MemTableBytes / busyShare)
 	options.EventListener.FlushBegin = s.appends.flushBegins

@@ -1,6 +1,7 @@
 package record
 
 import (
+	"cmp"
 	"errors"
 	"log/slog"
 
@@ -53,33 +54,23 @@ func (o Options) withDefaults() (Options, error) {
 	if o.FS == nil || o.Dir == "" || o.Clock == nil || o.Fatal == nil {
 		return o, errors.New("open the record tables: FS, Dir, Clock and Fatal must be set")
 	}
-	if o.Logger == nil {
-		o.Logger = slog.New(slog.DiscardHandler)
-	}
+	o.Logger = cmp.Or(o.Logger, slog.New(slog.DiscardHandler))
 	if o.Formats == nil {
 		o.Formats = disk.OwnFormats()
 	}
-	if o.MemTableBytes == 0 {
-		o.MemTableBytes = DefaultMemTableBytes
-	}
-	if o.CacheBytes == 0 {
-		o.CacheBytes = DefaultCacheBytes
-	}
+	o.MemTableBytes = cmp.Or(o.MemTableBytes, DefaultMemTableBytes)
+	o.CacheBytes = cmp.Or(o.CacheBytes, DefaultCacheBytes)
 	return o, nil
 }
 
 // filterBits is the Bloom filter size per row. Ten bits give 1% false positives.
 const filterBits = 10
 
-// pebbleOptions tunes Pebble for long-lived rows, with compression and Bloom filters. Call the
-// returned function after pebble.Open to release the cache reference.
-func pebbleOptions(
-	o Options, fs *disk.Guard, l *disk.Latch,
-) (*pebble.Options, *disk.Stalls, func()) {
-	cache := pebble.NewCache(o.CacheBytes)
+// pebbleOptions tunes Pebble for long-lived rows, with compression and Bloom filters.
+func pebbleOptions(o Options, fs *disk.Guard, l *disk.Latch) (*pebble.Options, *disk.Stalls) {
 	po := &pebble.Options{
 		FS:                    fs,
-		Cache:                 cache,
+		CacheSize:             o.CacheBytes,
 		FormatMajorVersion:    o.Formats.At(1),
 		MemTableSize:          o.MemTableBytes,
 		L0CompactionThreshold: 4,
@@ -94,6 +85,5 @@ func pebbleOptions(
 	po.ApplyCompressionSettings(func() pebble.DBCompressionSettings {
 		return pebble.DBCompressionFastest
 	})
-	stalls := disk.Listen(po, "the record tables", o.Logger, l, o.Clock)
-	return po, stalls, cache.Unref
+	return po, disk.Listen(po, "the record tables", o.Logger, l, o.Clock)
 }

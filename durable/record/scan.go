@@ -35,15 +35,11 @@ func (x *tx) Scan(t *record.Table, r record.Range) (page record.Page, err error)
 	if err != nil {
 		return page, x.unreadable(s, err)
 	}
-	step, size := it.Next, 0
-	ok := false
+	first, step, size := it.First, it.Next, 0
 	if r.Backward {
-		step = it.Prev
-		ok = it.Last()
-	} else {
-		ok = it.First()
+		first, step = it.Last, it.Prev
 	}
-	for ; ok && err == nil; ok = step() {
+	for ok := first(); ok; ok = step() {
 		var row *record.Row
 		if row, err = x.at(s, it, b.Index); err != nil {
 			break

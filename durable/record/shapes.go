@@ -21,9 +21,6 @@ type shapes struct {
 // set adds or replaces a table's layout. Older definitions returned by Store.Tables remain
 // readable.
 func (all *shapes) set(s *shape) {
-	if all.looks == nil {
-		all.looks = map[string]*record.Table{}
-	}
 	all.of[s.Table], all.looks[s.Name] = s, s.Table
 	if s.version < s.Latest() {
 		look := s.look()

@@ -1,6 +1,7 @@
 package record
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -198,10 +199,7 @@ func (s *Store) Close() error {
 	}
 	// Report the original disk failure, because any error from closing Pebble is a consequence of
 	// it.
-	if latched := s.latch.Err(); latched != nil {
-		err = latched
-	}
-	return errors.Join(err, s.lock.Close())
+	return errors.Join(cmp.Or(s.latch.Err(), err), s.lock.Close())
 }
 
 // closeFiles closes Pebble and the high-water mark file.

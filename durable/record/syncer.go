@@ -72,15 +72,10 @@ func (y *syncer) apply(b *pebble.Batch) (uint64, error) {
 func (y *syncer) failure() error {
 	err := y.latch.Err()
 	if err != nil {
-		y.wake()
+		y.mu.now.end()
+		y.mu.next.end()
 	}
 	return err
-}
-
-// wake wakes every goroutine that is waiting for a sync. The caller holds mu.
-func (y *syncer) wake() {
-	y.mu.now.end()
-	y.mu.next.end()
 }
 
 func (r *round) end() {
@@ -144,7 +139,7 @@ func (y *syncer) lead(r *round) {
 // to n durable. It then writes n to the high-water mark file.
 func (y *syncer) syncLog(n uint64) error {
 	y.number = appendNumber(y.number[:0], y.key, n)
-	if err := y.db.Set(y.key, y.number, durability()); err != nil {
+	if err := y.db.Set(y.key, y.number, disk.Durability()); err != nil {
 		return fmt.Errorf("sync the record tables: %w", err)
 	}
 	if err := y.latch.Err(); err != nil {

@@ -59,3 +59,10 @@ func (s *shape) decodeRow(key, value []byte) (r *record.Row, reason string) {
 	}
 	return &record.Row{Key: values[:k:k], Columns: columns[:len(s.Columns)], Doc: rest}, ""
 }
+
+// sealed returns the value to store under key: the format version, a checksum and the payload.
+func sealed(key, payload []byte) []byte {
+	value := append([]byte{storeVersion, 0, 0, 0, 0}, payload...)
+	disk.Seal(key, value)
+	return value
+}

@@ -23,10 +23,7 @@ func (a id) compare(b id) int {
 }
 
 func parseID(s string) (a id, ok bool) {
-	term, index, found := strings.Cut(s, "-")
-	if !found {
-		return id{}, false
-	}
+	term, index, _ := strings.Cut(s, "-")
 	var err1, err2 error
 	a.term, err1 = strconv.ParseUint(term, 10, 64)
 	a.index, err2 = strconv.ParseUint(index, 10, 64)

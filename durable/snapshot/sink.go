@@ -115,7 +115,7 @@ func (k *Sink) Close() error {
 	}
 	k.closed = true
 	if err = errors.Join(k.file.Sync(), k.file.Close()); err != nil {
-		err = k.store.fail(fmt.Errorf("sync %s: %w", k.path, err))
+		err = k.store.latch.Fail(fmt.Errorf("sync %s: %w", k.path, err))
 	} else {
 		err = k.store.publish(id{k.meta.Term, k.meta.Index}, k.path)
 	}
@@ -160,7 +160,7 @@ func (s *Store) publish(n id, temporary string) error {
 			fs.Remove(temporary))
 	}
 	if err := disk.SyncDir(fs, s.dir); err != nil {
-		return s.fail(err)
+		return s.latch.Fail(err)
 	}
 	s.mu.Lock()
 	s.mu.newest = n

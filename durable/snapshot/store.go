@@ -1,12 +1,15 @@
 package snapshot
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
+	"io/fs"
 	"log/slog"
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 	"github.com/hashicorp/raft"
@@ -34,17 +37,17 @@ type Options struct {
 type Store struct {
 	options Options
 	dir     string
+	latch   *disk.Latch
 
 	mu struct {
-		sync.Mutex        // never held while a file is read or written
-		newest     id     // the snapshot that List returns, or zero if there is none
-		sinks      uint64 // number of sinks created; keeps temporary file names unique
-		failed     error  // the first failure; never cleared
+		sync.Mutex    // never held while a file is read or written
+		newest     id // the snapshot that List returns, or zero if there is none
 	}
 	// publishing serializes renaming and removing snapshots. It is a channel because it is held
 	// during I/O, and simulated time does not advance on a blocked mutex.
 	publishing chan struct{}
 
+	sinks atomic.Uint64 // number of sinks created; keeps temporary file names unique
 	count counters
 }
 
@@ -58,10 +61,9 @@ func Open(o Options) (*Store, error) {
 	if o.FS == nil || o.Dir == "" || o.Clock == nil || o.Fatal == nil {
 		return nil, errors.New("open the snapshots: FS, Dir, Clock and Fatal must be set")
 	}
-	if o.Logger == nil {
-		o.Logger = slog.New(slog.DiscardHandler)
-	}
-	s := &Store{options: o, publishing: make(chan struct{}, 1)}
+	o.Logger = cmp.Or(o.Logger, slog.New(slog.DiscardHandler))
+	s := &Store{options: o, latch: disk.NewLatch(o.Fatal), publishing: make(chan struct{}, 1)}
+	s.latch.Arm()
 	s.dir = o.FS.PathJoin(o.Dir, "snapshots", fmt.Sprint(o.Group))
 	if err := disk.MakeDir(o.FS, s.dir); err != nil {
 		return nil, fmt.Errorf("open the snapshots of group %d: %w", o.Group, err)
@@ -138,14 +140,10 @@ func (s *Store) Create(
 		return nil, fmt.Errorf("create a snapshot: version %d is not supported, %d is",
 			v, raft.SnapshotVersionMax)
 	}
-	s.mu.Lock()
-	s.mu.sinks++
-	number, err := s.mu.sinks, s.mu.failed
-	s.mu.Unlock()
-	if err != nil {
+	if err := s.latch.Err(); err != nil {
 		return nil, err
 	}
-	return newSink(s, number, &raft.SnapshotMeta{
+	return newSink(s, s.sinks.Add(1), &raft.SnapshotMeta{
 		Version: v, ID: id{term, index}.String(), Index: index, Term: term,
 		Configuration: configuration, ConfigurationIndex: configurationIndex,
 	})
@@ -171,7 +169,7 @@ func (s *Store) List() ([]*raft.SnapshotMeta, error) {
 func (s *Store) state() (newest id, err error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	return s.mu.newest, s.mu.failed
+	return s.mu.newest, s.latch.Err()
 }
 
 // failUnlessFull marks the store as failed, unless err means that the disk is full. A full disk
@@ -180,21 +178,24 @@ func (s *Store) failUnlessFull(err error) error {
 	if disk.IsFull(err) {
 		return err
 	}
-	return s.fail(err)
+	return s.latch.Fail(err)
 }
 
-// fail records err and calls Fatal if this is the first failure. It always returns the first
-// failure.
-func (s *Store) fail(err error) error {
-	s.mu.Lock()
-	first := s.mu.failed == nil
-	if first {
-		s.mu.failed = err
+// Remove deletes all snapshots of a group whose Store is not in use. A crash may leave some
+// snapshots behind, but never a partial one.
+func Remove(fsys vfs.FS, dataDir string, group uint32) error {
+	dir := fsys.PathJoin(dataDir, "snapshots", fmt.Sprint(group))
+	names, err := fsys.List(dir)
+	if errors.Is(err, fs.ErrNotExist) {
+		return nil // the group never had a snapshot
 	}
-	err = s.mu.failed
-	s.mu.Unlock()
-	if first {
-		s.options.Fatal(err)
+	if err != nil {
+		return fmt.Errorf("remove the snapshots of group %d: %w", group, err)
 	}
-	return err
+	for _, name := range disk.WithoutForeign(names) {
+		if err := fsys.Remove(fsys.PathJoin(dir, name)); err != nil {
+			return fmt.Errorf("remove the snapshots of group %d: %w", group, err)
+		}
+	}
+	return disk.SyncDir(fsys, dir)
 }

@@ -2,6 +2,7 @@ package spool
 
 import (
 	"bytes"
+	"cmp"
 	"errors"
 	"time"
 
@@ -168,10 +169,7 @@ func (w *writer) report() {
 	switch dropped := w.dropped.Load(); {
 	case dropped > w.seen:
 		if !w.dropping {
-			if w.why == nil {
-				w.why = errSlow
-			}
-			w.o.Logger.Error("events are being dropped", "why", w.why)
+			w.o.Logger.Error("events are being dropped", "why", cmp.Or(w.why, errSlow))
 			w.dropping, w.before = true, w.seen
 		}
 		w.seen, w.dropTime = dropped, w.o.Clock.Micros()

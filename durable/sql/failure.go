@@ -85,8 +85,7 @@ func classOf(e *pgconn.PgError) string { return e.Code[:min(2, len(e.Code))] }
 
 // codeOf returns an error's SQLSTATE, or "" if the server did not send the error.
 func codeOf(err error) string {
-	var e *pgconn.PgError
-	if errors.As(err, &e) {
+	if e, ok := errors.AsType[*pgconn.PgError](err); ok {
 		return e.Code
 	}
 	return ""

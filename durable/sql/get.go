@@ -57,10 +57,7 @@ func (x *tx) GetMany(t *record.Table, keys ...[]record.Value) ([]*record.Row, er
 		}
 		return rows, nil // a View has no buffered writes, so all keys were queried
 	}
-	q := s.getMany(ask, func(r *record.Row, n int64) error {
-		out[places[n-1]] = r
-		return nil
-	})
+	q := s.getMany(ask, func(r *record.Row, n int64) { out[places[n-1]] = r })
 	if err := x.ask(kept, q); err != nil {
 		return nil, err
 	}
@@ -69,18 +66,16 @@ func (x *tx) GetMany(t *record.Table, keys ...[]record.Value) ([]*record.Row, er
 
 // getMany returns the query for the given keys. The callback receives each row with the 1-based
 // index of its key.
-func (s *shape) getMany(
-	keys [][]record.Value, take func(r *record.Row, n int64) error,
-) *query {
+func (s *shape) getMany(keys [][]record.Value, take func(r *record.Row, n int64)) *query {
 	q := &query{into: newTarget(s, s.columns[len(s.Key):]), more: s.readsAgain(keys)}
 	if len(keys) == 1 {
 		q.text, q.args = s.get, arguments(keys[0])
 	} else {
 		q.text, q.args = s.many, lists(s.Key, keys)
 	}
-	q.each = func(r *record.Row, n int64) error {
+	q.each = func(r *record.Row, n int64) {
 		r.Key = cloned(keys[n-1])
-		return take(r, n)
+		take(r, n)
 	}
 	return q
 }
@@ -177,14 +172,13 @@ func (s *shape) ahead(all []*early) *query {
 	}
 	return &query{text: s.early, args: lists(s.Key, keys), more: &s.more.many,
 		into: newTarget(s, s.columns[len(s.Key):]),
-		each: func(r *record.Row, n int64) error {
+		each: func(r *record.Row, n int64) {
 			if n < 0 {
 				all[-n-1].left = true
-				return nil
+				return
 			}
 			r.Key = cloned(keys[n-1])
 			all[n-1].row = r
-			return nil
 		}}
 }
 

@@ -2,6 +2,7 @@ package sql
 
 import (
 	"errors"
+	"fmt"
 	"sync/atomic"
 
 	"github.com/jackc/pgx/v5"
@@ -16,7 +17,7 @@ type query struct {
 	into *target
 	// each is called for every result row. Its second argument is the query's last column: the
 	// index of the requested key for a lookup, or the row count for a scan.
-	each func(*record.Row, int64) error
+	each func(*record.Row, int64)
 	// more predicts whether a View that starts with this query will read again.
 	more *atomic.Bool
 }
@@ -77,12 +78,10 @@ func (x *tx) ask(kept *shape, queries ...*query) error {
 func (q *query) read(rows pgx.Rows) error {
 	for rows.Next() {
 		row, n, err := q.into.read(rows)
-		if err == nil {
-			err = q.each(row, n)
-		}
 		if err != nil {
-			return err
+			return fmt.Errorf("a row of the table %s in the database: %w", q.into.shape.Name, err)
 		}
+		q.each(row, n)
 	}
 	return nil
 }

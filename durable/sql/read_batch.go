@@ -187,10 +187,7 @@ func (r *round) read(ctx context.Context, s *Store) error {
 	all := make([]*query, len(r.of))
 	for i, w := range r.of {
 		w.rows = make([]*record.Row, len(w.keys))
-		all[i] = w.shape.getMany(w.keys, func(row *record.Row, n int64) error {
-			w.rows[n-1] = row
-			return nil
-		})
+		all[i] = w.shape.getMany(w.keys, func(row *record.Row, n int64) { w.rows[n-1] = row })
 		all[i].more = &once
 	}
 	err := x.ask(nil, all...)

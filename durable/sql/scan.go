@@ -27,12 +27,11 @@ func (x *tx) Scan(t *record.Table, r record.Range) (page record.Page, err error)
 	}
 	query := s.scan(&r, &bounds)
 	size, all := 0, 0
-	query.each = func(row *record.Row, rows int64) error {
+	query.each = func(row *record.Row, rows int64) {
 		size, all = size+row.Bytes(), int(rows)
 		if n := len(page.Rows); n == 0 || n < r.Limit && size <= record.PageBytesMax {
 			page.Rows = append(page.Rows, row)
 		}
-		return nil
 	}
 	if err := x.ask(s, query); err != nil {
 		return record.Page{}, err

@@ -1,6 +1,7 @@
 package sql
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"log/slog"
@@ -60,9 +61,7 @@ func Open(ctx context.Context, o Options) (*Store, error) {
 	if o.Clock == nil || o.Random == nil {
 		return nil, errors.New("open a database: Clock and Random must be set")
 	}
-	if o.Logger == nil {
-		o.Logger = slog.New(slog.DiscardHandler)
-	}
+	o.Logger = cmp.Or(o.Logger, slog.New(slog.DiscardHandler))
 	s := &Store{options: o, migrating: make(chan struct{}, 1)}
 	s.rounds.store = s
 	s.level.Store(1)

@@ -2,7 +2,6 @@ package sql
 
 import (
 	"bytes"
-	"errors"
 	"fmt"
 
 	"github.com/jackc/pgx/v5"
@@ -59,13 +58,13 @@ func newTarget(s *shape, columns []record.Column) *target {
 // index or a row count. The row's key is set only if the query selected the key columns.
 func (t *target) read(rows pgx.Rows) (*record.Row, int64, error) {
 	if err := rows.Scan(t.all...); err != nil {
-		return nil, 0, errUnread(t.shape.Table, err)
+		return nil, 0, err
 	}
 	values := make([]record.Value, len(t.columns))
 	for i, c := range t.columns {
 		var err error
 		if values[i], err = t.cells[i].value(c); err != nil {
-			return nil, 0, errUnread(t.shape.Table, err)
+			return nil, 0, err
 		}
 	}
 	r := new(record.Row)
@@ -79,13 +78,11 @@ func (t *target) read(rows pgx.Rows) (*record.Row, int64, error) {
 	case t.text != nil:
 		var err error
 		if r.Doc, err = fromJSON(t.text); err != nil {
-			return nil, 0, errUnread(t.shape.Table, err)
+			return nil, 0, err
 		}
 	}
 	return r, t.number, nil
 }
-
-var errNegative = errors.New("it is negative")
 
 func (c *cell) value(of record.Column) (v record.Value, err error) {
 	switch of.Type {
@@ -93,7 +90,7 @@ func (c *cell) value(of record.Column) (v record.Value, err error) {
 		return record.Int(c.number), nil
 	case record.TypeUint:
 		if c.number < 0 {
-			return v, fmt.Errorf("the column %s: %w", of.Name, errNegative)
+			return v, fmt.Errorf("the column %s: it is negative", of.Name)
 		}
 		return record.Uint(uint64(c.number)), nil
 	case record.TypeUUID:
@@ -102,9 +99,4 @@ func (c *cell) value(of record.Column) (v record.Value, err error) {
 		return record.String(string(c.bytes)), nil
 	}
 	return record.Bytes(bytes.Clone(c.bytes)), nil
-}
-
-// errUnread wraps an error from decoding a row.
-func errUnread(t *record.Table, err error) error {
-	return fmt.Errorf("a row of the table %s in the database: %w", t.Name, err)
 }

@@ -1,6 +1,7 @@
 package sql
 
 import (
+	"cmp"
 	"context"
 	"sync/atomic"
 
@@ -104,9 +105,7 @@ func (x *tx) release() {
 
 // fail records a database error and aborts the attempt.
 func (x *tx) fail(err error) error {
-	if x.broken == nil {
-		x.broken = err
-	}
+	x.broken = cmp.Or(x.broken, err)
 	return x.Fail(err)
 }
 

@@ -72,34 +72,32 @@ func Complete(
 ) (bool, error) {
 	for _, t := range tables {
 		p, err := load(ctx, to, t)
-		if err != nil || p == nil || !p.compared || p.state != state {
+		if err != nil || p == nil || p.stage < verified || p.state != state {
 			return false, err
 		}
 	}
 	return true, nil
 }
 
+// The stages of a table's copy, as stored in the Progress table.
+const (
+	copying = iota
+	copied
+	verified
+)
+
 // progress is a decoded row of the Progress table.
 type progress struct {
 	Copied
 	state uint64
 	after []byte
-	whole bool
-	// compared is set once the copy has been verified.
-	compared bool
+	stage uint64
 }
 
 func (p *progress) row() *record.Row {
-	whole := uint64(0)
-	if p.whole {
-		whole = 1
-	}
-	if p.compared {
-		whole = 2
-	}
 	return &record.Row{Key: []record.Value{record.String(p.Table)}, Columns: []record.Value{
 		record.Uint(p.state), record.Uint(p.Rows), record.Bytes(p.Digest[:]), record.Bytes(p.after),
-		record.Uint(whole)}}
+		record.Uint(p.stage)}}
 }
 
 // load returns how far a table has been copied, or nil if copying has not started.
@@ -112,7 +110,7 @@ func load(ctx context.Context, to record.Store, t *record.Table) (p *progress, e
 		}
 		c := row.Columns
 		p = &progress{Copied: Copied{Table: t.Name, Rows: c[1].Uint()}, state: c[0].Uint(),
-			after: c[3].Bytes(), whole: c[4].Uint() > 0, compared: c[4].Uint() > 1}
+			after: c[3].Bytes(), stage: c[4].Uint()}
 		copy(p.Digest[:], c[2].Bytes())
 		return nil
 	})
@@ -146,7 +144,7 @@ func (o *Options) begin(ctx context.Context, t *record.Table) (*progress, error)
 // copy copies the rows of a table that have not been copied yet.
 func (o *Options) copy(ctx context.Context, t *record.Table) (*progress, error) {
 	p, err := o.begin(ctx, t)
-	for err == nil && !p.whole {
+	for err == nil && p.stage == copying {
 		var next record.Page
 		next, err = page(ctx, o.From, t, p.after, record.RowsMax)
 		if err != nil {
@@ -169,7 +167,7 @@ func (o *Options) copy(ctx context.Context, t *record.Table) (*progress, error) 
 // compare reads a copied table back, checks its row count and hash, and marks it as verified.
 func (o *Options) compare(ctx context.Context, t *record.Table, c *progress) error {
 	is := progress{}
-	for !is.whole {
+	for is.stage == copying {
 		next, err := page(ctx, o.To, t, is.after, record.RowsMax)
 		if err != nil {
 			return err
@@ -181,7 +179,7 @@ func (o *Options) compare(ctx context.Context, t *record.Table, c *progress) err
 		return fmt.Errorf("verification failed: found %d rows with digest %x, want %d with %x; "+
 			"is another process writing to the database?", is.Rows, is.Digest, c.Rows, c.Digest)
 	}
-	c.compared = true
+	c.stage = verified
 	return o.To.Update(ctx, func(tx record.Tx) error { return tx.Put(Progress, c.row()) })
 }
 
@@ -204,5 +202,7 @@ func (p *progress) add(next record.Page) {
 		binary.BigEndian.PutUint64(p.Digest[:], xxhash.Sum64(b))
 	}
 	p.Rows += uint64(len(next.Rows))
-	p.after, p.whole = next.Next, next.Next == nil
+	if p.after = next.Next; p.after == nil {
+		p.stage = copied
+	}
 }

@@ -76,11 +76,3 @@ func (c *change) addTo(b *pebble.Batch) error {
 	}
 	return nil
 }
-
-// decodeFirst decodes the stored first index of a group's log.
-func decodeFirst(key, value []byte) (index uint64, ok bool) {
-	if len(value) != disk.SealBytes+8 || value[0] != entryVersion || !disk.Sealed(key, value) {
-		return 0, false
-	}
-	return binary.LittleEndian.Uint64(value[5:]), true
-}

@@ -68,15 +68,7 @@ func (f chunkFormat) chunk(b []byte) (length int, whole bool) {
 
 // blockPadding reports whether b is the zero padding at the end of a block.
 func blockPadding(b []byte, headBytes int) bool {
-	if len(b) >= headBytes {
-		return false
-	}
-	for _, c := range b {
-		if c != 0 {
-			return false
-		}
-	}
-	return true
+	return len(b) < headBytes && len(bytes.TrimLeft(b, "\x00")) == 0
 }
 
 // misnumbered reports whether the chunk at the start of b would be valid if its header did not

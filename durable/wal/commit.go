@@ -138,7 +138,7 @@ func (c *committer) lead(r *groupCommit) {
 func (c *committer) write(b *pebble.Batch) error {
 	began := max(1, c.clock.Micros())
 	c.since.Store(began)
-	err := b.Commit(durability())
+	err := b.Commit(disk.Durability())
 	c.since.Store(0)
 	c.meters.sync.Record(uint64(max(0, c.clock.Micros()-began)))
 	if err != nil {
@@ -165,13 +165,4 @@ func (c *committer) close() {
 	if c.mu.timer != nil {
 		c.mu.timer.Stop()
 	}
-}
-
-// stalled returns how long the current commit has been running, or 0 if there is none.
-func (c *committer) stalled() time.Duration {
-	since := c.since.Load()
-	if since == 0 {
-		return 0
-	}
-	return time.Duration(max(0, c.clock.Micros()-since)) * time.Microsecond
 }

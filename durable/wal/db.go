@@ -150,7 +150,13 @@ func (db *DB) Raise(level uint64) error {
 
 // Stalled returns how long the current write or sync of the log has been running, or 0 if there is
 // none. It takes no lock.
-func (db *DB) Stalled() time.Duration { return db.commits.stalled() }
+func (db *DB) Stalled() time.Duration {
+	since := db.commits.since.Load()
+	if since == 0 {
+		return 0
+	}
+	return time.Duration(max(0, db.options.Clock.Micros()-since)) * time.Microsecond
+}
 
 // Close waits for running writes and rejects later calls. It records the exact extent of each log,
 // so that the next Open can detect any loss. After a disk failure it still releases everything, and
@@ -174,12 +180,17 @@ func (db *DB) Close() error {
 // closePebble closes Pebble. An earlier disk failure takes precedence over any error from closing.
 func (db *DB) closePebble() error {
 	db.fs.Hurry()
-	err := db.pebble.Close()
-	if latched := db.latch.Err(); latched != nil {
-		return latched
-	}
-	if err != nil {
+	if err := db.pebble.Close(); err != nil {
 		return db.latch.Fail(fmt.Errorf("close the log: %w", err))
 	}
-	return nil
+	return db.latch.Err()
 }
+
+// Sentinel errors. Corruption is reported separately, as a *disk.CorruptionError.
+var (
+	// ErrClosed is returned by every call after Close.
+	ErrClosed = errors.New("the log is closed")
+	// ErrNotFound is returned by Get and GetUint64 for a key that was never
+	// set. Raft compares its text, so it must stay as it is.
+	ErrNotFound = errors.New("not found")
+)

@@ -69,10 +69,17 @@ func decodeEntry(key, value []byte, e *raft.Log) (reason string) {
 
 // verifyEntry returns why a stored entry is corrupt, or "" if it is valid.
 func verifyEntry(key, value []byte) (reason string) {
-	switch {
-	case len(key) != entryKeyBytes:
+	if len(key) != entryKeyBytes {
 		return "its key is malformed"
-	case len(value) < entryHeadBytes:
+	}
+	return verifyValue(key, value, entryHeadBytes)
+}
+
+// verifyValue checks a stored value's minimum length, checksum and format version. It returns why
+// the value is corrupt, or "" if it is valid.
+func verifyValue(key, value []byte, headBytes int) (reason string) {
+	switch {
+	case len(value) < headBytes:
 		return "it is truncated"
 	case !disk.Sealed(key, value):
 		return "its checksum does not match"

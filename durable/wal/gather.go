@@ -1,5 +1,7 @@
 package wal
 
+import "slices"
+
 // announcer counts the entries that a Raft group is about to store (see Log.Announce). The
 // committer's lock guards it.
 type announcer struct {
@@ -78,20 +80,15 @@ func (c *committer) gather(r *groupCommit) {
 }
 
 func (c *committer) forgetAbsent() {
-	kept := c.mu.announced[:0]
-	for _, a := range c.mu.announced {
+	c.mu.announced = slices.DeleteFunc(c.mu.announced, func(a *announcer) bool {
 		if !a.inOpen {
 			c.mu.counts.Forgotten += uint64(a.coming)
 			a.coming = 0
 		}
-		if a.coming > 0 {
-			kept = append(kept, a)
-		} else {
-			a.listed = false
-		}
-	}
-	clear(c.mu.announced[len(kept):])
-	c.mu.announced, c.mu.awaited = kept, 0
+		a.listed = a.coming > 0
+		return !a.listed
+	})
+	c.mu.awaited = 0
 }
 
 // giveUp ends the wait for announced entries when GatherWait expires. A timer that fires late may

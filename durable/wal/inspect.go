@@ -1,7 +1,6 @@
 package wal
 
 import (
-	"errors"
 	"fmt"
 
 	"github.com/cockroachdb/pebble/v2/vfs"
@@ -71,12 +70,12 @@ func Inspect(fs vfs.FS, dir string) (*Inspection, error) {
 		x.Damage.Add(disk.Corrupt(dir, "it holds a log but no file "+marksName))
 	}
 	logs := fs.PathJoin(dir, logName)
-	if err := x.damaged(verifyFiles(fs, logs)); err != nil {
+	if err := x.Damage.Collect(verifyFiles(fs, logs)); err != nil {
 		return nil, err
 	}
 	x.pebble, err = disk.OpenView(fs, logs)
 	if err != nil {
-		return x, x.damaged(err)
+		return x, x.Damage.Collect(err)
 	}
 	x.Settings, x.Groups = nil, nil
 	x.pebble.VerifyTables(x.Damage.Add)
@@ -91,7 +90,7 @@ func InspectMarks(fs vfs.FS, dir string) (*Inspection, error) {
 	var found bool
 	var err error
 	if x.marks, found, err = readMarks(fs, dir); err != nil {
-		return x, x.damaged(err)
+		return x, x.Damage.Collect(err)
 	}
 	switch {
 	case found && x.marks.clean:
@@ -114,17 +113,6 @@ func knownValues(keys []keyMark) (values []Value) {
 		values = append(values, Value{Name: k.key, Seq: k.seq})
 	}
 	return values
-}
-
-// damaged records a corruption error in x.Damage and returns nil. It returns other errors
-// unchanged.
-func (x *Inspection) damaged(err error) error {
-	var corrupt *disk.CorruptionError
-	if !errors.As(err, &corrupt) {
-		return err
-	}
-	x.Damage.Add(err)
-	return nil
 }
 
 // Close releases the files.

@@ -6,6 +6,8 @@ import (
 
 	"github.com/cockroachdb/pebble/v2"
 	"github.com/hashicorp/raft"
+
+	"github.com/thronggrid/throng/durable/disk"
 )
 
 // Found is either one Raft log entry that an Inspection has read, or a range of consecutive entries
@@ -57,19 +59,13 @@ type walk struct {
 
 // quick reads entries with an iterator, until the first read error.
 func (w *walk) quick() error {
-	it, err := w.x.pebble.NewIter(&pebble.IterOptions{
-		LowerBound: appendEntryKey(nil, w.e.Group, w.next),
-		UpperBound: appendEntryEnd(nil, w.e.Group, w.to)})
-	if err != nil {
-		return err
-	}
-	for ok := it.First(); ok && !w.over && err == nil; ok = it.Next() {
-		var value []byte
-		if value, err = it.ValueAndErr(); err == nil {
-			w.take(it.Key(), value)
+	low, high := appendEntryKey(nil, w.e.Group, w.next), appendEntryEnd(nil, w.e.Group, w.to)
+	return disk.Scan(w.x.pebble.DB, low, high, func(key, value []byte) error {
+		if w.take(key, value); w.over {
+			return disk.ErrStop
 		}
-	}
-	return errors.Join(err, it.Error(), it.Close())
+		return nil
+	})
 }
 
 // slowFailuresMax limits the number of failed single-entry lookups, because Pebble's errors are

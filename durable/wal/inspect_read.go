@@ -1,6 +1,7 @@
 package wal
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"maps"
@@ -16,28 +17,24 @@ type reading struct {
 	*Inspection
 	settings *stable
 	stables  map[uint32]*stable
-	firsts   map[uint32]uint64 // the first index of each group's log, as it was recorded
+	firsts   firstIndexes
 }
 
 // read scans and verifies all keys, as Open does.
 func (x *Inspection) read() {
 	r := &reading{Inspection: x, settings: newStable([]byte{settingPrefix}, "the node's settings"),
-		stables: map[uint32]*stable{}, firsts: map[uint32]uint64{}}
+		stables: map[uint32]*stable{}, firsts: firstIndexes{}}
 	from := byte(0)
 	for _, prefix := range []byte{firstPrefix, entryPrefix, settingPrefix, stablePrefix} {
 		r.scan(from, prefix, unknownValue) // report any key outside the known prefixes as damage
 		from = prefix + 1
 	}
 	r.scan(from, 0xff, unknownValue)
-	r.scan(settingPrefix, settingPrefix+1, func(key, value []byte) error {
-		return corruptValue(r.settings, key, r.settings.load(key, value))
-	})
+	r.scan(settingPrefix, settingPrefix+1, r.settings.load)
 	r.scan(firstPrefix, firstPrefix+1, r.loadFirst)
 	r.scan(stablePrefix, stablePrefix+1, r.loadStable)
 	x.Settings = r.settings.list()
-	if err := r.settings.check(x.marks.settings, x.marks.clean); err != nil {
-		x.Damage.Add(err)
-	}
+	x.Damage.Add(r.settings.check(x.marks.settings, x.marks.clean))
 	r.groups()
 }
 
@@ -46,24 +43,11 @@ func (r *reading) scan(from, to byte, load func(key, value []byte) error) {
 	if from >= to {
 		return
 	}
-	it, err := r.pebble.NewIter(&pebble.IterOptions{
-		LowerBound: []byte{from}, UpperBound: []byte{to}})
-	if err != nil {
-		r.Damage.Add(err)
-		return
-	}
-	for ok := it.First(); ok; ok = it.Next() {
-		value, err := it.ValueAndErr()
-		if err == nil {
-			err = load(it.Key(), value)
-		}
-		if err != nil {
-			r.Damage.Add(err)
-		}
-	}
-	if err := errors.Join(it.Error(), it.Close()); err != nil {
-		r.Damage.Add(r.pebble.Damage(err))
-	}
+	err := disk.Scan(r.pebble.DB, []byte{from}, []byte{to}, func(key, value []byte) error {
+		r.Damage.Add(load(key, value))
+		return nil
+	})
+	r.Damage.Add(r.pebble.Damage(err))
 }
 
 func unknownValue(key, _ []byte) error { return unknownKey(key) }
@@ -72,21 +56,14 @@ func (r *reading) loadFirst(key, value []byte) error {
 	if len(key) != 5 {
 		return unknownKey(key)
 	}
-	first, ok := decodeFirst(key, value)
-	if !ok {
-		return disk.Corrupt(fmt.Sprintf("the first index of group %d", groupOf(key)),
-			"its checksum does not match")
-	}
-	r.firsts[groupOf(key)] = first
-	return nil
+	return r.firsts.load(key, value)
 }
 
 func (r *reading) loadStable(key, value []byte) error {
 	if len(key) < 5 {
 		return unknownKey(key)
 	}
-	s := r.stable(groupOf(key))
-	return corruptValue(s, key, s.load(key, value))
+	return r.stable(groupOf(key)).load(key, value)
 }
 
 func (r *reading) stable(group uint32) *stable {
@@ -104,14 +81,11 @@ func (r *reading) groups() {
 	for _, g := range r.marks.groups {
 		known[g.group] = g
 	}
-	all := map[uint32]bool{}
-	for _, groups := range [][]uint32{slices.Collect(maps.Keys(known)), r.withEntries(),
-		slices.Collect(maps.Keys(r.firsts)), slices.Collect(maps.Keys(r.stables))} {
-		for _, g := range groups {
-			all[g] = true
-		}
-	}
-	for _, g := range slices.Sorted(maps.Keys(all)) {
+	all := slices.Concat(slices.Collect(maps.Keys(known)), r.withEntries(),
+		slices.Collect(maps.Keys(r.firsts)), slices.Collect(maps.Keys(r.stables)))
+	slices.Sort(all)
+	all = slices.Compact(all)
+	for _, g := range all {
 		marks, ok := known[g]
 		marks.group = g
 		r.group(&marks, ok)
@@ -139,9 +113,7 @@ func (r *reading) withEntries() (groups []uint32) {
 		groups = append(groups, g)
 		ok = it.SeekGE(appendEntryEnd(nil, g, ^uint64(0)))
 	}
-	if err := errors.Join(it.Error(), it.Close()); err != nil {
-		r.Damage.Add(r.pebble.Damage(err))
-	}
+	r.Damage.Add(r.pebble.Damage(errors.Join(it.Error(), it.Close())))
 	return groups
 }
 
@@ -149,47 +121,24 @@ func (r *reading) withEntries() (groups []uint32) {
 // recorded in the high-water marks file.
 func (r *reading) group(marks *groupMarks, known bool) {
 	e := Extent{Group: marks.group, KnownFirst: marks.first, KnownLast: marks.last}
-	r.begins(&e)
+	// If iteration fails, entries are looked up one at a time, from the lowest index that the group
+	// should have.
+	e.begin = cmp.Or(r.firsts[e.Group], e.KnownFirst, 1)
 	r.entries(&e, 0, ^uint64(0), func(f Found) bool {
 		if f.Wrong != "" {
 			r.Damage.Add(disk.Corrupt(f.name(e.Group), f.Wrong))
-		}
-		if e.First == 0 {
-			e.First = f.Index
-		}
-		e.Last = f.To
-		if f.Wrong == "" {
+		} else {
 			e.Entries++
 			e.Bytes += int64(f.Bytes)
 			e.Term = f.Entry.Term
 		}
+		e.First, e.Last = cmp.Or(e.First, f.Index), f.To
 		return true
 	})
-	if begin, ok := r.firsts[e.Group]; e.Last != 0 && (!ok || begin != e.First) {
-		r.Damage.Add(disk.Corrupt(fmt.Sprintf("the log of group %d", e.Group),
-			fmt.Sprintf("it begins at entry %d instead of %d", e.First, begin)))
-	}
+	r.Damage.Add(r.firsts.check(e.Group, e.First, e.Last))
 	if known {
-		r.check(marks, &e)
+		r.Damage.Add(marks.check(e.First, e.Last, r.stable(e.Group), r.marks.clean))
 	}
 	e.Values = r.stable(e.Group).list()
 	r.Groups = append(r.Groups, e)
-}
-
-// begins sets e.begin to the lowest log index that the group should have. If iteration fails,
-// entries are looked up one at a time from that index.
-func (r *reading) begins(e *Extent) {
-	if e.begin = r.firsts[e.Group]; e.begin == 0 {
-		e.begin = max(1, e.KnownFirst)
-	}
-}
-
-func (r *reading) check(marks *groupMarks, e *Extent) {
-	err := marks.check(e.First, e.Last, r.marks.clean)
-	if err == nil {
-		err = r.stable(e.Group).check(marks.stable, r.marks.clean)
-	}
-	if err != nil {
-		r.Damage.Add(err)
-	}
 }

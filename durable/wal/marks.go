@@ -102,11 +102,7 @@ type marksReader struct {
 
 func (r *marksReader) uint() uint64 {
 	v, rest, ok := uvarint(r.rest)
-	if !ok {
-		r.ok, r.rest = false, nil
-		return 0
-	}
-	r.rest = rest
+	r.ok, r.rest = r.ok && ok, rest
 	return v
 }
 

@@ -161,10 +161,7 @@ func (db *DB) check(f marks) error {
 	}
 	for _, g := range f.groups {
 		l := db.logFor(g.group)
-		if err := g.check(l.first, l.last, f.clean); err != nil {
-			return err
-		}
-		if err := l.stable.check(g.stable, f.clean); err != nil {
+		if err := g.check(l.first, l.last, l.stable, f.clean); err != nil {
 			return err
 		}
 	}
@@ -175,9 +172,10 @@ func (db *DB) check(f marks) error {
 	return nil
 }
 
-// check returns a corruption error if a log ends before its recorded last index. After a clean
-// shutdown, the first and last indexes must both match exactly.
-func (g *groupMarks) check(first, last uint64, clean bool) error {
+// check returns a corruption error if a log ends before its recorded last index, or if a write of
+// its Raft term or vote was lost. After a clean shutdown, the first and last indexes must both
+// match exactly.
+func (g *groupMarks) check(first, last uint64, votes *stable, clean bool) error {
 	what := fmt.Sprintf("the log of group %d", g.group)
 	if last < g.last {
 		return disk.Corrupt(what, fmt.Sprintf(
@@ -188,5 +186,5 @@ func (g *groupMarks) check(first, last uint64, clean bool) error {
 			"it holds entries %d to %d, it held %d to %d when it was closed",
 			first, last, g.first, g.last))
 	}
-	return nil
+	return votes.check(g.stable, clean)
 }

@@ -1,10 +1,15 @@
 package wal
 
 import (
+	"encoding/binary"
 	"errors"
 	"fmt"
+	"io"
+	"io/fs"
+	"slices"
 
 	"github.com/cockroachdb/pebble/v2"
+	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"github.com/thronggrid/throng/durable/disk"
 )
@@ -61,8 +66,7 @@ func (db *DB) open() error {
 	if err := verifyFiles(o.FS, o.FS.PathJoin(o.Dir, logName)); err != nil {
 		return err
 	}
-	options, stalls, release := db.pebbleOptions()
-	defer release()
+	options, stalls := db.pebbleOptions()
 	db.stalls = stalls
 	dir := o.FS.PathJoin(o.Dir, logName)
 	if db.pebble, err = pebble.Open(dir, options); err != nil {
@@ -95,64 +99,81 @@ func (db *DB) beforeReuse(name string) error {
 
 // load reads and verifies every key in Pebble.
 func (db *DB) load() error {
-	it, err := db.pebble.NewIter(nil)
-	if err != nil {
-		return fmt.Errorf("read the log: %w", err)
-	}
-	firsts := map[uint32]uint64{}
-	for it.First(); it.Valid() && err == nil; it.Next() {
-		var value []byte
-		if value, err = it.ValueAndErr(); err == nil {
-			err = db.loadKey(it.Key(), value, firsts)
-		}
-	}
-	if err = errors.Join(err, it.Error(), it.Close()); err != nil {
+	firsts := firstIndexes{}
+	load := func(key, value []byte) error { return db.loadKey(key, value, firsts) }
+	if err := disk.Scan(db.pebble, nil, nil, load); err != nil {
 		return fmt.Errorf("load the log: %w", err)
 	}
 	for _, l := range db.allLogs() {
 		l.claim = l.last
-		if first, ok := firsts[l.group]; l.last != 0 && (!ok || first != l.first) {
-			return disk.Corrupt(fmt.Sprintf("the log of group %d", l.group), fmt.Sprintf(
-				"it begins at entry %d instead of %d", l.first, first))
+		if err := firsts.check(l.group, l.first, l.last); err != nil {
+			return err
 		}
 	}
 	return nil
 }
 
-func (db *DB) loadKey(key, value []byte, firsts map[uint32]uint64) error {
+func (db *DB) loadKey(key, value []byte, firsts firstIndexes) error {
 	switch {
 	case len(key) > 0 && key[0] == settingPrefix:
-		return corruptValue(db.settings, key, db.settings.load(key, value))
-	case len(key) < 5:
-		return unknownKey(key)
+		return db.settings.load(key, value)
+	case len(key) < 5: // too short for a prefix and a group number
+	case key[0] == firstPrefix:
+		return firsts.load(key, value)
+	case key[0] == entryPrefix:
+		return db.logFor(groupOf(key)).loadEntry(key, value)
+	case key[0] == stablePrefix:
+		return db.logFor(groupOf(key)).stable.load(key, value)
 	}
-	group := groupOf(key)
-	switch key[0] {
-	case firstPrefix:
-		first, ok := decodeFirst(key, value)
-		if !ok {
-			return disk.Corrupt(fmt.Sprintf("the first index of group %d", group),
-				"its checksum does not match")
-		}
-		firsts[group] = first
-		return nil
-	case entryPrefix:
-		return db.logFor(group).loadEntry(key, value)
-	case stablePrefix:
-		s := db.logFor(group).stable
-		return corruptValue(s, key, s.load(key, value))
-	default:
-		return unknownKey(key)
-	}
+	return unknownKey(key)
 }
 
 func unknownKey(key []byte) error {
 	return disk.Corrupt(fmt.Sprintf("key %x of the log", key), "unknown key format")
 }
 
-func corruptValue(s *stable, key []byte, reason string) error {
-	if reason == "" {
-		return nil
+// firstIndexes holds the index at which each Raft group's log should begin, according to the
+// group's F key (see doc.go).
+type firstIndexes map[uint32]uint64
+
+func (f firstIndexes) load(key, value []byte) error {
+	if len(value) != disk.SealBytes+8 || value[0] != entryVersion || !disk.Sealed(key, value) {
+		return disk.Corrupt(fmt.Sprintf("the first index of group %d", groupOf(key)),
+			"its checksum does not match")
 	}
-	return disk.Corrupt(fmt.Sprintf("%q of %s", key[len(s.prefix):], s.name), reason)
+	f[groupOf(key)] = binary.LittleEndian.Uint64(value[disk.SealBytes:])
+	return nil
+}
+
+// check returns a corruption error if a non-empty log does not begin at its recorded first index.
+func (f firstIndexes) check(group uint32, first, last uint64) error {
+	if want, ok := f[group]; last != 0 && (!ok || want != first) {
+		return disk.Corrupt(fmt.Sprintf("the log of group %d", group),
+			fmt.Sprintf("it begins at entry %d instead of %d", first, want))
+	}
+	return nil
+}
+
+const (
+	logName  = "log"  // Pebble's subdirectory in the data directory
+	lockName = "LOCK" // held while a process has the data directory open
+)
+
+// lockDir keeps other processes out of the data directory.
+func lockDir(fs vfs.FS, dir string) (io.Closer, error) {
+	lock, err := fs.Lock(fs.PathJoin(dir, lockName))
+	if err != nil {
+		return nil, disk.LockError("the data directory "+dir, err)
+	}
+	return lock, nil
+}
+
+// holdsLog reports whether Pebble has ever been opened in the data directory.
+func holdsLog(fsys vfs.FS, dir string) (bool, error) {
+	names, err := fsys.List(fsys.PathJoin(dir, logName))
+	if err != nil && !errors.Is(err, fs.ErrNotExist) {
+		return false, fmt.Errorf("look for a log in %s: %w", dir, err)
+	}
+	names = disk.WithoutForeign(names)
+	return slices.ContainsFunc(names, func(n string) bool { return n != lockName }), nil
 }

@@ -1,6 +1,7 @@
 package wal
 
 import (
+	"cmp"
 	"errors"
 	"log/slog"
 	"time"
@@ -56,26 +57,14 @@ func (o Options) withDefaults() (Options, error) {
 	if o.FS == nil || o.Dir == "" || o.Clock == nil || o.Fatal == nil {
 		return o, errors.New("open the log: FS, Dir, Clock and Fatal must be set")
 	}
-	if o.Logger == nil {
-		o.Logger = slog.New(slog.DiscardHandler)
-	}
+	o.Logger = cmp.Or(o.Logger, slog.New(slog.DiscardHandler))
 	if o.Formats == nil {
 		o.Formats = disk.OwnFormats()
 	}
-	if o.MemTableBytes == 0 {
-		o.MemTableBytes = DefaultMemTableBytes
-	}
-	if o.CacheBytes == 0 {
-		o.CacheBytes = DefaultCacheBytes
-	}
-	if o.RingBytes == 0 {
-		o.RingBytes = DefaultRingBytes
-	}
-	if o.RetainBytes == 0 {
-		o.RetainBytes = DefaultRetainBytes
-	}
-	if o.GatherWait == 0 {
-		o.GatherWait = DefaultGatherWait
-	}
+	o.MemTableBytes = cmp.Or(o.MemTableBytes, DefaultMemTableBytes)
+	o.CacheBytes = cmp.Or(o.CacheBytes, DefaultCacheBytes)
+	o.RingBytes = cmp.Or(o.RingBytes, DefaultRingBytes)
+	o.RetainBytes = cmp.Or(o.RetainBytes, DefaultRetainBytes)
+	o.GatherWait = cmp.Or(o.GatherWait, DefaultGatherWait)
 	return o, nil
 }

@@ -9,13 +9,12 @@ import (
 )
 
 // pebbleOptions tunes Pebble for a log, whose entries are written once, read from memory and
-// deleted in bulk. Call the returned function after pebble.Open to release the cache reference.
-func (db *DB) pebbleOptions() (*pebble.Options, *disk.Stalls, func()) {
+// deleted in bulk.
+func (db *DB) pebbleOptions() (*pebble.Options, *disk.Stalls) {
 	o := db.options
-	cache := pebble.NewCache(o.CacheBytes)
 	po := &pebble.Options{
 		FS:                          db.fs,
-		Cache:                       cache,
+		CacheSize:                   o.CacheBytes,
 		FormatMajorVersion:          o.Formats.At(1),
 		MemTableSize:                o.MemTableBytes,
 		MemTableStopWritesThreshold: 6,
@@ -31,7 +30,7 @@ func (db *DB) pebbleOptions() (*pebble.Options, *disk.Stalls, func()) {
 	po.ApplyCompressionSettings(func() pebble.DBCompressionSettings {
 		return pebble.DBCompressionNone
 	})
-	return po, stalls, cache.Unref
+	return po, stalls
 }
 
 // splitGroupsMax is the maximum number of groups that get separate sstables. With more, the files

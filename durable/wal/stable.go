@@ -77,22 +77,16 @@ func (s *stable) keep(key string, data []byte) {
 	s.values[key] = stableValue{s.seq, append([]byte(nil), data...)}
 }
 
-// load caches a vote or setting that was read from disk. If the value is corrupt, load returns the
-// reason.
-func (s *stable) load(key, value []byte) (reason string) {
-	switch {
-	case len(value) < stableHeadBytes:
-		return "it is truncated"
-	case !disk.Sealed(key, value):
-		return "its checksum does not match"
-	case value[0] != entryVersion:
-		return "its format is not known to this version of throng"
+// load verifies and caches a vote or setting that was read from disk.
+func (s *stable) load(key, value []byte) error {
+	name := string(key[len(s.prefix):])
+	if reason := verifyValue(key, value, stableHeadBytes); reason != "" {
+		return disk.Corrupt(fmt.Sprintf("%q of %s", name, s.name), reason)
 	}
 	seq := binary.LittleEndian.Uint64(value[5:])
-	name := string(key[len(s.prefix):])
 	s.values[name] = stableValue{seq, append([]byte(nil), value[stableHeadBytes:]...)}
 	s.seq = max(s.seq, seq)
-	return ""
+	return nil
 }
 
 // marks returns each key's current sequence number, for the high-water marks file.
@@ -126,4 +120,37 @@ func (s *stable) check(keys []keyMark, clean bool) error {
 			"%d values found, %d were there when it was closed", len(s.values), len(keys)))
 	}
 	return nil
+}
+
+// Set durably stores a value in the group's Raft stable store. The key may have at most KeyBytesMax
+// bytes.
+func (l *Log) Set(key, value []byte) error {
+	l.writing <- struct{}{}
+	defer func() { <-l.writing }()
+	return l.db.put(l.stable, &l.announce, &l.change, string(key), value)
+}
+
+// Get returns a value from the group's Raft stable store, or ErrNotFound.
+func (l *Log) Get(key []byte) ([]byte, error) {
+	if err := l.db.refusal(); err != nil {
+		return nil, err
+	}
+	return l.stable.get(string(key))
+}
+
+// SetUint64 durably stores a number in the group's Raft stable store.
+func (l *Log) SetUint64(key []byte, v uint64) error {
+	return l.Set(key, binary.BigEndian.AppendUint64(nil, v))
+}
+
+// GetUint64 returns a number from the group's Raft stable store, or ErrNotFound.
+func (l *Log) GetUint64(key []byte) (uint64, error) {
+	v, err := l.Get(key)
+	if err != nil {
+		return 0, err
+	}
+	if len(v) != 8 {
+		return 0, fmt.Errorf("get %q of %s: %d bytes are not a number", key, l.stable.name, len(v))
+	}
+	return binary.BigEndian.Uint64(v), nil
 }

@@ -1,6 +1,9 @@
 package wal
 
-import "fmt"
+import (
+	"fmt"
+	"math"
+)
 
 // DeleteRange deletes an inclusive range of entries, which must be a prefix or suffix of the log.
 //
@@ -27,17 +30,7 @@ func (l *Log) DeleteRange(from, to uint64) error {
 
 // Delete deletes all log entries but keeps the stable store. A crash during Delete leaves either
 // all entries or none.
-func (l *Log) Delete() error {
-	l.writing <- struct{}{}
-	defer func() { <-l.writing }()
-	if err := l.db.refusal(); err != nil {
-		return err
-	}
-	if l.last == 0 {
-		return nil
-	}
-	return l.dropEnd(l.first)
-}
+func (l *Log) Delete() error { return l.DeleteRange(0, math.MaxUint64) }
 
 // dropFront deletes old entries up to the given index, but keeps at least RetainBytes of the log.
 func (l *Log) dropFront(limit uint64) error {

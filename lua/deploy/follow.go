@@ -126,15 +126,6 @@ func (n *Node) archive(ctx context.Context, version uint64) ([]byte, error) {
 	return n.modules.Archive(ctx, version)
 }
 
-func pause(ctx context.Context, d time.Duration) error {
-	select {
-	case <-time.After(d):
-		return nil
-	case <-ctx.Done():
-		return context.Cause(ctx)
-	}
-}
-
 // jobs holds a node's job workers and counters.
 type jobs struct {
 	running      chan struct{} // semaphore that limits the worker goroutines

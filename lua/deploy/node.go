@@ -17,9 +17,11 @@ import (
 	"github.com/thronggrid/throng/grid/core/clock"
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/index"
+	"github.com/thronggrid/throng/grid/matchmaker"
 	"github.com/thronggrid/throng/grid/script/function"
 	"github.com/thronggrid/throng/grid/script/module"
 	"github.com/thronggrid/throng/grid/script/source"
+	"github.com/thronggrid/throng/grid/turn"
 	"github.com/thronggrid/throng/lua"
 )
 
@@ -127,7 +129,7 @@ func (n *Node) Start(ctx context.Context, calls *call.Client, s lua.Node) error 
 		}
 		if again {
 			n.log.Info("waiting for the modules of the cluster", "reason", err)
-			if err := pause(ctx, pollEvery); err != nil {
+			if err := clock.Sleep(ctx, clock.Real(), pollEvery); err != nil {
 				return err
 			}
 		}
@@ -318,4 +320,23 @@ func (n *Node) Stats() Stats {
 		s.Stats, s.Version = v.runtime.Stats(), v.number
 	}
 	return s
+}
+
+// Matchmaker returns the matchmaker hooks of the current modules.
+func (n *Node) Matchmaker() matchmaker.Hooks {
+	if v := n.current.Load(); v != nil {
+		return v.runtime.Matchmaker()
+	}
+	return matchmaker.Hooks{}
+}
+
+var _ turn.Rules = (*Node)(nil)
+
+// Decide implements turn.Rules.
+func (n *Node) Decide(ctx context.Context, m *turn.Match, e turn.Event) (turn.Outcome, error) {
+	v := n.current.Load()
+	if v == nil {
+		return turn.Outcome{}, turn.ErrNoGame(m.Game)
+	}
+	return v.runtime.Decide(ctx, m, e)
 }

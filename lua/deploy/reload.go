@@ -7,6 +7,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/thronggrid/throng/grid/core/clock"
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/script/module"
 )
@@ -116,7 +117,7 @@ func (n *Node) await(ctx context.Context, number uint64, done func(module.Report
 				return nil
 			}
 		}
-		if pause(ctx, reloadPollEvery) != nil {
+		if clock.Sleep(ctx, clock.Real(), reloadPollEvery) != nil {
 			return fmt.Errorf("nodes %v have not answered within %v", late, answerMax)
 		}
 	}

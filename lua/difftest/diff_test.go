@@ -13,6 +13,7 @@ import (
 
 	lua "github.com/yuin/gopher-lua"
 
+	"github.com/thronggrid/throng/lua/internal/compile"
 	"github.com/thronggrid/throng/lua/sandbox"
 )
 
@@ -57,7 +58,7 @@ func onReference(t *testing.T, sources []string) (outputs []string) {
 // onThrong returns a function that runs a program in the sandbox and returns its output.
 func onThrong(t *testing.T) func(source string) string {
 	limits := sandbox.Limits{Time: time.Minute, Steps: 1 << 26, Quick: 1 << 30, Bytes: 1 << 30}
-	prelude, err := sandbox.Compile("prelude.lua", read(t, "prelude.lua"))
+	prelude, err := compile.Module("prelude.lua", read(t, "prelude.lua"))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -70,7 +71,7 @@ func onThrong(t *testing.T) func(source string) string {
 				t.Fatal(err)
 			}
 		}
-		program, err := sandbox.Compile("test.lua", source)
+		program, err := compile.Module("test.lua", source)
 		if err != nil {
 			return err.Error()
 		}

@@ -1,6 +1,7 @@
 package luatest
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 
@@ -20,10 +21,7 @@ var _ nk.Logins = Logins{}
 func (Logins) Token(
 	x *account.Account, name string, vars map[string]string, until int64,
 ) (token string, expires int64, err error) {
-	if until == 0 {
-		until = 3600
-	}
-	return fmt.Sprint("token of ", name, " ", vars), until, nil
+	return fmt.Sprint("token of ", name, " ", vars), cmp.Or(until, 3600), nil
 }
 
 // Logout succeeds only if both tokens are empty.

@@ -10,6 +10,7 @@ import (
 	"github.com/thronggrid/throng/grid/nakama"
 	"github.com/thronggrid/throng/grid/script/nk"
 	"github.com/thronggrid/throng/lua"
+	"github.com/thronggrid/throng/lua/internal/compile"
 	"github.com/thronggrid/throng/lua/luatest"
 	binding "github.com/thronggrid/throng/lua/nk"
 	"github.com/thronggrid/throng/lua/sandbox"
@@ -43,7 +44,7 @@ func TestFromMethod(t *testing.T) {
 		q.Name += c.Caller.Username
 		return q, nil
 	})})
-	program, err := sandbox.Compile("test.lua", `
+	program, err := compile.Module("test.lua", `
 		local nk, echo = require("nakama"), require("extra").echo
 		local ann = nk.authenticate_custom("ann-0001", "ann")
 		local r = echo(ann, "by ", false, {{score = 7}, {}}, {a = "b"}, {level = 3})

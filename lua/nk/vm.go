@@ -21,10 +21,7 @@ func (s vm) DecodeJSON(text string) (nk.Value, error) {
 }
 
 func (vm) EncodeJSON(v nk.Value, limit int, strict bool) ([]byte, error) {
-	if strict {
-		return value.AppendJSON(nil, unwrap(v), limit)
-	}
-	return value.AppendNakamaJSON(nil, unwrap(v), limit)
+	return value.AppendJSON(nil, unwrap(v), limit, strict)
 }
 
 func (vm) Save(v nk.Value, limit int) ([]byte, error) { return value.Save(nil, unwrap(v), limit) }

@@ -35,8 +35,7 @@ func (s *State) openBits() {
 		"bxor": of(fold(0, func(a, b uint32) uint32 { return a ^ b })),
 		"bnot": of(func(l *lua.LState) uint32 { return ^word(l, 1) }),
 		"btest": func(l *lua.LState) int {
-			l.Push(lua.LBool(and(l) != 0))
-			return 1
+			return returning(l, lua.LBool(and(l) != 0))
 		},
 		"lshift":  by(shift),
 		"rshift":  by(func(x uint32, n int) uint32 { return shift(x, -n) }),

@@ -6,6 +6,8 @@ import (
 	"testing"
 
 	lua "github.com/yuin/gopher-lua"
+
+	"github.com/thronggrid/throng/lua/internal/compile"
 )
 
 // TestDeliberateDifferences checks the intentional deviations from Lua 5.1 that docs/reference/lua-language.md lists
@@ -76,7 +78,7 @@ func BenchmarkLoops(b *testing.B) {
 		})
 		b.Run("sandbox/"+name, func(b *testing.B) {
 			s := host.New(nil)
-			p, err := Compile(name, source)
+			p, err := compile.Module(name, source)
 			for err == nil && b.Loop() {
 				_, err = s.Run(b.Context(), small, s.Load(p), 0)
 			}

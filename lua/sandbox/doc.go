@@ -1,6 +1,6 @@
 // Package sandbox runs buggy or hostile Lua code safely inside the server. Each call has limits on
 // time, instructions and memory, and cannot reach files, the process or unchecked code. A State
-// runs the programs that Compile produces.
+// runs the programs that package compile produces.
 //
 // # How a script is stopped
 //

@@ -36,8 +36,7 @@ func (s *State) format(l *lua.LState) int {
 		argument++
 		write(s.formatted(l, d, rest[0], argument))
 	}
-	l.Push(lua.LString(b.String()))
-	return 1
+	return returning(l, lua.LString(b.String()))
 }
 
 // cutDirective parses the flags, width and precision of a format specifier. The returned text

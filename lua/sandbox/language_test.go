@@ -6,6 +6,8 @@ import (
 	"testing"
 
 	lua "github.com/yuin/gopher-lua"
+
+	"github.com/thronggrid/throng/lua/internal/compile"
 )
 
 // expectPrinted runs each Lua snippet in a new state and checks the last line that it prints.
@@ -50,12 +52,12 @@ func TestAssignments(t *testing.T) {
 // TestMembersInAssignments checks that reads of context fields are still detected in assignments that the compiler
 // rewrites.
 func TestMembersInAssignments(t *testing.T) {
-	for source, want := range map[string]Members{
+	for source, want := range map[string]compile.Members{
 		`return function(c) local a, b a, b = c.x, c.y end`: {"x", "y"},
 		`return function(c) c.vars.a, g = 1, 2 end`:         {"vars"},
 		`return function(c) g, h = 1, c end`:                nil,
 	} {
-		p, err := Compile("test.lua", source)
+		p, err := compile.Module("test.lua", source)
 		if err != nil {
 			t.Fatal(err)
 		}

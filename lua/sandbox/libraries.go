@@ -1,6 +1,7 @@
 package sandbox
 
 import (
+	"slices"
 	"strings"
 
 	lua "github.com/yuin/gopher-lua"
@@ -32,17 +33,13 @@ func (s *State) openLibraries(print func(string)) {
 		if library != lua.BaseLibName {
 			t = global.RawGetString(library).(*lua.LTable)
 		}
-		keep := make(map[string]bool)
-		for _, name := range names {
-			keep[name] = true
-		}
 		var drop []lua.LValue
 		t.ForEach(func(key, value lua.LValue) {
 			fn, is := value.(*lua.LFunction)
 			if is && fn.IsG {
 				originals[library+"."+key.String()] = fn.GFunction
 			}
-			if is && !keep[key.String()] {
+			if is && !slices.Contains(names, key.String()) {
 				drop = append(drop, key)
 			}
 		})

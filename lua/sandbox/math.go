@@ -91,8 +91,7 @@ func (s *State) random(l *lua.LState) int {
 	d := &s.budget.dice
 	last := min(l.GetTop(), 2)
 	if last == 0 {
-		l.Push(lua.LNumber(rand.New(d).Float64()))
-		return 1
+		return returning(l, lua.LNumber(rand.New(d).Float64()))
 	}
 	from, to := int64(1), int64(checkNumber(l, last))
 	if last == 2 {
@@ -101,6 +100,5 @@ func (s *State) random(l *lua.LState) int {
 	if from > to || to-from+1 <= 0 { // the second test catches overflow
 		l.ArgError(last, "interval is empty")
 	}
-	l.Push(lua.LNumber(from + rand.New(d).Int64N(to-from+1)))
-	return 1
+	return returning(l, lua.LNumber(from+rand.New(d).Int64N(to-from+1)))
 }

@@ -5,11 +5,13 @@ import (
 	"testing"
 
 	lua "github.com/yuin/gopher-lua"
+
+	"github.com/thronggrid/throng/lua/internal/compile"
 )
 
 // TestMembers checks the analysis of which context fields a Lua function reads. It must never miss a field.
 func TestMembers(t *testing.T) {
-	for source, want := range map[string]Members{
+	for source, want := range map[string]compile.Members{
 		`return function(_, b) return b end`:                                            {},
 		"return function(c)\n return 'x' .. c.user_id, c['vars'].a\nend":                {"user_id", "vars"},
 		"return function(c)\n return function() return c.env end\nend":                  {"env"},
@@ -25,7 +27,7 @@ func TestMembers(t *testing.T) {
 		"local t = {}\nfunction t:f(c)\nreturn self, c.a end\nreturn t.f":               nil,
 		`local t = {g = function(a, b) end} function t:f(c) return self end return t.f`: nil,
 	} {
-		p, err := Compile("test.lua", source)
+		p, err := compile.Module("test.lua", source)
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -44,17 +44,13 @@ func (s *State) find(l *lua.LState) int {
 		s.Spend(len(text) / 64)
 		at := strings.Index(text[from:], what)
 		if at < 0 {
-			l.Push(lua.LNil)
-			return 1
+			return returning(l, lua.LNil)
 		}
-		l.Push(lua.LNumber(from + at + 1))
-		l.Push(lua.LNumber(from + at + len(what)))
-		return 2
+		return returning(l, lua.LNumber(from+at+1), lua.LNumber(from+at+len(what)))
 	}
 	m := next(l, pattern.New(text, what, s.Spend), from)
 	if m == nil {
-		l.Push(lua.LNil)
-		return 1
+		return returning(l, lua.LNil)
 	}
 	l.Push(lua.LNumber(m.Start + 1))
 	l.Push(lua.LNumber(m.End))
@@ -69,8 +65,7 @@ func (s *State) match(l *lua.LState) int {
 	if m := next(l, pattern.New(text, checkString(l, 2), s.Spend), searchStart(l, text)); m != nil {
 		return push(l, captured(text, m))
 	}
-	l.Push(lua.LNil)
-	return 1
+	return returning(l, lua.LNil)
 }
 
 func (s *State) gmatch(l *lua.LState) int {
@@ -97,8 +92,7 @@ func (s *State) gmatch(l *lua.LState) int {
 		}
 		return push(l, captured(text, m))
 	})
-	l.Push(iterator)
-	return 1
+	return returning(l, iterator)
 }
 
 func (s *State) gsub(l *lua.LState) int {
@@ -132,9 +126,7 @@ func (s *State) gsub(l *lua.LState) int {
 	if at < len(text) {
 		b.WriteString(text[at:])
 	}
-	l.Push(lua.LString(b.String()))
-	l.Push(lua.LNumber(n))
-	return 2
+	return returning(l, lua.LString(b.String()), lua.LNumber(n))
 }
 
 // replacement returns the text that string.gsub substitutes for one pattern match. The by argument

@@ -9,6 +9,8 @@ import (
 	"time"
 
 	lua "github.com/yuin/gopher-lua"
+
+	"github.com/thronggrid/throng/lua/internal/compile"
 )
 
 var small = Limits{Time: 30 * time.Second, Steps: 20_000_000, Bytes: 16 << 20}
@@ -18,7 +20,7 @@ var host = NewHost(time.Now)
 // run runs a Lua snippet that returns one value.
 func run(t testing.TB, s *State, source string, limits Limits) (lua.LValue, error) {
 	t.Helper()
-	p, err := Compile("test.lua", source)
+	p, err := compile.Module("test.lua", source)
 	if err != nil {
 		return nil, err
 	}
@@ -173,7 +175,7 @@ func TestErrors(t *testing.T) {
 func TestSlowLane(t *testing.T) {
 	ctx, stop := context.WithCancel(t.Context())
 	defer stop()
-	p, err := Compile("test.lua", `while true do end`)
+	p, err := compile.Module("test.lua", `while true do end`)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -262,7 +264,7 @@ func TestCallContext(t *testing.T) {
 	s = host.New(nil)
 	ctx, cancel := context.WithCancel(t.Context())
 	cancel()
-	p, err := Compile("test.lua", `while true do end`)
+	p, err := compile.Module("test.lua", `while true do end`)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -275,7 +277,7 @@ func BenchmarkRun(b *testing.B) {
 	for name, source := range map[string]string{"echo": `return 1`,
 		"loop": `local n = 0 for i = 1, 1000 do n = n + i % 7 end return n`} {
 		s := host.New(nil)
-		p, err := Compile(name, source)
+		p, err := compile.Module(name, source)
 		if err != nil {
 			b.Fatal(err)
 		}

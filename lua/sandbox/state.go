@@ -8,6 +8,8 @@ import (
 	"time"
 
 	lua "github.com/yuin/gopher-lua"
+
+	"github.com/thronggrid/throng/lua/internal/compile"
 )
 
 const (
@@ -57,7 +59,7 @@ type State struct {
 	kept    kept
 
 	callClosing *lua.LFunction
-	programs    []*Program // the programs that were loaded before Share was called
+	programs    []*compile.Program // the programs that were loaded before Share was called
 
 	shared *Shared // nil if this state shares no objects with other states
 	access
@@ -93,7 +95,7 @@ func (h *Host) newState() *State {
 }
 
 // Load returns a Lua function that runs the program's top-level code.
-func (s *State) Load(p *Program) *lua.LFunction {
+func (s *State) Load(p *compile.Program) *lua.LFunction {
 	if s.shared == nil {
 		s.programs = append(s.programs, p)
 	}
@@ -175,8 +177,7 @@ func (e *Stopped) Error() string { return e.Reason.Error() }
 func (e *Stopped) Unwrap() error { return e.Reason }
 
 func trace(err error) string {
-	var of *lua.ApiError
-	if errors.As(err, &of) {
+	if of, ok := errors.AsType[*lua.ApiError](err); ok {
 		return of.StackTrace
 	}
 	return ""

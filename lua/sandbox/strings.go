@@ -63,8 +63,7 @@ func recase(change func(string) string, first byte) lua.LGFunction {
 			}
 			text = string(b)
 		}
-		l.Push(lua.LString(text))
-		return 1
+		return returning(l, lua.LString(text))
 	}
 }
 
@@ -78,8 +77,7 @@ func (s *State) rep(l *lua.LState) int {
 		l.RaiseError("%d times %d bytes: a string has at most %d", n, len(text), most)
 	}
 	s.Spend(n * len(text) / 64)
-	l.Push(lua.LString(strings.Repeat(text, n)))
-	return 1
+	return returning(l, lua.LString(strings.Repeat(text, n)))
 }
 
 // position converts a negative Lua index, which counts from the end, to a positive one.

@@ -37,8 +37,7 @@ func (s *State) time(l *lua.LState) int {
 		at = time.Date(field("year", needed), time.Month(field("month", needed)),
 			field("day", needed), field("hour", 12), field("min", 0), field("sec", 0), 0, time.UTC)
 	}
-	l.Push(lua.LNumber(at.Unix()))
-	return 1
+	return returning(l, lua.LNumber(at.Unix()))
 }
 
 func (s *State) date(l *lua.LState) int {
@@ -53,8 +52,7 @@ func (s *State) date(l *lua.LState) int {
 			t.RawSetString(dateFields[i], lua.LNumber(n))
 		}
 		t.RawSetString("isdst", lua.LFalse)
-		l.Push(t)
-		return 1
+		return returning(l, t)
 	}
 	s.size(l, 32*len(format)) // no format specifier expands to more than 32 bytes
 	var b strings.Builder
@@ -70,8 +68,7 @@ func (s *State) date(l *lua.LState) int {
 		s.Spend(1)
 		b.WriteString(text)
 	}
-	l.Push(lua.LString(b.String()))
-	return 1
+	return returning(l, lua.LString(b.String()))
 }
 
 var dateFields = [...]string{"year", "month", "day", "hour", "min", "sec", "wday", "yday"}

@@ -87,14 +87,11 @@ func (w *world) hook(when string, tables int) glua.LGFunction {
 		if fn == nil {
 			l.ArgError(1, "no module has such a hook")
 		}
-		args := []glua.LValue{fn, context}
+		args := []glua.LValue{context}
 		for i := range tables {
 			args = append(args, l.CheckTable(2+i))
 		}
-		for _, v := range args {
-			l.Push(v)
-		}
-		l.Call(len(args)-1, 1)
+		raise(l, l.CallByParam(glua.P{Fn: fn, NRet: 1}, args...))
 		return 1
 	}
 }
@@ -116,7 +113,7 @@ func (w *world) move(l *glua.LState) int {
 func equal(l *glua.LState) int {
 	var texts [2]string
 	for i := range texts {
-		b, err := value.AppendJSON(nil, l.Get(i+1), 1<<20)
+		b, err := value.AppendJSON(nil, l.Get(i+1), 1<<20, true)
 		raise(l, err)
 		texts[i] = string(b)
 	}

@@ -62,11 +62,7 @@ func newWorld(o *Options, modules *lua.Modules) (*world, error) {
 	scripts.Now, scripts.Failed = w.now, w.failure.Store
 	w.runtime = lua.NewEngine(scripts).New(modules)
 	w.matches = authoritative.NewHost(authoritative.Options{Cluster: authoritative.Alone{},
-		Clock: w, Log: o.Scripts.Log, Open: func(
-			module string, id grid.ID, d authoritative.Dispatcher,
-		) (authoritative.Handler, error) {
-			return w.runtime.OpenMatch(module, id, d)
-		}})
+		Clock: w, Log: o.Scripts.Log, Open: w.runtime.OpenMatch})
 	w.calls = w.shards.Client(func(s *grid.Services) {
 		w.indexes = index.New(index.Options{Records: s.Records, Clock: w, Log: o.Scripts.Log})
 		s.Clock, s.Indexes, s.Matches, s.Functions = w, w.indexes.Serve, w.matches, w.runtime

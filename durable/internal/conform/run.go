@@ -1,8 +1,9 @@
 package conform
 
 import (
+	"bytes"
 	"context"
-	"reflect"
+	"slices"
 	"testing"
 
 	"github.com/thronggrid/throng/grid"
@@ -192,17 +193,13 @@ func equal(a, b *record.Row) bool {
 		return a == b
 	}
 	return equalValues(a.Key, b.Key) && equalValues(a.Columns, b.Columns) &&
-		reflect.DeepEqual(append([]byte{}, a.Doc...), append([]byte{}, b.Doc...))
+		bytes.Equal(a.Doc, b.Doc)
 }
 
 func equalValues(a, b []record.Value) bool { return compareValues(a, b) == 0 && len(a) == len(b) }
 
 // compareValues compares two tuples up to the length of the shorter one.
 func compareValues(a, b []record.Value) int {
-	for i := range min(len(a), len(b)) {
-		if c := a[i].Compare(b[i]); c != 0 {
-			return c
-		}
-	}
-	return 0
+	n := min(len(a), len(b))
+	return slices.CompareFunc(a[:n], b[:n], record.Value.Compare)
 }

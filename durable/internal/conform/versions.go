@@ -1,7 +1,6 @@
 package conform
 
 import (
-	"context"
 	"slices"
 	"strings"
 	"testing"
@@ -18,16 +17,9 @@ type Reopen func(level uint64, tables ...*record.Table) (record.Store, error)
 // level rises, rolling back to the old schema must work. The home argument must create empty
 // storage and return a function that opens it.
 func Versions(t *testing.T, home func(t *testing.T) Reopen) {
-	for _, part := range []struct {
-		name string
-		test func(*testing.T, Reopen)
-	}{
-		{"Upgrade", upgrade},
-		{"NewTable", newTable},
-		{"Refused", refusedVersions},
-	} {
-		t.Run(part.name, func(t *testing.T) { part.test(t, home(t)) })
-	}
+	t.Run("Upgrade", func(t *testing.T) { upgrade(t, home(t)) })
+	t.Run("NewTable", func(t *testing.T) { newTable(t, home(t)) })
+	t.Run("Refused", func(t *testing.T) { refusedVersions(t, home(t)) })
 }
 
 // pets returns version 1 of the test table.
@@ -136,10 +128,7 @@ func newTable(t *testing.T, reopen Reopen) {
 		t.Fatal(err)
 	}
 	row := item("a", 1, 1, "")
-	err = s.Update(context.Background(), func(tx record.Tx) error { return tx.Put(other, row) })
-	if err != nil {
-		t.Fatal(err)
-	}
+	(&suite{T: t, store: s}).put(other, row)
 	p := reopened(t, reopen, 1, pets())
 	p.put(p.table, pet(1, "rex", record.Uint(1)))
 	p = reopened(t, reopen, 2, items())

@@ -71,11 +71,7 @@ func Decode(name string, schema []byte) (*record.Table, error) {
 		err = decodeVersions(&in, t)
 		more--
 	}
-	err = cmp.Or(err, in.End(more))
-	if err == nil {
-		err = in.Done()
-	}
-	if err != nil {
+	if err = cmp.Or(err, in.End(more), in.Done()); err != nil {
 		return nil, fmt.Errorf("decode the schema of table %q: %w", name, err)
 	}
 	if err := t.Check(); err != nil {

@@ -8,8 +8,6 @@ import (
 	"path/filepath"
 	"sync/atomic"
 	"testing"
-
-	"github.com/thronggrid/throng/bench/postgres"
 )
 
 // Local is a server for tests that use PostgreSQL's own tools. It ignores THRONG_TEST_SQL_URL.
@@ -21,20 +19,8 @@ type Local struct {
 // StartLocal starts a PostgreSQL server and stops it when the test ends.
 func StartLocal(t testing.TB) *Local {
 	t.Helper()
-	dir, err := os.MkdirTemp("", "throng-postgres-") // a Unix socket needs a short path
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(func() { _ = os.RemoveAll(dir) })
-	server, err := postgres.Open(t.Context(), dir, "fsync=off")
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(server.Stop)
-	u, err := url.Parse(server.URL())
-	if err != nil {
-		t.Fatal(err)
-	}
+	u, err := url.Parse(StartOwn(t).URL())
+	check(t, err)
 	return &Local{url: *u}
 }
 

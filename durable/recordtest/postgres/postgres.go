@@ -42,14 +42,10 @@ func Start(t testing.TB) *Server {
 func StartOwn(t testing.TB) *Server {
 	t.Helper()
 	dir, err := os.MkdirTemp("", "throng-postgres-") // a Unix socket needs a short path
-	if err != nil {
-		t.Fatal(err)
-	}
+	check(t, err)
 	t.Cleanup(func() { _ = os.RemoveAll(dir) })
 	server, err := postgres.Open(t.Context(), dir, "fsync=off")
-	if err != nil {
-		t.Fatal(err)
-	}
+	check(t, err)
 	t.Cleanup(server.Stop)
 	return &Server{url: server.URL(), Process: server, Dir: filepath.Join(dir, "data")}
 }
@@ -64,9 +60,7 @@ func (s *Server) Empty(t testing.TB) string {
 	s.exec(t, "CREATE SCHEMA "+name)
 	t.Cleanup(func() { s.exec(t, "DROP SCHEMA "+name+" CASCADE") })
 	u, err := url.Parse(s.url)
-	if err != nil {
-		t.Fatal(err)
-	}
+	check(t, err)
 	q := u.Query()
 	q.Set("search_path", name)
 	u.RawQuery = q.Encode()

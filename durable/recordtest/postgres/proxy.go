@@ -31,7 +31,7 @@ type Proxy struct {
 
 	mu    sync.Mutex
 	down  bool
-	conns map[net.Conn]bool
+	conns map[io.Closer]bool // the listener and the client connections
 }
 
 // NewProxy returns a proxy for a database, and the URL for connecting through it. Call Up to start
@@ -39,15 +39,11 @@ type Proxy struct {
 func NewProxy(t testing.TB, address string) (p *Proxy, through string) {
 	t.Helper()
 	u, err := url.Parse(address)
-	if err != nil {
-		t.Fatal(err)
-	}
-	p = &Proxy{conns: map[net.Conn]bool{}}
+	check(t, err)
+	p = &Proxy{conns: map[io.Closer]bool{}}
 	if u.Host != "" { // an external TCP server, from THRONG_TEST_SQL_URL
 		l, err := net.Listen("tcp", "127.0.0.1:0")
-		if err != nil {
-			t.Fatal(err)
-		}
+		check(t, err)
 		p.network, p.server, p.here = "tcp", u.Host, l.Addr().String()
 		u.Host = p.here
 		q := u.Query()
@@ -56,9 +52,7 @@ func NewProxy(t testing.TB, address string) (p *Proxy, through string) {
 		_ = l.Close()
 	} else {
 		dir, err := os.MkdirTemp("", "throng-proxy-") // a Unix socket needs a short path
-		if err != nil {
-			t.Fatal(err)
-		}
+		check(t, err)
 		t.Cleanup(func() { _ = os.RemoveAll(dir) })
 		const socket = ".s.PGSQL.5432"
 		q := u.Query()
@@ -75,12 +69,10 @@ func NewProxy(t testing.TB, address string) (p *Proxy, through string) {
 func (p *Proxy) Up(t testing.TB) {
 	t.Helper()
 	l, err := net.Listen(p.network, p.here)
-	if err != nil {
-		t.Fatal(err)
-	}
+	check(t, err)
 	p.mu.Lock()
 	p.down = false
-	p.conns[closer{Listener: l}] = true
+	p.conns[l] = true
 	p.mu.Unlock()
 	go func() {
 		for {
@@ -92,14 +84,6 @@ func (p *Proxy) Up(t testing.TB) {
 		}
 	}()
 }
-
-// closer adapts a listener so that Down can close it along with the connections.
-type closer struct {
-	net.Listener
-	net.Conn
-}
-
-func (c closer) Close() error { return c.Listener.Close() }
 
 // Down closes all connections and stops accepting new ones.
 func (p *Proxy) Down() {

@@ -1,6 +1,13 @@
 package compile
 
-import "strings"
+import (
+	"errors"
+	"fmt"
+	"strings"
+
+	"github.com/yuin/gopher-lua/ast"
+	"github.com/yuin/gopher-lua/parse"
+)
 
 // normalize blanks out what gopher-lua's lexer would reject: a byte order mark, a first line that
 // starts with #, form feeds, vertical tabs, and line comments that start with --[=.
@@ -52,4 +59,20 @@ func longBracketLength(text string) int {
 	}
 	_, after, _ := strings.Cut(body, "]"+rest[:len(rest)-len(body)]+"]")
 	return len(text) - len(after)
+}
+
+// Parse returns a module's syntax tree for analysis, without the rewrites that work around
+// gopher-lua's bugs.
+func Parse(name, source string) ([]ast.Stmt, error) {
+	source = normalize(source)
+	chunk, err := parse.Parse(strings.NewReader(source), name)
+	switch e, ok := errors.AsType[*parse.Error](err); {
+	case !ok:
+		return chunk, err
+	case e.Pos.Line == parse.EOF:
+		return nil, fmt.Errorf("%s:%d: %s at the end of the file; is an 'end', a bracket or a "+
+			"quote missing?", name, 1+strings.Count(source, "\n"), e.Message)
+	default:
+		return nil, fmt.Errorf("%s:%d: %s near %q", name, e.Pos.Line, e.Message, e.Token)
+	}
 }

@@ -10,6 +10,7 @@ package lint
 import (
 	"iter"
 	"maps"
+	"slices"
 	"strings"
 
 	"github.com/thronggrid/throng/lua/internal/compile"
@@ -91,16 +92,10 @@ func (f *File) Literals() iter.Seq[string] { return maps.Keys(f.literals) }
 // file passes a computed name to either function, it is enough that the module's name occurs in any
 // string literal.
 func (f *File) Needs(module string) bool {
-	if !f.literals[module] {
-		return false
-	}
-	for _, u := range f.uses {
+	return f.literals[module] && slices.ContainsFunc(f.uses, func(u use) bool {
 		loads := u.ref == ref{root: "require"} || u.member == "match_create"
-		if loads && (u.argument == module || u.argument == "") {
-			return true
-		}
-	}
-	return false
+		return loads && (u.argument == module || u.argument == "")
+	})
 }
 
 // Requires returns the literal names that the file passes to require.
@@ -115,11 +110,8 @@ func (f *File) Requires() (names []string) {
 
 // Registers reports whether the file calls nakama.register_* or nakama.run_once.
 func (f *File) Registers() bool {
-	for _, u := range f.uses {
+	return slices.ContainsFunc(f.uses, func(u use) bool {
 		registers := strings.HasPrefix(u.member, "register_") || u.member == "run_once"
-		if registers && u.called && (u.isNakama() || f.assigned[u.owner()].isNakama()) {
-			return true
-		}
-	}
-	return false
+		return registers && u.called && (u.isNakama() || f.assigned[u.owner()].isNakama())
+	})
 }

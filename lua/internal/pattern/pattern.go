@@ -2,7 +2,10 @@
 // polynomial time, and gopher-lua's own matcher cannot be interrupted.
 package pattern
 
-import "strings"
+import (
+	"slices"
+	"strings"
+)
 
 // capturesMax is how many captures a pattern may have.
 const capturesMax = 32
@@ -65,10 +68,8 @@ func (m *Pattern) Next(from int) (found *Match, err error) {
 	for at := from; at <= len(m.text); at++ {
 		m.count, m.depth = 0, 0
 		if end := m.match(at, 0); end >= 0 {
-			for i := range m.count {
-				if m.open[i] {
-					panic(Error("unfinished capture"))
-				}
+			if slices.Contains(m.open[:m.count], true) {
+				panic(Error("unfinished capture"))
 			}
 			return &Match{at, end, append([]Capture(nil), m.captures[:m.count]...)}, nil
 		}
@@ -132,8 +133,10 @@ func (m *Pattern) match(s, p int) int {
 				}
 			}
 			p = end + 1
-		case '*', '+':
-			return m.most(s, p, end, item == '+')
+		case '*':
+			return m.most(s, p, end, 0)
+		case '+':
+			return m.most(s, p, end, 1)
 		case '-':
 			return m.least(s, p, end)
 		default:
@@ -238,15 +241,11 @@ func (m *Pattern) end(s, p int) int {
 
 // most matches as many repetitions of a character class as possible (* and +), followed by the rest
 // of the pattern.
-func (m *Pattern) most(s, p, end int, one bool) int {
+func (m *Pattern) most(s, p, end, least int) int {
 	n := 0
 	for m.single(s+n, p, end) {
 		m.step()
 		n++
-	}
-	least := 0
-	if one {
-		least = 1
 	}
 	for ; n >= least; n-- {
 		if at := m.match(s+n, end+1); at >= 0 {

@@ -20,17 +20,11 @@ const depthMax = 100
 var errDepth = fmt.Errorf("arrays and objects are nested deeper than %d, or in themselves",
 	depthMax)
 
-// AppendJSON appends a value as JSON, and fails if the output exceeds the given size.
-func AppendJSON(b []byte, v lua.LValue, most int) ([]byte, error) {
-	w := writer{b: b, most: most}
-	err := w.write(v, 0)
-	return w.b, err
-}
-
-// AppendNakamaJSON is like AppendJSON, but encodes a function as a string, as Nakama does. The
+// AppendJSON appends a value as JSON, and fails if the output exceeds the given size. If strict is
+// set, a function is an error. Otherwise a function is encoded as a string, as on Nakama. The
 // string omits the function's address, so that a job that is rerun makes identical requests.
-func AppendNakamaJSON(b []byte, v lua.LValue, most int) ([]byte, error) {
-	w := writer{b: b, most: most, functions: true}
+func AppendJSON(b []byte, v lua.LValue, most int, strict bool) ([]byte, error) {
+	w := writer{b: b, most: most, functions: !strict}
 	err := w.write(v, 0)
 	return w.b, err
 }

@@ -23,7 +23,7 @@ func TestJSON(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if got, err := AppendJSON(nil, v, 1000); err != nil || string(got) != want {
+		if got, err := AppendJSON(nil, v, 1000, true); err != nil || string(got) != want {
 			t.Errorf("%s is written as %s, %v", text, got, err)
 		}
 	}
@@ -38,7 +38,7 @@ func TestJSON(t *testing.T) {
 	itself := l.NewTable()
 	itself.RawSetString("me", itself)
 	for _, v := range []lua.LValue{itself, l.NewFunction(nil), lua.LNumber(math.Inf(1))} {
-		if _, err := AppendJSON(nil, v, 1000); err == nil {
+		if _, err := AppendJSON(nil, v, 1000, true); err == nil {
 			t.Errorf("%v has JSON", v)
 		}
 	}

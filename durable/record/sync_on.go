@@ -1,8 +1,0 @@
-//go:build !mutant_nofsync
-
-package record
-
-import "github.com/cockroachdb/pebble/v2"
-
-// durability returns the write options for commits. Syncing is deliberately not configurable.
-func durability() *pebble.WriteOptions { return pebble.Sync }
