@@ -142,8 +142,8 @@ const (
 	admissionWait = 500 * time.Millisecond
 )
 
-// admit reserves one of the function's CallsMax places for concurrent calls. If all are taken, it
-// waits briefly and then fails.
+// admit reserves one of the function's CallsMax places for concurrent calls. If all places are
+// taken, admit waits up to admissionWait for one and then fails.
 func (h *handler) admit(ctx context.Context) error {
 	select {
 	case h.calls <- struct{}{}:

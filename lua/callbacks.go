@@ -38,7 +38,8 @@ func (c *invocation) runCallback(
 	c.handler = c.runtime.handlers[k]
 	values[0] = c.contextOf(&grid.Caller{Server: true}, k.Mode, "")
 	// Run storage index filters directly in the sandbox. Unlike other callbacks, they are not
-	// counted in Stats, and their limits are not reduced after they exceed one.
+	// counted in Stats, and a filter that exceeds a limit does not get lower limits for its next
+	// calls.
 	if k.Mode != nk.IndexFilter {
 		values, err = c.run(ctx, results, values...)
 	} else if values, err = c.Run(ctx, c.limits, c.functions[k], results, values...); err != nil {

@@ -40,8 +40,8 @@ func (r *reader) readData(files []string) error {
 		return err
 	}
 	// The remaining data files were selected only because their name or extension occurs in a
-	// module's string literal. That may be a coincidence, so if they cannot be added, skip them and
-	// let the node start.
+	// module's string literal. The match may be a coincidence, so if these files are too large or
+	// unreadable, skip them and let the node start.
 	if _, err = r.addData(named, left); err == nil && len(r.Archive()) > module.ArchiveBytesMax {
 		err = fmt.Errorf("the modules would exceed %d KiB compressed", module.ArchiveBytesMax>>10)
 	}

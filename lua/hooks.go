@@ -92,7 +92,8 @@ func hookToLua(l *glua.LState, v any) glua.LValue {
 	return glua.LNil
 }
 
-// hookFromLua converts a hook's result to Go values. left counts how many more values it may hold.
+// hookFromLua converts a hook's result to Go values. The left argument counts down how many more
+// values the result may contain.
 func hookFromLua(v glua.LValue, depth int, left *int) (_ any, err error) {
 	if *left--; *left < 0 || depth > hook.DepthMax {
 		return nil, errHookTable

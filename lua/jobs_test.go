@@ -17,7 +17,7 @@ import (
 	"github.com/thronggrid/throng/lua"
 )
 
-// deaf is a client that drops the reply to a job's first write, once.
+// deaf is a client that simulates a lost reply to a job's first write. Retries and later writes get their replies.
 type deaf struct {
 	*call.Client
 	lost bool
@@ -34,8 +34,8 @@ func (d *deaf) CallNumbered(
 	return reply, err
 }
 
-// TestLargeWriteOfAJob drops the reply to a job's write. The reply is too large to be stored, so a retry cannot return
-// it. The job must still continue.
+// TestLargeWriteOfAJob drops the reply to a job's write. Replies are normally stored so that a retry can return them,
+// but this reply is too large to store. The job must still continue.
 func TestLargeWriteOfAJob(t *testing.T) {
 	modules, err := lua.Read(fstest.MapFS{"pay.lua": {Data: []byte(`local nk = require("nakama")
 		local function user(i) return ("00000000-0000-4000-8000-%012d"):format(i) end

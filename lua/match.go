@@ -183,7 +183,7 @@ func (h *matchHandler) Init(params []byte) (s authoritative.Settings, err error)
 }
 
 // matchSteps is how many instructions a match may run per second before it must regularly yield the
-// CPU (see sandbox/lane.go). That is about half a core.
+// CPU (see sandbox/lane.go). This rate uses about half a core.
 const matchSteps = 6_000_000
 
 // settle stores the match's label and tick rate in its context table. It also derives from the tick

@@ -128,8 +128,8 @@ func (p *payday) run(life int) error {
 	return err
 }
 
-// TestJobTakesTheSameWay reruns a job after a crash. The job must make the same calls again, even though it iterates
-// over tables built from Go maps and uses random values.
+// TestJobTakesTheSameWay reruns a job after a crash. The rerun must make the same calls as the first run, even though
+// the job uses random values and iterates over Lua tables built from unordered Go maps.
 func TestJobTakesTheSameWay(t *testing.T) {
 	const body = `local seen = {}
 		for currency in pairs(pay({a = 0})) do seen[#seen + 1] = currency end

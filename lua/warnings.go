@@ -50,8 +50,8 @@ func (m *Modules) Warnings() (all []string) {
 }
 
 // differences returns warnings about code that behaves differently from Lua 5.1. Identical warnings
-// are merged. Otherwise one that applies to every log statement of a game would bury all other
-// warnings.
+// are merged. Otherwise a warning that applies to every log statement of a game would bury all
+// other warnings.
 func (m *Modules) differences() (all []string) {
 	index := make(map[string]int)
 	for _, name := range m.names {

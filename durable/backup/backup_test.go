@@ -88,7 +88,7 @@ func hashOf(r io.Reader) (uint64, error) {
 	return xxhash.Sum64(b), err
 }
 
-// source is a backup of three shards, of which the second is large and the third empty.
+// source returns the input for a backup of three shards. The second shard is large, and the third is empty.
 func source(s *records.Store, rows record.Reader) *Source {
 	return &Source{
 		Made:   1234567,

@@ -1,11 +1,12 @@
 // Package backup writes, verifies and restores backup files.
 //
 // Write streams a Source (the node's settings, a snapshot of each shard and a view of the record
-// tables) to an io.Writer. Reader reads it sequentially and returns only verified bytes. Verify
-// recomputes all digests, and Restore creates a data directory. The package starts no goroutines.
+// tables) to an io.Writer. Reader reads a backup sequentially and returns only verified bytes.
+// Verify recomputes all digests, and Restore creates a data directory. The package starts no
+// goroutines.
 //
-// Rows in an external database are not included. A restored node reconciles its slots with the
-// database at its first start; see Rewrite in shard/host.
+// Rows in an external database are not included. A restored node reconciles its in-memory state
+// with the database at its first start; see Rewrite in shard/host.
 //
 // # File format
 //

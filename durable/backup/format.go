@@ -76,8 +76,8 @@ func (k Kind) String() string {
 	return fmt.Sprintf("kind %d", uint8(k))
 }
 
-// Part describes one section of a backup. Offset and the later fields are valid once the part has
-// been fully read or written.
+// Part describes one section of a backup file, such as one shard's snapshot. Offset and the later
+// fields are valid once the part has been fully read or written.
 type Part struct {
 	Kind  Kind
 	Shard uint64 // shard number; 0 for other kinds
@@ -146,7 +146,8 @@ func decodeHead(b []byte) (made int64, seed uint32, reason string) {
 	return int64(binary.LittleEndian.Uint64(b[at+1:])), seed, ""
 }
 
-// blockSum returns the checksum of a block. Blocks are numbered from 0.
+// blockSum returns the checksum of one block of a backup file. The seed is the file header's
+// checksum, and number counts the blocks from 0.
 func blockSum(seed uint32, number uint64, kind byte, payload []byte) uint32 {
 	var fixed [13]byte
 	binary.LittleEndian.PutUint64(fixed[:], number)

@@ -32,7 +32,8 @@ const settingsMax = 64
 
 const nodeFields = 3
 
-// Encode serializes the node description as msgpack.
+// Encode serializes n as the msgpack array [Throng version, node number, settings], in which each
+// setting is a [key, value] pair.
 func (n *Node) Encode() []byte {
 	b := pack.AppendArray(nil, nodeFields)
 	b = pack.AppendString(b, n.Version)

@@ -119,8 +119,8 @@ func (r *Reader) next() error {
 	return nil
 }
 
-// value decodes the current block's payload, which is a msgpack array. The want argument is the
-// number of fields that the callback reads.
+// value decodes the current block's payload, which is a msgpack array. The decode callback must
+// read the array's first want fields, and any further fields are skipped.
 func (r *Reader) value(want int, decode func(*pack.Cursor)) error {
 	in := pack.NewCursor(r.rest)
 	r.rest = nil

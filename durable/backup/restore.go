@@ -45,7 +45,8 @@ type Target struct {
 	Voters func(node uint32) raft.Configuration
 	// KeyTerm is the key under which Raft keeps its term.
 	KeyTerm string
-	// Settings are stored in addition to the backup's settings.
+	// Settings holds extra node settings to write. They override settings in the backup that have
+	// the same key.
 	Settings []Setting
 	// Secret stores a key file from the backup.
 	Secret func(Secret) error
@@ -74,7 +75,7 @@ func Restore(r *Reader, t Target) (sum Summary, err error) {
 }
 
 // WhileUnfinished creates the file that marks the data directory as incompletely restored, and then
-// runs the callback. It removes the file only if the callback succeeds.
+// runs the callback. It removes the marker file only if the callback succeeds.
 func WhileUnfinished(fsys vfs.FS, dir string, write func() error) error {
 	mark := fsys.PathJoin(dir, Unfinished)
 	lock, err := fsys.Lock(mark) // locking also creates the marker file

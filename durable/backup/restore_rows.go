@@ -38,8 +38,8 @@ func (t *Target) restoreRows(r *Reader) (rows, digest uint64, err error) {
 	return rows, digest, errors.Join(err, l.close())
 }
 
-// open opens the record store with all tables read from the backup so far. This creates any table
-// that does not exist yet.
+// open opens the record store with all tables read from the backup so far. Opening the store
+// creates any table that does not exist yet.
 func (l *rowRestorer) open() (err error) {
 	l.store, err = l.target.openRecords(l.tables)
 	return err

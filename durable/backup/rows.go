@@ -25,7 +25,8 @@ const (
 const (
 	// Large documents are split into msgpack values of at most documentPiece bytes.
 	documentPiece = pack.ValueBytesMax / 2
-	// zstdWindowBytes limits the memory needed for decompression.
+	// zstdWindowBytes is the compression window size, which limits the memory needed for
+	// decompression.
 	zstdWindowBytes = 1 << 20
 	// tablesMax limits the number of tables in a backup.
 	tablesMax = 1024

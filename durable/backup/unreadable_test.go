@@ -73,7 +73,7 @@ func TestWhatCannotBeReadIsStillThere(t *testing.T) {
 	if _, _, err := restore(disk, b); err != nil {
 		t.Fatal(err)
 	}
-	shards := len(sum.Parts) - 2 // all parts of the backup but two (node, records) are shards
+	shards := len(sum.Parts) - 2 // the backup has one part per shard, plus the node's settings and the record tables
 	for _, errno := range []error{syscall.EACCES, syscall.EIO, syscall.EMFILE} {
 		for _, path := range append(paths(t, disk, "data"), "data/"+Unfinished) {
 			denied := errorfs.InjectorFunc(func(op errorfs.Op) error {

@@ -32,8 +32,8 @@ type visitor struct {
 	secret func(Secret) error
 }
 
-// walk passes each part of a backup to the visitor, which computes the part's digest. It fails if
-// that differs from the digest stored in the file.
+// walk passes each part of a backup to the visitor, which computes the part's digest. It fails if a
+// computed digest differs from the one stored in the file.
 func walk(r *Reader, v visitor) (sum Summary, err error) {
 	for {
 		err := r.Next()

@@ -66,7 +66,7 @@ func read(s *backup.Source) (w world, err error) {
 	return w, nil
 }
 
-// breaking is a store that fails before or after a chosen transaction.
+// breaking is a record store that returns an error for a chosen transaction, either before or after committing it.
 type breaking struct {
 	record.Store
 	left int

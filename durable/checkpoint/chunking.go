@@ -16,11 +16,11 @@ import (
 
 const (
 	// Chunk boundaries depend on the content. A chunk ends after a msgpack value whose hash is
-	// divisible by chunkValues, or when the chunk reaches chunkBytesTarget. For scale, the value
-	// for one leaderboard record is about 45 bytes.
+	// divisible by chunkValues, or when the chunk reaches chunkBytesTarget. A chunk thus holds
+	// about chunkValues values. A typical value, one leaderboard record, has about 45 bytes.
 	chunkValues      = 32
 	chunkBytesTarget = 32 << 10
-	// windowBytes limits the memory needed for decompression.
+	// windowBytes is the zstd window size, which limits the memory needed for decompression.
 	windowBytes = 1 << 20
 )
 

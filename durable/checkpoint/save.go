@@ -22,7 +22,8 @@ const (
 // Saver writes checkpoints. It is not safe for concurrent use.
 type Saver struct {
 	Store record.Store
-	// Random fills a buffer with random bytes, for the writer's ID.
+	// Random fills a buffer with random bytes. They form the ID with which this Saver registers in
+	// the database as the only checkpoint writer.
 	Random func([]byte)
 	// Pause throttles the Saver. It is called with the number of bytes read or written, and an
 	// error aborts the checkpoint.
@@ -54,7 +55,7 @@ func (s *Saver) Save(ctx context.Context, source *backup.Source) (out Saved, err
 	}
 	defer func() {
 		if err != nil {
-			s.has = nil // make the next Save reload and clean up
+			s.has = nil // make the next Save reload the chunk hashes and delete unused chunks
 		}
 	}()
 	next := &last{run: s.run, number: s.last.number + 1, made: source.Made, node: source.Node}

@@ -11,7 +11,7 @@ import (
 	"github.com/thronggrid/throng/grid/record"
 )
 
-// The checkpoint tables. The store must be opened with them.
+// The record tables that hold checkpoints. The package comment describes each table.
 var (
 	lastTable = &record.Table{Name: "checkpoint",
 		Key: []record.Column{{Name: "one", Type: record.TypeUint}},
@@ -31,7 +31,8 @@ func Tables() []*record.Table {
 	return []*record.Table{lastTable, pagesTable, chunksTable, looseTable}
 }
 
-// A sum is the hash that identifies a chunk.
+// A sum identifies a chunk of a shard's snapshot. It is the first 16 bytes of the chunk's SHA-256
+// hash.
 type sum = grid.ID
 
 // last holds the stored metadata of the latest checkpoint.
@@ -52,7 +53,7 @@ type shardInfo struct {
 // bytesField is the name of the document field that holds binary data.
 const bytesField = "data"
 
-// wrap encodes bytes as a single-field document.
+// wrap encodes b as the msgpack map {"data": b}, because a row's document must be a map.
 func wrap(b []byte) []byte {
 	doc := make([]byte, 0, len(b)+16)
 	return pack.AppendBytes(pack.AppendString(pack.AppendMap(doc, 1), bytesField), b)

@@ -15,9 +15,9 @@ const ballastName = "ballast"
 // ballast is a file that reserves disk space and is deleted when a write finds the disk full. It is
 // not safe for concurrent use.
 //
-// Its blocks are preallocated where possible. Some file systems only pretend to do that, so the
-// allocated size is checked, and the file is filled with incompressible data if necessary. Zeros
-// would take no space on ZFS or compressed btrfs.
+// Its blocks are preallocated where possible. Some file systems report success without allocating
+// anything, so the allocated size is checked, and the file is filled with incompressible data if
+// necessary. Zeros would take no space on ZFS or compressed btrfs.
 type ballast struct {
 	fs    vfs.FS
 	path  string
@@ -46,14 +46,14 @@ func (b *ballast) find() error {
 	return b.remove()
 }
 
-// holds reports whether the file's blocks appear to be allocated. A compressing file system may
-// report the allocation late or never.
+// holds reports whether the ballast file's disk blocks appear to be allocated. A compressing file
+// system may report the allocation late or never.
 func (b *ballast) holds(info fs.FileInfo) bool {
 	taken, known := spaceOf(info)
 	return !known || taken >= b.bytes-b.bytes/16
 }
 
-// filled reports whether the existing file was completely filled with random data.
+// filled reports whether the existing ballast file was completely filled with random data.
 func (b *ballast) filled() (bool, error) {
 	f, err := b.fs.Open(b.path)
 	if err != nil {

@@ -18,7 +18,8 @@ func checksum(key, value []byte) uint32 {
 	return crc32.Update(sum, table, value[SealBytes:])
 }
 
-// Seal writes the checksum into the header of value, which must have SealBytes reserved.
+// Seal computes a checksum of key and value, and writes it into the value's header. The caller must
+// have reserved the first SealBytes bytes of value for that header.
 func Seal(key, value []byte) {
 	binary.LittleEndian.PutUint32(value[1:], checksum(key, value))
 }

@@ -8,8 +8,9 @@ import (
 )
 
 // Damage converts a Pebble error that indicates corruption into a *CorruptionError, and returns
-// other errors unchanged. An earlier disk failure recorded in the latch is the root cause, so it
-// replaces err. For example, an sstable truncated by a full disk is not reported as corrupt.
+// other errors unchanged. If the latch holds an earlier disk failure, Damage reports that failure
+// instead of err, because the failure is the root cause. For example, an sstable truncated by a
+// full disk is not reported as corrupt.
 func Damage(dir string, latch *Latch, err error) error {
 	if first := latch.Err(); err != nil && first != nil {
 		err = first

@@ -10,8 +10,8 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 )
 
-// DirMode is the mode for new directories. It is private because a data directory holds the server
-// key and player data.
+// DirMode is the mode for new directories. It gives access only to the owner, because a data
+// directory holds the server key and player data.
 const DirMode = 0o700
 
 // MakeDir durably creates a directory and any missing parents. It syncs even if the directory

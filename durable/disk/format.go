@@ -7,8 +7,8 @@ import (
 )
 
 // Formats lists Pebble's file format for each feature level, starting at level 1. A level's format
-// is the newest one readable by all releases that support the level. An upgrade can therefore be
-// rolled back until the level is raised.
+// is the newest one readable by all releases that support the level. The previous release can
+// therefore still read the files, so an upgrade can be rolled back until the level is raised.
 type Formats []pebble.FormatMajorVersion
 
 // OwnFormats returns this release's formats. New feature levels may append to the list, but

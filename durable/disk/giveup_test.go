@@ -10,8 +10,8 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 )
 
-// Once GiveUp is called for a shutdown, a write that is waiting for space fails with ErrGivenUp, and nothing more is
-// written. Before that, deleting the ballast file frees space for a write.
+// A write to a full disk first gets space by deleting the ballast (reserve) file, and a later write has to wait. Once
+// GiveUp is called for a shutdown, the waiting write must fail with ErrGivenUp, and nothing more may be written.
 func TestWhoGivesUpWaitsNoMore(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		d := newSmallDisk(10_000)
@@ -55,7 +55,8 @@ func TestWhoGivesUpWaitsNoMore(t *testing.T) {
 	})
 }
 
-// During a shutdown (GiveUp), a failed sync or another disk error must not be reported as the harmless ErrGivenUp.
+// ErrGivenUp means that a write stopped waiting for disk space at shutdown, which is harmless. A failed sync or another
+// disk error during the shutdown must not be reported as ErrGivenUp.
 func TestGivingUpExcusesNoFailedSync(t *testing.T) {
 	s, _ := watch(t, vfs.NewMem(), SpaceOptions{BallastBytes: -1})
 	defer s.Close()
@@ -70,7 +71,7 @@ func TestGivingUpExcusesNoFailedSync(t *testing.T) {
 	}
 }
 
-// stuck is a disk too full to remove a file, as can happen with copy-on-write.
+// stuck is a disk that is too full even to remove a file, as can happen on a copy-on-write file system.
 type stuck struct{ *smallDisk }
 
 func (stuck) Remove(string) error { return syscall.ENOSPC }

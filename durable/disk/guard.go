@@ -11,8 +11,8 @@ import (
 // Guard wraps Pebble's file system and stops all disk writes after the first failure.
 //
 // When a write or other change fails, Guard records the error in the Latch. Later changes go to
-// memory and appear to succeed, so callers must check the Latch after every commit. This also keeps
-// Pebble from deleting files that recovery needs.
+// memory and appear to succeed, so callers must check the Latch after every commit. Leaving the
+// disk unchanged also keeps Pebble from deleting files that recovery needs.
 //
 // Guard hides the error so that Pebble can still be closed. On an error, Pebble would panic while
 // holding its locks (in a WAL rotation) or retry forever (in a flush).

@@ -71,6 +71,6 @@ func (f *guardFile) Preallocate(off, length int64) error {
 	return errors.Join(err, full)
 }
 
-// Close implements vfs.File. An error counts as a disk failure, because Pebble treats it like a
-// failed sync.
+// Close implements vfs.File. An error counts as a disk failure, because Pebble treats a failed
+// close like a failed sync.
 func (f *guardFile) Close() error { return f.fs.once("close", f.name, f.File.Close, f.File.Close) }

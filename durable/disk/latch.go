@@ -18,7 +18,7 @@ func NewLatch(fatal func(error)) *Latch { return &Latch{fatal: fatal} }
 // store is open.
 func (l *Latch) Arm() { l.armed.Store(true) }
 
-// Armed reports whether Arm was called.
+// Armed reports whether Arm was called, which means that the store has finished opening.
 func (l *Latch) Armed() bool { return l.armed.Load() }
 
 // Fail records err if it is the first failure, and returns the first failure. It may be called from

@@ -25,7 +25,7 @@ func TestTheFirstFailureStays(t *testing.T) {
 	}
 }
 
-// After the first failure, operations appear to succeed but leave the disk unchanged.
+// After the first disk failure, file operations through a Guard appear to succeed but leave the disk unchanged.
 func TestAGuardFreezesTheDisk(t *testing.T) {
 	under := vfs.NewMem()
 	broken := errors.New("broken")

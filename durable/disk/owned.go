@@ -13,7 +13,7 @@ import (
 // Owned wraps the OS file system for working in another user's data directory. New files get their
 // parent directory's owner and group, regardless of umask, so that the service can open files that
 // root created. A file is created under a temporary name and renamed after its owner is set, so a
-// crash cannot lock the service out.
+// crash cannot leave a data file that the service is not allowed to open.
 func Owned(fs vfs.FS, dir string) vfs.FS { return owned{fs, filepath.Clean(dir)} }
 
 type owned struct {
@@ -126,7 +126,8 @@ func (o owned) MkdirAll(dir string, perm os.FileMode) error {
 }
 
 // inside reports whether dir is strictly inside the data directory. Only such directories inherit
-// permissions, so that a data directory in /tmp does not become public.
+// their parent's permissions. Otherwise a data directory created in /tmp would become readable by
+// all users.
 func (o owned) inside(dir string) bool {
 	rel, err := filepath.Rel(o.dir, dir)
 	return err == nil && rel != "." && filepath.IsLocal(rel)

@@ -12,8 +12,8 @@ import (
 // ErrReadOnly is returned for any change to a ReadOnly file system.
 var ErrReadOnly = errors.New("the file system is read-only")
 
-// ReadOnly returns a read-only view of a file system. Lock succeeds without locking, because that
-// would create a file. Use LockHolder to check that no node is running.
+// ReadOnly returns a read-only view of a file system. Lock succeeds without locking, because taking
+// a lock would create the lock file. Use LockHolder to check that no node is running.
 func ReadOnly(fsys vfs.FS) vfs.FS { return readOnly{fsys} }
 
 type readOnly struct{ vfs.FS }

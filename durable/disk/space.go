@@ -41,8 +41,9 @@ const (
 	restorePause = 30 * time.Second
 )
 
-// Space watches the free space on the disk of a data directory: see doc.go. It is safe for
-// concurrent use. A nil *Space watches nothing.
+// Space monitors the free space on the disk of a data directory, and rejects new writes while space
+// is low (see "Full disks" in the package comment). It is safe for concurrent use. A nil *Space
+// watches nothing.
 type Space struct {
 	o    SpaceOptions
 	stop chan struct{}
@@ -102,8 +103,8 @@ func OpenSpace(o SpaceOptions) (*Space, error) {
 	return s, nil
 }
 
-// measure reads the free space. If that is unavailable, a full disk is detected only by failing
-// writes.
+// measure reads the free space. If the file system does not report it, a full disk is detected only
+// by failing writes.
 func (s *Space) measure() {
 	usage, err := s.o.FS.GetDiskUsage(s.o.Dir)
 	s.mu.Lock()
@@ -168,8 +169,8 @@ func (s *Space) restore() {
 func (s *Space) enough(bytes int64) bool { return !s.mu.known || s.mu.free >= bytes }
 
 // retry reports whether a failed write should be retried. Only a disk-full error qualifies. To make
-// room, retry deletes the ballast (reserve) file. If it cannot, and the patient flag is set, it
-// blocks until the next poll of the free space.
+// room, retry deletes the ballast (reserve) file. If there is no such file or the deletion fails,
+// and the patient flag is set, retry blocks until the next poll of the free space.
 func (s *Space) retry(err error, patient bool) bool {
 	if s == nil || !IsFull(err) {
 		return false

@@ -14,7 +14,7 @@ type Stats struct {
 	MemTableBytes uint64 // memory used by memtables
 	MemTables     int    // more than one means that a flush is pending
 	DiskBytes     uint64 // size of all files, including obsolete ones
-	Reads         int    // read amplification
+	Reads         int    // read amplification: how many sstables a lookup may have to read
 
 	Flushes            uint64 // memtable flushes since Open
 	Compactions        uint64 // compactions since Open

@@ -16,8 +16,8 @@ const (
 	// at most pauseMax.
 	paceShare = 4
 	pauseMax  = 20 * time.Millisecond
-	// Throttling is suspended while L0 has more than sublevelsMax sublevels, so that compactions
-	// can catch up.
+	// Throttling is suspended while Pebble's level 0 has more than sublevelsMax layers of
+	// overlapping sstables, so that compactions can catch up.
 	sublevelsMax = 8
 	// A flush or compaction is throttled only while it writes at least this many times faster than
 	// new data arrives. Throttling a slower one would make memtables pile up.
@@ -31,8 +31,8 @@ type pace struct {
 }
 
 // Pace throttles db's flushes and compactions so that they do not delay commits. Throttling is
-// suspended when they fall behind. Replication cannot hide such delays, because all replicas write
-// the same log and so flush at the same time.
+// suspended when they fall behind. Raft normally commits without waiting for a slow replica. That
+// does not help here, because all replicas write the same log and so flush at the same time.
 func (g *Guard) Pace(c clock.Clock, db *pebble.DB) { g.pace.Store(&pace{c, db}) }
 
 // Hurry stops throttling flushes and compactions. Call it before closing Pebble.

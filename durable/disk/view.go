@@ -31,7 +31,7 @@ func OpenView(fs vfs.FS, dir string) (*View, error) {
 	o := &pebble.Options{FS: v.fs, ReadOnly: true, CacheSize: viewCacheBytes, MaxOpenFiles: 128,
 		FormatMajorVersion: OwnFormats().At(1)}
 	o.Logger = engine{what: dir, log: slog.New(slog.DiscardHandler), latch: v.latch}
-	// Reads already return corruption errors, so disable the default report.
+	// Reads already return corruption errors, so disable Pebble's own handler for corruption.
 	o.EventListener = &pebble.EventListener{DataCorruption: func(pebble.DataCorruptionInfo) {}}
 	var err error
 	if v.DB, err = pebble.Open(dir, o); err != nil {

@@ -28,8 +28,9 @@ func (x *tx) Add(t *record.Table, rows ...*record.Row) error {
 			return x.Fail(err)
 		}
 	}
-	// Do all lookups before any write. A read after a write forces a switch to an indexed Pebble
-	// batch (see tx.reader). For a table without secondary indexes, this order avoids the switch.
+	// Do all lookups before any write. A read after a write forces tx.reader to copy the pending
+	// writes into an indexed Pebble batch, which supports reads. For a table without secondary
+	// indexes, this order avoids the copy.
 	var absent [][]*record.Row
 	for len(rows) > 0 {
 		n := 1

@@ -25,7 +25,8 @@ type appends struct {
 	cuts  []string       // sorted boundaries of the ranges that were busy at the last flush
 }
 
-// add counts bytes written under a key prefix.
+// add counts the bytes of new rows under a key prefix, so that the next flush can give a busy
+// prefix its own sstable.
 func (a *appends) add(prefix []byte, bytes int) {
 	a.mu.Lock()
 	defer a.mu.Unlock()

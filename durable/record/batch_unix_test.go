@@ -31,7 +31,7 @@ func objects(indexes ...record.Index) *record.Table {
 // batch returns the three rows that one player writes together, and their keys.
 func batch(writer, n uint64) (rows []*record.Row, keys [][]record.Value) {
 	var user grid.ID
-	// hash the counter to spread user IDs over the key space
+	// Hash the counter to spread user IDs over the key space.
 	binary.BigEndian.PutUint64(user[:], (writer<<32+n)*0x9e3779b97f4a7c15)
 	doc := pack.AppendString(pack.AppendString(pack.AppendMap(nil, 1), "value"), strings.Repeat("x", 140))
 	for _, name := range []string{"inventory", "progress", "settings"} {

@@ -14,7 +14,7 @@ import (
 	"github.com/thronggrid/throng/grid/record"
 )
 
-// plain returns the logs test table without its index.
+// plain returns the test table "logs" without its secondary index.
 func plain() *record.Table {
 	table := logs()
 	table.Indexes = nil

@@ -18,7 +18,7 @@ const (
 	buildLogEvery = 100 // steps between progress messages
 )
 
-// build backfills a table's new indexes.
+// build adds a table's existing rows to the indexes that its latest schema upgrade created.
 func (s *Store) build(t *record.Table) error {
 	var names []string
 	at := s.shapes.Load().of[t]

@@ -33,8 +33,8 @@ type catalogEntry struct {
 	schema []byte
 }
 
-// catalogKey returns the key of a table's catalog entry, or of the store's own entry if name is
-// empty.
+// catalogKey returns the key of a table's catalog entry, or, if name is empty, of the header entry
+// that holds the store's format version.
 func catalogKey(name string) []byte { return append([]byte{catalogPrefix}, name...) }
 
 // load reads the catalog. Its keys sort before all other keys in the store.
@@ -81,7 +81,8 @@ func (c *catalog) add(key, value []byte) error {
 	return nil
 }
 
-// addBuild reads an index build's progress entry. All table entries must have been read.
+// addBuild reads an index build's progress entry. The tables' catalog entries must be loaded first,
+// so that an error can name the table.
 func (c *catalog) addBuild(key, value []byte) error {
 	id, _, ok := decodeBuild(key, value)
 	if ok {

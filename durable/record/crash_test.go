@@ -223,8 +223,9 @@ func (l *ledger) live(
 		if op.Kind.ReadOrWrite() == errorfs.OpIsWrite && ops.Add(1) == at {
 			promised = l.promised()
 			if !started.Load() && cfg.UnsyncedDataPercent == 50 {
-				// Drop all unsynced data here. Keeping a random half would reorder directory changes, and Pebble relies
-				// on their order when it replaces its manifest at startup.
+				// Drop all unsynced data in this crash. Keeping a random half could keep a later directory change but
+				// lose an earlier one. Pebble relies on the order of those changes when it replaces its manifest at
+				// startup.
 				cfg.UnsyncedDataPercent = 0
 			}
 			clone = disk.CrashClone(cfg)

@@ -121,7 +121,7 @@ func checkInspected(t *testing.T, fs vfs.FS, known uint64) {
 	}
 }
 
-// Inspect reports the damaged data and counts the rest.
+// Inspect reports each piece of damage in the record tables, and still counts the intact rows.
 func TestInspectNamesWhatIsDamaged(t *testing.T) {
 	fs := vfs.NewMem()
 	table := logs()

@@ -31,7 +31,7 @@ type shape struct {
 	whole   *record.Table
 	version int // table version for writes; 0 if read-only
 	written int // number of non-key columns written
-	kept    int // number of indexes maintained
+	kept    int // number of indexes that writes update, including any still being built
 	built   int // number of complete, readable indexes
 }
 

@@ -105,7 +105,8 @@ func readMark(f io.ReaderAt, path string) (n uint64, err error) {
 }
 
 // write records that all transactions up to n are on disk. The file is not synced, so a power loss
-// may leave an older value, which is harmless.
+// may leave an older value, which is harmless: Open only checks that Pebble has at least that many
+// transactions.
 func (m *mark) write(n uint64) error {
 	magic := append(m.b[:0], markMagic...)
 	m.b = appendNumber(magic, magic, n)

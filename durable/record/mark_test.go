@@ -71,7 +71,7 @@ func flipped(b []byte, at int) []byte {
 	return b
 }
 
-// newestLog is the last file of Pebble's log.
+// newestLog returns the path of Pebble's newest write-ahead log file.
 func newestLog(t *testing.T, fs vfs.FS) (newest string) {
 	t.Helper()
 	names, err := fs.List("data/" + dirName)
@@ -113,7 +113,7 @@ func refusal(t *testing.T, fs vfs.FS, table *record.Table, rows int) string {
 	return ""
 }
 
-// Every start detects acknowledged transactions that are missing from Pebble's log.
+// If acknowledged transactions are missing from Pebble's write-ahead log, Open must fail, however often it is retried.
 func TestALogThatLostItsEndIsRefused(t *testing.T) {
 	const steps = 40
 	table := logs()
@@ -151,7 +151,8 @@ func TestALogThatLostItsEndIsRefused(t *testing.T) {
 	}
 }
 
-// A missing or damaged high-water mark is ignored and rewritten at the next start.
+// The high-water mark file records the last synced transaction. If the file is missing or damaged, Open ignores it and
+// writes a new one.
 func TestADamagedMarkFileSaysNothing(t *testing.T) {
 	const steps = 3
 	table := logs()
@@ -220,7 +221,8 @@ func TestTheMarkFileFollowsTheSync(t *testing.T) {
 	})
 }
 
-// A transaction is not acknowledged if the high-water mark cannot be written.
+// A transaction is not acknowledged if its number cannot be written to the high-water mark file, which is used to
+// detect lost transactions.
 func TestAMarkFileThatCannotBeWrittenIsFatal(t *testing.T) {
 	var fail atomic.Bool
 	broken := errors.New("the disk is broken")

@@ -45,7 +45,7 @@ func grownRow(writer, step uint64, note string) *record.Row {
 // filledRows is large enough that an index build takes several steps.
 const filledRows = 2*buildRowsMax + 100
 
-// filled returns a disk with the table as an older release wrote it.
+// filled returns a disk on which the test table "logs" is populated and still has its first schema version.
 func filled(t *testing.T) *vfs.MemFS {
 	t.Helper()
 	fs, table := vfs.NewCrashableMem(), logs()

@@ -15,8 +15,8 @@ import (
 )
 
 // Default sizes. Pebble preallocates up to five log files of about the memtable size, 88 MiB in
-// total. Two memtables count against the cache size, so the cache must be larger than that to keep
-// Bloom filters in memory.
+// total. Two memtables count against the cache size, so the cache must be larger than two memtables
+// to keep Bloom filters in memory.
 const (
 	DefaultMemTableBytes = 16 << 20
 	DefaultCacheBytes    = 64 << 20

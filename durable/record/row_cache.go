@@ -16,9 +16,9 @@ const (
 // rewrite the same rows often, and a hit costs a tenth of a Pebble read. The write lock guards the
 // cache.
 //
-// Rows are cached when read, not when inserted, so bulk archive writes evict nothing. The cache
-// holds only committed values. When a transaction writes a cached row, lookups of that row miss
-// until the transaction is applied.
+// Rows are cached when read, not when inserted, so archiving many chat messages evicts nothing. The
+// cache holds only committed values. When a transaction writes a cached row, lookups of that row
+// miss until the transaction is applied.
 type rowCache struct {
 	places [][cacheWays]cachedRow // buckets by key hash, most recently used first
 }

@@ -18,8 +18,8 @@ type shapes struct {
 	looks map[string]*record.Table
 }
 
-// set adds or replaces a table's layout. Older definitions returned by Store.Tables remain
-// readable.
+// set adds or replaces a table's layout. The layouts of the table's older schema versions are kept,
+// so that callers can still read with a definition that Store.Tables returned earlier.
 func (all *shapes) set(s *shape) {
 	all.of[s.Table], all.looks[s.Name] = s, s.Table
 	if s.version < s.Latest() {

@@ -197,8 +197,8 @@ func (s *Store) Close() error {
 	if err != nil {
 		err = s.latch.Fail(fmt.Errorf("close the record tables: %w", err))
 	}
-	// Report the original disk failure, because any error from closing Pebble is a consequence of
-	// it.
+	// Report the original disk failure, because any error from closing Pebble is only a consequence
+	// of that failure.
 	return errors.Join(cmp.Or(s.latch.Err(), err), s.lock.Close())
 }
 

@@ -37,8 +37,8 @@ type syncer struct {
 	}
 }
 
-// A round is one fsync shared by several transactions. Each round has its own channel, so that it
-// wakes only those transactions.
+// A round is one fsync shared by several transactions. Each round has its own channel, so that the
+// end of an fsync wakes only the transactions that it made durable.
 type round struct {
 	led  bool          // a goroutine has taken responsibility for this sync
 	over bool          // the sync has finished or failed

@@ -20,7 +20,7 @@ type tx struct {
 	shapes *shapes
 	from   pebble.Reader    // source of reads: a snapshot in a View; see tx.reader for an Update
 	batch  *pebble.Batch    // nil in a View
-	rows   *pebble.Iterator // lazily created for point lookups
+	rows   *pebble.Iterator // iterator for lookups by key; created on first use
 	hid    bool             // the transaction wrote a row that is in the row cache
 }
 
@@ -60,7 +60,8 @@ func (x *tx) closeSeeker() (err error) {
 }
 
 // reader returns the source for the transaction's reads. An Update reads the database directly
-// under the write lock, and switches to an indexed batch only if it reads after writing.
+// under the write lock, until it reads after writing. Its writes are then copied to an indexed
+// Pebble batch, through which reads see the uncommitted writes.
 func (x *tx) reader(s *shape) (pebble.Reader, error) {
 	if x.batch == nil || x.batch.Empty() || x.batch.Indexed() {
 		return x.from, nil

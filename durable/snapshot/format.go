@@ -38,8 +38,8 @@ func (e *CorruptionError) Error() string {
 
 func castagnoli() *crc32.Table { return crc32.MakeTable(crc32.Castagnoli) }
 
-// appendHead appends the file header. Its checksum seeds all block checksums, so a block from
-// another snapshot is detected.
+// appendHead appends the file header. Its checksum seeds all block checksums, so a block that
+// belongs to another snapshot fails verification.
 func appendHead(b []byte, group uint32, m *raft.SnapshotMeta) (head []byte, seed uint32) {
 	start := len(b)
 	configuration := raft.EncodeConfiguration(m.Configuration)

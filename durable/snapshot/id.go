@@ -17,7 +17,7 @@ type id struct{ term, index uint64 }
 
 func (a id) String() string { return fmt.Sprintf("%d-%d", a.term, a.index) }
 
-// compare orders snapshots as raft does.
+// compare orders snapshots by term and then by log index, as Raft does.
 func (a id) compare(b id) int {
 	return cmp.Or(cmp.Compare(a.term, b.term), cmp.Compare(a.index, b.index))
 }

@@ -44,7 +44,8 @@ type Store struct {
 		newest     id // the snapshot that List returns, or zero if there is none
 	}
 	// publishing serializes renaming and removing snapshots. It is a channel because it is held
-	// during I/O, and simulated time does not advance on a blocked mutex.
+	// during I/O, and the fake clock in tests (testing/synctest) does not advance while a goroutine
+	// waits for a mutex.
 	publishing chan struct{}
 
 	sinks atomic.Uint64 // number of sinks created; keeps temporary file names unique
@@ -173,7 +174,8 @@ func (s *Store) state() (newest id, err error) {
 }
 
 // failUnlessFull marks the store as failed, unless err means that the disk is full. A full disk
-// aborts only the current snapshot, which frees space for the log.
+// aborts only the snapshot that is being written. Deleting the partial file then frees space for
+// the Raft log.
 func (s *Store) failUnlessFull(err error) error {
 	if disk.IsFull(err) {
 		return err

@@ -213,6 +213,6 @@ func (d *deliverer) move(to int64) {
 	_, _ = d.markFile.WriteAt(appendMark(nil, to), 0)
 }
 
-// pause waits for a while. It returns false if the spool is
+// pause sleeps for the given duration. It returns false if the spool is
 // closed first.
 func (d *deliverer) pause(long time.Duration) bool { return clock.Wait(d.o.Clock, long, d.written) }

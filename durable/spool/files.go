@@ -18,7 +18,8 @@ const (
 
 var castagnoli = crc32.MakeTable(crc32.Castagnoli)
 
-// A segment is one spool file, described by its range of byte offsets in the whole stream.
+// A segment is one spool file, described by its range of byte offsets in the sequence of all
+// records ever written to the spool.
 type segment struct{ from, to int64 }
 
 func nameOf(from int64) string { return fmt.Sprintf("%016x", from) }
@@ -60,7 +61,7 @@ func (s *Spool) load() (vfs.File, error) {
 		d.mark = int64(binary.BigEndian.Uint64(b[:]) & (1<<62 - 1))
 	}
 	// After a power loss, the saved delivery position may be past the end of the data. New records
-	// must not be written before that position.
+	// must not be written before that position, or they would count as already delivered.
 	d.end = max(d.end, d.mark)
 	if len(d.segments) > 0 {
 		d.mark = max(d.mark, d.segments[0].from)
@@ -73,7 +74,8 @@ func appendMark(b []byte, at int64) []byte {
 	return binary.BigEndian.AppendUint32(b, crc32.Checksum(b[len(b)-8:], castagnoli))
 }
 
-// appendRecord encodes lines and their timestamp as a record.
+// appendRecord appends one record of a spool file: the length of the lines, a checksum, the
+// timestamp and the lines.
 func appendRecord(b, lines []byte, micros int64) []byte {
 	at := len(b)
 	b = binary.BigEndian.AppendUint32(b, uint32(len(lines)))

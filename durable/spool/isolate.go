@@ -31,7 +31,8 @@ type isolation struct {
 	found      bool // an event of this batch was dead-lettered
 	expected   bool // the previous batch had a bad event, so split immediately
 
-	end, ahead int64 // spool positions of the next lines to deliver, and to send as a test
+	end   int64 // spool position that follows this batch
+	ahead int64 // spool position of the next lines with which to test the receiver
 	// early holds lines of later batches that were delivered ahead of order, to test whether the
 	// receiver works.
 	early map[string]bool

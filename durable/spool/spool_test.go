@@ -19,7 +19,7 @@ import (
 	"github.com/thronggrid/throng/grid/core/clock"
 )
 
-// world is a fake disk and receiver in simulated time.
+// world is a test fixture that runs a Spool with a fake disk and a fake receiver, in simulated time.
 type world struct {
 	*testing.T
 	*Spool

@@ -12,10 +12,11 @@ import (
 )
 
 const (
-	// syncEvery is the sync interval. It is long because player writes sync to the same disk.
+	// syncEvery is the sync interval. It is long because frequent syncs would delay players'
+	// writes, which sync to the same disk.
 	syncEvery = time.Second
 	// recordBytes limits how many bytes of lines are combined into one on-disk record. A delivered
-	// batch consists of whole records, so small records let it get closer to its size limit.
+	// batch consists of whole records, so small records let a batch get closer to its size limit.
 	recordBytes = 32 << 10
 	// segmentBytes is the size at which a new segment file is started. A spool with a small
 	// BytesMax uses smaller segments.

@@ -8,8 +8,8 @@ import (
 )
 
 // Old rows of throng_commits are deleted in the background, by key range, to avoid scanning the
-// table. On CockroachDB a scan would be slow, because deleted rows are kept for hours, and it would
-// wait for every open write.
+// table. On CockroachDB a scan would be slow, because deleted rows are kept for hours, and the scan
+// would also wait for every open write transaction.
 const (
 	// commitsKept is how many throng_commits rows a connection accumulates before deleting them.
 	commitsKept = 1000

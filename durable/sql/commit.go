@@ -45,7 +45,7 @@ func (x *tx) commit() error {
 		}
 		b = &pgx.Batch{}
 	}
-	for _, t := range x.store.options.Tables { // a fixed order avoids deadlocks
+	for _, t := range x.store.options.Tables { // write tables in a fixed order to avoid deadlocks
 		if s := x.shapes[t]; x.kept[s] != nil || x.added[s] != nil {
 			x.flush(b, s)
 		}
@@ -64,7 +64,7 @@ func (x *tx) commit() error {
 		// Close the connection. If it were reused, it could delete the throng_commits row that
 		// shows whether this transaction committed.
 		_ = x.conn.Conn().Close(ctx)
-		x.release() // looking up the outcome may need this slot in the pool
+		x.release() // free a place in the pool, because looking up the outcome needs a connection
 		return x.settle(ctx, us.id, us.number)
 	}
 	return err
@@ -84,7 +84,7 @@ func (x *tx) exec(ctx context.Context, b *pgx.Batch) error {
 
 // settle determines the outcome of a COMMIT whose reply was lost. The transaction committed if its
 // row is in throng_commits. Otherwise settle inserts a row with the same key, marked void, so that
-// the transaction can no longer commit.
+// a late commit of the transaction fails on the duplicate key.
 func (x *tx) settle(ctx context.Context, id [16]byte, number int64) error {
 	x.unknown = true
 	for {

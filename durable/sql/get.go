@@ -90,7 +90,8 @@ func (s *shape) readsAgain(keys [][]record.Value) *atomic.Bool {
 }
 
 // joins reports whether a key lookup can be batched with lookups from other Views. The lookup must
-// be the View's first read, and the more flag must predict no second read.
+// be the View's first read, and the View must be unlikely to read again. The more argument is true
+// if the last View that began with such a lookup did read again.
 func (x *tx) joins(more *atomic.Bool) bool {
 	if x.begin != views || x.reads > 0 || x.long || more.Load() {
 		return false

@@ -27,8 +27,8 @@ func fromJSON(text []byte) ([]byte, error) {
 	return b, nil
 }
 
-// parser converts JSON to msgpack. encoding/json is ten times slower and would take half of a
-// read's time.
+// parser converts JSON to msgpack. It is hand-written because encoding/json is ten times slower,
+// and would take half of the time of reading a row.
 type parser struct {
 	rest  []byte
 	bad   bool

@@ -211,7 +211,8 @@ func (s *Store) migrate(ctx context.Context, t *record.Table, to int) (version i
 			return 0, err
 		}
 	}
-	// Update conditionally, so that a slower node cannot overwrite a newer schema.
+	// Update the stored schema only if it is still the one that we read, so that a slower node
+	// cannot overwrite a newer schema.
 	_, err = s.pool.Exec(ctx, "INSERT INTO throng_tables VALUES ($1, $2) ON CONFLICT (name) "+
 		"DO UPDATE SET described = excluded.described WHERE throng_tables.described = $3",
 		t.Name, schema.Encode(t.At(to)), described)

@@ -38,8 +38,8 @@ type pool struct {
 	settings  map[string]string // session settings from the URL, such as search_path
 }
 
-// When the server refuses a connection, the pool lowers its connection limit by one for the
-// duration shrinkFor.
+// shrinkFor is how long the pool lowers its connection limit by one after the server has refused a
+// connection.
 const shrinkFor = 2 * time.Second
 
 // size returns how many connections may be in use at the moment.

@@ -18,7 +18,8 @@ type query struct {
 	// each is called for every result row. Its second argument is the query's last column: the
 	// index of the requested key for a lookup, or the row count for a scan.
 	each func(*record.Row, int64)
-	// more predicts whether a View that starts with this query will read again.
+	// more is true if the last View that started with this type of query made a second read. If it
+	// is false, COMMIT is sent along with the query to save a round trip.
 	more *atomic.Bool
 }
 
@@ -31,8 +32,8 @@ var errReadAgain = errors.New("the view read again after its early commit")
 //
 // A View must commit for its reads to be valid, and most Views read only once. To save a round
 // trip, ask sends COMMIT together with a View's first read when it predicts no further reads. The
-// prediction comes from the last View that began with the same type of query. If it is wrong, the
-// View restarts.
+// prediction comes from the last View that began with the same type of query. If the prediction is
+// wrong, the View restarts.
 func (x *tx) ask(kept *shape, queries ...*query) error {
 	if x.more != nil && !x.open() {
 		x.more.Store(true)

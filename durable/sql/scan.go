@@ -99,7 +99,7 @@ func (w *where) cursor(r *record.Range, columns []record.Column, how string) {
 			distinct, values = append(distinct, columns[i]), append(values, after[i])
 		}
 	}
-	if len(values) == 0 { // the prefix selects a single row, and the cursor is past it
+	if len(values) == 0 { // the prefix selects a single row, which the cursor has passed
 		w.text = append(w.text, "FALSE")
 	}
 	w.compare(distinct, how, values)

@@ -48,7 +48,8 @@ func names(columns []record.Column) (out []string) {
 // quote quotes an identifier. record.Table.Check ensures that it needs no escaping.
 func quote(name string) string { return `"` + name + `"` }
 
-// arrays returns an unnest() call with one array parameter per column.
+// arrays returns a SQL unnest() call that turns one array parameter per column into rows. The more
+// argument lists the SQL types of any additional arrays.
 func arrays(columns []record.Column, more ...string) string {
 	var all []string
 	for i, c := range columns {

@@ -11,7 +11,7 @@ import (
 	"github.com/thronggrid/throng/grid/record"
 )
 
-// reader is the transaction interface that package commit uses.
+// reader is a transaction that can also prefetch rows, as package commit requires.
 type reader interface {
 	record.Tx
 	Ahead(tables []*record.Table, keys [][]record.Value) error

@@ -9,7 +9,7 @@ import (
 	"github.com/thronggrid/throng/grid/record"
 )
 
-// writes holds a table's buffered writes by encoded key. A nil row is a delete.
+// writes holds a table's buffered writes by encoded key. A write whose row is nil deletes the key.
 type writes map[string]*write
 
 type write struct {
@@ -126,7 +126,8 @@ func (x *tx) flush(b *pgx.Batch, s *shape) {
 	x.wrote = x.wrote || len(x.kept[s])+len(x.added[s]) > 0
 	var rows, added []*record.Row
 	var gone [][]record.Value
-	// Write in key order to avoid deadlocks.
+	// Write in key order, so that concurrent transactions lock rows in the same order and do not
+	// deadlock.
 	for _, key := range slices.Sorted(maps.Keys(x.kept[s])) {
 		w := x.kept[s][key]
 		switch {

@@ -28,8 +28,8 @@ func report(b *testing.B, db *DB) {
 	b.ReportMetric(float64(s.Commits)/float64(s.Entries), "fsyncs/entry")
 }
 
-// store simulates one Raft group that stores batches of entries and compacts its log. Between Announce and StoreLogs it
-// checksums the way buffer, to simulate CPU work.
+// store simulates one Raft group that stores batches of entries and compacts its log. To simulate CPU work between
+// Announce and StoreLogs, it checksums the bytes in its last argument.
 func store(b *testing.B, l *Log, n, size, batch int, way []byte) {
 	entries := make([]*raft.Log, batch)
 	for i := range entries {

@@ -71,9 +71,8 @@ func blockPadding(b []byte, headBytes int) bool {
 	return len(b) < headBytes && len(bytes.TrimLeft(b, "\x00")) == 0
 }
 
-// misnumbered reports whether the chunk at the start of b would be valid if its header did not
-// carry the number of the next WAL file. Pebble would mistake such a chunk for the end-of-file
-// marker.
+// misnumbered reports whether the chunk at the start of b is valid except that its header carries
+// the number of the next WAL file. Pebble would mistake such a chunk for the end-of-file marker.
 func (f chunkFormat) misnumbered(b []byte) bool {
 	if !f.numbered || len(b) < 11 || binary.LittleEndian.Uint32(b[7:]) != f.number+1 {
 		return false

@@ -17,7 +17,8 @@ import (
 // is its leader. The leader waits for the previous write, then waits up to GatherWait for groups
 // that called Log.Announce, and commits the batch.
 //
-// Recovery relies on there being only one write at a time (invariant I1 in doc.go).
+// With one write at a time, a crash can tear only the last WAL record. Recovery relies on that to
+// tell a torn write from corruption (invariant I1 in doc.go).
 type committer struct {
 	db    *pebble.DB
 	latch *disk.Latch

@@ -55,8 +55,8 @@ func TestWhoAnnouncesAndDoesNotComeIsWaitedForOnce(t *testing.T) {
 		if d := took(t, func() { must(t, a.StoreLog(entry(1, 2, 10))) }); d != 0 {
 			t.Errorf("the second commit took %v", d)
 		}
-		// Group 2 stores its entry late, after the wait for it has timed out, and then calls Retract. Neither may delay
-		// later commits.
+		// A commit has given up waiting for the entry that group 2 announced. Group 2 now stores the entry and calls
+		// Retract. Neither call may delay later commits.
 		must(t, b.StoreLog(entry(2, 1, 10)))
 		b.Retract()
 		b.Announce()

@@ -189,8 +189,8 @@ func liveEnd(path string, b []byte) int {
 	return walChunks(uint32(number)).validUpTo(b)
 }
 
-// sample returns N such that one in N byte offsets is corrupted. N is larger in builds with the race detector, which
-// makes opening the log ten times slower.
+// sample returns N such that the tests corrupt one in N byte offsets. N is larger under the race detector, because
+// opening the log is then ten times slower.
 func sample() int {
 	if invariant.Enabled {
 		return 40
@@ -223,8 +223,8 @@ func TestFlippedByteAfterCloseIsNoticed(t *testing.T) {
 	})
 }
 
-// After a crash, a flipped byte is detected unless it is in the last commit. In this test, the last commit writes a
-// node setting.
+// After a crash, a flipped byte must be detected unless it is in the last commit, where damage looks like a torn write.
+// In this test, the last commit writes a node setting.
 func TestFlippedByteAfterCrashIsNoticed(t *testing.T) {
 	live := vfs.NewCrashableMem()
 	db := mustOpen(t, damageOptions(t, live))

@@ -191,6 +191,6 @@ var (
 	// ErrClosed is returned by every call after Close.
 	ErrClosed = errors.New("the log is closed")
 	// ErrNotFound is returned by Get and GetUint64 for a key that was never
-	// set. Raft compares its text, so it must stay as it is.
+	// set. The Raft library recognizes this error by its text, so the text must not change.
 	ErrNotFound = errors.New("not found")
 )

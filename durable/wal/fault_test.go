@@ -170,7 +170,7 @@ func TestFirstDiskErrorIsFinal(t *testing.T) {
 	}
 }
 
-// A read error is as fatal as a write error, because Raft cannot handle it.
+// A failed read must permanently fail the log, as a failed write does, because Raft cannot recover from a read error.
 func TestReadErrorIsFinal(t *testing.T) {
 	var fatal atomic.Int64
 	var armed atomic.Bool

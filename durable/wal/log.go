@@ -19,8 +19,8 @@ type Log struct {
 	announce announcer
 	stable   *stable
 
-	// writing is the write lock. It is a channel because it is held during disk writes, and
-	// simulated time does not advance while a goroutine waits for a mutex.
+	// writing is the write lock. It is a channel because it is held during disk writes, and the
+	// fake clock in tests (testing/synctest) does not advance while a goroutine waits for a mutex.
 	writing chan struct{}
 	change  change // reusable write buffer; guarded by the write lock
 
@@ -196,19 +196,20 @@ func (l *Log) remember(index uint64, value []byte) {
 // per entry.
 func (l *Log) Announce() { l.db.commits.announce(&l.announce) }
 
-// Retract cancels an earlier Announce call when the entry will not be stored after all. Without it,
-// the next commit would wait GatherWait for that entry.
+// Retract cancels an earlier Announce call when the entry will not be stored after all. Without
+// Retract, the next commit would wait GatherWait for that entry.
 func (l *Log) Retract() { l.db.commits.retract(&l.announce) }
 
-// Bytes returns the size of the stored entries. It may overestimate by 64 KiB plus one entry.
+// Bytes returns the size of the stored entries. Sizes are only sampled, so the result may be too
+// high by 64 KiB plus one entry.
 func (l *Log) Bytes() int64 {
 	l.mu.RLock()
 	defer l.mu.RUnlock()
 	return l.sizes.kept()
 }
 
-// BytesSince returns the total size of the entries after index. It may overestimate by 64 KiB plus
-// one entry.
+// BytesSince returns the total size of the entries after index. Sizes are only sampled, so the
+// result may be too high by 64 KiB plus one entry.
 func (l *Log) BytesSince(index uint64) int64 {
 	l.mu.RLock()
 	defer l.mu.RUnlock()

@@ -31,8 +31,8 @@ const (
 	marksHeadBytes = len(marksMagic) + 1 + 4 + 1 // magic, version, checksum, clean-shutdown flag
 )
 
-// formatVersion is the version of everything this package stores. A data
-// directory with a higher one is refused.
+// formatVersion is the format version of all files that this package writes. Open rejects a data
+// directory with a higher version.
 const formatVersion = 1
 
 func marksSum(b []byte) uint32 {

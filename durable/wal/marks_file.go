@@ -26,8 +26,8 @@ const marksBytesMax = 16 << 20
 // entries can be detected.
 type marksFile struct {
 	db *DB
-	// writing is the write lock. It is a channel, so that simulated time can advance while a
-	// goroutine waits for it.
+	// writing is the write lock. It is a channel because the fake clock in tests (testing/synctest)
+	// does not advance while a goroutine waits for a mutex.
 	writing chan struct{}
 	claimed map[uint32]uint64 // each group's last index in the file
 	final   bool              // Close has written the file for the last time
@@ -41,8 +41,9 @@ func newMarksFile(db *DB) *marksFile {
 	return &marksFile{db: db, writing: make(chan struct{}, 1), claimed: map[uint32]uint64{}}
 }
 
-// lower rewrites the high-water marks file if it records an index above last for the group. The
-// caller must first reduce Log.claim, which is the index that gets written.
+// lower prepares for truncating a group's log after the index last. If the high-water marks file
+// records a later end for that log, lower rewrites the file. The caller must first reduce
+// Log.claim, which is the index that gets written.
 func (w *marksFile) lower(group uint32, last uint64) error {
 	w.writing <- struct{}{}
 	defer func() { <-w.writing }()

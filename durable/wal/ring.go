@@ -94,14 +94,14 @@ func (r *ring) dropOldest() {
 	r.first++
 }
 
-// dropTo drops entries up to index.
+// dropTo evicts the cached Raft entries up to and including index.
 func (r *ring) dropTo(index uint64) {
 	for r.count > 0 && r.first <= index {
 		r.dropOldest()
 	}
 }
 
-// dropFrom drops entries from index on.
+// dropFrom evicts the cached Raft entries at or after index.
 func (r *ring) dropFrom(index uint64) {
 	if index <= r.first {
 		r.clear()

@@ -16,7 +16,8 @@ const (
 	ValueBytesMax = 1 << 20
 )
 
-// stableHeadBytes is the header of a stored value: version, checksum, seq.
+// stableHeadBytes is the header size of a stored vote or setting: format version, checksum and the
+// write's sequence number.
 const stableHeadBytes = disk.SealBytes + 8
 
 // stable is a small durable key-value store that is cached in memory. It holds either a Raft

@@ -172,6 +172,8 @@ func (n *Node) runJob(ctx context.Context) bool {
 	default:
 		n.jobs.done.Add(1)
 	}
-	n.jobs.dropped.Add(dropped) // count dropped jobs only now, or a rerun would count them again
+	// Count the jobs dropped from a full queue only once this job has ended. An interrupted job is
+	// run again, and would count them twice.
+	n.jobs.dropped.Add(dropped)
 	return true
 }

@@ -171,7 +171,7 @@ func (n *Node) begin(ctx context.Context) error {
 		if v.err == nil {
 			return n.switchTo(v)
 		}
-		n.report(ctx, &status) // the cluster's record of this node dates from before the restart
+		n.report(ctx, &status) // replace the status that this node reported before its restart
 		if n.failing.IsZero() {
 			n.failing = time.Now()
 		}

@@ -13,7 +13,7 @@ import (
 )
 
 // answerMax is how long each phase of a reload waits for all nodes. It exceeds the time needed to
-// declare a crashed node dead.
+// declare a crashed node dead, after which the reload stops waiting for that node.
 const answerMax = 30 * time.Second
 
 // Status is the deployment state of the cluster's modules.

@@ -9,9 +9,9 @@ import (
 	"strings"
 )
 
-// A grammar maps a symbol to its alternatives, which are separated by " | " or by line breaks.
-// ‹symbol› inside an alternative is expanded in turn. The first alternative is used when the
-// program is nested deep enough, so it must not be recursive.
+// A grammar maps a symbol to its alternatives, which are separated by " | " or by line breaks. A ‹symbol› inside an
+// alternative is expanded in turn. At the nesting limit the generator always picks the first alternative, so that
+// alternative must not be recursive.
 type grammar map[string]string
 
 var rules = func() map[string][]string {

@@ -8,7 +8,7 @@ import (
 	"github.com/thronggrid/throng/lua/luatest"
 )
 
-// TestModulesAsGuidesHaveThem runs modules that are written in the manner of Nakama's documentation.
+// TestModulesAsGuidesHaveThem runs Lua modules that are written like the examples in Nakama's documentation.
 func TestModulesAsGuidesHaveThem(t *testing.T) {
 	files := luatest.Function(`return (nk.authenticate_custom("player-ada"))`)
 	for _, name := range []string{"daily.lua", "main.lua"} {

@@ -9,7 +9,8 @@ import (
 	"github.com/thronggrid/throng/lua/sandbox"
 )
 
-// New creates the data that the nakama module keeps for one Lua state, and attaches the data to s.
+// New creates the nk.Module for the Lua state s. It stores the module in s.Binding, where the
+// nakama functions find it.
 func New(s *sandbox.State, h *nk.Host) *nk.Module {
 	m := nk.New(vm{s}, h)
 	s.Binding = m

@@ -7,13 +7,15 @@ import (
 	lua "github.com/yuin/gopher-lua"
 )
 
-// The write barrier keeps two invariants:
+// The write barrier is a check that runs before a script modifies a table, global or upvalue. It
+// lets concurrent calls share the modules' variables safely, by keeping two invariants:
 //
 //	I1  A call holds the write lock whenever it changes an object in Shared.objects.
 //	I2  While no call holds the write lock, every object that two calls can reach is in that set.
 
 // installBarrier adds the write barrier to every VM instruction that writes to a table, global or
-// upvalue. Like replaceOperators, it affects all Lua states in the process.
+// upvalue. It changes gopher-lua's global dispatch table, so it affects all Lua states in the
+// process.
 func installBarrier() {
 	for _, op := range []int{lua.OP_SETTABLE, lua.OP_SETTABLEKS, lua.OP_SETLIST, lua.OP_SETGLOBAL,
 		lua.OP_SETUPVAL} {
@@ -146,8 +148,8 @@ func (s *State) share(values ...lua.LValue) {
 }
 
 // shareUnguarded finds the values that were stored in shared objects without the write barrier, and
-// marks them as shared. It must run before the write lock is released (invariant I2 at the top of
-// this file).
+// marks them as shared. It must run before the write lock is released, or other calls could modify
+// those values without taking the lock (invariant I2 at the top of this file).
 func (s *State) shareUnguarded() {
 	objects, upvalues := s.unguarded, s.upvalues
 	if objects == nil && upvalues == nil {

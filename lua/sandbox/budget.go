@@ -28,7 +28,8 @@ var (
 	ErrMemory = errors.New("the script uses too much memory")
 )
 
-// clock counts milliseconds while scripts run.
+// clock counts milliseconds while scripts run. It is read before every Lua instruction, where
+// calling time.Now would be too slow.
 type clock struct {
 	now     atomic.Uint32
 	running atomic.Int32 // the number of running scripts
@@ -63,8 +64,9 @@ func (c *clock) count() {
 	}
 }
 
-// budget tracks a call's remaining limits. It serves as the Lua state's context.Context; see the
-// package comment. Go code that needs an ordinary context uses budget.context.
+// budget tracks a call's remaining limits. It implements context.Context, because gopher-lua calls
+// the context's Done method before each instruction, which lets the budget count instructions and
+// stop the script. Go code that needs an ordinary context uses budget.context.
 type budget struct {
 	state  *State
 	limits Limits
@@ -164,9 +166,9 @@ func (b *budget) look() {
 // pace makes a long-running Lua call yield to other calls regularly. The used argument is the
 // number of instructions since the limits were last checked.
 func (b *budget) pace(used int) {
-	// Allow extra instructions before forcing a yield if the call writes shared objects. It may be
-	// in the middle of a change such as table.sort. The allowance is in instructions rather than
-	// time, so that it does not run out sooner on a busy machine.
+	// Allow extra instructions before forcing a yield if the call writes shared objects. The call
+	// may be in the middle of a change such as table.sort. The allowance is in instructions rather
+	// than time, so that it does not run out sooner on a busy machine.
 	writing, grace := b.state.writing(), 1_000_000
 	if !writing {
 		used, grace = sliceSteps, 4*sliceSteps
@@ -181,8 +183,8 @@ func (b *budget) pace(used int) {
 	}
 }
 
-// count deducts the process's recent allocations from b.room. When b.room runs out, the script's
-// memory is measured.
+// count deducts the process's recent allocations from b.room, the number of bytes that may be
+// allocated before the script's memory must be measured again.
 func (b *budget) count() {
 	now := allocated()
 	if b.mark == 0 { // start counting at the first check; little can be allocated before it
@@ -193,8 +195,8 @@ func (b *budget) count() {
 }
 
 // weigh stops the script if its reachable memory exceeds the limit. It measures only after the
-// process has allocated enough for that to be possible. During a long measurement it lets other
-// calls run.
+// process has allocated enough that the script could be over the limit. During a long measurement
+// it lets other calls run.
 func (b *budget) weigh() {
 	if b.room > 0 {
 		return

@@ -7,7 +7,8 @@ import (
 )
 
 // coroutines wraps gopher-lua's coroutine library. A coroutine stored in a module variable can
-// outlive the call that created it, so it runs on the budget of whichever call resumes it.
+// outlive the call that created it, so the coroutine's work counts against the limits of whichever
+// call resumes it.
 type coroutines struct{ plainCreate, plainResume lua.LGFunction }
 
 func (s *State) openCoroutines(t *lua.LTable, originals map[string]lua.LGFunction) {
@@ -68,7 +69,7 @@ func (c coroutines) wrap(l *lua.LState) int {
 	return 1
 }
 
-// This file corrects how gopher-lua passes values into and out of coroutines.
+// The wrappers below correct how gopher-lua passes values into and out of coroutines.
 
 // withLuaBody makes coroutine.create reject Go functions. A coroutine with a Go function as its
 // body would never return to the code that resumed it.

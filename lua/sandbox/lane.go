@@ -18,7 +18,7 @@ const (
 	tickSteps = 5_000
 	// turnTime is how long a long-running call may compute before the next one gets a turn.
 	turnTime = time.Millisecond
-	// A throttled call sleeps restTimes times as long as it has just computed.
+	// A call with Limits.Slow sleeps restTimes times as long as it has just computed.
 	restTimes        = 4
 	restMin, restMax = time.Millisecond, 100 * time.Millisecond
 )
@@ -56,8 +56,9 @@ func (l *lane) leave() {
 func (s *State) pause() {
 	b := &s.budget
 	b.pauseBy = 0
-	// A function's first calls take the write lock as a precaution (see trialCalls). Stop doing
-	// that for this function, because it runs so long that it would block all other calls.
+	// A function's first calls take the write lock in case they modify shared objects (see
+	// trialCalls). End that precaution for this function, because its long calls would block all
+	// other calls.
 	if s.trial {
 		s.trial = false
 		s.profile.calls.Store(trialCalls)

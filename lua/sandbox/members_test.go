@@ -9,7 +9,8 @@ import (
 	"github.com/thronggrid/throng/lua/internal/compile"
 )
 
-// TestMembers checks the analysis of which context fields a Lua function reads. It must never miss a field.
+// TestMembers checks the source analysis that finds which fields of its context table a Lua function reads. The
+// analysis must never miss a field, because unread fields are left out of the table.
 func TestMembers(t *testing.T) {
 	for source, want := range map[string]compile.Members{
 		`return function(_, b) return b end`:                                            {},

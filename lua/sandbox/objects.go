@@ -9,9 +9,9 @@ import (
 )
 
 // objectSet is a weak set of the tables, functions, coroutines and upvalues that are shared between
-// calls. It is needed because gopher-lua's types have no spare field for a flag. An object stays in
-// the set after a script removes it from the module's variables, because several calls may still
-// refer to it.
+// calls. A set is needed because gopher-lua's types have no spare field in which to mark an object
+// as shared. An object stays in the set after a script removes it from the module's variables,
+// because several calls may still refer to it.
 type objectSet struct {
 	byAddress map[uintptr]weak.Pointer[byte]
 	sweepAt   int // garbage-collected entries are purged at this map size

@@ -17,8 +17,8 @@ import (
 // This file replaces their entries in the VM's dispatch table. Compiling them as function calls
 // instead would slow down every loop.
 //
-// The Go compiler cannot check the three declarations below. TestLinkedVersion asks for a review
-// when gopher-lua is upgraded.
+// The Go compiler cannot check the types of the three go:linkname declarations below.
+// TestLinkedVersion fails when gopher-lua is upgraded, as a reminder to check them by hand.
 
 //go:linkname handlers github.com/yuin/gopher-lua.jumpTable
 var handlers [lua.OP_NOP + 1]handler

@@ -26,8 +26,8 @@ func (h *Shared) ProfileOf(fn *lua.LFunction) *Profile {
 
 // predictor scans bytecode for writes to module variables, so that a function can take the write
 // lock from its first call, even if it rarely writes. The scan ignores jumps and does not follow
-// values passed as arguments, so it can miss a write. The write barrier still ensures memory safety
-// in that case.
+// values passed as arguments, so it can miss a write. A missed write is still memory safe, because
+// the VM takes the write lock just before the write (see barrier.go).
 //
 // For each register the scan tracks the shared value in it. LNil stands for an unknown shared
 // value, and Go's nil for a value that is not shared.

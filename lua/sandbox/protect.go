@@ -43,8 +43,9 @@ func (p protector) pcall(l *lua.LState) int {
 	return l.GetTop()
 }
 
-// xpcall calls the handler after unwinding, so that it can run even after a stack overflow. Scripts
-// cannot inspect the stack, so they see no difference.
+// xpcall implements Lua's xpcall. Unlike Lua 5.1, it calls the error handler after unwinding the
+// stack, so that the handler can run even after a stack overflow. Scripts cannot inspect the stack,
+// so they see no difference.
 func (p protector) xpcall(l *lua.LState) int {
 	handler := l.CheckFunction(2)
 	l.SetTop(1)

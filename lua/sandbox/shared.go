@@ -90,8 +90,9 @@ func (h *Shared) outgrown(paused *State) bool {
 // trial ends early if a call runs long enough to be paused.
 //
 // The trial is needed because two calls that upgrade their read locks at the same moment can lose
-// an update. That can still happen if a function first writes after its trial, and the bytecode
-// scan in predict.go did not find the write.
+// an update: both read the old value before either writes. An update can still be lost if a
+// function first writes after its trial, and the bytecode scan in predict.go did not find the
+// write.
 const trialCalls = 100
 
 // Profile records whether a Lua function writes to objects shared between calls. That decides

@@ -20,8 +20,8 @@ const (
 	registersFirst = 1 << 10
 )
 
-// arrayMax limits the array part of a table. It bounds the memory that one assignment to a high
-// index can allocate.
+// arrayMax limits the array part of a table. gopher-lua grows the array up to the assigned index,
+// so without a low limit one assignment to a high index could allocate a huge array.
 const arrayMax = 1 << 20
 
 // Host holds the clock and the CPU scheduling state that all Lua states in a process share.

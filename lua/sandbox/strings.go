@@ -44,9 +44,9 @@ func (s *State) openStrings(t *lua.LTable) {
 }
 
 // recase returns an implementation of string.lower or string.upper. It converts valid UTF-8 with
-// the change function, which handles non-ASCII letters too, as Nakama does. That would corrupt
-// invalid UTF-8, so in such strings only ASCII letters are converted. Pass first as 'A' for
-// string.lower and 'a' for string.upper.
+// the change function, which handles non-ASCII letters too, as Nakama does. The change function
+// would corrupt invalid UTF-8, so in such strings only ASCII letters are converted. Pass first as
+// 'A' for string.lower and 'a' for string.upper.
 func recase(change func(string) string, first byte) lua.LGFunction {
 	return func(l *lua.LState) int {
 		s, text := Of(l), checkString(l, 1)

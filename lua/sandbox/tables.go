@@ -73,7 +73,8 @@ func trim(t *lua.LTable) {
 }
 
 // insert implements table.insert. It charges the instruction budget only after changing the table,
-// because other calls may run during Spend. table.remove does the same.
+// because other calls may run during Spend and change the list's length. table.remove does the
+// same.
 func (s *State) insert(l *lua.LState) int {
 	t := l.CheckTable(1)
 	if l.GetTop() < 3 {

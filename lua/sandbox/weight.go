@@ -85,9 +85,10 @@ type kept struct {
 	ran       time.Duration // total duration of calls since the last measurement
 }
 
-// weighKept occasionally measures the memory that the Lua state retains between calls. If that
-// exceeds the limit, the state is marked to be discarded. This catches growth from short calls,
-// which are never measured while they run. Larger states are measured less often.
+// weighKept occasionally measures the memory that the Lua state retains between calls. If the
+// memory has grown by more than most bytes, the state is marked to be discarded. The measurement
+// catches growth from short calls, which are never measured while they run. Larger states are
+// measured less often.
 func (s *State) weighKept(most int, took time.Duration) {
 	const callsMin, bytesPerCall = 16, 4 << 10
 	const bytesPerNano = 2 // an upper bound on a script's allocation rate

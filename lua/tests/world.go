@@ -113,8 +113,8 @@ func (w *world) set(micros int64) {
 	w.shards.Tick(micros)
 }
 
-// advance moves the simulated clock forward. Whenever a timer or job becomes due along the way, it
-// stops to run that.
+// advance moves the simulated clock forward. Whenever a timer or job becomes due along the way,
+// advance stops the clock there and runs the timer or job.
 func (w *world) advance(ctx context.Context, by time.Duration) error {
 	for end := w.Micros() + by.Microseconds(); ; {
 		if err := w.runJobs(ctx); err != nil || w.Micros() == end {

@@ -53,8 +53,8 @@ var (
 	tags   = rapid.SampledFrom([]string{"", "t", "t\x01", "tt", "ü"})
 )
 
-// step is one call in a transaction. It is generated in advance so that the transaction can be
-// retried.
+// step is one put, delete, get or scan in a test transaction. Steps are generated before the
+// transaction starts, so that a retry makes the same calls.
 type step struct {
 	what string
 	row  *record.Row
@@ -91,7 +91,8 @@ func (m *model) drawRange(row *record.Row) record.Range {
 	return r
 }
 
-// position returns a row's sort key in an index of items.
+// position returns the values by which the named index of the items table sorts a row. An empty
+// name selects the primary key.
 func position(index string, r *record.Row) []record.Value {
 	switch index {
 	case "by_score":

@@ -11,9 +11,10 @@ import (
 	"github.com/thronggrid/throng/grid/record"
 )
 
-// Encode returns a table's stored schema: [key columns, other columns, indexes, versions]. A column
-// is [name, type], an index is [name, [column name, …]], and a version is [added columns, their
-// defaults, added indexes]. For compatibility, an empty versions field is omitted.
+// Encode serializes a table's definition as the msgpack array [key columns, other columns, indexes,
+// versions]. A column is [name, type], and an index is [name, [column name, …]]. A version
+// describes one schema upgrade as [number of added columns, their default values, number of added
+// indexes]. For compatibility, an empty versions field is omitted.
 func Encode(t *record.Table) []byte {
 	fields := 3
 	if len(t.Versions) > 0 {

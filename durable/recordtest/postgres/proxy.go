@@ -213,7 +213,8 @@ func message(in *bufio.Reader, to []byte) ([]byte, error) {
 	return to, err
 }
 
-// refuse replies with a serialization failure.
+// refuse sends the client a serialization failure (SQLSTATE 40001), in place of the database's
+// reply.
 func (s *session) refuse() error {
 	fields := "SERROR\x00VERROR\x00C40001\x00Mcould not serialize access\x00\x00"
 	b := binary.BigEndian.AppendUint32([]byte{'E'}, uint32(4+len(fields)))

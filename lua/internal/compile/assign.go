@@ -44,7 +44,8 @@ func assignment(in *scope, s *ast.AssignStmt) ast.Stmt {
 func viaTemporaries(in *scope, s *ast.AssignStmt) ast.Stmt {
 	places, values := &ast.LocalAssignStmt{}, &ast.LocalAssignStmt{Exprs: s.Rhs}
 	var stmts []ast.Stmt
-	// Rewrite at most localsMax+1 targets. That many already make gopher-lua report an error.
+	// Rewrite at most localsMax+1 targets. Each target needs a temporary local, so that many
+	// already make gopher-lua reject the function for having too many locals.
 	for i, target := range s.Lhs[:min(len(s.Lhs), localsMax+1)] {
 		keep := func(e ast.Expr) ast.Expr {
 			overwrites := func(other ast.Expr) bool { return nameOf(other) == nameOf(e) }

@@ -41,8 +41,9 @@ func (r *rewriter) expression(in *scope, expr ast.Expr) ast.Expr {
 		r.function(in, e)
 	case *ast.LogicalOpExpr:
 		r.rewrite(in, &e.Lhs, &e.Rhs)
-		// Evaluate "and" or "or" now if the left operand is a constant. It would compile to an
-		// unconditional jump, and gopher-lua miscompiles a loop that starts with a jump.
+		// Evaluate "and" or "or" now if the left operand is a constant. The constant operand would
+		// otherwise compile to an unconditional jump, and gopher-lua miscompiles a loop that starts
+		// with a jump.
 		if left, ok := e.Lhs.(ast.ConstExpr); ok {
 			if truthy(left) == (e.Operator == "or") {
 				return left

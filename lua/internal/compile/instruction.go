@@ -2,7 +2,8 @@ package compile
 
 import lua "github.com/yuin/gopher-lua"
 
-// Instruction is a word of gopher-lua's code: 6 bits of opcode, then the operands A, C and B.
+// Instruction is one 32-bit instruction of gopher-lua's bytecode: 6 bits of opcode, then the
+// operands A, C and B.
 type Instruction uint32
 
 const operandMax = 1<<9 - 1 // the largest value of operand B or C

@@ -24,7 +24,7 @@ func (r *rewriter) patch(f *lua.FunctionProto) error {
 	patchLists(f.Code)
 	if f.IsVarArg != 0 {
 		// Give vararg functions a spare register. gopher-lua drops the last register in a tail
-		// call, and without a spare that could be the implicit "arg" table.
+		// call, and without a spare, the dropped register could hold the implicit "arg" table.
 		f.NumUsedRegisters++
 	}
 	for i, call := range f.DbgCalls {

@@ -6,7 +6,8 @@ import (
 	"github.com/yuin/gopher-lua/ast"
 )
 
-// scope is a block that is being rewritten. It mirrors how gopher-lua assigns registers to locals.
+// scope is a block of Lua code that is being rewritten. The scope tracks how gopher-lua assigns
+// registers to locals.
 type scope struct {
 	parent         *scope
 	function, loop bool           // whether the block is a function body or a loop body

@@ -11,8 +11,9 @@ import (
 
 const spaces = " \t\n\v\f\r"
 
-// Parse converts a decimal or hexadecimal numeral, which may be surrounded by white space. Unlike
-// C it rejects "inf" and "nan", which would let a player's text slip through range checks.
+// Parse converts a decimal or hexadecimal numeral, which may be surrounded by white space. Unlike C
+// it rejects "inf" and "nan", because a player could send such text to defeat a script's range
+// checks: every < or > comparison with NaN is false.
 func Parse(text string) (float64, bool) {
 	text = strings.Trim(text, spaces)
 	if strings.ContainsAny(text, "_nN") { // reject inf, nan and 1_000, which Go would accept
@@ -66,5 +67,7 @@ func Format(n float64) string { return string(Append(make([]byte, 0, 24), n)) }
 
 // Mod implements Lua's % operator.
 func Mod(a, b float64) float64 {
-	return a - float64(math.Floor(a/b)*b) // the conversion prevents a fused multiply-add
+	// The float64 conversion rounds the product. Without it, Go may use a fused multiply-add, which
+	// rounds differently.
+	return a - float64(math.Floor(a/b)*b)
 }

@@ -102,7 +102,7 @@ func isOf(c, class byte) bool {
 	default:
 		return c == class
 	}
-	if class < 'a' { // an upper-case class is the complement
+	if class < 'a' { // an upper-case letter negates the class: %D matches any non-digit
 		return !is
 	}
 	return is

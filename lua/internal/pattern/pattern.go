@@ -148,8 +148,8 @@ func (m *Pattern) match(s, p int) int {
 	}
 }
 
-// special matches the escapes %b, %f and %1 to %9. It returns the next positions in the text and in
-// the pattern.
+// special matches the escapes %b, %f and %1 to %9. It returns the next positions in the text (-1 if
+// there is no match) and in the pattern. The boolean result is false for any other escape.
 func (m *Pattern) special(s, p int) (at, end int, is bool) {
 	switch c := m.pattern[p]; {
 	case c == 'b':
@@ -240,7 +240,7 @@ func (m *Pattern) end(s, p int) int {
 }
 
 // most matches as many repetitions of a character class as possible (* and +), followed by the rest
-// of the pattern.
+// of the pattern. The least argument is the minimum number of repetitions.
 func (m *Pattern) most(s, p, end, least int) int {
 	n := 0
 	for m.single(s+n, p, end) {

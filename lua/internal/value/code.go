@@ -39,8 +39,9 @@ func CodeOf(roots map[string]lua.LValue) *Code {
 	walk(roots, false, func(name string, v lua.LValue) bool {
 		return len(c.names) < codeMax && c.add(name, v)
 	})
-	// Search again, this time following numeric keys too. If the first search followed them, some
-	// values would get different names than existing match checkpoints use.
+	// Search again, this time following numeric keys too. The first search must not follow numeric
+	// keys: it would reach some values by a different path and so rename them, while existing match
+	// checkpoints use the old names.
 	seen := make(map[lua.LValue]bool)
 	walk(roots, true, func(name string, v lua.LValue) bool {
 		if seen[v] || len(seen) == searchMax {

@@ -12,7 +12,7 @@ const (
 	hostPrefix = "@"
 	// contextKey marks a saved table as the match's context. It is saved as the table's first key,
 	// with a nil value. A Lua table cannot hold nil, so scripts cannot forge this entry, and an
-	// older release that loads it stores nothing.
+	// older release that loads the entry just assigns nil, which has no effect.
 	contextKey = lua.LString("\x00context")
 )
 
@@ -27,8 +27,8 @@ func (c *Code) hostTableNames() map[*lua.LTable]string {
 }
 
 // nameHostFunction assigns a name to v if it is a Go function in a server-provided table, so that v
-// can be saved. This is done on demand, because few match states hold such functions and some
-// tables create their functions on first use.
+// can be saved. Such names are assigned on demand, because few match states hold such functions and
+// some tables create their functions on first use.
 func (c *Code) nameHostFunction(v lua.LValue) {
 	if f, is := v.(*lua.LFunction); !is || !f.IsG || c.names[v] != "" {
 		return

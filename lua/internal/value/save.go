@@ -17,7 +17,7 @@ import (
 // order. Everything else is an array that starts with one of these tags.
 const (
 	savedFraction = iota // a float: [0, its IEEE 754 bits]
-	savedAgain           // a repeated table: [1, index of its first occurrence]
+	savedAgain           // a table seen before: [1, its position among the saved tables]
 	savedCode            // a function or table saved by name: [2, name]
 	savedObject          // a table with a metatable: [3, [table, metatable]]
 )
