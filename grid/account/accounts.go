@@ -89,7 +89,7 @@ func (a *Accounts) setAccount(x *Account) {
 	a.users.set(string(x.User[:]), string(x.append(pack.AppendArray(nil, x.fields()))))
 }
 
-// owner returns the user who owns a username or identity, or the zero id if it is free. isNew is
+// owner returns the user who owns a username or identity, or the zero id if nobody does. isNew is
 // true if there is no record of an earlier owner.
 func (a *Accounts) owner(h handle) (user grid.ID, isNew bool) {
 	if row, found := a.owners.get(h.key()); found {

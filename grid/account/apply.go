@@ -9,10 +9,11 @@ import (
 	"github.com/thronggrid/throng/grid/pack"
 )
 
-// Internal commands and queries, which only nodes send. Every command names a user.
+// The kinds of internal account commands and queries, which only nodes send. Every command is
+// encoded as a value of type body.
 const (
-	// KindHold reserves a handle (a username or identity) for a user. It is sent to the slot that
-	// the handle hashes to, and the reply is [expiry of the reservation].
+	// KindHold reserves a username or login identity for a user. The command goes to the slot that
+	// the username or identity hashes to. The reply is [expiry of the reservation].
 	KindHold grid.Kind = 0x0581
 	// KindSettle reports whether a user now owns a username or identity; body.flag is true if so.
 	// It is sent to the slot that the username or identity hashes to.
@@ -36,7 +37,7 @@ const (
 	KindEndOthers grid.Kind = 0x058b
 
 	// KindFind queries the account that owns a username or identity. It is sent to the slot that
-	// the username or identity hashes to. The body is [handle].
+	// the username or identity hashes to. The body is [username or identity], encoded as a handle.
 	KindFind grid.Kind = 0x058c
 	KindGet  grid.Kind = 0x058d // queries an account; the body is [user id]
 

@@ -2,8 +2,10 @@ package account
 
 import (
 	"context"
+	"slices"
 
 	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/core/call"
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/pack"
 )
@@ -166,8 +168,9 @@ func (c *Client) Delete(ctx context.Context, user grid.ID) error {
 	return c.change(ctx, KindRemove, &body{user: user})
 }
 
-// reserve reserves the username or identity in r.handle. It then claims the reservation by sending
-// a command of the given kind to the user's slot, and returns that command's reply.
+// reserve gives a user the username or identity in r.handle, in two steps. First it reserves
+// r.handle. Then it sends the user's slot a command of the given kind, which uses the reservation.
+// It returns the reply to that command.
 func (c *Client) reserve(ctx context.Context, kind grid.Kind, r *body) ([]byte, error) {
 	reply, err := c.Calls.Command(ctx, r.handle.slot(), KindHold, r.append(nil))
 	if err != nil {
@@ -194,5 +197,40 @@ func (c *Client) command(ctx context.Context, kind grid.Kind, r *body) ([]byte, 
 // change sends a command to the user's slot and discards the reply.
 func (c *Client) change(ctx context.Context, kind grid.Kind, r *body) error {
 	_, err := c.command(ctx, kind, r)
+	return err
+}
+
+// Many looks up accounts by user id and username. It omits duplicates and unknown users.
+func (c *Client) Many(
+	ctx context.Context, users []grid.ID, names []string,
+) ([]*Account, error) {
+	all := make([]*Account, len(users)+len(names))
+	err := call.Each(len(all), func(i int) (err error) {
+		if i < len(users) {
+			all[i], err = c.Get(ctx, users[i])
+		} else {
+			all[i], err = c.Named(ctx, names[i-len(users)])
+		}
+		if code := fault.CodeOf(err); code == fault.NotFound || code == fault.InvalidArgument {
+			all[i], err = nil, nil
+		}
+		return err
+	})
+	if err != nil {
+		return nil, err
+	}
+	seen := map[grid.ID]bool{}
+	return slices.DeleteFunc(all, func(x *Account) bool {
+		again := x == nil || seen[x.User]
+		if !again {
+			seen[x.User] = true
+		}
+		return again
+	}), nil
+}
+
+// Check returns NOT_FOUND if a user has no account.
+func (c *Client) Check(ctx context.Context, user grid.ID) error {
+	_, err := c.Get(ctx, user)
 	return err
 }

@@ -28,6 +28,28 @@ func (r *body) append(b []byte) []byte {
 }
 
 // Fields returns the number of fields that Append appends.
+func (r *LinkRequest) Fields() int {
+	return 4
+}
+
+// Append appends the fields of the request to b, without an array header.
+func (r *LinkRequest) Append(b []byte) []byte {
+	if r.User != (grid.ID{}) {
+		b = pack.AppendBytes(b, r.User[:])
+	} else {
+		b = pack.AppendNil(b)
+	}
+	b = pack.AppendString(b, r.Identity.Provider)
+	b = pack.AppendString(b, r.Identity.ID)
+	if len(r.Password) > 0 {
+		b = pack.AppendString(b, r.Password)
+	} else {
+		b = pack.AppendNil(b)
+	}
+	return b
+}
+
+// Fields returns the number of fields that Append appends.
 func (r *RenameRequest) Fields() int {
 	return 2
 }
@@ -176,6 +198,37 @@ func readBan(in *pack.Cursor, n int) (r *BanRequest, err error) {
 }
 
 // Fields returns the number of fields that Append appends.
+func (r *ShadowRequest) Fields() int {
+	return 2
+}
+
+// Append appends the fields of the request to b, without an array header.
+func (r *ShadowRequest) Append(b []byte) []byte {
+	if r.User != (grid.ID{}) {
+		b = pack.AppendBytes(b, r.User[:])
+	} else {
+		b = pack.AppendNil(b)
+	}
+	b = pack.AppendBool(b, r.Shadowed)
+	return b
+}
+
+// readShadow decodes a request of n fields whose array header has already been read.
+func readShadow(in *pack.Cursor, n int) (r *ShadowRequest, err error) {
+	r = new(ShadowRequest)
+	if err = grid.CheckFields(n, 2); err != nil {
+		return r, err
+	}
+	if !in.Nil() {
+		if r.User, err = grid.ReadUser(in); err != nil {
+			return r, err
+		}
+	}
+	r.Shadowed = in.Bool()
+	return r, in.Err()
+}
+
+// Fields returns the number of fields that Append appends.
 func (r *DeleteRequest) Fields() int {
 	return 1
 }
@@ -242,35 +295,4 @@ func decodeDone(in *pack.Cursor) (r Done, err error) {
 	more := in.Fields(0)
 	err = in.End(more)
 	return r, err
-}
-
-// Fields returns the number of fields that Append appends.
-func (r *ShadowRequest) Fields() int {
-	return 2
-}
-
-// Append appends the fields of the request to b, without an array header.
-func (r *ShadowRequest) Append(b []byte) []byte {
-	if r.User != (grid.ID{}) {
-		b = pack.AppendBytes(b, r.User[:])
-	} else {
-		b = pack.AppendNil(b)
-	}
-	b = pack.AppendBool(b, r.Shadowed)
-	return b
-}
-
-// readShadow decodes a request of n fields whose array header has already been read.
-func readShadow(in *pack.Cursor, n int) (r *ShadowRequest, err error) {
-	r = new(ShadowRequest)
-	if err = grid.CheckFields(n, 2); err != nil {
-		return r, err
-	}
-	if !in.Nil() {
-		if r.User, err = grid.ReadUser(in); err != nil {
-			return r, err
-		}
-	}
-	r.Shadowed = in.Bool()
-	return r, in.Err()
 }

@@ -12,7 +12,9 @@ var errDeleted = fault.New(fault.Unauthenticated,
 	"the account of this token was deleted: log in with an id, and get another")
 
 // Enter returns the user id, username and display name for a new or resumed session. It fails if
-// the account is banned or deleted. It implements grid.Users.
+// the account is banned or deleted. If byIdentity is set, id was derived from a login identity. If
+// that identity belongs to another account or to none, Enter returns only the owner's id or zero.
+// It implements grid.Users.
 func (a *Accounts) Enter(id grid.ID, byIdentity bool) (
 	user grid.ID, called grid.Names, err error,
 ) {
@@ -82,13 +84,10 @@ func (a *Accounts) Names(user grid.ID) (n grid.Names) {
 	}
 	in := pack.NewCursor(unsafe.Slice(unsafe.StringData(row), len(row)))
 	more := in.Fields(accountFields)
-	next := func() string { // the string is not copied, which is safe because rows are immutable
-		text := in.String()
-		return pack.View(text)
-	}
-	n.Username = next()
+	// The names alias the stored row, which is safe because rows are immutable.
+	n.Username = pack.View(in.String())
 	if more >= renamedFields && in.End(accountFields-1) == nil {
-		n.DisplayName = next()
+		n.DisplayName = pack.View(in.String())
 	}
 	return n
 }

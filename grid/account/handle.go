@@ -26,7 +26,8 @@ func idHandle(user grid.ID) handle { return handle(string(anID) + string(user[:]
 // slot as the user id derived from it.
 func (h handle) slot() grid.Slot { return grid.SlotOf(string(h[1:])) }
 
-// key returns the table key for this username or identity. No key is a prefix of another.
+// key returns the table key for this username or identity. A table requires that no key is a prefix
+// of another, so usernames are terminated by a zero byte.
 func (h handle) key() string {
 	if h[0] == aName {
 		return string(h) + "\x00"

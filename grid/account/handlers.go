@@ -86,8 +86,9 @@ func (k handlers) delete(
 	}
 }
 
-// deleteAll deletes a user's data and then the account. This order lets the player retry after a
-// failure. Finally, it deletes any data that was written in the meantime.
+// deleteAll deletes a user's data and then the account. The account is deleted second so that,
+// after a failure, the player can still log in and retry. A final pass deletes any data that was
+// written in the meantime.
 func (k handlers) deleteAll(ctx context.Context, user grid.ID) error {
 	if err := k.services.DeleteUser(ctx, user); err != nil {
 		return err
@@ -106,4 +107,23 @@ func (k handlers) logout(
 		return done, err
 	}
 	return done, k.Logout(ctx, user, grid.ID{}, false, 0)
+}
+
+// shadow sets or lifts a shadow ban. It waits for the user's gateways to acknowledge the change,
+// and then updates the user's existing data, so that later reads reflect the change. It is
+// idempotent.
+func (k handlers) shadow(
+	ctx context.Context, c *grid.Caller, r *ShadowRequest,
+) (done Done, err error) {
+	user, err := c.Whom(r.User)
+	if err != nil {
+		return done, err
+	}
+	if err := k.Shadow(ctx, user, r.Shadowed); err != nil {
+		return done, err
+	}
+	if err := k.awaitGateways(ctx, user); err != nil {
+		return done, err
+	}
+	return done, k.services.ShadowUser(ctx, user, r.Shadowed)
 }

@@ -18,31 +18,18 @@ var errNoPassword = fault.New(fault.InvalidArgument,
 // LinkRequest adds a login identity to an account. Encoding: [user or nil, provider, id, password
 // or nil]. Except for devices, it replaces any existing identity from the same provider. An e-mail
 // address requires a password; linking the same address again changes the password.
+//
+//codec:generate request
 type LinkRequest struct {
-	User     grid.ID // defaults to the caller; only a backend may name another user
-	Identity Identity
-	Password string
+	// defaults to the caller; only a backend may name another user
+	User     grid.ID  `codec:"user,nil"`
+	Identity Identity `codec:"inline"`
+	Password string   `codec:"nil"`
 }
 
-// Fields is the number of fields that Append appends.
-func (r *LinkRequest) Fields() int { return 4 }
-
-// Append appends the fields of the request.
-func (r *LinkRequest) Append(b []byte) []byte {
-	b = pack.AppendString(grid.AppendWhom(b, r.User), r.Identity.Provider)
-	return appendText(pack.AppendString(b, r.Identity.ID), r.Password)
-}
-
-func readLink(in *pack.Cursor, n int) (r *LinkRequest, err error) {
-	if err := grid.CheckFields(n, 3); err != nil {
-		return nil, err
-	}
-	r = new(LinkRequest)
-	if r.User, err = grid.ReadWhom(in); err != nil {
-		return nil, err
-	}
-	texts := [...]*string{&r.Identity.Provider, &r.Identity.ID, &r.Password}
-	return r, readTexts(in, texts[:min(n-1, len(texts))]...)
+func readLink(in *pack.Cursor, n int) (*LinkRequest, error) {
+	r := new(LinkRequest)
+	return r, readUserTexts(in, n, 3, &r.User, &r.Identity.Provider, &r.Identity.ID, &r.Password)
 }
 
 // UnlinkRequest removes a login identity from an account. Encoding: [user or nil, provider, id or
@@ -58,27 +45,15 @@ func (r *UnlinkRequest) Fields() int { return 3 }
 // Append appends the fields of the request.
 func (r *UnlinkRequest) Append(b []byte) []byte {
 	b = pack.AppendString(grid.AppendWhom(b, r.User), r.Identity.Provider)
-	return appendText(b, r.Identity.ID)
-}
-
-func readUnlink(in *pack.Cursor, n int) (r *UnlinkRequest, err error) {
-	if err := grid.CheckFields(n, 2); err != nil {
-		return nil, err
-	}
-	r = new(UnlinkRequest)
-	if r.User, err = grid.ReadWhom(in); err != nil {
-		return nil, err
-	}
-	texts := [...]*string{&r.Identity.Provider, &r.Identity.ID}
-	return r, readTexts(in, texts[:min(n-1, len(texts))]...)
-}
-
-// appendText appends a string, or msgpack nil if the string is empty.
-func appendText(b []byte, text string) []byte {
-	if text == "" {
+	if r.Identity.ID == "" {
 		return pack.AppendNil(b)
 	}
-	return pack.AppendString(b, text)
+	return pack.AppendString(b, r.Identity.ID)
+}
+
+func readUnlink(in *pack.Cursor, n int) (*UnlinkRequest, error) {
+	r := new(UnlinkRequest)
+	return r, readUserTexts(in, n, 2, &r.User, &r.Identity.Provider, &r.Identity.ID)
 }
 
 func (k handlers) link(ctx context.Context, c *grid.Caller, r *LinkRequest) (done Done, err error) {

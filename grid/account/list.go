@@ -1,6 +1,7 @@
 package account
 
 import (
+	"cmp"
 	"context"
 	"slices"
 
@@ -76,10 +77,7 @@ func (c *Client) someOf(ctx context.Context, at grid.Slot, last grid.ID) ([]grid
 	in := pack.NewCursor(reply)
 	more := in.Fields(1)
 	users, err := grid.ReadUsers(&in, someMax)
-	if err != nil {
-		return nil, err
-	}
-	return users, in.End(more)
+	return users, cmp.Or(err, in.End(more))
 }
 
 // some answers a KindSome query with a page of this slot's account ids.
@@ -87,10 +85,7 @@ func (a *Accounts) some(b, out []byte) ([]byte, error) {
 	in := pack.NewCursor(b)
 	more := in.Fields(1)
 	last, err := grid.ReadWhom(&in)
-	if err == nil {
-		err = in.End(more)
-	}
-	if err != nil {
+	if err = cmp.Or(err, in.End(more)); err != nil {
 		return out, fault.Of(err)
 	}
 	var users []grid.ID

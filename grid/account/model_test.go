@@ -89,8 +89,8 @@ func newWorld(ahead func() int64) *world {
 		gaveUp: map[string]gaveUp{}, ended: map[grid.ID]grid.Ending{}}
 	for _, i := range ids {
 		w.places[idHandle(i.User()).slot()] = &place{Accounts: New(), ahead: ahead()}
-		// A deleted account's username is reserved under this placeholder user id. The id's slot is queried when the
-		// reservation expires, so the slot must exist.
+		// A deleted account's username is reserved under this placeholder user id. When the reservation expires, a
+		// message is sent to the slot of that id, so the test must simulate that slot too.
 		heir := i.heir()
 		w.places[grid.SlotOf(heir[:])] = &place{Accounts: New(), ahead: ahead()}
 	}

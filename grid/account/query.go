@@ -1,6 +1,7 @@
 package account
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/thronggrid/throng/grid"
@@ -31,10 +32,7 @@ func (a *Accounts) Query(kind grid.Kind, b, out []byte) ([]byte, error) {
 	} else {
 		user, err = grid.ReadUser(&in)
 	}
-	if err == nil {
-		err = in.End(more)
-	}
-	switch {
+	switch err = cmp.Or(err, in.End(more)); {
 	case err != nil:
 		return out, fault.Of(err)
 	case kind == KindFind:

@@ -20,21 +20,21 @@ type RenameRequest struct {
 	Name string
 }
 
-func readRename(in *pack.Cursor, n int) (r *RenameRequest, err error) {
-	if err := grid.CheckFields(n, 2); err != nil {
-		return nil, err
-	}
-	r = new(RenameRequest)
-	if r.User, err = grid.ReadWhom(in); err != nil {
-		return nil, err
-	}
-	return r, readTexts(in, &r.Name)
+func readRename(in *pack.Cursor, n int) (*RenameRequest, error) {
+	r := new(RenameRequest)
+	return r, readUserTexts(in, n, 2, &r.User, &r.Name)
 }
 
-// readTexts reads consecutive UTF-8 strings into the given pointers. A msgpack nil stands for the
-// empty string.
-func readTexts(in *pack.Cursor, texts ...*string) error {
-	for _, text := range texts {
+// readUserTexts decodes a request that consists of a target user and UTF-8 strings. The request has
+// n fields and needs at least want. A string that is missing or nil stays empty.
+func readUserTexts(in *pack.Cursor, n, want int, user *grid.ID, texts ...*string) (err error) {
+	if err := grid.CheckFields(n, want); err != nil {
+		return err
+	}
+	if *user, err = grid.ReadWhom(in); err != nil {
+		return err
+	}
+	for _, text := range texts[:min(n-1, len(texts))] {
 		if in.Nil() {
 			continue
 		}

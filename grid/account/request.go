@@ -56,6 +56,15 @@ type BanRequest struct {
 	Banned bool
 }
 
+// ShadowRequest sets or lifts a shadow ban. Encoding: [user, shadowed]. A shadow ban hides a user's
+// messages and scores from others without the user's knowledge.
+//
+//codec:generate request read=readShadow
+type ShadowRequest struct {
+	User     grid.ID `codec:"user,nil"`
+	Shadowed bool
+}
+
 // DeleteRequest deletes an account with all of the user's data and ends its sessions. Encoding:
 // [user or nil]. It succeeds if the account does not exist.
 //

@@ -1,6 +1,7 @@
 package account
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
@@ -47,7 +48,8 @@ type revocation struct {
 	until   int64 // logical time by which the tokens have expired
 }
 
-// Good reports whether a login's token is valid. refresh is true for a refresh token.
+// Good reports whether a token is still valid, given the account version and login id that the
+// token carries. Set refresh for a refresh token.
 func (x *Account) Good(version uint64, login grid.ID, refresh bool) bool {
 	void := func(r revocation) bool { return r.login == login && (refresh || !r.refresh) }
 	return version == x.Version && !x.Banned && !slices.ContainsFunc(x.revoked, void)
@@ -127,8 +129,8 @@ func (x *Account) decode(in *pack.Cursor, more int) (err error) {
 	x.Username, x.Created = string(in.String()), in.Int()
 	x.Banned, x.Version = in.Bool(), in.Uint()
 	for n := in.Array(); n >= 2 && in.Err() == nil; n -= 2 {
-		var i Identity
-		if i, err = readIdentity(in); err != nil {
+		i := Identity{string(in.String()), string(in.String())}
+		if err := cmp.Or(in.Err(), i.check()); err != nil {
 			return err
 		}
 		x.Identities = append(x.Identities, i)
@@ -152,14 +154,6 @@ func (x *Account) decode(in *pack.Cursor, more int) (err error) {
 		return err
 	}
 	return CheckName(x.Username)
-}
-
-func readIdentity(in *pack.Cursor) (i Identity, err error) {
-	i = Identity{string(in.String()), string(in.String())}
-	if err := in.Err(); err != nil {
-		return i, err
-	}
-	return i, i.check()
 }
 
 func (i Identity) check() error {

@@ -36,13 +36,10 @@ func (t *table) pageOf(key string) (p page) {
 // get returns the value of a key.
 func (t *table) get(key string) (value string, found bool) {
 	p := t.pageOf(key)
-	if i := p.find(key); i < p.rows() {
-		value, found = strings.CutPrefix(p.row(i), key)
+	if i := p.find(key); i < p.rows() && strings.HasPrefix(p.row(i), key) {
+		return p.row(i)[len(key):], true
 	}
-	if !found {
-		return "", false
-	}
-	return value, true
+	return "", false
 }
 
 // set stores value under key. An empty value deletes the key.

@@ -171,3 +171,15 @@ func (r *GetRequest) Append(b []byte) []byte {
 	b = pack.AppendBytes(b, r.ID[:])
 	return b
 }
+
+// decode decodes a request of n fields whose array header has already been read.
+func (r *GetRequest) decode(in *pack.Cursor, n int) (err error) {
+	*r = GetRequest{}
+	if err = grid.CheckFields(n, 1); err != nil {
+		return err
+	}
+	if r.ID, err = readID(in); err != nil {
+		return err
+	}
+	return in.Err()
+}

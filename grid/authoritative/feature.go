@@ -80,7 +80,7 @@ var Feature = grid.Feature{
 	},
 	State:  grid.StateOf(New, Decode),
 	Things: [2]string{"authoritative_matches", "match_checkpoints"},
-	Subject: grid.Subject{Name: "match", Key: func(in *pack.Cursor) []byte { return in.Bytes() },
+	Subject: grid.Subject{Name: "match", Key: (*pack.Cursor).Bytes,
 		Text: func(key string) string { return idOf([]byte(key)).String() }},
 }
 

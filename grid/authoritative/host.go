@@ -55,7 +55,7 @@ type Host struct {
 	done   sync.WaitGroup
 	staged staged
 
-	// estimated µs that all matches use per second
+	// load is the estimated time, in µs per second, that this node spends running matches.
 	load                                  atomic.Int64
 	ticks, slow, dropped, resumed, failed atomic.Uint64
 	lateness                              meter.Histogram
@@ -109,8 +109,8 @@ func (h *Host) start(r record, begin func(*loop) error) (started bool) {
 	return true
 }
 
-// Notice inspects the effects of a log entry that this node proposed, and wakes the matches whose
-// streams changed. It does not retain e.
+// Notice wakes the matches that sessions have joined or left, as shown by the pushes in e. The
+// pushes come from a log entry that this node proposed. Notice does not retain e.
 func (h *Host) Notice(e *grid.Effects) {
 	for i := range e.Pushes {
 		p := &e.Pushes[i]

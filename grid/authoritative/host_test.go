@@ -16,7 +16,8 @@ import (
 	"github.com/thronggrid/throng/grid/session"
 )
 
-// tick is slightly longer than the tick interval, so that tests never wake at the same instant as a match.
+// tick is slightly longer than a match's tick interval. A test that sleeps this long wakes after the match's next tick,
+// instead of racing with it.
 const tick = 101 * time.Millisecond
 
 func (w *world) want(what string, got any, want string) {
@@ -212,7 +213,7 @@ func TestMoveInATick(t *testing.T) {
 	}
 }
 
-// TestKickedAsksAgain checks that the handler is consulted again even if a kicked player rejoins immediately.
+// TestKickedAsksAgain checks that a kicked player who rejoins immediately must pass the handler's JoinAttempt again.
 func TestKickedAsksAgain(t *testing.T) {
 	inWorld(t, func(w *world) {
 		id := w.create("plain")

@@ -22,7 +22,8 @@ type record struct {
 }
 
 // change is the body of a command from a host to a match's slot. It holds the match's new record
-// and the players to remove. Encoding: [key, entry, host, epoch, version, checkpoint, [player, …]].
+// and the players to remove. Encoding: [stream key, the five fields of record, [player to remove,
+// …]].
 type change struct {
 	record
 	leave []Player

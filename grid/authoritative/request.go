@@ -138,17 +138,16 @@ type SignalReply struct{ Data string }
 
 // GetRequest asks for the directory entry of an authoritative match. Encoding: [id].
 //
-//codec:generate request
-type GetRequest struct{ ID grid.ID }
+//codec:generate request read=.decode
+type GetRequest struct {
+	ID grid.ID `codec:"id"`
+}
 
 func prepareGet(_ *grid.Caller, in *pack.Cursor, n int, out []byte) (key, body []byte, err error) {
-	if err := grid.CheckFields(n, 1); err != nil {
+	var r GetRequest
+	if err := r.decode(in, n); err != nil {
 		return nil, out, err
 	}
-	id, err := readID(in)
-	if err != nil {
-		return nil, out, err
-	}
-	key = match.Key(id)
+	key = match.Key(r.ID)
 	return key, pack.AppendBytes(pack.AppendArray(out, 1), key), nil
 }

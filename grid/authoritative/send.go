@@ -41,7 +41,8 @@ func newMessage(what byte, id grid.ID, fields int) []byte {
 var errElsewhere = &fault.Error{Code: fault.Unavailable, Retry: retryDelay,
 	Message: "the match is temporarily unavailable; retry later"}
 
-// Ask implements grid.Matches.
+// Ask sends a request to the host of a match and returns the answer. It retries while the match is
+// unavailable, for example during a leader change. It implements grid.Matches.
 func (h *Host) Ask(ctx context.Context, id grid.ID, message []byte) ([]byte, error) {
 	for {
 		answer, err := h.ask(ctx, h.Cluster.Leader(grid.SlotOf(match.Key(id))), message)

@@ -137,8 +137,9 @@ func (c *Channels) checkNewKey(key []byte) error {
 	return nil
 }
 
-// finish runs after each change to a channel. It schedules archiving, drops old messages from
-// memory, and updates the slot's size totals and list of unarchived channels.
+// finish runs after each change to a channel. If archive is set, it schedules the channel for
+// archiving. It then drops old messages from memory, and updates the slot's size totals and its
+// list of unarchived channels.
 func (c *Channels) finish(t *grid.Turn, x *channel, archive bool) {
 	if archive {
 		x.wantArchived()

@@ -10,9 +10,10 @@ import (
 	"github.com/thronggrid/throng/grid/pack"
 )
 
-// partialPage is a slot's reply when a history page also needs older messages from the archive:
-// [first, last, from, to, [amendment, …], [message, …]]. Messages are dropped from memory only
-// after they are archived, so reading the archive later produces no gaps or duplicates.
+// partialPage is a slot's reply when a history page also needs older messages from the archive. Its
+// fields are encoded in order, with below as two numbers. The first and last fields are the numbers
+// of the channel's oldest and newest message. A message leaves memory only after it is archived, so
+// the later read from the archive finds all missing messages.
 type partialPage struct {
 	first, last uint64
 	below       grid.ArchiveRange // the message numbers to read from the archive

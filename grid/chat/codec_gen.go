@@ -9,6 +9,25 @@ import (
 	"github.com/thronggrid/throng/grid/pack"
 )
 
+// append appends r to b as a msgpack array.
+func (r *changeCommand) append(b []byte) []byte {
+	n := 6
+	if r.shadowed {
+		n = 7
+	}
+	b = pack.AppendArray(b, n)
+	b = pack.AppendBytes(b, r.key)
+	b = pack.AppendUint(b, r.seq)
+	b = appendEdit(b, r.content, r.removed)
+	b = pack.AppendBytes(b, r.user[:])
+	b = pack.AppendBool(b, r.server)
+	b = pack.AppendBool(b, r.archive)
+	if n > 6 {
+		b = pack.AppendBool(b, r.shadowed)
+	}
+	return b
+}
+
 // decode decodes a request of n fields whose array header has already been read.
 func (r *infoQuery) decode(in *pack.Cursor, n int) (err error) {
 	*r = infoQuery{}

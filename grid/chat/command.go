@@ -13,8 +13,9 @@ import (
 // input. Decoded values alias the body.
 
 // sendCommand is the command that adds a message to a channel. Encoding: [key, content, user,
-// session, server, archive, channelLimit, keep, names, shadowed]. The last four fields are
-// optional, and trailing ones are omitted if they have their defaults.
+// session, server, archive, channelLimit, keep, names, shadowed]. The server flag is set if a
+// backend is the sender, and the archive flag if the cluster has an archive. The last four fields
+// are optional, and trailing ones are omitted if they have their defaults.
 type sendCommand struct {
 	key          []byte
 	content      []byte
@@ -109,37 +110,26 @@ func checkKeep(bytes int) error {
 }
 
 // changeCommand updates or removes a message. Encoding: [key, seq, content or nil, user, server,
-// archive, shadowed]. The last field is omitted if false.
+// archive, shadowed]. The server flag is set if a backend makes the change, and the archive flag if
+// the cluster has an archive. The last field is omitted if false.
+//
+//codec:generate append=.append
 type changeCommand struct {
 	key      []byte
 	seq      uint64
-	content  []byte
-	removed  bool // true for a removal, which is encoded as nil content
+	content  []byte `codec:"edit,with=removed"`
+	removed  bool   // true for a removal, which is encoded as nil content
 	user     grid.ID
 	server   bool
 	archive  bool
-	shadowed bool // the user is shadow-banned
+	shadowed bool `codec:"omitempty"` // the user is shadow-banned
 }
 
-func (c *changeCommand) append(b []byte) []byte {
-	n := 6
-	if c.shadowed {
-		n = 7
+func appendEdit(b, content []byte, removed bool) []byte {
+	if removed {
+		return pack.AppendNil(b)
 	}
-	b = pack.AppendBytes(pack.AppendArray(b, n), c.key)
-	b = pack.AppendUint(b, c.seq)
-	if c.removed {
-		b = pack.AppendNil(b)
-	} else {
-		b = pack.AppendString(b, c.content)
-	}
-	b = pack.AppendBytes(b, c.user[:])
-	b = pack.AppendBool(b, c.server)
-	b = pack.AppendBool(b, c.archive)
-	if c.shadowed {
-		b = pack.AppendBool(b, true)
-	}
-	return b
+	return pack.AppendString(b, content)
 }
 
 func (c *changeCommand) decode(in *pack.Cursor, n int) (err error) {
@@ -161,8 +151,9 @@ func (c *changeCommand) decode(in *pack.Cursor, n int) (err error) {
 	return checkContent(pack.View(c.content))
 }
 
-// historyQuery asks a slot for a page of a channel's messages. Encoding: [key, from, limit,
-// backward, archive, user or nil]. The user is nil if the caller is a backend.
+// historyQuery asks a slot for a page of a channel's messages. Encoding: [stream key, first message
+// number, limit, backward, whether the cluster has an archive, reader's user id]. The user id is
+// nil if the reader is a backend.
 type historyQuery struct {
 	key      []byte
 	from     uint64
@@ -204,8 +195,8 @@ func (q *historyQuery) decode(in *pack.Cursor, n int) (err error) {
 	return cmp.Or(in.Err(), err)
 }
 
-// infoQuery asks a slot for a channel's oldest and latest message numbers. Encoding: [key,
-// archive].
+// infoQuery asks a slot for a channel's oldest and latest message numbers. Encoding: [stream key,
+// whether the cluster has an archive].
 //
 //codec:generate append=.append read=.decode
 type infoQuery struct {

@@ -60,14 +60,10 @@ func (c *Channels) HasUser(user grid.ID) (has bool) {
 // DeleteUser erases the content and sender of the user's in-memory messages. It implements
 // grid.PersonalState.
 func (c *Channels) DeleteUser(t *grid.Turn, user grid.ID) {
-	var all []*channel
-	c.byKey.Scan(func(_ string, x *channel) bool {
-		if x.has(user) {
-			all = append(all, x)
+	for _, x := range c.byKey.Values() {
+		if !x.has(user) {
+			continue
 		}
-		return true
-	})
-	for _, x := range all {
 		// The caller does not tell us whether the cluster has an archive. Assume that it has one if
 		// the channel's latest message was scheduled for archiving.
 		archive := x.messages.wanted == x.last

@@ -75,7 +75,8 @@ func do[R any](c *Channels, a grid.Archive, who *grid.Caller, kind grid.Kind, st
 	return gridtest.Whole(out, decode), nil
 }
 
-// read is a query that has run on the slot but may still need the archive.
+// read is a chat query that the slot has answered from memory. The reply may still need older messages from the
+// archive.
 type read struct {
 	op        grid.Op
 	body, out []byte

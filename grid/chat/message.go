@@ -1,6 +1,8 @@
 package chat
 
 import (
+	"cmp"
+	"encoding/binary"
 	"errors"
 	"fmt"
 	"strings"
@@ -145,10 +147,7 @@ func readMessage(in *pack.Cursor) (m Message, err error) {
 	case m.Seq == 0 || m.Seq >= seqEnd || m.Time < 0:
 		return Message{}, fmt.Errorf("decode a message: number %d at %d µs", m.Seq, m.Time)
 	}
-	copy(m.Sender[:], sender)
-	for _, c := range session {
-		m.Session = m.Session<<8 | grid.SessionID(c)
-	}
+	m.Sender, m.Session = grid.ID(sender), grid.SessionID(binary.BigEndian.Uint64(session))
 	return m, nil
 }
 
@@ -167,10 +166,7 @@ func decodeMessage(in *pack.Cursor) (Message, error) {
 func parse(stored []byte) (Message, error) {
 	in := pack.NewCursor(stored)
 	m, err := readMessage(&in)
-	if err == nil {
-		err = in.Done()
-	}
-	return m, err
+	return m, cmp.Or(err, in.Done())
 }
 
 // revisionOf returns the revision of a valid encoded message.
@@ -186,7 +182,8 @@ func revisionOf(stored []byte) uint64 {
 // in the archive.
 func (m *Message) isAmendment() bool { return m.Time == 0 }
 
-// anonymous reports whether m is a removed message whose sender was erased; see withoutSender.
+// anonymous reports whether m is a placeholder without content or sender. Placeholders stand for
+// the messages of deleted and shadow-banned users.
 func (m *Message) anonymous() bool { return m.Removed && !m.isAmendment() && m.Sender == grid.ID{} }
 
 // revise updates m from another revision of the same message, and reports whether m changed. Older

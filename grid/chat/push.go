@@ -16,6 +16,7 @@ type MessageEvent struct {
 
 // SignalEvent is a message that is pushed but never stored. Encoding: [stream, session, sender,
 // content, names, time, edits, removes]. Trailing fields after content are omitted if empty.
+// SignalRequest explains Time, Edits and Removes.
 //
 //codec:generate append=.Append decode=DecodeSignalEvent
 type SignalEvent struct {
@@ -30,8 +31,9 @@ type SignalEvent struct {
 	Removes bool  `codec:"grouped"`
 }
 
-// AtEvent announces a channel's latest message number, so that members can detect lost pushes:
-// [stream, last, change]. The change is omitted if 0.
+// AtEvent announces the numbers of a channel's latest message and of its latest edit or removal. A
+// client that has received only lower numbers has missed a push. Encoding: [stream, Last, Change].
+// Change is omitted if it is 0.
 //
 //codec:generate append=.Append decode=DecodeAtEvent
 type AtEvent struct {

@@ -118,7 +118,7 @@ func (x *channel) from(seq uint64, limit int) [][]byte {
 	from := int(seq - x.first())
 	rows := x.tail.window(from, min(from+limit, x.tail.len()))
 	n, left := 0, HistoryBytesMax
-	for n < len(rows) && n < limit && (n == 0 || len(rows[n]) <= left) {
+	for n < len(rows) && (n == 0 || len(rows[n]) <= left) {
 		left -= len(rows[n])
 		n++
 	}
@@ -134,7 +134,7 @@ func (x *channel) before(seq uint64, limit int) [][]byte {
 	to := int(seq-x.first()) + 1
 	rows := x.tail.window(max(to-limit, 0), to)
 	n, left := len(rows), HistoryBytesMax
-	for n > 0 && len(rows)-n < limit && (n == len(rows) || len(rows[n-1]) <= left) {
+	for n > 0 && (n == len(rows) || len(rows[n-1]) <= left) {
 		n--
 		left -= len(rows[n])
 	}

@@ -293,7 +293,7 @@ func (w *wire) answer() {
 	}
 }
 
-// next takes messages from the reader and checks them.
+// next takes the deliverable messages from the Reader, and checks them against the simulated server.
 func (w *wire) next(t *rapid.T, most int) {
 	for range most {
 		if kept, reset := w.reader.Reset(); reset {

@@ -118,8 +118,8 @@ func (r *Reader) delivered(at int64) bool {
 	return at == r.sent
 }
 
-// bound returns the latest possible send time of a delivered message that survived a server
-// restore.
+// bound returns the latest send time that a delivered message can have if the restored server still
+// has that message. Any message with a later time was sent after the restore.
 func (r *Reader) bound() int64 {
 	switch {
 	case r.sent == 0:

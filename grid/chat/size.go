@@ -10,7 +10,7 @@ const (
 
 // usage is one channel's contribution to the size metrics.
 type usage struct {
-	// count of recent messages, and an upper bound on their memory
+	// The number of the channel's recent messages, and an upper bound on their memory use.
 	messages, bytes       uint32
 	waiting, waitingBytes uint32 // count and size of unarchived messages and edits
 }

@@ -46,8 +46,10 @@ func stored(key string, numbers [9]uint64, messages ...Message) []byte {
 	return gridtest.Stream(values...)
 }
 
+// Each case lists a channel's nine counters: last message number, messages in memory, number of edits, messages to
+// archive and archived, edits to archive and archived, oldest archived message, and pending edits of archived
+// messages.
 func TestDecodeRefuses(t *testing.T) {
-	// Each case lists a channel's nine counters in snapshot order; see Channels.Encode.
 	m := func(seq, revision uint64) Message {
 		return Message{Seq: seq, Time: 1, Revision: revision, Content: "x"}
 	}

@@ -1,6 +1,7 @@
 package directory
 
 import (
+	"cmp"
 	"unsafe"
 
 	"github.com/tidwall/btree"
@@ -43,7 +44,8 @@ type entry struct {
 	document query.Document
 }
 
-// entryBytes estimates an entry's memory use, excluding the two copies of its label.
+// entryBytes estimates an entry's memory use, excluding its label, which is stored both as text and
+// parsed.
 const entryBytes = int64(unsafe.Sizeof(entry{})) + 48
 
 // New returns an empty Directory.
@@ -81,10 +83,8 @@ func readEntry(in *pack.Cursor, n int) (key string, e Entry, err error) {
 	if err = grid.CheckFields(n, 1); err != nil {
 		return key, e, err
 	}
-	if key = string(in.Bytes()); in.Err() != nil {
-		return key, e, in.Err()
-	}
-	if err = grid.CheckKey([]byte(key)); err != nil {
+	key = string(in.Bytes())
+	if err = cmp.Or(in.Err(), grid.CheckKey([]byte(key))); err != nil {
 		return key, e, err
 	}
 	if kind := grid.StreamKind(key[0]); kind != grid.StreamMatch && kind != grid.StreamParty {

@@ -34,7 +34,7 @@ func Resize(t *grid.Turn, key []byte, was, are int) {
 }
 
 // Round rounds n down to four significant bits, the precision with which the directory stores match
-// sizes. It is monotonic.
+// sizes. A larger n never gives a smaller result.
 func Round(n int) int {
 	zeros := max(0, bits.Len(uint(n))-bits.Len(SizesExact))
 	return n >> zeros << zeros

@@ -169,8 +169,9 @@ func (b *Boards) delete(r *DeleteRequest, t *grid.Turn, out []byte) []byte {
 	return pack.AppendUint(out, uint64(records))
 }
 
-// target returns the board that a write modifies, after checking the sender's permission. It
-// returns errRedirect if the write must go to another slot.
+// target returns the board or stripe that a write modifies, after checking that the sender may
+// write to it. It returns errRedirect if the owner's stripe is not the one that key names, or if
+// that stripe does not exist.
 func (b *Boards) target(key string, owner *grid.ID, by sender) (*board, error) {
 	x, ok := b.get(key)
 	if !ok {
@@ -242,10 +243,7 @@ func (b *Boards) find(
 		by.learn(t, *owner)
 	}
 	s.hidden = by.shadowed || by.server && !by.asked && s.shadow != nil
-	if s.ended {
-		return s, nil
-	}
-	if !s.found && s.board.now.set.Len() >= BoardRecordsMax {
+	if !s.ended && !s.found && s.board.now.set.Len() >= BoardRecordsMax {
 		return s, fault.New(fault.ResourceExhausted,
 			"board %q has %d records, the most it may: spread owners over several boards",
 			displayName(s.board.name), BoardRecordsMax)

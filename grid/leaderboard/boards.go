@@ -20,11 +20,12 @@ type Boards struct {
 	texts      int                  // bytes of board names and other strings
 	timers     *btree.BTreeG[timer] // each board's next scheduled event; allocated on first use
 	next       int64                // the time of the earliest timer
-	// number of striped boards whose first stripe (root) is in this slot
+	// striped counts the striped boards whose first stripe is in this slot.
 	striped int
 	stripes int // number of stripes in this slot, excluding each board's first
 	shadows int // number of hidden boards for shadow-banned players' records
-	// cursors include a hash of the board's name (feature level 2 and up)
+	// hashCursors is set once a command has run at feature level 2 or above. Pagination cursors
+	// then include a hash of the board's name, so that other boards can reject them.
 	hashCursors bool
 }
 

@@ -341,6 +341,39 @@ func (r *RemoveRequest) Append(b []byte) []byte {
 	return b
 }
 
+// append appends r to b as a msgpack array.
+func (r *Rules) append(b []byte) []byte {
+	b = pack.AppendArray(b, 10)
+	b = pack.AppendInt(b, r.Start)
+	b = pack.AppendInt(b, r.End)
+	b = pack.AppendInt(b, r.Duration)
+	b = pack.AppendInt(b, int64(r.MaxSize))
+	b = pack.AppendInt(b, int64(r.MaxAttempts))
+	b = pack.AppendBool(b, r.JoinRequired)
+	b = pack.AppendInt(b, int64(r.Category))
+	b = pack.AppendString(b, r.Title)
+	b = pack.AppendString(b, r.Description)
+	b = pack.AppendInt(b, r.Created)
+	return b
+}
+
+// decodeRules decodes one Rules, skipping any fields that a later version added.
+func decodeRules(in *pack.Cursor) (r Rules, err error) {
+	more := in.Fields(10)
+	r.Start = in.Int()
+	r.End = in.Int()
+	r.Duration = in.Int()
+	r.MaxSize = int(in.Int())
+	r.MaxAttempts = int(in.Int())
+	r.JoinRequired = in.Bool()
+	r.Category = int(in.Int())
+	r.Title = string(in.String())
+	r.Description = string(in.String())
+	r.Created = in.Int()
+	err = in.End(more)
+	return r, err
+}
+
 // Fields returns the number of fields that Append appends.
 func (r *JoinRequest) Fields() int {
 	return 3

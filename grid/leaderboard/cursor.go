@@ -60,7 +60,8 @@ func (s Sort) readPlace(in *pack.Cursor) (at ranking.Record, ok bool) {
 // board's name.
 const cursorFields = 2 + placeFields
 
-// append encodes the cursor as [back, period, position], followed by the board hash unless it is 0.
+// append encodes the cursor as [back, period, score, subscore, timestamp, owner]. The hash of the
+// board's name follows, unless it is 0.
 func (c *cursor) append(b []byte, s Sort) []byte {
 	fields := cursorFields
 	if c.boardHash != 0 {

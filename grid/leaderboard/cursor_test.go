@@ -86,7 +86,8 @@ func TestCursorsExpire(t *testing.T) {
 			_, err := read(never.append(nil, Descending))
 			return err
 		})
-		// A cursor for a future period is accepted, because a replica may not have applied the latest reset yet.
+		// A cursor for a future period is accepted. It may come from a replica that has already reset the board, while
+		// this replica has not.
 		never.period = hour + 7*3600
 		if p, err := read(never.append(nil, Descending)); err != nil || len(p.Records) != 0 {
 			t.Errorf("%d stripes: a period to come: %+v, %v", stripes, p, err)

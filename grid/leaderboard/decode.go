@@ -1,6 +1,7 @@
 package leaderboard
 
 import (
+	"cmp"
 	"math"
 	"time"
 
@@ -65,9 +66,7 @@ func decodeSettings(in *pack.Cursor, n int) (s settings, err error) {
 	if n > 1 {
 		s.operator = Operator(number(in))
 	}
-	if n > 2 {
-		s.authoritative = in.Bool()
-	}
+	s.authoritative = n > 2 && in.Bool()
 	if n > 3 {
 		s.schedule = text(in)
 	}
@@ -83,10 +82,7 @@ func decodeSettings(in *pack.Cursor, n int) (s settings, err error) {
 	if s.stripes == 1 {
 		s.stripes = 0
 	}
-	if in.Err() != nil {
-		return s, in.Err()
-	}
-	return s, s.check()
+	return s, cmp.Or(in.Err(), s.check())
 }
 
 func (r *DeleteRequest) decode(in *pack.Cursor, n int) (name []byte, err error) {
@@ -139,7 +135,8 @@ func (r *RemoveRequest) decode(in *pack.Cursor, n int) (name []byte, err error) 
 // fields are omitted.
 type sender struct {
 	server bool // a backend sent the write
-	// the write was just redirected by the board's own slot, so its stripe key is current
+	// fresh is set if the board's own slot has just redirected the write to a stripe. If that
+	// stripe is missing, it is still being created, and redirecting back would not help.
 	fresh      bool
 	grid.Names      // the owner's username and display name, if known
 	nameless   bool // the write may be redirected to look up the owner's username
@@ -190,21 +187,15 @@ func (s sender) append(b []byte) []byte {
 // decodeSender reads the sender information at the end of a command body that has n fields. The
 // known argument is the number of request fields that come first.
 func decodeSender(in *pack.Cursor, n, known int) (s sender, err error) {
-	if n > known {
-		s.server = in.Bool()
-	}
-	if n > known+1 {
-		s.fresh = in.Bool()
-	}
+	s.server = n > known && in.Bool()
+	s.fresh = n > known+1 && in.Bool()
 	if n > known+2 {
 		s.Names = grid.ReadNames(in)
 	}
 	if n > known+3 {
 		s.nameless, s.asked = true, in.Bool()
 	}
-	if n > known+4 {
-		s.shadowed = in.Bool()
-	}
+	s.shadowed = n > known+4 && in.Bool()
 	return s, in.Err()
 }
 
@@ -293,10 +284,7 @@ func periodEnd(in *pack.Cursor, n, known int) (int64, error) {
 		return 0, nil
 	}
 	ends := in.Int()
-	if in.Err() != nil {
-		return 0, in.Err()
-	}
-	return ends, checkPeriod(ends)
+	return ends, cmp.Or(in.Err(), checkPeriod(ends))
 }
 
 func checkPeriod(ends int64) error {

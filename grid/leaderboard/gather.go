@@ -1,7 +1,9 @@
 package leaderboard
 
 import (
+	"cmp"
 	"fmt"
+	"slices"
 
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/fault"
@@ -20,12 +22,10 @@ type scatter struct {
 func (s *scatter) Gather(body, part []byte, read grid.Read, out []byte) ([]byte, error) {
 	in := pack.NewCursor(body)
 	n := in.Array()
-	reply, err := out, in.Err()
-	if err == nil {
-		var reader grid.ID
-		if reader, n, err = readReader(&in, n); err == nil {
-			reply, err = s.gather(&in, n, part, forReader{read, reader}, out)
-		}
+	reader, n, err := readReader(&in, n)
+	reply := out
+	if err = cmp.Or(in.Err(), err); err == nil {
+		reply, err = s.gather(&in, n, part, forReader{read, reader}, out)
 	}
 	if err != nil {
 		return out, fault.Of(err)
@@ -136,25 +136,20 @@ func (s *scatter) open(name string, end int64, part []byte, read forReader) (*ga
 	return g, nil
 }
 
-// query is an encodable read request.
-type query interface {
-	Fields() int
-	Append(b []byte) []byte
-}
-
 // ask queries stripe i. The reply is valid until the next call. If the stripe is not yet created or
 // already dropped, ask returns false and no error.
-func (g *gather) ask(i int, kind grid.Kind, q query) (in pack.Cursor, there bool, err error) {
+func (g *gather) ask(i int, kind grid.Kind, q grid.Request) (pack.Cursor, bool, error) {
 	g.body = q.Append(appendQueryHeader(g.body[:0], q.Fields(), &g.reader))
+	var err error
 	g.reply, err = g.read(g.stripes[i].slot, kind, g.body, g.reply[:0])
-	if err != nil && fault.CodeOf(err) == fault.NotFound {
-		return in, false, nil
+	if fault.CodeOf(err) == fault.NotFound {
+		return pack.Cursor{}, false, nil
 	}
 	return pack.NewCursor(g.reply), true, err
 }
 
 // records reads a page from stripe i. A missing stripe counts as empty.
-func (g *gather) records(i int, kind grid.Kind, q query) (PageReply, error) {
+func (g *gather) records(i int, kind grid.Kind, q grid.Request) (PageReply, error) {
 	in, there, err := g.ask(i, kind, q)
 	if err != nil || !there {
 		return PageReply{}, err
@@ -230,4 +225,109 @@ func (s Sort) place(r *Record) ranking.Record {
 		at.Stamp = s.tie(&r.Owner)
 	}
 	return at
+}
+
+// talliesMax limits the work of looking up owners on a striped board: the number of owners
+// multiplied by the number of stripes. Ranking one owner in one stripe takes about a microsecond.
+const talliesMax = 4096
+
+// owners reads the records of the requested owners from a striped board. The input must be
+// positioned at the first owner id.
+func (g *gather) owners(in pack.Cursor, count int, out []byte) ([]byte, error) {
+	of := len(g.stripes)
+	if count*of > talliesMax {
+		return out, fault.New(fault.InvalidArgument,
+			"the request has %d owners: use at most %d for board %q, which has %d stripes",
+			count, talliesMax/of, g.name, of)
+	}
+	asked := make([]grid.ID, count)
+	parts := make([][]grid.ID, of)
+	for i := range asked {
+		if err := readOwner(&in, &asked[i]); err != nil {
+			return out, err
+		}
+		number := stripeOf(&asked[i], of)
+		parts[number] = append(parts[number], asked[i])
+	}
+	found := make(map[grid.ID]*Record, count)
+	var records []Record
+	for i, owners := range parts {
+		if len(owners) == 0 {
+			continue
+		}
+		r := OwnersRequest{Board: g.stripes[i].key, Owners: owners, Period: g.end}
+		page, err := g.records(i, KindOwners, &r)
+		if err != nil {
+			return out, err
+		}
+		records = append(records, page.Records...)
+	}
+	places := make([]ranking.Record, len(records))
+	for i := range records {
+		records[i].Rank = 1
+		places[i] = g.sort.place(&records[i])
+		found[records[i].Owner] = &records[i]
+	}
+	err := g.tally(places, func(_, place, before int) { records[place].Rank += before })
+	if err != nil {
+		return out, err
+	}
+	ordered := make([]Record, 0, count)
+	for i := range asked {
+		if r := found[asked[i]]; r != nil {
+			ordered = append(ordered, *r)
+		}
+	}
+	out = pack.AppendUint(pack.AppendArray(out, 2), uint64(g.total()))
+	return appendRecords(out, ordered), nil
+}
+
+func appendRecords(b []byte, records []Record) []byte {
+	b = pack.AppendArray(b, len(records))
+	for i := range records {
+		r := &records[i]
+		b = appendRecord(b, &r.Owner, r.Score, r.Subscore, r.Stamp, r.Rank, r.Metadata, r.detail())
+	}
+	return b
+}
+
+// info returns a striped board's settings and total record counts. The settings come from the first
+// stripe. The counts are added up by period end time, because a period may be over in one stripe
+// and still current in another.
+func (g *gather) info(out []byte) ([]byte, error) {
+	var all InfoReply
+	records := map[int64]int{}
+	for i := range g.stripes {
+		in, there, err := g.ask(i, KindInfo, &InfoRequest{Board: g.stripes[i].key})
+		if err != nil {
+			return out, err
+		}
+		if !there {
+			continue
+		}
+		r, err := DecodeInfoReply(&in)
+		if err != nil {
+			return out, err
+		}
+		if i == 0 {
+			all = r
+		}
+		records[r.End] += r.Records
+		for _, p := range r.Periods {
+			records[p.End] += p.Records
+		}
+	}
+	if all.Stripes == 0 {
+		return out, noBoard(g.name) // the board was deleted during the read
+	}
+	all.Records, all.Periods = records[all.End], nil
+	for end, n := range records {
+		// List the past periods. Once a tournament is over, all.End is 0 and every period with an
+		// end time is in the past.
+		if n > 0 && (end < all.End || all.End == 0 && end != 0) {
+			all.Periods = append(all.Periods, Period{end, n})
+		}
+	}
+	slices.SortFunc(all.Periods, func(a, b Period) int { return int(a.End - b.End) })
+	return AppendInfoReply(out, &all), nil
 }

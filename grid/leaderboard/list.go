@@ -1,7 +1,14 @@
 package leaderboard
 
 import (
+	"context"
+	"strings"
+	"sync"
+
+	"github.com/tidwall/btree"
+
 	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/core/call"
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/pack"
 )
@@ -79,4 +86,142 @@ func decodeAllListed(in *pack.Cursor) (all []Listed, err error) {
 		all = append(all, l)
 	}
 	return all, in.Err()
+}
+
+// listing builds one page of the alphabetical list of boards, by merging the results from every
+// slot. Once the page is full, the remaining slots are asked only for boards whose names sort early
+// enough to be on the page.
+type listing struct {
+	ListRequest
+	calls grid.Calls
+
+	mu     sync.Mutex
+	boards btree.Map[string, Listed] // the boards found so far, by name; at most Limit+1
+}
+
+// serveList returns the List operation with its handler.
+func serveList(calls grid.Calls) grid.Op {
+	return List.ServedBy(readList,
+		func(ctx context.Context, _ *grid.Caller, r *ListRequest) (ListReply, error) {
+			l := listing{ListRequest: *r, calls: calls}
+			err := call.EachSlot(func(slot grid.Slot) error { return l.ask(ctx, slot) })
+			if fault.CodeOf(err) == fault.Unimplemented {
+				err = fault.New(fault.Unimplemented,
+					"a node is too old to list boards: retry when all are upgraded")
+			}
+			return l.reply(), err
+		}, appendList)
+}
+
+// ask queries a slot and merges its boards into the page.
+func (l *listing) ask(ctx context.Context, slot grid.Slot) error {
+	b := l.Append(pack.AppendArray(nil, l.Fields()+1))
+	reply, err := l.calls.Query(ctx, slot, kindListed, pack.AppendString(b, l.last()))
+	if err != nil {
+		return err
+	}
+	in := pack.NewCursor(reply)
+	some, err := decodeAllListed(&in)
+	if err != nil {
+		return err
+	}
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	for i := range some {
+		had, _ := l.boards.Get(some[i].Board)
+		some[i].join(&had)
+		l.boards.Set(some[i].Board, some[i])
+		if l.boards.Len() > l.Limit+1 {
+			l.boards.PopMax()
+		}
+	}
+	return nil
+}
+
+// last returns the highest board name that can still affect the page, or "" if the page is not full
+// yet.
+func (l *listing) last() string {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	name, _, _ := l.boards.Max()
+	if l.boards.Len() <= l.Limit {
+		return ""
+	}
+	return name
+}
+
+func (l *listing) reply() (r ListReply) {
+	if l.boards.Len() > l.Limit {
+		l.boards.PopMax()
+		r.Next, _, _ = l.boards.Max()
+	}
+	l.boards.Scan(func(_ string, b Listed) bool {
+		// Skip a board whose first stripe was not found (Stripes is 0). Such a board is being
+		// created or deleted.
+		if b.Stripes > 0 {
+			r.Boards = append(r.Boards, b)
+		}
+		return true
+	})
+	return r
+}
+
+// join merges the summaries from two stripes of one board. It adds up the record counts. The
+// settings come from the board's first stripe, because the other stripes do not report settings.
+func (l *Listed) join(other *Listed) {
+	records := l.Records + other.Records
+	if l.Stripes == 0 && other.Stripes > 0 {
+		*l = *other
+	}
+	l.Records = records
+}
+
+// list returns this slot's boards and stripes in name order. The query holds the fields of a
+// ListRequest, followed by the highest name to return ("" for no bound). The reply is an array of
+// up to Limit+1 Listed values. Merging a board's stripes relies on their keys sorting directly
+// after the board's name.
+func (b *Boards) list(in *pack.Cursor, n int, out []byte) ([]byte, error) {
+	r, err := readList(in, n)
+	if err != nil {
+		return out, err
+	}
+	last := ""
+	if n > r.Fields() {
+		last = string(in.String())
+	}
+	from := r.Prefix
+	if r.After != "" {
+		// Start after the board r.After and its stripes, whose keys are its name followed by a zero
+		// byte.
+		from = max(from, r.After+"\x01")
+	}
+	var all []Listed
+	b.byName.Ascend(from, func(key string, x *board) bool {
+		name := displayName(key)
+		if !strings.HasPrefix(name, r.Prefix) || last != "" && name > last {
+			return false
+		}
+		if x.leaving != 0 || isShadow(key) {
+			return true
+		}
+		l := x.listed(name)
+		if i := len(all) - 1; i >= 0 && all[i].Board == name {
+			all[i].join(&l)
+			return true
+		}
+		all = append(all, l)
+		return len(all) <= r.Limit
+	})
+	return appendListed(out, all), in.Err()
+}
+
+// listed returns the summary of x for a board listing. For a striped board, only the first stripe's
+// summary includes the settings.
+func (x *board) listed(name string) Listed {
+	l := Listed{Board: name, Records: x.now.set.Len()}
+	if x.part.of == 0 {
+		l.Sort, l.Operator, l.Authoritative = x.sort, x.operator, x.authoritative
+		l.Schedule, l.Stripes = x.schedule, max(1, x.stripes)
+	}
+	return l
 }

@@ -2,6 +2,7 @@ package leaderboard
 
 import (
 	"math"
+	"slices"
 
 	"github.com/tidwall/btree"
 
@@ -112,8 +113,7 @@ func (b *Boards) nextPeriod(x *board, stamp int64) *board {
 	x.gen, x.now = b.gen, period{end: x.endAfter(stamp), set: ranking.New(b.gen)}
 	x.window = x.windowAt(stamp)
 	if over.set.Len() > 0 {
-		past := append(make([]period, 0, len(x.past)+1), x.past...)
-		x.past = append(past, over)
+		x.past = append(slices.Clip(x.past), over)
 	}
 	b.expire(x, stamp)
 	b.setTimer(x, was)

@@ -133,7 +133,7 @@ func TestPeriodsAreKeptForAsLongAsTheBoardSays(t *testing.T) {
 	if got := ends(); !slices.Equal(got, []int64{4, 5}) {
 		t.Errorf("periods that ended at hours %v are kept", got)
 	}
-	// An idle board retains no empty periods.
+	// A board that receives no scores retains no past periods, because they are all empty.
 	tick(b, minute(60*24*365))
 	if got := ends(); got != nil {
 		t.Errorf("periods that ended at hours %v are kept", got)

@@ -163,7 +163,8 @@ func prepareAround(
 		err = c.Limits.Check(grid.PageRecordsBound, r.Limit)
 	}
 	if err == nil && n > aroundFields+1 {
-		// ignore the result: clients may not ask to see the board as the owner does
+		// Read the ExtraBehind flag. Discard the returned asOwner flag, which would let a player
+		// see another player's shadow-banned record.
 		r.readOptions(in, n)
 		err = in.Err()
 	}

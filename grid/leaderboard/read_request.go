@@ -65,7 +65,7 @@ func appendLimit(b []byte, limit int) []byte {
 }
 
 // AroundRequest reads a page centred on an owner's record. Encoding: [board, owner or nil, limit,
-// period, false, extra behind].
+// period, false, ExtraBehind]. The false stands for a flag that only gateways may set.
 type AroundRequest struct {
 	Board  string
 	Owner  grid.ID // defaults to the caller

@@ -43,7 +43,7 @@ func (m *modelBoard) begin(stamp int64) {
 
 func (m *modelBoard) ended(stamp int64) bool { return m.now.end != 0 && stamp >= m.now.end*1e6 }
 
-// reset ends the current period.
+// reset ends the model board's current period.
 func (m *modelBoard) reset(stamp int64) {
 	if len(m.now.records) > 0 {
 		m.past = append(m.past, m.now)

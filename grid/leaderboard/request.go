@@ -45,7 +45,8 @@ const (
 // query has the same fields, with the owner always filled in.
 
 // CreateRequest creates a board. Encoding: [board, sort, operator, authoritative, schedule, keep,
-// metadata, stripes, options]. It requires the server key.
+// metadata, stripes, options]. The options field is [Unranked, Tournament]. The request requires
+// the server key.
 type CreateRequest struct {
 	Board         string
 	Sort          Sort
@@ -73,8 +74,8 @@ type CreateRequest struct {
 // Fields returns the number of fields that Append writes. Unused optional fields at the end are
 // omitted.
 func (r *CreateRequest) Fields() int {
-	switch {
-	case r.hasOptions():
+	switch set := r.settings(); {
+	case set.hasOptions():
 		return createFields + 1
 	case r.Stripes != 0:
 		return createFields
@@ -88,11 +89,6 @@ func (r *CreateRequest) Fields() int {
 		return 4
 	}
 	return 3
-}
-
-func (r *CreateRequest) hasOptions() bool {
-	s := r.settings()
-	return s.hasOptions()
 }
 
 // Append appends the fields of the request.

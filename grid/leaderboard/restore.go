@@ -18,9 +18,9 @@ func Decode(d *pack.Decoder) (*Boards, error) {
 	in := d.Next()
 	more := in.Fields(1)
 	count := in.Uint()
-	hashCursors := false
+	b := New()
 	if more > 0 {
-		hashCursors = in.Bool()
+		b.hashCursors = in.Bool()
 		more--
 	}
 	if err := in.End(more); err != nil {
@@ -30,8 +30,6 @@ func Decode(d *pack.Decoder) (*Boards, error) {
 	if most := uint64(shadows * (BoardsPerSlotMax + StripesPerSlotMax)); count > most {
 		return nil, fmt.Errorf("%d boards: at most %d", count, most)
 	}
-	b := New()
-	b.hashCursors = hashCursors
 	for i := range count {
 		x, err := decodeBoard(d, b.gen)
 		if err != nil {

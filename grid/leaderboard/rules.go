@@ -19,6 +19,8 @@ const (
 
 // Rules configures a tournament. Encoding: [start, end, duration, size, attempts, join, category,
 // title, description, created]. Times are in Unix seconds.
+//
+//codec:generate append=.append decode=decodeRules
 type Rules struct {
 	Start int64 // when the tournament starts; defaults to its creation time
 	End   int64 // when the tournament ends, or 0 for never
@@ -34,27 +36,14 @@ type Rules struct {
 	Created      int64 // when the tournament was created; ignored in requests
 }
 
-const rulesFields = 10
-
-func (r *Rules) append(b []byte) []byte {
-	b = pack.AppendInt(pack.AppendInt(pack.AppendArray(b, rulesFields), r.Start), r.End)
-	b = pack.AppendInt(pack.AppendInt(b, r.Duration), int64(r.MaxSize))
-	b = pack.AppendBool(pack.AppendInt(b, int64(r.MaxAttempts)), r.JoinRequired)
-	b = pack.AppendString(pack.AppendInt(b, int64(r.Category)), r.Title)
-	return pack.AppendInt(pack.AppendString(b, r.Description), r.Created)
-}
-
 // readRules decodes Rules, copying the strings. Errors are reported by the cursor's Err method.
 func readRules(in *pack.Cursor) *Rules {
-	more := in.Fields(rulesFields)
-	r := &Rules{Start: in.Int(), End: in.Int(), Duration: in.Int(), MaxSize: int(in.Int()),
-		MaxAttempts: int(in.Int()), JoinRequired: in.Bool(), Category: int(in.Int()),
-		Title: string(in.String()), Description: string(in.String()), Created: in.Int()}
-	_ = in.End(more)
-	return r
+	r, _ := decodeRules(in)
+	return &r
 }
 
-// check validates a tournament's rules. A striped tournament cannot limit its number of players.
+// check validates a tournament's rules. A striped tournament cannot limit its number of players,
+// because no stripe knows how many players the others have.
 func (r *Rules) check(isStriped bool) error {
 	wrong := func(format string, args ...any) error {
 		return fault.New(fault.InvalidArgument, format, args...)

@@ -1,6 +1,7 @@
 package leaderboard
 
 import (
+	"slices"
 	"time"
 
 	"github.com/thronggrid/throng/grid/fault"
@@ -162,10 +163,8 @@ func word(words []string, i int) string {
 }
 
 func numberOf(words []string, what, text string) (int, error) {
-	for i, w := range words {
-		if w == text {
-			return i, nil
-		}
+	if i := slices.Index(words, text); i >= 0 {
+		return i, nil
 	}
 	return 0, fault.New(fault.InvalidArgument,
 		"there is no %s %q: use one of %q", what, text, words)

@@ -1,6 +1,7 @@
 package leaderboard
 
 import (
+	"cmp"
 	"context"
 	"slices"
 	"strings"
@@ -39,11 +40,7 @@ func readPlaced(in *pack.Cursor, n int) (user grid.ID, shadowed bool, err error)
 	if err = grid.CheckFields(n, 2); err == nil {
 		err = readOwner(in, &user)
 	}
-	if err != nil {
-		return user, false, err
-	}
-	shadowed = in.Bool()
-	return user, shadowed, in.Err()
+	return user, in.Bool(), cmp.Or(err, in.Err())
 }
 
 // misplaced returns the boards on which a user's records have the wrong visibility. If the user is

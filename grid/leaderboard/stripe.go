@@ -89,8 +89,8 @@ func stripeOf(owner *grid.ID, of int) int {
 	return int(mixed >> 32 * uint64(of) >> 32)
 }
 
-// stripe returns the identifier of the board's stripe with the given number. It must be called on
-// the board's first stripe.
+// stripe returns the identifier of the board's stripe with the given number. x must be the board's
+// first stripe, because only that stripe stores the stripe count and creation time.
 func (x *board) stripe(number int) stripe {
 	return stripe{name: x.name, born: x.born, of: x.stripes, number: number}
 }
@@ -270,8 +270,9 @@ func notYet(format string, name string) error {
 	return e
 }
 
-// tally counts how many of a stripe's records rank before each given sort key. Encoding: [key,
-// period, [score, subscore, stamp, owner, …]] → [total, [before, …]].
+// tally counts how many of a stripe's records rank before each given sort key. The query is [stripe
+// key, period end, sort keys], where the sort keys are one flat array of score, subscore, timestamp
+// and owner. The reply is [records in the stripe, [count for each sort key, …]].
 func (b *Boards) tally(in *pack.Cursor, n int, reader *grid.ID, out []byte) ([]byte, error) {
 	key, err := boardName(in, n, 3)
 	if err != nil {
@@ -286,8 +287,7 @@ func (b *Boards) tally(in *pack.Cursor, n int, reader *grid.ID, out []byte) ([]b
 	if p.period == nil {
 		p.period = &period{set: ranking.New(0)}
 	}
-	total := p.len()
-	reply := pack.AppendUint(pack.AppendArray(out, 2), uint64(total))
+	reply := pack.AppendUint(pack.AppendArray(out, 2), uint64(p.len()))
 	reply = pack.AppendArray(reply, count)
 	for range count {
 		k, ok := x.sort.readPlace(in)
@@ -297,8 +297,5 @@ func (b *Boards) tally(in *pack.Cursor, n int, reader *grid.ID, out []byte) ([]b
 		before, _ := p.seek(&k)
 		reply = pack.AppendUint(reply, uint64(before))
 	}
-	if err := in.Err(); err != nil {
-		return out, err
-	}
-	return reply, nil
+	return reply, in.Err()
 }

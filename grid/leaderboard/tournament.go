@@ -34,8 +34,8 @@ func (x *board) errWrongBoardType() error {
 		"use tournament.write and tournament.remove", displayName(x.name))
 }
 
-// checkTime rejects a tournament write after the round has closed. If the write carries a score, it
-// is also rejected before the round opens.
+// checkTime rejects a tournament write after the round has closed. If score is set, meaning that
+// the write submits a score, checkTime also rejects the write before the round opens.
 func (s *location) checkTime(stamp int64, score bool) error {
 	x, now := s.board, stamp/second
 	w := x.window
@@ -144,7 +144,9 @@ func (b *Boards) addAttempts(
 	return pack.AppendBool(pack.AppendArray(out, 1), adds), nil
 }
 
-// countsAttempts reports whether removing a tournament record would let its owner regain attempts.
+// countsAttempts reports whether record o shows that its owner has used or lost any of a
+// tournament's limited attempts. Players may not remove such a record: it holds the only count of
+// their attempts, so they would start again with all of them.
 func (x *board) countsAttempts(o ranking.Ordinal) bool {
 	if x.rules == nil || x.rules.MaxAttempts == 0 {
 		return false

@@ -1,6 +1,8 @@
 package leaderboard
 
 import (
+	"cmp"
+
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/pack"
@@ -80,10 +82,7 @@ func (e *routes) prepareJoin(
 	if !in.Nil() {
 		r.Names = grid.ReadNames(in)
 	}
-	if err = in.Err(); err == nil {
-		err = r.Names.Check()
-	}
-	if err != nil {
+	if err = cmp.Or(in.Err(), r.Names.Check()); err != nil {
 		return nil, out, err
 	}
 	return e.routeWrite(c, &r, key, out)

@@ -104,7 +104,7 @@ func (c *contest) send(by grid.Caller, kind grid.Kind, r request, want error) []
 	return out
 }
 
-// late returns the expected error if the tournament is closed now, and otherwise nil.
+// late returns the error that a write should get if the tournament is closed now, and otherwise nil.
 func (c *contest) late(score bool) error {
 	switch now := c.stamp / second; {
 	case now >= c.rules.End:

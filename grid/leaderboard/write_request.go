@@ -1,6 +1,7 @@
 package leaderboard
 
 import (
+	"cmp"
 	"math"
 
 	"github.com/thronggrid/throng/grid"
@@ -73,13 +74,8 @@ func (r *WriteRequest) decode(in *pack.Cursor, n int) (name []byte, err error) {
 	case r.Score == math.MinInt64 || r.Subscore == math.MinInt64:
 		return nil, errRange
 	}
-	if err := r.Operator.check(); err != nil {
-		return nil, err
-	}
-	if err := r.Names.Check(); err != nil {
-		return nil, err
-	}
-	return name, checkText("record's metadata", r.Metadata, RecordMetadataBytesMax)
+	return name, cmp.Or(r.Operator.check(), r.Names.Check(),
+		checkText("record's metadata", r.Metadata, RecordMetadataBytesMax))
 }
 
 func (e *routes) prepareWrite(

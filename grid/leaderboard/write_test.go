@@ -132,7 +132,7 @@ func (m *modelBoard) put(r Record) {
 	m.now.records = slices.Insert(m.now.records, at, r)
 }
 
-// tied compares records of equal scores.
+// tied returns the rank order of two records that have equal scores.
 func (m *modelBoard) tied(a, b Record) int {
 	if a.Writes > 0 && b.Writes > 0 {
 		if m.Sort == Descending {

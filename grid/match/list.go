@@ -15,8 +15,8 @@ var List = grid.Operation[*directory.Search, directory.Page]{
 	Op: grid.Op{Kind: KindList, Name: "match.list"}, Decode: directory.DecodePage}
 
 // Narrow adds Nakama's label and maximum size filters to a search. An empty label means no label
-// filter. Set bounded if the client gave a maximum size. Only an authoritative match can have a
-// label, or have zero players.
+// filter. Set bounded if the client gave a maximum size. Only authoritative matches have labels, so
+// a search by label or query is limited to them by default.
 func Narrow(s *directory.Search, label string, most int, bounded bool) {
 	if s.Max, s.Empty = most, bounded && most == 0; label != "" && s.Query == "" {
 		s.Label = &label

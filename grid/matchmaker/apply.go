@@ -71,12 +71,12 @@ func (p *pool) add(t *grid.Turn, in *pack.Cursor) error {
 	for _, m := range e.members {
 		// If a player has reconnected, the pool may still hold tickets from the previous session.
 		// Drop them, or other players could be matched with a session that will never join.
-		if x, found := p.player(m.User); found && x.at.Session != m.Session {
+		if x, found := p.players.get(m.User); found && x.at.Session != m.Session {
 			p.deletePlayer(t, x)
 		}
 	}
 	for i, m := range e.members {
-		x, found := p.player(m.User)
+		x, found := p.players.get(m.User)
 		if by.Session = m.Session; !found {
 			x = player{user: m.User, at: by}
 			sendWatch(t, m, by)
@@ -100,7 +100,7 @@ func (p *pool) admit(e *entry) error {
 		return errFull
 	}
 	for _, m := range e.members {
-		switch x, _ := p.player(m.User); {
+		switch x, _ := p.players.get(m.User); {
 		case x.idle():
 		case x.at.Session > m.Session:
 			return errElsewhere
@@ -135,12 +135,12 @@ func (p *pool) matchedBy(x player, id grid.ID) bool {
 // cancel removes a ticket. Any member may remove a party's ticket, since leaving the party would
 // have the same effect.
 func (p *pool) cancel(t *grid.Turn, in *pack.Cursor) error {
-	by, id, err := readOwn(in)
+	own, err := readOwn(in)
 	if err != nil {
 		return err
 	}
-	x, _ := p.playerOf(by)
-	e := p.waiting(x, id)
+	x, _ := p.playerOf(Member{Session: own.session, User: own.user})
+	e := p.waiting(x, own.id)
 	if e == nil {
 		return errNoTicket
 	}
@@ -149,8 +149,9 @@ func (p *pool) cancel(t *grid.Turn, in *pack.Cursor) error {
 }
 
 func (p *pool) confirm(in *pack.Cursor) error {
-	by, id, err := readOwn(in)
-	if x, _ := p.playerOf(by); err == nil && x.due != 0 && p.matchedBy(x, id) {
+	own, err := readOwn(in)
+	x, _ := p.playerOf(Member{Session: own.session, User: own.user})
+	if err == nil && x.due != 0 && p.matchedBy(x, own.id) {
 		p.release(x)
 	}
 	return err

@@ -257,6 +257,31 @@ func (r *Request) Append(b []byte) []byte {
 	return b
 }
 
+// appendOwn appends r to b as a msgpack array.
+func appendOwn(b []byte, r ownTicket) []byte {
+	b = pack.AppendArray(b, 3)
+	b = pack.AppendBytes(b, r.user[:])
+	b = grid.AppendSession(b, r.session)
+	b = pack.AppendBytes(b, r.id[:])
+	return b
+}
+
+// readOwn decodes one ownTicket, skipping any fields that a later version added.
+func readOwn(in *pack.Cursor) (r ownTicket, err error) {
+	more := in.Fields(3)
+	if r.user, err = grid.ReadUser(in); err != nil {
+		return r, err
+	}
+	if r.session, err = grid.ReadSession(in); err != nil {
+		return r, err
+	}
+	if r.id, err = readID(in); err != nil {
+		return r, err
+	}
+	err = in.End(more)
+	return r, err
+}
+
 // Fields returns the number of fields that Append appends.
 func (r *Ticket) Fields() int {
 	return 8

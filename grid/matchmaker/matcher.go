@@ -6,6 +6,7 @@ import (
 	"log/slog"
 	"math"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/tidwall/btree"
@@ -33,8 +34,8 @@ const (
 type Options struct {
 	Calls grid.Calls
 	Clock clock.Clock
-	// Leads reports whether this node leads the ticket pool's slot. It is safe for two nodes to
-	// report true at once.
+	// Leads reports whether this node leads the ticket pool's slot. Two nodes may report true at
+	// once, because the pool puts each ticket in at most one match.
 	Leads   func() bool
 	Records record.Store // used to look up blocked players; may be nil
 	Hooks   func() Hooks // returns the current hooks; may be nil
@@ -221,4 +222,23 @@ func (w *waiter) nextSearch(now int64) int64 {
 		at = min(at, now+time.Second.Microseconds())
 	}
 	return at
+}
+
+// Work holds a Matcher's counters.
+type Work struct {
+	Searches uint64
+	CutOff   uint64 // searches interrupted because they exceeded their work budget
+	Groups   uint64 // groups of tickets proposed as matches
+	Backlog  int    // tickets over a second old and not searched yet; may include removed ones
+}
+
+type totals struct {
+	searches, cutOff, groups atomic.Uint64
+	backlog                  atomic.Int64
+}
+
+// Work returns the current counters. It is safe for concurrent use.
+func (m *Matcher) Work() Work {
+	t := &m.totals
+	return Work{t.searches.Load(), t.cutOff.Load(), t.groups.Load(), int(t.backlog.Load())}
 }

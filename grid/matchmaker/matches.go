@@ -21,8 +21,8 @@ const (
 	tickMax, tickBytesMax = 256, 1 << 20
 )
 
-// proposal is a group of tickets that a Matcher asks the pool to turn into a match. Encoding:
-// [match, [ticket's number, …]].
+// proposal is a group of tickets that a Matcher asks the pool to turn into a match. Encoding: [id
+// for the new match, [ticket number, …]].
 //
 //codec:generate append=appendProposal decode=readProposal
 type proposal struct {
@@ -83,7 +83,7 @@ func (p *pool) createMatch(t *grid.Turn, m pendingMatch) {
 		p.last = append(slices.Delete(p.last, 0, max(0, len(p.last)+1-lastMax)),
 			Wait{e.number, t.Stamp})
 		for _, member := range e.members {
-			x, _ := p.player(member.User)
+			x, _ := p.players.get(member.User)
 			x.match = p.made
 			p.put(x)
 			ending = append(ending, x.tickets...)
@@ -122,7 +122,7 @@ func (p *pool) announce(t *grid.Turn, number int64, m pendingMatch) {
 	p.unnamed.Delete(number)
 	for _, e := range m.tickets {
 		for _, member := range e.members {
-			if x, _ := p.player(member.User); x.match == number {
+			if x, _ := p.players.get(member.User); x.match == number {
 				if t.FeatureLevel >= 3 {
 					x.lastMatch = m.id
 				}
@@ -177,7 +177,7 @@ func (x *player) dueKey() string {
 	return string(append(binary.BigEndian.AppendUint64(room[:0], uint64(x.due)), x.user[:]...))
 }
 
-// Due implements grid.TimedState.
+// Due returns when an unconfirmed match must next be pushed again. It implements grid.TimedState.
 func (p *pool) Due() int64 {
 	first, found := p.due.Min()
 	if !found {
@@ -190,7 +190,7 @@ func (p *pool) Due() int64 {
 func (p *pool) Tick(t *grid.Turn) {
 	for n, bytes := 0, 0; n < tickMax && bytes < tickBytesMax && p.Due() <= t.Stamp; n++ {
 		first, _ := p.due.Min()
-		x, _ := p.player(grid.ID([]byte(first[8:])))
+		x, _ := p.players.get(grid.ID([]byte(first[8:])))
 		if m, _ := p.matches.Get(x.match); t.Stamp-m.time >= UnconfirmedMax.Microseconds() {
 			p.release(x)
 		} else {

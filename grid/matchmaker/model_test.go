@@ -16,7 +16,7 @@ import (
 	"github.com/thronggrid/throng/grid/party"
 )
 
-// naive is a simple model of the pool.
+// naive is a simple reference model of the matchmaker's ticket pool.
 type naive struct {
 	waiting []*entry
 	matched map[grid.SessionID]grid.ID // the ticket with which each session was matched

@@ -82,8 +82,8 @@ func (e *entry) has(user grid.ID) bool {
 
 func (e *entry) entrant() Entrant { return Entrant{e.ID, e.party, e.Properties, e.members} }
 
-// append encodes the entry as one array: [ticket fields…, number, party, [member, …]].
-func (e *entry) append(b []byte) []byte {
+// appendEntry encodes e as one array: [ticket fields…, number, party, [member, …]].
+func appendEntry(b []byte, e *entry) []byte {
 	b = pack.AppendInt(e.Ticket.Append(pack.AppendArray(b, ticketFields+3)), e.number)
 	return appendList(pack.AppendBytes(b, e.party[:]), e.members, party.AppendMember)
 }
@@ -109,12 +109,10 @@ func readEntry(in *pack.Cursor) (*entry, error) {
 	return e, nil
 }
 
-func (p *pool) player(user grid.ID) (player, bool) { return p.players.get(user) }
-
 // playerOf returns the pool's state for m's user. It returns false if there is none, or if the
 // state belongs to another of the user's sessions.
 func (p *pool) playerOf(m Member) (player, bool) {
-	if x, found := p.player(m.User); found && x.at.Session == m.Session {
+	if x, found := p.players.get(m.User); found && x.at.Session == m.Session {
 		return x, true
 	}
 	return player{}, false
@@ -146,7 +144,7 @@ func (p *pool) remove(t *grid.Turn, number int64) {
 	p.bytes -= e.size()
 	p.note(number)
 	for _, m := range e.members {
-		x, _ := p.player(m.User)
+		x, _ := p.players.get(m.User)
 		x.tickets = slices.DeleteFunc(slices.Clone(x.tickets),
 			func(n int64) bool { return n == number })
 		p.put(x)

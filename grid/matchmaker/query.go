@@ -1,10 +1,13 @@
 package matchmaker
 
 import (
+	"cmp"
+	"context"
 	"slices"
 
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/fault"
+	"github.com/thronggrid/throng/grid/match"
 	"github.com/thronggrid/throng/grid/pack"
 )
 
@@ -59,8 +62,8 @@ func (p *pool) Query(kind grid.Kind, body, out []byte) (reply []byte, err error)
 }
 
 func (p *pool) status(in *pack.Cursor, out []byte) ([]byte, error) {
-	by, _, err := readOwn(in)
-	x, _ := p.playerOf(by)
+	own, err := readOwn(in)
+	x, _ := p.playerOf(Member{Session: own.session, User: own.user})
 	out = appendList(pack.AppendArray(out, 3), x.tickets, func(b []byte, number int64) []byte {
 		e, _ := p.tickets.Get(number)
 		return pack.AppendBytes(b, e.ID[:])
@@ -109,8 +112,6 @@ func (p *pool) changes(in *pack.Cursor, out []byte) ([]byte, error) {
 	return appendList(pack.AppendInt(out, unnamed), p.renamedIn(ended), appendEntry), in.End(more)
 }
 
-func appendEntry(b []byte, e *entry) []byte { return e.append(b) }
-
 // listUnnamed lists the matches that wait for Hooks.Matched, after a given match number. The
 // request is [match number] and the reply is [[number, [entrant, …]], …].
 func (p *pool) listUnnamed(in *pack.Cursor, out []byte) ([]byte, error) {
@@ -123,4 +124,28 @@ func (p *pool) listUnnamed(in *pack.Cursor, out []byte) ([]byte, error) {
 		return len(page) < pageBytes
 	})
 	return append(pack.AppendArray(out, n), page...), in.End(more)
+}
+
+// hasSeat reports whether key identifies the last match that the matchmaker found for the user. The
+// user may join that match even if blocked by another player. It implements grid.Feature.HasSeat.
+func hasSeat(ctx context.Context, calls grid.Calls, user grid.ID, key []byte) (bool, error) {
+	if grid.StreamKind(key[0]) != grid.StreamMatch {
+		return false, nil
+	}
+	reply, err := calls.Query(ctx, Home(), kindLastMatch,
+		pack.AppendBytes(pack.AppendArray(nil, 1), user[:]))
+	if err != nil {
+		return false, err
+	}
+	in := pack.NewCursor(reply)
+	more := in.Fields(1)
+	id, err := readID(&in)
+	return id != grid.ID{} && string(match.Key(id)) == string(key), cmp.Or(err, in.End(more))
+}
+
+func (p *pool) lastMatch(in *pack.Cursor, out []byte) ([]byte, error) {
+	more := in.Fields(1)
+	user, err := grid.ReadUser(in)
+	x, _ := p.players.get(user)
+	return pack.AppendBytes(pack.AppendArray(out, 1), x.lastMatch[:]), cmp.Or(err, in.End(more))
 }

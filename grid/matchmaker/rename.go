@@ -21,7 +21,8 @@ func sendWatch(t *grid.Turn, m Member, at grid.Address) {
 	t.Outbox.Send(grid.SlotOf(m.User[:]), kindWatch, t.Scratch)
 }
 
-// NamesChanged implements grid.Tickets.
+// NamesChanged sends the ticket pool a user's new username and display name, if the pool watches
+// the session. It implements grid.Tickets.
 func (w *watches) NamesChanged(t *grid.Turn, user grid.ID, session grid.SessionID, n grid.Names) {
 	if t.FeatureLevel >= 3 && n != (grid.Names{}) && w.sessions.Contains(session) {
 		m := Member{Session: session, User: user, Names: n}
@@ -67,8 +68,8 @@ func (e entry) withNames(m Member) *entry {
 	return &e
 }
 
-// renamedIn returns the waiting tickets whose players were renamed, according to the given journal
-// entries.
+// renamedIn returns the waiting tickets whose players were renamed, according to the given part of
+// the pool's journal. The journal records a rename as a negated ticket number.
 func (p *pool) renamedIn(journal []int64) (all []*entry) {
 	seen := make(map[int64]bool)
 	for _, number := range journal {

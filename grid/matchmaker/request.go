@@ -11,7 +11,8 @@ import (
 	"github.com/thronggrid/throng/grid/party"
 )
 
-// PartyRequest adds a ticket for a party: the fields of the ticket, and then the party's id.
+// PartyRequest adds one ticket for all members of a party. It is encoded as the fields of the
+// ticket, followed by Party and, if true, NeverAlone.
 //
 //codec:generate request
 type PartyRequest struct {
@@ -75,10 +76,11 @@ func prepareAdd(c *grid.Caller, in *pack.Cursor, n int, out []byte) (key, body [
 	return []byte(homeKey), e.appendCommand(out, c), nil
 }
 
-// appendCommand appends the command that adds a ticket. Encoding: [origin, conn, entry].
+// appendCommand appends the command that adds a ticket. Encoding: [caller's gateway, caller's
+// connection number, ticket entry].
 func (e *entry) appendCommand(b []byte, by *grid.Caller) []byte {
 	b = pack.AppendUint(pack.AppendArray(b, 3), uint64(by.Origin))
-	return e.append(pack.AppendUint(b, by.Conn))
+	return appendEntry(pack.AppendUint(b, by.Conn), e)
 }
 
 func readPartyRequest(in *pack.Cursor, n int) (r *PartyRequest, err error) {
@@ -173,23 +175,17 @@ func prepareOwn(c *grid.Caller, ticket grid.ID, out []byte) (key, body []byte, e
 	if err := c.CheckSession(); err != nil {
 		return nil, out, err
 	}
-	body = grid.AppendSession(pack.AppendBytes(pack.AppendArray(out, 3), c.User[:]), c.Session)
-	return []byte(homeKey), pack.AppendBytes(body, ticket[:]), nil
+	return []byte(homeKey), appendOwn(out, ownTicket{c.User, c.Session, ticket}), nil
 }
 
-// readOwn decodes the user, session and ticket id from a request about the caller's own tickets.
-func readOwn(in *pack.Cursor) (by Member, ticket grid.ID, err error) {
-	more := in.Fields(3)
-	if by.User, err = grid.ReadUser(in); err != nil {
-		return by, ticket, err
-	}
-	if by.Session, err = grid.ReadSession(in); err != nil {
-		return by, ticket, err
-	}
-	if ticket, err = readID(in); err != nil {
-		return by, ticket, err
-	}
-	return by, ticket, in.End(more)
+// ownTicket identifies a caller and one of the caller's tickets. It is the body that Remove,
+// Confirm and Get send to the pool. Get leaves the ticket id zero.
+//
+//codec:generate append=appendOwn decode=readOwn
+type ownTicket struct {
+	user    grid.ID `codec:"user"`
+	session grid.SessionID
+	id      grid.ID `codec:"id"`
 }
 
 func prepareStats(_ *grid.Caller, _ *pack.Cursor, _ int, out []byte) (key, body []byte, err error) {

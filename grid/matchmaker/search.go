@@ -183,8 +183,9 @@ func (s *search) fill(size, anchor int) {
 	if !first.accepts(size) || len(s.groups) > 0 {
 		return
 	}
-	// A ticket that is still waiting for a full match may join this group only if the ticket's Max
-	// is at most content.
+	// A ticket whose Patience has not expired joins only groups that are as large as it can expect:
+	// its Max must not exceed the group's size. If the group's first ticket has run out of
+	// Patience, that ticket's Max is the bound instead.
 	content := size
 	if s.hasWaited(first) {
 		content = first.Max
@@ -248,4 +249,46 @@ func (s *search) compatibleWith(i int, from []int) (some []int) {
 		}
 	}
 	return some
+}
+
+// roles groups a search's candidates into sets of mutually exclusive tickets, such as healers who
+// each refuse to play with another healer. A match can contain only one ticket from each set, so
+// the search needs only a few from each.
+type roles []role
+
+type role struct {
+	first *waiter
+	count int
+}
+
+// admit counts a ticket towards its role, which is a set of mutually exclusive tickets. It returns
+// false if the search already has enough candidates with that role.
+func (r *roles) admit(s *search, w *waiter) bool {
+	for i := range *r {
+		if x := &(*r)[i]; s.rivals(x.first, w) {
+			x.count++
+			// A full match needs up to s.seed.Max different roles, so one common role must not fill
+			// the candidate list. Give each role a share of the list that leaves room for twice
+			// that many roles.
+			return x.count <= s.limit()/(2*s.seed.Max)
+		}
+	}
+	*r = append(*r, role{w, 1})
+	return true
+}
+
+// rivals reports whether two tickets compete for the same place in a match. Either they are parties
+// of equal size that do not both fit, or each one's query rejects the other. The rejection must be
+// mutual, or a ticket that rejects everyone would be everyone's rival.
+func (s *search) rivals(a, b *waiter) bool {
+	if n := len(a.members); n == len(b.members) && 2*n > s.seed.Max {
+		return true
+	}
+	s.steps += 1 + a.query.Cost(b.properties)
+	if _, is := a.query.Match(b.properties); is {
+		return false
+	}
+	s.steps += b.query.Cost(a.properties)
+	_, is := b.query.Match(a.properties)
+	return !is
 }

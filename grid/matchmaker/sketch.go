@@ -24,8 +24,8 @@ func hashOf(name string) uint32 { return uint32(xxhash.Sum64String(name)) | 1 }
 
 func otherBitOf(key uint64) uint16 { return 1 << (key * 0xD6E8FEB86659FD93 >> 60) }
 
-// toFloat32 converts x to float32, clamped to the finite range. It never reverses the order of two
-// values.
+// toFloat32 converts x to float32, clamped to the finite range. The conversion preserves order, so
+// a value that is within a range stays within the converted range.
 func toFloat32(x float64) float32 { return float32(max(-math.MaxFloat32, min(x, math.MaxFloat32))) }
 
 func (w *waiter) sketch() (s sketch) {

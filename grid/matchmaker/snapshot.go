@@ -29,13 +29,13 @@ func (p *pool) Encode(e *pack.Encoder) {
 		b = pack.AppendUint(b, uint64(n))
 	}
 	end(appendList(pack.AppendInt(b, p.made), p.last, appendWaited))
-	p.tickets.Scan(func(_ int64, t *entry) bool { return end(t.append(e.Begin())) })
+	p.tickets.Scan(func(_ int64, t *entry) bool { return end(appendEntry(e.Begin(), t)) })
 	p.matches.Scan(func(number int64, m pendingMatch) bool {
 		b := pack.AppendBytes(pack.AppendInt(pack.AppendArray(e.Begin(), 5), number), m.id[:])
 		b = pack.AppendInt(pack.AppendBool(b, m.named), m.time)
 		end(pack.AppendInt(b, int64(len(m.tickets))))
 		for _, t := range m.tickets {
-			end(t.append(e.Begin()))
+			end(appendEntry(e.Begin(), t))
 		}
 		return e.Err() == nil
 	})
@@ -162,7 +162,7 @@ func (p *pool) decodePlayer(d *pack.Decoder) error {
 		}
 	}
 	m, _ := p.matches.Get(x.match)
-	if _, twice := p.player(x.user); twice || x.due < 0 || (x.due == 0) != (m.time == 0) ||
+	if _, twice := p.players.get(x.user); twice || x.due < 0 || (x.due == 0) != (m.time == 0) ||
 		x.match != 0 && (m.ticketOf(x.user) == nil || len(x.tickets) > 0 && !keepMatched) {
 		return errInconsistent
 	}

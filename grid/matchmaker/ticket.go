@@ -44,7 +44,8 @@ type Stage struct {
 
 const ticketFields = 8
 
-// appendWait appends d in milliseconds. It rounds up, because zero would select the default.
+// appendWait appends d in milliseconds. It rounds up, so that a very short Patience does not become
+// zero, which means PatienceDefault.
 func appendWait(b []byte, d time.Duration) []byte {
 	if d%time.Millisecond > 0 {
 		return pack.AppendInt(b, d.Milliseconds()+1)

@@ -84,14 +84,14 @@ func (w *watches) watch(t *grid.Turn, user grid.ID, expected grid.Address) {
 	}
 }
 
-// Resumed implements grid.Tickets.
+// Resumed sends the ticket pool a watched session's new address. It implements grid.Tickets.
 func (w *watches) Resumed(t *grid.Turn, user grid.ID, at grid.Address) {
 	if w.sessions.Contains(at.Session) {
 		sendOfSession(t, Home(), kindMoved, user, at)
 	}
 }
 
-// Ended implements grid.Tickets.
+// Ended notifies the ticket pool that a watched session has ended. It implements grid.Tickets.
 func (w *watches) Ended(t *grid.Turn, user grid.ID, session grid.SessionID) {
 	if w.sessions.Contains(session) {
 		w.sessions.Delete(session)
@@ -167,7 +167,8 @@ func (w *watches) watchParty(t *grid.Turn, id grid.ID, number int64, in *pack.Cu
 	return nil
 }
 
-// Regrouped implements grid.Tickets.
+// Regrouped asks the ticket pool to remove a party's tickets, because the party's members have
+// changed. It implements grid.Tickets.
 func (w *watches) Regrouped(t *grid.Turn, id grid.ID) {
 	var void []string
 	w.parties.Ascend(string(id[:]), func(key string) bool {

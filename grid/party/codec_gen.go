@@ -143,6 +143,28 @@ func (r *SettingsRequest) Append(b []byte) []byte {
 	return b
 }
 
+// readSettingsRequest decodes a request of n fields whose array header has already been read.
+func readSettingsRequest(in *pack.Cursor, n int) (r *SettingsRequest, err error) {
+	r = new(SettingsRequest)
+	if err = grid.CheckFields(n, 5); err != nil {
+		return r, err
+	}
+	if r.Party, err = readID(in); err != nil {
+		return r, err
+	}
+	r.Settings.Open = in.Bool()
+	r.Settings.Hidden = in.Bool()
+	r.Settings.Size = int(min(in.Uint(), uint64(math.MaxInt32)))
+	r.Settings.Label = string(in.String())
+	if err = in.Err(); err != nil {
+		return r, err
+	}
+	if err = r.Settings.validate(); err != nil {
+		return r, err
+	}
+	return r, in.Err()
+}
+
 // Fields returns the number of fields that Append appends.
 func (r *Request) Fields() int {
 	return 1

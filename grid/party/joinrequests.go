@@ -25,7 +25,8 @@ func (p *party) dueKey(key []byte) string {
 	return string(append(binary.BigEndian.AppendUint64(nil, uint64(p.due)), key...))
 }
 
-// Due implements grid.TimedState.
+// Due returns when a party must next check that the sessions with join requests still exist. It
+// implements grid.TimedState.
 func (s *Parties) Due() int64 {
 	first, found := s.due.Min()
 	if !found {

@@ -74,7 +74,7 @@ func TestPartiesAgainstModel(t *testing.T) {
 	})
 }
 
-// settle delivers all pending messages.
+// settle delivers all pending messages between the parties and the users' slots.
 func settle(w *world) {
 	for range 1000 {
 		for i := range sessions {

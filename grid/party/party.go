@@ -90,6 +90,15 @@ func readID(in *pack.Cursor) (party grid.ID, err error) {
 	return idOf(key)
 }
 
+// readKey reads and validates the raw key of a party's stream. The result aliases the input.
+func readKey(in *pack.Cursor) (key []byte, err error) {
+	key = in.Bytes()
+	if err = cmp.Or(in.Err(), grid.CheckKey(key)); err == nil {
+		_, err = idOf(key)
+	}
+	return key, err
+}
+
 // idOf extracts the party id from a stream key.
 func idOf(key []byte) (party grid.ID, err error) {
 	if grid.StreamKind(key[0]) != grid.StreamParty {

@@ -101,25 +101,16 @@ func (s service) list(
 	return directory.Find(ctx, s.Calls, grid.StreamParty, q)
 }
 
-// readParty reads the party id from a request's first field. It fails if n, the number of fields,
-// is less than want.
-func readParty(in *pack.Cursor, n, want int) (party grid.ID, err error) {
-	if err := grid.CheckFields(n, want); err != nil {
-		return party, err
-	}
-	return readID(in)
-}
-
 // prepare converts a Request to a command or query for the party's slot.
 func prepare(c *grid.Caller, in *pack.Cursor, n int, out []byte) (key, body []byte, err error) {
-	party, err := readParty(in, n, 1)
+	r, err := readRequest(in, n)
 	if err == nil {
 		err = c.CheckSession()
 	}
 	if err != nil {
 		return nil, out, err
 	}
-	key, body = appendCommand(c, party, 0, out)
+	key, body = appendCommand(c, r.Party, 0, out)
 	return key, body, nil
 }
 
@@ -147,24 +138,20 @@ func appendMemberCommand(c *grid.Caller, r *MemberRequest, b []byte) (key, body 
 func prepareSettings(
 	c *grid.Caller, in *pack.Cursor, n int, out []byte,
 ) (key, body []byte, err error) {
-	party, err := readParty(in, n, 1+settingsFields)
-	if err != nil {
-		return nil, out, err
-	}
-	var s Settings
-	if err = s.read(in); err == nil {
+	r, err := readSettingsRequest(in, n)
+	if err == nil {
 		err = c.CheckSession()
 	}
 	if err != nil {
 		return nil, out, err
 	}
-	key, body = appendCommand(c, party, settingsFields, out)
-	return key, s.append(body), nil
+	key, body = appendCommand(c, r.Party, settingsFields, out)
+	return key, r.Settings.append(body), nil
 }
 
 // command identifies the party and the caller at the start of every party command and query.
-// Encoding: [key, session, user, origin, conn, names or nil, server, streams]. Settings or a target
-// session may follow.
+// Encoding: [key, the caller's session, user, gateway, connection number and names (or nil),
+// server, streams]. Settings or a target session may follow.
 type command struct {
 	key     []byte // the party's stream key; aliases the input
 	by      member // the caller; the names alias the input
@@ -190,13 +177,7 @@ func (r *command) decode(in *pack.Cursor, n, more int) (err error) {
 	if err = grid.CheckFields(n, commandFields+more); err != nil {
 		return err
 	}
-	if r.key = in.Bytes(); in.Err() != nil {
-		return in.Err()
-	}
-	if err = grid.CheckKey(r.key); err != nil {
-		return err
-	}
-	if _, err = idOf(r.key); err != nil {
+	if r.key, err = readKey(in); err != nil {
 		return err
 	}
 	if r.by, err = readStoredMember(in); err != nil {
@@ -239,10 +220,7 @@ func readStoredMember(in *pack.Cursor) (m member, err error) {
 	if !in.Nil() {
 		m.names = grid.ReadNames(in)
 	}
-	if in.Err() != nil {
-		return m, in.Err()
-	}
-	return m, m.names.Check()
+	return m, cmp.Or(in.Err(), m.names.Check())
 }
 
 // public returns the member's public fields.

@@ -1,6 +1,8 @@
 package party
 
 import (
+	"cmp"
+
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/pack"
@@ -17,11 +19,8 @@ func (s *Parties) Query(kind grid.Kind, body, out []byte) ([]byte, error) {
 	}
 	in := pack.NewCursor(body)
 	n := in.Array()
-	if err := in.Err(); err != nil {
-		return out, fault.Of(err)
-	}
 	var r command
-	if err := r.decode(&in, n, 0); err != nil {
+	if err := cmp.Or(in.Err(), r.decode(&in, n, 0)); err != nil {
 		return out, fault.Of(err)
 	}
 	p, found := s.byKey.Get(pack.View(r.key))

@@ -25,7 +25,7 @@ const (
 // messages, the party is encoded as its stream. The creator chooses a random id. Update ignores the
 // size.
 //
-//codec:generate request
+//codec:generate request read=readSettingsRequest
 type SettingsRequest struct {
 	Party    grid.ID `codec:"id"`
 	Settings `codec:"inline"`

@@ -72,17 +72,11 @@ func DecodeState(d *pack.Decoder) (*Parties, error) {
 func decodeParty(d *pack.Decoder) (key string, p *party, err error) {
 	in := d.Next()
 	more := in.Fields(partyFields)
-	key = string(in.Bytes())
-	if err = in.Err(); err == nil {
-		err = grid.CheckKey([]byte(key))
-	}
-	if err == nil {
-		_, err = idOf([]byte(key))
-	}
+	raw, err := readKey(in)
 	if err != nil {
 		return key, nil, err
 	}
-	p = new(party)
+	key, p = string(raw), new(party)
 	if err = p.Settings.read(in); err != nil {
 		return key, nil, err
 	}

@@ -36,7 +36,8 @@ func (s *Parties) Came(
 	return nil
 }
 
-// Gone records that a session has left the party's stream. It implements grid.Parties.
+// Gone records that a session has left the party's stream. It returns false if the party no longer
+// exists, in which case the leave need not be announced. It implements grid.Parties.
 func (s *Parties) Gone(t *grid.Turn, key []byte, session grid.SessionID) bool {
 	p, found := s.byKey.Get(pack.View(key))
 	if !found {

@@ -33,18 +33,58 @@ func DecodeChangedEvent(in *pack.Cursor) (r ChangedEvent, err error) {
 		return r, err
 	}
 	r.Count = int(min(in.Uint(), uint64(math.MaxInt32)))
-	if r.Joined, err = readMembers(in, 3); err != nil {
-		return r, err
+	count := in.Array()
+	list := make([]Member, 0, min(count, PageMembersMax))
+	for range count {
+		var e Member
+		if e, err = readMember(in, 3); err != nil {
+			return r, err
+		}
+		list = append(list, e)
 	}
-	if r.Left, err = readMembers(in, 2); err != nil {
-		return r, err
+	r.Joined = list
+	count2 := in.Array()
+	list2 := make([]Member, 0, min(count2, PageMembersMax))
+	for range count2 {
+		var e2 Member
+		if e2, err = readMember(in, 2); err != nil {
+			return r, err
+		}
+		list2 = append(list2, e2)
 	}
-	if r.Updated, err = readMembers(in, 3); err != nil {
-		return r, err
+	r.Left = list2
+	count3 := in.Array()
+	list3 := make([]Member, 0, min(count3, PageMembersMax))
+	for range count3 {
+		var e3 Member
+		if e3, err = readMember(in, 3); err != nil {
+			return r, err
+		}
+		list3 = append(list3, e3)
 	}
+	r.Updated = list3
 	r.Joins = int(min(in.Uint(), uint64(math.MaxInt32)))
 	r.Leaves = int(min(in.Uint(), uint64(math.MaxInt32)))
 	r.Updates = int(min(in.Uint(), uint64(math.MaxInt32)))
+	err = in.End(more)
+	return r, err
+}
+
+// appendStanding appends r to b as a msgpack array.
+func appendStanding(b []byte, r Standing) []byte {
+	b = pack.AppendArray(b, 3)
+	b = pack.AppendBool(b, r.Present)
+	b = pack.AppendBool(b, r.Hidden)
+	b = pack.AppendString(b, r.Status)
+	return b
+}
+
+// decodeStanding decodes one Standing, skipping any fields that a later version added.
+func decodeStanding(in *pack.Cursor) (r Standing, err error) {
+	more := in.Fields(3)
+	r.Present = in.Bool()
+	r.Hidden = in.Bool()
+	r.Status = string(in.String())
 	err = in.End(more)
 	return r, err
 }
@@ -80,9 +120,16 @@ func (r *DroppedRequest) Append(b []byte) []byte {
 func DecodeListReply(in *pack.Cursor) (r ListReply, err error) {
 	more := in.Fields(3)
 	r.Count = int(min(in.Uint(), uint64(math.MaxInt32)))
-	if r.Members, err = readMembers(in, 3); err != nil {
-		return r, err
+	count := in.Array()
+	list := make([]Member, 0, min(count, PageMembersMax))
+	for range count {
+		var e Member
+		if e, err = readMember(in, 3); err != nil {
+			return r, err
+		}
+		list = append(list, e)
 	}
+	r.Members = list
 	if !in.Nil() {
 		if r.Next, err = grid.ReadSession(in); err != nil {
 			return r, err

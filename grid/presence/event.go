@@ -1,6 +1,8 @@
 package presence
 
 import (
+	"cmp"
+
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/pack"
@@ -15,9 +17,9 @@ const (
 	KindChange grid.Kind = 0x03F1
 )
 
-// EnteredEvent confirms that a session has joined a stream or moved to another gateway. It is
-// encoded as [stream, count, last], with Change appended if it is not zero. Chat messages numbered
-// above Last will be pushed to the session, but it may have missed earlier ones.
+// EnteredEvent confirms that a session has joined a stream or moved to another gateway. Encoding:
+// [stream, Count, Last, Change]. Change is omitted if it is 0. Chat messages numbered above Last
+// will be pushed to the session, but it may have missed earlier ones.
 //
 //codec:generate append=.append
 type EnteredEvent struct {
@@ -26,7 +28,7 @@ type EnteredEvent struct {
 	Last  uint64 // number of the channel's latest message, or 0
 	// HasLast is false if the server is too old to report the latest message number (Last).
 	HasLast bool `codec:"-"`
-	// sequence number of the chat channel's latest message edit or removal, or 0
+	// Change is the number of the chat channel's latest message edit or removal, or 0.
 	Change uint64 `codec:"omitempty"`
 }
 
@@ -62,11 +64,11 @@ func DecodeEnteredEvent(in *pack.Cursor) (e EnteredEvent, err error) {
 type ChangedEvent struct {
 	Key    []byte   `codec:"stream"` // the stream key
 	Count  int      `codec:"size"`   // number of visible presences
-	Joined []Member `codec:"members=3"`
+	Joined []Member `codec:"member=3,cap=PageMembersMax"`
 	// members who left; Was holds their last status
-	Left []Member `codec:"members=2"`
+	Left []Member `codec:"member=2,cap=PageMembersMax"`
 	// members who changed, with their new status
-	Updated                []Member `codec:"members=3"`
+	Updated                []Member `codec:"member=3,cap=PageMembersMax"`
 	Joins, Leaves, Updates int      `codec:"size"`
 }
 
@@ -98,10 +100,7 @@ func (c *change) decode(body []byte) (err error) {
 	n := in.Array()
 	kind := in.Uint()
 	c.count = in.Uint()
-	if err = in.Err(); err != nil {
-		return err
-	}
-	if err = grid.CheckFields(n, 5); err != nil {
+	if err = cmp.Or(in.Err(), grid.CheckFields(n, 5)); err != nil {
 		return err
 	}
 	if kind > uint64(updated) {
@@ -119,5 +118,5 @@ func (c *change) decode(body []byte) (err error) {
 		c.Names, c.was, more = readEnd(&in, more)
 		err = c.Names.Check()
 	}
-	return end(&in, more, err)
+	return cmp.Or(in.End(more), err)
 }

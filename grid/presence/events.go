@@ -1,6 +1,8 @@
 package presence
 
 import (
+	"slices"
+
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/pack"
@@ -110,11 +112,7 @@ func (e *Events) names(what what) (n int) {
 // name stores a session's first presence change since the last event. It reuses the buffers of a
 // discarded change if possible.
 func (e *Events) name(c *change) {
-	if len(e.named) < cap(e.named) {
-		e.named = e.named[:len(e.named)+1]
-	} else {
-		e.named = append(e.named, named{})
-	}
+	e.named = slices.Grow(e.named, 1)[:len(e.named)+1]
 	m := &e.named[len(e.named)-1]
 	*m = named{
 		session: c.session, user: c.user,
@@ -143,7 +141,8 @@ func (e *Events) update(i int, c *change) {
 	forgotten := *m
 	copy(e.named[i:], e.named[i+1:])
 	last := len(e.named) - 1
-	// move the removed entry to the end, so that its buffers can be reused
+	// The join and leave cancel out. Keep the entry just past the end of the slice, so that its
+	// buffers can be reused.
 	e.named[last] = forgotten
 	e.named = e.named[:last]
 }

@@ -7,11 +7,13 @@ import (
 	"github.com/thronggrid/throng/grid/pack"
 )
 
-// kindLookup queries one session's presence on a stream. Encoding: [key, session] → [present,
-// hidden, status]. Clients cannot send it, because it reveals hidden presences.
+// kindLookup queries one session's presence on a stream. The body is [stream key, session], and the
+// reply is a Standing. Clients cannot send it, because it reveals hidden presences.
 const kindLookup grid.Kind = 0x0390
 
 // Standing describes one session's presence on a stream, as returned by Lookup.
+//
+//codec:generate append=appendStanding decode=decodeStanding
 type Standing struct {
 	Present, Hidden bool
 	Status          string // empty if the presence is hidden
@@ -29,9 +31,7 @@ func Lookup(
 		return Standing{}, err
 	}
 	in := pack.NewCursor(reply)
-	more := in.Fields(3)
-	s := Standing{Present: in.Bool(), Hidden: in.Bool(), Status: string(in.String())}
-	return s, in.End(more)
+	return decodeStanding(&in)
 }
 
 func (s *Streams) lookup(in *pack.Cursor, n int, out []byte) ([]byte, error) {
@@ -43,11 +43,10 @@ func (s *Streams) lookup(in *pack.Cursor, n int, out []byte) ([]byte, error) {
 	if err != nil {
 		return out, err
 	}
-	m, t := x.find(session), text("")
-	if m != nil {
-		t = m.text
+	var reply Standing
+	if m := x.find(session); m != nil {
+		_, status := m.text.cut()
+		reply = Standing{Present: true, Hidden: m.text == unseen, Status: status}
 	}
-	_, status := t.cut()
-	out = pack.AppendBool(pack.AppendArray(out, 3), m != nil)
-	return pack.AppendString(pack.AppendBool(out, t == unseen), status), nil
+	return appendStanding(out, reply), nil
 }

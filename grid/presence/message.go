@@ -1,6 +1,7 @@
 package presence
 
 import (
+	"cmp"
 	"unicode/utf8"
 
 	"github.com/thronggrid/throng/grid"
@@ -80,7 +81,7 @@ func (r *EnterRequest) Decode(in *pack.Cursor, n int) (err error) {
 		r.Names, more = grid.ReadLastNames(in, more)
 		err = r.Names.Check()
 	}
-	return end(in, more, err)
+	return cmp.Or(in.End(more), err)
 }
 
 // LeaveRequest ends a session's presence on a stream, if it has one:
@@ -102,7 +103,7 @@ func (r *LeaveRequest) Decode(in *pack.Cursor, n int) (err error) {
 		return err
 	}
 	r.Session, err = grid.ReadSession(in)
-	return end(in, n-2, err)
+	return cmp.Or(in.End(n-2), err)
 }
 
 // DroppedRequest reports that a stream rejected a session. Encoding: [user, session, key, code,
@@ -142,19 +143,7 @@ func (r *DroppedRequest) Decode(in *pack.Cursor, n int) (err error) {
 			code, fault.Unauthenticated)
 	}
 	r.Code, r.Message = fault.Code(code), string(in.String())
-	return end(in, n-5, err)
-}
-
-// end skips unknown trailing fields. It returns the cursor's error if there is one, and otherwise
-// err.
-func end(in *pack.Cursor, extra int, err error) error {
-	for range extra {
-		in.Skip()
-	}
-	if in.Err() != nil {
-		return in.Err()
-	}
-	return err
+	return cmp.Or(in.End(n-5), err)
 }
 
 // AppendStatus appends a presence's status string. For a hidden presence it appends the boolean
@@ -214,8 +203,5 @@ func readText(in *pack.Cursor) ([]byte, error) {
 // readKey reads and validates a raw stream key.
 func readKey(in *pack.Cursor) ([]byte, error) {
 	key := in.Bytes()
-	if err := in.Err(); err != nil {
-		return nil, err
-	}
-	return key, grid.CheckKey(key)
+	return key, cmp.Or(in.Err(), grid.CheckKey(key))
 }

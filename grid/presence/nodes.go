@@ -9,7 +9,8 @@ import (
 )
 
 // shares counts a stream's members per gateway. It is sorted by gateway and has no zero counts. A
-// restarted gateway is treated as a different gateway, because it has lost all earlier pushes.
+// node that restarts counts as a new gateway, because it has lost the pushes sent to it before the
+// restart.
 type shares []share
 
 type share struct {

@@ -23,7 +23,7 @@ type Member struct {
 //codec:generate decode=DecodeListReply
 type ListReply struct {
 	Count   int      `codec:"size"` // presences on the stream
-	Members []Member `codec:"members=3"`
+	Members []Member `codec:"member=3,cap=PageMembersMax"`
 	// pass as After to get the next page; zero on the last page
 	Next grid.SessionID `codec:"nil"`
 }
@@ -35,24 +35,8 @@ type CountReply struct {
 	Count int `codec:"size"`
 }
 
-// readMembers reads an array of stream members. The known argument is the number of required fields
-// per member: 3 if a status is included, otherwise 2.
-func readMembers(in *pack.Cursor, known int) ([]Member, error) {
-	n := in.Array()
-	if err := in.Err(); err != nil {
-		return nil, err
-	}
-	members := make([]Member, 0, min(n, PageMembersMax))
-	for range n {
-		m, err := readMember(in, known)
-		if err != nil {
-			return nil, err
-		}
-		members = append(members, m)
-	}
-	return members, nil
-}
-
+// readMember reads one member of a stream. The known argument is the number of required fields: 3
+// if a status is included, otherwise 2.
 func readMember(in *pack.Cursor, known int) (m Member, err error) {
 	more := in.Fields(known)
 	if m.Session, err = grid.ReadSession(in); err != nil {

@@ -1,8 +1,6 @@
 package presence
 
 import (
-	"cmp"
-
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/pack"
@@ -27,11 +25,6 @@ type ListRequest struct {
 	After grid.SessionID `codec:"nil"`
 	// page size, up to PageMembersMax; 0 means the maximum
 	Limit int `codec:"default=PageMembersMax"`
-}
-
-// page appends the pagination fields.
-func (r *ListRequest) page(b []byte) []byte {
-	return pack.AppendInt(appendNext(b, r.After), int64(cmp.Or(r.Limit, PageMembersMax)))
 }
 
 // decode reads the pagination fields.

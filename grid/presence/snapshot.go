@@ -1,6 +1,7 @@
 package presence
 
 import (
+	"cmp"
 	"fmt"
 
 	"github.com/thronggrid/throng/grid"
@@ -90,7 +91,7 @@ func decodeStream(d *pack.Decoder, gen uint64) (key string, x stream, err error)
 	}
 	last, hidden := grid.SessionID(0), false
 	for i := range count {
-		m, err := decodeMember(d.Next())
+		m, err := decodeStoredMember(d.Next())
 		if err == nil && m.text == unseen && !hidden {
 			last, hidden = 0, true
 		}
@@ -113,7 +114,7 @@ func decodeStream(d *pack.Decoder, gen uint64) (key string, x stream, err error)
 	return key, x, nil
 }
 
-func decodeMember(in *pack.Cursor) (*member, error) {
+func decodeStoredMember(in *pack.Cursor) (*member, error) {
 	more := in.Fields(4)
 	m := new(member)
 	var err error
@@ -132,5 +133,5 @@ func decodeMember(in *pack.Cursor) (*member, error) {
 	if m.text = textOf(names, pack.View(status)); hidden {
 		m.text = unseen
 	}
-	return m, end(in, more, names.Check())
+	return m, cmp.Or(in.End(more), names.Check())
 }

@@ -1,6 +1,8 @@
 package presence
 
 import (
+	"bytes"
+
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/pack"
 )
@@ -74,3 +76,13 @@ func (t text) after(turn *grid.Turn, r *EnterRequest) text {
 
 // isStatus reports whether key is a user's status stream.
 func isStatus(key []byte) bool { return grid.StreamKind(key[0]) == grid.StreamStatus }
+
+// statusOf returns the status to store for a member. Upgrade tests need a rule that visibly differs
+// between releases, so the simulated next release (grid.NextRelease) trims spaces around the status
+// at feature level 4 and above.
+func statusOf(t *grid.Turn, r *EnterRequest) []byte {
+	if grid.NextRelease != "" && t.FeatureLevel >= 4 {
+		return bytes.TrimSpace(r.Status)
+	}
+	return r.Status
+}

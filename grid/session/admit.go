@@ -22,9 +22,6 @@ func AdmitCommand(user grid.ID, session grid.SessionID, key string, streams int)
 	return r.append(nil)
 }
 
-// StreamsOf returns the maximum number of streams per session under the given limits.
-func StreamsOf(l *grid.Limits) int { return mostStreams(l) }
-
 func (s *Sessions) admit(t *grid.Turn, in *pack.Cursor, n int, out []byte) ([]byte, error) {
 	var r joinBody
 	err := r.decode(in, n)
@@ -53,9 +50,8 @@ func (s *Sessions) admit(t *grid.Turn, in *pack.Cursor, n int, out []byte) ([]by
 // mayJoinParty returns an error if joining would put the session in more than PartiesMax parties.
 func (e entry) mayJoinParty(key []byte) error {
 	parties := 0
-	for rest := e.streams; rest != ""; {
-		var k []byte
-		if k, rest = rest.first(); grid.StreamKind(k[0]) == grid.StreamParty {
+	for k := range e.streams.all {
+		if grid.StreamKind(k[0]) == grid.StreamParty {
 			parties++
 		}
 	}

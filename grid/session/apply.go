@@ -159,20 +159,18 @@ func (e entry) mayEnter(t *grid.Turn, key []byte, hidden bool, most int) error {
 	// StreamsMax entries.
 	if t.FeatureLevel >= 2 && !e.resumable() {
 		followed := e.streams.followed(e.user)
-		if n -= followed; isFollowed(key, e.user) {
-			return checkFollowed(followed)
+		switch {
+		case !isFollowed(key, e.user):
+			n -= followed
+		case followed >= FollowedMax:
+			return fault.New(fault.ResourceExhausted,
+				"the session follows %d users, the most it may: unfollow some", followed)
+		default:
+			return nil
 		}
 	}
 	if n >= most {
 		return grid.StreamsPerSessionBound.Exceeded(fault.ResourceExhausted, n, most)
-	}
-	return nil
-}
-
-func checkFollowed(users int) error {
-	if users >= FollowedMax {
-		return fault.New(fault.ResourceExhausted,
-			"the session follows %d users, the most it may: unfollow some", users)
 	}
 	return nil
 }
@@ -236,9 +234,7 @@ func (s *Sessions) endOne(t *grid.Turn, r *endBody, out []byte) ([]byte, error) 
 // connection.
 func (s *Sessions) end(t *grid.Turn, e entry, why Reason) {
 	s.remove(e)
-	for rest := e.streams; rest != ""; {
-		var key []byte
-		key, rest = rest.first()
+	for key := range e.streams.all {
 		s.leave(t, e, key)
 		s.keepSeat(t, e.user, key)
 	}
@@ -275,4 +271,21 @@ func pushEnded(t *grid.Turn, e entry, why Reason) {
 	}
 	b := pack.AppendUint(pack.AppendArray(t.Effects.Begin(), 1), uint64(why))
 	t.Effects.Push(e.address(), KindEnded, b)
+}
+
+// endings maps each cause of ending a user's sessions to the close reason sent to their gateways.
+var endings = [...]Reason{
+	grid.LoggedOut: Ended, grid.LoggedInElsewhere: Elsewhere, grid.Banned: Banned,
+}
+
+// EndAll ends all of a user's sessions. It implements grid.Sessions.
+func (s *Sessions) EndAll(t *grid.Turn, user grid.ID, why grid.Ending) {
+	for _, e := range s.ofUser(user) {
+		s.end(t, e, endings[why])
+	}
+	// Also forget the matches and parties that the user could rejoin. The account may have been
+	// deleted, and then none of its data may remain.
+	if why != grid.LoggedInElsewhere {
+		s.lostSeats = s.lostSeats.without(func(l link) bool { return l.user == user })
+	}
 }

@@ -340,6 +340,42 @@ func DecodeResumeReply(in *pack.Cursor) (r ResumeReply, err error) {
 	return r, err
 }
 
+// appendAddressList appends r to b as a msgpack array.
+func appendAddressList(b []byte, r addressList) []byte {
+	b = pack.AppendArray(b, 1)
+	b = pack.AppendArray(b, len(r.all))
+	for i := range r.all {
+		b = pack.AppendArray(b, 3)
+		b = grid.AppendSession(b, r.all[i].Session)
+		b = pack.AppendUint(b, uint64(r.all[i].Origin))
+		b = pack.AppendUint(b, r.all[i].Conn)
+	}
+	return b
+}
+
+// decodeAddressList decodes one addressList, skipping any fields that a later version added.
+func decodeAddressList(in *pack.Cursor) (r addressList, err error) {
+	more := in.Fields(1)
+	count := in.Array()
+	list := make([]grid.Address, 0, min(count, SessionsPerUserMax))
+	for range count {
+		var e grid.Address
+		more2 := in.Fields(3)
+		if e.Session, err = grid.ReadSession(in); err != nil {
+			return r, err
+		}
+		e.Origin = grid.Origin(in.Uint())
+		e.Conn = in.Uint()
+		if err = in.End(more2); err != nil {
+			return r, err
+		}
+		list = append(list, e)
+	}
+	r.all = list
+	err = in.End(more)
+	return r, err
+}
+
 // Fields returns the number of fields that Append appends.
 func (r *ListRequest) Fields() int {
 	return 2
@@ -615,4 +651,59 @@ func (r *DetachRequest) decode(in *pack.Cursor, n int) (err error) {
 	r.Conn = in.Uint()
 	r.Grace = in.Int()
 	return in.Err()
+}
+
+// appendUsersPage appends r to b as a msgpack array.
+func appendUsersPage(b []byte, r usersPage) []byte {
+	b = pack.AppendArray(b, 1)
+	b = pack.AppendArray(b, len(r.users))
+	for i := range r.users {
+		b = pack.AppendArray(b, 2)
+		b = pack.AppendBytes(b, r.users[i].ID[:])
+		b = pack.AppendArray(b, len(r.users[i].At))
+		for i2 := range r.users[i].At {
+			b = pack.AppendArray(b, 3)
+			b = grid.AppendSession(b, r.users[i].At[i2].Session)
+			b = pack.AppendUint(b, uint64(r.users[i].At[i2].Origin))
+			b = pack.AppendUint(b, r.users[i].At[i2].Conn)
+		}
+	}
+	return b
+}
+
+// decodeUsersPage decodes one usersPage, skipping any fields that a later version added.
+func decodeUsersPage(in *pack.Cursor) (r usersPage, err error) {
+	more := in.Fields(1)
+	count := in.Array()
+	var list []User
+	for range count {
+		var e User
+		more2 := in.Fields(2)
+		if e.ID, err = grid.ReadUser(in); err != nil {
+			return r, err
+		}
+		count2 := in.Array()
+		list2 := make([]grid.Address, 0, min(count2, SessionsPerUserMax))
+		for range count2 {
+			var e2 grid.Address
+			more3 := in.Fields(3)
+			if e2.Session, err = grid.ReadSession(in); err != nil {
+				return r, err
+			}
+			e2.Origin = grid.Origin(in.Uint())
+			e2.Conn = in.Uint()
+			if err = in.End(more3); err != nil {
+				return r, err
+			}
+			list2 = append(list2, e2)
+		}
+		e.At = list2
+		if err = in.End(more2); err != nil {
+			return r, err
+		}
+		list = append(list, e)
+	}
+	r.users = list
+	err = in.End(more)
+	return r, err
 }

@@ -1,6 +1,7 @@
 package session
 
 import (
+	"cmp"
 	"math"
 
 	"github.com/thronggrid/throng/grid"
@@ -22,7 +23,8 @@ type trackBody struct {
 }
 
 // untrackBody is the command that takes the caller's session off a stream (KindUntrack). Encoding:
-// [user, session, origin, conn, key]. The first four fields identify the caller.
+// [user, session, origin, conn, key]. The first four fields are the caller's user, session, gateway
+// and connection number.
 //
 //codec:generate read=.decode
 type untrackBody struct {
@@ -31,7 +33,7 @@ type untrackBody struct {
 }
 
 // endBody is the command that ends a session (KindEnd). Encoding: [user, session, by or nil,
-// origin, conn].
+// origin, conn]. The last two fields are the caller's gateway and connection number.
 //
 //codec:generate read=.decode
 type endBody struct {
@@ -116,10 +118,7 @@ func readSecret(in *pack.Cursor) (secret Secret, err error) {
 // readRawKey reads and validates a stream key. The result aliases the input.
 func readRawKey(in *pack.Cursor) ([]byte, error) {
 	key := in.Bytes()
-	if err := in.Err(); err != nil {
-		return nil, err
-	}
-	return key, grid.CheckKey(key)
+	return key, cmp.Or(in.Err(), grid.CheckKey(key))
 }
 
 // readUserOf reads the user id at the start of a command or query body. It fails if the body's

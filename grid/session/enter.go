@@ -55,7 +55,7 @@ func (d enterHandler) enter(
 			return reply, err
 		}
 		body := joinBody{leaveBody{c.User, c.Session, []byte(r.Key)}, []byte(r.Status), r.Hidden,
-			mostStreams(c.Limits), removals}
+			StreamsOf(c.Limits), removals}
 		_, err = d.Calls.Repeat(ctx, slot, KindJoin, body.append(nil))
 		if err == nil && d.Entered != nil {
 			d.Entered(ctx, c, []byte(r.Key))

@@ -75,12 +75,12 @@ func prepareJoin(
 		return nil, out, err
 	}
 	body = pack.AppendUint(presence.AppendStatus(body, status, hidden),
-		uint64(mostStreams(c.Limits)))
+		uint64(StreamsOf(c.Limits)))
 	return userOf(body, len(out)), body, nil
 }
 
-// mostStreams returns the maximum number of streams per session.
-func mostStreams(l *grid.Limits) int {
+// StreamsOf returns the maximum number of streams per session under the given limits.
+func StreamsOf(l *grid.Limits) int {
 	return cmp.Or(l.Of(grid.StreamsPerSessionBound), StreamsMax)
 }
 
@@ -99,10 +99,7 @@ func prepareLeave(
 func prepareLeaving(
 	in *pack.Cursor, n, want, fields int, out []byte,
 ) ([]byte, error) {
-	if err := grid.CheckFields(n, want); err != nil {
-		return nil, err
-	}
-	user, err := grid.ReadUser(in)
+	user, err := readUserOf(in, n, want)
 	if err != nil {
 		return nil, err
 	}
@@ -135,11 +132,7 @@ func (s *Sessions) named(r *leaveBody) (all []entry, err error) {
 		}
 		return []entry{e}, nil
 	}
-	s.each(&r.user, 0, func(e entry) bool {
-		all = append(all, e)
-		return true
-	})
-	return all, nil
+	return s.ofUser(r.user), nil
 }
 
 func (s *Sessions) join(t *grid.Turn, r *joinBody, out []byte) ([]byte, error) {

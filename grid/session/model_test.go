@@ -172,7 +172,7 @@ func (m *model) spend(user, id grid.ID, until, stamp int64, opens bool) (*modelS
 	return nil, fault.OK
 }
 
-// token returns the index of a used token, or -1.
+// token returns the index of a refresh token among the model's used tokens, or -1.
 func (m *model) token(user, id grid.ID) int {
 	return slices.IndexFunc(m.tokens, func(x token) bool { return x.user == user && x.id == id })
 }
@@ -267,7 +267,7 @@ func (m *model) off(x *modelSession, key string) bool {
 	return i >= 0
 }
 
-// due ends the sessions and drops the tokens that have expired by the given logical time.
+// due ends the model's sessions, and drops its used refresh tokens, if they have expired by the given logical time.
 func (m *model) due(stamp int64) {
 	var over []*modelSession
 	for _, x := range m.sessions {

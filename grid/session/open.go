@@ -105,7 +105,7 @@ func (s *Sessions) checkToken(
 	if until <= stamp {
 		return lost, errExpired
 	}
-	t, used := s.spent.find(user, func(x *token) bool { return x.id == *id })
+	t, used := s.spent.find(user, func(x token) bool { return x.id == *id })
 	if !used {
 		return lost, nil
 	}
@@ -190,9 +190,7 @@ func (s *Sessions) bind(t *grid.Turn, e entry, r *ResumeRequest) {
 	if e.origin == r.Origin {
 		return
 	}
-	for rest := now.streams; rest != ""; {
-		var key []byte
-		key, rest = rest.first()
+	for key := range now.streams.all {
 		s.enter(t, now, presence.EnterRequest{Key: key})
 	}
 }

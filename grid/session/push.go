@@ -21,7 +21,8 @@ const (
 	KindNamed grid.Kind = 0x02F3
 )
 
-// Moved reports that a session was added to or removed from a stream. Encoding: [stream, on].
+// Moved reports that a session was added to or removed from a stream. Encoding: [stream, on]. On is
+// true if the session was added.
 //
 //codec:generate decode=DecodeMoved
 type Moved struct {

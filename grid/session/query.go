@@ -1,6 +1,8 @@
 package session
 
 import (
+	"cmp"
+
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/pack"
@@ -43,11 +45,7 @@ func (s *Sessions) queryBound(
 	users grid.Users, in *pack.Cursor, n int, out []byte,
 ) ([]byte, error) {
 	var r ConfirmRequest
-	err := in.Err()
-	if err == nil {
-		err = r.decode(in, n)
-	}
-	if err != nil {
+	if err := cmp.Or(in.Err(), r.decode(in, n)); err != nil {
 		return out, fault.Of(err)
 	}
 	why := Bound
@@ -91,24 +89,12 @@ func (s *Sessions) queryAddresses(in *pack.Cursor, n int, out []byte) ([]byte, e
 		}
 		return true
 	})
-	return appendAddresses(pack.AppendArray(out, 1), attached), nil
-}
-
-func appendAddresses(b []byte, all []grid.Address) []byte {
-	b = pack.AppendArray(b, len(all))
-	for _, a := range all {
-		b = grid.AppendSession(pack.AppendArray(b, 3), a.Session)
-		b = pack.AppendUint(pack.AppendUint(b, uint64(a.Origin)), a.Conn)
-	}
-	return b
+	return appendAddressList(out, addressList{attached}), nil
 }
 
 func (s *Sessions) queryList(in *pack.Cursor, n int, out []byte) ([]byte, error) {
 	var r ListRequest
-	err := in.Err()
-	if err == nil {
-		err = r.decode(in, n)
-	}
+	err := cmp.Or(in.Err(), r.decode(in, n))
 	if err == nil && r.User == (grid.ID{}) {
 		err = fault.New(fault.InvalidArgument, "the body of the query names no user")
 	}
@@ -147,9 +133,7 @@ func (s *Sessions) page(r *ListRequest, f func(entry)) {
 
 // append appends the streams in their wire form.
 func (s streams) append(b []byte) []byte {
-	for s != "" {
-		var key []byte
-		key, s = s.first()
+	for key := range s.all {
 		b = grid.AppendStream(b, key)
 	}
 	return b

@@ -65,11 +65,7 @@ func (p *spent) due() int64 {
 
 // first returns the user's token with the earliest expiry.
 func (p *spent) first(user *grid.ID) (t token, ok bool) {
-	p.each(user, func(x token) bool {
-		t, ok = x, true
-		return false
-	})
-	return t, ok
+	return p.find(user, func(token) bool { return true })
 }
 
 // each calls f for each of a user's used refresh tokens, until f returns false.
@@ -80,9 +76,9 @@ func (p *spent) each(user *grid.ID, f func(token) bool) {
 }
 
 // find returns the user's first token that satisfies the predicate.
-func (p *spent) find(user *grid.ID, is func(*token) bool) (t token, ok bool) {
+func (p *spent) find(user *grid.ID, is func(token) bool) (t token, ok bool) {
 	p.each(user, func(x token) bool {
-		if is(&x) {
+		if is(x) {
 			t, ok = x, true
 		}
 		return !ok
@@ -115,7 +111,7 @@ func (p *spent) use(t token, stamp int64) {
 	for p.drop(&t.user, stamp) {
 		continue
 	}
-	if old, again := p.find(&t.user, func(x *token) bool { return x.id == t.id }); again {
+	if old, again := p.find(&t.user, func(x token) bool { return x.id == t.id }); again {
 		t.until = old.until
 	}
 	p.add(t)
@@ -124,7 +120,7 @@ func (p *spent) use(t token, stamp int64) {
 // confirm prevents any reuse of the refresh token that opened a session. It is called once the
 // client is known to have received the session's welcome message.
 func (p *spent) confirm(user *grid.ID, opened grid.SessionID) {
-	t, ok := p.find(user, func(x *token) bool { return x.opened != 0 && x.opened == opened })
+	t, ok := p.find(user, func(x token) bool { return x.opened != 0 && x.opened == opened })
 	if ok {
 		t.opened = 0
 		p.byUser.Set(t)

@@ -10,7 +10,7 @@ import (
 	"github.com/thronggrid/throng/grid/pack"
 )
 
-// ReleaseRequest is the body of KindRelease. Encoding: [user, [origin, …]]. It lists gateways that
+// ReleaseRequest is the body of KindRelease. Encoding: [user, [gateway, …]]. It lists gateways that
 // have exited or stopped responding, but are not yet declared dead. The user's sessions on those
 // gateways are removed from matches, parties and matchmaking. A gateway sends this request when the
 // player opens a new session.
@@ -41,8 +41,7 @@ func (s *Sessions) release(t *grid.Turn, in *pack.Cursor, n int, out []byte) ([]
 // matchmaking. A session that cannot be resumed is ended. A resumable session is kept, because it
 // may belong to another device that is about to reconnect.
 func (s *Sessions) releaseAt(t *grid.Turn, user grid.ID, lost grid.Fences) {
-	all, _ := s.named(&leaveBody{user: user})
-	for _, e := range all {
+	for _, e := range s.ofUser(user) {
 		switch {
 		case !lost.Dead(e.origin):
 		case e.resumable():
@@ -55,9 +54,8 @@ func (s *Sessions) releaseAt(t *grid.Turn, user grid.ID, lost grid.Fences) {
 
 func (s *Sessions) giveUpSeats(t *grid.Turn, e entry) {
 	s.withdrawRequests(t, e)
-	for rest := e.streams; rest != ""; {
-		var key []byte
-		if key, rest = rest.first(); hasSeats(key) {
+	for key := range e.streams.all {
+		if hasSeats(key) {
 			// leaveFor cannot fail here, because the session exists.
 			_, _ = s.leaveFor(t, &leaveBody{user: e.user, session: e.id, key: key}, nil)
 			s.keepSeat(t, e.user, key)

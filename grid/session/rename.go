@@ -1,6 +1,8 @@
 package session
 
 import (
+	"cmp"
+
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/pack"
@@ -22,8 +24,9 @@ func SendOnceKnown(t *grid.Turn, user grid.ID, to grid.Slot, kind grid.Kind, bod
 	t.Outbox.Send(t.Slot, KindOnceKnown, pack.AppendBytes(b, body))
 }
 
-// KnowsRequest is a gateway's acknowledgement of a rename or shadow ban. Encoding: [user, session,
-// origin, conn, name], followed by true if Shadowed. Its reply is empty.
+// KnowsRequest is a gateway's acknowledgement of a rename or shadow ban. It is encoded as the
+// fields of a ConfirmRequest, which identify the session and its connection, followed by Name and,
+// if true, Shadowed. Its reply is empty.
 //
 //codec:generate request read=.decode
 type KnowsRequest struct {
@@ -44,9 +47,7 @@ func (s *Sessions) Renamed(t *grid.Turn, user grid.ID) {
 		if t.Tickets != nil && t.Users != nil {
 			t.Tickets.NamesChanged(t, user, e.id, t.Users.Names(user))
 		}
-		for rest := e.streams; rest != ""; {
-			var key []byte
-			key, rest = rest.first()
+		for key := range e.streams.all {
 			s.enter(t, e, presence.EnterRequest{Key: key})
 		}
 		if e.ends == 0 { // notify only connected sessions; others get the new name on resuming
@@ -92,11 +93,9 @@ func (s *Sessions) knows(t *grid.Turn, r *KnowsRequest, out []byte) ([]byte, err
 func (s *Sessions) onceKnown(t *grid.Turn, in *pack.Cursor, n int, out []byte) ([]byte, error) {
 	user, err := readUserOf(in, n, 4)
 	to, kind, body := in.Uint(), in.Uint(), in.Bytes()
-	switch {
+	switch err = cmp.Or(err, in.Err()); {
 	case err != nil:
 		return out, err
-	case in.Err() != nil:
-		return out, in.Err()
 	case to >= grid.Slots:
 		return out, fault.New(fault.InvalidArgument, "there is no slot %d", to)
 	}

@@ -91,29 +91,39 @@ type ResumeReply struct {
 	Shadowed bool
 }
 
-// DecodeAddresses decodes the reply to KindAddresses. Encoding: [[[session, origin, conn], …]].
+// DecodeAddresses decodes the reply to KindAddresses. Encoding: [[[session, gateway, connection
+// number], …]].
 func DecodeAddresses(in *pack.Cursor) (all []grid.Address, err error) {
-	more := in.Fields(1)
-	if all, err = readAddresses(in); err != nil {
+	r, err := decodeAddressList(in)
+	if err != nil {
 		return nil, err
 	}
-	return all, in.End(more)
+	return r.all, nil
 }
 
-func readAddresses(in *pack.Cursor) (all []grid.Address, err error) {
-	n := in.Array()
-	all = make([]grid.Address, 0, min(n, SessionsPerUserMax))
-	for range n {
-		more := in.Fields(3)
-		var a grid.Address
-		if a.Session, err = grid.ReadSession(in); err != nil {
-			return nil, err
-		}
-		a.Origin, a.Conn = grid.Origin(in.Uint()), in.Uint()
-		if err := in.End(more); err != nil {
-			return nil, err
-		}
-		all = append(all, a)
+//codec:generate append=appendAddressList decode=decodeAddressList
+type addressList struct {
+	all []grid.Address `codec:"cap=SessionsPerUserMax"`
+}
+
+// calledAs holds a user's username, display name and shadow ban flag. They are encoded as optional
+// fields at the end of replies to gateways.
+type calledAs struct {
+	grid.Names
+	shadowed bool
+}
+
+// fields returns the number of fields in the encoding of c.
+func (c calledAs) fields() int {
+	if c.shadowed {
+		return 2
 	}
-	return all, in.Err()
+	return c.Names.Fields()
+}
+
+func (c calledAs) append(b []byte) []byte {
+	if c.shadowed {
+		return pack.AppendBool(c.Names.Append(b), true)
+	}
+	return c.Names.AppendLast(b)
 }

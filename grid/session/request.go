@@ -47,7 +47,8 @@ const (
 	// matchmaking. Its body is a ReleaseRequest.
 	KindRelease grid.Kind = 0x028d
 	// kindHasSeat queries whether a user is in a match or party, or was in it when one of the
-	// user's sessions ended. Encoding: [user, nil, stream key] → [bool].
+	// user's sessions ended. The body is [user, nil, stream key], where nil stands for any session.
+	// The reply is [bool].
 	kindHasSeat grid.Kind = 0x028c
 	// KindAdmit is sent by another slot to put a session on a stream; see AdmitCommand.
 	KindAdmit grid.Kind = 0x028e

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"encoding/binary"
 	"math"
+	"slices"
 
 	"github.com/tidwall/btree"
 
@@ -114,6 +115,11 @@ func (s *Sessions) each(user *grid.ID, from grid.SessionID, f func(entry) bool) 
 	})
 }
 
+// ofUser returns a user's sessions in id order.
+func (s *Sessions) ofUser(user grid.ID) []entry {
+	return slices.Collect(func(yield func(entry) bool) { s.each(&user, 0, yield) })
+}
+
 // put adds a session, or replaces the stored data of an existing session.
 func (s *Sessions) put(e entry) {
 	s.texts += len(e.streams)
@@ -144,7 +150,7 @@ func (s *Sessions) remove(e entry) {
 // detach marks a session as disconnected and starts its grace period. At feature level 2 and above,
 // a session without a resume secret gets no grace period, because it cannot be resumed.
 func (s *Sessions) detach(t *grid.Turn, e entry, grace int64) {
-	if e.secret == (Secret{}) && t.FeatureLevel >= 2 {
+	if !e.resumable() && t.FeatureLevel >= 2 {
 		grace = 0
 	}
 	next := *e.row
@@ -192,3 +198,21 @@ func compareIDs(a, b *grid.ID) int {
 
 // never is the due time that means no work is scheduled.
 const never = math.MaxInt64
+
+// Approximate memory overhead of each session, match or party link, and used refresh token,
+// excluding their strings.
+const (
+	sessionBytes  = 108
+	deadlineBytes = 68 // additional bytes while a session is disconnected
+	linkBytes     = 64
+	spentBytes    = 100
+)
+
+// Sizes returns the count and memory use of sessions and used refresh tokens in O(1). It is
+// read-only.
+func (s *Sessions) Sizes() (sessions, tokens grid.Size) {
+	n, waiting, used := int64(s.rows.Len()), int64(s.waiting.Len()), int64(s.spent.byUser.Len())
+	extra := int64(s.texts + (len(s.lostSeats)+len(s.requests))*linkBytes)
+	return grid.Size{Count: n, Bytes: n*sessionBytes + waiting*deadlineBytes + extra},
+		grid.Size{Count: used, Bytes: used * spentBytes}
+}

@@ -105,7 +105,7 @@ func TestWhoResumesLastHasTheSession(t *testing.T) {
 		t.Errorf("sent %q, and the gateway is the same", w.sent)
 	}
 
-	// Late commands from old connections have no effect.
+	// A delayed command from a session's earlier connection has no effect.
 	before := gridtest.Encode(w.Sessions)
 	for _, old := range []*grid.Caller{caller(alice, id, gateway, 1), caller(alice, id, gateway2, 1)} {
 		_, err := ask(w, old, KindTrack,
@@ -220,7 +220,7 @@ func TestSessionsEnd(t *testing.T) {
 		t.Errorf("pushed %q", got)
 	}
 	end(c, EndRequest{Session: other}, false)
-	// The id is looked up among the caller's own sessions, so bob's session is not found.
+	// A player's request looks up the session id only among that player's own sessions, so bob's session is not found.
 	end(c, EndRequest{Session: bob}, false)
 	_, err := ask(w, c, KindEnd, &EndRequest{Session: bob, User: person(2)}, DecodeEndReply)
 	want(t, "end another's", err, fault.PermissionDenied)

@@ -21,6 +21,16 @@ func (s streams) first() (key []byte, rest streams) {
 	return unsafe.Slice(unsafe.StringData(string(s[1:n])), n-1), s[n:]
 }
 
+// all yields the stream keys in join order. The keys alias s and must not be modified.
+func (s streams) all(yield func(key []byte) bool) {
+	for s != "" {
+		var key []byte
+		if key, s = s.first(); !yield(key) {
+			return
+		}
+	}
+}
+
 // count returns the number of streams.
 func (s streams) count() int {
 	n := 0
@@ -32,9 +42,8 @@ func (s streams) count() int {
 
 // followed returns how many users the session follows, by counting other users' status streams.
 func (s streams) followed(by grid.ID) (n int) {
-	for s != "" {
-		var key []byte
-		if key, s = s.first(); isFollowed(key, by) {
+	for key := range s.all {
+		if isFollowed(key, by) {
 			n++
 		}
 	}

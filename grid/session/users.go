@@ -1,6 +1,7 @@
 package session
 
 import (
+	"cmp"
 	"context"
 	"math"
 
@@ -9,8 +10,8 @@ import (
 	"github.com/thronggrid/throng/grid/pack"
 )
 
-// KindUsers queries a page of the users who have sessions in a slot, starting after the given user:
-// [user or nil] → [[[user, [address, …]], …]]. Each address is [session, origin, conn].
+// KindUsers queries a page of the users who have sessions in a slot. The body is [last user of the
+// previous page, or nil], and the reply is a usersPage.
 const KindUsers grid.Kind = 0x028b
 
 // usersMax is the maximum number of users in one KindUsers reply. A shorter page is the last.
@@ -18,9 +19,14 @@ const usersMax = 100
 
 // User is a user with at least one session.
 type User struct {
-	ID grid.ID
-	At []grid.Address // connections of the attached sessions
+	ID grid.ID        `codec:"user"`
+	At []grid.Address `codec:"cap=SessionsPerUserMax"` // connections of the attached sessions
 }
+
+// usersPage is the reply to KindUsers.
+//
+//codec:generate append=appendUsersPage decode=decodeUsersPage
+type usersPage struct{ users []User }
 
 // EachUsers lists the users who have sessions in a slot, and calls f with each page of users.
 func EachUsers(
@@ -33,7 +39,9 @@ func EachUsers(
 		if err != nil {
 			return err
 		}
-		users, err := decodeUsers(reply)
+		in := pack.NewCursor(reply)
+		page, err := decodeUsersPage(&in)
+		users := page.users
 		if err == nil && len(users) > 0 {
 			last = users[len(users)-1].ID
 			err = f(users)
@@ -44,33 +52,9 @@ func EachUsers(
 	}
 }
 
-func decodeUsers(reply []byte) (users []User, err error) {
-	in := pack.NewCursor(reply)
-	more := in.Fields(1)
-	for range in.Array() {
-		var u User
-		behind := in.Fields(2)
-		if u.ID, err = grid.ReadUser(&in); err != nil {
-			return nil, err
-		}
-		if u.At, err = readAddresses(&in); err != nil {
-			return nil, err
-		}
-		if err := in.End(behind); err != nil {
-			return nil, err
-		}
-		users = append(users, u)
-	}
-	return users, in.End(more)
-}
-
 func (s *Sessions) queryUsers(in *pack.Cursor, n int, out []byte) ([]byte, error) {
-	err := grid.CheckFields(n, 1)
-	var last grid.ID
-	if err == nil {
-		last, err = grid.ReadWhom(in)
-	}
-	if err != nil {
+	last, err := grid.ReadWhom(in)
+	if err = cmp.Or(grid.CheckFields(n, 1), err); err != nil {
 		return out, fault.Of(err)
 	}
 	var users []User
@@ -86,9 +70,5 @@ func (s *Sessions) queryUsers(in *pack.Cursor, n int, out []byte) ([]byte, error
 		}
 		return true
 	})
-	out = pack.AppendArray(pack.AppendArray(out, 1), len(users))
-	for _, u := range users {
-		out = appendAddresses(pack.AppendBytes(pack.AppendArray(out, 2), u.ID[:]), u.At)
-	}
-	return out, nil
+	return appendUsersPage(out, usersPage{users}), nil
 }

@@ -118,7 +118,8 @@ func (m *Match) size() int64 {
 func slotOf(id grid.ID) grid.Slot { return grid.SlotOf(match.Key(id)) }
 
 // append encodes the complete match: [id, game, turn, state, created, deadline, late, notified,
-// retry, tries, [[user, left, view, since, move turn, move hash, deleted, dismissed], …]].
+// retry, tries, [[user, left, view, since, move turn, move hash, deleted, dismissed], …]]. These
+// are the fields of Match and Player.
 func (m *Match) append(b []byte) []byte {
 	b = pack.AppendString(pack.AppendBytes(pack.AppendArray(b, 11), m.ID[:]), m.Game)
 	b = pack.AppendBytes(pack.AppendUint(b, m.Turn), m.State)

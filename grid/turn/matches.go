@@ -84,7 +84,7 @@ func (s *Matches) first() *Match {
 	return m
 }
 
-// Due implements grid.TimedState.
+// Due returns the time of the next match deadline or retry. It implements grid.TimedState.
 func (s *Matches) Due() int64 {
 	if m := s.first(); m != nil {
 		return m.wake()

@@ -149,7 +149,8 @@ func TestModel(t *testing.T) {
 			"move": m.move, "move 2": m.move, "move 3": m.move,
 			"restore": func(t *rapid.T) {
 				restore := m.shards.Freeze()
-				// Block writes to the record tables, because the restore would not roll them back.
+				// Block writes to the record tables, because restoring the slots from a snapshot would not undo such
+				// writes.
 				m.tables.away.Store(true)
 				defer m.tables.away.Store(false)
 				for _, g := range m.games { // make changes that the snapshot must not contain

@@ -1,6 +1,7 @@
 package turn
 
 import (
+	"cmp"
 	"encoding/binary"
 	"strings"
 
@@ -64,11 +65,8 @@ func (s *Matches) seatsOf(user grid.ID, after string, limit int) (keys []string)
 func (s *Matches) querySeats(in *pack.Cursor, out []byte) ([]byte, error) {
 	more := in.Fields(3)
 	user, err := grid.ReadUser(in)
-	if err != nil {
-		return out, err
-	}
 	after, limit := string(in.Bytes()), min(in.Uint(), MatchesMax)
-	if err := in.End(more); err != nil {
+	if err = cmp.Or(err, in.End(more)); err != nil {
 		return out, err
 	}
 	keys := s.seatsOf(user, after, int(limit))
@@ -79,7 +77,7 @@ func (s *Matches) querySeats(in *pack.Cursor, out []byte) ([]byte, error) {
 	return out, nil
 }
 
-// HasUser implements grid.PersonalState.
+// HasUser reports whether the user has any turn-based match. It implements grid.PersonalState.
 func (s *Matches) HasUser(user grid.ID) bool { return len(s.seatsOf(user, "", 1)) > 0 }
 
 // DeleteUser implements grid.PersonalState: the user leaves all matches.

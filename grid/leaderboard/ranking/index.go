@@ -108,8 +108,8 @@ func (x *index) add(t *table, owner *grid.ID, o Ordinal) {
 	x.n++
 }
 
-// newPart returns an empty hash subtable. It reserves one more bit for record ids than is needed
-// now, so that the number of records can double.
+// newPart returns an empty hash subtable. Its entries have one more bit for the record id than is
+// needed now, so the ids still fit after the number of records has doubled.
 func newPart(t *table, slots int) part {
 	return part{slots: make([]uint32, slots), bits: uint8(bits.Len32(uint32(t.next)) + 1)}
 }

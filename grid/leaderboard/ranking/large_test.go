@@ -27,7 +27,8 @@ func TestLargeSetGrowsAndShrinks(t *testing.T) {
 			if l.set.root.b == nil || l.set.root.b.kid[0].b == nil {
 				t.Fatal("the tree is not high enough for this test")
 			}
-			// Nodes rebalance before they split, so leaves stay well filled for any insertion order.
+			// A full node moves records to a sibling before it resorts to splitting, so leaves stay well filled for any
+			// insertion order.
 			if fill := l.set.n / leaves(l.set.root); fill < leafMax*7/10 {
 				t.Errorf("a leaf holds %d records on average, of %d", fill, leafMax)
 			}

@@ -113,10 +113,7 @@ func (b *branch) setBound(i int, k Record) { b.score[i], b.tie[i] = k.Score, *k.
 
 // insert adds an empty child node at index i.
 func (b *branch) insert(i int, kid node) {
-	copy(b.score[i+1:b.n+1], b.score[i:b.n])
-	copy(b.count[i+1:b.n+1], b.count[i:b.n])
-	copy(b.tie[i+1:b.n+1], b.tie[i:b.n])
-	copy(b.kid[i+1:b.n+1], b.kid[i:b.n])
+	b.take(i+1, b, i, b.n)
 	b.count[i], b.kid[i] = 0, kid
 	b.n++
 }

@@ -46,26 +46,19 @@ const UnknownCommandPrefix = "the catalog of tournaments has no command"
 func home() grid.Slot { return grid.SlotOf([]byte("\x00tournaments")) }
 
 // Entry holds a tournament's indexed fields. Encoding: [name, start, end, category].
+//
+//codec:generate append=.Append decode=ReadEntry
 type Entry struct {
 	Name       string
 	Start, End int64 // seconds since 1970; End is 0 for an endless tournament
 	Category   int
 }
 
-// Append encodes the entry as one array.
-func (e *Entry) Append(b []byte) []byte {
-	b = pack.AppendInt(pack.AppendString(pack.AppendArray(b, 4), e.Name), e.Start)
-	return pack.AppendInt(pack.AppendInt(b, e.End), int64(e.Category))
-}
-
-// ReadEntry decodes a tournament's catalog entry.
-func ReadEntry(in *pack.Cursor) (e Entry, err error) {
-	more := in.Fields(4)
-	e = Entry{string(in.String()), in.Int(), in.Int(), int(in.Int())}
-	if err = in.End(more); err == nil && len(e.Name) > nameBytesMax {
-		err = fault.New(fault.InvalidArgument, "a tournament's name of %d bytes", len(e.Name))
+func (e *Entry) validate() error {
+	if len(e.Name) > nameBytesMax {
+		return fault.New(fault.InvalidArgument, "a tournament's name of %d bytes", len(e.Name))
 	}
-	return e, err
+	return nil
 }
 
 func (e Entry) before(o Entry) bool {

@@ -6,6 +6,30 @@ import (
 	"github.com/thronggrid/throng/grid/pack"
 )
 
+// Append appends r to b as a msgpack array.
+func (r *Entry) Append(b []byte) []byte {
+	b = pack.AppendArray(b, 4)
+	b = pack.AppendString(b, r.Name)
+	b = pack.AppendInt(b, r.Start)
+	b = pack.AppendInt(b, r.End)
+	b = pack.AppendInt(b, int64(r.Category))
+	return b
+}
+
+// ReadEntry decodes one Entry, skipping any fields that a later version added.
+func ReadEntry(in *pack.Cursor) (r Entry, err error) {
+	more := in.Fields(4)
+	r.Name = string(in.String())
+	r.Start = in.Int()
+	r.End = in.Int()
+	r.Category = int(in.Int())
+	if err = in.End(more); err != nil {
+		return r, err
+	}
+	err = r.validate()
+	return r, err
+}
+
 // append appends r to b as a msgpack array.
 func (r *Search) append(b []byte) []byte {
 	b = pack.AppendArray(b, 7)
