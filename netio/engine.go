@@ -7,10 +7,17 @@ import (
 	"github.com/panjf2000/gnet/v2"
 )
 
+// Transport wraps the server's event handler, to serve connections that are not sockets.
+type Transport func(gnet.EventHandler) gnet.EventHandler
+
 // startLoops starts the event loops, without connections.
 func (s *Server) startLoops() error {
+	var handler gnet.EventHandler = &events{Server: s}
+	if s.options.Transport != nil {
+		handler = s.options.Transport(handler)
+	}
 	// gnet's client mode runs loops without a listener.
-	engine, err := gnet.NewClient(&events{Server: s},
+	engine, err := gnet.NewClient(handler,
 		gnet.WithNumEventLoop(s.options.Loops),
 		gnet.WithTCPNoDelay(gnet.TCPDelay), // leave the socket's existing setting unchanged
 		gnet.WithLogger(engineLog{s.options.Logger}),

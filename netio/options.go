@@ -55,6 +55,10 @@ type Options struct {
 	// Origins lists the allowed WebSocket origins, such as https://game.example. Empty allows all.
 	Origins []string
 
+	// Transport is nil except in benchmarks. Its connections need no file descriptors, so their
+	// number is not limited.
+	Transport Transport
+
 	// TLS, if set, is required for all clients.
 	TLS *tls.Config
 

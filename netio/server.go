@@ -3,6 +3,7 @@ package netio
 import (
 	"context"
 	"fmt"
+	"math"
 	"net"
 	"sync"
 
@@ -56,6 +57,9 @@ func Start(o Options) (*Server, error) {
 	most, err := listen.ConnectionsMax(o.ConnectionsMax, o.Logger)
 	if err != nil {
 		return nil, fmt.Errorf("check the connection limit: %w", err)
+	}
+	if o.Transport != nil {
+		most = math.MaxInt32
 	}
 	port, err := listen.Open(o.Addr, o.PingAfter, o.Logger)
 	if err != nil {

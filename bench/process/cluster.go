@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"os"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -48,7 +47,6 @@ type Cluster struct {
 	options ClusterOptions
 	scratch *Scratch // nil if the caller owns the directory
 	secrets []string // flags that name the secret files
-	admin   string   // the shared admin token
 }
 
 // Node is one process of a cluster.
@@ -168,11 +166,6 @@ func (c *Cluster) makeSecrets(ctx context.Context) error {
 		"--server-key-file", c.secret(keyFile), "--token-keys-file", c.secret(tokensFile),
 		"--admin-token-file", c.secret(adminFile), "--cluster-secret-file", c.secret(secretFile),
 	}
-	token, err := os.ReadFile(c.secret(adminFile))
-	if err != nil {
-		return fmt.Errorf("read the admin token: %w", err)
-	}
-	c.admin = firstKey(token)
 	return nil
 }
 

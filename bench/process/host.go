@@ -21,6 +21,9 @@ type Own struct {
 	TLS     bool      // serve clients over TLS
 	Args    []string  // extra arguments for the server, or for each node
 	Log     io.Writer // optional; receives the server's log unless Heap is set
+	Limits  bool      // keep the server's default rate limits
+	Admin   bool      // open a single server's admin port
+	Serve   []string  // the subcommand that runs a single server; defaults to serve
 }
 
 // Selection chooses between a server that the benchmark starts and an external server. An external
@@ -47,8 +50,8 @@ func (s *Selection) Check() error {
 
 func (s *Selection) speaksTLS() bool { return s.TLS || s.TLSCAFile != "" }
 
-// tlsConfig returns the client TLS configuration for an external server, or nil for no TLS.
-func (s *Selection) tlsConfig() (*tls.Config, error) {
+// TLSConfig returns the client TLS configuration for an external server, or nil for no TLS.
+func (s *Selection) TLSConfig() (*tls.Config, error) {
 	if !s.speaksTLS() {
 		return nil, nil
 	}
@@ -82,7 +85,15 @@ func (o *Own) start(ctx context.Context, h *Host) (*Throng, error) {
 	if err != nil {
 		return nil, err
 	}
-	options := ThrongOptions{Program: o.Program, Dir: dir, Heap: o.Heap, Args: o.Args, Log: o.Log}
+	options := ThrongOptions{Program: o.Program, Dir: dir, Heap: o.Heap, Args: o.Args, Log: o.Log,
+		Limits: o.Limits, Serve: o.Serve}
+	if o.Admin {
+		places, err := Loopback(1)
+		if err != nil {
+			return nil, err
+		}
+		options.HTTP = places[0].HTTP
+	}
 	if !o.TLS {
 		return StartThrong(ctx, options)
 	}
@@ -115,7 +126,7 @@ func (s *Selection) Open(ctx context.Context) (*Host, error) {
 	if err != nil {
 		return nil, err
 	}
-	if t.TLS, err = s.tlsConfig(); err != nil {
+	if t.TLS, err = s.TLSConfig(); err != nil {
 		return nil, err
 	}
 	c, err := t.Dial(ctx, client.Options{})
@@ -183,6 +194,7 @@ func (o *Own) OpenClusterAt(
 	}
 	c, err := StartCluster(ctx, ClusterOptions{
 		Program: o.Program, Dir: scratch.Path, Places: places, Args: slices.Concat(args, o.Args),
+		Limits: o.Limits,
 	})
 	if err != nil {
 		return nil, errors.Join(Outcome(ctx, err), scratch.Close())

@@ -5,12 +5,8 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"io"
-	"net/http"
 	"os"
-	"strconv"
 	"strings"
-	"time"
 )
 
 // Number returns the node's position in Cluster.Nodes, from 1. The position may differ from the
@@ -91,48 +87,11 @@ func (n *Node) Ready(ctx context.Context) error {
 	})
 }
 
-const (
-	requestTimeout = 5 * time.Second // timeout of an admin HTTP request
-	answerBytesMax = 16 << 20
-)
-
-// Get fetches a path from the node's admin port. It returns the body even for an error status.
-func (n *Node) Get(ctx context.Context, path string) ([]byte, error) {
-	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
-	defer cancel()
-	url := "http://" + n.Place.HTTP + path
-	q, err := http.NewRequestWithContext(ctx, http.MethodGet, url, http.NoBody)
-	if err != nil {
-		return nil, fmt.Errorf("admin request: %w", err)
-	}
-	q.Header.Set("Authorization", "Bearer "+n.cluster.admin)
-	direct := &http.Transport{DisableKeepAlives: true} // a new Transport ignores HTTP_PROXY
-	a, err := direct.RoundTrip(q)
-	if err != nil {
-		return nil, fmt.Errorf("admin request: %w", err)
-	}
-	defer a.Body.Close()
-	said, err := io.ReadAll(io.LimitReader(a.Body, answerBytesMax))
-	if err == nil && a.StatusCode != http.StatusOK {
-		err = fmt.Errorf("%s returned %s", url, a.Status)
-	}
-	return said, err
-}
-
 // Admin runs a throng admin command against this node and returns its output.
 func (n *Node) Admin(ctx context.Context, args ...string) ([]byte, error) {
 	args = append(append([]string{"admin"}, args...),
 		"--http-addr", n.Place.HTTP, "--admin-token-file", n.cluster.secret(adminFile))
 	return output(ctx, n.cluster.options.Program, args...)
-}
-
-// Metrics returns the node's metrics by name, summed over their labels.
-func (n *Node) Metrics(ctx context.Context) (map[string]float64, error) {
-	text, err := n.Get(ctx, "/metrics")
-	if err != nil {
-		return nil, err
-	}
-	return parseMetrics(string(text))
 }
 
 // Rejoin starts a stopped or killed node and waits until the whole cluster is ready.
@@ -141,32 +100,4 @@ func (n *Node) Rejoin(ctx context.Context) error {
 		return fmt.Errorf("restart node %d: %w", n.number, err)
 	}
 	return n.cluster.Ready(ctx)
-}
-
-// parseMetrics reads the text format of Prometheus, and adds up all values of one name.
-func parseMetrics(text string) (map[string]float64, error) {
-	sums := map[string]float64{}
-	for line := range strings.Lines(text) {
-		line = strings.TrimSpace(line)
-		if line == "" || line[0] == '#' {
-			continue
-		}
-		name, rest := line, ""
-		if at := strings.IndexAny(line, "{ "); at >= 0 {
-			name, rest = line[:at], line[at:]
-		}
-		if strings.HasPrefix(rest, "{") {
-			rest = rest[strings.LastIndex(rest, "}")+1:]
-		}
-		fields := strings.Fields(rest)
-		if len(fields) == 0 {
-			return nil, fmt.Errorf("read metrics: no value in %q", line)
-		}
-		value, err := strconv.ParseFloat(fields[0], 64)
-		if err != nil {
-			return nil, fmt.Errorf("read metrics: invalid number %q in %q", fields[0], line)
-		}
-		sums[name] += value
-	}
-	return sums, nil
 }

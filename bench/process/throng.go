@@ -9,6 +9,7 @@ import (
 	"io"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"time"
 
@@ -41,6 +42,7 @@ type ThrongOptions struct {
 	Client    string         // client address; defaults to a free port on 127.0.0.1
 	HTTP      string         // admin address; "" disables it
 	KeyFile   string         // defaults to the server key in the data directory
+	Serve     []string       // the subcommand that runs the server; defaults to serve
 	Args      []string       // more arguments for the server
 	Namespace *lan.Namespace // nil for this process's network
 	Log       io.Writer      // optional; receives the server's log unless Heap is set
@@ -146,6 +148,9 @@ func (t *Throng) command() Command {
 		Args: []string{"serve", "--data-dir", t.options.Dir, "--client-addr", t.Addr,
 			"--http-addr", t.options.HTTP}, // always set: the default port may be in use
 		Stderr: t.options.Log, Namespace: t.options.Namespace,
+	}
+	if t.options.Serve != nil {
+		c.Args = slices.Concat(t.options.Serve, c.Args[1:])
 	}
 	if !t.options.Limits {
 		c.Args = append(c.Args,

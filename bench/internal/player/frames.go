@@ -123,7 +123,7 @@ func readFrame(conn net.Conn) ([]byte, error) {
 
 // Scan passes each complete message at the start of b to the callback, answers pings on conn, and
 // returns the number of bytes consumed.
-func Scan(conn net.Conn, b []byte, take func(text []byte) error) (used int, err error) {
+func Scan(conn io.Writer, b []byte, take func(text []byte) error) (used int, err error) {
 	for {
 		text, size, err := next(b[used:])
 		if text != nil {

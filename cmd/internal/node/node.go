@@ -79,6 +79,7 @@ type Node struct {
 	outbox      *outbox.Sweeper // nil without record tables
 	events      events
 	edge        *netio.Server
+	transport   netio.Transport
 	api         *api
 	scripts     *deploy.Node
 	matches     *authoritative.Host

@@ -47,6 +47,8 @@ type Options struct {
 	// Fatal is called when the disk fails or the log is corrupt. It must not return, because the
 	// node must not acknowledge anything more. If it is nil, the node panics.
 	Fatal func(error)
+	// Transport replaces the sockets of clients in a benchmark. It is normally nil.
+	Transport netio.Transport
 }
 
 // ServeErrorPrefix precedes the cause in an error from Start if the Lua modules or the client port
@@ -64,7 +66,8 @@ func Start(ctx context.Context, o Options) (*Node, error) {
 	}
 	n := &Node{
 		config: o.Config, version: o.Version, cores: cmp.Or(o.Cores, runtime.GOMAXPROCS(0)),
-		onFatal: o.Fatal, files: disk.Owned(vfs.Default, o.Config.Node.DataDir),
+		onFatal:   o.Fatal,
+		transport: o.Transport, files: disk.Owned(vfs.Default, o.Config.Node.DataDir),
 		logs: o.Logs, log: o.Logs.Logger, series: series.New(), started: time.Now(),
 		stopBackground: func() {}, done: make(chan struct{}),
 	}
@@ -203,8 +206,8 @@ func (n *Node) edgeOptions(s grid.Services) netio.Options {
 	accounts.Calls = calls
 	return netio.Options{
 		Calls:  calls,
-		Limits: &limits,
-		Addr:   c.Clients.Addr, Loops: n.cores, Ops: calls.Ops(),
+		Limits: &limits, Transport: n.transport,
+		Addr: c.Clients.Addr, Loops: n.cores, Ops: calls.Ops(),
 		Shards: shards, Relays: n.core.Forwarder, Matches: n.matches, Exited: n.core.Exited,
 		Logger: n.log, Agent: "throng/" + n.version,
 		ServerKey: n.secrets.serverKeys, Tokens: n.tokens, BackendJWT: n.secrets.studio,

@@ -31,9 +31,9 @@ pass. A missed performance target is reported but is not an error.`
 func New() *cobra.Command {
 	group := cli.Group("bench", "Measure and check a server under load", help)
 	group.Example = "  throng bench chat\n  throng bench crash --cycles 50 -o json"
-	group.AddCommand(newAll(), newPeer(), newTLSBare(), newFloor(),
+	group.AddCommand(newAll(), newPeer(), newTLSBare(), newFloor(), newScaleLoad(), newScaleNode(),
 		newBoards(), newChat(), newCheckpoint(), newConnect(), newHTTP(), newIdle(), newLua(),
-		newMatch(), newMatchmaker(), newPresence(), newRatings(), newSocial(), newTLS(),
+		newMatch(), newMatchmaker(), newPresence(), newRatings(), newScale(), newSocial(), newTLS(),
 		newCrash(), newDiskfull(), newEvents(), newFailover(), newNemesis(), newReshard(),
 		newResume(), newRolling())
 	return group

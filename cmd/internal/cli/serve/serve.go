@@ -21,6 +21,7 @@ import (
 	"github.com/thronggrid/throng/cmd/internal/datadir"
 	"github.com/thronggrid/throng/cmd/internal/logging"
 	"github.com/thronggrid/throng/cmd/internal/node"
+	"github.com/thronggrid/throng/netio"
 )
 
 const serveHelp = `Run a node and serve clients until SIGINT or SIGTERM.
@@ -79,7 +80,10 @@ const serveExample = `  throng serve
 const stopTimeout = 15 * time.Second
 
 // New returns the serve command.
-func New() *cobra.Command {
+func New() *cobra.Command { return WithTransport(nil) }
+
+// WithTransport returns a serve command whose clients connect through t; see node.Options.
+func WithTransport(t netio.Transport) *cobra.Command {
 	var flags *config.Flags
 	restore := false
 	cmd := &cobra.Command{
@@ -88,7 +92,7 @@ func New() *cobra.Command {
 		Long:    serveHelp,
 		Example: serveExample,
 		Args:    cli.NoArgs,
-		RunE:    func(cmd *cobra.Command, _ []string) error { return run(cmd, flags, restore) },
+		RunE:    func(cmd *cobra.Command, _ []string) error { return run(cmd, flags, restore, t) },
 	}
 	flags = config.AddFlags(cmd.Flags())
 	cmd.Flags().BoolVar(&restore, "restore", false,
@@ -96,7 +100,7 @@ func New() *cobra.Command {
 	return cmd
 }
 
-func run(cmd *cobra.Command, flags *config.Flags, restore bool) error {
+func run(cmd *cobra.Command, flags *config.Flags, restore bool, t netio.Transport) error {
 	stdout, stderr := queueOutput(cmd)
 	abortOnPanic()
 	ctx, hangups, stop := watchSignals(cmd.Context())
@@ -116,7 +120,7 @@ func run(cmd *cobra.Command, flags *config.Flags, restore bool) error {
 			return err
 		}
 	}
-	o := node.Options{Logs: logs, Version: cmd.Root().Version, Cores: raiseProcs(),
+	o := node.Options{Logs: logs, Version: cmd.Root().Version, Cores: raiseProcs(), Transport: t,
 		Fatal: func(err error) {
 			exit.DiskFailure(logs.Logger, err, func() { stderr.Flush(logging.ExitTimeout) })
 		}}

@@ -1,0 +1,55 @@
+package scale
+
+import (
+	"fmt"
+	"time"
+
+	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/netio/wire"
+)
+
+// Game describes the players. All load processes of a run use the same Game.
+type Game struct {
+	Name     string // prefix of the run's logins, rooms and leaderboards
+	APIKey   string
+	Sessions int           // players who are online at full size
+	Friends  int           // players that each player follows
+	RoomSize int           // players in a chat room
+	Active   float64       // percentage of the online players that acts in each activePeriod
+	Stay     time.Duration // length of a session; 0 turns churn off
+}
+
+const (
+	activePeriod = 10 * time.Second
+	boards       = 16
+)
+
+func (g *Game) login(player int) string { return fmt.Sprintf("%s-%09d", g.Name, player) }
+
+// user returns a player's user ID. Throng derives the ID from the first login, so players can
+// follow friends that another load process simulates.
+func (g *Game) user(player int) grid.ID { return grid.UserID(wire.ProviderCustom, g.login(player)) }
+
+func (g *Game) board(player int) string { return fmt.Sprintf("%s-%d", g.Name, player%boards) }
+
+// spacing is the difference between the numbers of friends, and of a room's members. They join at
+// different times, as real players do, but close enough to be online together.
+func (g *Game) spacing() int { return min(g.Sessions/500, 200) | 1 }
+
+// friends returns the players that a player follows.
+func (g *Game) friends(player int) (all []grid.ID) {
+	for distance := g.spacing(); len(all) < g.Friends; distance += g.spacing() {
+		all = append(all, g.user(player+distance))
+		if player >= distance && len(all) < g.Friends {
+			all = append(all, g.user(player-distance))
+		}
+	}
+	return all
+}
+
+func (g *Game) room(player int) string {
+	return fmt.Sprintf("%s-%d-%d", g.Name, player/(g.spacing()*g.RoomSize), player%g.spacing())
+}
+
+// channel returns the ID that Nakama's API uses for a player's room.
+func (g *Game) channel(player int) string { return "2..." + g.room(player) }

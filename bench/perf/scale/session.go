@@ -1,0 +1,116 @@
+package scale
+
+import (
+	"bytes"
+	"context"
+	"math/rand/v2"
+	"sync"
+	"time"
+
+	"github.com/thronggrid/throng/bench/internal/player"
+	"github.com/thronggrid/throng/bench/process"
+	"github.com/thronggrid/throng/bench/runner"
+)
+
+const (
+	requestTimeout = 30 * time.Second
+	// retryPauseMax limits the random pause before a player tries another node.
+	retryPauseMax = time.Second
+)
+
+// session is one simulated player.
+type session struct {
+	*worker
+	number int
+
+	busy   sync.Mutex // held while the player does anything; guards the fields below
+	device player.Device
+	node   int // index of the node that the device uses
+	joined bool
+}
+
+// join connects the player, trying random nodes until it succeeds or the run ends. It returns when
+// the socket was opened. The caller holds s.busy.
+func (s *session) join() (connected time.Time) {
+	for s.ctx.Err() == nil {
+		s.node = s.pickNode()
+		s.device.Dial = s.dialers[s.node]
+		ctx, cancel := context.WithTimeout(s.ctx, requestTimeout)
+		err := s.login(ctx, true)
+		if err == nil {
+			err = s.device.Connect(ctx, s)
+		}
+		if connected = time.Now(); err == nil {
+			err = runner.Steps(ctx, s.follow, s.joinRoom)
+		}
+		if cancel(); err == nil {
+			s.joined = true
+			s.online.Add(1)
+			break
+		}
+		s.fail("join", err)
+		s.device.Close()
+		process.Pause(s.ctx, rand.N(retryPauseMax))
+	}
+	return connected
+}
+
+// disconnect closes the player's connections. The caller holds s.busy.
+func (s *session) disconnect() {
+	if s.device.Close(); s.joined {
+		s.joined = false
+		s.online.Add(-1)
+	}
+}
+
+// act performs a random action that was scheduled for the given time.
+func (s *session) act(due time.Time) {
+	s.busy.Lock()
+	defer s.busy.Unlock()
+	if !s.joined {
+		return // the player has just left
+	}
+	ctx, cancel := context.WithTimeout(s.ctx, requestTimeout)
+	defer cancel()
+	a, n := pickAction(rand.N(100)), int(s.lastWrite.Add(1))
+	err := s.login(ctx, false) // renews a token that is about to expire
+	if err == nil {
+		err = a.do(s, ctx, n)
+	}
+	if err != nil {
+		s.fail(a.name, err)
+		return
+	}
+	s.record(func(t *stats) {
+		t.Latencies[a.name] = append(t.Latencies[a.name], time.Since(due))
+		if a.stored != nil {
+			s.unverified = append(s.unverified, write{a, s.number, n})
+		}
+	})
+}
+
+// Pushed implements player.SocketEvents.
+func (s *session) Pushed(message []byte) {
+	name, _, _ := bytes.Cut(bytes.TrimPrefix(message, []byte(`{"`)), []byte(`"`))
+	s.record(func(t *stats) { t.Pushes[string(name)]++ })
+}
+
+// Disconnected implements player.SocketEvents. The player reconnects after a random pause, without
+// any limit on how many others do the same.
+func (s *session) Disconnected() {
+	go func() {
+		s.busy.Lock()
+		defer s.busy.Unlock()
+		if !s.joined || s.device.HasSocket() {
+			return // the player has left, or join has already replaced the socket
+		}
+		s.disconnect()
+		s.record(func(t *stats) { t.Dropped[s.node]++ })
+		process.Pause(s.ctx, rand.N(retryPauseMax))
+		connected := s.join()
+		s.record(func(t *stats) {
+			t.Reconnected = append(t.Reconnected, connected)
+			t.Restored = append(t.Restored, time.Now())
+		})
+	}()
+}

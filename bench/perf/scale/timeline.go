@@ -1,0 +1,58 @@
+package scale
+
+import (
+	"fmt"
+	"time"
+
+	"github.com/thronggrid/throng/bench/report"
+)
+
+const pointEvery = time.Second
+
+// point summarises about a second of the run.
+type point struct {
+	phase          string
+	seconds        float64 // since the start of the run
+	online         float64
+	rate, errors   float64 // per second; rate counts joins, actions and verifications
+	p99            float64 // latency of actions, in ms
+	cores, mibytes float64 // CPU and RSS of all nodes; 0 for external nodes
+}
+
+// String formats p as a line of progress.
+func (p point) String() string {
+	line := fmt.Sprintf("%4.0f s  %-6s %s online, %s/s", p.seconds, p.phase,
+		count(int(p.online)), count(int(p.rate)))
+	if p.p99 > 0 {
+		line += fmt.Sprintf(", p99 %.0f ms", p.p99)
+	}
+	if p.mibytes > 0 {
+		line += fmt.Sprintf(", %.2f cores, %s MiB", p.cores, count(int(p.mibytes)))
+	}
+	return line
+}
+
+// timeline records the course of a run, for progress lines and plots.
+type timeline struct {
+	began  time.Time
+	points []point
+	last   usage  // at the time of the last point
+	since  *stats // since the last point
+}
+
+func newTimeline(u usage) timeline { return timeline{began: u.at, last: u, since: newStats()} }
+
+// add records a status. If pointEvery has passed, it also appends and returns a new point.
+func (t *timeline) add(phase string, s status, read func() usage) (p point, isNew bool) {
+	if t.since.add(s.Stats); time.Since(t.last.at) < pointEvery {
+		return p, false
+	}
+	u, acted := read(), t.since.acted()
+	seconds := u.at.Sub(t.last.at).Seconds()
+	p = point{phase: phase, seconds: u.at.Sub(t.began).Seconds(), online: float64(s.Online),
+		rate:   float64(len(acted)+len(t.since.Latencies["join"])+t.since.Verified) / seconds,
+		errors: float64(sum(t.since.Errors)) / seconds, p99: report.Millis(percentile(acted, 99)),
+		cores: u.cores(t.last), mibytes: u.rss / (1 << 20)}
+	t.points, t.last, t.since = append(t.points, p), u, newStats()
+	return p, true
+}

@@ -1,0 +1,240 @@
+package scale
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"math/rand/v2"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/thronggrid/throng/bench/internal/player"
+	"github.com/thronggrid/throng/bench/load"
+)
+
+// WorkerCommand is the subcommand of throng bench that runs a load process.
+const WorkerCommand = "scale-load"
+
+// assignment is the first message to a load process.
+type assignment struct {
+	Game
+	Target
+	First, Stride int // the process simulates the players First, First+Stride and so on
+	AtOnce        int // concurrent joins while the population grows, and concurrent verifications
+}
+
+// order tells a load process what to do until the next order.
+type order struct {
+	Sessions int  // players to keep online
+	Play     bool // players act, leave and are replaced
+	Verify   bool // read the acknowledged writes back
+}
+
+// status is a load process's reply to an order.
+type status struct {
+	Online     int
+	Pending    int    // joins, actions and verifications in progress
+	Unverified int    // acknowledged writes that have not been read back
+	Stats      *stats // since the previous status
+}
+
+// write identifies an acknowledged write.
+type write struct {
+	action    *action
+	player, n int
+}
+
+const (
+	tick = 5 * time.Millisecond
+	// pendingMax limits the work in progress, so that a hung server cannot exhaust the load
+	// process's memory.
+	pendingMax = 50_000
+)
+
+// worker is the state of a load process.
+type worker struct {
+	assignment
+	ctx     context.Context
+	dialers []player.Dialer // one per node
+
+	online, pending, lastWrite atomic.Int64
+
+	mu         sync.Mutex
+	order      order
+	sessions   []*session // in the order in which they joined
+	created    int        // players so far, including any who have left
+	unverified []write
+	stats      *stats
+}
+
+// Work runs a load process. It reads an assignment and then orders as JSON, and answers each order
+// with a status. It returns at the end of the input, and leaves closing the players' sockets to the
+// exit of the process.
+func Work(ctx context.Context, in io.Reader, out io.Writer) (err error) {
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	w, input := &worker{ctx: ctx, stats: newStats()}, json.NewDecoder(in)
+	if err := input.Decode(&w.assignment); err != nil {
+		return fmt.Errorf("read the assignment: %w", err)
+	}
+	if w.dialers, err = w.Target.dialers(ctx); err != nil {
+		return err
+	}
+	go w.run()
+	for err == nil {
+		var o order
+		if err = input.Decode(&o); err == nil {
+			err = json.NewEncoder(out).Encode(w.take(o))
+		}
+	}
+	if errors.Is(err, io.EOF) {
+		return nil
+	}
+	return err
+}
+
+func (w *worker) take(o order) status {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	s := status{int(w.online.Load()), int(w.pending.Load()), len(w.unverified), w.stats}
+	w.order, w.stats = o, newStats()
+	return s
+}
+
+// run starts the work that is due in each tick.
+func (w *worker) run() {
+	var actionsDue, leavesDue float64
+	for due := range load.Schedule(w.ctx, time.Now(), tick) {
+		w.mu.Lock()
+		n := len(w.sessions)
+		if w.order.Play {
+			actionsDue += float64(n) * w.Active / 100 * tick.Seconds() / activePeriod.Seconds()
+		}
+		if w.order.Play && w.Stay > 0 {
+			leavesDue += float64(n) * tick.Seconds() / w.Stay.Seconds()
+		}
+		for ; actionsDue >= 1; actionsDue-- {
+			s := w.sessions[rand.N(n)]
+			w.start(func() { s.act(due) })
+		}
+		for ; leavesDue >= 1; leavesDue-- {
+			w.start(func() { w.replaceOldest(due) })
+		}
+		for range w.AtOnce - int(w.pending.Load()) {
+			if n < w.order.Sessions {
+				w.start(w.grow)
+			} else if w.order.Verify && len(w.unverified) > 0 {
+				w.start(w.verify)
+			}
+		}
+		w.mu.Unlock()
+	}
+}
+
+// start runs a task in the background. The caller holds w.mu.
+func (w *worker) start(task func()) {
+	if w.pending.Load() >= pendingMax {
+		w.stats.addErrors("too many unanswered requests", 1)
+		return
+	}
+	w.pending.Add(1)
+	go func() {
+		defer w.pending.Add(-1)
+		task()
+	}()
+}
+
+// grow adds players, one at a time, until the population has the ordered size.
+func (w *worker) grow() {
+	for w.ctx.Err() == nil {
+		w.mu.Lock()
+		if len(w.sessions) >= w.order.Sessions {
+			w.mu.Unlock()
+			return
+		}
+		s := w.newSession()
+		w.mu.Unlock()
+		w.welcome(s, time.Now())
+	}
+}
+
+// replaceOldest makes the player who joined first leave, and a new player join.
+func (w *worker) replaceOldest(due time.Time) {
+	w.mu.Lock()
+	oldest := w.sessions[0]
+	w.sessions[0], w.sessions = nil, w.sessions[1:]
+	w.stats.Left++
+	s := w.newSession()
+	w.mu.Unlock()
+	oldest.busy.Lock()
+	oldest.disconnect()
+	oldest.busy.Unlock()
+	w.welcome(s, due)
+}
+
+// newSession adds a player who is busy until welcome has been called. The caller holds w.mu.
+func (w *worker) newSession() *session {
+	s := &session{worker: w, number: w.First + w.created*w.Stride}
+	s.busy.Lock()
+	w.created++
+	w.sessions = append(w.sessions, s)
+	return s
+}
+
+// welcome connects a new player whose arrival was scheduled for the given time.
+func (w *worker) welcome(s *session, due time.Time) {
+	defer s.busy.Unlock()
+	s.join()
+	w.record(func(t *stats) { t.Latencies["join"] = append(t.Latencies["join"], time.Since(due)) })
+}
+
+// verify reads acknowledged writes back until none is left. It logs in as each writer without
+// creating the account, so a lost account is an error too.
+func (w *worker) verify() {
+	s := &session{worker: w}
+	s.device.Dial = w.dialers[0] // the first node is never killed
+	defer s.device.Close()
+	for next, ok := w.takeWrite(); ok; next, ok = w.takeWrite() {
+		s.number = next.player
+		s.device.Logout()
+		ctx, cancel := context.WithTimeout(w.ctx, requestTimeout)
+		stored, err := false, s.login(ctx, false)
+		if err == nil {
+			stored, err = next.action.stored(s, ctx, next.n)
+		}
+		cancel()
+		w.record(func(t *stats) {
+			if err != nil {
+				t.addErrors("verify "+next.action.name+": "+err.Error(), 1)
+			} else if t.Verified++; !stored {
+				t.Lost++
+			}
+		})
+	}
+}
+
+func (w *worker) takeWrite() (next write, ok bool) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	if ok = len(w.unverified) > 0; ok {
+		next, w.unverified = w.unverified[0], w.unverified[1:]
+	}
+	return next, ok
+}
+
+// pickNode chooses a random node, like a load balancer without health checks.
+func (w *worker) pickNode() int { return rand.N(len(w.dialers)) }
+
+// record updates the stats while holding w.mu.
+func (w *worker) record(update func(*stats)) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	update(w.stats)
+}
+
+func (w *worker) fail(step string, err error) {
+	w.record(func(t *stats) { t.addErrors(step+": "+err.Error(), 1) })
+}
