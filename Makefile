@@ -100,9 +100,14 @@ fuzz: ## Fuzz every target for FUZZTIME (30s), one after the other
 		done; \
 	done
 
-soak: ## Run the simulation on SEEDS (2000) seeds, and real servers with a planted bug
+soak: ## Run the simulation on SEEDS (2000) seeds, and real servers with a planted bug; with MINUTES=30, check memory instead
+ifdef MINUTES
+	$(MAKE) build
+	bin/throng bench soak --minutes $(MINUTES)
+else
 	go test ./bench/faults/nemesis -tags planted -run PlantedBug -count=1 -v
 	go test ./shard/internal/sim -run Sim -count=1 -timeout 0 -v -sim.seeds $(SEEDS)
+endif
 
 mutants: ## Build each planted bug, and show how it is found
 	go test ./shard/internal/sim -run '^TestMutants$$' -count=1 -timeout 30m -v

@@ -57,10 +57,15 @@ func (t *Throng) Metrics(ctx context.Context) (map[string]float64, error) {
 	return parseMetrics(string(text))
 }
 
+// HeapProfile forces a garbage collection, and returns a profile of the heap in pprof's format.
+func (t *Throng) HeapProfile(ctx context.Context) ([]byte, error) {
+	return t.get(ctx, "/debug/pprof/heap?gc=1", ReadyWait)
+}
+
 // MetricsAfterGC is like Metrics, but first forces a garbage collection, so that the heap metrics
 // count only live objects.
 func (t *Throng) MetricsAfterGC(ctx context.Context) (map[string]float64, error) {
-	if _, err := t.get(ctx, "/debug/pprof/heap?gc=1", ReadyWait); err != nil {
+	if _, err := t.HeapProfile(ctx); err != nil {
 		return nil, err
 	}
 	return t.Metrics(ctx)

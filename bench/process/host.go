@@ -24,6 +24,7 @@ type Own struct {
 	Limits  bool      // keep the server's default rate limits
 	Admin   bool      // open a single server's admin port
 	Serve   []string  // the subcommand that runs a single server; defaults to serve
+	Env     []string  // extra environment variables for a single server
 }
 
 // Selection chooses between a server that the benchmark starts and an external server. An external
@@ -86,7 +87,7 @@ func (o *Own) start(ctx context.Context, h *Host) (*Throng, error) {
 		return nil, err
 	}
 	options := ThrongOptions{Program: o.Program, Dir: dir, Heap: o.Heap, Args: o.Args, Log: o.Log,
-		Limits: o.Limits, Serve: o.Serve}
+		Limits: o.Limits, Serve: o.Serve, Env: o.Env}
 	if o.Admin {
 		places, err := Loopback(1)
 		if err != nil {

@@ -44,6 +44,7 @@ type ThrongOptions struct {
 	KeyFile   string         // defaults to the server key in the data directory
 	Serve     []string       // the subcommand that runs the server; defaults to serve
 	Args      []string       // more arguments for the server
+	Env       []string       // more environment variables, unless Heap is set
 	Namespace *lan.Namespace // nil for this process's network
 	Log       io.Writer      // optional; receives the server's log unless Heap is set
 	// Limits keeps the server's default rate limits. They are normally turned off, because a
@@ -156,7 +157,7 @@ func (t *Throng) command() Command {
 		c.Args = append(c.Args,
 			"--session-requests-per-second", "0", "--user-requests-per-second", "0")
 	}
-	c.Args = append(c.Args, t.options.Args...)
+	c.Args, c.Env = append(c.Args, t.options.Args...), t.options.Env
 	if t.options.Heap {
 		c.Env, c.Stderr = []string{"GODEBUG=gctrace=1"}, t.heap.writer()
 	}

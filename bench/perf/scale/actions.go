@@ -126,9 +126,13 @@ func (s *session) message(n int) string {
 }
 
 func (s *session) chat(ctx context.Context, n int) error {
+	return s.say(ctx, s.channel(s.number), n)
+}
+
+func (s *session) say(ctx context.Context, channel string, n int) error {
 	content := `{"text":"` + s.message(n) + `"}`
 	return s.send(ctx, "channel_message_send",
-		fmt.Sprintf(`{"channel_id":%q,"content":%q}`, s.channel(s.number), content),
+		fmt.Sprintf(`{"channel_id":%q,"content":%q}`, channel, content),
 		`"channel_message_ack"`)
 }
 

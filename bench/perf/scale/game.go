@@ -17,6 +17,8 @@ type Game struct {
 	RoomSize int           // players in a chat room
 	Active   float64       // percentage of the online players that acts in each activePeriod
 	Stay     time.Duration // length of a session; 0 turns churn off
+	// AllFeatures makes players use soakActions, and a leaderboard per cohort.
+	AllFeatures bool
 }
 
 const (
@@ -30,7 +32,12 @@ func (g *Game) login(player int) string { return fmt.Sprintf("%s-%09d", g.Name, 
 // follow friends that another load process simulates.
 func (g *Game) user(player int) grid.ID { return grid.UserID(wire.ProviderCustom, g.login(player)) }
 
-func (g *Game) board(player int) string { return fmt.Sprintf("%s-%d", g.Name, player%boards) }
+func (g *Game) board(player int) string {
+	if g.AllFeatures {
+		return fmt.Sprintf("%s-%d", g.Name, player/cohortSize)
+	}
+	return fmt.Sprintf("%s-%d", g.Name, player%boards)
+}
 
 // spacing is the difference between the numbers of friends, and of a room's members. They join at
 // different times, as real players do, but close enough to be online together.

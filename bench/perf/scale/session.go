@@ -27,6 +27,7 @@ type session struct {
 	device player.Device
 	node   int // index of the node that the device uses
 	joined bool
+	acts   uint32 // actions so far
 }
 
 // join connects the player, trying random nodes until it succeeds or the run ends. It returns when
@@ -63,7 +64,15 @@ func (s *session) disconnect() {
 	}
 }
 
-// act performs a random action that was scheduled for the given time.
+// nextAction chooses what the player does next. The caller holds s.busy.
+func (s *session) nextAction() *action {
+	if s.acts++; s.AllFeatures {
+		return &soakActions[(s.number+int(s.acts))%len(soakActions)]
+	}
+	return pickAction(rand.N(100))
+}
+
+// act performs an action that was scheduled for the given time.
 func (s *session) act(due time.Time) {
 	s.busy.Lock()
 	defer s.busy.Unlock()
@@ -72,7 +81,7 @@ func (s *session) act(due time.Time) {
 	}
 	ctx, cancel := context.WithTimeout(s.ctx, requestTimeout)
 	defer cancel()
-	a, n := pickAction(rand.N(100)), int(s.lastWrite.Add(1))
+	a, n := s.nextAction(), int(s.lastWrite.Add(1))
 	err := s.login(ctx, false) // renews a token that is about to expire
 	if err == nil {
 		err = a.do(s, ctx, n)

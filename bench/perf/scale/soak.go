@@ -1,0 +1,126 @@
+package scale
+
+import (
+	"cmp"
+	"context"
+	_ "embed" // for soak.lua
+	"fmt"
+	"os"
+	"path/filepath"
+	"regexp"
+	"strconv"
+	"time"
+
+	"github.com/thronggrid/throng/bench/load"
+	"github.com/thronggrid/throng/bench/runner"
+)
+
+//go:embed soak.lua
+var soakModule string
+
+// Soak configures a long run on one node, which checks that departed players leave nothing in
+// memory except their accounts.
+type Soak struct {
+	Options
+	Minutes float64
+}
+
+// SoakDefaults returns the default options: 100 new players a second, who act once on average. The
+// caller must set Sockets.
+func SoakDefaults() Soak {
+	o := Soak{Defaults(), 30}
+	o.Sessions, o.Stay, o.Active, o.AllFeatures = 1000, 10*time.Second, 100, true
+	return o
+}
+
+const (
+	sampleEvery = 20 * time.Second
+	// heapSampling makes the server's heap profile accurate to about 0.5 MiB.
+	heapSampling = "GODEBUG=memprofilerate=8192"
+)
+
+// sample is the server's memory at one moment of a soak.
+type sample struct {
+	at       time.Duration      // since players began to leave
+	departed float64            // players so far
+	heap     map[string]float64 // live bytes by part; see partOf
+	state    map[string]float64 // the server's estimate of its bytes, by kind of state
+}
+
+// Run runs the soak. It is a runner.Func.
+func (o *Soak) Run(ctx context.Context, r *runner.Runner) error {
+	module, err := r.TempFile("soak.lua", soakModule)
+	if err != nil {
+		return err
+	}
+	r.Config.Args = append(r.Config.Args, "--lua-dir", filepath.Dir(module))
+	r.Config.Env = append(r.Config.Env, heapSampling)
+	b, err := o.start(ctx, r)
+	if err != nil {
+		return err
+	}
+	soak := func(ctx context.Context) error { return b.soak(ctx, load.Seconds(60*o.Minutes)) }
+	return runner.Steps(ctx, soak, b.checkPlay, b.verify, b.writePage)
+}
+
+// soak replaces players for the given time, and judges the server's memory.
+func (b *bench) soak(ctx context.Context, length time.Duration) error {
+	if _, err := b.fill(ctx, "join", b.Sessions); err != nil {
+		return err
+	}
+	var samples []sample
+	var failed error
+	began, next := b.usage(), time.Duration(0)
+	_, err := b.phase(ctx, "play", order{Sessions: b.Sessions, Play: true}, func(now status) bool {
+		s := sample{at: time.Since(began.at), departed: float64(now.Stats.Left)}
+		if s.at >= min(next, length) {
+			failed = b.sample(ctx, &s)
+			samples, next = append(samples, s), s.at+sampleEvery
+		}
+		return s.at >= length || failed != nil
+	})
+	if err = cmp.Or(failed, err); err != nil {
+		return err
+	}
+	b.Metric("server CPU", b.usage().cores(began), "cores")
+	b.Metric("peak RSS", b.usage().peak/(1<<20), "MiB")
+	judge(b.Report, samples)
+	_, err = b.fill(ctx, "play", b.Sessions)
+	return err
+}
+
+var stateMetric = regexp.MustCompile(`(?m)^throng_state_memory_bytes\{kind="(\w+)"\} (\S+)$`)
+
+// sample measures the server's memory. It saves the heap profile if there is a report directory.
+func (b *bench) sample(ctx context.Context, s *sample) error {
+	profile, err := b.Server.HeapProfile(ctx)
+	if err == nil {
+		s.heap, err = heapParts(profile)
+	}
+	if err == nil && b.PageDir != "" {
+		name := fmt.Sprintf("heap-%03d.pprof", int(s.at.Minutes()))
+		err = os.WriteFile(filepath.Join(b.PageDir, name), profile, 0o644)
+	}
+	if err != nil {
+		return fmt.Errorf("profile the heap: %w", err)
+	}
+	metrics, err := b.Server.Get(ctx, "/metrics")
+	s.state = map[string]float64{}
+	for _, m := range stateMetric.FindAllStringSubmatch(string(metrics), -1) {
+		s.state[m[1]], _ = strconv.ParseFloat(m[2], 64)
+	}
+	b.Logf("%s players have left; live heap in MiB: accounts %.1f, storage caches %.1f, rest %.1f",
+		count(int(s.departed)), s.accounts()/(1<<20), s.caches()/(1<<20), s.rest()/(1<<20))
+	return err
+}
+
+func (s *sample) accounts() float64 { return s.heap[accountsPart] }
+func (s *sample) caches() float64   { return s.heap[cachesPart] }
+
+// rest returns the live heap without accounts and storage caches.
+func (s *sample) rest() (bytes float64) {
+	for _, n := range s.heap {
+		bytes += n
+	}
+	return bytes - s.accounts() - s.caches()
+}
