@@ -2,8 +2,8 @@
 // which imports only the ones listed before it:
 //
 //	listen       accepts connections on the event loops
-//	httpserver   serves HTTP connections on goroutines
-//	conns        manages other connections: framing, buffering and closing
+//	httpserver   parses HTTP requests and runs their handlers
+//	conns        manages connections: framing, buffering and closing
 //	broadcast    fans pushes out to the members of a stream
 //	sessions     handles the handshake, authentication and resumption
 //	requests     dispatches frames to operations and sends the replies

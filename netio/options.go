@@ -63,9 +63,12 @@ type Options struct {
 	TLS *tls.Config
 
 	// HTTP serves requests whose path has a prefix in HTTPPaths. Other requests are rejected,
-	// except WebSocket upgrades.
+	// except WebSocket upgrades. GET /healthcheck runs on an event loop and must not block.
 	HTTP      http.Handler
 	HTTPPaths []string
+
+	HTTPBodyBytesMax int           // size limit of a request body; default 1 MiB
+	HTTPIdleTimeout  time.Duration // time limit between requests; default 2 min
 
 	Limits *Limits // if nil, DefaultLimits is used
 
@@ -129,7 +132,7 @@ func (o *Options) Validate() error {
 	for _, n := range []int{
 		o.Loops, o.ConnectionsMax, o.FrameBytesMax, o.MessageBytesMax, o.OutBytesMax,
 		o.ReadsPerTurn, o.UnauthenticatedMax, o.Workers, o.PendingMax,
-		int(o.PingAfter), int(o.Grace),
+		int(o.PingAfter), int(o.Grace), o.HTTPBodyBytesMax, int(o.HTTPIdleTimeout),
 	} {
 		if n < 0 {
 			return fmt.Errorf("a limit of %d: leave it 0 for the default", n)
@@ -168,6 +171,8 @@ func (o *Options) defaults() {
 	o.Workers = cmp.Or(o.Workers, 2*runtime.NumCPU())
 	o.HelloTimeout = cmp.Or(o.HelloTimeout, 10*time.Second)
 	o.PingAfter = cmp.Or(o.PingAfter, 30*time.Second)
+	o.HTTPBodyBytesMax = cmp.Or(o.HTTPBodyBytesMax, 1<<20)
+	o.HTTPIdleTimeout = cmp.Or(o.HTTPIdleTimeout, 2*time.Minute)
 	o.Grace = cmp.Or(o.Grace, time.Minute)
 	o.ReconnectAfter = cmp.Or(o.ReconnectAfter, 500*time.Millisecond)
 	o.Agent = cmp.Or(o.Agent, "throng")
@@ -192,8 +197,8 @@ func (s *Server) connOptions(p *websocket.Policy) conns.Options {
 		OutBytesMax: o.OutBytesMax, ReadsPerTurn: o.ReadsPerTurn,
 		HelloTimeout: o.HelloTimeout, PingAfter: o.PingAfter, ReconnectAfter: o.ReconnectAfter,
 		WebSocket: p, Detect: o.Detect, TLS: o.TLS, HTTP: s.http,
-		Enroll: func(c net.Conn, context any) error { return listen.Enroll(s.engine, c, context) },
-		Now:    s.calls.Now, Logger: o.Logger, KernelEndsUnread: listen.KernelEndsUnread,
+		HTTPIdleTimeout: o.HTTPIdleTimeout,
+		Now:             s.calls.Now, Logger: o.Logger, KernelEndsUnread: listen.KernelEndsUnread,
 	}
 }
 

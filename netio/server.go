@@ -2,7 +2,9 @@ package netio
 
 import (
 	"context"
+	"errors"
 	"fmt"
+	"io"
 	"math"
 	"net"
 	"sync"
@@ -78,8 +80,8 @@ func Start(o Options) (*Server, error) {
 		return nil, fmt.Errorf("start the event loops: %w", err)
 	}
 	if o.HTTP != nil {
-		s.http = httpserver.New(
-			httpserver.Options{Handler: o.HTTP, Paths: o.HTTPPaths, Logger: o.Logger})
+		s.http = httpserver.New(httpserver.Options{Handler: o.HTTP, Paths: o.HTTPPaths,
+			BodyBytesMax: o.HTTPBodyBytesMax, Logger: o.Logger})
 	}
 	s.conns = conns.New(s.running, s.connOptions(policy))
 	s.sessions = sessions.New(s.conns, s.sessionOptions())
@@ -133,8 +135,11 @@ func (s *events) OnTraffic(c gnet.Conn) gnet.Action {
 	return gnet.None
 }
 
-func (s *events) OnClose(c gnet.Conn, _ error) gnet.Action {
+func (s *events) OnClose(c gnet.Conn, err error) gnet.Action {
 	if k, ok := c.Context().(*requests.Conn); ok {
+		if errors.Is(err, io.EOF) && k.KeepForResponses() {
+			return gnet.None
+		}
 		k.Closed()
 	}
 	s.conns.Ended()
@@ -158,7 +163,7 @@ func (s *Server) stop() {
 		if err := s.engine.Stop(); err != nil {
 			s.options.Logger.Warn("the event loops have ended with an error", "error", err)
 		}
-		s.http.Close() // safe now that the loops cannot pass on more HTTP connections
+		s.http.Close()
 		s.fan.Close()
 		s.stopped()
 		s.conns.Wait()

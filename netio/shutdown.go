@@ -12,7 +12,6 @@ import (
 // deadline, because a write to a shard without a quorum never completes.
 func (s *Server) Shutdown(ctx context.Context) error {
 	s.conns.Leave()
-	s.http.Shutdown(ctx)
 	var err error
 	select {
 	case <-s.conns.Empty():
@@ -28,8 +27,4 @@ func (s *Server) Shutdown(ctx context.Context) error {
 // Isolate(true) closes all connections and rejects new ones until Isolate(false) is called. A node
 // isolates itself when it loses contact with its cluster, because other nodes may take over its
 // sessions.
-func (s *Server) Isolate(isolated bool) {
-	if s.conns.Isolate(isolated) {
-		s.http.KeepAlive(!isolated)
-	}
-}
+func (s *Server) Isolate(isolated bool) { s.conns.Isolate(isolated) }

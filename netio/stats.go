@@ -40,13 +40,20 @@ type Stats struct {
 	Silent        uint64 // connections closed after a ping timeout
 	Panics        uint64 // recovered panics
 
+	HTTPIdle     int64  // HTTP connections between requests
+	HTTPRequests int    // HTTP requests in flight; a large request counts as several
+	HTTPBytes    int    // memory used by incomplete HTTP requests and unsent responses
+	HTTPEvicted  uint64 // HTTP connections closed to make room for new connections
+	HTTPShed     uint64 // HTTP requests refused because of a limit on requests or memory
+
 	LoopsStuck int           // unresponsive event loops
 	Jobs       int           // jobs waiting for a worker
 	Broadcasts meter.Reading // duration of each broadcast in µs
 }
 
-// Full reports whether the connection limit has been reached.
-func (t *Stats) Full() bool { return t.Connections >= int64(t.Limit) }
+// Full reports whether the connection limit has been reached. Idle HTTP connections do not count,
+// because they are closed to make room.
+func (t *Stats) Full() bool { return t.Connections-t.HTTPIdle >= int64(t.Limit) }
 
 // Stats returns the server's current connection, request and push statistics.
 func (s *Server) Stats() Stats {
@@ -59,6 +66,7 @@ func (s *Server) Stats() Stats {
 		Panics: all.Panics.Load(),
 	}
 	t.Totals = s.calls.Telemetry.Totals()
+	t.HTTPRequests, t.HTTPBytes = s.conns.HTTPUsage()
 	fan := s.fan.Stats()
 	t.Broadcasts, t.PushesLost = fan.Took, fan.Lost
 	t.Jobs = s.requests.Waiting() + s.sessions.Checking()
@@ -86,6 +94,9 @@ func (s *Server) Stats() Stats {
 		t.PushesLost += conns.PushesLost.Load()
 		t.WebSockets += conns.WebSockets.Load()
 		t.Unread += conns.Unread.Load()
+		t.HTTPIdle += conns.HTTPIdle.Load()
+		t.HTTPEvicted += conns.HTTPEvicted.Load()
+		t.HTTPShed += conns.HTTPShed.Load()
 		t.FramesIn += conns.FramesIn.Load()
 		t.BytesIn += conns.BytesIn.Load()
 		t.FramesOut += conns.FramesOut.Load()

@@ -14,6 +14,7 @@ type Limits struct {
 	ConnectionsMax     int // 0 derives it from the open file limit
 	UnauthenticatedMax int
 	HelloTimeout       time.Duration
+	HTTPIdleTimeout    time.Duration
 	OutgoingBytesMax   int
 	PendingRequestsMax int
 
@@ -55,6 +56,10 @@ func (l *Limits) keys() []Key {
 		Name:  "hello_timeout",
 		Doc:   "`time` that a client has to authenticate after connecting",
 		value: span(&l.HelloTimeout, 10*time.Second, time.Second, 5*time.Minute, ""),
+	}, {
+		Name:  "http_idle_timeout",
+		Doc:   "`time` that a client's HTTP connection stays open between requests",
+		value: span(&l.HTTPIdleTimeout, 2*time.Minute, time.Second, 7*24*time.Hour, ""),
 	}, {
 		Name: "outgoing_bytes_max",
 		Doc: "maximum `size` of unsent data per client before the client is disconnected. " +

@@ -220,6 +220,8 @@ func (n *Node) edgeOptions(s grid.Services) netio.Options {
 		ConnectionsMax:     c.Limits.ConnectionsMax,
 		UnauthenticatedMax: c.Limits.UnauthenticatedMax,
 		HelloTimeout:       c.Limits.HelloTimeout,
+		HTTPIdleTimeout:    c.Limits.HTTPIdleTimeout,
+		HTTPBodyBytesMax:   nakama.BodyBytesMax,
 		OutBytesMax:        c.Limits.OutgoingBytesMax,
 		PendingMax:         c.Limits.PendingRequestsMax,
 	}

@@ -66,6 +66,11 @@ func (t *addresses) remove(n network) {
 
 // tooMany reports whether count exceeds the connection limit for the peer's network.
 func (m *Limits) tooMany(count int64, peer netip.Addr) bool {
-	return m.PerNetwork > 0 && count > m.PerNetwork && !m.Exempt.Has(peer) &&
-		!m.Proxies.Has(peer) // a proxy is exempt, because its client's address is not known yet
+	return count > m.PerNetwork && m.applyTo(peer)
+}
+
+// applyTo reports whether per-address limits apply to the peer. A proxy is exempt, because its
+// client's address is not known yet.
+func (m *Limits) applyTo(peer netip.Addr) bool {
+	return m.PerNetwork > 0 && !m.Exempt.Has(peer) && !m.Proxies.Has(peer)
 }

@@ -4,13 +4,15 @@ import (
 	"github.com/panjf2000/gnet/v2"
 )
 
-// State is a connection's lifecycle stage. It only advances.
+// State is a connection's lifecycle stage. It only advances, except that a WebSocket upgrade takes
+// a connection from HTTP back to Fresh.
 type State uint8
 
 const (
 	Fresh      State = iota // waiting for the client's hello
 	Greeting                // opening the session; requests wait
 	Open                    // serves requests
+	HTTP                    // serves HTTP requests and has no session
 	Leaving                 // goodbye sent; ignores input but finishes pending requests
 	HalfClosed              // the sending side is shut down; waiting for the client to close
 	Gone                    // closed
@@ -26,7 +28,7 @@ type Conn struct {
 	ws     *webSocket // nil for raw TCP
 
 	need     int32  // input bytes required before parsing again
-	deadline uint32 // tick at which a handshake, slow reader or close times out
+	deadline uint32 // tick at which the connection's current wait times out
 	Links    int32  // head of the list of unsent broadcasts, set by the Handler; 0 if empty
 	Writes   uint8  // write requests that are not answered yet
 	Jobs     uint8  // worker jobs and other deferred replies in flight

@@ -18,6 +18,10 @@ type LoopCounts struct {
 	PushesLost  atomic.Uint64 // pushes dropped because the client was not reading
 	Panics      atomic.Uint64 // recovered panics
 
+	HTTPIdle    atomic.Int64  // HTTP connections between requests
+	HTTPEvicted atomic.Uint64 // HTTP connections closed to make room for new connections
+	HTTPShed    atomic.Uint64 // HTTP requests refused because a quota was used up
+
 	FramesIn, BytesIn, FramesOut, BytesOut atomic.Uint64
 }
 

@@ -24,9 +24,9 @@
 //   - A TLS handshake runs on its own goroutine, fed by the loop; afterwards the loop encrypts
 //     and decrypts (tls.go, package secure). During the handshake, a goodbye simply closes the
 //     connection.
-//   - Other HTTP requests may block, so their sockets move to goroutines (handover.go, package
-//     httpserver). They still count towards all limits, and return to a loop on a WebSocket
-//     upgrade.
+//   - Other HTTP requests are received on the loop and handled on pooled goroutines, one at a
+//     time per connection (http.go, package httpserver). Between requests, the connection is only
+//     an entry in a list (http_timeouts.go).
 //
 // # Admission
 //
@@ -51,6 +51,7 @@
 //	Loop, Conn    owned by the loop's goroutine
 //	Loop.Inbox    guarded by its mutex
 //	addresses     guarded by its mutex
+//	quota         guarded by its mutex
 //	Limits        immutable; replaced as a whole
 //	secure.Conn   owned by the loop; the handshake goroutine uses a mutex-guarded transport
 //	Server.mu     guards the list of loops; lock it before any Inbox
@@ -68,6 +69,8 @@
 //	    frames from one TakePush call.
 //	I5  JobsMax, ConnectionsMax, UnauthenticatedMax and RejectedMax bound the server's jobs
 //	    and its open, unauthenticated and rejected connections.
+//	I6  Quotas bound the HTTP requests in flight, and the memory of incomplete requests
+//	    and unsent responses (http_limits.go).
 //
 // # Failures
 //

@@ -11,11 +11,6 @@ import (
 // k.
 func (l *Loop) Open(c gnet.Conn, k *Conn, owner any) {
 	k.socket, k.loop = c, l
-	if r, is := c.Context().(*returned); is {
-		c.SetContext(owner)
-		k.resume(r)
-		return
-	}
 	s := l.server
 	full := s.checkRoom(k, s.Counts.Open.Add(1))
 	l.table.add(k)
@@ -49,6 +44,9 @@ func (k *Conn) Closed() {
 	if k.State < Open {
 		l.unauthenticatedCount--
 	}
+	if k.State == HTTP {
+		k.releaseHTTP()
+	}
 	l.handler.Closed(k)
 	k.State = Gone
 	if c, is := k.socket.(*secure.Conn); is {
@@ -62,7 +60,7 @@ func (k *Conn) Closed() {
 	k.socket = nil
 }
 
-// Ended decrements the open connection count. For a connection on a loop, call it after Closed.
+// Ended decrements the open connection count. Call it after Closed.
 func (s *Server) Ended() {
 	s.Counts.Open.Add(-1)
 	s.checkEmpty()

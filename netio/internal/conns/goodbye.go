@@ -3,6 +3,8 @@ package conns
 import (
 	"cmp"
 
+	"github.com/panjf2000/gnet/v2"
+
 	"github.com/thronggrid/throng/netio/internal/secure"
 	"github.com/thronggrid/throng/netio/wire"
 )
@@ -15,7 +17,7 @@ func (k *Conn) Goodbye(r wire.Reason) {
 
 // GoodbyeWith is like Goodbye but allows a custom text or reconnect delay.
 func (k *Conn) GoodbyeWith(g wire.Goodbye) {
-	if k.inHandshake() {
+	if k.State == HTTP || k.inHandshake() {
 		k.close()
 		return
 	}
@@ -48,13 +50,25 @@ func (k *Conn) stopServing() {
 
 // close closes the connection immediately, without sending a goodbye frame.
 func (k *Conn) close() {
-	if k.State != Gone {
-		c := k.socket
-		if s, is := c.(*secure.Conn); is {
-			c = s.Conn
-		}
-		k.loop.events.Close(c) // gnet calls k.Closed
+	if k.State == Gone {
+		return
 	}
+	c := k.rawSocket()
+	if w, is := c.(*writeOnlySocket); is {
+		w.close()
+		k.Closed()
+		k.loop.server.Ended()
+		return
+	}
+	k.loop.events.Close(c) // gnet calls k.Closed
+}
+
+// rawSocket returns the connection's socket, below any TLS.
+func (k *Conn) rawSocket() gnet.Conn {
+	if s, is := k.socket.(*secure.Conn); is {
+		return s.Conn
+	}
+	return k.socket
 }
 
 // drop sends a goodbye and closes the connection immediately, even if the client has unread output.
@@ -126,6 +140,10 @@ func (l *Loop) goodbyeAll(why wire.Reason) {
 		l.now = k
 		switch {
 		case k.Is(turned):
+		case k.State == HTTP:
+			if l.http.active[k] == nil { // an active connection closes after its response
+				k.closeIdle()
+			}
 		case k.State == Fresh && k.ws == nil: // its protocol has not been detected yet
 			k.reject(wire.Goodbye{Reason: why})
 			k.serve()

@@ -65,6 +65,8 @@ type Loop struct {
 	parked  connQueue // connections whose input waits for the next iteration
 	stalled connQueue // connections whose client does not read
 
+	http httpLoop
+
 	results        []job // finished worker jobs
 	resultsHandled int   // index of the next finished job to handle
 
@@ -88,17 +90,19 @@ type Loop struct {
 // queues.
 type Inbox struct {
 	sync.Mutex
-	Closed   bool  // the loop has stopped
-	posted   bool  // a call to Loop.Run is scheduled
-	results  []job // finished worker jobs
-	shutdown bool  // disconnect all clients because the server is stopping
-	cut      bool  // disconnect all clients because the node is isolated
+	Closed   bool        // the loop has stopped
+	posted   bool        // a call to Loop.Run is scheduled
+	results  []job       // finished worker jobs
+	handled  []*httpConn // HTTP requests whose responses are ready
+	shutdown bool        // disconnect all clients because the server is stopping
+	cut      bool        // disconnect all clients because the node is isolated
 }
 
 // Init initialises the loop, registers it with s and starts the goroutine that wakes the loop.
 func (l *Loop) Init(s *Server, e gnet.EventLoop, h Handler) {
 	l.server, l.events, l.handler = s, e, h
 	l.waker, l.Budget = newWaker(), s.options.ReadsPerTurn
+	l.http.active = make(map[*Conn]*httpConn)
 	s.addLoop(l)
 	s.wakers.Go(l.runWaker)
 }
@@ -141,7 +145,9 @@ func (l *Loop) Run(context.Context) error {
 	defer l.recoverPanic()
 	l.Budget = l.server.options.ReadsPerTurn
 	l.takeInbox()
-	if l.handler.Turn(l.handleTicks()) || len(l.results) > 0 || l.parked.len() > 0 {
+	l.evictExcess()
+	if l.handler.Turn(l.handleTicks()) || len(l.results) > 0 || l.parked.len() > 0 ||
+		len(l.http.handled) > 0 {
 		l.waker.wake()
 	}
 	if l.stalled.len() > 0 {
@@ -157,13 +163,16 @@ func (l *Loop) takeInbox() {
 	if len(l.results) == 0 {
 		l.results, l.Inbox.results = l.Inbox.results, l.results
 	}
+	l.http.handled = append(l.http.handled, l.Inbox.handled...)
+	clear(l.Inbox.handled)
+	l.Inbox.handled = l.Inbox.handled[:0]
 	shutdown := l.Inbox.shutdown && !l.Shutdown
 	cut := l.Inbox.cut
 	l.Inbox.cut = false
 	l.Inbox.Unlock()
 	switch {
 	case shutdown:
-		l.Shutdown = true
+		l.Shutdown, l.http.stopAt = true, l.after(httpStopTimeout)
 		l.goodbyeAll(wire.Shutdown)
 	case cut:
 		l.goodbyeAll(wire.CutOff)

@@ -33,7 +33,9 @@ func (s *Server) checkRoom(k *Conn, open int64) (why string) {
 	if why = s.countConn(k.socket.RemoteAddr()); why != "" {
 		return why
 	}
-	if open <= int64(s.options.ConnectionsMax) || k.loop.evictOldest(s.tooMany()) {
+	l, excess := k.loop, open-int64(s.options.ConnectionsMax)
+	if excess <= 0 || l.evictIdle() || s.evictElsewhere(excess) || l.evictOldest(s.tooMany()) ||
+		l.evictSlowSender() {
 		return ""
 	}
 	s.Counts.OverLimit.Add(1)

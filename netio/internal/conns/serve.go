@@ -26,6 +26,10 @@ func (k *Conn) serveBytes() {
 		}
 		return
 	}
+	if k.State == HTTP {
+		k.receiveHTTP()
+		return
+	}
 	if k.Is(turned) {
 		k.sendRejection()
 		return
@@ -74,7 +78,11 @@ func (k *Conn) serveBytes() {
 	case foreign && !secured && speaksTLS:
 		used = k.refusePlain(b)
 	case foreign && websocket.IsHTTP(b):
-		used = k.upgrade(b)
+		if l.server.options.HTTP.Serves(websocket.Path(b)) {
+			k.beginHTTP()
+			return
+		}
+		used = k.upgradeWebSocket(b)
 	default:
 		used, foreign = k.frames(b), false
 	}
@@ -106,7 +114,7 @@ func (k *Conn) Pause() { k.Mark(parked, true) }
 
 // ServeWaiting does the work that earlier loop iterations postponed. It checks whether slow readers
 // have caught up, serves buffered requests until l.Budget is used up, and then handles finished
-// worker jobs.
+// worker jobs and HTTP requests.
 func (l *Loop) ServeWaiting() {
 	for range min(l.stalled.len(), stalledTurn) {
 		if k := l.table.get(l.stalled.take()); k != nil {
@@ -119,6 +127,7 @@ func (l *Loop) ServeWaiting() {
 		}
 	}
 	l.handleResults()
+	l.sendResponses()
 }
 
 // ServeParked resumes a paused connection and serves its buffered input.

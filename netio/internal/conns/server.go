@@ -4,7 +4,6 @@ import (
 	"context"
 	"crypto/tls"
 	"log/slog"
-	"net"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -31,11 +30,10 @@ type Options struct {
 	Detect             Detect             // recognises other WebSocket protocols
 	TLS                *tls.Config        // if set, all clients must use TLS
 	HTTP               *httpserver.Server // serves HTTP requests; if nil, they are rejected
-	// Enroll adds c to an event loop with the given gnet context and waits until Loop.Open has run.
-	Enroll           func(c net.Conn, context any) error
-	KernelEndsUnread bool         // the kernel ends connections whose clients do not read
-	Now              func() int64 // nanoseconds since an arbitrary epoch; never 0
-	Logger           *slog.Logger
+	HTTPIdleTimeout    time.Duration      // how long an HTTP connection stays open between requests
+	KernelEndsUnread   bool               // the kernel ends connections whose clients do not read
+	Now                func() int64       // nanoseconds since an arbitrary epoch; never 0
+	Logger             *slog.Logger
 }
 
 // Limits holds the limits that can change at run time.
@@ -53,6 +51,7 @@ type Server struct {
 	wakers     sync.WaitGroup  // the goroutines that wake each loop
 	addresses  addresses
 	handshakes chan struct{} // semaphore for TLS handshakes
+	http       httpQuotas
 	Counts     ServerCounts
 
 	left    atomic.Bool   // set once Leave has started the shutdown
@@ -72,6 +71,7 @@ type Server struct {
 func New(running context.Context, o Options) *Server {
 	s := &Server{options: o, running: running, empty: make(chan struct{}),
 		handshakes: make(chan struct{}, HandshakesMax)}
+	s.http.init()
 	s.SetLimits(&Limits{})
 	return s
 }
@@ -111,14 +111,12 @@ func (s *Server) Leave() {
 // Empty returns a channel that is closed once Leave has been called and no connection remains.
 func (s *Server) Empty() <-chan struct{} { return s.empty }
 
-// Isolate(true) closes all connections and rejects new ones until Isolate(false) is called. It
-// reports whether the setting changed.
-func (s *Server) Isolate(isolated bool) (changed bool) {
+// Isolate(true) closes all connections and rejects new ones until Isolate(false) is called.
+func (s *Server) Isolate(isolated bool) {
 	was := s.cut.Swap(isolated)
 	if !was && isolated {
 		s.notify(func(i *Inbox) { i.cut = true })
 	}
-	return was != isolated
 }
 
 // closing returns the reason why new connections are currently rejected, or 0 if they are accepted.

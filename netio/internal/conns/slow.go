@@ -10,6 +10,10 @@ func (k *Conn) checkStalled() {
 	l := k.loop
 	l.now = k
 	k.Mark(stalled, false)
+	if k.State == HTTP {
+		k.resumeResponse()
+		return
+	}
 	waiting := k.Unread()
 	if k.Is(Choked) && waiting <= l.server.ChokeBytes() {
 		k.Mark(Choked, false)

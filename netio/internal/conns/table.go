@@ -14,17 +14,20 @@ const (
 
 // table maps connection numbers to a loop's connections.
 type table struct {
-	loop uint64 // the loop's number
-	rows []row
-	free []uint32
-	live int
+	loop  uint64 // the loop's number
+	rows  []row
+	free  []uint32
+	live  int
+	lists [waitLists]links // the last and first row of each waitList
 }
 
 type row struct {
 	conn       *Conn // nil if the row is free
 	generation uint32
-	silent     uint8 // idle sweeps since the last input; see keepalive.go
-	answers    bool  // the client answers pings
+	silent     uint8    // idle sweeps since the last input; see keepalive.go
+	answers    bool     // the client answers pings
+	list       waitList // the list that the row is on, if any
+	links
 }
 
 // add inserts k and assigns its number.

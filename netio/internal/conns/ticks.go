@@ -1,5 +1,13 @@
 package conns
 
+import "time"
+
+// after returns the first tick at which at least d will have passed.
+func (l *Loop) after(d time.Duration) uint32 {
+	tick := l.server.options.HelloTimeout / ticksPerHello
+	return l.tick + 1 + uint32(min((d+tick-1)/tick, 1<<30))
+}
+
 // timedOut reports whether a connection's deadline has passed.
 func (k *Conn) timedOut() bool { return int32(k.loop.tick-k.deadline) >= 0 }
 
@@ -13,6 +21,7 @@ func (l *Loop) handleTicks() (ticked bool) {
 		l.makeRoom()
 		l.expireRejections()
 		l.expireHellos()
+		l.expireHTTP()
 		l.endLeaving()
 	}
 	if passed > 0 {

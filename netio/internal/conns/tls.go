@@ -1,6 +1,8 @@
 package conns
 
 import (
+	"errors"
+	"io"
 	"net/http"
 
 	"github.com/thronggrid/throng/netio/internal/secure"
@@ -84,7 +86,13 @@ func (k *Conn) serveSecured(c *secure.Conn) {
 	if k.State != Gone {
 		k.serveBytes()
 	}
-	if err != nil {
+	if err == nil {
+		return
+	}
+	if h := k.loop.http.active[k]; h != nil && errors.Is(err, io.EOF) {
+		c.DiscardAll()
+		h.endInput()
+	} else {
 		k.close()
 	}
 }

@@ -23,15 +23,6 @@ type webSocket struct {
 	text       string
 }
 
-// upgrade handles an initial HTTP request and returns the bytes consumed.
-func (k *Conn) upgrade(b []byte) (used int) {
-	if k.loop.server.options.HTTP.Serves(websocket.Path(b)) {
-		k.serveHTTP(b)
-		return len(b)
-	}
-	return k.upgradeWebSocket(b)
-}
-
 // upgradeWebSocket performs the WebSocket handshake and returns the bytes consumed.
 func (k *Conn) upgradeWebSocket(b []byte) (used int) {
 	l := k.loop

@@ -2,112 +2,124 @@ package httpserver
 
 import (
 	"bufio"
-	"io"
+	"bytes"
+	"errors"
+	"fmt"
 	"net/http"
-	"runtime/debug"
 	"strings"
-	"time"
+	"sync"
 )
 
 const (
-	// bufferBytes is how much a connection reads at a time.
-	bufferBytes = 4 << 10
-	// lingerTime is how long to wait before closing a connection whose client is still sending, so
-	// that the client can read the response.
-	lingerTime = 500 * time.Millisecond
+	headerBytesMax  = 20 << 10 // size limit of the request line and headers together
+	headerLineBytes = 96       // approximate memory used by a parsed header, besides its text
+
+	malformed = "the request is malformed or incomplete"
 )
 
-// serve handles requests until the connection closes or returns to an event loop.
-func (c *conn) serve() {
-	returned := false
-	defer func() {
-		if cause := recover(); cause != nil {
-			c.server.options.Logger.Error("panic while serving an HTTP request",
-				"cause", cause, "stack", string(debug.Stack()))
-		}
-		if c.server.release(c); !returned {
-			c.place.Leave()
-			_ = c.Close()
-		}
-	}()
-	c.in, c.response = bufio.NewReaderSize(c, bufferBytes), response{conn: c, header: http.Header{}}
-	for w := &c.response; ; {
-		switch r := c.readRequest(); {
-		case r == nil:
-		case strings.EqualFold(r.Header.Get("Upgrade"), "websocket"):
-			if returned = c.giveBack(r); returned {
-				return
-			}
-		default:
-			c.handle(r)
-		}
-		if w.finish(); c.body.err != io.EOF {
-			c.linger()
-		}
-		if w.closes || !c.await() {
-			return
-		}
+// readHead parses the request line and headers once they are complete. It returns Ready if the body
+// can be received next.
+func (x *Exchange) readHead() Step {
+	b := bytes.TrimLeft(x.in.Bytes(), "\r\n") // some clients end a body with an empty line
+	if x.in.Next(x.in.Len() - len(b)); len(b) == 0 {
+		return Idle
 	}
-}
-
-// await waits until another request begins.
-func (c *conn) await() bool {
-	now := time.Now()
-	c.reads.want(now, c.server.idleTimeout)
-	c.idle.Store(now.UnixNano())
-	// Keep-alive may have been disabled while this connection was busy. Only idle connections were
-	// closed then, so close this one now.
-	if c.server.closes.Load() {
-		return false
+	size := headSize(b[:min(len(b), headerBytesMax)], x.scanned)
+	switch {
+	case size > 0:
+	case len(b) >= headerBytesMax:
+		return x.Reject(http.StatusRequestHeaderFieldsTooLarge, "the request headers are too large")
+	case x.ended:
+		return x.Reject(http.StatusBadRequest, malformed)
+	default:
+		x.scanned = max(0, len(b)-len("\n\r"))
+		return Incomplete
 	}
-	const blanksMax = 4 // some clients end a body with an empty line
-	for range blanksMax + 1 {
-		b, err := c.in.Peek(1)
-		if err != nil {
-			return false
-		}
-		if b[0] != '\r' && b[0] != '\n' {
-			return c.idle.Swap(0) != dismissed
-		}
-		_, _ = c.in.Discard(1)
-	}
-	return false
-}
-
-// readRequest returns the next request, or nil if it was rejected.
-func (c *conn) readRequest() *http.Request {
-	now := time.Now()
-	c.reads.want(now, c.server.requestTimeout)
-	c.writes.want(now, answerTimeout)
-	c.response.begin(now)
-	c.body, c.left = body{err: errRefused}, headerBytesMax+bufferBytes-c.in.Buffered()
-	r, err := http.ReadRequest(c.in)
-	large := c.left == 0
-	c.left = -1
-	status, text := http.StatusBadRequest, "the request is malformed or incomplete"
+	head := x.in.Next(size)
+	x.scanned, x.headBytes = 0, size+headerLineBytes*bytes.Count(head, []byte("\n"))
+	r, err := parseHead(head)
 	switch {
 	case err == nil:
-		status, text = check(r)
-		c.response.old = !r.ProtoAtLeast(1, 1)
-	case large:
-		status, text = http.StatusRequestHeaderFieldsTooLarge, errHeadLarge.Error()
+		return x.begin(r)
 	case strings.HasPrefix(err.Error(), "unsupported transfer encoding"):
-		status, text = http.StatusNotImplemented, "only chunked transfer encoding is supported"
+		return x.Reject(http.StatusNotImplemented, "only chunked transfer encoding is supported")
 	}
-	if status != http.StatusOK {
-		refuse(&c.response, status, text)
-		return nil
+	return x.Reject(http.StatusBadRequest, malformed)
+}
+
+// headSize returns the offset after the first empty line in b, or 0 if b has none. The search
+// starts at the given offset.
+func headSize(b []byte, at int) int {
+	for {
+		i := bytes.IndexByte(b[at:], '\n')
+		if i < 0 {
+			return 0
+		}
+		if at += i + 1; at < len(b) && b[at] == '\r' {
+			at++
+		}
+		if at < len(b) && b[at] == '\n' {
+			return at + 1
+		}
 	}
-	r.RemoteAddr, c.response.bare = c.from, r.Method == http.MethodHead
+}
+
+// headReader presents a byte slice to http.ReadRequest.
+type headReader struct {
+	source   bytes.Reader
+	buffered bufio.Reader
+}
+
+var headReaders = sync.Pool{New: func() any { return new(headReader) }}
+
+// parseHead parses a request line and headers, which must fill head exactly.
+func parseHead(head []byte) (*http.Request, error) {
+	h := headReaders.Get().(*headReader)
+	defer headReaders.Put(h)
+	h.source.Reset(head)
+	h.buffered.Reset(&h.source)
+	r, err := http.ReadRequest(&h.buffered)
+	if err == nil && h.source.Len()+h.buffered.Buffered() > 0 {
+		return nil, errors.New("the headers end before the empty line")
+	}
+	return r, err
+}
+
+// begin validates r and makes it the current request.
+func (x *Exchange) begin(r *http.Request) Step {
+	x.Request = r
+	x.response.old, x.response.bare = !r.ProtoAtLeast(1, 1), r.Method == http.MethodHead
+	if status, text := check(r); status != http.StatusOK {
+		return x.Reject(status, text)
+	}
+	switch upgrade := r.Header["Upgrade"]; {
+	case upgrade == nil || !strings.EqualFold(upgrade[0], "websocket"):
+	case r.ContentLength != 0:
+		return x.Reject(http.StatusBadRequest, "a WebSocket upgrade must not have a body")
+	case x.in.Len() > 0 || x.ended:
+		return x.Reject(http.StatusBadRequest,
+			"wait for the WebSocket upgrade response before sending more")
+	default:
+		return Upgrade
+	}
 	// Close after chunked and HTTP/1.0 requests to prevent request smuggling. net/http hides a
 	// chunked request's Content-Length and ignores an HTTP/1.0 request's Transfer-Encoding. In both
 	// cases a proxy could disagree about where the request ends.
-	c.response.closes = r.Close || len(r.TransferEncoding) > 0 || !r.ProtoAtLeast(1, 1)
-	if c.body.err = io.EOF; r.Body != http.NoBody {
-		c.body = body{conn: c, from: r.Body, expects: r.Header["Expect"] != nil && r.ProtoMinor > 0}
-		r.Body = &c.body
+	chunked := len(r.TransferEncoding) > 0
+	x.closes = r.Close || chunked || x.response.old
+	if r.Body == http.NoBody {
+		return Ready
 	}
-	return r
+	r.Body, x.body.limit = &x.body, x.server.options.BodyBytesMax
+	if chunked {
+		x.body.next = sizeLine
+	} else {
+		x.body.expect(r.ContentLength)
+	}
+	if r.Header["Expect"] != nil && !x.response.old && x.body.err == nil {
+		return Continue
+	}
+	return Ready
 }
 
 // check validates a parsed request. It returns StatusOK if the request is valid.
@@ -136,27 +148,12 @@ func hasBody(method string) bool {
 	return method == http.MethodPost || method == http.MethodPut || method == http.MethodPatch
 }
 
-// handle passes a request to the handler.
-func (c *conn) handle(r *http.Request) {
-	if forwarded := r.Header["X-Forwarded-For"]; len(forwarded) > 0 {
-		client, done, err := c.place.Admit(strings.Join(forwarded, ","))
-		if err != nil {
-			refuse(&c.response, http.StatusServiceUnavailable, err.Error())
-			return
-		}
-		if done != nil {
-			defer done()
-			r.RemoteAddr = client
-		}
-	}
-	c.server.options.Handler.ServeHTTP(&c.response, r)
-}
-
-// linger half-closes the connection and discards input briefly. Closing with unread input would
-// reset the connection and lose the response.
-func (c *conn) linger() {
-	if half, is := c.Conn.(interface{ CloseWrite() error }); is && half.CloseWrite() == nil {
-		c.reads.want(time.Now(), lingerTime)
-		_, _ = io.Copy(io.Discard, c.in)
-	}
+// UpgradeRequest encodes the current request again, as input for the WebSocket handshake.
+func (x *Exchange) UpgradeRequest() []byte {
+	var b bytes.Buffer
+	r := x.Request
+	fmt.Fprintf(&b, "%s %s %s\r\nHost: %s\r\n", r.Method, r.RequestURI, r.Proto, r.Host)
+	_ = r.Header.Write(&b)
+	b.WriteString("\r\n")
+	return b.Bytes()
 }

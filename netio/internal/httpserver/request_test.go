@@ -6,27 +6,11 @@ import (
 	"fmt"
 	"io"
 	"log/slog"
-	"net"
 	"net/http"
 	"strconv"
 	"strings"
-	"sync/atomic"
 	"testing"
-	"time"
 )
-
-// recorded is a fake connection that records writes and returns EOF on reads.
-type recorded struct {
-	net.Conn
-	said bytes.Buffer
-}
-
-func (*recorded) Read([]byte) (int, error)         { return 0, io.EOF }
-func (r *recorded) Write(b []byte) (int, error)    { return r.said.Write(b) }
-func (*recorded) Close() error                     { return nil }
-func (*recorded) SetDeadline(time.Time) error      { return nil }
-func (*recorded) SetReadDeadline(time.Time) error  { return nil }
-func (*recorded) SetWriteDeadline(time.Time) error { return nil }
 
 func sample(w http.ResponseWriter, r *http.Request) {
 	switch r.URL.Path {
@@ -47,12 +31,34 @@ func sample(w http.ResponseWriter, r *http.Request) {
 	}
 }
 
+const bodyBytesMax = 256 << 10
+
+func newServer() *Server {
+	return New(Options{Handler: http.HandlerFunc(sample), BodyBytesMax: bodyBytesMax,
+		Logger: slog.New(slog.DiscardHandler)})
+}
+
 // answers serves the raw requests and returns the server's output.
 func answers(requests string) *bufio.Reader {
-	s, socket := New(Options{Handler: http.HandlerFunc(sample), Logger: slog.New(slog.DiscardHandler)}), &recorded{}
-	c := &conn{Conn: socket, socket: socket, server: s, begun: []byte(requests), place: place{new(atomic.Int64)}}
-	c.serve()
-	return bufio.NewReader(&socket.said)
+	s := newServer()
+	x := s.NewExchange(nil)
+	x.Feed([]byte(requests))
+	var out []byte
+	for step := x.Next(); step != Idle && step != Incomplete; step = x.Next() {
+		switch step {
+		case Continue:
+			out = append(out, ContinueResponse...)
+			continue
+		case Ready:
+			s.Handle(x)
+		}
+		if x.Panicked {
+			break
+		}
+		out = append(x.BeginResponse(out), x.ResponseBody()...)
+		x.EndResponse()
+	}
+	return bufio.NewReader(bytes.NewReader(out))
 }
 
 // TestRequests: each request gets one response, and ambiguous framing cannot smuggle a request.
@@ -65,8 +71,8 @@ func TestRequests(t *testing.T) {
 	for name, test := range map[string]struct{ sent, want string }{
 		"a body":          {sized("/echo", 3), "200 3, 200 2"},
 		"an empty line":   {sized("/echo", 3) + "\r\n", "200 3, 200 2"},
-		"an unread body":  {sized("/", drainedBytesMax), "200 2, 200 2"},
-		"a long one":      {sized("/", 2*drainedBytesMax), "200 2 close"},
+		"an unread body":  {sized("/", bodyBytesMax), "200 2, 200 2"},
+		"a long one":      {sized("/", 2*bodyBytesMax), "200 2 close"},
 		"a long answer":   {"GET /long" + end + "\r\n", "200 131072, 200 2"},
 		"a long echo":     {sized("/echo", 100_000), "200 100000, 200 2"},
 		"close":           {"GET /" + end + "Connection: close\r\n\r\n", "200 2 close"},
@@ -80,7 +86,7 @@ func TestRequests(t *testing.T) {
 		"no host":         {"GET / HTTP/1.1\r\n\r\n", "400 close"},
 		"a large head":    {"GET /" + end + "A: " + strings.Repeat("x", 2*headerBytesMax) + "\r\n\r\n", "431 close"},
 		"continue":        {"POST /echo" + end + expects + "x", "100, 200 1, 200 2"},
-		"do not continue": {"POST /" + end + expects, "200 2 close"},
+		"do not continue": {"POST /" + end + "Expect: 100-continue\r\nContent-Length: 999999\r\n\r\n", "200 2 close"},
 		"expect else":     {"GET /" + end + "Expect: much\r\n\r\n", "417 close"},
 		"text in headers": {"GET /header?text=a%0d%0a%0d%0ab" + end + "\r\n", "200 0, 200 2"},
 		"a panic":         {"GET /panic" + end + "\r\n", ""},

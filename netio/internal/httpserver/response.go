@@ -1,42 +1,40 @@
 package httpserver
 
 import (
+	"fmt"
 	"net/http"
 	"strconv"
 	"sync"
 	"sync/atomic"
 	"time"
+
+	"github.com/thronggrid/throng/grid/fault"
 )
 
 // response is the http.ResponseWriter for the current request.
 type response struct {
-	conn   *conn
 	header http.Header
-	date   string
 	status int
 	bare   bool // the request is HEAD, so no body is sent
 	old    bool // the request uses HTTP/1.0
-	closes bool // close the connection afterwards
 
 	held   *[]byte // the buffered body, if any
 	length int     // body bytes written so far
-	begun  bool    // the headers have been sent
 }
 
-// pooledBytesMax is the largest pooled buffer, and the largest response sent in a single write.
+// pooledBytesMax is the largest response buffer that is reused.
 const pooledBytesMax = 64 << 10
 
 var buffers = sync.Pool{New: func() any { return new([]byte) }}
 
-func recycle(b *[]byte) {
-	if *b = (*b)[:0]; cap(*b) <= pooledBytesMax {
+// reset discards the status, headers and body.
+func (w *response) reset() {
+	if b := w.held; b != nil && cap(*b) <= pooledBytesMax {
+		*b = (*b)[:0]
 		buffers.Put(b)
 	}
-}
-
-func (w *response) begin(now time.Time) {
 	clear(w.header)
-	*w = response{conn: w.conn, header: w.header, date: w.conn.server.dates.at(now)}
+	w.status, w.held, w.length = 0, nil, 0
 }
 
 // Header implements http.ResponseWriter.
@@ -51,79 +49,44 @@ func (w *response) WriteHeader(status int) {
 
 // Write implements http.ResponseWriter.
 func (w *response) Write(b []byte) (n int, err error) {
-	switch w.length += len(b); {
-	case w.bare:
-	case w.begun:
-		err = w.send(b)
-	case w.held == nil && w.header["Content-Length"] != nil:
-		err = w.sendHead(b)
-	default:
+	if w.length += len(b); !w.bare {
 		if w.held == nil {
 			w.held = buffers.Get().(*[]byte)
 		}
 		*w.held = append(*w.held, b...)
 	}
-	if err != nil {
-		return 0, err
-	}
 	return len(b), nil
 }
 
-// finish sends any part of the response that is still buffered.
-func (w *response) finish() {
-	switch {
-	case w.held != nil:
-		_ = w.sendHead(*w.held)
-		recycle(w.held)
-	case !w.begun:
-		_ = w.sendHead(nil)
+// ResponseBody returns the body of the response, which is valid until EndResponse.
+func (x *Exchange) ResponseBody() []byte {
+	if x.response.held == nil {
+		return nil
 	}
-	if said := w.header["Content-Length"]; said != nil && !w.bare {
-		w.closes = w.closes || said[0] != strconv.Itoa(w.length) // a wrong length breaks framing
-	}
+	return *x.response.held
 }
 
-// sendHead sends the status line, the headers and the first part of the body.
-func (w *response) sendHead(body []byte) error {
+// BeginResponse releases the request, and appends the response's status line and headers to b.
+func (x *Exchange) BeginResponse(b []byte) []byte {
+	x.releaseRequest()
+	w := &x.response
 	w.WriteHeader(http.StatusOK)
-	w.begun, w.closes = true, !w.conn.body.drain() || w.closes || w.conn.server.closes.Load()
-	room := buffers.Get().(*[]byte)
-	defer recycle(room)
-	*room = w.appendHead(*room)
-	if len(*room)+len(body) <= pooledBytesMax {
-		*room = append(*room, body...)
-		return w.send(*room)
-	}
-	if err := w.send(*room); err != nil {
-		return err
-	}
-	return w.send(body)
-}
-
-func (w *response) send(b []byte) error {
-	err := w.conn.send(b)
-	w.closes = w.closes || err != nil
-	return err
-}
-
-func (w *response) appendHead(b []byte) []byte {
+	delete(w.header, "Content-Length") // a wrong length from the handler would break framing
 	version := "HTTP/1.1 "
 	if w.old {
 		version = "HTTP/1.0 "
 	}
 	b = strconv.AppendInt(append(b, version...), int64(w.status), 10)
 	b = append(append(append(b, ' '), http.StatusText(w.status)...), "\r\n"...)
-	b = appendHeader(b, "Date", w.date)
+	b = appendHeader(b, "Date", x.server.dates.at(time.Now()))
 	for name, values := range w.header {
 		for _, value := range values {
 			b = appendHeader(b, name, value)
 		}
 	}
-	if w.header["Content-Length"] == nil {
-		b = strconv.AppendInt(append(b, "Content-Length: "...), int64(w.length), 10)
-		b = append(b, "\r\n"...)
-	}
-	if w.closes {
+	b = strconv.AppendInt(append(b, "Content-Length: "...), int64(w.length), 10)
+	b = append(b, "\r\n"...)
+	if x.Closes() {
 		b = appendHeader(b, "Connection", "close")
 	}
 	return append(b, "\r\n"...)
@@ -140,13 +103,26 @@ func appendHeader(b []byte, name, value string) []byte {
 	return append(b, "\r\n"...)
 }
 
-// refuse sends a plain-text error and marks the connection for closing.
-func refuse(w *response, status int, text string) {
-	w.closes = true
+// Reject sets a plain-text error as the connection's last response. It returns Rejected.
+func (x *Exchange) Reject(status int, text string) Step {
+	x.DropInput()
 	if status == http.StatusServiceUnavailable {
-		w.header.Set("Retry-After", "1")
+		x.response.header.Set("Retry-After", "1")
 	}
-	http.Error(w, text, status)
+	http.Error(&x.response, text, status)
+	return Rejected
+}
+
+// Shed replaces the response with a retryable error in the JSON format of Nakama's API. The text
+// must be printable ASCII. The connection stays open, because reconnecting would add to the load.
+func (x *Exchange) Shed(code fault.Code, text string) {
+	w := &x.response
+	w.reset()
+	w.header.Set("Retry-After", "1")
+	w.header.Set("Content-Type", "application/json")
+	w.header.Set("Access-Control-Allow-Origin", "*")
+	w.WriteHeader(code.HTTP())
+	fmt.Fprintf(w, `{"code":%d,"message":%q}`, code, text)
 }
 
 // dates caches the Date header, which is formatted once a second.

@@ -13,7 +13,6 @@ import (
 	"crypto/tls"
 	"errors"
 	"io"
-	"net"
 	"slices"
 
 	"github.com/panjf2000/gnet/v2"
@@ -28,7 +27,6 @@ type Conn struct {
 	hidden  [2]*bytes.Buffer // crypto/tls's private buffers; see buffersOf
 	plain   []byte           // decrypted input not yet consumed, or nil
 	open    bool             // the handshake has succeeded
-	moved   bool             // Detach has moved the session to another socket
 }
 
 // Server wraps c as the server side of a TLS connection.
@@ -158,22 +156,7 @@ func (c *Conn) CloseWrite() error {
 }
 
 // Abort ends the session after its socket has closed, failing any handshake in progress.
-func (c *Conn) Abort() {
-	if !c.moved {
-		_ = c.socket.Close()
-	}
-}
+func (c *Conn) Abort() { _ = c.socket.Close() }
 
-// Detach moves the session to a duplicate of the socket and returns a blocking net.Conn for use by
-// any goroutine. The loop must then close c.
-func (c *Conn) Detach(socket net.Conn) net.Conn {
-	c.moved = true
-	c.socket.moveTo(socket, nil)
-	return c.session
-}
-
-// Return undoes Detach by moving the TLS session to an event loop's connection.
-func (c *Conn) Return(to gnet.Conn) *Conn {
-	c.socket.moveTo(nil, to)
-	return &Conn{Conn: to, session: c.session, socket: c.socket, hidden: c.hidden, open: true}
-}
+// MoveTo continues the session on another handle of the same socket. The handshake must be over.
+func (c *Conn) MoveTo(socket gnet.Conn) { c.Conn, c.socket.conn = socket, socket }

@@ -18,10 +18,9 @@ func (empty) Temporary() bool { return true } // keeps crypto/tls from treating 
 var errEmpty net.Error = empty{}
 
 // transport is the net.Conn beneath crypto/tls. It blocks during the handshake and is non-blocking
-// afterwards. After Conn.Detach, it uses an ordinary blocking socket.
+// afterwards.
 type transport struct {
-	conn   gnet.Conn
-	socket net.Conn // the blocking socket used after Conn.Detach, or nil
+	conn gnet.Conn
 
 	mu     sync.Mutex
 	came   sync.Cond
@@ -55,9 +54,6 @@ func (t *transport) endHandshake() []byte {
 	return out
 }
 
-// moveTo switches to a blocking socket or back to an event loop's connection.
-func (t *transport) moveTo(socket net.Conn, conn gnet.Conn) { t.socket, t.conn = socket, conn }
-
 // Read returns buffered input. During the handshake, Read first sends any pending output
 // asynchronously. The loop's later writes cannot overtake that output, because the client replies
 // only after receiving all of it.
@@ -83,10 +79,6 @@ func (t *transport) Read(b []byte) (int, error) {
 		return n, nil
 	case t.closed:
 		return 0, net.ErrClosed
-	case t.socket != nil:
-		t.mu.Unlock()
-		defer t.mu.Lock()
-		return t.socket.Read(b)
 	case t.conn.InboundBuffered() > 0:
 		return t.conn.Read(b)
 	}
@@ -101,9 +93,6 @@ func (t *transport) Write(b []byte) (int, error) {
 		return len(b), nil
 	}
 	t.mu.Unlock()
-	if t.socket != nil {
-		return t.socket.Write(b)
-	}
 	return t.conn.Write(b)
 }
 
@@ -113,42 +102,14 @@ func (t *transport) Close() error {
 	defer t.mu.Unlock()
 	t.closed = true
 	t.came.Signal()
-	if t.socket != nil {
-		return t.socket.Close()
-	}
 	return nil
 }
 
-func (t *transport) LocalAddr() net.Addr {
-	if t.socket != nil {
-		return t.socket.LocalAddr()
-	}
-	return t.conn.LocalAddr()
-}
+func (t *transport) LocalAddr() net.Addr  { return t.conn.LocalAddr() }
+func (t *transport) RemoteAddr() net.Addr { return t.conn.RemoteAddr() }
 
-func (t *transport) RemoteAddr() net.Addr {
-	if t.socket != nil {
-		return t.socket.RemoteAddr()
-	}
-	return t.conn.RemoteAddr()
-}
+// Deadlines are ignored, because event loops enforce their own timeouts.
 
-func (t *transport) SetDeadline(at time.Time) error {
-	return t.set(func(c net.Conn) error { return c.SetDeadline(at) })
-}
-
-func (t *transport) SetReadDeadline(at time.Time) error {
-	return t.set(func(c net.Conn) error { return c.SetReadDeadline(at) })
-}
-
-func (t *transport) SetWriteDeadline(at time.Time) error {
-	return t.set(func(c net.Conn) error { return c.SetWriteDeadline(at) })
-}
-
-// set applies a deadline to a detached socket. Event loops enforce their own timeouts.
-func (t *transport) set(f func(net.Conn) error) error {
-	if t.socket == nil {
-		return nil
-	}
-	return f(t.socket)
-}
+func (*transport) SetDeadline(time.Time) error      { return nil }
+func (*transport) SetReadDeadline(time.Time) error  { return nil }
+func (*transport) SetWriteDeadline(time.Time) error { return nil }

@@ -16,6 +16,7 @@ keys:
   connections_max: goodbye 1001
   unauthenticated_max: the oldest connection gets goodbye 1004
   hello_timeout: goodbye 1004
+  http_idle_timeout: the connection is closed
   outgoing_bytes_max: the connection is closed
   connections_per_ip_max: goodbye 1001, or HTTP status 503
   connections_per_ip_exempt: only connections_max applies
@@ -70,7 +71,10 @@ groups:
       - {limit: netio/wire.AgentBytesMax, bounds: "the agent in hello", hit: INVALID_ARGUMENT}
       - {limit: netio/wire.NonceBytesMin, bounds: "the nonce in hello", hit: INVALID_ARGUMENT}
       - {limit: netio/wire.NonceBytesMax, bounds: "the nonce in hello", hit: INVALID_ARGUMENT}
-      - {limit: netio/internal/httpserver.ConnectionsMax, bounds: "HTTP connections", hit: HTTP status 503}
+      - {limit: netio/internal/conns.HTTPRequestsMax, bounds: "HTTP requests in flight; half of them for one route or function, a quarter for one address", hit: HTTP status 503}
+      - {limit: netio/internal/conns.HTTPInputBytesMax, bounds: "incomplete and pipelined HTTP requests; a quarter for one address", hit: HTTP status 503}
+      - {limit: netio/internal/conns.HTTPOutputBytesMax, bounds: "unsent HTTP responses; a quarter for one address", hit: "HTTP status 429 instead of a response over 16 KiB"}
+      - {limit: netio/internal/httpserver.PipelinedBytesMax, bounds: "pipelined HTTP requests of one connection", hit: "the connection is closed after the current response"}
       - {limit: netio/internal/conns.HandshakesMax, bounds: "concurrent TLS handshakes", hit: "the connection is closed"}
       - {limit: netio/websocket.HandshakeBytesMax, bounds: "a WebSocket upgrade request, including headers", hit: HTTP status 431}
       - {limit: netio/websocket.MessageBytesMax, bounds: "the payload of a WebSocket message, across all fragments", hit: close code 1009}

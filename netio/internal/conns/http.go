@@ -1,0 +1,192 @@
+package conns
+
+import (
+	"net"
+	"net/http"
+
+	"github.com/thronggrid/throng/grid/fault"
+	"github.com/thronggrid/throng/netio/internal/httpserver"
+)
+
+// httpLoop is an event loop's HTTP state.
+type httpLoop struct {
+	active  map[*Conn]*httpConn // connections with a request in progress
+	unused  []*httpConn         // kept for reuse
+	handled []*httpConn         // requests whose responses are ready, oldest first
+	scratch []byte              // space for the first write of a response
+	stopAt  uint32              // tick at which a shutdown stops waiting for requests
+}
+
+// httpPhase is the progress of an HTTP request.
+type httpPhase uint8
+
+const (
+	receiving httpPhase = iota // the request is incomplete
+	handling                   // the handler is running, or its response is queued for the loop
+	sending                    // the socket has not accepted the whole response yet
+)
+
+// httpConn is the state that an HTTP connection borrows from its loop while it has a request in
+// progress. Any write may close the connection, after which its httpConn must not be used.
+type httpConn struct {
+	*httpserver.Exchange
+	conn      *Conn
+	phase     httpPhase
+	unsent    []byte   // the part of the response body that has not been written
+	network   network  // the client's network for quotas; 0 if exempt
+	forwarded net.Addr // the client named by a trusted proxy's X-Forwarded-For, or nil
+
+	request, input, output claim // held from the server's httpQuotas
+}
+
+// beginHTTP turns a new connection into an HTTP connection and serves its input.
+func (k *Conn) beginHTTP() {
+	k.State = HTTP
+	k.loop.unauthenticatedCount--
+	k.receiveHTTP()
+}
+
+// receiveHTTP consumes an HTTP connection's input.
+func (k *Conn) receiveHTTP() {
+	b, err := k.socket.Peek(-1)
+	if err != nil || len(b) == 0 {
+		return
+	}
+	h := k.loop.http.active[k]
+	if h == nil {
+		h = k.activate()
+	}
+	h.Feed(b)
+	k.socket.Discard(-1)
+	if h.phase == receiving {
+		h.advance()
+	} else {
+		h.claimInput()
+	}
+}
+
+// activate lends an httpConn to an idle connection.
+func (k *Conn) activate() *httpConn {
+	l := k.loop
+	if len(l.http.unused) == 0 {
+		h := new(httpConn)
+		h.Exchange = l.server.options.HTTP.NewExchange(func() { l.postResponse(h) })
+		l.http.unused = append(l.http.unused, h)
+	}
+	last := len(l.http.unused) - 1
+	h := l.http.unused[last]
+	l.http.unused[last] = nil
+	l.http.unused, l.http.active[k] = l.http.unused[:last], h
+	h.conn, h.network = k, l.server.limitedNetwork(k.socket.RemoteAddr())
+	return h
+}
+
+// advance parses buffered input, and starts the request once it is complete.
+func (h *httpConn) advance() {
+	k, step := h.conn, h.Next()
+	if step != httpserver.Upgrade && step != httpserver.Rejected &&
+		h.Request != nil && h.Request.RemoteAddr == "" && !h.identify() {
+		step = httpserver.Rejected
+	}
+	switch step {
+	case httpserver.Idle:
+		if h.Closes() {
+			k.endHTTP()
+			return
+		}
+		k.releaseHTTP()
+		k.waitOn(idleList)
+	case httpserver.Incomplete:
+		if k.waitOn(receivingList); !h.claimInput() {
+			h.shed(fault.Unavailable, "too many incomplete requests are pending; retry shortly")
+			h.respondSoon()
+		}
+	case httpserver.Continue:
+		if k.writeHTTP([]byte(httpserver.ContinueResponse)) {
+			h.advance()
+		}
+	case httpserver.Ready:
+		h.start()
+	case httpserver.Rejected:
+		h.respondSoon()
+	case httpserver.Upgrade:
+		k.upgradeHTTP(h.UpgradeRequest())
+	}
+}
+
+// start passes a complete request to its handler, unless too many are in flight.
+func (h *httpConn) start() {
+	server := h.conn.loop.server.options.HTTP
+	switch r := h.Request; {
+	case r.URL.Path == healthPath && (r.Method == http.MethodGet || r.Method == http.MethodHead):
+		server.Handle(h.Exchange)
+		h.respondSoon()
+	case h.claimRequest():
+		h.beginHandling()
+		server.Start(h.Exchange)
+	default:
+		h.shed(fault.Unavailable, "too many requests are in progress; retry shortly")
+		h.respondSoon()
+	}
+}
+
+func (h *httpConn) beginHandling() {
+	h.phase = handling
+	h.conn.waitOn(unlisted)
+	h.claimInput()
+}
+
+// endInput answers the requests that have arrived, and then closes the connection.
+func (h *httpConn) endInput() {
+	if h.EndInput(); h.phase == receiving {
+		h.advance()
+	}
+}
+
+// upgradeHTTP treats an HTTP connection like a new one that has sent the given upgrade request.
+func (k *Conn) upgradeHTTP(request []byte) {
+	l := k.loop
+	k.releaseHTTP()
+	l.table.remove(k) // renumber k, because l.unauthenticated may still list its old number
+	l.table.add(k)
+	k.State = Fresh
+	k.addUnauthenticated()
+	if why := l.server.closing(); why != 0 {
+		k.refuseHTTP(noRoom(why.Text()))
+		return
+	}
+	k.upgradeWebSocket(request)
+}
+
+// endHTTP closes an HTTP connection gracefully, so that a client that is still sending can read the
+// last response.
+func (k *Conn) endHTTP() {
+	k.releaseHTTP()
+	k.stopServing()
+	k.finish()
+}
+
+// releaseHTTP cancels k's HTTP timeout and takes away its httpConn, if any. If a handler is using
+// the httpConn, sendResponses recycles it later.
+func (k *Conn) releaseHTTP() {
+	k.waitOn(unlisted)
+	if h := k.loop.http.active[k]; h != nil {
+		delete(k.loop.http.active, k)
+		if h.phase != handling {
+			h.recycle()
+		}
+	}
+}
+
+// recycle releases h's claims on memory and returns h to its loop.
+func (h *httpConn) recycle() {
+	l := h.conn.loop
+	l.server.http.input.release(&h.input)
+	l.server.http.output.release(&h.output)
+	h.releaseForwarded()
+	h.Reset()
+	*h = httpConn{Exchange: h.Exchange}
+	if len(l.http.unused) < buffersMax {
+		l.http.unused = append(l.http.unused, h)
+	}
+}

@@ -1,0 +1,112 @@
+package conns
+
+import (
+	"net"
+	"net/http"
+	"strings"
+
+	"github.com/thronggrid/throng/grid/fault"
+)
+
+const (
+	// HTTPRequestsMax is how many HTTP requests a node handles at once. A large request counts once
+	// more for every requestUnitBytes of its size.
+	HTTPRequestsMax = 8192
+	// HTTPInputBytesMax limits the memory of a node's incomplete and pipelined HTTP requests.
+	HTTPInputBytesMax = 128 << 20
+	// HTTPOutputBytesMax limits the memory of a node's unsent HTTP responses.
+	HTTPOutputBytesMax = 128 << 20
+
+	requestUnitBytes = 32 << 10
+	smallHTTPBytes   = 16 << 10 // requests and responses up to this size have reserved memory
+
+	// healthPath is served on the event loop, outside the limit on requests.
+	healthPath = "/healthcheck"
+)
+
+// httpQuotas bounds the resources that HTTP clients hold on a node.
+type httpQuotas struct{ requests, input, output quota }
+
+func (q *httpQuotas) init() {
+	q.requests = quota{total: HTTPRequestsMax, small: 1}
+	q.input = quota{total: HTTPInputBytesMax, small: smallHTTPBytes}
+	q.output = quota{total: HTTPOutputBytesMax, small: smallHTTPBytes}
+}
+
+// HTTPUsage returns how much of HTTPRequestsMax is in use, and the memory of incomplete requests
+// and unsent responses.
+func (s *Server) HTTPUsage() (requests, bytes int) {
+	return s.http.requests.usage(), s.http.input.usage() + s.http.output.usage()
+}
+
+// routeOf returns the first three segments of a path, such as /v2/rpc/buy. The result is in lower
+// case, because function names are case-insensitive.
+func routeOf(path string) string {
+	for i, slashes := 0, 0; i < len(path); i++ {
+		if path[i] != '/' {
+			continue
+		}
+		if slashes++; slashes > 3 {
+			path = path[:i]
+		}
+	}
+	return strings.ToLower(path)
+}
+
+// identify sets the client address of a request whose headers have arrived. A trusted proxy sends
+// many clients' requests on one connection, so each such request counts as a connection of its
+// client. If the client has too many, identify sets an error response and returns false.
+func (h *httpConn) identify() bool {
+	s, r, from := h.conn.loop.server, h.Request, h.conn.socket.RemoteAddr()
+	if a := s.clientBehind(from, strings.Join(r.Header["X-Forwarded-For"], ",")); a.IsValid() {
+		from = &net.TCPAddr{IP: a.AsSlice()}
+		h.forwarded = from
+		if why := s.countConn(from); why != "" {
+			s.Counts.Rejected.Add(1)
+			h.Reject(http.StatusServiceUnavailable, why)
+			return false
+		}
+	}
+	r.RemoteAddr, h.network = from.String(), s.limitedNetwork(from)
+	return true
+}
+
+// releaseForwarded stops counting a proxied request as a connection of its client.
+func (h *httpConn) releaseForwarded() {
+	if h.forwarded != nil {
+		n, _ := networkOf(h.forwarded)
+		h.conn.loop.server.addresses.remove(n)
+		h.forwarded, h.network = nil, 0
+	}
+}
+
+// claimRequest reports whether the request's handler may run.
+func (h *httpConn) claimRequest() bool {
+	return h.conn.loop.server.http.requests.replace(&h.request,
+		claim{1 + h.RequestBytes()/requestUnitBytes, h.network, routeOf(h.Request.URL.Path)})
+}
+
+// claimInput accounts for the connection's buffered input. If that does not fit, it drops the input
+// and returns false.
+func (h *httpConn) claimInput() bool {
+	want := claim{amount: h.InputBytes(), network: h.network}
+	if h.phase == receiving {
+		want.amount += h.RequestBytes()
+	}
+	fits := h.conn.loop.server.http.input.replace(&h.input, want)
+	if !fits {
+		h.DropInput()
+	}
+	return fits
+}
+
+// claimOutput reports whether n bytes of a response may wait for the client to read them.
+func (h *httpConn) claimOutput(n int) bool {
+	return h.conn.loop.server.http.output.replace(&h.output, claim{amount: n, network: h.network})
+}
+
+// shed replaces the response with a retryable error.
+func (h *httpConn) shed(code fault.Code, text string) {
+	h.conn.loop.Counts.HTTPShed.Add(1)
+	h.Shed(code, text)
+}

@@ -1,0 +1,116 @@
+package conns
+
+import (
+	"time"
+
+	"github.com/thronggrid/throng/netio/internal/secure"
+)
+
+const (
+	httpRequestTimeout  = 30 * time.Second // time limit for receiving a whole request
+	httpResponseTimeout = time.Minute      // time limit for sending a whole response
+	httpStopTimeout     = 3 * time.Second  // how long a shutdown waits for requests in progress
+
+	expiriesTick = 1024 // connections of one waitList that time out per tick
+	// excessMax is how far the open connections may exceed ConnectionsMax while other loops close
+	// idle ones. Together with RejectedMax, it fits into listen.FilesReserve.
+	excessMax = 256
+)
+
+// waitOn moves k to a list and starts that list's timeout, unless k is already on the list.
+func (k *Conn) waitOn(list waitList) {
+	l := k.loop
+	if l.table.row(k).list == list {
+		return
+	}
+	if l.table.move(k, list) == idleList {
+		l.Counts.HTTPIdle.Add(-1)
+	}
+	switch list {
+	case idleList:
+		l.Counts.HTTPIdle.Add(1)
+		k.deadline = l.after(l.server.options.HTTPIdleTimeout)
+	case receivingList:
+		k.deadline = l.after(httpRequestTimeout)
+	}
+}
+
+// expireHTTP enforces the timeouts for idle connections, incomplete requests and shutdown.
+func (l *Loop) expireHTTP() {
+	l.expire(idleList, (*Conn).closeIdle)
+	l.expire(receivingList, func(k *Conn) { l.http.active[k].endInput() })
+	if l.Shutdown && int32(l.tick-l.http.stopAt) >= 0 {
+		for k := range l.http.active {
+			k.close()
+		}
+	}
+}
+
+// expire calls end for the list's connections that have timed out. The callback must take the
+// connection off the list.
+func (l *Loop) expire(list waitList, end func(*Conn)) {
+	for range expiriesTick {
+		k := l.table.first(list)
+		if k == nil || !k.timedOut() {
+			return
+		}
+		l.now = k
+		end(k)
+	}
+}
+
+// closeIdle closes an HTTP connection that is between requests.
+func (k *Conn) closeIdle() {
+	if c, is := k.socket.(*secure.Conn); is {
+		_ = c.CloseWrite() // the connection closes whether or not the alert is sent
+	}
+	k.close()
+}
+
+// evictIdle closes the loop's longest-idle HTTP connection, and reports whether there was one.
+func (l *Loop) evictIdle() bool {
+	k := l.table.first(idleList)
+	if k != nil {
+		l.Counts.HTTPEvicted.Add(1)
+		k.closeIdle()
+	}
+	return k != nil
+}
+
+// evictElsewhere wakes loops that have idle HTTP connections, so that they run evictExcess. It
+// reports whether they can close the given number of connections.
+func (s *Server) evictElsewhere(excess int64) bool {
+	if excess > excessMax {
+		return false
+	}
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	for _, l := range s.mu.loops {
+		if idle := l.Counts.HTTPIdle.Load(); idle > 0 && excess > 0 {
+			excess -= idle
+			l.Post()
+		}
+	}
+	return excess <= 0 || s.Counts.Open.Load() <= int64(s.options.ConnectionsMax)
+}
+
+// evictExcess closes idle HTTP connections while the server has more than ConnectionsMax.
+func (l *Loop) evictExcess() {
+	for s := l.server; s.Counts.Open.Load() > int64(s.options.ConnectionsMax) && l.evictIdle(); {
+	}
+}
+
+// evictSlowSender closes the connection with the loop's oldest incomplete HTTP request, if that
+// began at least graceTicks ago. It reports whether it closed one.
+func (l *Loop) evictSlowSender() bool {
+	k := l.table.first(receivingList)
+	if k == nil || l.after(httpRequestTimeout)-k.deadline < graceTicks {
+		return false
+	}
+	l.Counts.HTTPEvicted.Add(1)
+	k.releaseHTTP()
+	k.refuseHTTP(noRoom(l.server.tooMany()))
+	k.Flush()
+	k.close()
+	return true
+}
