@@ -31,6 +31,7 @@ type Sample struct {
 	Space      Space
 	Memory     Memory
 	State      State
+	Ceilings   []Ceiling
 	Outbox     Outbox
 	Archive    Archive
 	Events     []Events

@@ -49,7 +49,8 @@ func (n *Node) sample(s *admin.Sample) {
 		engine("log", &shards.Log.Engine), engine("records", &tables.Engine))
 	sampleSpace(s, &space)
 	s.Space.Refused = n.gate.Refused()
-	s.State = stateOf(n.core.Shards.Sizes(), time.Now().UnixMicro())
+	sizes := sumSizes(n.core.Shards.Sizes())
+	s.State = stateOf(sizes, time.Now().UnixMicro())
 	if n.records == nil && n.database == nil { // without an archive, no messages are backlogged
 		s.State.Unarchived, s.State.UnarchivedMicros = grid.Size{}, 0
 	}
@@ -58,6 +59,7 @@ func (n *Node) sample(s *admin.Sample) {
 	memory := n.memory.Stats()
 	s.Memory = admin.Memory{UsedBytes: memory.UsedBytes, LimitBytes: memory.LimitBytes,
 		High: memory.High}
+	s.Ceilings = ceilingsOf(s, sizes)
 }
 
 func sampleShards(s *admin.Sample, from *host.Stats, health []host.ShardHealth) {
@@ -129,13 +131,18 @@ func engine(name string, from *disk.Stats) admin.Engine {
 		Stalls: from.Stalls, Micros: from.StallMicros}
 }
 
-// stateOf sums the sizes of all shards' in-memory state, for the metrics. The now argument is in
-// Unix microseconds.
-func stateOf(shards []slot.Sizes, now int64) admin.State {
+// sumSizes combines the sizes of all shards' in-memory state.
+func sumSizes(shards []slot.Sizes) *slot.Sizes {
 	var z slot.Sizes
 	for i := range shards {
 		z.Add(&shards[i])
 	}
+	return &z
+}
+
+// stateOf converts the sizes of the in-memory state to metrics. The now argument is in Unix
+// microseconds.
+func stateOf(z *slot.Sizes, now int64) admin.State {
 	var held []admin.Usage
 	for _, t := range z.Categories {
 		if t.Name != "" {

@@ -31,7 +31,7 @@ func TestStateOf(t *testing.T) {
 	one.OldestOutbox, one.OldestUnarchived = now-7, now-3
 	other := one
 	other.OldestOutbox, other.OldestUnarchived = now-5, 0
-	got := stateOf([]slot.Sizes{one, {}, other}, now)
+	got := stateOf(sumSizes([]slot.Sizes{one, {}, other}), now)
 	var kinds []string
 	for i, h := range got.Usage {
 		kinds = append(kinds, h.Kind)
@@ -49,7 +49,7 @@ func TestStateOf(t *testing.T) {
 	if got.Unarchived != size(22) || got.OldestMicros != 7 || got.UnarchivedMicros != 3 {
 		t.Errorf("what waits is %+v", got)
 	}
-	late := stateOf([]slot.Sizes{{OldestOutbox: now + 9}}, now)
+	late := stateOf(&slot.Sizes{OldestOutbox: now + 9}, now)
 	if late.OldestMicros != 0 || late.UnarchivedMicros != 0 {
 		t.Errorf("with a clock that was set back, and of nothing: %+v", late)
 	}

@@ -160,6 +160,12 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} is above 90% of its connection limit"
+      - alert: ThrongCeilingNear
+        expr: max by (ceiling) (throng_ceiling_used_ratio{job="throng"}) > 0.8
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "over 80% of the ceiling {{ $labels.ceiling }} is used; see docs/operate/ceilings.md"
       - alert: ThrongLags
         expr: throng_shard_lag_entries{job="throng"} > 1000
         for: 1m

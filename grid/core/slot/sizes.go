@@ -12,6 +12,8 @@ type Sizes struct {
 	Categories []Category // two entries per feature, in the order of features.All; initially nil
 	Requests   grid.Size  // clients with stored request ids and results
 	Outbox     grid.Size  // messages to other slots
+	// FullestRequests and FullestOutbox are the highest count and size in any one slot.
+	FullestRequests, FullestOutbox grid.Size
 
 	// OldestOutbox is the send time of the oldest outbox message in Unix microseconds, rounded down
 	// to a second, or 0 if there is none. For a restored message it is the time of the snapshot's
@@ -28,6 +30,17 @@ type Sizes struct {
 type Category struct {
 	Name string
 	grid.Size
+	Fullest grid.Size // the highest count and size in any one slot
+}
+
+// add merges the total and the per-slot maximum of further slots into c.
+func (c *Category) add(total, fullest grid.Size) {
+	c.Size, c.Fullest = c.Plus(total), larger(c.Fullest, fullest)
+}
+
+// larger returns the higher count and the higher byte size of a and b.
+func larger(a, b grid.Size) grid.Size {
+	return grid.Size{Count: max(a.Count, b.Count), Bytes: max(a.Bytes, b.Bytes)}
 }
 
 // Bytes returns the approximate total memory use.
@@ -40,12 +53,17 @@ func (z *Sizes) Bytes() int64 {
 }
 
 // Of returns the size of the named category of objects.
-func (z *Sizes) Of(name string) grid.Size {
+func (z *Sizes) Of(name string) grid.Size { return z.category(name).Size }
+
+// FullestOf returns the highest count and size that the named category has in any one slot.
+func (z *Sizes) FullestOf(name string) grid.Size { return z.category(name).Fullest }
+
+func (z *Sizes) category(name string) Category {
 	i := slices.IndexFunc(z.Categories, func(t Category) bool { return t.Name == name })
 	if i < 0 {
-		return grid.Size{}
+		return Category{}
 	}
-	return z.Categories[i].Size
+	return z.Categories[i]
 }
 
 // rowBytes is the approximate memory overhead of a client's request id row.
@@ -66,8 +84,8 @@ func (s *Slot) AddSizes(z *Sizes) {
 			continue
 		}
 		things, parts := f.Sizes()
-		z.Categories[2*i].Size = z.Categories[2*i].Plus(things)
-		z.Categories[2*i+1].Size = z.Categories[2*i+1].Plus(parts)
+		z.Categories[2*i].add(things, things)
+		z.Categories[2*i+1].add(parts, parts)
 		if f, ok := f.(grid.ArchivedState); ok {
 			waiting, since := f.Waiting()
 			z.Unarchived = z.Unarchived.Plus(waiting)
@@ -75,10 +93,10 @@ func (s *Slot) AddSizes(z *Sizes) {
 		}
 	}
 	live := int64(s.requests.live)
-	z.Requests = z.Requests.Plus(
-		grid.Size{Count: live, Bytes: live*rowBytes + int64(s.requests.bytes)})
-	z.Outbox = z.Outbox.Plus(
-		grid.Size{Count: int64(s.outbox.count), Bytes: int64(s.outbox.bytes)})
+	requests := grid.Size{Count: live, Bytes: live*rowBytes + int64(s.requests.bytes)}
+	outbox := grid.Size{Count: int64(s.outbox.count), Bytes: int64(s.outbox.bytes)}
+	z.Requests, z.FullestRequests = z.Requests.Plus(requests), larger(z.FullestRequests, requests)
+	z.Outbox, z.FullestOutbox = z.Outbox.Plus(outbox), larger(z.FullestOutbox, outbox)
 	s.outbox.queues.Scan(func(_ uint16, q *queue) bool {
 		z.OldestOutbox = earlier(z.OldestOutbox, int64(q.messages[0].sent)*1_000_000)
 		return true
@@ -102,8 +120,10 @@ func (z *Sizes) name() {
 func (z *Sizes) Add(o *Sizes) {
 	z.name()
 	for i, t := range o.Categories {
-		z.Categories[i].Size = z.Categories[i].Plus(t.Size)
+		z.Categories[i].add(t.Size, t.Fullest)
 	}
+	z.FullestRequests = larger(z.FullestRequests, o.FullestRequests)
+	z.FullestOutbox = larger(z.FullestOutbox, o.FullestOutbox)
 	z.Requests, z.Outbox = z.Requests.Plus(o.Requests), z.Outbox.Plus(o.Outbox)
 	z.Unarchived = z.Unarchived.Plus(o.Unarchived)
 	z.OldestOutbox = earlier(z.OldestOutbox, o.OldestOutbox)

@@ -1,0 +1,53 @@
+package node
+
+import (
+	"github.com/thronggrid/throng/grid/account"
+	"github.com/thronggrid/throng/grid/authoritative"
+	"github.com/thronggrid/throng/grid/chat"
+	"github.com/thronggrid/throng/grid/core/slot"
+	"github.com/thronggrid/throng/grid/directory"
+	"github.com/thronggrid/throng/grid/leaderboard"
+	"github.com/thronggrid/throng/grid/matchmaker"
+	"github.com/thronggrid/throng/grid/party"
+	"github.com/thronggrid/throng/grid/presence"
+	"github.com/thronggrid/throng/grid/script/job"
+	"github.com/thronggrid/throng/grid/session"
+	"github.com/thronggrid/throng/grid/tournament/catalog"
+	"github.com/thronggrid/throng/grid/turn"
+	"github.com/thronggrid/throng/netio/admin"
+)
+
+// ceilingsOf declares the fixed limits that a growing game can reach, and reports how much of each
+// is used. It reads only the node's other metrics and the combined sizes of its slots. Each ceiling
+// needs a row in docs/operate/ceilings.md.
+func ceilingsOf(s *admin.Sample, z *slot.Sizes) (all []admin.Ceiling) {
+	add := func(name string, limit, used int64) {
+		all = append(all, admin.Ceiling{Name: name, Limit: limit, Used: used})
+	}
+	fullest := func(category string) int64 { return z.FullestOf(category).Count }
+
+	add("matchmaker_tickets", matchmaker.TicketsMax, fullest("tickets"))
+	add("matchmaker_bytes", matchmaker.PoolBytesMax, z.FullestOf("tickets").Bytes)
+	add("directory", directory.EntriesPerHomeMax,
+		fullest("listed_matches")+fullest("listed_parties"))
+	add("tournaments", catalog.EntriesMax, fullest("tournaments"))
+	add("jobs", job.WaitingMax, fullest("jobs"))
+
+	add("request_ids", slot.RowsMax, z.FullestRequests.Count)
+	add("outbox_bytes", slot.OutboxBytesMax, z.FullestOutbox.Bytes)
+	add("board_records", leaderboard.BoardRecordsMax, fullest("records"))
+	add("stream_presences", presence.MembersMax, fullest("presences"))
+
+	add("accounts", account.RowsMax, max(fullest("accounts"), fullest("names")))
+	add("sessions", session.SessionsPerSlotMax, fullest("sessions"))
+	add("refresh_tokens", session.SpentPerSlotMax, fullest("tokens"))
+	add("streams", presence.StreamsPerSlotMax, fullest("streams"))
+	add("channels", chat.ChannelsPerSlotMax, fullest("channels"))
+	add("boards", leaderboard.BoardsPerSlotMax, fullest("boards"))
+	add("parties", party.PartiesPerSlotMax, fullest("parties"))
+	add("turn_matches", turn.SlotMatchesMax, fullest("turn_matches"))
+	add("authoritative_matches", authoritative.MatchesPerSlotMax, fullest("authoritative_matches"))
+
+	add("node_matches", authoritative.MatchesPerNodeMax, int64(s.Matches.Running))
+	return all
+}

@@ -1,0 +1,67 @@
+package node
+
+import (
+	"os"
+	"regexp"
+	"strconv"
+	"strings"
+	"testing"
+
+	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/core/slot"
+	"github.com/thronggrid/throng/netio/admin"
+)
+
+// TestCeilingsAreDocumented checks that the manual lists exactly the declared ceilings, with their limits. A row starts
+// with the ceiling's name in backquotes, and its second cell starts with the limit.
+func TestCeilingsAreDocumented(t *testing.T) {
+	page, err := os.ReadFile("../../../docs/operate/ceilings.md")
+	if err != nil {
+		t.Fatal(err)
+	}
+	row := regexp.MustCompile("(?m)^\\| `([a-z_]+)` \\| ([0-9,]+)( [KMG]iB)?")
+	shifts := map[string]int{" KiB": 10, " MiB": 20, " GiB": 30}
+	documented := map[string]int64{}
+	for _, m := range row.FindAllStringSubmatch(string(page), -1) {
+		n, _ := strconv.ParseInt(strings.ReplaceAll(m[2], ",", ""), 10, 64)
+		documented[m[1]] = n << shifts[m[3]]
+	}
+	for _, c := range ceilingsOf(new(admin.Sample), new(slot.Sizes)) {
+		if limit, found := documented[c.Name]; !found {
+			t.Errorf("ceiling %s has no row on the page, or is declared twice", c.Name)
+		} else if limit != c.Limit {
+			t.Errorf("ceiling %s is %d, but the page gives %d", c.Name, c.Limit, limit)
+		}
+		delete(documented, c.Name)
+	}
+	for name := range documented {
+		t.Errorf("the page lists ceiling %s, which is not declared", name)
+	}
+}
+
+// TestCeilingsReportFullestSlot checks that a per-slot ceiling reports the fullest slot of any shard, not a sum.
+func TestCeilingsReportFullestSlot(t *testing.T) {
+	var all slot.Sizes
+	for _, n := range []int64{3, 7, 5} {
+		shard, size := slot.New().Sizes(), grid.Size{Count: n, Bytes: n}
+		for i := range shard.Categories {
+			shard.Categories[i].Fullest = size
+		}
+		shard.FullestRequests, shard.FullestOutbox = size, size
+		all.Add(&shard)
+	}
+	used := map[string]int64{}
+	for _, c := range ceilingsOf(new(admin.Sample), &all) {
+		used[c.Name] = c.Used
+	}
+	for name := range strings.FieldsSeq(`matchmaker_tickets matchmaker_bytes tournaments jobs request_ids outbox_bytes
+		board_records stream_presences accounts sessions refresh_tokens streams channels boards parties turn_matches
+		authoritative_matches`) {
+		if used[name] != 7 {
+			t.Errorf("ceiling %s: %d used, want 7", name, used[name])
+		}
+	}
+	if used["directory"] != 14 {
+		t.Errorf("ceiling directory: %d used, want 7 matches and 7 parties", used["directory"])
+	}
+}
