@@ -37,13 +37,16 @@ func stateOf(c *pgxpool.Conn) *connState {
 // By default PostgreSQL scans small tables sequentially, and a serializable transaction that has
 // done so conflicts with every writer of the table.
 //
+// Sorting is off so that a page is always read in index order. A plan that is made once assumes a
+// list of average length, and would otherwise read and sort all of a long list for every page.
+//
 // The settings also turn off JIT compilation. Disabling sequential scans inflates the estimated
 // cost of any that remain necessary, and the high cost would trigger JIT.
 //
 // Do not use the settings on CockroachDB, whose generic plans cannot seek to a pagination cursor.
 func plannerSettings() map[string]string {
 	return map[string]string{"plan_cache_mode": "force_generic_plan", "enable_seqscan": "off",
-		"enable_hashjoin": "off", "enable_mergejoin": "off", "jit": "off"}
+		"enable_hashjoin": "off", "enable_mergejoin": "off", "enable_sort": "off", "jit": "off"}
 }
 
 // errPooler makes pgx discard a new connection when a pooler such as PgBouncer is first detected.

@@ -69,6 +69,9 @@ func (w *where) compare(columns []record.Column, how string, values []record.Val
 func conditions(r *record.Range, b *record.Bounds, columns []record.Column) *where {
 	w, n := &where{}, len(r.Prefix)
 	w.compare(columns, "=", r.Prefix)
+	if b.Index != record.ByKey {
+		w.preferIndex(columns[:n])
+	}
 	// The pagination cursor replaces r.From (or r.To in a backward scan) only if the cursor is the
 	// tighter bound. Such a cursor always starts with the range's prefix.
 	if len(r.After) > 0 && !r.Backward && bytes.Equal(b.Low, append(slices.Clip(r.After), 0)) {
@@ -83,6 +86,16 @@ func conditions(r *record.Range, b *record.Bounds, columns []record.Column) *whe
 		w.compare(columns[n:], "<=", r.To)
 	}
 	return w
+}
+
+// preferIndex repeats the equality of each prefix column as a range, which PostgreSQL assumes to
+// match few rows. Otherwise, if a column has few distinct values, PostgreSQL may filter an index
+// without that column, and read the whole table to list a rare value. The prefix values must be the
+// clause's first arguments.
+func (w *where) preferIndex(prefix []record.Column) {
+	for i, name := range names(prefix) {
+		w.text = append(w.text, fmt.Sprintf("%s BETWEEN $%d AND $%[2]d", name, i+1))
+	}
 }
 
 // cursor adds the condition that resumes a scan after the range's pagination cursor. It compares
