@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"bytes"
 	"cmp"
 	"encoding/json"
 	"fmt"
@@ -51,20 +52,20 @@ func Yes(is bool) string {
 
 // PrintJSON writes a value as one line of JSON. It escapes control characters, so that text from
 // players cannot control the terminal.
-func PrintJSON(w io.Writer, value any) error {
-	b, err := json.Marshal(value)
-	if err != nil {
+func PrintJSON(w io.Writer, value any) error { return printJSON(w, value, "") }
+
+// PrintIndentedJSON is like PrintJSON, but writes indented lines.
+func PrintIndentedJSON(w io.Writer, value any) error { return printJSON(w, value, "  ") }
+
+func printJSON(w io.Writer, value any, indent string) error {
+	var text bytes.Buffer
+	e := json.NewEncoder(&text)
+	e.SetIndent("", indent)
+	if err := e.Encode(value); err != nil {
 		return err
 	}
-	_, err = w.Write(append(jsontext.Printable(b), '\n'))
+	_, err := w.Write(jsontext.Printable(text.Bytes()))
 	return err
-}
-
-// PrintIndentedJSON writes a value as indented JSON. Use PrintJSON for text that came from players.
-func PrintIndentedJSON(w io.Writer, value any) error {
-	e := json.NewEncoder(w)
-	e.SetIndent("", "  ")
-	return e.Encode(value)
 }
 
 // Plural formats a count with a regular noun, as in "1 record" or "2 records".

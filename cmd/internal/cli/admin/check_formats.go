@@ -1,7 +1,6 @@
 package admin
 
 import (
-	"encoding/json"
 	"fmt"
 	"io"
 	"strings"
@@ -11,7 +10,7 @@ import (
 	"github.com/thronggrid/throng/netio/admin"
 )
 
-func (v *verdict) json(w io.Writer) error { return json.NewEncoder(w).Encode(v) }
+func (v *verdict) json(w io.Writer) error { return cli.PrintJSON(w, v) }
 
 // label returns the health check's name for human readers. Machine-readable output uses the Check
 // field instead.

@@ -1,7 +1,6 @@
 package admin
 
 import (
-	"encoding/json"
 	"fmt"
 	"io"
 	"net/http"
@@ -51,7 +50,7 @@ func watch(cmd *cobra.Command, t *adminclient.Command, once bool) error {
 		out := cmd.OutOrStdout()
 		switch {
 		case t.JSON():
-			err = json.NewEncoder(out).Encode(m)
+			err = cli.PrintJSON(out, m)
 		case m.Left > 0 || !said:
 			err = printMoves(out, m, first-m.Left, time.Since(began))
 		default:

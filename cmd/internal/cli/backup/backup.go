@@ -3,7 +3,6 @@ package backup
 
 import (
 	"context"
-	"encoding/json"
 	"fmt"
 	"io"
 	"log/slog"
@@ -190,7 +189,7 @@ func printBackup(stdout io.Writer, output, file string, sum *backup.Summary) err
 		out.Parts = append(out.Parts, row)
 	}
 	if output == "json" {
-		return json.NewEncoder(stdout).Encode(out)
+		return cli.PrintJSON(stdout, out)
 	}
 	fmt.Fprintf(stdout, "%s: %d bytes, taken %s, by throng %s\n",
 		out.File, out.Bytes, created.Format(time.RFC3339Nano), out.Version)

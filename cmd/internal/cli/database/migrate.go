@@ -5,7 +5,6 @@ package database
 import (
 	"cmp"
 	"context"
-	"encoding/json"
 	"fmt"
 	"io"
 	"log/slog"
@@ -168,7 +167,7 @@ func printTables(stdout io.Writer, output string, is *sql.Status) (err error) {
 		}
 	}
 	if output == "json" {
-		err = json.NewEncoder(stdout).Encode(all)
+		err = cli.PrintJSON(stdout, all)
 	} else {
 		fmt.Fprintf(stdout, "cluster %s\n\n", cmp.Or(all.Cluster, "none yet"))
 		t := cli.NewTable(stdout)

@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"cmp"
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
@@ -132,7 +131,7 @@ func printCopied(stdout io.Writer, output string, all []transfer.Copied) error {
 		rows = append(rows, copiedJSON{c.Table, c.Rows, fmt.Sprintf("%x", c.Digest)})
 	}
 	if output == "json" {
-		return json.NewEncoder(stdout).Encode(map[string]any{"tables": rows})
+		return cli.PrintJSON(stdout, map[string]any{"tables": rows})
 	}
 	t := cli.NewTable(stdout)
 	fmt.Fprintln(t, "table\trows\tdigest")

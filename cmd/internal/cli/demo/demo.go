@@ -4,7 +4,6 @@ package demo
 
 import (
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"os"
@@ -89,7 +88,7 @@ func run(cmd *cobra.Command, o demo.Options, output string) error {
 		return err
 	}
 	if output == "json" {
-		err = json.NewEncoder(out).Encode(&s)
+		err = cli.PrintJSON(out, &s)
 	} else {
 		_, err = fmt.Fprint(out, summaryText(&s))
 	}

@@ -1,7 +1,6 @@
 package lua
 
 import (
-	"encoding/json"
 	"fmt"
 	"log/slog"
 	"regexp"
@@ -70,7 +69,7 @@ func newLuaTest() *cobra.Command {
 			return fmt.Errorf("run the modules in %s: %w", args[0], err)
 		}
 		if output == "json" {
-			err = json.NewEncoder(w).Encode(all)
+			err = cli.PrintJSON(w, all)
 		} else if failed == 0 && len(all) > 0 {
 			_, err = fmt.Fprintf(w, "%d passed\n", len(all))
 		}
