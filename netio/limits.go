@@ -18,10 +18,14 @@ const (
 	BurstMax     = 1_000_000
 )
 
+// defaultConnectionsPerIP allows 8,192 players behind a carrier's shared address, each with a
+// socket and an HTTP connection.
+const defaultConnectionsPerIP = 16384
+
 // Limits holds the limits that can change at run time. Start from DefaultLimits.
 type Limits struct {
 	// ConnectionsPerIP limits the open connections per IPv4 address or IPv6 /64 network. Zero means
-	// no limit.
+	// no limit. The default value is lowered to half of the connection limit, if that is less.
 	ConnectionsPerIP int
 	// Exempt lists networks to which ConnectionsPerIP does not apply, such as a proxy's.
 	Exempt []netip.Prefix
@@ -47,7 +51,7 @@ type Rate struct {
 // DefaultLimits returns limits that stop abuse but are far above normal play.
 func DefaultLimits() Limits {
 	return Limits{
-		ConnectionsPerIP: 1000,
+		ConnectionsPerIP: defaultConnectionsPerIP,
 		Exempt: []netip.Prefix{
 			netip.MustParsePrefix("127.0.0.0/8"), netip.MustParsePrefix("::1/128"),
 		},
@@ -105,6 +109,9 @@ func (s *Server) storeLimits(m *Limits) {
 	s.requests.SetRates(&r)
 	s.calls.Telemetry.SetSlow(m.SlowRequest)
 	c := &conns.Limits{PerNetwork: int64(m.ConnectionsPerIP), Exempt: m.Exempt, Proxies: m.Proxies}
+	if c.PerNetwork == defaultConnectionsPerIP { // one address must not fill a small node
+		c.PerNetwork = min(c.PerNetwork, int64(s.connections+1)/2)
+	}
 	s.conns.SetLimits(c)
 	s.calls.SetRates(call.Rates{User: r.User, Logins: r.Session,
 		Exempt: func(a netip.Addr) bool { return c.Exempt.Has(a) || c.Proxies.Has(a) }})

@@ -91,7 +91,7 @@ type Options struct {
 	Agent           string        // server name sent to clients; default "throng"
 
 	// UnauthenticatedMax is the number of unauthenticated connections above which the oldest are
-	// evicted. The default is 4096.
+	// evicted. The default is 65536.
 	UnauthenticatedMax int
 
 	// RolledBackAt is when the state was last rolled back, for example by a restore from backup. It
@@ -167,7 +167,7 @@ func (o *Options) defaults() {
 	o.PendingMax = cmp.Or(o.PendingMax, grid.RequestsMax)
 	o.OutBytesMax = cmp.Or(o.OutBytesMax, 1<<20)
 	o.ReadsPerTurn = cmp.Or(o.ReadsPerTurn, 512)
-	o.UnauthenticatedMax = cmp.Or(o.UnauthenticatedMax, 4096)
+	o.UnauthenticatedMax = cmp.Or(o.UnauthenticatedMax, 65536)
 	o.Workers = cmp.Or(o.Workers, 2*runtime.NumCPU())
 	o.HelloTimeout = cmp.Or(o.HelloTimeout, 10*time.Second)
 	o.PingAfter = cmp.Or(o.PingAfter, 30*time.Second)

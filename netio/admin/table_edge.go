@@ -4,6 +4,8 @@ func connectionTable(s *Sample) []Metric {
 	return []Metric{
 		gauge("throng_connections", "Connections that are open.", s.Edge.Connections),
 		gauge("throng_connections_websocket", "Open WebSocket connections.", s.Edge.WebSockets),
+		gauge("throng_connections_http_idle", "HTTP connections that are between requests.",
+			s.Edge.HTTPIdle),
 		gauge("throng_connections_unread",
 			"Connections whose client reads too slowly, so its pushes are dropped and its "+
 				"requests are paused.", s.Edge.Unread),
@@ -31,6 +33,14 @@ func connectionTable(s *Sample) []Metric {
 				e.value(float64(s.Edge.Silent), []string{"silent"})
 			},
 		},
+		counter("throng_connections_http_evicted_total",
+			"HTTP connections closed to make room at connections_max.", s.Edge.HTTPEvicted),
+		gauge("throng_http_requests_in_flight", "HTTP requests being handled, out of at most "+
+			"8,192. A request counts once more for every 32 KiB of its size.", s.Edge.HTTPRequests),
+		gauge("throng_http_buffered_bytes",
+			"Memory used by incomplete HTTP requests and unsent responses.", s.Edge.HTTPBytes),
+		counter("throng_http_requests_shed_total", "HTTP requests refused because of a limit on "+
+			"requests in flight or on buffered bytes.", s.Edge.HTTPShed),
 		counter("throng_hellos_total", "Successful handshakes.", s.Edge.Hellos),
 		counter("throng_hellos_resumed_total", "Handshakes that resumed a session.",
 			s.Edge.Resumed),

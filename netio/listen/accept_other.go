@@ -39,7 +39,8 @@ func (p *Port) Serve(engine *gnet.Client) error {
 			}
 			if err == nil {
 				pause = acceptPauseMin
-				err = Enroll(engine, c, nil)
+				forgetZones(c)
+				_, err = engine.Enroll(c)
 			}
 			if err != nil {
 				p.warn(err)
@@ -55,4 +56,14 @@ func (p *Port) Serve(engine *gnet.Client) error {
 func (p *Port) Close() {
 	p.listener.Close()
 	p.runs.Wait()
+}
+
+// forgetZones clears the IPv6 zone names, such as "eth0", in c's addresses. Otherwise gnet would
+// reuse the memory of those strings as buffers and overwrite it.
+func forgetZones(c net.Conn) {
+	for _, a := range []net.Addr{c.LocalAddr(), c.RemoteAddr()} {
+		if tcp, ok := a.(*net.TCPAddr); ok {
+			tcp.Zone = ""
+		}
+	}
 }

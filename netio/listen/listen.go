@@ -13,8 +13,6 @@ import (
 	"log/slog"
 	"net"
 	"time"
-
-	"github.com/panjf2000/gnet/v2"
 )
 
 const (
@@ -44,22 +42,4 @@ func (p *Port) Addr() net.Addr { return p.addr }
 // warn logs an accept failure.
 func (p *Port) warn(err error) {
 	p.log.Warn("cannot accept a connection; clients must wait", "error", err)
-}
-
-// Enroll adds c to the least loaded event loop with the given gnet context, and waits until the
-// loop has opened it.
-func Enroll(engine *gnet.Client, c net.Conn, context any) error {
-	forgetZones(c)
-	_, err := engine.EnrollContext(c, context)
-	return err
-}
-
-// forgetZones clears the IPv6 zone names, such as "eth0", in c's addresses. Otherwise gnet would
-// reuse the memory of those strings as buffers and overwrite it.
-func forgetZones(c net.Conn) {
-	for _, a := range []net.Addr{c.LocalAddr(), c.RemoteAddr()} {
-		if tcp, ok := a.(*net.TCPAddr); ok {
-			tcp.Zone = ""
-		}
-	}
 }

@@ -65,24 +65,10 @@ func (s *Server) answer(w http.ResponseWriter, r *http.Request, status int, v an
 		body = p.compress(body)
 		h.Set("Content-Encoding", p.name)
 	}
-	n := int64(len(body))
-	defer s.sending.Add(-n)
-	if s.sending.Add(n) > sendingBytesMax && n > sendingBytesFree {
-		h.Del("Content-Encoding")
-		s.fail(w, r, errSending)
-		return
-	}
 	h.Set("Content-Length", strconv.Itoa(len(body)))
 	w.WriteHeader(status)
 	_, _ = w.Write(body) // an error means that the client is gone
 }
-
-// sendingBytesMax limits the total size of replies that are waiting for slow clients. Replies of up
-// to sendingBytesFree are always sent.
-const (
-	sendingBytesMax  = 64 << 20
-	sendingBytesFree = 16 << 10
-)
 
 var errSending = &fault.Error{Code: fault.ResourceExhausted, Retry: time.Second,
 	Message: "too many large responses are pending; retry shortly"}

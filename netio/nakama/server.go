@@ -5,7 +5,6 @@ import (
 	"log/slog"
 	"math"
 	"net/http"
-	"sync/atomic"
 	"time"
 
 	"github.com/thronggrid/throng/grid/account"
@@ -31,7 +30,6 @@ type Server struct {
 
 	deadlines    deadlines
 	largeReplies chan struct{} // limits how many large replies are built at once
-	sending      atomic.Int64  // total size of the replies being written
 }
 
 var _ http.Handler = (*Server)(nil)

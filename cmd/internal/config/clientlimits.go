@@ -16,7 +16,8 @@ func (l *Limits) clientKeys() []Key {
 	return []Key{{
 		Name: "connections_per_ip_max",
 		Doc: "maximum `number` of connections per IPv4 address or IPv6 /64 network; if players " +
-			"connect through a proxy, list it in trusted_proxies",
+			"connect through a proxy, list it in trusted_proxies; the default value is lowered " +
+			"to half of connections_max if that is less",
 		Reloadable: true,
 		value: whole(&l.ConnectionsPerIPMax, d.ConnectionsPerIP, 1, 1<<20,
 			"no limit"),

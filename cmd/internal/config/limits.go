@@ -44,14 +44,15 @@ func (l *Limits) keys() []Key {
 		value: size(&l.MessageBytesMax, wire.MessageBytesMax, 1<<10, wire.ReplyBytesMax, ""),
 	}, {
 		Name: "connections_max",
-		Doc:  "maximum `number` of client connections",
+		Doc: "maximum `number` of client connections; at the limit, idle HTTP connections are " +
+			"closed to make room",
 		value: whole(&l.ConnectionsMax, 0, 1, 1<<20,
 			"as many as the open file limit allows"),
 	}, {
 		Name: "unauthenticated_max",
 		Doc: "maximum `number` of connections that stay unauthenticated for more than a moment; " +
 			"above it, the oldest are closed",
-		value: whole(&l.UnauthenticatedMax, 4096, 16, 1<<20, ""),
+		value: whole(&l.UnauthenticatedMax, 65536, 16, 1<<20, ""),
 	}, {
 		Name:  "hello_timeout",
 		Doc:   "`time` that a client has to authenticate after connecting",

@@ -22,8 +22,8 @@
 //     separately, so TCP and WebSocket clients share broadcast buffers.
 //   - A WebSocket may use another protocol, which is translated to and from frames (protocol.go).
 //   - A TLS handshake runs on its own goroutine, fed by the loop; afterwards the loop encrypts
-//     and decrypts (tls.go, package secure). During the handshake, a goodbye simply closes the
-//     connection.
+//     and decrypts (handshakes.go, tls.go, package secure). During the handshake, a goodbye
+//     simply closes the connection.
 //   - Other HTTP requests are received on the loop and handled on pooled goroutines, one at a
 //     time per connection (http.go, package httpserver). Between requests, the connection is only
 //     an entry in a list (http_timeouts.go).

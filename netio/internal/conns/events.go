@@ -51,6 +51,7 @@ func (k *Conn) Closed() {
 	k.State = Gone
 	if c, is := k.socket.(*secure.Conn); is {
 		c.Abort()
+		delete(l.handshakes.running, k)
 	}
 	if k.ws != nil {
 		l.Counts.WebSockets.Add(-1)

@@ -65,7 +65,8 @@ type Loop struct {
 	parked  connQueue // connections whose input waits for the next iteration
 	stalled connQueue // connections whose client does not read
 
-	http httpLoop
+	http       httpLoop
+	handshakes handshakeLoop
 
 	results        []job // finished worker jobs
 	resultsHandled int   // index of the next finished job to handle
@@ -103,6 +104,7 @@ func (l *Loop) Init(s *Server, e gnet.EventLoop, h Handler) {
 	l.server, l.events, l.handler = s, e, h
 	l.waker, l.Budget = newWaker(), s.options.ReadsPerTurn
 	l.http.active = make(map[*Conn]*httpConn)
+	l.handshakes.running = make(map[*Conn]uint32)
 	s.addLoop(l)
 	s.wakers.Go(l.runWaker)
 }

@@ -7,17 +7,22 @@ import (
 
 // quota shares a limited resource among clients. It is safe for concurrent use.
 //
-// A route gets more only while it holds less than the free amount, and a network only while it
-// holds less than a third of the free amount. One route can therefore take half of the total, and
-// one network a quarter. The shares shrink as the quota fills, which leaves room for newcomers.
+// A holder gets more only while its claims stay below a fraction of the free amount. On its own, a
+// route can take half of the total, a network a quarter, and a network on one route an eighth.
+// These shares shrink as the quota fills, which leaves room for newcomers.
 type quota struct {
 	total int
 	small int // claims above this amount may not use the last quarter of the total
 
-	mu       sync.Mutex
-	used     int
-	networks holdings[network]
-	routes   holdings[string]
+	mu   sync.Mutex
+	used int
+	held map[holder]int // the sum of each holder's claims
+}
+
+// holder is a network, a route, or a network's use of a route.
+type holder struct {
+	network network
+	route   string
 }
 
 // claim is an amount taken from a quota. The zero claim holds nothing.
@@ -27,21 +32,14 @@ type claim struct {
 	route   string  // empty if the claim is not limited by route
 }
 
-// holdings maps each holder to the sum of its claims. The zero key is not tracked.
-type holdings[K comparable] map[K]int
-
-func (h *holdings[K]) add(key K, amount int) {
-	var untracked K
-	if key == untracked {
+// holders yields each holder that c counts for, and the number of parts into which that holder's
+// share divides the total.
+func (c *claim) holders(yield func(h holder, parts int) bool) {
+	if c.route != "" && !yield(holder{route: c.route}, 2) {
 		return
 	}
-	if *h == nil {
-		*h = make(holdings[K])
-	}
-	if sum := (*h)[key] + amount; sum != 0 {
-		(*h)[key] = sum
-	} else {
-		delete(*h, key)
+	if c.network != 0 && yield(holder{network: c.network}, 4) && c.route != "" {
+		yield(holder{c.network, c.route}, 8)
 	}
 }
 
@@ -70,13 +68,25 @@ func (q *quota) fits(c *claim) bool {
 	if c.amount > q.small {
 		reserved = q.total / 4
 	}
-	return c.amount <= free-reserved && q.routes[c.route] < free && 3*q.networks[c.network] < free
+	for h, parts := range c.holders {
+		if q.held[h]*(parts-1) >= free {
+			return false
+		}
+	}
+	return c.amount <= free-reserved
 }
 
 func (q *quota) add(c *claim, amount int) {
-	q.used += amount
-	q.networks.add(c.network, amount)
-	q.routes.add(c.route, amount)
+	if q.used += amount; q.held == nil {
+		q.held = make(map[holder]int)
+	}
+	for h := range c.holders {
+		if sum := q.held[h] + amount; sum != 0 {
+			q.held[h] = sum
+		} else {
+			delete(q.held, h)
+		}
+	}
 }
 
 // usage returns the sum of all claims.

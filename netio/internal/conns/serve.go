@@ -20,20 +20,27 @@ func (k *Conn) serve() {
 // serveBytes processes plaintext or decrypted input.
 func (k *Conn) serveBytes() {
 	l := k.loop
-	if k.State >= Leaving {
-		if k.State != Gone {
-			k.socket.Discard(-1)
-		}
-		return
-	}
-	if k.State == HTTP {
+	switch {
+	case k.State == Gone:
+	case k.State >= Leaving:
+		k.socket.Discard(-1)
+	case k.State == HTTP:
 		k.receiveHTTP()
-		return
-	}
-	if k.Is(turned) {
+	case k.Is(parked) && k.inHandshake(): // the handshake is queued
+		if k.socket.InboundBuffered() > queuedBytesMax {
+			l.Counts.BadFrames.Add(1)
+			k.close()
+		}
+	case k.Is(turned):
 		k.sendRejection()
-		return
+	default:
+		k.serveSocket()
 	}
+}
+
+// serveSocket processes frames and WebSocket messages, or detects a new connection's transport.
+func (k *Conn) serveSocket() {
+	l := k.loop
 	came := k.socket.InboundBuffered()
 	if k.ws != nil {
 		came += len(k.ws.rest)
@@ -128,6 +135,7 @@ func (l *Loop) ServeWaiting() {
 	}
 	l.handleResults()
 	l.sendResponses()
+	l.startQueuedHandshakes(queuedTurn)
 }
 
 // ServeParked resumes a paused connection and serves its buffered input.

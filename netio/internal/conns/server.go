@@ -50,7 +50,7 @@ type Server struct {
 	running    context.Context // done once the event loops have stopped
 	wakers     sync.WaitGroup  // the goroutines that wake each loop
 	addresses  addresses
-	handshakes chan struct{} // semaphore for TLS handshakes
+	handshakes quota // TLS handshakes in progress
 	http       httpQuotas
 	Counts     ServerCounts
 
@@ -70,7 +70,7 @@ type Server struct {
 // have stopped.
 func New(running context.Context, o Options) *Server {
 	s := &Server{options: o, running: running, empty: make(chan struct{}),
-		handshakes: make(chan struct{}, HandshakesMax)}
+		handshakes: quota{total: HandshakesMax, small: 1}}
 	s.http.init()
 	s.SetLimits(&Limits{})
 	return s

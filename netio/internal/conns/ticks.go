@@ -25,6 +25,7 @@ func (l *Loop) handleTicks() (ticked bool) {
 		l.endLeaving()
 	}
 	if passed > 0 {
+		l.maintainHandshakes()
 		l.sweepIdle(passed)
 		l.seen.Store(now)
 	}

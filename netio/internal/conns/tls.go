@@ -9,10 +9,6 @@ import (
 	"github.com/thronggrid/throng/netio/websocket"
 )
 
-// HandshakesMax limits concurrent TLS handshakes, because each occupies a goroutine while it waits
-// for the client.
-const HandshakesMax = 1024
-
 // isTLS reports whether a connection that begins with b speaks TLS.
 func isTLS(b []byte) bool {
 	const handshake, major = 22, 3
@@ -30,36 +26,6 @@ func firstRecord(b []byte) int {
 		return headBytes + n
 	}
 	return 0
-}
-
-// handshake starts a TLS handshake once b holds the whole first TLS record. A client that stalls
-// within that record therefore does not count towards HandshakesMax.
-func (k *Conn) handshake(b []byte) {
-	if k.need = int32(firstRecord(b)); int(k.need) > len(b) {
-		return
-	}
-	k.need = 0
-	l := k.loop
-	s := l.server
-	select {
-	case s.handshakes <- struct{}{}:
-	default: // no error message can be sent before the handshake
-		s.Counts.Rejected.Add(1)
-		k.close()
-		l.evictOldest("") // make room for the next client
-		return
-	}
-	c := secure.Server(k.socket, s.options.TLS)
-	k.socket = c
-	k.Jobs++
-	go func() {
-		defer func() { <-s.handshakes }()
-		job{conn: k, work: func() func() {
-			err := c.Handshake()
-			return func() { k.secured(c, err) }
-		}}.run()
-	}()
-	k.serve()
 }
 
 // secured continues after the TLS handshake has finished or failed.

@@ -9,7 +9,6 @@
 package secure
 
 import (
-	"bytes"
 	"crypto/tls"
 	"errors"
 	"io"
@@ -24,9 +23,9 @@ type Conn struct {
 	gnet.Conn
 	session *tls.Conn
 	socket  *transport
-	hidden  [2]*bytes.Buffer // crypto/tls's private buffers; see buffersOf
-	plain   []byte           // decrypted input not yet consumed, or nil
-	open    bool             // the handshake has succeeded
+	hidden  privateBuffers
+	plain   []byte // decrypted input not yet consumed, or nil
+	open    bool   // the handshake has succeeded
 }
 
 // Server wraps c as the server side of a TLS connection.
@@ -55,6 +54,8 @@ func (c *Conn) Receive() error {
 	if !c.open {
 		return c.feed()
 	}
+	c.hidden.lend()
+	defer c.hidden.release()
 	for {
 		if c.plain == nil {
 			c.plain = takeBuffer()
@@ -83,16 +84,11 @@ func (c *Conn) feed() error {
 	return err
 }
 
-// trim releases empty buffers.
+// trim releases the plaintext buffer if it is empty.
 func (c *Conn) trim() {
 	if len(c.plain) == 0 && c.plain != nil {
 		giveBuffer(c.plain)
 		c.plain = nil
-	}
-	for _, b := range c.hidden {
-		if b != nil && b.Len() == 0 && b.Cap() > keptBytes {
-			*b = bytes.Buffer{}
-		}
 	}
 }
 

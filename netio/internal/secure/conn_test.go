@@ -151,13 +151,12 @@ func TestIdleIsSmall(t *testing.T) {
 		if c.plain != nil {
 			t.Errorf("after %d bytes it has a buffer of its own", size)
 		}
-		for _, b := range c.hidden {
-			if b == nil {
-				t.Fatal("crypto/tls keeps what comes elsewhere: see buffersOf")
-			}
-			if b.Cap() > keptBytes {
-				t.Errorf("after %d bytes crypto/tls keeps %d", size, b.Cap())
-			}
+		p := c.hidden
+		if p.records == nil {
+			t.Fatal("the fields of crypto/tls have changed: see buffersOf")
+		}
+		if n := p.records.Cap() + p.handshake.Cap() + int(p.decrypted.Size()); n > 0 {
+			t.Errorf("after %d bytes crypto/tls keeps %d", size, n)
 		}
 	}
 }
