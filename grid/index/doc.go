@@ -3,7 +3,11 @@
 //
 // Every node keeps every index in memory. An index covers selected fields of a collection's newest
 // objects. A follower goroutine per index builds it from the collection's storage.Journal, then
-// catches up once a second and before each query. Decision 23 explains why.
+// catches up once a second and before each query. Decision 21 explains why.
+//
+// An index is one tree (tree.go) of postings, each of which refers to one field value of one
+// object. A query looks up the ranges of postings that its terms allow (spans.go), reads as few of
+// them as it can (walk.go), and matches their objects against the whole query (search.go).
 //
 // # Invariants
 //
@@ -14,7 +18,7 @@
 //
 // # Concurrency and failure
 //
-// Only the follower modifies an index. Each round publishes an immutable copy of its trees, so
+// Only the follower modifies an index. Each round publishes an immutable copy of its tree, so
 // queries need no lock. A failed round returns its error to the waiting queries, and the next round
 // retries. An index that falls too far behind the journal is rebuilt, and queries wait for that
 // until their contexts are done.

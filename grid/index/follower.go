@@ -34,9 +34,9 @@ type follower struct {
 // round is one update of an index from the change journal. The other fields are valid once the done
 // channel is closed.
 type round struct {
-	done  chan struct{}
-	trees trees
-	err   error
+	done chan struct{}
+	root *node // a snapshot of the index
+	err  error
 }
 
 func newRound() *round { return &round{done: make(chan struct{})} }
@@ -44,14 +44,14 @@ func newRound() *round { return &round{done: make(chan struct{})} }
 var errReplaced = fault.New(fault.Unavailable, "the index was removed or replaced; retry")
 
 // current returns a view of the index that includes every write acknowledged before the call.
-func (f *follower) current(ctx context.Context) (*trees, error) {
+func (f *follower) current(ctx context.Context) (*node, error) {
 	f.mu.Lock()
 	r := f.next
 	f.poke()
 	f.mu.Unlock()
 	select {
 	case <-r.done:
-		return &r.trees, r.err
+		return r.root, r.err
 	case <-ctx.Done():
 		return nil, &fault.Error{Code: fault.Unavailable, Retry: followEvery,
 			Message: "the index " + f.Name + " is still loading; retry later"}
@@ -90,7 +90,7 @@ func (f *follower) run(ctx context.Context) {
 		case ctx.Err() != nil:
 			r.err = errReplaced
 		case r.err == nil:
-			r.trees = trees{f.entries.all.Copy(), f.entries.postings.Copy()}
+			r.root = f.entries.snapshot()
 		case !failing:
 			f.options.Log.Warn("a storage index cannot be brought up to date", "index", f.Name,
 				"error", r.err)

@@ -6,6 +6,7 @@ import (
 	"github.com/thronggrid/throng/grid/chat"
 	"github.com/thronggrid/throng/grid/core/slot"
 	"github.com/thronggrid/throng/grid/directory"
+	"github.com/thronggrid/throng/grid/index"
 	"github.com/thronggrid/throng/grid/leaderboard"
 	"github.com/thronggrid/throng/grid/matchmaker"
 	"github.com/thronggrid/throng/grid/party"
@@ -49,5 +50,10 @@ func ceilingsOf(s *admin.Sample, z *slot.Sizes) (all []admin.Ceiling) {
 	add("authoritative_matches", authoritative.MatchesPerSlotMax, fullest("authoritative_matches"))
 
 	add("node_matches", authoritative.MatchesPerNodeMax, int64(s.Matches.Running))
+	largestIndex := 0
+	for _, x := range s.Indexes {
+		largestIndex = max(largestIndex, x.Bytes)
+	}
+	add("storage_index_bytes", index.BytesMax, int64(largestIndex))
 	return all
 }

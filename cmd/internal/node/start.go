@@ -143,7 +143,8 @@ func (n *Node) start(ctx context.Context) error {
 // serveClients adds the services that s does not have yet, such as storage indexes. It then loads
 // the Lua modules and opens the client port.
 func (n *Node) serveClients(ctx context.Context, s *grid.Services) (err error) {
-	n.indexes = index.New(index.Options{Records: s.Records, Clock: n.clock, Log: n.log})
+	n.indexes = index.New(index.Options{Records: s.Records, Clock: n.clock, Log: n.log,
+		FeatureLevel: n.level})
 	n.scripts = n.newScripts()
 	n.matches = n.core.HostMatches(
 		authoritative.Options{Open: n.scripts.OpenMatch, Clock: n.clock, Log: n.log})

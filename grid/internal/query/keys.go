@@ -1,16 +1,14 @@
 package query
 
 import (
-	"cmp"
 	"iter"
 	"math"
 	"slices"
-	"strings"
 
 	"github.com/cespare/xxhash/v2"
 )
 
-// This file lets indexes of many documents narrow down candidates and sort results.
+// This file lets indexes of many documents narrow down candidates.
 
 // Of builds a document from values of the types that encoding/json produces.
 func Of(values map[string]any) Document {
@@ -72,26 +70,6 @@ func keyOf(name, text string, number float64, s sort) uint64 {
 		return key
 	}
 	return key + math.Float64bits(number)
-}
-
-// Compare orders documents by the first value of the named field. Numbers sort before times, and
-// times before strings. The backward flag reverses the order, but documents without the field
-// always come last.
-func Compare(a, b Document, name string, backward bool) int {
-	x, y := a.first(name), b.first(name)
-	switch {
-	case x == y:
-		return 0
-	case x == nil:
-		return 1
-	case y == nil:
-		return -1
-	case backward:
-		x, y = y, x
-	}
-	rank := [...]int{isNumber: 0, isTime: 1, isText: 2}
-	return cmp.Or(rank[x.sort]-rank[y.sort], cmp.Compare(x.number, y.number),
-		strings.Compare(x.text, y.text))
 }
 
 func (d *Document) first(name string) *value {
