@@ -52,8 +52,8 @@ func (c cursor) encode(r *FindRequest) []byte {
 	return b
 }
 
-// decodeCursor decodes the request's cursor, for a search with the given number of sort keys.
-func decodeCursor(r *FindRequest, keys int) (c cursor, err error) {
+// parseCursor decodes the request's cursor, for a search with the given number of sort keys.
+func parseCursor(r *FindRequest, keys int) (c cursor, err error) {
 	if len(r.Cursor) == 0 {
 		return c, nil
 	}

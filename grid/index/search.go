@@ -83,7 +83,7 @@ func newSearch(root *node, q *query.Query, by *grid.Caller, order []string) *sea
 // page returns the request's decoded cursor and the results that follow it. It returns one result
 // more than the request's limit if there is another page. It can be called only once.
 func (s *search) page(r *FindRequest) (from cursor, hits []hit, err error) {
-	if from, err = decodeCursor(r, len(s.order)); err != nil {
+	if from, err = parseCursor(r, len(s.order)); err != nil {
 		return from, nil, err
 	}
 	s.after, s.limit = from.after, from.skip+r.Limit+1
