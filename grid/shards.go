@@ -53,6 +53,8 @@ type Ref struct {
 	Slot Slot // the slot that serves the request
 	// Silent is set if the client wants a reply only on failure.
 	Silent bool
+	// Issued is the handle of a request ID from call.RequestIDs, or 0 if none was issued.
+	Issued uint32
 }
 
 // Deliver is the callback that receives a ShardClient's outcomes. It runs on a shard's goroutine,

@@ -84,6 +84,7 @@ func (m *Machine) setLevel(level uint64) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	m.level = level
+	m.lowerDue(0) // the new level may enable timers
 }
 
 // apply executes a command on its slot and appends the outcome to out.
@@ -110,8 +111,8 @@ func (m *Machine) apply(at int64, c *slot.Command, out []byte) []byte {
 		p.slot.Apply(&m.turn, at, &again, nil)
 	}
 	out = p.slot.Apply(&m.turn, at, c, out)
-	p.due = p.slot.Due()
-	m.lowerDue(p.due)
+	p.due, p.expiry = p.slot.Due(), p.slot.ExpiryDue()
+	m.lowerDue(p.dueAt(m.level))
 	return out
 }
 
@@ -175,7 +176,8 @@ func (m *Machine) Due(now int64, out []grid.Slot) []grid.Slot {
 			continue
 		}
 		for k := range p {
-			if first = min(first, p[k].due); p[k].due <= now {
+			due := p[k].dueAt(m.level)
+			if first = min(first, due); due <= now {
 				out = append(out, grid.Slot(i*slotsPerPage+k))
 			}
 		}

@@ -18,10 +18,22 @@ type slots [grid.Slots / slotsPerPage]*page
 
 // page holds consecutive slots. A slot's fields are adjacent in memory because every command reads
 // all of them.
-type page [slotsPerPage]struct {
-	slot *slot.Slot // nil if unused or not served here
-	due  int64      // cached slot.Due()
-	move *move      // nil if the slot has never migrated
+type page [slotsPerPage]pageEntry
+
+// pageEntry holds one slot, with its timers and migration state.
+type pageEntry struct {
+	slot   *slot.Slot // nil if unused or not served here
+	due    int64      // cached slot.Due()
+	expiry int64      // cached slot.ExpiryDue()
+	move   *move      // nil if the slot has never migrated
+}
+
+// dueAt returns the time at which the slot next needs a KindDue command, at a given feature level.
+func (e *pageEntry) dueAt(level uint64) int64 {
+	if level < slot.ExpiryLevel {
+		return e.due
+	}
+	return min(e.due, e.expiry)
 }
 
 // get returns a slot; nil if nothing was written to it.
@@ -38,7 +50,7 @@ func (s *slots) page(at grid.Slot) *page {
 	if p == nil {
 		p = &page{}
 		for i := range p {
-			p[i].due = math.MaxInt64
+			p.put(i, nil)
 		}
 		s[at/slotsPerPage] = p
 	}
@@ -47,9 +59,9 @@ func (s *slots) page(at grid.Slot) *page {
 
 // put stores a slot, which may be nil, and caches the time of its next timer.
 func (p *page) put(at int, one *slot.Slot) {
-	p[at].slot, p[at].due = one, math.MaxInt64
+	p[at].slot, p[at].due, p[at].expiry = one, math.MaxInt64, math.MaxInt64
 	if one != nil {
-		p[at].due = one.Due()
+		p[at].due, p[at].expiry = one.Due(), one.ExpiryDue()
 	}
 }
 

@@ -34,7 +34,7 @@ func ceilingsOf(s *admin.Sample, z *slot.Sizes) (all []admin.Ceiling) {
 	add("tournaments", catalog.EntriesMax, fullest("tournaments"))
 	add("jobs", job.WaitingMax, fullest("jobs"))
 
-	add("request_ids", slot.RowsMax, z.FullestRequests.Count)
+	add("request_ids", slot.ClientsMax, z.FullestRequests.Count)
 	add("outbox_bytes", slot.OutboxBytesMax, z.FullestOutbox.Bytes)
 	add("board_records", leaderboard.BoardRecordsMax, fullest("records"))
 	add("stream_presences", presence.MembersMax, fullest("presences"))

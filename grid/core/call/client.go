@@ -47,6 +47,9 @@ type Client struct {
 	Users     rate.Buckets
 	addresses rate.Buckets // login rate limit per client network
 
+	// IDs issues the request IDs of writes whose clients do not number them.
+	IDs RequestIDs
+
 	// Telemetry holds the request metrics of all transports.
 	Telemetry *telemetry.Registry
 	recorder  *telemetry.Recorder // records the calls made through this client
@@ -81,6 +84,7 @@ func New(o Options) *Client {
 		Ops: c.list, Logger: o.Logger, ShardOf: o.ShardOf})
 	c.recorder = c.Telemetry.NewRecorder()
 	c.rates.Store(&Rates{})
+	c.IDs.random = o.Random
 	return c
 }
 
@@ -321,7 +325,7 @@ func (c *Client) take(ctx context.Context, r *telemetry.Request) (*worker, error
 		return w, nil
 	}
 	w := &worker{request: r, outcomes: make(chan outcome, 1)}
-	c.options.Random(w.id[:])
+	w.ids = &c.IDs
 	w.shards = c.options.Shards.Open(w.deliver)
 	return w, nil
 }

@@ -30,8 +30,7 @@ var errUnknown = &fault.Error{Code: fault.Unavailable, Unknown: true,
 // took it from the pool.
 type worker struct {
 	shards   grid.ShardClient
-	id       grid.ID            // the client ID in this worker's request IDs
-	writes   uint64             // sequence number of the worker's latest write
+	ids      *RequestIDs
 	request  *telemetry.Request // receives the timings of the current request
 	outcomes chan outcome
 
@@ -46,7 +45,7 @@ type outcome struct {
 }
 
 // write runs a command and follows redirects to other slots. If id has no sequence number, the
-// worker assigns one of its own.
+// worker issues a request ID.
 func (w *worker) write(
 	ctx context.Context, op *grid.Op, slot grid.Slot, id grid.RequestID, body []byte,
 ) ([]byte, error) {
@@ -59,8 +58,9 @@ func (w *worker) write(
 	case op.Commit != nil:
 		id = grid.RequestID{}
 	default:
-		w.writes++
-		id = grid.RequestID{Client: w.id, Seq: w.writes, Low: w.writes, Mark: id.Mark}
+		var handle uint32
+		id, handle = w.ids.Issue(id.Mark)
+		defer w.ids.Release(handle)
 	}
 	for {
 		reply, err := w.await(ctx, slot, op.Kind, func(ref grid.Ref) error {

@@ -20,8 +20,8 @@
 //	    regardless of batching, snapshots and restores.
 //	I2  Logical time increases with every command, even if entry times do not:
 //	    stamp = max(stamp+1, entry time in µs).
-//	I3  A request id executes at most once while its client's row exists. The row expires
-//	    RowLife after its last use, in logical time, or up to a second earlier.
+//	I3  A request id executes at most once until RowLife after its client's last write, in
+//	    logical time, less up to a second. This holds even if the client's row is evicted.
 //	I4  Outbox messages are applied exactly once, in order per source and destination.
 //	I5  A clone never changes. It may be encoded on another goroutine while the
 //	    slot keeps changing.
@@ -33,11 +33,14 @@
 //
 //	head      [format, stamp, request row count, last message number, message count,
 //	          source count], plus the list of optional features (see featuresAlways)
+//	          and the number of buckets of evicted clients, if there are any
 //	features  the Encode output of each
 //	outbox    [destination, number, kind, body]   by destination and number
 //	applied   [source, number]                    by source
 //	requests  [client, low, used, [seq, mark, result, …]]   least recently used first
+//	evicted   [expiry, count], then count × [hash, seq]     for each bucket
 //
-// Limits: OutboxBytesMax for the outbox, RowsMax clients with request ids, grid.RequestsMax results
-// per client, ResultBytesMax per result and KeptBytesMax for all results of the slot.
+// Limits: OutboxBytesMax for the outbox, ClientsMax clients with request ids, RowsMax clients with
+// results, grid.RequestsMax results per client, ResultBytesMax per result and KeptBytesMax for all
+// results of the slot.
 package slot

@@ -14,8 +14,11 @@ const (
 	// RowLife is how long a client's request ids are kept after their last use, in microseconds of
 	// logical time. Clients stop retrying after half of this time.
 	RowLife = 10 * 60 * 1_000_000
-	// RowsMax is how many clients may have request ids in one slot.
+	// RowsMax is how many clients may have stored results in one slot. A further client evicts the
+	// least recently used row, or is rejected below ExpiryLevel.
 	RowsMax = 1 << 18
+	// ClientsMax is how many clients a slot remembers, including those whose rows were evicted.
+	ClientsMax = 1 << 25
 	// ResultBytesMax is the size of the largest result that a slot stores for answering a retried
 	// write.
 	ResultBytesMax = 512
@@ -26,9 +29,6 @@ const (
 	// useGrain is the resolution of a client's last-use time (row.used), in microseconds. A busy
 	// client's row therefore moves in the LRU list only once per second, not with every command.
 	useGrain = 1_000_000
-	// expiresMax limits how many expired clients one command removes from the request table. It
-	// bounds the command's latency when many clients leave at once.
-	expiresMax = 4
 )
 
 var (
@@ -64,7 +64,8 @@ type row struct {
 	shared bool
 }
 
-const rowsPerPage = 64
+// rowsPerPage is small because most slots have only a few rows.
+const rowsPerPage = 8
 
 type page struct {
 	gen  uint64
@@ -84,6 +85,7 @@ type requests struct {
 	// oldest and newest are the ends of the LRU list: row index+1, or 0 for none.
 	oldest, newest uint32
 	index          map[grid.ID]uint32
+	evicted        evicted
 }
 
 func (t *requests) at(o uint32) *row { return &t.pages[o/rowsPerPage].rows[o%rowsPerPage] }
@@ -111,7 +113,7 @@ func (t *requests) writable(o uint32) *row {
 // pages later is safe, because they lie beyond the length of the clone's slice.
 func (t *requests) clone() requests {
 	c := *t
-	c.index, c.free = nil, nil
+	c.index, c.free, c.evicted = nil, nil, t.evicted.clone()
 	t.gen++
 	return c
 }
@@ -120,19 +122,16 @@ func (t *requests) clone() requests {
 // result nor an error, the request is new: the caller must execute it and pass the returned row
 // index to t.record.
 func (t *requests) admit(
-	id *grid.RequestID, mark uint32, stamp int64,
+	id *grid.RequestID, mark uint32, stamp int64, level uint64,
 ) (o uint32, prior []byte, err error) {
-	t.expire(stamp)
+	t.expire(stamp, expiresMax)
 	if id.Seq < id.Low || id.Seq-id.Low >= grid.RequestsMax {
 		return 0, nil, errWindow
 	}
 	o, ok := t.index[id.Client]
 	if !ok {
-		if t.live >= RowsMax {
-			return 0, nil, errRowsFull
-		}
-		o = t.insert(id.Client, id.Low, stamp)
-		return o, nil, nil
+		o, err = t.admitClient(id, stamp, level)
+		return o, nil, err
 	}
 	r := t.writable(o)
 	if stamp-r.used >= useGrain {
@@ -158,6 +157,33 @@ func (t *requests) admit(
 		return 0, nil, grid.ErrDropped
 	}
 	return o, prior, nil
+}
+
+// admitClient adds a row for a client that has none, and returns its index. It fails if the table
+// is full, or if the request may have been executed before the client's earlier row was evicted.
+func (t *requests) admitClient(id *grid.RequestID, stamp int64, level uint64) (uint32, error) {
+	low := id.Low
+	switch highest := t.evicted.highest(&id.Client); {
+	case id.Seq < highest:
+		return 0, grid.ErrForgotten
+	case id.Seq == highest:
+		return 0, grid.ErrDropped
+	case highest > 0:
+		low = max(low, highest+1)
+	}
+	if t.live >= RowsMax {
+		if level < ExpiryLevel || t.live+t.evicted.count >= ClientsMax {
+			return 0, errRowsFull
+		}
+		t.evictOldest()
+	}
+	return t.insert(id.Client, low, stamp), nil
+}
+
+// evictOldest drops the least recently used row, but remembers enough to reject its retries.
+func (t *requests) evictOldest() {
+	t.evicted.add(t.at(t.oldest - 1))
+	t.removeOldest()
 }
 
 // record stores a newly executed request's result for retries. o is the index of the client's row,
@@ -220,7 +246,10 @@ func (r *row) compact() (bytes int) {
 		return 0 // the common case: no obsolete results
 	}
 	old := r.kept[r.head:]
-	r.kept, r.head, r.shared = make([]byte, 0, cap(r.kept)), 0, false
+	if r.shared {
+		r.kept = make([]byte, 0, cap(r.kept))
+	}
+	r.kept, r.head, r.shared = r.kept[:0], 0, false
 	for len(old) > 0 {
 		seq, _, n, result := kept(old)
 		if seq >= r.low {
@@ -277,26 +306,6 @@ func (t *requests) insert(client grid.ID, low uint64, stamp int64) uint32 {
 	t.index[client] = o
 	t.live++
 	return o
-}
-
-// expire removes up to expiresMax clients whose request ids have not been used for RowLife.
-func (t *requests) expire(stamp int64) {
-	for range expiresMax {
-		if t.oldest == 0 {
-			return
-		}
-		o := t.oldest - 1
-		r := t.at(o)
-		if stamp-r.used < RowLife {
-			return
-		}
-		t.bytes -= r.forget(r.low + grid.RequestsMax)
-		delete(t.index, r.client)
-		t.unlink(o)
-		*t.writable(o) = row{}
-		t.free = append(t.free, o)
-		t.live--
-	}
 }
 
 // link appends the client row at index o to the LRU list.

@@ -15,6 +15,7 @@ func (t *requests) encode(e *pack.Encoder) {
 		e.End(r.append(e.Begin()))
 		o = r.next
 	}
+	t.evicted.encode(e)
 }
 
 // append encodes the row as [client id, lowest unanswered seq, last use, [seq, fingerprint, result,
@@ -42,14 +43,20 @@ func (r *row) each(f func(seq uint64, mark uint32, result []byte)) {
 	}
 }
 
-// decode reads the stored request results of count clients from a snapshot.
-func (t *requests) decode(d *pack.Decoder, count uint64) error {
+// decode reads the stored request results of count clients from a snapshot, and then the given
+// number of buckets of evicted clients.
+func (t *requests) decode(d *pack.Decoder, count, buckets uint64) error {
 	if count > RowsMax {
 		return fmt.Errorf("%d rows, at most %d", count, RowsMax)
 	}
 	for i := range count {
 		if err := t.decodeRow(d.Next()); err != nil {
 			return fmt.Errorf("row %d of %d: %w", i+1, count, err)
+		}
+	}
+	for i := range buckets {
+		if err := t.evicted.decodeBucket(d); err != nil {
+			return fmt.Errorf("bucket %d of %d of evicted clients: %w", i+1, buckets, err)
 		}
 	}
 	return nil

@@ -92,8 +92,9 @@ func (s *Slot) AddSizes(z *Sizes) {
 			z.OldestUnarchived = earlier(z.OldestUnarchived, since)
 		}
 	}
-	live := int64(s.requests.live)
-	requests := grid.Size{Count: live, Bytes: live*rowBytes + int64(s.requests.bytes)}
+	live, evicted := int64(s.requests.live), int64(s.requests.evicted.count)
+	requests := grid.Size{Count: live + evicted,
+		Bytes: live*rowBytes + evicted*evictedBytes + int64(s.requests.bytes)}
 	outbox := grid.Size{Count: int64(s.outbox.count), Bytes: int64(s.outbox.bytes)}
 	z.Requests, z.FullestRequests = z.Requests.Plus(requests), larger(z.FullestRequests, requests)
 	z.Outbox, z.FullestOutbox = z.Outbox.Plus(outbox), larger(z.FullestOutbox, outbox)

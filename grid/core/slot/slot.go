@@ -40,12 +40,15 @@ func (s *Slot) Apply(t *grid.Turn, at int64, c *Command, out []byte) []byte {
 	if t.FeatureLevel >= features.All[usersAt].Since {
 		t.Users = s.at(usersAt).(grid.Users)
 	}
+	if c.Kind == KindDue && t.FeatureLevel >= ExpiryLevel {
+		s.requests.expire(s.stamp, expiresDueMax)
+	}
 	if c.ID.Seq == 0 {
 		out, _ = s.execute(t, c, out)
 		return out
 	}
 	mark := c.mark()
-	o, prior, err := s.requests.admit(&c.ID, mark, s.stamp)
+	o, prior, err := s.requests.admit(&c.ID, mark, s.stamp, t.FeatureLevel)
 	switch {
 	case err != nil:
 		return appendError(out, err)

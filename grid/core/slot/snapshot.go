@@ -20,9 +20,11 @@ func (s *Slot) Encode(e *pack.Encoder) {
 	if forgetIDs {
 		s.requests = requests{}
 	}
-	later := s.later()
+	later, buckets := s.later(), len(s.requests.evicted.buckets)
 	fields := headFields
-	if len(later) > 0 {
+	if buckets > 0 {
+		fields += 2
+	} else if len(later) > 0 {
 		fields++
 	}
 	b := pack.AppendArray(e.Begin(), fields)
@@ -32,8 +34,11 @@ func (s *Slot) Encode(e *pack.Encoder) {
 	b = pack.AppendUint(b, s.outbox.last)
 	b = pack.AppendUint(b, uint64(s.outbox.count))
 	b = pack.AppendUint(b, uint64(s.outbox.applied.Len()))
-	if len(later) > 0 {
+	if fields > headFields {
 		b = pack.AppendBytes(b, later)
+	}
+	if buckets > 0 {
+		b = pack.AppendUint(b, uint64(buckets))
 	}
 	e.End(b)
 	s.states.encode(e)
@@ -56,6 +61,11 @@ func Decode(d *pack.Decoder) (*Slot, error) {
 		later = bytes.Clone(in.Bytes())
 		more--
 	}
+	var buckets uint64
+	if more > 0 {
+		buckets = in.Uint()
+		more--
+	}
 	if err := in.End(more); err != nil {
 		return nil, fmt.Errorf("decode a slot's head: %w", err)
 	}
@@ -68,7 +78,7 @@ func Decode(d *pack.Decoder) (*Slot, error) {
 	if err := s.outbox.decode(d, messages, applied); err != nil {
 		return nil, fmt.Errorf("decode an outbox: %w", err)
 	}
-	if err := s.requests.decode(d, rows); err != nil {
+	if err := s.requests.decode(d, rows, buckets); err != nil {
 		return nil, fmt.Errorf("decode request ids: %w", err)
 	}
 	return s, nil

@@ -16,6 +16,8 @@ func (l *Loop) Settle(o *grid.Outcomes, i int) {
 	if l.SettleSession(o, i) {
 		return
 	}
+	l.server.options.Calls.IDs.Release(o.Refs[i].Issued)
+	o.Refs[i].Issued = 0 // the Ref is reused if the request is sent again
 	ref := o.Refs[i]
 	k := connOf(l.Find(ref.Conn))
 	switch {

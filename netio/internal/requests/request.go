@@ -76,7 +76,19 @@ func (l *Loop) stage(k *Conn, w *write, n int) error {
 	}
 	ref := w.q.Ref
 	ref.Slot = grid.SlotOf(key)
-	if err := l.Shards.Write(ref.Slot, ref.Kind, w.id, body, ref); err != nil {
+	return l.submit(k, ref, w.id, body)
+}
+
+// submit queues a command on the shard client. Only the binary protocol lets a client retry a
+// write, so the writes of other protocols get one of the node's shared request IDs instead of id.
+// Settle releases that ID.
+func (l *Loop) submit(k *Conn, ref grid.Ref, id grid.RequestID, body []byte) error {
+	ids := &l.server.options.Calls.IDs
+	if id.Seq != 0 && k.Protocol() != nil {
+		id, ref.Issued = ids.Issue(id.Mark)
+	}
+	if err := l.Shards.Write(ref.Slot, ref.Kind, id, body, ref); err != nil {
+		ids.Release(ref.Issued)
 		return err
 	}
 	l.Staged = true

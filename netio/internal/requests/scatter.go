@@ -65,9 +65,5 @@ func (l *Loop) redirect(k *Conn, op *grid.Op, ref grid.Ref, outcome []byte) erro
 	}
 	id.Client = k.ID
 	ref.Slot = e.Slot
-	if err := l.Shards.Write(e.Slot, ref.Kind, id, e.Body, ref); err != nil {
-		return err
-	}
-	l.Staged = true
-	return nil
+	return l.submit(k, ref, id, e.Body)
 }

@@ -31,6 +31,8 @@ var mutants = []struct {
 		"TestSim", `is corrupt: .* acknowledged`, ""},
 	{"mutant_forgetids", "request ids are not in snapshots",
 		"TestSim", `is Illegal|the replicas of shard|pushed twice`, ""},
+	{"mutant_forgetevicted", "a retry runs again after its client was evicted from the request table",
+		"TestCrowdOfClients", `were applied twice`, ""},
 	{"mutant_nograce", "the sweep forgets the grace of sessions",
 		"TestSim", `cannot be resumed, though its grace is not over`, ""},
 	{"mutant_fullok", "what a full disk did not take is acknowledged",

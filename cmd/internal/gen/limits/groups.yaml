@@ -349,7 +349,8 @@ groups:
 
   - title: Request ids, outboxes and log queues
     limits:
-      - {limit: grid/core/slot.RowsMax, hit: RESOURCE_EXHAUSTED}
+      - {limit: grid/core/slot.ClientsMax, bounds: "clients with request ids in one slot", hit: RESOURCE_EXHAUSTED}
+      - {limit: grid/core/slot.RowsMax, bounds: "clients whose results one slot stores for retries", hit: "a retry of the oldest client fails with ABORTED"}
       - {limit: grid/core/slot.ResultBytesMax, hit: "a retry fails with ABORTED"}
       - {limit: grid/core/slot.KeptBytesMax, bounds: "results that one slot stores for retries", hit: "a retry fails with ABORTED"}
       - {limit: grid/record/commit.QueueBytesMax, bounds: "queued writes to the record tables", hit: RESOURCE_EXHAUSTED}

@@ -1,0 +1,5 @@
+//go:build !mutant_forgetevicted
+
+package slot
+
+const forgetEvicted = false

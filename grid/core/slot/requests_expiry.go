@@ -1,0 +1,67 @@
+package slot
+
+import "math"
+
+const (
+	// ExpiryLevel is the feature level from which a full request table evicts its oldest row, and
+	// KindDue removes expired request ids.
+	ExpiryLevel = 3
+
+	// expiresMax and expiresDueMax limit how many expired clients a write and a KindDue command
+	// remove from the request table. They bound the latency when many clients leave at once.
+	expiresMax, expiresDueMax = 4, 1024
+	// expiryDelay is how long an expired row waits for a KindDue command, in microseconds. The
+	// delay lets one command remove many rows, and a busy slot then needs no such command.
+	expiryDelay = 30 * 1_000_000
+	// A request table is rebuilt when fewer than one in sparseRatio of its allocated rows are used.
+	sparseRatio = 8
+)
+
+// ExpiryDue returns the logical time at which the slot needs a KindDue command to free expired
+// request ids, or math.MaxInt64 if it has none. The caller must ignore it below ExpiryLevel.
+func (s *Slot) ExpiryDue() int64 {
+	t, due := &s.requests, int64(math.MaxInt64)
+	if t.oldest != 0 {
+		due = t.at(t.oldest-1).used + RowLife + expiryDelay
+	}
+	if t.evicted.count > 0 {
+		due = min(due, t.evicted.buckets[0].expiry)
+	}
+	return due
+}
+
+// expire removes up to limit rows that have not been used for RowLife, and all expired evicted
+// clients.
+func (t *requests) expire(stamp int64, limit int) {
+	t.evicted.expire(stamp)
+	for ; limit > 0 && t.oldest != 0 && stamp-t.at(t.oldest-1).used >= RowLife; limit-- {
+		t.removeOldest()
+	}
+	if t.live*sparseRatio < int(t.count) {
+		t.shrink()
+	}
+}
+
+// removeOldest removes the least recently used row.
+func (t *requests) removeOldest() {
+	o := t.oldest - 1
+	r := t.at(o)
+	r.each(func(_ uint64, _ uint32, result []byte) { t.bytes -= len(result) })
+	delete(t.index, r.client)
+	t.unlink(o)
+	*t.writable(o) = row{}
+	t.free = append(t.free, o)
+	t.live--
+}
+
+// shrink moves the rows to new pages and a new index, because neither releases memory by itself. It
+// does not change the table's encoding.
+func (t *requests) shrink() {
+	old := *t
+	*t = requests{gen: old.gen, tableGen: old.gen, bytes: old.bytes, evicted: old.evicted}
+	for o := old.oldest; o != 0; o = old.at(o - 1).next {
+		from := old.at(o - 1)
+		to := t.writable(t.insert(from.client, from.low, from.used))
+		to.done, to.kept, to.count, to.shared = from.done, from.kept[from.head:], from.count, true
+	}
+}
