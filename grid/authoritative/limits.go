@@ -12,7 +12,7 @@ const (
 	BroadcastBytesMax  = 64 << 10  // size of a message sent by a handler
 	MetadataBytesMax   = 4 << 10   // size of a player's join metadata
 	PlayersMax         = 1000      // players per match
-	MatchesPerSlotMax  = 256
+	MatchesPerSlotMax  = 4096
 	MatchesPerNodeMax  = 50_000    // matches per node, above which it creates no more
 	InputsPerPlayerMax = 128       // messages per session queued for the next tick
 	PlayerBytesMax     = 128 << 10 // bytes per session queued for the next tick
@@ -42,3 +42,11 @@ const (
 	// retryDelay is the delay before a retry.
 	retryDelay = 25 * time.Millisecond
 )
+
+// slotLimit returns how many matches a slot may hold at a feature level.
+func slotLimit(level uint64) int {
+	if level < 3 {
+		return 256
+	}
+	return MatchesPerSlotMax
+}

@@ -44,9 +44,9 @@ func (s *Matches) Apply(t *grid.Turn, kind grid.Kind, body, out []byte) ([]byte,
 	key, id := match.Key(c.ID), event.ID(c.ID)
 	was, found := s.byKey.Get(string(key))
 	switch {
-	case kind == kindStart && !found && s.byKey.Len() >= MatchesPerSlotMax:
+	case kind == kindStart && !found && s.byKey.Len() >= slotLimit(t.FeatureLevel):
 		return out, fault.New(fault.ResourceExhausted,
-			"this slot has %d matches, the most it may: create another", MatchesPerSlotMax)
+			"this slot has %d matches, the most it may: create another", slotLimit(t.FeatureLevel))
 	case kind == kindStart && !found:
 		s.put(t, nil, &c.record)
 		if e := t.Effects; e != nil {

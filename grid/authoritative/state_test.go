@@ -80,13 +80,15 @@ func TestModel(t *testing.T) {
 }
 
 func TestSlotIsFull(t *testing.T) {
-	s := New()
-	for i := range MatchesPerSlotMax + 1 {
-		c := sample(byte(i))
-		c.ID[1] = byte(i >> 8)
-		_, err := apply(s, kindStart, c.append(nil))
-		if (fault.CodeOf(err) == fault.ResourceExhausted) != (i == MatchesPerSlotMax) {
-			t.Fatalf("match %d: %v", i, err)
+	for level, limit := range map[uint64]int{2: 256, 3: MatchesPerSlotMax} {
+		s := New()
+		for i := range limit + 1 {
+			c := sample(byte(i))
+			c.ID[1] = byte(i >> 8)
+			_, err := s.Apply(&grid.Turn{Outbox: nowhere{}, FeatureLevel: level}, kindStart, c.append(nil), nil)
+			if (fault.CodeOf(err) == fault.ResourceExhausted) != (i == limit) {
+				t.Fatalf("level %d, match %d: %v", level, i, err)
+			}
 		}
 	}
 }

@@ -56,7 +56,7 @@ func (d *Directory) Clone() *Directory { return &Directory{byKey: *d.byKey.Copy(
 
 // Apply executes a message sent by Put or Remove. On error it returns a *fault.Error and leaves the
 // state unchanged. It does not retain body.
-func (d *Directory) Apply(_ *grid.Turn, kind grid.Kind, body, out []byte) ([]byte, error) {
+func (d *Directory) Apply(t *grid.Turn, kind grid.Kind, body, out []byte) ([]byte, error) {
 	if kind != kindUpdate {
 		return out, grid.NoCommand(unknownCommandPrefix, kind)
 	}
@@ -69,7 +69,7 @@ func (d *Directory) Apply(_ *grid.Turn, kind grid.Kind, body, out []byte) ([]byt
 	case n < entryFields:
 		d.remove(key)
 	default:
-		err = d.put(key, e)
+		err = d.put(key, e, entriesLimit(t.FeatureLevel))
 	}
 	if err != nil {
 		return out, err
@@ -99,12 +99,13 @@ func readEntry(in *pack.Cursor, n int) (key string, e Entry, err error) {
 	return key, e, in.End(n - known)
 }
 
-// put adds or replaces the directory entry for a stream key. Adding fails if the slot is full.
-func (d *Directory) put(key string, e Entry) error {
+// put adds or replaces the directory entry for a stream key. Adding fails if the slot already has
+// limit entries.
+func (d *Directory) put(key string, e Entry, limit int) error {
 	old, found := d.byKey.Get(key)
-	if !found && d.byKey.Len() >= EntriesPerHomeMax {
+	if !found && d.byKey.Len() >= limit {
 		return fault.New(fault.ResourceExhausted,
-			"%d matches and parties are listed here, the most there may be", EntriesPerHomeMax)
+			"%d matches and parties are listed here, the most there may be", limit)
 	}
 	if found {
 		d.count(key, old, -1)

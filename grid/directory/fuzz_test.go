@@ -48,7 +48,7 @@ func FuzzApply(f *testing.F) {
 	f.Fuzz(func(t *testing.T, body []byte) {
 		d := sample()
 		before := gridtest.Encode(d)
-		out, err := d.Apply(nil, kindUpdate, body, []byte(gridtest.Before))
+		out, err := d.Apply(new(grid.Turn), kindUpdate, body, []byte(gridtest.Before))
 		gridtest.CheckReply(t, out, err, func(in *pack.Cursor) error { in.Skip(); return in.Err() })
 		if err != nil && !bytes.Equal(gridtest.Encode(d), before) {
 			t.Fatal("an error has changed something")
@@ -75,7 +75,7 @@ func FuzzPage(f *testing.F) {
 // FuzzDecode decodes arbitrary snapshots.
 func FuzzDecode(f *testing.F) {
 	use := func(_ *testing.T, d *Directory) {
-		_ = d.put(key(grid.StreamParty, 1), Entry{ID: grid.ID{1}})
+		_ = d.put(key(grid.StreamParty, 1), Entry{ID: grid.ID{1}}, EntriesPerHomeMax)
 		d.remove(key(grid.StreamMatch, 2))
 	}
 	gridtest.FuzzDecode(f, Decode, use, New(), sample())

@@ -4,11 +4,19 @@ import "github.com/thronggrid/throng/grid"
 
 // The limits of match and party listings.
 const (
-	EntriesPerHomeMax = 1 << 16 // matches and parties listed in one home slot
+	EntriesPerHomeMax = 1 << 20 // matches and parties listed in one home slot
 	PageMax           = 100     // matches or parties per page
 	StepsMax          = 1 << 16 // comparisons that one slot makes for a page
 	PageBytesMax      = 64 << 10
 )
+
+// entriesLimit returns how many entries a home slot may hold at a feature level.
+func entriesLimit(level uint64) int {
+	if level < 3 {
+		return 1 << 16
+	}
+	return EntriesPerHomeMax
+}
 
 // Homes is the number of slots that store directory entries. Like grid.Slots, it must never change.
 const Homes = 16

@@ -37,7 +37,7 @@ func Decode(in *pack.Decoder) (*Directory, error) {
 		case err == nil && key <= last:
 			err = fmt.Errorf("key is out of order after %q", last)
 		case err == nil:
-			err = d.put(key, e)
+			err = d.put(key, e, EntriesPerHomeMax)
 		}
 		if err != nil {
 			return nil, fmt.Errorf("entry %d of %d: %w", i+1, count, err)

@@ -24,7 +24,7 @@ func newWorld() *world {
 func (w *world) turn(key string) *grid.Turn { return &grid.Turn{Slot: grid.SlotOf(key), Outbox: w} }
 
 func (w *world) Send(to grid.Slot, kind grid.Kind, body []byte) {
-	if _, err := w.homes[to].Apply(nil, kind, body, nil); err != nil {
+	if _, err := w.homes[to].Apply(new(grid.Turn), kind, body, nil); err != nil {
 		panic(err)
 	}
 	clear(body) // Apply must not retain the body
@@ -45,7 +45,7 @@ func sample() *Directory {
 	for i := range 5 {
 		k := key(grid.StreamMatch+grid.StreamKind(i%2), i)
 		e := Entry{grid.ID([]byte(k[1:])), i > 2, i, `{"level":` + string(rune('0'+i)) + "}", "", 0}
-		if err := d.put(k, e); err != nil {
+		if err := d.put(k, e, EntriesPerHomeMax); err != nil {
 			panic(err)
 		}
 	}

@@ -104,7 +104,9 @@ func (m *Matcher) run(ctx context.Context) {
 		var more bool
 		var err error
 		if m.Leads() {
+			began := m.Clock.Micros()
 			more, err = m.round(ctx)
+			m.totals.busy.Add(uint64(max(0, m.Clock.Micros()-began)))
 		} else if m.count >= 0 {
 			m.reset()
 			m.named = 0
@@ -230,15 +232,18 @@ type Work struct {
 	CutOff   uint64 // searches interrupted because they exceeded their work budget
 	Groups   uint64 // groups of tickets proposed as matches
 	Backlog  int    // tickets over a second old and not searched yet; may include removed ones
+	// BusyMicros is the time spent matching, including waits for hooks and for the pool's slot.
+	BusyMicros uint64
 }
 
 type totals struct {
-	searches, cutOff, groups atomic.Uint64
-	backlog                  atomic.Int64
+	searches, cutOff, groups, busy atomic.Uint64
+	backlog                        atomic.Int64
 }
 
 // Work returns the current counters. It is safe for concurrent use.
 func (m *Matcher) Work() Work {
 	t := &m.totals
-	return Work{t.searches.Load(), t.cutOff.Load(), t.groups.Load(), int(t.backlog.Load())}
+	return Work{t.searches.Load(), t.cutOff.Load(), t.groups.Load(), int(t.backlog.Load()),
+		t.busy.Load()}
 }

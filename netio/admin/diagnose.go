@@ -52,6 +52,7 @@ func (c *Cluster) diagnose() {
 	}
 	c.checkReplicas()
 	c.checkCopies()
+	c.checkShardCount()
 	c.checkDigests()
 	c.checkDatabase()
 	c.checkKeys()
@@ -220,6 +221,21 @@ func (c *Cluster) checkCopies() {
 	}
 	c.add(StatusWarning, "copies", have("shard", single)+" one copy only: three nodes are needed "+
 		"to survive the loss of a node", do)
+}
+
+// checkShardCount warns if there are too few shards for every node to lead one.
+func (c *Cluster) checkShardCount() {
+	nodes := 0
+	for i := range c.Nodes {
+		if c.Nodes[i].State == "live" && !c.Nodes[i].Drains {
+			nodes++
+		}
+	}
+	if spare := nodes - len(c.Shards); spare > 0 && len(c.Shards) > 0 {
+		c.add(StatusWarning, "shards",
+			fmt.Sprintf("there are too few shards: %d of %d nodes can lead none", spare, nodes),
+			fmt.Sprintf("to spread the writes, run 'throng admin reshard --add-shards %d'", spare))
+	}
 }
 
 // checkDigests reports replicas whose state differs at the same log index.

@@ -120,3 +120,13 @@ func TestNamed(t *testing.T) {
 		t.Error(got)
 	}
 }
+
+func TestTooFewShardsWarn(t *testing.T) {
+	c := three()
+	c.Nodes = append(c.Nodes, ClusterNode{Node: 4, State: "live", Answers: true},
+		ClusterNode{Node: 5, State: "live", Answers: true, Drains: true})
+	c.diagnose()
+	if c.Status != StatusOK || len(c.Problems) != 1 || !strings.Contains(c.Problems[0].Do, "--add-shards 1") {
+		t.Errorf("%s: %+v", c.Status, c.Problems)
+	}
+}

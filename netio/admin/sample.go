@@ -51,6 +51,8 @@ type Raft struct {
 	Installed uint64 // snapshots received from a leader and installed
 	// FreezeMicros is the longest time that slots were unavailable while migrating from this node.
 	FreezeMicros uint64
+	// SpareNodes is how many more live nodes than shards the cluster has.
+	SpareNodes int
 }
 
 // Shard holds metrics for one of the shards that the node hosts.
@@ -64,6 +66,7 @@ type Shard struct {
 	Lag           uint64 // log entries committed but not applied
 	SinceSnapshot int64  // bytes of log applied since the last snapshot
 	StateBytes    int64  // size of the state in the last snapshot
+	BusyMicros    uint64 // total time spent applying log entries
 
 	SnapshotsTaken, SnapshotsFailed uint64
 	SnapshotsRunning                int

@@ -35,6 +35,7 @@ func matchesTable(s *Sample) []Metric {
 type Matchmaker struct {
 	Searches, CutOff, Groups uint64
 	Backlog                  int
+	BusyMicros               uint64
 }
 
 func matchmakerTable(s *Sample) []Metric {
@@ -47,6 +48,9 @@ func matchmakerTable(s *Sample) []Metric {
 		counter("throng_matchmaker_groups_total",
 			"Groups that were found: each becomes a match, unless one of its tickets has ended.",
 			s.Matchmaker.Groups),
+		counter("throng_matchmaker_busy_seconds_total",
+			"Time spent matching tickets. The matchmaker is saturated when the rate nears 1.",
+			seconds(s.Matchmaker.BusyMicros)),
 		gauge("throng_matchmaker_backlog",
 			"Tickets that have waited for over a second for their first search on this node.",
 			s.Matchmaker.Backlog),

@@ -42,6 +42,8 @@ type fsm struct {
 	sinceSnapshot atomic.Int64
 	stateBytes    atomic.Int64
 	snapshotting  atomic.Bool // a snapshot is being taken
+
+	busy atomic.Uint64 // total time spent applying entries, in µs
 }
 
 // members is a group's configuration and its log index, which is 0 if unknown.
@@ -73,6 +75,7 @@ func (f *fsm) ApplyBatch(logs []*raft.Log) []any {
 			f.g.lease.refresh() // the quorum may have changed
 		}
 	}
+	f.busy.Add(micros(f.took, f.g.host.clock.Micros()))
 	f.advance(logs[len(logs)-1].Index)
 	if f.sinceSnapshot.Load() > f.logBytesMax() {
 		f.askSnapshot()

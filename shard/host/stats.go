@@ -62,6 +62,7 @@ type ShardStats struct {
 	Entries       int    // log entries proposed but not yet applied here
 	SinceSnapshot int64  // bytes of entries applied since the last snapshot began
 	StateBytes    int64  // uncompressed size of the last snapshot
+	BusyMicros    uint64 // total time spent applying entries
 	Snapshots     snapshot.Stats
 }
 
@@ -113,7 +114,8 @@ func (g *Group) stats(now int64) ShardStats {
 	commands, bytes, since := g.queue.waiting()
 	s := ShardStats{Shard: g.number, QueueCommands: commands, QueueBytes: bytes,
 		Entries: int(g.inFlight.Load()), SinceSnapshot: g.fsm.sinceSnapshot.Load(),
-		StateBytes: g.fsm.stateBytes.Load(), Snapshots: g.snapshots.Stats()}
+		StateBytes: g.fsm.stateBytes.Load(), Snapshots: g.snapshots.Stats(),
+		BusyMicros: g.fsm.busy.Load()}
 	if commands > 0 {
 		s.QueueMicros = micros(since, now)
 	}

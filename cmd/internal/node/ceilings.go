@@ -16,6 +16,9 @@ import (
 	"github.com/thronggrid/throng/grid/tournament/catalog"
 	"github.com/thronggrid/throng/grid/turn"
 	"github.com/thronggrid/throng/netio/admin"
+	"github.com/thronggrid/throng/shard"
+	"github.com/thronggrid/throng/shard/forward"
+	"github.com/thronggrid/throng/shard/meta"
 )
 
 // ceilingsOf declares the fixed limits that a growing game can reach, and reports how much of each
@@ -33,6 +36,7 @@ func ceilingsOf(s *admin.Sample, z *slot.Sizes) (all []admin.Ceiling) {
 		fullest("listed_matches")+fullest("listed_parties"))
 	add("tournaments", catalog.EntriesMax, fullest("tournaments"))
 	add("jobs", job.WaitingMax, fullest("jobs"))
+	add("backend_sessions", session.SessionsOfServersMax, z.Backends)
 
 	add("request_ids", slot.ClientsMax, z.FullestRequests.Count)
 	add("outbox_bytes", slot.OutboxBytesMax, z.FullestOutbox.Bytes)
@@ -56,4 +60,30 @@ func ceilingsOf(s *admin.Sample, z *slot.Sizes) (all []admin.Ceiling) {
 	}
 	add("storage_index_bytes", index.BytesMax, int64(largestIndex))
 	return all
+}
+
+// clusterCeilings is like ceilingsOf, for the limits of the topology and of forwarding between
+// nodes.
+func clusterCeilings(t *meta.Topology, f forward.Stats) []admin.Ceiling {
+	return []admin.Ceiling{
+		{Name: "nodes", Limit: meta.NodesMax, Used: int64(len(t.Nodes))},
+		{Name: "node_numbers", Limit: meta.NumberMax, Used: int64(t.Numbers)},
+		{Name: "shard_numbers", Limit: shard.ShardsMax, Used: int64(len(t.Shards))},
+		{Name: "node_streams", Limit: forward.SetsMax, Used: int64(f.Sets)},
+	}
+}
+
+// spareNodes returns how many live nodes can lead no shard because there are too few shards.
+func spareNodes(t *meta.Topology) (spare int) {
+	for i := range t.Nodes {
+		if t.Nodes[i].State == meta.Live && !t.Nodes[i].Drains {
+			spare++
+		}
+	}
+	for i := range t.Shards {
+		if !t.Shards[i].Retired() {
+			spare--
+		}
+	}
+	return max(0, spare)
 }

@@ -10,6 +10,8 @@ import (
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/core/slot"
 	"github.com/thronggrid/throng/netio/admin"
+	"github.com/thronggrid/throng/shard/forward"
+	"github.com/thronggrid/throng/shard/meta"
 )
 
 // TestCeilingsAreDocumented checks that the manual lists exactly the declared ceilings, with their limits. A row starts
@@ -26,7 +28,8 @@ func TestCeilingsAreDocumented(t *testing.T) {
 		n, _ := strconv.ParseInt(strings.ReplaceAll(m[2], ",", ""), 10, 64)
 		documented[m[1]] = n << shifts[m[3]]
 	}
-	for _, c := range ceilingsOf(new(admin.Sample), new(slot.Sizes)) {
+	declared := ceilingsOf(new(admin.Sample), new(slot.Sizes))
+	for _, c := range append(declared, clusterCeilings(new(meta.Topology), forward.Stats{})...) {
 		if limit, found := documented[c.Name]; !found {
 			t.Errorf("ceiling %s has no row on the page, or is declared twice", c.Name)
 		} else if limit != c.Limit {

@@ -59,7 +59,10 @@ func (n *Node) sample(s *admin.Sample) {
 	memory := n.memory.Stats()
 	s.Memory = admin.Memory{UsedBytes: memory.UsedBytes, LimitBytes: memory.LimitBytes,
 		High: memory.High}
-	s.Ceilings = ceilingsOf(s, sizes)
+	topology := n.core.Topology.Topology()
+	s.Raft.SpareNodes = spareNodes(topology)
+	s.Ceilings = append(ceilingsOf(s, sizes),
+		clusterCeilings(topology, n.core.Forwarder.Stats())...)
 }
 
 func sampleShards(s *admin.Sample, from *host.Stats, health []host.ShardHealth) {
@@ -78,7 +81,7 @@ func sampleShards(s *admin.Sample, from *host.Stats, health []host.ShardHealth) 
 		g := &from.Shards[i]
 		h := is[g.Shard] // zero for a replica that was just added
 		s.Shards = append(s.Shards, admin.Shard{
-			Number: g.Shard, Served: h.Led, Lag: h.Lag,
+			Number: g.Shard, Served: h.Led, Lag: h.Lag, BusyMicros: g.BusyMicros,
 			QueueCommands: g.QueueCommands,
 			QueueBytes:    g.QueueBytes, QueueMicros: g.QueueMicros, Entries: g.Entries,
 			SinceSnapshot: g.SinceSnapshot, StateBytes: g.StateBytes,

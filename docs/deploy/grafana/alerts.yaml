@@ -166,6 +166,24 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "over 80% of the ceiling {{ $labels.ceiling }} is used; see docs/operate/ceilings.md"
+      - alert: ThrongShardBusy
+        expr: rate(throng_shard_busy_seconds_total{job="throng"}[5m]) > 0.8
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "shard {{ $labels.shard }} on {{ $labels.instance }} is nearly saturated; run throng admin hot"
+      - alert: ThrongMatchmakerBusy
+        expr: rate(throng_matchmaker_busy_seconds_total{job="throng"}[5m]) > 0.8
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "the matchmaker on {{ $labels.instance }} is nearly saturated; see docs/operate/ceilings.md"
+      - alert: ThrongTooFewShards
+        expr: max(throng_nodes_without_shard{job="throng"}) > 0
+        for: 30m
+        labels: {severity: warning}
+        annotations:
+          summary: "some nodes can lead no shard; add shards with throng admin reshard"
       - alert: ThrongLags
         expr: throng_shard_lag_entries{job="throng"} > 1000
         for: 1m

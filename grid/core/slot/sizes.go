@@ -5,6 +5,7 @@ import (
 
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/internal/features"
+	"github.com/thronggrid/throng/grid/session"
 )
 
 // Sizes summarises the contents and backlogs of one or more slots.
@@ -14,6 +15,7 @@ type Sizes struct {
 	Outbox     grid.Size  // messages to other slots
 	// FullestRequests and FullestOutbox are the highest count and size in any one slot.
 	FullestRequests, FullestOutbox grid.Size
+	Backends                       int64 // attached sessions of backends
 
 	// OldestOutbox is the send time of the oldest outbox message in Unix microseconds, rounded down
 	// to a second, or 0 if there is none. For a restored message it is the time of the snapshot's
@@ -86,6 +88,9 @@ func (s *Slot) AddSizes(z *Sizes) {
 		things, parts := f.Sizes()
 		z.Categories[2*i].add(things, things)
 		z.Categories[2*i+1].add(parts, parts)
+		if f, ok := f.(*session.Sessions); ok {
+			z.Backends += f.Backends()
+		}
 		if f, ok := f.(grid.ArchivedState); ok {
 			waiting, since := f.Waiting()
 			z.Unarchived = z.Unarchived.Plus(waiting)
@@ -123,6 +128,7 @@ func (z *Sizes) Add(o *Sizes) {
 	for i, t := range o.Categories {
 		z.Categories[i].add(t.Size, t.Fullest)
 	}
+	z.Backends += o.Backends
 	z.FullestRequests = larger(z.FullestRequests, o.FullestRequests)
 	z.FullestOutbox = larger(z.FullestOutbox, o.FullestOutbox)
 	z.Requests, z.Outbox = z.Requests.Plus(o.Requests), z.Outbox.Plus(o.Outbox)

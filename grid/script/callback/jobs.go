@@ -121,7 +121,7 @@ func (s *Set) logAnomalies(ctx context.Context, j job.Job) {
 	log := s.Host.Log.With("job", j.Handler, "of", j.Subject, "due", time.Unix(j.At, 0).UTC())
 	if c.Dropped > 0 {
 		s.Host.Log.Error("leaderboard reset jobs were dropped because the job queue is full",
-			"dropped", c.Dropped, "most", job.WaitingMax)
+			"dropped", c.Dropped)
 	}
 	if c.Reloaded {
 		log.Warn("a job resumed with a different version of the modules",

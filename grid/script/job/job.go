@@ -60,7 +60,7 @@ const (
 	TournamentReset = "tournament_reset"
 	Scheduled       = "cron" // Job.Subject is the schedule's name
 	// TurnDue processes pending events of the turn-based match that Job.Subject names. The job is
-	// dropped if a duplicate is queued or the queue is half full. This is safe, because the match's
+	// dropped if a duplicate is queued or the queue is long. This is safe, because the match's
 	// slot keeps adding the job while events are pending.
 	TurnDue = "turn_due"
 )

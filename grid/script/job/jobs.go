@@ -77,7 +77,7 @@ func (s *Jobs) Apply(t *grid.Turn, kind grid.Kind, body, out []byte) ([]byte, er
 		j := readJob(&in)
 		if err = cmp.Or(in.End(more), checkName(j.Subject, subjectBytesMax)); err == nil &&
 			slices.Contains(s.plan.Handlers, j.Handler) {
-			s.add(j)
+			s.add(j, t.FeatureLevel)
 		}
 	case kindClaim:
 		more := in.Fields(1)
@@ -125,15 +125,15 @@ func (s Schedule) after(stamp int64) int64 {
 	return 0
 }
 
-func (s *Jobs) add(j Job) {
-	// Drop a turn-based match's TurnDue job if it is a duplicate or the queue is half full. The
+func (s *Jobs) add(j Job, level uint64) {
+	// Drop a turn-based match's TurnDue job if it is a duplicate or the queue is long. The
 	// match will add the job again, whereas other jobs are added only once and need the room.
-	if j.Handler == TurnDue && (s.turns.Contains(j.Subject) || s.byID.Len() >= WaitingMax/2) {
+	if j.Handler == TurnDue && (s.turns.Contains(j.Subject) || s.byID.Len() >= turnQueueMax) {
 		return
 	}
 	// Scheduled jobs may exceed the queue's limit. They cannot grow the queue much, because there
 	// are at most SchedulesMax schedules, with one job each.
-	if j.Handler != Scheduled && s.byID.Len() >= WaitingMax {
+	if j.Handler != Scheduled && s.byID.Len() >= waitingLimit(level) {
 		s.dropped++
 		return
 	}
@@ -247,7 +247,7 @@ func (s *Jobs) Tick(t *grid.Turn) {
 			continue
 		}
 		if _, runs := s.byID.Get(x.job); !runs {
-			s.add(Job{Scheduled, s.plan.Schedules[i].Name, x.at})
+			s.add(Job{Scheduled, s.plan.Schedules[i].Name, x.at}, t.FeatureLevel)
 			s.timers[i].job = s.last
 		}
 		s.timers[i].at = s.plan.Schedules[i].after(t.Stamp)

@@ -84,8 +84,8 @@ func FuzzDecode(f *testing.F) {
 // TestTooManyWait checks that a full queue drops and counts leaderboard reset jobs, but still accepts scheduled jobs.
 func TestTooManyWait(t *testing.T) {
 	s := sample(t)
-	for range WaitingMax + 1 {
-		s.add(Job{BoardReset, "race", 5})
+	for range waitingLimit(2) + 1 {
+		s.add(Job{BoardReset, "race", 5}, 2)
 	}
 	s.Tick(&grid.Turn{Stamp: s.Due()})
 	if w, _ := s.byID.Get(s.timers[0].job); w == nil || w.Handler != Scheduled {
@@ -100,13 +100,26 @@ func TestTooManyWait(t *testing.T) {
 	}
 }
 
+// TestManyResetsAreKept checks that feature level 3 keeps the callbacks that level 2 drops.
+func TestManyResetsAreKept(t *testing.T) {
+	s, add, turn := sample(t), commands()[1], &grid.Turn{FeatureLevel: 3}
+	for range waitingLimit(2) {
+		if _, err := s.Apply(turn, add.kind, add.body, nil); err != nil {
+			t.Fatal(err)
+		}
+	}
+	if s = gridtest.Recode(t, Decode, s); s.dropped != 0 || s.byID.Len() != waitingLimit(2)+1 {
+		t.Errorf("%d jobs wait, and %d were dropped", s.byID.Len(), s.dropped)
+	}
+}
+
 // TestTurnsDoNotPileUp checks that a turn-based match has at most one TurnDue job queued, even after a restart. It also
-// checks that TurnDue jobs can fill at most half of the queue.
+// checks that TurnDue jobs are not added to a long queue.
 func TestTurnsDoNotPileUp(t *testing.T) {
 	s := New()
 	add := func(want int) {
 		t.Helper()
-		if s.add(Job{TurnDue, "match", int64(s.last)}); s.byID.Len() != want {
+		if s.add(Job{TurnDue, "match", int64(s.last)}, 2); s.byID.Len() != want {
 			t.Fatalf("there are %d jobs, want %d", s.byID.Len(), want)
 		}
 	}
@@ -117,8 +130,8 @@ func TestTurnsDoNotPileUp(t *testing.T) {
 	add(2)
 	s.claim(&grid.Turn{Stamp: claimedAt + lease.Microseconds()}, 0, nil) // claims the first job again
 	add(2)
-	for s = New(); s.byID.Len() < WaitingMax/2; {
-		s.add(Job{BoardReset, "race", 5})
+	for s = New(); s.byID.Len() < turnQueueMax; {
+		s.add(Job{BoardReset, "race", 5}, 2)
 	}
-	add(WaitingMax / 2)
+	add(turnQueueMax)
 }

@@ -4,13 +4,23 @@ import "time"
 
 // The limits of this feature.
 const (
-	WaitingMax      = 1 << 18  // queued and running jobs; scheduled jobs may exceed it
+	WaitingMax      = 1 << 24  // queued and running jobs; scheduled jobs may exceed it
 	SchedulesMax    = 1000     // scheduled functions
 	NameBytesMax    = 256      // the name of a handler or schedule
 	HistoryBytesMax = 32 << 20 // a job's writes, plus its reads before the last write
 )
 
+// waitingLimit returns how many jobs may be queued or running at a feature level.
+func waitingLimit(level uint64) int {
+	if level < 3 {
+		return 1 << 18
+	}
+	return WaitingMax
+}
+
 const (
+	// turnQueueMax is the queue length from which TurnDue jobs are dropped.
+	turnQueueMax = 1 << 17
 	// subjectBytesMax limits the length of Job.Subject. It must fit the longest board name.
 	subjectBytesMax = 512
 	// lease is how long a job stays reserved for a runner after the runner's last command.

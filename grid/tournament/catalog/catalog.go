@@ -12,7 +12,8 @@
 // # Concurrency, failure and limits
 //
 // The slot's lock guards a Catalog. While that slot has no leader, listings fail but tournaments
-// keep working. Tournaments beyond EntriesMax work, but are not listed.
+// keep working. Once FinishedMax tournaments are listed, new ones displace those that ended
+// first. Tournaments beyond EntriesMax work, but are not listed.
 package catalog
 
 import (
@@ -27,8 +28,15 @@ import (
 	"github.com/thronggrid/throng/grid/pack"
 )
 
-// EntriesMax is the maximum number of listed tournaments. A search may scan all of them.
-const EntriesMax = 100_000
+const (
+	// EntriesMax is the maximum number of listed tournaments. A search may scan all of them.
+	EntriesMax = 500_000
+	// FinishedMax is the catalog size from which finished tournaments are no longer kept listed.
+	// Below feature level 3, the catalog instead rejects new tournaments at this size.
+	FinishedMax = 100_000
+	// displacedMax is how many finished tournaments one new tournament can displace.
+	displacedMax = 64
+)
 
 // nameBytesMax limits a tournament's name. It must be at least the limit for leaderboard names.
 const nameBytesMax = 512
@@ -66,32 +74,39 @@ func (e Entry) before(o Entry) bool {
 		cmp.Compare(e.Category, o.Category), strings.Compare(e.Name, o.Name)) < 0
 }
 
+func (e Entry) endsBefore(o Entry) bool { return e.End < o.End || e.End == o.End && e.before(o) }
+
 // Tell sends the catalog a message to add or remove a tournament. Any slot may call it.
 func Tell(t *grid.Turn, e Entry, listed bool) {
 	t.Outbox.Send(home(), KindTell, pack.AppendBool(e.Append(pack.AppendArray(nil, 2)), listed))
 }
 
 // Catalog is the slot state that lists all tournaments.
-type Catalog struct{ entries *btree.BTreeG[Entry] }
+type Catalog struct {
+	entries *btree.BTreeG[Entry]
+	byEnd   *btree.BTreeG[Entry] // the entries that have an end time, earliest first
+}
 
 // New returns an empty Catalog.
 func New() *Catalog {
-	return &Catalog{btree.NewBTreeGOptions(Entry.before, btree.Options{NoLocks: true})}
+	o := btree.Options{NoLocks: true}
+	return &Catalog{btree.NewBTreeGOptions(Entry.before, o),
+		btree.NewBTreeGOptions(Entry.endsBefore, o)}
 }
 
 // Clone returns an immutable copy of the catalog.
-func (c *Catalog) Clone() *Catalog { return &Catalog{c.entries.Copy()} }
+func (c *Catalog) Clone() *Catalog { return &Catalog{entries: c.entries.Copy()} }
 
 // Sizes returns how many tournaments are listed.
 func (c *Catalog) Sizes() (tournaments, _ grid.Size) {
-	const entryBytes = 96 // assumes a typical name length
+	const entryBytes = 160 // assumes a typical name length
 	n := int64(c.entries.Len())
 	return grid.Size{Count: n, Bytes: n * entryBytes}, grid.Size{}
 }
 
 // Apply adds a tournament to the catalog, or removes one. On error it returns a *fault.Error and
 // leaves the catalog unchanged.
-func (c *Catalog) Apply(_ *grid.Turn, kind grid.Kind, body, out []byte) ([]byte, error) {
+func (c *Catalog) Apply(t *grid.Turn, kind grid.Kind, body, out []byte) ([]byte, error) {
 	if kind != KindTell {
 		return out, grid.NoCommand(UnknownCommandPrefix, kind)
 	}
@@ -103,13 +118,40 @@ func (c *Catalog) Apply(_ *grid.Turn, kind grid.Kind, body, out []byte) ([]byte,
 	case err != nil:
 		return out, fault.Of(err)
 	case !listed:
-		c.entries.Delete(e)
-	case c.entries.Len() >= EntriesMax:
-		return out, fault.New(fault.ResourceExhausted, "%d tournaments are listed", EntriesMax)
+		c.remove(e)
+	case !c.makeRoom(t):
+		return out, fault.New(fault.ResourceExhausted, "%d tournaments are listed", c.entries.Len())
 	default:
-		c.entries.Set(e)
+		c.add(e)
 	}
 	return pack.AppendArray(out, 0), nil
+}
+
+func (c *Catalog) add(e Entry) {
+	if c.entries.Set(e); e.End != 0 {
+		c.byEnd.Set(e)
+	}
+}
+
+func (c *Catalog) remove(e Entry) {
+	c.entries.Delete(e)
+	c.byEnd.Delete(e)
+}
+
+// makeRoom removes finished tournaments from a large catalog, and reports whether another
+// tournament fits.
+func (c *Catalog) makeRoom(t *grid.Turn) bool {
+	if t.FeatureLevel < 3 {
+		return c.entries.Len() < FinishedMax
+	}
+	for range displacedMax {
+		first, found := c.byEnd.Min()
+		if c.entries.Len() < FinishedMax || !found || first.End > t.Stamp/1_000_000 {
+			break
+		}
+		c.remove(first)
+	}
+	return c.entries.Len() < EntriesMax
 }
 
 // Encode writes a snapshot: [count], followed by each entry.
@@ -137,7 +179,7 @@ func Decode(d *pack.Decoder) (*Catalog, error) {
 		if last, some := c.entries.Max(); some && !last.before(e) || i >= EntriesMax {
 			return nil, fmt.Errorf("tournament %q is out of order or exceeds the limit", e.Name)
 		}
-		c.entries.Load(e)
+		c.add(e)
 	}
 	return c, nil
 }

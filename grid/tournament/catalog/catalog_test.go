@@ -6,6 +6,7 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/core/gridtest"
 	"github.com/thronggrid/throng/grid/pack"
 )
@@ -29,7 +30,7 @@ func TestModel(t *testing.T) {
 	for range 500 {
 		clone, was := c.Clone(), gridtest.Encode(c)
 		e, listed := Entry{"ab"[dice.IntN(2):], dice.Int64N(3), 5 * dice.Int64N(3), dice.IntN(2)}, dice.IntN(2) == 0
-		if _, err := c.Apply(nil, KindTell, told(e, listed), nil); err != nil {
+		if _, err := c.Apply(new(grid.Turn), KindTell, told(e, listed), nil); err != nil {
 			t.Fatal(err)
 		}
 		if model = slices.DeleteFunc(model, func(x Entry) bool { return x == e }); listed {
@@ -47,6 +48,38 @@ func TestModel(t *testing.T) {
 	}
 }
 
+// TestFinishedTournamentsMakeRoom checks that a large catalog drops the tournaments that ended first, also after a
+// restore, and never drops a running or endless one.
+func TestFinishedTournamentsMakeRoom(t *testing.T) {
+	c := sample()
+	endless, first, second := Entry{"league", 5, 0, 2}, Entry{"cup", 5, 9, 1}, Entry{"open", 1, 10, 1}
+	fill := func(size int) {
+		for c.entries.Len() < size {
+			c.add(Entry{"running", int64(c.entries.Len()), 1e9, 0})
+		}
+	}
+	c.add(second)
+	fill(FinishedMax)
+	c = gridtest.Recode(t, Decode, c)
+	has := func(e Entry) bool { _, found := c.entries.Get(e); return found }
+	add := func(name string, level uint64) bool {
+		_, err := c.Apply(&grid.Turn{FeatureLevel: level, Stamp: 10e6}, KindTell, told(Entry{Name: name}, true), nil)
+		return err == nil && has(Entry{Name: name})
+	}
+	if add("a", 2) || !has(first) {
+		t.Error("level 2 must reject the tournament and keep the others")
+	}
+	if !add("a", 3) || has(first) || !has(second) {
+		t.Error("a new tournament must displace only the one that ended first")
+	}
+	if !add("b", 3) || !add("c", 3) || has(second) || !has(endless) || c.entries.Len() != FinishedMax+1 {
+		t.Errorf("%d are listed: the catalog must grow once no finished tournament is left", c.entries.Len())
+	}
+	if fill(EntriesMax); add("d", 3) {
+		t.Error("the catalog grew beyond EntriesMax")
+	}
+}
+
 // FuzzApply runs arbitrary commands and queries.
 func FuzzApply(f *testing.F) {
 	f.Add(told(Entry{"cup", 5, 9, 1}, false))
@@ -56,7 +89,7 @@ func FuzzApply(f *testing.F) {
 		c := sample()
 		out, err := c.Query(kindSearch, body, []byte(gridtest.Before))
 		gridtest.CheckReply(t, out, err, skip)
-		out, err = c.Apply(nil, KindTell, body, []byte(gridtest.Before))
+		out, err = c.Apply(new(grid.Turn), KindTell, body, []byte(gridtest.Before))
 		gridtest.CheckReply(t, out, err, skip)
 		gridtest.Recode(t, Decode, c)
 	})

@@ -62,6 +62,7 @@ func TestMetrics(t *testing.T) {
 		`throng_state_things{kind="messages"}`, `throng_state_memory_bytes{kind="messages"}`,
 		`throng_state_things{kind="sessions"}`, `throng_state_things{kind="streams"}`,
 		`throng_ceiling_used_ratio{ceiling="boards"}`, `throng_ceiling_used_ratio{ceiling="request_ids"}`,
+		`throng_ceiling_used_ratio{ceiling="backend_sessions"}`,
 	} {
 		if b, a := before.Values[name], after.Values[name]; a <= b {
 			t.Errorf("%s was %v, and is %v after it happened", name, b, a)

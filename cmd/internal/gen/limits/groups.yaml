@@ -330,7 +330,8 @@ groups:
       - {limit: grid/leaderboard.DescriptionBytesMax, hit: INVALID_ARGUMENT}
       - {limit: grid/leaderboard.CategoryMax, hit: INVALID_ARGUMENT}
       - {limit: grid/leaderboard.AttemptsMax, hit: "INVALID_ARGUMENT at creation; tournament.add_attempts stops at the limit"}
-      - {limit: grid/tournament/catalog.EntriesMax, bounds: "listed tournaments, including finished ones that were not deleted", hit: "further tournaments work but are not listed"}
+      - {limit: grid/tournament/catalog.FinishedMax, bounds: "listed tournaments, including finished ones", hit: "those that ended first are no longer listed"}
+      - {limit: grid/tournament/catalog.EntriesMax, bounds: "listed tournaments that have not ended", hit: "further tournaments work but are not listed"}
       - {limit: grid/tournament.PageMax, bounds: "tournaments in one page", hit: INVALID_ARGUMENT}
       - {limit: grid/tournament.PageBytesMax, bounds: "the tournaments of one page", hit: "the page ends early, with a cursor"}
 
