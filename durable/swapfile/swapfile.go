@@ -6,11 +6,15 @@
 package swapfile
 
 import (
+	"errors"
 	"fmt"
 	"log/slog"
+	"math/bits"
 	"runtime"
+	"slices"
 	"sync"
 
+	"github.com/cespare/xxhash/v2"
 	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"github.com/thronggrid/throng/durable/disk"
@@ -23,7 +27,11 @@ const dirName = "swap"
 // fileBytes is how large a file gets before the next one begins.
 const fileBytes = 64 << 20
 
-// Disk implements swap.Disk by appending data to temporary files.
+// extentBytesMin is the smallest space that a value gets.
+const extentBytesMin = 512
+
+// Disk implements swap.Disk with temporary files. A file is divided into equal extents, whose size
+// is a power of two. Free extents are reused, so a few long-lived values cannot pin much space.
 type Disk struct {
 	fs    vfs.FS
 	dir   string
@@ -31,17 +39,20 @@ type Disk struct {
 	log   *slog.Logger
 
 	mu     sync.Mutex
-	at     *file // current file, or nil
-	number int   // files created so far
-	failed bool  // the last Put failed
+	files  []*file // oldest first
+	number int     // files created so far
+	failed bool    // the last Put failed
 }
 
 // file is one swap file. Disk.mu guards its counters.
 type file struct {
 	vfs.File
-	path   string
-	bytes  int64
-	pieces int // number of values in this file that are still referenced
+	disk        *Disk
+	path        string
+	extentBytes int64
+	free        []int64 // offsets of unused extents
+	bytes       int64
+	pieces      int // number of values in this file that are still referenced
 }
 
 // Open creates an empty swap directory in dataDir, deleting any old one. The callback is called if
@@ -60,9 +71,7 @@ func (d *Disk) Put(b []byte) swap.Piece {
 	defer d.mu.Unlock()
 	p, err := d.put(b)
 	if err != nil && !d.failed {
-		d.log.Warn("failed to write to the swap file; data waiting for the database "+
-			"stays in memory",
-			"error", err)
+		d.log.Warn("failed to write to the swap file; the data stays in memory", "error", err)
 	}
 	d.failed = err != nil
 	if err != nil {
@@ -72,44 +81,60 @@ func (d *Disk) Put(b []byte) swap.Piece {
 }
 
 func (d *Disk) put(b []byte) (*piece, error) {
-	if d.at == nil || d.at.bytes >= fileBytes {
-		if err := d.next(); err != nil {
-			return nil, err
-		}
-	}
-	f := d.at
-	if _, err := f.WriteAt(b, f.bytes); err != nil {
+	f, err := d.fileFor(max(extentBytesMin, int64(1)<<bits.Len(uint(max(1, len(b))-1))))
+	if err != nil {
 		return nil, err
 	}
-	p := &piece{disk: d, file: f, at: f.bytes, size: len(b)}
-	f.bytes += int64(len(b))
+	p := &piece{extent{f, f.bytes}, len(b), xxhash.Sum64(b)}
+	last := len(f.free) - 1
+	if last >= 0 {
+		p.at = f.free[last]
+	}
+	if _, err := f.WriteAt(b, p.at); err != nil {
+		return nil, err
+	}
+	if last >= 0 {
+		f.free = f.free[:last]
+	} else {
+		f.bytes += f.extentBytes
+	}
 	f.pieces++
-	runtime.AddCleanup(p, d.drop, f)
+	runtime.AddCleanup(p, extent.release, p.extent)
 	return p, nil
 }
 
-// next switches to a new swap file.
-func (d *Disk) next() error {
+// fileFor returns the oldest file with room for an extent of the given size, or creates one.
+func (d *Disk) fileFor(extentBytes int64) (*file, error) {
+	for _, f := range d.files {
+		if f.extentBytes == extentBytes && (len(f.free) > 0 || f.bytes < fileBytes) {
+			return f, nil
+		}
+	}
 	path := d.fs.PathJoin(d.dir, fmt.Sprintf("%06d", d.number))
 	made, err := d.fs.OpenReadWrite(path, vfs.WriteCategoryUnspecified)
 	if err != nil {
-		return err
+		return nil, err
 	}
-	was := d.at
-	d.number++
-	d.at = &file{File: made, path: path}
-	if was != nil && was.pieces == 0 {
-		d.remove(was)
-	}
-	return nil
+	f := &file{File: made, disk: d, path: path, extentBytes: extentBytes}
+	d.files, d.number = append(d.files, f), d.number+1
+	return f, nil
 }
 
-// drop runs when the handle to a value in f is garbage collected. It deletes f once all its values
-// are unreferenced, unless f is still being written.
-func (d *Disk) drop(f *file) {
+// extent is the space for one value in a file.
+type extent struct {
+	file *file
+	at   int64
+}
+
+// release runs when the handle to the extent's value is garbage collected. It deletes a file of
+// full size once all its values are unreferenced.
+func (e extent) release() {
+	f, d := e.file, e.file.disk
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	if f.pieces--; f.pieces == 0 && f != d.at {
+	f.free = append(f.free, e.at)
+	if f.pieces--; f.pieces == 0 && f.bytes >= fileBytes {
+		d.files = slices.DeleteFunc(d.files, func(other *file) bool { return other == f })
 		d.remove(f)
 	}
 }
@@ -126,17 +151,22 @@ func (d *Disk) remove(f *file) {
 
 // piece implements swap.Piece. It holds the location of one value in a swap file.
 type piece struct {
-	disk *Disk
-	file *file
-	at   int64
+	extent
 	size int
+	sum  uint64
 }
 
-// Bytes implements swap.Piece.
+// Bytes implements swap.Piece. If the read fails and the node has not stopped yet, the result is
+// all zeros.
 func (p *piece) Bytes() []byte {
 	b := make([]byte, p.size)
-	if _, err := p.file.ReadAt(b, p.at); err != nil {
-		p.disk.fatal(fmt.Errorf("read the swap file %s: %w", p.file.path, err))
+	_, err := p.file.ReadAt(b, p.at)
+	if err == nil && xxhash.Sum64(b) != p.sum {
+		err = errors.New("checksum mismatch")
+	}
+	if err != nil {
+		p.file.disk.fatal(fmt.Errorf("read the swap file %s: %w", p.file.path, err))
+		clear(b)
 	}
 	runtime.KeepAlive(p)
 	return b

@@ -79,3 +79,37 @@ func TestAFullDiskRefuses(t *testing.T) {
 		t.Errorf("came back: %q and %q", before.Bytes(), after.Bytes())
 	}
 }
+
+// TestSpaceIsReused keeps one of every hundred values, as when most pages are rewritten.
+func TestSpaceIsReused(t *testing.T) {
+	d := mustOpen(t, vfs.NewMem())
+	var kept []interface{ Bytes() []byte }
+	f, _ := d.fileFor(1024)
+	for round := range 20 {
+		kept = append(kept, d.Put(bytes.Repeat([]byte{byte(round)}, 1000)))
+		for range 99 {
+			d.Put(make([]byte, 1000))
+		}
+		for pieces := 0; pieces != len(kept); runtime.GC() {
+			d.mu.Lock()
+			pieces = f.pieces
+			d.mu.Unlock()
+		}
+	}
+	for round, p := range kept {
+		if b := p.Bytes(); b[999] != byte(round) || f.bytes > 120<<10 {
+			t.Errorf("value %d comes back as %d from a file of %d bytes", round, b[999], f.bytes)
+		}
+	}
+}
+
+func TestDamageIsFatal(t *testing.T) {
+	d := mustOpen(t, vfs.NewMem())
+	var fatal error
+	d.fatal = func(err error) { fatal = err }
+	p := d.Put([]byte("score 1"))
+	_, _ = d.files[0].WriteAt([]byte("9"), 6)
+	if b := p.Bytes(); fatal == nil || b[0] != 0 {
+		t.Errorf("got %q, %v", b, fatal)
+	}
+}

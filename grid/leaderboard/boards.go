@@ -6,6 +6,7 @@ import (
 	"github.com/tidwall/btree"
 
 	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/core/swap/paged"
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/leaderboard/ranking"
 	"github.com/thronggrid/throng/grid/pack"
@@ -14,7 +15,7 @@ import (
 // Boards is the state of all boards of one slot.
 type Boards struct {
 	gen        uint64 // the current copy-on-write generation; Clone increments it
-	byName     btree.Map[string, *board]
+	byName     paged.Map[*board, boardCodec]
 	records    int                  // number of records in all boards and periods
 	extraBytes int                  // bytes of record metadata and optional fields
 	texts      int                  // bytes of board names and other strings
@@ -54,7 +55,7 @@ func (b *Boards) Len() (boards, records int) { return b.byName.Len() - b.shadows
 // Encode, which may run on any goroutine while the original changes. Afterwards, the original
 // copies shared data before modifying it. The caller must have exclusive access to b.
 func (b *Boards) Clone() *Boards {
-	c := &Boards{gen: b.gen, byName: *b.byName.Copy(), records: b.records,
+	c := &Boards{gen: b.gen, byName: b.byName.Clone(), records: b.records,
 		hashCursors: b.hashCursors}
 	b.gen++
 	return c

@@ -12,8 +12,8 @@ func (b *Boards) HasUser(user grid.ID) bool { return len(b.boardsOf(&user, "", 1
 // boardsOf returns a page of the boards on which the owner has a record in any period. The page
 // starts after the given board name.
 func (b *Boards) boardsOf(owner *grid.ID, after string, limit int) (all []*board) {
-	b.byName.Ascend(after, func(name string, x *board) bool {
-		if name != after && x.has(owner) {
+	b.byName.Ascend(after, ownerTag(owner), func(item boardItem) bool {
+		if x := item.Value(); x.name != after && x.has(owner) {
 			all = append(all, x)
 		}
 		return len(all) < limit

@@ -58,7 +58,8 @@
 //	client     DecodeXReply
 //
 // A slot's state is a copy-on-write map from name to board. Each period stores its records in a
-// ranking.Set, and their metadata in a separate tree.
+// ranking.Set, and their metadata in a separate tree. Small boards move to disk while they are idle
+// (swap.go).
 //
 // # Periods
 //

@@ -7,6 +7,7 @@ import (
 
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/core/gridtest"
+	"github.com/thronggrid/throng/grid/core/swap/paged"
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/leaderboard/ranking"
 	"github.com/thronggrid/throng/grid/pack"
@@ -83,7 +84,8 @@ func sample(t testing.TB) (*Boards, int64) {
 
 // stripes returns the keys of all stripes of the striped boards in b.
 func stripes(b *Boards) (keys []string) {
-	b.byName.Scan(func(name string, x *board) bool {
+	b.byName.Ascend("", paged.Any, func(item boardItem) bool {
+		x := item.Value()
 		for number := range max(x.stripes, 0) {
 			s := x.stripe(number)
 			keys = append(keys, s.key())

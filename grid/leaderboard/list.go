@@ -9,6 +9,7 @@ import (
 
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/core/call"
+	"github.com/thronggrid/throng/grid/core/swap/paged"
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/pack"
 )
@@ -196,12 +197,13 @@ func (b *Boards) list(in *pack.Cursor, n int, out []byte) ([]byte, error) {
 		from = max(from, r.After+"\x01")
 	}
 	var all []Listed
-	b.byName.Ascend(from, func(key string, x *board) bool {
-		name := displayName(key)
+	b.byName.Ascend(from, paged.Any, func(item boardItem) bool {
+		name := displayName(item.Key)
 		if !strings.HasPrefix(name, r.Prefix) || last != "" && name > last {
 			return false
 		}
-		if x.leaving != 0 || isShadow(key) {
+		x := item.Value()
+		if x.leaving != 0 || isShadow(x.name) {
 			return true
 		}
 		l := x.listed(name)

@@ -30,8 +30,11 @@ func TestBoardsAgainstModel(t *testing.T) {
 		w.scores = rapid.SampledFrom([]int64{2, 50, math.MaxInt64}).Draw(t, "scores")
 		w.written = rapid.SampledFrom([]int{0, 30, 68}).Draw(t, "written")
 		steps := rapid.IntRange(1, 6*w.people).Draw(t, "steps")
+		swaps := rapid.Bool().Draw(t, "swaps")
 		for range steps {
-			w.step(t)
+			if w.step(t); swaps && rapid.IntRange(0, 3).Draw(t, "swap") == 0 {
+				w.boards.Swap(new(gridtest.Disk))
+			}
 		}
 		w.compare(t)
 	})
@@ -85,7 +88,7 @@ func (w *world) step(t *rapid.T) {
 	case dice < 13:
 		w.clones = append(w.clones, clone{w.boards.Clone(), w.model.encode(w.boards.hashCursors)})
 	case dice < 15:
-		w.serve(gridtest.Recode(t, Decode, w.boards))
+		w.serve(restored(t, w.boards))
 	case dice < 16:
 		w.deleteUser(t, owner)
 	case dice < 22:
@@ -333,7 +336,7 @@ func (w *world) compare(t *rapid.T) {
 	if !bytes.Equal(gridtest.Encode(w.boards), want) {
 		t.Fatal("the encoding is not the model's")
 	}
-	again := gridtest.Recode(t, Decode, w.boards)
+	again := restored(t, w.boards)
 	if !bytes.Equal(gridtest.Encode(again), want) || again.Due() != w.boards.Due() {
 		t.Fatal("decoding and encoding again gives other bytes, or something else is due")
 	}

@@ -202,15 +202,18 @@ func (b *Boards) Tick(t *grid.Turn) {
 			return
 		}
 		d, _ := b.timers.Min()
-		x, _ := b.byName.Get(d.name)
-		if x.ended(t.Stamp) {
-			b.dropEmptyShadow(b.reset(t, x))
-			continue
-		}
-		if x.window.due() <= t.Stamp {
-			b.closeRound(t, x)
-			continue
-		}
+		b.byName.Maintain(t.Swap, d.name, func() { b.fire(t, d) })
+	}
+}
+
+// fire does the work of a board's expired timer.
+func (b *Boards) fire(t *grid.Turn, d timer) {
+	switch x, _ := b.byName.Get(d.name); {
+	case x.ended(t.Stamp):
+		b.dropEmptyShadow(b.reset(t, x))
+	case x.window.due() <= t.Stamp:
+		b.closeRound(t, x)
+	default:
 		x = b.writableHead(x)
 		b.expire(x, t.Stamp)
 		b.setTimer(x, d.at)

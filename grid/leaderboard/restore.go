@@ -30,17 +30,19 @@ func Decode(d *pack.Decoder) (*Boards, error) {
 	if most := uint64(shadows * (BoardsPerSlotMax + StripesPerSlotMax)); count > most {
 		return nil, fmt.Errorf("%d boards: at most %d", count, most)
 	}
+	last := ""
 	for i := range count {
 		x, err := decodeBoard(d, b.gen)
 		if err != nil {
 			return nil, fmt.Errorf("board %d of %d: %w", i+1, count, err)
 		}
-		if last, _, ok := b.byName.Max(); ok && x.name <= last {
+		if i > 0 && x.name <= last {
 			return nil, fmt.Errorf("board %q does not follow %q", x.name, last)
 		} else if isShadow(x.name) && x.name != last+shadowSuffix {
 			return nil, fmt.Errorf("%q is the shade of no board", x.name)
 		}
 		b.add(x)
+		last = x.name
 	}
 	return b, nil
 }

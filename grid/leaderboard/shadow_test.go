@@ -132,7 +132,10 @@ func (s *scene) tick(t *rapid.T, restore bool) {
 		}
 		if restore {
 			at.Clone()
-			at.Boards = gridtest.Recode(t, Decode, at.Boards)
+			at.Boards = restored(t, at.Boards)
+		}
+		if h == s.all && s.stamp/second%3 == 0 {
+			at.Swap(new(gridtest.Disk))
 		}
 	})
 }

@@ -11,12 +11,13 @@ const (
 )
 
 // Sizes returns the count and memory use of the boards and their records. It is O(1), and may run
-// concurrently with queries.
+// concurrently with queries. The counts include the boards on disk.
 func (b *Boards) Sizes() (boards, records grid.Size) {
-	n := int64(b.byName.Len())
-	return grid.Size{Count: n - int64(b.shadows), Bytes: n*boardBytes + int64(b.texts)},
+	n, swapped := int64(b.byName.Len()), b.byName.Swapped()
+	inMemory := (n*boardBytes + int64(b.texts)) * (n - swapped.Count) / max(1, n)
+	return grid.Size{Count: n - int64(b.shadows), Bytes: inMemory + swapped.Index},
 		grid.Size{Count: int64(b.records),
-			Bytes: int64(b.records)*recordBytes + int64(b.extraBytes)}
+			Bytes: int64(b.records)*recordBytes + int64(b.extraBytes) - swapped.Freed}
 }
 
 // extraBytes returns the size of the records' metadata and optional fields in all periods.

@@ -1,6 +1,7 @@
 package leaderboard
 
 import (
+	"github.com/thronggrid/throng/grid/core/swap/paged"
 	"github.com/thronggrid/throng/grid/leaderboard/ranking"
 	"github.com/thronggrid/throng/grid/pack"
 )
@@ -25,8 +26,12 @@ func (b *Boards) Encode(e *pack.Encoder) {
 	} else {
 		e.End(pack.AppendUint(pack.AppendArray(e.Begin(), 1), uint64(b.byName.Len())))
 	}
-	b.byName.Scan(func(_ string, x *board) bool {
-		x.encode(e)
+	b.byName.Ascend("", paged.Any, func(item boardItem) bool {
+		if item.Swapped {
+			copySwapped(e, item.Data)
+		} else {
+			item.Value().encode(e)
+		}
 		return e.Err() == nil
 	})
 }

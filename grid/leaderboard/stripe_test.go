@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/thronggrid/throng/grid/core/gridtest"
+	"github.com/thronggrid/throng/grid/core/swap/paged"
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/pack"
 )
@@ -143,7 +144,8 @@ func TestStripesHoldTheirOwnersOnly(t *testing.T) {
 
 // stripeKeyOf returns the key of the stripe with the given number, or "" if b has no such stripe.
 func stripeKeyOf(b *Boards, number int) (key string) {
-	b.byName.Scan(func(name string, x *board) bool {
+	b.byName.Ascend("", paged.Any, func(item boardItem) bool {
+		name, x := item.Key, item.Value()
 		if x.part.of > 0 && x.part.number == number {
 			key = name
 		}

@@ -221,7 +221,9 @@ func TestTournamentModel(t *testing.T) {
 				t.Fatal("a clone has changed")
 			}
 			if dice.IntN(4) == 0 {
-				c.b = gridtest.Recode(t, Decode, c.b)
+				c.b = restored(t, c.b)
+			} else if seed%2 == 0 {
+				c.b.Swap(new(gridtest.Disk))
 			}
 		}
 		c.b.Tick(c.turn())

@@ -54,7 +54,7 @@ func (s *Matches) step(t *grid.Turn, in *pack.Cursor) (deadline int64, _ error) 
 	}
 	m := s.find(x.match)
 	switch {
-	case x.cause == Begun && m == nil && s.byID.Len() >= SlotMatchesMax:
+	case x.cause == Begun && m == nil && s.matches >= SlotMatchesMax:
 		return 0, fault.New(fault.ResourceExhausted, "this slot has %d matches", SlotMatchesMax)
 	case x.cause == Begun && m == nil:
 		if m, err = newMatch(x.match, x.game, x.players); err != nil {

@@ -15,7 +15,7 @@
 // turn number has not changed. On a conflict it retries. It then notifies the next players and
 // reports that to the slot. If the report is missing or the deadline passes, the slot keeps
 // scheduling jobs (package job) until no work is pending. Each player's slot stores the ids of that
-// player's matches.
+// player's matches. Idle matches and ids move to disk (swap.go).
 //
 // # Invariants
 //

@@ -24,7 +24,7 @@ func sample() (*Matches, *Match, step) {
 	if _, err := s.Apply(at(1), kindStep, x.append(nil), nil); err != nil {
 		panic(err)
 	}
-	s.seats.Insert(string(seatKey(players[0], s.find(x.match))))
+	s.setSeat(string(seatKey(players[0], s.find(x.match))), true)
 	return s, s.find(x.match), x
 }
 

@@ -3,19 +3,19 @@ package turn
 import (
 	"encoding/binary"
 	"math"
-
-	"github.com/tidwall/btree"
+	"strings"
 
 	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/core/swap/paged"
 	"github.com/thronggrid/throng/grid/script/job"
 )
 
 // Matches holds one slot's turn-based matches, and the match lists of the slot's users.
 type Matches struct {
-	byID  btree.Map[string, *Match]
-	wakes btree.Set[string] // one timer per match; see wakeKey
-	seats btree.Set[string] // the match lists of this slot's users; see seatKey
-	bytes int64             // total size of the matches
+	rows           paged.Map[*Match, rowCodec] // matches, seats and timers; see matchRow
+	next           string                      // the key of the earliest timer, or ""
+	matches, seats int
+	bytes          int64 // total size of the matches
 }
 
 // New returns the state of a slot without matches.
@@ -23,33 +23,56 @@ func New() *Matches { return &Matches{} }
 
 // Clone returns an immutable copy of the slot's matches and match lists.
 func (s *Matches) Clone() *Matches {
-	return &Matches{*s.byID.Copy(), *s.wakes.Copy(), *s.seats.Copy(), s.bytes}
+	return &Matches{s.rows.Clone(), s.next, s.matches, s.seats, s.bytes}
 }
 
 // Sizes returns the count and memory use of the matches, and of the entries in users' match lists.
+// The counts include the rows on disk.
 func (s *Matches) Sizes() (matches, seats grid.Size) {
-	n := int64(s.seats.Len())
-	return grid.Size{Count: int64(s.byID.Len()), Bytes: s.bytes}, grid.Size{Count: n, Bytes: 80 * n}
+	rows, swapped := int64(s.rows.Len()), s.rows.Swapped()
+	total := s.bytes + keyRowBytes*int64(s.matches+s.seats) - swapped.Freed
+	ofSeats := keyRowBytes * int64(s.seats) * (rows - swapped.Count) / max(1, rows)
+	return grid.Size{Count: int64(s.matches), Bytes: total - ofSeats + swapped.Index},
+		grid.Size{Count: int64(s.seats), Bytes: ofSeats}
 }
+
+func matchKey(id grid.ID) string { return matchRow + string(id[:]) }
 
 // find returns the match with the given id, or nil.
 func (s *Matches) find(id grid.ID) *Match {
-	m, _ := s.byID.Get(string(id[:]))
+	m, _ := s.rows.Get(matchKey(id))
 	return m
 }
 
-// wakeKey returns the key of the match's timer in Matches.wakes. The keys sort by expiry time.
+// wakeKey returns the key of the match's timer. The keys sort by expiry time.
 func wakeKey(m *Match) string {
-	return string(append(binary.BigEndian.AppendUint64(nil, uint64(m.wake())), m.ID[:]...))
+	key := binary.BigEndian.AppendUint64([]byte(timerRow), uint64(m.wake()))
+	return string(append(key, m.ID[:]...))
 }
 
 func (s *Matches) put(m *Match) {
-	if was, found := s.byID.Set(string(m.ID[:]), m); found {
-		s.bytes -= was.size()
-		s.wakes.Delete(wakeKey(was))
+	if was := s.find(m.ID); was != nil {
+		s.unlink(was)
 	}
-	s.bytes += m.size()
-	s.wakes.Insert(wakeKey(m))
+	s.matches, s.bytes = s.matches+1, s.bytes+m.size()
+	s.rows.Set(matchKey(m.ID), m)
+	timer := wakeKey(m)
+	if s.rows.Set(timer, nil); s.next == "" || timer < s.next {
+		s.next = timer
+	}
+}
+
+// unlink removes a match's timer, and subtracts the match from the totals.
+func (s *Matches) unlink(m *Match) {
+	s.matches, s.bytes = s.matches-1, s.bytes-m.size()
+	timer := wakeKey(m)
+	if s.rows.Delete(timer); timer == s.next {
+		s.next = ""
+		s.rows.Ascend(timer, paged.Any, func(r row) bool { // timers are the last rows
+			s.next = strings.Clone(r.Key)
+			return false
+		})
+	}
 }
 
 // store saves a changed match. If a timeout, deleted account or notification still has to be
@@ -64,9 +87,8 @@ func (s *Matches) store(t *grid.Turn, m *Match) {
 }
 
 func (s *Matches) remove(t *grid.Turn, m *Match) {
-	s.byID.Delete(string(m.ID[:]))
-	s.wakes.Delete(wakeKey(m))
-	s.bytes -= m.size()
+	s.rows.Delete(matchKey(m.ID))
+	s.unlink(m)
 	for _, p := range m.Players {
 		if !p.Left && !p.dismissed {
 			m.seat(t, p.User, false)
@@ -74,20 +96,10 @@ func (s *Matches) remove(t *grid.Turn, m *Match) {
 	}
 }
 
-// first returns the match whose timer expires first, or nil.
-func (s *Matches) first() *Match {
-	key, found := s.wakes.Min()
-	if !found {
-		return nil
-	}
-	m, _ := s.byID.Get(key[8:])
-	return m
-}
-
 // Due returns the time of the next match deadline or retry. It implements grid.TimedState.
 func (s *Matches) Due() int64 {
-	if m := s.first(); m != nil {
-		return m.wake()
+	if s.next != "" {
+		return int64(binary.BigEndian.Uint64([]byte(s.next[len(timerRow):])))
 	}
 	return math.MaxInt64
 }
@@ -95,7 +107,7 @@ func (s *Matches) Due() int64 {
 // Tick implements grid.TimedState. It deletes expired matches and schedules jobs for pending work.
 func (s *Matches) Tick(t *grid.Turn) {
 	for n := 0; n < dueAtOnce && s.Due() <= t.Stamp; n++ {
-		m := s.first().clone()
+		m := s.find(grid.ID([]byte(s.next[len(s.next)-idBytes:]))).clone()
 		if m.Deadline <= t.Stamp && (m.ended() || m.late && m.tries >= triesMax) {
 			s.remove(t, m)
 			continue

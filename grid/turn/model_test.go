@@ -10,6 +10,7 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/core/gridtest"
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/match"
 	"github.com/thronggrid/throng/grid/notification"
@@ -147,6 +148,7 @@ func TestModel(t *testing.T) {
 		m := &model{world: newWorld(t)}
 		t.Repeat(map[string]func(*rapid.T){"": m.check, "begin": m.begin, "leave": m.leave, "wait": m.wait,
 			"move": m.move, "move 2": m.move, "move 3": m.move,
+			"swap": func(*rapid.T) { m.shards.Swap(new(gridtest.Disk)) },
 			"restore": func(t *rapid.T) {
 				restore := m.shards.Freeze()
 				// Block writes to the record tables, because restoring the slots from a snapshot would not undo such

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/core/swap/paged"
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/pack"
 )
@@ -39,23 +40,29 @@ func (s *Matches) applySeat(in *pack.Cursor) error {
 		return err
 	case len(key) != seatBytes:
 		return fault.New(fault.InvalidArgument, "a seat of %d bytes", len(key))
-	case is:
-		s.seats.Insert(key)
-	default:
-		s.seats.Delete(key)
 	}
+	s.setSeat(key, is)
 	return nil
+}
+
+// setSeat adds a match to a user's match list, or removes it.
+func (s *Matches) setSeat(key string, is bool) {
+	if is && s.rows.Set(seatRow+key, nil) {
+		s.seats++
+	} else if !is && s.rows.Delete(seatRow+key) {
+		s.seats--
+	}
 }
 
 // seatsOf returns a page of a user's match list, as keys (see seatKey). The after argument is the
 // previous page's last key without its user id.
 func (s *Matches) seatsOf(user grid.ID, after string, limit int) (keys []string) {
-	prefix := string(user[:])
-	s.seats.Ascend(prefix+after+"\x00", func(key string) bool {
-		if !strings.HasPrefix(key, prefix) || len(keys) == limit {
+	prefix := seatRow + string(user[:])
+	s.rows.Ascend(prefix+after+"\x00", paged.TagOf(string(user[:])), func(r row) bool {
+		if !strings.HasPrefix(r.Key, prefix) || len(keys) == limit {
 			return false
 		}
-		keys = append(keys, key)
+		keys = append(keys, r.Key[len(seatRow):])
 		return true
 	})
 	return keys
@@ -82,8 +89,8 @@ func (s *Matches) HasUser(user grid.ID) bool { return len(s.seatsOf(user, "", 1)
 
 // DeleteUser implements grid.PersonalState: the user leaves all matches.
 func (s *Matches) DeleteUser(t *grid.Turn, user grid.ID) {
-	for _, key := range s.seatsOf(user, "", s.seats.Len()) {
-		s.seats.Delete(key)
+	for _, key := range s.seatsOf(user, "", s.seats) {
+		s.setSeat(key, false)
 		id := matchOfSeat(key)
 		t.Outbox.Send(slotOf(id), kindDeleted, playerBody(id, user))
 	}

@@ -4,20 +4,26 @@ import (
 	"errors"
 	"fmt"
 
+	"github.com/thronggrid/throng/grid/core/swap/paged"
 	"github.com/thronggrid/throng/grid/pack"
 )
 
 // Encode writes a snapshot: the number of matches and of entries in users' match lists, followed by
 // the matches and then those entries.
 func (s *Matches) Encode(e *pack.Encoder) {
-	b := pack.AppendUint(pack.AppendArray(e.Begin(), 2), uint64(s.byID.Len()))
-	e.End(pack.AppendUint(b, uint64(s.seats.Len())))
-	s.byID.Scan(func(_ string, m *Match) bool {
-		e.End(m.append(e.Begin()))
-		return e.Err() == nil
-	})
-	s.seats.Scan(func(key string) bool {
-		e.End(pack.AppendBytes(e.Begin(), []byte(key)))
+	b := pack.AppendUint(pack.AppendArray(e.Begin(), 2), uint64(s.matches))
+	e.End(pack.AppendUint(b, uint64(s.seats)))
+	s.rows.Ascend("", paged.Any, func(r row) bool {
+		switch {
+		case r.Key >= timerRow:
+			return false
+		case r.Key >= seatRow:
+			e.End(pack.AppendBytes(e.Begin(), []byte(r.Key[len(seatRow):])))
+		case r.Swapped:
+			e.End(append(e.Begin(), r.Data...))
+		default:
+			e.End(r.Value().append(e.Begin()))
+		}
 		return e.Err() == nil
 	})
 }
@@ -45,7 +51,7 @@ func Decode(d *pack.Decoder) (*Matches, error) {
 		if len(key) != seatBytes {
 			return nil, fmt.Errorf("seat %d of %d in turn-based matches is damaged", i+1, seats)
 		}
-		s.seats.Insert(string(key))
+		s.setSeat(string(key), true)
 	}
 	return s, nil
 }

@@ -63,6 +63,9 @@ type Options struct {
 	// SessionGrace is how long the sessions of a dead incarnation can be resumed. The default is
 	// one minute.
 	SessionGrace time.Duration
+	// SwapAfter is how long a leaderboard or a turn-based match stays in memory after its last use.
+	// The default is two minutes.
+	SwapAfter time.Duration
 	// Offline opens the state for inspection. The node proposes no internal commands and must not
 	// serve clients.
 	Offline bool
@@ -85,6 +88,7 @@ type Options struct {
 const (
 	defaultHeartbeat = 1500 * time.Millisecond
 	defaultLogBytes  = 64 << 20
+	defaultSwapAfter = 2 * time.Minute
 	defaultGrace     = time.Minute
 	// LogPerState is the log growth between snapshots, as a multiple of the state size. It trades
 	// replay time against snapshot cost.
@@ -110,6 +114,7 @@ func (o *Options) setDefaults() error {
 		return errors.New("open the shards: FS, Dir, Clock, Fatal and Logger must be set")
 	}
 	o.SessionGrace = cmp.Or(o.SessionGrace, defaultGrace)
+	o.SwapAfter = cmp.Or(o.SwapAfter, defaultSwapAfter)
 	o.HeartbeatTimeout = cmp.Or(o.HeartbeatTimeout, defaultHeartbeat)
 	o.LogBytesMax = cmp.Or(o.LogBytesMax, defaultLogBytes)
 	if o.Trim == nil {

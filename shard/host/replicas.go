@@ -114,6 +114,10 @@ func (h *Host) startWorkers() {
 	h.working.Go(func() { h.dispatcher.run(h.stop) })
 	h.working.Go(func() { h.membership.run(h.stop) })
 	h.working.Go(func() { h.watchLeaders(h.stop) })
+	if !h.options.Offline {
+		h.working.Go(h.swapIdle)
+		h.working.Go(h.dropReceipts)
+	}
 	if a := h.dispatcher.archiver; a != nil {
 		h.archiving.Go(func() { a.run(h.stop) })
 	}

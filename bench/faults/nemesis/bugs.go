@@ -25,6 +25,7 @@ func bugs() map[string]bug {
 		"ack-early":    {"mutant_ackearly", []string{cutOff}},
 		"keep-matched": {"mutant_keepmatched", []string{"killed"}},
 		"lose-changes": {"mutant_losechanges", []string{addsShard, removesShard}},
+		"stale-page":   {"mutant_stalepage", []string{cutOff}},
 		playsTwice:     {"mutant_playtwice", []string{cutOff}},
 	}
 }

@@ -69,6 +69,7 @@ func open(ctx context.Context, r *runner.Runner, o *Options) (w *world, err erro
 	args := []string{
 		"--dead-after", deadAfter.String(), "--session-grace", sessionGrace.String(),
 		"--snapshot-log-bytes", strconv.Itoa(snapshotLogBytes),
+		"--swap-after", "400ms", // boards and matches leave memory whenever a fault stalls them
 		"--lua-dir", filepath.Join(w.dir, "modules"),
 	}
 	if err := os.CopyFS(w.dir, modules); err != nil {

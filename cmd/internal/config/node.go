@@ -11,6 +11,7 @@ type Node struct {
 	DataDir          string
 	Shards           int // 0 means one per core
 	SnapshotLogBytes int64
+	SwapAfter        time.Duration
 	ServerKeyFile    string
 	DatabaseURL      string // empty if there is no database
 
@@ -38,6 +39,11 @@ func (n *Node) keys() []Key {
 			"that much log, and a replica that lags by over a quarter of it receives a " +
 			"full snapshot",
 		value: size(&n.SnapshotLogBytes, 64<<20, 16<<10, 1<<40, ""),
+	}, {
+		Name: "swap_after",
+		Doc: "`time` after which an unused small leaderboard or turn-based match moves from " +
+			"memory to a temporary file, until it is used again",
+		value: span(&n.SwapAfter, 2*time.Minute, 100*time.Millisecond, 24*time.Hour, ""),
 	}, {
 		Name: "server_key_file",
 		Doc: "`file` with the server key, which authenticates your backend (default " +

@@ -26,7 +26,7 @@ const (
 	Records     = "records"       // the record tables
 	RecordsMark = "records.facts" // records the last acknowledged transaction
 	Snapshots   = "snapshots"     // the snapshots of all shards
-	Swap        = "swap"          // temporary data waiting for the database
+	Swap        = "swap"          // temporary copies of state that has left memory
 	Events      = "events"        // events waiting for delivery
 )
 

@@ -37,6 +37,7 @@ func (n *Node) openShards(ctx context.Context) (err error) {
 			Fatal: n.fatal, Space: n.space, Gate: &n.gate,
 			MayLead:     func() bool { return !n.stopping.Load() },
 			LogBytesMax: n.config.Node.SnapshotLogBytes,
+			SwapAfter:   n.config.Node.SwapAfter,
 			RetainBytes: n.config.Node.RetainedLogBytes(),
 		},
 		Peers: func(h *host.Host) (peer.Peers, error) {

@@ -83,6 +83,16 @@ func (g *Gate) set(c Cause, err *fault.Error) {
 // Closed reports whether the gate currently rejects any commands.
 func (g *Gate) Closed() bool { return g != nil && g.why.Load() != nil }
 
+// ClosedBy reports whether the given shortage is in effect.
+func (g *Gate) ClosedBy(c Cause) bool {
+	if !g.Closed() {
+		return false
+	}
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	return g.mu.causes[c] != nil
+}
+
 // Check returns an error if commands of class d are currently rejected, and counts the rejection.
 func (g *Gate) Check(d Demand) error {
 	if g == nil {

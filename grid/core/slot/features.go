@@ -181,6 +181,7 @@ func Commands() []grid.Op {
 	return append(all,
 		grid.Op{Kind: KindDeliver, Name: "slot.deliver", Write: true, Idempotent: true},
 		grid.Op{Kind: KindAcknowledged, Name: "slot.carried", Write: true, Idempotent: true},
+		grid.Op{Kind: KindSettle, Name: "slot.settle", Write: true, Idempotent: true},
 		grid.Op{Kind: KindDue, Name: "slot.due", Write: true, Idempotent: true},
 		grid.Op{Kind: KindSweep, Name: "slot.sweep", Write: true, Idempotent: true},
 		step(KindMoveBegin, "begin"), step(KindMoveSent, "sent"), step(KindMoveFreeze, "freeze"),

@@ -79,6 +79,8 @@ func (s *Slot) applyInternal(t *grid.Turn, kind grid.Kind, body, out []byte) ([]
 		err = s.deliver(t, body)
 	case KindAcknowledged:
 		err = s.acknowledged(body)
+	case KindSettle:
+		return s.settle(t, body, out)
 	case KindDue:
 		if !s.outbox.full() {
 			s.tick(t)
@@ -114,7 +116,7 @@ func (s *Slot) deliver(t *grid.Turn, body []byte) error {
 	if err := checkMessages(in, n/3); err != nil {
 		return err
 	}
-	applied, _ := s.outbox.applied.Get(uint16(source))
+	applied := s.outbox.receipt(uint16(source))
 	for len(in.Rest()) > 0 {
 		var d message
 		d.decode(&in)

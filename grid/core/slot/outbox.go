@@ -57,7 +57,7 @@ type outbox struct {
 	count   int
 	bytes   int
 	queues  btree.Map[uint16, *queue]
-	applied btree.Map[uint16, uint64] // highest message number applied from each source slot
+	applied btree.Map[uint16, uint64] // highest number applied from each source; see receipts.go
 }
 
 var _ grid.Outbox = (*outbox)(nil)

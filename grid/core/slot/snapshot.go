@@ -149,7 +149,7 @@ func (b *outbox) encode(e *pack.Encoder) {
 // decode reads the output of outbox.encode, given the number of queued messages and the number of
 // source slots.
 func (b *outbox) decode(d *pack.Decoder, messages, applied uint64) error {
-	if applied > grid.Slots {
+	if applied > anySource+1 {
 		return fmt.Errorf("%d sources, there are %d slots", applied, grid.Slots)
 	}
 	for i := range messages {
@@ -194,7 +194,7 @@ func (b *outbox) decodeApplied(in *pack.Cursor) error {
 	if err := in.End(more); err != nil {
 		return err
 	}
-	if top, _, some := b.applied.Max(); source >= grid.Slots || some && uint64(top) >= source {
+	if top, _, some := b.applied.Max(); source > anySource || some && uint64(top) >= source {
 		return fmt.Errorf("slot %d, applied up to %d, is out of order", source, number)
 	}
 	b.applied.Set(uint16(source), number)

@@ -73,7 +73,7 @@ func TestDecodeRefuses(t *testing.T) {
 		"a later format":       {after(head(4, 0, 0, 0)), "format 4, this program reads 3"},
 		"a short head":         {gridtest.Stream([]byte{0x93, 3, 0, 0}), "at least 6"},
 		"too many rows":        {after(head(3, RowsMax+1, 0, 0)), "at most 262144"},
-		"too many sources":     {after(head(3, 0, 0, grid.Slots+1)), "there are 4096 slots"},
+		"too many sources":     {after(head(3, 0, 0, grid.Slots+2)), "there are 4096 slots"},
 		"a missing message":    {after(head(3, 0, 2, 0), message(1, 1)), "message 2 of 2: unexpected EOF"},
 		"a missing source":     {after(head(3, 0, 0, 1)), "source 1 of 1: unexpected EOF"},
 		"a missing row":        {after(head(3, 1, 0, 0)), "row 1 of 1: unexpected EOF"},

@@ -27,7 +27,7 @@ var knownFiles = map[string]string{
 	datadir.Records:     "the record tables",
 	datadir.RecordsMark: "the high-water mark of the record tables",
 	datadir.Snapshots:   "the newest snapshot of each shard",
-	datadir.Swap:        "data waiting for the database; deleted at each start",
+	datadir.Swap:        "state that has left memory; deleted at each start",
 	datadir.Events:      "events waiting for delivery",
 	"ballast":           "space reserved in case the disk fills up",
 	secret.Server.Base:  "a secret, which is not shown: the server key",

@@ -1,0 +1,26 @@
+package slottest
+
+import (
+	"github.com/thronggrid/throng/grid/core/slot"
+	"github.com/thronggrid/throng/grid/core/swap"
+)
+
+// Swap moves all state to disk that would move there if it were idle.
+func (s *Shards) Swap(disk swap.Disk) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	for _, x := range s.slots {
+		x.Swap(disk)
+	}
+}
+
+// Sizes returns the total sizes of all slots.
+func (s *Shards) Sizes() *slot.Sizes {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	all := new(slot.Sizes)
+	for _, x := range s.slots {
+		x.AddSizes(all)
+	}
+	return all
+}

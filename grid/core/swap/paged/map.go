@@ -1,0 +1,227 @@
+package paged
+
+import (
+	"strings"
+	"sync"
+	"sync/atomic"
+
+	"github.com/tidwall/btree"
+)
+
+// Codec converts the values of a Map. Its zero value must be usable.
+type Codec[V any] interface {
+	// Encode returns a value's bytes and the tags by which Ascend finds it. It returns false if the
+	// value must stay in memory.
+	Encode(key string, v V) (data []byte, tags []Tag, ok bool)
+	// Decode reverses Encode. The result must not alias the data.
+	Decode(data []byte) V
+	// Size estimates the memory that a value uses. Encoding and decoding must preserve it.
+	Size(v V) int64
+}
+
+// Map is a sorted map. The zero value is empty. A value that Decode returned must be replaced with
+// Set, and never modified in place.
+type Map[V any, C Codec[V]] struct {
+	codec   C
+	entries btree.Map[string, *entry[V]] // the entries in memory
+	disk    *swapped[V]                  // nil while there are no pages
+	count   int
+	// now counts the sweeps that this map has seen, and sweep is the number of the latest.
+	now, sweep uint32
+	resume     string // the key at which the current sweep continues
+}
+
+type entry[V any] struct {
+	value   V
+	used    atomic.Uint32 // Map.now at the last Get or Set
+	deleted bool
+	onPage  bool // a page has an outdated row for this key
+}
+
+// swapped is the part of a Map that is on disk.
+type swapped[V any] struct {
+	pages btree.Map[string, *page] // by first key
+	usage Usage
+
+	mu sync.Mutex // guards loaded against other readers
+	// loaded caches the lookups in pages until the next sweep. A missing key has a nil entry.
+	loaded map[string]*entry[V]
+}
+
+// Usage describes the swapped entries of a Map.
+type Usage struct {
+	Count int64
+	Freed int64 // the sum of their Codec.Size
+	Index int64 // bytes of memory that their pages still need
+}
+
+// Swapped describes the entries that are on disk.
+func (m *Map[V, C]) Swapped() Usage {
+	if m.disk == nil {
+		return Usage{}
+	}
+	return m.disk.usage
+}
+
+// Len returns the number of entries, in memory and on disk.
+func (m *Map[V, C]) Len() int { return m.count }
+
+// Clone returns a copy in constant time. It counts as a write to m.
+func (m *Map[V, C]) Clone() Map[V, C] {
+	c := Map[V, C]{entries: *m.entries.Copy(), count: m.count}
+	if m.disk != nil {
+		c.disk = &swapped[V]{pages: *m.disk.pages.Copy(), usage: m.disk.usage}
+	}
+	return c
+}
+
+// Get returns a key's value, which then stays in memory until it is idle again.
+func (m *Map[V, C]) Get(key string) (v V, found bool) {
+	e, found := m.entries.Get(key)
+	if !found {
+		e = m.load(key)
+	}
+	if e == nil || e.deleted {
+		return v, false
+	}
+	if e.used.Load() != m.now {
+		e.used.Store(m.now)
+	}
+	return e.value, true
+}
+
+// load returns a key's entry from the pages, or nil.
+func (m *Map[V, C]) load(key string) *entry[V] {
+	d := m.disk
+	if d == nil {
+		return nil
+	}
+	if _, p := d.pageOf(key); p.filter.has(TagOf(key)) {
+		d.mu.Lock()
+		defer d.mu.Unlock()
+		e, known := d.loaded[key]
+		if known {
+			return e
+		}
+		if data, found := p.find(key); found {
+			e = &entry[V]{value: m.codec.Decode(data), onPage: true}
+		}
+		if d.loaded == nil {
+			d.loaded = map[string]*entry[V]{}
+		}
+		d.loaded[strings.Clone(key)] = e
+		return e
+	}
+	return nil
+}
+
+// pageOf returns the page in which a key belongs, or nil if there are no pages.
+func (d *swapped[V]) pageOf(key string) (first string, p *page) {
+	first, p, _ = d.pages.Min()
+	d.pages.Descend(key, func(k string, v *page) bool {
+		first, p = k, v
+		return false
+	})
+	return first, p
+}
+
+// Set stores a value, and reports whether the key is new.
+func (m *Map[V, C]) Set(key string, v V) (added bool) {
+	was := m.take(key)
+	e := &entry[V]{value: v, onPage: was != nil && was.onPage}
+	e.used.Store(m.now)
+	m.entries.Set(key, e)
+	if added = was == nil || was.deleted; added {
+		m.count++
+	}
+	return added
+}
+
+// Delete removes a key, and reports whether it was there.
+func (m *Map[V, C]) Delete(key string) bool {
+	was := m.take(key)
+	if was == nil || was.deleted {
+		return false
+	}
+	if m.count--; was.onPage {
+		m.entries.Set(strings.Clone(key), &entry[V]{deleted: true, onPage: true})
+	} else {
+		m.entries.Delete(key)
+	}
+	return true
+}
+
+// take returns a key's entry or nil, and stops counting it as swapped. The caller must put the
+// entry or its replacement into m.entries.
+func (m *Map[V, C]) take(key string) *entry[V] {
+	e, found := m.entries.Get(key)
+	if found || m.disk == nil {
+		return e
+	}
+	if e = m.load(key); e != nil {
+		m.disk.usage.Count--
+		m.disk.usage.Freed -= m.codec.Size(e.value)
+	}
+	delete(m.disk.loaded, key)
+	return e
+}
+
+// Item is an entry that Ascend has found.
+type Item[V any, C Codec[V]] struct {
+	Key     string // may keep a whole page in memory, so clone it before storing it
+	Swapped bool
+	Data    []byte // the encoded value, if it is swapped
+	value   V
+}
+
+// Value returns the entry's value. A swapped value is decoded, but stays swapped.
+func (i Item[V, C]) Value() V {
+	if i.Swapped {
+		var codec C
+		return codec.Decode(i.Data)
+	}
+	return i.value
+}
+
+// Ascend visits the entries in order from the given key, until the callback returns false. Unless
+// the tag is Any, it skips the swapped entries without that tag, mostly without reading them.
+func (m *Map[V, C]) Ascend(from string, tag Tag, each func(Item[V, C]) bool) {
+	it := m.entries.Iter()
+	inMemory, more := it.Seek(from), true
+	next := func() {
+		e := it.Value()
+		more = e.deleted || each(Item[V, C]{Key: it.Key(), value: e.value})
+		inMemory = it.Next()
+	}
+	m.disk.ascend(from, tag, func(r row) bool {
+		for more && inMemory && it.Key() < r.key {
+			next()
+		}
+		if more && (!inMemory || it.Key() != r.key) {
+			more = each(Item[V, C]{Key: r.key, Swapped: true, Data: r.data})
+		}
+		return more
+	})
+	for more && inMemory {
+		next()
+	}
+}
+
+// ascend visits the rows that have a tag, including outdated rows. The receiver may be nil.
+func (d *swapped[V]) ascend(from string, tag Tag, each func(row) bool) {
+	if d == nil {
+		return
+	}
+	first, _ := d.pageOf(from)
+	d.pages.Ascend(first, func(_ string, p *page) bool {
+		if tag != Any && !p.filter.has(tag) {
+			return true
+		}
+		for _, r := range p.read() {
+			if r.key >= from && (tag == Any || r.has(tag)) && !each(r) {
+				return false
+			}
+		}
+		return true
+	})
+}

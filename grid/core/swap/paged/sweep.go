@@ -1,0 +1,156 @@
+package paged
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/thronggrid/throng/grid/core/swap"
+)
+
+// stepBytes is roughly how much one call of SwapIdle writes.
+const stepBytes = 4 * pageBytes
+
+// Sweep is one of a series of passes that move idle entries to disk.
+type Sweep struct {
+	Disk   swap.Disk
+	Number uint32 // differs from the previous sweep's number
+	Idle   uint32 // an entry is swapped out by the Idle-th sweep after its last use
+}
+
+// SwapIdle does a small part of a sweep, and reports whether it must be called again. If the disk
+// is full, the entries stay in memory.
+func (m *Map[V, C]) SwapIdle(s Sweep) (more bool) {
+	if m.sweep != s.Number {
+		m.sweep, m.now, m.resume = s.Number, m.now+1, ""
+	}
+	m.keepLoaded()
+	var c change
+	from := m.resume
+	m.resume = ""
+	m.entries.Ascend(from, func(key string, e *entry[V]) bool {
+		if !e.deleted && m.now-e.used.Load() < s.Idle {
+			return true
+		}
+		if more = c.bytes >= stepBytes || !m.add(&c, key, e); more {
+			m.resume = key
+		}
+		return !more
+	})
+	return m.commit(s.Disk, &c) && more
+}
+
+// SwapAll moves all entries to disk, if disk is not nil.
+func (m *Map[V, C]) SwapAll(disk swap.Disk) {
+	for m.resume = ""; disk != nil && m.SwapIdle(Sweep{Disk: disk, Number: m.sweep}); {
+		continue
+	}
+}
+
+// Maintain calls f, which may change the given entry. If the entry was swapped out, it returns to
+// the disk at once, so that background work on many idle entries does not fill the memory.
+func (m *Map[V, C]) Maintain(disk swap.Disk, key string, f func()) {
+	_, inUse := m.entries.Get(key)
+	f()
+	if e, found := m.entries.Get(key); found && !inUse && disk != nil {
+		var c change
+		m.add(&c, key, e)
+		m.commit(disk, &c)
+	}
+}
+
+// keepLoaded turns the entries that readers have loaded into ordinary entries in memory.
+func (m *Map[V, C]) keepLoaded() {
+	if m.disk == nil {
+		return
+	}
+	for key := range m.disk.loaded {
+		if e := m.take(key); e != nil {
+			m.entries.Set(key, e)
+		}
+	}
+	m.disk.loaded = nil
+}
+
+// change collects the entries that move from memory to one page.
+type change struct {
+	first string   // the page's first key
+	page  *page    // nil if the map has no pages
+	keys  []string // sorted; includes the keys of deleted entries
+	rows  []row
+	bytes int
+	freed int64
+}
+
+// add adds an entry to a change, unless it must stay in memory. It returns false if the entry
+// belongs to another page.
+func (m *Map[V, C]) add(c *change, key string, e *entry[V]) bool {
+	if m.disk != nil {
+		first, p := m.disk.pageOf(key)
+		if len(c.keys) > 0 && p != c.page {
+			return false
+		}
+		c.first, c.page = first, p
+	}
+	if !e.deleted {
+		data, tags, ok := m.codec.Encode(key, e.value)
+		if !ok {
+			return true
+		}
+		r := newRow(key, data, tags)
+		c.rows, c.bytes = append(c.rows, r), c.bytes+r.size()
+		c.freed += m.codec.Size(e.value)
+	}
+	c.keys = append(c.keys, key)
+	return true
+}
+
+// merged returns the rows of the page after the change.
+func (c *change) merged() []row {
+	rows := slices.Clone(c.rows)
+	if c.page != nil {
+		for _, r := range c.page.read() {
+			i, replaced := slices.BinarySearch(c.keys, r.key)
+			if !replaced {
+				rows = append(rows, r)
+			} else if stalePage && len(c.rows) == len(c.keys) {
+				rows[i] = r
+			}
+		}
+	}
+	slices.SortFunc(rows, func(a, b row) int { return strings.Compare(a.key, b.key) })
+	return rows
+}
+
+// commit rewrites a page. If the disk is full, it changes nothing and returns false.
+func (m *Map[V, C]) commit(disk swap.Disk, c *change) bool {
+	if len(c.keys) == 0 {
+		return true
+	}
+	parts := split(c.merged())
+	pages := make([]*page, len(parts))
+	for i, rows := range parts {
+		if pages[i] = writePage(disk, rows); pages[i] == nil {
+			return false
+		}
+	}
+	if m.disk == nil {
+		m.disk = new(swapped[V])
+	} else {
+		m.disk.pages.Delete(c.first)
+		m.disk.usage.Index -= c.page.memory()
+	}
+	d := m.disk
+	for i, p := range pages {
+		d.pages.Set(strings.Clone(parts[i][0].key), p)
+		d.usage.Index += p.memory()
+	}
+	d.usage.Count += int64(len(c.rows))
+	d.usage.Freed += c.freed
+	for _, key := range c.keys {
+		m.entries.Delete(key)
+	}
+	if d.pages.Len() == 0 {
+		m.disk = nil
+	}
+	return true
+}

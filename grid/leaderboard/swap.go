@@ -1,0 +1,72 @@
+package leaderboard
+
+import (
+	"bytes"
+	"fmt"
+
+	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/core/swap"
+	"github.com/thronggrid/throng/grid/core/swap/paged"
+	"github.com/thronggrid/throng/grid/leaderboard/ranking"
+	"github.com/thronggrid/throng/grid/pack"
+)
+
+// swappedBytesMax limits the memory of a board's records, if the board is to leave memory when
+// idle. It is about 8,000 records with usernames. Loading a larger board would stall its shard for
+// more than a few milliseconds.
+const swappedBytesMax = 1 << 20
+
+// SwapIdle moves some idle boards to disk, and reports whether it must be called again.
+func (b *Boards) SwapIdle(s paged.Sweep) bool { return b.byName.SwapIdle(s) }
+
+// Swap moves the small boards of a restored slot to disk. It implements grid.SwappedState.
+func (b *Boards) Swap(disk swap.Disk) { b.byName.SwapAll(disk) }
+
+// boardItem is a board in memory or on disk.
+type boardItem = paged.Item[*board, boardCodec]
+
+// boardCodec implements paged.Codec with the snapshot encoding. It tags a board with its owners.
+type boardCodec struct{}
+
+func ownerTag(owner *grid.ID) paged.Tag { return paged.TagOf(pack.View(owner[:])) }
+
+func (boardCodec) Size(x *board) int64 { return int64(x.records()*recordBytes + x.extraBytes()) }
+
+func (c boardCodec) Encode(_ string, x *board) (data []byte, owners []paged.Tag, ok bool) {
+	if c.Size(x) > swappedBytesMax {
+		return nil, nil, false
+	}
+	for _, p := range append([]period{x.now}, x.past...) {
+		var records [batch]ranking.Line
+		for from := 0; from < p.set.Len(); from += batch {
+			for i := range p.set.Read(from, records[:]) {
+				owners = append(owners, ownerTag(&records[i].Owner))
+			}
+		}
+	}
+	var out bytes.Buffer
+	e := pack.NewEncoder(&out)
+	x.encode(e)
+	err := e.Flush()
+	return out.Bytes(), owners, err == nil
+}
+
+// Decode returns a board of generation 0, so it is copied before it is modified.
+func (boardCodec) Decode(data []byte) *board {
+	x, err := decodeBoard(pack.NewDecoder(bytes.NewReader(data)), 0)
+	if err != nil {
+		panic(fmt.Sprintf("decode a board from the swap file: %v", err))
+	}
+	return x
+}
+
+// copySwapped writes a swapped board to a snapshot. It copies one value at a time, so that the
+// chunks end where they would for a board in memory.
+func copySwapped(e *pack.Encoder, data []byte) {
+	d := pack.NewDecoder(bytes.NewReader(data))
+	for in := d.Next(); in.Err() == nil; in = d.Next() {
+		rest := in.Rest()
+		in.Skip()
+		e.End(append(e.Begin(), rest[:len(rest)-len(in.Rest())]...))
+	}
+}

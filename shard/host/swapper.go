@@ -1,0 +1,35 @@
+package host
+
+import (
+	"github.com/thronggrid/throng/grid/core/clock"
+	"github.com/thronggrid/throng/grid/core/gate"
+	"github.com/thronggrid/throng/grid/core/swap/paged"
+)
+
+// swapSweeps is how often the node looks for idle state within Options.SwapAfter.
+const swapSweeps = 4
+
+// swapIdle moves the idle leaderboards and turn-based matches of all local replicas to the swap
+// files, until the node stops. It pauses while disk space is short.
+func (h *Host) swapIdle() {
+	sweep := paged.Sweep{Disk: h.swap, Idle: swapSweeps + 1}
+	for clock.Wait(h.clock, h.options.SwapAfter/swapSweeps, h.stop) {
+		sweep.Number++
+		for _, g := range h.Groups() {
+			for _, s := range g.machine.Slots() {
+				for h.maySwap() && g.machine.SwapIdle(s, sweep) {
+					continue
+				}
+			}
+		}
+	}
+}
+
+func (h *Host) maySwap() bool {
+	select {
+	case <-h.stop:
+		return false
+	default:
+		return !h.options.Gate.ClosedBy(gate.DiskLow) && !h.options.Gate.ClosedBy(gate.DiskFull)
+	}
+}
