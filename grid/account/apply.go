@@ -125,6 +125,9 @@ func (a *Accounts) create(t *grid.Turn, r *body, out []byte) ([]byte, error) {
 	x := &Account{User: r.user, Names: grid.Names{Username: string(r.handle[1:])},
 		Created: t.Stamp / 1_000_000, Version: 1,
 		Identities: []Identity{r.identity}, Secret: r.secret}
+	if t.FeatureLevel >= ExactCreationLevel {
+		x.fraction = t.Stamp % 1_000_000
+	}
 	a.setAccount(x)
 	a.setOwner(id, r.user)
 	x.emitEvent(t, KindCreate, r, false)

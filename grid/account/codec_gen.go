@@ -27,6 +27,50 @@ func (r *body) append(b []byte) []byte {
 	return b
 }
 
+// appendCensusRequest appends r to b as a msgpack array.
+func appendCensusRequest(b []byte, r censusRequest) []byte {
+	b = pack.AppendArray(b, 2)
+	b = pack.AppendArray(b, len(r.users))
+	for i := range r.users {
+		b = pack.AppendBytes(b, r.users[i][:])
+	}
+	b = pack.AppendInt(b, r.by)
+	return b
+}
+
+// decodeCensusRequest decodes one censusRequest, skipping any fields that a later version added.
+func decodeCensusRequest(in *pack.Cursor) (r censusRequest, err error) {
+	more := in.Fields(2)
+	if r.users, err = grid.ReadUsers(in, someMax); err != nil {
+		return r, err
+	}
+	r.by = in.Int()
+	err = in.End(more)
+	return r, err
+}
+
+// appendCensus appends r to b as a msgpack array.
+func appendCensus(b []byte, r Census) []byte {
+	b = pack.AppendArray(b, 2)
+	b = pack.AppendInt(b, int64(r.Accounts))
+	b = pack.AppendArray(b, len(r.Existed))
+	for i := range r.Existed {
+		b = pack.AppendBytes(b, r.Existed[i][:])
+	}
+	return b
+}
+
+// decodeCensus decodes one Census, skipping any fields that a later version added.
+func decodeCensus(in *pack.Cursor) (r Census, err error) {
+	more := in.Fields(2)
+	r.Accounts = int(in.Int())
+	if r.Existed, err = grid.ReadUsers(in, someMax); err != nil {
+		return r, err
+	}
+	err = in.End(more)
+	return r, err
+}
+
 // Fields returns the number of fields that Append appends.
 func (r *LinkRequest) Fields() int {
 	return 4

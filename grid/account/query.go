@@ -16,8 +16,11 @@ import (
 //   - only the owner's user id, if the account is in another slot
 //   - nil and a flag, if there is no owner. The flag is true unless an earlier owner is recorded.
 func (a *Accounts) Query(kind grid.Kind, b, out []byte) ([]byte, error) {
-	if kind == KindSome {
+	switch kind {
+	case KindSome:
 		return a.some(b, out)
+	case kindCensus:
+		return a.census(b, out)
 	}
 	if kind != KindGet && kind != KindFind {
 		return out, fault.New(fault.Unimplemented, "accounts have no query %#04x", uint16(kind))

@@ -37,8 +37,9 @@ type Account struct {
 	Shadowed bool
 	// Version is the version that valid tokens must carry. It is the logical time at which all
 	// logins were last revoked, or 1 if they never were.
-	Version uint64
-	revoked []revocation
+	Version  uint64
+	revoked  []revocation
+	fraction int64 // microseconds that the creation time exceeds Created by
 }
 
 // revocation records that the tokens of one login are revoked.
@@ -103,7 +104,7 @@ func (x *Account) fields() int {
 }
 
 func (x *Account) append(b []byte) []byte {
-	b = pack.AppendInt(pack.AppendString(b, x.Username), x.Created)
+	b = pack.AppendInt(pack.AppendString(b, x.Username), x.storedCreation())
 	b = pack.AppendUint(pack.AppendBool(b, x.Banned), x.Version)
 	b = pack.AppendArray(b, 2*len(x.Identities))
 	for _, i := range x.Identities {
@@ -126,7 +127,8 @@ func (x *Account) append(b []byte) []byte {
 // decode reads an encoded account. The more argument is the number of optional fields that follow
 // the required ones.
 func (x *Account) decode(in *pack.Cursor, more int) (err error) {
-	x.Username, x.Created = string(in.String()), in.Int()
+	x.Username = string(in.String())
+	x.setCreation(in.Int())
 	x.Banned, x.Version = in.Bool(), in.Uint()
 	for n := in.Array(); n >= 2 && in.Err() == nil; n -= 2 {
 		i := Identity{string(in.String()), string(in.String())}

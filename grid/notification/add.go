@@ -80,15 +80,21 @@ func (n *Notification) store(tx record.Tx, users []grid.ID) (fresh []grid.ID, er
 	return fresh, nil
 }
 
-// Forget deletes up to DeletedMax of a user's stored notifications. Unknown ids are ignored.
+// Forget deletes up to DeletedMax of a user's personal notifications. Unknown ids are ignored.
 func Forget(tx record.Tx, user grid.ID, ids ...grid.ID) error {
+	_, err := deletePersonal(tx, user, ids)
+	return err
+}
+
+// deletePersonal deletes a user's personal notifications, and returns how many of them existed.
+func deletePersonal(tx record.Tx, user grid.ID, ids []grid.ID) (int, error) {
 	rows, err := tx.GetMany(Table, tables.Keys(ids, record.UUID(user))...)
 	if err != nil {
-		return err
+		return 0, err
 	}
 	counts, err := loadCounts(tx, []grid.ID{user})
 	if err != nil {
-		return err
+		return 0, err
 	}
 	c := &counts[0]
 	deleted := map[[16]byte]bool{} // the request may list an id twice
@@ -101,11 +107,11 @@ func Forget(tx record.Tx, user grid.ID, ids ...grid.ID) error {
 		from := row.Columns[1].Uint()
 		c.kept[from] -= min(c.kept[from], 1)
 		if err := tx.Delete(Table, row.Key...); err != nil {
-			return err
+			return 0, err
 		}
 	}
 	if len(deleted) == 0 {
-		return nil
+		return 0, nil
 	}
-	return c.put(tx)
+	return len(deleted), c.put(tx)
 }

@@ -316,3 +316,41 @@ func decodeSendReply(in *pack.Cursor) (r SendReply, err error) {
 	err = in.End(more)
 	return r, err
 }
+
+// Fields returns the number of fields that Append appends.
+func (r *WithdrawRequest) Fields() int {
+	return 1
+}
+
+// Append appends the fields of the request to b, without an array header.
+func (r *WithdrawRequest) Append(b []byte) []byte {
+	b = pack.AppendBytes(b, r.ID[:])
+	return b
+}
+
+// readWithdraw decodes a request of n fields whose array header has already been read.
+func readWithdraw(in *pack.Cursor, n int) (r *WithdrawRequest, err error) {
+	r = new(WithdrawRequest)
+	if err = grid.CheckFields(n, 1); err != nil {
+		return r, err
+	}
+	if r.ID, err = grid.ReadID(in); err != nil {
+		return r, err
+	}
+	return r, in.Err()
+}
+
+// appendWithdrawReply appends r to b as a msgpack array.
+func appendWithdrawReply(b []byte, r WithdrawReply) []byte {
+	b = pack.AppendArray(b, 1)
+	b = pack.AppendBool(b, r.Found)
+	return b
+}
+
+// decodeWithdrawReply decodes one WithdrawReply, skipping any fields that a later version added.
+func decodeWithdrawReply(in *pack.Cursor) (r WithdrawReply, err error) {
+	more := in.Fields(1)
+	r.Found = in.Bool()
+	err = in.End(more)
+	return r, err
+}

@@ -51,5 +51,9 @@ func remove(tx record.Tx, _ int64, body, out []byte) ([]byte, error) {
 	if err != nil {
 		return out, err
 	}
-	return pack.AppendArray(out, 0), Forget(tx, user, ids...)
+	deleted, err := deletePersonal(tx, user, ids)
+	if err == nil && deleted < len(ids) {
+		err = deleteBroadcasts(tx, user, ids)
+	}
+	return pack.AppendArray(out, 0), err
 }

@@ -8,6 +8,7 @@
 //	Delete   deletes a player's stored notifications
 //	Get      looks up stored notifications by id (backend only)
 //	Edit     changes stored notifications (backend only)
+//	Withdraw deletes a stored broadcast for all users (backend only)
 //
 // # Tables
 //
@@ -22,6 +23,16 @@
 //	                     kept_studio,        uints: stored notifications per origin
 //	                     kept_players
 //
+// # Broadcasts
+//
+// The tables above hold personal notifications. From feature level 3, a persistent notification to
+// all users (a broadcast) is stored once, and merged into a user's list when the list is read.
+//
+//	notification_broadcasts  one row per broadcast (broadcast.go)
+//	notification_roster      one row with the ids and times of all broadcasts (roster.go)
+//	notification_marks       per user, which broadcasts are deleted or edited (inbox.go)
+//	notification_copies      a user's edited broadcasts
+//
 // # Invariants
 //
 //	I1  Sequence numbers are never reused while the account exists, so a client that continues
@@ -31,6 +42,9 @@
 //	I3  Ids are unique per user. Resending a backend notification has no effect. Repeating a
 //	    player action replaces its notification and makes it the newest, so there is at most one
 //	    per sender, code and group.
+//	I4  A user has a broadcast if the account was created no later than the broadcast, and the
+//	    user has not deleted it. The two times may come from the clocks of different nodes.
+//	I5  A stored broadcast is pushed at most once to each user, however often it is resent.
 //
 // # Failure and limits
 //

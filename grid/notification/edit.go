@@ -82,6 +82,8 @@ func edit(tx record.Tx, _ int64, body, out []byte) ([]byte, error) {
 		if row != nil {
 			c.apply(&n)
 			err = tx.Put(Table, &record.Row{Key: row.Key, Columns: row.Columns, Doc: n.document()})
+		} else if err == nil {
+			err = editBroadcast(tx, c)
 		}
 		if err != nil {
 			return out, err

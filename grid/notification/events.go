@@ -9,9 +9,9 @@ import (
 var (
 	notificationSent = event.NewType("notification.sent",
 		"user notification code subject sender persistent",
-		"a notification was sent; a non-persistent broadcast has one event with a null `user`")
+		"a notification was sent; a broadcast has one event with a null `user`")
 	notificationDeleted = event.NewType("notification.deleted", "user notification",
-		"a stored notification was deleted or withdrawn")
+		"a stored notification was deleted or withdrawn; `user` is null for a withdrawn broadcast")
 
 	events = []*event.Type{notificationSent, notificationDeleted}
 )

@@ -7,11 +7,12 @@ import (
 
 // Message kinds of the client requests.
 const (
-	KindList   grid.Kind = 0x0901
-	KindDelete grid.Kind = 0x0902
-	KindSend   grid.Kind = 0x0903
-	KindGet    grid.Kind = 0x0904
-	KindEdit   grid.Kind = 0x0905
+	KindList     grid.Kind = 0x0901
+	KindDelete   grid.Kind = 0x0902
+	KindSend     grid.Kind = 0x0903
+	KindGet      grid.Kind = 0x0904
+	KindEdit     grid.Kind = 0x0905
+	KindWithdraw grid.Kind = 0x0906
 )
 
 // The client operations on notifications. Players can access only their own notifications.
@@ -30,6 +31,10 @@ var (
 	Edit = grid.Operation[*EditRequest, EditReply]{
 		Op:     grid.Op{Kind: KindEdit, Name: "notification.edit", Write: true, ServerOnly: true},
 		Decode: decodeEditReply}
+	Withdraw = grid.Operation[*WithdrawRequest, WithdrawReply]{
+		Op: grid.Op{Kind: KindWithdraw, Name: "notification.withdraw", Write: true, Frees: true,
+			ServerOnly: true, Since: broadcastLevel},
+		Decode: decodeWithdrawReply}
 )
 
 // Feature registers notifications with a node.
@@ -39,13 +44,15 @@ var Feature = grid.Feature{
 	Since:  2,
 	Ops: func(s grid.Services) []grid.Op {
 		return []grid.Op{
-			List.ServedBy(readList, reader{s.Records}.list, appendListReply),
+			List.ServedBy(readList, reader{s.Records, s.Calls}.list, appendListReply),
 			Delete.CommittedBy(prepareDelete, remove),
 			Send.ServedBy(readSend, sender{&s}.send, appendSendReply),
-			Get.ServedBy(readGet, reader{s.Records}.get, appendGetReply),
+			Get.ServedBy(readGet, reader{s.Records, s.Calls}.get, appendGetReply),
 			Edit.CommittedBy(prepareEdit, edit),
+			Withdraw.CommittedBy(prepareWithdraw, withdraw),
 		}
 	},
-	Tables:     []*record.Table{Table, Counts},
+	Tables: []*record.Table{
+		Table, Counts, broadcastsTable, rosterTable, marksTable, copiesTable},
 	DeleteUser: DeleteUser,
 }

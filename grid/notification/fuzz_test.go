@@ -6,17 +6,22 @@ import (
 	"testing"
 
 	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/account"
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/notification"
 	"github.com/thronggrid/throng/grid/pack"
+	"github.com/thronggrid/throng/grid/session"
 )
 
-// nobody is a grid.Calls whose slots have no sessions.
+// nobody is a grid.Calls whose slots have no sessions or accounts.
 type nobody struct{ grid.Calls }
 
 func (nobody) Random(b []byte) { b[0] = 1 }
 
-func (nobody) Query(context.Context, grid.Slot, grid.Kind, []byte) ([]byte, error) {
+func (nobody) Query(_ context.Context, _ grid.Slot, kind grid.Kind, body []byte) ([]byte, error) {
+	if kind != session.KindUsers {
+		return account.New().Query(kind, body, nil)
+	}
 	return pack.AppendArray(pack.AppendArray(nil, 1), 0), nil
 }
 
@@ -27,7 +32,8 @@ func FuzzRequests(f *testing.F) {
 		notification.KindDelete: &notification.DeleteRequest{User: ann.User, IDs: []grid.ID{{1}, {2}}},
 		notification.KindSend: &notification.SendRequest{
 			Users: []grid.ID{ann.User, bob.User}, Notification: sample("news")},
-		notification.KindGet: &notification.GetRequest{IDs: []grid.ID{{1}}},
+		notification.KindWithdraw: &notification.WithdrawRequest{ID: grid.ID{1}},
+		notification.KindGet:      &notification.GetRequest{IDs: []grid.ID{{1}}},
 		notification.KindEdit: &notification.EditRequest{
 			Changes: []notification.Change{{ID: grid.ID{1}, Content: "{}"}}},
 	} {
@@ -39,7 +45,7 @@ func FuzzRequests(f *testing.F) {
 			in.Skip()
 		}
 		w := newWorldOver(t, nobody{})
-		_, err := w.serve(&backend, notification.KindList+grid.Kind(kind)%5, n, fields)
+		_, err := w.serve(&backend, notification.KindList+grid.Kind(kind)%6, n, fields)
 		if code := fault.CodeOf(err); code != fault.OK && code != fault.InvalidArgument {
 			t.Errorf("%x: %v", fields, err)
 		}

@@ -5,6 +5,7 @@ import (
 
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/fault"
+	"github.com/thronggrid/throng/grid/internal/tables"
 	"github.com/thronggrid/throng/grid/record"
 )
 
@@ -33,23 +34,47 @@ type GetReply struct{ Notifications []Kept }
 func (s reader) get(
 	ctx context.Context, _ *grid.Caller, r *GetRequest,
 ) (reply GetReply, err error) {
-	err = s.records.View(ctx, func(v record.Reader) error {
-		reply.Notifications = nil
-		for _, id := range r.IDs {
+	var found [][]Kept // the recipients of each id
+	var broadcasts []*record.Row
+	err = s.records.View(ctx, func(v record.Reader) (err error) {
+		found = make([][]Kept, len(r.IDs))
+		for i, id := range r.IDs {
 			row, n, err := find(v, r.User, id)
 			if err != nil {
 				return err
 			}
 			if row != nil {
-				reply.Notifications = append(reply.Notifications, Kept{row.Key[0].UUID(), n})
+				found[i] = []Kept{{row.Key[0].UUID(), n}}
 			}
 		}
-		return nil
+		broadcasts, err = v.GetMany(broadcastsTable, tables.Keys(r.IDs)...)
+		return err
 	})
-	return reply, err
+	if err != nil {
+		return reply, err
+	}
+	for i, id := range r.IDs {
+		if found[i] == nil && broadcasts[i] != nil {
+			if found[i], err = s.findBroadcast(ctx, r.User, id); err != nil {
+				return reply, err
+			}
+		}
+		if len(found[i]) > 1 {
+			return reply, errAmbiguous(id)
+		}
+		reply.Notifications = append(reply.Notifications, found[i]...)
+	}
+	return reply, nil
 }
 
-// find returns a stored notification and its row, or a nil row if it does not exist. If user is
+// errAmbiguous rejects a request that names a notification with several recipients, but no user. A
+// change that is meant for one recipient must not affect another.
+func errAmbiguous(id grid.ID) error {
+	return fault.New(fault.InvalidArgument,
+		"several users have the notification %v: name the user", id)
+}
+
+// find returns a personal notification and its row, or a nil row if it does not exist. If user is
 // zero, the notification must have only one recipient.
 func find(r record.Reader, user, id grid.ID) (row *record.Row, n Notification, err error) {
 	if user != (grid.ID{}) {
@@ -58,10 +83,8 @@ func find(r record.Reader, user, id grid.ID) (row *record.Row, n Notification, e
 		var page record.Page
 		page, err = r.Scan(Table,
 			record.Range{Index: byID, Prefix: []record.Value{record.UUID(id)}, Limit: 2})
-		// The id is ambiguous. Reject it, so that an edit for one recipient cannot affect another.
 		if len(page.Rows) > 1 {
-			return nil, n, fault.New(fault.InvalidArgument,
-				"several users have the notification %v: name the user", id)
+			return nil, n, errAmbiguous(id)
 		}
 		if len(page.Rows) == 1 {
 			row = page.Rows[0]
@@ -70,9 +93,8 @@ func find(r record.Reader, user, id grid.ID) (row *record.Row, n Notification, e
 	if row == nil || err != nil {
 		return nil, n, err
 	}
-	n.ID, n.Persistent = id, true
-	if err := n.read(row.Doc); err != nil {
-		return nil, n, fault.New(fault.Internal, "decode notification %v: %v", id, err)
+	if n, err = stored(id, row); err != nil {
+		return nil, n, err
 	}
 	return row, n, nil
 }

@@ -4,7 +4,7 @@ import "time"
 
 const (
 	// KeptMax is the maximum number of stored notifications per user, counted separately for the
-	// backend and for player actions.
+	// backend, for player actions and for broadcasts.
 	KeptMax = 1000
 	// ContentBytesMax is the maximum content size of a notification from a backend.
 	ContentBytesMax = 32 << 10
@@ -17,6 +17,11 @@ const (
 
 	// sentAtOnce is the number of recipients per transaction.
 	sentAtOnce = 100
+	// pushedAtOnce is about how many online users a stored broadcast notifies per transaction.
+	pushedAtOnce = 2000
+	// fewAccounts is the number of accounts up to which a GetRequest without a user searches for a
+	// broadcast's only recipient.
+	fewAccounts = 16
 	// slotsAtOnce is the number of slots that a broadcast covers between checks of its time limit.
 	slotsAtOnce = 16
 	// sendingMax is how long one request spends on a broadcast before it returns a cursor to

@@ -5,7 +5,6 @@ import (
 	"encoding/binary"
 
 	"github.com/thronggrid/throng/grid"
-	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/internal/tables"
 	"github.com/thronggrid/throng/grid/record"
 )
@@ -32,38 +31,150 @@ type ListReply struct {
 }
 
 // reader serves the requests that read stored notifications.
-type reader struct{ records record.Store }
+type reader struct {
+	records record.Store
+	calls   grid.Calls
+}
 
-// list serves a ListRequest. Only the last page can be short, because PageMax rows always fit in
-// record.PageBytesMax. The cursor is the sequence number of the last notification returned.
+// listCursor holds the sequence numbers of the last personal notification and the last broadcast
+// that a list has passed. Each is encoded as 8 bytes. The second is omitted while it is zero, which
+// is also the format of earlier releases.
+type listCursor struct{ personal, broadcast uint64 }
+
+func decodeListCursor(b []byte) (c listCursor, err error) {
+	if b != nil && len(b) != 8 && len(b) != 16 {
+		return c, grid.ErrCursor
+	}
+	var full [16]byte
+	copy(full[:], b)
+	return listCursor{min(binary.BigEndian.Uint64(full[:]), record.UintMax-1),
+		min(binary.BigEndian.Uint64(full[8:]), record.UintMax-1)}, nil
+}
+
+func (c listCursor) encode() []byte {
+	b := binary.BigEndian.AppendUint64(nil, c.personal)
+	if c.broadcast == 0 {
+		return b
+	}
+	return binary.BigEndian.AppendUint64(b, c.broadcast)
+}
+
+// list serves a ListRequest. Usually there is no broadcast after the cursor, so it first builds the
+// page without broadcasts, which needs neither the account nor the roster.
 func (s reader) list(
 	ctx context.Context, c *grid.Caller, r *ListRequest,
 ) (reply ListReply, err error) {
-	user, err := c.Whom(r.User)
+	l := listing{limit: r.Limit}
+	if l.user, err = c.Whom(r.User); err != nil {
+		return reply, err
+	}
+	if l.after, err = decodeListCursor(r.Cursor); err != nil {
+		return reply, err
+	}
+	err = s.records.View(ctx, func(v record.Reader) (err error) {
+		reply, err = l.page(v, new(inbox))
+		return err
+	})
 	if err != nil {
 		return reply, err
 	}
-	last := uint64(0)
-	if r.Cursor != nil {
-		if len(r.Cursor) != 8 {
-			return reply, grid.ErrCursor
-		}
-		last = min(binary.BigEndian.Uint64(r.Cursor), record.UintMax-1)
+	newer, err := tables.Scan(ctx, s.records, broadcastsTable, record.Range{Index: byNumber,
+		From: []record.Value{record.Uint(l.after.broadcast + 1)}, Limit: 1})
+	if err != nil || len(newer.Rows) == 0 {
+		return reply, err
 	}
-	page, err := tables.Scan(ctx, s.records, Table, record.Range{Index: byNumber, Limit: r.Limit,
-		Prefix: []record.Value{record.UUID(user)}, From: []record.Value{record.Uint(last + 1)}})
+	if l.created, err = accountCreated(ctx, s.calls, l.user); err != nil {
+		return reply, err
+	}
+	err = s.records.View(ctx, func(v record.Reader) error {
+		x, err := loadInbox(v, l.user)
+		if err == nil {
+			reply, err = l.page(v, x)
+		}
+		return err
+	})
+	return reply, err
+}
+
+// listing describes one page of a user's notifications.
+type listing struct {
+	user    grid.ID
+	created int64 // when the user's account was created
+	after   listCursor
+	limit   int
+}
+
+// numbered is a stored notification with its sequence number.
+type numbered struct {
+	Notification
+	number uint64
+}
+
+// page merges the user's personal notifications and broadcasts by time. Each of the two stays in
+// sequence order, so the cursor skips nothing even if the clocks of nodes disagree.
+func (l *listing) page(v record.Reader, x *inbox) (reply ListReply, err error) {
+	personal, err := l.personal(v)
 	if err != nil {
 		return reply, err
 	}
-	reply.Notifications = make([]Notification, len(page.Rows))
-	for i, row := range page.Rows {
-		n := &reply.Notifications[i]
-		n.ID, n.Persistent = row.Key[1].UUID(), true
-		if err := n.read(row.Doc); err != nil {
-			return reply, fault.New(fault.Internal, "decode notification %v: %v", n.ID, err)
-		}
-		last = row.Columns[0].Uint()
+	shared, passed, err := l.broadcasts(v, x)
+	if err != nil {
+		return reply, err
 	}
-	reply.Next = binary.BigEndian.AppendUint64(nil, last)
+	next := l.after
+	reply.Notifications = make([]Notification, min(l.limit, len(personal)+len(shared)))
+	for i := range reply.Notifications {
+		if len(shared) == 0 || len(personal) > 0 && personal[0].Created <= shared[0].Created {
+			reply.Notifications[i], next.personal = personal[0].Notification, personal[0].number
+			personal = personal[1:]
+		} else {
+			reply.Notifications[i], next.broadcast = shared[0].Notification, shared[0].number
+			shared = shared[1:]
+		}
+	}
+	if len(shared) == 0 {
+		next.broadcast = passed
+	}
+	reply.Next = next.encode()
 	return reply, nil
+}
+
+// personal returns up to a page of the user's own notifications. Large ones take several scans.
+func (l *listing) personal(v record.Reader) (all []numbered, _ error) {
+	rows := record.Range{Index: byNumber, Prefix: []record.Value{record.UUID(l.user)},
+		From: []record.Value{record.Uint(l.after.personal + 1)}}
+	for more := true; more && len(all) < l.limit; more = rows.After != nil {
+		rows.Limit = l.limit - len(all)
+		page, err := v.Scan(Table, rows)
+		if err != nil {
+			return nil, err
+		}
+		for _, row := range page.Rows {
+			n, err := stored(row.Key[1].UUID(), row)
+			if err != nil {
+				return nil, err
+			}
+			all = append(all, numbered{n, row.Columns[0].Uint()})
+		}
+		rows.After = page.Next
+	}
+	return all, nil
+}
+
+// broadcasts returns up to a page of the user's broadcasts, and the number of the last broadcast
+// that it either returned or skipped.
+func (l *listing) broadcasts(v record.Reader, x *inbox) (all []numbered, passed uint64, _ error) {
+	var positions []int
+	passed = l.after.broadcast
+	for i := 0; i < len(x.entries) && len(positions) < l.limit; i++ {
+		if x.number(i) > passed && x.has(i, l.created) {
+			positions = append(positions, i)
+		}
+		passed = max(passed, x.number(i))
+	}
+	found, err := x.read(v, positions...)
+	for _, i := range positions {
+		all = append(all, numbered{found[i], x.number(i)})
+	}
+	return all, passed, err
 }

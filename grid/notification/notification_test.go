@@ -162,9 +162,11 @@ func TestMany(t *testing.T) {
 	}
 }
 
-// TestKeptForAll checks that a persistent broadcast is stored for every account. A retry must not push it again.
+// TestKeptForAll checks that at feature level 2, a persistent broadcast is stored for every account. A retry must not
+// push it again.
 func TestKeptForAll(t *testing.T) {
 	w := newWorld(t)
+	w.services.FeatureLevel = func() uint64 { return 2 }
 	w.services.Clock = new(hasty)
 	w.begin()
 	accounts := account.Client{Calls: w.services.Calls}

@@ -55,14 +55,23 @@ func (s sender) send(ctx context.Context, c *grid.Caller, r *SendRequest) (SendR
 	switch {
 	case len(r.Users) > 0:
 		return SendReply{Users: len(r.Users)}, s.add(ctx, &n, r.Users)
+	case n.Persistent && s.services.AtLevel(broadcastLevel):
+		return s.broadcast(ctx, &n, r.Cursor)
 	case n.Persistent:
 		return s.storeForAll(ctx, &n, r.Cursor)
 	}
 	return s.pushToAll(ctx, &n, r.Cursor, c.User)
 }
 
-// add notifies users, in transactions of up to sentAtOnce recipients.
-func (s sender) add(ctx context.Context, n *Notification, users []grid.ID) error {
+// add notifies users, in transactions of up to sentAtOnce recipients. It skips the users who
+// already have the notification as a broadcast.
+func (s sender) add(ctx context.Context, n *Notification, users []grid.ID) (err error) {
+	if n.Persistent {
+		from := reader{s.services.Records, s.services.Calls}
+		if users, err = from.withoutBroadcast(ctx, n.ID, users); err != nil {
+			return err
+		}
+	}
 	parts := slices.Collect(slices.Chunk(users, sentAtOnce))
 	return call.Each(len(parts), func(i int) error {
 		return outbox.Update(ctx, s.services, func(tx *outbox.Tx) error {
@@ -76,8 +85,8 @@ func (s sender) outOfTime(n *Notification) bool {
 	return s.services.Clock.Micros()-n.Created > sendingMax.Microseconds()
 }
 
-// storeForAll sends a persistent notification to every account. After sendingMax it stops, and
-// returns the last user id as the cursor.
+// storeForAll stores a separate copy of a notification for every account, as is necessary below
+// broadcastLevel. After sendingMax it stops, and returns the last user id as the cursor.
 func (s sender) storeForAll(
 	ctx context.Context, n *Notification, cursor []byte,
 ) (reply SendReply, _ error) {

@@ -4,6 +4,7 @@ import (
 	"context"
 
 	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/internal/tables"
 	"github.com/thronggrid/throng/grid/pack"
 	"github.com/thronggrid/throng/grid/record"
@@ -37,7 +38,7 @@ func (n *Notification) origin() origin {
 	return fromBackend
 }
 
-// Table stores persistent notifications.
+// Table stores personal notifications: the persistent ones that have a row per recipient.
 var Table = &record.Table{
 	Name: "notifications",
 	Key:  []record.Column{userColumn, {Name: "id", Type: record.TypeUUID}},
@@ -95,6 +96,18 @@ func (n *Notification) document() []byte {
 	return pack.AppendInt(pack.AppendString(b, "created"), n.Created)
 }
 
+// stored decodes the notification in a row.
+func stored(id grid.ID, row *record.Row) (Notification, error) {
+	n := Notification{ID: id, Persistent: true}
+	if row == nil {
+		return n, fault.New(fault.Internal, "the content of notification %v is missing", id)
+	}
+	if err := n.read(row.Doc); err != nil {
+		return n, fault.New(fault.Internal, "decode notification %v: %v", id, err)
+	}
+	return n, nil
+}
+
 // read decodes a stored notification's unindexed fields into n. It skips unknown fields, which a
 // later version may add.
 func (n *Notification) read(doc []byte) (err error) {
@@ -123,6 +136,15 @@ func (n *Notification) read(doc []byte) (err error) {
 // DeleteUser deletes all of a user's notifications, in batches. It is safe to retry.
 func DeleteUser(ctx context.Context, store record.Store, user grid.ID) error {
 	owned := record.Range{Prefix: []record.Value{record.UUID(user)}, Limit: rowsAtOnce}
+	err := tables.Drain(ctx, store, copiesTable, owned, func(tx record.Tx, page record.Page) error {
+		if err := tx.Delete(marksTable, record.UUID(user)); err != nil {
+			return err
+		}
+		return tables.Delete(tx, copiesTable, page.Rows)
+	})
+	if err != nil {
+		return err
+	}
 	return tables.Drain(ctx, store, Table, owned, func(tx record.Tx, page record.Page) error {
 		if err := tables.Delete(tx, Table, page.Rows); err != nil || page.Next != nil {
 			return err

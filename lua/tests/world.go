@@ -70,7 +70,7 @@ func newWorld(o *Options, modules *lua.Modules) (*world, error) {
 	w.matches.Connect(w.calls)
 	logins, err := o.Logins(w.calls)
 	if err == nil {
-		err = w.runtime.Start(lua.Node{Calls: w.calls, Logins: logins})
+		err = w.runtime.Start(lua.Node{Calls: scriptCalls{w.calls, w}, Logins: logins})
 	}
 	if err == nil {
 		_, err = w.runtime.Hooks()
@@ -117,7 +117,7 @@ func (w *world) set(micros int64) {
 // advance stops the clock there and runs the timer or job.
 func (w *world) advance(ctx context.Context, by time.Duration) error {
 	for end := w.Micros() + by.Microseconds(); ; {
-		if err := w.runJobs(ctx); err != nil || w.Micros() == end {
+		if err := w.runJobs(ctx); err != nil || w.Micros() >= end {
 			return err
 		}
 		w.set(min(end, max(w.shards.Due(), w.Micros()+1)))
@@ -126,7 +126,8 @@ func (w *world) advance(ctx context.Context, by time.Duration) error {
 
 func (w *world) runJobs(ctx context.Context) error {
 	for {
-		j, err := job.Runner{Calls: w.calls, Clock: w}.RunNext(ctx, w.version, w.runtime.RunJob)
+		runner := job.Runner{Calls: scriptCalls{w.calls, w}, Clock: w}
+		j, err := runner.RunNext(ctx, w.version, w.runtime.RunJob)
 		switch {
 		case j == nil:
 			return err

@@ -36,6 +36,13 @@ func (c *Client) EditNotifications(ctx context.Context, changes ...notification.
 	return exec(ctx, c, &notification.Edit, &notification.EditRequest{Changes: changes})
 }
 
+// WithdrawNotification deletes a persistent broadcast for all users, and reports whether it
+// existed. It requires the server key.
+func (c *Client) WithdrawNotification(ctx context.Context, id grid.ID) (found bool, err error) {
+	reply, err := do(ctx, c, &notification.Withdraw, &notification.WithdrawRequest{ID: id})
+	return reply.Found, err
+}
+
 // Notify sends a notification to the given users, or to all users, and returns the number of
 // recipients. It requires the server key. Large audiences take several requests, so some users may
 // have been notified before an error. A retry notifies them again unless the notification is

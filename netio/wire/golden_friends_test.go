@@ -80,5 +80,8 @@ func friendVectors(w *world) goldens {
 	w.ask(all, "notification_delete", "a player deletes what was kept", &w.alice,
 		writeOf(notification.KindDelete, 78, 7, 7, &notification.DeleteRequest{IDs: []grid.ID{news.ID}}),
 		names("seq", "low", "user id", "ids"), nil)
+	w.ask(all, "notification_withdraw", "a backend withdraws a broadcast that does not exist", &w.server,
+		writeOf(notification.KindWithdraw, 81, 9, 9, &notification.WithdrawRequest{ID: news.ID}),
+		names("seq", "low", "id"), names("found"))
 	return all
 }

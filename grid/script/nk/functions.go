@@ -134,6 +134,7 @@ var declared = []Function{
 	{"notifications_send", notificationsSend},
 	{"notifications_list", notificationsList},
 	{"notifications_get_id", notificationsGet},
+	{"notification_withdraw", notificationWithdraw},
 	{"notifications_update", notificationsUpdate},
 	{"notifications_delete", notificationsDelete},
 	{"notifications_delete_id", notificationsDeleteID},

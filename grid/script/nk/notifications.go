@@ -73,6 +73,12 @@ func (c Call) deleteNotifications(user grid.ID, ids []grid.ID) {
 	}
 }
 
+// notificationWithdraw deletes a persistent broadcast for all users.
+func notificationWithdraw(c Call) {
+	r := notification.WithdrawRequest{ID: c.id(1, "notification id")}
+	c.Return(must(c, "failed to withdraw the notification", notification.Withdraw, &r).Found)
+}
+
 func notificationsUpdate(c Call) {
 	all := readList(c, 1, c.table(1), "data", func(f fields) notification.Change {
 		change := notification.Change{User: f.owner(), Subject: f.optional("subject"),

@@ -113,7 +113,8 @@
   functions:
     - {names: [notification_send], differs: "the recipient need not have an account; the code must be above 0"}
     - {names: [notifications_send]}
-    - {names: [notification_send_all], differs: "returns after about a second at most; any remaining users are notified in the background, unless the node stops first"}
+    - {names: [notification_send_all], differs: "a persistent notification is [stored once](../howto/notifications.md#broadcasts); returns after about a second at most, and any remaining online users are notified in the background, unless the node stops first"}
+    - {names: [notification_withdraw], differs: "Throng only: `(id)` deletes a notification that was sent to all users, and returns whether it existed"}
     - {names: [notifications_list, notifications_delete]}
     - {names: [notifications_get_id, notifications_delete_id], differs: "a notification sent to all users has a single ID, so the user ID is required for it"}
     - {names: [notifications_update], differs: "a notification sent to all users requires `user_id` in the update; updates are applied in batches of 100"}

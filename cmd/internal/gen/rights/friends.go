@@ -86,5 +86,11 @@ func notifications() []rule {
 				{User: s.user, ID: s.news().ID, Subject: "old news"}}}
 		}),
 		sdk: "EditNotifications",
+	}, {
+		what: "withdraw a notification to everyone", may: backend,
+		ask: ask(notification.Withdraw, func(s *fixture) *notification.WithdrawRequest {
+			return &notification.WithdrawRequest{ID: s.news().ID}
+		}),
+		sdk: "WithdrawNotification", idle: true,
 	}}
 }

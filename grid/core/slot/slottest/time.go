@@ -19,6 +19,17 @@ func (s *Shards) Due() int64 {
 	return due
 }
 
+// Stamp returns the latest logical time of any slot, in Unix microseconds. It can be slightly ahead
+// of the time that was set, because each command needs a timestamp of its own.
+func (s *Shards) Stamp() (latest int64) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	for _, at := range s.slots {
+		latest = max(latest, at.Stamp())
+	}
+	return latest
+}
+
 // Tick sets the time and runs all scheduled work that is due.
 func (s *Shards) Tick(micros int64) {
 	s.mu.Lock()

@@ -1,0 +1,83 @@
+package account
+
+import (
+	"cmp"
+	"context"
+
+	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/fault"
+	"github.com/thronggrid/throng/grid/pack"
+)
+
+// kindCensus queries a slot with a censusRequest. The reply is a Census.
+const kindCensus grid.Kind = 0x0598
+
+// ExactCreationLevel is the feature level from which new accounts store their creation time in
+// microseconds, and Client.Census is available.
+const ExactCreationLevel = 3
+
+// CreatedMicros returns when the account was created, in Unix microseconds. The time is rounded
+// down to a second for accounts from before ExactCreationLevel.
+func (x *Account) CreatedMicros() int64 { return x.Created*1_000_000 + x.fraction }
+
+// storedCreation encodes the creation time as seconds, or as negated microseconds if it has a
+// fraction of a second.
+func (x *Account) storedCreation() int64 {
+	if x.fraction == 0 {
+		return x.Created
+	}
+	return -x.CreatedMicros()
+}
+
+// setCreation decodes the result of storedCreation.
+func (x *Account) setCreation(stored int64) {
+	if x.Created, x.fraction = stored, 0; stored < 0 {
+		x.Created, x.fraction = -stored/1_000_000, -stored%1_000_000
+	}
+}
+
+// censusRequest asks which of some users have an account that was created by a certain time.
+//
+//codec:generate append=appendCensusRequest decode=decodeCensusRequest
+type censusRequest struct {
+	users []grid.ID `codec:"users=someMax"`
+	by    int64     // Unix microseconds
+}
+
+// Census describes the accounts of one slot.
+//
+//codec:generate append=appendCensus decode=decodeCensus
+type Census struct {
+	Accounts int // how many accounts the slot has now
+	// Existed lists the requested users whose account was created by the requested time.
+	Existed []grid.ID `codec:"users=someMax"`
+}
+
+// Census counts a slot's accounts, and checks which of up to 100 of its users have an account that
+// was created by the given time, in Unix microseconds.
+func (c *Client) Census(
+	ctx context.Context, slot grid.Slot, users []grid.ID, by int64,
+) (Census, error) {
+	body := appendCensusRequest(nil, censusRequest{users, by})
+	reply, err := c.Calls.Query(ctx, slot, kindCensus, body)
+	if err != nil {
+		return Census{}, err
+	}
+	return decodeCensus(new(pack.NewCursor(reply)))
+}
+
+// census answers a kindCensus query.
+func (a *Accounts) census(body, out []byte) ([]byte, error) {
+	in := pack.NewCursor(body)
+	r, err := decodeCensusRequest(&in)
+	if err = cmp.Or(err, in.Done()); err != nil {
+		return out, fault.Of(err)
+	}
+	reply := Census{Accounts: a.users.count}
+	for _, user := range r.users {
+		if x := a.account(user); x != nil && x.CreatedMicros() <= r.by {
+			reply.Existed = append(reply.Existed, user)
+		}
+	}
+	return appendCensus(out, reply), nil
+}
