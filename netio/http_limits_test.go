@@ -5,7 +5,9 @@ import (
 	"net"
 	"net/netip"
 	"strings"
+	"sync"
 	"testing"
+	"time"
 
 	"github.com/thronggrid/throng/netio/internal/conns"
 )
@@ -123,6 +125,27 @@ func TestHandshakesQueue(t *testing.T) {
 		case "they are slow":
 			s.laps(90)
 		}
+		s.expect(c, 200)
+	}
+}
+
+// TestHandshakeStorm checks that no client is turned away when many start their TLS handshakes at once.
+func TestHandshakeStorm(t *testing.T) {
+	if testing.Short() {
+		t.Skip("runs thousands of TLS handshakes")
+	}
+	s := serveHTTP(t, true, func(o *Options) { o.Loops, o.ConnectionsMax = 2, 0 })
+	clients := make([]net.Conn, 3*conns.HandshakesMax)
+	for i := range clients {
+		clients[i] = s.secure(s.dial())
+		clients[i].SetDeadline(time.Now().Add(5 * time.Minute))
+	}
+	var all sync.WaitGroup
+	for _, c := range clients {
+		all.Go(func() { io.WriteString(c, getRequest("/v2/")) })
+	}
+	all.Wait()
+	for _, c := range clients {
 		s.expect(c, 200)
 	}
 }

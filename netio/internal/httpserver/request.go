@@ -37,6 +37,9 @@ func (x *Exchange) readHead() Step {
 	}
 	head := x.in.Next(size)
 	x.scanned, x.headBytes = 0, size+headerLineBytes*bytes.Count(head, []byte("\n"))
+	if r := parseSimple(string(head)); r != nil {
+		return x.begin(r)
+	}
 	r, err := parseHead(head)
 	switch {
 	case err == nil:
@@ -107,7 +110,7 @@ func (x *Exchange) begin(r *http.Request) Step {
 	// cases a proxy could disagree about where the request ends.
 	chunked := len(r.TransferEncoding) > 0
 	x.closes = r.Close || chunked || x.response.old
-	if r.Body == http.NoBody {
+	if r.ContentLength == 0 {
 		return Ready
 	}
 	r.Body, x.body.limit = &x.body, x.server.options.BodyBytesMax

@@ -3,8 +3,9 @@
 // goroutine then runs the handler, and the loop sends the buffered response (see
 // docs/internals/decisions/0022-http-loop.md).
 //
-// The header parser and the handler interface come from net/http. A request's context is never
-// cancelled. Statuses without a body (1xx, 204, 304) are not supported.
+// The header parser and the handler interface come from net/http; simple.go adds a fast path for
+// ordinary headers. A request's context is never cancelled. Statuses without a body (1xx, 204, 304)
+// are not supported.
 //
 // Server.mu guards the idle goroutines. No other lock is taken under it.
 package httpserver
