@@ -87,6 +87,7 @@ func Start(o Options) (*Server, error) {
 	s.sessions = sessions.New(s.conns, s.sessionOptions())
 	s.fan = broadcast.NewFanOut(s.conns, o.Shards.Origin(), o.Loops,
 		broadcast.History(s.running, o.Calls), o.Logger)
+	s.fan.TrackFollows(s.running, o.Shards)
 	s.requests = requests.New(s.conns, s.requestOptions())
 	s.storeLimits(o.Limits)
 	s.options.Shards.Listen(s.fan.HandlePushes) // subscribe before any client can connect
@@ -180,8 +181,10 @@ func (s *Server) SetServerKeys(keys string) { s.sessions.SetServerKeys(keys) }
 // Recheck recovers from lost pushes. It compares this node's view of each session with the state in
 // the user's slot, for the slots that the callback selects. If a session has ended or moved,
 // Recheck closes its connection. Otherwise it corrects the connection's subscriptions. Recheck
-// returns immediately, and the checks run a few sessions at a time.
+// returns immediately, and the checks run a few sessions at a time. The statuses of followed users
+// are read again too.
 func (s *Server) Recheck(chosen func(grid.Slot) bool) {
+	s.fan.Follows.Recheck(chosen)
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	for _, l := range s.mu.loops {

@@ -191,6 +191,9 @@ func pushNews(t *grid.Turn, key []byte, had text, m *member, count int) {
 	if grid.StreamKind(key[0]) == grid.StreamMatch && grid.MatchSort(key) == 0 {
 		directory.Resize(t, key, count+had.seen()-m.text.seen(), count)
 	}
+	if isStatus(key) && m.text != had {
+		pushStatusChange(t, key, m)
+	}
 	was := ""
 	if m.text == unseen || isStatus(key) {
 		// To limit traffic, the previous status is sent only for leaves and on status streams.

@@ -117,6 +117,13 @@ func checkPushes(t *testing.T, turn *turn) {
 			}
 			continue
 		}
+		if h.Kind == KindStatusChange {
+			in := pack.NewCursor(body)
+			if _, err := DecodeStatusChange(&in); err != nil || in.Done() != nil {
+				t.Fatal(err, in.Done())
+			}
+			continue
+		}
 		if h.Kind == grid.KindNodes {
 			if err := new(grid.NodeSet).Decode(body); err != nil {
 				t.Fatal(err)

@@ -76,6 +76,9 @@ func (t *turn) Send(to grid.Slot, kind grid.Kind, body []byte) {
 // pushes returns the command's pushes in order, formatted as strings.
 func (t *turn) pushes() (out []string) {
 	for _, h := range t.Effects.Pushes {
+		if h.Kind == KindStatusChange {
+			continue // the model test of package follow checks these
+		}
 		out = append(out, fmt.Sprintf("%#04x %d %+v %q %x for %v",
 			uint16(h.Kind), h.Slot, h.To, t.Effects.Of(h.Stream), t.Effects.Of(h.Body),
 			t.Effects.NodesOf(&h)))

@@ -175,6 +175,8 @@ func (s *Sessions) leaveFor(t *grid.Turn, r *leaveBody, out []byte) ([]byte, err
 				pushRefused(t, e, r.key, errLeft)
 			}
 			left++
+		} else if !e.resumable() && isFollowed(r.key, e.user) {
+			pushMoved(t, e, r.key, false) // the follow may exist only in the gateway's memory
 		}
 	}
 	return pack.AppendUint(pack.AppendArray(out, 1), uint64(left)), nil

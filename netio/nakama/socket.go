@@ -62,7 +62,8 @@ func (s *Server) Detect(r *websocket.Request) (conns.Translator, *wire.Hello, er
 		return nil, nil, errSocketToken
 	}
 	socket := &envelope.Socket{Format: format, User: login.User, Username: login.Username,
-		Match: s.matches.Match, Token: s.matchToken, Hooks: s.options.Calls}
+		Match: s.matches.Match, Token: s.matchToken, Hooks: s.options.Calls,
+		Tracked: s.options.Level() >= 3}
 	if lang := query.Get("lang"); lang != "en" && len(lang) <= langBytesMax {
 		socket.Language = strings.Clone(lang) // a substring would keep the whole request in memory
 	}

@@ -87,7 +87,8 @@ func (n *Node) Join(ctx context.Context, o cluster.Options) (err error) {
 	begin := o.Begin
 	o.Begin = func(id cluster.Identity) {
 		n.Forwarder = forward.New(forward.Options{Self: id.Origin, Peers: n.peers, State: n.Shards,
-			Clock: o.Clock, Logger: o.Logger, Leader: n.slotLeader})
+			Clock: o.Clock, Logger: o.Logger, Leader: n.slotLeader,
+			Level: func() uint64 { return n.Topology.Topology().Level }})
 		n.Shards.Listen(n.pushed)
 		begin(id)
 	}

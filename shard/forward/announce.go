@@ -56,8 +56,9 @@ func (f *Forwarder) Leads(shard int, _ uint64, leads bool) {
 	}
 }
 
-// nodeChanged records that the connection to a node has come up.
+// nodeChanged handles a change in the connection to a node.
 func (f *Forwarder) nodeChanged(e peer.Event) {
+	f.trackPeer(e)
 	f.announcer.mu.Lock()
 	defer f.announcer.mu.Unlock()
 	if n := e.Node.Node(); e.State == peer.Up && !slices.Contains(f.announcer.mu.next.back, n) {
@@ -76,6 +77,7 @@ func (f *Forwarder) wake() {
 
 // Close stops the background resending of stream state.
 func (f *Forwarder) Close() {
+	f.statuses.close()
 	f.announcer.mu.Lock()
 	f.announcer.mu.closed = true
 	if t := f.announcer.mu.timer; t != nil {

@@ -18,6 +18,12 @@
 // slot's leader, which forwards them to the other nodes. A signal's grid.Audience travels with it
 // and is evaluated only by the gateways.
 //
+// # Statuses
+//
+// No slot knows which gateways follow a user (see package follow). Status changes, and signals on
+// status streams, therefore go to every connected node. Changes are batched when they are frequent,
+// so other pushes can overtake them. A node that has missed some is told which slots to read again.
+//
 // # Announcements
 //
 // Pushes can be lost when a leader or a connection fails. A new leader therefore announces each

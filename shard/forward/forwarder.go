@@ -18,12 +18,13 @@ const (
 	SetsMax         = 1 << 18   // maximum number of cached node sets
 )
 
-// Options configures a Forwarder. All fields except Logger are required.
+// Options configures a Forwarder. All fields except Level and Logger are required.
 type Options struct {
 	Self   grid.Origin // this incarnation of the node
 	Peers  peer.Peers
 	State  State
 	Leader func(grid.Slot) uint32 // returns a slot's last known leader, or 0
+	Level  func() uint64          // returns the active feature level; nil means 1
 	Clock  clock.Clock
 	Logger *slog.Logger // nil discards logs
 }
@@ -54,6 +55,7 @@ type Forwarder struct {
 	sets      sets
 	relays    relays
 	announcer announcer
+	statuses  statuses
 	spares    sync.Pool // holds *batches values
 	inbound   sync.Pool // holds *inbox values
 
@@ -101,6 +103,7 @@ func (f *Forwarder) Stats() Stats {
 // Forward delivers an entry's pushes locally and to other nodes. Pass it to grid.Shards.Listen.
 func (f *Forwarder) Forward(e *grid.Effects) {
 	f.deliver(e)
+	f.shareStatuses(e)
 	f.sendRemote(e, peer.Pushes)
 }
 
@@ -133,12 +136,14 @@ func (f *Forwarder) isRemote(e *grid.Effects, p *grid.Push) bool {
 	return len(nodes) > 1 || len(nodes) == 1 && nodes[0] != f.self
 }
 
-func (f *Forwarder) send(node uint32, channel peer.Channel, body []byte) {
+// send passes a message to the connection to a node, and reports whether that succeeded.
+func (f *Forwarder) send(node uint32, channel peer.Channel, body []byte) bool {
 	if err := f.options.Peers.Tell(node, channel, body); err != nil {
 		f.lost.Add(1)
-		return
+		return false
 	}
 	f.sent.Add(1)
+	return true
 }
 
 // takePushes handles a message on the Pushes channel.

@@ -12,6 +12,7 @@ import (
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/internal/features"
 	"github.com/thronggrid/throng/grid/pack"
+	"github.com/thronggrid/throng/grid/presence"
 )
 
 // Slot is the state of one hash slot.
@@ -104,6 +105,10 @@ func (s *Slot) dispatch(t *grid.Turn, c *Command, out []byte) ([]byte, error) {
 func (s *Slot) Query(kind grid.Kind, body, out []byte) ([]byte, error) {
 	f := s.feature(kind)
 	switch {
+	case kind == presence.KindStampedList:
+		return s.stampedList(body, out)
+	case kind == presence.KindStatusPending:
+		return s.statusPending(body, out)
 	case kind == kindHasUser:
 		return s.hasUser(body, out)
 	case f == nil:

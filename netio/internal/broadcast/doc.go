@@ -27,7 +27,8 @@
 // result can subscribe a connection, which must then receive all later pushes.
 //
 // Clients of other protocols, such as Nakama's, cannot fetch missed messages, so translated.go
-// detects gaps and repair.go fills them.
+// detects gaps and repair.go fills them. They receive the statuses of followed users through
+// followers.go.
 //
 // Pushes may be lost. A stream's backlog beyond StreamBytesMax is dropped, and its members are
 // notified.

@@ -10,6 +10,7 @@ import (
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/core/meter"
 	"github.com/thronggrid/throng/grid/fault"
+	"github.com/thronggrid/throng/grid/presence/follow"
 	"github.com/thronggrid/throng/netio/internal/conns"
 	"github.com/thronggrid/throng/netio/wire"
 )
@@ -24,18 +25,21 @@ import (
 // for a very large room, or the new pushes accompany replies to this node's clients. To preserve
 // order, a stream is never in two active batches.
 type FanOut struct {
-	origin    grid.Origin
-	log       *slog.Logger
-	share     int // maximum bytes per stream in one batch
-	interest  interest
-	loops     [conns.LoopsMax]atomic.Pointer[Loop]
-	unwoken   [conns.LoopsMax / 64]atomic.Uint64 // bitmap of the event loops with a deferred wakeup
-	answers   sync.Pool                          // reusable *grid.Outcomes
-	pause     *time.Timer
-	took      meter.Histogram // duration of each broadcast in µs
-	lost      atomic.Uint64   // stream pushes dropped for all members
-	history   ReadHistory
-	repairers sync.WaitGroup
+	origin     grid.Origin
+	log        *slog.Logger
+	share      int // maximum bytes per stream in one batch
+	interest   interest
+	loops      [conns.LoopsMax]atomic.Pointer[Loop]
+	unwoken    [conns.LoopsMax / 64]atomic.Uint64 // bitmap of the loops with a deferred wakeup
+	answers    sync.Pool                          // reusable *grid.Outcomes
+	pause      *time.Timer
+	took       meter.Histogram // duration of each broadcast in µs
+	lost       atomic.Uint64   // stream pushes dropped for all members
+	history    ReadHistory
+	background sync.WaitGroup
+
+	Follows       *follow.Tracker // nil until TrackFollows
+	deliveryBytes atomic.Int64    // size of the tracker's output that waits for the loops
 
 	// mu is locked by shard goroutines, event loops and timers. Lock order: mu first, then a loop's
 	// Inbox.
@@ -128,6 +132,9 @@ func (f *FanOut) Relay(
 				"retry later")
 		e.Retry = relayPause
 		return e
+	}
+	if f.Follows != nil {
+		f.Follows.HandlePush(key, to, kind, body)
 	}
 	if ref != (grid.Ref{}) {
 		s.acks = append(s.acks, ref)

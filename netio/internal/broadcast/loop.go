@@ -58,6 +58,8 @@ type Loop struct {
 	links    []link        // the nodes of all connections' write lists
 	unlinked int32         // 1-based head of the free list in links; 0 if empty
 
+	deliveries []*delivery // output of the follow.Tracker, oldest first
+
 	queue queue
 	Late  atomic.Uint64 // pushes dropped because the connection had closed
 }
@@ -74,6 +76,7 @@ func (l *Loop) Init(f *FanOut, s *conns.Server, e gnet.EventLoop, c conns.Handle
 func (l *Loop) HandleQueue() {
 	l.takeQueue()
 	l.handleQueue(outcomesTurn, pushesTurn)
+	l.deliverSome()
 }
 
 // Broadcast writes the active batches to a limited number of connections and flushes all output.
@@ -86,12 +89,16 @@ func (l *Loop) Broadcast() {
 
 // HasMore reports whether work remains for the loop's next iteration.
 func (l *Loop) HasMore() bool {
-	return len(l.backlog) > 0 || len(l.pushes) > 0 || l.pushesAfter != never || len(l.parts) > 0
+	return len(l.backlog) > 0 || len(l.pushes) > 0 || l.pushesAfter != never || len(l.parts) > 0 ||
+		len(l.deliveries) > 0
 }
 
-// End unsubscribes a connection from all streams and discards its pending pushes.
+// End unsubscribes a connection from all streams and users, and discards its pending pushes.
 func (l *Loop) End(k *Member) {
 	l.leaveAll(k)
+	if l.fan.Follows != nil && k.Session != 0 {
+		l.fan.Follows.Disconnect(k.Number())
+	}
 	for k.Links != 0 {
 		l.TakePush(&k.Conn)
 	}

@@ -28,7 +28,11 @@ func (f *FanOut) gather(e *grid.Effects) *batch {
 	}
 	for i := range e.Pushes {
 		p := &e.Pushes[i]
-		switch key := e.Of(p.Stream); {
+		key := e.Of(p.Stream)
+		if len(key) > 0 && f.Follows != nil {
+			f.Follows.HandlePush(key, e.Of(p.Audience), p.Kind, e.Of(p.Body))
+		}
+		switch {
 		case len(key) == 0:
 			if n := conns.LoopOfNumber(p.To.Conn); f.queuePush(n, p, e.Of(p.Body)) {
 				f.wakeLater(n)

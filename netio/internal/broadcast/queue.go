@@ -16,6 +16,7 @@ type queue struct {
 	pushed     uint64       // total number of pushes ever queued
 	lastMove   uint64       // position of the latest push that changed a session's streams
 	broadcasts []*batch     // batches to write
+	deliveries []*delivery  // output of the follow.Tracker
 	joining    bool         // a queued command result or push may add a subscription
 	missed     bool         // a push was dropped because the queue was full
 }
@@ -134,6 +135,7 @@ func (l *Loop) takeQueue() {
 		l.targets = nil
 	}
 	l.queue.broadcasts = l.queue.broadcasts[:0]
+	l.deliveries, l.queue.deliveries = append(l.deliveries, l.queue.deliveries...), nil
 	missed := l.queue.missed
 	l.queue.missed = false
 	l.Inbox.Unlock()

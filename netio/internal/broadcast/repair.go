@@ -35,12 +35,12 @@ func (f *FanOut) repairSoon(x *translated) {
 	f.mu.broken = append(f.mu.broken, x)
 	if f.mu.repairers < repairersMax {
 		f.mu.repairers++
-		f.repairers.Go(f.repairAll)
+		f.background.Go(f.repairAll)
 	}
 }
 
-// Wait waits for the goroutines that are refetching missed chat messages. Call it after Close.
-func (f *FanOut) Wait() { f.repairers.Wait() }
+// Wait waits for the FanOut's goroutines. Call it after Close, once their contexts have ended.
+func (f *FanOut) Wait() { f.background.Wait() }
 
 // repairAll refetches missed messages for the queued streams, round-robin, until no stream has a
 // gap.

@@ -71,6 +71,8 @@ func (l *Loop) ask(k *Conn, op *grid.Op, q *telemetry.Request, f wire.Frame) {
 	switch {
 	case f.Kind < wire.KindFeatures:
 		l.control(k, q)
+	case isFollow(k, f):
+		l.followRequest(k, q, f)
 	case op == nil:
 		l.Fail(&k.Client, q, fault.New(fault.Unimplemented,
 			"unknown request kind %#04x: update the server or fix the client",

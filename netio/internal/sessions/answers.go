@@ -4,14 +4,17 @@ import (
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/core/telemetry"
 	"github.com/thronggrid/throng/grid/fault"
+	"github.com/thronggrid/throng/grid/presence/follow"
 	"github.com/thronggrid/throng/netio/wire"
 )
 
-// addControl registers the control requests for telemetry.
+// addControl registers the requests that are not operations for telemetry.
 func addControl(r *telemetry.Registry) {
 	r.Add(wire.KindHello, "hello", telemetry.Hello)
 	r.Add(wire.KindPing, "ping", telemetry.Other)
 	r.Add(wire.KindToken, "token", telemetry.Other)
+	r.Add(follow.KindFollow, "status.follow", telemetry.Other)
+	r.Add(follow.KindUnfollow, "status.unfollow", telemetry.Other)
 }
 
 // NewRequest returns the telemetry record for a frame, stamped with the event's cached time to

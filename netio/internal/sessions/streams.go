@@ -55,6 +55,7 @@ func (l *Loop) moved(k *Client, body []byte) {
 		l.Enter(&k.Member, []byte(m.Key))
 	default:
 		l.Leave(&k.Member, []byte(m.Key))
+		l.EndFollow(&k.Member, []byte(m.Key))
 	}
 	l.recheck.moved(k.Number())
 }

@@ -38,6 +38,9 @@ type Socket struct {
 	User     grid.ID
 	Username string
 	Shown    bool // the user appears online as soon as the socket opens
+	// Tracked is set if the node's follow.Tracker holds the socket's follows, which needs feature
+	// level 3.
+	Tracked bool
 	// Match returns the id of the match that a token is for.
 	Match    func(token string) (grid.ID, error)
 	Token    func(match grid.ID) (string, error) // issues a match token

@@ -7,12 +7,14 @@ import (
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/pack"
 	"github.com/thronggrid/throng/grid/presence"
+	"github.com/thronggrid/throng/grid/presence/follow"
 	"github.com/thronggrid/throng/grid/profile"
 	"github.com/thronggrid/throng/grid/session"
 	"github.com/thronggrid/throng/netio/wire"
 )
 
-// A follower is a hidden presence on the followed user's status stream.
+// A socket follows users through the node's follow.Tracker. If the socket was opened below feature
+// level 3, it joins their status streams as a hidden presence instead.
 
 const (
 	// usersMax limits the user ids in one status_follow or status_unfollow message.
@@ -83,49 +85,97 @@ func usersOf(ids []string) ([]grid.ID, *failure) {
 	return all, nil
 }
 
-// statusKeys returns the keys of the users' status streams, without duplicates. It omits the user
-// in the second argument, so that players do not follow or unfollow themselves.
-func statusKeys(users []grid.ID, but grid.ID) (keys []string) {
+// others removes duplicates and the zero id from a list of users, in place. It also removes the
+// socket's own user, so that players do not follow or unfollow themselves.
+func (s *Socket) others(users []grid.ID) follow.Users {
+	kept := users[:0]
 	for _, user := range users {
-		key := string(grid.StatusKey(nil, user))
-		if user != but && !slices.Contains(keys, key) {
-			keys = append(keys, key)
+		if user != s.User && user != (grid.ID{}) && !slices.Contains(kept, user) {
+			kept = append(kept, user)
 		}
+	}
+	return kept
+}
+
+// statusKeys returns the keys of the users' status streams.
+func statusKeys(users []grid.ID) (keys []string) {
+	for _, user := range users {
+		keys = append(keys, string(grid.StatusKey(nil, user)))
 	}
 	return keys
 }
 
-// statusFollow subscribes to users' statuses and returns the users who are online. It joins all
-// their streams before listing presences, so no change is missed.
+// statusFollow subscribes to users' statuses and returns the users who are online.
 type statusFollow struct {
 	basicMessage
 	Users []string `json:"user_ids" pb:"1"`
 	Names []string `json:"usernames" pb:"2"`
 
 	users []grid.ID
-	found bool     // Names is empty, so no user ids need to be looked up
-	keys  []string // status stream keys
+	found bool // users is complete: Names is empty or has been looked up
+
+	// The remaining fields are used only without Socket.Tracked. The socket then joins all status
+	// streams before it lists their presences, so no change is missed.
+	keys []string // status stream keys
 	calls
 	awaited []string // the keys of the streams that the session is not on yet
 	listed  bool     // all streams are joined, and their presences are being listed
 	online  []statusPresence
 }
 
-func (m *statusFollow) begin(*Socket) (_ *call, f *failure) {
+func (m *statusFollow) begin(s *Socket) (_ *call, f *failure) {
 	if m.users, f = usersOf(m.Users); f != nil {
 		return nil, f
 	}
 	m.Users = nil
 	if m.found = len(m.Names) == 0; m.found {
-		return &call{kind: wire.KindPing}, nil
+		return m.follow(s), nil
 	}
 	return &call{kind: profile.KindGet, fields: &profile.GetRequest{Names: m.Names}}, nil
 }
 
-func (m *statusFollow) answered(s *Socket, in *pack.Cursor, r *reply) ([]*call, bool, error) {
+// follow returns the first call to make once all user ids are known.
+func (m *statusFollow) follow(s *Socket) *call {
+	if m.users = s.others(m.users); s.Tracked {
+		return &call{kind: follow.KindFollow, fields: follow.Users(m.users)}
+	}
+	return &call{kind: wire.KindPing}
+}
+
+// readStatuses converts the reply to follow.KindFollow.
+func readStatuses(in *pack.Cursor) (*status, error) {
+	n := in.Array()
+	online := make([]statusPresence, 0, min(n, usersMax))
+	for range n {
+		page, err := presence.DecodeListReply(in)
+		if err != nil {
+			return nil, err
+		}
+		for _, m := range page.Members {
+			online = append(online,
+				statusPresence{newPresence(m.User, m.Session, m.Names), m.Status})
+		}
+	}
+	return &status{online}, in.Err()
+}
+
+func (m *statusFollow) answered(s *Socket, in *pack.Cursor, r *reply) (_ []*call, _ bool, e error) {
 	switch {
+	case !m.found:
+		found, err := profile.Get.Decode(in)
+		if err != nil {
+			return nil, false, err
+		}
+		for _, u := range found.Users {
+			m.users = append(m.users, u.ID)
+		}
+		m.found = true
+		return []*call{m.follow(s)}, false, nil
+	case s.Tracked:
+		r.Status, e = readStatuses(in)
+		return nil, true, e
 	case m.keys == nil:
-		return m.enter(s, in, r)
+		return m.enter(r)
 	case !m.listed:
 		next, _ := m.done()
 		return append(next, m.list()...), false, nil
@@ -139,19 +189,10 @@ func (m *statusFollow) answered(s *Socket, in *pack.Cursor, r *reply) ([]*call, 
 
 // enter queues a call for each status stream, to join it as a hidden presence. It returns the calls
 // that may be sent now.
-func (m *statusFollow) enter(s *Socket, in *pack.Cursor, r *reply) ([]*call, bool, error) {
-	if !m.found {
-		found, err := profile.Get.Decode(in)
-		if err != nil {
-			return nil, false, err
-		}
-		for _, u := range found.Users {
-			m.users = append(m.users, u.ID)
-		}
-	}
+func (m *statusFollow) enter(r *reply) ([]*call, bool, error) {
 	m.online = []statusPresence{}
 	r.Status = &status{m.online}
-	m.keys = statusKeys(m.users, s.User)
+	m.keys = statusKeys(m.users)
 	m.awaited = slices.Clone(m.keys)
 	for _, key := range m.keys {
 		m.todo = append(m.todo, &call{kind: session.KindTrack, writes: true, again: true,
@@ -186,6 +227,7 @@ type statusUnfollow struct {
 	basicMessage
 	Users []string `json:"user_ids" pb:"1"`
 
+	asked bool // the next reply is for follow.KindUnfollow
 	calls
 }
 
@@ -194,15 +236,29 @@ func (m *statusUnfollow) begin(s *Socket) (*call, *failure) {
 	if f != nil {
 		return nil, f
 	}
-	m.Users = nil
-	for _, key := range statusKeys(users, s.User) {
-		m.todo = append(m.todo, leave(key))
+	m.Users, m.open = nil, 1
+	if m.asked = s.Tracked; m.asked {
+		return &call{kind: follow.KindUnfollow, fields: s.others(users)}, nil
 	}
-	m.open = 1
+	m.leave(s.others(users))
 	return &call{kind: wire.KindPing}, nil
 }
 
-func (m *statusUnfollow) answered(*Socket, *pack.Cursor, *reply) ([]*call, bool, error) {
+// leave queues the calls that take the session off the users' status streams.
+func (m *statusUnfollow) leave(users []grid.ID) {
+	for _, key := range statusKeys(users) {
+		m.todo = append(m.todo, leave(key))
+	}
+}
+
+func (m *statusUnfollow) answered(_ *Socket, in *pack.Cursor, _ *reply) ([]*call, bool, error) {
+	if m.asked {
+		joined, err := follow.DecodeUsers(in)
+		if m.asked = false; err != nil {
+			return nil, false, err
+		}
+		m.leave(joined)
+	}
 	next, all := m.done()
 	return next, all, nil
 }

@@ -106,6 +106,9 @@ groups:
       - {limit: grid/session.SessionsPerSlotMax, hit: RESOURCE_EXHAUSTED}
       - {limit: grid/session.StreamsMax, hit: RESOURCE_EXHAUSTED}
       - {limit: grid/session.FollowedMax, bounds: "users that a realtime socket follows, besides its streams", hit: RESOURCE_EXHAUSTED}
+      - {limit: grid/presence/follow.FollowersMax, bounds: "realtime sockets of one node that follow users", hit: RESOURCE_EXHAUSTED}
+      - {limit: grid/presence/follow.ReplyBytesMax, bounds: "statuses in the reply to one `status_follow`", hit: RESOURCE_EXHAUSTED}
+      - {limit: grid/presence/follow.InboxBytesMax, bounds: "status changes that wait on a node; beyond it, the statuses are read again"}
       - {limit: netio/wire.StreamsMax, bounds: "streams listed in a welcome"}
       - {limit: grid/session.SpentPerUserMax, bounds: "used refresh tokens of one user that have not expired", hit: UNAUTHENTICATED}
       - {limit: grid/session.SpentPerSlotMax, bounds: "used refresh tokens of all users who share a slot", hit: UNAUTHENTICATED}

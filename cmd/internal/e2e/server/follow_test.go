@@ -1,0 +1,100 @@
+package server_test
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+
+	"github.com/thronggrid/throng/bench/process/program"
+	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/netio/wire"
+)
+
+// TestFollowingLogsNothing counts the logged commands of a socket that follows 50 users, unfollows one and closes.
+func TestFollowingLogsNothing(t *testing.T) {
+	addr, admin := program.ServeHTTP(t, t.TempDir())
+	// commandsAt waits until the node has the given number of presences and an empty outbox.
+	commandsAt := func(presences float64) float64 {
+		program.Eventually(t, "the presences settle", func() bool {
+			v := program.Scrape(t, admin).Values
+			return v[`throng_state_things{kind="presences"}`] == presences &&
+				v[`throng_state_things{kind="duties"}`] == 0
+		})
+		return program.Scrape(t, admin).Values[`throng_commands_total{outcome="done"}`]
+	}
+	var ids []string
+	for i := range 50 {
+		name := fmt.Sprint("custom-", i)
+		if ids = append(ids, `"`+grid.UserID(wire.ProviderCustom, name).String()+`"`); i < 3 {
+			openSocket(t, addr, "status=true&token="+login(t, addr, name))
+		}
+	}
+	ann := openSocket(t, addr, "token="+login(t, addr, "custom-ann"))
+	before := commandsAt(4)
+	ann.send(`{"cid":"1","status_follow":{"user_ids":[` + strings.Join(ids, ",") + `]}}`)
+	if got := ann.until(`{"cid":"1"`); strings.Count(got, "session_id") != 3 {
+		t.Errorf("want 3 presences in %s", got)
+	}
+	ann.hears(`{"cid":"2","status_unfollow":{"user_ids":[`+ids[0]+`]}}`, `{"cid":"2"}`)
+	if n := commandsAt(4) - before; n != 0 {
+		t.Errorf("following logged %v commands", n)
+	}
+	program.Must(t, ann.Close())
+	if n := commandsAt(3) - before; n > 5 {
+		t.Errorf("closing logged %v commands", n)
+	}
+}
+
+// TestFollowSeesAcknowledgedStatus follows users immediately after they have connected or changed their status.
+func TestFollowSeesAcknowledgedStatus(t *testing.T) {
+	addr, _ := program.Start(t, t.TempDir())
+	ann := openSocket(t, addr, "token="+login(t, addr, "custom-ann"))
+	for i := range 5 {
+		name := fmt.Sprint("custom-", i)
+		follow := func(want string) {
+			ann.send(`{"cid":"1","status_follow":{"usernames":["` + name + `"]}}`)
+			if got := ann.until(`{"cid":"1"`); !strings.Contains(got, want) {
+				t.Errorf("want %s in %s", want, got)
+			}
+		}
+		friend := openSocket(t, addr, "status=true&token="+login(t, addr, name))
+		follow(name)
+		friend.hears(`{"cid":"1","status_update":{"status":"busy"}}`, `{"cid":"1"}`)
+		follow("busy")
+	}
+}
+
+// TestFollowsOfScriptAndClient checks that a script and a client can end each other's follows, that following twice
+// does not duplicate events, and that followers receive a script's data for the status stream.
+func TestFollowsOfScriptAndClient(t *testing.T) {
+	addr, _ := startModule(t, `local nk = require("nakama")
+		nk.register_rpc(function(c, user) nk.status_follow(c.session_id, {user}) end, "follow")
+		nk.register_rpc(function(c, user) nk.status_unfollow(c.session_id, {user}) end, "unfollow")
+		nk.register_rpc(function(c, user) nk.stream_send({mode = 1, subject = user}, "mark") end, "send")`)
+	ann := openSocket(t, addr, "token="+login(t, addr, "custom-ann"))
+	bob := openSocket(t, addr, "token="+login(t, addr, "custom-bob"))
+	bobs, other := grid.UserID(wire.ProviderCustom, "custom-bob").String(), grid.ID{1}.String()
+	client := func(verb, user string) {
+		ann.hears(`{"cid":"1","status_`+verb+`":{"user_ids":["`+user+`"]}}`, `{"cid":"1"`)
+	}
+	script := func(verb, user string) {
+		ann.hears(`{"cid":"1","rpc":{"id":"`+verb+`","payload":"`+user+`"}}`, `{"cid":"1","rpc"`)
+	}
+	client("follow", other)
+	for n, step := range []struct {
+		by   func(verb, user string)
+		verb string
+	}{
+		{client, "follow"}, {script, "unfollow"}, {script, "follow"}, {client, "unfollow"},
+		{client, "follow"}, {script, "follow"}, {script, "unfollow"},
+	} {
+		step.by(step.verb, bobs)
+		status := fmt.Sprint("step ", n)
+		bob.hears(`{"status_update":{"status":"`+status+`"}}`, "status_presence_event", status)
+		if step.verb == "follow" {
+			ann.wants("status_presence_event", status)
+		}
+		bob.hears(`{"cid":"1","rpc":{"id":"send","payload":"`+other+`"}}`, `{"cid":"1","rpc"`)
+		ann.wants("stream_data", "mark") // no further event came before it
+	}
+}

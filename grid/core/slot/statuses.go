@@ -1,0 +1,35 @@
+package slot
+
+import (
+	"cmp"
+
+	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/fault"
+	"github.com/thronggrid/throng/grid/pack"
+	"github.com/thronggrid/throng/grid/presence"
+	"github.com/thronggrid/throng/grid/session"
+)
+
+// stampedList answers presence.KindStampedList, which needs the slot's clock.
+func (s *Slot) stampedList(body, out []byte) ([]byte, error) {
+	reply, err := s.Query(presence.KindList, body,
+		pack.AppendInt(pack.AppendArray(out, 2), s.stamp))
+	if err != nil {
+		return out, err
+	}
+	return reply, nil
+}
+
+// statusPending answers presence.KindStatusPending, which needs the slot's outbox.
+func (s *Slot) statusPending(body, out []byte) ([]byte, error) {
+	in := pack.NewCursor(body)
+	more := in.Fields(1)
+	user, err := grid.ReadUser(&in)
+	if err = cmp.Or(err, in.End(more)); err != nil {
+		return out, fault.Of(err)
+	}
+	var key [1 + len(user)]byte
+	_, pending := s.outbox.queues.Get(uint16(grid.SlotOf(grid.StatusKey(key[:0], user))))
+	pending = pending || s.at(sessionsAt).(*session.Sessions).IsOpening(user)
+	return pack.AppendBool(pack.AppendArray(out, 1), pending), nil
+}

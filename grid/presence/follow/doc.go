@@ -1,0 +1,26 @@
+// Package follow delivers status changes to the followers on one gateway. Following and unfollowing
+// write nothing to the log: the follows exist only in the gateway's memory, and end with their
+// connection. See docs/internals/decisions/0030-following.md.
+//
+// A Tracker caches the visible sessions of each user that a local connection follows. It reads them
+// once, and then applies the status changes that every gateway receives. If changes may have been
+// lost, it reads the sessions again. Every event is the difference between two cached states.
+//
+// # Invariants
+//
+//	I1  The reply to a follow, with the later events applied in order, equals the cache.
+//	I2  The cache never goes back in time. Reads and changes carry the slot's logical time,
+//	    and a change that arrives during a read is applied after it.
+//	I3  A change is dropped only if the user is then read again, so the cache converges.
+//	I4  A user is cached only while followed or being read.
+//
+// # Concurrency
+//
+// The exported methods add to an inbox and never block. One goroutine, Run, owns all other state
+// and makes all callbacks.
+//
+// # Limits
+//
+// See limits.go. Only the first presence.PageMembersMax visible sessions of a status stream are
+// tracked, which is more than a player can have.
+package follow

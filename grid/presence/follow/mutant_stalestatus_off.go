@@ -1,0 +1,5 @@
+//go:build !mutant_stalestatus
+
+package follow
+
+const ignoreLoss = false

@@ -1,0 +1,219 @@
+package follow
+
+import (
+	"context"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/core/clock"
+	"github.com/thronggrid/throng/grid/presence"
+)
+
+// Gateway writes a Tracker's pushes to connections. Its methods must not block.
+type Gateway interface {
+	// Send queues a push of a status stream for the given connections, restricted to an audience.
+	// It may reorder conns, and must not retain its arguments.
+	Send(conns []uint64, key []byte, to grid.Audience, kind grid.Kind, body []byte)
+	// Congested reports whether so much is queued that the Tracker should stop sending.
+	Congested() bool
+}
+
+// Tracker holds the follows of one gateway. Its methods are safe for concurrent use.
+type Tracker struct {
+	open    func(grid.Deliver) grid.ShardClient
+	gateway Gateway
+	clock   clock.Clock
+	wake    chan struct{}
+	used    atomic.Bool // Follow has been called; until then, pushes are ignored
+
+	mu struct {
+		sync.Mutex
+		inbox
+		stats Stats
+	}
+
+	// The remaining fields belong to Run.
+	graph
+	shards  grid.ShardClient // nil until the first query
+	spare   inbox
+	now     int64 // start of the current turn, in µs
+	queries int   // queries in flight
+	stats   Stats
+
+	queued   []*request          // follow requests that have not started, oldest first
+	checking map[uint64]*request // requests with KindStatusPending queries in flight
+	serial   uint64              // the latest key in checking
+
+	reads     map[userID]read     // reads in flight
+	stale     map[userID]struct{} // users to read again
+	due       []userID            // the stale users that the current refresh has yet to read
+	debts     map[userID]int64    // when each user's recent events are paid off, in µs
+	timerSet  bool                // the next refresh is scheduled
+	lost      slotSet             // slots that have lost pushes since the current scan began
+	scanSlots slotSet             // slots whose users the current scan marks as stale
+	scanAt    userID              // the next user to scan, or zero between scans
+
+	key, query, reply, event []byte // reusable buffers
+	conns                    []uint64
+}
+
+// inbox is the input that waits for the next turn of Run.
+type inbox struct {
+	tasks  []func()
+	pushes grid.Effects
+	lost   slotSet
+	drops  uint64 // pushes that did not fit
+}
+
+// slotSet is a bitmap of slots, as in presence.KindStatusesLost.
+type slotSet [grid.Slots / 8]byte
+
+func (s *slotSet) add(slot grid.Slot)      { s[slot/8] |= 1 << (slot % 8) }
+func (s *slotSet) has(slot grid.Slot) bool { return s[slot/8]&(1<<(slot%8)) != 0 }
+
+func (s *slotSet) addAll(bitmap []byte) {
+	for i := range min(len(s), len(bitmap)) {
+		s[i] |= bitmap[i]
+	}
+}
+
+// Stats holds a Tracker's sizes and counters.
+type Stats struct {
+	Followers int    // connections that follow somebody
+	Follows   int    // pairs of a connection and a user that it follows
+	Users     int    // cached users
+	Pushes    uint64 // pushes received, for followed users or not
+	Skipped   uint64 // pushes dropped because of load; a read makes up for status changes
+}
+
+// New returns a Tracker, which does nothing until Run is called. The open argument is
+// grid.Shards.Open.
+func New(open func(grid.Deliver) grid.ShardClient, g Gateway, c clock.Clock) *Tracker {
+	return &Tracker{open: open, gateway: g, clock: c, wake: make(chan struct{}, 1),
+		graph: newGraph(), checking: map[uint64]*request{}, reads: map[userID]read{},
+		stale: map[userID]struct{}{}, debts: map[userID]int64{}}
+}
+
+// Stats returns the sizes and counters after the latest turn.
+func (t *Tracker) Stats() Stats {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	return t.mu.stats
+}
+
+// HandlePush copies a push if it concerns followers, and ignores it otherwise. Pass it every push
+// that the gateway receives for a stream.
+func (t *Tracker) HandlePush(key []byte, to grid.Audience, kind grid.Kind, body []byte) {
+	if grid.StreamKind(key[0]) != grid.StreamStatus || len(key) != 1+len(grid.ID{}) ||
+		kind == presence.KindChange || kind == grid.KindNodes || !t.used.Load() {
+		return
+	}
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	switch e := &t.mu.pushes; {
+	case kind == presence.KindStatusesLost:
+		t.mu.lost.addAll(body)
+	case len(e.Bytes)+len(body) > InboxBytesMax:
+		t.mu.lost.add(grid.SlotOf(key))
+		t.mu.drops++
+	default:
+		e.PushNodes(&grid.Turn{}, nil, key, kind, append(e.Begin(), body...))
+		e.Select(to)
+	}
+	t.signal()
+}
+
+// Recheck reads the followed users again whose status streams are in the chosen slots. Call it when
+// pushes from these slots may have been lost.
+func (t *Tracker) Recheck(chosen func(grid.Slot) bool) {
+	var slots slotSet
+	for s := range grid.Slot(grid.Slots) {
+		if chosen(s) {
+			slots.add(s)
+		}
+	}
+	t.post(func() { t.lost.addAll(slots[:]) })
+}
+
+// post makes Run call a function. Tasks run in order.
+func (t *Tracker) post(task func()) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	t.mu.tasks = append(t.mu.tasks, task)
+	t.signal()
+}
+
+func (t *Tracker) postAfter(d time.Duration, task func()) {
+	t.clock.AfterFunc(d, func() { t.post(task) })
+}
+
+func (t *Tracker) signal() {
+	select {
+	case t.wake <- struct{}{}:
+	default:
+	}
+}
+
+// Run does the Tracker's work until ctx ends.
+func (t *Tracker) Run(ctx context.Context) {
+	for {
+		select {
+		case <-t.wake:
+			t.turn()
+		case <-ctx.Done():
+			return
+		}
+	}
+}
+
+// turn empties the inbox, and then starts a limited number of queries. These leave in one message
+// per node.
+func (t *Tracker) turn() {
+	t.now = t.clock.Micros()
+	t.handleInbox()
+	t.scanSome()
+	t.refreshSome()
+	t.startSome()
+	if t.shards != nil {
+		t.shards.Flush()
+	}
+	waiting := len(t.queued) + len(t.due)
+	if t.scanAt != 0 || t.lost != (slotSet{}) || waiting > 0 && t.hasRoom() {
+		t.signal()
+	}
+	if !t.timerSet && waiting+len(t.stale)+len(t.debts) > 0 {
+		t.timerSet = true
+		t.postAfter(refreshPause, t.beginRefresh)
+	}
+	t.stats.Followers, t.stats.Follows, t.stats.Users = len(t.byConn), t.follows, t.users.count
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	t.mu.stats = t.stats
+}
+
+func (t *Tracker) handleInbox() {
+	t.mu.Lock()
+	t.spare, t.mu.inbox = t.mu.inbox, t.spare
+	t.mu.Unlock()
+	in, e := &t.spare, &t.spare.pushes
+	t.lost.addAll(in.lost[:])
+	t.stats.Pushes += uint64(len(e.Pushes)) + in.drops
+	t.stats.Skipped += in.drops
+	for i := range e.Pushes {
+		p := &e.Pushes[i]
+		t.pushed(e.Of(p.Stream), e.Of(p.Audience), p.Kind, e.Of(p.Body))
+	}
+	for _, task := range in.tasks {
+		task()
+	}
+	clear(in.tasks)
+	e.Reset()
+	if *in = (inbox{tasks: in.tasks[:0], pushes: *e}); cap(in.tasks)+cap(e.Pushes) > bufferKept {
+		*in = inbox{}
+	}
+}
+
+// hasRoom reports whether more queries may start.
+func (t *Tracker) hasRoom() bool { return t.queries < queriesMax && !t.gateway.Congested() }

@@ -1,0 +1,139 @@
+package broadcast
+
+import (
+	"context"
+	"slices"
+
+	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/core/clock"
+	"github.com/thronggrid/throng/grid/pack"
+	"github.com/thronggrid/throng/grid/presence/follow"
+	"github.com/thronggrid/throng/netio/internal/conns"
+)
+
+// Clients of other protocols follow users through the node's follow.Tracker instead of subscribing
+// to their status streams. The tracker's pushes and replies reach each loop through one queue,
+// which keeps them in order.
+
+// delivery is a push or a reply from the tracker, for connections of one loop.
+type delivery struct {
+	conns []uint64 // the recipients that have not been served yet
+	bytes int      // the amount counted in FanOut.deliveryBytes
+	reply func()   // answers a request; nil for a push
+
+	key, frame   []byte
+	to           grid.Audience
+	translations []translation
+}
+
+// deliveryOverhead is the approximate size of a delivery without its recipients and content.
+const deliveryOverhead = 256
+
+// TrackFollows starts the node's follow.Tracker, which runs until ctx ends. Call it before the
+// first connection or push.
+func (f *FanOut) TrackFollows(ctx context.Context, shards grid.Shards) {
+	f.Follows = follow.New(shards.Open, followGateway{f}, clock.Real())
+	f.background.Go(func() { f.Follows.Run(ctx) })
+}
+
+// followGateway implements follow.Gateway.
+type followGateway struct{ *FanOut }
+
+func (f followGateway) Congested() bool { return f.deliveryBytes.Load() > PendingBytesMax }
+
+func (f followGateway) Send(
+	all []uint64, key []byte, to grid.Audience, kind grid.Kind, body []byte,
+) {
+	all, key, to = slices.Clone(all), slices.Clone(key), slices.Clone(to)
+	slices.Sort(all) // groups the connections by loop
+	frame := conns.AppendPush(nil, kind, body)
+	for len(all) > 0 {
+		loop, n := conns.LoopOfNumber(all[0]), 1
+		for n < len(all) && conns.LoopOfNumber(all[n]) == loop {
+			n++
+		}
+		f.loops[loop].Load().enqueueDelivery(
+			&delivery{conns: all[:n], bytes: 8*n + len(frame), key: key, frame: frame, to: to})
+		all = all[n:]
+	}
+}
+
+// FollowUsers serves follow.KindFollow. The callback runs on the loop, unless k has closed.
+func (l *Loop) FollowUsers(k *Member, users follow.Users, done func([]byte, error)) {
+	to := []uint64{k.Number()}
+	l.fan.Follows.Follow(k.Number(), users, func(reply []byte, err error) {
+		l.enqueueDelivery(
+			&delivery{conns: to, bytes: len(reply), reply: func() { done(reply, err) }})
+	})
+}
+
+// UnfollowUsers serves follow.KindUnfollow. The callback runs on the loop, unless k has closed.
+func (l *Loop) UnfollowUsers(k *Member, users follow.Users, done func([]byte, error)) {
+	d := &delivery{conns: []uint64{k.Number()}, reply: func() {
+		joined := slices.DeleteFunc(users, func(user grid.ID) bool {
+			return !l.IsIn(k, grid.StatusKey(nil, user))
+		})
+		done(joined.Append(pack.AppendArray(nil, len(joined))), nil)
+	}}
+	l.fan.Follows.Unfollow(k.Number(), users, func() { l.enqueueDelivery(d) })
+}
+
+// EndFollow makes k unfollow a user, if key is a user's status stream.
+func (l *Loop) EndFollow(k *Member, key []byte) {
+	if k.Protocol() != nil && grid.StreamKind(key[0]) == grid.StreamStatus {
+		l.fan.Follows.Unfollow(k.Number(), follow.Users{grid.ID(key[1:])}, func() {})
+	}
+}
+
+func (l *Loop) enqueueDelivery(d *delivery) {
+	l.Inbox.Lock()
+	defer l.Inbox.Unlock()
+	if !l.Inbox.Closed {
+		d.bytes += deliveryOverhead
+		l.fan.deliveryBytes.Add(int64(d.bytes))
+		l.queue.deliveries = append(l.queue.deliveries, d)
+		l.PostTurn()
+	}
+}
+
+// deliverSome serves up to writesTurn recipients of the tracker's pushes and replies.
+func (l *Loop) deliverSome() {
+	for n := 0; n < writesTurn && len(l.deliveries) > 0; n++ {
+		d := l.deliveries[0]
+		k := l.Find(d.conns[0])
+		if d.conns = d.conns[1:]; len(d.conns) == 0 {
+			l.deliveries[0], l.deliveries = nil, l.deliveries[1:]
+			l.fan.deliveryBytes.Add(-int64(d.bytes))
+		}
+		switch {
+		case k == nil:
+		case d.reply != nil:
+			d.reply()
+		case k.State == conns.Open && d.isFor(memberOf(k)):
+			k.PushTranslated(d.in(k.Protocol()))
+		}
+	}
+}
+
+// isFor reports whether a follower should receive the push. A follower that a script has also put
+// on the status stream receives it from there instead.
+func (d *delivery) isFor(k *Member) bool {
+	for i := range k.subscriptions() {
+		if k.subscription(i).room.key == string(d.key) {
+			return false
+		}
+	}
+	return len(d.to) == 0 || d.to.Has(&grid.Listener{Session: k.Session, User: k.User})
+}
+
+// The in method returns the push encoded for protocol p, translating it on first use.
+func (d *delivery) in(p conns.Protocol) []byte {
+	for _, t := range d.translations {
+		if t.protocol == p {
+			return t.messages
+		}
+	}
+	message := conns.Translate(make([]byte, 0, 384+len(d.frame)), p, d.frame)
+	d.translations = append(d.translations, translation{protocol: p, messages: message})
+	return message
+}

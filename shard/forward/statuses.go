@@ -1,0 +1,151 @@
+package forward
+
+import (
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/core/clock"
+	"github.com/thronggrid/throng/grid/presence"
+	"github.com/thronggrid/throng/shard/peer"
+)
+
+const (
+	// statusLevel is the feature level from which all nodes accept status changes.
+	statusLevel = 3
+	// On average, a node sends at most one message of status changes per statusPause, to all peers
+	// together. It may run ahead of that rate by statusBurst, so occasional changes do not wait.
+	statusPause = 4 * time.Millisecond
+	statusBurst = 500 * time.Millisecond
+	// statusRetry is the interval between attempts to tell a node that it has missed changes.
+	statusRetry = 500 * time.Millisecond
+)
+
+// statuses sends this node's status changes to all other nodes, because any of them may have
+// followers. The mutex guards all fields.
+type statuses struct {
+	sync.Mutex
+	peers   []statusPeer         // the connected nodes
+	message []byte               // the unsent changes
+	slots   [grid.Slots / 8]byte // bitmap of the slots that have ever had a change on this node
+	paidAt  int64                // when the messages sent so far are within the rate, in µs
+	timer   clock.Timer          // calls flushStatuses; nil if no call is scheduled
+	timerAt int64
+	closed  bool
+}
+
+type statusPeer struct {
+	node   uint32
+	missed bool // the node must be told that it has missed changes
+}
+
+// sharesStatuses reports whether other nodes may have followers that no slot knows of.
+func (f *Forwarder) sharesStatuses() bool {
+	return f.options.Level != nil && f.options.Level() >= statusLevel
+}
+
+// trackPeer updates the list of connected nodes. A node that connects has missed earlier changes.
+func (f *Forwarder) trackPeer(e peer.Event) {
+	s, node := &f.statuses, e.Node.Node()
+	s.Lock()
+	defer s.Unlock()
+	s.peers = slices.DeleteFunc(s.peers, func(p statusPeer) bool { return p.node == node })
+	if e.State != peer.Up {
+		return
+	}
+	missed := s.slots != [len(s.slots)]byte{}
+	if s.peers = append(s.peers, statusPeer{node, missed}); missed {
+		f.flushStatusesIn(statusPause)
+	}
+}
+
+// appendPeers appends the numbers of the connected nodes.
+func (s *statuses) appendPeers(nodes []uint32) []uint32 {
+	s.Lock()
+	defer s.Unlock()
+	for _, p := range s.peers {
+		nodes = append(nodes, p.node)
+	}
+	return nodes
+}
+
+// shareStatuses sends or queues the status changes among a log entry's pushes.
+func (f *Forwarder) shareStatuses(e *grid.Effects) {
+	isChange := func(p grid.Push) bool { return p.Kind == presence.KindStatusChange }
+	if !slices.ContainsFunc(e.Pushes, isChange) {
+		return
+	}
+	s := &f.statuses
+	s.Lock()
+	defer s.Unlock()
+	for _, p := range e.Pushes {
+		if !isChange(p) {
+			continue
+		}
+		s.slots[p.Slot/8] |= 1 << (p.Slot % 8)
+		if len(s.message)+sizeOf(&p) > MessageBytesMax {
+			f.flushStatuses()
+		}
+		if len(s.message) == 0 {
+			s.message = append(s.message, push)
+		}
+		s.message = appendPush(s.message, &p, nil, e.Of(p.Stream), e.Of(p.Body))
+	}
+	ahead := time.Duration(s.paidAt-f.options.Clock.Micros()) * time.Microsecond
+	if ahead > statusBurst {
+		f.flushStatusesIn(ahead - statusBurst)
+	} else {
+		f.flushStatuses()
+	}
+}
+
+// flushStatuses sends the queued changes to every connected node, and notifies the nodes that have
+// missed some. Below statusLevel all changes count as missed, because another node may learn of the
+// new level first. The caller holds the lock.
+func (f *Forwarder) flushStatuses() {
+	s, shares := &f.statuses, f.sharesStatuses()
+	for i := range s.peers {
+		p := &s.peers[i]
+		if p.missed && shares {
+			notice := appendPush([]byte{push}, &grid.Push{Kind: presence.KindStatusesLost}, nil,
+				grid.StatusKey(nil, grid.ID{}), s.slots[:])
+			p.missed = !f.send(p.node, peer.Pushes, notice)
+		}
+		if len(s.message) > 0 && !(shares && f.send(p.node, peer.Pushes, slices.Clone(s.message))) {
+			p.missed = true
+		}
+		if p.missed {
+			f.flushStatusesIn(statusRetry)
+		}
+	}
+	if len(s.message) > 0 {
+		now := f.options.Clock.Micros()
+		s.paidAt = min(max(s.paidAt, now), now+statusBurst.Microseconds()) +
+			int64(len(s.peers))*statusPause.Microseconds()
+		s.message = s.message[:0]
+	}
+}
+
+// flushStatusesIn makes sure that flushStatuses is called within d. The caller holds the lock.
+func (f *Forwarder) flushStatusesIn(d time.Duration) {
+	s, at := &f.statuses, f.options.Clock.Micros()+d.Microseconds()
+	if s.closed || s.timer != nil && (s.timerAt <= at || !s.timer.Stop()) {
+		return
+	}
+	s.timerAt, s.timer = at, f.options.Clock.AfterFunc(d, func() {
+		s.Lock()
+		defer s.Unlock()
+		if s.timer = nil; !s.closed {
+			f.flushStatuses()
+		}
+	})
+}
+
+func (s *statuses) close() {
+	s.Lock()
+	defer s.Unlock()
+	if s.closed = true; s.timer != nil {
+		s.timer.Stop()
+	}
+}
