@@ -27,6 +27,8 @@ func bugs() map[string]bug {
 		"lose-changes": {"mutant_losechanges", []string{addsShard, removesShard}},
 		"stale-page":   {"mutant_stalepage", []string{cutOff}},
 		playsTwice:     {"mutant_playtwice", []string{cutOff}},
+
+		broadcastsTwice: {"mutant_broadcasttwice", []string{"killed"}},
 	}
 }
 

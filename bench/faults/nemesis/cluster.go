@@ -76,7 +76,7 @@ func open(ctx context.Context, r *runner.Runner, o *Options) (w *world, err erro
 		return w, err
 	}
 	r.Env.Versions["database"] = "none"
-	if o.Break == "" { // no planted bug needs a database
+	if o.Break == "" || o.Break == broadcastsTwice { // the other bugs need no database
 		more, err := w.startDatabase(ctx)
 		if err != nil {
 			return w, err

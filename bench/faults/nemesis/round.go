@@ -36,6 +36,7 @@ type round struct {
 	objectSet *objectSet
 	records   bool            // there is a database for objects and the chat archive
 	blockLoad *blockLoad      // nil without a database
+	news      *broadcastLoad  // nil without a database
 	matchLoad *matchLoad      // nil if the servers have a planted bug
 	guests    *player.Crowd   // the players of the block and match workloads
 	members   [][]*roomMember // indexed by chat client, then by room
@@ -92,6 +93,9 @@ func (r *round) allKeys() []string {
 func (r *round) open(ctx context.Context, w *world, c *crowd) (err error) {
 	r.guests = w.newCrowd()
 	if r.records {
+		if r.news, err = newBroadcastLoad(ctx, r.guests, c.savers[0], r.number); err != nil {
+			return err
+		}
 		if r.blockLoad, err = newBlockLoad(ctx, r.guests, w.nodes, r.number); err != nil {
 			return err
 		}
@@ -161,6 +165,7 @@ func (r *round) leave(ctx context.Context) {
 		_ = s.room.Leave(ctx) // on an error, the presence ends with its session
 	}
 	r.guests.Close()
+	r.news = nil
 	r.members, r.matchLoad, r.blockLoad = nil, nil, nil
 }
 
@@ -260,6 +265,9 @@ func (b *bench) checkTogether(ctx context.Context, r *round) (err error) {
 	if r.matchLoad != nil {
 		checks.Go(func() { all[3] = r.matchLoad.check(ctx, &b.matchStats) })
 	}
+	if r.news != nil {
+		b.found.add(r.news.check(ctx))
+	}
 	checks.Wait()
 	b.found.add(b.crowd.queue.check())
 	for _, v := range all {
@@ -307,6 +315,7 @@ func (r *round) actors(c *crowd, w *watch) (all []actor) {
 	all = append(all, c.queue.actors()...)
 	if r.records {
 		all = append(all, actor{groupName, pauseMax, c.groupLoad.lead},
+			actor{broadcastName, 40 * pauseMax, r.news.send},
 			actor{blockName, 4 * pauseMax, r.blockLoad.run})
 	}
 	if c.partyLoad != nil {

@@ -59,6 +59,8 @@ var mutants = []struct {
 		movesTest, `both shards serve the slot`, "../.."},
 	{"mutant_nosweep", "what follows from records is forgotten if the node dies that has stored them",
 		"TestSim", `may not be there`, ""},
+	{"mutant_broadcasttwice", "a retried notification to everyone is stored again",
+		"TestSim", `lists the wrong notifications`, ""},
 	{"mutant_lateentry", "who is kicked while he enters the channel of a group stays there",
 		"TestEnter", `who was just kicked enters`, "../../../grid/session"},
 	{"mutant_rememberpeace", "a node lets players meet who have blocked each other on another one",

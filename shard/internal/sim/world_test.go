@@ -340,6 +340,7 @@ func (w *world) live() {
 		w.background.Go(func() { w.sweep(uint64(30 + i)) })
 	}
 	busy.Go(w.checkAges)
+	busy.Go(w.announce)
 	w.faults()
 	w.heal()
 	if w.failed() == nil {

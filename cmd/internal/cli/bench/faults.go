@@ -166,7 +166,8 @@ func newNemesis() *cobra.Command {
 		"`number` of clients for each of scores, chat and storage")
 	c.seedFlag(&o.Seed)
 	c.Flags().StringVar(&o.Break, "break", "",
-		"`bug` to plant: ack-early replies before a majority has the write, lose-changes "+
+		"`bug` to plant: broadcast-twice stores a retried notification to everyone again, "+
+			"ack-early replies before a majority has the write, lose-changes "+
 			"migrates slots without their last changes, play-twice counts a retried move as a "+
 			"new turn, keep-matched matches a ticket again after a failover")
 	c.Flags().StringVar(&o.Keep, "keep", "", "`directory` for the nodes' logs and, after a "+
