@@ -8,7 +8,7 @@ import (
 
 	glua "github.com/yuin/gopher-lua"
 
-	"github.com/thronggrid/throng/grid/fault"
+	"github.com/thronggrid/throng/grid/core/budget"
 	"github.com/thronggrid/throng/grid/script/callback"
 	"github.com/thronggrid/throng/grid/script/nk"
 	"github.com/thronggrid/throng/lua/internal/compile"
@@ -31,17 +31,18 @@ type handler struct {
 	key     nk.Key
 	members compile.Members // the context fields that the function can read
 	profile *sandbox.Profile
-	calls   chan struct{} // semaphore that limits concurrent calls
-	until   atomic.Int64  // the function has reduced limits until this time, in Unix ns
+	budget  *budget.Budget // limits concurrent calls
+	until   atomic.Int64   // the function has reduced limits until this time, in Unix ns
 }
 
 // An invocation is one call of a registered function, with the Lua state that runs it.
 type invocation struct {
 	*state
-	runtime *Runtime
-	handler *handler
-	limits  sandbox.Limits
-	late    bool // delay the reply, because the call exceeded its reduced limits
+	runtime  *Runtime
+	handler  *handler
+	limits   sandbox.Limits
+	late     bool // delay the reply, because the call exceeded its reduced limits
+	timedOut bool // the call or one of its HTTP requests ran out of time
 }
 
 // call reserves a Lua state for the registered function k and passes it to the callback. The
@@ -60,10 +61,11 @@ func (r *Runtime) call(ctx context.Context, k nk.Key, f func(*invocation) error)
 
 func (c *invocation) inState(ctx context.Context, f func(*invocation) error) error {
 	h := c.handler
-	if err := h.admit(ctx); err != nil {
+	place, err := h.budget.Enter(ctx)
+	if err != nil {
 		return err
 	}
-	defer func() { <-h.calls }()
+	defer func() { place.Leave(c.timedOut) }()
 	in, err := c.runtime.current()
 	if err != nil {
 		return err
@@ -87,12 +89,15 @@ func (c *invocation) run(
 		limits.Steps = min(limits.Steps, probationSteps)
 		limits.Bytes = min(limits.Bytes, probationBytes)
 	}
+	c.module.Refused, c.module.TimedOut = nil, false
 	all, err := c.Run(ctx, limits, c.functions[c.handler.key], results, args...)
+	took := time.Since(began)
+	c.timedOut = c.module.TimedOut || took >= limits.Time
 	caller := c.origin.caller
 	c.origin = origin{}
 	counts := c.runtime.counts
 	counts.calls.Add(1)
-	counts.nanos.Add(uint64(time.Since(began)))
+	counts.nanos.Add(uint64(took))
 	if err == nil {
 		return all, nil
 	}
@@ -109,6 +114,8 @@ func (c *invocation) run(
 			"reduced limits for up to a minute: " + failure.message
 	case overreached:
 		c.handler.until.Store(time.Now().Add(probation).UnixNano())
+	default:
+		failure.refusal = c.refusal(ctx, failure)
 	}
 	return nil, failure
 }
@@ -131,33 +138,4 @@ func (r *Runtime) Stats() Stats {
 		Micros: c.nanos.Load() / 1000}
 	s.Idle, s.Busy = r.instance.Load().count()
 	return s
-}
-
-const (
-	// CallsMax is how many calls of one script function may be in progress on a node.
-	CallsMax = 1024
-	// admissionWait is how long a new call waits if CallsMax calls are already in progress. The
-	// wait is long enough for a burst of quick calls to finish. It is kept short so that the
-	// callers of a stuck function do not pile up and hold connections.
-	admissionWait = 500 * time.Millisecond
-)
-
-// admit reserves one of the function's CallsMax places for concurrent calls. If all places are
-// taken, admit waits up to admissionWait for one and then fails.
-func (h *handler) admit(ctx context.Context) error {
-	select {
-	case h.calls <- struct{}{}:
-		return nil
-	default: // the common case needs no timer
-	}
-	select {
-	case h.calls <- struct{}{}:
-		return nil
-	case <-time.After(admissionWait):
-	case <-ctx.Done():
-	}
-	err := fault.New(fault.Unavailable,
-		"%d calls of this function are in progress; nothing was done, retry later", CallsMax)
-	err.Retry = time.Second
-	return err
 }

@@ -20,12 +20,13 @@ import (
 // value. That value may be a table shared with other calls, which is unsafe to read once the call
 // has ended.
 type scriptError struct {
-	message string     // the message for the client, without file and line
-	code    fault.Code // OK unless the script raised {message, code}
-	at      string     // where the error was raised, as file:line
-	trace   string     // the Lua stack, innermost call first
-	user    grid.ID    // zero if no player made the call
-	stopped error      // the limit that ended the call, if any
+	message string       // the message for the client, without file and line
+	code    fault.Code   // OK unless the script raised {message, code}
+	at      string       // where the error was raised, as file:line
+	trace   string       // the Lua stack, innermost call first
+	user    grid.ID      // zero if no player made the call
+	stopped error        // the limit that ended the call, if any
+	refusal *fault.Error // set if the client can safely retry the call
 }
 
 var (
@@ -110,6 +111,9 @@ func (r *Runtime) Fail(function string, err error) error {
 	}
 	if r.options.Failed != nil {
 		r.options.Failed(r.modules.Explain(e))
+	}
+	if e.refusal != nil {
+		return e.refusal
 	}
 	if e.code != fault.OK && e.message != "" {
 		return thrown(e.code, e.message)

@@ -7,6 +7,7 @@ import (
 	glua "github.com/yuin/gopher-lua"
 
 	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/core/budget"
 	"github.com/thronggrid/throng/grid/core/call"
 	"github.com/thronggrid/throng/grid/core/slot"
 	"github.com/thronggrid/throng/grid/script/hook"
@@ -17,13 +18,16 @@ import (
 // unknown request.
 func (r *Runtime) Hooks() (call.Hooks, error) {
 	all := make(map[string]hook.Script)
-	for k := range r.handlers {
+	for k, h := range r.handlers {
 		s := all[k.Name]
 		switch k.Mode {
 		case nk.Before:
 			s.Before = r.before(k)
 		case nk.After:
 			s.After = r.after(k)
+			s.CheckAfter = func(c *grid.Caller) error {
+				return h.budget.Check(budget.Owner(c.User, c.Peer))
+			}
 		default:
 			continue
 		}
@@ -36,6 +40,7 @@ func (r *Runtime) Hooks() (call.Hooks, error) {
 // modify the request, or reject it by returning nil.
 func (r *Runtime) before(k nk.Key) func(context.Context, *grid.Caller, any) (any, error) {
 	return func(ctx context.Context, by *grid.Caller, request any) (returned any, err error) {
+		ctx = onBehalfOf(ctx, by)
 		err = r.call(ctx, k, func(s *invocation) error {
 			all, err := s.run(ctx, 1,
 				s.contextOf(by, nk.Before, ""), hookToLua(s.LState, request))
@@ -53,6 +58,8 @@ func (r *Runtime) before(k nk.Key) func(context.Context, *grid.Caller, any) (any
 // receives the reply and the request.
 func (r *Runtime) after(k nk.Key) func(context.Context, *grid.Caller, any, any) error {
 	return func(ctx context.Context, by *grid.Caller, reply, request any) error {
+		ctx = onBehalfOf(ctx, by)
+		budget.MarkChanged(ctx) // the request has been served
 		return r.call(ctx, k, func(s *invocation) error {
 			_, err := s.run(ctx, 0, s.contextOf(by, nk.After, ""),
 				hookToLua(s.LState, reply), hookToLua(s.LState, request))

@@ -14,6 +14,7 @@ import (
 	glua "github.com/yuin/gopher-lua"
 
 	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/core/budget"
 	"github.com/thronggrid/throng/grid/core/clock"
 	"github.com/thronggrid/throng/grid/script/cache"
 	"github.com/thronggrid/throng/grid/script/callback"
@@ -41,6 +42,7 @@ type Options struct {
 	Series  *series.Set      // receives the scripts' custom metrics; optional
 	Web     web.Options      // the hosts that http_request may reach
 	Now     func() time.Time // the time that scripts see; defaults to time.Now
+	Budgets *budget.Set      // receives the budgets of functions and hosts; optional
 	Site    Site
 	// Level returns the cluster's active feature level. If it is nil, all features are active.
 	Level func() uint64
@@ -65,6 +67,9 @@ func NewEngine(o Options) *Engine {
 	if o.Series == nil {
 		o.Series = series.New()
 	}
+	if o.Budgets == nil {
+		o.Budgets = budget.NewSet(clock.Real())
+	}
 	if o.Now == nil {
 		o.Now = time.Now
 	}
@@ -72,7 +77,8 @@ func NewEngine(o Options) *Engine {
 		o.Level = func() uint64 { return math.MaxUint64 }
 	}
 	return &Engine{options: o, host: sandbox.NewHost(o.Now), counts: new(counts), shared: nk.Host{
-		Now: o.Now, Log: o.Log, Cache: cache.New(o.Now), Series: o.Series, Web: web.New(o.Web),
+		Now: o.Now, Log: o.Log, Cache: cache.New(o.Now), Series: o.Series,
+		Web: web.New(o.Web, o.Budgets), Bcrypt: o.Budgets.Get(bcryptBudget()),
 		Senders: make(chan struct{}, nk.SendersMax), Clock: clock.Real(), Level: o.Level}}
 }
 
@@ -123,7 +129,7 @@ func (r *Runtime) Start(n Node) error {
 		Schedules: in.schedules, Definitions: in.indexes, JobTime: r.options.JobTime}
 	for k, f := range in.functions {
 		r.handlers[k] = &handler{key: k, members: r.modules.members(f),
-			profile: in.shared.ProfileOf(f), calls: make(chan struct{}, CallsMax)}
+			profile: in.shared.ProfileOf(f), budget: r.options.Budgets.Get(functionBudget(k))}
 		r.Registered[k] = true
 	}
 	r.instance.Store(in)
@@ -138,6 +144,7 @@ func (r *Runtime) Call(
 	if r.handlers[k] == nil {
 		return "", function.ErrNone
 	}
+	ctx = onBehalfOf(ctx, by)
 	err = r.call(ctx, k, func(c *invocation) error {
 		all, err := c.run(ctx, 1, c.contextOf(by, nk.RPC, query), glua.LString(payload))
 		if err != nil {

@@ -83,7 +83,7 @@ type Options struct {
 	MessageBytesMax int           // Nakama message size limit; default wire.MessageBytesMax
 	OutBytesMax     int           // unsent bytes before a connection is closed; default 1 MiB
 	ReadsPerTurn    int           // reads served per event loop iteration; default 512
-	Workers         int           // goroutines for slow reads and tokens; default: two per core
+	Workers         int           // goroutines that verify tokens; default: two per core
 	HelloTimeout    time.Duration // time limit for the handshake; default 10 s
 	PingAfter       time.Duration // idle time before a client is pinged; default 30 s
 	Grace           time.Duration // how long a session outlives its connection; default 60 s
@@ -218,6 +218,6 @@ func (s *Server) requestOptions() requests.Options {
 	return requests.Options{
 		Running: s.running, Ops: o.Ops, Calls: s.calls, FanOut: s.fan, Relays: o.Relays,
 		Matches: o.Matches, PendingMax: o.PendingMax, Logger: o.Logger,
-		ReconnectAfter: o.ReconnectAfter, Workers: o.Workers,
+		ReconnectAfter: o.ReconnectAfter,
 	}
 }

@@ -2,11 +2,11 @@ package netio
 
 import (
 	"context"
+	"runtime"
 	"testing"
 
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/fault"
-	"github.com/thronggrid/throng/netio/internal/conns"
 	"github.com/thronggrid/throng/netio/wire"
 )
 
@@ -57,7 +57,7 @@ func TestPartialReadsTakeTheirTurn(t *testing.T) {
 
 // All worker results are handled, even if there are too many for one event loop iteration.
 func TestManyResults(t *testing.T) {
-	s := serve(t, func(o *Options) { o.Loops, o.Workers = 1, 4 })
+	s := serve(t, func(o *Options) { o.Loops = 1 })
 	p, blocker := s.login(), s.login()
 	blocked := blocker.send(kindBlock, 0, get("x"))
 	var ids []uint32
@@ -94,37 +94,32 @@ func TestShutdownAfterAFault(t *testing.T) {
 	}
 }
 
-// Worker jobs are limited per connection and in total.
+// Slow reads are limited per connection, and are refused while the archive hangs.
 func TestJobsMax(t *testing.T) {
-	s := serve(t, func(o *Options) { o.Loops, o.Workers = 1, 1 })
-	p := s.login()
-	blocked := p.send(kindPart, 0, get("block"))
-	<-s.shards.blocked
-	ids := []uint32{blocked}
-	for range grid.RequestsMax - 1 {
-		ids = append(ids, p.send(kindPart, 0, get("x")))
+	s := serve(t, func(o *Options) { o.Loops = 1 })
+	p, q := s.login(), s.login()
+	for range grid.RequestsMax {
+		p.send(kindPart, 0, get("block"))
 	}
-	s.until("the others are asked", func() bool { return s.shards.received(kindPart) == grid.RequestsMax })
 	p.failure(p.send(kindPart, 0, get("x")), fault.ResourceExhausted)
 	if n := s.shards.received(kindPart); n != grid.RequestsMax {
 		t.Error("what was refused was read before")
 	}
-	many := []*peer{}
-	for waiting := grid.RequestsMax - 1; waiting < conns.JobsMax; waiting += grid.RequestsMax {
-		q := s.login()
-		many = append(many, q)
-		for range min(grid.RequestsMax, conns.JobsMax-waiting) {
-			q.send(kindPart, 0, get("x"))
+	running := min(grid.RequestsMax, max(8, 2*runtime.GOMAXPROCS(0)))
+	for range running {
+		<-s.shards.blocked
+	}
+	q.works()
+	for range grid.RequestsMax - running {
+		if f := p.frame(); f.Flags != wire.Reply|wire.Error {
+			t.Fatalf("a queued read was answered with %+v", f)
 		}
 	}
-	s.until("the queue is full", func() bool { return s.requests.Waiting() == conns.JobsMax })
-	q := s.login()
-	q.failure(q.send(kindPart, 0, get("x")), fault.ResourceExhausted)
-	many[0].Close()
-	s.shards.unblock <- struct{}{}
-	for _, id := range ids {
-		p.reply(id)
+	for range running {
+		s.shards.unblock <- struct{}{}
+		if f := p.frame(); f.Flags != wire.Reply {
+			t.Fatalf("a running read was answered with %+v", f)
+		}
 	}
-	p.works()
-	q.works()
+	q.reply(q.send(kindPart, 0, get("x")))
 }

@@ -24,7 +24,6 @@ type handlers struct {
 	*Client
 	services  grid.Services
 	deletions chan struct{} // semaphore for user deletions
-	hashes    chan struct{} // semaphore for password hashing in account.link
 }
 
 func (k handlers) find(

@@ -8,10 +8,6 @@ import (
 	"github.com/thronggrid/throng/grid/pack"
 )
 
-// hashesMax limits how many account.link requests on a node may be hashing a password or waiting to
-// do so. Each such request blocks one of the node's request workers.
-const hashesMax = 16
-
 var errNoPassword = fault.New(fault.InvalidArgument,
 	"only an e-mail address has a password: leave it out")
 
@@ -81,12 +77,6 @@ func (k handlers) link(ctx context.Context, c *grid.Caller, r *LinkRequest) (don
 func (k handlers) hashNew(ctx context.Context, password string) (secret []byte, err error) {
 	if err := CheckPassword(password); err != nil {
 		return nil, err
-	}
-	select {
-	case k.hashes <- struct{}{}:
-		defer func() { <-k.hashes }()
-	default:
-		return nil, errBusy
 	}
 	return k.HashPassword(ctx, password)
 }

@@ -52,7 +52,7 @@ var (
 // operations returns the account operations with their handlers.
 func operations(s grid.Services) []grid.Op {
 	of := handlers{Client: &Client{Calls: s.Calls}, services: s,
-		deletions: make(chan struct{}, deletionsMax), hashes: make(chan struct{}, hashesMax)}
+		deletions: make(chan struct{}, deletionsMax)}
 	return []grid.Op{
 		Find.ServedBy(readFind, of.find, appendFindReply),
 		Ban.ServedBy(readBan, of.ban, appendDone),

@@ -3,9 +3,11 @@ package nakama
 import (
 	"context"
 	"reflect"
+	"sync/atomic"
 
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/account"
+	"github.com/thronggrid/throng/grid/core/budget"
 	"github.com/thronggrid/throng/grid/core/call"
 	"github.com/thronggrid/throng/grid/core/rate"
 	"github.com/thronggrid/throng/grid/fault"
@@ -46,6 +48,13 @@ type Call struct {
 	Peer grid.Peer
 	// ASCIITokens is set for clients that cannot decode tokens that contain UTF-8.
 	ASCIITokens bool
+
+	changed atomic.Bool // the request may have had side effects; see budget.MarkChanged
+}
+
+// Context returns the context for one operation of this request.
+func (c *Call) Context() context.Context {
+	return budget.ForStep(c.Service.Context(), budget.Owner(c.Caller.User, &c.Peer), &c.changed)
 }
 
 func (c *Call) setAccount(x *account.Account) {
@@ -70,6 +79,9 @@ func (m *Method) Serve(
 	c.Caller.Heard = true // the handler's operations must not run hooks again
 	if hook == nil {
 		return m.Handle(c, request)
+	}
+	if err := hook.Admit(new(c.CallerWithPeer())); err != nil {
+		return nil, err
 	}
 	if hook.Before != nil {
 		if encoded, err = hook.Before(c.Context(), new(c.CallerWithPeer()), encoded); err != nil {

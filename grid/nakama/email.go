@@ -67,6 +67,9 @@ func checkPassword(ctx context.Context, c *Call, x *account.Account, password st
 		return err
 	}
 	if err := c.Accounts.VerifyPassword(ctx, password, x.Secret); err != nil {
+		if fault.CodeOf(err) == fault.Unavailable { // the password was not checked
+			c.passwordAttempts.Refund(attemptKey(c.Peer.Addr, x.User), &passwordRate)
+		}
 		return err
 	}
 	if x.Banned {
@@ -81,12 +84,16 @@ var passwordRate = rate.Every(4*time.Second, 20, "")
 // AdmitPassword counts a password attempt and rejects it if it exceeds the rate limit. The limit
 // applies per account and client network, so an attacker elsewhere cannot lock the owner out.
 func (s *Service) AdmitPassword(addr string, user grid.ID, now int64) error {
-	from, _ := netip.ParseAddrPort(addr) // the transport supplies a valid address
-	network := rate.Network(from.Addr())
-	err := s.passwordAttempts.Take(rate.Key(grid.ClientID(user, network[:])), &passwordRate, now)
+	err := s.passwordAttempts.Take(attemptKey(addr, user), &passwordRate, now)
 	if err == nil {
 		return nil
 	}
 	return &fault.Error{Code: fault.ResourceExhausted, Retry: fault.Of(err).Retry,
 		Message: "Too many passwords were tried for this account: wait a while."}
+}
+
+func attemptKey(addr string, user grid.ID) rate.Key {
+	from, _ := netip.ParseAddrPort(addr) // the transport supplies a valid address
+	network := rate.Network(from.Addr())
+	return rate.Key(grid.ClientID(user, network[:]))
 }

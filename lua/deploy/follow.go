@@ -10,8 +10,9 @@ import (
 	"github.com/thronggrid/throng/grid/script/module"
 )
 
-// JobsMax is how many jobs a node runs at a time.
-const JobsMax = 8
+// JobsMax is how many jobs a node runs at a time. It leaves room for other jobs beside many that
+// wait for a slow host.
+const JobsMax = 64
 
 const (
 	pollEvery       = time.Second

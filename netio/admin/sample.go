@@ -3,6 +3,7 @@ package admin
 import (
 	"time"
 
+	"github.com/thronggrid/throng/grid/core/budget"
 	"github.com/thronggrid/throng/grid/core/meter"
 	"github.com/thronggrid/throng/netio"
 )
@@ -24,6 +25,7 @@ type Sample struct {
 	Records    Records
 	Database   Database
 	Scripts    Scripts
+	Budgets    []budget.Stats
 	Matches    Matches
 	Matchmaker Matchmaker
 	Indexes    []Index

@@ -53,7 +53,8 @@ func metricsOf(s *Sample) []Metric {
 	return slices.Concat(nodeTable(s), connectionTable(s), requestTable(s), trafficTable(s),
 		writeTable(s), shardTable(s), peerTable(s), logTable(s), recordTable(s), databaseTable(s),
 		diskTable(s), memoryTable(s), stateTable(s), archiveTable(s), scriptsTable(s),
-		matchesTable(s), matchmakerTable(s), indexesTable(s), eventsTable(s), ceilingsTable(s))
+		matchesTable(s), matchmakerTable(s), indexesTable(s), eventsTable(s), ceilingsTable(s),
+		budgetsTable(s))
 }
 
 // emitter receives a metric's values, one per label combination.

@@ -33,10 +33,16 @@ func (s *Server) fail(w http.ResponseWriter, r *http.Request, err error) {
 	if e.Unknown { // the .NET SDK would repeat the write after a 5xx status
 		e.Code, e.Retry = fault.Aborted, 0
 	}
-	if e.Retry > 0 {
-		w.Header().Set("Retry-After", strconv.Itoa(int(e.Retry.Seconds()+1)))
-	}
+	setRetryAfter(w, &e)
 	s.answer(w, r, e.Code.HTTP(), failure{e.Code, e.Message})
+}
+
+// setRetryAfter tells the client when to retry, if the request had no effect and may succeed later.
+func setRetryAfter(w http.ResponseWriter, e *fault.Error) {
+	if !e.Unknown && (e.Retry > 0 || e.Code == fault.Unavailable && !e.Thrown) {
+		w.Header().Set("Retry-After", strconv.Itoa(int(e.Retry.Seconds()+1)))
+		w.Header().Set("Access-Control-Expose-Headers", "Retry-After")
+	}
 }
 
 // answer writes v as JSON, compressed if it is large and the client accepts compression. If v is
@@ -91,17 +97,14 @@ const largeRepliesMax = 16
 // encodeLarge runs a method and encodes its reply, with limited concurrency to bound memory use.
 // The body has already been read, so a slow client cannot hold up others.
 func (s *Server) encodeLarge(m *api.Method, c *api.Call, request any) (any, error) {
-	select {
-	case s.largeReplies <- struct{}{}:
-		defer func() { <-s.largeReplies }()
-	case <-c.Context().Done():
-		return nil, errSending
-	}
-	reply, err := m.Handle(c, request)
-	if err != nil {
-		return nil, err
-	}
-	b, err := api.EncodeJSON(nil, reply)
+	var b []byte
+	err := s.largeReplies.Do(c.Context(), func() error {
+		reply, err := m.Handle(c, request)
+		if err == nil {
+			b, err = api.EncodeJSON(nil, reply)
+		}
+		return err
+	})
 	return encoded(b), err
 }
 

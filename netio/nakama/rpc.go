@@ -120,5 +120,6 @@ func (s *Server) failRPC(w http.ResponseWriter, r *http.Request, err error) {
 	if e.Thrown {
 		a.Error = api.Empty{}
 	}
+	setRetryAfter(w, e)
 	s.answer(w, r, e.Code.HTTP(), a)
 }

@@ -8,6 +8,8 @@ import (
 	"time"
 
 	"github.com/thronggrid/throng/grid/account"
+	"github.com/thronggrid/throng/grid/core/budget"
+	"github.com/thronggrid/throng/grid/core/call"
 	"github.com/thronggrid/throng/grid/core/telemetry"
 	api "github.com/thronggrid/throng/grid/nakama"
 	"github.com/thronggrid/throng/netio/credential"
@@ -29,7 +31,7 @@ type Server struct {
 	apiKeys, httpKeys, serverKeys credential.Accepted
 
 	deadlines    deadlines
-	largeReplies chan struct{} // limits how many large replies are built at once
+	largeReplies *budget.Budget // limits how many large replies are built at once
 }
 
 var _ http.Handler = (*Server)(nil)
@@ -58,7 +60,7 @@ func New(o Options) (*Server, error) {
 	}
 	s := &Server{options: o, logins: logins, matches: credential.NewMatches(o.Keys, o.Now),
 		recorder:     newLoginRecorder(o.Calls.Telemetry),
-		largeReplies: make(chan struct{}, largeRepliesMax)}
+		largeReplies: o.Calls.Budgets().Get(call.DatabaseBudget("storage reads", largeRepliesMax))}
 	s.service = api.Service{Accounts: account.Client{Calls: o.Calls}, Tokens: tokens{s},
 		SingleSession: o.SingleSession, HookResultBytesMax: BodyBytesMax,
 		Context: s.deadlines.context, Level: o.Level, Now: o.Calls.Now}

@@ -24,6 +24,7 @@ import (
 	"github.com/thronggrid/throng/durable/disk"
 	records "github.com/thronggrid/throng/durable/record"
 	"github.com/thronggrid/throng/grid/authoritative"
+	"github.com/thronggrid/throng/grid/core/budget"
 	"github.com/thronggrid/throng/grid/core/call"
 	"github.com/thronggrid/throng/grid/core/clock"
 	"github.com/thronggrid/throng/grid/core/gate"
@@ -75,6 +76,7 @@ type Node struct {
 	// waits describes what startup is waiting for. It is nil until the node waits for a peer.
 	waits atomic.Pointer[string]
 
+	budgets     *budget.Set
 	calls       *call.Client    // runs operations for all client protocols
 	outbox      *outbox.Sweeper // nil without record tables
 	events      events

@@ -5,6 +5,7 @@ import (
 	"log/slog"
 	"time"
 
+	"github.com/thronggrid/throng/grid/core/budget"
 	"github.com/thronggrid/throng/netio"
 )
 
@@ -16,6 +17,7 @@ func (n *Node) watchOverload(ctx context.Context) {
 	ticks := time.NewTicker(overloadLogInterval)
 	defer ticks.Stop()
 	var before netio.Stats
+	refused := make(map[string]uint64)
 	for {
 		select {
 		case <-ctx.Done():
@@ -24,8 +26,21 @@ func (n *Node) watchOverload(ctx context.Context) {
 		case <-ticks.C:
 			now := n.edge.Stats()
 			logOverload(n.log, before, now)
+			logRefusals(n.log, refused, n.budgets.Stats())
 			n.logs.limiter.Flush()
 			before = now
+		}
+	}
+}
+
+// logRefusals logs a warning for each budget that has refused calls since the counts in before,
+// which it updates.
+func logRefusals(log *slog.Logger, before map[string]uint64, now []budget.Stats) {
+	for _, b := range now {
+		if n := b.Refused - before[b.Name]; n > 0 {
+			log.Warn("requests were refused because a dependency is overloaded or hangs",
+				"budget", b.Name, "refused", n, "limit", b.Limit)
+			before[b.Name] = b.Refused
 		}
 	}
 }

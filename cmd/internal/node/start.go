@@ -20,6 +20,7 @@ import (
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/account"
 	"github.com/thronggrid/throng/grid/authoritative"
+	"github.com/thronggrid/throng/grid/core/budget"
 	"github.com/thronggrid/throng/grid/core/call"
 	"github.com/thronggrid/throng/grid/core/clock"
 	"github.com/thronggrid/throng/grid/core/slot"
@@ -72,6 +73,7 @@ func Start(ctx context.Context, o Options) (*Node, error) {
 		stopBackground: func() {}, done: make(chan struct{}),
 	}
 	n.clock = clock.Watched(n.logClockJump)
+	n.budgets = budget.NewSet(n.clock)
 	if err := n.prepare(); err != nil {
 		return nil, withAdvice(err)
 	}
@@ -200,10 +202,10 @@ func (n *Node) edgeOptions(s grid.Services) netio.Options {
 	var accounts account.Client
 	shards := commit.Over(routedShards{n.core.Router, n.core.Forwarder}, commit.Options{
 		Ops: slot.Ops(&s), Records: s.Records, Clock: n.clock, Gate: &n.gate, Logger: n.log,
-		FindAccount: accounts.Check})
+		FindAccount: accounts.Check, Budgets: n.budgets})
 	calls := call.New(call.Options{Shards: shards, Ops: slot.Ops, Services: s,
 		Random: func(b []byte) { rand.Read(b) }, Now: clock.Nanos(),
-		Logger: n.log, ShardOf: n.core.Shards.ShardOf})
+		Logger: n.log, ShardOf: n.core.Shards.ShardOf, Budgets: n.budgets})
 	accounts.Calls = calls
 	return netio.Options{
 		Calls:  calls,

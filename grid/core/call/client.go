@@ -10,14 +10,13 @@ import (
 	"sync/atomic"
 
 	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/core/budget"
+	"github.com/thronggrid/throng/grid/core/clock"
 	"github.com/thronggrid/throng/grid/core/rate"
 	"github.com/thronggrid/throng/grid/core/telemetry"
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/pack"
 )
-
-// WorkersMax is the maximum number of requests that a Client has in flight to the shards.
-const WorkersMax = 1024
 
 // Options configures New. Shards, Ops, Random and Now are required.
 type Options struct {
@@ -27,7 +26,8 @@ type Options struct {
 	Now    func() int64                   // monotonic time in nanoseconds; thread-safe
 
 	Logger  *slog.Logger        // logs slow requests and panics; optional
-	ShardOf func(grid.Slot) int // finds a slot's shard, for logging; optional
+	ShardOf func(grid.Slot) int // finds a slot's shard, for logs and budgets; optional
+	Budgets *budget.Set         // receives the client's budgets; optional
 
 	// Services are the dependencies passed to operations. New sets Services.Calls to the client.
 	Services grid.Services
@@ -54,9 +54,8 @@ type Client struct {
 	Telemetry *telemetry.Registry
 	recorder  *telemetry.Recorder // records the calls made through this client
 
-	computations computations
+	budgets *budgets
 
-	busy chan struct{} // semaphore with one token per busy worker
 	mu   sync.Mutex
 	idle []*worker
 }
@@ -66,8 +65,12 @@ func New(o Options) *Client {
 	if o.Logger == nil {
 		o.Logger = slog.New(slog.DiscardHandler)
 	}
+	if o.Budgets == nil {
+		o.Budgets = budget.NewSet(clock.Real())
+	}
 	c := &Client{options: o, ops: make(map[grid.Kind]*grid.Op),
-		computations: newComputations(), busy: make(chan struct{}, WorkersMax)}
+		budgets: newBudgets(o.Budgets, o.ShardOf)}
+	c.options.Services.Records = c.budgets.over(o.Services.Records)
 	if o.Ops != nil {
 		c.options.Services.Calls = c
 		c.list = o.Ops(&c.options.Services)
@@ -143,6 +146,7 @@ func (c *Client) call(
 	} else {
 		c.recorder.Reads.Add(1)
 	}
+	ctx = budget.For(ctx, budget.Owner(caller.User, caller.Peer))
 	reply, err := c.runHooked(ctx, &caller, r, q)
 	if err != nil && (r.Class != telemetry.Write || r.Slot == telemetry.NoSlot) {
 		c.recorder.Failures.Add(1)
@@ -167,6 +171,7 @@ func (c *Client) Serve(
 	}
 	q.fields = in.Rest()
 	caller.Heard = true
+	ctx = budget.For(ctx, caller.User)
 	return c.run(ctx, &caller, &telemetry.Request{Ref: grid.Ref{Kind: kind}}, q)
 }
 
@@ -213,25 +218,32 @@ func (c *Client) run(
 	if err == grid.ErrPartial && op.Complete != nil {
 		// Complete may be slow and may call other operations, so it must not hold a worker.
 		r.Class = telemetry.Archive
-		return op.Complete(body, reply, nil)
+		return c.Complete(ctx, op, body, reply, nil)
 	}
 	return reply, err
 }
 
-// ask takes a worker from the pool, uses it to send a command or query to r.Slot, and waits for the
-// reply.
+// ask sends a command or query to r.Slot, and waits for the reply.
 func (c *Client) ask(
 	ctx context.Context, op *grid.Op, r *telemetry.Request, id grid.RequestID, body []byte,
-) ([]byte, error) {
-	w, err := c.take(ctx, r)
-	if err != nil {
-		return nil, err
-	}
-	defer c.put(w)
+) (reply []byte, err error) {
 	if !op.Write {
+		w := c.take(r)
+		defer c.put(w)
 		return w.read(ctx, op, grid.Leader, r.Slot, body)
 	}
-	return w.write(ctx, op, r.Slot, id, body)
+	b := c.budgets.writes
+	if op.Commit == nil {
+		b = c.budgets.shard(r.Slot)
+	}
+	err = b.Do(ctx, func() error {
+		w := c.take(r)
+		defer c.put(w)
+		reply, err = w.write(ctx, op, r.Slot, id, body)
+		return err
+	})
+	noteWrite(ctx, err)
+	return reply, err
 }
 
 // serve runs an operation's Serve function. A panic is logged with its stack and returned as a
@@ -254,6 +266,9 @@ func (c *Client) serve(
 	if err != nil && errors.Is(err, ctx.Err()) {
 		err = errUnknown
 	}
+	if op.Changes {
+		noteWrite(ctx, err)
+	}
 	return reply, err
 }
 
@@ -261,10 +276,7 @@ func (c *Client) serve(
 func (c *Client) Query(
 	ctx context.Context, slot grid.Slot, kind grid.Kind, body []byte,
 ) ([]byte, error) {
-	w, err := c.take(ctx, new(telemetry.Request)) // internal queries are not recorded in metrics
-	if err != nil {
-		return nil, err
-	}
+	w := c.take(new(telemetry.Request)) // internal queries are not recorded in metrics
 	defer c.put(w)
 	return w.readSlot(ctx, grid.Leader, slot, kind, body, nil)
 }
@@ -288,12 +300,9 @@ func (c *Client) Repeat(
 func (c *Client) command(
 	ctx context.Context, op *grid.Op, slot grid.Slot, id grid.RequestID, body []byte,
 ) ([]byte, error) {
-	w, err := c.take(ctx, new(telemetry.Request)) // internal commands are not recorded in metrics
-	if err != nil {
-		return nil, err
-	}
-	defer c.put(w)
-	return w.write(ctx, op, slot, id, body)
+	op.Write = true
+	r := &telemetry.Request{Ref: grid.Ref{Slot: slot}} // not recorded in metrics
+	return c.ask(ctx, op, r, id, body)
 }
 
 // Gather completes a read that spans several slots. The part argument is the first slot's partial
@@ -301,40 +310,30 @@ func (c *Client) command(
 func (c *Client) Gather(
 	ctx context.Context, op *grid.Op, level grid.Level, body, part []byte,
 ) ([]byte, error) {
-	w, err := c.take(ctx, new(telemetry.Request)) // the calling transport records the metrics
-	if err != nil {
-		return nil, err
-	}
+	w := c.take(new(telemetry.Request)) // the calling transport records the metrics
 	defer c.put(w)
 	return w.gather(ctx, op, level, body, part)
 }
 
-// take returns an idle worker. It blocks while WorkersMax workers are busy.
-func (c *Client) take(ctx context.Context, r *telemetry.Request) (*worker, error) {
-	select {
-	case c.busy <- struct{}{}:
-	case <-ctx.Done():
-		return nil, errBusy
-	}
+// take returns an idle worker, or a new one. The budgets limit how many workers can be waiting.
+func (c *Client) take(r *telemetry.Request) *worker {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if n := len(c.idle); n > 0 {
 		w := c.idle[n-1]
 		c.idle = c.idle[:n-1]
 		w.request = r
-		return w, nil
+		return w
 	}
-	w := &worker{request: r, outcomes: make(chan outcome, 1)}
-	w.ids = &c.IDs
+	w := &worker{request: r, ids: &c.IDs, budgets: c.budgets, outcomes: make(chan outcome, 1)}
 	w.shards = c.options.Shards.Open(w.deliver)
-	return w, nil
+	return w
 }
 
 func (c *Client) put(w *worker) {
 	c.mu.Lock()
 	c.idle = append(c.idle, w)
 	c.mu.Unlock()
-	<-c.busy
 }
 
 // Changes reports whether the operation of the given kind can modify state.

@@ -2,15 +2,15 @@
 // that call other features. Event loops never block: they use their own shard clients, and hand
 // blocking work to goroutines that use this package.
 //
-// A Client prepares a request with its caller's rights. A worker from a bounded pool then sends it
-// to the responsible slot, on any node, and waits. The worker follows redirects and merges the
-// replies of several slots, so the caller sees one reply. If all workers are busy, the caller waits
-// until its context ends. An operation with a Serve function runs on the caller's goroutine and
-// needs no worker.
+// A Client prepares a request with its caller's rights. A pooled worker then sends it to the
+// responsible slot, on any node, and waits. The worker follows redirects and merges the replies of
+// several slots, so the caller sees one reply. An operation with a Serve function needs no worker.
+//
+// Each shard, the record tables and password hashing have separate budgets (budgets.go), so one
+// that is slow delays only the requests that need it. Reads of this node's memory need no budget.
 //
 // A node has one Client. It also holds the state that all transports share: rate and size limits
-// (limits.go), hooks (hook.go), request metrics, and the limit on concurrent expensive computations
-// (compute.go).
+// (limits.go), hooks (hook.go) and request metrics.
 //
 // A write carries a request ID, so it is applied once even if the shard client retries it. If the
 // context ends first, the error reports that the outcome is unknown.

@@ -10,7 +10,7 @@ import (
 
 const (
 	// eachAtOnce is the concurrency of Each. It is low so that a few large requests cannot occupy
-	// all workers.
+	// a whole budget.
 	eachAtOnce = 4
 	// slotsAtOnce is the concurrency of EachSlot. A request needs Slots/slotsAtOnce sequential
 	// round trips, which must fit within its timeout even if nodes are far apart.

@@ -10,13 +10,25 @@ import (
 )
 
 // Hook holds the functions that run before and after a player's request. Requests from backends and
-// scripts skip hooks, so a hook can make the same request without recursion. Both functions may
-// block, and either may be nil.
+// scripts skip hooks, so a hook can make the same request without recursion. Before and After
+// may block, and either may be nil.
 type Hook struct {
 	// Before returns the request to serve, possibly modified. An error rejects the request.
 	Before func(ctx context.Context, c *grid.Caller, request []byte) ([]byte, error)
 	// After is called when the request has succeeded.
 	After func(ctx context.Context, c *grid.Caller, request, reply []byte)
+	// CheckAfter returns an error if After is too overloaded to run for this caller. It must not
+	// block, and may be nil.
+	CheckAfter func(c *grid.Caller) error
+}
+
+// Admit refuses a request whose after hook is overloaded. Transports call it before anything else,
+// because the hook could only be skipped once the request has been served. h may be nil.
+func (h *Hook) Admit(c *grid.Caller) error {
+	if h == nil || h.CheckAfter == nil {
+		return nil
+	}
+	return h.CheckAfter(c)
 }
 
 // Hooks is the set of active hooks. A request from a Nakama client may run any number of operations
@@ -99,6 +111,9 @@ func (c *Client) runHooked(
 	}
 	request := append(pack.AppendArray(nil, q.n), q.fields...)
 	hook := pick(caller, request)
+	if err := hook.Admit(caller); err != nil {
+		return nil, err
+	}
 	if hook != nil && hook.Before != nil {
 		if request, err = hook.Before(ctx, caller, request); err != nil {
 			return nil, err

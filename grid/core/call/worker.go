@@ -16,9 +16,6 @@ import (
 var errLate = &fault.Error{Code: fault.Unavailable, Retry: 200 * time.Millisecond,
 	Message: "the shard did not respond in time; retry the request"}
 
-var errBusy = &fault.Error{Code: fault.Unavailable, Retry: time.Second,
-	Message: "the server has too many requests in flight; nothing was done, so retry later"}
-
 var errFault = &fault.Error{Code: fault.Internal, Unknown: true,
 	Message: "internal server error; see the server log"}
 
@@ -31,6 +28,7 @@ var errUnknown = &fault.Error{Code: fault.Unavailable, Unknown: true,
 type worker struct {
 	shards   grid.ShardClient
 	ids      *RequestIDs
+	budgets  *budgets
 	request  *telemetry.Request // receives the timings of the current request
 	outcomes chan outcome
 
@@ -121,9 +119,13 @@ func (w *worker) readSlot(
 		return reply, err
 	}
 	w.request.Class = telemetry.Remote
-	return w.await(ctx, slot, kind, func(ref grid.Ref) error {
-		return w.shards.Ask(slot, level, kind, body, ref)
+	err = w.budgets.shard(slot).Do(ctx, func() error {
+		reply, err = w.await(ctx, slot, kind, func(ref grid.Ref) error {
+			return w.shards.Ask(slot, level, kind, body, ref)
+		})
+		return err
 	})
+	return reply, err
 }
 
 // await sends a request through the given function and waits for its outcome.

@@ -4,6 +4,7 @@ package clock
 
 import (
 	"context"
+	"math"
 	"sync/atomic"
 	"time"
 )
@@ -35,6 +36,15 @@ func Wait(c Clock, d time.Duration, stop <-chan struct{}) bool {
 	case <-stop:
 		return false
 	}
+}
+
+// Left returns the time until ctx's deadline, or the longest duration if it has none. It takes no
+// Clock, because contexts always expire by the system's clock.
+func Left(ctx context.Context) time.Duration {
+	if deadline, ok := ctx.Deadline(); ok {
+		return time.Until(deadline)
+	}
+	return math.MaxInt64
 }
 
 // Sleep sleeps for d. If ctx is done first, it returns the context's cause.

@@ -125,6 +125,16 @@ func (t *Buckets) Take(k Key, l *Limit, now int64) error {
 	return &e
 }
 
+// Refund undoes a successful Take, for a request that was not served.
+func (t *Buckets) Refund(k Key, l *Limit) {
+	s := t.shard(k)
+	s.Lock()
+	defer s.Unlock()
+	if b := s.byKey[k]; b != nil {
+		b.full.Add(-l.interval)
+	}
+}
+
 // sweep examines a few random buckets and drops the unused ones that have refilled. If there are
 // too many unused buckets, it also drops some that are still refilling.
 func (s *shard) sweep(now int64) {

@@ -44,4 +44,5 @@
 // queued. If the store fails, every write in the group gets its error, which may report an unknown
 // outcome. A panic in a grid.Commit is logged and returned as an error. QueueBytesMax limits the
 // queue, and each client stores at most RequestsMax outcomes of up to OutcomeBytesMax each.
+// Writes that would wait for more than a few seconds are refused (overload.go).
 package commit

@@ -168,6 +168,7 @@ func (g *group) answer(began int64, err error) {
 		err = fault.Of(err)
 	}
 	took := g.committer.options.Clock.Micros() - began
+	g.committer.finish(len(g.requests), err, began+took)
 	from := 0
 	for i := range g.requests {
 		r := &g.requests[i]

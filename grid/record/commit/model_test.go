@@ -114,7 +114,7 @@ type failer interface{ Fatal(...any) }
 // clockOf is a clock.Clock that returns the test server's simulated time.
 type clockOf struct{ *world }
 
-func (clockOf) AfterFunc(time.Duration, func()) clock.Timer { return nil }
+func (clockOf) AfterFunc(d time.Duration, _ func()) clock.Timer { return time.AfterFunc(d, func() {}) }
 
 func newWorld(t failer) *world {
 	store, err := stores.New(append([]*record.Table{accounts}, commit.Tables...)...)

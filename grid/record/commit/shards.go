@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/core/budget"
 	"github.com/thronggrid/throng/grid/core/clock"
 	"github.com/thronggrid/throng/grid/core/gate"
 	"github.com/thronggrid/throng/grid/fault"
@@ -24,6 +25,7 @@ type Options struct {
 	Clock   clock.Clock
 	Gate    *gate.Gate   // admission control; may be nil
 	Logger  *slog.Logger // logs panics; may be nil
+	Budgets *budget.Set  // receives the queue's metrics; may be nil
 	// FindAccount returns NOT_FOUND if a user has no account. If FindAccount is nil, every user is
 	// assumed to have an account.
 	FindAccount func(context.Context, grid.ID) error
@@ -41,6 +43,8 @@ type committer struct {
 	mu struct {
 		sync.Mutex
 		waiting queue
+		taken   []request // writes that c.run has taken from the queue but not yet started
+		load    load
 		spare   queue // an empty queue whose buffers can be reused
 		running bool  // a goroutine is executing c.run
 	}
@@ -81,6 +85,10 @@ func Over(s grid.Shards, o Options) grid.Shards {
 		o.Logger = slog.New(slog.DiscardHandler)
 	}
 	c := &committer{options: o}
+	c.mu.load.size = groupWritesMax
+	if o.Budgets != nil {
+		o.Budgets.Include(c.stats)
+	}
 	for i := range o.Ops {
 		op := &o.Ops[i]
 		if op.Commit == nil {
@@ -158,6 +166,9 @@ func (c *committer) add(
 	if len(q.bodies)+len(body)+requestBytes*len(q.requests) > QueueBytesMax {
 		return errQueueFull
 	}
+	if err := c.mu.load.admit(id.Client, now); err != nil {
+		return err
+	}
 	q.bodies = append(q.bodies, body...)
 	q.requests = append(q.requests,
 		request{client: k, op: op, id: id, ref: ref, end: len(q.bodies), came: now})
@@ -187,25 +198,31 @@ func (c *committer) run() {
 			return
 		}
 		q := c.mu.waiting
-		c.mu.waiting, c.mu.spare = c.mu.spare, queue{}
-		c.mu.Unlock()
-		q.each(g.serve)
+		c.mu.waiting, c.mu.spare, c.mu.taken = c.mu.spare, queue{}, q.requests
+		for from := 0; len(c.mu.taken) > 0; {
+			from = c.serveNext(g, q.bodies, from)
+		}
 		q.reset()
-		c.mu.Lock()
 		c.mu.spare = q
 		c.mu.Unlock()
 	}
 }
 
-// each splits the queue into batches that fit in one transaction, and calls the callback for each
-// batch.
-func (q *queue) each(serve func(requests []request, bodies []byte, from int)) {
-	for first, from := 0, 0; first < len(q.requests); {
-		n, most := first+1, min(first+groupWritesMax, len(q.requests))
-		for n < most && q.requests[n].end-from <= groupBytesMax {
-			n++
-		}
-		serve(q.requests[first:n], q.bodies, from)
-		first, from = n, q.requests[n-1].end
+// serveNext executes as many writes of c.mu.taken as fit in one transaction. Their bodies start at
+// offset from, and it returns the offset at which they end. The caller holds c.mu, which is
+// released during the transaction.
+func (c *committer) serveNext(g *group, bodies []byte, from int) int {
+	all, n := c.mu.taken, 1
+	for n < min(groupWritesMax, len(all)) && all[n].end-from <= groupBytesMax {
+		n++
 	}
+	c.mu.taken = all[n:]
+	c.mu.load.begin(n, n < len(all), c.options.Clock.Micros())
+	patience := abandonAfter + 2*c.mu.load.typical()
+	c.mu.Unlock()
+	watchdog := c.options.Clock.AfterFunc(patience, c.abandon)
+	g.serve(all[:n], bodies, from)
+	watchdog.Stop()
+	c.mu.Lock()
+	return all[n-1].end
 }

@@ -27,6 +27,8 @@ type Script struct {
 	// Before returns the request to serve. Returning nil or an error rejects the request.
 	Before func(ctx context.Context, c *grid.Caller, request any) (any, error)
 	After  func(ctx context.Context, c *grid.Caller, reply, request any) error
+	// CheckAfter, if set, returns an error if After is overloaded. See call.Hook.Admit.
+	CheckAfter func(c *grid.Caller) error
 }
 
 // Join builds the hooks for all transports from a map of scripts, keyed by lower-case request name.

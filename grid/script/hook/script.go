@@ -39,7 +39,7 @@ var errReturned = &fault.Error{Code: fault.Internal, Thrown: true,
 	Message: "Could not complete runtime Before function."}
 
 func (s *script) hook(e edge) *call.Hook {
-	h := new(call.Hook)
+	h := &call.Hook{CheckAfter: s.CheckAfter}
 	if s.Before != nil {
 		h.Before = func(ctx context.Context, c *grid.Caller, request []byte) ([]byte, error) {
 			return s.before(ctx, e, c, request)

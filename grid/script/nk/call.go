@@ -52,7 +52,11 @@ func (c Call) check(failure string, err error) {
 	if failure != "" {
 		failure += ": "
 	}
-	c.RaiseError("%s%s", failure, fault.Of(err).Message)
+	e := fault.Of(err)
+	if e.Retry > 0 && !e.Unknown {
+		c.Refused = e
+	}
+	c.RaiseError("%s%s", failure, e.Message)
 }
 
 // expect raises an error about argument n unless ok is true.

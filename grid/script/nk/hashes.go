@@ -37,9 +37,10 @@ func hmacHash(c Call) {
 // at a time.
 func (c Call) runBcrypt(cost int, run func()) {
 	c.Spend(bcryptSteps << cost)
-	if !c.backend.Calls.Compute(c.CallContext(), run) {
-		c.RaiseError("the server is busy with hashes: try again later")
-	}
+	var err error
+	ctx := c.CallContext()
+	c.Wait(func() { err = c.Bcrypt.Do(ctx, func() error { run(); return nil }) })
+	c.check("", err)
 }
 
 func bcryptHash(c Call) {

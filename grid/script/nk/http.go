@@ -37,6 +37,7 @@ func httpRequest(c Call) {
 	}
 	var response *web.Response
 	c.Wait(func() { response, err = c.Web.Do(ctx, r, insecure) })
+	c.TimedOut = c.TimedOut || errors.Is(err, context.DeadlineExceeded)
 	if withURL, ok := errors.AsType[*url.Error](err); ok {
 		err = withURL.Err // omit the URL, which may hold a secret, as players can see errors
 	}

@@ -19,7 +19,9 @@ import (
 
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/account"
+	"github.com/thronggrid/throng/grid/core/budget"
 	"github.com/thronggrid/throng/grid/core/clock"
+	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/index"
 	"github.com/thronggrid/throng/grid/script/backend"
 	"github.com/thronggrid/throng/grid/script/cache"
@@ -40,6 +42,7 @@ type Host struct {
 	Cache    *cache.Cache
 	Series   *series.Set
 	Web      *web.Client
+	Bcrypt   *budget.Budget    // limits concurrent bcrypt hashes
 	Files    map[string][]byte // the files that file_read can return, by path
 	// Senders is a semaphore for notification_send_all calls that continue in the background.
 	Senders chan struct{}
@@ -64,6 +67,11 @@ type Module struct {
 	Schedules map[string]string
 	// Indexes holds the definitions passed to register_storage_index.
 	Indexes []index.Definition
+
+	// Refused is the last retryable error that a function raised in the script. TimedOut is set
+	// when an HTTP request times out. The runtime resets both before each call.
+	Refused  *fault.Error
+	TimedOut bool
 
 	// backend and accounts are clients whose calls go through VM.Wait, so that other scripts can
 	// run during a call.

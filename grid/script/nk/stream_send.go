@@ -7,6 +7,7 @@ import (
 
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/chat"
+	"github.com/thronggrid/throng/grid/core/budget"
 	"github.com/thronggrid/throng/grid/core/push"
 	"github.com/thronggrid/throng/grid/match"
 	"github.com/thronggrid/throng/grid/nakama/alias"
@@ -59,7 +60,9 @@ func (c Call) send(kind grid.Kind, body []byte) {
 	}
 }
 
+// sender returns the sender of the script's pushes, which are side effects of its request.
 func (c Call) sender() push.Sender {
+	budget.MarkChanged(c.CallContext())
 	return push.Sender{Calls: c.backend.Calls, Gateways: c.Gateways}
 }
 

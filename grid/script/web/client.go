@@ -4,6 +4,7 @@
 //	W2  Every connection goes to a public address, checked after DNS resolution, unless the
 //	    address itself is on the allowlist or private addresses are enabled.
 //	W3  A response is limited by HeaderBytesMax, BodyBytesMax and the context's deadline.
+//	W4  Each host has its own budget of concurrent requests.
 //
 // A Client is safe for concurrent use, and keeps a few idle connections for each host.
 package web
@@ -16,9 +17,13 @@ import (
 	"net"
 	"net/http"
 	"net/netip"
+	"net/url"
 	"strings"
+	"sync"
 	"syscall"
 	"time"
+
+	"github.com/thronggrid/throng/grid/core/budget"
 )
 
 const (
@@ -26,6 +31,11 @@ const (
 	BodyBytesMax = 8 << 20
 	// HeaderBytesMax is the maximum size of a response's headers.
 	HeaderBytesMax = 256 << 10
+	// RequestsMax is how many requests to one host and port may be in progress on a node.
+	RequestsMax = 2048
+	// budgetsMax is how many budgets are created for specific ports. Further ports of a host share
+	// one budget.
+	budgetsMax = 256
 
 	connectTimeout = 10 * time.Second
 	idleTimeout    = 30 * time.Second // how long an idle connection is kept
@@ -44,11 +54,16 @@ type Client struct {
 	private bool
 	// The strict client verifies TLS certificates, and the lax client does not.
 	strict, lax http.Client
+
+	all     *budget.Set
+	mu      sync.Mutex
+	budgets map[string]*budget.Budget // by host and port
 }
 
-// New returns a Client.
-func New(o Options) *Client {
-	c := &Client{hosts: make(map[string]bool), private: o.Private}
+// New returns a Client, which adds a budget for each host to the given set.
+func New(o Options, budgets *budget.Set) *Client {
+	c := &Client{hosts: make(map[string]bool), private: o.Private,
+		all: budgets, budgets: make(map[string]*budget.Budget)}
 	for _, host := range o.Hosts {
 		c.hosts[plain(host)] = true
 	}
@@ -63,7 +78,7 @@ func (c *Client) transport(insecure bool) *http.Transport {
 		DialContext: dialer.DialContext, TLSClientConfig: &tls.Config{InsecureSkipVerify: insecure},
 		TLSHandshakeTimeout: connectTimeout, ForceAttemptHTTP2: true,
 		MaxResponseHeaderBytes: HeaderBytesMax,
-		MaxIdleConns:           idleMax, IdleConnTimeout: idleTimeout,
+		MaxIdleConns:           idleMax, MaxIdleConnsPerHost: idleMax, IdleConnTimeout: idleTimeout,
 	}
 }
 
@@ -115,9 +130,33 @@ type Response struct {
 	Body   []byte
 }
 
+// budgetOf returns the budget of the host and port in u. The host must be on the allowlist.
+func (c *Client) budgetOf(u *url.URL) *budget.Budget {
+	host := plain(u.Hostname())
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	name := net.JoinHostPort(host, u.Port())
+	if u.Port() == "" || c.budgets[name] == nil && len(c.budgets) >= budgetsMax {
+		name = host
+	}
+	if c.budgets[name] == nil {
+		c.budgets[name] = c.all.Get(budget.Options{Name: "host " + name, Running: RequestsMax,
+			Wait: time.Second, Stall: 500 * time.Millisecond})
+	}
+	return c.budgets[name]
+}
+
 // Do sends a request and follows redirects. The insecure flag disables TLS certificate
 // verification.
 func (c *Client) Do(ctx context.Context, r *http.Request, insecure bool) (*Response, error) {
+	if c.hosts[plain(r.URL.Hostname())] { // the transport rejects other hosts
+		place, err := c.budgetOf(r.URL).Enter(ctx)
+		if err != nil {
+			return nil, err
+		}
+		defer func() { place.Leave(ctx.Err() == context.DeadlineExceeded) }()
+		budget.MarkChanged(ctx)
+	}
 	client := &c.strict
 	if insecure {
 		client = &c.lax

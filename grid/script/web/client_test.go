@@ -11,8 +11,8 @@ func TestControl(t *testing.T) {
 		"192.0.0.192:80", "168.63.129.16:80", "224.0.0.1:80", "255.255.255.255:80", "[ff02::1]:80",
 		"[::ffff:127.0.0.1]:80", "[64:ff9b::7f00:1]:80", "[2002:7f00:1::]:80", "[::7f00:1]:80", "[2001:0:1::]:80",
 	}
-	by := New(Options{Hosts: []string{"game.example", "10.0.0.1", "[::1]"}})
-	all := New(Options{Private: true})
+	by := New(Options{Hosts: []string{"game.example", "10.0.0.1", "[::1]"}}, nil)
+	all := New(Options{Private: true}, nil)
 	for _, address := range public {
 		if err := by.control("tcp", address, nil); err != nil {
 			t.Error(err)

@@ -3,7 +3,6 @@ package conns
 import (
 	"runtime/debug"
 	"sync"
-	"sync/atomic"
 	"time"
 
 	"github.com/thronggrid/throng/grid/fault"
@@ -28,15 +27,17 @@ type Workers struct {
 	queue   chan job
 	all     sync.WaitGroup
 
-	unstarted atomic.Int64 // goroutines that may still be started
-	free      atomic.Int64 // started goroutines minus unfinished jobs
+	mu        sync.Mutex
+	unstarted int // goroutines that may still be started
+	free      int // started goroutines minus unfinished jobs
 }
+
+// idleWorkers is how many goroutines a pool keeps after a burst of jobs.
+const idleWorkers = 256
 
 // NewWorkers returns a pool of up to n goroutines, which are started as they are needed.
 func (s *Server) NewWorkers(n int) *Workers {
-	w := &Workers{running: s.running.Done(), queue: make(chan job, JobsMax)}
-	w.unstarted.Store(int64(n))
-	return w
+	return &Workers{running: s.running.Done(), queue: make(chan job, JobsMax), unstarted: n}
 }
 
 // Waiting returns the number of queued jobs.
@@ -48,13 +49,27 @@ func (w *Workers) Wait() { w.all.Wait() }
 func (w *Workers) run(j job) {
 	for {
 		j.run()
-		w.free.Add(1)
+		if !w.keep() {
+			return
+		}
 		select {
 		case j = <-w.queue:
 		case <-w.running:
 			return
 		}
 	}
+}
+
+// keep reports whether a goroutine that has finished a job should wait for another.
+func (w *Workers) keep() bool {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	if w.free >= idleWorkers {
+		w.unstarted++
+		return false
+	}
+	w.free++
+	return true
 }
 
 // run executes the job on a worker and passes the result to the connection's event loop.
@@ -81,18 +96,20 @@ func (j job) run() {
 // loop, if k is still open. If the queue is full, Submit returns an error for the client.
 func (w *Workers) Submit(k *Conn, work func() (then func())) error {
 	j := job{conn: k, work: work}
-	if w.free.Add(-1) < 0 && w.unstarted.Add(-1) >= 0 {
-		w.free.Add(1)
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	if w.free <= 0 && w.unstarted > 0 {
+		w.unstarted--
 		k.Jobs++
 		w.all.Go(func() { w.run(j) })
 		return nil
 	}
 	select {
 	case w.queue <- j:
+		w.free--
 		k.Jobs++
 		return nil
 	default:
-		w.free.Add(1)
 		e := fault.New(fault.ResourceExhausted,
 			"the server's worker queue is full: retry later")
 		e.Retry = 100 * time.Millisecond

@@ -11,17 +11,13 @@ import (
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/script/function"
 	"github.com/thronggrid/throng/grid/session"
-	"github.com/thronggrid/throng/netio/internal/conns"
 	"github.com/thronggrid/throng/netio/wire"
 )
 
 const (
-	// BlockedMax limits the blocking operations that run concurrently.
-	BlockedMax = 64
-	// ScriptedMax limits the socket requests that run script functions or hooks concurrently. It is
-	// well above the concurrency limit of a single function, so a slow function delays only its own
-	// callers.
-	ScriptedMax = 8192
+	// BlockedMax limits the socket requests that run on workers concurrently. It is far above the
+	// number that one budget lets run or wait, so slow dependencies leave workers for the others.
+	BlockedMax = 1 << 16
 	// BlockedTimeMax is the timeout for a blocking operation, script function or hook.
 	BlockedTimeMax = 10 * time.Second
 )
@@ -47,14 +43,10 @@ func (l *Loop) block(k *Conn, op *grid.Op, q *telemetry.Request, f wire.Frame) {
 		l.flushLingering(k)
 	}
 	late, caller, body := *q, *l.Caller(&k.Client), bytes.Clone(f.Body)
-	workers := l.server.blockers
-	// A request to join an authoritative match occupies a worker until the match handles it. Use
-	// the large script worker pool, so that one crowded match cannot occupy all the workers for
-	// blocking operations.
 	if op.Kind == function.KindCall || op.Kind == authoritative.KindJoin {
-		workers, caller.Peer = l.server.scripters, l.Peer(&k.Client)
+		caller.Peer = l.Peer(&k.Client)
 	}
-	l.await(workers, k, q, func(ctx context.Context) func() {
+	l.await(k, q, func(ctx context.Context) func() {
 		reply, err := l.server.options.Calls.Serve(ctx, caller, op.Kind, body)
 		return func() { l.answer(k, &late, reply, err) }
 	})
@@ -64,10 +56,10 @@ func (l *Loop) block(k *Conn, op *grid.Op, q *telemetry.Request, f wire.Frame) {
 // runs on the event loop before k is resumed. If the worker queue is full, await fails the request
 // and returns false.
 func (l *Loop) await(
-	w *conns.Workers, k *Conn, q *telemetry.Request, work func(context.Context) (then func()),
+	k *Conn, q *telemetry.Request, work func(context.Context) (then func()),
 ) bool {
 	ctx, cancel := context.WithCancel(l.server.options.Running)
-	err := w.Submit(&k.Conn, func() func() {
+	err := l.server.workers.Submit(&k.Conn, func() func() {
 		ctx, done := context.WithTimeout(ctx, BlockedTimeMax)
 		defer done()
 		then := work(ctx)

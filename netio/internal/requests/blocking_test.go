@@ -11,17 +11,19 @@ import (
 // Requests are rejected when all workers are busy and the queue is full.
 func TestBlockedAreBounded(t *testing.T) {
 	l, k, _ := connect(t)
-	begun, busy := make(chan struct{}, BlockedMax+conns.JobsMax), make(chan struct{})
+	const size = 300 // more than a pool keeps when it is idle
+	l.server.workers = conns.New(t.Context(), conns.Options{}).NewWorkers(size)
+	begun, busy := make(chan struct{}, size+conns.JobsMax), make(chan struct{})
 	t.Cleanup(func() { close(busy) })
 	submit := func() error {
 		k.Jobs = 0
-		return l.server.blockers.Submit(&k.Conn, func() func() {
+		return l.server.workers.Submit(&k.Conn, func() func() {
 			begun <- struct{}{}
 			<-busy
 			return func() {}
 		})
 	}
-	for range BlockedMax {
+	for range size {
 		if err := submit(); err != nil {
 			t.Fatal(err)
 		}

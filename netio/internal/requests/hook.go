@@ -83,11 +83,15 @@ func (l *Loop) awaitEarlier(k *Conn, f wire.Frame, waiting int) bool {
 // before runs the request's before-hook on a worker and then serves the request.
 func (l *Loop) before(k *Conn, h *hooked, q *telemetry.Request) {
 	h.q, h.caller.Peer = *q, l.Peer(&k.Client)
+	if err := h.Admit(&h.caller); err != nil {
+		l.Fail(&k.Client, q, err)
+		return
+	}
 	if h.Before == nil {
 		l.serveHooked(k, h)
 		return
 	}
-	l.await(l.server.scripters, k, q, func(ctx context.Context) func() {
+	l.await(k, q, func(ctx context.Context) func() {
 		request, err := h.Before(ctx, &h.caller, h.request)
 		return func() {
 			if h.request = request; err != nil {
@@ -130,7 +134,7 @@ func (l *Loop) after(k *Conn, h *hooked, f wire.Frame) (taken bool) {
 	k.Watch(nil)
 	if f.Flags&wire.Error == 0 {
 		reply := bytes.Clone(f.Body)
-		err := l.server.scripters.Submit(&k.Conn, func() func() {
+		err := l.server.workers.Submit(&k.Conn, func() func() {
 			// Run the hook even if the client disconnects.
 			ctx, done := context.WithTimeout(l.server.options.Running, BlockedTimeMax)
 			defer done()
@@ -187,7 +191,13 @@ func (l *Loop) callNamed(k *Conn, q *telemetry.Request, f wire.Frame) {
 	}
 	late, caller := *q, *l.Caller(&k.Client)
 	caller.Peer = l.Peer(&k.Client)
-	taken := l.await(l.server.scripters, k, q, func(ctx context.Context) func() {
+	if before {
+		if err := hook.Admit(&caller); err != nil {
+			l.Fail(&k.Client, q, err)
+			return
+		}
+	}
+	taken := l.await(k, q, func(ctx context.Context) func() {
 		var err error
 		switch {
 		case hook == nil: // a script reload has removed the hook

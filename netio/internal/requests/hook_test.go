@@ -16,9 +16,9 @@ func TestUncalledHooksAreLogged(t *testing.T) {
 	l, k, _ := connect(t)
 	var log bytes.Buffer
 	l.server.options.Logger = slog.New(slog.NewTextHandler(&log, nil))
-	workers := l.server.scripters
-	l.server.scripters = new(conns.Workers) // a pool that rejects every job
-	defer func() { l.server.scripters = workers }()
+	workers := l.server.workers
+	l.server.workers = new(conns.Workers) // a pool that rejects every job
+	defer func() { l.server.workers = workers }()
 	body := pack.AppendString(pack.AppendArray(nil, 3), "channel_join")
 	body = pack.AppendBytes(pack.AppendBytes(body, []byte("{}")), []byte("{}"))
 	f := wire.Frame{Kind: conns.KindHook, ID: 1, Body: body}

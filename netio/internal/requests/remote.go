@@ -2,12 +2,13 @@ package requests
 
 import (
 	"bytes"
+	"context"
 	"errors"
 
 	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/core/budget"
 	"github.com/thronggrid/throng/grid/core/telemetry"
 	"github.com/thronggrid/throng/grid/fault"
-	"github.com/thronggrid/throng/netio/internal/conns"
 	"github.com/thronggrid/throng/netio/wire"
 )
 
@@ -139,22 +140,23 @@ func (l *Loop) complete(
 ) error {
 	late := *q
 	late.Class = telemetry.Archive
-	return l.readInWorker(l.server.readers, k, late, func() ([]byte, error) {
+	return l.readInWorker(k, late, func(ctx context.Context) ([]byte, error) {
 		a := grid.ReplyAge{Level: level}
 		part, err := a.Cut(part)
 		if err != nil {
 			return nil, err
 		}
-		return op.Complete(body, part, a.Begin(nil))
+		return l.server.options.Calls.Complete(ctx, op, body, part, a.Begin(nil))
 	})
 }
 
 // readInWorker computes a read's reply on a worker. It returns errLater on success.
 func (l *Loop) readInWorker(
-	w *conns.Workers, k *Conn, late telemetry.Request, work func() ([]byte, error),
+	k *Conn, late telemetry.Request, work func(context.Context) ([]byte, error),
 ) error {
-	err := w.Submit(&k.Conn, func() func() {
-		reply, err := work()
+	ctx := budget.For(l.server.options.Running, k.User)
+	err := l.server.workers.Submit(&k.Conn, func() func() {
+		reply, err := work(ctx)
 		return func() { l.answer(k, &late, reply, err) }
 	})
 	if err != nil {

@@ -46,8 +46,8 @@ func (l *Loop) gatherRemote(
 	late := *q
 	late.Class = telemetry.Remote
 	s := l.server
-	return l.readInWorker(s.gatherers, k, late, func() ([]byte, error) {
-		ctx, cancel := context.WithTimeout(s.options.Running, GatherMax)
+	return l.readInWorker(k, late, func(ctx context.Context) ([]byte, error) {
+		ctx, cancel := context.WithTimeout(ctx, GatherMax)
 		defer cancel()
 		return s.options.Calls.Gather(ctx, op, level, body, part)
 	})

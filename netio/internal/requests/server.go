@@ -25,18 +25,14 @@ type Options struct {
 
 	PendingMax     int           // limit on a connection's unanswered requests
 	ReconnectAfter time.Duration // minimum reconnect delay for flooding clients
-	Workers        int           // size of each of the two read worker pools
 }
 
 // Server holds the request handling state shared by all loops.
 type Server struct {
-	options   Options
-	ops       []*grid.Op // indexed by request kind
-	rates     atomic.Pointer[Rates]
-	readers   *conns.Workers // finish reads that memory can serve only in part
-	gatherers *conns.Workers // complete multi-slot reads across nodes
-	blockers  *conns.Workers // run blocking operations
-	scripters *conns.Workers // call script functions and hooks
+	options Options
+	ops     []*grid.Op // indexed by request kind
+	rates   atomic.Pointer[Rates]
+	workers *conns.Workers // run blocking operations, hooks and slow reads
 
 	skippedHooks atomic.Uint64 // after-hooks skipped because the queue was full
 	warnAt       atomic.Int64  // earliest time to warn again about skipped hooks, in ns
@@ -47,9 +43,7 @@ type Rates struct{ Session, User rate.Limit }
 
 // New returns a Server for c's connections, initially without rate limits.
 func New(c *conns.Server, o Options) *Server {
-	s := &Server{options: o, ops: opTable(o.Ops),
-		readers: c.NewWorkers(o.Workers), gatherers: c.NewWorkers(o.Workers),
-		blockers: c.NewWorkers(BlockedMax), scripters: c.NewWorkers(ScriptedMax)}
+	s := &Server{options: o, ops: opTable(o.Ops), workers: c.NewWorkers(BlockedMax)}
 	s.SetRates(new(Rates))
 	return s
 }
@@ -57,19 +51,11 @@ func New(c *conns.Server, o Options) *Server {
 // SetRates replaces the rate limits for later requests. It is safe for concurrent use.
 func (s *Server) SetRates(r *Rates) { s.rates.Store(r) }
 
-// Waiting returns the number of jobs queued in all worker pools.
-func (s *Server) Waiting() int {
-	return s.readers.Waiting() + s.gatherers.Waiting() + s.blockers.Waiting() +
-		s.scripters.Waiting()
-}
+// Waiting returns the number of jobs that wait for a worker.
+func (s *Server) Waiting() int { return s.workers.Waiting() }
 
 // Wait waits for the workers, which end with the event loops.
-func (s *Server) Wait() {
-	s.readers.Wait()
-	s.gatherers.Wait()
-	s.blockers.Wait()
-	s.scripters.Wait()
-}
+func (s *Server) Wait() { s.workers.Wait() }
 
 // op returns the operation for kind, or nil.
 func (s *Server) op(kind grid.Kind) *grid.Op {

@@ -65,6 +65,9 @@ func (l *Loop) authenticateHooked(k *Client, h wire.Hello, hook *call.Hook) {
 func (s *Server) login(
 	ctx context.Context, c *grid.Caller, h *wire.Hello, hook *call.Hook,
 ) (id identity, err error) {
+	if err := hook.Admit(c); err != nil {
+		return id, err
+	}
 	r := hookedLogin{Create: true}
 	r.Account.ID = h.Credential
 	request, _ := json.Marshal(r) // cannot fail

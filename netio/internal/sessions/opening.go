@@ -85,8 +85,9 @@ func (l *Loop) openElsewhere(k *Client, user grid.ID) {
 const (
 	// accountTimeout is how long it may take to make an account.
 	accountTimeout = 10 * time.Second
-	// accountsAtOnce limits concurrent account creations, which mostly wait for the disk.
-	accountsAtOnce = 64
+	// accountsAtOnce limits concurrent account creations and logins with hooks. It is far above
+	// the budget of a hook or a shard, so that a slow one does not hold up other logins.
+	accountsAtOnce = 1 << 14
 )
 
 // openSession asks the user's slot to resume the session that hello named, or to open

@@ -59,10 +59,12 @@ groups:
       - {limit: netio.PerSecondMax, bounds: "a configured rate of requests", hit: the server does not start}
       - {limit: netio.BurstMax, bounds: "a configured burst of requests", hit: the server does not start}
       - {limit: grid/core/rate.RestingMax, bounds: "rate limit counters kept for clients without a connection", hit: "some entries are evicted, which resets their rate limits"}
-      - {limit: grid/core/call.WorkersMax, bounds: "HTTP requests and multi-node reads running on the shards concurrently", hit: "others wait for a while, then fail with UNAVAILABLE"}
-      - {limit: netio/internal/conns.JobsMax, bounds: "queued jobs of each type, such as history reads, multi-node reads, token checks, account creation and hooks", hit: "RESOURCE_EXHAUSTED; an after hook is skipped, which is logged"}
-      - {limit: netio/internal/requests.BlockedMax, hit: "others wait, up to 1,024; then RESOURCE_EXHAUSTED"}
-      - {limit: netio/internal/requests.ScriptedMax, bounds: "concurrent socket requests that run script functions or hooks, over all functions", hit: "others wait, up to 1,024; then RESOURCE_EXHAUSTED"}
+      - {limit: grid/core/call.WorkersMax, bounds: "requests from HTTP handlers and scripts in flight to each shard, and separately to the database's write queue", hit: "others wait briefly or fail with UNAVAILABLE"}
+      - {limit: grid/core/call.TransactionsMax, bounds: "concurrent database reads for requests, and separately transactions", hit: "others wait briefly or fail with UNAVAILABLE"}
+      - {limit: grid/script/web.RequestsMax, bounds: "concurrent HTTP requests of scripts to one host and port", hit: "others wait briefly or fail with UNAVAILABLE"}
+      - {limit: grid/core/budget.WaitingMax, bounds: "calls that wait for one dependency, such as a function, a shard or the database", hit: UNAVAILABLE}
+      - {limit: netio/internal/conns.JobsMax, bounds: "queued jobs of each type: blocking requests, token checks and account creation", hit: "RESOURCE_EXHAUSTED; an after hook is skipped, which is logged"}
+      - {limit: netio/internal/requests.BlockedMax, bounds: "socket requests that wait for a script, a shard or the database, over all dependencies", hit: "others wait, up to 1,024; then RESOURCE_EXHAUSTED"}
       - {limit: netio/internal/requests.BlockedTimeMax, bounds: "the duration of a blocking request handler", hit: UNAVAILABLE}
       - {limit: grid/core/call.RepeatsBytesMax, bounds: "a node's cache of hook results for retried writes; an entry takes 128 bytes, plus the request if a hook changed it", hit: "the older half is evicted; retrying an evicted write runs its hooks again"}
       - {limit: grid/core/call.RepeatsTimeMax, bounds: "how long a write stays in that cache", hit: "a retry runs the hooks again"}

@@ -86,7 +86,9 @@ func (w written) Micros() int64 {
 }
 
 // AfterFunc implements clock.Clock. It never fires.
-func (written) AfterFunc(time.Duration, func()) clock.Timer { return nil }
+func (written) AfterFunc(d time.Duration, _ func()) clock.Timer {
+	return clock.Real().AfterFunc(d, func() {})
+}
 
 // draw fills b with deterministic pseudo-random bytes.
 func (s *Shards) draw(b []byte) {

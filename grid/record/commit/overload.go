@@ -1,0 +1,113 @@
+package commit
+
+import (
+	"time"
+
+	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/core/budget"
+	"github.com/thronggrid/throng/grid/fault"
+)
+
+// Event loops queue writes here without blocking, so they cannot wait for a budget.Budget. The
+// queue applies the same rules itself.
+
+const (
+	queueName = "database write queue" // in errors and metrics
+	// queueWait is the longest estimated wait at which a write is queued. Beyond half of it, each
+	// client may add only one write per transaction, which leaves room for modest clients.
+	queueWait = 2 * time.Second
+	// abandonAfter is how long a transaction may be overdue before the writes behind it are
+	// refused. It exceeds lookupTimeout.
+	abandonAfter = 2 * queueWait
+)
+
+// load tracks how far the committer is behind. committer.mu guards it.
+type load struct {
+	stats   budget.Stats
+	began   int64            // when the running transaction began, in µs
+	took    [2]time.Duration // durations of the last two transactions
+	size    int              // writes in the last transaction that could not take all queued ones
+	hung    bool             // the last transaction timed out
+	senders map[grid.ID]bool // clients that have added to a long queue during this transaction
+}
+
+// typical returns the expected duration of a transaction. It ignores a single slow one.
+func (l *load) typical() time.Duration { return min(l.took[0], l.took[1]) }
+
+// overdue returns how much longer than expected the running transaction has taken so far.
+func (l *load) overdue(now int64) time.Duration {
+	if l.stats.Running == 0 {
+		return 0
+	}
+	return time.Duration(now-l.began)*time.Microsecond - 2*l.typical()
+}
+
+// admit counts a new write, or refuses it. The client is zero for a write without a request id.
+func (l *load) admit(client grid.ID, now int64) error {
+	s := &l.stats
+	wait := time.Duration(s.Waiting/l.size) * l.typical()
+	long := wait > queueWait/2 && client != grid.ID{}
+	hangs := l.overdue(now) > queueWait || l.hung && l.overdue(now) > queueWait/8
+	if hangs || wait > queueWait || long && l.senders[client] {
+		s.Refused++
+		return budget.Refusal(queueName, s.Refused)
+	}
+	if long {
+		if l.senders == nil {
+			l.senders = make(map[grid.ID]bool)
+		}
+		l.senders[client] = true
+	}
+	s.Waiting++
+	return nil
+}
+
+// begin records the start of a transaction with n writes. Set full if more writes did not fit.
+func (l *load) begin(n int, full bool, now int64) {
+	l.began, l.senders = now, nil
+	l.stats.Running, l.stats.Waiting = n, l.stats.Waiting-n
+	l.stats.Admitted += uint64(n)
+	if l.size = groupWritesMax; full {
+		l.size = n
+	}
+}
+
+// finish records that n of the running writes have ended, with the transaction's error.
+func (c *committer) finish(n int, err error, now int64) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	l := &c.mu.load
+	l.hung = fault.CodeOf(err) == fault.Unavailable && l.overdue(now) > queueWait
+	l.stats.Micros += uint64(now-l.began) * uint64(n)
+	if l.stats.Running -= n; l.stats.Running == 0 && !l.hung {
+		l.took = [2]time.Duration{l.took[1], time.Duration(now-l.began) * time.Microsecond}
+	}
+}
+
+// abandon refuses all queued writes if the running transaction hangs. Otherwise they would execute
+// long after their clients have given up.
+func (c *committer) abandon() {
+	c.mu.Lock()
+	var refused []request
+	l := &c.mu.load
+	if l.overdue(c.options.Clock.Micros()) > queueWait {
+		refused = append(append(refused, c.mu.taken...), c.mu.waiting.requests...)
+		c.mu.taken = nil
+		c.mu.waiting.reset()
+		l.stats.Waiting = 0
+		l.stats.Refused += uint64(len(refused))
+	}
+	c.mu.Unlock()
+	for i, r := range refused {
+		err := budget.Refusal(queueName, uint64(i))
+		r.client.deliver(&grid.Outcomes{Refs: []grid.Ref{r.ref}, Err: err})
+	}
+}
+
+func (c *committer) stats() budget.Stats {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	s := c.mu.load.stats
+	s.Name, s.Limit = queueName, groupWritesMax
+	return s
+}
