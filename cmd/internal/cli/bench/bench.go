@@ -35,7 +35,7 @@ func New() *cobra.Command {
 		newBoards(), newChat(), newCheckpoint(), newConnect(), newHTTP(), newIdle(), newLua(),
 		newMatch(), newMatchmaker(), newPresence(), newRatings(), newScale(), newSocial(), newTLS(),
 		newCrash(), newDiskfull(), newEvents(), newFailover(), newNemesis(), newReshard(),
-		newResume(), newRolling(), newSoak())
+		newResume(), newRolling(), newOverload(), newSoak())
 	return group
 }
 

@@ -1,0 +1,118 @@
+package overload
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/thronggrid/throng/bench/process"
+)
+
+const (
+	refusalMillisMax = 250 // the longest median latency of refusals that counts as quick
+	modestRate       = 2   // requests per second of the modest player
+	hungRate         = 300 // saves per second while the database hangs
+	tracedMax        = 200 // refused requests that are checked for side effects
+)
+
+// overload finds a workload's capacity, and then exceeds it: first with all players, and then with
+// a single greedy one.
+func (b *bench) overload(ctx context.Context, w workload) error {
+	b.Logf("%s: finding the capacity", w.name)
+	peak, err := b.capacity(ctx, w)
+	if err != nil {
+		return fmt.Errorf("%s: %w", w.name, err)
+	}
+	b.Logf("%s: the peak is %.0f a second; offering %.0f", w.name, peak, factor*peak)
+	var t *tally
+	b.beside(ctx, w.name, func() {
+		t = offer(ctx, factor*peak, b.long, func(i int) outcome { return b.send(ctx, w, i) })
+	})
+	b.Metric(w.name+", peak", peak, "1/s")
+	b.Metric(w.name+", goodput", t.goodput(), "1/s")
+	b.Metric(w.name+", p50 when served", millis(t.served, 50), "ms")
+	b.AtLeast("T27 "+w.name, t.goodput()/peak, goodputMin,
+		"of the peak goodput, at three times the capacity")
+
+	b.Logf("%s: one greedy player", w.name)
+	var greedy sync.WaitGroup
+	greedy.Go(func() {
+		offer(ctx, factor*peak, b.long/4, func(int) outcome { return b.send(ctx, w, 0) })
+	})
+	b.checkServed(w.name+": a modest player is served beside a greedy one",
+		offer(ctx, modestRate, b.long/4, func(int) outcome { return b.send(ctx, w, 1) }))
+	greedy.Wait()
+	return b.checkRefusals(ctx, w.name, w, t)
+}
+
+// hang makes the database hang while players save, and then checks that saves recover.
+func (b *bench) hang(ctx context.Context) error {
+	const phase = "hung database"
+	b.Logf("%s: offering %d saves a second", phase, hungRate)
+	w := b.saves()
+	var t *tally
+	var resumed time.Time
+	b.beside(ctx, phase, func() {
+		var saving sync.WaitGroup
+		b.database.wire.Lock()
+		saving.Go(func() {
+			t = offer(ctx, hungRate, b.long, func(i int) outcome { return b.send(ctx, w, i) })
+		})
+		process.Pause(ctx, b.long)
+		b.database.wire.Unlock()
+		resumed = time.Now()
+		saving.Wait()
+	})
+	saved := func() bool { return b.send(ctx, w, 0).err == nil }
+	recovered, took := process.Await(ctx, replyTimeout, saved), time.Since(resumed).Seconds()
+	b.Check(phase+": saves recover", recovered, "after %.1f s", took)
+	b.Metric(phase+", recovery", took, "s")
+	return b.checkRefusals(ctx, phase, w, t)
+}
+
+// checkServed checks that every request of a load succeeded.
+func (b *bench) checkServed(check string, t *tally) {
+	if err := t.firstError(); err != nil {
+		b.Check(check, false, "%d were refused and %d failed: %v",
+			len(t.refused), len(t.failed), err)
+		return
+	}
+	b.Check(check, true, "%d requests, p99 %.1f ms", len(t.served), millis(t.served, 99))
+}
+
+// checkRefusals checks that the refused requests of a load can safely be retried.
+func (b *bench) checkRefusals(ctx context.Context, phase string, w workload, t *tally) error {
+	b.Metric(phase+", refused", float64(len(t.refused)), "")
+	b.Metric(phase+", timed out or failed", float64(len(t.failed)), "")
+	bare := slices.ContainsFunc(t.refused,
+		func(o outcome) bool { return !o.err.(failure).retryAfter })
+	b.Check(phase+": refusals have Retry-After", !bare, "%d refusals", len(t.refused))
+	p50 := millis(t.refused, 50)
+	b.Check(phase+": refusals are quick", p50 <= refusalMillisMax,
+		"p50 %.1f ms, p99 %.1f ms", p50, millis(t.refused, 99))
+	refused, leaked, err := trace(ctx, w, t.refused, tracedMax)
+	if err != nil {
+		return err
+	}
+	served, applied, err := trace(ctx, w, t.served, tracedMax/20)
+	b.Check(phase+": only served requests have side effects", leaked == 0 && applied == served,
+		"found for %d of %d refused and %d of %d served requests", leaked, refused, applied, served)
+	return err
+}
+
+// trace looks for the side effects of up to n requests, chosen evenly from all.
+func trace(ctx context.Context, w workload, all []outcome, n int) (traced, found int, _ error) {
+	all = slices.DeleteFunc(slices.Clone(all), func(o outcome) bool { return !o.traceable() })
+	for i := 0; i < len(all); i += len(all)/n + 1 {
+		applied, err := w.applied(ctx, all[i].request)
+		if err != nil {
+			return 0, 0, fmt.Errorf("%s: look for side effects: %w", w.name, err)
+		}
+		if traced++; applied {
+			found++
+		}
+	}
+	return traced, found, nil
+}

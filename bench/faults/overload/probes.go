@@ -1,0 +1,99 @@
+package overload
+
+import (
+	"context"
+	"net"
+	"sync"
+	"time"
+
+	"github.com/thronggrid/throng/bench/internal/player"
+	"github.com/thronggrid/throng/bench/load"
+	"github.com/thronggrid/throng/netio/client"
+)
+
+const (
+	probeRate = 150 // unrelated requests per second
+	adminRate = 4   // requests per second to the admin port
+)
+
+// probe makes one request that needs neither the database, the shop nor a password hash.
+type probe func() error
+
+// openProbes prepares the unrelated requests, over HTTP and on both socket protocols.
+func (b *bench) openProbes(ctx context.Context) error {
+	if err := b.Server.CreateBoards(ctx, name); err != nil {
+		return err
+	}
+	talker, err := b.Players.Join(ctx, 0, name+"-talker", "lobby", client.JoinOptions{})
+	if err != nil {
+		return err
+	}
+	b.Go(func() { talker.Listen(ctx, func(string) {}) })
+	socket, err := b.Players.Socket(ctx, 0, name+"-socket", player.Shown)
+	if err != nil {
+		return err
+	}
+	b.Cleanup(socket.Close)
+	var turn sync.Mutex
+	onSocket := func(ask func(net.Conn) error) probe {
+		return func() error {
+			turn.Lock()
+			defer turn.Unlock()
+			return load.Within(ctx, socket, replyTimeout, func() error { return ask(socket) })
+		}
+	}
+	overHTTP := func(method, path, body string) probe {
+		return func() error {
+			_, err := b.call(ctx, players-1, method, path, body)
+			return err
+		}
+	}
+	b.probes = []probe{
+		overHTTP("POST", "account/authenticate/device", `{"id":"overload-device"}`),
+		onSocket(player.Ping),
+		overHTTP("GET", "leaderboard/"+name+"?limit=10", ""),
+		overHTTP("POST", "rpc/echo?unwrap", "{}"),
+		onSocket(func(c net.Conn) error { return player.JoinChannel(c, player.RoomChannel, name) }),
+		func() error {
+			_, _, err := talker.Say(ctx, "hello")
+			return err
+		},
+	}
+	return b.probe(ctx, b.long/20).firstError() // warms up
+}
+
+// probe makes unrelated requests for the given time.
+func (b *bench) probe(ctx context.Context, long time.Duration) *tally {
+	return offer(ctx, probeRate, long, func(i int) outcome {
+		began := time.Now()
+		err := b.probes[i%len(b.probes)]()
+		return outcome{took: time.Since(began), err: err}
+	})
+}
+
+// beside runs a load that lasts for b.long. It reports how unrelated requests and the admin port
+// fare meanwhile, compared with the otherwise idle server just before.
+func (b *bench) beside(ctx context.Context, phase string, run func()) {
+	before := b.probe(ctx, b.long/2)
+	var during, admin *tally
+	var all sync.WaitGroup
+	all.Go(func() { during = b.probe(ctx, b.long) })
+	all.Go(func() {
+		admin = offer(ctx, adminRate, b.long, func(i int) outcome {
+			path, began := "/livez", time.Now()
+			if i%(5*adminRate) == 0 {
+				path = "/metrics"
+			}
+			_, err := b.Server.Get(ctx, path)
+			return outcome{took: time.Since(began), err: err}
+		})
+	})
+	run()
+	all.Wait()
+	baseline, p99 := millis(before.served, 99), millis(during.served, 99)
+	b.Metric(phase+", unrelated p99 when idle", baseline, "ms")
+	b.Metric(phase+", unrelated p99", p99, "ms")
+	b.AtMost("T28 "+phase, p99/baseline, slowdownMax, "× the p99 of unrelated requests when idle")
+	b.checkServed(phase+": pings and unrelated requests are served", during)
+	b.checkServed(phase+": /livez and the admin port answer", admin)
+}

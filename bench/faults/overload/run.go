@@ -1,0 +1,102 @@
+// Package overload checks that a server stays useful at three times its capacity, and while its
+// database hangs.
+//
+// For saves, password logins and a function that waits for a shop, it finds the capacity with a
+// growing number of clients. It then sends three times as many requests on a fixed schedule,
+// without waiting for replies, while other players make unrelated requests.
+//
+// The shop serves a limited number of requests at once and queues the rest. The link to PostgreSQL
+// has a limited bandwidth, because saves would otherwise be limited by the CPU, which the load
+// generator shares. The server is told neither limit.
+package overload
+
+import (
+	"context"
+	"net/http"
+	"path/filepath"
+	"sync/atomic"
+	"time"
+
+	"github.com/thronggrid/throng/bench/internal/player"
+	"github.com/thronggrid/throng/bench/load"
+	"github.com/thronggrid/throng/bench/runner"
+)
+
+// Options configures the benchmark.
+type Options struct {
+	Seconds     float64 // duration of each overload; the other phases are fractions of it
+	DatabaseKiB int     // KiB per second that the server can send to the database
+}
+
+// Defaults returns the default options.
+func Defaults() Options { return Options{Seconds: 20, DatabaseKiB: 1024} }
+
+const (
+	factor  = 3   // the offered load, as a multiple of the capacity
+	players = 200 // players who share the load
+	name    = "overload"
+
+	goodputMin  = 0.85 // target for goodput under overload, as a fraction of the peak
+	slowdownMax = 3    // target for the p99 of unrelated requests, as a multiple of the baseline
+
+	replyTimeout = 30 * time.Second
+)
+
+// bench is the state of one run.
+type bench struct {
+	*runner.Runner
+	long     time.Duration // Options.Seconds
+	web      http.Client
+	tokens   []string     // the players' session tokens
+	serial   atomic.Int64 // numbers the requests
+	shop     *shop
+	database *link
+	probes   []probe
+}
+
+// Run runs the benchmark. It is a runner.Func.
+func (o *Options) Run(ctx context.Context, r *runner.Runner) error {
+	b := &bench{Runner: r, long: load.Seconds(o.Seconds), web: http.Client{Timeout: replyTimeout,
+		Transport: &http.Transport{MaxIdleConnsPerHost: inFlightMax,
+			IdleConnTimeout: replyTimeout}}}
+	if err := b.start(ctx, o); err != nil {
+		return err
+	}
+	for _, w := range []workload{b.saves(), b.passwords(), b.purchases()} {
+		if err := b.overload(ctx, w); err != nil {
+			return err
+		}
+	}
+	return b.hang(ctx)
+}
+
+// start starts the database, the shop and the server, and logs the players in.
+func (b *bench) start(ctx context.Context, o *Options) error {
+	db, err := b.StartPostgres(ctx)
+	if err != nil {
+		return err
+	}
+	if b.database, err = openLink(b.Runner, db.URL(), o.DatabaseKiB<<10); err != nil {
+		return err
+	}
+	if b.shop, err = openShop(b.Runner); err != nil {
+		return err
+	}
+	module, err := b.TempFile("shop.lua", b.shop.module())
+	if err != nil {
+		return err
+	}
+	b.Config.Admin = true
+	// The benchmark acts as a trusted proxy, so that players can have different addresses.
+	err = b.Start(ctx, "--database-url", b.database.url, "--lua-dir", filepath.Dir(module),
+		"--lua-http-hosts", "127.0.0.1", "--trusted-proxies", "127.0.0.1/32",
+		"--api-key", player.APIKey)
+	if err != nil {
+		return err
+	}
+	b.Defer(b.web.CloseIdleConnections)
+	if b.tokens, err = b.Players.Logins(ctx, name, players); err != nil {
+		return err
+	}
+	return b.openProbes(ctx)
+}
