@@ -15,6 +15,7 @@ type link struct {
 	user    grid.ID
 	session grid.SessionID
 	key     string
+	until   int64 // logical time at which the right to rejoin ends; 0 for a request to join
 }
 
 // links is a bounded list of the matches and parties that a slot's users have asked to join or may
@@ -25,9 +26,6 @@ type links []link
 // with returns a copy of the list with l appended. If the user already has LinksPerUserMax links,
 // the user's oldest link is dropped. If the list is still full, its oldest link is dropped.
 func (all links) with(l link) links {
-	if slices.Contains(all, l) {
-		return all
-	}
 	if own := all.of(l.user); len(own) >= LinksPerUserMax {
 		all = all.without(func(x link) bool { return x == own[0] })
 	}
@@ -38,7 +36,10 @@ func (all links) without(drop func(link) bool) links {
 	if !slices.ContainsFunc(all, drop) {
 		return all
 	}
-	return slices.DeleteFunc(slices.Clone(all), drop)
+	if all = slices.DeleteFunc(slices.Clone(all), drop); len(all) == 0 {
+		return nil // frees the array
+	}
+	return all
 }
 
 func (all links) of(user grid.ID) (own links) {
@@ -50,11 +51,12 @@ func (all links) of(user grid.ID) (own links) {
 	return own
 }
 
-// append encodes the list as [[user, session, stream key], …].
+// append encodes the list as [[user, session, stream key, until], …].
 func (all links) append(b []byte) []byte {
 	b = pack.AppendArray(b, len(all))
 	for _, l := range all {
-		b = append(b, LeaveCommand(l.user, l.session, l.key)...)
+		b = appendSession(pack.AppendBytes(pack.AppendArray(b, 4), l.user[:]), l.session)
+		b = pack.AppendInt(pack.AppendBytes(b, []byte(l.key)), l.until)
 	}
 	return b
 }
@@ -67,10 +69,14 @@ func readLinks(in *pack.Cursor) (all links, _ error) {
 	for range n {
 		var r leaveBody
 		more := in.Fields(3)
-		if err := cmp.Or(r.decode(in, 3), in.End(more)); err != nil {
+		err, until := r.decode(in, 3), int64(0)
+		if more > 0 {
+			until, more = in.Int(), more-1
+		}
+		if err := cmp.Or(err, in.End(more)); err != nil {
 			return nil, err
 		}
-		all = append(all, link{r.user, r.session, string(r.key)})
+		all = append(all, link{r.user, r.session, string(r.key), until})
 	}
 	return all, in.Err()
 }

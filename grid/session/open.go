@@ -238,10 +238,11 @@ func (s *Sessions) Sweep(t *grid.Turn, grace int64) {
 	}
 }
 
-// Tick ends sessions whose grace period is over, in deadline order, and drops expired refresh
+// Tick ends sessions whose grace period is over, in deadline order, and drops expired seats and
 // tokens. It does up to TickMax units of work. Each ended session, each of its streams and each
 // dropped token costs one unit. The first expired session is always ended, whatever its cost.
 func (s *Sessions) Tick(t *grid.Turn) {
+	s.lostSeats = s.lostSeats.without(func(l link) bool { return l.until <= t.Stamp })
 	budget := TickMax
 	for {
 		d, ok := s.waiting.Min()

@@ -21,7 +21,7 @@ func (s *Sessions) seek(t *grid.Turn, in *pack.Cursor, n int, out []byte) ([]byt
 	if err := r.decode(in, n); err != nil {
 		return out, err
 	}
-	l := link{r.user, r.session, string(r.key)}
+	l := link{user: r.user, session: r.session, key: string(r.key)}
 	if _, found := s.find(&r.user, r.session); !found {
 		s.leave(t, entry{id: r.session}, r.key)
 	} else if t.FeatureLevel >= 3 && !slices.Contains(s.requests, l) {

@@ -3,6 +3,7 @@ package session
 import (
 	"context"
 	"slices"
+	"time"
 
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/fault"
@@ -12,6 +13,9 @@ import (
 // A user's slot remembers the matches and parties that a session was in when it ended. These
 // "seats" let the player rejoin even if a block between players would otherwise prevent it. A
 // player who leaves or is removed loses the seat.
+
+// seatLife is how long a player may rejoin a match or party despite a block.
+const seatLife = 10 * time.Minute
 
 // hasSeat reports whether a user is in a match or party, or was in it when one of the user's
 // sessions ended. It implements grid.Feature.HasSeat.
@@ -31,7 +35,8 @@ func (s *Sessions) queryHasSeat(in *pack.Cursor, n int, out []byte) ([]byte, err
 	if err := r.decode(in, n); err != nil {
 		return out, fault.Of(err)
 	}
-	has := slices.Contains(s.lostSeats, link{user: r.user, key: string(r.key)})
+	has := slices.ContainsFunc(s.lostSeats,
+		func(l link) bool { return l.user == r.user && l.key == string(r.key) })
 	s.each(&r.user, 0, func(e entry) bool {
 		has = has || e.streams.find(r.key) >= 0
 		return !has
@@ -48,7 +53,9 @@ func hasSeats(key []byte) bool {
 // rejoin.
 func (s *Sessions) keepSeat(t *grid.Turn, user grid.ID, key []byte) {
 	if t.FeatureLevel >= 3 && hasSeats(key) {
-		s.lostSeats = s.lostSeats.with(link{user: user, key: string(key)})
+		s.forgetSeat(user, key)
+		s.lostSeats = s.lostSeats.with(
+			link{user: user, key: string(key), until: t.Stamp + seatLife.Microseconds()})
 	}
 }
 

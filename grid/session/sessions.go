@@ -75,10 +75,13 @@ func (s *Sessions) Clone() *Sessions {
 		untold: s.untold.Copy(), lostSeats: s.lostSeats, requests: s.requests}
 }
 
-// Due returns the logical time at which the next detached session or used token expires, or
+// Due returns the logical time at which the next detached session, seat or used token expires, or
 // math.MaxInt64.
 func (s *Sessions) Due() int64 {
 	due := s.spent.due()
+	if len(s.lostSeats) > 0 {
+		due = min(due, s.lostSeats[0].until)
+	}
 	if d, ok := s.waiting.Min(); ok {
 		due = min(due, d.at)
 	}

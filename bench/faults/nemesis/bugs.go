@@ -25,7 +25,8 @@ func bugs() map[string]bug {
 		"ack-early":    {"mutant_ackearly", []string{cutOff}},
 		"keep-matched": {"mutant_keepmatched", []string{"killed"}},
 		"lose-changes": {"mutant_losechanges", []string{addsShard, removesShard}},
-		"stale-page":   {"mutant_stalepage", []string{cutOff}},
+		"idle-board":   {"mutant_idleboard", []string{cutOff}},
+		idleMatch:      {"mutant_idlematch", []string{cutOff}},
 		playsTwice:     {"mutant_playtwice", []string{cutOff}},
 
 		broadcastsTwice: {"mutant_broadcasttwice", []string{"killed"}},

@@ -64,7 +64,7 @@ func connectClients(ctx context.Context, w *world, o *Options) (c *crowd, err er
 	if err == nil && o.Break == "" {
 		c.partyLoad, err = newPartyLoad(ctx, w)
 	}
-	if err == nil && (o.Break == "" || o.Break == playsTwice) {
+	if err == nil && (o.Break == "" || o.Break == playsTwice || o.Break == idleMatch) {
 		c.turnUsers, err = startTurnMatch(ctx, w, c.players[0])
 	}
 	return c, err

@@ -109,11 +109,8 @@ func (c *change) merged() []row {
 	rows := slices.Clone(c.rows)
 	if c.page != nil {
 		for _, r := range c.page.read() {
-			i, replaced := slices.BinarySearch(c.keys, r.key)
-			if !replaced {
+			if _, replaced := slices.BinarySearch(c.keys, r.key); !replaced {
 				rows = append(rows, r)
-			} else if stalePage && len(c.rows) == len(c.keys) {
-				rows[i] = r
 			}
 		}
 	}
