@@ -12,7 +12,7 @@
 // (Deliveries) and writes one KindDeliver per pair of slots. Once that command commits, the leader
 // writes a KindAcknowledged to the source slot, which drops the messages. Either command may be
 // duplicated, delayed or lost, so the source numbers its messages and the destination stores the
-// highest number applied from each source.
+// highest number applied from each source, until KindSettle drops it (receipts.go).
 //
 // Invariants:
 //

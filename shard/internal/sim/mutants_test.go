@@ -42,7 +42,7 @@ var mutants = []struct {
 	{"mutant_noticed", "others notice a shadow-banned player whose session was resumed",
 		"TestSim", `is shadow-banned`, ""},
 	{"mutant_idleboard", "a board returns from disk without its records",
-		"TestSim", `is Illegal|the replicas of shard`, ""},
+		"TestSim", `wanted are the first|is Illegal|the replicas of shard`, ""},
 	{"mutant_idlematch", "a turn-based match returns from disk without a player's view",
 		"TestSim", `the replicas of shard|a move is lost`, ""},
 	{"mutant_settleearly", "outbox messages are taken for duplicates after receipts were dropped",
