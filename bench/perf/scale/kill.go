@@ -27,6 +27,7 @@ func (b *bench) killNode(ctx context.Context) error {
 	b.Logf("killing node %d", victim+1)
 	killed := time.Now()
 	b.Servers[victim].Kill()
+	b.timeline.last = b.usage() // the total CPU time no longer includes the victim's
 	s, err := b.phase(ctx, "kill", playing, func(s status) bool {
 		return time.Since(killed) > load.Seconds(b.Seconds) &&
 			len(s.Stats.Restored) >= sum(s.Stats.Dropped)

@@ -84,13 +84,13 @@ func (b *bench) measureGrowth(ctx context.Context) error {
 	b.Check("each player has two connections", full.connections >= 2*full.players,
 		"the nodes have %s", count(int(full.connections)))
 	added := full.players - small.players
-	perPlayer := (full.rss - small.rss) / added / (1 << 10)
+	perPlayer := (full.rss - small.rss) / added
 	b.Metric("RSS without players", empty.rss/(1<<20), "MiB")
 	b.Metric("peak RSS", b.usage().peak/(1<<20), "MiB")
-	b.Metric("RSS per added player", perPlayer, "KiB")
-	b.Metric("live heap per added player", (full.heap-small.heap)/added/(1<<10), "KiB")
+	b.Metric("RSS per added player", perPlayer, "B")
+	b.Metric("live heap per added player", (full.heap-small.heap)/added, "B")
 	if !b.InMemory {
-		b.AtMost("T26 memory", perPlayer, playerKiBMax, "KiB of RSS per added player")
+		b.AtMost("T26 memory", perPlayer/(1<<10), playerKiBMax, "KiB of RSS per added player")
 		return nil
 	}
 	const unit = "× the cost per player at a tenth of the size"

@@ -71,6 +71,9 @@ func (o *Options) start(ctx context.Context, r *runner.Runner) (*bench, error) {
 
 // Run runs the benchmark. It is a runner.Func.
 func (o *Options) Run(ctx context.Context, r *runner.Runner) error {
+	// Players act rarely, so the default timeout would close most HTTP connections, and the memory
+	// figure would leave them out.
+	r.Config.Args = append(r.Config.Args, "--http-idle-timeout", "24h")
 	b, err := o.start(ctx, r)
 	if err != nil {
 		return err

@@ -3,6 +3,7 @@
 package bench
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"os"
@@ -79,11 +80,14 @@ func (c *command) execute(cmd *cobra.Command, _ []string) (err error) {
 	c.config.Table = func(shards int) load.Table { return shard.NewTable(shards) }
 	ctx, stop := cli.UntilSignal(cmd.Context())
 	defer stop()
-	r, err := runner.Do(ctx, cmd.Name(), c.config, c.run)
+	run := func(ctx context.Context, r *runner.Runner) error {
+		noteFlags(r.Report, cmd.Flags())
+		return c.run(ctx, r)
+	}
+	r, err := runner.Do(ctx, cmd.Name(), c.config, run)
 	if err != nil {
 		return err
 	}
-	noteFlags(r, cmd.Flags())
 	return printReport(cmd, c.output, r)
 }
 

@@ -17,6 +17,12 @@ func TestInvalidFlagsAreNamed(t *testing.T) {
 		{"nemesis --clients 0", "--clients 0:"},
 		{"nemesis --break legs", "--break legs:"},
 		{"match --authoritative --rate 0.5", "want a whole number"},
+		{"scale --in-memory --kill", "one node"},
+		{"scale --kill --nodes 2", "at least 3"},
+		{"scale --machines 2", "needs --addr"},
+		{"scale --sessions 100000000", "too many sockets"},
+		{"scale --name a.b", "--name"},
+		{"scale --active NaN", "--active"},
 		{"boards --nodes 3 --restarts 2", "single node"},
 	} {
 		cmd := New()

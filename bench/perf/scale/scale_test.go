@@ -1,0 +1,129 @@
+package scale
+
+import (
+	"context"
+	"errors"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/thronggrid/throng/bench/internal/small"
+	"github.com/thronggrid/throng/bench/load"
+	"github.com/thronggrid/throng/bench/needs"
+	"github.com/thronggrid/throng/bench/postgres"
+	"github.com/thronggrid/throng/bench/process/program"
+	"github.com/thronggrid/throng/bench/runner"
+)
+
+func smallOptions() Options {
+	o := Defaults()
+	o.Sessions, o.Seconds, o.Active, o.Stay, o.Sockets = 200, 1, 200, 10*time.Second, 1000
+	return o
+}
+
+func TestSingleNode(t *testing.T) {
+	t.Parallel()
+	for _, inMemory := range []bool{false, true} {
+		o := smallOptions()
+		o.InMemory, o.PageDir = inMemory, t.TempDir()
+		_, m := small.Run(t, o.Run)
+		if m["200 players: actions"] == 0 || m["200 players: players replaced"] == 0 || m["200 players: RSS"] == 0 {
+			t.Errorf("in memory %t: %v", inMemory, m)
+		}
+		page, err := os.ReadFile(filepath.Join(o.PageDir, "index.html"))
+		if n := strings.Count(string(page), "<polyline"); n != 6 || strings.Contains(string(page), "NaN") {
+			t.Errorf("the page has %d plots, want 6 without NaN: %v", n, err)
+		}
+	}
+}
+
+func TestKill(t *testing.T) {
+	t.Parallel()
+	o := smallOptions()
+	o.Kill, o.Sockets = true, 300
+	// A stalled machine can cause an election before the kill, which players see as errors.
+	_, m := small.Run(t, func(ctx context.Context, r *runner.Runner) error {
+		err := o.Run(ctx, r)
+		if errors.Is(err, postgres.ErrMissing) {
+			needs.Met(t, err)
+		}
+		return err
+	}, "no errors")
+	if m["nodes"] != 3 || m["load processes"] != 2 || m["after the kill: half back"] == 0 {
+		t.Error(m)
+	}
+}
+
+// TestLoadMachines runs two benchmarks as the load machines of one server, which must see each player once.
+func TestLoadMachines(t *testing.T) {
+	t.Parallel()
+	small.Run(t, func(ctx context.Context, r *runner.Runner) error {
+		r.Config.Admin = true
+		program.Must(t, r.Start(ctx))
+		external := r.Config
+		external.Addr, external.ServerKeyFile = r.Server.Addr, r.Server.KeyFile()
+		program.Must(t, load.Each(ctx, 2, 2, func(i int) error {
+			o := smallOptions()
+			o.Name, o.Machine, o.Machines, o.Stay = "trial", i+1, 2, 0
+			result, err := runner.Do(ctx, "scale", external, o.Run)
+			if err == nil && !result.OK {
+				t.Errorf("machine %d: %+v", o.Machine, result.Checks)
+			}
+			return err
+		}))
+		metrics, err := r.Server.Get(ctx, "/metrics")
+		r.Check("200 players and the probe have accounts",
+			strings.Contains(string(metrics), "throng_state_things{kind=\"accounts\"} 201\n"), "%s", metrics)
+		return err
+	})
+}
+
+// TestVerifyFindsLostWrites claims that each kind of write was acknowledged twice, but sends it only once.
+func TestVerifyFindsLostWrites(t *testing.T) {
+	t.Parallel()
+	small.Run(t, func(ctx context.Context, r *runner.Runner) error {
+		o := smallOptions()
+		b, err := o.start(ctx, r)
+		program.Must(t, err)
+		w := &worker{ctx: ctx, stats: newStats(), assignment: assignment{Game: b.Game}}
+		w.dialers = append(w.dialers, b.dial)
+		s := w.newSession()
+		w.welcome(s, time.Now())
+		defer s.device.Close()
+		for _, a := range actions {
+			if a.stored != nil {
+				program.Must(t, a.do(s, ctx, 1))
+				w.unverified = append(w.unverified, write{&a, s.number, 1}, write{&a, s.number, 2})
+			}
+		}
+		w.verify()
+		got := w.take(order{}).Stats
+		r.Check("half of the writes are lost", got.Verified == 6 && got.Lost == 3, "%+v", got)
+		return nil
+	})
+}
+
+func TestFriendsAndRooms(t *testing.T) {
+	g := Defaults().Game
+	members := map[string]int{}
+	for player := range 10 * g.spacing() * g.RoomSize {
+		members[g.room(player)]++
+		friends := g.friends(player)
+		for i, friend := range friends {
+			if friend == g.user(player) || slices.Index(friends, friend) != i {
+				t.Fatalf("player %d follows itself, or follows a friend twice", player)
+			}
+		}
+		if len(friends) != g.Friends {
+			t.Fatalf("player %d has %d friends", player, len(friends))
+		}
+	}
+	for room, n := range members {
+		if n != g.RoomSize {
+			t.Errorf("room %s has %d members", room, n)
+		}
+	}
+}
