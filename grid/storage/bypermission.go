@@ -9,41 +9,50 @@ import (
 
 // permissionCursor is the cursor prefix for object listings that are ordered by read permission. No
 // database index has that order, so such a listing scans the owner's collection once per
-// permission. The prefix is followed by the current permission's number and the scan position. A
-// cursor without the prefix continues a listing ordered by key.
+// permission. The prefix is followed by one byte and the scan position. That byte holds the current
+// permission's number in its low two bits, and permissionList.unseen above them. A cursor without
+// the prefix continues a listing ordered by key.
 const permissionCursor = "by read:"
 
 const (
 	permissions  = 3  // number of distinct read permissions; see Access.Number
 	passScansMax = 16 // maximum database pages that one request scans per permission
+	unseenLevel  = 3  // feature level from which cursors include permissionList.unseen
 )
 
 // permissionList builds one page of storage objects, ordered by read permission.
 type permissionList struct {
 	*ListRequest
-	reply  ListReply
-	size   int               // total bytes of the object values in the reply
-	absent [permissions]bool // for each permission, whether a full scan found no object with it
+	reply ListReply
+	size  int // total bytes of the object values in the reply
+	// unseen has a bit for each permission that no object has had so far, on this page or earlier
+	// ones. After one complete scan, these permissions need no scan of their own.
+	unseen byte
 }
 
 // listByPermission lists one owner's objects by read permission and then by key, as Nakama does. No
 // database index has that order, so a short page could require reading all of a large collection.
 // If the first page needs more than passScansMax scans, the listing falls back to ordering by key.
-func listByPermission(r record.Reader, c *grid.Caller, q *ListRequest) (ListReply, error) {
+func (s reader) listByPermission(
+	r record.Reader, c *grid.Caller, q *ListRequest,
+) (ListReply, error) {
+	l := permissionList{ListRequest: q, unseen: 1<<permissions - 1}
 	from, permission := []byte(nil), byte(0)
 	if rest, is := bytes.CutPrefix(q.Cursor, []byte(permissionCursor)); is {
-		if len(rest) < 2 || rest[0] >= permissions {
+		if len(rest) < 2 || rest[0]&3 >= permissions || rest[0]>>2 > l.unseen {
 			return ListReply{}, errCursor
 		}
-		permission, from = rest[0], rest[1:]
+		permission, l.unseen, from = rest[0]&3, rest[0]>>2, rest[1:]
 	} else if len(q.Cursor) > 0 {
 		return listOwn(r, c, q)
 	}
-	l := permissionList{ListRequest: q}
+	scanned := false
 	for ; permission < permissions && l.reply.Next == nil; permission, from = permission+1, nil {
-		if l.absent[permission] || !mayRead(c, q.Owner, AccessOf(int64(permission))) {
+		absent := scanned && l.unseen&(1<<permission) != 0
+		if absent || !mayRead(c, q.Owner, AccessOf(int64(permission))) {
 			continue
 		}
+		scanned = true
 		exhausted, err := l.scan(r, permission, from)
 		if err != nil {
 			return ListReply{}, err
@@ -51,6 +60,9 @@ func listByPermission(r record.Reader, c *grid.Caller, q *ListRequest) (ListRepl
 		if exhausted && len(q.Cursor) == 0 {
 			return listOwn(r, c, q)
 		}
+	}
+	if l.reply.Next != nil && s.atLevel(unseenLevel) {
+		l.reply.Next[len(permissionCursor)] |= l.unseen << 2
 	}
 	return l.reply, nil
 }
@@ -62,7 +74,6 @@ func (l *permissionList) scan(
 	r record.Reader, permission byte, from []byte,
 ) (exhausted bool, err error) {
 	in := record.Range{Limit: l.Limit + 1, After: from, Prefix: l.ownerPrefix()}
-	absent := [permissions]bool{true, true, true}
 	for range passScansMax {
 		page, err := r.Scan(Objects, in)
 		if err != nil {
@@ -73,15 +84,12 @@ func (l *permissionList) scan(
 			if err := s.decode(row.Doc); err != nil {
 				return false, err
 			}
-			absent[s.read.Number()] = false
+			l.unseen &^= 1 << s.read.Number()
 			if byte(s.read.Number()) == permission && !l.add(&s, row.Key) {
 				return false, nil
 			}
 		}
 		if page.Next == nil {
-			if from == nil {
-				l.absent = absent
-			}
 			return false, nil
 		}
 		in.After, in.Limit = page.Next, record.RowsMax

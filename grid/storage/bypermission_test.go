@@ -1,12 +1,14 @@
 package storage_test
 
 import (
+	"context"
 	"fmt"
 	"slices"
 	"strings"
 	"testing"
 
 	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/record"
 	"github.com/thronggrid/throng/grid/storage"
 )
 
@@ -49,6 +51,44 @@ func TestListByPermission(t *testing.T) {
 			if got := w.pagesByPermission(t, c, limit); strings.Join(got, "") != want || slices.Contains(got, "") {
 				t.Errorf("limit %d: got %q, want %s without an empty page", limit, got, want)
 			}
+		}
+	}
+}
+
+// scanCounter is a record.Store that tracks the most rows that one View has scanned.
+type scanCounter struct {
+	record.Store
+	record.Reader
+	rows, most int
+}
+
+func (c *scanCounter) View(ctx context.Context, f func(record.Reader) error) error {
+	return c.Store.View(ctx, func(r record.Reader) error {
+		c.Reader, c.rows = r, 0
+		return f(c)
+	})
+}
+
+func (c *scanCounter) Scan(t *record.Table, r record.Range) (record.Page, error) {
+	page, err := c.Reader.Scan(t, r)
+	c.rows += len(page.Rows)
+	c.most = max(c.most, c.rows)
+	return page, err
+}
+
+// TestLastPageByPermission checks that the last page of private objects does not rescan them all for public ones. Below
+// feature level 3 it has to, because the cursor cannot record that there are none.
+func TestLastPageByPermission(t *testing.T) {
+	w := newWorld(t)
+	w.fill(t, strings.Repeat("1", 24), "{}")
+	for level, want := range map[uint64]int{2: 3 + 24, 3: 3 + 1} {
+		counter := &scanCounter{Store: w.store}
+		services := grid.Services{Records: counter, FeatureLevel: func() uint64 { return level }}
+		for _, op := range storage.Feature.Ops(services) {
+			w.ops[op.Kind] = &op
+		}
+		if got := w.pagesByPermission(t, &grid.Caller{User: grid.ID{1}}, 3); len(got) != 8 || counter.most != want {
+			t.Errorf("level %d: one of the pages %q scanned %d rows, want %d", level, got, counter.most, want)
 		}
 	}
 }

@@ -10,7 +10,7 @@ var Feature = grid.Feature{
 	Kinds:  0x0600,
 	Events: events,
 	Ops: func(s grid.Services) []grid.Op {
-		from := reader{s.Records}
+		from := reader{s.Records, s.AtLevel}
 		put := Write.CommittedBy(prepareWrite, write)
 		drop := Delete.CommittedBy(prepareDelete, remove)
 		put.Reads, drop.Reads = changed, changed

@@ -10,7 +10,10 @@ import (
 )
 
 // reader implements the operations that read and list storage objects.
-type reader struct{ store record.Store }
+type reader struct {
+	store   record.Store
+	atLevel func(uint64) bool // reports whether a feature level is active
+}
 
 // mayRead reports whether a caller may read an object.
 func mayRead(c *grid.Caller, owner grid.ID, a Access) bool {
@@ -134,7 +137,7 @@ func (s reader) list(
 		case q.Public:
 			reply, err = listPublic(r, c, q)
 		case q.ByPermission:
-			reply, err = listByPermission(r, c, q)
+			reply, err = s.listByPermission(r, c, q)
 		default:
 			reply, err = listOwn(r, c, q)
 		}
