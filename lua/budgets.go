@@ -2,7 +2,6 @@ package lua
 
 import (
 	"context"
-	"runtime"
 	"strings"
 	"time"
 
@@ -25,8 +24,8 @@ func functionBudget(k nk.Key) budget.Options {
 
 // bcryptBudget returns the budget options for the scripts' bcrypt hashes. They take ten times as
 // long as a login's hash, so they would starve logins in a shared budget.
-func bcryptBudget() budget.Options {
-	return budget.Options{Name: "bcrypt", Running: max(1, runtime.GOMAXPROCS(0)/4),
+func bcryptBudget(cores int) budget.Options {
+	return budget.Options{Name: "bcrypt", Running: max(1, cores/4),
 		Wait: DefaultTime, Stall: DefaultTime}
 }
 

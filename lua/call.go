@@ -42,7 +42,7 @@ type invocation struct {
 	handler  *handler
 	limits   sandbox.Limits
 	late     bool // delay the reply, because the call exceeded its reduced limits
-	timedOut bool // the call or one of its HTTP requests ran out of time
+	timedOut bool // the call failed after it or one of its HTTP requests ran out of time
 }
 
 // call reserves a Lua state for the registered function k and passes it to the callback. The
@@ -92,7 +92,7 @@ func (c *invocation) run(
 	c.module.Refused, c.module.TimedOut = nil, false
 	all, err := c.Run(ctx, limits, c.functions[c.handler.key], results, args...)
 	took := time.Since(began)
-	c.timedOut = c.module.TimedOut || took >= limits.Time
+	c.timedOut = err != nil && (c.module.TimedOut || took >= limits.Time)
 	caller := c.origin.caller
 	c.origin = origin{}
 	counts := c.runtime.counts

@@ -43,6 +43,7 @@ type Options struct {
 	Web     web.Options      // the hosts that http_request may reach
 	Now     func() time.Time // the time that scripts see; defaults to time.Now
 	Budgets *budget.Set      // receives the budgets of functions and hosts; optional
+	Cores   int              // the node's CPU cores, which limit bcrypt hashes; optional
 	Site    Site
 	// Level returns the cluster's active feature level. If it is nil, all features are active.
 	Level func() uint64
@@ -78,7 +79,7 @@ func NewEngine(o Options) *Engine {
 	}
 	return &Engine{options: o, host: sandbox.NewHost(o.Now), counts: new(counts), shared: nk.Host{
 		Now: o.Now, Log: o.Log, Cache: cache.New(o.Now), Series: o.Series,
-		Web: web.New(o.Web, o.Budgets), Bcrypt: o.Budgets.Get(bcryptBudget()),
+		Web: web.New(o.Web, o.Budgets), Bcrypt: o.Budgets.Get(bcryptBudget(o.Cores)),
 		Senders: make(chan struct{}, nk.SendersMax), Clock: clock.Real(), Level: o.Level}}
 }
 

@@ -54,17 +54,22 @@ func (b *bench) hang(ctx context.Context) error {
 	w := b.saves()
 	var t *tally
 	var resumed time.Time
+	var joined error
 	b.beside(ctx, phase, func() {
 		var saving sync.WaitGroup
 		b.database.wire.Lock()
 		saving.Go(func() {
 			t = offer(ctx, hungRate, b.long, func(i int) outcome { return b.send(ctx, w, i) })
 		})
-		process.Pause(ctx, b.long)
+		hung, stop := context.WithTimeout(ctx, b.long)
+		defer stop()
+		joined = b.newcomer(hung)
+		<-hung.Done()
 		b.database.wire.Unlock()
 		resumed = time.Now()
 		saving.Wait()
 	})
+	b.Check(phase+": a new player can chat in a new room", joined == nil, "error: %v", joined)
 	saved := func() bool { return b.send(ctx, w, 0).err == nil }
 	recovered, took := process.Await(ctx, replyTimeout, saved), time.Since(resumed).Seconds()
 	b.Check(phase+": saves recover", recovered, "after %.1f s", took)

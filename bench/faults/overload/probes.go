@@ -62,6 +62,15 @@ func (b *bench) openProbes(ctx context.Context) error {
 	return b.probe(ctx, b.long/20).firstError() // warms up
 }
 
+// newcomer creates an account, joins a room that does not exist yet, and sends a message.
+func (b *bench) newcomer(ctx context.Context) error {
+	p, err := b.Players.Join(ctx, 0, name+"-newcomer", "new room", client.JoinOptions{})
+	if err == nil {
+		_, _, err = p.Say(ctx, "hello")
+	}
+	return err
+}
+
 // probe makes unrelated requests for the given time.
 func (b *bench) probe(ctx context.Context, long time.Duration) *tally {
 	return offer(ctx, probeRate, long, func(i int) outcome {

@@ -40,6 +40,9 @@ const (
 	slowdownMax = 3    // target for the p99 of unrelated requests, as a multiple of the baseline
 
 	replyTimeout = 30 * time.Second
+	// idleTimeout is below the server's hello_timeout, which closes connections that were opened
+	// but never used.
+	idleTimeout = 5 * time.Second
 )
 
 // bench is the state of one run.
@@ -58,7 +61,7 @@ type bench struct {
 func (o *Options) Run(ctx context.Context, r *runner.Runner) error {
 	b := &bench{Runner: r, long: load.Seconds(o.Seconds), web: http.Client{Timeout: replyTimeout,
 		Transport: &http.Transport{MaxIdleConnsPerHost: inFlightMax,
-			IdleConnTimeout: replyTimeout}}}
+			IdleConnTimeout: idleTimeout}}}
 	if err := b.start(ctx, o); err != nil {
 		return err
 	}

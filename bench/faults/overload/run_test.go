@@ -13,7 +13,7 @@ func TestSmallRun(t *testing.T) {
 	postgres.Start(t) // skips the test without PostgreSQL
 	o := overload.Defaults()
 	o.Seconds = 3
-	var timed []string
+	timed := []string{"hung database: a new player can chat in a new room"}
 	for _, phase := range []string{"saves", "password logins", "waiting function", "hung database"} {
 		timed = append(timed, phase+": refusals are quick", phase+": a modest player is served beside a greedy one")
 	}

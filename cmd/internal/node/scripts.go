@@ -19,10 +19,10 @@ func (n *Node) newScripts() *deploy.Node {
 		Clock:   n.clock,
 		Indexes: n.indexes,
 		Scripts: lua.Options{Log: n.log, Series: n.series, JobTime: c.JobTimeout,
-			Budgets: n.budgets,
-			Limits:  sandbox.Limits{Time: c.Timeout, Steps: c.InstructionsMax, Bytes: c.BytesMax},
-			Site:    ScriptSite(n.version, c.Env),
-			Web:     web.Options{Hosts: c.HTTPHosts, Private: c.HTTPPrivate}}})
+			Budgets: n.budgets, Cores: n.cores,
+			Limits: sandbox.Limits{Time: c.Timeout, Steps: c.InstructionsMax, Bytes: c.BytesMax},
+			Site:   ScriptSite(n.version, c.Env),
+			Web:    web.Options{Hosts: c.HTTPHosts, Private: c.HTTPPrivate}}})
 }
 
 // scriptCluster adapts a Node to deploy.Cluster.

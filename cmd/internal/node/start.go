@@ -205,7 +205,7 @@ func (n *Node) edgeOptions(s grid.Services) netio.Options {
 		FindAccount: accounts.Check, Budgets: n.budgets})
 	calls := call.New(call.Options{Shards: shards, Ops: slot.Ops, Services: s,
 		Random: func(b []byte) { rand.Read(b) }, Now: clock.Nanos(),
-		Logger: n.log, ShardOf: n.core.Shards.ShardOf, Budgets: n.budgets})
+		Logger: n.log, ShardOf: n.core.Shards.ShardOf, Budgets: n.budgets, Cores: n.cores})
 	accounts.Calls = calls
 	return netio.Options{
 		Calls:  calls,

@@ -37,6 +37,8 @@ type Budget struct {
 	limit  limit
 	shares map[grid.ID]share
 	turns  list.List // each owner's queue of waiters (a *list.List), in the order of service
+	// anonymous counts the queued calls that had no owner, to give each a distinct one.
+	anonymous uint64
 
 	typical  time.Duration // moving average of the duration of calls that did not time out
 	progress time.Duration // when a call last finished in time, or started with few others running
@@ -125,7 +127,8 @@ func (b *Budget) hasRoom(owner grid.ID, now time.Duration) bool {
 		return true
 	}
 	_, present := b.shares[owner]
-	return !present && len(b.shares) < b.limit.current/2 && running < b.limit.most+b.limit.most/8
+	return !present && owner != grid.ID{} &&
+		len(b.shares) < b.limit.current/2 && running < b.limit.most+b.limit.most/8
 }
 
 // hangs reports whether no call has finished for much longer than usual.

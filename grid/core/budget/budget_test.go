@@ -130,6 +130,16 @@ func TestStartedRequestIsFinished(t *testing.T) {
 	})
 }
 
+// Calls without an owner, such as a match's, are not limited to one player's share.
+func TestServerIsNotOnePlayer(t *testing.T) {
+	simulate(t, Options{Running: 4}, func(w *world) {
+		w.serve = sleeps(40 * ms)
+		w.Go(func() { w.offer(3000, 10*second, player) })
+		got := w.offer(500, 10*second, func(int) context.Context { return context.Background() })
+		w.want("served", &got.served, 500, 500)
+	})
+}
+
 func TestDeadlineAndCancellation(t *testing.T) {
 	simulate(t, Options{Running: 1, Typical: 100 * ms}, func(w *world) {
 		w.serve = sleeps(100 * ms)

@@ -3,6 +3,7 @@ package budget
 import (
 	"container/list"
 	"context"
+	"encoding/binary"
 	"time"
 
 	"github.com/thronggrid/throng/grid"
@@ -31,7 +32,7 @@ func (b *Budget) patience(owner grid.ID, now time.Duration) time.Duration {
 	if now >= b.shedding {
 		return b.options.Wait
 	}
-	if _, present := b.shares[owner]; present {
+	if _, present := b.shares[owner]; present || owner == (grid.ID{}) {
 		return b.options.Wait / 8
 	}
 	return b.options.Wait / 4 // prefer owners who are not being served yet
@@ -43,6 +44,8 @@ func (b *Budget) mayWait(owner grid.ID, within, now time.Duration) bool {
 	rounds, room := 1, WaitingMax
 	if s := b.shares[owner]; s.turn != nil {
 		rounds += s.queue().Len()
+	}
+	if rounds > 1 || owner == (grid.ID{}) {
 		room -= WaitingMax / 8 // keep room for other owners
 	}
 	ahead := min(b.stats.Waiting, rounds*b.turns.Len()) + max(0, b.stats.Running-b.limit.current)
@@ -63,6 +66,11 @@ func (b *Budget) enqueue(ctx context.Context, owner grid.ID, now time.Duration) 
 	}
 	if !b.mayWait(owner, within, now) {
 		return nil, b.refuse(now)
+	}
+	if owner == (grid.ID{}) {
+		// Backends and matches act for many players, so each of their calls gets its own turn.
+		b.anonymous++
+		binary.LittleEndian.PutUint64(owner[:], b.anonymous)
 	}
 	s := b.shares[owner]
 	if s.turn == nil {

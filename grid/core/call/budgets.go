@@ -1,6 +1,7 @@
 package call
 
 import (
+	"cmp"
 	"context"
 	"runtime"
 	"strconv"
@@ -31,9 +32,9 @@ type budgets struct {
 	writes, history, passwords *budget.Budget
 }
 
-func newBudgets(set *budget.Set, shardOf func(grid.Slot) int) *budgets {
-	cores := runtime.GOMAXPROCS(0)
-	return &budgets{set: set, shardOf: shardOf,
+func newBudgets(o *Options) *budgets {
+	set, cores := o.Budgets, cmp.Or(o.Cores, runtime.GOMAXPROCS(0))
+	return &budgets{set: set, shardOf: o.ShardOf,
 		writes:  set.Get(DatabaseBudget("database writes", WorkersMax)),
 		history: set.Get(DatabaseBudget("chat history", max(8, 2*cores))),
 		passwords: set.Get(budget.Options{Name: "passwords", Running: max(1, cores/2),
@@ -79,6 +80,22 @@ func (c *Client) Complete(
 		return err
 	})
 	return reply, err
+}
+
+// withOwner returns a context whose calls count towards the caller's share of each budget.
+func withOwner(ctx context.Context, c *grid.Caller) context.Context {
+	if budget.HasOwner(ctx) {
+		return ctx
+	}
+	user := c.User
+	if c.Server {
+		user = grid.ID{}
+	}
+	ctx = budget.For(ctx, budget.Owner(user, c.Peer))
+	if c.Script { // a match or a callback has no client that could retry, so refuse it last
+		budget.MarkChanged(ctx)
+	}
+	return ctx
 }
 
 // noteWrite records that the request of ctx has had side effects, unless the write's error shows

@@ -2,7 +2,6 @@ package call_test
 
 import (
 	"context"
-	"runtime"
 	"sync"
 	"sync/atomic"
 	"testing"
@@ -84,7 +83,8 @@ func TestHungDependenciesHoldOnlyTheirCallers(t *testing.T) {
 // A burst of password hashes runs on half of the cores, and is queued.
 func TestCompute(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		c, cores := slottest.New().Client(), max(1, runtime.GOMAXPROCS(0)/2)
+		const cores = 3
+		c := call.New(call.Options{Cores: 2 * cores, Now: clock.Nanos()})
 		var all sync.WaitGroup
 		var began, ran atomic.Int64
 		for range 300 * cores {

@@ -28,6 +28,7 @@ type Options struct {
 	Logger  *slog.Logger        // logs slow requests and panics; optional
 	ShardOf func(grid.Slot) int // finds a slot's shard, for logs and budgets; optional
 	Budgets *budget.Set         // receives the client's budgets; optional
+	Cores   int                 // the node's CPU cores; 0 means GOMAXPROCS
 
 	// Services are the dependencies passed to operations. New sets Services.Calls to the client.
 	Services grid.Services
@@ -69,7 +70,7 @@ func New(o Options) *Client {
 		o.Budgets = budget.NewSet(clock.Real())
 	}
 	c := &Client{options: o, ops: make(map[grid.Kind]*grid.Op),
-		budgets: newBudgets(o.Budgets, o.ShardOf)}
+		budgets: newBudgets(&o)}
 	c.options.Services.Records = c.budgets.over(o.Services.Records)
 	if o.Ops != nil {
 		c.options.Services.Calls = c
@@ -146,7 +147,7 @@ func (c *Client) call(
 	} else {
 		c.recorder.Reads.Add(1)
 	}
-	ctx = budget.For(ctx, budget.Owner(caller.User, caller.Peer))
+	ctx = withOwner(ctx, &caller)
 	reply, err := c.runHooked(ctx, &caller, r, q)
 	if err != nil && (r.Class != telemetry.Write || r.Slot == telemetry.NoSlot) {
 		c.recorder.Failures.Add(1)
@@ -171,7 +172,7 @@ func (c *Client) Serve(
 	}
 	q.fields = in.Rest()
 	caller.Heard = true
-	ctx = budget.For(ctx, caller.User)
+	ctx = withOwner(ctx, &caller)
 	return c.run(ctx, &caller, &telemetry.Request{Ref: grid.Ref{Kind: kind}}, q)
 }
 
