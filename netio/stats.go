@@ -3,6 +3,7 @@ package netio
 import (
 	"github.com/thronggrid/throng/grid/core/meter"
 	"github.com/thronggrid/throng/grid/core/telemetry"
+	"github.com/thronggrid/throng/grid/presence/follow"
 )
 
 // Stats holds the server's statistics. The uint64 fields are counters; int and int64 fields are
@@ -49,6 +50,9 @@ type Stats struct {
 	LoopsStuck int           // unresponsive event loops
 	Jobs       int           // jobs waiting for a worker
 	Broadcasts meter.Reading // duration of each broadcast in µs
+
+	Follows follow.Stats
+	Crowd   int // presences in the largest room with a Nakama client; 0 below 100
 }
 
 // Full reports whether the connection limit has been reached. Idle HTTP connections do not count,
@@ -68,6 +72,7 @@ func (s *Server) Stats() Stats {
 	t.Totals = s.calls.Telemetry.Totals()
 	t.HTTPRequests, t.HTTPBytes = s.conns.HTTPUsage()
 	fan := s.fan.Stats()
+	t.Follows, t.Crowd = s.fan.Follows.Stats(), fan.Crowd
 	t.Broadcasts, t.PushesLost = fan.Took, fan.Lost
 	t.Jobs = s.requests.Waiting() + s.sessions.Checking()
 	s.mu.Lock()

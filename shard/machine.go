@@ -116,6 +116,9 @@ func (m *Machine) apply(at int64, c *slot.Command, out []byte) []byte {
 	return out
 }
 
+// sweptPerLock is how many slots sweep cleans up before it releases the lock.
+const sweptPerLock = 8
+
 // sweep handles the command that cleans up after a dead node. It records the node's earlier
 // incarnations as dead, and applies the command to every slot except c.Slot, even to slots frozen
 // for migration. The caller applies it to c.Slot, which produces the reply.
@@ -126,7 +129,12 @@ func (m *Machine) sweep(at int64, c *slot.Command) {
 	}
 	m.fences = m.fences.With(w.Origin) // Apply holds mu
 	m.turn.Fences = m.fences
+	swept := 0
 	one := func(i grid.Slot) {
+		if swept++; swept%sweptPerLock == 0 {
+			m.mu.Unlock() // admit waiting queries; only this goroutine changes the slots
+			m.mu.Lock()
+		}
 		if i != c.Slot {
 			other := *c
 			other.Slot, other.ID = i, grid.RequestID{}

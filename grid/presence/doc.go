@@ -35,7 +35,8 @@
 // through the list (ListRequest), so filling a room of n costs O(n).
 //
 // A hidden presence receives the stream's pushes and may send to it, but appears in no list, count
-// or event. Followers of a user's status are hidden presences on that user's status stream.
+// or event. Client.Follow makes the session a hidden presence on a user's status stream. Nakama's
+// clients follow without a presence; see package follow.
 //
 // # Data structures
 //

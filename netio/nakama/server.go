@@ -13,6 +13,7 @@ import (
 	"github.com/thronggrid/throng/grid/core/telemetry"
 	api "github.com/thronggrid/throng/grid/nakama"
 	"github.com/thronggrid/throng/netio/credential"
+	"github.com/thronggrid/throng/netio/nakama/envelope"
 	"github.com/thronggrid/throng/netio/operations"
 )
 
@@ -27,6 +28,7 @@ type Server struct {
 	logins  *credential.Logins
 	recent  *credential.Recent // caches verified session tokens
 	matches *credential.Matches
+	socket  envelope.Socket // the fields that all sockets share
 
 	apiKeys, httpKeys, serverKeys credential.Accepted
 
@@ -61,6 +63,7 @@ func New(o Options) (*Server, error) {
 	s := &Server{options: o, logins: logins, matches: credential.NewMatches(o.Keys, o.Now),
 		recorder:     newLoginRecorder(o.Calls.Telemetry),
 		largeReplies: o.Calls.Budgets().Get(call.DatabaseBudget("storage reads", largeRepliesMax))}
+	s.socket = envelope.Socket{Match: s.matches.Match, Token: s.matchToken, Hooks: o.Calls}
 	s.service = api.Service{Accounts: account.Client{Calls: o.Calls}, Tokens: tokens{s},
 		SingleSession: o.SingleSession, HookResultBytesMax: BodyBytesMax,
 		Context: s.deadlines.context, Level: o.Level, Now: o.Calls.Now}

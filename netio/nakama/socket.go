@@ -61,9 +61,9 @@ func (s *Server) Detect(r *websocket.Request) (conns.Translator, *wire.Hello, er
 	if err != nil {
 		return nil, nil, errSocketToken
 	}
-	socket := &envelope.Socket{Format: format, User: login.User, Username: login.Username,
-		Match: s.matches.Match, Token: s.matchToken, Hooks: s.options.Calls,
-		Tracked: s.options.Level() >= 3}
+	socket := new(s.socket)
+	socket.Format, socket.User, socket.Username = format, login.User, login.Username
+	socket.Tracked = s.options.Level() >= 3
 	if lang := query.Get("lang"); lang != "en" && len(lang) <= langBytesMax {
 		socket.Language = strings.Clone(lang) // a substring would keep the whole request in memory
 	}

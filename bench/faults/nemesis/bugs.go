@@ -23,6 +23,7 @@ type bug struct {
 func bugs() map[string]bug {
 	return map[string]bug{
 		"ack-early":    {"mutant_ackearly", []string{cutOff}},
+		"stale-status": {"mutant_stalestatus", []string{"paused"}},
 		"keep-matched": {"mutant_keepmatched", []string{"killed"}},
 		"lose-changes": {"mutant_losechanges", []string{addsShard, removesShard}},
 		"idle-board":   {"mutant_idleboard", []string{cutOff}},

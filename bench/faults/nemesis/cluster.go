@@ -71,6 +71,7 @@ func open(ctx context.Context, r *runner.Runner, o *Options) (w *world, err erro
 		"--snapshot-log-bytes", strconv.Itoa(snapshotLogBytes),
 		"--swap-after", "400ms", // boards and matches leave memory whenever a fault stalls them
 		"--lua-dir", filepath.Join(w.dir, "modules"),
+		"--api-key", "defaultkey", // without it, only local clients can use Nakama's protocol
 	}
 	if err := os.CopyFS(w.dir, modules); err != nil {
 		return w, err

@@ -187,10 +187,8 @@ func (w *world) startDatabase(ctx context.Context) (args []string, err error) {
 		return nil, err
 	}
 	w.Env.Versions["database"] = "PostgreSQL"
-	// Keeping little chat history in memory forces reads from the archive. The API key is explicit
-	// because otherwise a node serves Nakama's protocol only to local clients.
-	return []string{"--database-url", w.database.URL(), "--chat-tail-bytes", "4KiB",
-		"--api-key", "defaultkey"}, nil
+	// Keeping little chat history in memory forces reads from the archive.
+	return []string{"--database-url", w.database.URL(), "--chat-tail-bytes", "4KiB"}, nil
 }
 
 // databaseKinds returns the database faults: an outage, and a restart that cuts all connections.

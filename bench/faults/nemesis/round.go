@@ -34,6 +34,7 @@ type round struct {
 	owners    [ownersEach]grid.ID
 	rooms     []*transcript
 	objectSet *objectSet
+	follows   followLoad
 	records   bool            // there is a database for objects and the chat archive
 	blockLoad *blockLoad      // nil without a database
 	news      *broadcastLoad  // nil without a database
@@ -92,6 +93,9 @@ func (r *round) allKeys() []string {
 
 func (r *round) open(ctx context.Context, w *world, c *crowd) (err error) {
 	r.guests = w.newCrowd()
+	if err := r.follows.open(ctx, w, r.guests, r.number); err != nil {
+		return err
+	}
 	if r.records {
 		if r.news, err = newBroadcastLoad(ctx, r.guests, c.savers[0], r.number); err != nil {
 			return err
@@ -164,6 +168,7 @@ func (r *round) leave(ctx context.Context) {
 	for _, s := range slices.Concat(r.members...) {
 		_ = s.room.Leave(ctx) // on an error, the presence ends with its session
 	}
+	r.follows.close()
 	r.guests.Close()
 	r.news = nil
 	r.members, r.matchLoad, r.blockLoad = nil, nil, nil
@@ -269,6 +274,7 @@ func (b *bench) checkTogether(ctx context.Context, r *round) (err error) {
 		b.found.add(r.news.check(ctx))
 	}
 	checks.Wait()
+	b.found.add(r.follows.check(ctx))
 	b.found.add(b.crowd.queue.check())
 	for _, v := range all {
 		b.found.add(v)
@@ -313,6 +319,7 @@ func (r *round) actors(c *crowd, w *watch) (all []actor) {
 		all = append(all, actor{turnName, 8 * pauseMax, d.act})
 	}
 	all = append(all, c.queue.actors()...)
+	all = append(all, actor{followName, 16 * pauseMax, r.follows.change})
 	if r.records {
 		all = append(all, actor{groupName, pauseMax, c.groupLoad.lead},
 			actor{broadcastName, 40 * pauseMax, r.news.send},

@@ -11,11 +11,13 @@ import (
 	"github.com/thronggrid/throng/grid/matchmaker"
 	"github.com/thronggrid/throng/grid/party"
 	"github.com/thronggrid/throng/grid/presence"
+	"github.com/thronggrid/throng/grid/presence/follow"
 	"github.com/thronggrid/throng/grid/script/job"
 	"github.com/thronggrid/throng/grid/session"
 	"github.com/thronggrid/throng/grid/tournament/catalog"
 	"github.com/thronggrid/throng/grid/turn"
 	"github.com/thronggrid/throng/netio/admin"
+	"github.com/thronggrid/throng/netio/nakama/envelope"
 	"github.com/thronggrid/throng/shard"
 	"github.com/thronggrid/throng/shard/forward"
 	"github.com/thronggrid/throng/shard/meta"
@@ -42,6 +44,9 @@ func ceilingsOf(s *admin.Sample, z *slot.Sizes) (all []admin.Ceiling) {
 	add("outbox_bytes", slot.OutboxBytesMax, z.FullestOutbox.Bytes)
 	add("board_records", leaderboard.BoardRecordsMax, fullest("records"))
 	add("stream_presences", presence.MembersMax, fullest("presences"))
+	add("nakama_room", envelope.PresencesMax, int64(s.Edge.Crowd))
+	add("status_changes", follow.RatedChanges, int64(s.Edge.Follows.Rate))
+	add("node_followers", follow.FollowersMax, int64(s.Edge.Follows.Followers))
 
 	add("accounts", account.RowsMax, max(fullest("accounts"), fullest("names")))
 	add("sessions", session.SessionsPerSlotMax, fullest("sessions"))

@@ -15,10 +15,11 @@ func (t *Tracker) pushed(key []byte, to grid.Audience, kind grid.Kind, body []by
 	case kind == presence.KindStatusChange:
 		t.changed(i, body)
 	case kind.ForGateways():
-	case t.gateway.Congested():
+	case t.gateway.Congested(), t.dataDebt > t.now+dataBurstCost.Microseconds():
 		t.stats.Skipped++
 	default: // data that was sent to the stream, for example by a script
-		t.send(i, to, kind, body)
+		followers := int64(t.send(i, to, kind, body))
+		t.dataDebt = max(t.dataDebt, t.now) + followers*followerCost.Microseconds()
 	}
 }
 

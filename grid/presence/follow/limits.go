@@ -10,6 +10,9 @@ const (
 	InboxBytesMax = 16 << 20
 	// ReplyBytesMax limits the statuses in the reply to one follow request.
 	ReplyBytesMax = 4 << 20
+	// RatedChanges is the number of status changes per second that a cluster is designed for. It is
+	// not enforced. Every node receives every change, so more nodes do not raise it.
+	RatedChanges = 250_000
 
 	queriesMax    = 8192  // queries in flight above which no request or refresh starts
 	heldMax       = 64    // changes of one user that wait for a read to finish
@@ -30,4 +33,7 @@ const (
 	eventCost    = burstCost / 32
 	followerCost = 5 * time.Microsecond
 	burstCost    = 50 * time.Millisecond
+	// Data that is sent to status streams has one debt for the whole node. Above dataBurstCost the
+	// data is dropped, so that it cannot crowd out status events.
+	dataBurstCost = time.Second
 )

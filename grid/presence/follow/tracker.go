@@ -32,6 +32,7 @@ type Tracker struct {
 		sync.Mutex
 		inbox
 		stats Stats
+		rate  rate
 	}
 
 	// The remaining fields belong to Run.
@@ -50,6 +51,7 @@ type Tracker struct {
 	stale     map[userID]struct{} // users to read again
 	due       []userID            // the stale users that the current refresh has yet to read
 	debts     map[userID]int64    // when each user's recent events are paid off, in µs
+	dataDebt  int64               // the same for all data that was sent to status streams
 	timerSet  bool                // the next refresh is scheduled
 	lost      slotSet             // slots that have lost pushes since the current scan began
 	scanSlots slotSet             // slots whose users the current scan marks as stale
@@ -84,8 +86,24 @@ type Stats struct {
 	Followers int    // connections that follow somebody
 	Follows   int    // pairs of a connection and a user that it follows
 	Users     int    // cached users
-	Pushes    uint64 // pushes received, for followed users or not
+	Rate      int    // pushes received in the last full second, for followed users or not
 	Skipped   uint64 // pushes dropped because of load; a read makes up for status changes
+}
+
+// rate counts pushes in the current second and the one before.
+type rate struct {
+	second        int64
+	current, last int
+}
+
+func (r *rate) add(micros int64, n int) {
+	switch second := micros / 1e6; {
+	case second == r.second+1:
+		*r = rate{second: second, last: r.current}
+	case second > r.second:
+		*r = rate{second: second}
+	}
+	r.current += n
 }
 
 // New returns a Tracker, which does nothing until Run is called. The open argument is
@@ -100,6 +118,8 @@ func New(open func(grid.Deliver) grid.ShardClient, g Gateway, c clock.Clock) *Tr
 func (t *Tracker) Stats() Stats {
 	t.mu.Lock()
 	defer t.mu.Unlock()
+	t.mu.rate.add(t.clock.Micros(), 0)
+	t.mu.stats.Rate = t.mu.rate.last
 	return t.mu.stats
 }
 
@@ -196,10 +216,10 @@ func (t *Tracker) turn() {
 func (t *Tracker) handleInbox() {
 	t.mu.Lock()
 	t.spare, t.mu.inbox = t.mu.inbox, t.spare
+	t.mu.rate.add(t.now, len(t.spare.pushes.Pushes)+int(t.spare.drops))
 	t.mu.Unlock()
 	in, e := &t.spare, &t.spare.pushes
 	t.lost.addAll(in.lost[:])
-	t.stats.Pushes += uint64(len(e.Pushes)) + in.drops
 	t.stats.Skipped += in.drops
 	for i := range e.Pushes {
 		p := &e.Pushes[i]

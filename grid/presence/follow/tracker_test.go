@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/chat"
 	"github.com/thronggrid/throng/grid/pack"
 	"github.com/thronggrid/throng/grid/presence"
 	"github.com/thronggrid/throng/grid/session"
@@ -137,6 +138,21 @@ func TestLostPushesAreMadeUp(t *testing.T) {
 	}
 }
 
+// TestDataFloodIsShed checks that a flood of data on a status stream is cut short, and does not delay status changes.
+func TestDataFloodIsShed(t *testing.T) {
+	w, star := newWorld(t), userN(0)
+	for conn := range uint64(2000) {
+		w.follow(conn, star)
+	}
+	for range 150 {
+		w.HandlePush(grid.StatusKey(nil, star), nil, chat.KindSignaled, nil)
+	}
+	w.set(star, 1, "here")
+	if w.release(&w.pushes); w.Stats().Skipped != 49 || w.views[0][star][1] != "here" {
+		t.Errorf("%+v, and a follower sees %v", w.Stats(), w.views[0])
+	}
+}
+
 func TestFollowLimit(t *testing.T) {
 	w := newWorld(t)
 	var users Users
@@ -200,4 +216,37 @@ func FuzzMessages(f *testing.F) {
 		w.run()
 		_ = w.store(w.users.find(ann), body)
 	})
+}
+
+// TestRate checks that the reported rate covers the last full second, and users without followers.
+func TestRate(t *testing.T) {
+	w := newWorld(t)
+	w.follow(1, userN(0))
+	for n := range 5 {
+		w.set(userN(n), 1, "here")
+	}
+	w.release(&w.pushes)
+	for second, want := range []int{0, 5, 0} {
+		if w.micros = int64(second) * 1e6; w.Stats().Rate != want {
+			t.Errorf("second %d: rate %d, want %d", second, w.Stats().Rate, want)
+		}
+	}
+}
+
+// BenchmarkUnfollowedChange measures the cost of a status change on a node where the user has no followers.
+func BenchmarkUnfollowedChange(b *testing.B) {
+	const followed = 100_000
+	w := newWorld(b)
+	for n := range followed {
+		w.Follow(uint64(n/20), Users{userN(n)}, func([]byte, error) {})
+	}
+	w.run()
+	key, body := []byte(nil), make([]byte, 64)
+	b.ReportAllocs()
+	for n := 0; b.Loop(); n++ {
+		key = grid.StatusKey(key[:0], userN(followed+n%followed))
+		if w.HandlePush(key, nil, presence.KindStatusChange, body); n%100 == 0 {
+			w.run()
+		}
+	}
 }

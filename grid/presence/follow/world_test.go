@@ -79,8 +79,10 @@ func (w *world) Ask(_ grid.Slot, _ grid.Level, kind grid.Kind, body []byte, ref 
 }
 
 // Send applies an event to the views, and checks that it continues from the state that they show.
-func (w *world) Send(conns []uint64, key []byte, _ grid.Audience, _ grid.Kind, body []byte) {
-	w.events++
+func (w *world) Send(conns []uint64, key []byte, _ grid.Audience, kind grid.Kind, body []byte) {
+	if w.events++; kind != presence.KindChanged {
+		return
+	}
 	e, err := presence.DecodeChangedEvent(new(pack.NewCursor(body)))
 	if err != nil {
 		w.t.Fatal(err)

@@ -60,6 +60,9 @@ func (f *FanOut) change(slot grid.Slot, key, body []byte) {
 	if err := e.Add(body); err != nil {
 		f.log.Error("failed to process a presence change", "error", err)
 	}
+	if exact {
+		f.noteSize(f.mu.translated[string(key)], int(e.Count()))
+	}
 	if single && e.Count() <= smallStreamMax {
 		e.singles++
 		f.pushChange(key, e)

@@ -70,3 +70,22 @@ func TestShortVisitsAreReported(t *testing.T) {
 		})
 	}
 }
+
+// Stats reports the size of a large room for as long as it has a member on another protocol.
+func TestCrowdIsReported(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		a := newAudience(t, 1)
+		defer a.close()
+		a.connect(a.loops[0], 1)
+		key, state := streamKey(1), presence.New()
+		a.fan.mu.translated[string(key)] = &translated{members: 1}
+		for i := range grid.SessionID(crowdMin + 5) {
+			a.changePresence(t, state, key, presence.KindEnter,
+				&presence.EnterRequest{Key: key, Session: i + 1, User: grid.ID{1}, HasStatus: true})
+		}
+		with := a.fan.Stats().Crowd
+		if a.fan.uncountTranslated(string(key)); with != crowdMin+5 || a.fan.Stats().Crowd != 0 {
+			t.Errorf("the crowd is %d and then %d, want %d and 0", with, a.fan.Stats().Crowd, crowdMin+5)
+		}
+	})
+}

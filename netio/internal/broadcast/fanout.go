@@ -55,8 +55,9 @@ type FanOut struct {
 		changes  changes
 		// translated holds the streams that have members on another protocol, such as Nakama's.
 		translated map[string]*translated
-		broken     []*translated // streams whose missed messages must be refetched
-		repairers  int           // number of goroutines that are refetching missed messages
+		crowds     map[*translated]int // the large ones among them, with their sizes
+		broken     []*translated       // streams whose missed messages must be refetched
+		repairers  int                 // number of goroutines that are refetching missed messages
 	}
 }
 
@@ -68,6 +69,7 @@ func NewFanOut(
 ) *FanOut {
 	f := &FanOut{origin: origin, log: log, history: history}
 	f.mu.translated = make(map[string]*translated)
+	f.mu.crowds = make(map[*translated]int)
 	f.share = min(BytesMax, s.ChokeBytes())
 	f.interest.sharedBits = loops > 64
 	f.mu.next, f.mu.held = newBatch(), newBatch()
@@ -319,6 +321,9 @@ type Stats struct {
 	Lost   uint64        // stream pushes dropped for all members
 	Active int           // broadcasts in progress
 	Waits  int           // streams with pending pushes
+	// Crowd is the size of the largest stream with a member on another protocol, or 0 if none has
+	// 100 visible presences.
+	Crowd int
 }
 
 // Stats returns the current broadcast statistics.
@@ -326,5 +331,6 @@ func (f *FanOut) Stats() Stats {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	return Stats{Took: f.took.Read(), Lost: f.lost.Load(), Active: len(f.mu.active),
-		Waits: len(f.mu.next.segments) + len(f.mu.held.segments) + len(f.mu.changes.byKey)}
+		Waits: len(f.mu.next.segments) + len(f.mu.held.segments) + len(f.mu.changes.byKey),
+		Crowd: f.largestCrowd()}
 }

@@ -26,6 +26,10 @@ type delivery struct {
 	translations []translation
 }
 
+// deliveriesTurn is how many recipients a loop serves per iteration. Each needs an output buffer,
+// so it stays below the number that a loop pools.
+const deliveriesTurn = 192
+
 // deliveryOverhead is the approximate size of a delivery without its recipients and content.
 const deliveryOverhead = 256
 
@@ -96,9 +100,9 @@ func (l *Loop) enqueueDelivery(d *delivery) {
 	}
 }
 
-// deliverSome serves up to writesTurn recipients of the tracker's pushes and replies.
+// deliverSome serves up to deliveriesTurn recipients of the tracker's pushes and replies.
 func (l *Loop) deliverSome() {
-	for n := 0; n < writesTurn && len(l.deliveries) > 0; n++ {
+	for n := 0; n < deliveriesTurn && len(l.deliveries) > 0; n++ {
 		d := l.deliveries[0]
 		k := l.Find(d.conns[0])
 		if d.conns = d.conns[1:]; len(d.conns) == 0 {

@@ -107,6 +107,7 @@ func (f *FanOut) uncountTranslated(key string) {
 	abandoned := x.members == 1 && x.hasGap()
 	if x.members--; x.members == 0 {
 		delete(f.mu.translated, key)
+		delete(f.mu.crowds, x)
 	}
 	if abandoned {
 		f.giveUp(x)
@@ -132,6 +133,7 @@ func (l *Loop) HandleEntered(body []byte) {
 	if x := f.mu.translated[string(e.Key)]; x != nil {
 		x.messages.begin(e.Last)
 		x.edits.begin(e.Change)
+		f.noteSize(x, e.Count)
 		if e.Count <= smallStreamMax {
 			f.pushChangesOf(e.Key) // the join may have arrived before the subscription
 		}

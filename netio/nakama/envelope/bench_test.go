@@ -40,7 +40,7 @@ func BenchmarkSend(b *testing.B) {
 	}
 	eachFormat(b, func(b *testing.B, format Format) {
 		lobby := string(grid.AppendKey(nil, grid.StreamRoom, "lobby"))
-		s := Socket{Format: format, streams: map[string]joined{lobby: {}}}
+		s := Socket{Format: format, streams: joinedStreams{{key: lobby}}}
 		message := text
 		if format == Protobuf {
 			message = binary

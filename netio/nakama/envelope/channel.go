@@ -58,8 +58,8 @@ type channel struct {
 	api.ChannelTarget
 }
 
-// presencesMax limits the presences listed in the reply to a join.
-const presencesMax = 1000
+// PresencesMax limits the presences listed in the reply to a join.
+const PresencesMax = 1000
 
 // The types of channels.
 const (
@@ -146,6 +146,6 @@ func (m *channelLeave) begin(*Socket) (_ *call, f *failure) {
 }
 
 func (m *channelLeave) answered(s *Socket, _ *pack.Cursor, _ *reply) ([]*call, bool, error) {
-	delete(s.streams, m.key)
+	s.streams.remove(m.key)
 	return nil, true, nil
 }

@@ -35,7 +35,7 @@ func (s *Socket) entered(text []byte, kind grid.Kind, in *pack.Cursor) []byte {
 	if err != nil {
 		return text
 	}
-	delete(s.streams, e.Key)
+	s.streams.remove(e.Key)
 	id, m := s.enters(e.Key)
 	if m == nil {
 		return text
@@ -60,8 +60,8 @@ const patience = 5 * time.Second
 // Overdue resumes the client messages that were already waiting for a join confirmation at the
 // previous check, assuming that the confirmation was lost. It implements conns.Translator.
 func (s *Socket) Overdue() {
-	now := time.Now()
-	if now.Sub(s.at) < patience {
+	now := time.Now().UnixNano()
+	if time.Duration(now-s.at).Abs() < patience {
 		return
 	}
 	s.at = now
@@ -87,7 +87,7 @@ type entry struct {
 
 // enter returns the call that joins the stream.
 func (e *entry) enter(s *Socket, status string, hidden bool) *call {
-	_, e.again = s.streams[e.key]
+	_, e.again = s.streams.find(e.key)
 	r := &session.TrackRequest{Key: e.key, Status: status, Hidden: hidden}
 	if grid.StreamKind(e.key[0]).Closed() {
 		return &call{kind: session.KindEnter, fields: r}
@@ -116,7 +116,7 @@ func (e *entry) take(in *pack.Cursor) (next []*call, done bool, err error) {
 		return nil, false, err
 	}
 	e.there = append(e.there, page.Members...)
-	if page.Next != 0 && len(e.there) < presencesMax {
+	if page.Next != 0 && len(e.there) < PresencesMax {
 		return e.list(page.Next), false, nil
 	}
 	return nil, true, nil
@@ -124,10 +124,8 @@ func (e *entry) take(in *pack.Cursor) (next []*call, done bool, err error) {
 
 // joined adds the stream, with its join options, to the socket's joined streams.
 func (e *entry) joined(s *Socket, how joined) {
-	if s.streams == nil {
-		s.streams = make(map[string]joined)
-	}
-	s.streams[e.key] = how
+	how.key = e.key
+	s.streams.put(how)
 }
 
 func (e *entry) awaits() []string {

@@ -90,7 +90,7 @@ func TestLostPush(t *testing.T) {
 	}
 	for i := range 3 {
 		if i == 2 {
-			s.at = s.at.Add(-patience)
+			s.at -= int64(patience)
 		}
 		ask(t, &s, `{"ping":{}}`)
 		f, _, err := wire.Next(s.AppendNext(nil), wire.FrameBytesMax)

@@ -204,7 +204,7 @@ func (m *matchLeave) begin(*Socket) (_ *call, f *failure) {
 }
 
 func (m *matchLeave) answered(s *Socket, _ *pack.Cursor, _ *reply) ([]*call, bool, error) {
-	delete(s.streams, m.key)
+	s.streams.remove(m.key)
 	return nil, true, nil
 }
 

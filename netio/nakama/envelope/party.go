@@ -66,7 +66,7 @@ type partyEnter struct {
 // enter reports whether the session is on the party's stream. If not, it marks the message as
 // waiting for the join confirmation.
 func (m *partyEnter) enter(s *Socket) bool {
-	if _, is := s.streams[party.Key(m.id)]; is {
+	if _, is := s.streams.find(party.Key(m.id)); is {
 		m.there = true
 	}
 	m.waits = !m.there
@@ -174,7 +174,7 @@ func (m *partyLeave) begin(*Socket) (*call, *failure) { return m.call(&party.Lea
 
 func (m *partyLeave) answered(s *Socket, _ *pack.Cursor, _ *reply) ([]*call, bool, error) {
 	if id, f := partyOf(m.ID); f == nil {
-		delete(s.streams, party.Key(id))
+		s.streams.remove(party.Key(id))
 	}
 	return nil, true, nil
 }

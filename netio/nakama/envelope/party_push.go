@@ -68,10 +68,7 @@ func (s *Socket) joinedParty(text []byte, in *pack.Cursor) []byte {
 	if err != nil {
 		return text
 	}
-	if s.streams == nil {
-		s.streams = make(map[string]joined)
-	}
-	s.streams[party.Key(p.ID)] = joined{}
+	s.streams.put(joined{key: party.Key(p.ID)})
 	if p.Size == 0 {
 		return text // the only member already knows the state
 	}

@@ -24,7 +24,7 @@ var errNotJoined = badInput("Must join channel before sending messages")
 
 func (m *messageSend) begin(s *Socket) (_ *call, f *failure) {
 	m.key, f = keyOf(m.Channel)
-	at, is := s.streams[m.key]
+	at, is := s.streams.find(m.key)
 	switch {
 	case f != nil:
 		return nil, f
@@ -132,7 +132,7 @@ func (m *messageUpdate) begin(s *Socket) (*call, *failure) {
 		return nil, f
 	}
 	if at := alias.BriefTime(s.User, m.seq); at != 0 {
-		if _, in := s.streams[m.key]; !in {
+		if _, in := s.streams.find(m.key); !in {
 			return nil, badInput("Must join channel before updating messages")
 		}
 		return m.relay(s, chat.SignalRequest{Key: m.key, Content: m.Content, Edits: at}), nil
@@ -173,7 +173,7 @@ func (m *messageRemove) begin(s *Socket) (*call, *failure) {
 		return nil, f
 	}
 	if at := alias.BriefTime(s.User, m.seq); at != 0 {
-		if _, in := s.streams[m.key]; !in {
+		if _, in := s.streams.find(m.key); !in {
 			return nil, badInput("Must join channel before removing messages")
 		}
 		r := chat.SignalRequest{Key: m.key, Content: "{}", Edits: at, Removes: true}

@@ -2,7 +2,6 @@ package envelope
 
 import (
 	"errors"
-	"time"
 
 	"github.com/thronggrid/throng/grid"
 	hooks "github.com/thronggrid/throng/grid/core/call"
@@ -34,9 +33,9 @@ var (
 
 // Socket is the conns.Translator for one Nakama connection.
 type Socket struct {
+	Username string
 	Format   Format
 	User     grid.ID
-	Username string
 	Shown    bool // the user appears online as soon as the socket opens
 	// Tracked is set if the node's follow.Tracker holds the socket's follows, which needs feature
 	// level 3.
@@ -48,10 +47,10 @@ type Socket struct {
 	Language string                              // passed to scripts; empty means English
 
 	session grid.SessionID
-	streams map[string]joined   // joined streams, by key
+	streams joinedStreams
 	last    uint32              // the latest request id
 	checked uint32              // the latest request id at the last check for lost pushes
-	at      time.Time           // time of the last check for lost pushes
+	at      int64               // time of the last check for lost pushes, in Unix ns
 	written uint64              // sequence number of the latest write
 	waiting map[uint32]*request // unanswered requests, by id
 	next    []byte              // follow-up request frames that wait to be served
@@ -68,11 +67,6 @@ type Socket struct {
 type heldCall struct {
 	id uint32
 	*call
-}
-
-// joined holds the options with which a stream was joined.
-type joined struct {
-	brief bool // the session's chat messages are not stored
 }
 
 var _ conns.Translator = (*Socket)(nil)
@@ -294,7 +288,7 @@ func (s *Socket) AppendFrame(text []byte, f wire.Frame) []byte {
 			return s.joinedParty(text, &in)
 		case party.KindEnded:
 			if e, err := party.DecodeEndedEvent(&in); err == nil {
-				delete(s.streams, party.Key(e.Party))
+				s.streams.remove(party.Key(e.Party))
 			}
 		}
 		return s.Format.AppendPush(text, f)

@@ -39,6 +39,8 @@ var mutants = []struct {
 		"TestSim", `is corrupt: the record .* is damaged`, ""},
 	{"mutant_replay", "pushes are sent again when the log is replayed",
 		"TestSim", `was pushed twice`, ""},
+	{"mutant_stalestatus", "followed users are not read again after pushes were lost",
+		"TestSim", `a follower shows stale statuses`, ""},
 	{"mutant_noticed", "others notice a shadow-banned player whose session was resumed",
 		"TestSim", `is shadow-banned`, ""},
 	{"mutant_idleboard", "a board returns from disk without its records",

@@ -46,6 +46,8 @@ type life struct {
 	ctx    context.Context // canceled when the process exits
 	end    context.CancelFunc
 
+	follower follower
+
 	matches *authoritative.Host // set before the process serves clients
 	at      *assembly.Node      // nil until the process is ready; guarded by node.mu
 	leaving atomic.Bool         // a graceful shutdown is in progress
@@ -143,6 +145,7 @@ func (n *node) open(l *life, o assembly.Options, err error) {
 	if n.now == l && err == nil {
 		l.at = at
 		n.hostMatches(l, at)
+		l.follower.start(n.w, l, at)
 		go n.supervise(l, at)
 		go n.match(l, at.LeadsSlot)
 		return
@@ -211,6 +214,7 @@ func (n *node) join(l *life, at *assembly.Node) error {
 	}
 	at.Forwarder.Listen(func(e *grid.Effects) {
 		all := pushesOf(e)
+		l.follower.handlePushes(all)
 		n.say(l.number, func() { w.pushes.deliver(n, all) })
 	})
 	return at.Cluster.Ready(l.ctx)
@@ -297,7 +301,7 @@ func (n *node) prepare(l *life) (o assembly.Options, err error) {
 		},
 		Peers:      func(*host.Host) (peer.Peers, error) { return l.on, nil },
 		Random:     n.w.dice,
-		PushesLost: func(func(grid.Slot) bool) { l.doubts.Add(1) },
+		PushesLost: l.pushesLost,
 	}, nil
 }
 

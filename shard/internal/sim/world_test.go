@@ -222,7 +222,7 @@ func (w *world) run() {
 	cycles := func() { w.failIf(!w.boardCycle.run(), "no board can be made and deleted in the healed world") }
 	for _, step := range []func(){w.removeMembers, w.settles, w.settleMembers, w.settleOutbox,
 		w.settlePresences, w.settleRooms, w.settleSignals, w.settleTickets, w.settleBoards,
-		w.settleAccounts, w.settleDuel, w.settleBouts, cycles, w.agrees} {
+		w.settleAccounts, w.settleDuel, w.settleBouts, w.settleFollowers, cycles, w.agrees} {
 		if w.failed() == nil { // each check depends on the earlier ones
 			step()
 		}
@@ -339,6 +339,7 @@ func (w *world) live() {
 	for i := range sweepers {
 		w.background.Go(func() { w.sweep(uint64(30 + i)) })
 	}
+	busy.Go(w.changeStatuses)
 	busy.Go(w.checkAges)
 	busy.Go(w.announce)
 	w.faults()

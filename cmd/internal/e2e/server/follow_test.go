@@ -39,7 +39,15 @@ func TestFollowingLogsNothing(t *testing.T) {
 	if n := commandsAt(4) - before; n != 0 {
 		t.Errorf("following logged %v commands", n)
 	}
+	holds := func(n float64) {
+		program.Eventually(t, fmt.Sprint(n, " follows"), func() bool {
+			v := program.Scrape(t, admin).Values
+			return v["throng_follows"] == n && v["throng_followed_users"] == n
+		})
+	}
+	holds(49)
 	program.Must(t, ann.Close())
+	holds(0)
 	if n := commandsAt(3) - before; n > 5 {
 		t.Errorf("closing logged %v commands", n)
 	}

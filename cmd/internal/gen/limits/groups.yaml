@@ -111,6 +111,7 @@ groups:
       - {limit: grid/presence/follow.FollowersMax, bounds: "realtime sockets of one node that follow users", hit: RESOURCE_EXHAUSTED}
       - {limit: grid/presence/follow.ReplyBytesMax, bounds: "statuses in the reply to one `status_follow`", hit: RESOURCE_EXHAUSTED}
       - {limit: grid/presence/follow.InboxBytesMax, bounds: "status changes that wait on a node; beyond it, the statuses are read again"}
+      - {limit: netio/nakama/envelope.PresencesMax, bounds: "presences in the reply to a join on the realtime socket", hit: the others are not listed}
       - {limit: netio/wire.StreamsMax, bounds: "streams listed in a welcome"}
       - {limit: grid/session.SpentPerUserMax, bounds: "used refresh tokens of one user that have not expired", hit: UNAUTHENTICATED}
       - {limit: grid/session.SpentPerSlotMax, bounds: "used refresh tokens of all users who share a slot", hit: UNAUTHENTICATED}

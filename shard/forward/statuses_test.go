@@ -1,0 +1,69 @@
+package forward
+
+import (
+	"slices"
+	"testing"
+
+	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/chat"
+	"github.com/thronggrid/throng/grid/presence"
+	"github.com/thronggrid/throng/shard/peer"
+)
+
+// TestStatusesReachEveryNode checks that a node without members on a status stream receives either each change or a
+// notice of the loss, that nothing is sent below feature level 3, and that frequent changes share messages.
+func TestStatusesReachEveryNode(t *testing.T) {
+	w, key, level := newWorld(1, 2), grid.StatusKey(nil, grid.ID{1}), uint64(2)
+	leader, slot := w.nodes[1], grid.SlotOf(key)
+	leader.options.Level = func() uint64 { return level }
+	var got []grid.Kind
+	w.nodes[2].Listen(func(e *grid.Effects) {
+		for _, p := range e.Pushes {
+			got = append(got, p.Kind)
+			if p.Kind == presence.KindStatusesLost && e.Of(p.Body)[slot/8] != 1<<(slot%8) {
+				t.Errorf("the notice does not name slot %d", slot)
+			}
+		}
+	})
+	link := func(s peer.State) { leader.watch(peer.Event{Node: grid.OriginOf(2, 1), State: s}) }
+	change := func() {
+		var e grid.Effects
+		pushStream(&e, string(key), presence.KindStatusChange, "change")
+		leader.Forward(&e)
+	}
+	receives := func(when string, n int, kind grid.Kind) {
+		if w.deliver(); !slices.Equal(got, slices.Repeat([]grid.Kind{kind}, n)) {
+			t.Errorf("%s: received %x, want %d of %x", when, got, n, kind)
+		}
+		got = nil
+	}
+
+	link(peer.Up)
+	if change(); w.sent != 0 {
+		t.Error("a message was sent at level 2")
+	}
+	level = 3
+	receives("after the upgrade", 1, presence.KindStatusesLost)
+
+	w.cut[[2]uint32{1, 2}] = true
+	change()
+	clear(w.cut)
+	receives("after a full send queue", 1, presence.KindStatusesLost)
+
+	link(peer.Down)
+	change()
+	link(peer.Up)
+	receives("after a reconnect", 1, presence.KindStatusesLost)
+
+	leader.Relay(slot, key, chat.KindSignaled, []byte("data"), true)
+	leader.Flush()
+	receives("after a signal", 1, chat.KindSignaled)
+
+	w.sent = 0
+	for range 1000 {
+		change()
+	}
+	if receives("after a burst", 1000, presence.KindStatusChange); w.sent > int(statusBurst/statusPause)+2 {
+		t.Errorf("1,000 changes took %d messages", w.sent)
+	}
+}
