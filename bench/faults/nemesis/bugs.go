@@ -24,6 +24,7 @@ func bugs() map[string]bug {
 	return map[string]bug{
 		"ack-early":    {"mutant_ackearly", []string{cutOff}},
 		"stale-status": {"mutant_stalestatus", []string{"paused"}},
+		forgetsEvicted: {"mutant_forgetevicted", []string{"killed"}},
 		"keep-matched": {"mutant_keepmatched", []string{"killed"}},
 		"lose-changes": {"mutant_losechanges", []string{addsShard, removesShard}},
 		"idle-board":   {"mutant_idleboard", []string{cutOff}},

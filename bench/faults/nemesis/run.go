@@ -83,13 +83,19 @@ func (o *Options) Run(ctx context.Context, r *runner.Runner) (err error) {
 
 func (b *bench) runRounds(ctx context.Context) error {
 	b.begin = time.Now()
+	if b.options.Break == forgetsEvicted {
+		return b.noteFinding(ctx, b.evictionRound(ctx))
+	}
 	length := time.Duration(b.options.Minutes * float64(time.Minute))
 	for n := 1; time.Since(b.begin) < length && !b.bad(); n++ {
 		if err := b.noteFinding(ctx, b.round(ctx, n)); err != nil {
 			return err
 		}
 	}
-	return nil
+	if b.options.Minutes < evictionMinutes || b.bad() {
+		return nil
+	}
+	return b.noteFinding(ctx, b.evictionRound(ctx))
 }
 
 // noteFinding records an unexpected reply, a node failure or a failed admin command for the report.

@@ -86,6 +86,24 @@ func post(
 		return nil, err
 	}
 	r.Header.Set("Authorization", authorization)
+	return roundTrip(c, r)
+}
+
+// CallOnce sends an operation to a node as the backend, in JSON and with an idempotency key.
+func (c *Crowd) CallOnce(ctx context.Context, node int, op, key, body string) error {
+	r, err := http.NewRequestWithContext(ctx, http.MethodPost, c.url(node)+"/v2/op/"+op,
+		strings.NewReader(body))
+	if err != nil {
+		return err
+	}
+	r.Header.Set("Authorization", "Bearer "+c.serverKey)
+	r.Header.Set("Idempotency-Key", key)
+	_, err = roundTrip(&c.web, r)
+	return err
+}
+
+// roundTrip sends an HTTP request, and returns the response body or a *fault.Error.
+func roundTrip(c *http.Client, r *http.Request) (answer []byte, err error) {
 	a, err := c.Do(r)
 	if err != nil {
 		return nil, noAnswer(err)

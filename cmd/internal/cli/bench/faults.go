@@ -170,7 +170,8 @@ func newNemesis() *cobra.Command {
 			"stale-status leaves followers with old statuses after a fault, "+
 			"ack-early replies before a majority has the write, lose-changes "+
 			"migrates slots without their last changes, play-twice counts a retried move as a "+
-			"new turn, keep-matched matches a ticket again after a failover")
+			"new turn, keep-matched matches a ticket again after a failover, forget-evicted "+
+			"applies a retry again after its request id was evicted")
 	c.Flags().StringVar(&o.Keep, "keep", "", "`directory` for the nodes' logs and, after a "+
 		"failed check, their diagnostics and data (default: keep nothing)")
 	c.check(func() error {
