@@ -186,7 +186,7 @@ func (h *httpConn) recycle() {
 	h.releaseForwarded()
 	h.Reset()
 	*h = httpConn{Exchange: h.Exchange}
-	if len(l.http.unused) < buffersMax {
+	if len(l.http.unused) < pooledHTTPMax {
 		l.http.unused = append(l.http.unused, h)
 	}
 }

@@ -20,8 +20,9 @@ const (
 	graceTicks       = 20
 	ticksPerHello    = 100                    // a tick lasts HelloTimeout / ticksPerHello
 	flushBytes       = 64 << 10               // output size that triggers an early flush
-	bufferBytes      = 4 << 10                // initial output buffer size
-	buffersMax       = 256                    // output buffers pooled per loop
+	bufferBytes      = 512                    // initial output buffer size
+	pooledBytesMax   = 4 << 20                // total size of the output buffers pooled per loop
+	pooledHTTPMax    = 256                    // HTTP request states pooled per loop
 	resultsTurn      = 32                     // worker results handled per loop iteration
 	stalledTurn      = 1024                   // slow readers checked per loop iteration
 	chokedPause      = 2 * time.Millisecond   // interval between checks of slow readers

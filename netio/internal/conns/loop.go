@@ -53,6 +53,8 @@ type Loop struct {
 	traffic traffic     // frames and bytes transferred in the current event
 	dirty   []*Conn     // connections to flush at the end of this event
 	buffers []*outgoing // unused output buffers, kept for reuse
+	// pooledBytes is the total capacity of the unused output buffers.
+	pooledBytes int
 	// gathered is scratch space for pushes to a connection that has no output buffer.
 	gathered []byte
 	response []byte                       // scratch space for WebSocket handshake responses

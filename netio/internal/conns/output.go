@@ -22,6 +22,7 @@ func (k *Conn) begin() {
 	}
 	if n := len(l.buffers); n > 0 {
 		k.out, l.buffers = l.buffers[n-1], l.buffers[:n-1]
+		l.pooledBytes -= cap(k.out.frames)
 	} else {
 		k.out = &outgoing{frames: make([]byte, 0, bufferBytes)}
 	}
@@ -131,7 +132,8 @@ func (k *Conn) writePushes() {
 // release returns k's output buffer to the loop's pool.
 func (k *Conn) release() {
 	l := k.loop
-	if o := k.out; o != nil && cap(o.frames) <= flushBytes && len(l.buffers) < buffersMax {
+	if o := k.out; o != nil && cap(o.frames) <= flushBytes && l.pooledBytes < pooledBytesMax {
+		l.pooledBytes += cap(o.frames)
 		o.frames = o.frames[:0]
 		l.buffers = append(l.buffers, o)
 	}
