@@ -193,11 +193,15 @@ func TestTokens(t *testing.T) {
 	again()
 }
 
-// TestHashesMax checks that a request to set a password is rejected, rather than queued, when too many passwords are
-// already being hashed.
-func TestHashesMax(t *testing.T) {
-	k := handlers{hashes: make(chan struct{}, 1)}
-	k.hashes <- struct{}{}
+// overloaded refuses every password hash.
+type overloaded struct{ grid.Calls }
+
+func (overloaded) Random([]byte)                        {}
+func (overloaded) Compute(context.Context, func()) bool { return false }
+
+// A request to set a password gets a retryable error when too many passwords are already being hashed.
+func TestHashRefused(t *testing.T) {
+	k := handlers{Client: &Client{Calls: overloaded{}}}
 	if _, err := k.hashNew(t.Context(), "correct horse"); err != errBusy {
 		t.Errorf("%v, want %v", err, errBusy)
 	}
