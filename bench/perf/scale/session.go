@@ -79,6 +79,10 @@ func (s *session) act(due time.Time) {
 	if !s.joined {
 		return // the player has just left
 	}
+	if lane := &s.lanes[s.number%len(s.lanes)]; s.AllFeatures {
+		lane.Lock()
+		defer lane.Unlock()
+	}
 	ctx, cancel := context.WithTimeout(s.ctx, requestTimeout)
 	defer cancel()
 	a, n := s.nextAction(), int(s.lastWrite.Add(1))

@@ -1,7 +1,6 @@
 package scale
 
 import (
-	"cmp"
 	"context"
 	_ "embed" // for soak.lua
 	"fmt"
@@ -69,24 +68,23 @@ func (b *bench) soak(ctx context.Context, length time.Duration) error {
 		return err
 	}
 	var samples []sample
-	var failed error
-	began, next := b.usage(), time.Duration(0)
-	_, err := b.phase(ctx, "play", order{Sessions: b.Sessions, Play: true}, func(now status) bool {
-		s := sample{at: time.Since(began.at), departed: float64(now.Stats.Left)}
-		if s.at >= min(next, length) {
-			failed = b.sample(ctx, &s)
-			samples, next = append(samples, s), s.at+sampleEvery
+	began := b.usage()
+	for left := max(length, 1); left > 0; left = length - time.Since(began.at) {
+		// Players pause for each sample, because whatever the server allocates during a garbage
+		// collection counts as live.
+		if _, err := b.play(ctx, b.Sessions, min(left, sampleEvery)); err != nil {
+			return err
 		}
-		return s.at >= length || failed != nil
-	})
-	if err = cmp.Or(failed, err); err != nil {
-		return err
+		s := sample{at: time.Since(began.at), departed: float64(b.total.Left)}
+		if err := b.sample(ctx, &s); err != nil {
+			return err
+		}
+		samples = append(samples, s)
 	}
 	b.Metric("server CPU", b.usage().cores(began), "cores")
 	b.Metric("peak RSS", b.usage().peak/(1<<20), "MiB")
 	judge(b.Report, samples)
-	_, err = b.fill(ctx, "play", b.Sessions)
-	return err
+	return nil
 }
 
 var stateMetric = regexp.MustCompile(`(?m)^throng_state_memory_bytes\{kind="(\w+)"\} (\S+)$`)

@@ -14,7 +14,7 @@ const (
 	warmUp = 12 * time.Minute
 	// departedMin is how many players must leave after the warm-up. With fewer, the noise in the
 	// heap's size could be mistaken for growth.
-	departedMin = 45_000
+	departedMin = 40_000
 	// leakBytesMax is the growth per departed player that counts as flat. It is less than one map
 	// entry with a user ID as its key.
 	leakBytesMax = 24

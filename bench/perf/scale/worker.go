@@ -61,6 +61,9 @@ type worker struct {
 	dialers []player.Dialer // one per node
 
 	online, pending, lastWrite atomic.Int64
+	// lanes limits a soak's concurrent actions. After a stall, a burst of them would fill the
+	// server's pools, which would look like a leak.
+	lanes [16]sync.Mutex
 
 	mu         sync.Mutex
 	order      order
