@@ -2,7 +2,9 @@ package overload
 
 import (
 	"context"
+	"fmt"
 	"net"
+	"slices"
 	"sync"
 	"time"
 
@@ -17,7 +19,10 @@ const (
 )
 
 // probe makes one request that needs neither the database, the shop nor a password hash.
-type probe func() error
+type probe struct {
+	name string
+	send func() error
+}
 
 // openProbes prepares the unrelated requests, over HTTP and on both socket protocols.
 func (b *bench) openProbes(ctx context.Context) error {
@@ -29,37 +34,51 @@ func (b *bench) openProbes(ctx context.Context) error {
 		return err
 	}
 	b.Go(func() { talker.Listen(ctx, func(string) {}) })
-	socket, err := b.Players.Socket(ctx, 0, name+"-socket", player.Shown)
+	ping, err := b.onSocket(ctx, "-pinger", player.Ping)
 	if err != nil {
 		return err
 	}
-	b.Cleanup(socket.Close)
-	var turn sync.Mutex
-	onSocket := func(ask func(net.Conn) error) probe {
-		return func() error {
-			turn.Lock()
-			defer turn.Unlock()
-			return load.Within(ctx, socket, replyTimeout, func() error { return ask(socket) })
-		}
+	join, err := b.onSocket(ctx, "-joiner",
+		func(c net.Conn) error { return player.JoinChannel(c, player.RoomChannel, name) })
+	if err != nil {
+		return err
 	}
-	overHTTP := func(method, path, body string) probe {
+	overHTTP := func(method, path, body string) func() error {
 		return func() error {
 			_, err := b.call(ctx, players-1, method, path, body)
 			return err
 		}
 	}
 	b.probes = []probe{
-		overHTTP("POST", "account/authenticate/device", `{"id":"overload-device"}`),
-		onSocket(player.Ping),
-		overHTTP("GET", "leaderboard/"+name+"?limit=10", ""),
-		overHTTP("POST", "rpc/echo?unwrap", "{}"),
-		onSocket(func(c net.Conn) error { return player.JoinChannel(c, player.RoomChannel, name) }),
-		func() error {
+		{"login", overHTTP("POST", "account/authenticate/device", `{"id":"overload-device"}`)},
+		{"ping", ping},
+		{"board", overHTTP("GET", "leaderboard/"+name+"?limit=10", "")},
+		{"function", overHTTP("POST", "rpc/echo?unwrap", "{}")},
+		{"join", join},
+		{"chat", func() error {
 			_, _, err := talker.Say(ctx, "hello")
 			return err
-		},
+		}},
 	}
 	return b.probe(ctx, b.long/20).firstError() // warms up
+}
+
+// onSocket opens a Nakama socket for a new player. It returns a function that makes a request on
+// the socket, one at a time.
+func (b *bench) onSocket(
+	ctx context.Context, suffix string, ask func(net.Conn) error,
+) (func() error, error) {
+	socket, err := b.Players.Socket(ctx, 0, name+suffix, player.Shown)
+	if err != nil {
+		return nil, err
+	}
+	b.Cleanup(socket.Close)
+	var turn sync.Mutex
+	return func() error {
+		turn.Lock()
+		defer turn.Unlock()
+		return load.Within(ctx, socket, replyTimeout, func() error { return ask(socket) })
+	}, nil
 }
 
 // newcomer creates an account, joins a room that does not exist yet, and sends a message.
@@ -75,9 +94,19 @@ func (b *bench) newcomer(ctx context.Context) error {
 func (b *bench) probe(ctx context.Context, long time.Duration) *tally {
 	return offer(ctx, probeRate, long, func(i int) outcome {
 		began := time.Now()
-		err := b.probes[i%len(b.probes)]()
-		return outcome{took: time.Since(began), err: err}
+		err := b.probes[i%len(b.probes)].send()
+		return outcome{request{serial: int64(i)}, time.Since(began), err}
 	})
+}
+
+// byProbe formats the latencies of unrelated requests, separately for each kind.
+func (b *bench) byProbe(t *tally) (text string) {
+	for i, p := range b.probes {
+		own := slices.DeleteFunc(slices.Clone(t.served),
+			func(o outcome) bool { return int(o.serial)%len(b.probes) != i })
+		text += fmt.Sprintf(" %s %.1f/%.1f", p.name, millis(own, 50), millis(own, 99))
+	}
+	return text
 }
 
 // beside runs a load that lasts for b.long. It reports how unrelated requests and the admin port
@@ -99,6 +128,8 @@ func (b *bench) beside(ctx context.Context, phase string, run func()) {
 	})
 	run()
 	all.Wait()
+	b.Logf("%s: p50/p99 in ms when idle:%s", phase, b.byProbe(before))
+	b.Logf("%s: p50/p99 in ms under load:%s", phase, b.byProbe(during))
 	baseline, p99 := millis(before.served, 99), millis(during.served, 99)
 	b.Metric(phase+", unrelated p99 when idle", baseline, "ms")
 	b.Metric(phase+", unrelated p99", p99, "ms")

@@ -75,7 +75,8 @@ func (o *Options) Run(ctx context.Context, r *runner.Runner) error {
 
 // start starts the database, the shop and the server, and logs the players in.
 func (b *bench) start(ctx context.Context, o *Options) error {
-	db, err := b.StartPostgres(ctx)
+	// A real database has its own disk. Here its syncs would delay the server's.
+	db, err := b.StartPostgres(ctx, "fsync=off")
 	if err != nil {
 		return err
 	}
