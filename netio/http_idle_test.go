@@ -36,7 +36,7 @@ func serveHTTP(t *testing.T, secured bool, change func(*Options)) *httpServer {
 				w.WriteHeader(http.StatusBadRequest)
 			case r.URL.Path == "/v2/rpc/slow":
 				<-released.Done()
-			case r.URL.Path == "/v2/large":
+			case r.URL.Path == "/v2/large", r.URL.RawQuery == "large":
 				w.Write(make([]byte, largeBytes))
 			case r.URL.Path == "/v2/panic":
 				panic("a fault")

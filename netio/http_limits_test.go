@@ -30,7 +30,8 @@ func TestHTTPRequestQuota(t *testing.T) {
 	}
 	s.until("the handlers run", func() bool { return s.Stats().HTTPRequests == share })
 	c := s.send(proxyLine("1") + slow)
-	if r := s.expect(c, 503); r.Header.Get("Retry-After") == "" {
+	if r := s.expect(c, 503); r.Header.Get("Retry-After") == "" ||
+		r.Header.Get("Access-Control-Expose-Headers") != "Retry-After" {
 		t.Errorf("the refusal has the headers %v", r.Header)
 	}
 	io.WriteString(c, getRequest("/healthcheck")+slow+getRequest("/v2/rpc/fast"))
@@ -65,6 +66,12 @@ func TestHTTPOutputQuota(t *testing.T) {
 		s.until("the response waits", func() bool { return s.Stats().HTTPBytes >= held+largeBytes })
 	}
 	s.expect(s.send(proxyLine("1")+large+getRequest("/v2/")), 429, 200)
+	for route, status := range map[string]int{"POST /v2/storage": 429, "PUT /v2/storage": 409, "GET /v2/rpc/buy": 409} {
+		r := s.expect(s.send(proxyLine("1")+route+"?large HTTP/1.1\r\nHost: a\r\n\r\n"), status)
+		if retry := r.Header.Get("Retry-After"); (retry != "") != (status == 429) {
+			t.Errorf("%s: Retry-After is %q, but only reads may be repeated", route, retry)
+		}
+	}
 	s.expect(s.send(proxyLine("2")+large), 200)
 	s.expect(unread, 200)
 	s.expect(s.send(proxyLine("1")+large), 200)

@@ -39,14 +39,19 @@ func (s *Server) HTTPUsage() (requests, bytes int) {
 	return s.http.requests.usage(), s.http.input.usage() + s.http.output.usage()
 }
 
-// routeOf returns the first three segments of a path, such as /v2/rpc/buy. The result is in lower
+// routeOf returns the first three segments of a path, such as /v2/rpc/buy. Account paths keep a
+// fourth, so that a slow login method cannot use up the share of the others. The result is in lower
 // case, because function names are case-insensitive.
 func routeOf(path string) string {
+	segments := 3
+	if strings.HasPrefix(path, "/v2/account/") {
+		segments++
+	}
 	for i, slashes := 0, 0; i < len(path); i++ {
 		if path[i] != '/' {
 			continue
 		}
-		if slashes++; slashes > 3 {
+		if slashes++; slashes > segments {
 			path = path[:i]
 		}
 	}
@@ -105,7 +110,7 @@ func (h *httpConn) claimOutput(n int) bool {
 	return h.conn.loop.server.http.output.replace(&h.output, claim{amount: n, network: h.network})
 }
 
-// shed replaces the response with a retryable error.
+// shed replaces the response with an overload error.
 func (h *httpConn) shed(code fault.Code, text string) {
 	h.conn.loop.Counts.HTTPShed.Add(1)
 	h.Shed(code, text)

@@ -1,7 +1,9 @@
 package conns
 
 import (
+	"net/http"
 	"slices"
+	"strings"
 
 	"github.com/thronggrid/throng/grid/fault"
 )
@@ -59,8 +61,7 @@ func (h *httpConn) respond() {
 		h.DropInput()
 	}
 	if b := h.ResponseBody(); len(b) > smallHTTPBytes && !h.claimOutput(cap(b)) {
-		// The handler has run, so avoid status 503, after which some SDKs repeat the request.
-		h.shed(fault.ResourceExhausted, "too many large responses are pending; retry shortly")
+		h.dropResponse()
 	}
 	body := h.ResponseBody()
 	n := min(len(body), flushBytes)
@@ -69,6 +70,26 @@ func (h *httpConn) respond() {
 	if k.writeHTTP(l.http.scratch) {
 		h.send()
 	}
+}
+
+// dropResponse replaces a response that does not fit into the output quota with an error. The
+// handler has run, so the error suggests a retry only if the request was a read.
+func (h *httpConn) dropResponse() {
+	const cause = "too many large responses are pending; "
+	if isRead(h.Request) {
+		h.shed(fault.ResourceExhausted, cause+"retry shortly")
+	} else {
+		h.shed(fault.Aborted, cause+"the request has run, so check its effect before repeating it")
+	}
+}
+
+// isRead reports whether a request is known to be safe to repeat. In Nakama's API, a function may
+// write even if it is called with GET, and storage objects are read with POST.
+func isRead(r *http.Request) bool {
+	if r.Method == http.MethodGet {
+		return !strings.HasPrefix(r.URL.Path, "/v2/rpc/")
+	}
+	return r.Method == http.MethodPost && r.URL.Path == "/v2/storage"
 }
 
 // resumeResponse continues sending k's response, if it has one.

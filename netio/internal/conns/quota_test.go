@@ -37,6 +37,7 @@ func TestQuotaShares(t *testing.T) {
 func TestRouteOf(t *testing.T) {
 	for path, want := range map[string]string{
 		"/": "/", "/v2/rpc/Buy": "/v2/rpc/buy", "/v2/storage/saves/ann/x": "/v2/storage/saves",
+		"/v2/account/authenticate/email/x": "/v2/account/authenticate/email",
 	} {
 		if got := routeOf(path); got != want {
 			t.Errorf("%s: %s", path, got)

@@ -113,12 +113,16 @@ func (x *Exchange) Reject(status int, text string) Step {
 	return Rejected
 }
 
-// Shed replaces the response with a retryable error in the JSON format of Nakama's API. The text
-// must be printable ASCII. The connection stays open, because reconnecting would add to the load.
+// Shed replaces the response with an error in the JSON format of Nakama's API. It asks for a retry
+// unless the code is fault.Aborted. The text must be printable ASCII. The connection stays open,
+// because reconnecting would add to the load.
 func (x *Exchange) Shed(code fault.Code, text string) {
 	w := &x.response
 	w.reset()
-	w.header.Set("Retry-After", "1")
+	if code != fault.Aborted {
+		w.header.Set("Retry-After", "1")
+		w.header.Set("Access-Control-Expose-Headers", "Retry-After")
+	}
 	w.header.Set("Content-Type", "application/json")
 	w.header.Set("Access-Control-Allow-Origin", "*")
 	w.WriteHeader(code.HTTP())
