@@ -20,6 +20,8 @@ type Effects struct {
 	Comes, Arrived bool
 	// Events collects events for the event stream. It is nil if the event stream is disabled.
 	Events *event.Batch
+	// Miss is set if the latest command needed an evicted object; see Turn.Missed.
+	Miss *Miss
 
 	start int
 }

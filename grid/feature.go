@@ -78,6 +78,7 @@ type Feature struct {
 // Archived holds the Feature fields that configure a message archive.
 type Archived struct {
 	Table       *record.Table
+	Others      []*record.Table // further tables that the archive uses
 	OpenArchive func(record.Store) Archive
 	OnlyStored  func(context.Context, Services) (string, error)
 	Recover     func(context.Context, record.Store, func(Slot) State) error
@@ -85,7 +86,7 @@ type Archived struct {
 
 // ArchivedIn returns a copy of f with the archive's table and functions added.
 func (f Feature) ArchivedIn(a Archived) Feature {
-	f.Tables = append(slices.Clip(f.Tables), a.Table)
+	f.Tables = slices.Concat(f.Tables, []*record.Table{a.Table}, a.Others)
 	f.OpenArchive, f.OnlyStored, f.Recover = a.OpenArchive, a.OnlyStored, a.Recover
 	return f
 }

@@ -88,7 +88,8 @@ type PersonalState interface {
 	DeleteUser(t *Turn, user ID)
 }
 
-// Done is a command that notifies an ArchivedState that its rows have been stored in the archive.
+// Done is a command that a node sends to a state after using the archive, for example to notify an
+// ArchivedState that its rows have been stored.
 type Done struct {
 	Kind Kind
 	Body []byte

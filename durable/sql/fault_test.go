@@ -105,10 +105,10 @@ func TestEachTransactionCountsOnce(t *testing.T) {
 func TestMessagesThroughFaults(t *testing.T) {
 	server := postgres.Start(t)
 	home := server.Empty(t)
-	direct := history.New(mustOpen(t, home, 1, history.Table))
+	direct := history.New(mustOpen(t, home, 1, history.Table, history.Revisions))
 	p, through := postgres.NewProxy(t, home)
 	p.Up(t)
-	archive := history.New(mustOpen(t, through, 1, history.Table))
+	archive := history.New(mustOpen(t, through, 1, history.Table, history.Revisions))
 	p.Cuts.Store(5)
 	const archivers, rounds, each = 4, 5, 200
 	room := func(a int) string { return string(grid.AppendKey(nil, grid.StreamRoom, fmt.Sprint("room ", a))) }

@@ -8,7 +8,7 @@ import (
 	"github.com/thronggrid/throng/grid/fault"
 )
 
-// deletionsMax limits concurrent user deletions per node. Each deletion may scan all chat messages,
+// deletionsMax limits concurrent user deletions per node. Each deletion queries every slot,
 // and blocks one of the node's request workers while it does.
 const deletionsMax = 8
 

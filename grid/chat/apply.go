@@ -1,6 +1,7 @@
 package chat
 
 import (
+	"cmp"
 	"time"
 
 	"github.com/thronggrid/throng/grid"
@@ -71,6 +72,12 @@ func (c *Channels) apply(
 			return out, err
 		}
 		return c.archived(t, &r, out)
+	case kindEvict:
+		return c.evict(t, in, n, out)
+	case kindRecall:
+		return c.recall(t, in, out)
+	case kindLoad:
+		return c.load(t, in, out)
 	}
 	return out, grid.NoCommand(unknownCommand, kind)
 }
@@ -82,6 +89,9 @@ func (c *Channels) send(t *grid.Turn, r *sendCommand, out []byte) ([]byte, error
 	}
 	x, found := c.byKey.Get(pack.View(r.key))
 	switch {
+	case !found && c.MayBeEvicted(r.key) && c.byKey.Len() < ChannelsPerSlotMax:
+		r.server = true // skip the membership check next time, in case the sender leaves meanwhile
+		return out, c.miss(t, loadRequest{key: r.key, keep: r.keep}, r.append(nil))
 	case !found && r.channelLimit > 0:
 		return out, grid.ChannelsBound.Exceeded(fault.ResourceExhausted,
 			r.channelLimit+1, r.channelLimit)
@@ -103,6 +113,7 @@ func (c *Channels) send(t *grid.Turn, r *sendCommand, out []byte) ([]byte, error
 		Note: r.note, Names: r.names, Shadowed: r.shadowed}
 	message := m.encode()
 	x.tail.push(c.gen, message)
+	c.senders.add(message, 1)
 	x.last++
 	emitSent(t, r.key, &m)
 	c.finish(t, x, r.archive)
@@ -141,6 +152,7 @@ func (c *Channels) checkNewKey(key []byte) error {
 // archiving. It then drops old messages from memory, and updates the slot's size totals and its
 // list of unarchived channels.
 func (c *Channels) finish(t *grid.Turn, x *channel, archive bool) {
+	x.used = t.Stamp
 	if archive {
 		x.wantArchived()
 	}
@@ -159,6 +171,10 @@ func pushMessage(t *grid.Turn, key []byte, kind grid.Kind, message []byte) {
 
 func (c *Channels) change(t *grid.Turn, r *changeCommand, out []byte) ([]byte, error) {
 	x, found := c.byKey.Get(pack.View(r.key))
+	if r.archive && (c.MayBeEvicted(r.key) || found && x.dropped(r.seq)) {
+		need := loadRequest{key: r.key, keep: cmp.Or(r.keep, TailBytes), whole: true}
+		return out, c.miss(t, need, r.append(nil))
+	}
 	if !found || r.seq == 0 || r.seq > x.last {
 		return out, fault.New(fault.NotFound, "the room has no message %d: was it sent?", r.seq)
 	}
@@ -267,6 +283,9 @@ func (c *Channels) archived(
 	t *grid.Turn, r *ArchivedRequest, out []byte,
 ) ([]byte, error) {
 	x, found := c.byKey.Get(r.Key)
+	if !found && c.MayBeEvicted([]byte(r.Key)) {
+		return pack.AppendArray(out, 0), nil // a late duplicate
+	}
 	if !found || r.Seq > x.last || r.Change > x.changes {
 		return out, fault.New(fault.InvalidArgument,
 			"message %d and change %d cannot be archived: the channel has not given them out",

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/core/clock"
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/pack"
 )
@@ -41,7 +42,10 @@ func readRows(in *pack.Cursor) [][]byte {
 }
 
 // completer adds archived messages to history pages that a slot could not fill from memory.
-type completer struct{ archive grid.Archive }
+type completer struct {
+	archive grid.Archive
+	clock   clock.Clock // may be nil
+}
 
 // history completes a chat.history reply with messages from the archive. It implements
 // grid.Op.Complete.
@@ -52,7 +56,12 @@ func (c completer) history(body, partial, out []byte) ([]byte, error) {
 		return out, fault.Of(err)
 	}
 	var p partialPage
-	if err := p.decode(partial); err != nil {
+	if string(partial) == evictedReply {
+		var err error
+		if p, err = c.evictedPage(&q); err != nil {
+			return out, err
+		}
+	} else if err := p.decode(partial); err != nil {
 		return out, fault.New(fault.Internal, "decode partial history page: %v", err)
 	}
 	rows, err := c.page(&q, &p)

@@ -9,8 +9,9 @@ import (
 
 // Channels is the state of all channels of one slot.
 type Channels struct {
-	gen   uint64 // the current copy-on-write generation; Clone increments it
-	byKey btree.Map[string, *channel]
+	gen       uint64 // the current copy-on-write generation; Clone increments it
+	byKey     btree.Map[string, *channel]
+	evictions evictions
 
 	// The remaining fields are not stored in snapshots. All except lastArchived are derived from
 	// the channels. lastArchived is safe to lose, because it only picks the channel to archive
@@ -18,6 +19,7 @@ type Channels struct {
 	unarchived   btree.Set[string] // the keys of channels with something to archive
 	lastArchived string            // the key of the channel that was last archived
 	sums         sums              // total size of all channels
+	senders      senders
 }
 
 // channel is the state of one chat channel. It always holds at least one message, and channel.last
@@ -29,6 +31,12 @@ type channel struct {
 	tail    tail
 	keep    int    // bytes of recent messages to keep in memory; set by each send
 	changes uint64 // number of message updates and removals so far
+	// shrunk is set if the tail is shorter than usual, because the channel was idle. An edit of one
+	// of the dropped messages loads them again.
+	shrunk bool
+	// used is the logical time of the latest change or load. It only helps the leader to choose
+	// idle channels, so it is not stored in snapshots and Apply must not read it.
+	used int64
 
 	messages progress // how far new messages have been archived
 	changed  progress // how far updates and removals have been archived
@@ -50,14 +58,14 @@ func (m progress) pending() bool { return m.wanted > m.done }
 // New returns the state of a slot without channels.
 func New() *Channels { return &Channels{gen: 1} }
 
-// Len returns the number of channels.
+// Len returns the number of channels in memory.
 func (c *Channels) Len() int { return c.byKey.Len() }
 
 // Clone returns an immutable copy of the slot's channels in constant time. The copy supports only
 // Encode, which may run on any goroutine while the original changes. Afterwards, the original
 // copies shared data before modifying it. The caller must have exclusive access to c.
 func (c *Channels) Clone() *Channels {
-	frozen := &Channels{gen: c.gen, byKey: *c.byKey.Copy()}
+	frozen := &Channels{gen: c.gen, byKey: *c.byKey.Copy(), evictions: c.evictions}
 	c.gen++
 	return frozen
 }
@@ -98,6 +106,7 @@ func (x *channel) needed() bool {
 // no archive; unarchived messages are then dropped too, and are lost.
 func (c *Channels) trim(t *grid.Turn, x *channel, force bool) {
 	for n := x.tail.len(); n > 1 && (n > TailMessages || x.tail.bytes > x.keep); n-- {
+		x.shrunk = false // the tail is full
 		if x.needed() {
 			if !force {
 				x.tail.spill(c.gen, x.keep, t.Swap)
@@ -105,8 +114,14 @@ func (c *Channels) trim(t *grid.Turn, x *channel, force bool) {
 			}
 			x.messages.done = max(x.messages.done, x.first())
 		}
-		x.tail.pop(c.gen)
+		c.pop(x)
 	}
+}
+
+// pop drops a channel's oldest message from memory.
+func (c *Channels) pop(x *channel) {
+	c.senders.add(x.tail.front(), -1)
+	x.tail.pop(c.gen)
 }
 
 // Swap moves excess unarchived messages to disk, once a disk is available. It implements

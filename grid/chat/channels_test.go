@@ -248,7 +248,7 @@ func TestChannelsPerSlot(t *testing.T) {
 // TestApplyChecksBodies checks that Apply rejects invalid commands, even though a gateway would never produce them.
 func TestApplyChecksBodies(t *testing.T) {
 	good := sendCommand{[]byte(lobby), []byte("x"), server.User, 1, true, false, 0, 0, grid.Names{}, 0, false}
-	change := changeCommand{[]byte(lobby), 1, []byte("x"), false, server.User, true, false, false}
+	change := changeCommand{[]byte(lobby), 1, []byte("x"), false, server.User, true, false, false, 0}
 	sends := func(f func(*sendCommand)) []byte { r := good; f(&r); return r.append(nil) }
 	for name, x := range map[string]struct {
 		kind grid.Kind

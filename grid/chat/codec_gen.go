@@ -15,6 +15,9 @@ func (r *changeCommand) append(b []byte) []byte {
 	if r.shadowed {
 		n = 7
 	}
+	if r.keep != 0 {
+		n = 8
+	}
 	b = pack.AppendArray(b, n)
 	b = pack.AppendBytes(b, r.key)
 	b = pack.AppendUint(b, r.seq)
@@ -24,6 +27,9 @@ func (r *changeCommand) append(b []byte) []byte {
 	b = pack.AppendBool(b, r.archive)
 	if n > 6 {
 		b = pack.AppendBool(b, r.shadowed)
+	}
+	if n > 7 {
+		b = pack.AppendInt(b, int64(r.keep))
 	}
 	return b
 }
@@ -70,6 +76,29 @@ func (r *ArchivedRequest) decode(in *pack.Cursor, n int) (err error) {
 	r.Seq = in.Uint()
 	r.Change = in.Uint()
 	return in.Err()
+}
+
+// decode decodes a request of n fields whose array header has already been read.
+func (r *loadRequest) decode(in *pack.Cursor, n int) (err error) {
+	*r = loadRequest{}
+	if err = grid.CheckFields(n, 4); err != nil {
+		return err
+	}
+	r.key = in.Bytes()
+	r.epoch = in.Uint()
+	r.keep = int(in.Int())
+	r.whole = in.Bool()
+	return in.Err()
+}
+
+// append appends r to b as a msgpack array.
+func (r *loadRequest) append(b []byte) []byte {
+	b = pack.AppendArray(b, 4)
+	b = pack.AppendBytes(b, r.key)
+	b = pack.AppendUint(b, r.epoch)
+	b = pack.AppendInt(b, int64(r.keep))
+	b = pack.AppendBool(b, r.whole)
+	return b
 }
 
 // Append appends r to b as a msgpack array.
@@ -159,11 +188,17 @@ func (r *AtEvent) Append(b []byte) []byte {
 	if r.Change != 0 {
 		n = 3
 	}
+	if r.Loaded {
+		n = 4
+	}
 	b = pack.AppendArray(b, n)
 	b = grid.AppendStream(b, r.Key)
 	b = pack.AppendUint(b, r.Last)
 	if n > 2 {
 		b = pack.AppendUint(b, r.Change)
+	}
+	if n > 3 {
+		b = pack.AppendBool(b, r.Loaded)
 	}
 	return b
 }
@@ -178,6 +213,10 @@ func DecodeAtEvent(in *pack.Cursor) (r AtEvent, err error) {
 	if more >= 1 {
 		more -= 1
 		r.Change = in.Uint()
+		if more >= 1 {
+			more -= 1
+			r.Loaded = in.Bool()
+		}
 	}
 	err = in.End(more)
 	return r, err

@@ -110,8 +110,8 @@ func checkKeep(bytes int) error {
 }
 
 // changeCommand updates or removes a message. Encoding: [key, seq, content or nil, user, server,
-// archive, shadowed]. The server flag is set if a backend makes the change, and the archive flag if
-// the cluster has an archive. The last field is omitted if false.
+// archive, shadowed, keep]. The server flag is set if a backend makes the change, and the archive
+// flag if the cluster has an archive. The last two fields are omitted if they are zero.
 //
 //codec:generate append=.append
 type changeCommand struct {
@@ -123,6 +123,7 @@ type changeCommand struct {
 	server   bool
 	archive  bool
 	shadowed bool `codec:"omitempty"` // the user is shadow-banned
+	keep     int  `codec:"omitempty"` // tail size if the channel is loaded; 0 means TailBytes
 }
 
 func appendEdit(b, content []byte, removed bool) []byte {
@@ -145,6 +146,9 @@ func (c *changeCommand) decode(in *pack.Cursor, n int) (err error) {
 	}
 	c.server, c.archive = in.Bool(), in.Bool()
 	c.shadowed = n > 6 && in.Bool()
+	if n > 7 {
+		c.keep = int(in.Int())
+	}
 	if in.Err() != nil || c.removed {
 		return in.Err()
 	}

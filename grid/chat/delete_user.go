@@ -49,17 +49,17 @@ func (x *channel) has(sender grid.ID) bool {
 
 // HasUser reports whether any in-memory message was sent by the user. It implements
 // grid.PersonalState.
-func (c *Channels) HasUser(user grid.ID) (has bool) {
-	c.byKey.Scan(func(_ string, x *channel) bool {
-		has = x.has(user)
-		return !has
-	})
-	return has
-}
+func (c *Channels) HasUser(user grid.ID) bool { return c.senders[user] > 0 }
 
 // DeleteUser erases the content and sender of the user's in-memory messages. It implements
 // grid.PersonalState.
 func (c *Channels) DeleteUser(t *grid.Turn, user grid.ID) {
+	if c.evictions.epoch > 0 {
+		c.evictions.epoch++ // a load in progress may have read the user's messages
+	}
+	if !c.HasUser(user) {
+		return
+	}
 	for _, x := range c.byKey.Values() {
 		if !x.has(user) {
 			continue
@@ -78,6 +78,7 @@ func (c *Channels) DeleteUser(t *grid.Turn, user grid.ID) {
 			}
 			x.changes++
 			left := m.withoutSender(x.changes)
+			c.senders.add(stored, -1)
 			x.tail.set(c.gen, i, left, t.Swap)
 			// A shadow-banned sender's message needs no push, because other players already see it
 			// as removed.

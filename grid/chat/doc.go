@@ -72,6 +72,13 @@
 // cannot tell whether the archived message was removed. In that case an update is accepted and
 // pushed, but has no effect (I6).
 //
+// # Eviction
+//
+// An idle, archived channel without members leaves memory, and one with members shrinks to its
+// newest few messages (evict.go). The slot keeps only a fixed-size filter of the evicted keys. A
+// write to a key that matches the filter makes the leader load the channel and repeat the write
+// (load.go). Reads go to the archive and load nothing.
+//
 // # Shadow bans
 //
 // A message from a shadow-banned player is permanently flagged as shadowed. Other players see

@@ -15,10 +15,16 @@ var Feature = grid.Feature{
 	Events: events,
 	Lacks:  unknownCommand,
 	Ops: func(s grid.Services) []grid.Op {
-		return append(Ops(s.Archive), serveSent(&sentReader{s.Calls, s.Archive}))
+		return append(timedOps(s.Archive, s.Clock), serveSent(&sentReader{s.Calls, s.Archive}))
 	},
 	Internal: []grid.Op{
 		{Kind: KindArchived, Name: "chat.archived", Write: true, Idempotent: true},
+		{Kind: kindEvict, Name: "chat.evict", Write: true, Idempotent: true,
+			Since: grid.EvictionLevel},
+		{Kind: kindRecall, Name: "chat.recall", Write: true, Idempotent: true, Frees: true,
+			Since: grid.EvictionLevel},
+		{Kind: kindLoad, Name: "chat.load", Write: true, Idempotent: true,
+			Since: grid.EvictionLevel},
 	},
 	State:  grid.StateOf(New, Decode),
 	Things: [2]string{"channels", "messages"},
@@ -26,7 +32,8 @@ var Feature = grid.Feature{
 		{Bound: grid.ContentBytesBound, Doc: "maximum `size` of a chat message or signal",
 			Max: ContentBytesMax},
 		{Bound: grid.ChannelsBound, Of: "channels",
-			Doc: "maximum `number` of chat channels with messages on the node"},
+			Doc: "maximum `number` of chat channels with messages on the node, including " +
+				"evicted ones"},
 		{Bound: grid.TailBytesBound, Max: KeepBytesMax, Min: KeepBytesMin, Default: TailBytes,
 			Doc: "`size` of a room's in-memory history; older messages are read from the " +
 				"archive, and their senders can no longer edit them. A new value takes effect " +

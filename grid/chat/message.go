@@ -169,6 +169,13 @@ func parse(stored []byte) (Message, error) {
 	return m, cmp.Or(err, in.Done())
 }
 
+// seqOf returns the number of the encoded message at the start of b.
+func seqOf(b []byte) uint64 {
+	in := pack.NewCursor(b)
+	in.Array()
+	return in.Uint()
+}
+
 // revisionOf returns the revision of a valid encoded message.
 func revisionOf(stored []byte) uint64 {
 	in := pack.NewCursor(stored)

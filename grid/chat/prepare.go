@@ -4,6 +4,7 @@ import (
 	"bytes"
 
 	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/core/clock"
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/pack"
 )
@@ -11,11 +12,15 @@ import (
 // Ops returns the chat operations. The archive is nil if the cluster keeps messages only in memory.
 // All nodes must agree on whether there is an archive, because each node copies its own archive
 // setting into the commands that it creates.
-func Ops(archive grid.Archive) []grid.Op {
+func Ops(archive grid.Archive) []grid.Op { return timedOps(archive, nil) }
+
+// timedOps is like Ops. If c is not nil, reads of evicted channels have a timeout.
+func timedOps(archive grid.Archive, c clock.Clock) []grid.Op {
 	p := preparer{archive: archive != nil}
-	history := History.PreparedBy(p.history)
+	history, info := History.PreparedBy(p.history), Info.PreparedBy(p.info)
 	if archive != nil {
-		history.Complete = completer{archive}.history
+		from := completer{archive, c}
+		history.Complete, info.Complete = from.history, from.info
 	}
 	return []grid.Op{
 		Send.PreparedBy(p.send),
@@ -23,7 +28,7 @@ func Ops(archive grid.Archive) []grid.Op {
 		Remove.PreparedBy(p.remove),
 		Signal.PreparedBy(p.signal),
 		history,
-		Info.PreparedBy(p.info),
+		info,
 	}
 }
 
@@ -76,6 +81,9 @@ func (p preparer) change(
 	var buf [keyBytesMax]byte
 	r := changeCommand{removed: removed, user: c.User, server: c.Server, archive: p.archive,
 		shadowed: c.Shadowed}
+	if keep := keepOf(c.Limits); keep != TailBytes {
+		r.keep = keep
+	}
 	if r.key, err = readKeyAsSender(c, in, n, want, buf[:0]); err == nil {
 		r.seq, err = in.Uint(), in.Err()
 	}

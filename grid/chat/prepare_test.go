@@ -20,7 +20,7 @@ func TestOpsAreComplete(t *testing.T) {
 			if op.Write != (op.Kind < KindSignal) || (op.Relay != 0) != (op.Kind == KindSignal) || op.Idempotent {
 				t.Errorf("%s: write %v, relay %v, idempotent %v", op.Name, op.Write, op.Relay, op.Idempotent)
 			}
-			if (op.Complete != nil) != (archive != nil && op.Kind == KindHistory) {
+			if (op.Complete != nil) != (archive != nil && (op.Kind == KindHistory || op.Kind == KindInfo)) {
 				t.Errorf("%s: complete %v", op.Name, op.Complete != nil)
 			}
 			names[op.Name], kinds[op.Kind] = true, true

@@ -32,14 +32,17 @@ type SignalEvent struct {
 }
 
 // AtEvent announces the numbers of a channel's latest message and of its latest edit or removal. A
-// client that has received only lower numbers has missed a push. Encoding: [stream, Last, Change].
-// Change is omitted if it is 0.
+// client that has received only lower numbers has missed a push. Encoding: [stream, Last, Change,
+// Loaded]. Trailing fields after Last are omitted if they are zero.
 //
 //codec:generate append=.Append decode=DecodeAtEvent
 type AtEvent struct {
 	Key    string `codec:"stream"` // the stream's key
 	Last   uint64
 	Change uint64 `codec:"omitempty"` // the number of the latest update or removal, or 0
+	// Loaded is set if the channel has just been loaded from the archive. No message was sent since
+	// any of the current members joined.
+	Loaded bool `codec:"omitempty"`
 }
 
 // EnvelopeEvent carries a JSON envelope from a script to clients that use Nakama's protocol:

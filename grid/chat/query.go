@@ -42,6 +42,9 @@ func (c *Channels) query(kind grid.Kind, in *pack.Cursor, n int, out []byte) ([]
 		if err := q.decode(in, n); err != nil {
 			return out, err
 		}
+		if q.archive && c.MayBeEvicted(q.key) {
+			return append(out, evictedReply...), grid.ErrPartial
+		}
 		return c.info(&q, out), nil
 	case kindSentHere, kindSentUnarchived:
 		return c.sent(in, n, kind == kindSentHere, out)
@@ -63,6 +66,11 @@ func (c *Channels) info(q *infoQuery, out []byte) []byte {
 	if x, ok := c.byKey.Get(pack.View(q.key)); ok {
 		first, last = x.oldestOf(q.archive), x.last
 	}
+	return appendInfo(out, first, last)
+}
+
+// appendInfo appends an InfoReply.
+func appendInfo(out []byte, first, last uint64) []byte {
 	return pack.AppendUint(pack.AppendUint(pack.AppendArray(out, 2), first), last)
 }
 
@@ -79,6 +87,9 @@ func (x *channel) oldestOf(archive bool) uint64 {
 // also needs archived messages.
 func (c *Channels) history(q *historyQuery, out []byte) ([]byte, error) {
 	x, ok := c.byKey.Get(pack.View(q.key))
+	if !ok && q.archive && c.MayBeEvicted(q.key) {
+		return append(out, evictedReply...), grid.ErrPartial
+	}
 	if !ok {
 		return appendPage(out, 0, 0, nil), nil
 	}

@@ -11,6 +11,7 @@ const changesAhead = 1 << 20
 // restored to an earlier time. Call Recover afterwards to mark the messages that the archive does
 // have.
 func (c *Channels) Unarchive() {
+	c.evictions = evictions{epoch: c.evictions.epoch} // RecoverEvicted adds the channels again
 	for _, x := range c.byKey.Values() {
 		before := x.first() - 1
 		if x.messages.done <= before || x.messages.wanted <= before {
@@ -22,6 +23,17 @@ func (c *Channels) Unarchive() {
 		}
 		c.updateIndexes(x)
 	}
+}
+
+// RecoverEvicted records an archived channel that is not in memory as evicted. It returns false if
+// the caller must use Recover instead: if the channel is in memory, or if the slot has never
+// evicted anything and so may be at a feature level without eviction.
+func (c *Channels) RecoverEvicted(key string) bool {
+	if _, found := c.byKey.Get(key); found || c.evictions.epoch == 0 {
+		return false
+	}
+	c.evictions.add(key)
+	return true
 }
 
 // Recover merges archived messages into a restored channel, creating the channel if necessary. The
@@ -45,9 +57,11 @@ func (c *Channels) Recover(key string, first uint64, newest [][]byte) error {
 		x = &channel{gen: c.gen, key: key, keep: TailBytes}
 	}
 	x = c.writable(x)
+	c.senders.addTail(&x.tail, -1)
+	defer c.senders.addTail(&x.tail, 1)
 	x.changes = max(x.changes, revision) + changesAhead
 	if x.last < last {
-		x.last, x.oldest, x.amended = last, first, nil
+		x.last, x.oldest, x.amended, x.shrunk = last, first, nil, false
 		x.tail = tail{gen: c.gen}
 		for _, row := range newest[from:] {
 			x.tail.push(c.gen, row)

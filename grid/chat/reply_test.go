@@ -50,7 +50,7 @@ func TestGoldenReplies(t *testing.T) {
 			HistoryReply{1, 301, []Message{goldenMessage, gone}}},
 		"message": {hexed("93", goldenRoom, message, "c0"), boxed(DecodeMessageEvent),
 			MessageEvent{lobby, goldenMessage}},
-		"at": {hexed("94", goldenRoom, "07", "02", "c0"), boxed(DecodeAtEvent), AtEvent{lobby, 7, 2}},
+		"at": {hexed("95", goldenRoom, "07", "02", "c3", "c0"), boxed(DecodeAtEvent), AtEvent{lobby, 7, 2, true}},
 		"signal": {hexed("97", goldenRoom, goldenSession, goldenUser, "a26869", named, "09", "c0"),
 			boxed(DecodeSignalEvent),
 			SignalEvent{lobby, 0xabc, goldenMessage.Sender, "hi", goldenMessage.Names, 9, 0, false}},

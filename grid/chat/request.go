@@ -18,6 +18,9 @@ const (
 	kindSentUnarchived grid.Kind = 0x0493
 
 	KindArchived grid.Kind = 0x0491 // an ArchivedRequest, sent by the archiver
+	kindEvict    grid.Kind = 0x0494 // evicts or shrinks idle channels
+	kindLoad     grid.Kind = 0x0495 // puts archived messages back into memory
+	kindRecall   grid.Kind = 0x0496 // loads a channel's whole tail if it has members: [key]
 )
 
 // The kinds of pushes to the sessions on a stream.

@@ -120,6 +120,9 @@ func (c *Channels) sent(in *pack.Cursor, n int, all bool, out []byte) ([]byte, e
 		key, after = string(r.Cursor[8:]), binary.BigEndian.Uint64(r.Cursor)
 	}
 	var page walk.Page
+	if !c.HasUser(r.User) {
+		return walk.AppendPage(out, page), nil
+	}
 	size := 0
 	c.byKey.Ascend(key, func(at string, x *channel) bool {
 		for i, stored := range x.tail.from(0) {

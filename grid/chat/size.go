@@ -53,7 +53,7 @@ func (x *channel) firstUnarchived() uint64 { return max(x.messages.done+1, x.fir
 // and may run concurrently with queries.
 func (c *Channels) Sizes() (channels, messages grid.Size) {
 	n, t := int64(c.byKey.Len()), &c.sums
-	return grid.Size{Count: n, Bytes: n * channelBytes},
+	return grid.Size{Count: n, Bytes: n*channelBytes + int64(len(c.evictions.filter))},
 		grid.Size{Count: t.messages, Bytes: t.bytes}
 }
 

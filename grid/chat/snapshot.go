@@ -9,26 +9,51 @@ import (
 
 // Encode writes a snapshot of the state:
 //
-//	head     [channels]
+//	head     [channels], or after an eviction [channels, epoch, evicted, filter, absent]
 //	channel  [key, last, messages in the tail, changes, messages wanted, messages done,
-//	         changes wanted, changes done, oldest, amendments, keep (unless TailBytes)]
+//	         changes wanted, changes done, oldest, amendments, keep, shrunk]; the last two
+//	         are omitted if they have their defaults
 //	message  the channel's amendments and then its tail, as stored
 //
 // Channels are sorted by key, and each is followed by its messages. Equal states produce equal
 // bytes. Encoding a clone needs no lock. Encoding the original needs the same lock as a query.
 func (c *Channels) Encode(e *pack.Encoder) {
-	e.End(pack.AppendUint(pack.AppendArray(e.Begin(), 1), uint64(c.byKey.Len())))
+	e.End(c.appendHead(e.Begin()))
 	c.byKey.Scan(func(_ string, x *channel) bool {
 		x.encode(e)
 		return e.Err() == nil
 	})
 }
 
+const evictionFields = 4 // optional fields of the snapshot's head
+
+func (c *Channels) appendHead(b []byte) []byte {
+	v, channels := &c.evictions, uint64(c.byKey.Len())
+	if v.epoch == 0 {
+		return pack.AppendUint(pack.AppendArray(b, 1), channels)
+	}
+	b = pack.AppendUint(pack.AppendArray(b, 1+evictionFields), channels)
+	b = pack.AppendInt(pack.AppendUint(b, v.epoch), v.count)
+	return pack.AppendBytes(pack.AppendBytes(b, []byte(v.filter)), []byte(v.absent))
+}
+
+// decode reads and validates the optional fields of the snapshot's head.
+func (e *evictions) decode(in *pack.Cursor) error {
+	*e = evictions{in.Uint(), in.Int(), filter(in.Bytes()), string(in.Bytes())}
+	if e.epoch == 0 || e.count < 0 || e.filter != "" && len(e.filter) != filterBytes {
+		return fmt.Errorf("%d evicted channels in epoch %d, with a filter of %d bytes",
+			e.count, e.epoch, len(e.filter))
+	}
+	return nil
+}
+
 const channelFields = 10 // required fields of an encoded channel
 
 func (x *channel) encode(e *pack.Encoder) {
 	n := channelFields
-	if x.keep != TailBytes {
+	if x.shrunk {
+		n += 2
+	} else if x.keep != TailBytes {
 		n++
 	}
 	b := pack.AppendBytes(pack.AppendArray(e.Begin(), n), []byte(x.key))
@@ -40,6 +65,9 @@ func (x *channel) encode(e *pack.Encoder) {
 	}
 	if n > channelFields {
 		b = pack.AppendUint(b, uint64(x.keep))
+	}
+	if x.shrunk {
+		b = pack.AppendBool(b, true)
 	}
 	e.End(b)
 	for _, row := range x.amended {
@@ -55,14 +83,19 @@ func (x *channel) encode(e *pack.Encoder) {
 func Decode(d *pack.Decoder) (*Channels, error) {
 	in := d.Next()
 	more := in.Fields(1)
-	count := in.Uint()
+	c, count := New(), in.Uint()
+	if more >= evictionFields {
+		if err := c.evictions.decode(in); err != nil {
+			return nil, fmt.Errorf("the head of channels: %w", err)
+		}
+		more -= evictionFields
+	}
 	if err := in.End(more); err != nil {
 		return nil, fmt.Errorf("the head of channels: %w", err)
 	}
 	if count > ChannelsPerSlotMax {
 		return nil, fmt.Errorf("%d channels: at most %d", count, ChannelsPerSlotMax)
 	}
-	c := New()
 	for i := range count {
 		x, err := decodeChannel(d, c.gen)
 		if err != nil {
@@ -72,6 +105,7 @@ func Decode(d *pack.Decoder) (*Channels, error) {
 			return nil, fmt.Errorf("channel %q does not follow %q", x.key, last)
 		}
 		c.byKey.Set(x.key, x)
+		c.senders.addTail(&x.tail, 1)
 		c.updateIndexes(x)
 	}
 	return c, nil
@@ -90,6 +124,9 @@ func decodeChannel(d *pack.Decoder, gen uint64) (*channel, error) {
 	amended := in.Uint()
 	if x.keep = TailBytes; more > 0 {
 		x.keep, more = int(in.Uint()), more-1
+	}
+	if more > 0 {
+		x.shrunk, more = in.Bool(), more-1
 	}
 	if err := in.End(more); err != nil {
 		return nil, err
@@ -173,6 +210,7 @@ func (x *channel) decodeMessage(in *pack.Cursor, seq uint64) error {
 	case x.tail.bytes+len(row) > TailBytesMax:
 		return fmt.Errorf("a tail of more than %d bytes", TailBytesMax)
 	}
+	x.used = max(x.used, m.Time, m.Changed)
 	x.tail.push(x.gen, row)
 	x.tail.spill(x.gen, x.keep, nil)
 	return nil

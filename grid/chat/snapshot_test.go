@@ -131,8 +131,8 @@ func TestDecodeRefuses(t *testing.T) {
 func TestDecodeSkipsUnknownFields(t *testing.T) {
 	message := Message{Seq: 1, Time: 1, Content: "x"}
 	data := stored(lobby, [9]uint64{1, 1}, message)
-	channel := append([]byte{0x9c}, data[4+3:len(data)-len(message.encode())]...)
-	channel = pack.AppendUint(channel, TailBytes)
+	channel := append([]byte{0x9d}, data[4+3:len(data)-len(message.encode())]...)
+	channel = pack.AppendBool(pack.AppendUint(channel, TailBytes), false)
 	c, err := gridtest.Restore(Decode, gridtest.Stream([]byte{0x92, 1, 0xc3}, append(channel, 0xc3), message.encode()))
 	if err != nil {
 		t.Fatal(err)

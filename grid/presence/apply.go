@@ -141,6 +141,9 @@ func pushEntered(t *grid.Turn, r *EnterRequest, count int) {
 	if t.Channels != nil {
 		event.Last, event.Change = t.Channels.Last(r.Key)
 	}
+	if c, ok := t.Channels.(grid.EvictedChannels); ok && c.MayBeEvicted(r.Key) {
+		event.Since = t.Stamp
+	}
 	to := grid.Address{Session: r.Session, Origin: r.Origin, Conn: r.Conn}
 	t.Effects.Push(to, KindEntered, event.append(t.Effects.Begin()))
 }

@@ -16,12 +16,18 @@ func (r *EnteredEvent) append(b []byte) []byte {
 	if r.Change != 0 {
 		n = 4
 	}
+	if r.Since != 0 {
+		n = 5
+	}
 	b = pack.AppendArray(b, n)
 	b = grid.AppendStream(b, r.Key)
 	b = pack.AppendUint(b, uint64(r.Count))
 	b = pack.AppendUint(b, r.Last)
 	if n > 3 {
 		b = pack.AppendUint(b, r.Change)
+	}
+	if n > 4 {
+		b = pack.AppendInt(b, r.Since)
 	}
 	return b
 }

@@ -18,8 +18,8 @@ const (
 )
 
 // EnteredEvent confirms that a session has joined a stream or moved to another gateway. Encoding:
-// [stream, Count, Last, Change]. Change is omitted if it is 0. Chat messages numbered above Last
-// will be pushed to the session, but it may have missed earlier ones.
+// [stream, Count, Last, Change, Since]. Trailing zeros after Last are omitted. Chat messages
+// numbered above Last will be pushed to the session, but it may have missed earlier ones.
 //
 //codec:generate append=.append
 type EnteredEvent struct {
@@ -30,6 +30,9 @@ type EnteredEvent struct {
 	HasLast bool `codec:"-"`
 	// Change is the number of the chat channel's latest message edit or removal, or 0.
 	Change uint64 `codec:"omitempty"`
+	// Since is 0 unless the channel is not in memory, so that Last and Change are unknown. It is
+	// then the time of the join in Unix microseconds. Messages with a later time will be pushed.
+	Since int64 `codec:"omitempty"`
 }
 
 // DecodeEnteredEvent reads an EnteredEvent.
@@ -45,6 +48,10 @@ func DecodeEnteredEvent(in *pack.Cursor) (e EnteredEvent, err error) {
 	}
 	if more > 0 {
 		e.Change = in.Uint()
+		more--
+	}
+	if more > 0 {
+		e.Since = in.Int()
 		more--
 	}
 	return e, in.End(more)

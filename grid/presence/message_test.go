@@ -113,7 +113,7 @@ func TestEventBytes(t *testing.T) {
 	}
 	in := pack.NewCursor(turn.Effects.Of(pushes[0].Body))
 	entered, err := DecodeEnteredEvent(&in)
-	if wanted := (EnteredEvent{goldKey, 1, 7, true, 0}); err != nil || !reflect.DeepEqual(entered, wanted) {
+	if wanted := (EnteredEvent{goldKey, 1, 7, true, 0, 0}); err != nil || !reflect.DeepEqual(entered, wanted) {
 		t.Errorf("%+v, %v", entered, err)
 	}
 	if err := e.Add(turn.Effects.Of(pushes[1].Body)); err != nil {

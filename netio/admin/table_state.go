@@ -34,6 +34,10 @@ type Archive struct {
 	Rows    uint64        // number of messages and edits archived
 	Failed  uint64        // batches of messages that could not be stored
 	Failing bool          // the last batch of messages could not be stored
+
+	Evicted   uint64 // idle channels removed from memory
+	Loaded    uint64 // channels read from the archive for a write
+	NotLoaded uint64 // writes rejected because their channel could not be read
 }
 
 func stateTable(s *Sample) []Metric {
@@ -81,5 +85,14 @@ func archiveTable(s *Sample) []Metric {
 		gauge("throng_archive_failing",
 			"1 while the archiver's last batch has failed, and messages wait on the disk, else 0.",
 			number(s.Archive.Failing)),
+		counter("throng_archive_evictions_total",
+			"Idle chat channels that this node removed from memory as a leader.",
+			s.Archive.Evicted),
+		counter("throng_archive_loads_total",
+			"Chat channels that this node looked up in the archive because a write needed them.",
+			s.Archive.Loaded),
+		counter("throng_archive_load_failures_total",
+			"Chat writes rejected because their channel could not be read from the archive.",
+			s.Archive.NotLoaded),
 	}
 }

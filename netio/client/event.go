@@ -217,7 +217,7 @@ func (s *Stream) onPush(f wire.Frame) {
 // onEntered handles a join confirmation. It records the stream's latest message number, because
 // only later messages will be pushed. The caller holds mu.
 func (s *Stream) onEntered(e *presence.EnteredEvent) {
-	if e.HasLast {
+	if e.HasLast && e.Since == 0 {
 		s.onLast(e.Last)
 		s.requestView()
 	} else {

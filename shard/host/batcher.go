@@ -102,6 +102,12 @@ func (b *batcher) gather(all []proposal) []proposal {
 	begins := b.roundBegins()
 	for _, g := range *b.host.roster.Load() {
 		own := g.inFlight.Load()
+		if g.loads.hasReady.Load() {
+			if own > 0 {
+				continue // an entry in flight may have more commands for the loaded objects
+			}
+			g.resumeLoads()
+		}
 		joins := begins && own == 0
 		next := g.queue.take(joins, own < entriesInFlightMax)
 		if next == nil {

@@ -24,7 +24,8 @@
 // UseClients it can only deliver to slots that this node leads.
 //
 // The archiver writes chat messages to Options.Archive and then acknowledges them to their slots.
-// No request waits for the archiver.
+// No request waits for the archiver. The evictor removes idle, archived objects from memory. A
+// command that needs such an object waits on the leader while it is loaded (loads.go).
 //
 // Backup pauses all appliers just long enough to clone the machines and open a view of the record
 // tables. See Cut.

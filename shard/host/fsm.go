@@ -122,8 +122,8 @@ func (f *fsm) apply(term, index uint64, data []byte) {
 		}
 		b = f.g.pending.take(e.Number)
 	}
-	f.collect.begin(b)
 	effects := f.effectsOf(&e)
+	f.collect.begin(b, effects)
 	if err := f.execute(term, index, &e, effects); err != nil {
 		f.fatal(index, err)
 		if b != nil {
@@ -140,13 +140,17 @@ func (f *fsm) apply(term, index uint64, data []byte) {
 		w.note(f.g.number, data)
 	}
 	if b != nil {
+		parks := len(f.collect.missed) > 0 && f.g.host.evictor != nil
+		if parks { // before the batch is settled, so that later commands cannot overtake these
+			f.g.parkMissed(b, f.collect.missed)
+		}
 		now := f.g.host.clock.Micros()
 		f.g.host.batcher.took.Store(now - b.proposed)
 		f.g.host.batcher.settled(f.g, b)
 		f.g.host.count.applied(b, &f.collect.tally, f.took, now)
 		steps, pushes := b.steps(f.took, now), effects != nil && len(effects.Pushes) > 0
 		for i := range b.parts {
-			if f.collect.moving {
+			if f.collect.moving || parks {
 				b.parts[i].returnMoving(f.g.host, b)
 			}
 			b.parts[i].out.Steps, b.parts[i].out.PushesFollow = steps, pushes
@@ -273,9 +277,12 @@ type collector struct {
 	scratch []byte
 	tally   tally
 	moving  bool // a command was rejected because its slot is migrating
+	effects *grid.Effects
+	missed  []missed // the commands that needed evicted objects
 }
 
-func (c *collector) begin(b *batch) {
+func (c *collector) begin(b *batch, effects *grid.Effects) {
+	c.effects, c.missed = effects, nil
 	c.batch, c.part, c.tally, c.moving = b, 0, tally{}, false
 }
 
@@ -300,6 +307,13 @@ func (c *collector) Done(b []byte) {
 	}
 	o := c.out()
 	status := b[len(o.Bytes)]
+	if e := c.effects; e != nil && e.Miss != nil {
+		if status == byte(grid.ErrEvicted.Code) {
+			c.missed = append(c.missed, missed{e.Miss, c.part, len(o.Ends)})
+			status = grid.StatusRedirect // count it as a command that is sent again
+		}
+		e.Miss = nil
+	}
 	c.tally.note(status)
 	c.moving = c.moving || status == shard.StatusMoving
 	o.Bytes = b

@@ -45,6 +45,7 @@ type Group struct {
 	snapshotBytes int64
 
 	queue    queue
+	loads    loads
 	confirms confirms
 	// inFlight counts entries that are proposed and not yet answered.
 	inFlight atomic.Int32

@@ -31,6 +31,7 @@ type Host struct {
 	batcher    *batcher
 	beat       beat
 	dispatcher *dispatcher
+	evictor    *evictor // nil unless the archive is a grid.Loader
 	membership membership
 	count      counters
 	watcher    atomic.Pointer[watch] // set during Watch
@@ -61,7 +62,7 @@ type Host struct {
 	stop      chan struct{}
 	batching  sync.WaitGroup // waits for the batcher goroutine
 	working   sync.WaitGroup // waits for the dispatcher, membership and election goroutines
-	archiving sync.WaitGroup // waits for the archiver goroutine
+	archiving sync.WaitGroup // waits for the archiver and evictor goroutines
 	closed    sync.Once
 	err       error // result of Close
 
@@ -83,7 +84,7 @@ func Open(o Options) (*Host, error) {
 	var err error
 	h.db, err = wal.Open(wal.Options{FS: o.FS, Dir: o.Dir, Clock: o.Clock, Fatal: h.fatal,
 		Logger: o.Logger, RetainBytes: o.RetainBytes, Space: o.Space,
-		Formats: o.Formats, NoCompactions: o.Offline})
+		Formats: o.Formats, NoCompactions: o.Offline, MemTableBytes: o.MemTableBytes})
 	if err != nil {
 		return nil, err
 	}
@@ -101,7 +102,7 @@ func Open(o Options) (*Host, error) {
 	h.roster.Store(new([]*Group))
 	h.dispatcher = newDispatcher(h)
 	if o.Archive != nil {
-		h.dispatcher.archiver = newArchiver(h, o.Archive)
+		h.UseArchive(o.Archive)
 	}
 	if err := h.nextIncarnation(); err != nil {
 		return nil, errors.Join(err, h.Close())
@@ -144,7 +145,12 @@ func (h *Host) UseClients(open func(grid.Deliver) grid.ShardClient) { h.clients 
 
 // UseArchive overrides Options.Archive, for callers that must read the data directory first. Call
 // it before the first Start.
-func (h *Host) UseArchive(a grid.Archive) { h.dispatcher.archiver = newArchiver(h, a) }
+func (h *Host) UseArchive(a grid.Archive) {
+	h.dispatcher.archiver = newArchiver(h, a)
+	if l, ok := a.(grid.Loader); ok {
+		h.evictor = newEvictor(h, l)
+	}
+}
 
 // Open returns a new shard client that passes its results to the callback. Options.Gate may reject
 // the client's commands.

@@ -6,7 +6,7 @@ import (
 )
 
 // returnMoving splits off the commands that were rejected because their slots are migrating, and
-// returns them to the client for rerouting.
+// returns them to the client for rerouting. It also drops the outcomes of parked commands.
 func (p *part) returnMoving(h *Host, b *batch) {
 	back, rest := h.takeOutcomes(), h.takeOutcomes()
 	commands := b.commands[p.from:p.to]
@@ -15,6 +15,9 @@ func (p *part) returnMoving(h *Host, b *batch) {
 		from := in.Offset()
 		in.Skip()
 		status, body := p.out.Body(i)
+		if status == statusParked {
+			continue
+		}
 		if status == shard.StatusMoving {
 			back.Refs = append(back.Refs, ref)
 			back.Bytes = append(back.Bytes, commands[from:in.Offset()]...)

@@ -60,6 +60,9 @@ type Options struct {
 	// Archive, if set, stores messages so that they can be evicted from memory. Its methods must
 	// eventually return, because Close waits for them.
 	Archive grid.Archive
+	// EvictAfter returns how long an archived object must currently be idle to leave memory. If it
+	// is nil or returns 0, or if the archive is not a grid.Loader, nothing is evicted.
+	EvictAfter func() time.Duration
 	// SessionGrace is how long the sessions of a dead incarnation can be resumed. The default is
 	// one minute.
 	SessionGrace time.Duration
@@ -83,6 +86,8 @@ type Options struct {
 	// RetainBytes is how many bytes of log entries a group keeps for lagging replicas after a
 	// snapshot has covered those entries. The default is wal.DefaultRetainBytes.
 	RetainBytes int64
+	// MemTableBytes is the size of the log's write buffer. The default is wal.DefaultMemTableBytes.
+	MemTableBytes uint64
 }
 
 const (

@@ -1,6 +1,7 @@
 package host
 
 import (
+	"maps"
 	"math"
 	"slices"
 	"sync"
@@ -26,6 +27,9 @@ type batch struct {
 	commands []byte // concatenated encoded commands
 	parts    []part
 	round    *round // the batches proposed together with this one; nil if proposed alone
+	// deadlines holds, for each evicted object that the batch loads, the time in µs after which its
+	// commands stop waiting for it.
+	deadlines map[string]int64
 
 	staged   int64 // when the first command was queued, in µs
 	proposed int64 // when the batch was proposed to Raft, in µs
@@ -89,6 +93,35 @@ func (q *queue) add(c *client, s *stage) (full bool, err error) {
 		from, at = to, s.ends[to-1]
 	}
 	return q.hasFull(), nil
+}
+
+// prepend moves the batches of another queue to the front of q. If possible, it merges the two
+// batches that become neighbours, so that the queued commands do not wait for an extra log entry.
+func (q *queue) prepend(front *queue) error {
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	if q.closed != nil || len(front.batches) == 0 {
+		return q.closed
+	}
+	last, rest := front.batches[len(front.batches)-1], q.batches
+	if len(rest) > 0 && last.room(rest[0].count, len(rest[0].commands)) {
+		last.absorb(rest[0])
+		rest = rest[1:]
+	}
+	q.batches = slices.Concat(front.batches, rest)
+	q.bytes.Add(front.bytes.Load())
+	return nil
+}
+
+// absorb appends the commands of another batch to b, whose deadlines must not be nil.
+func (b *batch) absorb(next *batch) {
+	for _, p := range next.parts {
+		p.from, p.to = p.from+len(b.commands), p.to+len(b.commands)
+		b.parts = append(b.parts, p)
+	}
+	b.commands = append(b.commands, next.commands...)
+	b.count, b.staged = b.count+next.count, next.staged
+	maps.Copy(b.deadlines, next.deadlines)
 }
 
 // hasFull reports whether the oldest batch is full, so that it can be proposed early. The caller

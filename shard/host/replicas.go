@@ -118,6 +118,9 @@ func (h *Host) startWorkers() {
 		h.working.Go(h.swapIdle)
 		h.working.Go(h.dropReceipts)
 	}
+	if e := h.evictor; e != nil && h.options.EvictAfter != nil {
+		h.archiving.Go(func() { e.run(h.stop) })
+	}
 	if a := h.dispatcher.archiver; a != nil {
 		h.archiving.Go(func() { a.run(h.stop) })
 	}

@@ -30,8 +30,9 @@ type Stats struct {
 	Elections uint64 // elections won, over all groups
 	Installed uint64 // snapshots received from leaders
 
-	Outbox  OutboxStats
-	Archive ArchiveStats
+	Outbox   OutboxStats
+	Archive  ArchiveStats
+	Eviction EvictionStats
 
 	Shards []ShardStats // sorted by shard number
 	Log    wal.Stats    // shared by all shards; fsync time is included in Commit
@@ -79,6 +80,7 @@ func (h *Host) Stats() Stats {
 		Log: h.db.Stats(),
 		Outbox: OutboxStats{Deliveries: int(c.deliveries.Load()), Bytes: c.deliveryBytes.Load(),
 			Resting: int(c.backingOff.Load()), Failed: c.failedDeliveries.Load()},
+		Eviction: h.evictor.stats(),
 		Archive: ArchiveStats{Stores: c.stores.Read(), Rows: c.rows.Load(),
 			Failed: c.storesFailed.Load(), Failing: c.archiveFails.Load()},
 	}

@@ -29,6 +29,7 @@ func bugs() map[string]bug {
 		"lose-changes": {"mutant_losechanges", []string{addsShard, removesShard}},
 		"idle-board":   {"mutant_idleboard", []string{cutOff}},
 		idleMatch:      {"mutant_idlematch", []string{cutOff}},
+		forgetsChannel: {"mutant_forgetchannel", []string{cutOff}},
 		playsTwice:     {"mutant_playtwice", []string{cutOff}},
 
 		broadcastsTwice: {"mutant_broadcasttwice", []string{"killed"}},

@@ -30,6 +30,7 @@ type crowd struct {
 	talkers   []*talker
 	lobby     []*client.Stream // each talker's handle on the lobby stream
 	groupLoad *groupLoad       // nil without a database
+	diary     *diary           // nil without a database
 	partyLoad *partyLoad       // nil if the servers have a planted bug
 	turnUsers []*turnUser      // empty if the planted bug is not in turn-based matches
 	queue     *queue
@@ -57,6 +58,9 @@ func connectClients(ctx context.Context, w *world, o *Options) (c *crowd, err er
 	}
 	if err = c.reconnect(ctx, w); err == nil && w.database != nil {
 		c.groupLoad, err = newGroupLoad(ctx, w)
+	}
+	if err == nil && w.database != nil {
+		c.diary, err = newDiary(ctx, w)
 	}
 	if err == nil {
 		c.queue, err = newQueue(ctx, w)

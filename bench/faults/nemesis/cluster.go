@@ -70,6 +70,7 @@ func open(ctx context.Context, r *runner.Runner, o *Options) (w *world, err erro
 		"--dead-after", deadAfter.String(), "--session-grace", sessionGrace.String(),
 		"--snapshot-log-bytes", strconv.Itoa(snapshotLogBytes),
 		"--swap-after", "400ms", // boards and matches leave memory whenever a fault stalls them
+		"--chat-evict-after", evictAfter.String(),
 		"--lua-dir", filepath.Join(w.dir, "modules"),
 		"--api-key", "defaultkey", // without it, only local clients can use Nakama's protocol
 	}
@@ -77,7 +78,8 @@ func open(ctx context.Context, r *runner.Runner, o *Options) (w *world, err erro
 		return w, err
 	}
 	r.Env.Versions["database"] = "none"
-	if o.Break == "" || o.Break == broadcastsTwice { // the other bugs need no database
+	// The other bugs need no database.
+	if o.Break == "" || o.Break == broadcastsTwice || o.Break == forgetsChannel {
 		more, err := w.startDatabase(ctx)
 		if err != nil {
 			return w, err

@@ -125,6 +125,11 @@ func (b *bench) recordsFloors(r *report.Report) {
 	// round has at least one such batch.
 	r.Check("objects were written", b.batches >= len(b.rounds) && b.batches > 0,
 		"%d batches were acknowledged in %d rounds", b.batches, len(b.rounds))
+	if b.crowd.diary != nil {
+		evicted, loaded := b.counters.sums[evictionsMetric], b.counters.sums[loadsMetric]
+		r.Check("chats were evicted and loaded", min(evicted, loaded) > 0,
+			"%g and %g times", evicted, loaded)
+	}
 	if g := b.crowd.groupLoad; g != nil {
 		r.Check("a group was heard by its members", g.checked > 0, "%d times", g.checked)
 	}

@@ -279,6 +279,9 @@ func (b *bench) checkTogether(ctx context.Context, r *round) (err error) {
 	for _, v := range all {
 		b.found.add(v)
 	}
+	if d := b.crowd.diary; d != nil {
+		b.found.add(d.check(ctx))
+	}
 	for _, d := range b.crowd.turnUsers {
 		b.found.add(d.check(ctx))
 	}
@@ -317,6 +320,9 @@ func (r *round) actors(c *crowd, w *watch) (all []actor) {
 	}
 	for _, d := range c.turnUsers {
 		all = append(all, actor{turnName, 8 * pauseMax, d.act})
+	}
+	if c.diary != nil {
+		all = append(all, actor{diaryName, diaryPauseMax, c.diary.write})
 	}
 	all = append(all, c.queue.actors()...)
 	all = append(all, actor{followName, 16 * pauseMax, r.follows.change})

@@ -1,11 +1,15 @@
 package config
 
+import "time"
+
 // Resources configures the disk and memory limits. Zero selects a default that depends on the
 // machine.
 type Resources struct {
 	DiskFreeMin  int64
 	BallastBytes int64
 	MemoryLimit  int64
+
+	ChatEvictAfter time.Duration // 0 disables eviction
 }
 
 func (r *Resources) keys() []Key {
@@ -24,8 +28,13 @@ func (r *Resources) keys() []Key {
 	}, {
 		Name: "memory_limit",
 		Doc: "memory `size` above which new data and sessions are rejected, until usage is a " +
-			"tenth below it",
+			"tenth below it; under 512MiB, the storage caches shrink in proportion",
 		value: size(&r.MemoryLimit, 0, 32<<20, 1<<50,
 			"four fifths of the machine's or cgroup's memory"),
+	}, {
+		Name: "chat_evict_after",
+		Doc: "`time` without a message after which an archived chat leaves memory, or shrinks " +
+			"if it has members; at most 1s while over 70% of memory_limit is in use",
+		value: span(&r.ChatEvictAfter, time.Minute, 100*time.Millisecond, 24*time.Hour, "never"),
 	}}
 }

@@ -14,6 +14,7 @@ import (
 	"github.com/thronggrid/throng/cmd/internal/datadir"
 	"github.com/thronggrid/throng/cmd/internal/secret"
 	records "github.com/thronggrid/throng/durable/record"
+	"github.com/thronggrid/throng/durable/wal"
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/shard"
 	"github.com/thronggrid/throng/shard/assembly"
@@ -35,10 +36,12 @@ func (n *Node) openShards(ctx context.Context) (err error) {
 			FS: n.files, Dir: n.config.Node.DataDir, Clock: n.clock, Logger: n.log,
 			Trim: debug.FreeOSMemory, SessionGrace: n.config.Clients.SessionGrace,
 			Fatal: n.fatal, Space: n.space, Gate: &n.gate,
-			MayLead:     func() bool { return !n.stopping.Load() },
-			LogBytesMax: n.config.Node.SnapshotLogBytes,
-			SwapAfter:   n.config.Node.SwapAfter,
-			RetainBytes: n.config.Node.RetainedLogBytes(),
+			MemTableBytes: uint64(n.bufferBytes(wal.DefaultMemTableBytes)),
+			EvictAfter:    n.evictAfter(),
+			MayLead:       func() bool { return !n.stopping.Load() },
+			LogBytesMax:   n.config.Node.SnapshotLogBytes,
+			SwapAfter:     n.config.Node.SwapAfter,
+			RetainBytes:   n.config.Node.RetainedLogBytes(),
 		},
 		Peers: func(h *host.Host) (peer.Peers, error) {
 			return n.openPeers(ctx, h)

@@ -177,5 +177,7 @@ func sampleWaiting(s *admin.Sample, from *host.Stats) {
 		Resting:  from.Outbox.Resting, Bytes: from.Outbox.Bytes, Failed: from.Outbox.Failed,
 	}
 	s.Archive = admin.Archive{Stores: from.Archive.Stores, Rows: from.Archive.Rows,
-		Failed: from.Archive.Failed, Failing: from.Archive.Failing}
+		Failed: from.Archive.Failed, Failing: from.Archive.Failing,
+		Evicted: from.Eviction.Evicted, Loaded: from.Eviction.Loaded,
+		NotLoaded: from.Eviction.Failed}
 }

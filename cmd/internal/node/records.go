@@ -105,7 +105,9 @@ func DatabaseTables() []*record.Table { return append(slot.Tables(), checkpoint.
 
 func (n *Node) recordOptions() records.Options {
 	return records.Options{FS: n.files, Dir: n.config.Node.DataDir,
-		Tables: slot.Tables(), Clock: n.clock, Fatal: n.fatal, Logger: n.log, Space: n.space}
+		Tables: slot.Tables(), Clock: n.clock, Fatal: n.fatal, Logger: n.log, Space: n.space,
+		MemTableBytes: uint64(n.bufferBytes(records.DefaultMemTableBytes)),
+		CacheBytes:    n.bufferBytes(records.DefaultCacheBytes)}
 }
 
 // migrateRecords migrates the record tables, if any, to the given feature level.

@@ -52,3 +52,13 @@ func withAdvice(err error) error {
 	}
 	return datadir.WithOwnerAdvice(err)
 }
+
+// fullBuffersFrom is the lowest memory_limit at which the log and the record tables get buffers of
+// their default sizes, about 120 MiB in total.
+const fullBuffersFrom = 512 << 20
+
+// bufferBytes scales a storage buffer's default size down to a small memory_limit. Otherwise the
+// buffers alone could reach the limit, and the node would reject writes until it is restarted.
+func (n *Node) bufferBytes(full int64) int64 {
+	return full * min(n.memory.Stats().LimitBytes, fullBuffersFrom) / fullBuffersFrom
+}

@@ -178,6 +178,7 @@ func (n *Node) startBackground(s grid.Services) {
 	n.stopBackground = cancel
 	if s.Records != nil {
 		n.outbox = outbox.Start(s, n.log)
+		n.background.Go(func() { n.indexSenders(ctx, s.Archive) })
 	}
 	n.matcher = matchmaker.Start(matchmaker.Options{Calls: n.calls, Clock: n.clock, Log: n.log,
 		Records: s.Records, Hooks: n.scripts.Matchmaker,

@@ -78,7 +78,7 @@ func effectiveLimits(l grid.Limits, all []slot.Sizes) grid.Limits {
 	for _, c := range counted() {
 		n := 0
 		for i := range all {
-			n += int(all[i].Of(c.Of).Count)
+			n += int(all[i].Of(c.Of).Count + all[i].EvictedOf(c.Of))
 		}
 		if n < l[c.Bound] {
 			l[c.Bound] = 0

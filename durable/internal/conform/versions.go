@@ -19,6 +19,7 @@ type Reopen func(level uint64, tables ...*record.Table) (record.Store, error)
 func Versions(t *testing.T, home func(t *testing.T) Reopen) {
 	t.Run("Upgrade", func(t *testing.T) { upgrade(t, home(t)) })
 	t.Run("NewTable", func(t *testing.T) { newTable(t, home(t)) })
+	t.Run("ChatSenders", func(t *testing.T) { senders(t, home(t)) })
 	t.Run("Refused", func(t *testing.T) { refusedVersions(t, home(t)) })
 }
 

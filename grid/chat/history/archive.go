@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"slices"
 	"sync"
+	"sync/atomic"
 
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/chat"
@@ -13,18 +14,24 @@ import (
 	"github.com/thronggrid/throng/grid/record"
 )
 
-// Table stores the archived messages. The record store must be opened with it.
+// Table stores the archived messages. The record store must be opened with it and with Revisions.
 var Table = &record.Table{
 	Name: "chat_messages",
 	Key: []record.Column{
 		{Name: "key", Type: record.TypeBytes}, {Name: "seq", Type: record.TypeUint},
 	},
-	Columns: []record.Column{{Name: "revision", Type: record.TypeUint}},
+	Columns: []record.Column{
+		{Name: "revision", Type: record.TypeUint}, {Name: "sender", Type: record.TypeUUID},
+	},
+	Indexes: []record.Index{{Name: bySender, Columns: []string{"sender"}}},
+	Versions: []record.Version{
+		{Level: 3, Defaults: []record.Value{record.UUID(unindexed)}, Indexes: 1},
+	},
 }
 
 // Archived holds the table and functions that add archiving to the chat feature.
-var Archived = grid.Archived{
-	Table: Table, OpenArchive: New, OnlyStored: OnlyStored, Recover: Recover}
+var Archived = grid.Archived{Table: Table, Others: []*record.Table{Revisions},
+	OpenArchive: New, OnlyStored: OnlyStored, Recover: Recover}
 
 // Limits on the rows and bytes that Archive.Store writes in one transaction. A single row may
 // exceed the byte limit.
@@ -37,16 +44,25 @@ const (
 type Archive struct {
 	store     record.Store
 	deletions deletions
+	migrated  atomic.Bool   // the table is known to have its index by sender
+	indexing  chan struct{} // a semaphore that IndexSenders holds
 }
 
 var _ grid.Archive = (*Archive)(nil)
 
 // New returns an archive backed by store.
-func New(store record.Store) grid.Archive { return &Archive{store: store} }
+func New(store record.Store) grid.Archive {
+	return &Archive{store: store, indexing: make(chan struct{}, 1)}
+}
 
 // Store writes new messages and edits to the table. It implements grid.Archive.
 func (a *Archive) Store(rows []grid.ArchiveRow) error {
+	migrated, err := a.isMigrated(context.Background())
+	if err != nil {
+		return fmt.Errorf("archive %d messages: %w", len(rows), err)
+	}
 	b := batches.Get().(*batch)
+	b.migrated = migrated
 	defer b.release()
 	for len(rows) > 0 {
 		n, bytes := 1, len(rows[0].Message)
@@ -68,9 +84,14 @@ func (a *Archive) Store(rows []grid.ArchiveRow) error {
 // store archives a batch of messages in one transaction. Most messages are unedited, and an
 // unedited message never replaces a stored one, so these are inserted without reading first.
 func store(tx record.Tx, rows []grid.ArchiveRow, b *batch) error {
+	if b.migrated {
+		if err := raiseRevisions(tx, rows); err != nil {
+			return err
+		}
+	}
 	to, is := tx.(record.Adder)
 	if !is {
-		return merge(tx, rows)
+		return merge(tx, rows, b.migrated)
 	}
 	changed := map[messageKey]bool{}
 	for _, r := range rows {
@@ -94,7 +115,7 @@ func store(tx record.Tx, rows []grid.ArchiveRow, b *batch) error {
 		}
 	}
 	if len(others) > 0 {
-		if err := merge(tx, others); err != nil {
+		if err := merge(tx, others, b.migrated); err != nil {
 			return err
 		}
 	}
@@ -109,6 +130,8 @@ type batch struct {
 	values []record.Value
 	docs   []byte
 	key    string // the channel key of the last row added
+
+	migrated bool // the table has the sender column
 }
 
 var batches = sync.Pool{New: func() any { return new(batch) }}
@@ -121,7 +144,7 @@ func (b *batch) begin(all []grid.ArchiveRow) {
 	}
 	b.rows = slices.Grow(b.rows[:0], len(all))
 	b.room = slices.Grow(b.room[:0], len(all))[:len(all)]
-	b.values = slices.Grow(b.values[:0], 3*len(all))
+	b.values = slices.Grow(b.values[:0], 4*len(all))
 	b.docs = slices.Grow(b.docs[:0], bytes)
 }
 
@@ -135,15 +158,16 @@ func (b *batch) release() {
 func (b *batch) add(key string, seq uint64, message []byte) {
 	n, from := len(b.values), len(b.docs)
 	if n > 0 && key == b.key {
-		b.values = append(b.values, b.values[n-3])
+		b.values = append(b.values, b.values[n-4])
 	} else {
 		b.values = append(b.values, record.Bytes([]byte(key)))
 	}
 	b.key = key
-	b.values = append(b.values, record.Uint(seq), record.Uint(0))
+	b.values = append(b.values, record.Uint(seq), record.Uint(0),
+		senderColumn(message, b.migrated))
 	b.docs = appendDocument(b.docs, message)
 	r := &b.room[len(b.rows)]
-	r.Key, r.Columns = b.values[n:n+2:n+2], b.values[n+2:n+3:n+3]
+	r.Key, r.Columns = b.values[n:n+2:n+2], b.values[n+2:n+4:n+4]
 	r.Doc = b.docs[from:len(b.docs):len(b.docs)]
 	b.rows = append(b.rows, r)
 }
@@ -158,9 +182,9 @@ func (p messageKey) values() []record.Value {
 	return []record.Value{record.Bytes([]byte(p.key)), record.Uint(p.seq)}
 }
 
-func (p messageKey) row(revision uint64, message []byte) *record.Row {
-	return &record.Row{Key: p.values(), Columns: []record.Value{record.Uint(revision)},
-		Doc: appendDocument(nil, message)}
+func (p messageKey) row(revision uint64, message []byte, migrated bool) *record.Row {
+	return &record.Row{Key: p.values(), Doc: appendDocument(nil, message),
+		Columns: []record.Value{record.Uint(revision), senderColumn(message, migrated)}}
 }
 
 // storedMessage holds an archived message while incoming edits are merged into it.
@@ -173,7 +197,7 @@ type storedMessage struct {
 
 // merge combines each incoming message or edit with the archived version, and writes the messages
 // that changed.
-func merge(tx record.Tx, rows []grid.ArchiveRow) error {
+func merge(tx record.Tx, rows []grid.ArchiveRow, migrated bool) error {
 	all, err := load(tx, rows)
 	if err != nil {
 		return err
@@ -194,7 +218,7 @@ func merge(tx record.Tx, rows []grid.ArchiveRow) error {
 	}
 	for i := range all {
 		if k := &all[i]; k.changed {
-			if err := tx.Put(Table, k.row(k.revision, k.message)); err != nil {
+			if err := tx.Put(Table, k.row(k.revision, k.message, migrated)); err != nil {
 				return err
 			}
 		}

@@ -5,6 +5,7 @@
 //	key       bytes  the stream's key (primary key)
 //	seq       uint   the message's number (primary key)
 //	revision  uint   the number of the message's latest change
+//	sender    uuid   indexed; from feature level 3 (see IndexSenders for older rows)
 //	doc       {"message": [seq, time, revision, sender, session, content or nil, name]}
 //
 // A message is stored as the channel encoded it, which preserves fields added by later versions. It
@@ -13,6 +14,8 @@
 //	I1  A row is replaced only by the result of chat.Merge, in the transaction that read it.
 //	    Rows may therefore arrive twice, late or out of order.
 //	I2  A removed message keeps its row.
+//	I3  From feature level 3, the transaction that stores a change also raises the channel's
+//	    row in chat_revisions. An evicted channel can thus be rebuilt from the tables alone.
 //
 // # Concurrency and failure
 //

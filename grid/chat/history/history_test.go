@@ -21,7 +21,7 @@ import (
 )
 
 func open(t rapid.TB) *history.Archive {
-	s, err := stores.New(history.Table)
+	s, err := stores.New(history.Table, history.Revisions)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -258,7 +258,7 @@ func (m inMemory) Call(_ context.Context, _ grid.Caller, _ grid.Kind, q grid.Req
 // TestOnlyStored checks that OnlyStored finds a room that has messages only in the archive, whatever bytes the room's
 // name contains.
 func TestOnlyStored(t *testing.T) {
-	store, err := stores.New(history.Table)
+	store, err := stores.New(history.Table, history.Revisions)
 	if err != nil {
 		t.Fatal(err)
 	}

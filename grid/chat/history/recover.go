@@ -13,7 +13,7 @@ import (
 
 // Recover reconciles restored channels with the archive. Messages that only the archive has are
 // loaded into the channels, and messages that only the channels have are scheduled for archiving
-// again. It implements grid.Feature.Recover.
+// again. Evicted channels stay in the archive. It implements grid.Feature.Recover.
 func Recover(ctx context.Context, store record.Store, of func(grid.Slot) grid.State) error {
 	for at := range grid.Slot(grid.Slots) {
 		of(at).(*chat.Channels).Unarchive()
@@ -24,6 +24,10 @@ func Recover(ctx context.Context, store record.Store, of func(grid.Slot) grid.St
 			return err
 		}
 		after = first.key
+		c := of(grid.SlotOf([]byte(after))).(*chat.Channels)
+		if c.RecoverEvicted(after) {
+			continue
+		}
 		page, err := (&Archive{store: store}).page(record.Range{
 			Prefix: []record.Value{record.Bytes([]byte(after))}, Backward: true,
 			Limit: chat.TailMessages})
@@ -37,7 +41,6 @@ func Recover(ctx context.Context, store record.Store, of func(grid.Slot) grid.St
 			}
 		}
 		slices.Reverse(newest)
-		c := of(grid.SlotOf([]byte(after))).(*chat.Channels)
 		if err := c.Recover(after, first.seq, newest); err != nil {
 			return fmt.Errorf("recover channel %q: %w", after, err)
 		}

@@ -1,174 +1,187 @@
 package history
 
 import (
+	"bytes"
 	"context"
 	"fmt"
-	"sync"
 
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/chat"
+	"github.com/thronggrid/throng/grid/fault"
+	"github.com/thronggrid/throng/grid/internal/tables"
 	"github.com/thronggrid/throng/grid/record"
 )
 
-// Messages are keyed by channel, so finding a sender's messages scans the whole table. Such lookups
-// are too rare to justify updating an index for every message.
+// bySender is the index of the messages by their sender.
+const bySender = "by_sender"
 
-// sentRows is the number of archived messages scanned per page when listing a user's messages.
-const sentRows = 10 * record.RowsMax
+// Special values of the sender column.
+var (
+	// unindexed is the sender of rows that were written before the column existed.
+	unindexed = grid.ID{}
+	// erased is the sender of a deleted user's messages.
+	erased = grid.ID(bytes.Repeat([]byte{0xff}, len(grid.ID{})))
+)
 
-// Sent scans part of the table for a user's messages, and returns a cursor to continue from. It
-// implements grid.Archive.
+// senderRows is the number of messages in one page of Sent, and in one transaction that erases or
+// indexes messages.
+const senderRows = 100
+
+// indexCursor starts each cursor into the sender index. A cursor without this prefix continues a
+// scan of the whole table that began before the migration.
+const indexCursor = "\xffs"
+
+// senderColumn returns the sender column for a message. Until the table is migrated, the column can
+// hold only its default.
+func senderColumn(message []byte, migrated bool) record.Value {
+	if !migrated {
+		return record.UUID(unindexed)
+	}
+	if sender := chat.SenderOf(message); sender != (grid.ID{}) {
+		return record.UUID(sender)
+	}
+	return record.UUID(erased)
+}
+
+// sentBy selects a sender's messages.
+func sentBy(user grid.ID, limit int) record.Range {
+	return record.Range{Index: bySender, Prefix: []record.Value{record.UUID(user)}, Limit: limit}
+}
+
+// isMigrated reports whether the table has the sender column and its index.
+func (a *Archive) isMigrated(ctx context.Context) (bool, error) {
+	if a.migrated.Load() {
+		return true, nil
+	}
+	_, err := tables.Scan(ctx, a.store, Table, sentBy(unindexed, 1))
+	switch {
+	case err == nil:
+		a.migrated.Store(true)
+	case fault.CodeOf(err) != fault.Unimplemented:
+		return false, err
+	}
+	return err == nil, nil
+}
+
+// IndexSenders fills in the sender column of the messages that were archived without it. It reports
+// whether the index is complete, which is impossible until the table is migrated. The work is done
+// in small transactions, so an interrupted call loses nothing.
+func (a *Archive) IndexSenders(ctx context.Context) (complete bool, err error) {
+	if migrated, err := a.isMigrated(ctx); !migrated {
+		return false, err
+	}
+	select {
+	case a.indexing <- struct{}{}:
+		defer func() { <-a.indexing }()
+	case <-ctx.Done():
+		return false, ctx.Err()
+	}
+	err = a.rewrite(ctx, unindexed, func(grid.ID) bool { return false })
+	return err == nil, err
+}
+
+// Sent returns a page of a user's messages. It implements grid.Archive.
 func (a *Archive) Sent(
 	ctx context.Context, user grid.ID, after []byte,
 ) (rows []grid.ArchiveRow, next []byte, err error) {
-	next, err = a.scan(ctx, after, sentRows, func(row *record.Row, message []byte) error {
+	after, indexed := bytes.CutPrefix(after, []byte(indexCursor))
+	if len(after) == 0 {
+		after = nil
+		if indexed, err = a.IndexSenders(ctx); err != nil {
+			return nil, nil, err
+		}
+	}
+	add := func(row *record.Row, message []byte) error {
 		if chat.SenderOf(message) == user {
 			rows = append(rows, grid.ArchiveRow{Key: string(row.Key[0].Bytes()),
 				Seq: row.Key[1].Uint(), Revision: row.Columns[0].Uint(), Message: message})
 		}
 		return nil
-	})
+	}
+	if !indexed {
+		next, err = a.scan(ctx, after, sentRows, add)
+		return rows, next, err
+	}
+	r := sentBy(user, senderRows)
+	r.After = after
+	page, err := tables.Scan(ctx, a.store, Table, r)
+	if err != nil {
+		return nil, nil, fmt.Errorf("read the messages of %v: %w", user, err)
+	}
+	if page.Next != nil {
+		next = append([]byte(indexCursor), page.Next...)
+	}
+	err = eachMessage(page.Rows, add)
 	return rows, next, err
-}
-
-// scan calls f for about limit archived messages, starting after the given cursor. It returns the
-// next cursor, or nil at the end of the table.
-func (a *Archive) scan(
-	ctx context.Context, after []byte, limit int, f func(row *record.Row, message []byte) error,
-) (next []byte, err error) {
-	for looked := 0; looked < limit; {
-		if err := ctx.Err(); err != nil {
-			return nil, err
-		}
-		page, err := a.page(record.Range{Limit: record.RowsMax, After: after})
-		if err != nil {
-			return nil, fmt.Errorf("scan archived messages: %w", err)
-		}
-		for _, row := range page.Rows {
-			message, err := messageIn(row.Doc)
-			if err == nil {
-				err = f(row, message)
-			}
-			if err != nil {
-				return nil, fmt.Errorf("message %v of %q: %w", row.Key[1], row.Key[0].Bytes(), err)
-			}
-		}
-		if looked, after = looked+len(page.Rows), page.Next; after == nil {
-			return nil, nil
-		}
-	}
-	return after, nil
-}
-
-// deletions batches user deletions, each of which needs a scan of the whole message table.
-// Deletions that arrive during one scan share the next scan.
-type deletions struct {
-	pass sync.Mutex // held while the table is being scanned for a batch of users
-	mu   sync.Mutex
-	next *deletion // the users waiting for the next scan, or nil
-}
-
-type deletion struct {
-	users map[grid.ID]bool
-	done  chan struct{}
-	err   error // valid once done is closed
-}
-
-// join adds a user to the batch for the next table scan. It reports whether the user is the first
-// in the batch, in which case the caller must run the scan.
-func (d *deletions) join(user grid.ID) (next *deletion, first bool) {
-	d.mu.Lock()
-	defer d.mu.Unlock()
-	if first = d.next == nil; first {
-		d.next = &deletion{users: make(map[grid.ID]bool), done: make(chan struct{})}
-	}
-	d.next.users[user] = true
-	return d.next, first
-}
-
-// begin closes the pending batch of users, so that later deletions wait for the next table scan.
-func (d *deletions) begin() {
-	d.mu.Lock()
-	defer d.mu.Unlock()
-	d.next = nil
 }
 
 // DeleteUser erases the content and sender of a user's archived messages. It implements
 // grid.Archive.
 func (a *Archive) DeleteUser(ctx context.Context, user grid.ID) error {
-	pass, first := a.deletions.join(user)
-	if first {
-		go func() { // the scan ignores ctx, because other callers may be waiting for it too
-			a.deletions.pass.Lock()
-			defer a.deletions.pass.Unlock()
-			a.deletions.begin()
-			pass.err = a.deleteFrom(pass.users)
-			close(pass.done)
-		}()
+	switch indexed, err := a.IndexSenders(ctx); {
+	case err != nil:
+		return err
+	case !indexed:
+		return a.deleteByScan(ctx, user)
 	}
-	select {
-	case <-pass.done:
-		return pass.err
-	case <-ctx.Done():
-		return ctx.Err()
+	return a.rewrite(ctx, user, func(sender grid.ID) bool { return sender == user })
+}
+
+// rewrite calls rewriteRows for all rows with the given value in the sender column.
+func (a *Archive) rewrite(ctx context.Context, sender grid.ID, gone func(grid.ID) bool) error {
+	for r := sentBy(sender, senderRows); ; {
+		page, err := tables.Scan(ctx, a.store, Table, r)
+		if err != nil || len(page.Rows) == 0 {
+			return err
+		}
+		keys := make([][]record.Value, len(page.Rows))
+		for i, row := range page.Rows {
+			keys[i] = row.Key
+		}
+		if err := a.rewriteRows(ctx, keys, gone); err != nil || page.Next == nil {
+			return err
+		}
+		r.After = page.Next
 	}
 }
 
-func (a *Archive) deleteFrom(users map[grid.ID]bool) error {
-	gone := func(user grid.ID) bool { return users[user] }
-	var keys [][]record.Value
-	flush := func() error {
-		if len(keys) == 0 {
-			return nil
+// rewriteRows rereads the given messages in one transaction, replaces the ones from deleted users
+// with placeholders, and updates their sender column.
+func (a *Archive) rewriteRows(
+	ctx context.Context, keys [][]record.Value, gone func(grid.ID) bool,
+) error {
+	migrated := a.migrated.Load()
+	return a.store.Update(ctx, func(tx record.Tx) error {
+		rows, err := tx.GetMany(Table, keys...)
+		if err != nil {
+			return err
 		}
-		err := a.store.Update(context.Background(), func(tx record.Tx) error {
-			return deleteSenders(tx, keys, gone)
+		return eachMessage(rows, func(row *record.Row, message []byte) error {
+			left, err := chat.DeleteSender(message, gone)
+			if err != nil {
+				return err
+			}
+			if left != nil {
+				message, row.Doc = left, appendDocument(nil, left)
+			}
+			row.Columns = []record.Value{row.Columns[0], senderColumn(message, migrated)}
+			return tx.Put(Table, row)
 		})
-		keys = keys[:0]
-		return err
-	}
-	look := func(row *record.Row, message []byte) error {
-		if !gone(chat.SenderOf(message)) {
-			return nil
-		}
-		if keys = append(keys, row.Key); len(keys) < deletedRows {
-			return nil
-		}
-		return flush()
-	}
-	if _, err := a.scan(context.Background(), nil, noLimit, look); err != nil {
-		return err
-	}
-	return flush()
+	})
 }
 
-const (
-	deletedRows = 100 // messages erased per transaction
-	noLimit     = 1 << 62
-)
-
-// deleteSenders rereads the given messages, and replaces the ones from deleted users with
-// placeholders.
-func deleteSenders(tx record.Tx, keys [][]record.Value, gone func(grid.ID) bool) error {
-	rows, err := tx.GetMany(Table, keys...)
-	if err != nil {
-		return err
-	}
+// eachMessage calls f with each row and its encoded message. It skips nil rows.
+func eachMessage(rows []*record.Row, f func(row *record.Row, message []byte) error) error {
 	for _, row := range rows {
-		message, err := messageIn(row.Doc)
-		if err != nil {
-			return err
-		}
-		left, err := chat.DeleteSender(message, gone)
-		if err != nil {
-			return err
-		}
-		if left == nil {
+		if row == nil {
 			continue
 		}
-		row.Doc = appendDocument(nil, left)
-		if err := tx.Put(Table, row); err != nil {
-			return err
+		message, err := messageIn(row.Doc)
+		if err == nil {
+			err = f(row, message)
+		}
+		if err != nil {
+			return fmt.Errorf("message %v of %q: %w", row.Key[1], row.Key[0].Bytes(), err)
 		}
 	}
 	return nil

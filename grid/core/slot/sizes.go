@@ -33,6 +33,7 @@ type Category struct {
 	Name string
 	grid.Size
 	Fullest grid.Size // the highest count and size in any one slot
+	Evicted int64     // objects that exist only in the archive; not included in Size
 }
 
 // add merges the total and the per-slot maximum of further slots into c.
@@ -59,6 +60,9 @@ func (z *Sizes) Of(name string) grid.Size { return z.category(name).Size }
 
 // FullestOf returns the highest count and size that the named category has in any one slot.
 func (z *Sizes) FullestOf(name string) grid.Size { return z.category(name).Fullest }
+
+// EvictedOf returns how many objects of the named category exist only in the archive.
+func (z *Sizes) EvictedOf(name string) int64 { return z.category(name).Evicted }
 
 func (z *Sizes) category(name string) Category {
 	i := slices.IndexFunc(z.Categories, func(t Category) bool { return t.Name == name })
@@ -90,6 +94,9 @@ func (s *Slot) AddSizes(z *Sizes) {
 		z.Categories[2*i+1].add(parts, parts)
 		if f, ok := f.(*session.Sessions); ok {
 			z.Backends += f.Backends()
+		}
+		if f, ok := f.(grid.EvictingState); ok {
+			z.Categories[2*i].Evicted += f.Evicted()
 		}
 		if f, ok := f.(grid.ArchivedState); ok {
 			waiting, since := f.Waiting()
@@ -127,6 +134,7 @@ func (z *Sizes) Add(o *Sizes) {
 	z.name()
 	for i, t := range o.Categories {
 		z.Categories[i].add(t.Size, t.Fullest)
+		z.Categories[i].Evicted += t.Evicted
 	}
 	z.Backends += o.Backends
 	z.FullestRequests = larger(z.FullestRequests, o.FullestRequests)

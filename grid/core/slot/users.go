@@ -2,8 +2,10 @@ package slot
 
 import (
 	"context"
+	"slices"
 
 	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/chat"
 	"github.com/thronggrid/throng/grid/core/call"
 	"github.com/thronggrid/throng/grid/internal/features"
 	"github.com/thronggrid/throng/grid/pack"
@@ -35,7 +37,7 @@ func deleteUser(ctx context.Context, s *grid.Services, user grid.ID) error {
 		return err
 	}
 	if s.Archive != nil {
-		if err := s.Archive.DeleteUser(ctx, user); err != nil {
+		if err := deleteArchived(ctx, s, user, body); err != nil {
 			return err
 		}
 	}
@@ -55,6 +57,41 @@ func deleteUser(ctx context.Context, s *grid.Services, user grid.ID) error {
 		}
 	}
 	return nil
+}
+
+// deleteArchived erases a user's archived messages. Some of them may be loaded back into memory
+// meanwhile, so their slots then receive KindDeleteUser again, with the given body.
+func deleteArchived(ctx context.Context, s *grid.Services, user grid.ID, body []byte) error {
+	var keys []string // the channels in which the user has written
+	for cursor, more := []byte(nil), s.AtLevel(grid.EvictionLevel); more; more = cursor != nil {
+		rows, next, err := s.Archive.Sent(ctx, user, cursor)
+		if err != nil {
+			return err
+		}
+		for _, row := range rows {
+			if len(keys) == 0 || keys[len(keys)-1] != row.Key {
+				keys = append(keys, row.Key)
+			}
+		}
+		cursor = next
+	}
+	err := call.Each(len(keys), func(i int) error { return chat.Recall(ctx, s.Calls, keys[i]) })
+	if err != nil {
+		return err
+	}
+	if err := s.Archive.DeleteUser(ctx, user); err != nil {
+		return err
+	}
+	slots := make([]grid.Slot, len(keys))
+	for i, key := range keys {
+		slots[i] = grid.SlotOf(key)
+	}
+	slices.Sort(slots)
+	slots = slices.Compact(slots)
+	return call.Each(len(slots), func(i int) error {
+		_, err := s.Calls.Repeat(ctx, slots[i], KindDeleteUser, body)
+		return err
+	})
 }
 
 // shadowUser hides or reveals a user's data in all features when a shadow ban is set or lifted.

@@ -50,9 +50,12 @@ func (f *FanOut) repairAll() {
 	for len(f.mu.broken) > 0 && !f.mu.closed {
 		x := f.mu.broken[0]
 		f.mu.broken[0], f.mu.broken = nil, f.mu.broken[1:]
+		err := f.findStart(x)
 		messages, edits := x.messages, x.edits
 		f.mu.Unlock()
-		err := f.repairMessages(x, messages)
+		if err == nil {
+			err = f.repairMessages(x, messages)
+		}
 		if err == nil {
 			err = f.repairEdits(x, edits)
 		}
@@ -70,6 +73,30 @@ func (f *FanOut) repairAll() {
 		f.mu.Lock()
 	}
 	f.mu.repairers--
+}
+
+// findStart skips the messages that were sent before the members joined an evicted channel. This is
+// needed only if the push that announced the channel's load was lost. The caller holds mu, which
+// findStart releases while it reads the history.
+func (f *FanOut) findStart(x *translated) error {
+	r := &chat.HistoryRequest{Key: x.key, Backward: true}
+	for read := 0; x.startUnknown() && read <= RepairMessagesMax; {
+		f.mu.Unlock()
+		page, err := f.history(r)
+		f.mu.Lock()
+		if err != nil || len(page.Messages) == 0 {
+			return err
+		}
+		for _, m := range page.Messages {
+			if m.Time < x.since {
+				x.messages.skipTo(m.Seq)
+			}
+		}
+		if read, r.From = read+len(page.Messages), page.Messages[0].Seq-1; r.From == 0 {
+			break
+		}
+	}
+	return nil
 }
 
 // repairMessages reads the missing messages from the chat history and pushes them. It also pushes

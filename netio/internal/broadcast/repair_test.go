@@ -238,3 +238,44 @@ func TestRepairGivesUp(t *testing.T) {
 		}
 	}
 }
+
+// TestJoinEvictedRoom checks that members who joined an evicted room get exactly the later messages, even if the first
+// pushes are lost.
+func TestJoinEvictedRoom(t *testing.T) {
+	for _, lost := range []bool{false, true} {
+		const old, joined = 7, 100
+		r := newLossyRoom(t)
+		r.fan.mu.translated[string(r.key)].messages = sequence{}
+		entered := append(grid.AppendStream(pack.AppendArray(nil, 5), r.key), 1, 0, 0, joined)
+		(&Loop{fan: r.fan}).HandleEntered(entered)
+		for i := range old + 5 {
+			if r.send(bystander); i >= old {
+				r.messages[i].Time = joined + 1
+			}
+		}
+		if r.underWay = r.underWay[old:]; lost {
+			r.lose(0)
+		} else {
+			var e grid.Effects
+			at := chat.AtEvent{Key: string(r.key), Last: old, Loaded: true}
+			e.PushNodes(&grid.Turn{Slot: grid.SlotOf(r.key)}, nil, r.key, chat.KindAt, at.Append(e.Begin()))
+			r.fan.HandlePushes(&e)
+			r.reading = func() { t.Error("the history is read, although no push was lost") }
+		}
+		for len(r.underWay) > 0 {
+			r.deliver(0)
+		}
+		r.repair()
+		var got []uint64
+		for rest := r.fan.mu.next.find(r.key).frames; len(rest) > 0; {
+			f, size, _ := wire.Next(rest, math.MaxInt32)
+			if rest = rest[size:]; f.Kind == chat.KindMessage {
+				seq, _ := chat.NumbersOf(f.Body)
+				got = append(got, seq)
+			}
+		}
+		if !slices.Equal(got, []uint64{8, 9, 10, 11, 12}) {
+			t.Errorf("lost %v: the members receive %v", lost, got)
+		}
+	}
+}

@@ -21,7 +21,13 @@ type translated struct {
 	members         int // members using another protocol, across all loops
 	messages, edits sequence
 	repairing       bool // a refetch of missed messages is queued or running
+	// since is the time of the first member's join if the channel was not in memory then, or 0.
+	since int64
 }
+
+// startUnknown reports whether the members joined an evicted channel, and the number of its latest
+// message at that time is still unknown.
+func (x *translated) startUnknown() bool { return x.since != 0 && x.messages.pushed == 0 }
 
 // sequence detects gaps in a channel's message numbers or edit revisions.
 type sequence struct {
@@ -131,8 +137,12 @@ func (l *Loop) HandleEntered(body []byte) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	if x := f.mu.translated[string(e.Key)]; x != nil {
+		if e.Since == 0 {
+			x.edits.begin(e.Change)
+		} else if !x.messages.known {
+			x.since = e.Since
+		}
 		x.messages.begin(e.Last)
-		x.edits.begin(e.Change)
 		f.noteSize(x, e.Count)
 		if e.Count <= smallStreamMax {
 			f.pushChangesOf(e.Key) // the join may have arrived before the subscription
@@ -160,8 +170,11 @@ func (f *FanOut) admit(key []byte, kind grid.Kind, body []byte) bool {
 	case chat.KindAt:
 		in := pack.NewCursor(body)
 		if at, err := chat.DecodeAtEvent(&in); err == nil {
+			if at.Loaded && x.startUnknown() {
+				x.messages.skipTo(at.Last)
+			}
 			x.messages.hear(at.Last)
-			if at.Change > 0 { // older releases do not send Change
+			if at.Change > 0 || at.Loaded { // older releases do not send Change
 				x.edits.hear(at.Change)
 			}
 		}

@@ -1,76 +1,58 @@
 package sim
 
 import (
+	"context"
 	"errors"
 	"math/rand/v2"
-	"slices"
 	"sync"
+	"time"
 
 	"github.com/thronggrid/throng/grid"
-	"github.com/thronggrid/throng/grid/chat"
+	"github.com/thronggrid/throng/grid/chat/history"
+	"github.com/thronggrid/throng/grid/record/memory"
 )
 
-// archive is a shared, durable chat archive that sometimes fails.
+// archive is a shared, durable chat archive that is sometimes slow or fails.
 type archive struct {
-	grid.Archive // nil, because only Store and Read are called
-	w            *world
+	*history.Archive
+	w *world
 
 	mu   sync.Mutex
 	rand *rand.Rand
-	rows map[string]map[uint64][]byte
 }
 
-var _ grid.Archive = (*archive)(nil)
-
 func newArchive(w *world) *archive {
-	return &archive{w: w, rand: rand.New(rand.NewPCG(w.seed, 51)),
-		rows: make(map[string]map[uint64][]byte)}
+	store, err := memory.New(history.Table, history.Revisions)
+	w.failIf(err != nil, "%v", err)
+	return &archive{Archive: history.New(store).(*history.Archive), w: w, rand: rand.New(rand.NewPCG(w.seed, 51))}
 }
 
 var errArchive = errors.New("the simulated archive does not answer")
 
-// Store stores rows. During the fault period it sometimes fails, possibly after storing some rows.
-func (a *archive) Store(rows []grid.ArchiveRow) error {
+// draw decides whether a call fails, and returns a random number in [0, n].
+func (a *archive) draw(n int) (fails bool, number int) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	bad := a.w.faulty() && a.rand.IntN(5) == 0
-	for _, r := range rows {
-		if bad && a.rand.IntN(2) == 0 {
-			return errArchive
-		}
-		if a.rows[r.Key] == nil {
-			a.rows[r.Key] = make(map[uint64][]byte)
-		}
-		row, changed, err := chat.Merge(a.rows[r.Key][r.Seq], r.Message)
-		a.w.failIf(err != nil, "a row for the archive: %v", err)
-		if changed {
-			a.rows[r.Key][r.Seq] = slices.Clone(row)
-		}
-	}
-	if bad {
-		return errArchive
-	}
-	return nil
+	return a.w.faulty() && a.rand.IntN(5) == 0, a.rand.IntN(n + 1)
 }
 
-// Read passes the archived messages in a range of sequence numbers to each.
-func (a *archive) Read(key string, r grid.ArchiveRange, each func(seq uint64, message []byte) bool) error {
-	a.mu.Lock()
-	defer a.mu.Unlock()
-	var seqs []uint64
-	for seq := range a.rows[key] {
-		if seq >= r.From && seq <= r.To {
-			seqs = append(seqs, seq)
-		}
+// Store stores rows. During the fault period it sometimes fails, possibly after storing some rows.
+func (a *archive) Store(rows []grid.ArchiveRow) (err error) {
+	if fails, stored := a.draw(len(rows)); fails {
+		rows, err = rows[:stored], errArchive
 	}
-	slices.Sort(seqs)
-	if r.Backward {
-		slices.Reverse(seqs)
+	invalid := a.Archive.Store(rows)
+	a.w.failIf(invalid != nil, "a row for the archive: %v", invalid)
+	return err
+}
+
+// Load reads an evicted channel, and delays the result so that it can become outdated.
+func (a *archive) Load(ctx context.Context, request []byte) (grid.Done, error) {
+	fails, millis := a.draw(300)
+	if fails {
+		return grid.Done{}, errArchive
 	}
-	for _, seq := range seqs[:min(r.Limit, len(seqs))] {
-		if !each(seq, a.rows[key][seq]) {
-			break
-		}
-	}
-	return nil
+	defer time.Sleep(time.Duration(millis) * time.Millisecond)
+	a.w.count(channelsLoaded, 1)
+	return a.Archive.Load(ctx, request)
 }

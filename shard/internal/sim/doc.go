@@ -7,7 +7,7 @@
 //	time      a minute takes about a second of CPU time; node clocks are skewed and drift
 //	network   TCP-like connections delay messages or break, so retries can cause duplicates
 //	disks     power loss drops unsynced data; syncs fail, hang or are slow; space runs out
-//	archive   writes fail or are partial
+//	archive   writes fail or are partial; loads of evicted channels fail or are slow
 //	database  shared; it is slow, unavailable or fails after committing, and a caller can
 //	          crash before the slots are updated
 //	sockets   pushes are reordered or lost

@@ -287,7 +287,8 @@ func (n *node) prepare(l *life) (o assembly.Options, err error) {
 			FS: countingFS{d.fs(), n.w}, Dir: "data", Clock: l.clock, Gate: g, Space: l.space,
 			Logger: n.w.log.With("node", n.index), SessionGrace: grace, Archive: n.w.archive,
 			LogBytesMax: 2 << 10, RetainBytes: 4 << 10, SwapAfter: n.w.swapAfter(),
-			MayLead: func() bool { return !l.leaving.Load() },
+			EvictAfter: evictAfter,
+			MayLead:    func() bool { return !l.leaving.Load() },
 			// Simulate the process exit, so that the node sends nothing after Fatal returns.
 			Fatal: func(err error) {
 				if errors.Is(err, disk.ErrGivenUp) {

@@ -34,6 +34,7 @@ var minimums = map[string]int{
 	"sessions resumed":                      200,
 	"sessions resumed on another node":      100,
 	"messages":                              2000,
+	channelsLoaded:                          300,
 	"commands sent on":                      500,
 	"group.kick":                            500,
 	"group.ban":                             100,

@@ -52,6 +52,7 @@ type world struct {
 	background *tasks
 	pushes     *pushDelivery
 	archive    *archive
+	diary      *diary
 	records    *records
 	players    []*player
 	boardCycle *boardCycle
@@ -192,7 +193,7 @@ func newWorld(seed uint64, of size) *world {
 			addr: fmt.Sprintf("machine-%d", i)})
 	}
 	w.pushes, w.archive, w.records = newPushDelivery(w), newArchive(w), newRecords(w)
-	w.boardCycle = w.newBoardCycle()
+	w.boardCycle, w.diary = w.newBoardCycle(), w.newDiary()
 	w.duelists = []*duelist{w.newDuelist(0), w.newDuelist(1)}
 	for n := range players {
 		w.players = append(w.players, w.newPlayer(n))
@@ -222,7 +223,7 @@ func (w *world) run() {
 	cycles := func() { w.failIf(!w.boardCycle.run(), "no board can be made and deleted in the healed world") }
 	for _, step := range []func(){w.removeMembers, w.settles, w.settleMembers, w.settleOutbox,
 		w.settlePresences, w.settleRooms, w.settleSignals, w.settleTickets, w.settleBoards,
-		w.settleAccounts, w.settleDuel, w.settleBouts, w.settleFollowers, cycles, w.agrees} {
+		w.settleAccounts, w.settleDuel, w.settleBouts, w.settleFollowers, w.diary.settle, cycles, w.agrees} {
 		if w.failed() == nil { // each check depends on the earlier ones
 			step()
 		}
@@ -303,6 +304,7 @@ func (w *world) live() {
 			time.Sleep(between(w.boardCycle.rand, 0, 2*time.Second))
 		}
 	})
+	busy.Go(w.diary.run)
 	for i := range registrars {
 		r := w.newRegistrar(uint64(20 + i))
 		busy.Go(func() {

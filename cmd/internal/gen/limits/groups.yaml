@@ -36,6 +36,7 @@ keys:
   streams_per_session_max: RESOURCE_EXHAUSTED
   boards_max: RESOURCE_EXHAUSTED
   channels_max: RESOURCE_EXHAUSTED
+  chat_evict_after: the chat leaves memory until it is used again
   chat_tail_bytes: older messages are read from the archive
   disk_free_min: RESOURCE_EXHAUSTED
   ballast_bytes: the disk is full
@@ -217,6 +218,8 @@ groups:
       - {limit: grid/chat.TailBytesMax, bounds: "a room's messages waiting to be archived", hit: RESOURCE_EXHAUSTED}
       - {limit: grid/chat.AmendmentsBytesMax, bounds: "a room's pending edits to archived messages", hit: RESOURCE_EXHAUSTED}
       - {limit: grid/chat.ChannelsPerSlotMax, hit: RESOURCE_EXHAUSTED}
+      - {limit: grid.LoadTimeMax, bounds: "the wait for an evicted chat to be read from the archive", hit: UNAVAILABLE}
+      - {limit: shard/host.ParkedBytesMax, bounds: "a node's writes that wait for evicted chats", hit: UNAVAILABLE}
       - {limit: grid/chat.HistoryMessagesMax, bounds: "messages in one reply to chat.history", hit: INVALID_ARGUMENT}
       - {limit: grid/chat.HistoryBytesMax, bounds: "the total size of one chat.history reply; the first message is always returned"}
       - {limit: grid/chat.AheadMessagesMax, bounds: "out-of-order messages that the SDK buffers for a room while it fills a gap"}

@@ -1,0 +1,87 @@
+package nemesis
+
+import (
+	"context"
+	"fmt"
+	"math/rand/v2"
+	"time"
+
+	"github.com/thronggrid/throng/bench/internal/player"
+	"github.com/thronggrid/throng/bench/internal/readback"
+	"github.com/thronggrid/throng/grid/chat"
+	"github.com/thronggrid/throng/netio/client"
+)
+
+const (
+	diaryName = "nemesis/diary"
+	// evictAfter is the servers' chat_evict_after. Most of the diary's pauses are longer.
+	evictAfter    = 500 * time.Millisecond
+	diaryPauseMax = 3 * time.Second
+
+	// forgetsChannel names the planted bug that restarts the numbering of an evicted room.
+	forgetsChannel = "forget-channel"
+
+	evictionsMetric = "throng_archive_evictions_total"
+	loadsMetric     = "throng_archive_loads_total"
+)
+
+// diary is a room without members. A backend writes to it so rarely that it is often evicted from
+// memory and loaded again.
+type diary struct {
+	room  *client.Room
+	sends int
+	said  map[uint64]string // the acknowledged messages, by number
+	found verdict
+}
+
+func newDiary(ctx context.Context, w *world) (*diary, error) {
+	c, err := w.Players.Dial(ctx, 0, player.Backend)
+	if err != nil {
+		return nil, err
+	}
+	return &diary{room: c.Room(diaryName), said: map[uint64]string{}}, nil
+}
+
+// write sends one message.
+func (d *diary) write(ctx context.Context, _ *rand.Rand) error {
+	ctx, cancel := context.WithTimeout(ctx, callTimeout)
+	defer cancel()
+	d.sends++
+	text := fmt.Sprint("entry ", d.sends)
+	reply, err := d.room.Send(ctx, text)
+	if err != nil {
+		return err
+	}
+	if d.said[reply.Seq] != "" {
+		d.found.double("%s: number %d was given to two messages", diaryName, reply.Seq)
+	}
+	d.said[reply.Seq] = text
+	return nil
+}
+
+// check sends one more message, reads the history, and returns the violations found since the
+// previous call.
+func (d *diary) check(ctx context.Context) verdict {
+	ctx, cancel := context.WithTimeout(ctx, callTimeout)
+	defer cancel()
+	stored := map[string]uint64{}
+	err := d.write(ctx, nil)
+	if err == nil {
+		_, err = readback.Messages(ctx, d.room, func(m chat.Message) {
+			if stored[m.Content] != 0 {
+				d.found.double("%s: %q is stored twice", diaryName, m.Content)
+			}
+			stored[m.Content] = m.Seq
+		})
+	}
+	if err != nil {
+		d.found.lose("%s is unavailable: %v", diaryName, err)
+		return d.found.take()
+	}
+	for seq, text := range d.said {
+		if stored[text] != seq {
+			d.found.lose("%s: message %d, %q, is missing", diaryName, seq, text)
+		}
+	}
+	return d.found.take()
+}

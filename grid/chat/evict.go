@@ -1,0 +1,144 @@
+package chat
+
+import (
+	"slices"
+
+	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/pack"
+)
+
+const (
+	// A shrunk or newly loaded tail has at most shortMessages messages. Unless it is a single
+	// message, it also has at most shortBytes bytes.
+	shortMessages = 16
+	shortBytes    = KeepBytesMin
+	// evictChannels is the number of channels in one eviction command.
+	evictChannels = 256
+)
+
+// evictions is all that a slot remembers about its evicted channels. Its size is constant.
+type evictions struct {
+	// epoch increases whenever messages leave memory by eviction, or are erased in the archive. A
+	// load that started in an earlier epoch may carry outdated messages, and is ignored. The epoch
+	// is 0 until the first eviction.
+	epoch  uint64
+	count  int64  // channels that exist only in the archive
+	filter filter // contains their keys
+	// absent is the key of the latest load that found no messages. The commands that follow that
+	// load may create the channel, although its key matches the filter.
+	absent string
+}
+
+// add records that a channel exists only in the archive.
+func (e *evictions) add(key string) {
+	e.count++
+	e.filter, e.absent = e.filter.with(key), ""
+}
+
+// idleChannel is one element of an eviction command. The channel is evicted only if it still has
+// these numbers.
+type idleChannel struct {
+	key           []byte
+	last, changes uint64
+}
+
+// Evicted returns the number of channels that exist only in the archive. It implements
+// grid.EvictingState.
+func (c *Channels) Evicted() int64 { return c.evictions.count }
+
+// MayBeEvicted reports whether the stream may have a channel that exists only in the archive. It
+// implements grid.EvictedChannels.
+func (c *Channels) MayBeEvicted(key []byte) bool {
+	e, k := &c.evictions, pack.View(key)
+	if k == e.absent || !e.filter.has(k) || checkKey(key) != nil {
+		return false
+	}
+	_, found := c.byKey.Get(k)
+	return !found
+}
+
+// Idle returns the commands that evict or shrink the channels which have not changed since the
+// given time. Each row holds the key and the latest revision of such a channel that has edits. Idle
+// implements grid.EvictingState.
+func (c *Channels) Idle(
+	members grid.Members, since int64,
+) (rows []grid.ArchiveRow, evict []grid.Done) {
+	var idle []idleChannel
+	c.byKey.Scan(func(_ string, x *channel) bool {
+		if x.used > since || x.unarchived || x.isShort() && hasMembers(members, x.key) {
+			return true
+		}
+		idle = append(idle, idleChannel{[]byte(x.key), x.last, x.changes})
+		if x.changes > 0 {
+			rows = append(rows, grid.ArchiveRow{Key: x.key, Revision: x.changes})
+		}
+		return len(rows) < evictChannels
+	})
+	for some := range slices.Chunk(idle, evictChannels) {
+		b := pack.AppendArray(nil, 3*len(some))
+		for _, x := range some {
+			b = pack.AppendUint(pack.AppendUint(pack.AppendBytes(b, x.key), x.last), x.changes)
+		}
+		evict = append(evict, grid.Done{Kind: kindEvict, Body: b})
+	}
+	return rows, evict
+}
+
+func hasMembers(m grid.Members, key string) bool { return len(m.Nodes([]byte(key), nil)) > 0 }
+
+// isShort reports whether the tail is too small to shrink.
+func (x *channel) isShort() bool {
+	return x.tail.len() == 1 || x.tail.len() <= shortMessages && x.tail.bytes <= shortBytes
+}
+
+// evict applies an eviction command: [key, last, changes, key, …]. Channels without members leave
+// memory, and the others shrink.
+func (c *Channels) evict(t *grid.Turn, in *pack.Cursor, n int, out []byte) ([]byte, error) {
+	idle := make([]idleChannel, min(n/3, evictChannels))
+	for i := range idle {
+		idle[i] = idleChannel{in.Bytes(), in.Uint(), in.Uint()}
+	}
+	if err := in.Done(); err != nil {
+		return out, err
+	}
+	before := c.evictions.count
+	for _, was := range idle {
+		x, found := c.byKey.Get(pack.View(was.key))
+		switch {
+		case !found || x.last != was.last || x.changes != was.changes:
+		case x.messages.done < x.last || x.changed.done < x.changes:
+			// The channel was written before the cluster had an archive, or was restored. Archive
+			// it now, so that the next attempt succeeds.
+			x = c.writable(x)
+			x.wantArchived()
+			c.updateIndexes(x)
+		case hasMembers(t.Members, x.key):
+			c.shrink(c.writable(x))
+		default:
+			c.remove(x)
+		}
+	}
+	return pack.AppendInt(pack.AppendArray(out, 1), c.evictions.count-before), nil
+}
+
+// shrink drops all but the newest few messages of an archived channel.
+func (c *Channels) shrink(x *channel) {
+	for !x.isShort() {
+		c.pop(x)
+		x.shrunk = true
+	}
+	x.tail.rows = slices.Clone(x.tail.rows) // release the long array
+	c.evictions.epoch++
+	c.updateIndexes(x)
+}
+
+// remove evicts an archived channel.
+func (c *Channels) remove(x *channel) {
+	c.senders.addTail(&x.tail, -1)
+	c.sums.add(x.counted, -1)
+	c.byKey.Delete(x.key)
+	c.evictions.epoch++
+	if !forgetChannel {
+		c.evictions.add(x.key)
+	}
+}

@@ -1,0 +1,66 @@
+package chat
+
+import (
+	"context"
+
+	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/core/clock"
+	"github.com/thronggrid/throng/grid/fault"
+	"github.com/thronggrid/throng/grid/pack"
+)
+
+// Queries do not load an evicted channel. The slot returns evictedReply with grid.ErrPartial, and
+// the caller's node reads the whole answer from the archive.
+
+// evictedReply is the partial reply for a channel that may have been evicted: an empty array.
+const evictedReply = "\x90"
+
+// info answers chat.info for an evicted channel. It implements grid.Op.Complete.
+func (c completer) info(body, _, out []byte) ([]byte, error) {
+	in := pack.NewCursor(body)
+	var q infoQuery
+	if err := q.decode(&in, in.Array()); err != nil {
+		return out, fault.Of(err)
+	}
+	first, last, err := c.bounds(q.key)
+	if err != nil {
+		return out, err
+	}
+	return appendInfo(out, first, last), nil
+}
+
+// evictedPage returns the range of an evicted channel's messages that a history query asks for.
+func (c completer) evictedPage(q *historyQuery) (p partialPage, err error) {
+	p.first, p.last, err = c.bounds(q.key)
+	p.below = grid.ArchiveRange{From: max(p.first, 1), To: p.last}
+	if !q.backward {
+		p.below.From = max(p.below.From, q.from)
+	} else if q.from != 0 {
+		p.below.To = min(p.last, q.from)
+	}
+	return p, err
+}
+
+// bounds returns the numbers of a channel's oldest and newest archived messages, or zeros.
+func (c completer) bounds(key []byte) (first, last uint64, err error) {
+	from, ok := c.archive.(ChannelReader)
+	if !ok {
+		return 0, 0, grid.ErrEvicted
+	}
+	ctx := context.Background()
+	if c.clock != nil {
+		var cancel func()
+		ctx, cancel = clock.WithTimeout(ctx, c.clock, grid.LoadTimeMax)
+		defer cancel()
+	}
+	s, err := from.Channel(ctx, string(key), 1)
+	switch {
+	case err != nil && ctx.Err() != nil:
+		return 0, 0, grid.ErrEvicted
+	case err != nil:
+		return 0, 0, errArchiveRead(err)
+	case len(s.Newest) == 0:
+		return 0, 0, nil
+	}
+	return s.Oldest, seqOf(s.Newest[0]), nil
+}

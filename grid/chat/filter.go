@@ -1,0 +1,42 @@
+package chat
+
+import "github.com/cespare/xxhash/v2"
+
+// filter is an immutable Bloom filter of channel keys. It is empty or has filterBytes bytes. Its
+// layout is part of the snapshot format.
+type filter string
+
+// filterBytes is the size of a slot's filter. With 500 keys in each slot, or two million in the
+// cluster, 3% of the other keys match too.
+const filterBytes = 512
+
+// bitsOf returns the positions of a key's bits. It skips the lowest bits of the hash, which select
+// the slot.
+func bitsOf(key string) [3]uint64 {
+	const bits = 8 * filterBytes
+	h := xxhash.Sum64String(key)
+	return [3]uint64{h >> 16 % bits, h >> 32 % bits, h >> 48 % bits}
+}
+
+// with returns a copy of f that also contains the key.
+func (f filter) with(key string) filter {
+	var b [filterBytes]byte
+	copy(b[:], f)
+	for _, bit := range bitsOf(key) {
+		b[bit/8] |= 1 << (bit % 8)
+	}
+	return filter(b[:])
+}
+
+// has reports whether the key may have been added.
+func (f filter) has(key string) bool {
+	if f == "" {
+		return false
+	}
+	for _, bit := range bitsOf(key) {
+		if f[bit/8]&(1<<(bit%8)) == 0 {
+			return false
+		}
+	}
+	return true
+}

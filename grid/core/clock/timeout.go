@@ -1,0 +1,17 @@
+package clock
+
+import (
+	"context"
+	"time"
+)
+
+// WithTimeout is like context.WithTimeout, but measures the time on c. When the time is up, the
+// context is cancelled with the cause context.DeadlineExceeded.
+func WithTimeout(ctx context.Context, c Clock, d time.Duration) (context.Context, func()) {
+	ctx, cancel := context.WithCancelCause(ctx)
+	timer := c.AfterFunc(d, func() { cancel(context.DeadlineExceeded) })
+	return ctx, func() {
+		timer.Stop()
+		cancel(nil)
+	}
+}

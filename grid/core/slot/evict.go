@@ -1,0 +1,21 @@
+package slot
+
+import "github.com/thronggrid/throng/grid"
+
+// evicting lists the features whose states implement EvictingState, as indexes in features.All.
+var evicting = placesOf[grid.EvictingState]()
+
+// Idle collects the results of grid.EvictingState.Idle from all features. It may run concurrently
+// with other reads, but not with Apply.
+func (s *Slot) Idle(since int64) (rows []grid.ArchiveRow, evict []grid.Done) {
+	for _, i := range evicting {
+		r, e := s.at(i).(grid.EvictingState).Idle(s, since)
+		rows, evict = append(rows, r...), append(evict, e...)
+	}
+	return rows, evict
+}
+
+// MayBeEvicted implements grid.EvictedChannels.
+func (s states) MayBeEvicted(key []byte) bool {
+	return s.at(channelsAt).(grid.EvictedChannels).MayBeEvicted(key)
+}

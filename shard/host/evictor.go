@@ -1,0 +1,119 @@
+package host
+
+import (
+	"context"
+	"sync/atomic"
+	"time"
+
+	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/core/clock"
+	"github.com/thronggrid/throng/grid/core/slot"
+	"github.com/thronggrid/throng/grid/pack"
+)
+
+const (
+	// evictEvery is how often the evictor checks whether a pass over the slots is due.
+	evictEvery = 500 * time.Millisecond
+	// passesPerIdle is the number of passes within the idle time after which objects are evicted.
+	passesPerIdle = 4
+	// evictCommands is the number of eviction commands that are proposed together.
+	evictCommands = 256
+)
+
+// evictor removes idle objects from the slots that this node leads. It also holds the state that
+// the loads of all groups share; see loads.go.
+type evictor struct {
+	host   *Host
+	loader grid.Loader
+
+	readers chan struct{} // a semaphore that limits concurrent reads of the archive
+	running atomic.Int64  // loads in progress
+	bytes   atomic.Int64  // memory used by the commands that wait for loads
+	failing atomic.Bool   // the latest read of the archive failed
+
+	evicted, loaded, failed atomic.Uint64 // see EvictionStats
+}
+
+// EvictionStats counts the evictions and loads of the shards that this node has led.
+type EvictionStats struct {
+	Evicted uint64 // objects removed from memory
+	Loaded  uint64 // successful reads of the archive on behalf of commands
+	Failed  uint64 // commands rejected because their object could not be loaded
+}
+
+func newEvictor(h *Host, l grid.Loader) *evictor {
+	return &evictor{host: h, loader: l, readers: make(chan struct{}, loadReaders)}
+}
+
+// stats returns the counters, which are zero if e is nil.
+func (e *evictor) stats() EvictionStats {
+	if e != nil {
+		return EvictionStats{e.evicted.Load(), e.loaded.Load(), e.failed.Load()}
+	}
+	return EvictionStats{}
+}
+
+// run evicts idle objects until the stop channel is closed.
+func (e *evictor) run(stop <-chan struct{}) {
+	var last int64
+	var failed bool
+	for clock.Wait(e.host.clock, evictEvery, stop) {
+		now, idle := e.host.clock.Micros(), e.host.options.EvictAfter().Microseconds()
+		if idle == 0 || now-last < idle/passesPerIdle || e.host.level.Load() < grid.EvictionLevel {
+			continue
+		}
+		err := e.pass(now - idle)
+		if err != nil && !failed {
+			e.host.options.Logger.Warn("idle data stays in memory until the archive is available",
+				"error", err)
+		}
+		last, failed = now, err != nil
+	}
+}
+
+// pass evicts the objects that have been unused since the given time.
+func (e *evictor) pass(since int64) error {
+	var rows []grid.ArchiveRow
+	var commands []slot.Command
+	for s := range grid.Slot(grid.Slots) {
+		if g := e.host.leader(s); g != nil {
+			r, evict := g.machine.Idle(s, since)
+			rows = append(rows, r...)
+			for _, c := range evict {
+				commands = append(commands, slot.Command{Slot: s, Kind: c.Kind, Body: c.Body})
+			}
+		}
+		full := max(len(commands), len(rows)) >= evictCommands
+		if full || s == grid.Slots-1 && len(commands) > 0 {
+			if err := e.evict(rows, commands); err != nil {
+				return err
+			}
+			rows, commands = nil, nil
+		}
+	}
+	return nil
+}
+
+// evict stores the rows, proposes the commands and waits for their results. If a command fails, the
+// next pass finds its objects again.
+func (e *evictor) evict(rows []grid.ArchiveRow, commands []slot.Command) error {
+	ctx, cancel := clock.WithTimeout(context.Background(), e.host.clock, grid.LoadTimeMax)
+	defer cancel()
+	if err := e.loader.BeforeEvict(ctx, rows); err != nil {
+		return err
+	}
+	e.failing.Store(false)
+	done := make(chan struct{}, len(commands))
+	for _, c := range commands {
+		e.host.ProposeTo(e.host.ShardOf(c.Slot), &c, func(reply []byte, err error) {
+			if in := pack.NewCursor(reply); err == nil && in.Array() > 0 {
+				e.evicted.Add(in.Uint())
+			}
+			done <- struct{}{}
+		})
+	}
+	for range commands {
+		<-done
+	}
+	return nil
+}
