@@ -62,7 +62,8 @@ type Feature struct {
 	// any slot. It returns a description of that data, or "" if there is none. If OnlyStored is
 	// nil, every row in Tables counts as such data.
 	OnlyStored func(context.Context, Services) (string, error)
-	// Recover, if set, brings restored slot states up to date with the newer data in Tables.
+	// Recover, if set, brings restored slot states up to date with the newer data in Tables. The
+	// callback returns nil for the slots that other nodes restore.
 	Recover func(ctx context.Context, store record.Store, of func(Slot) State) error
 	// DeleteUser deletes a deleted user's rows from Tables. It is idempotent.
 	DeleteUser func(context.Context, record.Store, ID) error

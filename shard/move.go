@@ -112,6 +112,8 @@ func (m *Machine) stepMove(kind grid.Kind, b *slot.Move, x *move, p place) error
 		return m.beginMove(b.Epoch, x, p)
 	case slot.KindMovePart:
 		return m.takePart(b, x, p)
+	case slot.KindMoveLoad:
+		return m.load(b, x)
 	case slot.KindMoveDiscard:
 		if x.in != nil {
 			x.in.close()
@@ -269,10 +271,14 @@ func (m *Machine) activate(b *slot.Move, x *move, p place) error {
 	x.in.close()
 	x.in = nil
 	s.Swap(m.turn.Swap)
+	at := s.Stamp()
+	if x.epoch == RestoreEpoch {
+		at = int64(b.Number) // the grace period of restored sessions starts now
+	}
 	for _, o := range fences.Below(m.fences) {
 		w := slot.Sweep{Origin: o, Grace: b.Grace}
 		c := slot.Command{Slot: p.slot, Kind: slot.KindSweep, Body: w.Append(nil)}
-		s.Apply(&m.turn, s.Stamp(), &c, nil)
+		s.Apply(&m.turn, at, &c, nil)
 	}
 	p.serve(s)
 	p.checkOutbox(&m.turn)

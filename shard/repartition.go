@@ -7,11 +7,15 @@ import (
 
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/core/slot"
+	"github.com/thronggrid/throng/grid/pack"
 )
 
 // DetachedSlots holds all slots of a cluster, detached from their shards, so that they can be
 // redistributed over a different number of shards.
 type DetachedSlots struct {
+	// Only, if set, selects the slots to keep.
+	Only func(grid.Slot) bool
+
 	slots [grid.Slots]*slot.Slot // nil for unused slots
 	// epochs decides which copy of a slot to keep if several shards have one: the highest value
 	// wins. A copy made by a migration has that migration's epoch. A slot that was in service has
@@ -31,14 +35,7 @@ func (l *DetachedSlots) Add(r io.Reader) error {
 	}, func(number int, s *slot.Slot) {
 		l.offer(grid.Slot(number), s, served)
 	}, func(number grid.Slot, x *move) {
-		// Near the end of a migration, neither shard serves the slot. Use the source's frozen copy
-		// or, since the source may already have deleted that, the target's fully received copy.
-		switch {
-		case x.out != nil && x.out.held != nil:
-			l.offer(number, x.out.held, x.epoch)
-		case x.in != nil && x.in.whole:
-			l.offer(number, x.in.slot, x.epoch)
-		}
+		l.offerMoving(number, x)
 		x.close()
 	})
 	if err != nil {
@@ -47,17 +44,68 @@ func (l *DetachedSlots) Add(r io.Reader) error {
 	return nil
 }
 
+// AddSlot reads one encoded slot that was written at the given feature level.
+func (l *DetachedSlots) AddSlot(r io.Reader, at grid.Slot, level uint64) error {
+	if level > Level() {
+		return fmt.Errorf("it needs feature level %d, this program has %d; run a newer one",
+			level, Level())
+	}
+	d := pack.NewDecoder(r)
+	s, err := slot.Decode(d)
+	if err != nil {
+		return err
+	}
+	l.level = max(l.level, level)
+	l.offer(at, s, served)
+	return d.Done()
+}
+
+// AddMachine adds the slots of a cloned shard.
+func (l *DetachedSlots) AddMachine(m *Machine) {
+	l.level = max(l.level, m.level)
+	for at, s := range m.slots.all() {
+		l.offer(at, s, served)
+	}
+	for at, x := range m.slots.allMoves() {
+		l.offerMoving(at, x)
+	}
+}
+
+// offerMoving handles the end of a migration, when neither shard serves the slot. It offers the
+// source's frozen copy or, since the source may already have deleted that, the target's whole copy.
+func (l *DetachedSlots) offerMoving(at grid.Slot, x *move) {
+	switch {
+	case x.out != nil && x.out.held != nil:
+		l.offer(at, x.out.held, x.epoch)
+	case x.in != nil && x.in.whole:
+		l.offer(at, x.in.slot, x.epoch)
+	}
+}
+
+// Rank returns 0 if no copy of the slot was added. Of several copies from one moment, the one with
+// the highest rank is valid.
+func (l *DetachedSlots) Rank(at grid.Slot) uint64 { return l.epochs[at] }
+
+// Take is like Slot, but also removes the slot, so that its memory can be freed.
+func (l *DetachedSlots) Take(at grid.Slot) *slot.Slot {
+	s := l.Slot(at)
+	l.slots[at], l.epochs[at] = nil, 0
+	return s
+}
+
+func (l *DetachedSlots) keeps(at grid.Slot) bool { return l.Only == nil || l.Only(at) }
+
 // offer keeps s as the state of the slot, unless a copy from a later migration epoch is already
 // held.
 func (l *DetachedSlots) offer(at grid.Slot, s *slot.Slot, epoch uint64) {
-	if epoch > l.epochs[at] {
+	if epoch > l.epochs[at] && l.keeps(at) {
 		l.slots[at], l.epochs[at] = s, epoch
 	}
 }
 
-// Slot returns a slot, creating it if necessary.
+// Slot returns a slot, creating it if necessary. It returns nil if Only excludes the slot.
 func (l *DetachedSlots) Slot(at grid.Slot) *slot.Slot {
-	if l.slots[at] == nil {
+	if l.slots[at] == nil && l.keeps(at) {
 		l.slots[at] = slot.New()
 	}
 	return l.slots[at]
@@ -68,7 +116,7 @@ func (l *DetachedSlots) Machines(t *Table, index uint64) []*Machine {
 	all := make([]*Machine, t.Shards())
 	for i := range all {
 		all[i] = NewMachine()
-		all[i].level, all[i].applied = l.level, index
+		all[i].level, all[i].applied = max(l.level, 1), index
 	}
 	for i, s := range l.slots {
 		if s != nil {

@@ -36,6 +36,7 @@ type Table struct {
 	planned    int         // number of migrations that the last reshard request started
 	order      uint64      // ID of the last reshard request
 	pace       Pace
+	restore    *Restore // nil unless the cluster is loading a checkpoint
 }
 
 // NewTable returns version 1 of a table with n shards, where n is 1 to ShardsMax. Every node
@@ -149,12 +150,15 @@ func (t *Table) Shard(s grid.Slot) int { return int(t.owner[s]) }
 const tableFields = 3
 
 // Append appends the stored form of the table: [version, shards, [owner…]], followed by the
-// migration state if there is any.
+// migration state and the restore in progress, if any.
 func (t *Table) Append(b []byte) []byte {
 	moved := len(t.migrations)+len(t.settled) > 0 || t.pace != Pace{} || t.order != 0
-	if moved {
+	switch {
+	case t.restore != nil:
+		b, moved = pack.AppendArray(b, tableFields+4), true
+	case moved:
 		b = pack.AppendArray(b, tableFields+3)
-	} else {
+	default:
 		b = pack.AppendArray(b, tableFields)
 	}
 	b = pack.AppendUint(b, t.Version)
@@ -165,6 +169,9 @@ func (t *Table) Append(b []byte) []byte {
 	}
 	if moved {
 		b = t.appendMigrations(b)
+	}
+	if t.restore != nil {
+		b = t.restore.append(b)
 	}
 	return b
 }
@@ -194,6 +201,9 @@ func DecodeTable(b []byte) (*Table, error) {
 	err := c.Err()
 	if err == nil && n >= tableFields+3 {
 		err = t.decodeMigrations(&c)
+	}
+	if err == nil && n >= tableFields+4 {
+		err = t.decodeRestore(&c)
 	}
 	if err != nil {
 		return nil, fmt.Errorf("decode a slot table: %w", err)

@@ -134,6 +134,14 @@ func (c *Cluster) Start(ctx context.Context) error {
 	return Retry(ctx, ReadyWait, readyPause, c.replicated)
 }
 
+// StartTogether starts all nodes concurrently and waits until they are ready. Use it if the first
+// node does not become ready without the others.
+func (c *Cluster) StartTogether(ctx context.Context) error {
+	err := c.each(c.Nodes, func(n *Node) error { return n.Start(ctx) })
+	c.Key = c.Nodes[0].Key
+	return err
+}
+
 func (c *Cluster) each(nodes []*Node, do func(*Node) error) error {
 	errs := make([]error, len(nodes))
 	var wg sync.WaitGroup

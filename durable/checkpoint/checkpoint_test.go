@@ -99,7 +99,7 @@ func saver(s record.Store, number int) *Saver {
 		Random: func(b []byte) { number++; copy(b, fmt.Sprintf("%016d", number)) }}
 }
 
-// TestTheLastCheckpointIsWhole checks that Load returns the last complete checkpoint despite failures and concurrent
+// TestTheLastCheckpointIsWhole checks that Open returns the last complete checkpoint despite failures and concurrent
 // writers. Leftovers of other checkpoints must eventually be deleted.
 func TestTheLastCheckpointIsWhole(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
@@ -109,7 +109,7 @@ func TestTheLastCheckpointIsWhole(t *testing.T) {
 		}
 		savers := []*Saver{saver(store, 1000), saver(store, 2000)}
 		is := make(world, rapid.IntRange(1, 3).Draw(t, "shards"))
-		may := []world{nil} // the states that Load may legitimately return
+		may := []world{nil} // the states that Open may legitimately return
 		for range rapid.IntRange(1, 8).Draw(t, "checkpoints") {
 			shard := rapid.IntRange(0, len(is)-1).Draw(t, "shard")
 			for range rapid.SampledFrom([]int{0, 1, 300}).Draw(t, "changes") {
@@ -162,24 +162,24 @@ func TestAWriterIsOvertaken(t *testing.T) {
 	if _, err := slow.Save(t.Context(), world{{"slow"}}.source()); !errors.Is(err, errOtherWriter) {
 		t.Errorf("who was overtaken: %v", err)
 	}
-	source, err := Load(t.Context(), store)
+	source, err := Open(t.Context(), store)
 	if err != nil {
 		t.Fatal(err)
 	}
-	if got, err := read(source); err != nil || got[0][0] != "quick" {
+	if got, err := read(source.Source); err != nil || got[0][0] != "quick" {
 		t.Errorf("loaded is %v, %v", got, err)
 	}
 }
 
 // check loads the latest checkpoint and verifies that it equals one of the given cluster states.
 func check(t *rapid.T, store record.Store, may []world) {
-	source, err := Load(t.Context(), store)
+	source, err := Open(t.Context(), store)
 	if errors.Is(err, ErrNone) && may[0] == nil {
 		return
 	}
 	var got world
 	if err == nil {
-		got, err = read(source)
+		got, err = read(source.Source)
 	}
 	if err != nil {
 		t.Fatal(err)

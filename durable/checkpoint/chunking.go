@@ -29,6 +29,11 @@ func sumOf(chunk []byte) sum {
 	return sum(s[:])
 }
 
+// endsChunk reports whether a chunk of the given size ends after its latest value.
+func endsChunk(value []byte, size int) bool {
+	return xxhash.Sum64(value)%chunkValues == 0 || size >= chunkBytesTarget
+}
+
 // cut decompresses a shard's snapshot, splits it into content-defined chunks and passes each chunk
 // to the callback.
 func cut(r io.Reader, each func(chunk []byte) error) error {
@@ -60,7 +65,7 @@ func cut(r io.Reader, each func(chunk []byte) error) error {
 				chunk = chunk[:0]
 			}
 			chunk = append(chunk, value...)
-			if xxhash.Sum64(value)%chunkValues == 0 || len(chunk) >= chunkBytesTarget {
+			if endsChunk(value, len(chunk)) {
 				if err := each(chunk); err != nil {
 					return err
 				}
@@ -98,13 +103,15 @@ func join(w io.Writer, chunks func(each func(chunk []byte) error) error) error {
 	if err != nil {
 		return err
 	}
-	err = chunks(func(chunk []byte) error {
-		head := binary.BigEndian.AppendUint32(nil, uint32(len(chunk)))
-		if _, err := z.Write(head); err != nil {
-			return err
-		}
-		_, err := z.Write(chunk)
-		return err
-	})
+	err = chunks(func(chunk []byte) error { return writeFrame(z, chunk) })
 	return errors.Join(err, z.Close())
+}
+
+// writeFrame writes a chunk with the length prefix that a pack.Decoder expects.
+func writeFrame(w io.Writer, chunk []byte) error {
+	_, err := w.Write(binary.BigEndian.AppendUint32(nil, uint32(len(chunk))))
+	if err == nil {
+		_, err = w.Write(chunk)
+	}
+	return err
 }

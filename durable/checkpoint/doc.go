@@ -1,16 +1,20 @@
 // Package checkpoint copies the in-memory state (accounts, leaderboards, rooms and sessions) into
 // record tables, so that a cluster can be rebuilt after losing all its nodes.
 //
-// Checkpoints are incremental. Save splits each shard of a backup.Source into content-defined
-// chunks, so a change affects only the chunks that contain it. Save stores the new chunks and the
-// ordered chunk list, switches to the new checkpoint in one transaction, and then deletes
-// unreferenced chunks. Load returns the latest checkpoint as a backup.Source.
+// A checkpoint consists of content-defined chunks, so a change affects only the chunks that contain
+// it. The new chunks are stored first, one transaction then switches to the new checkpoint, and
+// finally the unreferenced chunks are deleted. Open reads both formats:
+//
+//   - In the slot format, each slot is a tree of chunks. One node coordinates (Saver.SaveCut), and
+//     every node writes the slots that it leads (Writer). A node does not encode a slot or a
+//     section again if its pack.Version is unchanged.
+//   - In the shard format, used below SlotFormatLevel, each shard's snapshot is a list of chunks.
+//     One node reads and splits all snapshots (Saver.Save).
 //
 // # Tables
 //
-//	checkpoint         one row: the latest checkpoint's number, node and shards, and the
-//	                   ID of the current writer
-//	checkpoint_pages   16-byte chunk hashes, by checkpoint, shard and page
+//	checkpoint         one row: the latest checkpoint's metadata, and the ID of the current writer
+//	checkpoint_pages   the slots' roots, or the shards' 16-byte chunk hashes
 //	checkpoint_chunks  chunk data, by hash
 //	checkpoint_loose   hashes of possibly unreferenced chunks: new chunks of an unfinished
 //	                   checkpoint, and old chunks that are about to be dropped
@@ -18,8 +22,9 @@
 // # Invariants
 //
 //	I1  The latest checkpoint is complete. Its chunks stay until it is replaced.
-//	I2  A writer stores its ID in the checkpoint row and checks it in every transaction,
-//	    so the older of two writers fails.
-//	I3  Every unreferenced chunk is listed in checkpoint_loose, and this writer or the next
-//	    deletes it.
+//	I2  A Saver stores its ID in the checkpoint row. Every transaction on every node checks it,
+//	    so the older of two attempts fails.
+//	I3  Every unreferenced chunk is listed in checkpoint_loose. A Saver empties that table before
+//	    any node writes, so no chunk is deleted while a checkpoint is being written.
+//	I4  A Writer skips a section only if the database has all its chunks.
 package checkpoint

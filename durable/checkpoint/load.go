@@ -14,14 +14,9 @@ import (
 // ErrNone means that there is no checkpoint.
 var ErrNone = errors.New("the database has no checkpoint")
 
-// Load returns the latest checkpoint as a backup source. A shard is read from the database only
-// when its Encode function runs, so no new checkpoint may be written until all shards have been
-// read.
-func Load(ctx context.Context, store record.Store) (*backup.Source, error) {
-	l, err := lastOf(ctx, store)
-	if err != nil {
-		return nil, err
-	}
+// source returns the checkpoint as a backup source, which has shards only in the shard format. A
+// shard is read from the database when its Encode function runs.
+func (l *last) source(ctx context.Context, store record.Store) *backup.Source {
 	source := &backup.Source{Made: l.made, Node: l.node}
 	for i, x := range l.shards {
 		source.Shards = append(source.Shards, backup.Shard{Term: x.term, Index: x.index,
@@ -29,7 +24,7 @@ func Load(ctx context.Context, store record.Store) (*backup.Source, error) {
 				sums, err := l.sums(ctx, store, i)
 				if err == nil {
 					err = join(w, func(each func([]byte) error) error {
-						return chunks(ctx, store, sums, each)
+						return chunks(ctx, store, sums, sumOf, each)
 					})
 				}
 				if err != nil {
@@ -38,7 +33,7 @@ func Load(ctx context.Context, store record.Store) (*backup.Source, error) {
 				return x.digest, nil
 			}})
 	}
-	return source, nil
+	return source
 }
 
 func lastOf(ctx context.Context, store record.Store) (l *last, err error) {
@@ -65,7 +60,7 @@ func Last(ctx context.Context, store record.Store) (Info, error) {
 	if err != nil {
 		return Info{}, err
 	}
-	out := Info{Number: l.number, Made: l.made}
+	out := Info{Number: l.number, Made: l.made, Bytes: l.bytes}
 	for _, x := range l.shards {
 		out.Bytes += int64(x.bytes)
 	}
@@ -74,7 +69,10 @@ func Last(ctx context.Context, store record.Store) (Info, error) {
 
 // chunks reads and verifies the chunks with the given hashes, and passes them to the callback in
 // order.
-func chunks(ctx context.Context, store record.Store, sums []sum, each func([]byte) error) error {
+func chunks(
+	ctx context.Context, store record.Store, sums []sum, hash func([]byte) sum,
+	each func([]byte) error,
+) error {
 	for some := range slices.Chunk(sums, batchChunks) {
 		var rows []*record.Row
 		if err := store.View(ctx, func(r record.Reader) (err error) {
@@ -88,7 +86,7 @@ func chunks(ctx context.Context, store record.Store, sums []sum, each func([]byt
 				return fmt.Errorf("the chunk %v is missing", some[i])
 			}
 			chunk, err := unwrap(row.Doc)
-			if err == nil && sumOf(chunk) != some[i] {
+			if err == nil && hash(chunk) != some[i] {
 				err = errors.New("checksum mismatch")
 			}
 			if err == nil {

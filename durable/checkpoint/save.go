@@ -39,16 +39,16 @@ type Saver struct {
 
 // Saved holds the statistics of a completed checkpoint.
 type Saved struct {
-	Number        uint64
-	Chunks, New   int   // total and newly written chunks
-	Bytes, Stored int64 // total and newly written bytes
+	Number      uint64
+	Chunks, New int // total and newly written chunks; counted only in the shard format
+	Stats
 }
 
 // errOtherWriter aborts a checkpoint because another writer has taken over.
 var errOtherWriter = errors.New("another node has taken over writing checkpoints")
 
-// Save writes source as a new checkpoint. After storing each shard, it clears the shard's Encode
-// function, so that the shard's memory can be freed.
+// Save writes source as a new checkpoint in the shard format. After storing each shard, it clears
+// the shard's Encode function, so that the shard's memory can be freed.
 func (s *Saver) Save(ctx context.Context, source *backup.Source) (out Saved, err error) {
 	if err := s.begin(ctx); err != nil {
 		return out, err
@@ -58,6 +58,10 @@ func (s *Saver) Save(ctx context.Context, source *backup.Source) (out Saved, err
 			s.has = nil // make the next Save reload the chunk hashes and delete unused chunks
 		}
 	}()
+	if s.last.bySlot() {
+		return out, fmt.Errorf("the last checkpoint is from feature level %d, which this node has "+
+			"not reached", s.last.level)
+	}
 	next := &last{run: s.run, number: s.last.number + 1, made: source.Made, node: source.Node}
 	out.Number = next.number
 	fresh := map[sum]bool{} // chunks of the new checkpoint
@@ -77,7 +81,7 @@ func (s *Saver) Save(ctx context.Context, source *backup.Source) (out Saved, err
 	}); err != nil {
 		return out, err
 	}
-	s.last, s.has = next, fresh
+	s.last, s.has, out.Encoded = next, fresh, out.Bytes
 	if s.sweep(ctx) != nil {
 		s.has = nil // the next Save retries the cleanup
 	}
@@ -152,12 +156,17 @@ func (s *Saver) begin(ctx context.Context) (err error) {
 
 // update runs f in a transaction, or returns errOtherWriter if another writer has taken over.
 func (s *Saver) update(ctx context.Context, f func(record.Tx) error) error {
-	return s.Store.Update(ctx, func(tx record.Tx) error {
+	return updateAs(ctx, s.Store, s.run, f)
+}
+
+// updateAs runs f in a transaction if run is the registered writer, or returns errOtherWriter.
+func updateAs(ctx context.Context, store record.Store, run grid.ID, f func(record.Tx) error) error {
+	return store.Update(ctx, func(tx record.Tx) error {
 		row, err := tx.Get(lastTable, record.Uint(1))
 		if err != nil {
 			return err
 		}
-		if row == nil || row.Columns[0].UUID() != s.run {
+		if row == nil || row.Columns[0].UUID() != run {
 			return errOtherWriter
 		}
 		return f(tx)
@@ -289,8 +298,7 @@ func (s *Saver) deleteLoose(ctx context.Context) error {
 		}
 		sums, err := appendSums(nil, page.Rows[0])
 		if err == nil {
-			unused := slices.DeleteFunc(sums, func(k sum) bool { return s.has[k] })
-			err = s.remove(ctx, chunksTable, chunkKeys(unused))
+			err = s.remove(ctx, chunksTable, chunkKeys(s.unused(page.Rows[0], sums)))
 		}
 		if err == nil {
 			err = s.remove(ctx, looseTable, [][]record.Value{page.Rows[0].Key})
@@ -301,9 +309,23 @@ func (s *Saver) deleteLoose(ctx context.Context) error {
 	}
 }
 
+// unused selects the chunks in a row of checkpoint_loose that the latest checkpoint does not use.
+func (s *Saver) unused(row *record.Row, sums []sum) []sum {
+	if !s.last.bySlot() {
+		return slices.DeleteFunc(sums, func(k sum) bool { return s.has[k] })
+	}
+	completed, dropped := row.Key[0].Uint() == s.last.number, row.Key[1].Uint()&droppedBit != 0
+	if completed == dropped {
+		return sums // dropped by a checkpoint that completed, or added by one that did not
+	}
+	return nil
+}
+
+// scan reads a page in a serializable transaction, so that a late write of an earlier attempt is
+// either in the page or fails.
 func (s *Saver) scan(ctx context.Context, t *record.Table, r record.Range) (record.Page, error) {
 	var page record.Page
-	err := s.Store.View(ctx, func(from record.Reader) (err error) {
+	err := s.update(ctx, func(from record.Tx) (err error) {
 		page, err = from.Scan(t, r)
 		return err
 	})

@@ -37,6 +37,9 @@ type SchedulerOptions struct {
 	IsLeader func() bool
 	// Snapshot passes the state of all shards at one point in time to the callback.
 	Snapshot func(ctx context.Context, save func(*backup.Source) error) error
+	// Cut replaces Snapshot once Level, the cluster's feature level, reaches SlotFormatLevel.
+	Cut   func(ctx context.Context, save func(*Cut) error) error
+	Level func() uint64
 }
 
 // Status describes the checkpoints that one Scheduler has written.
@@ -44,6 +47,7 @@ type Status struct {
 	Running bool
 	Took    time.Duration // duration of the last successful checkpoint
 	Written int64         // new bytes stored by the last successful checkpoint
+	Encoded int64         // bytes that all nodes encoded for it
 	Error   string        // why the last attempt failed, or "" if it succeeded
 }
 
@@ -144,13 +148,7 @@ func (s *Scheduler) save(parent context.Context, rate int64) {
 	s.mu.Unlock()
 
 	began := s.o.Clock.Micros()
-	s.saver.Pause = s.throttle(rate)
-	var saved Saved
-	err := s.o.Snapshot(ctx, func(b *backup.Source) (err error) {
-		b.Node.Version = s.o.Version
-		saved, err = s.saver.Save(ctx, b)
-		return err
-	})
+	saved, err := s.write(ctx, rate)
 
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -161,20 +159,39 @@ func (s *Scheduler) save(parent context.Context, rate int64) {
 		s.status.Running, s.status.Error = false, err.Error()
 		return
 	}
-	s.status = Status{Took: s.since(began), Written: saved.Stored}
+	s.status = Status{Took: s.since(began), Written: saved.Stored, Encoded: saved.Encoded}
 	s.o.Logger.Debug("wrote a checkpoint", "number", saved.Number, "bytes", saved.Bytes,
 		"written", saved.Stored, "took", s.status.Took)
 }
 
+// write writes one checkpoint, in the format of the cluster's feature level.
+func (s *Scheduler) write(ctx context.Context, rate int64) (saved Saved, err error) {
+	if s.o.Level() >= SlotFormatLevel {
+		err = s.o.Cut(ctx, func(c *Cut) (err error) {
+			c.Node.Version = s.o.Version
+			saved, err = s.saver.SaveCut(ctx, c, rate)
+			return err
+		})
+		return saved, err
+	}
+	s.saver.Pause = throttle(s.o.Clock, rate)
+	err = s.o.Snapshot(ctx, func(b *backup.Source) (err error) {
+		b.Node.Version = s.o.Version
+		saved, err = s.saver.Save(ctx, b)
+		return err
+	})
+	return saved, err
+}
+
 // throttle returns a Saver.Pause function that limits throughput to rate bytes per second.
-func (s *Scheduler) throttle(rate int64) func(context.Context, int) error {
+func throttle(c clock.Clock, rate int64) func(context.Context, int) error {
 	var delay time.Duration
 	return func(ctx context.Context, bytes int) error {
 		delay += time.Duration(float64(bytes) / float64(rate) * float64(time.Second))
 		if delay >= sleepMin {
-			began := s.o.Clock.Micros()
-			clock.Wait(s.o.Clock, delay, ctx.Done())
-			delay -= s.since(began)
+			began := c.Micros()
+			clock.Wait(c, delay, ctx.Done())
+			delay -= time.Duration(c.Micros()-began) * time.Microsecond
 		}
 		return ctx.Err()
 	}

@@ -23,6 +23,7 @@ func TestScheduler(t *testing.T) {
 		c := clock.Real()
 		s := NewScheduler(SchedulerOptions{Store: store, Clock: c, Logger: slog.New(slog.DiscardHandler),
 			Random: func(b []byte) { b[0] = 1 }, Interval: time.Minute, Rate: 1 << 20, IsLeader: leader.Load,
+			Level: func() uint64 { return SlotFormatLevel - 1 },
 			Snapshot: func(_ context.Context, save func(*backup.Source) error) error {
 				source := world{{"a value that is slow to read at one byte per second"}}.source()
 				source.Made = c.Micros()

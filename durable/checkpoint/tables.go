@@ -41,8 +41,16 @@ type last struct {
 	number uint64  // the checkpoint's number, or 0 if none has been written
 	made   int64   // when the state was captured, in Unix µs
 	node   backup.Node
-	shards []shardInfo
+	shards []shardInfo // set only in the shard format
+
+	// These fields are set only in the slot format.
+	level uint64 // the cluster's feature level
+	bytes int64  // size of the state
+	roots sum    // hash of the list of slots
 }
+
+// bySlot reports whether the checkpoint has the slot format.
+func (l *last) bySlot() bool { return l.level > 0 }
 
 // shardInfo is a checkpoint's metadata for one shard.
 type shardInfo struct {
@@ -69,7 +77,13 @@ func unwrap(doc []byte) ([]byte, error) {
 	return b, in.Done()
 }
 
-func (l *last) row() *record.Row {
+// encode returns [node, shards] in the shard format, and [node, level, bytes, roots] in the slot
+// format. Older releases fail to decode the latter, and so cannot mistake it for an empty state.
+func (l *last) encode() []byte {
+	if l.bySlot() {
+		b := pack.AppendUint(pack.AppendBytes(pack.AppendArray(nil, 4), l.node.Encode()), l.level)
+		return pack.AppendBytes(pack.AppendInt(b, l.bytes), l.roots[:])
+	}
 	b := pack.AppendBytes(pack.AppendArray(nil, 2), l.node.Encode())
 	b = pack.AppendArray(b, len(l.shards))
 	for _, s := range l.shards {
@@ -78,6 +92,11 @@ func (l *last) row() *record.Row {
 			b = pack.AppendUint(b, n)
 		}
 	}
+	return b
+}
+
+func (l *last) row() *record.Row {
+	b := l.encode()
 	return &record.Row{Key: []record.Value{record.Uint(1)}, Columns: []record.Value{
 		record.UUID(l.run), record.Uint(l.number), record.Uint(uint64(l.made))}, Doc: wrap(b)}
 }
@@ -104,6 +123,11 @@ func (l *last) decode(b []byte) error {
 	in := pack.NewCursor(b)
 	more := in.Fields(2)
 	node := in.Bytes()
+	if more >= 2 {
+		l.level, l.bytes = in.Uint(), in.Int()
+		copy(l.roots[:], in.Bytes())
+		return errors.Join(in.End(more-2), in.Done(), l.node.Decode(node))
+	}
 	for range in.Array() {
 		more := in.Fields(6)
 		s := shardInfo{in.Uint(), in.Uint(), in.Uint(), in.Uint(), in.Uint(), in.Uint()}
@@ -146,7 +170,15 @@ func (l *last) sums(ctx context.Context, store record.Store, shard int) (all []s
 
 func appendSums(all []sum, row *record.Row) ([]sum, error) {
 	b, err := unwrap(row.Doc)
-	if err == nil && len(b)%len(sum{}) != 0 {
+	if err != nil {
+		return all, err
+	}
+	return splitSums(all, b)
+}
+
+// splitSums appends the hashes that joinSums concatenated.
+func splitSums(all []sum, b []byte) (_ []sum, err error) {
+	if len(b)%len(sum{}) != 0 {
 		err = errors.New("truncated chunk hash")
 	}
 	for ; err == nil && len(b) > 0; b = b[len(sum{}):] {

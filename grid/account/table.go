@@ -19,6 +19,7 @@ type table struct {
 	pages btree.Set[string]
 	count int
 	bytes int64 // total size of all rows
+	runs  runs
 }
 
 // afterAll sorts after every stored value, so key+afterAll is an upper bound for that key's row.
@@ -44,6 +45,7 @@ func (t *table) get(key string) (value string, found bool) {
 
 // set stores value under key. An empty value deletes the key.
 func (t *table) set(key, value string) {
+	t.runs.changed(key, value != "")
 	p := t.pageOf(key)
 	if p == "" {
 		first, _ := t.pages.Min()
@@ -101,12 +103,24 @@ func (t *table) from(key string, each func(row string) bool) {
 	})
 }
 
-func (t *table) clone() table { return table{*t.pages.Copy(), t.count, t.bytes} }
+func (t *table) clone() table { return table{*t.pages.Copy(), t.count, t.bytes, t.runs.clone()} }
 
 func (t *table) encode(e *pack.Encoder) {
-	t.all(func(row string) bool {
-		e.End(pack.AppendBytes(e.Begin(), []byte(row)))
-		return e.Err() == nil
+	t.runs.each(func(v pack.Version, from, to string) {
+		e.Section(v, func() {
+			write := func(row string) bool {
+				if to != "" && row >= to {
+					return false
+				}
+				e.End(pack.AppendBytes(e.Begin(), []byte(row)))
+				return e.Err() == nil
+			}
+			if from == "" {
+				t.all(write)
+			} else {
+				t.from(from, write)
+			}
+		})
 	})
 }
 
@@ -128,6 +142,9 @@ func (t *table) decode(d *pack.Decoder, n uint64, keyOf func(row string) int) er
 		if size += len(row); size > pageBytes {
 			t.add(rows)
 			rows, size = rows[:0], len(row)
+		}
+		if startsRun(row[:key]) {
+			t.runs.begin(row[:key])
 		}
 		rows = append(rows, row)
 		t.count++

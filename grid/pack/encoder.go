@@ -29,11 +29,14 @@ type Encoder struct {
 	w   io.Writer
 	buf []byte // the current chunk, including its header
 	err error
+
+	flushAt  int           // the size at which a chunk ends
+	sections SectionWriter // nil unless sections can be skipped
 }
 
 // NewEncoder returns an encoder that writes to w.
 func NewEncoder(w io.Writer) *Encoder {
-	return &Encoder{w: w, buf: make([]byte, headBytes, 128)}
+	return &Encoder{w: w, buf: make([]byte, headBytes, 128), flushAt: ChunkBytesGood}
 }
 
 // Begin returns a buffer. Append the next value to it and pass the result to End.
@@ -41,7 +44,7 @@ func (e *Encoder) Begin() []byte { return e.buf }
 
 // End completes a value that was appended to the result of Begin.
 func (e *Encoder) End(b []byte) {
-	if len(b) < ChunkBytesGood && e.err == nil {
+	if len(b) < e.flushAt && e.err == nil {
 		e.buf = b
 		return
 	}

@@ -7,6 +7,8 @@ type Database struct {
 	Retries                     uint64
 	Failed                      uint64
 	CheckpointMicros            uint64 // age of the last checkpoint, or 0 if there is none
+	CheckpointEncoded           int64  // bytes that this node has encoded for checkpoints
+	CheckpointWritten           int64  // bytes that this node has stored for checkpoints
 }
 
 func databaseTable(s *Sample) []Metric {
@@ -26,5 +28,11 @@ func databaseTable(s *Sample) []Metric {
 		gauge("throng_checkpoint_age_seconds",
 			"Age of the state in the latest database checkpoint; 0 if there is none.",
 			seconds(s.Database.CheckpointMicros)),
+		counter("throng_checkpoint_encoded_bytes_total",
+			"Bytes of state that this node encoded for checkpoints, from feature level 3.",
+			s.Database.CheckpointEncoded),
+		counter("throng_checkpoint_written_bytes_total",
+			"Bytes of changed state that this node wrote to checkpoints, from feature level 3.",
+			s.Database.CheckpointWritten),
 	}
 }

@@ -34,7 +34,7 @@ func (n *Node) Backup(
 	ctx context.Context, w io.Writer, version string, secrets []backup.Secret,
 ) (backup.Summary, error) {
 	var sum backup.Summary
-	err := n.cutFor(ctx, true, func(source *backup.Source) (err error) {
+	err := n.cutFor(ctx, true, func(_ *clusterBackup, source *backup.Source) (err error) {
 		source.Node.Version, source.Secrets = version, secrets
 		sum, err = backup.Write(w, source)
 		return err
@@ -45,11 +45,11 @@ func (n *Node) Backup(
 // Cut calls f with the state of all shards at one point in time. The nodes keep that state until f
 // returns. A concurrent call to Backup has priority, and makes them discard the state early.
 func (n *Node) Cut(ctx context.Context, f func(*backup.Source) error) error {
-	return n.cutFor(ctx, false, f)
+	return n.cutFor(ctx, false, func(_ *clusterBackup, s *backup.Source) error { return f(s) })
 }
 
 func (n *Node) cutFor(
-	ctx context.Context, urgent bool, f func(*backup.Source) error,
+	ctx context.Context, urgent bool, f func(*clusterBackup, *backup.Source) error,
 ) error {
 	b := clusterBackup{Node: n, ctx: ctx, urgent: urgent}
 	defer b.end()
@@ -70,7 +70,7 @@ func (n *Node) cutFor(
 	keeps.Go(func() { b.keep(written) })
 	defer keeps.Wait()
 	defer close(written)
-	return f(source)
+	return f(&b, source)
 }
 
 // urgentID is the bit in a backup's ID that marks it as urgent, meaning that a user is waiting for
@@ -155,6 +155,9 @@ func (b *clusterBackup) cut() (*backup.Source, error) {
 	}
 	if t == nil {
 		return nil, errNoLeader
+	}
+	if t.Table.Restore() != nil {
+		return nil, fault.New(fault.Unavailable, "the cluster is still restoring a checkpoint")
 	}
 	made := b.clock.Micros()
 	shards := make([]backup.Shard, len(t.Shards))

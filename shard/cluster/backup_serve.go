@@ -8,6 +8,7 @@ import (
 
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/pack"
+	"github.com/thronggrid/throng/shard"
 	"github.com/thronggrid/throng/shard/host"
 )
 
@@ -21,6 +22,12 @@ const (
 	cutPiece    cutStep = 4 // return the next piece of a cloned shard
 	cutKeep     cutStep = 5 // keep the clones alive
 	cutEnd      cutStep = 6 // release the clones
+
+	// From feature level 3, a checkpoint uses these steps instead of cutPiece. Their requests have
+	// a fifth field, the argument.
+	cutCopies  cutStep = 7 // return the rank of the node's copy of each slot
+	cutWrite   cutStep = 8 // start writing slots to the database; see appendJob
+	cutWritten cutStep = 9 // return the checkpoint.Part, or nothing if it is unfinished
 )
 
 const (
@@ -40,10 +47,11 @@ var errNoCut = fault.New(fault.Aborted, "the node is no longer part of this back
 
 // cutRequest is a message from a backup's coordinator.
 type cutRequest struct {
-	id     uint64 // backup ID
-	step   cutStep
-	shard  int
-	answer func([]byte)
+	id       uint64 // backup ID
+	step     cutStep
+	shard    int
+	answer   func([]byte)
+	argument []byte
 }
 
 // appendCut encodes a request to perform one step of the backup with the given ID. Only the
@@ -54,7 +62,10 @@ func appendCut(id uint64, step cutStep, shard int) []byte {
 }
 
 func (n *Node) takeCut(in *pack.Cursor, answer func([]byte)) {
-	r := cutRequest{in.Uint(), cutStep(in.Uint()), int(readNumber(in)), answer}
+	r := cutRequest{in.Uint(), cutStep(in.Uint()), int(readNumber(in)), answer, nil}
+	if r.step >= cutCopies {
+		r.argument = slices.Clone(in.Bytes())
+	}
 	if err := in.Err(); err != nil {
 		answer(refused(fault.Of(err)))
 		return
@@ -98,7 +109,7 @@ func (n *Node) serveCut(first *cutRequest) (next *cutRequest) {
 		return nil
 	}
 	defer held.End()
-	x := cutShards{Node: n, Cut: held}
+	x := cutShards{Node: n, Cut: held, ctx: ctx}
 	defer x.stop()
 	defer cancel()
 	first.answer(done(nil))
@@ -148,6 +159,10 @@ type cutShards struct {
 	*Node
 	*host.Cut
 	all []host.Cloned
+	ctx context.Context // ends with the cut
+
+	copies  *shard.DetachedSlots // the slots that this node has offered for a checkpoint
+	written chan partResult      // nil unless this node's part of a checkpoint is outstanding
 
 	// number is the shard whose snapshot is being sent to the coordinator.
 	number int
@@ -173,6 +188,12 @@ func (x *cutShards) answer(r *cutRequest) (body []byte, err error) {
 			b = pack.AppendUint(b, s.Index)
 		}
 		return b, nil
+	case cutCopies:
+		return x.offerCopies(), nil
+	case cutWrite:
+		return nil, x.startWriting(r.argument)
+	case cutWritten:
+		return x.writtenPart()
 	case cutPiece:
 		return x.piece(r.shard)
 	}
@@ -207,7 +228,7 @@ func (x *cutShards) begin(s *host.Cloned) {
 	from, to := io.Pipe()
 	x.number, x.from, x.ended = s.Number, from, make(chan uint64, 1)
 	encode, ended := s.Encode, x.ended
-	s.Encode = nil
+	s.Encode, s.Machine = nil, nil
 	go func() {
 		digest, err := encode(x.Paced(to))
 		ended <- digest

@@ -27,6 +27,7 @@ type Cut struct {
 	held []*Group // paused groups in order; nil once released
 	ctx  context.Context
 	work *timeSlices
+	trim bool // End returns unused memory to the operating system
 }
 
 // Hold waits until every shard is between entries and pauses it. Only one Cut can exist until End
@@ -36,7 +37,7 @@ func (h *Host) Hold(ctx context.Context) (*Cut, error) {
 		return nil, fault.New(fault.ResourceExhausted,
 			"another backup of this node is in progress; retry when it has finished")
 	}
-	c := &Cut{h, h.Groups(), ctx, newTimeSlices(h.clock, h.stop)}
+	c := &Cut{h, h.Groups(), ctx, newTimeSlices(h.clock, h.stop), true}
 	for _, g := range c.held {
 		g.fsm.between.hold()
 	}
@@ -54,13 +55,19 @@ func (c *Cut) release() {
 // End resumes the shards, frees the memory of the shard copies, and allows another backup to start.
 func (c *Cut) End() {
 	c.release()
-	c.host.options.Trim()
+	if c.trim {
+		c.host.options.Trim()
+	}
 	c.host.backingUp.Store(false)
 }
 
+// SkipTrim keeps End from forcing a garbage collection, whose cost grows with the whole state.
+func (c *Cut) SkipTrim() { c.trim = false }
+
 // Cloned is a copy of a shard's state, taken while all shards were paused.
 type Cloned struct {
-	Number int
+	Number  int
+	Machine *shard.Machine
 	backup.Shard
 }
 
@@ -87,7 +94,7 @@ func (c *Cut) Clone() (all []Cloned, err error) {
 				x.term = metas[0].Term
 			}
 		}
-		all = append(all, Cloned{x.group.number, backup.Shard{
+		all = append(all, Cloned{x.group.number, x.machine, backup.Shard{
 			Term: x.term, Index: x.machine.Applied(), Encode: func(w io.Writer) (uint64, error) {
 				return x.machine.EncodeDigest(w, c.pause, nil)
 			}}})

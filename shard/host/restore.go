@@ -43,10 +43,10 @@ func digestOf(r io.Reader) (uint64, error) {
 	return c.Digest, err
 }
 
-// Spread returns a copy of a backup with the slots redistributed over the shards of the given
-// table. The copy is marked so that the restored node takes over the original cluster's database.
+// Spread returns a copy of a backup whose shards are the given machines, at log index 1.
+// The copy is marked so that the restored node takes over the original cluster's database.
 // Each shard's memory is released once the shard is encoded.
-func Spread(b *backup.Source, l *shard.DetachedSlots, t *shard.Table) *backup.Source {
+func Spread(b *backup.Source, machines []*shard.Machine, t *shard.Table) *backup.Source {
 	out := &backup.Source{Made: b.Made, Node: b.Node}
 	out.Node.Settings = []backup.Setting{{Key: TableSetting, Value: t.Append(nil)},
 		{Key: DatabaseSetting, Value: []byte{databaseToTake}}}
@@ -55,7 +55,7 @@ func Spread(b *backup.Source, l *shard.DetachedSlots, t *shard.Table) *backup.So
 			out.Node.Settings = append(out.Node.Settings, s)
 		}
 	}
-	for _, m := range l.Machines(t, 1) {
+	for _, m := range machines {
 		out.Shards = append(out.Shards, backup.Shard{Term: 1, Index: 1,
 			Encode: func(w io.Writer) (uint64, error) {
 				defer m.Reset()

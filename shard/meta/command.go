@@ -31,6 +31,7 @@ const (
 	KindSetPace  grid.Kind = 0x0F11
 	KindRetire   grid.Kind = 0x0F12
 	KindDrain    grid.Kind = 0x0F13
+	KindLoaded   grid.Kind = 0x0F14
 )
 
 // Command is a change to the topology. Every command is safe to retry after an unknown outcome. The
@@ -244,6 +245,8 @@ func blank(kind grid.Kind) Command {
 		return &Cancel{}
 	case KindSetPace:
 		return &SetPace{}
+	case KindLoaded:
+		return &Loaded{}
 	case KindRetire:
 		return &Retire{}
 	case KindDrain:

@@ -92,6 +92,7 @@ func all() []Command {
 		&SetPace{Paused: new(true)},
 		&SetPace{Rate: new(uint64(1 << 20))},
 		&Retire{Shard: 2},
+		&Loaded{Shard: 2},
 		&Drain{Number: 2, Undo: true},
 		restoredFrom(grid.Fences{grid.OriginOf(2, 7), grid.OriginOf(5, 1)}),
 	}

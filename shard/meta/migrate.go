@@ -18,6 +18,8 @@ func (c *Reshard) apply(t *Topology, _ int64) (uint32, bool, error) {
 	case t.Level < levelMigrations:
 		return 0, false, refused("slots do not move before the upgrade of the cluster is ended: " +
 			"run 'throng admin finalise'")
+	case t.Table.Restore() != nil:
+		return 0, false, refused("the cluster is restoring a checkpoint; retry when it is ready")
 	case c.Order != 0 && c.Order == t.Table.Order():
 		return 0, false, nil // a retry of a request that was already applied
 	case len(t.Table.Migrations()) > 0:

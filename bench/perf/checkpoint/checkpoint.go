@@ -2,7 +2,8 @@
 //
 // Three nodes checkpoint many leaderboards, first at full speed and then throttled while players
 // write. Next, all scores change during a database outage. Finally the cluster is wiped twice, and
-// each time is restored with different numbers of nodes and shards and then verified.
+// each time is restored with different numbers of nodes and shards and then verified. The first
+// restore runs on one node, and the second is shared by all.
 package checkpoint
 
 import (
@@ -33,7 +34,8 @@ func Defaults() Options {
 }
 
 // shapes lists the node and shard counts of the original cluster and of each restored cluster.
-var shapes = []struct{ nodes, shards int }{{3, 4}, {2, 7}, {3, 3}}
+// The loaders field is the number of nodes that share the restore.
+var shapes = []struct{ nodes, shards, loaders int }{{3, 4, 0}, {2, 7, 1}, {3, 3, 3}}
 
 type bench struct {
 	*runner.Runner
@@ -80,21 +82,23 @@ func (b *bench) open(
 		return 0, err
 	}
 	b.Defer(b.Cluster.Kill)
-	for _, n := range b.Cluster.Nodes {
-		if err := n.Start(ctx); err != nil {
-			return 0, err
-		}
+	if x.loaders > 1 {
+		err = b.Cluster.StartTogether(ctx)
+	} else {
+		err = b.Cluster.Start(ctx)
 	}
-	b.Cluster.Key = b.Cluster.Nodes[0].Key
+	if err != nil {
+		return 0, err
+	}
 	b.UseCluster(b.Cluster)
 	return b.Server.Took, b.Cluster.AwaitBalanced(ctx, x.shards)
 }
 
 // saved is the JSON output of throng admin checkpoint now.
 type saved struct {
-	Made  time.Time
-	Bytes int64
-	Took  float64
+	Made                    time.Time
+	Bytes, Encoded, Written int64
+	Took                    float64
 }
 
 // save takes a checkpoint, limited to rate bytes per second.

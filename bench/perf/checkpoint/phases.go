@@ -35,6 +35,9 @@ func (b *bench) measure(ctx context.Context) error {
 	}
 	b.Metric("first checkpoint", float64(s.Bytes)/(1<<20), "MiB")
 	b.AtLeast("T19, checkpoint", float64(o.Records)/s.Took, savedMin, "records a second")
+	if err := b.unchanged(ctx); err != nil {
+		return err
+	}
 	players, err := steady.Start(ctx, b.Runner, shapes[0].shards, o.Rate)
 	if err != nil {
 		return err
@@ -67,6 +70,20 @@ func (b *bench) measure(ctx context.Context) error {
 		return err
 	}
 	return players.Conclude(ctx)
+}
+
+// unchanged measures a checkpoint of leaderboards that have not changed since the last one.
+func (b *bench) unchanged(ctx context.Context) error {
+	s, err := b.save(ctx, fast)
+	if err != nil {
+		return err
+	}
+	b.Metric("unchanged checkpoint, encoded", float64(s.Encoded)/(1<<10), "KiB")
+	b.Metric("unchanged checkpoint, written", float64(s.Written)/(1<<10), "KiB")
+	b.Metric("unchanged checkpoint, time", s.Took, "s")
+	b.Check("unchanged boards are not written again", s.Written < s.Bytes/2,
+		"%d of %d bytes", s.Written, s.Bytes)
+	return nil
 }
 
 // outage changes all scores during a database outage, and then takes a checkpoint.
@@ -103,7 +120,7 @@ func (b *bench) wipeAndRestore(ctx context.Context, shape int) error {
 	b.Logf("wiped all nodes; restoring onto %d nodes with %d shards",
 		x.nodes, x.shards)
 	began := time.Now()
-	took, err := b.open(ctx, shape, "--restore")
+	took, err := b.open(ctx, shape, "--restore", "--restore-nodes", fmt.Sprint(x.loaders))
 	if err != nil {
 		return fmt.Errorf("restore the cluster: %w", err)
 	}

@@ -66,7 +66,7 @@ func (n *Node) keys() []Key {
 		value: span(&n.CheckpointInterval, time.Minute, time.Second, 24*time.Hour, "none"),
 	}, {
 		Name:  "checkpoint_rate",
-		Doc:   "maximum `size` that a checkpoint reads and writes per second",
+		Doc:   "maximum `size` that a checkpoint encodes and writes per second on each node",
 		value: size(&n.CheckpointRate, 8<<20, 64<<10, 1<<40, ""),
 	}}
 }

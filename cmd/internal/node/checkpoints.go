@@ -9,6 +9,7 @@ import (
 	"github.com/thronggrid/throng/durable/checkpoint"
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/netio/admin"
+	"github.com/thronggrid/throng/shard/cluster"
 )
 
 // newCheckpoints returns the scheduler that writes checkpoints to the database. The scheduler is
@@ -18,7 +19,16 @@ func (n *Node) newCheckpoints() *checkpoint.Scheduler {
 		Store: n.database, Clock: n.clock, Logger: n.log, Random: func(b []byte) { rand.Read(b) },
 		Interval: n.config.Node.CheckpointInterval, Rate: n.config.Node.CheckpointRate,
 		Version: n.version, IsLeader: n.core.Cluster.Leads, Snapshot: n.core.Cluster.Cut,
+		Cut: n.core.Cluster.CutSlots, Level: n.level,
 	})
+}
+
+// partWriter returns the writer of this node's part of each checkpoint, or nil without a database.
+func (n *Node) partWriter() cluster.CheckpointWriter {
+	if n.database == nil {
+		return nil
+	}
+	return n.checkpointWriter
 }
 
 // nodeCheckpoints implements admin.Checkpoints. It looks up the scheduler on each call, because the
@@ -45,7 +55,8 @@ func (n nodeCheckpoints) Last(ctx context.Context) (out admin.Checkpoint, err er
 	last, err := checkpoint.Last(ctx, n.database)
 	s := c.Status()
 	out = admin.Checkpoint{Interval: n.config.Node.CheckpointInterval.Seconds(),
-		Running: s.Running, Took: s.Took.Seconds(), Written: s.Written, Error: s.Error}
+		Running: s.Running, Took: s.Took.Seconds(), Written: s.Written, Error: s.Error,
+		Encoded: s.Encoded}
 	if errors.Is(err, checkpoint.ErrNone) {
 		return out, nil
 	}

@@ -84,6 +84,7 @@ func (n *Node) join(ctx context.Context) error {
 		DeadAfter: c.Cluster.DeadAfter, Isolate: n.setIsolated, Sessions: n.sessions, Full: n.full,
 		Secrets:      n.secrets.published.Load,
 		DatabaseDown: func() bool { return n.database != nil && n.database.fails.Load() },
+		Checkpoints:  n.partWriter(),
 		Waits:        func(reason string) { n.waits.Store(&reason) },
 	})
 	if err != nil {
@@ -91,6 +92,9 @@ func (n *Node) join(ctx context.Context) error {
 	}
 	n.member.Store(n.core.Cluster)
 	if err := n.core.Cluster.Ready(ctx); err != nil {
+		return err
+	}
+	if err := n.finishRestore(ctx); err != nil {
 		return err
 	}
 	t := n.core.Topology.Topology()

@@ -45,6 +45,7 @@ func (n *Node) sample(s *admin.Sample) {
 	if n.database != nil {
 		n.database.sample(s)
 		s.Database.CheckpointMicros = uint64(n.checkpoints.Load().Age().Microseconds())
+		s.Database.CheckpointEncoded, s.Database.CheckpointWritten = n.checkpointWriter.Totals()
 	}
 	s.Engines = append(s.Engines,
 		engine("log", &shards.Log.Engine), engine("records", &tables.Engine))

@@ -98,6 +98,8 @@ type Node struct {
 	started  time.Time
 	ready    atomic.Bool // startup has finished and all fields are set
 	stopping atomic.Bool
+
+	checkpointWriter *checkpoint.Writer // nil without a database
 }
 
 // level returns the cluster's current feature level.

@@ -38,7 +38,7 @@ func (n *Node) openRecords(ctx context.Context) (s grid.Services, err error) {
 		n.database, err = openDatabase(ctx, sql.Options{URL: url,
 			Tables: DatabaseTables(), Clock: n.clock,
 			Random: mathrand.Int64N, Logger: n.log})
-		store = n.database
+		store, n.checkpointWriter = n.database, checkpoint.NewWriter(n.database, n.clock)
 	case n.clustered:
 		return s, nil
 	default:

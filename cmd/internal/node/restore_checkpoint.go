@@ -16,17 +16,18 @@ import (
 	"github.com/thronggrid/throng/durable/checkpoint"
 	"github.com/thronggrid/throng/durable/disk"
 	"github.com/thronggrid/throng/durable/sql"
+	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/core/clock"
-	"github.com/thronggrid/throng/grid/core/slot"
 	"github.com/thronggrid/throng/shard"
 	"github.com/thronggrid/throng/shard/host"
 )
 
 // RestoreCheckpoint fills an empty data directory from the last checkpoint in the database. It is
-// used on the first node of a rebuilt cluster. The callback wraps each shard's reader to report
-// progress.
+// used on the first node of a rebuilt cluster. If nodes is more than 1, the shards stay empty until
+// that many nodes are running. The callback wraps each stream that is read, to report progress.
 func RestoreCheckpoint(
-	ctx context.Context, c *config.Config, log *slog.Logger, progress func(io.Reader) io.Reader,
+	ctx context.Context, c *config.Config, nodes int, log *slog.Logger,
+	progress func(io.Reader) io.Reader,
 ) error {
 	dir := c.Node.DataDir
 	has, err := vfs.Default.List(dir)
@@ -42,20 +43,10 @@ func RestoreCheckpoint(
 	if err := checkUnused(ctx, db); err != nil {
 		return fmt.Errorf("nothing was restored: %w", err)
 	}
-	source, err := loadCheckpoint(ctx, db, c, progress)
-	if err != nil {
-		return fmt.Errorf("restore the last checkpoint: %w", err)
-	}
-	out, in := io.Pipe()
-	go func() {
-		_, err := backup.Write(in, source)
-		in.CloseWithError(err)
-	}()
-	defer out.Close()
-	r, err := backup.NewReader(out, "the checkpoint")
+	source, err := loadCheckpoint(ctx, db, c.Node.Shards, nodes, progress)
 	if err == nil {
-		_, err = host.Restore(r, host.RestoreOptions{FS: disk.Owned(vfs.Default, dir), Dir: dir,
-			Clock: clock.Real(), Logger: log,
+		err = host.RestoreSource(source, host.RestoreOptions{FS: disk.Owned(vfs.Default, dir),
+			Dir: dir, Clock: clock.Real(), Logger: log,
 			Secret: func(backup.Secret) error { return nil }})
 	}
 	if err != nil {
@@ -64,31 +55,28 @@ func RestoreCheckpoint(
 	return nil
 }
 
-// loadCheckpoint reads the last checkpoint, reconciles it with the newer record tables, and
-// distributes its slots over the configured number of shards.
+// loadCheckpoint returns the first node's initial state. If shards is 0, the cluster gets as many
+// as the checkpoint had, but at least one per node.
 func loadCheckpoint(
-	ctx context.Context, db *sql.Store, c *config.Config, progress func(io.Reader) io.Reader,
+	ctx context.Context, db *sql.Store, shards, nodes int, progress func(io.Reader) io.Reader,
 ) (*backup.Source, error) {
-	b, err := checkpoint.Load(ctx, db)
+	r, err := checkpoint.Open(ctx, db)
 	if err != nil {
 		return nil, err
 	}
-	var all shard.DetachedSlots
-	for i := range b.Shards {
-		out, in := io.Pipe()
-		go func() {
-			_, err := b.Shards[i].Encode(in)
-			in.CloseWithError(err)
-		}()
-		err := all.Add(progress(out))
-		_ = out.Close()
-		if err != nil {
-			return nil, err
-		}
-	}
-	if err := slot.Recover(ctx, db, all.Slot); err != nil {
+	had, err := host.ShardsOf(&r.Source.Node)
+	if err != nil {
 		return nil, err
 	}
-	shards := cmp.Or(c.Node.Shards, len(b.Shards))
-	return host.Spread(b, &all, shard.NewTable(shards)), nil
+	shards = cmp.Or(shards, max(had, nodes))
+	if nodes > 1 {
+		t := shard.NewRestoringTable(shards, nodes, r.Number)
+		return host.Spread(r.Source, shard.AwaitingMachines(t, 1), t), nil
+	}
+	all, err := host.CheckpointSlots(ctx, r, db, func(grid.Slot) bool { return true }, progress)
+	if err != nil {
+		return nil, err
+	}
+	t := shard.NewTable(shards)
+	return host.Spread(r.Source, all.Machines(t, 1), t), nil
 }

@@ -16,12 +16,18 @@ import (
 // again. Evicted channels stay in the archive. It implements grid.Feature.Recover.
 func Recover(ctx context.Context, store record.Store, of func(grid.Slot) grid.State) error {
 	for at := range grid.Slot(grid.Slots) {
-		of(at).(*chat.Channels).Unarchive()
+		if c, here := of(at).(*chat.Channels); here {
+			c.Unarchive()
+		}
 	}
 	for after := ""; ; {
 		first, err := next(ctx, store, after)
 		if err != nil || first.key == "" {
 			return err
+		}
+		if of(grid.SlotOf([]byte(first.key))) == nil { // another node restores this channel
+			after = first.key
+			continue
 		}
 		after = first.key
 		c := of(grid.SlotOf([]byte(after))).(*chat.Channels)

@@ -124,14 +124,20 @@ func OpenArchive(store record.Store) grid.Archive {
 	return nil
 }
 
-// Recover brings restored slots up to date with the newer data in the record tables.
+// Recover brings restored slots up to date with the newer data in the record tables. The callback
+// returns nil for the slots that other nodes restore.
 func Recover(ctx context.Context, store record.Store, of func(grid.Slot) *Slot) error {
 	for i := range features.All {
 		f := &features.All[i]
 		if f.Recover == nil {
 			continue
 		}
-		state := func(at grid.Slot) grid.State { return of(at).writable(f.Kinds) }
+		state := func(at grid.Slot) grid.State {
+			if s := of(at); s != nil {
+				return s.writable(f.Kinds)
+			}
+			return nil
+		}
 		if err := f.Recover(ctx, store, state); err != nil {
 			return err
 		}
@@ -184,6 +190,7 @@ func Commands() []grid.Op {
 		grid.Op{Kind: KindSettle, Name: "slot.settle", Write: true, Idempotent: true},
 		grid.Op{Kind: KindDue, Name: "slot.due", Write: true, Idempotent: true},
 		grid.Op{Kind: KindSweep, Name: "slot.sweep", Write: true, Idempotent: true},
+		step(KindMoveLoad, "load"),
 		step(KindMoveBegin, "begin"), step(KindMoveSent, "sent"), step(KindMoveFreeze, "freeze"),
 		step(KindMoveCancel, "cancel"), step(KindMoveDrop, "drop"), step(KindMovePart, "part"),
 		step(KindMoveInstall, "install"), step(KindMoveActivate, "activate"),

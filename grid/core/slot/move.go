@@ -22,6 +22,10 @@ const (
 	KindMoveActivate grid.Kind = 0x00AA // starts serving the slot
 	KindMoveDiscard  grid.Kind = 0x00AB // aborts the migration and discards the received parts
 
+	// KindMoveLoad carries one part of a slot that is restored from a checkpoint. Move.Sum is the
+	// hash of the preceding parts. Only clusters founded at feature level 3 or later use it.
+	KindMoveLoad grid.Kind = 0x00AC
+
 	kindMoves grid.Kind = 0x00A0
 )
 
@@ -37,7 +41,7 @@ func ForDestination(kind grid.Kind) bool {
 // Move is the body of the slot migration commands. Encoding: [epoch, number, sum, grace µs, data].
 // Number is the part's number in KindMovePart. In KindMoveInstall, Number is the part count and Sum
 // is the hash of the parts. In KindMoveActivate, Grace is how long to keep the sessions of dead
-// gateways.
+// gateways, and for a restored slot Number is the current time in µs.
 type Move struct {
 	Epoch  uint64 // assigned by the meta group; increases with each migration
 	Number uint64

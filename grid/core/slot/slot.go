@@ -21,6 +21,7 @@ type Slot struct {
 	states
 	outbox   outbox
 	requests requests
+	versions versions
 }
 
 // New returns an empty slot.
@@ -82,6 +83,7 @@ func (s *Slot) execute(t *grid.Turn, c *Command, out []byte) (_ []byte, final bo
 }
 
 func (s *Slot) dispatch(t *grid.Turn, c *Command, out []byte) ([]byte, error) {
+	s.touch(c.Kind)
 	if c.Kind>>8 == 0 {
 		return s.applyInternal(t, c.Kind, c.Body, out)
 	}
@@ -145,7 +147,8 @@ func (s *Slot) Due() int64 {
 // Clone returns a frozen copy in O(1). The copy supports only Encode and Digest, which one other
 // goroutine may call while s keeps changing.
 func (s *Slot) Clone() *Slot {
-	return &Slot{stamp: s.stamp, states: s.states.clone(),
+	s.versions.advance(s.stamp)
+	return &Slot{stamp: s.stamp, states: s.states.clone(), versions: s.versions,
 		outbox: s.outbox.clone(), requests: s.requests.clone()}
 }
 

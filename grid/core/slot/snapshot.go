@@ -41,7 +41,7 @@ func (s *Slot) Encode(e *pack.Encoder) {
 		b = pack.AppendUint(b, uint64(buckets))
 	}
 	e.End(b)
-	s.states.encode(e)
+	s.encodeFeatures(e)
 	s.outbox.encode(e)
 	s.requests.encode(e)
 }
@@ -100,10 +100,10 @@ func (s states) later() (ranges []byte) {
 	return ranges
 }
 
-func (s states) encode(e *pack.Encoder) {
+func (s *Slot) encodeFeatures(e *pack.Encoder) {
 	for i := range features.All {
-		if i < featuresAlways || s != nil && s[i] != nil {
-			s.at(i).Encode(e)
+		if i < featuresAlways || s.states != nil && s.states[i] != nil {
+			s.encodeFeature(e, i)
 		}
 	}
 }

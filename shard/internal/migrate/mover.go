@@ -131,8 +131,11 @@ func (m *Mover) settleAll(t *shard.Table) bool {
 		}
 		for _, x := range state.Moving() {
 			if kind, wanted := due(t, number, x); wanted {
-				all = append(all, step{number, x.Slot, kind,
-					slot.Move{Epoch: x.Epoch, Grace: m.Host.SessionGrace().Microseconds()}})
+				b := slot.Move{Epoch: x.Epoch, Grace: m.Host.SessionGrace().Microseconds()}
+				if x.Epoch == shard.RestoreEpoch {
+					b.Number = uint64(m.Clock.Micros())
+				}
+				all = append(all, step{number, x.Slot, kind, b})
 			}
 		}
 	}
@@ -146,6 +149,8 @@ func due(t *shard.Table, number int, x shard.Moving) (kind grid.Kind, wanted boo
 	here, under := t.Shard(x.Slot) == number, is && at.Epoch >= x.Epoch
 	void := at.Epoch > x.Epoch && (x.Leaves && x.Done || t.Pace().Paused) // a newer attempt exists
 	switch {
+	case x.Epoch == shard.RestoreEpoch:
+		return slot.KindMoveActivate, t.Restore() == nil
 	// The local table is too old to judge this move (invariant I2 in doc.go).
 	case t.Version < x.Epoch:
 		return 0, false

@@ -103,6 +103,13 @@ func restored(was *world, file []byte) error {
 	go w.net.run()
 	w.nodes[0].start()
 	time.Sleep(grace + 5*time.Second)
+	w.checkRestoredRooms()
+	w.close()
+	return w.failed()
+}
+
+// checkRestoredRooms fails unless the rooms and the sessions agree on membership.
+func (w *world) checkRestoredRooms() {
 	for n := range rooms {
 		var want []grid.SessionID
 		for _, p := range w.players {
@@ -118,8 +125,6 @@ func restored(was *world, file []byte) error {
 		w.failIf(!ok || fmt.Sprint(got) != fmt.Sprint(want),
 			"in room %d are the sessions %v, and %v say that they are", n, got, want)
 	}
-	w.close()
-	return w.failed()
 }
 
 // TestABackupHoldsUpNobody checks that neither a slow backup client nor a hung node blocks writes.

@@ -55,6 +55,8 @@ var mutants = []struct {
 		"TestSim", `a move is lost or made twice`, ""},
 	{"mutant_keepmatched", "the matcher of the next leader matches a ticket again",
 		"TestSim", `was matched twice`, ""},
+	{"mutant_skipchange", "a checkpoint skips a feature that an outbox message has changed",
+		"TestCheckpointsUnderFaults", `the checkpoint differs from the state`, ""},
 	{"mutant_losechanges", "a slot moves without what changed while it was copied",
 		movesTest, `the slot is not as if it had stayed|was answered|the board is`, "../.."},
 	{"mutant_forgetids", "request ids do not move with their slot",

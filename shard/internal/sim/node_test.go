@@ -10,6 +10,7 @@ import (
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
+	"github.com/thronggrid/throng/durable/checkpoint"
 	"github.com/thronggrid/throng/durable/disk"
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/authoritative"
@@ -54,6 +55,8 @@ type life struct {
 	cut     atomic.Bool         // the node is isolated and must refuse clients
 	doubts  atomic.Uint64       // counts the events in which pushes to sessions may have been lost
 	over    atomic.Int64        // when the process first stopped serving, in ns, or 0
+
+	restoring atomic.Pointer[assembly.Node] // set if the process takes part in a restore
 }
 
 // stopServing records when the process first stopped serving clients.
@@ -209,6 +212,9 @@ func (n *node) join(l *life, at *assembly.Node) error {
 		}
 	}
 	n.mu.Unlock()
+	if c := w.checkpoints; c != nil {
+		o.Checkpoints = watchedWriter{c, checkpoint.NewWriter(c, l.clock)}
+	}
 	if err := at.Join(l.ctx, o); err != nil {
 		return err
 	}
@@ -217,7 +223,11 @@ func (n *node) join(l *life, at *assembly.Node) error {
 		l.follower.handlePushes(all)
 		n.say(l.number, func() { w.pushes.deliver(n, all) })
 	})
-	return at.Cluster.Ready(l.ctx)
+	if err := at.Cluster.Ready(l.ctx); err != nil || !at.Restoring() {
+		return err
+	}
+	l.restoring.Store(at)
+	return at.Restore(l.ctx, w.checkpoints, func(status string) { o.Logger.Info(status) })
 }
 
 // supervise watches a running process and restarts it if it is declared dead.

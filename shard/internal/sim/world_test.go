@@ -75,6 +75,8 @@ type world struct {
 	stats        stats
 	over         bool // the run is ending, so no node may start
 
+	checkpoints *checkpoints // nil unless the test takes checkpoints
+
 	alone atomic.Bool // start nodes in single-node mode
 }
 

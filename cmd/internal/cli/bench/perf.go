@@ -106,12 +106,13 @@ func newChat() *cobra.Command {
 
 const checkpointHelp = `Measure checkpoints and restores, on three nodes and PostgreSQL, which
 must be installed. The benchmark writes scores and checkpoints them to the
-database: first at full speed, then slowly while players write. It also kills the
-database while all scores change.
+database: at full speed, again without changes, and slowly while players write.
+It also kills the database while all scores change.
 
 Then, twice, it kills all nodes, wipes their disks and restores the last
-checkpoint into a cluster with a different number of shards. Each time, the
-leaderboards must match a model of the expected ranks.`
+checkpoint into a cluster with a different number of shards: first through one
+node, then through all. The leaderboards must match a model of the expected
+ranks.`
 
 func newCheckpoint() *cobra.Command {
 	o := checkpoint.Defaults()

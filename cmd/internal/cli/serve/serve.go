@@ -22,6 +22,7 @@ import (
 	"github.com/thronggrid/throng/cmd/internal/logging"
 	"github.com/thronggrid/throng/cmd/internal/node"
 	"github.com/thronggrid/throng/netio"
+	"github.com/thronggrid/throng/shard/meta"
 )
 
 const serveHelp = `Run a node and serve clients until SIGINT or SIGTERM.
@@ -85,7 +86,7 @@ func New() *cobra.Command { return WithTransport(nil) }
 // WithTransport returns a serve command whose clients connect through t; see node.Options.
 func WithTransport(t netio.Transport) *cobra.Command {
 	var flags *config.Flags
-	restore := false
+	var restore restoreFlags
 	cmd := &cobra.Command{
 		Use:     "serve",
 		Short:   "Run a node",
@@ -95,12 +96,20 @@ func WithTransport(t netio.Transport) *cobra.Command {
 		RunE:    func(cmd *cobra.Command, _ []string) error { return run(cmd, flags, restore, t) },
 	}
 	flags = config.AddFlags(cmd.Flags())
-	cmd.Flags().BoolVar(&restore, "restore", false,
+	cmd.Flags().BoolVar(&restore.on, "restore", false,
 		"restore a lost cluster from the last checkpoint in database_url")
+	cmd.Flags().IntVar(&restore.nodes, "restore-nodes", 1,
+		"with --restore, wait for this `number` of nodes, which each load only their share")
 	return cmd
 }
 
-func run(cmd *cobra.Command, flags *config.Flags, restore bool, t netio.Transport) error {
+// restoreFlags holds --restore and --restore-nodes.
+type restoreFlags struct {
+	on    bool
+	nodes int
+}
+
+func run(cmd *cobra.Command, flags *config.Flags, restore restoreFlags, t netio.Transport) error {
 	stdout, stderr := queueOutput(cmd)
 	abortOnPanic()
 	ctx, hangups, stop := watchSignals(cmd.Context())
@@ -115,8 +124,8 @@ func run(cmd *cobra.Command, flags *config.Flags, restore bool, t netio.Transpor
 	logs := node.NewLogs(stderr, &c.Logs)
 	defer logs.Close()
 	slog.SetDefault(logs.Logger) // for libraries that use the default logger
-	if restore {
-		if err := restoreCheckpoint(ctx, c, logs.Logger, stderr); err != nil {
+	if restore.on || restore.nodes != 1 {
+		if err := restoreCheckpoint(ctx, c, restore, logs.Logger, stderr); err != nil {
 			return err
 		}
 	}
@@ -173,9 +182,13 @@ func serveOnce(
 }
 
 func restoreCheckpoint(
-	ctx context.Context, c *config.Config, log *slog.Logger, stderr io.Writer,
+	ctx context.Context, c *config.Config, f restoreFlags, log *slog.Logger, stderr io.Writer,
 ) error {
 	switch {
+	case f.nodes < 1 || f.nodes > meta.NodesMax:
+		return exit.Usagef("--restore-nodes must be between 1 and %d", meta.NodesMax)
+	case f.nodes > 1 && !(f.on && c.Cluster.Bootstrap):
+		return exit.Usagef("--restore-nodes needs --restore and --bootstrap")
 	case c.Node.DatabaseURL == "":
 		return exit.Usagef("--restore: set database_url to the database that holds the checkpoint")
 	case len(c.Cluster.Join) > 0:
@@ -183,5 +196,5 @@ func restoreCheckpoint(
 	}
 	bar := progress.New(stderr, "restoring")
 	defer bar.Clear()
-	return node.RestoreCheckpoint(ctx, c, log, bar.Reader)
+	return node.RestoreCheckpoint(ctx, c, f.nodes, log, bar.Reader)
 }

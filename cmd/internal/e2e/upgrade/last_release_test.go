@@ -89,6 +89,9 @@ func mixedCluster(t *testing.T, old string) {
 	t.Run("checkpoint", func(t *testing.T) {
 		games[0].Check(t, game.Serve(t, next, t.TempDir(), "--restore", "--database-url", pg.Copy(t, url)).Node)
 	})
+	t.Run("checkpoint on two nodes", func(t *testing.T) {
+		games[0].Check(t, restoreTogether(t, pg.Copy(t, url)))
+	})
 
 	u.roll(next, nodes[:2])
 	u.says("upgrade it first", "finalise")
@@ -104,6 +107,11 @@ func mixedCluster(t *testing.T, old string) {
 	u.says("raised from 2 to ", "finalise", "--dry-run")
 	u.says("from now on", "finalise")
 	program.Eventually(u, "the new rule", func() bool { return !strings.HasPrefix(u.status(), " ") })
+	t.Run("checkpoint after finalising", func(t *testing.T) {
+		_, err := nodes[0].Admin(t.Context(), "checkpoint", "now")
+		program.Must(t, err)
+		games[0].Check(t, restoreTogether(t, pg.Copy(t, url)))
+	})
 	for _, g := range games {
 		g.Check(t, at(1))
 		g.Finish(t, at(1))

@@ -1,0 +1,22 @@
+package upgrade_test
+
+import (
+	"testing"
+
+	"github.com/thronggrid/throng/bench/process"
+	"github.com/thronggrid/throng/bench/process/program"
+	"github.com/thronggrid/throng/cmd/internal/e2e/game"
+)
+
+// restoreTogether restores a database's checkpoint onto two nodes that each load half, and returns the second.
+func restoreTogether(t *testing.T, url string) game.Node {
+	t.Helper()
+	places, err := process.Loopback(2)
+	program.Must(t, err)
+	c, err := process.NewCluster(t.Context(), process.ClusterOptions{Program: program.Path(t), Dir: t.TempDir(),
+		Places: places, Args: []string{"--database-url", url}, Found: []string{"--restore", "--restore-nodes", "2"}})
+	program.Must(t, err)
+	t.Cleanup(c.Kill)
+	program.Must(t, c.StartTogether(t.Context()))
+	return game.Node{Addr: c.Nodes[1].Addr, Key: c.Key}
+}

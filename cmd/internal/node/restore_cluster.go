@@ -1,0 +1,48 @@
+package node
+
+import (
+	"context"
+	"errors"
+	"sync"
+
+	"github.com/thronggrid/throng/grid/core/clock"
+)
+
+// takeoverTries is how many times, heartbeatInterval apart, a node tries to open the database
+// during a restore. It can do so only after the first node has taken over the database.
+const takeoverTries = 30
+
+// finishRestore takes part in the restore that the cluster was founded for, if it is unfinished. It
+// returns when all shards are loaded.
+func (n *Node) finishRestore(ctx context.Context) error {
+	if !n.core.Restoring() {
+		return nil
+	}
+	if n.database == nil {
+		return errors.New("the cluster is restoring a checkpoint from its database: set the same " +
+			"database_url")
+	}
+	level := n.core.Topology.Topology().Level
+	err := n.migrateRecords(ctx, level)
+	for try := 1; err != nil && try < takeoverTries; try++ {
+		if err := clock.Sleep(ctx, n.clock, heartbeatInterval); err != nil {
+			return err
+		}
+		err = n.migrateRecords(ctx, level)
+	}
+	if err != nil {
+		return err
+	}
+	if err := n.checkPeerDatabases(ctx); err != nil {
+		return err
+	}
+	var beating sync.WaitGroup
+	defer beating.Wait()
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	beating.Go(func() { n.database.heartbeat(ctx) }) // makes a second restore refuse the database
+	return n.core.Restore(ctx, n.database, func(status string) {
+		n.waits.Store(&status)
+		n.log.Info("waiting for the cluster", "reason", status)
+	})
+}

@@ -1,0 +1,54 @@
+package checkpoint
+
+import (
+	"cmp"
+	"context"
+
+	"github.com/thronggrid/throng/durable/backup"
+	"github.com/thronggrid/throng/grid/record"
+)
+
+// SlotFormatLevel is the feature level from which checkpoints have the slot format.
+const SlotFormatLevel = 3
+
+// Cut is the state of all slots at one moment, held by the nodes that lead them.
+type Cut struct {
+	Made  int64 // when the state was captured, in Unix µs
+	Node  backup.Node
+	Level uint64 // the cluster's feature level, at least SlotFormatLevel
+	// Write has every node call its Writer, and returns the merged parts.
+	Write func(Job) (*Part, error)
+}
+
+// SaveCut coordinates a checkpoint in the slot format. The nodes write their parts, each at up to
+// rate bytes per second, and one transaction then makes the checkpoint valid.
+func (s *Saver) SaveCut(ctx context.Context, c *Cut, rate int64) (Saved, error) {
+	s.has = nil // take a new ID, which stops nodes that still write for an earlier attempt
+	defer func() { s.has = nil }()
+	if err := s.begin(ctx); err != nil {
+		return Saved{}, err
+	}
+	next := &last{run: s.run, number: s.last.number + 1, made: c.Made, node: c.Node, level: c.Level}
+	all, err := c.Write(Job{Run: s.run, Rate: rate})
+	if err != nil {
+		return Saved{}, err
+	}
+	u := &upload{ctx: ctx, store: s.Store, run: s.run, number: next.number}
+	for k := range s.has { // not empty if the previous checkpoint has the shard format
+		u.drop(k)
+	}
+	if u.flush(); u.err != nil {
+		return Saved{}, u.err
+	}
+	list := all.Encode()
+	next.bytes, next.roots = all.Bytes, sumOf(list)
+	if err := s.update(ctx, func(tx record.Tx) error {
+		return cmp.Or(tx.Put(pagesTable, &record.Row{Key: next.rootsKey(), Doc: wrap(list)}),
+			tx.Put(lastTable, next.row()))
+	}); err != nil {
+		return Saved{}, err
+	}
+	s.last = next
+	_ = s.sweep(ctx) // the next checkpoint starts with the same cleanup, and reports its error
+	return Saved{Number: next.number, Stats: all.Stats}, nil
+}

@@ -1,0 +1,86 @@
+package checkpoint
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"math"
+
+	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/pack"
+	"github.com/thronggrid/throng/grid/record"
+)
+
+// Stats counts the work of writing a checkpoint, or one node's part of it.
+type Stats struct {
+	Bytes   int64 // size of the state
+	Encoded int64 // bytes that were encoded, because they may have changed
+	Stored  int64 // bytes of new chunks
+}
+
+// Part is the result of writing some slots. The merged parts of all nodes form a checkpoint.
+type Part struct {
+	Stats
+	roots [grid.Slots]root
+}
+
+// Encode returns [bytes, encoded, stored, [slot, height, hash, …]].
+func (p *Part) Encode() []byte {
+	var list []byte
+	count := 0
+	for at, r := range &p.roots {
+		if r.height > 0 {
+			list = pack.AppendUint(pack.AppendUint(list, uint64(at)), uint64(r.height))
+			list = pack.AppendBytes(list, r.sum[:])
+			count++
+		}
+	}
+	b := pack.AppendInt(pack.AppendArray(nil, 4), p.Bytes)
+	b = pack.AppendInt(pack.AppendInt(b, p.Encoded), p.Stored)
+	return append(pack.AppendArray(b, 3*count), list...)
+}
+
+// Merge adds an encoded part to p. It fails if both contain the same slot.
+func (p *Part) Merge(b []byte) error {
+	in := pack.NewCursor(b)
+	more := in.Fields(4)
+	p.Stats = Stats{p.Bytes + in.Int(), p.Encoded + in.Int(), p.Stored + in.Int()}
+	for range in.Array() / 3 {
+		at, height, hash := in.Uint(), in.Uint(), in.Bytes()
+		if at >= grid.Slots || height == 0 || height > math.MaxUint8 || len(hash) != len(sum{}) ||
+			p.roots[at].height > 0 {
+			return fmt.Errorf("decode a checkpoint's slot list: invalid or repeated slot %d", at)
+		}
+		p.roots[at] = root{sum(hash), uint8(height)}
+	}
+	return cmp.Or(in.End(more), in.Done())
+}
+
+// rootsKey returns the key of the row in checkpoint_pages that lists the checkpoint's slots.
+func (l *last) rootsKey() []record.Value {
+	return []record.Value{record.Uint(l.number), record.Uint(0), record.Uint(0)}
+}
+
+// loadRoots reads the latest checkpoint's metadata and its list of slots. The list is empty unless
+// the checkpoint has the slot format.
+func loadRoots(ctx context.Context, store record.Store) (l *last, all *Part, err error) {
+	err = store.View(ctx, func(r record.Reader) (err error) {
+		all = new(Part)
+		if l, err = load(r); err != nil || !l.bySlot() {
+			return err
+		}
+		row, err := r.Get(pagesTable, l.rootsKey()...)
+		if err != nil || row == nil {
+			return cmp.Or(err, fmt.Errorf("the slot list of checkpoint %d is missing", l.number))
+		}
+		b, err := unwrap(row.Doc)
+		if err != nil {
+			return err
+		}
+		if sumOf(b) != l.roots {
+			return fmt.Errorf("the slot list of checkpoint %d: checksum mismatch", l.number)
+		}
+		return all.Merge(b)
+	})
+	return l, all, err
+}

@@ -1,0 +1,84 @@
+package checkpoint
+
+import (
+	"cmp"
+	"context"
+
+	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/record"
+)
+
+// upload batches one node's writes for one checkpoint. After an error it does nothing more.
+type upload struct {
+	ctx    context.Context
+	store  record.Store
+	pause  func(context.Context, int) error
+	run    grid.ID
+	number uint64 // the number of the new checkpoint
+	node   uint32 // the writing node, or 0 for the coordinator's own writes
+
+	part    Part
+	rows    []*record.Row // new chunks
+	size    int           // their total size
+	dropped []sum         // chunks of the previous checkpoint that the new one does not need
+	batches uint64
+	err     error
+}
+
+// droppedBit is set in the batch column of checkpoint_loose if the row lists dropped chunks, and
+// is clear if it lists new chunks. The node number and a counter fill the higher bits.
+const droppedBit = 1
+
+func (u *upload) throttle(bytes int) {
+	if u.err == nil {
+		u.err = u.pause(u.ctx, bytes)
+	}
+}
+
+// add stores a copy of a new chunk.
+func (u *upload) add(k sum, chunk []byte) {
+	u.rows = append(u.rows, &record.Row{Key: []record.Value{record.UUID(k)}, Doc: wrap(chunk)})
+	u.size += len(chunk)
+	u.throttle(len(chunk))
+	if len(u.rows) >= batchChunks || u.size >= batchBytes {
+		u.flush()
+	}
+}
+
+// drop schedules a chunk for deletion once the new checkpoint is valid.
+func (u *upload) drop(k sum) {
+	if u.dropped = append(u.dropped, k); len(u.dropped) >= pageSums {
+		u.flush()
+	}
+}
+
+// flush sends the buffered writes in one transaction.
+func (u *upload) flush() {
+	if u.err == nil && len(u.rows)+len(u.dropped) > 0 {
+		u.batches++
+		if u.err = updateAs(u.ctx, u.store, u.run, u.write); u.err == nil {
+			u.part.Stored += int64(u.size)
+		}
+	}
+	u.rows, u.size, u.dropped = nil, 0, nil
+}
+
+func (u *upload) write(tx record.Tx) error {
+	var added []sum
+	for _, r := range u.rows {
+		added = append(added, r.Key[0].UUID())
+		if err := tx.Put(chunksTable, r); err != nil {
+			return err
+		}
+	}
+	return cmp.Or(u.list(tx, added, 0), u.list(tx, u.dropped, droppedBit))
+}
+
+// list adds a row to checkpoint_loose.
+func (u *upload) list(tx record.Tx, sums []sum, kind uint64) error {
+	if len(sums) == 0 {
+		return nil
+	}
+	return tx.Put(looseTable, &record.Row{Doc: wrap(joinSums(sums)), Key: []record.Value{
+		record.Uint(u.number), record.Uint(uint64(u.node)<<40 | u.batches<<1 | kind)}})
+}

@@ -1,0 +1,142 @@
+package checkpoint
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"maps"
+	"slices"
+	"sync/atomic"
+
+	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/core/clock"
+	"github.com/thronggrid/throng/grid/pack"
+	"github.com/thronggrid/throng/grid/record"
+)
+
+// Job asks a node to write its part of a checkpoint.
+type Job struct {
+	Run  grid.ID // identifies this attempt; the database rejects the writes of earlier attempts
+	Rate int64   // throughput limit in bytes per second
+}
+
+// State is an immutable copy of a slot.
+type State interface {
+	Version() pack.Version
+	Encode(*pack.Encoder)
+}
+
+// A Writer writes one node's parts of checkpoints. It is safe for concurrent use.
+type Writer struct {
+	store record.Store
+	clock clock.Clock
+
+	busy  chan struct{} // locks slots; holds a value during Write
+	slots map[grid.Slot]*written
+
+	encoded, stored atomic.Int64
+}
+
+// written is the result of this node's last encoding of a slot.
+type written struct {
+	section
+	root  root
+	index []sum
+}
+
+// NewWriter returns a writer that has not seen any slot yet.
+func NewWriter(store record.Store, c clock.Clock) *Writer {
+	return &Writer{store: store, clock: c, busy: make(chan struct{}, 1),
+		slots: map[grid.Slot]*written{}}
+}
+
+// Totals returns how many bytes the writer has encoded, and how many it has stored.
+func (w *Writer) Totals() (encoded, stored int64) { return w.encoded.Load(), w.stored.Load() }
+
+// Write stores the changed chunks of the given slots. Each slot must be passed to exactly one node
+// per job, with a nil state if it is unused. Node numbers start at 1. Write removes finished slots
+// from the map, so that their memory can be freed.
+func (w *Writer) Write(
+	ctx context.Context, j Job, node uint32, slots map[grid.Slot]State,
+) (*Part, error) {
+	select {
+	case w.busy <- struct{}{}:
+		defer func() { <-w.busy }()
+	case <-ctx.Done():
+		return nil, context.Cause(ctx)
+	}
+	l, base, err := loadRoots(ctx, w.store)
+	if err != nil || l.run != j.Run {
+		return nil, cmp.Or(err, errOtherWriter)
+	}
+	maps.DeleteFunc(w.slots, func(at grid.Slot, _ *written) bool { return slots[at] == nil })
+	u := &upload{ctx: ctx, store: w.store, pause: throttle(w.clock, j.Rate), run: j.Run,
+		number: l.number + 1, node: node}
+	defer func() {
+		w.encoded.Add(u.part.Encoded)
+		w.stored.Add(u.part.Stored)
+	}()
+	for _, at := range slices.Sorted(maps.Keys(slots)) {
+		now, err := w.writeSlot(u, at, slots[at], base.roots[at])
+		if err != nil {
+			return nil, fmt.Errorf("slot %d: %w", at, err)
+		}
+		delete(slots, at)
+		if now != nil {
+			w.slots[at], u.part.roots[at] = now, now.root
+			u.part.Bytes += now.bytes
+		}
+	}
+	u.flush()
+	return &u.part, u.err
+}
+
+// writeSlot stores how a slot differs from base, its tree in the latest checkpoint. It returns nil
+// for an unused slot.
+func (w *Writer) writeSlot(u *upload, at grid.Slot, s State, base root) (now *written, err error) {
+	was := w.slots[at]
+	var index, leaves []sum
+	if was != nil && was.root == base {
+		if v := s.Version(); v.Owner != nil && v == was.version {
+			return was, nil
+		}
+		index, leaves = was.index, was.sums
+	} else if index, leaves, err = base.expand(u.ctx, u.store, at); err != nil {
+		return nil, err
+	}
+	e := &slotEncoder{upload: u, at: at, known: map[pack.Version]*section{}, stored: map[sum]bool{}}
+	for _, k := range slices.Concat(index, leaves) {
+		e.stored[k] = true
+	}
+	if was != nil {
+		was.collect(e.known)
+	}
+	if s != nil {
+		if now, err = e.encode(s); err != nil {
+			return nil, err
+		}
+		for _, k := range slices.Concat(now.index, now.sums) {
+			delete(e.stored, k)
+		}
+	}
+	for k := range e.stored {
+		u.drop(k)
+	}
+	return now, u.err
+}
+
+// encode stores a slot's tree.
+func (e *slotEncoder) encode(s State) (*written, error) {
+	now := &written{section: section{version: s.Version()}}
+	e.current = &now.section
+	to := pack.NewSectionEncoder(e)
+	s.Encode(to)
+	e.endChunk()
+	now.rest = nil
+	now.root = buildIndex(now.sums, func(chunk []byte) sum {
+		k := e.put(chunk)
+		now.index = append(now.index, k)
+		return k
+	})
+	return now, cmp.Or(to.Err(), e.err)
+}

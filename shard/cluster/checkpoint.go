@@ -1,0 +1,122 @@
+package cluster
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"maps"
+	"slices"
+	"time"
+
+	"github.com/thronggrid/throng/durable/backup"
+	"github.com/thronggrid/throng/durable/checkpoint"
+	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/core/clock"
+	"github.com/thronggrid/throng/grid/pack"
+	"github.com/thronggrid/throng/shard/peer"
+)
+
+// writtenPoll is how often a checkpoint's coordinator asks the nodes for their results.
+const writtenPoll = 50 * time.Millisecond
+
+// CutSlots is like Cut, but the state stays on the nodes, which write it to the database
+// themselves. It needs feature level checkpoint.SlotFormatLevel.
+func (n *Node) CutSlots(ctx context.Context, f func(*checkpoint.Cut) error) error {
+	return n.cutFor(ctx, false, func(b *clusterBackup, source *backup.Source) error {
+		return f(&checkpoint.Cut{Made: source.Made, Node: source.Node,
+			Level: n.meta.Topology().Level, Write: b.writeSlots})
+	})
+}
+
+// askEach sends a checkpoint step to the given nodes, each with its own argument.
+func (b *clusterBackup) askEach(
+	nodes []uint32, step cutStep, arguments map[uint32][]byte,
+	take func(node uint32, body []byte) error,
+) error {
+	errs := b.collect(b.ctx, len(nodes), pieceTimeout, func(i int, answered peer.Done) {
+		m := pack.AppendUint(appendSubject(nil, aboutCut, 4), b.id)
+		m = pack.AppendUint(pack.AppendUint(m, uint64(step)), 0)
+		b.call(nodes[i], pack.AppendBytes(m, arguments[nodes[i]]), answered)
+	}, func(i int, body []byte) error { return take(nodes[i], body) })
+	for i, err := range errs {
+		if err != nil {
+			return fmt.Errorf("node %d: %w", nodes[i], cmp.Or(b.ctx.Err(), err))
+		}
+	}
+	return nil
+}
+
+// assignSlots chooses the node that writes each slot. During a migration, two nodes may have a
+// copy. Unused slots go to the first node, which removes them from the checkpoint.
+func (b *clusterBackup) assignSlots() (map[uint32][]grid.Slot, error) {
+	var ranks [grid.Slots]uint64
+	var writers [grid.Slots]uint32
+	err := b.askEach(b.nodes, cutCopies, nil, func(node uint32, body []byte) error {
+		in := pack.NewCursor(body)
+		in.Array()
+		for at := range ranks {
+			if rank := in.Uint(); rank > ranks[at] {
+				ranks[at], writers[at] = rank, node
+			}
+		}
+		return in.Done()
+	})
+	assigned := map[uint32][]grid.Slot{}
+	for at, node := range writers {
+		node = cmp.Or(node, b.nodes[0])
+		assigned[node] = append(assigned[node], grid.Slot(at))
+	}
+	return assigned, err
+}
+
+// writeSlots has the nodes write their slots, and waits until all have finished.
+func (b *clusterBackup) writeSlots(j checkpoint.Job) (*checkpoint.Part, error) {
+	assigned, err := b.assignSlots()
+	if err != nil {
+		return nil, err
+	}
+	jobs, all := map[uint32][]byte{}, new(checkpoint.Part)
+	for node, slots := range assigned {
+		jobs[node] = appendJob(nil, j, slots)
+	}
+	err = b.askEach(slices.Sorted(maps.Keys(jobs)), cutWrite, jobs, nothing)
+	for err == nil && len(jobs) > 0 {
+		if err := clock.Sleep(b.ctx, b.clock, writtenPoll); err != nil {
+			return nil, err
+		}
+		err = b.askEach(slices.Sorted(maps.Keys(jobs)), cutWritten, nil,
+			func(node uint32, part []byte) error {
+				if len(part) == 0 {
+					return nil
+				}
+				delete(jobs, node)
+				return all.Merge(part)
+			})
+	}
+	return all, err
+}
+
+// appendJob encodes the argument of cutWrite: [run, rate, [slot, …]].
+func appendJob(b []byte, j checkpoint.Job, slots []grid.Slot) []byte {
+	b = pack.AppendInt(pack.AppendBytes(pack.AppendArray(b, 3), j.Run[:]), j.Rate)
+	b = pack.AppendArray(b, len(slots))
+	for _, at := range slots {
+		b = pack.AppendUint(b, uint64(at))
+	}
+	return b
+}
+
+func decodeJob(b []byte) (j checkpoint.Job, slots []grid.Slot, err error) {
+	in := pack.NewCursor(b)
+	more := in.Fields(3)
+	j.Run, err = readID(&in)
+	j.Rate = max(in.Int(), 1)
+	for range in.Array() {
+		at := in.Uint()
+		if at >= grid.Slots {
+			return j, nil, fmt.Errorf("decode a checkpoint job: invalid slot %d", at)
+		}
+		slots = append(slots, grid.Slot(at))
+	}
+	return j, slots, cmp.Or(err, in.End(more))
+}

@@ -1,0 +1,80 @@
+package cluster
+
+import (
+	"context"
+
+	"github.com/thronggrid/throng/durable/checkpoint"
+	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/fault"
+	"github.com/thronggrid/throng/grid/pack"
+	"github.com/thronggrid/throng/shard"
+)
+
+// CheckpointWriter writes a node's part of a checkpoint. See checkpoint.Writer.
+type CheckpointWriter interface {
+	Write(
+		ctx context.Context, j checkpoint.Job, node uint32, slots map[grid.Slot]checkpoint.State,
+	) (*checkpoint.Part, error)
+}
+
+// partResult is the outcome of writing this node's part of a checkpoint.
+type partResult struct {
+	part *checkpoint.Part
+	err  error
+}
+
+// offerCopies takes the slots out of the cloned shards, and returns the rank of each slot's copy.
+func (x *cutShards) offerCopies() []byte {
+	x.SkipTrim()
+	x.copies = new(shard.DetachedSlots)
+	for _, s := range x.all {
+		x.copies.AddMachine(s.Machine)
+	}
+	x.all = nil
+	b := pack.AppendArray(nil, grid.Slots)
+	for at := range grid.Slot(grid.Slots) {
+		b = pack.AppendUint(b, x.copies.Rank(at))
+	}
+	return b
+}
+
+// startWriting writes the slots assigned to this node in the background, until the cut ends.
+func (x *cutShards) startWriting(argument []byte) error {
+	j, assigned, err := decodeJob(argument)
+	switch {
+	case err != nil:
+		return err
+	case x.copies == nil:
+		return errNoCut
+	case x.options.Checkpoints == nil:
+		return fault.New(fault.FailedPrecondition, "the node has no database: set database_url")
+	}
+	slots, written := map[grid.Slot]checkpoint.State{}, make(chan partResult, 1)
+	for _, at := range assigned {
+		if slots[at] = nil; x.copies.Rank(at) > 0 {
+			slots[at] = x.copies.Take(at)
+		}
+	}
+	x.copies, x.written = nil, written
+	x.running.Go(func() {
+		part, err := x.options.Checkpoints.Write(x.ctx, j, x.Number(), slots)
+		written <- partResult{part, err}
+	})
+	return nil
+}
+
+// writtenPart returns this node's encoded part once, or nothing while it is being written.
+func (x *cutShards) writtenPart() ([]byte, error) {
+	if x.written == nil {
+		return nil, errNoCut
+	}
+	select {
+	case r := <-x.written:
+		if x.written = nil; r.err != nil {
+			return nil, fault.New(fault.Unavailable, "%v", r.err)
+		}
+		return r.part.Encode(), nil
+	default:
+		return nil, nil
+	}
+}

@@ -1,0 +1,79 @@
+package host
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+
+	"github.com/thronggrid/throng/durable/backup"
+	"github.com/thronggrid/throng/durable/checkpoint"
+	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/core/slot"
+	"github.com/thronggrid/throng/grid/record"
+	"github.com/thronggrid/throng/shard"
+)
+
+// CheckpointSlots reads the slots for which wanted returns true from a checkpoint, and reconciles
+// them with the newer record tables. The progress function wraps each stream that is read.
+func CheckpointSlots(
+	ctx context.Context, r *checkpoint.Reader, records record.Store, wanted func(grid.Slot) bool,
+	progress func(io.Reader) io.Reader,
+) (*shard.DetachedSlots, error) {
+	all := &shard.DetachedSlots{Only: wanted}
+	for _, s := range r.Source.Shards {
+		if err := pipe(func(w io.Writer) error {
+			_, err := s.Encode(w)
+			return err
+		}, func(from io.Reader) error { return all.Add(progress(from)) }); err != nil {
+			return nil, err
+		}
+	}
+	for at := range grid.Slot(grid.Slots) {
+		if !wanted(at) || !r.Has(at) {
+			continue
+		}
+		err := pipe(func(w io.Writer) error { return r.CopySlot(ctx, w, at) },
+			func(from io.Reader) error { return all.AddSlot(progress(from), at, r.Level) })
+		if err != nil {
+			return nil, fmt.Errorf("slot %d of the checkpoint: %w", at, err)
+		}
+	}
+	return all, slot.Recover(ctx, records, all.Slot)
+}
+
+// pipe streams the output of write, including its error, to read.
+func pipe(write func(io.Writer) error, read func(io.Reader) error) error {
+	from, to := io.Pipe()
+	defer from.Close()
+	go func() { to.CloseWithError(write(to)) }()
+	return read(from)
+}
+
+// RestoreSource creates a data directory from the result of Spread.
+func RestoreSource(source *backup.Source, o RestoreOptions) error {
+	return pipe(func(w io.Writer) error {
+		_, err := backup.Write(w, source)
+		return err
+	}, func(from io.Reader) error {
+		r, err := backup.NewReader(from, "the checkpoint")
+		if err == nil {
+			_, err = Restore(r, o)
+		}
+		return err
+	})
+}
+
+// ShardsOf returns how many shards the cluster had from which a backup or checkpoint was taken.
+func ShardsOf(n *backup.Node) (int, error) {
+	for _, s := range n.Settings {
+		if s.Key == TableSetting {
+			t, err := shard.DecodeTable(s.Value)
+			if err != nil {
+				return 0, err
+			}
+			return t.Shards(), nil
+		}
+	}
+	return 0, errors.New("the slot table is missing")
+}

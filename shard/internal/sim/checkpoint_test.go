@@ -1,0 +1,145 @@
+package sim
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"sync"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/thronggrid/throng/durable/checkpoint"
+	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/core/slot"
+	"github.com/thronggrid/throng/grid/pack"
+	"github.com/thronggrid/throng/grid/record"
+	"github.com/thronggrid/throng/grid/record/memory"
+)
+
+// checkpoints is a database for checkpoints, which sometimes fails during the fault period. It also remembers the true
+// state of the slots at each attempt.
+type checkpoints struct {
+	record.Store
+	w *world
+
+	mu      sync.Mutex
+	digests map[grid.ID]map[grid.Slot]uint64
+	stats   map[uint32]checkpoint.Stats // of each node's latest part
+}
+
+func newCheckpoints(w *world) *checkpoints {
+	store, err := memory.New(append(slot.Tables(), checkpoint.Tables()...)...)
+	w.failIf(err != nil, "open the checkpoint tables: %v", err)
+	return &checkpoints{Store: store, w: w, digests: map[grid.ID]map[grid.Slot]uint64{},
+		stats: map[uint32]checkpoint.Stats{}}
+}
+
+func (c *checkpoints) Update(ctx context.Context, f func(record.Tx) error) error {
+	time.Sleep(5 * time.Millisecond)
+	err := c.Store.Update(ctx, f)
+	if c.w.faulty() && c.w.dice(60) == 0 {
+		return errors.New("the database's reply was lost")
+	}
+	return err
+}
+
+// watchedWriter hashes the whole state of each slot that a node is asked to write.
+type watchedWriter struct {
+	*checkpoints
+	writer *checkpoint.Writer
+}
+
+func (c watchedWriter) Write(
+	ctx context.Context, j checkpoint.Job, node uint32, slots map[grid.Slot]checkpoint.State,
+) (*checkpoint.Part, error) {
+	digests := map[grid.Slot]uint64{}
+	for at, s := range slots {
+		if s != nil {
+			digests[at] = s.(*slot.Slot).Digest()
+		}
+	}
+	part, err := c.writer.Write(ctx, j, node, slots)
+	if err == nil {
+		c.mu.Lock()
+		defer c.mu.Unlock()
+		maps.Copy(digests, c.digests[j.Run])
+		c.digests[j.Run], c.stats[node] = digests, part.Stats
+	}
+	return part, err
+}
+
+// take writes a checkpoint through a random node. It returns the true digests of the slots, or nil on failure.
+func (c *checkpoints) take() map[grid.Slot]uint64 {
+	at, _ := c.w.nodes[c.w.dice(int64(len(c.w.nodes)))].running()
+	if at == nil {
+		return nil
+	}
+	ctx, cancel := context.WithTimeout(context.Background(), 3*time.Second)
+	defer cancel()
+	var run grid.ID
+	saver := checkpoint.Saver{Store: c, Random: func(b []byte) { c.w.draw(b); run = grid.ID(b) }}
+	if at.Cluster.CutSlots(ctx, func(cut *checkpoint.Cut) error {
+		_, err := saver.SaveCut(ctx, cut, 1<<20)
+		return err
+	}) != nil {
+		return nil
+	}
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return c.digests[run]
+}
+
+// compare restores every slot of the latest checkpoint, and compares it with its true digest.
+func (c *checkpoints) compare(want map[grid.Slot]uint64) {
+	r, err := checkpoint.Open(context.Background(), c)
+	for at := grid.Slot(0); at < grid.Slots && err == nil; at++ {
+		if !r.Has(at) && want[at] == 0 {
+			continue
+		}
+		var b bytes.Buffer
+		var s *slot.Slot
+		if err = r.CopySlot(context.Background(), &b, at); err == nil {
+			s, err = slot.Decode(pack.NewDecoder(&b))
+		}
+		if err == nil && s.Digest() != want[at] {
+			err = fmt.Errorf("slot %d has another digest", at)
+		}
+	}
+	c.w.failIf(err != nil, "the checkpoint differs from the state: %v", err)
+}
+
+// TestCheckpointsUnderFaults takes incremental checkpoints during a whole simulation.
+func TestCheckpointsUnderFaults(t *testing.T) {
+	if testing.Short() {
+		t.Skip("takes several seconds")
+	}
+	taken := 0
+	for seed, of := range []size{{1, 2}, {3, 3}} {
+		synctest.Test(t, func(t *testing.T) {
+			w := newWorld(*first+uint64(seed), of)
+			w.checkpoints = newCheckpoints(w)
+			w.background.Go(func() {
+				var before map[grid.Slot]uint64
+				for ; !w.closing(); time.Sleep(time.Second) {
+					if now := w.checkpoints.take(); now != nil {
+						w.checkpoints.compare(now)
+						for at := range before {
+							w.failIf(now[at] == 0, "slot %d has vanished from the checkpoint", at)
+						}
+						before, taken = now, taken+1
+					}
+				}
+			})
+			w.run()
+			if err := w.failed(); err != nil {
+				t.Fatal(err)
+			}
+		})
+	}
+	if t.Logf("compared %d checkpoints", taken); taken < 5 {
+		t.Error("too few checkpoints succeeded")
+	}
+}
