@@ -271,6 +271,16 @@ func (w *world) injectFaults(d time.Duration) {
 	w.until = time.Now().Add(d)
 }
 
+// createBoards retries until the starting cluster has created the leaderboards.
+func (w *world) createBoards() {
+	w.await(foundWithin, func() string {
+		if !w.newClient(1, newNumbers(1)).create() {
+			return "the boards could not be created"
+		}
+		return ""
+	})
+}
+
 // live runs the clients under faults, then removes the faults and checks that the cluster soon accepts writes.
 func (w *world) live() {
 	time.Sleep(between(w.chance(), 0, periodSeconds*time.Second)) // vary when board resets fall in the run
@@ -278,12 +288,7 @@ func (w *world) live() {
 	for _, n := range w.nodes {
 		n.start()
 	}
-	w.await(foundWithin, func() string {
-		if !w.newClient(1, newNumbers(1)).create() {
-			return "the boards could not be created"
-		}
-		return ""
-	})
+	w.createBoards()
 	w.injectFaults(*faultFor)
 	var busy sync.WaitGroup
 	var s *numbers
