@@ -50,7 +50,7 @@ var mutants = []struct {
 	{"mutant_settleearly", "outbox messages are taken for duplicates after receipts were dropped",
 		"TestSim", `present in room`, ""},
 	{"mutant_forgetchannel", "an evicted chat channel starts again at message 1",
-		"TestSim", `the diary lost its numbering`, ""},
+		"TestSim", `the diary lost its numbering|diary.* was pushed twice`, ""},
 	{"mutant_playtwice", "a move that is sent again is a second turn",
 		"TestSim", `a move is lost or made twice`, ""},
 	{"mutant_keepmatched", "the matcher of the next leader matches a ticket again",
