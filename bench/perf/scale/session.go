@@ -67,7 +67,7 @@ func (s *session) disconnect() {
 // nextAction chooses what the player does next. The caller holds s.busy.
 func (s *session) nextAction() *action {
 	if s.acts++; s.AllFeatures {
-		return &soakActions[(s.number+int(s.acts))%len(soakActions)]
+		return soakAction(s.number, int(s.acts))
 	}
 	return pickAction(rand.N(100))
 }

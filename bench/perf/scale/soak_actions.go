@@ -3,6 +3,7 @@ package scale
 import (
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 
 	"github.com/thronggrid/throng/bench/internal/player"
@@ -32,6 +33,23 @@ const (
 	cohortSize  = 100 // players who share a leaderboard in a soak
 	deleteEvery = 32  // one in this many guests deletes the account
 )
+
+// A slot allocates a few hundred bytes when it first uses a feature. With soakActions alone, that
+// would go on for an hour and look like a leak. The first earlyPlayers therefore begin with
+// warmSlots, which reaches nearly all slots early in the warm-up.
+const earlyPlayers = 5 * grid.Slots
+
+var warmSlots = action{name: "warm-up", do: func(s *session, ctx context.Context, n int) error {
+	return errors.Join(s.queue(ctx, n), s.whisper(ctx, n), s.duel(ctx, n))
+}}
+
+// soakAction returns a player's nth action, counting from 1.
+func soakAction(player, nth int) *action {
+	if player < earlyPlayers && nth == 1 {
+		return &warmSlots
+	}
+	return &soakActions[(player+nth)%len(soakActions)]
+}
 
 // partner returns another player who already has an account.
 func (s *session) partner() grid.ID {

@@ -169,6 +169,7 @@ func newNemesis() *cobra.Command {
 		"`bug` to plant: broadcast-twice stores a retried notification to everyone again, "+
 			"stale-status leaves followers with old statuses after a fault, "+
 			"forget-channel restarts the numbering of an evicted chat, "+
+			"idle-board and idle-match lose data that has left memory, "+
 			"ack-early replies before a majority has the write, lose-changes "+
 			"migrates slots without their last changes, play-twice counts a retried move as a "+
 			"new turn, keep-matched matches a ticket again after a failover, forget-evicted "+
