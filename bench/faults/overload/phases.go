@@ -15,6 +15,10 @@ const (
 	modestRate       = 2   // requests per second of the modest player
 	hungRate         = 300 // saves per second while the database hangs
 	tracedMax        = 200 // refused requests that are checked for side effects
+
+	// hangMin is the shortest hang. Saves are queued for the first few seconds, until the server
+	// can tell a hang from a slow transaction.
+	hangMin = 10 * time.Second
 )
 
 // overload finds a workload's capacity, and then exceeds it: first with all players, and then with
@@ -50,6 +54,7 @@ func (b *bench) overload(ctx context.Context, w workload) error {
 // hang makes the database hang while players save, and then checks that saves recover.
 func (b *bench) hang(ctx context.Context) error {
 	const phase = "hung database"
+	b.long = max(b.long, hangMin)
 	b.Logf("%s: offering %d saves a second", phase, hungRate)
 	w := b.saves()
 	var t *tally
