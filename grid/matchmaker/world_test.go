@@ -15,8 +15,8 @@ import (
 	"github.com/thronggrid/throng/grid/party"
 )
 
-// world simulates all slots with one pool, and a matcher that the test drives. Player n has the user id {n} and the
-// sessions n, 1000+n and so on.
+// world is a fake grid for matchmaker tests. A single ticket pool serves the requests for every slot, and the test
+// drives the matcher. The session ids n, 1000+n, 2000+n and so on all belong to player n.
 type world struct {
 	gridtest.TB
 	grid.Calls // nil; embedded only to satisfy the interface

@@ -202,9 +202,10 @@ func (n *Node) agree(p proposal) {
 // survivorsPause is the interval for polling whether all survivors have agreed.
 const survivorsPause = 200 * time.Millisecond
 
-// recover executes the stored recovery and is idempotent. It waits until all survivors have agreed,
-// so that none can be part of an old majority. It then makes this node the only voter of its
-// assigned groups, and finally stores the new generation.
+// recover executes the stored plan for a forced recovery, and is idempotent. It waits until all
+// surviving nodes have accepted the plan, so that none can help to form a majority under the old
+// membership. It then makes this node the only voter of each Raft group that is rebuilt from this
+// node's replica. Finally, it stores the plan's generation number.
 func (n *Node) recover() error {
 	if err := n.awaitSurvivors(); err != nil {
 		return err

@@ -27,8 +27,8 @@ type plannedFault struct {
 func newDeck(all []faultKind, random *rand.Rand) deck {
 	d := deck{all: all, wiped: -apart}
 	d.fill(random)
-	// Put a database fault first. If a run starts with a database fault, deck.draw always adds a
-	// second fault. Even the shortest run therefore has a database fault and one of another kind.
+	// Even the shortest run should have a database fault and a fault of another kind. Putting a
+	// database fault first ensures this, because deck.draw then always adds a second fault.
 	if at := slices.IndexFunc(d.cards, ofDatabase); at > 0 {
 		d.cards[0], d.cards[at] = d.cards[at], d.cards[0]
 	}

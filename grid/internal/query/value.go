@@ -23,7 +23,7 @@ const (
 type Value struct {
 	Kind   Kind
 	Number float64 // the number, or the time in Unix microseconds
-	Text   string  // the string, also for a time
+	Text   string  // the original string, if Kind is Text or Time
 }
 
 // TextValue returns the Value of a string, whose kind is Time or Text.

@@ -55,8 +55,8 @@ func (t *Transport) UseState(f func() RaftState) { t.state.Store(&f) }
 // which makes voters ignore the old leader's lease. The flag is allowed only if the previous term's
 // leader has exited or has transferred leadership to this node.
 //
-// No other leader's lease is at risk. If the given term already has a leader, this node cannot also
-// win a majority in it, and requests for later terms do not set the flag.
+// The flag cannot break the lease of a newer leader. If another node has already won the given
+// term, this node cannot also win it. If it campaigns in a later term, it does so without the flag.
 func (t *Transport) mayClaim(term uint64) bool {
 	c := t.claim.Load()
 	return c > 0 && term == c+1
