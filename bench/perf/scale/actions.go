@@ -85,11 +85,12 @@ func (s *session) joinRoom(ctx context.Context) error {
 		fmt.Sprintf(`{"target":%q,"type":1,"persistence":true}`, s.room(s.number)), `"self"`)
 }
 
+// save writes a new object each time, so that a later save cannot hide a lost one.
 func (s *session) save(ctx context.Context, n int) error {
 	value := fmt.Sprintf(`{"turn":%d,"level":12,"coins":4711,`+
 		`"items":["sword","bow","potion","potion"],"position":[12.5,0,-3.25]}`, n)
 	return s.call(ctx, "PUT /v2/storage",
-		fmt.Sprintf(`{"objects":[{"collection":"saves","key":"game","value":%q}]}`, value),
+		fmt.Sprintf(`{"objects":[{"collection":"saves","key":"%d","value":%q}]}`, n, value),
 		`"version"`)
 }
 
@@ -97,12 +98,12 @@ func (s *session) hasSave(ctx context.Context, n int) (bool, error) {
 	var reply struct{ Objects []struct{ Value string } }
 	var value struct{ Turn int }
 	err := s.fetch(ctx, "POST /v2/storage", fmt.Sprintf(
-		`{"object_ids":[{"collection":"saves","key":"game","user_id":"%s"}]}`, s.user(s.number)),
+		`{"object_ids":[{"collection":"saves","key":"%d","user_id":"%s"}]}`, n, s.user(s.number)),
 		&reply)
 	if len(reply.Objects) == 1 {
 		err = json.Unmarshal([]byte(reply.Objects[0].Value), &value)
 	}
-	return value.Turn >= n, err
+	return value.Turn == n, err
 }
 
 func (s *session) score(ctx context.Context, n int) error {
@@ -110,6 +111,7 @@ func (s *session) score(ctx context.Context, n int) error {
 	return s.call(ctx, "POST /v2/leaderboard/"+s.board(s.number), "{"+score+"}", score)
 }
 
+// hasScore also accepts a later score, because the board keeps only the best.
 func (s *session) hasScore(ctx context.Context, n int) (bool, error) {
 	var reply struct {
 		Records []struct {

@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"strconv"
+	"time"
 
 	"github.com/thronggrid/throng/bench/internal/player"
 	"github.com/thronggrid/throng/bench/process"
@@ -22,6 +23,8 @@ const (
 	socketsMax = 25_000
 	// atOnce limits a machine's concurrent joins while the population grows.
 	atOnce = 256
+	// meetTimeout limits the wait for the slowest load machine.
+	meetTimeout = 15 * time.Minute
 )
 
 // processesFor returns how many processes are needed to hold one end of the players' connections.
@@ -120,6 +123,9 @@ func (b *bench) meet(ctx context.Context) error {
 	if b.Machines == 1 {
 		return nil
 	}
+	ctx, cancel := context.WithTimeoutCause(ctx, meetTimeout,
+		fmt.Errorf("waited %v for the other load machines; are they running?", meetTimeout))
+	defer cancel()
 	b.meetings++
 	board := fmt.Sprintf("%s-machines-%d", b.Name, b.meetings)
 	_, err := b.backend(ctx, "board.create", `{"board":%q}`, board)
@@ -135,5 +141,5 @@ func (b *bench) meet(ctx context.Context) error {
 			b.Logf("%d of %d load machines are ready", arrived, b.Machines)
 		}
 	}
-	return err
+	return process.Outcome(ctx, err)
 }

@@ -106,6 +106,18 @@ func TestVerifyFindsLostWrites(t *testing.T) {
 	})
 }
 
+func TestActionShares(t *testing.T) {
+	picked := map[string]int{}
+	for percentile := range 100 {
+		picked[pickAction(percentile).name]++
+	}
+	for _, a := range actions {
+		if picked[a.name] != a.percent {
+			t.Errorf("%s is picked %d times in 100, want %d", a.name, picked[a.name], a.percent)
+		}
+	}
+}
+
 func TestFriendsAndRooms(t *testing.T) {
 	g := Defaults().Game
 	members := map[string]int{}
