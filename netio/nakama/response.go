@@ -4,7 +4,6 @@ import (
 	"net/http"
 	"strconv"
 	"sync"
-	"time"
 
 	"github.com/thronggrid/throng/grid/fault"
 	api "github.com/thronggrid/throng/grid/nakama"
@@ -75,9 +74,6 @@ func (s *Server) answer(w http.ResponseWriter, r *http.Request, status int, v an
 	w.WriteHeader(status)
 	_, _ = w.Write(body) // an error means that the client is gone
 }
-
-var errSending = &fault.Error{Code: fault.ResourceExhausted, Retry: time.Second,
-	Message: "too many large responses are pending; retry shortly"}
 
 // bufferBytes is the size of the pooled buffers for encoding replies.
 const bufferBytes = 2 << 10
