@@ -5,6 +5,7 @@ import (
 	"context"
 	"fmt"
 	"io"
+	"slices"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -15,6 +16,7 @@ import (
 	"github.com/thronggrid/throng/grid/core/slot"
 	"github.com/thronggrid/throng/shard"
 	"github.com/thronggrid/throng/shard/host"
+	"github.com/thronggrid/throng/shard/meta"
 )
 
 // TestRestoreIsSpreadOverTheNodes takes a checkpoint while slots migrate, and restores it onto five nodes. They all
@@ -100,12 +102,20 @@ func (w *world) restoreWithPowerLoss() {
 	for until := time.Now().Add(settleWithin); loaded() == 0 && time.Now().Before(until); {
 		time.Sleep(time.Millisecond)
 	}
+	newest := new(meta.Topology) // a node with an older one may not have dropped its empty replicas yet
 	for _, n := range w.nodes {
-		if at := n.process().restoring.Load(); at != nil {
-			w.failIf(!at.Restoring(), "the restore ended before the power loss")
-			w.failIf(len(at.Shards.Groups()) > 3, "node %d loads more than its share of the 15 replicas", n.index)
+		if at := n.process().restoring.Load(); at != nil && at.Topology.Topology().Version > newest.Version {
+			newest = at.Topology.Topology()
 		}
 		n.crash(n.process().number)
+	}
+	w.failIf(newest.Table == nil || newest.Table.Restore() == nil, "the power loss did not interrupt a restore")
+	replicas := map[uint32]int{}
+	for _, s := range newest.Shards {
+		for _, node := range slices.Concat(s.Voters, s.Learners) {
+			replicas[node]++
+			w.failIf(replicas[node] > 3, "node %d loads more than its share of the 15 replicas", node)
+		}
 	}
 	w.await(settleWithin, w.unsettled)
 }
