@@ -3,6 +3,7 @@
 package schema
 
 import (
+	"bytes"
 	"cmp"
 	"errors"
 	"fmt"
@@ -51,7 +52,7 @@ func Encode(t *record.Table) []byte {
 // Decode builds and validates a table from its name and stored schema. The stored schema versions
 // have already been applied, so Decode marks them all as available from feature level 1.
 func Decode(name string, schema []byte) (*record.Table, error) {
-	in := pack.NewCursor(schema)
+	in := pack.NewCursor(bytes.Clone(schema)) // the default values point into these bytes
 	t := &record.Table{Name: name}
 	more := in.Fields(3)
 	t.Key = decodeColumns(&in)

@@ -19,6 +19,18 @@ func animals() *record.Table {
 	}
 }
 
+// TestDecodeCopies checks that a table stays valid when its reader reuses the buffer, as a restore does.
+func TestDecodeCopies(t *testing.T) {
+	want := animals()
+	want.Columns[1].Type, want.Versions[0].Defaults[0] = record.TypeUUID, record.UUID([16]byte{1})
+	buffer := Encode(want)
+	got, err := Decode(want.Name, buffer)
+	clear(buffer)
+	if err != nil || !bytes.Equal(Encode(got), Encode(want)) {
+		t.Errorf("got %+v, %v", got, err)
+	}
+}
+
 func FuzzSchema(f *testing.F) {
 	f.Add("animals", Encode(animals().At(1)))
 	f.Add("animals", Encode(animals()))
