@@ -144,7 +144,11 @@ func TestRetryUntilHealthy(t *testing.T) {
 		answers = answers[1:]
 	}))
 	defer s.Close()
-	n := &Node{cluster: &Cluster{}, Place: Place{HTTP: s.Listener.Addr().String()}}
+	dir := t.TempDir()
+	if err := os.WriteFile(filepath.Join(dir, adminFile), nil, 0o600); err != nil {
+		t.Fatal(err)
+	}
+	n := &Node{Throng: &Throng{options: ThrongOptions{Dir: dir, HTTP: s.Listener.Addr().String()}}}
 	if err := Retry(ctx, ReadyWait, 250*time.Millisecond, n.Healthy); err != nil || len(answers) != 1 {
 		t.Errorf("%v, and %d answers are left", err, len(answers))
 	}

@@ -2,6 +2,7 @@ package chat
 
 import (
 	"bytes"
+	"errors"
 	"fmt"
 	"slices"
 
@@ -97,6 +98,10 @@ func (c completer) page(q *historyQuery, p *partialPage) ([][]byte, error) {
 }
 
 func errArchiveRead(err error) error {
+	if cause, ok := errors.AsType[*fault.Error](err); ok && cause.Retry > 0 {
+		return &fault.Error{Code: fault.Unavailable, Retry: max(cause.Retry, retryArchive),
+			Message: "cannot read the chat archive: " + cause.Message}
+	}
 	return &fault.Error{Code: fault.Unavailable, Retry: retryArchive,
 		Message: fmt.Sprintf("cannot read the chat archive: %v; retry later", err)}
 }

@@ -71,7 +71,7 @@ type lists struct{ *directory.Directory }
 
 // Send implements grid.Outbox.
 func (l lists) Send(_ grid.Slot, kind grid.Kind, body []byte) {
-	if _, err := l.Apply(nil, kind, body, nil); err != nil {
+	if _, err := l.Apply(new(grid.Turn), kind, body, nil); err != nil {
 		panic(err)
 	}
 }

@@ -145,6 +145,9 @@ func (b *bench) checkPlay(ctx context.Context) error {
 	began := time.Now()
 	_, err := b.phase(ctx, "play", order{Sessions: b.Sessions},
 		func(status) bool { return matched() || time.Since(began) > requestTimeout })
+	if b.Active > 0 && len(t.acted()) == 0 {
+		b.Check("players acted", false, "no action was completed; raise --active or --seconds")
+	}
 	b.Check("no errors", len(t.Errors) == 0, "%s", t.describeErrors())
 	b.Check("no socket was lost", len(t.Dropped) == 0, "%d lost", sum(t.Dropped))
 	messages, statuses := t.Pushes["channel_message"], t.Pushes["status_presence_event"]

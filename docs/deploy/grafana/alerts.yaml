@@ -171,7 +171,7 @@ groups:
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "shard {{ $labels.shard }} on {{ $labels.instance }} is nearly saturated; run throng admin hot"
+          summary: "shard {{ $labels.shard }} on {{ $labels.instance }} is nearly saturated; see /admin/hot"
       - alert: ThrongMatchmakerBusy
         expr: rate(throng_matchmaker_busy_seconds_total{job="throng"}[5m]) > 0.8
         for: 5m

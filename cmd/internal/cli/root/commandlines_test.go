@@ -16,6 +16,7 @@ func checkScript(text string) error {
 	if said, err := exec.Command("bash", "-n", "-c", text).CombinedOutput(); err != nil {
 		return fmt.Errorf("bash: %w: %s", err, said)
 	}
+	text = strings.ReplaceAll(text, "\\\n", " ") // join continued lines
 	for line := range strings.Lines(separators.ReplaceAllString(text, "\n")) {
 		if found := throngLine.FindStringSubmatch(line); found != nil {
 			if err := checkCommandLine(found[1]); err != nil {
