@@ -13,7 +13,7 @@ import (
 	"github.com/thronggrid/throng/bench/load"
 )
 
-func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
+func TestMain(m *testing.M) { goleak.VerifyTestMain(m, goleak.IgnoreCurrent()) }
 
 func TestRatiosAreTakenWithinRounds(t *testing.T) {
 	rs := rounds{

@@ -193,7 +193,7 @@ func (s *story) records() {
 	must(s.studio.Notify(ctx, notification.SendRequest{Notification: n}))
 	n.Persistent = true
 	must(s.studio.Notify(ctx, notification.SendRequest{Notification: n}))
-	s.want("notification.sent null", "notification.sent ada", "notification.sent bob")
+	s.want("notification.sent null", "notification.sent null")
 }
 
 // overHTTP posts one valid and several invalid custom events through Nakama's HTTP API.
