@@ -13,6 +13,7 @@ import (
 	"runtime"
 	"slices"
 	"sync"
+	"weak"
 
 	"github.com/cespare/xxhash/v2"
 	"github.com/cockroachdb/pebble/v2/vfs"
@@ -99,7 +100,14 @@ func (d *Disk) put(b []byte) (*piece, error) {
 		f.bytes += f.extentBytes
 	}
 	f.pieces++
-	runtime.AddCleanup(p, extent.release, p.extent)
+	// The cleanup must not keep the file alive. Disk.fatal leads from there to the node's state and
+	// back to p, so a stopped node would never be collected.
+	owner := weak.Make(f)
+	runtime.AddCleanup(p, func(at int64) {
+		if f := owner.Value(); f != nil {
+			extent{f, at}.release()
+		}
+	}, p.at)
 	return p, nil
 }
 
