@@ -21,13 +21,20 @@ const dialTimeout = 30 * time.Second
 // connection up. Connecting and setup are each limited by ctx and a 30-second timeout.
 func Dial(
 	ctx context.Context, addr string, config *tls.Config, ready func(net.Conn) error,
+) (net.Conn, error) {
+	return DialWith(ctx, new(net.Dialer), addr, config, ready)
+}
+
+// DialWith is like Dial, but connects with d.
+func DialWith(
+	ctx context.Context, d *net.Dialer, addr string, config *tls.Config, ready func(net.Conn) error,
 ) (conn net.Conn, err error) {
 	dialing, cancel := context.WithTimeout(ctx, dialTimeout)
 	defer cancel()
 	if config == nil {
-		conn, err = new(net.Dialer).DialContext(dialing, "tcp", addr)
+		conn, err = d.DialContext(dialing, "tcp", addr)
 	} else {
-		conn, err = (&tls.Dialer{Config: config}).DialContext(dialing, "tcp", addr)
+		conn, err = (&tls.Dialer{NetDialer: d, Config: config}).DialContext(dialing, "tcp", addr)
 	}
 	switch {
 	case errors.Is(err, syscall.EADDRNOTAVAIL):

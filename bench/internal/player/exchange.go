@@ -17,7 +17,8 @@ type Dialer func(ctx context.Context, r tunnel.Receiver) (io.WriteCloser, error)
 // TCP returns a Dialer for real sockets. A nil config turns TLS off.
 func TCP(addr string, config *tls.Config) Dialer {
 	return func(ctx context.Context, r tunnel.Receiver) (io.WriteCloser, error) {
-		conn, err := load.Dial(ctx, addr, config, func(net.Conn) error { return nil })
+		conn, err := load.DialWith(ctx, load.CrowdDialer(addr), addr, config,
+			func(net.Conn) error { return nil })
 		if err != nil {
 			return nil, err
 		}

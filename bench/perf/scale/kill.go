@@ -2,6 +2,7 @@ package scale
 
 import (
 	"context"
+	"fmt"
 	"slices"
 	"time"
 
@@ -10,6 +11,9 @@ import (
 
 // backSecondsMax is the target for how soon a killed node's players are back.
 const backSecondsMax = 10
+
+// recoveryMax is how long the benchmark waits for the players to come back.
+const recoveryMax = 3 * time.Minute
 
 // killNode kills the last node while the players play, if the options ask for it. Play then goes on
 // for the measurement time, which by default includes the cleanup of the dead node's sessions.
@@ -30,10 +34,14 @@ func (b *bench) killNode(ctx context.Context) error {
 	b.timeline.last = b.usage() // the total CPU time no longer includes the victim's
 	s, err := b.phase(ctx, "kill", playing, func(s status) bool {
 		return time.Since(killed) > load.Seconds(b.Seconds) &&
-			len(s.Stats.Restored) >= sum(s.Stats.Dropped)
+			(len(s.Stats.Restored) >= sum(s.Stats.Dropped) || time.Since(killed) > recoveryMax)
 	})
 	if err != nil {
 		return err
+	}
+	if missing := sum(s.Dropped) - len(s.Restored); missing > 0 {
+		return fmt.Errorf("%d players are not back %v after the kill; %s",
+			missing, recoveryMax, s.describeErrors())
 	}
 	rest, err := b.fill(ctx, "kill", b.Sessions)
 	if err != nil {

@@ -18,9 +18,8 @@ const NodeCommand = "scale-node"
 const (
 	// NodesMax limits the nodes that the benchmark starts.
 	NodesMax = 64
-	// socketsMax limits a node's sockets, because all of them come from one address, which has
-	// about 28,000 ephemeral ports.
-	socketsMax = 25_000
+	// socketsMax limits a process's sockets, even if its open file limit allows more.
+	socketsMax = 200_000
 	// atOnce limits a machine's concurrent joins while the population grows.
 	atOnce = 256
 	// meetTimeout limits the wait for the slowest load machine.

@@ -3,8 +3,10 @@ package scale
 import (
 	"bytes"
 	"context"
+	"errors"
 	"math/rand/v2"
 	"sync"
+	"syscall"
 	"time"
 
 	"github.com/thronggrid/throng/bench/internal/player"
@@ -14,8 +16,10 @@ import (
 
 const (
 	requestTimeout = 30 * time.Second
-	// retryPauseMax limits the random pause before a player tries another node.
-	retryPauseMax = time.Second
+	// A player pauses for a random time of up to retryPause before reconnecting. That limit
+	// doubles with each attempt that a node accepts but fails, up to retryPauseMax.
+	retryPause    = time.Second
+	retryPauseMax = 30 * time.Second
 )
 
 // session is one simulated player.
@@ -33,7 +37,7 @@ type session struct {
 // join connects the player, trying random nodes until it succeeds or the run ends. It returns when
 // the socket was opened. The caller holds s.busy.
 func (s *session) join() (connected time.Time) {
-	for s.ctx.Err() == nil {
+	for pause := retryPause; s.ctx.Err() == nil; {
 		s.node = s.pickNode()
 		s.device.Dial = s.dialers[s.node]
 		ctx, cancel := context.WithTimeout(s.ctx, requestTimeout)
@@ -51,7 +55,10 @@ func (s *session) join() (connected time.Time) {
 		}
 		s.fail("join", err)
 		s.device.Close()
-		process.Pause(s.ctx, rand.N(retryPauseMax))
+		if !errors.Is(err, syscall.ECONNREFUSED) {
+			pause = min(2*pause, retryPauseMax)
+		}
+		process.Pause(s.ctx, rand.N(pause))
 	}
 	return connected
 }
@@ -119,7 +126,7 @@ func (s *session) Disconnected() {
 		}
 		s.disconnect()
 		s.record(func(t *stats) { t.Dropped[s.node]++ })
-		process.Pause(s.ctx, rand.N(retryPauseMax))
+		process.Pause(s.ctx, rand.N(retryPause))
 		connected := s.join()
 		s.record(func(t *stats) {
 			t.Reconnected = append(t.Reconnected, connected)
