@@ -55,6 +55,7 @@ func TestPiecesComeBack(t *testing.T) {
 		if left != 1 {
 			t.Errorf("%d files are left of pieces that nobody has", left)
 		}
+		runtime.KeepAlive(d) // as a running node does
 	}
 }
 
