@@ -35,5 +35,5 @@
 //
 //	I1  After a connection closes, its session is eventually ended, detached or bound to
 //	    another connection. If the server exits first, this happens when it next starts.
-//	I2  A loop's connections plus its pending detaches are bounded by DetachesMax.
+//	I2  A loop's pending detaches are bounded by DetachesMax plus the connection limit.
 package sessions

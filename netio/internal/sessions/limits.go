@@ -1,8 +1,8 @@
 package sessions
 
 const (
-	// DetachesMax limits the sum of a loop's open connections and the closed ones whose detach
-	// command is still unacknowledged.
+	// DetachesMax is how many of a loop's closed connections may wait for their detach command to
+	// be acknowledged. Above it, the loop opens no new sessions.
 	DetachesMax = 1 << 20
 
 	detachesTurn = 1024    // detach commands sent per loop iteration

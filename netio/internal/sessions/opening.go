@@ -94,7 +94,7 @@ const (
 // one.
 func (l *Loop) openSession(k *Client) {
 	o := k.opening
-	if len(l.detaching)+l.Len() > DetachesMax {
+	if len(l.detaching) > DetachesMax {
 		e := fault.New(fault.ResourceExhausted,
 			"too many disconnects are waiting to be stored: connect again later")
 		e.Retry = l.server.options.ReconnectAfter

@@ -55,7 +55,7 @@ groups:
       - {limit: grid.RequestsMax, bounds: "the range of request numbers among a client's pending writes; also the maximum of pending_requests_max", hit: OUT_OF_RANGE}
       - {limit: netio/internal/proxy.HeaderBytesMax, bounds: "the PROXY header of a trusted proxy", hit: goodbye 2000}
       - {limit: netio/listen.FilesReserve, bounds: "file descriptors reserved for uses other than connections", hit: goodbye 1001}
-      - {limit: netio/internal/sessions.DetachesMax, bounds: "connections per event loop, including closed ones whose sessions are still being detached", hit: RESOURCE_EXHAUSTED}
+      - {limit: netio/internal/sessions.DetachesMax, bounds: "closed connections per event loop whose sessions are still being detached", hit: RESOURCE_EXHAUSTED}
       - {limit: netio/internal/conns.RejectedMax, bounds: "rejected connections kept open until their first bytes show which protocol to answer in", hit: goodbye 1001 at once}
       - {limit: netio.PerSecondMax, bounds: "a configured rate of requests", hit: the server does not start}
       - {limit: netio.BurstMax, bounds: "a configured burst of requests", hit: the server does not start}
