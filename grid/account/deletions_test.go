@@ -22,7 +22,9 @@ type large struct {
 	begun, end chan struct{}
 }
 
-func (large) Sent(context.Context, grid.ID, []byte) ([]grid.ArchiveRow, []byte, error) { return nil, nil, nil }
+func (large) Sent(context.Context, grid.ID, []byte) ([]grid.ArchiveRow, []byte, error) {
+	return nil, nil, nil
+}
 
 func (l large) DeleteUser(context.Context, grid.ID) error {
 	l.begun <- struct{}{}
