@@ -46,6 +46,9 @@
 // turn; once it is spent, connections queue for the next turn, with their input left in gnet's
 // buffer. Slow work runs on a bounded worker pool (workers.go).
 //
+// On an overloaded node, other goroutines post new work during every turn, so gnet would never
+// poll. After unpolledMax without input, the loop therefore pauses its turns briefly.
+//
 // # Concurrency
 //
 //	Loop, Conn    owned by the loop's goroutine

@@ -31,7 +31,7 @@ func (l *Loop) Open(c gnet.Conn, k *Conn, owner any) {
 func (k *Conn) Receive() {
 	l := k.loop
 	defer l.recoverPanic()
-	l.now, l.endsSilence = k, l.table.heard(k)
+	l.now, l.endsSilence, l.unpolled = k, l.table.heard(k), 0
 	k.serve()
 	l.EndEvent()
 }

@@ -89,6 +89,8 @@ func (l *Loop) checkIdle(r *row) {
 		r.silent = 0
 	case r.silent == waits.ping:
 		k.ping()
+	case r.silent >= waits.end && hasInput(k.socket.Fd()):
+		r.silent = 0 // the client has answered, but the loop is behind
 	case r.silent >= waits.end:
 		l.Counts.Silent.Add(1)
 		k.Goodbye(wire.Silent)

@@ -5,6 +5,7 @@ import (
 	"runtime/debug"
 	"sync"
 	"sync/atomic"
+	"time"
 
 	"github.com/panjf2000/gnet/v2"
 
@@ -62,6 +63,9 @@ type Loop struct {
 	said     []byte                       // scratch space for translated output
 	pieces   [3][]byte                    // Writev arguments for a WebSocket
 	headRoom [websocket.HeadBytesMax]byte // scratch space for a WebSocket frame header
+
+	// unpolled is the time spent in turns since the loop last had a chance to read its sockets.
+	unpolled time.Duration
 
 	Budget  int       // reads still allowed in this loop iteration
 	parked  connQueue // connections whose input waits for the next iteration
@@ -143,12 +147,20 @@ func (l *Loop) PostTurn() {
 // Wake schedules another call to Run after the loop has polled its sockets.
 func (l *Loop) Wake() { l.waker.wake() }
 
+const (
+	// unpolledMax is how long turns may follow one another before the loop yields to its sockets.
+	unpolledMax = 20 * time.Millisecond
+	pollPause   = 100 * time.Microsecond
+)
+
 // Run does a bounded amount of the loop's queued work. One call is known as a turn. It implements
 // gnet.Runnable.
 func (l *Loop) Run(context.Context) error {
 	defer l.recoverPanic()
 	l.Budget = l.server.options.ReadsPerTurn
-	l.takeInbox()
+	yield := l.unpolled >= unpolledMax
+	defer l.endTurn(time.Now(), yield)
+	l.takeInbox(yield)
 	l.evictExcess()
 	if l.handler.Turn(l.handleTicks()) || len(l.results) > 0 || l.parked.len() > 0 ||
 		len(l.http.handled) > 0 {
@@ -160,10 +172,26 @@ func (l *Loop) Run(context.Context) error {
 	return nil
 }
 
-// takeInbox collects worker results and shutdown requests from the Inbox.
-func (l *Loop) takeInbox() {
+// endTurn accounts for a turn's duration. If the loop yields, endTurn schedules the next turn after
+// a pause in which gnet polls the sockets.
+func (l *Loop) endTurn(began time.Time, yield bool) {
+	if l.unpolled += time.Since(began); !yield {
+		return
+	}
+	l.unpolled = 0
+	time.AfterFunc(pollPause, func() {
+		l.Inbox.Lock()
+		l.Inbox.posted = false
+		l.Inbox.Unlock()
+		l.Post()
+	})
+}
+
+// takeInbox collects worker results and shutdown requests from the Inbox. If the loop yields, other
+// goroutines cannot schedule the next turn.
+func (l *Loop) takeInbox(yield bool) {
 	l.Inbox.Lock()
-	l.Inbox.posted = false
+	l.Inbox.posted = yield
 	if len(l.results) == 0 {
 		l.results, l.Inbox.results = l.Inbox.results, l.results
 	}

@@ -27,6 +27,9 @@ func (s *Socket) Context() any { return s.owner }
 // RemoteAddr implements gnet.Conn. It returns nil.
 func (s *Socket) RemoteAddr() net.Addr { return nil }
 
+// Fd implements gnet.Conn. It returns an invalid descriptor.
+func (s *Socket) Fd() int { return -1 }
+
 // InboundBuffered implements gnet.Conn.
 func (s *Socket) InboundBuffered() int { return 0 }
 
