@@ -38,14 +38,13 @@ type session struct {
 // the socket was opened. The caller holds s.busy.
 func (s *session) join() (connected time.Time) {
 	for pause := retryPause; s.ctx.Err() == nil; {
-		s.node = s.pickNode()
-		s.device.Dial = s.dialers[s.node]
 		ctx, cancel := context.WithTimeout(s.ctx, requestTimeout)
-		err := s.login(ctx, true)
-		if err == nil {
-			err = s.device.Connect(ctx, s)
+		var err error
+		if !s.device.HasSocket() { // after a refused request, the player keeps the socket
+			err = s.connect(ctx)
+			connected = time.Now()
 		}
-		if connected = time.Now(); err == nil {
+		if err == nil {
 			err = runner.Steps(ctx, s.follow, s.joinRoom)
 		}
 		if cancel(); err == nil {
@@ -54,13 +53,27 @@ func (s *session) join() (connected time.Time) {
 			break
 		}
 		s.fail("join", err)
-		s.device.Close()
 		if !errors.Is(err, syscall.ECONNREFUSED) {
 			pause = min(2*pause, retryPauseMax)
 		}
 		process.Pause(s.ctx, rand.N(pause))
 	}
 	return connected
+}
+
+// connect logs in and opens the socket at a random node.
+func (s *session) connect(ctx context.Context) error {
+	s.device.Close()
+	s.node = s.pickNode()
+	s.device.Dial = s.dialers[s.node]
+	err := s.login(ctx, true)
+	if err == nil {
+		err = s.device.Connect(ctx, s)
+	}
+	if err != nil {
+		s.device.Close()
+	}
+	return err
 }
 
 // disconnect closes the player's connections. The caller holds s.busy.
