@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/core/clock"
 	"github.com/thronggrid/throng/grid/core/slot"
 	"github.com/thronggrid/throng/grid/pack"
 )
@@ -166,8 +167,14 @@ func (r *Router) run() {
 		}
 		moved := r.moved.Swap(false)
 		busy := r.sweep(moved)
-		if r.tryAll(moved) || busy {
+		waiting := r.tryAll(moved)
+		if waiting > 0 || busy {
 			r.arm()
+		}
+		// Each round scans all waiting requests, and every failed request asks for a new round. A
+		// rest keeps that work linear when thousands fail during an election.
+		if rest := min(time.Duration(waiting)*restPerRequest, pause); rest >= pauseMin {
+			clock.Wait(r.Clock, rest, r.stop)
 		}
 	}
 }
@@ -206,10 +213,10 @@ func (r *Router) sweep(moved bool) (busy bool) {
 	return busy
 }
 
-// tryAll retries the requests that are due and have a known leader, and reports whether any remain
+// tryAll retries the requests that are due and have a known leader, and returns how many remain
 // in the retry queue. If moved is set, a leader has changed or a slot has migrated, and requests
 // skip their backoff.
-func (r *Router) tryAll(moved bool) bool {
+func (r *Router) tryAll(moved bool) int {
 	type try struct {
 		serial uint64
 		*task
@@ -232,7 +239,7 @@ func (r *Router) tryAll(moved bool) bool {
 			ready = append(ready, try{serial, t})
 		}
 	}
-	waits := len(r.mu.tasks) > 0
+	waits := len(r.mu.tasks)
 	r.mu.Unlock()
 	for _, t := range over {
 		t.client.fail(t.ref, t.outcome())

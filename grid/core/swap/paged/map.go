@@ -26,9 +26,9 @@ type Map[V any, C Codec[V]] struct {
 	entries btree.Map[string, *entry[V]] // the entries in memory
 	disk    *swapped[V]                  // nil while there are no pages
 	count   int
-	// now counts the sweeps that this map has seen, and sweep is the number of the latest.
-	now, sweep uint32
-	resume     string // the key at which the current sweep continues
+	now     uint32 // the clock for idle times, which advances by one per sweep
+	sweep   uint32 // the latest Sweep.Number, to detect a new sweep
+	resume  string // the key at which the current sweep continues
 }
 
 type entry[V any] struct {
