@@ -65,6 +65,11 @@ func (o *Options) start(ctx context.Context, r *runner.Runner) (*bench, error) {
 		}
 	}
 	err := runner.Steps(ctx, b.startNodes, b.startPlayers)
+	// The nodes' data is temporary, and ending a million sessions takes longer than a clean
+	// shutdown allows.
+	for _, s := range b.Servers {
+		b.Defer(s.Kill)
+	}
 	b.timeline = newTimeline(b.usage())
 	return b, err
 }
