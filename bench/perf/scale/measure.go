@@ -10,7 +10,7 @@ import (
 	"github.com/thronggrid/throng/bench/load"
 )
 
-// Targets; see docs/reference/benchmarks.md.
+// Targets; see docs/operate/capacity.md.
 const (
 	inMemoryGiBMax = 8   // for a million players
 	growthMax      = 1.3 // cost per player at full size, over the cost at a tenth of it
