@@ -29,7 +29,10 @@ func TestDroppedResets(t *testing.T) {
 	modules, err := lua.Read(fstest.MapFS{"a.lua": {Data: []byte(source)}})
 	must(err)
 	n := New(Options{Clock: clock.Real(), Scripts: lua.Options{Log: slog.New(slog.DiscardHandler)}})
-	n.calls = slottest.New().Client()
+	const level, queueMax = 2, 1 << 18 // filling the queue of a later level takes gigabytes
+	shards := slottest.New()
+	shards.SetLevel(level)
+	n.calls = shards.Client()
 	n.services.Calls = n.calls
 	v := n.load(0, modules.Archive())
 	must(v.err)
@@ -40,7 +43,7 @@ func TestDroppedResets(t *testing.T) {
 		_, err := n.calls.Command(t.Context(), to, kind, body)
 		must(err)
 	})}
-	for range job.WaitingMax + 3 {
+	for range queueMax + 3 {
 		job.Add(&turn, job.Job{Handler: job.BoardReset, Subject: "race"})
 	}
 	n.runJob(t.Context())
