@@ -21,6 +21,9 @@ const (
 	scanTurn      = 16384 // cached users that one turn compares with the slots that lost pushes
 	bufferKept    = 4096  // lists with a larger capacity are not reused
 
+	// rereadsMax limits concurrent reads of stale users. It is low because after an election every
+	// node reads from the same new leader, and a flood of reads could cause the next election.
+	rereadsMax = 64
 	// refreshPause is the interval at which stale users are read again.
 	refreshPause = 50 * time.Millisecond
 	// A follow request waits for status changes that are on their way, with pauses that double from

@@ -11,6 +11,7 @@ import (
 type read struct {
 	requests []*request
 	changes  []presence.StatusChange
+	isReread bool // the read counts toward rereadsMax
 }
 
 // ask sends t.query to the leader of ref.Slot. If this node is the leader, the reply is handled
@@ -66,9 +67,12 @@ func (t *Tracker) keyOf(i userID) []byte {
 func (t *Tracker) startRead(i userID, waiting ...*request) {
 	r, reading := t.reads[i]
 	r.requests = append(r.requests, waiting...)
-	if t.reads[i] = r; reading {
-		return
+	if t.reads[i] = r; !reading {
+		t.sendRead(i)
 	}
+}
+
+func (t *Tracker) sendRead(i userID) {
 	delete(t.stale, i)
 	key := t.keyOf(i)
 	t.query = pack.AppendBytes(pack.AppendArray(t.query[:0], 3), key)
@@ -80,6 +84,9 @@ func (t *Tracker) startRead(i userID, waiting ...*request) {
 func (t *Tracker) finishRead(i userID, reply []byte, err error) {
 	r := t.reads[i]
 	delete(t.reads, i)
+	if r.isReread {
+		t.rereads--
+	}
 	if err == nil {
 		err = t.store(i, reply)
 	}
@@ -155,11 +162,19 @@ func (t *Tracker) beginRefresh() {
 
 // refreshSome starts to read some of the stale users.
 func (t *Tracker) refreshSome() {
-	for n := 0; n < refreshesTurn && len(t.due) > 0 && t.hasRoom(); n++ {
+	for n := 0; n < refreshesTurn && t.canRefresh(); n++ {
 		i := t.due[0]
 		t.due = t.due[1:]
-		if _, is := t.stale[i]; is {
-			t.startRead(i)
+		_, stale := t.stale[i]
+		if _, reading := t.reads[i]; stale && !reading {
+			t.reads[i] = read{isReread: true}
+			t.rereads++
+			t.sendRead(i)
 		}
 	}
+}
+
+// canRefresh reports whether a stale user is due and may be read now.
+func (t *Tracker) canRefresh() bool {
+	return len(t.due) > 0 && t.rereads < rereadsMax && t.hasRoom()
 }

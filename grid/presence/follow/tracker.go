@@ -48,6 +48,7 @@ type Tracker struct {
 	serial   uint64              // the latest key in checking
 
 	reads     map[userID]read     // reads in flight
+	rereads   int                 // how many of these reads are for stale users
 	stale     map[userID]struct{} // users to read again
 	due       []userID            // the stale users that the current refresh has yet to read
 	debts     map[userID]int64    // when each user's recent events are paid off, in µs
@@ -200,7 +201,7 @@ func (t *Tracker) turn() {
 		t.shards.Flush()
 	}
 	waiting := len(t.queued) + len(t.due)
-	if t.scanAt != 0 || t.lost != (slotSet{}) || waiting > 0 && t.hasRoom() {
+	if t.scanAt != 0 || t.lost != (slotSet{}) || len(t.queued) > 0 && t.hasRoom() || t.canRefresh() {
 		t.signal()
 	}
 	if !t.timerSet && waiting+len(t.stale)+len(t.debts) > 0 {

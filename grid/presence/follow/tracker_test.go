@@ -250,3 +250,21 @@ func BenchmarkUnfollowedChange(b *testing.B) {
 		}
 	}
 }
+
+// TestRereadsArePaced checks that an election causes few reads at a time, and that new follows do not wait for them.
+func TestRereadsArePaced(t *testing.T) {
+	w := newWorld(t)
+	for n := range 10 * rereadsMax {
+		w.follow(uint64(n), userN(n))
+		w.set(userN(n), 1, "a")
+	}
+	w.pushes, w.remote = nil, true
+	w.Recheck(func(grid.Slot) bool { return true })
+	w.run()
+	w.tick()
+	w.tick()
+	if w.follow(0, userN(1)); len(w.replies) != rereadsMax+1 {
+		t.Errorf("%d queries are in flight, want %d", len(w.replies), rereadsMax+1)
+	}
+	w.converge()
+}

@@ -6,8 +6,8 @@ const (
 	DetachesMax = 1 << 20
 
 	detachesTurn = 1024    // detach commands sent per loop iteration
-	recheckTurn  = 256     // sessions that Recheck verifies per loop iteration
+	recheckTurn  = 32      // sessions that Recheck verifies per loop iteration
 	recheckRows  = 16384   // connection table rows that Recheck scans per loop iteration
 	answersKept  = 1 << 16 // a list of answered requests with a larger capacity is not reused
-	rechecksMax  = 1024    // Recheck queries in flight per loop
+	rechecksMax  = 128     // Recheck queries in flight per loop
 )
