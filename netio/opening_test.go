@@ -2,6 +2,7 @@ package netio
 
 import (
 	"context"
+	"fmt"
 	"testing"
 	"time"
 
@@ -435,4 +436,46 @@ func TestConfirmIsRepeated(t *testing.T) {
 	if n := s.shards.received(session.KindConfirm); n != 2 {
 		t.Errorf("confirmed %d times", n)
 	}
+}
+
+// While the shards do not answer, a crowd waits in the gateway. It is admitted once they answer again, except for
+// players who have left by then.
+func TestCrowdWaitsForSlowShards(t *testing.T) {
+	s := serve(t, func(o *Options) { o.Loops, o.HelloTimeout = 1, time.Hour })
+	s.shards.freeze()
+	crowd := s.sendHellos(100)
+	crowd[99].Close()
+	s.until("the player has left", func() bool { return s.Stats().Connections == 99 })
+	s.shards.release()
+	for _, p := range crowd[:99] {
+		p.welcomed()
+	}
+	s.sessionsAre(99, 0)
+}
+
+// Players who cannot be admitted in time are told to reconnect, and get no session.
+func TestCrowdIsRefusedBeforeSessionsOpen(t *testing.T) {
+	s := serve(t, func(o *Options) { o.Loops, o.HelloTimeout = 1, 8*time.Second })
+	s.shards.freeze()
+	last := s.sendHellos(50)[49]
+	last.failure(1, fault.ResourceExhausted)
+	last.goodbye(wire.Overloaded)
+	s.until("all have left", func() bool { return s.Stats().Refused+s.Stats().HelloLate == 50 })
+	s.shards.release()
+	s.shards.wait()
+	if all, _ := s.shards.detached(); all > 25 {
+		t.Errorf("%d sessions were opened", all)
+	}
+}
+
+// sendHellos connects n different players, in order, without waiting for their sessions.
+func (s *serving) sendHellos(n int) (crowd []*peer) {
+	for i := range n {
+		p, h := s.dial(), aHello()
+		h.Credential = fmt.Sprint(h.Credential, i)
+		p.send(wire.KindHello, 0, h.Append(nil))
+		s.until("the hello has arrived", func() bool { return s.Stats().FramesIn > uint64(i) })
+		crowd = append(crowd, p)
+	}
+	return crowd
 }

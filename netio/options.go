@@ -208,7 +208,7 @@ func (s *Server) sessionOptions() sessions.Options {
 		Origin: o.Shards.Origin(), Calls: s.calls, Logger: o.Logger,
 		ServerKey: o.ServerKey, Tokens: o.Tokens, Logins: o.Logins, BackendJWT: o.BackendJWT,
 		Workers: o.Workers, Grace: o.Grace, ReconnectAfter: o.ReconnectAfter,
-		SingleSession: o.SingleSession, PendingMax: o.PendingMax,
+		SingleSession: o.SingleSession, PendingMax: o.PendingMax, HelloTimeout: o.HelloTimeout,
 		Agent: o.Agent, RolledBackAt: o.RolledBackAt, Exited: o.Exited,
 	}
 }

@@ -8,6 +8,7 @@
 // (opening.go). Meanwhile the connection is in the Greeting state and its input stays in gnet's
 // buffer. Once the slot has answered, the client gets the handshake reply, called the welcome
 // (hello.go). If the welcome carries replacement tokens, the client's next frame acknowledges them.
+// While the shards are slow, connections queue before their sessions are opened (admission.go).
 //
 // # Closing
 //

@@ -63,7 +63,7 @@ func (l *Loop) authenticated(k *Client, id identity, err error) {
 	if id.token.expires != 0 || id.token.vars != nil {
 		l.tokens[k] = id.token
 	}
-	l.openAs(k, id.user)
+	l.admit(k, id.user)
 }
 
 // welcome completes the handshake by replying to hello, and starts serving requests.

@@ -29,6 +29,7 @@ type Options struct {
 	Workers    int                    // goroutines that verify JWTs
 
 	SingleSession  bool          // a login ends the player's other sessions
+	HelloTimeout   time.Duration // time limit for the handshake
 	Grace          time.Duration // how long a session outlives its connection
 	ReconnectAfter time.Duration // retry delay for temporary rejections
 
@@ -83,6 +84,9 @@ type Loop struct {
 	scratch []byte              // buffer for the gateway's own commands
 	answers []telemetry.Request // requests answered in this event
 
+	window openWindow   // limits the sessions that are being opened
+	queued []queuedOpen // connections that wait for room in the window, oldest first
+
 	detaching   map[uint64]*detach // unacknowledged detach commands, by connection number
 	toDetach    []uint64           // connections whose detach command is due now
 	notDetached []uint64           // connections whose detach is retried at the next tick
@@ -113,6 +117,7 @@ func (l *Loop) Init(
 	s *Server, f *broadcast.FanOut, shards grid.Shards, e gnet.EventLoop, h Handler,
 ) {
 	l.server = s
+	l.window = newOpenWindow()
 	l.detaching = make(map[uint64]*detach)
 	l.tokens = make(map[*Client]token)
 	l.shadows = make(map[*Client]struct{})
@@ -121,8 +126,8 @@ func (l *Loop) Init(
 	l.Loop.Init(f, s.conns, e, h, h)
 }
 
-// MaintainSessions reports some closed connections to their users' slots, and verifies some
-// sessions for Recheck. It returns true if more of this work remains.
+// MaintainSessions opens queued sessions, reports some closed connections to their users' slots,
+// and verifies some sessions for Recheck. It returns true if more of this work remains.
 func (l *Loop) MaintainSessions(ticked bool) (more bool) {
 	l.takeRechecks()
 	l.noticeExits()
@@ -130,6 +135,7 @@ func (l *Loop) MaintainSessions(ticked bool) (more bool) {
 		l.retryDetaches()
 		l.recheck.want(&l.recheck.failed)
 	}
+	l.admitQueued(ticked)
 	l.detachSome(detachesTurn)
 	l.recheckSome(recheckTurn)
 	return len(l.toDetach) > 0 || l.recheck.busy()

@@ -153,6 +153,9 @@ func (l *Loop) SettleSession(out *grid.Outcomes, i int) (ours bool) {
 	}
 	k := sessionOf(l.Find(ref.Conn)) // nil if the connection has closed
 	body, err := outcome(out, i)
+	if ref.Kind == session.KindOpen || ref.Kind == session.KindResume {
+		l.window.finish(ref.Conn, time.Duration(l.Nanos()))
+	}
 	switch {
 	case ref.Kind == session.KindBound:
 		if l.recheck.answered(ref.Conn) {

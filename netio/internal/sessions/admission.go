@@ -1,0 +1,115 @@
+package sessions
+
+import (
+	"time"
+
+	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/fault"
+	"github.com/thronggrid/throng/netio/internal/conns"
+)
+
+// A new session causes far more work than its own command: the player follows friends and joins
+// rooms, and all of them are notified. If a failed node's players were all admitted at once, that
+// work could delay Raft's heartbeats until healthy leaders step down. Each loop therefore limits
+// how many sessions it opens concurrently, and queues the other connections.
+const (
+	// The limit starts at windowStart. Each session that opens within openTarget raises it by one,
+	// and each slower session lowers it by one, down to windowMin.
+	windowStart = 16
+	windowMin   = 2
+	openTarget  = 200 * time.Millisecond
+	// After openOverdue, a session no longer counts toward the limit. Its shard may have no leader,
+	// which must not keep out the players of other shards.
+	openOverdue = time.Second
+)
+
+// openWindow is an adaptive limit on the sessions that a loop opens concurrently.
+type openWindow struct {
+	limit   int
+	started map[uint64]time.Duration // when each session began to open, by connection number
+}
+
+func newOpenWindow() openWindow { return openWindow{windowStart, map[uint64]time.Duration{}} }
+
+func (w *openWindow) hasRoom() bool { return len(w.started) < w.limit }
+
+// finish stops counting a connection's session, and adapts the limit to how long it took to open.
+func (w *openWindow) finish(conn uint64, now time.Duration) {
+	switch began, counted := w.started[conn]; {
+	case !counted:
+	case now-began > openTarget:
+		w.limit = max(w.limit-1, windowMin)
+	default:
+		w.limit++
+	}
+	delete(w.started, conn)
+}
+
+// tick stops counting overdue sessions, and lowers a high limit that is no longer used.
+func (w *openWindow) tick(now time.Duration) {
+	if w.limit > max(windowStart, 4*len(w.started)) {
+		w.limit = max(windowStart, w.limit/2)
+	}
+	for conn, began := range w.started {
+		if now-began > openOverdue {
+			w.finish(conn, now)
+		}
+	}
+}
+
+// queuedOpen is an authenticated connection that waits for its session to be opened.
+type queuedOpen struct {
+	conn  uint64
+	user  grid.ID
+	since time.Duration
+}
+
+var errOpensQueued = fault.New(fault.ResourceExhausted,
+	"too many players are connecting at once: connect again later")
+
+// admit opens a session for an authenticated connection, or queues the connection. It refuses the
+// connection at once if the queue is too slow. Backends never wait.
+func (l *Loop) admit(k *Client, user grid.ID) {
+	switch now := time.Duration(l.Nanos()); {
+	case k.Is(conns.IsServer):
+		l.openAs(k, user)
+	case len(l.queued) == 0 && l.window.hasRoom():
+		l.openCounted(k, user, now)
+	case len(l.queued) > 0 && now-l.queued[0].since > l.server.options.HelloTimeout/2:
+		l.refuseHello(k, errOpensQueued)
+	default:
+		l.queued = append(l.queued, queuedOpen{k.Number(), user, now})
+	}
+}
+
+// admitQueued opens sessions for the oldest queued connections. It refuses those whose handshake
+// would probably time out, so that no session is opened only to be closed again.
+func (l *Loop) admitQueued(ticked bool) {
+	for ; len(l.queued) > 0; l.queued = l.queued[1:] {
+		q, now := l.queued[0], time.Duration(l.Nanos())
+		k := sessionOf(l.Find(q.conn))
+		if k == nil {
+			continue
+		}
+		k.Blame()
+		if k.State != conns.Greeting {
+			k.opening = nil
+		} else if now-q.since > l.server.options.HelloTimeout*3/4 {
+			l.refuseHello(k, errOpensQueued)
+		} else if l.window.hasRoom() {
+			l.openCounted(k, q.user, now)
+		} else {
+			break
+		}
+	}
+	if ticked {
+		l.window.tick(time.Duration(l.Nanos()))
+	}
+}
+
+// openCounted opens a session, which counts toward the loop's limit until the slot answers.
+func (l *Loop) openCounted(k *Client, user grid.ID, now time.Duration) {
+	if l.openAs(k, user); k.Opens() {
+		l.window.started[k.Number()] = now
+	}
+}
