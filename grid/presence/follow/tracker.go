@@ -201,7 +201,8 @@ func (t *Tracker) turn() {
 		t.shards.Flush()
 	}
 	waiting := len(t.queued) + len(t.due)
-	if t.scanAt != 0 || t.lost != (slotSet{}) || len(t.queued) > 0 && t.hasRoom() || t.canRefresh() {
+	scans := t.scanAt != 0 || t.lost != (slotSet{})
+	if scans || len(t.queued) > 0 && t.hasRoom() || t.canRefresh() {
 		t.signal()
 	}
 	if !t.timerSet && waiting+len(t.stale)+len(t.debts) > 0 {
