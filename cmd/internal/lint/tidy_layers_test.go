@@ -19,8 +19,9 @@ var layers = map[string][]string{
 	"shard":   {"grid", "durable"},
 	"netio":   {"grid"},
 	"lua":     {"grid"},
+	"js":      {"grid"},
 	"bench":   {"grid", "netio/client", "netio/wire"},
-	"cmd":     {"grid", "durable", "shard", "netio", "lua", "bench"},
+	"cmd":     {"grid", "durable", "shard", "netio", "lua", "js", "bench"},
 	"docs":    {"grid", "netio/client"}, // the example programs in docs use the SDK
 }
 
