@@ -1,0 +1,151 @@
+package build
+
+import (
+	"errors"
+	"fmt"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/evanw/esbuild/pkg/api"
+)
+
+const (
+	// exposeExported is the root of a bundle. It makes an exported InitModule global.
+	exposeExported = `import * as entry from %q
+		globalThis.InitModule ??= entry.InitModule ?? entry.default?.InitModule`
+	// exposeLocal is appended to the entry point, for an InitModule that is not exported.
+	exposeLocal = "\n;if (typeof InitModule === 'function') globalThis.InitModule ??= InitModule"
+
+	// typesPackage matches the npm package with Nakama's types. It contains no code, so importing
+	// it gives typesModule instead: the enums in the VM's global nkruntime.
+	typesPackage = `^(@heroiclabs/)?(nakama-runtime|nakama-common|nkruntime)(/|$)`
+	typesModule  = "module.exports = {...nkruntime, nkruntime}"
+
+	// errorsMax limits how many errors of one build are reported.
+	errorsMax = 10
+)
+
+// options returns esbuild's options for translating code to the syntax that goja supports.
+func (b *builder) options(name, code string) api.BuildOptions {
+	return api.BuildOptions{
+		Stdin:         &api.StdinOptions{Sourcefile: name, Contents: code, Loader: loaderOf(name)},
+		AbsWorkingDir: b.root, Outfile: "<program>", LegalComments: api.LegalCommentsNone,
+		Sourcemap: api.SourceMapExternal, SourcesContent: api.SourcesContentExclude,
+		Target: api.ES2022,
+		Supported: map[string]bool{"async-generator": false, "for-await": false,
+			"top-level-await": false, "import-meta": false, "dynamic-import": false},
+	}
+}
+
+func loaderOf(file string) api.Loader {
+	switch {
+	case isTypeScript(file):
+		return api.LoaderTS
+	case codePath.MatchString(file):
+		return api.LoaderJS
+	}
+	return api.LoaderDefault
+}
+
+// bundle builds the program from the root code and everything that it imports. The library is the
+// code of TestLibrary, and is empty unless a test is being built.
+func (b *builder) bundle(root, library string) error {
+	o := b.options("<entry>.js", root)
+	o.Stdin.ResolveDir = b.root
+	o.Bundle, o.Format, o.IgnoreAnnotations = true, api.FormatIIFE, library != ""
+	o.ResolveExtensions = []string{".ts", ".tsx", ".js", ".mjs", ".cjs", ".json", ".d.ts"}
+	o.Define = map[string]string{"process.env.NODE_ENV": `"production"`, "global": "globalThis"}
+	o.Plugins = []api.Plugin{{Name: "throng", Setup: func(p api.PluginBuild) {
+		provide(p, "nkruntime", typesPackage, typesModule)
+		if library != "" {
+			provide(p, "test", "^"+TestLibrary+"$", library)
+		}
+		p.OnLoad(api.OnLoadOptions{Filter: ".", Namespace: "file"},
+			func(a api.OnLoadArgs) (api.OnLoadResult, error) { return b.load(a, library == "") })
+	}}}
+	r := api.Build(o)
+	// Imports are resolved from a file's real path, as Node.js does and pnpm requires. But a link
+	// that leaves the directory, or enters a Kubernetes ConfigMap's "..data", can have a different
+	// target on each node. In that case, prefer a build that uses the paths of the links.
+	if slices.ContainsFunc(b.Inputs, func(f string) bool { return strings.HasPrefix(f, "..") }) {
+		o.PreserveSymlinks, b.bytes = true, 0
+		if linked := api.Build(o); len(linked.Errors) <= len(r.Errors) {
+			r = linked
+		}
+	}
+	// esbuild has read the configuration by itself. This call only adds its files to the inputs.
+	_, _ = b.findConfig()
+	return b.finish(r, nil, nil)
+}
+
+// load reads an imported file for esbuild.
+func (b *builder) load(a api.OnLoadArgs, exposeInit bool) (api.OnLoadResult, error) {
+	file := b.relative(a.Path)
+	text, err := b.read(file)
+	entry, _ := filepath.EvalSymlinks(filepath.Join(b.root, b.Name))
+	if exposeInit && (file == b.Name || a.Path == entry) {
+		text += exposeLocal
+	}
+	if isTypeScript(file) {
+		text = defineEnums(text)
+	}
+	return api.OnLoadResult{Contents: &text, Loader: loaderOf(file)}, err
+}
+
+// provide resolves the imports that match the filter to a built-in module.
+func provide(p api.PluginBuild, name, filter, code string) {
+	p.OnResolve(api.OnResolveOptions{Filter: filter},
+		func(api.OnResolveArgs) (api.OnResolveResult, error) {
+			return api.OnResolveResult{Namespace: "throng", Path: name}, nil
+		})
+	p.OnLoad(api.OnLoadOptions{Namespace: "throng", Filter: name},
+		func(api.OnLoadArgs) (api.OnLoadResult, error) {
+			return api.OnLoadResult{Contents: &code, Loader: api.LoaderTS}, nil
+		})
+}
+
+// finish stores the result of esbuild in the program. If the input consisted of joined files,
+// starts holds the line, counted from 0, at which each of them begins.
+func (b *builder) finish(r api.BuildResult, files []string, starts []int) (err error) {
+	if err := describeErrors(r.Errors); err != nil {
+		return err
+	}
+	for _, f := range r.OutputFiles {
+		switch filepath.Ext(f.Path) {
+		case "":
+			b.Code = string(f.Contents)
+		case ".map":
+			b.Map, err = convertMap(f.Contents, ".", files, starts)
+		default:
+			return fmt.Errorf("%s: server code cannot import style sheets", b.Name)
+		}
+	}
+	return err
+}
+
+// describeErrors formats esbuild's errors with their positions. It returns nil if there are none.
+func describeErrors(messages []api.Message) error {
+	var errs []error
+	for _, m := range messages[:min(len(messages), errorsMax)] {
+		text := m.Text
+		switch name, unresolved := strings.CutPrefix(text, `Could not resolve "`); {
+		case !unresolved, strings.HasPrefix(name, "."):
+		case name == TestLibrary+`"`:
+			text += ": only tests can import it, and modules must not import tests"
+		case strings.HasPrefix(name, "node:"),
+			len(m.Notes) > 0 && strings.Contains(m.Notes[0].Text, "built into node"):
+			text += ": the built-in modules of Node.js are not available; use the nk functions"
+		default:
+			text += ": run npm install, or check the paths in tsconfig.json"
+		}
+		if at := m.Location; at != nil {
+			text = fmt.Sprintf("%s:%d:%d: %s", at.File, at.Line, at.Column+1, text)
+		}
+		errs = append(errs, errors.New(text))
+	}
+	if len(messages) > errorsMax {
+		errs = append(errs, fmt.Errorf("and %d more errors", len(messages)-errorsMax))
+	}
+	return errors.Join(errs...)
+}

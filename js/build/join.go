@@ -1,0 +1,122 @@
+package build
+
+import (
+	"encoding/json"
+	"fmt"
+	"path"
+	"regexp"
+	"slices"
+	"sort"
+	"strings"
+
+	"github.com/evanw/esbuild/pkg/api"
+)
+
+var (
+	reference   = regexp.MustCompile(`(?m)^\s*///\s*<reference\s+path\s*=\s*["']([^"']+)`)
+	ambientEnum = regexp.MustCompile(`(?m)^(export )?declare( const enum )`)
+)
+
+// defineEnums removes "declare" from const enums, whose values tsc would inline but esbuild drops.
+func defineEnums(code string) string { return ambientEnum.ReplaceAllString(code, "$1       $2") }
+
+// A joiner concatenates TypeScript files that share one global scope. Translating them as a single
+// file lets esbuild merge namespaces and inline enums across files.
+type joiner struct {
+	*builder
+	seen   map[string]bool
+	code   strings.Builder
+	lines  int
+	files  []string
+	starts []int // the line of code, counted from 0, at which each file begins
+}
+
+// join builds a project without imports, given all files of the module directory.
+func (b *builder) join(all []string) error {
+	config, err := b.findConfig()
+	if err != nil {
+		return err
+	}
+	files := config.selectFiles(all)
+	if !slices.Contains(files, b.Name) {
+		files = append(files, b.Name)
+	}
+	j := joiner{builder: b, seen: map[string]bool{}}
+	for _, file := range files {
+		if err := j.add(file, file == b.Name || slices.Contains(config.Files, file)); err != nil {
+			return err
+		}
+	}
+	o := b.options("joined.ts", j.code.String())
+	raw, _ := json.Marshal(map[string]any{"compilerOptions": config.CompilerOptions})
+	o.TsconfigRaw = string(raw)
+	es5 := strings.EqualFold(fmt.Sprint(config.CompilerOptions["target"]), "es5")
+	o.Supported["template-literal"] = !es5
+	r := api.Build(o)
+	for _, m := range r.Errors {
+		if at := m.Location; at != nil && at.File == o.Stdin.Sourcefile {
+			i, line := locate(j.starts, at.Line-1)
+			at.File, at.Line = j.files[i], line+1
+		}
+	}
+	if err = b.finish(r, j.files, j.starts); es5 {
+		// For ES5, tsc emits var, which can be used before its declaration. Only top-level
+		// statements start in the first column, since template literals have been translated.
+		b.Code = strings.NewReplacer("\nconst ", "\nvar   ", "\nlet ", "\nvar ").
+			Replace("\n" + b.Code)[1:]
+	}
+	return err
+}
+
+// locate converts a line of the joined code to a file's index and a line in that file.
+func locate(starts []int, joined int) (file, line int) {
+	file = sort.SearchInts(starts, joined+1) - 1
+	return file, joined - starts[file]
+}
+
+// add appends a file after the files that it references. A file that only matched a pattern is not
+// required, and is left out if it is a test or another entry point.
+func (j *joiner) add(file string, required bool) error {
+	types := strings.HasSuffix(file, ".d.ts")
+	if j.seen[file] || types && (isDependency(file) || !j.isFile(file)) {
+		return nil
+	}
+	f := j.parse(file)
+	switch {
+	case !required && (testPath.MatchString(file) || isTest(f.text) || f.hasInit):
+		j.Inputs = j.Inputs[:len(j.Inputs)-1]
+		return nil
+	case types && (f.isModule || !ambientEnum.MatchString(f.text)):
+		return nil
+	case f.err != nil:
+		return f.err
+	}
+	if j.seen[file] = true; f.isModule {
+		j.warn("%s: not loaded, because it has imports or exports and %s does not import it",
+			file, j.Name)
+		return nil
+	}
+	for _, m := range reference.FindAllStringSubmatch(f.text, -1) {
+		other := resolve(file, m[1])
+		if !codePath.MatchString(other) {
+			if other += ".ts"; !j.isFile(other) {
+				continue // tsc would use a .d.ts file
+			}
+		}
+		if err := j.add(other, true); err != nil {
+			return err
+		}
+	}
+	text := defineEnums(mapComment.ReplaceAllString(f.text, "")) + "\n;\n"
+	j.files, j.starts = append(j.files, file), append(j.starts, j.lines)
+	j.code.WriteString(text)
+	for _, lineBreak := range []string{"\n", "\u2028", "\u2029"} {
+		j.lines += strings.Count(text, lineBreak)
+	}
+	return nil
+}
+
+// resolve converts a path that is written in a file to a path in the module directory.
+func resolve(file, written string) string {
+	return path.Join(path.Dir(file), strings.ReplaceAll(written, `\`, "/"))
+}
