@@ -38,6 +38,7 @@ func unwrap(v nk.Value) lua.LValue {
 type table struct{ *lua.LTable }
 
 func (t table) Field(name string) nk.Value { return Wrap(t.RawGetString(name)) }
+func (t table) IsArray() bool              { return t.Len() > 0 }
 func (t table) Index(i int) nk.Value       { return Wrap(t.RawGetInt(i + 1)) }
 
 func (t table) Next(after nk.Value) (nk.Value, nk.Value) {
@@ -67,6 +68,8 @@ func Convert(l *lua.LState, v any) (lua.LValue, error) {
 		return lua.LString(v), nil
 	case []byte:
 		return lua.LString(v), nil
+	case nk.ByLanguage:
+		return Convert(l, v.Lua)
 	case nk.JSON:
 		if v == "" || v == "{}" {
 			return l.CreateTable(0, 0), nil

@@ -42,15 +42,18 @@ func accountsGet(c Call) {
 	c.Return(c.accountList(all...))
 }
 
-// accountList converts accounts for scripts. Each result also has the user's profile fields at its
-// top level.
+// accountList converts accounts for scripts. In Lua, each result also has the user's profile fields
+// at its top level.
 func (c Call) accountList(all ...*account.Account) []any {
 	id := func(a *account.Account) grid.ID { return a.User }
 	return joinUsers(c, all, id, func(item **account.Account, u nakama.User) any {
 		a := *item
 		full, err := c.backend.Account(c.CallContext(), a, u)
 		c.check("", err)
-		r := append(userRecord(&u), accountFields(&full)...)
+		r := accountFields(&full)
+		if !c.JavaScript {
+			r = append(userRecord(&u), r...)
+		}
 		// Approximate the time of the ban with a.Version, the time at which the account's tokens
 		// were last revoked. A logout after the ban moves that time forward.
 		if a.Banned {
@@ -65,14 +68,20 @@ func (c Call) accountList(all ...*account.Account) []any {
 func accountUpdate(c Call) {
 	const failure = "error while trying to update user"
 	user := c.id(1, "user ID")
-	r := profile.UpdateRequest{User: user, Timezone: c.optionalString(5),
-		Location: c.optionalString(6), Language: c.optionalString(7),
-		AvatarURL: c.optionalString(8), Metadata: pointerIfSet(c.metadata(2))}
-	username, displayName := c.optionalString(3), c.OptString(4, "")
+	metadata, texts := 2, 3 // the positions of the metadata and of the first string
+	if c.JavaScript {
+		metadata, texts = 8, 2
+	}
+	r := profile.UpdateRequest{User: user, Timezone: c.optionalString(texts + 2),
+		Location: c.optionalString(texts + 3), Language: c.optionalString(texts + 4),
+		AvatarURL: c.optionalString(texts + 5), Metadata: pointerIfSet(c.metadata(metadata))}
+	username, displayName := c.optionalString(texts), c.optionalString(texts+1)
 	c.account(failure, user)
 	c.check(failure, r.Check())
-	c.check(failure, grid.Names{DisplayName: displayName}.Check())
-	c.rename(failure, user, username, pointerIfSet(displayName))
+	if displayName != nil {
+		c.check(failure, grid.Names{DisplayName: *displayName}.Check())
+	}
+	c.rename(failure, user, username, displayName)
 	if r != (profile.UpdateRequest{User: user}) {
 		must(c, failure, profile.Update, &r)
 	}

@@ -22,6 +22,18 @@ func (c Call) optionalTable(n int) Value {
 	return c.table(n)
 }
 
+// object returns v, which came from argument n. In JavaScript it raises an error for an array.
+func (c Call) object(n int, v Value) Value {
+	c.expect(!c.JavaScript || !v.IsArray(), n, "expects an object, not an array")
+	return v
+}
+
+// array returns v, which came from argument n. In JavaScript it raises an error for an object.
+func (c Call) array(n int, v Value) Value {
+	c.expect(!c.JavaScript || v.Kind == KindNil || v.IsArray(), n, "expects an array")
+	return v
+}
+
 // nonEmpty returns the script's argument n, which must be a non-empty string.
 func (c Call) nonEmpty(n int, what string) string {
 	text := c.CheckString(n)
@@ -39,9 +51,38 @@ func (c Call) input(n int, what string) string {
 	return text
 }
 
-// optionalString returns a string argument, or nil if it is missing or empty. Update requests treat
-// nil as "leave unchanged".
-func (c Call) optionalString(n int) *string { return pointerIfSet(c.OptString(n, "")) }
+// data returns an argument to encode, hash or encrypt. In Lua it must be a non-empty string. In
+// JavaScript it can be any string or an ArrayBuffer.
+func (c Call) data(n int, what string) string {
+	if !c.JavaScript {
+		return c.input(n, what)
+	}
+	c.expect(c.has(n), n, "expects a string or an ArrayBuffer")
+	data := c.optionalBytes(n)
+	c.spendBytes(len(data))
+	return string(data)
+}
+
+// optionalBytes returns a copy of an optional argument that is a string or an ArrayBuffer.
+func (c Call) optionalBytes(n int) []byte {
+	if c.JavaScript {
+		v := c.Arg(n)
+		if data, ok := v.Bytes(); ok {
+			return append([]byte{}, data...)
+		}
+		c.expect(v.Kind == KindNil || v.Kind == KindString, n, "expects a string or an ArrayBuffer")
+	}
+	return []byte(c.OptString(n, ""))
+}
+
+// optionalString returns a string argument, or nil if it is missing. Update requests treat nil as
+// "leave unchanged". An empty string counts as missing in Lua, but clears the field in JavaScript.
+func (c Call) optionalString(n int) *string {
+	if c.JavaScript && c.has(n) {
+		return new(c.CheckString(n))
+	}
+	return pointerIfSet(c.OptString(n, ""))
+}
 
 func pointerIfSet(text string) *string {
 	if text == "" {
@@ -109,7 +150,7 @@ func (c Call) caller(n int) grid.Caller {
 
 // ids parses the script's optional argument n as a list of UUIDs.
 func (c Call) ids(n int, what string) (all []grid.ID) {
-	for _, v := range c.optionalTable(n).entries {
+	for _, v := range c.array(n, c.optionalTable(n)).entries {
 		id, err := parseID(v.Text())
 		if err != nil {
 			c.ArgError(n, "expects each "+what+" to be a valid identifier")
@@ -130,7 +171,10 @@ func (c Call) stringList(n int, what string) []string {
 }
 
 func (c Call) stringsIn(n int, table Value, message string) (all []string) {
-	for _, v := range table.entries {
+	for _, v := range c.array(n, table).entries {
+		if c.JavaScript && v.Kind == KindString && v.Text() == "" {
+			continue // Nakama's JavaScript accepts an empty name, which matches nothing
+		}
 		c.expect(v.Kind == KindString && v.Text() != "", n, message)
 		all = append(all, v.Text())
 	}
@@ -158,7 +202,7 @@ func (c Call) tableJSON(n int) string {
 	if !c.has(n) {
 		return ""
 	}
-	return c.encode(c.table(n))
+	return c.encode(c.object(n, c.table(n)))
 }
 
 func (c Call) encode(v Value) string {
@@ -167,7 +211,7 @@ func (c Call) encode(v Value) string {
 	return string(text)
 }
 
-func (c Call) metadata(n int) string { return c.encodeMetadata(c.optionalTable(n)) }
+func (c Call) metadata(n int) string { return c.encodeMetadata(c.object(n, c.optionalTable(n))) }
 
 // encodeMetadata returns a table as a JSON object, or "" for nil. Like Nakama, it turns a list into
 // {} without an error, because existing games pass lists.

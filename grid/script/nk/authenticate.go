@@ -16,7 +16,7 @@ const authenticationFailure = "error authenticating"
 func authenticate(provider string) func(Call) {
 	return func(c Call) {
 		identity, err := account.NewIdentity(provider, c.CheckString(1))
-		c.check(authenticationFailure, err)
+		c.checkArgument(1, authenticationFailure, err)
 		r := account.Registration{Identity: identity, Name: c.newUsername(2)}
 		c.returnLogin(c.accounts.Login(c.CallContext(), r, c.OptBool(3, true)))
 	}
@@ -26,20 +26,21 @@ func authenticate(provider string) func(Call) {
 func (c Call) newUsername(n int) string {
 	name := c.OptString(n, "")
 	if name != "" {
-		c.check(authenticationFailure, account.CheckName(name))
+		c.checkArgument(n, authenticationFailure, account.CheckName(name))
 	}
 	return name
 }
 
 func (c Call) returnLogin(a *account.Account, created bool, err error) {
 	c.check(authenticationFailure, err)
-	c.returnAll(alias.IDText(a.User), a.Username, created)
+	c.returnFields(Field{"user_id", alias.IDText(a.User)}, Field{"username", a.Username},
+		Field{"created", created})
 }
 
 // authenticateEmail logs in with a password and either an email address or a username.
 func authenticateEmail(c Call) {
 	address, password, name := c.OptString(1, ""), c.CheckString(2), c.newUsername(3)
-	c.check(authenticationFailure, account.CheckPassword(password))
+	c.checkArgument(2, authenticationFailure, account.CheckPassword(password))
 	c.expect(address != "" || name != "", 1, "expects username string when email is not supplied")
 	c.returnLogin(c.loginWithPassword(address, password, name, c.OptBool(4, true)))
 }
@@ -53,7 +54,7 @@ func (c Call) loginWithPassword(
 	} else {
 		r := account.Registration{Name: name}
 		r.Identity, err = account.NewIdentity(account.Email, address)
-		c.check(authenticationFailure, err)
+		c.checkArgument(1, authenticationFailure, err)
 		a, err = c.accounts.Of(ctx, r.Identity)
 		if fault.CodeOf(err) == fault.NotFound && create {
 			r.Secret, err = c.accounts.HashPassword(ctx, password)

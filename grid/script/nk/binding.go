@@ -20,8 +20,8 @@ type VM interface {
 	Wait(block func())
 
 	// Convert creates a script value from nil, a bool, int, int64, float64, string, []byte, []any,
-	// Record, Dictionary or JSON. An existing script value (Value.Native) is passed through.
-	// Convert can fail only if v contains JSON.
+	// Record, Dictionary, JSON or ByLanguage. An existing script value (Value.Native) is passed
+	// through. Convert can fail only if v contains JSON.
 	Convert(v any) (Value, error)
 	// DecodeJSON decodes JSON that the script supplied, within the script call's resource limits.
 	DecodeJSON(text string) (Value, error)
@@ -58,10 +58,11 @@ type Frame interface {
 	OptInt(n int, fallback int) int
 	OptInt64(n int, fallback int64) int64
 	OptBool(n int, fallback bool) bool
-	// ToFloat converts a number or a numeric string, and returns 0 for anything else.
+	// ToFloat reads an optional number. Lua also converts a numeric string, and returns 0 for any
+	// other type.
 	ToFloat(n int) float64
 
-	// Return adds one result, of a type that VM.Convert accepts.
+	// Return adds one result, of a type that VM.Convert accepts. JavaScript has only one result.
 	Return(v any)
 	// ReturnString and ReturnInt are like Return, but avoid an allocation.
 	ReturnString(s string)
@@ -82,6 +83,8 @@ type Frame interface {
 type Table interface {
 	// Field returns the named field, which is nil if missing.
 	Field(name string) Value
+	// IsArray reports whether the table is an array. An empty Lua table is not an array.
+	IsArray() bool
 	// Len returns the length of an array, or 0 for an object.
 	Len() int
 	// Index returns an array element, counted from 0.

@@ -59,6 +59,14 @@ func (c Call) check(failure string, err error) {
 	c.RaiseError("%s%s", failure, e.Message)
 }
 
+// checkArgument is like check for an error that argument n caused. JavaScript gets a TypeError.
+func (c Call) checkArgument(n int, failure string, err error) {
+	if err != nil && c.JavaScript {
+		c.ArgError(n, fault.Of(err).Message)
+	}
+	c.check(failure, err)
+}
+
 // expect raises an error about argument n unless ok is true.
 func (c Call) expect(ok bool, n int, message string) {
 	if !ok {
@@ -73,9 +81,14 @@ func (c Call) warn(message string, attributes ...any) {
 // spendBytes charges the work of processing n bytes to the script's instruction budget.
 func (c Call) spendBytes(n int) { c.Spend(n / 16) }
 
-func (c Call) returnAll(results ...any) {
-	for _, v := range results {
-		c.Return(v)
+// returnFields returns several results: as separate values in Lua, and as one object in JavaScript.
+func (c Call) returnFields(results ...Field) {
+	if c.JavaScript {
+		c.Return(append(Record(nil), results...)) // copied, so that Lua's results stay on the stack
+		return
+	}
+	for _, f := range results {
+		c.Return(f.Value)
 	}
 }
 

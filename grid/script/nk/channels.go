@@ -2,6 +2,7 @@ package nk
 
 import (
 	"cmp"
+	"errors"
 
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/chat"
@@ -37,7 +38,8 @@ func channelID(c Call) {
 func (c Call) channelKey() string {
 	key, ok := alias.Channel(c.CheckString(1))
 	if !ok {
-		c.RaiseError("error converting channel identifier to stream: invalid channel id")
+		c.checkArgument(1, "error converting channel identifier to stream",
+			errors.New("invalid channel id"))
 	}
 	return key
 }
@@ -56,7 +58,7 @@ func (c Call) speaker(n int) grid.Caller {
 
 func messageSend(c Call) {
 	key, content, by := c.channelKey(), c.messageContent(2), c.speaker(3)
-	if persist := c.OptBool(5, false); !persist {
+	if persist := c.OptBool(5, c.JavaScript); !persist { // the default differs, as on Nakama
 		c.sendUnstored(chat.SignalBy(&by, key, content, 0))
 		return
 	}
@@ -135,6 +137,8 @@ func messagesList(c Call) {
 	}
 	page, err := r.Read()
 	c.check("failed to list channel messages", err)
-	c.Return(list(page.Messages, func(m *chat.Message) Record { return messageRecord(r.Key, m) }))
-	c.returnAll(nilIfZero(page.Next), nilIfZero(page.Prev))
+	all := list(page.Messages, func(m *chat.Message) Record { return messageRecord(r.Key, m) })
+	c.returnFields(Field{"messages", all},
+		Field{"next_cursor", ByLanguage{nilIfZero(page.Next), page.Next}},
+		Field{"prev_cursor", ByLanguage{nilIfZero(page.Prev), page.Prev}})
 }

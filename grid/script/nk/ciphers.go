@@ -3,16 +3,17 @@ package nk
 import (
 	"crypto/aes"
 	"crypto/cipher"
+	"encoding/base64"
 	"fmt"
 	"strings"
 )
 
 // The encrypted format is a random 16-byte IV followed by AES-CFB ciphertext. It matches Nakama's,
 // so either server can decrypt the other's data. It is not authenticated, so tampering goes
-// undetected.
+// undetected. JavaScript gets and passes the encrypted data in base64.
 
 func (c Call) aesArguments(keyBytes int) (string, cipher.Block) {
-	text, key := c.input(1, "string"), c.CheckString(2)
+	text, key := c.data(1, "string"), c.CheckString(2)
 	if len(key) != keyBytes {
 		c.ArgError(2, fmt.Sprintf("expects key %d bytes long", keyBytes))
 	}
@@ -30,13 +31,22 @@ func aesEncrypt(keyBytes int) func(Call) {
 		c.Calls.Random(iv)
 		//lint:ignore SA1019 Nakama uses CFB
 		cipher.NewCFBEncrypter(block, iv).XORKeyStream(rest, []byte(text))
-		c.returnBytes(out)
+		if c.JavaScript {
+			c.returnText(base64.StdEncoding.EncodeToString(out))
+		} else {
+			c.returnBytes(out)
+		}
 	}
 }
 
 func aesDecrypt(keyBytes int) func(Call) {
 	return func(c Call) {
 		text, block := c.aesArguments(keyBytes)
+		if c.JavaScript {
+			data, err := base64.StdEncoding.DecodeString(text)
+			c.check("error decoding cipher text", err)
+			text = string(data)
+		}
 		if len(text) < aes.BlockSize {
 			c.RaiseError("input too short")
 		}

@@ -15,6 +15,7 @@ type fieldRule struct {
 	rename   string
 	omit     bool
 	optional bool                    // scripts see nil instead of the zero value
+	nullable bool                    // like optional, but JavaScript sees null instead of no member
 	format   func(reflect.Value) any // replaces the default conversion
 }
 
@@ -53,7 +54,9 @@ func structConverter(t reflect.Type) func(reflect.Value) Record {
 		r := make(Record, len(steps))
 		for i, s := range steps {
 			r[i].Name = s.name
-			if v := message.FieldByIndex(s.index); !s.optional || !v.IsZero() {
+			if v := message.FieldByIndex(s.index); s.nullable && v.IsZero() {
+				r[i].Value = Null
+			} else if !s.optional || !v.IsZero() {
 				r[i].Value = s.format(v)
 			}
 		}
@@ -71,7 +74,7 @@ func valueConverter(t reflect.Type) func(reflect.Value) any {
 	case t == reflect.TypeFor[nakama.JSON]():
 		return func(v reflect.Value) any { return JSON(v.String()) }
 	case t == reflect.TypeFor[map[string]string]():
-		return func(v reflect.Value) any { return dictionary(v.Interface().(map[string]string)) }
+		return func(v reflect.Value) any { return NewDictionary(v.Interface().(map[string]string)) }
 	case kind >= reflect.Int && kind <= reflect.Int64:
 		return func(v reflect.Value) any { return v.Int() }
 	case kind == reflect.String:

@@ -74,7 +74,7 @@ func matchLabelUpdate(c Call) {
 // readBroadcast reads the script's arguments for a match broadcast: the op code, data, recipients,
 // sender and reliable flag.
 func (c Call) readBroadcast() broadcast {
-	e := match.DataEvent{OpCode: c.CheckInt64(1), Data: []byte(c.OptString(2, "")),
+	e := match.DataEvent{OpCode: c.CheckInt64(1), Data: c.optionalBytes(2),
 		Reliable: c.OptBool(5, true)}
 	to := c.presenceSessions(3)
 	c.expect(len(e.Data) <= authoritative.BroadcastBytesMax, 2, "expects data of up to 65536 bytes")

@@ -4,6 +4,7 @@ import (
 	"encoding/base64"
 	"encoding/hex"
 	"strings"
+	"unicode/utf8"
 
 	"github.com/google/uuid"
 )
@@ -23,17 +24,31 @@ func jsonDecode(c Call) {
 	c.Return(v.Native)
 }
 
-func base16Encode(c Call) { c.returnText(hex.EncodeToString([]byte(c.input(1, "string")))) }
+func binaryToString(c Call) {
+	data, ok := c.Arg(1).Bytes()
+	c.expect(ok, 1, "expects an ArrayBuffer")
+	c.spendBytes(len(data))
+	c.expect(utf8.Valid(data), 1, "expects data to be UTF-8 encoded")
+	c.returnText(string(data))
+}
+
+func stringToBinary(c Call) {
+	text := c.CheckString(1)
+	c.spendBytes(len(text))
+	c.returnBytes([]byte(text))
+}
+
+func base16Encode(c Call) { c.returnText(hex.EncodeToString([]byte(c.data(1, "string")))) }
 
 func base16Decode(c Call) {
-	data, err := hex.DecodeString(c.input(1, "string"))
+	data, err := hex.DecodeString(c.data(1, "string"))
 	c.check("not a valid base16 string", err)
 	c.returnBytes(data)
 }
 
 func base64Encode(padded *base64.Encoding) func(Call) {
 	return func(c Call) {
-		text, e := c.input(1, "string"), padded
+		text, e := c.data(1, "string"), padded
 		if !c.OptBool(2, true) {
 			e = e.WithPadding(base64.NoPadding)
 		}
@@ -46,7 +61,7 @@ func base64Encode(padded *base64.Encoding) func(Call) {
 func base64Decode(unpadded *base64.Encoding, name string) func(Call) {
 	failure := "not a valid " + name + " string"
 	return func(c Call) {
-		text, _ := c.input(1, "string"), c.OptBool(2, true)
+		text, _ := c.data(1, "string"), c.OptBool(2, true)
 		data, err := unpadded.DecodeString(strings.TrimRight(text, "="))
 		c.check(failure, err)
 		c.returnBytes(data)
@@ -70,7 +85,7 @@ func uuidV4(c Call) {
 }
 
 func uuidBytesToString(c Call) {
-	id, err := uuid.FromBytes([]byte(c.input(1, "a UUID byte string")))
+	id, err := uuid.FromBytes([]byte(c.data(1, "a UUID byte string")))
 	c.expect(err == nil, 1, "not a valid UUID byte string")
 	c.ReturnString(id.String())
 }

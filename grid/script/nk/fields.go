@@ -1,6 +1,8 @@
 package nk
 
 import (
+	"math"
+
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/nakama/alias"
 )
@@ -16,7 +18,7 @@ type fields struct {
 // readList applies the callback to each table in a list and returns the results. The list is
 // argument n of the script's call, and may be nil.
 func readList[T any](c Call, n int, tables Value, what string, read func(fields) T) (all []T) {
-	for _, v := range tables.entries {
+	for _, v := range c.array(n, tables).entries {
 		if v.Kind != KindTable {
 			c.ArgError(n, "expects a valid set of "+what)
 		}
@@ -93,11 +95,12 @@ func (f fields) table(name string) Value {
 
 // metadata returns an optional table field as a JSON object, or "" if it is missing.
 func (f fields) metadata(name string) string {
-	return f.c.encodeMetadata(f.typed(name, KindTable, "table"))
+	return f.c.encodeMetadata(f.c.object(f.n, f.typed(name, KindTable, "table")))
 }
 
 func (f fields) number(name string, fallback int64) int64 {
 	if v := f.typed(name, KindNumber, "number"); v.Kind != KindNil {
+		f.expect(!f.c.JavaScript || v.Number == math.Trunc(v.Number), name, "a whole number")
 		return clamp(v.Number)
 	}
 	return fallback

@@ -41,7 +41,7 @@ func friendsList(c Call) {
 		r.State = new(friend.State(state))
 	}
 	page := must(c, "error while trying to list friends for a user", friend.List, &r)
-	c.returnPage(c.friendRecords(page.Entries), page.Next)
+	c.returnPageOmitEmpty("friends", c.friendRecords(page.Entries), page.Next)
 }
 
 // friendStatus returns a user's relationships with the listed players, where one exists.
@@ -69,5 +69,6 @@ func friendsOfFriends(c Call) {
 			return page.All, page.Next
 		})
 	id := func(a friend.Acquaintance) grid.ID { return a.User }
-	c.returnPage(list(joinUsers(c, all, id, nakama.NewFriendOfFriend), friendOfFriendRecord), next)
+	c.returnPageOmitEmpty("friends_of_friends",
+		list(joinUsers(c, all, id, nakama.NewFriendOfFriend), friendOfFriendRecord), next)
 }

@@ -225,3 +225,10 @@ var declared = []Function{
 	whileLoading("register_storage_index_filter", registerIndexFilter),
 	whileLoading("register_turn_based", registerTurnBased),
 }
+
+// javaScriptOnly lists the functions that Lua does not have.
+var javaScriptOnly = []Function{
+	{"binary_to_string", binaryToString},
+	{"string_to_binary", stringToBinary},
+	{"tournaments_ranks_disable", tournamentRanksDisable}, // Nakama's JavaScript has this spelling
+}

@@ -79,7 +79,7 @@ func groupsList(c Call) {
 		r.Members = cmp.Or(members, -1)
 	}
 	all, next := c.groups(r, c.limit(5, membersMax), c.cursor(6))
-	c.returnPage(list(all, groupRecord), next)
+	c.returnPage("groups", list(all, groupRecord), next)
 }
 
 func (c Call) groups(r group.ListRequest, limit int, from []byte) ([]group.Group, []byte) {

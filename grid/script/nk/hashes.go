@@ -17,17 +17,18 @@ const (
 )
 
 func md5Hash(c Call) {
-	sum := md5.Sum([]byte(c.input(1, "input string")))
+	sum := md5.Sum([]byte(c.data(1, "input string")))
 	c.ReturnString(hex.EncodeToString(sum[:]))
 }
 
 func sha256Hash(c Call) {
-	sum := sha256.Sum256([]byte(c.input(1, "input string")))
+	sum := sha256.Sum256([]byte(c.data(1, "input string")))
 	c.ReturnString(hex.EncodeToString(sum[:]))
 }
 
 func hmacHash(c Call) {
-	text, key := c.input(1, "input string"), c.input(2, "key string")
+	text, key := c.data(1, "input string"), c.data(2, "key string")
+	c.expect(key != "", 2, "expects key string")
 	mac := hmac.New(sha256.New, []byte(key))
 	mac.Write([]byte(text))
 	c.Return(mac.Sum(nil))
@@ -44,7 +45,7 @@ func (c Call) runBcrypt(cost int, run func()) {
 }
 
 func bcryptHash(c Call) {
-	text := []byte(c.input(1, "string"))
+	text := []byte(c.data(1, "string"))
 	var hash []byte
 	var err error
 	c.runBcrypt(bcryptCost, func() { hash, err = bcrypt.GenerateFromPassword(text, bcryptCost) })

@@ -31,7 +31,7 @@ func httpRequest(c Call) {
 	c.check(failure, err)
 	for name, v := range c.optionalTable(3).entries {
 		if v.Kind != KindString {
-			c.RaiseError("HTTP header values must be strings")
+			c.checkArgument(3, "", errors.New("HTTP header values must be strings"))
 		}
 		r.Header.Add(name.Native.String(), v.Text())
 	}
@@ -43,9 +43,18 @@ func httpRequest(c Call) {
 	}
 	c.check(failure, err)
 	c.spendBytes(len(response.Body))
-	headers := make(map[string]string, len(response.Header))
+	headers := make(map[string]any, len(response.Header))
 	for name, values := range response.Header {
-		headers[name] = values[0]
+		if !c.JavaScript {
+			headers[name] = values[0]
+			continue
+		}
+		var all []any
+		for _, v := range values {
+			all = append(all, v)
+		}
+		headers[name] = all
 	}
-	c.returnAll(response.Code, dictionary(headers), string(response.Body))
+	c.returnFields(Field{"code", response.Code}, Field{"headers", NewDictionary(headers)},
+		Field{"body", string(response.Body)})
 }

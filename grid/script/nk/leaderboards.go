@@ -27,12 +27,22 @@ func (c Call) sortOrder(n int) leaderboard.Sort {
 	return leaderboard.Descending
 }
 
+// schedule reads an optional reset schedule. The operation validates it too, but JavaScript expects
+// a TypeError.
+func (c Call) schedule(n int) string {
+	text := c.OptString(n, "")
+	if c.JavaScript && text != "" {
+		c.checkArgument(n, "", cron.Check(text))
+	}
+	return text
+}
+
 func (c Call) boardID() string { return c.nonEmpty(1, "a leaderboard ID string") }
 
 // boardCreate creates a leaderboard. If the leaderboard already exists, it is left unchanged.
 func boardCreate(c Call) {
 	r := leaderboard.CreateRequest{Board: c.boardID(), Authoritative: c.OptBool(2, false),
-		Operator: c.operator(4, c.OptString(4, "best")), Schedule: c.OptString(5, ""),
+		Operator: c.operator(4, c.OptString(4, "best")), Schedule: c.schedule(5),
 		Metadata: c.tableJSON(6), Unranked: !c.OptBool(7, false), Sort: c.sortOrder(3)}
 	r.Keep = c.retention(r.Schedule)
 	if _, err := try(c, leaderboard.Create, &r); fault.CodeOf(err) != fault.AlreadyExists {
@@ -64,7 +74,7 @@ func boardList(c Call) {
 	for i := range page.Boards {
 		names = append(names, page.Boards[i].Board)
 	}
-	c.returnPage(list(names, c.findBoard), []byte(page.Next))
+	c.returnPage("leaderboards", list(names, c.findBoard), []byte(page.Next))
 }
 
 func boardsGet(c Call) {

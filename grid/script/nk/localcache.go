@@ -14,11 +14,21 @@ const (
 	asJSON        // used if VM.Save fails; an object loses its methods
 )
 
+// cacheKey reads the key in the first argument. As on Nakama, each language has its own keys.
+func (c Call) cacheKey() string {
+	key := c.input(1, "key string")
+	if c.JavaScript {
+		return "\x00js\x00" + key
+	}
+	return key
+}
+
 // cacheGet returns a copy of a cached value. If the key is missing, it returns the script's second
 // argument as the default.
 func cacheGet(c Call) {
-	cached, found := c.Cache.Get(c.input(1, "key string"))
+	cached, found := c.Cache.Get(c.cacheKey())
 	switch {
+	case !found && c.JavaScript && !c.has(2): // the result is undefined
 	case !found:
 		c.Return(c.Arg(2).Native)
 	case cached.Kind == asText:
@@ -35,7 +45,7 @@ func cacheGet(c Call) {
 }
 
 func cachePut(c Call) {
-	key, ttl := c.input(1, "key string"), min(c.OptInt64(3, 0), math.MaxInt64/int64(time.Second))
+	key, ttl := c.cacheKey(), min(c.OptInt64(3, 0), math.MaxInt64/int64(time.Second))
 	c.expect(ttl >= 0, 3, "ttl must be 0 or more")
 	c.check("", c.Cache.Put(key, c.cacheValue(2), time.Duration(ttl)*time.Second))
 }
@@ -56,6 +66,6 @@ func (c Call) cacheValue(n int) cache.Value {
 	return cache.Value{Text: string(data), Kind: kind}
 }
 
-func cacheDelete(c Call) { c.Cache.Delete(c.input(1, "key string")) }
+func cacheDelete(c Call) { c.Cache.Delete(c.cacheKey()) }
 
 func cacheClear(c Call) { c.Cache.Clear() }

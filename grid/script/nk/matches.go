@@ -74,7 +74,7 @@ func partyList(c Call) {
 	all, next := c.search("failed to list parties", party.List, directory.Search{
 		Limit: c.intBetween(1, 10, 1, directory.PageMax, "expects limit to be 1-100"),
 		Query: c.OptString(4, ""), Cursor: c.cursor(5), Open: c.optionalBool(2)})
-	c.returnPage(list(all, partyRecord), next)
+	c.returnPageOmitEmpty("parties", list(all, c.partyRecord), next)
 }
 
 // search returns up to s.Limit matches or parties that fit the search, fetching as many pages as

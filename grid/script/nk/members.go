@@ -62,12 +62,13 @@ func groupUsersList(c Call) {
 	id := c.id(1, "group ID")
 	all, next := c.members(id, c.memberState(3), c.limit(2, membersMax), c.cursor(4))
 	user := func(s group.Standing) grid.ID { return s.User }
-	c.returnPage(list(joinUsers(c, all, user, nakama.NewGroupUser), groupUserRecord), next)
+	c.returnPage("group_users",
+		list(joinUsers(c, all, user, nakama.NewGroupUser), groupUserRecord), next)
 }
 
 func userGroupsList(c Call) {
 	r := group.PlacesRequest{User: c.id(1, "user ID"), State: c.memberState(3),
 		Limit: c.limit(2, group.PageMax), Cursor: c.cursor(4)}
 	page := must(c, "error while trying to list groups for a user", group.Places, &r)
-	c.returnPage(list(page.Places, userGroupRecord), page.Next)
+	c.returnPage("user_groups", list(page.Places, userGroupRecord), page.Next)
 }

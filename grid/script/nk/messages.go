@@ -30,18 +30,21 @@ var fieldRules = map[reflect.Type]map[string]fieldRule{
 	reflect.TypeFor[nakama.StorageObjectAck](): {
 		"create_time": {omit: true}, "update_time": {omit: true}},
 	reflect.TypeFor[nakama.LeaderboardRecord](): {"display_name": {omit: true},
-		"username": {optional: true}, "expiry_time": {optional: true}},
-	reflect.TypeFor[nakama.Match](): {
+		"username": {nullable: true}, "expiry_time": {nullable: true}},
+	reflect.TypeFor[nakama.Match](): {"label": {nullable: true},
 		"tick_rate": {optional: true}, "handler_name": {optional: true}},
-	reflect.TypeFor[nakama.Tournament](): {"end_time": {optional: true},
+	reflect.TypeFor[nakama.Tournament](): {"end_time": {nullable: true},
 		"next_reset": {optional: true}, "prev_reset": {optional: true},
-		"sort_order": {format: func(v reflect.Value) any { return fmt.Sprint(v.Int()) }},
+		"sort_order": {format: func(v reflect.Value) any { return sortOrderValue(v.Int()) }},
 		"operator":   {format: func(v reflect.Value) any { return operatorNames[v.Int()-1] }}},
 }
 
 func emptyIfZeroID(v reflect.Value) any {
 	return strings.TrimPrefix(v.String(), "00000000-0000-0000-0000-000000000000")
 }
+
+// sortOrderValue returns a sort order's number, which Lua gets as a string.
+func sortOrderValue(n int64) any { return ByLanguage{fmt.Sprint(n), n} }
 
 var operatorNames = [...]string{leaderboard.Best: "best", leaderboard.Set: "set",
 	leaderboard.Incr: "increment", leaderboard.Decr: "decrement"}
@@ -95,7 +98,10 @@ func scoreRecord(board string, end int64, rules *leaderboard.Rules, r *leaderboa
 
 // partyRecord converts a party for scripts. It adds the fields match_id and maxSize, which are the
 // names that Nakama's Lua runtime uses for party_id and max_size.
-func partyRecord(e *directory.Entry) Record {
+func (c Call) partyRecord(e *directory.Entry) Record {
+	if c.JavaScript {
+		return partyFields(e)
+	}
 	return append(partyFields(e), Field{"match_id", nakama.PartyID(e.ID)}, Field{"maxSize", e.Size})
 }
 
@@ -103,9 +109,13 @@ func listedNotification(n *notification.Notification) Record {
 	return notificationFields(n).camelCase()
 }
 
-func notificationRecord(n *notification.Kept) Record {
-	return append(notificationFields(&n.Notification), Field{"user_id", alias.IDText(n.User)}).
+func (c Call) notificationRecord(n *notification.Kept) Record {
+	r := append(notificationFields(&n.Notification), Field{"user_id", alias.IDText(n.User)}).
 		set("content", JSON(n.Content)).set("sender_id", nilIfZero(alias.IDText(n.Sender)))
+	if c.JavaScript {
+		r = append(r, Field{"sender", alias.IDText(n.Sender)})
+	}
+	return r
 }
 
 func messageRecord(key string, m *chat.Message) Record {
@@ -124,9 +134,9 @@ func messageAck(key string, m *chat.Message, persistent bool) Record {
 // Leaderboard converts a leaderboard's definition to the table that scripts receive. The REST API
 // has no equivalent.
 func Leaderboard(name string, info *leaderboard.InfoReply) Record {
-	order, previous := "1", any(nil)
+	order, previous := int64(1), any(nil)
 	if info.Sort == leaderboard.Ascending {
-		order = "0"
+		order = 0
 	}
 	if info.End != 0 {
 		if start, ok := cron.Prev(info.Schedule, info.End); ok {
@@ -136,7 +146,7 @@ func Leaderboard(name string, info *leaderboard.InfoReply) Record {
 	return Record{{"authoritative", info.Authoritative}, {"id", name},
 		{"metadata", JSON(alias.Object(cmp.Or(info.Metadata, "{}")))},
 		{"next_reset", nilIfZero(info.End)}, {"operator", operatorNames[info.Operator]},
-		{"prev_reset", previous}, {"sort_order", order}}
+		{"prev_reset", previous}, {"sort_order", sortOrderValue(order)}}
 }
 
 // MatchmakerEntries converts a matchmaker ticket to the tables that scripts receive, one per player
@@ -152,7 +162,7 @@ func MatchmakerEntries(e *matchmaker.Entrant) (out []any) {
 			{"session_id", alias.IDText(alias.OfSession(m.Session))},
 			{"user_id", alias.IDText(m.User)}, {"username", m.Username}}
 		out = append(out, Record{{"party_id", partyID}, {"presence", player},
-			{"properties", dictionary(properties)}, {"ticket", e.Ticket.String()}})
+			{"properties", NewDictionary(properties)}, {"ticket", e.Ticket.String()}})
 	}
 	return out
 }

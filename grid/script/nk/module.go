@@ -3,6 +3,7 @@
 //
 // functions.go has one row for each function. Arguments and error messages follow Nakama, and
 // docs/reference/lua.md lists the differences. A language binding implements VM, Frame and Table.
+// A function appears in JavaScript under its camelCase name; javascript.go lists the exceptions.
 //
 // Functions follow three rules:
 //
@@ -52,6 +53,9 @@ type Host struct {
 type Module struct {
 	*Host
 	VM
+	// JavaScript selects the arguments and results of Nakama's JavaScript runtime, where they
+	// differ from Lua's.
+	JavaScript bool
 	// Context returns the context argument of the call in progress, as a script value.
 	Context func() any
 	// Register records a script function, and reports whether it replaced another one.

@@ -25,13 +25,16 @@ func multiUpdate(c Call) {
 		c.rename(failure+": all is done but names", a.User, a.username, a.displayName)
 	}
 	var acks, wallets any
+	if c.JavaScript {
+		acks, wallets = []any{}, []any{}
+	}
 	if len(b.Writes) > 0 {
 		acks = ackList(b.Writes, result.Acks)
 	}
 	if len(b.Wallets) > 0 {
 		wallets = list(c.balances(failure, b.Wallets, result.Wallets), (*balance).record)
 	}
-	c.returnAll(acks, wallets)
+	c.returnFields(Field{"storage_write_acks", acks}, Field{"wallet_update_acks", wallets})
 }
 
 func (c Call) commit(failure string, b *backend.Batch) backend.BatchResult {

@@ -20,7 +20,10 @@ func notificationsList(c Call) {
 		all = append(all, page.Notifications...)
 		r.Cursor, more = page.Next, len(page.Notifications) >= r.Limit
 	}
-	c.returnPage(list(all, listedNotification), r.Cursor)
+	if c.JavaScript && len(all) == 0 {
+		r.Cursor = nil
+	}
+	c.returnPage("notifications", list(all, listedNotification), r.Cursor)
 }
 
 // storedNotifications loads the notifications whose IDs are in the script's first argument. The
@@ -37,7 +40,7 @@ func (c Call) storedNotifications(failure string) (all []notification.Kept) {
 }
 
 func notificationsGet(c Call) {
-	c.Return(list(c.storedNotifications("failed to get notifications"), notificationRecord))
+	c.Return(list(c.storedNotifications("failed to get notifications"), c.notificationRecord))
 }
 
 func notificationsDeleteID(c Call) {

@@ -35,8 +35,15 @@ func (c Call) cursor(n int) []byte {
 }
 
 // returnPage returns a page and the next page's cursor, which is nil after the last page.
-func (c Call) returnPage(page []any, next []byte) {
-	c.returnAll(page, nilIfZero(alias.OfCursor(next)))
+// JavaScript gets an object with the page under the given name.
+func (c Call) returnPage(name string, page []any, next []byte) {
+	c.returnFields(Field{name, page}, Field{"cursor", nullIfZero(alias.OfCursor(next))})
+}
+
+// returnPageOmitEmpty is like returnPage, but in JavaScript the last page's cursor is undefined
+// instead of null.
+func (c Call) returnPageOmitEmpty(name string, page []any, next []byte) {
+	c.returnFields(Field{name, page}, Field{"cursor", nilIfZero(alias.OfCursor(next))})
 }
 
 // collect fetches pages of at most pageSize items until it has the requested number of items or the

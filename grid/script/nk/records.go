@@ -3,6 +3,7 @@ package nk
 import (
 	"cmp"
 	"slices"
+	"strings"
 
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/leaderboard"
@@ -14,6 +15,9 @@ func recordWrite(c Call) {
 	c.expect(r.Score >= 0, 4, "expects score to be >= 0")
 	c.expect(r.Subscore >= 0, 5, "expects subscore to be >= 0")
 	if name := c.OptString(7, ""); name != "" {
+		if c.JavaScript {
+			name = strings.ToLower(name)
+		}
 		r.Override, r.Operator = true, c.operator(7, name)
 	}
 	reply := must(c, "error writing leaderboard record", leaderboard.Write, r)
@@ -27,11 +31,11 @@ func (c Call) writeRequest(board string) *leaderboard.WriteRequest {
 		Subscore: c.score(5), Metadata: c.tableJSON(6)}
 }
 
-// score reads a score from the script's argument n, which may be a number or a numeric string. A
-// missing score is 0.
+// score reads a score from the script's argument n, which in Lua may be a numeric string. A missing
+// score is 0.
 func (c Call) score(n int) int64 {
-	if !c.has(n) {
-		return 0
+	if c.JavaScript || !c.has(n) {
+		return c.OptInt64(n, 0)
 	}
 	return clamp(c.CheckFloat(n))
 }
@@ -68,18 +72,24 @@ func (l *listing) convert(r *leaderboard.Record) Record {
 
 func (l *listing) cursor(position []byte) any {
 	if position == nil {
-		return nil
+		return Null
 	}
 	return alias.OfBoardCursor(l.board, l.end, position)
 }
 
-// returnCursors returns three more values to the script: the next page's cursor, the previous
-// page's cursor and the number of ranked records.
-func (l *listing) returnCursors(c Call, p *leaderboard.PageReply) {
+// returnRecords returns a page's records, the owners' records unless they are nil, the cursors of
+// the next and previous pages, and the number of ranked records.
+func (l *listing) returnRecords(c Call, p *leaderboard.PageReply, owned []any) {
 	if l.unranked {
 		p.Total = 0
 	}
-	c.returnAll(l.cursor(p.Next), l.cursor(p.Previous), p.Total)
+	results := []Field{{"records", list(p.Records, l.convert)}, {"owner_records", owned},
+		{"next_cursor", l.cursor(p.Next)}, {"prev_cursor", l.cursor(p.Previous)},
+		{"rank_count", p.Total}}
+	if owned == nil && !c.JavaScript {
+		results = slices.Delete(results, 1, 2)
+	}
+	c.returnFields(results...)
 }
 
 // page returns up to limit leaderboard records, starting at a pagination cursor.
@@ -120,8 +130,7 @@ func recordsList(c Call) {
 		p.Total, owned = found.Total, append(owned, found.Records...)
 	}
 	slices.SortFunc(owned, func(a, b leaderboard.Record) int { return a.Rank - b.Rank })
-	c.returnAll(list(p.Records, l.convert), list(owned, l.convert))
-	l.returnCursors(c, &p)
+	l.returnRecords(c, &p, list(owned, l.convert))
 }
 
 // cursorFromRank returns the cursor of the page that starts at a rank, or "" for rank 1.
@@ -152,6 +161,5 @@ func recordsAround(c Call) {
 		p, _ = find(c, l.failure, leaderboard.Around, &leaderboard.AroundRequest{
 			Board: l.board, Owner: owner, Limit: limit, Period: l.period, ExtraBehind: true})
 	}
-	c.Return(list(p.Records, l.convert))
-	l.returnCursors(c, &p)
+	l.returnRecords(c, &p, nil)
 }

@@ -30,7 +30,7 @@ func tokenGenerate(c Call) {
 	a := c.account(failure, user)
 	token, expires, err := c.Logins.Token(a, cmp.Or(name, a.Username), vars, c.lenientInt(3))
 	c.check(failure, err)
-	c.returnAll(token, expires)
+	c.returnFields(Field{"token", token}, Field{"exp", expires})
 }
 
 func sessionLogout(c Call) {

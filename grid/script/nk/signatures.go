@@ -40,11 +40,13 @@ func rsaKey[K any](c Call, text string, parse func(der []byte) (K, error)) *rsa.
 }
 
 func rsaHash(c Call) {
-	text := c.input(1, "input string")
+	text := c.data(1, "input string")
 	key := rsaKey(c, c.input(2, "key string"), x509.ParsePKCS1PrivateKey)
 	signature, err := jwt.SigningMethodRS256.Sign(text, key) // SHA-256 with PKCS #1 v1.5
 	c.check("error signing input", err)
-	c.Return(signature)
+	// Nakama returns a string in JavaScript too. Its bytes survive if it is passed on unchanged,
+	// for example to base64Encode.
+	c.ReturnString(string(signature))
 }
 
 func jwtGenerate(c Call) {
@@ -59,7 +61,7 @@ func jwtGenerate(c Call) {
 		c.ArgError(1, "unsupported algo type - only allowed 'HS256', 'RS256'.")
 	}
 	claims, part := c.table(3), base64.RawURLEncoding.EncodeToString
-	c.expect(claims.Table.Len() == 0, 3, "expects claims by their names")
+	c.expect(!claims.IsArray(), 3, "expects claims by their names")
 	text := part([]byte(`{"alg":"`+algorithm+`","typ":"JWT"}`)) + "." +
 		part([]byte(c.encode(claims)))
 	c.spendBytes(len(text))

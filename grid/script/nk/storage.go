@@ -35,7 +35,7 @@ func readObjectID(f fields) storage.ObjectID {
 
 func readObject(f fields) storage.Object {
 	id, v := readObjectID(f), f.table("value")
-	f.c.expect(v.Table.Len() == 0, f.n, // reject a list, which Nakama would silently lose
+	f.c.expect(!v.IsArray(), f.n, // reject a list, which Nakama would silently lose
 		"Value must be a JSON object. Put the list in a field: {items = list}")
 	text := f.c.encode(v)
 	read, write := f.number("permission_read", 1), f.number("permission_write", 1)
@@ -97,18 +97,19 @@ func storageList(c Call) {
 			break
 		}
 	}
-	c.returnPage(out, r.Cursor)
+	c.returnPage("objects", out, r.Cursor)
 }
 
 func storageIndexList(c Call) {
 	r := index.FindRequest{Index: c.CheckString(1), Query: c.OptString(2, ""),
 		Order: c.stringList(4, "field"), Reader: c.optionalID(5, "caller ID")}
 	limit := c.intBetween(3, 100, 1, index.PageObjectsMax, "invalid limit: expects value 1-10000")
-	c.returnPage(collect(limit, limit, c.cursor(6), func(n int, cursor []byte) ([]any, []byte) {
+	all, next := collect(limit, limit, c.cursor(6), func(n int, cursor []byte) ([]any, []byte) {
 		r.Limit, r.Cursor = n, cursor
 		page := must(c, "error in storage index list", index.Find, &r)
 		return c.appendObjects(nil, page.Objects), page.Next
-	}))
+	})
+	c.returnPage("objects", all, next)
 }
 
 func storageDelete(c Call) {

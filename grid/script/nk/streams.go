@@ -119,21 +119,25 @@ func streamGet(c Call) {
 	r := presence.ListRequest{Key: key, After: s.session - 1, Limit: 1}
 	switch all := must(c, "", presence.List, &r).Members; {
 	case len(all) > 0 && all[0].Session == s.session && all[0].User == s.user:
-		c.Return(presenceMeta(&all[0], false))
+		c.Return(c.presenceMeta(&all[0], false))
 	case c.isMember(s, key):
-		c.Return(presenceMeta(new(presence.Member), true))
+		c.Return(c.presenceMeta(new(presence.Member), true))
 	default:
 		c.Return(nil)
 	}
 }
 
-func presenceMeta(m *presence.Member, hidden bool) Record {
+func (c Call) presenceMeta(m *presence.Member, hidden bool) Record {
 	persistent, status := true, m.Status
 	if status == presence.NotKept {
 		persistent, status = false, ""
 	}
-	return Record{{"hidden", hidden}, {"persistence", persistent}, {"status", status},
+	r := Record{{"hidden", hidden}, {"persistence", persistent}, {"status", status},
 		{"username", m.Username}}
+	if c.JavaScript {
+		r = append(r, Field{"reason", 0})
+	}
+	return r
 }
 
 // streamList returns a stream's visible members. The grid never lists hidden ones.
@@ -144,9 +148,13 @@ func streamList(c Call) {
 		c.eachVisible(func(m *presence.Member) {
 			// Convert each member right away, so that the script's resource limits are checked
 			// between pages.
-			v, _ := c.Convert(append(presenceMeta(m, false), Field{"user_id", alias.IDText(m.User)},
+			r := append(c.presenceMeta(m, false), Field{"user_id", alias.IDText(m.User)},
 				Field{"session_id", alias.IDText(alias.OfSession(m.Session))},
-				Field{"node", match.Node}))
+				Field{"node", match.Node})
+			if c.JavaScript {
+				r = append(r, Field{"node_id", match.Node})
+			}
+			v, _ := c.Convert(r)
 			out = append(out, v.Native)
 		})
 	}

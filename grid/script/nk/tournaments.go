@@ -24,7 +24,7 @@ func (c Call) findTournament(name string) (tournament.Tournament, bool) {
 func tournamentCreate(c Call) {
 	r := leaderboard.CreateRequest{Board: c.tournamentID(), Authoritative: c.OptBool(2, true),
 		Sort: c.sortOrder(3), Operator: c.operator(4, c.OptString(4, "best")),
-		Schedule: c.OptString(6, ""), Metadata: c.tableJSON(7), Unranked: !c.OptBool(16, false),
+		Schedule: c.schedule(6), Metadata: c.tableJSON(7), Unranked: !c.OptBool(16, false),
 		Tournament: &leaderboard.Rules{Duration: c.OptInt64(5, 0), Title: c.OptString(8, ""),
 			Description: c.OptString(9, ""), Category: c.OptInt(10, 0), Start: c.OptInt64(11, 0),
 			End: c.OptInt64(12, 0), MaxSize: c.OptInt(13, 0), MaxAttempts: c.OptInt(14, 0),
@@ -61,7 +61,7 @@ func tournamentList(c Call) {
 		r.EndsBy = tournament.NoEnd
 	}
 	page := must(c, "error listing tournaments", tournament.List, &r)
-	c.returnPage(list(page.Tournaments, Tournament), page.Next)
+	c.returnPage("tournaments", list(page.Tournaments, Tournament), page.Next)
 }
 
 // tournamentsGet returns the listed tournaments that exist, without duplicates.

@@ -73,7 +73,7 @@ func turnGet(c Call) {
 func turnList(c Call) {
 	page := mustWithCode(c, turn.List,
 		&turn.ListRequest{User: c.id(1, "user_id"), Limit: c.OptInt(2, 0), Cursor: c.cursor(3)})
-	c.returnPage(list(page.Matches, viewRecord), page.Next)
+	c.returnPage("matches", list(page.Matches, viewRecord), page.Next)
 }
 
 // UserIDs converts IDs to a list of strings.

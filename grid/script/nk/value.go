@@ -43,6 +43,18 @@ func (v Value) Text() string {
 	return v.Native.String()
 }
 
+// Bytes returns the content of a JavaScript ArrayBuffer or Uint8Array, without copying it. It
+// returns false for any other value.
+func (v Value) Bytes() ([]byte, bool) {
+	if b, ok := v.Native.(interface{ Bytes() []byte }); ok {
+		return b.Bytes(), true
+	}
+	return nil, false
+}
+
+// IsArray reports whether the value is an array. An empty Lua table is not an array.
+func (v Value) IsArray() bool { return v.Kind == KindTable && v.Table.IsArray() }
+
 // entries iterates over a table in the script's order. A nil value has no entries.
 func (v Value) entries(yield func(key, v Value) bool) {
 	if v.Kind != KindTable {
@@ -66,8 +78,8 @@ type Field struct {
 	Value any
 }
 
-// Record is an object whose field names are defined by the API, spelled as in Lua. A binding for
-// another language may adapt the names. Scripts iterate over the fields in slice order.
+// Record is an object whose field names are defined by the API, spelled as in Lua. JavaScript gets
+// the names in camelCase. A nil field is left out. Scripts iterate over the fields in slice order.
 type Record []Field
 
 // Dictionary is an object whose keys are game data, which a binding must not rename.
@@ -77,8 +89,15 @@ type Dictionary []Field
 // empty object.
 type JSON string
 
-// dictionary converts a map to a Dictionary that is sorted by key.
-func dictionary[V any](m map[string]V) Dictionary {
+// ByLanguage is a value that differs between the languages.
+type ByLanguage struct{ Lua, JavaScript any }
+
+// Null is the value of a Record field that is null in JavaScript, instead of being left out. Lua
+// gets nil.
+var Null any = ByLanguage{}
+
+// NewDictionary converts a map to a Dictionary that is sorted by key.
+func NewDictionary[V any](m map[string]V) Dictionary {
 	d := make(Dictionary, 0, len(m))
 	for name, v := range m {
 		d = append(d, Field{name, v})
@@ -102,6 +121,14 @@ func list[T any](items []T, convert func(*T) Record) []any {
 func nilIfZero[T comparable](v T) any {
 	if v == *new(T) {
 		return nil
+	}
+	return v
+}
+
+// nullIfZero returns Null for the zero value, and otherwise v.
+func nullIfZero[T comparable](v T) any {
+	if v == *new(T) {
+		return Null
 	}
 	return v
 }

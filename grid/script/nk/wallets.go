@@ -18,7 +18,12 @@ import (
 func walletUpdate(c Call) {
 	b := c.changeWallets([]wallet.Change{
 		{User: c.id(1, "user_id"), Amounts: c.amounts(2, c.table(2)), Metadata: c.metadata(3)}})[0]
-	c.returnAll(dictionary(b.updated), dictionary(b.previous))
+	if c.JavaScript {
+		c.Return(b.record())
+		return
+	}
+	c.Return(NewDictionary(b.updated))
+	c.Return(NewDictionary(b.previous))
 }
 
 func walletsUpdate(c Call) {
@@ -28,9 +33,11 @@ func walletsUpdate(c Call) {
 
 func (c Call) amounts(n int, changeset Value) wallet.Amounts {
 	all := make(wallet.Amounts)
-	for currency, v := range changeset.entries {
+	for currency, v := range c.object(n, changeset).entries {
 		c.expect(v.Kind == KindNumber && v.Number == math.Trunc(v.Number), n,
 			"expects changeset values to be whole numbers")
+		c.expect(!c.JavaScript || math.Abs(v.Number) < 1<<63, n,
+			"expects changeset values to fit in 64 bits")
 		all[currency.Native.String()] = clamp(v.Number)
 	}
 	return all
@@ -49,7 +56,7 @@ type balance struct {
 }
 
 func (b *balance) record() Record {
-	return Record{{"previous", dictionary(b.previous)}, {"updated", dictionary(b.updated)},
+	return Record{{"previous", NewDictionary(b.previous)}, {"updated", NewDictionary(b.updated)},
 		{"user_id", b.user.String()}}
 }
 
@@ -93,13 +100,14 @@ func (c Call) balances(
 	return all
 }
 
-// ledgerList returns a wallet's changes, newest first. After the last page the cursor is "".
+// ledgerList returns a wallet's changes, newest first. After the last page Lua's cursor is "".
 func ledgerList(c Call) {
 	r := wallet.LedgerRequest{User: c.id(1, "user_id"), Cursor: c.cursor(3),
 		Limit: c.intBetween(2, 100, 0, wallet.PageEntriesMax, "expects limit to be 0-100")}
 	page := must(c, "failed to retrieve user wallet ledger", wallet.Ledger, &r)
-	c.Return(list(page.Entries, func(e *wallet.Entry) Record { return ledgerRecord(r.User, e) }))
-	c.ReturnString(alias.OfCursor(page.Next))
+	all := list(page.Entries, func(e *wallet.Entry) Record { return ledgerRecord(r.User, e) })
+	next := alias.OfCursor(page.Next)
+	c.returnFields(Field{"items", all}, Field{"cursor", ByLanguage{next, nilIfZero(next)}})
 }
 
 // ledgerUpdate replaces a ledger entry's metadata and returns the entry.
@@ -120,7 +128,7 @@ func ledgerID(user grid.ID, number uint64) string {
 }
 
 func ledgerRecord(user grid.ID, e *wallet.Entry) Record {
-	return Record{{"changeset", dictionary(e.Amounts)}, {"create_time", seconds(e.Time)},
+	return Record{{"changeset", NewDictionary(e.Amounts)}, {"create_time", seconds(e.Time)},
 		{"id", ledgerID(user, e.Number)}, {"metadata", JSON(e.Metadata)},
 		{"update_time", seconds(e.Time)}, {"user_id", user.String()}}
 }

@@ -1,0 +1,182 @@
+package nk
+
+import (
+	"bytes"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"math"
+	"reflect"
+	"slices"
+	"strconv"
+	"time"
+
+	"github.com/dop251/goja"
+
+	"github.com/thronggrid/throng/grid/core/jsontext"
+	"github.com/thronggrid/throng/grid/script/nk"
+)
+
+// depthMax is how deeply objects and arrays may be nested in a value that is converted to or from
+// JSON. It also ends the conversion of a value that contains itself.
+const depthMax = 100
+
+// DecodeJSON implements nk.VM.
+func (vm *VM) DecodeJSON(text string) (nk.Value, error) {
+	return vm.wrapResult(vm.parseJSON([]byte(text)))
+}
+
+// parseJSON avoids JSON.parse, which a script can replace.
+func (vm *VM) parseJSON(text []byte) (goja.Value, error) {
+	if !json.Valid(text) {
+		return nil, json.Unmarshal(text, new(struct{})) // describes the syntax error
+	}
+	return vm.decode(bytes.TrimSpace(text), 0)
+}
+
+// decode converts one valid JSON value.
+func (vm *VM) decode(text []byte, depth int) (goja.Value, error) {
+	vm.Spend(1 + len(text)/16)
+	switch text[0] {
+	case '{', '[':
+		if depth == depthMax {
+			return nil, fmt.Errorf("the value is nested more than %d levels deep", depthMax)
+		}
+		return vm.decodeMembers(text, depth+1)
+	case '"':
+		s, err := jsontext.Text(text)
+		return vm.rt.ToValue(s), err
+	case 'n':
+		return goja.Null(), nil
+	case 't', 'f':
+		return vm.rt.ToValue(text[0] == 't'), nil
+	}
+	n, _ := strconv.ParseFloat(string(text), 64) // too large a number becomes Infinity
+	return vm.rt.ToValue(n), nil
+}
+
+func (vm *VM) decodeMembers(text []byte, depth int) (goja.Value, error) {
+	var members []any // for an object, names and values alternate
+	for item, rest := jsontext.Next(text[1:]); item != nil; item, rest = jsontext.Next(rest) {
+		v, err := vm.decode(item, depth)
+		if err != nil {
+			return nil, err
+		}
+		members = append(members, v)
+	}
+	if text[0] == '[' {
+		return vm.rt.NewArray(members...), nil
+	}
+	o := vm.rt.NewObject()
+	for pair := range slices.Chunk(members, 2) {
+		define(o, pair[0].(goja.Value).String(), pair[1].(goja.Value))
+	}
+	return o, nil
+}
+
+// EncodeJSON implements nk.VM. It follows Nakama rather than JSON.stringify: keys are sorted,
+// undefined becomes null, a Set becomes a list, a Map becomes a list of pairs, and toJSON methods
+// are not called. A function is always an error.
+func (vm *VM) EncodeJSON(v nk.Value, limit int, _ bool) ([]byte, error) {
+	e := encoder{vm: vm, limit: limit}
+	e.value(v, 0)
+	return e.out, e.err
+}
+
+// encoder writes JSON until the first error.
+type encoder struct {
+	vm    *VM
+	limit int
+	out   []byte
+	err   error
+}
+
+func (e *encoder) write(text string) {
+	e.vm.Spend(1 + len(text)/16)
+	if e.err == nil && len(e.out)+len(text) > e.limit {
+		e.err = fmt.Errorf("the value has more than %d bytes as JSON", e.limit)
+	}
+	if e.err == nil {
+		e.out = append(e.out, text...)
+	}
+}
+
+// marshal writes a Go value whose JSON has at least the given size.
+func (e *encoder) marshal(v any, size int) {
+	if size > e.limit {
+		e.err = fmt.Errorf("the value has more than %d bytes as JSON", e.limit)
+	} else if text, err := json.Marshal(v); err != nil {
+		e.err = err
+	} else {
+		e.write(string(text))
+	}
+}
+
+func (e *encoder) value(v nk.Value, depth int) {
+	native := Unwrap(v)
+	switch o, isObject := native.(*goja.Object); {
+	case e.err != nil:
+	case v.Kind == nk.KindString:
+		text := v.Text()
+		e.marshal(text, len(text))
+	case math.IsNaN(v.Number) || math.IsInf(v.Number, 0):
+		e.err = fmt.Errorf("JSON cannot hold the number %s", native)
+	case v.Kind <= nk.KindNumber || goja.IsBigInt(native):
+		e.write(native.String())
+	case v.Kind == nk.KindFunction || !isObject:
+		e.err = errors.New("JSON cannot hold a function or a symbol")
+	case depth == depthMax:
+		e.err = fmt.Errorf("the value contains itself or is more than %d levels deep", depthMax)
+	case v.Kind == nk.KindTable && !v.IsArray():
+		e.object(o, depth+1)
+	case o.ExportType() == dateType:
+		if at, valid := o.Export().(time.Time); valid {
+			e.marshal(at.UTC(), 0)
+		} else {
+			e.write("null")
+		}
+	case o.ExportType() == bytesType:
+		data, _ := v.Bytes()
+		e.marshal(data, len(data))
+	case v.IsArray() || o.ExportType().Kind() == reflect.Slice:
+		e.list(o, depth+1)
+	default:
+		e.err = errors.New("JSON cannot hold a Proxy, ArrayBuffer, RegExp or similar object")
+	}
+}
+
+func (e *encoder) object(o *goja.Object, depth int) {
+	names := o.Keys()
+	e.vm.Spend(len(names))
+	slices.Sort(names)
+	e.write("{")
+	for i := 0; i < len(names) && e.err == nil; i++ {
+		if i > 0 {
+			e.write(",")
+		}
+		e.marshal(names[i], len(names[i]))
+		e.write(":")
+		e.value(e.vm.Wrap(o.Get(names[i])), depth)
+	}
+	e.write("}")
+}
+
+// list writes an array, a typed array, a Set or a Map.
+func (e *encoder) list(o *goja.Object, depth int) {
+	separator := ""
+	element := func(v goja.Value) bool {
+		e.write(separator)
+		e.value(e.vm.Wrap(v), depth)
+		separator = ","
+		return e.err == nil
+	}
+	e.write("[")
+	if t := (table{e.vm, o}); !t.IsArray() {
+		e.vm.rt.ForOf(o, element)
+	} else {
+		for i, n := 0, t.Len(); i < n && element(o.GetIdx(int64(i))); {
+			i++
+		}
+	}
+	e.write("]")
+}
