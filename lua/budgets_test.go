@@ -9,19 +9,19 @@ import (
 	"github.com/thronggrid/throng/grid/core/budget"
 	"github.com/thronggrid/throng/grid/core/clock"
 	"github.com/thronggrid/throng/grid/fault"
+	"github.com/thronggrid/throng/grid/script"
 	"github.com/thronggrid/throng/grid/storage"
-	"github.com/thronggrid/throng/lua"
 )
 
 // exhausted returns an option under which the named budgets refuse every call.
-func exhausted(t *testing.T, names ...string) func(*lua.Options) {
+func exhausted(t *testing.T, names ...string) func(*script.Options) {
 	set := budget.NewSet(clock.Real())
 	for _, name := range names {
 		if _, err := set.Get(budget.Options{Name: name, Running: 1}).Enter(t.Context()); err != nil {
 			t.Fatal(err)
 		}
 	}
-	return func(o *lua.Options) { o.Budgets, o.Web.Hosts = set, []string{"127.0.0.1"} }
+	return func(o *script.Options) { o.Budgets, o.Web.Hosts = set, []string{"127.0.0.1"} }
 }
 
 func TestRefusalIsRetryableOnlyWithoutSideEffects(t *testing.T) {

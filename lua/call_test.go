@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/thronggrid/throng/grid"
-	"github.com/thronggrid/throng/lua"
+	"github.com/thronggrid/throng/grid/script"
 	"github.com/thronggrid/throng/lua/luatest"
 )
 
@@ -21,7 +21,7 @@ func TestProbation(t *testing.T) {
 			local function count(_, n) for i = 1, tonumber(n) do end return "done" end
 			nk.register_rpc(count, "count")
 			nk.register_rpc(function(...) return count(...) end, "other")`},
-			func(o *lua.Options) { o.Limits.Steps = 500_000 })
+			func(o *script.Options) { o.Limits.Steps = 500_000 })
 		call := func(name, steps, want string, late bool) {
 			t.Helper()
 			began := time.Now()

@@ -1,71 +1,20 @@
 package lua
 
 import (
-	"context"
 	"fmt"
 
 	glua "github.com/yuin/gopher-lua"
 
-	"github.com/thronggrid/throng/grid"
-	"github.com/thronggrid/throng/grid/core/budget"
-	"github.com/thronggrid/throng/grid/core/call"
-	"github.com/thronggrid/throng/grid/core/slot"
 	"github.com/thronggrid/throng/grid/script/hook"
 	"github.com/thronggrid/throng/grid/script/nk"
 )
 
-// Hooks returns the registered request hooks. Call it after Start. It fails if a hook names an
-// unknown request.
-func (r *Runtime) Hooks() (call.Hooks, error) {
-	all := make(map[string]hook.Script)
-	for k, h := range r.handlers {
-		s := all[k.Name]
-		switch k.Mode {
-		case nk.Before:
-			s.Before = r.before(k)
-		case nk.After:
-			s.After = r.after(k)
-			s.CheckAfter = func(c *grid.Caller) error {
-				return h.budget.Check(budget.Owner(c.User, c.Peer))
-			}
-		default:
-			continue
-		}
-		all[k.Name] = s
+// Tree implements script.VM.
+func (vm) Tree(v nk.Value) (any, error) {
+	if v.Kind == nk.KindNil {
+		return nil, nil
 	}
-	return hook.Join(all, slot.Ops(new(grid.Services)), r.options.Log)
-}
-
-// before wraps the registered Lua function k as a hook that runs before a request. The function can
-// modify the request, or reject it by returning nil.
-func (r *Runtime) before(k nk.Key) func(context.Context, *grid.Caller, any) (any, error) {
-	return func(ctx context.Context, by *grid.Caller, request any) (returned any, err error) {
-		ctx = onBehalfOf(ctx, by)
-		err = r.call(ctx, k, func(s *invocation) error {
-			all, err := s.run(ctx, 1,
-				s.contextOf(by, nk.Before, ""), hookToLua(s.LState, request))
-			if err != nil {
-				return r.Fail("before "+k.Name, err)
-			}
-			returned, err = hookFromLua(all[0], 0, new(hook.ValuesMax))
-			return err
-		})
-		return returned, err
-	}
-}
-
-// after wraps the registered Lua function k as a hook that runs after a request. The function
-// receives the reply and the request.
-func (r *Runtime) after(k nk.Key) func(context.Context, *grid.Caller, any, any) error {
-	return func(ctx context.Context, by *grid.Caller, reply, request any) error {
-		ctx = onBehalfOf(ctx, by)
-		budget.MarkChanged(ctx) // the request has been served
-		return r.call(ctx, k, func(s *invocation) error {
-			_, err := s.run(ctx, 0, s.contextOf(by, nk.After, ""),
-				hookToLua(s.LState, reply), hookToLua(s.LState, request))
-			return err
-		})
-	}
+	return hookFromLua(v.Native.(glua.LValue), 0, new(hook.ValuesMax))
 }
 
 var errHookTable = fmt.Errorf("a table has more than %d values, or is nested deeper than %d",

@@ -7,15 +7,13 @@ import (
 
 	glua "github.com/yuin/gopher-lua"
 
-	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/index"
+	"github.com/thronggrid/throng/grid/script"
 	"github.com/thronggrid/throng/grid/script/nk"
 	"github.com/thronggrid/throng/lua/sandbox"
 )
 
 const (
-	// A module's top-level code gets loadFactor times the limits of a normal call.
-	loadFactor = 8
 	// Module variables may grow by at most variablesFactor times the memory limit of one call.
 	variablesFactor = 8
 	// idleStatesMax is how many Lua states are kept for reuse. If none is idle, a call creates a
@@ -37,13 +35,10 @@ type instance struct {
 }
 
 // load runs the top-level code of all modules.
-func (r *Runtime) load() (*instance, error) {
-	limits := r.options.Limits
-	limits.Time *= loadFactor
-	limits.Steps *= loadFactor
-	limits.Bytes *= loadFactor
+func (r *interpreter) load() (*instance, error) {
+	limits := r.LoadLimits()
 	s := r.newEnvironment(false)
-	once := &runOnce{state: s, log: r.options.Log}
+	once := &runOnce{state: s, log: r.Host.Log}
 	s.module.RunOnce = func(fn nk.Value) {
 		once.run(s.G.CurrentThread, fn.Native.(*glua.LFunction))
 	}
@@ -51,11 +46,11 @@ func (r *Runtime) load() (*instance, error) {
 	for _, name := range r.modules.names {
 		_, err := s.Run(context.Background(), limits, require, 0, glua.LString(name))
 		if err != nil {
-			return nil, fmt.Errorf("module %s: %w", name, r.modules.Explain(err))
+			return nil, fmt.Errorf("module %s: %w", name, script.Explain(r.modules.errorOf(err)))
 		}
 	}
 	if _, err := s.Run(context.Background(), limits, s.NewFunction(once.retry), 0); err != nil {
-		return nil, r.modules.Explain(err)
+		return nil, script.Explain(r.modules.errorOf(err))
 	}
 	for k := range r.handlers {
 		if s.functions[k] == nil {
@@ -63,14 +58,12 @@ func (r *Runtime) load() (*instance, error) {
 		}
 	}
 	return &instance{environment: s.environment, schedules: s.module.Schedules,
-		indexes: s.module.Indexes, shared: s.Share(variablesFactor * r.options.Limits.Bytes)}, nil
+		indexes: s.module.Indexes, shared: s.Share(variablesFactor * r.Limits.Bytes)}, nil
 }
-
-var errModules = fault.New(fault.Internal, "the server's modules failed: see the server log")
 
 // current returns the loaded modules for a new call. If their variables exceed the memory limit, it
 // reloads the modules first, because nothing else could free that memory.
-func (r *Runtime) current() (*instance, error) {
+func (r *interpreter) current() (*instance, error) {
 	in := r.instance.Load()
 	if !in.shared.Full() || !r.restarting.TryLock() {
 		return in, nil
@@ -79,12 +72,12 @@ func (r *Runtime) current() (*instance, error) {
 	if now := r.instance.Load(); now != in {
 		return now, nil
 	}
-	r.options.Log.Error("the modules' variables hold too much memory; restarting the modules, "+
-		"which resets them", "limit_bytes", variablesFactor*r.options.Limits.Bytes)
+	r.Host.Log.Error("the modules' variables hold too much memory; restarting the modules, "+
+		"which resets them", "limit_bytes", variablesFactor*r.Limits.Bytes)
 	in, err := r.load()
 	if err != nil {
-		r.options.Log.Error("the modules failed to restart", "error", err)
-		return nil, errModules
+		r.Host.Log.Error("the modules failed to restart", "error", err)
+		return nil, script.ErrModules
 	}
 	r.instance.Store(in)
 	return in, nil
@@ -108,6 +101,7 @@ func (in *instance) take() *state {
 
 // put returns a Lua state to the pool after a call.
 func (in *instance) put(s *state) {
+	clear(s.results[:cap(s.results)])
 	in.mu.Lock()
 	defer in.mu.Unlock()
 	in.busy--

@@ -12,15 +12,16 @@ import (
 
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/fault"
-	"github.com/thronggrid/throng/lua"
+	"github.com/thronggrid/throng/grid/script"
+	"github.com/thronggrid/throng/grid/script/scripttest"
 	"github.com/thronggrid/throng/lua/luatest"
 )
 
 // startLogged runs source as a module, with the variable nk predefined. It also returns the runtime's log output.
-func startLogged(t *testing.T, source string, change ...func(*lua.Options)) (*luatest.World, *strings.Builder) {
+func startLogged(t *testing.T, source string, change ...func(*script.Options)) (*scripttest.World, *strings.Builder) {
 	log := new(strings.Builder)
 	return luatest.New(t, map[string]string{"shop.lua": `local nk = require("nakama") ` + source},
-		append(change, func(o *lua.Options) {
+		append(change, func(o *script.Options) {
 			o.Log, o.Limits.Time = slog.New(slog.NewTextHandler(log, nil)), 5*time.Minute
 		})...), log
 }
@@ -34,7 +35,7 @@ func TestModulesRunOnceAndShareVariables(t *testing.T) {
 			return tostring(stats.visits)
 		end, "visit")
 		nk.register_rpc(function() while true do end end, "spin")`,
-		func(o *lua.Options) { o.Limits.Steps = 200_000 })
+		func(o *script.Options) { o.Limits.Steps = 200_000 })
 	var all sync.WaitGroup
 	for range 200 {
 		all.Go(func() { w.Call("visit", "") })
@@ -59,8 +60,8 @@ func TestSlowFunctionDelaysOnlyItsCallers(t *testing.T) {
 	w, _ := startLogged(t, `local begun = 0
 		nk.register_rpc(function(_, url) begun = begun + 1 nk.http_request(url, "GET", {}, nil, 3e5) end, "buy")
 		nk.register_rpc(function() return tostring(begun) end, "begun")`,
-		func(o *lua.Options) { o.Web.Hosts = []string{"127.0.0.1"} })
-	for range lua.CallsMax {
+		func(o *script.Options) { o.Web.Hosts = []string{"127.0.0.1"} })
+	for range script.CallsMax {
 		arrived.Add(1)
 		all.Go(func() { w.Call("buy", shop.URL) })
 		arrived.Wait()
@@ -68,7 +69,7 @@ func TestSlowFunctionDelaysOnlyItsCallers(t *testing.T) {
 	if _, err := w.Runtime.Call(t.Context(), &grid.Caller{}, "buy", "", ""); fault.CodeOf(err) != fault.Unavailable {
 		t.Errorf("a call over the limit: %v", err)
 	}
-	if got := w.Call("begun", ""); got != fmt.Sprint(lua.CallsMax) {
+	if got := w.Call("begun", ""); got != fmt.Sprint(script.CallsMax) {
 		t.Errorf("%s calls have begun", got)
 	}
 	close(answer)
@@ -78,7 +79,7 @@ func TestSlowFunctionDelaysOnlyItsCallers(t *testing.T) {
 func TestLeakingModulesAreRestarted(t *testing.T) {
 	w, log := startLogged(t, `local kept = {}
 		nk.register_rpc(function() kept[#kept + 1] = ("x"):rep(1e5) return tostring(#kept) end, "leak")`,
-		func(o *lua.Options) { o.Limits.Bytes = 1 << 20 })
+		func(o *script.Options) { o.Limits.Bytes = 1 << 20 })
 	calls := 1
 	for calls < 200 && w.Call("leak", "") == fmt.Sprint(calls) {
 		calls++

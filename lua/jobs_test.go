@@ -12,9 +12,10 @@ import (
 	"github.com/thronggrid/throng/grid/core/clock"
 	"github.com/thronggrid/throng/grid/core/slot/slottest"
 	"github.com/thronggrid/throng/grid/fault"
+	"github.com/thronggrid/throng/grid/script"
 	"github.com/thronggrid/throng/grid/script/job"
 	"github.com/thronggrid/throng/grid/script/module"
-	"github.com/thronggrid/throng/lua"
+	"github.com/thronggrid/throng/lua/luatest"
 )
 
 // deaf is a client that simulates a lost reply to a job's first write. Retries and later writes get their replies.
@@ -37,7 +38,7 @@ func (d *deaf) CallNumbered(
 // TestLargeWriteOfAJob drops the reply to a job's write. Replies are normally stored so that a retry can return them,
 // but this reply is too large to store. The job must still continue.
 func TestLargeWriteOfAJob(t *testing.T) {
-	modules, err := lua.Read(fstest.MapFS{"pay.lua": {Data: []byte(`local nk = require("nakama")
+	modules, err := luatest.Read(fstest.MapFS{"pay.lua": {Data: []byte(`local nk = require("nakama")
 		local function user(i) return ("00000000-0000-4000-8000-%012d"):format(i) end
 		local coins = ("c"):rep(30)
 		nk.register_cron(function()
@@ -52,8 +53,8 @@ func TestLargeWriteOfAJob(t *testing.T) {
 	}
 	shards := slottest.New()
 	calls := &deaf{Client: shards.Client()}
-	r := lua.NewEngine(lua.Options{Log: slog.New(slog.DiscardHandler)}).New(modules)
-	if err := r.Start(lua.Node{Calls: calls}); err != nil {
+	r := script.NewEngine(script.Options{Log: slog.New(slog.DiscardHandler)}).New(modules)
+	if err := r.Start(script.Node{Calls: calls}); err != nil {
 		t.Fatal(err)
 	}
 	version, err := module.Client{Calls: calls}.Publish(t.Context(), 0, nil, r.Plan())

@@ -3,10 +3,8 @@ package lua
 import (
 	"cmp"
 	"context"
-	"fmt"
 	"maps"
 	"strings"
-	"time"
 
 	glua "github.com/yuin/gopher-lua"
 
@@ -14,6 +12,7 @@ import (
 	"github.com/thronggrid/throng/grid/authoritative"
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/match"
+	"github.com/thronggrid/throng/grid/script"
 	"github.com/thronggrid/throng/lua/internal/value"
 	binding "github.com/thronggrid/throng/lua/nk"
 	"github.com/thronggrid/throng/lua/sandbox"
@@ -41,18 +40,14 @@ type matchHandler struct {
 	senders map[grid.SessionID]*glua.LTable
 }
 
-// HasModule reports whether the named module exists.
-func (r *Runtime) HasModule(name string) bool { return r.modules.programs[name] != nil }
+// HasMatch reports whether the named module exists.
+func (r *interpreter) HasMatch(name string) bool { return r.modules.programs[name] != nil }
 
-// OpenMatch loads a match module into a new Lua state, and returns its handler. It can be used as
-// an authoritative.Open function.
-func (r *Runtime) OpenMatch(
+// OpenMatch loads a match module into a new Lua state, and returns its handler.
+func (r *interpreter) OpenMatch(
 	module string, id grid.ID, d authoritative.Dispatcher,
 ) (authoritative.Handler, error) {
-	if !r.HasModule(module) {
-		return nil, fault.New(fault.NotFound, "there is no module %q", module)
-	}
-	h := &matchHandler{state: r.newEnvironment(true), limits: r.options.Limits,
+	h := &matchHandler{state: r.newEnvironment(true), limits: r.Limits,
 		id: id, name: module, senders: make(map[grid.SessionID]*glua.LTable)}
 	h.OwnLane()
 	libraries := h.roots()
@@ -112,8 +107,8 @@ func (h *matchHandler) keep(state glua.LValue) {
 }
 
 func (h *matchHandler) contextFor(c *grid.Caller) *glua.LTable {
-	h.origin = origin{caller: &grid.Caller{Server: true}, mode: "match"}
-	t := h.contextWith(nil, origin{caller: c, mode: "match"})
+	h.origin = script.Origin{Caller: &grid.Caller{Server: true}, Mode: "match"}
+	t := h.contextWith(nil, script.Origin{Caller: c, Mode: "match"})
 	t.RawSetString("match_id", glua.LString(match.Name(h.id)))
 	t.RawSetString("match_node", glua.LString(match.Node))
 	return t
@@ -121,12 +116,11 @@ func (h *matchHandler) contextFor(c *grid.Caller) *glua.LTable {
 
 // wrong returns the error for a module that violates the match handler API.
 func (h *matchHandler) wrong(format string, args ...any) error {
-	return fault.New(fault.FailedPrecondition, "module %s: %s", h.name,
-		fmt.Sprintf(format, args...))
+	return script.MatchError(h.name, format, args...)
 }
 
 func (h *matchHandler) failed(in string, err error) error {
-	return h.wrong("%s: %v", in, newScriptError(err, nil))
+	return h.wrong("%s: %v", in, h.interpreter.modules.errorOf(err))
 }
 
 // call runs a match callback with the context, dispatcher, tick, state and any extra arguments. It
@@ -165,31 +159,24 @@ func (h *matchHandler) Init(params []byte) (s authoritative.Settings, err error)
 	}
 	rate, _ := all[1].(glua.LNumber)
 	label, isText := all[2].(glua.LString)
-	every := h.functions.RawGetString("checkpoint_seconds")
-	seconds, _ := every.(glua.LNumber)
-	switch h.keep(all[0]); {
-	case h.kept == glua.LNil || !isText:
+	if h.keep(all[0]); h.kept == glua.LNil || !isText {
 		return s, h.wrong("match_init must return a state, a tick rate and a label, a string")
-	case !(rate >= 1 && rate <= authoritative.RateMax):
-		return s, h.wrong("match_init returned invalid tick rate, must be between 1 and %d",
-			authoritative.RateMax)
-	case every != glua.LNil && !(seconds >= 0.1 && seconds <= 3600):
-		return s, h.wrong("checkpoint_seconds must be a number from 0.1 to 3600")
 	}
-	s = authoritative.Settings{Rate: int(rate), Label: string(label),
-		Checkpoint: time.Duration(float64(seconds) * float64(time.Second))}
+	if s, err = script.MatchSettings("match_init", float64(rate), string(label)); err == nil {
+		every := binding.Wrap(h.functions.RawGetString("checkpoint_seconds"))
+		s.Checkpoint, err = script.CheckpointInterval("checkpoint_seconds", every)
+	}
+	if err != nil {
+		return s, h.wrong("%v", err)
+	}
 	h.settle(s)
 	return s, nil
 }
 
-// matchSteps is how many instructions a match may run per second before it must regularly yield the
-// CPU (see sandbox/lane.go). This rate uses about half a core.
-const matchSteps = 6_000_000
-
 // settle stores the match's label and tick rate in its context table. It also derives from the tick
 // rate how many instructions a callback may run before it yields the CPU.
 func (h *matchHandler) settle(s authoritative.Settings) {
-	h.limits.Quick = matchSteps / s.Rate
+	h.limits = script.MatchLimits(h.limits, s.Rate)
 	h.context.RawSetString("match_label", glua.LString(s.Label))
 	h.context.RawSetString("match_tick_rate", glua.LNumber(s.Rate))
 }
@@ -224,8 +211,7 @@ func (h *matchHandler) Restore(tick int64, s authoritative.Settings, saved []byt
 func (h *matchHandler) JoinAttempt(
 	tick int64, who *authoritative.Applicant,
 ) (accepted bool, why string, err error) {
-	of := h.contextFor(&grid.Caller{User: who.User, Names: grid.Names{Username: who.Username},
-		Peer: &who.Peer, Address: grid.Address{Session: who.Session}})
+	of := h.contextFor(script.ApplicantCaller(who))
 	for _, name := range [...]string{"match_label", "match_tick_rate"} {
 		of.RawSetString(name, h.context.RawGetString(name))
 	}

@@ -8,18 +8,12 @@ import (
 	"github.com/thronggrid/throng/grid/authoritative"
 	"github.com/thronggrid/throng/grid/match"
 	"github.com/thronggrid/throng/grid/nakama/alias"
+	"github.com/thronggrid/throng/grid/script"
 	"github.com/thronggrid/throng/grid/script/nk"
 	binding "github.com/thronggrid/throng/lua/nk"
 )
 
 // Match callbacks run on every tick, so their arguments are built directly as Lua tables.
-
-// Nakama's numbers for the reason field of a presence.
-const (
-	reasonJoin       = 1
-	reasonLeave      = 3
-	reasonDisconnect = 4
-)
 
 func (h *matchHandler) newDispatcher() *glua.LTable {
 	t := h.CreateTable(0, len(nk.DispatcherFunctions))
@@ -45,7 +39,7 @@ func (h *matchHandler) presence(p authoritative.Player, reason int) *glua.LTable
 func (h *matchHandler) joins(players []authoritative.Player) *glua.LTable {
 	t := h.CreateTable(len(players), 0)
 	for _, p := range players {
-		t.Append(h.presence(p, reasonJoin))
+		t.Append(h.presence(p, script.ReasonJoin))
 	}
 	return t
 }
@@ -53,11 +47,7 @@ func (h *matchHandler) joins(players []authoritative.Player) *glua.LTable {
 func (h *matchHandler) leaves(players []authoritative.Leaver) *glua.LTable {
 	t := h.CreateTable(len(players), 0)
 	for _, p := range players {
-		reason := reasonLeave
-		if p.Disconnected {
-			reason = reasonDisconnect
-		}
-		t.Append(h.presence(p.Player, reason))
+		t.Append(h.presence(p.Player, script.LeaveReason(p)))
 		delete(h.senders, p.Session)
 	}
 	return t

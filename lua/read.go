@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/thronggrid/throng/grid/script"
 	"github.com/thronggrid/throng/grid/script/source"
 	"github.com/thronggrid/throng/lua/internal/compile"
 	"github.com/thronggrid/throng/lua/internal/lint"
@@ -16,18 +17,21 @@ import (
 // TestModule is the module that test files require.
 const TestModule = "throng.test"
 
-// Read compiles the Lua modules in a directory tree, except for tests. It also loads the data files
-// that the modules can read with nk.file_read. The error names every module that does not compile.
-func Read(dir fs.FS) (*Modules, error) {
-	list, err := source.List(dir)
-	if err != nil {
-		return nil, err
+// Read compiles the Lua modules in a directory tree, except for tests. It is a script.Language. The
+// error names every module that does not compile.
+func Read(d script.Directory, list source.Listing) (*script.Program, error) {
+	r := newReader(d.FS)
+	if d.File != "" {
+		if source.Ext(d.File) == ".lua" {
+			r.add(Compile(d.FS, d.File))
+			r.addNeeded(slices.DeleteFunc(slices.Clone(list.Lua),
+				func(file string) bool { return file == d.File }))
+		}
+		return r.finish(nil)
 	}
-	r := newReader(dir)
-	r.skipped = list.Warnings
 	var tests, doubtful []string
 	for _, file := range list.Lua {
-		f := Compile(dir, file)
+		f := Compile(d.FS, file)
 		// The _test.lua suffix alone does not make a file a test. Nakama loads every file, so a
 		// game may have a real module called ab_test.lua.
 		switch {
@@ -49,20 +53,7 @@ func Read(dir fs.FS) (*Modules, error) {
 		r.skip("%s: not loaded, because its name marks it as a test; if it is one, require %q "+
 			"in it, otherwise rename it", file, TestModule)
 	}
-	if len(r.programs) == 0 {
-		r.skip("the directory contains no Lua modules")
-	}
-	r.tests = slices.Sorted(slices.Values(tests))
-	return r.finish(list.Other)
-}
-
-// ReadFile is like Read, but loads only one module and its dependencies.
-func ReadFile(dir fs.FS, file string) (*Modules, error) {
-	list, _ := source.List(dir) // problems with unrelated files do not matter
-	r := newReader(dir)
-	r.add(Compile(dir, file))
-	r.addNeeded(slices.DeleteFunc(list.Lua, func(other string) bool { return other == file }))
-	return r.finish(list.Other)
+	return r.finish(slices.Sorted(slices.Values(tests)))
 }
 
 // File is a compiled Lua file.
@@ -96,18 +87,20 @@ func Compile(dir fs.FS, file string) File {
 	return f
 }
 
-// A reader collects compiled files into a Modules value.
+// A reader collects compiled files into a script.Program.
 type reader struct {
-	*Modules
-	dir   fs.FS
-	paths map[string]string // file paths, by module name
-	errs  []error
+	*modules
+	dir     fs.FS
+	paths   map[string]string // file paths, by module name
+	files   map[string][]byte // file contents, by path
+	skipped []string
+	errs    []error
 }
 
 func newReader(dir fs.FS) *reader {
-	return &reader{dir: dir, paths: map[string]string{}, Modules: &Modules{
-		programs: map[string]*compile.Program{}, files: map[string][]byte{},
-		analyses: map[string]*lint.File{}}}
+	return &reader{dir: dir, paths: map[string]string{}, files: map[string][]byte{},
+		modules: &modules{programs: map[string]*compile.Program{},
+			analyses: map[string]*lint.File{}}}
 }
 
 func (r *reader) skip(format string, args ...any) {
@@ -149,12 +142,19 @@ func (r *reader) addNeeded(files []string) []string {
 	}
 }
 
-func (r *reader) finish(data []string) (*Modules, error) {
-	if err := errors.Join(append(r.errs, r.readData(data))...); err != nil {
+func (r *reader) finish(tests []string) (*script.Program, error) {
+	if err := errors.Join(r.errs...); err != nil {
 		return nil, err
 	}
 	r.names = slices.Sorted(maps.Keys(r.programs)) // load in name order, as Nakama does
 	set := lint.NewSet(r.analyses)
 	r.called, r.globals = set.Called(), set.Globals()
-	return r.Modules, nil
+	p := &script.Program{Language: "Lua", Names: r.names, Files: r.files, Tests: tests,
+		Skipped: r.skipped, Warnings: r.warnings, New: r.newInterpreter}
+	for name, file := range r.paths {
+		code := source.Decode(file, r.files[file])
+		p.ReadsFiles = p.ReadsFiles || strings.Contains(code, "file_read")
+		p.Literals = slices.AppendSeq(p.Literals, r.analyses[name].Literals())
+	}
+	return p, nil
 }

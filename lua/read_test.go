@@ -8,7 +8,7 @@ import (
 
 	"golang.org/x/text/encoding/unicode"
 
-	"github.com/thronggrid/throng/lua"
+	"github.com/thronggrid/throng/grid/script"
 	"github.com/thronggrid/throng/lua/luatest"
 )
 
@@ -48,7 +48,7 @@ func TestEncodingsOfFiles(t *testing.T) {
 }
 
 func TestReadNamesEveryBadFile(t *testing.T) {
-	_, err := lua.Read(dirOf("a.lua", "x = = 1", "b.lua", "\x1bLuaQ", "c.lua", "x\x00=\x001\x00",
+	_, err := luatest.Read(dirOf("a.lua", "x = = 1", "b.lua", "\x1bLuaQ", "c.lua", "x\x00=\x001\x00",
 		"d.e.lua", "", "d/e.lua", ""))
 	for _, want := range []string{"a.lua", "b.lua is precompiled", "c.lua is binary", "d.e.lua and d/e.lua"} {
 		if !strings.Contains(fmt.Sprint(err), want) {
@@ -58,12 +58,12 @@ func TestReadNamesEveryBadFile(t *testing.T) {
 }
 
 func TestModulesNamedLikeTests(t *testing.T) {
-	m, err := lua.Read(dirOf("ab_test.lua", `require("nakama").register_rpc(print, "f") require("lib_test")`,
+	m, err := luatest.Read(dirOf("ab_test.lua", `require("nakama").register_rpc(print, "f") require("lib_test")`,
 		"lib_test.lua", "", "real_test.lua", `require("throng.test")`, "plain_test.lua", "", "nakama.lua", ""))
 	if err != nil {
 		t.Fatal(err)
 	}
-	other, err := lua.Unpack(m.Archive())
+	other, err := luatest.Languages.Unpack(m.Archive())
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -84,7 +84,8 @@ func TestDataFilesOfOtherTypes(t *testing.T) {
 	if got, want := luatest.New(t, files).Call("test", "x"), "ab\xff\xfecdfalse"; got != want {
 		t.Errorf("got %q, want %q", got, want)
 	}
-	m, err := lua.Read(dirOf("a.lua", `local file_read = ".png"`, "b.png", strings.Repeat("x", lua.DataBytesMax+1)))
+	m, err := luatest.Read(dirOf("a.lua", `local file_read = ".png"`,
+		"b.png", strings.Repeat("x", script.DataBytesMax+1)))
 	if err != nil || len(m.Skipped()) != 1 {
 		t.Errorf("a large file that may be unrelated must give a warning: %v", err)
 	}
@@ -120,7 +121,8 @@ func TestWarningsAboutMissingNames(t *testing.T) {
 		`repeat local f = print until f() -- n.sql_query()`:                           "",
 		`for k, v in pairs({}) do _G[k] = v end made()`:                               "",
 	} {
-		m, err := lua.Read(dirOf("a.lua", `local n = require("nakama") `+code, "lib/shop.lua", other, "items.json", ""))
+		m, err := luatest.Read(dirOf("a.lua", `local n = require("nakama") `+code,
+			"lib/shop.lua", other, "items.json", ""))
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -16,9 +16,10 @@ import (
 	"github.com/thronggrid/throng/grid/core/clock"
 	"github.com/thronggrid/throng/grid/core/slot/slottest"
 	"github.com/thronggrid/throng/grid/fault"
+	"github.com/thronggrid/throng/grid/script"
 	"github.com/thronggrid/throng/grid/script/job"
 	"github.com/thronggrid/throng/grid/script/module"
-	"github.com/thronggrid/throng/lua"
+	"github.com/thronggrid/throng/lua/luatest"
 )
 
 // payday is a test fixture with a scheduled job that pays a player, and a node that can crash while running the job.
@@ -28,7 +29,7 @@ type payday struct {
 	shards  *slottest.Shards
 	now     int64
 	version uint64
-	runtime *lua.Runtime
+	runtime *script.Runtime
 	log     strings.Builder
 	jobTime time.Duration
 	life    int // the node crashes after this many writes
@@ -52,7 +53,7 @@ func (p *payday) load(body string) {
 	if body != "" {
 		body = `nk.register_cron(function() ` + body + ` end, "pay", "@daily")`
 	}
-	m, err := lua.Read(fstest.MapFS{"pay.lua": {Data: []byte(`local nk = require("nakama")
+	m, err := luatest.Read(fstest.MapFS{"pay.lua": {Data: []byte(`local nk = require("nakama")
 		local function user() return (nk.authenticate_custom("the-winner")) end
 		local u = "00000000-0000-4000-8000-000000000001"
 		local function pay(by, note) return (nk.wallet_update(u, by, note)) end
@@ -64,8 +65,8 @@ func (p *payday) load(body string) {
 		nk.register_rpc(function() return nk.json_encode(pay({a = 0})) end, "has") ` + body)}})
 	if err == nil {
 		log := slog.New(slog.NewTextHandler(&p.log, nil))
-		p.runtime = lua.NewEngine(lua.Options{JobTime: p.jobTime, Log: log}).New(m)
-		err = p.runtime.Start(lua.Node{Calls: p})
+		p.runtime = script.NewEngine(script.Options{JobTime: p.jobTime, Log: log}).New(m)
+		err = p.runtime.Start(script.Node{Calls: p})
 	}
 	if err == nil {
 		p.version, err = module.Client{Calls: p}.Publish(p.t.Context(), p.version, nil, p.runtime.Plan())

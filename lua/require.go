@@ -9,7 +9,7 @@ import (
 // openRequire defines Lua's require function. It defines the globals "package" and "collectgarbage"
 // only if a module uses them, as third-party libraries do. Omitting them saves memory, because
 // every match has its own globals.
-func (s *state) openRequire(m *Modules) {
+func (s *state) openRequire(m *modules) {
 	loaded := s.loaded
 	var pkg *glua.LTable
 	if m.globals["package"] {
@@ -38,7 +38,7 @@ const loading = glua.LString("\x00loading")
 
 // require implements Lua's require. It runs a module on first use, and returns the module's value.
 // pkg is the "package" table, or nil if there is none.
-func require(l *glua.LState, m *Modules, loaded, pkg *glua.LTable) int {
+func require(l *glua.LState, m *modules, loaded, pkg *glua.LTable) int {
 	name := l.CheckString(1)
 	v := loaded.RawGetString(name)
 	if v == glua.LNil {
@@ -65,7 +65,7 @@ func require(l *glua.LState, m *Modules, loaded, pkg *glua.LTable) int {
 }
 
 // loaderOf returns the function that runs a module.
-func loaderOf(l *glua.LState, m *Modules, pkg *glua.LTable, name string) glua.LValue {
+func loaderOf(l *glua.LState, m *modules, pkg *glua.LTable, name string) glua.LValue {
 	if program := m.programs[name]; program != nil {
 		return sandbox.Of(l).Load(program)
 	}

@@ -7,6 +7,7 @@ import (
 	glua "github.com/yuin/gopher-lua"
 
 	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/script"
 	"github.com/thronggrid/throng/grid/script/nk"
 	"github.com/thronggrid/throng/lua/sandbox"
 )
@@ -15,8 +16,16 @@ import (
 // concurrent use.
 type Script struct{ s *state }
 
-// NewScript returns a Script. The runtime must have been started.
-func (r *Runtime) NewScript() Script { return Script{r.instance.Load().take()} }
+// NewScript returns a Script. The runtime must have been started, and must have Lua modules or Lua
+// tests.
+func NewScript(r *script.Runtime) (x Script) {
+	for _, in := range r.Interpreters() {
+		if in, ok := in.(*interpreter); ok {
+			x.s = in.instance.Load().take()
+		}
+	}
+	return x
+}
 
 // State returns the Lua state on which the script runs.
 func (x Script) State() *sandbox.State { return x.s.State }
@@ -35,13 +44,15 @@ func (x Script) Provide(name string, functions map[string]glua.LGFunction) {
 // for a call by c.
 func (x Script) Registered(what, name string, c *grid.Caller) (*glua.LFunction, glua.LValue) {
 	k := nk.Key{Mode: what, Name: strings.ToLower(name)}
-	return x.s.functions[k], x.s.contextWith(nil, origin{c, what, ""})
+	return x.s.functions[k], x.s.contextWith(nil, script.Origin{Caller: c, Mode: what})
 }
 
 // Run calls a function with the given limits.
 func (x Script) Run(ctx context.Context, limits sandbox.Limits, fn *glua.LFunction) error {
 	x.s.Enter(sandbox.NewProfile())
 	defer x.s.Leave()
-	_, err := x.s.Run(ctx, limits, fn, 0)
-	return err
+	if _, err := x.s.Run(ctx, limits, fn, 0); err != nil {
+		return x.s.interpreter.modules.errorOf(err)
+	}
+	return nil
 }

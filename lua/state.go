@@ -3,6 +3,7 @@ package lua
 import (
 	glua "github.com/yuin/gopher-lua"
 
+	"github.com/thronggrid/throng/grid/script"
 	"github.com/thronggrid/throng/grid/script/nk"
 	binding "github.com/thronggrid/throng/lua/nk"
 	"github.com/thronggrid/throng/lua/sandbox"
@@ -11,10 +12,10 @@ import (
 // An environment is a set of Lua globals and loaded modules. Each match has its own environment,
 // and all other calls on a node share one.
 type environment struct {
-	host      *nk.Host
-	functions map[nk.Key]*glua.LFunction // the registered functions
-	loaded    *glua.LTable               // results of require, by module name
-	site      site
+	interpreter *interpreter
+	functions   map[nk.Key]*glua.LFunction // the registered functions
+	loaded      *glua.LTable               // results of require, by module name
+	site        site
 }
 
 // A state is a Lua state attached to a set of globals and modules. It runs one call at a time.
@@ -22,22 +23,26 @@ type state struct {
 	*sandbox.State
 	*environment
 	module *nk.Module
-	origin origin // describes the call in progress
+
+	// These fields describe the call in progress.
+	handler *handler
+	origin  script.Origin
+	results []nk.Value
 }
 
 // bind attaches a sandboxed Lua state to the environment's modules.
 func (e *environment) bind(box *sandbox.State) *state {
-	s := &state{State: box, environment: e, module: binding.New(box, e.host)}
+	s := &state{State: box, environment: e, module: binding.New(box, e.interpreter.Host)}
 	s.module.Context = func() any { return s.context() }
 	return s
 }
 
 // newEnvironment returns a Lua state with fresh globals and no game modules loaded. A node may host
 // thousands of matches, so a state for a match is kept small.
-func (r *Runtime) newEnvironment(ofMatch bool) *state {
-	log := r.options.Log
-	e := &environment{host: &r.services, functions: make(map[nk.Key]*glua.LFunction)}
-	s := e.bind(r.host.New(func(text string) { log.Info(text) }))
+func (r *interpreter) newEnvironment(ofMatch bool) *state {
+	log := r.Host.Log
+	e := &environment{interpreter: r, functions: make(map[nk.Key]*glua.LFunction)}
+	s := e.bind(r.sandbox.New(func(text string) { log.Info(text) }))
 	// Add each registered function to the Lua registry too. The sandbox only sees values that are
 	// reachable from Lua, so it could not share or measure a function that only Go code holds.
 	s.module.Register = func(k nk.Key, v nk.Value) bool {
@@ -48,7 +53,7 @@ func (r *Runtime) newEnvironment(ofMatch bool) *state {
 		return again
 	}
 	s.module.Warns = !ofMatch
-	s.site = siteOf(s.LState, &r.options.Site)
+	s.site = siteOf(s.LState, &r.Site)
 	loaded := s.NewTable()
 	s.loaded = loaded
 	s.G.Registry.RawSetString("env", s.site.env)

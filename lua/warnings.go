@@ -2,23 +2,23 @@ package lua
 
 import (
 	"fmt"
-	"log/slog"
 	"strings"
+	"time"
 
 	glua "github.com/yuin/gopher-lua"
 
+	"github.com/thronggrid/throng/grid/script"
 	"github.com/thronggrid/throng/grid/script/nk"
 	"github.com/thronggrid/throng/lua/internal/lint"
+	"github.com/thronggrid/throng/lua/sandbox"
 )
 
-// Skipped returns warnings about files in the module directory that were not loaded. Those files
-// are not in the modules' archive either.
-func (m *Modules) Skipped() []string { return m.skipped }
-
-// Warnings returns the problems that can be found in the source code without running it. Each
+// warnings returns the problems that can be found in the source code without running it. Each
 // starts with a file and a line.
-func (m *Modules) Warnings() (all []string) {
-	s := NewEngine(Options{}).New(m).newEnvironment(false)
+func (m *modules) warnings(files map[string][]byte) (all []string) {
+	r := &interpreter{Environment: &script.Environment{Host: new(nk.Host)}, modules: m,
+		sandbox: sandbox.NewHost(time.Now)}
+	s := r.newEnvironment(false)
 	functions := s.loaded.RawGetString("nakama").(*glua.LTable)
 	runtime := lint.Runtime{
 		Globals:     s.G.Global,
@@ -36,7 +36,7 @@ func (m *Modules) Warnings() (all []string) {
 			return m.notFound(name)
 		},
 		File: func(path string) string {
-			if _, err := nk.FindFile(m.files, path); err != nil {
+			if _, err := nk.FindFile(files, path); err != nil {
 				return err.Error()
 			}
 			return ""
@@ -52,7 +52,7 @@ func (m *Modules) Warnings() (all []string) {
 // differences returns warnings about code that behaves differently from Lua 5.1. Identical warnings
 // are merged. Otherwise a warning that applies to every log statement of a game would bury all
 // other warnings.
-func (m *Modules) differences() (all []string) {
+func (m *modules) differences() (all []string) {
 	index := make(map[string]int)
 	for _, name := range m.names {
 		for _, w := range m.programs[name].Warnings() {
@@ -66,23 +66,9 @@ func (m *Modules) differences() (all []string) {
 	return all
 }
 
-// loggedMax is how many warnings LogWarnings writes.
-const loggedMax = 100
-
-// LogWarnings logs up to loggedMax warnings. The logger rate-limits lines with the same message, so
-// each warning's text goes into the message instead of an attribute.
-func LogWarnings(log *slog.Logger, warnings []string) {
-	for _, text := range warnings[:min(len(warnings), loggedMax)] {
-		log.Warn("Lua modules: " + text)
-	}
-	if more := len(warnings) - loggedMax; more > 0 {
-		log.Warn("Lua modules: run 'throng lua check' to see all warnings", "more", more)
-	}
-}
-
 // notFound returns the error message for a missing module. As on Nakama, require needs the exact
 // name, so the message suggests a module whose name differs only in case or path.
-func (m *Modules) notFound(name string) string {
+func (m *modules) notFound(name string) string {
 	text := fmt.Sprintf("module %s not found", name)
 	dotted := strings.NewReplacer("/", ".", `\`, ".").Replace(strings.ToLower(name))
 	wanted := "." + strings.TrimLeft(strings.TrimSuffix(dotted, ".lua"), ".")

@@ -5,7 +5,7 @@ import (
 	"testing"
 	"testing/fstest"
 
-	"github.com/thronggrid/throng/lua"
+	"github.com/thronggrid/throng/grid/script"
 	"github.com/thronggrid/throng/lua/luatest"
 )
 
@@ -25,9 +25,9 @@ func TestFileRead(t *testing.T) {
 // file_read. Files over the size limit must be rejected.
 func TestFilesGoWithTheirModules(t *testing.T) {
 	archive := func(module string, size int) ([]byte, error) {
-		m, err := lua.Read(fstest.MapFS{"a.lua": {Data: []byte(module)}, "items.json": {Data: make([]byte, size)}})
+		m, err := luatest.Read(fstest.MapFS{"a.lua": {Data: []byte(module)}, "items.json": {Data: make([]byte, size)}})
 		if err == nil {
-			m, err = lua.Unpack(m.Archive())
+			m, err = luatest.Languages.Unpack(m.Archive())
 		}
 		if err != nil {
 			return nil, err
@@ -38,10 +38,10 @@ func TestFilesGoWithTheirModules(t *testing.T) {
 	if b, err := archive(reads, 10); !bytes.Contains(b, []byte("items.json")) {
 		t.Errorf("the file is not in the archive: %v", err)
 	}
-	if b, err := archive("", lua.DataBytesMax+1); err != nil || bytes.Contains(b, []byte("items.json")) {
+	if b, err := archive("", script.DataBytesMax+1); err != nil || bytes.Contains(b, []byte("items.json")) {
 		t.Errorf("a file that nobody reads counts: %v", err)
 	}
-	if _, err := archive(reads, lua.DataBytesMax+1); err == nil {
+	if _, err := archive(reads, script.DataBytesMax+1); err == nil {
 		t.Error("too large a file is taken")
 	}
 }

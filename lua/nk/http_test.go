@@ -9,8 +9,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/thronggrid/throng/grid/script"
 	"github.com/thronggrid/throng/grid/script/web"
-	"github.com/thronggrid/throng/lua"
 	"github.com/thronggrid/throng/lua/luatest"
 )
 
@@ -46,7 +46,7 @@ func serve(t *testing.T) string {
 		strings.Replace(plain.URL, "127.0.0.1", "localhost", 1)) + refuse
 }
 
-func may(o web.Options) func(*lua.Options) { return func(all *lua.Options) { all.Web = o } }
+func may(o web.Options) func(*script.Options) { return func(all *script.Options) { all.Web = o } }
 
 func TestHTTPRequest(t *testing.T) {
 	luatest.Run(t, serve(t)+`

@@ -8,6 +8,7 @@ import (
 
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/nakama"
+	"github.com/thronggrid/throng/grid/script"
 	"github.com/thronggrid/throng/grid/script/nk"
 	"github.com/thronggrid/throng/lua"
 	"github.com/thronggrid/throng/lua/internal/compile"
@@ -67,7 +68,9 @@ func TestFromMethod(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	s := luatest.New(t, nil, func(o *lua.Options) { o.Level = func() uint64 { return 2 } }).Runtime.NewScript()
+	w := luatest.New(t, luatest.Function(""),
+		func(o *script.Options) { o.Level = func() uint64 { return 2 } })
+	s := lua.NewScript(w.Runtime)
 	s.Provide("extra", map[string]glua.LGFunction{"echo": binding.Bind(echo)})
 	limits := sandbox.Limits{Time: time.Minute, Steps: 1e6, Bytes: 1 << 24}
 	if err := s.Run(t.Context(), limits, s.State().Load(program)); err != nil {

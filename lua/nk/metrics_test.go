@@ -5,8 +5,8 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
+	"github.com/thronggrid/throng/grid/script"
 	"github.com/thronggrid/throng/grid/script/series"
-	"github.com/thronggrid/throng/lua"
 	"github.com/thronggrid/throng/lua/luatest"
 )
 
@@ -21,7 +21,7 @@ func TestMetrics(t *testing.T) {
 		refuse("string expected", nk.metrics_counter_add, {}, {}, 1)
 		refuse("expects tags", nk.metrics_counter_add, "wins", {"duel"}, 1)
 		refuse("number expected", nk.metrics_gauge_set, "load", {}, "much")
-	`, func(o *lua.Options) { o.Series = set })
+	`, func(o *script.Options) { o.Series = set })
 	registry := prometheus.NewRegistry()
 	registry.MustRegister(set)
 	all, err := registry.Gather()

@@ -8,7 +8,7 @@ import (
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/notification"
 	"github.com/thronggrid/throng/grid/pack"
-	"github.com/thronggrid/throng/lua"
+	"github.com/thronggrid/throng/grid/script"
 	"github.com/thronggrid/throng/lua/luatest"
 )
 
@@ -75,14 +75,14 @@ func TestNotifyAll(t *testing.T) {
 // rest in the background.
 func TestNotifyAllGoesOn(t *testing.T) {
 	w := luatest.New(t, nil)
-	modules, err := lua.Read(fstest.MapFS{"all.lua": {Data: []byte(`local nk = require("nakama")
+	modules, err := luatest.Read(fstest.MapFS{"all.lua": {Data: []byte(`local nk = require("nakama")
 		nk.register_rpc(function() nk.notification_send_all("Hello", {}, 3, true) end, "test")`)}})
 	if err != nil {
 		t.Fatal(err)
 	}
 	calls := &pagedSends{Calls: w.Calls, cursors: make(chan byte)}
 	w.Runtime = w.Runtime.New(modules)
-	if err := w.Runtime.Start(lua.Node{Calls: calls}); err != nil {
+	if err := w.Runtime.Start(script.Node{Calls: calls}); err != nil {
 		t.Fatal(err)
 	}
 	w.Call("test", "")

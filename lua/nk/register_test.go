@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/thronggrid/throng/lua"
+	"github.com/thronggrid/throng/grid/script"
 	"github.com/thronggrid/throng/lua/luatest"
 )
 
@@ -24,7 +24,7 @@ func TestRegisterWarns(t *testing.T) {
 	} {
 		var log strings.Builder
 		luatest.New(t, map[string]string{"a.lua": `local nk = require("nakama") ` + source},
-			func(o *lua.Options) { o.Log = slog.New(slog.NewTextHandler(&log, nil)) })
+			func(o *script.Options) { o.Log = slog.New(slog.NewTextHandler(&log, nil)) })
 		if got := log.String(); strings.Count(got, "WARN") != min(1, len(want)) || !strings.Contains(got, want) {
 			t.Errorf("%s: want %q in\n%s", source, want, got)
 		}

@@ -12,7 +12,7 @@ import (
 
 	"github.com/golang-jwt/jwt/v5"
 
-	"github.com/thronggrid/throng/lua"
+	"github.com/thronggrid/throng/grid/script"
 	"github.com/thronggrid/throng/lua/luatest"
 	"github.com/thronggrid/throng/lua/sandbox"
 )
@@ -96,7 +96,7 @@ func TestPasswords(t *testing.T) {
 		refuse("error comparing", nk.bcrypt_compare, "$9a$04$" .. low:sub(8), "123456")
 		refuse("error hashing input", nk.bcrypt_hash, string.rep("x", 73))
 		refuse("expects string", nk.bcrypt_hash, "")
-	`, func(o *lua.Options) { // the race detector makes bcrypt ten times slower
+	`, func(o *script.Options) { // the race detector makes bcrypt ten times slower
 		o.Limits = sandbox.Limits{Time: time.Minute, Steps: 50_000_000, Bytes: 32 << 20}
 	})
 }

@@ -2,30 +2,21 @@ package sandbox
 
 import (
 	"context"
-	"errors"
 	"runtime/metrics"
 	"sync/atomic"
 	"time"
+
+	"github.com/thronggrid/throng/grid/script/limit"
 )
 
 // Limits holds the resource limits of one Lua call.
-type Limits struct {
-	Time  time.Duration // wall-clock time, including waits
-	Steps int           // maximum number of VM instructions
-	Bytes int           // how much the script's reachable memory may grow
-	// Slow limits the call's share of the CPU after its first few thousand instructions. It does
-	// not apply while the call is writing to objects shared with other calls.
-	Slow bool
-	// Quick is how many instructions the call may run before it must share the CPU in turns with
-	// other long-running calls. The minimum is 100,000 (quickSteps).
-	Quick int
-}
+type Limits = limit.Limits
 
 // The errors of scripts that go beyond a limit.
 var (
-	ErrTime   = errors.New("the script took too long")
-	ErrSteps  = errors.New("the script executed too many instructions")
-	ErrMemory = errors.New("the script uses too much memory")
+	ErrTime   = limit.ErrTime
+	ErrSteps  = limit.ErrSteps
+	ErrMemory = limit.ErrMemory
 )
 
 // clock counts milliseconds while scripts run. It is read before every Lua instruction, where

@@ -6,9 +6,9 @@ import (
 	"testing/fstest"
 
 	"github.com/thronggrid/throng/grid/core/call"
+	"github.com/thronggrid/throng/grid/script"
 	"github.com/thronggrid/throng/grid/script/nk"
-	"github.com/thronggrid/throng/lua"
-	"github.com/thronggrid/throng/lua/luatest"
+	"github.com/thronggrid/throng/grid/script/scripttest"
 	"github.com/thronggrid/throng/lua/tests"
 )
 
@@ -16,7 +16,7 @@ import (
 func TestBroadcasts(t *testing.T) {
 	const module = `local nk = require("nakama")
 	nk.register_cron(function() nk.notification_send_all("daily", {}, 1, true) end, "daily", "@daily")`
-	const script = `local nk, test = require("nakama"), require("throng.test")
+	const source = `local nk, test = require("nakama"), require("throng.test")
 	local function subjects(user)
 		local all = {}
 		for i, n in ipairs((nk.notifications_list(user))) do all[i] = n.subject end
@@ -37,9 +37,9 @@ func TestBroadcasts(t *testing.T) {
 	test.equal({subjects(ada), subjects(bo)}, {"before gift after", ""})`
 	var results []tests.Result
 	err := tests.Run(t.Context(), tests.Options{
-		Dir:     fstest.MapFS{"a.lua": {Data: []byte(module)}, "a_test.lua": {Data: []byte(script)}},
-		Scripts: lua.Options{Log: slog.New(slog.DiscardHandler)},
-		Logins:  func(*call.Client) (nk.Logins, error) { return luatest.Logins{}, nil },
+		Dir:     fstest.MapFS{"a.lua": {Data: []byte(module)}, "a_test.lua": {Data: []byte(source)}},
+		Scripts: script.Options{Log: slog.New(slog.DiscardHandler)},
+		Logins:  func(*call.Client) (nk.Logins, error) { return scripttest.Logins{}, nil },
 	}, func(r tests.Result) { results = append(results, r) })
 	if err != nil || len(results) != 1 || results[0].Error != "" {
 		t.Errorf("%#v: %v", results, err)

@@ -16,6 +16,7 @@ import (
 	"time"
 
 	"github.com/thronggrid/throng/grid/core/call"
+	"github.com/thronggrid/throng/grid/script"
 	"github.com/thronggrid/throng/grid/script/nk"
 	"github.com/thronggrid/throng/lua"
 	"github.com/thronggrid/throng/lua/sandbox"
@@ -29,7 +30,7 @@ type Options struct {
 	Dir     fs.FS
 	File    string         // the only test file to run; "" runs all
 	Only    *regexp.Regexp // if set, selects the cases whose "file: name" matches
-	Scripts lua.Options    // runtime options; the Now field is ignored
+	Scripts script.Options // runtime options; the Now field is ignored
 	// Logins returns the token issuer for a test's grid.
 	Logins func(*call.Client) (nk.Logins, error)
 }
@@ -53,11 +54,11 @@ func (r Result) String() string {
 // Run runs all test cases and passes each result to the callback. It returns an error if the
 // modules fail to load.
 func Run(ctx context.Context, o Options, each func(Result)) error {
-	modules, err := lua.Read(o.Dir)
+	modules, err := script.Languages{lua.Read}.Read(script.Directory{FS: o.Dir})
 	if err != nil {
 		return err
 	}
-	lua.LogWarnings(o.Scripts.Log, slices.Concat(modules.Skipped(), modules.Warnings()))
+	script.LogWarnings(o.Scripts.Log, slices.Concat(modules.Skipped(), modules.Warnings()))
 	for _, path := range modules.Tests() {
 		if o.File != "" && o.File != path {
 			continue
@@ -72,7 +73,7 @@ func Run(ctx context.Context, o Options, each func(Result)) error {
 // file is a test file.
 type file struct {
 	*Options
-	modules *lua.Modules
+	modules *script.Modules
 	path    string
 }
 

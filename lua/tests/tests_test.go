@@ -9,9 +9,9 @@ import (
 	"testing/fstest"
 
 	"github.com/thronggrid/throng/grid/core/call"
+	"github.com/thronggrid/throng/grid/script"
 	"github.com/thronggrid/throng/grid/script/nk"
-	"github.com/thronggrid/throng/lua"
-	"github.com/thronggrid/throng/lua/luatest"
+	"github.com/thronggrid/throng/grid/script/scripttest"
 	"github.com/thronggrid/throng/lua/tests"
 )
 
@@ -55,8 +55,8 @@ func run(t *testing.T, only *regexp.Regexp) (all []string) {
 		"plain_test.lua": {Data: []byte(`assert(require("game").answer == 42)`)},
 		"wrong_test.lua": {Data: []byte(`error({"no", 3})`)}}
 	err := tests.Run(t.Context(), tests.Options{Dir: dir, Only: only,
-		Scripts: lua.Options{Log: slog.New(slog.DiscardHandler)},
-		Logins:  func(*call.Client) (nk.Logins, error) { return luatest.Logins{}, nil },
+		Scripts: script.Options{Log: slog.New(slog.DiscardHandler)},
+		Logins:  func(*call.Client) (nk.Logins, error) { return scripttest.Logins{}, nil },
 	}, func(r tests.Result) { all = append(all, r.String()+" | "+r.Error) })
 	if err != nil {
 		t.Fatal(err)
@@ -98,7 +98,7 @@ nk.register_req_before(function() price("") end, "GetAccount")`
 	} {
 		o := tests.Options{Dir: fstest.MapFS{"shop.lua": {Data: []byte(shop)},
 			"shop_test.lua": {Data: []byte(`local t = require("throng.test") ` + code)}},
-			Logins: func(*call.Client) (nk.Logins, error) { return luatest.Logins{}, nil }}
+			Logins: func(*call.Client) (nk.Logins, error) { return scripttest.Logins{}, nil }}
 		o.Scripts.Log, o.Scripts.Limits.Steps = slog.New(slog.DiscardHandler), 10_000
 		var got tests.Result
 		err := tests.Run(t.Context(), o, func(r tests.Result) { got = r })

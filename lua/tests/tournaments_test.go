@@ -6,9 +6,9 @@ import (
 	"testing/fstest"
 
 	"github.com/thronggrid/throng/grid/core/call"
+	"github.com/thronggrid/throng/grid/script"
 	"github.com/thronggrid/throng/grid/script/nk"
-	"github.com/thronggrid/throng/lua"
-	"github.com/thronggrid/throng/lua/luatest"
+	"github.com/thronggrid/throng/grid/script/scripttest"
 	"github.com/thronggrid/throng/lua/tests"
 )
 
@@ -97,8 +97,8 @@ func TestTournaments(t *testing.T) {
 	cases := 0
 	err := tests.Run(t.Context(), tests.Options{
 		Dir:     fstest.MapFS{"a.lua": {Data: []byte(callbacks)}, "a_test.lua": {Data: []byte(tournamentCases)}},
-		Scripts: lua.Options{Log: slog.New(slog.DiscardHandler)},
-		Logins:  func(*call.Client) (nk.Logins, error) { return luatest.Logins{}, nil },
+		Scripts: script.Options{Log: slog.New(slog.DiscardHandler)},
+		Logins:  func(*call.Client) (nk.Logins, error) { return scripttest.Logins{}, nil },
 	}, func(r tests.Result) {
 		if cases++; r.Error != "" {
 			t.Errorf("%v: %s", r, r.Error)

@@ -16,6 +16,7 @@ import (
 	"github.com/thronggrid/throng/grid/core/clock"
 	"github.com/thronggrid/throng/grid/core/slot/slottest"
 	"github.com/thronggrid/throng/grid/index"
+	"github.com/thronggrid/throng/grid/script"
 	"github.com/thronggrid/throng/grid/script/job"
 	"github.com/thronggrid/throng/grid/script/module"
 	"github.com/thronggrid/throng/lua"
@@ -31,11 +32,10 @@ type world struct {
 	calls   *call.Client
 	indexes *index.Indexes
 	matches *authoritative.Host
-	runtime *lua.Runtime
+	runtime *script.Runtime
 	version uint64 // the modules' version
 	script  lua.Script
-	modules *lua.Modules
-	failure atomic.Pointer[lua.Failure] // the latest error raised in a module
+	failure atomic.Pointer[script.Failure] // the latest error raised in a module
 	cases   []testCase
 }
 
@@ -54,13 +54,13 @@ func (*world) AfterFunc(d time.Duration, f func()) clock.Timer { return time.Aft
 func (w *world) now() time.Time { return time.UnixMicro(w.Micros()) }
 
 // newWorld creates a grid and starts the modules on it.
-func newWorld(o *Options, modules *lua.Modules) (*world, error) {
-	w := &world{shards: slottest.New(), modules: modules}
+func newWorld(o *Options, modules *script.Modules) (*world, error) {
+	w := &world{shards: slottest.New()}
 	w.shards.CheckAccounts = true
 	w.set(Begin().UnixMicro())
 	scripts := o.Scripts
 	scripts.Now, scripts.Failed = w.now, w.failure.Store
-	w.runtime = lua.NewEngine(scripts).New(modules)
+	w.runtime = script.NewEngine(scripts).New(modules)
 	w.matches = authoritative.NewHost(authoritative.Options{Cluster: authoritative.Alone{},
 		Clock: w, Log: o.Scripts.Log, Open: w.runtime.OpenMatch})
 	w.calls = w.shards.Client(func(s *grid.Services) {
@@ -70,7 +70,7 @@ func newWorld(o *Options, modules *lua.Modules) (*world, error) {
 	w.matches.Connect(w.calls)
 	logins, err := o.Logins(w.calls)
 	if err == nil {
-		err = w.runtime.Start(lua.Node{Calls: scriptCalls{w.calls, w}, Logins: logins})
+		err = w.runtime.Start(script.Node{Calls: scriptCalls{w.calls, w}, Logins: logins})
 	}
 	if err == nil {
 		_, err = w.runtime.Hooks()
@@ -86,7 +86,7 @@ func newWorld(o *Options, modules *lua.Modules) (*world, error) {
 		w.close()
 		return nil, err
 	}
-	w.script = w.runtime.NewScript()
+	w.script = lua.NewScript(w.runtime)
 	w.script.Provide(lua.TestModule, w.functions())
 	return w, nil
 }
@@ -95,7 +95,7 @@ func newWorld(o *Options, modules *lua.Modules) (*world, error) {
 // adds the error's position in the module. The test itself received only the message, because RPCs
 // and jobs run in separate Lua states.
 func (w *world) explain(err error) (text string, trace []string) {
-	f := w.modules.Explain(err)
+	f := script.Explain(err)
 	cause := w.failure.Load()
 	if cause != nil && strings.HasSuffix(": "+f.Message, ": "+cause.Message) {
 		return cause.Text, slices.Concat(cause.Trace, f.Trace)
@@ -132,7 +132,7 @@ func (w *world) runJobs(ctx context.Context) error {
 		case j == nil:
 			return err
 		case err != nil:
-			f := w.modules.Explain(err)
+			f := script.Explain(err)
 			f.Text += fmt.Sprintf(" (in the job %s of %s)", j.Handler, j.Subject)
 			w.failure.Store(f)
 			return fmt.Errorf("the job %s of %s: %w", j.Handler, j.Subject, err)

@@ -5,12 +5,13 @@ import (
 	"strings"
 	"time"
 
-	"github.com/thronggrid/throng/lua"
+	"github.com/thronggrid/throng/grid/script"
 )
 
 // Scripts configures the Lua modules and their limits.
 type Scripts struct {
 	Dir                 string // the module directory; may be empty
+	Entrypoint          string // the JavaScript entry file, relative to Dir; may be empty
 	Timeout, JobTimeout time.Duration
 	InstructionsMax     int
 	BytesMax            int
@@ -28,19 +29,19 @@ func (s *Scripts) keys() []Key {
 	}, {
 		Name:  "lua_timeout",
 		Doc:   "maximum `time` for a function or hook call, including time spent waiting",
-		value: span(&s.Timeout, lua.DefaultTime, 10*time.Millisecond, time.Minute, ""),
+		value: span(&s.Timeout, script.DefaultTime, 10*time.Millisecond, time.Minute, ""),
 	}, {
 		Name:  "lua_job_timeout",
 		Doc:   "maximum `time` for a job, which is a scheduled or leaderboard reset callback",
-		value: span(&s.JobTimeout, lua.DefaultJobTime, time.Second, 24*time.Hour, ""),
+		value: span(&s.JobTimeout, script.DefaultJobTime, time.Second, 24*time.Hour, ""),
 	}, {
 		Name:  "lua_instructions_max",
 		Doc:   "maximum `number` of instructions per call; jobs get ten times as many",
-		value: whole(&s.InstructionsMax, lua.DefaultSteps, 10_000, 1<<40, ""),
+		value: whole(&s.InstructionsMax, script.DefaultSteps, 10_000, 1<<40, ""),
 	}, {
 		Name:  "lua_memory_max",
 		Doc:   "maximum memory `size` per call or job",
-		value: size(&s.BytesMax, lua.DefaultBytes, 1<<20, 1<<30, ""),
+		value: size(&s.BytesMax, script.DefaultBytes, 1<<20, 1<<30, ""),
 	}, {
 		Name: "lua_http_hosts",
 		Doc: "`hosts` that modules may send HTTP requests to, on any port, such as " +

@@ -37,7 +37,8 @@ func (s *source) isTest() bool {
 
 // testSupport matches the packages that only tests import.
 var testSupport = regexp.MustCompile(
-	`^(cmd/internal/e2e|durable/recordtest|bench/process/(program|nodes)|bench/internal/small)(/|$)`)
+	`^(cmd/internal/e2e|durable/recordtest|lua/luatest|` +
+		`bench/process/(program|nodes)|bench/internal/small)(/|$)`)
 
 // A tree holds the files to check, sorted by path.
 type tree struct {

@@ -19,7 +19,8 @@ import (
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/core/slot/slottest"
 	"github.com/thronggrid/throng/grid/leaderboard"
-	"github.com/thronggrid/throng/lua"
+	"github.com/thronggrid/throng/grid/script"
+	"github.com/thronggrid/throng/lua/luatest"
 )
 
 // apiNode returns a node with only the HTTP API, backed by in-memory slots.
@@ -155,10 +156,10 @@ func TestScriptTokens(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	modules, err := lua.Read(os.DirFS(c.Scripts.Dir))
+	modules, err := luatest.Read(os.DirFS(c.Scripts.Dir))
 	program.Must(t, err)
-	scripts := lua.NewEngine(lua.Options{Log: n.api.log}).New(modules)
-	program.Must(t, scripts.Start(lua.Node{Calls: n.calls, Logins: n.api}))
+	scripts := script.NewEngine(script.Options{Log: n.api.log}).New(modules)
+	program.Must(t, scripts.Start(script.Node{Calls: n.calls, Logins: n.api}))
 	call := func(name, payload string) string {
 		t.Helper()
 		out, err := scripts.Call(t.Context(), &grid.Caller{Server: true}, name, payload, "")

@@ -3,24 +3,28 @@ package node
 import (
 	"context"
 	"os"
+	"time"
 
+	"github.com/thronggrid/throng/grid/script"
+	"github.com/thronggrid/throng/grid/script/deploy"
+	"github.com/thronggrid/throng/grid/script/limit"
 	"github.com/thronggrid/throng/grid/script/web"
 	"github.com/thronggrid/throng/lua"
-	"github.com/thronggrid/throng/lua/deploy"
-	"github.com/thronggrid/throng/lua/sandbox"
 	"github.com/thronggrid/throng/netio/admin"
 	"github.com/thronggrid/throng/shard/meta"
 )
 
-// newScripts returns the component that deploys and runs the Lua modules.
+// Languages returns the script languages, in Nakama's order of precedence.
+func Languages() script.Languages { return script.Languages{lua.Read} }
+
+// newScripts returns the component that deploys and runs the modules.
 func (n *Node) newScripts() *deploy.Node {
 	c := &n.config.Scripts
 	return deploy.New(deploy.Options{Dir: c.Dir, Cluster: scriptCluster{n, c.Dir != ""},
-		Clock:   n.clock,
-		Indexes: n.indexes,
-		Scripts: lua.Options{Log: n.log, Series: n.series, JobTime: c.JobTimeout,
-			Budgets: n.budgets, Cores: n.cores,
-			Limits: sandbox.Limits{Time: c.Timeout, Steps: c.InstructionsMax, Bytes: c.BytesMax},
+		Languages: Languages(), Entrypoint: c.Entrypoint, Clock: n.clock, Indexes: n.indexes,
+		Scripts: script.Options{Log: n.log, Series: n.series, JobTime: c.JobTimeout,
+			Budgets: n.budgets, Cores: n.cores, Now: time.Now,
+			Limits: limit.Limits{Time: c.Timeout, Steps: c.InstructionsMax, Bytes: c.BytesMax},
 			Site:   ScriptSite(n.version, c.Env),
 			Web:    web.Options{Hosts: c.HTTPHosts, Private: c.HTTPPrivate}}})
 }
@@ -84,7 +88,7 @@ func sampleScripts(s deploy.Stats) admin.Scripts {
 }
 
 // ScriptSite returns the host name, version and environment that scripts see in their context.
-func ScriptSite(version string, env []string) lua.Site {
+func ScriptSite(version string, env []string) script.Site {
 	name, _ := os.Hostname() // empty on error
-	return lua.Site{Node: name, Version: version, Env: env}
+	return script.Site{Node: name, Version: version, Env: env}
 }

@@ -28,8 +28,8 @@ import (
 	"github.com/thronggrid/throng/grid/matchmaker"
 	"github.com/thronggrid/throng/grid/record/commit"
 	"github.com/thronggrid/throng/grid/record/outbox"
+	"github.com/thronggrid/throng/grid/script"
 	"github.com/thronggrid/throng/grid/script/series"
-	"github.com/thronggrid/throng/lua"
 	"github.com/thronggrid/throng/netio"
 	"github.com/thronggrid/throng/netio/nakama"
 	"github.com/thronggrid/throng/shard"
@@ -162,7 +162,7 @@ func (n *Node) serveClients(ctx context.Context, s *grid.Services) (err error) {
 	if edge.RolledBackAt, err = n.core.Shards.RolledBackAt(); err != nil {
 		return err
 	}
-	err = n.scripts.Start(ctx, n.calls, lua.Node{
+	err = n.scripts.Start(ctx, n.calls, script.Node{
 		Calls: n.calls, Logins: n.api, Gateways: n.core.Forwarder})
 	if err != nil {
 		return err

@@ -16,6 +16,7 @@ import (
 	"github.com/thronggrid/throng/bench/process"
 	"github.com/thronggrid/throng/cmd/internal/cli"
 	"github.com/thronggrid/throng/cmd/internal/node"
+	"github.com/thronggrid/throng/grid/script"
 	"github.com/thronggrid/throng/lua"
 )
 
@@ -63,23 +64,23 @@ func newLuaCheck() *cobra.Command {
 	return cmd
 }
 
-func readLuaPath(path string) (*lua.Modules, error) {
+func readLuaPath(path string) (*script.Modules, error) {
 	dir, file, err := openLuaPath(path)
 	if err != nil {
 		return nil, err
 	}
 	if file == "" {
-		return lua.Read(dir)
+		return node.Languages().Read(script.Directory{FS: dir})
 	}
 	if f := lua.Compile(dir, file); f.Err == nil && f.Analysis.Needs(lua.TestModule) {
 		return nil, fmt.Errorf("%s is a test: run it with 'throng lua test'", path)
 	}
-	return lua.ReadFile(dir, file)
+	return node.Languages().Read(script.Directory{FS: dir, File: file})
 }
 
 // startModules starts a temporary node with a copy of the modules, and returns the warnings that
 // the node logged while running the modules.
-func startModules(ctx context.Context, m *lua.Modules, env []string) (_ []string, err error) {
+func startModules(ctx context.Context, m *script.Modules, env []string) (_ []string, err error) {
 	dir, err := os.MkdirTemp("", "throng-modules-")
 	if err != nil {
 		return nil, err

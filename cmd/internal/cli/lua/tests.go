@@ -11,8 +11,8 @@ import (
 	"github.com/thronggrid/throng/cmd/internal/cli/exit"
 	"github.com/thronggrid/throng/cmd/internal/node"
 	"github.com/thronggrid/throng/grid/core/call"
+	"github.com/thronggrid/throng/grid/script"
 	"github.com/thronggrid/throng/grid/script/nk"
-	"github.com/thronggrid/throng/lua"
 	"github.com/thronggrid/throng/lua/tests"
 	"github.com/thronggrid/throng/netio/credential"
 	"github.com/thronggrid/throng/netio/nakama"
@@ -51,7 +51,7 @@ func newLuaTest() *cobra.Command {
 		log := slog.New(slog.NewTextHandler(cmd.ErrOrStderr(), nil))
 		all, failed, w := []tests.Result{}, 0, cmd.OutOrStdout()
 		o := tests.Options{Dir: dir, File: file, Only: filter, Logins: loginsOfTests,
-			Scripts: lua.Options{Log: log, Site: node.ScriptSite(cmd.Root().Version, env)}}
+			Scripts: script.Options{Log: log, Site: node.ScriptSite(cmd.Root().Version, env)}}
 		err = tests.Run(cmd.Context(), o, func(r tests.Result) {
 			all = append(all, r)
 			line := fmt.Sprintf("ok   %v", r)

@@ -8,9 +8,10 @@ import (
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/core/clock"
 	"github.com/thronggrid/throng/grid/core/slot/slottest"
+	"github.com/thronggrid/throng/grid/script"
 	"github.com/thronggrid/throng/grid/script/job"
 	"github.com/thronggrid/throng/grid/script/module"
-	"github.com/thronggrid/throng/lua"
+	"github.com/thronggrid/throng/lua/luatest"
 )
 
 // outbox adapts a function to send messages between slots, without queuing them.
@@ -26,9 +27,10 @@ func TestDroppedResets(t *testing.T) {
 		}
 	}
 	const source = `require("nakama").register_leaderboard_reset(print)`
-	modules, err := lua.Read(fstest.MapFS{"a.lua": {Data: []byte(source)}})
+	modules, err := luatest.Read(fstest.MapFS{"a.lua": {Data: []byte(source)}})
 	must(err)
-	n := New(Options{Clock: clock.Real(), Scripts: lua.Options{Log: slog.New(slog.DiscardHandler)}})
+	n := New(Options{Clock: clock.Real(), Languages: luatest.Languages,
+		Scripts: script.Options{Log: slog.New(slog.DiscardHandler)}})
 	const level, queueMax = 2, 1 << 18 // filling the queue of a later level takes gigabytes
 	shards := slottest.New()
 	shards.SetLevel(level)

@@ -17,8 +17,9 @@ import (
 	"github.com/thronggrid/throng/grid/core/clock"
 	"github.com/thronggrid/throng/grid/core/slot/slottest"
 	"github.com/thronggrid/throng/grid/index"
-	"github.com/thronggrid/throng/lua"
-	"github.com/thronggrid/throng/lua/deploy"
+	"github.com/thronggrid/throng/grid/script"
+	"github.com/thronggrid/throng/grid/script/deploy"
+	"github.com/thronggrid/throng/lua/luatest"
 )
 
 // cluster is a set of nodes that share an in-memory grid.
@@ -97,14 +98,14 @@ func (c *cluster) try(number uint32, module string) (*node, error) {
 		n.write(module)
 	}
 	c.set(func() { c.known[number] = true })
-	o := deploy.Options{Dir: n.dir, Cluster: n, Clock: clock.Real(),
-		Scripts: lua.Options{Log: slog.New(slog.NewTextHandler(&n.log, nil))}}
+	o := deploy.Options{Dir: n.dir, Cluster: n, Clock: clock.Real(), Languages: luatest.Languages,
+		Scripts: script.Options{Log: slog.New(slog.NewTextHandler(&n.log, nil))}}
 	calls := c.shards.Client(func(s *grid.Services) {
 		o.Indexes = index.New(index.Options{Records: s.Records, Clock: s.Clock, Log: o.Scripts.Log})
 	})
 	n.Node = deploy.New(o)
 	c.Cleanup(func() { n.Close(c.Context()); o.Indexes.Close() })
-	return n, n.Start(c.Context(), calls, lua.Node{Calls: calls})
+	return n, n.Start(c.Context(), calls, script.Node{Calls: calls})
 }
 
 func (c *cluster) start(number uint32, module string) *node {

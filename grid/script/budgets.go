@@ -1,4 +1,4 @@
-package lua
+package script
 
 import (
 	"context"
@@ -36,11 +36,10 @@ func onBehalfOf(ctx context.Context, c *grid.Caller) context.Context {
 
 // refusal returns a retryable error if the script failed only because one of its calls was refused,
 // before it had written or sent anything. Otherwise it returns nil.
-func (c *invocation) refusal(ctx context.Context, e *scriptError) *fault.Error {
-	refused := c.module.Refused
-	if refused == nil || e.code != fault.OK || !strings.HasSuffix(e.message, refused.Message) ||
+func refusal(ctx context.Context, refused *fault.Error, e *Error) *fault.Error {
+	if refused == nil || e.Code != fault.OK || !strings.HasSuffix(e.Message, refused.Message) ||
 		!budget.Unchanged(ctx) {
 		return nil
 	}
-	return &fault.Error{Code: refused.Code, Retry: refused.Retry, Message: e.message}
+	return &fault.Error{Code: refused.Code, Retry: refused.Retry, Message: e.Message}
 }

@@ -18,11 +18,11 @@ import (
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/index"
 	"github.com/thronggrid/throng/grid/matchmaker"
+	"github.com/thronggrid/throng/grid/script"
 	"github.com/thronggrid/throng/grid/script/function"
 	"github.com/thronggrid/throng/grid/script/module"
 	"github.com/thronggrid/throng/grid/script/source"
 	"github.com/thronggrid/throng/grid/turn"
-	"github.com/thronggrid/throng/lua"
 )
 
 // Cluster is a node's view of cluster membership. It must be safe for concurrent use.
@@ -35,30 +35,32 @@ type Cluster interface {
 
 // Options configures New.
 type Options struct {
-	Dir     string // the node's module directory, or "" for none
-	Scripts lua.Options
-	Indexes *index.Indexes // the node's storage indexes
-	Cluster Cluster
-	Clock   clock.Clock
+	Dir        string // the node's module directory, or "" for none
+	Entrypoint string // see script.Directory
+	Languages  script.Languages
+	Scripts    script.Options
+	Indexes    *index.Indexes // the node's storage indexes
+	Cluster    Cluster
+	Clock      clock.Clock
 }
 
 // Node runs the modules on one node. It is safe for concurrent use.
 type Node struct {
 	options  Options
 	log      *slog.Logger
-	engine   *lua.Engine
+	engine   *script.Engine
 	calls    *call.Client
-	services lua.Node
+	services script.Node
 	modules  module.Client
 
-	current  atomic.Pointer[version]     // nil if there are no modules
-	tried    atomic.Pointer[version]     // the modules last loaded, or the load error
-	starting atomic.Pointer[lua.Runtime] // the runtime whose modules are now loading
-	own      atomic.Pointer[directory]   // lua_dir as it was last read
+	current  atomic.Pointer[version]        // nil if there are no modules
+	tried    atomic.Pointer[version]        // the modules last loaded, or the load error
+	starting atomic.Pointer[script.Runtime] // the runtime whose modules are now loading
+	own      atomic.Pointer[directory]      // lua_dir as it was last read
 	wake     chan struct{}
 	jobs     jobs
-	failing  time.Time // when the cluster's modules first failed during startup
-	refused  time.Time // when a failure to publish the modules was last logged
+	failing  int64 // when the cluster's modules first failed during startup
+	refused  int64 // when a failure to publish the modules was last logged
 
 	stop context.CancelFunc // nil unless started
 	done sync.WaitGroup
@@ -72,11 +74,11 @@ type version struct {
 	archive  []byte
 	names    []string
 	warnings []string
-	runtime  *lua.Runtime
+	runtime  *script.Runtime
 	hooks    call.Hooks
 	indexes  []index.Definition
 	err      error // the load error; if set, only the version number and time are valid
-	at       time.Time
+	at       int64 // when the load failed
 }
 
 // directory is the content of the node's lua_dir.
@@ -88,8 +90,13 @@ type directory struct {
 // New returns a Node without modules. Call Start before any other method.
 func New(o Options) *Node {
 	o.Scripts.Level = func() uint64 { return o.Cluster.Level() }
-	return &Node{options: o, log: o.Scripts.Log, engine: lua.NewEngine(o.Scripts),
+	return &Node{options: o, log: o.Scripts.Log, engine: script.NewEngine(o.Scripts),
 		wake: make(chan struct{}, 1), jobs: jobs{running: make(chan struct{}, JobsMax)}}
+}
+
+// since returns the time that has passed since a reading of the node's clock.
+func (n *Node) since(micros int64) time.Duration {
+	return time.Duration(n.options.Clock.Micros()-micros) * time.Microsecond
 }
 
 // Call implements grid.Functions.
@@ -109,7 +116,7 @@ func (n *Node) OpenMatch(
 	module string, id grid.ID, d authoritative.Dispatcher,
 ) (authoritative.Handler, error) {
 	r := n.starting.Load() // modules that are still loading may create a match in run_once
-	if v := n.current.Load(); v != nil && (r == nil || v.runtime.HasModule(module)) {
+	if v := n.current.Load(); v != nil && (r == nil || v.runtime.HasMatch(module)) {
 		r = v.runtime
 	}
 	if r == nil {
@@ -120,7 +127,7 @@ func (n *Node) OpenMatch(
 
 // Start loads the node's modules. Until Close, the node then switches to each version of the
 // modules that the cluster activates.
-func (n *Node) Start(ctx context.Context, calls *call.Client, s lua.Node) error {
+func (n *Node) Start(ctx context.Context, calls *call.Client, s script.Node) error {
 	n.calls, n.services, n.modules = calls, s, module.Client{Calls: calls}
 	for again := true; again; {
 		err := n.begin(ctx)
@@ -172,13 +179,13 @@ func (n *Node) begin(ctx context.Context) error {
 			return n.switchTo(v)
 		}
 		n.report(ctx, &status) // replace the status that this node reported before its restart
-		if n.failing.IsZero() {
-			n.failing = time.Now()
+		if n.failing == 0 {
+			n.failing = n.options.Clock.Micros()
 		}
 		switch {
 		case n.options.Cluster.SingleNode():
 			return v.err
-		case time.Since(n.failing) <= startMax:
+		case n.since(n.failing) <= startMax:
 			return transient{v.err}
 		case same || own == nil || n.othersRun(&status):
 			return v.err
@@ -237,24 +244,25 @@ func (n *Node) read() ([]byte, error) {
 	if err != nil {
 		return nil, fmt.Errorf("read the modules: %w", err)
 	}
-	modules, err := lua.Read(dir)
+	modules, err := n.options.Languages.Read(
+		script.Directory{FS: dir, Path: n.options.Dir, Entrypoint: n.options.Entrypoint})
 	if err != nil {
 		return nil, fmt.Errorf("read the modules in %s: %w", n.options.Dir, err)
 	}
 	own := &directory{modules.Archive(), modules.Skipped()}
 	n.own.Store(own)
-	lua.LogWarnings(n.log, own.skipped)
+	script.LogWarnings(n.log, own.skipped)
 	return own.archive, nil
 }
 
 // load compiles and starts the modules in an archive, without routing calls to them.
 func (n *Node) load(number uint64, archive []byte) *version {
 	v := &version{number: number, archive: archive}
-	modules, err := lua.Unpack(archive)
+	modules, err := n.options.Languages.Unpack(archive)
 	if err == nil {
 		v.names, v.runtime = modules.Names(), n.engine.New(modules)
 		v.warnings = modules.Warnings()
-		lua.LogWarnings(n.log, v.warnings)
+		script.LogWarnings(n.log, v.warnings)
 		services := n.services
 		services.Starting = func() { n.starting.Store(v.runtime) }
 		err = v.runtime.Start(services)
@@ -270,7 +278,7 @@ func (n *Node) load(number uint64, archive []byte) *version {
 		err = v.runtime.Plan().Check()
 	}
 	if err != nil {
-		v = &version{number: number, err: err, at: time.Now()}
+		v = &version{number: number, err: err, at: n.options.Clock.Micros()}
 	}
 	n.tried.Store(v)
 	return v
@@ -304,7 +312,7 @@ func (n *Node) Close(ctx context.Context) {
 
 // Stats holds a node's script and job statistics.
 type Stats struct {
-	lua.Stats
+	script.Stats
 	Version              uint64
 	JobsDone, JobsFailed uint64 // jobs that finished on this node
 	// JobsDropped counts leaderboard reset jobs that were dropped because the job queue was full.

@@ -24,20 +24,25 @@ const (
 // follow keeps this node on the cluster's active version of the modules, by polling until ctx ends.
 // Anything that fails is retried on the next poll.
 func (n *Node) follow(ctx context.Context) {
-	timer := time.NewTimer(0)
-	defer timer.Stop()
-	for {
-		select {
-		case <-timer.C:
-		case <-n.wake:
-		case <-ctx.Done():
-			return
-		}
+	for ctx.Err() == nil {
 		next := pollEvery
 		if n.canStore() && n.look(ctx) {
 			next = reloadPollEvery
 		}
-		timer.Reset(next)
+		timer := n.options.Clock.AfterFunc(next, n.pollNow)
+		select {
+		case <-n.wake:
+		case <-ctx.Done():
+		}
+		timer.Stop()
+	}
+}
+
+// pollNow ends the wait for the next poll.
+func (n *Node) pollNow() {
+	select {
+	case n.wake <- struct{}{}:
+	default:
 	}
 }
 
@@ -52,8 +57,8 @@ func (n *Node) look(ctx context.Context) (reloads bool) {
 	// A server upgrade was just finalised, so the cluster can now store modules. Publish ours.
 	case s.Version == 0 && runs != nil:
 		err := n.publish(ctx, 0, runs)
-		if err != nil && time.Since(n.refused) > time.Minute {
-			n.refused = time.Now()
+		if err != nil && n.since(n.refused) > time.Minute {
+			n.refused = n.options.Clock.Micros()
 			n.log.Warn("failed to publish this node's modules to the cluster", "error", err)
 		}
 		return err == nil
@@ -80,7 +85,7 @@ func (n *Node) look(ctx context.Context) (reloads bool) {
 // version. It returns nil if the modules cannot be fetched.
 func (n *Node) try(ctx context.Context, number uint64) *version {
 	v := n.tried.Load()
-	if v != nil && v.number == number && (v.err == nil || time.Since(v.at) < retryDelay) {
+	if v != nil && v.number == number && (v.err == nil || n.since(v.at) < retryDelay) {
 		return v
 	}
 	archive, err := n.archive(ctx, number)

@@ -100,10 +100,7 @@ func unchanged(code fault.Code, err error) error {
 func (n *Node) await(ctx context.Context, number uint64, done func(module.Report) bool) error {
 	ctx, cancel := context.WithTimeout(ctx, answerMax)
 	defer cancel()
-	select {
-	case n.wake <- struct{}{}:
-	default:
-	}
+	n.pollNow()
 	for late := n.options.Cluster.Live(); ; {
 		if s, err := n.status(ctx); err == nil {
 			late = n.options.Cluster.Live()

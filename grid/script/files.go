@@ -1,8 +1,10 @@
-package lua
+package script
 
 import (
 	"fmt"
+	"io/fs"
 	"path"
+	"slices"
 	"strings"
 
 	"github.com/thronggrid/throng/grid/script/module"
@@ -16,16 +18,12 @@ const DataBytesMax = 8 << 20
 // the modules, so all nodes have the same files and scripts never access the disk. Files that no
 // module appears to read are left out, because every included file is sent to all nodes and kept in
 // backups.
-func (r *reader) readData(files []string) error {
-	wanted := false
-	for _, content := range r.files {
-		wanted = wanted || strings.Contains(source.Decode(".lua", content), "file_read")
-	}
-	if !wanted {
+func (m *Modules) readData(dir fs.FS, files []string) error {
+	if !slices.ContainsFunc(m.programs, func(p *Program) bool { return p.ReadsFiles }) {
 		return nil
 	}
 	var common, named []string
-	names := r.fileNames()
+	names := m.fileNames()
 	for _, file := range files {
 		switch ext := source.Ext(file); {
 		case ext == ".json", ext == ".csv", ext == ".txt":
@@ -35,31 +33,32 @@ func (r *reader) readData(files []string) error {
 			named = append(named, file)
 		}
 	}
-	left, err := r.addData(common, DataBytesMax)
+	left, err := m.addData(dir, common, DataBytesMax)
 	if err != nil || len(named) == 0 {
 		return err
 	}
 	// The remaining data files were selected only because their name or extension occurs in a
 	// module's string literal. The match may be a coincidence, so if these files are too large or
 	// unreadable, skip them and let the node start.
-	if _, err = r.addData(named, left); err == nil && len(r.Archive()) > module.ArchiveBytesMax {
+	_, err = m.addData(dir, named, left)
+	if err == nil && len(m.Archive()) > module.ArchiveBytesMax {
 		err = fmt.Errorf("the modules would exceed %d KiB compressed", module.ArchiveBytesMax>>10)
 	}
 	if err != nil {
 		for _, file := range named {
-			delete(r.files, file)
+			delete(m.files, file)
 		}
-		r.skip("%s: file_read can read only the .json, .csv and .txt files: %v", named[0], err)
+		m.skip("%s: file_read can read only the .json, .csv and .txt files: %v", named[0], err)
 	}
 	return nil
 }
 
 // fileNames collects the file names and extensions that occur in the modules' string literals. For
 // example, "maps/a.tmx" gives a.tmx, and both ".tmx" and "maps/%d.tmx" give .tmx.
-func (r *reader) fileNames() map[string]bool {
+func (m *Modules) fileNames() map[string]bool {
 	names := make(map[string]bool)
-	for _, f := range r.analyses {
-		for s := range f.Literals() {
+	for _, p := range m.programs {
+		for _, s := range p.Literals {
 			if s = s[strings.LastIndexAny(s, `/\`)+1:]; strings.Contains(s, "%") {
 				names[path.Ext(s)] = true
 			}
@@ -71,12 +70,12 @@ func (r *reader) fileNames() map[string]bool {
 
 // addData reads data files whose total size must not exceed limit. It returns how many bytes of the
 // limit remain.
-func (r *reader) addData(files []string, limit int) (left int, err error) {
+func (m *Modules) addData(dir fs.FS, files []string, limit int) (left int, err error) {
 	for _, file := range files {
-		if r.files[file], err = source.Read(r.dir, file, limit); err != nil {
+		if m.files[file], err = source.Read(dir, file, limit); err != nil {
 			return 0, err
 		}
-		if limit -= len(r.files[file]); limit < 0 {
+		if limit -= len(m.files[file]); limit < 0 {
 			return 0, fmt.Errorf("with %s, the data files exceed %d bytes: keep large data in "+
 				"storage", file, DataBytesMax)
 		}

@@ -1,0 +1,136 @@
+package script
+
+import (
+	"context"
+	"errors"
+	"sync/atomic"
+	"time"
+
+	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/core/budget"
+	"github.com/thronggrid/throng/grid/core/clock"
+	"github.com/thronggrid/throng/grid/script/callback"
+	"github.com/thronggrid/throng/grid/script/limit"
+	"github.com/thronggrid/throng/grid/script/nk"
+)
+
+// A function that exceeded its CPU or memory limit is likely to do so again, and the resulting
+// garbage collection slows the whole node. The function is therefore put on probation: for a minute
+// it runs with much lower limits. A call that exceeds those limits has its reply delayed, to slow
+// down retries.
+const (
+	probation      = time.Minute
+	probationSteps = 100_000
+	probationBytes = 1 << 20
+	probationPause = time.Second
+)
+
+// A handler holds the state of one registered function, shared by all its calls.
+type handler struct {
+	language *language
+	budget   *budget.Budget // limits concurrent calls
+	until    atomic.Int64   // the function has reduced limits until this value of Engine.nanos
+}
+
+// An invocation is a Call in progress.
+type invocation struct {
+	Call
+	runtime  *Runtime
+	handler  *handler // nil if the function is not registered
+	reply    string   // the result of an RPC
+	late     bool     // delay the reply, because the call exceeded its reduced limits
+	timedOut bool     // the call failed after it or one of its HTTP requests ran out of time
+}
+
+func (r *Runtime) newInvocation(k nk.Key, by *grid.Caller) *invocation {
+	return &invocation{Call: Call{Key: k, Caller: by, Limits: r.options.Limits},
+		runtime: r, handler: r.handlers[k]}
+}
+
+// player returns the ID of the player who made the call, or zero for the backend.
+func (c *invocation) player() grid.ID {
+	if c.Caller.Server {
+		return grid.ID{}
+	}
+	return c.Caller.User
+}
+
+// enter waits for a place in the function's budget, reserves a VM and passes it to use.
+func (c *invocation) enter(ctx context.Context, use func(VM) error) error {
+	place, err := c.handler.budget.Enter(ctx)
+	if err != nil {
+		return err
+	}
+	defer func() {
+		place.Leave(c.timedOut)
+		if c.late {
+			clock.Wait(c.runtime.services.Clock, probationPause, ctx.Done())
+		}
+	}()
+	return c.handler.language.Enter(ctx, &c.Call, use)
+}
+
+// run calls the registered function and returns the given number of results.
+func (c *invocation) run(ctx context.Context, vm VM, results int, args ...any) ([]nk.Value, error) {
+	c.Args, c.Results = args, results
+	if c.Key.Mode == nk.IndexFilter { // filters are neither counted nor put on probation
+		return vm.Run(ctx, &c.Call)
+	}
+	e, module, limits := c.runtime.Engine, vm.Module(), c.Limits
+	began := e.nanos()
+	watched := began < c.handler.until.Load() && !callback.IsJob(c.Key)
+	if watched {
+		c.Limits.Slow = true
+		c.Limits.Steps = min(limits.Steps, probationSteps)
+		c.Limits.Bytes = min(limits.Bytes, probationBytes)
+	}
+	module.Refused, module.TimedOut = nil, false
+	all, err := vm.Run(ctx, &c.Call)
+	took := time.Duration(e.nanos() - began)
+	c.Limits, c.timedOut = limits, err != nil && (module.TimedOut || took >= limits.Time)
+	e.counts.calls.Add(1)
+	e.counts.nanos.Add(uint64(took))
+	if err == nil {
+		return all, nil
+	}
+	e.counts.failed.Add(1)
+	failure := errorOf(err)
+	failure.user = c.player()
+	if failure.OverBudget || errors.Is(err, limit.ErrTime) {
+		e.counts.stopped.Add(1)
+	}
+	switch {
+	case failure.OverBudget && watched:
+		c.late = true
+		failure.Message = "the script exceeded its limits a short while ago, and has " +
+			"reduced limits for up to a minute: " + failure.Message
+	case failure.OverBudget:
+		c.handler.until.Store(e.nanos() + int64(probation))
+	default:
+		failure.refusal = refusal(ctx, module.Refused, failure)
+	}
+	return nil, failure
+}
+
+// counts holds a node's counters of script calls. They are kept when the modules are reloaded.
+type counts struct{ calls, failed, stopped, nanos atomic.Uint64 }
+
+// Stats holds script statistics since the node started.
+type Stats struct {
+	Calls, Failed uint64
+	Stopped       uint64 // calls that failed by exceeding a time, instruction or memory limit
+	Micros        uint64 // the total duration of all calls, including waits
+	Idle, Busy    int    // number of idle and busy VMs for the current modules
+}
+
+// Stats returns the node's script statistics.
+func (r *Runtime) Stats() Stats {
+	c := &r.counts
+	s := Stats{Calls: c.calls.Load(), Failed: c.failed.Load(), Stopped: c.stopped.Load(),
+		Micros: c.nanos.Load() / 1000}
+	for _, l := range r.languages {
+		idle, busy := l.Count()
+		s.Idle, s.Busy = s.Idle+idle, s.Busy+busy
+	}
+	return s
+}

@@ -1,0 +1,100 @@
+package script
+
+import (
+	"cmp"
+	"log/slog"
+	"math"
+	"reflect"
+	"sync"
+	"time"
+
+	"github.com/thronggrid/throng/grid/core/budget"
+	"github.com/thronggrid/throng/grid/core/clock"
+	"github.com/thronggrid/throng/grid/script/cache"
+	"github.com/thronggrid/throng/grid/script/limit"
+	"github.com/thronggrid/throng/grid/script/nk"
+	"github.com/thronggrid/throng/grid/script/series"
+	"github.com/thronggrid/throng/grid/script/web"
+)
+
+// The default time, instruction and memory limits of a script call.
+const (
+	DefaultTime    = 5 * time.Second
+	DefaultSteps   = 50_000_000
+	DefaultBytes   = 32 << 20
+	DefaultJobTime = 5 * time.Minute
+)
+
+// Options configures NewEngine.
+type Options struct {
+	Limits  limit.Limits  // limits for each call; zero fields use the defaults
+	JobTime time.Duration // a job's time limit; 0 means DefaultJobTime
+	Log     *slog.Logger
+	Series  *series.Set      // receives the scripts' custom metrics; optional
+	Web     web.Options      // the hosts that http_request may reach
+	Now     func() time.Time // the time that scripts see; defaults to the real time
+	Budgets *budget.Set      // receives the budgets of functions and hosts; optional
+	Cores   int              // the node's CPU cores, which limit bcrypt hashes; optional
+	Site    Site
+	// Level returns the cluster's active feature level. If it is nil, all features are active.
+	Level func() uint64
+	// Failed, if set, receives the details of each error that a client gets from a script.
+	Failed func(*Failure)
+}
+
+// Engine holds the node's script resources that survive a reload of the modules, such as the local
+// cache and the counters. It is safe for concurrent use.
+type Engine struct {
+	options Options
+	shared  nk.Host
+	counts  counts
+	nanos   func() int64 // a monotonic clock
+	values  sync.Map     // the results of Shared, by type
+}
+
+// NewEngine returns an Engine, using defaults for unset options.
+func NewEngine(o Options) *Engine {
+	l := &o.Limits
+	l.Time, l.Steps = cmp.Or(l.Time, DefaultTime), cmp.Or(l.Steps, DefaultSteps)
+	l.Bytes, o.JobTime = cmp.Or(l.Bytes, DefaultBytes), cmp.Or(o.JobTime, DefaultJobTime)
+	if o.Series == nil {
+		o.Series = series.New()
+	}
+	if o.Budgets == nil {
+		o.Budgets = budget.NewSet(clock.Real())
+	}
+	if o.Now == nil {
+		c := clock.Real()
+		o.Now = func() time.Time { return time.UnixMicro(c.Micros()) }
+	}
+	if o.Level == nil {
+		o.Level = func() uint64 { return math.MaxUint64 }
+	}
+	return &Engine{options: o, nanos: clock.Nanos(), shared: nk.Host{
+		Now: o.Now, Log: o.Log, Cache: cache.New(o.Now), Series: o.Series,
+		Web: web.New(o.Web, o.Budgets), Bcrypt: o.Budgets.Get(bcryptBudget(o.Cores)),
+		Senders: make(chan struct{}, nk.SendersMax), Clock: clock.Real(), Level: o.Level}}
+}
+
+// Environment is what an Interpreter needs from the node.
+type Environment struct {
+	Host   *nk.Host     // its Calls, Logins and Gateways are set before Interpreter.Load
+	Limits limit.Limits // the limits of a normal call
+	Site   Site
+
+	engine *Engine
+}
+
+// LoadLimits returns the limits of a module's initialization code.
+func (e *Environment) LoadLimits() limit.Limits {
+	const factor = 8
+	l := e.Limits
+	return limit.Limits{Time: factor * l.Time, Steps: factor * l.Steps, Bytes: factor * l.Bytes}
+}
+
+// Shared returns the node's one value of type T, and creates it on first use. A language uses it
+// for resources that must survive a reload, such as a CPU scheduler.
+func Shared[T any](e *Environment, create func() T) T {
+	get, _ := e.engine.values.LoadOrStore(reflect.TypeFor[T](), sync.OnceValue(create))
+	return get.(func() T)()
+}

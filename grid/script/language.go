@@ -1,0 +1,104 @@
+package script
+
+import (
+	"context"
+	"io/fs"
+
+	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/authoritative"
+	"github.com/thronggrid/throng/grid/index"
+	"github.com/thronggrid/throng/grid/script/limit"
+	"github.com/thronggrid/throng/grid/script/nk"
+	"github.com/thronggrid/throng/grid/script/source"
+)
+
+// A Language compiles its own modules in a directory, and ignores all other files. If there are no
+// such modules, it returns nil or a Program without Names.
+type Language func(d Directory, files source.Listing) (*Program, error)
+
+// Directory is a module directory, or an archive of one.
+type Directory struct {
+	FS         fs.FS
+	Path       string // the directory's path on disk, if it has one
+	Entrypoint string // the configured JavaScript entry file, or "" to search for one
+	File       string // if set, only this file and its dependencies are read
+	// Packed is set if FS is an archive. It holds the Files of each Program, and data files. A
+	// language must not mistake a data file for its entry point.
+	Packed bool
+}
+
+// Program is the compiled, immutable form of one language's modules.
+type Program struct {
+	Language  string // "Lua" or "JavaScript"
+	Since     uint64 // the feature level that a cluster needs to run the language
+	CamelCase bool   // hooks receive messages in JavaScript's form; see hook.Script
+
+	Names   []string          // the modules' names, in load order
+	Files   map[string][]byte // what the archive must hold to compile the program again, by path
+	Tests   []string          // the paths of test files
+	Skipped []string          // warnings about files that are not loaded
+
+	// ReadsFiles is set if the code mentions nk's function for reading data files. Literals then
+	// holds the code's string literals, which select data files of uncommon types.
+	ReadsFiles bool
+	Literals   []string
+
+	// Warnings, if set, returns problems that can be found without running the code. It receives
+	// all files of the archive.
+	Warnings func(files map[string][]byte) []string
+	// New returns an Interpreter for the program, without running any code.
+	New func(*Environment) Interpreter
+}
+
+// Interpreter runs one Program on a node. It must be safe for concurrent use.
+type Interpreter interface {
+	// Load runs the program's initialization code. It is called once, before Enter and Count.
+	Load() (Registered, error)
+	// Enter reserves a VM for the call and passes it to use, which runs one or more functions and
+	// reads their results. Script values are not used after that. Enter returns the error of use.
+	Enter(ctx context.Context, c *Call, use func(VM) error) error
+	// Count returns the number of idle VMs and the number of calls in progress.
+	Count() (idle, busy int)
+
+	// HasMatch reports whether the name can be passed to OpenMatch. Both methods may be called
+	// before and during Load, because initialization code can create matches.
+	HasMatch(name string) bool
+	// OpenMatch returns the handler of a new authoritative match.
+	OpenMatch(name string, id grid.ID, d authoritative.Dispatcher) (authoritative.Handler, error)
+}
+
+// Registered lists what a program's initialization code has registered.
+type Registered struct {
+	Functions []nk.Key
+	Matches   []string          // the names of match handlers, if the language registers them
+	Schedules map[string]string // cron expressions by name
+	Indexes   []index.Definition
+}
+
+// VM runs one call at a time.
+type VM interface {
+	// Module returns the state of the nk functions in this VM.
+	Module() *nk.Module
+	// Run calls a registered function, and returns exactly c.Results values. The slice is valid
+	// until the next Run. If the script fails, the error is an *Error.
+	Run(ctx context.Context, c *Call) ([]nk.Value, error)
+	// Tree converts a before hook's result to the types that hook.Script lists. It enforces
+	// hook.DepthMax and hook.ValuesMax.
+	Tree(v nk.Value) (any, error)
+}
+
+// Call describes one call of a registered function.
+type Call struct {
+	Key    nk.Key
+	Caller *grid.Caller
+	Limits limit.Limits
+	// Payload is the only argument of an RPC, and Query is the query string of its URL.
+	Payload, Query string
+	// Args holds the arguments of any other function. For before and after hooks they have the
+	// types that hook.Script lists, and otherwise the types that nk.VM.Convert accepts.
+	Args    []any
+	Results int // how many values the caller reads
+}
+
+// Origin returns the data from which the call's context argument is built.
+func (c *Call) Origin() Origin { return Origin{Caller: c.Caller, Mode: c.Key.Mode, Query: c.Query} }

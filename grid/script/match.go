@@ -1,0 +1,90 @@
+package script
+
+import (
+	"fmt"
+	"time"
+
+	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/authoritative"
+	"github.com/thronggrid/throng/grid/fault"
+	"github.com/thronggrid/throng/grid/script/limit"
+	"github.com/thronggrid/throng/grid/script/nk"
+)
+
+// matchLanguage returns the first language that has the named match handler, or nil.
+func (r *Runtime) matchLanguage(name string) *language {
+	for _, l := range r.languages {
+		if l.HasMatch(name) {
+			return l
+		}
+	}
+	return nil
+}
+
+// HasMatch reports whether any language has the named match handler.
+func (r *Runtime) HasMatch(name string) bool { return r.matchLanguage(name) != nil }
+
+// OpenMatch returns the handler of a new match. It can be used as an authoritative.Open function.
+func (r *Runtime) OpenMatch(
+	name string, id grid.ID, d authoritative.Dispatcher,
+) (authoritative.Handler, error) {
+	if l := r.matchLanguage(name); l != nil {
+		return l.OpenMatch(name, id, d)
+	}
+	return nil, fault.New(fault.NotFound, "there is no module %q", name)
+}
+
+// MatchError returns the error for a match handler that has failed or violates the API.
+func MatchError(module, format string, args ...any) error {
+	return fault.New(fault.FailedPrecondition, "module %s: %s", module,
+		fmt.Sprintf(format, args...))
+}
+
+// MatchSettings validates the results of a match's init function, whose name is used in the error.
+func MatchSettings(init string, rate float64, label string) (s authoritative.Settings, _ error) {
+	if !(rate >= 1 && rate <= authoritative.RateMax) {
+		return s, fmt.Errorf("%s returned invalid tick rate, must be between 1 and %d",
+			init, authoritative.RateMax)
+	}
+	return authoritative.Settings{Rate: int(rate), Label: label}, nil
+}
+
+// CheckpointInterval validates the field of a match handler that sets how often its state is saved.
+// It returns 0 if the field is missing.
+func CheckpointInterval(field string, seconds nk.Value) (time.Duration, error) {
+	if seconds.Kind != nk.KindNil && !(seconds.Number >= 0.1 && seconds.Number <= 3600) {
+		return 0, fmt.Errorf("%s must be a number from 0.1 to 3600", field)
+	}
+	return time.Duration(seconds.Number * float64(time.Second)), nil
+}
+
+// matchSteps is how many instructions a match may run per second before it must regularly yield the
+// CPU. This rate uses about half a core.
+const matchSteps = 6_000_000
+
+// MatchLimits returns the limits for the callbacks of a match with the given tick rate.
+func MatchLimits(l limit.Limits, rate int) limit.Limits {
+	l.Quick = matchSteps / rate
+	return l
+}
+
+// Nakama's numbers for the reason field of a presence.
+const (
+	ReasonJoin       = 1
+	reasonLeave      = 3
+	reasonDisconnect = 4
+)
+
+// LeaveReason returns the reason field for the presence of a player who has left a match.
+func LeaveReason(p authoritative.Leaver) int {
+	if p.Disconnected {
+		return reasonDisconnect
+	}
+	return reasonLeave
+}
+
+// ApplicantCaller returns the caller from which the context of a join attempt is built.
+func ApplicantCaller(who *authoritative.Applicant) *grid.Caller {
+	return &grid.Caller{User: who.User, Names: grid.Names{Username: who.Username},
+		Peer: &who.Peer, Address: grid.Address{Session: who.Session}}
+}

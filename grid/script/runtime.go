@@ -1,0 +1,151 @@
+package script
+
+import (
+	"context"
+	"fmt"
+	"strings"
+
+	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/script/callback"
+	"github.com/thronggrid/throng/grid/script/function"
+	"github.com/thronggrid/throng/grid/script/job"
+	"github.com/thronggrid/throng/grid/script/nk"
+)
+
+// Runtime calls the functions of one version of the modules. It is safe for concurrent use.
+type Runtime struct {
+	*Engine
+	callback.Set
+	services  nk.Host
+	languages []*language // in order of precedence
+	handlers  map[nk.Key]*handler
+}
+
+// A language is a Program together with the Interpreter that runs it.
+type language struct {
+	*Program
+	Interpreter
+}
+
+var _ grid.Functions = (*Runtime)(nil)
+
+// New returns a Runtime for the modules. Call Start before any other method.
+func (e *Engine) New(m *Modules) *Runtime {
+	r := &Runtime{Engine: e, services: e.shared, handlers: make(map[nk.Key]*handler)}
+	r.services.Files = m.files
+	r.Set = callback.Set{Runtime: r, Host: &r.services, Registered: make(map[nk.Key]bool),
+		Schedules: make(map[string]string), JobTime: e.options.JobTime}
+	env := &Environment{&r.services, e.options.Limits, e.options.Site, e}
+	for _, p := range m.programs {
+		r.languages = append(r.languages, &language{p, p.New(env)})
+	}
+	return r
+}
+
+// Interpreters returns the interpreter of each language that has modules.
+func (r *Runtime) Interpreters() (all []Interpreter) {
+	for _, l := range r.languages {
+		all = append(all, l.Interpreter)
+	}
+	return all
+}
+
+// Node holds the node's services that modules use.
+type Node struct {
+	Calls    grid.Calls
+	Logins   nk.Logins
+	Gateways grid.Gateways
+	// Starting is an optional callback that runs just before the modules' top-level code. From then
+	// on, Runtime.OpenMatch may be called.
+	Starting func()
+}
+
+// Start runs the modules' top-level code. That code can already call the server's operations, such
+// as storage writes.
+func (r *Runtime) Start(n Node) error {
+	r.services.Calls = job.WithHistory(n.Calls)
+	r.services.Logins, r.services.Gateways = n.Logins, n.Gateways
+	if n.Starting != nil {
+		n.Starting()
+	}
+	for _, l := range r.languages {
+		registered, err := l.Load()
+		if err != nil {
+			return err
+		}
+		r.register(l, registered)
+	}
+	return nil
+}
+
+// register adds a language's functions, except for names that an earlier language has registered.
+func (r *Runtime) register(l *language, all Registered) {
+	for _, k := range all.Functions {
+		owner := k
+		if strings.HasPrefix(k.Mode, "turn_") { // all rules of a turn-based game run in one VM
+			owner.Mode = nk.TurnView
+		}
+		if h := r.handlers[owner]; h != nil && h.language != l {
+			r.warnShadowed(k, h.language, l)
+			continue
+		}
+		r.handlers[k] = &handler{language: l, budget: r.options.Budgets.Get(functionBudget(k))}
+		r.Registered[k] = true
+		if k.Mode == job.Scheduled {
+			r.Schedules[k.Name] = all.Schedules[k.Name]
+		}
+	}
+	for _, name := range all.Matches {
+		if first := r.matchLanguage(name); first != nil && first != l {
+			r.warnShadowed(nk.Key{Mode: "match", Name: name}, first, l)
+		}
+	}
+	r.Definitions = append(r.Definitions, all.Indexes...)
+}
+
+func (r *Runtime) warnShadowed(k nk.Key, used, ignored *language) {
+	r.options.Log.Warn(fmt.Sprintf("a module in %s registers a name that %s also has: only the "+
+		"%[2]s code is called", ignored.Language, used.Language), "for", k.Mode, "name", k.Name)
+}
+
+// Call implements grid.Functions.
+func (r *Runtime) Call(
+	ctx context.Context, by *grid.Caller, name, payload, query string,
+) (string, error) {
+	c := r.newInvocation(nk.Key{Mode: nk.RPC, Name: strings.ToLower(name)}, by)
+	if c.handler == nil {
+		return "", function.ErrNone
+	}
+	c.Payload, c.Query = payload, query
+	owned := onBehalfOf(ctx, by)
+	err := c.enter(owned, func(vm VM) error {
+		out, err := c.run(owned, vm, 1)
+		if err != nil {
+			return r.Fail(name, err)
+		}
+		if kind := out[0].Kind; kind != nk.KindNil && kind != nk.KindString {
+			return r.Fail(name, &Error{user: c.player(),
+				Message: fmt.Sprintf("the function returned a %s instead of a string", kind)})
+		}
+		c.reply = out[0].Text()
+		return nil
+	})
+	return c.reply, err
+}
+
+// jobSteps is the factor by which a job's instruction limit exceeds a normal call's.
+const jobSteps = 10
+
+// Enter implements callback.Runtime.
+func (r *Runtime) Enter(ctx context.Context, k nk.Key, f func(nk.VM, callback.Run) error) error {
+	c := r.newInvocation(k, &grid.Caller{Server: true})
+	if callback.IsJob(k) {
+		c.Limits.Time, c.Limits.Steps = r.options.JobTime, jobSteps*c.Limits.Steps
+	}
+	return c.enter(ctx, func(vm VM) error {
+		return f(vm.Module().VM, func(k nk.Key, results int, args ...any) ([]nk.Value, error) {
+			c.Key, c.handler = k, r.handlers[k]
+			return c.run(ctx, vm, results, args...)
+		})
+	})
+}
