@@ -28,11 +28,11 @@ func (r *Runtime) Hooks() (call.Hooks, error) {
 func (r *Runtime) Hook(name string) (s hook.Script) {
 	k := nk.Key{Mode: nk.Before, Name: strings.ToLower(name)}
 	if h := r.handlers[k]; h != nil {
-		s.Before = r.before(k)
+		s.Before, s.CamelCaseBefore = r.before(k), h.language.CamelCase
 	}
 	k.Mode = nk.After
 	if h := r.handlers[k]; h != nil {
-		s.After = r.after(k)
+		s.After, s.CamelCaseAfter = r.after(k), h.language.CamelCase
 		s.CheckAfter = func(c *grid.Caller) error {
 			return h.budget.Check(budget.Owner(c.User, c.Peer))
 		}

@@ -29,6 +29,9 @@ type Script struct {
 	After  func(ctx context.Context, c *grid.Caller, reply, request any) error
 	// CheckAfter, if set, returns an error if After is overloaded. See call.Hook.Admit.
 	CheckAfter func(c *grid.Caller) error
+	// These flags make a hook receive JavaScript's form of messages: with camelCase names, and with
+	// a zero value or nil for each field that is not set. A hook must not modify its arguments.
+	CamelCaseBefore, CamelCaseAfter bool
 }
 
 // Join builds the hooks for all transports from a map of scripts, keyed by lower-case request name.
@@ -40,7 +43,7 @@ func Join(scripts map[string]Script, ops []grid.Op, log *slog.Logger) (call.Hook
 	known, ways := requests(), viewsByKind(ops)
 	for _, name := range slices.Sorted(maps.Keys(scripts)) {
 		if r := known[name]; r != nil {
-			s := &script{scripts[name], r.name, log}
+			s := &script{r.inCamelCase(scripts[name]), r.name, log}
 			hooks.Named[cmp.Or(r.envelope, r.name)] = s.hook(named{r})
 		} else if unsupported(name) {
 			log.Warn("a module registered a hook for an unsupported request; it will never run",
@@ -54,6 +57,7 @@ func Join(scripts map[string]Script, ops []grid.Op, log *slog.Logger) (call.Hook
 		for i := range all {
 			v, name := &all[i], strings.ToLower(all[i].name)
 			if s, is := scripts[name]; is && known[name] != nil {
+				s = known[name].inCamelCase(s)
 				found[i] = (&script{s, v.name, log}).hook(viewed{known[name], v})
 			} else if is {
 				found[i] = (&script{s, v.name, log}).hook(listed{})

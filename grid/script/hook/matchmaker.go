@@ -24,8 +24,11 @@ const textsAt, numbersAt = "string_properties", "numeric_properties"
 // unknown fields are removed before the hook runs.
 func dropStages(shown, returned, made any) {
 	for _, envelope := range []string{"matchmaker_add", "party_matchmaker_add"} {
-		of := func(v any) tree { return as[tree](as[tree](v)[envelope]) }
-		if !as[bool](of(returned)["keep_wider"]) {
+		if as[tree](made)[envelope] == nil {
+			continue
+		}
+		of := func(v any) tree { return as[tree](fieldOf(as[tree](v), envelope)) }
+		if !as[bool](fieldOf(of(returned), "keep_wider")) {
 			maps.DeleteFunc(as[tree](of(made)[textsAt]), func(name string, query any) bool {
 				return alias.IsStage(name) && as[tree](of(shown)[textsAt])[name] == query
 			})
@@ -33,8 +36,8 @@ func dropStages(shown, returned, made any) {
 	}
 }
 
-// reals validates a map of numbers and converts its values to float64.
-func reals(v any) (_ any, err error) {
+// checkReals validates a map of numbers and converts its values to float64.
+func checkReals(v any) (_ any, err error) {
 	t, is := v.(tree)
 	if !is {
 		return nil, wrong(v, "a table of numbers")

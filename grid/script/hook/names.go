@@ -2,6 +2,9 @@ package hook
 
 import (
 	"fmt"
+	"maps"
+	"reflect"
+	"slices"
 	"strings"
 	"unicode"
 
@@ -11,17 +14,14 @@ import (
 // request describes a Nakama API method or realtime message that can have hooks.
 type request struct {
 	name     string
-	envelope string // the envelope field of a realtime message; empty for an API method
-	members  members
+	envelope string       // the envelope field of a realtime message; empty for an API method
+	members  members      // the fields of the request, or of its envelope
+	reply    reflect.Type // the reply struct; nil for a realtime message
 }
 
 // shaped validates and normalizes a request on its way to or from a hook.
 func (r *request) shaped(v any) (tree, error) {
-	m := r.members
-	if r.envelope != "" {
-		m = members{"cid": text, r.envelope: m.shape}
-	}
-	v, err := m.shape(v)
+	v, err := r.members.check(v)
 	t, _ := v.(tree)
 	if err == nil && r.envelope != "" && t[r.envelope] == nil {
 		err = fmt.Errorf("the envelope has no %s", r.envelope)
@@ -41,7 +41,9 @@ func requests() map[string]*request {
 	all := make(map[string]*request)
 	for _, m := range nakama.Methods {
 		if !m.Stub {
-			all[strings.ToLower(m.Name)] = &request{name: m.Name, members: membersOf(m.Fields)}
+			r := &request{name: m.Name, members: membersOf(m.Fields), reply: m.Reply}
+			maps.Copy(r.members, requestOverrides[m.Name])
+			all[strings.ToLower(m.Name)] = r
 		}
 	}
 	for name, m := range messages() {
@@ -52,26 +54,44 @@ func requests() map[string]*request {
 			}
 			member = append(member, unicode.ToLower(c))
 		}
-		all[strings.ToLower(name)] = &request{name, string(member), m}
+		all[strings.ToLower(name)] = &request{name: name, envelope: string(member),
+			members: members{"cid": text, string(member): m.shape()}}
+	}
+	return all
+}
+
+// Methods returns the sorted names of the API calls for which hooks can be registered, including
+// the calls that Throng does not serve. JavaScript has registerBefore and registerAfter functions
+// that end with each name.
+func Methods() []string {
+	all := unservedMethods()
+	for _, m := range nakama.Methods {
+		all = append(all, m.Name)
+	}
+	slices.Sort(all)
+	return slices.Compact(all)
+}
+
+// Messages returns the sorted names of the realtime messages that can have hooks.
+func Messages() []string { return slices.Sorted(maps.Keys(messages())) }
+
+// unservedMethods returns the calls of Nakama's API that Throng does not implement.
+func unservedMethods() []string {
+	all := []string{"ImportFacebookFriends", "ImportSteamFriends",
+		"ValidatePurchaseApple", "ValidatePurchaseGoogle", "ValidatePurchaseHuawei",
+		"ValidatePurchaseFacebookInstant", "ValidatePurchaseSamsung", "ValidateSubscriptionApple",
+		"ValidateSubscriptionGoogle", "GetSubscription", "ListSubscriptions"}
+	for _, provider := range []string{
+		"Apple", "Facebook", "FacebookInstantGame", "GameCenter", "Google", "Steam",
+	} {
+		all = append(all, "Authenticate"+provider, "Link"+provider, "Unlink"+provider)
 	}
 	return all
 }
 
 // unsupported reports whether a lower-case name is a Nakama request that Throng does not implement.
 func unsupported(name string) bool {
-	for _, verb := range []string{"authenticate", "link", "unlink"} {
-		switch company, is := strings.CutPrefix(name, verb); company {
-		case "apple", "facebook", "facebookinstantgame", "gamecenter", "google", "steam":
-			return is
-		}
-	}
-	switch name {
-	case "importfacebookfriends", "importsteamfriends",
-		"validatepurchaseapple", "validatepurchasegoogle", "validatepurchasehuawei",
-		"validatepurchasefacebookinstant", "validatepurchasesamsung", "validatesubscriptionapple",
-		"validatesubscriptiongoogle", "getsubscription", "listsubscriptions",
-		"pong":
-		return true
-	}
-	return false
+	return name == "pong" || slices.ContainsFunc(unservedMethods(), func(method string) bool {
+		return strings.EqualFold(method, name)
+	})
 }

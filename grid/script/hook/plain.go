@@ -82,7 +82,7 @@ func plain(b []byte) (any, error) {
 // with the original value's type. A UUID string is written as 16 bytes unless the original value
 // was text.
 func appendPlain(b []byte, v any, old []byte) (_ []byte, err error) {
-	if was, err := plain(old); err == nil && reflect.DeepEqual(was, v) {
+	if was, err := plain(old); err == nil && unchanged(was, v) {
 		return append(b, old...), nil
 	}
 	in := pack.NewCursor(old)
@@ -116,6 +116,15 @@ func appendPlain(b []byte, v any, old []byte) (_ []byte, err error) {
 	}
 	n, err := integer(v)
 	return pack.AppendInt(b, n), err
+}
+
+// unchanged reports whether a hook has returned the value that it received. JavaScript strings
+// cannot hold invalid UTF-8, so such bytes come back as replacement characters.
+func unchanged(was, now any) bool {
+	if s, is := was.(string); is {
+		return now == was || now == string([]rune(s))
+	}
+	return reflect.DeepEqual(was, now)
 }
 
 // appendList encodes a list that a hook returned. The cursor is at the original list. Lua lists

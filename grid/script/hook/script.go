@@ -189,7 +189,8 @@ func (listed) show(_ *grid.Caller, request []byte) (any, error) {
 }
 
 func (listed) change(_ *grid.Caller, request []byte, _, returned any) ([]byte, error) {
-	if _, err := listOf(func(v any) (any, error) { return v, nil })(returned); err != nil {
+	anything := shape{check: func(v any) (any, error) { return v, nil }}
+	if _, err := listOf(anything).check(returned); err != nil {
 		return nil, err
 	}
 	return appendPlain(nil, returned, request)

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"time"
 
 	"github.com/thronggrid/throng/grid/nakama"
 )
@@ -15,24 +16,40 @@ import (
 // tree is a JSON object, or a script's table with string keys.
 type tree = map[string]any
 
-// shape is a function that validates a non-nil value and normalizes it as the protobuf JSON mapping
-// does. It returns nil for values that the mapping omits: zero, false and empty.
-type shape func(v any) (any, error)
+// shape describes one field of a Nakama message.
+type shape struct {
+	// check validates a non-nil value and normalizes it as the protobuf JSON mapping does. It
+	// returns nil for values that the mapping omits: zero, false and empty. If check is nil, the
+	// server does not read the field.
+	check  func(v any) (any, error)
+	zero   any     // what JavaScript receives if the field is not set; nil stands for null
+	fields members // the fields of a nested message, or of each message in a list
+}
+
+// The shapes of simple fields. A name that starts with "some" marks an optional field, for which
+// zero differs from not set.
+var (
+	someText, text     = shape{check: checkText}, omitting("", checkText)
+	someBool, flag     = shape{check: checkBool}, omitting(false, checkBool)
+	someNumber, number = shape{check: checkNumber}, omitting(int64(0), checkNumber)
+	someLong, long     = shape{check: checkLong}, omitting("0", checkLong)
+
+	vars  = shape{check: checkVars, zero: tree{}}
+	reals = shape{check: checkReals, zero: tree{}}
+)
 
 func wrong(v any, want string) error {
 	return fmt.Errorf("want %s, not %.32q", want, fmt.Sprint(v))
 }
 
-// someText checks that v is a string, and keeps it even if it is empty. All validators whose names
-// start with "some" keep zero values, as protobuf wrapper types do.
-func someText(v any) (any, error) {
+func checkText(v any) (any, error) {
 	if s, is := single(v).(string); is {
 		return s, nil
 	}
 	return nil, wrong(v, "a string")
 }
 
-func someBool(v any) (any, error) {
+func checkBool(v any) (any, error) {
 	switch v := single(v).(type) {
 	case bool:
 		return v, nil
@@ -44,14 +61,14 @@ func someBool(v any) (any, error) {
 	return nil, wrong(v, "true or false")
 }
 
-func someNumber(v any) (any, error) {
+func checkNumber(v any) (any, error) {
 	n, err := integer(v)
 	return n, err
 }
 
-// someLong validates a 64-bit integer and converts it to a string, because a script's float64
+// checkLong validates a 64-bit integer and converts it to a string, because a script's float64
 // numbers cannot hold every int64.
-func someLong(v any) (any, error) {
+func checkLong(v any) (any, error) {
 	n, err := integer(v)
 	return strconv.FormatInt(n, 10), err
 }
@@ -80,33 +97,30 @@ func integer(v any) (int64, error) {
 // exactMax is the smallest positive integer n for which n and n+1 are the same float64.
 const exactMax = 1 << 53
 
-// The following validators return nil for a zero value, so that the field is omitted.
-func text(v any) (any, error)   { return unless("", someText, v) }
-func flag(v any) (any, error)   { return unless(false, someBool, v) }
-func number(v any) (any, error) { return unless(int64(0), someNumber, v) }
-func long(v any) (any, error)   { return unless("0", someLong, v) }
-
-func unless(zero any, s shape, v any) (any, error) {
-	v, err := s(v)
-	if v == zero {
-		return nil, err
-	}
-	return v, err
+// omitting returns the shape of a field that is left out if it has its zero value.
+func omitting(zero any, check func(any) (any, error)) shape {
+	return shape{zero: zero, check: func(v any) (any, error) {
+		v, err := check(v)
+		if v == zero {
+			return nil, err
+		}
+		return v, err
+	}}
 }
 
-// oneOf returns a validator for an enum, whose value may be given by number or by name.
+// oneOf returns the shape of an enum, whose value may be given by number or by name.
 func oneOf(names ...string) shape {
-	return func(v any) (any, error) {
+	return omitting(int64(0), func(v any) (any, error) {
 		if name, is := v.(string); is && slices.Contains(names, name) {
 			v = int64(slices.Index(names, name))
 		}
-		return number(v)
-	}
+		return checkNumber(v)
+	})
 }
 
-// listOf returns a validator for a list, which applies s to each element.
+// listOf returns the shape of a list whose elements have the shape s.
 func listOf(s shape) shape {
-	return func(v any) (_ any, err error) {
+	return shape{zero: []any{}, fields: s.fields, check: func(v any) (_ any, err error) {
 		if t, is := v.(tree); is && len(t) == 0 { // Lua cannot tell an empty list from an empty map
 			return nil, nil
 		}
@@ -119,16 +133,16 @@ func listOf(s shape) shape {
 		}
 		out := make([]any, len(all))
 		for i := range all {
-			if out[i], err = s(all[i]); err != nil {
+			if out[i], err = s.check(all[i]); err != nil {
 				return nil, fmt.Errorf("%d: %w", i+1, err)
 			}
 		}
 		return out, nil
-	}
+	}}
 }
 
-// vars validates a map of strings.
-func vars(v any) (any, error) {
+// checkVars validates a map of strings.
+func checkVars(v any) (any, error) {
 	t, is := v.(tree)
 	if !is {
 		return nil, wrong(v, "a table of strings")
@@ -144,24 +158,23 @@ func vars(v any) (any, error) {
 	return t, nil
 }
 
-// members maps an object's field names to their validators. Unlisted fields are dropped.
+// members maps an object's field names to their shapes. Unlisted fields are dropped.
 type members map[string]shape
 
-func (m members) shape(v any) (any, error) {
+func (m members) shape() shape { return shape{check: m.check, fields: m} }
+
+func (m members) check(v any) (any, error) {
 	t, is := v.(tree)
 	if !is {
 		return nil, wrong(v, "a table with string keys")
 	}
 	out := make(tree, len(m))
 	for name, s := range m {
-		value, is := t[name]
-		if !is && strings.Contains(name, "_") {
-			value = t[nakama.CamelCase(name)]
-		}
-		if value == nil {
+		value := fieldOf(t, name)
+		if value == nil || s.check == nil {
 			continue
 		}
-		value, err := s(value)
+		value, err := s.check(value)
 		if err != nil {
 			return nil, fmt.Errorf("%s: %w", name, err)
 		}
@@ -172,6 +185,14 @@ func (m members) shape(v any) (any, error) {
 	return out, nil
 }
 
+// fieldOf returns a field by its snake_case name, or else by the same name in camelCase.
+func fieldOf(t tree, name string) any {
+	if v, is := t[name]; is || !strings.Contains(name, "_") {
+		return v
+	}
+	return t[nakama.CamelCase(name)]
+}
+
 // single unwraps a list of one element, which is accepted in place of a scalar.
 func single(v any) any {
 	if all, ok := v.([]any); ok && len(all) == 1 {
@@ -180,7 +201,7 @@ func single(v any) any {
 	return v
 }
 
-// membersOf chooses a validator for each field of a request struct, based on its Go type.
+// membersOf chooses a shape for each field of a message struct, based on its Go type.
 func membersOf(fields []nakama.Field) members {
 	m := make(members, len(fields))
 	for _, f := range fields {
@@ -193,7 +214,7 @@ func shapeOf(f nakama.Field) shape {
 	switch v := reflect.Zero(f.Type).Interface().(type) {
 	case string, nakama.JSON:
 		return text
-	case *string:
+	case *string, time.Time:
 		return someText
 	case bool:
 		return flag
@@ -215,7 +236,7 @@ func shapeOf(f nakama.Field) shape {
 		return oneOf(v.Names()...)
 	}
 	if f.Type.Kind() == reflect.Slice {
-		return listOf(membersOf(f.Fields).shape)
+		return listOf(membersOf(f.Fields).shape())
 	}
-	return membersOf(f.Fields).shape
+	return membersOf(f.Fields).shape()
 }

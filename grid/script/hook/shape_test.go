@@ -8,7 +8,7 @@ import (
 )
 
 func TestJSONFieldIsAString(t *testing.T) {
-	if got, err := shapeOf(nakama.Field{Type: reflect.TypeFor[nakama.JSON]()})("{}"); got != "{}" {
+	if got, err := shapeOf(nakama.Field{Type: reflect.TypeFor[nakama.JSON]()}).check("{}"); got != "{}" {
 		t.Errorf("got %v, %v", got, err)
 	}
 }

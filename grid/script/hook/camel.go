@@ -1,0 +1,130 @@
+package hook
+
+import (
+	"context"
+	"maps"
+	"reflect"
+	"strings"
+	"time"
+
+	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/nakama"
+)
+
+// JavaScript hooks receive messages in the protobuf JSON mapping with camelCase names, including
+// the fields that are not set. Lua hooks receive snake_case names, and no such fields.
+
+// omitted is the shape.zero of a field that JavaScript does not receive unless it is set.
+type omitted struct{}
+
+// alternative marks one of several fields of which a message has only one (a protobuf oneof).
+func alternative(s shape) shape {
+	s.zero = omitted{}
+	return s
+}
+
+// unread marks a request field that the server ignores. Only JavaScript receives it, as zero.
+func unread(s shape) shape { return shape{zero: s.zero} }
+
+// camelCase returns a message in JavaScript's form. A message that has no fields becomes null.
+func (m members) camelCase(message any) any {
+	if len(m) == 0 {
+		return nil
+	}
+	return m.shape().camelCase(message)
+}
+
+func (s shape) camelCase(v any) any {
+	if v == nil {
+		return s.zero
+	}
+	if s.fields == nil { // includes maps, whose keys belong to the game
+		return v
+	}
+	if all, is := v.([]any); is {
+		out := make([]any, len(all))
+		for i := range all {
+			out[i] = s.camelCase(all[i])
+		}
+		return out
+	}
+	out := make(tree, len(s.fields))
+	for name, field := range s.fields {
+		if value := field.camelCase(as[tree](v)[name]); value != (omitted{}) {
+			out[nakama.CamelCase(name)] = value
+		}
+	}
+	return out
+}
+
+// requestOverrides lists, by method, the fields of Nakama's requests that cannot be derived from
+// the structs in package nakama.
+var requestOverrides = map[string]members{
+	"GetUsers": {"facebook_ids": unread(listOf(text))},
+	"Event":    {"external": unread(flag), "timestamp": {check: text.check}},
+}
+
+// replyOverrides is like requestOverrides, for the structs in replies.
+var replyOverrides = map[reflect.Type]members{
+	reflect.TypeFor[nakama.Account](): {"verify_time": someText, "disable_time": someText},
+	reflect.TypeFor[nakama.Device]():  {"vars": vars},
+	reflect.TypeFor[nakama.Party]():   {"hidden": flag},
+	reflect.TypeFor[nakama.LeaderboardRecord](): {
+		"username": someText, "display_name": alternative(text)},
+	reflect.TypeFor[nakama.User](): {"facebook_id": text, "facebook_instant_game_id": text,
+		"google_id": text, "gamecenter_id": text, "steam_id": text, "apple_id": text},
+}
+
+// replyMembers returns the fields of a reply struct.
+func replyMembers(t reflect.Type) members {
+	m := members{}
+	for _, f := range nakama.FieldsOf(t) {
+		m[f.Name] = replyShape(f)
+	}
+	maps.Copy(m, replyOverrides[t])
+	return m
+}
+
+func replyShape(f nakama.Field) shape {
+	switch t := f.Type; {
+	case t.Kind() == reflect.Slice:
+		f.Type = t.Elem()
+		return listOf(replyShape(f))
+	case t.Kind() == reflect.Pointer:
+		f.Type = t.Elem()
+		return shape{fields: replyShape(f).fields}
+	case t.Kind() == reflect.Struct && t != reflect.TypeFor[time.Time]():
+		return replyMembers(t).shape()
+	case strings.Contains(f.Tag.Get("json"), ",string"):
+		return long
+	case t.Kind() == reflect.Int64, t.Kind() == reflect.Float64:
+		return number
+	}
+	return shapeOf(f)
+}
+
+// inCamelCase wraps the hooks of s that want JavaScript's form. The request that a before hook
+// returns needs no conversion, because shapes accept both spellings.
+func (r *request) inCamelCase(s Script) Script {
+	if before := s.Before; s.CamelCaseBefore {
+		s.Before = func(ctx context.Context, c *grid.Caller, request any) (any, error) {
+			returned, err := before(ctx, c, r.members.camelCase(request))
+			if len(r.members) == 0 { // the hook received null, so returning null rejects nothing
+				returned = request
+			}
+			return returned, err
+		}
+	}
+	if after := s.After; s.CamelCaseAfter {
+		var fields members
+		if r.reply != nil {
+			fields = replyMembers(r.reply)
+		} else if r.name != "MatchDataSend" { // which has no reply
+			fields = replyEnvelope()
+		}
+		s.After = func(ctx context.Context, c *grid.Caller, reply, request any) error {
+			return after(ctx, c, fields.camelCase(reply), r.members.camelCase(request))
+		}
+	}
+	return s
+}
