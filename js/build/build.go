@@ -56,6 +56,10 @@ func Modules(dir fs.FS, files source.Listing, entrypoint string) (Program, error
 		if err != nil {
 			return err
 		}
+		if b.Name != "" && b.Map == nil && len(found) == 1 && len(rest) > 0 {
+			b.warn("%s: not loaded, because %s has no imports (%d such .js and .ts files)",
+				rest[0], b.Name, len(rest))
+		}
 		return b.reportUnused(found, entrypoint == "")
 	})
 }

@@ -53,7 +53,6 @@ func (files tree) build(t *testing.T, sub, entrypoint string) (Program, error) {
 // evaluate runs a program and then an expression. It returns the value or the error as text.
 func evaluate(p Program, expression string) string {
 	vm := goja.New()
-	_ = vm.Set("nkruntime", map[string]any{"Codes": map[string]any{"NOT_FOUND": 5}})
 	syntax, err := goja.Parse("program", p.Code+"\n//# sourceMappingURL=map",
 		parser.WithSourceMapLoader(func(string) ([]byte, error) { return p.Map, nil }))
 	if err != nil {
@@ -124,10 +123,11 @@ func TestEntryPoint(t *testing.T) {
 		"ambiguous":               {files: tree{"a.ts": one, "b.ts": two}, fails: "a.ts and b.ts both"},
 		"missing": {files: tree{"main.ts": "function initModule() {}"},
 			fails: "no .js or .ts file declares"},
-		"only mentioned": {want: "1", files: tree{"game.js": one,
+		"only mentioned": {want: "1", files: tree{"game.js": "export" + one,
 			"a.js": "// InitModule\nf('InitModule', `\nInitModule`)",
 			"b.ts": "let f: nkruntime.InitModule", "c.test.ts": two, "d.ts": "import 'throng/test'" + two,
 			"node_modules/e/index.js": two}},
+		"second script":        {files: tree{"index.js": one, "a.js": ""}, want: "1", warns: "a.js: not loaded"},
 		"with Lua":             {files: tree{"a.lua": "", "main.ts": one}, want: "1"},
 		"tool of a Lua game":   {files: tree{"a.lua": "", "index.js": "not code"}, warns: "index.js: not loaded"},
 		"sample in a Lua game": {files: tree{"a.lua": "", "old/main.ts": one + "}"}, warns: "old/main.ts: not loaded"},
@@ -149,6 +149,13 @@ func TestImports(t *testing.T) {
 			"src/a.ts": "export const a = 1", "src/b.json": "\ufeff{\"n\": 2}",
 			"src/c.ts":                "export const enum C {X = 3}",
 			"node_modules/d/index.js": "module.exports = 4", "src/e.d.ts": "export declare const enum E {X = 5}"}},
+		"old output": {want: "2,3", files: tree{"a.js": "export default 1", "a.ts": "export default 2",
+			"b.js":    "export default 3",
+			"main.ts": "import a from './a.js'; import b from './b.js'" + returning("[a, b]")}},
+		"re-exported type": {want: "1", files: tree{"main.ts": "export {T} from './a'" + one,
+			"a.ts": "export type T = 1"}},
+		"global enums": {want: "5", files: tree{
+			"main.ts": "declare const nkruntime: any; export" + returning("nkruntime.Codes.NOT_FOUND")}},
 		"types only": {want: "1", files: tree{"main.ts": "import type {A} from 'absent'" + one}},
 		"enums of the types package": {want: "5,5", files: tree{"main.ts": `import 'nakama-runtime'
 			import * as nkruntime from 'nakama-runtime'; import {Codes, Logger} from 'nakama-runtime'` +
@@ -201,6 +208,13 @@ func TestJoinedProjects(t *testing.T) {
 			"main.ts": returning("N.b")}},
 		"use before declaration": {want: ",\nconst x", files: tree{"tsconfig.json": "{}",
 			"main.ts": "const early = (() => late)()" + returning("[early, late]"), "z.ts": "let late = `\nconst x`"}},
+		"local use before declaration": {want: ",1", files: tree{"tsconfig.json": "{}",
+			"main.ts": `function InitModule() { const early = (() => x)(); let x = 1
+				if (x) { let x = 2 } switch (x) { case 1: let x = 3 } return [early, x] }`}},
+		"enums of nkruntime": {want: "5", files: tree{"a.ts": "declare namespace nkruntime { const enum E {} }",
+			"main.ts": returning("nkruntime.Codes.NOT_FOUND")}},
+		"later part of a namespace": {want: "4", files: tree{"a.ts": "namespace M { export const f = () => G.X }",
+			"b.ts": "namespace M { export const enum G {X = 4} }", "main.ts": returning("M.f()")}},
 		"class fields": {want: "0", files: tree{"tsconfig.json": "{}",
 			"main.ts": "class A { x: number }" + returning("Object.keys(new A).length")}},
 		"stray module": {files: tree{"a.ts": "export {}", "main.ts": returning("1")}, want: "1",

@@ -8,6 +8,8 @@ import (
 	"strings"
 
 	"github.com/evanw/esbuild/pkg/api"
+
+	"github.com/thronggrid/throng/grid/script/nkruntime"
 )
 
 const (
@@ -18,9 +20,8 @@ const (
 	exposeLocal = "\n;if (typeof InitModule === 'function') globalThis.InitModule ??= InitModule"
 
 	// typesPackage matches the npm package with Nakama's types. It contains no code, so importing
-	// it gives typesModule instead: the enums in the VM's global nkruntime.
+	// it gives enumsModule instead.
 	typesPackage = `^(@heroiclabs/)?(nakama-runtime|nakama-common|nkruntime)(/|$)`
-	typesModule  = "module.exports = {...nkruntime, nkruntime}"
 
 	// errorsMax limits how many errors of one build are reported.
 	errorsMax = 10
@@ -32,7 +33,7 @@ func (b *builder) options(name, code string) api.BuildOptions {
 		Stdin:         &api.StdinOptions{Sourcefile: name, Contents: code, Loader: loaderOf(name)},
 		AbsWorkingDir: b.root, Outfile: "<program>", LegalComments: api.LegalCommentsNone,
 		Sourcemap: api.SourceMapExternal, SourcesContent: api.SourcesContentExclude,
-		Target: api.ES2022,
+		Target: api.ES2022, Define: nkruntime.Defines(),
 		Supported: map[string]bool{"async-generator": false, "for-await": false,
 			"top-level-await": false, "import-meta": false, "dynamic-import": false},
 	}
@@ -55,12 +56,16 @@ func (b *builder) bundle(root, library string) error {
 	o.Stdin.ResolveDir = b.root
 	o.Bundle, o.Format, o.IgnoreAnnotations = true, api.FormatIIFE, library != ""
 	o.ResolveExtensions = []string{".ts", ".tsx", ".js", ".mjs", ".cjs", ".json", ".d.ts"}
-	o.Define = map[string]string{"process.env.NODE_ENV": `"production"`, "global": "globalThis"}
+	o.Define["process.env.NODE_ENV"], o.Define["global"] = `"production"`, "globalThis"
 	o.Plugins = []api.Plugin{{Name: "throng", Setup: func(p api.PluginBuild) {
-		provide(p, "nkruntime", typesPackage, typesModule)
+		provide(p, "nkruntime", typesPackage, enumsModule())
 		if library != "" {
 			provide(p, "test", "^"+TestLibrary+"$", library)
 		}
+		p.OnResolve(api.OnResolveOptions{Filter: `^\..*\.js$`},
+			func(a api.OnResolveArgs) (api.OnResolveResult, error) {
+				return preferSource(p, a), nil
+			})
 		p.OnLoad(api.OnLoadOptions{Filter: ".", Namespace: "file"},
 			func(a api.OnLoadArgs) (api.OnLoadResult, error) { return b.load(a, library == "") })
 	}}}
@@ -79,6 +84,16 @@ func (b *builder) bundle(root, library string) error {
 	return b.finish(r, nil, nil)
 }
 
+// preferSource resolves a TypeScript file's import of x.js to x.ts if that exists, as tsc does.
+// Otherwise, old compiler output next to a source file would hide edits to the source.
+func preferSource(p api.PluginBuild, a api.OnResolveArgs) api.OnResolveResult {
+	if !isTypeScript(a.Importer) {
+		return api.OnResolveResult{}
+	}
+	return api.OnResolveResult{Path: p.Resolve(strings.TrimSuffix(a.Path, "js")+"ts",
+		api.ResolveOptions{ResolveDir: a.ResolveDir, Kind: a.Kind}).Path}
+}
+
 // load reads an imported file for esbuild.
 func (b *builder) load(a api.OnLoadArgs, exposeInit bool) (api.OnLoadResult, error) {
 	file := b.relative(a.Path)
@@ -91,6 +106,19 @@ func (b *builder) load(a api.OnLoadArgs, exposeInit bool) (api.OnLoadResult, err
 		text = defineEnums(text)
 	}
 	return api.OnLoadResult{Contents: &text, Loader: loaderOf(file)}, err
+}
+
+// enumsModule returns a module that exports the enums of nkruntime in every style of import.
+func enumsModule() string {
+	code := "export * as nkruntime from 'nkruntime'; export * as default from 'nkruntime'\n"
+	for _, enum := range nkruntime.Enums {
+		code += "export enum " + enum.Name + " {"
+		for _, m := range enum.Members {
+			code += fmt.Sprintf("%s = %#v,", m.Name, m.Value)
+		}
+		code += "}\n"
+	}
+	return code
 }
 
 // provide resolves the imports that match the filter to a built-in module.

@@ -15,6 +15,8 @@ import (
 var (
 	reference   = regexp.MustCompile(`(?m)^\s*///\s*<reference\s+path\s*=\s*["']([^"']+)`)
 	ambientEnum = regexp.MustCompile(`(?m)^(export )?declare( const enum )`)
+
+	functionStart = regexp.MustCompile(`(\bfunction[ \w]*\([\w, ]*\)|=>) \{\n`)
 )
 
 // defineEnums removes "declare" from const enums, whose values tsc would inline but esbuild drops.
@@ -60,12 +62,29 @@ func (b *builder) join(all []string) error {
 		}
 	}
 	if err = b.finish(r, j.files, j.starts); es5 {
-		// For ES5, tsc emits var, which can be used before its declaration. Only top-level
-		// statements start in the first column, since template literals have been translated.
-		b.Code = strings.NewReplacer("\nconst ", "\nvar   ", "\nlet ", "\nvar ").
-			Replace("\n" + b.Code)[1:]
+		b.Code = hoistVariables(b.Code)
 	}
 	return err
+}
+
+// hoistVariables replaces let and const with var wherever both have the same scope: at the top
+// level, and directly inside a function. As in tsc's ES5 output, the variables can then be used
+// before their declarations. Positions do not change. The code must be indented by esbuild, and
+// must not contain template literals.
+func hoistVariables(code string) string {
+	var out strings.Builder
+	inFunction := map[int]bool{0: true} // by indentation
+	for line := range strings.Lines(code) {
+		statement := strings.TrimLeft(line, " ")
+		indent := len(line) - len(statement)
+		if word, _, _ := strings.Cut(statement, " "); inFunction[indent] &&
+			(word == "let" || word == "const") {
+			line = strings.Replace(line, word, "var  "[:len(word)], 1)
+		}
+		inFunction[indent+2] = strings.HasSuffix(line, "{\n") && functionStart.MatchString(line)
+		out.WriteString(line)
+	}
+	return out.String()
 }
 
 // locate converts a line of the joined code to a file's index and a line in that file.

@@ -70,6 +70,10 @@ func convertMap(data []byte, dir string, files []string, starts []int) ([]byte, 
 			if files != nil {
 				next[1], next[2] = locate(starts, at[2])
 			}
+			if separator != "" && next[1] == written[1] && next[2] == written[2] &&
+				isDependency(m.Sources[at[1]]) {
+				continue // to keep the map small, npm packages get only line numbers
+			}
 			out = next.appendDifference(append(out, separator...), written)
 			written, separator = next, ","
 		}
