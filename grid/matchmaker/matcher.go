@@ -72,6 +72,22 @@ func Start(o Options) *Matcher {
 	return m
 }
 
+// RunOnce makes all matches that are possible now, and waits for their hooks. Tests of script
+// modules use it instead of Start. It does not call o.Leads.
+func RunOnce(ctx context.Context, o Options) error {
+	m := newMatcher(o)
+	m.naming = make(chan struct{}, 1) // one hook at a time, so that their order is fixed
+	for {
+		more, err := m.round(ctx)
+		m.done.Wait()
+		// A group with a blocked player leaves its tickets due for another search.
+		next, found := m.due.Min()
+		if err != nil || !more && (!found || next.due != 0) {
+			return err
+		}
+	}
+}
+
 func newMatcher(o Options) *Matcher {
 	if o.Hooks == nil {
 		o.Hooks = func() Hooks { return Hooks{} }

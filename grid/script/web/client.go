@@ -46,6 +46,8 @@ const (
 type Options struct {
 	Hosts   []string // the allowed host names and IP addresses, without ports
 	Private bool     // lets allowed names resolve to private addresses
+	// Transport, if set, answers all requests instead of the network. Script tests use it.
+	Transport http.RoundTripper
 }
 
 // Client is an HTTP client that enforces the allowlist.
@@ -69,6 +71,9 @@ func New(o Options, budgets *budget.Set) *Client {
 	}
 	c.strict.Transport = listed{c, c.transport(false)}
 	c.lax.Transport = listed{c, c.transport(true)}
+	if o.Transport != nil {
+		c.strict.Transport, c.lax.Transport = o.Transport, o.Transport
+	}
 	return c
 }
 
