@@ -19,7 +19,7 @@ import (
 	"github.com/thronggrid/throng/cmd/internal/cli/exit"
 	"github.com/thronggrid/throng/cmd/internal/cli/health"
 	"github.com/thronggrid/throng/cmd/internal/cli/keys"
-	"github.com/thronggrid/throng/cmd/internal/cli/lua"
+	"github.com/thronggrid/throng/cmd/internal/cli/script"
 	"github.com/thronggrid/throng/cmd/internal/cli/serve"
 	"github.com/thronggrid/throng/cmd/internal/config"
 )
@@ -50,7 +50,7 @@ func newRoot(v versionInfo) *cobra.Command {
 	root.AddCommand(
 		serve.New(), serve.NewConfig(), cluster.New(), keys.New(), health.New(), operators,
 		backup.New("throng"), backup.NewRestore("throng"), database.NewRecords(),
-		database.NewMigrate(), lua.New(), dump.New(), demo.New(), bench.New(), newVersion(v),
+		database.NewMigrate(), script.New(), dump.New(), demo.New(), bench.New(), newVersion(v),
 		newDescribe())
 	return root
 }

@@ -1,5 +1,5 @@
-// Package lua implements "throng lua", which checks and tests Lua modules.
-package lua
+// Package script implements "throng lua", which checks and tests Lua modules.
+package script
 
 import (
 	"fmt"
