@@ -189,6 +189,11 @@ func (h *matchHandler) Save() ([]byte, error) {
 	return saved, nil
 }
 
+// StateJSON returns the match state as JSON, for a game's tests.
+func (h *matchHandler) StateJSON() ([]byte, error) {
+	return value.AppendJSON(nil, h.kept, h.limits.Bytes, false)
+}
+
 func (h *matchHandler) Restore(tick int64, s authoritative.Settings, saved []byte) error {
 	var state glua.LValue
 	var err error

@@ -25,6 +25,9 @@ type Directory struct {
 	// Packed is set if FS is an archive. It holds the Files of each Program, and data files. A
 	// language must not mistake a data file for its entry point.
 	Packed bool
+	// Used, if set, receives the relative path of each file that a build reads, even if the build
+	// fails. A language that reads only files from source.List need not call it.
+	Used func(file string)
 }
 
 // Program is the compiled, immutable form of one language's modules.

@@ -1,15 +1,9 @@
 package tests_test
 
 import (
-	"log/slog"
 	"testing"
-	"testing/fstest"
 
-	"github.com/thronggrid/throng/grid/core/call"
-	"github.com/thronggrid/throng/grid/script"
-	"github.com/thronggrid/throng/grid/script/nk"
-	"github.com/thronggrid/throng/grid/script/scripttest"
-	"github.com/thronggrid/throng/lua/tests"
+	"github.com/thronggrid/throng/grid/script/harness"
 )
 
 // TestBroadcasts checks the recipients and the order of broadcasts on the simulated clock.
@@ -35,13 +29,8 @@ func TestBroadcasts(t *testing.T) {
 	test.equal({subjects(ada), subjects(bo)}, {"before gift after daily", "read"})
 	test.equal({nk.notification_withdraw(id), nk.notification_withdraw(id)}, {true, false})
 	test.equal({subjects(ada), subjects(bo)}, {"before gift after", ""})`
-	var results []tests.Result
-	err := tests.Run(t.Context(), tests.Options{
-		Dir:     fstest.MapFS{"a.lua": {Data: []byte(module)}, "a_test.lua": {Data: []byte(source)}},
-		Scripts: script.Options{Log: slog.New(slog.DiscardHandler)},
-		Logins:  func(*call.Client) (nk.Logins, error) { return scripttest.Logins{}, nil },
-	}, func(r tests.Result) { results = append(results, r) })
-	if err != nil || len(results) != 1 || results[0].Error != "" {
-		t.Errorf("%#v: %v", results, err)
+	results := run(t, harness.Options{}, map[string]string{"a.lua": module, "a_test.lua": source})
+	if len(results) != 1 || results[0].Error != "" {
+		t.Errorf("%#v", results)
 	}
 }

@@ -1,117 +1,54 @@
-// Package tests runs the *_test.lua files in a game's module directory.
-//
-// Each case gets its own in-memory grid with freshly started modules, and a clock that stays at
-// Begin until the case advances it. The file's top-level code runs again before each case. A file
-// without cases counts as one case. module.go implements the functions that tests can call in
-// addition to the "nakama" module.
-//
-// All state belongs to the goroutine that calls Run.
+// Package tests binds the test harness, grid/script/harness, to Lua as the module "throng.test".
 package tests
 
 import (
 	"context"
 	"io/fs"
-	"regexp"
-	"slices"
-	"time"
 
-	"github.com/thronggrid/throng/grid/core/call"
-	"github.com/thronggrid/throng/grid/script"
+	glua "github.com/yuin/gopher-lua"
+
+	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/script/harness"
+	"github.com/thronggrid/throng/grid/script/limit"
 	"github.com/thronggrid/throng/grid/script/nk"
 	"github.com/thronggrid/throng/lua"
-	"github.com/thronggrid/throng/lua/sandbox"
+	binding "github.com/thronggrid/throng/lua/nk"
 )
 
-// limits holds the time, instruction and memory limits of each Lua test case.
-var limits = sandbox.Limits{Time: time.Minute, Steps: 1 << 30, Bytes: 256 << 20}
-
-// Options configures Run.
-type Options struct {
-	Dir     fs.FS
-	File    string         // the only test file to run; "" runs all
-	Only    *regexp.Regexp // if set, selects the cases whose "file: name" matches
-	Scripts script.Options // runtime options; the Now field is ignored
-	// Logins returns the token issuer for a test's grid.
-	Logins func(*call.Client) (nk.Logins, error)
+// Compile compiles a Lua test file.
+func Compile(dir fs.FS, file string) (harness.Binding, error) {
+	compiled := lua.Compile(dir, file)
+	return func(ctx context.Context, w *harness.World, l limit.Limits) (harness.RunCase, error) {
+		s, functions := lua.NewScript(w.Runtime), make(map[string]glua.LGFunction)
+		for name, run := range w.Functions() {
+			functions[name] = binding.Bind(nk.Function{Run: run})
+		}
+		functions["before"] = directHook(w, s, nk.Before, 1, functions["before"])
+		functions["after"] = directHook(w, s, nk.After, 2, functions["after"])
+		s.Provide(lua.TestModule, functions)
+		run := func(fn nk.Value) error { return s.Run(ctx, l, fn.Native.(*glua.LFunction)) }
+		return run, s.Run(ctx, l, s.State().Load(compiled.Program))
+	}, compiled.Err
 }
 
-// Result is the outcome of one test case.
-type Result struct {
-	File  string `json:"file"`
-	Name  string `json:"name"`            // empty for a file without cases
-	Error string `json:"error,omitempty"` // empty if the case passed
-	// Trace lists the calls that led to the error, innermost first.
-	Trace []string `json:"trace,omitempty"`
-}
-
-func (r Result) String() string {
-	if r.Name == "" {
-		return r.File
+// directHook implements test.before or test.after for a hook that is written in Lua. The hook gets
+// the test's own tables rather than copies, and its result is returned unchanged. The tables
+// argument is their number. The other function handles hooks in other languages.
+func directHook(
+	w *harness.World, s lua.Script, when string, tables int, other glua.LGFunction,
+) glua.LGFunction {
+	return func(l *glua.LState) int {
+		var by *grid.Caller
+		binding.Bind(nk.Function{Run: func(c nk.Call) { by = w.Caller(c, 2+tables) }})(l)
+		fn, context := s.Registered(when, l.CheckString(1), by)
+		if fn == nil {
+			return other(l)
+		}
+		args := []glua.LValue{context}
+		for i := range tables {
+			args = append(args, l.CheckTable(2+i))
+		}
+		_ = l.CallByParam(glua.P{Fn: fn, NRet: 1}, args...) // errors are raised, not returned
+		return 1
 	}
-	return r.File + ": " + r.Name
-}
-
-// Run runs all test cases and passes each result to the callback. It returns an error if the
-// modules fail to load.
-func Run(ctx context.Context, o Options, each func(Result)) error {
-	modules, err := script.Languages{lua.Read}.Read(script.Directory{FS: o.Dir})
-	if err != nil {
-		return err
-	}
-	script.LogWarnings(o.Scripts.Log, slices.Concat(modules.Skipped(), modules.Warnings()))
-	for _, path := range modules.Tests() {
-		if o.File != "" && o.File != path {
-			continue
-		}
-		if err := (&file{&o, modules, path}).run(ctx, each); err != nil {
-			return err
-		}
-	}
-	return nil
-}
-
-// file is a test file.
-type file struct {
-	*Options
-	modules *script.Modules
-	path    string
-}
-
-// run runs the Lua test file once for each of its cases, on a fresh grid. The first run also
-// discovers which cases there are.
-func (f *file) run(ctx context.Context, each func(Result)) error {
-	for i, more := 0, true; more; i++ {
-		w, err := newWorld(f.Options, f.modules)
-		if err != nil {
-			return err
-		}
-		r, failure := Result{File: f.path}, f.load(ctx, w)
-		if more = failure == nil && i+1 < len(w.cases); failure == nil && i < len(w.cases) {
-			r.Name = w.cases[i].name
-		}
-		wanted := f.Only == nil || f.Only.MatchString(r.String())
-		if wanted && r.Name != "" {
-			failure = w.script.Run(ctx, limits, w.cases[i].run)
-		}
-		w.close()
-		if ctx.Err() != nil {
-			return context.Cause(ctx)
-		}
-		if failure != nil {
-			r.Error, r.Trace = w.explain(failure)
-		}
-		if wanted || failure != nil {
-			each(r)
-		}
-	}
-	return nil
-}
-
-// load runs the file's top-level code, which declares its cases.
-func (f *file) load(ctx context.Context, w *world) error {
-	compiled := lua.Compile(f.Dir, f.path)
-	if compiled.Err != nil {
-		return compiled.Err
-	}
-	return w.script.Run(ctx, limits, w.script.State().Load(compiled.Program))
 }

@@ -10,8 +10,10 @@ import (
 
 	"github.com/thronggrid/throng/grid/core/call"
 	"github.com/thronggrid/throng/grid/script"
+	"github.com/thronggrid/throng/grid/script/harness"
 	"github.com/thronggrid/throng/grid/script/nk"
 	"github.com/thronggrid/throng/grid/script/scripttest"
+	"github.com/thronggrid/throng/lua"
 	"github.com/thronggrid/throng/lua/tests"
 )
 
@@ -50,16 +52,30 @@ end)
 test.case("unequal", function() test.equal({a = 1, b = 2}, {b = 2}) end)
 test.case("job", function() test.advance(3 * 86400) end)`
 
-func run(t *testing.T, only *regexp.Regexp) (all []string) {
-	dir := fstest.MapFS{"game.lua": {Data: []byte(game)}, "game_test.lua": {Data: []byte(cases)},
-		"plain_test.lua": {Data: []byte(`assert(require("game").answer == 42)`)},
-		"wrong_test.lua": {Data: []byte(`error({"no", 3})`)}}
-	err := tests.Run(t.Context(), tests.Options{Dir: dir, Only: only,
-		Scripts: script.Options{Log: slog.New(slog.DiscardHandler)},
-		Logins:  func(*call.Client) (nk.Logins, error) { return scripttest.Logins{}, nil },
-	}, func(r tests.Result) { all = append(all, r.String()+" | "+r.Error) })
+// run runs the tests among the files.
+func run(t *testing.T, o harness.Options, files map[string]string) (all []harness.Result) {
+	t.Helper()
+	dir := fstest.MapFS{}
+	for name, text := range files {
+		dir[name] = &fstest.MapFile{Data: []byte(text)}
+	}
+	o.Scripts.Log = slog.New(slog.DiscardHandler)
+	o.Logins = func(*call.Client) (nk.Logins, error) { return scripttest.Logins{}, nil }
+	o.Compile = func(file string) (harness.Binding, error) { return tests.Compile(dir, file) }
+	var err error
+	if o.Modules, err = (script.Languages{lua.Read}).Read(script.Directory{FS: dir}); err == nil {
+		err = harness.Run(t.Context(), o, func(r harness.Result) { all = append(all, r) })
+	}
 	if err != nil {
 		t.Fatal(err)
+	}
+	return all
+}
+
+func runGame(t *testing.T, only *regexp.Regexp) (all []string) {
+	for _, r := range run(t, harness.Options{Only: only}, map[string]string{"game.lua": game, "game_test.lua": cases,
+		"plain_test.lua": `assert(require("game").answer == 42)`, "wrong_test.lua": `error({"no", 3})`}) {
+		all = append(all, r.String()+" | "+r.Error)
 	}
 	return all
 }
@@ -69,10 +85,10 @@ func TestRun(t *testing.T) {
 		`game_test.lua: unequal | game_test.lua:18: got {"a":1,"b":2}, want {"b":2}`,
 		"game_test.lua: job | game.lua:11: a bad day (in the job cron of count)",
 		"plain_test.lua | ", "wrong_test.lua | wrong_test.lua:1: no (code 3)"}
-	if got := run(t, nil); !slices.Equal(got, want) {
+	if got := runGame(t, nil); !slices.Equal(got, want) {
 		t.Errorf("got  %q\nwant %q", got, want)
 	}
-	if got := run(t, regexp.MustCompile("hook")); !slices.Equal(got, []string{want[2], want[6]}) {
+	if got := runGame(t, regexp.MustCompile("hook")); !slices.Equal(got, []string{want[2], want[6]}) {
 		t.Errorf("of those with a hook, and of files that fail: %q", got)
 	}
 }
@@ -96,15 +112,13 @@ nk.register_req_before(function() price("") end, "GetAccount")`
 		`t.before("GetAccount", {})`:          {"shop.lua:6: ", "shop.lua:6 in function price, shop.lua:9"},
 		`pcall(t.rpc, "buy") error("mine")`:   {"shop_test.lua:1: mine", "shop_test.lua:1"},
 	} {
-		o := tests.Options{Dir: fstest.MapFS{"shop.lua": {Data: []byte(shop)},
-			"shop_test.lua": {Data: []byte(`local t = require("throng.test") ` + code)}},
-			Logins: func(*call.Client) (nk.Logins, error) { return scripttest.Logins{}, nil }}
-		o.Scripts.Log, o.Scripts.Limits.Steps = slog.New(slog.DiscardHandler), 10_000
-		var got tests.Result
-		err := tests.Run(t.Context(), o, func(r tests.Result) { got = r })
+		var o harness.Options
+		o.Scripts.Limits.Steps = 10_000
+		got := run(t, o, map[string]string{"shop.lua": shop,
+			"shop_test.lua": `local t = require("throng.test") ` + code})[0]
 		trace := strings.Join(got.Trace, ", ")
-		if err != nil || !strings.HasPrefix(got.Error, want[0]) || !strings.HasPrefix(trace, want[1]) {
-			t.Errorf("%s: got %q at %q (%v), want %q", code, got.Error, trace, err, want)
+		if !strings.HasPrefix(got.Error, want[0]) || !strings.HasPrefix(trace, want[1]) {
+			t.Errorf("%s: got %q at %q, want %q", code, got.Error, trace, want)
 		}
 	}
 }

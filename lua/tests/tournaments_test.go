@@ -1,15 +1,9 @@
 package tests_test
 
 import (
-	"log/slog"
 	"testing"
-	"testing/fstest"
 
-	"github.com/thronggrid/throng/grid/core/call"
-	"github.com/thronggrid/throng/grid/script"
-	"github.com/thronggrid/throng/grid/script/nk"
-	"github.com/thronggrid/throng/grid/script/scripttest"
-	"github.com/thronggrid/throng/lua/tests"
+	"github.com/thronggrid/throng/grid/script/harness"
 )
 
 // callbacks is a Lua module that records each tournament and leaderboard callback. Times are in seconds since the test
@@ -94,17 +88,13 @@ test.case("functions", function()
 end)`
 
 func TestTournaments(t *testing.T) {
-	cases := 0
-	err := tests.Run(t.Context(), tests.Options{
-		Dir:     fstest.MapFS{"a.lua": {Data: []byte(callbacks)}, "a_test.lua": {Data: []byte(tournamentCases)}},
-		Scripts: script.Options{Log: slog.New(slog.DiscardHandler)},
-		Logins:  func(*call.Client) (nk.Logins, error) { return scripttest.Logins{}, nil },
-	}, func(r tests.Result) {
-		if cases++; r.Error != "" {
+	results := run(t, harness.Options{}, map[string]string{"a.lua": callbacks, "a_test.lua": tournamentCases})
+	for _, r := range results {
+		if r.Error != "" {
 			t.Errorf("%v: %s", r, r.Error)
 		}
-	})
-	if err != nil || cases != 4 {
-		t.Fatalf("%d cases: %v", cases, err)
+	}
+	if len(results) != 4 {
+		t.Fatalf("%d cases", len(results))
 	}
 }

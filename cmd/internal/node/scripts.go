@@ -5,6 +5,7 @@ import (
 	"os"
 	"time"
 
+	"github.com/thronggrid/throng/cmd/internal/config"
 	"github.com/thronggrid/throng/grid/script"
 	"github.com/thronggrid/throng/grid/script/deploy"
 	"github.com/thronggrid/throng/grid/script/limit"
@@ -19,14 +20,21 @@ func Languages() script.Languages { return script.Languages{lua.Read} }
 
 // newScripts returns the component that deploys and runs the modules.
 func (n *Node) newScripts() *deploy.Node {
-	c := &n.config.Scripts
+	c, o := &n.config.Scripts, ScriptOptions(n.config, n.version)
+	o.Log, o.Series, o.Budgets, o.Cores = n.log, n.series, n.budgets, n.cores
 	return deploy.New(deploy.Options{Dir: c.Dir, Cluster: scriptCluster{n, c.Dir != ""},
 		Languages: Languages(), Entrypoint: c.Entrypoint, Clock: n.clock, Indexes: n.indexes,
-		Scripts: script.Options{Log: n.log, Series: n.series, JobTime: c.JobTimeout,
-			Budgets: n.budgets, Cores: n.cores, Now: time.Now,
-			Limits: limit.Limits{Time: c.Timeout, Steps: c.InstructionsMax, Bytes: c.BytesMax},
-			Site:   ScriptSite(n.version, c.Env),
-			Web:    web.Options{Hosts: c.HTTPHosts, Private: c.HTTPPrivate}}})
+		Scripts: o})
+}
+
+// ScriptOptions returns the script settings that do not depend on a running node.
+func ScriptOptions(all *config.Config, version string) script.Options {
+	c := &all.Scripts
+	host, _ := os.Hostname() // empty on error
+	return script.Options{JobTime: c.JobTimeout, Now: time.Now,
+		Limits: limit.Limits{Time: c.Timeout, Steps: c.InstructionsMax, Bytes: c.BytesMax},
+		Site:   script.Site{Node: host, Version: version, Env: c.Env},
+		Web:    web.Options{Hosts: c.HTTPHosts, Private: c.HTTPPrivate}}
 }
 
 // scriptCluster adapts a Node to deploy.Cluster.
@@ -58,6 +66,11 @@ func (n scriptCluster) Live() (all []uint32) {
 	return all
 }
 
+// ReloadModules deploys the modules in this node's script_dir to all nodes.
+func (n *Node) ReloadModules(ctx context.Context) (admin.Modules, error) {
+	return n.modules(ctx, true)
+}
+
 // modules returns the module version that each node runs, optionally reloading the modules first.
 func (n *Node) modules(ctx context.Context, reload bool) (m admin.Modules, err error) {
 	if !n.ready.Load() {
@@ -85,10 +98,4 @@ func sampleScripts(s deploy.Stats) admin.Scripts {
 	return admin.Scripts{Version: s.Version, Calls: s.Calls, Failed: s.Failed, Stopped: s.Stopped,
 		Micros: s.Micros, Idle: s.Idle, Busy: s.Busy,
 		JobsDone: s.JobsDone, JobsFailed: s.JobsFailed, JobsDropped: s.JobsDropped}
-}
-
-// ScriptSite returns the host name, version and environment that scripts see in their context.
-func ScriptSite(version string, env []string) script.Site {
-	name, _ := os.Hostname() // empty on error
-	return script.Site{Node: name, Version: version, Env: env}
 }

@@ -52,10 +52,6 @@ type Options struct {
 	Transport netio.Transport
 }
 
-// ServeErrorPrefix precedes the cause in an error from Start if the Lua modules or the client port
-// failed to start.
-const ServeErrorPrefix = "serve clients: "
-
 // Start starts a node and returns once it is serving clients. Cancelling ctx aborts the start with
 // ctx.Err(), and has no effect afterwards. A failed Start releases everything that it opened.
 func Start(ctx context.Context, o Options) (*Node, error) {
@@ -134,7 +130,7 @@ func (n *Node) start(ctx context.Context) error {
 		return err
 	}
 	if err := n.serveClients(ctx, &services); err != nil {
-		return fmt.Errorf(ServeErrorPrefix+"%w", err)
+		return fmt.Errorf("serve clients: %w", err)
 	}
 	n.startBackground(services)
 	n.publishSecrets(n.config)

@@ -29,6 +29,12 @@ type Listing struct {
 // Ext returns the extension of a file in lower case.
 func Ext(file string) string { return strings.ToLower(path.Ext(file)) }
 
+// IsCode reports whether a file has an extension of Lua, JavaScript or TypeScript.
+func IsCode(file string) bool {
+	extensions := []string{".lua", ".js", ".mjs", ".cjs", ".ts", ".mts", ".cts"}
+	return slices.Contains(extensions, Ext(file))
+}
+
 // ModuleName returns the name to pass to Lua's require for a file. For example, rewards/daily.lua
 // becomes rewards.daily.
 func ModuleName(file string) string {

@@ -15,30 +15,39 @@ import (
 	"github.com/thronggrid/throng/netio/admin"
 )
 
-const reloadHelp = `Deploy the modules in the connected node's lua_dir to all nodes.
+const reloadHelp = `Deploy the modules in the connected node's script_dir to all nodes.
 
-Every node first loads the new modules, including their run_once functions. If a
+Every node first loads the new modules, including InitModule and run_once. If a
 node fails or does not respond within 30 seconds, all nodes keep the current
 modules and the command reports the cause. Calls in progress finish with the old
 modules. Stopped and new nodes get the new modules when they start.`
 
 func newLua() *cobra.Command {
-	group := cli.Group("lua", "Show and reload Lua modules",
-		"Show and reload Lua modules. All nodes of a cluster run the same version.")
+	group := cli.Group("lua", "Show and reload modules (older form of 'throng script')",
+		"Show and reload the modules of all languages. Unlike 'throng script', these\n"+
+			"commands do not read throng.yaml.")
 	group.Example = "  throng admin lua status\n  throng admin lua reload"
-	group.AddCommand(
-		luaCommand(http.MethodGet, &cobra.Command{Use: "status",
-			Short: "Show which version of the modules each node runs",
-			Long: "Show the cluster's current module version, and the version that each node " +
-				"runs."}),
-		luaCommand(http.MethodPost, &cobra.Command{Use: "reload",
-			Short: "Deploy the modules in lua_dir to all nodes", Long: reloadHelp}))
+	AddModuleCommands(group, "throng admin lua", false)
 	return group
 }
 
-func luaCommand(method string, cmd *cobra.Command) *cobra.Command {
-	var c adminclient.Command
-	cmd.Args, cmd.Example = cli.NoArgs, "  throng admin lua "+cmd.Use
+// AddModuleCommands adds the status and reload commands to the group with the given command path.
+// If inProject is set, they also look for the node's address in config.ProjectFile.
+func AddModuleCommands(group *cobra.Command, path string, inProject bool) {
+	for method, cmd := range map[string]*cobra.Command{
+		http.MethodGet: {Use: "status", Short: "Show which version of the modules each node runs",
+			Long: "Show the cluster's current module version, and the version that each node " +
+				"runs."},
+		http.MethodPost: {Use: "reload", Short: "Deploy the modules in script_dir to all nodes",
+			Long: reloadHelp},
+	} {
+		cmd.Args, cmd.Example = cli.NoArgs, "  "+path+" "+cmd.Use
+		group.AddCommand(moduleCommand(method, cmd, inProject))
+	}
+}
+
+func moduleCommand(method string, cmd *cobra.Command, inProject bool) *cobra.Command {
+	c := adminclient.Command{Client: adminclient.Client{InProject: inProject}}
 	c.Join(cmd, func(cmd *cobra.Command, _ []string) error {
 		ctx, cancel := context.WithTimeout(cmd.Context(), admin.WriteTimeout)
 		defer cancel()
@@ -61,7 +70,7 @@ func luaCommand(method string, cmd *cobra.Command) *cobra.Command {
 
 func printModules(w io.Writer, m *admin.Modules) error {
 	if m.Version == 0 && len(m.Modules) == 0 {
-		_, err := fmt.Fprintln(w, "there are no modules: set lua_dir on a node to load some")
+		_, err := fmt.Fprintln(w, "there are no modules: set script_dir on a node to load some")
 		return err
 	}
 	fmt.Fprintf(w, "version %d: %s\n", m.Version, cli.Dash(strings.Join(m.Modules, ", ")))

@@ -39,6 +39,7 @@ and you are that user or root. Otherwise, use --admin-token-file.`
 // Client sends requests to a node's admin HTTP port.
 type Client struct {
 	Addr          string    // the node's host:port; if empty, Find reads it from the configuration
+	InProject     bool      // Find also looks for config.ProjectFile
 	tokenFile     string    // path of the admin token; if empty, Find takes the configured path
 	tokenFromFlag bool      // tokenFile was set by a flag
 	say           io.Writer // receives notices about slow calls; may be nil
@@ -64,7 +65,11 @@ func (t *Client) AddAddr(flags *pflag.FlagSet) {
 // Find takes the node's address and token file from the configuration, unless flags have set them.
 // It then validates the address. It ignores an invalid configuration file, as a running node does.
 func (t *Client) Find() error {
-	c, err := config.Load(new(config.Flags).Sources(os.Environ()))
+	sources := new(config.Flags).Sources(os.Environ())
+	if t.InProject {
+		sources = sources.OrProject(".")
+	}
+	c, err := config.Load(sources)
 	if err != nil {
 		c = config.Default()
 		c.HTTP.Addr = cmp.Or(os.Getenv("THRONG_HTTP_ADDR"), httpAddrDefault)

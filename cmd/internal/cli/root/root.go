@@ -27,8 +27,9 @@ import (
 const rootHelp = `Throng is a game server with accounts, chat, leaderboards, storage and
 multiplayer.
 
-It works with Nakama's client SDKs and Lua modules, and runs as a single binary
-or as a replicated cluster. A write is on disk before it is acknowledged.
+It works with Nakama's client SDKs and with server code in TypeScript,
+JavaScript and Lua. It runs as a single binary or as a replicated cluster. A
+write is on disk before it is acknowledged.
 
 Exit codes: 0 done, 1 failed, 2 wrong usage, 3 the cluster is degraded, 4 it is
 critical, 74 the disk failed, 130 interrupted by Ctrl-C.`
@@ -36,6 +37,7 @@ critical, 74 the disk failed, 130 interrupted by Ctrl-C.`
 func newRoot(v versionInfo) *cobra.Command {
 	root := cli.Group("throng", "A game server that works with Nakama's SDKs", rootHelp)
 	root.Example = `  throng demo
+  throng init mygame
   throng serve
   throng bench peer redis
   throng version -o json`
@@ -47,11 +49,13 @@ func newRoot(v versionInfo) *cobra.Command {
 	root.SetFlagErrorFunc(wrongFlag)
 	operators := admin.New()
 	operators.AddCommand(backup.New("throng admin"), backup.NewRestore("throng admin"))
+	scripts := script.New()
+	admin.AddModuleCommands(scripts, "throng script", true)
 	root.AddCommand(
 		serve.New(), serve.NewConfig(), cluster.New(), keys.New(), health.New(), operators,
 		backup.New("throng"), backup.NewRestore("throng"), database.NewRecords(),
-		database.NewMigrate(), script.New(), dump.New(), demo.New(), bench.New(), newVersion(v),
-		newDescribe())
+		database.NewMigrate(), script.NewInit(), scripts, script.NewLua(), dump.New(), demo.New(),
+		bench.New(), newVersion(v), newDescribe())
 	return root
 }
 

@@ -1,125 +1,128 @@
 package script
 
 import (
-	"archive/zip"
-	"bytes"
-	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
+	"log/slog"
 	"os"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/spf13/cobra"
 
-	"github.com/thronggrid/throng/bench/process"
 	"github.com/thronggrid/throng/cmd/internal/cli"
 	"github.com/thronggrid/throng/cmd/internal/node"
 	"github.com/thronggrid/throng/grid/script"
+	"github.com/thronggrid/throng/grid/script/harness"
+	"github.com/thronggrid/throng/grid/script/source"
+	"github.com/thronggrid/throng/js/build"
 	"github.com/thronggrid/throng/lua"
 )
 
-const luaCheckHelp = `Check the modules of a directory, or one file and the modules that it needs.
+const checkHelp = `Check the modules of a directory, or one module and the files that it needs.
+PATH defaults to script_dir.
 
-The modules are compiled and started on a temporary node. Anything that would keep a node from
-starting is an error, and the exit code is 1.
+The modules are built, and their initialization code, such as InitModule, runs
+on an empty in-memory server. Anything that would keep a node from starting is
+an error, and the exit code is 1. Types are not checked: use 'tsc --noEmit'.
 
-Warnings go to standard error: calls to missing functions, missing modules and data files, files
-that are not loaded (such as JavaScript or Go), code that behaves differently from Lua 5.1, and
-hooks that are never called. A node logs the same warnings when it loads the modules.`
+Warnings go to standard error: calls to nk functions that do not exist, files
+that are not loaded, and hooks that are never called. For Lua they also cover
+missing modules and data files, and code that behaves differently from Lua 5.1.
+A node logs the same warnings when it loads the modules.`
 
-func newLuaCheck() *cobra.Command {
-	var env []string
+// checkReport is the output of "throng script check -o json".
+type checkReport struct {
+	OK       bool     `json:"ok"`
+	Modules  []string `json:"modules"`
+	Warnings []string `json:"warnings"`
+	Error    string   `json:"error,omitempty"`
+}
+
+func newCheck(t *target) *cobra.Command {
 	var strict bool
 	cmd := &cobra.Command{
-		Use: "check PATH", Short: "Find mistakes in a module directory or file", Long: luaCheckHelp,
-		Example: "  throng lua check modules --strict\n  throng lua check modules/shop.lua",
-		Args:    oneLuaPath,
+		Use: "check", Short: "Find mistakes in a module directory or file", Long: checkHelp,
+		Example: "  throng script check --strict\n  throng script check modules/shop.lua -o json",
 	}
-	addLuaEnv(cmd, &env)
+	t.declare(cmd)
 	cmd.Flags().BoolVar(&strict, "strict", false, "exit with code 1 if there are warnings")
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
-		modules, err := readLuaPath(args[0])
-		if err != nil {
+		if err := errors.Join(cli.CheckOutput(t.output), t.find(args, os.Environ())); err != nil {
 			return err
 		}
-		logged, err := startModules(cmd.Context(), modules, env)
-		warnings := slices.Concat(modules.Skipped(), modules.Warnings(), logged)
-		for _, text := range warnings {
-			fmt.Fprintln(cmd.ErrOrStderr(), "warning:", text)
+		r := checkReport{Modules: []string{}, Warnings: []string{}}
+		err := t.check(cmd, &r)
+		if err == nil && strict && len(r.Warnings) > 0 {
+			err = fmt.Errorf("%s, and --strict allows none", cli.Plural(len(r.Warnings), "warning"))
 		}
-		if err != nil {
-			return err
+		if r.OK = err == nil; !r.OK {
+			r.Error = err.Error()
 		}
-		problems := cli.Plural(len(warnings), "warning")
-		if strict && len(warnings) > 0 {
-			return fmt.Errorf("%s, and --strict allows none", problems)
+		if t.output == "json" {
+			return errors.Join(err, cli.PrintJSON(cmd.OutOrStdout(), r))
 		}
-		_, err = fmt.Fprintf(cmd.OutOrStdout(), "%s loaded with %s: %s\n",
-			cli.Plural(len(modules.Names()), "module"), problems,
-			cli.Dash(strings.Join(modules.Names(), ", ")))
-		return err
+		return errors.Join(err, r.print(cmd))
 	}
 	return cmd
 }
 
-func readLuaPath(path string) (*script.Modules, error) {
-	dir, file, err := openLuaPath(path)
-	if err != nil {
-		return nil, err
+func (r *checkReport) print(cmd *cobra.Command) error {
+	for _, text := range r.Warnings {
+		fmt.Fprintln(cmd.ErrOrStderr(), "warning:", text)
 	}
-	if file == "" {
-		return node.Languages().Read(script.Directory{FS: dir})
+	if !r.OK {
+		return nil
 	}
-	if f := lua.Compile(dir, file); f.Err == nil && f.Analysis.Needs(lua.TestModule) {
-		return nil, fmt.Errorf("%s is a test: run it with 'throng lua test'", path)
+	text := fmt.Sprintf("%s loaded with %s: %s", cli.Plural(len(r.Modules), "module"),
+		cli.Plural(len(r.Warnings), "warning"), cli.Dash(strings.Join(r.Modules, ", ")))
+	if slices.ContainsFunc(r.Modules, source.IsCode) { // Lua modules are named without extension
+		text += "\nTypes were not checked: use your editor or 'tsc --noEmit' for that."
 	}
-	return node.Languages().Read(script.Directory{FS: dir, File: file})
+	_, err := fmt.Fprintln(cmd.OutOrStdout(), text)
+	return err
 }
 
-// startModules starts a temporary node with a copy of the modules, and returns the warnings that
-// the node logged while running the modules.
-func startModules(ctx context.Context, m *script.Modules, env []string) (_ []string, err error) {
-	dir, err := os.MkdirTemp("", "throng-modules-")
+// check builds and starts the modules, and adds their names and warnings to the report.
+func (t *target) check(cmd *cobra.Command, r *checkReport) error {
+	if isTest(t.dir) {
+		return fmt.Errorf("%s is a test: run it with 'throng script test'", t.dir.File)
+	}
+	modules, err := node.Languages().Read(t.dir)
 	if err != nil {
-		return nil, err
+		return err
 	}
-	defer os.RemoveAll(dir)
-	archive := bytes.NewReader(m.Archive())
-	files, err := zip.NewReader(archive, archive.Size())
-	if err == nil {
-		err = os.CopyFS(dir, files)
-	}
-	if err != nil {
-		return nil, fmt.Errorf("copy the modules: %w", err)
-	}
-	var log bytes.Buffer
-	server := process.Own{Log: &log,
-		Args: []string{"--lua-dir", dir, "--log-format", "json", "--log-level", "info"}}
-	for _, pair := range env {
-		server.Args = append(server.Args, "--lua-env", pair)
-	}
-	host, err := server.Open(ctx)
-	if err != nil {
-		if _, cause, ok := strings.Cut(err.Error(), node.ServeErrorPrefix); ok {
-			err = errors.New(strings.TrimSpace(cause)) // the node's own error message
-		}
-		return nil, err
-	}
-	host.End(ctx, &err)
-	return loggedWarnings(log.Bytes()), err
+	var logged loggedWarnings
+	log := slog.NewJSONHandler(&logged, &slog.HandlerOptions{Level: slog.LevelWarn})
+	err = harness.Check(t.options(cmd, modules, log), time.Now())
+	r.Modules = append(r.Modules, modules.Names()...)
+	r.Warnings = append(r.Warnings, slices.Concat(modules.Skipped(), modules.Warnings(), logged)...)
+	return err
 }
 
-// loggedWarnings extracts the warnings that a node logged while it ran the Lua modules.
-func loggedWarnings(log []byte) (all []string) {
-	for line := range bytes.Lines(log) {
-		var x struct{ Level, Msg, For, Name, Where, Error string }
-		if json.Unmarshal(line, &x) == nil && x.Level == "WARN" &&
-			strings.HasPrefix(x.Msg, "a module") {
-			about := strings.Fields(x.Where + " " + x.For + " " + x.Name + " " + x.Error)
-			all = append(all, fmt.Sprintf("%s (%s)", x.Msg, strings.Join(about, " ")))
+func isTest(d script.Directory) bool {
+	if !isLua(d.File) {
+		return len(build.Tests(d.FS, []string{d.File})) > 0
+	}
+	f := lua.Compile(d.FS, d.File)
+	return f.Err == nil && f.Analysis.Needs(lua.TestModule)
+}
+
+// loggedWarnings receives a JSON log, and keeps the distinct warnings about mistakes in modules.
+type loggedWarnings []string
+
+// Write implements io.Writer for one line of the log.
+func (all *loggedWarnings) Write(line []byte) (int, error) {
+	var x struct{ Level, Msg, For, Name, Where, Error string }
+	if json.Unmarshal(line, &x) == nil && x.Level == "WARN" &&
+		strings.HasPrefix(x.Msg, "a module") {
+		about := strings.Fields(x.Where + " " + x.For + " " + x.Name + " " + x.Error)
+		text := fmt.Sprintf("%s (%s)", x.Msg, strings.Join(about, " "))
+		if !slices.Contains(*all, text) {
+			*all = append(*all, text)
 		}
 	}
-	return all
+	return len(line), nil
 }

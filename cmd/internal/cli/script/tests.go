@@ -1,95 +1,105 @@
 package script
 
 import (
+	"errors"
 	"fmt"
 	"log/slog"
+	"os"
+	"path/filepath"
 	"regexp"
+	"slices"
 
 	"github.com/spf13/cobra"
 
 	"github.com/thronggrid/throng/cmd/internal/cli"
 	"github.com/thronggrid/throng/cmd/internal/cli/exit"
 	"github.com/thronggrid/throng/cmd/internal/node"
-	"github.com/thronggrid/throng/grid/core/call"
 	"github.com/thronggrid/throng/grid/script"
-	"github.com/thronggrid/throng/grid/script/nk"
-	"github.com/thronggrid/throng/lua/tests"
-	"github.com/thronggrid/throng/netio/credential"
-	"github.com/thronggrid/throng/netio/nakama"
+	"github.com/thronggrid/throng/grid/script/harness"
+	luatests "github.com/thronggrid/throng/lua/tests"
 )
 
-const luaTestHelp = `Run the *_test.lua files of a module directory, or one of these files.
+const testHelp = `Run the tests in a module directory, or one test file. PATH defaults to
+script_dir. Tests are the .ts and .js files that import "throng/test", and the
+files named *_test.lua.
 
-Each case gets an empty in-memory server and its own clock. Advancing the clock resets leaderboards
-and runs jobs. A failure shows the file, line and function in the module. Logs go to standard
-error. The exit code is 1 if a case fails or if there are no tests.`
+Each case gets an empty in-memory server and its own clock. It can call RPCs and
+hooks, advance the clock, run the matchmaker, and play matches tick by tick. A
+failure shows the file, line and function. Logs go to standard error. The exit
+code is 1 if a case fails or if there are no tests.`
 
-func newLuaTest() *cobra.Command {
-	var only, output string
-	var env []string
+func newTest(t *target) *cobra.Command {
+	var only string
 	cmd := &cobra.Command{
-		Use: "test PATH", Short: "Run the tests of the modules in a directory", Long: luaTestHelp,
-		Example: "  throng lua test modules\n  throng lua test modules --run weekly -o json",
-		Args:    oneLuaPath,
+		Use: "test", Short: "Run the tests of the modules in a directory", Long: testHelp,
+		Example: "  throng script test\n  throng script test modules --run weekly -o json",
 	}
+	t.declare(cmd)
 	cmd.Flags().StringVar(&only, "run", "",
 		"run only the cases whose file or name matches this `regexp`")
-	addLuaEnv(cmd, &env)
-	cli.AddOutput(cmd, &output)
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
-		if err := cli.CheckOutput(output); err != nil {
-			return err
+		environ := os.Environ()
+		if t.older {
+			environ = nil // "throng lua test" always uses the default configuration
 		}
 		filter, err := regexp.Compile(only)
 		if err != nil {
 			return exit.Usagef("--run: %v", err)
 		}
-		dir, file, err := openLuaPath(args[0])
-		if err != nil {
+		if err := errors.Join(cli.CheckOutput(t.output), t.find(args, environ)); err != nil {
 			return err
 		}
-		log := slog.New(slog.NewTextHandler(cmd.ErrOrStderr(), nil))
-		all, failed, w := []tests.Result{}, 0, cmd.OutOrStdout()
-		o := tests.Options{Dir: dir, File: file, Only: filter, Logins: loginsOfTests,
-			Scripts: script.Options{Log: log, Site: node.ScriptSite(cmd.Root().Version, env)}}
-		err = tests.Run(cmd.Context(), o, func(r tests.Result) {
-			all = append(all, r)
-			line := fmt.Sprintf("ok   %v", r)
-			if r.Error != "" {
-				failed, line = failed+1, fmt.Sprintf("FAIL %v\n     %s", r, r.Error)
-			}
-			for _, call := range r.Trace {
-				line += "\n       at " + call
-			}
-			if output != "json" {
-				fmt.Fprintln(w, line)
-			}
-		})
-		if err != nil {
-			return fmt.Errorf("run the modules in %s: %w", args[0], err)
-		}
-		if output == "json" {
-			err = cli.PrintJSON(w, all)
-		} else if failed == 0 && len(all) > 0 {
-			_, err = fmt.Fprintf(w, "%d passed\n", len(all))
-		}
-		switch {
-		case len(all) == 0:
-			return fmt.Errorf("%s has no matching tests: test files end with _test.lua", args[0])
-		case failed > 0:
-			return fmt.Errorf("%d of %d failed", failed, len(all))
-		}
-		return err
+		return t.report(cmd, filter)
 	}
 	return cmd
 }
 
-// loginsOfTests returns the login service that Lua tests use. It issues tokens as a node does, but
-// with a random signing key.
-func loginsOfTests(calls *call.Client) (nk.Logins, error) {
-	keys, err := credential.ParseKeys(credential.GenerateKeys())
+// report runs the tests and prints their results.
+func (t *target) report(cmd *cobra.Command, filter *regexp.Regexp) error {
+	all, failed, w := []harness.Result{}, 0, cmd.OutOrStdout()
+	err := t.test(cmd, filter, func(r harness.Result) {
+		all = append(all, r)
+		line := fmt.Sprintf("ok   %v", r)
+		if r.Error != "" {
+			failed, line = failed+1, fmt.Sprintf("FAIL %v\n     %s", r, r.Error)
+		}
+		for _, call := range r.Trace {
+			line += "\n       at " + call
+		}
+		if t.output != "json" {
+			fmt.Fprintln(w, line)
+		}
+	})
 	if err != nil {
-		return nil, err
+		return fmt.Errorf("run the modules in %s: %w", t.dir.Path, err)
 	}
-	return nakama.New(nakama.Options{Calls: calls, APIKey: node.DefaultAPIKey, Keys: keys})
+	if t.output == "json" {
+		err = cli.PrintJSON(w, all)
+	} else if failed == 0 && len(all) > 0 {
+		_, err = fmt.Fprintf(w, "%d passed\n", len(all))
+	}
+	switch {
+	case len(all) == 0:
+		return fmt.Errorf(`%s has no matching tests: test files import "throng/test", or end `+
+			"with _test.lua", filepath.Join(t.dir.Path, t.dir.File))
+	case failed > 0:
+		return fmt.Errorf("%d of %d failed", failed, len(all))
+	}
+	return err
+}
+
+func (t *target) test(cmd *cobra.Command, filter *regexp.Regexp, each func(harness.Result)) error {
+	whole := t.dir
+	whole.File = ""
+	modules, err := node.Languages().Read(whole)
+	if err != nil {
+		return err
+	}
+	o := t.options(cmd, modules, slog.NewTextHandler(cmd.ErrOrStderr(), nil))
+	o.File, o.Only = t.dir.File, filter
+	o.Compile = func(file string) (harness.Binding, error) {
+		return luatests.Compile(whole.FS, file)
+	}
+	script.LogWarnings(o.Scripts.Log, slices.Concat(modules.Skipped(), modules.Warnings()))
+	return harness.Run(cmd.Context(), o, each)
 }

@@ -1,0 +1,121 @@
+package script
+
+import (
+	"embed"
+	"errors"
+	"fmt"
+	"io/fs"
+	"maps"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"github.com/thronggrid/throng/cmd/internal/cli"
+	"github.com/thronggrid/throng/cmd/internal/cli/exit"
+)
+
+const initHelp = `Create the server code of a small game in DIR, by default the current directory.
+
+The game has an RPC that uses storage, a request hook, a matchmade match with a
+leaderboard, and tests. Node.js is not needed. No file is ever overwritten: if
+one is in the way, nothing is created. An existing .gitignore is kept.`
+
+const nextSteps = `  throng script test      runs the tests
+  throng serve --watch    starts a server that reloads the code when you save
+`
+
+//go:embed all:templates
+var templates embed.FS
+
+// NewInit returns the init command.
+func NewInit() *cobra.Command {
+	var language, output string
+	cmd := &cobra.Command{Use: "init [DIR]", Short: "Create a small game with tests",
+		Long: initHelp, Example: "  throng init mygame\n  throng init --lang lua",
+		Args: optionalArg("want one directory")}
+	cmd.Flags().StringVar(&language, "lang", "typescript", "the `language`: typescript or lua")
+	cli.AddOutput(cmd, &output)
+	cmd.RunE = func(cmd *cobra.Command, args []string) error {
+		files, err := projectFiles(language)
+		if err := errors.Join(err, cli.CheckOutput(output)); err != nil {
+			return err
+		}
+		dir := filepath.Clean(strings.Join(args, ""))
+		keepsIgnore := exists(dir, ".gitignore")
+		if keepsIgnore {
+			delete(files, ".gitignore")
+		}
+		paths, err := create(dir, files)
+		if err != nil {
+			return err
+		}
+		if keepsIgnore {
+			fmt.Fprintln(cmd.ErrOrStderr(),
+				"Add /data/ to your .gitignore: the server keeps its data and secrets there.")
+		}
+		if output == "json" {
+			return cli.PrintJSON(cmd.OutOrStdout(), written{paths})
+		}
+		_, err = fmt.Fprintf(cmd.OutOrStdout(), "Created:\n  %s\n\nNext steps:\n%s%s",
+			strings.Join(paths, "\n  "), changeTo(dir), nextSteps)
+		return err
+	}
+	return cmd
+}
+
+// changeTo returns the line of the next steps that enters the project's directory.
+func changeTo(dir string) string {
+	if dir == "." {
+		return ""
+	}
+	if strings.ContainsAny(dir, " '&();") {
+		dir = `"` + dir + `"`
+	}
+	return "  cd " + dir + "\n"
+}
+
+// projectFiles returns the content of each file of a new project, by its relative path.
+func projectFiles(language string) (files map[string]string, err error) {
+	switch strings.ToLower(language) {
+	case "typescript", "ts":
+		language, files = "typescript", declarations(typesDir)
+	case "lua":
+		language, files = "lua", make(map[string]string)
+	default:
+		return nil, exit.Usagef("--lang %q: want typescript or lua", language)
+	}
+	return files, fs.WalkDir(templates, ".", func(path string, d fs.DirEntry, err error) error {
+		part, name, _ := strings.Cut(strings.TrimPrefix(path, "templates/"), "/")
+		if err != nil || d.IsDir() || part != "common" && part != language {
+			return err
+		}
+		content, err := templates.ReadFile(path)
+		files[name] = string(content)
+		return err
+	})
+}
+
+// create writes all of the files or none, and returns their paths.
+func create(dir string, files map[string]string) (paths []string, err error) {
+	names := slices.Sorted(maps.Keys(files))
+	for _, name := range names {
+		if exists(dir, name) {
+			return nil, fmt.Errorf("%s already exists, so nothing was created: use a new directory",
+				filepath.Join(dir, name))
+		}
+	}
+	for _, name := range names {
+		path := filepath.Join(dir, name)
+		if err := writeFile(path, files[name], os.O_EXCL); err != nil {
+			for _, made := range paths {
+				err = errors.Join(err, os.Remove(made))
+			}
+			return nil, err
+		}
+		paths = append(paths, path)
+	}
+	return paths, nil
+}

@@ -1,0 +1,124 @@
+package script
+
+import (
+	"fmt"
+	"log/slog"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+
+	"github.com/thronggrid/throng/cmd/internal/cli"
+	"github.com/thronggrid/throng/cmd/internal/cli/exit"
+	"github.com/thronggrid/throng/cmd/internal/config"
+	"github.com/thronggrid/throng/cmd/internal/node"
+	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/core/call"
+	"github.com/thronggrid/throng/grid/script"
+	"github.com/thronggrid/throng/grid/script/harness"
+	"github.com/thronggrid/throng/grid/script/nk"
+	"github.com/thronggrid/throng/netio/credential"
+	"github.com/thronggrid/throng/netio/nakama"
+)
+
+// A target holds what the check and test commands share: their flags, the configuration and the
+// modules' location.
+type target struct {
+	older bool // the command belongs to "throng lua"
+
+	env                            []string
+	configFile, entrypoint, output string
+
+	config *config.Config
+	dir    script.Directory
+}
+
+// declare adds the path argument and the shared flags to a command.
+func (t *target) declare(cmd *cobra.Command) {
+	const wantPath = "want one directory with modules, or one file"
+	flags, envFlag := cmd.Flags(), "script-env"
+	if t.older {
+		cmd.Use, cmd.Args, envFlag = cmd.Use+" PATH", cli.Args(1, wantPath), "lua-env"
+		cmd.Long = fmt.Sprintf("This is the older form of 'throng script %s'.", cmd.Name())
+		cmd.Example = fmt.Sprintf("  throng lua %s modules", cmd.Name())
+	} else {
+		cmd.Use, cmd.Args = cmd.Use+" [PATH]", optionalArg(wantPath)
+		flags.StringVar(&t.configFile, "config", "",
+			"YAML configuration `file` (default $THRONG_CONFIG, or throng.yaml)")
+		flags.StringVar(&t.entrypoint, "script-entrypoint", "",
+			"the `file` with InitModule, relative to the module directory")
+		flags.SetNormalizeFunc(func(_ *pflag.FlagSet, name string) pflag.NormalizedName {
+			return pflag.NormalizedName(strings.Replace(name, "lua-env", envFlag, 1))
+		})
+	}
+	flags.StringSliceVar(&t.env, envFlag, nil, "KEY=value `variables` for the context's env")
+	cli.AddOutput(cmd, &t.output)
+}
+
+// optionalArg accepts no argument or one that is not empty.
+func optionalArg(message string) cobra.PositionalArgs {
+	return func(_ *cobra.Command, args []string) error {
+		if len(args) > 1 || slices.Contains(args, "") {
+			return exit.Usagef("%s", message)
+		}
+		return nil
+	}
+}
+
+// find loads the configuration, and locates the modules that the optional argument names.
+func (t *target) find(args, environ []string) (err error) {
+	sources, path, project := new(config.Flags).Sources(environ), strings.Join(args, ""), "."
+	if t.configFile != "" {
+		sources.File = t.configFile
+	} else if !t.older && sources.File == "" {
+		project = projectOf(path)
+		sources = sources.OrProject(project)
+	}
+	if t.config, err = config.Load(sources); err != nil {
+		return exit.AsUsage(err)
+	}
+	for _, pair := range t.env {
+		if !t.older && strings.Index(pair, "=") < 1 {
+			return exit.Usagef("--script-env: want KEY=value")
+		}
+	}
+	c := &t.config.Scripts
+	c.Env = append(c.Env, t.env...)
+	if t.older {
+		c.Dir = ""
+	} else if c.Dir != "" && !filepath.IsAbs(c.Dir) {
+		c.Dir = filepath.Join(project, c.Dir)
+	}
+	if c.Dir != "" && (path == "" || sameFile(path, project)) {
+		path = c.Dir
+	}
+	if path == "" {
+		return exit.Usagef("name a directory with modules, set script_dir in %s, or create a "+
+			"project with 'throng init'", config.ProjectFile)
+	}
+	t.dir, err = open(path, c.Dir)
+	t.dir.Entrypoint = t.entrypoint
+	if t.entrypoint == "" && (c.Dir == "" || sameFile(c.Dir, t.dir.Path)) {
+		t.dir.Entrypoint = c.Entrypoint
+	}
+	return err
+}
+
+// options returns the settings for running the modules in memory.
+func (t *target) options(cmd *cobra.Command, m *script.Modules, log slog.Handler) harness.Options {
+	o := harness.Options{Modules: m, Logins: logins, StateLimits: (*grid.Limits)(&t.config.State),
+		Scripts: node.ScriptOptions(t.config, cmd.Root().Version)}
+	o.Scripts.Log = slog.New(log)
+	return o
+}
+
+// logins returns a login service that issues tokens as a node does, but with a random signing key.
+func logins(calls *call.Client) (nk.Logins, error) {
+	keys, err := credential.ParseKeys(credential.GenerateKeys())
+	if err != nil {
+		return nil, err
+	}
+	return nakama.New(nakama.Options{Calls: calls, APIKey: node.DefaultAPIKey, Keys: keys})
+}

@@ -1,0 +1,12 @@
+local nk = require("nakama")
+local players = require("players")
+local race = require("race")
+
+nk.run_once(function()
+  -- Only server code can write to this leaderboard. It adds up scores, and shows ranks.
+  nk.leaderboard_create(race.LEADERBOARD, true, "desc", "incr", nil, nil, true)
+end)
+
+nk.register_rpc(players.greet, "greet")
+nk.register_req_before(players.check_display_name, "UpdateAccount")
+nk.register_matchmaker_matched(race.start)

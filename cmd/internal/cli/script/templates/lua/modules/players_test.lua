@@ -1,0 +1,14 @@
+local nk, test = require("nakama"), require("throng.test")
+
+local ada = test.player("ada")
+
+test.case("visits are counted", function()
+  test.equal(nk.json_decode(test.rpc("greet", "", ada)).visits, 1)
+  test.equal(nk.json_decode(test.rpc("greet", "", ada)).visits, 2)
+end)
+
+test.case("reserved names are rejected", function()
+  test.equal(test.before("UpdateAccount", {display_name = "Ada"}, ada), {display_name = "Ada"})
+  local _, err = pcall(test.before, "UpdateAccount", {display_name = "Admin"}, ada)
+  test.equal(err, {"That name is reserved.", 3})
+end)

@@ -1,0 +1,14 @@
+import test from "throng/test";
+
+const ada = test.player("ada");
+
+test.case("visits are counted", () => {
+  test.equal(JSON.parse(test.rpc("greet", "", ada)).visits, 1);
+  test.equal(JSON.parse(test.rpc("greet", "", ada)).visits, 2);
+});
+
+test.case("reserved names are rejected", () => {
+  test.equal(test.before("UpdateAccount", { displayName: "Ada" }, ada), { displayName: "Ada" });
+  const error = test.throws(() => test.before("UpdateAccount", { displayName: "Admin" }, ada));
+  test.equal(error.message, "That name is reserved.");
+});

@@ -1,0 +1,142 @@
+package harness
+
+import (
+	"context"
+	"errors"
+
+	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/authoritative"
+	"github.com/thronggrid/throng/grid/core/call"
+	"github.com/thronggrid/throng/grid/match"
+	"github.com/thronggrid/throng/grid/script/nk"
+	"github.com/thronggrid/throng/grid/session"
+)
+
+// find returns the match whose ID is the first argument. The match may have ended.
+func (w *World) find(c nk.Call) *recorder {
+	id, _ := match.ParseName(c.CheckString(1))
+	for _, m := range w.recorders() {
+		if m.id == id {
+			return m
+		}
+	}
+	c.ArgError(1, "want the id of an authoritative match")
+	return nil
+}
+
+// running is like find, but raises an error if the match has ended.
+func (w *World) running(c nk.Call) *recorder {
+	m := w.find(c)
+	if m.err != nil {
+		raise(c, m.err)
+	}
+	return m
+}
+
+// member returns the match and the player of the first two arguments. The player must have joined.
+func (w *World) member(c nk.Call) (*recorder, grid.Caller) {
+	m, by := w.running(c), w.connect(c, 2)
+	if !m.has(by.Session) {
+		c.ArgError(2, "the player is not in the match")
+	}
+	return m, by
+}
+
+// step lets a match handle what has happened, and raises the error of a handler that fails.
+func (w *World) step(c nk.Call, m *recorder, tick bool) {
+	wait(c, func(ctx context.Context) error { return w.host.Step(ctx, m.id, tick) })
+	if !errors.Is(m.err, authoritative.ErrOver) {
+		raise(c, m.err)
+	}
+}
+
+// join implements test.join(match, player, metadata).
+func (w *World) join(c nk.Call) {
+	m, by, ctx := w.running(c), w.connect(c, 2), c.CallContext()
+	r := authoritative.JoinRequest{ID: m.id, Metadata: decode[map[string]string](c, 3)}
+	var rejected error
+	c.Wait(func() { _, rejected = call.Do(ctx, w.calls, by, authoritative.Join, &r) })
+	w.step(c, m, false) // a handler's error explains more than the rejection that it causes
+	raise(c, rejected)
+}
+
+// leave implements test.leave(match, player).
+func (w *World) leave(c nk.Call) {
+	m, by := w.member(c)
+	do(c, w, by, session.Untrack, &session.UntrackRequest{Key: string(match.Key(m.id))})
+	w.step(c, m, false)
+}
+
+// send implements test.send(match, player, op code, data), which queues input for the next tick.
+func (w *World) send(c nk.Call) {
+	m, by := w.member(c)
+	e := match.DataEvent{Kind: grid.StreamMatch, ID: m.id, Session: by.Session, Sender: by.User,
+		Username: by.Username, OpCode: c.CheckInt64(3), Data: []byte(payload(c, 4)), Reliable: true}
+	if len(e.Data) > match.DataBytesMax {
+		c.RaiseError("a player can send at most %d bytes at once", match.DataBytesMax)
+	}
+	dropped := w.host.Stats().Dropped
+	w.host.Send(grid.SlotOf(match.Key(m.id)), e.Append(nil))
+	if w.host.Stats().Dropped > dropped {
+		c.RaiseError("the match's input queue is full: call test.tick in between")
+	}
+}
+
+// tick implements test.tick(match, count). Each tick first moves the clock by one tick interval.
+func (w *World) tick(c nk.Call) {
+	m, count := w.running(c), c.OptInt(2, 1)
+	if count < 0 {
+		c.ArgError(2, "the number of ticks must not be negative")
+	}
+	for rate := int64(m.settings.Rate); count > 0 && m.err == nil; count-- {
+		m.arrival = w.clock.Micros()
+		micros := (m.ticks+1)*1e6/rate - m.ticks*1e6/rate // rounding errors do not add up
+		wait(c, func(ctx context.Context) error { return w.pass(ctx, micros) })
+		w.step(c, m, true)
+	}
+}
+
+// messages implements test.messages(match, player, binary). It returns the broadcasts that the
+// player has received since the last call.
+func (w *World) messages(c nk.Call) {
+	m, user := w.find(c), userID(c, 2)
+	binary := c.OptBool(3, false)
+	all := []any{}
+	for _, e := range m.unread[user] {
+		var data, sender any = string(e.Data), nil
+		if binary {
+			data = e.Data
+		}
+		if e.Session != 0 {
+			sender = e.Sender.String()
+		}
+		all = append(all, nk.Record{{Name: "data", Value: data}, {Name: "op_code", Value: e.OpCode},
+			{Name: "sender", Value: sender}})
+		m.bytes -= sizeOf(&e)
+	}
+	delete(m.unread, user)
+	c.Return(all)
+}
+
+// describe implements test.match(match).
+func (w *World) describe(c nk.Call) {
+	m := w.find(c)
+	players := []any{}
+	for _, p := range m.players {
+		players = append(players, p.User.String())
+	}
+	c.Return(nk.Record{{Name: "ended", Value: m.err != nil},
+		{Name: "label", Value: m.settings.Label}, {Name: "players", Value: players},
+		{Name: "tick", Value: m.ticks}})
+}
+
+// state implements test.state(match), which returns a copy of the match's state.
+func (w *World) state(c nk.Call) {
+	handler := w.running(c).Handler.(interface{ StateJSON() ([]byte, error) })
+	var text []byte
+	wait(c, func(context.Context) (err error) {
+		text, err = handler.StateJSON()
+		return err
+	})
+	c.Return(nk.JSON(text))
+}

@@ -1,0 +1,124 @@
+package harness
+
+import (
+	"bytes"
+	"cmp"
+	"fmt"
+	"slices"
+
+	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/authoritative"
+	"github.com/thronggrid/throng/grid/match"
+)
+
+// unreadBytesMax limits the broadcasts of one match that a test has not read yet.
+const unreadBytesMax = 256 << 20
+
+var errUnread = fmt.Errorf("the match has more than %d MiB of unread broadcasts: call "+
+	"test.messages for each player in between", unreadBytesMax>>20)
+
+// A recorder stands between a match's host and its handler, and records what a test can see. The
+// match's goroutine writes its fields only while the test waits.
+type recorder struct {
+	authoritative.Handler
+	authoritative.Dispatcher
+	id grid.ID
+
+	settings authoritative.Settings
+	ticks    int64
+	arrival  int64                         // the simulated arrival time of the next inputs, in µs
+	players  []authoritative.Player        // in the order in which they joined
+	unread   map[grid.ID][]match.DataEvent // broadcasts by recipient
+	bytes    int                           // the size of unread
+	err      error                         // why the match ended, or nil while it runs
+}
+
+// openMatch implements authoritative.Open.
+func (w *World) openMatch(
+	module string, id grid.ID, d authoritative.Dispatcher,
+) (_ authoritative.Handler, err error) {
+	r := &recorder{Dispatcher: d, id: id, unread: make(map[grid.ID][]match.DataEvent)}
+	if r.Handler, err = w.Runtime.OpenMatch(module, id, r); err != nil {
+		return nil, err
+	}
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	w.matches = append(w.matches, r)
+	return r, nil
+}
+
+// recorders returns all matches, including ended ones, oldest first.
+func (w *World) recorders() []*recorder {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	return w.matches
+}
+
+// has reports whether the match is running and the session has joined it.
+func (r *recorder) has(s grid.SessionID) bool {
+	return r.err == nil &&
+		slices.ContainsFunc(r.players, func(p authoritative.Player) bool { return p.Session == s })
+}
+
+// note records the error of a handler call, and returns the error that ends the match, if any.
+func (r *recorder) note(err error) error {
+	r.err = cmp.Or(r.err, err)
+	return r.err
+}
+
+func (r *recorder) Init(params []byte) (_ authoritative.Settings, err error) {
+	r.settings, err = r.Handler.Init(params)
+	return r.settings, r.note(err)
+}
+
+func (r *recorder) JoinAttempt(tick int64, who *authoritative.Applicant) (bool, string, error) {
+	accepted, reason, err := r.Handler.JoinAttempt(tick, who)
+	return accepted, reason, r.note(err)
+}
+
+func (r *recorder) Join(tick int64, who []authoritative.Player) error {
+	r.players = append(r.players, who...)
+	return r.note(r.Handler.Join(tick, who))
+}
+
+func (r *recorder) Leave(tick int64, who []authoritative.Leaver) error {
+	for _, left := range who {
+		r.players = slices.DeleteFunc(r.players,
+			func(p authoritative.Player) bool { return p.Session == left.Session })
+	}
+	return r.note(r.Handler.Leave(tick, who))
+}
+
+func (r *recorder) Loop(tick int64, inputs []authoritative.Input) error {
+	for i := range inputs {
+		inputs[i].Came = r.arrival
+	}
+	r.ticks++
+	return r.note(r.Handler.Loop(tick, inputs))
+}
+
+func (r *recorder) Signal(tick int64, data string) (string, error) {
+	answer, err := r.Handler.Signal(tick, data)
+	return answer, r.note(err)
+}
+
+func (r *recorder) SetLabel(label string) {
+	r.settings.Label = label
+	r.Dispatcher.SetLabel(label)
+}
+
+func (r *recorder) Broadcast(e match.DataEvent, to []grid.SessionID) {
+	if r.bytes > unreadBytesMax {
+		r.err = errUnread
+		return
+	}
+	e.Data = bytes.Clone(e.Data)
+	for _, p := range r.players {
+		if to == nil || slices.Contains(to, p.Session) {
+			r.unread[p.User] = append(r.unread[p.User], e)
+			r.bytes += sizeOf(&e)
+		}
+	}
+}
+
+func sizeOf(e *match.DataEvent) int { return 128 + len(e.Data) }

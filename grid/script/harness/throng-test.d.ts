@@ -1,0 +1,66 @@
+// Declarations for "throng script test". Do not edit: "throng script types" replaces this file.
+
+declare module "throng/test" {
+  /** Text, bytes, or an object that is sent as JSON. */
+  export type Payload = string | ArrayBuffer | object;
+
+  /** A broadcast that a player has received. `sender` is a user id, if the match named a sender. */
+  export interface Message<Data = string> { opCode: number; data: Data; sender?: string }
+
+  /** The functions of a test. A `player` is a user id, and a `match` is a match id. */
+  export interface Test {
+    /** The server API, to prepare and inspect data. */
+    readonly nk: nkruntime.Nakama;
+
+    /** Adds a case, which gets an empty server. Code outside the cases runs before each one. */
+    case(name: string, run: () => unknown): void;
+    /** Fails unless both values have the same JSON. The order of keys does not matter. */
+    equal(got: unknown, want: unknown): void;
+    /** Fails unless the value is truthy. */
+    ok(value: unknown, message?: string): asserts value;
+    /** Fails unless the function throws, and returns what it threw. */
+    throws(run: () => unknown): { message: string; code?: number };
+
+    /** Creates an account if needed, and returns its user id. Login hooks do not run. */
+    player(username: string): string;
+    /** Ends the player's session, which leaves its matches and cancels its tickets. */
+    disconnect(player: string): void;
+    /** Calls an RPC as a player, or as the backend. Throws the RPC's error. */
+    rpc(name: string, payload?: Payload, player?: string): string;
+    /** Calls a before hook with exactly this request, and returns the hook's result. */
+    before<Request extends object>(name: string, request: Request, player?: string): Request | null;
+    /** Calls an after hook. */
+    after(name: string, reply: object | null, request: object | null, player?: string): void;
+    /** Moves the clock, and runs resets, timeouts and jobs on the way. Matches do not tick. */
+    advance(seconds: number): void;
+    /** Sets the response to HTTP requests whose URL starts with `url`. */
+    respond(url: string, code: number, body?: Payload): void;
+
+    /** Adds a matchmaker ticket, by default for any two players, and returns its id. */
+    queue(player: string, query?: string, min?: number, max?: number,
+      properties?: { [name: string]: string | number }, multiple?: number): string;
+    /** Runs the matchmaker, and returns the player's new match, or null. */
+    matched(player: string): { matchId: string; players: string[]; ticket: string } | null;
+
+    /** Joins an authoritative match. Throws the reason if the match rejects the player. */
+    join(match: string, player: string, metadata?: { [name: string]: string }): void;
+    /** Leaves a match. */
+    leave(match: string, player: string): void;
+    /** Queues a player's message for the next tick. */
+    send(match: string, player: string, opCode: number, data?: Payload): void;
+    /** Runs one tick, or `count` ticks, and moves the clock accordingly. Stops if the match ends. */
+    tick(match: string, count?: number): void;
+    /** Signals a match, and returns its answer. */
+    signal(match: string, data?: string): string;
+    /** Returns the broadcasts that the player has received since the last call. */
+    messages(match: string, player: string): Message[];
+    messages(match: string, player: string, binary: true): Message<ArrayBuffer>[];
+    /** Describes a match, even after its end. `tick` is the number of ticks so far. */
+    match(match: string): { ended: boolean; label: string; players: string[]; tick: number };
+    /** Returns a JSON copy of a running match's state. */
+    state<State = any>(match: string): State;
+  }
+
+  const test: Test;
+  export default test;
+}
