@@ -46,6 +46,10 @@ Configuration: Each setting can also come from a file or the environment; see
 'throng config'. SIGHUP reloads the configuration, applies the keys that can
 change at runtime, and logs the changes.
 
+Development: With --watch, the node reloads the modules in script_dir whenever
+you save a file. A broken edit prints its error and leaves the previous version
+running. --watch also makes ./throng.yaml the default configuration file.
+
 Secrets: The first start generates these files. Protect them like passwords.
 
   <data-dir>/server.key   authenticates your backend
@@ -71,6 +75,7 @@ node exits with code 74 and acknowledges nothing more. Check the disk before
 restarting it.`
 
 const serveExample = `  throng serve
+  throng serve --watch
   throng serve --data-dir /var/lib/throng --config /etc/throng.yaml
   throng serve --client-addr :7400 $(throng keys ./keys)
   throng serve --client-addr 127.0.0.1:0 --http-addr 127.0.0.1:0
@@ -87,15 +92,20 @@ func New() *cobra.Command { return WithTransport(nil) }
 func WithTransport(t netio.Transport) *cobra.Command {
 	var flags *config.Flags
 	var restore restoreFlags
+	var watch bool
 	cmd := &cobra.Command{
 		Use:     "serve",
 		Short:   "Run a node",
 		Long:    serveHelp,
 		Example: serveExample,
 		Args:    cli.NoArgs,
-		RunE:    func(cmd *cobra.Command, _ []string) error { return run(cmd, flags, restore, t) },
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			return run(cmd, flags, restore, watch, t)
+		},
 	}
 	flags = config.AddFlags(cmd.Flags())
+	cmd.Flags().BoolVar(&watch, "watch", false,
+		"reload the modules when their files change, and read ./throng.yaml by default")
 	cmd.Flags().BoolVar(&restore.on, "restore", false,
 		"restore a lost cluster from the last checkpoint in database_url")
 	cmd.Flags().IntVar(&restore.nodes, "restore-nodes", 1,
@@ -109,17 +119,27 @@ type restoreFlags struct {
 	nodes int
 }
 
-func run(cmd *cobra.Command, flags *config.Flags, restore restoreFlags, t netio.Transport) error {
+func run(
+	cmd *cobra.Command, flags *config.Flags, restore restoreFlags, watch bool, t netio.Transport,
+) error {
 	stdout, stderr := queueOutput(cmd)
 	abortOnPanic()
 	ctx, hangups, stop := watchSignals(cmd.Context())
 	defer stop()
-	load := func() (*config.Config, error) {
-		return loadToServe(cmd.Context(), flags.Sources(os.Environ()))
+	sources := flags.Sources(os.Environ())
+	if watch {
+		sources = sources.OrProject(".")
 	}
+	load := func() (*config.Config, error) { return loadToServe(cmd.Context(), sources) }
 	c, err := load()
 	if err != nil {
 		return err
+	}
+	var w *watcher
+	if watch && c.Scripts.Dir == "" {
+		return exit.Usagef("--watch needs modules: set --script-dir, or run 'throng init' first")
+	} else if watch {
+		w = newWatcher(c, stdout, stderr)
 	}
 	logs := node.NewLogs(stderr, &c.Logs)
 	defer logs.Close()
@@ -137,16 +157,18 @@ func run(cmd *cobra.Command, flags *config.Flags, restore restoreFlags, t netio.
 	r := &reloader{load: load, now: c, log: logs.Logger}
 	for ctx.Err() == nil {
 		o.Config = r.now
-		if err := serveOnce(ctx, o, stdout, hangups, r); !node.NeedsRestart(err) {
+		if err := serveOnce(ctx, o, stdout, hangups, r, w); !node.NeedsRestart(err) {
 			return asUsage(err)
 		}
 	}
 	return nil
 }
 
-// serveOnce starts a node, runs it until ctx is done or the node fails, and stops it.
+// serveOnce starts a node, runs it until ctx is done or the node fails, and stops it. The
+// watcher may be nil.
 func serveOnce(
 	ctx context.Context, o node.Options, stdout io.Writer, hangups <-chan os.Signal, r *reloader,
+	w *watcher,
 ) error {
 	datadir.RemoveStalePID(o.Config.Node.DataDir)
 	n, err := node.Start(ctx, o)
@@ -168,6 +190,10 @@ func serveOnce(
 	var reloads sync.WaitGroup
 	reloads.Go(func() { r.run(reloading, hangups) })
 	defer reloads.Wait()
+	if w != nil {
+		// Do not wait for the watcher at exit, because a reload in progress cannot be cancelled.
+		go w.run(reloading, n)
+	}
 	select {
 	case <-ctx.Done():
 		o.Logs.Info("stopping")
