@@ -1,6 +1,9 @@
 package config
 
-import "maps"
+import (
+	"cmp"
+	"maps"
+)
 
 // Config is a node's configuration. Create one with Load or Default; the zero value is not usable.
 type Config struct {
@@ -85,8 +88,9 @@ func (c *Config) Changes(next *Config) []Change {
 	after := next.Keys()
 	for i, k := range c.Keys() {
 		if was, is := k.Text(), after[i].Text(); was != is {
+			name := cmp.Or(next.origins[k.Name].OldName, k.Name)
 			changes = append(changes,
-				Change{k.Name, k.Redacted(), after[i].Redacted(), k.Reloadable})
+				Change{name, k.Redacted(), after[i].Redacted(), k.Reloadable})
 		}
 	}
 	return changes

@@ -27,6 +27,11 @@ func AddFlags(flags *pflag.FlagSet) *Flags {
 		if k.isBool() {
 			option.NoOptDefVal = "true"
 		}
+		if old := k; k.OldName != "" {
+			old.Name = k.OldName
+			alias := flags.VarPF(&flagValue{flags: f, key: &old}, old.Flag(), "", usage)
+			alias.NoOptDefVal, alias.Hidden = option.NoOptDefVal, true
+		}
 	}
 	return f
 }

@@ -49,6 +49,9 @@ func load(file found, s Sources) (*Config, error) {
 	for _, k := range c.Keys() {
 		keys[k.Name] = &k
 		names = append(names, k.Name)
+		if k.OldName != "" {
+			keys[k.OldName], names = &k, append(names, k.OldName)
+		}
 	}
 	fromEnviron, more := readEnviron(s.Environ, names)
 	entries, wrong = append(entries, fromEnviron...), append(wrong, more...)
@@ -58,6 +61,14 @@ func load(file found, s Sources) (*Config, error) {
 		if k == nil {
 			wrong = append(wrong, unknownKey(e, names))
 			continue
+		}
+		if e.key == k.OldName {
+			e.origin.OldName = e.key
+		}
+		if first := c.origins[k.Name]; first.Source == e.origin.Source &&
+			first.OldName != e.origin.OldName {
+			wrong = append(wrong, e.origin.mistake(k.Name,
+				" is another name for %s: remove one of the two", first.spell(k.Name)))
 		}
 		if err := k.set(&e); err != nil {
 			wrong = append(wrong, wrongValue(k, &e, err))
@@ -79,7 +90,9 @@ func load(file found, s Sources) (*Config, error) {
 func flagEntries(settings []Setting, keys map[string]*Key) []entry {
 	var entries []entry
 	for _, s := range settings {
-		i := slices.IndexFunc(entries, func(e entry) bool { return e.key == s.Key })
+		i := slices.IndexFunc(entries, func(e entry) bool {
+			return e.key == s.Key || keys[s.Key] != nil && keys[e.key] == keys[s.Key]
+		})
 		switch {
 		case i < 0:
 			entries = append(entries,
@@ -87,7 +100,7 @@ func flagEntries(settings []Setting, keys map[string]*Key) []entry {
 		case keys[s.Key] != nil && keys[s.Key].isList():
 			entries[i].text += "," + s.Text
 		default:
-			entries[i].text = s.Text
+			entries[i].key, entries[i].text = s.Key, s.Text
 		}
 	}
 	return entries

@@ -1,6 +1,9 @@
 package config
 
-import "fmt"
+import (
+	"cmp"
+	"fmt"
+)
 
 // A Source is the kind of place that a configuration value comes from. A higher Source overrides a
 // lower one.
@@ -16,9 +19,10 @@ const (
 
 // An Origin records where a value was set.
 type Origin struct {
-	Source Source
-	File   string // set only for FromFile
-	Line   int    // 1-based; set only for FromFile
+	Source  Source
+	File    string // set only for FromFile
+	Line    int    // 1-based; set only for FromFile
+	OldName string // the key's old name, if the value was set under that name
 }
 
 // Of formats the origin of key: "default", "throng.yaml:3", "env THRONG_SHARDS" or "flag --shards".
@@ -37,7 +41,7 @@ func (o Origin) Of(key string) string {
 // spell returns the key's name in the form used where it was set: a YAML key, an environment
 // variable or a flag. For a key that was left at its default, spell returns the flag.
 func (o Origin) spell(key string) string {
-	k := Key{Name: key}
+	k := Key{Name: cmp.Or(o.OldName, key)}
 	switch o.Source {
 	case FromFile:
 		return k.Name
@@ -50,7 +54,7 @@ func (o Origin) spell(key string) string {
 // at returns the location prefix for an error about key, such as "throng.yaml:3: shards".
 func (o Origin) at(key string) string {
 	if o.Source == FromFile {
-		return fmt.Sprintf("%s:%d: %s", o.File, o.Line, key)
+		return fmt.Sprintf("%s:%d: %s", o.File, o.Line, o.spell(key))
 	}
 	return o.spell(key)
 }

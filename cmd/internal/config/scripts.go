@@ -8,7 +8,7 @@ import (
 	"github.com/thronggrid/throng/grid/script"
 )
 
-// Scripts configures the Lua modules and their limits.
+// Scripts configures the script modules and their limits.
 type Scripts struct {
 	Dir                 string // the module directory; may be empty
 	Entrypoint          string // the JavaScript entry file, relative to Dir; may be empty
@@ -22,38 +22,43 @@ type Scripts struct {
 
 func (s *Scripts) keys() []Key {
 	return []Key{{
-		Name: "lua_dir",
-		Doc: "`directory` of Nakama-compatible Lua modules; a cluster keeps its current modules " +
-			"until they are reloaded",
+		Name: "script_dir", OldName: "lua_dir",
+		Doc: "`directory` of Lua, TypeScript and JavaScript modules; a cluster keeps its " +
+			"current modules until they are reloaded",
 		value: &path{text: text{at: &s.Dir, check: checkPath}},
 	}, {
-		Name:  "lua_timeout",
+		Name: "script_entrypoint",
+		Doc: "`path` of the JavaScript or TypeScript file that defines InitModule, relative to " +
+			"script_dir, such as build/index.js (default: found automatically)",
+		value: &path{text: text{at: &s.Entrypoint}},
+	}, {
+		Name: "script_timeout", OldName: "lua_timeout",
 		Doc:   "maximum `time` for a function or hook call, including time spent waiting",
 		value: span(&s.Timeout, script.DefaultTime, 10*time.Millisecond, time.Minute, ""),
 	}, {
-		Name:  "lua_job_timeout",
+		Name: "script_job_timeout", OldName: "lua_job_timeout",
 		Doc:   "maximum `time` for a job, which is a scheduled or leaderboard reset callback",
 		value: span(&s.JobTimeout, script.DefaultJobTime, time.Second, 24*time.Hour, ""),
 	}, {
-		Name:  "lua_instructions_max",
+		Name: "script_instructions_max", OldName: "lua_instructions_max",
 		Doc:   "maximum `number` of instructions per call; jobs get ten times as many",
 		value: whole(&s.InstructionsMax, script.DefaultSteps, 10_000, 1<<40, ""),
 	}, {
-		Name:  "lua_memory_max",
+		Name: "script_memory_max", OldName: "lua_memory_max",
 		Doc:   "maximum memory `size` per call or job",
 		value: size(&s.BytesMax, script.DefaultBytes, 1<<20, 1<<30, ""),
 	}, {
-		Name: "lua_http_hosts",
+		Name: "script_http_hosts", OldName: "lua_http_hosts",
 		Doc: "`hosts` that modules may send HTTP requests to, on any port, such as " +
 			"api.example.com (default none)",
 		value: &list{at: &s.HTTPHosts, check: checkHost},
 	}, {
-		Name: "lua_http_private",
-		Doc: "whether names in lua_http_hosts may resolve to private or loopback addresses; a " +
-			"listed IP address is always allowed",
+		Name: "script_http_private", OldName: "lua_http_private",
+		Doc: "whether names in script_http_hosts may resolve to private or loopback addresses; " +
+			"a listed IP address is always allowed",
 		value: &yesNo{at: &s.HTTPPrivate},
 	}, {
-		Name: "lua_env",
+		Name: "script_env", OldName: "lua_env",
 		Doc: "KEY=value `variables` for context.env; the values may be secrets and are never " +
 			"shown (default none)",
 		value: &list{at: &s.Env, check: checkVariable, secret: true},

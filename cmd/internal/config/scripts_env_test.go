@@ -6,14 +6,14 @@ import (
 	"testing"
 )
 
-// TestVariablesAreSecret checks that lua_env values are redacted in the displayed configuration, in change reports and
-// in errors.
+// TestVariablesAreSecret checks that script_env values are redacted in the displayed configuration, in change reports
+// and in errors.
 func TestVariablesAreSecret(t *testing.T) {
 	was, is := new(Config), new(Config)
 	is.Scripts.Env = []string{"KEY=hush"}
 	said := fmt.Sprint(was.Changes(is))
 	for _, k := range is.Keys() {
-		if k.Name != "lua_env" {
+		if k.Name != "script_env" {
 			continue
 		}
 		said += k.Redacted() + k.value.quote("KEY=hush")

@@ -48,12 +48,12 @@ const clusterNodesMax = 9
 
 // clusterOptions are the flags of the command.
 type clusterOptions struct {
-	nodes, port int
-	dir, luaDir string
-	revive      time.Duration
-	database    database.Flag
-	noDatabase  bool
-	ownDatabase bool // whether "throng cluster" started the database itself
+	nodes, port    int
+	dir, scriptDir string
+	revive         time.Duration
+	database       database.Flag
+	noDatabase     bool
+	ownDatabase    bool // whether "throng cluster" started the database itself
 }
 
 // New returns the cluster command.
@@ -78,7 +78,9 @@ func New() *cobra.Command {
 	flags.StringVar(&o.dir, "dir", "data/cluster", "`directory` for the nodes' data, logs and keys")
 	flags.DurationVar(&o.revive, "revive", 5*time.Second,
 		"`time` to wait before restarting a node that exited")
-	flags.StringVar(&o.luaDir, "lua-dir", "", "`directory` of Lua modules to run")
+	flags.StringVar(&o.scriptDir, "script-dir", "", "`directory` of modules to run")
+	flags.StringVar(&o.scriptDir, "lua-dir", "", "the old name of --script-dir")
+	flags.Lookup("lua-dir").Hidden = true
 	o.database.Add(cmd)
 	flags.BoolVar(&o.noDatabase, "no-database", false, "run without a database")
 	return cmd
@@ -141,8 +143,8 @@ func runCluster(ctx context.Context, stdout, stderr io.Writer, o *clusterOptions
 		}
 	}
 	options := process.ClusterOptions{Dir: dir, Places: places, Logs: dir, Limits: true}
-	if o.luaDir != "" {
-		options.Args = []string{"--lua-dir", o.luaDir}
+	if o.scriptDir != "" {
+		options.Args = []string{"--script-dir", o.scriptDir}
 	}
 	c, err := process.NewCluster(ctx, options)
 	if err != nil {
@@ -161,7 +163,7 @@ func runCluster(ctx context.Context, stdout, stderr io.Writer, o *clusterOptions
 		}
 		return err
 	}
-	if o.luaDir != "" { // an existing cluster keeps its old modules until a reload
+	if o.scriptDir != "" { // an existing cluster keeps its old modules until a reload
 		if _, err := c.Nodes[0].Admin(ctx, "lua", "reload"); err != nil {
 			return process.Outcome(ctx, err)
 		}

@@ -91,8 +91,12 @@ type shownKey struct {
 func showJSON(w io.Writer, c *config.Config) error {
 	var keys []shownKey
 	for _, k := range c.Keys() {
-		keys = append(keys,
-			shownKey{k.Name, k.Redacted(), c.Origin(k.Name).Of(k.Name), k.Default(), k.Reloadable})
+		origin := c.Origin(k.Name).Of(k.Name)
+		for _, name := range []string{k.Name, k.OldName} { // tools may look up either name
+			if name != "" {
+				keys = append(keys, shownKey{name, k.Redacted(), origin, k.Default(), k.Reloadable})
+			}
+		}
 	}
 	return cli.PrintIndentedJSON(w, struct {
 		Keys []shownKey `json:"keys"`
