@@ -2,9 +2,12 @@ package module
 
 import (
 	"context"
+	"crypto/sha256"
+	"slices"
 	"strings"
 
 	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/pack"
 	"github.com/thronggrid/throng/grid/script/job"
 )
@@ -26,14 +29,45 @@ func (c Client) Status(ctx context.Context) (Status, error) {
 
 // Archive returns the compressed module files of the given version, which must be active or staged.
 func (c Client) Archive(ctx context.Context, version uint64) ([]byte, error) {
-	reply, err := c.Calls.Query(ctx, home(), kindArchive, begin(1, version))
-	if err != nil {
-		return nil, err
+	var archive []byte
+	for index := range uint64(partsMax) {
+		query := pack.AppendUint(begin(2, version), index)
+		reply, err := c.Calls.Query(ctx, home(), kindArchive, query)
+		if err != nil {
+			return nil, err
+		}
+		in := pack.NewCursor(reply)
+		more := in.Fields(1)
+		if archive = append(archive, in.Bytes()...); more == 0 || !in.Bool() {
+			return archive, in.Err()
+		}
 	}
-	in := pack.NewCursor(reply)
-	more := in.Fields(1)
-	archive := in.Bytes()
-	return archive, in.End(more)
+	return nil, errParts
+}
+
+// upload sends all parts of an archive except the first. It returns the first part, and the encoded
+// list of the other parts' checksums.
+func (c Client) upload(ctx context.Context, archive []byte) (first, checksums []byte, _ error) {
+	if len(archive) > ArchiveBytesMax {
+		return nil, nil, errTooLarge(len(archive), ArchiveBytesMax)
+	}
+	first = archive[:min(len(archive), PartBytesMax)]
+	rest := slices.Collect(slices.Chunk(archive[len(first):], PartBytesMax))
+	checksums = pack.AppendArray(nil, len(rest))
+	for _, part := range rest {
+		sum := sha256.Sum256(part)
+		body := pack.AppendBytes(pack.AppendBytes(pack.AppendArray(nil, 2), sum[:]), part)
+		_, err := c.Calls.Repeat(ctx, home(), kindUpload, body)
+		if fault.CodeOf(err) == fault.Unimplemented {
+			err = fault.New(fault.InvalidArgument, "%s until the upgrade is finalised",
+				errTooLarge(len(archive), PartBytesMax).Message)
+		}
+		if err != nil {
+			return nil, nil, err
+		}
+		checksums = pack.AppendBytes(checksums, sum[:])
+	}
+	return first, checksums, nil
 }
 
 func begin(fields int, version uint64) []byte {
@@ -43,7 +77,12 @@ func begin(fields int, version uint64) []byte {
 // Stage uploads an archive of modules for all nodes to test, and returns the archive's version
 // number.
 func (c Client) Stage(ctx context.Context, archive []byte) (uint64, error) {
-	return c.numbered(ctx, kindStage, pack.AppendBytes(pack.AppendArray(nil, 1), archive))
+	first, checksums, err := c.upload(ctx, archive)
+	if err != nil {
+		return 0, err
+	}
+	body := pack.AppendBytes(pack.AppendArray(nil, 2), first)
+	return c.numbered(ctx, kindStage, append(body, checksums...))
 }
 
 // Publish activates an archive of modules without staging it, and returns the new version number.
@@ -52,7 +91,12 @@ func (c Client) Stage(ctx context.Context, archive []byte) (uint64, error) {
 func (c Client) Publish(
 	ctx context.Context, was uint64, archive []byte, plan *job.Plan,
 ) (uint64, error) {
-	return c.numbered(ctx, kindPublish, plan.Append(pack.AppendBytes(begin(3, was), archive)))
+	first, checksums, err := c.upload(ctx, archive)
+	if err != nil {
+		return 0, err
+	}
+	body := plan.Append(pack.AppendBytes(begin(4, was), first))
+	return c.numbered(ctx, kindPublish, append(body, checksums...))
 }
 
 func (c Client) numbered(ctx context.Context, kind grid.Kind, body []byte) (uint64, error) {

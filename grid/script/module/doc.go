@@ -1,5 +1,5 @@
 // Package module stores a cluster's script modules in one slot, so that all nodes run the same
-// version. It treats the files as an opaque archive; package lua runs them.
+// version. It treats the files as an opaque archive; package script runs them.
 //
 // A two-phase commit activates a version on all nodes or on none:
 //

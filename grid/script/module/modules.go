@@ -15,21 +15,24 @@ import (
 
 // The limits of this feature.
 const (
-	ArchiveBytesMax = 960 << 10   // the files of all modules, compressed
-	ReasonBytesMax  = 2 << 10     // the error text in a node's report
-	StagedMax       = time.Minute // how long a staged version waits for its commit
+	ArchiveBytesMax = partsMax * PartBytesMax // the files of all modules, compressed
+	PartBytesMax    = 960 << 10               // the compressed modules below feature level 3
+
+	ReasonBytesMax = 2 << 10     // the error text in a node's report
+	StagedMax      = time.Minute // how long a staged version waits for its commit
 
 	reportsMax = 256
 )
 
 // The kinds of the module slot's commands and queries, with their bodies in brackets. kindStage and
-// kindPublish reply with the new version number.
+// kindPublish reply with the new version number. parts.go adds fields for large archives.
 const (
 	kindStage   grid.Kind = 0x1481 // uploads modules for testing: [archive] → [version]
 	kindCommit  grid.Kind = 0x1482 // activates the staged version: [version, job plan]
 	kindAbort   grid.Kind = 0x1483 // discards the staged version: [version]
 	kindPublish grid.Kind = 0x1484 // stages and activates: [old version, archive, job plan]
 	kindReport  grid.Kind = 0x1485 // stores a node's Report
+	kindUpload  grid.Kind = 0x1486 // stores one part of an archive: [checksum, part]
 	kindStatus  grid.Kind = 0x1491 // reads the deployment Status
 	kindArchive grid.Kind = 0x1492 // reads a version's files: [version] → [archive]
 )
@@ -51,6 +54,8 @@ var Feature = grid.Feature{
 		{Kind: kindAbort, Name: "module.abort", Write: true, Idempotent: true, Frees: true},
 		{Kind: kindPublish, Name: "module.publish", Write: true, Frees: true},
 		{Kind: kindReport, Name: "module.report", Write: true, Idempotent: true, Frees: true},
+		{Kind: kindUpload, Name: "module.upload", Write: true, Idempotent: true, Frees: true,
+			Since: partsLevel},
 	},
 	State:  grid.StateOf(New, Decode),
 	Things: [2]string{"module_versions"},
@@ -62,12 +67,14 @@ type Modules struct {
 	current, staged version
 	expires         int64    // the logical time at which the staged version expires
 	reports         []Report // one per node; copied on write
+	uploads         []upload // oldest first; copied on write
 }
 
 // version is a numbered archive of modules. The zero value means no version.
 type version struct {
 	number  uint64
-	archive string
+	archive string   // the archive, or its first part
+	rest    []string // the remaining parts
 }
 
 // New returns the state of a slot without modules.
@@ -82,8 +89,14 @@ func (s *Modules) Clone() *Modules {
 // Sizes returns the number and total size of the stored module versions.
 func (s *Modules) Sizes() (versions, _ grid.Size) {
 	n := min(s.current.number, 1) + min(s.staged.number, 1)
-	return grid.Size{Count: int64(n), Bytes: int64(len(s.current.archive) + len(s.staged.archive))},
-		grid.Size{}
+	size := len(s.current.archive) + len(s.staged.archive)
+	for _, part := range slices.Concat(s.current.rest, s.staged.rest) {
+		size += len(part)
+	}
+	for _, u := range s.uploads {
+		size += len(u.part)
+	}
+	return grid.Size{Count: int64(n), Bytes: int64(size)}, grid.Size{}
 }
 
 var (
@@ -103,13 +116,14 @@ func (s *Modules) Apply(t *grid.Turn, kind grid.Kind, body, out []byte) ([]byte,
 func (s *Modules) apply(t *grid.Turn, kind grid.Kind, in *pack.Cursor) error {
 	switch kind {
 	case kindStage:
-		in.Fields(1)
+		more := in.Fields(1)
 		archive, err := readArchive(in)
-		if err != nil || s.staged.number != 0 {
+		rest, missing := s.listedParts(t, in, more)
+		if err = cmp.Or(err, missing); err != nil || s.staged.number != 0 {
 			return cmp.Or(err, error(errBusy))
 		}
 		s.last++
-		s.staged, s.expires = version{s.last, archive}, t.Stamp+StagedMax.Microseconds()
+		s.staged, s.expires = version{s.last, archive, rest}, t.Stamp+StagedMax.Microseconds()
 	case kindCommit:
 		in.Fields(2)
 		number := in.Uint()
@@ -126,32 +140,39 @@ func (s *Modules) apply(t *grid.Turn, kind grid.Kind, in *pack.Cursor) error {
 			s.staged, s.expires = version{}, 0
 		}
 	case kindPublish:
-		in.Fields(3)
+		more := in.Fields(3)
 		was := in.Uint()
 		archive, tooLarge := readArchive(in)
 		plan, err := job.ReadPlanAt(in, t.FeatureLevel)
-		if err != nil || tooLarge != nil || was != s.current.number {
-			return cmp.Or(err, tooLarge, error(errGone))
+		rest, missing := s.listedParts(t, in, more)
+		if err = cmp.Or(err, tooLarge, missing); err != nil || was != s.current.number {
+			return cmp.Or(err, error(errGone))
 		}
 		s.last++
-		s.activate(t, version{s.last, archive}, plan)
+		s.activate(t, version{s.last, archive, rest}, plan)
 	case kindReport:
 		r, err := readReport(in)
 		if err != nil {
 			return err
 		}
 		s.report(r)
+	case kindUpload:
+		return s.upload(t, in)
 	default:
 		return grid.NoCommand(lacks, kind)
 	}
 	return in.Err()
 }
 
+func errTooLarge(size, limit int) *fault.Error {
+	return fault.New(fault.InvalidArgument,
+		"the modules have %d KiB when they are compressed: at most %d", size>>10, limit>>10)
+}
+
 func readArchive(in *pack.Cursor) (string, error) {
 	archive := in.Bytes()
-	if len(archive) > ArchiveBytesMax {
-		return "", fault.New(fault.InvalidArgument, "the modules have %d KiB when they are "+
-			"compressed: at most %d", len(archive)>>10, ArchiveBytesMax>>10)
+	if len(archive) > PartBytesMax {
+		return "", errTooLarge(len(archive), PartBytesMax)
 	}
 	return string(archive), in.Err()
 }
@@ -173,14 +194,20 @@ func (s *Modules) report(r Report) {
 
 // Due implements grid.TimedState.
 func (s *Modules) Due() int64 {
-	if s.staged.number == 0 {
-		return math.MaxInt64
+	due := int64(math.MaxInt64)
+	if s.staged.number != 0 {
+		due = s.expires
 	}
-	return s.expires
+	if len(s.uploads) > 0 {
+		due = min(due, s.uploads[0].expires)
+	}
+	return due
 }
 
 // Tick implements grid.TimedState.
 func (s *Modules) Tick(t *grid.Turn) {
+	s.uploads = slices.DeleteFunc(slices.Clone(s.uploads),
+		func(u upload) bool { return u.expires <= t.Stamp })
 	if s.expires <= t.Stamp {
 		s.staged, s.expires = version{}, 0
 	}
@@ -192,11 +219,14 @@ func (s *Modules) Query(kind grid.Kind, body, out []byte) ([]byte, error) {
 	case kindStatus:
 		return s.status().append(out), nil
 	case kindArchive:
-		in.Fields(1)
-		number := in.Uint()
+		more := in.Fields(1)
+		number, index := in.Uint(), uint64(0)
+		if more > 0 {
+			index = in.Uint()
+		}
 		for _, v := range [...]version{s.current, s.staged} {
-			if v.number == number && number != 0 {
-				return pack.AppendBytes(pack.AppendArray(out, 1), []byte(v.archive)), nil
+			if v.number == number && number != 0 && index <= uint64(len(v.rest)) {
+				return v.appendPart(out, index), nil
 			}
 		}
 		return out, errGone
@@ -207,12 +237,20 @@ func (s *Modules) Query(kind grid.Kind, body, out []byte) ([]byte, error) {
 func (s *Modules) status() *Status { return &Status{s.current.number, s.staged.number, s.reports} }
 
 // Encode writes a snapshot: the Status, [highest version, staging deadline], the active archive and
-// the staged archive.
+// the staged archive. If there are further parts, the second item also holds their counts, and the
+// parts follow at the end.
 func (s *Modules) Encode(e *pack.Encoder) {
 	e.End(s.status().append(e.Begin()))
-	e.End(pack.AppendInt(pack.AppendUint(pack.AppendArray(e.Begin(), 2), s.last), s.expires))
+	counts := s.partCounts()
+	b := pack.AppendUint(pack.AppendArray(e.Begin(), 2+len(counts)), s.last)
+	b = pack.AppendInt(b, s.expires)
+	for _, n := range counts {
+		b = pack.AppendUint(b, uint64(n))
+	}
+	e.End(b)
 	e.End(pack.AppendBytes(e.Begin(), []byte(s.current.archive)))
 	e.End(pack.AppendBytes(e.Begin(), []byte(s.staged.archive)))
+	s.encodeParts(e)
 }
 
 // Decode reads a snapshot written by Encode, and rejects any other input.
@@ -222,13 +260,17 @@ func Decode(d *pack.Decoder) (*Modules, error) {
 	more := in.Fields(2)
 	s := &Modules{last: in.Uint(), expires: in.Int(), reports: status.Reports}
 	s.current.number, s.staged.number = status.Version, status.Staged
+	var counts [3]uint64
+	if more >= len(counts) {
+		counts, more = [...]uint64{in.Uint(), in.Uint(), in.Uint()}, more-len(counts)
+	}
 	err = cmp.Or(err, in.End(more))
 	for _, v := range [...]*version{&s.current, &s.staged} {
 		var wrong error
 		v.archive, wrong = readArchive(d.Next())
 		err = cmp.Or(err, wrong)
 	}
-	if err != nil {
+	if err = cmp.Or(err, s.decodeParts(d, counts)); err != nil {
 		return nil, fmt.Errorf("the modules of the cluster: %w", err)
 	}
 	return s, nil

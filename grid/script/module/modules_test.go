@@ -1,6 +1,9 @@
 package module
 
 import (
+	"bytes"
+	"crypto/sha256"
+	"slices"
 	"testing"
 
 	"github.com/thronggrid/throng/grid"
@@ -41,8 +44,8 @@ func TestVersions(t *testing.T) {
 		{kindAbort, begin(1, 2), false, 1, 3},
 		{kindCommit, commit(3), false, 3, 0},
 		{kindCommit, commit(3), false, 3, 0},
-		{kindStage, stage(string(make([]byte, ArchiveBytesMax+1))), true, 3, 0},
-		{kindStage, stage(string(make([]byte, ArchiveBytesMax))), false, 3, 4},
+		{kindStage, stage(string(make([]byte, PartBytesMax+1))), true, 3, 0},
+		{kindStage, stage(string(make([]byte, PartBytesMax))), false, 3, 4},
 	} {
 		_, err := s.Apply(turn, x.kind, x.body, nil)
 		s = gridtest.Recode(t, Decode, s)
@@ -55,13 +58,44 @@ func TestVersions(t *testing.T) {
 	}
 }
 
+func checksum(n byte) []byte { return bytes.Repeat([]byte{n}, sha256.Size) }
+
+func uploadOf(n byte) []byte {
+	return pack.AppendBytes(pack.AppendBytes([]byte{0x92}, checksum(n)), []byte{n})
+}
+
+func TestUploadsAreBoundedAndExpire(t *testing.T) {
+	s := New()
+	apply := func(kind grid.Kind, body []byte, want error) {
+		t.Helper()
+		if _, err := s.Apply(&grid.Turn{Outbox: new(plans), FeatureLevel: partsLevel}, kind, body, nil); err != want {
+			t.Fatalf("got %v, want %v", err, want)
+		}
+		s = gridtest.Recode(t, Decode, s)
+	}
+	for n := range byte(uploadsMax + 1) {
+		apply(kindUpload, uploadOf(n), nil)
+		apply(kindUpload, uploadOf(n), nil)
+	}
+	stageWithOnePart := pack.AppendArray(pack.AppendBytes([]byte{0x92}, []byte("a")), 1)
+	apply(kindStage, pack.AppendBytes(stageWithOnePart, checksum(0)), errUpload)
+	apply(kindStage, pack.AppendBytes(stageWithOnePart, checksum(1)), nil)
+	apply(kindCommit, commit(1), nil)
+	due := s.Due()
+	s.Tick(&grid.Turn{Stamp: due})
+	if due != StagedMax.Microseconds() || len(s.uploads) != 0 || !slices.Equal(s.current.rest, []string{"\x01"}) {
+		t.Errorf("at %d: %+v", due, s)
+	}
+}
+
 func FuzzCommands(f *testing.F) {
+	f.Add(uint16(kindUpload), uploadOf(1))
 	f.Add(uint16(kindCommit), commit(1))
 	f.Add(uint16(kindPublish), publish(0))
 	f.Add(uint16(kindReport), (&Report{1, 2, 3, "why"}).append(nil))
 	f.Fuzz(func(t *testing.T, kind uint16, body []byte) {
-		s := &Modules{last: 1, staged: version{1, "a"}}
-		_, _ = s.Apply(&grid.Turn{Outbox: new(plans)}, grid.Kind(kind), body, nil)
+		s := &Modules{last: 1, staged: version{1, "a", nil}}
+		_, _ = s.Apply(&grid.Turn{Outbox: new(plans), FeatureLevel: partsLevel}, grid.Kind(kind), body, nil)
 		_, _ = s.Query(grid.Kind(kind), body, nil)
 		gridtest.Recode(t, Decode, s)
 	})
@@ -69,5 +103,6 @@ func FuzzCommands(f *testing.F) {
 
 func FuzzDecode(f *testing.F) {
 	gridtest.FuzzDecode(f, Decode, func(_ *testing.T, s *Modules) { s.report(Report{Node: 1}) },
-		New(), &Modules{2, version{1, "a"}, version{2, "b"}, 9, []Report{{2, 1, 2, "why"}}})
+		New(), &Modules{2, version{1, "a", nil}, version{2, "b", []string{"c"}}, 9, []Report{{2, 1, 2, "why"}},
+			[]upload{{string(checksum(1)), "c", 9}}})
 }

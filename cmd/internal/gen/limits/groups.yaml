@@ -126,6 +126,7 @@ groups:
       - {limit: grid/script/function.PayloadBytesMax, hit: INVALID_ARGUMENT}
       - {limit: grid/script/function.ReplyBytesMax, hit: INTERNAL}
       - {limit: grid/script/module.ArchiveBytesMax, hit: "the node does not start, or the reload is refused"}
+      - {limit: grid/script/module.PartBytesMax, hit: "the node does not start, or the reload is refused"}
       - {limit: grid/script/module.ReasonBytesMax, bounds: "the error message of a node that cannot load the modules", hit: "it is truncated"}
       - {limit: grid/script/module.StagedMax, bounds: "how long an unfinished reload blocks other reloads if its node fails"}
       - {limit: grid/script/job.WaitingMax, hit: "further ones are dropped"}
