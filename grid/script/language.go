@@ -22,6 +22,9 @@ type Directory struct {
 	Path       string // the directory's path on disk, if it has one
 	Entrypoint string // the configured JavaScript entry file, or "" to search for one
 	File       string // if set, only this file and its dependencies are read
+	// Level is the cluster's feature level. Languages that need a higher level are left out, unless
+	// Level is 0.
+	Level uint64
 	// Packed is set if FS is an archive. It holds the Files of each Program, and data files. A
 	// language must not mistake a data file for its entry point.
 	Packed bool

@@ -22,6 +22,7 @@ type Modules struct {
 	names    []string
 	tests    []string
 	skipped  []string
+	tooNew   error
 }
 
 // Read compiles the modules in a directory tree, except for tests. It also loads the data files
@@ -38,6 +39,11 @@ func (all Languages) Read(d Directory) (*Modules, error) {
 	for _, read := range all {
 		if p, err := read(d, list); err != nil {
 			errs = append(errs, err)
+		} else if p != nil && len(p.Names) > 0 && d.Level != 0 && d.Level < p.Since {
+			m.tooNew = fmt.Errorf("%s: %s modules need feature level %d, and the cluster is at "+
+				"level %d: run 'throng admin finalise', then 'throng script reload'",
+				p.Names[0], p.Language, p.Since, d.Level)
+			m.skip("not loaded: %v", m.tooNew)
 		} else if p != nil {
 			m.add(p)
 		}
@@ -62,6 +68,9 @@ func (m *Modules) add(p *Program) {
 func (m *Modules) skip(format string, args ...any) {
 	m.skipped = append(m.skipped, fmt.Sprintf(format, args...))
 }
+
+// CheckLevel returns an error if modules were left out because of Directory.Level.
+func (m *Modules) CheckLevel() error { return m.tooNew }
 
 // Names returns the names of the modules, in the order in which they run.
 func (m *Modules) Names() []string { return m.names }

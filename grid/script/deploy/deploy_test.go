@@ -2,6 +2,7 @@ package deploy_test
 
 import (
 	"fmt"
+	"io/fs"
 	"log/slog"
 	"maps"
 	"os"
@@ -10,6 +11,7 @@ import (
 	"strings"
 	"sync"
 	"testing"
+	"testing/fstest"
 	"testing/synctest"
 	"time"
 
@@ -19,6 +21,7 @@ import (
 	"github.com/thronggrid/throng/grid/index"
 	"github.com/thronggrid/throng/grid/script"
 	"github.com/thronggrid/throng/grid/script/deploy"
+	"github.com/thronggrid/throng/grid/script/source"
 	"github.com/thronggrid/throng/lua/luatest"
 )
 
@@ -26,6 +29,7 @@ import (
 type cluster struct {
 	*testing.T
 	shards *slottest.Shards
+	newer  string // if set, each directory also has this module in the language of readNewer
 
 	mu    sync.Mutex
 	known map[uint32]bool // whether each node is live, by node number
@@ -98,8 +102,9 @@ func (c *cluster) try(number uint32, module string) (*node, error) {
 		n.write(module)
 	}
 	c.set(func() { c.known[number] = true })
-	o := deploy.Options{Dir: n.dir, Cluster: n, Clock: clock.Real(), Languages: luatest.Languages,
-		Scripts: script.Options{Log: slog.New(slog.NewTextHandler(&n.log, nil))}}
+	o := deploy.Options{Dir: n.dir, Cluster: n, Clock: clock.Real(),
+		Languages: append(slices.Clone(luatest.Languages), readNewer),
+		Scripts:   script.Options{Log: slog.New(slog.NewTextHandler(&n.log, nil))}}
 	calls := c.shards.Client(func(s *grid.Services) {
 		o.Indexes = index.New(index.Options{Records: s.Records, Clock: s.Clock, Log: o.Scripts.Log})
 	})
@@ -118,7 +123,14 @@ func (c *cluster) start(number uint32, module string) *node {
 }
 
 func (n *node) write(module string) {
-	if err := os.WriteFile(filepath.Join(n.dir, "main.lua"), []byte(module), 0o600); err != nil {
+	if n.newer != "" {
+		n.writeFile("main.new", n.newer)
+	}
+	n.writeFile("main.lua", module)
+}
+
+func (n *node) writeFile(name, module string) {
+	if err := os.WriteFile(filepath.Join(n.dir, name), []byte(module), 0o600); err != nil {
 		n.Fatal(err)
 	}
 }
@@ -270,5 +282,39 @@ func TestReloadWarns(t *testing.T) {
 				c.Errorf("want %q in %q and in the log:\n%s", want, s.Warnings, &n.log)
 			}
 		}
+	})
+}
+
+// readNewer is a language that needs feature level 3. Its only module is the Lua code in main.new.
+func readNewer(d script.Directory, _ source.Listing) (*script.Program, error) {
+	code, err := fs.ReadFile(d.FS, "main.new")
+	if err != nil {
+		return nil, nil
+	}
+	d.FS = fstest.MapFS{"new.lua": {Data: code}}
+	p, err := luatest.Languages[0](d, source.Listing{Lua: []string{"new.lua"}})
+	if err == nil {
+		p.Language, p.Since, p.Files = "Newer", 3, map[string][]byte{"main.new": code}
+	}
+	return p, err
+}
+
+// TestLanguageNeedsFeatureLevel checks that, before an upgrade is finalised, a node starts without the modules of a
+// newer language and refuses to deploy them.
+func TestLanguageNeedsFeatureLevel(t *testing.T) {
+	inCluster(t, func(c *cluster) {
+		c.newer = says("new")
+		n := c.start(1, "-- registers nothing")
+		const want = "Newer modules need feature level 3"
+		s, _ := n.Status(c.Context())
+		if err := n.Reload(c.Context()); strings.Count(fmt.Sprint(s.Warnings, err), want) != 2 {
+			c.Errorf("warnings: %q; reload: %v", s.Warnings, err)
+		}
+		c.allSay("", n)
+		c.set(func() { c.level = 3 })
+		if err := n.Reload(c.Context()); err != nil {
+			c.Fatal(err)
+		}
+		c.allSay("new", n)
 	})
 }

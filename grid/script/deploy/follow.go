@@ -18,6 +18,7 @@ const (
 	pollEvery       = time.Second
 	reloadPollEvery = 20 * time.Millisecond // poll interval during a reload
 	askMax          = 5 * time.Second
+	transferMax     = 20 * time.Second // the time limit for sending or fetching an archive
 	retryDelay      = 10 * time.Second // the retry delay for a version that failed to load
 )
 
@@ -127,7 +128,7 @@ func (n *Node) status(ctx context.Context) (module.Status, error) {
 }
 
 func (n *Node) archive(ctx context.Context, version uint64) ([]byte, error) {
-	ctx, cancel := context.WithTimeout(ctx, askMax)
+	ctx, cancel := context.WithTimeout(ctx, transferMax)
 	defer cancel()
 	return n.modules.Archive(ctx, version)
 }

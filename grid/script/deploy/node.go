@@ -155,7 +155,7 @@ type transient struct{ error }
 // begin decides at startup whether to run the cluster's modules or the ones in lua_dir, and
 // activates them.
 func (n *Node) begin(ctx context.Context) error {
-	own, wrong := n.read()
+	own, wrong := n.read(false)
 	var status module.Status
 	var theirs []byte
 	if n.canStore() {
@@ -219,7 +219,7 @@ func (n *Node) canStore() bool { return n.options.Cluster.Level() >= module.Feat
 // publish makes v the cluster's active version and switches this node to it. The was argument is
 // the number of the version that v replaces.
 func (n *Node) publish(ctx context.Context, was uint64, v *version) (err error) {
-	ctx, cancel := context.WithTimeout(ctx, askMax)
+	ctx, cancel := context.WithTimeout(ctx, transferMax)
 	defer cancel()
 	now := *v
 	if n.canStore() {
@@ -234,9 +234,10 @@ func (n *Node) publish(ctx context.Context, was uint64, v *version) (err error) 
 	return n.switchTo(&now)
 }
 
-// read compiles the modules in the node's lua_dir and returns them as an archive, or nil if lua_dir
-// is not set. It logs warnings about skipped files.
-func (n *Node) read() ([]byte, error) {
+// read compiles the modules in script_dir and returns them as an archive, or nil if script_dir is
+// not set. It logs warnings about skipped files. A language that needs a higher feature level is an
+// error if complete is set. Otherwise it is skipped, as in the release before the upgrade.
+func (n *Node) read(complete bool) ([]byte, error) {
 	if n.options.Dir == "" {
 		return nil, nil
 	}
@@ -245,7 +246,11 @@ func (n *Node) read() ([]byte, error) {
 		return nil, fmt.Errorf("read the modules: %w", err)
 	}
 	modules, err := n.options.Languages.Read(
-		script.Directory{FS: dir, Path: n.options.Dir, Entrypoint: n.options.Entrypoint})
+		script.Directory{FS: dir, Path: n.options.Dir, Entrypoint: n.options.Entrypoint,
+			Level: max(1, n.options.Cluster.Level())})
+	if err == nil && complete {
+		err = modules.CheckLevel()
+	}
 	if err != nil {
 		return nil, fmt.Errorf("read the modules in %s: %w", n.options.Dir, err)
 	}

@@ -50,7 +50,7 @@ func (n *Node) Status(ctx context.Context) (Status, error) {
 // error normally means that all nodes keep their old modules. If the error's Unknown flag is set,
 // the new modules may be active.
 func (n *Node) Reload(ctx context.Context) error {
-	archive, err := n.read()
+	archive, err := n.read(true)
 	switch {
 	case err != nil:
 		return unchanged(fault.FailedPrecondition, err)

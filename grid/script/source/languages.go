@@ -9,10 +9,6 @@ import (
 // that does not look like code.
 func whyNotRun(file string) string {
 	switch Ext(file) {
-	case ".js", ".mjs", ".cjs":
-		return "JavaScript modules are not supported"
-	case ".ts", ".mts", ".cts":
-		return "TypeScript modules are not supported"
 	case ".go":
 		return "Go modules are not supported"
 	case ".so", ".dll", ".dylib", ".wasm":
@@ -28,17 +24,17 @@ func whyNotRun(file string) string {
 }
 
 // namedMax limits how many unsupported files of one type get individual warnings in each top-level
-// directory. Without it, a node_modules directory would cause thousands of warnings.
+// directory. Without it, a vendor directory would cause thousands of warnings.
 const namedMax = 5
 
-// otherLanguages returns warnings about the files that contain code and are not Lua modules.
+// otherLanguages returns warnings about the files that contain code in an unsupported language.
 func otherLanguages(files []string) (warnings []string) {
 	type group struct{ dir, why string }
 	counts := make(map[group]int)
 	var large []group
 	for _, file := range files {
 		g := group{file[:strings.Index(file, "/")+1], whyNotRun(file)}
-		if g.why == "" {
+		if g.why == "" || strings.Contains("/"+file, "/node_modules/") {
 			continue
 		}
 		if counts[g]++; counts[g] <= namedMax || g.dir == "" {
