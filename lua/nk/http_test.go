@@ -76,10 +76,10 @@ func TestHTTPRequest(t *testing.T) {
 // TestHTTPHosts checks that scripts can reach only allowed hosts.
 func TestHTTPHosts(t *testing.T) {
 	script := serve(t)
-	luatest.Run(t, script+`refuse("lua_http_hosts does not list it", nk.http_request, url, "get", {})`)
+	luatest.Run(t, script+`refuse("script_http_hosts does not list it", nk.http_request, url, "get", {})`)
 	luatest.Run(t, script+`
-		refuse("lua_http_hosts does not list it", nk.http_request, url, "get", {})
-		refuse("lua_http_hosts does not list it", nk.http_request, named .. "/away?to=" .. url, "get", {})
+		refuse("script_http_hosts does not list it", nk.http_request, url, "get", {})
+		refuse("script_http_hosts does not list it", nk.http_request, named .. "/away?to=" .. url, "get", {})
 	`, may(web.Options{Hosts: []string{"localhost"}, Private: true}))
 	luatest.Run(t, script+`refuse("is not a public address", nk.http_request, named, "get", {})`,
 		may(web.Options{Hosts: []string{"localhost"}}))

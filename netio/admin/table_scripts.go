@@ -5,7 +5,7 @@ type Scripts struct {
 	Version                uint64
 	Calls, Failed, Stopped uint64
 	Micros                 uint64 // total duration of all script calls
-	Idle, Busy             int    // numbers of idle and busy Lua states
+	Idle, Busy             int    // numbers of idle and busy script VMs
 	JobsDone, JobsFailed   uint64
 	JobsDropped            uint64
 }
@@ -13,7 +13,7 @@ type Scripts struct {
 func scriptsTable(s *Sample) []Metric {
 	return []Metric{
 		gauge("throng_lua_version",
-			"Version of the running Lua modules; 0 if none are deployed.", s.Scripts.Version),
+			"Version of the running modules; 0 if none are deployed.", s.Scripts.Version),
 		counter("throng_lua_calls_total", "Calls of functions, hooks and jobs.", s.Scripts.Calls),
 		counter("throng_lua_failed_total", "Script calls that raised an error or were stopped.",
 			s.Scripts.Failed),
@@ -24,7 +24,7 @@ func scriptsTable(s *Sample) []Metric {
 			"Total duration of script calls, including waiting.", seconds(s.Scripts.Micros)),
 		gauge("throng_lua_states_busy",
 			"Script calls in progress; each function may have 1,024.", s.Scripts.Busy),
-		gauge("throng_lua_states_idle", "Lua stacks that are kept for later calls.",
+		gauge("throng_lua_states_idle", "Lua stacks and JavaScript VMs kept for later calls.",
 			s.Scripts.Idle),
 		counter("throng_lua_jobs_done_total", "Jobs completed on this node.", s.Scripts.JobsDone),
 		counter("throng_lua_jobs_failed_total",

@@ -40,15 +40,15 @@ func ScriptOptions(all *config.Config, version string) script.Options {
 // scriptCluster adapts a Node to deploy.Cluster.
 type scriptCluster struct {
 	*Node
-	hasModules bool // lua_dir is set
+	hasModules bool // script_dir is set
 }
 
 func (n scriptCluster) Self() uint32  { return n.core.Cluster.Number() }
 func (n scriptCluster) Level() uint64 { return n.level() }
 
-// SingleNode reports whether the modules in lua_dir should replace the stored modules at startup.
+// SingleNode reports whether the modules in script_dir replace the stored modules at startup.
 // That is normally true if there is only one node. A node restored from a backup keeps the backup's
-// modules, however, if it is part of a cluster or has no lua_dir.
+// modules, however, if it is part of a cluster or has no script_dir.
 func (n scriptCluster) SingleNode() bool {
 	restoredAt, err := n.core.Shards.RolledBackAt()
 	if (err != nil || restoredAt != 0) && (n.clustered || !n.hasModules) {

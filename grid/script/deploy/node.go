@@ -56,7 +56,7 @@ type Node struct {
 	current  atomic.Pointer[version]        // nil if there are no modules
 	tried    atomic.Pointer[version]        // the modules last loaded, or the load error
 	starting atomic.Pointer[script.Runtime] // the runtime whose modules are now loading
-	own      atomic.Pointer[directory]      // lua_dir as it was last read
+	own      atomic.Pointer[directory]      // script_dir as it was last read
 	wake     chan struct{}
 	jobs     jobs
 	failing  int64 // when the cluster's modules first failed during startup
@@ -81,7 +81,7 @@ type version struct {
 	at       int64 // when the load failed
 }
 
-// directory is the content of the node's lua_dir.
+// directory is the content of the node's script_dir.
 type directory struct {
 	archive []byte
 	skipped []string // warnings about files that were not loaded
@@ -152,7 +152,7 @@ const startMax = 10 * time.Second
 // transient wraps a startup error that should be retried.
 type transient struct{ error }
 
-// begin decides at startup whether to run the cluster's modules or the ones in lua_dir, and
+// begin decides at startup whether to run the cluster's modules or the ones in script_dir, and
 // activates them.
 func (n *Node) begin(ctx context.Context) error {
 	own, wrong := n.read(false)
@@ -170,8 +170,8 @@ func (n *Node) begin(ctx context.Context) error {
 	same := wrong == nil && bytes.Equal(own, theirs)
 	if status.Version > 0 && (same || !n.options.Cluster.SingleNode()) {
 		if n.options.Dir != "" && !same {
-			n.log.Warn("the node runs the modules of the cluster, which differ from lua_dir; "+
-				"run 'throng admin lua reload' on this node to deploy lua_dir",
+			n.log.Warn("the node runs the modules of the cluster, which differ from script_dir; "+
+				"run 'throng script reload' on this node to deploy script_dir",
 				"version", status.Version, "error", wrong)
 		}
 		v := n.load(status.Version, theirs)
@@ -192,7 +192,7 @@ func (n *Node) begin(ctx context.Context) error {
 		}
 		// Fall back to this node's own modules. Otherwise, once all nodes had stopped, none could
 		// start again to replace the broken modules.
-		n.log.Error("the cluster's modules failed to load; replacing them with lua_dir",
+		n.log.Error("the cluster's modules failed to load; replacing them with script_dir",
 			"error", v.err)
 	}
 	if wrong != nil || own == nil && status.Version == 0 {

@@ -56,7 +56,7 @@ func (n *Node) Reload(ctx context.Context) error {
 		return unchanged(fault.FailedPrecondition, err)
 	case archive == nil:
 		return fault.New(fault.FailedPrecondition,
-			"this node has no lua_dir: restart it with --lua-dir, or use a node that has one")
+			"this node has no script_dir: restart it with --script-dir, or use a node that has one")
 	case !n.canStore():
 		return fault.New(fault.FailedPrecondition, "modules can be reloaded once the upgrade is "+
 			"finalised: until then, restart each node")
@@ -82,7 +82,7 @@ func (n *Node) Reload(ctx context.Context) error {
 	}
 	if err != nil {
 		return &fault.Error{Code: fault.Unavailable, Unknown: true, Message: fmt.Sprintf(
-			"all nodes can run version %d, but %v: see 'throng admin lua status'", number, err)}
+			"all nodes can run version %d, but %v: see 'throng script status'", number, err)}
 	}
 	return nil
 }

@@ -44,7 +44,7 @@ func missingFeature(name string) string {
 	}
 	switch name {
 	case "get_config":
-		return "pass settings with lua_env, and read them from context.env"
+		return "pass settings with script_env, and read them from context.env"
 	case "get_satori":
 		return "Throng does not connect to Satori"
 	}

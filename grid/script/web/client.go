@@ -107,7 +107,7 @@ func (t listed) RoundTrip(r *http.Request) (*http.Response, error) {
 		if r.Body != nil {
 			r.Body.Close()
 		}
-		return nil, fmt.Errorf("the host %s is not allowed: lua_http_hosts does not list it",
+		return nil, fmt.Errorf("the host %s is not allowed: script_http_hosts does not list it",
 			host)
 	}
 	return t.to.RoundTrip(r)
@@ -124,8 +124,8 @@ func (c *Client) control(_, address string, _ syscall.RawConn) error {
 	if c.private || isPublic(ip) || c.hosts[ip.String()] {
 		return nil
 	}
-	return fmt.Errorf("%s is not a public address: list it in lua_http_hosts, or set "+
-		"lua_http_private", ip)
+	return fmt.Errorf("%s is not a public address: list it in script_http_hosts, or set "+
+		"script_http_private", ip)
 }
 
 // Response is an HTTP response with its whole body.

@@ -27,7 +27,7 @@
     - {names: [localcache_put], differs: "stores a copy of up to 1 MiB, which cannot contain functions; a full cache evicts the least recently used entries"}
     - {names: [localcache_get], differs: "returns a copy, which the script may change"}
     - {names: [localcache_delete, localcache_clear]}
-    - {names: [http_request], differs: "reaches only the hosts in [`lua_http_hosts`](configuration.md); a host name may resolve to a private address only with `lua_http_private`; responses are limited to 8 MiB; to catch a timeout with `pcall`, pass a timeout shorter than `lua_timeout`"}
+    - {names: [http_request], differs: "reaches only the hosts in [`script_http_hosts`](configuration.md); a host name may resolve to a private address only with `script_http_private`; responses are limited to 8 MiB; to catch a timeout with `pcall`, pass a timeout shorter than `script_timeout`"}
     - {names: [sql_exec, sql_query], missing: "a single node has no SQL database, and a cluster's tables differ from Nakama's"}
     - {names: [file_read], differs: "reads [the files that were loaded with the modules](../howto/modules.md#files); text comes without a byte order mark"}
     - {names: [get_satori], missing: "Throng does not connect to Satori"}
