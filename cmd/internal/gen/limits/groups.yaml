@@ -127,6 +127,9 @@ groups:
       - {limit: grid/script/function.ReplyBytesMax, hit: INTERNAL}
       - {limit: grid/script/module.ArchiveBytesMax, hit: "the node does not start, or the reload is refused"}
       - {limit: grid/script/module.PartBytesMax, hit: "the node does not start, or the reload is refused"}
+      - {limit: grid/script.DataBytesMax, hit: "the node does not start, or the reload is refused"}
+      - {limit: grid/script.CallsMax, hit: "further calls wait, and then fail with UNAVAILABLE"}
+      - {limit: grid/script/deploy.JobsMax, hit: "further jobs wait"}
       - {limit: grid/script/module.ReasonBytesMax, bounds: "the error message of a node that cannot load the modules", hit: "it is truncated"}
       - {limit: grid/script/module.StagedMax, bounds: "how long an unfinished reload blocks other reloads if its node fails"}
       - {limit: grid/script/job.WaitingMax, hit: "further ones are dropped"}
