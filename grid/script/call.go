@@ -36,10 +36,9 @@ type handler struct {
 type invocation struct {
 	Call
 	runtime  *Runtime
-	handler  *handler // nil if the function is not registered
-	reply    string   // the result of an RPC
-	late     bool     // delay the reply, because the call exceeded its reduced limits
-	timedOut bool     // the call failed after it or one of its HTTP requests ran out of time
+	handler  *handler
+	late     bool // delay the reply, because the call exceeded its reduced limits
+	timedOut bool // the call failed after it or one of its HTTP requests ran out of time
 }
 
 func (r *Runtime) newInvocation(k nk.Key, by *grid.Caller) *invocation {

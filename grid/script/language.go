@@ -93,7 +93,7 @@ type VM interface {
 	Tree(v nk.Value) (any, error)
 }
 
-// Call describes one call of a registered function.
+// Call describes one call of a registered function. It is reused after Interpreter.Enter returns.
 type Call struct {
 	Key    nk.Key
 	Caller *grid.Caller

@@ -7,7 +7,6 @@ import (
 
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/script/callback"
-	"github.com/thronggrid/throng/grid/script/function"
 	"github.com/thronggrid/throng/grid/script/job"
 	"github.com/thronggrid/throng/grid/script/nk"
 )
@@ -106,31 +105,6 @@ func (r *Runtime) register(l *language, all Registered) {
 func (r *Runtime) warnShadowed(k nk.Key, used, ignored *language) {
 	r.options.Log.Warn(fmt.Sprintf("a module in %s registers a name that %s also has: only the "+
 		"%[2]s code is called", ignored.Language, used.Language), "for", k.Mode, "name", k.Name)
-}
-
-// Call implements grid.Functions.
-func (r *Runtime) Call(
-	ctx context.Context, by *grid.Caller, name, payload, query string,
-) (string, error) {
-	c := r.newInvocation(nk.Key{Mode: nk.RPC, Name: strings.ToLower(name)}, by)
-	if c.handler == nil {
-		return "", function.ErrNone
-	}
-	c.Payload, c.Query = payload, query
-	owned := onBehalfOf(ctx, by)
-	err := c.enter(owned, func(vm VM) error {
-		out, err := c.run(owned, vm, 1)
-		if err != nil {
-			return r.Fail(name, err)
-		}
-		if kind := out[0].Kind; kind != nk.KindNil && kind != nk.KindString {
-			return r.Fail(name, &Error{user: c.player(),
-				Message: fmt.Sprintf("the function returned a %s instead of a string", kind)})
-		}
-		c.reply = out[0].Text()
-		return nil
-	})
-	return c.reply, err
 }
 
 // jobSteps is the factor by which a job's instruction limit exceeds a normal call's.

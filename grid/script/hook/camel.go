@@ -122,6 +122,9 @@ func (r *request) inCamelCase(s Script) Script {
 		} else if r.name != "MatchDataSend" { // which has no reply
 			fields = replyEnvelope()
 		}
+		if r.name == "ReadStorageObjects" { // shares its reply struct with ListStorageObjects
+			delete(fields, "cursor")
+		}
 		s.After = func(ctx context.Context, c *grid.Caller, reply, request any) error {
 			return after(ctx, c, fields.camelCase(reply), r.members.camelCase(request))
 		}
