@@ -7,21 +7,25 @@ import (
 	"github.com/thronggrid/throng/grid/notification"
 )
 
-// notificationsList returns a user's stored notifications, oldest first. The returned cursor can
-// also be used later to fetch newer notifications.
+// notificationsList returns a user's stored notifications, oldest first. In Lua, the last page's
+// cursor can be used later to fetch newer notifications. In JavaScript it is null.
 func notificationsList(c Call) {
+	const failure = "failed to list notifications"
 	user := c.id(1, "user_id")
 	limit := c.intBetween(2, 100, 1, 1000, "expects limit to be value between 1 and 1000")
 	r := notification.ListRequest{User: user, Cursor: c.cursor(3)}
 	var all []notification.Notification
 	for more := true; more && len(all) < limit; {
 		r.Limit = min(limit-len(all), notification.PageMax)
-		page := must(c, "failed to list notifications", notification.List, &r)
+		page := must(c, failure, notification.List, &r)
 		all = append(all, page.Notifications...)
 		r.Cursor, more = page.Next, len(page.Notifications) >= r.Limit
 	}
-	if c.JavaScript && len(all) == 0 {
-		r.Cursor = nil
+	if c.JavaScript {
+		r.Limit = 1
+		if len(all) < limit || len(must(c, failure, notification.List, &r).Notifications) == 0 {
+			r.Cursor = nil
+		}
 	}
 	c.returnPage("notifications", list(all, listedNotification), r.Cursor)
 }

@@ -37,19 +37,35 @@ func readObject(f fields) storage.Object {
 	id, v := readObjectID(f), f.table("value")
 	f.c.expect(!v.IsArray(), f.n, // reject a list, which Nakama would silently lose
 		"Value must be a JSON object. Put the list in a field: {items = list}")
-	text := f.c.encode(v)
+	text, err := f.c.EncodeJSON(v, StringBytesMax, false)
+	f.c.checkArgument(f.n, "error encoding to JSON", err)
 	read, write := f.number("permission_read", 1), f.number("permission_write", 1)
 	if write > 1 { // games often pass 2, which Nakama treats as "no client may write"
 		f.c.warn("a module passes a permission_write above 1, which is stored as 0: only the " +
 			"server can change the object")
 		write = 0
 	}
-	return storage.Object{Collection: id.Collection, Key: id.Key, Owner: id.Owner, Value: text,
-		Version: id.Version, Read: storage.AccessOf(read), Write: storage.AccessOf(write)}
+	return storage.Object{Collection: id.Collection, Key: id.Key, Owner: id.Owner,
+		Value: string(text), Version: id.Version,
+		Read: storage.AccessOf(read), Write: storage.AccessOf(write)}
 }
 
 func storageRead(c Call) {
-	c.Return(c.loadObjects(readList(c, 1, c.table(1), "keys", readObjectID)))
+	c.Return(c.loadObjects(c.keysToRead()))
+}
+
+// keysToRead reads the list of storage objects in the first argument. As on Nakama, JavaScript
+// ignores a version, and finds nothing for an empty key instead of failing.
+func (c Call) keysToRead() []storage.ObjectID {
+	if !c.JavaScript {
+		return readList(c, 1, c.table(1), "keys", readObjectID)
+	}
+	ids := readList(c, 1, c.table(1), "keys", func(f fields) storage.ObjectID {
+		key := f.nullable("key")
+		f.expect(key != nil, "key", "supplied")
+		return storage.ObjectID{Collection: f.required("collection"), Key: *key, Owner: f.owner()}
+	})
+	return slices.DeleteFunc(ids, func(id storage.ObjectID) bool { return id.Key == "" })
 }
 
 func (c Call) loadObjects(ids []storage.ObjectID) (out []any) {
@@ -126,7 +142,7 @@ func storageDelete(c Call) {
 // the objects that the function returns. It starts over after a version conflict.
 func storageWriteRetry(c Call) {
 	const failure = "failed to write storage objects with retry"
-	ids := readList(c, 1, c.table(1), "keys", readObjectID)
+	ids := c.keysToRead()
 	update, retries := c.function(2), c.CheckInt(3)
 	c.expect(retries >= 0 && retries <= 10, 3, "max retries must be a value between 0 and 10")
 	if len(ids) == 0 {
