@@ -19,6 +19,16 @@ type fieldRule struct {
 	format   func(reflect.Value) any // replaces the default conversion
 }
 
+// ResultField returns the snake_case name under which scripts receive a field of a message struct,
+// or "" if they do not receive it. It also reports whether the field is nil instead of zero.
+func ResultField(message reflect.Type, field string) (name string, optional bool) {
+	rule := fieldRules[message][field]
+	if rule.omit {
+		return "", false
+	}
+	return cmp.Or(rule.rename, field), rule.optional || rule.nullable
+}
+
 // converter returns a function that converts a message struct of package nakama to a Record for
 // scripts. Times become Unix seconds, JSON is decoded, and fields are sorted by name. The
 // fieldRules table renames, omits or reformats individual fields.

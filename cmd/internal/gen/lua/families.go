@@ -25,6 +25,10 @@ type row struct {
 	Names   []string `yaml:"names"`
 	Differs string   `yaml:"differs"`
 	Missing string   `yaml:"missing"`
+	// JavaScript, if set, replaces the note in the JavaScript reference.
+	JavaScript *string `yaml:"javascript"`
+	// JavaScriptOnly lists functions that Lua does not have, in snake_case.
+	JavaScriptOnly []string `yaml:"javascript_only"`
 }
 
 // module maps the name of each function in the Lua module "nakama" to whether it is supported.
@@ -85,6 +89,9 @@ func tables(families []family) string {
 		fmt.Fprintf(&b, "\n### %s\n\n| Function | In Throng | Notes |\n"+
 			"| --- | --- | --- |\n", f.Title)
 		for _, r := range f.Functions {
+			if len(r.Names) == 0 {
+				continue
+			}
 			is, text := "same", ""
 			switch {
 			case r.Differs != "":

@@ -2,6 +2,9 @@
 # row share one note. `differs` describes how they differ from Nakama's, and `missing` explains why
 # they are absent or only raise an error. With neither, they behave like Nakama's. `make generate`
 # fails if this list disagrees with the functions in grid/script/nk.
+#
+# docs/reference/javascript.md has the same rows. There, `javascript` replaces the note, and
+# `javascript_only` adds functions that Lua does not have.
 - family: Registration
   functions:
     - {names: [register_rpc]}
@@ -24,10 +27,10 @@
     - {names: [logger_debug, logger_info, logger_warn, logger_error]}
     - {names: [metrics_counter_add], differs: "names begin with `throng_custom_` in Prometheus, and a counter cannot decrease"}
     - {names: [metrics_gauge_set, metrics_timer_record], differs: "names begin with `throng_custom_` in Prometheus"}
-    - {names: [localcache_put], differs: "stores a copy of up to 1 MiB, which cannot contain functions; a full cache evicts the least recently used entries"}
-    - {names: [localcache_get], differs: "returns a copy, which the script may change"}
-    - {names: [localcache_delete, localcache_clear]}
-    - {names: [http_request], differs: "reaches only the hosts in [`script_http_hosts`](configuration.md); a host name may resolve to a private address only with `script_http_private`; responses are limited to 8 MiB; to catch a timeout with `pcall`, pass a timeout shorter than `script_timeout`"}
+    - {names: [localcache_put], differs: "stores a copy of up to 1 MiB, which cannot contain functions; a full cache evicts the least recently used entries", javascript: "also accepts objects, and stores a copy of up to 1 MiB; a full cache evicts the least recently used entries"}
+    - {names: [localcache_get], differs: "returns a copy, which the script may change", javascript: ""}
+    - {names: [localcache_delete, localcache_clear], javascript: "each language has its own keys, but clearing also removes Lua's entries"}
+    - {names: [http_request], differs: "reaches only the hosts in [`script_http_hosts`](configuration.md); a host name may resolve to a private address only with `script_http_private`; responses are limited to 8 MiB; to catch a timeout with `pcall`, pass a timeout shorter than `script_timeout`", javascript: "reaches only the hosts in [`script_http_hosts`](configuration.md); a host name may resolve to a private address only with `script_http_private`; responses are limited to 8 MiB; to catch a timeout, make it shorter than `script_timeout`"}
     - {names: [sql_exec, sql_query], missing: "a single node has no SQL database, and a cluster's tables differ from Nakama's"}
     - {names: [file_read], differs: "reads [the files that were loaded with the modules](../howto/modules.md#files); text comes without a byte order mark"}
     - {names: [get_satori], missing: "Throng does not connect to Satori"}
@@ -35,9 +38,10 @@
 - family: Encoding, cryptography and time
   functions:
     - {names: [json_encode, json_decode], differs: "up to 100 levels deep; the decoded value must fit in the memory limit of the call"}
+    - {javascript_only: [binary_to_string, string_to_binary]}
     - {names: [base64_encode, base64url_encode, base16_encode, base16_decode]}
     - {names: [base64_decode, base64url_decode], differs: "accept input with or without padding, and ignore the second argument"}
-    - {names: [uuid_v4, uuid_bytes_to_string, uuid_string_to_bytes]}
+    - {names: [uuid_v4, uuid_bytes_to_string, uuid_string_to_bytes], javascript: "Nakama's JavaScript has `uuidv4`, but not the two conversions"}
     - {names: [secure_random_bytes]}
     - {names: [aes128_encrypt, aes128_decrypt, aes256_encrypt, aes256_decrypt]}
     - {names: [md5_hash, sha256_hash, hmac_sha256_hash]}
@@ -72,11 +76,11 @@
 - family: Storage and wallets
   functions:
     - {names: [storage_read]}
-    - {names: [storage_write, storage_delete], differs: "a value that is a list raises an error, whereas Nakama loses the data; a `permission_write` of 2 is stored as 0; up to 12,800 objects and 8 MiB per call; an owner need not have an account"}
+    - {names: [storage_write, storage_delete], differs: "a value that is a list raises an error, whereas Nakama loses the data; a `permission_write` of 2 is stored as 0; up to 12,800 objects and 8 MiB per call; an owner need not have an account", javascript: "a `permissionWrite` of 2 is stored as 0; up to 12,800 objects and 8 MiB per call; an owner need not have an account"}
     - {names: [storage_list], differs: "if neither a user nor a caller is given, it lists public objects first. To find the others it scans up to 10,000 objects per call, so a short page may still have a cursor. An [index](../howto/storage.md#indexes) is much faster"}
     - {names: [storage_write_retry], differs: "an error in the update function propagates unchanged"}
-    - {names: [storage_index_list], differs: "the limit counts only objects that the caller may read; an object's score is the sum of the boosts (such as `^2`) of the query terms that it matches; not available in `run_once`"}
-    - {names: [wallet_update], differs: "every change is recorded in the ledger, regardless of the last argument"}
+    - {names: [storage_index_list], differs: "the limit counts only objects that the caller may read; an object's score is the sum of the boosts (such as `^2`) of the query terms that it matches; not available in `run_once`", javascript: "the limit counts only objects that the caller may read; an object's score is the sum of the boosts (such as `^2`) of the query terms that it matches; not available in `InitModule`"}
+    - {names: [wallet_update], differs: "every change is recorded in the ledger, regardless of the last argument", javascript: "every change is recorded in the ledger, regardless of the last argument; `previous` has 0 for a new currency"}
     - {names: [wallets_update], differs: "every change is recorded in the ledger; an unknown user fails the whole call, whereas Nakama skips that user; up to 10,000 changes per call"}
     - {names: [wallet_ledger_list], differs: "entry IDs are not UUIDs"}
     - {names: [wallet_ledger_update], differs: "takes an ID from `wallet_ledger_list`"}
@@ -89,7 +93,7 @@
     - {names: [leaderboard_list, leaderboards_get_id], differs: "no `create_time`, because leaderboards do not store it"}
     - {names: [leaderboard_ranks_disable], differs: "does nothing, because ranks use no extra memory"}
     - {names: [leaderboard_record_write], differs: "metadata is limited to 14 KiB"}
-    - {names: [leaderboard_records_list], differs: "an empty table of owners is treated as nil, so the page is still listed"}
+    - {names: [leaderboard_records_list], differs: "an empty table of owners is treated as nil, so the page is still listed", javascript: ""}
     - {names: [leaderboard_record_delete, leaderboard_records_list_cursor_from_rank, leaderboard_records_haystack]}
 
 - family: Friends
@@ -122,7 +126,7 @@
 - family: Chat
   functions:
     - {names: [channel_id_build], differs: "does not check that the player or group exists, or whether a player is blocked"}
-    - {names: [channel_message_send], differs: "content is limited to 16 KiB; as on Nakama, a message is stored only if the fifth argument is true"}
+    - {names: [channel_message_send], differs: "content is limited to 16 KiB; as on Nakama, a message is stored only if the fifth argument is true", javascript: "content is limited to 16 KiB; the result's `code` and `persistent` are plain values, not wrapper objects"}
     - {names: [channel_message_update, channel_message_remove], differs: "the last argument has no effect: the change is stored only if the original message was stored"}
     - {names: [channel_messages_list]}
 
@@ -132,7 +136,7 @@
     - {names: [stream_user_leave]}
     - {names: [stream_user_get], differs: "for a hidden presence it reports only that it is hidden"}
     - {names: [stream_user_list, stream_count, stream_close], differs: "hidden presences are left out"}
-    - {names: [stream_user_kick], differs: "takes a table of presences, too"}
+    - {names: [stream_user_kick], differs: "takes a table of presences, too", javascript: "takes an array of presences, too"}
     - {names: [stream_send], differs: "up to 16 KiB of data; always reliable"}
     - {names: [stream_send_raw], differs: "up to 16 KiB; always reliable; the envelope must be `stream_data`, `stream_presence_event`, `status_presence_event`, `channel_message`, `channel_presence_event` or `notifications`"}
     - {names: [status_follow, status_unfollow], differs: "the session must be connected, and cannot follow its own user"}
@@ -142,10 +146,10 @@
     - {names: [match_get, match_list], differs: "results are ordered by ID, not by query score"}
     - {names: [match_create, match_signal], differs: "the match runs on [a lightly loaded node](../howto/authoritative.md)"}
     - {names: [register_turn_based, turn_match_create, turn_match_play, turn_match_leave, turn_match_get, turn_match_list], differs: "Throng only: see [turn-based matches](../howto/turns.md)"}
-    - {names: [party_list], differs: "never lists hidden parties; each result also has `party_id` and `max_size`"}
+    - {names: [party_list], differs: "never lists hidden parties; each result also has `party_id` and `max_size`", javascript: "never lists hidden parties"}
     - {names: [tournament_create], differs: "finished rounds are kept for a week or two rounds, whichever is longer, and the last round is kept forever; see [tournaments](../howto/tournaments.md)"}
-    - {names: [tournament_list], differs: "start and end are optional; without them it lists the tournaments that have not ended"}
-    - {names: [tournament_ranks_disable], differs: "does nothing, because ranks use no extra memory"}
+    - {names: [tournament_list], differs: "start and end are optional; without them it lists the tournaments that have not ended", javascript: ""}
+    - {names: [tournament_ranks_disable], differs: "does nothing, because ranks use no extra memory", javascript_only: [tournaments_ranks_disable]}
     - {names: [tournament_record_write], differs: "raises an error when no attempts are left, even if the tournament requires joining"}
     - {names: [tournament_delete, tournament_add_attempt, tournament_join, tournaments_get_id, tournament_record_delete, tournament_records_list, tournament_records_haystack]}
 

@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"github.com/thronggrid/throng/cmd/internal/gen/generated"
+	"github.com/thronggrid/throng/grid/nakama"
 )
 
 func TestFresh(t *testing.T) {
@@ -54,5 +55,25 @@ func TestModuleAsked(t *testing.T) {
 	}
 	if _, exists := there["sql_exec"]; exists {
 		t.Error("sql_exec must not exist")
+	}
+}
+
+func TestSignaturesMatchFunctions(t *testing.T) {
+	_, err := readSignatures("nothing(): void // Does nothing.\nuuidv4(): string")
+	for _, want := range []string{"nothing does not exist", "a // summary", "storageRead has no signature"} {
+		if err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("got %.200v, want %q", err, want)
+		}
+	}
+}
+
+func TestMethodSignature(t *testing.T) {
+	type message struct {
+		UserIDs []string `json:"user_ids"`
+	}
+	got := methodSignature(&nakama.Method{Script: "users_echo",
+		Handler: nakama.Handle(func(_ *nakama.Call, q *message) (*message, error) { return q, nil })}).Declaration()
+	if want := "usersEcho(callerId?: string | null, userIds?: string[] | null): {userIds: string[]}"; got != want {
+		t.Errorf("got %s, want %s", got, want)
 	}
 }

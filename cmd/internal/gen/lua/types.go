@@ -1,0 +1,85 @@
+package main
+
+import (
+	"fmt"
+	"maps"
+	"reflect"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/thronggrid/throng/grid/nakama"
+	"github.com/thronggrid/throng/grid/script/nk"
+)
+
+// typeWriter converts the message structs of package nakama to the TypeScript types with which nk
+// functions take or return them.
+type typeWriter struct {
+	argument bool // the type is passed to a function, so all of its fields are optional
+	// named collects an interface declaration for each named struct, by the interface's name. If it
+	// is nil, structs are written inline.
+	named map[string]string
+}
+
+func (w typeWriter) of(t reflect.Type) string {
+	switch kind := t.Kind(); {
+	case t == reflect.TypeFor[nakama.JSON]():
+		return "Data"
+	case kind == reflect.String:
+		return "string"
+	case kind == reflect.Bool:
+		return "boolean"
+	case kind == reflect.Pointer:
+		return w.of(t.Elem())
+	case kind == reflect.Slice:
+		return w.of(t.Elem()) + "[]"
+	case kind == reflect.Map:
+		return "{[key: string]: " + w.of(t.Elem()) + "}"
+	case kind != reflect.Struct || t == reflect.TypeFor[time.Time]():
+		return "number"
+	case w.named == nil || t.Name() == "":
+		return "{" + strings.Join(w.members(t), "; ") + "}"
+	}
+	name := t.Name()
+	w.named[name] = fmt.Sprintf("\n  interface %s {\n    %s;\n  }\n",
+		name, strings.Join(w.members(t), ";\n    "))
+	return name
+}
+
+func (w typeWriter) members(t reflect.Type) (all []string) {
+	for _, f := range nakama.FieldsOf(t) {
+		name, typ := resultMember(t, f), w.of(f.Type)
+		switch {
+		case w.argument:
+			name = f.CamelName + "?"
+		case name == "":
+			continue
+		case name == "operator" && t == reflect.TypeFor[nakama.Tournament]():
+			typ = "Operator"
+		case name == "permissionRead" || name == "permissionWrite":
+			typ = strings.TrimPrefix(name, "permission") + "PermissionValues"
+		}
+		all = append(all, name+": "+typ)
+	}
+	return all
+}
+
+// resultMember returns the name of a field in an nk function's result, or "" if it is left out. A
+// field that can be absent gets a comment instead of an optional type, because existing projects
+// read such fields without a check and would not compile.
+func resultMember(t reflect.Type, f nakama.Field) string {
+	name, optional := nk.ResultField(t, f.Name)
+	if name = nakama.CamelCase(name); optional {
+		return "/** Null or undefined if there is none. */\n    " + name
+	}
+	return name
+}
+
+// declarations returns the collected interfaces, sorted by name.
+func (w typeWriter) declarations() string {
+	var b strings.Builder
+	for _, name := range slices.Sorted(maps.Keys(w.named)) {
+		b.WriteString(w.named[name])
+	}
+	return b.String()
+}
