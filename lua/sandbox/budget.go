@@ -2,8 +2,6 @@ package sandbox
 
 import (
 	"context"
-	"runtime/metrics"
-	"sync/atomic"
 	"time"
 
 	"github.com/thronggrid/throng/grid/script/limit"
@@ -18,42 +16,6 @@ var (
 	ErrSteps  = limit.ErrSteps
 	ErrMemory = limit.ErrMemory
 )
-
-// clock counts milliseconds while scripts run. It is read before every Lua instruction, where
-// calling time.Now would be too slow.
-type clock struct {
-	now     atomic.Uint32
-	running atomic.Int32 // the number of running scripts
-	ticks   atomic.Bool  // whether the counting goroutine is running
-}
-
-// begin starts the clock if it is stopped. The clock keeps running until about a second after the
-// last script has ended.
-func (c *clock) begin() {
-	c.running.Add(1)
-	if !c.ticks.Load() && c.ticks.CompareAndSwap(false, true) {
-		go c.count()
-	}
-}
-
-func (c *clock) end() { c.running.Add(-1) }
-
-func (c *clock) count() {
-	const idleMax = 1000
-	tick := time.NewTicker(time.Millisecond)
-	defer tick.Stop()
-	for idle := 0; idle < idleMax; idle++ {
-		<-tick.C
-		c.now.Add(1)
-		if c.running.Load() > 0 {
-			idle = 0
-		}
-	}
-	c.ticks.Store(false)
-	if c.running.Load() > 0 && c.ticks.CompareAndSwap(false, true) {
-		go c.count() // restart, because a script began while the clock was stopping
-	}
-}
 
 // budget tracks a call's remaining limits. It implements context.Context, because gopher-lua calls
 // the context's Done method before each instruction, which lets the budget count instructions and
@@ -97,7 +59,7 @@ var over = func() chan struct{} {
 // Done is called by gopher-lua before each instruction. It returns nil while the call may continue.
 func (b *budget) Done() <-chan struct{} {
 	s := b.state
-	if b.steps--; b.steps >= 0 && b.pauseBy == 0 && b.millis == s.host.millis.now.Load() {
+	if b.steps--; b.steps >= 0 && b.pauseBy == 0 && b.millis == s.host.cpu.Millis() {
 		return nil
 	}
 	b.check()
@@ -110,10 +72,10 @@ func (b *budget) Done() <-chan struct{} {
 	return nil
 }
 
-// check enforces the limits if sliceSteps instructions have run or a millisecond has passed since
-// the last check.
+// check enforces the limits if limit.SliceSteps instructions have run or a millisecond has passed
+// since the last check.
 func (b *budget) check() {
-	if b.steps < 0 || b.millis != b.state.host.millis.now.Load() {
+	if b.steps < 0 || b.millis != b.state.host.cpu.Millis() {
 		b.look()
 	}
 }
@@ -132,11 +94,11 @@ func (b *budget) look() {
 		return
 	}
 	left := b.spare + b.steps
-	used := sliceSteps - b.steps
+	used := limit.SliceSteps - b.steps
 	if b.work += used; b.steps >= 0 && !b.waited {
-		b.work += tickSteps
+		b.work += limit.TickSteps
 	}
-	b.steps = min(left, sliceSteps)
+	b.steps = min(left, limit.SliceSteps)
 	b.spare = left - b.steps
 	b.pace(used)
 	switch {
@@ -151,7 +113,7 @@ func (b *budget) look() {
 		b.count()
 		b.weigh()
 	}
-	b.millis = b.state.host.millis.now.Load()
+	b.millis = b.state.host.cpu.Millis()
 }
 
 // pace makes a long-running Lua call yield to other calls regularly. The used argument is the
@@ -162,14 +124,14 @@ func (b *budget) pace(used int) {
 	// than time, so that it does not run out sooner on a busy machine.
 	writing, grace := b.state.writing(), 1_000_000
 	if !writing {
-		used, grace = sliceSteps, 4*sliceSteps
+		used, grace = limit.SliceSteps, 4*limit.SliceSteps
 	}
 	switch {
 	case b.pauseBy > used:
 		b.pauseBy -= used
 	case b.pauseBy > 0:
 		b.state.pause()
-	case b.work > max(quickSteps, b.limits.Quick), b.limits.Slow && !writing:
+	case b.work > max(limit.QuickSteps, b.limits.Quick), b.limits.Slow && !writing:
 		b.pauseBy = grace
 	}
 }
@@ -177,7 +139,7 @@ func (b *budget) pace(used int) {
 // count deducts the process's recent allocations from b.room, the number of bytes that may be
 // allocated before the script's memory must be measured again.
 func (b *budget) count() {
-	now := allocated()
+	now := limit.Allocated()
 	if b.mark == 0 { // start counting at the first check; little can be allocated before it
 		b.mark, b.room = now, b.limits.Bytes/4
 	}
@@ -195,7 +157,7 @@ func (b *budget) weigh() {
 	most := b.before + b.limits.Bytes
 	left := most - b.state.weight(most, func() (goOn bool) {
 		if !b.state.writing() {
-			b.pace(sliceSteps)
+			b.pace(limit.SliceSteps)
 		}
 		return time.Now().Before(b.ends)
 	})
@@ -204,13 +166,6 @@ func (b *budget) weigh() {
 	}
 	b.count()
 	b.room = max(left, b.limits.Bytes/8)
-}
-
-// allocated returns how much the process has allocated since it began.
-func allocated() uint64 {
-	sample := [1]metrics.Sample{{Name: "/gc/heap/allocs:bytes"}}
-	metrics.Read(sample[:])
-	return sample[0].Value.Uint64()
 }
 
 // spend charges work done in Go to the script's instruction budget. It raises a Lua error if the

@@ -5,7 +5,7 @@
 // # How a script is stopped
 //
 // gopher-lua calls Done on a state's context before each instruction. The budget type is that
-// context. Usually Done just counts the instruction. After sliceSteps instructions or a
+// context. Usually Done just counts the instruction. After 2,500 instructions or a
 // millisecond, it also checks the clock and the process's allocation counter. After heavy
 // allocation it measures ("weighs") the memory that the script can reach; see weight.go. A script
 // is thus charged only for its own memory, an expensive instruction is noticed as soon as it ends,

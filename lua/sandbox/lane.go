@@ -1,56 +1,13 @@
 package sandbox
 
-import (
-	"runtime"
-	"time"
-)
+import "github.com/thronggrid/throng/grid/script/limit"
 
-// Most calls finish or wait within a few thousand instructions, and are never interrupted. A call
-// that computes for longer moves to the "slow lane", where it still runs at full speed but takes
-// turns with other long calls. It yields the CPU and the lock on shared objects after every slice
-// of sliceSteps instructions.
-const (
-	quickSteps = 100_000
-	sliceSteps = 2_500
-	// When deciding whether a call is long-running, each elapsed millisecond counts as tickSteps
-	// instructions. Counting instructions alone is not enough, because a single one can take a
-	// millisecond.
-	tickSteps = 5_000
-	// turnTime is how long a long-running call may compute before the next one gets a turn.
-	turnTime = time.Millisecond
-	// A call with Limits.Slow sleeps restTimes times as long as it has just computed.
-	restTimes        = 4
-	restMin, restMax = time.Millisecond, 100 * time.Millisecond
-)
-
-// A lane is a semaphore that limits how many long-running calls compute at once.
-type lane chan struct{}
-
-// newLane returns a semaphore with one permit per CPU core.
-func newLane() lane { return make(lane, min(runtime.GOMAXPROCS(0), runtime.NumCPU())) }
+// A long call yields the CPU and the lock on shared objects after every limit.SliceSteps
+// instructions. Package limit describes this "slow lane".
 
 // OwnLane exempts this Lua state from the queue in which long-running calls take turns on the CPU.
 // Its calls then neither wait for other long calls nor delay them.
-func (s *State) OwnLane() { s.lane = make(lane, 1) }
-
-// take waits for a permit from the semaphore and returns l. It returns nil if the Lua call times
-// out or is cancelled first.
-func (l lane) take(b *budget) lane {
-	select {
-	case l <- struct{}{}:
-		return l
-	case <-b.context().Done():
-		return nil
-	}
-}
-
-// leave releases the semaphore's permit and sets l to nil. It does nothing if l is already nil.
-func (l *lane) leave() {
-	if *l != nil {
-		<-*l
-		*l = nil
-	}
-}
+func (s *State) OwnLane() { s.lane = make(limit.Lane, 1) }
 
 // pause lets other calls run, and returns when this call may continue.
 func (s *State) pause() {
@@ -68,37 +25,19 @@ func (s *State) pause() {
 	if s.wrote && s.shared.outgrown(s) {
 		b.stop(ErrMemory)
 	}
-	if s.turn != nil {
-		took := time.Since(s.turnBegan)
-		if s.turn == s.host.throttled {
-			time.Sleep(min(max(restTimes*took, restMin), restMax))
-		} else if took < turnTime {
-			return
-		}
-		s.turn.leave()
-		runtime.Gosched()
-	}
-	// Let only a few long calls of the same function proceed, and queue the rest in order. If all
-	// of them shared the CPU, they would all hold memory at once, crowd out other functions, and
-	// time out together.
-	if s.profile != nil && s.admitted == nil {
-		s.admitted = s.profile.lane.take(b)
+	var function limit.Lane
+	if s.profile != nil {
+		function = s.profile.lane
 	}
 	next := s.lane
 	if b.limits.Slow {
-		next = s.host.throttled
+		next = s.host.cpu.Throttled
 	}
-	s.turn, s.turnBegan = next.take(b), time.Now()
-	b.queued = s.turn == nil
-	if s.turn == s.host.throttled {
+	b.queued = !s.turn.Yield(b.context(), s.host.cpu, function, next, b.limits.Slow)
+	if b.limits.Slow && !b.queued {
 		// Ignore the time spent sleeping, which would otherwise trigger another pause immediately.
-		b.millis = s.host.millis.now.Load()
+		b.millis = s.host.cpu.Millis()
 	}
-}
-
-func (s *State) leaveLane() {
-	s.turn.leave()
-	s.admitted.leave()
 }
 
 // Wait runs a blocking function and lets other calls run in the meantime. The function must not use
@@ -115,7 +54,7 @@ func (s *State) addWaits(n int) {
 	s.waitsMu.Lock()
 	defer s.waitsMu.Unlock()
 	if s.waits == 0 {
-		s.leaveLane()
+		s.turn.Leave()
 		s.suspend()
 	}
 	if s.waits += n; s.waits == 0 {

@@ -210,11 +210,11 @@ func TestSlowLane(t *testing.T) {
 func TestWaiting(t *testing.T) {
 	s := host.New(nil)
 	s.SetGlobal("wait", s.NewFunction(func(*lua.LState) int {
-		if s.turn == nil {
+		if !s.turn.Held() {
 			t.Error("it computed outside of the slow lane")
 		}
 		s.Wait(func() {
-			if s.turn != nil {
+			if s.turn.Held() {
 				t.Error("it waits in the slow lane")
 			}
 			s.budget.ends = time.Now()

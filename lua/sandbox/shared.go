@@ -7,6 +7,8 @@ import (
 	"time"
 
 	lua "github.com/yuin/gopher-lua"
+
+	"github.com/thronggrid/throng/grid/script/limit"
 )
 
 // Shared holds the globals and variables of loaded modules, for any number of concurrent calls.
@@ -100,11 +102,11 @@ const trialCalls = 100
 type Profile struct {
 	calls  atomic.Int32 // number of calls so far; stops counting at trialCalls
 	writes atomic.Bool  // some call has changed a shared object
-	lane   lane         // limits the function's concurrent long-running calls
+	lane   limit.Lane   // limits the function's concurrent long-running calls
 }
 
 // NewProfile returns a Profile for a function whose bytecode has not been scanned for writes.
-func NewProfile() *Profile { return &Profile{lane: newLane()} }
+func NewProfile() *Profile { return &Profile{lane: limit.NewLane()} }
 
 // access tracks whether one Lua call holds the read lock or the write lock on the modules' shared
 // objects.
@@ -215,7 +217,7 @@ func (s *State) upgrade() {
 	s.profile.writes.Store(true)
 	if h := s.shared; !s.exclusive {
 		h.upgrades.Add(1)
-		s.host.millis.now.Add(1) // tick the clock, so that long calls soon release the read lock
+		s.host.cpu.Tick() // tick the clock, so that long calls soon release the read lock
 		h.lock.RUnlock()
 		h.lock.Lock()
 		h.upgrades.Add(-1)

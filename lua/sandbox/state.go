@@ -9,6 +9,8 @@ import (
 
 	lua "github.com/yuin/gopher-lua"
 
+	"github.com/thronggrid/throng/grid/core/clock"
+	"github.com/thronggrid/throng/grid/script/limit"
 	"github.com/thronggrid/throng/lua/internal/compile"
 )
 
@@ -26,10 +28,8 @@ const arrayMax = 1 << 20
 
 // Host holds the clock and the CPU scheduling state that all Lua states in a process share.
 type Host struct {
-	millis    clock
-	throttled lane // for calls with Limits.Slow, which together get a fraction of one core
-	lane      lane
-	now       func() time.Time
+	cpu *limit.CPU
+	now func() time.Time
 }
 
 // patchVM changes gopher-lua's package-level variables before the first script runs.
@@ -45,14 +45,14 @@ func patchVM() {
 // NewHost returns a Host. Its scripts get the current time from the given function.
 func NewHost(now func() time.Time) *Host {
 	patchVM()
-	return &Host{lane: newLane(), throttled: make(lane, 1), now: now}
+	return &Host{cpu: limit.NewCPU(clock.Real()), now: now}
 }
 
 // State is a sandboxed Lua state that runs one call at a time.
 type State struct {
 	*lua.LState
 	host    *Host
-	lane    lane
+	lane    limit.Lane
 	budget  budget
 	base    int  // reachable bytes when SetBaseline was called
 	spoiled bool // a call was aborted, or left too much memory behind
@@ -64,8 +64,7 @@ type State struct {
 	shared *Shared // nil if this state shares no objects with other states
 	access
 
-	admitted, turn lane // per-function and CPU permits held by a long call, or nil
-	turnBegan      time.Time
+	turn limit.Turn
 
 	waitsMu sync.Mutex
 	waits   int // calls of Wait in progress
@@ -84,7 +83,7 @@ func (h *Host) New(print func(text string)) *State {
 }
 
 func (h *Host) newState() *State {
-	s := &State{host: h, lane: h.lane, LState: lua.NewState(lua.Options{
+	s := &State{host: h, lane: h.cpu.Lane, LState: lua.NewState(lua.Options{
 		CallStackSize: callsMax, MinimizeStackMemory: true, SkipOpenLibs: true,
 		RegistrySize: registersFirst, RegistryMaxSize: registersMax,
 		RegistryGrowStep: registersMax / 8})}
@@ -126,13 +125,13 @@ func (s *State) Spend(steps int) { s.budget.spend(steps) }
 func (s *State) Run(
 	ctx context.Context, limits Limits, fn lua.LValue, results int, args ...lua.LValue,
 ) ([]lua.LValue, error) {
-	s.host.millis.begin()
-	defer s.host.millis.end()
-	defer s.leaveLane()
+	s.host.cpu.Begin()
+	defer s.host.cpu.End()
+	defer s.turn.Leave()
 	b := &s.budget
 	*b = budget{state: s, limits: limits, parent: ctx, ends: time.Now().Add(limits.Time),
-		millis: s.host.millis.now.Load(), before: s.base}
-	b.steps = min(limits.Steps, sliceSteps)
+		millis: s.host.cpu.Millis(), before: s.base}
+	b.steps = min(limits.Steps, limit.SliceSteps)
 	b.spare = limits.Steps - b.steps
 	top := s.GetTop()
 	s.Push(s.callClosing) // close upvalues even on stack overflow, or the next call would see them
@@ -164,7 +163,7 @@ func (s *State) Run(
 func (s *State) OverBudget() bool {
 	b := &s.budget
 	return b.greedy || b.err == ErrSteps || b.err == ErrMemory ||
-		b.err == ErrTime && b.work > quickSteps && !b.waited && !b.queued
+		b.err == ErrTime && b.work > limit.QuickSteps && !b.waited && !b.queued
 }
 
 // Stopped is the error of a script that has reached a limit.

@@ -5,6 +5,8 @@ import (
 	"unsafe"
 
 	lua "github.com/yuin/gopher-lua"
+
+	"github.com/thronggrid/throng/grid/script/limit"
 )
 
 // The approximate memory use of Lua values. objectBytes is the size of a function or an empty
@@ -97,7 +99,7 @@ func (s *State) weighKept(most int, took time.Duration) {
 		return
 	}
 	s.kept.calls = callsMin
-	if now := allocated(); now-s.kept.allocated >= uint64(most) {
+	if now := limit.Allocated(); now-s.kept.allocated >= uint64(most) {
 		weight := s.weight(s.base+most, nil)
 		s.spoiled = weight > s.base+most
 		s.kept = kept{calls: max(callsMin, min(weight, 4*s.base)/bytesPerCall), allocated: now}
