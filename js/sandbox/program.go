@@ -2,19 +2,35 @@ package sandbox
 
 import (
 	"fmt"
+	"math/big"
+	"reflect"
+	"sync/atomic"
 
 	"github.com/dop251/goja"
+	"github.com/dop251/goja/ast"
 	"github.com/dop251/goja/parser"
+	"github.com/dop251/goja/token"
 	"github.com/go-sourcemap/sourcemap"
 )
 
+// syntaxDepthMax is how deeply a program's syntax tree may be nested.
+const syntaxDepthMax = 10_000
+
 // Program is a compiled script. Any number of VMs may run it at once.
-type Program struct{ code *goja.Program }
+type Program struct {
+	code     *goja.Program
+	baseline atomic.Int64 // the memory of a VM that has loaded the program, once it is measured
+}
 
 // Compile compiles a script in strict mode. The source map may be nil. Compile ignores
 // sourceMappingURL comments, so it never reads a file.
-func Compile(name, code string, sourceMap []byte) (*Program, error) {
-	tree, err := goja.Parse(name, code, parser.WithDisableSourceMaps)
+func Compile(name, code string, sourceMap []byte) (_ *Program, err error) {
+	defer func() {
+		if p := recover(); p != nil {
+			err = fmt.Errorf("compile %s: %w: %v", name, ErrInternal, p)
+		}
+	}()
+	tree, err := parse(name, code)
 	if err != nil {
 		return nil, err
 	}
@@ -25,6 +41,66 @@ func Compile(name, code string, sourceMap []byte) (*Program, error) {
 		}
 		tree.File.SetSourceMap(positions)
 	}
-	compiled, err := goja.CompileAST(tree, true)
-	return &Program{compiled}, err
+	compiled, err := goja.CompileAST(tree.Program, true)
+	if err != nil {
+		return nil, err
+	}
+	instrument(compiled)
+	return &Program{code: compiled}, nil
+}
+
+// syntax is a parsed script.
+type syntax struct {
+	*ast.Program
+	tooDeep         bool
+	bigInts, powers bool // whether the script has BigInt literals, and powers or shifts
+}
+
+func parse(name, code string) (s syntax, err error) {
+	if s.Program, err = goja.Parse(name, code, parser.WithDisableSourceMaps); err != nil {
+		return s, err
+	}
+	if s.visit(reflect.ValueOf(s.Body), 0); s.tooDeep {
+		err = fmt.Errorf("%s: the code is nested more than %d levels deep", name, syntaxDepthMax)
+	}
+	return s, err
+}
+
+// visit calls prepare for each node below v, which is at the given depth of the tree.
+func (s *syntax) visit(v reflect.Value, depth int) {
+	switch v.Kind() {
+	case reflect.Interface:
+		s.visit(v.Elem(), depth)
+	case reflect.Pointer:
+		if s.tooDeep = s.tooDeep || depth > syntaxDepthMax; !s.tooDeep && !v.IsNil() {
+			s.visit(v.Elem(), depth+1)
+			s.prepare(v.Interface())
+		}
+	case reflect.Slice:
+		// A function's list of declarations repeats nodes of its body.
+		for i := 0; i < v.Len() && v.Type() != reflect.TypeFor[[]*ast.VariableDeclaration](); i++ {
+			s.visit(v.Index(i), depth)
+		}
+	case reflect.Struct:
+		for i := range v.NumField() {
+			s.visit(v.Field(i), depth)
+		}
+	}
+}
+
+// prepare keeps the compiler from evaluating constant expressions that can take unbounded time,
+// such as 9n ** 9999999999n. The compiler never treats a sequence as a constant.
+func (s *syntax) prepare(node any) {
+	switch n := node.(type) {
+	case *big.Int:
+		s.bigInts = true
+	case *ast.BinaryExpression:
+		switch n.Operator {
+		case token.EXPONENT, token.SHIFT_LEFT, token.SHIFT_RIGHT:
+			s.powers = true
+			fallthrough
+		case token.LOGICAL_AND, token.LOGICAL_OR, token.COALESCE:
+			n.Left = &ast.SequenceExpression{Sequence: []ast.Expression{n.Left}}
+		}
+	}
 }

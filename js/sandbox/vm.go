@@ -1,16 +1,29 @@
-// Package sandbox runs JavaScript with limits.
 package sandbox
 
 import (
 	"context"
 	"errors"
 	"fmt"
+	"math/big"
+	"math/rand/v2"
+	"reflect"
+	"slices"
+	"sync"
 	"time"
 
+	"github.com/dlclark/regexp2/v2"
 	"github.com/dop251/goja"
 	"github.com/dop251/goja/parser"
 
+	"github.com/thronggrid/throng/grid/core/clock"
+	"github.com/thronggrid/throng/grid/script/heap"
 	"github.com/thronggrid/throng/grid/script/limit"
+)
+
+const (
+	callsMax   = 10_000 // the maximum depth of function calls
+	nestingMax = 1000   // the maximum depth of JSON, and of built-ins that call each other
+	traceCalls = 32     // how many calls Stopped.Stack lists
 )
 
 // The reasons for stopping a script, in addition to the errors of package limit.
@@ -21,7 +34,7 @@ var (
 
 // Stopped is the error of a script that has reached a limit.
 type Stopped struct {
-	Reason error
+	Reason error             // wraps an error of this package, of package limit or of a context
 	Stack  []goja.StackFrame // innermost call first
 }
 
@@ -29,79 +42,149 @@ func (e *Stopped) Error() string { return e.Reason.Error() }
 func (e *Stopped) Unwrap() error { return e.Reason }
 
 // Host holds the state that all VMs of a node share.
-type Host struct{ now func() time.Time }
+type Host struct {
+	now       func() time.Time
+	cpu       *limit.CPU
+	regexps   limit.Lane // for slow regular expressions, which cannot be paused
+	templates sync.Map   // the guarded copy of each of goja's templates
+	helpers   func() (*Program, error)
+}
 
 // NewHost returns a Host. Its scripts get the current time from the given function.
-func NewHost(now func() time.Time) *Host { return &Host{now} }
+func NewHost(now func() time.Time) *Host {
+	return &Host{now: now, cpu: limit.NewCPU(clock.Real()), regexps: make(limit.Lane, 1),
+		helpers: sync.OnceValues(compileHelpers)}
+}
 
-// VM is a sandboxed JavaScript runtime that runs one call at a time.
+// VM is a sandboxed JavaScript runtime that runs one call at a time. Code that is passed directly
+// to the embedded Runtime is not limited; use Compile and Load.
 type VM struct {
 	*goja.Runtime
-	ctx     context.Context
-	limits  limit.Limits
-	spoiled bool
+	machine pointer
+	host    *Host
+	lane    limit.Lane
+	meter   limit.Meter
+	program *Program // the last program loaded
+	stopped *Stopped
+	thrown  any // the panic value that unwinds a stopped call
+
+	memory heap.Gauge
+	kept   []goja.Value      // see Keep
+	held   []goja.Value      // values that running built-ins have collected
+	jobs   map[*job]struct{} // the call's pending promise callbacks
+
+	builtin             builtinCall // the innermost running built-in
+	intrinsics, guarded []pointer   // goja's built-in objects, and which of them are guarded
+	intrinsicNames      reflect.Type
+	regexps             map[*regexp2.Regexp]*regexp2.Regexp // this VM's copy of each pattern
+	helpers             *goja.Object                        // the functions of helpers.js
+	evalHook            string                              // see evalSource
+	entered             int                                 // counts calls of script functions
+	traps               int                                 // counts lookups in proxy handlers
 }
 
 // New returns a VM with JavaScript's standard library.
 func (h *Host) New() *VM {
-	vm := &VM{Runtime: goja.New()}
-	vm.SetTimeSource(h.now)
-	vm.SetMaxCallStackSize(1000)
-	vm.SetParserOptions(parser.WithDisableSourceMaps)
+	r := goja.New()
+	vm := &VM{Runtime: r, machine: *runtimeMachine.In(pointer(r)), host: h, lane: h.cpu.Lane}
+	r.SetTimeSource(h.now)
+	r.SetRandSource(rand.Float64)
+	r.SetParserOptions(parser.WithDisableSourceMaps)
+	r.SetAsyncContextTracker(promises{vm})
+	vm.intrinsics, vm.intrinsicNames = intrinsics(r)
+	vm.guarded = make([]pointer, len(vm.intrinsics))
+	// Create the prototypes that a script can reach without passing a check.
+	for _, v := range []any{"", 0, new(big.Int), r.NewArray(), r.Get("Error")} {
+		r.ToValue(v).ToObject(r)
+	}
+	vm.guardProperties("global", r.GlobalObject())
+	vm.guardIntrinsics()
 	return vm
 }
 
-// Run calls f, which may run script code, under the given limits.
+// Run calls f under the given limits. Anything that can run script code belongs inside f, including
+// reading a property. Run returns a *Stopped if a limit was reached or Go code panicked. Otherwise
+// it returns f's error, or the *goja.Exception that f threw. A nested Run keeps the outer limits.
 func (vm *VM) Run(ctx context.Context, limits limit.Limits, f func() error) (err error) {
-	if vm.ctx == nil {
-		ctx, cancel := context.WithTimeoutCause(ctx, limits.Time, limit.ErrTime)
-		stop := context.AfterFunc(ctx, func() { vm.Interrupt(context.Cause(ctx)) })
-		vm.ctx, vm.limits = ctx, limits
-		defer func() { vm.spoiled, vm.ctx = !stop() || vm.spoiled, nil; cancel() }()
+	if !vm.meter.Running() {
+		vm.meter.Begin(ctx, limits, vm.host.cpu, vm.lane)
+		defer func() { vm.meter.End(); vm.held, vm.jobs = nil, nil }()
+		vm.stopped = nil
 	}
 	defer func() {
-		if p := recover(); p != nil {
-			err, vm.spoiled = &Stopped{Reason: fmt.Errorf("%w: %v", ErrInternal, p)}, true
+		if p := recover(); p != nil && vm.stopped == nil {
+			vm.stopped = &Stopped{Reason: fmt.Errorf("%w: %v", ErrInternal, p)}
+			vm.thrown = vm.stopped
+		}
+		if vm.stopped != nil {
+			err = vm.stopped
 		}
 	}()
 	if thrown := vm.Try(func() { err = f() }); thrown != nil {
-		return thrown
+		err = thrown
 	}
-	switch e := err.(type) {
-	case *goja.InterruptedError:
-		err, vm.spoiled = &Stopped{e.Unwrap(), e.Stack()}, true
-	case *goja.StackOverflowError:
-		err, vm.spoiled = &Stopped{ErrDepth, e.Stack()}, true
+	if vm.stopped == nil {
+		vm.checkMemory(callBytes + stepBytes*vm.meter.Unchecked())
 	}
 	return err
 }
 
 // Load runs a program's top-level code. Call it inside Run.
-func (vm *VM) Load(p *Program) (goja.Value, error) { return vm.RunProgram(p.code) }
+func (vm *VM) Load(p *Program) (goja.Value, error) {
+	vm.program = p
+	return vm.RunProgram(p.code)
+}
 
-// SetBaseline exempts the VM's current memory from the memory limit.
-func (vm *VM) SetBaseline() {}
+// OwnLane exempts the VM from the queue in which long-running calls take turns on the CPU.
+func (vm *VM) OwnLane() { vm.lane = make(limit.Lane, 1) }
 
-// Keep counts values that only Go code holds as part of the VM's memory.
-func (vm *VM) Keep(...goja.Value) {}
+// Spoiled reports whether the VM must be discarded, because one of its calls was stopped.
+func (vm *VM) Spoiled() bool { return vm.thrown != nil }
 
-// OwnLane exempts the VM from taking turns with other long calls.
-func (vm *VM) OwnLane() {}
-
-// Spoiled reports whether the VM must be discarded.
-func (vm *VM) Spoiled() bool { return vm.spoiled }
-
-// OverBudget reports whether the last call used too much CPU time or memory.
-func (vm *VM) OverBudget() bool { return false }
+// OverBudget reports whether the last call failed by using too much CPU time or memory.
+func (vm *VM) OverBudget() bool {
+	return vm.stopped != nil && (vm.stopped.Reason == errRegexp || vm.meter.OverBudget(vm.stopped))
+}
 
 // Limits returns the limits of the call in progress.
-func (vm *VM) Limits() limit.Limits { return vm.limits }
+func (vm *VM) Limits() limit.Limits { return vm.meter.Limits }
 
 // CallContext returns the current call's context, for use in blocking operations.
-func (vm *VM) CallContext() context.Context { return vm.ctx }
+func (vm *VM) CallContext() context.Context { return vm.meter.Context() }
 
-// Spend charges work done in Go to the call.
-func (vm *VM) Spend(int) {}
+// Wait runs a blocking function, which must not use the VM, and lets other calls run meanwhile.
+func (vm *VM) Wait(f func()) { vm.meter.Wait(f) }
 
-// Wait runs a blocking function.
-func (vm *VM) Wait(f func()) { f() }
+// Spend charges work done in Go to the call's instruction budget. It panics if the call has
+// exceeded a limit, and Run recovers.
+func (vm *VM) Spend(steps int) {
+	if vm.meter.Count(steps) || vm.stopped != nil && vm.meter.Running() {
+		vm.check()
+	}
+}
+
+// check enforces all limits, and lets other calls run if this one is long.
+func (vm *VM) check() {
+	if vm.stopped != nil {
+		panic(vm.thrown)
+	}
+	bytes := stepBytes*vm.meter.Unchecked() + milliBytes*vm.meter.BusyMillis()
+	vm.stop(vm.meter.Check())
+	vm.checkMemory(bytes)
+}
+
+// stop ends the call with a panic, unless reason is nil.
+func (vm *VM) stop(reason error) {
+	if reason == nil {
+		return
+	}
+	if vm.stopped == nil {
+		vm.stopped = &Stopped{Reason: reason}
+		vm.thrown = vm.stopped // capturing the stack can run a getter, which must fail too
+		thrown := vm.Try(func() { panic(vm.ToValue(reason.Error())) })
+		stack := slices.DeleteFunc(slices.Clone(thrown.Stack()),
+			func(f goja.StackFrame) bool { return f.SrcName() == helpersName })
+		vm.thrown, vm.stopped.Stack = thrown, stack[:min(len(stack), traceCalls)]
+	}
+	panic(vm.thrown)
+}

@@ -1,0 +1,40 @@
+package heap
+
+import "github.com/thronggrid/throng/grid/script/limit"
+
+// Gauge decides when to measure a VM's memory, which is expensive. A measurement is due once both
+// the VM's estimate of its allocations and the process's allocation counter suggest that the VM
+// could have reached its limit. Only a measurement can fail a script, so the allocations of other
+// scripts never do.
+type Gauge struct {
+	// Estimate is roughly how many bytes the VM has allocated since the last measurement. The VM
+	// adds to it.
+	Estimate int
+
+	base, size int    // the bytes that are exempt from the limit, and the last measurement
+	room       int    // the estimate at which the next measurement is due
+	allocated  uint64 // the process's allocation counter at the last measurement
+}
+
+// Reset exempts the given number of bytes, which the VM holds now, from the limit.
+func (g *Gauge) Reset(base int) { *g = Gauge{base: base, size: base} }
+
+// Exceeds reports whether a measurement was due and found that the VM has grown by more than the
+// allowed bytes. The measure function may stop counting beyond its argument.
+func (g *Gauge) Exceeds(allowed int, measure func(most int) int) bool {
+	// The upper bound grows with the VM, to keep measuring a small part of its CPU time.
+	room := min(max(g.room, allowed/4), allowed+4*g.size)
+	if g.Estimate < room {
+		return false
+	}
+	if g.Estimate = int(min(uint64(g.Estimate), limit.Allocated()-g.allocated)); g.Estimate < room {
+		return false
+	}
+	most := g.base + allowed
+	size := measure(most)
+	// Measure next when the VM would pass the limit if it kept growing at the same rate.
+	rate := max(float64(size-g.size)/float64(g.Estimate+1), 0.01)
+	*g = Gauge{base: g.base, size: size, allocated: limit.Allocated(),
+		room: int(float64(most+allowed/8-size) / rate)}
+	return size > most
+}

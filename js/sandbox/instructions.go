@@ -1,0 +1,166 @@
+package sandbox
+
+import (
+	"math/big"
+	"reflect"
+	"strings"
+
+	"github.com/dop251/goja"
+
+	"github.com/thronggrid/throng/grid/script/heap"
+	"github.com/thronggrid/throng/grid/script/limit"
+)
+
+// checkEvery is the greatest distance between two instructions that check the call's limits.
+const checkEvery = 8
+
+// An operator executes one of goja's instructions with additional checks.
+type operator func(*VM, instruction)
+
+// checkpoint is an instruction that charges the call for itself and for the plain instructions
+// before it.
+type checkpoint struct {
+	original instruction
+	steps    int
+	run      operator // nil if the original needs no other check
+}
+
+func (c *checkpoint) exec(machine pointer) {
+	vm := of(*machineRuntime.In(machine))
+	if vm.meter.Count(c.steps) || vm.stopped != nil {
+		vm.check()
+	}
+	if c.run == nil {
+		c.original.exec(machine)
+	} else {
+		c.run(vm, c.original)
+	}
+}
+
+// instrument puts checkpoints into a compiled program and all its functions. They replace
+// instructions in place, so jumps and source positions stay valid.
+func instrument(p *goja.Program) {
+	code, steps := *heap.Lookup[[]instruction](p, "code"), 0
+	if len(code) == 0 || reflect.TypeOf(code[0]) == reflect.TypeFor[*checkpoint]() {
+		return
+	}
+	for i, in := range code {
+		if in == nil {
+			continue
+		}
+		v := reflect.Indirect(reflect.ValueOf(in))
+		name := strings.TrimPrefix(v.Type().Name(), "_")
+		for _, field := range []string{"prg", "ctor", "initFields"} {
+			if f := heap.Lookup[*goja.Program](in, field); f != nil && *f != nil {
+				instrument(*f)
+			}
+		}
+		run := operatorFor(name)
+		loops := v.Kind() == reflect.Int32 && v.Int() <= 0 // jumps hold a relative offset
+		if steps++; steps == checkEvery || run != nil || loops || strings.HasPrefix(name, "call") {
+			code[i], steps = &checkpoint{in, steps, run}, 0
+		}
+	}
+	code[0] = &checkpoint{code[0], 1, entering(limit.NewLane())}
+}
+
+// operatorFor returns the operator for the goja instruction with the given type name, or nil.
+func operatorFor(name string) operator {
+	switch name {
+	case "add":
+		return add
+	case "concatStrings":
+		return fillTemplate
+	case "mul":
+		return arithmetic(func(bits float64, y *big.Int) float64 { return bits + log2(y) })
+	case "exp":
+		return arithmetic(func(bits float64, y *big.Int) float64 { return bits * toFloat(y) })
+	case "sal":
+		return arithmetic(func(bits float64, y *big.Int) float64 { return bits + toFloat(y) })
+	case "sar":
+		return arithmetic(func(bits float64, y *big.Int) float64 { return bits - toFloat(y) })
+	case "ret", "cret":
+		return leaving
+	case "callEval", "callEvalStrict", "callEvalVariadic", "callEvalVariadicStrict":
+		return directEval
+	case "copySpread", "enumerate", "createDestructSrc":
+		return func(vm *VM, in instruction) { vm.fitKeys(vm.operands(1)[0]); in.exec(vm.machine) }
+	case "newArrayFromIter":
+		return func(vm *VM, in instruction) { defer vm.leave(vm.enter(true)); in.exec(vm.machine) }
+	case "newRegexp", "newAsyncFunc", "newAsyncArrowFunc", "newAsyncMethod", "newGeneratorFunc",
+		"newGeneratorMethod":
+		return func(vm *VM, in instruction) { in.exec(vm.machine); vm.guardIntrinsics() }
+	}
+	return nil
+}
+
+// entering returns the operator for a function's first instruction. Long calls that begin in the
+// function queue in the given lane.
+func entering(lane limit.Lane) operator {
+	return func(vm *VM, in instruction) {
+		vm.entered++
+		if depth := vm.depth(); depth > callsMax {
+			vm.stop(ErrDepth)
+		} else if depth == 1 && vm.lane == vm.host.cpu.Lane {
+			vm.meter.Function = lane
+		}
+		in.exec(vm.machine)
+	}
+}
+
+// leaving returns from a function, and accounts for the result if a built-in receives it.
+func leaving(vm *VM, in instruction) {
+	in.exec(vm.machine)
+	if vm.builtin.keeps && *machineCounter.In(vm.machine) < 0 && vm.depth() <= vm.builtin.depth+1 {
+		vm.receive(vm.operands(1)[0])
+	}
+}
+
+// add runs the + operator. goja joins strings lazily, so the result can be checked afterwards.
+func add(vm *VM, in instruction) {
+	const joinEvery = 128 << 10
+	both := vm.operands(2)
+	left, right := both[0], both[1]
+	in.exec(vm.machine)
+	if sum, ok := vm.operands(1)[0].(goja.String); ok && sum.Length() >= joinEvery {
+		vm.fitText(float64(sum.Length()))
+		// Join the pieces now and then, because each takes far more memory than a character.
+		if sum.Length()/joinEvery > max(textLength(left), textLength(right))/joinEvery {
+			vm.allocate(float64(sum.Length()))
+			sum.CharAt(0)
+		}
+	}
+}
+
+// fillTemplate joins the parts of a template literal.
+func fillTemplate(vm *VM, in instruction) {
+	length := 0
+	for _, part := range vm.operands(int(reflect.ValueOf(in).Int())) {
+		length += textLength(part)
+	}
+	vm.fitText(float64(length))
+	vm.memory.Estimate += length
+	in.exec(vm.machine)
+}
+
+// arithmetic returns an operator that limits BigInt results. The predict function returns the bits
+// of the result, given the bits of the left operand and the right operand.
+func arithmetic(predict func(bits float64, y *big.Int) float64) operator {
+	return func(vm *VM, in instruction) {
+		if x := vm.operands(2)[0]; !goja.IsNumber(x) {
+			x, y := toNumeric(x), toNumeric(vm.operands(1)[0])
+			copy(vm.operands(2), []goja.Value{x, y})
+			if goja.IsBigInt(x) && goja.IsBigInt(y) {
+				vm.fitBigInt(predict(log2(x.Export().(*big.Int)), y.Export().(*big.Int)))
+			}
+		}
+		in.exec(vm.machine)
+	}
+}
+
+func log2(n *big.Int) float64 { return float64(max(n.BitLen()-1, 0)) }
+
+func toFloat(n *big.Int) float64 {
+	f, _ := n.Float64()
+	return f
+}
