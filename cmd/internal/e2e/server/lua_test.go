@@ -46,6 +46,7 @@ func TestLuaPaths(t *testing.T) {
 	program.Must(t, os.CopyFS(dir, fstest.MapFS{
 		"index.js":        {},
 		"lib/prices.lua":  {},
+		"notes.txt":       {},
 		"shop/buy.lua":    {Data: []byte(`require("lib.prices")`)},
 		"shop/a_test.lua": {Data: []byte(`require("throng.test") require("shop.buy")`)},
 		"shop/b_test.lua": {Data: []byte(`require("throng.test") error("not this file")`)},
@@ -58,7 +59,7 @@ func TestLuaPaths(t *testing.T) {
 		{"check .", "index.js: not loaded: JavaScript modules are not supported\nwarning: sql.lua:1: nakama.sql", true},
 		{"check sql.lua --strict", "1 warning, and --strict", false},
 		{"check shop/buy.lua", "2 modules loaded with 0 warnings: lib.prices, shop.buy", true},
-		{"check index.js", "cannot run index.js", false},
+		{"check notes.txt", "cannot run notes.txt", false},
 		{"check shop/a_test.lua", "is a test", false},
 		{"check nowhere", "nowhere: no such file or directory", false},
 		{"test shop/a_test.lua", "1 passed", true},
