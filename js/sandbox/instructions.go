@@ -85,6 +85,8 @@ func operatorFor(name string) operator {
 		return directEval
 	case "copySpread", "enumerate", "createDestructSrc":
 		return func(vm *VM, in instruction) { vm.fitKeys(vm.operands(1)[0]); in.exec(vm.machine) }
+	case "pushSpread", "pushArraySpread":
+		return spread
 	case "newArrayFromIter":
 		return func(vm *VM, in instruction) { defer vm.leave(vm.enter(true)); in.exec(vm.machine) }
 	case "newRegexp", "newAsyncFunc", "newAsyncArrowFunc", "newAsyncMethod", "newGeneratorFunc",
@@ -130,6 +132,14 @@ func add(vm *VM, in instruction) {
 			sum.CharAt(0)
 		}
 	}
+}
+
+// spread rejects an oversized array at once. Other iterables are checked at each element.
+func spread(vm *VM, in instruction) {
+	if list := vm.operands(1)[0]; kindOf(list) == "*goja.arrayObject" {
+		vm.fitArray(lengthOf(list))
+	}
+	in.exec(vm.machine)
 }
 
 // fillTemplate joins the parts of a template literal.

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"os"
 	"path/filepath"
+	"runtime"
 	"strings"
 	"sync"
 	"testing"
@@ -114,6 +115,21 @@ func TestMemoryRetainedAcrossCalls(t *testing.T) {
 			t.Errorf("%s: %v after %d calls, want a memory error after about 200", list, err, calls)
 		}
 	}
+}
+
+func TestSubstringsReleaseTheirSource(t *testing.T) {
+	call := load(t, newVM(), "const parts = []", `parts.push("x".repeat(1e6).slice(0, 9))`)
+	for range 200 {
+		if _, err := call(small); err != nil {
+			t.Fatal(err)
+		}
+	}
+	var stats runtime.MemStats
+	runtime.GC()
+	if runtime.ReadMemStats(&stats); stats.HeapAlloc > 100<<20 {
+		t.Errorf("the heap holds %d MiB", stats.HeapAlloc>>20)
+	}
+	runtime.KeepAlive(call)
 }
 
 func TestOnlyOwnGrowthCounts(t *testing.T) {

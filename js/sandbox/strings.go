@@ -9,12 +9,14 @@ import (
 	"github.com/dop251/goja"
 )
 
-// stringGuard returns the guard of a string method that can multiply its input, or else nil.
+// stringGuard returns the guard of a string method, or nil if it needs none.
 func stringGuard(name string) guard {
 	var check func(*VM, *goja.FunctionCall)
 	switch name {
 	case "match", "matchAll", "search":
 		return newRegexp // they compile a string argument
+	case "slice", "substring", "substr":
+		return substring
 	case "repeat":
 		check = func(vm *VM, c *goja.FunctionCall) {
 			vm.newText(lengthOf(c.This) * sizeArgument(c))
@@ -79,6 +81,18 @@ func concatStrings(vm *VM, c *goja.FunctionCall) {
 		c.Arguments[i] = vm.text(v)
 		vm.write(lengthOf(c.Arguments[i]))
 	}
+}
+
+// substring copies a small part of a long string. Otherwise the part would keep the whole string in
+// memory, but be measured by its own length.
+func substring(_ *VM, c goja.FunctionCall, f native) goja.Value {
+	part := f(c)
+	if textLength(c.This) < objectBytes+2*textLength(part) {
+		return part
+	}
+	var copied goja.StringBuilder
+	copied.WriteString(part.(goja.String))
+	return copied.String()
 }
 
 func split(vm *VM, c *goja.FunctionCall) {
