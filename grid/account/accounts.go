@@ -40,6 +40,8 @@ type Accounts struct {
 	// due sorts the reservations by the time at which Tick must next check them. Each key is that
 	// time, encoded by textOf, followed by the reserved username or identity.
 	due btree.Set[string]
+	// byName indexes the slot's users for searches, by username and by display name.
+	byName [2]nameIndex
 }
 
 // reservation sets a username or identity aside for a user until it is added to the user's account.
@@ -62,7 +64,8 @@ func New() *Accounts { return new(Accounts) }
 // Clone returns an immutable copy of the slot's accounts in O(1).
 func (a *Accounts) Clone() *Accounts {
 	return &Accounts{users: a.users.clone(), owners: a.owners.clone(),
-		reserved: a.reserved.clone(), due: *a.due.Copy()}
+		reserved: a.reserved.clone(), due: *a.due.Copy(),
+		byName: [2]nameIndex{a.byName[0].clone(), a.byName[1].clone()}}
 }
 
 // Sizes returns the count and memory use of accounts and of handles (usernames and identities).
@@ -71,7 +74,9 @@ func (a *Accounts) Sizes() (accounts, handles grid.Size) {
 		n := int64(t.count)
 		return grid.Size{Count: n, Bytes: n*rowBytes + t.bytes}
 	}
-	return size(&a.users), size(&a.owners).Plus(size(&a.reserved))
+	accounts = size(&a.users)
+	accounts.Bytes += a.byName[0].bytes + a.byName[1].bytes
+	return accounts, size(&a.owners).Plus(size(&a.reserved))
 }
 
 // account returns a user's account, nil if there is none.
@@ -86,7 +91,14 @@ func (a *Accounts) account(user grid.ID) *Account {
 }
 
 func (a *Accounts) setAccount(x *Account) {
-	a.users.set(string(x.User[:]), string(x.append(pack.AppendArray(nil, x.fields()))))
+	a.setRow(x.User, string(x.append(pack.AppendArray(nil, x.fields()))))
+}
+
+// setRow stores a user's encoded account. An empty row deletes the account.
+func (a *Accounts) setRow(user grid.ID, row string) {
+	before := a.Names(user)
+	a.users.set(string(user[:]), row)
+	a.reindex(user, before, namesIn(row))
 }
 
 // owner returns the user who owns a username or identity, or the zero id if nobody does. isNew is
@@ -204,6 +216,7 @@ func Decode(d *pack.Decoder) (*Accounts, error) {
 		a.due.Insert(value[8:16] + string(h))
 		return true
 	})
+	a.buildIndexes()
 	return a, nil
 }
 

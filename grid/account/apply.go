@@ -270,7 +270,7 @@ func (a *Accounts) remove(t *grid.Turn, x *Account) {
 		release(t, x.User, idHandle(i.User()), Identity{})
 	}
 	release(t, x.User, nameHandle(x.Username), x.Identities[0])
-	a.users.set(string(x.User[:]), "")
+	a.setRow(x.User, "")
 	// The user id was derived from a login identity. Mark that identity as released, so that the id
 	// is not reused. Skip this if another account now owns the identity.
 	first := idHandle(x.User)

@@ -3,6 +3,8 @@
 package account
 
 import (
+	"math"
+
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/pack"
 )
@@ -337,6 +339,140 @@ func appendDone(b []byte, r Done) []byte {
 // decodeDone decodes one Done, skipping any fields that a later version added.
 func decodeDone(in *pack.Cursor) (r Done, err error) {
 	more := in.Fields(0)
+	err = in.End(more)
+	return r, err
+}
+
+// Fields returns the number of fields that Append appends.
+func (r *SearchRequest) Fields() int {
+	return 4
+}
+
+// Append appends the fields of the request to b, without an array header.
+func (r *SearchRequest) Append(b []byte) []byte {
+	b = pack.AppendString(b, r.Text)
+	b = pack.AppendString(b, r.Field)
+	b = grid.AppendPage(b, r.Limit, r.Cursor)
+	return b
+}
+
+// readSearch decodes a request of n fields whose array header has already been read.
+func readSearch(in *pack.Cursor, n int) (r *SearchRequest, err error) {
+	r = new(SearchRequest)
+	if err = grid.CheckFields(n, 4); err != nil {
+		return r, err
+	}
+	r.Text = string(in.String())
+	r.Field = string(in.String())
+	if r.Limit, r.Cursor, err = grid.ReadPage(in, SearchPageMax); err != nil {
+		return r, err
+	}
+	if err = in.Err(); err != nil {
+		return r, err
+	}
+	return r, r.validate()
+}
+
+// appendSearchReply appends r to b as a msgpack array.
+func appendSearchReply(b []byte, r SearchReply) []byte {
+	b = pack.AppendArray(b, 2)
+	b = pack.AppendArray(b, len(r.Users))
+	for i := range r.Users {
+		b = pack.AppendArray(b, 3)
+		b = pack.AppendBytes(b, r.Users[i].User[:])
+		b = pack.AppendString(b, r.Users[i].Names.Username)
+		b = pack.AppendString(b, r.Users[i].Names.DisplayName)
+	}
+	b = grid.AppendCursor(b, r.Next)
+	return b
+}
+
+// decodeSearchReply decodes one SearchReply, skipping any fields that a later version added.
+func decodeSearchReply(in *pack.Cursor) (r SearchReply, err error) {
+	more := in.Fields(2)
+	count := in.Array()
+	var list []SearchResult
+	for range count {
+		var e SearchResult
+		more2 := in.Fields(3)
+		if e.User, err = grid.ReadUser(in); err != nil {
+			return r, err
+		}
+		e.Names.Username = string(in.String())
+		e.Names.DisplayName = string(in.String())
+		if err = in.End(more2); err != nil {
+			return r, err
+		}
+		list = append(list, e)
+	}
+	r.Users = list
+	r.Next = grid.ReadCursor(in)
+	err = in.End(more)
+	return r, err
+}
+
+// appendSlotSearch appends r to b as a msgpack array.
+func appendSlotSearch(b []byte, r slotSearch) []byte {
+	b = pack.AppendArray(b, 5)
+	b = pack.AppendString(b, r.prefix)
+	b = pack.AppendString(b, r.field)
+	b = pack.AppendUint(b, uint64(r.limit))
+	b = pack.AppendBytes(b, []byte(r.after))
+	b = pack.AppendBytes(b, []byte(r.before))
+	return b
+}
+
+// decodeSlotSearch decodes one slotSearch, skipping any fields that a later version added.
+func decodeSlotSearch(in *pack.Cursor) (r slotSearch, err error) {
+	more := in.Fields(5)
+	r.prefix = string(in.String())
+	r.field = string(in.String())
+	r.limit = int(min(in.Uint(), uint64(math.MaxInt32)))
+	r.after = string(in.Bytes())
+	r.before = string(in.Bytes())
+	err = in.End(more)
+	return r, err
+}
+
+// appendSlotHits appends r to b as a msgpack array.
+func appendSlotHits(b []byte, r slotHits) []byte {
+	b = pack.AppendArray(b, 1)
+	b = pack.AppendArray(b, len(r.hits))
+	for i := range r.hits {
+		b = pack.AppendArray(b, 2)
+		b = pack.AppendBytes(b, []byte(r.hits[i].position))
+		b = pack.AppendArray(b, 3)
+		b = pack.AppendBytes(b, r.hits[i].result.User[:])
+		b = pack.AppendString(b, r.hits[i].result.Names.Username)
+		b = pack.AppendString(b, r.hits[i].result.Names.DisplayName)
+	}
+	return b
+}
+
+// decodeSlotHits decodes one slotHits, skipping any fields that a later version added.
+func decodeSlotHits(in *pack.Cursor) (r slotHits, err error) {
+	more := in.Fields(1)
+	count := in.Array()
+	var list []searchHit
+	for range count {
+		var e searchHit
+		more2 := in.Fields(2)
+		e.position = string(in.Bytes())
+		more3 := in.Fields(3)
+		if e.result.User, err = grid.ReadUser(in); err != nil {
+			return r, err
+		}
+		e.result.Names.Username = string(in.String())
+		e.result.Names.DisplayName = string(in.String())
+		if err = in.End(more3); err != nil {
+			return r, err
+		}
+		if err = in.End(more2); err != nil {
+			return r, err
+		}
+		list = append(list, e)
+	}
+	r.hits = list
 	err = in.End(more)
 	return r, err
 }

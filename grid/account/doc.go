@@ -40,6 +40,12 @@
 // clocks differ. It asks the user's slot (KindAsk) and keeps the reservation until the answer
 // (KindSettle) arrives. After answering, the user's slot rejects claims under earlier reservations.
 //
+// # Search
+//
+// Each slot indexes the names of its own users, and updates the index in the command that changes
+// an account. Results are therefore always current, and a login needs no extra message. In return,
+// a search by name queries every slot, however few accounts there are.
+//
 // # Tokens
 //
 // An HTTP token carries the account version at which it was issued. A ban, a global logout or an

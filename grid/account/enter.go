@@ -78,8 +78,13 @@ func (a *Accounts) Shadowed(user grid.ID) bool {
 // Names returns the user's username and display name. It avoids allocating, because it is called
 // for every presence. It implements grid.Users.
 func (a *Accounts) Names(user grid.ID) (n grid.Names) {
-	row, found := a.users.get(string(user[:]))
-	if !found {
+	row, _ := a.users.get(string(user[:]))
+	return namesIn(row)
+}
+
+// namesIn returns the names in an encoded account, which may be empty.
+func namesIn(row string) (n grid.Names) {
+	if row == "" {
 		return n
 	}
 	in := pack.NewCursor(unsafe.Slice(unsafe.StringData(row), len(row)))

@@ -4,22 +4,26 @@ import "github.com/thronggrid/throng/grid"
 
 // The message kinds of account requests.
 const (
-	KindFindAccount   grid.Kind = 0x0501
-	KindBanAccount    grid.Kind = 0x0502
-	KindDeleteAccount grid.Kind = 0x0503
-	KindLogoutAll     grid.Kind = 0x0504
-	KindRenameAccount grid.Kind = 0x0505
-	KindLinkAccount   grid.Kind = 0x0506
-	KindUnlinkAccount grid.Kind = 0x0507
-	KindDisplayName   grid.Kind = 0x0508
-	KindShadowAccount grid.Kind = 0x0509
+	KindFindAccount    grid.Kind = 0x0501
+	KindBanAccount     grid.Kind = 0x0502
+	KindDeleteAccount  grid.Kind = 0x0503
+	KindLogoutAll      grid.Kind = 0x0504
+	KindRenameAccount  grid.Kind = 0x0505
+	KindLinkAccount    grid.Kind = 0x0506
+	KindUnlinkAccount  grid.Kind = 0x0507
+	KindDisplayName    grid.Kind = 0x0508
+	KindShadowAccount  grid.Kind = 0x0509
+	KindSearchAccounts grid.Kind = 0x050a
 )
 
-// The account operations. Ban and Shadow are for backends only. Players can use the others on their
-// own account.
+// The account operations. Search, Ban and Shadow are for backends only. Players can use the others
+// on their own account.
 var (
 	Find = grid.Operation[*FindRequest, FindReply]{
 		Op: grid.Op{Kind: KindFindAccount, Name: "account.find"}, Decode: decodeFindReply}
+	Search = grid.Operation[*SearchRequest, SearchReply]{
+		Op:     grid.Op{Kind: KindSearchAccounts, Name: "account.search", ServerOnly: true},
+		Decode: decodeSearchReply}
 	Ban = grid.Operation[*BanRequest, Done]{
 		Op:     grid.Op{Kind: KindBanAccount, Name: "account.ban", Changes: true, ServerOnly: true},
 		Decode: decodeDone}
@@ -55,6 +59,7 @@ func operations(s grid.Services) []grid.Op {
 		deletions: make(chan struct{}, deletionsMax)}
 	return []grid.Op{
 		Find.ServedBy(readFind, of.find, appendFindReply),
+		Search.ServedBy(readSearch, of.search, appendSearchReply),
 		Ban.ServedBy(readBan, of.ban, appendDone),
 		Shadow.ServedBy(readShadow, of.shadow, appendDone),
 		Delete.ServedBy(readDelete, of.delete, appendDone),

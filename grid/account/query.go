@@ -19,6 +19,8 @@ func (a *Accounts) Query(kind grid.Kind, b, out []byte) ([]byte, error) {
 	switch kind {
 	case KindSome:
 		return a.some(b, out)
+	case kindSearch:
+		return a.search(b, out)
 	case kindCensus:
 		return a.census(b, out)
 	}

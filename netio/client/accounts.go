@@ -18,6 +18,14 @@ func (c *Client) FindAccount(
 	return do(ctx, c, &account.Find, &r)
 }
 
+// SearchAccounts returns a page of the users whose name starts with a text, or the user with an
+// e-mail address. It requires the server key.
+func (c *Client) SearchAccounts(
+	ctx context.Context, r account.SearchRequest,
+) (account.SearchReply, error) {
+	return do(ctx, c, &account.Search, &r)
+}
+
 // Ban prevents a user from logging in, ends their sessions and revokes their tokens. It requires
 // the server key.
 func (c *Client) Ban(ctx context.Context, user grid.ID) error {

@@ -5,7 +5,7 @@ import (
 	"github.com/thronggrid/throng/grid/account"
 )
 
-// shadowVectors returns the test vectors for shadow-banning an offline player.
+// shadowVectors returns the test vectors for shadow-banning an offline player and then finding that player.
 func shadowVectors(w *world) goldens {
 	all, accounts := goldens{}, account.Client{Calls: calls{world: w}}
 	x, _, err := accounts.Login(w.Context(), account.Registration{
@@ -20,5 +20,8 @@ func shadowVectors(w *world) goldens {
 		readOf(account.KindFindAccount, grid.Leader, 91, &account.FindRequest{User: x.User}),
 		names("user", "name", "provider", "id"),
 		names("user", "name", "created", "banned", "identities", "display name", "shadowed"))
+	w.ask(all, "account_search", "the backend searches for players by name", &w.server,
+		readOf(account.KindSearchAccounts, grid.Leader, 92, &account.SearchRequest{Text: "EV", Limit: 10}),
+		names("text", "field", "limit", "cursor"), names("users", "next"))
 	return all
 }

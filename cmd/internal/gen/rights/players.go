@@ -58,6 +58,12 @@ func accounts() []rule {
 		what: "revoke one token", may: own, refused: fault.InvalidArgument,
 		http: `POST /v2/session/logout {"token": "{token}"}`,
 	}, {
+		what: "search for players", may: backend,
+		ask: ask(account.Search, func(*fixture) *account.SearchRequest {
+			return &account.SearchRequest{Text: "a"}
+		}),
+		sdk: "SearchAccounts",
+	}, {
 		what: "ban a player", may: backend,
 		ask: ask(account.Ban, func(s *fixture) *account.BanRequest {
 			return &account.BanRequest{User: s.user, Banned: true}

@@ -1,0 +1,164 @@
+package account
+
+import (
+	"iter"
+	"slices"
+	"strings"
+	"unicode/utf8"
+
+	"github.com/tidwall/btree"
+	"golang.org/x/text/cases"
+	"golang.org/x/text/unicode/norm"
+
+	"github.com/thronggrid/throng/grid"
+)
+
+const (
+	// tagBytes is how many bytes of a user id the name index stores. They almost always identify
+	// one account of a slot, and readers check every account that they match.
+	tagBytes = 3
+	// namePageBytes is the size above which a page of the name index is split.
+	namePageBytes = 512
+)
+
+// nameIndex is a sorted set of entries. An entry is a folded name (see foldName), a zero byte, and
+// the first tagBytes of the user's id. The index is not part of snapshots: each replica derives it
+// from the accounts.
+type nameIndex struct {
+	pages btree.Set[string] // each page is a concatenation of consecutive entries
+	bytes int64
+}
+
+// foldName returns the form in which names are compared. It removes differences in case and in
+// Unicode composition, and keeps accents.
+func foldName(name string) string {
+	name = strings.ReplaceAll(name, "\x00", " ") // a zero byte would end the name in its entry
+	// Unlike case folding, ToLower maps the Turkish İ to a plain i.
+	name = strings.ToLower(name)
+	if !strings.ContainsFunc(name, func(r rune) bool { return r >= utf8.RuneSelf }) {
+		return name
+	}
+	return norm.NFC.String(cases.Fold().String(name))
+}
+
+func nameEntry(folded string, user grid.ID) string {
+	return folded + "\x00" + string(user[:tagBytes])
+}
+
+func firstEntry(page string) string { return page[:strings.IndexByte(page, 0)+1+tagBytes] }
+
+// locate returns the page in which key belongs, and the offset of its first entry that is >= key.
+// The key must have the form of an entry.
+func (x *nameIndex) locate(key string) (page string, at int) {
+	page, _ = x.pages.Min()
+	// UTF-8 has no byte 0xff, so a page whose first entry is key sorts before this bound.
+	x.pages.Descend(key+"\xff", func(p string) bool {
+		page = p
+		return false
+	})
+	for at < len(page) && page[at:] < key {
+		at += len(firstEntry(page[at:]))
+	}
+	return page, at
+}
+
+// set adds or removes an entry.
+func (x *nameIndex) set(entry string, present bool) {
+	page, at := x.locate(entry)
+	if strings.HasPrefix(page[at:], entry) == present {
+		return
+	}
+	x.pages.Delete(page)
+	x.bytes -= int64(len(page))
+	if present {
+		x.addPages(page[:at] + entry + page[at:])
+	} else {
+		x.addPages(page[:at] + page[at+len(entry):])
+	}
+}
+
+// addPages stores concatenated, sorted entries, whose range must not overlap an existing page.
+func (x *nameIndex) addPages(entries string) {
+	x.bytes += int64(len(entries))
+	for entries != "" {
+		end, size := 0, len(entries)/(1+len(entries)/namePageBytes)
+		for end < size {
+			end += len(firstEntry(entries[end:]))
+		}
+		x.pages.Insert(strings.Clone(entries[:end]))
+		entries = entries[end:]
+	}
+}
+
+// from iterates in order over the entries that are >= key.
+func (x *nameIndex) from(key string) iter.Seq[string] {
+	return func(yield func(string) bool) {
+		start, at := x.locate(key)
+		x.pages.Ascend(start, func(page string) bool {
+			for page, at = page[at:], 0; page != ""; {
+				entry := firstEntry(page)
+				if !yield(entry) {
+					return false
+				}
+				page = page[len(entry):]
+			}
+			return true
+		})
+	}
+}
+
+func (x *nameIndex) clone() nameIndex { return nameIndex{*x.pages.Copy(), x.bytes} }
+
+// indexedNames returns a user's names in the order of Accounts.byName.
+func indexedNames(n grid.Names) [2]string { return [2]string{n.Username, n.DisplayName} }
+
+// tagged iterates in order over the users whose id starts with tag.
+func (a *Accounts) tagged(tag string) iter.Seq2[grid.ID, grid.Names] {
+	return func(yield func(grid.ID, grid.Names) bool) {
+		var first grid.ID
+		copy(first[:], tag)
+		a.users.from(string(first[:]), func(row string) bool {
+			return strings.HasPrefix(row, tag) && yield(splitRow(row))
+		})
+	}
+}
+
+// splitRow returns the user id and the names in a row of the users table.
+func splitRow(row string) (user grid.ID, names grid.Names) {
+	n := copy(user[:], row)
+	return user, namesIn(row[n:])
+}
+
+// reindex updates the name indexes after a user's row was created, changed or deleted.
+func (a *Accounts) reindex(user grid.ID, before, after grid.Names) {
+	for i, was := range indexedNames(before) {
+		now := indexedNames(after)[i]
+		if was != now && was != "" {
+			folded, shared := foldName(was), false
+			for _, names := range a.tagged(string(user[:tagBytes])) {
+				shared = shared || foldName(indexedNames(names)[i]) == folded
+			}
+			a.byName[i].set(nameEntry(folded, user), shared)
+		}
+		if was != now && now != "" {
+			a.byName[i].set(nameEntry(foldName(now), user), true)
+		}
+	}
+}
+
+// buildIndexes fills the empty name indexes from the users table.
+func (a *Accounts) buildIndexes() {
+	entries := make([]string, 0, a.users.count)
+	for i := range a.byName {
+		entries = entries[:0]
+		a.users.all(func(row string) bool {
+			user, names := splitRow(row)
+			if name := indexedNames(names)[i]; name != "" {
+				entries = append(entries, nameEntry(foldName(name), user))
+			}
+			return true
+		})
+		slices.Sort(entries)
+		a.byName[i].addPages(strings.Join(slices.Compact(entries), ""))
+	}
+}

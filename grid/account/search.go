@@ -1,0 +1,143 @@
+package account
+
+import (
+	"cmp"
+	"context"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/core/budget"
+	"github.com/thronggrid/throng/grid/core/call"
+	"github.com/thronggrid/throng/grid/fault"
+	"github.com/thronggrid/throng/grid/pack"
+)
+
+const (
+	// SearchPageMax is the maximum number of users on a page of search results.
+	SearchPageMax = 100
+	// searchLevel is the feature level from which all nodes answer kindSearch.
+	searchLevel = 3
+	// positionBytes exceeds the length of any searchHit.position. Folding at most triples a name.
+	positionBytes = 4 << 10
+)
+
+// The values of SearchRequest.Field.
+const (
+	ByName        = "name" // the username or the display name
+	ByUsername    = "username"
+	ByDisplayName = "display_name"
+	ByEmail       = "email"
+)
+
+// SearchRequest finds users by the beginning of a name, or by a whole e-mail address, ignoring
+// case. Encoding: [text, field, limit, cursor].
+//
+//codec:generate request read=readSearch
+type SearchRequest struct {
+	Text   string // an empty text matches every name
+	Field  string // "username", "display_name", "name" for both (the default), or "email"
+	Limit  int    `codec:"page=SearchPageMax"` // page size; the default and maximum is 100
+	Cursor []byte // Next from the previous page, or nil
+}
+
+func (r *SearchRequest) validate() error {
+	if !slices.Contains([]string{"", ByName, ByUsername, ByDisplayName, ByEmail}, r.Field) {
+		return fault.New(fault.InvalidArgument, "cannot search by %.50q: use %s, %s, %s or %s",
+			r.Field, ByName, ByUsername, ByDisplayName, ByEmail)
+	}
+	return grid.CheckText("search text", r.Text)
+}
+
+// SearchReply is a page of users, ordered by the name that matched and then by user id. Encoding:
+// [[[user, username, display name], …], next].
+//
+//codec:generate append=appendSearchReply decode=decodeSearchReply
+type SearchReply struct {
+	Users []SearchResult
+	Next  []byte `codec:"cursor"` // the cursor of the next page, or nil on the last page
+}
+
+// SearchResult is a user that a search has found.
+type SearchResult struct {
+	User       grid.ID `codec:"user"`
+	grid.Names `codec:"inline"`
+}
+
+func (k handlers) search(
+	ctx context.Context, _ *grid.Caller, r *SearchRequest,
+) (reply SearchReply, err error) {
+	if !k.services.AtLevel(searchLevel) {
+		return reply, fault.New(fault.Unimplemented,
+			"searching for players is unavailable until you run: throng admin finalise")
+	}
+	// The extra result shows whether there is another page.
+	q := slotSearch{prefix: foldName(r.Text), field: cmp.Or(r.Field, ByName), limit: r.Limit + 1}
+	list := []byte(q.field + " " + q.prefix)
+	after, err := grid.PositionOf(list, r.Cursor)
+	if err != nil || len(after) > positionBytes {
+		return reply, grid.ErrCursor
+	}
+	if q.field == ByEmail {
+		return k.searchEmail(ctx, r.Text)
+	}
+	q.after = string(after)
+	hits, err := k.searchSlots(ctx, q)
+	if err != nil {
+		return reply, err
+	}
+	if len(hits) > r.Limit {
+		hits = hits[:r.Limit]
+		reply.Next = grid.CursorOf(list, []byte(hits[r.Limit-1].position))
+	}
+	for _, h := range hits {
+		reply.Users = append(reply.Users, h.result)
+	}
+	return reply, nil
+}
+
+func (c *Client) searchEmail(ctx context.Context, address string) (reply SearchReply, _ error) {
+	x, err := c.Of(ctx, Identity{Email, address}.folded())
+	if err == nil {
+		reply.Users = []SearchResult{{x.User, x.Names}}
+	} else if fault.CodeOf(err) != fault.NotFound {
+		return reply, err
+	}
+	return reply, nil
+}
+
+// searchSlots returns the first q.limit hits of all slots. Once it has that many, it asks the
+// remaining slots only for hits that sort before the last one, so most slots return nothing.
+func (c *Client) searchSlots(ctx context.Context, q slotSearch) (hits []searchHit, err error) {
+	if node, ok := c.Calls.(*call.Client); ok {
+		place, err := node.Budgets().Get(budget.Options{Name: "player search", Running: 2,
+			Wait: 2 * time.Second, Stall: 3 * time.Second}).Enter(ctx)
+		if err != nil {
+			return nil, err
+		}
+		defer func() { place.Leave(ctx.Err() != nil) }()
+	}
+	var mu sync.Mutex // guards hits, q and latest
+	latest := appendSlotSearch(nil, q)
+	err = call.EachSlot(func(slot grid.Slot) error {
+		mu.Lock()
+		body := latest
+		mu.Unlock()
+		reply, err := c.Calls.Query(ctx, slot, kindSearch, body)
+		if err != nil {
+			return err
+		}
+		found, err := decodeSlotHits(new(pack.NewCursor(reply)))
+		if err == nil && len(found.hits) > 0 {
+			mu.Lock()
+			defer mu.Unlock()
+			for _, h := range found.hits {
+				hits = q.insert(hits, h)
+			}
+			latest = appendSlotSearch(nil, q)
+		}
+		return err
+	})
+	return hits, err
+}
