@@ -126,9 +126,13 @@ func readAnswer(in *pack.Cursor) answer {
 // noteAnswer buffers a call's result for the job's history. Buffered results are saved in the job
 // queue's slot before the job's next write.
 func (j *history) noteAnswer(what, key uint64, reply []byte, err error) {
-	if err != nil && isTransient(err) {
-		return
+	if err == nil || !isTransient(err) {
+		j.buffer(what, key, reply, err)
 	}
+}
+
+// buffer is like noteAnswer, but also records an error that a retry might not get.
+func (j *history) buffer(what, key uint64, reply []byte, err error) {
 	if err != nil {
 		reply = fault.Of(err).Append(nil)
 	}
@@ -143,15 +147,24 @@ func (j *history) noteAnswer(what, key uint64, reply []byte, err error) {
 // noteWrite saves a new write request, and the call results buffered before it, in the job's stored
 // history.
 func (j *history) noteWrite(ctx context.Context, kind grid.Kind, q request) error {
+	b := pack.AppendUint(pack.AppendUint(pack.AppendArray(j.fresh, 4), entryWrite), uint64(kind))
+	err := j.store(ctx, pack.AppendBytes(pack.AppendUint(b, uint64(q.n)), q.fields))
+	if err == nil {
+		j.written++
+	}
+	return err
+}
+
+// store appends the entries in b, which start with j.fresh, to the job's stored history. Even if b
+// is empty, it checks that this runner still has the job.
+func (j *history) store(ctx context.Context, b []byte) error {
 	if j.full {
 		return errHistory
 	}
-	b := pack.AppendUint(pack.AppendUint(pack.AppendArray(j.fresh, 4), entryWrite), uint64(kind))
-	b = pack.AppendBytes(pack.AppendUint(b, uint64(q.n)), q.fields)
 	// Block the job's further writes until every chunk of this history update is stored. After a
 	// failure, writes stay blocked, because it is unknown how much was stored.
 	j.full = true
-	for len(b) > 0 {
+	for first := true; first || len(b) > 0; first = false {
 		n := min(len(b), pieceBytes)
 		err := j.note(ctx, j.pieces, b[:n], n == len(b))
 		if fault.CodeOf(err) == fault.FailedPrecondition {
@@ -160,8 +173,8 @@ func (j *history) noteWrite(ctx context.Context, kind grid.Kind, q request) erro
 		if err != nil {
 			return err
 		}
-		b, j.pieces = b[n:], j.pieces+1
+		b, j.pieces = b[n:], j.pieces+uint64(min(n, 1))
 	}
-	j.fresh, j.full, j.written = j.fresh[:0], false, j.written+1
+	j.fresh, j.full = j.fresh[:0], false
 	return nil
 }

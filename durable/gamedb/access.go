@@ -1,0 +1,68 @@
+package gamedb
+
+import (
+	"context"
+
+	"github.com/jackc/pgx/v5"
+
+	"github.com/thronggrid/throng/grid/script/gamesql"
+)
+
+// hasAccess asks whether the session's role, or any role that it can switch to, could read, change
+// or drop one of Throng's tables in this database, or could grant itself such a role. Throng's
+// schemas are recognized by the table throng_owner.
+const hasAccess = `SELECT EXISTS (SELECT FROM pg_class marker
+	JOIN pg_namespace n ON n.oid = marker.relnamespace
+	JOIN pg_class t ON t.relnamespace = n.oid AND t.relkind = 'r'
+	JOIN pg_roles r ON pg_has_role(session_user, r.oid, 'MEMBER')
+	WHERE marker.relname = 'throng_owner'
+	AND (t.relname = ANY ($1::text[]) OR starts_with(t.relname, 'throng_'))
+	AND (r.rolcreaterole OR r.oid IN (t.relowner, n.nspowner)
+		OR r.rolname IN ('pg_read_server_files', 'pg_write_server_files',
+			'pg_execute_server_program')
+		OR has_table_privilege(r.oid, t.oid, 'DELETE, TRUNCATE, TRIGGER')
+		OR has_any_column_privilege(r.oid, t.oid, 'SELECT, INSERT, UPDATE, REFERENCES')))`
+
+// findStale returns the OIDs of the tables that Nakama has left behind, as the text of an array.
+const findStale = `SELECT array_agg(oid)::text FROM pg_class WHERE relkind = 'r'
+	AND relnamespace = to_regnamespace('public') AND relname = ANY ($1::text[])`
+
+// staleKey is the key of findStale's result in a connection's custom data.
+const staleKey = "stale tables"
+
+// inspect rejects a new connection that has access to Throng's tables, and looks for Nakama's.
+func (d *Database) inspect(ctx context.Context, conn *pgx.Conn) error {
+	ctx, cancel := context.WithTimeout(ctx, d.options.Timeout)
+	defer cancel()
+	var access bool
+	if err := conn.QueryRow(ctx, hasAccess, d.options.Protected).Scan(&access); err != nil {
+		return err
+	}
+	if access {
+		return errAccess
+	}
+	var stale *string
+	err := conn.QueryRow(ctx, findStale, gamesql.NakamaTables()).Scan(&stale)
+	if stale != nil {
+		conn.PgConn().CustomData()[staleKey] = *stale
+	}
+	return err
+}
+
+// checkStale fails if the open transaction has read or written one of Nakama's old tables. Unlike
+// gamesql.CheckTables, it notices views, functions and triggers that use them.
+func checkStale(ctx context.Context, conn *pgx.Conn) error {
+	stale := conn.PgConn().CustomData()[staleKey]
+	if stale == nil {
+		return nil
+	}
+	var table *string
+	err := conn.QueryRow(ctx, `SELECT min(relname::text) FROM pg_locks
+		JOIN pg_class c ON c.oid = relation WHERE pid = pg_backend_pid()
+		AND c.oid = ANY ($1::oid[]) AND mode IN ('AccessShareLock', 'RowExclusiveLock')`,
+		stale).Scan(&table)
+	if table != nil {
+		return gamesql.NakamaTableError(*table)
+	}
+	return err
+}

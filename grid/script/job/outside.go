@@ -1,0 +1,31 @@
+package job
+
+import "context"
+
+// CallOutside makes a call to a system outside the cluster. In a job it stores the result in the
+// history, and if the job runs again, the nth call with the same name returns the nth stored
+// result. Only a call that was in progress when the job was interrupted can be repeated.
+func CallOutside(ctx context.Context, name string, call func() ([]byte, error)) ([]byte, error) {
+	j := historyOf(ctx)
+	if j == nil {
+		return call()
+	}
+	key := keyOf(0, nil, []byte(name))
+	if before, found := j.recall(key); found {
+		return before.reply, before.err
+	}
+	j.mu.Lock()
+	defer j.mu.Unlock()
+	// This stores the reads on which the call depends, and fails if another runner has the job.
+	if err := j.store(ctx, j.fresh); err != nil {
+		return j.decided(nil, err)
+	}
+	reply, err := call()
+	// Record temporary errors too. The script has seen them, and leaving one out would give each
+	// later result to the wrong call.
+	j.buffer(entryRead, key, reply, err)
+	if err := j.store(ctx, j.fresh); err != nil {
+		return j.decided(nil, err)
+	}
+	return reply, err
+}
