@@ -457,7 +457,11 @@ func readCreate(in *pack.Cursor, n int) (r *CreateRequest, err error) {
 
 // Fields returns the number of fields that Append appends.
 func (r *UpdateRequest) Fields() int {
-	return 8
+	n := 8
+	if r.Creator != (grid.ID{}) {
+		n = 9
+	}
+	return n
 }
 
 // Append appends the fields of the request to b, without an array header.
@@ -494,6 +498,13 @@ func (r *UpdateRequest) Append(b []byte) []byte {
 		b = pack.AppendNil(b)
 	}
 	b = pack.AppendInt(b, int64(r.Most))
+	if r.Fields() > 8 {
+		if r.Creator != (grid.ID{}) {
+			b = pack.AppendBytes(b, r.Creator[:])
+		} else {
+			b = pack.AppendNil(b)
+		}
+	}
 	return b
 }
 
@@ -531,6 +542,13 @@ func readUpdate(in *pack.Cursor, n int) (r *UpdateRequest, err error) {
 		(*r.Open) = in.Bool()
 	}
 	r.Most = int(in.Int())
+	if n >= 9 {
+		if !in.Nil() {
+			if r.Creator, err = grid.ReadUser(in); err != nil {
+				return r, err
+			}
+		}
+	}
 	if err = in.Err(); err != nil {
 		return r, err
 	}

@@ -24,6 +24,10 @@ func (s *service) edit(ctx context.Context, c *grid.Caller, r *UpdateRequest) (D
 	if !c.Server && r.Metadata != nil {
 		return Done{}, errMetadata
 	}
+	if r.Creator != (grid.ID{}) && !c.Server {
+		return Done{}, fault.New(fault.PermissionDenied,
+			"players cannot change the creator of a group; use the server key")
+	}
 	return Done{}, s.update(ctx, r.Group, errUpdate, func(x *change) error {
 		by, err := x.roleOf(c)
 		if err != nil {
@@ -50,6 +54,11 @@ func (s *service) edit(ctx context.Context, c *grid.Caller, r *UpdateRequest) (D
 		if r.Open != nil {
 			x.Open = *r.Open
 		}
+		if r.Creator != (grid.ID{}) && r.Creator != x.Creator && !s.AtLevel(CreatorLevel) {
+			return fault.New(fault.Unimplemented,
+				"a group's creator cannot change until you run: throng admin finalise")
+		}
+		x.Creator = cmp.Or(r.Creator, x.Creator)
 		x.Most, x.Updated = cmp.Or(r.Most, x.Most), x.Now
 		x.Events().Add(groupUpdated, event.ID(x.ID), event.Text(x.Name), event.Bool(x.Open))
 		return nil

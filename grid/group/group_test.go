@@ -163,6 +163,7 @@ func TestRefusals(t *testing.T) {
 		{update(ann, group.UpdateRequest{Group: elks}), fault.InvalidArgument, "Specify at least one field"},
 		{update(ann, group.UpdateRequest{Group: elks, Name: new("Owls")}), fault.AlreadyExists, "name is in use."},
 		{update(ann, group.UpdateRequest{Group: elks, Metadata: new("{}")}), fault.PermissionDenied, "metadata"},
+		{update(ann, group.UpdateRequest{Group: elks, Creator: bob.User}), fault.PermissionDenied, "creator"},
 		{update(bob, group.UpdateRequest{Group: elks, Name: new("x")}), fault.NotFound, "allowed to update."},
 		{update(ann, group.UpdateRequest{Group: grid.ID{7}, Name: new("x")}), fault.NotFound, "allowed to update."},
 		{update(w.backend, group.UpdateRequest{Group: elks, Metadata: new("x")}), fault.InvalidArgument, "JSON object"},

@@ -39,8 +39,11 @@ func checkMaxCount(most int) error {
 	return nil
 }
 
+// CreatorLevel is the feature level from which UpdateRequest.Creator is available.
+const CreatorLevel = 3
+
 // UpdateRequest changes a group. Encoding: [group, name, description, language, avatar URL,
-// metadata, open, member limit]. Nil fields are unchanged, and "" clears a field.
+// metadata, open, member limit, optional creator]. Nil fields are unchanged, and "" clears a field.
 //
 //codec:generate request read=readUpdate
 type UpdateRequest struct {
@@ -50,6 +53,9 @@ type UpdateRequest struct {
 	Metadata                               *string // backend only
 	Open                                   *bool
 	Most                                   int // maximum member count; 0 leaves it unchanged
+
+	// replaces the recorded creator without changing any membership; backend only
+	Creator grid.ID `codec:"user,nil,omitempty"`
 }
 
 func (r *UpdateRequest) texts() [texts]**string {
@@ -59,7 +65,7 @@ func (r *UpdateRequest) texts() [texts]**string {
 var errNothing = fault.New(fault.InvalidArgument, "Specify at least one field to update.")
 
 func (r *UpdateRequest) validate() error {
-	some := r.Name != nil || r.Open != nil || r.Most != 0
+	some := r.Name != nil || r.Open != nil || r.Most != 0 || r.Creator != grid.ID{}
 	if r.Name != nil {
 		if err := checkName(*r.Name); err != nil {
 			return err

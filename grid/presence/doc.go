@@ -36,7 +36,8 @@
 //
 // A hidden presence receives the stream's pushes and may send to it, but appears in no list, count
 // or event. Client.Follow makes the session a hidden presence on a user's status stream. Nakama's
-// clients follow without a presence; see package follow.
+// clients follow without a presence; see package follow. Scripts see hidden presences through
+// ListHidden.
 //
 // # Data structures
 //

@@ -26,7 +26,7 @@ func (s *Streams) Query(kind grid.Kind, body, out []byte) ([]byte, error) {
 
 func (s *Streams) query(kind grid.Kind, in *pack.Cursor, n int, out []byte) ([]byte, error) {
 	switch kind {
-	case KindList:
+	case KindList, kindListHidden:
 		x, err := s.read(in, n, 3)
 		if err != nil {
 			return out, err
@@ -34,6 +34,9 @@ func (s *Streams) query(kind grid.Kind, in *pack.Cursor, n int, out []byte) ([]b
 		var r ListRequest
 		if err := r.decode(in); err != nil {
 			return out, err
+		}
+		if kind == kindListHidden {
+			x = x.hiddenOnly()
 		}
 		return x.list(r.After, r.Limit, out), nil
 	case kindLookup:

@@ -1,11 +1,13 @@
 package nk_test
 
 import (
+	"fmt"
 	"testing"
 
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/chat"
 	"github.com/thronggrid/throng/grid/pack"
+	"github.com/thronggrid/throng/grid/presence"
 	"github.com/thronggrid/throng/lua/luatest"
 )
 
@@ -26,7 +28,8 @@ func TestStreams(t *testing.T) {
 		p = nk.stream_user_get(user, session, news)
 		assert(p.status == "" and not p.persistence and not p.hidden)
 		nk.stream_user_update(user, session, news, true)
-		assert(nk.stream_user_get(user, session, news).hidden and nk.stream_count(news) == 0)
+		assert(nk.stream_user_get(user, session, news).hidden and nk.stream_count(news) == 1)
+		assert(nk.stream_user_list(news)[1].hidden and #nk.stream_user_list(news, false) == 0)
 		nk.stream_user_leave(user, session, news)
 		nk.stream_user_leave(user, session, news)
 		assert(nk.stream_user_get(user, session, news) == nil)
@@ -56,6 +59,30 @@ func TestStreams(t *testing.T) {
 		refused("use 1 to 128", nk.stream_count, {mode = 123, label = ("x"):rep(200)})
 	`))
 	w.CallAs(w.Connect(grid.UserID("custom", "ann"), 1), "test", "")
+}
+
+// TestHiddenMembers lists, counts and removes more hidden members than fit on one page.
+func TestHiddenMembers(t *testing.T) {
+	w := luatest.New(t, luatest.Function(`
+		local news = {mode = 123, label = "news"}
+		if payload == "" then
+			nk.stream_user_join(context.user_id, context.session_id, news, true)
+			return
+		end
+		local named, n = nk.authenticate_custom("player-0", "ann"), tonumber(payload)
+		nk.stream_user_join(context.user_id, context.session_id, news)
+		local hidden = nk.stream_user_list(news, true, false)
+		assert(#hidden == n and nk.stream_count(news) == n + 1 and #nk.stream_user_list(news) == n + 1)
+		for _, p in ipairs(hidden) do assert(p.hidden and (p.user_id == named) == (p.username == "ann")) end
+		nk.stream_close(news)
+		assert(nk.stream_count(news) == 0)
+		nk.stream_send_raw(news, {streamData = {data = "closed"}}) -- the spelling that JavaScript uses
+	`))
+	const hidden = presence.PageMembersMax + 1
+	for i := range uint64(hidden) {
+		w.CallAs(w.Connect(grid.UserID("custom", fmt.Sprint("player-", i)), i+1), "test", "")
+	}
+	w.CallAs(w.Connect(grid.UserID("custom", "visible"), hidden+1), "test", fmt.Sprint(hidden))
 }
 
 func TestStreamSend(t *testing.T) {

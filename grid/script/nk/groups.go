@@ -9,17 +9,22 @@ import (
 	"github.com/thronggrid/throng/grid/group"
 )
 
-// groupCreate creates a group. Its first superadmin is always recorded as its creator.
+// groupCreate creates a group. Its creator defaults to its first superadmin.
 func groupCreate(c Call) {
 	r := group.CreateRequest{User: c.id(1, "user ID"), Name: c.CheckString(2),
 		Open: c.OptBool(7, false), Most: c.OptInt(9, group.MembersDefault)}
-	c.optionalID(3, "owner ID")
+	creator := cmp.Or(c.optionalID(3, "owner ID"), r.User)
 	r.Texts = group.Texts{Language: c.OptString(4, ""), Description: c.OptString(5, ""),
 		AvatarURL: c.OptString(6, ""), Metadata: c.metadata(8)}
 	c.expect(r.Name != "", 2, "expects group name not be empty")
 	c.expect(r.Most >= 1, 9, "expects max_count to be >= 1")
 	c.replayable().Random(r.ID[:])
 	reply := must(c, "error while trying to create group", group.Create, &r)
+	if creator != r.User && c.Level() >= group.CreatorLevel {
+		must(c, "error while trying to set the group's creator", group.Update,
+			&group.UpdateRequest{Group: r.ID, Creator: creator})
+		reply.Group.Creator = creator
+	}
 	c.Return(groupRecord(&reply.Group))
 }
 
@@ -32,11 +37,7 @@ func groupUpdate(c Call) {
 	r := group.UpdateRequest{Group: c.id(1, "group ID"), Name: c.optionalString(3),
 		Language: c.optionalString(5), Description: c.optionalString(6),
 		AvatarURL: c.optionalString(7), Most: c.OptInt(10, 0)}
-	if creator := c.optionalID(4, "creator ID"); creator != (grid.ID{}) {
-		found := must(c, failure, group.Get, &group.GetRequest{Groups: []grid.ID{r.Group}}).Groups
-		c.expect(len(found) == 0 || found[0].Creator == creator, 4,
-			"expects no other creator ID: a group's creator does not change")
-	}
+	r.Creator = c.optionalID(4, "creator ID")
 	r.Open, r.Metadata = c.optionalBool(8), pointerIfSet(c.metadata(9))
 	if user != (grid.ID{}) && !c.isAdmin(user, r.Group) {
 		c.RaiseError("%s: Group not found or you're not allowed to update.", failure)

@@ -10,6 +10,7 @@ import (
 	"github.com/thronggrid/throng/grid/core/budget"
 	"github.com/thronggrid/throng/grid/core/push"
 	"github.com/thronggrid/throng/grid/match"
+	"github.com/thronggrid/throng/grid/nakama"
 	"github.com/thronggrid/throng/grid/nakama/alias"
 )
 
@@ -30,7 +31,8 @@ func streamSendRaw(c Call) {
 	key, envelope := string(c.streamKey(1)), c.table(2)
 	name, _ := envelope.Table.Next(Value{})
 	second, _ := envelope.Table.Next(name)
-	if second.Kind != KindNil || !slices.Contains(rawEnvelopes, name.Text()) {
+	isNamed := func(e string) bool { return e == name.Text() || nakama.CamelCase(e) == name.Text() }
+	if second.Kind != KindNil || !slices.ContainsFunc(rawEnvelopes, isNamed) {
 		c.ArgError(2, "not a valid envelope: use one of "+strings.Join(rawEnvelopes, ", "))
 	}
 	e := chat.EnvelopeEvent{Key: key, Envelope: c.streamData(c.encode(envelope))}

@@ -63,11 +63,13 @@ func streamKick(c Call) {
 	}
 }
 
-// streamClose removes all visible members from a stream.
+// streamClose removes all members from a stream.
 func streamClose(c Call) {
 	key := c.streamKey(1)
 	var all []seat
-	c.eachVisible(func(m *presence.Member) { all = append(all, seat{m.User, m.Session}) })
+	add := func(m *presence.Member) { all = append(all, seat{m.User, m.Session}) }
+	c.eachVisible(add)
+	c.eachHidden(add)
 	c.leaveAll(key, all...)
 }
 
@@ -140,15 +142,15 @@ func (c Call) presenceMeta(m *presence.Member, hidden bool) Record {
 	return r
 }
 
-// streamList returns a stream's visible members. The grid never lists hidden ones.
+// streamList returns a stream's visible members, followed by its hidden ones.
 func streamList(c Call) {
 	c.stream(1)
 	var out []any
-	if includeVisible := c.OptBool(3, true); includeVisible {
-		c.eachVisible(func(m *presence.Member) {
+	add := func(hidden bool) func(*presence.Member) {
+		return func(m *presence.Member) {
 			// Convert each member right away, so that the script's resource limits are checked
 			// between pages.
-			r := append(c.presenceMeta(m, false), Field{"user_id", alias.IDText(m.User)},
+			r := append(c.presenceMeta(m, hidden), Field{"user_id", alias.IDText(m.User)},
 				Field{"session_id", alias.IDText(alias.OfSession(m.Session))},
 				Field{"node", match.Node})
 			if c.JavaScript {
@@ -156,7 +158,13 @@ func streamList(c Call) {
 			}
 			v, _ := c.Convert(r)
 			out = append(out, v.Native)
-		})
+		}
+	}
+	if includeVisible := c.OptBool(3, true); includeVisible {
+		c.eachVisible(add(false))
+	}
+	if includeHidden := c.OptBool(2, true); includeHidden {
+		c.eachHidden(add(true))
 	}
 	c.Return(out)
 }
@@ -190,6 +198,7 @@ func streamCount(c Call) {
 		c.eachVisible(func(*presence.Member) { n++ })
 	} else {
 		n = must(c, "", presence.Count, &presence.CountRequest{Key: c.streamKey(1)}).Count
+		n += c.hiddenPage(0, 1).Count
 	}
 	c.Return(n)
 }

@@ -1,0 +1,37 @@
+package presence
+
+import (
+	"context"
+
+	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/pack"
+)
+
+// kindListHidden is like KindList for a stream's hidden presences. Clients cannot send it.
+const kindListHidden grid.Kind = 0x0393
+
+// ListHiddenLevel is the feature level from which all nodes answer ListHidden.
+const ListHiddenLevel = 3
+
+// ListHidden returns a page of a stream's hidden presences, which have no names and no status.
+func ListHidden(ctx context.Context, calls grid.Calls, r ListRequest) (ListReply, error) {
+	body := appendNext(pack.AppendBytes(pack.AppendArray(nil, 3), r.Key), r.After)
+	body = pack.AppendInt(body, int64(r.Limit))
+	reply, err := calls.Query(ctx, grid.SlotOf(r.Key), kindListHidden, body)
+	if err != nil {
+		return ListReply{}, err
+	}
+	return List.Decode(new(pack.NewCursor(reply)))
+}
+
+// hiddenOnly returns a read-only view of the stream, in which exactly the hidden presences are
+// visible.
+func (x stream) hiddenOnly() stream {
+	switch {
+	case x.group != nil:
+		return stream{group: &group{shown: x.group.hidden}}
+	case x.one != nil && x.one.text == unseen:
+		return stream{one: &member{session: x.one.session, user: x.one.user}}
+	}
+	return stream{}
+}
