@@ -11,6 +11,7 @@ import (
 	"github.com/thronggrid/throng/grid/core/budget"
 	"github.com/thronggrid/throng/grid/core/clock"
 	"github.com/thronggrid/throng/grid/script/cache"
+	"github.com/thronggrid/throng/grid/script/gamesql"
 	"github.com/thronggrid/throng/grid/script/limit"
 	"github.com/thronggrid/throng/grid/script/nk"
 	"github.com/thronggrid/throng/grid/script/series"
@@ -32,6 +33,8 @@ type Options struct {
 	Log     *slog.Logger
 	Series  *series.Set      // receives the scripts' custom metrics; optional
 	Web     web.Options      // the hosts that http_request may reach
+	SQL     gamesql.Database // the game's own database; optional
+	Config  func() nk.Config // returns the settings for get_config; optional
 	Now     func() time.Time // the time that scripts see; defaults to the real time
 	Budgets *budget.Set      // receives the budgets of functions and hosts; optional
 	Cores   int              // the node's CPU cores, which limit bcrypt hashes; optional
@@ -71,9 +74,10 @@ func NewEngine(o Options) *Engine {
 		o.Level = func() uint64 { return math.MaxUint64 }
 	}
 	return &Engine{options: o, nanos: clock.Nanos(), shared: nk.Host{
-		Now: o.Now, Log: o.Log, Cache: cache.New(o.Now), Series: o.Series,
+		Now: o.Now, Log: o.Log, Cache: cache.New(o.Now), Series: o.Series, SQL: o.SQL,
 		Web: web.New(o.Web, o.Budgets), Bcrypt: o.Budgets.Get(bcryptBudget(o.Cores)),
-		Senders: make(chan struct{}, nk.SendersMax), Clock: clock.Real(), Level: o.Level}}
+		Senders: make(chan struct{}, nk.SendersMax), Clock: clock.Real(), Level: o.Level,
+		Config: o.Config}}
 }
 
 // Environment is what an Interpreter needs from the node.

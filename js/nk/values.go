@@ -55,7 +55,7 @@ func objectKind(o *goja.Object) nk.Kind {
 	if _, ok := goja.AssertFunction(o); ok {
 		return nk.KindFunction
 	}
-	if t := o.ExportType(); t != proxyType {
+	if t := o.ExportType(); t != proxyType && t != dateType {
 		class := o.ClassName()
 		if class == "Array" || class == "Error" || class == "Object" && t.Kind() != reflect.Slice {
 			return nk.KindTable
@@ -160,8 +160,10 @@ func (t table) AppendValues(to []nk.Value) []nk.Value {
 // nk.VM.Convert accepts. A []byte becomes an ArrayBuffer that shares its memory.
 func (vm *VM) ToValue(v any) (_ goja.Value, err error) {
 	switch v := v.(type) {
-	case nil, bool, int, int64, float64, string:
+	case nil, bool, int, int64, float64, string, time.Time:
 		return vm.rt.ToValue(v), nil
+	case nk.ByteArray:
+		return vm.rt.ToValue([]byte(v)), nil
 	case []byte:
 		return vm.rt.ToValue(vm.rt.NewArrayBuffer(v)), nil
 	case buffer:

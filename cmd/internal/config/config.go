@@ -36,7 +36,7 @@ func (c *Config) Sections() []Section {
 		{"The cluster", c.Cluster.keys()},
 		{"Clients", c.Clients.keys()},
 		{"Tokens", c.Tokens.keys()},
-		{"Scripts", c.Scripts.keys()},
+		{"Scripts", append(c.Scripts.keys(), c.Scripts.sqlKeys()...)},
 		{"The event stream", c.Events.keys()},
 		{"The HTTP port", c.HTTP.keys()},
 		{"Limits", c.Limits.keys()},

@@ -18,6 +18,9 @@ type Scripts struct {
 	HTTPHosts           []string // hosts that modules may send requests to
 	HTTPPrivate         bool     // allow HTTPHosts to resolve to private addresses
 	Env                 []string // KEY=value
+	SQLURL              string   // the database of the game's own tables; may be empty
+	SQLTimeout          time.Duration
+	SQLConnections      int
 }
 
 func (s *Scripts) keys() []Key {
@@ -62,6 +65,23 @@ func (s *Scripts) keys() []Key {
 		Doc: "KEY=value `variables` for context.env; the values may be secrets and are never " +
 			"shown (default none)",
 		value: &list{at: &s.Env, check: checkVariable, secret: true},
+	}}
+}
+
+func (s *Scripts) sqlKeys() []Key {
+	return []Key{{
+		Name: "script_sql_url", Reloadable: true,
+		Doc: "`URL` of the PostgreSQL database in which modules run SQL on the game's own " +
+			"tables; its role must have no access to Throng's tables (default none)",
+		value: &text{at: &s.SQLURL, check: optional(CheckDatabase), password: true},
+	}, {
+		Name:  "script_sql_timeout",
+		Doc:   "maximum `time` for a module's SQL statement, including the wait for a connection",
+		value: span(&s.SQLTimeout, 3*time.Second, 10*time.Millisecond, time.Hour, ""),
+	}, {
+		Name:  "script_sql_connections",
+		Doc:   "maximum `number` of connections from this node to script_sql_url",
+		value: whole(&s.SQLConnections, 8, 1, 1000, ""),
 	}}
 }
 

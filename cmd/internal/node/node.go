@@ -22,6 +22,7 @@ import (
 	"github.com/thronggrid/throng/cmd/internal/config"
 	"github.com/thronggrid/throng/durable/checkpoint"
 	"github.com/thronggrid/throng/durable/disk"
+	"github.com/thronggrid/throng/durable/gamedb"
 	records "github.com/thronggrid/throng/durable/record"
 	"github.com/thronggrid/throng/grid/authoritative"
 	"github.com/thronggrid/throng/grid/core/budget"
@@ -32,6 +33,7 @@ import (
 	"github.com/thronggrid/throng/grid/matchmaker"
 	"github.com/thronggrid/throng/grid/record/outbox"
 	"github.com/thronggrid/throng/grid/script/deploy"
+	"github.com/thronggrid/throng/grid/script/nk"
 	"github.com/thronggrid/throng/grid/script/series"
 	"github.com/thronggrid/throng/netio"
 	"github.com/thronggrid/throng/netio/admin"
@@ -76,16 +78,20 @@ type Node struct {
 	// waits describes what startup is waiting for. It is nil until the node waits for a peer.
 	waits atomic.Pointer[string]
 
-	budgets     *budget.Set
-	calls       *call.Client    // runs operations for all client protocols
-	outbox      *outbox.Sweeper // nil without record tables
-	events      events
-	edge        *netio.Server
-	transport   netio.Transport
-	api         *api
-	scripts     *deploy.Node
-	matches     *authoritative.Host
-	clientTLS   *clientTLS // nil without TLS
+	budgets   *budget.Set
+	calls     *call.Client    // runs operations for all client protocols
+	outbox    *outbox.Sweeper // nil without record tables
+	events    events
+	edge      *netio.Server
+	transport netio.Transport
+	api       *api
+	scripts   *deploy.Node
+	matches   *authoritative.Host
+	clientTLS *clientTLS // nil without TLS
+
+	gameDatabase *gamedb.Database
+	scriptConfig atomic.Pointer[nk.Config]
+
 	secrets     secrets
 	tokens      *credential.Tokens
 	stateLimits *stateLimits

@@ -8,7 +8,9 @@ import (
 	"github.com/thronggrid/throng/cmd/internal/config"
 	"github.com/thronggrid/throng/grid/script"
 	"github.com/thronggrid/throng/grid/script/deploy"
+	"github.com/thronggrid/throng/grid/script/gamesql"
 	"github.com/thronggrid/throng/grid/script/limit"
+	"github.com/thronggrid/throng/grid/script/nk"
 	"github.com/thronggrid/throng/grid/script/web"
 	"github.com/thronggrid/throng/lua"
 	"github.com/thronggrid/throng/netio/admin"
@@ -22,16 +24,19 @@ func Languages() script.Languages { return script.Languages{lua.Read} }
 func (n *Node) newScripts() *deploy.Node {
 	c, o := &n.config.Scripts, ScriptOptions(n.config, n.version)
 	o.Log, o.Series, o.Budgets, o.Cores = n.log, n.series, n.budgets, n.cores
+	o.SQL, o.Config = n.gameDatabase, func() nk.Config { return *n.scriptConfig.Load() }
 	return deploy.New(deploy.Options{Dir: c.Dir, Cluster: scriptCluster{n, c.Dir != ""},
 		Languages: Languages(), Entrypoint: c.Entrypoint, Clock: n.clock, Indexes: n.indexes,
 		Scripts: o})
 }
 
-// ScriptOptions returns the script settings that do not depend on a running node.
+// ScriptOptions returns the script settings that do not depend on a running node. They never lead
+// to the configured database.
 func ScriptOptions(all *config.Config, version string) script.Options {
 	c := &all.Scripts
 	host, _ := os.Hostname() // empty on error
-	return script.Options{JobTime: c.JobTimeout, Now: time.Now,
+	return script.Options{JobTime: c.JobTimeout, Now: time.Now, SQL: gamesql.Offline{},
+		Config: func() nk.Config { return scriptConfig(all, all) },
 		Limits: limit.Limits{Time: c.Timeout, Steps: c.InstructionsMax, Bytes: c.BytesMax},
 		Site:   script.Site{Node: host, Version: version, Env: c.Env},
 		Web:    web.Options{Hosts: c.HTTPHosts, Private: c.HTTPPrivate}}

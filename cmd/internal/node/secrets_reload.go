@@ -17,7 +17,7 @@ func (n *Node) reloadSecrets(c *config.Config) (changed bool) {
 	n.api.SetHTTPKeys(c.Clients.HTTPKeys)
 	for _, reload := range []func(*config.Config) error{
 		n.reloadServerKeys, n.reloadAdminTokens, n.reloadTokenKeys, n.reloadJWTKeys,
-		n.reloadEventKeys, n.reloadPeerCredentials, n.reloadDatabaseCredentials,
+		n.reloadEventKeys, n.reloadPeerCredentials, n.reloadDatabaseCredentials, n.configureScripts,
 	} {
 		if err := reload(c); err != nil {
 			n.log.Error("a secret was not reloaded, and its old value stays in use", "error", err)

@@ -86,6 +86,9 @@ func (n *Node) Stop(ctx context.Context) error {
 	if n.database != nil {
 		n.database.Close()
 	}
+	if n.gameDatabase != nil {
+		n.gameDatabase.Close()
+	}
 	n.events.close()
 	n.memory.Close() // last, so that the memory limit also covers the shutdown
 	return errors.Join(errs...)

@@ -49,6 +49,7 @@ var declared = []Function{
 	{"users_get_id", usersGetID},
 	{"users_get_username", usersGetUsername},
 	{"users_get_random", usersGetRandom},
+	{"users_search", usersSearch},
 	{"users_ban_id", usersBan(true)},
 	{"users_unban_id", usersBan(false)},
 
@@ -206,6 +207,9 @@ var declared = []Function{
 	{"localcache_clear", cacheClear},
 	{"file_read", fileRead},
 	{"http_request", httpRequest},
+	{"sql_query", sqlQuery},
+	{"sql_exec", sqlExec},
+	{"get_config", getConfig},
 	{"get_context", getContext},
 
 	whileLoading("run_once", runOnce),

@@ -26,6 +26,7 @@ import (
 	"github.com/thronggrid/throng/grid/index"
 	"github.com/thronggrid/throng/grid/script/backend"
 	"github.com/thronggrid/throng/grid/script/cache"
+	"github.com/thronggrid/throng/grid/script/gamesql"
 	"github.com/thronggrid/throng/grid/script/job"
 	"github.com/thronggrid/throng/grid/script/series"
 	"github.com/thronggrid/throng/grid/script/web"
@@ -43,6 +44,8 @@ type Host struct {
 	Cache    *cache.Cache
 	Series   *series.Set
 	Web      *web.Client
+	SQL      gamesql.Database  // may be nil
+	Config   func() Config     // may be nil
 	Bcrypt   *budget.Budget    // limits concurrent bcrypt hashes
 	Files    map[string][]byte // the files that file_read can return, by path
 	// Senders is a semaphore for notification_send_all calls that continue in the background.

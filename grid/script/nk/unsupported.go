@@ -33,8 +33,6 @@ func WhyMissing(name string) string {
 
 func missingFeature(name string) string {
 	switch verb, rest, _ := strings.Cut(name, "_"); verb {
-	case "sql":
-		return "Throng does not run SQL from modules; use storage objects and indexes"
 	case "purchase", "purchases", "subscription", "subscriptions":
 		return "Throng does not validate or store purchases"
 	case "authenticate", "link", "unlink":
@@ -42,10 +40,7 @@ func missingFeature(name string) string {
 			return "Throng does not support social login"
 		}
 	}
-	switch name {
-	case "get_config":
-		return "pass settings with script_env, and read them from context.env"
-	case "get_satori":
+	if name == "get_satori" {
 		return "Throng does not connect to Satori"
 	}
 	return ""

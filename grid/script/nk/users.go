@@ -21,6 +21,15 @@ func usersGetRandom(c Call) {
 	c.returnUsers(ids, nil)
 }
 
+func usersSearch(c Call) {
+	page := must(c, "failed to search users", account.Search, &account.SearchRequest{
+		Text: c.CheckString(1), Field: c.OptString(2, ""),
+		Limit: c.limit(3, account.SearchPageMax), Cursor: c.cursor(4)})
+	users := joinUsers(c, page.Users, func(r account.SearchResult) grid.ID { return r.User },
+		func(_ *account.SearchResult, u nakama.User) nakama.User { return u })
+	c.returnPage("users", list(users, userRecord), page.Next)
+}
+
 func (c Call) returnUsers(ids []grid.ID, names []string) {
 	users, err := c.backend.Users(c.CallContext(), ids, names)
 	c.check("", err)

@@ -117,8 +117,8 @@ declare namespace nkruntime {
 
   /** The server's functions. They throw a TypeError for an invalid argument, and a GoError for other failures. */
   interface Nakama {
-    /** @deprecated Always throws: most of Nakama's values are secret keys, and the rest do not apply to Throng; read your own settings from `context.env`. */
-    getConfig(...args: any[]): any;
+    /** Returns the server's settings, without the keys that sign tokens. */
+    getConfig(): Config;
     /** Publishes a custom event. */
     event(name: string, properties?: Strings | null, timestamp?: number | null, external?: boolean | null): void;
     /** Adds to a counter. */
@@ -137,10 +137,10 @@ declare namespace nkruntime {
     localcacheClear(): void;
     /** Sends an HTTP request and waits for the response. */
     httpRequest(url: string, method: RequestMethod, headers?: Strings | null, body?: string | null, timeoutMs?: number | null, insecure?: boolean | null): HttpResponse;
-    /** @deprecated Always throws: a single node has no SQL database, and a cluster's tables differ from Nakama's. */
-    sqlExec(...args: any[]): any;
-    /** @deprecated Always throws: a single node has no SQL database, and a cluster's tables differ from Nakama's. */
-    sqlQuery(...args: any[]): any;
+    /** Runs a statement on the game's own database. */
+    sqlExec(query: string, args?: any[] | null): SqlExecResult;
+    /** Runs a query on the game's own database and returns the rows. */
+    sqlQuery(query: string, args?: any[] | null): SqlQueryResult;
     /** Returns a file from the module directory. */
     fileRead(path: string): string;
     /** @deprecated Always throws: Throng does not connect to Satori. */
@@ -207,6 +207,8 @@ declare namespace nkruntime {
     accountExportId(userId: string): string;
     /** Restores exported data into a new or existing account. */
     accountImportId(data: string, userId?: string | null): Account;
+    /** Finds players by the beginning of a name, or by email address. */
+    usersSearch(text: string, field?: "name" | "username" | "display_name" | "email" | null, limit?: number | null, cursor?: string | null): Users & Page;
     /** Looks up public profiles by ID. */
     usersGetId(userIds: string[] | null, facebookIds?: string[] | null): User[];
     /** Looks up public profiles by username. */

@@ -14,8 +14,11 @@ import (
 	"github.com/thronggrid/throng/cmd/internal/cli/exit"
 	"github.com/thronggrid/throng/cmd/internal/config"
 	"github.com/thronggrid/throng/cmd/internal/node"
+	"github.com/thronggrid/throng/durable/gamedb"
 	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/core/budget"
 	"github.com/thronggrid/throng/grid/core/call"
+	"github.com/thronggrid/throng/grid/core/clock"
 	"github.com/thronggrid/throng/grid/script"
 	"github.com/thronggrid/throng/grid/script/harness"
 	"github.com/thronggrid/throng/grid/script/nk"
@@ -30,9 +33,11 @@ type target struct {
 
 	env                            []string
 	configFile, entrypoint, output string
+	sqlURL                         string
 
 	config *config.Config
 	dir    script.Directory
+	sql    *gamedb.Database // nil without --test-sql-url
 }
 
 // declare adds the path argument and the shared flags to a command.
@@ -54,6 +59,8 @@ func (t *target) declare(cmd *cobra.Command) {
 		})
 	}
 	flags.StringSliceVar(&t.env, envFlag, nil, "KEY=value `variables` for the context's env")
+	flags.StringVar(&t.sqlURL, "test-sql-url", "",
+		"`URL` of a PostgreSQL database that the modules' SQL may change")
 	cli.AddOutput(cmd, &t.output)
 }
 
@@ -84,6 +91,9 @@ func (t *target) find(args, environ []string) (err error) {
 			return exit.Usagef("--script-env: want KEY=value")
 		}
 	}
+	if err := t.openDatabase(); err != nil {
+		return exit.Usagef("--test-sql-url: %v", err)
+	}
 	c := &t.config.Scripts
 	c.Env = append(c.Env, t.env...)
 	if t.older {
@@ -106,11 +116,26 @@ func (t *target) find(args, environ []string) (err error) {
 	return err
 }
 
+// openDatabase prepares the test database, if there is one. It stays open until the process exits.
+func (t *target) openDatabase() error {
+	if t.sqlURL == "" {
+		return nil
+	}
+	if err := config.CheckDatabase(t.sqlURL); err != nil {
+		return err
+	}
+	t.sql = node.NewGameDatabase(&t.config.Scripts, budget.NewSet(clock.Real()), slog.Default())
+	return t.sql.SetURL(t.sqlURL)
+}
+
 // options returns the settings for running the modules in memory.
 func (t *target) options(cmd *cobra.Command, m *script.Modules, log slog.Handler) harness.Options {
 	o := harness.Options{Modules: m, Logins: logins, StateLimits: (*grid.Limits)(&t.config.State),
 		Scripts: node.ScriptOptions(t.config, cmd.Root().Version)}
 	o.Scripts.Log = slog.New(log)
+	if t.sql != nil {
+		o.Scripts.SQL = t.sql
+	}
 	return o
 }
 

@@ -50,14 +50,14 @@ func TestLuaPaths(t *testing.T) {
 		"shop/buy.lua":    {Data: []byte(`require("lib.prices")`)},
 		"shop/a_test.lua": {Data: []byte(`require("throng.test") require("shop.buy")`)},
 		"shop/b_test.lua": {Data: []byte(`require("throng.test") error("not this file")`)},
-		"sql.lua":         {Data: []byte(`return function() require("nakama").sql_exec("") end`)},
+		"buy.lua":         {Data: []byte(`return function() require("nakama").purchases_list("") end`)},
 	}))
 	for _, x := range []struct {
 		args, want string
 		ok         bool
 	}{
-		{"check .", "index.js: not loaded: JavaScript modules are not supported\nwarning: sql.lua:1: nakama.sql", true},
-		{"check sql.lua --strict", "1 warning, and --strict", false},
+		{"check .", "index.js: not loaded: JavaScript modules are not supported\nwarning: buy.lua:1: nakama.pur", true},
+		{"check buy.lua --strict", "1 warning, and --strict", false},
 		{"check shop/buy.lua", "2 modules loaded with 0 warnings: lib.prices, shop.buy", true},
 		{"check notes.txt", "cannot run notes.txt", false},
 		{"check shop/a_test.lua", "is a test", false},

@@ -146,6 +146,8 @@ groups:
       - {limit: grid/script/series.SeriesMax, bounds: "custom metric series per node", hit: the update is dropped and logged}
       - {limit: grid/script/series.TagsMax, bounds: "tags per custom metric series", hit: the update is dropped and logged}
       - {limit: grid/script/series.TextBytesMax, bounds: "a custom metric's name, tag name or tag value", hit: the update is dropped and logged}
+      - {limit: grid/script/gamesql.RowsMax, bounds: "rows in the result of `sql_query`", hit: an error in the script}
+      - {limit: grid/script/gamesql.BytesMax, bounds: "the result of `sql_query`, and a statement with its parameters", hit: an error in the script}
       - {limit: grid/script/web.BodyBytesMax, bounds: "the decompressed response body of `http_request`", hit: an error in the script}
       - {limit: grid/script/web.HeaderBytesMax, bounds: "the response headers of `http_request`", hit: an error in the script}
 
@@ -167,6 +169,7 @@ groups:
       - {limit: grid/account.PasswordBytesMin, bounds: "password length", hit: INVALID_ARGUMENT}
       - {limit: grid/account.PasswordBytesMax, bounds: "password length", hit: INVALID_ARGUMENT}
       - {limit: grid/account.SecretBytesMax, bounds: "a stored password hash", hit: INVALID_ARGUMENT}
+      - {limit: grid/account.SearchPageMax, bounds: "users on a page of search results", hit: INVALID_ARGUMENT}
       - {limit: grid/account.RowsMax, bounds: "accounts per slot, and usernames per slot including reserved ones", hit: RESOURCE_EXHAUSTED}
 
   - title: Profiles and wallets

@@ -22,7 +22,7 @@
 - family: Server
   functions:
     - {names: [get_context]}
-    - {names: [get_config], missing: "most of Nakama's values are secret keys, and the rest do not apply to Throng; read your own settings from `context.env`"}
+    - {names: [get_config], differs: "omits the keys that sign tokens, and the sections of providers are empty; `server_key` is Throng's `api_key`"}
     - {names: [event], differs: "publishes to [the event stream](../howto/events.md) as `custom.studio` and ignores `external`; up to 100 properties, 8 KiB in total"}
     - {names: [logger_debug, logger_info, logger_warn, logger_error]}
     - {names: [metrics_counter_add], differs: "names begin with `throng_custom_` in Prometheus, and a counter cannot decrease"}
@@ -31,7 +31,7 @@
     - {names: [localcache_get], differs: "returns a copy, which the script may change", javascript: ""}
     - {names: [localcache_delete, localcache_clear], javascript: "each language has its own keys, but clearing also removes Lua's entries"}
     - {names: [http_request], differs: "reaches only the hosts in [`script_http_hosts`](configuration.md); a host name may resolve to a private address only with `script_http_private`; responses are limited to 8 MiB; to catch a timeout with `pcall`, pass a timeout shorter than `script_timeout`", javascript: "reaches only the hosts in [`script_http_hosts`](configuration.md); a host name may resolve to a private address only with `script_http_private`; responses are limited to 8 MiB; to catch a timeout, make it shorter than `script_timeout`"}
-    - {names: [sql_exec, sql_query], missing: "a single node has no SQL database, and a cluster's tables differ from Nakama's"}
+    - {names: [sql_exec, sql_query], differs: "reach only [the game's own tables](../howto/sql.md#run-sql); each call is one transaction; results are limited to 10,000 rows and 8 MiB"}
     - {names: [file_read], differs: "reads [the files that were loaded with the modules](../howto/modules.md#files); text comes without a byte order mark"}
     - {names: [get_satori], missing: "Throng does not connect to Satori"}
 
@@ -58,6 +58,7 @@
     - {names: [account_delete_id], differs: "the second argument has no effect: deletions are not recorded"}
     - {names: [account_export_id], differs: "up to 8 MiB; [`throng admin user export`](commands.md) has no such limit"}
     - {names: [account_import_id], differs: "objects get new timestamps, and the ledger gets an entry; a new account needs a custom ID or a device, may get a different user ID, and has no email address"}
+    - {names: [users_search], differs: "Throng only: `(text, field, limit, cursor)` [finds players](../howto/sql.md#search-for-players) by name or email address"}
     - {names: [users_get_id], differs: "ignores Facebook IDs"}
     - {names: [users_get_username, users_get_random, users_get_friend_status]}
     - {names: [users_ban_id, users_unban_id]}
@@ -105,8 +106,8 @@
 
 - family: Groups
   functions:
-    - {names: [group_create], differs: "the first superadmin is always the creator, regardless of the third argument; up to 10,000 members"}
-    - {names: [group_update], differs: "the creator does not change: naming another one is an error"}
+    - {names: [group_create], differs: "the creator defaults to the first superadmin; up to 10,000 members"}
+    - {names: [group_update]}
     - {names: [group_delete, groups_get_id, groups_get_random]}
     - {names: [groups_list], differs: "without a name the largest groups come first; up to 10,000 per call"}
     - {names: [group_user_join], differs: "if a group has become open, a user with a pending request joins by repeating the request"}
@@ -135,7 +136,7 @@
     - {names: [stream_user_join, stream_user_update], differs: "`persistence` is always true for a presence with a status"}
     - {names: [stream_user_leave]}
     - {names: [stream_user_get], differs: "for a hidden presence it reports only that it is hidden"}
-    - {names: [stream_user_list, stream_count, stream_close], differs: "hidden presences are left out"}
+    - {names: [stream_user_list, stream_count, stream_close], differs: "a hidden presence has no status; on status streams, hidden presences are left out"}
     - {names: [stream_user_kick], differs: "takes a table of presences, too", javascript: "takes an array of presences, too"}
     - {names: [stream_send], differs: "up to 16 KiB of data; always reliable"}
     - {names: [stream_send_raw], differs: "up to 16 KiB; always reliable; the envelope must be `stream_data`, `stream_presence_event`, `status_presence_event`, `channel_message`, `channel_presence_event` or `notifications`"}

@@ -53,8 +53,8 @@ func TestModuleAsked(t *testing.T) {
 	if works, exists := there["link_steam"]; !exists || works {
 		t.Error("link_steam must exist only to raise an error")
 	}
-	if _, exists := there["sql_exec"]; exists {
-		t.Error("sql_exec must not exist")
+	if _, exists := there["purchases_list"]; exists {
+		t.Error("purchases_list must not exist")
 	}
 }
 

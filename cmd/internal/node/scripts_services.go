@@ -1,0 +1,47 @@
+package node
+
+import (
+	"cmp"
+	"log/slog"
+	"net"
+	"os"
+	"strconv"
+	"strings"
+
+	"github.com/thronggrid/throng/cmd/internal/config"
+	"github.com/thronggrid/throng/durable/gamedb"
+	"github.com/thronggrid/throng/grid/core/budget"
+	"github.com/thronggrid/throng/grid/core/clock"
+	"github.com/thronggrid/throng/grid/script/nk"
+)
+
+// NewGameDatabase returns the client for the scripts' SQL. The caller sets its URL.
+func NewGameDatabase(c *config.Scripts, budgets *budget.Set, log *slog.Logger) *gamedb.Database {
+	o := gamedb.Options{Connections: c.SQLConnections, Timeout: c.SQLTimeout, Budgets: budgets,
+		Clock: clock.Real(), Logger: log}
+	for _, t := range DatabaseTables() {
+		o.Protected = append(o.Protected, t.Name)
+	}
+	return gamedb.New(o)
+}
+
+// configureScripts applies the reloadable settings that scripts depend on.
+func (n *Node) configureScripts(c *config.Config) error {
+	n.scriptConfig.Store(new(scriptConfig(n.config, c)))
+	return n.gameDatabase.SetURL(c.Scripts.SQLURL)
+}
+
+// scriptConfig returns the settings for get_config. The reloadable ones come from the latest
+// configuration, and the others from the one at startup.
+func scriptConfig(started, latest *config.Config) nk.Config {
+	host, port, _ := net.SplitHostPort(started.Clients.Addr)
+	x := nk.Config{Address: host, Env: started.Scripts.Env,
+		SessionLife: started.Tokens.SessionLife, RefreshLife: started.Tokens.RefreshLife,
+		SingleSession: started.Clients.SingleSession,
+		LogLevel:      strings.ToLower(latest.Logs.Level().String()),
+		APIKey:        cmp.Or(latest.Clients.APIKey, DefaultAPIKey),
+		HTTPKey:       cmp.Or(latest.Clients.HTTPKeys...)}
+	x.Name, _ = os.Hostname() // empty on error
+	x.Port, _ = strconv.Atoi(port)
+	return x
+}

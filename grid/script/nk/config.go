@@ -1,0 +1,49 @@
+package nk
+
+import "time"
+
+// Config holds the node's settings that get_config reports.
+type Config struct {
+	Name, LogLevel           string
+	SessionLife, RefreshLife time.Duration
+	SingleSession            bool
+	Address                  string // the host of the client port
+	Port                     int
+	APIKey, HTTPKey          string
+	Env                      []string // KEY=value
+}
+
+// getConfig returns the settings in the layout of Nakama's configuration file, whose names are the
+// same in all languages. It omits the keys that sign tokens, and the providers' sections are empty.
+func getConfig(c Call) {
+	var x Config
+	if c.Config != nil {
+		x = c.Config()
+	}
+	env := make([]any, len(x.Env))
+	for i, pair := range x.Env {
+		env[i] = pair
+	}
+	c.Return(append(Dictionary{
+		{"name", x.Name},
+		{"shutdown_grace_sec", 0},
+		{"logger", Dictionary{{"level", x.LogLevel}}},
+		{"session", Dictionary{{"token_expiry_sec", x.SessionLife.Seconds()},
+			{"refresh_token_expiry_sec", x.RefreshLife.Seconds()},
+			{"single_session", x.SingleSession}, {"single_socket", x.SingleSession},
+			{"single_match", false}, {"single_party", false}}},
+		{"socket", Dictionary{{"server_key", x.APIKey}, {"address", x.Address}, {"port", x.Port},
+			{"protocol", "tcp"}}},
+		{"runtime", Dictionary{{"env", env}, {"http_key", x.HTTPKey}}},
+		{"social", sections("steam", "facebook_instant_game", "facebook_limited_login", "apple")},
+		{"iap", sections("apple", "google", "huawei", "facebook_instant", "samsung")},
+	}, sections("google_auth", "satori")...))
+}
+
+// sections returns an empty object for each name.
+func sections(names ...string) (all Dictionary) {
+	for _, name := range names {
+		all = append(all, Field{name, Dictionary{}})
+	}
+	return all
+}
