@@ -14,7 +14,7 @@ import (
 // any native goja function, Call throws by panicking: a TypeError for an invalid argument, and a
 // GoError for any other failure.
 func (vm *VM) Call(name string, run func(nk.Call), args ...goja.Value) goja.Value {
-	f := &frame{vm, name, args, goja.Undefined()}
+	f := &frame{vm, name, args, goja.Undefined(), nil}
 	run(nk.Call{Module: vm.Module, Frame: f})
 	return f.result
 }
@@ -25,12 +25,29 @@ type frame struct {
 	name   string
 	args   []goja.Value
 	result goja.Value
+	order  []int // see Reorder
+}
+
+// Reorder adapts a function whose arguments have another order in JavaScript. For each argument of
+// run, order gives its position in the script's call, counted from 1. A nil order changes nothing.
+func Reorder(run func(nk.Call), order []int) func(nk.Call) {
+	return func(c nk.Call) {
+		c.Frame.(*frame).order = order
+		run(c)
+	}
+}
+
+func (f *frame) position(n int) int {
+	if n >= 1 && n <= len(f.order) {
+		return f.order[n-1]
+	}
+	return n
 }
 
 func (f *frame) ArgCount() int { return len(f.args) }
 
 func (f *frame) Arg(n int) nk.Value {
-	if n > len(f.args) {
+	if n = f.position(n); n > len(f.args) {
 		return nk.Value{}
 	}
 	return f.Wrap(f.args[n-1])
@@ -97,7 +114,8 @@ func (f *frame) Invoke(fn nk.Value, arg any) nk.Value {
 }
 
 func (f *frame) ArgError(n int, message string) {
-	panic(f.rt.NewTypeError("%s (argument %d of %s)", nk.JavaScriptMessage(message), n, f.name))
+	panic(f.rt.NewTypeError("%s (argument %d of %s)", nk.JavaScriptMessage(message),
+		f.position(n), f.name))
 }
 
 func (f *frame) RaiseError(format string, args ...any) {

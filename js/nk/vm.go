@@ -34,6 +34,8 @@ type Saver interface {
 type VM struct {
 	Sandbox
 	Module *nk.Module
+	// Intercept, if set, receives each call to a function of the "nk" object, and may make it.
+	Intercept func(name string, args []goja.Value, call func() goja.Value) goja.Value
 
 	rt    *goja.Runtime
 	saver Saver
@@ -81,12 +83,13 @@ func (vm *VM) Position() string {
 }
 
 // Object creates the "nk" object that handlers receive.
-func (vm *VM) Object() *goja.Object { return vm.lazy(nk.JavaScriptFunctions) }
+func (vm *VM) Object() *goja.Object { return vm.Lazy(nk.JavaScriptFunctions) }
 
 // Dispatcher creates the dispatcher that match handlers receive. Call Module.AttachMatch first.
-func (vm *VM) Dispatcher() *goja.Object { return vm.lazy(nk.JavaScriptDispatcher) }
+func (vm *VM) Dispatcher() *goja.Object { return vm.Lazy(nk.JavaScriptDispatcher) }
 
-func (vm *VM) lazy(functions map[string]nk.Function) *goja.Object {
+// Lazy creates an object that has the given functions as its methods.
+func (vm *VM) Lazy(functions map[string]nk.Function) *goja.Object {
 	return vm.rt.NewDynamicObject(&lazyObject{vm, functions, make(map[string]goja.Value)})
 }
 
@@ -109,6 +112,11 @@ func (o *lazyObject) Get(name string) goja.Value {
 		}
 	}
 	fn := o.vm.rt.ToValue(func(call goja.FunctionCall) goja.Value {
+		if o.vm.Intercept != nil && nk.JavaScriptFunctions[name].Run != nil {
+			return o.vm.Intercept(name, call.Arguments, func() goja.Value {
+				return o.vm.Call(name, f.Run, call.Arguments...)
+			})
+		}
 		return o.vm.Call(name, f.Run, call.Arguments...)
 	}).(*goja.Object)
 	// Without a name, stack traces would show the name of the Go closure.

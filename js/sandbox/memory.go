@@ -34,6 +34,9 @@ func (vm *VM) SetBaseline() {
 	vm.memory.Reset(int(vm.program.baseline.Load()))
 }
 
+// Bytes returns the VM's memory use when it was last measured.
+func (vm *VM) Bytes() int { return vm.memory.Size() }
+
 // Keep counts values that only Go code holds, such as a match's state, as part of the VM's memory.
 // They replace the values of the previous Keep.
 func (vm *VM) Keep(values ...goja.Value) { vm.kept = append(vm.kept[:0], values...) }

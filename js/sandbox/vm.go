@@ -129,6 +129,14 @@ func (vm *VM) Run(ctx context.Context, limits limit.Limits, f func() error) (err
 	return err
 }
 
+// Restart gives the call in progress, if any, a new context and fresh limits.
+func (vm *VM) Restart(ctx context.Context, limits limit.Limits) {
+	if vm.meter.Running() {
+		vm.meter.End()
+		vm.meter.Begin(ctx, limits, vm.host.cpu, vm.lane)
+	}
+}
+
 // Load runs a program's top-level code. Call it inside Run.
 func (vm *VM) Load(p *Program) (goja.Value, error) {
 	vm.program = p

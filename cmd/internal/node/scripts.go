@@ -12,13 +12,14 @@ import (
 	"github.com/thronggrid/throng/grid/script/limit"
 	"github.com/thronggrid/throng/grid/script/nk"
 	"github.com/thronggrid/throng/grid/script/web"
+	"github.com/thronggrid/throng/js"
 	"github.com/thronggrid/throng/lua"
 	"github.com/thronggrid/throng/netio/admin"
 	"github.com/thronggrid/throng/shard/meta"
 )
 
 // Languages returns the script languages, in Nakama's order of precedence.
-func Languages() script.Languages { return script.Languages{lua.Read} }
+func Languages() script.Languages { return script.Languages{lua.Read, js.Read} }
 
 // newScripts returns the component that deploys and runs the modules.
 func (n *Node) newScripts() *deploy.Node {

@@ -19,6 +19,9 @@ type Gauge struct {
 // Reset exempts the given number of bytes, which the VM holds now, from the limit.
 func (g *Gauge) Reset(base int) { *g = Gauge{base: base, size: base} }
 
+// Size returns the last measurement in bytes.
+func (g *Gauge) Size() int { return g.size }
+
 // Exceeds reports whether a measurement was due and found that the VM has grown by more than the
 // allowed bytes. The measure function may stop counting beyond its argument.
 func (g *Gauge) Exceeds(allowed int, measure func(most int) int) bool {

@@ -1,6 +1,7 @@
 package nk
 
 import (
+	"cmp"
 	"strings"
 
 	"github.com/thronggrid/throng/grid"
@@ -15,6 +16,11 @@ import (
 type Key struct {
 	Mode string // the type of callback, such as "rpc"; scripts see it as execution_mode
 	Name string // name of the RPC, request, schedule, index or game; may be empty
+}
+
+// Compare orders keys by mode and then by name.
+func (k Key) Compare(other Key) int {
+	return cmp.Or(cmp.Compare(k.Mode, other.Mode), cmp.Compare(k.Name, other.Name))
 }
 
 // The values of Key.Mode. The handler names in package job are modes too.
@@ -55,8 +61,11 @@ func (c Call) register(mode, name string, fn Value) {
 
 // registerSingle implements register functions, such as register_shutdown, that take one callback
 // and no name.
-func registerSingle(mode string) func(Call) {
-	return func(c Call) { c.register(mode, "", c.function(1)) }
+func registerSingle(mode string) func(Call) { return Registers(mode, "") }
+
+// Registers returns a function that registers its only argument under the given mode and name.
+func Registers(mode, name string) func(Call) {
+	return func(c Call) { c.register(mode, name, c.function(1)) }
 }
 
 func registerRPC(c Call) {

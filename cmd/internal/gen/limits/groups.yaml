@@ -129,6 +129,7 @@ groups:
       - {limit: grid/script/module.PartBytesMax, hit: "the node does not start, or the reload is refused"}
       - {limit: grid/script.DataBytesMax, hit: "the node does not start, or the reload is refused"}
       - {limit: grid/script.CallsMax, hit: "further calls wait, and then fail with UNAVAILABLE"}
+      - {limit: grid/script/pool.BytesMax, bounds: "the initial size of the JavaScript VMs that serve a node's calls, and the size of the idle ones", hit: "calls wait for a VM, and idle VMs are dropped"}
       - {limit: grid/script/deploy.JobsMax, hit: "further jobs wait"}
       - {limit: grid/script/module.ReasonBytesMax, bounds: "the error message of a node that cannot load the modules", hit: "it is truncated"}
       - {limit: grid/script/module.StagedMax, bounds: "how long an unfinished reload blocks other reloads if its node fails"}

@@ -1,0 +1,68 @@
+package js
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/dop251/goja"
+
+	"github.com/thronggrid/throng/grid/script"
+)
+
+const (
+	textBytesMax  = 64 << 10 // the length at which a log line or an error's message is cut off
+	traceCallsMax = 32       // how many calls a stack trace lists
+)
+
+// must rethrows the exception that a goja function has returned.
+func must(v goja.Value, err error) goja.Value {
+	if err != nil {
+		panic(err)
+	}
+	return v
+}
+
+// throw throws a TypeError.
+func (v *vm) throw(format string, args ...any) {
+	panic(v.NewTypeError("%s", fmt.Sprintf(format, args...)))
+}
+
+// thrownError describes an exception. As on Nakama, the thrown object's enumerable properties
+// "message" and "code" set what the client receives. An Error's message is not enumerable, so its
+// text starts with the error's name.
+func (v *vm) thrownError(thrown *goja.Exception) *script.Error {
+	e, text := new(script.Error), thrown.Value()
+	if v.binding.Wrap(text).Table != nil {
+		o := text.(*goja.Object)
+		keys := o.Keys()
+		if message := o.Get("message"); slices.Contains(keys, "message") && goja.IsString(message) {
+			text = message
+		}
+		if code := o.Get("code"); slices.Contains(keys, "code") && goja.IsNumber(code) {
+			e.Code = script.CodeOf(code.ToFloat())
+		}
+	}
+	e.Message = shorten(text.String())
+	return withStack(thrown.Stack(), e)
+}
+
+// withStack sets an error's position and trace, leaving out built-in functions.
+func withStack(stack []goja.StackFrame, e *script.Error) *script.Error {
+	for _, frame := range stack[:min(len(stack), traceCallsMax)] {
+		if p := frame.Position(); p.Line > 0 {
+			at := fmt.Sprintf("%s:%d", p.Filename, p.Line)
+			if e.Trace = append(e.Trace, at+" in function "+frame.FuncName()); e.At == "" {
+				e.At = at
+			}
+		}
+	}
+	return e
+}
+
+func shorten(text string) string {
+	if len(text) <= textBytesMax {
+		return text
+	}
+	return strings.ToValidUTF8(text[:textBytesMax], "") + "..."
+}

@@ -1,0 +1,85 @@
+package js
+
+import (
+	"strings"
+
+	"github.com/dop251/goja"
+
+	"github.com/thronggrid/throng/grid/nakama"
+	"github.com/thronggrid/throng/grid/script"
+	"github.com/thronggrid/throng/grid/script/hook"
+	"github.com/thronggrid/throng/grid/script/nk"
+	binding "github.com/thronggrid/throng/js/nk"
+)
+
+// initializerFunctions holds the initializer's methods by name, except for registerMatch. Most are
+// Lua's register functions with their arguments in another order.
+var initializerFunctions = func() map[string]nk.Function {
+	all := map[string]nk.Function{"getConfig": nk.Functions["get_config"]}
+	for name, order := range map[string][]int{
+		"rpc": {2, 1}, "rt_before": {2, 1}, "rt_after": {2, 1}, "turn_based": {2, 1},
+		"cron": {3, 1, 2}, "matchmaker_matched": nil, "matchmaker_override": nil,
+		"leaderboard_reset": nil, "tournament_end": nil, "tournament_reset": nil, "shutdown": nil,
+		"storage_index": nil, "storage_index_filter": nil,
+	} {
+		run := nk.Functions["register_"+name].Run
+		all[nakama.CamelCase("register_"+name)] = registration(binding.Reorder(run, order))
+	}
+	for prefix, mode := range map[string]string{"Before": nk.Before, "After": nk.After} {
+		for _, method := range hook.Methods() {
+			run := nk.Registers(mode, strings.ToLower(method))
+			all["register"+prefix+method] = registration(run)
+		}
+	}
+	for _, name := range []string{"PurchaseNotificationApple", "PurchaseNotificationGoogle",
+		"SubscriptionNotificationApple", "SubscriptionNotificationGoogle"} {
+		all["register"+name] = registration(func(c nk.Call) {
+			if c.CheckKind(1, nk.KindFunction); c.Warns {
+				c.Log.Warn("a module registers a function that is never called: Throng does not "+
+					"validate or store purchases", "for", name, "where", c.Position())
+			}
+		})
+	}
+	return all
+}()
+
+// registration returns a method that works only while InitModule runs.
+func registration(run func(nk.Call)) nk.Function {
+	return nk.Function{Run: func(c nk.Call) {
+		if c.Loaded {
+			c.RaiseError("the initializer works only while InitModule runs")
+		}
+		run(c)
+	}}
+}
+
+// initializer returns the last argument of InitModule.
+func (s *startup) initializer() *goja.Object {
+	o := s.binding.Lazy(initializerFunctions)
+	s.method(o, "registerMatch", func(c goja.FunctionCall) goja.Value {
+		return s.binding.Call("registerMatch", registration(s.registerMatch).Run, c.Arguments...)
+	})
+	return o
+}
+
+// registerMatch registers each callback of a match handler, with the callback's name as the mode.
+func (s *startup) registerMatch(c nk.Call) {
+	name, handler := c.CheckString(1), c.CheckKind(2, nk.KindTable)
+	const field = "checkpointSeconds"
+	every, err := script.CheckpointInterval(field, handler.Table.Field(field))
+	if err != nil {
+		c.ArgError(2, err.Error())
+	}
+	for _, callback := range matchCallbacks {
+		switch fn := handler.Table.Field(callback); {
+		case fn.Kind == nk.KindFunction:
+			s.register(nk.Key{Mode: callback, Name: name}, fn)
+		case fn.Kind != nk.KindNil || callback != matchRestore:
+			c.ArgError(2, callback+" not found or not a function")
+		}
+	}
+	s.functions[nk.Key{Mode: matchObject, Name: name}] = binding.Unwrap(handler)
+	if s.live {
+		s.matches[name] = every
+	}
+}

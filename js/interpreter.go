@@ -1,0 +1,155 @@
+package js
+
+import (
+	"context"
+	"fmt"
+	"math/rand/v2"
+	"sync"
+	"time"
+
+	"github.com/dop251/goja"
+
+	"github.com/thronggrid/throng/grid/script"
+	"github.com/thronggrid/throng/grid/script/nk"
+	"github.com/thronggrid/throng/grid/script/pool"
+	"github.com/thronggrid/throng/js/sandbox"
+)
+
+// interpreter implements script.Interpreter.
+type interpreter struct {
+	*script.Environment
+	program *sandbox.Program
+	sandbox *sandbox.Host
+	pool    *pool.Pool[*vm]
+
+	// Matches can open while InitModule runs, so Load publishes its progress.
+	mu       sync.Mutex
+	recorded recording
+	changed  chan struct{} // closed when recorded is replaced
+}
+
+func newInterpreter(e *script.Environment, p *sandbox.Program) *interpreter {
+	return &interpreter{Environment: e, program: p, changed: make(chan struct{}),
+		sandbox: script.Shared(e, func() *sandbox.Host { return sandbox.NewHost(e.Host.Now) })}
+}
+
+func (r *interpreter) Load() (all script.Registered, err error) {
+	v := r.newVM()
+	s := &startup{vm: v, live: true, globals: make(map[goja.Value]string)}
+	s.seed, s.handlers = rand.Uint64(), make(map[nk.Key]string)
+	s.matches = make(map[string]time.Duration)
+	err = v.run(context.Background(), r.LoadLimits(), func() {
+		must(v.Load(r.program))
+		for name, value := range v.Globals {
+			if isFunction(value) {
+				s.globals[value] = name
+			}
+		}
+		s.initModule()
+	})
+	s.complete = true
+	if r.publish(s.recording); err != nil {
+		return all, script.Explain(err)
+	}
+	first, err := r.open(s.recording, false)
+	if err != nil {
+		return all, script.Explain(err)
+	}
+	all.Schedules, all.Indexes = v.Module().Schedules, v.Module().Indexes
+	for k := range s.handlers {
+		if k.Mode == matchInit {
+			all.Matches = append(all.Matches, k.Name)
+		} else if !isMatchCallback(k.Mode) {
+			all.Functions = append(all.Functions, k)
+		}
+	}
+	first.watch = watchGlobals(first)
+	r.pool = pool.New(r.Host.Clock, all.Functions, first, r.openPooled)
+	return all, nil
+}
+
+func (r *interpreter) publish(progress recording) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	close(r.changed)
+	r.recorded, r.changed = progress, make(chan struct{})
+}
+
+// awaitMatch waits for InitModule to finish, and reports whether it registered the named match
+// handler. It returns early if InitModule may itself be waiting for such a match.
+func (r *interpreter) awaitMatch(name string) (_ recording, found bool) {
+	for timeout := time.After(r.LoadLimits().Time); ; {
+		r.mu.Lock()
+		progress, changed := r.recorded, r.changed
+		r.mu.Unlock()
+		_, found = progress.matches[name]
+		if progress.complete || found || progress.creating == name {
+			return progress, found
+		}
+		select {
+		case <-changed:
+		case <-timeout:
+			return progress, false
+		}
+	}
+}
+
+// open returns a new VM that has loaded the program and found the registered handlers.
+func (r *interpreter) open(recorded recording, forMatch bool) (*vm, error) {
+	v := r.newVM()
+	if forMatch {
+		v.OwnLane()
+	}
+	v.silent = true
+	err := v.run(context.Background(), r.LoadLimits(), func() {
+		must(v.Load(r.program))
+		if recorded.replays {
+			(&startup{vm: v, recording: recorded}).replay()
+		}
+		saves := forMatch
+		for k, global := range recorded.handlers {
+			if !recorded.replays {
+				v.functions[k] = v.Get(global)
+			}
+			if !isFunction(v.functions[k]) {
+				v.throw("InitModule did not register %s %s again: %s", k.Mode, k.Name, mustRepeat)
+			}
+			saves = saves || k.Mode == nk.TurnInit
+		}
+		if saves {
+			v.FindCode(v.rootValues())
+		}
+		v.Keep(v.rootValues())
+		v.SetBaseline()
+	})
+	v.silent, v.Module().Loaded = false, true
+	return v, err
+}
+
+func (r *interpreter) openPooled() (*vm, error) {
+	v, err := r.open(r.recorded, false) // recorded does not change after Load
+	if err != nil {
+		r.Host.Log.Error("the modules failed to load in a new VM", "error", err)
+		return nil, script.ErrModules
+	}
+	return v, nil
+}
+
+func (r *interpreter) Count() (idle, busy int) { return r.pool.Count() }
+
+func (r *interpreter) Enter(ctx context.Context, c *script.Call, use func(script.VM) error) error {
+	loan, err := r.pool.Take(ctx, c.Key, c.Limits.Time)
+	if err != nil {
+		return err
+	}
+	defer r.pool.Return(loan)
+	if mode := c.Key.Mode; mode == nk.RPC || mode == nk.Before || mode == nk.After {
+		return use(loan.VM)
+	}
+	// The callers of other functions also read script values outside Run.
+	failed := loan.VM.run(ctx, c.Limits, func() { err = use(loan.VM) })
+	if err == nil && failed != nil {
+		return fmt.Errorf("read the result of %s: %w", c.Key.Mode, failed)
+	}
+	return err
+}

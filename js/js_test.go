@@ -1,0 +1,176 @@
+package js_test
+
+import (
+	"log/slog"
+	"strings"
+	"sync"
+	"testing"
+	"testing/fstest"
+
+	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/fault"
+	"github.com/thronggrid/throng/grid/script"
+	"github.com/thronggrid/throng/grid/script/scripttest"
+	"github.com/thronggrid/throng/js"
+)
+
+// game is a running module with its log.
+type game struct {
+	*scripttest.World
+	mu  sync.Mutex
+	log strings.Builder
+}
+
+func (g *game) Write(line []byte) (int, error) {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	return g.log.Write(line)
+}
+
+func start(t testing.TB, code string) *game {
+	t.Helper()
+	g := new(game)
+	files := map[string]string{"src/main.ts": code}
+	g.World = scripttest.New(t, script.Languages{js.Read}, files, func(o *script.Options) {
+		o.Log = slog.New(slog.NewTextHandler(g, nil))
+		o.Site = script.Site{Node: "n1", Version: "1", Env: []string{"A=b"}}
+	})
+	return g
+}
+
+// inInit returns a module whose InitModule has the given body.
+func inInit(body string) string { return "function InitModule(ctx, logger, nk, init) {" + body + "}" }
+
+// rpc returns a module with an RPC named f that has the given body.
+func rpc(body string) string {
+	return inInit(`init.registerRpc("f", f)`) + "function f(ctx, logger, nk, payload) {" + body + "}"
+}
+
+func (g *game) wantLogged(times int, text string) {
+	g.Helper()
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	if n := strings.Count(g.log.String(), text); n != times {
+		g.Errorf("the log has %q %d times, want %d:\n%.2000s", text, n, times, &g.log)
+	}
+}
+
+func equal[T comparable](t testing.TB, got, want T) {
+	t.Helper()
+	if got != want {
+		t.Errorf("got %v, want %v", got, want)
+	}
+}
+
+func wantError(t testing.TB, err error, text string) {
+	t.Helper()
+	if (err == nil) != (text == "") || err != nil && !strings.Contains(err.Error(), text) {
+		t.Errorf("got the error %v, want %q", err, text)
+	}
+}
+
+func TestResultsAndErrors(t *testing.T) {
+	for _, c := range []struct {
+		body, want string
+		code       fault.Code
+	}{
+		{`return payload + "é"`, "hié", 0},
+		{`return null`, "", 0},
+		{``, "", 0},
+		{`return (async () => await payload)()`, "hi", 0},
+		{`return {}`, "Runtime function returned invalid data - only allowed one return value of type string.", 13},
+		{`throw {message: "no", code: nkruntime.Codes.NOT_FOUND}`, "no", 5},
+		{`throw {message: "no", code: 99}`, "no", 13},
+		{`throw {message: "no"}`, "no", 13},
+		{`throw "no"`, "no", 13},
+		{`throw null`, "null", 13},
+		{`throw {}`, "[object Object]", 13},
+		{`throw Error("no")`, "Error: no", 13},
+		{`throw Object.assign(Error("no"), {code: 3})`, "Error: no", 3},
+		{`throw Object.create(null)`, "the thrown value has no text", 13},
+		{`return Promise.reject({message: "no", code: 7})`, "no", 7},
+		{`return new Promise(() => {})`, "TypeError: the function returned a promise that is still pending: " +
+			"a handler cannot wait for a timer or for another call", 13},
+	} {
+		got, err := start(t, rpc(c.body)).Runtime.Call(t.Context(), &grid.Caller{Server: true}, "F", "hi", "")
+		if err != nil {
+			got = fault.Of(err).Message
+		}
+		if got != c.want || fault.CodeOf(err) != c.code {
+			t.Errorf("%s: got %q, %v", c.body, got, err)
+		}
+	}
+}
+
+func TestTraceNamesSource(t *testing.T) {
+	for _, prefix := range []string{"", "export "} {
+		g := start(t, "interface A {\n}\nfunction inner(a?: A) {\nthrow Error('no')\n}\n"+prefix+rpc(`inner()`))
+		_, err := g.Runtime.Call(t.Context(), &grid.Caller{Server: true}, "f", "", "")
+		wantError(t, err, "no")
+		g.wantLogged(1, "src/main.ts:4 in function inner < src/main.ts:6 in function f")
+	}
+}
+
+func TestContext(t *testing.T) {
+	by := &grid.Caller{User: grid.ID{1}, Names: grid.Names{Username: "ann"}, Peer: &grid.Peer{Addr: "127.0.0.1:5",
+		Expires: 9, Vars: map[string]string{"a_b": "c"}, Header: map[string][]string{"X-Y": {"z"}}}}
+	got, _ := start(t, rpc(`return JSON.stringify(ctx)`)).Runtime.Call(t.Context(), by, "f", "", "q_r=1")
+	equal(t, got, `{"node":"n1","version":"1","env":{"A":"b"},"executionMode":"rpc","headers":{"X-Y":["z"]},`+
+		`"queryParams":{"q_r":["1"]},"userId":"`+by.User.String()+`","username":"ann","userSessionExp":9,`+
+		`"vars":{"a_b":"c"},"clientIp":"127.0.0.1","clientPort":"5"}`)
+}
+
+func TestLogger(t *testing.T) {
+	for body, want := range map[string]string{
+		`logger.warn("%s %03d %v %.1f %q 5%%", "a", 7, true, 2, "b")`: `WARN msg="a 007 true 2.0 \"b\" 5%"`,
+
+		`logger.info("%s %d 9% done %s", 1, 1.5)`:                     `msg="1 1.5 9% done %s"`,
+		`console.log("a", [1], undefined, Error("b"))`:                `msg="a [1] undefined Error: b"`,
+		`const {error} = logger; error("x")`:                          `ERROR msg=x where=src/main.ts:1`,
+		`logger.withField("a", "b").withFields({c: 1}).info("x")`:     `rpc_id=f a=b c=1`,
+		`logger.withField("a", "b"); logger.info(logger.getFields())`: `msg={}`,
+		`logger.info(logger.withField("a", "b").getFields().a)`:       `msg=b`,
+		`const a = []; a.push(a); logger.info("%v", a)`:               `contains itself`,
+		`logger.info("x".repeat(1e6))`:                                `x... where`,
+		`Promise.reject("lost")`:                                      `rejected promise" error="lost`,
+	} {
+		g := start(t, rpc(body))
+		g.Call("f", "")
+		g.wantLogged(1, want)
+	}
+}
+
+func TestChangedGlobalIsReported(t *testing.T) {
+	g := start(t, "var seen = {}, fixed = [NaN];"+rpc(`seen[payload] = 1; return Object.keys(seen).join()`))
+	g.Call("f", "a")
+	equal(t, g.Call("f", "b"), "a,b")
+	g.wantLogged(1, "changed a global object")
+	g.wantLogged(1, "name=seen")
+}
+
+func TestLoadErrors(t *testing.T) {
+	for code, want := range map[string]string{
+		inInit("\nthrow Error('no')"):                       "index.js:2: Error: no",
+		"var InitModule = 1":                                "InitModule must be a function",
+		inInit(`init.registerRpc("a")`):                     "argument 2 of registerRpc",
+		inInit(`init.registerRtBefore("Nope", () => {})`):   "Nope",
+		inInit(`init.registerMatch("m", {matchInit() {}})`): "matchJoinAttempt not found",
+		inInit(`init.registerCron("c", "soon", () => {})`):  "schedule",
+
+		"const r = Math.random();" + inInit(`init.registerRpc("" + r, () => {})`): "behave the same in every VM",
+	} {
+		dir := fstest.MapFS{"index.js": {Data: []byte(code)}}
+		modules, err := script.Languages{js.Read}.Read(script.Directory{FS: dir})
+		if err == nil {
+			err = script.NewEngine(script.Options{Log: slog.New(slog.DiscardHandler)}).New(modules).Start(script.Node{})
+		}
+		wantError(t, err, want)
+	}
+}
+
+func BenchmarkEcho(b *testing.B) {
+	g, by := start(b, rpc("return payload")), &grid.Caller{User: grid.ID{1}}
+	for b.Loop() {
+		_, _ = g.Runtime.Call(b.Context(), by, "f", "hi", "")
+	}
+}

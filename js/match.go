@@ -1,0 +1,240 @@
+package js
+
+import (
+	"cmp"
+	"context"
+	"slices"
+	"time"
+
+	"github.com/dop251/goja"
+
+	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/authoritative"
+	"github.com/thronggrid/throng/grid/match"
+	"github.com/thronggrid/throng/grid/script"
+	"github.com/thronggrid/throng/grid/script/limit"
+	"github.com/thronggrid/throng/grid/script/nk"
+)
+
+// Modes under which the parts of a match handler are registered.
+const (
+	matchInit    = "matchInit"
+	matchRestore = "matchRestore" // the only optional callback
+	matchObject  = "match"        // the object with the callbacks, which they receive as "this"
+)
+
+var matchCallbacks = []string{matchInit, "matchJoinAttempt", "matchJoin", "matchLeave", "matchLoop",
+	"matchTerminate", "matchSignal", matchRestore}
+
+func isMatchCallback(mode string) bool { return slices.Contains(matchCallbacks, mode) }
+
+// matchHandler implements authoritative.Handler. The match state stays in the match's own VM, so a
+// tick converts only its messages.
+type matchHandler struct {
+	*vm
+	name            string
+	limits          limit.Limits
+	checkpoint      time.Duration
+	ctx, dispatcher *goja.Object
+	this, state     goja.Value
+	players         map[grid.SessionID]playerIDs
+}
+
+func (r *interpreter) HasMatch(name string) bool {
+	_, found := r.awaitMatch(name)
+	return found
+}
+
+func (r *interpreter) OpenMatch(
+	name string, id grid.ID, d authoritative.Dispatcher,
+) (authoritative.Handler, error) {
+	recorded, found := r.awaitMatch(name)
+	if !found {
+		return nil, script.MatchError(name, "InitModule has not registered it")
+	}
+	v, err := r.open(recorded, true)
+	if err != nil {
+		return nil, script.MatchError(name, "loading it: %v", err)
+	}
+	h := &matchHandler{vm: v, name: name, limits: r.Limits, checkpoint: recorded.matches[name],
+		ctx:        v.context(script.Origin{Caller: &grid.Caller{Server: true}, Mode: "match"}),
+		dispatcher: v.binding.Dispatcher(), players: make(map[grid.SessionID]playerIDs)}
+	h.this, v.logField = h.callback(matchObject), [2]string{"match", match.Name(id)}
+	v.set(h.ctx, "matchId", match.Name(id))
+	v.set(h.ctx, "matchNode", match.Node)
+	v.Module().AttachMatch(id, d, v.binding.Wrap(h.ctx))
+	v.Provide("dispatcher", h.dispatcher)
+	v.Provide("ctx", h.ctx)
+	return h, nil
+}
+
+func (h *matchHandler) callback(name string) goja.Value {
+	return h.functions[nk.Key{Mode: name, Name: h.name}]
+}
+
+// enter runs one step of the match in the sandbox. It returns ErrOver if the step leaves no state.
+func (h *matchHandler) enter(step string, f func()) error {
+	if err := h.run(context.Background(), h.limits, f); err != nil {
+		if e := err.(*script.Error); len(e.Trace) > 1 { // the returned error can reach clients
+			h.Module().Log.Warn("a script failed",
+				"function", step, "match", h.logField[1], "error", e)
+		}
+		return script.MatchError(h.name, "%s: %v", step, err)
+	}
+	if h.Module().SendDeferred(); goja.IsNull(h.state) {
+		return authoritative.ErrOver
+	}
+	return nil
+}
+
+// invoke calls a callback and keeps the state that it returns. It returns the callback's result,
+// or nil if the callback returned nothing.
+func (h *matchHandler) invoke(
+	name string, ctx goja.Value, tick int64, more ...goja.Value,
+) nk.Table {
+	args := append(make([]goja.Value, 0, 8), ctx, h.logger, h.nk, h.dispatcher, h.ToValue(tick),
+		h.state)
+	return h.keepState(h.call(h.callback(name), h.this, append(args, more...)...))
+}
+
+func (h *matchHandler) keepState(returned goja.Value) nk.Table {
+	result, state := h.binding.Wrap(returned), goja.Null()
+	if result.Kind == nk.KindTable {
+		state = returned.(*goja.Object).Get("state")
+	}
+	if result.Kind != nk.KindNil && result.Table == nil || state == nil || goja.IsUndefined(state) {
+		h.throw("it must return an object with a state property, or null to end the match")
+	}
+	h.state = state
+	h.Keep(h.rootValues(), h.ctx, state)
+	return result.Table
+}
+
+// text reads an optional string from a callback's result.
+func (h *matchHandler) text(result nk.Table, name string) string {
+	v := result.Field(name)
+	if v.Kind != nk.KindString && v.Kind != nk.KindNil {
+		h.throw("%s must be a string", name)
+	}
+	return v.Text()
+}
+
+func (h *matchHandler) Init(params []byte) (s authoritative.Settings, err error) {
+	err = h.enter(matchInit, func() {
+		given := h.convert(nk.JSON(params))
+		result := h.keepState(h.call(h.callback(matchInit), h.this, h.ctx, h.logger, h.nk, given))
+		if goja.IsNull(h.state) {
+			h.throw("it must return {state, tickRate, label}")
+		}
+		rate, label := result.Field("tickRate").Number, h.text(result, "label")
+		if s, err = script.MatchSettings("it", rate, label); err != nil {
+			h.throw("%v", err)
+		}
+		s.Checkpoint = h.checkpoint
+		h.configure(s)
+	})
+	return s, err
+}
+
+func (h *matchHandler) configure(s authoritative.Settings) {
+	h.limits = script.MatchLimits(h.limits, s.Rate)
+	h.set(h.ctx, "matchLabel", s.Label)
+	h.set(h.ctx, "matchTickRate", s.Rate)
+}
+
+// serverFields lists the fields of a match's ctx that the server sets.
+var serverFields = []string{"node", "version", "env", "executionMode", "matchId", "matchNode",
+	"matchLabel", "matchTickRate"}
+
+// Save saves the match state, and the fields that the script has added to ctx.
+func (h *matchHandler) Save() (saved []byte, err error) {
+	failed := h.run(context.Background(), h.limits, func() {
+		all, added := h.NewObject(), h.NewObject()
+		for _, name := range h.ctx.Keys() {
+			if !slices.Contains(serverFields, name) {
+				h.set(added, name, h.ctx.Get(name))
+			}
+		}
+		h.set(all, "state", h.state)
+		h.set(all, "ctx", added)
+		saved, err = h.Codec.Save(all, authoritative.StateBytesMax)
+	})
+	if err = cmp.Or(failed, err); err != nil {
+		return nil, script.MatchError(h.name, "the state of the match cannot be saved: %v", err)
+	}
+	return saved, nil
+}
+
+func (h *matchHandler) Restore(tick int64, s authoritative.Settings, saved []byte) error {
+	h.configure(s)
+	return h.enter(matchRestore, func() {
+		all, err := h.Codec.Restore(saved)
+		if err != nil {
+			h.throw("the state of the match cannot be loaded: %v", err)
+		}
+		added := h.keepState(all).Field("ctx").Native.(*goja.Object)
+		for _, name := range added.Keys() {
+			h.set(h.ctx, name, added.Get(name))
+		}
+		if h.callback(matchRestore) != nil {
+			h.invoke(matchRestore, h.ctx, tick)
+		}
+	})
+}
+
+// StateJSON returns the match state as JSON, for a game's tests.
+func (h *matchHandler) StateJSON() ([]byte, error) { return h.encodeJSON(h.binding.Wrap(h.state)) }
+
+func (h *matchHandler) JoinAttempt(
+	tick int64, who *authoritative.Applicant,
+) (accepted bool, reason string, err error) {
+	err = h.enter("matchJoinAttempt", func() {
+		ctx := h.context(script.Origin{Caller: script.ApplicantCaller(who), Mode: "match"})
+		for _, name := range h.ctx.Keys() {
+			if ctx.Get(name) == nil {
+				h.set(ctx, name, h.ctx.Get(name))
+			}
+		}
+		result := h.invoke("matchJoinAttempt", ctx, tick, h.presence(h.idsOf(who.Player), 0),
+			h.convert(nk.NewDictionary(who.Metadata)))
+		if result == nil {
+			return
+		}
+		accept := result.Field("accept")
+		if accept.Kind != nk.KindBool {
+			h.throw("accept must be true or false")
+		}
+		if accepted = accept.Truthy; !accepted {
+			reason = h.text(result, "rejectMessage")
+		}
+	})
+	return accepted && err == nil, reason, err
+}
+
+func (h *matchHandler) Join(tick int64, who []authoritative.Player) error {
+	return h.enter("matchJoin", func() { h.invoke("matchJoin", h.ctx, tick, h.joins(who)) })
+}
+
+func (h *matchHandler) Leave(tick int64, who []authoritative.Leaver) error {
+	return h.enter("matchLeave", func() { h.invoke("matchLeave", h.ctx, tick, h.leaves(who)) })
+}
+
+func (h *matchHandler) Loop(tick int64, inputs []authoritative.Input) error {
+	return h.enter("matchLoop", func() { h.invoke("matchLoop", h.ctx, tick, h.messages(inputs)) })
+}
+
+func (h *matchHandler) Signal(tick int64, data string) (answer string, err error) {
+	err = h.enter("matchSignal", func() {
+		if result := h.invoke("matchSignal", h.ctx, tick, h.ToValue(data)); result != nil {
+			answer = h.text(result, "data")
+		}
+	})
+	return answer, err
+}
+
+func (h *matchHandler) Terminate(tick int64) error {
+	return h.enter("matchTerminate", func() {
+		const graceSeconds = 0
+		h.invoke("matchTerminate", h.ctx, tick, h.ToValue(graceSeconds))
+	})
+}

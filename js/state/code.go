@@ -1,0 +1,170 @@
+// Package state saves a JavaScript value, such as a match's state, for another VM to restore.
+//
+// Data is copied with its shared references, cycles and property order. Code is saved by name: a
+// value may refer to any function or class that existed when the program had loaded. Anything else
+// is an error that gives the path of the value. Saving and restoring use a queue, so values may be
+// nested to any depth. Both must run inside a sandboxed call, to which they charge their work.
+package state
+
+import (
+	"fmt"
+	"hash/crc32"
+	"strings"
+
+	"github.com/dop251/goja"
+
+	"github.com/thronggrid/throng/js/sandbox"
+)
+
+// Codec saves and restores the values of one VM.
+type Codec struct {
+	vm        *sandbox.VM
+	provided  map[string]*goja.Object
+	functions []*goja.Object // the program's functions, in the order in which FindCode found them
+
+	// These maps are built on first use, because most states contain no code.
+	names  map[*goja.Object]reference
+	byName map[string]*goja.Object
+}
+
+// A reference names an object that exists in every VM, or a member of that object.
+type reference struct {
+	tag          int // tagProvided, tagBuiltin or tagCode
+	name, member string
+}
+
+// New returns a Codec for a VM.
+func New(vm *sandbox.VM) *Codec { return &Codec{vm: vm, provided: make(map[string]*goja.Object)} }
+
+// Provide names an object of the server. The object and its methods are then saved by name.
+func (c *Codec) Provide(name string, o *goja.Object) { c.provided[name] = o }
+
+// FindCode records the functions that can be reached from root and from the global variables. It
+// looks inside closures, because a bundle's top-level functions are local variables.
+func (c *Codec) FindCode(root goja.Value) {
+	var queue []*goja.Object
+	seen, scopes := make(map[*goja.Object]bool), make(map[*sandbox.Scope]bool)
+	add := func(values ...goja.Value) {
+		for _, v := range values {
+			if o, _ := v.(*goja.Object); o != nil && !seen[o] {
+				seen[o], queue = true, append(queue, o)
+			}
+		}
+	}
+	for _, v := range c.vm.Globals {
+		add(v)
+	}
+	for add(root); len(queue) > 0; queue = queue[1:] {
+		o := queue[0]
+		switch sandbox.Kind(o) {
+		case "script":
+			c.functions = append(c.functions, o)
+			for _, s := sandbox.Closure(o); s != nil && !scopes[s]; s = s.Outer {
+				scopes[s] = true
+				add(s.Values...)
+			}
+			fallthrough
+		case "base":
+			add(o.Prototype())
+		}
+		for _, p := range sandbox.Properties(o) {
+			add(p.Value, p.Getter, p.Setter)
+		}
+		for _, v := range sandbox.Elements(o) {
+			add(v)
+		}
+		for key, v := range sandbox.Entries(o) {
+			add(key, v)
+		}
+	}
+}
+
+// nameCode names the program's functions and their prototypes. A unique function name is used as it
+// is, so it stays valid when the code changes. Other names include a checksum of the source text.
+func (c *Codec) nameCode() {
+	if c.names != nil {
+		return
+	}
+	c.names, c.byName = make(map[*goja.Object]reference), make(map[string]*goja.Object)
+	uses := make(map[string]int)
+	for _, f := range c.functions {
+		uses[codeName(f)]++
+	}
+	for _, f := range c.functions {
+		source, _ := sandbox.Closure(f)
+		short := codeName(f)
+		name := fmt.Sprintf("%s#%08x", short, crc32.ChecksumIEEE([]byte(source)))
+		uses[name]++
+		name = fmt.Sprintf("%s#%d", name, uses[name])
+		if c.byName[name] = f; short != "" && uses[short] == 1 {
+			c.byName[short], name = f, short
+		}
+		c.names[f] = reference{tagCode, name, ""}
+		// Several functions can share a prototype, so prefer its constructor.
+		prototype, _ := f.Get("prototype").(*goja.Object)
+		if _, named := c.names[prototype]; prototype != nil &&
+			(!named || prototype.Get("constructor") == goja.Value(f)) {
+			c.names[prototype] = reference{tagCode, name, "prototype"}
+		}
+	}
+}
+
+// codeName returns a function's name without the underscore that esbuild adds to a class that
+// refers to itself.
+func codeName(f *goja.Object) string { return strings.TrimPrefix(nameOf(f), "_") }
+
+func nameOf(function goja.Value) string {
+	if f, ok := function.(*goja.Object); ok {
+		if name, ok := f.Get("name").(goja.String); ok {
+			return name.String()
+		}
+	}
+	return ""
+}
+
+// referenceTo returns the name of an object that is not copied.
+func (c *Codec) referenceTo(o *goja.Object, isPrototype bool) (r reference, found bool) {
+	for name, provided := range c.provided {
+		if o == provided {
+			return reference{tagProvided, name, ""}, true
+		}
+	}
+	var candidates []reference
+	if _, isFunction := goja.AssertFunction(o); !isFunction && !isPrototype {
+		return r, false
+	} else if class, ok := o.Get("constructor").(*goja.Object); ok && !isFunction {
+		if sandbox.Kind(class) != "script" {
+			candidates = []reference{{tagBuiltin, nameOf(class), "prototype"}}
+		}
+	} else if sandbox.Kind(o) != "script" {
+		candidates = []reference{{tagBuiltin, nameOf(o), ""}, {tagBuiltin, "Math", nameOf(o)}}
+		for name := range c.provided {
+			candidates = append(candidates, reference{tagProvided, name, nameOf(o)})
+		}
+	}
+	for _, r := range candidates {
+		if c.resolve(r) == o {
+			return r, true
+		}
+	}
+	c.nameCode()
+	r, found = c.names[o]
+	return r, found
+}
+
+// resolve returns the object that a reference names, or nil.
+func (c *Codec) resolve(r reference) (o *goja.Object) {
+	switch r.tag {
+	case tagProvided:
+		o = c.provided[r.name]
+	case tagBuiltin:
+		o, _ = c.vm.GlobalObject().Get(r.name).(*goja.Object)
+	case tagCode:
+		c.nameCode()
+		o = c.byName[r.name]
+	}
+	if o != nil && r.member != "" {
+		o, _ = o.Get(r.member).(*goja.Object)
+	}
+	return o
+}
