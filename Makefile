@@ -69,6 +69,7 @@ race: ## Run the tests of the server's packages and the abuse tests with the rac
 	CGO_ENABLED=1 go test -race -vet=off -cpu 1 -timeout 20m $(call synctested)
 	CGO_ENABLED=1 go test -race -vet=off $(call synctested,-v)
 	CGO_ENABLED=1 go test -race -vet=off -run Share ./lua ./lua/sandbox
+	CGO_ENABLED=1 go test -race -vet=off ./js
 	CGO_ENABLED=1 go test -count=1 -race -vet=off -parallel 1 -run '^TestAbuse' ./cmd/internal/e2e/abuse
 
 check: ## Check formatting, vet, other systems, staticcheck, the house rules, go.mod, generated files
