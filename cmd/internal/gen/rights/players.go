@@ -59,10 +59,10 @@ func accounts() []rule {
 		http: `POST /v2/session/logout {"token": "{token}"}`,
 	}, {
 		what: "search for players", may: backend,
-		ask: ask(account.Search, func(*fixture) *account.SearchRequest {
-			return &account.SearchRequest{Text: "a"}
+		ask: ask(account.Search, func(s *fixture) *account.SearchRequest {
+			return &account.SearchRequest{Text: s.name}
 		}),
-		sdk: "SearchAccounts",
+		sdk: "SearchAccounts", shows: "{name}",
 	}, {
 		what: "ban a player", may: backend,
 		ask: ask(account.Ban, func(s *fixture) *account.BanRequest {
