@@ -75,3 +75,10 @@ func TestHooksOfOneRequestInBothLanguages(t *testing.T) {
 		t.Errorf("got %s, %v", got, err)
 	}
 }
+
+func TestMatchesCreatedWhileLanguagesLoad(t *testing.T) {
+	bothLanguages(t, `nk.match_create("arena")
+		local _, why = pcall(nk.match_create, "duel")
+		assert(why:find("JavaScript modules have not loaded yet"), why)`,
+		`init.registerMatch("duel", match); nk.matchCreate("arena"); nk.matchCreate("duel");`)
+}

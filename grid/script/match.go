@@ -2,6 +2,7 @@ package script
 
 import (
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/thronggrid/throng/grid"
@@ -19,6 +20,18 @@ func (r *Runtime) matchLanguage(name string) *language {
 		}
 	}
 	return nil
+}
+
+// checkMatch implements nk.Host.CheckMatch. Without it, a module would wait for a language that
+// cannot load until that module has finished.
+func (r *Runtime) checkMatch(name string) error {
+	has := func(l *language) bool { return l.HasMatch(name) }
+	if r.started == len(r.languages) || slices.ContainsFunc(r.languages[:r.started], has) {
+		return nil
+	}
+	return fault.New(fault.NotFound,
+		"there is no module %q, and the %s modules have not loaded yet",
+		name, r.languages[r.started].Language)
 }
 
 // HasMatch reports whether any language has the named match handler.

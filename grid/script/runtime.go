@@ -17,6 +17,7 @@ type Runtime struct {
 	callback.Set
 	services  nk.Host
 	languages []*language // in order of precedence
+	started   int         // how many of the languages have begun to load
 	handlers  map[nk.Key]*handler
 }
 
@@ -31,7 +32,7 @@ var _ grid.Functions = (*Runtime)(nil)
 // New returns a Runtime for the modules. Call Start before any other method.
 func (e *Engine) New(m *Modules) *Runtime {
 	r := &Runtime{Engine: e, services: e.shared, handlers: make(map[nk.Key]*handler)}
-	r.services.Files = m.files
+	r.services.Files, r.services.CheckMatch = m.files, r.checkMatch
 	r.Set = callback.Set{Runtime: r, Host: &r.services, Registered: make(map[nk.Key]bool),
 		Schedules: make(map[string]string), JobTime: e.options.JobTime}
 	env := &Environment{&r.services, e.options.Limits, e.options.Site, e}
@@ -68,6 +69,7 @@ func (r *Runtime) Start(n Node) error {
 		n.Starting()
 	}
 	for _, l := range r.languages {
+		r.started++
 		registered, err := l.Load()
 		if err != nil {
 			return err

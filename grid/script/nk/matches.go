@@ -17,6 +17,9 @@ func matchCreate(c Call) {
 			"match: call it in run_once")
 	}
 	r := authoritative.CreateRequest{Module: c.CheckString(1), Params: cmp.Or(c.tableJSON(2), "{}")}
+	if !c.Loaded && c.CheckMatch != nil {
+		c.check("error creating match", c.CheckMatch(r.Module))
+	}
 	c.ReturnString(match.Name(must(c, "error creating match", authoritative.Create, &r).ID))
 }
 

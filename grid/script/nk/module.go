@@ -48,6 +48,9 @@ type Host struct {
 	Config   func() Config     // may be nil
 	Bcrypt   *budget.Budget    // limits concurrent bcrypt hashes
 	Files    map[string][]byte // the files that file_read can return, by path
+	// CheckMatch, if set, returns an error if modules that are still loading cannot create a match
+	// with the named handler.
+	CheckMatch func(name string) error
 	// Senders is a semaphore for notification_send_all calls that continue in the background.
 	Senders chan struct{}
 }
