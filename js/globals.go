@@ -12,34 +12,51 @@ import (
 // visible in one VM only. Nakama prevents it by freezing these objects, unless it is configured not
 // to, so a warning lets both kinds of games run. Only the first VM of a pool is watched.
 type globalsWatch struct {
-	members map[string][]goja.Value // of each global object that has not changed since loading
-	calls   int
+	unchanged []watchedObject
+	calls     int
+}
+
+type watchedObject struct {
+	name    string
+	object  *goja.Object
+	members []goja.Value // when the program had loaded
 }
 
 func watchGlobals(v *vm) *globalsWatch {
-	w := &globalsWatch{members: make(map[string][]goja.Value)}
-	for name, value := range v.Globals {
+	w := new(globalsWatch)
+	add := func(name string, value goja.Value) {
 		if o, ok := value.(*goja.Object); ok && !isFunction(o) {
-			w.members[name] = membersOf(o)
+			w.unchanged = append(w.unchanged, watchedObject{name, o, membersOf(o)})
+		}
+	}
+	for name, value := range v.Globals {
+		add(name, value)
+		f, ok := value.(*goja.Object)
+		if ok && name == "InitModule" && sandbox.Kind(f) == "script" {
+			// A bundle's top-level variables are local, and goja does not keep their names.
+			for _, s := sandbox.Closure(f); s != nil && s.Outer != nil; s = s.Outer {
+				for _, local := range s.Values {
+					add("(unknown)", local)
+				}
+			}
 		}
 	}
 	return w
 }
 
-// afterCall compares the globals after calls 1, 2, 4, 8 and so on.
+// afterCall compares the objects after calls 1, 2, 4, 8 and so on.
 func (w *globalsWatch) afterCall(v *vm) {
 	if w.calls++; w.calls&(w.calls-1) != 0 {
 		return
 	}
-	for name, value := range v.Globals {
-		before, watched := w.members[name]
-		if o, ok := value.(*goja.Object); ok && watched &&
-			!slices.EqualFunc(before, membersOf(o), goja.Value.SameAs) {
-			delete(w.members, name)
+	w.unchanged = slices.DeleteFunc(w.unchanged, func(o watchedObject) bool {
+		changed := !slices.EqualFunc(o.members, membersOf(o.object), goja.Value.SameAs)
+		if changed {
 			v.Module().Log.Warn("a script changed a global object, which other VMs do not "+
-				"see: keep shared data in storage or in the local cache", "name", name)
+				"see: keep shared data in storage or in the local cache", "name", o.name)
 		}
-	}
+		return changed
+	})
 }
 
 func membersOf(o *goja.Object) (all []goja.Value) {

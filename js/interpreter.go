@@ -106,7 +106,6 @@ func (r *interpreter) open(recorded recording, forMatch bool) (*vm, error) {
 		if recorded.replays {
 			(&startup{vm: v, recording: recorded}).replay()
 		}
-		saves := forMatch
 		for k, global := range recorded.handlers {
 			if !recorded.replays {
 				v.functions[k] = v.Get(global)
@@ -114,11 +113,8 @@ func (r *interpreter) open(recorded recording, forMatch bool) (*vm, error) {
 			if !isFunction(v.functions[k]) {
 				v.throw("InitModule did not register %s %s again: %s", k.Mode, k.Name, mustRepeat)
 			}
-			saves = saves || k.Mode == nk.TurnInit
 		}
-		if saves {
-			v.FindCode(v.rootValues())
-		}
+		v.FindCode(v.rootValues())
 		v.Keep(v.rootValues())
 		v.SetBaseline()
 	})

@@ -38,6 +38,16 @@ func start(t testing.TB, code string) *game {
 	return g
 }
 
+// load starts a built module on the given node.
+func load(code string, n script.Node) (*script.Runtime, error) {
+	modules, err := script.Languages{js.Read}.Read(script.Directory{FS: fstest.MapFS{"index.js": {Data: []byte(code)}}})
+	if err != nil {
+		return nil, err
+	}
+	r := script.NewEngine(script.Options{Log: slog.New(slog.DiscardHandler)}).New(modules)
+	return r, r.Start(n)
+}
+
 // inInit returns a module whose InitModule has the given body.
 func inInit(body string) string { return "function InitModule(ctx, logger, nk, init) {" + body + "}" }
 
@@ -141,11 +151,13 @@ func TestLogger(t *testing.T) {
 }
 
 func TestChangedGlobalIsReported(t *testing.T) {
-	g := start(t, "var seen = {}, fixed = [NaN];"+rpc(`seen[payload] = 1; return Object.keys(seen).join()`))
-	g.Call("f", "a")
-	equal(t, g.Call("f", "b"), "a,b")
-	g.wantLogged(1, "changed a global object")
-	g.wantLogged(1, "name=seen")
+	for prefix, name := range map[string]string{"": "seen", "export ": "(unknown)"} {
+		g := start(t, "var seen = {}, fixed = [NaN];"+prefix+rpc(`seen[payload] = 1; return Object.keys(seen).join()`))
+		g.Call("f", "a")
+		equal(t, g.Call("f", "b"), "a,b")
+		g.wantLogged(1, "changed a global object")
+		g.wantLogged(1, "name="+name)
+	}
 }
 
 func TestLoadErrors(t *testing.T) {
@@ -159,11 +171,7 @@ func TestLoadErrors(t *testing.T) {
 
 		"const r = Math.random();" + inInit(`init.registerRpc("" + r, () => {})`): "behave the same in every VM",
 	} {
-		dir := fstest.MapFS{"index.js": {Data: []byte(code)}}
-		modules, err := script.Languages{js.Read}.Read(script.Directory{FS: dir})
-		if err == nil {
-			err = script.NewEngine(script.Options{Log: slog.New(slog.DiscardHandler)}).New(modules).Start(script.Node{})
-		}
+		_, err := load(code, script.Node{})
 		wantError(t, err, want)
 	}
 }

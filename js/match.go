@@ -105,8 +105,8 @@ func (h *matchHandler) keepState(returned goja.Value) nk.Table {
 	if result.Kind != nk.KindNil && result.Table == nil || state == nil || goja.IsUndefined(state) {
 		h.throw("it must return an object with a state property, or null to end the match")
 	}
-	h.state = state
-	h.Keep(h.rootValues(), h.ctx, state)
+	h.state = h.Normalize(state)
+	h.Keep(h.rootValues(), h.ctx, h.state)
 	return result.Table
 }
 

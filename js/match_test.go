@@ -85,6 +85,22 @@ func TestMatchResults(t *testing.T) {
 	}
 }
 
+func TestStateChangesAsOnNakama(t *testing.T) {
+	r := start(t, `const EMPTY = Object.freeze([[0]]); class Data { a } class Hero { a; hit() {} }`+
+		inInit(registerMatch(`
+		matchLoop: () =>
+			({state: {board: new Array(2), deep: [{a: undefined}], grid: EMPTY, d: new Data, h: new Hero}}),
+		matchSignal(c, l, n, d, t, state) {
+			state.grid.push(++state.grid[0][0])
+			return {state, data: JSON.stringify([state.board.every(v => v !== null), state])}
+		}`))).begin()
+	for range 2 {
+		equal(t, r.Loop(0, nil), nil)
+		got, _ := r.Signal(0, "")
+		equal(t, got, `[false,{"board":[null,null],"deep":[{"a":null}],"grid":[[1],1],"d":{"a":null},"h":{}}]`)
+	}
+}
+
 func TestMatchMovesToNewCode(t *testing.T) {
 	code := `class Hero { #hp = 3; hit() { return this.#hp -= 1 } } export ` + inInit(registerMatch(`
 		checkpointSeconds: 2,
@@ -142,9 +158,14 @@ func TestInitModuleCreatesMatches(t *testing.T) {
 }
 
 func BenchmarkTick(b *testing.B) {
-	r := start(b, inInit(registerMatch(""))).begin()
-	for b.Loop() {
-		_ = r.Loop(0, nil)
+	for _, objects := range []string{"0", "100"} {
+		b.Run(objects, func(b *testing.B) {
+			r := start(b, inInit(registerMatch(`matchInit: () => ({tickRate: 5,
+				state: Array.from({length: `+objects+`}, () => ({x: 1, y: 2, name: "a"}))})`))).begin()
+			for b.Loop() {
+				_ = r.Loop(0, nil)
+			}
+		})
 	}
 }
 

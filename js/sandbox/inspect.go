@@ -36,6 +36,8 @@ type Scope struct {
 type private struct{ methods, fields []goja.Value }
 
 var (
+	plainType      = reflect.TypeOf(self(goja.New().NewObject()))
+	arrayType      = reflect.TypeOf(self(goja.New().NewArray()))
 	objectNames    = heap.FieldOf[[]unistring.String](self(goja.New().NewObject()), "propNames")
 	objectPrivates = heap.Field[map[pointer]*private](
 		structField(self(goja.New().NewObject()), "privateElements").Offset)
@@ -59,6 +61,12 @@ func address(o *goja.Object) pointer { return reflect.ValueOf(self(o)).UnsafePoi
 // Kind returns goja's name for the implementation of an object, such as "base" for a plain object,
 // "array" or "map". It returns "script" for all functions and classes written in JavaScript.
 func Kind(o *goja.Object) string {
+	switch reflect.TypeOf(self(o)) { // a shortcut for the most frequent kinds
+	case plainType:
+		return "base"
+	case arrayType:
+		return "array"
+	}
 	switch kind := strings.TrimSuffix(strings.TrimPrefix(kindOf(o), "*goja."), "Object"); kind {
 	case "func", "arrowFunc", "methodFunc", "classFunc", "asyncFunc", "asyncArrowFunc",
 		"asyncMethodFunc", "generatorFunc", "generatorMethodFunc":

@@ -19,12 +19,22 @@ import (
 // Codec saves and restores the values of one VM.
 type Codec struct {
 	vm        *sandbox.VM
-	provided  map[string]*goja.Object
+	provided  []namedObject
 	functions []*goja.Object // the program's functions, in the order in which FindCode found them
+
+	// These fields serve Normalize.
+	loaded  map[*goja.Object]bool         // the objects that FindCode found
+	visited map[*goja.Object]*goja.Object // each object's replacement, usually itself
+	queue   []*goja.Object
 
 	// These maps are built on first use, because most states contain no code.
 	names  map[*goja.Object]reference
 	byName map[string]*goja.Object
+}
+
+type namedObject struct {
+	name   string
+	object *goja.Object
 }
 
 // A reference names an object that exists in every VM, or a member of that object.
@@ -34,16 +44,31 @@ type reference struct {
 }
 
 // New returns a Codec for a VM.
-func New(vm *sandbox.VM) *Codec { return &Codec{vm: vm, provided: make(map[string]*goja.Object)} }
+func New(vm *sandbox.VM) *Codec {
+	return &Codec{vm: vm, visited: make(map[*goja.Object]*goja.Object)}
+}
 
 // Provide names an object of the server. The object and its methods are then saved by name.
-func (c *Codec) Provide(name string, o *goja.Object) { c.provided[name] = o }
+func (c *Codec) Provide(name string, o *goja.Object) {
+	c.provided = append(c.provided, namedObject{name, o})
+}
+
+// providedAs returns the name that Provide gave to an object, or "".
+func (c *Codec) providedAs(o *goja.Object) string {
+	for _, p := range c.provided {
+		if p.object == o {
+			return p.name
+		}
+	}
+	return ""
+}
 
 // FindCode records the functions that can be reached from root and from the global variables. It
 // looks inside closures, because a bundle's top-level functions are local variables.
 func (c *Codec) FindCode(root goja.Value) {
 	var queue []*goja.Object
 	seen, scopes := make(map[*goja.Object]bool), make(map[*sandbox.Scope]bool)
+	c.loaded = seen
 	add := func(values ...goja.Value) {
 		for _, v := range values {
 			if o, _ := v.(*goja.Object); o != nil && !seen[o] {
@@ -124,10 +149,8 @@ func nameOf(function goja.Value) string {
 
 // referenceTo returns the name of an object that is not copied.
 func (c *Codec) referenceTo(o *goja.Object, isPrototype bool) (r reference, found bool) {
-	for name, provided := range c.provided {
-		if o == provided {
-			return reference{tagProvided, name, ""}, true
-		}
+	if name := c.providedAs(o); name != "" {
+		return reference{tagProvided, name, ""}, true
 	}
 	var candidates []reference
 	if _, isFunction := goja.AssertFunction(o); !isFunction && !isPrototype {
@@ -138,8 +161,8 @@ func (c *Codec) referenceTo(o *goja.Object, isPrototype bool) (r reference, foun
 		}
 	} else if sandbox.Kind(o) != "script" {
 		candidates = []reference{{tagBuiltin, nameOf(o), ""}, {tagBuiltin, "Math", nameOf(o)}}
-		for name := range c.provided {
-			candidates = append(candidates, reference{tagProvided, name, nameOf(o)})
+		for _, p := range c.provided {
+			candidates = append(candidates, reference{tagProvided, p.name, nameOf(o)})
 		}
 	}
 	for _, r := range candidates {
@@ -156,7 +179,11 @@ func (c *Codec) referenceTo(o *goja.Object, isPrototype bool) (r reference, foun
 func (c *Codec) resolve(r reference) (o *goja.Object) {
 	switch r.tag {
 	case tagProvided:
-		o = c.provided[r.name]
+		for _, p := range c.provided {
+			if p.name == r.name {
+				o = p.object
+			}
+		}
 	case tagBuiltin:
 		o, _ = c.vm.GlobalObject().Get(r.name).(*goja.Object)
 	case tagCode:

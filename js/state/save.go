@@ -269,7 +269,7 @@ func (s *saver) hiddenMembers(o *goja.Object) {
 		}
 	}
 	s.endList()
-	if s.at = s.objects[s.at.parent].at; left > 0 || sandbox.IsWeakKey(o) {
+	if s.at = s.objects[s.at.parent].at; left > 0 || sandbox.IsWeakKey(o) && !s.isData(o) {
 		s.fail("an object with data in a WeakMap cannot be saved; " +
 			"compilers put #fields there for targets before ES2022")
 	}
