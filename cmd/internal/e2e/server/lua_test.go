@@ -56,7 +56,8 @@ func TestLuaPaths(t *testing.T) {
 		args, want string
 		ok         bool
 	}{
-		{"check .", "index.js: not loaded: JavaScript modules are not supported\nwarning: buy.lua:1: nakama.pur", true},
+		{"check .", "index.js: not loaded, because it does not declare InitModule (1 such .js and .ts files)\n" +
+			"warning: buy.lua:1: nakama.purchases_list", true},
 		{"check buy.lua --strict", "1 warning, and --strict", false},
 		{"check shop/buy.lua", "2 modules loaded with 0 warnings: lib.prices, shop.buy", true},
 		{"check notes.txt", "cannot run notes.txt", false},
