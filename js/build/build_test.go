@@ -149,6 +149,8 @@ func TestImports(t *testing.T) {
 			"src/a.ts": "export const a = 1", "src/b.json": "\ufeff{\"n\": 2}",
 			"src/c.ts":                "export const enum C {X = 3}",
 			"node_modules/d/index.js": "module.exports = 4", "src/e.d.ts": "export declare const enum E {X = 5}"}},
+		"environment": {want: "production,", warns: "reads process.env",
+			files: tree{"main.ts": "export" + returning("[process.env.NODE_ENV, process.env.PATH]")}},
 		"old output": {want: "2,3", files: tree{"a.js": "export default 1", "a.ts": "export default 2",
 			"b.js":    "export default 3",
 			"main.ts": "import a from './a.js'; import b from './b.js'" + returning("[a, b]")}},

@@ -57,6 +57,7 @@ func (b *builder) bundle(root, library string) error {
 	o.Bundle, o.Format, o.IgnoreAnnotations = true, api.FormatIIFE, library != ""
 	o.ResolveExtensions = []string{".ts", ".tsx", ".js", ".mjs", ".cjs", ".json", ".d.ts"}
 	o.Define["process.env.NODE_ENV"], o.Define["global"] = `"production"`, "globalThis"
+	o.Define["process.env"] = "{}"
 	o.Plugins = []api.Plugin{{Name: "throng", Setup: func(p api.PluginBuild) {
 		provide(p, "nkruntime", typesPackage, enumsModule())
 		if library != "" {
@@ -81,7 +82,12 @@ func (b *builder) bundle(root, library string) error {
 	}
 	// esbuild has read the configuration by itself. This call only adds its files to the inputs.
 	_, _ = b.findConfig()
-	return b.finish(r, nil, nil)
+	err := b.finish(r, nil, nil)
+	if strings.Contains(b.Code, "define_process_env_default.") { // esbuild's name for the object
+		b.warn("%s or an import reads process.env, which is empty: use ctx.env for the "+
+			"variables of script_env", b.Name)
+	}
+	return err
 }
 
 // preferSource resolves a TypeScript file's import of x.js to x.ts if that exists, as tsc does.
