@@ -113,8 +113,12 @@ func registerCron(c Call) {
 func registerIndex(c Call) {
 	d := index.Definition{Name: c.CheckString(1), Collection: c.CheckString(2),
 		Key: c.OptString(3, ""), Fields: c.stringList(4, "field")}
-	c.stringList(5, "field") // the sortable fields are ignored, as all fields are sortable
-	d.Entries, d.Only = c.CheckInt(6), c.OptBool(7, false)
+	n := 5
+	if c.Arg(n).Kind != KindNumber { // modules written for Nakama 3.20 omit the sortable fields
+		c.stringList(n, "field") // they are ignored, as all fields are sortable
+		n++
+	}
+	d.Entries, d.Only = c.CheckInt(n), c.OptBool(n+1, false)
 	if err := index.Check(append(c.Indexes, d)...); err != nil {
 		c.RaiseError("failed to create storage index: %s", err)
 	}
