@@ -30,10 +30,14 @@ type interpreter struct {
 
 func newInterpreter(e *script.Environment, p *sandbox.Program) *interpreter {
 	return &interpreter{Environment: e, program: p, changed: make(chan struct{}),
-		sandbox: script.Shared(e, func() *sandbox.Host { return sandbox.NewHost(e.Host.Now) })}
+		recorded: recording{complete: p == nil},
+		sandbox:  script.Shared(e, func() *sandbox.Host { return sandbox.NewHost(e.Host.Now) })}
 }
 
 func (r *interpreter) Load() (all script.Registered, err error) {
+	if r.program == nil { // the directory has JavaScript tests, but no JavaScript modules
+		return all, nil
+	}
 	v := r.newVM()
 	s := &startup{vm: v, live: true, globals: make(map[goja.Value]string)}
 	s.seed, s.handlers = rand.Uint64(), make(map[nk.Key]string)

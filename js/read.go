@@ -10,6 +10,7 @@ import (
 	"github.com/thronggrid/throng/grid/script"
 	"github.com/thronggrid/throng/grid/script/source"
 	"github.com/thronggrid/throng/js/build"
+	"github.com/thronggrid/throng/js/lint"
 	"github.com/thronggrid/throng/js/sandbox"
 )
 
@@ -49,6 +50,9 @@ func Read(d script.Directory, files source.Listing) (*script.Program, error) {
 		for _, m := range pathLiteral.FindAllStringSubmatch(built.Code, -1) {
 			p.Literals = append(p.Literals, m[1])
 		}
+	}
+	p.Warnings = func(map[string][]byte) []string {
+		return lint.MissingFunctions(name, built.Code, built.Map)
 	}
 	compiled, err = sandbox.Compile(name, built.Code, built.Map)
 	return p, err

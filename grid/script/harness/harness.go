@@ -14,6 +14,7 @@ package harness
 import (
 	"context"
 	_ "embed"
+	"errors"
 	"regexp"
 	"time"
 
@@ -49,6 +50,10 @@ type Options struct {
 // A Binding runs the top-level code of a compiled test file in a new VM, which has the functions of
 // w.Functions.
 type Binding func(ctx context.Context, w *World, l limit.Limits) (RunCase, error)
+
+// ErrHelper is returned by a Binding for a file that only defines code for other tests. Such a file
+// does not count as a case that passed.
+var ErrHelper = errors.New("the file has no tests")
 
 // RunCase calls a function that a test file passed to test.case.
 type RunCase func(nk.Value) error
@@ -117,6 +122,9 @@ func runFile(ctx context.Context, o Options, file string, bind Binding, each fun
 		w.close()
 		if ctx.Err() != nil {
 			return context.Cause(ctx)
+		}
+		if errors.Is(failure, ErrHelper) {
+			break
 		}
 		if failure != nil {
 			r.Error, r.Trace = w.explain(failure)

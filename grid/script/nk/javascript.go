@@ -61,10 +61,22 @@ func JavaScriptStub(name string) (_ Function, ok bool) {
 	if len(name) > longest {
 		return Function{}, false
 	}
-	why := missingFeature(strings.ToLower(capital.ReplaceAllString(name, "_$0")))
-	fail := func(c Call) { c.RaiseError("nk.%s does not exist: %s", name, why) }
-	return Function{Run: fail}, why != ""
+	fail := func(c Call) { c.RaiseError("%s", JavaScriptWhyMissing(name)) }
+	return Function{Run: fail}, missingFeature(luaName(name)) != ""
 }
+
+// JavaScriptWhyMissing explains why the "nk" object has no working function with the given name. It
+// returns "" if there is one.
+func JavaScriptWhyMissing(name string) string {
+	why := missingFeature(luaName(name))
+	if _, exists := JavaScriptFunctions[name]; exists && why == "" {
+		return ""
+	}
+	return "nk." + name + " does not exist: " +
+		cmp.Or(why, "docs/reference/javascript.md lists the functions")
+}
+
+func luaName(name string) string { return strings.ToLower(capital.ReplaceAllString(name, "_$0")) }
 
 // JavaScriptMessage rewrites the message of an argument error with JavaScript's names for fields
 // and types.

@@ -16,6 +16,7 @@ import (
 	"github.com/thronggrid/throng/cmd/internal/node"
 	"github.com/thronggrid/throng/grid/script"
 	"github.com/thronggrid/throng/grid/script/harness"
+	jstests "github.com/thronggrid/throng/js/tests"
 	luatests "github.com/thronggrid/throng/lua/tests"
 )
 
@@ -98,7 +99,10 @@ func (t *target) test(cmd *cobra.Command, filter *regexp.Regexp, each func(harne
 	o := t.options(cmd, modules, slog.NewTextHandler(cmd.ErrOrStderr(), nil))
 	o.File, o.Only = t.dir.File, filter
 	o.Compile = func(file string) (harness.Binding, error) {
-		return luatests.Compile(whole.FS, file)
+		if isLua(file) {
+			return luatests.Compile(whole.FS, file)
+		}
+		return jstests.Compile(whole.FS, file)
 	}
 	script.LogWarnings(o.Scripts.Log, slices.Concat(modules.Skipped(), modules.Warnings()))
 	return harness.Run(cmd.Context(), o, each)

@@ -18,7 +18,7 @@ test.case("the first to reach the goal wins", () => {
   const last = test.messages(match, bo).pop();
   test.equal(last, { opCode: Op.Finish, data: JSON.stringify({ winner: ada }) });
   const { records } = test.nk.leaderboardRecordsList(LEADERBOARD, [], 10);
-  test.equal(records?.map((record) => [record.username, record.score]), [["ada", 1]]);
+  test.equal(records.map((record) => [record.username, record.score]), [["ada", 1]]);
 });
 
 test.case("a player gets one step per tick", () => {

@@ -1,0 +1,123 @@
+package script
+
+import (
+	"encoding/json"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/spf13/cobra"
+
+	"github.com/thronggrid/throng/bench/process/program"
+)
+
+// run runs a command line, and returns its standard output and everything that it printed.
+func run(t *testing.T, line string) (stdout, all string, ok bool) {
+	var out, errs strings.Builder
+	root := &cobra.Command{SilenceUsage: true}
+	root.AddCommand(NewInit(), New(), NewLua())
+	root.SetArgs(strings.Fields(line))
+	root.SetOut(&out)
+	root.SetErr(&errs)
+	err := root.ExecuteContext(t.Context())
+	return out.String(), out.String() + errs.String(), err == nil
+}
+
+func expect(t *testing.T, line string, succeeds bool, want string) {
+	t.Helper()
+	if _, all, ok := run(t, line); ok != succeeds || !strings.Contains(all, want) {
+		t.Errorf("%s: succeeded: %v, and printed\n%s\nwant %q", line, ok, all, want)
+	}
+}
+
+// enter changes to a new directory with the given files.
+func enter(t *testing.T, files map[string]string) {
+	t.Chdir(t.TempDir())
+	for name, text := range files {
+		program.Must(t, writeFile(name, text, os.O_EXCL))
+	}
+}
+
+func TestInit(t *testing.T) {
+	for flags, file := range map[string]string{"": "race.test.ts", "--lang lua": "race_test.lua"} {
+		enter(t, nil)
+		expect(t, "script test", false, "throng init")
+		expect(t, "init a/game "+flags, true, "cd "+filepath.Join("a", "game"))
+		expect(t, "script check a/game --strict", true, "0 warnings")
+		t.Chdir("a/game")
+		expect(t, "script check --strict", true, "0 warnings")
+		expect(t, "script test", true, "6 passed")
+		expect(t, "script test --run others modules/"+file, true, "1 passed")
+		expect(t, "script check modules/"+file, false, "is a test")
+		expect(t, "lua test", false, "want one directory")
+	}
+	expect(t, "init --lang go", false, "want typescript or lua")
+}
+
+func TestInitKeepsFiles(t *testing.T) {
+	enter(t, map[string]string{"a/tsconfig.json": "mine", "b/.gitignore": "mine", "c/types": "mine"})
+	expect(t, "init a", false, "tsconfig.json already exists")
+	expect(t, "init b", true, "Add /data/ to your .gitignore")
+	expect(t, "init c", false, "types")
+	for _, file := range []string{"a/tsconfig.json", "b/.gitignore", "c/types"} {
+		if text, err := os.ReadFile(file); string(text) != "mine" {
+			t.Errorf("%s: %q, %v", file, text, err)
+		}
+	}
+	if exists("a", "throng.yaml") || exists("c", "throng.yaml") {
+		t.Error("a failed init left files behind")
+	}
+}
+
+func TestTypes(t *testing.T) {
+	enter(t, map[string]string{"types/throng-test.d.ts": strings.Repeat("old", 1<<16)})
+	expect(t, "script types", true, "nkruntime.d.ts")
+	for file, want := range declarations("types") {
+		if got, err := os.ReadFile(file); string(got) != want {
+			t.Errorf("%s was not refreshed: %v", file, err)
+		}
+	}
+}
+
+func TestCheckJavaScript(t *testing.T) {
+	for _, x := range []struct {
+		body, want string
+		ok         bool
+	}{
+		{`let n: number = "text"`, "Types were not checked", true},
+		{`let = = 1`, "main.ts:2:", false},
+		{`throw new Error("no")`, "main.ts:2: ", false},
+		{`i.registerRpc("a", () => nk.storageReed([]))`, "warning: main.ts:2: nk.storageReed", true},
+	} {
+		enter(t, map[string]string{"main.ts": "function InitModule(ctx, logger, nk, i) {\n" + x.body + "\n}"})
+		expect(t, "script check .", x.ok, x.want)
+		expect(t, "script check main.ts", x.ok, x.want)
+		var r checkReport
+		out, _, _ := run(t, "script check . -o json")
+		if err := json.Unmarshal([]byte(out), &r); err != nil || r.OK != x.ok || (r.Error == "") != x.ok {
+			t.Errorf("%s: %s, %v", x.body, out, err)
+		}
+	}
+}
+
+func TestMixedProject(t *testing.T) {
+	enter(t, map[string]string{
+		"throng.yaml": "script_dir: m\nscript_entrypoint: out/game.js\nscript_env: [A=file, B=file]",
+		"m/a.lua":     `require("nakama").register_rpc(function(c) return c.env.A .. c.env.B end, "lua")`,
+		"m/out/game.js": `function InitModule(c, l, nk, i) {
+			i.registerRpc("js", (c) => c.env.A)
+			i.registerBeforeUpdateAccount((c, l, nk, r) => ({displayName: r.displayName + c.username}))}`,
+		"m/tests/a.test.ts": `import t from "throng/test"; t.equal(t.rpc("lua"), "fileflag")`,
+		"m/a_test.lua": `local t = require("throng.test") t.equal(t.rpc("js"), "file")
+			t.equal(t.before("UpdateAccount", {displayName = "x"}, t.player("ada")), {displayName = "xada"})`,
+		"untested/a.lua":     "",
+		"untested/helper.ts": `import t from "throng/test"; export const ada = () => t.player("ada")`,
+	})
+	expect(t, "script check --strict", true, "a, out/game.js")
+	expect(t, "script test --script-env B=flag", true, "2 passed")
+	expect(t, "script test m/tests/a.test.ts --lua-env B=flag -o json", true, `[{"file":"tests/a.test.ts","name":""}]`)
+	expect(t, "script test --run nothing --script-env B=flag", false, "no matching tests")
+	expect(t, "script test untested", false, "no matching tests")
+	expect(t, "lua test m/a_test.lua", false, "FAIL") // throng.yaml is not read
+}

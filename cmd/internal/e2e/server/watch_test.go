@@ -1,0 +1,50 @@
+package server_test
+
+import (
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"testing"
+
+	"github.com/thronggrid/throng/bench/process/program"
+)
+
+// TestWatch edits the game from throng init while a node serves it. The data directory and the log are inside the
+// watched directory.
+func TestWatch(t *testing.T) {
+	for language, throws := range map[string]string{"lua": `error("oops")`, "ts": `throw new Error("oops")`} {
+		t.Run(language, func(t *testing.T) {
+			project := t.TempDir()
+			program.Run(t, "init", "--lang", language, project)
+			log, err := os.Create(filepath.Join(project, "modules", "server.log"))
+			program.Must(t, err)
+			defer log.Close()
+			cmd := exec.Command("throng", program.ServeArgs("modules/data", "--watch")...)
+			cmd.Dir, cmd.Stderr = project, log
+			addr, _ := program.StartCommand(t, cmd)
+			token := login(t, addr, "custom-ann")
+			greets := func(text string) bool {
+				_, body := program.Fetch(t, addr, "/v2/rpc/greet", token)
+				return strings.Contains(body, text)
+			}
+			file := filepath.Join(project, "modules", "players."+language)
+			good, err := os.ReadFile(file)
+			program.Must(t, err)
+
+			for line, mistake := range map[string]string{":1": "x = = 1\n", ":2": "\n" + throws + "\n"} {
+				program.Must(t, os.WriteFile(file, append([]byte(mistake), good...), 0o600))
+				program.Eventually(t, "the mistake is printed", func() bool {
+					text, _ := os.ReadFile(log.Name())
+					return regexp.MustCompile("(?m)^nothing was reloaded: .*players." + language + line).Match(text)
+				})
+				if !greets("Hello") {
+					t.Error("the previous version no longer runs")
+				}
+			}
+			program.Must(t, os.WriteFile(file, []byte(strings.Replace(string(good), "Hello", "Ahoy", 1)), 0o600))
+			program.Eventually(t, "the change is served", func() bool { return greets("Ahoy") })
+		})
+	}
+}

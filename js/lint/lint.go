@@ -1,0 +1,120 @@
+// Package lint finds calls to nk functions that do not exist, without running the program.
+//
+// It recognizes the nk object by its name, so it misses calls through other variables and computed
+// names. Any goroutine may call it.
+package lint
+
+import (
+	"fmt"
+	"reflect"
+	"regexp"
+	"slices"
+
+	"github.com/dop251/goja/ast"
+	"github.com/dop251/goja/parser"
+	"github.com/go-sourcemap/sourcemap"
+
+	"github.com/thronggrid/throng/grid/script/nk"
+)
+
+// These patterns allow for the suffixes with which bundlers make names unique.
+var (
+	nkName     = regexp.MustCompile(`^_?(nk|nakama)\$?\d*$`)
+	loggerName = regexp.MustCompile(`^_?log(ger)?\$?\d*$`)
+)
+
+// MissingFunctions returns a warning for each call to a missing function. It skips a function that
+// the program also tests for or assigns, as in "if (nk.f)".
+//
+// The arguments are the same as for sandbox.Compile, which must have accepted them.
+func MissingFunctions(name, code string, sourceMap []byte) (warnings []string) {
+	p, err := parser.ParseFile(nil, name, code, 0, parser.WithDisableSourceMaps)
+	if err != nil {
+		return []string{err.Error()}
+	}
+	if positions, err := sourcemap.Parse("", sourceMap); err == nil {
+		p.File.SetSourceMap(positions)
+	}
+	s := search{uses: map[string]int{"hasOwnProperty": 1}} // every object has that method
+	s.walk(reflect.ValueOf(p.Body), "")
+	for _, name := range s.calls {
+		why := nk.JavaScriptWhyMissing(name.Name.String())
+		if why != "" && s.uses[name.Name.String()] == 0 {
+			at := p.File.Position(int(name.Idx) - p.File.Base())
+			warnings = append(warnings, fmt.Sprintf("%s:%d: %s", at.Filename, at.Line, why))
+		}
+	}
+	return slices.Compact(warnings)
+}
+
+type search struct {
+	calls []ast.Identifier // the called members of nk
+	uses  map[string]int   // how often each member is used other than by calling it
+}
+
+// walk searches a part of the syntax tree. The alias is the name of an enclosing handler's nk
+// parameter. goja has no visitor, so walk finds a node's children by reflection.
+func (s *search) walk(v reflect.Value, alias string) {
+	switch v.Kind() {
+	case reflect.Interface:
+		s.walk(v.Elem(), alias)
+	case reflect.Pointer:
+		if !v.IsNil() {
+			s.walk(v.Elem(), s.visit(v.Interface(), alias))
+		}
+	case reflect.Slice:
+		for i := range v.Len() {
+			s.walk(v.Index(i), alias)
+		}
+	case reflect.Struct:
+		for field, child := range v.Fields() {
+			if field.IsExported() && field.Name != "DeclarationList" { // it repeats other nodes
+				s.walk(child, alias)
+			}
+		}
+	}
+}
+
+// visit inspects one node, and returns the alias for its children.
+func (s *search) visit(node any, alias string) string {
+	switch n := node.(type) {
+	case *ast.FunctionLiteral:
+		return aliasIn(n.ParameterList.List, alias)
+	case *ast.ArrowFunctionLiteral:
+		return aliasIn(n.ParameterList.List, alias)
+	case *ast.CallExpression:
+		if member, ok := n.Callee.(*ast.DotExpression); ok && isNK(member.Left, alias) {
+			s.calls = append(s.calls, member.Identifier)
+			s.uses[member.Identifier.Name.String()]-- // the callee is visited next
+		}
+	case *ast.DotExpression:
+		if isNK(n.Left, alias) {
+			s.uses[n.Identifier.Name.String()]++
+		}
+	}
+	return alias
+}
+
+// aliasIn returns the name of the nk object inside a function with the given parameters.
+func aliasIn(params []*ast.Binding, outer string) string {
+	if len(params) >= 4 && loggerName.MatchString(nameOf(params[1].Target)) {
+		return nameOf(params[2].Target)
+	}
+	return outer
+}
+
+func isNK(e ast.Expression, alias string) bool {
+	name := nameOf(e)
+	return name != "" && (name == alias || nkName.MatchString(name))
+}
+
+// nameOf returns the name of a variable or member, or "" for any other expression.
+func nameOf(e ast.Expression) string {
+	switch e := e.(type) {
+	case *ast.Identifier:
+		return e.Name.String()
+	case *ast.DotExpression:
+		return e.Identifier.Name.String()
+	}
+	return ""
+}

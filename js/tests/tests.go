@@ -1,0 +1,88 @@
+// Package tests binds the test harness, grid/script/harness, to JavaScript as the module
+// "throng/test".
+package tests
+
+import (
+	"context"
+	"io/fs"
+	"path"
+	"strings"
+
+	"github.com/dop251/goja"
+
+	"github.com/thronggrid/throng/grid/script"
+	"github.com/thronggrid/throng/grid/script/harness"
+	"github.com/thronggrid/throng/grid/script/limit"
+	"github.com/thronggrid/throng/grid/script/nk"
+	"github.com/thronggrid/throng/js"
+	"github.com/thronggrid/throng/js/build"
+	binding "github.com/thronggrid/throng/js/nk"
+	"github.com/thronggrid/throng/js/sandbox"
+)
+
+// global is the variable through which the bundled test file reaches the test functions.
+const global = "__throngTest"
+
+// Compile bundles and compiles a TypeScript or JavaScript test file.
+func Compile(dir fs.FS, file string) (harness.Binding, error) {
+	built, err := build.Test(dir, file, "module.exports = "+global)
+	if err != nil {
+		return nil, err
+	}
+	program, err := sandbox.Compile(path.Base(file), built.Code, built.Map)
+	return func(ctx context.Context, w *harness.World, l limit.Limits) (harness.RunCase, error) {
+		t := &test{Script: js.NewScript(w.Runtime)}
+		t.provide(w.Functions())
+		err := t.Call(ctx, l, func() (goja.Value, error) { return t.Load(program) })
+		if err == nil && !t.used {
+			err = harness.ErrHelper
+		}
+		return func(v nk.Value) error {
+			fn, _ := goja.AssertFunction(binding.Unwrap(v))
+			return plain(t.Call(ctx, l, func() (goja.Value, error) { return fn(goja.Undefined()) }))
+		}, plain(err)
+	}, err
+}
+
+// A test is one run of a test file.
+type test struct {
+	js.Script
+	used bool // the file has called a test function
+}
+
+// provide defines the test module. It adds the two assertions that Lua has built in.
+func (t *test) provide(functions map[string]func(nk.Call)) {
+	functions["ok"], functions["throws"] = ok, t.throws
+	module := t.NewObject()
+	for name, run := range functions {
+		_ = module.Set(name, func(c goja.FunctionCall) goja.Value { // Set cannot fail in a new VM
+			t.used = true
+			return t.Binding.Call(name, run, c.Arguments...)
+		})
+	}
+	_ = module.Set("nk", t.Binding.Object())
+	_ = t.Set(global, module)
+}
+
+func ok(c nk.Call) {
+	if !c.Arg(1).Truthy {
+		c.RaiseError("%s", c.OptString(2, "the value is not truthy"))
+	}
+}
+
+func (t *test) throws(c nk.Call) {
+	fn := c.CheckKind(1, nk.KindFunction)
+	thrown := t.Try(func() { c.Invoke(fn, nil) })
+	if thrown == nil {
+		c.RaiseError("the function did not throw")
+	}
+	c.Return(thrown.Value())
+}
+
+// plain removes the name of the error class that test functions throw.
+func plain(err error) error {
+	if e, ok := err.(*script.Error); ok {
+		e.Message = strings.TrimPrefix(e.Message, "GoError: ")
+	}
+	return err
+}
