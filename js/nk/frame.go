@@ -10,11 +10,20 @@ import (
 	"github.com/thronggrid/throng/grid/script/nk"
 )
 
+// nestingMax is how many script functions can be running inside each other. A getter or callback in
+// an argument can call another function without adding to JavaScript's own call stack.
+const nestingMax = 16
+
 // Call runs a script function with JavaScript arguments. The name appears in error messages. Like
 // any native goja function, Call throws by panicking: a TypeError for an invalid argument, and a
 // GoError for any other failure.
 func (vm *VM) Call(name string, run func(nk.Call), args ...goja.Value) goja.Value {
 	f := &frame{vm, name, args, goja.Undefined(), nil}
+	if vm.nesting == nestingMax {
+		f.RaiseError("%s: calls of nk functions are nested more than %d deep", name, nestingMax)
+	}
+	vm.nesting++
+	defer func() { vm.nesting-- }()
 	run(nk.Call{Module: vm.Module, Frame: f})
 	return f.result
 }

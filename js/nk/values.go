@@ -197,6 +197,9 @@ func (vm *VM) newObject(fields []nk.Field, isRecord bool) (goja.Value, error) {
 	o := vm.rt.NewObject()
 	for _, f := range fields {
 		if isRecord {
+			if both, ok := f.Value.(nk.ByLanguage); ok {
+				f.Value = both.JavaScript
+			}
 			if f.Value == nil {
 				continue
 			}

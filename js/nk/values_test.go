@@ -63,6 +63,8 @@ func TestConversions(t *testing.T) {
 		{`var p = Proxy.revocable({}, {}); p.revoke(); encode([p.proxy])`, "cannot hold a Proxy"},
 		{`encode({a: 1 / 0})`, "cannot hold the number Infinity"},
 		{`encode([Symbol()])`, "cannot hold a function or a symbol"},
+		{`var o = {}; Object.defineProperty(o, "key", {get: nk.storageRead.bind(nk, [o])}); o.key`, "16 deep"},
+		{`for (var i = 0; i < 20; i++) try { nk.md5Hash() } catch (e) {}; nk.base16Encode("a")`, "61"},
 		{`nk.storageRead(new Proxy([], {}))`, "TypeError: expects a plain object"},
 		{`nk.event("e", new Float32Array(1e6))`, "TypeError: expects a plain object"},
 		{`nk.event("e", new String("text"))`, "TypeError: expects a plain object"},

@@ -37,8 +37,9 @@ type VM struct {
 	// Intercept, if set, receives each call to a function of the "nk" object, and may make it.
 	Intercept func(name string, args []goja.Value, call func() goja.Value) goja.Value
 
-	rt    *goja.Runtime
-	saver Saver
+	rt      *goja.Runtime
+	saver   Saver
+	nesting int // the number of script functions that are running
 }
 
 // New binds the script functions to a runtime.

@@ -17,7 +17,7 @@ const contributing = "CONTRIBUTING.md"
 
 var goFile = regexp.MustCompile("(?ms)^```go file=(\\S+)[^\n]*\n(.*?)^```$")
 
-var luaFile = regexp.MustCompile("(?ms)^```lua file=[^\n]*\n(.*?)^```$")
+var scriptFile = regexp.MustCompile("(?ms)^```(?:lua|js) file=(\\S+)[^\n]*\n(.*?)^```$")
 
 // TestContributing adds the code in CONTRIBUTING.md to the source tree through a build overlay. It
 // then runs testdata/counter_test.go and the tests of grid/core/slot against that tree.
@@ -54,8 +54,12 @@ func TestContributing(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	texts["grid/core/slot/slottest/counter_test.go"] = fmt.Sprintf("%s\nconst counterModule = %q\n",
-		driver, luaFile.FindSubmatch(page)[1])
+	modules := map[string]string{}
+	for _, m := range scriptFile.FindAllStringSubmatch(string(page), -1) {
+		modules[m[1]] = m[2]
+	}
+	texts["grid/core/slot/slottest/counter_test.go"] = fmt.Sprintf("%s\nvar counterModules = %#v\n",
+		driver, modules)
 	// Run the tests of grid/core/slot, which check every registered feature. Skip the outbox tests, which are slow.
 	args := []string{"test", "-vet=off", "-overlay", overlay(t, texts), "-skip=Outbox",
 		"./grid/core/slot", "./grid/core/slot/slottest"}

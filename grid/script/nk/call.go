@@ -1,6 +1,8 @@
 package nk
 
 import (
+	"strings"
+
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/script/backend"
@@ -56,7 +58,21 @@ func (c Call) check(failure string, err error) {
 	if e.Retry > 0 && !e.Unknown {
 		c.Refused = e
 	}
+	if c.JavaScript && e.Code == fault.NotFound && !strings.Contains(e.Message, "not found") {
+		failure += notFoundPhrase(failure)
+	}
 	c.RaiseError("%s%s", failure, e.Message)
+}
+
+// notFoundPhrase returns Nakama's words for a missing object, given the start of the error message.
+// A GoError has no code, so a game can recognize this case only by its message.
+func notFoundPhrase(failure string) string {
+	for _, object := range []string{"leaderboard", "tournament", "match"} {
+		if strings.Contains(failure, object) {
+			return object + " not found: "
+		}
+	}
+	return "not found: "
 }
 
 // checkArgument is like check for an error that argument n caused. JavaScript gets a TypeError.
@@ -72,6 +88,15 @@ func (c Call) expect(ok bool, n int, message string) {
 	if !ok {
 		c.ArgError(n, message)
 	}
+}
+
+// require is like expect, for the checks where Nakama's JavaScript throws a GoError instead of a
+// TypeError.
+func (c Call) require(ok bool, n int, message string) {
+	if !ok && c.JavaScript {
+		c.RaiseError("%s", message)
+	}
+	c.expect(ok, n, message)
 }
 
 func (c Call) warn(message string, attributes ...any) {

@@ -15,7 +15,7 @@ import (
 func (c Call) aesArguments(keyBytes int) (string, cipher.Block) {
 	text, key := c.data(1, "string"), c.CheckString(2)
 	if len(key) != keyBytes {
-		c.ArgError(2, fmt.Sprintf("expects key %d bytes long", keyBytes))
+		c.require(false, 2, fmt.Sprintf("expects key %d bytes long", keyBytes))
 	}
 	block, err := aes.NewCipher([]byte(key))
 	c.check("error creating cipher block", err)

@@ -14,16 +14,17 @@ import (
 type fieldRule struct {
 	rename   string
 	omit     bool
+	luaOnly  bool
 	optional bool                    // scripts see nil instead of the zero value
 	nullable bool                    // like optional, but JavaScript sees null instead of no member
 	format   func(reflect.Value) any // replaces the default conversion
 }
 
-// ResultField returns the snake_case name under which scripts receive a field of a message struct,
-// or "" if they do not receive it. It also reports whether the field is nil instead of zero.
+// ResultField returns the snake_case name of a message struct's field in JavaScript's results,
+// or "" if the field is left out. It also reports whether the field is nil instead of zero.
 func ResultField(message reflect.Type, field string) (name string, optional bool) {
 	rule := fieldRules[message][field]
-	if rule.omit {
+	if rule.omit || rule.luaOnly {
 		return "", false
 	}
 	return cmp.Or(rule.rename, field), rule.optional || rule.nullable
@@ -68,6 +69,9 @@ func structConverter(t reflect.Type) func(reflect.Value) Record {
 				r[i].Value = Null
 			} else if !s.optional || !v.IsZero() {
 				r[i].Value = s.format(v)
+				if s.luaOnly {
+					r[i].Value = ByLanguage{Lua: r[i].Value}
+				}
 			}
 		}
 		return r

@@ -34,7 +34,7 @@ func groupCreate(c Call) {
 func groupUpdate(c Call) {
 	const failure = "error while trying to update group"
 	user := c.optionalID(2, "user ID")
-	r := group.UpdateRequest{Group: c.id(1, "group ID"), Name: c.optionalString(3),
+	r := group.UpdateRequest{Group: c.id(1, "group ID"), Name: pointerIfSet(c.OptString(3, "")),
 		Language: c.optionalString(5), Description: c.optionalString(6),
 		AvatarURL: c.optionalString(7), Most: c.OptInt(10, 0)}
 	r.Creator = c.optionalID(4, "creator ID")

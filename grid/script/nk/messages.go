@@ -32,8 +32,10 @@ var fieldRules = map[reflect.Type]map[string]fieldRule{
 	reflect.TypeFor[nakama.LeaderboardRecord](): {"display_name": {omit: true},
 		"username": {nullable: true}, "expiry_time": {nullable: true}},
 	reflect.TypeFor[nakama.Match](): {"label": {nullable: true},
-		"tick_rate": {optional: true}, "handler_name": {optional: true}},
-	reflect.TypeFor[nakama.Tournament](): {"end_time": {nullable: true},
+		"tick_rate":    {optional: true, luaOnly: true},
+		"handler_name": {optional: true, luaOnly: true}},
+	reflect.TypeFor[nakama.Tournament](): {
+		"authoritative": {luaOnly: true}, "end_time": {nullable: true},
 		"next_reset": {optional: true}, "prev_reset": {optional: true},
 		"sort_order": {format: func(v reflect.Value) any { return sortOrderValue(v.Int()) }},
 		"operator":   {format: func(v reflect.Value) any { return operatorNames[v.Int()-1] }}},

@@ -30,7 +30,7 @@ func (c Call) notification(first int) notification.Notification {
 	n := notification.Notification{Subject: c.CheckString(first), Content: c.metadata(first + 1),
 		Code: c.CheckInt(first + 2)}
 	c.expect(n.Subject != "", first, "expects subject to be a non-empty string")
-	c.expect(n.Code > 0, first+2, "expects code number to be a positive integer")
+	c.require(n.Code > 0, first+2, "expects code number to be a positive integer")
 	return n
 }
 

@@ -12,8 +12,8 @@ import (
 
 func recordWrite(c Call) {
 	r := c.writeRequest(c.boardID())
-	c.expect(r.Score >= 0, 4, "expects score to be >= 0")
-	c.expect(r.Subscore >= 0, 5, "expects subscore to be >= 0")
+	c.require(r.Score >= 0, 4, "expects score to be >= 0")
+	c.require(r.Subscore >= 0, 5, "expects subscore to be >= 0")
 	if name := c.OptString(7, ""); name != "" {
 		if c.JavaScript {
 			name = strings.ToLower(name)
@@ -122,6 +122,8 @@ func recordsList(c Call) {
 	var p leaderboard.PageReply
 	if limit > 0 {
 		p = l.page(c, limit, cursor)
+	} else if c.JavaScript && len(owners) == 0 {
+		p.Total = l.page(c, 1, "").Total
 	}
 	var owned []leaderboard.Record
 	for chunk := range slices.Chunk(owners, leaderboard.OwnersMax) {

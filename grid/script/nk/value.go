@@ -94,7 +94,7 @@ type ByLanguage struct{ Lua, JavaScript any }
 
 // Null is the value of a Record field that is null in JavaScript, instead of being left out. Lua
 // gets nil.
-var Null any = ByLanguage{}
+var Null any = ByLanguage{JavaScript: JSON("null")}
 
 // NewDictionary converts a map to a Dictionary that is sorted by key.
 func NewDictionary[V any](m map[string]V) Dictionary {

@@ -107,7 +107,7 @@ func ledgerList(c Call) {
 	page := must(c, "failed to retrieve user wallet ledger", wallet.Ledger, &r)
 	all := list(page.Entries, func(e *wallet.Entry) Record { return ledgerRecord(r.User, e) })
 	next := alias.OfCursor(page.Next)
-	c.returnFields(Field{"items", all}, Field{"cursor", ByLanguage{next, nilIfZero(next)}})
+	c.returnFields(Field{"items", all}, Field{"cursor", ByLanguage{next, nullIfZero(next)}})
 }
 
 // ledgerUpdate replaces a ledger entry's metadata and returns the entry.

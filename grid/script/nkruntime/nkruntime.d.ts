@@ -510,7 +510,7 @@ declare namespace nkruntime {
   /** Registers handlers. It works only while InitModule runs. */
   interface Initializer {
     /** Makes a function callable by clients and backends. */
-    registerRpc(id: string, fn: RpcFunction): void;
+    registerRpc(id: string, fn: RpcFunction | Handler<[payload: string], Promise<string | null | void>>): void;
     /** Defines a kind of authoritative match for nk.matchCreate. */
     registerMatch<State = MatchState>(name: string, handler: MatchHandler<State>): void;
     /** Throng only: defines a game for nk.turnMatchCreate. */
@@ -1123,10 +1123,6 @@ declare namespace nkruntime {
     /** Null or undefined if there is none. */
     label: string;
     size: number;
-    /** Null or undefined if there is none. */
-    tickRate: number;
-    /** Null or undefined if there is none. */
-    handlerName: string;
   }
 
   interface Party {
@@ -1178,7 +1174,6 @@ declare namespace nkruntime {
     /** Null or undefined if there is none. */
     prevReset: number;
     operator: Operator;
-    authoritative: boolean;
     joinRequired: boolean;
   }
 

@@ -93,7 +93,7 @@
     - {names: [leaderboard_delete]}
     - {names: [leaderboard_list, leaderboards_get_id], differs: "no `create_time`, because leaderboards do not store it"}
     - {names: [leaderboard_ranks_disable], differs: "does nothing, because ranks use no extra memory"}
-    - {names: [leaderboard_record_write], differs: "metadata is limited to 14 KiB"}
+    - {names: [leaderboard_record_write], differs: "metadata is limited to 14 KiB; without a username, the record gets the owner's"}
     - {names: [leaderboard_records_list], differs: "an empty table of owners is treated as nil, so the page is still listed", javascript: ""}
     - {names: [leaderboard_record_delete, leaderboard_records_list_cursor_from_rank, leaderboard_records_haystack]}
 

@@ -11,7 +11,10 @@ import (
 	"github.com/thronggrid/throng/grid/core/call"
 	"github.com/thronggrid/throng/grid/core/slot/slottest"
 	"github.com/thronggrid/throng/grid/counter"
-	"github.com/thronggrid/throng/lua/luatest"
+	"github.com/thronggrid/throng/grid/script"
+	"github.com/thronggrid/throng/grid/script/scripttest"
+	"github.com/thronggrid/throng/js"
+	"github.com/thronggrid/throng/lua"
 	"github.com/thronggrid/throng/netio"
 	"github.com/thronggrid/throng/netio/client"
 	"github.com/thronggrid/throng/netio/credential"
@@ -79,16 +82,22 @@ func TestCounter(t *testing.T) {
 	}
 }
 
-// TestCounterAPI reaches the API call in CONTRIBUTING.md over REST, from Lua and in hooks.
-// TestContributing defines counterModule as the Lua code on that page.
+// TestCounterAPI reaches the API call in CONTRIBUTING.md over REST, from scripts and in hooks.
+// TestContributing defines counterModules as the Lua and JavaScript files on that page.
 func TestCounterAPI(t *testing.T) {
+	for _, file := range []string{"counter.lua", "index.js"} {
+		t.Run(file, func(t *testing.T) { testCounterAPI(t, file) })
+	}
+}
+
+func testCounterAPI(t *testing.T, file string) {
 	check := func(err error) {
 		t.Helper()
 		if err != nil {
 			t.Fatal(err)
 		}
 	}
-	w := luatest.New(t, map[string]string{"counter.lua": counterModule})
+	w := scripttest.New(t, script.Languages{lua.Read, js.Read}, map[string]string{file: counterModules[file]})
 	hooks, err := w.Runtime.Hooks()
 	check(err)
 	check(w.Calls.SetHooks(hooks))
@@ -105,7 +114,7 @@ func TestCounterAPI(t *testing.T) {
 	for _, step := range []struct{ name, method, path, body, want string }{
 		{"REST", "POST", "/v2/counter", `{"by": 3}`, `{"total":"3"}`},
 		{"the before hook caps the amount", "POST", "/v2/counter", `{"by": 50}`, `{"total":"13"}`},
-		{"Lua calls it without hooks", "POST", "/v2/rpc/bonus?unwrap", "", `{"total":113}`},
+		{"a script calls it without hooks", "POST", "/v2/rpc/bonus?unwrap", "", `{"total":113}`},
 		{"the after hook saw both REST replies", "GET", "/v2/account", "", `{\"coins\": 16}`},
 	} {
 		r, got := httptest.NewRequest(step.method, step.path, strings.NewReader(step.body)), httptest.NewRecorder()

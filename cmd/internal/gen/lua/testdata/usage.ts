@@ -12,6 +12,7 @@ const InitModule: nkruntime.InitModule = (ctx, logger, nk, initializer) => {
   initializer.registerRtBefore("MatchmakerAdd", (ctx, logger, nk, e) => { e.matchmakerAdd.minCount++; return e; });
   initializer.registerRtBefore("ChannelJoin", anyMessage);
   initializer.registerRtAfter("ChannelJoin", (ctx, logger, nk, reply, e) => logger.info(e.channelJoin.target));
+  initializer.registerRpc("later", async (ctx, logger, nk, payload) => payload);
   nk.leaderboardCreate("a", true, nkruntime.SortOrder.DESCENDING, "best", null);
   nk.storageWrite(nk.storageRead([{collection: "c", key: "k", userId: ctx.userId}]));
   nk.turnMatchGet("id", ctx.userId)?.view;
