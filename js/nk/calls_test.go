@@ -23,6 +23,7 @@ import (
 	"github.com/thronggrid/throng/grid/script"
 	"github.com/thronggrid/throng/grid/script/gamesql"
 	"github.com/thronggrid/throng/grid/script/nk"
+	"github.com/thronggrid/throng/grid/script/nkruntime"
 	"github.com/thronggrid/throng/grid/script/scripttest"
 	"github.com/thronggrid/throng/grid/script/web"
 	"github.com/thronggrid/throng/js"
@@ -92,6 +93,18 @@ func TestEveryFunctionIsCalled(t *testing.T) {
 	for name := range nk.JavaScriptDispatcher {
 		if !strings.Contains(recorded, "; "+name+" = ") {
 			t.Errorf("no call of dispatcher.%s succeeds in testdata/calls.js", name)
+		}
+	}
+}
+
+func TestInitializerIsDeclared(t *testing.T) {
+	w := scripttest.New(t, script.Languages{js.Read}, map[string]string{"index.js": `
+		function InitModule(ctx, logger, nk, initializer) {
+			initializer.registerRpc("methods", () => Object.keys(initializer).join());
+		}`})
+	for name := range strings.SplitSeq(w.Call("methods", ""), ",") {
+		if d := nkruntime.Declarations; name == "" || !strings.Contains(d, name+"(") && !strings.Contains(d, name+"<") {
+			t.Errorf("the initializer's method %q is not declared in nkruntime.d.ts.tmpl", name)
 		}
 	}
 }

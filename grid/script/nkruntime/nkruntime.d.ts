@@ -1502,4 +1502,18 @@ declare namespace nkruntime {
   type ValidatedSubscription = Data;
   type ValidatePurchaseResponse = Data;
   type ValidateSubscriptionResponse = Data;
+  type PurchaseNotificationAppleFunction = Handler<any[]>;
+  type PurchaseNotificationGoogleFunction = Handler<any[]>;
+  type SubscriptionNotificationAppleFunction = Handler<any[]>;
+  type SubscriptionNotificationGoogleFunction = Handler<any[]>;
+  interface Initializer {
+    /** Never runs, because Throng does not validate purchases. */
+    registerPurchaseNotificationApple(fn: PurchaseNotificationAppleFunction): void;
+    /** Never runs, because Throng does not validate purchases. */
+    registerPurchaseNotificationGoogle(fn: PurchaseNotificationGoogleFunction): void;
+    /** Never runs, because Throng does not validate purchases. */
+    registerSubscriptionNotificationApple(fn: SubscriptionNotificationAppleFunction): void;
+    /** Never runs, because Throng does not validate purchases. */
+    registerSubscriptionNotificationGoogle(fn: SubscriptionNotificationGoogleFunction): void;
+  }
 }
