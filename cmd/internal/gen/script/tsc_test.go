@@ -27,7 +27,7 @@ func TestTypeScript(t *testing.T) {
 		t.Skip("the TypeScript compiler is not installed: run .ci/test-needs")
 	}
 	files := examples(t, "README.md", "CONTRIBUTING.md", "docs", "cmd/internal/cli", "grid/script")
-	files["usage.ts"] = readFile(t, "cmd/internal/gen/lua/testdata/usage.ts")
+	files["usage.ts"] = readFile(t, "cmd/internal/gen/script/testdata/usage.ts")
 	files["results.ts"] = `
 		type Loose<T> = unknown extends T ? T : null | (T extends string ? string : {[K in keyof T]?: Loose<T[K]>});
 		type Result<F extends keyof nkruntime.Nakama> = ReturnType<nkruntime.Nakama[F]>;

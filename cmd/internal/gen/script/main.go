@@ -1,4 +1,4 @@
-// Command lua generates the references of the script functions, docs/reference/lua.md and
+// Command script generates the references of the script functions, docs/reference/lua.md and
 // javascript.md, and the TypeScript declarations in grid/script/nkruntime.
 //
 // functions.yaml orders the functions and describes how they differ from Nakama's. signatures.txt
@@ -19,7 +19,7 @@ import (
 
 //go:generate go run .
 
-func main() { generated.Main("lua", files) }
+func main() { generated.Main("script", files) }
 
 func files() ([]generated.File, error) {
 	source, err := os.ReadFile("functions.yaml")
