@@ -2,13 +2,16 @@ package js
 
 import (
 	"maps"
+	"regexp"
 	"slices"
+	"strings"
 
 	"github.com/dop251/goja"
 
 	"github.com/thronggrid/throng/grid/nakama"
 	"github.com/thronggrid/throng/grid/script"
 	"github.com/thronggrid/throng/grid/script/nk"
+	"github.com/thronggrid/throng/js/sandbox"
 )
 
 // siteContext returns a ctx argument with only the fields that all calls share.
@@ -21,21 +24,59 @@ func (v *vm) siteContext() *goja.Object {
 }
 
 // context returns the ctx argument of a call.
-func (v *vm) context(from script.Origin) *goja.Object {
-	o := v.siteContext()
-	script.WriteContext(contextWriter{v, o, from.Mode == nk.RPC}, from)
+func (v *vm) context(from script.Origin) *goja.Object { return v.contextWith(nil, from) }
+
+// contextWith returns a ctx argument that has at least the given fields, or all if fields is nil.
+func (v *vm) contextWith(fields map[string]bool, from script.Origin) (o *goja.Object) {
+	if fields == nil || fields["node"] || fields["version"] || fields["env"] {
+		o = v.siteContext()
+	} else {
+		o = v.NewObject()
+	}
+	script.WriteContext(contextWriter{v, o, fields, from.Mode == nk.RPC}, from)
 	return o
+}
+
+var (
+	firstParameter = regexp.MustCompile(`^[\w\s$]*\(\s*(\w+)\s*[,)]`)
+	indirectUse    = regexp.MustCompile(`\barguments\b|\beval\b|\\u`)
+	capital        = regexp.MustCompile(`[A-Z]`)
+)
+
+// contextFields returns the snake_case names of the ctx fields that a handler can read, because
+// building the others would be most of a short call's cost. It returns nil unless every mention of
+// the handler's first parameter has the form "ctx.field".
+func contextFields(handler *goja.Object) map[string]bool {
+	if sandbox.Kind(handler) != "script" {
+		return nil
+	}
+	source, _ := sandbox.Closure(handler)
+	head := firstParameter.FindStringSubmatch(source)
+	if head == nil || indirectUse.MatchString(source) {
+		return nil
+	}
+	fields := make(map[string]bool)
+	mention := regexp.MustCompile(`\b` + head[1] + `\b(?:\.(\w+)\s*(\(|\?\.\()?)?`)
+	for _, m := range mention.FindAllStringSubmatch(source[len(head[0]):], -1) {
+		if isCall := m[2] != ""; m[1] == "" || isCall {
+			return nil
+		}
+		fields[strings.ToLower(capital.ReplaceAllString(m[1], "_$0"))] = true
+	}
+	return fields
 }
 
 // contextWriter implements script.ContextWriter.
 type contextWriter struct {
-	vm    *vm
-	o     *goja.Object
-	isRPC bool
+	vm     *vm
+	o      *goja.Object
+	fields map[string]bool
+	isRPC  bool
 }
 
 func (w contextWriter) Wants(name string) bool {
-	return w.isRPC || name != "headers" && name != "query_params"
+	return (w.fields == nil || w.fields[name]) &&
+		(w.isRPC || name != "headers" && name != "query_params")
 }
 
 func (w contextWriter) set(name string, v any)         { w.vm.set(w.o, nakama.CamelCase(name), v) }

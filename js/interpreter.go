@@ -21,6 +21,7 @@ type interpreter struct {
 	program *sandbox.Program
 	sandbox *sandbox.Host
 	pool    *pool.Pool[*vm]
+	fields  map[nk.Key]map[string]bool // see contextFields
 
 	// Matches can open while InitModule runs, so Load publishes its progress.
 	mu       sync.Mutex
@@ -60,11 +61,13 @@ func (r *interpreter) Load() (all script.Registered, err error) {
 		return all, script.Explain(err)
 	}
 	all.Schedules, all.Indexes = v.Module().Schedules, v.Module().Indexes
+	r.fields = make(map[nk.Key]map[string]bool)
 	for k := range s.handlers {
 		if k.Mode == matchInit {
 			all.Matches = append(all.Matches, k.Name)
 		} else if !isMatchCallback(k.Mode) {
 			all.Functions = append(all.Functions, k)
+			r.fields[k] = contextFields(first.functions[k].(*goja.Object))
 		}
 	}
 	first.watch = watchGlobals(first)

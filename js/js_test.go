@@ -130,6 +130,19 @@ func TestContext(t *testing.T) {
 		`"vars":{"a_b":"c"},"clientIp":"127.0.0.1","clientPort":"5"}`)
 }
 
+func TestContextHasTheFieldsThatAreRead(t *testing.T) {
+	for _, handler := range []string{`(c, l) => c.env && c.executionMode`, `c => c.executionMode`,
+		`({executionMode: m}) => m`, `(...all) => all[0].executionMode`, `(c) => ({...c}).executionMode`,
+		`(c) => c["executionMode"]`, `(c) => c?.executionMode`, `(c) => c.valueOf().executionMode`,
+		`function (c) { return arguments[0].executionMode }`, `((x, c) => c.executionMode).bind(0, 0)`} {
+		r, err := load(inInit(`init.registerRpc("f", `+handler+`)`), script.Node{})
+		equal(t, err, nil)
+		if got, err := r.Call(t.Context(), new(grid.Caller), "f", "", ""); got != "rpc" {
+			t.Errorf("%s: got %q, %v", handler, got, err)
+		}
+	}
+}
+
 func TestLogger(t *testing.T) {
 	for body, want := range map[string]string{
 		`logger.warn("%s %03d %v %.1f %q 5%%", "a", 7, true, 2, "b")`: `WARN msg="a 007 true 2.0 \"b\" 5%"`,

@@ -78,7 +78,8 @@ func (v *vm) Run(ctx context.Context, c *script.Call) (results []nk.Value, err e
 	}
 	v.Restart(ctx, c.Limits)
 	err = v.run(ctx, c.Limits, func() {
-		args := append(make([]goja.Value, 0, 5), v.context(c.Origin()), v.logger, v.nk)
+		args := append(make([]goja.Value, 0, 5),
+			v.contextWith(v.interpreter.fields[c.Key], c.Origin()), v.logger, v.nk)
 		if c.Key.Mode == nk.RPC {
 			args = append(args, v.ToValue(c.Payload))
 		}
