@@ -46,9 +46,9 @@ func (vm *VM) evalSource(source goja.Value) goja.Value {
 		})
 		setUnlisted(vm.GlobalObject(), vm.evalHook, hook)
 	}
-	code := vm.evalHook + "();" + source.String()
-	vm.checkSource(code)
-	return vm.ToValue(code)
+	code := vm.text(vm.ToValue(vm.evalHook + "();")).Concat(source.(goja.String))
+	vm.checkSource(code.String())
+	return code
 }
 
 func indirectEval(vm *VM, c goja.FunctionCall, f native) goja.Value {

@@ -2,17 +2,21 @@ package sandbox
 
 import (
 	_ "embed" // for helpers.js
+	"strings"
 
 	"github.com/dop251/goja"
 )
 
-// helpersName is the file name of helpers.js in stack traces.
-const helpersName = "<native>"
-
 //go:embed helpers.js
 var helpersSource string
 
-func compileHelpers() (*Program, error) { return Compile(helpersName, helpersSource, nil) }
+// compileHelpers maps all of helpers.js to line 0, as for built-ins that are written in Go. Errors
+// then point to the calling script.
+func compileHelpers() (*Program, error) {
+	lines := "AADA" + strings.Repeat(";AAAA", strings.Count(helpersSource, "\n"))
+	return Compile("native", helpersSource,
+		[]byte(`{"version":3,"sources":["native"],"mappings":"`+lines+`"}`))
+}
 
 // helper returns a function of helpers.js.
 func (vm *VM) helper(name string) native {

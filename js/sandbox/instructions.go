@@ -105,6 +105,9 @@ func entering(lane limit.Lane) operator {
 			vm.stop(ErrDepth)
 		} else if depth == 1 && vm.lane == vm.host.cpu.Lane {
 			vm.meter.Function = lane
+			for _, last := range vm.operands(1) {
+				vm.memory.Estimate += textLength(last) // the script may keep an RPC's payload
+			}
 		}
 		in.exec(vm.machine)
 	}

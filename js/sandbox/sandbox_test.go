@@ -69,13 +69,17 @@ func eachScript(t *testing.T, file string, test func(t *testing.T, heading, scri
 func TestHostileScriptsAreStopped(t *testing.T) {
 	host := sandbox.NewHost(time.Now)
 	eachScript(t, "hostile.txt", func(t *testing.T, want, script string) {
+		limits := small
+		if want == "stack overflow" {
+			limits.Bytes *= 16 // a full stack takes about 2 MiB
+		}
 		vm, before := host.New(), limit.Allocated()
 		_ = vm.Set("caught", func(v goja.Value) { t.Errorf("the script caught %v", v) })
 		_ = vm.Set("crash", func() { panic("a bug") })
 		_, err := load(t, vm, `const big = "x".repeat(1e5), huge = Array(2 ** 32 - 1);
 			function nest(n, wrap, v = []) { while (n--) v = wrap(v); return v }
 			function* endless(make) { for (let i = 0; ; i++) yield make(i) }`,
-			"try { "+script+" } catch (e) { caught(e) }")(small)
+			"try { "+script+" } catch (e) { caught(e) }")(limits)
 		if _, ok := errors.AsType[*sandbox.Stopped](err); !ok || !strings.Contains(err.Error(), want) || !vm.Spoiled() {
 			t.Errorf("got %v, want a spoiled VM and %q", err, want)
 		}
@@ -194,6 +198,14 @@ func TestSourceMaps(t *testing.T) {
 	}
 }
 
+func TestErrorsInBuiltinsPointToTheScript(t *testing.T) {
+	_, err := load(t, newVM(), "", "const a = []; a[0] = a; a.flat(Infinity)")(small)
+	stopped, ok := errors.AsType[*sandbox.Stopped](err)
+	if !ok || !strings.HasPrefix(stopped.Stack[0].Position().String(), "test.js:2") {
+		t.Errorf("got %#v, want a stop at test.js:2", err)
+	}
+}
+
 func TestCompileIsBounded(t *testing.T) {
 	for _, part := range []string{"(", "[", "{", "!", "a+", "a.", "a=>", "a?a:", "if(a)", "new ", "`${"} {
 		if _, err := sandbox.Compile("deep.js", strings.Repeat(part, 20_000)+"a", nil); err == nil {
@@ -209,7 +221,8 @@ func TestLinkedVersions(t *testing.T) {
 	modules, err := os.ReadFile("../../go.mod")
 	for _, version := range []string{"goja v0.0.0-20261118204651-8dfece3d1e1d", "regexp2/v2 v2.11.0"} {
 		if !strings.Contains(string(modules), version) {
-			t.Errorf("go.mod does not have %s (%v). Compare inside.go, the uses of heap.Lookup and operatorFor "+
+			t.Errorf("go.mod does not have %s (%v). Compare inside.go, inspect.go, operatorFor "+
+				"and the uses of heap.Lookup "+
 				"with the new source, and add any new built-ins to guardFor.", version, err)
 		}
 	}

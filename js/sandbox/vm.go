@@ -35,7 +35,7 @@ var (
 // Stopped is the error of a script that has reached a limit.
 type Stopped struct {
 	Reason error             // wraps an error of this package, of package limit or of a context
-	Stack  []goja.StackFrame // innermost call first
+	Stack  []goja.StackFrame // the script's own calls, innermost first
 }
 
 func (e *Stopped) Error() string { return e.Reason.Error() }
@@ -191,7 +191,7 @@ func (vm *VM) stop(reason error) {
 		vm.thrown = vm.stopped // capturing the stack can run a getter, which must fail too
 		thrown := vm.Try(func() { panic(vm.ToValue(reason.Error())) })
 		stack := slices.DeleteFunc(slices.Clone(thrown.Stack()),
-			func(f goja.StackFrame) bool { return f.SrcName() == helpersName })
+			func(f goja.StackFrame) bool { return f.Position().Line == 0 })
 		vm.thrown, vm.stopped.Stack = thrown, stack[:min(len(stack), traceCalls)]
 	}
 	panic(vm.thrown)
