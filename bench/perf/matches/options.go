@@ -15,6 +15,8 @@ type Options struct {
 
 	// Authoritative measures server-run matches. Rate is then their ticks per second.
 	Authoritative bool
+	// JavaScript runs the authoritative matches in JavaScript instead of Lua.
+	JavaScript bool
 }
 
 const (

@@ -29,6 +29,19 @@ return {
   match_loop = same, match_terminate = same,
 }`
 
+// emptyHandlerJS is emptyHandler in JavaScript.
+const emptyHandlerJS = `
+function matchInit() { return {state: {players: 0}, tickRate: %g, label: ""}; }
+function same(c, l, nk, d, tick, state) { return {state}; }
+function matchJoinAttempt(c, l, nk, d, tick, state) { return {state, accept: true}; }
+function matchJoin(c, l, nk, d, tick, state, p) { state.players += p.length; return {state}; }
+function matchLeave(c, l, nk, d, tick, state, p) { state.players -= p.length; return {state}; }
+function matchSignal(c, l, nk, d, tick, state) { return {state, data: String(state.players)}; }
+function InitModule(ctx, logger, nk, initializer) {
+  initializer.registerMatch("empty", {matchInit, matchJoinAttempt, matchJoin, matchLeave,
+    matchSignal, matchLoop: same, matchTerminate: same});
+}`
+
 type ticking struct {
 	*bench
 	backend *client.Client
@@ -40,7 +53,11 @@ type ticking struct {
 // the benchmark can read the node's metrics.
 func (b *ticking) start(ctx context.Context) error {
 	o := b.options
-	module, err := b.TempFile("empty.lua", fmt.Sprintf(emptyHandler, o.Rate))
+	file, handler := "empty.lua", emptyHandler
+	if o.JavaScript {
+		file, handler = "index.js", emptyHandlerJS
+	}
+	module, err := b.TempFile(file, fmt.Sprintf(handler, o.Rate))
 	if err != nil {
 		return err
 	}

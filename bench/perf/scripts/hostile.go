@@ -39,7 +39,8 @@ type hostileRun struct {
 	*runner.Runner
 	*Options
 	backend    *client.Client
-	dir, admin string // the module directory and the admin address
+	dir, admin string   // the module directory and the admin address
+	names      []string // the hostile functions
 
 	failed, answered atomic.Int64
 }
@@ -48,13 +49,23 @@ type hostileRun struct {
 // start, just after they start, and later, once the server has recognized them as misbehaving.
 type round struct{ before, during, later [2]float64 }
 
+// connect creates the ordinary players' leaderboard, and reads the names of the hostile functions.
+func (s *hostileRun) connect(ctx context.Context) (err error) {
+	if err := s.Server.CreateBoards(ctx, "arena"); err != nil {
+		return err
+	}
+	if s.backend, err = s.Players.Dial(ctx, 0, player.Backend); err != nil {
+		return err
+	}
+	list, err := s.backend.CallFunction(ctx, "hostile", "")
+	s.names = slices.Sorted(strings.FieldsSeq(list))
+	return err
+}
+
 // run measures how hostile scripts affect other players' latency. It takes several rounds, because
 // a single p99 is noisy.
 func (s *hostileRun) run(ctx context.Context) error {
 	s.Logf("measuring latency with and without hostile scripts, in %d rounds", s.Rounds)
-	if err := s.Server.CreateBoards(ctx, "arena"); err != nil {
-		return err
-	}
 	attacks, err := s.attacks(ctx)
 	if err != nil {
 		return err
@@ -63,9 +74,8 @@ func (s *hostileRun) run(ctx context.Context) error {
 	calm, _ := s.Server.Process().Memory()
 	rounds := make([]round, s.Rounds)
 	for i := range rounds {
-		// Reloading the modules makes the server forget which scripts misbehaved.
-		if status, err := s.reload(ctx, fmt.Sprint("return ", i)); status != http.StatusOK {
-			return cmp.Or(err, fmt.Errorf("reload returned status %d", status))
+		if err := s.endProbation(ctx, i); err != nil {
+			return err
 		}
 		if rounds[i], err = s.round(ctx, attacks); err != nil {
 			return err
@@ -124,14 +134,7 @@ func (s *hostileRun) compare(rounds []round) {
 // attacks returns one function per hostile script. Each triggers its script over a separate
 // connection.
 func (s *hostileRun) attacks(ctx context.Context) (all []func(context.Context) error, err error) {
-	if s.backend, err = s.Players.Dial(ctx, 0, player.Backend); err != nil {
-		return nil, err
-	}
-	list, err := s.backend.CallFunction(ctx, "hostile", "")
-	if err != nil {
-		return nil, err
-	}
-	names := append(strings.Fields(list), "before", "after")
+	names := append(slices.Clip(s.names), "before", "after")
 	clients, err := s.Players.DialMany(ctx, "hostile", len(names))
 	for i, c := range clients {
 		all = append(all, attackBy(c, names[i]))
@@ -159,9 +162,14 @@ func attackBy(c *client.Client, name string) func(context.Context) error {
 	}
 }
 
-// others returns the p99 latency in ms of two ordinary players: one writes scores, and the other
-// calls a Lua function.
-func (s *hostileRun) others(ctx context.Context) (p99 [2]float64, _ error) {
+// others measures the ordinary players for one phase of a round.
+func (s *hostileRun) others(ctx context.Context) ([2]float64, error) {
+	return s.othersDuring(ctx, func() { process.Pause(ctx, load.Seconds(s.Seconds/2)) })
+}
+
+// othersDuring returns the p99 latency in ms of two ordinary players while f runs. One writes
+// scores, and the other calls a script function.
+func (s *hostileRun) othersDuring(ctx context.Context, f func()) (p99 [2]float64, _ error) {
 	asks := [2]func(*client.Client) error{
 		func(c *client.Client) error {
 			_, err := c.Submit(ctx, leaderboard.SubmitRequest{Board: "arena", Score: 1})
@@ -171,19 +179,21 @@ func (s *hostileRun) others(ctx context.Context) (p99 [2]float64, _ error) {
 			_, err := c.CallFunction(ctx, "echo", "hello")
 			return err
 		}}
-	err := load.Each(ctx, len(asks), len(asks), func(i int) error {
-		c, err := s.Players.Dial(ctx, 0, fmt.Sprint("bystander-", i))
-		if err != nil {
-			return err
-		}
-		defer c.Close()
+	clients, err := s.Players.DialMany(ctx, "bystander", len(asks))
+	if err != nil {
+		return p99, err
+	}
+	var over atomic.Bool
+	s.Go(func() { f(); over.Store(true) })
+	err = load.Each(ctx, len(asks), len(asks), func(i int) error {
+		defer clients[i].Close()
 		var took []time.Duration
-		for end := time.Now().Add(load.Seconds(s.Seconds / 2)); ; process.Pause(ctx, askEvery) {
+		for ; ; process.Pause(ctx, askEvery) {
 			began := time.Now()
-			if err := asks[i](c); err != nil {
+			if err := asks[i](clients[i]); err != nil {
 				return err
 			}
-			if took = append(took, time.Since(began)); began.After(end) {
+			if took = append(took, time.Since(began)); over.Load() {
 				break
 			}
 		}
@@ -192,6 +202,15 @@ func (s *hostileRun) others(ctx context.Context) (p99 [2]float64, _ error) {
 		return nil
 	})
 	return p99, err
+}
+
+// endProbation loads a new version of the modules, which makes the server forget which scripts
+// misbehaved.
+func (s *hostileRun) endProbation(ctx context.Context, version int) error {
+	if status, err := s.reload(ctx, fmt.Sprint("return ", version)); status != http.StatusOK {
+		return cmp.Or(err, fmt.Errorf("reload returned status %d", status))
+	}
+	return nil
 }
 
 // reload adds a Lua module, asks the server to reload its modules, and returns the HTTP status.

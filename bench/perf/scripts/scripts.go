@@ -1,5 +1,6 @@
-// Package scripts measures Lua RPCs over HTTP: an echo, and a loop of 1,000 steps. It then measures
-// how scripts that never finish or exhaust memory affect other players.
+// Package scripts measures RPCs over HTTP, and how scripts that never finish or exhaust memory
+// affect other players. Options measures Lua against its targets, and Languages compares Lua with
+// JavaScript.
 package scripts
 
 import (
@@ -21,7 +22,16 @@ nk.register_rpc(function(context, payload)
   for i = 1, 1000 do sum = sum + i % 7 end
   return tostring(sum)
 end, "count")
+nk.register_rpc(function(context, payload)
+  local object = {collection = "bench", key = "save", user_id = context.user_id,
+    value = nk.json_decode(payload)}
+  nk.storage_write({object})
+  return nk.json_encode(nk.storage_read({object})[1].value)
+end, "storage")
 `
+
+// The request body of the echo and storage functions, and the reply that both must give.
+const payload, echoed = `"{\"level\":3}"`, `{"payload":"{\"level\":3}"}`
 
 // Nakama's calls per second on a similar machine, shared with its clients.
 const (
@@ -44,33 +54,50 @@ func Defaults() Options {
 
 // Run runs the benchmark. It is a runner.Func.
 func (o *Options) Run(ctx context.Context, r *runner.Runner) error {
-	file, err := r.TempFile("bench.lua", module+hostile)
+	s, err := o.start(ctx, r, "bench.lua", module+hostile)
 	if err != nil {
-		return err
-	}
-	places, err := process.Loopback(1)
-	if err != nil {
-		return err
-	}
-	s := &hostileRun{Runner: r, Options: o, dir: filepath.Dir(file), admin: places[0].HTTP}
-	if err := r.Start(ctx, "--lua-dir", s.dir, "--http-addr", s.admin); err != nil {
 		return err
 	}
 	for _, f := range []struct {
 		name, what, payload, want string
 		nakama, times             float64
 	}{
-		{"echo", "echo", `"{\"level\":3}"`, `{"payload":"{\"level\":3}"}`, nakamaEcho, 3},
+		{"echo", "echo", payload, echoed, nakamaEcho, 3},
 		{"count", "1,000 steps", `""`, `{"payload":"3003"}`, nakamaCount, 1.2},
 	} {
-		q := httpapi.Request{
-			Method: "POST", Path: "/v2/rpc/" + f.name, Body: f.payload, Want: f.want}
-		m, err := r.MeasureAs(ctx, f.what, o.Timing,
-			httpapi.Plan(o.Conns, 1, func(uint64, load.Op) httpapi.Request { return q }))
+		m, err := s.measure(ctx, f.what, f.name, f.payload, f.want)
 		if err != nil {
 			return err
 		}
 		r.AtLeast("T21 "+f.what, m.PerSecond()/f.nakama, f.times, "× Nakama")
 	}
 	return s.run(ctx)
+}
+
+// start starts a server with one module.
+func (o *Options) start(
+	ctx context.Context, r *runner.Runner, name, code string,
+) (*hostileRun, error) {
+	file, err := r.TempFile(name, code)
+	if err != nil {
+		return nil, err
+	}
+	places, err := process.Loopback(1)
+	if err != nil {
+		return nil, err
+	}
+	s := &hostileRun{Runner: r, Options: o, dir: filepath.Dir(file), admin: places[0].HTTP}
+	if err := r.Start(ctx, "--lua-dir", s.dir, "--http-addr", s.admin); err != nil {
+		return nil, err
+	}
+	return s, s.connect(ctx)
+}
+
+// measure calls a function at full speed, and reports the results under the given title.
+func (s *hostileRun) measure(
+	ctx context.Context, title, function, body, want string,
+) (load.Measured, error) {
+	q := httpapi.Request{Method: "POST", Path: "/v2/rpc/" + function, Body: body, Want: want}
+	return s.MeasureAs(ctx, title, s.Timing,
+		httpapi.Plan(s.Conns, 1, func(uint64, load.Op) httpapi.Request { return q }))
 }

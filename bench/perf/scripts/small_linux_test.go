@@ -22,3 +22,18 @@ func TestSmallRun(t *testing.T) {
 		t.Errorf("%+v, targets %+v", m, r.Targets)
 	}
 }
+
+func TestSmallRunOfBothLanguages(t *testing.T) {
+	t.Parallel()
+	o := scripts.LanguageDefaults()
+	o.Conns, o.Seconds, o.Warm, o.Rounds, o.Matches = 3, 0.3, 0, 1, 3
+	_, m := small.Run(t, func(ctx context.Context, r *runner.Runner) error {
+		r.Config.Args = []string{"--script-timeout", "2s", "--script-instructions-max", "1000000"}
+		return o.Run(ctx, r)
+	}, "Lua: there were as many ticks as are due", "JavaScript: there were as many ticks as are due")
+	for _, name := range []string{"echo", "storage round trip", "ticks", "hostile-loop, other players' calls, p99"} {
+		if m["Lua: "+name] == 0 || m["JavaScript: "+name] == 0 {
+			t.Errorf("%q is missing for a language: %v", name, m)
+		}
+	}
+}

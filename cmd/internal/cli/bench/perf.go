@@ -209,6 +209,22 @@ func newLua() *cobra.Command {
 	return c.Command
 }
 
+const scriptHelp = `Measure the same server code in Lua and in JavaScript: an echo function, a
+function that writes and reads a storage object, and match ticks. Then call
+hostile scripts that loop forever or exhaust memory, and report each one's error
+and the latency of other players meanwhile. Takes two minutes.`
+
+func newScript() *cobra.Command {
+	o := scripts.LanguageDefaults()
+	c := newCommand("script", o.Run, "Measure Lua and JavaScript side by side", scriptHelp,
+		"-o json", "--conns 10 --seconds 2 --matches 100")
+	c.intFlag(&o.Conns, "conns", 1, httpapi.ConnsMax, "`number` of connections")
+	c.intFlag(&o.Matches, "matches", 1, matches.MatchesMax, "`number` of matches")
+	c.intFlag(&o.Rounds, "rounds", 1, unlimited, "`number` of rounds with all hostile scripts")
+	c.secondsFlag(&o.Seconds, "`seconds` to measure each workload")
+	return c.Command
+}
+
 const matchHelp = `Measure relayed matches. Eight players per match exchange small messages over
 Nakama's realtime socket, first at a fixed rate and then at full speed. Each
 message must reach exactly its recipients, in order. Takes half a minute.
