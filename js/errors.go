@@ -47,10 +47,14 @@ func (v *vm) thrownError(thrown *goja.Exception) *script.Error {
 	return withStack(thrown.Stack(), e)
 }
 
+// bundleRoot is the name that source maps have for the code that js/build generates to start a
+// bundle.
+const bundleRoot = "%3Centry%3E.js"
+
 // withStack sets an error's position and trace, leaving out built-in functions.
 func withStack(stack []goja.StackFrame, e *script.Error) *script.Error {
 	for _, frame := range stack[:min(len(stack), traceCallsMax)] {
-		if p := frame.Position(); p.Line > 0 {
+		if p := frame.Position(); p.Line > 0 && p.Filename != bundleRoot {
 			at := fmt.Sprintf("%s:%d", p.Filename, p.Line)
 			if e.Trace = append(e.Trace, at+" in function "+frame.FuncName()); e.At == "" {
 				e.At = at

@@ -38,8 +38,7 @@ func Compile(dir fs.FS, file string) (harness.Binding, error) {
 			err = harness.ErrHelper
 		}
 		return func(v nk.Value) error {
-			fn, _ := goja.AssertFunction(binding.Unwrap(v))
-			return plain(t.Call(ctx, l, func() (goja.Value, error) { return fn(goja.Undefined()) }))
+			return plain(t.Call(ctx, l, func() (goja.Value, error) { return t.runCase(v) }))
 		}, plain(err)
 	}, err
 }
@@ -50,9 +49,36 @@ type test struct {
 	used bool // the file has called a test function
 }
 
+func (t *test) runCase(v nk.Value) (goja.Value, error) {
+	if classOf(v) == "GeneratorFunction" {
+		panic(t.NewTypeError("a case cannot be a generator, because its code would not run"))
+	}
+	fn, _ := goja.AssertFunction(binding.Unwrap(v))
+	return fn(goja.Undefined())
+}
+
+// classOf returns the built-in class of an object, or "" for any other value.
+func classOf(v nk.Value) string {
+	o, is := binding.Unwrap(v).(*goja.Object)
+	if !is {
+		return ""
+	}
+	if tag := o.GetSymbol(goja.SymToStringTag); tag != nil {
+		return tag.String()
+	}
+	return o.ClassName()
+}
+
 // provide defines the test module. It adds the two assertions that Lua has built in.
 func (t *test) provide(functions map[string]func(nk.Call)) {
 	functions["ok"], functions["throws"] = ok, t.throws
+	equal := functions["equal"]
+	functions["equal"] = func(c nk.Call) {
+		if class := classOf(c.Arg(1)); class == "Error" || class == "Promise" { // their JSON is {}
+			c.ArgError(1, "compare an error's message, or a promise's awaited value")
+		}
+		equal(c)
+	}
 	module := t.NewObject()
 	for name, run := range functions {
 		_ = module.Set(name, func(c goja.FunctionCall) goja.Value { // Set cannot fail in a new VM

@@ -60,6 +60,7 @@ func TestResults(t *testing.T) {
 		{`t.equal({a: [], b: 1}, {b: 1, a: []}); t.ok(1); t.equal(t.before("UpdateAccount", {}), null)`, passes},
 		{"\nt.equal([], {})", `a.test.ts:3: got \[\], want {}`},
 		{`t.equal(NaN, null)`, `a.test.ts:2: `},
+		{`t.equal(new Error("a"), new Error("b"))`, `a.test.ts:2: .*compare an error`},
 		{`t.ok(0, "zero")`, `a.test.ts:2: zero`},
 		{`t.throws(() => 1)`, `a.test.ts:2: .*did not throw`},
 		{`const e = t.throws(() => t.rpc("refuse")); t.equal([e.message, e.code], ["no", 9])`, passes},
@@ -85,6 +86,9 @@ func TestResults(t *testing.T) {
 		if got := run(t, game, `t.case("c", () => {`+x[0]+`})`); !regexp.MustCompile("^" + x[1]).MatchString(got) {
 			t.Errorf("%s\ngot %q, want %q", x[0], got, x[1])
 		}
+	}
+	if got := run(t, "", `t.case("c", function* () {})`); !strings.Contains(got, "generator") {
+		t.Errorf("a generator as a case: %q", got)
 	}
 	if got := run(t, "", `(async () => t.ok(false, "top"))()`); !strings.Contains(got, "top") {
 		t.Errorf("a rejection outside of any case: %q", got)

@@ -50,11 +50,14 @@ func newCheck(t *target) *cobra.Command {
 	t.declare(cmd)
 	cmd.Flags().BoolVar(&strict, "strict", false, "exit with code 1 if there are warnings")
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
-		if err := errors.Join(cli.CheckOutput(t.output), t.find(args, os.Environ())); err != nil {
+		if err := cli.CheckOutput(t.output); err != nil {
 			return err
 		}
 		r := checkReport{Modules: []string{}, Warnings: []string{}}
-		err := t.check(cmd, &r)
+		err := t.find(args, os.Environ())
+		if err == nil {
+			err = t.check(cmd, &r)
+		}
 		if err == nil && strict && len(r.Warnings) > 0 {
 			err = fmt.Errorf("%s, and --strict allows none", cli.Plural(len(r.Warnings), "warning"))
 		}
@@ -89,6 +92,12 @@ func (r *checkReport) print(cmd *cobra.Command) error {
 func (t *target) check(cmd *cobra.Command, r *checkReport) error {
 	if isTest(t.dir) {
 		return fmt.Errorf("%s is a test: run it with 'throng script test'", t.dir.File)
+	}
+	if file := t.dir.File; file != "" && !isLua(file) {
+		text, err := source.Read(t.dir.FS, file, build.SourceBytesMax)
+		if err == nil && !strings.Contains(source.Decode(".txt", text), "InitModule") {
+			return fmt.Errorf("%s has no InitModule: check the entry point or the directory", file)
+		}
 	}
 	modules, err := node.Languages().Read(t.dir)
 	if err != nil {

@@ -101,6 +101,13 @@ func TestCheckJavaScript(t *testing.T) {
 	}
 }
 
+func TestTracesOmitGeneratedCode(t *testing.T) {
+	enter(t, map[string]string{"main.ts": "export function InitModule() {}\nJSON.parse('')"})
+	if _, all, _ := run(t, "script check ."); !strings.Contains(all, "main.ts:2") || strings.Contains(all, "entry") {
+		t.Error(all)
+	}
+}
+
 func TestMixedProject(t *testing.T) {
 	enter(t, map[string]string{
 		"throng.yaml": "script_dir: m\nscript_entrypoint: out/game.js\nscript_env: [A=file, B=file]",
@@ -111,13 +118,17 @@ func TestMixedProject(t *testing.T) {
 		"m/tests/a.test.ts": `import t from "throng/test"; t.equal(t.rpc("lua"), "fileflag")`,
 		"m/a_test.lua": `local t = require("throng.test") t.equal(t.rpc("js"), "file")
 			t.equal(t.before("UpdateAccount", {displayName = "x"}, t.player("ada")), {displayName = "xada"})`,
-		"untested/a.lua":     "",
-		"untested/helper.ts": `import t from "throng/test"; export const ada = () => t.player("ada")`,
+		"untested/jest.test.ts": "",
+		"untested/a.lua":        "",
+		"untested/helper.ts":    `import t from "throng/test"; export const ada = () => t.player("ada")`,
 	})
 	expect(t, "script check --strict", true, "a, out/game.js")
 	expect(t, "script test --script-env B=flag", true, "2 passed")
 	expect(t, "script test m/tests/a.test.ts --lua-env B=flag -o json", true, `[{"file":"tests/a.test.ts","name":""}]`)
 	expect(t, "script test --run nothing --script-env B=flag", false, "no matching tests")
 	expect(t, "script test untested", false, "no matching tests")
+	expect(t, "script test untested", false, "jest.test.ts: not run")
+	expect(t, "script check untested/jest.test.ts", false, "has no InitModule")
+	expect(t, "script check nowhere -o json", false, `{"ok":false,`)
 	expect(t, "lua test m/a_test.lua", false, "FAIL") // throng.yaml is not read
 }

@@ -8,6 +8,7 @@ import (
 	"path/filepath"
 	"regexp"
 	"slices"
+	"strings"
 
 	"github.com/spf13/cobra"
 
@@ -16,6 +17,7 @@ import (
 	"github.com/thronggrid/throng/cmd/internal/node"
 	"github.com/thronggrid/throng/grid/script"
 	"github.com/thronggrid/throng/grid/script/harness"
+	"github.com/thronggrid/throng/grid/script/source"
 	jstests "github.com/thronggrid/throng/js/tests"
 	luatests "github.com/thronggrid/throng/lua/tests"
 )
@@ -104,6 +106,21 @@ func (t *target) test(cmd *cobra.Command, filter *regexp.Regexp, each func(harne
 		}
 		return jstests.Compile(whole.FS, file)
 	}
-	script.LogWarnings(o.Scripts.Log, slices.Concat(modules.Skipped(), modules.Warnings()))
+	script.LogWarnings(o.Scripts.Log,
+		slices.Concat(modules.Skipped(), modules.Warnings(), foreignTests(whole, modules)))
 	return harness.Run(cmd.Context(), o, each)
+}
+
+var testName = regexp.MustCompile(`[._](test|spec)\.[cm]?[jt]s$`)
+
+// foreignTests returns a warning for each file that is named like a test but is not run.
+func foreignTests(d script.Directory, m *script.Modules) (warnings []string) {
+	list, _ := source.List(d.FS) // reading the modules has reported any error
+	for _, file := range list.Other {
+		if testName.MatchString(file) && !strings.Contains(file, "node_modules/") &&
+			!slices.Contains(m.Tests(), file) {
+			warnings = append(warnings, file+`: not run, because it does not import "throng/test"`)
+		}
+	}
+	return warnings
 }
