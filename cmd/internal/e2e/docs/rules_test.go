@@ -62,7 +62,7 @@ func checkLanguage(b *page.Block, dir string) error {
 		return checkYAML(b, filepath.Join(dir, "throng.yaml"))
 	case "json":
 		return json.Unmarshal([]byte(b.Text), new(any))
-	case "ini":
+	case "ini", "js":
 		return checkPlace(b)
 	case "mermaid":
 		if !strings.HasPrefix(b.Text, "flowchart ") && !strings.HasPrefix(b.Text, "sequenceDiagram\n") {
