@@ -71,6 +71,8 @@ func (b *builder) build(files []string) error {
 	switch {
 	case entry.err != nil:
 		return entry.err
+	case strings.TrimSpace(entry.text) == "":
+		return fmt.Errorf("%s is empty: the entry point must declare InitModule", b.Name)
 	case entry.isModule:
 		return b.bundle(fmt.Sprintf(exposeExported, "./"+b.Name), "")
 	case isTypeScript(b.Name):

@@ -128,6 +128,7 @@ func TestEntryPoint(t *testing.T) {
 			"b.ts": "let f: nkruntime.InitModule", "c.test.ts": two, "d.ts": "import 'throng/test'" + two,
 			"node_modules/e/index.js": two}},
 		"second script":        {files: tree{"index.js": one, "a.js": ""}, want: "1", warns: "a.js: not loaded"},
+		"configured but empty": {files: tree{"x.js": ""}, entrypoint: "x.js", fails: "x.js is empty"},
 		"with Lua":             {files: tree{"a.lua": "", "main.ts": one}, want: "1"},
 		"tool of a Lua game":   {files: tree{"a.lua": "", "index.js": "not code"}, warns: "index.js: not loaded"},
 		"sample in a Lua game": {files: tree{"a.lua": "", "old/main.ts": one + "}"}, warns: "old/main.ts: not loaded"},
