@@ -3,10 +3,12 @@ package main
 import (
 	"fmt"
 	"io/fs"
+	"maps"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 
@@ -16,6 +18,7 @@ import (
 
 var (
 	typeScriptBlock = regexp.MustCompile("(?ms)^```(?:ts|typescript)\\b(?: file=(\\S+))?[^\n]*\n(.*?)^```$")
+	hereDocument    = regexp.MustCompile(`(?ms)cat >+ ?(\S+\.ts) <<[^\n]+\n(.*?)^[A-Z]+$`)
 	recordedResult  = regexp.MustCompile(`(?m)^(\w+) = (.*)$`)
 )
 
@@ -27,6 +30,10 @@ func TestTypeScript(t *testing.T) {
 		t.Skip("the TypeScript compiler is not installed: run .ci/test-needs")
 	}
 	files := examples(t, "README.md", "CONTRIBUTING.md", "docs", "cmd/internal/cli", "grid/script")
+	fromGuide := func(name string) bool { return strings.HasPrefix(name, "docs/howto/typescript.md/") }
+	if !slices.ContainsFunc(slices.Collect(maps.Keys(files)), fromGuide) {
+		t.Error("found no example in the TypeScript guide")
+	}
 	files["usage.ts"] = readFile(t, "cmd/internal/gen/script/testdata/usage.ts")
 	files["results.ts"] = `
 		type Loose<T> = unknown extends T ? T : null | (T extends string ? string : {[K in keyof T]?: Loose<T[K]>});
@@ -57,8 +64,8 @@ func TestTypeScript(t *testing.T) {
 	}
 }
 
-// examples returns the TypeScript files and code blocks under the given paths, by file name. The blocks of one page
-// share a folder, so that they can import each other.
+// examples returns the TypeScript files, code blocks and shell here-documents under the given paths, by file name.
+// The examples of one page share a folder, so that they can import each other.
 func examples(t *testing.T, roots ...string) map[string]string {
 	files := make(map[string]string)
 	visit := func(path string, d fs.DirEntry, err error) error {
@@ -70,7 +77,9 @@ func examples(t *testing.T, roots ...string) map[string]string {
 		case strings.HasSuffix(path, ".ts") && d.Name() != nkruntime.FileName:
 			files[path] = readFile(t, path)
 		case strings.HasSuffix(path, ".md"):
-			for i, m := range typeScriptBlock.FindAllStringSubmatch(readFile(t, path), -1) {
+			page := readFile(t, path)
+			blocks := typeScriptBlock.FindAllStringSubmatch(page, -1)
+			for i, m := range append(blocks, hereDocument.FindAllStringSubmatch(page, -1)...) {
 				name := path + "/" + m[1]
 				if m[1] == "" || files[name] != "" {
 					name += fmt.Sprintf("block%d.ts", i+1)
