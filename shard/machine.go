@@ -9,6 +9,7 @@ import (
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/core/slot"
 	"github.com/thronggrid/throng/grid/core/swap"
+	"github.com/thronggrid/throng/grid/core/swap/paged"
 	"github.com/thronggrid/throng/grid/fault"
 )
 
@@ -152,8 +153,18 @@ func (m *Machine) sweep(at int64, c *slot.Command) {
 }
 
 // Query runs a query on one slot and appends the reply to out. On failure it returns out unchanged
-// and a *fault.Error. It is safe for concurrent use.
+// and an error, as slot.Slot.Query does. It is safe for concurrent use.
 func (m *Machine) Query(s grid.Slot, kind grid.Kind, body, out []byte) ([]byte, error) {
+	inMemory := slot.WithoutDisk(kind)
+	reply, err := m.query(s, inMemory, body, out)
+	if miss, is := err.(*paged.Miss); is && kind != inMemory {
+		miss.Load() // without the lock, so that the shard's other requests do not wait
+		return m.query(s, kind, body, out)
+	}
+	return reply, err
+}
+
+func (m *Machine) query(s grid.Slot, kind grid.Kind, body, out []byte) ([]byte, error) {
 	if s >= grid.Slots {
 		return out, fault.New(fault.InvalidArgument, "slot %d: there are %d", s, grid.Slots)
 	}

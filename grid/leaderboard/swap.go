@@ -22,6 +22,26 @@ func (b *Boards) SwapIdle(s paged.Sweep) bool { return b.byName.SwapIdle(s) }
 // Swap moves the small boards of a restored slot to disk. It implements grid.SwappedState.
 func (b *Boards) Swap(disk swap.Disk) { b.byName.SwapAll(disk) }
 
+// Missing returns the boards that a query of one board would read from the disk, or nil. It also
+// returns nil for the queries that scan a slot, which never run on an event loop.
+func (b *Boards) Missing(kind grid.Kind, body []byte) *paged.Miss {
+	if kind > kindTally || b.byName.Swapped().Index == 0 {
+		return nil
+	}
+	in := pack.NewCursor(body)
+	_, _, _ = readReader(&in, in.Array()) // Query reports a malformed body
+	keys := append(make([]string, 0, 4), pack.View(in.String()))
+	if s, ok := parseStripe(keys[0]); ok && s.number == 0 {
+		keys = append(keys, s.name)
+	}
+	if b.shadows > 0 {
+		for _, key := range keys {
+			keys = append(keys, key+shadowSuffix)
+		}
+	}
+	return b.byName.Missing(keys...)
+}
+
 // boardItem is a board in memory or on disk.
 type boardItem = paged.Item[*board, boardCodec]
 

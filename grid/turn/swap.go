@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"strings"
 
+	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/core/swap"
 	"github.com/thronggrid/throng/grid/core/swap/paged"
 	"github.com/thronggrid/throng/grid/pack"
@@ -26,6 +27,16 @@ func (s *Matches) SwapIdle(sweep paged.Sweep) bool { return s.rows.SwapIdle(swee
 
 // Swap moves the matches of a restored slot to disk. It implements grid.SwappedState.
 func (s *Matches) Swap(disk swap.Disk) { s.rows.SwapAll(disk) }
+
+// Missing returns the match that a query would read from the disk, or nil. It also returns nil for
+// a user's match list, which is never read on an event loop.
+func (s *Matches) Missing(kind grid.Kind, body []byte) *paged.Miss {
+	if kind != KindGet && kind != kindRead {
+		return nil
+	}
+	id, _, _ := readPlayerBody(new(pack.NewCursor(body))) // Query reports a malformed body
+	return s.rows.Missing(matchKey(id))
+}
 
 // row is a match, seat or timer, in memory or on disk.
 type row = paged.Item[*Match, rowCodec]

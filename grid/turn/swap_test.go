@@ -68,3 +68,17 @@ func TestSwappedMatchesExpireAndForgetDeletedPlayers(t *testing.T) {
 		t.Errorf("%v and %v are left", x, y)
 	}
 }
+
+func TestLoadedMatchNeedsNoDisk(t *testing.T) {
+	s, disk, query := finished(10), new(gridtest.Disk), playerBody(userOf(1), userOf(2))
+	s.Swap(disk)
+	miss := s.Missing(KindGet, query)
+	if miss == nil || disk.Reads.Load() != 0 {
+		t.Fatalf("the miss is %v, after %d reads", miss, disk.Reads.Load())
+	}
+	miss.Load()
+	disk.Erase()
+	if _, err := s.Query(KindGet, query, nil); err != nil || s.Missing(KindGet, query) != nil {
+		t.Errorf("the match was not loaded: %v", err)
+	}
+}

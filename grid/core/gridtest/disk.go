@@ -11,6 +11,7 @@ import (
 type Disk struct {
 	Full   bool // makes Put fail
 	Reads  atomic.Int64
+	OnRead func() // if set, is called during each read
 	values [][]byte
 }
 
@@ -32,6 +33,8 @@ type piece struct {
 }
 
 func (p piece) Bytes() []byte {
-	p.disk.Reads.Add(1)
+	if p.disk.Reads.Add(1); p.disk.OnRead != nil {
+		p.disk.OnRead()
+	}
 	return p.disk.values[p.index]
 }

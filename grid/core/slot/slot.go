@@ -103,8 +103,15 @@ func (s *Slot) dispatch(t *grid.Turn, c *Command, out []byte) ([]byte, error) {
 }
 
 // Query appends the reply to a query, one msgpack array, to out. On failure it returns out
-// unchanged and a *fault.Error. It may run concurrently with other reads, but not with Apply.
+// unchanged and a *fault.Error, or a *paged.Miss (see WithoutDisk). It may run concurrently with
+// other reads, but not with Apply.
 func (s *Slot) Query(kind grid.Kind, body, out []byte) ([]byte, error) {
+	if plain := kind &^ noDisk; plain != kind && WithoutDisk(plain) == kind {
+		if miss := s.feature(plain).(pagedState).Missing(plain, body); miss != nil {
+			return out, miss
+		}
+		kind = plain
+	}
 	f := s.feature(kind)
 	switch {
 	case kind == presence.KindStampedList:

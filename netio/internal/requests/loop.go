@@ -23,7 +23,7 @@ type Loop struct {
 	scratch   []byte         // the prepared body of the request being served
 	part      []byte         // the first slot's result in a multi-slot read
 	gathering grid.Gathering // reads the other slots of a multi-slot read
-	remote    bool           // the multi-slot read needs a slot on another node
+	remote    bool           // the multi-slot read needs another node or the swap file
 	failure   []byte         // the encoded error shared by a failed batch of requests
 	refusal   fault.Error    // reusable rate limit error
 	linger    linger         // writes delayed for batching

@@ -2,9 +2,12 @@ package requests
 
 import (
 	"bytes"
+	"cmp"
 	"time"
 
 	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/core/slot"
+	"github.com/thronggrid/throng/grid/core/swap/paged"
 	"github.com/thronggrid/throng/grid/core/telemetry"
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/pack"
@@ -178,7 +181,10 @@ func (l *Loop) read(
 	k *Conn, op *grid.Op, q *telemetry.Request, level grid.Level, body []byte,
 ) {
 	head := k.Head(op.Kind, wire.Reply, q.ID)
-	out, err := l.Shards.Read(q.Slot, level, op.Kind, body, head)
+	out, err := l.Shards.Read(q.Slot, level, slot.WithoutDisk(op.Kind), body, head)
+	if miss, is := err.(*paged.Miss); is {
+		err = l.readSwapped(k, op, *q, level, bytes.Clone(body), miss)
+	}
 	if err == grid.ErrPartial && op.Scatter != nil {
 		out, err = l.gather(k, op, q, level, body, head, out)
 	}
@@ -204,4 +210,18 @@ func (l *Loop) read(
 	}
 	l.Replied(q, fault.OK)
 	k.End(out)
+}
+
+// readSwapped loads a query's data from the swap file on a worker, and then repeats the query. It
+// takes ownership of body, and returns errLater on success.
+func (l *Loop) readSwapped(
+	k *Conn, op *grid.Op, q telemetry.Request, level grid.Level, body []byte, miss *paged.Miss,
+) error {
+	if err := l.checkPending(k); err != nil {
+		return err
+	}
+	return cmp.Or(l.server.workers.Submit(&k.Conn, func() func() {
+		miss.Load()
+		return func() { l.read(k, op, &q, level, body) }
+	}), errLater)
 }

@@ -6,6 +6,8 @@ import (
 	"time"
 
 	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/core/slot"
+	"github.com/thronggrid/throng/grid/core/swap/paged"
 	"github.com/thronggrid/throng/grid/core/telemetry"
 )
 
@@ -13,7 +15,8 @@ import (
 const GatherMax = 10 * time.Second
 
 // gather completes a multi-slot read. The buffer out holds the reply's header followed by the first
-// slot's result. If any slot is remote, gather passes the read to a worker and returns errLater.
+// slot's result. If any slot is remote or needs the swap file, gather passes the read to a worker
+// and returns errLater.
 func (l *Loop) gather(
 	k *Conn, op *grid.Op, q *telemetry.Request, level grid.Level, body, head, out []byte,
 ) ([]byte, error) {
@@ -31,10 +34,11 @@ func (l *Loop) gather(
 }
 
 // readSlot reads one slot for the current multi-slot read. It is a grid.Read.
-func (l *Loop) readSlot(slot grid.Slot, kind grid.Kind, body, out []byte) ([]byte, error) {
+func (l *Loop) readSlot(at grid.Slot, kind grid.Kind, body, out []byte) ([]byte, error) {
 	l.Budget--
-	reply, err := l.Shards.Read(slot, l.gathering.Level, kind, body, out)
-	l.remote = l.remote || err == grid.ErrRemote
+	reply, err := l.Shards.Read(at, l.gathering.Level, slot.WithoutDisk(kind), body, out)
+	_, swapped := err.(*paged.Miss)
+	l.remote = l.remote || swapped || err == grid.ErrRemote
 	return reply, err
 }
 

@@ -8,5 +8,6 @@
 // precedence over a page, so Set and Delete never write to the disk.
 //
 // A Map admits one writer or any number of readers. Get and Ascend are reads. Any method may read
-// a page from the disk, so a Codec must reject values that are slow to decode.
+// a page from the disk, so a Codec must reject values that are slow to decode. A reader that
+// must not wait for the disk calls Missing first.
 package paged

@@ -43,9 +43,9 @@ type swapped[V any] struct {
 	pages btree.Map[string, *page] // by first key
 	usage Usage
 
-	mu sync.Mutex // guards loaded against other readers
-	// loaded caches the lookups in pages until the next sweep. A missing key has a nil entry.
-	loaded map[string]*entry[V]
+	mu sync.Mutex // guards loaded against other readers and Miss.Load
+	// loaded caches the lookups in pages until the next sweep.
+	loaded map[string]lookup[V]
 }
 
 // Usage describes the swapped entries of a Map.
@@ -88,31 +88,6 @@ func (m *Map[V, C]) Get(key string) (v V, found bool) {
 		e.used.Store(m.now)
 	}
 	return e.value, true
-}
-
-// load returns a key's entry from the pages, or nil.
-func (m *Map[V, C]) load(key string) *entry[V] {
-	d := m.disk
-	if d == nil {
-		return nil
-	}
-	if _, p := d.pageOf(key); p.filter.has(TagOf(key)) {
-		d.mu.Lock()
-		defer d.mu.Unlock()
-		e, known := d.loaded[key]
-		if known {
-			return e
-		}
-		if data, found := p.find(key); found {
-			e = &entry[V]{value: m.codec.Decode(data), onPage: true}
-		}
-		if d.loaded == nil {
-			d.loaded = map[string]*entry[V]{}
-		}
-		d.loaded[strings.Clone(key)] = e
-		return e
-	}
-	return nil
 }
 
 // pageOf returns the page in which a key belongs, or nil if there are no pages.
@@ -162,6 +137,8 @@ func (m *Map[V, C]) take(key string) *entry[V] {
 		m.disk.usage.Count--
 		m.disk.usage.Freed -= m.codec.Size(e.value)
 	}
+	m.disk.mu.Lock()
+	defer m.disk.mu.Unlock()
 	delete(m.disk.loaded, key)
 	return e
 }

@@ -57,6 +57,7 @@ func TestMapAgainstModel(t *testing.T) {
 		var m, clone textMap
 		var cloned map[string]string
 		model, disk, sweep := map[string]string{}, new(gridtest.Disk), uint32(0)
+		var late []*Miss // loads that finish after other steps
 		for range 300 {
 			key := fmt.Sprint(rapid.IntRange(0, 40).Draw(t, "key"))
 			letter := rapid.SampledFrom([]string{"a", "b", "c", "!"}).Draw(t, "letter")
@@ -68,7 +69,21 @@ func TestMapAgainstModel(t *testing.T) {
 				}
 			}
 			disk.Full = rapid.IntRange(0, 9).Draw(t, "full") == 9
-			switch rapid.IntRange(0, 9).Draw(t, "step") {
+			switch rapid.IntRange(0, 11).Draw(t, "step") {
+			case 10:
+				reads := disk.Reads.Load()
+				if miss := m.Missing(key); miss != nil {
+					late = append(late, miss)
+				} else {
+					m.Get(key)
+				}
+				if disk.Reads.Load() != reads {
+					t.Fatal("the disk was read without a miss")
+				}
+			case 11:
+				if len(late) > 0 {
+					late[rapid.IntRange(0, len(late)-1).Draw(t, "load")].Load()
+				}
 			case 0, 1:
 				set()
 			case 2:

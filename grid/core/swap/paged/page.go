@@ -3,6 +3,7 @@ package paged
 import (
 	"encoding/binary"
 	"slices"
+	"sync"
 
 	"github.com/cespare/xxhash/v2"
 
@@ -58,6 +59,8 @@ func (r *row) has(tag Tag) bool {
 type page struct {
 	piece  swap.Piece
 	filter filter // of the rows' keys and tags
+
+	fetching sync.Mutex // makes concurrent lookups of a key share one read
 }
 
 // writePage returns nil if the disk is full.
@@ -68,7 +71,7 @@ func writePage(disk swap.Disk, rows []row) *page {
 		b = pack.AppendBytes(pack.AppendBytes(pack.AppendBytes(b, []byte(r.key)), r.tags), r.data)
 		members += len(r.tags) / tagBytes
 	}
-	p := &page{disk.Put(b), make(filter, max(filterMinimum, members*filterBytes))}
+	p := &page{piece: disk.Put(b), filter: make(filter, max(filterMinimum, members*filterBytes))}
 	if p.piece == nil {
 		return nil
 	}

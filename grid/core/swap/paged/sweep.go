@@ -63,12 +63,18 @@ func (m *Map[V, C]) keepLoaded() {
 	if m.disk == nil {
 		return
 	}
-	for key := range m.disk.loaded {
-		if e := m.take(key); e != nil {
-			m.entries.Set(key, e)
+	d := m.disk
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	for key, l := range d.loaded {
+		_, inMemory := m.entries.Get(key)
+		if _, p := d.pageOf(key); p == l.page && l.entry != nil && !inMemory {
+			d.usage.Count--
+			d.usage.Freed -= m.codec.Size(l.entry.value)
+			m.entries.Set(key, l.entry)
 		}
 	}
-	m.disk.loaded = nil
+	d.loaded = nil
 }
 
 // change collects the entries that move from memory to one page.
