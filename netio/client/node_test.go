@@ -2,6 +2,7 @@ package client
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"crypto/rand"
 	"sync"
@@ -87,6 +88,7 @@ type memory struct {
 	// restores counts restores from backup. Each restore starts a new incarnation of the node.
 	restores uint64
 	applied  int
+	level    atomic.Uint64 // the feature level, if a test sets one
 	queue    chan func()
 	tokens   *credential.Tokens
 	pushes   atomic.Pointer[func(*grid.Effects)]
@@ -94,7 +96,8 @@ type memory struct {
 }
 
 func (m *memory) services() grid.Services {
-	return grid.Services{Records: m.records, Clock: clock.Real(), Gateways: gateways{m}}
+	return grid.Services{Records: m.records, Clock: clock.Real(), Gateways: gateways{m},
+		FeatureLevel: func() uint64 { return cmp.Or(m.level.Load(), 3) }}
 }
 
 // gateways forwards pushes to the clients of the single test node.
@@ -215,7 +218,7 @@ func (m *memory) apply(refs []grid.Ref, commands []slot.Command) *grid.Outcomes 
 }
 
 func (m *memory) do(effects *grid.Effects, c *slot.Command, out []byte) []byte {
-	return m.slot(c.Slot).Apply(&grid.Turn{Effects: effects, FeatureLevel: 2}, m.clock, c, out)
+	return m.slot(c.Slot).Apply(&grid.Turn{Effects: effects, FeatureLevel: max(2, m.level.Load())}, m.clock, c, out)
 }
 
 // deliver immediately applies the messages that a slot has queued for other slots.

@@ -34,6 +34,9 @@ type Stream struct {
 	dropped int
 	follow  *follow // nil except for chat rooms
 	turn    uint64  // last turn queued, for turn-based matches
+
+	unlogged bool          // the stream is followed with presence.follow; see FollowAll
+	answered chan struct{} // closed when the latest presence.follow has its reply
 }
 
 // QueueMax is the number of events that a stream buffers for Next. Further events are dropped,
@@ -54,7 +57,7 @@ func (c *Client) TrackStatus(ctx context.Context, status string) (*Stream, error
 }
 
 // Follow subscribes to another user's status. Presences returns the current status and Next returns
-// changes. Followers are invisible to other users.
+// changes. Followers are invisible to other users. For many users, FollowAll is much cheaper.
 func (c *Client) Follow(ctx context.Context, user grid.ID) (*Stream, error) {
 	if user == c.user {
 		return nil, fault.New(fault.InvalidArgument,
@@ -71,7 +74,6 @@ func (c *Client) Track(ctx context.Context, name, status string) (*Stream, error
 
 // track joins a stream and waits for the server's confirmation.
 func (c *Client) track(ctx context.Context, s *Stream) (*Stream, error) {
-	s.client, s.more, s.entered = c, make(chan struct{}, 1), make(chan struct{})
 	if err := c.addStream(s); err != nil {
 		return nil, err
 	}
@@ -94,6 +96,7 @@ func (c *Client) track(ctx context.Context, s *Stream) (*Stream, error) {
 }
 
 func (c *Client) addStream(s *Stream) error {
+	s.client, s.more, s.entered = c, make(chan struct{}, 1), make(chan struct{})
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if c.mu.streams[s.key] != nil {
@@ -181,7 +184,12 @@ func (s *Stream) request(status string) *call {
 // holds mu.
 func (c *Client) rejoin(w *wire.Welcome, setBack bool) {
 	c.mu.rejoining = 0
+	var unlogged []*Stream
 	for _, s := range c.mu.streams {
+		if s.unlogged {
+			unlogged = append(unlogged, s)
+			continue
+		}
 		there := w.Resumed && !setBack && slices.Contains(w.Streams, s.key)
 		if s.party {
 			// Party membership can be lost only on a reconnect, so skip the first connection.
@@ -195,15 +203,10 @@ func (c *Client) rejoin(w *wire.Welcome, setBack bool) {
 		}
 		s.pending = true
 		c.mu.rejoining++
-		k := s.request(s.status)
-		k.hook = func(err error) {
-			if err != nil {
-				c.removeStreamLocked(s, err)
-			}
-		}
-		c.enqueue(k)
+		s.joinLater()
 		s.pushesLost()
 	}
+	c.requestFollows(unlogged)
 	if c.mu.rejoining == 0 {
 		return
 	}
@@ -219,6 +222,18 @@ func (c *Client) rejoin(w *wire.Welcome, setBack bool) {
 		c.mu.Unlock()
 		c.wake()
 	})
+}
+
+// joinLater sends the request to join the stream, without waiting. If the request fails, the stream
+// ends. The caller holds mu.
+func (s *Stream) joinLater() {
+	k := s.request(s.status)
+	k.hook = func(err error) {
+		if err != nil {
+			s.client.removeStreamLocked(s, err)
+		}
+	}
+	s.client.enqueue(k)
 }
 
 // pushesLost records that any stream may have missed pushes. The caller holds mu.
@@ -265,6 +280,9 @@ func (s *Stream) SetStatus(ctx context.Context, status string) error {
 // Leave removes the session from the stream. Next returns any queued events and then an error.
 func (s *Stream) Leave(ctx context.Context) error {
 	s.client.removeStream(s, fault.New(fault.Cancelled, "the stream was left"))
+	if s.unlogged { // this no longer changes once the stream has ended
+		return s.unfollow(ctx)
+	}
 	_, err := finish(ctx, s.client, s.client.untrack(s.key), session.Track.Decode)
 	return err
 }
@@ -285,6 +303,9 @@ func (c *Client) untrackLater(key string) {
 func (s *Stream) Presences(
 	ctx context.Context, after grid.SessionID, limit int, o ...ReadOption,
 ) (presence.ListReply, error) {
+	if err := s.awaitFollow(ctx); err != nil { // so that later changes arrive as events
+		return presence.ListReply{}, err
+	}
 	r := presence.ListRequest{Key: []byte(s.key), After: after, Limit: limit}
 	k := s.client.begin(&presence.List.Op, r.Fields(), o...)
 	k.body = r.Append(k.body)

@@ -4,6 +4,7 @@ import (
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/presence"
+	"github.com/thronggrid/throng/grid/presence/follow"
 	"github.com/thronggrid/throng/grid/session"
 )
 
@@ -56,6 +57,13 @@ func streamVectors(w *world) goldens {
 		readOf(session.KindOnline, grid.Leader, 24,
 			&session.OnlineRequest{Users: []grid.ID{w.bob.User, w.alice.User}}),
 		names("users"), names("users"))
+	for verb, kind := range map[string]grid.Kind{
+		"follow": follow.KindClientFollow, "unfollow": follow.KindClientUnfollow,
+	} {
+		what, r := verb+" one user", &follow.Request{Users: follow.Users{w.alice.User}}
+		all["presence_"+verb] = golden{what, readOf(kind, grid.Leader, 25, r), names("users")}
+		all["presence_"+verb+"_reply"] = golden{"the reply: " + what, frameOf(kind, Reply, 25, []byte{0x90}), nil}
+	}
 	return all
 }
 

@@ -20,6 +20,7 @@ import (
 	"github.com/thronggrid/throng/grid/pack"
 	"github.com/thronggrid/throng/grid/party"
 	"github.com/thronggrid/throng/grid/presence"
+	"github.com/thronggrid/throng/grid/presence/follow"
 	"github.com/thronggrid/throng/grid/session"
 	"github.com/thronggrid/throng/grid/turn"
 )
@@ -171,6 +172,7 @@ func pushes() map[grid.Kind]string {
 func kindNames() map[grid.Kind]string {
 	names := pushes()
 	names[KindHello], names[KindPing], names[KindToken] = "hello", "ping", "token"
+	names[follow.KindClientFollow], names[follow.KindClientUnfollow] = "presence.follow", "presence.unfollow"
 	for _, op := range slot.Ops(new(grid.Services)) {
 		names[op.Kind] = op.Name
 	}

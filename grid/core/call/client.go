@@ -351,3 +351,6 @@ func (c *Client) CallNumbered(
 ) ([]byte, error) {
 	return c.call(ctx, caller, kind, asked{fields: q.Append(nil), n: q.Fields(), id: id})
 }
+
+// AtLevel reports whether a feature level is active.
+func (c *Client) AtLevel(level uint64) bool { return c.options.Services.AtLevel(level) }

@@ -8,6 +8,8 @@ const (
 	// InboxBytesMax limits the pushes that wait for a Tracker. Beyond it, status changes are
 	// dropped and their slots are read again.
 	InboxBytesMax = 16 << 20
+	// RequestUsersMax limits the users in one presence.follow or presence.unfollow.
+	RequestUsersMax = 100
 	// ReplyBytesMax limits the statuses in the reply to one follow request.
 	ReplyBytesMax = 4 << 20
 	// RatedChanges is the number of status changes per second that a cluster is designed for. It is

@@ -1,7 +1,11 @@
 package follow
 
 import (
+	"cmp"
+	"slices"
+
 	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/pack"
 )
 
@@ -14,6 +18,39 @@ const (
 	// is still on, because a script or backend put it there.
 	KindUnfollow grid.Kind = 0x0394
 )
+
+// The requests of the binary protocol, presence.follow and presence.unfollow. Their body is a
+// Request, and their reply is empty.
+const (
+	KindClientFollow   grid.Kind = 0x0303
+	KindClientUnfollow grid.Kind = 0x0304
+)
+
+// Request names 1 to RequestUsersMax users to follow or unfollow. Encoding: [[user, …]].
+type Request struct{ Users Users }
+
+// Fields is the number of fields that Append appends.
+func (*Request) Fields() int { return 1 }
+
+// Append appends the request's fields.
+func (r *Request) Append(b []byte) []byte {
+	return r.Users.Append(pack.AppendArray(b, len(r.Users)))
+}
+
+// DecodeRequest reads a Request, and returns its users without duplicates.
+func DecodeRequest(in *pack.Cursor) (users Users, _ error) {
+	more := in.Fields(1)
+	all, err := grid.ReadUsers(in, RequestUsersMax)
+	if err = cmp.Or(err, in.End(more)); err == nil && len(all) == 0 {
+		err = fault.New(fault.InvalidArgument, "the list of users is empty")
+	}
+	for _, user := range all {
+		if !slices.Contains(users, user) {
+			users = append(users, user)
+		}
+	}
+	return users, err
+}
 
 // Users is a list of distinct, nonzero user ids. Encoding: [user, …].
 type Users []grid.ID

@@ -208,6 +208,7 @@ func FuzzMessages(f *testing.F) {
 	f.Add(append([]byte{0x93, 1, 0xc3}, appendMembers(nil, members, true)[1:]...))
 	f.Fuzz(func(t *testing.T, body []byte) {
 		w := newWorld(t)
+		_, _ = DecodeRequest(new(pack.NewCursor(body)))
 		_, _ = DecodeUsers(new(pack.NewCursor(body)))
 		w.Follow(1, Users{ann}, func([]byte, error) {})
 		w.run()

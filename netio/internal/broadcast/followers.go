@@ -9,9 +9,10 @@ import (
 	"github.com/thronggrid/throng/grid/pack"
 	"github.com/thronggrid/throng/grid/presence/follow"
 	"github.com/thronggrid/throng/netio/internal/conns"
+	"github.com/thronggrid/throng/netio/wire"
 )
 
-// Clients of other protocols follow users through the node's follow.Tracker instead of subscribing
+// Clients can follow users through the node's follow.Tracker instead of subscribing
 // to their status streams. The tracker's pushes and replies reach each loop through one queue,
 // which keeps them in order.
 
@@ -21,6 +22,7 @@ type delivery struct {
 	bytes int      // the amount counted in FanOut.deliveryBytes
 	reply func()   // answers a request; nil for a push
 
+	kind         grid.Kind
 	key, frame   []byte
 	to           grid.Audience
 	translations []translation
@@ -56,8 +58,8 @@ func (f followGateway) Send(
 		for n < len(all) && conns.LoopOfNumber(all[n]) == loop {
 			n++
 		}
-		f.loops[loop].Load().enqueueDelivery(
-			&delivery{conns: all[:n], bytes: 8*n + len(frame), key: key, frame: frame, to: to})
+		f.loops[loop].Load().enqueueDelivery(&delivery{conns: all[:n], bytes: 8*n + len(frame),
+			kind: kind, key: key, frame: frame, to: to})
 		all = all[n:]
 	}
 }
@@ -84,7 +86,7 @@ func (l *Loop) UnfollowUsers(k *Member, users follow.Users, done func([]byte, er
 
 // EndFollow makes k unfollow a user, if key is a user's status stream.
 func (l *Loop) EndFollow(k *Member, key []byte) {
-	if k.Protocol() != nil && grid.StreamKind(key[0]) == grid.StreamStatus {
+	if grid.StreamKind(key[0]) == grid.StreamStatus {
 		l.fan.Follows.Unfollow(k.Number(), follow.Users{grid.ID(key[1:])}, func() {})
 	}
 }
@@ -113,7 +115,10 @@ func (l *Loop) deliverSome() {
 		case k == nil:
 		case d.reply != nil:
 			d.reply()
-		case k.State == conns.Open && d.isFor(memberOf(k)):
+		case k.State != conns.Open || !d.isFor(memberOf(k)):
+		case k.Protocol() == nil:
+			k.Push(d.kind, d.frame[wire.HeadBytes:])
+		default:
 			k.PushTranslated(d.in(k.Protocol()))
 		}
 	}

@@ -2,23 +2,37 @@ package requests
 
 import (
 	"cmp"
+	"slices"
 
+	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/core/telemetry"
+	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/pack"
 	"github.com/thronggrid/throng/grid/presence/follow"
+	"github.com/thronggrid/throng/grid/session"
 	"github.com/thronggrid/throng/netio/wire"
 )
 
-// isFollow reports whether f is a protocol translator's request to follow or unfollow users.
+// isFollow reports whether f is a request to follow or unfollow users.
 func isFollow(k *Conn, f wire.Frame) bool {
-	return (f.Kind == follow.KindFollow || f.Kind == follow.KindUnfollow) && k.Protocol() != nil
+	if k.Protocol() != nil {
+		return f.Kind == follow.KindFollow || f.Kind == follow.KindUnfollow
+	}
+	return f.Kind == follow.KindClientFollow || f.Kind == follow.KindClientUnfollow
 }
 
 // followRequest passes a request to follow or unfollow users to the node's follow.Tracker.
 func (l *Loop) followRequest(k *Conn, q *telemetry.Request, f wire.Frame) {
 	l.Recorder.Reads.Add(1)
 	l.cursor = pack.NewCursor(f.Body)
-	users, err := follow.DecodeUsers(&l.cursor)
+	decode := follow.DecodeUsers
+	if k.Protocol() == nil {
+		decode = follow.DecodeRequest
+	}
+	users, err := decode(&l.cursor)
+	if err == nil && f.Kind == follow.KindClientFollow {
+		err = l.checkFollow(k, users)
+	}
 	if err = cmp.Or(err, l.checkPending(k)); err != nil {
 		l.Fail(&k.Client, q, err)
 		return
@@ -26,12 +40,36 @@ func (l *Loop) followRequest(k *Conn, q *telemetry.Request, f wire.Frame) {
 	k.Jobs++
 	late := *q
 	done := func(reply []byte, err error) {
-		k.Jobs--
+		if k.Jobs--; k.Protocol() == nil {
+			reply = pack.AppendArray(nil, 0)
+		}
 		l.answer(k, &late, reply, err)
 	}
-	if f.Kind == follow.KindFollow {
+	if f.Kind == follow.KindFollow || f.Kind == follow.KindClientFollow {
 		l.FollowUsers(&k.Member, users, done)
 	} else {
 		l.UnfollowUsers(&k.Member, users, done)
 	}
+}
+
+// checkFollow returns an error if a client of the binary protocol cannot follow the users through
+// the follow.Tracker. There is at least one user.
+func (l *Loop) checkFollow(k *Conn, users follow.Users) error {
+	calls, key := l.server.options.Calls, string(grid.StatusKey(nil, users[0]))
+	hooked := func(kind grid.Kind, r grid.Request) bool {
+		pick, body := calls.Hooked(kind), r.Append(pack.AppendArray(nil, r.Fields()))
+		return pick != nil && pick(l.Caller(&k.Client), body) != nil
+	}
+	switch {
+	case slices.Contains(users, k.User):
+		return fault.New(fault.InvalidArgument, "a client cannot follow its own user")
+	case k.Session == 0 || !calls.AtLevel(3):
+		return fault.New(fault.Unimplemented,
+			"presence.follow needs a session and feature level 3: use presence.track")
+	case hooked(session.KindTrack, &session.TrackRequest{Key: key, Hidden: true}),
+		hooked(session.KindUntrack, &session.UntrackRequest{Key: key}):
+		return fault.New(fault.Unimplemented,
+			"presence.follow cannot run the game's hooks on following: use presence.track")
+	}
+	return nil
 }

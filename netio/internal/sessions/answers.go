@@ -13,6 +13,8 @@ func addControl(r *telemetry.Registry) {
 	r.Add(wire.KindHello, "hello", telemetry.Hello)
 	r.Add(wire.KindPing, "ping", telemetry.Other)
 	r.Add(wire.KindToken, "token", telemetry.Other)
+	r.Add(follow.KindClientFollow, "presence.follow", telemetry.Other)
+	r.Add(follow.KindClientUnfollow, "presence.unfollow", telemetry.Other)
 	r.Add(follow.KindFollow, "status.follow", telemetry.Other)
 	r.Add(follow.KindUnfollow, "status.unfollow", telemetry.Other)
 }

@@ -7,10 +7,12 @@ import (
 
 	"github.com/thronggrid/throng/bench/process/program"
 	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/netio/client"
 	"github.com/thronggrid/throng/netio/wire"
 )
 
 // TestFollowingLogsNothing counts the logged commands of a socket that follows 50 users, unfollows one and closes.
+// It then does the same with the Go SDK.
 func TestFollowingLogsNothing(t *testing.T) {
 	addr, admin := program.ServeHTTP(t, t.TempDir())
 	// commandsAt waits until the node has the given number of presences and an empty outbox.
@@ -23,9 +25,11 @@ func TestFollowingLogsNothing(t *testing.T) {
 		return program.Scrape(t, admin).Values[`throng_commands_total{outcome="done"}`]
 	}
 	var ids []string
+	var users []grid.ID
 	for i := range 50 {
 		name := fmt.Sprint("custom-", i)
-		if ids = append(ids, `"`+grid.UserID(wire.ProviderCustom, name).String()+`"`); i < 3 {
+		users = append(users, grid.UserID(wire.ProviderCustom, name))
+		if ids = append(ids, `"`+users[i].String()+`"`); i < 3 {
 			openSocket(t, addr, "status=true&token="+login(t, addr, name))
 		}
 	}
@@ -51,6 +55,40 @@ func TestFollowingLogsNothing(t *testing.T) {
 	if n := commandsAt(3) - before; n > 5 {
 		t.Errorf("closing logged %v commands", n)
 	}
+
+	bob := dialFollower(t, addr)
+	_, err := bob.TrackStatus(t.Context(), "") // is logged after the command that confirms the login
+	program.Must(t, err)
+	before = commandsAt(4)
+	streams, err := bob.FollowAll(t.Context(), users)
+	program.Must(t, err)
+	program.Must(t, streams[0].Leave(t.Context()))
+	holds(49)
+	if n := commandsAt(4) - before; n != 0 {
+		t.Errorf("following with the Go SDK logged %v commands", n)
+	}
+	bob.Close()
+	holds(0)
+}
+
+func dialFollower(t *testing.T, addr string) *client.Client {
+	c, err := client.Dial(t.Context(), addr, client.Options{Credential: client.Custom("custom-bob")})
+	program.Must(t, err)
+	t.Cleanup(func() { c.Close() })
+	return c
+}
+
+func TestFollowAllRunsHooks(t *testing.T) {
+	addr, _ := startModule(t, `require("nakama").register_rt_before(function(_, m)
+		if m.status_follow.user_ids[1] == "`+grid.ID{2}.String()+`" then error("private") end
+		return m
+	end, "StatusFollow")`)
+	bob := dialFollower(t, addr)
+	if _, err := bob.FollowAll(t.Context(), []grid.ID{{1}, {2}}); !strings.Contains(fmt.Sprint(err), "private") {
+		t.Errorf("following a user that the hook rejects: %v", err)
+	}
+	_, err := bob.FollowAll(t.Context(), []grid.ID{{1}, {3}})
+	program.Must(t, err)
 }
 
 // TestFollowSeesAcknowledgedStatus follows users immediately after they have connected or changed their status.

@@ -110,6 +110,7 @@ groups:
       - {limit: grid/session.StreamsMax, hit: RESOURCE_EXHAUSTED}
       - {limit: grid/session.FollowedMax, bounds: "users that a realtime socket follows, besides its streams", hit: RESOURCE_EXHAUSTED}
       - {limit: grid/presence/follow.FollowersMax, bounds: "realtime sockets of one node that follow users", hit: RESOURCE_EXHAUSTED}
+      - {limit: grid/presence/follow.RequestUsersMax, bounds: "users in one presence.follow or presence.unfollow", hit: INVALID_ARGUMENT}
       - {limit: grid/presence/follow.ReplyBytesMax, bounds: "statuses in the reply to one `status_follow`", hit: RESOURCE_EXHAUSTED}
       - {limit: grid/presence/follow.InboxBytesMax, bounds: "status changes that wait on a node; beyond it, the statuses are read again"}
       - {limit: netio/nakama/envelope.PresencesMax, bounds: "presences in the reply to a join on the realtime socket", hit: the others are not listed}

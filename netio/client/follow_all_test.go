@@ -1,0 +1,84 @@
+package client
+
+import (
+	"testing"
+	"time"
+
+	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/fault"
+	"github.com/thronggrid/throng/grid/presence"
+	"github.com/thronggrid/throng/grid/session"
+)
+
+func manyUsers(n int) (all []grid.ID) {
+	for i := range n {
+		all = append(all, owner(i))
+	}
+	return all
+}
+
+// awaitFollows waits until the node holds the given number of follows in memory.
+func (n *node) awaitFollows(t *testing.T, want int) {
+	t.Helper()
+	for ctx := within(t); n.server.Stats().Follows.Follows != want; {
+		if sleep(ctx, time.Millisecond, nil) != nil {
+			t.Fatalf("%+v, want %d follows", n.server.Stats().Follows, want)
+		}
+	}
+}
+
+// Follows continue after a reconnect, also if the server then rejects presence.follow.
+func TestFollowAllAfterReconnect(t *testing.T) {
+	n, ctx := startNode(t, "127.0.0.1:0"), within(t)
+	n.shards.level.Store(3)
+	ann, line := onLine(t, n, "player-ann")
+	bob := connect(t, n.addr, Custom("player-bob"))
+	own := must[*Stream](t)(bob.TrackStatus(ctx, "idle"))
+	all := must[[]*Stream](t)(ann.FollowAll(ctx, append(manyUsers(110), bob.User())))
+	changes := func(status string) {
+		t.Helper()
+		for range 2 { // the first call waits for the reconnect, and the second for the follow
+			must[presence.ListReply](t)(all[110].Presences(ctx, 0, 0))
+		}
+		must[*Stream](t)(ann.Track(ctx, status, "")) // is applied after any presence.track of a fallback
+		if err := own.SetStatus(ctx, status); err != nil {
+			t.Fatal(err)
+		}
+		for {
+			e := next(t, all[110], PresenceChanged).Presence
+			if m := append(e.Joined, e.Updated...); len(m) == 1 && m[0].Status == status {
+				return
+			}
+		}
+	}
+	changes("first")
+	if err := all[0].Leave(ctx); err != nil {
+		t.Fatal(err)
+	}
+	line.cut(false)
+	changes("resumed")
+	n.awaitFollows(t, 110)
+	n.shards.level.Store(2)
+	line.cut(false)
+	changes("older server")
+	must[[]*Stream](t)(ann.FollowAll(ctx, manyUsers(1)))
+	n.awaitFollows(t, 0)
+}
+
+func TestFailedFollowAllAddsNoFollows(t *testing.T) {
+	n, ctx := startNode(t, "127.0.0.1:0"), within(t)
+	n.shards.level.Store(3)
+	ann := connect(t, n.addr, Custom("player-ann"))
+	must[[]*Stream](t)(ann.FollowAll(ctx, []grid.ID{{1}}))
+	for last, want := range map[grid.ID]fault.Code{
+		{}: fault.InvalidArgument, ann.User(): fault.InvalidArgument,
+		{1}: fault.AlreadyExists, owner(0): fault.AlreadyExists, {2}: fault.ResourceExhausted,
+	} {
+		if _, err := ann.FollowAll(ctx, append(manyUsers(session.FollowedMax-1), last)); fault.CodeOf(err) != want {
+			t.Errorf("with user %v: %v, want %v", last, err, want)
+		}
+		n.awaitFollows(t, 1)
+	}
+	must[[]*Stream](t)(ann.FollowAll(ctx, manyUsers(session.FollowedMax-1)))
+	n.awaitFollows(t, session.FollowedMax)
+}
