@@ -96,3 +96,6 @@ func (l *Loop) Len() int { return l.table.live }
 
 // Blame marks k as the connection to close if the current event panics.
 func (k *Conn) Blame() { k.loop.now = k }
+
+// Connections returns the number of the loop's open connections.
+func (l *Loop) Connections() int { return l.table.live }

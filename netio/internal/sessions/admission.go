@@ -18,6 +18,9 @@ const (
 	windowStart = 16
 	windowMin   = 2
 	openTarget  = 200 * time.Millisecond
+	// A loop may always open one session per connectionsPerOpen connections that it has. This
+	// admits the normal turnover of a large node while garbage collection slows it down.
+	connectionsPerOpen = 2048
 	// After openOverdue, a session no longer counts toward the limit. Its shard may have no leader,
 	// which must not keep out the players of other shards.
 	openOverdue = time.Second
@@ -26,12 +29,15 @@ const (
 // openWindow is an adaptive limit on the sessions that a loop opens concurrently.
 type openWindow struct {
 	limit   int
+	floor   int                      // this many sessions may open at once, even if limit is lower
 	started map[uint64]time.Duration // when each session began to open, by connection number
 }
 
-func newOpenWindow() openWindow { return openWindow{windowStart, map[uint64]time.Duration{}} }
+func newOpenWindow() openWindow {
+	return openWindow{limit: windowStart, started: map[uint64]time.Duration{}}
+}
 
-func (w *openWindow) hasRoom() bool { return len(w.started) < w.limit }
+func (w *openWindow) hasRoom() bool { return len(w.started) < max(w.limit, w.floor) }
 
 // finish stops counting a connection's session, and adapts the limit to how long it took to open.
 func (w *openWindow) finish(conn uint64, now time.Duration) {
@@ -46,7 +52,8 @@ func (w *openWindow) finish(conn uint64, now time.Duration) {
 }
 
 // tick stops counting overdue sessions, and lowers a high limit that is no longer used.
-func (w *openWindow) tick(now time.Duration) {
+func (w *openWindow) tick(now time.Duration, connections int) {
+	w.floor = connections / connectionsPerOpen
 	if w.limit > max(windowStart, 4*len(w.started)) {
 		w.limit = max(windowStart, w.limit/2)
 	}
@@ -103,7 +110,7 @@ func (l *Loop) admitQueued(ticked bool) {
 		}
 	}
 	if ticked {
-		l.window.tick(time.Duration(l.Nanos()))
+		l.window.tick(time.Duration(l.Nanos()), l.Connections())
 	}
 }
 
