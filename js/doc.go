@@ -1,5 +1,5 @@
 // Package js runs server code written in JavaScript or TypeScript. It implements a script.Language
-// on goja, using js/build to produce one program, js/sandbox to limit it and js/nk for the API.
+// on goja, using jsbuild to produce one program, js/sandbox to limit it and js/nk for the API.
 //
 // A goja VM runs one call at a time and cannot share values, so the program is loaded many times:
 //

@@ -47,7 +47,7 @@ func (v *vm) thrownError(thrown *goja.Exception) *script.Error {
 	return withStack(thrown.Stack(), e)
 }
 
-// bundleRoot is the name that source maps have for the code that js/build generates to start a
+// bundleRoot is the name that source maps have for the code that jsbuild generates to start a
 // bundle.
 const bundleRoot = "%3Centry%3E.js"
 

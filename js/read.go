@@ -8,8 +8,8 @@ import (
 	"strings"
 
 	"github.com/thronggrid/throng/grid/script"
+	"github.com/thronggrid/throng/grid/script/jsbuild"
 	"github.com/thronggrid/throng/grid/script/source"
-	"github.com/thronggrid/throng/js/build"
 	"github.com/thronggrid/throng/js/lint"
 	"github.com/thronggrid/throng/js/sandbox"
 )
@@ -34,7 +34,7 @@ func Read(d script.Directory, files source.Listing) (*script.Program, error) {
 	p := &script.Program{Language: "JavaScript", Since: 3, CamelCase: true, Skipped: built.Warnings,
 		New: func(e *script.Environment) script.Interpreter { return newInterpreter(e, compiled) }}
 	if !d.Packed {
-		p.Tests = build.Tests(d.FS, files.Other)
+		p.Tests = jsbuild.Tests(d.FS, files.Other)
 	}
 	if built.Code == "" {
 		return p, nil
@@ -59,17 +59,17 @@ func Read(d script.Directory, files source.Listing) (*script.Program, error) {
 }
 
 // readProgram builds the program, or takes it from an archive. Its Code is empty if there is none.
-func readProgram(d script.Directory, files source.Listing) (build.Program, error) {
+func readProgram(d script.Directory, files source.Listing) (jsbuild.Program, error) {
 	if d.Packed { // an archive is in memory, so reading fails only for a missing file
 		name, _ := fs.ReadFile(d.FS, nameFile)
 		code, _ := fs.ReadFile(d.FS, codeFile)
 		positions, _ := fs.ReadFile(d.FS, mapFile)
-		return build.Program{Name: string(name), Code: string(code), Map: positions}, nil
+		return jsbuild.Program{Name: string(name), Code: string(code), Map: positions}, nil
 	}
 	if strings.EqualFold(path.Ext(d.File), ".lua") {
-		return build.Program{}, nil
+		return jsbuild.Program{}, nil
 	}
-	built, err := build.Modules(d.FS, files, cmp.Or(d.File, d.Entrypoint))
+	built, err := jsbuild.Modules(d.FS, files, cmp.Or(d.File, d.Entrypoint))
 	if d.Used != nil {
 		for _, file := range built.Inputs {
 			d.Used(file)

@@ -12,10 +12,10 @@ import (
 
 	"github.com/thronggrid/throng/grid/script"
 	"github.com/thronggrid/throng/grid/script/harness"
+	"github.com/thronggrid/throng/grid/script/jsbuild"
 	"github.com/thronggrid/throng/grid/script/limit"
 	"github.com/thronggrid/throng/grid/script/nk"
 	"github.com/thronggrid/throng/js"
-	"github.com/thronggrid/throng/js/build"
 	binding "github.com/thronggrid/throng/js/nk"
 	"github.com/thronggrid/throng/js/sandbox"
 )
@@ -25,7 +25,7 @@ const global = "__throngTest"
 
 // Compile bundles and compiles a TypeScript or JavaScript test file.
 func Compile(dir fs.FS, file string) (harness.Binding, error) {
-	built, err := build.Test(dir, file, "module.exports = "+global)
+	built, err := jsbuild.Test(dir, file, "module.exports = "+global)
 	if err != nil {
 		return nil, err
 	}

@@ -16,8 +16,8 @@ import (
 	"github.com/thronggrid/throng/cmd/internal/node"
 	"github.com/thronggrid/throng/grid/script"
 	"github.com/thronggrid/throng/grid/script/harness"
+	"github.com/thronggrid/throng/grid/script/jsbuild"
 	"github.com/thronggrid/throng/grid/script/source"
-	"github.com/thronggrid/throng/js/build"
 	"github.com/thronggrid/throng/lua"
 )
 
@@ -94,7 +94,7 @@ func (t *target) check(cmd *cobra.Command, r *checkReport) error {
 		return fmt.Errorf("%s is a test: run it with 'throng script test'", t.dir.File)
 	}
 	if file := t.dir.File; file != "" && !isLua(file) {
-		text, err := source.Read(t.dir.FS, file, build.SourceBytesMax)
+		text, err := source.Read(t.dir.FS, file, jsbuild.SourceBytesMax)
 		if err == nil && !strings.Contains(source.Decode(".txt", text), "InitModule") {
 			return fmt.Errorf("%s has no InitModule: check the entry point or the directory", file)
 		}
@@ -113,7 +113,7 @@ func (t *target) check(cmd *cobra.Command, r *checkReport) error {
 
 func isTest(d script.Directory) bool {
 	if !isLua(d.File) {
-		return len(build.Tests(d.FS, []string{d.File})) > 0
+		return len(jsbuild.Tests(d.FS, []string{d.File})) > 0
 	}
 	f := lua.Compile(d.FS, d.File)
 	return f.Err == nil && f.Analysis.Needs(lua.TestModule)

@@ -129,6 +129,7 @@ groups:
       - {limit: grid/script/module.ArchiveBytesMax, hit: "the node does not start, or the reload is refused"}
       - {limit: grid/script/module.PartBytesMax, hit: "the node does not start, or the reload is refused"}
       - {limit: grid/script.DataBytesMax, hit: "the node does not start, or the reload is refused"}
+      - {limit: grid/script/jsbuild.SourceBytesMax, hit: "the node does not start, or the reload is refused"}
       - {limit: grid/script.CallsMax, hit: "further calls wait, and then fail with UNAVAILABLE"}
       - {limit: grid/script/pool.BytesMax, bounds: "the initial size of the JavaScript VMs that serve a node's calls, and the size of the idle ones", hit: "calls wait for a VM, and idle VMs are dropped"}
       - {limit: grid/script/deploy.JobsMax, hit: "further jobs wait"}

@@ -1,4 +1,4 @@
-// Package build turns the TypeScript or JavaScript in a module directory into one script.
+// Package jsbuild turns the TypeScript or JavaScript in a module directory into one script.
 //
 // The entry point is the file that declares InitModule. If it has imports or exports, esbuild
 // bundles it. Other TypeScript is joined with the rest of its project, as tsc's outFile option
@@ -7,7 +7,7 @@
 //
 // Nodes compare their programs, so the output does not depend on the directory's location. Any
 // goroutine may call the functions.
-package build
+package jsbuild
 
 import (
 	"errors"
