@@ -126,9 +126,10 @@ func (b *Budget) hasRoom(owner grid.ID, now time.Duration) bool {
 	if running < b.limit.current {
 		return true
 	}
-	_, present := b.shares[owner]
-	return !present && owner != grid.ID{} &&
-		len(b.shares) < b.limit.current/2 && running < b.limit.most+b.limit.most/8
+	// A few owners may hold all places. An owner with under half of an equal share starts anyway.
+	s := b.shares[owner]
+	modest := s.turn == nil && (s.running+1)*len(b.shares) < b.limit.current/2
+	return modest && owner != grid.ID{} && running < b.limit.most+b.limit.most/8
 }
 
 // hangs reports whether no call has finished for much longer than usual.

@@ -117,6 +117,19 @@ func TestModestOwnerIsServed(t *testing.T) {
 	}
 }
 
+// A player's second call must not be refused because a greedy player has made the first one slow.
+func TestModestOwnerMayOverlapCalls(t *testing.T) {
+	simulate(t, Options{Running: 64, Typical: 4 * second}, func(w *world) {
+		w.serve = sleeps(4 * second)
+		w.offer(100, 0, greedy)
+		synctest.Wait()
+		w.mu.Lock()
+		w.limit.current = 32 // as an adaptive budget does once the calls turn out to be slow
+		w.mu.Unlock()
+		w.want("served", &w.offer(6, 3*second, func(int) context.Context { return player(1) }).served, 6, 6)
+	})
+}
+
 func TestStartedRequestIsFinished(t *testing.T) {
 	simulate(t, Options{Running: 4}, func(w *world) {
 		w.serve = sleeps(40 * ms)
