@@ -10,17 +10,23 @@ import (
 	"github.com/dop251/goja"
 
 	"github.com/thronggrid/throng/grid/script"
+	"github.com/thronggrid/throng/grid/script/heap"
 	"github.com/thronggrid/throng/grid/script/nk"
 	"github.com/thronggrid/throng/grid/script/pool"
 	"github.com/thronggrid/throng/js/sandbox"
 )
+
+// totalMemoryFactor is the memory limit of all running RPCs and hooks on a node together, as a
+// multiple of one call's limit.
+const totalMemoryFactor = 32
 
 // interpreter implements script.Interpreter.
 type interpreter struct {
 	*script.Environment
 	program *sandbox.Program
 	sandbox *sandbox.Host
-	pool    *pool.Pool[*vm]
+	memory  *heap.Budget
+	pool    *pool.Pool[*vm]            // nil if there is no program
 	fields  map[nk.Key]map[string]bool // see contextFields
 
 	// Matches can open while InitModule runs, so Load publishes its progress.
@@ -32,7 +38,10 @@ type interpreter struct {
 func newInterpreter(e *script.Environment, p *sandbox.Program) *interpreter {
 	return &interpreter{Environment: e, program: p, changed: make(chan struct{}),
 		recorded: recording{complete: p == nil},
-		sandbox:  script.Shared(e, func() *sandbox.Host { return sandbox.NewHost(e.Host.Now) })}
+		memory: script.Shared(e, func() *heap.Budget {
+			return &heap.Budget{Bytes: totalMemoryFactor * e.Limits.Bytes}
+		}),
+		sandbox: script.Shared(e, func() *sandbox.Host { return sandbox.NewHost(e.Host.Now) })}
 }
 
 func (r *interpreter) Load() (all script.Registered, err error) {
@@ -138,7 +147,12 @@ func (r *interpreter) openPooled() (*vm, error) {
 	return v, nil
 }
 
-func (r *interpreter) Count() (idle, busy int) { return r.pool.Count() }
+func (r *interpreter) Count() (idle, busy int) {
+	if r.pool == nil {
+		return 0, 0
+	}
+	return r.pool.Count()
+}
 
 func (r *interpreter) Enter(ctx context.Context, c *script.Call, use func(script.VM) error) error {
 	loan, err := r.pool.Take(ctx, c.Key, c.Limits.Time)
@@ -147,9 +161,11 @@ func (r *interpreter) Enter(ctx context.Context, c *script.Call, use func(script
 	}
 	defer r.pool.Return(loan)
 	if mode := c.Key.Mode; mode == nk.RPC || mode == nk.Before || mode == nk.After {
+		loan.VM.UseBudget(r.memory)
+		defer loan.VM.LeaveBudget()
 		return use(loan.VM)
 	}
-	// The callers of other functions also read script values outside Run.
+	// Package callback reads the returned objects. That can run getters, so it needs limits.
 	failed := loan.VM.run(ctx, c.Limits, func() { err = use(loan.VM) })
 	if err == nil && failed != nil {
 		return fmt.Errorf("read the result of %s: %w", c.Key.Mode, failed)

@@ -22,6 +22,7 @@ func (vm *VM) Call(name string, run func(nk.Call), args ...goja.Value) goja.Valu
 	if vm.nesting == nestingMax {
 		f.RaiseError("%s: calls of nk functions are nested more than %d deep", name, nestingMax)
 	}
+	vm.ClaimMemory()
 	vm.nesting++
 	defer func() { vm.nesting-- }()
 	run(nk.Call{Module: vm.Module, Frame: f})

@@ -19,6 +19,7 @@ type meter struct {
 }
 
 func (m *meter) Spend(steps int) { m.steps += steps }
+func (m *meter) ClaimMemory()    {}
 
 // evaluate returns the value of a script as a string, or the error that it throws. Besides nk, the script can call
 // encode, with a limit of 10,000 bytes, and decode. It has no server.

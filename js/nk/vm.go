@@ -22,6 +22,8 @@ type Sandbox interface {
 	CallContext() context.Context
 	Spend(steps int)
 	Wait(block func())
+	// ClaimMemory stops the call if it holds more memory than the node can spare while it waits.
+	ClaimMemory()
 }
 
 // Saver serializes script values. nk.VM describes its methods.

@@ -149,6 +149,8 @@ func shallowBytes(o *goja.Object) int {
 		return elementBytes * len(*arrayValues.In(reflect.ValueOf(self(o)).UnsafePointer()))
 	case "*goja.typedArrayObject":
 		return *heap.Lookup[int](self(o), "length") * *heap.Lookup[int](self(o), "elemSize")
+	case "*goja.arrayBufferObject":
+		return len(*heap.Lookup[[]byte](self(o), "data"))
 	}
 	return 0
 }

@@ -58,6 +58,23 @@ func (vm *VM) checkMemory(bytes int) {
 	}
 }
 
+// UseBudget charges the VM's memory to a budget that it shares with other VMs, until LeaveBudget.
+func (vm *VM) UseBudget(b *heap.Budget) { vm.claim = b.Claim(&vm.memory) }
+
+// LeaveBudget returns the memory that the VM has claimed since UseBudget.
+func (vm *VM) LeaveBudget() {
+	vm.claim.Release()
+	vm.claim = heap.Claim{}
+}
+
+// ClaimMemory stops the call if the budget from UseBudget has no room for the VM's growth. Call it
+// before anything that may wait, because far more calls can wait at once than can compute.
+func (vm *VM) ClaimMemory() {
+	if !vm.claim.Update(vm.meter.Limits.Bytes, vm.measure) {
+		vm.stop(errTotal)
+	}
+}
+
 // fit stops the call if the size n exceeds most. The description has a verb for the maximum. Sizes
 // are floats so that they cannot overflow.
 func (vm *VM) fit(n float64, most int, description string) {

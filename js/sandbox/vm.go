@@ -29,6 +29,7 @@ const (
 // The reasons for stopping a script, in addition to the errors of package limit.
 var (
 	ErrDepth    = errors.New("stack overflow: the script's calls or values are nested too deeply")
+	errTotal    = errors.New("the scripts running on this node use too much memory in total")
 	ErrInternal = errors.New("the JavaScript engine failed")
 )
 
@@ -69,6 +70,7 @@ type VM struct {
 	thrown  any // the panic value that unwinds a stopped call
 
 	memory heap.Gauge
+	claim  heap.Claim        // see UseBudget
 	kept   []goja.Value      // see Keep
 	held   []goja.Value      // values that running built-ins have collected
 	jobs   map[*job]struct{} // the call's pending promise callbacks

@@ -12,6 +12,7 @@ type Gauge struct {
 	Estimate int
 
 	base, size int    // the bytes that are exempt from the limit, and the last measurement
+	earlier    int    // the part of Estimate from before the call in progress; see Budget.Claim
 	room       int    // the estimate at which the next measurement is due
 	allocated  uint64 // the process's allocation counter at the last measurement
 }
@@ -31,13 +32,19 @@ func (g *Gauge) Exceeds(allowed int, measure func(most int) int) bool {
 		return false
 	}
 	if g.Estimate = int(min(uint64(g.Estimate), limit.Allocated()-g.allocated)); g.Estimate < room {
+		g.earlier = 0
 		return false
 	}
+	g.update(allowed, measure)
+	return g.size > g.base+allowed
+}
+
+// update measures the VM and schedules the next measurement.
+func (g *Gauge) update(allowed int, measure func(most int) int) {
 	most := g.base + allowed
 	size := measure(most)
 	// Measure next when the VM would pass the limit if it kept growing at the same rate.
 	rate := max(float64(size-g.size)/float64(g.Estimate+1), 0.01)
 	*g = Gauge{base: g.base, size: size, allocated: limit.Allocated(),
 		room: int(float64(most+allowed/8-size) / rate)}
-	return size > most
 }
