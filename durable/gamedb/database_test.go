@@ -194,6 +194,7 @@ func testStale(t *testing.T, url string) {
 	c := connect(t, url)
 	c.gives("users_search", "SELECT * FROM users")
 	c.gives("users_search", "SELECT * FROM players")
+	c.gives("users_search", "SELECT *, 'drop rate' FROM players")
 	c.gives("groups_list", "SELECT found()")
 	c.gives("done", "ALTER TABLE game_users DROP CONSTRAINT old")
 	c.gives("done 1", "INSERT INTO game_users (users) VALUES (1)")

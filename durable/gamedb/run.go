@@ -37,6 +37,7 @@ type attempt struct {
 	result           gamesql.Result
 	began            bool // the connection has answered
 	hasBegin         bool // the script's SQL contains BEGIN
+	mayHaveAltered   bool // the script's SQL has run a command that can change the schema
 	mayHaveCommitted bool
 }
 
@@ -87,7 +88,7 @@ func (a *attempt) execute(ctx context.Context) (err error) {
 		return err
 	case a.hasBegin && pg.TxStatus() != 'I':
 		return errOpen
-	case changesSchema: // it may remove a reference to one of Nakama's tables
+	case changesSchema && a.mayHaveAltered: // it may drop a reference to one of Nakama's tables
 		return nil
 	}
 	return checkStale(ctx, a.conn)
@@ -139,6 +140,9 @@ func (a *attempt) executeOne(ctx context.Context) error {
 // completed records that the database has finished one of the script's statements.
 func (a *attempt) completed(tag pgconn.CommandTag) {
 	a.result.Affected = tag.RowsAffected()
+	if !tag.Select() && !tag.Insert() && !tag.Update() && !tag.Delete() {
+		a.mayHaveAltered = true
+	}
 	switch tag.String() {
 	case "BEGIN", "START TRANSACTION":
 		a.hasBegin = true
