@@ -12,18 +12,19 @@ import (
 	binding "github.com/thronggrid/throng/js/nk"
 )
 
-// initializerFunctions holds the initializer's methods by name, except for registerMatch. Most are
-// Lua's register functions with their arguments in another order.
+// argumentOrders lists the register functions whose arguments have another order than in Lua. See
+// binding.Reorder.
+var argumentOrders = map[string][]int{"register_rpc": {2, 1}, "register_rt_before": {2, 1},
+	"register_rt_after": {2, 1}, "register_turn_based": {2, 1}, "register_cron": {3, 1, 2}}
+
+// initializerFunctions holds the initializer's methods by name, except for registerMatch. They
+// include all of Lua's register functions, but register_req_* becomes one method per API call.
 var initializerFunctions = func() map[string]nk.Function {
 	all := map[string]nk.Function{"getConfig": nk.Functions["get_config"]}
-	for name, order := range map[string][]int{
-		"rpc": {2, 1}, "rt_before": {2, 1}, "rt_after": {2, 1}, "turn_based": {2, 1},
-		"cron": {3, 1, 2}, "matchmaker_matched": nil, "matchmaker_override": nil,
-		"leaderboard_reset": nil, "tournament_end": nil, "tournament_reset": nil, "shutdown": nil,
-		"storage_index": nil, "storage_index_filter": nil,
-	} {
-		run := nk.Functions["register_"+name].Run
-		all[nakama.CamelCase("register_"+name)] = registration(binding.Reorder(run, order))
+	for name, f := range nk.Functions {
+		if strings.HasPrefix(name, "register_") && !strings.HasPrefix(name, "register_req_") {
+			all[nakama.CamelCase(name)] = registration(binding.Reorder(f.Run, argumentOrders[name]))
+		}
 	}
 	for prefix, mode := range map[string]string{"Before": nk.Before, "After": nk.After} {
 		for _, method := range hook.Methods() {

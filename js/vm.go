@@ -92,7 +92,7 @@ func (v *vm) Run(ctx context.Context, c *script.Call) (results []nk.Value, err e
 				"value of type string.")) // Nakama's message
 		case c.Results <= 1:
 			results = []nk.Value{out}[:c.Results]
-		case out.Kind != nk.KindTable:
+		case out.Kind != nk.KindTable: // only the rules of turn-based games have several results
 			v.throw("the rules must return {state, next, seconds}")
 		default:
 			t := out.Table
