@@ -4,7 +4,6 @@ import (
 	"maps"
 	"regexp"
 	"slices"
-	"strings"
 
 	"github.com/dop251/goja"
 
@@ -40,7 +39,6 @@ func (v *vm) contextWith(fields map[string]bool, from script.Origin) (o *goja.Ob
 var (
 	firstParameter = regexp.MustCompile(`^[\w\s$]*\(\s*(\w+)\s*[,)]`)
 	indirectUse    = regexp.MustCompile(`\barguments\b|\beval\b|\\u`)
-	capital        = regexp.MustCompile(`[A-Z]`)
 )
 
 // contextFields returns the snake_case names of the ctx fields that a handler can read, because
@@ -61,7 +59,7 @@ func contextFields(handler *goja.Object) map[string]bool {
 		if isCall := m[2] != ""; m[1] == "" || isCall {
 			return nil
 		}
-		fields[strings.ToLower(capital.ReplaceAllString(m[1], "_$0"))] = true
+		fields[nk.SnakeCase(m[1])] = true
 	}
 	return fields
 }

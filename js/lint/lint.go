@@ -6,7 +6,6 @@ package lint
 
 import (
 	"fmt"
-	"reflect"
 	"regexp"
 	"slices"
 
@@ -15,6 +14,7 @@ import (
 	"github.com/go-sourcemap/sourcemap"
 
 	"github.com/thronggrid/throng/grid/script/nk"
+	"github.com/thronggrid/throng/js/sandbox"
 )
 
 // These patterns allow for the suffixes with which bundlers make names unique.
@@ -36,7 +36,13 @@ func MissingFunctions(name, code string, sourceMap []byte) (warnings []string) {
 		p.File.SetSourceMap(positions)
 	}
 	s := search{uses: map[string]int{"hasOwnProperty": 1}} // every object has that method
-	s.walk(reflect.ValueOf(p.Body), "")
+	alias := ""
+	sandbox.Walk(p, func(node any, children func()) {
+		outer := alias
+		alias = s.visit(node, outer)
+		children()
+		alias = outer
+	})
 	for _, name := range s.calls {
 		why := nk.JavaScriptWhyMissing(name.Name.String())
 		if why != "" && s.uses[name.Name.String()] == 0 {
@@ -52,30 +58,8 @@ type search struct {
 	uses  map[string]int   // how often each member is used other than by calling it
 }
 
-// walk searches a part of the syntax tree. The alias is the name of an enclosing handler's nk
-// parameter. goja has no visitor, so walk finds a node's children by reflection.
-func (s *search) walk(v reflect.Value, alias string) {
-	switch v.Kind() {
-	case reflect.Interface:
-		s.walk(v.Elem(), alias)
-	case reflect.Pointer:
-		if !v.IsNil() {
-			s.walk(v.Elem(), s.visit(v.Interface(), alias))
-		}
-	case reflect.Slice:
-		for i := range v.Len() {
-			s.walk(v.Index(i), alias)
-		}
-	case reflect.Struct:
-		for field, child := range v.Fields() {
-			if field.IsExported() && field.Name != "DeclarationList" { // it repeats other nodes
-				s.walk(child, alias)
-			}
-		}
-	}
-}
-
-// visit inspects one node, and returns the alias for its children.
+// visit inspects one node. The alias is the name of the enclosing handler's nk parameter, and the
+// result is the alias for the node's children.
 func (s *search) visit(node any, alias string) string {
 	switch n := node.(type) {
 	case *ast.FunctionLiteral:

@@ -60,32 +60,46 @@ func parse(name, code string) (s syntax, err error) {
 	if s.Program, err = goja.Parse(name, code, parser.WithDisableSourceMaps); err != nil {
 		return s, err
 	}
-	if s.visit(reflect.ValueOf(s.Body), 0); s.tooDeep {
+	depth := 0
+	Walk(s.Program, func(node any, children func()) {
+		depth++
+		if s.tooDeep = s.tooDeep || depth > syntaxDepthMax; !s.tooDeep {
+			children()
+			s.prepare(node)
+		}
+		depth--
+	})
+	if s.tooDeep {
 		err = fmt.Errorf("%s: the code is nested more than %d levels deep", name, syntaxDepthMax)
 	}
 	return s, err
 }
 
-// visit calls prepare for each node below v, which is at the given depth of the tree.
-func (s *syntax) visit(v reflect.Value, depth int) {
-	switch v.Kind() {
-	case reflect.Interface:
-		s.visit(v.Elem(), depth)
-	case reflect.Pointer:
-		if s.tooDeep = s.tooDeep || depth > syntaxDepthMax; !s.tooDeep && !v.IsNil() {
-			s.visit(v.Elem(), depth+1)
-			s.prepare(v.Interface())
-		}
-	case reflect.Slice:
-		// A function's list of declarations repeats nodes of its body.
-		for i := 0; i < v.Len() && v.Type() != reflect.TypeFor[[]*ast.VariableDeclaration](); i++ {
-			s.visit(v.Index(i), depth)
-		}
-	case reflect.Struct:
-		for i := range v.NumField() {
-			s.visit(v.Field(i), depth)
+// Walk calls visit for each top-level node of a syntax tree. Calling children does the same for the
+// nodes inside that node. goja has no visitor, so Walk uses reflection.
+func Walk(tree *ast.Program, visit func(node any, children func())) {
+	var walk func(reflect.Value)
+	walk = func(v reflect.Value) {
+		switch v.Kind() {
+		case reflect.Interface:
+			walk(v.Elem())
+		case reflect.Pointer:
+			if !v.IsNil() {
+				visit(v.Interface(), func() { walk(v.Elem()) })
+			}
+		case reflect.Slice:
+			// A function's list of declarations repeats nodes of its body.
+			repeats := v.Type() == reflect.TypeFor[[]*ast.VariableDeclaration]()
+			for i := 0; i < v.Len() && !repeats; i++ {
+				walk(v.Index(i))
+			}
+		case reflect.Struct:
+			for i := range v.NumField() {
+				walk(v.Field(i))
+			}
 		}
 	}
+	walk(reflect.ValueOf(tree.Body))
 }
 
 // prepare keeps the compiler from evaluating constant expressions that can take unbounded time,

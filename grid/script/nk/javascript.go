@@ -62,13 +62,13 @@ func JavaScriptStub(name string) (_ Function, ok bool) {
 		return Function{}, false
 	}
 	fail := func(c Call) { c.RaiseError("%s", JavaScriptWhyMissing(name)) }
-	return Function{Run: fail}, missingFeature(luaName(name)) != ""
+	return Function{Run: fail}, missingFeature(SnakeCase(name)) != ""
 }
 
 // JavaScriptWhyMissing explains why the "nk" object has no working function with the given name. It
 // returns "" if there is one.
 func JavaScriptWhyMissing(name string) string {
-	why := missingFeature(luaName(name))
+	why := missingFeature(SnakeCase(name))
 	if _, exists := JavaScriptFunctions[name]; exists && why == "" {
 		return ""
 	}
@@ -76,7 +76,8 @@ func JavaScriptWhyMissing(name string) string {
 		cmp.Or(why, "docs/reference/javascript.md lists the functions")
 }
 
-func luaName(name string) string { return strings.ToLower(capital.ReplaceAllString(name, "_$0")) }
+// SnakeCase converts a camelCase name to its spelling in Lua.
+func SnakeCase(name string) string { return strings.ToLower(capital.ReplaceAllString(name, "_$0")) }
 
 // JavaScriptMessage rewrites the message of an argument error with JavaScript's names for fields
 // and types.
