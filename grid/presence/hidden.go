@@ -8,7 +8,7 @@ import (
 )
 
 // kindListHidden is like KindList for a stream's hidden presences. Clients cannot send it.
-const kindListHidden grid.Kind = 0x0393
+const kindListHidden grid.Kind = 0x0395
 
 // ListHiddenLevel is the feature level from which all nodes answer ListHidden.
 const ListHiddenLevel = 3
