@@ -22,25 +22,27 @@ const (
 )
 
 // pathLiteral matches a quoted string that could be part of a file's path.
-var pathLiteral = regexp.MustCompile("[\"'`}]([\\pL\\d_./ -]+)[\"'`$]")
+var pathLiteral = regexp.MustCompile("[\"'`}]([\\pL\\d_./@ -]+)[\"'`$]")
 
 // Read builds and compiles the JavaScript or TypeScript in a directory. It is a script.Language.
 func Read(d script.Directory, files source.Listing) (*script.Program, error) {
 	built, err := readProgram(d, files)
-	if err != nil {
-		return nil, err
-	}
 	var compiled *sandbox.Program
 	p := &script.Program{Language: "JavaScript", Since: 3, CamelCase: true, Skipped: built.Warnings,
 		New: func(e *script.Environment) script.Interpreter { return newInterpreter(e, compiled) }}
+	name := built.Name
+	if name != "" {
+		p.Names, p.UsesNPM = []string{name}, true
+	}
+	if err != nil {
+		return p, err
+	}
 	if !d.Packed {
 		p.Tests = jsbuild.Tests(d.FS, files.Other)
 	}
 	if built.Code == "" {
 		return p, nil
 	}
-	name := built.Name
-	p.Names = []string{name}
 	p.Files = map[string][]byte{nameFile: []byte(name), codeFile: []byte(built.Code)}
 	if len(built.Map) > 0 {
 		// goja would prefix the map's sources with the program's directory.

@@ -23,9 +23,11 @@ func (m *Modules) readData(dir fs.FS, files []string) error {
 		return nil
 	}
 	var common, named []string
-	names := m.fileNames()
+	names, literals := m.fileNames()
+	usesNPM := slices.ContainsFunc(m.programs, func(p *Program) bool { return p.UsesNPM })
 	for _, file := range files {
 		switch ext := source.Ext(file); {
+		case usesNPM && source.IsDependency(file) && !literals[file]: // packages have a lot of JSON
 		case ext == ".json", ext == ".csv", ext == ".txt":
 			common = append(common, file)
 		case ext == ".key": // skip key files, which may be the node's own secrets
@@ -58,18 +60,20 @@ func (m *Modules) readData(dir fs.FS, files []string) error {
 }
 
 // fileNames collects the file names and extensions that occur in the modules' string literals. For
-// example, "maps/a.tmx" gives a.tmx, and both ".tmx" and "maps/%d.tmx" give .tmx.
-func (m *Modules) fileNames() map[string]bool {
-	names := make(map[string]bool)
+// example, "maps/a.tmx" gives a.tmx, and both ".tmx" and "maps/%d.tmx" give .tmx. It also returns
+// the whole literals, as cleaned paths.
+func (m *Modules) fileNames() (names, literals map[string]bool) {
+	names, literals = make(map[string]bool), make(map[string]bool)
 	for _, p := range m.programs {
 		for _, s := range p.Literals {
+			literals[path.Clean(s)] = true
 			if s = s[strings.LastIndexAny(s, `/\`)+1:]; strings.Contains(s, "%") {
 				names[path.Ext(s)] = true
 			}
 			names[s] = true
 		}
 	}
-	return names
+	return names, literals
 }
 
 // addData reads data files whose total size must not exceed limit. It returns how many bytes of the

@@ -13,7 +13,8 @@ import (
 )
 
 // A Language compiles its own modules in a directory, and ignores all other files. If there are no
-// such modules, it returns nil or a Program without Names.
+// such modules, it returns nil or a Program without Names. Together with an error, it may return a
+// Program that has only Language, Since and Names.
 type Language func(d Directory, files source.Listing) (*Program, error)
 
 // Directory is a module directory, or an archive of one.
@@ -48,6 +49,8 @@ type Program struct {
 	// holds the code's string literals, which select data files of uncommon types.
 	ReadsFiles bool
 	Literals   []string
+	// UsesNPM limits the data files in node_modules to the paths that are in Literals.
+	UsesNPM bool
 
 	// Warnings, if set, returns problems that can be found without running the code. It receives
 	// all files of the archive.

@@ -37,14 +37,18 @@ func (all Languages) Read(d Directory) (*Modules, error) {
 	}
 	var errs []error
 	for _, read := range all {
-		if p, err := read(d, list); err != nil {
-			errs = append(errs, err)
-		} else if p != nil && len(p.Names) > 0 && d.Level != 0 && d.Level < p.Since {
+		switch p, err := read(d, list); {
+		case p != nil && len(p.Names) > 0 && d.Level != 0 && d.Level < p.Since:
 			m.tooNew = fmt.Errorf("%s: %s modules need feature level %d, and the cluster is at "+
 				"level %d: run 'throng admin finalise', then 'throng script reload'",
 				p.Names[0], p.Language, p.Since, d.Level)
 			m.skip("not loaded: %v", m.tooNew)
-		} else if p != nil {
+			if err != nil { // the previous release ignored these files, so the node must start
+				m.skip("fix or remove this file before you finalise: %v", err)
+			}
+		case err != nil:
+			errs = append(errs, err)
+		case p != nil:
 			m.add(p)
 		}
 	}

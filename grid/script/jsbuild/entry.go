@@ -36,11 +36,10 @@ var (
 
 func isTypeScript(file string) bool { return strings.HasSuffix(source.Ext(file), "ts") }
 
-func isDependency(file string) bool { return strings.Contains("/"+file, "/node_modules/") }
-
 // isOwnCode reports whether a file is code, other than an npm package or type declarations.
 func isOwnCode(file string) bool {
-	return !isDependency(file) && codePath.MatchString(file) && !strings.HasSuffix(file, ".d.ts")
+	return !source.IsDependency(file) && codePath.MatchString(file) &&
+		!strings.HasSuffix(file, ".d.ts")
 }
 
 // Tests returns the files that import TestLibrary.

@@ -10,6 +10,8 @@ import (
 	"strings"
 
 	"github.com/evanw/esbuild/pkg/api"
+
+	"github.com/thronggrid/throng/grid/script/source"
 )
 
 var (
@@ -97,7 +99,7 @@ func locate(starts []int, joined int) (file, line int) {
 // required, and is left out if it is a test or another entry point.
 func (j *joiner) add(file string, required bool) error {
 	types := strings.HasSuffix(file, ".d.ts")
-	if j.seen[file] || types && (isDependency(file) || !j.isFile(file)) {
+	if j.seen[file] || types && (source.IsDependency(file) || !j.isFile(file)) {
 		return nil
 	}
 	f := j.parse(file)

@@ -7,6 +7,8 @@ import (
 	"path"
 	"regexp"
 	"strings"
+
+	"github.com/thronggrid/throng/grid/script/source"
 )
 
 var mapComment = regexp.MustCompile(`//# sourceMappingURL=(\S*)\s*$`)
@@ -71,7 +73,7 @@ func convertMap(data []byte, dir string, files []string, starts []int) ([]byte, 
 				next[1], next[2] = locate(starts, at[2])
 			}
 			if separator != "" && next[1] == written[1] && next[2] == written[2] &&
-				isDependency(m.Sources[at[1]]) {
+				source.IsDependency(m.Sources[at[1]]) {
 				continue // to keep the map small, npm packages get only line numbers
 			}
 			out = next.appendDifference(append(out, separator...), written)

@@ -10,6 +10,8 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+
+	"github.com/thronggrid/throng/grid/script/source"
 )
 
 // configsMax limits the files that one tsconfig.json may extend, directly or indirectly.
@@ -109,7 +111,7 @@ func (b *builder) findBase(file, name string) string {
 // Include pattern, with the files of a directory before its subdirectories.
 func (c *tsconfig) selectFiles(all []string) []string {
 	all = slices.DeleteFunc(slices.Clone(all), func(file string) bool {
-		return isDependency(file) || !codePath.MatchString(file) ||
+		return source.IsDependency(file) || !codePath.MatchString(file) ||
 			!isTypeScript(file) && (c.CompilerOptions["allowJs"] != true ||
 				outputPath.MatchString(file) || strings.Contains(file, ".config."))
 	})

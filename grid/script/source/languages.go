@@ -34,7 +34,7 @@ func otherLanguages(files []string) (warnings []string) {
 	var large []group
 	for _, file := range files {
 		g := group{file[:strings.Index(file, "/")+1], whyNotRun(file)}
-		if g.why == "" || strings.Contains("/"+file, "/node_modules/") {
+		if g.why == "" || IsDependency(file) {
 			continue
 		}
 		if counts[g]++; counts[g] <= namedMax || g.dir == "" {

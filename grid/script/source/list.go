@@ -35,6 +35,9 @@ func IsCode(file string) bool {
 	return slices.Contains(extensions, Ext(file))
 }
 
+// IsDependency reports whether a file belongs to an installed npm package.
+func IsDependency(file string) bool { return strings.Contains("/"+file, "/node_modules/") }
+
 // ModuleName returns the name to pass to Lua's require for a file. For example, rewards/daily.lua
 // becomes rewards.daily.
 func ModuleName(file string) string {

@@ -8,7 +8,6 @@ import (
 	"path/filepath"
 	"regexp"
 	"slices"
-	"strings"
 
 	"github.com/spf13/cobra"
 
@@ -117,7 +116,7 @@ var testName = regexp.MustCompile(`[._](test|spec)\.[cm]?[jt]s$`)
 func foreignTests(d script.Directory, m *script.Modules) (warnings []string) {
 	list, _ := source.List(d.FS) // reading the modules has reported any error
 	for _, file := range list.Other {
-		if testName.MatchString(file) && !strings.Contains(file, "node_modules/") &&
+		if testName.MatchString(file) && !source.IsDependency(file) &&
 			!slices.Contains(m.Tests(), file) {
 			warnings = append(warnings, file+`: not run, because it does not import "throng/test"`)
 		}
