@@ -47,7 +47,8 @@ func TestSweepAdmitsQueries(t *testing.T) {
 	}
 }
 
-// BenchmarkSweep measures the cleanup after one of ten nodes, in a shard with 100,000 sessions.
+// BenchmarkSweep measures how long a shard takes to detach the sessions of a node that has died. The shard has
+// 100,000 sessions, spread over ten nodes.
 func BenchmarkSweep(b *testing.B) {
 	for b.Loop() {
 		b.StopTimer()

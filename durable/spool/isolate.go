@@ -31,8 +31,10 @@ type isolation struct {
 	found      bool // an event of this batch was dead-lettered
 	expected   bool // the previous batch had a bad event, so split immediately
 
-	end   int64 // spool position that follows this batch
-	ahead int64 // spool position of the next lines with which to test the receiver
+	end int64 // spool position that follows this batch
+	// ahead is the spool position of the next events to send out of order. Sending events from a
+	// later batch shows whether the receiver rejects everything, or only this batch's events.
+	ahead int64
 	// early holds lines of later batches that were delivered ahead of order, to test whether the
 	// receiver works.
 	early map[string]bool

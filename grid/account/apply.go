@@ -100,11 +100,13 @@ func (a *Accounts) Apply(t *grid.Turn, kind grid.Kind, b, out []byte) ([]byte, e
 	return pack.AppendArray(out, 0), nil
 }
 
-// create creates an account for a login identity that has none.
+// create creates an account for a login identity, such as a device id, that is not linked to one.
 //
-// r.handle is the username, which must already be reserved unless it hashes to this slot. r.user is
-// normally the user id derived from the identity. User ids are never reused, so if the identity had
-// an owner before, r.user must be a new id in this slot.
+// r.handle is the username. If it hashes to another slot, it must already be reserved there.
+//
+// r.user is the new account's user id, which is normally derived from the identity. User ids are
+// never reused, so if the identity once belonged to another account, the caller must instead choose
+// an unused id that hashes to this slot.
 func (a *Accounts) create(t *grid.Turn, r *body, out []byte) ([]byte, error) {
 	own := r.identity.User()
 	id := idHandle(own)

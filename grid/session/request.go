@@ -154,8 +154,9 @@ func issuedIn(id *grid.ID) grid.SessionID {
 }
 
 // OpenRequest opens a session, or returns the one already opened from the same connection.
-// Encoding: [user, origin, conn, secret, server, spend or nil, spend until, known, login, version,
-// single, left or nil]. Unused trailing fields are omitted.
+//
+// It is encoded as an array of the fields below, in order. Login takes two elements (ID and
+// Version), and a zero Spend or Left is encoded as nil. Unused trailing fields are omitted.
 type OpenRequest struct {
 	User   grid.ID
 	Origin grid.Origin // the gateway that the client is connected to

@@ -12,9 +12,13 @@ import (
 var errElsewhere = fault.New(fault.FailedPrecondition, "the player has logged in elsewhere since, "+
 	"or was logged out: log in again if the player is to go on here")
 
-// checkLogin rejects a client whose login was revoked. The others argument is the number of
-// sessions that the user already has. The lost argument is true if the client's refresh token
-// opened one of those sessions, but the client never confirmed that session.
+// checkLogin rejects a client whose login was revoked.
+//
+// The others argument counts the user's existing sessions. If only one login is allowed, any such
+// session means that a reconnecting client has been replaced by a newer login.
+//
+// Set lost if the client is retrying: its refresh token already opened one of those sessions, but
+// the client never confirmed it. The token is then not checked for revocation again.
 func (r *OpenRequest) checkLogin(t *grid.Turn, others int, lost bool) error {
 	switch {
 	case t.Users == nil || !r.isOver(t, others, lost):

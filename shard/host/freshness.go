@@ -22,7 +22,8 @@ type freshness struct {
 	first, last commitPoint
 }
 
-// commitPoint states that every write acknowledged before a time (µs) is at or below a log index.
+// commitPoint is the leader's commit index at a given local time (µs). A replica that has applied
+// the log up to that index has every write that was acknowledged before that time.
 type commitPoint struct {
 	index uint64
 	at    int64

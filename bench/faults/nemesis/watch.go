@@ -30,9 +30,11 @@ type window struct {
 	first  map[string]time.Duration // time until the first new write, per board or room
 	errors map[string]int           // client errors by code
 
-	last   map[string]time.Time // time of the latest write (or begin), per board or room
-	silent time.Duration        // the longest gap between writes to one board or room
-	where  string               // the board or room with the longest gap
+	// last holds the time of the latest write to each board or room. Until the first write, it
+	// holds the start of the window.
+	last   map[string]time.Time
+	silent time.Duration // the longest gap between writes to one board or room
+	where  string        // the board or room with the longest gap
 }
 
 const unexpectedMax = 5

@@ -27,7 +27,8 @@ func (q request) traceable() bool { return q.serial%4 == 0 }
 type workload struct {
 	name string
 	send func(context.Context, request) error
-	// applied reports whether a traceable request has had its side effect.
+	// applied reports whether the server executed a request, by looking for its side effect. It
+	// works only if the request has a side effect of its own (see request.traceable).
 	applied func(context.Context, request) (bool, error)
 }
 

@@ -26,7 +26,7 @@ type load struct {
 	stats   budget.Stats
 	began   int64            // when the running transaction began, in µs
 	took    [2]time.Duration // durations of the last two transactions
-	size    int              // writes in the last transaction that could not take all queued ones
+	size    int              // estimated number of writes that fit in a transaction; see begin
 	hung    bool             // the last transaction timed out
 	senders map[grid.ID]bool // clients that have added to a long queue during this transaction
 }
@@ -63,6 +63,7 @@ func (l *load) admit(client grid.ID, now int64) error {
 }
 
 // begin records the start of a transaction with n writes. Set full if more writes did not fit.
+// In that case n becomes the estimate of how many writes fit in a transaction.
 func (l *load) begin(n int, full bool, now int64) {
 	l.began, l.senders = now, nil
 	l.stats.Running, l.stats.Waiting = n, l.stats.Waiting-n

@@ -25,8 +25,8 @@ type translated struct {
 	since int64
 }
 
-// startUnknown reports whether the members joined an evicted channel, and the number of its latest
-// message at that time is still unknown.
+// startUnknown reports whether the message number at which delivery should start is still unknown.
+// This happens if the chat channel was not in memory when the first member joined.
 func (x *translated) startUnknown() bool { return x.since != 0 && x.messages.pushed == 0 }
 
 // sequence detects gaps in a channel's message numbers or edit revisions.

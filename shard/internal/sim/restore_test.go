@@ -102,7 +102,9 @@ func (w *world) restoreWithPowerLoss() {
 	for until := time.Now().Add(settleWithin); loaded() == 0 && time.Now().Before(until); {
 		time.Sleep(time.Millisecond)
 	}
-	newest := new(meta.Topology) // a node with an older one may not have dropped its empty replicas yet
+	// Find the newest topology on any node. An older topology may still list empty replicas that
+	// have since been dropped.
+	newest := new(meta.Topology)
 	for _, n := range w.nodes {
 		if at := n.process().restoring.Load(); at != nil && at.Topology.Topology().Version > newest.Version {
 			newest = at.Topology.Topology()

@@ -22,7 +22,7 @@
 - family: Server
   functions:
     - {names: [get_context]}
-    - {names: [get_config], differs: "omits the keys that sign tokens, and the sections of providers are empty; `server_key` is Throng's `api_key`"}
+    - {names: [get_config], differs: "omits the keys that sign tokens, and the sections for external services, such as social login and purchases, are empty; `server_key` is Throng's `api_key`"}
     - {names: [event], differs: "publishes to [the event stream](../howto/events.md) as `custom.studio` and ignores `external`; up to 100 properties, 8 KiB in total"}
     - {names: [logger_debug, logger_info, logger_warn, logger_error]}
     - {names: [metrics_counter_add], differs: "names begin with `throng_custom_` in Prometheus, and a counter cannot decrease"}
@@ -109,7 +109,7 @@
     - {names: [group_create], differs: "the creator defaults to the first superadmin; up to 10,000 members"}
     - {names: [group_update]}
     - {names: [group_delete, groups_get_id, groups_get_random]}
-    - {names: [groups_list], differs: "without a name the largest groups come first; up to 10,000 per call"}
+    - {names: [groups_list], differs: "if no name is given to search for, the largest groups come first; up to 10,000 per call"}
     - {names: [group_user_join], differs: "if a group has become open, a user with a pending request joins by repeating the request"}
     - {names: [group_user_leave, group_users_list, user_groups_list]}
     - {names: [group_users_add, group_users_ban, group_users_kick, group_users_promote, group_users_demote], differs: "up to 100 users per call"}
@@ -151,7 +151,7 @@
     - {names: [tournament_create], differs: "finished rounds are kept for a week or two rounds, whichever is longer, and the last round is kept forever; see [tournaments](../howto/tournaments.md)"}
     - {names: [tournament_list], differs: "start and end are optional; without them it lists the tournaments that have not ended", javascript: ""}
     - {names: [tournament_ranks_disable], differs: "does nothing, because ranks use no extra memory", javascript_only: [tournaments_ranks_disable]}
-    - {names: [tournament_record_write], differs: "raises an error when no attempts are left, even if the tournament requires joining"}
+    - {names: [tournament_record_write], differs: "raises an error when no attempts are left, whereas Nakama raises none if the tournament requires joining"}
     - {names: [tournament_delete, tournament_add_attempt, tournament_join, tournaments_get_id, tournament_record_delete, tournament_records_list, tournament_records_haystack]}
 
 - family: Purchases
