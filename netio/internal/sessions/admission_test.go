@@ -62,7 +62,8 @@ func TestWindowServesOtherShardsWhileOneHangs(t *testing.T) {
 // A loop with half a million players in 20-minute sessions replaces 417 of them a second, even while it is slow.
 func TestWindowAdmitsNormalTurnover(t *testing.T) {
 	w := newOpenWindow()
-	if opened, _ := crowd(&w, 1_000_000, func(uint64, int) time.Duration { return 700 * time.Millisecond }); opened < 5*417 {
+	opened, _ := crowd(&w, 1_000_000, func(uint64, int) time.Duration { return 700 * time.Millisecond })
+	if opened < 5*417 {
 		t.Errorf("%d sessions opened in five seconds", opened)
 	}
 }
