@@ -85,7 +85,7 @@ func (p *pool) add(t *grid.Turn, in *pack.Cursor) error {
 		}
 		x.tickets = append(slices.Clip(x.tickets), e.number)
 		p.put(x)
-		by = grid.Address{} // the other members' slots will report their addresses
+		by = grid.Address{} // only the caller's address is known; other members' arrive later
 	}
 	p.enter(e)
 	if e.party != (grid.ID{}) {

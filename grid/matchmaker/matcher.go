@@ -80,7 +80,7 @@ func RunOnce(ctx context.Context, o Options) error {
 	for {
 		more, err := m.round(ctx)
 		m.done.Wait()
-		// A group with a blocked player leaves its tickets due for another search.
+		// If one player in a group has blocked another, the group's tickets need another search.
 		next, found := m.due.Min()
 		if err != nil || !more && (!found || next.due != 0) {
 			return err

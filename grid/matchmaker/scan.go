@@ -23,7 +23,7 @@ type scan struct {
 
 	take    func(*waiter) bool
 	reading int // number of the set of posting lists being read
-	room    int // how many more tickets may be accepted from the current lists
+	room    int // how many more tickets this set of posting lists may contribute
 	looked  int
 }
 

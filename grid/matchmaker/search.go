@@ -183,9 +183,9 @@ func (s *search) fill(size, anchor int) {
 	if !first.accepts(size) || len(s.groups) > 0 {
 		return
 	}
-	// A ticket whose Patience has not expired joins only groups that are as large as it can expect:
-	// its Max must not exceed the group's size. If the group's first ticket has run out of
-	// Patience, that ticket's Max is the bound instead.
+	// A ticket holds out for its Max players until its Patience expires, so skip such tickets if
+	// this group is smaller. As an exception, once the first ticket's Patience has expired, any
+	// ticket with the same or a lower Max may join it.
 	content := size
 	if s.hasWaited(first) {
 		content = first.Max

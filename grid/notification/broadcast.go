@@ -18,8 +18,8 @@ import (
 // broadcastLevel is the feature level from which a persistent broadcast is stored only once.
 const broadcastLevel = account.ExactCreationLevel
 
-// broadcastsTable stores each persistent broadcast. The column pushed counts the slots whose online
-// users have been notified.
+// broadcastsTable has one row per persistent broadcast. Online users are notified slot by slot, and
+// the "pushed" column records how many slots are done.
 var broadcastsTable = &record.Table{
 	Name: "notification_broadcasts",
 	Key:  []record.Column{{Name: "id", Type: record.TypeUUID}},
@@ -28,7 +28,8 @@ var broadcastsTable = &record.Table{
 	Indexes: []record.Index{{Name: byNumber, Columns: []string{"number"}}},
 }
 
-// errPersonal means that some users already have a row of their own with a broadcast's id.
+// errPersonal means that a broadcast's id is already in use by a notification that is stored
+// separately for each recipient.
 var errPersonal = errors.New("the id belongs to a personal notification")
 
 // broadcast stores a notification once for all accounts, and pushes it to those that are online.
@@ -61,8 +62,8 @@ func (s sender) broadcast(ctx context.Context, n *Notification, cursor []byte) (
 	return s.announce(ctx, &sent, next, func() bool { return s.outOfTime(n) })
 }
 
-// storeOnce stores a broadcast, unless its id is already in the roster. It evicts the oldest
-// broadcast if there would be more than KeptMax.
+// storeOnce stores a broadcast, unless one with the same id is already recorded. It evicts the
+// oldest broadcast if there would be more than KeptMax.
 func (n *Notification) storeOnce(tx record.Tx) error {
 	r, err := loadRoster(tx)
 	if err != nil || r.position(n.ID) >= 0 && !broadcastTwice {
@@ -92,8 +93,8 @@ func (n *Notification) storeOnce(tx record.Tx) error {
 		Columns: []record.Value{record.Uint(number), record.Uint(0)}})
 }
 
-// announce pushes a stored broadcast to its online recipients and counts the accounts, from the
-// given slot on. If it runs out of time, it returns a cursor.
+// announce pushes a stored broadcast to online users, slot by slot, starting at slot next. The
+// reply counts the accounts in the visited slots. If time runs out, it also has a cursor.
 func (s sender) announce(
 	ctx context.Context, n *Notification, next int, outOfTime func() bool,
 ) (reply SendReply, _ error) {
@@ -151,8 +152,8 @@ func (a *audience) find(ctx context.Context, calls grid.Calls, slot grid.Slot, s
 	})
 }
 
-// pushOnce records that the slots below end have been notified of a broadcast, and then pushes it
-// to the given users. It skips the users in slots that an earlier attempt has recorded.
+// pushOnce pushes a broadcast to the given users, skipping those that an earlier attempt covered.
+// Before pushing, it records all slots below end as done, so that a retry skips them.
 func (s sender) pushOnce(
 	ctx context.Context, n *Notification, users []session.User, end int,
 ) error {

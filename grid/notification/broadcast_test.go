@@ -155,7 +155,7 @@ func TestBroadcastIsStoredOnce(t *testing.T) {
 }
 
 // TestInterruptedBroadcast checks that a retry pushes only to the recipients that the first attempt did not reach. The
-// first attempt has no id, so only its cursor connects its requests.
+// first attempt lets the server choose the notification's id, so the cursor must carry that id.
 func TestInterruptedBroadcast(t *testing.T) {
 	w := newTickingWorld(t, longStep/100)
 	for i := range 30 {
@@ -287,7 +287,8 @@ func TestManyBroadcasts(t *testing.T) {
 	}
 }
 
-// TestBroadcastsAcrossAnUpgrade checks a cursor, an account and a retried broadcast from feature level 2.
+// TestBroadcastsAcrossAnUpgrade creates an account, a broadcast and a list cursor at feature level 2. After an upgrade,
+// the cursor must still work, and retrying the broadcast must not duplicate it.
 func TestBroadcastsAcrossAnUpgrade(t *testing.T) {
 	w := newTickingWorld(t, briefStep)
 	w.services.FeatureLevel = w.shards.Level

@@ -12,8 +12,9 @@ import (
 	"github.com/thronggrid/throng/grid/record"
 )
 
-// marksTable has a row for each user who has a deleted or edited broadcast. Its two bit sets refer
-// to positions in the roster, at the time when the roster had evicted that many broadcasts.
+// marksTable records which broadcasts were deleted or edited for each user, as two bit sets indexed
+// by position in the roster. Positions shift when old broadcasts are evicted, so each row also
+// stores the roster's eviction count at the time of writing.
 var marksTable = &record.Table{
 	Name: "notification_marks",
 	Key:  []record.Column{userColumn},
@@ -21,9 +22,9 @@ var marksTable = &record.Table{
 		{Name: "deleted", Type: record.TypeBytes}, {Name: "edited", Type: record.TypeBytes}},
 }
 
-// copiesTable stores the broadcasts that were edited for one user. The place is the broadcast's
-// number modulo KeptMax, so that the copies of evicted broadcasts cannot pile up. A copy is
-// valid only while the user's row in marksTable marks the broadcast as edited.
+// copiesTable stores a user's own copy of each broadcast that was edited for that user. The key
+// column "place" is the broadcast's sequence number modulo KeptMax, so new copies overwrite
+// obsolete ones. A copy is valid only while marksTable marks the broadcast as edited for the user.
 var copiesTable = &record.Table{
 	Name: "notification_copies",
 	Key:  []record.Column{userColumn, {Name: "place", Type: record.TypeUint}},
@@ -64,8 +65,9 @@ func (x *inbox) putMarks(tx record.Tx) error {
 			record.Bytes(x.deleted.Bytes()), record.Bytes(x.edited.Bytes())}})
 }
 
-// accountCreated returns when a user's account was created, in Unix microseconds. Without an
-// account, the result is later than every broadcast. Do not call it inside a transaction.
+// accountCreated returns when a user's account was created, in Unix microseconds. If there is no
+// account, it returns math.MaxInt64, so that the user gets no broadcasts. Do not call it inside a
+// transaction.
 func accountCreated(ctx context.Context, calls grid.Calls, user grid.ID) (int64, error) {
 	x, err := (&account.Client{Calls: calls}).Get(ctx, user)
 	switch fault.CodeOf(err) {
@@ -77,8 +79,8 @@ func accountCreated(ctx context.Context, calls grid.Calls, user grid.ID) (int64,
 	return 0, err
 }
 
-// has reports whether the user has the broadcast at position i, given when the user's account was
-// created.
+// has reports whether the broadcast at position i is in the user's inbox. The account's creation
+// time (created) must not be after the broadcast, and the user must not have deleted it.
 func (x *inbox) has(i int, created int64) bool {
 	return created <= x.entries[i].sent && x.deleted.Bit(i) == 0
 }
@@ -141,8 +143,8 @@ func deleteBroadcasts(tx record.Tx, user grid.ID, ids []grid.ID) error {
 	return x.putMarks(tx)
 }
 
-// editBroadcast changes a broadcast for one user, by storing a copy. It ignores an unknown id. The
-// copy of a user who did not receive the broadcast is never returned.
+// editBroadcast changes a broadcast for one user, by storing a copy. It ignores an unknown id. It
+// need not check that the user received the broadcast, because reads check that.
 func editBroadcast(tx record.Tx, c *Change) error {
 	x, err := loadInbox(tx, c.User)
 	if err != nil {

@@ -19,8 +19,8 @@ const (
 	sentAtOnce = 100
 	// pushedAtOnce is about how many online users a stored broadcast notifies per transaction.
 	pushedAtOnce = 2000
-	// fewAccounts is the number of accounts up to which a GetRequest without a user searches for a
-	// broadcast's only recipient.
+	// fewAccounts limits a GetRequest that names a broadcast but no user. Such a request must
+	// search every account, so it fails if there are more accounts than this.
 	fewAccounts = 16
 	// slotsAtOnce is the number of slots that a broadcast covers between checks of its time limit.
 	slotsAtOnce = 16

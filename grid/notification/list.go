@@ -36,9 +36,9 @@ type reader struct {
 	calls   grid.Calls
 }
 
-// listCursor holds the sequence numbers of the last personal notification and the last broadcast
-// that a list has passed. Each is encoded as 8 bytes. The second is omitted while it is zero, which
-// is also the format of earlier releases.
+// listCursor holds the sequence numbers of the last personal notification and the last broadcast on
+// earlier pages. Each is encoded as 8 bytes. A zero broadcast number is omitted, which matches the
+// cursor format of earlier releases.
 type listCursor struct{ personal, broadcast uint64 }
 
 func decodeListCursor(b []byte) (c listCursor, err error) {
@@ -59,8 +59,8 @@ func (c listCursor) encode() []byte {
 	return binary.BigEndian.AppendUint64(b, c.broadcast)
 }
 
-// list serves a ListRequest. Usually there is no broadcast after the cursor, so it first builds the
-// page without broadcasts, which needs neither the account nor the roster.
+// list serves a ListRequest. It first assumes that there are no new broadcasts, which is the usual
+// case. That saves reading the user's account and the list of broadcasts.
 func (s reader) list(
 	ctx context.Context, c *grid.Caller, r *ListRequest,
 ) (reply ListReply, err error) {
@@ -110,8 +110,8 @@ type numbered struct {
 	number uint64
 }
 
-// page merges the user's personal notifications and broadcasts by time. Each of the two stays in
-// sequence order, so the cursor skips nothing even if the clocks of nodes disagree.
+// page merges the user's personal notifications and broadcasts by time. It never reorders either
+// list, so the cursor skips nothing even if the nodes' clocks disagree.
 func (l *listing) page(v record.Reader, x *inbox) (reply ListReply, err error) {
 	personal, err := l.personal(v)
 	if err != nil {
@@ -161,8 +161,8 @@ func (l *listing) personal(v record.Reader) (all []numbered, _ error) {
 	return all, nil
 }
 
-// broadcasts returns up to a page of the user's broadcasts, and the number of the last broadcast
-// that it either returned or skipped.
+// broadcasts returns up to a page of the user's broadcasts. It also returns the sequence number of
+// the last broadcast examined, for the cursor.
 func (l *listing) broadcasts(v record.Reader, x *inbox) (all []numbered, passed uint64, _ error) {
 	var positions []int
 	passed = l.after.broadcast

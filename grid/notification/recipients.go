@@ -13,7 +13,7 @@ import (
 
 // This file finds out which users have a stored broadcast.
 
-// recipients returns the broadcast with the given id for each of the users who has it.
+// recipients looks up a broadcast in each user's inbox. It returns one entry per user who has it.
 func (s reader) recipients(
 	ctx context.Context, id grid.ID, users []grid.ID,
 ) (found []Kept, err error) {
@@ -42,8 +42,8 @@ func (s reader) recipients(
 	return found, err
 }
 
-// findBroadcast returns a user's version of a broadcast, if the user has it. If user is zero, it
-// returns the versions of all users, but fails unless the game has only a few accounts.
+// findBroadcast looks up a broadcast in a user's inbox. If user is zero, it looks in every user's
+// inbox, which is an error if the game has more than fewAccounts accounts.
 func (s reader) findBroadcast(ctx context.Context, user, id grid.ID) ([]Kept, error) {
 	if user != (grid.ID{}) {
 		return s.recipients(ctx, id, []grid.ID{user})

@@ -10,7 +10,7 @@ import (
 	"github.com/thronggrid/throng/grid/record"
 )
 
-// rosterTable has a single row, which holds the roster.
+// rosterTable has a single row, which lists the stored broadcasts; see roster.
 var rosterTable = &record.Table{
 	Name:    "notification_roster",
 	Key:     []record.Column{{Name: "id", Type: record.TypeUint}},
@@ -20,19 +20,20 @@ var rosterTable = &record.Table{
 // roster lists the newest KeptMax broadcasts, oldest first, without their content. It lets a
 // request select a user's broadcasts without reading the ones that the user does not have.
 type roster struct {
-	evicted uint64 // number of earlier broadcasts
+	evicted uint64 // number of older broadcasts that were dropped from the list
 	entries []rosterEntry
 }
 
 // rosterEntry describes one broadcast. It is stored as the id followed by the big-endian time.
 type rosterEntry struct {
 	id   grid.ID
-	sent int64 // Unix time in microseconds, or withdrawn
+	sent int64 // Unix time in microseconds, or the constant withdrawn
 }
 
 const (
 	rosterEntryBytes = len(grid.ID{}) + 8
-	// withdrawn replaces the time of a withdrawn broadcast. It is earlier than every account.
+	// withdrawn is stored as the send time of a withdrawn broadcast. Every account was created
+	// after this time, so no user receives the broadcast.
 	withdrawn = -1
 )
 
@@ -49,7 +50,7 @@ func (r *roster) position(id grid.ID) int {
 	return -1
 }
 
-// active is like position, but also returns -1 for a withdrawn broadcast.
+// active returns a broadcast's index in the roster, or -1 if it is unknown or withdrawn.
 func (r *roster) active(id grid.ID) int {
 	if i := r.position(id); i >= 0 && r.entries[i].sent != withdrawn {
 		return i

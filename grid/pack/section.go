@@ -3,8 +3,9 @@ package pack
 // An Identity distinguishes an object from all others in the process. Only its address matters.
 type Identity struct{ _ byte }
 
-// Version identifies the content of a section within one process: sections with equal versions
-// encode to equal bytes. Without an Owner, it means that the content is unknown.
+// Version identifies the content of a section, which is a run of encoded values (see
+// Encoder.Section). Within one process, sections with equal versions encode to equal bytes. A nil
+// Owner means that the content is unknown.
 type Version struct {
 	Owner  *Identity
 	Number uint64
@@ -12,7 +13,7 @@ type Version struct {
 
 // A SectionWriter receives values from an Encoder, and can skip sections that it has seen before.
 type SectionWriter interface {
-	// Value receives the bytes of one call of Encoder.End, and must not retain them.
+	// Value receives one complete encoded value. It must not retain the bytes.
 	Value([]byte) error
 	// Section calls encode, unless the writer already has the values of the given version.
 	Section(v Version, encode func())

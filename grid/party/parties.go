@@ -36,7 +36,7 @@ type party struct {
 // distinguish the reply to the removal from the reply to the addition.
 type leaver struct {
 	session grid.SessionID
-	streams int // stream limit for putting a rejoined session back; 0 if not rejoined
+	streams int // if the session has rejoined, its maximum number of streams; otherwise 0
 }
 
 // leaverIndex returns a session's index in p.leaving, or -1.

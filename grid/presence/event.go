@@ -30,8 +30,8 @@ type EnteredEvent struct {
 	HasLast bool `codec:"-"`
 	// Change is the number of the chat channel's latest message edit or removal, or 0.
 	Change uint64 `codec:"omitempty"`
-	// Since is 0 unless the channel is not in memory, so that Last and Change are unknown. It is
-	// then the time of the join in Unix microseconds. Messages with a later time will be pushed.
+	// Since is the time of the join in Unix microseconds. It is set only if the channel is not in
+	// memory, in which case Last and Change are unknown. Messages with a later time will be pushed.
 	Since int64 `codec:"omitempty"`
 }
 

@@ -10,8 +10,8 @@ import (
 // The messages with which gateways track the statuses of followed users; see package follow. They
 // pass between nodes only from feature level 3, and clients never see them.
 const (
-	// KindStampedList is a query with the body of KindList. Its reply is [the slot's logical time,
-	// ListReply].
+	// KindStampedList lists a stream's presences like KindList, and adds a timestamp. Its reply is
+	// [the slot's logical time, ListReply].
 	KindStampedList grid.Kind = 0x0391
 	// KindStatusPending asks a user's slot whether a change may still be on its way to the user's
 	// status stream. The body is [user], and the reply is [bool].

@@ -238,9 +238,11 @@ func (s *Sessions) Sweep(t *grid.Turn, grace int64) {
 	}
 }
 
-// Tick ends sessions whose grace period is over, in deadline order, and drops expired seats and
-// tokens. It does up to TickMax units of work. Each ended session, each of its streams and each
-// dropped token costs one unit. The first expired session is always ended, whatever its cost.
+// Tick ends sessions whose grace period is over, in deadline order. It also drops expired refresh
+// tokens and expired rights to rejoin a match or party.
+//
+// It does up to TickMax units of work. Each ended session, each of its streams and each dropped
+// token costs one unit. The first expired session is always ended, whatever its cost.
 func (s *Sessions) Tick(t *grid.Turn) {
 	s.lostSeats = s.lostSeats.without(func(l link) bool { return l.until <= t.Stamp })
 	budget := TickMax

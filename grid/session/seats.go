@@ -14,7 +14,8 @@ import (
 // "seats" let the player rejoin even if a block between players would otherwise prevent it. A
 // player who leaves or is removed loses the seat.
 
-// seatLife is how long a player may rejoin a match or party despite a block.
+// seatLife is how long after a session ends its player may rejoin a match or party, even if blocked
+// by another player in it.
 const seatLife = 10 * time.Minute
 
 // hasSeat reports whether a user is in a match or party, or was in it when one of the user's

@@ -75,8 +75,8 @@ func (s *Sessions) Clone() *Sessions {
 		untold: s.untold.Copy(), lostSeats: s.lostSeats, requests: s.requests}
 }
 
-// Due returns the logical time at which the next detached session, seat or used token expires, or
-// math.MaxInt64.
+// Due returns the logical time of the next expiry, or math.MaxInt64 if there is none. Detached
+// sessions, used refresh tokens and rights to rejoin a match or party all expire.
 func (s *Sessions) Due() int64 {
 	due := s.spent.due()
 	if len(s.lostSeats) > 0 {
@@ -97,8 +97,8 @@ func (s *Sessions) Attached(user grid.ID) (attached bool) {
 	return attached
 }
 
-// IsOpening reports whether the user has a Nakama socket that has not joined the user's status
-// stream yet, which is the first thing that such a socket does.
+// IsOpening reports whether one of the user's Nakama sockets is still connecting: it has a session,
+// but has not yet joined the user's status stream.
 func (s *Sessions) IsOpening(user grid.ID) (opening bool) {
 	s.each(&user, 0, func(e entry) bool {
 		opening = len(e.streams) == 0 && e.ends == 0 && !e.resumable()

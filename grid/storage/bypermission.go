@@ -25,8 +25,8 @@ type permissionList struct {
 	*ListRequest
 	reply ListReply
 	size  int // total bytes of the object values in the reply
-	// unseen has a bit for each permission that no object has had so far, on this page or earlier
-	// ones. After one complete scan, these permissions need no scan of their own.
+	// unseen has a bit for each read permission that this listing has not yet found on any object.
+	// Once the whole collection has been scanned, the scans for these permissions are skipped.
 	unseen byte
 }
 

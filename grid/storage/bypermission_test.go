@@ -76,8 +76,9 @@ func (c *scanCounter) Scan(t *record.Table, r record.Range) (record.Page, error)
 	return page, err
 }
 
-// TestLastPageByPermission checks that the last page of private objects does not rescan them all for public ones. Below
-// feature level 3 it has to, because the cursor cannot record that there are none.
+// TestLastPageByPermission lists a collection that has only private objects. The last page must not rescan the
+// collection in search of public objects. Below feature level 3 the rescan is expected, because the cursor cannot
+// record which permissions were seen.
 func TestLastPageByPermission(t *testing.T) {
 	w := newWorld(t)
 	w.fill(t, strings.Repeat("1", 24), "{}")

@@ -237,7 +237,7 @@ func (s *Matches) Query(kind grid.Kind, body, out []byte) ([]byte, error) {
 //codec:generate append=.append decode=readStep
 type step struct {
 	match grid.ID
-	turn  uint64  // the turn number at which the rules read the match
+	turn  uint64  // the match's turn number when this outcome was computed
 	cause Cause   `codec:"cause"`
 	user  grid.ID `codec:"user,nil"`
 	// moveTurn and moveHash are the move's turn number and a hash of its data. They detect a

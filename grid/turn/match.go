@@ -32,7 +32,7 @@ type Player struct {
 	Left bool // resigned, or the account was deleted, before the match ended
 
 	view     string
-	since    uint64 // the turn since which this player has been due to move; 0 if not due
+	since    uint64 // turn number at which it became this player's move; 0 if it is not
 	moveTurn uint64 // the turn number sent with the player's last move
 	moveHash uint64 // hash of the last move's data
 	deleted  bool   // the account is deleted, but the rules have not been informed yet

@@ -68,7 +68,7 @@ func (s *Matches) unlink(m *Match) {
 	timer := wakeKey(m)
 	if s.rows.Delete(timer); timer == s.next {
 		s.next = ""
-		s.rows.Ascend(timer, paged.Any, func(r row) bool { // timers are the last rows
+		s.rows.Ascend(timer, paged.Any, func(r row) bool { // timer keys sort after all other keys
 			s.next = strings.Clone(r.Key)
 			return false
 		})

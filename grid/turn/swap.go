@@ -10,15 +10,16 @@ import (
 	"github.com/thronggrid/throng/grid/pack"
 )
 
-// The prefixes of the keys in Matches.rows. Only match rows have a value. The three kinds share one
-// map so that a slot with few matches needs only one page on disk.
+// Key prefixes for the three kinds of row in Matches.rows: matches, seats (entries in a user's
+// match list) and timers. Only match rows have a value. All kinds share one map, so that a slot
+// with few matches needs only one page on disk.
 const (
 	matchRow = "m" // followed by the match id
 	seatRow  = "s" // followed by a seatKey
 	timerRow = "t" // see wakeKey
 )
 
-// keyRowBytes is the approximate memory use of a seat or a timer.
+// keyRowBytes is the approximate memory use of a row without a value: a timer or match list entry.
 const keyRowBytes = 100
 
 // SwapIdle moves some idle matches, seats and timers to disk, and reports whether it must be called
@@ -28,8 +29,9 @@ func (s *Matches) SwapIdle(sweep paged.Sweep) bool { return s.rows.SwapIdle(swee
 // Swap moves the matches of a restored slot to disk. It implements grid.SwappedState.
 func (s *Matches) Swap(disk swap.Disk) { s.rows.SwapAll(disk) }
 
-// Missing returns the match that a query would read from the disk, or nil. It also returns nil for
-// a user's match list, which is never read on an event loop.
+// Missing identifies the match that must be loaded from disk to answer a query, or returns nil if
+// there is none. It always returns nil for a query of a user's match list, which never runs on an
+// event loop and so may wait for the disk.
 func (s *Matches) Missing(kind grid.Kind, body []byte) *paged.Miss {
 	if kind != KindGet && kind != kindRead {
 		return nil
@@ -41,7 +43,8 @@ func (s *Matches) Missing(kind grid.Kind, body []byte) *paged.Miss {
 // row is a match, seat or timer, in memory or on disk.
 type row = paged.Item[*Match, rowCodec]
 
-// rowCodec implements paged.Codec with the snapshot encoding. It tags a seat with its user.
+// rowCodec implements paged.Codec with the snapshot encoding. It tags each entry of a user's match
+// list with the user's id.
 type rowCodec struct{}
 
 func (rowCodec) Size(m *Match) int64 {

@@ -5,11 +5,11 @@ import (
 	"path/filepath"
 )
 
-// ProjectFile is the configuration file that "throng init" creates. Only the commands for
-// developing server code read it without being told to.
+// ProjectFile is the configuration file that "throng init" creates. Only development commands, such
+// as "throng script test", read it by default.
 const ProjectFile = "throng.yaml"
 
-// OrProject selects the ProjectFile in dir, if it exists and s names no other file.
+// OrProject falls back to the throng.yaml in dir, if it exists and s has no configuration file yet.
 func (s Sources) OrProject(dir string) Sources {
 	file := filepath.Join(dir, ProjectFile)
 	if _, err := os.Lstat(file); err == nil && s.File == "" {

@@ -97,7 +97,7 @@ func (l *Limiter) admit(m message) (may bool, ended []*window) {
 		return true, ended
 	}
 	w := l.windows[m]
-	if w == nil && len(l.windows) >= MessagesMax-1 { // further messages share the last window
+	if w == nil && len(l.windows) >= MessagesMax-1 { // too many distinct messages; share one limit
 		m = message{}
 		w = l.windows[m]
 	}

@@ -32,7 +32,7 @@ type Queue struct {
 
 	// Owned by the writer goroutine.
 	unreported int         // number of lost lines not yet reported in the log
-	torn       bool        // the last line was written in part
+	torn       bool        // the last line was only partly written
 	again      *time.Timer // retries the notice about lost lines
 
 	mu struct {

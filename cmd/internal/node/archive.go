@@ -9,8 +9,8 @@ import (
 	"github.com/thronggrid/throng/grid/core/clock"
 )
 
-// While more than pressurePercent of memory_limit is in use, chat channels are evicted after
-// pressureIdle.
+// Under memory pressure, idle chat channels are evicted sooner. While more than pressurePercent of
+// memory_limit is in use, a channel may stay idle for at most pressureIdle.
 const (
 	pressurePercent = 70
 	pressureIdle    = time.Second
@@ -19,7 +19,8 @@ const (
 // indexRetry is the pause between attempts to index the senders of archived messages.
 const indexRetry = 5 * time.Second
 
-// evictAfter returns the function for host.Options.EvictAfter.
+// evictAfter returns a function that reports how long an idle chat channel currently stays in
+// memory. The time is shorter under memory pressure.
 func (n *Node) evictAfter() func() time.Duration {
 	configured := n.config.Resources.ChatEvictAfter
 	return func() time.Duration {
@@ -30,8 +31,9 @@ func (n *Node) evictAfter() func() time.Duration {
 	}
 }
 
-// indexSenders adds the messages that earlier releases archived to the index by sender. Otherwise
-// the first deletion or export of a player would have to. Only one node at a time does the work.
+// indexSenders backfills the chat archive's sender index with messages from earlier releases.
+// Without it, the first deletion or export of a player would have to build the index. Only the
+// leader of slot 0 does the work.
 func (n *Node) indexSenders(ctx context.Context, archive grid.Archive) {
 	a, ok := archive.(*history.Archive)
 	for warned := false; ok && clock.Wait(n.clock, indexRetry, ctx.Done()); {

@@ -78,7 +78,8 @@ func clusterCeilings(t *meta.Topology, f forward.Stats) []admin.Ceiling {
 	}
 }
 
-// spareNodes returns how many live nodes can lead no shard because there are too few shards.
+// spareNodes returns the number of live nodes in excess of the number of shards. That many nodes
+// have no shard to lead.
 func spareNodes(t *meta.Topology) (spare int) {
 	for i := range t.Nodes {
 		if t.Nodes[i].State == meta.Live && !t.Nodes[i].Drains {

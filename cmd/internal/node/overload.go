@@ -33,8 +33,8 @@ func (n *Node) watchOverload(ctx context.Context) {
 	}
 }
 
-// logRefusals logs a warning for each budget that has refused calls since the counts in before,
-// which it updates.
+// logRefusals logs a warning for each concurrency budget that has refused calls since the last
+// check. The before map holds the previous refusal counts, and is updated.
 func logRefusals(log *slog.Logger, before map[string]uint64, now []budget.Stats) {
 	for _, b := range now {
 		if n := b.Refused - before[b.Name]; n > 0 {

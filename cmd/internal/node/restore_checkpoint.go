@@ -55,8 +55,8 @@ func RestoreCheckpoint(
 	return nil
 }
 
-// loadCheckpoint returns the first node's initial state. If shards is 0, the cluster gets as many
-// as the checkpoint had, but at least one per node.
+// loadCheckpoint builds the initial state of a restored cluster's first node. If shards is 0, the
+// cluster keeps the checkpoint's shard count, but gets at least one shard per node.
 func loadCheckpoint(
 	ctx context.Context, db *sql.Store, shards, nodes int, progress func(io.Reader) io.Reader,
 ) (*backup.Source, error) {

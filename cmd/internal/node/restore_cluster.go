@@ -8,12 +8,13 @@ import (
 	"github.com/thronggrid/throng/grid/core/clock"
 )
 
-// takeoverTries is how many times, heartbeatInterval apart, a node tries to open the database
-// during a restore. It can do so only after the first node has taken over the database.
+// takeoverTries is how many times a node tries to open the database during a restore, with
+// heartbeatInterval between tries. Opening fails until the new cluster's first node has taken
+// ownership of the database.
 const takeoverTries = 30
 
-// finishRestore takes part in the restore that the cluster was founded for, if it is unfinished. It
-// returns when all shards are loaded.
+// finishRestore loads this node's share of the checkpoint, if the cluster is still being restored
+// from one. It returns when all shards are loaded.
 func (n *Node) finishRestore(ctx context.Context) error {
 	if !n.core.Restoring() {
 		return nil
@@ -40,7 +41,8 @@ func (n *Node) finishRestore(ctx context.Context) error {
 	defer beating.Wait()
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
-	beating.Go(func() { n.database.heartbeat(ctx) }) // makes a second restore refuse the database
+	// marks it as in use, to block a second restore
+	beating.Go(func() { n.database.heartbeat(ctx) })
 	return n.core.Restore(ctx, n.database, func(status string) {
 		n.waits.Store(&status)
 		n.log.Info("waiting for the cluster", "reason", status)

@@ -31,8 +31,8 @@ func (n *Node) newScripts() *deploy.Node {
 		Scripts: o})
 }
 
-// ScriptOptions returns the script settings that do not depend on a running node. They never lead
-// to the configured database.
+// ScriptOptions returns the script settings that do not depend on a running node. These settings
+// give scripts no access to the configured SQL database.
 func ScriptOptions(all *config.Config, version string) script.Options {
 	c := &all.Scripts
 	host, _ := os.Hostname() // empty on error

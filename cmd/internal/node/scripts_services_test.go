@@ -37,7 +37,8 @@ function run(ctx, logger, nk) {
 		nk.sqlQuery("TABLE t"), page.users[0].username, page.cursor]);
 }`
 
-// TestChecksIgnoreGameDatabase covers the options of "throng script check" and "throng script test".
+// TestChecksIgnoreGameDatabase checks that "throng script check" and "throng script test" give scripts no access to the
+// configured SQL database.
 func TestChecksIgnoreGameDatabase(t *testing.T) {
 	c := testConfig(t)
 	c.Scripts.SQLURL = "postgres://game@/production?host=" + t.TempDir()

@@ -48,7 +48,8 @@ type Options struct {
 	// Fatal is called when the disk fails or the log is corrupt. It must not return, because the
 	// node must not acknowledge anything more. If it is nil, the node panics.
 	Fatal func(error)
-	// Transport replaces the sockets of clients in a benchmark. It is normally nil.
+	// Transport lets a benchmark replace client sockets with in-memory connections. It is normally
+	// nil.
 	Transport netio.Transport
 }
 

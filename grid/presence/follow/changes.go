@@ -23,7 +23,8 @@ func (t *Tracker) pushed(key []byte, to grid.Audience, kind grid.Kind, body []by
 	}
 }
 
-// changed applies a status change, or holds it until the read in flight has finished.
+// changed applies a status change. If the user's sessions are being fetched, it buffers the change
+// until that read finishes.
 func (t *Tracker) changed(i userID, body []byte) {
 	in := pack.NewCursor(body)
 	c, err := presence.DecodeStatusChange(&in)
@@ -38,13 +39,13 @@ func (t *Tracker) changed(i userID, body []byte) {
 	}
 }
 
-// skip drops a change, and schedules a read in its place.
+// skip drops a status change, and marks the user as stale so that the status is fetched again.
 func (t *Tracker) skip(i userID) {
 	t.stats.Skipped++
 	t.stale[i] = struct{}{}
 }
 
-// apply applies a status change to a user who is not being read.
+// apply applies a status change to the cache. No read of the user's sessions may be in flight.
 func (t *Tracker) apply(i userID, c *presence.StatusChange) {
 	var room [4]presence.Member
 	u, v := t.users.at(i), changedAt(c.Stamp)
@@ -60,8 +61,8 @@ func (t *Tracker) apply(i userID, c *presence.StatusChange) {
 	}
 }
 
-// update caches a user's sessions, and sends the difference to the followers. The first state is
-// not sent, because it goes into the replies to the follow requests.
+// update caches a user's sessions, and sends the difference to the followers. It sends nothing when
+// the user is first cached, because followers get that state in the reply to their follow request.
 func (t *Tracker) update(i userID, v version, members []presence.Member) {
 	u := t.users.at(i)
 	was := *u

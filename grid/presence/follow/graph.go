@@ -58,7 +58,8 @@ func (f *follower) position(u userID) int {
 	return slices.IndexFunc(f.edges, func(e edge) bool { return e.user == u })
 }
 
-// add makes a connection follow users. At a limit it fails, and the earlier users stay followed.
+// add makes a connection follow users. If it reaches a limit, it returns an error but keeps the
+// follows added so far.
 func (g *graph) add(conn uint64, ids []grid.ID) error {
 	if len(ids) == 0 {
 		return nil

@@ -5,8 +5,8 @@ import "time"
 const (
 	// FollowersMax is how many connections of one node can follow users.
 	FollowersMax = 1<<(32-positionBits) - 1
-	// InboxBytesMax limits the pushes that wait for a Tracker. Beyond it, status changes are
-	// dropped and their slots are read again.
+	// InboxBytesMax limits the bytes of pushes queued for a Tracker. Beyond it, status changes are
+	// dropped, and the Tracker later fetches the affected statuses again.
 	InboxBytesMax = 16 << 20
 	// RequestUsersMax limits the users in one presence.follow or presence.unfollow.
 	RequestUsersMax = 100
@@ -16,11 +16,11 @@ const (
 	// not enforced. Every node receives every change, so more nodes do not raise it.
 	RatedChanges = 250_000
 
-	queriesMax    = 8192  // queries in flight above which no request or refresh starts
-	heldMax       = 64    // changes of one user that wait for a read to finish
-	requestsTurn  = 64    // follow requests started per turn
-	refreshesTurn = 1024  // users read again per turn
-	scanTurn      = 16384 // cached users that one turn compares with the slots that lost pushes
+	queriesMax    = 8192  // with this many queries in flight, new follows and refreshes wait
+	heldMax       = 64    // status changes buffered per user while a read is in flight
+	requestsTurn  = 64    // follow requests started per iteration of Tracker.Run
+	refreshesTurn = 1024  // stale users refreshed per iteration of Tracker.Run
+	scanTurn      = 16384 // cached users checked for lost pushes per iteration of Tracker.Run
 	bufferKept    = 4096  // lists with a larger capacity are not reused
 
 	// rereadsMax limits concurrent reads of stale users. It is low because after an election every
@@ -28,17 +28,20 @@ const (
 	rereadsMax = 64
 	// refreshPause is the interval at which stale users are read again.
 	refreshPause = 50 * time.Millisecond
-	// A follow request waits for status changes that are on their way, with pauses that double from
-	// pendingPause. It goes ahead without them after pendingRounds pauses, half a second in all.
+	// A follow request polls until pending status changes have arrived. The pause starts at
+	// pendingPause and doubles each time. After pendingRounds pauses, half a second in all, the
+	// request stops waiting.
 	pendingPause  = 2 * time.Millisecond
 	pendingRounds = 8
 
-	// An event charges its user eventCost, or followerCost per follower if that is more. The debt
-	// shrinks in real time. While it exceeds burstCost, the user's changes are combined.
+	// Status events are rate limited per followed user. Each event adds to the user's debt:
+	// followerCost per follower, but at least eventCost. The debt drains in real time. While it
+	// exceeds burstCost, the user's changes are combined into one later event.
 	eventCost    = burstCost / 32
 	followerCost = 5 * time.Microsecond
 	burstCost    = 50 * time.Millisecond
-	// Data that is sent to status streams has one debt for the whole node. Above dataBurstCost the
-	// data is dropped, so that it cannot crowd out status events.
+	// dataBurstCost is the rate limiter's burst allowance for other data on status streams, such as
+	// messages from scripts. The whole node shares it. Excess data is dropped, so that it cannot
+	// crowd out status events.
 	dataBurstCost = time.Second
 )

@@ -9,13 +9,14 @@ import (
 	"github.com/thronggrid/throng/grid/pack"
 )
 
-// The requests that a protocol translator sends to its own event loop. Their body is a Users.
-// Clients of the binary protocol cannot send them.
+// Internal requests, used when translating follows from Nakama's protocol. Their body is a list of
+// user ids (Users). Clients of the binary protocol cannot send them.
 const (
-	// KindFollow is answered with an array that has a presence.ListReply for each user.
+	// KindFollow starts following users. The reply has their statuses, as one presence.ListReply
+	// per user.
 	KindFollow grid.Kind = 0x0393
-	// KindUnfollow is answered with a Users that lists the users whose status streams the session
-	// is still on, because a script or backend put it there.
+	// KindUnfollow stops following users. A script or backend may also have joined the session to
+	// some of their status streams. The reply, a Users, lists those users.
 	KindUnfollow grid.Kind = 0x0394
 )
 

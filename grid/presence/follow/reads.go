@@ -118,7 +118,8 @@ func (t *Tracker) store(i userID, reply []byte) error {
 	return err
 }
 
-// scanSome marks some of the users as stale whose slots have lost pushes.
+// scanSome scans the next batch of cached users, and marks a user as stale if pushes from the slot
+// of the user's status stream were lost.
 func (t *Tracker) scanSome() {
 	if t.scanAt == 0 {
 		if t.lost == (slotSet{}) {
@@ -138,8 +139,8 @@ func (t *Tracker) scanSome() {
 	}
 }
 
-// beginRefresh lists the stale users to read again, unless the previous list is unfinished. It also
-// forgets the debts that are paid off.
+// beginRefresh queues the stale users for a new read, unless the previous refresh is still running.
+// It also deletes expired rate limiter entries.
 func (t *Tracker) beginRefresh() {
 	t.timerSet = false
 	for i, paid := range t.debts {

@@ -9,9 +9,9 @@ import (
 
 // request is a call of Follow that waits for the users' statuses.
 //
-// A player's connect or status update is acknowledged just before it reaches the status stream. So
-// that the reply includes it, a request first asks the users' slots for such pending changes, and
-// waits for them. It then reads the users that are not cached.
+// The reply must include every acknowledged connect and status update, but these reach the status
+// stream slightly after they are acknowledged. A request therefore first polls the users' slots
+// until no change is pending. It then reads the statuses that are not cached.
 type request struct {
 	conn    uint64
 	users   Users
@@ -19,15 +19,17 @@ type request struct {
 	pending []int // indexes of the users that had a pending change in this round
 	open    int   // unanswered queries of this round
 	round   int
-	cached  int // number of leading users that are known to be cached
+	cached  int // users[:cached] are known to be in the cache
 }
 
 var errReplySize = fault.New(fault.ResourceExhausted,
 	"the statuses of these users exceed %d bytes: follow fewer at a time", ReplyBytesMax)
 
-// Follow makes a connection follow users, and takes ownership of the list. The callback receives
-// the reply to KindFollow or an error, in order with the calls of Gateway.Send, and must not block.
-// After an error, some of the users may be followed. The caller limits the unanswered calls.
+// Follow makes a connection follow users, and takes ownership of the list. The caller must limit
+// how many calls are outstanding.
+//
+// The done callback receives the encoded statuses (see KindFollow) or an error. It runs on the same
+// goroutine as Gateway.Send, and must not block. After an error, some of the users may be followed.
 func (t *Tracker) Follow(conn uint64, users Users, done func(reply []byte, err error)) {
 	t.used.Store(true)
 	t.post(func() {
@@ -89,7 +91,7 @@ func (t *Tracker) startSome() {
 func (t *Tracker) check(r *request) {
 	t.serial++
 	serial, again := t.serial, r.pending
-	t.checking[serial], r.pending, r.open = r, nil, 1 // the extra 1 keeps the round open
+	t.checking[serial], r.pending, r.open = r, nil, 1 // 1 is released by the final call below
 	ask := func(n int) {
 		r.open++
 		t.query = pack.AppendBytes(pack.AppendArray(t.query[:0], 1), r.users[n][:])
@@ -107,8 +109,8 @@ func (t *Tracker) check(r *request) {
 	t.checked(serial, 0, nil)
 }
 
-// checked handles the reply to a KindStatusPending query about a request's n-th user. A failed
-// query has a nil reply and is not repeated: a pending change then arrives as an event.
+// checked records whether a request's n-th user has a pending status change. The reply is nil if
+// the query failed. It is not retried, since the follower will get any such change as an event.
 func (t *Tracker) checked(serial uint64, n int, reply []byte) {
 	r := t.checking[serial]
 	if in := pack.NewCursor(reply); reply != nil && in.Array() > 0 && in.Bool() {

@@ -10,9 +10,9 @@ import (
 	"github.com/thronggrid/throng/grid/presence"
 )
 
-// sessions packs the visible members of a status stream into one string, in session order. A member
-// is an eight-byte session id and four texts, each after its length as a varint: the user id (empty
-// for the stream's owner), the username, the display name and the status.
+// sessions packs the visible members of a status stream into one string, sorted by session id. Each
+// member is an eight-byte session id followed by four strings with varint length prefixes: the user
+// id (empty for the stream's owner), the username, the display name and the status.
 type sessions string
 
 func packSessions(owner grid.ID, members []presence.Member) sessions {

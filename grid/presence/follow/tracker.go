@@ -39,7 +39,7 @@ type Tracker struct {
 	graph
 	shards  grid.ShardClient // nil until the first query
 	spare   inbox
-	now     int64 // start of the current turn, in µs
+	now     int64 // start of Run's current iteration, in µs
 	queries int   // queries in flight
 	stats   Stats
 
@@ -48,11 +48,11 @@ type Tracker struct {
 	serial   uint64              // the latest key in checking
 
 	reads     map[userID]read     // reads in flight
-	rereads   int                 // how many of these reads are for stale users
-	stale     map[userID]struct{} // users to read again
+	rereads   int                 // reads in flight that refresh a stale user
+	stale     map[userID]struct{} // users whose cached status may be out of date
 	due       []userID            // the stale users that the current refresh has yet to read
-	debts     map[userID]int64    // when each user's recent events are paid off, in µs
-	dataDebt  int64               // the same for all data that was sent to status streams
+	debts     map[userID]int64    // rate limiter: when each user's debt ends, in µs; see eventCost
+	dataDebt  int64               // when the node's debt for stream data ends; see dataBurstCost
 	timerSet  bool                // the next refresh is scheduled
 	lost      slotSet             // slots that have lost pushes since the current scan began
 	scanSlots slotSet             // slots whose users the current scan marks as stale
@@ -62,12 +62,12 @@ type Tracker struct {
 	conns                    []uint64
 }
 
-// inbox is the input that waits for the next turn of Run.
+// inbox holds the input queued for the next iteration of Run.
 type inbox struct {
 	tasks  []func()
 	pushes grid.Effects
 	lost   slotSet
-	drops  uint64 // pushes that did not fit
+	drops  uint64 // pushes dropped because the inbox was full
 }
 
 // slotSet is a bitmap of slots, as in presence.KindStatusesLost.
@@ -87,8 +87,8 @@ type Stats struct {
 	Followers int    // connections that follow somebody
 	Follows   int    // pairs of a connection and a user that it follows
 	Users     int    // cached users
-	Rate      int    // pushes received in the last full second, for followed users or not
-	Skipped   uint64 // pushes dropped because of load; a read makes up for status changes
+	Rate      int    // pushes received in the last full second, even about unfollowed users
+	Skipped   uint64 // pushes dropped under load; the affected statuses are fetched again
 }
 
 // rate counts pushes in the current second and the one before.
@@ -115,7 +115,7 @@ func New(open func(grid.Deliver) grid.ShardClient, g Gateway, c clock.Clock) *Tr
 		stale: map[userID]struct{}{}, debts: map[userID]int64{}}
 }
 
-// Stats returns the sizes and counters after the latest turn.
+// Stats returns the sizes and counters as of Run's latest iteration.
 func (t *Tracker) Stats() Stats {
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -146,8 +146,8 @@ func (t *Tracker) HandlePush(key []byte, to grid.Audience, kind grid.Kind, body 
 	t.signal()
 }
 
-// Recheck reads the followed users again whose status streams are in the chosen slots. Call it when
-// pushes from these slots may have been lost.
+// Recheck refreshes the cached statuses that come from the chosen slots. Call it when pushes from
+// these slots may have been lost.
 func (t *Tracker) Recheck(chosen func(grid.Slot) bool) {
 	var slots slotSet
 	for s := range grid.Slot(grid.Slots) {
@@ -189,8 +189,8 @@ func (t *Tracker) Run(ctx context.Context) {
 	}
 }
 
-// turn empties the inbox, and then starts a limited number of queries. These leave in one message
-// per node.
+// turn is one iteration of Run. It processes the inbox, and then starts a limited number of
+// queries, batched into one message per node.
 func (t *Tracker) turn() {
 	t.now = t.clock.Micros()
 	t.handleInbox()

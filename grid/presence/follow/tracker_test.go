@@ -219,7 +219,7 @@ func FuzzMessages(f *testing.F) {
 	})
 }
 
-// TestRate checks that the reported rate covers the last full second, and users without followers.
+// TestRate checks that Stats.Rate counts the status changes of the last full second, even for users without followers.
 func TestRate(t *testing.T) {
 	w := newWorld(t)
 	w.follow(1, userN(0))

@@ -15,8 +15,8 @@ type user struct {
 	next     userID // next entry in the same hash bucket, or in the free list
 }
 
-// version orders the cached states of a user. It is twice the slot's logical time, plus one if the
-// state comes from a read. Zero means that the user has not been read yet.
+// version orders the cached statuses of a user. It is twice the slot's logical time, plus one if
+// the status was fetched rather than pushed. Zero means that the status has not been fetched yet.
 type version int64
 
 func changedAt(stamp int64) version { return version(2 * stamp) }
@@ -58,7 +58,8 @@ func (t *users) find(id grid.ID) userID {
 
 // add inserts a user that is not in the table.
 func (t *users) add(id grid.ID) userID {
-	if t.count++; t.count > len(t.buckets) { // a new peak, so no entry is free
+	// the table has never been this full, so every entry is in use
+	if t.count++; t.count > len(t.buckets) {
 		t.buckets = make([]userID, 2*len(t.buckets))
 		for i := userID(1); i <= t.last; i++ {
 			t.link(i)

@@ -66,7 +66,8 @@ func (w *world) Read(_ grid.Slot, _ grid.Level, kind grid.Kind, body, out []byte
 	return w.answer(kind, body, out)
 }
 
-// Ask answers from the current state, but the reply arrives later. It fails if w.congested is set by then.
+// Ask computes the reply now, and queues it for later delivery. If w.congested is set at delivery, an error is
+// delivered instead.
 func (w *world) Ask(_ grid.Slot, _ grid.Level, kind grid.Kind, body []byte, ref grid.Ref) error {
 	reply, err := w.answer(kind, body, []byte{0})
 	w.replies = append(w.replies, func() {
@@ -78,7 +79,7 @@ func (w *world) Ask(_ grid.Slot, _ grid.Level, kind grid.Kind, body []byte, ref 
 	return nil
 }
 
-// Send applies an event to the views, and checks that it continues from the state that they show.
+// Send applies an event to each connection's view of the statuses. It fails the test if the event contradicts the view.
 func (w *world) Send(conns []uint64, key []byte, _ grid.Audience, kind grid.Kind, body []byte) {
 	if w.events++; kind != presence.KindChanged {
 		return
@@ -137,7 +138,8 @@ func (w *world) readView(in *pack.Cursor) view {
 	return v
 }
 
-// follow follows users, and creates their views from the reply unless they have been unfollowed by then.
+// follow makes a connection follow users. When the reply arrives, it records the statuses of the users who are still
+// followed.
 func (w *world) follow(conn uint64, users ...grid.ID) {
 	if w.views[conn] == nil {
 		w.views[conn] = map[grid.ID]view{}

@@ -8,13 +8,14 @@ import (
 	"github.com/thronggrid/throng/grid/fault"
 )
 
-// Event loops queue writes here without blocking, so they cannot wait for a budget.Budget. The
-// queue applies the same rules itself.
+// The write queue does its own admission control, by the same rules as a budget.Budget. It cannot
+// use a Budget, because that would block the event loops that queue the writes.
 
 const (
 	queueName = "database write queue" // in errors and metrics
-	// queueWait is the longest estimated wait at which a write is queued. Beyond half of it, each
-	// client may add only one write per transaction, which leaves room for modest clients.
+	// queueWait limits the estimated wait in the queue; above it, new writes are refused. Above
+	// half of it, each client may queue only one write per transaction, so that heavy writers
+	// cannot crowd out the others.
 	queueWait = 2 * time.Second
 	// abandonAfter is how long a transaction may be overdue before the writes behind it are
 	// refused. It exceeds lookupTimeout.
@@ -31,7 +32,8 @@ type load struct {
 	senders map[grid.ID]bool // clients that have added to a long queue during this transaction
 }
 
-// typical returns the expected duration of a transaction. It ignores a single slow one.
+// typical returns the expected duration of a transaction. It uses the shorter of the last two, to
+// ignore a single outlier.
 func (l *load) typical() time.Duration { return min(l.took[0], l.took[1]) }
 
 // overdue returns how much longer than expected the running transaction has taken so far.
@@ -73,7 +75,7 @@ func (l *load) begin(n int, full bool, now int64) {
 	}
 }
 
-// finish records that n of the running writes have ended, with the transaction's error.
+// finish updates the load statistics after n writes have ended. Their transaction returned err.
 func (c *committer) finish(n int, err error, now int64) {
 	c.mu.Lock()
 	defer c.mu.Unlock()

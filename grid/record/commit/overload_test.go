@@ -67,7 +67,7 @@ func (q *slowQueue) write(client byte, n int) (queued int) {
 func TestHungStoreRefusesWrites(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		q := newSlowQueue(t, time.Minute)
-		queued := q.write(1, 300) // more than one transaction holds
+		queued := q.write(1, 300) // too many for one transaction
 		time.Sleep(time.Second)
 		queued += q.write(2, 10)
 		time.Sleep(4 * time.Second)

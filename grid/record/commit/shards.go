@@ -208,9 +208,9 @@ func (c *committer) run() {
 	}
 }
 
-// serveNext executes as many writes of c.mu.taken as fit in one transaction. Their bodies start at
-// offset from, and it returns the offset at which they end. The caller holds c.mu, which is
-// released during the transaction.
+// serveNext executes as many writes from c.mu.taken as fit in one transaction. Their bodies start
+// at bodies[from], and the result is the offset just past the last one. The caller must hold c.mu,
+// which is released during the transaction.
 func (c *committer) serveNext(g *group, bodies []byte, from int) int {
 	all, n := c.mu.taken, 1
 	for n < min(groupWritesMax, len(all)) && all[n].end-from <= groupBytesMax {

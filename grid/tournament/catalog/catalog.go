@@ -31,7 +31,7 @@ import (
 const (
 	// EntriesMax is the maximum number of listed tournaments. A search may scan all of them.
 	EntriesMax = 500_000
-	// FinishedMax is the catalog size from which finished tournaments are no longer kept listed.
+	// FinishedMax is the catalog size at which new tournaments start to displace finished ones.
 	// Below feature level 3, the catalog instead rejects new tournaments at this size.
 	FinishedMax = 100_000
 	// displacedMax is how many finished tournaments one new tournament can displace.

@@ -141,8 +141,8 @@ func fetch[T any](
 	return out, nil
 }
 
-// post finds the node, sends it a POST request for path, and prints the message done. If there is
-// no reply, the error tells the user to check the outcome with the command named in see.
+// post sends the node a POST request for path, and prints the done argument on success. The see
+// argument names a command with which the user can check the outcome if the node does not reply.
 func post(cmd *cobra.Command, t *adminclient.Client, path, see, done string) error {
 	if err := t.Find(); err != nil {
 		return err

@@ -127,8 +127,9 @@ func (t *Client) AdminRequest(ctx context.Context, method, path string) (io.Read
 	return t.order(ctx, method, path, nil)
 }
 
-// Do sends a POST request to path and discards the response. If the node may have executed the
-// request without replying, the error tells the user to check by running the command named in see.
+// Do sends a POST request to path and discards the response. The see argument names a command with
+// which the user can check the outcome. The error suggests that command if the node may have
+// executed the request without replying.
 func (t *Client) Do(ctx context.Context, path, see string) error {
 	ctx, stop := cli.UntilSignal(ctx)
 	defer stop()

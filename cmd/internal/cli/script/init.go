@@ -66,7 +66,7 @@ func NewInit() *cobra.Command {
 	return cmd
 }
 
-// changeTo returns the line of the next steps that enters the project's directory.
+// changeTo returns the "cd" line that init prints under "Next steps", or "" if none is needed.
 func changeTo(dir string) string {
 	if dir == "." {
 		return ""

@@ -13,8 +13,8 @@ import (
 	"github.com/thronggrid/throng/lua"
 )
 
-// projectOf returns the nearest directory in a path that has a configuration file, or else the
-// current directory.
+// projectOf searches path and then its parents for a directory that contains throng.yaml. If there
+// is none, it returns the current directory.
 func projectOf(path string) string {
 	for dir := filepath.Clean(path); dir != filepath.Dir(dir); dir = filepath.Dir(dir) {
 		if exists(dir, config.ProjectFile) {
@@ -24,8 +24,8 @@ func projectOf(path string) string {
 	return "."
 }
 
-// open returns the module directory for a path. If the path is a file, the directory is the
-// configured one if that contains the file, and is otherwise guessed.
+// open returns the module directory for a path argument. If the path names a file, moduleRoot
+// chooses the directory. The configured argument is the script_dir setting.
 func open(path, configured string) (d script.Directory, err error) {
 	if info, err := os.Stat(path); err != nil || !info.Mode().IsRegular() {
 		dir, err := source.Dir(path)
@@ -42,7 +42,9 @@ func open(path, configured string) (d script.Directory, err error) {
 	return script.Directory{FS: os.DirFS(root), Path: root, File: filepath.ToSlash(file)}, err
 }
 
-// moduleRoot returns the module directory for a file with an absolute path.
+// moduleRoot returns the module directory that a file belongs to. The file's path must be absolute.
+// It prefers the configured directory, if the file is inside it. Next comes the nearest parent with
+// a marker file (see rootSigns), and last the file's own directory.
 func moduleRoot(file, configured string) string {
 	var parents []string // nearest first
 	for dir := filepath.Dir(file); !slices.Contains(parents, dir); dir = filepath.Dir(dir) {
@@ -59,8 +61,8 @@ func moduleRoot(file, configured string) string {
 	return parents[0]
 }
 
-// rootSigns returns the relative paths of files that identify a file's module directory. For Lua,
-// these are the modules that the file requires.
+// rootSigns returns the relative paths of marker files, such as tsconfig.json, that indicate the
+// root of a module directory. For a Lua file, the markers are the modules that it requires.
 func rootSigns(file string) (signs []string) {
 	if !isLua(file) {
 		return []string{"tsconfig.json", "index.js", "main.js", "main.ts", "src/main.ts"}

@@ -64,7 +64,7 @@ func (t *target) declare(cmd *cobra.Command) {
 	cli.AddOutput(cmd, &t.output)
 }
 
-// optionalArg accepts no argument or one that is not empty.
+// optionalArg returns a validator that allows at most one argument, which must not be empty.
 func optionalArg(message string) cobra.PositionalArgs {
 	return func(_ *cobra.Command, args []string) error {
 		if len(args) > 1 || slices.Contains(args, "") {

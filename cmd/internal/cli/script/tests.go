@@ -114,7 +114,7 @@ var testName = regexp.MustCompile(`[._](test|spec)\.[cm]?[jt]s$`)
 
 // foreignTests returns a warning for each file that is named like a test but is not run.
 func foreignTests(d script.Directory, m *script.Modules) (warnings []string) {
-	list, _ := source.List(d.FS) // reading the modules has reported any error
+	list, _ := source.List(d.FS) // any error was already reported when the modules were read
 	for _, file := range list.Other {
 		if testName.MatchString(file) && !source.IsDependency(file) &&
 			!slices.Contains(m.Tests(), file) {

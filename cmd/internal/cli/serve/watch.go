@@ -21,8 +21,8 @@ import (
 
 const (
 	watchInterval = 150 * time.Millisecond
-	// patientPolls is the number of polls after which the watcher builds the modules although a
-	// data file is still changing, or retries a build that has failed.
+	// patientPolls is how many polls the watcher waits for data files to stop changing before it
+	// builds anyway. A failed build is retried after the same number of polls.
 	patientPolls = 10
 )
 
@@ -84,8 +84,9 @@ func (w *watcher) update(ctx context.Context, files snapshot) {
 	}
 }
 
-// deploy builds the modules and reloads them. Unless code was saved, it stays silent if the build
-// has the same result as before. A log file in the directory thus cannot cause endless reloads.
+// deploy builds the modules and reloads them. If no source file was saved and the build's result is
+// unchanged, it neither reloads nor prints anything. Otherwise a log file in the watched directory
+// would cause endless reloads.
 func (w *watcher) deploy(ctx context.Context) {
 	archive, err := w.build()
 	if err != nil {

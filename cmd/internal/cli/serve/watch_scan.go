@@ -51,7 +51,7 @@ func (s snapshot) compare(old snapshot) (changed, codeChanged bool) {
 // watchedFS is a module directory without hidden files, npm packages and the node's data directory.
 type watchedFS struct {
 	fs.FS
-	data fs.FileInfo // may be nil
+	data fs.FileInfo // the node's data directory; may be nil
 }
 
 // Stat implements fs.StatFS. Without it, fs.Stat would open the file, which blocks for a pipe.

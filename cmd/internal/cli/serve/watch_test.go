@@ -13,7 +13,7 @@ import (
 	"github.com/thronggrid/throng/netio/admin"
 )
 
-// watched is a watcher whose polls the test makes, and which has no node.
+// watched wraps a watcher for tests. The test triggers each poll, and reloading is faked.
 type watched struct {
 	*watcher
 	t       *testing.T
@@ -41,7 +41,8 @@ func (w *watched) write(name, text string) {
 
 func (w *watched) poll() { w.update(w.t.Context(), w.scan()) }
 
-// expect polls until the watcher is idle. It must print one line with the given text, or nothing if that is empty.
+// expect polls until the watcher is idle, and checks that it printed exactly one line, containing want. If want is
+// empty, the watcher must print nothing.
 func (w *watched) expect(want string) {
 	w.t.Helper()
 	for range 3 * patientPolls {
@@ -64,7 +65,7 @@ func TestWatchLua(t *testing.T) {
 	program.Must(t, os.Chtimes("game/a.lua", before.ModTime(), before.ModTime()))
 	w.expect(reloaded)
 
-	for i := range 3 * patientPolls { // a burst, in which the files are broken
+	for i := range 3 * patientPolls { // a burst of saves with syntax errors
 		program.Must(t, os.WriteFile("game/a.lua", []byte(strings.Repeat("=", i)), 0o600))
 		w.poll()
 	}
@@ -96,7 +97,7 @@ func TestWatchIgnoresUnusedFiles(t *testing.T) {
 		t.Errorf("the watcher looks at %v", w.files)
 	}
 	w.write("game/a.json", "2")
-	for i := range 5 * patientPolls { // a log that never rests neither prevents nor repeats the reload
+	for i := range 5 * patientPolls { // a constantly growing log file must neither prevent nor repeat the reload
 		w.write("game/server.log", strings.Repeat("x", i))
 		w.poll()
 	}

@@ -14,8 +14,8 @@ import (
 	"github.com/thronggrid/throng/netio/client"
 )
 
-// ticking is a TypeScript match that keeps its state in a class. On every tick it broadcasts 1 if the state has counted
-// exactly the ticks so far, and otherwise 2.
+// ticking is a TypeScript match that counts its ticks in a class instance. On every tick it broadcasts op code 1 if the
+// count is correct, and op code 2 if it is not.
 const ticking = `
 class Counter {
   #counts = new Map<string, number>([["ticks", 0]]);
@@ -93,7 +93,8 @@ func TestTypeScriptMatchSurvivesKill(t *testing.T) {
 	}
 }
 
-// watchTicks checks a match's broadcasts. When the match resumes, it offers the time between the ticks around the gap.
+// watchTicks checks a match's broadcasts. When the match resumes after an interruption, it sends the length of the
+// pause to gaps, without blocking.
 func watchTicks(ctx context.Context, t *testing.T, m *client.Match, gaps chan<- time.Duration) {
 	last, resumed := time.Now(), false
 	for e, err := m.Next(ctx); err == nil; e, err = m.Next(ctx) {

@@ -11,11 +11,12 @@ import (
 	"github.com/thronggrid/throng/netio/wire"
 )
 
-// TestFollowingLogsNothing counts the logged commands of a socket that follows 50 users, unfollows one and closes.
-// It then does the same with the Go SDK.
+// TestFollowingLogsNothing checks that following and unfollowing users adds no commands to the replicated log, both
+// over a Nakama socket and with the Go SDK.
 func TestFollowingLogsNothing(t *testing.T) {
 	addr, admin := program.ServeHTTP(t, t.TempDir())
-	// commandsAt waits until the node has the given number of presences and an empty outbox.
+	// commandsAt returns the number of commands applied so far. It first waits until the node has the given number of
+	// presences and an empty outbox.
 	commandsAt := func(presences float64) float64 {
 		program.Eventually(t, "the presences settle", func() bool {
 			v := program.Scrape(t, admin).Values
@@ -57,7 +58,7 @@ func TestFollowingLogsNothing(t *testing.T) {
 	}
 
 	bob := dialFollower(t, addr)
-	_, err := bob.TrackStatus(t.Context(), "") // is logged after the command that confirms the login
+	_, err := bob.TrackStatus(t.Context(), "") // ensures that the login's own commands have been logged
 	program.Must(t, err)
 	before = commandsAt(4)
 	streams, err := bob.FollowAll(t.Context(), users)
@@ -110,8 +111,8 @@ func TestFollowSeesAcknowledgedStatus(t *testing.T) {
 	}
 }
 
-// TestFollowsOfScriptAndClient checks that a script and a client can end each other's follows, that following twice
-// does not duplicate events, and that followers receive a script's data for the status stream.
+// TestFollowsOfScriptAndClient checks that a script can undo a client's follow, and vice versa. Following twice must
+// not duplicate events. Followers must also receive data that a script sends to the status stream.
 func TestFollowsOfScriptAndClient(t *testing.T) {
 	addr, _ := startModule(t, `local nk = require("nakama")
 		nk.register_rpc(function(c, user) nk.status_follow(c.session_id, {user}) end, "follow")
@@ -141,6 +142,6 @@ func TestFollowsOfScriptAndClient(t *testing.T) {
 			ann.wants("status_presence_event", status)
 		}
 		bob.hears(`{"cid":"1","rpc":{"id":"send","payload":"`+other+`"}}`, `{"cid":"1","rpc"`)
-		ann.wants("stream_data", "mark") // no further event came before it
+		ann.wants("stream_data", "mark") // no extra status event may precede this marker
 	}
 }

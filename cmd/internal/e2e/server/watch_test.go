@@ -11,8 +11,8 @@ import (
 	"github.com/thronggrid/throng/bench/process/program"
 )
 
-// TestWatch edits the game from throng init while a node serves it. The data directory and the log are inside the
-// watched directory.
+// TestWatch creates a game with "throng init", and checks that "throng serve --watch" picks up edits to it. The data
+// directory and the log are inside the watched directory.
 func TestWatch(t *testing.T) {
 	for language, throws := range map[string]string{"lua": `error("oops")`, "ts": `throw new Error("oops")`} {
 		t.Run(language, func(t *testing.T) {

@@ -8,7 +8,8 @@ import (
 	"github.com/thronggrid/throng/cmd/internal/e2e/game"
 )
 
-// restoreTogether restores a database's checkpoint onto two nodes that each load half, and returns the second.
+// restoreTogether restores a database's checkpoint onto two nodes, each of which loads half of it. It returns the
+// second node.
 func restoreTogether(t *testing.T, url string) game.Node {
 	t.Helper()
 	places, err := process.Loopback(2)

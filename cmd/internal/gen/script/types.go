@@ -12,8 +12,8 @@ import (
 	"github.com/thronggrid/throng/grid/script/nk"
 )
 
-// typeWriter converts the message structs of package nakama to the TypeScript types with which nk
-// functions take or return them.
+// typeWriter converts the message structs of package nakama to TypeScript types, for the arguments
+// and results of nk functions.
 type typeWriter struct {
 	argument bool // the type is passed to a function, so all of its fields are optional
 	// named collects an interface declaration for each named struct, by the interface's name. If it
@@ -64,9 +64,9 @@ func (w typeWriter) members(t reflect.Type) (all []string) {
 	return all
 }
 
-// resultMember returns the name of a field in an nk function's result, or "" if it is left out. A
-// field that can be absent gets a comment instead of an optional type, because existing projects
-// read such fields without a check and would not compile.
+// resultMember returns a field's TypeScript name in the result of an nk function, or "" if the
+// field is omitted. A field that can be absent is documented as such, but not typed as optional.
+// Existing projects read such fields without a check, and would otherwise fail to compile.
 func resultMember(t reflect.Type, f nakama.Field) string {
 	name, optional := nk.ResultField(t, f.Name)
 	if name = nakama.CamelCase(name); optional {

@@ -82,8 +82,8 @@ func TestCounter(t *testing.T) {
 	}
 }
 
-// TestCounterAPI reaches the API call in CONTRIBUTING.md over REST, from scripts and in hooks.
-// TestContributing defines counterModules as the Lua and JavaScript files on that page.
+// TestCounterAPI tests the example API call from CONTRIBUTING.md over REST, from scripts and in hooks. TestContributing
+// supplies counterModules, which holds that page's Lua and JavaScript files.
 func TestCounterAPI(t *testing.T) {
 	for _, file := range []string{"counter.lua", "index.js"} {
 		t.Run(file, func(t *testing.T) { testCounterAPI(t, file) })
