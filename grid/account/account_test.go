@@ -193,7 +193,7 @@ func TestTokens(t *testing.T) {
 	again()
 }
 
-// overloaded refuses every password hash.
+// overloaded is a fake grid.Calls that is always too busy to hash a password.
 type overloaded struct{ grid.Calls }
 
 func (overloaded) Random([]byte)                        {}

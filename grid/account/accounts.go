@@ -30,7 +30,7 @@ const (
 var nobody grid.ID
 
 // Accounts is a slot's account state. It holds the accounts of the slot's users. It also records
-// who owns each username and login identity that hashes to this slot.
+// the owner of each username and login identity that hashes to this slot.
 type Accounts struct {
 	users table // user id → account, encoded by Account.append
 	// owners maps a username or login identity to the user who owns it. Most identities need no
@@ -46,8 +46,8 @@ type Accounts struct {
 
 // reservation sets a username or identity aside for a user until it is added to the user's account.
 type reservation struct {
-	// until is the expiry, in this slot's logical time. It also identifies the reservation, because
-	// no two reservations of a username or identity have the same expiry.
+	// until is the expiry, in this slot's logical time. It doubles as the reservation's id, because
+	// successive reservations of one username or identity always expire at different times.
 	until int64
 	// due is when to ask the user's slot whether the reservation was used. Initially it equals the
 	// expiry time.

@@ -36,12 +36,13 @@ func (x *Account) setCreation(stored int64) {
 	}
 }
 
-// censusRequest asks which of some users have an account that was created by a certain time.
+// censusRequest asks which of the listed users have an account that was created no later than a
+// given time.
 //
 //codec:generate append=appendCensusRequest decode=decodeCensusRequest
 type censusRequest struct {
 	users []grid.ID `codec:"users=someMax"`
-	by    int64     // Unix microseconds
+	by    int64     // latest creation time to include, in Unix microseconds
 }
 
 // Census describes the accounts of one slot.
@@ -53,8 +54,8 @@ type Census struct {
 	Existed []grid.ID `codec:"users=someMax"`
 }
 
-// Census counts a slot's accounts, and checks which of up to 100 of its users have an account that
-// was created by the given time, in Unix microseconds.
+// Census counts a slot's accounts. It also reports which of the given users, at most 100, have an
+// account that was created no later than the given time, in Unix microseconds.
 func (c *Client) Census(
 	ctx context.Context, slot grid.Slot, users []grid.ID, by int64,
 ) (Census, error) {

@@ -12,9 +12,11 @@ var errDeleted = fault.New(fault.Unauthenticated,
 	"the account of this token was deleted: log in with an id, and get another")
 
 // Enter returns the user id, username and display name for a new or resumed session. It fails if
-// the account is banned or deleted. If byIdentity is set, id was derived from a login identity. If
-// that identity belongs to another account or to none, Enter returns only the owner's id or zero.
-// It implements grid.Users.
+// the account is banned or deleted. It implements grid.Users.
+//
+// Set byIdentity if id was derived from a login identity, such as a device id. If that identity is
+// now linked to another account, Enter returns only that account's id. If it is linked to no
+// account, Enter returns the zero id.
 func (a *Accounts) Enter(id grid.ID, byIdentity bool) (
 	user grid.ID, called grid.Names, err error,
 ) {
@@ -82,7 +84,7 @@ func (a *Accounts) Names(user grid.ID) (n grid.Names) {
 	return namesIn(row)
 }
 
-// namesIn returns the names in an encoded account, which may be empty.
+// namesIn returns the username and display name in an encoded account. An empty row has no names.
 func namesIn(row string) (n grid.Names) {
 	if row == "" {
 		return n

@@ -14,16 +14,17 @@ import (
 )
 
 const (
-	// tagBytes is how many bytes of a user id the name index stores. They almost always identify
-	// one account of a slot, and readers check every account that they match.
+	// tagBytes is how many leading bytes of a user id the name index stores. This prefix, the tag,
+	// is almost always unique within a slot. If several accounts share it, a search checks each of
+	// them.
 	tagBytes = 3
 	// namePageBytes is the size above which a page of the name index is split.
 	namePageBytes = 512
 )
 
-// nameIndex is a sorted set of entries. An entry is a folded name (see foldName), a zero byte, and
-// the first tagBytes of the user's id. The index is not part of snapshots: each replica derives it
-// from the accounts.
+// nameIndex is a sorted set for finding users by name prefix. An entry is a case-folded name (see
+// foldName), a zero byte, and the first tagBytes of the user's id. The index is not part of
+// snapshots: each replica derives it from the accounts.
 type nameIndex struct {
 	pages btree.Set[string] // each page is a concatenation of consecutive entries
 	bytes int64
@@ -109,7 +110,8 @@ func (x *nameIndex) from(key string) iter.Seq[string] {
 
 func (x *nameIndex) clone() nameIndex { return nameIndex{*x.pages.Copy(), x.bytes} }
 
-// indexedNames returns a user's names in the order of Accounts.byName.
+// indexedNames returns the username and the display name, in the order of their indexes in
+// Accounts.byName.
 func indexedNames(n grid.Names) [2]string { return [2]string{n.Username, n.DisplayName} }
 
 // tagged iterates in order over the users whose id starts with tag.

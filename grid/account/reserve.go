@@ -44,9 +44,9 @@ func (a *Accounts) checkFree(r *body) error {
 	return nil
 }
 
-// take makes the user the owner of a username or identity (h). It runs in the user's slot and
-// notifies the slot that h hashes to. The until argument is the expiry of the user's reservation.
-// It may be 0, meaning no reservation, if h is free and hashes to the user's own slot.
+// take gives the user the username or identity h. It runs in the user's slot, and notifies the slot
+// that h hashes to. The until argument is the expiry of the user's reservation of h. No reservation
+// is needed (until is 0) if h is free and hashes to the user's own slot.
 func (a *Accounts) take(t *grid.Turn, user grid.ID, h handle, until int64) error {
 	if until == 0 && h.slot() == t.Slot {
 		if err := a.checkFree(&body{user: user, handle: h}); err != nil {

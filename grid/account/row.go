@@ -39,7 +39,7 @@ type Account struct {
 	// logins were last revoked, or 1 if they never were.
 	Version  uint64
 	revoked  []revocation
-	fraction int64 // microseconds that the creation time exceeds Created by
+	fraction int64 // sub-second part of the creation time, in microseconds
 }
 
 // revocation records that the tokens of one login are revoked.

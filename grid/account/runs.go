@@ -9,7 +9,7 @@ import (
 	"github.com/thronggrid/throng/grid/pack"
 )
 
-// runRows is the average number of rows in a run.
+// runRows is the average length of a run: a group of consecutive rows that share a version.
 const runRows = 64
 
 // runs divides a table into runs of consecutive rows and gives each a version, so that a checkpoint
@@ -19,7 +19,7 @@ type runs struct {
 	owner    *pack.Identity
 	latest   uint64                    // the highest version assigned
 	first    uint64                    // version of the rows before the first key in versions
-	versions btree.Map[string, uint64] // by the key of the run's first row
+	versions btree.Map[string, uint64] // each run's version, by the key of its first row
 }
 
 func startsRun(key string) bool { return xxhash.Sum64String(key)%runRows == 0 }
@@ -45,7 +45,7 @@ func (r *runs) changed(key string, stored bool) {
 	}
 }
 
-// begin adds a run that starts at key.
+// begin starts a new run of rows at key, with a new version.
 func (r *runs) begin(key string) {
 	r.latest++
 	r.versions.Set(strings.Clone(key), r.latest)
@@ -58,8 +58,8 @@ func (r *runs) clone() runs {
 	return runs{r.owner, r.latest, r.first, *r.versions.Copy()}
 }
 
-// each visits the runs in order. A run includes the key from and excludes the key to, which is ""
-// for the last run.
+// each calls visit with each run's version and key range [from, to), in key order. The last run's
+// upper bound is "".
 func (r *runs) each(visit func(v pack.Version, from, to string)) {
 	from, v := "", pack.Version{Owner: r.owner, Number: r.first}
 	r.versions.Scan(func(to string, next uint64) bool {

@@ -15,7 +15,7 @@ import (
 type runCache struct {
 	seen    map[pack.Version][]byte
 	out     []byte
-	encoded int // rows
+	encoded int // number of rows that were encoded rather than reused
 }
 
 func (c *runCache) Value(b []byte) error {
@@ -33,7 +33,8 @@ func (c *runCache) Section(v pack.Version, encode func()) {
 	c.seen[v] = slices.Clone(c.out[from:])
 }
 
-// Reusing unchanged runs must give the table's rows, and one change must cost about one run.
+// An encoding that reuses unchanged runs of rows must equal a full encoding. Changing one row must re-encode only about
+// one run.
 func TestOnlyChangedRunsAreEncoded(t *testing.T) {
 	const rows, steps = 3000, 600
 	var x table

@@ -19,7 +19,8 @@ const (
 	SearchPageMax = 100
 	// searchLevel is the feature level from which all nodes answer kindSearch.
 	searchLevel = 3
-	// positionBytes exceeds the length of any searchHit.position. Folding at most triples a name.
+	// positionBytes is an upper bound on the length of a search result's sort key. It allows for
+	// case folding, which can triple a name's length.
 	positionBytes = 4 << 10
 )
 
@@ -72,7 +73,7 @@ func (k handlers) search(
 		return reply, fault.New(fault.Unimplemented,
 			"searching for players is unavailable until you run: throng admin finalise")
 	}
-	// The extra result shows whether there is another page.
+	// Ask for one extra result, to learn whether there is another page.
 	q := slotSearch{prefix: foldName(r.Text), field: cmp.Or(r.Field, ByName), limit: r.Limit + 1}
 	list := []byte(q.field + " " + q.prefix)
 	after, err := grid.PositionOf(list, r.Cursor)

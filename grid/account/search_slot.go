@@ -13,15 +13,15 @@ import (
 // kindSearch queries a slot with a slotSearch. The reply is a slotHits.
 const kindSearch grid.Kind = 0x0599
 
-// slotSearch asks for a slot's first users whose folded name starts with a prefix.
+// slotSearch asks one slot for a page of users whose case-folded name starts with a prefix.
 //
 //codec:generate append=appendSlotSearch decode=decodeSlotSearch
 type slotSearch struct {
 	prefix string
 	field  string
 	limit  int    `codec:"size"`
-	after  string `codec:"bytes"` // exclusive lower bound of the positions
-	before string `codec:"bytes"` // exclusive upper bound, unless it is empty
+	after  string `codec:"bytes"` // return only hits whose sort key is higher
+	before string `codec:"bytes"` // if set, return only hits whose sort key is lower
 }
 
 // slotHits holds a slot's search results in order.
@@ -36,8 +36,8 @@ type searchHit struct {
 	result   SearchResult
 }
 
-// insert adds a hit to a sorted list of up to q.limit hits. If the list is then full, it lowers
-// q.before to the last position.
+// insert adds a hit to a sorted list of up to q.limit hits. Once the list is full, it sets q.before
+// to the last hit's sort key, so that the search skips users who cannot be on the page.
 func (q *slotSearch) insert(hits []searchHit, h searchHit) []searchHit {
 	at, found := slices.BinarySearchFunc(hits, h.position,
 		func(h searchHit, position string) int { return strings.Compare(h.position, position) })
@@ -50,7 +50,7 @@ func (q *slotSearch) insert(hits []searchHit, h searchHit) []searchHit {
 	return hits
 }
 
-// covers reports whether the search includes Accounts.byName[index].
+// covers reports whether the search applies to usernames (index 0) or display names (index 1).
 func (q *slotSearch) covers(index int) bool {
 	return q.field == ByName || q.field == [...]string{ByUsername, ByDisplayName}[index]
 }

@@ -75,7 +75,8 @@ func crowdedSlot(users int) *Accounts {
 	return a
 }
 
-// TestSearchCost checks the memory of the index, and that a search visits few accounts. Each visit allocates.
+// TestSearchCost checks the name index's memory use. It also checks that a search reads few accounts, by counting
+// allocations.
 func TestSearchCost(t *testing.T) {
 	const users = 50_000
 	a := crowdedSlot(users)

@@ -12,7 +12,8 @@ import (
 	"github.com/thronggrid/throng/grid/match"
 )
 
-// loop runs one match. Only its own goroutine may access its fields, except for inbox.
+// loop runs one authoritative match. Only the match's goroutine may access its fields, except for
+// inbox.
 type loop struct {
 	host  *Host
 	key   []byte
@@ -24,7 +25,8 @@ type loop struct {
 	endErr      error // why the match ended, or nil while it runs
 	unconfirmed bool  // ownership of the match must be rechecked, as the leader may have changed
 	stopping    bool  // the node is stopping
-	rescan      bool  // rescan the slots on exit, because the match may need a new loop here
+	// on exit, make the host look for matches to take over, as it may own this one
+	rescan bool
 	players
 	joinQueue
 	saveState

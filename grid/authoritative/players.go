@@ -15,10 +15,10 @@ import (
 // players tracks the sessions in a match. The loop rereads the match's stream whenever the stream
 // may have changed. It does not rely on join and leave events, which a leader change can lose.
 type players struct {
-	present  map[grid.SessionID]Player  // reported to the handler as joined
-	expected map[grid.SessionID]arrival // joining, but not yet on the stream
+	present  map[grid.SessionID]Player  // sessions that the handler has seen join
+	expected map[grid.SessionID]arrival // sessions that are joining, but not yet on the stream
 	kicked   map[grid.SessionID]Player  // kicked, but still on the stream
-	changed  bool                       // the stream may have changed
+	changed  bool                       // sessions may have joined or left since the last read
 }
 
 type arrival struct {

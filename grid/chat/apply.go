@@ -90,7 +90,7 @@ func (c *Channels) send(t *grid.Turn, r *sendCommand, out []byte) ([]byte, error
 	x, found := c.byKey.Get(pack.View(r.key))
 	switch {
 	case !found && c.MayBeEvicted(r.key) && c.byKey.Len() < ChannelsPerSlotMax:
-		r.server = true // skip the membership check next time, in case the sender leaves meanwhile
+		r.server = true // the retry skips the membership check, as the sender may leave meanwhile
 		return out, c.miss(t, loadRequest{key: r.key, keep: r.keep}, r.append(nil))
 	case !found && r.channelLimit > 0:
 		return out, grid.ChannelsBound.Exceeded(fault.ResourceExhausted,
@@ -275,16 +275,15 @@ func (c *Channels) amend(
 
 // archived records how far a channel has been archived, and drops old messages from memory.
 //
-// Two archivers can overlap, so a request may be stale: its message number or change number is
-// lower than the recorded one. A stale request is ignored entirely, even if its other number is
-// higher. Its archiver may have stored old versions of messages whose edits already count as
-// archived.
+// Two archivers can overlap, so an acknowledgement may be stale. If its message number or its
+// change number is below the recorded one, it is ignored entirely. A stale archiver may have stored
+// old versions of messages whose edits already count as archived.
 func (c *Channels) archived(
 	t *grid.Turn, r *ArchivedRequest, out []byte,
 ) ([]byte, error) {
 	x, found := c.byKey.Get(r.Key)
 	if !found && c.MayBeEvicted([]byte(r.Key)) {
-		return pack.AppendArray(out, 0), nil // a late duplicate
+		return pack.AppendArray(out, 0), nil // a late duplicate of an earlier acknowledgement
 	}
 	if !found || r.Seq > x.last || r.Change > x.changes {
 		return out, fault.New(fault.InvalidArgument,

@@ -45,7 +45,7 @@ func readRows(in *pack.Cursor) [][]byte {
 // completer adds archived messages to history pages that a slot could not fill from memory.
 type completer struct {
 	archive grid.Archive
-	clock   clock.Clock // may be nil
+	clock   clock.Clock // for timeouts when reading evicted channels; may be nil
 }
 
 // history completes a chat.history reply with messages from the archive. It implements

@@ -31,8 +31,8 @@ type channel struct {
 	tail    tail
 	keep    int    // bytes of recent messages to keep in memory; set by each send
 	changes uint64 // number of message updates and removals so far
-	// shrunk is set if the tail is shorter than usual, because the channel was idle. An edit of one
-	// of the dropped messages loads them again.
+	// shrunk is set if the channel dropped older messages from memory because it was idle. Editing
+	// one of those messages loads them again.
 	shrunk bool
 	// used is the logical time of the latest change or load. It only helps the leader to choose
 	// idle channels, so it is not stored in snapshots and Apply must not read it.
@@ -48,9 +48,9 @@ type channel struct {
 	counted    usage // this channel's current contribution to the slot's size totals
 }
 
-// progress tracks how far a channel's messages, or its edits, have been archived. The wanted field
-// is the highest sequence number that should be archived. The done field is the highest that has
-// been archived or skipped.
+// progress tracks the archiving of a channel's messages, or of its edits. All numbers up to
+// progress.wanted should be archived. All numbers up to progress.done have been archived or
+// skipped.
 type progress struct{ wanted, done uint64 }
 
 func (m progress) pending() bool { return m.wanted > m.done }
@@ -106,7 +106,7 @@ func (x *channel) needed() bool {
 // no archive; unarchived messages are then dropped too, and are lost.
 func (c *Channels) trim(t *grid.Turn, x *channel, force bool) {
 	for n := x.tail.len(); n > 1 && (n > TailMessages || x.tail.bytes > x.keep); n-- {
-		x.shrunk = false // the tail is full
+		x.shrunk = false // the channel is back at its size limit
 		if x.needed() {
 			if !force {
 				x.tail.spill(c.gen, x.keep, t.Swap)

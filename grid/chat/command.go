@@ -123,7 +123,7 @@ type changeCommand struct {
 	server   bool
 	archive  bool
 	shadowed bool `codec:"omitempty"` // the user is shadow-banned
-	keep     int  `codec:"omitempty"` // tail size if the channel is loaded; 0 means TailBytes
+	keep     int  `codec:"omitempty"` // bytes to load for an evicted channel; 0 means TailBytes
 }
 
 func appendEdit(b, content []byte, removed bool) []byte {

@@ -55,7 +55,7 @@ func (c *Channels) HasUser(user grid.ID) bool { return c.senders[user] > 0 }
 // grid.PersonalState.
 func (c *Channels) DeleteUser(t *grid.Turn, user grid.ID) {
 	if c.evictions.epoch > 0 {
-		c.evictions.epoch++ // a load in progress may have read the user's messages
+		c.evictions.epoch++ // invalidate loads in progress, which may hold the user's messages
 	}
 	if !c.HasUser(user) {
 		return

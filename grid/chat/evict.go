@@ -8,8 +8,8 @@ import (
 )
 
 const (
-	// A shrunk or newly loaded tail has at most shortMessages messages. Unless it is a single
-	// message, it also has at most shortBytes bytes.
+	// These limits apply to a channel's in-memory messages (its tail) after it was shrunk for being
+	// idle, or loaded from the archive. A single message may exceed shortBytes.
 	shortMessages = 16
 	shortBytes    = KeepBytesMin
 	// evictChannels is the number of channels in one eviction command.
@@ -18,14 +18,14 @@ const (
 
 // evictions is all that a slot remembers about its evicted channels. Its size is constant.
 type evictions struct {
-	// epoch increases whenever messages leave memory by eviction, or are erased in the archive. A
-	// load that started in an earlier epoch may carry outdated messages, and is ignored. The epoch
-	// is 0 until the first eviction.
+	// epoch increases whenever messages are evicted from memory or erased in the archive. Messages
+	// that were read from the archive in an earlier epoch may be outdated, so the slot does not
+	// load them. The epoch is 0 until the first eviction.
 	epoch  uint64
 	count  int64  // channels that exist only in the archive
-	filter filter // contains their keys
-	// absent is the key of the latest load that found no messages. The commands that follow that
-	// load may create the channel, although its key matches the filter.
+	filter filter // Bloom filter of the evicted channels' keys
+	// absent is the filter's latest false positive: a key for which the archive had no messages. A
+	// command may create this channel without checking the archive again.
 	absent string
 }
 
@@ -35,8 +35,8 @@ func (e *evictions) add(key string) {
 	e.filter, e.absent = e.filter.with(key), ""
 }
 
-// idleChannel is one element of an eviction command. The channel is evicted only if it still has
-// these numbers.
+// idleChannel names a channel in an eviction command, with the numbers of its latest message and
+// edit. If either number has changed when the command is applied, the channel stays in memory.
 type idleChannel struct {
 	key           []byte
 	last, changes uint64
@@ -57,9 +57,9 @@ func (c *Channels) MayBeEvicted(key []byte) bool {
 	return !found
 }
 
-// Idle returns the commands that evict or shrink the channels which have not changed since the
-// given time. Each row holds the key and the latest revision of such a channel that has edits. Idle
-// implements grid.EvictingState.
+// Idle finds the channels that have not changed since the given time, and returns commands to evict
+// or shrink them. For each one that has edits, it also returns a row with its key and latest
+// revision, which the archive must store first. Idle implements grid.EvictingState.
 func (c *Channels) Idle(
 	members grid.Members, since int64,
 ) (rows []grid.ArchiveRow, evict []grid.Done) {
@@ -86,13 +86,13 @@ func (c *Channels) Idle(
 
 func hasMembers(m grid.Members, key string) bool { return len(m.Nodes([]byte(key), nil)) > 0 }
 
-// isShort reports whether the tail is too small to shrink.
+// isShort reports whether the channel has too few messages in memory to be worth shrinking.
 func (x *channel) isShort() bool {
 	return x.tail.len() == 1 || x.tail.len() <= shortMessages && x.tail.bytes <= shortBytes
 }
 
-// evict applies an eviction command: [key, last, changes, key, …]. Channels without members leave
-// memory, and the others shrink.
+// evict applies an eviction command: [key, last, changes, key, …]. A channel without members is
+// removed from memory. A channel with members keeps only its newest few messages.
 func (c *Channels) evict(t *grid.Turn, in *pack.Cursor, n int, out []byte) ([]byte, error) {
 	idle := make([]idleChannel, min(n/3, evictChannels))
 	for i := range idle {

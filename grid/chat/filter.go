@@ -6,12 +6,12 @@ import "github.com/cespare/xxhash/v2"
 // layout is part of the snapshot format.
 type filter string
 
-// filterBytes is the size of a slot's filter. With 500 keys in each slot, or two million in the
-// cluster, 3% of the other keys match too.
+// filterBytes is the size of a slot's Bloom filter of evicted channels. Its false-positive rate is
+// 3% with 500 channels per slot, or two million in the cluster.
 const filterBytes = 512
 
-// bitsOf returns the positions of a key's bits. It skips the lowest bits of the hash, which select
-// the slot.
+// bitsOf returns the three bits of the Bloom filter that a key sets. It ignores the lowest bits of
+// the key's hash, which are the same for all keys of a slot.
 func bitsOf(key string) [3]uint64 {
 	const bits = 8 * filterBytes
 	h := xxhash.Sum64String(key)

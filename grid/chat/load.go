@@ -30,8 +30,8 @@ type ChannelReader interface {
 type loadRequest struct {
 	key   []byte `codec:"view"`
 	epoch uint64 // the slot's evictions.epoch
-	keep  int    // the target size of the tail, in bytes
-	whole bool   // load the whole tail, and not only the newest few messages
+	keep  int    // how many bytes of messages the channel keeps in memory
+	whole bool   // load up to keep bytes, not just the newest few messages
 }
 
 // miss returns the error that makes the leader load a channel, and then repeat the command with the
@@ -59,7 +59,8 @@ func Load(ctx context.Context, from ChannelReader, request []byte) (grid.Done, e
 	}
 	var rows [][]byte
 	for i, row := range s.Newest {
-		// A tail has no gaps, but the archive may have some.
+		// Stop at the size limit or at a gap in the archive. Messages in memory must be
+		// consecutive.
 		if left -= len(row); i > 0 && (left < 0 || seqOf(row)+1 != seqOf(rows[i-1])) {
 			break
 		}
@@ -95,7 +96,7 @@ func decodeLoad(in *pack.Cursor, gen uint64) (r loadRequest, x *channel, err err
 	return r, x, cmp.Or(in.Done(), x.check(count))
 }
 
-// load applies the command that Load returns.
+// load puts archived messages back into memory, by applying a command that Load has built.
 func (c *Channels) load(t *grid.Turn, in *pack.Cursor, out []byte) ([]byte, error) {
 	r, loaded, err := decodeLoad(in, c.gen)
 	if err != nil {
@@ -124,8 +125,9 @@ func (c *Channels) load(t *grid.Turn, in *pack.Cursor, out []byte) ([]byte, erro
 	return pack.AppendArray(out, 0), nil
 }
 
-// refill puts the older messages back into a shrunk tail. It takes them from the loaded channel,
-// which may be nil. Messages that are still in memory are kept, because they may have changed.
+// refill restores the older messages that channel x dropped from memory while it was idle. It
+// copies them from loaded, the archive's version of the channel, which may be nil. Messages that x
+// still has are not replaced, because they may have changed.
 func (c *Channels) refill(t *grid.Turn, x, loaded *channel) {
 	if first := x.first(); loaded != nil && loaded.first() < first && first <= loaded.last+1 {
 		whole := tail{gen: c.gen}
@@ -145,13 +147,13 @@ func (c *Channels) refill(t *grid.Turn, x, loaded *channel) {
 	c.finish(t, x, true)
 }
 
-// dropped reports whether a message might still be in the tail if the tail had not been shrunk.
+// dropped reports whether message seq may be missing from memory only because the channel was idle.
 func (x *channel) dropped(seq uint64) bool {
 	return x.shrunk && seq < x.first() && seq+TailMessages > x.last
 }
 
-// Recall loads the whole tail of an evicted or shrunk channel, if the channel has members. Deleting
-// a user afterwards then pushes the removal of the user's recent messages to them.
+// Recall loads an idle channel's recent messages back into memory, if the channel has members. Call
+// it before deleting a user, so that the members are notified when the user's messages are removed.
 func Recall(ctx context.Context, calls grid.Calls, key string) error {
 	_, err := calls.Repeat(ctx, grid.SlotOf(key), kindRecall, recallBody([]byte(key)))
 	return err
@@ -159,7 +161,8 @@ func Recall(ctx context.Context, calls grid.Calls, key string) error {
 
 func recallBody(key []byte) []byte { return pack.AppendBytes(pack.AppendArray(nil, 1), key) }
 
-// recall applies the command that Recall sends.
+// recall applies kindRecall. If the channel has members and has dropped messages while idle, it
+// makes the leader load them from the archive.
 func (c *Channels) recall(t *grid.Turn, in *pack.Cursor, out []byte) ([]byte, error) {
 	r := loadRequest{key: in.Bytes(), keep: TailBytes, whole: true}
 	x, found := c.byKey.Get(pack.View(r.key))
@@ -172,7 +175,8 @@ func (c *Channels) recall(t *grid.Turn, in *pack.Cursor, out []byte) ([]byte, er
 	return pack.AppendArray(out, 0), in.Err()
 }
 
-// pushLoaded sends a loaded channel's numbers to the members, who all joined without learning them.
+// pushLoaded sends a channel's latest message and edit numbers to its members. They joined while
+// the channel was not in memory, so they have not received these numbers yet.
 func (c *Channels) pushLoaded(t *grid.Turn, key []byte) {
 	if t.Effects != nil {
 		at := AtEvent{Key: pack.View(key), Loaded: true}

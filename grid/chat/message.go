@@ -44,9 +44,8 @@ const messageFields = 6
 // header, three numbers, two ids and the string header.
 const headBytesMax = 1 + 3*9 + 18 + 10 + 3
 
-// timeBytes is the maximum number of bytes that the edit time (Message.Changed) adds to an encoded
-// message. One of these bytes is for the preceding username field, which must then be written even
-// if it is empty.
+// timeBytes is the most that the edit time (Message.Changed) adds to an encoded message. It
+// includes one byte for an empty username, which can no longer be omitted once a field follows it.
 const timeBytes = 1 + 9
 
 // namesBytes returns an upper bound on the encoded size of a username and display name.

@@ -14,7 +14,8 @@ import (
 // setting into the commands that it creates.
 func Ops(archive grid.Archive) []grid.Op { return timedOps(archive, nil) }
 
-// timedOps is like Ops. If c is not nil, reads of evicted channels have a timeout.
+// timedOps returns the chat operations. If the clock c is not nil, reading an evicted channel from
+// the archive has a timeout.
 func timedOps(archive grid.Archive, c clock.Clock) []grid.Op {
 	p := preparer{archive: archive != nil}
 	history, info := History.PreparedBy(p.history), Info.PreparedBy(p.info)

@@ -40,8 +40,8 @@ type AtEvent struct {
 	Key    string `codec:"stream"` // the stream's key
 	Last   uint64
 	Change uint64 `codec:"omitempty"` // the number of the latest update or removal, or 0
-	// Loaded is set if the channel has just been loaded from the archive. No message was sent since
-	// any of the current members joined.
+	// Loaded is set if the channel has just been loaded from the archive. All its messages then
+	// predate the joins of its current members, so no member has missed a push.
 	Loaded bool `codec:"omitempty"`
 }
 

@@ -25,9 +25,10 @@ func (c *Channels) Unarchive() {
 	}
 }
 
-// RecoverEvicted records an archived channel that is not in memory as evicted. It returns false if
-// the caller must use Recover instead: if the channel is in memory, or if the slot has never
-// evicted anything and so may be at a feature level without eviction.
+// RecoverEvicted marks an archived channel as evicted, so that a restore need not load it. It
+// returns false, and the caller must use Recover instead, in two cases:
+//   - The channel is already in memory.
+//   - The slot has never evicted a channel, so its feature level may not support eviction.
 func (c *Channels) RecoverEvicted(key string) bool {
 	if _, found := c.byKey.Get(key); found || c.evictions.epoch == 0 {
 		return false

@@ -20,7 +20,7 @@ const (
 	KindArchived grid.Kind = 0x0491 // an ArchivedRequest, sent by the archiver
 	kindEvict    grid.Kind = 0x0494 // evicts or shrinks idle channels
 	kindLoad     grid.Kind = 0x0495 // puts archived messages back into memory
-	kindRecall   grid.Kind = 0x0496 // loads a channel's whole tail if it has members: [key]
+	kindRecall   grid.Kind = 0x0496 // reloads an idle channel's recent messages; see Recall
 )
 
 // The kinds of pushes to the sessions on a stream.

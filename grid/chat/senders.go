@@ -6,7 +6,7 @@ import "github.com/thronggrid/throng/grid"
 // slots that have none of the user's messages.
 type senders map[grid.ID]int32
 
-// add changes the count of an encoded message's sender by n.
+// add adds n to the message count of the user who sent the given encoded message.
 func (s *senders) add(message []byte, n int32) {
 	user := SenderOf(message)
 	switch count := (*s)[user] + n; {
@@ -20,7 +20,7 @@ func (s *senders) add(message []byte, n int32) {
 	}
 }
 
-// addTail calls add for each message of a tail.
+// addTail adds n to the sender's count for each message in t.
 func (s *senders) addTail(t *tail, n int32) {
 	for _, message := range t.from(0) {
 		s.add(message, n)

@@ -25,7 +25,7 @@ func (c *Channels) Encode(e *pack.Encoder) {
 	})
 }
 
-const evictionFields = 4 // optional fields of the snapshot's head
+const evictionFields = 4 // optional snapshot header fields that describe evicted channels
 
 func (c *Channels) appendHead(b []byte) []byte {
 	v, channels := &c.evictions, uint64(c.byKey.Len())
@@ -37,7 +37,7 @@ func (c *Channels) appendHead(b []byte) []byte {
 	return pack.AppendBytes(pack.AppendBytes(b, []byte(v.filter)), []byte(v.absent))
 }
 
-// decode reads and validates the optional fields of the snapshot's head.
+// decode reads and validates the eviction state in a snapshot's header.
 func (e *evictions) decode(in *pack.Cursor) error {
 	*e = evictions{in.Uint(), in.Int(), filter(in.Bytes()), string(in.Bytes())}
 	if e.epoch == 0 || e.count < 0 || e.filter != "" && len(e.filter) != filterBytes {

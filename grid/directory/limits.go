@@ -10,7 +10,7 @@ const (
 	PageBytesMax      = 64 << 10
 )
 
-// entriesLimit returns how many entries a home slot may hold at a feature level.
+// entriesLimit returns how many matches and parties one directory slot may list at a feature level.
 func entriesLimit(level uint64) int {
 	if level < 3 {
 		return 1 << 16

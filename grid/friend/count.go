@@ -36,7 +36,7 @@ func (s reader) count(
 	return reply, err
 }
 
-// counters counts a user's relationships by State: Friend, Sent, Received and Blocked.
+// counters holds how many of a user's relationships are in each State.
 type counters [Blocked + 1]uint64
 
 func readCounters(row *record.Row) (n counters) {

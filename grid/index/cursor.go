@@ -13,23 +13,23 @@ import (
 )
 
 const (
-	// positionLevel is the feature level from which cursors hold a position. Earlier releases
-	// accept only an offset.
+	// positionLevel is the feature level from which a cursor holds the sort position of the last
+	// result. Earlier releases accept only an offset.
 	positionLevel = 3
-	// longCursorBytes is the size above which a position is not put into a cursor. Only a long
-	// string in a sort field makes a position that large.
+	// longCursorBytes limits the size of a cursor. If the last result's sort keys do not fit,
+	// because one is a long string, the cursor uses an offset instead.
 	longCursorBytes = 2 << 10
 )
 
 var errCursor = fault.New(fault.InvalidArgument,
 	"invalid cursor: it must come from the same index, query and order")
 
-// cursor is where a page starts. It is encoded as the request's hash, four bytes for skip, and the
-// position's msgpack values: update time, owner, key, and the kind, number and text of each sort
-// key.
+// cursor marks where a page of results starts. Its encoding is the request's hash, then skip in
+// four bytes, then the sort position in msgpack. The position consists of the object's update time,
+// owner and key, followed by the kind, number and text of each sort key.
 type cursor struct {
-	after *hit // position of an earlier result, or nil for the start
-	skip  int  // number of further results that earlier pages have returned
+	after *hit // resume after this result; nil means from the beginning
+	skip  int  // how many more results to skip from there
 }
 
 // hash returns a hash of the request's index name, query and sort order.
@@ -80,7 +80,8 @@ func parseCursor(r *FindRequest, keys int) (c cursor, err error) {
 	return c, nil
 }
 
-// nextCursor returns the cursor that follows a page, which started at from and is not empty.
+// nextCursor returns the cursor for the next page, given the current page and its cursor. The
+// current page must not be empty.
 func (x *Indexes) nextCursor(r *FindRequest, from cursor, page []hit) []byte {
 	if level := x.options.FeatureLevel; level == nil || level() >= positionLevel {
 		if b := (cursor{after: &page[len(page)-1]}).encode(r); len(b) <= longCursorBytes {

@@ -6,9 +6,10 @@ import (
 	"github.com/thronggrid/throng/grid/internal/query"
 )
 
-// This file has the walks for matches that are equal in all sort keys, and so are ordered by age.
+// This file finds the newest objects among results that tie on all sort keys.
 
-// byUpdate covers the matches with the given sort keys by reading all objects, newest first.
+// byUpdate returns a walk that reads all objects, newest first, to find the results whose sort
+// values equal keys.
 func (s *search) byUpdate(keys []query.Value) walk {
 	return func(yield func(*entry) bool) {
 		all := s.everything[0]
@@ -22,8 +23,8 @@ func (s *search) byUpdate(keys []query.Value) walk {
 	}
 }
 
-// newestFirst covers the matches with the given sort keys by reading only the candidates. It always
-// continues with the subtree that has the newest object.
+// newestFirst returns a walk that reads only the candidates, to find the newest results whose sort
+// values equal keys. It always continues with the subtree that has the newest object.
 func (s *search) newestFirst(keys []query.Value, candidates spans) walk {
 	return func(yield func(*entry) bool) {
 		var queue subtrees
@@ -50,7 +51,7 @@ func (s *search) newestFirst(keys []query.Value, candidates spans) walk {
 	}
 }
 
-// subtree is a node with the part of its postings that a walk still has to read.
+// subtree is a tree node and the range of its postings that remains to be read.
 type subtree struct {
 	*node
 	part span

@@ -10,8 +10,8 @@ import (
 	"github.com/thronggrid/throng/grid/internal/query"
 )
 
-// section is a part of an index's sorted postings. Each built-in field has a section, and the
-// fields of the objects' JSON values share two.
+// section is the first component of a posting's sort key. Each built-in field, such as user_id, has
+// its own section. All JSON fields share the sections firstValues and arrayValues.
 type section uint8
 
 const (
@@ -41,7 +41,8 @@ type field struct {
 	name    string // empty for a built-in field
 }
 
-// fieldNamed returns the field that has one posting for each object with the named field.
+// fieldNamed resolves a field name from a query. For a JSON array, the result covers only the first
+// element, which is the one used for sorting.
 func fieldNamed(name string) field {
 	if i := slices.Index(builtIn[:], name); i >= 0 {
 		return field{section: section(i)}
@@ -129,7 +130,7 @@ func (p posting) compare(q posting) int {
 	if c != 0 {
 		return c
 	}
-	switch p.section { // avoid formatting ids and times, which sort the same without it
+	switch p.section { // compare ids and times directly, which gives the same order as their text
 	case collectionField, updatedField:
 	case ownerField:
 		c = bytes.Compare(p.of.Owner[:], q.of.Owner[:])

@@ -14,8 +14,8 @@ import (
 // scoreName is the sort field that stands for how well an object matches.
 const scoreName = "_score"
 
-// largeEntryBytes is the size above which a search remembers that it has examined an object.
-// Examining a smaller object again is cheaper than remembering it.
+// largeEntryBytes is the object size above which a search avoids matching the same object twice.
+// For smaller objects, matching again is cheaper than tracking them.
 const largeEntryBytes = 2 << 10
 
 var errSteps = fault.New(fault.ResourceExhausted, "the query takes too long for this index: "+
@@ -27,7 +27,7 @@ type sortKey struct {
 	backward bool
 }
 
-// hit is an object's position in a query's results.
+// hit is a matching object with the values by which it is sorted.
 type hit struct {
 	*entry
 	keys []query.Value // one value per sortKey
@@ -68,7 +68,7 @@ func newSearch(root *node, q *query.Query, by *grid.Caller, order []string) *sea
 			s.order = append(s.order, sortKey{fieldNamed(name), backward})
 		}
 	}
-	// Sorting last by -update_time is the same as the tie-break by age, which has faster walks.
+	// Ties are already broken newest first, so a final -update_time would only slow the search.
 	if n := len(s.order); n > 0 && s.order[n-1] == (sortKey{field{section: updatedField}, true}) {
 		s.order = s.order[:n-1]
 	}
@@ -98,7 +98,8 @@ func (s *search) page(r *FindRequest) (from cursor, hits []hit, err error) {
 	return from, s.best.Items()[min(from.skip, s.best.Len()):], nil
 }
 
-// examine adds an object to the best matches if it belongs there. Repeating it has no effect.
+// examine adds an object to s.best if it matches the query and sorts within the page. Examining an
+// object twice is harmless.
 func (s *search) examine(e *entry) {
 	score, matches := s.match(e)
 	if !matches {
@@ -148,8 +149,8 @@ func (s *search) match(e *entry) (score float64, matches bool) {
 	return s.query.Match(d)
 }
 
-// compare orders two positions in the results. The first may be partial, with a nil entry and only
-// the leading sort keys. It then equals every position that starts with those keys.
+// compare orders two results by the query's sort order. To stand for a group of results, a may have
+// a nil entry and only the leading sort keys. It then equals any b that starts with those keys.
 func (s *search) compare(a, b hit) int {
 	for i, x := range a.keys {
 		y := b.keys[i]
@@ -167,7 +168,7 @@ func (s *search) compare(a, b hit) int {
 	return byAge(b.entry, a.entry)
 }
 
-// beyondPage reports whether enough matches have been found that sort before the position.
+// beyondPage reports whether the page is already full of results that sort before h.
 func (s *search) beyondPage(h hit) bool { return s.worst != nil && s.compare(h, *s.worst) > 0 }
 
 // resumesIn reports whether the previous page ended at a position with these leading sort keys.

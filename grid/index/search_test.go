@@ -100,7 +100,7 @@ func scanAll(t *testing.T, all map[string]scanned, r FindRequest) (keys []string
 	return keys
 }
 
-// dice generates objects and queries that often meet.
+// dice generates random objects and queries from a small set of values, so that they often match.
 type dice struct{ *rand.Rand }
 
 func (d dice) pick(words string) string {
@@ -187,8 +187,8 @@ func TestSameResultsAsAScan(t *testing.T) {
 	}
 }
 
-// filled returns an index in which the field a grows with the time of writing, b, day and name are in no such order,
-// and c has three values.
+// filled returns an index of generated objects. Field "a" increases with the update time. Fields "b", "day" and "name"
+// are shuffled, and field "c" has only three distinct values.
 func filled(d *Definition, objects int) *entries {
 	index := newEntries()
 	for i, b := range rand.New(rand.NewPCG(1, 2)).Perm(objects) {
@@ -244,7 +244,8 @@ func TestPagesVisitFewEntries(t *testing.T) {
 	}
 }
 
-// TestBytesPerObject checks the memory of an object with two short fields, and the estimate that BytesMax applies to.
+// TestBytesPerObject measures the memory of an indexed object with two short fields. It must be close to the estimate
+// that is used to enforce BytesMax.
 func TestBytesPerObject(t *testing.T) {
 	const objects = 20_000
 	heap := func() int {

@@ -8,15 +8,15 @@ import (
 	"github.com/thronggrid/throng/grid/storage"
 )
 
-// This file finds the parts of an index's tree in which a query's matches must be.
+// This file narrows a query down to the ranges of the index that can contain matches.
 
-// span holds the postings whose rank in the tree is at least from and less than to.
+// span is the range [from, to) of positions in the index's sorted postings.
 type span struct{ from, to int }
 
 func (s span) size() int { return max(s.to-s.from, 0) }
 
-// within returns the part of s that falls in a subtree, as ranks within that subtree. The subtree
-// has count postings, beginning at the rank start.
+// within clips s to the subtree that holds the positions [start, start+count). The result is
+// relative to start.
 func (s span) within(start, count int) span {
 	return span{max(s.from-start, 0), min(s.to-start, count)}
 }
@@ -51,7 +51,7 @@ func smaller(a, b spans) spans {
 	return a
 }
 
-// lookUp returns one span per interval, with the field's postings whose values lie in it.
+// lookUp returns, for each interval of values, the range of field f's postings with those values.
 func (n *node) lookUp(f field, intervals ...query.Interval) (found spans) {
 	rank := func(v query.Value) int {
 		return n.rank(func(p posting) bool {
@@ -67,13 +67,13 @@ func (n *node) lookUp(f field, intervals ...query.Interval) (found spans) {
 
 // fieldSpans holds the objects that may satisfy some conditions on one field.
 type fieldSpans struct {
-	first  spans // in ascending order; covers the objects with a single value
-	arrays spans // covers the objects with several values
+	first  spans // candidates with a single value in the field, in ascending order
+	arrays spans // candidates with several values in the field
 }
 
 func (f fieldSpans) all() spans { return slices.Concat(f.first, f.arrays) }
 
-// plan holds what a query's conditions reveal about where its matches are.
+// plan is a query plan: the ranges of the index that can contain the query's matches.
 type plan struct {
 	conditions []query.Condition
 	satisfying []spans              // for each condition, the objects that may satisfy it
@@ -125,8 +125,8 @@ func (p *plan) require(f field, found fieldSpans) {
 	p.required[f], p.candidates = found, smaller(p.candidates, found.all())
 }
 
-// scores returns each score that a match among the candidates can have, with the objects that may
-// have that score. Its cost doubles with each optional condition.
+// scores maps each possible relevance score to the objects that may have it. Its cost doubles with
+// each optional condition of the query.
 func (p *plan) scores(candidates spans) map[float64]spans {
 	all := map[float64]spans{}
 	for subset := range 1 << p.optional { // one bit for each optional condition that holds

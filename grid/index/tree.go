@@ -148,7 +148,8 @@ func (n *node) lastChild(before func(posting) bool) int {
 		func(i int) bool { return !before(n.children[i+1].lowest) })
 }
 
-// rank returns how many postings satisfy before, which must hold for a prefix of the postings.
+// rank returns the position of the first posting for which before returns false. It is a binary
+// search, so before must return false for all later postings too.
 func (n *node) rank(before func(posting) bool) (rank int) {
 	for len(n.children) > 0 {
 		i := n.lastChild(before)

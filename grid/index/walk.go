@@ -17,15 +17,17 @@ const (
 	// longTie is the number of equal values after which a walk stops reading them one by one, and
 	// searches among them by the next sort key.
 	longTie = 8
-	// fewOptional is the most optional terms for which a walk goes through all possible scores.
+	// fewOptional limits the optional terms of a query for which a search enumerates all possible
+	// scores. With more terms, it scans all candidates.
 	fewOptional = 6
 )
 
-// tied returns a walk that covers the matches whose leading sort keys have the given values. All of
-// these matches must be among the candidates.
+// tied returns a walk that finds the results whose leading sort values equal keys. The candidates
+// must include all of those results.
 //
-// Reading all candidates is cheap if they are few. Reading the index in sort order is cheap if many
-// objects match. The number of matches is not known in advance, so tied does both in turns.
+// There are two strategies. Scanning all candidates is cheap if there are few, and reading the
+// index in sort order is cheap if many objects match. The number of matches is not known in
+// advance, so tied alternates between the two.
 func (s *search) tied(keys []query.Value, candidates spans) walk {
 	group := hit{keys: keys}
 	switch {
@@ -62,7 +64,7 @@ func race(a, b walk) walk {
 	}
 }
 
-// include runs one walk as a part of another, and reports whether the other should continue.
+// include passes each object of a nested walk to yield. It returns false if yield asked to stop.
 func include(part walk, yield func(*entry) bool) bool {
 	for e := range part {
 		if !yield(e) {
@@ -83,7 +85,8 @@ func (s *search) scan(candidates spans) walk {
 	}
 }
 
-// byScore covers the same matches as tied, if the next sort key is the score.
+// byScore returns a walk over the results whose leading sort values equal keys, in order of score.
+// The next sort key must be the score.
 func (s *search) byScore(keys []query.Value, candidates spans) walk {
 	return func(yield func(*entry) bool) {
 		objects := s.scores(candidates)
@@ -100,14 +103,15 @@ func (s *search) byScore(keys []query.Value, candidates spans) walk {
 	}
 }
 
-// byField covers the same matches as tied, by reading the next sort key's postings in order.
+// byField returns a walk over the results whose leading sort values equal keys. It reads the index
+// in the order of the next sort field.
 func (s *search) byField(keys []query.Value, candidates spans) walk {
 	return func(yield func(*entry) bool) {
 		key := s.order[len(keys)]
 		all := s.root.lookUp(key.field, query.AllValues())
 		parts := all
-		// Skip the values that the query rules out. An array can match although its first value is
-		// among them, so the arrays must then be examined separately.
+		// Skip the values that the query rules out. Arrays are sorted by their first element but
+		// can match on any element, so they must then be scanned separately.
 		allowed, required := s.required[key.field]
 		if required && allowed.all().size() < all.size() {
 			if parts = allowed.first; !include(s.scan(allowed.arrays), yield) {
@@ -129,8 +133,8 @@ func (s *search) byField(keys []query.Value, candidates spans) walk {
 	}
 }
 
-// remaining returns a span that excludes the values of the next sort key that earlier pages have
-// passed, given the values of the leading sort keys.
+// remaining returns the range of the index that is left to read for the next sort field, skipping
+// the values that earlier pages covered. The keys are the values of the preceding sort fields.
 func (s *search) remaining(keys []query.Value) span {
 	if !s.resumesIn(keys) {
 		return span{0, s.root.count}

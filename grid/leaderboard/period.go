@@ -206,7 +206,8 @@ func (b *Boards) Tick(t *grid.Turn) {
 	}
 }
 
-// fire does the work of a board's expired timer.
+// fire handles a board's timer. It closes a tournament round, resets the board or drops expired
+// periods, whichever is due.
 func (b *Boards) fire(t *grid.Turn, d timer) {
 	switch x, _ := b.byName.Get(d.name); {
 	case x.ended(t.Stamp):

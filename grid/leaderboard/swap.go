@@ -11,9 +11,9 @@ import (
 	"github.com/thronggrid/throng/grid/pack"
 )
 
-// swappedBytesMax limits the memory of a board's records, if the board is to leave memory when
-// idle. It is about 8,000 records with usernames. Loading a larger board would stall its shard for
-// more than a few milliseconds.
+// swappedBytesMax is the size of the largest board that moves to disk when idle: about 8,000
+// records with usernames. Loading a larger board would stall its shard for more than a few
+// milliseconds.
 const swappedBytesMax = 1 << 20
 
 // SwapIdle moves some idle boards to disk, and reports whether it must be called again.
@@ -22,8 +22,9 @@ func (b *Boards) SwapIdle(s paged.Sweep) bool { return b.byName.SwapIdle(s) }
 // Swap moves the small boards of a restored slot to disk. It implements grid.SwappedState.
 func (b *Boards) Swap(disk swap.Disk) { b.byName.SwapAll(disk) }
 
-// Missing returns the boards that a query of one board would read from the disk, or nil. It also
-// returns nil for the queries that scan a slot, which never run on an event loop.
+// Missing returns a Miss that loads the boards which a query needs from disk, or nil if they are in
+// memory. It also returns nil for queries that scan a whole slot, because these never run on an
+// event loop and so may block.
 func (b *Boards) Missing(kind grid.Kind, body []byte) *paged.Miss {
 	if kind > kindTally || b.byName.Swapped().Index == 0 {
 		return nil
@@ -45,7 +46,8 @@ func (b *Boards) Missing(kind grid.Kind, body []byte) *paged.Miss {
 // boardItem is a board in memory or on disk.
 type boardItem = paged.Item[*board, boardCodec]
 
-// boardCodec implements paged.Codec with the snapshot encoding. It tags a board with its owners.
+// boardCodec implements paged.Codec with the snapshot encoding. It tags a board with the owners of
+// its records, so that a player's boards can be found on disk.
 type boardCodec struct{}
 
 func ownerTag(owner *grid.ID) paged.Tag { return paged.TagOf(pack.View(owner[:])) }
@@ -71,7 +73,8 @@ func (c boardCodec) Encode(_ string, x *board) (data []byte, owners []paged.Tag,
 	return out.Bytes(), owners, err == nil
 }
 
-// Decode returns a board of generation 0, so it is copied before it is modified.
+// Decode decodes a board from the swap file. The board has copy-on-write generation 0, so it is
+// copied before it is modified.
 func (boardCodec) Decode(data []byte) *board {
 	x, err := decodeBoard(pack.NewDecoder(bytes.NewReader(data)), 0)
 	if err != nil {

@@ -10,8 +10,8 @@ import (
 	"github.com/thronggrid/throng/grid/core/swap/paged"
 )
 
-// restored returns the boards as restored from a snapshot. It then loads all of b's boards, so that their sizes can be
-// compared with the restored ones.
+// restored returns a copy of b made by encoding and decoding a snapshot. It also loads all of b's boards from disk, to
+// compare their sizes with the copy's.
 func restored(t gridtest.TB, b *Boards) *Boards {
 	before := digest(b)
 	b.byName.Ascend("", paged.Any, func(item boardItem) bool {

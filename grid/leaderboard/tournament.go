@@ -144,9 +144,9 @@ func (b *Boards) addAttempts(
 	return pack.AppendBool(pack.AppendArray(out, 1), adds), nil
 }
 
-// countsAttempts reports whether record o shows that its owner has used or lost any of a
-// tournament's limited attempts. Players may not remove such a record: it holds the only count of
-// their attempts, so they would start again with all of them.
+// countsAttempts reports whether the owner of record o has fewer tournament attempts left than a
+// new player, or has used any. Players may not remove such a record, because that would reset their
+// attempts.
 func (x *board) countsAttempts(o ranking.Ordinal) bool {
 	if x.rules == nil || x.rules.MaxAttempts == 0 {
 		return false

@@ -45,7 +45,7 @@ type Archive struct {
 	store     record.Store
 	deletions deletions
 	migrated  atomic.Bool   // the table is known to have its index by sender
-	indexing  chan struct{} // a semaphore that IndexSenders holds
+	indexing  chan struct{} // a semaphore that lets only one IndexSenders call run at a time
 }
 
 var _ grid.Archive = (*Archive)(nil)

@@ -30,8 +30,9 @@ func (a *Archive) Load(ctx context.Context, request []byte) (grid.Done, error) {
 	return chat.Load(ctx, a, request)
 }
 
-// BeforeEvict stores the latest revisions of idle channels. Store does so too, but not for changes
-// that were archived at an earlier feature level. BeforeEvict implements grid.Loader.
+// BeforeEvict stores the latest revision of each channel that is about to be evicted. The archive
+// would otherwise not have it for edits that were archived below feature level 3. BeforeEvict
+// implements grid.Loader.
 func (a *Archive) BeforeEvict(ctx context.Context, rows []grid.ArchiveRow) error {
 	switch migrated, err := a.isMigrated(ctx); {
 	case err != nil:
@@ -75,7 +76,8 @@ func raiseRevisions(tx record.Tx, rows []grid.ArchiveRow) error {
 	return nil
 }
 
-// Channel reads a channel's numbers and newest messages. It implements chat.ChannelReader.
+// Channel reads a channel's newest messages, and the numbers of its oldest message and latest edit.
+// It implements chat.ChannelReader.
 func (a *Archive) Channel(
 	ctx context.Context, key string, messages int,
 ) (s chat.Stored, err error) {

@@ -73,7 +73,7 @@ func (l *leader) apply(all ...grid.Done) {
 	}
 }
 
-// read returns the load command for the latest miss.
+// read reads the channel that the last command needed from the archive, and returns the command that loads it.
 func (l *leader) read() grid.Done {
 	l.loads++
 	load, err := l.archive.Load(context.Background(), l.effects.Miss.Request)
@@ -207,7 +207,7 @@ func TestEvictionModel(t *testing.T) {
 	}
 }
 
-// A load is ignored if the channel was loaded, written and evicted again since the archive was read.
+// A delayed load command must be ignored if the channel has meanwhile received a message and been evicted again.
 func TestOutdatedLoad(t *testing.T) {
 	l := newLeader(t)
 	l.send(ada, lobby)
@@ -221,8 +221,8 @@ func TestOutdatedLoad(t *testing.T) {
 	}
 }
 
-// A slot's size does not depend on how many channels it has evicted. New channels rarely need the archive at first, and
-// still work when the filter is full.
+// A slot's size must not depend on how many channels it has evicted. Creating a channel must rarely read the archive
+// while the Bloom filter is sparse, and must still work once it is saturated.
 func TestManyEvictedChannels(t *testing.T) {
 	l := newLeader(t)
 	for i := 1; i <= 3000; i++ {
@@ -241,7 +241,8 @@ func TestManyEvictedChannels(t *testing.T) {
 	}
 }
 
-// A deleted user's messages do not return with a load that was in progress.
+// If a user is deleted while a channel is being loaded from the archive, the load must not bring the user's messages
+// back.
 func TestDeletionDuringLoad(t *testing.T) {
 	l := newLeader(t)
 	l.send(ada, lobby)
@@ -255,7 +256,8 @@ func TestDeletionDuringLoad(t *testing.T) {
 	}
 }
 
-// A quiet room with members shrinks. They are still notified of each message that a deletion removes.
+// An idle room with members keeps only its newest messages in memory. If a user is then deleted, the members must still
+// be notified of every removed message.
 func TestShrunkRoom(t *testing.T) {
 	l := newLeader(t)
 	l.occupied = true
@@ -278,7 +280,8 @@ func TestShrunkRoom(t *testing.T) {
 	}
 }
 
-// A restore leaves evicted channels in the archive. They continue after the archive's latest message and edit.
+// Restoring a backup must not load evicted channels. Their message and edit numbers must continue from the latest ones
+// in the archive.
 func TestRecoverEvicted(t *testing.T) {
 	l := newLeader(t)
 	edit := func() uint64 {

@@ -27,12 +27,12 @@ var (
 // indexes messages.
 const senderRows = 100
 
-// indexCursor starts each cursor into the sender index. A cursor without this prefix continues a
-// scan of the whole table that began before the migration.
+// indexCursor is the prefix of pagination cursors that use the sender index. A cursor without it
+// was issued before the index existed, and continues a scan of the whole table.
 const indexCursor = "\xffs"
 
-// senderColumn returns the sender column for a message. Until the table is migrated, the column can
-// hold only its default.
+// senderColumn returns the value to store in a message's sender column. Until the schema migration
+// has added that column, the value must be the default.
 func senderColumn(message []byte, migrated bool) record.Value {
 	if !migrated {
 		return record.UUID(unindexed)
@@ -43,7 +43,7 @@ func senderColumn(message []byte, migrated bool) record.Value {
 	return record.UUID(erased)
 }
 
-// sentBy selects a sender's messages.
+// sentBy returns the index range that holds a user's messages.
 func sentBy(user grid.ID, limit int) record.Range {
 	return record.Range{Index: bySender, Prefix: []record.Value{record.UUID(user)}, Limit: limit}
 }
@@ -127,7 +127,8 @@ func (a *Archive) DeleteUser(ctx context.Context, user grid.ID) error {
 	return a.rewrite(ctx, user, func(sender grid.ID) bool { return sender == user })
 }
 
-// rewrite calls rewriteRows for all rows with the given value in the sender column.
+// rewrite updates all rows whose sender column has the given value, in batches. It erases the
+// messages of deleted users and corrects the column.
 func (a *Archive) rewrite(ctx context.Context, sender grid.ID, gone func(grid.ID) bool) error {
 	for r := sentBy(sender, senderRows); ; {
 		page, err := tables.Scan(ctx, a.store, Table, r)

@@ -15,19 +15,22 @@ import (
 type Options struct {
 	Name    string        // identifies the dependency in errors and metrics
 	Running int           // how many calls may run at once
-	Wait    time.Duration // the longest estimated wait at which a call is still queued
-	// Stall is how long the running calls may all be overdue before the dependency counts as hung.
+	Wait    time.Duration // a call is refused if its estimated wait is longer
+	// Stall is the threshold for detecting a hung dependency. The dependency counts as hung if no
+	// call finishes for Stall plus twice the typical duration of a call.
 	Stall time.Duration
 	// Typical is the expected duration of a call, until one has been measured.
 	Typical time.Duration
-	// Adaptive lowers the limit below Running while more concurrency only makes calls slower.
+	// Adaptive lets the budget run fewer than Running calls at once, if more concurrency only makes
+	// them slower.
 	Adaptive bool
-	// FailFast refuses calls while the dependency hangs, even if places are free. A few calls keep
-	// running, to detect its recovery. It suits dependencies whose calls are all short.
+	// FailFast refuses calls while the dependency hangs, even below the concurrency limit. A few
+	// calls still run, to detect recovery. It suits dependencies whose calls are all short.
 	FailFast bool
 }
 
-// Budget admits calls to one dependency. Create it with Set.Get.
+// Budget limits the concurrent calls to one dependency, such as the database. Create it with
+// Set.Get.
 type Budget struct {
 	options Options
 	clock   clock.Clock
@@ -36,16 +39,16 @@ type Budget struct {
 	stats  Stats
 	limit  limit
 	shares map[grid.ID]share
-	turns  list.List // each owner's queue of waiters (a *list.List), in the order of service
-	// anonymous counts the queued calls that had no owner, to give each a distinct one.
+	turns  list.List // round-robin order of the owners' queues, each a *list.List of waiters
+	// anonymous is a counter that gives each queued call without an owner a unique owner id.
 	anonymous uint64
 
 	typical  time.Duration // moving average of the duration of calls that did not time out
-	progress time.Duration // when a call last finished in time, or started with few others running
+	progress time.Duration // when the dependency last seemed responsive; used to detect a hang
 	shedding time.Duration // the dependency counts as overloaded until this time
 }
 
-// share is one owner's use of a budget.
+// share tracks the running and queued calls of one owner (a player or a network address).
 type share struct {
 	running int
 	turn    *list.Element // the owner's entry in Budget.turns; nil if none of its calls waits
@@ -67,7 +70,8 @@ func newBudget(o Options, c clock.Clock) *Budget {
 // now returns the time since the clock's epoch.
 func (b *Budget) now() time.Duration { return time.Duration(b.clock.Micros()) * time.Microsecond }
 
-// Enter returns a place for a call, and waits for one if necessary. Its error is a Refusal.
+// Enter waits until a call may run. The caller must release the returned Place with Leave. If the
+// call is refused, the error is a retryable UNAVAILABLE (see Refusal).
 func (b *Budget) Enter(ctx context.Context) (Place, error) {
 	var owner grid.ID
 	if r := requestOf(ctx); r != nil {
@@ -102,8 +106,8 @@ func (b *Budget) Do(ctx context.Context, call func() error) error {
 	return err
 }
 
-// Check returns the error with which Enter would refuse a new request of the owner, or nil. It
-// neither blocks nor reserves a place.
+// Check returns an error if Enter would refuse a new request from the owner now. It does not block,
+// and reserves nothing.
 func (b *Budget) Check(owner grid.ID) error {
 	now := b.now()
 	b.mu.Lock()
@@ -126,7 +130,8 @@ func (b *Budget) hasRoom(owner grid.ID, now time.Duration) bool {
 	if running < b.limit.current {
 		return true
 	}
-	// A few owners may hold all places. An owner with under half of an equal share starts anyway.
+	// The limit is reached, perhaps by a few busy owners. An owner that uses less than half of its
+	// fair share may exceed the limit.
 	s := b.shares[owner]
 	modest := s.turn == nil && (s.running+1)*len(b.shares) < b.limit.current/2
 	return modest && owner != grid.ID{} && running < b.limit.most+b.limit.most/8
@@ -138,8 +143,8 @@ func (b *Budget) hangs(now time.Duration) bool {
 }
 
 func (b *Budget) start(owner grid.ID, now time.Duration) Place {
-	// Calls that replace timed-out ones are not progress, or a hung dependency would seem to
-	// recover after each timeout.
+	// Restart hang detection if few calls are running, but not while calls are timing out.
+	// Otherwise a hung dependency would seem to recover after each timeout.
 	if b.stats.Running < limitMin && (!b.limit.timingOut || b.stats.Running == 0) {
 		b.progress = now
 	}

@@ -117,7 +117,7 @@ func TestModestOwnerIsServed(t *testing.T) {
 	}
 }
 
-// A player's second call must not be refused because a greedy player has made the first one slow.
+// A player must be able to make overlapping calls while a greedy player saturates the budget.
 func TestModestOwnerMayOverlapCalls(t *testing.T) {
 	simulate(t, Options{Running: 64, Typical: 4 * second}, func(w *world) {
 		w.serve = sleeps(4 * second)
@@ -190,7 +190,8 @@ func TestHangAndRecovery(t *testing.T) {
 	}
 }
 
-// A dependency that queues what it cannot serve keeps its goodput at three times its capacity.
+// When offered three times a dependency's capacity, an adaptive budget must keep the rate of successful calls near that
+// capacity.
 func TestLimitFindsCapacity(t *testing.T) {
 	for _, c := range []struct {
 		workers        int

@@ -10,36 +10,36 @@ const (
 	limitMin = 8
 	// sampleCalls is the number of finished calls that are evaluated together.
 	sampleCalls = 8
-	// harmless is a call duration that never lowers the limit.
+	// harmless is the call duration up to which the concurrency limit is never lowered.
 	harmless = 500 * time.Millisecond
-	// loweredFor is how long a lowered limit stays in force after a call last ran into it.
+	// loweredFor is how long a lowered concurrency limit remains after it last delayed a call.
 	loweredFor = 5 * time.Second
 )
 
 // limit adapts a budget's concurrency to a dependency of unknown capacity.
 //
-// A saturated dependency queues the calls that it cannot serve, until they all time out. Slowness
-// alone does not show this, because some dependencies always take seconds. The sign of saturation
-// is that the duration of calls rises and falls with their concurrency. The limit is then set so
-// that calls take half as long again as without saturation, which keeps the dependency busy.
+// A saturated dependency queues the calls that it cannot serve, until they all time out. Slow calls
+// alone do not prove saturation, because some dependencies always take seconds. A dependency counts
+// as saturated if its latency rises and falls with the number of concurrent calls. The limit then
+// aims for 1.5 times the unloaded latency, which keeps the dependency busy.
 type limit struct {
 	most, current int
-	needed        time.Duration // when the limit was last lowered, or a call ran into it
+	needed        time.Duration // when the limit was last lowered or last delayed a call
 
-	// These fields collect the next sample.
+	// The calls that have finished since the limit was last evaluated.
 	durations       [sampleCalls]time.Duration
 	loads           [sampleCalls]int
 	calls, timeouts int
 
 	reference sample        // an earlier sample, for comparison
-	saturated bool          // the result of the last comparison
+	saturated bool          // whether more concurrency was found to make calls slower
 	unloaded  time.Duration // the duration of a call without saturation
 	timingOut bool          // most calls of the last sample timed out
 }
 
-// sample summarises sampleCalls calls.
+// sample summarises the concurrency and duration of a batch of finished calls.
 type sample struct {
-	load int // the median concurrency at their start
+	load int // median number of calls that were running when a call began
 	// The shortest, median and longest duration, ignoring one outlier at each end.
 	low, median, high time.Duration
 }
@@ -76,8 +76,8 @@ func (l *limit) observe(load int, took time.Duration, timedOut bool, now time.Du
 	l.current = next
 }
 
-// compare decides whether the dependency is saturated, each time that the concurrency has doubled
-// or halved.
+// compare updates l.saturated by comparing the call durations in s with an earlier sample. It
+// decides only if one sample has at least twice the concurrency of the other.
 func (l *limit) compare(s sample) {
 	calm, busy := l.reference, s
 	if calm.load > busy.load {
@@ -96,7 +96,7 @@ func (l *limit) compare(s sample) {
 			l.saturated, l.current = false, max(l.current, min(2*busy.load, l.most))
 		}
 		l.reference = s
-	case busy.load <= calm.load+calm.load/8: // follow changes that concurrency did not cause
+	case busy.load <= calm.load+calm.load/8: // similar concurrency: refresh the reference
 		l.reference = sample{l.reference.load, s.low, s.median, s.high}
 	}
 	if s.load <= limitMin {
@@ -104,7 +104,7 @@ func (l *limit) compare(s sample) {
 	}
 }
 
-// next returns the limit that suits the latest sample.
+// next computes the new concurrency limit from the latest sample of calls.
 func (l *limit) next(s sample) int {
 	if l.timingOut && s.median > harmless {
 		l.saturated = true

@@ -27,7 +27,8 @@ type waiter struct {
 // queue returns the owner's waiting calls. It must have some.
 func (s share) queue() *list.List { return s.turn.Value.(*list.List) }
 
-// patience returns the longest estimated wait at which a new request of the owner is queued.
+// patience returns how long a new request from the owner may wait in the queue. The time is shorter
+// during overload.
 func (b *Budget) patience(owner grid.ID, now time.Duration) time.Duration {
 	if now >= b.shedding {
 		return b.options.Wait
@@ -59,7 +60,7 @@ func (b *Budget) enqueue(ctx context.Context, owner grid.ID, now time.Duration) 
 		return nil, Refusal(b.options.Name, 0) // the caller gave up, which does not show overload
 	}
 	b.limit.needed = now
-	longest := min(2*b.options.Wait, clock.Left(ctx)-b.typical) // allows for a low estimate
+	longest := min(2*b.options.Wait, clock.Left(ctx)-b.typical) // doubled, as estimates can be low
 	within := longest
 	if Unchanged(ctx) {
 		within = min(within, b.patience(owner, now))

@@ -14,7 +14,7 @@ type request struct {
 	context.Context
 	owner   grid.ID
 	changed *atomic.Bool // set once the request may have had side effects
-	own     atomic.Bool  // the target of changed, unless several contexts share a flag
+	own     atomic.Bool  // changed points here, unless several contexts share a flag
 }
 
 type requestKey struct{}
@@ -35,8 +35,8 @@ func requestOf(ctx context.Context) *request {
 // has an owner it is returned unchanged, so a script's calls count for the player who called it.
 func For(ctx context.Context, owner grid.ID) context.Context { return ForStep(ctx, owner, nil) }
 
-// ForStep is like For, for a request whose steps have separate contexts. The steps share the flag
-// that MarkChanged sets.
+// ForStep sets the owner as For does, for one step of a request that uses several contexts. Pass
+// the same flag for all steps, so that MarkChanged on one step applies to all of them.
 func ForStep(ctx context.Context, owner grid.ID, changed *atomic.Bool) context.Context {
 	if HasOwner(ctx) {
 		return ctx

@@ -42,7 +42,8 @@ func (s *Set) Get(o Options) *Budget {
 	return b
 }
 
-// Include adds the metrics of a queue that does its own admission control to the result of Stats.
+// Include adds a source of metrics to Set.Stats. It is for queues that limit their load without a
+// Budget.
 func (s *Set) Include(stats func() Stats) {
 	s.mu.Lock()
 	defer s.mu.Unlock()

@@ -18,12 +18,12 @@ const (
 	// WorkersMax is how many requests a Client has in flight to each shard. The same number of
 	// batched writes may be in flight to the record tables.
 	WorkersMax = 1024
-	// TransactionsMax is how many reads of the record tables run at once for requests. The same
-	// number of write transactions may run beside them.
+	// TransactionsMax limits the concurrent read transactions that requests run on the record
+	// tables. Write transactions have a separate limit of the same size.
 	TransactionsMax = 128
 )
 
-// budgets holds the budgets of the dependencies that operations wait for.
+// budgets holds a concurrency limiter for each dependency that operations wait for.
 type budgets struct {
 	set     *budget.Set
 	shardOf func(grid.Slot) int // may be nil
@@ -41,7 +41,7 @@ func newBudgets(o *Options) *budgets {
 			Wait: 5 * time.Second, Stall: 5 * time.Second, Typical: 30 * time.Millisecond})}
 }
 
-// DatabaseBudget returns the options of a budget whose calls wait for the record tables.
+// DatabaseBudget returns the options for limiting concurrent calls to the database.
 func DatabaseBudget(name string, running int) budget.Options {
 	return budget.Options{Name: name, Running: running, Wait: 2 * time.Second,
 		Stall: 2 * time.Second, Adaptive: true, FailFast: true}
@@ -92,7 +92,7 @@ func withOwner(ctx context.Context, c *grid.Caller) context.Context {
 		user = grid.ID{}
 	}
 	ctx = budget.For(ctx, budget.Owner(user, c.Peer))
-	if c.Script { // a match or a callback has no client that could retry, so refuse it last
+	if c.Script { // matches and callbacks have no client to retry, so they may queue longer
 		budget.MarkChanged(ctx)
 	}
 	return ctx
@@ -106,14 +106,15 @@ func noteWrite(ctx context.Context, err error) {
 	}
 }
 
-// budgetedStore is a record.Store that admits the transactions of requests through budgets.
-// Background work limits its own concurrency, and is never refused.
+// budgetedStore is a record.Store that limits how many transactions run at once for client
+// requests. Background work limits its own concurrency, and is never refused.
 type budgetedStore struct {
 	store          record.Store
 	views, updates *budget.Budget
 }
 
-// over applies the database budgets to a store, if the node has one.
+// over wraps a store to limit its concurrent transactions. It returns nil and record.None
+// unchanged.
 func (b *budgets) over(store record.Store) record.Store {
 	if _, none := store.(record.None); none || store == nil {
 		return store

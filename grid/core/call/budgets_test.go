@@ -19,7 +19,8 @@ import (
 	"github.com/thronggrid/throng/grid/storage"
 )
 
-// outage is a set of shards that never answers saves or writes to the board "lost", and a store that never answers.
+// outage simulates hung dependencies. Its shards never answer saves, or writes to the board "lost". Its record store
+// never answers reads.
 type outage struct {
 	grid.Shards
 	record.Store
@@ -80,7 +81,7 @@ func TestHungDependenciesHoldOnlyTheirCallers(t *testing.T) {
 	})
 }
 
-// A burst of password hashes runs on half of the cores, and is queued.
+// A burst of password hashes must use only half of the cores, with the excess waiting in a queue.
 func TestCompute(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		const cores = 3

@@ -27,7 +27,7 @@ type Options struct {
 
 	Logger  *slog.Logger        // logs slow requests and panics; optional
 	ShardOf func(grid.Slot) int // finds a slot's shard, for logs and budgets; optional
-	Budgets *budget.Set         // receives the client's budgets; optional
+	Budgets *budget.Set         // where the client creates its concurrency limits; optional
 	Cores   int                 // the node's CPU cores; 0 means GOMAXPROCS
 
 	// Services are the dependencies passed to operations. New sets Services.Calls to the client.
@@ -48,7 +48,7 @@ type Client struct {
 	Users     rate.Buckets
 	addresses rate.Buckets // login rate limit per client network
 
-	// IDs issues the request IDs of writes whose clients do not number them.
+	// IDs issues request IDs for writes that arrive without one.
 	IDs RequestIDs
 
 	// Telemetry holds the request metrics of all transports.
@@ -316,7 +316,8 @@ func (c *Client) Gather(
 	return w.gather(ctx, op, level, body, part)
 }
 
-// take returns an idle worker, or a new one. The budgets limit how many workers can be waiting.
+// take returns an idle worker from the pool, or a new one. The pool needs no size limit, because
+// package budget limits the requests in flight.
 func (c *Client) take(r *telemetry.Request) *worker {
 	c.mu.Lock()
 	defer c.mu.Unlock()

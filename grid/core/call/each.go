@@ -9,8 +9,8 @@ import (
 )
 
 const (
-	// eachAtOnce is the concurrency of Each. It is low so that a few large requests cannot occupy
-	// a whole budget.
+	// eachAtOnce is the concurrency of Each. It is low so that a few large requests cannot use up
+	// the node's limit on concurrent calls.
 	eachAtOnce = 4
 	// slotsAtOnce is the concurrency of EachSlot. A request needs Slots/slotsAtOnce sequential
 	// round trips, which must fit within its timeout even if nodes are far apart.

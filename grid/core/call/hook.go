@@ -22,8 +22,8 @@ type Hook struct {
 	CheckAfter func(c *grid.Caller) error
 }
 
-// Admit refuses a request whose after hook is overloaded. Transports call it before anything else,
-// because the hook could only be skipped once the request has been served. h may be nil.
+// Admit returns an error if the After hook is overloaded. Transports must call it before serving a
+// request, or the request could succeed without its hook running. h may be nil.
 func (h *Hook) Admit(c *grid.Caller) error {
 	if h == nil || h.CheckAfter == nil {
 		return nil

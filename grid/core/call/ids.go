@@ -7,11 +7,11 @@ import (
 )
 
 // RequestIDs issues request IDs for writes that only this node retries, such as the writes of HTTP
-// requests, scripts and Nakama's sockets. These writes share a few client IDs, so a slot stores a
-// few rows per node instead of one per player. RequestIDs is safe for concurrent use.
+// requests, scripts and Nakama's sockets. These writes share a few client IDs, so a slot tracks a
+// few clients per node instead of one per player. RequestIDs is safe for concurrent use.
 //
-// A client ID is added only when all others are blocked by unanswered writes. There are therefore
-// never more of them than there have been writes in flight at once.
+// A new client ID is created only when all existing ones are blocked by unanswered writes. The
+// number of client IDs therefore never exceeds the peak number of concurrent writes.
 type RequestIDs struct {
 	random func([]byte)
 

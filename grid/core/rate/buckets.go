@@ -7,8 +7,8 @@ import (
 )
 
 const (
-	// RestingMax is the maximum number of buckets that are retained without a holder while they
-	// refill. A holder is a connection that uses the bucket (see Buckets.Hold).
+	// RestingMax limits how many token buckets are kept while no connection uses them. Such a
+	// bucket is normally kept until it has refilled.
 	RestingMax = 1 << 16
 
 	shards = 64

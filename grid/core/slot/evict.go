@@ -5,8 +5,8 @@ import "github.com/thronggrid/throng/grid"
 // evicting lists the features whose states implement EvictingState, as indexes in features.All.
 var evicting = placesOf[grid.EvictingState]()
 
-// Idle collects the results of grid.EvictingState.Idle from all features. It may run concurrently
-// with other reads, but not with Apply.
+// Idle returns the commands that evict data unchanged since the given time, and the rows to archive
+// first (see grid.EvictingState). It may run concurrently with other reads, but not with Apply.
 func (s *Slot) Idle(since int64) (rows []grid.ArchiveRow, evict []grid.Done) {
 	for _, i := range evicting {
 		r, e := s.at(i).(grid.EvictingState).Idle(s, since)

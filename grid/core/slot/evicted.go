@@ -12,17 +12,16 @@ import (
 )
 
 const (
-	// bucketSpan is the range of last-use times, in microseconds, of the evicted clients that
-	// expire together.
+	// bucketSpan is the granularity with which evicted clients expire, in microseconds.
 	bucketSpan = 60 * 1_000_000
 	// evictedBytes is the approximate memory use of one evicted client.
 	evictedBytes = 32
 )
 
-// evicted remembers the clients whose rows were removed from a full request table before they
-// expired. It stores a hash of the client id and the highest sequence number that may have been
-// executed. That is enough to reject a retry, but not to answer it. A hash collision can only
-// reject a new write; it never repeats one.
+// evicted remembers the clients whose stored results were dropped early because the request table
+// was full. For each, it stores a hash of the client id and the highest sequence number that may
+// have been executed. The slot can then reject a retry, though it cannot return the original
+// result. A hash collision may reject a new write, but never makes a write run twice.
 type evicted struct {
 	buckets []bucket // in order of expiry
 	count   int      // total number of entries

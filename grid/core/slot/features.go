@@ -125,7 +125,7 @@ func OpenArchive(store record.Store) grid.Archive {
 }
 
 // Recover brings restored slots up to date with the newer data in the record tables. The callback
-// returns nil for the slots that other nodes restore.
+// looks up a slot by number, and returns nil if another node restores that slot.
 func Recover(ctx context.Context, store record.Store, of func(grid.Slot) *Slot) error {
 	for i := range features.All {
 		f := &features.All[i]

@@ -39,9 +39,11 @@ func ForDestination(kind grid.Kind) bool {
 }
 
 // Move is the body of the slot migration commands. Encoding: [epoch, number, sum, grace µs, data].
-// Number is the part's number in KindMovePart. In KindMoveInstall, Number is the part count and Sum
-// is the hash of the parts. In KindMoveActivate, Grace is how long to keep the sessions of dead
-// gateways, and for a restored slot Number is the current time in µs.
+// The meaning of the fields depends on the command:
+//   - KindMovePart: Number is the part's number.
+//   - KindMoveInstall: Number is the part count, and Sum is the hash of the parts.
+//   - KindMoveActivate: Grace is how long to keep the sessions of dead gateways. For a restored
+//     slot, Number is the current time in µs.
 type Move struct {
 	Epoch  uint64 // assigned by the meta group; increases with each migration
 	Number uint64

@@ -7,17 +7,23 @@ import (
 	"github.com/thronggrid/throng/grid/pack"
 )
 
-// A receipt is the highest outbox message number that a slot has applied from one source. Every
-// pair of slots would have one eventually, 16 million in all. But message numbers follow the
-// sources' clocks, so a single number, the floor, can replace all of a slot's old receipts.
+// To detect duplicate outbox messages, a slot keeps a receipt for each source slot: the highest
+// message number that it has applied. With one receipt per pair of slots, a cluster would
+// eventually hold 16 million. But message numbers are based on timestamps, so a slot can replace
+// all its old receipts with one number, the floor. Any message up to the floor is a duplicate.
 
-// KindSettle replaces a slot's receipts up to a floor, and returns the slot's settled number: all
-// its messages up to that number have been delivered, and future ones will be higher. The floor
-// must not exceed the settled number of any slot, and may be 0. The body is [floor], and the reply
-// is [settled number]. The command needs feature level 3.
+// KindSettle frees the receipts with which a slot detects duplicate outbox messages. It needs
+// feature level 3.
+//
+// The reply is [settled number]. All messages that this slot has sent up to that number have been
+// delivered, and its future messages will have higher numbers.
+//
+// The body is [floor]. The slot drops its receipts up to the floor, and treats any message up to
+// the floor as a duplicate. The floor may be 0, and must not exceed any slot's settled number.
 const KindSettle grid.Kind = 0x00FD
 
-// anySource is the key of the floor in outbox.applied.
+// anySource is the key in outbox.applied of the default entry, which applies to every source slot
+// without an entry of its own.
 const anySource = grid.Slots
 
 // AppendSettle appends the body of a KindSettle command.
@@ -68,7 +74,7 @@ func (b *outbox) raiseFloor(floor uint64) {
 	b.applied = kept
 }
 
-// receipt returns the number up to which a source's messages are duplicates.
+// receipt returns the highest message number from the source slot that counts as already applied.
 func (b *outbox) receipt(source uint16) uint64 {
 	number, found := b.applied.Get(source)
 	if !found {

@@ -12,7 +12,8 @@ import (
 	"github.com/thronggrid/throng/grid/leaderboard"
 )
 
-// TestMessagesApplyOnceWithoutReceipts delays and repeats deliveries and floors between slots whose clocks differ.
+// TestMessagesApplyOnceWithoutReceipts checks that each outbox message is applied exactly once while KindSettle frees
+// the deduplication state. Commands are delayed and repeated, and the slots' clocks differ.
 func TestMessagesApplyOnceWithoutReceipts(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		const target = 2

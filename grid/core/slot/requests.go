@@ -14,10 +14,11 @@ const (
 	// RowLife is how long a client's request ids are kept after their last use, in microseconds of
 	// logical time. Clients stop retrying after half of this time.
 	RowLife = 10 * 60 * 1_000_000
-	// RowsMax is how many clients may have stored results in one slot. A further client evicts the
-	// least recently used row, or is rejected below ExpiryLevel.
+	// RowsMax is how many clients may have stored results in one slot. At the limit, a new client
+	// evicts the least recently active one. Below ExpiryLevel, the new client is rejected instead.
 	RowsMax = 1 << 18
-	// ClientsMax is how many clients a slot remembers, including those whose rows were evicted.
+	// ClientsMax is how many clients a slot remembers, including clients whose results were
+	// evicted.
 	ClientsMax = 1 << 25
 	// ResultBytesMax is the size of the largest result that a slot stores for answering a retried
 	// write.
@@ -64,7 +65,7 @@ type row struct {
 	shared bool
 }
 
-// rowsPerPage is small because most slots have only a few rows.
+// rowsPerPage is the number of clients per page of the request table. Most slots have only a few.
 const rowsPerPage = 8
 
 type page struct {
@@ -159,8 +160,8 @@ func (t *requests) admit(
 	return o, prior, nil
 }
 
-// admitClient adds a row for a client that has none, and returns its index. It fails if the table
-// is full, or if the request may have been executed before the client's earlier row was evicted.
+// admitClient adds a client to the request table, and returns its row index. It fails if the table
+// is full. It also fails if the client was evicted earlier and this request may be a retry.
 func (t *requests) admitClient(id *grid.RequestID, stamp int64, level uint64) (uint32, error) {
 	low := id.Low
 	switch highest := t.evicted.highest(&id.Client); {
@@ -180,7 +181,7 @@ func (t *requests) admitClient(id *grid.RequestID, stamp int64, level uint64) (u
 	return t.insert(id.Client, low, stamp), nil
 }
 
-// evictOldest drops the least recently used row, but remembers enough to reject its retries.
+// evictOldest drops the least recently active client's results. Its retries are then rejected.
 func (t *requests) evictOldest() {
 	t.evicted.add(t.at(t.oldest - 1))
 	t.removeOldest()

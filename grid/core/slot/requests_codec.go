@@ -43,8 +43,8 @@ func (r *row) each(f func(seq uint64, mark uint32, result []byte)) {
 	}
 }
 
-// decode reads the stored request results of count clients from a snapshot, and then the given
-// number of buckets of evicted clients.
+// decode reads the request table from a snapshot: first the clients with stored results, then the
+// buckets of evicted clients. The arguments give the number of each.
 func (t *requests) decode(d *pack.Decoder, count, buckets uint64) error {
 	if count > RowsMax {
 		return fmt.Errorf("%d rows, at most %d", count, RowsMax)

@@ -7,11 +7,11 @@ const (
 	// KindDue removes expired request ids.
 	ExpiryLevel = 3
 
-	// expiresMax and expiresDueMax limit how many expired clients a write and a KindDue command
-	// remove from the request table. They bound the latency when many clients leave at once.
+	// A write removes at most expiresMax expired clients from the request table, and a KindDue
+	// command at most expiresDueMax. This bounds the latency when many clients leave at once.
 	expiresMax, expiresDueMax = 4, 1024
-	// expiryDelay is how long an expired row waits for a KindDue command, in microseconds. The
-	// delay lets one command remove many rows, and a busy slot then needs no such command.
+	// expiryDelay postpones the KindDue command that removes expired clients, so that one command
+	// can remove many. In a busy slot, ordinary writes remove them first. It is in microseconds.
 	expiryDelay = 30 * 1_000_000
 	// A request table is rebuilt when fewer than one in sparseRatio of its allocated rows are used.
 	sparseRatio = 8
@@ -30,8 +30,8 @@ func (s *Slot) ExpiryDue() int64 {
 	return due
 }
 
-// expire removes up to limit rows that have not been used for RowLife, and all expired evicted
-// clients.
+// expire removes up to limit clients that have been idle for RowLife from the request table. It
+// also drops all expired entries of t.evicted.
 func (t *requests) expire(stamp int64, limit int) {
 	t.evicted.expire(stamp)
 	for ; limit > 0 && t.oldest != 0 && stamp-t.at(t.oldest-1).used >= RowLife; limit-- {

@@ -13,9 +13,9 @@ type Sizes struct {
 	Categories []Category // two entries per feature, in the order of features.All; initially nil
 	Requests   grid.Size  // clients with stored request ids and results
 	Outbox     grid.Size  // messages to other slots
-	// FullestRequests and FullestOutbox are the highest count and size in any one slot.
+	// FullestRequests and FullestOutbox are the per-slot maximums of Requests and Outbox.
 	FullestRequests, FullestOutbox grid.Size
-	Backends                       int64 // attached sessions of backends
+	Backends                       int64 // number of connected backend sessions
 
 	// OldestOutbox is the send time of the oldest outbox message in Unix microseconds, rounded down
 	// to a second, or 0 if there is none. For a restored message it is the time of the snapshot's
@@ -36,7 +36,7 @@ type Category struct {
 	Evicted int64     // objects that exist only in the archive; not included in Size
 }
 
-// add merges the total and the per-slot maximum of further slots into c.
+// add includes more slots in c, given their total size and the size of the fullest one.
 func (c *Category) add(total, fullest grid.Size) {
 	c.Size, c.Fullest = c.Plus(total), larger(c.Fullest, fullest)
 }

@@ -10,7 +10,8 @@ import (
 	"github.com/thronggrid/throng/grid/session"
 )
 
-// stampedList answers presence.KindStampedList, which needs the slot's clock.
+// stampedList answers presence.KindStampedList with the slot's logical time and a list of
+// presences.
 func (s *Slot) stampedList(body, out []byte) ([]byte, error) {
 	reply, err := s.Query(presence.KindList, body,
 		pack.AppendInt(pack.AppendArray(out, 2), s.stamp))
@@ -20,7 +21,8 @@ func (s *Slot) stampedList(body, out []byte) ([]byte, error) {
 	return reply, nil
 }
 
-// statusPending answers presence.KindStatusPending, which needs the slot's outbox.
+// statusPending answers presence.KindStatusPending: whether a change to a user's status may still
+// be on its way to the status stream.
 func (s *Slot) statusPending(body, out []byte) ([]byte, error) {
 	in := pack.NewCursor(body)
 	more := in.Fields(1)

@@ -59,8 +59,8 @@ func deleteUser(ctx context.Context, s *grid.Services, user grid.ID) error {
 	return nil
 }
 
-// deleteArchived erases a user's archived messages. Some of them may be loaded back into memory
-// meanwhile, so their slots then receive KindDeleteUser again, with the given body.
+// deleteArchived erases a user's archived messages. A slot may load some of them into memory
+// meanwhile, so the affected slots are then sent KindDeleteUser again, with the given body.
 func deleteArchived(ctx context.Context, s *grid.Services, user grid.ID, body []byte) error {
 	var keys []string // the channels in which the user has written
 	for cursor, more := []byte(nil), s.AtLevel(grid.EvictionLevel); more; more = cursor != nil {

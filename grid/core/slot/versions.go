@@ -14,17 +14,17 @@ const allFeatures = ^featureSet(0)
 // linked holds the features that any other feature can change through grid.Turn.
 var linked = featureSet(1<<usersAt | 1<<sessionsAt | 1<<partiesAt | 1<<ticketsAt)
 
-// versions lets a checkpoint skip the features that have not changed. A feature counts as changed
-// whenever a command could have reached it, so features do not report their changes.
+// versions lets a checkpoint skip the features that have not changed. Features need not report
+// their changes: each one that a command could have modified gets a new version.
 //
-// Versions are not replicated or stored. A slot from a snapshot or a migration is a new object
-// with a new owner, so none of its versions equals an earlier one.
+// Versions are not replicated or stored. A restored or migrated slot gets a new pack.Identity, so
+// none of its versions equals an earlier one.
 type versions struct {
 	owner   *pack.Identity
 	latest  uint64     // the whole slot's version, which is the highest assigned
 	numbers []uint64   // version of each feature; immutable, because clones share it
 	stamp   int64      // the slot's logical time when latest was assigned
-	touched featureSet // features that may have changed since then
+	touched featureSet // features that may have changed since latest was assigned
 }
 
 // touch records which features a command may change. Call it before executing the command.
@@ -39,7 +39,7 @@ func (s *Slot) touch(kind grid.Kind) {
 				v.touched |= 1<<i | linked
 			}
 		}
-	case kind == KindDeliver: // each of its messages is recorded separately
+	case kind == KindDeliver: // touch is called for each delivered message instead
 	case kind == KindAcknowledged, kind == KindSettle: // these change only the outbox
 	default:
 		v.touched = allFeatures

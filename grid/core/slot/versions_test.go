@@ -43,8 +43,8 @@ func TestCommandsChangeOnlyTheVersionsThatTheyReach(t *testing.T) {
 	}
 }
 
-// A feature reaches the others only through the methods of Slot and the interfaces in grid.Turn. If an unlinked
-// feature has such a method, the method must be known to be read-only, or checkpoints would miss its changes.
+// Checkpoints assume that a command modifies only its own feature and the features in the linked set. This test checks
+// that all other features expose only known read-only methods through Slot and grid.Turn.
 func TestUnlinkedFeaturesAreOnlyRead(t *testing.T) {
 	if len(features.All) > 64 {
 		t.Fatal("featureSet has too few bits")

@@ -25,8 +25,8 @@ type Condition struct {
 	Name     string  // the field; empty if the term applies to all fields
 	Required bool    // whether every matching document satisfies the term
 	Boost    float64 // what the term adds to the score
-	// Intervals are disjoint and ascending. The term holds only if one of the field's values lies
-	// in one of them, but such a value does not guarantee that it holds.
+	// Intervals contain all values that can satisfy the term, and possibly others. They are
+	// disjoint and in ascending order.
 	Intervals []Interval
 }
 
@@ -112,7 +112,7 @@ func withPrefix(pattern []rune) []Interval {
 // timesWithPrefix returns an interval that holds every time whose text starts with the prefix, or
 // nil if no time does. Times sort by instant, so the interval has a margin for time zones.
 func timesWithPrefix(prefix string) []Interval {
-	const days, margin = 3_652_425, 2 // the days of the years 0 to 9999
+	const days, margin = 3_652_425, 2 // days in the years 0 to 9999; days allowed for time zones
 	day := func(n int) time.Time { return time.Date(0, 1, 1+n, 0, 0, 0, 0, time.UTC) }
 	prefix = prefix[:min(len(prefix), len(time.DateOnly))]
 	start := func(n int) string { return day(n).Format(time.DateOnly)[:len(prefix)] }

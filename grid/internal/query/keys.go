@@ -8,7 +8,7 @@ import (
 	"github.com/cespare/xxhash/v2"
 )
 
-// This file lets indexes of many documents narrow down candidates.
+// This file helps indexes to find the documents that may match a query, without testing them all.
 
 // Of builds a document from values of the types that encoding/json produces.
 func Of(values map[string]any) Document {

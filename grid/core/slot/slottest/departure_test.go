@@ -19,7 +19,8 @@ import (
 
 const minute = int64(time.Minute / time.Microsecond)
 
-// visit creates a player who uses a refresh token, founds a party, queues and renames, and then loses the connection.
+// visit creates a player who uses a refresh token, creates a party, enters matchmaking, changes name and then loses the
+// connection.
 func visit(t *testing.T, s *slottest.Shards, accounts *account.Client, i byte) grid.ID {
 	ctx := t.Context()
 	identity := account.Identity{Provider: "device", ID: fmt.Sprintf("%036d", i)}

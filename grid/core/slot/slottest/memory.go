@@ -5,7 +5,7 @@ import (
 	"github.com/thronggrid/throng/grid/core/swap"
 )
 
-// Swap moves all state to disk that would move there if it were idle.
+// Swap moves all swappable state to disk, whether or not it is idle.
 func (s *Shards) Swap(disk swap.Disk) {
 	s.mu.Lock()
 	defer s.mu.Unlock()

@@ -2,7 +2,8 @@ package paged
 
 import "strings"
 
-// Miss is the error of a query that needs entries from the disk, and must not wait for them.
+// Miss is the error that a non-blocking query returns if it needs entries that are on disk. The
+// caller can call Load and then repeat the query.
 type Miss struct{ loads []func() }
 
 // Load reads the entries into memory. It is safe to call while the Map is read or written.
@@ -20,7 +21,8 @@ type lookup[V any] struct {
 	entry *entry[V] // nil if the page does not have the key
 }
 
-// Missing returns nil if Get can answer for all the keys without the disk. It counts as a read.
+// Missing returns a Miss that loads the given keys from disk, or nil if Get needs no disk read for
+// any of them. It may run concurrently with other reads.
 func (m *Map[V, C]) Missing(keys ...string) *Miss {
 	var loads []func()
 	for _, key := range keys {

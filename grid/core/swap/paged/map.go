@@ -19,8 +19,8 @@ type Codec[V any] interface {
 	Size(v V) int64
 }
 
-// Map is a sorted map. The zero value is empty. A value that Decode returned must be replaced with
-// Set, and never modified in place.
+// Map is a sorted map that can move idle entries to disk. The zero value is empty. A value that was
+// loaded from disk must not be modified in place; replace it with Set.
 type Map[V any, C Codec[V]] struct {
 	codec   C
 	entries btree.Map[string, *entry[V]] // the entries in memory
@@ -40,7 +40,7 @@ type entry[V any] struct {
 
 // swapped is the part of a Map that is on disk.
 type swapped[V any] struct {
-	pages btree.Map[string, *page] // by first key
+	pages btree.Map[string, *page] // indexed by each page's first key
 	usage Usage
 
 	mu sync.Mutex // guards loaded against other readers and Miss.Load
@@ -51,8 +51,8 @@ type swapped[V any] struct {
 // Usage describes the swapped entries of a Map.
 type Usage struct {
 	Count int64
-	Freed int64 // the sum of their Codec.Size
-	Index int64 // bytes of memory that their pages still need
+	Freed int64 // memory saved: the sum of the entries' Codec.Size
+	Index int64 // bytes of memory still used to index the pages on disk
 }
 
 // Swapped describes the entries that are on disk.
@@ -66,7 +66,7 @@ func (m *Map[V, C]) Swapped() Usage {
 // Len returns the number of entries, in memory and on disk.
 func (m *Map[V, C]) Len() int { return m.count }
 
-// Clone returns a copy in constant time. It counts as a write to m.
+// Clone returns a copy in constant time. Like a write, it needs exclusive access to m.
 func (m *Map[V, C]) Clone() Map[V, C] {
 	c := Map[V, C]{entries: *m.entries.Copy(), count: m.count}
 	if m.disk != nil {

@@ -13,7 +13,7 @@ import (
 	"github.com/thronggrid/throng/grid/core/gridtest"
 )
 
-// texts tags a value with its first letter, and keeps values that start with "!" in memory.
+// texts is a Codec for strings. It tags each with its first letter, and keeps strings that start with "!" in memory.
 type texts struct{}
 
 func (texts) Encode(_, v string) ([]byte, []Tag, bool) {
@@ -24,7 +24,8 @@ func (texts) Size(v string) int64    { return int64(len(v)) }
 
 type textMap = Map[string, texts]
 
-// compare checks the entries from a key on whose values start with a letter, or all if letter is empty.
+// compare checks m against the model, starting at the given key. If letter is not empty, it checks only the values that
+// start with it.
 func compare(t *rapid.T, m *textMap, model map[string]string, from, letter string) {
 	var got []string
 	var swapped Usage

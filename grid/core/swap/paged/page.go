@@ -16,9 +16,9 @@ const (
 	pageOverhead  = 200      // approximate memory per page, without its filter
 	tagBytes      = 8
 	rowOverhead   = 9 // the length prefixes of a row
-	filterBytes   = 2 // per key or tag; with filterProbes, 1 in 1,700 lookups is a false positive
+	filterBytes   = 2 // Bloom filter size per key or tag; 1 false positive in 1,700 lookups
 	filterProbes  = 8
-	filterMinimum = 16 // bytes
+	filterMinimum = 16 // smallest Bloom filter, in bytes
 )
 
 // Tag is the hash of something that an entry contains, such as a user id.
@@ -58,12 +58,12 @@ func (r *row) has(tag Tag) bool {
 // page is a sorted run of rows on disk.
 type page struct {
 	piece  swap.Piece
-	filter filter // of the rows' keys and tags
+	filter filter // Bloom filter of the rows' keys and tags
 
 	fetching sync.Mutex // makes concurrent lookups of a key share one read
 }
 
-// writePage returns nil if the disk is full.
+// writePage writes rows to disk as one page. It returns nil if the disk is full.
 func writePage(disk swap.Disk, rows []row) *page {
 	var b []byte
 	members := len(rows)

@@ -14,7 +14,7 @@ const stepBytes = 4 * pageBytes
 type Sweep struct {
 	Disk   swap.Disk
 	Number uint32 // differs from the previous sweep's number
-	Idle   uint32 // an entry is swapped out by the Idle-th sweep after its last use
+	Idle   uint32 // how many sweeps after its last use an entry moves to disk
 }
 
 // SwapIdle does a small part of a sweep, and reports whether it must be called again. If the disk
@@ -87,8 +87,8 @@ type change struct {
 	freed int64
 }
 
-// add adds an entry to a change, unless it must stay in memory. It returns false if the entry
-// belongs to another page.
+// add adds an entry to the pending page write c, but skips an entry that must stay in memory. It
+// returns false if the entry belongs to another page.
 func (m *Map[V, C]) add(c *change, key string, e *entry[V]) bool {
 	if m.disk != nil {
 		first, p := m.disk.pageOf(key)
