@@ -9,8 +9,8 @@ import (
 	"github.com/thronggrid/throng/grid/core/slot"
 )
 
-// TestIdleSlotFreesRequestIDs checks that a slot without further writes becomes due when its request ids expire, also
-// after a restart, but only at a feature level at which the timer removes them.
+// TestIdleSlotFreesRequestIDs checks that an idle slot's timer fires when its request ids expire, even after a restart.
+// The timer must not fire at feature levels that are too old to remove them.
 func TestIdleSlotFreesRequestIDs(t *testing.T) {
 	const later = 2 * slot.RowLife
 	m := NewMachine()

@@ -5,8 +5,8 @@ import (
 	"github.com/thronggrid/throng/grid/core/swap/paged"
 )
 
-// SwapIdle moves a little of a slot's idle data to disk, and reports whether it must be called
-// again. It is safe for concurrent use.
+// SwapIdle moves a small part of a slot's idle data to disk, and reports whether more work remains.
+// It is safe for concurrent use.
 func (m *Machine) SwapIdle(s grid.Slot, sweep paged.Sweep) (more bool) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -14,7 +14,8 @@ func (m *Machine) SwapIdle(s grid.Slot, sweep paged.Sweep) (more bool) {
 	return at != nil && at.SwapIdle(sweep)
 }
 
-// Receipts returns the sum of slot.Slot.Receipts. It is safe for concurrent use.
+// Receipts counts the outbox receipts in all of the shard's slots. Slots keep receipts to detect
+// duplicate messages from other slots. It is safe for concurrent use.
 func (m *Machine) Receipts() (n int) {
 	m.mu.RLock()
 	defer m.mu.RUnlock()

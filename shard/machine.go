@@ -85,7 +85,7 @@ func (m *Machine) setLevel(level uint64) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	m.level = level
-	m.lowerDue(0) // the new level may enable timers
+	m.lowerDue(0) // recheck the timers, since a new feature level may enable more of them
 }
 
 // apply executes a command on its slot and appends the outcome to out.
@@ -117,7 +117,8 @@ func (m *Machine) apply(at int64, c *slot.Command, out []byte) []byte {
 	return out
 }
 
-// sweptPerLock is how many slots sweep cleans up before it releases the lock.
+// sweptPerLock is how many slots the cleanup after a dead node processes before it briefly releases
+// the lock.
 const sweptPerLock = 8
 
 // sweep handles the command that cleans up after a dead node. It records the node's earlier
@@ -133,7 +134,7 @@ func (m *Machine) sweep(at int64, c *slot.Command) {
 	swept := 0
 	one := func(i grid.Slot) {
 		if swept++; swept%sweptPerLock == 0 {
-			m.mu.Unlock() // admit waiting queries; only this goroutine changes the slots
+			m.mu.Unlock() // let queries run; safe because only this goroutine changes the slots
 			m.mu.Lock()
 		}
 		if i != c.Slot {
@@ -158,7 +159,7 @@ func (m *Machine) Query(s grid.Slot, kind grid.Kind, body, out []byte) ([]byte, 
 	inMemory := slot.WithoutDisk(kind)
 	reply, err := m.query(s, inMemory, body, out)
 	if miss, is := err.(*paged.Miss); is && kind != inMemory {
-		miss.Load() // without the lock, so that the shard's other requests do not wait
+		miss.Load() // read from disk without the lock, so that other requests do not wait
 		return m.query(s, kind, body, out)
 	}
 	return reply, err
@@ -179,7 +180,7 @@ func (m *Machine) query(s grid.Slot, kind grid.Kind, body, out []byte) ([]byte, 
 	return empty.Query(kind, body, out)
 }
 
-// empty answers queries of slots that nothing was written to. It is never changed.
+// empty is a read-only stand-in that answers queries for unused slots.
 var empty = slot.New()
 
 // Due appends the slots that have an expired timer at now (µs). It is safe for concurrent use.

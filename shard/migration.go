@@ -148,9 +148,9 @@ func (t *Table) Switch(all []Move) *Table {
 	})
 }
 
-// change copies the table and calls each(c, i) for every migration in all that is still in
-// progress, where c is the copy and i is an index into c.migrations. It returns the copy, or nil if
-// no such migration is in progress.
+// change returns a modified copy of the table, or nil if none of the given migrations is still in
+// progress. For every one that is, it calls each with the copy and the migration's index in the
+// copy's list.
 func (t *Table) change(all []Move, each func(c *Table, i int)) *Table {
 	c, changed := t.next(), false
 	for _, m := range all {

@@ -13,7 +13,7 @@ import (
 // DetachedSlots holds all slots of a cluster, detached from their shards, so that they can be
 // redistributed over a different number of shards.
 type DetachedSlots struct {
-	// Only, if set, selects the slots to keep.
+	// Only, if set, is a filter: a slot is kept only if it returns true.
 	Only func(grid.Slot) bool
 
 	slots [grid.Slots]*slot.Slot // nil for unused slots
@@ -71,8 +71,9 @@ func (l *DetachedSlots) AddMachine(m *Machine) {
 	}
 }
 
-// offerMoving handles the end of a migration, when neither shard serves the slot. It offers the
-// source's frozen copy or, since the source may already have deleted that, the target's whole copy.
+// offerMoving adds a slot that is near the end of a migration, when neither shard serves it. It
+// accepts the source shard's frozen copy. Since the source may already have deleted its copy, it
+// also accepts the target shard's copy if that is complete.
 func (l *DetachedSlots) offerMoving(at grid.Slot, x *move) {
 	switch {
 	case x.out != nil && x.out.held != nil:
@@ -82,11 +83,12 @@ func (l *DetachedSlots) offerMoving(at grid.Slot, x *move) {
 	}
 }
 
-// Rank returns 0 if no copy of the slot was added. Of several copies from one moment, the one with
-// the highest rank is valid.
+// Rank returns the priority of this copy of a slot, or 0 if no copy was added. If several nodes
+// hold a migrating slot at the same moment, the copy with the highest rank is the valid one.
 func (l *DetachedSlots) Rank(at grid.Slot) uint64 { return l.epochs[at] }
 
-// Take is like Slot, but also removes the slot, so that its memory can be freed.
+// Take removes and returns a slot, so that its memory is freed once the caller is done with it. It
+// returns an empty slot if none was added, or nil if the Only filter excludes the slot.
 func (l *DetachedSlots) Take(at grid.Slot) *slot.Slot {
 	s := l.Slot(at)
 	l.slots[at], l.epochs[at] = nil, 0
@@ -103,7 +105,8 @@ func (l *DetachedSlots) offer(at grid.Slot, s *slot.Slot, epoch uint64) {
 	}
 }
 
-// Slot returns a slot, creating it if necessary. It returns nil if Only excludes the slot.
+// Slot returns a slot, creating it if necessary. It returns nil if the Only filter excludes the
+// slot.
 func (l *DetachedSlots) Slot(at grid.Slot) *slot.Slot {
 	if l.slots[at] == nil && l.keeps(at) {
 		l.slots[at] = slot.New()

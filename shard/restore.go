@@ -10,13 +10,15 @@ import (
 	"github.com/thronggrid/throng/grid/pack"
 )
 
-// A cluster restores a checkpoint as if its slots were migrating from the database. All slots start
-// as absent (AwaitingMachines). Each shard's leader loads them with slot.KindMoveLoad, and then
-// reports the shard in the slot table. Once all shards are loaded, slot.KindMoveActivate puts the
-// slots into service, so no timer or outbox message runs on a partly restored state.
+// A cluster restores a checkpoint as if its slots were migrating from the database:
+//   1. The shards start without any slots (see AwaitingMachines).
+//   2. Each shard's leader loads its slots with slot.KindMoveLoad, and then marks the shard as
+//      loaded in the slot table.
+//   3. Once all shards are loaded, slot.KindMoveActivate puts the slots into service. No timer or
+//      outbox message can therefore run on a partly restored state.
 
-// RestoreEpoch is the migration epoch of slots that are being restored. Migrations between shards
-// have higher epochs, because the first slot table has version 1 and no migrations.
+// RestoreEpoch is the migration epoch of slots that are being restored. An epoch is a version of
+// the slot table. Version 1 has no migrations, so real migrations always have higher epochs.
 const RestoreEpoch = 1
 
 // Restore describes a checkpoint that a new cluster is loading.
@@ -39,7 +41,8 @@ func NewRestoringTable(shards, nodes int, checkpoint uint64) *Table {
 // Restore returns the restore in progress, or nil. The caller must not modify it.
 func (t *Table) Restore() *Restore { return t.restore }
 
-// Loaded returns a table in which a shard is no longer pending, or nil if it was not pending.
+// Loaded returns a copy of t that marks the given shard as loaded from the checkpoint. It returns
+// nil if the shard was not waiting to be loaded.
 func (t *Table) Loaded(number int) *Table {
 	if t.restore == nil || !slices.Contains(t.restore.Pending, number) {
 		return nil
@@ -103,8 +106,9 @@ func (m *Machine) Awaited() (all []grid.Slot) {
 	return all
 }
 
-// load applies slot.KindMoveLoad. A first part restarts the slot. Any other part must carry the
-// checksum of the parts before it, so the parts of two different attempts are never combined.
+// load applies slot.KindMoveLoad, which carries one part of a slot from a checkpoint. Part 0
+// discards any parts received so far. Every later part must carry the checksum of the parts before
+// it, so that data from two restore attempts is never mixed.
 func (m *Machine) load(b *slot.Move, x *move) error {
 	switch {
 	case !x.awaited():

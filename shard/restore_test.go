@@ -10,7 +10,8 @@ import (
 	"github.com/thronggrid/throng/grid/core/slot"
 )
 
-// Parts of different attempts must not be combined, and a late attempt must not replace a loaded slot.
+// When loading a slot from a checkpoint is retried, data from different attempts must not be mixed. A late attempt must
+// not replace a slot that is already loaded.
 func TestLoadingASlotIsSafeToRepeat(t *testing.T) {
 	m := AwaitingMachines(NewRestoringTable(1, 2, 1), 1)[0]
 	defer m.Close()

@@ -23,12 +23,13 @@ type page [slotsPerPage]pageEntry
 // pageEntry holds one slot, with its timers and migration state.
 type pageEntry struct {
 	slot   *slot.Slot // nil if unused or not served here
-	due    int64      // cached slot.Due()
-	expiry int64      // cached slot.ExpiryDue()
+	due    int64      // time of the slot's next timer; caches slot.Due()
+	expiry int64      // when request ids next expire; caches slot.ExpiryDue()
 	move   *move      // nil if the slot has never migrated
 }
 
-// dueAt returns the time at which the slot next needs a KindDue command, at a given feature level.
+// dueAt returns when the slot's next timer expires. The feature level determines whether the expiry
+// of request ids counts as a timer.
 func (e *pageEntry) dueAt(level uint64) int64 {
 	if level < slot.ExpiryLevel {
 		return e.due

@@ -29,7 +29,8 @@ func sweepFirstGateway(t testing.TB, m *Machine, at int64) {
 	apply(t, m, entryOf(at, []slot.Command{{Kind: slot.KindSweep, Body: w.Append(nil)}}))
 }
 
-// TestSweepAdmitsQueries checks that a reader gets the lock while some slots are swept and others are not.
+// TestSweepAdmitsQueries checks that a query can take the shard's lock partway through the cleanup of a dead node's
+// sessions.
 func TestSweepAdmitsQueries(t *testing.T) {
 	m, seen := withSessions(t, grid.Slots, grid.Slots), make(chan bool, 1)
 	go func() {

@@ -34,7 +34,7 @@ func (n *Node) updateExits(e peer.Event, t *meta.Topology) {
 	defer n.exits.mu.Unlock()
 	fences := slices.Clone(n.Exited())
 	lost := e.State == peer.Gone || e.Silent
-	// Sessions of exited nodes are released by session.KindRelease, which needs level 3.
+	// Releasing an exited node's sessions (session.KindRelease) needs feature level 3.
 	if lost && t.Level >= 3 {
 		fences = fences.With(e.Node + 1)
 	}

@@ -67,9 +67,9 @@ func (n *Node) Restore(ctx context.Context, db record.Store, report func(status 
 	}
 }
 
-// loadShards loads pending shards that this node leads. It reads them together, because
-// grid.Feature.Recover may scan a whole table. It takes at most one node's share at a time, in case
-// the leaders are not balanced yet.
+// loadShards restores shards that this node leads and that are not loaded yet. It reads several
+// shards together, because each read may scan a whole database table (see grid.Feature.Recover).
+// One call loads at most shards/nodes shards, rounded up, in case the leaders are not balanced yet.
 func (n *Node) loadShards(ctx context.Context, db record.Store, r *shard.Restore) error {
 	share := (n.Shards.Table().Shards() + r.Nodes - 1) / max(r.Nodes, 1)
 	awaited, wanted := map[int][]grid.Slot{}, map[grid.Slot]bool{}

@@ -142,8 +142,8 @@ func (b *clusterBackup) cut() (*backup.Source, error) {
 			return nil, err
 		}
 	}
-	// Read the topology while all shards are paused. That guarantees that no shard in the backup
-	// has acted on a slot table newer than the backup's.
+	// Read the topology while all shards are paused, so that its slot table is at least as new as
+	// any table that the shards have used.
 	var t *meta.Topology
 	if err := b.askAll(cutTopology, func(_ uint32, body []byte) (err error) {
 		if len(body) > 0 {
@@ -225,9 +225,9 @@ func encodeNothing(w io.Writer) (uint64, error) {
 	return shard.NewMachine().Clone().EncodeDigest(w, func() error { return nil }, nil)
 }
 
-// restoreFences prepares a backup for being restored as node 1. Node 1 has been started at most
-// starts times, so the restored node continues counting incarnations from there. The gone result
-// marks all other nodes as dead.
+// restoreFences returns the incarnation numbers needed to restore a backup as node 1. The starts
+// result is an upper bound on node 1's incarnation, from which the restored node continues
+// counting. The gone result marks all other nodes as dead.
 func restoreFences(t *meta.Topology) (starts uint64, gone grid.Fences) {
 	for _, o := range t.Fences() {
 		if o.Node() == founderNumber {

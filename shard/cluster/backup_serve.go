@@ -23,9 +23,9 @@ const (
 	cutKeep     cutStep = 5 // keep the clones alive
 	cutEnd      cutStep = 6 // release the clones
 
-	// From feature level 3, a checkpoint uses these steps instead of cutPiece. Their requests have
-	// a fifth field, the argument.
-	cutCopies  cutStep = 7 // return the rank of the node's copy of each slot
+	// From feature level 3, each node writes its own slots to a checkpoint, using these steps
+	// instead of cutPiece. Their requests carry an extra field, cutRequest.argument.
+	cutCopies  cutStep = 7 // report which slots the node has; see offerCopies
 	cutWrite   cutStep = 8 // start writing slots to the database; see appendJob
 	cutWritten cutStep = 9 // return the checkpoint.Part, or nothing if it is unfinished
 )
@@ -159,10 +159,10 @@ type cutShards struct {
 	*Node
 	*host.Cut
 	all []host.Cloned
-	ctx context.Context // ends with the cut
+	ctx context.Context // cancelled when the backup or checkpoint ends
 
-	copies  *shard.DetachedSlots // the slots that this node has offered for a checkpoint
-	written chan partResult      // nil unless this node's part of a checkpoint is outstanding
+	copies  *shard.DetachedSlots // this node's copies of slots, for a checkpoint
+	written chan partResult      // result of writing this node's slots; nil if none is pending
 
 	// number is the shard whose snapshot is being sent to the coordinator.
 	number int

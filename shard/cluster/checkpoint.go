@@ -19,8 +19,9 @@ import (
 // writtenPoll is how often a checkpoint's coordinator asks the nodes for their results.
 const writtenPoll = 50 * time.Millisecond
 
-// CutSlots is like Cut, but the state stays on the nodes, which write it to the database
-// themselves. It needs feature level checkpoint.SlotFormatLevel.
+// CutSlots takes a consistent copy of the cluster's state for a checkpoint, and calls f. Unlike
+// Cut, it does not transfer the state to this node: each node writes its slots to the database. It
+// needs feature level checkpoint.SlotFormatLevel.
 func (n *Node) CutSlots(ctx context.Context, f func(*checkpoint.Cut) error) error {
 	return n.cutFor(ctx, false, func(b *clusterBackup, source *backup.Source) error {
 		return f(&checkpoint.Cut{Made: source.Made, Node: source.Node,
@@ -28,7 +29,8 @@ func (n *Node) CutSlots(ctx context.Context, f func(*checkpoint.Cut) error) erro
 	})
 }
 
-// askEach sends a checkpoint step to the given nodes, each with its own argument.
+// askEach asks the given nodes to perform one step of a checkpoint. It sends arguments[node] to
+// each node, and passes each reply to take.
 func (b *clusterBackup) askEach(
 	nodes []uint32, step cutStep, arguments map[uint32][]byte,
 	take func(node uint32, body []byte) error,
@@ -46,8 +48,9 @@ func (b *clusterBackup) askEach(
 	return nil
 }
 
-// assignSlots chooses the node that writes each slot. During a migration, two nodes may have a
-// copy. Unused slots go to the first node, which removes them from the checkpoint.
+// assignSlots chooses the node that writes each slot to the checkpoint. If a migrating slot is on
+// two nodes, the copy with the higher rank wins. Unused slots are assigned to the first node, which
+// removes them from the checkpoint.
 func (b *clusterBackup) assignSlots() (map[uint32][]grid.Slot, error) {
 	var ranks [grid.Slots]uint64
 	var writers [grid.Slots]uint32

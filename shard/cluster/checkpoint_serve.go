@@ -23,7 +23,9 @@ type partResult struct {
 	err  error
 }
 
-// offerCopies takes the slots out of the cloned shards, and returns the rank of each slot's copy.
+// offerCopies moves the slots of the cloned shards to x.copies. It returns an encoded array with
+// each slot's rank (see shard.DetachedSlots.Rank), which the coordinator uses to choose between
+// copies on different nodes.
 func (x *cutShards) offerCopies() []byte {
 	x.SkipTrim()
 	x.copies = new(shard.DetachedSlots)
@@ -38,7 +40,8 @@ func (x *cutShards) offerCopies() []byte {
 	return b
 }
 
-// startWriting writes the slots assigned to this node in the background, until the cut ends.
+// startWriting starts a goroutine that writes this node's assigned slots to the checkpoint.
+// Cancelling x.ctx stops it.
 func (x *cutShards) startWriting(argument []byte) error {
 	j, assigned, err := decodeJob(argument)
 	switch {
@@ -63,7 +66,8 @@ func (x *cutShards) startWriting(argument []byte) error {
 	return nil
 }
 
-// writtenPart returns this node's encoded part once, or nothing while it is being written.
+// writtenPart returns the result of startWriting as an encoded checkpoint.Part, or nil if writing
+// is still in progress. The result can be collected only once.
 func (x *cutShards) writtenPart() ([]byte, error) {
 	if x.written == nil {
 		return nil, errNoCut

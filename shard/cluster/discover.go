@@ -79,10 +79,9 @@ func (n *Node) discover(ctx context.Context, known []peer.Node) (found []peer.No
 	return found, nil
 }
 
-// checkRemoved returns ErrRemoved if the cluster has removed this node. Peers refuse regular
-// connections from a removed node, but still answer one-off requests. So checkRemoved sends a
-// registration to several peers as one-off requests, and sees whether the meta leader knows this
-// node.
+// checkRemoved returns ErrRemoved if the cluster has removed this node. To find out, it tries to
+// register with the meta leader through several peers. It uses one-off requests, because peers
+// refuse regular connections from a removed node.
 func (n *Node) checkRemoved() error {
 	others, asked := *n.others.Load(), []peer.Node(nil)
 	for range min(len(others), meta.VotersMax) {

@@ -68,7 +68,7 @@ type Options struct {
 	Checkpoints CheckpointWriter
 }
 
-// Addresses are where a node is reached.
+// Addresses holds a node's peer, client and HTTP addresses.
 type Addresses struct{ Peer, Client, HTTP string }
 
 var (

@@ -136,7 +136,7 @@ func (f *Forwarder) isRemote(e *grid.Effects, p *grid.Push) bool {
 	return len(nodes) > 1 || len(nodes) == 1 && nodes[0] != f.self
 }
 
-// send passes a message to the connection to a node, and reports whether that succeeded.
+// send queues a message for another node, and reports whether it was queued.
 func (f *Forwarder) send(node uint32, channel peer.Channel, body []byte) bool {
 	if err := f.options.Peers.Tell(node, channel, body); err != nil {
 		f.lost.Add(1)

@@ -73,7 +73,7 @@ func (f *Forwarder) stage(
 	f.relays.staged.Store(true)
 }
 
-// Flush sends the signals that were staged, one message for each node.
+// Flush sends the signals queued by Relay and RelayTo, batched per node.
 func (f *Forwarder) Flush() {
 	if !f.relays.staged.Load() {
 		return

@@ -14,22 +14,22 @@ import (
 const (
 	// statusLevel is the feature level from which all nodes accept status changes.
 	statusLevel = 3
-	// On average, a node sends at most one message of status changes per statusPause, to all peers
-	// together. It may run ahead of that rate by statusBurst, so occasional changes do not wait.
+	// Status messages are rate-limited to one per statusPause, counted across all peers. A burst of
+	// statusBurst/statusPause messages is allowed, so occasional changes are sent at once.
 	statusPause = 4 * time.Millisecond
 	statusBurst = 500 * time.Millisecond
 	// statusRetry is the interval between attempts to tell a node that it has missed changes.
 	statusRetry = 500 * time.Millisecond
 )
 
-// statuses sends this node's status changes to all other nodes, because any of them may have
-// followers. The mutex guards all fields.
+// statuses sends changes in players' statuses from this node to all other nodes, because followers
+// may be connected to any node. The mutex guards all fields.
 type statuses struct {
 	sync.Mutex
 	peers   []statusPeer         // the connected nodes
 	message []byte               // the unsent changes
-	slots   [grid.Slots / 8]byte // bitmap of the slots that have ever had a change on this node
-	paidAt  int64                // when the messages sent so far are within the rate, in µs
+	slots   [grid.Slots / 8]byte // bitmap of the slots that have had a status change on this node
+	paidAt  int64                // when the rate limit will allow a full burst again, in µs
 	timer   clock.Timer          // calls flushStatuses; nil if no call is scheduled
 	timerAt int64
 	closed  bool
@@ -40,12 +40,14 @@ type statusPeer struct {
 	missed bool // the node must be told that it has missed changes
 }
 
-// sharesStatuses reports whether other nodes may have followers that no slot knows of.
+// sharesStatuses reports whether the active feature level allows sending status changes to all
+// nodes.
 func (f *Forwarder) sharesStatuses() bool {
 	return f.options.Level != nil && f.options.Level() >= statusLevel
 }
 
-// trackPeer updates the list of connected nodes. A node that connects has missed earlier changes.
+// trackPeer updates the list of connected nodes. If any status changed before a node connected,
+// trackPeer schedules a notice to that node that it has missed changes.
 func (f *Forwarder) trackPeer(e peer.Event) {
 	s, node := &f.statuses, e.Node.Node()
 	s.Lock()
@@ -100,9 +102,11 @@ func (f *Forwarder) shareStatuses(e *grid.Effects) {
 	}
 }
 
-// flushStatuses sends the queued changes to every connected node, and notifies the nodes that have
-// missed some. Below statusLevel all changes count as missed, because another node may learn of the
-// new level first. The caller holds the lock.
+// flushStatuses sends the queued status changes to every connected node, and notifies nodes that
+// have missed earlier changes. The caller holds the lock.
+//
+// Below feature level statusLevel, it sends nothing but still marks the changes as missed. Another
+// node may activate that level before this one does, and already expect them.
 func (f *Forwarder) flushStatuses() {
 	s, shares := &f.statuses, f.sharesStatuses()
 	for i := range s.peers {

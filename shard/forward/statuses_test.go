@@ -10,8 +10,9 @@ import (
 	"github.com/thronggrid/throng/shard/peer"
 )
 
-// TestStatusesReachEveryNode checks that a node without members on a status stream receives either each change or a
-// notice of the loss, that nothing is sent below feature level 3, and that frequent changes share messages.
+// TestStatusesReachEveryNode checks the delivery of status changes to a node that has no members on the status stream.
+// The node must receive either each change or a notice that changes were lost. Frequent changes must be batched, and
+// nothing may be sent below feature level 3.
 func TestStatusesReachEveryNode(t *testing.T) {
 	w, key, level := newWorld(1, 2), grid.StatusKey(nil, grid.ID{1}), uint64(2)
 	leader, slot := w.nodes[1], grid.SlotOf(key)

@@ -104,7 +104,7 @@ func (b *batcher) gather(all []proposal) []proposal {
 		own := g.inFlight.Load()
 		if g.loads.hasReady.Load() {
 			if own > 0 {
-				continue // an entry in flight may have more commands for the loaded objects
+				continue // wait, so that commands for the loaded objects stay in order
 			}
 			g.resumeLoads()
 		}

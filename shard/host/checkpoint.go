@@ -14,8 +14,9 @@ import (
 	"github.com/thronggrid/throng/shard"
 )
 
-// CheckpointSlots reads the slots for which wanted returns true from a checkpoint, and reconciles
-// them with the newer record tables. The progress function wraps each stream that is read.
+// CheckpointSlots reads the wanted slots from a checkpoint. It then reconciles them with the
+// database's record tables, which may have changed since the checkpoint. Every reader is wrapped
+// with progress, so that the caller can count the bytes.
 func CheckpointSlots(
 	ctx context.Context, r *checkpoint.Reader, records record.Store, wanted func(grid.Slot) bool,
 	progress func(io.Reader) io.Reader,
@@ -42,7 +43,8 @@ func CheckpointSlots(
 	return all, slot.Recover(ctx, records, all.Slot)
 }
 
-// pipe streams the output of write, including its error, to read.
+// pipe runs write and read concurrently, connected by an io.Pipe. An error from write becomes a
+// read error.
 func pipe(write func(io.Writer) error, read func(io.Reader) error) error {
 	from, to := io.Pipe()
 	defer from.Close()
@@ -50,7 +52,7 @@ func pipe(write func(io.Writer) error, read func(io.Reader) error) error {
 	return read(from)
 }
 
-// RestoreSource creates a data directory from the result of Spread.
+// RestoreSource creates a data directory from an in-memory backup, as returned by Spread.
 func RestoreSource(source *backup.Source, o RestoreOptions) error {
 	return pipe(func(w io.Writer) error {
 		_, err := backup.Write(w, source)
@@ -64,7 +66,7 @@ func RestoreSource(source *backup.Source, o RestoreOptions) error {
 	})
 }
 
-// ShardsOf returns how many shards the cluster had from which a backup or checkpoint was taken.
+// ShardsOf returns the number of shards recorded in a backup or checkpoint.
 func ShardsOf(n *backup.Node) (int, error) {
 	for _, s := range n.Settings {
 		if s.Key == TableSetting {

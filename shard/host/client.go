@@ -60,9 +60,10 @@ type client struct {
 	used    []int      // groups that have buffered requests
 }
 
-// stage returns the buffer in which this client collects requests for g until Flush. If the replica
-// was dropped and restarted since the last Flush, the buffer still points to the old replica, which
-// will reject the buffered commands.
+// stage returns the buffer in which this client collects requests for g until Flush.
+//
+// If the replica was dropped and restarted since the last Flush, the buffer still belongs to the
+// old replica, which rejects its commands.
 func (c *client) stage(g *Group) *stage {
 	for len(c.stages) <= g.number {
 		c.stages = append(c.stages, stage{})

@@ -27,7 +27,7 @@ type Cut struct {
 	held []*Group // paused groups in order; nil once released
 	ctx  context.Context
 	work *timeSlices
-	trim bool // End returns unused memory to the operating system
+	trim bool // whether End returns unused memory to the operating system
 }
 
 // Hold waits until every shard is between entries and pauses it. Only one Cut can exist until End

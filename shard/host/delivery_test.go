@@ -365,8 +365,8 @@ func TestASweepIsRepeatedUntilItIsCommitted(t *testing.T) {
 	})
 }
 
-// TestWhatIsDueSoonWakesTheDispatcher checks that a newly set slot timer fires on time. The session has no streams, so
-// no outbox message wakes the dispatcher in the timer's place.
+// TestWhatIsDueSoonWakesTheDispatcher checks that a newly set slot timer fires on time. The session joins no streams,
+// because their outbox messages would wake the dispatcher and hide a failure.
 func TestWhatIsDueSoonWakesTheDispatcher(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		h := open(t, vfs.NewMem(), nil)

@@ -72,7 +72,7 @@ func (f *fsm) marked(index uint64, e *shard.Entry) {
 		if err == nil { // encoding fails only if the replica is stopping
 			g.note(&digested{Digest{index, sum}, slots})
 		}
-		g.host.options.Trim() // the memory of the clone is garbage now
+		g.host.options.Trim() // release the memory that the cloned state used
 	})
 }
 

@@ -185,9 +185,8 @@ func (d *dispatcher) end(g *Group) {
 
 func (d *dispatcher) term(s grid.Slot) *groupTerm { return &d.terms[d.table.Shard(s)] }
 
-// write buffers an internal command for the slot given by the to argument. The command is part of
-// the work for slot p.from, so its result is ignored if this node stops leading p.from in the
-// meantime.
+// write buffers an internal command addressed to the slot to, on behalf of slot p.from. The result
+// is ignored if this node stops leading p.from before it arrives.
 func (d *dispatcher) write(p pair, to grid.Slot, kind grid.Kind, body []byte) error {
 	ref := grid.Ref{Conn: uint64(p.from)<<16 | uint64(p.to), ID: d.term(p.from).number, Kind: kind,
 		Came: d.active[p].serial}

@@ -247,8 +247,8 @@ func TestMessagesSurviveCrashes(t *testing.T) {
 	})
 }
 
-// wander opens sessions, or resumes those that are detached, and lets them
-// enter and leave rooms. It does not wait for the last commands.
+// wander opens new sessions or resumes detached ones, and makes them join and leave rooms. It returns with the last
+// commands still in flight.
 func wander(t *testing.T, r *rand.Rand, h *Host, users, rooms int) {
 	for u := range users {
 		c := newCaller(t, h)

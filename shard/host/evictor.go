@@ -14,14 +14,14 @@ import (
 const (
 	// evictEvery is how often the evictor checks whether a pass over the slots is due.
 	evictEvery = 500 * time.Millisecond
-	// passesPerIdle is the number of passes within the idle time after which objects are evicted.
+	// passesPerIdle is how many times the evictor scans the slots per Options.EvictAfter period.
 	passesPerIdle = 4
 	// evictCommands is the number of eviction commands that are proposed together.
 	evictCommands = 256
 )
 
-// evictor removes idle objects from the slots that this node leads. It also holds the state that
-// the loads of all groups share; see loads.go.
+// evictor removes idle objects, such as chat channels, from the slots that this node leads. It also
+// holds the node-wide limits and counters for loading them back (see loads.go).
 type evictor struct {
 	host   *Host
 	loader grid.Loader
@@ -94,8 +94,8 @@ func (e *evictor) pass(since int64) error {
 	return nil
 }
 
-// evict stores the rows, proposes the commands and waits for their results. If a command fails, the
-// next pass finds its objects again.
+// evict archives the rows, then proposes the eviction commands and waits for their results. It
+// ignores failed commands, because the next scan finds the same idle objects again.
 func (e *evictor) evict(rows []grid.ArchiveRow, commands []slot.Command) error {
 	ctx, cancel := clock.WithTimeout(context.Background(), e.host.clock, grid.LoadTimeMax)
 	defer cancel()

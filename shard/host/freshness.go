@@ -45,8 +45,8 @@ func (f *freshness) observe(index uint64, at int64, applied uint64) {
 	}
 }
 
-// settle checks whether this replica has applied the commit indexes that the leader reported. For
-// each one applied, the state is known to be current as of that report's time. The caller holds mu.
+// settle advances f.asOf to the time of the newest recorded commit index that this replica has
+// applied. The caller holds mu.
 func (f *freshness) settle(applied func(index uint64) bool) {
 	for f.first.index != 0 && (f.first.index <= f.settled || applied(f.first.index)) {
 		f.settled = max(f.settled, f.first.index)

@@ -141,7 +141,7 @@ func (f *fsm) apply(term, index uint64, data []byte) {
 	}
 	if b != nil {
 		parks := len(f.collect.missed) > 0 && f.g.host.evictor != nil
-		if parks { // before the batch is settled, so that later commands cannot overtake these
+		if parks { // park before settling the batch, so that later commands cannot overtake
 			f.g.parkMissed(b, f.collect.missed)
 		}
 		now := f.g.host.clock.Micros()
@@ -210,7 +210,7 @@ func (f *fsm) Snapshot() (raft.FSMSnapshot, error) {
 	return &frozen{g: f.g, write: f.g.state.Snapshot()}, nil
 }
 
-// Restore puts a snapshot in place of the state. Raft closes the reader.
+// Restore replaces the state with a snapshot. Raft closes the reader.
 func (f *fsm) Restore(r io.ReadCloser) error {
 	f.between.enter()
 	defer f.between.leave()
@@ -310,7 +310,7 @@ func (c *collector) Done(b []byte) {
 	if e := c.effects; e != nil && e.Miss != nil {
 		if status == byte(grid.ErrEvicted.Code) {
 			c.missed = append(c.missed, missed{e.Miss, c.part, len(o.Ends)})
-			status = grid.StatusRedirect // count it as a command that is sent again
+			status = grid.StatusRedirect // for the statistics: the command will be retried
 		}
 		e.Miss = nil
 	}

@@ -35,9 +35,8 @@ type Group struct {
 	catchingUp atomic.Bool // a re-added replica must not campaign yet; see keyDropped
 	fsm        *fsm
 	fresh      freshness
-	// after is the number of the last entry that this node proposed before this replica started. An
-	// entry with that number or a lower one is being replayed, so its pushes must not be sent
-	// again.
+	// after is this node's last proposal number from before the replica started. Entries up to that
+	// number are being replayed, so their pushes must not be sent again.
 	after uint64
 
 	// snapshotIndex and snapshotBytes describe the snapshot loaded at startup, if any.

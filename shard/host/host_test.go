@@ -266,8 +266,8 @@ func TestAnEntryThatCannotBeUnderstoodStopsTheNode(t *testing.T) {
 	}
 }
 
-// BenchmarkWrite measures commands through shard client, queue, log and machine, with
-// 512 in flight on one client, on a file system in memory.
+// BenchmarkWrite measures the whole write path, from the shard client to the state machine. It uses an in-memory file
+// system and one client with 512 commands in flight.
 func BenchmarkWrite(b *testing.B) {
 	h := open(b, vfs.NewMem(), nil)
 	done := make(chan struct{}, 1<<20)

@@ -120,9 +120,10 @@ func (l *lease) stored(id raft.ServerID) (index uint64, sent int64) {
 	return a.stored, a.sent
 }
 
-// refresh recomputes the lease after the voters may have changed. It also resets the failure counts
-// of non-voters. Raft sends one last request to a removed server, and after many failures
-// lease.missed would block that request until the server answers.
+// refresh recomputes the lease after the voters may have changed.
+//
+// It also resets the failure counts of non-voters. Otherwise Raft's final request to a removed,
+// unreachable server would block in lease.missed.
 func (l *lease) refresh() {
 	l.mu.Lock()
 	defer l.mu.Unlock()

@@ -25,12 +25,14 @@ import (
 const (
 	// ParkedBytesMax limits the memory of a node's commands that wait for evicted objects.
 	ParkedBytesMax = 32 << 20
-	// parkedBytes and loadBytes are the approximate overheads of a parked command and of a load.
+	// parkedBytes and loadBytes estimate the memory overhead of one waiting command and of one load
+	// from the archive. Both count towards ParkedBytesMax.
 	parkedBytes = 128
 	loadBytes   = 8 << 10
 	// loadReaders is the number of objects that a node reads from the archive at once.
 	loadReaders = 16
-	// statusParked replaces the status byte of a parked command's outcome, which is not delivered.
+	// statusParked is the outcome status of a command that waits for an evicted object. Outcomes
+	// with this status are not sent to the client.
 	statusParked = 0xf0
 )
 
@@ -40,7 +42,7 @@ type missed struct {
 	part, index int // the command's position in its batch
 }
 
-// loads holds the loads in progress of one group.
+// loads tracks the evicted objects that one shard is loading from the archive.
 type loads struct {
 	hasReady atomic.Bool // whether the ready list may be non-empty
 
@@ -49,27 +51,27 @@ type loads struct {
 	ready []*load // loads whose object has been read
 }
 
-// load is the reading of one evicted object. Whoever removes it from loads.byKey must answer or
-// queue its commands.
+// load tracks one evicted object while it is read from the archive. The goroutine that removes the
+// load from loads.byKey must answer or requeue the commands that wait for it.
 type load struct {
 	key     string
 	slot    grid.Slot
 	term    *leadership // the leadership term in which the load started
 	until   int64       // the deadline, in µs
 	parked  []parked
-	bytes   int64         // the load's share of ParkedBytesMax
+	bytes   int64         // memory counted towards ParkedBytesMax
 	command grid.Done     // puts the object into its slot
 	removed chan struct{} // closed when the load is removed from loads.byKey
 }
 
-// parked is a command that waits for a load.
+// parked is a command that waits for an evicted object to be loaded.
 type parked struct {
 	client *client
 	stage
 }
 
-// parkMissed parks the commands of an applied batch that needed evicted objects. A command that
-// cannot be parked keeps its outcome, which is grid.ErrEvicted.
+// parkMissed takes the commands in b that failed because their objects were evicted, and makes them
+// wait for those objects to be loaded. A command that cannot wait fails with grid.ErrEvicted.
 func (g *Group) parkMissed(b *batch, all []missed) {
 	var in pack.Cursor
 	part, next := -1, 0
@@ -94,8 +96,11 @@ func (g *Group) parkMissed(b *batch, all []missed) {
 	}
 }
 
-// park adds a command to its object's load, which it starts if necessary. The deadline is 0 unless
-// an earlier load for the command was outdated. park returns false if the command cannot wait.
+// park makes a command wait for an evicted object, and starts loading the object if necessary. It
+// returns false if the command cannot wait.
+//
+// The until argument is normally 0. If the command has already waited for a load whose data turned
+// out to be stale, until is that load's deadline, in µs.
 func (g *Group) park(p parked, s grid.Slot, m *grid.Miss, until int64) bool {
 	e, now := g.host.evictor, g.host.clock.Micros()
 	until = cmp.Or(until, now+grid.LoadTimeMax.Microseconds())
@@ -127,8 +132,8 @@ func (g *Group) park(p parked, s grid.Slot, m *grid.Miss, until int64) bool {
 	return true
 }
 
-// runLoad reads an object and passes the load to the batcher. If that fails, it rejects the parked
-// commands.
+// runLoad reads an evicted object from the archive, and wakes the batcher to propose the result. If
+// the read fails, it rejects the commands that wait for the object.
 func (g *Group) runLoad(l *load, request []byte) {
 	var err error
 	if l.command, err = g.host.evictor.read(request, l.until); err != nil {
@@ -150,7 +155,8 @@ func (g *Group) runLoad(l *load, request []byte) {
 	}
 }
 
-// read returns the command that loads an object. It gives up at the deadline, which is in µs.
+// read fetches an evicted object from the archive, and returns the command that puts it back into
+// its slot. The until argument is the deadline, in µs.
 func (e *evictor) read(request []byte, until int64) (command grid.Done, err error) {
 	left := time.Duration(until-e.host.clock.Micros()) * time.Microsecond
 	ctx, cancel := clock.WithTimeout(context.Background(), e.host.clock, left)
@@ -204,8 +210,9 @@ func (l *load) reroute() {
 	}
 }
 
-// resumeLoads puts the finished loads and their parked commands at the front of the queue. Only the
-// batcher calls it, while the group has no entry in flight.
+// resumeLoads handles the evicted objects that have been read from the archive. At the front of the
+// queue, it puts the command that restores each object, followed by the commands that waited for
+// it. Only the batcher calls it, while the group has no log entry in flight.
 func (g *Group) resumeLoads() {
 	g.loads.mu.Lock()
 	ready := g.loads.ready

@@ -96,7 +96,7 @@ func TestLoadsKeepTheOrder(t *testing.T) {
 	})
 }
 
-// While the archive hangs, only evicted rooms fail, and no further room is evicted.
+// While the archive hangs, only requests to evicted rooms fail, and no further room is evicted.
 func TestHangingArchive(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		const rooms = 3 * loadReaders

@@ -6,7 +6,8 @@ import (
 )
 
 // returnMoving splits off the commands that were rejected because their slots are migrating, and
-// returns them to the client for rerouting. It also drops the outcomes of parked commands.
+// returns them to the client for rerouting. It also drops the outcomes of commands that are waiting
+// for an evicted object, since those commands will run again.
 func (p *part) returnMoving(h *Host, b *batch) {
 	back, rest := h.takeOutcomes(), h.takeOutcomes()
 	commands := b.commands[p.from:p.to]

@@ -60,8 +60,9 @@ type Options struct {
 	// Archive, if set, stores messages so that they can be evicted from memory. Its methods must
 	// eventually return, because Close waits for them.
 	Archive grid.Archive
-	// EvictAfter returns how long an archived object must currently be idle to leave memory. If it
-	// is nil or returns 0, or if the archive is not a grid.Loader, nothing is evicted.
+	// EvictAfter returns how long an archived object must be idle before it is evicted from memory.
+	// The value may change over time. Nothing is evicted if EvictAfter is nil or returns 0, or if
+	// Archive is not a grid.Loader.
 	EvictAfter func() time.Duration
 	// SessionGrace is how long the sessions of a dead incarnation can be resumed. The default is
 	// one minute.

@@ -14,7 +14,7 @@ const progressEvery = time.Second
 // timestamp.
 const clockBehindMax = 500 * time.Millisecond
 
-// loading counts what was read of a snapshot and logs the progress.
+// loading counts the bytes read from a snapshot and logs the progress.
 type loading struct {
 	r    io.Reader
 	g    *Group

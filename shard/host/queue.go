@@ -27,8 +27,8 @@ type batch struct {
 	commands []byte // concatenated encoded commands
 	parts    []part
 	round    *round // the batches proposed together with this one; nil if proposed alone
-	// deadlines holds, for each evicted object that the batch loads, the time in µs after which its
-	// commands stop waiting for it.
+	// deadlines has an entry for each evicted object that this batch loads. The value is the time,
+	// in µs, at which commands give up waiting for that object.
 	deadlines map[string]int64
 
 	staged   int64 // when the first command was queued, in µs
@@ -113,7 +113,7 @@ func (q *queue) prepend(front *queue) error {
 	return nil
 }
 
-// absorb appends the commands of another batch to b, whose deadlines must not be nil.
+// absorb appends the commands of next to b. The map b.deadlines must not be nil.
 func (b *batch) absorb(next *batch) {
 	for _, p := range next.parts {
 		p.from, p.to = p.from+len(b.commands), p.to+len(b.commands)
@@ -148,9 +148,9 @@ func (b *batch) room(commands, bytes int) bool {
 		b.count+commands <= EntryCommandsMax && len(b.commands)+bytes <= EntryBytesMax
 }
 
-// fits determines how many of a client's buffered commands fit in the batch, starting with command
-// number from, which begins at byte offset at. Command i ends at offset ends[i]. The result is the
-// number of the first command left out. At least one command is always included.
+// fits returns the index of the first buffered command that does not fit in the batch. It starts at
+// index from, which is at byte offset at, and always accepts at least one command. Command i ends
+// at byte offset ends[i].
 func (b *batch) fits(ends []int, from, at int) int {
 	to := from + 1
 	for to < len(ends) && b.count+to+1-from <= EntryCommandsMax &&
@@ -160,9 +160,9 @@ func (b *batch) fits(ends []int, from, at int) int {
 	return to
 }
 
-// take removes and returns the oldest batch, or returns nil if no batch is ready. If begins is set,
-// a new round of proposals is starting and a batch of any size is ready. Otherwise the batch must
-// be full, and room must be set, meaning that the group can have another entry in flight.
+// take removes and returns the oldest batch, or nil if it is not ready. It is ready in two cases:
+//   - begins is set, meaning that a new round of proposals is starting.
+//   - The batch is full and room is set, meaning that the group may have another entry in flight.
 func (q *queue) take(begins, room bool) *batch {
 	q.mu.Lock()
 	defer q.mu.Unlock()

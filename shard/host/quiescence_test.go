@@ -72,7 +72,7 @@ func whenIdle(t *testing.T, then func(c *idleCluster)) {
 	})
 }
 
-// sever cuts a node off from the others, or joins it again.
+// sever disconnects a node from the others if cut is true, and reconnects it otherwise.
 func (c *idleCluster) sever(node uint32, cut bool) {
 	for other := range c.peers {
 		c.net.Cut(node, other, cut)

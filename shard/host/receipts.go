@@ -10,17 +10,18 @@ import (
 )
 
 const (
-	// Dropping outbox receipts writes to every slot twice. It therefore waits until this node has
-	// receiptsMany of them, or has had some for receiptChecks checks (an hour by default).
+	// Dropping outbox receipts costs two writes to every slot, so it is done rarely: when this node
+	// holds receiptsMany receipts, or after receiptChecks consecutive checks (an hour by default)
+	// have found at least one.
 	receiptsMany  = 2 * grid.Slots
 	receiptChecks = 120
 	// settleAtOnce is the number of slot.KindSettle commands in flight.
 	settleAtOnce = 512
 )
 
-// dropReceipts makes all slots of the cluster forget their old outbox receipts from time to time
-// (see slot.KindSettle), until the node stops. The leader of slot 0 does the work. It is harmless
-// if two nodes do it at once, or if one stops halfway.
+// dropReceipts periodically makes all slots delete their old outbox receipts, which they keep to
+// detect duplicate messages (see slot.KindSettle). It runs until the node stops, but acts only
+// while this node leads slot 0. Concurrent or interrupted cleanups are harmless.
 func (h *Host) dropReceipts() {
 	results := make(chan *grid.Outcomes, settleAtOnce)
 	var client grid.ShardClient
@@ -48,7 +49,9 @@ func (h *Host) dropReceipts() {
 	}
 }
 
-// settleSlots sends a floor to all slots, and returns the lowest of their settled numbers.
+// settleSlots makes every slot drop its receipts for outbox messages numbered up to floor. It
+// returns the highest floor that is safe to use next: all slots have delivered their messages up to
+// that number.
 func (h *Host) settleSlots(
 	client grid.ShardClient, results <-chan *grid.Outcomes, floor uint64,
 ) (lowest uint64, err error) {

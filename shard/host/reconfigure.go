@@ -13,7 +13,7 @@ import (
 	"github.com/thronggrid/throng/grid/core/clock"
 )
 
-// caughtUpEntries is how many entries a learner may lack and still become a voter.
+// caughtUpEntries is how many log entries a learner may lag behind and still be promoted to voter.
 const caughtUpEntries = 64
 
 // steering tracks a Raft group's progress toward its desired set of voters and learners.
@@ -147,7 +147,8 @@ func (g *Group) change(does action, id raft.ServerID, from uint64) error {
 	}
 }
 
-// follows reports whether a server has nearly all of this leader's log, and has answered lately.
+// follows reports whether a server has replied recently and has nearly caught up with this leader's
+// log.
 func (g *Group) follows(id raft.ServerID) bool {
 	stored, sent := g.lease.stored(id)
 	return stored+caughtUpEntries >= g.raft.Load().LastIndex() && stored > 0 &&

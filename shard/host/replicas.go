@@ -31,7 +31,7 @@ func (h *Host) SetTable(t *shard.Table) {
 // Table returns the current slot table, or nil before SetTable. The caller must not modify it.
 func (h *Host) Table() *shard.Table { return h.table.Load() }
 
-// SessionGrace returns for how long a session of a gateway that died may be resumed.
+// SessionGrace returns how long a session can be resumed after its gateway dies.
 func (h *Host) SessionGrace() time.Duration { return h.options.SessionGrace }
 
 // SetFences sets each node's lowest live incarnation. Shard leaders then detach the sessions of

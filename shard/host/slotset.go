@@ -23,8 +23,7 @@ func (s *slotSet) merge(other *slotSet) {
 	}
 }
 
-// all yields the slots in order. Those that are added or removed meanwhile may
-// or may not be seen.
+// all yields the slots in order. It may or may not yield slots added or removed during iteration.
 func (s *slotSet) all() iter.Seq[grid.Slot] {
 	return func(yield func(grid.Slot) bool) {
 		for i := range s {

@@ -6,7 +6,7 @@ import (
 	"github.com/thronggrid/throng/grid/core/swap/paged"
 )
 
-// swapSweeps is how often the node looks for idle state within Options.SwapAfter.
+// swapSweeps is how many times the node scans for idle state per Options.SwapAfter period.
 const swapSweeps = 4
 
 // swapIdle moves the idle leaderboards and turn-based matches of all local replicas to the swap

@@ -163,9 +163,9 @@ func (t *transport) trimCompacted(a *raft.AppendEntriesRequest) {
 	}
 }
 
-// early reports whether command requests a vote so soon after startup that a leader lease, which
-// this node extended before it restarted, may still be valid. Leadership transfers are exempt,
-// because the old leader has already ended its lease.
+// early reports whether command is a vote request that arrives too soon after startup. Before it
+// restarted, this node may have extended a leader's lease, and that lease may still be valid.
+// Leadership transfers are exempt, because the old leader has already ended its lease.
 func (t *transport) early(command any) bool {
 	switch r := command.(type) {
 	case *raft.RequestVoteRequest:

@@ -142,8 +142,8 @@ func (c *Start) apply(t *Topology, at int64) (uint32, bool, error) {
 				"copies of one data directory; stop one and empty its copy",
 			c.Incarnation, n.Number)
 	case c.Incarnation == n.Incarnation && n.State != Live:
-		// The node missed the reply to its registration, was declared dead, and is now retrying.
-		// Change nothing: the reply to its first heartbeat will report that it is dead.
+		// The node is retrying its registration because it missed the reply, and has meanwhile been
+		// declared dead. Change nothing: it will find out from the reply to its first heartbeat.
 		return n.Number, false, nil
 	}
 	if err := t.CheckLevels(c.Profile.LevelMin, c.Profile.LevelMax); err != nil {
@@ -165,7 +165,7 @@ func (c *Leave) apply(t *Topology, at int64) (uint32, bool, error) {
 	return t.end(c.Number, c.Incarnation, Left, at)
 }
 
-// end puts an incarnation of a node into the state Dead or Left.
+// end marks an incarnation of a node as Dead or Left.
 func (t *Topology) end(number uint32, incarnation uint64, to State, at int64) (
 	uint32, bool, error,
 ) {

@@ -48,7 +48,7 @@ func (t *Topology) CheckSpread(nodes int) error {
 		return fmt.Errorf("%d of %d nodes are running: start the others with --join", live, nodes)
 	}
 	moving := slices.ContainsFunc(t.Shards, func(s Shard) bool { return !s.Settled() })
-	if moving || len(Plan(t, World{})) > 0 { // at time 0, no node counts as silent
+	if moving || len(Plan(t, World{})) > 0 { // World's zero time means that no node has timed out
 		return errors.New("the replicas are being spread over the nodes")
 	}
 	return nil

@@ -12,7 +12,7 @@ import (
 const (
 	// NodesMax is how many nodes a cluster knows at a time, dead ones included.
 	NodesMax = 1024
-	// NumberMax is the highest number that a node is given over a cluster's life.
+	// NumberMax is the highest node number that a cluster can assign. Numbers are never reused.
 	NumberMax = 1<<16 - 1
 	// ReplicasMax is the largest number of replicas of a shard.
 	ReplicasMax = 9
@@ -31,7 +31,8 @@ const (
 // MetaGroup is the shard number that denotes the meta group in a Report.
 const MetaGroup = shard.ShardsMax
 
-// Topology is a cluster as its meta group has agreed on it. It is immutable.
+// Topology describes a cluster's nodes, shards and shared settings, as committed by the meta group.
+// It is immutable.
 type Topology struct {
 	// Version increases with every change. It is 0 until the cluster is bootstrapped.
 	Version uint64

@@ -9,7 +9,7 @@ import (
 	"github.com/thronggrid/throng/shard"
 )
 
-// topologyFormat is the version of what Append writes.
+// topologyFormat is the version of the topology's encoding.
 const topologyFormat = 1
 
 // Append encodes the topology in the format that the package comment describes.

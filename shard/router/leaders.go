@@ -64,10 +64,11 @@ func (r *Router) forget(number int, l leadership) {
 	r.leaders[number].CompareAndSwap(uint64(l), uint64(leads(0, l.term())))
 }
 
-// correct updates a shard's recorded leader after node has rejected a request as "not the leader".
-// The knew argument is the leader and term that node reported. A rejection from an older term than
-// the recorded one is ignored: node may have won the newer term since, and announces that only
-// once.
+// correct updates a shard's recorded leader after a node has replied "not the leader". The knew
+// argument holds the leader and term named in that reply.
+//
+// A reply from an older term is ignored. Its sender may have become the leader since, and would not
+// announce that a second time.
 func (r *Router) correct(number int, node uint32, knew leadership) {
 	was := leadership(r.leaders[number].Load())
 	if was.node() == node && knew.node() != node && knew.term() >= was.term() {

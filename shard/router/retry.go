@@ -171,8 +171,9 @@ func (r *Router) run() {
 		if waiting > 0 || busy {
 			r.arm()
 		}
-		// Each round scans all waiting requests, and every failed request asks for a new round. A
-		// rest keeps that work linear when thousands fail during an election.
+		// Each iteration scans all waiting requests, and every failed request triggers another
+		// iteration. Sleep in between to avoid quadratic work when thousands of requests fail
+		// during an election.
 		if rest := min(time.Duration(waiting)*restPerRequest, pause); rest >= pauseMin {
 			clock.Wait(r.Clock, rest, r.stop)
 		}

@@ -27,7 +27,7 @@ const (
 	// because a migrating slot is unavailable only briefly. A new leader is tried immediately.
 	pause    = 100 * time.Millisecond
 	pauseMin = 2 * time.Millisecond
-	// restPerRequest is how long the retry goroutine rests after a round, per waiting request.
+	// restPerRequest is how long the retry goroutine sleeps between scans, per waiting request.
 	restPerRequest = 5 * time.Microsecond
 	// messageBytes is the size at which a batch of requests or results is sent without waiting for
 	// more.

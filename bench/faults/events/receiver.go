@@ -45,7 +45,7 @@ type receiver struct {
 	repeated int
 	refused  int   // requests aborted during the outage
 	wrong    error // the error of the first invalid batch of events
-	wrongID  error // the first event ID reused, or write with two IDs
+	wrongID  error // first case of a reused event ID, or of a write with two IDs
 }
 
 func listen() (*receiver, error) {

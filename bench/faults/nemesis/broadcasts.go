@@ -18,13 +18,13 @@ const broadcastName = "nemesis/news"
 // broadcastsTwice names the planted bug that stores a retried broadcast again.
 const broadcastsTwice = "broadcast-twice"
 
-// broadcastLoad is a workload that sends persistent notifications to everyone during a fault. Its
-// player is new in each round, and so must list none of the broadcasts of earlier rounds. The
-// player deletes every second broadcast, and must list each of the others exactly once.
+// broadcastLoad is a workload that sends persistent notifications to all players during a fault.
+// Each round creates a new player, whose inbox must hold no broadcasts from earlier rounds. The
+// player deletes every other broadcast. Each remaining one must be in the inbox exactly once.
 type broadcastLoad struct {
 	backend, reader *client.Client
 	round           int
-	done            int // broadcasts whose requests have all been acknowledged
+	done            int // number of broadcasts for which send has succeeded
 }
 
 func newBroadcastLoad(
@@ -59,7 +59,7 @@ func (b *broadcastLoad) send(ctx context.Context, _ *rand.Rand) error {
 	return err
 }
 
-// finish completes one more broadcast, and returns how often the player lists each notification.
+// finish sends a final broadcast, and counts the copies of each notification in the player's inbox.
 func (b *broadcastLoad) finish(ctx context.Context) (listed map[grid.ID]int, err error) {
 	ctx, cancel := context.WithTimeout(ctx, callTimeout)
 	defer cancel()

@@ -31,7 +31,7 @@ type crowd struct {
 	lobby     []*client.Stream // each talker's handle on the lobby stream
 	groupLoad *groupLoad       // nil without a database
 	diary     *diary           // nil without a database
-	partyLoad *partyLoad       // nil if the servers have a planted bug
+	partyLoad *partyLoad       // nil if the run tests a deliberately planted bug
 	turnUsers []*turnUser      // empty if the planted bug is not in turn-based matches
 	queue     *queue
 

@@ -69,7 +69,7 @@ func open(ctx context.Context, r *runner.Runner, o *Options) (w *world, err erro
 	args := []string{
 		"--dead-after", deadAfter.String(), "--session-grace", sessionGrace.String(),
 		"--snapshot-log-bytes", strconv.Itoa(snapshotLogBytes),
-		"--swap-after", "400ms", // boards and matches leave memory whenever a fault stalls them
+		"--swap-after", "400ms", // short, so that idle data is swapped to disk during faults
 		"--chat-evict-after", evictAfter.String(),
 		"--lua-dir", filepath.Join(w.dir, "modules"),
 		"--api-key", "defaultkey", // without it, only local clients can use Nakama's protocol
@@ -78,7 +78,7 @@ func open(ctx context.Context, r *runner.Runner, o *Options) (w *world, err erro
 		return w, err
 	}
 	r.Env.Versions["database"] = "none"
-	// The other bugs need no database.
+	// Start a database, unless the run tests a planted bug that does not need one.
 	if o.Break == "" || o.Break == broadcastsTwice || o.Break == forgetsChannel {
 		more, err := w.startDatabase(ctx)
 		if err != nil {

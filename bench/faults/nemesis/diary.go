@@ -14,11 +14,12 @@ import (
 
 const (
 	diaryName = "nemesis/diary"
-	// evictAfter is the servers' chat_evict_after. Most of the diary's pauses are longer.
+	// evictAfter is the servers' chat_evict_after setting. It is shorter than most pauses between
+	// writes to the diary room, so that the room is often evicted.
 	evictAfter    = 500 * time.Millisecond
 	diaryPauseMax = 3 * time.Second
 
-	// forgetsChannel names the planted bug that restarts the numbering of an evicted room.
+	// forgetsChannel names the planted bug that resets a room's message numbers after eviction.
 	forgetsChannel = "forget-channel"
 
 	evictionsMetric = "throng_archive_evictions_total"

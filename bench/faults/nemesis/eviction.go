@@ -17,7 +17,7 @@ import (
 const (
 	// forgetsEvicted names the planted bug that evictionRound must find.
 	forgetsEvicted = "forget-evicted"
-	// evictionMinutes is the shortest run that ends with evictionRound, which is slow.
+	// evictionMinutes is the minimum length of a run that includes the slow evictionRound.
 	evictionMinutes = 10
 
 	evictionBoard = "nemesis/eviction"
@@ -70,7 +70,7 @@ func (b *bench) addPoints(ctx context.Context, n int) error {
 		return process.Retry(ctx, callTimeout, backoffMax, func(ctx context.Context) error {
 			node++
 			err := backends.CallOnce(ctx, node, "board.submit", fmt.Sprint("point ", i), body)
-			if fault.CodeOf(err) == fault.Aborted { // the key was recognised as a retry
+			if fault.CodeOf(err) == fault.Aborted { // the write had already been applied
 				return nil
 			}
 			return err

@@ -42,7 +42,8 @@ type statusSocket struct {
 	shown map[string]string // statuses of other users, by session id
 }
 
-// open connects the players, and a client through which check reads the true statuses.
+// open connects the followed players and their followers. It also connects an observer, which reads
+// the actual statuses for comparison.
 func (f *followLoad) open(ctx context.Context, w *world, guests *player.Crowd, round int) error {
 	observer, err := guests.Dial(ctx, round, fmt.Sprint("nemesis-observer-", round))
 	if err != nil {
@@ -86,7 +87,8 @@ func (s *statusSocket) connect(ctx context.Context, name string, ids []string) {
 	}
 }
 
-// Pushed applies a status event, or the reply to a follow. It implements player.SocketEvents.
+// Pushed records the statuses in a status event or in a status_follow reply. It implements
+// player.SocketEvents.
 func (s *statusSocket) Pushed(message []byte) {
 	type presences []struct {
 		User    string `json:"user_id"`
@@ -97,7 +99,7 @@ func (s *statusSocket) Pushed(message []byte) {
 		Status struct{ Presences presences }
 		Event  struct{ Joins, Leaves presences } `json:"status_presence_event"`
 	}
-	_ = json.Unmarshal(message, &m) // check reports the statuses that are missing as a result
+	_ = json.Unmarshal(message, &m) // a decode error shows up later as a missing status
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	for _, p := range m.Event.Leaves {
@@ -160,7 +162,7 @@ func (f *followLoad) compare(ctx context.Context) error {
 		if maps.Equal(got, want) || !s.HasSocket() {
 			continue
 		}
-		// Only a write reveals that the node ended the connection during a partition.
+		// The node may have closed this connection during a partition. Send a ping to find out.
 		pinging, cancel := context.WithTimeout(ctx, callTimeout)
 		_, err := s.Send(pinging, "ping", "{}")
 		if cancel(); err == nil {

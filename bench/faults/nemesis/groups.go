@@ -101,8 +101,8 @@ const (
 	settleTimeout = 40 * time.Second
 )
 
-// inside reports whether player i should be a member during check number turn. It selects half of
-// each protocol's players for one check, and the other half for the next.
+// inside reports whether player i should be a group member during the check numbered turn. Half of
+// each protocol's players are members, and the two halves swap at every check.
 func inside(i, turn int) bool { return (i/2+i+turn)%2 == 0 }
 
 func (g *groupLoad) in(i int) bool { return inside(i, g.checked) }

@@ -20,8 +20,9 @@ type run struct {
 	From int64 // the first tick after the start or restore
 }
 
-// check verifies that the match lost no committed progress. The labelled map holds the highest tick
-// that clients saw in the match's label during each run (a period between restores).
+// check verifies that the match lost no committed progress. A run is the period between two
+// restores of the match. For each run, labelled holds the highest tick that clients saw in the
+// match's label.
 func (l *lineage) check(name string, labelled map[string]int64) (v verdict) {
 	for id, tick := range labelled {
 		switch at := slices.IndexFunc(l.Runs, func(r run) bool { return r.ID == id }); {

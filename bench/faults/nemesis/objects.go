@@ -74,9 +74,8 @@ func (s *objectSet) least() (n [objectsEach]int) {
 	return n
 }
 
-// read checks the object values that a client has read. Each object must hold at least as many
-// batch numbers as s.least returned before the read started; pass that result as the first
-// argument.
+// read checks the object values that a client has read. Pass the result of calling s.least before
+// the read began. An object that holds fewer batch numbers than that has lost a write.
 func (s *objectSet) read(least [objectsEach]int, got lists) {
 	s.mu.Lock()
 	defer s.mu.Unlock()

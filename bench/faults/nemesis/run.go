@@ -24,9 +24,9 @@ const (
 	// apart is the minimum time between two faults that wipe a node's data. repairTimeout is how
 	// long the cluster may take to replace the lost replicas.
 	apart, repairTimeout = deadAfter + 30*time.Second, deadAfter + 48*time.Second
-	// silentMax is the longest that a board or room may go without a write; 5 s is typical. Two
-	// concurrent faults can leave a shard without a quorum, so the longer fault's duration is then
-	// added to the limit, unless one of them is a database fault.
+	// silentMax is the longest that a board or room may go without a write; 5 s is typical. If two
+	// node faults overlap, a shard may lose its quorum, so the limit grows by the longer fault's
+	// duration. Database faults never extend the limit.
 	silentMax = 15 * time.Second
 )
 
@@ -58,8 +58,8 @@ type bench struct {
 	refused          int      // admin commands rejected during another fault
 	short            []string // cluster health problems at the end of the run
 	unequal          []string // replica mismatches at the end
-	// snapshotsMin is the minimum number of snapshot installs: one for each wiped node that had a
-	// snapshot.
+	// snapshotsMin is how many snapshots the leaders must have sent by the end of the run. It
+	// counts the wiped nodes that had a snapshot, since each needs a new one to catch up.
 	snapshotsMin int
 }
 

@@ -16,7 +16,7 @@ const turnName = "nemesis/duel"
 // playsTwice names the planted bug that applies a move in a turn-based match twice.
 const playsTwice = "play-twice"
 
-// idleMatch names the planted bug that damages a match when it returns from disk.
+// idleMatch names the planted bug that corrupts an idle match when it is loaded back from disk.
 const idleMatch = "idle-match"
 
 // turnUser is one of two players who move concurrently in a turn-based match, on different nodes.

@@ -18,8 +18,8 @@ const (
 	shopTakes   = 250 * time.Millisecond
 )
 
-// shop is an HTTP server with a fixed capacity. It queues excess requests, and works on them even
-// after their clients have given up.
+// shop simulates an external HTTP service with a fixed capacity. It queues excess requests, and
+// processes them even after their clients have given up.
 type shop struct {
 	addr    net.Addr
 	workers chan struct{}
@@ -55,7 +55,7 @@ nk.register_rpc(function(_, payload) return payload end, "echo")`, s.addr)
 
 // link is a proxy for PostgreSQL that limits the bandwidth towards it.
 type link struct {
-	url    string // connects through the proxy
+	url    string // database URL that points at the proxy
 	socket string // PostgreSQL's Unix socket
 	rate   int    // bytes per second
 	// wire is locked while data is in transit. Holding it makes the database hang.

@@ -12,7 +12,8 @@ import (
 	"github.com/thronggrid/throng/bench/process"
 )
 
-// inFlightMax limits the unanswered requests of one load. Further requests count as failed.
+// inFlightMax limits the unanswered requests in one call of offer. Further requests count as
+// failed.
 const inFlightMax = 4096
 
 var errBacklog = errors.New("the request was not sent, because too many are unanswered")
@@ -24,7 +25,7 @@ type outcome struct {
 	err  error
 }
 
-// tally holds the outcomes of a load.
+// tally collects the results of a series of requests.
 type tally struct {
 	mu                      sync.Mutex
 	served, refused, failed []outcome
@@ -90,15 +91,15 @@ func offer(ctx context.Context, rate float64, long time.Duration, send func(i in
 	return t
 }
 
-// send sends one request of a workload. The player's index wraps around.
+// send sends one request of w as the given player, modulo the number of players.
 func (b *bench) send(ctx context.Context, w workload, player int) outcome {
 	q, began := request{player % players, b.serial.Add(1)}, time.Now()
 	err := w.send(ctx, q)
 	return outcome{q, time.Since(began), err}
 }
 
-// capacity returns the peak goodput of a workload. It adds clients, which each wait for a reply
-// before their next request, until goodput stops growing.
+// capacity returns a workload's peak rate of successful requests per second. It adds clients until
+// that rate stops growing. Each client has one request in flight.
 func (b *bench) capacity(ctx context.Context, w workload) (peak float64, err error) {
 	for clients := 4; clients <= inFlightMax; clients *= 4 {
 		t, began := new(tally), time.Now()

@@ -11,13 +11,13 @@ import (
 )
 
 const (
-	refusalMillisMax = 250 // the longest median latency of refusals that counts as quick
-	modestRate       = 2   // requests per second of the modest player
+	refusalMillisMax = 250 // limit on the median latency of refused requests
+	modestRate       = 2   // requests per second of the player who competes with a greedy one
 	hungRate         = 300 // saves per second while the database hangs
-	tracedMax        = 200 // refused requests that are checked for side effects
+	tracedMax        = 200 // maximum number of refused requests to check for side effects
 
-	// hangMin is the shortest hang. Saves are queued for the first few seconds, until the server
-	// can tell a hang from a slow transaction.
+	// hangMin is the minimum duration of the database hang. The server needs a few seconds to
+	// distinguish a hang from a slow transaction, and queues saves until then.
 	hangMin = 10 * time.Second
 )
 
@@ -82,7 +82,7 @@ func (b *bench) hang(ctx context.Context) error {
 	return b.checkRefusals(ctx, phase, w, t)
 }
 
-// checkServed checks that every request of a load succeeded.
+// checkServed checks that every request in t succeeded.
 func (b *bench) checkServed(check string, t *tally) {
 	if err := t.firstError(); err != nil {
 		b.Check(check, false, "%d were refused and %d failed: %v",
@@ -92,7 +92,8 @@ func (b *bench) checkServed(check string, t *tally) {
 	b.Check(check, true, "%d requests, p99 %.1f ms", len(t.served), millis(t.served, 99))
 }
 
-// checkRefusals checks that the refused requests of a load can safely be retried.
+// checkRefusals checks that the refused requests in t were answered quickly, with a Retry-After
+// header, and had no side effects.
 func (b *bench) checkRefusals(ctx context.Context, phase string, w workload, t *tally) error {
 	b.Metric(phase+", refused", float64(len(t.refused)), "")
 	b.Metric(phase+", timed out or failed", float64(len(t.failed)), "")
@@ -112,7 +113,8 @@ func (b *bench) checkRefusals(ctx context.Context, phase string, w workload, t *
 	return err
 }
 
-// trace looks for the side effects of up to n requests, chosen evenly from all.
+// trace samples up to n requests evenly from all. It returns the size of the sample, and how many
+// of the sampled requests had a side effect.
 func trace(ctx context.Context, w workload, all []outcome, n int) (traced, found int, _ error) {
 	all = slices.DeleteFunc(slices.Clone(all), func(o outcome) bool { return !o.traceable() })
 	for i := 0; i < len(all); i += len(all)/n + 1 {

@@ -14,17 +14,18 @@ import (
 )
 
 const (
-	probeRate = 150 // unrelated requests per second
+	probeRate = 150 // probe requests per second
 	adminRate = 4   // requests per second to the admin port
 )
 
-// probe makes one request that needs neither the database, the shop nor a password hash.
+// probe is a request that overload should not affect, because it does not use the database, the
+// simulated shop or password hashing.
 type probe struct {
 	name string
 	send func() error
 }
 
-// openProbes prepares the unrelated requests, over HTTP and on both socket protocols.
+// openProbes sets up b.probes, which use HTTP, Nakama's socket protocol and the native protocol.
 func (b *bench) openProbes(ctx context.Context) error {
 	if err := b.Server.CreateBoards(ctx, name); err != nil {
 		return err
@@ -60,11 +61,11 @@ func (b *bench) openProbes(ctx context.Context) error {
 			return err
 		}},
 	}
-	return b.probe(ctx, b.long/20).firstError() // warms up
+	return b.probe(ctx, b.long/20).firstError() // warm-up
 }
 
-// onSocket opens a Nakama socket for a new player. It returns a function that makes a request on
-// the socket, one at a time.
+// onSocket opens a Nakama socket for a new player, and returns a function that calls ask on it.
+// Concurrent calls of that function are serialized.
 func (b *bench) onSocket(
 	ctx context.Context, suffix string, ask func(net.Conn) error,
 ) (func() error, error) {
@@ -90,7 +91,7 @@ func (b *bench) newcomer(ctx context.Context) error {
 	return err
 }
 
-// probe makes unrelated requests for the given time.
+// probe sends the requests in b.probes in rotation, for the given duration.
 func (b *bench) probe(ctx context.Context, long time.Duration) *tally {
 	return offer(ctx, probeRate, long, func(i int) outcome {
 		began := time.Now()
@@ -99,7 +100,7 @@ func (b *bench) probe(ctx context.Context, long time.Duration) *tally {
 	})
 }
 
-// byProbe formats the latencies of unrelated requests, separately for each kind.
+// byProbe formats the p50 and p99 latency of each kind of probe request.
 func (b *bench) byProbe(t *tally) (text string) {
 	for i, p := range b.probes {
 		own := slices.DeleteFunc(slices.Clone(t.served),
@@ -109,8 +110,9 @@ func (b *bench) byProbe(t *tally) (text string) {
 	return text
 }
 
-// beside runs a load that lasts for b.long. It reports how unrelated requests and the admin port
-// fare meanwhile, compared with the otherwise idle server just before.
+// beside calls run, which must generate load for b.long. Meanwhile it checks that probe requests
+// and the admin port are still served. It also compares the probes' latency with a baseline
+// measured just before the load.
 func (b *bench) beside(ctx context.Context, phase string, run func()) {
 	before := b.probe(ctx, b.long/2)
 	var during, admin *tally

@@ -1,13 +1,14 @@
 // Package overload checks that a server stays useful at three times its capacity, and while its
 // database hangs.
 //
-// For saves, password logins and a function that waits for a shop, it finds the capacity with a
-// growing number of clients. It then sends three times as many requests on a fixed schedule,
-// without waiting for replies, while other players make unrelated requests.
+// There are three workloads: storage writes ("saves"), password logins, and a Lua function that
+// calls a simulated HTTP service (the "shop"). The benchmark finds the capacity for each by adding
+// clients. It then sends requests at three times that rate, without waiting for replies. Meanwhile,
+// other players make unrelated requests ("probes").
 //
 // The shop serves a limited number of requests at once and queues the rest. The link to PostgreSQL
 // has a limited bandwidth, because saves would otherwise be limited by the CPU, which the load
-// generator shares. The server is told neither limit.
+// generator shares. Neither limit is configured in the server.
 package overload
 
 import (
@@ -40,18 +41,18 @@ const (
 	slowdownMax = 3    // target for the p99 of unrelated requests, as a multiple of the baseline
 
 	replyTimeout = 30 * time.Second
-	// idleTimeout is below the server's hello_timeout, which closes connections that were opened
-	// but never used.
+	// idleTimeout is how long the HTTP client keeps an idle connection. It is shorter than
+	// hello_timeout, after which the server closes a connection that was never used.
 	idleTimeout = 5 * time.Second
 )
 
 // bench is the state of one run.
 type bench struct {
 	*runner.Runner
-	long     time.Duration // Options.Seconds
+	long     time.Duration // duration of each overload phase
 	web      http.Client
 	tokens   []string     // the players' session tokens
-	serial   atomic.Int64 // numbers the requests
+	serial   atomic.Int64 // the latest request's serial number
 	shop     *shop
 	database *link
 	probes   []probe
@@ -75,7 +76,8 @@ func (o *Options) Run(ctx context.Context, r *runner.Runner) error {
 
 // start starts the database, the shop and the server, and logs the players in.
 func (b *bench) start(ctx context.Context, o *Options) error {
-	// A real database has its own disk. Here its syncs would delay the server's.
+	// Turn off PostgreSQL's fsync, which would slow the server's writes to the same disk. In
+	// production, the database has its own disk.
 	db, err := b.StartPostgres(ctx, "fsync=off")
 	if err != nil {
 		return err

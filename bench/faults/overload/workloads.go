@@ -20,7 +20,8 @@ type request struct {
 	serial int64 // unique within the run
 }
 
-// traceable reports whether the request leaves a side effect of its own in every workload.
+// traceable reports whether the request, if executed, leaves a side effect that identifies it, such
+// as a new account. Every fourth request does so, whatever the workload.
 func (q request) traceable() bool { return q.serial%4 == 0 }
 
 // workload is one kind of request with which the server is overloaded.
@@ -71,7 +72,7 @@ func (b *bench) call(ctx context.Context, by int, method, path, body string) (st
 	return string(text), err
 }
 
-// saves writes a new storage object of 2 KiB with each request.
+// saves returns a workload in which each request writes a new storage object of 2 KiB.
 func (b *bench) saves() workload {
 	data := strings.Repeat("x", 2<<10)
 	return workload{name: "saves",
@@ -90,8 +91,8 @@ func (b *bench) saves() workload {
 		}}
 }
 
-// passwords logs in with a password. Traceable requests register a new account. The others use one
-// of the registered accounts, so that no account reaches its limit of attempts.
+// passwords returns a workload of password logins. Every fourth request registers a new account.
+// The others are spread over the existing accounts, so that none reaches its login attempt limit.
 func (b *bench) passwords() workload {
 	var mu sync.Mutex
 	var accounts []int64
@@ -125,7 +126,7 @@ func (b *bench) passwords() workload {
 		}}
 }
 
-// purchases calls the function that waits for the shop.
+// purchases returns a workload of calls to a Lua function, which waits for the simulated shop.
 func (b *bench) purchases() workload {
 	return workload{name: "waiting function",
 		send: func(ctx context.Context, q request) error {

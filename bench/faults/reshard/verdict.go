@@ -14,8 +14,8 @@ const (
 	// slowerMax is the highest acceptable ratio of p99 write latency during migration to p99 before
 	// it.
 	slowerMax = 2
-	// freezeMax is the highest acceptable ratio of the longest time that a migrating slot blocked
-	// writes to the p99 write latency during migration.
+	// freezeMax limits how long a migrating slot may block writes, as a multiple of the p99 write
+	// latency during migration.
 	freezeMax = 5
 )
 

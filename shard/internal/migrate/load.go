@@ -9,11 +9,12 @@ import (
 	"github.com/thronggrid/throng/shard"
 )
 
-// A restore proposes about loadBytes, or loadParts commands, before it waits for the results.
+// A restore waits for its proposals after about loadBytes bytes or loadParts commands, whichever
+// comes first.
 const loadBytes, loadParts = 1 << 20, 256
 
-// Load writes restored slots to the log of a shard that this node leads. The callback returns a
-// slot's state. After an error, load the slots that the shard still awaits.
+// Load writes restored slots to the log of a shard that this node leads. It calls take to get each
+// slot's state. After an error, retry with the slots that shard.Machine.Awaited returns.
 func (m *Mover) Load(
 	ctx context.Context, number int, slots []grid.Slot, take func(grid.Slot) *slot.Slot,
 ) error {

@@ -23,7 +23,7 @@ type Host interface {
 	Table() *shard.Table
 	// Machine returns a shard's state, or nil if this node is not its leader.
 	Machine(number int) *shard.Machine
-	// SessionGrace is for how long sessions of gateways that died may be resumed.
+	// SessionGrace returns how long a session can be resumed after its gateway dies.
 	SessionGrace() time.Duration
 	// ProposeTo proposes a command to a shard that this node leads.
 	ProposeTo(number int, c *slot.Command, done func(reply []byte, err error))
@@ -44,8 +44,8 @@ type Options struct {
 }
 
 const (
-	// batchMax is how many slots a batch has at most, and batchesMax how many batches a node sends
-	// at a time.
+	// batchMax is the maximum number of slots that migrate in one batch. batchesMax is the maximum
+	// number of batches that a node sends concurrently.
 	batchMax   = 64
 	batchesMax = 2
 	// pause is the delay before retrying a migration step that failed or could not start.
@@ -187,8 +187,8 @@ func (m *Mover) begin(t *shard.Table) bool {
 	return ready
 }
 
-// beginSome starts batches for the chosen migrations until the given number are running. The caller
-// holds mu.
+// beginSome starts the migrations that chosen accepts, grouped into batches. The most argument
+// limits the number of running batches. The caller holds mu.
 func (m *Mover) beginSome(t *shard.Table, most int, chosen func(shard.Migration) bool) {
 	leaving := map[int][]shard.Move{} // by source shard
 	for _, x := range t.Migrations() {

@@ -103,9 +103,9 @@ func (t *Transport) withdraw() {
 	}
 }
 
-// decided records whether this node granted another candidate's vote request. Candidates campaign
-// one after another, and that candidate has had its turn, so any campaign scheduled on this node
-// moves one place earlier. The caller holds mu.
+// decided records whether this node granted another candidate's vote request. If this node is
+// waiting for its own turn to campaign, it moves up one place, because that candidate's turn is
+// over. The caller holds mu.
 func (t *Transport) decided(term uint64, given bool) {
 	if given {
 		t.mu.votedTerm = max(t.mu.votedTerm, term)

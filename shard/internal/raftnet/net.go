@@ -141,7 +141,7 @@ func ServerID(node uint32) raft.ServerID {
 	return raft.ServerID(serverPrefix + strconv.FormatUint(uint64(node), 10))
 }
 
-// nodeOf returns the number of a node by its name.
+// nodeOf parses the node number from a Raft server address.
 func nodeOf(name raft.ServerAddress) (uint32, error) {
 	digits, ok := strings.CutPrefix(string(name), serverPrefix)
 	n, err := strconv.ParseUint(digits, 10, 32)

@@ -25,7 +25,7 @@ type request interface {
 	Append(b []byte) []byte
 }
 
-// prepare makes a request into a command or query, as a node's edge does.
+// prepare converts a client request into a command or query, as a gateway does.
 func (c *client) prepare(kind grid.Kind, r request) (slot grid.Slot, key, body []byte) {
 	op := c.ops[kind]
 	in := pack.NewCursor(r.Append(nil))

@@ -35,7 +35,7 @@ func (m *inboxModel) remove(id grid.ID) {
 	m.all, m.unread = slices.DeleteFunc(m.all, same), slices.DeleteFunc(m.unread, same)
 }
 
-// announce runs an announcer during the faults, and checks its accounts once more afterwards.
+// announce sends notifications while faults are injected, and then checks each recipient's inbox.
 func (w *world) announce() {
 	a := &announcer{slotCalls: slotCalls{client: w.newClient(97, newNumbers(97))}, turn: make(chan struct{}, 1)}
 	services := w.services(a.client)
@@ -78,8 +78,8 @@ func (a *announcer) retry(f func() error) {
 	}
 }
 
-// register creates an account. It waits before and afterwards, so that clock skew cannot change the account's
-// broadcasts.
+// register creates an account. It sleeps before and afterwards, so that every broadcast is clearly older or newer than
+// the account, despite clock skew.
 func (a *announcer) register() {
 	id := account.Identity{Provider: account.Custom, ID: fmt.Sprint("reader-", len(a.readers))}
 	time.Sleep(a.w.apart())
@@ -114,7 +114,8 @@ func (a *announcer) execute(kind grid.Kind, r request) (reply []byte) {
 	return reply
 }
 
-// act broadcasts a notification, makes one random change, and checks one account from its saved cursor.
+// act broadcasts a notification, and performs one more random operation, such as a retry or a deletion. It then checks
+// one account's unread notifications.
 func (a *announcer) act(id grid.ID) {
 	send := &notification.SendRequest{
 		Notification: notification.Notification{ID: id, Subject: "news", Content: "{}", Code: 1, Persistent: true}}

@@ -9,7 +9,7 @@ import (
 )
 
 const (
-	// offMax is how far a node's clock is off when it starts, at most.
+	// offMax is the maximum offset of a node's clock at startup.
 	offMax = 200 * time.Millisecond
 	// driftMax is the maximum relative clock drift. Two nodes stay within the 10% that leases allow.
 	driftMax = 0.02

@@ -19,15 +19,15 @@ import (
 	"github.com/thronggrid/throng/grid/record/memory"
 )
 
-// checkpoints is a database for checkpoints, which sometimes fails during the fault period. It also remembers the true
-// state of the slots at each attempt.
+// checkpoints is a checkpoint database that sometimes fails while faults are injected. For each checkpoint attempt, it
+// also keeps digests of the slots, against which a restore can be verified.
 type checkpoints struct {
 	record.Store
 	w *world
 
 	mu      sync.Mutex
 	digests map[grid.ID]map[grid.Slot]uint64
-	stats   map[uint32]checkpoint.Stats // of each node's latest part
+	stats   map[uint32]checkpoint.Stats // each node's statistics from its latest checkpoint
 }
 
 func newCheckpoints(w *world) *checkpoints {
@@ -46,7 +46,7 @@ func (c *checkpoints) Update(ctx context.Context, f func(record.Tx) error) error
 	return err
 }
 
-// watchedWriter hashes the whole state of each slot that a node is asked to write.
+// watchedWriter is a checkpoint writer that also records a digest of each slot that it writes.
 type watchedWriter struct {
 	*checkpoints
 	writer *checkpoint.Writer
@@ -71,7 +71,8 @@ func (c watchedWriter) Write(
 	return part, err
 }
 
-// take writes a checkpoint through a random node. It returns the true digests of the slots, or nil on failure.
+// take writes a checkpoint through a random node. It returns the digests that the slots had in memory, or nil on
+// failure.
 func (c *checkpoints) take() map[grid.Slot]uint64 {
 	at, _ := c.w.nodes[c.w.dice(int64(len(c.w.nodes)))].running()
 	if at == nil {
@@ -92,7 +93,7 @@ func (c *checkpoints) take() map[grid.Slot]uint64 {
 	return c.digests[run]
 }
 
-// compare restores every slot of the latest checkpoint, and compares it with its true digest.
+// compare decodes every slot of the latest checkpoint, and checks its digest against want.
 func (c *checkpoints) compare(want map[grid.Slot]uint64) {
 	r, err := checkpoint.Open(context.Background(), c)
 	for at := grid.Slot(0); at < grid.Slots && err == nil; at++ {

@@ -16,8 +16,9 @@ import (
 	"github.com/thronggrid/throng/grid/pack"
 )
 
-// TestCrowdOfClients has more clients add a point to one board than a slot has rows for. The leader then crashes, and
-// the first and last clients retry. Each point must count once, and the idle slot must free the request ids.
+// TestCrowdOfClients overflows a slot's table of request ids: more than slot.RowsMax clients each add a point to one
+// board. The leader then crashes, and the first and last clients retry. Each point must count once, and the slot must
+// free the request ids once it is idle.
 func TestCrowdOfClients(t *testing.T) {
 	if testing.Short() {
 		t.Skip("applies a quarter of a million commands on three nodes")
@@ -72,8 +73,8 @@ func (w *world) runCrowd() {
 	w.agrees()
 }
 
-// addPoints sends the first write of crowdBatch clients, numbered from the given one, through one node. It returns how
-// many replies have the given code.
+// addPoints has crowdBatch clients add one point each, through one node. Client numbers start at from, and a repeated
+// call reuses the same request ids. It returns how many replies have the given code.
 func (c *client) addPoints(from int, code fault.Code) int64 {
 	s, _, body := c.prepare(leaderboard.KindSubmit,
 		&leaderboard.SubmitRequest{Board: "crowd", Owner: ownerID(1), Score: 1})

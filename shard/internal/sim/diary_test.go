@@ -21,7 +21,7 @@ type diary struct {
 	*client
 	key            string
 	writes         int
-	last, revision uint64              // the highest acknowledged numbers
+	last, revision uint64              // highest acknowledged message number and revision
 	possible       map[uint64][]string // the contents that each acknowledged message may have
 }
 

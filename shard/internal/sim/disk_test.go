@@ -11,8 +11,8 @@ import (
 
 var errDisk = errors.New("the simulated disk failed")
 
-// simDisk is a node's file system in memory. A crash loses what was not synced;
-// syncs can be made to fail or to hang, and writes to find no space (space_test.go).
+// simDisk is a node's in-memory file system. A crash loses unsynced data. Tests can make syncs fail or hang, and can
+// make writes fail with ENOSPC (see space_test.go).
 type simDisk struct {
 	mem *vfs.MemFS
 

@@ -40,7 +40,7 @@ type message struct {
 	body    []byte
 }
 
-// item is something that a node gets from the network: an event, or a message.
+// item is a connection event or a message that a node receives from the network.
 type item struct {
 	link  *link
 	event peer.State // a connection event, or 0 if the item is a message
@@ -222,8 +222,8 @@ func (s *endpoint) answered(id uint64) (call, bool) {
 	return c, ok
 }
 
-// send sends a message to a node. If only is not nil, the send fails unless only is still the current connection to
-// that node. The optional callback receives the reply.
+// send sends a message to a node. The optional callback receives the reply. If a non-nil link is
+// given, the send fails unless that link is still the current connection to the node.
 func (s *endpoint) send(node uint32, only *link, p message, done ...peer.Done) error {
 	n := s.net
 	n.mu.Lock()

@@ -105,7 +105,7 @@ func blackout(w *world, _ *node, _ int, _ *rand.Rand) bool {
 	return true
 }
 
-// hang lets the syncs of a node hang for a while.
+// hang blocks a node's disk syncs for the duration d.
 func (w *world) hang(n *node, life int, d time.Duration) bool {
 	return n.whileAlive(life, func() {
 		n.disk.setHang()
@@ -113,7 +113,7 @@ func (w *world) hang(n *node, life int, d time.Duration) bool {
 	})
 }
 
-// slowDisk lets each sync of a node take long, for a while.
+// slowDisk temporarily slows down a node's disk syncs.
 func slowDisk(w *world, n *node, life int, r *rand.Rand) bool {
 	return n.whileAlive(life, func() {
 		d := n.disk

@@ -16,8 +16,8 @@ import (
 	"github.com/thronggrid/throng/shard/assembly"
 )
 
-// followedUsers returns the users that one connection on every node follows. They are many, so that a lost change is
-// rarely hidden by a later one.
+// followedUsers returns the users whose statuses every node follows. There are enough of them that a lost status change
+// is rarely masked by a later change for the same user.
 func followedUsers() (all follow.Users) {
 	for n := range 32 {
 		all = append(all, grid.ID{0xf0, byte(n)})
@@ -31,7 +31,7 @@ type follower struct {
 	tracker atomic.Pointer[follow.Tracker]
 
 	mu    sync.Mutex
-	shown map[grid.SessionID]string // the statuses that the connection has received; nil before the reply
+	shown map[grid.SessionID]string // received statuses; nil until the follow request is answered
 }
 
 // start runs the tracker until the process ends.
@@ -76,7 +76,8 @@ func (f *follower) handlePushes(all []push) {
 	}
 }
 
-// pushesLost is the process's assembly.Options.PushesLost.
+// pushesLost records that pushes from the chosen slots may have been lost, and makes the status tracker reread those
+// slots.
 func (l *life) pushesLost(chosen func(grid.Slot) bool) {
 	l.doubts.Add(1)
 	if t := l.follower.tracker.Load(); t != nil {
@@ -87,7 +88,7 @@ func (l *life) pushesLost(chosen func(grid.Slot) bool) {
 // Congested implements follow.Gateway.
 func (f *follower) Congested() bool { return false }
 
-// Send implements follow.Gateway. It checks that each event continues from the statuses shown so far.
+// Send implements follow.Gateway. It checks that each event is consistent with the statuses received so far.
 func (f *follower) Send(_ []uint64, _ []byte, _ grid.Audience, _ grid.Kind, body []byte) {
 	e, err := presence.DecodeChangedEvent(new(pack.NewCursor(body)))
 	f.w.failIf(err != nil, "decode a status event: %v", err)

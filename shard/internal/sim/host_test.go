@@ -41,7 +41,7 @@ func (c hostCalls) Repeat(ctx context.Context, s grid.Slot, kind grid.Kind, body
 	return reply, err
 }
 
-// askWithin is how long an edge waits for a match.
+// askWithin is how long a gateway waits for a reply from an authoritative match.
 const askWithin = 3 * time.Second
 
 // edgeMatches implements grid.Matches using the match host on the client's current node.

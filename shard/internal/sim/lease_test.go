@@ -107,7 +107,7 @@ func (c *client) submit(at *node) fate {
 	return fate
 }
 
-// showsNobody reports whether a node answers, as the leader, that a board is empty.
+// showsNobody reports whether a leader read on the given node returns an empty board.
 func (w *world) showsNobody(c *client, at *node) bool { return w.shows(c, at) == 0 }
 
 // shows reads a board's first record from a node, as a leader read. It returns the number of records found (0 or 1), or

@@ -13,7 +13,7 @@ import (
 // lookEvery is how often the network opens and times out connections.
 const lookEvery = 40 * time.Millisecond
 
-// Snapshot chunks are piecesLarge times as slow and as likely to fail as other messages.
+// A snapshot chunk's latency and failure probability are both multiplied by piecesLarge.
 const piecesLarge = 8
 
 // network simulates package mesh over TCP. A blocked message arrives late if the link is restored in time, and is

@@ -156,7 +156,8 @@ func (n *node) process() *life {
 	return n.now
 }
 
-// say runs f, which sends to clients, once the given process is unpaused and if it is still alive.
+// say calls f, which sends replies to clients. If the given process is paused, the call is deferred until it resumes.
+// If the process has died, f is not called.
 func (n *node) say(life int, f func()) {
 	if l := n.process(); l != nil && l.number == life {
 		l.still.say(func() { n.whileAlive(life, f) })

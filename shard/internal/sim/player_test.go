@@ -38,7 +38,7 @@ type player struct {
 	// lostOpen is set if an earlier request to open a session may still be in flight. If that request is applied after
 	// the player's current gateway has died, it removes the player's current session from its matches.
 	lostOpen bool
-	doubts   uint64  // value of life.doubts when the session was last verified
+	doubts   uint64  // count of possible push losses when the session was last verified
 	echo     string  // last match data addressed to this session
 	scored   int64   // the last score that was submitted
 	scores   []int64 // possible current scores of the player's record

@@ -78,7 +78,7 @@ func checkpointedWorld() *world {
 
 // restoreWithPowerLoss starts the nodes, crashes them once some slots are loaded, and waits until they serve.
 func (w *world) restoreWithPowerLoss() {
-	// loaded returns the most slots that a restoring node holds in the shards that it leads.
+	// loaded counts, for each restoring node, the slots in the shards that it leads. It returns the highest count.
 	loaded := func() (highest int) {
 		for _, n := range w.nodes {
 			count := 0

@@ -11,8 +11,7 @@ import (
 	"github.com/thronggrid/throng/grid/pack"
 )
 
-// roomLog is what one player sent and got in one room. It belongs to the
-// player's goroutine.
+// roomLog records the messages that one player sent and received in one room. Only the player's goroutine uses it.
 type roomLog struct {
 	p      *player
 	key    string

@@ -94,7 +94,7 @@ func (f faultyFile) Write(p []byte) (int, error) {
 	return n, err
 }
 
-// lastBytes reports whether a write to the full disk partly succeeds, which is every other time.
+// lastBytes reports whether a write to the full disk should partly succeed. Every second one does.
 func (d *simDisk) lastBytes() bool {
 	d.mu.Lock()
 	defer d.mu.Unlock()

@@ -2,9 +2,9 @@ package sim
 
 import "time"
 
-// swapAfter returns how long idle boards and turn-based matches stay in memory. With the short time, they leave it
-// between requests, and outbox receipts are dropped every 12 seconds. That writes to all slots and makes a run slower,
-// so only some seeds use it.
+// swapAfter returns how long idle boards and turn-based matches stay in memory. One seed in seven uses 400 ms, so that
+// they are swapped out between requests. That also drops outbox receipts every 12 seconds, which writes to all slots
+// and is too slow to do for every seed.
 func (w *world) swapAfter() time.Duration {
 	if w.seed%7 == 1 {
 		return 400 * time.Millisecond

@@ -160,8 +160,8 @@ func (n *node) close(why error) {
 	}
 }
 
-// follow handles a peer that was removed and added again. It makes n wait with connecting until the
-// goroutines of old, the removed peer, have stopped. It does nothing if old is nil.
+// follow makes n delay connecting until the goroutines of old have stopped. It is needed when a
+// peer is removed (old) and then added again (n). It does nothing if old is nil.
 func (n *node) follow(old *node) {
 	for p, l := range n.links {
 		if old != nil {
