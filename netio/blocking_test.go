@@ -130,8 +130,8 @@ func TestBlockedKeepOrder(t *testing.T) {
 	}
 }
 
-// If a client sends too much while its blocking request is running, the excess is rejected. The accepted requests are
-// still answered.
+// If a client pipelines too many requests behind a blocking one, the excess requests are rejected. The accepted ones
+// are still answered.
 func TestTooMuchBehindBlocked(t *testing.T) {
 	s, r := serveRuler(t)
 	p := s.login()

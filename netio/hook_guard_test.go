@@ -35,8 +35,8 @@ func sameMark() (good, bad string) {
 	return good, bad
 }
 
-// A hook's approval of one write does not apply to a different write with the same request id, even if their checksums
-// collide.
+// A script hook must run again for a different write that reuses an approved write's request id, even if the two writes
+// have the same checksum.
 func TestHookPassesOneWrite(t *testing.T) {
 	s := serve(t, nil)
 	hooks := hooksOf(kindPut, &call.Hook{Before: func(_ context.Context, _ *grid.Caller, r []byte) ([]byte, error) {

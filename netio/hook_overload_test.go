@@ -18,7 +18,8 @@ import (
 	"github.com/thronggrid/throng/netio/wire"
 )
 
-// On both socket protocols, a request whose after hook is overloaded gets a retryable error and is not served.
+// TestOverloadedAfterHook checks that a request is rejected with a retryable error if its script after-hook is
+// overloaded. It covers both socket protocols.
 func TestOverloadedAfterHook(t *testing.T) {
 	var calls atomic.Pointer[call.Client]
 	s := serve(t, func(o *Options) {

@@ -12,7 +12,8 @@ import (
 	"github.com/thronggrid/throng/netio/internal/conns"
 )
 
-// behindProxy applies per-address limits to the addresses that the test names with proxyLine.
+// behindProxy enables per-address limits and trusts loopback as a proxy, so that a test can choose each client's
+// address with proxyLine.
 func behindProxy(o *Options) {
 	o.ConnectionsMax = 0
 	o.Limits = &Limits{ConnectionsPerIP: 10_000, Proxies: []netip.Prefix{netip.MustParsePrefix("127.0.0.0/8")}}

@@ -54,8 +54,8 @@ func writesInFlight(s *serving, p *peer, most int) {
 	for i := range ids {
 		ids[i] = p.send(kindPut, 0, put(uint64(i)+1, 1, "a", int64(i)))
 	}
-	// Reuse sequence number 1, which is still in the allowed range. The server must count the outstanding writes,
-	// because a check of the range alone would accept any number of such repeats.
+	// Repeat sequence number 1. It is within the allowed range, so the server can reject this write only by counting
+	// the outstanding ones.
 	p.tooMany(p.send(kindPut, 0, put(1, 1, "a", 1)))
 	s.shards.release()
 	for i, id := range ids {

@@ -326,7 +326,7 @@ func TestUnauthenticatedMax(t *testing.T) {
 	says(t, idle[0].goodbye(wire.Overloaded), "unauthenticated_max")
 	idle[1].goodbye(wire.Overloaded)
 	first.works()
-	s.login().works() // until it has logged in, this connection exceeds the limit and evicts another
+	s.login().works() // this connection evicts a third idle one before it authenticates
 	idle[2].goodbye(wire.Overloaded)
 	if v := s.Stats(); v.Displaced != 3 {
 		t.Errorf("%d were displaced", v.Displaced)
@@ -438,8 +438,8 @@ func TestConfirmIsRepeated(t *testing.T) {
 	}
 }
 
-// While the shards do not answer, a crowd waits in the gateway. It is admitted once they answer again, except for
-// players who have left by then.
+// TestCrowdWaitsForSlowShards checks that connecting players wait while the shards are frozen. Once the shards recover,
+// each player who is still connected gets a session.
 func TestCrowdWaitsForSlowShards(t *testing.T) {
 	s := serve(t, func(o *Options) { o.Loops, o.HelloTimeout = 1, time.Hour })
 	s.shards.freeze()

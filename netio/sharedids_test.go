@@ -34,8 +34,8 @@ func (c ticketIDsClient) Write(s grid.Slot, kind grid.Kind, id grid.RequestID, b
 	return c.ShardClient.Write(s, kind, id, body, ref)
 }
 
-// TestRealtimeSocketsShareRequestIDs checks that the writes of Nakama sockets use one client ID, so that a slot needs
-// no row per socket, and that each ID is released when its write is answered.
+// TestRealtimeSocketsShareRequestIDs checks that all Nakama sockets write under one client ID, so that slots need no
+// deduplication state per socket. It also checks that each request ID is released when its write is answered.
 func TestRealtimeSocketsShareRequestIDs(t *testing.T) {
 	ids := make(chan grid.RequestID, 1)
 	s := serve(t, func(o *Options) {

@@ -32,8 +32,8 @@ type conn struct {
 	inFlight  int         // requests without a reply
 	ended     bool        // there are no more operations to send
 
-	gap time.Duration // at a fixed rate, the mean time between requests
-	due time.Time     // at a fixed rate, when the next request is due
+	gap time.Duration // mean time between requests; only for a fixed-rate load
+	due time.Time     // when the next request is due; only for a fixed-rate load
 
 	in, out []byte
 
@@ -110,7 +110,9 @@ func (c *conn) read() error {
 		}
 		c.net.SetReadDeadline(until)
 		if c.g.stop.Load() && !c.ended {
-			return nil // Stop interrupts reads with a deadline, which we may have just overwritten.
+			// Stop interrupts reads by setting a deadline, which the call above may have
+			// overwritten.
+			return nil
 		}
 	}
 	if len(c.in) == cap(c.in) {

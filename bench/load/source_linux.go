@@ -20,8 +20,8 @@ func CrowdDialer(addr string) *net.Dialer {
 		LocalAddr: &net.TCPAddr{IP: net.IPv4(127, 0, 0, 1+rand.N[byte](250))},
 		Control: func(_, _ string, c syscall.RawConn) error {
 			return c.Control(func(fd uintptr) {
-				// Choose the port when connecting, so that destinations can share it. Without
-				// this option, connecting still works.
+				// Delay the choice of source port until connect, so that one port can be used for
+				// several destinations. This is only an optimization, so errors are ignored.
 				_ = unix.SetsockoptInt(int(fd), unix.SOL_IP, unix.IP_BIND_ADDRESS_NO_PORT, 1)
 			})
 		},

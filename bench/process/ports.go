@@ -63,8 +63,10 @@ func Namespaces(s *lan.Switch, n int) []Place {
 }
 
 // ReservePorts returns a base port on 127.0.0.1 such that TCP port base+offset is free for each
-// offset. It reserves these ports by binding the UDP ports with the same numbers, until release is
-// called. Other callers, in any process, then skip them even while no server is listening.
+// offset.
+//
+// As a lock across processes, it binds the UDP ports with the same numbers until release is called.
+// Other callers of ReservePorts then skip these ports, even while no server is listening.
 func ReservePorts(offsets ...int) (base int, release func(), err error) {
 	var held []net.PacketConn
 	release = func() {

@@ -36,7 +36,7 @@ type ShardStatus struct {
 type Migration struct {
 	Planned, Left int
 	Steps         map[string]int // slots in each migration step, on shards that the node leads
-	Next          *Move          // nil if no slot is waiting
+	Next          *Move          // a pending slot migration, or nil if there is none
 }
 
 // Move names the source and destination shards of a migrating slot.

@@ -15,7 +15,7 @@ const frameBytesMax = 2 << 20
 type Receiver interface {
 	// Receive handles bytes that are valid only during the call.
 	Receive(b []byte)
-	// Closed is the last call. It is made whichever side closed the connection.
+	// Closed is called once either side has closed the connection. No calls follow it.
 	Closed()
 }
 
@@ -31,7 +31,7 @@ type Client struct {
 	lastID    uint32
 }
 
-// NewClient runs a tunnel on a socket to a server whose event handler comes from Wrap.
+// NewClient starts a tunnel over socket. The server at the other end must use Wrap.
 func NewClient(socket net.Conn) *Client {
 	t := &Client{socket: socket, receivers: make(map[uint32]Receiver)}
 	t.changed.L = &t.mu
@@ -61,7 +61,7 @@ func (t *Client) Close() {
 }
 
 func (t *Client) read() {
-	// The receivers report a broken tunnel as lost connections.
+	// Ignore the error: each receiver is notified below that its connection has closed.
 	_ = load.Consume(t.socket, frameBytesMax, func(b []byte) (int, error) {
 		return scan(b, t.handle), nil
 	})
@@ -100,8 +100,8 @@ func (t *Client) write() {
 	}
 }
 
-// takeOutput waits for frames and swaps their buffer for spare. It returns no frames once the
-// tunnel has closed.
+// takeOutput waits for outgoing frames and returns them. The spare slice becomes the new output
+// buffer. Once the tunnel has closed, takeOutput no longer waits, and may return no frames.
 func (t *Client) takeOutput(spare []byte) (frames []byte) {
 	t.mu.Lock()
 	defer t.mu.Unlock()

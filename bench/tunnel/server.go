@@ -10,8 +10,8 @@ import (
 	"github.com/panjf2000/gnet/v2"
 )
 
-// Wrap returns an event handler that treats every socket as a tunnel, and passes the in-memory
-// connections inside it to edge.
+// Wrap returns an event handler that treats every socket as a tunnel. It passes each tunnel's
+// in-memory connections to edge, the server's normal event handler.
 func Wrap(edge gnet.EventHandler) gnet.EventHandler { return &handler{EventHandler: edge} }
 
 type handler struct {
@@ -75,7 +75,7 @@ func (t *serverTunnel) send(op byte, id uint32, payload ...[]byte) {
 	t.out = appendFrame(t.out, op, id, payload...)
 }
 
-// loop is an event loop as the edge sees it.
+// loop wraps a gnet event loop, so that the server can use it with in-memory connections.
 type loop struct {
 	gnet.EventLoop
 	edge  gnet.EventHandler
@@ -109,8 +109,8 @@ func (l *loop) flush() {
 	l.dirty = l.dirty[:0]
 }
 
-// serverConn is the server's end of an in-memory connection. It implements the methods of gnet.Conn
-// that the edge uses. The others panic.
+// serverConn is the server's end of an in-memory connection. It implements only the gnet.Conn
+// methods that the server calls. The other methods panic.
 type serverConn struct {
 	gnet.Conn
 	tunnel  *serverTunnel
@@ -161,7 +161,8 @@ func (c *serverConn) Writev(parts [][]byte) (int, error) {
 	return len(c.tunnel.out) - start, nil
 }
 
-// Fd returns an invalid descriptor. A half-close then fails, and the edge closes the connection.
+// Fd returns an invalid descriptor. This makes a half-close fail, so the server falls back to
+// closing the connection.
 func (c *serverConn) Fd() int { return -1 }
 
 func (c *serverConn) Context() any              { return c.context }

@@ -5,7 +5,7 @@ import (
 	"testing"
 )
 
-// FuzzScan checks that the frames that scan finds encode to exactly the bytes that it consumed.
+// FuzzScan checks that re-encoding the scanned frames reproduces the consumed input.
 func FuzzScan(f *testing.F) {
 	two := appendFrame(appendFrame(nil, opOpen, 7), opData, 7, []byte("he"), []byte("llo"))
 	for n := range len(two) + 1 {

@@ -24,7 +24,8 @@ type Checkpoint struct {
 	// bytes it stored. Both are 0 if the node has not written a checkpoint.
 	Took    float64 `json:"took"`
 	Written int64   `json:"written"`
-	// Encoded is how many bytes all nodes encoded for that checkpoint to find the changes.
+	// Encoded is how many bytes of state the nodes encoded for the latest checkpoint, in order to
+	// find what had changed.
 	Encoded int64 `json:"encoded"`
 	// Error is the reason this node's last checkpoint failed, if it did.
 	Error string `json:"error,omitempty"`

@@ -59,8 +59,8 @@ func (c *Cluster) groupByKey(name string) (groups []keyGroup) {
 	return groups
 }
 
-// compatible reports whether each group of nodes accepts the active key of every other group.
-// Groups without the secret are ignored.
+// compatible reports whether all nodes accept one another's active key. Nodes with the same keys
+// form a group, and groups without any key are ignored.
 func compatible(groups []keyGroup) bool {
 	for _, a := range groups {
 		for _, b := range groups {

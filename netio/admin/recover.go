@@ -22,8 +22,8 @@ type Loss struct {
 	Asked     uint32     `json:"asked"` // the responding node
 	Survivors []uint32   `json:"survivors"`
 	Lost      []LostNode `json:"lost"`
-	// Unsure is set if the list in Groups may be incomplete, because further shards may have lost
-	// all their replicas.
+	// Unsure is set if Groups may be incomplete: a shard that lost all of its replicas may be
+	// missing from the list.
 	Unsure bool        `json:"unsure"`
 	Groups []LostGroup `json:"groups"`
 }

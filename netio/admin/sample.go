@@ -53,7 +53,7 @@ type Raft struct {
 	Installed uint64 // snapshots received from a leader and installed
 	// FreezeMicros is the longest time that slots were unavailable while migrating from this node.
 	FreezeMicros uint64
-	// SpareNodes is how many more live nodes than shards the cluster has.
+	// SpareNodes is the number of live nodes in excess of the number of shards.
 	SpareNodes int
 }
 

@@ -29,7 +29,7 @@ type Metric struct {
 	// Buckets holds the bucket bounds. It is set only for histograms.
 	Buckets Buckets
 
-	emit func(*emitter) // reports the values in the Sample that was passed to metricsOf
+	emit func(*emitter) // outputs the metric's current values
 }
 
 // Buckets defines histogram bounds as the powers of two from 1<<From to 1<<To.

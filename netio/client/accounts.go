@@ -18,8 +18,8 @@ func (c *Client) FindAccount(
 	return do(ctx, c, &account.Find, &r)
 }
 
-// SearchAccounts returns a page of the users whose name starts with a text, or the user with an
-// e-mail address. It requires the server key.
+// SearchAccounts searches for users by name prefix or by e-mail address, and returns a page of
+// results. It requires the server key.
 func (c *Client) SearchAccounts(
 	ctx context.Context, r account.SearchRequest,
 ) (account.SearchReply, error) {

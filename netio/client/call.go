@@ -16,7 +16,7 @@ type call struct {
 	age        *time.Duration // if set, receives the age of a stale read
 	write      bool
 	idempotent bool // a write that needs no request id; queued with the reads
-	changes    bool // not a write itself, but changes state through other operations
+	changes    bool // changes server state indirectly, although it is not a write
 	silent     bool // an idempotent write that expects no reply
 	fields     int
 	body       []byte // the encoded fields, without the array header
@@ -40,10 +40,11 @@ type call struct {
 // frameExtra is the maximum number of bytes that appendFrame adds to a body.
 const frameExtra = wire.HeadBytes + 5 + 9 + 9
 
-// appendFrame appends the call's frame. Deduplicated writes and all other calls are numbered
-// separately, so the frame id is the sequence number plus a low bit that tells them apart: 0 for
-// those writes, and 1 for the rest. The low argument is the sequence number of the oldest
+// appendFrame appends the call's frame. The low argument is the sequence number of the oldest
 // unanswered write.
+//
+// Deduplicated writes are numbered separately from all other calls. To keep frame ids unique, the
+// id is twice the sequence number for such a write, and one more than that for other calls.
 func (c *call) appendFrame(b []byte, low uint64) []byte {
 	start := len(b)
 	switch {

@@ -38,8 +38,9 @@ type Client struct {
 		ping          bool      // the writer should send a ping
 		frameMax      int       // the server's frame size limit in bytes
 		err           error     // if set, calls fail immediately with this error
-		refused       *link     // the last connection; kept if the credential was rejected
-		login         login
+		// set if the credential was rejected: the last connection, for resuming
+		refused *link
+		login   login
 
 		session grid.SessionID
 		resume  wire.ResumeToken
@@ -357,7 +358,7 @@ func (c *Client) refused(w *window, k *call, f wire.Frame, now time.Time) {
 	case k.write && e.Code == fault.Aborted:
 		e.Unknown = true // the request id has expired on the server
 	case !k.write && e.Code == fault.FailedPrecondition && c.mu.rejoining > 0:
-		again = c.options.BackoffMin // the stream may be about to be rejoined, so retry
+		again = c.options.BackoffMin // the call may succeed once streams are rejoined
 	case k.write && e.Unknown:
 		again = max(again, c.options.BackoffMin) // retry with the same id to learn the outcome
 	}

@@ -36,7 +36,8 @@ func (c *Client) FollowAll(ctx context.Context, users []grid.ID) ([]*Stream, err
 	return all, nil
 }
 
-// followUnlogged follows all the users with presence.follow, or none of them.
+// followUnlogged follows the users with presence.follow, which the server does not write to its
+// log. If any follow fails, it undoes the others.
 func (c *Client) followUnlogged(ctx context.Context, users []grid.ID) (all []*Stream, err error) {
 	for i := 0; i < len(users) && err == nil; i++ {
 		s := &Stream{key: string(grid.StatusKey(nil, users[i])), hidden: true, unlogged: true}
@@ -93,7 +94,7 @@ func (s *Stream) onFollowReply(err error) {
 	case s.err != nil || !s.unlogged:
 	case err == nil:
 		s.on = true
-	case s.on && fault.CodeOf(err) == fault.Unimplemented: // the server has changed since
+	case s.on && fault.CodeOf(err) == fault.Unimplemented: // the server no longer supports it
 		s.unlogged = false
 		s.joinLater()
 	default:

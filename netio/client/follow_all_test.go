@@ -27,7 +27,8 @@ func (n *node) awaitFollows(t *testing.T, want int) {
 	}
 }
 
-// Follows continue after a reconnect, also if the server then rejects presence.follow.
+// TestFollowAllAfterReconnect checks that status changes still arrive after a reconnect, even if the server no longer
+// supports presence.follow.
 func TestFollowAllAfterReconnect(t *testing.T) {
 	n, ctx := startNode(t, "127.0.0.1:0"), within(t)
 	n.shards.level.Store(3)

@@ -17,12 +17,12 @@ func (a *addresses) addLateHello(shown *wire.ResumeToken) {
 	a.lateHellos, a.lateToken = min(a.lateHellos+1, lateHellosMax), shown
 }
 
-// replacedByLateHello reports whether the client may have taken over its own session. That happens
-// when a server processes a hello after the client has timed out and reconnected. The newer
-// connection then gets a SessionReplaced goodbye, and its resume token is revoked.
+// replacedByLateHello reports whether a goodbye with reason r may have been caused by this client's
+// own timed-out handshake.
 //
-// The client must then resume with a.lateToken, the token from the timed-out hello. It is still
-// valid, because its replacement was never used.
+// A slow server can process a hello after the client has given up and reconnected. That moves the
+// session to the abandoned connection, and the live connection gets a SessionReplaced goodbye. To
+// recover, the client resumes with a.lateToken, the still valid resume token from the late hello.
 //
 // The result is true at most once per timed-out hello. Otherwise two clients sharing a session
 // could take it from each other forever.

@@ -25,9 +25,9 @@ type matching struct {
 	last   int64               // timestamp of the last match that Client.Matched returned
 	came   chan struct{}       // closed when a match arrives; nil if nobody is waiting
 
-	// unconfirmed is the ticket of the last result that Client.Matched returned, or zero. The
-	// client tells the server that it received each result, but that message may be lost. The
-	// ticket is kept so that AddTicket can send the message again.
+	// unconfirmed is the ticket id of the last match that Client.Matched returned, or zero. The
+	// client confirms each match to the server. If the confirmation is lost, AddTicket uses this id
+	// to resend it.
 	unconfirmed grid.ID
 }
 
@@ -44,11 +44,11 @@ func (p *Party) AddTicket(ctx context.Context, t matchmaker.Ticket) (grid.ID, er
 	return addTicket(ctx, p.client, &matchmaker.AddParty, r, &r.Ticket)
 }
 
-// addTicket sends request q, which contains ticket t.
+// addTicket sends request q, which contains matchmaker ticket t.
 //
-// The client must confirm its previous match before adding a ticket, but that confirmation may have
-// been lost. The server would then reject t, or treat t as a retry if it reuses the old ticket's
-// id. In both cases, addTicket resends the confirmation and then sends q.
+// The server accepts a new ticket only after the client has confirmed its previous match, and that
+// confirmation can be lost. So addTicket resends the confirmation, followed by q, if the server
+// rejects t or if t reuses the previous ticket's id.
 func addTicket[Q grid.Request](ctx context.Context, c *Client, op *grid.Operation[Q, struct{}], q Q,
 	t *matchmaker.Ticket,
 ) (_ grid.ID, err error) {
@@ -141,9 +141,9 @@ func (c *Client) nextMatch() (*matchmaker.Matched, <-chan struct{}) {
 	x := &c.mu.matching
 	if m := x.pushed; m != nil {
 		x.pushed, x.last, x.unconfirmed = nil, m.Time, m.Ticket
-		// Normally ask for no reply to the confirmation: if it is lost, this client's next
-		// AddTicket resends it. In a party, only the leader adds tickets, so the other members
-		// would never resend theirs. Ask for a reply if the match includes a party.
+		// Ask the server to acknowledge the confirmation only if the match includes a party.
+		// Solo players resend a lost confirmation in their next AddTicket, but party members other
+		// than the leader never call AddTicket.
 		c.confirmMatch(m, !slices.ContainsFunc(m.Entrants,
 			func(e matchmaker.Entrant) bool { return e.Party != grid.ID{} }))
 		return m, nil

@@ -148,7 +148,7 @@ func (s *Stream) onParty(f wire.Frame) {
 	case party.KindJoined:
 		p, err := party.Decode(&in)
 		if err != nil || !s.on {
-			return // a session that is still joining can call Get afterwards
+			return // while joining, drop the update; Party.Get returns the current state
 		}
 		s.enqueue(Event{Kind: PartyUpdated, Settings: p.Settings})
 		for _, m := range p.Members {

@@ -4,9 +4,9 @@ import (
 	"github.com/thronggrid/throng/netio/wire"
 )
 
-// checkRollback reports whether the handshake reply w announces that the server was restored to an
-// earlier state since the previous connection. A server does not always know that it was restored,
-// so each joined room's chat reader is also told to check for itself. The caller holds mu.
+// checkRollback reports whether the server was rolled back since the previous connection, according
+// to handshake reply w. A server does not always know that it was rolled back, so checkRollback
+// also makes each joined chat room check its own messages. The caller holds mu.
 func (c *Client) checkRollback(w *wire.Welcome) (setBack bool) {
 	setBack = c.mu.stats.Connects > 1 && w.SetBackAt != 0 && w.SetBackAt != c.mu.setBackAt
 	if w.SetBackAt != 0 { // older nodes do not send this field

@@ -280,7 +280,7 @@ func (s *Stream) SetStatus(ctx context.Context, status string) error {
 // Leave removes the session from the stream. Next returns any queued events and then an error.
 func (s *Stream) Leave(ctx context.Context) error {
 	s.client.removeStream(s, fault.New(fault.Cancelled, "the stream was left"))
-	if s.unlogged { // this no longer changes once the stream has ended
+	if s.unlogged { // safe without the lock, because the stream has ended
 		return s.unfollow(ctx)
 	}
 	_, err := finish(ctx, s.client, s.client.untrack(s.key), session.Track.Decode)

@@ -11,7 +11,8 @@ import (
 	"github.com/thronggrid/throng/grid/leaderboard"
 )
 
-// Only workers read the swap file for a socket's queries, also for striped boards and shadow-banned players.
+// TestSwappedBoardsAreReadOffTheLoop checks that a leaderboard swapped out to disk is read by worker goroutines, never
+// by an event loop. It covers striped boards and shadow-banned players.
 func TestSwappedBoardsAreReadOffTheLoop(t *testing.T) {
 	for _, stripes := range []int{1, 4} {
 		n, ctx := startNode(t, "127.0.0.1:0"), within(t)

@@ -32,8 +32,8 @@ func (c *Client) timeLeft(w *window, k *call, e *fault.Error, now time.Time) tim
 	if w.refused.IsZero() {
 		w.refused = k.first
 	}
-	// Start the timeout when the server began rejecting calls, even if this call was still queued
-	// then. Otherwise each group of queued calls would wait for another full Patience period.
+	// Measure the timeout from when the server began rejecting calls, not from when this call was
+	// sent. Otherwise queued calls would wait for several Patience periods.
 	since := w.refused
 	if since.Before(k.made) {
 		since = k.made

@@ -160,10 +160,11 @@ func (p *Port) Close() {
 	}
 }
 
-// acceptFailed keeps an event loop running when accept fails. In that case gnet returns its global
-// ErrAcceptSocket, and stops the loop if errors.Is matches the result with that same variable. This
-// package stores an acceptFailed in the variable to defeat the match. The slice field makes the
-// type incomparable, so errors.Is cannot use == and calls the Is method, which returns false.
+// acceptFailed is an error that keeps gnet from stopping an event loop when accept fails.
+//
+// gnet stops the loop if errors.Is(err, ErrAcceptSocket) is true. This package sets that global
+// variable to an acceptFailed, which does not match even itself: the slice field makes the type
+// incomparable, and its Is method returns false.
 type acceptFailed struct {
 	ports *sync.Map // all Ports that are accepting connections
 	_     []byte

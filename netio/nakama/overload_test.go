@@ -40,7 +40,8 @@ type noHashes struct{ grid.Calls }
 
 func (noHashes) Compute(context.Context, func()) bool { return false }
 
-// A player who retries during overload must not be locked out for guessing.
+// TestRefusedLoginIsNotAGuess checks that logins rejected during overload do not count as wrong passwords, which would
+// lock the player out.
 func TestRefusedLoginIsNotAGuess(t *testing.T) {
 	w := newWorld(t)
 	const mail = `{"email":"ann@example.com","password":"correct horse"}`

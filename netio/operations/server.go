@@ -149,9 +149,9 @@ func (s *Server) ask(
 	case o.Relay != 0:
 		return pack.AppendArray(nil, 0), s.relay(&caller, o, q)
 	case key != "" && o.Write:
-		// The idempotency key is turned into a client id. Backends on the binary protocol derive
-		// their client ids from nonces in the same way, so the prefix keeps a key from colliding
-		// with a nonce.
+		// Derive the client id from the idempotency key, so that the shard recognises retries. The
+		// prefix prevents collisions with binary-protocol client ids, which are derived from
+		// nonces.
 		name := grid.ClientID(caller.User, []byte("idempotency key "+key))
 		reply, err := s.calls.CallOnce(ctx, caller, o.Kind, q, name)
 		if isReused(err) {

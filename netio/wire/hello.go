@@ -196,9 +196,8 @@ func fields(c *pack.Cursor, want int, message string) (int, error) {
 	return n, nil
 }
 
-// small reads an unsigned integer, and caps it at the largest value that fits in the given number
-// of bits. Truncating instead could turn a newer version's large code into a small code with
-// another meaning.
+// small reads an unsigned integer and clamps it to the given number of bits. Truncating it instead
+// could turn an unknown large code into a known small one.
 func small(c *pack.Cursor, bits int) uint64 {
 	return min(c.Uint(), math.MaxUint64>>(64-bits))
 }

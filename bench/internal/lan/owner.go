@@ -49,7 +49,7 @@ func inodeOf(table string, at netip.AddrPort) (string, bool) {
 		columns := strings.Fields(line)
 		if len(columns) > inodeColumn && columns[localColumn] == want &&
 			columns[inodeColumn] != "0" {
-			return columns[inodeColumn], true // inode 0, skipped above, is an orphaned socket
+			return columns[inodeColumn], true // orphaned sockets have inode 0, and were skipped
 		}
 	}
 	return "", false

@@ -22,7 +22,7 @@ type Device struct {
 
 // SocketEvents receives what happens on a Device's socket. Its methods must not block.
 type SocketEvents interface {
-	// Pushed handles a JSON message that is valid only during the call.
+	// Pushed handles a JSON message from the server. The slice is valid only during the call.
 	Pushed(message []byte)
 	// Disconnected is called if the socket ends for any reason other than Device.Close.
 	Disconnected()
@@ -136,7 +136,8 @@ func responseSize(b []byte) (int, error) {
 	return len(header) + len(headerEnd) + int(size), nil
 }
 
-// responseBody returns the body of an HTTP response, or an error if it has another status.
+// responseBody returns the body of an HTTP response, or an error if its status code is not the
+// given one.
 func responseBody(response []byte, status string) ([]byte, error) {
 	header, body, _ := bytes.Cut(response, []byte(headerEnd))
 	if line, _, _ := bytes.Cut(header, []byte("\r")); !bytes.Contains(line, []byte(" "+status)) {

@@ -40,11 +40,11 @@ type exchange struct {
 	mu      sync.Mutex
 	conn    io.WriteCloser
 	partial []byte      // the start of an incomplete message
-	reply   chan []byte // set while a request waits
+	reply   chan []byte // receives the reply; nil unless a request is in flight
 	lost    bool
 }
 
-// dial opens the connection. The receiver is the struct that embeds x.
+// dial opens the connection. Its input goes to r, which must be the struct that embeds x.
 func (x *exchange) dial(ctx context.Context, dial Dialer, r tunnel.Receiver) (err error) {
 	x.mu.Lock()
 	defer x.mu.Unlock()
@@ -53,7 +53,7 @@ func (x *exchange) dial(ctx context.Context, dial Dialer, r tunnel.Receiver) (er
 }
 
 // ask sends a request and waits for the reply. If ctx ends first, ask closes the connection,
-// because a late reply would be taken for the next one.
+// because a late reply would be mistaken for the reply to the next request.
 func (x *exchange) ask(ctx context.Context, request []byte) ([]byte, error) {
 	reply := make(chan []byte, 1)
 	x.mu.Lock()
@@ -100,7 +100,8 @@ func (x *exchange) deliver(b []byte) {
 	}
 }
 
-// markLost fails the waiting request, and reports whether the connection was open until now.
+// markLost marks the connection as closed and fails any request in flight. It reports whether the
+// connection was open before the call.
 func (x *exchange) markLost() (wasOpen bool) {
 	x.mu.Lock()
 	defer x.mu.Unlock()

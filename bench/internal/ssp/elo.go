@@ -22,8 +22,7 @@ func (p *parser) group(part []byte) {
 		p.refuse(p.line, utf8(part), "is not a year, a colon and ratings")
 		return
 	}
-	// file.Last, the date of the latest rating list, is already known here. It comes from the
-	// header, which precedes the players.
+	// p.file.Last, the date of the latest rating list, was already read from the file's header.
 	room := len(lists(year, p.file.Last))
 	if room == 0 {
 		p.refuse(p.line, utf8(part),

@@ -21,8 +21,8 @@ type totals struct {
 	acks    int64
 	latency *hdrhistogram.Histogram // in µs, from each write's scheduled time
 	window  []write                 // writes since the last call of Window; nil before the first
-	// compactions lists the periods of kernel memory compaction. Window has already reported
-	// compactions[:known].
+	// compactions lists the periods in which the kernel compacted memory. The known field counts
+	// those that Window has already reported.
 	compactions []compaction
 	known       int
 	errors      map[string]int // number of failed writes by error code

@@ -18,8 +18,8 @@ import (
 const (
 	conns = 50
 	depth = load.DepthMax
-	// Settings of the light load that probes latency: its connections, the requests in flight on
-	// each, and the submits per second.
+	// Latency is measured with a separate light load, the probe. These are its number of
+	// connections, requests in flight per connection, and submits per second.
 	probeConns = 8
 	probeDepth = 16
 	probeRate  = 1000

@@ -32,7 +32,7 @@ const (
 	openDepth = 64
 	// nakamaSends is Nakama's measured rate of durable messages per second.
 	nakamaSends = 3052
-	// pushedMin is the fraction of pushes that must arrive during the measurement.
+	// pushedMin is the fraction of chat pushes that must be delivered before the measurement ends.
 	pushedMin = 0.8
 )
 

@@ -48,9 +48,8 @@ func newLog(dir string, fail func(error)) (*log, error) {
 	return &log{file: f, fail: fail}, nil
 }
 
-// submit queues a score submission and its reply until the next sync. It reads only the score,
-// which follows four other fields: the request's number, the number of the oldest unanswered
-// request, the leaderboard and the owner.
+// submit queues a score submission and its reply until the next fsync. It decodes only the score,
+// skipping the two sequence numbers, the leaderboard and the owner.
 func (g *log) submit(l *loop, c gnet.Conn, f wire.Frame) {
 	in := pack.NewCursor(f.Body)
 	in.Array()

@@ -130,8 +130,8 @@ func (s *sample) getP50() float64    { return s.p50 }
 func (s *sample) getP99() float64    { return s.p99 }
 func (s *sample) getOwnCPU() float64 { return s.ownCPU }
 
-// throngs returns one of Throng's measurements for each round, selected by get and divided by the
-// last argument.
+// throngs returns one value for each round: the measurement that get selects from Throng's sample,
+// scaled by 1/by.
 func (rs *rounds) throngs(get func(*sample) float64, by float64) (all []float64) {
 	for i := range rs.throng {
 		all = append(all, get(&rs.throng[i])/by)

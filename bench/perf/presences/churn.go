@@ -159,9 +159,9 @@ func (b *bench) marked() (n int) {
 	return n
 }
 
-// noteStorm checks that the mass reconnect caused no presence events. Each member must receive
-// exactly one change: the status that an extra session sets to mark the end. Even a quick leave and
-// rejoin would add another change.
+// noteStorm checks that reconnecting all members at once caused no presence events. Afterwards an
+// extra session sets its status, as an end marker. That must be the only change that each member
+// receives.
 func noteStorm(r *report.Report, members, marked int, changes int64) {
 	r.Check("nobody left and came back for the others",
 		marked == members && changes == int64(members),

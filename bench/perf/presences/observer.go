@@ -25,7 +25,7 @@ type totals struct {
 	updates int64 // status updates
 	here    int   // room size in the latest event, or 0
 	wrong   int   // inconsistent or dropped events
-	marked  bool  // the status that marks the end of the reconnects was received
+	marked  bool  // the status update that follows all reconnects has arrived
 }
 
 func (a *observer) take(f wire.Frame) error {

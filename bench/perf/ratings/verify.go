@@ -34,8 +34,8 @@ func (p *play) sums() {
 		acked, f.Ratings, p.tokens, refused, len(f.Refused))
 }
 
-// whole compares the number of players parsed with the count in the file's header. No other check
-// detects a truncated file.
+// whole detects a truncated rating file, by comparing the number of players parsed with the count
+// in the file's header.
 func whole(f *ssp.File) (said string, ok bool) {
 	if f.Stated == 0 {
 		return "not checked: the header has no player count", true

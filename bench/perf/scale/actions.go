@@ -10,8 +10,8 @@ import (
 	"strings"
 )
 
-// action is something that an online player does. The value n is higher for each of a player's
-// actions, which identifies a write when it is read back.
+// action is something that an online player does, such as saving or chatting. Its functions take an
+// increasing sequence number n, which identifies the write when it is read back.
 type action struct {
 	name    string
 	percent int // share of all actions
@@ -111,7 +111,8 @@ func (s *session) score(ctx context.Context, n int) error {
 	return s.call(ctx, "POST /v2/leaderboard/"+s.board(s.number), "{"+score+"}", score)
 }
 
-// hasScore also accepts a later score, because the board keeps only the best.
+// hasScore reports whether the player's score is at least n. A later, higher score counts too,
+// because the leaderboard keeps only the best.
 func (s *session) hasScore(ctx context.Context, n int) (bool, error) {
 	var reply struct {
 		Records []struct {
@@ -161,7 +162,8 @@ func (s *session) setStatus(ctx context.Context, n int) error {
 	return s.send(ctx, "status_update", `{"status":"in level `+strconv.Itoa(n)+`"}`, "")
 }
 
-// queue asks for a match of two. The query keeps real players on the same cluster out of it.
+// queue adds a matchmaker ticket for a two-player match. The ticket matches only this run's
+// players, never real players on the same cluster.
 func (s *session) queue(ctx context.Context, _ int) error {
 	return s.send(ctx, "matchmaker_add", fmt.Sprintf(`{"min_count":2,"max_count":2,`+
 		`"query":"+properties.game:%s","string_properties":{"game":%[1]q}}`, s.Name), `"ticket"`)

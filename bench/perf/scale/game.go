@@ -17,7 +17,8 @@ type Game struct {
 	RoomSize int           // players in a chat room
 	Active   float64       // percentage of the online players that acts in each activePeriod
 	Stay     time.Duration // length of a session; 0 turns churn off
-	// AllFeatures makes players use soakActions, and a leaderboard per cohort.
+	// AllFeatures is set for a soak test. Players then perform soakActions, and each group of
+	// cohortSize players gets its own leaderboard.
 	AllFeatures bool
 }
 
@@ -39,8 +40,9 @@ func (g *Game) board(player int) string {
 	return fmt.Sprintf("%s-%d", g.Name, player%boards)
 }
 
-// spacing is the difference between the numbers of friends, and of a room's members. They join at
-// different times, as real players do, but close enough to be online together.
+// spacing returns the gap between the player numbers of friends, and likewise of a room's members.
+// Players join in numerical order, so the gap makes friends join at different times. It is small
+// enough that they are still online together.
 func (g *Game) spacing() int { return min(g.Sessions/500, 200) | 1 }
 
 // friends returns the players that a player follows.

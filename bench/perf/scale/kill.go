@@ -9,7 +9,7 @@ import (
 	"github.com/thronggrid/throng/bench/load"
 )
 
-// backSecondsMax is the target for how soon a killed node's players are back.
+// backSecondsMax is the target time for a killed node's players to reconnect.
 const backSecondsMax = 10
 
 // recoveryMax is how long the benchmark waits for the players to come back.

@@ -13,7 +13,7 @@ import (
 // Targets; see docs/operate/capacity.md.
 const (
 	inMemoryGiBMax = 8   // for a million players
-	growthMax      = 1.3 // cost per player at full size, over the cost at a tenth of it
+	growthMax      = 1.3 // ratio of the cost per player with all players to that with a tenth
 	playerKiBMax   = 5
 )
 
@@ -28,7 +28,7 @@ func (b *bench) usage() usage {
 	u := usage{at: time.Now()}
 	for _, p := range b.Processes() {
 		if p != nil {
-			// These fail if the node has exited, which its players report.
+			// Errors mean that the node has exited. Its players will report that.
 			cpu, _ := p.CPU()
 			memory, _ := p.Memory()
 			u.cpu, u.rss, u.peak = u.cpu+cpu, u.rss+float64(memory.RSS), u.peak+float64(memory.Peak)
@@ -42,7 +42,7 @@ func (u usage) cores(since usage) float64 {
 	return max(0, u.cpu-since.cpu).Seconds() / u.at.Sub(since.at).Seconds()
 }
 
-// cost is what the nodes need for a number of players.
+// cost holds the nodes' resource use with a given number of players online.
 type cost struct {
 	players, cores float64
 	rss, heap      float64 // bytes

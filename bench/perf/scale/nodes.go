@@ -26,8 +26,8 @@ const (
 	meetTimeout = 15 * time.Minute
 )
 
-// processesFor returns how many processes are needed to hold one end of the players' connections.
-// It leaves a margin, because players pick their nodes at random.
+// processesFor returns how many nodes, or load processes, are needed to hold two sockets per
+// player. It leaves a margin, because players pick their nodes at random.
 func (o *Options) processesFor(players int) int {
 	if o.InMemory {
 		return 1
@@ -116,8 +116,8 @@ func (b *bench) backend(ctx context.Context, op, format string, args ...any) ([]
 
 type boardInfo struct{ Records json.Number }
 
-// meet waits until all load machines have called it equally often. Each machine adds a record to a
-// leaderboard, so the machines need no connections to one another.
+// meet is a barrier: it waits until all load machines have reached the same point in the run. Each
+// machine adds a record to a leaderboard, so they need no connections to one another.
 func (b *bench) meet(ctx context.Context) error {
 	if b.Machines == 1 {
 		return nil

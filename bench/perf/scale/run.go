@@ -86,8 +86,8 @@ func (o *Options) Run(ctx context.Context, r *runner.Runner) error {
 	return runner.Steps(ctx, b.measureGrowth, b.checkPlay, b.killNode, b.verify, b.writePage)
 }
 
-// phase gives the load processes an order, and polls them until done returns true. The status that
-// done receives covers the whole phase so far.
+// phase sends o to the load processes, and polls their status until done returns true. Each call of
+// done receives the statistics accumulated since the phase began.
 func (b *bench) phase(
 	ctx context.Context, name string, o order, done func(status) bool,
 ) (*stats, error) {
@@ -143,7 +143,7 @@ func (b *bench) play(ctx context.Context, players int, d time.Duration) (*stats,
 // checkPlay checks what the players saw while all nodes were up.
 func (b *bench) checkPlay(ctx context.Context) error {
 	t := b.total
-	// At least one of any four tickets is from another player, so there must be a match.
+	// Four or more matchmaker tickets cannot all belong to one player, so expect a match.
 	matched := func() bool {
 		return t.Pushes["matchmaker_matched"] > 0 || len(t.Latencies["queue"]) < 4
 	}

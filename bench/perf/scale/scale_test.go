@@ -57,7 +57,8 @@ func TestKill(t *testing.T) {
 	}
 }
 
-// TestLoadMachines runs two benchmarks as the load machines of one server, which must see each player once.
+// TestLoadMachines runs the benchmark twice in parallel against one server, as two load machines would. The server must
+// end up with one account per player.
 func TestLoadMachines(t *testing.T) {
 	t.Parallel()
 	small.Run(t, func(ctx context.Context, r *runner.Runner) error {
@@ -81,7 +82,8 @@ func TestLoadMachines(t *testing.T) {
 	})
 }
 
-// TestVerifyFindsLostWrites claims that each kind of write was acknowledged twice, but sends it only once.
+// TestVerifyFindsLostWrites checks that verification detects missing writes. For each kind of write, it records two as
+// acknowledged but sends only one.
 func TestVerifyFindsLostWrites(t *testing.T) {
 	t.Parallel()
 	small.Run(t, func(ctx context.Context, r *runner.Runner) error {

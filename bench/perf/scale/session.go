@@ -16,8 +16,8 @@ import (
 
 const (
 	requestTimeout = 30 * time.Second
-	// A player pauses for a random time of up to retryPause before reconnecting. That limit
-	// doubles with each attempt that a node accepts but fails, up to retryPauseMax.
+	// A player pauses for a random time of up to retryPause before reconnecting. The limit doubles
+	// after each failed attempt, up to retryPauseMax, unless the TCP connection was refused.
 	retryPause    = time.Second
 	retryPauseMax = 30 * time.Second
 )
@@ -34,8 +34,8 @@ type session struct {
 	acts   uint32 // actions so far
 }
 
-// join connects the player, trying random nodes until it succeeds or the run ends. It returns when
-// the socket was opened. The caller holds s.busy.
+// join connects the player, trying random nodes until it succeeds or the run ends. It returns the
+// time at which the socket was opened. The caller holds s.busy.
 func (s *session) join() (connected time.Time) {
 	for pause := retryPause; s.ctx.Err() == nil; {
 		ctx, cancel := context.WithTimeout(s.ctx, requestTimeout)

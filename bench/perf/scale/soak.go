@@ -41,9 +41,9 @@ const (
 // sample is the server's memory at one moment of a soak.
 type sample struct {
 	at       time.Duration      // since players began to leave
-	departed float64            // players so far
-	heap     map[string]float64 // live bytes by part; see partOf
-	state    map[string]float64 // the server's estimate of its bytes, by kind of state
+	departed float64            // players who have left so far
+	heap     map[string]float64 // live heap bytes by category; see partOf
+	state    map[string]float64 // the server's own memory estimate in bytes, by kind of state
 }
 
 // Run runs the soak. It is a runner.Func.
@@ -62,7 +62,7 @@ func (o *Soak) Run(ctx context.Context, r *runner.Runner) error {
 	return runner.Steps(ctx, soak, b.checkPlay, b.verify, b.writePage)
 }
 
-// soak replaces players for the given time, and judges the server's memory.
+// soak keeps replacing players with new ones for the given time, and checks the server for leaks.
 func (b *bench) soak(ctx context.Context, length time.Duration) error {
 	if _, err := b.fill(ctx, "join", b.Sessions); err != nil {
 		return err

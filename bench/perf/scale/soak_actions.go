@@ -10,7 +10,8 @@ import (
 	"github.com/thronggrid/throng/grid"
 )
 
-// soakActions are the actions of a soak. Players take them in turn, and never clean up after them.
+// soakActions are the actions that players cycle through in a soak test. Players never clean up the
+// groups, parties and other state that they create.
 var soakActions = []action{
 	{name: "save", do: (*session).save, stored: (*session).hasSave},
 	{name: "score", do: (*session).scoreInCohort, stored: (*session).hasScore},
@@ -34,9 +35,9 @@ const (
 	deleteEvery = 32  // one in this many guests deletes the account
 )
 
-// A slot allocates a few hundred bytes when it first uses a feature. With soakActions alone, that
-// would go on for an hour and look like a leak. The first earlyPlayers therefore begin with
-// warmSlots, which reaches nearly all slots early in the warm-up.
+// earlyPlayers is how many players begin with the warmSlots action, enough to reach nearly all
+// slots early in the warm-up. A slot allocates a few hundred bytes when it first uses a feature.
+// Without warmSlots, these allocations would go on for an hour and look like a leak.
 const earlyPlayers = 5 * grid.Slots
 
 var warmSlots = action{name: "warm-up", do: func(s *session, ctx context.Context, n int) error {

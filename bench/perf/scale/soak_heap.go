@@ -15,8 +15,8 @@ const (
 	cachesPart   = "storage caches"
 )
 
-// partOf returns the part of the heap that an allocation belongs to. The stack holds function
-// names, innermost first.
+// partOf classifies an allocation as accounts, storage caches or the Go package that made it. The
+// stack holds function names, innermost first.
 func partOf(stack []string) string {
 	for _, function := range stack {
 		name, own := strings.CutPrefix(function, "github.com/thronggrid/throng/")
@@ -61,7 +61,7 @@ func heapParts(gzipped []byte) (map[string]float64, error) {
 			names[f.last(functionID)] = string(texts[i])
 		}
 	}
-	functions := map[uint64][]string{} // by location, which has several if calls were inlined
+	functions := map[uint64][]string{} // by location ID; inlining gives a location several
 	for _, l := range profile.fields(profileLocation) {
 		id := l.last(locationID)
 		for _, line := range l.fields(locationLine) {

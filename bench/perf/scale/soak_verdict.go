@@ -10,13 +10,14 @@ import (
 )
 
 const (
-	// warmUp is longer than the server keeps any temporary state of a departed player.
+	// warmUp is the initial period in which heap growth is ignored. It is long enough for the
+	// temporary state of a departed player to expire.
 	warmUp = 12 * time.Minute
 	// departedMin is how many players must leave after the warm-up. With fewer, the noise in the
 	// heap's size could be mistaken for growth.
 	departedMin = 40_000
-	// leakBytesMax is the growth per departed player that counts as flat. It is less than one map
-	// entry with a user ID as its key.
+	// leakBytesMax is the most heap growth per departed player that is not considered a leak. It is
+	// less than the size of one map entry keyed by user ID.
 	leakBytesMax = 24
 	// accountBytesMax limits the growth of the accounts per departed player.
 	accountBytesMax = 256
@@ -59,7 +60,8 @@ func judge(r *report.Report, samples []sample) {
 
 const perDeparted = "bytes per departed player"
 
-// reportGrowth adds a metric for each part that changes by at least a byte per departed player.
+// reportGrowth adds a metric for each memory category that grows or shrinks by at least a byte per
+// departed player.
 func reportGrowth(
 	r *report.Report, prefix string, samples []sample, parts func(*sample) map[string]float64,
 ) {

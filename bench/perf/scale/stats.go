@@ -11,14 +11,15 @@ import (
 
 // stats describes what players did and saw in an interval.
 type stats struct {
-	// Latencies has an entry for each success, by the name of the action or by "join".
+	// Latencies holds the latency of each successful action or join, keyed by action name or
+	// "join".
 	Latencies map[string][]time.Duration
 	Errors    map[string]int // failures by message
 	Pushes    map[string]int // received pushes by name
 	Dropped   map[int]int    // lost sockets by the index of their node
 
-	// These are the times at which players who had lost their socket had a new one, and at which
-	// they had also followed their friends and joined their room again.
+	// Reconnected holds the time at which each disconnected player opened a new socket. Restored
+	// holds the time at which each had also followed friends and rejoined the chat room.
 	Reconnected, Restored []time.Time
 
 	Left     int // players who left for good

@@ -20,7 +20,8 @@ type Target struct {
 	TLSCAFile string
 }
 
-// tunnelsPerCore is high enough that the kernel spreads the tunnels over all of a node's loops.
+// tunnelsPerCore is how many tunnel sockets to open per CPU core. It is high enough that the kernel
+// spreads them over all of a node's event loops.
 const tunnelsPerCore = 8
 
 // dialers returns a dialer for each node. They work until ctx ends.

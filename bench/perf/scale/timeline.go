@@ -36,13 +36,14 @@ func (p point) String() string {
 type timeline struct {
 	began  time.Time
 	points []point
-	last   usage  // at the time of the last point
-	since  *stats // since the last point
+	last   usage  // resource use at the last point
+	since  *stats // player activity since the last point
 }
 
 func newTimeline(u usage) timeline { return timeline{began: u.at, last: u, since: newStats()} }
 
-// add records a status. If pointEvery has passed, it also appends and returns a new point.
+// add accumulates the load processes' statistics. Once per pointEvery, it also appends a point to
+// the timeline and returns that point.
 func (t *timeline) add(phase string, s status, read func() usage) (p point, isNew bool) {
 	if t.since.add(s.Stats); time.Since(t.last.at) < pointEvery {
 		return p, false

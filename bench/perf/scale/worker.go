@@ -38,7 +38,7 @@ type status struct {
 	Online     int
 	Pending    int    // joins, actions and verifications in progress
 	Unverified int    // acknowledged writes that have not been read back
-	Stats      *stats // since the previous status
+	Stats      *stats // player activity since the previous status
 }
 
 // write identifies an acknowledged write.
@@ -73,9 +73,9 @@ type worker struct {
 	stats      *stats
 }
 
-// Work runs a load process. It reads an assignment and then orders as JSON, and answers each order
-// with a status. It returns at the end of the input, and leaves closing the players' sockets to the
-// exit of the process.
+// Work runs a load process. It reads JSON messages from in: one assignment, followed by orders. For
+// each order, it writes a status to out. It returns at the end of the input, without closing the
+// players' sockets; the process is expected to exit.
 func Work(ctx context.Context, in io.Reader, out io.Writer) (err error) {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
@@ -150,7 +150,7 @@ func (w *worker) start(task func()) {
 	}()
 }
 
-// grow adds players, one at a time, until the population has the ordered size.
+// grow adds players, one at a time, until there are as many as the current order asks for.
 func (w *worker) grow() {
 	for w.ctx.Err() == nil {
 		w.mu.Lock()
@@ -178,7 +178,7 @@ func (w *worker) replaceOldest(due time.Time) {
 	w.welcome(s, due)
 }
 
-// newSession adds a player who is busy until welcome has been called. The caller holds w.mu.
+// newSession adds a player and locks its busy mutex, which welcome unlocks. The caller holds w.mu.
 func (w *worker) newSession() *session {
 	s := &session{worker: w, number: w.First + w.created*w.Stride}
 	s.busy.Lock()

@@ -45,8 +45,9 @@ type hostileRun struct {
 	failed, answered atomic.Int64
 }
 
-// round holds the p99 in ms of ordinary writes and calls at three times: before the hostile scripts
-// start, just after they start, and later, once the server has recognized them as misbehaving.
+// round holds the p99 latency in ms of ordinary players' writes and RPCs. It is measured three
+// times: before the hostile scripts start, just after they start, and once the server has
+// identified them as misbehaving.
 type round struct{ before, during, later [2]float64 }
 
 // connect creates the ordinary players' leaderboard, and reads the names of the hostile functions.
@@ -162,7 +163,7 @@ func attackBy(c *client.Client, name string) func(context.Context) error {
 	}
 }
 
-// others measures the ordinary players for one phase of a round.
+// others returns the p99 latencies of two ordinary players over half of the measurement time.
 func (s *hostileRun) others(ctx context.Context) ([2]float64, error) {
 	return s.othersDuring(ctx, func() { process.Pause(ctx, load.Seconds(s.Seconds/2)) })
 }

@@ -16,7 +16,7 @@ import (
 //go:embed module.js
 var moduleJS string
 
-// namesLimit matches the error of a script that a limit has stopped.
+// namesLimit matches the error message of a script that was stopped for exceeding a limit.
 var namesLimit = regexp.MustCompile(`too (long|many|much)|overflow|at most`)
 
 // Languages configures the benchmark that runs the same workloads in Lua and JavaScript.

@@ -1,6 +1,6 @@
-// Package scripts measures RPCs over HTTP, and how scripts that never finish or exhaust memory
-// affect other players. Options measures Lua against its targets, and Languages compares Lua with
-// JavaScript.
+// Package scripts measures RPCs over HTTP. It also measures how other players are affected by
+// scripts that exhaust memory or never finish. Options.Run checks Lua against its performance
+// targets, and Languages.Run compares Lua with JavaScript.
 package scripts
 
 import (

@@ -21,8 +21,8 @@ const (
 	matchTimeout = time.Minute
 )
 
-// criteriaOf returns a player's matchmaking criteria. Players form groups of twelve. Each player is
-// compatible either with all members of a group or with none of them.
+// criteriaOf returns a player's matchmaking criteria. Players are generated in groups of twelve. If
+// a player can be matched with one member of a group, that holds for all twelve.
 func criteriaOf(player int) criteria {
 	n := player / dozen
 	return criteria{mode: n % modes, region: n / modes % regions, size: 2 + n%modes%3,

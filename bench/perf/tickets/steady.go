@@ -87,8 +87,8 @@ func (b *bench) fill(ctx context.Context) error {
 
 type visit func(context.Context, *client.Client) error
 
-// while runs f with a background load, in which idle players call v at the configured rate. When f
-// returns, the load stops and its pending calls are awaited.
+// while runs f under a background load: idle players perform the action v at the configured rate.
+// After f returns, it stops the load and waits for the pending actions.
 func (a *arrivals) while(ctx context.Context, v visit, f func()) {
 	coming, stop := context.WithCancel(ctx)
 	a.playing.Go(func() { a.come(ctx, coming, v) })

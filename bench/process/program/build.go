@@ -29,9 +29,9 @@ const (
 // next is the linker flag that simulates the next release, for upgrade tests.
 const next = " -X github.com/thronggrid/throng/grid.NextRelease=yes"
 
-// Path builds throng and returns its path. The binary uses the race detector if the test does. For
-// upgrade tests, it also simulates a future feature level, which handles the spaces around a
-// player's status differently.
+// Path builds throng and returns its path. The binary uses the race detector if the test does. It
+// also supports one extra, simulated feature level for upgrade tests. That level changes how spaces
+// around a player's status are handled.
 func Path(t testing.TB) string {
 	t.Helper()
 	path, err := built()

@@ -19,7 +19,7 @@ type batch struct {
 	index    map[string]int32 // segment index by stream key
 	frames   int              // total frame count
 	bytes    int              // total size of the frames and their recipient lists
-	lost     bool             // pushes were dropped without recording their streams
+	lost     bool             // pushes were dropped, and it is not known for which streams
 	hasAcks  bool             // some senders await an acknowledgement of their messages
 
 	loopsLeft atomic.Int32 // event loops that are still writing this batch
@@ -121,8 +121,8 @@ func (b *batch) holdExcess(held *batch, share int) {
 	}
 }
 
-// release moves frames out of b, the batch of postponed frames, when a broadcast finishes. For each
-// stream in the finished batch (over), it moves the stream's postponed frames to the next batch.
+// release is called on the batch of postponed frames when another batch, over, has been written. It
+// moves the frames that were waiting for over's streams into next.
 func (b *batch) release(over, next *batch) {
 	for i := range over.segments {
 		if len(b.segments) == 0 {

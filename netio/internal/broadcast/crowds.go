@@ -1,11 +1,11 @@
 package broadcast
 
-// crowdMin is the number of visible presences from which a stream counts towards Stats.Crowd.
+// crowdMin is the fewest visible presences that a stream needs to be reported in Stats.Crowd.
 const crowdMin = 100
 
-// noteSize records the number of visible presences on a stream that has members using another
-// protocol. These members receive every join, so large streams are expensive. The stream may be
-// nil. The caller holds mu.
+// noteSize records the number of visible presences on x, a stream with Nakama clients. These
+// clients are sent every join, so large streams are expensive. If x is nil, noteSize does nothing.
+// The caller holds mu.
 func (f *FanOut) noteSize(x *translated, count int) {
 	if x != nil && count >= crowdMin {
 		f.mu.crowds[x] = count

@@ -39,7 +39,7 @@ type FanOut struct {
 	background sync.WaitGroup
 
 	Follows       *follow.Tracker // nil until TrackFollows
-	deliveryBytes atomic.Int64    // size of the tracker's output that waits for the loops
+	deliveryBytes atomic.Int64    // bytes of follow pushes and replies queued for the loops
 
 	// mu is locked by shard goroutines, event loops and timers. Lock order: mu first, then a loop's
 	// Inbox.
@@ -55,7 +55,7 @@ type FanOut struct {
 		changes  changes
 		// translated holds the streams that have members on another protocol, such as Nakama's.
 		translated map[string]*translated
-		crowds     map[*translated]int // the large ones among them, with their sizes
+		crowds     map[*translated]int // presence counts of the large translated streams
 		broken     []*translated       // streams whose missed messages must be refetched
 		repairers  int                 // number of goroutines that are refetching missed messages
 	}
@@ -321,8 +321,8 @@ type Stats struct {
 	Lost   uint64        // stream pushes dropped for all members
 	Active int           // broadcasts in progress
 	Waits  int           // streams with pending pushes
-	// Crowd is the size of the largest stream with a member on another protocol, or 0 if none has
-	// 100 visible presences.
+	// Crowd is the number of visible presences in the largest stream that has a Nakama client. It
+	// is 0 if that number is below 100.
 	Crowd int
 }
 

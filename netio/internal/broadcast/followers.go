@@ -16,7 +16,7 @@ import (
 // to their status streams. The tracker's pushes and replies reach each loop through one queue,
 // which keeps them in order.
 
-// delivery is a push or a reply from the tracker, for connections of one loop.
+// delivery is a push or a reply from the follow.Tracker to connections of one event loop.
 type delivery struct {
 	conns []uint64 // the recipients that have not been served yet
 	bytes int      // the amount counted in FanOut.deliveryBytes
@@ -28,8 +28,8 @@ type delivery struct {
 	translations []translation
 }
 
-// deliveriesTurn is how many recipients a loop serves per iteration. Each needs an output buffer,
-// so it stays below the number that a loop pools.
+// deliveriesTurn limits the recipients that an event loop serves per iteration. Each recipient
+// needs an output buffer, so the limit is below the size of the loop's buffer pool.
 const deliveriesTurn = 192
 
 // deliveryOverhead is the approximate size of a delivery without its recipients and content.
@@ -124,8 +124,8 @@ func (l *Loop) deliverSome() {
 	}
 }
 
-// isFor reports whether a follower should receive the push. A follower that a script has also put
-// on the status stream receives it from there instead.
+// isFor reports whether follower k should receive the push. It returns false if a script has also
+// subscribed k to the status stream, because that subscription delivers the same push.
 func (d *delivery) isFor(k *Member) bool {
 	for i := range k.subscriptions() {
 		if k.subscription(i).room.key == string(d.key) {

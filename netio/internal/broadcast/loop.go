@@ -51,7 +51,7 @@ type Loop struct {
 	pushBytes     []byte       // the bodies of those pushes
 	pushesHandled int          // index of the next push to handle
 	pushesDone    uint64       // total pushes handled
-	pushesAfter   uint64       // result batches that precede the pushes still in l.queue
+	pushesAfter   uint64       // how many result batches to handle before any push in l.queue
 
 	parts    []part        // this loop's share of active batches, oldest first
 	targets  []*conns.Conn // reusable buffer for a broadcast's recipient list

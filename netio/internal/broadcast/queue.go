@@ -176,9 +176,9 @@ func (l *Loop) handleQueue(outcomes, pushes int) {
 	}
 }
 
-// settleSome handles up to n command results, and returns how much of n is left. It stops early
-// once the total number of handled result batches (l.released) equals the argument until. Each
-// result is dequeued before it is handled, so a result that causes a panic is not handled again.
+// settleSome handles up to n command results, and returns n minus the number handled. It stops
+// early if l.released, the count of finished result batches, reaches until. Each result is dequeued
+// first, so one that causes a panic is not handled again.
 func (l *Loop) settleSome(n int, until uint64) int {
 	for l.first < len(l.backlog) && l.released < until {
 		o := l.backlog[l.first]

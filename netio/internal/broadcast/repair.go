@@ -75,9 +75,10 @@ func (f *FanOut) repairAll() {
 	f.mu.repairers--
 }
 
-// findStart skips the messages that were sent before the members joined an evicted channel. This is
-// needed only if the push that announced the channel's load was lost. The caller holds mu, which
-// findStart releases while it reads the history.
+// findStart reads a chat channel's history to find where delivery should start, skipping messages
+// sent before the first member joined. It is needed only if the channel was not in memory at that
+// join, and the push sent on loading the channel was lost. The caller holds mu, which findStart
+// releases while it reads.
 func (f *FanOut) findStart(x *translated) error {
 	r := &chat.HistoryRequest{Key: x.key, Backward: true}
 	for read := 0; x.startUnknown() && read <= RepairMessagesMax; {
@@ -130,9 +131,9 @@ func (f *FanOut) repairMessages(x *translated, s sequence) error {
 	return nil
 }
 
-// repairEdits searches recent messages for missed edits and pushes them. A message stores only its
-// latest edit, so some edits may not be found. If the search finds a newer edit, it assumes that
-// the missing ones were overwritten. Otherwise it fails.
+// repairEdits searches recent chat messages for edits whose pushes were lost, and pushes them. A
+// message stores only its latest edit, so a lost edit may have been overwritten. An edit that is
+// not found is therefore an error only if no newer edit is found either.
 func (f *FanOut) repairEdits(x *translated, s sequence) error {
 	var changed []chat.Message
 	r, latest := &chat.HistoryRequest{Key: x.key, Backward: true}, s.pushed

@@ -21,7 +21,7 @@ type translated struct {
 	members         int // members using another protocol, across all loops
 	messages, edits sequence
 	repairing       bool // a refetch of missed messages is queued or running
-	// since is the time of the first member's join if the channel was not in memory then, or 0.
+	// since is when the first member joined. It is 0 if the chat channel was already in memory.
 	since int64
 }
 
@@ -78,8 +78,9 @@ func (x *translated) hasGap() bool {
 	return x.members > 0 && (x.messages.hasGap() || x.edits.hasGap())
 }
 
-// observeMessage records that message seq exists, and reports whether it was already pushed. It
-// also returns true if gap detection has not started.
+// observeMessage records that the chat message with sequence number seq exists. It reports whether
+// that message was already pushed to the members. If the stream's sequence numbers are not being
+// tracked yet, it returns true.
 func (x *translated) observeMessage(seq uint64) bool {
 	if !x.messages.known {
 		return true
@@ -88,8 +89,9 @@ func (x *translated) observeMessage(seq uint64) bool {
 	return seq <= x.messages.pushed
 }
 
-// countTranslated enables gap detection on a stream if k uses another protocol, and reports whether
-// it counted k. Status streams are skipped because they are numerous and rarely change.
+// countTranslated registers k as a member that cannot fetch missed pushes, so that the gateway
+// refetches them for this stream. It does nothing and returns false for a binary-protocol client.
+// The same goes for status streams, which are numerous and rarely change.
 func (f *FanOut) countTranslated(k *Member, key string) (counts bool) {
 	if k.Protocol() == nil || grid.StreamKind(key[0]) == grid.StreamStatus {
 		return false
@@ -145,7 +147,7 @@ func (l *Loop) HandleEntered(body []byte) {
 		x.messages.begin(e.Last)
 		f.noteSize(x, e.Count)
 		if e.Count <= smallStreamMax {
-			f.pushChangesOf(e.Key) // the join may have arrived before the subscription
+			f.pushChangesOf(e.Key) // this member's join event may already be pending
 		}
 	}
 }

@@ -81,8 +81,8 @@ func (l *Loop) link(k *conns.Conn, b *batch, s *segment) {
 	k.Links = at
 }
 
-// TakePush returns the next consecutive frames to write to k, and removes their segment from k's
-// list once it is exhausted. It implements conns.Handler.
+// TakePush dequeues the next block of broadcast frames for k, and returns it with the number of
+// frames. It implements conns.Handler.
 func (l *Loop) TakePush(k *conns.Conn) (frames []byte, count int) {
 	at := k.Links
 	n := &l.links[at-1]

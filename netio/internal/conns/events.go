@@ -16,7 +16,7 @@ func (l *Loop) Open(c gnet.Conn, k *Conn, owner any) {
 	l.table.add(k)
 	c.SetContext(owner)
 	k.addUnauthenticated()
-	why := s.closing() // the server may have disconnected all clients just before k was added
+	why := s.closing() // check again: a shutdown may have begun just before k was added
 	switch {
 	case why != 0:
 		k.reject(wire.Goodbye{Reason: why})

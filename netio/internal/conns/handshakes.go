@@ -7,7 +7,8 @@ const (
 	// waits for the client. Further clients wait in a queue, until their hello timeout.
 	HandshakesMax = 1024
 
-	// slowHandshakeTicks is how long a handshake may take before it must give way to queued ones.
+	// slowHandshakeTicks is the age at which a running TLS handshake may be aborted to make room
+	// for a queued one.
 	slowHandshakeTicks = 30
 	queuedTurn         = 64       // queued handshakes tried per loop iteration, between ticks
 	queuedBytesMax     = 32 << 10 // input limit of a connection whose handshake is queued
@@ -55,8 +56,8 @@ func (k *Conn) startHandshake() bool {
 	return true
 }
 
-// startQueuedHandshakes tries to start up to n queued handshakes. A client whose network has used
-// up its share goes to the back of the queue.
+// startQueuedHandshakes tries to start up to n queued TLS handshakes. A client goes to the back of
+// the queue if its IP network already has too many handshakes running.
 func (l *Loop) startQueuedHandshakes(n int) {
 	queue, quota := &l.handshakes.queued, &l.server.handshakes
 	for n = min(n, queue.len()); n > 0 && quota.usage() < quota.total; n-- {

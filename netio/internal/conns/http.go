@@ -36,7 +36,7 @@ type httpConn struct {
 	network   network  // the client's network for quotas; 0 if exempt
 	forwarded net.Addr // the client named by a trusted proxy's X-Forwarded-For, or nil
 
-	request, input, output claim // held from the server's httpQuotas
+	request, input, output claim // this connection's shares of the server's httpQuotas
 }
 
 // beginHTTP turns a new connection into an HTTP connection and serves its input.
@@ -143,7 +143,8 @@ func (h *httpConn) endInput() {
 	}
 }
 
-// upgradeHTTP treats an HTTP connection like a new one that has sent the given upgrade request.
+// upgradeHTTP switches an HTTP connection to WebSocket. It resets k to the state of a new
+// connection, and then processes the upgrade request.
 func (k *Conn) upgradeHTTP(request []byte) {
 	l := k.loop
 	k.releaseHTTP()
@@ -178,7 +179,7 @@ func (k *Conn) releaseHTTP() {
 	}
 }
 
-// recycle releases h's claims on memory and returns h to its loop.
+// recycle releases h's memory quota and returns h to its loop's pool.
 func (h *httpConn) recycle() {
 	l := h.conn.loop
 	l.server.http.input.release(&h.input)

@@ -13,9 +13,11 @@ import (
 	"github.com/thronggrid/throng/netio/internal/secure"
 )
 
-// KeepForResponses must be called when gnet is about to close k because its input has ended. An
-// HTTP client may close its sending side and still wait for responses. If any are due, k continues
-// on a duplicate of the socket and the result is true. The caller must then not call Closed.
+// KeepForResponses keeps a half-closed HTTP connection open, because a client may close its sending
+// side and still wait for responses. Call it when gnet is about to close k on EOF.
+//
+// If a request is in progress, it moves k to a duplicate of the socket and returns true. In that
+// case, do not call Closed.
 func (k *Conn) KeepForResponses() (kept bool) {
 	l := k.loop
 	h := l.http.active[k]
@@ -71,7 +73,8 @@ func newWriteOnlySocket(ctx context.Context, c gnet.Conn) (*writeOnlySocket, err
 	}
 	ctx, w.close = context.WithCancel(ctx)
 	context.AfterFunc(ctx, func() { _ = w.socket.Close() })
-	// gnet has no method that returns unsent output. TestHTTPHalfClose fails if the field changes.
+	// gnet does not expose unsent output, so read its private buffer by reflection.
+	// TestHTTPHalfClose fails if gnet changes that field.
 	field := reflect.ValueOf(c).Elem().FieldByName("outboundBuffer")
 	if field.IsValid() && field.Type() == reflect.TypeFor[elastic.Buffer]() {
 		out := (*elastic.Buffer)(field.Addr().UnsafePointer())
@@ -96,7 +99,7 @@ func (w *writeOnlySocket) Write(b []byte) (int, error) {
 	return len(b), nil
 }
 
-// drain writes b, which is the start of w.unsent, and then the rest.
+// drain writes w.unsent to the socket until it is empty. The b argument is its initial content.
 func (w *writeOnlySocket) drain(b []byte) {
 	for len(b) > 0 {
 		n, err := w.socket.Write(b)

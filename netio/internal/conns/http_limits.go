@@ -39,9 +39,10 @@ func (s *Server) HTTPUsage() (requests, bytes int) {
 	return s.http.requests.usage(), s.http.input.usage() + s.http.output.usage()
 }
 
-// routeOf returns the first three segments of a path, such as /v2/rpc/buy. Account paths keep a
-// fourth, so that a slow login method cannot use up the share of the others. The result is in lower
-// case, because function names are case-insensitive.
+// routeOf returns the route that a request counts against in the request quota: the first three
+// path segments, such as /v2/rpc/buy. Account paths keep a fourth segment, so that a slow login
+// method cannot starve the others. The result is in lower case, because RPC function names are
+// case-insensitive.
 func routeOf(path string) string {
 	segments := 3
 	if strings.HasPrefix(path, "/v2/account/") {
@@ -58,9 +59,11 @@ func routeOf(path string) string {
 	return strings.ToLower(path)
 }
 
-// identify sets the client address of a request whose headers have arrived. A trusted proxy sends
-// many clients' requests on one connection, so each such request counts as a connection of its
-// client. If the client has too many, identify sets an error response and returns false.
+// identify sets a request's client address once its headers have arrived.
+//
+// A trusted proxy sends many clients' requests on one connection. Each proxied request therefore
+// counts as one connection towards its client's per-address limit. If that limit is exceeded,
+// identify sets an error response and returns false.
 func (h *httpConn) identify() bool {
 	s, r, from := h.conn.loop.server, h.Request, h.conn.socket.RemoteAddr()
 	if a := s.clientBehind(from, strings.Join(r.Header["X-Forwarded-For"], ",")); a.IsValid() {
@@ -85,14 +88,14 @@ func (h *httpConn) releaseForwarded() {
 	}
 }
 
-// claimRequest reports whether the request's handler may run.
+// claimRequest reserves quota for running the request's handler, and reports whether it succeeded.
 func (h *httpConn) claimRequest() bool {
 	return h.conn.loop.server.http.requests.replace(&h.request,
 		claim{1 + h.RequestBytes()/requestUnitBytes, h.network, routeOf(h.Request.URL.Path)})
 }
 
-// claimInput accounts for the connection's buffered input. If that does not fit, it drops the input
-// and returns false.
+// claimInput reserves memory quota for the connection's buffered input. If too little quota is
+// left, it drops the input and returns false.
 func (h *httpConn) claimInput() bool {
 	want := claim{amount: h.InputBytes(), network: h.network}
 	if h.phase == receiving {
@@ -105,7 +108,7 @@ func (h *httpConn) claimInput() bool {
 	return fits
 }
 
-// claimOutput reports whether n bytes of a response may wait for the client to read them.
+// claimOutput reserves memory quota for n unsent response bytes, and reports whether it succeeded.
 func (h *httpConn) claimOutput(n int) bool {
 	return h.conn.loop.server.http.output.replace(&h.output, claim{amount: n, network: h.network})
 }

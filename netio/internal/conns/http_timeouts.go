@@ -11,9 +11,10 @@ const (
 	httpResponseTimeout = time.Minute      // time limit for sending a whole response
 	httpStopTimeout     = 3 * time.Second  // how long a shutdown waits for requests in progress
 
-	expiriesTick = 1024 // connections of one waitList that time out per tick
-	// excessMax is how far the open connections may exceed ConnectionsMax while other loops close
-	// idle ones. Together with RejectedMax, it fits into listen.FilesReserve.
+	expiriesTick = 1024 // most connections that each waitList expires per tick
+	// excessMax is how far the connection count may exceed ConnectionsMax while other event loops
+	// close idle connections. listen.FilesReserve must cover excessMax plus RejectedMax file
+	// descriptors.
 	excessMax = 256
 )
 
@@ -77,8 +78,8 @@ func (l *Loop) evictIdle() bool {
 	return k != nil
 }
 
-// evictElsewhere wakes loops that have idle HTTP connections, so that they run evictExcess. It
-// reports whether they can close the given number of connections.
+// evictElsewhere wakes the event loops that have idle HTTP connections, so that they close some. It
+// reports whether enough are idle to remove the given excess over ConnectionsMax.
 func (s *Server) evictElsewhere(excess int64) bool {
 	if excess > excessMax {
 		return false
@@ -100,8 +101,8 @@ func (l *Loop) evictExcess() {
 	}
 }
 
-// evictSlowSender closes the connection with the loop's oldest incomplete HTTP request, if that
-// began at least graceTicks ago. It reports whether it closed one.
+// evictSlowSender closes the connection that has been sending its HTTP request for the longest
+// time, provided that is at least graceTicks. It reports whether it closed a connection.
 func (l *Loop) evictSlowSender() bool {
 	k := l.table.first(receivingList)
 	if k == nil || l.after(httpRequestTimeout)-k.deadline < graceTicks {

@@ -16,9 +16,9 @@ import (
 // input first, and then continues the sweep where it stopped.
 const lapsPerPing = 6
 
-// idleLimits holds the numbers of idle checks without input after which a client is pinged and
-// disconnected. Each number includes one extra check, because the first check may come right after
-// the client's last input.
+// idleLimits holds how many idle checks a silent client may pass before it is pinged (ping) and
+// disconnected (end). Both include one extra check, because the first may come right after the
+// client's last input.
 type idleLimits struct{ ping, end uint8 }
 
 // idleLimits returns k's idle limits. Nakama SDK clients cannot resume, and their games expect

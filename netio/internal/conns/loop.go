@@ -64,7 +64,7 @@ type Loop struct {
 	pieces   [3][]byte                    // Writev arguments for a WebSocket
 	headRoom [websocket.HeadBytesMax]byte // scratch space for a WebSocket frame header
 
-	// unpolled is the time spent in turns since the loop last had a chance to read its sockets.
+	// unpolled is the time spent running posted work since the loop could last read its sockets.
 	unpolled time.Duration
 
 	Budget  int       // reads still allowed in this loop iteration
@@ -148,7 +148,7 @@ func (l *Loop) PostTurn() {
 func (l *Loop) Wake() { l.waker.wake() }
 
 const (
-	// unpolledMax is how long turns may follow one another before the loop yields to its sockets.
+	// unpolledMax is how long the loop may run posted work before it pauses to read its sockets.
 	unpolledMax = 20 * time.Millisecond
 	pollPause   = 100 * time.Microsecond
 )
@@ -172,8 +172,8 @@ func (l *Loop) Run(context.Context) error {
 	return nil
 }
 
-// endTurn accounts for a turn's duration. If the loop yields, endTurn schedules the next turn after
-// a pause in which gnet polls the sockets.
+// endTurn adds the duration of a loop iteration to l.unpolled. If yield is set, it schedules the
+// next iteration after a short pause, so that gnet can poll the sockets.
 func (l *Loop) endTurn(began time.Time, yield bool) {
 	if l.unpolled += time.Since(began); !yield {
 		return
@@ -187,8 +187,9 @@ func (l *Loop) endTurn(began time.Time, yield bool) {
 	})
 }
 
-// takeInbox collects worker results and shutdown requests from the Inbox. If the loop yields, other
-// goroutines cannot schedule the next turn.
+// takeInbox collects worker results, HTTP responses and shutdown requests from the Inbox. If yield
+// is set, it prevents other goroutines from scheduling the next iteration; endTurn will schedule
+// it.
 func (l *Loop) takeInbox(yield bool) {
 	l.Inbox.Lock()
 	l.Inbox.posted = yield

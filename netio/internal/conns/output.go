@@ -33,7 +33,7 @@ func (k *Conn) begin() {
 func (l *Loop) flush() {
 	for i := 0; i < len(l.dirty); i++ {
 		k := l.dirty[i]
-		if k == nil { // handled by an earlier flush that later panicked
+		if k == nil { // already flushed by an earlier call that a panic interrupted
 			continue
 		}
 		l.dirty[i] = nil

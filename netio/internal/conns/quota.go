@@ -7,9 +7,9 @@ import (
 
 // quota shares a limited resource among clients. It is safe for concurrent use.
 //
-// A holder gets more only while its claims stay below a fraction of the free amount. On its own, a
-// route can take half of the total, a network a quarter, and a network on one route an eighth.
-// These shares shrink as the quota fills, which leaves room for newcomers.
+// Usage is tracked per HTTP route and per client IP network. With no other load, one route can take
+// half of the total, one network a quarter, and one network on one route an eighth. These shares
+// shrink as the quota fills, which leaves room for newcomers.
 type quota struct {
 	total int
 	small int // claims above this amount may not use the last quarter of the total
@@ -19,7 +19,7 @@ type quota struct {
 	held map[holder]int // the sum of each holder's claims
 }
 
-// holder is a network, a route, or a network's use of a route.
+// holder is a key by which quota usage is tracked: a client IP network, an HTTP route, or both.
 type holder struct {
 	network network
 	route   string
@@ -32,8 +32,8 @@ type claim struct {
 	route   string  // empty if the claim is not limited by route
 }
 
-// holders yields each holder that c counts for, and the number of parts into which that holder's
-// share divides the total.
+// holders yields each holder that c is charged to: its route, its network, and the two combined.
+// Each holder may use at most 1/parts of the quota.
 func (c *claim) holders(yield func(h holder, parts int) bool) {
 	if c.route != "" && !yield(holder{route: c.route}, 2) {
 		return
@@ -43,8 +43,8 @@ func (c *claim) holders(yield func(h holder, parts int) bool) {
 	}
 }
 
-// replace exchanges the claim in held for the wanted one. If that is larger and does not fit, it
-// leaves held empty and returns false.
+// replace releases the claim in held, and reserves want in its place. If want is larger and exceeds
+// the quota, replace leaves held empty and returns false.
 func (q *quota) replace(held *claim, want claim) bool {
 	if held.amount == 0 && want.amount == 0 {
 		return true

@@ -37,7 +37,8 @@ func (h swampedHandler) Turn(bool) bool {
 	return false
 }
 
-// TestSwampedLoopPolls checks that endless posted work leaves gaps in gnet's task queue, and continues after each.
+// TestSwampedLoopPolls checks that a loop with endless posted work still pauses regularly, so that gnet can poll the
+// sockets, and that it resumes after each pause.
 func TestSwampedLoopPolls(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		l, h := newFakeLoop(t)

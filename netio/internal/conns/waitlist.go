@@ -11,8 +11,8 @@ const (
 	waitLists              // the number of waitList values
 )
 
-// links holds the neighbours of a row in a circular list. Each is a row's index plus one, or 0 for
-// the list's own entry in table.lists.
+// links holds a table row's neighbours in a circular list. Each value is a row index plus one. Zero
+// refers to the list head in table.lists.
 type links struct{ previous, next uint32 }
 
 func (t *table) linksAt(list waitList, at uint32) *links {

@@ -29,7 +29,7 @@ type Workers struct {
 
 	mu        sync.Mutex
 	unstarted int // goroutines that may still be started
-	free      int // started goroutines minus unfinished jobs
+	free      int // idle goroutines; negative if jobs are queued
 }
 
 // idleWorkers is how many goroutines a pool keeps after a burst of jobs.

@@ -33,12 +33,12 @@ type body struct {
 	data    bytes.Buffer
 	limit   int       // maximum size of the data
 	missing int       // bytes still to come of the body, or of its current chunk
-	next    chunkLine // the line that follows the missing bytes
+	next    chunkLine // the kind of line expected after the current chunk's data
 	excess  int       // framing bytes that count towards chunkExcessBytesMax
 	err     error     // nil while incomplete, io.EOF once complete, or the reason for giving up
 }
 
-// expect announces n more bytes of data.
+// expect prepares to receive n more body bytes. It sets b.err if they would exceed the size limit.
 func (b *body) expect(n int64) {
 	if n > int64(b.limit-b.data.Len()) {
 		b.err = &http.MaxBytesError{Limit: int64(b.limit)}

@@ -50,8 +50,8 @@ type Exchange struct {
 	response  response
 }
 
-// NewExchange returns an empty Exchange. The callback runs whenever a handler that Server.Start has
-// started for it returns.
+// NewExchange returns an empty Exchange. Server.Start calls handled each time it finishes running
+// the handler for one of the Exchange's requests.
 func (s *Server) NewExchange(handled func()) *Exchange {
 	return &Exchange{server: s, handled: handled, response: response{header: http.Header{}}}
 }

@@ -33,7 +33,8 @@ func firstRequest(input []byte, size int) (x *Exchange, body []byte, rest int, v
 	return x, nil, 0, false
 }
 
-// FuzzExchange checks that an Exchange agrees with net/http about a request's body and end, however it is split.
+// FuzzExchange checks that Exchange and net/http parse the same body and consume the same number of bytes, regardless
+// of how the input is split into reads.
 func FuzzExchange(f *testing.F) {
 	const post = "POST / HTTP/1.1\r\nHost: a\r\n"
 	const chunked = post + "Transfer-Encoding: chunked\r\n\r\n"

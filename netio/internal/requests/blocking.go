@@ -15,8 +15,9 @@ import (
 )
 
 const (
-	// BlockedMax limits the socket requests that run on workers concurrently. It is far above the
-	// number that one budget lets run or wait, so slow dependencies leave workers for the others.
+	// BlockedMax limits the socket requests that run on worker goroutines at once. Each dependency,
+	// such as the database, has a much lower limit of its own, so a slow one cannot occupy all
+	// workers.
 	BlockedMax = 1 << 16
 	// BlockedTimeMax is the timeout for a blocking operation, script function or hook.
 	BlockedTimeMax = 10 * time.Second
@@ -90,7 +91,7 @@ func (l *Loop) refuseBlocked(k *Conn, f wire.Frame, waiting int) bool {
 	}
 	if k.rare != nil && k.rare.hooked != nil {
 		h := k.rare.hooked
-		h.refuses = true // f may have the same kind and id as the hooked request
+		h.refuses = true // so that this error is not mistaken for the hooked request's reply
 		defer func() { h.refuses = false }()
 	}
 	if q := l.NewRequest(&k.Client, &f); l.admit(k, q) {
@@ -106,7 +107,7 @@ func (l *Loop) answer(k *Conn, q *telemetry.Request, reply []byte, err error) {
 		return
 	}
 	if q.Kind == session.KindEnter || q.Kind == authoritative.KindJoin {
-		l.FollowSession(&k.Client) // the session may already have been removed from the stream
+		l.FollowSession(&k.Client) // resync streams: the join may already have been undone
 	}
 	l.Replied(q, fault.OK)
 	k.Answer(q.Kind, wire.Reply, q.ID, reply)

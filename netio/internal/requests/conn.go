@@ -26,7 +26,7 @@ type rare struct {
 	// set.
 	blocked context.CancelFunc
 	hooked  *hooked // the request whose hooks are running; it blocks later ones
-	paid    bool    // the next request was already rate-limited before its hook ran
+	paid    bool    // the next request was counted toward the rate limit before its hook ran
 }
 
 // busy returns the state of k's requests in progress, allocating it if needed.

@@ -52,8 +52,8 @@ func (l *Loop) followRequest(k *Conn, q *telemetry.Request, f wire.Frame) {
 	}
 }
 
-// checkFollow returns an error if a client of the binary protocol cannot follow the users through
-// the follow.Tracker. There is at least one user.
+// checkFollow validates a presence.follow request from a binary-protocol client. The users list
+// must not be empty.
 func (l *Loop) checkFollow(k *Conn, users follow.Users) error {
 	calls, key := l.server.options.Calls, string(grid.StatusKey(nil, users[0]))
 	hooked := func(kind grid.Kind, r grid.Request) bool {

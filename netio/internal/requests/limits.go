@@ -2,6 +2,6 @@ package requests
 
 const (
 	scratchBytesMax = 64 << 10 // larger scratch buffers are not retained
-	// a reply costs one extra read from the loop's budget per this many bytes
+	// reply bytes that count as one extra read against Loop.Budget
 	turnBytes = 1024
 )

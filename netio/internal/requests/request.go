@@ -82,9 +82,9 @@ func (l *Loop) stage(k *Conn, w *write, n int) error {
 	return l.submit(k, ref, w.id, body)
 }
 
-// submit queues a command on the shard client. Only the binary protocol lets a client retry a
-// write, so the writes of other protocols get one of the node's shared request IDs instead of id.
-// Settle releases that ID.
+// submit queues a command on the shard client. Clients of other protocols, such as Nakama's, cannot
+// retry a write. For them, submit replaces id with a request ID from the node's shared pool, which
+// Settle later releases.
 func (l *Loop) submit(k *Conn, ref grid.Ref, id grid.RequestID, body []byte) error {
 	ids := &l.server.options.Calls.IDs
 	if id.Seq != 0 && k.Protocol() != nil {

@@ -8,21 +8,22 @@ import (
 	"github.com/thronggrid/throng/netio/internal/conns"
 )
 
-// A new session causes far more work than its own command: the player follows friends and joins
-// rooms, and all of them are notified. If a failed node's players were all admitted at once, that
-// work could delay Raft's heartbeats until healthy leaders step down. Each loop therefore limits
-// how many sessions it opens concurrently, and queues the other connections.
+// Each event loop limits how many sessions it opens concurrently, and queues the other connections.
+// New sessions are expensive: each player follows friends and joins rooms, which notifies many
+// other players. Admitting all of a failed node's players at once could delay Raft heartbeats until
+// healthy leaders step down.
 const (
 	// The limit starts at windowStart. Each session that opens within openTarget raises it by one,
 	// and each slower session lowers it by one, down to windowMin.
 	windowStart = 16
 	windowMin   = 2
 	openTarget  = 200 * time.Millisecond
-	// A loop may always open one session per connectionsPerOpen connections that it has. This
-	// admits the normal turnover of a large node while garbage collection slows it down.
+	// The limit is never below the loop's connection count divided by connectionsPerOpen. A large
+	// node can then keep up with its normal login rate, even while garbage collection slows it
+	// down.
 	connectionsPerOpen = 2048
-	// After openOverdue, a session no longer counts toward the limit. Its shard may have no leader,
-	// which must not keep out the players of other shards.
+	// A session that is still opening after openOverdue no longer counts toward the limit.
+	// Otherwise one leaderless shard would block logins on all other shards.
 	openOverdue = time.Second
 )
 
@@ -51,7 +52,8 @@ func (w *openWindow) finish(conn uint64, now time.Duration) {
 	delete(w.started, conn)
 }
 
-// tick stops counting overdue sessions, and lowers a high limit that is no longer used.
+// tick stops counting sessions that have been opening for longer than openOverdue. It also lowers
+// the limit if most of it is unused.
 func (w *openWindow) tick(now time.Duration, connections int) {
 	w.floor = connections / connectionsPerOpen
 	if w.limit > max(windowStart, 4*len(w.started)) {

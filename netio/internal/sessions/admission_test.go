@@ -59,7 +59,8 @@ func TestWindowServesOtherShardsWhileOneHangs(t *testing.T) {
 	}
 }
 
-// A loop with half a million players in 20-minute sessions replaces 417 of them a second, even while it is slow.
+// TestWindowAdmitsNormalTurnover checks that a slow loop still admits 417 players a second, the login rate of half a
+// million players with 20-minute sessions.
 func TestWindowAdmitsNormalTurnover(t *testing.T) {
 	w := newOpenWindow()
 	opened, _ := crowd(&w, 1_000_000, func(uint64, int) time.Duration { return 700 * time.Millisecond })

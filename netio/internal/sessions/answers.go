@@ -8,7 +8,8 @@ import (
 	"github.com/thronggrid/throng/netio/wire"
 )
 
-// addControl registers the requests that are not operations for telemetry.
+// addControl registers telemetry names for requests that are not operations, such as hello and
+// ping.
 func addControl(r *telemetry.Registry) {
 	r.Add(wire.KindHello, "hello", telemetry.Hello)
 	r.Add(wire.KindPing, "ping", telemetry.Other)

@@ -13,7 +13,7 @@ import (
 type detach struct {
 	user     grid.ID
 	grace    time.Duration // how long the session may be resumed
-	opening  bool          // the session is still being opened, and the detach must come afterwards
+	opening  bool          // wait until the session has opened before sending this detach
 	again    bool          // the session opened after this detach was sent, so resend it
 	inFlight bool          // sent and awaiting a reply
 }

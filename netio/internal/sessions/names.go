@@ -8,7 +8,7 @@ import (
 
 // renamed refetches the user's name.
 func (l *Loop) renamed(k *Client) {
-	l.recheck.moved(k.Number()) // a reply in flight may have the old name
+	l.recheck.moved(k.Number()) // mark pending queries as stale: they may return the old name
 	l.FollowSession(k)
 }
 

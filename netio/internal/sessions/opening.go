@@ -28,9 +28,8 @@ type opening struct {
 	login      account.Identity // the player's login identity, such as a device id
 	shown      session.Login    // the id and version of the player's HTTP login
 	comesBack  bool             // the client is reconnecting automatically
-	// ended is a resume token whose session was not found. The search may have used the wrong user
-	// id, so the token is tried again if the login identity turns out to be linked to another
-	// account.
+	// ended is a resume token for which no session was found. It is kept for a second attempt, in
+	// case the player's login turns out to belong to a different user id.
 	ended *wire.ResumeToken
 	// renamed is set if the user was renamed while the session was being opened.
 	renamed bool
@@ -85,8 +84,8 @@ func (l *Loop) openElsewhere(k *Client, user grid.ID) {
 const (
 	// accountTimeout is how long it may take to make an account.
 	accountTimeout = 10 * time.Second
-	// accountsAtOnce limits concurrent account creations and logins with hooks. It is far above
-	// the budget of a hook or a shard, so that a slow one does not hold up other logins.
+	// accountsAtOnce limits concurrent logins that create an account or run a script hook. Each
+	// hook and shard has a much lower limit of its own, so a slow one cannot block other logins.
 	accountsAtOnce = 1 << 14
 )
 

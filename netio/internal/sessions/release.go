@@ -8,14 +8,14 @@ import (
 	"github.com/thronggrid/throng/netio/internal/conns"
 )
 
-// reconnectWindow is the longest that this node takes to notice that another gateway has exited.
-// That gateway's players may reconnect to this node in the meantime. Noticing a silent gateway
-// takes about four seconds.
+// reconnectWindow is an upper bound on how long this node takes to notice that another gateway has
+// exited, which is about four seconds if the gateway just goes silent. Its players may reconnect to
+// this node during that time.
 const reconnectWindow = 6 * time.Second
 
-// noticeExits updates the list of gateways that have exited. Their players may already have
-// reconnected to this node. If the list changes, noticeExits therefore starts a sweep that frees
-// those players' old memberships (see Loop.release).
+// noticeExits updates the list of gateways that have exited. If the list has changed, it starts a
+// scan for players who have already reconnected from those gateways. Their old sessions are then
+// removed from matches, parties and matchmaking (see Loop.release).
 func (l *Loop) noticeExits() {
 	if l.server.options.Exited == nil {
 		return

@@ -94,7 +94,8 @@ func (s *Socket) appendHooked(frames []byte, name string, q *request, hook *hook
 	*h = hooking{id: s.await(q), name: name, hasAfter: hook.After != nil,
 		behind: h.behind, bytes: h.bytes}
 	h.envelope, _ = json.Marshal(map[string]any{"cid": q.cid, name: q.message}) // cannot fail
-	// If the after-hook is overloaded, make the before-hook call anyway: it refuses the message.
+	// Skip the before-hook call if there is no such hook. The exception is an overloaded
+	// after-hook: the call is then needed to reject the message.
 	if hook.Before == nil && hook.Admit(&grid.Caller{User: s.User}) == nil {
 		return s.serveHooked(frames, q)
 	}

@@ -147,7 +147,8 @@ func (m *matchJoin) begin(s *Socket) (_ *call, f *failure) {
 	switch {
 	case match.SortOfKey(m.key) == match.Authoritative:
 		return m.askHandler(), nil
-	// Skip the check for an empty match if the player has a token or the match is turn-based.
+	// Joining an empty match is normally an error. Skip that check if the player has a match token
+	// or the match is turn-based.
 	case m.found, match.SortOfKey(m.key) == match.TurnBased:
 		m.found = true
 		return m.enter(s, "", false), nil

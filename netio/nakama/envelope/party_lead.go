@@ -15,7 +15,7 @@ type partyDecision struct {
 	Presence *who   `json:"presence" pb:"2"`
 
 	op          *grid.Op
-	doing, none string // for error messages: the action, and the text for a missing target
+	doing, none string // error text: the action's name, and the message if the player is not found
 }
 
 func (m *partyDecision) begin(*Socket) (*call, *failure) {

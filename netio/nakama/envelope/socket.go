@@ -20,7 +20,7 @@ const (
 	// waitingMax limits the number of unanswered requests on a socket. The event loop separately
 	// limits the buffered bytes.
 	waitingMax = 1024
-	// heldMax is how many calls may wait behind a write that is slow.
+	// heldMax limits the shard calls that a socket queues behind a slow write.
 	heldMax = 256
 )
 
@@ -37,8 +37,8 @@ type Socket struct {
 	Format   Format
 	User     grid.ID
 	Shown    bool // the user appears online as soon as the socket opens
-	// Tracked is set if the node's follow.Tracker holds the socket's follows, which needs feature
-	// level 3.
+	// Tracked is set if the socket follows users through the node's follow.Tracker, instead of
+	// joining their status streams. It requires feature level 3.
 	Tracked bool
 	// Match returns the id of the match that a token is for.
 	Match    func(token string) (grid.ID, error)
@@ -49,7 +49,7 @@ type Socket struct {
 	session grid.SessionID
 	streams joinedStreams
 	last    uint32              // the latest request id
-	checked uint32              // the latest request id at the last check for lost pushes
+	checked uint32              // the value of last when Overdue last checked for lost pushes
 	at      int64               // time of the last check for lost pushes, in Unix ns
 	written uint64              // sequence number of the latest write
 	waiting map[uint32]*request // unanswered requests, by id
