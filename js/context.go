@@ -41,9 +41,9 @@ var (
 	indirectUse    = regexp.MustCompile(`\barguments\b|\beval\b|\\u`)
 )
 
-// contextFields returns the snake_case names of the ctx fields that a handler can read, because
-// building the others would be most of a short call's cost. It returns nil unless every mention of
-// the handler's first parameter has the form "ctx.field".
+// contextFields scans a handler's source for the ctx fields that it reads, and returns their
+// snake_case names. Leaving out the other fields saves most of a short call's cost. The result is
+// nil, meaning all fields, if the handler uses ctx in any way other than "ctx.field".
 func contextFields(handler *goja.Object) map[string]bool {
 	if sandbox.Kind(handler) != "script" {
 		return nil

@@ -28,9 +28,9 @@ func (v *vm) throw(format string, args ...any) {
 	panic(v.NewTypeError("%s", fmt.Sprintf(format, args...)))
 }
 
-// thrownError describes an exception. As on Nakama, the thrown object's enumerable properties
-// "message" and "code" set what the client receives. An Error's message is not enumerable, so its
-// text starts with the error's name.
+// thrownError converts a JavaScript exception to a script.Error. As on Nakama, the client receives
+// the thrown object's "message" and "code" properties if they are enumerable. An Error object's
+// message is not enumerable, so the client gets its string form, such as "Error: text".
 func (v *vm) thrownError(thrown *goja.Exception) *script.Error {
 	e, text := new(script.Error), thrown.Value()
 	if v.binding.Wrap(text).Table != nil {
@@ -47,8 +47,8 @@ func (v *vm) thrownError(thrown *goja.Exception) *script.Error {
 	return withStack(thrown.Stack(), e)
 }
 
-// bundleRoot is the name that source maps have for the code that jsbuild generates to start a
-// bundle.
+// bundleRoot is the file name, in source maps, of a bundle's generated startup code. Stack traces
+// leave that file out.
 const bundleRoot = "%3Centry%3E.js"
 
 // withStack sets an error's position and trace, leaving out built-in functions.

@@ -8,9 +8,11 @@ import (
 	"github.com/thronggrid/throng/js/sandbox"
 )
 
-// A globalsWatch warns about handlers that change a global object. Such a change is
-// visible in one VM only. Nakama prevents it by freezing these objects, unless it is configured not
-// to, so a warning lets both kinds of games run. Only the first VM of a pool is watched.
+// A globalsWatch logs a warning when a handler changes a global object, because other VMs do not
+// see the change. Only the first VM of a pool is watched.
+//
+// Nakama freezes global objects by default, but games can turn that off. Throng only warns, so that
+// those games run too.
 type globalsWatch struct {
 	unchanged []watchedObject
 	calls     int
@@ -19,7 +21,7 @@ type globalsWatch struct {
 type watchedObject struct {
 	name    string
 	object  *goja.Object
-	members []goja.Value // when the program had loaded
+	members []goja.Value // the object's contents just after the program loaded
 }
 
 func watchGlobals(v *vm) *globalsWatch {
@@ -44,7 +46,8 @@ func watchGlobals(v *vm) *globalsWatch {
 	return w
 }
 
-// afterCall compares the objects after calls 1, 2, 4, 8 and so on.
+// afterCall warns about global objects that have changed. To save time, it checks only after calls
+// 1, 2, 4, 8 and so on.
 func (w *globalsWatch) afterCall(v *vm) {
 	if w.calls++; w.calls&(w.calls-1) != 0 {
 		return

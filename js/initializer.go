@@ -12,8 +12,8 @@ import (
 	binding "github.com/thronggrid/throng/js/nk"
 )
 
-// argumentOrders lists the register functions whose arguments have another order than in Lua. See
-// binding.Reorder.
+// argumentOrders lists the register functions whose argument order differs between JavaScript and
+// Lua. Each list gives the JavaScript position of each Lua argument.
 var argumentOrders = map[string][]int{"register_rpc": {2, 1}, "register_rt_before": {2, 1},
 	"register_rt_after": {2, 1}, "register_turn_based": {2, 1}, "register_cron": {3, 1, 2}}
 
@@ -54,7 +54,8 @@ func registration(run func(nk.Call)) nk.Function {
 	}}
 }
 
-// initializer returns the last argument of InitModule.
+// initializer returns the object with registerRpc and similar methods, which InitModule receives as
+// its last argument.
 func (s *startup) initializer() *goja.Object {
 	o := s.binding.Lazy(initializerFunctions)
 	s.method(o, "registerMatch", func(c goja.FunctionCall) goja.Value {
@@ -63,7 +64,8 @@ func (s *startup) initializer() *goja.Object {
 	return o
 }
 
-// registerMatch registers each callback of a match handler, with the callback's name as the mode.
+// registerMatch implements initializer.registerMatch. It registers each of the handler's callbacks
+// under a key such as {Mode: "matchLoop", Name: the handler's name}.
 func (s *startup) registerMatch(c nk.Call) {
 	name, handler := c.CheckString(1), c.CheckKind(2, nk.KindTable)
 	const field = "checkpointSeconds"

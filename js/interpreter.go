@@ -27,9 +27,10 @@ type interpreter struct {
 	sandbox *sandbox.Host
 	memory  *heap.Budget
 	pool    *pool.Pool[*vm]            // nil if there is no program
-	fields  map[nk.Key]map[string]bool // see contextFields
+	fields  map[nk.Key]map[string]bool // the ctx fields that each handler reads
 
-	// Matches can open while InitModule runs, so Load publishes its progress.
+	// These fields share InitModule's progress with other goroutines, because a match can start
+	// before InitModule has finished.
 	mu       sync.Mutex
 	recorded recording
 	changed  chan struct{} // closed when recorded is replaced
@@ -92,7 +93,8 @@ func (r *interpreter) publish(progress recording) {
 }
 
 // awaitMatch waits for InitModule to finish, and reports whether it registered the named match
-// handler. It returns early if InitModule may itself be waiting for such a match.
+// handler. To avoid a deadlock, it returns early if InitModule may be blocked on a call to such a
+// match.
 func (r *interpreter) awaitMatch(name string) (_ recording, found bool) {
 	for timeout := time.After(r.LoadLimits().Time); ; {
 		r.mu.Lock()
@@ -165,7 +167,8 @@ func (r *interpreter) Enter(ctx context.Context, c *script.Call, use func(script
 		defer loan.VM.LeaveBudget()
 		return use(loan.VM)
 	}
-	// Package callback reads the returned objects. That can run getters, so it needs limits.
+	// For other callbacks, Go code reads the objects that the script returns. Reading can run the
+	// script's getters, so it must also happen inside the sandbox.
 	failed := loan.VM.run(ctx, c.Limits, func() { err = use(loan.VM) })
 	if err == nil && failed != nil {
 		return fmt.Errorf("read the result of %s: %w", c.Key.Mode, failed)

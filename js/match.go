@@ -16,7 +16,7 @@ import (
 	"github.com/thronggrid/throng/grid/script/nk"
 )
 
-// Modes under which the parts of a match handler are registered.
+// The values of nk.Key.Mode under which the parts of a match handler are registered.
 const (
 	matchInit    = "matchInit"
 	matchRestore = "matchRestore" // the only optional callback
@@ -72,10 +72,11 @@ func (h *matchHandler) callback(name string) goja.Value {
 	return h.functions[nk.Key{Mode: name, Name: h.name}]
 }
 
-// enter runs one step of the match in the sandbox. It returns ErrOver if the step leaves no state.
+// enter runs f in the match's sandbox. The step argument names the callback in errors. If the match
+// state is null afterwards, enter returns ErrOver to end the match.
 func (h *matchHandler) enter(step string, f func()) error {
 	if err := h.run(context.Background(), h.limits, f); err != nil {
-		if e := err.(*script.Error); len(e.Trace) > 1 { // the returned error can reach clients
+		if e := err.(*script.Error); len(e.Trace) > 1 { // log the trace, which clients must not see
 			h.Module().Log.Warn("a script failed",
 				"function", step, "match", h.logField[1], "error", e)
 		}

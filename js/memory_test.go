@@ -12,7 +12,8 @@ import (
 	"github.com/thronggrid/throng/js"
 )
 
-// stalledDatabase sends nil for each statement, and then blocks until the statement's call is cancelled.
+// stalledDatabase is a fake database that blocks each statement until it is cancelled. It first sends nil on the
+// channel, to signal that the statement has started.
 type stalledDatabase chan error
 
 func (d stalledDatabase) Run(ctx context.Context, _ gamesql.Statement) (gamesql.Result, error) {

@@ -45,7 +45,8 @@ func Read(d script.Directory, files source.Listing) (*script.Program, error) {
 	}
 	p.Files = map[string][]byte{nameFile: []byte(name), codeFile: []byte(built.Code)}
 	if len(built.Map) > 0 {
-		// goja would prefix the map's sources with the program's directory.
+		// Use the base name, or goja would prefix the source map's paths with the program's
+		// directory.
 		p.Files[mapFile], name = built.Map, path.Base(name)
 	}
 	if p.ReadsFiles = strings.Contains(built.Code, "fileRead"); p.ReadsFiles {

@@ -20,16 +20,17 @@ const recordingBytesMax = 16 << 20
 const mustRepeat = "it must behave the same in every VM, so it cannot depend on a random number " +
 	"or time that top-level code has stored"
 
-// A recording holds what other VMs need to know about the one real run of InitModule.
+// A recording holds the handlers and call results from the first run of InitModule. Other VMs use
+// it to obtain the same handlers without repeating InitModule's side effects.
 type recording struct {
 	handlers map[nk.Key]string        // each handler's global name, or "" if it has none
 	matches  map[string]time.Duration // each match handler's checkpoint interval
-	replays  bool                     // some handler has no global name
+	replays  bool                     // a handler is not global, so each VM must rerun InitModule
 	complete bool                     // InitModule has ended
-	creating string                   // the first argument of the match call that it waits for
+	creating string                   // first argument of a pending matchCreate or matchSignal
 
 	seed    uint64   // for Math.random
-	results []result // of its nk calls and clock readings, in order
+	results []result // results of InitModule's nk calls and clock reads, in order
 	err     error    // why results is incomplete
 }
 
@@ -40,7 +41,8 @@ type result struct {
 	thrown   bool
 }
 
-// A startup is one run of InitModule: either the live run, which is recorded, or a replay.
+// A startup is one run of InitModule. The first ("live") run makes real nk calls and records their
+// results. Runs in other VMs replay those results.
 type startup struct {
 	*vm
 	recording
@@ -78,7 +80,8 @@ func (s *startup) replay() {
 		s.throw("InitModule cannot be replayed in other VMs: %v; move that work to an RPC or a "+
 			"job, or register only global functions", s.err)
 	}
-	// An incomplete recording has no results for the rest of InitModule, which may therefore fail.
+	// Ignore an exception if the first run of InitModule has not finished. The replay then runs out
+	// of recorded results, which can make the remaining code throw.
 	if thrown := s.Try(s.initModule); thrown != nil && s.complete {
 		panic(thrown)
 	}
@@ -107,7 +110,8 @@ func (s *startup) intercept(name string, args []goja.Value, call func() goja.Val
 	return s.once(name, call)
 }
 
-// once makes a call and records its outcome. In a replay, it repeats the outcome instead.
+// once calls an nk function or reads the clock, and records the result. When InitModule is
+// replayed, it returns the recorded result without making the call.
 func (s *startup) once(function string, call func() goja.Value) (v goja.Value) {
 	if !s.live {
 		return s.repeat(function)
@@ -117,7 +121,7 @@ func (s *startup) once(function string, call func() goja.Value) (v goja.Value) {
 	if thrown != nil {
 		v = thrown.Value()
 	}
-	if len(s.results) > before { // a callback made these calls, and a replay does not run it
+	if len(s.results) > before { // drop the results of nested calls, which a replay never makes
 		s.results = slices.Clip(s.results[:before])
 	}
 	if s.err == nil {

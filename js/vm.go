@@ -28,10 +28,10 @@ type vm struct {
 	binding         *binding.VM
 	nk, logger, env *goja.Object
 	functions       map[nk.Key]goja.Value // the registered handlers
-	roots           goja.Value            // see rootValues
+	roots           goja.Value            // cached result of rootValues
 
-	watch    *globalsWatch // nil in most VMs
-	silent   bool          // the VM repeats code whose log lines have already been written
+	watch    *globalsWatch // detects changed globals; only in a pool's first VM
+	silent   bool          // suppress logging while repeating startup code
 	logField [2]string     // the name and value that identify the current RPC or match in the log
 	rejected *goja.Promise // the call's last rejected promise, if nothing has handled it
 }
@@ -58,7 +58,8 @@ func (r *interpreter) newVM() *vm {
 	return v
 }
 
-// rootValues returns an array of the values that only Go holds, in the same order in every VM.
+// rootValues returns an array of the registered handlers, the logger and ctx.env, which may be
+// unreachable from the script's globals. The order is the same in every VM.
 func (v *vm) rootValues() goja.Value {
 	if v.roots == nil {
 		var all []any
@@ -117,7 +118,8 @@ func (v *vm) Tree(result nk.Value) (tree any, err error) {
 	return tree, err
 }
 
-// checkTree enforces the limits of package hook. It counts the values in seen.
+// checkTree limits the nesting depth and the number of values in a hook's result. *seen counts the
+// values visited so far.
 func checkTree(tree any, depth int, seen *int) error {
 	if *seen++; *seen > hook.ValuesMax || depth > hook.DepthMax {
 		return fmt.Errorf("a request has more than %d values, or is nested deeper than %d",
@@ -135,7 +137,8 @@ func checkTree(tree any, depth int, seen *int) error {
 	return nil
 }
 
-// encodeJSON encodes a value outside a call.
+// encodeJSON encodes a script value as JSON. It enters the sandbox itself, so it can be used
+// between calls.
 func (v *vm) encodeJSON(value nk.Value) (text []byte, err error) {
 	failed := v.run(context.Background(), v.interpreter.Limits, func() {
 		text, err = v.binding.EncodeJSON(value, nk.StringBytesMax, false)
@@ -155,7 +158,7 @@ func (v *vm) run(ctx context.Context, limits limit.Limits, f func()) error {
 	case *sandbox.Stopped:
 		return withStack(err.Stack,
 			&script.Error{Message: err.Error(), Stopped: err.Reason, OverBudget: v.OverBudget()})
-	case *goja.Exception: // thrown inside thrownError
+	case *goja.Exception: // converting the first exception to text threw another one
 		return withStack(err.Stack(), &script.Error{Message: "the thrown value has no text"})
 	}
 	return err

@@ -8,22 +8,24 @@ import (
 	"github.com/thronggrid/throng/grid/record"
 )
 
-// SlotFormatLevel is the feature level from which checkpoints have the slot format.
+// SlotFormatLevel is the feature level from which checkpoints are stored per slot instead of per
+// shard.
 const SlotFormatLevel = 3
 
-// Cut is the state of all slots at one moment, held by the nodes that lead them.
+// Cut is a snapshot of all slots at one moment. Each slot's data stays on the node that leads the
+// slot.
 type Cut struct {
 	Made  int64 // when the state was captured, in Unix µs
 	Node  backup.Node
 	Level uint64 // the cluster's feature level, at least SlotFormatLevel
-	// Write has every node call its Writer, and returns the merged parts.
+	// Write makes every node store the slots that it leads, and returns the nodes' merged results.
 	Write func(Job) (*Part, error)
 }
 
-// SaveCut coordinates a checkpoint in the slot format. The nodes write their parts, each at up to
-// rate bytes per second, and one transaction then makes the checkpoint valid.
+// SaveCut coordinates a per-slot checkpoint. Each node writes the slots that it leads, at up to
+// rate bytes per second. A final transaction then makes the checkpoint valid.
 func (s *Saver) SaveCut(ctx context.Context, c *Cut, rate int64) (Saved, error) {
-	s.has = nil // take a new ID, which stops nodes that still write for an earlier attempt
+	s.has = nil // make begin register a new writer ID, so that writes of earlier attempts fail
 	defer func() { s.has = nil }()
 	if err := s.begin(ctx); err != nil {
 		return Saved{}, err
@@ -34,7 +36,7 @@ func (s *Saver) SaveCut(ctx context.Context, c *Cut, rate int64) (Saved, error) 
 		return Saved{}, err
 	}
 	u := &upload{ctx: ctx, store: s.Store, run: s.run, number: next.number}
-	for k := range s.has { // not empty if the previous checkpoint has the shard format
+	for k := range s.has { // drop the previous checkpoint's chunks if it was stored per shard
 		u.drop(k)
 	}
 	if u.flush(); u.err != nil {

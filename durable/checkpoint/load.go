@@ -14,8 +14,8 @@ import (
 // ErrNone means that there is no checkpoint.
 var ErrNone = errors.New("the database has no checkpoint")
 
-// source returns the checkpoint as a backup source, which has shards only in the shard format. A
-// shard is read from the database when its Encode function runs.
+// source returns the checkpoint as a backup source. The source lists no shards if the checkpoint is
+// stored per slot. A shard is read from the database when its Encode function runs.
 func (l *last) source(ctx context.Context, store record.Store) *backup.Source {
 	source := &backup.Source{Made: l.made, Node: l.node}
 	for i, x := range l.shards {

@@ -18,13 +18,14 @@ type Stats struct {
 	Stored  int64 // bytes of new chunks
 }
 
-// Part is the result of writing some slots. The merged parts of all nodes form a checkpoint.
+// Part lists the slots that one node has written to a checkpoint. Merging the parts of all nodes
+// gives the whole checkpoint.
 type Part struct {
 	Stats
 	roots [grid.Slots]root
 }
 
-// Encode returns [bytes, encoded, stored, [slot, height, hash, …]].
+// Encode serializes p as [Bytes, Encoded, Stored, [slot, tree height, root hash, …]].
 func (p *Part) Encode() []byte {
 	var list []byte
 	count := 0

@@ -16,7 +16,8 @@ type Reader struct {
 	Number uint64
 	// Source has the checkpoint's time and settings. In the shard format it also has the shards.
 	Source *backup.Source
-	// Level is the feature level of a checkpoint in the slot format, and 0 in the shard format.
+	// Level is the feature level at which the checkpoint was written. It is 0 if the checkpoint is
+	// stored per shard.
 	Level uint64
 
 	store record.Store

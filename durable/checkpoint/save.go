@@ -159,7 +159,8 @@ func (s *Saver) update(ctx context.Context, f func(record.Tx) error) error {
 	return updateAs(ctx, s.Store, s.run, f)
 }
 
-// updateAs runs f in a transaction if run is the registered writer, or returns errOtherWriter.
+// updateAs runs f in a transaction. It returns errOtherWriter unless the run argument is the ID of
+// the current checkpoint writer.
 func updateAs(ctx context.Context, store record.Store, run grid.ID, f func(record.Tx) error) error {
 	return store.Update(ctx, func(tx record.Tx) error {
 		row, err := tx.Get(lastTable, record.Uint(1))
@@ -321,8 +322,8 @@ func (s *Saver) unused(row *record.Row, sums []sum) []sum {
 	return nil
 }
 
-// scan reads a page in a serializable transaction, so that a late write of an earlier attempt is
-// either in the page or fails.
+// scan reads a page of rows in a serializable transaction. If an abandoned checkpoint attempt
+// writes concurrently, its write is either included in the page or fails.
 func (s *Saver) scan(ctx context.Context, t *record.Table, r record.Range) (record.Page, error) {
 	var page record.Page
 	err := s.update(ctx, func(from record.Tx) (err error) {

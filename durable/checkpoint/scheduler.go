@@ -37,7 +37,8 @@ type SchedulerOptions struct {
 	IsLeader func() bool
 	// Snapshot passes the state of all shards at one point in time to the callback.
 	Snapshot func(ctx context.Context, save func(*backup.Source) error) error
-	// Cut replaces Snapshot once Level, the cluster's feature level, reaches SlotFormatLevel.
+	// Cut captures the state of all slots at one point in time. It is used instead of Snapshot once
+	// the cluster's feature level reaches SlotFormatLevel.
 	Cut   func(ctx context.Context, save func(*Cut) error) error
 	Level func() uint64
 }
@@ -47,7 +48,7 @@ type Status struct {
 	Running bool
 	Took    time.Duration // duration of the last successful checkpoint
 	Written int64         // new bytes stored by the last successful checkpoint
-	Encoded int64         // bytes that all nodes encoded for it
+	Encoded int64         // bytes that all nodes encoded for the last successful checkpoint
 	Error   string        // why the last attempt failed, or "" if it succeeded
 }
 

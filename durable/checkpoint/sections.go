@@ -7,15 +7,17 @@ import (
 	"github.com/thronggrid/throng/grid/pack"
 )
 
-// inlineBytes is the minimum size of a chunk that ends at a content-defined point. A smaller
-// section shares a chunk with its neighbours, because many tiny rows are slow to write.
+// inlineBytes is the smallest section of a slot's state that gets a chunk of its own. Smaller
+// sections share a chunk, because many tiny rows are slow to write. It is also the minimum size at
+// which a chunk's content can end the chunk.
 const inlineBytes = 256
 
-// section remembers the result of encoding one version of a pack section.
+// section caches the chunks of one part of a slot's state, so that the part need not be encoded
+// again until its version changes.
 type section struct {
 	version  pack.Version
 	sums     []sum  // its chunks, including the chunks of nested sections
-	rest     []byte // values that follow the chunks; once finished, set only if there are no chunks
+	rest     []byte // data not yet in a chunk; kept afterwards only if the section has no chunks
 	bytes    int64
 	children []*section
 }
@@ -79,7 +81,8 @@ func (e *slotEncoder) put(chunk []byte) sum {
 // Section implements pack.SectionWriter.
 func (e *slotEncoder) Section(v pack.Version, encode func()) {
 	outer, s := e.current, e.known[v]
-	// A known section's chunks may be gone, after a failed checkpoint or one by another leader.
+	// Encode even an unchanged section if the database is missing any of its chunks. That can
+	// happen after a checkpoint failed, or after another node wrote this slot.
 	if s == nil || slices.ContainsFunc(s.sums, func(k sum) bool { return !e.stored[k] }) {
 		s = &section{version: v}
 		e.current = s

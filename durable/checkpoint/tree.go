@@ -8,7 +8,8 @@ import (
 	"github.com/thronggrid/throng/grid/record"
 )
 
-// An index chunk lists indexSums hashes on average, and ends at indexSumsLongest.
+// An index chunk lists the hashes of other chunks. These are the average and maximum numbers of
+// hashes in one index chunk.
 const indexSums, indexSumsLongest = 64, 1024
 
 // root identifies a slot's tree of chunks. The leaves hold the slot's encoding, and each other

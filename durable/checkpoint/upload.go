@@ -19,7 +19,7 @@ type upload struct {
 
 	part    Part
 	rows    []*record.Row // new chunks
-	size    int           // their total size
+	size    int           // total size of the new chunks
 	dropped []sum         // chunks of the previous checkpoint that the new one does not need
 	batches uint64
 	err     error
@@ -74,7 +74,7 @@ func (u *upload) write(tx record.Tx) error {
 	return cmp.Or(u.list(tx, added, 0), u.list(tx, u.dropped, droppedBit))
 }
 
-// list adds a row to checkpoint_loose.
+// list records chunk hashes in the checkpoint_loose table, for later cleanup.
 func (u *upload) list(tx record.Tx, sums []sum, kind uint64) error {
 	if len(sums) == 0 {
 		return nil

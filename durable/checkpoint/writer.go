@@ -31,7 +31,7 @@ type Writer struct {
 	store record.Store
 	clock clock.Clock
 
-	busy  chan struct{} // locks slots; holds a value during Write
+	busy  chan struct{} // a lock that guards the slots field; held during Write
 	slots map[grid.Slot]*written
 
 	encoded, stored atomic.Int64
@@ -91,8 +91,9 @@ func (w *Writer) Write(
 	return &u.part, u.err
 }
 
-// writeSlot stores how a slot differs from base, its tree in the latest checkpoint. It returns nil
-// for an unused slot.
+// writeSlot stores a slot's new chunks, and schedules its obsolete chunks for deletion. The base
+// argument identifies the slot's chunks in the latest checkpoint. The result is nil for an unused
+// slot.
 func (w *Writer) writeSlot(u *upload, at grid.Slot, s State, base root) (now *written, err error) {
 	was := w.slots[at]
 	var index, leaves []sum
@@ -125,7 +126,7 @@ func (w *Writer) writeSlot(u *upload, at grid.Slot, s State, base root) (now *wr
 	return now, u.err
 }
 
-// encode stores a slot's tree.
+// encode splits a slot's state into chunks, and stores them together with their index.
 func (e *slotEncoder) encode(s State) (*written, error) {
 	now := &written{section: section{version: s.Version()}}
 	e.current = &now.section

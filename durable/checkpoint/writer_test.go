@@ -46,7 +46,7 @@ func (s fakeSlot) Encode(e *pack.Encoder) {
 type fakeCluster struct {
 	writers [2]*Writer
 	slots   [4]fakeSlot
-	shift   int // changes the leaders
+	shift   int // increment to swap the slots' leaders
 }
 
 func newFakeCluster(store record.Store) *fakeCluster {
@@ -77,7 +77,7 @@ func (c *fakeCluster) save(s *Saver) (Saved, error) {
 	return s.SaveCut(context.Background(), &Cut{Level: SlotFormatLevel, Write: c.write}, 1<<50)
 }
 
-// values collects an encoding, and skips no section.
+// values is a pack.SectionWriter that collects all encoded bytes, even of unchanged sections.
 type values struct{ bytes.Buffer }
 
 func (v *values) Section(_ pack.Version, encode func()) { encode() }

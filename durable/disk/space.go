@@ -168,9 +168,9 @@ func (s *Space) restore() {
 
 func (s *Space) enough(bytes int64) bool { return !s.mu.known || s.mu.free >= bytes }
 
-// retry reports whether a failed write should be retried. Only a disk-full error qualifies. To make
-// room, retry deletes the ballast (reserve) file. If there is no such file or the deletion fails,
-// and the patient flag is set, retry blocks until the next poll of the free space.
+// retry reports whether a failed write should be retried, which is only the case if the disk was
+// full. It first tries to make room by deleting the ballast (reserve) file. If that is not possible
+// and patient is true, it waits until the free space is next polled.
 func (s *Space) retry(err error, patient bool) bool {
 	if s == nil || !IsFull(err) {
 		return false

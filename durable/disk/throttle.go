@@ -19,8 +19,8 @@ const (
 	// Throttling is suspended while Pebble's level 0 has more than sublevelsMax layers of
 	// overlapping sstables, so that compactions can catch up.
 	sublevelsMax = 8
-	// A flush or compaction is throttled only while it writes at least this many times faster than
-	// new data arrives. Throttling a slower one would make memtables pile up.
+	// lead is how many times faster than the incoming data a flush or compaction must write in
+	// order to be throttled. Throttling a slower one would make memtables pile up.
 	lead = 4
 )
 

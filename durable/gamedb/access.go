@@ -30,7 +30,8 @@ const findStale = `SELECT array_agg(oid)::text FROM pg_class WHERE relkind = 'r'
 // staleKey is the key of findStale's result in a connection's custom data.
 const staleKey = "stale tables"
 
-// inspect rejects a new connection that has access to Throng's tables, and looks for Nakama's.
+// inspect rejects a new connection that has access to Throng's tables. It also records which of
+// Nakama's old tables exist in the database.
 func (d *Database) inspect(ctx context.Context, conn *pgx.Conn) error {
 	ctx, cancel := context.WithTimeout(ctx, d.options.Timeout)
 	defer cancel()

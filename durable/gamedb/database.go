@@ -65,7 +65,7 @@ func (d *Database) SetURL(url string) (err error) {
 		}
 	}
 	if old := d.pool.Swap(next); old != nil {
-		go old.Close() // it waits for calls in progress, and for a database that hangs
+		go old.Close() // Close can block on running calls or on an unresponsive database
 	}
 	return nil
 }
@@ -86,9 +86,10 @@ func (d *Database) open(url string) (*pool, error) {
 	conn.MaxProtocolMessageBodyLen = gamesql.BytesMax
 	conn.DefaultQueryExecMode = pgx.QueryExecModeExec // poolers reject named statements
 	conn.RuntimeParams["client_encoding"] = "UTF8"
-	conn.OnNotification = func(*pgconn.PgConn, *pgconn.Notification) {} // pgx would keep them all
+	// discard instead of queuing
+	conn.OnNotification = func(*pgconn.PgConn, *pgconn.Notification) {}
 	c.MaxConns, c.PingTimeout = int32(o.Connections), conn.ConnectTimeout
-	// New connections check the privileges again, and follow a failover.
+	// Replace connections regularly, to notice changed privileges and database failovers.
 	c.MaxConnLifetime, c.MaxConnLifetimeJitter = time.Minute, 10*time.Second
 	c.AfterConnect = d.inspect
 	conns, err := pgxpool.NewWithConfig(context.Background(), c)

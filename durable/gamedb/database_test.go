@@ -37,7 +37,8 @@ func connect(t *testing.T, url string) client {
 	return client{d, t, log}
 }
 
-// gives checks a part of the outcome: the values of a SELECT, "done" and a row count, or the error.
+// gives runs SQL and checks that the outcome contains want. The outcome is either the error's text, or "done" followed
+// by the row count and any selected values.
 func (c client) gives(want, sql string, parameters ...any) {
 	c.t.Helper()
 	s := gamesql.Statement{Text: sql, Parameters: parameters, WantsRows: strings.HasPrefix(sql, "SELECT")}

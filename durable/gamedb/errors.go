@@ -24,8 +24,8 @@ var (
 		"the result has more than %d bytes: select fewer rows or columns", gamesql.BytesMax)
 )
 
-// forbidsTransaction reports whether a statement failed because it ran in a transaction block, as
-// VACUUM does, or a procedure that commits.
+// forbidsTransaction reports whether a statement failed because it cannot run inside a transaction.
+// Examples are VACUUM and procedures that commit.
 func forbidsTransaction(err error) bool {
 	e, ok := errors.AsType[*pgconn.PgError](err)
 	return ok && (e.Code == "25001" || e.Code == "2D000")

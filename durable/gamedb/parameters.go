@@ -80,7 +80,7 @@ var escapeElement = strings.NewReplacer(`\`, `\\`, `"`, `\"`)
 // arrayText converts a JSON array to a PostgreSQL array literal.
 func arrayText(oid uint32, array json.RawMessage, dimension int) string {
 	var elements []json.RawMessage
-	_ = json.Unmarshal(array, &elements) // the script's VM has encoded it
+	_ = json.Unmarshal(array, &elements) // cannot fail: the script's VM produced this JSON
 	texts := make([]string, len(elements))
 	holdsJSON := oid == pgtype.JSONArrayOID || oid == pgtype.JSONBArrayOID
 	for i, e := range elements {

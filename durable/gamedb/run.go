@@ -88,7 +88,7 @@ func (a *attempt) execute(ctx context.Context) (err error) {
 		return err
 	case a.hasBegin && pg.TxStatus() != 'I':
 		return errOpen
-	case changesSchema && a.mayHaveAltered: // it may drop a reference to one of Nakama's tables
+	case changesSchema && a.mayHaveAltered: // allow dropping a foreign key to a Nakama table
 		return nil
 	}
 	return checkStale(ctx, a.conn)
@@ -105,7 +105,7 @@ func (a *attempt) executeMany(ctx context.Context) error {
 		a.completed(tag)
 	}
 	err := results.Close()
-	if a.conn.IsClosed() && commitWord.MatchString(a.Text) { // its confirmation may be lost
+	if a.conn.IsClosed() && commitWord.MatchString(a.Text) { // the reply to COMMIT may be lost
 		a.mayHaveCommitted = true
 	}
 	return err

@@ -26,8 +26,8 @@ type shape struct {
 	id      uint32
 	columns [][]record.Column // columns of each index, excluding the primary key
 
-	// whole is the table's latest definition. In a read-only layout, the embedded Table is an older
-	// version.
+	// whole is the table's latest definition. It differs from the embedded Table only if this
+	// layout is for reading an older schema version.
 	whole   *record.Table
 	version int // table version for writes; 0 if read-only
 	written int // number of non-key columns written

@@ -35,7 +35,7 @@ func (x *tx) GetMany(t *record.Table, keys ...[]record.Value) ([]*record.Row, er
 	out := make([]*record.Row, len(keys))
 	var ask [][]record.Value
 	var places []int // result index of each key that must be queried
-	var kept *shape  // set if the table's buffered writes must be sent before the query
+	var kept *shape  // the table, if its buffered writes must be sent before the query
 	for i, key := range keys {
 		row, known := x.find(s, key)
 		if out[i] = row; !known {
@@ -80,8 +80,9 @@ func (s *shape) getMany(keys [][]record.Value, take func(r *record.Row, n int64)
 	return q
 }
 
-// readsAgain returns the table's flag for single-key or multi-key lookups. The flag predicts
-// whether a View that starts with such a lookup will make a second read.
+// readsAgain returns a flag that predicts whether a read-only transaction will make another read
+// after looking up these keys. Each table has one flag for single-key lookups and one for multi-key
+// lookups.
 func (s *shape) readsAgain(keys [][]record.Value) *atomic.Bool {
 	if len(keys) == 1 {
 		return &s.more.get
@@ -89,9 +90,9 @@ func (s *shape) readsAgain(keys [][]record.Value) *atomic.Bool {
 	return &s.more.many
 }
 
-// joins reports whether a key lookup can be batched with lookups from other Views. The lookup must
-// be the View's first read, and the View must be unlikely to read again. The more argument is true
-// if the last View that began with such a lookup did read again.
+// joins reports whether a key lookup can be batched with other transactions' lookups. It must be
+// the first read of a read-only transaction that is not expected to read again. The more argument
+// holds that prediction.
 func (x *tx) joins(more *atomic.Bool) bool {
 	if x.begin != views || x.reads > 0 || x.long || more.Load() {
 		return false

@@ -88,10 +88,12 @@ func conditions(r *record.Range, b *record.Bounds, columns []record.Column) *whe
 	return w
 }
 
-// preferIndex repeats the equality of each prefix column as a range, which PostgreSQL assumes to
-// match few rows. Otherwise, if a column has few distinct values, PostgreSQL may filter an index
-// without that column, and read the whole table to list a rare value. The prefix values must be the
-// clause's first arguments.
+// preferIndex steers PostgreSQL towards the index that starts with the prefix columns. For each
+// condition "column = x" it adds "column BETWEEN x AND x", which the planner assumes to match few
+// rows. Otherwise, for a column with few distinct values, the planner may choose another index and
+// read the whole table to find a rare value.
+//
+// The prefix values must be the first elements of w.args.
 func (w *where) preferIndex(prefix []record.Column) {
 	for i, name := range names(prefix) {
 		w.text = append(w.text, fmt.Sprintf("%s BETWEEN $%d AND $%[2]d", name, i+1))

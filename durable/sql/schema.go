@@ -18,16 +18,16 @@ type shape struct {
 	list string // SELECT list, including the document
 	get  string
 	many string // selects several rows, each with the index of its key
-	// early is the query that prefetches rows. It omits documents larger than earlyBytesMax. For
-	// such a row, it returns the index of the row's key as a negative number.
+	// early is the query that prefetches rows. If a row's document is larger than earlyBytesMax,
+	// the query omits the document and negates the row's key index to signal that.
 	early  string
 	put    string
 	add    string // INSERT that skips existing rows
 	copy   string // COPY, which is half as costly but fails on existing rows
 	remove string
 
-	// more has one flag per query type. A flag is set if the last View that started with that type
-	// of query went on to make a second read.
+	// more predicts, for each type of query, whether a read-only transaction that starts with it
+	// will read again. Each flag records what the last such transaction did.
 	more struct{ get, many, scan atomic.Bool }
 }
 

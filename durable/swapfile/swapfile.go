@@ -28,7 +28,7 @@ const dirName = "swap"
 // fileBytes is how large a file gets before the next one begins.
 const fileBytes = 64 << 20
 
-// extentBytesMin is the smallest space that a value gets.
+// extentBytesMin is the minimum file space that is reserved for one value.
 const extentBytesMin = 512
 
 // Disk implements swap.Disk with temporary files. A file is divided into equal extents, whose size
@@ -100,8 +100,8 @@ func (d *Disk) put(b []byte) (*piece, error) {
 		f.bytes += f.extentBytes
 	}
 	f.pieces++
-	// The cleanup must not keep the file alive. Disk.fatal leads from there to the node's state and
-	// back to p, so a stopped node would never be collected.
+	// Use a weak pointer, because the file refers back to p through Disk.fatal and the node's
+	// state. With a strong pointer, a stopped node would never be garbage collected.
 	owner := weak.Make(f)
 	runtime.AddCleanup(p, func(at int64) {
 		if f := owner.Value(); f != nil {
@@ -134,8 +134,8 @@ type extent struct {
 	at   int64
 }
 
-// release runs when the handle to the extent's value is garbage collected. It deletes a file of
-// full size once all its values are unreferenced.
+// release frees an extent for reuse, after the swap.Piece stored in it was garbage collected. If
+// the file has reached its maximum size and is now empty, release deletes the file.
 func (e extent) release() {
 	f, d := e.file, e.file.disk
 	d.mu.Lock()

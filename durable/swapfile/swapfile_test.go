@@ -81,7 +81,7 @@ func TestAFullDiskRefuses(t *testing.T) {
 	}
 }
 
-// TestSpaceIsReused keeps one of every hundred values, as when most pages are rewritten.
+// TestSpaceIsReused discards 99 of every 100 stored values, and checks that their file space is reused.
 func TestSpaceIsReused(t *testing.T) {
 	d := mustOpen(t, vfs.NewMem())
 	var kept []interface{ Bytes() []byte }

@@ -12,7 +12,7 @@ import (
 const scratchBytesMax = 1 << 20
 
 // A change holds one caller's writes for a group commit: an optional range deletion, followed by
-// keys to set. A log reuses the same change value for every write, under its write lock.
+// keys to set. Each Log reuses one change for all its writes, under the Log's write lock.
 type change struct {
 	start, end []byte // key range [start, end) to delete; empty for no deletion
 	buf        []byte // keys and values, one after the other

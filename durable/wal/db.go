@@ -28,8 +28,8 @@ type DB struct {
 	settings *stable
 	writing  chan struct{} // serializes writes to the node settings
 	change   change        // buffer for writing a setting; guarded by the lock above
-	// Every commit needs a Raft group's counter of expected entries. Node settings belong to no
-	// group, so their commits use this placeholder.
+	// nobody stands in for a Raft group when node settings are committed, because settings belong
+	// to no group.
 	nobody announcer
 
 	life struct {

@@ -117,8 +117,8 @@ func (r *reading) withEntries() (groups []uint32) {
 	return groups
 }
 
-// group reads one Raft group's entries. If known is set, it also compares them with the index range
-// recorded in the high-water marks file.
+// group reads one Raft group's entries. If the known argument is true, it also checks that they
+// cover the index range recorded in the high-water marks file.
 func (r *reading) group(marks *groupMarks, known bool) {
 	e := Extent{Group: marks.group, KnownFirst: marks.first, KnownLast: marks.last}
 	// If iteration fails, entries are looked up one at a time, from the lowest index that the group

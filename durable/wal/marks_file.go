@@ -41,9 +41,9 @@ func newMarksFile(db *DB) *marksFile {
 	return &marksFile{db: db, writing: make(chan struct{}, 1), claimed: map[uint32]uint64{}}
 }
 
-// lower prepares for truncating a group's log after the index last. If the high-water marks file
-// records a later end for that log, lower rewrites the file. The caller must first reduce
-// Log.claim, which is the index that gets written.
+// lower must be called before deleting a group's entries above the index last. It rewrites the
+// high-water marks file if needed, so that those entries are not later reported as lost. The caller
+// must first set Log.claim to the log's new end.
 func (w *marksFile) lower(group uint32, last uint64) error {
 	w.writing <- struct{}{}
 	defer func() { <-w.writing }()

@@ -41,8 +41,8 @@ func (a *sizeIndex) since(index uint64) int64 {
 	return a.total - a.steps[i-1].before
 }
 
-// cut chooses how many of the oldest entries to delete. It deletes nothing above the index limit,
-// and keeps at least retain bytes of the log. It returns the last index to delete and the bytes
+// cut chooses how many of the oldest entries to delete. It keeps all entries whose index is above
+// limit, and at least retain bytes in total. It returns the last index to delete and the bytes
 // freed, or zeros if nothing can be deleted.
 func (a *sizeIndex) cut(limit uint64, retain int64) (index uint64, bytes int64) {
 	i := sort.Search(len(a.steps), func(i int) bool {

@@ -14,28 +14,31 @@ import (
 // CallsMax is how many calls of one script function may be in progress on a node.
 const CallsMax = 1024
 
-// functionBudget returns the budget options of a registered function. Only calls that can be
-// refused without loss get an adaptive limit: an after hook or a callback would be skipped.
+// functionBudget returns the concurrency limits of a registered function. The limit adapts to load
+// only for RPCs and before hooks, which a client can retry. A refused after hook or callback would
+// be lost.
 func functionBudget(k nk.Key) budget.Options {
 	return budget.Options{Name: strings.TrimSpace(k.Mode + " " + k.Name), Running: CallsMax,
 		Wait: 2 * time.Second, Stall: 500 * time.Millisecond,
 		Adaptive: k.Mode == nk.RPC || k.Mode == nk.Before}
 }
 
-// bcryptBudget returns the budget options for the scripts' bcrypt hashes. They take ten times as
-// long as a login's hash, so they would starve logins in a shared budget.
+// bcryptBudget returns the concurrency limits for bcrypt hashes in scripts. Such a hash takes ten
+// times as long as a login's password hash, so sharing one limit would starve logins.
 func bcryptBudget(cores int) budget.Options {
 	return budget.Options{Name: "bcrypt", Running: max(1, cores/4),
 		Wait: DefaultTime, Stall: DefaultTime}
 }
 
-// onBehalfOf returns a context whose calls count towards the caller's share of each budget.
+// onBehalfOf attributes the work done under ctx to the caller, so that concurrency limits can be
+// shared fairly among callers.
 func onBehalfOf(ctx context.Context, c *grid.Caller) context.Context {
 	return budget.For(ctx, budget.Owner(c.User, c.Peer))
 }
 
-// refusal returns a retryable error if the script failed only because one of its calls was refused,
-// before it had written or sent anything. Otherwise it returns nil.
+// refusal decides whether the client can safely retry a failed script call. It returns a retryable
+// error if the script failed only because an operation was temporarily refused, and had not yet
+// written or sent anything. Otherwise it returns nil.
 func refusal(ctx context.Context, refused *fault.Error, e *Error) *fault.Error {
 	if refused == nil || e.Code != fault.OK || !strings.HasSuffix(e.Message, refused.Message) ||
 		!budget.Unchanged(ctx) {

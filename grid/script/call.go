@@ -54,7 +54,8 @@ func (c *invocation) player() grid.ID {
 	return c.Caller.User
 }
 
-// enter waits for a place in the function's budget, reserves a VM and passes it to use.
+// enter waits until the function's concurrency limit allows another call. It then reserves a VM and
+// passes it to the callback.
 func (c *invocation) enter(ctx context.Context, use func(VM) error) error {
 	place, err := c.handler.budget.Enter(ctx)
 	if err != nil {
@@ -72,7 +73,7 @@ func (c *invocation) enter(ctx context.Context, use func(VM) error) error {
 // run calls the registered function and returns the given number of results.
 func (c *invocation) run(ctx context.Context, vm VM, results int, args ...any) ([]nk.Value, error) {
 	c.Args, c.Results = args, results
-	if c.Key.Mode == nk.IndexFilter { // filters are neither counted nor put on probation
+	if c.Key.Mode == nk.IndexFilter { // index filters skip statistics and reduced limits
 		return vm.Run(ctx, &c.Call)
 	}
 	e, module, limits := c.runtime.Engine, vm.Module(), c.Limits

@@ -35,7 +35,8 @@ type Origin struct {
 
 // ContextWriter builds the context argument of a script function. Names are spelled as in Lua.
 type ContextWriter interface {
-	// Wants reports whether the function may read a field. Other fields are not set.
+	// Wants reports whether the script function might read the named context field. If not, the
+	// field is left unset.
 	Wants(name string) bool
 	SetText(name, value string)
 	SetNumber(name string, value int64)

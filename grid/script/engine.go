@@ -36,7 +36,7 @@ type Options struct {
 	SQL     gamesql.Database // the game's own database; optional
 	Config  func() nk.Config // returns the settings for get_config; optional
 	Now     func() time.Time // the time that scripts see; defaults to the real time
-	Budgets *budget.Set      // receives the budgets of functions and hosts; optional
+	Budgets *budget.Set      // concurrency limits of functions and HTTP hosts; optional
 	Cores   int              // the node's CPU cores, which limit bcrypt hashes; optional
 	Site    Site
 	// Level returns the cluster's active feature level. If it is nil, all features are active.
@@ -52,7 +52,7 @@ type Engine struct {
 	shared  nk.Host
 	counts  counts
 	nanos   func() int64 // a monotonic clock
-	values  sync.Map     // the results of Shared, by type
+	values  sync.Map     // the node-wide values created by the Shared function, keyed by type
 }
 
 // NewEngine returns an Engine, using defaults for unset options.

@@ -10,7 +10,7 @@ import (
 	"github.com/thronggrid/throng/grid/fault"
 )
 
-// ErrModules is the error for a call that cannot run because the modules failed to load again.
+// ErrModules is returned when a call needs a new VM, and the modules fail to load in that VM.
 var ErrModules = fault.New(fault.Internal, "the server's modules failed: see the server log")
 
 // Error describes a failed script call. It holds no script values, so it can outlive the call.

@@ -42,7 +42,7 @@ func (m *Modules) readData(dir fs.FS, files []string) error {
 	// The remaining data files were selected only because their name or extension occurs in a
 	// module's string literal. The match may be a coincidence, so if these files are too large or
 	// unreadable, skip them and let the node start.
-	most := module.PartBytesMax // unless a language needs level 3, stay within level 2's limit
+	most := module.PartBytesMax // the archive size limit below feature level 3
 	if slices.ContainsFunc(m.programs, func(p *Program) bool { return p.Since >= 3 }) {
 		most = module.ArchiveBytesMax
 	}

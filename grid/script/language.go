@@ -12,9 +12,9 @@ import (
 	"github.com/thronggrid/throng/grid/script/source"
 )
 
-// A Language compiles its own modules in a directory, and ignores all other files. If there are no
-// such modules, it returns nil or a Program without Names. Together with an error, it may return a
-// Program that has only Language, Since and Names.
+// A Language compiles the modules of one script language in a directory, ignoring all other files.
+// If there are no such modules, it returns nil or a Program with empty Names. On error it may still
+// return a Program, in which only the fields Language, Since and Names are set.
 type Language func(d Directory, files source.Listing) (*Program, error)
 
 // Directory is a module directory, or an archive of one.
@@ -26,8 +26,8 @@ type Directory struct {
 	// Level is the cluster's feature level. Languages that need a higher level are left out, unless
 	// Level is 0.
 	Level uint64
-	// Packed is set if FS is an archive. It holds the Files of each Program, and data files. A
-	// language must not mistake a data file for its entry point.
+	// Packed is set if FS is an archive made by Modules.Archive. An archive also holds data files,
+	// which a language must not mistake for its entry point.
 	Packed bool
 	// Used, if set, receives the relative path of each file that a build reads, even if the build
 	// fails. A language that reads only files from source.List need not call it.
@@ -45,11 +45,13 @@ type Program struct {
 	Tests   []string          // the paths of test files
 	Skipped []string          // warnings about files that are not loaded
 
-	// ReadsFiles is set if the code mentions nk's function for reading data files. Literals then
-	// holds the code's string literals, which select data files of uncommon types.
+	// ReadsFiles is set if the code mentions nk.file_read or nk.fileRead. Literals then holds the
+	// code's string literals. A data file of an uncommon type is deployed only if a literal refers
+	// to it.
 	ReadsFiles bool
 	Literals   []string
-	// UsesNPM limits the data files in node_modules to the paths that are in Literals.
+	// UsesNPM means that a file in node_modules is deployed as data only if its path is in
+	// Literals.
 	UsesNPM bool
 
 	// Warnings, if set, returns problems that can be found without running the code. It receives
@@ -63,14 +65,15 @@ type Program struct {
 type Interpreter interface {
 	// Load runs the program's initialization code. It is called once, before Enter and Count.
 	Load() (Registered, error)
-	// Enter reserves a VM for the call and passes it to use, which runs one or more functions and
-	// reads their results. Script values are not used after that. Enter returns the error of use.
+	// Enter reserves a VM for the call, passes it to the callback and returns the callback's error.
+	// The callback may run several script functions, but must not keep their results after it
+	// returns.
 	Enter(ctx context.Context, c *Call, use func(VM) error) error
 	// Count returns the number of idle VMs and the number of calls in progress.
 	Count() (idle, busy int)
 
-	// HasMatch reports whether the name can be passed to OpenMatch. Both methods may be called
-	// before and during Load, because initialization code can create matches.
+	// HasMatch reports whether a match handler with this name exists. HasMatch and OpenMatch may be
+	// called before and during Load, because initialization code can create matches.
 	HasMatch(name string) bool
 	// OpenMatch returns the handler of a new authoritative match.
 	OpenMatch(name string, id grid.ID, d authoritative.Dispatcher) (authoritative.Handler, error)

@@ -22,8 +22,9 @@ func (r *Runtime) matchLanguage(name string) *language {
 	return nil
 }
 
-// checkMatch implements nk.Host.CheckMatch. Without it, a module would wait for a language that
-// cannot load until that module has finished.
+// checkMatch implements nk.Host.CheckMatch. It stops a module's startup code from creating a match
+// in a language that has not begun to load. Languages load one at a time, so that call would
+// deadlock.
 func (r *Runtime) checkMatch(name string) error {
 	has := func(l *language) bool { return l.HasMatch(name) }
 	if r.started == len(r.languages) || slices.ContainsFunc(r.languages[:r.started], has) {
@@ -96,7 +97,8 @@ func LeaveReason(p authoritative.Leaver) int {
 	return reasonLeave
 }
 
-// ApplicantCaller returns the caller from which the context of a join attempt is built.
+// ApplicantCaller converts a player who is trying to join a match to a grid.Caller, for use in the
+// script's context argument.
 func ApplicantCaller(who *authoritative.Applicant) *grid.Caller {
 	return &grid.Caller{User: who.User, Names: grid.Names{Username: who.Username},
 		Peer: &who.Peer, Address: grid.Address{Session: who.Session}}

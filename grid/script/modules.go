@@ -30,7 +30,7 @@ type Modules struct {
 func (all Languages) Read(d Directory) (*Modules, error) {
 	m := &Modules{files: make(map[string][]byte)}
 	list, err := source.List(d.FS)
-	if d.File == "" { // otherwise, problems with unrelated files do not matter
+	if d.File == "" { // when reading a single file, ignore problems with other files
 		if m.skipped = list.Warnings; err != nil {
 			return nil, err
 		}
@@ -43,7 +43,7 @@ func (all Languages) Read(d Directory) (*Modules, error) {
 				"level %d: run 'throng admin finalise', then 'throng script reload'",
 				p.Names[0], p.Language, p.Since, d.Level)
 			m.skip("not loaded: %v", m.tooNew)
-			if err != nil { // the previous release ignored these files, so the node must start
+			if err != nil { // only warn, because the previous release started despite these files
 				m.skip("fix or remove this file before you finalise: %v", err)
 			}
 		case err != nil:
@@ -73,7 +73,8 @@ func (m *Modules) skip(format string, args ...any) {
 	m.skipped = append(m.skipped, fmt.Sprintf(format, args...))
 }
 
-// CheckLevel returns an error if modules were left out because of Directory.Level.
+// CheckLevel returns an error if modules were skipped because the cluster's feature level is too
+// low for their language.
 func (m *Modules) CheckLevel() error { return m.tooNew }
 
 // Names returns the names of the modules, in the order in which they run.

@@ -15,7 +15,7 @@ import (
 type rpc struct {
 	invocation
 	ctx   context.Context
-	name  string // as the client spelled it
+	name  string // the RPC's name, as the client spelled it
 	reply string
 	use   func(VM) error // the serve method, bound once to avoid an allocation
 }

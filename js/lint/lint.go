@@ -17,16 +17,17 @@ import (
 	"github.com/thronggrid/throng/js/sandbox"
 )
 
-// These patterns allow for the suffixes with which bundlers make names unique.
+// These patterns match the usual variable names for nk and the logger, including bundlers' variants
+// such as nk2 and nk$1.
 var (
 	nkName     = regexp.MustCompile(`^_?(nk|nakama)\$?\d*$`)
 	loggerName = regexp.MustCompile(`^_?log(ger)?\$?\d*$`)
 )
 
-// MissingFunctions returns a warning for each call to a missing function. It skips a function that
-// the program also tests for or assigns, as in "if (nk.f)".
+// MissingFunctions returns a warning for each call to an nk function that does not exist. There is
+// no warning if the program checks for the function, as in "if (nk.f)", or assigns it.
 //
-// The arguments are the same as for sandbox.Compile, which must have accepted them.
+// The code must already have compiled with sandbox.Compile.
 func MissingFunctions(name, code string, sourceMap []byte) (warnings []string) {
 	p, err := parser.ParseFile(nil, name, code, 0, parser.WithDisableSourceMaps)
 	if err != nil {
@@ -58,8 +59,8 @@ type search struct {
 	uses  map[string]int   // how often each member is used other than by calling it
 }
 
-// visit inspects one node. The alias is the name of the enclosing handler's nk parameter, and the
-// result is the alias for the node's children.
+// visit records any use of an nk function in one syntax node. The alias argument is the name of the
+// enclosing handler's nk parameter. visit returns the name that applies inside the node.
 func (s *search) visit(node any, alias string) string {
 	switch n := node.(type) {
 	case *ast.FunctionLiteral:
@@ -69,7 +70,8 @@ func (s *search) visit(node any, alias string) string {
 	case *ast.CallExpression:
 		if member, ok := n.Callee.(*ast.DotExpression); ok && isNK(member.Left, alias) {
 			s.calls = append(s.calls, member.Identifier)
-			s.uses[member.Identifier.Name.String()]-- // the callee is visited next
+			// cancels the increment when the callee is visited
+			s.uses[member.Identifier.Name.String()]--
 		}
 	case *ast.DotExpression:
 		if isNK(n.Left, alias) {

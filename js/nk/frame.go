@@ -10,8 +10,8 @@ import (
 	"github.com/thronggrid/throng/grid/script/nk"
 )
 
-// nestingMax is how many script functions can be running inside each other. A getter or callback in
-// an argument can call another function without adding to JavaScript's own call stack.
+// nestingMax limits how deeply calls of nk functions can nest. A getter or callback in an argument
+// can call another nk function without growing JavaScript's own call stack.
 const nestingMax = 16
 
 // Call runs a script function with JavaScript arguments. The name appears in error messages. Like
@@ -35,11 +35,11 @@ type frame struct {
 	name   string
 	args   []goja.Value
 	result goja.Value
-	order  []int // see Reorder
+	order  []int // JavaScript position of each argument; nil if the order is the same as in Lua
 }
 
-// Reorder adapts a function whose arguments have another order in JavaScript. For each argument of
-// run, order gives its position in the script's call, counted from 1. A nil order changes nothing.
+// Reorder adapts a function whose argument order differs in JavaScript. For example, the order {2,
+// 1} swaps the first two arguments. A nil order changes nothing.
 func Reorder(run func(nk.Call), order []int) func(nk.Call) {
 	return func(c nk.Call) {
 		c.Frame.(*frame).order = order

@@ -26,7 +26,8 @@ func (vm *VM) DecodeJSON(text string) (nk.Value, error) {
 	return vm.wrapResult(vm.parseJSON([]byte(text)))
 }
 
-// parseJSON avoids JSON.parse, which a script can replace.
+// parseJSON converts JSON text to a JavaScript value. It does not use JSON.parse, because a script
+// can replace that function.
 func (vm *VM) parseJSON(text []byte) (goja.Value, error) {
 	if !json.Valid(text) {
 		return nil, json.Unmarshal(text, new(struct{})) // describes the syntax error
@@ -101,7 +102,8 @@ func (e *encoder) write(text string) {
 	}
 }
 
-// marshal writes a Go value whose JSON has at least the given size.
+// marshal writes a Go value as JSON. The size argument is a lower bound on the output's length,
+// used to reject an oversized value before encoding it.
 func (e *encoder) marshal(v any, size int) {
 	if size > e.limit {
 		e.err = fmt.Errorf("the value has more than %d bytes as JSON", e.limit)

@@ -96,8 +96,8 @@ func (t table) Field(name string) nk.Value { return t.read(t.o.Get(nakama.CamelC
 func (t table) Index(i int) nk.Value       { return t.read(t.o.GetIdx(int64(i))) }
 func (t table) IsArray() bool              { return t.o.ClassName() == "Array" }
 
-// read charges for a member of the table. Strings are charged by length, because a list can refer
-// to one long string many times.
+// read wraps a value read from the table, and charges the script's instruction budget for it.
+// Strings are charged by length, because a list can refer to one long string many times.
 func (t table) read(v goja.Value) nk.Value {
 	steps := 1
 	if s, ok := v.(goja.String); ok {
@@ -118,7 +118,8 @@ func (t table) Len() int {
 	return int(n)
 }
 
-// position is the native form of a key that Next returns. It carries the state of the iteration.
+// position is the state of an iteration over an object or array. Next stores it in each key that it
+// returns.
 type position struct {
 	names        []string // an object's keys, or nil for an array
 	index, count int

@@ -22,7 +22,8 @@ type Sandbox interface {
 	CallContext() context.Context
 	Spend(steps int)
 	Wait(block func())
-	// ClaimMemory stops the call if it holds more memory than the node can spare while it waits.
+	// ClaimMemory charges the call's memory to the node's shared budget, and stops the call if it
+	// does not fit.
 	ClaimMemory()
 }
 
@@ -36,12 +37,13 @@ type Saver interface {
 type VM struct {
 	Sandbox
 	Module *nk.Module
-	// Intercept, if set, receives each call to a function of the "nk" object, and may make it.
+	// Intercept, if set, wraps every call to a function of the "nk" object. The real function runs
+	// only if Intercept invokes call.
 	Intercept func(name string, args []goja.Value, call func() goja.Value) goja.Value
 
 	rt      *goja.Runtime
 	saver   Saver
-	nesting int // the number of script functions that are running
+	nesting int // the depth of nested nk calls
 }
 
 // New binds the script functions to a runtime.

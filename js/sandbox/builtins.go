@@ -14,18 +14,21 @@ import (
 // builtinSteps is the number of instructions that a call of a built-in function counts as.
 const builtinSteps = 4
 
-// builtinCall describes a running built-in function. Its unfinished result is in Go variables,
-// which cannot be measured, so the sandbox accounts for the values that go into the result.
+// builtinCall tracks the memory use of a running JavaScript built-in, such as Array.prototype.map.
+// The built-in's partial result is in Go variables, which the sandbox cannot measure, so the values
+// going into the result are counted instead.
 type builtinCall struct {
 	nesting int     // the number of running built-ins, including this one
-	depth   int     // the height of the call stack when it began
-	held    int     // the length of VM.held when it began
-	keeps   bool    // it collects the values that callbacks and iterators return
-	joins   bool    // it copies those values into a string
-	length  float64 // the length of that string so far
-	matches int     // the groups that its regular expression has captured so far
+	depth   int     // height of the call stack when the built-in began
+	held    int     // length of VM.held when the built-in began
+	keeps   bool    // the built-in collects the results of callbacks and iterators
+	joins   bool    // the built-in copies callback results into a string
+	length  float64 // length of the result string so far
+	matches int     // number of regular expression groups captured so far
 
-	// A replacement adds perMatch characters for each match, and references to groups such as $1.
+	// These fields estimate the output of a string replacement. perMatch is the number of
+	// characters added for each match. references counts the group references, such as $1, in the
+	// replacement.
 	perMatch, references float64
 }
 
@@ -45,13 +48,15 @@ func (vm *VM) leave(outer builtinCall) {
 	vm.held, vm.builtin = vm.held[:vm.builtin.held], outer
 }
 
-// receive accounts for a value that a callback or iterator has returned to the running built-in.
+// receive counts a callback's or iterator's result towards the memory of the running built-in
+// function.
 func (vm *VM) receive(v goja.Value) {
 	if vm.builtin.joins {
 		if vm.write(float64(textLength(v))); kindOf(v) != "*goja.arrayObject" {
 			return
 		}
-		// The array is a match from a replaced RegExp.prototype.exec.
+		// The script has overridden RegExp.prototype.exec, and v is the match array that it
+		// returned.
 		vm.writeReplacement(textLength(v.(*goja.Object).Get("0")))
 	}
 	if own := plainProperties(v); len(own) == 2 && own["done"] != nil && own["value"] != nil {
@@ -60,18 +65,20 @@ func (vm *VM) receive(v goja.Value) {
 	vm.held = append(vm.held, v)
 }
 
-// write accounts for characters that the running built-in adds to its result.
+// write adds length to the size of the string that the running built-in is building. It stops the
+// call if the string would be too long.
 func (vm *VM) write(length float64) {
 	vm.builtin.length += length
 	vm.fitText(vm.builtin.length)
 }
 
-// writeReplacement accounts for replacing a match whose longest group has the given length.
+// writeReplacement checks the string length limit for one more replaced match. The length argument
+// is the length of the match's longest group.
 func (vm *VM) writeReplacement(length int) {
 	vm.write(vm.builtin.perMatch + vm.builtin.references*float64(length))
 }
 
-// returned accounts for the result of a built-in.
+// returned adds the result of a built-in function to the VM's memory estimate, and returns v.
 func (vm *VM) returned(v goja.Value) goja.Value {
 	switch v := v.(type) {
 	case *goja.Object:
@@ -87,8 +94,8 @@ func (vm *VM) returned(v goja.Value) goja.Value {
 	return v
 }
 
-// guardIntrinsics guards the built-in objects that goja has created since the last call. goja
-// creates them on first use, which keeps a new VM cheap.
+// guardIntrinsics adds limit checks to any built-in objects that do not have them yet. It must be
+// called repeatedly, because goja creates each built-in object on first use.
 func (vm *VM) guardIntrinsics() {
 	if slices.Equal(vm.intrinsics, vm.guarded) {
 		return
@@ -98,7 +105,8 @@ func (vm *VM) guardIntrinsics() {
 			continue
 		}
 		vm.guarded[i] = p
-		// Unexported entries repeat methods of other entries. Math's functions are all quick.
+		// Skip unexported entries, which duplicate methods of other objects. Skip Math, whose
+		// functions are all fast.
 		if name := vm.intrinsicNames.Field(i + 1).Name; token.IsExported(name) && name != "Math" {
 			vm.guardFunction(name, "", (*goja.Object)(p))
 			vm.guardProperties(name, (*goja.Object)(p))
@@ -106,7 +114,8 @@ func (vm *VM) guardIntrinsics() {
 	}
 }
 
-// guardProperties guards the methods of a built-in object, including those not yet created.
+// guardProperties adds limit checks to the methods of a built-in object, including methods that
+// goja will create later.
 func (vm *VM) guardProperties(owner string, o *goja.Object) {
 	for name, v := range *heap.Lookup[properties](self(o), "values") {
 		vm.guardProperty(owner, name.String(), v)
@@ -125,7 +134,8 @@ func (vm *VM) guardProperties(owner string, o *goja.Object) {
 	}
 }
 
-// guardTemplate returns a copy of a template that guards each property when it is created.
+// guardTemplate copies goja's template for a built-in object. The copy adds limit checks to each
+// method that it creates.
 func guardTemplate(owner string, t template) *template {
 	guarding := func(name string, create factory) factory {
 		return func(r *goja.Runtime) goja.Value {
@@ -161,8 +171,9 @@ func (vm *VM) guardProperty(owner, name string, property goja.Value) {
 	vm.guardFunction(owner, name, property)
 }
 
-// guardFunction wraps the Go code of a built-in function. The function object stays the same, so
-// scripts and goja's fast paths see no difference. The name is empty for a constructor.
+// guardFunction wraps the Go code of a built-in function in limit checks. The function object stays
+// the same, so scripts and goja's fast paths see no difference. The name is empty for a
+// constructor.
 func (vm *VM) guardFunction(owner, name string, function goja.Value) {
 	call := heap.Lookup[native](self(function), "f")
 	if call == nil || *call == nil {
@@ -189,7 +200,8 @@ func (vm *VM) guardFunction(owner, name string, function goja.Value) {
 	}
 }
 
-// guardIterator wraps the shortcut that goja uses instead of calling an iterator's next method.
+// guardIterator adds limit checks to goja's fast path for built-in iterators, which bypasses their
+// next method.
 func (vm *VM) guardIterator(method goja.Value) {
 	shortcut := heap.Lookup[func(*goja.Object) nextValue](self(method), "getNextResult")
 	if shortcut == nil {

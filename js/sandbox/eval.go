@@ -29,9 +29,10 @@ func (vm *VM) checkSource(code string) (syntax, bool) {
 	return tree, err == nil
 }
 
-// evalSource prepares the argument of eval. goja compiles and runs it in one step, so the code is
-// made to begin by calling a hook that instruments its caller. The hook's name is random, so that
-// the code does not declare it too.
+// evalSource makes the code passed to eval subject to the sandbox's limits. goja compiles and runs
+// such code in one step, leaving no chance to add checks in between. So evalSource prepends a call
+// to a hook, which adds the checks to the running code. The hook has a random name, to avoid
+// collisions.
 func (vm *VM) evalSource(source goja.Value) goja.Value {
 	if !goja.IsString(source) {
 		return source
@@ -56,7 +57,7 @@ func indirectEval(vm *VM, c goja.FunctionCall, f native) goja.Value {
 	return f(c)
 }
 
-// directEval runs a call that is written as eval(...), and can see the caller's variables.
+// directEval runs a literal eval(...) call, whose code can see the caller's variables.
 func directEval(vm *VM, in instruction) {
 	count := reflect.ValueOf(in)
 	if !count.CanUint() {
@@ -69,7 +70,8 @@ func directEval(vm *VM, in instruction) {
 	in.exec(vm.machine)
 }
 
-// newFunction guards the constructor of the functions that are declared with the given keyword.
+// newFunction returns the guard for the Function constructor or its async or generator variant. The
+// keyword is "function", "async function" or "function*".
 func newFunction(keyword string) guard {
 	return func(vm *VM, c goja.FunctionCall, f native) goja.Value {
 		concatStrings(vm, &c)
@@ -82,7 +84,8 @@ func newFunction(keyword string) guard {
 			parts[last] + "\n})"
 		if tree, ok := vm.checkSource(code); ok {
 			_, ok := tree.Body[0].(*ast.ExpressionStatement).Expression.(*ast.FunctionLiteral)
-			if !ok || len(tree.Body) > 1 { // goja would run the rest before it is instrumented
+			// code outside the function would run without limit checks
+			if !ok || len(tree.Body) > 1 {
 				panic(vm.NewTypeError("the code for Function has unbalanced braces"))
 			}
 		}

@@ -14,8 +14,9 @@ import (
 // A guard calls the built-in function f, unless the call would exceed a limit.
 type guard func(vm *VM, c goja.FunctionCall, f native) goja.Value
 
-// guardFor returns the guard of a built-in, or nil if its work is proportional to the memory of its
-// arguments. The owner is goja's name for the object that has the method.
+// guardFor returns the limit check for a built-in function. It returns nil if none is needed,
+// because the function's work is proportional to the size of its arguments. The owner is goja's
+// name for the object with the method, such as "ArrayPrototype".
 func guardFor(owner, name string) guard {
 	switch strings.TrimSuffix(owner+"."+name, ".") {
 	case "ArrayPrototype.push", "ArrayPrototype.pop", "ArrayPrototype.at", "ArrayPrototype.keys",
@@ -102,7 +103,7 @@ func before(check func(*VM, goja.FunctionCall)) guard {
 // setArgument replaces an argument and returns it. Guards pass on the values that they have
 // converted, so that a script's valueOf or toString method runs only once.
 func setArgument(c *goja.FunctionCall, i int, v goja.Value) goja.Value {
-	args := make([]goja.Value, max(i+1, len(c.Arguments))) // the original may be a script's array
+	args := make([]goja.Value, max(i+1, len(c.Arguments))) // copy: the script may own the slice
 	for j := range args {
 		args[j] = c.Argument(j)
 	}
@@ -138,7 +139,8 @@ func listArgument(i int) guard {
 	}
 }
 
-// listMethod guards a method that visits the elements of "this". The inner guard is optional.
+// listMethod returns a guard for an array method. It checks the length of "this", and then applies
+// the inner guard, if any.
 func listMethod(inner guard) guard {
 	return func(vm *VM, c goja.FunctionCall, f native) (result goja.Value) {
 		list := c.This
@@ -198,7 +200,8 @@ func fill(vm *VM, c goja.FunctionCall, f native) (result goja.Value) {
 	return result
 }
 
-// sortArray makes the default order interruptible, by passing it as a comparison function.
+// sortArray makes a sort interruptible. If the script gave no comparison function, it supplies one
+// that uses the default order and checks the limits.
 func sortArray(vm *VM, c goja.FunctionCall, f native) goja.Value {
 	if goja.IsUndefined(c.Argument(0)) {
 		setArgument(&c, 0, vm.function(func(c goja.FunctionCall) goja.Value {
@@ -211,8 +214,8 @@ func sortArray(vm *VM, c goja.FunctionCall, f native) goja.Value {
 	return f(c)
 }
 
-// closure guards a built-in whose result holds the arguments in a Go closure. It also stores them
-// in an unlisted property, where they are measured.
+// closure guards a built-in, such as bind, whose result keeps the arguments in a Go closure. Memory
+// scans cannot look inside closures, so the arguments are also stored in a hidden property.
 func closure(vm *VM, c goja.FunctionCall, f native) goja.Value {
 	result, args := f(c), vm.NewArray()
 	*heap.Lookup[[]goja.Value](self(args), "values") = slices.Clone(c.Arguments)

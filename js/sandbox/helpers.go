@@ -10,8 +10,8 @@ import (
 //go:embed helpers.js
 var helpersSource string
 
-// compileHelpers maps all of helpers.js to line 0, as for built-ins that are written in Go. Errors
-// then point to the calling script.
+// compileHelpers compiles helpers.js. Its source map reports every position as line 0, which marks
+// built-in code, so errors point to the calling script instead.
 func compileHelpers() (*Program, error) {
 	lines := "AADA" + strings.Repeat(";AAAA", strings.Count(helpersSource, "\n"))
 	return Compile("native", helpersSource,

@@ -137,7 +137,8 @@ func plainProperties(v goja.Value) properties {
 	return *objectValues.In(reflect.ValueOf(self(v)).UnsafePointer())
 }
 
-// setUnlisted adds a property that no list of keys includes, even if the object is frozen.
+// setUnlisted adds a hidden property, which does not appear among the object's keys. It works even
+// on a frozen object.
 func setUnlisted(object goja.Value, name string, v goja.Value) {
 	(*heap.Lookup[properties](self(object), "values"))[unistring.String(name)] = v
 }

@@ -32,7 +32,8 @@ type Scope struct {
 	Outer  *Scope
 }
 
-// private mirrors goja's privateElements: the #members that one class gives to an object.
+// private mirrors goja's privateElements. It holds an object's private (#name) methods and fields
+// from one class.
 type private struct{ methods, fields []goja.Value }
 
 var (
@@ -78,7 +79,8 @@ func Kind(o *goja.Object) string {
 	}
 }
 
-// Closure returns the source text and the enclosing scope of an object of the kind "script".
+// Closure returns a function's source text and enclosing scope. The function must be written in
+// JavaScript.
 func Closure(f *goja.Object) (source string, scope *Scope) {
 	return *functionSource.In(address(f)), (*Scope)(*functionScope.In(address(f)))
 }
@@ -147,11 +149,13 @@ func Entries(o *goja.Object) iter.Seq2[goja.Value, goja.Value] {
 // IsWeakKey reports whether an object has been used as a key of a WeakMap.
 func IsWeakKey(o *goja.Object) bool { return *objectWeakMaps.In(pointer(o)) != nil }
 
-// PrivateClasses returns how many classes have given #members to an object that a script created.
+// PrivateClasses returns the number of classes from which o has private (#name) members. The object
+// must have been created by a script.
 func PrivateClasses(o *goja.Object) int { return len(*objectPrivates.In(address(o))) }
 
-// PrivateFields returns the #fields that a class has given to an object. The caller may assign
-// them. If add is set, the object first receives new #members from the class.
+// PrivateFields returns the values of the private (#name) fields that class declares in o.
+// Assigning to the slice's elements changes the fields. If add is true, the class's private members
+// are first created in o.
 func PrivateFields(o *goja.Object, class goja.Value, add bool) (fields []goja.Value, found bool) {
 	brand := heap.Lookup[pointer](self(class), "privateEnvType")
 	all := heap.Lookup[map[pointer]*private](self(o), "privateElements")

@@ -17,8 +17,8 @@ const checkEvery = 8
 // An operator executes one of goja's instructions with additional checks.
 type operator func(*VM, instruction)
 
-// checkpoint is an instruction that charges the call for itself and for the plain instructions
-// before it.
+// checkpoint wraps a goja instruction to check the call's limits. It counts itself and the
+// preceding unwrapped instructions towards the instruction limit.
 type checkpoint struct {
 	original instruction
 	steps    int
@@ -37,8 +37,8 @@ func (c *checkpoint) exec(machine pointer) {
 	}
 }
 
-// instrument puts checkpoints into a compiled program and all its functions. They replace
-// instructions in place, so jumps and source positions stay valid.
+// instrument adds limit checks to a compiled program and all its functions. It wraps instructions
+// in place, so jumps and source positions stay valid.
 func instrument(p *goja.Program) {
 	code, steps := *heap.Lookup[[]instruction](p, "code"), 0
 	if len(code) == 0 || reflect.TypeOf(code[0]) == reflect.TypeFor[*checkpoint]() {
@@ -64,7 +64,8 @@ func instrument(p *goja.Program) {
 	code[0] = &checkpoint{code[0], 1, entering(limit.NewLane())}
 }
 
-// operatorFor returns the operator for the goja instruction with the given type name, or nil.
+// operatorFor returns the extra check for the goja instruction with the given type name, or nil if
+// it needs none.
 func operatorFor(name string) operator {
 	switch name {
 	case "add":
@@ -96,8 +97,8 @@ func operatorFor(name string) operator {
 	return nil
 }
 
-// entering returns the operator for a function's first instruction. Long calls that begin in the
-// function queue in the given lane.
+// entering returns the check for a function's first instruction, which limits the call depth. If
+// the function is called as a handler, the lane semaphore limits its concurrent long-running calls.
 func entering(lane limit.Lane) operator {
 	return func(vm *VM, in instruction) {
 		vm.entered++
@@ -113,7 +114,8 @@ func entering(lane limit.Lane) operator {
 	}
 }
 
-// leaving returns from a function, and accounts for the result if a built-in receives it.
+// leaving runs a return instruction. If the caller is a built-in that collects results, such as
+// map, the returned value is counted towards the VM's memory.
 func leaving(vm *VM, in instruction) {
 	in.exec(vm.machine)
 	if vm.builtin.keeps && *machineCounter.In(vm.machine) < 0 && vm.depth() <= vm.builtin.depth+1 {
@@ -129,7 +131,8 @@ func add(vm *VM, in instruction) {
 	in.exec(vm.machine)
 	if sum, ok := vm.operands(1)[0].(goja.String); ok && sum.Length() >= joinEvery {
 		vm.fitText(float64(sum.Length()))
-		// Join the pieces now and then, because each takes far more memory than a character.
+		// Flatten the concatenated string occasionally, because each unjoined piece has a large
+		// memory overhead.
 		if sum.Length()/joinEvery > max(textLength(left), textLength(right))/joinEvery {
 			vm.allocate(float64(sum.Length()))
 			sum.CharAt(0)
@@ -137,7 +140,8 @@ func add(vm *VM, in instruction) {
 	}
 }
 
-// spread rejects an oversized array at once. Other iterables are checked at each element.
+// spread runs the spread operator (...x). It rejects an oversized array up front, whereas other
+// iterables are checked at each element.
 func spread(vm *VM, in instruction) {
 	if list := vm.operands(1)[0]; kindOf(list) == "*goja.arrayObject" {
 		vm.fitArray(lengthOf(list))
@@ -156,8 +160,9 @@ func fillTemplate(vm *VM, in instruction) {
 	in.exec(vm.machine)
 }
 
-// arithmetic returns an operator that limits BigInt results. The predict function returns the bits
-// of the result, given the bits of the left operand and the right operand.
+// arithmetic returns a check that limits the size of a BigInt operation's result. The predict
+// callback estimates that size in bits, from the left operand's bit length and the right operand's
+// value y.
 func arithmetic(predict func(bits float64, y *big.Int) float64) operator {
 	return func(vm *VM, in instruction) {
 		if x := vm.operands(2)[0]; !goja.IsNumber(x) {

@@ -15,7 +15,7 @@ const (
 	bigIntBitsMax   = 1 << 19 // the most bits in a BigInt
 )
 
-// Approximate memory use. The first three only decide when a VM is measured.
+// Estimated sizes in bytes. The first three affect only how often a VM's memory is measured.
 const (
 	callBytes    = 32 << 10 // allocated by a call's arguments
 	milliBytes   = 2 << 20  // allocated in a millisecond, at most
@@ -67,16 +67,17 @@ func (vm *VM) LeaveBudget() {
 	vm.claim = heap.Claim{}
 }
 
-// ClaimMemory stops the call if the budget from UseBudget has no room for the VM's growth. Call it
-// before anything that may wait, because far more calls can wait at once than can compute.
+// ClaimMemory charges the VM's growth to the node's shared memory budget, and stops the call if it
+// does not fit. Call it before any operation that may block, because many blocked calls can hold
+// memory at once.
 func (vm *VM) ClaimMemory() {
 	if !vm.claim.Update(vm.meter.Limits.Bytes, vm.measure) {
 		vm.stop(errTotal)
 	}
 }
 
-// fit stops the call if the size n exceeds most. The description has a verb for the maximum. Sizes
-// are floats so that they cannot overflow.
+// fit stops the call with a memory error if n > most. The description is the error's format string,
+// with a %d for the limit. n is a float so that size calculations cannot overflow.
 func (vm *VM) fit(n float64, most int, description string) {
 	if n > float64(most) && vm.meter.Running() {
 		vm.stop(fmt.Errorf("%w: "+description, limit.ErrMemory, most))
@@ -104,8 +105,9 @@ func (vm *VM) fitArray(length float64) {
 	}
 }
 
-// fitList applies fitArray to an array-like value, and returns the value to pass to the built-in.
-// If script code computes the length, the result is a proxy that keeps the checked length.
+// fitList stops the call if an array-like value is too long, and returns the value to pass to the
+// built-in. A length computed by script code could change after the check, so in that case the
+// result is a proxy with a fixed length.
 func (vm *VM) fitList(v goja.Value) goja.Value {
 	entered := vm.entered
 	length := lengthOf(v)

@@ -102,8 +102,8 @@ func Walk(tree *ast.Program, visit func(node any, children func())) {
 	walk(reflect.ValueOf(tree.Body))
 }
 
-// prepare keeps the compiler from evaluating constant expressions that can take unbounded time,
-// such as 9n ** 9999999999n. The compiler never treats a sequence as a constant.
+// prepare disables constant folding for expressions that could take unbounded time to compile, such
+// as 9n ** 9999999999n. It wraps the left operand in a comma expression, which goja never folds.
 func (s *syntax) prepare(node any) {
 	switch n := node.(type) {
 	case *big.Int:

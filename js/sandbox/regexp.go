@@ -16,7 +16,8 @@ const (
 	patternLengthMax = 64 << 10 // the longest regular expression that is compiled during a call
 	// regexpTimeMax is how long a regular expression may run from one position in its input.
 	regexpTimeMax = 500 * time.Millisecond
-	// Before it gets regexpTimeMax, a regular expression gets quickTries tries of quickTry each.
+	// A regular expression is first tried up to quickTries times with the short timeout quickTry.
+	// Only then does it get the full regexpTimeMax.
 	quickTry, quickTries = 2 * time.Millisecond, 3
 	cachedRegexps        = 256 // per VM
 )
@@ -36,7 +37,7 @@ func newRegexp(vm *VM, c goja.FunctionCall, f native) goja.Value {
 		vm.fit(float64(length), patternLengthMax, "a regular expression has over %d characters")
 		vm.Spend(length * builtinSteps)
 	}
-	regexpPrototype(vm.Runtime) // f may create it and call its methods at once
+	regexpPrototype(vm.Runtime) // create the prototype now, so that it is guarded before f uses it
 	vm.guardIntrinsics()
 	result := f(c)
 	vm.guardRegexp(result)
@@ -49,8 +50,8 @@ func replaceRegexp(vm *VM, c goja.FunctionCall, f native) goja.Value {
 	return f(c)
 }
 
-// guardRegexp makes a RegExp run through vm.match. It ignores other values. Compiled patterns are
-// shared between VMs, so it installs a shallow copy.
+// guardRegexp makes a RegExp object check the call's limits while matching. It ignores other
+// values. Compiled patterns are shared between VMs, so it modifies a shallow copy of the pattern.
 func (vm *VM) guardRegexp(v goja.Value) {
 	if kindOf(v) != "*goja.regexpObject" {
 		return
@@ -71,9 +72,9 @@ func (vm *VM) guardRegexp(v goja.Value) {
 	*pattern = own
 }
 
-// match tries a regular expression at one position. A try cannot be paused, only timed out. The
-// first tries are short, and there are several because a busy machine can delay any of them. Only
-// one call on the node at a time then gets a long try.
+// match runs a regular expression at one position of its input. Matching cannot be paused, so it
+// first runs with a short timeout, and retries in case the machine was just busy. The last attempt
+// has a long timeout, and only one call per node may make such an attempt at a time.
 func (vm *VM) match(r *regexp2.Runner) error {
 	vm.Spend(1)
 	for try, start := 0, r.Runtextpos; ; try++ {
@@ -103,7 +104,8 @@ func (vm *VM) match(r *regexp2.Runner) error {
 	}
 }
 
-// countMatch accounts for a match, which the running built-in collects or replaces.
+// countMatch checks the memory limits after a regular expression has matched, because the running
+// built-in may store or replace every match.
 func (vm *VM) countMatch(match pointer) {
 	counts, longest := *matchCounts.In(match), 0
 	if counts[0] == 0 {

@@ -14,7 +14,7 @@ func stringGuard(name string) guard {
 	var check func(*VM, *goja.FunctionCall)
 	switch name {
 	case "match", "matchAll", "search":
-		return newRegexp // they compile a string argument
+		return newRegexp // these methods compile a string argument as a regular expression
 	case "slice", "substring", "substr":
 		return substring
 	case "repeat":
@@ -118,8 +118,8 @@ func replace(vm *VM, c *goja.FunctionCall, all bool) {
 	vm.write(matches * (vm.builtin.perMatch + vm.builtin.references*float64(len(search))))
 }
 
-// beginReplace records how much the replacement, which is the second argument, can add for each
-// match in a string of the given length.
+// beginReplace estimates how many characters a call of replace can add per match. The length
+// argument is the length of the string being searched.
 func (vm *VM) beginReplace(c *goja.FunctionCall, length float64) {
 	if vm.builtin.joins = true; callable(c.Argument(1)) == nil {
 		with := vm.textArgument(c, 1)
@@ -129,8 +129,8 @@ func (vm *VM) beginReplace(c *goja.FunctionCall, length float64) {
 	}
 }
 
-// join counts the separators and primitive elements in advance. Objects are counted when their
-// toString methods return.
+// join limits the length of an array's join result. Separators and primitive elements are counted
+// in advance. Objects are counted when their toString methods return.
 func join(vm *VM, c goja.FunctionCall, f native) goja.Value {
 	list := c.This.ToObject(vm.Runtime)
 	length := lengthOf(list)

@@ -47,7 +47,7 @@ type Host struct {
 	now       func() time.Time
 	cpu       *limit.CPU
 	regexps   limit.Lane // for slow regular expressions, which cannot be paused
-	templates sync.Map   // the guarded copy of each of goja's templates
+	templates sync.Map   // goja's templates for built-in objects, copied with limit checks added
 	helpers   func() (*Program, error)
 }
 
@@ -70,8 +70,8 @@ type VM struct {
 	thrown  any // the panic value that unwinds a stopped call
 
 	memory heap.Gauge
-	claim  heap.Claim        // see UseBudget
-	kept   []goja.Value      // see Keep
+	claim  heap.Claim        // this VM's share of the node's memory budget
+	kept   []goja.Value      // values held by Go code that count towards the VM's memory
 	held   []goja.Value      // values that running built-ins have collected
 	jobs   map[*job]struct{} // the call's pending promise callbacks
 
@@ -80,9 +80,10 @@ type VM struct {
 	intrinsicNames      reflect.Type
 	regexps             map[*regexp2.Regexp]*regexp2.Regexp // this VM's copy of each pattern
 	helpers             *goja.Object                        // the functions of helpers.js
-	evalHook            string                              // see evalSource
-	entered             int                                 // counts calls of script functions
-	traps               int                                 // counts lookups in proxy handlers
+	// name of the hook that adds checks to eval code
+	evalHook string
+	entered  int // counts calls of script functions
+	traps    int // counts lookups in proxy handlers
 }
 
 // New returns a VM with JavaScript's standard library.
@@ -95,7 +96,8 @@ func (h *Host) New() *VM {
 	r.SetAsyncContextTracker(promises{vm})
 	vm.intrinsics, vm.intrinsicNames = intrinsics(r)
 	vm.guarded = make([]pointer, len(vm.intrinsics))
-	// Create the prototypes that a script can reach without passing a check.
+	// Create these prototypes now, so that they get limit checks. A script can reach them without
+	// calling any checked built-in.
 	for _, v := range []any{"", 0, new(big.Int), r.NewArray(), r.Get("Error")} {
 		r.ToValue(v).ToObject(r)
 	}

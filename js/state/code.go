@@ -22,12 +22,13 @@ type Codec struct {
 	provided  []namedObject
 	functions []*goja.Object // the program's functions, in the order in which FindCode found them
 
-	// These fields serve Normalize.
-	loaded  map[*goja.Object]bool         // the objects that FindCode found
+	// These fields are used by Normalize.
+	loaded  map[*goja.Object]bool         // objects that existed when the program finished loading
 	visited map[*goja.Object]*goja.Object // each object's replacement, usually itself
 	queue   []*goja.Object
 
-	// These maps are built on first use, because most states contain no code.
+	// These maps translate between functions and their saved names. They are built on first use,
+	// because most saved values refer to no function.
 	names  map[*goja.Object]reference
 	byName map[string]*goja.Object
 }
@@ -48,7 +49,8 @@ func New(vm *sandbox.VM) *Codec {
 	return &Codec{vm: vm, visited: make(map[*goja.Object]*goja.Object)}
 }
 
-// Provide names an object of the server. The object and its methods are then saved by name.
+// Provide registers a server-created object, such as the logger. References to the object or its
+// methods are then saved by name instead of being copied.
 func (c *Codec) Provide(name string, o *goja.Object) {
 	c.provided = append(c.provided, namedObject{name, o})
 }
@@ -104,8 +106,9 @@ func (c *Codec) FindCode(root goja.Value) {
 	}
 }
 
-// nameCode names the program's functions and their prototypes. A unique function name is used as it
-// is, so it stays valid when the code changes. Other names include a checksum of the source text.
+// nameCode assigns the names under which the program's functions and prototypes are saved. A
+// function with a unique name is saved under that name, which stays valid when its code changes.
+// For other functions, a checksum of the source text is added.
 func (c *Codec) nameCode() {
 	if c.names != nil {
 		return
@@ -147,7 +150,8 @@ func nameOf(function goja.Value) string {
 	return ""
 }
 
-// referenceTo returns the name of an object that is not copied.
+// referenceTo returns the name under which o is saved, if o is a function, prototype or server
+// object that exists in every VM.
 func (c *Codec) referenceTo(o *goja.Object, isPrototype bool) (r reference, found bool) {
 	if name := c.providedAs(o); name != "" {
 		return reference{tagProvided, name, ""}, true

@@ -22,9 +22,10 @@ const (
 	tagString
 	tagUTF16  // code units, for a string with an unpaired surrogate
 	tagBigInt // hexadecimal digits
-	tagAgain  // the position of an earlier object
+	tagAgain  // index of an object that was already saved
 
-	// References have a name and a member.
+	// References to objects that exist in every VM. The tag is followed by the object's name and a
+	// member name.
 	tagProvided
 	tagBuiltin
 	tagCode
@@ -33,7 +34,7 @@ const (
 	tagGoTime
 	tagGoBytes
 
-	// Objects with a body.
+	// Copied objects, whose properties are stored later. The comments say what follows the tag.
 	tagObject
 	tagArray  // length
 	tagBuffer // content

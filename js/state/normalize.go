@@ -8,12 +8,15 @@ import (
 	"github.com/thronggrid/throng/js/sandbox"
 )
 
-// Normalize applies two effects of Nakama's copying a match state between callbacks, on which games
-// depend. Undefined members and holes in arrays become null. Objects that were created while the
-// program loaded are replaced with copies, so that a constant can serve as an initial value.
+// Normalize imitates two side effects that games rely on, which arise because Nakama copies the
+// match state between callbacks:
 //
-// It works in place, and leaves alone what Nakama would destroy: instances with methods, Maps and
-// the like, and everything inside them.
+//   - Undefined members and holes in arrays become null.
+//   - Objects created while the program loaded are replaced with copies, so a global constant can
+//     serve as an initial value.
+//
+// It works in place. It skips values that would not survive Nakama's copy, such as Maps and
+// instances with methods, and everything inside them.
 func (c *Codec) Normalize(state goja.Value) goja.Value {
 	defer func() { clear(c.visited); clear(c.queue); c.queue = c.queue[:0] }()
 	state, _ = c.normal(state)

@@ -33,7 +33,7 @@ func (c *Codec) Restore(saved []byte) (_ goja.Value, err error) {
 type restorer struct {
 	*Codec
 	in              pack.Cursor
-	objects, copies []*goja.Object // all objects so far, and the ones with a body
+	objects, copies []*goja.Object // all objects so far; the ones whose properties must be read
 	constructing    bool
 }
 

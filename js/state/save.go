@@ -37,7 +37,7 @@ type saver struct {
 	out       []byte
 	objects   []savedObject
 	positions map[*goja.Object]int // indexes into objects
-	at        place                // of the value being saved
+	at        place                // location of the value being saved, for error messages
 }
 
 type savedObject struct {
@@ -46,17 +46,18 @@ type savedObject struct {
 	copied bool
 }
 
-// A place is a named property or numbered element of an earlier object.
+// A place locates a value by its parent object and its property name or array index. It is used to
+// show the value's path in errors.
 type place struct {
 	parent, index int
 	name          string
 }
 
-// prototypeName is the name of the place that holds an object's prototype.
+// prototypeName stands for an object's prototype in a property path.
 const prototypeName = "[[Prototype]]"
 
 func (s *saver) fail(format string, args ...any) {
-	const shown = 200 // bytes of the path
+	const shown = 200 // approximate limit on the property path in the message, in bytes
 	path := ""
 	for at := s.at; at.parent >= 0 && len(path) < shown; at = s.objects[at.parent].at {
 		if at.name == "" {
@@ -252,7 +253,8 @@ func (s *saver) elements(o *goja.Object) {
 	s.endList()
 }
 
-// hiddenMembers writes an object's #fields, and rejects other data that its properties do not show.
+// hiddenMembers saves an object's private (#name) fields. It fails if the object has symbol keys,
+// or is a class instance with data in a WeakMap.
 func (s *saver) hiddenMembers(o *goja.Object) {
 	s.at.name = "#private"
 	left := sandbox.PrivateClasses(o)

@@ -46,8 +46,8 @@ var roundTrips = map[string]string{
 	`Array(2000).fill().reduce(next => ({next}), null)`:                  `s.next.next.next != null`,
 }
 
-// inVM loads a program whose code is local to a function, as in a bundle. It passes f a function of s that evaluates
-// one of the two expressions.
+// inVM loads a test program, wrapped in a function like a bundle, and calls f. In f, evaluate() returns the JavaScript
+// expression in value, and evaluate(s) returns the expression in check.
 func inVM(t testing.TB, value, check string, f func(c *state.Codec, evaluate goja.Callable) error) error {
 	p, err := sandbox.Compile("a.js", `(() => {`+declarations+`return s => s ? (`+check+`) : (`+value+`)})()`, nil)
 	if err != nil {

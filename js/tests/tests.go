@@ -69,7 +69,8 @@ func classOf(v nk.Value) string {
 	return o.ClassName()
 }
 
-// provide defines the test module. It adds the two assertions that Lua has built in.
+// provide defines the "throng/test" module. It adds ok and throws, which take the place of Lua's
+// assert and pcall.
 func (t *test) provide(functions map[string]func(nk.Call)) {
 	functions["ok"], functions["throws"] = ok, t.throws
 	equal := functions["equal"]
@@ -105,7 +106,7 @@ func (t *test) throws(c nk.Call) {
 	c.Return(thrown.Value())
 }
 
-// plain removes the name of the error class that test functions throw.
+// plain removes the "GoError: " prefix from a script error's message.
 func plain(err error) error {
 	if e, ok := err.(*script.Error); ok {
 		e.Message = strings.TrimPrefix(e.Message, "GoError: ")

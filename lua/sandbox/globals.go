@@ -25,9 +25,8 @@ func (s *State) assignGlobal(name string) {
 func (s *State) saveGlobals() {
 	for name, g := range s.globals {
 		now := s.G.Global.RawGetString(name)
-		// Before other calls run, reset the global to the value that those calls last saw. Do not
-		// reset it if this call has assigned the global again since it resumed, directly or through
-		// _G.
+		// Hide this call's value of the global from other calls, by restoring theirs. Skip that if
+		// this call has assigned the global since it last resumed, directly or through _G.
 		if g.others != nil && now == g.own {
 			s.G.Global.RawSetString(name, g.others)
 		}

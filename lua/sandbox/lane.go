@@ -3,7 +3,7 @@ package sandbox
 import "github.com/thronggrid/throng/grid/script/limit"
 
 // A long call yields the CPU and the lock on shared objects after every limit.SliceSteps
-// instructions. Package limit describes this "slow lane".
+// instructions. Package limit describes how long calls take turns.
 
 // OwnLane exempts this Lua state from the queue in which long-running calls take turns on the CPU.
 // Its calls then neither wait for other long calls nor delay them.

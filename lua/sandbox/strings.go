@@ -43,10 +43,9 @@ func (s *State) openStrings(t *lua.LTable) {
 	t.RawSetString("gfind", t.RawGetString("gmatch"))
 }
 
-// recase returns an implementation of string.lower or string.upper. It converts valid UTF-8 with
-// the change function, which handles non-ASCII letters too, as Nakama does. The change function
-// would corrupt invalid UTF-8, so in such strings only ASCII letters are converted. Pass first as
-// 'A' for string.lower and 'a' for string.upper.
+// recase returns an implementation of string.lower (first is 'A') or string.upper (first is 'a').
+// Valid UTF-8 is passed to the change callback, so non-ASCII letters are converted too, as on
+// Nakama. In invalid UTF-8, which the callback would corrupt, only ASCII letters are converted.
 func recase(change func(string) string, first byte) lua.LGFunction {
 	return func(l *lua.LState) int {
 		s, text := Of(l), checkString(l, 1)

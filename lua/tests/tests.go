@@ -31,9 +31,10 @@ func Compile(dir fs.FS, file string) (harness.Binding, error) {
 	}, compiled.Err
 }
 
-// directHook implements test.before or test.after for a hook that is written in Lua. The hook gets
-// the test's own tables rather than copies, and its result is returned unchanged. The tables
-// argument is their number. The other function handles hooks in other languages.
+// directHook implements test.before or test.after. A Lua hook is called directly, so it gets the
+// test's own tables rather than copies, and its result is returned unchanged. The tables argument
+// is the number of tables that the hook takes. If there is no such Lua hook, the call is passed to
+// other.
 func directHook(
 	w *harness.World, s lua.Script, when string, tables int, other glua.LGFunction,
 ) glua.LGFunction {

@@ -69,8 +69,8 @@ func (a *chatArchive) expect(user byte, want int) {
 	}
 }
 
-// senders checks that chat messages in the released format gain the index by sender, after which an
-// export or a deletion reads only the user's own rows.
+// senders checks that an upgrade indexes existing chat messages by sender. Exporting or deleting a
+// user's messages must then read only that user's rows.
 func senders(t *testing.T, reopen Reopen) {
 	a := &chatArchive{T: t, reopen: reopen}
 	a.open(2, releasedMessages())

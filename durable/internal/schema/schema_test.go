@@ -19,7 +19,8 @@ func animals() *record.Table {
 	}
 }
 
-// TestDecodeCopies checks that a table stays valid when its reader reuses the buffer, as a restore does.
+// TestDecodeCopies checks that a decoded table definition stays valid if the caller overwrites the input buffer, as a
+// restore does.
 func TestDecodeCopies(t *testing.T) {
 	want := animals()
 	want.Columns[1].Type, want.Versions[0].Defaults[0] = record.TypeUUID, record.UUID([16]byte{1})

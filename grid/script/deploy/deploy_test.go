@@ -29,7 +29,7 @@ import (
 type cluster struct {
 	*testing.T
 	shards *slottest.Shards
-	newer  string // if set, each directory also has this module in the language of readNewer
+	newer  string // if set, the source of an extra module whose language needs feature level 3
 
 	mu    sync.Mutex
 	known map[uint32]bool // whether each node is live, by node number

@@ -10,8 +10,8 @@ import (
 	"github.com/thronggrid/throng/grid/script/module"
 )
 
-// JobsMax is how many jobs a node runs at a time. It leaves room for other jobs beside many that
-// wait for a slow host.
+// JobsMax is how many jobs a node runs at a time. It is high, so that jobs waiting for a slow HTTP
+// host do not hold up the rest.
 const JobsMax = 64
 
 const (

@@ -36,7 +36,7 @@ type Cluster interface {
 // Options configures New.
 type Options struct {
 	Dir        string // the node's module directory, or "" for none
-	Entrypoint string // see script.Directory
+	Entrypoint string // the JavaScript entry file, or "" to search for one
 	Languages  script.Languages
 	Scripts    script.Options
 	Indexes    *index.Indexes // the node's storage indexes
@@ -235,8 +235,8 @@ func (n *Node) publish(ctx context.Context, was uint64, v *version) (err error) 
 }
 
 // read compiles the modules in script_dir and returns them as an archive, or nil if script_dir is
-// not set. It logs warnings about skipped files. A language that needs a higher feature level is an
-// error if complete is set. Otherwise it is skipped, as in the release before the upgrade.
+// not set. It logs warnings about skipped files. Modules are skipped if the cluster's feature level
+// is too low for their language. If complete is true, such modules cause an error instead.
 func (n *Node) read(complete bool) ([]byte, error) {
 	if n.options.Dir == "" {
 		return nil, nil

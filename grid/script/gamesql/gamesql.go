@@ -109,7 +109,8 @@ func Run(ctx context.Context, db Database, s Statement) (Result, error) {
 	if db == nil {
 		return Result{}, ErrNone
 	}
-	// The parameters do not identify the call, because they may include the current time.
+	// A resumed job finds the recorded result by the SQL text alone. The parameters may differ
+	// between runs, for example if they include the current time.
 	reply, err := job.CallOutside(ctx, s.Text, func() ([]byte, error) {
 		r, err := db.Run(ctx, s)
 		return appendResult(nil, r), err

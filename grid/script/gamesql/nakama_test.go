@@ -7,7 +7,8 @@ import (
 	"github.com/thronggrid/throng/grid/pack"
 )
 
-// statements maps the function that the error must name to statements. The empty key has the accepted ones.
+// statements holds SQL test cases, keyed by the replacement function that the error must suggest. Statements under the
+// empty key must be accepted.
 var statements = map[string][]string{
 	"users_search": {
 		`SELECT id FROM users WHERE username ILIKE $1`, `select * from PUBLIC . "users" u`,

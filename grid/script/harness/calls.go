@@ -42,9 +42,9 @@ func (c scriptCalls) finish(ctx context.Context, q grid.Request) {
 	}
 }
 
-// tickFor moves the clock past all earlier writes if q is a persistent broadcast. A broadcast goes
-// to the accounts that were created by its time, which a clock that stands still could not tell
-// apart from later accounts.
+// tickFor advances the test clock past all earlier writes if q is a persistent notification to all
+// users. Such a notification reaches only accounts created before it, so their timestamps must
+// differ from the notification's.
 func (c scriptCalls) tickFor(q grid.Request) {
 	r, is := q.(*notification.SendRequest)
 	if w := c.world; is && len(r.Users) == 0 && r.Notification.Persistent {

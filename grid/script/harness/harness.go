@@ -47,8 +47,8 @@ type Options struct {
 	Only    *regexp.Regexp // if set, selects the cases whose "file: name" matches
 }
 
-// A Binding runs the top-level code of a compiled test file in a new VM, which has the functions of
-// w.Functions.
+// A Binding runs the top-level code of a compiled test file in a new VM. It makes the test API
+// (w.Functions) available to that code.
 type Binding func(ctx context.Context, w *World, l limit.Limits) (RunCase, error)
 
 // ErrHelper is returned by a Binding for a file that only defines code for other tests. Such a file

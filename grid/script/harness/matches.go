@@ -42,7 +42,8 @@ func (w *World) member(c nk.Call) (*recorder, grid.Caller) {
 	return m, by
 }
 
-// step lets a match handle what has happened, and raises the error of a handler that fails.
+// step makes a match process its pending events, and also run one tick if tick is true. If the
+// match handler fails, step raises the error in the test.
 func (w *World) step(c nk.Call, m *recorder, tick bool) {
 	wait(c, func(ctx context.Context) error { return w.host.Step(ctx, m.id, tick) })
 	if !errors.Is(m.err, authoritative.ErrOver) {
@@ -56,7 +57,7 @@ func (w *World) join(c nk.Call) {
 	r := authoritative.JoinRequest{ID: m.id, Metadata: decode[map[string]string](c, 3)}
 	var rejected error
 	c.Wait(func() { _, rejected = call.Do(ctx, w.calls, by, authoritative.Join, &r) })
-	w.step(c, m, false) // a handler's error explains more than the rejection that it causes
+	w.step(c, m, false) // if the match handler failed, raise its error instead of the rejection
 	raise(c, rejected)
 }
 

@@ -18,8 +18,8 @@ func (w *World) queue(c nk.Call) {
 	t.Max = c.OptInt(4, t.Min)
 	w.calls.Random(t.ID[:])
 	do(c, w, by, matchmaker.Add, &t)
-	// A ticket's timestamp can be a few microseconds ahead of the clock. Catch up, so that
-	// test.advance makes the ticket exactly that much older.
+	// A ticket's timestamp can be a few microseconds ahead of the clock. Move the clock up to it,
+	// so that the ticket is exactly n seconds old after test.advance(n).
 	w.set(max(w.clock.Micros(), w.shards.Stamp()))
 	c.ReturnString(t.ID.String())
 }

@@ -17,8 +17,8 @@ const unreadBytesMax = 256 << 20
 var errUnread = fmt.Errorf("the match has more than %d MiB of unread broadcasts: call "+
 	"test.messages for each player in between", unreadBytesMax>>20)
 
-// A recorder stands between a match's host and its handler, and records what a test can see. The
-// match's goroutine writes its fields only while the test waits.
+// A recorder wraps a match's handler and dispatcher, to record the players, label and broadcasts
+// for a test. The match's goroutine writes the fields only while the test is blocked.
 type recorder struct {
 	authoritative.Handler
 	authoritative.Dispatcher
@@ -29,7 +29,7 @@ type recorder struct {
 	arrival  int64                         // the simulated arrival time of the next inputs, in µs
 	players  []authoritative.Player        // in the order in which they joined
 	unread   map[grid.ID][]match.DataEvent // broadcasts by recipient
-	bytes    int                           // the size of unread
+	bytes    int                           // total size of the unread broadcasts
 	err      error                         // why the match ended, or nil while it runs
 }
 

@@ -18,7 +18,7 @@ type responses struct {
 }
 
 type response struct {
-	prefix string // of the URLs that get this response
+	prefix string // URLs with this prefix get the response
 	code   int
 	body   string
 }

@@ -2,16 +2,17 @@ package heap
 
 import "sync/atomic"
 
-// unclaimedBytes is how much a call may grow without claiming the memory from a Budget.
+// unclaimedBytes is how much memory a script call may use without counting towards the shared
+// Budget.
 const unclaimedBytes = 1 << 20
 
-// Budget limits the total memory of concurrent calls, each of which may be within its own limit. It
-// is safe for concurrent use.
+// Budget limits the total memory of concurrent script calls. It is safe for concurrent use.
 //
-// Measuring is expensive, so calls first claim their estimates, from an extra allowance of a
-// quarter of the budget. They are measured only while that allowance is used up.
+// Measuring a VM's memory is expensive, so calls are first counted by estimate. The estimates have
+// a separate allowance of Bytes/4. A call is measured only if its estimate does not fit in that
+// allowance.
 type Budget struct {
-	Bytes               int // the limit on the total of the measured calls
+	Bytes               int // the limit on the total measured memory of all calls
 	estimated, measured atomic.Int64
 }
 
@@ -19,7 +20,7 @@ type Budget struct {
 type Claim struct {
 	budget *Budget
 	gauge  *Gauge
-	total  *atomic.Int64 // the budget's counter that includes bytes, or nil
+	total  *atomic.Int64 // the Budget counter to which this claim was added, or nil
 	bytes  int
 }
 
@@ -29,8 +30,8 @@ func (b *Budget) Claim(g *Gauge) Claim {
 	return Claim{budget: b, gauge: g}
 }
 
-// Update claims the VM's growth, and reports whether the budget has room for it. The arguments are
-// the same as for Gauge.Exceeds.
+// Update charges the VM's memory growth to the shared budget, and reports whether it fits. The
+// allowed argument is the call's own limit in bytes, and measure returns the VM's size.
 func (c *Claim) Update(allowed int, measure func(most int) int) bool {
 	if c.budget == nil {
 		return true

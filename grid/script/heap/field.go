@@ -34,8 +34,9 @@ func FieldOf[T any](root any, path ...string) Field[T] {
 	return Field[T](offset)
 }
 
-// opaque reports whether want can stand for t without naming t's element type. A []struct{} stands
-// for any slice, of which only the length is then usable.
+// opaque reports whether a field of type t can be accessed as the placeholder type want. An
+// unsafe.Pointer matches any pointer. A []struct{} matches any slice, but then only the length is
+// usable.
 func opaque(t, want reflect.Type) bool {
 	return t.Kind() == reflect.Pointer && want.Kind() == reflect.UnsafePointer ||
 		t.Kind() == reflect.Slice && want == reflect.TypeFor[[]struct{}]()
@@ -69,8 +70,8 @@ func fieldByName(v reflect.Value, name string) reflect.Value {
 	return reflect.Value{}
 }
 
-// Lookup returns the address of the field that Find finds, or nil. It is for types that are known
-// only at run time, and does not check that the field is a T.
+// Lookup follows a path of field names from p, and returns the last field's address or nil. Use it
+// for structs whose type is known only at run time. It does not check that the field has type T.
 func Lookup[T any](p any, path ...string) *T {
 	if f := Find(p, path...); f.IsValid() {
 		return (*T)(unsafe.Pointer(f.UnsafeAddr()))

@@ -11,22 +11,25 @@ type Gauge struct {
 	// adds to it.
 	Estimate int
 
-	base, size int    // the bytes that are exempt from the limit, and the last measurement
+	base, size int    // base is exempt from the limit; size is the last measurement (both in bytes)
 	earlier    int    // the part of Estimate from before the call in progress; see Budget.Claim
 	room       int    // the estimate at which the next measurement is due
 	allocated  uint64 // the process's allocation counter at the last measurement
 }
 
-// Reset exempts the given number of bytes, which the VM holds now, from the limit.
+// Reset sets the VM's baseline size in bytes. Only growth beyond the baseline counts towards the
+// limit.
 func (g *Gauge) Reset(base int) { *g = Gauge{base: base, size: base} }
 
 // Size returns the last measurement in bytes.
 func (g *Gauge) Size() int { return g.size }
 
-// Exceeds reports whether a measurement was due and found that the VM has grown by more than the
-// allowed bytes. The measure function may stop counting beyond its argument.
+// Exceeds reports whether the VM has grown by more than the allowed bytes. It returns false if no
+// measurement is due. The measure callback returns the VM's size, and may stop counting once the
+// size exceeds its argument.
 func (g *Gauge) Exceeds(allowed int, measure func(most int) int) bool {
-	// The upper bound grows with the VM, to keep measuring a small part of its CPU time.
+	// Let a larger VM allocate more between measurements, so that measuring stays a small share of
+	// its CPU time.
 	room := min(max(g.room, allowed/4), allowed+4*g.size)
 	if g.Estimate < room {
 		return false

@@ -17,10 +17,11 @@ const (
 	mapBytes, mapSlotsMin = 48, 8
 )
 
-// Size estimates the bytes that are reachable from root, and stops early once they exceed most. It
-// looks only inside the struct types that follow accepts, and cannot look inside closures. If a
-// struct has a sync.Mutex, Size holds it while reading the struct. No other data may change during
-// the scan. Size calls pause regularly, which may block or panic.
+// Size estimates the bytes that are reachable from root. It stops early once the total exceeds the
+// argument most. It skips closures, and struct types for which follow returns false.
+//
+// If a struct has a sync.Mutex, Size holds it while reading the struct. No other data may change
+// during the scan. The pause callback is called regularly, and may block or panic.
 func Size(root any, most int, follow func(reflect.Type) bool, pause func()) int {
 	s := scan{most: most, follow: follow, pause: pause,
 		seen: map[uintptr]int{}, layouts: map[reflect.Type]layout{}}

@@ -11,10 +11,11 @@ import (
 	"github.com/thronggrid/throng/grid/nakama"
 )
 
-// JavaScript hooks receive messages in the protobuf JSON mapping with camelCase names, including
-// the fields that are not set. Lua hooks receive snake_case names, and no such fields.
+// JavaScript hooks receive messages as protobuf JSON with camelCase names, including unset fields.
+// Lua hooks receive snake_case names, and unset fields are left out.
 
-// omitted is the shape.zero of a field that JavaScript does not receive unless it is set.
+// omitted is a default value (shape.zero) that means "leave this field out of the JavaScript
+// object".
 type omitted struct{}
 
 // alternative marks one of several fields of which a message has only one (a protobuf oneof).
@@ -23,7 +24,8 @@ func alternative(s shape) shape {
 	return s
 }
 
-// unread marks a request field that the server ignores. Only JavaScript receives it, as zero.
+// unread marks a request field that the server ignores. JavaScript hooks see its zero value, and
+// Lua hooks do not see the field.
 func unread(s shape) shape { return shape{zero: s.zero} }
 
 // camelCase returns a message in JavaScript's form. A message that has no fields becomes null.
@@ -38,7 +40,7 @@ func (s shape) camelCase(v any) any {
 	if v == nil {
 		return s.zero
 	}
-	if s.fields == nil { // includes maps, whose keys belong to the game
+	if s.fields == nil { // a scalar, or a map whose keys the game chose and must not be renamed
 		return v
 	}
 	if all, is := v.([]any); is {
@@ -64,7 +66,8 @@ var requestOverrides = map[string]members{
 	"Event":    {"external": unread(flag), "timestamp": {check: text.check}},
 }
 
-// replyOverrides is like requestOverrides, for the structs in replies.
+// replyOverrides lists, by reply struct, the fields that hooks see differently from the struct's
+// definition, or that the struct does not have.
 var replyOverrides = map[reflect.Type]members{
 	reflect.TypeFor[nakama.Account](): {"verify_time": someText, "disable_time": someText},
 	reflect.TypeFor[nakama.Device]():  {"vars": vars},
@@ -103,8 +106,9 @@ func replyShape(f nakama.Field) shape {
 	return shapeOf(f)
 }
 
-// inCamelCase wraps the hooks of s that want JavaScript's form. The request that a before hook
-// returns needs no conversion, because shapes accept both spellings.
+// inCamelCase wraps the JavaScript hooks in s so that they receive camelCase field names. The
+// request that a before hook returns is not converted back, because validation accepts both
+// spellings.
 func (r *request) inCamelCase(s Script) Script {
 	if before := s.Before; s.CamelCaseBefore {
 		s.Before = func(ctx context.Context, c *grid.Caller, request any) (any, error) {
@@ -119,7 +123,7 @@ func (r *request) inCamelCase(s Script) Script {
 		var fields members
 		if r.reply != nil {
 			fields = replyMembers(r.reply)
-		} else if r.name != "MatchDataSend" { // which has no reply
+		} else if r.name != "MatchDataSend" { // MatchDataSend has no reply
 			fields = replyEnvelope()
 		}
 		if r.name == "ReadStorageObjects" { // shares its reply struct with ListStorageObjects

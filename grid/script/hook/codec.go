@@ -37,9 +37,8 @@ var asText = simple(func(in *pack.Cursor) string { return string(in.String()) },
 
 var asBool = simple((*pack.Cursor).Bool, pack.AppendBool)
 
-// asNumber returns a codec for an integer field, whose default value is the none argument. If a
-// hook removes the field, the codec writes the default. If both the default and the request's value
-// are 0, hooks see the field as absent.
+// asNumber returns a codec for an integer field with the given default, which is written if a hook
+// removes the field. If the default is 0, hooks see a value of 0 as a missing field.
 func asNumber(none int64) codec {
 	return codec{func(in *pack.Cursor) (any, error) {
 		if n := in.Int(); n != 0 || none != 0 {

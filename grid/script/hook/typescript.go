@@ -42,8 +42,8 @@ func (m members) typeScript() string {
 	return "{" + strings.Join(all, "; ") + "}"
 }
 
-// typeScript returns a field's type. It finds the type of a scalar by validating "1",
-// which every scalar accepts and converts to its own type.
+// typeScript returns a field's TypeScript type. To find a scalar's type, it passes "1" to the
+// field's validator, which converts that to a boolean, number or string.
 func (s shape) typeScript() string {
 	_, isList := s.zero.([]any)
 	_, isMap := s.zero.(tree)

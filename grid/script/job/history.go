@@ -131,7 +131,8 @@ func (j *history) noteAnswer(what, key uint64, reply []byte, err error) {
 	}
 }
 
-// buffer is like noteAnswer, but also records an error that a retry might not get.
+// buffer adds a call's reply or error to the job's unsaved history. Unlike noteAnswer, it also
+// records temporary errors.
 func (j *history) buffer(what, key uint64, reply []byte, err error) {
 	if err != nil {
 		reply = fault.Of(err).Append(nil)
@@ -155,8 +156,9 @@ func (j *history) noteWrite(ctx context.Context, kind grid.Kind, q request) erro
 	return err
 }
 
-// store appends the entries in b, which start with j.fresh, to the job's stored history. Even if b
-// is empty, it checks that this runner still has the job.
+// store appends the encoded entries in b to the job's stored history. b must start with the
+// buffered entries (j.fresh). Even if b is empty, store checks that this runner still holds the
+// job's lease.
 func (j *history) store(ctx context.Context, b []byte) error {
 	if j.full {
 		return errHistory

@@ -100,7 +100,8 @@ func TestTooManyWait(t *testing.T) {
 	}
 }
 
-// TestManyResetsAreKept checks that feature level 3 keeps the callbacks that level 2 drops.
+// TestManyResetsAreKept checks that at feature level 3, the queue accepts more leaderboard reset jobs than the limit of
+// level 2.
 func TestManyResetsAreKept(t *testing.T) {
 	s, add, turn := sample(t), commands()[1], &grid.Turn{FeatureLevel: 3}
 	for range waitingLimit(2) {

@@ -16,7 +16,8 @@ func CallOutside(ctx context.Context, name string, call func() ([]byte, error)) 
 	}
 	j.mu.Lock()
 	defer j.mu.Unlock()
-	// This stores the reads on which the call depends, and fails if another runner has the job.
+	// Save the job's earlier reads first, because the call may depend on them. This also fails if
+	// another runner has taken over the job.
 	if err := j.store(ctx, j.fresh); err != nil {
 		return j.decided(nil, err)
 	}

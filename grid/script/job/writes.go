@@ -31,9 +31,9 @@ func (e *earlier) add(w *write) {
 	e.byContent[key], e.byKind[w.kind] = append(e.byContent[key], w), append(e.byKind[w.kind], w)
 }
 
-// same finds the first write of an earlier job run that is identical to q, and removes it from
-// e.byContent. It returns nil if there is none. A different write of the current run may already be
-// assumed to repeat the returned write (see history.write).
+// same finds and removes the first write identical to q that an earlier run of the job recorded. It
+// returns nil if there is none. The result may already be provisionally matched to a different
+// write (see history.write).
 func (e *earlier) same(q *wanted) *write {
 	key := keyOf(q.kind, nil, q.fields)
 	all := e.byContent[key]
@@ -82,8 +82,8 @@ func (j *history) write(ctx context.Context, q *wanted) ([]byte, error) {
 		w.lent = nil
 		j.course.Inexact--
 		_, isNew, err := j.borrowOrSend(ctx, borrower)
-		// The write previously assumed to repeat w has just been handled again. Fail only if that
-		// write is still pending. If it was rejected, the rejection is only counted below.
+		// err belongs to the write that was wrongly matched to w, not to q. Fail only if that write
+		// could not be completed. A rejection is just counted below.
 		if err != nil && (isTransient(err) || j.full) {
 			return nil, err
 		}
@@ -124,7 +124,8 @@ func (j *history) send(ctx context.Context, by grid.Caller, w *write) ([]byte, e
 	}
 	id := grid.RequestID{Seq: w.number, Low: w.number, Mark: grid.MarkOf(w.fields)}
 	if o := j.open; o != nil && o.answer == nil && w.number-o.number < grid.RequestsMax {
-		// The previous run's last write may still be resent, so slots must keep its result.
+		// Keep slots from discarding the stored reply to the previous run's last write, because
+		// that write may still be resent.
 		id.Low = o.number
 	}
 	binary.BigEndian.PutUint64(id.Client[:], j.id)

@@ -82,7 +82,8 @@ func (b *builder) build(files []string) error {
 	return nil
 }
 
-// Test bundles a test file with its imports. The library is the source code of TestLibrary.
+// Test bundles a test file with its imports. The library argument is the source code of the
+// "throng/test" module.
 func Test(dir fs.FS, file, library string) (Program, error) {
 	return run(dir, func(b *builder) error {
 		b.Name = file
@@ -99,7 +100,7 @@ type builder struct {
 	root string // the module directory's absolute path, without symbolic links
 
 	mu    sync.Mutex // guards Inputs and bytes, because esbuild reads files concurrently
-	bytes int        // counts towards SourceBytesMax
+	bytes int        // source bytes read so far; limited to SourceBytesMax
 }
 
 // run calls build with a builder for dir. Since esbuild resolves imports on disk, a directory that

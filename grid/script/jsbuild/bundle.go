@@ -13,14 +13,16 @@ import (
 )
 
 const (
-	// exposeExported is the root of a bundle. It makes an exported InitModule global.
+	// exposeExported is the code from which bundling starts. It imports the game's entry point and
+	// makes the exported InitModule global.
 	exposeExported = `import * as entry from %q
 		globalThis.InitModule ??= entry.InitModule ?? entry.default?.InitModule`
-	// exposeLocal is appended to the entry point, for an InitModule that is not exported.
+	// exposeLocal is code that is appended to the entry point. It makes InitModule global even if
+	// the file does not export it.
 	exposeLocal = "\n;if (typeof InitModule === 'function') globalThis.InitModule ??= InitModule"
 
-	// typesPackage matches the npm package with Nakama's types. It contains no code, so importing
-	// it gives enumsModule instead.
+	// typesPackage matches the npm package with Nakama's types. That package has no code, so the
+	// build substitutes a module that defines its enums.
 	typesPackage = `^(@heroiclabs/)?(nakama-runtime|nakama-common|nkruntime)(/|$)`
 
 	// errorsMax limits how many errors of one build are reported.
@@ -49,8 +51,8 @@ func loaderOf(file string) api.Loader {
 	return api.LoaderDefault
 }
 
-// bundle builds the program from the root code and everything that it imports. The library is the
-// code of TestLibrary, and is empty unless a test is being built.
+// bundle builds the program from the source code in root and everything that it imports. The
+// library argument is the code of the "throng/test" module, or empty unless a test is being built.
 func (b *builder) bundle(root, library string) error {
 	o := b.options("<entry>.js", root)
 	o.Stdin.ResolveDir = b.root
@@ -80,7 +82,7 @@ func (b *builder) bundle(root, library string) error {
 			r = linked
 		}
 	}
-	// esbuild has read the configuration by itself. This call only adds its files to the inputs.
+	// Record the tsconfig.json files as build inputs. esbuild has already read and applied them.
 	_, _ = b.findConfig()
 	err := b.finish(r, nil, nil)
 	if strings.Contains(b.Code, "define_process_env_default.") { // esbuild's name for the object

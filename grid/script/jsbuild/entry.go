@@ -29,7 +29,7 @@ var (
 	testImport = regexp.MustCompile(`(?m)^[^/\n]*\b(from|import|require)[\s(]*["']` +
 		TestLibrary + `["']`)
 	requireCall = regexp.MustCompile(`(?m)^(const|let|var|import) .*= *require\(`)
-	// initModule matches the name outside of string literals, in code that esbuild has printed.
+	// initModule matches the identifier InitModule outside of string literals, in esbuild's output.
 	initModule = regexp.MustCompile(`(?m)^([^"'\n]|"(\\.|[^"\\\n])*"|'(\\.|[^'\\\n])*')*` +
 		`(\["|(This|exports), ")?\bInitModule\b`)
 )
@@ -72,7 +72,7 @@ func (b *builder) parse(file string) *sourceFile {
 	}
 	o := b.options(file, f.text)
 	o.Metafile, o.Sourcemap = true, api.SourceMapNone
-	o.TsconfigRaw = `{"compilerOptions": {"experimentalDecorators": true}}` // accept their syntax
+	o.TsconfigRaw = `{"compilerOptions": {"experimentalDecorators": true}}` // allow decorators
 	o.Supported["template-literal"] = false
 	r := api.Build(o)
 	if f.err = describeErrors(r.Errors); f.err == nil {
@@ -112,7 +112,8 @@ func (b *builder) candidates(files []string) (found, rest []string) {
 		if !isOwnCode(file) || testPath.MatchString(file) {
 			continue
 		}
-		probe := builder{root: b.root} // searching does not count towards the inputs
+		// a separate builder, so that the file is not added to Inputs
+		probe := builder{root: b.root}
 		text, err := probe.read(file)
 		if err != nil {
 			b.warn("%v", err)
@@ -145,7 +146,8 @@ func (b *builder) configuredEntry(name string) (string, error) {
 	return file, nil
 }
 
-// chooseEntry returns the best candidate, or "" if the game has no JavaScript modules.
+// chooseEntry returns the file to use as the entry point, or "" if the game has no JavaScript
+// modules.
 func (b *builder) chooseEntry(found, rest []string, hasLua bool) (string, error) {
 	if hasLua { // tools and samples in the subdirectories of a Lua game are not its modules
 		found = slices.DeleteFunc(slices.Clone(found), func(file string) bool {
@@ -171,8 +173,8 @@ func (b *builder) chooseEntry(found, rest []string, hasLua bool) (string, error)
 		"function InitModule(ctx, logger, nk, initializer) to %s", first)
 }
 
-// reportUnused warns about each candidate that is not part of the built program, so that edits to
-// it are not silently ignored. It fails if an automatic choice between two candidates was a tie.
+// reportUnused warns about each file that contains InitModule but is not part of the built program.
+// It fails if the entry point was chosen automatically and another file was an equally good choice.
 func (b *builder) reportUnused(found []string, automatic bool) error {
 	for _, file := range found {
 		switch {

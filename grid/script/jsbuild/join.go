@@ -75,7 +75,7 @@ func (b *builder) join(all []string) error {
 // must not contain template literals.
 func hoistVariables(code string) string {
 	var out strings.Builder
-	inFunction := map[int]bool{0: true} // by indentation
+	inFunction := map[int]bool{0: true} // by indentation: whether the block is a function body
 	for line := range strings.Lines(code) {
 		statement := strings.TrimLeft(line, " ")
 		indent := len(line) - len(statement)
@@ -95,8 +95,8 @@ func locate(starts []int, joined int) (file, line int) {
 	return file, joined - starts[file]
 }
 
-// add appends a file after the files that it references. A file that only matched a pattern is not
-// required, and is left out if it is a test or another entry point.
+// add appends a TypeScript file to the joined code, after the files that it references. Unless
+// required is set, it skips tests and files that contain another InitModule.
 func (j *joiner) add(file string, required bool) error {
 	types := strings.HasSuffix(file, ".d.ts")
 	if j.seen[file] || types && (source.IsDependency(file) || !j.isFile(file)) {

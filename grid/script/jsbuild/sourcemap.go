@@ -105,7 +105,8 @@ func sourcePath(dir, name string) string {
 // bit. The number's lowest bit is its sign.
 const digits = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/"
 
-// advance adds the encoded differences to s. It returns their count, or -1 for invalid text.
+// advance decodes one source map segment, whose fields are deltas, and adds them to s. It returns
+// the number of fields, or -1 for invalid text.
 func (s *segment) advance(text string) (fields int) {
 	value, shift := 0, 0
 	for _, c := range []byte(text) {

@@ -18,7 +18,8 @@ import (
 const configsMax = 32
 
 var (
-	// Both patterns match strings first, so that their content is kept.
+	// These patterns find comments and trailing commas in JSON. They also match string literals, so
+	// that text inside a string is never removed.
 	jsonComment = regexp.MustCompile(`("(?:\\.|[^"\\])*")|//.*|/\*(?s:.*?)\*/`)
 	lastComma   = regexp.MustCompile(`("(?:\\.|[^"\\])*")|,(\s*[\]}])`)
 )
@@ -31,9 +32,11 @@ type tsconfig struct {
 	read int // the number of files merged so far
 }
 
-// findConfig reads the tsconfig.json that is nearest to the entry point. The search ends one level
-// above the module directory. The default selects all files in and below the entry point's
-// directory, except for the entry point itself, so that it can run last.
+// findConfig reads the tsconfig.json that is nearest to the entry point, searching up to one level
+// above the module directory.
+//
+// If there is none, the result selects all files under the entry point's directory. It excludes the
+// entry point itself, which the caller adds last.
 func (b *builder) findConfig() (*tsconfig, error) {
 	for dir := path.Dir(b.Name); !strings.HasPrefix(dir, "../.."); dir = path.Join(dir, "..") {
 		file := path.Join(dir, "tsconfig.json")
@@ -53,7 +56,8 @@ func (b *builder) findConfig() (*tsconfig, error) {
 	return &tsconfig{Include: []string{path.Dir(b.Name)}, Exclude: []string{b.Name}}, nil
 }
 
-// mergeConfig applies the files that a configuration file extends to c, and then the file itself.
+// mergeConfig merges a tsconfig file into c. The files named in its "extends" setting are merged
+// first.
 func (b *builder) mergeConfig(c *tsconfig, file string) error {
 	if c.read++; c.read > configsMax {
 		return fmt.Errorf(`%s: "extends" forms a cycle, or names over %d files`, file, configsMax)
@@ -94,7 +98,8 @@ func (b *builder) mergeConfig(c *tsconfig, file string) error {
 	return nil
 }
 
-// findBase returns the file or npm package's file that "extends" names, or "" if there is none.
+// findBase resolves an "extends" entry of a tsconfig file to a path, which may be in node_modules.
+// It returns "" if the file does not exist.
 func (b *builder) findBase(file, name string) string {
 	if !strings.HasPrefix(name, ".") {
 		name = "node_modules/" + name

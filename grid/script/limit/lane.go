@@ -51,18 +51,20 @@ func (l *Lane) leave() {
 	}
 }
 
-// Turn holds the permits of one long-running call. The zero value holds none.
+// Turn holds the semaphore permits that allow one long-running script call to use the CPU. The zero
+// value holds none.
 type Turn struct {
 	function, cpu Lane
-	began         int64 // from CPU.nanos
+	began         int64 // when the current CPU turn began, in monotonic nanoseconds
 }
 
-// Yield lets other calls run, and returns when this call holds a permit of the cpu lane. A slow
-// call sleeps first. Yield returns false if ctx ends while the call is queued.
+// Yield lets other script calls run, and returns once this call holds a permit from the cpu
+// semaphore. If slow is set, it sleeps first. It returns false if ctx ends while the call is
+// queued.
 //
-// The optional function lane lets only a few long calls of the same function proceed, and queues
-// the rest in order. If all of them shared the CPU, they would all hold memory at once, crowd out
-// other functions, and time out together.
+// The function argument is an optional semaphore that limits concurrent long calls of one script
+// function. Without it, those calls would all hold memory at once, crowd out other functions, and
+// time out together.
 func (t *Turn) Yield(ctx context.Context, c *CPU, function, cpu Lane, slow bool) bool {
 	if t.Held() {
 		took := time.Duration(c.nanos() - t.began)

@@ -9,7 +9,7 @@ import (
 	"github.com/thronggrid/throng/grid/core/clock"
 )
 
-// CPU holds the clock and the lanes that the VMs of one language share.
+// CPU holds the clock and the semaphores with which the VMs of one language share CPU time.
 type CPU struct {
 	Clock
 	Lane      Lane // for long-running calls
@@ -22,11 +22,12 @@ func NewCPU(timers clock.Clock) *CPU {
 	return &CPU{Clock{timers: timers}, NewLane(), make(Lane, 1), clock.Nanos()}
 }
 
-// Meter enforces the time and instruction limits of one call, and moves a long call to the slow
-// lane. It is for VMs that share no objects, and so can be paused at any instruction.
+// Meter enforces the time and instruction limits of one script call, and makes long calls take
+// turns on the CPU. The VM must share no objects with other VMs, because it can be paused at any
+// instruction.
 type Meter struct {
 	Limits   Limits
-	Function Lane // the lane of the running function, or nil; see Turn.Yield
+	Function Lane // limits concurrent long calls of the running function; may be nil
 
 	cpu    *CPU
 	lane   Lane
@@ -44,7 +45,8 @@ type Meter struct {
 	cancel      context.CancelFunc
 }
 
-// Begin starts a call, which uses the given lane if it runs for long.
+// Begin starts metering a script call. If the call runs for long, it queues for the CPU on the
+// given semaphore.
 func (m *Meter) Begin(ctx context.Context, limits Limits, cpu *CPU, lane Lane) {
 	cpu.Begin()
 	if limits.Slow {
@@ -114,10 +116,12 @@ func (m *Meter) Check() error {
 	return m.resume()
 }
 
-// Demote moves the call to the slow lane, starting with the next Check.
+// Demote marks the call as long-running, so that from the next Check it takes turns on the CPU with
+// other long calls.
 func (m *Meter) Demote() { m.work += max(QuickSteps, m.Limits.Quick) + 1 }
 
-// Yield waits for a turn in the given lane. It returns an error if the call ends first.
+// Yield waits for a CPU permit from the given semaphore. It returns an error if the call times out
+// or is cancelled first.
 func (m *Meter) Yield(lane Lane) error {
 	if err := m.resume(); err != nil {
 		return err

@@ -38,7 +38,7 @@ func readUpload(in *pack.Cursor) (u upload, err error) {
 	return u, err
 }
 
-// upload stores a part. If there are too many, it drops the oldest.
+// upload stores one part of a module archive. Beyond uploadsMax parts, it drops the oldest.
 func (s *Modules) upload(t *grid.Turn, in *pack.Cursor) error {
 	in.Fields(2)
 	u, err := readUpload(in)
@@ -85,8 +85,9 @@ func (v *version) appendPart(b []byte, index uint64) []byte {
 	return pack.AppendBool(pack.AppendBytes(pack.AppendArray(b, 2), []byte(part)), true)
 }
 
-// partCounts returns the lengths of the three lists that encodeParts writes. It returns nil if all
-// are empty, so that the snapshot keeps the format of feature level 2.
+// partCounts returns the number of extra archive parts in the active version, the staged version
+// and the pending uploads. It returns nil if all three are zero, so that the snapshot keeps the
+// format of feature level 2.
 func (s *Modules) partCounts() []int {
 	counts := []int{len(s.current.rest), len(s.staged.rest), len(s.uploads)}
 	if slices.Max(counts) == 0 {

@@ -75,7 +75,8 @@ func notFoundPhrase(failure string) string {
 	return "not found: "
 }
 
-// checkArgument is like check for an error that argument n caused. JavaScript gets a TypeError.
+// checkArgument raises err, unless it is nil, as an error caused by the script's argument n.
+// JavaScript gets a TypeError.
 func (c Call) checkArgument(n int, failure string, err error) {
 	if err != nil && c.JavaScript {
 		c.ArgError(n, fault.Of(err).Message)
@@ -90,8 +91,8 @@ func (c Call) expect(ok bool, n int, message string) {
 	}
 }
 
-// require is like expect, for the checks where Nakama's JavaScript throws a GoError instead of a
-// TypeError.
+// require raises an error about argument n unless ok is true. Unlike expect, it throws a GoError in
+// JavaScript instead of a TypeError, as Nakama does for some checks.
 func (c Call) require(ok bool, n int, message string) {
 	if !ok && c.JavaScript {
 		c.RaiseError("%s", message)
@@ -109,7 +110,8 @@ func (c Call) spendBytes(n int) { c.Spend(n / 16) }
 // returnFields returns several results: as separate values in Lua, and as one object in JavaScript.
 func (c Call) returnFields(results ...Field) {
 	if c.JavaScript {
-		c.Return(append(Record(nil), results...)) // copied, so that Lua's results stay on the stack
+		// copy, so that results does not escape to the heap
+		c.Return(append(Record(nil), results...))
 		return
 	}
 	for _, f := range results {

@@ -58,7 +58,7 @@ func (c Call) speaker(n int) grid.Caller {
 
 func messageSend(c Call) {
 	key, content, by := c.channelKey(), c.messageContent(2), c.speaker(3)
-	if persist := c.OptBool(5, c.JavaScript); !persist { // the default differs, as on Nakama
+	if persist := c.OptBool(5, c.JavaScript); !persist { // as on Nakama, Lua defaults to false
 		c.sendUnstored(chat.SignalBy(&by, key, content, 0))
 		return
 	}

@@ -7,7 +7,7 @@ type Config struct {
 	Name, LogLevel           string
 	SessionLife, RefreshLife time.Duration
 	SingleSession            bool
-	Address                  string // the host of the client port
+	Address                  string // the host on which the node listens for clients
 	Port                     int
 	APIKey, HTTPKey          string
 	Env                      []string // KEY=value

@@ -16,7 +16,7 @@ type fieldRule struct {
 	omit     bool
 	luaOnly  bool
 	optional bool                    // scripts see nil instead of the zero value
-	nullable bool                    // like optional, but JavaScript sees null instead of no member
+	nullable bool                    // the zero value becomes nil in Lua and null in JavaScript
 	format   func(reflect.Value) any // replaces the default conversion
 }
 

@@ -77,8 +77,9 @@ func (l *listing) cursor(position []byte) any {
 	return alias.OfBoardCursor(l.board, l.end, position)
 }
 
-// returnRecords returns a page's records, the owners' records unless they are nil, the cursors of
-// the next and previous pages, and the number of ranked records.
+// returnRecords gives the script a page of leaderboard records, with the next and previous cursors
+// and the number of ranked records. The owned argument holds the records of specifically requested
+// players, and may be nil.
 func (l *listing) returnRecords(c Call, p *leaderboard.PageReply, owned []any) {
 	if l.unranked {
 		p.Total = 0

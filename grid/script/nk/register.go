@@ -115,7 +115,7 @@ func registerIndex(c Call) {
 		Key: c.OptString(3, ""), Fields: c.stringList(4, "field")}
 	n := 5
 	if c.Arg(n).Kind != KindNumber { // modules written for Nakama 3.20 omit the sortable fields
-		c.stringList(n, "field") // they are ignored, as all fields are sortable
+		c.stringList(n, "field") // ignore the list: every field is sortable
 		n++
 	}
 	d.Entries, d.Only = c.CheckInt(n), c.OptBool(n+1, false)

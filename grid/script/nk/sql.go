@@ -36,7 +36,7 @@ func sqlQuery(c Call) {
 	c.Return(rows)
 }
 
-// columnValue returns a value of a result in the form that Nakama gives it in each language.
+// columnValue converts one cell of an SQL result to the value that Nakama would give a script.
 func columnValue(cell gamesql.Cell) any {
 	switch v := cell.Value().(type) {
 	case time.Time:
@@ -67,7 +67,8 @@ func (c Call) runSQL(failure string, wantsRows bool) (r gamesql.Result) {
 	return r
 }
 
-// sqlParameters reads the list in the second argument, which may use the given number of bytes.
+// sqlParameters reads the SQL parameters in the script's second argument. It raises an error if
+// their total size in bytes exceeds room.
 func (c Call) sqlParameters(room int) (all []any) {
 	const tooLarge = "expects a query and params of up to 8 MiB in total"
 	c.expect(room >= 0, 1, tooLarge)

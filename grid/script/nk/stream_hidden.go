@@ -7,8 +7,9 @@ import (
 	"github.com/thronggrid/throng/grid/presence"
 )
 
-// hiddenPage returns hidden members of the stream in the first argument. It ignores status streams,
-// whose hidden members are followers and offline users, which are not presences on Nakama.
+// hiddenPage returns a page of hidden members of the stream in the script's first argument. It
+// returns none for a status stream. Hidden members of such a stream are followers and offline
+// users, which Nakama does not list.
 func (c Call) hiddenPage(after grid.SessionID, limit int) (page presence.ListReply) {
 	if c.Level() < presence.ListHiddenLevel || c.stream(1).Mode == alias.ModeNotifications ||
 		grid.StreamKind(c.streamKey(1)[0]) == grid.StreamStatus {

@@ -62,7 +62,8 @@ func (c Call) send(kind grid.Kind, body []byte) {
 	}
 }
 
-// sender returns the sender of the script's pushes, which are side effects of its request.
+// sender returns a push.Sender for the script. It also marks the request as having side effects, so
+// that a later failure is not reported as safe to retry.
 func (c Call) sender() push.Sender {
 	budget.MarkChanged(c.CallContext())
 	return push.Sender{Calls: c.backend.Calls, Gateways: c.Gateways}

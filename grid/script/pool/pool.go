@@ -1,8 +1,9 @@
 // Package pool lends VMs to script calls, for a language in which each concurrent call needs its
 // own copy of the program. A Pool is safe for concurrent use.
 //
-// The number of VMs follows from the size of a new one. One function can use at most half of them,
-// and each function has a few more in reserve, so functions that wait cannot starve the others.
+// The number of shared VMs is BytesMax divided by the size of a new VM. One script function can use
+// at most half that many. Each function also has a few reserved VMs, so slow functions cannot
+// starve the others.
 package pool
 
 import (
@@ -16,10 +17,11 @@ import (
 )
 
 const (
-	// BytesMax limits the initial size of all shared VMs, and the current size of all idle ones.
+	// BytesMax limits the total memory of a pool's idle VMs. It also sets the number of shared VMs,
+	// which is how many new VMs fit in this size.
 	BytesMax = 512 << 20
 
-	fewestShared = 16          // the number of shared VMs for a very large program
+	fewestShared = 16          // minimum number of shared VMs, however large the program
 	reserved     = 2           // the VMs that a function can use even if all shared ones are busy
 	openers      = 2           // how many VMs are created at once
 	idleTime     = time.Minute // how long an unused VM is kept while others serve the calls
@@ -89,7 +91,8 @@ func (p *Pool[V]) Take(ctx context.Context, k nk.Key, wait time.Duration) (l Loa
 	return l, err
 }
 
-// acquire takes a place in one of two semaphores, and returns that one. The second may be nil.
+// acquire takes a permit from whichever of a and b has one first, and returns that semaphore. b may
+// be nil.
 func (p *Pool[V]) acquire(ctx context.Context, deadline int64, a, b semaphore) (semaphore, error) {
 	for _, s := range [...]semaphore{a, b} {
 		select {

@@ -33,8 +33,8 @@ const (
 	HeaderBytesMax = 256 << 10
 	// RequestsMax is how many requests to one host and port may be in progress on a node.
 	RequestsMax = 2048
-	// budgetsMax is how many budgets are created for specific ports. Further ports of a host share
-	// one budget.
+	// budgetsMax is how many host:port pairs get their own concurrency limit. After that, new ports
+	// of a host share one limit.
 	budgetsMax = 256
 
 	connectTimeout = 10 * time.Second
@@ -62,7 +62,7 @@ type Client struct {
 	budgets map[string]*budget.Budget // by host and port
 }
 
-// New returns a Client, which adds a budget for each host to the given set.
+// New returns a Client. The client registers each host's concurrency limit in the given set.
 func New(o Options, budgets *budget.Set) *Client {
 	c := &Client{hosts: make(map[string]bool), private: o.Private,
 		all: budgets, budgets: make(map[string]*budget.Budget)}
