@@ -9,7 +9,7 @@
 //   - Once a call has been refused, the dependency is overloaded and a long queue would only add
 //     latency. The permitted wait is then much shorter, until a second passes without a refusal.
 //   - A call that would finish after its context's deadline is not queued.
-//   - If no call finishes for Options.Stall, the dependency hangs, and nothing is queued.
+//   - If all calls are overdue by Options.Stall, the dependency hangs, and nothing is queued.
 //
 // # Fairness
 //
