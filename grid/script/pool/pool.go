@@ -48,7 +48,7 @@ type Pool[V VM] struct {
 type semaphore chan struct{}
 
 // A quota limits one function's calls.
-type quota struct{ running, reserve semaphore }
+type quota struct{ running, reserve, opening semaphore }
 
 type idleVM[V VM] struct {
 	vm    V
@@ -69,7 +69,8 @@ func New[V VM](c clock.Clock, functions []nk.Key, first V, open func() (V, error
 		shared: make(semaphore, size), opening: make(semaphore, openers),
 		idle: []idleVM[V]{{vm: first}}}
 	for _, k := range functions {
-		p.functions[k] = quota{make(semaphore, size/2), make(semaphore, reserved)}
+		p.functions[k] = quota{make(semaphore, size/2), make(semaphore, reserved),
+			make(semaphore, openers)}
 	}
 	return p
 }
@@ -82,7 +83,7 @@ func (p *Pool[V]) Take(ctx context.Context, k nk.Key, wait time.Duration) (l Loa
 		return l, err
 	}
 	if l.place, err = p.acquire(ctx, deadline, q.reserve, p.shared); err == nil {
-		if l.VM, err = p.find(ctx, deadline); err == nil {
+		if l.VM, err = p.find(ctx, q, deadline); err == nil {
 			return l, nil
 		}
 		<-l.place
@@ -116,11 +117,16 @@ func (p *Pool[V]) acquire(ctx context.Context, deadline int64, a, b semaphore) (
 }
 
 // find returns an idle VM or a new one. New ones are created a few at a time, so that most of a
-// burst of calls is served by VMs that become idle meanwhile.
-func (p *Pool[V]) find(ctx context.Context, deadline int64) (vm V, err error) {
+// burst of calls is served by VMs that become idle meanwhile. The burst waits in its function's own
+// queue, so that a call of another function does not wait for all of it.
+func (p *Pool[V]) find(ctx context.Context, q quota, deadline int64) (vm V, err error) {
 	if vm, ok := p.pop(); ok {
 		return vm, nil
 	}
+	if _, err := p.acquire(ctx, deadline, q.opening, nil); err != nil {
+		return vm, err
+	}
+	defer func() { <-q.opening }()
 	if _, err := p.acquire(ctx, deadline, p.opening, nil); err != nil {
 		return vm, err
 	}

@@ -78,3 +78,21 @@ func TestFailedOpenReleasesItsPlace(t *testing.T) {
 		}
 	}
 }
+
+func TestBurstDoesNotDelayOtherFunctions(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		p := newPool()
+		p.open = func() (*fakeVM, error) {
+			time.Sleep(time.Second)
+			return new(fakeVM), nil
+		}
+		for range 10 {
+			go p.Take(t.Context(), nk.Key{Name: "a"}, time.Minute)
+		}
+		synctest.Wait()
+		if _, err := p.Take(t.Context(), nk.Key{Name: "b"}, 1500*time.Millisecond); err != nil {
+			t.Error(err)
+		}
+		time.Sleep(time.Minute)
+	})
+}
