@@ -8,6 +8,7 @@ import (
 
 	"github.com/dop251/goja"
 	"github.com/dop251/goja/ast"
+	"github.com/dop251/goja/file"
 	"github.com/dop251/goja/parser"
 	"github.com/dop251/goja/token"
 	"github.com/go-sourcemap/sourcemap"
@@ -20,6 +21,11 @@ const syntaxDepthMax = 10_000
 type Program struct {
 	code     *goja.Program
 	baseline atomic.Int64 // the memory of a VM that has loaded the program, once it is measured
+
+	// These fields serve Declaration, and are nil without a source map.
+	declared  declarations
+	lines     *file.File // gives positions in the compiled text
+	positions *sourcemap.Consumer
 }
 
 // Compile compiles a script in strict mode. The source map may be nil. Compile ignores
@@ -34,24 +40,25 @@ func Compile(name, code string, sourceMap []byte) (_ *Program, err error) {
 	if err != nil {
 		return nil, err
 	}
+	p := new(Program)
 	if len(sourceMap) > 0 {
-		positions, err := sourcemap.Parse("", sourceMap)
-		if err != nil {
+		if p.positions, err = sourcemap.Parse("", sourceMap); err != nil {
 			return nil, fmt.Errorf("read the source map of %s: %w", name, err)
 		}
-		tree.File.SetSourceMap(positions)
+		tree.File.SetSourceMap(p.positions)
+		p.declared, p.lines = tree.declared, file.NewFile(name, code, tree.File.Base())
 	}
-	compiled, err := goja.CompileAST(tree.Program, true)
-	if err != nil {
+	if p.code, err = goja.CompileAST(tree.Program, true); err != nil {
 		return nil, err
 	}
-	instrument(compiled)
-	return &Program{code: compiled}, nil
+	instrument(p.code)
+	return p, nil
 }
 
 // syntax is a parsed script.
 type syntax struct {
 	*ast.Program
+	declared        declarations
 	tooDeep         bool
 	bigInts, powers bool // whether the script has BigInt literals, and powers or shifts
 }
@@ -60,12 +67,14 @@ func parse(name, code string) (s syntax, err error) {
 	if s.Program, err = goja.Parse(name, code, parser.WithDisableSourceMaps); err != nil {
 		return s, err
 	}
+	s.declared = make(declarations)
 	depth := 0
 	Walk(s.Program, func(node any, children func()) {
 		depth++
 		if s.tooDeep = s.tooDeep || depth > syntaxDepthMax; !s.tooDeep {
 			children()
 			s.prepare(node)
+			s.declared.add(node, nil)
 		}
 		depth--
 	})

@@ -106,9 +106,13 @@ func (c *Codec) FindCode(root goja.Value) {
 	}
 }
 
-// nameCode assigns the names under which the program's functions and prototypes are saved. A
-// function with a unique name is saved under that name, which stays valid when its code changes.
-// For other functions, a checksum of the source text is added.
+// nameCode names the program's functions and their prototypes. Each is saved under the first of
+// these names that applies, so that the name stays valid through as many edits as possible:
+//
+//	name@file            the name is unique; resolve also finds it in another file
+//	name@@file           the name is unique only in its file
+//	name                 the name is unique, and the file is unknown
+//	name#checksum#count  any other function, identified by its source text
 func (c *Codec) nameCode() {
 	if c.names != nil {
 		return
@@ -116,16 +120,24 @@ func (c *Codec) nameCode() {
 	c.names, c.byName = make(map[*goja.Object]reference), make(map[string]*goja.Object)
 	uses := make(map[string]int)
 	for _, f := range c.functions {
-		uses[codeName(f)]++
+		short, file := c.declaration(f)
+		uses[short]++
+		uses[short+"@"+file]++
 	}
 	for _, f := range c.functions {
 		source, _ := sandbox.Closure(f)
-		short := codeName(f)
+		short, file := c.declaration(f)
 		name := fmt.Sprintf("%s#%08x", short, crc32.ChecksumIEEE([]byte(source)))
 		uses[name]++
 		name = fmt.Sprintf("%s#%d", name, uses[name])
 		if c.byName[name] = f; short != "" && uses[short] == 1 {
 			c.byName[short], name = f, short
+		}
+		if inFile := short + "@" + file; file != "" && uses[inFile] == 1 {
+			name = short + "@@" + file
+			if c.byName[inFile], c.byName[name] = f, f; uses[short] == 1 {
+				name = inFile
+			}
 		}
 		c.names[f] = reference{tagCode, name, ""}
 		// Several functions can share a prototype, so prefer its constructor.
@@ -137,9 +149,14 @@ func (c *Codec) nameCode() {
 	}
 }
 
-// codeName returns a function's name without the underscore that esbuild adds to a class that
-// refers to itself.
-func codeName(f *goja.Object) string { return strings.TrimPrefix(nameOf(f), "_") }
+// declaration returns a function's name in the source code, and its file if that is known. It drops
+// the underscore that esbuild adds to a class that refers to itself.
+func (c *Codec) declaration(f *goja.Object) (name, file string) {
+	if name, file = c.vm.Declaration(f); file == "" {
+		name = nameOf(f)
+	}
+	return strings.TrimPrefix(name, "_"), file
+}
 
 func nameOf(function goja.Value) string {
 	if f, ok := function.(*goja.Object); ok {
@@ -192,7 +209,10 @@ func (c *Codec) resolve(r reference) (o *goja.Object) {
 		o, _ = c.vm.GlobalObject().Get(r.name).(*goja.Object)
 	case tagCode:
 		c.nameCode()
-		o = c.byName[r.name]
+		short, _, _ := strings.Cut(r.name, "@")
+		if o = c.byName[r.name]; o == nil && !strings.Contains(r.name, "@@") {
+			o = c.byName[short]
+		}
 	}
 	if o != nil && r.member != "" {
 		o, _ = o.Get(r.member).(*goja.Object)

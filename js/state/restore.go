@@ -6,6 +6,7 @@ import (
 	"math"
 	"math/big"
 	"strconv"
+	"strings"
 	"time"
 
 	"github.com/dop251/goja"
@@ -124,8 +125,9 @@ func (r *restorer) object(tag int) (o *goja.Object) {
 	default:
 		name := reference{tag, r.text(), r.text()}
 		if o = r.resolve(name); o == nil {
+			short, _, _ := strings.Cut(name.name, "@")
 			panic(failure{fmt.Errorf("it refers to %.100q, which the modules no longer have, "+
-				"or have more than once", name.name)})
+				"or have more than once", short)})
 		}
 	}
 	return o

@@ -310,7 +310,7 @@ func FuzzSourceMap(f *testing.F) {
 		f.Add(`{"sources": ["a.ts"], "mappings": "` + mappings + `"}`)
 	}
 	f.Fuzz(func(t *testing.T, text string) {
-		if m, err := convertMap([]byte(text), ".", nil, nil); err == nil {
+		if m, err := convertMap([]byte(text), "var a", ".", nil, nil); err == nil {
 			evaluate(Program{Code: "\nthrow new Error()", Map: m}, "")
 		}
 	})

@@ -147,15 +147,19 @@ func (b *builder) finish(r api.BuildResult, files []string, starts []int) (err e
 	if err := describeErrors(r.Errors); err != nil {
 		return err
 	}
+	var positions []byte
 	for _, f := range r.OutputFiles {
 		switch filepath.Ext(f.Path) {
 		case "":
 			b.Code = string(f.Contents)
 		case ".map":
-			b.Map, err = convertMap(f.Contents, ".", files, starts)
+			positions = f.Contents
 		default:
 			return fmt.Errorf("%s: server code cannot import style sheets", b.Name)
 		}
+	}
+	if positions != nil {
+		b.Map, err = convertMap(positions, b.Code, ".", files, starts)
 	}
 	return err
 }
@@ -166,6 +170,8 @@ func describeErrors(messages []api.Message) error {
 	for _, m := range messages[:min(len(messages), errorsMax)] {
 		text := m.Text
 		switch name, unresolved := strings.CutPrefix(text, `Could not resolve "`); {
+		case text == `Unexpected "\xff" in JSON`, text == `Unexpected "\xfe" in JSON`:
+			text = "the file is UTF-16: save it as UTF-8" // esbuild reads tsconfig.json by itself
 		case !unresolved, strings.HasPrefix(name, "."):
 		case name == TestLibrary+`"`:
 			text += ": only tests can import it, and modules must not import tests"

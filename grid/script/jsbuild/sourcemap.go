@@ -6,6 +6,7 @@ import (
 	"errors"
 	"path"
 	"regexp"
+	"slices"
 	"strings"
 
 	"github.com/thronggrid/throng/grid/script/source"
@@ -33,7 +34,7 @@ func (b *builder) useBuilt(code string) {
 		data = []byte(code)
 	}
 	if err == nil {
-		b.Map, err = convertMap(data, path.Dir(file), nil, nil)
+		b.Map, err = convertMap(data, b.Code, path.Dir(file), nil, nil)
 	}
 	if err != nil {
 		b.warn("%s: its source map is not used for stack traces: %v", b.Name, err)
@@ -41,16 +42,24 @@ func (b *builder) useBuilt(code string) {
 }
 
 // A segment maps a position in the program to a position in a source file. It holds the program's
-// column, the source's index, the source's line and the source's column.
-type segment [4]int
+// column, the source's index, the source's line, the source's column and, optionally, the index of
+// the name that an identifier has in the source.
+type segment [5]int
 
-// convertMap validates a source map located in dir, and rewrites it for goja without names, source
-// text or absolute paths. If files is set, positions in joined code are mapped to these files,
-// which begin at the lines in starts.
-func convertMap(data []byte, dir string, files []string, starts []int) ([]byte, error) {
+// declares reports whether a declared name starts at the given column of a line of code.
+func declares(line string, column int) bool {
+	before := line[:min(column, len(line))]
+	return slices.ContainsFunc([]string{"var ", "let ", "const ", "class ", "function "},
+		func(keyword string) bool { return strings.HasSuffix(before, keyword) })
+}
+
+// convertMap validates the code's source map, located in dir, and rewrites it for goja without
+// source text or absolute paths. It keeps names only for declarations. If files is set, positions
+// in joined code are mapped to these files, which begin at the lines in starts.
+func convertMap(data []byte, code, dir string, files []string, starts []int) ([]byte, error) {
 	var m struct {
 		SourceRoot, Mappings string
-		Sources              []string
+		Sources, Names       []string
 	}
 	if err := json.Unmarshal(data, &m); err != nil || m.Mappings == "" {
 		return nil, err
@@ -59,7 +68,8 @@ func convertMap(data []byte, dir string, files []string, starts []int) ([]byte, 
 	var at, written segment
 	for line := range strings.SplitSeq(m.Mappings, ";") {
 		at[0], written[0] = 0, 0
-		separator := ""
+		var separator, codeLine string
+		codeLine, code, _ = strings.Cut(code, "\n")
 		for text := range strings.SplitSeq(line, ",") {
 			fields := at.advance(text)
 			if fields == 0 || fields == 1 { // the position has no source
@@ -68,15 +78,19 @@ func convertMap(data []byte, dir string, files []string, starts []int) ([]byte, 
 			if fields < 4 || min(at[0], at[1], at[2], at[3]) < 0 || at[1] >= len(m.Sources) {
 				return nil, errors.New("the mappings are invalid")
 			}
-			next := segment{at[0] + 1, at[1], at[2], at[3] + 1}
+			next := segment{at[0] + 1, at[1], at[2], at[3] + 1, written[4]}
+			named := fields == 5 && uint(at[4]) < uint(len(m.Names)) && declares(codeLine, at[0])
+			if fields = 4; named {
+				fields, next[4] = 5, at[4]
+			}
 			if files != nil {
 				next[1], next[2] = locate(starts, at[2])
 			}
-			if separator != "" && next[1] == written[1] && next[2] == written[2] &&
+			if !named && separator != "" && next[1] == written[1] && next[2] == written[2] &&
 				source.IsDependency(m.Sources[at[1]]) {
 				continue // to keep the map small, npm packages get only line numbers
 			}
-			out = next.appendDifference(append(out, separator...), written)
+			out = next.appendDifference(append(out, separator...), written[:fields])
 			written, separator = next, ","
 		}
 		out = append(out, ';')
@@ -87,7 +101,7 @@ func convertMap(data []byte, dir string, files []string, starts []int) ([]byte, 
 		}
 	}
 	// goja cannot look up positions after the last segment, so repeat it on an extra line.
-	return json.Marshal(map[string]any{"version": 3, "sources": files,
+	return json.Marshal(map[string]any{"version": 3, "sources": files, "names": m.Names,
 		"mappings": string(out) + "AAAA"})
 }
 
@@ -124,8 +138,8 @@ func (s *segment) advance(text string) (fields int) {
 	return fields
 }
 
-func (s *segment) appendDifference(out []byte, previous segment) []byte {
-	for i := range s {
+func (s *segment) appendDifference(out []byte, previous []int) []byte {
+	for i := range previous {
 		value := 2 * (s[i] - previous[i])
 		if value < 0 {
 			value = 1 - value
