@@ -17,3 +17,13 @@ func (s Sources) OrProject(dir string) Sources {
 	}
 	return s
 }
+
+// IgnoresProject reports whether s names no file, although the current directory has a ProjectFile
+// that sets script_dir.
+func (s Sources) IgnoresProject() bool {
+	if s.File != "" {
+		return false
+	}
+	c, err := Load(Sources{File: ProjectFile})
+	return err == nil && c.Scripts.Dir != ""
+}

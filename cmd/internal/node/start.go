@@ -53,6 +53,11 @@ type Options struct {
 	Transport netio.Transport
 }
 
+// ModulesError is the cause of a failed Start if the script modules could not be built or loaded.
+type ModulesError struct{ error }
+
+func (e ModulesError) Unwrap() error { return e.error }
+
 // Start starts a node and returns once it is serving clients. Cancelling ctx aborts the start with
 // ctx.Err(), and has no effect afterwards. A failed Start releases everything that it opened.
 func Start(ctx context.Context, o Options) (*Node, error) {
@@ -166,7 +171,7 @@ func (n *Node) serveClients(ctx context.Context, s *grid.Services) (err error) {
 	err = n.scripts.Start(ctx, n.calls, script.Node{
 		Calls: n.calls, Logins: n.api, Gateways: n.core.Forwarder})
 	if err != nil {
-		return err
+		return ModulesError{err}
 	}
 	n.matches.Follow()
 	n.edge, err = netio.Start(edge)

@@ -2,6 +2,7 @@
 package cluster
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -18,6 +19,7 @@ import (
 	"github.com/thronggrid/throng/cmd/internal/cli"
 	"github.com/thronggrid/throng/cmd/internal/cli/database"
 	"github.com/thronggrid/throng/cmd/internal/cli/exit"
+	"github.com/thronggrid/throng/cmd/internal/config"
 	"github.com/thronggrid/throng/cmd/internal/network"
 )
 
@@ -37,10 +39,14 @@ PostgreSQL is installed, the command starts a private instance under --dir,
 without a TCP port. Use --database-url or THRONG_DATABASE_URL for another
 database, or --no-database to disable these features.
 
+To run a game from 'throng init', add --config throng.yaml. All nodes read that
+file, but this command chooses their addresses, data directories and keys.
+
 Do not use this in production, because all nodes share one machine.
 docs/internals/cluster.md explains how a cluster works.`
 
 const clusterExample = `  throng cluster
+  throng cluster --config throng.yaml
   throng cluster --nodes 5 --revive 1m
   throng cluster --dir /tmp/cluster --port 9000`
 
@@ -50,6 +56,7 @@ const clusterNodesMax = 9
 type clusterOptions struct {
 	nodes, port    int
 	dir, scriptDir string
+	configFile     string
 	revive         time.Duration
 	database       database.Flag
 	noDatabase     bool
@@ -63,6 +70,9 @@ func New() *cobra.Command {
 		Use: "cluster", Short: "Run several nodes on this machine", Long: clusterHelp,
 		Example: clusterExample, Args: cli.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
+			if err := o.readConfig(cmd.ErrOrStderr()); err != nil {
+				return err
+			}
 			if err := o.check(); err != nil {
 				return err
 			}
@@ -81,9 +91,32 @@ func New() *cobra.Command {
 	flags.StringVar(&o.scriptDir, "script-dir", "", "`directory` of modules to run")
 	flags.StringVar(&o.scriptDir, "lua-dir", "", "the old name of --script-dir")
 	flags.Lookup("lua-dir").Hidden = true
+	flags.StringVar(&o.configFile, "config", "", "YAML configuration `file` for all nodes")
 	o.database.Add(cmd)
 	flags.BoolVar(&o.noDatabase, "no-database", false, "run without a database")
 	return cmd
+}
+
+// readConfig takes the defaults of --script-dir and --database-url from the file in --config.
+func (o *clusterOptions) readConfig(stderr io.Writer) error {
+	sources := new(config.Flags).Sources(os.Environ())
+	if o.configFile == "" {
+		if sources.IgnoresProject() {
+			fmt.Fprintln(stderr, "./throng.yaml is not read: to use it, add --config throng.yaml")
+		}
+		return nil
+	}
+	sources.File = o.configFile
+	c, err := config.Load(sources)
+	if err != nil {
+		return exit.AsUsage(err)
+	}
+	if o.noDatabase && c.Node.DatabaseURL != "" {
+		return exit.Usagef("--no-database: the configuration sets database_url")
+	}
+	o.scriptDir = cmp.Or(o.scriptDir, c.Scripts.Dir)
+	o.database.URL = cmp.Or(o.database.URL, c.Node.DatabaseURL)
+	return nil
 }
 
 func (o *clusterOptions) check() error {
@@ -145,6 +178,9 @@ func runCluster(ctx context.Context, stdout, stderr io.Writer, o *clusterOptions
 	options := process.ClusterOptions{Dir: dir, Places: places, Logs: dir, Limits: true}
 	if o.scriptDir != "" {
 		options.Args = []string{"--script-dir", o.scriptDir}
+	}
+	if o.configFile != "" {
+		options.Args = append(options.Args, "--config", o.configFile)
 	}
 	c, err := process.NewCluster(ctx, options)
 	if err != nil {

@@ -144,6 +144,9 @@ func run(
 	logs := node.NewLogs(stderr, &c.Logs)
 	defer logs.Close()
 	slog.SetDefault(logs.Logger) // for libraries that use the default logger
+	if c.Scripts.Dir == "" && sources.IgnoresProject() {
+		logs.Warn("./throng.yaml is not read, so no modules run: add --config throng.yaml")
+	}
 	if restore.on || restore.nodes != 1 {
 		if err := restoreCheckpoint(ctx, c, restore, logs.Logger, stderr); err != nil {
 			return err
@@ -157,7 +160,10 @@ func run(
 	r := &reloader{load: load, now: c, log: logs.Logger}
 	for ctx.Err() == nil {
 		o.Config = r.now
-		if err := serveOnce(ctx, o, stdout, hangups, r, w); !node.NeedsRestart(err) {
+		err := serveOnce(ctx, o, stdout, hangups, r, w)
+		if mistake, ok := errors.AsType[node.ModulesError](err); ok && watch && len(w.files) > 0 {
+			w.awaitFix(ctx, mistake)
+		} else if !node.NeedsRestart(err) {
 			return asUsage(err)
 		}
 	}

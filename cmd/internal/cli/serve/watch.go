@@ -32,7 +32,7 @@ type watcher struct {
 	config         *config.Config
 	stdout, stderr io.Writer
 	reload         func(context.Context) (admin.Modules, error)
-	running        sync.Mutex // held by run, which is called again if the node restarts
+	running        sync.Mutex // held while polling, which begins again if the node restarts
 
 	files   snapshot
 	imports map[string]bool // the files that builds have read, which may be outside the directory
@@ -49,7 +49,10 @@ type watcher struct {
 func newWatcher(c *config.Config, stdout, stderr io.Writer) *watcher {
 	w := &watcher{config: c, stdout: stdout, stderr: stderr, imports: make(map[string]bool)}
 	w.files = w.scan()
-	w.archive, _ = w.build() // the node reports any error when it starts
+	var err error
+	if w.archive, err = w.build(); err != nil {
+		w.broken = err.Error() // the node reports the error when it starts
+	}
 	return w
 }
 
@@ -59,6 +62,26 @@ func (w *watcher) run(ctx context.Context, n *node.Node) {
 	defer w.running.Unlock()
 	w.reload = n.ReloadModules
 	fmt.Fprintln(w.stdout, "watching", w.config.Scripts.Dir)
+	w.watch(ctx)
+}
+
+// awaitFix prints why the node could not start with the modules. It returns once they have changed
+// and can be built, or when ctx is done.
+func (w *watcher) awaitFix(ctx context.Context, mistake error) {
+	w.running.Lock()
+	defer w.running.Unlock()
+	ctx, fixed := context.WithCancel(ctx)
+	defer fixed()
+	w.reload = func(context.Context) (admin.Modules, error) {
+		fixed()
+		return admin.Modules{}, ctx.Err()
+	}
+	fmt.Fprintf(w.stderr, "%v\nThe server will start when you save a fix.\n", mistake)
+	w.watch(ctx)
+}
+
+// watch polls until ctx is done.
+func (w *watcher) watch(ctx context.Context) {
 	for pause := watchInterval; clock.Sleep(ctx, clock.Real(), pause) == nil; {
 		began := time.Now()
 		files := w.scan()

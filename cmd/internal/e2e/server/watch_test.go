@@ -7,8 +7,10 @@ import (
 	"regexp"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/thronggrid/throng/bench/process/program"
+	"github.com/thronggrid/throng/grid/core/clock"
 )
 
 // TestWatch creates a game with "throng init", and checks that "throng serve --watch" picks up edits to it. The data
@@ -46,5 +48,32 @@ func TestWatch(t *testing.T) {
 			program.Must(t, os.WriteFile(file, []byte(strings.Replace(string(good), "Hello", "Ahoy", 1)), 0o600))
 			program.Eventually(t, "the change is served", func() bool { return greets("Ahoy") })
 		})
+	}
+}
+
+// TestWatchWaitsForAFix starts with code that does not build, changes it to code that does not load, and then fixes it.
+func TestWatchWaitsForAFix(t *testing.T) {
+	project := t.TempDir()
+	program.Run(t, "init", project)
+	log, err := os.Create(filepath.Join(project, "server.log"))
+	program.Must(t, err)
+	defer log.Close()
+	file := filepath.Join(project, "modules", "main.ts")
+	program.Must(t, os.WriteFile(file, []byte("export function InitModule() { = }"), 0o600))
+	go func() {
+		for i, body := range []string{`throw "oops"`, `init.registerRpc("f", () => "fixed")`} {
+			for text := []byte{}; strings.Count(string(text), "save a fix") <= i; text, _ = os.ReadFile(log.Name()) {
+				if clock.Sleep(t.Context(), clock.Real(), 20*time.Millisecond) != nil {
+					return
+				}
+			}
+			os.WriteFile(file, []byte("export function InitModule(c, l, n, init) {"+body+"}"), 0o600)
+		}
+	}()
+	cmd := exec.Command("throng", program.ServeArgs("data", "--watch")...)
+	cmd.Dir, cmd.Stderr = project, log
+	addr, _ := program.StartCommand(t, cmd)
+	if _, body := program.Fetch(t, addr, "/v2/rpc/f", login(t, addr, "custom-ann")); !strings.Contains(body, "fixed") {
+		t.Error(body)
 	}
 }
