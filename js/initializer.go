@@ -69,6 +69,9 @@ func (s *startup) initializer() *goja.Object {
 func (s *startup) registerMatch(c nk.Call) {
 	name, handler := c.CheckString(1), c.CheckKind(2, nk.KindTable)
 	const field = "checkpointSeconds"
+	if handler.Native.(*goja.Object).Get("checkpoint_seconds") != nil {
+		c.ArgError(2, "checkpoint_seconds is Lua's spelling: use "+field)
+	}
 	every, err := script.CheckpointInterval(field, handler.Table.Field(field))
 	if err != nil {
 		c.ArgError(2, err.Error())

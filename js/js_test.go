@@ -2,10 +2,13 @@ package js_test
 
 import (
 	"log/slog"
+	"net/http"
+	"net/http/httptest"
 	"strings"
 	"sync"
 	"testing"
 	"testing/fstest"
+	"time"
 
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/fault"
@@ -119,6 +122,20 @@ func TestTraceNamesSource(t *testing.T) {
 		wantError(t, err, "no")
 		g.wantLogged(1, "src/main.ts:4 in function inner < src/main.ts:6 in function f")
 	}
+}
+
+func TestTimeoutNamesTheWaitingLine(t *testing.T) {
+	host := httptest.NewServer(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) { <-r.Context().Done() }))
+	defer host.Close()
+	var failure *script.Failure
+	files := map[string]string{"main.ts": rpc("\nnk.httpRequest(payload, 'get')")}
+	w := scripttest.New(t, script.Languages{js.Read}, files, func(o *script.Options) {
+		o.Limits.Time, o.Web.Hosts = 500*time.Millisecond, []string{"127.0.0.1"}
+		o.Failed = func(f *script.Failure) { failure = f }
+	})
+	_, err := w.Runtime.Call(t.Context(), &grid.Caller{Server: true}, "f", host.URL, "")
+	wantError(t, err, "took too long")
+	wantError(t, failure, "main.ts:2")
 }
 
 func TestContext(t *testing.T) {

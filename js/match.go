@@ -184,7 +184,12 @@ func (h *matchHandler) Restore(tick int64, s authoritative.Settings, saved []byt
 }
 
 // StateJSON returns the match state as JSON, for a game's tests.
-func (h *matchHandler) StateJSON() ([]byte, error) { return h.encodeJSON(h.binding.Wrap(h.state)) }
+func (h *matchHandler) StateJSON() (text []byte, err error) {
+	failed := h.run(context.Background(), h.interpreter.Limits, func() {
+		text, err = h.binding.Inspect(h.state, nk.StringBytesMax)
+	})
+	return text, cmp.Or(failed, err)
+}
 
 func (h *matchHandler) JoinAttempt(
 	tick int64, who *authoritative.Applicant,

@@ -8,6 +8,7 @@ import (
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/authoritative"
 	"github.com/thronggrid/throng/grid/match"
+	"github.com/thronggrid/throng/grid/script"
 )
 
 // registerMatch returns code that registers the match handler m, with defaults for the callbacks that are not given.
@@ -174,4 +175,22 @@ func BenchmarkOpenMatch(b *testing.B) {
 	for b.Loop() {
 		g.begin()
 	}
+}
+
+func TestStateJSONAcceptsAnyState(t *testing.T) {
+	r := start(t, inInit(registerMatch(`matchLoop(c, l, n, d, t, state) {
+		const player = {world: state}
+		return {state: Object.assign(state, {all: [player, player, Infinity, same, new ArrayBuffer(1)], d, l})}
+	}`))).begin()
+	equal(t, r.Loop(0, nil), nil)
+	text, err := r.Handler.(interface{ StateJSON() ([]byte, error) }).StateJSON()
+	const want = `{"all":[{"world":"[circular]"},{"world":"[circular]"},"[Infinity]","[function]","[object]"],`
+	if err != nil || !strings.HasPrefix(string(text), want) {
+		t.Errorf("got %s, %v", text, err)
+	}
+}
+
+func TestLuaSpellingOfCheckpoints(t *testing.T) {
+	_, err := load(inInit(registerMatch("checkpoint_seconds: 1")), script.Node{})
+	wantError(t, err, "use checkpointSeconds")
 }

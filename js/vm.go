@@ -148,14 +148,18 @@ func (v *vm) encodeJSON(value nk.Value) (text []byte, err error) {
 
 // run calls f in the sandbox. It returns a *script.Error if f throws or exceeds a limit.
 func (v *vm) run(ctx context.Context, limits limit.Limits, f func()) error {
+	var thrown *goja.Exception
 	err := v.VM.Run(ctx, limits, func() error {
-		if thrown := v.Try(f); thrown != nil {
+		if thrown = v.Try(f); thrown != nil {
 			return v.thrownError(thrown)
 		}
 		return nil
 	})
 	switch err := err.(type) {
 	case *sandbox.Stopped:
+		if len(err.Stack) == 0 && thrown != nil { // the time ran out in an nk function, which threw
+			err.Stack = thrown.Stack()
+		}
 		return withStack(err.Stack,
 			&script.Error{Message: err.Error(), Stopped: err.Reason, OverBudget: v.OverBudget()})
 	case *goja.Exception: // converting the first exception to text threw another one

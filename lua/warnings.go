@@ -1,6 +1,7 @@
 package lua
 
 import (
+	"bytes"
 	"fmt"
 	"strings"
 	"time"
@@ -35,6 +36,7 @@ func (m *modules) warnings(files map[string][]byte) (all []string) {
 			}
 			return m.notFound(name)
 		},
+		ForeignMatch: func(name string) bool { return quotedInJavaScript(files, name) },
 		File: func(path string) string {
 			if _, err := nk.FindFile(files, path); err != nil {
 				return err.Error()
@@ -47,6 +49,18 @@ func (m *modules) warnings(files map[string][]byte) (all []string) {
 		all = append(all, set.Check(name, runtime)...)
 	}
 	return append(all, m.differences()...)
+}
+
+// quotedInJavaScript reports whether a JavaScript file has the text as a string literal.
+func quotedInJavaScript(files map[string][]byte, text string) bool {
+	for file, code := range files {
+		for _, quote := range []string{`"`, "'", "`"} {
+			if strings.HasSuffix(file, ".js") && bytes.Contains(code, []byte(quote+text+quote)) {
+				return true
+			}
+		}
+	}
+	return false
 }
 
 // differences returns warnings about code that behaves differently from Lua 5.1. Identical warnings

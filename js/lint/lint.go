@@ -14,6 +14,7 @@ import (
 	"github.com/go-sourcemap/sourcemap"
 
 	"github.com/thronggrid/throng/grid/script/nk"
+	"github.com/thronggrid/throng/grid/script/nkruntime"
 	"github.com/thronggrid/throng/js/sandbox"
 )
 
@@ -26,6 +27,7 @@ var (
 
 // MissingFunctions returns a warning for each call to an nk function that does not exist. There is
 // no warning if the program checks for the function, as in "if (nk.f)", or assigns it.
+// It also reports enum members that do not exist.
 //
 // The code must already have compiled with sandbox.Compile.
 func MissingFunctions(name, code string, sourceMap []byte) (warnings []string) {
@@ -44,11 +46,19 @@ func MissingFunctions(name, code string, sourceMap []byte) (warnings []string) {
 		children()
 		alias = outer
 	})
+	warn := func(name ast.Identifier, why string) {
+		at := p.File.Position(int(name.Idx) - p.File.Base())
+		warnings = append(warnings, fmt.Sprintf("%s:%d: %s", at.Filename, at.Line, why))
+	}
+	for _, member := range s.members {
+		if why := nkruntime.WhyMissing(nameOf(member.Left), nameOf(member)); why != "" {
+			warn(member.Identifier, why)
+		}
+	}
 	for _, name := range s.calls {
 		why := nk.JavaScriptWhyMissing(name.Name.String())
 		if why != "" && s.uses[name.Name.String()] == 0 {
-			at := p.File.Position(int(name.Idx) - p.File.Base())
-			warnings = append(warnings, fmt.Sprintf("%s:%d: %s", at.Filename, at.Line, why))
+			warn(name, why)
 		}
 	}
 	return slices.Compact(warnings)
@@ -57,6 +67,8 @@ func MissingFunctions(name, code string, sourceMap []byte) (warnings []string) {
 type search struct {
 	calls []ast.Identifier // the called members of nk
 	uses  map[string]int   // how often each member is used other than by calling it
+
+	members []*ast.DotExpression // expressions of the form nkruntime.Enum.MEMBER
 }
 
 // visit records any use of an nk function in one syntax node. The alias argument is the name of the
@@ -74,6 +86,9 @@ func (s *search) visit(node any, alias string) string {
 			s.uses[member.Identifier.Name.String()]--
 		}
 	case *ast.DotExpression:
+		if enum, ok := n.Left.(*ast.DotExpression); ok && nameOf(enum.Left) == "nkruntime" {
+			s.members = append(s.members, n)
+		}
 		if isNK(n.Left, alias) {
 			s.uses[n.Identifier.Name.String()]++
 		}

@@ -84,12 +84,30 @@ func (vm *VM) EncodeJSON(v nk.Value, limit int, _ bool) ([]byte, error) {
 	return e.out, e.err
 }
 
+// Inspect is like EncodeJSON, for showing a value to a test. It writes "[circular]" for an object
+// inside itself, and a description such as "[function]" for other values that JSON cannot hold.
+func (vm *VM) Inspect(v goja.Value, limit int) ([]byte, error) {
+	e := encoder{vm: vm, limit: limit, enclosing: make(map[*goja.Object]bool)}
+	e.value(vm.Wrap(v), 0)
+	return e.out, e.err
+}
+
 // encoder writes JSON until the first error.
 type encoder struct {
 	vm    *VM
 	limit int
 	out   []byte
 	err   error
+
+	enclosing map[*goja.Object]bool // the objects that are being written; nil except in Inspect
+}
+
+// unsupported handles a value that JSON cannot hold. Only Inspect accepts it, as the placeholder.
+func (e *encoder) unsupported(what, placeholder string) {
+	if e.enclosing == nil {
+		e.err = errors.New("JSON cannot hold " + what)
+	}
+	e.write(`"[` + placeholder + `]"`)
 }
 
 func (e *encoder) write(text string) {
@@ -116,17 +134,26 @@ func (e *encoder) marshal(v any, size int) {
 
 func (e *encoder) value(v nk.Value, depth int) {
 	native := Unwrap(v)
-	switch o, isObject := native.(*goja.Object); {
+	o, isObject := native.(*goja.Object)
+	if isObject && e.enclosing != nil {
+		if e.enclosing[o] {
+			e.write(`"[circular]"`)
+			return
+		}
+		e.enclosing[o] = true
+		defer delete(e.enclosing, o)
+	}
+	switch {
 	case e.err != nil:
 	case v.Kind == nk.KindString:
 		text := v.Text()
 		e.marshal(text, len(text))
 	case math.IsNaN(v.Number) || math.IsInf(v.Number, 0):
-		e.err = fmt.Errorf("JSON cannot hold the number %s", native)
+		e.unsupported("the number "+native.String(), native.String())
 	case v.Kind <= nk.KindNumber || goja.IsBigInt(native):
 		e.write(native.String())
 	case v.Kind == nk.KindFunction || !isObject:
-		e.err = errors.New("JSON cannot hold a function or a symbol")
+		e.unsupported("a function or a symbol", "function")
 	case depth == depthMax:
 		e.err = fmt.Errorf("the value contains itself or is more than %d levels deep", depthMax)
 	case v.Kind == nk.KindTable && !v.IsArray():
@@ -143,7 +170,7 @@ func (e *encoder) value(v nk.Value, depth int) {
 	case v.IsArray() || o.ExportType().Kind() == reflect.Slice:
 		e.list(o, depth+1)
 	default:
-		e.err = errors.New("JSON cannot hold a Proxy, ArrayBuffer, RegExp or similar object")
+		e.unsupported("a Proxy, ArrayBuffer, RegExp or similar object", "object")
 	}
 }
 

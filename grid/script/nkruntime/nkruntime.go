@@ -5,6 +5,7 @@ package nkruntime
 import (
 	_ "embed" // for Declarations
 	"fmt"
+	"slices"
 	"strings"
 )
 
@@ -65,4 +66,21 @@ func Defines() map[string]string {
 		}
 	}
 	return all
+}
+
+// WhyMissing returns a message if the named enum exists but has no such member, and otherwise "".
+func WhyMissing(enum, member string) string {
+	var names []string
+	for _, e := range Enums {
+		for _, m := range e.Members {
+			if e.Name == enum {
+				names = append(names, m.Name)
+			}
+		}
+	}
+	if names == nil || slices.Contains(names, member) {
+		return ""
+	}
+	return fmt.Sprintf("nkruntime.%s.%s does not exist: use one of %s",
+		enum, member, strings.Join(names, ", "))
 }

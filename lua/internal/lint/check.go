@@ -12,10 +12,12 @@ import (
 // Runtime describes the environment in which the modules will run. The Function, Module and File
 // callbacks return why a name is unavailable, or "" if it is available.
 type Runtime struct {
-	Globals  *lua.LTable // the globals that exist before any module has run
-	Function func(name string) string
-	Module   func(name string) string
-	File     func(path string) string
+	// ForeignMatch, if set, reports whether another language may register the named match handler.
+	ForeignMatch func(name string) bool
+	Globals      *lua.LTable // the globals that exist before any module has run
+	Function     func(name string) string
+	Module       func(name string) string
+	File         func(path string) string
 	// Unsupported reports whether a nakama function is a stub that always raises an error.
 	Unsupported func(name string) bool
 }
@@ -118,7 +120,9 @@ func (s *Set) problem(f *File, u use, r Runtime) string {
 			return r.Module(u.argument)
 		}
 	case named && target == ref{true, nakama, "match_create"}:
-		return r.Module(u.argument)
+		if r.ForeignMatch == nil || !r.ForeignMatch(u.argument) {
+			return r.Module(u.argument)
+		}
 	case named && target == ref{true, nakama, "file_read"}:
 		return r.File(u.argument)
 	// Warn about an unsupported function even inside "if nk.f then". That check passes, because the

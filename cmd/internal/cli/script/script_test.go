@@ -86,6 +86,7 @@ func TestCheckJavaScript(t *testing.T) {
 		ok         bool
 	}{
 		{`let n: number = "text"`, "Types were not checked", true},
+		{`i.registerRpc("a", () => nkruntime.SortOrder.DESC)`, "main.ts:2: nkruntime.SortOrder.DESC does not", true},
 		{`let = = 1`, "main.ts:2:", false},
 		{`throw new Error("no")`, "main.ts:2: ", false},
 		{`i.registerRpc("a", () => nk.storageReed([]))`, "warning: main.ts:2: nk.storageReed", true},
@@ -131,4 +132,17 @@ func TestMixedProject(t *testing.T) {
 	expect(t, "script check untested/jest.test.ts", false, "has no InitModule")
 	expect(t, "script check nowhere -o json", false, `{"ok":false,`)
 	expect(t, "lua test m/a_test.lua", false, "FAIL") // throng.yaml is not read
+}
+
+func TestLuaCreatesJavaScriptMatch(t *testing.T) {
+	enter(t, map[string]string{"modules/a.lua": `local nk = require("nakama")
+		return function() nk.match_create("race") nk.match_create("rcae") end`})
+	expect(t, "init", true, "")
+	expect(t, "script check", true, "with 1 warning")
+	expect(t, "script check", true, "module rcae not found")
+}
+
+func TestConfigInUTF16(t *testing.T) {
+	enter(t, map[string]string{"main.ts": "export function InitModule() {}", "tsconfig.json": "\xff\xfe{\x00}\x00"})
+	expect(t, "script check .", false, "save it as UTF-8")
 }
