@@ -46,7 +46,7 @@ type wire struct {
 	stamp      int64
 	burst      int
 	lossy      bool // pushes of edits can be lost, not only pushes of new messages
-	quiet      bool // pushes are lost only while the client is off the stream
+	quiet      bool // disables random loss: the client misses pushes only while it is absent
 	absent     bool // the client is off the stream and receives no pushes
 
 	pushes  []push

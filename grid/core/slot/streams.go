@@ -45,7 +45,8 @@ func (s states) Came(
 	return s.at(partiesAt).(grid.Parties).Came(t, key, user, at, called)
 }
 
-// Gone implements grid.Parties.
+// Gone records that a session has left a party's stream or failed to join it, and reports whether
+// this affects a party that still exists. It implements grid.Parties.
 func (s states) Gone(t *grid.Turn, key []byte, session grid.SessionID) bool {
 	return s.at(partiesAt).(grid.Parties).Gone(t, key, session)
 }

@@ -105,8 +105,8 @@ func convertMap(data []byte, code, dir string, files []string, starts []int) ([]
 		"mappings": string(out) + "AAAA"})
 }
 
-// sourcePath converts a source's name in a map to a path relative to the module directory. Of an
-// absolute path or a URL, it keeps only the last element.
+// sourcePath converts a file name from a source map to a path relative to the module directory. If
+// the name is an absolute path or a URL, only its last element is kept.
 func sourcePath(dir, name string) string {
 	name = strings.ReplaceAll(name, `\`, "/")
 	if path.IsAbs(name) || strings.Contains(name, ":/") {

@@ -121,14 +121,14 @@ func (b *batch) holdExcess(held *batch, share int) {
 	}
 }
 
-// release is called on the batch of postponed frames when another batch, over, has been written. It
-// moves the frames that were waiting for over's streams into next.
-func (b *batch) release(over, next *batch) {
-	for i := range over.segments {
+// release moves postponed frames from b to the next batch. It moves only the frames of streams that
+// were in the batch just written, because those frames were waiting for that write.
+func (b *batch) release(written, next *batch) {
+	for i := range written.segments {
 		if len(b.segments) == 0 {
 			break
 		}
-		if s := &over.segments[i]; !s.empty() {
+		if s := &written.segments[i]; !s.empty() {
 			b.move(s.key, next)
 		}
 	}
