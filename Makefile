@@ -106,13 +106,13 @@ ifdef MINUTES
 	$(MAKE) build
 	bin/throng bench soak --minutes $(MINUTES)
 else
-	go test ./bench/faults/nemesis -tags planted -run PlantedBug -count=1 -v
+	go test ./cmd/internal/cli/bench -tags planted -run PlantedBug -count=1 -timeout 1h -v
 	go test ./shard/internal/sim -run Sim -count=1 -timeout 0 -v -sim.seeds $(SEEDS)
 endif
 
 mutants: ## Build each planted bug, and show how it is found
 	go test ./shard/internal/sim -run '^TestMutants$$' -count=1 -timeout 30m -v
-	go test ./bench/faults/nemesis -tags planted -run PlantedBug -count=1 -v
+	go test ./cmd/internal/cli/bench -tags planted -run PlantedBug -count=1 -timeout 1h -v
 
 fmt: ## Format all Go files
 	gofmt -w .

@@ -30,6 +30,8 @@ func bugs() map[string]bug {
 		"idle-board":   {"mutant_idleboard", []string{cutOff}},
 		idleMatch:      {"mutant_idlematch", []string{cutOff}},
 		forgetsChannel: {"mutant_forgetchannel", []string{cutOff}},
+		"settle-early": {"mutant_settleearly", []string{"paused"}},
+		skipsChange:    {"mutant_skipchange", []string{databaseKilled, "paused"}},
 		playsTwice:     {"mutant_playtwice", []string{cutOff}},
 
 		broadcastsTwice: {"mutant_broadcasttwice", []string{"killed"}},

@@ -34,6 +34,7 @@ type crowd struct {
 	partyLoad *partyLoad       // nil if the run tests a deliberately planted bug
 	turnUsers []*turnUser      // empty if the planted bug is not in turn-based matches
 	queue     *queue
+	markers   *markerLoad
 
 	writers  *player.Crowd     // owns the score and storage clients, which each round replaces
 	replaced player.Reconnects // reconnects of replaced clients
@@ -64,6 +65,9 @@ func connectClients(ctx context.Context, w *world, o *Options) (c *crowd, err er
 	}
 	if err == nil {
 		c.queue, err = newQueue(ctx, w)
+	}
+	if err == nil {
+		c.markers, err = newMarkerLoad(ctx, w, o.ReadCheckpoint)
 	}
 	if err == nil && o.Break == "" {
 		c.partyLoad, err = newPartyLoad(ctx, w)

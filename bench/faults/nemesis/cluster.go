@@ -8,6 +8,7 @@ import (
 	"net"
 	"os"
 	"path/filepath"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -69,7 +70,9 @@ func open(ctx context.Context, r *runner.Runner, o *Options) (w *world, err erro
 	args := []string{
 		"--dead-after", deadAfter.String(), "--session-grace", sessionGrace.String(),
 		"--snapshot-log-bytes", strconv.Itoa(snapshotLogBytes),
-		"--swap-after", "400ms", // short, so that idle data is swapped to disk during faults
+		// Boards and matches leave memory whenever a fault stalls them, and outbox receipts are
+		// dropped every 12 seconds.
+		"--swap-after", "400ms",
 		"--chat-evict-after", evictAfter.String(),
 		"--lua-dir", filepath.Join(w.dir, "modules"),
 		"--api-key", "defaultkey", // without it, only local clients can use Nakama's protocol
@@ -79,7 +82,7 @@ func open(ctx context.Context, r *runner.Runner, o *Options) (w *world, err erro
 	}
 	r.Env.Versions["database"] = "none"
 	// Start a database, unless the run tests a planted bug that does not need one.
-	if o.Break == "" || o.Break == broadcastsTwice || o.Break == forgetsChannel {
+	if slices.Contains([]string{"", broadcastsTwice, forgetsChannel, skipsChange}, o.Break) {
 		more, err := w.startDatabase(ctx)
 		if err != nil {
 			return w, err

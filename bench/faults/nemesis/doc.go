@@ -19,6 +19,7 @@
 //	matches      authoritative matches resume from their last checkpoint with their players
 //	tournaments  each end callback runs once
 //	eviction     in a long run, a retry is not applied again after its request id was evicted
+//	markers      each outbox message takes effect, and is in the next incremental checkpoint
 //	lobby        a shared stream lists exactly the sessions of the chat clients
 //	errors       clients see only transient errors
 //	admin        commands run to completion, and all replicas end up equal

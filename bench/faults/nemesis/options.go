@@ -10,6 +10,8 @@ type Options struct {
 	Seed    uint64  // random seed for operations and faults
 	Break   string  // optional bug to plant in the servers; see Bugs
 	Keep    string  // optional directory for node logs and failure evidence
+
+	ReadCheckpoint ReadCheckpoint `json:"-"` // if nil, checkpoints are not checked
 }
 
 // Bounds of Options.

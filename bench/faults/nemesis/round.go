@@ -253,11 +253,13 @@ func (r *round) seen(records []leaderboard.Record) (all []seen) {
 	return all
 }
 
-// checkTogether checks the group, party, block and match workloads. The checks run concurrently,
-// because they spend most of their time waiting.
+// checkTogether checks the marker, group, party, block and match workloads. The checks run
+// concurrently, because they spend most of their time waiting.
 func (b *bench) checkTogether(ctx context.Context, r *round) (err error) {
-	var all [4]verdict
+	var all [5]verdict
 	var checks sync.WaitGroup
+	var markersErr error
+	checks.Go(func() { all[4], markersErr = b.crowd.markers.check(ctx, b.world) })
 	if b.crowd.groupLoad != nil {
 		checks.Go(func() { all[0], err = b.crowd.groupLoad.check(ctx) })
 	}
@@ -285,7 +287,7 @@ func (b *bench) checkTogether(ctx context.Context, r *round) (err error) {
 	for _, d := range b.crowd.turnUsers {
 		b.found.add(d.check(ctx))
 	}
-	return errors.Join(err, ctx.Err())
+	return errors.Join(err, markersErr, ctx.Err())
 }
 
 // checkLeft records parties that have stale members.
@@ -325,7 +327,8 @@ func (r *round) actors(c *crowd, w *watch) (all []actor) {
 		all = append(all, actor{diaryName, diaryPauseMax, c.diary.write})
 	}
 	all = append(all, c.queue.actors()...)
-	all = append(all, actor{followName, 16 * pauseMax, r.follows.change})
+	all = append(all, actor{followName, 16 * pauseMax, r.follows.change},
+		actor{markerName, 10 * pauseMax, c.markers.write})
 	if r.records {
 		all = append(all, actor{groupName, pauseMax, c.groupLoad.lead},
 			actor{broadcastName, 40 * pauseMax, r.news.send},

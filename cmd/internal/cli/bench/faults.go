@@ -155,6 +155,7 @@ was found" shows whether the benchmark caught it.`
 
 func newNemesis() *cobra.Command {
 	o := nemesis.Defaults()
+	o.ReadCheckpoint = readCheckpoint
 	c := newCommand("nemesis", o.Run,
 		"Inject faults into a cluster under load and check its guarantees", nemesisHelp,
 		"--nodes 3 --minutes 1")
@@ -170,6 +171,8 @@ func newNemesis() *cobra.Command {
 			"stale-status leaves followers with old statuses after a fault, "+
 			"forget-channel restarts the numbering of an evicted chat, "+
 			"idle-board and idle-match lose data that has left memory, "+
+			"skip-change leaves a change out of a checkpoint, "+
+			"settle-early drops new messages between slots as duplicates, "+
 			"ack-early replies before a majority has the write, lose-changes "+
 			"migrates slots without their last changes, play-twice counts a retried move as a "+
 			"new turn, keep-matched matches a ticket again after a failover, forget-evicted "+

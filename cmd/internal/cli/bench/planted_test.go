@@ -1,25 +1,26 @@
 //go:build planted
 
-package nemesis
+package bench
 
 import (
 	"testing"
 
+	"github.com/thronggrid/throng/bench/faults/nemesis"
 	"github.com/thronggrid/throng/bench/runner"
 )
 
-// The benchmark detects each bug that can be deliberately compiled into the server. Building these servers is slow, so
+// The nemesis detects each bug that can be deliberately compiled into the server. Building these servers is slow, so
 // only make soak and make mutants run this test.
 func TestPlantedBugIsFound(t *testing.T) {
-	for name := range bugs() {
+	for _, name := range nemesis.Bugs() {
 		t.Run(name, func(t *testing.T) { findPlanted(t, name) })
 	}
 }
 
 func findPlanted(t *testing.T, name string) {
-	o := Defaults()
+	o := nemesis.Defaults()
 	o.Nodes, o.Minutes, o.Clients, o.Seed = 3, 5, 3, 1
-	o.Break = name
+	o.Break, o.ReadCheckpoint = name, readCheckpoint
 	c := runner.Config{Progress: t.Output()}
 	c.Dir = t.TempDir()
 	r, err := runner.Do(t.Context(), "nemesis", c, o.Run)
