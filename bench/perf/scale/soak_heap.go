@@ -24,7 +24,8 @@ func partOf(stack []string) string {
 		case strings.HasPrefix(function, "github.com/cockroachdb/pebble/"),
 			strings.HasPrefix(name, "durable/record.(*rowCache)."):
 			return cachesPart
-		case name == "grid/account.newPage", strings.HasPrefix(name, "grid/account.(*table)."):
+		case name == "grid/account.newPage", strings.HasPrefix(name, "grid/account.(*table)."),
+			strings.HasPrefix(name, "grid/account.(*nameIndex)."):
 			return accountsPart
 		case own && !strings.HasPrefix(name, "grid/pack.") && !strings.HasPrefix(name, "grid."):
 			name, _, _ = strings.Cut(name, ".")
