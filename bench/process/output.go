@@ -15,13 +15,23 @@ import (
 type tail struct {
 	mu sync.Mutex
 	b  []byte // the child's latest output, at most 2 × LogTailBytes
+	// crashed is set once b starts with a Go crash report. Its start names the cause, so it is
+	// kept instead of its end.
+	crashed bool
 }
+
+var crashStart = regexp.MustCompile(`(?m)^(panic|fatal error): `)
 
 func (t *tail) Write(b []byte) (int, error) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	t.b = append(t.b, b...)
-	if n := len(t.b) - LogTailBytes; n > LogTailBytes {
+	if at := crashStart.FindIndex(b); at != nil && !t.crashed {
+		t.b, t.crashed = t.b[len(t.b)-len(b)+at[0]:], true
+	}
+	if t.crashed {
+		t.b = t.b[:min(len(t.b), LogTailBytes)]
+	} else if n := len(t.b) - LogTailBytes; n > LogTailBytes {
 		t.b = append(t.b[:0], t.b[n:]...)
 	}
 	return len(b), nil
