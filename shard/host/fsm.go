@@ -153,6 +153,10 @@ func (f *fsm) apply(term, index uint64, data []byte) {
 			if f.collect.moving || parks {
 				b.parts[i].returnMoving(f.g.host, b)
 			}
+			if len(b.parts[i].out.Refs) == 0 { // all its commands were returned or parked
+				b.parts[i].out.Release()
+				continue
+			}
 			b.parts[i].out.Steps, b.parts[i].out.PushesFollow = steps, pushes
 			b.parts[i].client.deliver(b.parts[i].out)
 		}

@@ -12,6 +12,7 @@ import (
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/chat"
 	"github.com/thronggrid/throng/grid/chat/history"
+	"github.com/thronggrid/throng/grid/core/slot"
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/pack"
 	"github.com/thronggrid/throng/grid/record"
@@ -129,6 +130,21 @@ func TestHangingArchive(t *testing.T) {
 		synctest.Wait()
 		if err := h.Close(); err != nil || len(c.in) != 1 {
 			t.Errorf("Close answered %d parked commands: %v", len(c.in), err)
+		}
+	})
+}
+
+// A command that waits for a load, or whose slot is migrating, has no outcome in its first log entry. Its callback
+// must still run exactly once.
+func TestProposedCommandWithoutOutcome(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		h, _, _ := idleRooms(t, grid.EvictionLevel, 1)
+		c := slot.Command{Slot: grid.SlotOf(roomKey(0)), Kind: chat.KindSend, Body: sendBody(0, "x")}
+		results := make(chan error, 2)
+		h.ProposeTo(h.ShardOf(c.Slot), &c, func(_ []byte, err error) { results <- err })
+		err := <-results
+		if synctest.Wait(); err != nil || len(results) > 0 || last(t, h, 0) != 2 {
+			t.Errorf("error %v, %d more results, %d messages", err, len(results), last(t, h, 0))
 		}
 	})
 }
