@@ -18,16 +18,16 @@ var accountMethods = []Method{
 
 // Account is a player's profile together with their private data.
 type Account struct {
-	User     User     `json:"user"`
-	Wallet   JSON     `json:"wallet"`
-	Email    string   `json:"email,omitempty"`
-	Devices  []Device `json:"devices,omitempty"`
-	CustomID string   `json:"custom_id,omitempty"`
+	User     User     `json:"user" pb:"1"`
+	Wallet   JSON     `json:"wallet" pb:"2"`
+	Email    string   `json:"email,omitempty" pb:"3"`
+	Devices  []Device `json:"devices,omitempty" pb:"4"`
+	CustomID string   `json:"custom_id,omitempty" pb:"5"`
 }
 
 // Device is a device ID that is linked to an account.
 type Device struct {
-	ID string `json:"id"`
+	ID string `json:"id" pb:"1"`
 }
 
 // NewAccount combines a user with their login identities and wallet.
@@ -86,12 +86,12 @@ func deleteAccount(c *Call, _ *Empty) (Empty, error) {
 }
 
 type updateAccountRequest struct {
-	Username    *string `json:"username"`
-	DisplayName *string `json:"display_name"`
-	AvatarURL   *string `json:"avatar_url"`
-	LangTag     *string `json:"lang_tag"`
-	Location    *string `json:"location"`
-	Timezone    *string `json:"timezone"`
+	Username    *string `json:"username" pb:"1,value"`
+	DisplayName *string `json:"display_name" pb:"2,value"`
+	AvatarURL   *string `json:"avatar_url" pb:"3,value"`
+	LangTag     *string `json:"lang_tag" pb:"4,value"`
+	Location    *string `json:"location" pb:"5,value"`
+	Timezone    *string `json:"timezone" pb:"6,value"`
 }
 
 // updateStep is one of the separate writes that make up an account update.

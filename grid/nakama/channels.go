@@ -87,16 +87,16 @@ func NewChannelTarget[T string | []byte](key T) ChannelTarget {
 const historyMax = 100
 
 type listMessagesRequest struct {
-	ChannelID string `json:"channel_id"`
-	Forward   *bool  `json:"forward"`
-	pagination
+	ChannelID  string `json:"channel_id" pb:"1"`
+	Forward    *bool  `json:"forward" pb:"3,value"`
+	pagination `pb:"limit=2,cursor=4"`
 }
 
 type messageList struct {
-	Messages  []ChannelMessage `json:"messages,omitempty"`
-	Next      string           `json:"next_cursor,omitempty"`
-	Prev      string           `json:"prev_cursor,omitempty"`
-	Cacheable string           `json:"cacheable_cursor,omitempty"`
+	Messages  []ChannelMessage `json:"messages,omitempty" pb:"1"`
+	Next      string           `json:"next_cursor,omitempty" pb:"2"`
+	Prev      string           `json:"prev_cursor,omitempty" pb:"3"`
+	Cacheable string           `json:"cacheable_cursor,omitempty" pb:"4"`
 }
 
 func listMessages(c *Call, q *listMessagesRequest) (out messageList, err error) {

@@ -11,7 +11,7 @@ import (
 var errNoTournament = fault.New(fault.NotFound, "Tournament not found.")
 
 type tournamentRequest struct {
-	ID string `json:"tournament_id"`
+	ID string `json:"tournament_id" pb:"1"`
 }
 
 func getTournament(c *Call, name string) (tournament.Tournament, error) {
@@ -42,7 +42,7 @@ func joinTournament(c *Call, q *tournamentRequest) (Empty, error) {
 
 type attemptRequest struct {
 	tournamentRequest
-	Record score `json:"record"`
+	Record score `json:"record" pb:"2"`
 }
 
 // writeAttempt submits a tournament score and returns the resulting record.
@@ -114,7 +114,7 @@ func deleteTournamentRecord(c *Call, q *tournamentRequest) (Empty, error) {
 
 type tournamentRecordsRequest struct {
 	tournamentRequest
-	OwnerIDs []string `json:"owner_ids"`
+	OwnerIDs []string `json:"owner_ids" pb:"2"`
 	recordPage
 }
 

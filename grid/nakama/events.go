@@ -12,9 +12,9 @@ var eventMethods = []Method{
 
 // eventRequest omits Nakama's "external" field, because events from players are always external.
 type eventRequest struct {
-	Name       string            `json:"name"`
-	Properties map[string]string `json:"properties"`
-	Timestamp  string            `json:"timestamp"`
+	Name       string            `json:"name" pb:"1"`
+	Properties map[string]string `json:"properties" pb:"2"`
+	Timestamp  string            `json:"timestamp" pb:"3,time"`
 }
 
 func publishEvent(c *Call, q *eventRequest) (Empty, error) {

@@ -19,10 +19,10 @@ var friendMethods = []Method{
 
 // Friend is an entry in a player's friend list: a friend, an invitation or a block.
 type Friend struct {
-	User       User      `json:"user"`
-	State      int       `json:"state"`
-	UpdateTime time.Time `json:"update_time"`
-	Metadata   JSON      `json:"metadata"`
+	User       User      `json:"user" pb:"1"`
+	State      int       `json:"state" pb:"2,value"`
+	UpdateTime time.Time `json:"update_time" pb:"3"`
+	Metadata   JSON      `json:"metadata" pb:"4"`
 }
 
 // NewFriend converts a friend list entry. u is the user that the entry refers to.
@@ -32,8 +32,8 @@ func NewFriend(e *friend.Entry, u User) Friend {
 
 // FriendOfFriend is a user who shares a friend, the referrer, with the player.
 type FriendOfFriend struct {
-	Referrer string `json:"referrer"`
-	User     User   `json:"user"`
+	Referrer string `json:"referrer" pb:"1"`
+	User     User   `json:"user" pb:"2"`
 }
 
 // NewFriendOfFriend converts a friend of a friend to Nakama's form. u is that user's profile.
@@ -43,7 +43,7 @@ func NewFriendOfFriend(a *friend.Acquaintance, u User) FriendOfFriend {
 
 type addFriendsRequest struct {
 	usersRequest
-	Metadata string `json:"metadata"`
+	Metadata string `json:"metadata" pb:"3"`
 }
 
 func addFriends(c *Call, q *addFriendsRequest) (Empty, error) {
@@ -72,13 +72,13 @@ func changeFriends[R any](
 // statePage requests a page of friends or group members, optionally filtered by friendship or
 // membership state.
 type statePage struct {
-	pagination
-	State *int `json:"state"`
+	pagination `pb:"limit=1,cursor=3"`
+	State      *int `json:"state" pb:"2,value"`
 }
 
 type friendList struct {
-	Friends []Friend `json:"friends,omitempty"`
-	Cursor  string   `json:"cursor,omitempty"`
+	Friends []Friend `json:"friends,omitempty" pb:"1"`
+	Cursor  string   `json:"cursor,omitempty" pb:"2"`
 }
 
 func listFriends(c *Call, q *statePage) (out friendList, err error) {
@@ -102,8 +102,8 @@ func listFriends(c *Call, q *statePage) (out friendList, err error) {
 }
 
 type friendOfFriendList struct {
-	Friends []FriendOfFriend `json:"friends_of_friends,omitempty"`
-	Cursor  string           `json:"cursor,omitempty"`
+	Friends []FriendOfFriend `json:"friends_of_friends,omitempty" pb:"1"`
+	Cursor  string           `json:"cursor,omitempty" pb:"2"`
 }
 
 func listFriendsOfFriends(c *Call, q *pagination) (out friendOfFriendList, err error) {

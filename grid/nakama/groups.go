@@ -20,18 +20,18 @@ var groupMethods = []Method{
 
 // Group is a group of players, such as a clan.
 type Group struct {
-	ID          string    `json:"id"`
-	CreatorID   string    `json:"creator_id"`
-	Name        string    `json:"name"`
-	Description string    `json:"description,omitempty"`
-	LangTag     string    `json:"lang_tag,omitempty"`
-	Metadata    JSON      `json:"metadata"`
-	AvatarURL   string    `json:"avatar_url,omitempty"`
-	Open        bool      `json:"open"`
-	EdgeCount   int       `json:"edge_count,omitempty"`
-	MaxCount    int       `json:"max_count,omitempty"`
-	CreateTime  time.Time `json:"create_time"`
-	UpdateTime  time.Time `json:"update_time"`
+	ID          string    `json:"id" pb:"1"`
+	CreatorID   string    `json:"creator_id" pb:"2"`
+	Name        string    `json:"name" pb:"3"`
+	Description string    `json:"description,omitempty" pb:"4"`
+	LangTag     string    `json:"lang_tag,omitempty" pb:"5"`
+	Metadata    JSON      `json:"metadata" pb:"6"`
+	AvatarURL   string    `json:"avatar_url,omitempty" pb:"7"`
+	Open        bool      `json:"open" pb:"8,value"`
+	EdgeCount   int       `json:"edge_count,omitempty" pb:"9"`
+	MaxCount    int       `json:"max_count,omitempty" pb:"10"`
+	CreateTime  time.Time `json:"create_time" pb:"11"`
+	UpdateTime  time.Time `json:"update_time" pb:"12"`
 }
 
 // NewGroup converts a group to Nakama's form.
@@ -49,12 +49,12 @@ func normalizedGroup(g *group.Group) Group {
 }
 
 type createGroupRequest struct {
-	Name        string `json:"name"`
-	Description string `json:"description"`
-	LangTag     string `json:"lang_tag"`
-	AvatarURL   string `json:"avatar_url"`
-	Open        bool   `json:"open"`
-	MaxCount    int    `json:"max_count"`
+	Name        string `json:"name" pb:"1"`
+	Description string `json:"description" pb:"2"`
+	LangTag     string `json:"lang_tag" pb:"3"`
+	AvatarURL   string `json:"avatar_url" pb:"4"`
+	Open        bool   `json:"open" pb:"5"`
+	MaxCount    int    `json:"max_count" pb:"6"`
 }
 
 func createGroup(c *Call, q *createGroupRequest) (Group, error) {
@@ -69,11 +69,11 @@ func createGroup(c *Call, q *createGroupRequest) (Group, error) {
 
 type updateGroupRequest struct {
 	groupRequest
-	Name        *string `json:"name"`
-	Description *string `json:"description"`
-	LangTag     *string `json:"lang_tag"`
-	AvatarURL   *string `json:"avatar_url"`
-	Open        *bool   `json:"open"`
+	Name        *string `json:"name" pb:"2,value"`
+	Description *string `json:"description" pb:"3,value"`
+	LangTag     *string `json:"lang_tag" pb:"4,value"`
+	AvatarURL   *string `json:"avatar_url" pb:"5,value"`
+	Open        *bool   `json:"open" pb:"6,value"`
 }
 
 func updateGroup(c *Call, q *updateGroupRequest) (out Empty, err error) {
@@ -92,7 +92,7 @@ func updateGroup(c *Call, q *updateGroupRequest) (out Empty, err error) {
 }
 
 type groupRequest struct {
-	GroupID string `json:"group_id"`
+	GroupID string `json:"group_id" pb:"1"`
 }
 
 func deleteGroup(c *Call, q *groupRequest) (out Empty, err error) {
@@ -108,16 +108,16 @@ func deleteGroup(c *Call, q *groupRequest) (out Empty, err error) {
 }
 
 type listGroupsRequest struct {
-	Name    string `json:"name"`
-	LangTag string `json:"lang_tag"`
-	Open    *bool  `json:"open" query:"blank"`
-	Members *int   `json:"members"`
-	pagination
+	Name       string `json:"name" pb:"1"`
+	LangTag    string `json:"lang_tag" pb:"4"`
+	Open       *bool  `json:"open" pb:"6,value" query:"blank"`
+	Members    *int   `json:"members" pb:"5,value"`
+	pagination `pb:"limit=3,cursor=2"`
 }
 
 type groupList struct {
-	Groups []Group `json:"groups,omitempty"`
-	Cursor string  `json:"cursor,omitempty"`
+	Groups []Group `json:"groups,omitempty" pb:"1"`
+	Cursor string  `json:"cursor,omitempty" pb:"2"`
 }
 
 func listGroups(c *Call, q *listGroupsRequest) (out groupList, err error) {

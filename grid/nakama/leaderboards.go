@@ -21,7 +21,7 @@ var leaderboardMethods = []Method{
 var errNoBoard = fault.New(fault.NotFound, "Leaderboard not found.")
 
 type boardRequest struct {
-	ID string `json:"leaderboard_id"`
+	ID string `json:"leaderboard_id" pb:"1"`
 }
 
 // isMissing reports whether err means that a board does not exist or its name is invalid.
@@ -39,7 +39,7 @@ func boardInfo(c *Call, board string) (leaderboard.InfoReply, error) {
 
 type listRecordsRequest struct {
 	boardRequest
-	OwnerIDs []string `json:"owner_ids"`
+	OwnerIDs []string `json:"owner_ids" pb:"2"`
 	recordPage
 }
 
@@ -70,7 +70,7 @@ func listRecordsAround(c *Call, q *recordsAroundRequest) (recordList, error) {
 
 type writeRecordRequest struct {
 	boardRequest
-	Record score `json:"record"`
+	Record score `json:"record" pb:"2"`
 }
 
 // writeRecord submits the caller's score and returns the resulting record.

@@ -15,20 +15,20 @@ var linkMethods = slices.Concat(
 )
 
 type linkID struct {
-	ID   string            `json:"id"`
-	Vars map[string]string `json:"vars" hook:"only"`
+	ID   string            `json:"id" pb:"1"`
+	Vars map[string]string `json:"vars" pb:"2" hook:"only"`
 }
 
 type linkEmail struct {
-	Email    string            `json:"email"`
-	Password string            `json:"password"`
-	Vars     map[string]string `json:"vars" hook:"only"`
+	Email    string            `json:"email" pb:"1"`
+	Password string            `json:"password" pb:"2"`
+	Vars     map[string]string `json:"vars" pb:"3" hook:"only"`
 }
 
 type unlinkEmail struct {
-	Email    string            `json:"email"`
-	Password string            `json:"password" hook:"only"`
-	Vars     map[string]string `json:"vars" hook:"only"`
+	Email    string            `json:"email" pb:"1"`
+	Password string            `json:"password" pb:"2" hook:"only"`
+	Vars     map[string]string `json:"vars" pb:"3" hook:"only"`
 }
 
 type credential interface{ values() (id, password string) }

@@ -19,20 +19,20 @@ var loginMethods = []Method{
 }
 
 type loginRequest[Credential any] struct {
-	Account  Credential `json:"account"`
-	Create   *bool      `json:"create"`
-	Username string     `json:"username"`
+	Account  Credential `json:"account" pb:"1"`
+	Create   *bool      `json:"create" pb:"2,value"`
+	Username string     `json:"username" pb:"3"`
 }
 
 type idCredential struct {
-	ID   string            `json:"id"`
-	Vars map[string]string `json:"vars"`
+	ID   string            `json:"id" pb:"1"`
+	Vars map[string]string `json:"vars" pb:"2"`
 }
 
 type emailCredential struct {
-	Email    string            `json:"email"`
-	Password string            `json:"password"`
-	Vars     map[string]string `json:"vars"`
+	Email    string            `json:"email" pb:"1"`
+	Password string            `json:"password" pb:"2"`
+	Vars     map[string]string `json:"vars" pb:"3"`
 }
 
 // authenticateID returns the handler for logins with a custom ID or a device ID.

@@ -21,12 +21,12 @@ var matchMethods = []Method{
 // Match is an entry in the match list. Only authoritative matches have a label, a tick rate and a
 // handler name.
 type Match struct {
-	ID            string  `json:"match_id"`
-	Authoritative bool    `json:"authoritative,omitempty"`
-	Label         *string `json:"label,omitempty"`
-	Size          int     `json:"size,omitempty"`
-	TickRate      int     `json:"tick_rate,omitempty"`
-	HandlerName   string  `json:"handler_name,omitempty"`
+	ID            string  `json:"match_id" pb:"1"`
+	Authoritative bool    `json:"authoritative,omitempty" pb:"2"`
+	Label         *string `json:"label,omitempty" pb:"3,value"`
+	Size          int     `json:"size,omitempty" pb:"4"`
+	TickRate      int     `json:"tick_rate,omitempty" pb:"5"`
+	HandlerName   string  `json:"handler_name,omitempty" pb:"6"`
 }
 
 // NewMatch converts an entry in the match directory to Nakama's form.
@@ -40,10 +40,10 @@ func NewMatch(e *directory.Entry) Match {
 
 // Party is an entry in the party list.
 type Party struct {
-	ID      string `json:"party_id"`
-	Open    bool   `json:"open,omitempty"`
-	MaxSize int    `json:"max_size,omitempty"`
-	Label   string `json:"label"`
+	ID      string `json:"party_id" pb:"1"`
+	Open    bool   `json:"open,omitempty" pb:"2"`
+	MaxSize int    `json:"max_size,omitempty" pb:"4"`
+	Label   string `json:"label" pb:"5"`
 }
 
 // NewParty converts an entry in the party directory to Nakama's form.
@@ -55,16 +55,16 @@ func NewParty(e *directory.Entry) Party {
 func PartyID(id grid.ID) string { return id.String() + "." + match.Node }
 
 type listMatchesRequest struct {
-	Limit         *int    `json:"limit"`
-	Authoritative *bool   `json:"authoritative" query:"blank"`
-	Label         *string `json:"label"`
-	MinSize       *int    `json:"min_size"`
-	MaxSize       *int    `json:"max_size"`
-	Query         *string `json:"query"`
+	Limit         *int    `json:"limit" pb:"1,value"`
+	Authoritative *bool   `json:"authoritative" pb:"2,value" query:"blank"`
+	Label         *string `json:"label" pb:"3,value"`
+	MinSize       *int    `json:"min_size" pb:"4,value"`
+	MaxSize       *int    `json:"max_size" pb:"5,value"`
+	Query         *string `json:"query" pb:"6,value"`
 }
 
 type matchList struct {
-	Matches []Match `json:"matches,omitempty"`
+	Matches []Match `json:"matches,omitempty" pb:"1"`
 }
 
 func listMatches(c *Call, q *listMatchesRequest) (out matchList, err error) {
@@ -91,15 +91,15 @@ func listMatches(c *Call, q *listMatchesRequest) (out matchList, err error) {
 }
 
 type listPartiesRequest struct {
-	Limit  *int    `json:"limit"`
-	Open   *bool   `json:"open" query:"blank"`
-	Query  *string `json:"query"`
-	Cursor *string `json:"cursor"`
+	Limit  *int    `json:"limit" pb:"1,value"`
+	Open   *bool   `json:"open" pb:"2,value" query:"blank"`
+	Query  *string `json:"query" pb:"3,value"`
+	Cursor *string `json:"cursor" pb:"4,value"`
 }
 
 type partyList struct {
-	Parties []Party `json:"parties,omitempty"`
-	Cursor  string  `json:"cursor,omitempty"`
+	Parties []Party `json:"parties,omitempty" pb:"1"`
+	Cursor  string  `json:"cursor,omitempty" pb:"2"`
 }
 
 func listParties(c *Call, q *listPartiesRequest) (out partyList, err error) {
@@ -114,14 +114,14 @@ func listParties(c *Call, q *listPartiesRequest) (out partyList, err error) {
 
 // MatchmakerStats describes the waiting tickets and the most recently matched ones.
 type MatchmakerStats struct {
-	Tickets int          `json:"ticket_count,omitempty"`
-	Oldest  time.Time    `json:"oldest_ticket_create_time,omitzero"`
-	Last    []completion `json:"completions,omitempty"`
+	Tickets int          `json:"ticket_count,omitempty" pb:"1"`
+	Oldest  time.Time    `json:"oldest_ticket_create_time,omitzero" pb:"2"`
+	Last    []completion `json:"completions,omitempty" pb:"3"`
 }
 
 type completion struct {
-	Added   time.Time `json:"create_time"`
-	Matched time.Time `json:"complete_time"`
+	Added   time.Time `json:"create_time" pb:"1"`
+	Matched time.Time `json:"complete_time" pb:"2"`
 }
 
 // NewMatchmakerStats converts the matchmaker's statistics to Nakama's form.

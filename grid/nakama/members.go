@@ -21,8 +21,8 @@ var memberMethods = []Method{
 
 // GroupUser is an entry in a group's member list.
 type GroupUser struct {
-	User  User `json:"user"`
-	State int  `json:"state"`
+	User  User `json:"user" pb:"1"`
+	State int  `json:"state" pb:"2,value"`
 }
 
 // NewGroupUser converts a group member to Nakama's form. u is the member's profile.
@@ -30,8 +30,8 @@ func NewGroupUser(s *group.Standing, u User) GroupUser { return GroupUser{u, s.S
 
 // UserGroup is an entry in the list of a player's groups.
 type UserGroup struct {
-	Group Group `json:"group"`
-	State int   `json:"state"`
+	Group Group `json:"group" pb:"1"`
+	State int   `json:"state" pb:"2,value"`
 }
 
 // NewUserGroup converts one of a player's group memberships to Nakama's form.
@@ -52,7 +52,7 @@ func onCaller(op grid.Operation[*group.OneRequest, group.Done]) Handler {
 
 type groupUsersRequest struct {
 	groupRequest
-	UserIDs []string `json:"user_ids"`
+	UserIDs []string `json:"user_ids" pb:"2"`
 }
 
 func (q *groupUsersRequest) parse() (r group.UsersRequest, err error) {
@@ -107,12 +107,12 @@ func (q *statePage) parseMembership(text string) (id grid.ID, r group.MembersReq
 
 type listMembersRequest struct {
 	groupRequest
-	statePage
+	statePage `pb:"limit=2,state=3,cursor=4"`
 }
 
 type groupUserList struct {
-	Users  []GroupUser `json:"group_users,omitempty"`
-	Cursor string      `json:"cursor,omitempty"`
+	Users  []GroupUser `json:"group_users,omitempty" pb:"1"`
+	Cursor string      `json:"cursor,omitempty" pb:"2"`
 }
 
 func listMembers(c *Call, q *listMembersRequest) (out groupUserList, err error) {
@@ -131,13 +131,13 @@ func listMembers(c *Call, q *listMembersRequest) (out groupUserList, err error) 
 }
 
 type listUserGroupsRequest struct {
-	UserID string `json:"user_id"`
-	statePage
+	UserID    string `json:"user_id" pb:"1"`
+	statePage `pb:"limit=2,state=3,cursor=4"`
 }
 
 type userGroupList struct {
-	Groups []UserGroup `json:"user_groups,omitempty"`
-	Cursor string      `json:"cursor,omitempty"`
+	Groups []UserGroup `json:"user_groups,omitempty" pb:"1"`
+	Cursor string      `json:"cursor,omitempty" pb:"2"`
 }
 
 func listUserGroups(c *Call, q *listUserGroupsRequest) (out userGroupList, err error) {

@@ -33,13 +33,13 @@ func NewNotification(n *notification.Notification) Notification {
 }
 
 type listNotificationsRequest struct {
-	Limit  *int   `json:"limit"`
-	Cursor string `json:"cacheable_cursor"`
+	Limit  *int   `json:"limit" pb:"1,value"`
+	Cursor string `json:"cacheable_cursor" pb:"2"`
 }
 
 type notificationList struct {
-	Notifications []Notification `json:"notifications,omitempty"`
-	Cursor        string         `json:"cacheable_cursor"`
+	Notifications []Notification `json:"notifications,omitempty" pb:"1"`
+	Cursor        string         `json:"cacheable_cursor" pb:"2"`
 }
 
 func listNotifications(c *Call, q *listNotificationsRequest) (out notificationList, err error) {
@@ -61,7 +61,7 @@ var errNotificationID = &fault.Error{Code: fault.Internal, Thrown: true,
 	Message: "Error while deleting notifications."}
 
 type deleteNotificationsRequest struct {
-	IDs []string `json:"ids"`
+	IDs []string `json:"ids" pb:"1"`
 }
 
 func deleteNotifications(c *Call, q *deleteNotificationsRequest) (out Empty, err error) {

@@ -9,15 +9,15 @@ import (
 
 // StorageObject is a stored JSON value with its key, version and permissions.
 type StorageObject struct {
-	Collection      string    `json:"collection"`
-	Key             string    `json:"key"`
-	UserID          string    `json:"user_id"`
-	Value           JSON      `json:"value"`
-	Version         string    `json:"version"`
-	PermissionRead  int       `json:"permission_read,omitempty"`
-	PermissionWrite int       `json:"permission_write,omitempty"`
-	CreateTime      time.Time `json:"create_time"`
-	UpdateTime      time.Time `json:"update_time"`
+	Collection      string    `json:"collection" pb:"1"`
+	Key             string    `json:"key" pb:"2"`
+	UserID          string    `json:"user_id" pb:"3"`
+	Value           JSON      `json:"value" pb:"4"`
+	Version         string    `json:"version" pb:"5"`
+	PermissionRead  int       `json:"permission_read,omitempty" pb:"6"`
+	PermissionWrite int       `json:"permission_write,omitempty" pb:"7"`
+	CreateTime      time.Time `json:"create_time" pb:"8"`
+	UpdateTime      time.Time `json:"update_time" pb:"9"`
 }
 
 // NewStorageObject converts a storage object to Nakama's form.
@@ -28,12 +28,12 @@ func NewStorageObject(o *storage.Object) StorageObject {
 
 // StorageObjectAck confirms that an object was written.
 type StorageObjectAck struct {
-	Collection string    `json:"collection"`
-	Key        string    `json:"key"`
-	Version    string    `json:"version"`
-	UserID     string    `json:"user_id"`
-	CreateTime time.Time `json:"create_time"`
-	UpdateTime time.Time `json:"update_time"`
+	Collection string    `json:"collection" pb:"1"`
+	Key        string    `json:"key" pb:"2"`
+	Version    string    `json:"version" pb:"3"`
+	UserID     string    `json:"user_id" pb:"4"`
+	CreateTime time.Time `json:"create_time" pb:"5"`
+	UpdateTime time.Time `json:"update_time" pb:"6"`
 }
 
 // NewStorageObjectAck converts the result of writing the storage object o to Nakama's form.
@@ -43,8 +43,8 @@ func NewStorageObjectAck(o *storage.Object, a *storage.Ack) StorageObjectAck {
 }
 
 type objectList struct {
-	Objects []StorageObject `json:"objects,omitempty"`
-	Cursor  string          `json:"cursor,omitempty"`
+	Objects []StorageObject `json:"objects,omitempty" pb:"1"`
+	Cursor  string          `json:"cursor,omitempty" pb:"2"`
 }
 
 func newObjectList(all []storage.Object, next []byte) objectList {
@@ -55,7 +55,7 @@ func newObjectList(all []storage.Object, next []byte) objectList {
 }
 
 type ackList struct {
-	Acks []StorageObjectAck `json:"acks,omitempty"`
+	Acks []StorageObjectAck `json:"acks,omitempty" pb:"1"`
 }
 
 // AppendJSON encodes the storage write acknowledgements as JSON. It avoids reflection, because

@@ -13,19 +13,19 @@ import (
 
 // LeaderboardRecord is a player's score on a leaderboard or in a tournament.
 type LeaderboardRecord struct {
-	LeaderboardID string    `json:"leaderboard_id"`
-	OwnerID       string    `json:"owner_id"`
-	Username      string    `json:"username,omitempty"`
-	DisplayName   string    `json:"display_name,omitempty"` // not part of Nakama's API
-	Score         int64     `json:"score,omitempty,string"`
-	Subscore      int64     `json:"subscore,omitempty,string"`
-	NumScore      int       `json:"num_score,omitempty"`
-	Metadata      JSON      `json:"metadata"`
-	CreateTime    time.Time `json:"create_time,omitzero"`
-	UpdateTime    time.Time `json:"update_time,omitzero"`
-	ExpiryTime    time.Time `json:"expiry_time,omitzero"`
-	Rank          int       `json:"rank,omitempty,string"`
-	MaxNumScore   int       `json:"max_num_score"`
+	LeaderboardID string    `json:"leaderboard_id" pb:"1"`
+	OwnerID       string    `json:"owner_id" pb:"2"`
+	Username      string    `json:"username,omitempty" pb:"3,value"`
+	DisplayName   string    `json:"display_name,omitempty" pb:"-"` // not part of Nakama's API
+	Score         int64     `json:"score,omitempty,string" pb:"4"`
+	Subscore      int64     `json:"subscore,omitempty,string" pb:"5"`
+	NumScore      int       `json:"num_score,omitempty" pb:"6"`
+	Metadata      JSON      `json:"metadata" pb:"7"`
+	CreateTime    time.Time `json:"create_time,omitzero" pb:"8"`
+	UpdateTime    time.Time `json:"update_time,omitzero" pb:"9"`
+	ExpiryTime    time.Time `json:"expiry_time,omitzero" pb:"10"`
+	Rank          int       `json:"rank,omitempty,string" pb:"11"`
+	MaxNumScore   int       `json:"max_num_score" pb:"12"`
 }
 
 // Period identifies the time between two resets of a leaderboard.
@@ -78,16 +78,16 @@ const (
 
 // recordPage requests a page of records. Expiry selects a past period by its end in Unix seconds.
 type recordPage struct {
-	pagination
-	Expiry *int64 `json:"expiry"`
+	pagination `pb:"limit=3,cursor=4"`
+	Expiry     *int64 `json:"expiry" pb:"5,value"`
 }
 
 type recordList struct {
-	Records      []LeaderboardRecord `json:"records,omitempty"`
-	OwnerRecords []LeaderboardRecord `json:"owner_records,omitempty"`
-	NextCursor   string              `json:"next_cursor,omitempty"`
-	PrevCursor   string              `json:"prev_cursor,omitempty"`
-	RankCount    int                 `json:"rank_count,omitempty,string"`
+	Records      []LeaderboardRecord `json:"records,omitempty" pb:"1"`
+	OwnerRecords []LeaderboardRecord `json:"owner_records,omitempty" pb:"2"`
+	NextCursor   string              `json:"next_cursor,omitempty" pb:"3"`
+	PrevCursor   string              `json:"prev_cursor,omitempty" pb:"4"`
+	RankCount    int                 `json:"rank_count,omitempty,string" pb:"5"`
 }
 
 // period returns the requested period of a board, by default the current one.
@@ -148,8 +148,8 @@ func parseOwners(texts []string) ([]grid.ID, error) {
 }
 
 type aroundPage struct {
-	OwnerID string `json:"owner_id"`
-	recordPage
+	OwnerID    string `json:"owner_id" pb:"3"`
+	recordPage `pb:"limit=2,expiry=4,cursor=5"`
 }
 
 var errOwnerID = invalid("Invalid owner ID provided.")

@@ -10,10 +10,10 @@ import (
 
 // score is a submission to a leaderboard or tournament.
 type score struct {
-	Score    int64    `json:"score"`
-	Subscore int64    `json:"subscore"`
-	Metadata string   `json:"metadata"`
-	Operator operator `json:"operator"`
+	Score    int64    `json:"score" pb:"1"`
+	Subscore int64    `json:"subscore" pb:"2"`
+	Metadata string   `json:"metadata" pb:"3"`
+	Operator operator `json:"operator" pb:"4"`
 }
 
 // operator selects how a new score is combined with the old one. Zero selects the board's default,

@@ -17,9 +17,9 @@ var sessionMethods = []Method{
 
 // Session is the reply to a login.
 type Session struct {
-	Created bool   `json:"created,omitempty"` // the login created the account
-	Token   string `json:"token"`
-	Refresh string `json:"refresh_token"`
+	Created bool   `json:"created,omitempty" pb:"1"` // the login created the account
+	Token   string `json:"token" pb:"2"`
+	Refresh string `json:"refresh_token" pb:"3"`
 }
 
 // Claims are the contents of a session token or refresh token.
@@ -99,8 +99,8 @@ func issueTokens(c *Call, x *account.Account, claims Claims) (Session, error) {
 }
 
 type refreshRequest struct {
-	Token string            `json:"token"`
-	Vars  map[string]string `json:"vars"`
+	Token string            `json:"token" pb:"1"`
+	Vars  map[string]string `json:"vars" pb:"2"`
 }
 
 // refreshSession issues new tokens for a refresh token, which remains valid.
@@ -127,8 +127,8 @@ func refreshSession(c *Call, q *refreshRequest) (out Session, err error) {
 }
 
 type logoutRequest struct {
-	Token        string `json:"token"`
-	RefreshToken string `json:"refresh_token"`
+	Token        string `json:"token" pb:"1"`
+	RefreshToken string `json:"refresh_token" pb:"2"`
 }
 
 func logout(c *Call, q *logoutRequest) (Empty, error) {

@@ -37,18 +37,18 @@ var (
 )
 
 type objectKey struct {
-	Collection string `json:"collection"`
-	Key        string `json:"key"`
+	Collection string `json:"collection" pb:"1"`
+	Key        string `json:"key" pb:"2"`
 }
 
 type writeObjectsRequest struct {
 	Objects []struct {
 		objectKey
-		Value   string `json:"value"`
-		Version string `json:"version"`
-		Read    *int   `json:"permission_read"`
-		Write   *int   `json:"permission_write"`
-	} `json:"objects"`
+		Value   string `json:"value" pb:"3"`
+		Version string `json:"version" pb:"4"`
+		Read    *int   `json:"permission_read" pb:"5,value"`
+		Write   *int   `json:"permission_write" pb:"6,value"`
+	} `json:"objects" pb:"1"`
 }
 
 // writeObjects stores the caller's objects atomically.
@@ -77,8 +77,8 @@ func writeObjects(c *Call, q *writeObjectsRequest) (out ackList, err error) {
 type deleteObjectsRequest struct {
 	ObjectIDs []struct {
 		objectKey
-		Version string `json:"version"`
-	} `json:"object_ids"`
+		Version string `json:"version" pb:"3"`
+	} `json:"object_ids" pb:"1"`
 }
 
 // deleteObjects deletes the caller's objects atomically.
@@ -93,8 +93,8 @@ func deleteObjects(c *Call, q *deleteObjectsRequest) (Empty, error) {
 type readObjectsRequest struct {
 	ObjectIDs []struct {
 		objectKey
-		UserID string `json:"user_id"`
-	} `json:"object_ids"`
+		UserID string `json:"user_id" pb:"3"`
+	} `json:"object_ids" pb:"1"`
 }
 
 // readObjects returns the requested objects, sorted and without duplicates.
@@ -147,9 +147,9 @@ func parseObjectOwner(text string) (grid.ID, error) {
 }
 
 type listObjectsRequest struct {
-	Collection string `json:"collection"`
-	UserID     string `json:"user_id"`
-	pagination
+	Collection string `json:"collection" pb:"2"`
+	UserID     string `json:"user_id" pb:"1"`
+	pagination `pb:"limit=3,cursor=4"`
 }
 
 // listObjects returns a page of one user's objects or, without a user ID, of the public objects.

@@ -26,27 +26,27 @@ var tournamentMethods = []Method{
 
 // Tournament describes a tournament and its current round. Integer times are Unix seconds.
 type Tournament struct {
-	ID            string    `json:"id"`
-	Title         string    `json:"title,omitempty"`
-	Description   string    `json:"description,omitempty"`
-	Category      int       `json:"category,omitempty"`
-	SortOrder     int       `json:"sort_order,omitempty"`
-	Size          int       `json:"size,omitempty"`
-	MaxSize       int       `json:"max_size"`
-	MaxNumScore   int       `json:"max_num_score"`
-	CanEnter      bool      `json:"can_enter,omitempty"`
-	EndActive     int64     `json:"end_active,omitempty"`
-	NextReset     int64     `json:"next_reset,omitempty"`
-	Metadata      JSON      `json:"metadata"`
-	CreateTime    time.Time `json:"create_time,omitzero"`
-	StartTime     time.Time `json:"start_time,omitzero"`
-	EndTime       time.Time `json:"end_time,omitzero"`
-	Duration      int64     `json:"duration"`
-	StartActive   int64     `json:"start_active,omitempty"`
-	PrevReset     int64     `json:"prev_reset,omitempty"`
-	Operator      int       `json:"operator"`
-	Authoritative bool      `json:"authoritative,omitempty"`
-	JoinRequired  bool      `json:"join_required,omitempty"`
+	ID            string    `json:"id" pb:"1"`
+	Title         string    `json:"title,omitempty" pb:"2"`
+	Description   string    `json:"description,omitempty" pb:"3"`
+	Category      int       `json:"category,omitempty" pb:"4"`
+	SortOrder     int       `json:"sort_order,omitempty" pb:"5"`
+	Size          int       `json:"size,omitempty" pb:"6"`
+	MaxSize       int       `json:"max_size" pb:"7"`
+	MaxNumScore   int       `json:"max_num_score" pb:"8"`
+	CanEnter      bool      `json:"can_enter,omitempty" pb:"9"`
+	EndActive     int64     `json:"end_active,omitempty" pb:"10"`
+	NextReset     int64     `json:"next_reset,omitempty" pb:"11"`
+	Metadata      JSON      `json:"metadata" pb:"12"`
+	CreateTime    time.Time `json:"create_time,omitzero" pb:"13"`
+	StartTime     time.Time `json:"start_time,omitzero" pb:"14"`
+	EndTime       time.Time `json:"end_time,omitzero" pb:"15"`
+	Duration      int64     `json:"duration" pb:"16"`
+	StartActive   int64     `json:"start_active,omitempty" pb:"17"`
+	PrevReset     int64     `json:"prev_reset,omitempty" pb:"18"`
+	Operator      int       `json:"operator" pb:"19"`
+	Authoritative bool      `json:"authoritative,omitempty" pb:"20"`
+	JoinRequired  bool      `json:"join_required,omitempty" pb:"21"`
 }
 
 // NewTournament converts a tournament to Nakama's form.
@@ -70,16 +70,16 @@ func NewTournament(t *tournament.Tournament) Tournament {
 }
 
 type listTournamentsRequest struct {
-	CategoryStart *int `json:"category_start"`
-	CategoryEnd   *int `json:"category_end"`
-	StartTime     *int `json:"start_time"`
-	EndTime       *int `json:"end_time"`
-	pagination
+	CategoryStart *int `json:"category_start" pb:"1,value"`
+	CategoryEnd   *int `json:"category_end" pb:"2,value"`
+	StartTime     *int `json:"start_time" pb:"3,value"`
+	EndTime       *int `json:"end_time" pb:"4,value"`
+	pagination    `pb:"limit=6,cursor=8"`
 }
 
 type tournamentList struct {
-	Tournaments []Tournament `json:"tournaments,omitempty"`
-	Cursor      string       `json:"cursor,omitempty"`
+	Tournaments []Tournament `json:"tournaments,omitempty" pb:"1"`
+	Cursor      string       `json:"cursor,omitempty" pb:"2"`
 }
 
 func listTournaments(c *Call, q *listTournamentsRequest) (out tournamentList, err error) {

@@ -16,18 +16,18 @@ var userMethods = []Method{{Name: "GetUsers", Route: "GET /v2/user", Handler: Ha
 
 // User is a player's public profile.
 type User struct {
-	ID          string    `json:"id"`
-	Username    string    `json:"username,omitempty"`
-	DisplayName string    `json:"display_name,omitempty"`
-	AvatarURL   string    `json:"avatar_url,omitempty"`
-	LangTag     string    `json:"lang_tag,omitempty"`
-	Location    string    `json:"location,omitempty"`
-	Timezone    string    `json:"timezone,omitempty"`
-	Metadata    JSON      `json:"metadata"`
-	Online      bool      `json:"online,omitempty"`
-	EdgeCount   int       `json:"edge_count,omitempty"` // counts friends, invitations and blocks
-	CreateTime  time.Time `json:"create_time,omitzero"`
-	UpdateTime  time.Time `json:"update_time,omitzero"`
+	ID          string    `json:"id" pb:"1"`
+	Username    string    `json:"username,omitempty" pb:"2"`
+	DisplayName string    `json:"display_name,omitempty" pb:"3"`
+	AvatarURL   string    `json:"avatar_url,omitempty" pb:"4"`
+	LangTag     string    `json:"lang_tag,omitempty" pb:"5"`
+	Location    string    `json:"location,omitempty" pb:"6"`
+	Timezone    string    `json:"timezone,omitempty" pb:"7"`
+	Metadata    JSON      `json:"metadata" pb:"8"`
+	Online      bool      `json:"online,omitempty" pb:"13"`
+	EdgeCount   int       `json:"edge_count,omitempty" pb:"14"` // friends, invitations and blocks
+	CreateTime  time.Time `json:"create_time,omitzero" pb:"15"`
+	UpdateTime  time.Time `json:"update_time,omitzero" pb:"16"`
 }
 
 // NewUser converts a profile to Nakama's form. It leaves Online and EdgeCount unset, because those
@@ -50,12 +50,12 @@ func SystemUser() User {
 const usersMax = 1000
 
 type usersRequest struct {
-	IDs       []string `json:"ids"`
-	Usernames []string `json:"usernames"`
+	IDs       []string `json:"ids" pb:"1"`
+	Usernames []string `json:"usernames" pb:"2"`
 }
 
 type userList struct {
-	Users []User `json:"users,omitempty"`
+	Users []User `json:"users,omitempty" pb:"1"`
 }
 
 func getUsers(c *Call, q *usersRequest) (out userList, err error) {

@@ -47,8 +47,8 @@ func checkLimit(limit *int, fallback, maximum int) (int, error) {
 
 // pagination holds the fields that most list requests share.
 type pagination struct {
-	Limit  *int   `json:"limit"`
-	Cursor string `json:"cursor"`
+	Limit  *int   `json:"limit" pb:"1,value"`
+	Cursor string `json:"cursor" pb:"2"`
 }
 
 // parse validates the page size and decodes the cursor. If the request has no page size, it uses
