@@ -1,0 +1,80 @@
+package bulk
+
+import (
+	"github.com/thronggrid/throng/grid/fault"
+	"github.com/thronggrid/throng/grid/pack"
+)
+
+// Action selects what a Request does.
+type Action uint64
+
+// The actions. Unless a comment describes the reply, it is empty.
+const (
+	// GetState replies with the importer's state, which is empty before the first import.
+	GetState Action = iota
+	// SetState replaces the importer's state with Request.Data.
+	SetState
+	// GetBlock replies with one block of a manifest.
+	GetBlock
+	// PutBlock stores Request.Data as one block of a manifest.
+	PutBlock
+	// Prune deletes some blocks of the manifests other than Request.Manifest. The reply is empty
+	// only if there were none.
+	Prune
+	// HashItems replies with the Hash of each stored item, as eight big-endian bytes.
+	HashItems
+	// WriteItems calls Set.Write.
+	WriteItems
+	// FinishSet calls Set.Finish.
+	FinishSet
+)
+
+// Request is a message from an importer to a node.
+type Request struct {
+	Action Action
+	// State is the importer's state as the sender last saw it. If the stored state differs, every
+	// action except GetState fails. This stops the older of two concurrent importers.
+	State           []byte
+	Set             string
+	Manifest, Block int64 // together with Set, these identify a block of a manifest
+	Data            []byte
+	Items           []Item
+}
+
+// Append appends the encoded request.
+func (q *Request) Append(b []byte) []byte {
+	b = pack.AppendUint(pack.AppendArray(b, 7), uint64(q.Action))
+	b = pack.AppendString(pack.AppendBytes(b, q.State), q.Set)
+	b = pack.AppendInt(pack.AppendInt(b, q.Manifest), q.Block)
+	b = pack.AppendArray(pack.AppendBytes(b, q.Data), len(q.Items))
+	for _, item := range q.Items {
+		b = pack.AppendBytes(pack.AppendArray(b, 3), item.Key)
+		b = pack.AppendBool(pack.AppendBytes(b, item.Value), item.New)
+	}
+	return b
+}
+
+// DecodeRequest decodes a request. The result aliases b.
+func DecodeRequest(b []byte) (*Request, error) {
+	in := pack.NewCursor(b)
+	in.Fields(7)
+	q := &Request{Action: Action(in.Uint()), State: in.Bytes(), Set: string(in.String()),
+		Manifest: in.Int(), Block: in.Int(), Data: in.Bytes()}
+	n := in.Array()
+	if n > BatchItemsMax {
+		return nil, fault.New(fault.InvalidArgument,
+			"a batch has %d items, and the limit is %d", n, BatchItemsMax)
+	}
+	q.Items = make([]Item, n)
+	for i := range q.Items {
+		in.Fields(3)
+		q.Items[i] = Item{Key: in.Bytes(), Value: in.Bytes(), New: in.Bool()}
+		if len(q.Items[i].Value) == 0 {
+			q.Items[i].Value = nil
+		}
+	}
+	if err := in.Done(); err != nil {
+		return nil, fault.New(fault.InvalidArgument, "decode the import request: %v", err)
+	}
+	return q, nil
+}
