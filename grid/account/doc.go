@@ -13,12 +13,14 @@
 //
 // # Identities and user ids
 //
-// An identity is an id from a provider: custom, device, email or jwt. A new account gets the user
-// id derived from its identity (grid.UserID). Players had the same id before accounts existed, so
-// they keep their earlier records, sessions and messages. When an identity is linked to another
-// account or released, the slot of its derived id records the new owner. Without such an entry, the
-// identity belongs to the derived user id. A login therefore queries one slot, or two for a linked
-// identity.
+// An identity is an id from a provider: custom, device, email, jwt, a social login provider such as
+// apple, or an OpenID Connect issuer.
+//
+// A new account gets the user id derived from its identity (grid.UserID). Players had the same id
+// before accounts existed, so they keep their earlier records, sessions and messages. When an
+// identity is linked to another account or released, the slot of its derived id records the new
+// owner. Without such an entry, the identity belongs to the derived user id. A login therefore
+// queries one slot, or two for a linked identity.
 //
 // User ids are never reused. Logging in with an identity that was unlinked, or whose account was
 // deleted, creates an account with a random id in the same slot.

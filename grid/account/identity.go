@@ -19,7 +19,7 @@ const (
 
 // Known reports whether provider is a supported identity provider.
 func Known(provider string) bool {
-	return slices.Contains([]string{Custom, Device, Email, JWT}, provider)
+	return slices.Contains([]string{Custom, Device, Email, JWT}, provider) || IsSocial(provider)
 }
 
 // Length limits for custom ids, device ids and e-mail addresses, in bytes.

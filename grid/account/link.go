@@ -92,7 +92,7 @@ func (k handlers) unlink(
 	switch {
 	case i.Provider == Device && i.ID == "":
 		return done, fault.New(fault.InvalidArgument, "A device ID must be supplied.")
-	case i.Provider != Device && i.Provider != Custom && i.Provider != Email:
+	case !Known(i.Provider) || i.Provider == JWT:
 		return done, errProvider
 	}
 	if i.ID == "" {

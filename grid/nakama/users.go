@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/account"
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/friend"
 	"github.com/thronggrid/throng/grid/profile"
@@ -16,18 +17,25 @@ var userMethods = []Method{{Name: "GetUsers", Route: "GET /v2/user", Handler: Ha
 
 // User is a player's public profile.
 type User struct {
-	ID          string    `json:"id" pb:"1"`
-	Username    string    `json:"username,omitempty" pb:"2"`
-	DisplayName string    `json:"display_name,omitempty" pb:"3"`
-	AvatarURL   string    `json:"avatar_url,omitempty" pb:"4"`
-	LangTag     string    `json:"lang_tag,omitempty" pb:"5"`
-	Location    string    `json:"location,omitempty" pb:"6"`
-	Timezone    string    `json:"timezone,omitempty" pb:"7"`
-	Metadata    JSON      `json:"metadata" pb:"8"`
-	Online      bool      `json:"online,omitempty" pb:"13"`
-	EdgeCount   int       `json:"edge_count,omitempty" pb:"14"` // friends, invitations and blocks
-	CreateTime  time.Time `json:"create_time,omitzero" pb:"15"`
-	UpdateTime  time.Time `json:"update_time,omitzero" pb:"16"`
+	ID           string    `json:"id" pb:"1"`
+	Username     string    `json:"username,omitempty" pb:"2"`
+	DisplayName  string    `json:"display_name,omitempty" pb:"3"`
+	AvatarURL    string    `json:"avatar_url,omitempty" pb:"4"`
+	LangTag      string    `json:"lang_tag,omitempty" pb:"5"`
+	Location     string    `json:"location,omitempty" pb:"6"`
+	Timezone     string    `json:"timezone,omitempty" pb:"7"`
+	Metadata     JSON      `json:"metadata" pb:"8"`
+	FacebookID   string    `json:"facebook_id,omitempty" pb:"9"`
+	GoogleID     string    `json:"google_id,omitempty" pb:"10"`
+	GameCenterID string    `json:"gamecenter_id,omitempty" pb:"11"`
+	SteamID      string    `json:"steam_id,omitempty" pb:"12"`
+	Online       bool      `json:"online,omitempty" pb:"13"`
+	EdgeCount    int       `json:"edge_count,omitempty" pb:"14"` // friends, invitations and blocks
+	CreateTime   time.Time `json:"create_time,omitzero" pb:"15"`
+	UpdateTime   time.Time `json:"update_time,omitzero" pb:"16"`
+
+	FacebookInstantGameID string `json:"facebook_instant_game_id,omitempty" pb:"17"`
+	AppleID               string `json:"apple_id,omitempty" pb:"18"`
 }
 
 // NewUser converts a profile to Nakama's form. It leaves Online and EdgeCount unset, because those
@@ -37,7 +45,10 @@ func NewUser(u *profile.User) User {
 		ID: u.ID.String(), Username: u.Username, DisplayName: u.DisplayName, AvatarURL: u.AvatarURL,
 		LangTag: u.Language, Location: u.Location, Timezone: u.Timezone,
 		Metadata: JSON(cmp.Or(u.Metadata, "{}")), CreateTime: fromMicros(u.Created),
-		UpdateTime: fromMicros(max(u.Created, u.Updated))}
+		UpdateTime: fromMicros(max(u.Created, u.Updated)),
+		AppleID:    u.Social.Apple, FacebookID: u.Social.Facebook, GoogleID: u.Social.Google,
+		FacebookInstantGameID: u.Social.FacebookInstant, GameCenterID: u.Social.GameCenter,
+		SteamID: u.Social.Steam}
 }
 
 // SystemUser returns the user with the zero ID, which represents the server itself in Nakama.
@@ -50,8 +61,9 @@ func SystemUser() User {
 const usersMax = 1000
 
 type usersRequest struct {
-	IDs       []string `json:"ids" pb:"1"`
-	Usernames []string `json:"usernames" pb:"2"`
+	IDs         []string `json:"ids" pb:"1"`
+	Usernames   []string `json:"usernames" pb:"2"`
+	FacebookIDs []string `json:"facebook_ids" pb:"3"`
 }
 
 type userList struct {
@@ -62,7 +74,7 @@ func getUsers(c *Call, q *usersRequest) (out userList, err error) {
 	if !c.hasAccounts() {
 		return out, errNoAccounts
 	}
-	if n := len(q.IDs) + len(q.Usernames); n > usersMax {
+	if n := len(q.IDs) + len(q.Usernames) + len(q.FacebookIDs); n > usersMax {
 		return out, invalid("%d users requested: the maximum is %d.", n, usersMax)
 	}
 	ids, err := parseIDs(q.IDs, "ID '{id}' is not a valid system ID.")
@@ -72,7 +84,11 @@ func getUsers(c *Call, q *usersRequest) (out userList, err error) {
 	if len(ids) < len(q.IDs) {
 		out.Users = []User{SystemUser()}
 	}
-	found, users, err := loadUsers(c, ids, q.Usernames, withEdgeCounts)
+	linked, err := c.Accounts.UsersOf(c.Context(), account.Facebook, q.FacebookIDs)
+	if err != nil {
+		return out, err
+	}
+	found, users, err := loadUsers(c, append(ids, linked...), q.Usernames, withEdgeCounts)
 	for _, id := range found {
 		out.Users = append(out.Users, *users[id])
 	}

@@ -4,6 +4,7 @@ package profile
 
 import (
 	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/account"
 	"github.com/thronggrid/throng/grid/pack"
 )
 
@@ -30,7 +31,11 @@ func appendGetReply(b []byte, r GetReply) []byte {
 	b = pack.AppendArray(b, 1)
 	b = pack.AppendArray(b, len(r.Users))
 	for i := range r.Users {
-		b = pack.AppendArray(b, 10)
+		n := 10
+		if r.Users[i].Social != (account.SocialIDs{}) {
+			n = 11
+		}
+		b = pack.AppendArray(b, n)
 		b = pack.AppendBytes(b, r.Users[i].ID[:])
 		b = pack.AppendString(b, r.Users[i].Names.Username)
 		b = pack.AppendInt(b, r.Users[i].Created)
@@ -41,6 +46,15 @@ func appendGetReply(b []byte, r GetReply) []byte {
 		b = pack.AppendString(b, r.Users[i].Profile.Timezone)
 		b = pack.AppendString(b, r.Users[i].Profile.Metadata)
 		b = pack.AppendInt(b, r.Users[i].Profile.Updated)
+		if n > 10 {
+			b = pack.AppendArray(b, 6)
+			b = pack.AppendString(b, r.Users[i].Social.Apple)
+			b = pack.AppendString(b, r.Users[i].Social.Facebook)
+			b = pack.AppendString(b, r.Users[i].Social.FacebookInstant)
+			b = pack.AppendString(b, r.Users[i].Social.GameCenter)
+			b = pack.AppendString(b, r.Users[i].Social.Google)
+			b = pack.AppendString(b, r.Users[i].Social.Steam)
+		}
 	}
 	return b
 }
@@ -65,6 +79,19 @@ func decodeGetReply(in *pack.Cursor) (r GetReply, err error) {
 		e.Profile.Timezone = string(in.String())
 		e.Profile.Metadata = string(in.String())
 		e.Profile.Updated = in.Int()
+		if more2 >= 1 {
+			more2 -= 1
+			more3 := in.Fields(6)
+			e.Social.Apple = string(in.String())
+			e.Social.Facebook = string(in.String())
+			e.Social.FacebookInstant = string(in.String())
+			e.Social.GameCenter = string(in.String())
+			e.Social.Google = string(in.String())
+			e.Social.Steam = string(in.String())
+			if err = in.End(more3); err != nil {
+				return r, err
+			}
+		}
 		if err = in.End(more2); err != nil {
 			return r, err
 		}

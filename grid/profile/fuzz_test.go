@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/account"
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/pack"
 	"github.com/thronggrid/throng/grid/record"
@@ -67,7 +68,8 @@ func FuzzDocument(f *testing.F) {
 // FuzzReplies checks that decoded replies survive an encoding round trip.
 func FuzzReplies(f *testing.F) {
 	f.Add(appendGetReply(nil, GetReply{[]User{
-		{grid.ID{1}, grid.Names{Username: "ann", DisplayName: "Ann"}, 5, sample}, {ID: grid.ID{2}}}}))
+		{grid.ID{1}, grid.Names{Username: "ann", DisplayName: "Ann"}, 5, sample, account.SocialIDs{Steam: "7"}},
+		{ID: grid.ID{2}}}}))
 	f.Fuzz(func(t *testing.T, reply []byte) {
 		in := pack.NewCursor(reply)
 		_, _ = decodeUpdateReply(&in)

@@ -57,6 +57,7 @@ func checkCount(users int) error {
 
 // GetReply lists the requested players that exist, without duplicates. Encoding: [[user, …]], each
 // [id, name, created, display name, avatar URL, language, location, time zone, metadata, updated].
+// For a player with a social login, the fields of account.SocialIDs follow as one more array.
 //
 //codec:generate append=appendGetReply decode=decodeGetReply
 type GetReply struct{ Users []User }

@@ -26,6 +26,8 @@ type User struct {
 	grid.Names `codec:"inline"`
 	Created    int64 // Unix time in microseconds
 	Profile    `codec:"inline"`
+	// the player's IDs with social login providers
+	Social account.SocialIDs `codec:"omitempty"`
 }
 
 // Of combines this profile with an account's id, username and display name. The profile may be
@@ -34,7 +36,7 @@ func (p Profile) Of(x *account.Account) User {
 	p.Language, p.Metadata = cmp.Or(p.Language, "en"), cmp.Or(p.Metadata, "{}")
 	p.Updated = max(p.Updated, x.Renamed*microsPerSecond)
 	return User{ID: x.User, Names: x.Names,
-		Created: x.Created * microsPerSecond, Profile: p}
+		Created: x.Created * microsPerSecond, Profile: p, Social: account.SocialIDsOf(x.Identities)}
 }
 
 const microsPerSecond = 1_000_000

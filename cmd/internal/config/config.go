@@ -11,6 +11,7 @@ type Config struct {
 	Cluster   Cluster
 	Clients   Clients
 	Tokens    Tokens
+	Providers Providers
 	Scripts   Scripts
 	Events    Events
 	HTTP      HTTP
@@ -36,6 +37,7 @@ func (c *Config) Sections() []Section {
 		{"The cluster", c.Cluster.keys()},
 		{"Clients", c.Clients.keys()},
 		{"Tokens", c.Tokens.keys()},
+		{"Mock providers", c.Providers.keys()},
 		{"Scripts", append(c.Scripts.keys(), c.Scripts.sqlKeys()...)},
 		{"The event stream", c.Events.keys()},
 		{"The HTTP port", c.HTTP.keys()},

@@ -62,8 +62,7 @@ func (s shape) camelCase(v any) any {
 // requestOverrides lists, by method, the fields of Nakama's requests that cannot be derived from
 // the structs in package nakama.
 var requestOverrides = map[string]members{
-	"GetUsers": {"facebook_ids": unread(listOf(text))},
-	"Event":    {"external": unread(flag), "timestamp": {check: text.check}},
+	"Event": {"external": unread(flag), "timestamp": {check: text.check}},
 }
 
 // replyOverrides lists, by reply struct, the fields that hooks see differently from the struct's
@@ -74,8 +73,6 @@ var replyOverrides = map[reflect.Type]members{
 	reflect.TypeFor[nakama.Party]():   {"hidden": flag},
 	reflect.TypeFor[nakama.LeaderboardRecord](): {
 		"username": someText, "display_name": alternative(text)},
-	reflect.TypeFor[nakama.User](): {"facebook_id": text, "facebook_instant_game_id": text,
-		"google_id": text, "gamecenter_id": text, "steam_id": text, "apple_id": text},
 }
 
 // replyMembers returns the fields of a reply struct.

@@ -22,7 +22,10 @@ import (
 
 // fieldRules lists where Nakama's script runtime differs from its REST API.
 var fieldRules = map[reflect.Type]map[string]fieldRule{
-	reflect.TypeFor[nakama.User](): {"id": {rename: "user_id"}},
+	reflect.TypeFor[nakama.User](): {"id": {rename: "user_id"},
+		"apple_id": {optional: true}, "facebook_id": {optional: true}, "steam_id": {optional: true},
+		"facebook_instant_game_id": {optional: true}, "gamecenter_id": {optional: true},
+		"google_id": {optional: true}},
 	reflect.TypeFor[nakama.Account](): {
 		"email": {optional: true}, "devices": {optional: true}, "custom_id": {optional: true}},
 	reflect.TypeFor[nakama.Group](): {"id": {format: emptyIfZeroID},
