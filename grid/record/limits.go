@@ -10,7 +10,7 @@ const (
 	UintMax             = math.MaxInt64 // unsigned values must fit in a SQL BIGINT
 	ValueBytesMax       = 5 << 8        // a value of bytes or text
 	KeyBytesMax         = 5 << 8        // an encoded key; the encoded columns of an index
-	DocumentBytesMax    = 1 << 20       // a document
+	DocumentBytesMax    = 4 << 20       // a document
 	TransactionBytesMax = 8 << 20       // all rows that an Update puts and deletes
 	RowsMax             = 1000          // rows of a GetMany, and of a page
 	PageBytesMax        = 1 << 20       // all rows of a page, unless it is a single row

@@ -61,10 +61,14 @@ func checkName(what string, name []byte) error {
 }
 
 // checkValue checks that value is a JSON object within the size limits.
-func checkValue(value []byte, l *grid.Limits) error {
-	if len(value) > ValueBytesMax {
+func (w writer) checkValue(value []byte, l *grid.Limits) error {
+	limit := ValueBytesMax
+	if len(value) > oldValueBytesMax && !w.atLevel(largeValueLevel) {
+		limit = oldValueBytesMax
+	}
+	if len(value) > limit {
 		return fault.New(fault.InvalidArgument,
-			"a value of %d bytes: use up to %d", len(value), ValueBytesMax)
+			"a value of %d bytes: use up to %d", len(value), limit)
 	}
 	if err := l.Check(grid.StorageValueBytesBound, len(value)); err != nil {
 		return err

@@ -11,7 +11,7 @@ var Feature = grid.Feature{
 	Events: events,
 	Ops: func(s grid.Services) []grid.Op {
 		from := reader{s.Records, s.AtLevel}
-		put := Write.CommittedBy(prepareWrite, write)
+		put := Write.CommittedBy(writer{s.AtLevel}.prepareWrite, write)
 		drop := Delete.CommittedBy(prepareDelete, remove)
 		put.Reads, drop.Reads = changed, changed
 		put.SharedReads, drop.SharedReads = laneHeads, laneHeads

@@ -4,7 +4,11 @@ const (
 	// NameCharactersMax is how long a collection and a key may be.
 	NameCharactersMax = 128
 	// ValueBytesMax is the highest configurable limit on an object's value.
-	ValueBytesMax = 1<<20 - 1<<10
+	ValueBytesMax = 4<<20 - 1<<10
+	// oldValueBytesMax replaces ValueBytesMax below feature level largeValueLevel, because older
+	// releases cannot read larger rows from a backup.
+	oldValueBytesMax = 1<<20 - 1<<10
+	largeValueLevel  = 3
 	// ValueBytesDefault is the default limit on an object's value.
 	ValueBytesDefault = 256 << 10
 	// BatchObjectsMax is how many objects one request may write, read or delete.

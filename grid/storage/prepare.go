@@ -12,9 +12,14 @@ import (
 // collection, key, expected version, value, new version, read permission, write permission].
 const wantedFields = 8
 
+// writer validates write requests.
+type writer struct {
+	atLevel func(uint64) bool // reports whether a feature level is active
+}
+
 // prepareWrite validates a storage write request and builds the command body. Encoding: [caller is
 // a backend, objects].
-func prepareWrite(
+func (w writer) prepareWrite(
 	c *grid.Caller, in *pack.Cursor, n int, out []byte,
 ) (key, body []byte, err error) {
 	count, err := beginBatch(in, n)
@@ -24,7 +29,7 @@ func prepareWrite(
 	body = pack.AppendBool(pack.AppendArray(out, 2), c.Server)
 	body = pack.AppendArray(body, count)
 	for range count {
-		if body, err = prepareObject(c, in, body); err != nil {
+		if body, err = w.prepareObject(c, in, body); err != nil {
 			return nil, out, err
 		}
 	}
@@ -33,7 +38,7 @@ func prepareWrite(
 
 // prepareObject validates one object to be written, and appends it to the command body. The checks
 // run in the same order as Nakama's.
-func prepareObject(c *grid.Caller, in *pack.Cursor, b []byte) ([]byte, error) {
+func (w writer) prepareObject(c *grid.Caller, in *pack.Cursor, b []byte) ([]byte, error) {
 	more := in.Fields(writtenFields)
 	collection, key := in.String(), in.String()
 	owner, err := readOwner(in)
@@ -57,7 +62,7 @@ func prepareObject(c *grid.Caller, in *pack.Cursor, b []byte) ([]byte, error) {
 	case write == invalidAccess || write == ByAll:
 		return b, errWriteAccess
 	}
-	if err := checkValue(value, c.Limits); err != nil {
+	if err := w.checkValue(value, c.Limits); err != nil {
 		return b, err
 	}
 	if !may {

@@ -71,6 +71,8 @@ type Node struct {
 	Recovery Recovery
 	// Call runs an operation by name, with backend rights.
 	Call Call
+	// Import serves the requests of "throng import".
+	Import Import
 	// Backup writes a backup of the node.
 	Backup Backup
 	// BackupStall, if nonzero, overrides the default write timeout for backups.

@@ -19,6 +19,7 @@ type route struct {
 	slow    bool     // use the longer WriteTimeout instead of AnswerTimeout
 	methods []string // allowed HTTP methods; includes HEAD if it includes GET
 	serve   handler
+	bytes   int64 // if set, replaces BodyBytesMax
 }
 
 type handler func(*Server, http.ResponseWriter, *http.Request)
@@ -53,13 +54,15 @@ var routes = map[string]route{
 	"/admin/finalise":   {methods: post, serve: asJSON((*Server).finalise)},
 	"/admin/forget":     {methods: post, serve: asJSON((*Server).forget)},
 	"/admin/hot":        {methods: get, serve: asJSON((*Server).hot), slow: true},
-	"/admin/log-level":  {methods: getPut, serve: asJSON((*Server).logLevel)},
-	"/admin/lua":        {methods: getPost, serve: asJSON((*Server).modules), slow: true},
-	"/admin/moves":      {methods: post, serve: asJSON((*Server).moves)},
-	"/admin/recover":    {methods: getPost, serve: asJSON((*Server).recovery)},
-	"/admin/reshard":    {methods: getPost, serve: asJSON((*Server).resharding)},
-	"/admin/transfer":   {methods: post, serve: asJSON((*Server).transfer)},
-	"/admin/verify":     {methods: get, serve: asJSON((*Server).verify)},
+	"/admin/import": {methods: post, serve: (*Server).importBatch, slow: true,
+		bytes: ImportBytesMax},
+	"/admin/log-level": {methods: getPut, serve: asJSON((*Server).logLevel)},
+	"/admin/lua":       {methods: getPost, serve: asJSON((*Server).modules), slow: true},
+	"/admin/moves":     {methods: post, serve: asJSON((*Server).moves)},
+	"/admin/recover":   {methods: getPost, serve: asJSON((*Server).recovery)},
+	"/admin/reshard":   {methods: getPost, serve: asJSON((*Server).resharding)},
+	"/admin/transfer":  {methods: post, serve: asJSON((*Server).transfer)},
+	"/admin/verify":    {methods: get, serve: asJSON((*Server).verify)},
 }
 
 // routeOf returns the route for path and reports whether it exists.
@@ -116,8 +119,8 @@ func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	head := w.Header()
 	head.Set("Cache-Control", "no-store")
 	head.Set("X-Content-Type-Options", "nosniff")
-	r.Body = http.MaxBytesReader(w, r.Body, BodyBytesMax)
 	to, found := routeOf(r.URL.Path)
+	r.Body = http.MaxBytesReader(w, r.Body, max(to.bytes, BodyBytesMax))
 	if !to.slow {
 		// If setting the deadline fails, the server's default deadline applies.
 		_ = http.NewResponseController(w).SetWriteDeadline(time.Now().Add(AnswerTimeout))
@@ -133,7 +136,7 @@ func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 			"there are /livez, /readyz, /metrics, /admin/call, /admin/checkpoint, /admin/cluster, "+
 			"/admin/drain, /admin/finalise, /admin/forget, /admin/lua, /admin/moves, "+
 			"/admin/recover, /admin/reshard, /admin/transfer, /admin/verify, /admin/log-level, "+
-			"/admin/hot, /admin/backup and /debug/pprof/"))
+			"/admin/hot, /admin/import, /admin/backup and /debug/pprof/"))
 	case !slices.Contains(to.methods, r.Method):
 		head.Set("Allow", strings.Join(to.methods, ", "))
 		failAs(w, http.StatusMethodNotAllowed, fault.New(fault.Unimplemented,

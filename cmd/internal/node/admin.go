@@ -35,7 +35,7 @@ func (n *Node) startAdmin() (err error) {
 			ShardOf:  func(s grid.Slot) int { return n.core.Shards.ShardOf(s) },
 			Finalise: n.finalise, Forget: n.forget, Controller: orders{n}, Verify: n.verify,
 			Recovery: admin.Recovery{Assess: n.planRecovery, Order: n.startRecovery},
-			Call:     n.call, Hot: n.hot, Backup: n.backup,
+			Call:     n.call, Hot: n.hot, Backup: n.backup, Import: n.Import,
 			Checkpoints: nodeCheckpoints{n}, Modules: n.modules},
 	})
 	if err != nil {

@@ -21,7 +21,7 @@ const (
 	// Prune deletes some blocks of the manifests other than Request.Manifest. The reply is empty
 	// only if there were none.
 	Prune
-	// HashItems replies with the Hash of each stored item, as eight big-endian bytes.
+	// HashItems replies with the Set.Hash of each stored item, as eight big-endian bytes.
 	HashItems
 	// WriteItems calls Set.Write.
 	WriteItems

@@ -62,7 +62,7 @@ func hashItems(ctx context.Context, s *grid.Services, set *Set, items []Item) ([
 	}
 	hashes := make([]byte, 0, 8*len(values))
 	for i, value := range values {
-		hashes = binary.BigEndian.AppendUint64(hashes, Hash(keys[i], value))
+		hashes = binary.BigEndian.AppendUint64(hashes, set.Hash(keys[i], value))
 	}
 	return hashes, nil
 }

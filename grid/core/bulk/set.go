@@ -48,6 +48,9 @@ type Set struct {
 	// Write stores a batch of items or deletes one; a batch never does both. Each item changes
 	// atomically. Write is idempotent, and triggers no hooks, events or notifications.
 	Write func(ctx context.Context, s *grid.Services, items []Item) error
+	// Comparable, if set, returns a value without the parts that the server changes by itself. An
+	// import sees no changes in these parts, in the source or on the server.
+	Comparable func(value []byte) []byte
 	// Ordered makes the importer write one batch at a time, in key order.
 	Ordered bool
 	// Finish, if set, runs after all sets have been written. It is idempotent.
@@ -60,9 +63,12 @@ type Set struct {
 
 // Hash returns the checksum of an item. It is zero only if the value is empty, which stands for an
 // absent item.
-func Hash(key, value []byte) uint64 {
+func (s *Set) Hash(key, value []byte) uint64 {
 	if len(value) == 0 {
 		return 0
+	}
+	if s.Comparable != nil {
+		value = s.Comparable(value)
 	}
 	var d xxhash.Digest
 	d.ResetWithSeed(xxhash.Sum64(key))

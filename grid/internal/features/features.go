@@ -8,6 +8,7 @@ import (
 	"github.com/thronggrid/throng/grid/bundle"
 	"github.com/thronggrid/throng/grid/chat"
 	"github.com/thronggrid/throng/grid/chat/history"
+	"github.com/thronggrid/throng/grid/core/bulk"
 	"github.com/thronggrid/throng/grid/directory"
 	"github.com/thronggrid/throng/grid/event/custom"
 	"github.com/thronggrid/throng/grid/friend"
@@ -56,4 +57,5 @@ var All = []grid.Feature{
 	tournament.Feature,
 	turn.Feature,
 	matchmaker.Feature,
+	bulk.Feature,
 }

@@ -18,6 +18,7 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
+	"sync/atomic"
 
 	"github.com/spf13/pflag"
 
@@ -43,6 +44,9 @@ type Client struct {
 	tokenFile     string    // path of the admin token; if empty, Find takes the configured path
 	tokenFromFlag bool      // tokenFile was set by a flag
 	say           io.Writer // receives notices about slow calls; may be nil
+	// foundToken holds the token (a string) from the file that the node named, so that later
+	// requests are not sent twice.
+	foundToken atomic.Value
 }
 
 // AddFlags registers --http-addr and --admin-token-file.
@@ -164,6 +168,9 @@ func (t *Client) order(
 	if t.tokenFromFlag && err != nil {
 		return nil, tokenError(err)
 	}
+	if found, ok := t.foundToken.Load().(string); ok {
+		token = found
+	}
 	a, err := t.send(ctx, method, path, body, token) // a 401 reply names the correct token file
 	if err != nil {
 		return nil, err
@@ -173,6 +180,7 @@ func (t *Client) order(
 		if token, err = t.tokenIn(ctx, why.TokenFile); err != nil {
 			return nil, err
 		}
+		t.foundToken.Store(token)
 		if a, err = t.send(ctx, method, path, body, token); err != nil {
 			return nil, err
 		}

@@ -18,6 +18,7 @@ import (
 	"github.com/thronggrid/throng/cmd/internal/cli/dump"
 	"github.com/thronggrid/throng/cmd/internal/cli/exit"
 	"github.com/thronggrid/throng/cmd/internal/cli/health"
+	"github.com/thronggrid/throng/cmd/internal/cli/importer"
 	"github.com/thronggrid/throng/cmd/internal/cli/keys"
 	"github.com/thronggrid/throng/cmd/internal/cli/script"
 	"github.com/thronggrid/throng/cmd/internal/cli/serve"
@@ -55,7 +56,7 @@ func newRoot(v versionInfo) *cobra.Command {
 		serve.New(), serve.NewConfig(), cluster.New(), keys.New(), health.New(), operators,
 		backup.New("throng"), backup.NewRestore("throng"), database.NewRecords(),
 		database.NewMigrate(), script.NewInit(), scripts, script.NewLua(), dump.New(), demo.New(),
-		bench.New(), newVersion(v), newDescribe())
+		bench.New(), importer.Command(), newVersion(v), newDescribe())
 	return root
 }
 

@@ -414,6 +414,12 @@ groups:
       - {limit: shard/peer/mesh.AddressBytesMax, bounds: "the address that a node advertises", hit: the server does not start}
       - {limit: shard/peer/mesh.SecretBytesMin, bounds: "the cluster secret", hit: the server does not start}
 
+  - title: Importing from Nakama
+    limits:
+      - {limit: grid/core/bulk.BatchItemsMax, bounds: "items in one batch", hit: INVALID_ARGUMENT}
+      - {limit: grid/core/bulk.ItemBytesMax, bounds: "one imported item", hit: the row is reported as not fitting}
+      - {limit: netio/admin.ImportBytesMax, bounds: "a request to /admin/import", hit: INVALID_ARGUMENT}
+
   - title: Record tables and file formats
     limits:
       - {limit: grid/record.NameBytesMax}

@@ -1,0 +1,28 @@
+package adminclient
+
+import (
+	"context"
+	"errors"
+	"io"
+	"net/http"
+	"strings"
+
+	"github.com/thronggrid/throng/grid/fault"
+	"github.com/thronggrid/throng/netio/admin"
+)
+
+// Import sends an importer's request to the node and returns the reply. It is safe for concurrent
+// use.
+func (t *Client) Import(ctx context.Context, request []byte) ([]byte, error) {
+	ctx, cancel := context.WithTimeout(ctx, admin.WriteTimeout)
+	defer cancel()
+	body, err := t.order(ctx, http.MethodPost, "/admin/import", request)
+	if fault.CodeOf(err) == fault.NotFound && strings.Contains(err.Error(), noPath) {
+		return nil, errors.New("the node's version is too old to import: upgrade it")
+	}
+	if err != nil {
+		return nil, err
+	}
+	defer body.Close()
+	return io.ReadAll(io.LimitReader(body, replyBytesMax))
+}

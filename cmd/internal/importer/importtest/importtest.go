@@ -1,0 +1,107 @@
+// Package importtest provides a Nakama database and a running node for tests of the import.
+package importtest
+
+import (
+	"context"
+	"encoding/json"
+	"testing"
+	"time"
+
+	"github.com/jackc/pgx/v5"
+	"github.com/spf13/pflag"
+
+	"github.com/thronggrid/throng/bench/nakamadb"
+	"github.com/thronggrid/throng/bench/process/program"
+	"github.com/thronggrid/throng/cmd/internal/config"
+	"github.com/thronggrid/throng/cmd/internal/importer"
+	"github.com/thronggrid/throng/cmd/internal/node"
+	"github.com/thronggrid/throng/durable/recordtest/postgres"
+	"github.com/thronggrid/throng/grid"
+)
+
+// Source is a PostgreSQL database with Nakama's tables.
+type Source struct {
+	URL  string
+	Conn *pgx.Conn
+	t    *testing.T
+}
+
+// NewSource returns a database that has only the system user. It exists until the test ends.
+func NewSource(t *testing.T) *Source {
+	t.Helper()
+	url := postgres.Start(t).Empty(t)
+	conn, err := pgx.Connect(t.Context(), url)
+	program.Must(t, err)
+	t.Cleanup(func() { _ = conn.Close(context.Background()) })
+	s := &Source{url, conn, t}
+	s.Exec(nakamadb.Schema)
+	return s
+}
+
+// Exec runs a statement, or several statements if there are no arguments.
+func (s *Source) Exec(sql string, args ...any) {
+	s.t.Helper()
+	_, err := s.Conn.Exec(s.t.Context(), sql, args...)
+	program.Must(s.t, err)
+}
+
+// Node is a single node that runs in the test's process.
+type Node struct {
+	*node.Node
+	Addr     string // the client port
+	Dir      string // the data directory
+	Services *grid.Services
+}
+
+// StartNode starts a node with the given flags of "throng serve", and stops it when the test ends.
+func StartNode(t *testing.T, flags ...string) *Node {
+	t.Helper()
+	set := pflag.NewFlagSet("serve", pflag.ContinueOnError)
+	keys := config.AddFlags(set)
+	program.Must(t, set.Parse(append([]string{"--data-dir", t.TempDir()}, flags...)))
+	c, err := config.Load(keys.Sources(nil))
+	program.Must(t, err)
+	const anyPort = "127.0.0.1:0"
+	c.Clients.Addr, c.HTTP.Addr, c.Cluster.PeerAddr = anyPort, anyPort, anyPort
+	c.Resources.DiskFreeMin, c.Resources.BallastBytes = 1<<20, 1<<20
+	n, err := node.Start(t.Context(), node.Options{Config: c, Cores: 1})
+	program.Must(t, err)
+	t.Cleanup(func() { program.Must(t, n.Stop(context.Background())) })
+	return &Node{n, n.ClientAddr(), c.Node.DataDir, n.ImportServices()}
+}
+
+// EachStore runs a subtest with a node on the embedded store, and one with a node on PostgreSQL.
+func EachStore(t *testing.T, test func(*testing.T, *Node)) {
+	t.Run("embedded", func(t *testing.T) { test(t, StartNode(t)) })
+	t.Run("postgres", func(t *testing.T) {
+		test(t, StartNode(t, "--database-url", postgres.Start(t).Empty(t)))
+	})
+}
+
+// Options returns the options for importing a source into a node.
+func Options(s *Source, n *Node) importer.Options {
+	return importer.Options{From: s.URL, Server: n.Import, Examples: 20, Patience: 20 * time.Second}
+}
+
+// Import imports a source into a node, and fails the test unless the result is verified.
+func Import(t *testing.T, s *Source, n *Node) *importer.Report {
+	t.Helper()
+	return Run(t, Options(s, n))
+}
+
+// DryRun returns the report of a dry run. Misfits do not fail the test.
+func DryRun(t *testing.T, s *Source) *importer.Report {
+	t.Helper()
+	return Run(t, importer.Options{From: s.URL, Examples: 20, SkipMisfits: true})
+}
+
+// Run runs the importer, and fails the test if it returns an error.
+func Run(t *testing.T, o importer.Options) *importer.Report {
+	t.Helper()
+	report, err := importer.Run(t.Context(), o)
+	if err != nil {
+		text, _ := json.Marshal(report)
+		t.Fatalf("import: %v\n%s", err, text)
+	}
+	return report
+}

@@ -1,0 +1,134 @@
+package importer
+
+import (
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+)
+
+// migrations lists the timestamps that start the names of Nakama's migrations, up to version 3.40.
+var migrations = []string{
+	"20180103142001", "20180805174141", "20200116134800", "20200615102232", "20201005180855",
+	"20210416090601", "20220426122825", "20221027145900", "20230222172540", "20230706095800",
+	"20240715155039", "20240725115145", "20240801100859", "20250113112512", "20250703094700",
+	"20250926112031", "20251015150737", "20260319134532",
+}
+
+// knownColumns lists the columns of the imported tables. Nakama's first migration created the
+// required columns, and later migrations added the others.
+var knownColumns = map[string]struct{ required, added string }{
+	"users": {"id username display_name avatar_url lang_tag location timezone metadata wallet " +
+		"email password facebook_id google_id gamecenter_id steam_id custom_id edge_count " +
+		"create_time update_time verify_time disable_time", "facebook_instant_game_id apple_id"},
+	"user_device": {"id user_id", "preferences push_token_amazon push_token_android " +
+		"push_token_huawei push_token_ios push_token_web"},
+	"user_tombstone": {"user_id create_time", ""},
+	"user_edge":      {"source_id destination_id state position update_time", "metadata"},
+	"wallet_ledger":  {"id user_id changeset metadata create_time update_time", ""},
+	"notification":   {"id user_id sender_id subject content code create_time", ""},
+
+	"storage": {"collection key user_id value version read write create_time update_time", ""},
+	"groups": {"id creator_id name description avatar_url lang_tag metadata state edge_count " +
+		"max_count create_time update_time disable_time", ""},
+	"group_edge": {"source_id destination_id state position update_time", ""},
+	"message": {"id code sender_id username stream_mode stream_subject stream_descriptor " +
+		"stream_label content create_time update_time", ""},
+	"leaderboard": {"id authoritative sort_order operator reset_schedule metadata create_time",
+		"category title description duration start_time end_time join_required size max_size " +
+			"max_num_score enable_ranks"},
+	"leaderboard_record": {"leaderboard_id owner_id username score subscore num_score metadata " +
+		"create_time update_time expiry_time", "max_num_score"},
+	"purchase": {"", "transaction_id user_id product_id store environment raw_response " +
+		"purchase_time refund_time create_time update_time"},
+	"subscription": {"", "original_transaction_id user_id product_id store environment " +
+		"raw_response raw_notification purchase_time expire_time refund_time create_time " +
+		"update_time"},
+}
+
+// readSchema loads the source's tables and columns, and rejects a schema that is not known.
+func (r *Reader) readSchema() error {
+	// Unlike information_schema, the catalog also lists tables that the user may not read.
+	const query = `SELECT CASE WHEN pg_table_is_visible(c.oid) THEN c.relname::text
+			ELSE n.nspname::text || '.' || c.relname::text END, a.attname::text, now()
+		FROM pg_class c JOIN pg_namespace n ON n.oid = c.relnamespace
+			JOIN pg_attribute a ON a.attrelid = c.oid AND a.attnum > 0 AND NOT a.attisdropped
+		WHERE c.relkind IN ('r', 'p') AND c.oid NOT IN (SELECT inhrelid FROM pg_inherits)
+			AND n.nspname !~ '^(pg_|crdb_|information_schema$)'
+		ORDER BY a.attnum`
+	var table, column string
+	err := r.Each(query, []any{&table, &column, &r.Now}, func() error {
+		r.columns[table] = append(r.columns[table], column)
+		return nil
+	})
+	if err != nil {
+		return fmt.Errorf("list the source's tables: %w", err)
+	}
+	if !r.Has("migration_info") {
+		return errors.New("this is not a Nakama database, because the table migration_info is " +
+			"missing: check the database name and search_path in the address")
+	}
+	if err := r.readMigrations(); err != nil {
+		return err
+	}
+	for _, table := range slices.Sorted(maps.Keys(knownColumns)) {
+		for column := range strings.FieldsSeq(knownColumns[table].required) {
+			if !slices.Contains(r.columns[table], column) {
+				return fmt.Errorf("unknown schema: the column %s.%s is missing (the last "+
+					"migration is %q)", table, column, r.run.report.Schema)
+			}
+		}
+	}
+	return nil
+}
+
+// readMigrations checks the names of the source's migrations, and identifies the source.
+func (r *Reader) readMigrations() error {
+	var name string
+	var applied Time
+	var unknown []string
+	const query = "SELECT id, applied_at::timestamptz FROM migration_info ORDER BY id"
+	err := r.Each(query, []any{&name, &applied}, func() error {
+		switch i := slices.Index(migrations, name[:min(len(name), len(migrations[0]))]); {
+		case i == 0:
+			r.run.source, r.run.report.Schema = int64(applied), name
+		case i > 0:
+			r.run.report.Schema = name
+		case !slices.Contains(r.run.IgnoreMigrations, name):
+			unknown = append(unknown, name)
+		}
+		return nil
+	})
+	switch {
+	case err != nil:
+		return fmt.Errorf("read the table migration_info: %w", err)
+	case len(unknown) > 0:
+		return fmt.Errorf("unknown schema: the migrations %q are not part of Nakama 2.0 to 3.40; "+
+			"use a newer throng, or pass --ignore-migration NAME for each migration that does "+
+			"not change the meaning of the imported tables", unknown)
+	case r.run.report.Schema == "":
+		return errors.New("unknown schema: migration_info lists none of Nakama's migrations")
+	}
+	return nil
+}
+
+// notImported returns the source's tables and columns that no Table reads.
+func (r *Reader) notImported() (tables, columns []string) {
+	tables, columns = []string{}, []string{}
+	for _, table := range slices.Sorted(maps.Keys(r.columns)) {
+		if r.run.report.table(table) == nil {
+			if table != "migration_info" {
+				tables = append(tables, table)
+			}
+			continue
+		}
+		known := strings.Fields(knownColumns[table].required + " " + knownColumns[table].added)
+		for _, column := range r.columns[table] {
+			if !slices.Contains(known, column) {
+				columns = append(columns, table+"."+column)
+			}
+		}
+	}
+	return tables, columns
+}

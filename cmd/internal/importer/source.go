@@ -1,0 +1,70 @@
+package importer
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"net/url"
+	"strings"
+	"time"
+
+	"github.com/jackc/pgx/v5"
+)
+
+const connectTimeout = 10 * time.Second
+
+// ErrAddress means that the source's address is malformed. It does not quote the address, which may
+// contain a password.
+var ErrAddress = errors.New("invalid database address: want USER:PASSWORD@HOST:PORT/DATABASE, " +
+	"optionally starting with postgres://; percent-encode special characters in the password, " +
+	"and check any parameters and the certificate files that they name")
+
+// parseAddress parses a database URL. Like Nakama's database.address, it may omit the scheme, the
+// user (root) and the database (nakama).
+func parseAddress(address string) (*pgx.ConnConfig, error) {
+	if !strings.Contains(address, "://") {
+		address = "postgres://" + address
+	}
+	u, err := url.Parse(address)
+	// A later "@" means that part of the password was taken for something that errors would show.
+	if err != nil || u.Scheme != "postgres" && u.Scheme != "postgresql" ||
+		strings.Contains(u.Path+u.RawQuery+u.Fragment, "@") {
+		return nil, ErrAddress
+	}
+	if u.User == nil {
+		u.User = url.User("root")
+	}
+	if len(u.Path) <= 1 {
+		u.Path = "/nakama"
+	}
+	c, err := pgx.ParseConfig(u.String())
+	if err != nil {
+		return nil, ErrAddress
+	}
+	c.ConnectTimeout = cmp.Or(c.ConnectTimeout, connectTimeout)
+	c.DefaultQueryExecMode = pgx.QueryExecModeDescribeExec // leaves no statements in a pooler
+	c.RuntimeParams["client_encoding"] = "UTF8"
+	return c, nil
+}
+
+// openSnapshot connects to the source and begins a read-only transaction. Closing the connection
+// ends it.
+func openSnapshot(ctx context.Context, c *pgx.ConnConfig) (*pgx.Conn, error) {
+	conn, err := pgx.ConnectConfig(ctx, c)
+	if err != nil {
+		return nil, fmt.Errorf("connect to Nakama's database: %w", err)
+	}
+	// With row_security off, a policy that would hide rows causes an error instead.
+	begin := "BEGIN ISOLATION LEVEL REPEATABLE READ READ ONLY; SET LOCAL row_security = off; " +
+		"SET LOCAL statement_timeout = 0; SET LOCAL idle_in_transaction_session_timeout = 0"
+	if conn.PgConn().ParameterStatus("crdb_version") != "" {
+		// In CockroachDB, only a read of the past avoids conflicts with the live game's writes.
+		begin = "BEGIN AS OF SYSTEM TIME '-1s'"
+	}
+	if _, err := conn.Exec(ctx, begin); err != nil {
+		_ = conn.Close(ctx)
+		return nil, fmt.Errorf("begin a snapshot of Nakama's database: %w", err)
+	}
+	return conn, nil
+}

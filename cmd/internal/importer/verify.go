@@ -1,0 +1,46 @@
+package importer
+
+import (
+	"context"
+	"fmt"
+)
+
+// verify reads back every item of the source, and every item that the run deleted.
+func (x *run) verify(ctx context.Context) error {
+	equal := true
+	for _, p := range x.plans {
+		digest, err := x.readBack(ctx, p)
+		if err != nil {
+			return fmt.Errorf("verify %s: %w", p.Name, err)
+		}
+		p.report.Server, equal = &digest, equal && digest == p.report.Source
+	}
+	if !equal {
+		return fmt.Errorf("verification failed: Throng differs from Nakama in %d of the items",
+			Count(x.report.Mismatches))
+	}
+	x.report.Verified = true
+	return nil
+}
+
+// readBack returns the digest of a set's items on the server, and reports the items that differ.
+func (x *run) readBack(ctx context.Context, p *plan) (digest Digest, err error) {
+	b := batcher[*entry]{atOnce: batchesAtOnce}
+	b.send = func(batch []*entry) error { return x.readHashes(ctx, p, batch) }
+	b.done = func(batch []*entry) {
+		for _, e := range batch {
+			if digest.add(e.stored); e.stored == e.wanted {
+				continue
+			}
+			problem := "different on Throng"
+			if e.stored == 0 {
+				problem = "missing on Throng"
+			}
+			x.addFinding(&x.report.Mismatches, p.table, p.describe(e.key), problem,
+				"if a player or script changed it on Throng, --overwrite restores Nakama's data")
+		}
+		x.progress.add(len(batch))
+	}
+	err = b.finish(eachEntry(p.manifest, func(e *entry) error { return b.add(e, e.size) }))
+	return digest, err
+}
