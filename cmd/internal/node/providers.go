@@ -19,7 +19,7 @@ func providerRoots(c *config.Config) (*x509.CertPool, error) {
 		err = errors.New("the file contains no PEM certificate")
 	}
 	if err != nil {
-		return nil, c.FileError("provider_roots_file", err)
+		return nil, config.Mistakes{c.FileError("provider_roots_file", err)}
 	}
 	return roots, nil
 }
