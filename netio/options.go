@@ -62,8 +62,13 @@ type Options struct {
 	// TLS, if set, is required for all clients.
 	TLS *tls.Config
 
+	// GRPCAddr, if set, is a second host:port to listen on. It differs from Addr only for a TLS
+	// client that offers both HTTP/1.1 and HTTP/2, which gets HTTP/2 there.
+	GRPCAddr string
+
 	// HTTP serves requests whose path has a prefix in HTTPPaths. Other requests are rejected,
 	// except WebSocket upgrades. GET /healthcheck runs on an event loop and must not block.
+	// It also receives all HTTP/2 requests, including gRPC calls.
 	HTTP      http.Handler
 	HTTPPaths []string
 
@@ -191,15 +196,30 @@ func (o *Options) defaults() {
 
 func (s *Server) connOptions(p *websocket.Policy) conns.Options {
 	o := &s.options
-	return conns.Options{
+	c := conns.Options{
 		Loops: o.Loops, ConnectionsMax: s.connections, UnauthenticatedMax: o.UnauthenticatedMax,
 		FrameBytesMax: o.FrameBytesMax, MessageBytesMax: o.MessageBytesMax,
 		OutBytesMax: o.OutBytesMax, ReadsPerTurn: o.ReadsPerTurn,
 		HelloTimeout: o.HelloTimeout, PingAfter: o.PingAfter, ReconnectAfter: o.ReconnectAfter,
-		WebSocket: p, Detect: o.Detect, TLS: o.TLS, HTTP: s.http,
+		WebSocket: p, Detect: o.Detect, HTTP: s.http,
+		// gRPC clients offer only h2. Browsers offer both, and need HTTP/1.1 for WebSockets.
+		TLS:             withProtocols(o.TLS, "http/1.1", "h2"),
 		HTTPIdleTimeout: o.HTTPIdleTimeout,
 		Now:             s.calls.Now, Logger: o.Logger, KernelEndsUnread: listen.KernelEndsUnread,
 	}
+	if a, is := s.GRPCAddr().(*net.TCPAddr); is {
+		c.GRPCTLS, c.GRPCPort = withProtocols(o.TLS, "h2", "http/1.1"), a.Port
+	}
+	return c
+}
+
+// withProtocols returns a copy of c that negotiates the first of the given application protocols
+// (ALPN) that a client offers. It returns nil if c is nil.
+func withProtocols(c *tls.Config, protocols ...string) *tls.Config {
+	if c = c.Clone(); c != nil {
+		c.NextProtos = protocols
+	}
+	return c
 }
 
 func (s *Server) sessionOptions() sessions.Options {

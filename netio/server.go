@@ -26,8 +26,8 @@ import (
 // goroutine.
 type Server struct {
 	options     Options
-	connections int // the connection limit
-	port        *listen.Port
+	connections int            // the connection limit
+	ports       []*listen.Port // for Options.Addr, and then for Options.GRPCAddr if it is set
 	engine      *gnet.Client
 	running     context.Context    // done once the event loops have stopped
 	stopped     context.CancelFunc // cancels the running context
@@ -63,20 +63,14 @@ func Start(o Options) (*Server, error) {
 	if o.Transport != nil {
 		most = math.MaxInt32
 	}
-	port, err := listen.Open(o.Addr, o.PingAfter, o.Logger)
-	if err != nil {
-		return nil, fmt.Errorf("listen on %s: %w", o.Addr, err)
-	}
-	s := &Server{
-		options:     o,
-		connections: most,
-		port:        port,
-		calls:       o.Calls,
+	s := &Server{options: o, connections: most, calls: o.Calls}
+	if err := s.openPorts(); err != nil {
+		return nil, err
 	}
 	s.running, s.stopped = context.WithCancel(context.Background())
 	s.mu.loops = make(map[gnet.EventLoop]*requests.Loop)
 	if err := s.startLoops(); err != nil {
-		port.Close()
+		s.closePorts()
 		return nil, fmt.Errorf("start the event loops: %w", err)
 	}
 	if o.HTTP != nil {
@@ -91,15 +85,47 @@ func Start(o Options) (*Server, error) {
 	s.requests = requests.New(s.conns, s.requestOptions())
 	s.storeLimits(o.Limits)
 	s.options.Shards.Listen(s.fan.HandlePushes) // subscribe before any client can connect
-	if err := port.Serve(s.engine); err != nil {
-		s.stop()
-		return nil, fmt.Errorf("listen on %s: %w", o.Addr, err)
+	for _, port := range s.ports {
+		if err := port.Serve(s.engine); err != nil {
+			s.stop()
+			return nil, fmt.Errorf("listen on %s: %w", port.Addr(), err)
+		}
 	}
 	return s, nil
 }
 
+func (s *Server) openPorts() error {
+	o := &s.options
+	for _, addr := range []string{o.Addr, o.GRPCAddr} {
+		if addr == "" {
+			continue
+		}
+		port, err := listen.Open(addr, o.PingAfter, o.Logger)
+		if err != nil {
+			s.closePorts()
+			return fmt.Errorf("listen on %s: %w", addr, err)
+		}
+		s.ports = append(s.ports, port)
+	}
+	return nil
+}
+
+func (s *Server) closePorts() {
+	for _, port := range s.ports {
+		port.Close()
+	}
+}
+
 // Addr returns the address that the server is listening on.
-func (s *Server) Addr() net.Addr { return s.port.Addr() }
+func (s *Server) Addr() net.Addr { return s.ports[0].Addr() }
+
+// GRPCAddr returns the address of the gRPC port, or nil if Options.GRPCAddr is empty.
+func (s *Server) GRPCAddr() net.Addr {
+	if len(s.ports) < 2 {
+		return nil
+	}
+	return s.ports[1].Addr()
+}
 
 // loopOf returns the state for a gnet event loop, creating it on first use.
 func (s *Server) loopOf(e gnet.EventLoop) *requests.Loop {
@@ -160,7 +186,7 @@ func (s *events) OnShutdown(gnet.Engine) {
 // stop stops every component. It is idempotent.
 func (s *Server) stop() {
 	s.end.Do(func() {
-		s.port.Close() // first, because closing the port needs running event loops
+		s.closePorts() // first, because closing a port needs running event loops
 		if err := s.engine.Stop(); err != nil {
 			s.options.Logger.Warn("the event loops have ended with an error", "error", err)
 		}

@@ -90,8 +90,7 @@ func (m *Method) Serve(
 		if m.Body != "" && len(encoded) > c.HookResultBytesMax {
 			return nil, ErrTooLarge
 		}
-		request = m.NewRequest()
-		if err := decode(encoded, m.Fields, reflect.ValueOf(request).Elem(), m.Body); err != nil {
+		if request, err = m.DecodeRequest(encoded); err != nil {
 			return nil, err
 		}
 	}
@@ -100,6 +99,13 @@ func (m *Method) Serve(
 		hook.After(c.Context(), new(c.CallerWithPeer()), encoded, b)
 	}
 	return reply, err
+}
+
+// DecodeRequest returns a pointer to a request struct, decoded from a JSON object with all its
+// fields.
+func (m *Method) DecodeRequest(encoded []byte) (any, error) {
+	request := m.NewRequest()
+	return request, decode(encoded, m.Fields, reflect.ValueOf(request).Elem(), m.Body)
 }
 
 // do runs an operation with the caller's rights.

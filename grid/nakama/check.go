@@ -39,7 +39,10 @@ func checkMethods(methods []Method) error {
 			c.failf(`Body %q must be "*" or the json name of a struct field`, c.Body)
 		}
 		c.checkStruct("request", c.Request, isRequestType)
-		c.checkStruct("reply", elementOf(c.Reply), isReplyType)
+		if c.Reply.Kind() == reflect.Pointer {
+			c.Reply = c.Reply.Elem()
+		}
+		c.checkStruct("reply", c.Reply, isReplyType)
 	}
 	return errors.Join(c.errs...)
 }

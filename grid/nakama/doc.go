@@ -1,7 +1,7 @@
 // Package nakama defines Nakama's API once, independent of transport and script language.
 //
 // Methods is the table of API calls. Each has a request struct, a reply struct and a handler that
-// calls the grid's operations. REST routes (netio/nakama), hooks (grid/script/hook) and script
+// calls the grid's operations. REST and gRPC (netio/nakama), hooks (grid/script/hook) and script
 // bindings are derived from the table. Each of Nakama's objects has one struct and one conversion
 // from the grid's type, such as Group and NewGroup. Conversions do no I/O.
 //
@@ -23,6 +23,16 @@
 // Tag an int64 with ",string", because Nakama sends 64-bit integers as strings, and use
 // ",omitempty" or ",omitzero" where Nakama omits a zero value. After hooks receive the same values
 // as clients. Script functions return integers as numbers, times as Unix seconds and JSON decoded.
+//
+// # Protobuf tags
+//
+// For gRPC, every field of a request or reply has a pb tag. Package netio/nakama/protobuf describes
+// the encoding, and the server refuses to start if a tag is missing or invalid.
+//
+//   - pb:"3" gives the field's number in the protobuf message.
+//   - pb:"3,value" selects a wrapper such as BoolValue. A pointer to a scalar needs it.
+//   - pb:"-" omits the field from gRPC. A slice of numbers or bools needs it.
+//   - pb:"limit=2,cursor=4" on an embedded struct renumbers that struct's fields.
 //
 // # Differences from Nakama
 //

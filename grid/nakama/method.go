@@ -10,7 +10,7 @@ import (
 
 // Method is one call of Nakama's API.
 type Method struct {
-	// Name is the method's name in Nakama's API. Modules register hooks under it.
+	// Name is the method's name in Nakama's gRPC service. Modules register hooks under it.
 	Name string
 	// Route is the HTTP method and path, as an http.ServeMux pattern. Wildcards name request
 	// fields. Fields that are in neither the path nor the body are query parameters.

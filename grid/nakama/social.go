@@ -14,7 +14,7 @@ var socialStubs = slices.Concat(
 )
 
 type socialCredential struct {
-	Token string `json:"token"`
+	Token string `json:"token" pb:"1"`
 }
 
 // socialStub returns login and link methods for a social provider, which always fail. needsToken is

@@ -97,8 +97,7 @@ func setOptions(fd int, k *net.KeepAliveConfig, shared bool) error {
 	return nil
 }
 
-// Serve makes a running engine's event loops accept connections. The engine must serve no other
-// port.
+// Serve makes a running engine's event loops accept connections.
 func (p *Port) Serve(engine *gnet.Client) error {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -235,8 +234,12 @@ func announce(loop gnet.EventLoop, fd int, addr net.Addr) (poll int) {
 	field(listener.Elem(), "addr").Set(reflect.ValueOf(addr))
 	// Port.Close closes fd. Keep gnet from closing it again after the number is reused.
 	field(listener.Elem(), "closeOnce").Addr().Interface().(*sync.Once).Do(func() {})
-	all.Set(reflect.MakeMap(all.Type()))
-	all.SetMapIndex(reflect.ValueOf(fd), listener)
+	own := reflect.MakeMap(all.Type())
+	for other, listener := range all.Seq2() {
+		own.SetMapIndex(other, listener)
+	}
+	own.SetMapIndex(reflect.ValueOf(fd), listener)
+	all.Set(own)
 	return int(field(field(l, "poller").Elem(), "fd").Int())
 }
 

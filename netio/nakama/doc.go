@@ -19,9 +19,13 @@
 //  4. The method runs between its hooks, with the player's rights.
 //  5. The reply is encoded as JSON. It is compressed only if it does not fit into one packet.
 //
+// A gRPC call takes steps 2 to 5 too, with protobuf instead of JSON (grpc.go). The gRPC service has
+// every method of the table, plus Healthcheck and RpcFunc.
+//
 // # Invariants
 //
-//	I1  The body is read only after the client has sent a valid key or token.
+//	I1  The body is read only after the client has sent a valid key or token. The exception is
+//	    the gRPC method RpcFunc, whose key can be in the body.
 //	I2  The memory used for a request's input is proportional to BodyBytesMax.
 //	I3  A write that may have been applied never gets a 5xx status, because the .NET SDK would
 //	    retry it and an "incr" leaderboard would count it twice. The shard client retries with

@@ -13,13 +13,15 @@ import (
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/fault"
 	api "github.com/thronggrid/throng/grid/nakama"
+	"github.com/thronggrid/throng/netio/grpc"
 )
 
 // request is an HTTP request together with the state of its API call.
 type request struct {
 	*http.Request
 	api.Call
-	w http.ResponseWriter
+	w    http.ResponseWriter // nil for a gRPC call
+	grpc *grpc.Call          // nil for a REST request
 	// These fields measure login latency. They hold the clock, and the time when the whole body had
 	// arrived.
 	now      func() int64

@@ -15,8 +15,19 @@ type failure struct {
 	Message string     `json:"message"`
 }
 
-// fail writes an error response. Internal errors are logged and replaced with a generic message.
+// fail writes an error response.
 func (s *Server) fail(w http.ResponseWriter, r *http.Request, err error) {
+	e := s.clientError(r, err)
+	if e.Code == fault.Unauthenticated {
+		w.Header().Set("Www-Authenticate", e.Message)
+	}
+	setRetryAfter(w, e)
+	s.answer(w, r, e.Code.HTTP(), failure{e.Code, e.Message})
+}
+
+// clientError returns the error that a client receives. Internal errors are logged and replaced
+// with a generic message.
+func (s *Server) clientError(r *http.Request, err error) *fault.Error {
 	e := *fault.Of(err)
 	switch e.Code {
 	case fault.Internal, fault.DataLoss, fault.Unknown:
@@ -26,20 +37,25 @@ func (s *Server) fail(w http.ResponseWriter, r *http.Request, err error) {
 		s.options.Logger.Error("Nakama API request failed",
 			"method", r.Method, "path", r.URL.Path, "error", err)
 		e.Message = "Internal server error. See the server log."
-	case fault.Unauthenticated:
-		w.Header().Set("Www-Authenticate", e.Message)
 	}
 	if e.Unknown { // the .NET SDK would repeat the write after a 5xx status
 		e.Code, e.Retry = fault.Aborted, 0
 	}
-	setRetryAfter(w, &e)
-	s.answer(w, r, e.Code.HTTP(), failure{e.Code, e.Message})
+	return &e
 }
 
-// setRetryAfter tells the client when to retry, if the request had no effect and may succeed later.
-func setRetryAfter(w http.ResponseWriter, e *fault.Error) {
+// retryAfter returns the number of seconds after which a client should retry. It returns "" unless
+// the request had no effect and may succeed later.
+func retryAfter(e *fault.Error) string {
 	if !e.Unknown && (e.Retry > 0 || e.Code == fault.Unavailable && !e.Thrown) {
-		w.Header().Set("Retry-After", strconv.Itoa(int(e.Retry.Seconds()+1)))
+		return strconv.Itoa(int(e.Retry.Seconds() + 1))
+	}
+	return ""
+}
+
+func setRetryAfter(w http.ResponseWriter, e *fault.Error) {
+	if seconds := retryAfter(e); seconds != "" {
+		w.Header().Set("Retry-After", seconds)
 		w.Header().Set("Access-Control-Expose-Headers", "Retry-After")
 	}
 }
@@ -90,11 +106,20 @@ var (
 // largeRepliesMax is the number of potentially large replies that can be built concurrently.
 const largeRepliesMax = 16
 
-// encodeLarge runs a method and encodes its reply, with limited concurrency to bound memory use.
-// The body has already been read, so a slow client cannot hold up others.
+// limitLarge calls a function that builds a method's reply. If the reply can be large, concurrency
+// is limited to bound memory use. The body has already been read, so a slow client cannot hold up
+// others.
+func (s *Server) limitLarge(m *api.Method, c *api.Call, build func() error) error {
+	if !m.Large {
+		return build()
+	}
+	return s.largeReplies.Do(c.Context(), build)
+}
+
+// encodeLarge runs a method and encodes its reply as JSON, both within limitLarge.
 func (s *Server) encodeLarge(m *api.Method, c *api.Call, request any) (any, error) {
 	var b []byte
-	err := s.largeReplies.Do(c.Context(), func() error {
+	err := s.limitLarge(m, c, func() error {
 		reply, err := m.Handle(c, request)
 		if err == nil {
 			b, err = api.EncodeJSON(nil, reply)

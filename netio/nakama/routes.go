@@ -24,7 +24,7 @@ const (
 // Prefixes returns the path prefixes, other than "/", that the listener must route to the Server.
 func Prefixes() []string { return []string{healthPath, apiPath} }
 
-// handler serves an authorized request. The reply is encoded as JSON; nil means an empty body.
+// handler serves an authorized request. A REST reply is encoded as JSON; nil means an empty body.
 type handler func(*request) (reply any, err error)
 
 func constant(reply any, err error) handler {
@@ -58,11 +58,8 @@ func (s *Server) newRoutes(methods []api.Method) *http.ServeMux {
 	}
 	for _, m := range methods {
 		for _, route := range append([]string{m.Route}, m.Aliases...) {
-			if h := s.methodHandler(m, route); m.Login {
-				add(route, anyone, s.login(h))
-			} else {
-				add(route, s.hasToken, h)
-			}
+			auth, h := s.protect(&m, s.methodHandler(m, route))
+			add(route, auth, h)
 		}
 	}
 	add("GET /{$}", anyone, constant(nil, nil))
@@ -81,6 +78,22 @@ func (s *Server) newRoutes(methods []api.Method) *http.ServeMux {
 	return mux
 }
 
+// protect returns the authorization check and the handler that serve a method on any transport.
+func (s *Server) protect(m *api.Method, h handler) (authorize, handler) {
+	if m.Login {
+		return anyone, s.login(h)
+	}
+	return s.hasToken, h
+}
+
+// run calls the handler if the request is authorized.
+func (q *request) run(auth authorize, h handler) (reply any, err error) {
+	if err := auth(q); err != nil {
+		return nil, err
+	}
+	return h(q)
+}
+
 func (s *Server) methodHandler(m api.Method, route string) handler {
 	b := newBinding(m, route)
 	if m.Large {
@@ -93,10 +106,7 @@ func (s *Server) methodHandler(m api.Method, route string) handler {
 
 func (s *Server) serve(auth authorize, h handler) http.HandlerFunc {
 	return func(w http.ResponseWriter, r *http.Request) {
-		q := s.newRequest(w, r)
-		if err := auth(q); err != nil {
-			s.fail(w, r, err)
-		} else if reply, err := h(q); err != nil {
+		if reply, err := s.newRequest(w, r).run(auth, h); err != nil {
 			s.fail(w, r, err)
 		} else {
 			s.answer(w, r, http.StatusOK, reply)

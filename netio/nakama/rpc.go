@@ -49,36 +49,36 @@ func (s *Server) serveRPC(w http.ResponseWriter, r *http.Request) {
 	if r.URL.RawQuery != "" {
 		query = r.URL.Query()
 	}
-	err := s.authorizeRPC(q, query)
+	err := s.authorizeRPC(q, query.Get("http_key"))
 	var payload string
 	if err == nil && r.Method == http.MethodPost {
 		payload, err = q.payload(query.Has("unwrap"))
 	}
-	if err != nil {
-		s.failRPC(w, r, err)
-		return
+	if err == nil {
+		payload, err = s.callRPC(q, r.PathValue("id"), payload, query)
 	}
-	ctx := s.deadlines.context()
-	query.Del("http_key")
-	if q.Caller.Server {
-		r.Header.Del("Authorization") // hide the key, as functions may log or forward headers
-	}
-	reply, err := call.Do(ctx, s.options.Calls, q.CallerWithPeer(), function.Call,
-		&function.Request{Name: r.PathValue("id"), Payload: payload, Query: query.Encode()})
 	switch {
 	case err != nil:
 		s.failRPC(w, r, err)
 	case query.Has("unwrap"):
 		w.Header().Set("Content-Type", r.Header.Get("Content-Type"))
-		_, _ = io.WriteString(w, reply.Payload) // an error means that the client is gone
+		_, _ = io.WriteString(w, payload) // an error means that the client is gone
 	default:
-		s.answer(w, r, http.StatusOK, rpcReply{reply.Payload})
+		s.answer(w, r, http.StatusOK, rpcReply{payload})
 	}
 }
 
-// authorizeRPC authenticates a backend or a player, and sets q.Caller.
-func (s *Server) authorizeRPC(q *request, query url.Values) error {
-	key := query.Get("http_key")
+// callRPC runs an RPC function for an authorized request, and returns its result.
+func (s *Server) callRPC(q *request, name, payload string, query url.Values) (string, error) {
+	query.Del("http_key")
+	reply, err := call.Do(s.deadlines.context(), s.options.Calls, q.CallerWithPeer(), function.Call,
+		&function.Request{Name: name, Payload: payload, Query: query.Encode()})
+	return reply.Payload, err
+}
+
+// authorizeRPC authenticates a backend or a player, and sets q.Caller. The key is the request's
+// http_key, if any.
+func (s *Server) authorizeRPC(q *request, key string) error {
 	given := key != "" // an SDK may send an empty key beside a token
 	if user, _, basic := q.BasicAuth(); basic && !given {
 		key, given = user, true
@@ -88,6 +88,7 @@ func (s *Server) authorizeRPC(q *request, query url.Values) error {
 			return errHTTPKeyInvalid
 		}
 		q.Caller.Server = true
+		q.Header.Del("Authorization") // hide the key, as functions may log or forward headers
 		return nil
 	}
 	if q.Header.Get("Authorization") == "" {

@@ -13,14 +13,17 @@ import (
 	"github.com/thronggrid/throng/grid/core/telemetry"
 	api "github.com/thronggrid/throng/grid/nakama"
 	"github.com/thronggrid/throng/netio/credential"
+	"github.com/thronggrid/throng/netio/grpc"
+	"github.com/thronggrid/throng/netio/internal/httpserver"
 	"github.com/thronggrid/throng/netio/nakama/envelope"
 	"github.com/thronggrid/throng/netio/operations"
 )
 
-// Server serves Nakama's REST API. It is safe for concurrent use.
+// Server serves Nakama's API over REST and gRPC. It is safe for concurrent use.
 type Server struct {
 	options    Options
 	routes     *http.ServeMux
+	grpc       *grpc.Server
 	service    api.Service
 	operations *operations.Server
 	recorder   *telemetry.Recorder // records login metrics
@@ -77,11 +80,21 @@ func New(o Options) (*Server, error) {
 		return nil, err
 	}
 	s.routes = s.newRoutes(api.Methods)
+	methods, err := s.grpcMethods(api.Methods)
+	if err != nil {
+		return nil, err
+	}
+	s.grpc = grpc.New(grpc.Options{
+		Service: grpcService, Methods: methods, MessageBytesMax: BodyBytesMax, Logger: o.Logger})
 	return s, nil
 }
 
 // ServeHTTP implements http.Handler.
 func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
+	if httpserver.IsGRPC(r) {
+		s.grpc.ServeHTTP(w, r)
+		return
+	}
 	w.Header()["Cache-Control"] = neverCached
 	if answered := allowOrigin(w, r); answered {
 		return

@@ -12,6 +12,7 @@ import (
 // Clients configures the client port.
 type Clients struct {
 	Addr             string
+	GRPCAddr         string // empty disables the extra port
 	SessionGrace     time.Duration
 	SingleSession    bool
 	WebsocketOrigins []string
@@ -33,6 +34,11 @@ func (c *Clients) keys() []Key {
 		Name:  "client_addr",
 		Doc:   "`host:port` to serve clients on; an empty host means all interfaces",
 		value: &text{at: &c.Addr, def: "127.0.0.1:7400", plain: plainAddr, check: checkAddr},
+	}, {
+		Name: "grpc_addr",
+		Doc: "additional `host:port` for games that expect gRPC on its own port, such as " +
+			"Nakama's 7349; client_addr serves gRPC too (default none)",
+		value: &text{at: &c.GRPCAddr, plain: plainAddr, check: optional(checkAddr)},
 	}, {
 		Name:  "session_grace",
 		Doc:   "`time` during which a disconnected session can be resumed",

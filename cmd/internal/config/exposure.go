@@ -24,6 +24,8 @@ func Resolver(ctx context.Context) Lookup {
 func (c *Config) Exposure(lookup Lookup) Mistakes {
 	wrong := c.exposed("client_addr", c.Clients.Addr, lookup,
 		"server_key_file", "token_keys_file")
+	wrong = append(wrong, c.exposed("grpc_addr", c.Clients.GRPCAddr, lookup,
+		"server_key_file", "token_keys_file")...)
 	wrong = append(wrong, c.exposed("http_addr", c.HTTP.Addr, lookup, "admin_token_file")...)
 	if c.Cluster.Clustered() {
 		wrong = append(wrong, c.exposedToPeers(lookup)...)

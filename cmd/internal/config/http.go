@@ -30,6 +30,7 @@ func (h *HTTP) keys() []Key {
 func (c *Config) checkPorts() (wrong Mistakes) {
 	all := []struct{ key, addr string }{
 		{"client_addr", c.Clients.Addr},
+		{"grpc_addr", c.Clients.GRPCAddr},
 		{"http_addr", c.HTTP.Addr},
 		{"peer_addr", c.Cluster.PeerAddr},
 	}

@@ -15,7 +15,7 @@ import (
 	"github.com/thronggrid/throng/netio/nakama"
 )
 
-// DefaultAPIKey is the default key of Nakama's SDKs. It is accepted only if the client port is not
+// DefaultAPIKey is the default key of Nakama's SDKs. It is accepted only if client_addr or grpc_addr is not
 // reachable from other machines.
 const DefaultAPIKey = "defaultkey"
 
@@ -35,7 +35,8 @@ func (n *Node) openAPI(
 ) (_ *api, err error) {
 	c := n.config
 	a := &api{log: n.log,
-		exposed: config.BeyondLoopback(c.Clients.Addr, config.Resolver(ctx))}
+		exposed: config.BeyondLoopback(c.Clients.Addr, config.Resolver(ctx)) ||
+			config.BeyondLoopback(c.Clients.GRPCAddr, config.Resolver(ctx))}
 	a.reload(c)
 	a.Server, err = nakama.New(nakama.Options{
 		Calls: calls, Keys: n.secrets.tokenKeys, Lifetimes: tokenLifetimes(&c.Tokens),

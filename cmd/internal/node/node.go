@@ -114,6 +114,14 @@ func (n *Node) level() uint64 { return n.core.Topology.Topology().Level }
 // ClientAddr returns the address of the client port.
 func (n *Node) ClientAddr() string { return n.edge.Addr().String() }
 
+// GRPCAddr returns the address of the additional gRPC port, or "" if there is none.
+func (n *Node) GRPCAddr() string {
+	if addr := n.edge.GRPCAddr(); addr != nil {
+		return addr.String()
+	}
+	return ""
+}
+
 // HTTPAddr returns the address of the admin HTTP port, or "" if that port is disabled.
 func (n *Node) HTTPAddr() string {
 	if n.admin == nil {

@@ -100,6 +100,9 @@ func (n *Node) prepare() error {
 	if err := checkFree("serve clients", "client_addr", c.Clients.Addr); err != nil {
 		return err
 	}
+	if err := checkFree("serve gRPC", "grpc_addr", c.Clients.GRPCAddr); err != nil {
+		return err
+	}
 	if err := checkFree("serve HTTP", "http_addr", c.HTTP.Addr); err != nil {
 		return err
 	}
@@ -217,7 +220,7 @@ func (n *Node) edgeOptions(s grid.Services) netio.Options {
 	return netio.Options{
 		Calls:  calls,
 		Limits: &limits, Transport: n.transport,
-		Addr: c.Clients.Addr, Loops: n.cores, Ops: calls.Ops(),
+		Addr: c.Clients.Addr, GRPCAddr: c.Clients.GRPCAddr, Loops: n.cores, Ops: calls.Ops(),
 		Shards: shards, Relays: n.core.Forwarder, Matches: n.matches, Exited: n.core.Exited,
 		Logger: n.log, Agent: "throng/" + n.version,
 		ServerKey: n.secrets.serverKeys, Tokens: n.tokens, BackendJWT: n.secrets.studio,

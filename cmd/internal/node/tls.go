@@ -66,7 +66,6 @@ func (t *clientTLS) config() *tls.Config {
 			return t.now.Load(), nil
 		},
 		MinVersion: tls.VersionTLS12,
-		NextProtos: []string{"http/1.1"}, // the WebSocket upgrade does not work over HTTP/2
 	}
 }
 

@@ -27,6 +27,9 @@
 //   - Other HTTP requests are received on the loop and handled on pooled goroutines, one at a
 //     time per connection (http.go, package httpserver). Between requests, the connection is only
 //     an entry in a list (http_timeouts.go).
+//   - HTTP/2, which gRPC uses, is parsed by net/http on goroutines that exchange bytes with the
+//     loop (http2.go, pipe.go). Its requests share the handler and quotas of HTTP/1
+//     (http2_request.go).
 //
 // # Admission
 //
@@ -55,6 +58,7 @@
 //	Loop.Inbox    guarded by its mutex
 //	addresses     guarded by its mutex
 //	quota         guarded by its mutex
+//	pipe          guarded by its mutex; lock it before a quota
 //	Limits        immutable; replaced as a whole
 //	secure.Conn   owned by the loop; the handshake goroutine uses a mutex-guarded transport
 //	Server.mu     guards the list of loops; lock it before any Inbox

@@ -140,6 +140,8 @@ func (l *Loop) goodbyeAll(why wire.Reason) {
 		l.now = k
 		switch {
 		case k.Is(turned):
+		case l.http.http2[k] != nil:
+			l.http.http2[k].goAway()
 		case k.State == HTTP:
 			if l.http.active[k] == nil { // an active connection closes after its response
 				k.closeIdle()

@@ -41,7 +41,7 @@ func (k *Conn) startHandshake() bool {
 	if !s.handshakes.replace(&held, want) {
 		return false
 	}
-	c := secure.Server(k.socket, s.options.TLS)
+	c := secure.Server(k.socket, k.tlsConfig())
 	k.socket, l.handshakes.running[k] = c, l.tick
 	k.Jobs++
 	go job{conn: k, work: func() func() {

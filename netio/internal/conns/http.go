@@ -2,7 +2,6 @@ package conns
 
 import (
 	"net"
-	"net/http"
 
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/netio/internal/httpserver"
@@ -15,6 +14,9 @@ type httpLoop struct {
 	handled []*httpConn         // requests whose responses are ready, oldest first
 	scratch []byte              // space for the first write of a response
 	stopAt  uint32              // tick at which a shutdown stops waiting for requests
+
+	http2     map[*Conn]*http2Conn // the connections that speak HTTP/2
+	unflushed connQueue            // HTTP/2 connections whose output or state has changed
 }
 
 // httpPhase is the progress of an HTTP request.
@@ -28,6 +30,7 @@ const (
 
 // httpConn is the state that an HTTP connection borrows from its loop while it has a request in
 // progress. Any write may close the connection, after which its httpConn must not be used.
+// Each HTTP/2 request has an httpConn of its own, which is used only for its quotas.
 type httpConn struct {
 	*httpserver.Exchange
 	conn      *Conn
@@ -50,6 +53,14 @@ func (k *Conn) beginHTTP() {
 func (k *Conn) receiveHTTP() {
 	b, err := k.socket.Peek(-1)
 	if err != nil || len(b) == 0 {
+		return
+	}
+	if c := k.loop.http.http2[k]; c != nil {
+		fits := c.feed(b)
+		if k.socket.Discard(-1); !fits {
+			k.loop.Counts.HTTPShed.Add(1)
+			k.close()
+		}
 		return
 	}
 	h := k.loop.http.active[k]
@@ -85,7 +96,7 @@ func (k *Conn) activate() *httpConn {
 func (h *httpConn) advance() {
 	k, step := h.conn, h.Next()
 	if step != httpserver.Upgrade && step != httpserver.Rejected &&
-		h.Request != nil && h.Request.RemoteAddr == "" && !h.identify() {
+		h.Request != nil && h.Request.RemoteAddr == "" && !h.identify(k.socket.RemoteAddr()) {
 		step = httpserver.Rejected
 	}
 	switch step {
@@ -98,7 +109,7 @@ func (h *httpConn) advance() {
 		k.waitOn(idleList)
 	case httpserver.Incomplete:
 		if k.waitOn(receivingList); !h.claimInput() {
-			h.shed(fault.Unavailable, "too many incomplete requests are pending; retry shortly")
+			h.shed(fault.Unavailable, tooMuchInput)
 			h.respondSoon()
 		}
 	case httpserver.Continue:
@@ -118,14 +129,14 @@ func (h *httpConn) advance() {
 func (h *httpConn) start() {
 	server := h.conn.loop.server.options.HTTP
 	switch r := h.Request; {
-	case r.URL.Path == healthPath && (r.Method == http.MethodGet || r.Method == http.MethodHead):
+	case isHealthCheck(r):
 		server.Handle(h.Exchange)
 		h.respondSoon()
-	case h.claimRequest():
+	case h.claimRequest(r.URL.Path):
 		h.beginHandling()
 		server.Start(h.Exchange)
 	default:
-		h.shed(fault.Unavailable, "too many requests are in progress; retry shortly")
+		h.shed(fault.Unavailable, tooManyRequests)
 		h.respondSoon()
 	}
 }
@@ -171,6 +182,10 @@ func (k *Conn) endHTTP() {
 // the httpConn, sendResponses recycles it later.
 func (k *Conn) releaseHTTP() {
 	k.waitOn(unlisted)
+	if c := k.loop.http.http2[k]; c != nil {
+		delete(k.loop.http.http2, k)
+		_ = c.Close() // never fails
+	}
 	if h := k.loop.http.active[k]; h != nil {
 		delete(k.loop.http.active, k)
 		if h.phase != handling {
@@ -182,9 +197,7 @@ func (k *Conn) releaseHTTP() {
 // recycle releases h's memory quota and returns h to its loop's pool.
 func (h *httpConn) recycle() {
 	l := h.conn.loop
-	l.server.http.input.release(&h.input)
-	l.server.http.output.release(&h.output)
-	h.releaseForwarded()
+	h.releaseQuotas()
 	h.Reset()
 	*h = httpConn{Exchange: h.Exchange}
 	if len(l.http.unused) < pooledHTTPMax {

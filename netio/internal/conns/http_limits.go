@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/thronggrid/throng/grid/fault"
+	"github.com/thronggrid/throng/netio/internal/httpserver"
 )
 
 const (
@@ -20,9 +21,21 @@ const (
 	requestUnitBytes = 32 << 10
 	smallHTTPBytes   = 16 << 10 // requests and responses up to this size have reserved memory
 
-	// healthPath is served on the event loop, outside the limit on requests.
-	healthPath = "/healthcheck"
+	tooMuchInput    = "too many incomplete requests are pending; retry shortly"
+	tooManyRequests = "too many requests are in progress; retry shortly"
+
+	grpcPath = "/nakama.api.Nakama/" // a gRPC call's path is this prefix and the method's name
 )
+
+// isHealthCheck reports whether a request is exempt from the limit on requests in flight. Over
+// HTTP/1, it is served on the event loop.
+func isHealthCheck(r *http.Request) bool {
+	if httpserver.IsGRPC(r) {
+		return r.URL.Path == grpcPath+"Healthcheck"
+	}
+	return r.URL.Path == "/healthcheck" &&
+		(r.Method == http.MethodGet || r.Method == http.MethodHead)
+}
 
 // httpQuotas bounds the resources that HTTP clients hold on a node.
 type httpQuotas struct{ requests, input, output quota }
@@ -59,13 +72,14 @@ func routeOf(path string) string {
 	return strings.ToLower(path)
 }
 
-// identify sets a request's client address once its headers have arrived.
+// identify sets a request's client address once its headers have arrived. The argument is the
+// address of the connection's peer.
 //
 // A trusted proxy sends many clients' requests on one connection. Each proxied request therefore
 // counts as one connection towards its client's per-address limit. If that limit is exceeded,
 // identify sets an error response and returns false.
-func (h *httpConn) identify() bool {
-	s, r, from := h.conn.loop.server, h.Request, h.conn.socket.RemoteAddr()
+func (h *httpConn) identify(from net.Addr) bool {
+	s, r := h.conn.loop.server, h.Request
 	if a := s.clientBehind(from, strings.Join(r.Header["X-Forwarded-For"], ",")); a.IsValid() {
 		from = &net.TCPAddr{IP: a.AsSlice()}
 		h.forwarded = from
@@ -88,10 +102,19 @@ func (h *httpConn) releaseForwarded() {
 	}
 }
 
-// claimRequest reserves quota for running the request's handler, and reports whether it succeeded.
-func (h *httpConn) claimRequest() bool {
+// releaseQuotas releases everything that the request counts against.
+func (h *httpConn) releaseQuotas() {
+	q := &h.conn.loop.server.http
+	q.requests.release(&h.request)
+	q.input.release(&h.input)
+	q.output.release(&h.output)
+	h.releaseForwarded()
+}
+
+// claimRequest reserves quota for running the handler of a path, and reports whether it succeeded.
+func (h *httpConn) claimRequest(path string) bool {
 	return h.conn.loop.server.http.requests.replace(&h.request,
-		claim{1 + h.RequestBytes()/requestUnitBytes, h.network, routeOf(h.Request.URL.Path)})
+		claim{1 + h.RequestBytes()/requestUnitBytes, h.network, routeOf(path)})
 }
 
 // claimInput reserves memory quota for the connection's buffered input. If too little quota is

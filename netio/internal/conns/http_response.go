@@ -86,6 +86,10 @@ func (h *httpConn) dropResponse() {
 // isRead reports whether a request is known to be safe to repeat. In Nakama's API, a function may
 // write even if it is called with GET, and storage objects are read with POST.
 func isRead(r *http.Request) bool {
+	if method, isGRPC := strings.CutPrefix(r.URL.Path, grpcPath); isGRPC {
+		return slices.ContainsFunc([]string{"Get", "List", "Read"},
+			func(verb string) bool { return strings.HasPrefix(method, verb) })
+	}
 	if r.Method == http.MethodGet {
 		return !strings.HasPrefix(r.URL.Path, "/v2/rpc/")
 	}
@@ -96,6 +100,8 @@ func isRead(r *http.Request) bool {
 func (k *Conn) resumeResponse() {
 	if h := k.loop.http.active[k]; h != nil && h.phase == sending {
 		h.send()
+	} else if c := k.loop.http.http2[k]; c != nil {
+		c.flush()
 	}
 }
 

@@ -38,17 +38,31 @@ func (k *Conn) waitOn(list waitList) {
 
 // expireHTTP enforces the timeouts for idle connections, incomplete requests and shutdown.
 func (l *Loop) expireHTTP() {
-	l.expire(idleList, (*Conn).closeIdle)
+	l.expire(idleList, (*Conn).expireIdle)
 	l.expire(receivingList, func(k *Conn) { l.http.active[k].endInput() })
 	if l.Shutdown && int32(l.tick-l.http.stopAt) >= 0 {
 		for k := range l.http.active {
 			k.close()
 		}
+		for k := range l.http.http2 {
+			k.close()
+		}
 	}
 }
 
+// expireIdle closes an HTTP/1 connection that has been idle for too long. An HTTP/2 connection only
+// moves to the end of the list, because net/http times it out and notifies the client.
+func (k *Conn) expireIdle() {
+	if k.loop.http.http2[k] == nil {
+		k.closeIdle()
+		return
+	}
+	k.waitOn(unlisted)
+	k.waitOn(idleList)
+}
+
 // expire calls end for the list's connections that have timed out. The callback must take the
-// connection off the list.
+// connection off the front of the list.
 func (l *Loop) expire(list waitList, end func(*Conn)) {
 	for range expiriesTick {
 		k := l.table.first(list)

@@ -101,6 +101,7 @@ type Inbox struct {
 	posted   bool        // a call to Loop.Run is scheduled
 	results  []job       // finished worker jobs
 	handled  []*httpConn // HTTP requests whose responses are ready
+	http2    []uint64    // numbers of the HTTP/2 connections to flush
 	shutdown bool        // disconnect all clients because the server is stopping
 	cut      bool        // disconnect all clients because the node is isolated
 }
@@ -110,6 +111,7 @@ func (l *Loop) Init(s *Server, e gnet.EventLoop, h Handler) {
 	l.server, l.events, l.handler = s, e, h
 	l.waker, l.Budget = newWaker(), s.options.ReadsPerTurn
 	l.http.active = make(map[*Conn]*httpConn)
+	l.http.http2 = make(map[*Conn]*http2Conn)
 	l.handshakes.running = make(map[*Conn]uint32)
 	s.addLoop(l)
 	s.wakers.Go(l.runWaker)
@@ -163,7 +165,7 @@ func (l *Loop) Run(context.Context) error {
 	l.takeInbox(yield)
 	l.evictExcess()
 	if l.handler.Turn(l.handleTicks()) || len(l.results) > 0 || l.parked.len() > 0 ||
-		len(l.http.handled) > 0 {
+		len(l.http.handled) > 0 || l.http.unflushed.len() > 0 {
 		l.waker.wake()
 	}
 	if l.stalled.len() > 0 {
@@ -199,6 +201,10 @@ func (l *Loop) takeInbox(yield bool) {
 	l.http.handled = append(l.http.handled, l.Inbox.handled...)
 	clear(l.Inbox.handled)
 	l.Inbox.handled = l.Inbox.handled[:0]
+	for _, number := range l.Inbox.http2 {
+		l.http.unflushed.add(number)
+	}
+	l.Inbox.http2 = l.Inbox.http2[:0]
 	shutdown := l.Inbox.shutdown && !l.Shutdown
 	cut := l.Inbox.cut
 	l.Inbox.cut = false

@@ -107,7 +107,7 @@ func (k *Conn) sendRejection() {
 // refuseHTTP sends an HTTP 503 response with the goodbye's text.
 func (k *Conn) refuseHTTP(g wire.Goodbye) {
 	k.begin()
-	k.out.frames = websocket.AppendRefusal(k.out.frames, http.StatusServiceUnavailable,
+	k.out.frames = k.appendRefusal(k.out.frames, http.StatusServiceUnavailable,
 		cmp.Or(g.Text, g.Reason.Text()))
 	k.stopServing()
 }

@@ -84,6 +84,11 @@ func (k *Conn) serveSocket() {
 		used = k.refuseTLS(b)
 	case foreign && !secured && speaksTLS:
 		used = k.refusePlain(b)
+	case foreign && isHTTP2(b) && l.server.options.HTTP != nil:
+		if len(b) >= len(http2Preface) {
+			k.beginHTTP2()
+		}
+		return
 	case foreign && websocket.IsHTTP(b):
 		if l.server.options.HTTP.Serves(websocket.Path(b)) {
 			k.beginHTTP()
@@ -135,6 +140,7 @@ func (l *Loop) ServeWaiting() {
 	}
 	l.handleResults()
 	l.sendResponses()
+	l.flushHTTP2()
 	l.startQueuedHandshakes(queuedTurn)
 }
 

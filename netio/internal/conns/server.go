@@ -14,7 +14,7 @@ import (
 	"github.com/thronggrid/throng/netio/wire"
 )
 
-// Options configures New. Only Detect, TLS and HTTP are optional.
+// Options configures New. Only Detect, TLS, HTTP and the gRPC fields are optional.
 type Options struct {
 	Loops              int // maximum number of event loops
 	ConnectionsMax     int
@@ -34,6 +34,10 @@ type Options struct {
 	KernelEndsUnread   bool               // the kernel ends connections whose clients do not read
 	Now                func() int64       // nanoseconds since an arbitrary epoch; never 0
 	Logger             *slog.Logger
+
+	// GRPCTLS, if set, replaces TLS for the connections that were accepted on GRPCPort.
+	GRPCTLS  *tls.Config
+	GRPCPort int
 }
 
 // Limits holds the limits that can change at run time.

@@ -1,8 +1,10 @@
 package conns
 
 import (
+	"crypto/tls"
 	"errors"
 	"io"
+	"net"
 	"net/http"
 
 	"github.com/thronggrid/throng/netio/internal/secure"
@@ -26,6 +28,17 @@ func firstRecord(b []byte) int {
 		return headBytes + n
 	}
 	return 0
+}
+
+// tlsConfig returns the TLS configuration of the port that k was accepted on.
+func (k *Conn) tlsConfig() *tls.Config {
+	o := &k.loop.server.options
+	if o.GRPCTLS != nil {
+		if a, is := k.socket.LocalAddr().(*net.TCPAddr); is && a.Port == o.GRPCPort {
+			return o.GRPCTLS
+		}
+	}
+	return o.TLS
 }
 
 // secured continues after the TLS handshake has finished or failed.

@@ -11,7 +11,7 @@ import (
 )
 
 const (
-	headerBytesMax  = 20 << 10 // size limit of the request line and headers together
+	HeaderBytesMax  = 20 << 10 // size limit of the request line and headers together
 	headerLineBytes = 96       // approximate memory used by a parsed header, besides its text
 
 	malformed = "the request is malformed or incomplete"
@@ -24,10 +24,10 @@ func (x *Exchange) readHead() Step {
 	if x.in.Next(x.in.Len() - len(b)); len(b) == 0 {
 		return Idle
 	}
-	size := headSize(b[:min(len(b), headerBytesMax)], x.scanned)
+	size := headSize(b[:min(len(b), HeaderBytesMax)], x.scanned)
 	switch {
 	case size > 0:
-	case len(b) >= headerBytesMax:
+	case len(b) >= HeaderBytesMax:
 		return x.Reject(http.StatusRequestHeaderFieldsTooLarge, "the request headers are too large")
 	case x.ended:
 		return x.Reject(http.StatusBadRequest, malformed)

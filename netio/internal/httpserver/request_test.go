@@ -84,7 +84,7 @@ func TestRequests(t *testing.T) {
 		"two lengths":     {"POST /" + end + "Content-Length: 1\r\nContent-Length: 2\r\n\r\nxx", "400 close"},
 		"a space":         {"POST /" + end + "Content-Length : 30\r\n\r\n", "400 close"},
 		"no host":         {"GET / HTTP/1.1\r\n\r\n", "400 close"},
-		"a large head":    {"GET /" + end + "A: " + strings.Repeat("x", 2*headerBytesMax) + "\r\n\r\n", "431 close"},
+		"a large head":    {"GET /" + end + "A: " + strings.Repeat("x", 2*HeaderBytesMax) + "\r\n\r\n", "431 close"},
 		"continue":        {"POST /echo" + end + expects + "x", "100, 200 1, 200 2"},
 		"do not continue": {"POST /" + end + "Expect: 100-continue\r\nContent-Length: 999999\r\n\r\n", "200 2 close"},
 		"expect else":     {"GET /" + end + "Expect: much\r\n\r\n", "417 close"},

@@ -103,25 +103,34 @@ func appendHeader(b []byte, name, value string) []byte {
 	return append(b, "\r\n"...)
 }
 
-// Reject sets a plain-text error as the connection's last response. It returns Rejected.
+// Reject sets a plain-text error as the connection's last response. It returns Rejected. A gRPC
+// call fails with UNAVAILABLE instead.
 func (x *Exchange) Reject(status int, text string) Step {
 	x.DropInput()
 	if status == http.StatusServiceUnavailable {
 		x.response.header.Set("Retry-After", "1")
 	}
-	http.Error(&x.response, text, status)
+	if IsGRPC(x.Request) {
+		x.response.setGRPCStatus(fault.Unavailable, text)
+	} else {
+		http.Error(&x.response, text, status)
+	}
 	return Rejected
 }
 
 // Shed replaces the response with an error in the JSON format of Nakama's API. It asks for a retry
 // unless the code is fault.Aborted. The text must be printable ASCII. The connection stays open,
-// because reconnecting would add to the load.
+// because reconnecting would add to the load. A gRPC call gets the error as its status.
 func (x *Exchange) Shed(code fault.Code, text string) {
 	w := &x.response
 	w.reset()
 	if code != fault.Aborted {
 		w.header.Set("Retry-After", "1")
 		w.header.Set("Access-Control-Expose-Headers", "Retry-After")
+	}
+	if IsGRPC(x.Request) {
+		w.setGRPCStatus(code, text)
+		return
 	}
 	w.header.Set("Content-Type", "application/json")
 	w.header.Set("Access-Control-Allow-Origin", "*")

@@ -5,7 +5,7 @@
 //
 // The header parser and the handler interface come from net/http; simple.go adds a fast path for
 // ordinary headers. A request's context is never cancelled. Statuses without a body (1xx, 204, 304)
-// are not supported.
+// are not supported. HTTP/2 requests reach the same handler through http2.go.
 //
 // Server.mu guards the idle goroutines. No other lock is taken under it.
 package httpserver

@@ -56,6 +56,10 @@ func (s *shape) append(b []byte, n protowire.Number, v reflect.Value) []byte {
 	case s.form == instant:
 		b, start = begin(b, n)
 		b = appendTime(b, v.Addr().Interface().(*time.Time))
+	case s.form == timeText:
+		t, _ := time.Parse(time.RFC3339, v.String()) // invalid text becomes the zero time
+		b, start = begin(b, n)
+		b = appendTime(b, &t)
 	default:
 		return s.appendScalar(b, n, v)
 	}

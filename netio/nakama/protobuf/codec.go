@@ -34,6 +34,7 @@ type shape struct {
 	wrapped bool   // uses a wrapper message such as StringValue
 	message *Codec // the nested codec, for structs
 	element *shape // the element encoding, for lists and maps
+	limit   int    // the longest list that is decoded; 0 for no limit
 }
 
 // keyShape is the encoding of map keys.
@@ -49,6 +50,7 @@ const (
 	signed
 	unsigned
 	double
+	timeText // a Timestamp that is held as RFC 3339 text
 	instant
 	message
 	list
@@ -72,11 +74,17 @@ func newCodec(t reflect.Type, key string, depth int) (*Codec, error) {
 	}
 	c := new(Codec)
 	var faults []error
+	numbers := make(map[string]string) // numbers that embedding structs assign, by JSON name
 	for _, f := range reflect.VisibleFields(t) {
+		if f.Anonymous {
+			addNumbers(numbers, f.Tag.Get(key))
+		}
 		if f.Anonymous || !f.IsExported() || f.Tag.Get(key) == "-" {
 			continue
 		}
-		made, err := newField(&f, key, depth)
+		name, _, _ := strings.Cut(f.Tag.Get("json"), ",")
+		made, err := newField(&f, key, numbers[name], depth)
+		delete(numbers, name)
 		if err == nil && c.find(made.number) != nil {
 			err = fmt.Errorf("has the number %d of another field", made.number)
 		}
@@ -86,17 +94,46 @@ func newCodec(t reflect.Type, key string, depth int) (*Codec, error) {
 		}
 		c.fields = append(c.fields, made)
 	}
+	for name := range numbers {
+		faults = append(faults, fmt.Errorf("%s: an embedded struct has no field %q to renumber: "+
+			`use a tag such as %s:"limit=2,cursor=4"`, t, name, key))
+	}
 	slices.SortFunc(c.fields, func(a, b field) int { return cmp.Compare(a.number, b.number) })
 	return c, errors.Join(faults...)
 }
 
-func newField(f *reflect.StructField, key string, depth int) (field, error) {
+// addNumbers parses the tag of an embedded struct, such as "limit=2,cursor=4". It keeps existing
+// entries, which come from a struct further out.
+func addNumbers(numbers map[string]string, tag string) {
+	for pair := range strings.SplitSeq(tag, ",") {
+		if name, number, _ := strings.Cut(pair, "="); name != "" {
+			numbers[name] = cmp.Or(numbers[name], number)
+		}
+	}
+}
+
+// LimitLists makes Read reject a list of more than n messages, because many empty messages use far
+// more memory than their encoding. Call it before the codec is used.
+func (c *Codec) LimitLists(n int) {
+	for i := range c.fields {
+		s := &c.fields[i].shape
+		if s.form == list && s.element.form == message {
+			s.limit = n
+		}
+		if nested := cmp.Or(s.element, s).message; nested != nil {
+			nested.LimitLists(n)
+		}
+	}
+}
+
+// newField describes a struct field. If renumbered is set, it replaces the number in the tag.
+func newField(f *reflect.StructField, key, renumbered string, depth int) (field, error) {
 	text, option, _ := strings.Cut(f.Tag.Get(key), ",")
-	n, err := strconv.ParseInt(text, 10, 32)
+	n, err := strconv.ParseInt(cmp.Or(renumbered, text), 10, 32)
 	number := protowire.Number(n)
 	if err != nil || !number.IsValid() {
 		return field{}, fmt.Errorf("the tag %s:%q has no number: use the field's number from the "+
-			".proto file", key, f.Tag.Get(key))
+			".proto file, or the next free number for a new field", key, f.Tag.Get(key))
 	}
 	wrapped := option == "value"
 	if key = "pb"; option != "" && !wrapped {
@@ -105,6 +142,9 @@ func newField(f *reflect.StructField, key string, depth int) (field, error) {
 	s, err := shapeOf(f.Type, wrapped, key, depth)
 	if err != nil {
 		return field{}, err
+	}
+	if option == "time" && f.Type.Kind() == reflect.String {
+		s.form = timeText
 	}
 	_, options, _ := strings.Cut(f.Tag.Get("json"), ",")
 	omitted := strings.Contains(options, "omitzero") ||

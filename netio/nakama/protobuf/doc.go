@@ -18,6 +18,8 @@
 //	map[string]…                   a map, sorted by key
 //	the tag option "value"         a wrapper such as StringValue. A non-pointer field is
 //	                               omitted whenever JSON omits it
+//	the tag option "time"          google.protobuf.Timestamp, for a string in RFC 3339 form
+//	a tag on an embedded struct    new numbers for its fields, by JSON name: `pb:"limit=2"`
 //	any other tag option           the tag that numbers the nested message's fields:
 //	                               `pb:"6,ack"` selects `ack:"4"`
 //
@@ -29,5 +31,5 @@
 //
 // Unknown fields and fields with the wrong wire type are skipped. Groups are rejected.
 //
-// A Codec is immutable and safe for concurrent use.
+// A Codec is safe for concurrent use, except for LimitLists.
 package protobuf

@@ -101,6 +101,13 @@ func (s *shape) read(v *Value, to reflect.Value) error {
 		return s.message.read(v.Bytes, to)
 	case s.form == instant:
 		return readTime(v.Bytes, to.Addr().Interface().(*time.Time))
+	case s.form == timeText:
+		var t time.Time
+		err := readTime(v.Bytes, &t)
+		to.SetString(t.Format(time.RFC3339Nano))
+		return err
+	case s.form == list && s.limit > 0 && to.Len() == s.limit:
+		return fmt.Errorf("more than %d objects: send fewer at a time", s.limit)
 	case s.form == list:
 		one := reflect.New(to.Type().Elem()).Elem()
 		if err := s.element.read(v, one); err != nil {

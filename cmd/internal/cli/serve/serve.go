@@ -189,6 +189,9 @@ func serveOnce(
 	if addr := n.HTTPAddr(); addr != "" {
 		ready += " http=" + addr
 	}
+	if addr := n.GRPCAddr(); addr != "" {
+		ready += " grpc=" + addr
+	}
 	fmt.Fprintln(stdout, ready)
 
 	r.apply = n.Reload

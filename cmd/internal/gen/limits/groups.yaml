@@ -74,10 +74,12 @@ groups:
       - {limit: netio/wire.AgentBytesMax, bounds: "the agent in hello", hit: INVALID_ARGUMENT}
       - {limit: netio/wire.NonceBytesMin, bounds: "the nonce in hello", hit: INVALID_ARGUMENT}
       - {limit: netio/wire.NonceBytesMax, bounds: "the nonce in hello", hit: INVALID_ARGUMENT}
-      - {limit: netio/internal/conns.HTTPRequestsMax, bounds: "HTTP requests in flight; half of them for one route or function, a quarter for one address, an eighth for one address on one route", hit: HTTP status 503}
+      - {limit: netio/internal/conns.HTTPRequestsMax, bounds: "HTTP requests and gRPC calls in flight; half of them for one route or function, a quarter for one address, an eighth for one address on one route", hit: HTTP status 503}
       - {limit: netio/internal/conns.HTTPInputBytesMax, bounds: "incomplete and pipelined HTTP requests; a quarter for one address", hit: HTTP status 503}
       - {limit: netio/internal/conns.HTTPOutputBytesMax, bounds: "unsent HTTP responses; a quarter for one address", hit: "HTTP status 429 instead of a response over 16 KiB, or 409 if the request may have changed data"}
       - {limit: netio/internal/httpserver.PipelinedBytesMax, bounds: "pipelined HTTP requests of one connection", hit: "the connection is closed after the current response"}
+      - {limit: netio/internal/httpserver.HeaderBytesMax, bounds: "the request line and headers of an HTTP request, or the metadata of a gRPC call", hit: HTTP status 431}
+      - {limit: netio/internal/conns.HTTP2StreamsMax, bounds: "open gRPC calls and other HTTP/2 requests of one connection", hit: "the client queues further calls"}
       - {limit: netio/internal/conns.HandshakesMax, bounds: "concurrent TLS handshakes; a quarter for one address", hit: "the connection waits, until hello_timeout"}
       - {limit: netio/websocket.HandshakeBytesMax, bounds: "a WebSocket upgrade request, including headers", hit: HTTP status 431}
       - {limit: netio/websocket.MessageBytesMax, bounds: "the payload of a WebSocket message, across all fragments", hit: close code 1009}
