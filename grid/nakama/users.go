@@ -61,8 +61,12 @@ func SystemUser() User {
 const usersMax = 1000
 
 type usersRequest struct {
-	IDs         []string `json:"ids" pb:"1"`
-	Usernames   []string `json:"usernames" pb:"2"`
+	IDs       []string `json:"ids" pb:"1"`
+	Usernames []string `json:"usernames" pb:"2"`
+}
+
+type getUsersRequest struct {
+	usersRequest
 	FacebookIDs []string `json:"facebook_ids" pb:"3"`
 }
 
@@ -70,7 +74,7 @@ type userList struct {
 	Users []User `json:"users,omitempty" pb:"1"`
 }
 
-func getUsers(c *Call, q *usersRequest) (out userList, err error) {
+func getUsers(c *Call, q *getUsersRequest) (out userList, err error) {
 	if !c.hasAccounts() {
 		return out, errNoAccounts
 	}

@@ -26,7 +26,7 @@
 //
 //	I1  The body is read only after the client has sent a valid key or token. The exception is
 //	    the gRPC method RpcFunc, whose key can be in the body.
-//	I2  The memory used for a request's input is proportional to BodyBytesMax.
+//	I2  The memory used for a request's input is proportional to Options.BodyBytesMax.
 //	I3  A write that may have been applied never gets a 5xx status, because the .NET SDK would
 //	    retry it and an "incr" leaderboard would count it twice. The shard client retries with
 //	    the same request ID. After CallTimeout the reply is 409 ABORTED (outcome unknown).

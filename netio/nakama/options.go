@@ -10,9 +10,8 @@ import (
 	"github.com/thronggrid/throng/netio/credential"
 )
 
-// Fixed limits.
 const (
-	// BodyBytesMax is the maximum size of a request body, both before and after decompression.
+	// BodyBytesMax is the default for Options.BodyBytesMax.
 	BodyBytesMax = 256 << 10
 	// CallTimeout is the timeout for each operation that a request runs.
 	CallTimeout = 10 * time.Second
@@ -37,6 +36,8 @@ type Options struct {
 	// BackendJWT verifies tokens from the game's own account service. If nil, they are not
 	// accepted.
 	BackendJWT *credential.BackendJWT
+	// BodyBytesMax is the maximum size of a request body, both before and after decompression.
+	BodyBytesMax int
 	// SingleSession makes a login end the player's earlier sessions.
 	SingleSession bool
 	// Level returns the active feature level, by default the newest. It must be safe for concurrent

@@ -27,7 +27,8 @@ func FuzzPayload(f *testing.F) {
 		}
 		var want string
 		good := json.Unmarshal([]byte(text), &want) == nil
-		q := &request{Request: httptest.NewRequest("POST", "/", strings.NewReader(text))}
+		q := &request{bodyBytesMax: BodyBytesMax,
+			Request: httptest.NewRequest("POST", "/", strings.NewReader(text))}
 		if got, err := q.payload(false); (err == nil) != good || good && got != want {
 			t.Errorf("%q, %v", got, err)
 		}

@@ -20,8 +20,9 @@ import (
 type request struct {
 	*http.Request
 	api.Call
-	w    http.ResponseWriter // nil for a gRPC call
-	grpc *grpc.Call          // nil for a REST request
+	w            http.ResponseWriter // nil for a gRPC call
+	grpc         *grpc.Call          // nil for a REST request
+	bodyBytesMax int64
 	// These fields measure login latency. They hold the clock, and the time when the whole body had
 	// arrived.
 	now      func() int64
@@ -29,14 +30,15 @@ type request struct {
 }
 
 func (s *Server) newRequest(w http.ResponseWriter, r *http.Request) *request {
-	return &request{Request: r, w: w, Call: api.Call{Service: &s.service, Calls: s.options.Calls,
-		Peer: grid.Peer{Addr: r.RemoteAddr, Header: r.Header}}}
+	return &request{Request: r, w: w, bodyBytesMax: int64(s.options.BodyBytesMax),
+		Call: api.Call{Service: &s.service, Calls: s.options.Calls,
+			Peer: grid.Peer{Addr: r.RemoteAddr, Header: r.Header}}}
 }
 
-// body reads and decompresses the request body. BodyBytesMax applies both before and after
+// body reads and decompresses the request body. The size limit applies both before and after
 // decompression, which stops decompression bombs early.
 func (q *request) body() ([]byte, error) {
-	if q.ContentLength > BodyBytesMax {
+	if q.ContentLength > q.bodyBytesMax {
 		return nil, api.ErrTooLarge
 	}
 	b, err := q.readBody()
@@ -46,7 +48,7 @@ func (q *request) body() ([]byte, error) {
 	switch {
 	case err != nil:
 		return nil, bodyError(err)
-	case len(b) > BodyBytesMax:
+	case int64(len(b)) > q.bodyBytesMax:
 		return nil, api.ErrTooLarge
 	}
 	return b, nil
@@ -62,11 +64,11 @@ func (q *request) readBody() ([]byte, error) {
 		_, err := io.ReadFull(q.Body, b)
 		return b, err
 	}
-	in, err := decompress(http.MaxBytesReader(q.w, q.Body, BodyBytesMax), encoding)
+	in, err := decompress(http.MaxBytesReader(q.w, q.Body, q.bodyBytesMax), encoding)
 	if err != nil {
 		return nil, err
 	}
-	return io.ReadAll(io.LimitReader(in, BodyBytesMax+1))
+	return io.ReadAll(io.LimitReader(in, q.bodyBytesMax+1))
 }
 
 // bodyError converts an error from reading the body to a client error.

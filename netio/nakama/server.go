@@ -46,6 +46,9 @@ func New(o Options) (*Server, error) {
 	if err := o.validate(); err != nil {
 		return nil, err
 	}
+	if o.BodyBytesMax == 0 {
+		o.BodyBytesMax = BodyBytesMax
+	}
 	if o.Logger == nil {
 		o.Logger = slog.New(slog.DiscardHandler)
 	}
@@ -68,7 +71,7 @@ func New(o Options) (*Server, error) {
 		largeReplies: o.Calls.Budgets().Get(call.DatabaseBudget("storage reads", largeRepliesMax))}
 	s.socket = envelope.Socket{Match: s.matches.Match, Token: s.matchToken, Hooks: o.Calls}
 	s.service = api.Service{Accounts: account.Client{Calls: o.Calls}, Tokens: tokens{s},
-		SingleSession: o.SingleSession, HookResultBytesMax: BodyBytesMax,
+		SingleSession: o.SingleSession, HookResultBytesMax: o.BodyBytesMax,
 		Context: s.deadlines.context, Level: o.Level, Now: o.Calls.Now}
 	if o.BackendJWT != nil {
 		s.service.VerifyExternal = o.BackendJWT.Verify
@@ -85,7 +88,7 @@ func New(o Options) (*Server, error) {
 		return nil, err
 	}
 	s.grpc = grpc.New(grpc.Options{
-		Service: grpcService, Methods: methods, MessageBytesMax: BodyBytesMax, Logger: o.Logger})
+		Service: grpcService, Methods: methods, MessageBytesMax: o.BodyBytesMax, Logger: o.Logger})
 	return s, nil
 }
 

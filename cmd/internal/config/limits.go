@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/netio/nakama"
 	"github.com/thronggrid/throng/netio/wire"
 )
 
@@ -11,6 +12,7 @@ import (
 type Limits struct {
 	FrameBytesMax      int
 	MessageBytesMax    int
+	RequestBytesMax    int
 	ConnectionsMax     int // 0 derives it from the open file limit
 	UnauthenticatedMax int
 	HelloTimeout       time.Duration
@@ -42,6 +44,11 @@ func (l *Limits) keys() []Key {
 		Doc: "maximum `size` of a client message on Nakama's realtime socket; frame_bytes_max " +
 			"also applies",
 		value: size(&l.MessageBytesMax, wire.MessageBytesMax, 1<<10, wire.ReplyBytesMax, ""),
+	}, {
+		Name: "request_bytes_max",
+		Doc: "maximum `size` of a REST request body or gRPC message, before and after " +
+			"decompression; an RPC function's payload is limited to 256KiB regardless",
+		value: size(&l.RequestBytesMax, nakama.BodyBytesMax, 1<<10, 16<<20, ""),
 	}, {
 		Name: "connections_max",
 		Doc: "maximum `number` of client connections; at the limit, idle HTTP connections are " +

@@ -15,8 +15,8 @@ import (
 	"github.com/thronggrid/throng/netio/nakama"
 )
 
-// DefaultAPIKey is the default key of Nakama's SDKs. It is accepted only if client_addr or grpc_addr is not
-// reachable from other machines.
+// DefaultAPIKey is the default key of Nakama's SDKs. It is accepted only if neither client_addr nor
+// grpc_addr is reachable from other machines.
 const DefaultAPIKey = "defaultkey"
 
 // api is the HTTP API for Nakama's SDKs.
@@ -41,7 +41,8 @@ func (n *Node) openAPI(
 	a.Server, err = nakama.New(nakama.Options{
 		Calls: calls, Keys: n.secrets.tokenKeys, Lifetimes: tokenLifetimes(&c.Tokens),
 		ServerKey: n.secrets.serverKeys, Gateways: gateways,
-		APIKey: apiKeys(c), Refuse: a.refusal, Level: level,
+		BodyBytesMax: c.Limits.RequestBytesMax,
+		APIKey:       apiKeys(c), Refuse: a.refusal, Level: level,
 		BackendJWT: n.secrets.studio, SingleSession: c.Clients.SingleSession,
 		Logger: n.log})
 	if err != nil {

@@ -234,7 +234,7 @@ func (n *Node) edgeOptions(s grid.Services) netio.Options {
 		UnauthenticatedMax: c.Limits.UnauthenticatedMax,
 		HelloTimeout:       c.Limits.HelloTimeout,
 		HTTPIdleTimeout:    c.Limits.HTTPIdleTimeout,
-		HTTPBodyBytesMax:   nakama.BodyBytesMax,
+		HTTPBodyBytesMax:   c.Limits.RequestBytesMax,
 		OutBytesMax:        c.Limits.OutgoingBytesMax,
 		PendingMax:         c.Limits.PendingRequestsMax,
 	}

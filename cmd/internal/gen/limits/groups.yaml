@@ -398,7 +398,7 @@ groups:
 
   - title: Nakama's API
     limits:
-      - {limit: netio/nakama.BodyBytesMax, hit: HTTP status 400}
+      - {limit: netio/nakama.BodyBytesMax, bounds: "a REST request body or gRPC message, before and after decompression; the default of `request_bytes_max`", hit: "HTTP status 400, or gRPC status 8"}
       - {limit: netio/operations.KeyBytesMax, bounds: "a backend request's Idempotency-Key", hit: HTTP status 400}
 
   - title: Clusters
