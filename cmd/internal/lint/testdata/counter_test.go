@@ -2,9 +2,15 @@ package slottest_test
 
 import (
 	"context"
+	"net/http"
 	"net/http/httptest"
 	"strings"
 	"testing"
+
+	"google.golang.org/grpc"
+	"google.golang.org/grpc/credentials/insecure"
+	"google.golang.org/grpc/metadata"
+	"google.golang.org/protobuf/types/known/wrapperspb"
 
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/account"
@@ -122,5 +128,20 @@ func testCounterAPI(t *testing.T, file string) {
 		if server.ServeHTTP(got, r); !strings.Contains(got.Body.String(), step.want) {
 			t.Errorf("%s: got %d %s, want %s", step.name, got.Code, got.Body, step.want)
 		}
+	}
+
+	edge := httptest.NewUnstartedServer(server)
+	edge.Config.Protocols = new(http.Protocols)
+	edge.Config.Protocols.SetUnencryptedHTTP2(true)
+	edge.Start()
+	defer edge.Close()
+	conn, err := grpc.NewClient(edge.Listener.Addr().String(), grpc.WithTransportCredentials(insecure.NewCredentials()))
+	check(err)
+	defer conn.Close()
+	var total wrapperspb.Int64Value // like the reply, it has one integer field with the number 1
+	ctx := metadata.AppendToOutgoingContext(t.Context(), "authorization", "Bearer "+token)
+	check(conn.Invoke(ctx, "/nakama.api.Nakama/AddCounter", wrapperspb.Int32(50), &total))
+	if total.Value != 123 {
+		t.Errorf("gRPC with the before hook: got %d, want 123", total.Value)
 	}
 }
