@@ -13,6 +13,7 @@ sections:
 keys:
   frame_bytes_max: goodbye 2000
   realtime_message_bytes_max: the socket is closed with 1009
+  request_bytes_max: "HTTP status 400, or gRPC status 8"
   connections_max: goodbye 1001
   unauthenticated_max: the oldest connection gets goodbye 1004
   hello_timeout: goodbye 1004
