@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/thronggrid/throng/grid/fault"
+	"github.com/thronggrid/throng/netio/admin/route"
 )
 
 // BackupStall is the default write timeout while streaming a backup.
@@ -21,22 +22,26 @@ type BackupQuery struct {
 
 // backup streams a backup of the node. An error before the first byte is sent as a response. A
 // later error aborts the connection, leaving the client with an incomplete file.
-func (s *Server) backup(w http.ResponseWriter, r *http.Request) {
+func backup(c *route.Call) (any, error) {
+	s, r := serverOf(c), c.Request
 	if s.options.Node.Backup == nil {
-		fail(w, fault.New(fault.Unimplemented, "this node does not support backups"))
-		return
+		return nil, fault.New(fault.Unimplemented, "this node does not support backups")
 	}
 	q := BackupQuery{}
 	switch keys := r.URL.Query().Get("keys"); keys {
 	case "", "0":
 	case "1":
+		// The key files include the admin token, which has every scope.
+		if err := c.Require(route.StaffManage); err != nil {
+			return nil, err
+		}
 		q.Keys = true
 	default:
-		fail(w, fault.New(fault.InvalidArgument, "keys=%q: want 0 or 1", keys))
-		return
+		return nil, fault.New(fault.InvalidArgument, "keys=%q: want 0 or 1", keys)
 	}
-	out := &stream{w: w, control: http.NewResponseController(w),
-		stall: cmp.Or(s.options.Node.BackupStall, BackupStall)}
+	out := &stream{w: c.Attach("throng.backup", "application/octet-stream"),
+		control: http.NewResponseController(c.Writer),
+		stall:   cmp.Or(s.options.Node.BackupStall, BackupStall)}
 	// A backup can take arbitrarily long, so clear the read deadline. If clearing it fails, the
 	// server's default deadline still applies.
 	_ = out.control.SetReadDeadline(time.Time{})
@@ -44,27 +49,22 @@ func (s *Server) backup(w http.ResponseWriter, r *http.Request) {
 	switch {
 	case err == nil:
 		s.options.Logger.Info("a backup was taken over HTTP", "bytes", out.bytes, "keys", q.Keys)
-	case out.bytes == 0:
-		fail(w, err)
-	default:
+	case c.Sent():
 		s.options.Logger.Warn("a backup over HTTP ended early and is incomplete",
 			"bytes", out.bytes, "error", err)
-		panic(http.ErrAbortHandler) // abort the connection so that the client notices
 	}
+	return nil, err
 }
 
 // stream is a response body that sets a new deadline before each write, to detect a stalled client.
 type stream struct {
-	w       http.ResponseWriter
+	w       io.Writer
 	control *http.ResponseController
 	stall   time.Duration
 	bytes   int64
 }
 
 func (s *stream) Write(b []byte) (int, error) {
-	if s.bytes == 0 {
-		s.w.Header().Set("Content-Type", "application/octet-stream")
-	}
 	_ = s.control.SetWriteDeadline(time.Now().Add(s.stall))
 	n, err := s.w.Write(b)
 	s.bytes += int64(n)

@@ -1,41 +1,42 @@
 package admin
 
 import (
-	"context"
 	"errors"
 	"io"
 	"net/http"
+	"slices"
 
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/pack"
+	"github.com/thronggrid/throng/netio/admin/route"
 )
 
-// Call runs the named operation (grid.Op.Name) with backend rights and returns its msgpack reply.
-// Errors are sent to the client.
-type Call func(_ context.Context, operation string, q grid.Request) (reply []byte, err error)
-
-// call handles /admin/call, which runs an operation on the node that owns the data. The request and
-// response bodies are the msgpack arrays described in docs/protocol.md.
-func (s *Server) call(w http.ResponseWriter, r *http.Request) {
-	if s.options.Node.Call == nil {
-		fail(w, fault.New(fault.Unimplemented, "this node does not support calling operations"))
-		return
-	}
-	q, err := readRequest(r.Body)
+// callOperation handles /admin/call, which runs an operation with a backend's rights if the caller
+// has its scopes. The request and response bodies are the msgpack arrays in docs/protocol.md.
+func callOperation(c *route.Call) (any, error) {
+	q, err := readRequest(c.Request.Body)
 	if err != nil {
-		fail(w, err)
-		return
+		return nil, err
 	}
-	ctx, cancel := context.WithTimeout(r.Context(), CallTimeout)
-	defer cancel()
-	reply, err := s.options.Node.Call(ctx, r.URL.Query().Get("operation"), q)
-	if err != nil {
-		fail(w, err)
-		return
+	if c.NotReady != nil {
+		return nil, c.NotReady
 	}
-	w.Header().Set("Content-Type", "application/vnd.msgpack")
-	_, _ = w.Write(reply) // fails only if the client has disconnected
+	name := c.Request.URL.Query().Get("operation")
+	i := slices.IndexFunc(c.Ops, func(o grid.Op) bool { return o.Name == name })
+	if i < 0 {
+		return nil, fault.New(fault.Unimplemented,
+			"this node has no operation %.64q: docs/protocol.md lists them", name)
+	}
+	if err := c.AllowRequest(&c.Ops[i], q); err != nil {
+		return nil, err
+	}
+	reply, err := c.Calls.Call(c, grid.Caller{Server: true}, c.Ops[i].Kind, q)
+	if err == nil {
+		c.Writer.Header().Set("Content-Type", "application/vnd.msgpack")
+		_, _ = c.Writer.Write(reply) // fails only if the client has disconnected
+	}
+	return nil, err
 }
 
 // request is a grid.Request whose fields are already encoded.

@@ -7,25 +7,31 @@ import (
 	"testing"
 
 	"github.com/thronggrid/throng/grid"
-	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/leaderboard"
 	"github.com/thronggrid/throng/grid/pack"
+	"github.com/thronggrid/throng/netio/admin/route"
 )
+
+// echo replies to every operation with its request.
+type echo struct {
+	grid.Calls
+	t *testing.T
+}
+
+func (e echo) Call(ctx context.Context, _ grid.Caller, _ grid.Kind, q grid.Request) ([]byte, error) {
+	if _, limited := ctx.Deadline(); !limited {
+		e.t.Error("the call has no deadline")
+	}
+	return q.Append(pack.AppendArray(nil, q.Fields())), nil
+}
 
 // TestCall checks that /admin/call passes an operation's request, reply and errors through unchanged.
 func TestCall(t *testing.T) {
 	q := &leaderboard.InfoRequest{Board: "weekly"}
 	array := string(q.Append(pack.AppendArray(nil, q.Fields())))
 	s := started(t, func(o *Options) {
-		o.Node.Call = func(ctx context.Context, name string, got grid.Request) ([]byte, error) {
-			if _, limited := ctx.Deadline(); !limited {
-				t.Error("it may take for ever")
-			}
-			if name != "board.info" {
-				return nil, fault.New(fault.Unimplemented, "no %q", name)
-			}
-			return got.Append(pack.AppendArray(nil, got.Fields())), nil
-		}
+		o.Guard = guardOf(route.Env{Calls: echo{t: t}, Ops: []grid.Op{leaderboard.Info.Op},
+			Level: func() uint64 { return 2 }})
 	})
 	bearer := "Bearer " + token
 	for _, c := range []struct {
@@ -50,8 +56,8 @@ func TestCall(t *testing.T) {
 	}
 	s = started(t, nil)
 	status, _, body := ask(t, s, http.MethodPost, "/admin/call?operation=board.info", array, bearer)
-	if status != 501 || codeOf(t, body) != "UNIMPLEMENTED" {
-		t.Errorf("of a node that calls nothing: %d %s", status, body)
+	if status != 503 || codeOf(t, body) != "UNAVAILABLE" {
+		t.Errorf("while the node starts: %d %s", status, body)
 	}
 }
 

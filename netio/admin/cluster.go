@@ -174,9 +174,7 @@ func (s *Server) finalise(r *http.Request) (any, error) {
 		return nil, err
 	}
 	s.options.Logger.Warn("the feature level was finalised over HTTP", "level", to)
-	return struct {
-		Level uint64 `json:"level"`
-	}{to}, nil
+	return featureLevel{to}, nil
 }
 
 // forget removes a dead node from the cluster. The query parameter "node" gives the node's number.

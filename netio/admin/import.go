@@ -6,7 +6,9 @@ import (
 	"net/http"
 	"time"
 
+	"github.com/thronggrid/throng/grid/core/bulk"
 	"github.com/thronggrid/throng/grid/fault"
+	"github.com/thronggrid/throng/netio/admin/route"
 )
 
 const (
@@ -18,11 +20,16 @@ const (
 // Import serves an encoded request from "throng import". See package grid/core/bulk.
 type Import func(ctx context.Context, request []byte) (reply []byte, err error)
 
-// importBatch handles /admin/import.
-func (s *Server) importBatch(w http.ResponseWriter, r *http.Request) {
+// An import sends thousands of batches, so only the changes of its state are audited. That is why
+// it needs the admin token.
+var importRoute = route.Raw[route.Empty, route.File](route.Spec{
+	Name: "import.run", Pattern: "POST /admin/import", Scope: route.TokenOnly, Slow: true,
+	Doc: "Import data (its start and end are audited)", BodyBytes: ImportBytesMax}, importBatch)
+
+func importBatch(c *route.Call) (any, error) {
+	s, w, r := serverOf(c), c.Writer, c.Request
 	if s.options.Node.Import == nil {
-		fail(w, fault.New(fault.Unimplemented, "this node does not support imports"))
-		return
+		return nil, fault.New(fault.Unimplemented, "this node does not support imports")
 	}
 	ctx, cancel := context.WithTimeout(r.Context(), importTimeout)
 	defer cancel()
@@ -30,14 +37,18 @@ func (s *Server) importBatch(w http.ResponseWriter, r *http.Request) {
 	_ = http.NewResponseController(w).SetReadDeadline(time.Now().Add(importTimeout))
 	request, err := io.ReadAll(r.Body)
 	if err != nil {
-		fail(w, fault.New(fault.InvalidArgument, "read the body: %v", err))
-		return
+		return nil, fault.New(fault.InvalidArgument, "read the body: %v", err)
+	}
+	if q, err := bulk.DecodeRequest(request); err == nil && q.Action == bulk.SetState {
+		if err := c.BeginChange(); err != nil {
+			return nil, err
+		}
 	}
 	reply, err := s.options.Node.Import(ctx, request)
 	if err != nil {
-		fail(w, err)
-		return
+		return nil, err
 	}
 	w.Header().Set("Content-Type", "application/octet-stream")
 	_, _ = w.Write(reply) // fails only if the client has disconnected
+	return nil, nil
 }

@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/thronggrid/throng/grid/fault"
+	"github.com/thronggrid/throng/netio/admin/route"
 )
 
 // level is the JSON body of requests and responses on /admin/log-level.
@@ -20,7 +21,8 @@ func nameOf(of slog.Level) string { return strings.ToLower(of.String()) }
 
 // logLevel returns the log level. PUT first sets it from a body such as {"level": "debug"} or
 // debug.
-func (s *Server) logLevel(r *http.Request) (any, error) {
+func logLevel(c *route.Call) (any, error) {
+	s, r := serverOf(c), c.Request
 	v := s.options.Level
 	if v == nil {
 		return nil, fault.New(fault.Unimplemented,
@@ -31,6 +33,7 @@ func (s *Server) logLevel(r *http.Request) (any, error) {
 		if err != nil {
 			return nil, err
 		}
+		c.Detail("level", nameOf(to))
 		if was := v.Level(); was != to {
 			v.Set(to)
 			s.options.Logger.Warn("the log level was changed over HTTP",

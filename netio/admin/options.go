@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"log/slog"
 	"net"
+	"net/http"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
@@ -29,9 +30,11 @@ const (
 	// WriteTimeout applies to slow routes such as profiles. Other routes use AnswerTimeout.
 	WriteTimeout  = 75 * time.Second
 	AnswerTimeout = 10 * time.Second
-	// CallTimeout limits an operation run through /admin/call. It is shorter than AnswerTimeout, so
+	// CallTimeout limits the operations that a handler runs. It is shorter than AnswerTimeout, so
 	// that there is still time to send the timeout error.
 	CallTimeout = 8 * time.Second
+
+	slowCallTimeout = 70 * time.Second // replaces CallTimeout for slow routes
 
 	idleTimeout = time.Minute
 	stopTimeout = time.Second // short, so that shutdown does not wait for a profile
@@ -69,8 +72,6 @@ type Node struct {
 	Hot func(context.Context, HotQuery) (Hot, error)
 	// Recovery forces recovery after a loss of quorum.
 	Recovery Recovery
-	// Call runs an operation by name, with backend rights.
-	Call Call
 	// Import serves the requests of "throng import".
 	Import Import
 	// Backup writes a backup of the node.
@@ -79,12 +80,14 @@ type Node struct {
 	BackupStall time.Duration
 }
 
-// Options configures Start. Only Level and Logger are optional.
+// Options configures Start. Only Console, Level and Logger are optional.
 type Options struct {
 	Addr      string // host:port; port 0 picks a free port
 	Token     string // the admin token, at least 16 bytes
 	TokenFile string // the token's path, shown in authentication errors
 	Node      Node
+	Guard     *Guard
+	Console   http.Handler   // serves the files below /console/
 	Level     *slog.LevelVar // the node's log level; nil if it is fixed
 	Logger    *slog.Logger   // if nil, log messages are discarded
 }
@@ -97,8 +100,8 @@ func (o *Options) validate() error {
 		return fmt.Errorf("the admin token has %d bytes: want at least %d random bytes",
 			len(o.Token), tokenBytesMin)
 	}
-	if o.Node.Health == nil || o.Node.Sample == nil {
-		return errors.New("missing Node.Health or Node.Sample")
+	if o.Node.Health == nil || o.Node.Sample == nil || o.Guard == nil {
+		return errors.New("missing Node.Health, Node.Sample or Guard")
 	}
 	return nil
 }

@@ -16,6 +16,9 @@ import (
 	"time"
 
 	"go.uber.org/goleak"
+
+	"github.com/thronggrid/throng/grid/fault"
+	"github.com/thronggrid/throng/netio/admin/route"
 )
 
 func TestMain(m *testing.M) {
@@ -27,13 +30,17 @@ func TestMain(m *testing.M) {
 
 const token = "0123456789abcdef0123456789abcdef"
 
+func guardOf(env route.Env) *Guard {
+	return NewGuard(GuardOptions{Env: func() route.Env { return env }, Logger: slog.New(slog.DiscardHandler)})
+}
+
 // started starts a server for a healthy fake node. The optional callback can modify the options.
 func started(t *testing.T, change func(*Options)) *Server {
 	t.Helper()
 	o := Options{
 		Addr: "127.0.0.1:0", Token: token, TokenFile: "/var/lib/throng/admin.token",
-		Level: new(slog.LevelVar),
-		Node:  Node{Health: func() Health { return Health{} }, Sample: func(*Sample) {}},
+		Level: new(slog.LevelVar), Guard: guardOf(route.Env{NotReady: fault.New(fault.Unavailable, "starting")}),
+		Node: Node{Health: func() Health { return Health{} }, Sample: func(*Sample) {}},
 	}
 	if change != nil {
 		change(&o)
@@ -328,7 +335,7 @@ func TestBadRequests(t *testing.T) {
 
 // Start rejects invalid options before it opens the port.
 func TestStartRefuses(t *testing.T) {
-	good := Options{Addr: "127.0.0.1:0", Token: token, TokenFile: "x",
+	good := Options{Addr: "127.0.0.1:0", Token: token, TokenFile: "x", Guard: guardOf(route.Env{}),
 		Node: Node{Health: func() Health { return Health{} }, Sample: func(*Sample) {}}}
 	for what, change := range map[string]func(*Options){
 		"host:port":   func(o *Options) { o.Addr = "7401" },

@@ -28,6 +28,8 @@ const (
 	Snapshots   = "snapshots"     // the snapshots of all shards
 	Swap        = "swap"          // temporary copies of state that has left memory
 	Events      = "events"        // events waiting for delivery
+
+	AuditBacklog = "audit-backlog.json" // audit entries waiting to be replicated
 )
 
 // Running reports whether a node has dataDir open. It also returns " (process N)" for use in

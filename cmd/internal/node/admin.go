@@ -1,25 +1,30 @@
 package node
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"io"
 	"path/filepath"
-	"slices"
 	"strings"
 
+	"github.com/thronggrid/throng/cmd/internal/datadir"
 	"github.com/thronggrid/throng/cmd/internal/secret"
 	"github.com/thronggrid/throng/durable/disk"
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/fault"
+	"github.com/thronggrid/throng/grid/record"
 	"github.com/thronggrid/throng/netio"
 	"github.com/thronggrid/throng/netio/admin"
+	"github.com/thronggrid/throng/netio/admin/route"
 	"github.com/thronggrid/throng/shard/host"
 )
 
 // startAdmin opens the admin HTTP port, unless it is disabled.
 func (n *Node) startAdmin() (err error) {
 	c := n.config
+	n.guard = admin.NewGuard(admin.GuardOptions{Env: n.adminEnv, Logger: n.log,
+		BacklogFile: filepath.Join(c.Node.DataDir, datadir.AuditBacklog)})
 	if c.HTTP.Addr == "" {
 		return nil
 	}
@@ -29,13 +34,13 @@ func (n *Node) startAdmin() (err error) {
 	}
 	n.admin, err = admin.Start(admin.Options{
 		Addr: c.HTTP.Addr, Token: n.secrets.adminTokens,
-		TokenFile: tokenFile,
-		Level:     n.logs.level, Logger: n.log,
+		TokenFile: tokenFile, Guard: n.guard,
+		Level: n.logs.level, Logger: n.log,
 		Node: admin.Node{Health: n.health, Sample: n.sample, Metrics: n.series, Survey: n.survey,
 			ShardOf:  func(s grid.Slot) int { return n.core.Shards.ShardOf(s) },
 			Finalise: n.finalise, Forget: n.forget, Controller: orders{n}, Verify: n.verify,
 			Recovery: admin.Recovery{Assess: n.planRecovery, Order: n.startRecovery},
-			Call:     n.call, Hot: n.hot, Backup: n.backup, Import: n.Import,
+			Hot:      n.hot, Backup: n.backup, Import: n.Import,
 			Checkpoints: nodeCheckpoints{n}, Modules: n.modules},
 	})
 	if err != nil {
@@ -74,18 +79,17 @@ func healthOf(h *admin.Health, edge *netio.Stats, space *disk.SpaceStats, shards
 	}
 }
 
-// call runs an operation for the admin API, with the same rights as the backend.
-func (n *Node) call(ctx context.Context, operation string, q grid.Request) ([]byte, error) {
+// adminEnv returns the parts of the node that admin routes use.
+func (n *Node) adminEnv() route.Env {
 	if !n.ready.Load() {
-		return nil, n.errNotReady()
+		return route.Env{NotReady: n.errNotReady()}
 	}
-	ops := n.calls.Ops()
-	i := slices.IndexFunc(ops, func(o grid.Op) bool { return o.Name == operation })
-	if i < 0 {
-		return nil, fault.New(fault.Unimplemented,
-			"this node has no operation %.64q: docs/protocol.md lists them", operation)
+	return route.Env{
+		Calls: n.calls, Ops: n.calls.Ops(), Level: n.level, Events: n.events.stream,
+		Records:  cmp.Or[record.Store](n.services.Records, record.None{}),
+		Gateways: n.services.Gateways,
+		Services: []any{},
 	}
-	return n.calls.Call(ctx, grid.Caller{Server: true}, ops[i].Kind, q)
 }
 
 // backup writes a backup of this node, or of its whole cluster, to w.

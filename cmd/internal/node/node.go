@@ -24,6 +24,7 @@ import (
 	"github.com/thronggrid/throng/durable/disk"
 	"github.com/thronggrid/throng/durable/gamedb"
 	records "github.com/thronggrid/throng/durable/record"
+	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/authoritative"
 	"github.com/thronggrid/throng/grid/core/budget"
 	"github.com/thronggrid/throng/grid/core/call"
@@ -96,6 +97,8 @@ type Node struct {
 	tokens      *credential.Tokens
 	stateLimits *stateLimits
 	admin       *admin.Server // nil if http_addr is empty
+	guard       *admin.Guard
+	services    grid.Services
 	indexes     *index.Indexes
 	matcher     *matchmaker.Matcher
 

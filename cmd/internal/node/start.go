@@ -141,6 +141,7 @@ func (n *Node) start(ctx context.Context) error {
 	if err := n.serveClients(ctx, &services); err != nil {
 		return fmt.Errorf("serve clients: %w", err)
 	}
+	n.services = services
 	n.startBackground(services)
 	n.publishSecrets(n.config)
 	n.ready.Store(true)
@@ -201,6 +202,7 @@ func (n *Node) startBackground(s grid.Services) {
 	}
 	n.stateLimits = startStateLimits(grid.Limits(n.config.State),
 		n.core.Shards.Sizes, n.calls.SetStateLimits)
+	n.background.Go(func() { n.guard.Run(ctx) })
 	n.background.Go(func() { n.watchOverload(ctx) })
 	n.background.Go(func() { n.watchMembership(ctx) })
 }

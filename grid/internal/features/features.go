@@ -8,7 +8,9 @@ import (
 	"github.com/thronggrid/throng/grid/bundle"
 	"github.com/thronggrid/throng/grid/chat"
 	"github.com/thronggrid/throng/grid/chat/history"
+	"github.com/thronggrid/throng/grid/core/audit"
 	"github.com/thronggrid/throng/grid/core/bulk"
+	"github.com/thronggrid/throng/grid/core/staff"
 	"github.com/thronggrid/throng/grid/directory"
 	"github.com/thronggrid/throng/grid/event/custom"
 	"github.com/thronggrid/throng/grid/friend"
@@ -58,4 +60,6 @@ var All = []grid.Feature{
 	turn.Feature,
 	matchmaker.Feature,
 	bulk.Feature,
+	staff.Feature,
+	audit.Feature,
 }

@@ -45,30 +45,11 @@ func Call[Q grid.Request, R any](
 	// hangs.
 	ctx, cancel := context.WithTimeout(ctx, admin.AnswerTimeout)
 	defer cancel()
-	if t.say != nil {
-		defer time.AfterFunc(slowCallDelay, func() {
-			if why := t.leaderless(ctx); why != "" {
-				fmt.Fprintf(t.say, "waiting up to %v: %s\n", admin.CallTimeout, why)
-			}
-		}).Stop()
-	}
+	defer t.explainDelay(ctx)()
 	said, err := t.order(ctx, http.MethodPost,
 		"/admin/call?operation="+url.QueryEscape(op.Name), body)
-	switch {
-	case fault.CodeOf(err) == fault.NotFound && strings.Contains(err.Error(), noPath):
-		return reply, errors.New("the node's version is too old for this command: upgrade it, or " +
-			"choose another node with --http-addr")
-	case fault.CodeOf(err) == fault.InvalidArgument:
-		return reply, exit.AsUsage(err) // a bad argument is the user's command-line mistake
-	case fault.CodeOf(err) == fault.Unavailable:
-		if why := t.leaderless(ctx); why != "" {
-			err = fmt.Errorf("%w: %s", err, why)
-		}
-		return reply, err
-	case err != nil && op.Write:
-		return reply, withUnknownOutcome(ctx, err, "")
-	case err != nil:
-		return reply, err
+	if err != nil {
+		return reply, t.explain(ctx, err, op.Write)
 	}
 	defer said.Close()
 	text, err := io.ReadAll(io.LimitReader(said, replyBytesMax))
@@ -80,6 +61,37 @@ func Call[Q grid.Request, R any](
 		err = fmt.Errorf("decode the reply to %s: %w", op.Name, err)
 	}
 	return reply, err
+}
+
+// explainDelay prints the reason for the delay if stop is not called within slowCallDelay.
+func (t *Client) explainDelay(ctx context.Context) (stop func() bool) {
+	return time.AfterFunc(slowCallDelay, func() {
+		if t.say == nil {
+			return
+		}
+		if why := t.leaderless(ctx); why != "" {
+			fmt.Fprintf(t.say, "waiting up to %v: %s\n", admin.CallTimeout, why)
+		}
+	}).Stop
+}
+
+// explain adds a cause or a remedy to the error of a request. It returns nil for nil.
+func (t *Client) explain(ctx context.Context, err error, write bool) error {
+	switch {
+	case fault.CodeOf(err) == fault.NotFound && strings.Contains(err.Error(), noPath):
+		return errors.New("the node's version is too old for this command: upgrade it, or " +
+			"choose another node with --http-addr")
+	case fault.CodeOf(err) == fault.InvalidArgument:
+		return exit.AsUsage(err) // a bad argument is the user's command-line mistake
+	case fault.CodeOf(err) == fault.Unavailable:
+		if why := t.leaderless(ctx); why != "" {
+			err = fmt.Errorf("%w: %s", err, why)
+		}
+		return err
+	case err != nil && write:
+		return withUnknownOutcome(ctx, err, "")
+	}
+	return err
 }
 
 // leaderless describes the shards that have no leader. It returns "" if there are none or the

@@ -396,6 +396,18 @@ groups:
       - {limit: netio/admin.ProfileSecondsMax, bounds: "profile duration, in seconds", hit: INVALID_ARGUMENT}
       - {limit: netio/admin.HotSecondsMax, bounds: "sampling time for hot slots, boards and channels, in seconds", hit: INVALID_ARGUMENT}
       - {limit: netio/admin.LagMax, hit: "/readyz reports not ready"}
+      - {limit: netio/admin/route.PageMax, hit: INVALID_ARGUMENT}
+
+  - title: Staff, API keys and the audit log
+    limits:
+      - {limit: grid/core/staff.DocumentsMax, hit: RESOURCE_EXHAUSTED}
+      - {limit: netio/admin/access.PasswordLengthMin, hit: INVALID_ARGUMENT}
+      - {limit: netio/admin/access.AttemptsMax, hit: RESOURCE_EXHAUSTED}
+      - {limit: netio/admin/access.SessionsMax, hit: the oldest session ends}
+      - {limit: netio/admin/access.SessionLifeMax, hit: UNAUTHENTICATED}
+      - {limit: netio/admin/access.LinkLifeMax, hit: UNAUTHENTICATED}
+      - {limit: grid/core/audit.FieldBytesMax, hit: the field is shortened}
+      - {limit: netio/admin/auditlog.BacklogMax, hit: "an entry is kept only in the node's log and the event stream"}
 
   - title: Nakama's API
     limits:

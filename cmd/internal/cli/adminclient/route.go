@@ -1,0 +1,56 @@
+package adminclient
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"fmt"
+	"io"
+
+	"github.com/thronggrid/throng/cmd/internal/cli"
+	"github.com/thronggrid/throng/cmd/internal/cli/exit"
+	"github.com/thronggrid/throng/netio/admin"
+	"github.com/thronggrid/throng/netio/admin/route"
+)
+
+// Send calls a route of the admin API and returns its reply.
+func Send[Q, R any](
+	ctx context.Context, t *Client, to route.Typed[Q, R], q *Q,
+) (reply R, err error) {
+	if to.Changes {
+		var stop func()
+		ctx, stop = cli.UntilSignal(ctx)
+		defer stop()
+	}
+	timeout := admin.AnswerTimeout
+	if to.Slow {
+		timeout = admin.WriteTimeout
+	}
+	ctx, cancel := context.WithTimeout(ctx, timeout)
+	defer cancel()
+	defer t.explainDelay(ctx)()
+	body, err := Open(ctx, t, to, q)
+	if err != nil {
+		return reply, err
+	}
+	defer body.Close()
+	if err := json.NewDecoder(io.LimitReader(body, replyBytesMax)).Decode(&reply); err != nil {
+		return reply, fmt.Errorf("decode the reply to %s: %w", to.Name, err)
+	}
+	return reply, nil
+}
+
+// Open calls a route and returns the response's body, such as a download. The caller must close it.
+func Open[Q, R any](
+	ctx context.Context, t *Client, to route.Typed[Q, R], q *Q,
+) (io.ReadCloser, error) {
+	path, request, err := to.Encode(q)
+	if err != nil {
+		return nil, fmt.Errorf("encode the request for %s: %w", to.Name, err)
+	}
+	if limit := cmp.Or(to.BodyBytes, admin.BodyBytesMax); int64(len(request)) > limit {
+		return nil, exit.Usagef("the request is %d bytes, and the limit is %d", len(request), limit)
+	}
+	body, err := t.order(ctx, to.Method(), path, request)
+	return body, t.explain(ctx, err, to.Changes)
+}

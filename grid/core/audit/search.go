@@ -1,0 +1,117 @@
+package audit
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"slices"
+	"strings"
+
+	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/core/staff"
+	"github.com/thronggrid/throng/grid/fault"
+	"github.com/thronggrid/throng/grid/pack"
+)
+
+// Limits of one query to the slot. Search repeats the query as often as needed.
+const (
+	scanMax  = 4000
+	foundMax = 100
+)
+
+// Query selects entries. Empty fields match every entry.
+type Query struct {
+	Text   string // words that must all occur in the entry, in any letter case
+	Actor  string
+	Action string
+	Result string
+	From   string // the lowest id to return
+	Before string // only lower ids are returned
+	Limit  int
+}
+
+func (q *Query) texts() []*string {
+	return []*string{&q.Text, &q.Actor, &q.Action, &q.Result, &q.From, &q.Before}
+}
+
+// Search returns up to q.Limit entries, newest first. If next is not empty, passing it as q.Before
+// continues the search.
+func Search(ctx context.Context, calls grid.Calls, q Query) (all []Entry, next string, err error) {
+	for {
+		b := pack.AppendInt(pack.AppendArray(nil, 1+len(q.texts())), int64(q.Limit-len(all)))
+		for _, text := range q.texts() {
+			b = pack.AppendString(b, *text)
+		}
+		if b, err = calls.Query(ctx, staff.Home(), kindSearch, b); err != nil {
+			return nil, "", err
+		}
+		in := pack.NewCursor(b)
+		count := in.Fields(1)
+		q.Before = string(in.String())
+		for range count {
+			_, e, err := decodeEntry(in.Raw())
+			if err != nil {
+				return nil, "", err
+			}
+			all = append(all, e)
+		}
+		if q.Before == "" || len(all) >= q.Limit {
+			return all, q.Before, in.Done()
+		}
+	}
+}
+
+func (l *log) Query(kind grid.Kind, body, out []byte) ([]byte, error) {
+	if kind != kindSearch {
+		return out, fault.New(fault.Unimplemented, "the audit log has no query %#04x", uint16(kind))
+	}
+	var q Query
+	in := pack.NewCursor(body)
+	more := in.Fields(1 + len(q.texts()))
+	q.Limit = int(min(in.Uint(), foundMax))
+	for _, text := range q.texts() {
+		*text = string(in.String())
+	}
+	if err := in.End(more); err != nil {
+		return out, fault.Of(err)
+	}
+	found, next := l.search(&q)
+	out = pack.AppendString(pack.AppendArray(out, 1+len(found)), next)
+	return append(out, bytes.Join(found, nil)...), nil
+}
+
+func (l *log) search(q *Query) (found [][]byte, next string) {
+	words, scanned, last := strings.Fields(strings.ToLower(q.Text)), 0, ""
+	l.entries.Descend(cmp.Or(q.Before, "\xff"), func(id string, encoded []byte) bool {
+		if id == q.Before || id < q.From {
+			return id >= q.From
+		}
+		_, e, _ := decodeEntry(encoded)
+		matches := q.matches(&e, words)
+		if scanned == scanMax || matches && len(found) == q.Limit {
+			next = last
+			return false
+		}
+		if scanned, last = scanned+1, id; matches {
+			found = append(found, encoded)
+		}
+		return true
+	})
+	return found, next
+}
+
+func (q *Query) matches(e *Entry, words []string) bool {
+	if cmp.Or(q.Actor, e.Actor) != e.Actor || cmp.Or(q.Action, e.Action) != e.Action ||
+		cmp.Or(q.Result, e.Result) != e.Result {
+		return false
+	}
+	texts := e.Texts()
+	for _, word := range words {
+		if !slices.ContainsFunc(texts[:], func(text *string) bool {
+			return strings.Contains(strings.ToLower(*text), word)
+		}) {
+			return false
+		}
+	}
+	return true
+}

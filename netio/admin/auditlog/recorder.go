@@ -1,0 +1,143 @@
+// Package auditlog writes the audit log and declares the routes that read it. Each entry goes to
+// the node's log, the event stream and the replicated log in package grid/core/audit.
+//
+// # Failures
+//
+// If the replicated log is unavailable, changes by staff and named keys are refused. Changes with
+// the admin token go ahead, so that an operator can repair the cluster. Their entries wait in a
+// backlog file and are stored later, as is the result of a change that has already been made.
+package auditlog
+
+import (
+	"context"
+	"crypto/rand"
+	"fmt"
+	"log/slog"
+	"sync/atomic"
+	"time"
+
+	"github.com/thronggrid/throng/grid/core/audit"
+	"github.com/thronggrid/throng/grid/core/clock"
+	"github.com/thronggrid/throng/grid/core/rate"
+	"github.com/thronggrid/throng/grid/event"
+	"github.com/thronggrid/throng/grid/fault"
+	"github.com/thronggrid/throng/netio/admin/route"
+)
+
+const (
+	// BacklogMax is the maximum number of audit entries that wait on a node to be stored.
+	BacklogMax = 1000
+
+	storeTimeout  = time.Second // after this time an entry goes to the backlog
+	retryInterval = time.Second
+
+	// Each node records a burst of anonymous refusals, and then one per interval. It counts the
+	// others, and records that count once per summaryInterval.
+	anonymousBurst    = 100
+	anonymousInterval = 10 * time.Second
+	summaryInterval   = time.Minute
+)
+
+// Recorder implements route.Recorder. It is safe for concurrent use.
+type Recorder struct {
+	env     func() route.Env
+	log     *slog.Logger
+	backlog backlog
+
+	now            func() int64 // monotonic nanoseconds
+	anonymous      rate.Buckets
+	anonymousLimit rate.Limit
+	omitted        atomic.Int64 // anonymous refusals that were only counted
+}
+
+// NewRecorder returns a Recorder that keeps its backlog in the given file, or only in memory if the
+// name is empty. The caller must call Run.
+func NewRecorder(env func() route.Env, file string, log *slog.Logger) *Recorder {
+	r := &Recorder{env: env, log: log, backlog: backlog{file: file, log: log}, now: clock.Nanos(),
+		anonymousLimit: rate.Every(anonymousInterval, anonymousBurst, "")}
+	r.backlog.load()
+	return r
+}
+
+// Begin stores an entry before its action runs. It never fails for the admin token.
+func (r *Recorder) Begin(ctx context.Context, class audit.Class, e audit.Entry) error {
+	if e.Actor == route.ByToken {
+		r.storeOrQueue(pending{class, e})
+		return nil
+	}
+	if err := r.store(ctx, pending{class, e}); err != nil {
+		return fault.New(fault.Unavailable, "nothing was changed, because the audit log cannot "+
+			"be written: retry, or use the admin token (%s)", fault.Of(err).Message)
+	}
+	return nil
+}
+
+// End records an action with its result.
+func (r *Recorder) End(class audit.Class, e audit.Entry) {
+	if class == audit.Anonymous && r.anonymous.Take(rate.Key{}, &r.anonymousLimit, r.now()) != nil {
+		r.omitted.Add(1)
+		return
+	}
+	r.record(class, e)
+}
+
+func (r *Recorder) record(class audit.Class, e audit.Entry) {
+	var attributes []any
+	var values []event.Value
+	for i, text := range e.Texts() {
+		if values = append(values, event.Text(*text)); *text != "" {
+			attributes = append(attributes, audit.Recorded.Fields[i], *text)
+		}
+	}
+	r.log.Info("audit", attributes...)
+	events := r.env().Events.NewBatch()
+	events.Add(audit.Recorded, values...)
+	events.Flush()
+	r.storeOrQueue(pending{class, e})
+}
+
+// storeOrQueue stores an entry or adds it to the backlog. While there is a backlog it does not try
+// to store the entry, so that an outage does not delay every request.
+func (r *Recorder) storeOrQueue(p pending) {
+	ctx, cancel := context.WithTimeout(context.Background(), storeTimeout)
+	defer cancel()
+	if !r.backlog.empty() || r.store(ctx, p) != nil {
+		r.backlog.add(p)
+	}
+}
+
+func (r *Recorder) store(ctx context.Context, p pending) error {
+	env := r.env()
+	if err := env.CheckStaffStore(); err != nil {
+		return err
+	}
+	return audit.Store(ctx, env.Calls, p.Class, &p.Entry)
+}
+
+// Run retries the backlog and records the number of omitted refusals, until ctx ends.
+func (r *Recorder) Run(ctx context.Context) {
+	retry, summary := time.Tick(retryInterval), time.Tick(summaryInterval)
+	for {
+		select {
+		case <-ctx.Done():
+			r.recordOmitted()
+			return
+		case <-retry:
+			r.backlog.drain(func(p pending) error {
+				ctx, cancel := context.WithTimeout(ctx, 5*storeTimeout)
+				defer cancel()
+				return r.store(ctx, p)
+			})
+		case <-summary:
+			r.recordOmitted()
+		}
+	}
+}
+
+func (r *Recorder) recordOmitted() {
+	if n, now := r.omitted.Swap(0), time.Now(); n > 0 {
+		r.record(audit.Anonymous, audit.Entry{ID: audit.NewID(now, rand.Text()[:8]), Time: now,
+			Actor: new(route.Actor).String(), Action: "audit.omitted",
+			Details: fmt.Sprintf("refusals=%d", n), Result: audit.Refused})
+	}
+}

@@ -1,0 +1,13 @@
+// Package game declares the admin routes for game data, such as players, storage and leaderboards.
+// Each area has its own file. Handlers keep no state: they call operations with a backend's rights,
+// after package route has checked the caller's scope.
+package game
+
+import (
+	"slices"
+
+	"github.com/thronggrid/throng/netio/admin/route"
+)
+
+// Routes lists the routes of all areas.
+var Routes = slices.Concat[[]*route.Route]()

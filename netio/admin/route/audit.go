@@ -1,0 +1,129 @@
+package route
+
+import (
+	"context"
+	"crypto/rand"
+	"encoding/json"
+	"fmt"
+	"net"
+	"reflect"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/thronggrid/throng/grid/core/audit"
+	"github.com/thronggrid/throng/grid/fault"
+)
+
+// Recorder writes the audit log.
+type Recorder interface {
+	// Begin stores an entry before its action runs. An error cancels the action.
+	Begin(context.Context, audit.Class, audit.Entry) error
+	// End records an action with its result.
+	End(audit.Class, audit.Entry)
+}
+
+// Target adds a part, such as a user id, to the target of the request's audit entry.
+func (c *Call) Target(part string) {
+	if c.entry.Target != "" && part != "" {
+		c.entry.Target += "/"
+	}
+	c.entry.Target += part
+}
+
+// detailRunesMax limits each detail, so that a long one leaves room for the others.
+const detailRunesMax = 200
+
+// Detail adds a named value to the request's audit entry. The value must not be a secret.
+func (c *Call) Detail(name string, value any) {
+	text := textOf(value)
+	if _, isText := value.(string); isText && strings.ContainsAny(text, " =") {
+		text = strconv.Quote(text)
+	}
+	c.entry.Details = strings.TrimSpace(
+		fmt.Sprintf("%s %s=%.*s", c.entry.Details, name, detailRunesMax, text))
+}
+
+// textOf returns the JSON of a value, or the text itself if the JSON is a string.
+func textOf(value any) (text string) {
+	b, _ := json.Marshal(value) // a value that cannot be encoded is left empty
+	if json.Unmarshal(b, &text) != nil {
+		return string(b)
+	}
+	return text
+}
+
+// describe copies the fields that have an audit tag from a request to the audit entry.
+func (c *Call) describe(request reflect.Value) {
+	for _, f := range FieldsOf(request.Type()) {
+		if v := request.FieldByIndex(f.index); !f.Optional || !v.IsZero() {
+			c.describeField(&f, v.Interface())
+		}
+	}
+}
+
+func (c *Call) describeField(f *Field, value any) {
+	switch f.audit {
+	case "target":
+		c.Target(textOf(value))
+	case "detail":
+		c.Detail(f.Name, value)
+	}
+}
+
+// Refuse marks the request as refused for the audit log, and returns err.
+func (c *Call) Refuse(err error) error {
+	c.refused = true
+	return err
+}
+
+// BeginChange stores the request's audit entry with an unknown result, so that the change leaves a
+// trace even if the node crashes. Only a route that does not set Spec.Changes, because just some of
+// its requests are changes, needs to call it. After an error the change must not be made.
+func (c *Call) BeginChange() error {
+	c.audited, c.class = true, audit.Changes
+	if c.Backend {
+		c.class = audit.Backend
+	}
+	return c.Recorder.Begin(c, c.class, c.entryWith(audit.Unknown))
+}
+
+// Finish records the outcome of a request that was audited or refused.
+func (c *Call) Finish(err error) {
+	if !c.audited && !c.refused {
+		return
+	}
+	result := audit.OK
+	if err != nil {
+		f := fault.Of(err)
+		result, c.entry.Error = audit.Failed, f.Code.String()
+		if !f.Thrown { // a script's message may quote its payload
+			c.entry.Error += ": " + f.Message
+		}
+		if f.Unknown {
+			result = audit.Unknown
+		}
+	}
+	if c.refused {
+		result, c.class = audit.Refused, audit.Refusals
+	}
+	if c.Actor.Kind == "" {
+		c.class = audit.Anonymous
+	}
+	c.Recorder.End(c.class, c.entryWith(result))
+}
+
+func (c *Call) entryWith(result string) audit.Entry {
+	if c.entry.ID == "" {
+		c.entry.Time = time.Now().UTC()
+		c.entry.ID = audit.NewID(c.entry.Time, rand.Text()[:8])
+	}
+	e := c.entry
+	e.Actor, e.Role, e.Action, e.Result = c.Actor.String(), string(c.Actor.Role), c.Action, result
+	e.Address = c.Request.RemoteAddr
+	if host, _, err := net.SplitHostPort(e.Address); err == nil {
+		e.Address = host
+	}
+	e.Truncate()
+	return e
+}

@@ -1,0 +1,101 @@
+package route
+
+import (
+	"bytes"
+	"cmp"
+	"encoding/json"
+	"errors"
+	"io"
+	"net/http"
+	"net/url"
+	"reflect"
+	"slices"
+	"strings"
+	"unicode/utf8"
+)
+
+// Encode returns the path, with its query, and the body of a request to the route.
+func (r Typed[Q, R]) Encode(q *Q) (path string, body []byte, err error) {
+	if !r.InQuery() {
+		body, err = json.Marshal(q)
+		return r.Path(), body, err
+	}
+	query := url.Values{}
+	for _, f := range FieldsOf(r.Request) {
+		if v := reflect.ValueOf(q).Elem().FieldByIndex(f.index); !f.Optional || !v.IsZero() {
+			query.Set(f.Name, textOf(v.Interface()))
+		}
+	}
+	return strings.TrimSuffix(r.Path()+"?"+query.Encode(), "?"), nil, nil
+}
+
+// decodeRequest fills in and validates the struct that q points to.
+func decodeRequest(r *http.Request, inQuery bool, q any) (err error) {
+	v := reflect.ValueOf(q).Elem()
+	fields := FieldsOf(v.Type())
+	if inQuery {
+		err = decodeQuery(r.URL.RawQuery, fields, v)
+	} else {
+		err = decodeBody(r.Body, q)
+	}
+	if err != nil {
+		return err
+	}
+	for _, f := range fields {
+		named := f.Type.Kind() == reflect.String || f.Type == reflect.TypeFor[ID]()
+		if named && !f.Optional && v.FieldByIndex(f.index).IsZero() {
+			return invalid("%s is required", f.Name)
+		}
+	}
+	if page, ok := q.(interface{ checkLimit() error }); ok {
+		return page.checkLimit()
+	}
+	return nil
+}
+
+func decodeBody(body io.Reader, q any) error {
+	b, err := io.ReadAll(body)
+	if large, ok := errors.AsType[*http.MaxBytesError](err); ok {
+		return invalid("the request has more than %d bytes", large.Limit)
+	}
+	switch {
+	case err != nil:
+		return invalid("read the body: %v", err)
+	case len(b) == 0:
+		return nil
+	case !utf8.Valid(b) || !json.Valid(b):
+		return invalid("the body is not valid JSON")
+	}
+	in := json.NewDecoder(bytes.NewReader(b))
+	in.DisallowUnknownFields()
+	err = in.Decode(q)
+	if wrong, ok := errors.AsType[*json.UnmarshalTypeError](err); ok {
+		return invalid("%.64s cannot be a JSON %.32s", cmp.Or(wrong.Field, "the body"), wrong.Value)
+	} else if err != nil {
+		return invalid("invalid request: %.200s", strings.TrimPrefix(err.Error(), "json: "))
+	}
+	return nil
+}
+
+func decodeQuery(raw string, fields []Field, v reflect.Value) error {
+	query, err := url.ParseQuery(raw)
+	if err != nil {
+		return invalid("invalid query: %v", err)
+	}
+	for name, texts := range query {
+		i := slices.IndexFunc(fields, func(f Field) bool { return f.Name == name })
+		switch {
+		case i < 0:
+			return invalid("unknown parameter %.64q", name)
+		case len(texts) > 1 || !utf8.ValidString(texts[0]):
+			return invalid("%s must be given once, in UTF-8", name)
+		}
+		// Try the text as a JSON string first, and then as a number, flag or list.
+		to := v.FieldByIndex(fields[i].index).Addr().Interface()
+		quoted, _ := json.Marshal(texts[0]) // a string always encodes
+		if json.Unmarshal(quoted, to) != nil && json.Unmarshal([]byte(texts[0]), to) != nil {
+			return invalid("%.64q is not a valid value for %s", texts[0], name)
+		}
+	}
+	return nil
+}

@@ -1,0 +1,146 @@
+package route
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+)
+
+// Scope is the right to use a group of routes and operations.
+type Scope string
+
+// The scopes that roles and named keys can have. Grants describes them.
+const (
+	ClusterRead        Scope = "cluster.read"
+	PlayersRead        Scope = "players.read"
+	WalletsRead        Scope = "wallets.read"
+	StorageRead        Scope = "storage.read"
+	BoardsRead         Scope = "boards.read"
+	SocialRead         Scope = "social.read"
+	MatchesRead        Scope = "matches.read"
+	PlayersWrite       Scope = "players.write"
+	PlayersExport      Scope = "players.export"
+	PlayersDelete      Scope = "players.delete"
+	WalletsWrite       Scope = "wallets.write"
+	StorageWrite       Scope = "storage.write"
+	BoardsWrite        Scope = "boards.write"
+	SocialWrite        Scope = "social.write"
+	MatchesWrite       Scope = "matches.write"
+	BoardsManage       Scope = "boards.manage"
+	ModulesRead        Scope = "modules.read"
+	ModulesWrite       Scope = "modules.write"
+	FunctionsCall      Scope = "functions.call"
+	PlayersImpersonate Scope = "players.impersonate"
+	ConfigRead         Scope = "config.read"
+	EventsWrite        Scope = "events.write"
+	ClusterWrite       Scope = "cluster.write"
+	Backups            Scope = "backups"
+	AuditRead          Scope = "audit.read"
+	OperationsAll      Scope = "operations.all"
+	StaffManage        Scope = "staff.manage"
+)
+
+// These scopes depend on how the caller was identified, and cannot be granted.
+const (
+	Public    Scope = "public" // needs no credential
+	Self      Scope = "self"   // any identified caller
+	TokenOnly Scope = "token"  // only the admin token
+)
+
+// Role is a set of scopes for a staff account.
+type Role string
+
+// The roles of staff accounts.
+const (
+	Viewer    Role = "viewer"
+	Support   Role = "support"
+	Developer Role = "developer"
+	Admin     Role = "admin"
+)
+
+// Roles lists the roles. Each one has all the scopes of the roles before it.
+var Roles = []Role{Viewer, Support, Developer, Admin}
+
+// Grant describes a scope and names the lowest role that has it.
+type Grant struct {
+	Scope Scope  `json:"scope"`
+	Role  Role   `json:"role"`
+	Doc   string `json:"doc"`
+}
+
+// Grants lists the scopes that roles have.
+var Grants = []Grant{
+	{ClusterRead, Viewer, "See nodes, shards and charts"},
+	{PlayersRead, Viewer, "Find players, and see their accounts and sessions"},
+	{WalletsRead, Viewer, "See wallets, ledgers and purchases"},
+	{StorageRead, Viewer, "See storage objects"},
+	{BoardsRead, Viewer, "See leaderboards and tournaments"},
+	{SocialRead, Viewer, "See friends, groups, chat and notifications"},
+	{MatchesRead, Viewer, "See matches, parties and the matchmaker"},
+	{PlayersWrite, Support, "Edit, ban and log out players"},
+	{PlayersExport, Support, "Export a player's data"},
+	{PlayersDelete, Support, "Delete players"},
+	{WalletsWrite, Support, "Change wallets and purchases"},
+	{StorageWrite, Support, "Write and delete storage objects"},
+	{BoardsWrite, Support, "Write and remove scores"},
+	{SocialWrite, Support, "Change friends, groups, chat and notifications"},
+	{MatchesWrite, Support, "Change matches and parties"},
+	{BoardsManage, Developer, "Create and delete leaderboards and tournaments"},
+	{ModulesRead, Developer, "See modules, script logs and jobs"},
+	{ModulesWrite, Developer, "Reload modules and control jobs"},
+	{FunctionsCall, Developer, "Call the game's RPC functions"},
+	{PlayersImpersonate, Developer, "Call the API as a player"},
+	{ConfigRead, Developer, "See the configuration, without secrets"},
+	{EventsWrite, Developer, "Publish custom events"},
+	{ClusterWrite, Admin, "Reshard, drain, recover and profile nodes"},
+	{Backups, Admin, "Download backups and start checkpoints"},
+	{AuditRead, Admin, "Search and export the audit log"},
+	{OperationsAll, Admin, "Call every operation"},
+	{StaffManage, Admin, "Manage staff accounts and API keys"},
+}
+
+// Scopes returns the role's scopes. An unknown role has none.
+func (r Role) Scopes() (all []Scope) {
+	for _, g := range Grants {
+		if slices.Index(Roles, g.Role) <= slices.Index(Roles, r) {
+			all = append(all, g.Scope)
+		}
+	}
+	return all
+}
+
+// Check returns an error if the role is unknown.
+func (r Role) Check() error {
+	if !slices.Contains(Roles, r) {
+		return invalid("unknown role %.32q: want viewer, support, developer or admin", r)
+	}
+	return nil
+}
+
+// The ways in which an Actor can be identified.
+const (
+	ByToken    = "token" // the admin token
+	ByKey      = "key"   // a named API key
+	ByPassword = "staff"
+	ByOIDC     = "oidc" // OpenID Connect
+	ByLink     = "link" // a login link
+)
+
+// Actor is the sender of a request. The zero value is an anonymous sender.
+type Actor struct {
+	Kind   string  `json:"kind"` // ByToken, ByKey, and so on
+	Name   string  `json:"name"`
+	Role   Role    `json:"role,omitempty"` // empty for a named key
+	Scopes []Scope `json:"scopes"`
+}
+
+// Has reports whether the actor has a scope.
+func (a *Actor) Has(s Scope) bool {
+	return s == Public || s == Self && a.Kind != "" || a.Kind == ByToken ||
+		slices.Contains(a.Scopes, s)
+}
+
+// String returns the actor's name in the audit log, such as "staff:ann".
+func (a *Actor) String() string {
+	return strings.TrimSuffix(cmp.Or(a.Kind, "anonymous")+":"+a.Name, ":")
+}
