@@ -78,6 +78,12 @@ func (c *Channels) apply(
 		return c.recall(t, in, out)
 	case kindLoad:
 		return c.load(t, in, out)
+	case kindRelease:
+		var r releaseCommand
+		if err := r.decode(in, n); err != nil {
+			return out, err
+		}
+		return c.release(&r, out), nil
 	}
 	return out, grid.NoCommand(unknownCommand, kind)
 }
@@ -269,7 +275,8 @@ func (c *Channels) amend(
 	r.emitEvent(t)
 	x.changes++
 	c.finish(t, x, true)
-	pushMessage(t, r.key, KindChanged, message)
+	m.ImportedID = r.importedID
+	pushMessage(t, r.key, KindChanged, m.encode())
 	return appendRevision(out, m.Revision), nil
 }
 

@@ -66,7 +66,7 @@ func TestArchivedComesLate(t *testing.T) {
 		send(t, c, s, lobby, "x")
 	}
 	allRows, all := c.Backlog(1 << 20) // a slow archiver fetches all messages before the removal
-	if _, err := do(c, s, &server, KindRemove, 9, &RemoveRequest{lobby, 4}, DecodeChangeReply); err != nil {
+	if _, err := do(c, s, &server, KindRemove, 9, &RemoveRequest{Key: lobby, Seq: 4}, DecodeChangeReply); err != nil {
 		t.Fatal(err)
 	}
 	one, first := c.Backlog(1) // a faster archiver fetches one message, and finishes first
@@ -97,7 +97,7 @@ func TestStaleAcknowledgementIsIgnored(t *testing.T) {
 	for range TailMessages + 50 {
 		send(t, c, s, lobby, "x")
 	}
-	r := UpdateRequest{lobby, TailMessages + 9, "y"}
+	r := UpdateRequest{Key: lobby, Seq: TailMessages + 9, Content: "y"}
 	if _, err := do(c, s, &server, KindUpdate, 9, &r, DecodeChangeReply); err != nil {
 		t.Fatal(err)
 	}

@@ -16,7 +16,7 @@ func TestContentBound(t *testing.T) {
 	lobby := roomKey("lobby")
 	for kind, r := range map[grid.Kind]func(content string) request{
 		KindSend:   func(s string) request { return &SendRequest{lobby, s} },
-		KindUpdate: func(s string) request { return &UpdateRequest{lobby, 1, s} },
+		KindUpdate: func(s string) request { return &UpdateRequest{Key: lobby, Seq: 1, Content: s} },
 		KindSignal: func(s string) request { return &SignalRequest{lobby, s, 0, 0, false} },
 	} {
 		if _, _, err := prepare(nil, &c, kind, r("0123456789")); err != nil {

@@ -77,13 +77,13 @@ func TestWhoMayChange(t *testing.T) {
 		{"an archived one, removed", server, s, 2, precondition, ok},
 		{"an archived one, without an archive", server, nil, 4, fault.NotFound, fault.NotFound},
 	} {
-		update := UpdateRequest{lobby, x.seq, "changed"}
+		update := UpdateRequest{Key: lobby, Seq: x.seq, Content: "changed"}
 		_, err := do(c, x.archive, &x.caller, KindUpdate, 9, &update, DecodeChangeReply)
 		same(t, x.what, 0, 0, err, x.update)
-		_, err = do(c, x.archive, &x.caller, KindRemove, 9, &RemoveRequest{lobby, x.seq}, DecodeChangeReply)
+		_, err = do(c, x.archive, &x.caller, KindRemove, 9, &RemoveRequest{Key: lobby, Seq: x.seq}, DecodeChangeReply)
 		same(t, x.what, 0, 0, err, x.remove)
 	}
-	_, err = do(c, s, &server, KindRemove, 9, &RemoveRequest{roomKey("none"), 1}, DecodeChangeReply)
+	_, err = do(c, s, &server, KindRemove, 9, &RemoveRequest{Key: roomKey("none"), Seq: 1}, DecodeChangeReply)
 	same(t, "in no room", 0, 0, err, fault.NotFound)
 }
 
@@ -94,7 +94,7 @@ func TestAmendmentsAreBounded(t *testing.T) {
 	}
 	archiveAll(t, c, s, 10_000)
 	change := func(seq uint64) error {
-		r := UpdateRequest{lobby, seq, strings.Repeat("x", 4096)}
+		r := UpdateRequest{Key: lobby, Seq: seq, Content: strings.Repeat("x", 4096)}
 		_, err := do(c, s, &server, KindUpdate, 9, &r, DecodeChangeReply)
 		return err
 	}
@@ -158,13 +158,15 @@ func TestTailWaitsForTheArchive(t *testing.T) {
 	if last < 240 || info(t, c, nil, lobby).First != 1 {
 		t.Fatalf("refused behind %d", last)
 	}
-	_, err = do(c, s, &server, KindUpdate, 1, &UpdateRequest{lobby, last, "short"}, DecodeChangeReply)
+	_, err = do(c, s, &server, KindUpdate, 1,
+		&UpdateRequest{Key: lobby, Seq: last, Content: "short"}, DecodeChangeReply)
 	same(t, "shorten", 0, 0, err, fault.OK)
 	gridtest.Recode(t, Decode, c)
 	for err == nil {
 		_, err = do(c, s, &server, KindSend, 1, &SendRequest{lobby, "x"}, DecodeSendReply)
 	}
-	_, err = do(c, s, &server, KindUpdate, 1, &UpdateRequest{lobby, last, content}, DecodeChangeReply)
+	_, err = do(c, s, &server, KindUpdate, 1,
+		&UpdateRequest{Key: lobby, Seq: last, Content: content}, DecodeChangeReply)
 	same(t, "lengthen", 0, 0, err, fault.ResourceExhausted)
 	gridtest.Recode(t, Decode, c)
 	send(t, c, s, roomKey("other"), content) // a full room does not block other rooms
@@ -208,7 +210,8 @@ func TestArchiveThatComesBack(t *testing.T) {
 	send(t, c, s, lobby, "x")
 	archiveAll(t, c, s, 1000)
 	send(t, c, s, lobby, "x")
-	if _, err := do(c, nil, &server, KindUpdate, 9, &UpdateRequest{lobby, 1, "y"}, DecodeChangeReply); err != nil {
+	if _, err := do(c, nil, &server, KindUpdate, 9,
+		&UpdateRequest{Key: lobby, Seq: 1, Content: "y"}, DecodeChangeReply); err != nil {
 		t.Fatal(err)
 	}
 	archiveAll(t, c, s, 1000)
@@ -220,9 +223,9 @@ func TestArchiveThatComesBack(t *testing.T) {
 	for range TailMessages + 10 {
 		send(t, c, nil, lobby, "x")
 	}
-	_, err := do(c, s, &server, KindUpdate, 9, &UpdateRequest{lobby, 5, "y"}, DecodeChangeReply)
+	_, err := do(c, s, &server, KindUpdate, 9, &UpdateRequest{Key: lobby, Seq: 5, Content: "y"}, DecodeChangeReply)
 	same(t, "what fell off", 0, 0, err, fault.NotFound)
-	_, err = do(c, s, &server, KindUpdate, 9, &UpdateRequest{lobby, 2, "y"}, DecodeChangeReply)
+	_, err = do(c, s, &server, KindUpdate, 9, &UpdateRequest{Key: lobby, Seq: 2, Content: "y"}, DecodeChangeReply)
 	same(t, "what is archived", 0, 0, err, fault.OK)
 	if !bytes.Equal(gridtest.Encode(gridtest.Recode(t, Decode, c)), gridtest.Encode(c)) {
 		t.Error("restored otherwise")
@@ -248,7 +251,7 @@ func TestChannelsPerSlot(t *testing.T) {
 // TestApplyChecksBodies checks that Apply rejects invalid commands, even though a gateway would never produce them.
 func TestApplyChecksBodies(t *testing.T) {
 	good := sendCommand{[]byte(lobby), []byte("x"), server.User, 1, true, false, 0, 0, grid.Names{}, 0, false}
-	change := changeCommand{[]byte(lobby), 1, []byte("x"), false, server.User, true, false, false, 0}
+	change := changeCommand{[]byte(lobby), 1, []byte("x"), false, server.User, true, false, false, 0, grid.ID{}}
 	sends := func(f func(*sendCommand)) []byte { r := good; f(&r); return r.append(nil) }
 	for name, x := range map[string]struct {
 		kind grid.Kind
@@ -323,7 +326,7 @@ func TestCloneIsEncodedConcurrently(t *testing.T) {
 		for range 20 {
 			send(t, c, s, lobby, "more")
 		}
-		update := UpdateRequest{lobby, info(t, c, s, lobby).Last - 5, "other"}
+		update := UpdateRequest{Key: lobby, Seq: info(t, c, s, lobby).Last - 5, Content: "other"}
 		if _, err := do(c, s, &server, KindUpdate, 1, &update, DecodeChangeReply); err != nil {
 			t.Fatal(err)
 		}

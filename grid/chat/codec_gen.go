@@ -18,6 +18,9 @@ func (r *changeCommand) append(b []byte) []byte {
 	if r.keep != 0 {
 		n = 8
 	}
+	if r.importedID != (grid.ID{}) {
+		n = 9
+	}
 	b = pack.AppendArray(b, n)
 	b = pack.AppendBytes(b, r.key)
 	b = pack.AppendUint(b, r.seq)
@@ -30,6 +33,9 @@ func (r *changeCommand) append(b []byte) []byte {
 	}
 	if n > 7 {
 		b = pack.AppendInt(b, int64(r.keep))
+	}
+	if n > 8 {
+		b = pack.AppendBytes(b, r.importedID[:])
 	}
 	return b
 }
@@ -76,6 +82,80 @@ func (r *ArchivedRequest) decode(in *pack.Cursor, n int) (err error) {
 	r.Seq = in.Uint()
 	r.Change = in.Uint()
 	return in.Err()
+}
+
+// Fields returns the number of fields that Append appends.
+func (r *FindRequest) Fields() int {
+	return 2
+}
+
+// Append appends the fields of the request to b, without an array header.
+func (r *FindRequest) Append(b []byte) []byte {
+	b = grid.AppendStream(b, r.Key)
+	b = pack.AppendBytes(b, r.ImportedID[:])
+	return b
+}
+
+// readFind decodes a request of n fields whose array header has already been read.
+func readFind(in *pack.Cursor, n int) (r *FindRequest, err error) {
+	r = new(FindRequest)
+	if err = grid.CheckFields(n, 2); err != nil {
+		return r, err
+	}
+	if r.Key, err = grid.ReadStreamKey(in); err != nil {
+		return r, err
+	}
+	if r.ImportedID, err = grid.ReadID(in); err != nil {
+		return r, err
+	}
+	return r, in.Err()
+}
+
+// appendFindReply appends r to b as a msgpack array.
+func appendFindReply(b []byte, r FindReply) []byte {
+	b = pack.AppendArray(b, 1)
+	b = pack.AppendUint(b, r.Seq)
+	return b
+}
+
+// decodeFindReply decodes one FindReply, skipping any fields that a later version added.
+func decodeFindReply(in *pack.Cursor) (r FindReply, err error) {
+	more := in.Fields(1)
+	r.Seq = in.Uint()
+	err = in.End(more)
+	return r, err
+}
+
+// decode decodes a request of n fields whose array header has already been read.
+func (r *releaseCommand) decode(in *pack.Cursor, n int) (err error) {
+	*r = releaseCommand{}
+	if err = grid.CheckFields(n, 1); err != nil {
+		return err
+	}
+	count := in.Array()
+	var list []releasedChannel
+	for range count {
+		var e releasedChannel
+		more := in.Fields(1)
+		e.key = in.Bytes()
+		if err = in.End(more); err != nil {
+			return err
+		}
+		list = append(list, e)
+	}
+	r.channels = list
+	return in.Err()
+}
+
+// append appends r to b as a msgpack array.
+func (r *releaseCommand) append(b []byte) []byte {
+	b = pack.AppendArray(b, 1)
+	b = pack.AppendArray(b, len(r.channels))
+	for i := range r.channels {
+		b = pack.AppendArray(b, 1)
+		b = pack.AppendBytes(b, r.channels[i].key)
+	}
+	return b
 }
 
 // decode decodes a request of n fields whose array header has already been read.
@@ -300,7 +380,11 @@ func (r *SendRequest) Append(b []byte) []byte {
 
 // Fields returns the number of fields that Append appends.
 func (r *UpdateRequest) Fields() int {
-	return 3
+	n := 3
+	if r.ImportedID != (grid.ID{}) {
+		n = 4
+	}
+	return n
 }
 
 // Append appends the fields of the request to b, without an array header.
@@ -308,18 +392,28 @@ func (r *UpdateRequest) Append(b []byte) []byte {
 	b = grid.AppendStream(b, r.Key)
 	b = pack.AppendUint(b, r.Seq)
 	b = pack.AppendString(b, r.Content)
+	if r.Fields() > 3 {
+		b = pack.AppendBytes(b, r.ImportedID[:])
+	}
 	return b
 }
 
 // Fields returns the number of fields that Append appends.
 func (r *RemoveRequest) Fields() int {
-	return 2
+	n := 2
+	if r.ImportedID != (grid.ID{}) {
+		n = 3
+	}
+	return n
 }
 
 // Append appends the fields of the request to b, without an array header.
 func (r *RemoveRequest) Append(b []byte) []byte {
 	b = grid.AppendStream(b, r.Key)
 	b = pack.AppendUint(b, r.Seq)
+	if r.Fields() > 2 {
+		b = pack.AppendBytes(b, r.ImportedID[:])
+	}
 	return b
 }
 

@@ -110,8 +110,8 @@ func checkKeep(bytes int) error {
 }
 
 // changeCommand updates or removes a message. Encoding: [key, seq, content or nil, user, server,
-// archive, shadowed, keep]. The server flag is set if a backend makes the change, and the archive
-// flag if the cluster has an archive. The last two fields are omitted if they are zero.
+// archive, shadowed, keep, imported id]. The server flag is set if a backend makes the change, and
+// the archive flag if the cluster has an archive. The last three fields are omitted if zero.
 //
 //codec:generate append=.append
 type changeCommand struct {
@@ -124,6 +124,8 @@ type changeCommand struct {
 	archive  bool
 	shadowed bool `codec:"omitempty"` // the user is shadow-banned
 	keep     int  `codec:"omitempty"` // bytes to load for an evicted channel; 0 means TailBytes
+
+	importedID grid.ID `codec:"omitempty"` // see UpdateRequest.ImportedID
 }
 
 func appendEdit(b, content []byte, removed bool) []byte {
@@ -148,6 +150,9 @@ func (c *changeCommand) decode(in *pack.Cursor, n int) (err error) {
 	c.shadowed = n > 6 && in.Bool()
 	if n > 7 {
 		c.keep = int(in.Int())
+	}
+	if n > 8 && in.Kind() == pack.KindBytes {
+		copy(c.importedID[:], in.Bytes())
 	}
 	if in.Err() != nil || c.removed {
 		return in.Err()

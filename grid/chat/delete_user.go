@@ -18,10 +18,11 @@ func SenderOf(stored []byte) (sender grid.ID) {
 	return sender
 }
 
-// withoutSender encodes a placeholder for m: a removed message with only its number, time and
-// revision.
+// withoutSender encodes a placeholder for m: a removed message with only its number, time,
+// revision and imported id.
 func (m *Message) withoutSender(revision uint64) []byte {
-	return (&Message{Seq: m.Seq, Time: m.Time, Revision: revision, Removed: true}).encode()
+	return (&Message{Seq: m.Seq, Time: m.Time, Revision: revision, Removed: true,
+		ImportedID: m.ImportedID}).encode()
 }
 
 // DeleteSender returns an anonymous placeholder for an archived message whose sender was deleted.

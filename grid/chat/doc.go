@@ -79,6 +79,9 @@
 // write to a key that matches the filter makes the leader load the channel and repeat the write
 // (load.go). Reads go to the archive and load nothing.
 //
+// An import from Nakama writes messages directly to the archive, and marks their channels as
+// evicted (imported.go).
+//
 // # Shadow bans
 //
 // A message from a shadow-banned player is permanently flagged as shadowed. Other players see

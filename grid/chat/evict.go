@@ -106,12 +106,7 @@ func (c *Channels) evict(t *grid.Turn, in *pack.Cursor, n int, out []byte) ([]by
 		x, found := c.byKey.Get(pack.View(was.key))
 		switch {
 		case !found || x.last != was.last || x.changes != was.changes:
-		case x.messages.done < x.last || x.changed.done < x.changes:
-			// The channel was written before the cluster had an archive, or was restored. Archive
-			// it now, so that the next attempt succeeds.
-			x = c.writable(x)
-			x.wantArchived()
-			c.updateIndexes(x)
+		case !c.ensureArchived(x):
 		case hasMembers(t.Members, x.key):
 			c.shrink(c.writable(x))
 		default:
@@ -119,6 +114,19 @@ func (c *Channels) evict(t *grid.Turn, in *pack.Cursor, n int, out []byte) ([]by
 		}
 	}
 	return pack.AppendInt(pack.AppendArray(out, 1), c.evictions.count-before), nil
+}
+
+// ensureArchived reports whether all of a channel's messages and edits are archived. If not, it
+// schedules them. A restored channel, or one written before the cluster had an archive, would
+// otherwise never be archived.
+func (c *Channels) ensureArchived(x *channel) bool {
+	if x.messages.done >= x.last && x.changed.done >= x.changes {
+		return true
+	}
+	x = c.writable(x)
+	x.wantArchived()
+	c.updateIndexes(x)
+	return false
 }
 
 // shrink drops all but the newest few messages of an archived channel.

@@ -15,13 +15,16 @@ var Feature = grid.Feature{
 	Events: events,
 	Lacks:  unknownCommand,
 	Ops: func(s grid.Services) []grid.Op {
-		return append(timedOps(s.Archive, s.Clock), serveSent(&sentReader{s.Calls, s.Archive}))
+		return append(timedOps(s.Archive, s.Clock), serveSent(&sentReader{s.Calls, s.Archive}),
+			serveFind(s.Archive))
 	},
 	Internal: []grid.Op{
 		{Kind: KindArchived, Name: "chat.archived", Write: true, Idempotent: true},
 		{Kind: kindEvict, Name: "chat.evict", Write: true, Idempotent: true,
 			Since: grid.EvictionLevel},
 		{Kind: kindRecall, Name: "chat.recall", Write: true, Idempotent: true, Frees: true,
+			Since: grid.EvictionLevel},
+		{Kind: kindRelease, Name: "chat.release", Write: true, Idempotent: true,
 			Since: grid.EvictionLevel},
 		{Kind: kindLoad, Name: "chat.load", Write: true, Idempotent: true,
 			Since: grid.EvictionLevel},

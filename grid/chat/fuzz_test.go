@@ -34,10 +34,10 @@ func sample(t testing.TB) (*Channels, *memArchive, int64) {
 		}
 		archiveAll(t, c, s, 1<<20)
 	}
-	run(s, KindUpdate, &UpdateRequest{lobby, 3, "hello again"})
-	run(s, KindRemove, &RemoveRequest{lobby, 1})
-	run(s, KindUpdate, &UpdateRequest{lobby, 259, "oh"})
-	run(s, KindRemove, &RemoveRequest{lobby, 260})
+	run(s, KindUpdate, &UpdateRequest{Key: lobby, Seq: 3, Content: "hello again"})
+	run(s, KindRemove, &RemoveRequest{Key: lobby, Seq: 1})
+	run(s, KindUpdate, &UpdateRequest{Key: lobby, Seq: 259, Content: "oh"})
+	run(s, KindRemove, &RemoveRequest{Key: lobby, Seq: 260})
 	run(s, KindSend, &SendRequest{lobby, "new"})
 	run(nil, KindSend, &SendRequest{roomKey("größe"), "ßß"})
 	return c, s, stamp
@@ -46,9 +46,11 @@ func sample(t testing.TB) (*Channels, *memArchive, int64) {
 // requests returns valid requests of every kind.
 func requests() map[grid.Kind][]request {
 	return map[grid.Kind][]request{
-		KindSend:   {&SendRequest{lobby, "good morning"}, &SendRequest{roomKey("new"), "ü"}},
-		KindUpdate: {&UpdateRequest{lobby, 250, "better"}, &UpdateRequest{lobby, 2, "better"}},
-		KindRemove: {&RemoveRequest{lobby, 261}, &RemoveRequest{lobby, 2}, &RemoveRequest{roomKey("größe"), 1}},
+		KindSend: {&SendRequest{lobby, "good morning"}, &SendRequest{roomKey("new"), "ü"}},
+		KindUpdate: {&UpdateRequest{Key: lobby, Seq: 250, Content: "better"},
+			&UpdateRequest{Key: lobby, Seq: 2, Content: "better"}},
+		KindRemove: {&RemoveRequest{Key: lobby, Seq: 261}, &RemoveRequest{Key: lobby, Seq: 2},
+			&RemoveRequest{Key: roomKey("größe"), Seq: 1}},
 		KindSignal: {&SignalRequest{lobby, "is typing", 0, 0, false}},
 		KindHistory: {&HistoryRequest{lobby, 0, 10, false}, &HistoryRequest{lobby, 0, 5, true},
 			&HistoryRequest{lobby, 4, 100, true}, &HistoryRequest{roomKey("größe"), 1, 1, false}},

@@ -14,8 +14,8 @@ import (
 )
 
 // Message is a chat message: [seq, time, revision, sender, session, content or nil, names, changed,
-// shadowed]. Trailing fields after content are omitted if empty. A Note is encoded as a number in
-// place of the content.
+// shadowed, imported id]. Trailing fields after content are omitted if empty. A Note is encoded as
+// a number in place of the content.
 type Message struct {
 	Seq uint64 // the message's number in its channel, from 1 and without gaps
 	// Time is when the message was sent, in Unix microseconds by the slot's clock. Time, Sender and
@@ -36,6 +36,8 @@ type Message struct {
 	// Shadowed is set if the sender was shadow-banned. Other players then see a removed message
 	// without a sender. Only backends see this flag.
 	Shadowed bool
+	// ImportedID is the id that the message had on Nakama, or zero unless it was imported.
+	ImportedID grid.ID
 }
 
 const messageFields = 6
@@ -79,8 +81,11 @@ func (m *Message) appendText(b []byte) []byte {
 	if n > messageFields+1 {
 		b = pack.AppendInt(b, m.Changed)
 	}
-	if m.Shadowed {
-		b = pack.AppendBool(b, true)
+	if n >= shadowedFields {
+		b = pack.AppendBool(b, m.Shadowed)
+	}
+	if n > shadowedFields {
+		b = pack.AppendBytes(b, m.ImportedID[:])
 	}
 	return b
 }
@@ -88,6 +93,8 @@ func (m *Message) appendText(b []byte) []byte {
 // fields returns the number of encoded fields. Empty optional fields at the end are omitted.
 func (m *Message) fields() int {
 	switch {
+	case m.isImported():
+		return shadowedFields + 1
 	case m.Shadowed:
 		return shadowedFields
 	case m.Changed != 0:
@@ -115,6 +122,9 @@ func (m *Message) encode() []byte {
 	if m.Changed != 0 || m.Shadowed {
 		size += timeBytes
 	}
+	if m.isImported() {
+		size += 5 + len(m.ImportedID) // with its header and up to three empty fields before it
+	}
 	return m.appendText(append(make([]byte, 0, size), head...))
 }
 
@@ -135,6 +145,10 @@ func readMessage(in *pack.Cursor) (m Message, err error) {
 	}
 	if more > 0 {
 		m.Shadowed = in.Bool()
+		more--
+	}
+	if more > 0 && in.Kind() == pack.KindBytes {
+		copy(m.ImportedID[:], in.Bytes())
 		more--
 	}
 	switch err := in.End(more); {

@@ -178,14 +178,14 @@ func (w *world) seq(t *rapid.T, key string) uint64 {
 func (w *world) change(t *rapid.T, key string) {
 	a, by, seq := w.archive(t), who(t), w.seq(t, key)
 	if rapid.Bool().Draw(t, "remove") {
-		r := RemoveRequest{key, seq}
+		r := RemoveRequest{Key: key, Seq: seq}
 		got, err := do(w.channels, a, &by, KindRemove, w.stamp, &r, DecodeChangeReply)
 		want, code := w.lists.change(key, seq, "", &by, a != nil, w.stamp)
 		same(t, "remove", got, want, err, code)
 		return
 	}
 	length := rapid.IntRange(1, ContentBytesMax).Draw(t, "bytes")
-	r := UpdateRequest{key, seq, strings.Repeat("y", length)}
+	r := UpdateRequest{Key: key, Seq: seq, Content: strings.Repeat("y", length)}
 	got, err := do(w.channels, a, &by, KindUpdate, w.stamp, &r, DecodeChangeReply)
 	want, code := w.lists.change(key, seq, r.Content, &by, a != nil, w.stamp)
 	same(t, "update", got, want, err, code)

@@ -41,11 +41,11 @@ func TestNotes(t *testing.T) {
 		who  *grid.Caller
 		want fault.Code
 	}{{&player, fault.PermissionDenied}, {&server, fault.OK}} {
-		_, err := do(c, nil, r.who, KindUpdate, 9, &UpdateRequest{group, 1, "x"}, DecodeChangeReply)
+		_, err := do(c, nil, r.who, KindUpdate, 9, &UpdateRequest{Key: group, Seq: 1, Content: "x"}, DecodeChangeReply)
 		if fault.CodeOf(err) != r.want {
 			t.Errorf("update by a server %v: %v", r.who.Server, err)
 		}
-		_, err = do(c, nil, r.who, KindRemove, 9, &RemoveRequest{group, 2}, DecodeChangeReply)
+		_, err = do(c, nil, r.who, KindRemove, 9, &RemoveRequest{Key: group, Seq: 2}, DecodeChangeReply)
 		if fault.CodeOf(err) != r.want {
 			t.Errorf("removal by a server %v: %v", r.who.Server, err)
 		}

@@ -91,6 +91,9 @@ func (p preparer) change(
 	if err == nil && !removed {
 		r.content, err = readContent(c, in)
 	}
+	if err == nil && c.Server && n > want && in.Kind() == pack.KindBytes {
+		copy(r.importedID[:], in.Bytes())
+	}
 	if err != nil {
 		return nil, out, err
 	}

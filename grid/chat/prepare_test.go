@@ -43,8 +43,9 @@ func TestGoldenBodies(t *testing.T) {
 		want string
 	}{
 		{KindSend, &SendRequest{lobby, "hi"}, "96" + key + "a26869" + uid + sid + "c2c3"},
-		{KindUpdate, &UpdateRequest{lobby, 300, "hi"}, "96" + key + "cd012c" + "a26869" + uid + "c2c3"},
-		{KindRemove, &RemoveRequest{lobby, 7}, "96" + key + "07c0" + uid + "c2c3"},
+		{KindUpdate,
+			&UpdateRequest{Key: lobby, Seq: 300, Content: "hi"}, "96" + key + "cd012c" + "a26869" + uid + "c2c3"},
+		{KindRemove, &RemoveRequest{Key: lobby, Seq: 7}, "96" + key + "07c0" + uid + "c2c3"},
 		{KindSignal, &SignalRequest{lobby, "hi", 0, 0, false}, "94" + "9202a56c6f626279" + sid + uid + "a26869"},
 		{KindHistory, &HistoryRequest{lobby, 9, 50, true}, "96" + key + "0932c3c3" + uid},
 		{KindInfo, &InfoRequest{lobby}, "92" + key + "c3"},
@@ -87,9 +88,9 @@ func TestPrepareRefuses(t *testing.T) {
 		"no user":            {KindSend, grid.Caller{Address: player.Address}, &SendRequest{lobby, "x"}, precondition},
 		"no session": {KindSignal, grid.Caller{User: player.User}, &SignalRequest{lobby, "x", 0, 0, false},
 			precondition},
-		"no user to change": {KindRemove, grid.Caller{}, &RemoveRequest{lobby, 1}, precondition},
+		"no user to change": {KindRemove, grid.Caller{}, &RemoveRequest{Key: lobby, Seq: 1}, precondition},
 		"nobody reads":      {KindHistory, grid.Caller{}, &HistoryRequest{Key: lobby, Limit: 1}, ok},
-		"update with none":  {KindUpdate, player, &UpdateRequest{lobby, 1, ""}, invalid},
+		"update with none":  {KindUpdate, player, &UpdateRequest{Key: lobby, Seq: 1, Content: ""}, invalid},
 		"signal too long":   {KindSignal, player, &SignalRequest{lobby, long + ".", 0, 0, false}, invalid},
 		"highest limit":     {KindHistory, player, &HistoryRequest{Key: lobby, Limit: 100}, ok},
 		"limit too high":    {KindHistory, player, &HistoryRequest{Key: lobby, Limit: 101}, invalid},

@@ -46,6 +46,10 @@ func (c *Channels) query(kind grid.Kind, in *pack.Cursor, n int, out []byte) ([]
 			return append(out, evictedReply...), grid.ErrPartial
 		}
 		return c.info(&q, out), nil
+	case kindReleased:
+		var r releaseCommand
+		err := r.decode(in, n)
+		return c.released(&r, out), err
 	case kindSentHere, kindSentUnarchived:
 		return c.sent(in, n, kind == kindSentHere, out)
 	}

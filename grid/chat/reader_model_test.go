@@ -110,9 +110,9 @@ func (w *wire) step(t *rapid.T) {
 		}
 		seq := rapid.Uint64Range(0, uint64(len(w.versions))).Draw(t, "seq")
 		if rapid.Bool().Draw(t, "remove") {
-			w.apply(t, KindRemove, &RemoveRequest{lobby, seq})
+			w.apply(t, KindRemove, &RemoveRequest{Key: lobby, Seq: seq})
 		} else {
-			w.apply(t, KindUpdate, &UpdateRequest{lobby, seq, fmt.Sprint("at ", w.stamp)})
+			w.apply(t, KindUpdate, &UpdateRequest{Key: lobby, Seq: seq, Content: fmt.Sprint("at ", w.stamp)})
 		}
 	case "archive":
 		if w.archive != nil {

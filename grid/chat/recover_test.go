@@ -17,7 +17,8 @@ func TestRecover(t *testing.T) {
 	archiveAll(t, c, s, 1<<20)
 	old := gridtest.Recode(t, Decode, c)
 	send(t, c, s, lobby, "later")
-	if _, err := do(c, s, &server, KindUpdate, 1, &UpdateRequest{lobby, 2, "edited"}, DecodeChangeReply); err != nil {
+	if _, err := do(c, s, &server, KindUpdate, 1,
+		&UpdateRequest{Key: lobby, Seq: 2, Content: "edited"}, DecodeChangeReply); err != nil {
 		t.Fatal(err)
 	}
 	archiveAll(t, c, s, 1<<20)
@@ -57,7 +58,8 @@ func TestRecoverWithOlderArchive(t *testing.T) {
 		send(t, c, s, lobby, "x")
 	}
 	unedited := tailOf(c)
-	if _, err := do(c, s, &server, KindUpdate, 1, &UpdateRequest{lobby, 3, "edited"}, DecodeChangeReply); err != nil {
+	if _, err := do(c, s, &server, KindUpdate, 1,
+		&UpdateRequest{Key: lobby, Seq: 3, Content: "edited"}, DecodeChangeReply); err != nil {
 		t.Fatal(err)
 	}
 	archiveAll(t, c, s, 1<<20)
@@ -87,7 +89,8 @@ func TestRecoverTwice(t *testing.T) {
 			t.Fatal(err)
 		}
 		r = gridtest.Recode(t, Decode, r)
-		if _, err := do(r, s, &server, KindUpdate, 1, &UpdateRequest{lobby, 1, "y"}, DecodeChangeReply); err != nil {
+		if _, err := do(r, s, &server, KindUpdate, 1,
+			&UpdateRequest{Key: lobby, Seq: 1, Content: "y"}, DecodeChangeReply); err != nil {
 			t.Fatal(err)
 		}
 		if is, was := revisionOf(tailOf(r)[0]), revisionOf(archived[0]); is <= was {

@@ -11,6 +11,7 @@ const (
 	KindHistory grid.Kind = 0x0411
 	KindInfo    grid.Kind = 0x0412
 	KindSent    grid.Kind = 0x0413
+	KindFind    grid.Kind = 0x0414
 
 	// Internal queries that list one user's messages in a slot. kindSentHere lists all in-memory
 	// messages, and kindSentUnarchived only the ones that are not archived yet.
@@ -21,6 +22,8 @@ const (
 	kindEvict    grid.Kind = 0x0494 // evicts or shrinks idle channels
 	kindLoad     grid.Kind = 0x0495 // puts archived messages back into memory
 	kindRecall   grid.Kind = 0x0496 // reloads an idle channel's recent messages; see Recall
+	kindRelease  grid.Kind = 0x0497 // evicts channels for an import; see Release
+	kindReleased grid.Kind = 0x0498 // queries whether channels are already evicted
 )
 
 // The kinds of pushes to the sessions on a stream.
@@ -45,23 +48,28 @@ type SendRequest struct {
 	Content string // 1 to ContentBytesMax bytes of UTF-8
 }
 
-// UpdateRequest replaces a message's content. Encoding: [stream, seq, content]. Players may update
-// their own messages while these are in memory. A backend may update any stored message.
+// UpdateRequest replaces a message's content. Encoding: [stream, seq, content, imported id].
+// Players may update their own messages while these are in memory. A backend may update any stored
+// message.
 //
 //codec:generate request
 type UpdateRequest struct {
 	Key     string `is:"stream"`
 	Seq     uint64
 	Content string // 1 to ContentBytesMax bytes of UTF-8
+	// ImportedID is optional. If the message is no longer in memory, the push that announces the
+	// change carries this value as its Message.ImportedID. Only backends may set it.
+	ImportedID grid.ID `codec:"omitempty"`
 }
 
-// RemoveRequest permanently erases a message's content. Encoding: [stream, seq]. It has the same
-// permissions as an update. Removing a message again has no effect.
+// RemoveRequest permanently erases a message's content. Encoding: [stream, seq, imported id]. It
+// has the same permissions as an update. Removing a message again has no effect.
 //
 //codec:generate request
 type RemoveRequest struct {
-	Key string `is:"stream"`
-	Seq uint64
+	Key        string `is:"stream"`
+	Seq        uint64
+	ImportedID grid.ID `codec:"omitempty"` // see UpdateRequest
 }
 
 // SignalRequest pushes a message to the sessions on a stream without storing it. Encoding: [stream,

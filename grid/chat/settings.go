@@ -3,6 +3,7 @@ package chat
 // The limits on chat messages and channels.
 const (
 	ContentBytesMax    = 16 << 10  // the longest content of a message or signal
+	ImportedBytesMax   = 256 << 10 // the longest content of an imported message
 	TailMessages       = 256       // messages that a channel keeps in memory after archiving
 	TailBytes          = 256 << 10 // default size of a channel's in-memory messages
 	KeepBytesMin       = 4 << 10   // lowest configurable size of the in-memory messages

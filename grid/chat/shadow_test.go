@@ -21,13 +21,14 @@ func TestShadowedPushes(t *testing.T) {
 		sender, others, servers string
 	}{
 		{&shadowed, KindSend, &SendRequest{lobby, "one"}, "one", "removed, of nobody", "one, shadowed"},
-		{&shadowed, KindUpdate, &UpdateRequest{lobby, 1, "two"}, "two", "", "two, shadowed"},
-		{&free, KindUpdate, &UpdateRequest{lobby, 1, "three"}, "three", "", "three, shadowed"},
-		{&shadowed, KindRemove, &RemoveRequest{lobby, 1}, "removed", "", "removed, shadowed"},
+		{&shadowed, KindUpdate, &UpdateRequest{Key: lobby, Seq: 1, Content: "two"}, "two", "", "two, shadowed"},
+		{&free, KindUpdate, &UpdateRequest{Key: lobby, Seq: 1, Content: "three"}, "three", "", "three, shadowed"},
+		{&shadowed, KindRemove, &RemoveRequest{Key: lobby, Seq: 1}, "removed", "", "removed, shadowed"},
 		{&free, KindSend, &SendRequest{lobby, "four"}, "four", "four", "four"},
-		{&shadowed, KindUpdate, &UpdateRequest{lobby, 2, "five"}, "five", "removed, of nobody", "five, shadowed"},
+		{&shadowed, KindUpdate,
+			&UpdateRequest{Key: lobby, Seq: 2, Content: "five"}, "five", "removed, of nobody", "five, shadowed"},
 		{&free, KindSend, &SendRequest{lobby, "six"}, "six", "six", "six"},
-		{&shadowed, KindRemove, &RemoveRequest{lobby, 3}, "removed", "removed", "removed"},
+		{&shadowed, KindRemove, &RemoveRequest{Key: lobby, Seq: 3}, "removed", "removed", "removed"},
 	} {
 		_, body, err := prepare(nil, x.who, x.kind, x.r)
 		if err != nil {

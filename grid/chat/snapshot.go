@@ -223,12 +223,7 @@ func decodeRow(in *pack.Cursor) ([]byte, Message, error) {
 	if err != nil {
 		return nil, m, err
 	}
-	if !m.Removed && m.Note == 0 {
-		if err := checkContent(m.Content); err != nil {
-			return nil, m, err
-		}
-	}
-	if err := m.Names.Check(); err != nil {
+	if err := m.check(); err != nil {
 		return nil, m, err
 	}
 	return bytes.Clone(rest[:in.Offset()-from]), m, nil

@@ -22,7 +22,7 @@ func TestFormat(t *testing.T) {
 	if _, err := do(c, nil, &me, KindSend, 8, &SendRequest{lobby, "ho"}, DecodeSendReply); err != nil {
 		t.Fatal(err)
 	}
-	if _, err := do(c, nil, &me, KindRemove, 9, &RemoveRequest{lobby, 2}, DecodeChangeReply); err != nil {
+	if _, err := do(c, nil, &me, KindRemove, 9, &RemoveRequest{Key: lobby, Seq: 2}, DecodeChangeReply); err != nil {
 		t.Fatal(err)
 	}
 	who := goldenUser + goldenSession

@@ -52,7 +52,8 @@ func TestTailKeepsWhatIsConfigured(t *testing.T) {
 		sendAs(t, c, s, serverKeeping(step.keep), step.sent)
 		total += step.sent
 		x, _ := c.byKey.Get(lobby)
-		for _, r := range []UpdateRequest{{lobby, x.last, "y"}, {lobby, x.last, strings.Repeat("x", 1000)}} {
+		for _, r := range []UpdateRequest{{Key: lobby, Seq: x.last, Content: "y"},
+			{Key: lobby, Seq: x.last, Content: strings.Repeat("x", 1000)}} {
 			if _, err := do(c, s, &server, KindUpdate, 1, &r, DecodeChangeReply); err != nil {
 				t.Fatal(err)
 			}

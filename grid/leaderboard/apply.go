@@ -97,6 +97,8 @@ func (b *Boards) apply(
 		return pack.AppendArray(out, 0), err
 	case kindUnstriped:
 		return pack.AppendArray(out, 0), b.dropRoot(in, n)
+	case kindImportBoards, kindImportRecords:
+		return pack.AppendArray(out, 0), b.importItems(t, kind, in, n)
 	}
 	return out, grid.NoCommand(unknownCommand, kind)
 }
@@ -236,7 +238,7 @@ func (b *Boards) find(
 	if b.shadows > 0 {
 		s.findShadowed(b, t.Stamp, owner)
 	}
-	if s.needsNames(t, by) {
+	if s.needsNames(t, owner, by) {
 		if grid.SlotOf(owner[:]) != t.Slot {
 			return s, errRedirect
 		}
@@ -408,6 +410,7 @@ func (b *Boards) remove(
 		x = b.writable(x)
 		b.extraBytes -= x.now.remove(o)
 		b.records--
+		x.countEntrant(-1)
 		t.Events().Add(boardRemoved, x.inEvent(), event.ID(r.Owner))
 		b.dropEmptyShadow(x)
 	}

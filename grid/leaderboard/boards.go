@@ -43,6 +43,8 @@ type board struct {
 	window  opening  // when a tournament's current round accepts scores
 	now     period   // the current period, which receives all scores
 	past    []period // retained past periods, oldest first; never modified in place
+	// entrants is Nakama's count of the players in one tournament round; see InfoReply.Entrants.
+	entrants Period
 }
 
 // New returns the state of a slot without boards.

@@ -11,6 +11,111 @@ import (
 	"github.com/thronggrid/throng/grid/pack"
 )
 
+// append appends r to b as a msgpack array.
+func (r *ImportedBoard) append(b []byte) []byte {
+	b = pack.AppendArray(b, 9)
+	b = pack.AppendUint(b, uint64(r.Sort))
+	b = pack.AppendUint(b, uint64(r.Operator))
+	b = pack.AppendBool(b, r.Authoritative)
+	b = pack.AppendBool(b, r.Unranked)
+	b = pack.AppendString(b, r.Schedule)
+	b = pack.AppendString(b, r.Metadata)
+	b = pack.AppendInt(b, r.Created)
+	if r.Rules != nil {
+		b = (*r.Rules).append(b)
+	} else {
+		b = pack.AppendNil(b)
+	}
+	b = pack.AppendArray(b, 2)
+	b = pack.AppendInt(b, r.Entrants.End)
+	b = pack.AppendUint(b, uint64(r.Entrants.Records))
+	return b
+}
+
+// decodeImportedBoard decodes one ImportedBoard, skipping any fields that a later version added.
+func decodeImportedBoard(in *pack.Cursor) (r ImportedBoard, err error) {
+	more := in.Fields(9)
+	r.Sort = Sort(min(in.Uint(), math.MaxUint8))
+	r.Operator = Operator(min(in.Uint(), math.MaxUint8))
+	r.Authoritative = in.Bool()
+	r.Unranked = in.Bool()
+	r.Schedule = string(in.String())
+	r.Metadata = string(in.String())
+	r.Created = in.Int()
+	r.Rules = readOptionalRules(in)
+	more2 := in.Fields(2)
+	r.Entrants.End = in.Int()
+	r.Entrants.Records = int(min(in.Uint(), uint64(math.MaxInt32)))
+	if err = in.End(more2); err != nil {
+		return r, err
+	}
+	err = in.End(more)
+	return r, err
+}
+
+// append appends r to b as a msgpack array.
+func (r *ImportedRecord) append(b []byte) []byte {
+	b = pack.AppendArray(b, 8)
+	b = pack.AppendInt(b, r.Score)
+	b = pack.AppendInt(b, r.Subscore)
+	b = pack.AppendString(b, r.Username)
+	b = pack.AppendString(b, r.Metadata)
+	b = pack.AppendUint(b, uint64(r.Created))
+	b = pack.AppendUint(b, uint64(r.Updated))
+	b = pack.AppendUint(b, uint64(r.Writes))
+	b = pack.AppendUint(b, uint64(r.Attempts))
+	return b
+}
+
+// decodeImportedRecord decodes one ImportedRecord, skipping any fields that a later version added.
+func decodeImportedRecord(in *pack.Cursor) (r ImportedRecord, err error) {
+	more := in.Fields(8)
+	r.Score = in.Int()
+	r.Subscore = in.Int()
+	r.Username = string(in.String())
+	r.Metadata = string(in.String())
+	r.Created = uint32(min(in.Uint(), math.MaxUint32))
+	r.Updated = uint32(min(in.Uint(), math.MaxUint32))
+	r.Writes = int(min(in.Uint(), uint64(math.MaxInt32)))
+	r.Attempts = int(min(in.Uint(), uint64(math.MaxInt32)))
+	err = in.End(more)
+	return r, err
+}
+
+// decode decodes a request of n fields whose array header has already been read.
+func (r *importBatch) decode(in *pack.Cursor, n int) (err error) {
+	*r = importBatch{}
+	if err = grid.CheckFields(n, 1); err != nil {
+		return err
+	}
+	count := in.Array()
+	var list []importItem
+	for range count {
+		var e importItem
+		more := in.Fields(2)
+		e.key = in.Bytes()
+		e.value = in.Bytes()
+		if err = in.End(more); err != nil {
+			return err
+		}
+		list = append(list, e)
+	}
+	r.items = list
+	return in.Err()
+}
+
+// append appends r to b as a msgpack array.
+func (r *importBatch) append(b []byte) []byte {
+	b = pack.AppendArray(b, 1)
+	b = pack.AppendArray(b, len(r.items))
+	for i := range r.items {
+		b = pack.AppendArray(b, 2)
+		b = pack.AppendBytes(b, r.items[i].key)
+		b = pack.AppendBytes(b, r.items[i].value)
+	}
+	return b
+}
+
 // Fields returns the number of fields that Append appends.
 func (r *ListRequest) Fields() int {
 	return 3
@@ -178,6 +283,12 @@ func (r *InfoReply) append(b []byte) []byte {
 	if r.Tournament != nil {
 		n = 12
 	}
+	if r.Created != 0 {
+		n = 13
+	}
+	if r.Entrants != nil {
+		n = 14
+	}
 	b = pack.AppendArray(b, n)
 	b = pack.AppendUint(b, uint64(r.Sort))
 	b = pack.AppendUint(b, uint64(r.Operator))
@@ -200,6 +311,18 @@ func (r *InfoReply) append(b []byte) []byte {
 	if n > 11 {
 		if r.Tournament != nil {
 			b = (*r.Tournament).append(b)
+		} else {
+			b = pack.AppendNil(b)
+		}
+	}
+	if n > 12 {
+		b = pack.AppendInt(b, r.Created)
+	}
+	if n > 13 {
+		if r.Entrants != nil {
+			b = pack.AppendArray(b, 2)
+			b = pack.AppendInt(b, (*r.Entrants).End)
+			b = pack.AppendUint(b, uint64((*r.Entrants).Records))
 		} else {
 			b = pack.AppendNil(b)
 		}
@@ -238,6 +361,22 @@ func DecodeInfoReply(in *pack.Cursor) (r InfoReply, err error) {
 		if more >= 1 {
 			more -= 1
 			r.Tournament = readOptionalRules(in)
+			if more >= 1 {
+				more -= 1
+				r.Created = in.Int()
+				if more >= 1 {
+					more -= 1
+					if !in.Nil() {
+						r.Entrants = new(Period)
+						more3 := in.Fields(2)
+						(*r.Entrants).End = in.Int()
+						(*r.Entrants).Records = int(min(in.Uint(), uint64(math.MaxInt32)))
+						if err = in.End(more3); err != nil {
+							return r, err
+						}
+					}
+				}
+			}
 		}
 	}
 	err = in.End(more)
@@ -370,6 +509,34 @@ func decodeRules(in *pack.Cursor) (r Rules, err error) {
 	r.Title = string(in.String())
 	r.Description = string(in.String())
 	r.Created = in.Int()
+	err = in.End(more)
+	return r, err
+}
+
+// appendPeriodHead appends r to b as a msgpack array.
+func appendPeriodHead(b []byte, r periodHead) []byte {
+	n := 2
+	if r.pinned {
+		n = 3
+	}
+	b = pack.AppendArray(b, n)
+	b = pack.AppendInt(b, r.end)
+	b = pack.AppendUint(b, r.records)
+	if n > 2 {
+		b = pack.AppendBool(b, r.pinned)
+	}
+	return b
+}
+
+// decodePeriodHead decodes one periodHead, skipping any fields that a later version added.
+func decodePeriodHead(in *pack.Cursor) (r periodHead, err error) {
+	more := in.Fields(2)
+	r.end = in.Int()
+	r.records = in.Uint()
+	if more >= 1 {
+		more -= 1
+		r.pinned = in.Bool()
+	}
 	err = in.End(more)
 	return r, err
 }

@@ -81,6 +81,15 @@ func (c *cursor) appendField(b []byte, s Sort) []byte {
 	return pack.AppendBytes(b, c.append(room[:0], s))
 }
 
+// CursorAt returns the cursor for the page after a record, or before it if back is set, in the
+// period with the given end. The record need not exist. Its ties are broken by owner id.
+func (r *InfoReply) CursorAt(end int64, back bool, at *Record) []byte {
+	s := settings{sort: r.Sort, created: r.Created}
+	c := cursor{back: back, period: end, at: ranking.Record{Owner: at.Owner,
+		Score: s.sort.key(at.Score), Sub: s.sort.key(at.Subscore), Stamp: s.tie(&at.Owner)}}
+	return c.append(nil, s.sort)
+}
+
 // hashName hashes a board's name, so that cursors from other boards can be rejected.
 func hashName(name string) uint32 { return uint32(xxhash.Sum64String(name)) }
 

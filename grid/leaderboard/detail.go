@@ -48,7 +48,7 @@ func (p *period) replaceDetail(o ranking.Ordinal, d ranking.Detail) int {
 // shared with a snapshot clone.
 func (p *period) move(o ranking.Ordinal, score, sub, stamp int64) {
 	d := p.set.Detail(o)
-	if d == nil || d.Writes == 0 {
+	if d == nil || !d.HasTimes() {
 		p.set.Move(o, score, sub, stamp)
 		return
 	}

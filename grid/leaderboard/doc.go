@@ -107,6 +107,12 @@
 // read like any board, but accepts only the tournament write operations, which enforce the rules
 // (tournament.go). Package tournament lists tournaments.
 //
+// # Imported boards
+//
+// An import from Nakama writes records into any period, without jobs or events (import.go). Such a
+// period is pinned: it does not expire. Its end need not match the schedule, and may even be in the
+// future. A future period is stored with the past ones, and becomes current if a reset reaches it.
+//
 // # Invariants
 //
 //	I1  Apply and Tick depend only on the state, the logical time and the body. The same

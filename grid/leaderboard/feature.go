@@ -19,6 +19,9 @@ var Feature = grid.Feature{
 	},
 	Internal: []grid.Op{
 		{Kind: kindPlace, Name: "board.place", Write: true, Idempotent: true, Since: 2},
+		{Kind: kindImportBoards, Name: "board.import", Write: true, Idempotent: true, Since: 3},
+		{Kind: kindImportRecords, Name: "board.import_records", Write: true, Idempotent: true,
+			Since: 3},
 	},
 	ShadowUser: ShadowUser,
 	State:      grid.StateOf(New, Decode),

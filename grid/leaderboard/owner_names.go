@@ -10,9 +10,13 @@ import "github.com/thronggrid/throng/grid"
 // Only writes that the gateway has flagged (sender.nameless) are redirected. Older log entries do
 // not have the flag, so they replay with their original result.
 
+// mayBeAccount reports whether an owner id can belong to an account: either Throng derived it, or
+// it is a random (version 4) UUID, as the ids of imported accounts are.
+func mayBeAccount(id *grid.ID) bool { return id.IsDerived() || id[6]>>4 == 4 && id[8]>>6 == 2 }
+
 // needsNames reports whether a write must first get the owner's username, display name and
 // shadow-ban flag from the owner's slot.
-func (s *location) needsNames(t *grid.Turn, by *sender) bool {
+func (s *location) needsNames(t *grid.Turn, owner *grid.ID, by *sender) bool {
 	switch {
 	case !by.nameless || by.asked || t.FeatureLevel < 2:
 		return false
@@ -22,6 +26,8 @@ func (s *location) needsNames(t *grid.Turn, by *sender) bool {
 		return by.Username == "" || by.server
 	case by.Username != "":
 		return false
+	case t.FeatureLevel >= 3 && !owner.IsDerived():
+		return false // the owner is probably a group, so do not repeat the lookup for every write
 	}
 	return s.detail().Username == ""
 }

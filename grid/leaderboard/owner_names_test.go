@@ -70,3 +70,30 @@ func TestNamesOfOwners(t *testing.T) {
 		}
 	}
 }
+
+// TestNamesOfRandomOwners covers version 4 ids, which belong to imported accounts and to groups. They are looked up
+// only when the record is created.
+func TestNamesOfRandomOwners(t *testing.T) {
+	user, group := grid.ID{0: 1, 6: 0x40, 8: 0x80}, grid.ID{0: 2, 6: 0x40, 8: 0x80}
+	neighbour := group // a group in the board's own slot, which needs no redirect
+	for i := 0; grid.SlotOf(neighbour[:]) != grid.SlotOf("weekly"); i++ {
+		neighbour[14], neighbour[15] = byte(i>>8), byte(i)
+	}
+	s := newSlots()
+	s.level, s.users = 3, register{names: map[grid.ID]grid.Names{user: {Username: "ada"}}}
+	if _, err := s.write(&server, KindCreate, 1, &CreateRequest{Board: "weekly"}); err != nil {
+		t.Fatal(err)
+	}
+	for i, c := range []struct {
+		owner       grid.ID
+		given, want string
+		redirects   int
+	}{{user, "", "ada", 2}, {group, "", "", 2}, {group, "", "", 0}, {neighbour, "guild", "guild", 0}} {
+		s.redirects = 0
+		r := &WriteRequest{Board: "weekly", Owner: c.owner, Names: grid.Names{Username: c.given}}
+		got, err := do(s, &server, KindWrite, int64(2+i), r, DecodeWriteReply)
+		if err != nil || got.Record.Username != c.want || s.redirects != c.redirects {
+			t.Errorf("%+v: got %+v, %v after %d redirects", c, got.Record, err, s.redirects)
+		}
+	}
+}

@@ -1,6 +1,7 @@
 package leaderboard
 
 import (
+	"cmp"
 	"math"
 	"slices"
 
@@ -19,6 +20,7 @@ type period struct {
 	set        *ranking.Set
 	notes      *btree.BTreeG[note] // record metadata; allocated on first use
 	extraBytes int                 // bytes of record metadata and optional fields
+	pinned     bool                // the period has imported records, so it never expires
 }
 
 const second = 1_000_000 // logical time is in microseconds
@@ -52,12 +54,31 @@ func (x *board) period(end int64) *period {
 	if end == 0 || end == x.now.end {
 		return &x.now
 	}
-	for i := range x.past {
-		if x.past[i].end == end {
-			return &x.past[i]
-		}
+	if i, found := x.findPast(end); found {
+		return &x.past[i]
 	}
 	return nil
+}
+
+// findPast returns the index in x.past at which the period with the given end is, or would be.
+func (x *board) findPast(end int64) (i int, found bool) {
+	return slices.BinarySearchFunc(x.past, end,
+		func(p period, end int64) int { return cmp.Compare(p.end, end) })
+}
+
+// openPeriod returns the period with the given end for writing, and creates it if necessary.
+// Neither the board nor the slice x.past may be shared with a snapshot clone.
+func (x *board) openPeriod(end int64) *period {
+	if end == x.now.end {
+		return &x.now
+	}
+	i, found := x.findPast(end)
+	if found {
+		x.past[i].fork(x.gen)
+	} else {
+		x.past = slices.Insert(x.past, i, period{end: end, set: ranking.New(x.gen)})
+	}
+	return &x.past[i]
 }
 
 // records returns the number of records in all periods.
@@ -76,8 +97,8 @@ func (x *board) due() int64 {
 	if x.now.end != 0 {
 		at = min(at, x.now.end*second)
 	}
-	if len(x.past) > 0 {
-		at = min(at, x.expires(&x.past[0]))
+	if i := slices.IndexFunc(x.past, func(p period) bool { return !p.pinned }); i >= 0 {
+		at = min(at, x.expires(&x.past[i]))
 	}
 	return at
 }
@@ -112,8 +133,13 @@ func (b *Boards) nextPeriod(x *board, stamp int64) *board {
 	was, over := x.due(), x.now
 	x.gen, x.now = b.gen, period{end: x.endAfter(stamp), set: ranking.New(b.gen)}
 	x.window = x.windowAt(stamp)
+	if i, found := x.findPast(x.now.end); found { // an import has already filled the new period
+		x.now, x.past = x.past[i], slices.Concat(x.past[:i], x.past[i+1:])
+		x.now.fork(b.gen)
+	}
 	if over.set.Len() > 0 {
-		x.past = append(slices.Clip(x.past), over)
+		i, _ := x.findPast(over.end)
+		x.past = slices.Insert(slices.Clip(x.past), i, over)
 	}
 	b.expire(x, stamp)
 	b.setTimer(x, was)
@@ -133,17 +159,22 @@ func (b *Boards) writableHead(x *board) *board {
 }
 
 // expire drops the board's expired past periods, and the oldest ones if there are more than
-// PeriodsMax. The board must not be shared with a snapshot clone.
+// PeriodsMax. It ignores imported periods. The board must not be shared with a snapshot clone.
 func (b *Boards) expire(x *board, stamp int64) {
-	drop := max(0, len(x.past)-PeriodsMax)
-	for drop < len(x.past) && x.expires(&x.past[drop]) <= stamp {
-		drop++
+	var kept []period
+	room := PeriodsMax
+	for _, p := range slices.Backward(x.past) {
+		if !p.pinned {
+			if room--; room < 0 || x.expires(&p) <= stamp {
+				b.records -= p.set.Len()
+				b.extraBytes -= p.extraBytes
+				continue
+			}
+		}
+		kept = append(kept, p)
 	}
-	for i := range drop {
-		b.records -= x.past[i].set.Len()
-		b.extraBytes -= x.past[i].extraBytes
-	}
-	x.past = append([]period(nil), x.past[drop:]...)
+	slices.Reverse(kept)
+	x.past = kept
 }
 
 // timer is the time at which a board next needs to reset, drop an expired period or close a

@@ -82,7 +82,7 @@ func (e *routes) prepareSubmit(
 	if !c.Server { // a backend writes for other users, so do not store its own username
 		by.Names = c.Names
 	}
-	by.nameless = by.Username == "" && r.Owner.IsDerived()
+	by.nameless = by.Username == "" && mayBeAccount(&r.Owner)
 	s, routed := e.stripe(r.Board, &r.Owner)
 	if !routed {
 		return key, r.appendBody(out, by), nil

@@ -9,6 +9,13 @@ import (
 	"github.com/thronggrid/throng/grid/pack"
 )
 
+// replyBytes is the size of the largest page that fits into a frame of the binary protocol. Only
+// imported records have enough metadata to exceed it.
+const replyBytes = 16<<20 - 4<<10
+
+var errReplySize = fault.New(fault.ResourceExhausted,
+	"the records have too much metadata for one reply: request fewer records")
+
 // Query executes one leaderboard query and appends the reply to the out buffer. For a striped board
 // it appends the stripe layout instead, and returns grid.ErrPartial. Any other error is a
 // *fault.Error, and leaves the buffer unmodified. Queries may run concurrently with each other, but
@@ -28,6 +35,9 @@ func (b *Boards) Query(kind grid.Kind, body, out []byte) ([]byte, error) {
 		if err == nil {
 			reply, err = b.query(kind, &in, n, &reader, out)
 		}
+	}
+	if len(reply)-len(out) > replyBytes && kind < kindTally {
+		err = errReplySize
 	}
 	switch err {
 	case nil, grid.ErrPartial:
@@ -71,6 +81,8 @@ func (b *Boards) query(
 		return b.list(in, n, out)
 	case kindOwned:
 		return b.owned(in, n, out)
+	case kindExportBoards, kindExportRecords:
+		return b.exportItems(kind, in, n, out)
 	case kindMisplaced:
 		user, shadowed, err := readPlaced(in, n)
 		if err != nil {
@@ -92,6 +104,10 @@ func (b *Boards) info(r *InfoRequest, reader *grid.ID, out []byte) ([]byte, erro
 		Authoritative: x.authoritative, Schedule: x.schedule,
 		Keep: time.Duration(x.keep) * time.Second, Metadata: x.metadata,
 		Stripes: max(1, x.stripes), End: x.now.end, Unranked: x.unranked, Tournament: x.rules,
+		Created: x.created,
+	}
+	if x.entrants.Records > 0 {
+		reply.Entrants = &x.entrants
 	}
 	for _, end := range b.ends(x, reader) {
 		p := b.view(x, end, reader)

@@ -41,8 +41,9 @@ type RemoveReply struct {
 }
 
 // InfoReply has a board's settings and size. Encoding: [sort, operator, records, authoritative,
-// schedule, keep, metadata, stripes, end, [[end, records], …], unranked, tournament rules].
-// Decoding preserves Sort and Operator values that this version does not know.
+// schedule, keep, metadata, stripes, end, [[end, records], …], unranked, tournament rules,
+// created, entrants]. Decoding preserves Sort and Operator values that this version does not
+// know.
 //
 //codec:generate append=.append decode=DecodeInfoReply
 type InfoReply struct {
@@ -55,10 +56,15 @@ type InfoReply struct {
 	Metadata      string
 	Stripes       int   `codec:"size"` // 1 if the board is not striped
 	End           int64 // the current period's end in Unix seconds, or 0 for never
-	// Periods lists the retained past periods, oldest first.
+	// Periods lists the retained past periods, oldest first. It has only the latest PeriodsMax.
 	Periods    []Period `codec:"cap=PeriodsMax"`
 	Unranked   bool     `codec:"omitempty"`
 	Tournament *Rules   `codec:"optionalRules,omitempty"` // nil for an ordinary board
+	// Created is when Nakama created the board, in Unix seconds, or 0 unless it was imported.
+	Created int64 `codec:"omitempty"`
+	// Entrants is the size of the tournament round that was imported last, or nil. It can exceed
+	// the round's number of records, because Nakama keeps counting deleted players.
+	Entrants *Period `codec:"omitempty"`
 }
 
 // AppendInfoReply appends the encoding of r to b.
@@ -182,7 +188,7 @@ func appendScore(
 		if d.Extra != 0 {
 			fields++
 		}
-		if d.Writes > 0 {
+		if d.HasTimes() {
 			stamp = int64(d.Updated) * second
 		}
 	case note != "":

@@ -38,6 +38,11 @@ const (
 	// kindMisplaced queries whether a slot has any records that must be hidden or shown after a
 	// user's shadow ban is set or lifted.
 	kindMisplaced grid.Kind = 0x0193
+
+	kindImportBoards  grid.Kind = 0x0185 // command: write items of ImportedBoards
+	kindImportRecords grid.Kind = 0x0186 // command: write items of ImportedRecords
+	kindExportBoards  grid.Kind = 0x0194 // query: read items of ImportedBoards
+	kindExportRecords grid.Kind = 0x0195 // query: read items of ImportedRecords
 )
 
 // Each request has an Append method that encodes its fields, and a Fields method that counts them.

@@ -69,6 +69,11 @@ func decodeBoard(d *pack.Decoder, gen uint64) (*board, error) {
 		x.window.read(in)
 		more--
 	}
+	if more > 0 && in.IsArray() {
+		unknown := in.Fields(4)
+		x.created, x.now.pinned, x.entrants = in.Int(), in.Bool(), Period{in.Int(), size(in)}
+		_, more = in.End(unknown), more-1 // the next call of End reports any error
+	}
 	if err := in.End(more); err != nil {
 		return nil, err
 	}
@@ -81,7 +86,8 @@ func decodeBoard(d *pack.Decoder, gen uint64) (*board, error) {
 	if err := x.checkStripes(records); err != nil {
 		return nil, err
 	}
-	if periods > PeriodsMax || !x.hasPeriods() && (x.now.end != 0 || periods > 0) {
+	if !x.isImported() &&
+		(periods > PeriodsMax || !x.hasPeriods() && (x.now.end != 0 || periods > 0)) {
 		return nil, fmt.Errorf("%q: %d periods: at most %d, and none without a schedule",
 			x.name, periods, PeriodsMax)
 	}
@@ -98,17 +104,15 @@ func decodeBoard(d *pack.Decoder, gen uint64) (*board, error) {
 
 // decodePeriod reads a past period with its records.
 func (x *board) decodePeriod(d *pack.Decoder) error {
-	in := d.Next()
-	more := in.Fields(2)
-	p := period{end: in.Int()}
-	records := in.Uint()
-	if err := in.End(more); err != nil {
+	head, err := decodePeriodHead(d.Next())
+	if err != nil {
 		return err
 	}
-	if records == 0 {
+	if head.records == 0 {
 		return errors.New("no records")
 	}
-	err := x.decodeRecords(d, &p, records)
+	p := period{end: head.end, pinned: head.pinned}
+	err = x.decodeRecords(d, &p, head.records)
 	x.past = append(x.past, p)
 	return err
 }
@@ -139,6 +143,9 @@ func (x *board) checkEnds() error {
 				x.name, x.past[i].end, last)
 		}
 		last = x.past[i].end
+	}
+	if _, twice := x.findPast(x.now.end); x.isImported() && !twice {
+		last = 0 // imported periods may end after the current one
 	}
 	if end := x.now.end; end < 0 || end > endMax || end != 0 && end <= last {
 		return fmt.Errorf("%q: the period that runs ends at %d, behind one at %d",
@@ -185,8 +192,8 @@ func (x *board) decodeRow(in *pack.Cursor) (r ranking.Line, note string, err err
 		if more -= detailFields; more > 0 {
 			r.Detail.Extra, more = int32(in.Int()), more-1
 		}
-		if r.Detail.Writes > 0 {
-			r.Detail.Updated, r.Stamp = secondsOf(r.Stamp), x.sort.tie(&r.Owner)
+		if r.Detail.HasTimes() {
+			r.Detail.Updated, r.Stamp = secondsOf(r.Stamp), x.tie(&r.Owner)
 		}
 	}
 	if err := in.End(more); err != nil {
@@ -199,8 +206,8 @@ func (x *board) decodeRow(in *pack.Cursor) (r ranking.Line, note string, err err
 	if !x.holds(&r.Owner) {
 		return r, "", errStripe
 	}
-	if r.Detail != nil && r.Detail.Writes == 0 && r.Detail.Username == "" && r.Detail.Extra == 0 {
+	if r.Detail != nil && !r.Detail.HasTimes() && r.Detail.Username == "" && r.Detail.Extra == 0 {
 		return r, "", errors.New("a record with a detail that says nothing")
 	}
-	return r, note, checkText("record's metadata", note, RecordMetadataBytesMax)
+	return r, note, checkText("record's metadata", note, x.metadataLimit(RecordMetadataBytesMax))
 }

@@ -72,6 +72,7 @@ func (x *board) hasSettings(s settings) bool {
 			s.rules = x.rules
 		}
 	}
+	s.created = x.created
 	return s == x.settings
 }
 

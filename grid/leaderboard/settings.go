@@ -26,6 +26,9 @@ const (
 	PageRecordsMax         = 1000 // records in one reply
 	OwnersMax              = 1000 // owners named in one OwnersRequest
 	CursorBytesMax         = 64   // the longest cursor
+
+	ImportedMetadataBytesMax = 256 << 10 // the metadata of an imported board or record
+	ImportedPeriodsMax       = 100_000   // imported periods of one board
 )
 
 // settings is a board's configuration, which is fixed at creation.
@@ -40,6 +43,30 @@ type settings struct {
 	// These options require feature level 2.
 	unranked bool
 	rules    *Rules // nil unless the board is a tournament
+	// created is when Nakama created the board, in Unix seconds, or 0 unless it was imported.
+	created int64
+}
+
+func (s *settings) isImported() bool { return s.created != 0 }
+
+// metadataLimit returns the given size limit, or the higher one that applies to imported boards.
+func (s *settings) metadataLimit(usual int) int {
+	if s.isImported() {
+		return ImportedMetadataBytesMax
+	}
+	return usual
+}
+
+// DefaultKeep returns how long boards from scripts and imports retain a finished period: two
+// periods or one week, whichever is longer, up to KeepMax. Reset callbacks need the previous
+// period, and games often show last week's results. The time now is in Unix seconds.
+func DefaultKeep(schedule string, now int64) time.Duration {
+	if cron.Check(schedule) != nil {
+		return 0
+	}
+	first, _ := cron.Next(schedule, now)
+	next, _ := cron.Next(schedule, first)
+	return min(max(roundsKept, 2*time.Duration(next-first)*time.Second), KeepMax)
 }
 
 // hasOptions reports whether the board is unranked or a tournament. Only then does its encoding
@@ -97,7 +124,7 @@ func (s *settings) check() error {
 			return err
 		}
 	}
-	return checkText("board's metadata", s.metadata, BoardMetadataBytesMax)
+	return checkText("board's metadata", s.metadata, s.metadataLimit(BoardMetadataBytesMax))
 }
 
 // Sort is a board's sort order.

@@ -42,13 +42,19 @@ func (b *Boards) openShadow(x *board, stamp int64) *board {
 	s := b.shadow(x)
 	switch {
 	case s == nil:
-		s = &board{gen: b.gen, name: x.name + shadowSuffix, settings: x.settings}
-		s.metadata, s.stripes = "", 0
-		s.now = period{end: x.now.end, set: ranking.New(b.gen)}
+		s = x.newShadow(b.gen)
 		b.add(s)
 	case s.ended(stamp):
 		s = b.nextPeriod(s, stamp)
 	}
+	return s
+}
+
+// newShadow returns an empty hidden board for the records of x's shadow-banned players.
+func (x *board) newShadow(gen uint64) *board {
+	s := &board{gen: gen, name: x.name + shadowSuffix, settings: x.settings}
+	s.metadata, s.stripes = "", 0
+	s.now = period{end: x.now.end, set: ranking.New(gen)}
 	return s
 }
 

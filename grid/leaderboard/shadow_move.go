@@ -85,14 +85,7 @@ func (b *Boards) moveAll(t *grid.Turn, from, to *board, owner *grid.ID) {
 			continue
 		}
 		p.fork(b.gen)
-		at, there := slices.BinarySearchFunc(to.past, p.end,
-			func(q period, end int64) int { return int(q.end - end) })
-		if there {
-			to.past[at].fork(b.gen)
-		} else {
-			to.past = slices.Insert(to.past, at, period{end: p.end, set: ranking.New(b.gen)})
-		}
-		moveRecord(p, &to.past[at], o)
+		moveRecord(p, to.openPeriod(p.end), o)
 	}
 	from.past = slices.DeleteFunc(from.past, func(p period) bool { return p.set.Len() == 0 })
 	b.expire(to, t.Stamp) // the destination may now have more than PeriodsMax past periods
@@ -119,6 +112,7 @@ func moveRecord(from, to *period, o ranking.Ordinal) ranking.Ordinal {
 	}
 	note := from.note(&line.Owner)
 	from.remove(o)
+	to.pinned = to.pinned || from.pinned
 	o = to.set.Insert(&line.Record)
 	if line.Detail != nil {
 		to.replaceDetail(o, d)

@@ -11,10 +11,11 @@ import (
 //	head    [boards, hashCursors (only if true)]
 //	board   [name, sort, operator, records, authoritative, schedule, keep, metadata,
 //	        stripes, born, leaving, end, periods, options (if any),
-//	        [opens, closes, pending] (only for a tournament)]
+//	        [opens, closes, pending] (only for a tournament),
+//	        [created, pinned, entrants' round, entrants] (only for an imported board)]
 //	record  [owner, score, subscore, stamp, metadata, names, created, writes, extra attempts];
 //	        empty trailing fields after stamp are omitted
-//	period  [end, records]
+//	period  [end, records, pinned (only if true)]
 //
 // Boards are sorted by name. Each is followed by its current records in rank order, and then by its
 // past periods with their records, oldest first. Equal states produce equal bytes. Encoding a clone
@@ -40,8 +41,11 @@ func (b *Boards) Encode(e *pack.Encoder) {
 const boardFields = 13
 
 func (x *board) encode(e *pack.Encoder) {
-	fields := boardFields
-	if x.hasOptions() {
+	fields, options := boardFields, x.hasOptions() || x.isImported()
+	if x.isImported() {
+		fields++
+	}
+	if options {
 		fields++
 	}
 	if x.rules != nil {
@@ -60,20 +64,32 @@ func (x *board) encode(e *pack.Encoder) {
 	b = pack.AppendUint(b, x.leaving)
 	b = pack.AppendInt(b, x.now.end)
 	b = pack.AppendUint(b, uint64(len(x.past)))
-	if x.hasOptions() {
+	if options {
 		b = x.appendOptions(b)
 	}
 	if x.rules != nil {
 		b = x.window.append(b)
 	}
+	if x.isImported() {
+		b = pack.AppendBool(pack.AppendInt(pack.AppendArray(b, 4), x.created), x.now.pinned)
+		b = pack.AppendUint(pack.AppendInt(b, x.entrants.End), uint64(x.entrants.Records))
+	}
 	e.End(b)
 	x.encodeRecords(e, &x.now)
 	for i := range x.past {
 		p := &x.past[i]
-		b := pack.AppendInt(pack.AppendArray(e.Begin(), 2), p.end)
-		e.End(pack.AppendUint(b, uint64(p.set.Len())))
+		e.End(appendPeriodHead(e.Begin(), periodHead{p.end, uint64(p.set.Len()), p.pinned}))
 		x.encodeRecords(e, p)
 	}
+}
+
+// periodHead precedes a past period's records in a snapshot.
+//
+//codec:generate append=appendPeriodHead decode=decodePeriodHead
+type periodHead struct {
+	end     int64
+	records uint64
+	pinned  bool `codec:"omitempty"`
 }
 
 func (x *board) encodeRecords(e *pack.Encoder, p *period) {

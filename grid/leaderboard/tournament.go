@@ -59,6 +59,9 @@ func (b *Boards) checkCapacity(s *location, stamp int64) error {
 		return nil
 	}
 	n := x.now.set.Len()
+	if x.entrants.End == x.now.end {
+		n = max(n, x.entrants.Records)
+	}
 	if shadow := b.shadow(x); shadow != nil && !shadow.ended(stamp) {
 		n += shadow.now.set.Len()
 	}
@@ -66,6 +69,13 @@ func (b *Boards) checkCapacity(s *location, stamp int64) error {
 		return ErrFull
 	}
 	return nil
+}
+
+// countEntrant adds n to the size of the current round, if that size was imported.
+func (x *board) countEntrant(n int) {
+	if x.entrants.Records > 0 && x.entrants.End == x.now.end {
+		x.entrants.Records += n
+	}
 }
 
 // detail returns a copy of the existing record's optional fields, or the zero value.
@@ -118,6 +128,7 @@ func (b *Boards) join(t *grid.Turn, at *location, r *WriteRequest, out []byte) (
 		x := b.writable(b.begin(t, at))
 		place := x.now.set.Insert(&ranking.Record{Owner: r.Owner, Stamp: t.Stamp})
 		b.records++
+		x.countEntrant(1)
 		if r.Username != "" {
 			b.extraBytes += x.now.setNames(place, r.Names)
 		}

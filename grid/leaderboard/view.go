@@ -47,17 +47,18 @@ func (b *Boards) view(x *board, ends int64, reader *grid.ID) (s periodView) {
 	return s
 }
 
-// ends returns the end times of the past periods in which the reader can see any records.
+// ends returns the end times of the past periods in which the reader can see any records. An
+// imported board may have very many periods, so only the latest PeriodsMax are considered.
 func (b *Boards) ends(x *board, reader *grid.ID) []int64 {
-	all := make([]int64, 0, len(x.past))
-	for i := range x.past {
+	all := make([]int64, 0, min(len(x.past), PeriodsMax))
+	for i := max(0, len(x.past)-PeriodsMax); i < len(x.past); i++ {
 		all = append(all, x.past[i].end)
 	}
 	if *reader == (grid.ID{}) {
 		return all
 	}
 	if shadow := b.shadow(x); shadow != nil {
-		for i := range shadow.past {
+		for i := max(0, len(shadow.past)-PeriodsMax); i < len(shadow.past); i++ {
 			p := &shadow.past[i]
 			if _, has := p.set.Find(reader); has && !slices.Contains(all, p.end) {
 				// this period has only hidden records, including the reader's

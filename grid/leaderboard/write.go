@@ -36,7 +36,9 @@ func (b *Boards) writeRecord(
 	if err != nil {
 		return out, err
 	}
-	r.Names = by.Names
+	if by.Username != "" || t.FeatureLevel < 3 { // an owner without an account keeps r.Names
+		r.Names = by.Names
+	}
 	switch kind {
 	case KindJoin:
 		return b.join(t, &at, &r, out)
@@ -85,17 +87,19 @@ func (b *Boards) writeScore(
 // store inserts or updates a record with its optional fields and metadata. On a descending board,
 // the score and subscore must already be negated.
 func (b *Boards) store(x *board, at *location, r *WriteRequest, score, sub, stamp int64) {
-	set, tie := x.now.set, x.sort.tie(&r.Owner)
+	set, tie := x.now.set, x.tie(&r.Owner)
 	d := ranking.Detail{Created: secondsOf(stamp)}
 	if !at.found {
 		at.place = set.Insert(&ranking.Record{Owner: r.Owner, Score: score, Sub: sub, Stamp: tie})
 		b.records++
+		x.countEntrant(1)
 	} else {
 		old := set.At(at.place)
+		d = ranking.Detail{}
 		if was := set.Detail(at.place); was != nil {
 			d = *was
 		}
-		if d.Writes == 0 {
+		if !d.HasTimes() {
 			d.Created = secondsOf(old.Stamp)
 			// The record exists but has no write count yet. On an ordinary board it came from a
 			// SubmitRequest, so count one write. In a tournament it came from joining, which does
@@ -170,6 +174,16 @@ func (o Operator) count(s Sort, old, by int64) (now int64, ok bool) {
 // therefore store a fake timestamp derived from that id. It is later than any real time, so they
 // lose ties against records from a SubmitRequest.
 const byOwner = 1 << 62
+
+// tie returns the timestamp that makes a record break ties by owner id. Sort.tie reverses the order
+// of only the id's first 62 bits. That is enough for random ids, but imported ranks must be exact
+// for any id.
+func (s *settings) tie(owner *grid.ID) int64 {
+	if s.isImported() && s.sort == Descending {
+		return ranking.HighOwnersFirst
+	}
+	return s.sort.tie(owner)
+}
 
 // tie returns a synthetic timestamp that makes records with equal scores sort by owner id, in the
 // board's sort direction.

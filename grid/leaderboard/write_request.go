@@ -107,7 +107,7 @@ func (e *routes) routeWrite(
 		}
 		r.Names = c.Names
 	}
-	by := sender{server: c.Server, nameless: (r.Username == "" || c.Server) && r.Owner.IsDerived(),
-		shadowed: c.Shadowed}
+	by := sender{server: c.Server, shadowed: c.Shadowed,
+		nameless: (r.Username == "" || c.Server) && mayBeAccount(&r.Owner)}
 	return e.route(r, &r.Owner, by, key, out)
 }

@@ -45,6 +45,9 @@ func NewChannelMessageAck(key string, seq uint64, micros int64, username string)
 func NewChannelMessage(key string, m *chat.Message) *ChannelMessage {
 	s := NewChannelMessageAck(key, m.Seq, m.Time, m.Names.Username)
 	s.Sender, s.Code, s.Content = alias.OfSender(m.Sender), alias.Code(m), alias.Content(m)
+	if m.ImportedID != (grid.ID{}) {
+		s.ID = m.ImportedID.String()
+	}
 	if m.Changed != 0 {
 		s.Updated = time.UnixMicro(m.Changed).UTC()
 	}

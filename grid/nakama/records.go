@@ -35,9 +35,6 @@ type Period struct {
 	Rules  *leaderboard.Rules // nil unless the board is a tournament
 }
 
-// unlimitedAttempts is the max_num_score that Nakama reports when attempts are not limited.
-const unlimitedAttempts = 1_000_000
-
 // NewLeaderboardRecord converts a record of the given period to Nakama's form. On a board that is
 // not a tournament, it reports a NumScore (the number of submissions) of at least 1, because the
 // binary protocol's Submit does not count submissions.
@@ -45,25 +42,26 @@ func NewLeaderboardRecord(p Period, r *leaderboard.Record) LeaderboardRecord {
 	out := LeaderboardRecord{
 		LeaderboardID: p.Board, OwnerID: r.Owner.String(), Username: r.Username,
 		DisplayName: r.DisplayName, Score: r.Score, Subscore: r.Subscore, Rank: r.Rank,
-		NumScore: r.Writes, MaxNumScore: unlimitedAttempts, Metadata: metadataOf(r.Metadata),
-		CreateTime: fromSeconds(r.Created), UpdateTime: fromMicros(r.Stamp),
+		NumScore: r.Writes, Metadata: metadataOf(r.Metadata),
+		MaxNumScore: leaderboard.UnlimitedAttempts + r.ExtraAttempts,
+		CreateTime:  fromSeconds(r.Created), UpdateTime: fromMicros(r.Stamp),
 		ExpiryTime: fromSeconds(p.Expiry)}
 	if p.Rules == nil {
 		out.NumScore = max(r.Writes, 1)
 	} else if p.Rules.MaxAttempts != 0 {
 		out.MaxNumScore = p.Rules.MaxAttempts + r.ExtraAttempts
 	}
-	if r.Writes == 0 {
+	if r.Writes == 0 && r.Created == 0 {
 		out.CreateTime = out.UpdateTime
 	}
 	return out
 }
 
-// recordFor converts a leaderboard record to Nakama's form. If the record is the caller's and has
-// no username, recordFor fills in the caller's username and display name.
+// recordFor converts a leaderboard record to Nakama's form. If the record is the caller's and was
+// stored without a username and creation time, recordFor fills in the caller's names.
 func recordFor(c *Call, p Period, r *leaderboard.Record) LeaderboardRecord {
 	out := NewLeaderboardRecord(p, r)
-	if out.Username == "" && r.Owner == c.Caller.User {
+	if out.Username == "" && r.Created == 0 && r.Owner == c.Caller.User {
 		out.Username, out.DisplayName = c.Caller.Username, c.Caller.DisplayName
 	}
 	return out
@@ -95,8 +93,25 @@ func (q *recordPage) period(board string, info *leaderboard.InfoReply) Period {
 	return Period{board, cmp.Or(valueOr(q.Expiry, 0), info.End), info.Tournament}
 }
 
-func newRecordList(c *Call, p Period, page *leaderboard.PageReply, unranked bool) recordList {
-	if unranked {
+// omitsRanks reports whether the period is a past or unranked one of an imported board. Nakama does
+// not count the records of such a period, and reports their ranks only in pages from the top.
+func (p Period) omitsRanks(info *leaderboard.InfoReply) bool {
+	return info.Created != 0 && (info.Unranked || p.Expiry != info.End)
+}
+
+// clearRanks removes the ranks of records that were looked up by owner, if Nakama omits them.
+func (p Period) clearRanks(info *leaderboard.InfoReply, records []leaderboard.Record) {
+	if p.omitsRanks(info) {
+		for i := range records {
+			records[i].Rank = 0
+		}
+	}
+}
+
+func newRecordList(
+	c *Call, p Period, page *leaderboard.PageReply, info *leaderboard.InfoReply,
+) recordList {
+	if info.Unranked || p.omitsRanks(info) {
 		page.Total = 0
 	}
 	return recordList{
@@ -115,7 +130,7 @@ func (q *recordPage) list(
 ) (out recordList, err error) {
 	p, expiry := q.period(board, info), valueOr(q.Expiry, 0)
 	if limit > 0 {
-		from, ok := alias.BoardCursor(board, p.Expiry, q.Cursor)
+		from, ok := alias.BoardCursor(board, info, p.Expiry, q.Cursor)
 		if !ok {
 			return out, alias.ErrCursor
 		}
@@ -127,7 +142,7 @@ func (q *recordPage) list(
 		if err != nil {
 			return out, err
 		}
-		out = newRecordList(c, p, &page, info.Unranked)
+		out = newRecordList(c, p, &page, info)
 	}
 	if len(owners) == 0 {
 		return out, nil
@@ -135,7 +150,8 @@ func (q *recordPage) list(
 	page, err := do(c, leaderboard.Owners,
 		&leaderboard.OwnersRequest{Board: board, Owners: owners, Period: expiry})
 	slices.SortFunc(page.Records, func(a, b leaderboard.Record) int { return a.Rank - b.Rank })
-	owned := newRecordList(c, p, &page, info.Unranked)
+	p.clearRanks(info, page.Records)
+	owned := newRecordList(c, p, &page, info)
 	out.OwnerRecords, out.RankCount = owned.Records, owned.RankCount
 	return out, err
 }
@@ -179,5 +195,7 @@ func (q *aroundPage) around(
 	if fault.CodeOf(err) == fault.NotFound {
 		return out, nil
 	}
-	return newRecordList(c, q.period(board, &info), &page, info.Unranked), err
+	p := q.period(board, &info)
+	p.clearRanks(&info, page.Records)
+	return newRecordList(c, p, &page, &info), err
 }

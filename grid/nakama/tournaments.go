@@ -54,7 +54,7 @@ func NewTournament(t *tournament.Tournament) Tournament {
 	r := t.Info.Tournament
 	out := Tournament{ID: t.Board, Title: r.Title, Description: r.Description, Category: r.Category,
 		MaxSize: cmp.Or(r.MaxSize, math.MaxInt32), CanEnter: t.CanEnter(),
-		MaxNumScore: cmp.Or(r.MaxAttempts, unlimitedAttempts), Duration: r.Duration,
+		MaxNumScore: cmp.Or(r.MaxAttempts, leaderboard.UnlimitedAttempts), Duration: r.Duration,
 		StartActive: t.Round.Opens, EndActive: t.Round.Closes, NextReset: t.Round.Reset,
 		PrevReset: t.LastReset(), Metadata: metadataOf(t.Info.Metadata),
 		CreateTime: fromSeconds(r.Created), StartTime: fromSeconds(r.Start),
@@ -84,7 +84,7 @@ type tournamentList struct {
 
 func listTournaments(c *Call, q *listTournamentsRequest) (out tournamentList, err error) {
 	last := valueOr(q.CategoryEnd, leaderboard.CategoryMax)
-	cursor, ok := alias.Cursor(q.Cursor)
+	cursor, ok := alias.TournamentCursor(q.Cursor)
 	r := &tournament.ListRequest{FirstCategory: valueOr(q.CategoryStart, 0), LastCategory: &last,
 		StartsFrom: int64(valueOr(q.StartTime, 0)), EndsBy: int64(valueOr(q.EndTime, 0)),
 		Limit: valueOr(q.Limit, tournament.PageMax), Cursor: cursor}

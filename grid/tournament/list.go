@@ -86,6 +86,16 @@ func (s server) list(ctx context.Context, c *grid.Caller, r *ListRequest) (p Pag
 	if err != nil {
 		return p, err
 	}
+	if at := &search.After; at.Name != "" && at.Start == 0 { // Nakama's cursors have only a name
+		t, err := s.get(ctx, c, &GetRequest{at.Name})
+		if fault.CodeOf(err) == fault.NotFound {
+			return p, nil // as on Nakama, the list ends if that tournament was deleted
+		} else if err != nil {
+			return p, err
+		}
+		rules := t.Info.Tournament
+		at.Start, at.End, at.Category = rules.Start, rules.End, rules.Category
+	}
 	limit := search.Limit
 	search.Limit++ // fetch one extra entry, to detect whether there is another page
 	found, err := catalog.Find(ctx, s.Calls, search)

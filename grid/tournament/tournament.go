@@ -63,16 +63,21 @@ func (t Tournament) At(now int64) Tournament {
 }
 
 // Size returns the number of participants with a leaderboard record in t.Round.
+// In an imported round, it also includes deleted players, as Nakama's count does.
 func (t *Tournament) Size() int {
+	imported := 0
+	if p := t.Info.Entrants; p != nil && p.End == t.Round.Reset {
+		imported = p.Records
+	}
 	if t.Round.Reset == t.Info.End {
-		return t.Info.Records
+		return max(imported, t.Info.Records)
 	}
 	for _, p := range t.Info.Periods {
 		if p.End == t.Round.Reset {
-			return p.Records
+			return max(imported, p.Records)
 		}
 	}
-	return 0
+	return imported
 }
 
 // CanEnter reports whether the round is open and has room for another participant.

@@ -149,6 +149,11 @@ func (r *Room) Remove(ctx context.Context, seq uint64) (chat.ChangeReply, error)
 	return do(ctx, r.client, &chat.Remove, &q)
 }
 
+// FindMessage returns the number of a message that was imported from Nakama, given its original id.
+func (c *Client) FindMessage(ctx context.Context, r chat.FindRequest) (chat.FindReply, error) {
+	return do(ctx, c, &chat.Find, &r)
+}
+
 // Signal sends an unstored message to everyone currently in the room. Delivery is at most once: if
 // the connection ends before the reply, the error is UNAVAILABLE with Unknown set.
 func (r *Room) Signal(ctx context.Context, content string) error {

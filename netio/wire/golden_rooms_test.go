@@ -58,6 +58,9 @@ func roomVectors(w *world) goldens {
 	w.ask(all, "chat_sent", "what a player has sent to all rooms", &w.server,
 		readOf(chat.KindSent, grid.Leader, 31, &walk.Request{User: w.alice.User}),
 		names("user", "cursor"), names("messages", "next"))
+	w.ask(all, "chat_find", "the number of an imported message, which this room does not have", &w.bob,
+		readOf(chat.KindFind, grid.Leader, 32, &chat.FindRequest{Key: lobby(), ImportedID: grid.ID{1}}),
+		names("stream", "id"), names("seq"))
 	return all
 }
 

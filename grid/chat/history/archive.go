@@ -30,7 +30,7 @@ var Table = &record.Table{
 }
 
 // Archived holds the table and functions that add archiving to the chat feature.
-var Archived = grid.Archived{Table: Table, Others: []*record.Table{Revisions},
+var Archived = grid.Archived{Table: Table, Others: []*record.Table{Revisions, IDs},
 	OpenArchive: New, OnlyStored: OnlyStored, Recover: Recover}
 
 // Limits on the rows and bytes that Archive.Store writes in one transaction. A single row may

@@ -17,6 +17,12 @@
 //	I3  From feature level 3, the transaction that stores a change also raises the channel's
 //	    row in chat_revisions. An evicted channel can thus be rebuilt from the tables alone.
 //
+// # Imported messages
+//
+// An import from Nakama is the exception to I1: it overwrites rows while their channel is evicted.
+// It numbers messages in Nakama's order, so a message that arrives late renumbers the later ones.
+// The table chat_imported_ids finds a message by its original id.
+//
 // # Concurrency and failure
 //
 // An Archive is safe for concurrent use. Store splits its rows into transactions of at most

@@ -28,7 +28,7 @@ var (
 
 // leader drives one slot's channels and an archive, as a shard's leader does.
 type leader struct {
-	grid.Calls // nil, because only Repeat is called
+	grid.Calls // nil, because only Repeat and Query are called
 	t          rapid.TB
 	c          *chat.Channels
 	store      record.Store
@@ -40,7 +40,7 @@ type leader struct {
 }
 
 func newLeader(t rapid.TB) *leader {
-	store, err := memory.New(history.Table, history.Revisions)
+	store, err := memory.New(history.Table, history.Revisions, history.IDs)
 	l := &leader{t: t, c: chat.New(), store: store, archive: history.New(store).(*history.Archive)}
 	l.must(err)
 	return l

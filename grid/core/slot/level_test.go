@@ -23,6 +23,8 @@ func TestLevelOne(t *testing.T) {
 		0x0108:                "boards have no command 0x0108",
 		0x0109:                "boards have no command 0x0109",
 		0x0184:                "boards have no command 0x0184",
+		0x0185:                "boards have no command 0x0185",
+		0x0186:                "boards have no command 0x0186",
 		session.KindJoin:      "sessions have no command 0x0205",
 		session.KindLeave:     "sessions have no command 0x0206",
 		session.KindKnows:     "sessions have no command 0x0289",
@@ -33,6 +35,7 @@ func TestLevelOne(t *testing.T) {
 		0x0494:                "chat has no command 0x0494",
 		0x0495:                "chat has no command 0x0495",
 		0x0496:                "chat has no command 0x0496",
+		0x0497:                "chat has no command 0x0497",
 	}
 	later := 0
 	for i := range features.All {

@@ -23,7 +23,10 @@ type Detail struct {
 	Extra      int32  // extra tournament attempts granted to the owner
 }
 
-func (d *Detail) isNone() bool { return d.Writes == 0 && d.Username == "" && d.Extra == 0 }
+// HasTimes reports whether Created and Updated are set.
+func (d *Detail) HasTimes() bool { return d.Writes > 0 || d.Created > 0 }
+
+func (d *Detail) isNone() bool { return !d.HasTimes() && d.Username == "" && d.Extra == 0 }
 
 // Line is a record together with its optional fields.
 type Line struct {
@@ -39,6 +42,10 @@ func (r *Record) Before(o *Record) bool {
 	return r.tie().before(o.tie())
 }
 
+// HighOwnersFirst is a special Stamp. Records that have it and are otherwise equal sort by
+// descending owner, instead of ascending.
+const HighOwnersFirst = 1<<62 - 1
+
 // tie holds the fields that order records with equal scores.
 type tie struct {
 	sub, stamp int64
@@ -53,6 +60,9 @@ func (t *tie) before(o *tie) bool {
 	}
 	if t.stamp != o.stamp {
 		return t.stamp < o.stamp
+	}
+	if t.stamp == HighOwnersFirst {
+		t, o = o, t
 	}
 	return string(t.owner[:]) < string(o.owner[:])
 }

@@ -5,6 +5,8 @@ import (
 	"encoding/binary"
 
 	"github.com/cespare/xxhash/v2"
+
+	"github.com/thronggrid/throng/grid/leaderboard"
 )
 
 // OfCursor encodes a cursor as text. A nil cursor becomes the empty string.
@@ -37,15 +39,18 @@ func OfBoardCursor(board string, expiry int64, cursor []byte) string {
 }
 
 // BoardCursor decodes a leaderboard cursor, and reports whether it belongs to this board and
-// period.
-func BoardCursor(board string, expiry int64, text string) (cursor []byte, is bool) {
-	b, is := Cursor(text)
-	if b == nil {
-		return nil, is
+// period. It also accepts cursors that Nakama issued.
+func BoardCursor(
+	board string, info *leaderboard.InfoReply, expiry int64, text string,
+) (cursor []byte, is bool) {
+	if text == "" {
+		return nil, true
 	}
+	b, is := Cursor(text)
 	hash := appendPlaceHash(nil, board, expiry)
 	if !is || len(b) <= len(hash) || string(b[:len(hash)]) != string(hash) {
-		return nil, false
+		cursor = oldBoardCursor(board, info, expiry, text)
+		return cursor, cursor != nil
 	}
 	return b[len(hash):], true
 }

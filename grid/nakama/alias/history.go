@@ -62,8 +62,10 @@ func (r *HistoryRequest) place() (p place, err error) {
 	if is && b == nil {
 		return place{forward: r.Forward}, nil
 	}
-	if !is || len(b) != 17 || binary.BigEndian.Uint64(b) != xxhash.Sum64String(r.Channel) ||
-		b[8]&1 == 1 != r.Forward {
+	if !is || len(b) != 17 {
+		return r.oldPlace()
+	}
+	if binary.BigEndian.Uint64(b) != xxhash.Sum64String(r.Channel) || b[8]&1 == 1 != r.Forward {
 		return p, ErrCursor
 	}
 	return place{r.Forward, b[8]&2 != 0, binary.BigEndian.Uint64(b[9:])}, nil

@@ -78,22 +78,27 @@ func (c Call) sendUnstored(e *chat.SignalEvent) {
 	c.Return(messageAck(e.Key, alias.Brief(e), false))
 }
 
-// messageSeq returns the sequence number for the message ID in the second argument.
-func (c Call) messageSeq(key string) uint64 {
+// messageSeq returns the sequence number for the message ID in the second argument. If the message
+// was imported from Nakama, it also returns that ID.
+func (c Call) messageSeq(key string) (seq uint64, imported grid.ID) {
 	name := c.CheckString(2)
-	_, err := grid.ParseID(name)
+	id, err := grid.ParseID(name)
 	c.expect(err == nil, 2, "Invalid message identifier")
-	seq := alias.Message(key, name)
+	if seq = alias.Message(key, name); seq != 0 {
+		return seq, grid.ID{}
+	}
+	seq = must(c, sendFailure, chat.Find, &chat.FindRequest{Key: key, ImportedID: id}).Seq
 	if seq == 0 {
 		c.RaiseError("%s: channel message not found", sendFailure)
 	}
-	return seq
+	return seq, id
 }
 
 // messageUpdate replaces a message's content, regardless of its sender.
 func messageUpdate(c Call) {
 	key := c.channelKey()
-	r := chat.UpdateRequest{Key: key, Seq: c.messageSeq(key), Content: c.messageContent(3)}
+	seq, imported := c.messageSeq(key)
+	r := chat.UpdateRequest{Key: key, Seq: seq, Content: c.messageContent(3), ImportedID: imported}
 	by := c.speaker(4)
 	e := chat.SignalBy(&by, key, r.Content, 0)
 	if e.Edits = alias.BriefTime(by.User, r.Seq); e.Edits != 0 {
@@ -107,7 +112,8 @@ func messageUpdate(c Call) {
 // messageRemove removes a message's content, regardless of its sender.
 func messageRemove(c Call) {
 	key := c.channelKey()
-	r, by := chat.RemoveRequest{Key: key, Seq: c.messageSeq(key)}, c.speaker(3)
+	seq, imported := c.messageSeq(key)
+	r, by := chat.RemoveRequest{Key: key, Seq: seq, ImportedID: imported}, c.speaker(3)
 	e := chat.SignalBy(&by, key, "{}", 0)
 	if e.Edits, e.Removes = alias.BriefTime(by.User, r.Seq), true; e.Edits != 0 {
 		c.sendUnstored(e)

@@ -1,8 +1,6 @@
 package nk
 
 import (
-	"time"
-
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/leaderboard"
 	"github.com/thronggrid/throng/grid/leaderboard/cron"
@@ -44,22 +42,10 @@ func boardCreate(c Call) {
 	r := leaderboard.CreateRequest{Board: c.boardID(), Authoritative: c.OptBool(2, false),
 		Operator: c.operator(4, c.OptString(4, "best")), Schedule: c.schedule(5),
 		Metadata: c.tableJSON(6), Unranked: !c.OptBool(7, false), Sort: c.sortOrder(3)}
-	r.Keep = c.retention(r.Schedule)
+	r.Keep = leaderboard.DefaultKeep(r.Schedule, seconds(c.Clock.Micros()))
 	if _, err := try(c, leaderboard.Create, &r); fault.CodeOf(err) != fault.AlreadyExists {
 		c.check("error creating leaderboard", err)
 	}
-}
-
-// retention returns how long a scheduled leaderboard keeps its finished periods: two periods or one
-// week, whichever is longer, up to KeepMax. Reset callbacks need the previous period, and games
-// often show last week's results. Nakama keeps all periods on disk forever.
-func (c Call) retention(schedule string) time.Duration {
-	if cron.Check(schedule) != nil {
-		return 0
-	}
-	first, _ := cron.Next(schedule, seconds(c.Clock.Micros()))
-	second, _ := cron.Next(schedule, first)
-	return min(max(7*24*time.Hour, 2*time.Duration(second-first)*time.Second), leaderboard.KeepMax)
 }
 
 func boardDelete(c Call) {

@@ -148,7 +148,8 @@ func Leaderboard(name string, info *leaderboard.InfoReply) Record {
 			previous = start
 		}
 	}
-	return Record{{"authoritative", info.Authoritative}, {"id", name},
+	return Record{{"authoritative", info.Authoritative},
+		{"create_time", nilIfZero(info.Created)}, {"id", name},
 		{"metadata", JSON(alias.Object(cmp.Or(info.Metadata, "{}")))},
 		{"next_reset", nilIfZero(info.End)}, {"operator", operatorNames[info.Operator]},
 		{"prev_reset", previous}, {"sort_order", sortOrderValue(order)}}

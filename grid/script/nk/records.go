@@ -48,12 +48,11 @@ func recordDelete(c Call) {
 // listing identifies the leaderboard, and the period between resets, from which a script function
 // lists records.
 type listing struct {
-	board    string
-	period   int64 // the requested expiry time, or 0 for the current period
-	end      int64 // when the period ends, in Unix seconds
-	unranked bool
-	rules    *leaderboard.Rules // nil unless the leaderboard is a tournament
-	failure  string             // the prefix for errors
+	board   string
+	period  int64 // the requested expiry time, or 0 for the current period
+	end     int64 // when the period ends, in Unix seconds
+	info    leaderboard.InfoReply
+	failure string // the prefix for errors
 }
 
 // listing looks up the leaderboard named in argument 1. Argument n selects a period by its expiry
@@ -62,12 +61,12 @@ func (c Call) listing(n int, failure string) listing {
 	l := listing{board: c.boardID(), period: c.lenientInt(n), failure: failure}
 	c.expect(l.period >= 0, n, "expects expiry to be a time in seconds since 1970")
 	info := must(c, failure, leaderboard.Info, &leaderboard.InfoRequest{Board: l.board})
-	l.end, l.unranked, l.rules = cmp.Or(l.period, info.End), info.Unranked, info.Tournament
+	l.end, l.info = cmp.Or(l.period, info.End), info
 	return l
 }
 
 func (l *listing) convert(r *leaderboard.Record) Record {
-	return scoreRecord(l.board, l.end, l.rules, r)
+	return scoreRecord(l.board, l.end, l.info.Tournament, r)
 }
 
 func (l *listing) cursor(position []byte) any {
@@ -81,7 +80,7 @@ func (l *listing) cursor(position []byte) any {
 // and the number of ranked records. The owned argument holds the records of specifically requested
 // players, and may be nil.
 func (l *listing) returnRecords(c Call, p *leaderboard.PageReply, owned []any) {
-	if l.unranked {
+	if l.info.Unranked {
 		p.Total = 0
 	}
 	results := []Field{{"records", list(p.Records, l.convert)}, {"owner_records", owned},
@@ -95,7 +94,7 @@ func (l *listing) returnRecords(c Call, p *leaderboard.PageReply, owned []any) {
 
 // page returns up to limit leaderboard records, starting at a pagination cursor.
 func (l *listing) page(c Call, limit int, cursor string) (all leaderboard.PageReply) {
-	from, ok := alias.BoardCursor(l.board, l.end, cursor)
+	from, ok := alias.BoardCursor(l.board, &l.info, l.end, cursor)
 	if !ok {
 		c.RaiseError("%s: leaderboard cursor invalid", l.failure)
 	}

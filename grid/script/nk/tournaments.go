@@ -6,6 +6,7 @@ import (
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/leaderboard"
+	"github.com/thronggrid/throng/grid/nakama/alias"
 	"github.com/thronggrid/throng/grid/tournament"
 )
 
@@ -29,7 +30,7 @@ func tournamentCreate(c Call) {
 			Description: c.OptString(9, ""), Category: c.OptInt(10, 0), Start: c.OptInt64(11, 0),
 			End: c.OptInt64(12, 0), MaxSize: c.OptInt(13, 0), MaxAttempts: c.OptInt(14, 0),
 			JoinRequired: c.OptBool(15, false)}}
-	r.Keep = c.retention(r.Schedule)
+	r.Keep = leaderboard.DefaultKeep(r.Schedule, seconds(c.Clock.Micros()))
 	_, err := try(c, leaderboard.Create, &r)
 	if fault.CodeOf(err) == fault.AlreadyExists {
 		if _, ok := c.findTournament(r.Board); ok {
@@ -51,8 +52,10 @@ func tournamentList(c Call) {
 	first := c.intBetween(1, 0, 0, leaderboard.CategoryMax, "categoryStart must be 0-127")
 	last := c.intBetween(2, 0, first, leaderboard.CategoryMax,
 		"categoryEnd must be 0-127, and >= categoryStart")
+	cursor, ok := alias.TournamentCursor(c.OptString(6, ""))
+	c.expect(ok, 6, "expects cursor to be valid when provided")
 	r := tournament.ListRequest{FirstCategory: first, LastCategory: &last,
-		StartsFrom: c.OptInt64(3, 0), EndsBy: c.OptInt64(4, -1), Cursor: c.cursor(6),
+		StartsFrom: c.OptInt64(3, 0), EndsBy: c.OptInt64(4, -1), Cursor: cursor,
 		Limit: c.intBetween(5, 10, 1, tournament.PageMax, "limit must be 1-100")}
 	switch {
 	case r.EndsBy < 0:

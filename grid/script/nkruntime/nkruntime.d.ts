@@ -1020,7 +1020,7 @@ declare namespace nkruntime {
   interface Leaderboard {
     id: string; authoritative: boolean; sortOrder: number; operator: Operator; metadata: Data;
     prevReset: number; nextReset: number;
-    /** Always undefined, because Throng does not store it. */
+    /** Undefined unless the leaderboard was imported from Nakama. */
     createTime: number;
   }
   interface Notification extends NotificationRequest { id: string; createTime: number; sender?: string }

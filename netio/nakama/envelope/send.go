@@ -67,19 +67,33 @@ type change struct {
 	unstored
 }
 
-// find converts the Nakama channel id to a stream key, and the message id to a sequence number. It
-// returns the given error if the message id does not belong to that channel.
-func (m *change) find(missing *failure) (f *failure) {
-	if _, err := grid.ParseID(m.ID); err != nil {
-		return errMessageID
+// find converts the Nakama channel id to a stream key, and the message id to a sequence number. If
+// Throng did not issue the id, find returns the call that looks for an imported message.
+func (m *change) find() (lookUp *call, f *failure) {
+	id, err := grid.ParseID(m.ID)
+	if err != nil {
+		return nil, errMessageID
 	}
 	if m.key, f = keyOf(m.Channel); f != nil {
-		return f
+		return nil, f
 	}
-	if m.seq = alias.Message(m.key, m.ID); m.seq == 0 {
-		return missing
+	if m.seq = alias.Message(m.key, m.ID); m.seq != 0 {
+		return nil, nil
 	}
-	return nil
+	return &call{kind: chat.KindFind, fields: &chat.FindRequest{Key: m.key, ImportedID: id}}, nil
+}
+
+// found handles the result of looking for an imported message. It continues with the call that next
+// returns, or fails the request with the given error if the message does not exist.
+func (m *change) found(
+	in *pack.Cursor, r *reply, next func() *call, missing *failure,
+) ([]*call, bool, error) {
+	found, err := chat.Find.Decode(in)
+	if m.seq = found.Seq; err != nil || m.seq == 0 {
+		r.Error = missing
+		return nil, true, err
+	}
+	return []*call{next()}, false, nil
 }
 
 // read returns the shard call that fetches the chat message. The acknowledgement needs the
@@ -128,8 +142,8 @@ func (m *messageUpdate) begin(s *Socket) (*call, *failure) {
 	if !grid.IsObject([]byte(m.Content)) {
 		return nil, errContent
 	}
-	if f := m.find(errNoUpdate); f != nil {
-		return nil, f
+	if lookUp, f := m.find(); m.seq == 0 {
+		return lookUp, f
 	}
 	if at := alias.BriefTime(s.User, m.seq); at != 0 {
 		if _, in := s.streams.find(m.key); !in {
@@ -137,8 +151,12 @@ func (m *messageUpdate) begin(s *Socket) (*call, *failure) {
 		}
 		return m.relay(s, chat.SignalRequest{Key: m.key, Content: m.Content, Edits: at}), nil
 	}
+	return m.update(), nil
+}
+
+func (m *messageUpdate) update() *call {
 	return &call{kind: chat.KindUpdate, writes: true,
-		fields: &chat.UpdateRequest{Key: m.key, Seq: m.seq, Content: m.Content}}, nil
+		fields: &chat.UpdateRequest{Key: m.key, Seq: m.seq, Content: m.Content}}
 }
 
 func (m *messageUpdate) answered(
@@ -147,6 +165,9 @@ func (m *messageUpdate) answered(
 	if m.signal != nil {
 		r.Ack = m.relayed(s)
 		return nil, true, nil
+	}
+	if m.seq == 0 {
+		return m.found(in, r, m.update, errNoUpdate)
 	}
 	if !m.changed {
 		m.changed = true
@@ -169,8 +190,8 @@ type messageRemove struct {
 }
 
 func (m *messageRemove) begin(s *Socket) (*call, *failure) {
-	if f := m.find(errNoRemove); f != nil {
-		return nil, f
+	if lookUp, f := m.find(); m.seq == 0 {
+		return lookUp, f
 	}
 	if at := alias.BriefTime(s.User, m.seq); at != 0 {
 		if _, in := s.streams.find(m.key); !in {
@@ -188,6 +209,9 @@ func (m *messageRemove) answered(
 	if m.signal != nil {
 		r.Ack = m.relayed(s)
 		return nil, true, nil
+	}
+	if m.seq == 0 {
+		return m.found(in, r, m.read, errNoRemove)
 	}
 	if m.ack != nil {
 		m.ack.Code, r.Ack = alias.CodeRemoved, m.ack

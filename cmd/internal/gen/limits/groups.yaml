@@ -228,6 +228,7 @@ groups:
   - title: Chat
     limits:
       - {limit: grid/chat.ContentBytesMax, hit: INVALID_ARGUMENT}
+      - {limit: grid/chat.ImportedBytesMax, hit: "the import reports the row"}
       - {limit: grid/chat.TailBytesMax, bounds: "a room's messages waiting to be archived", hit: RESOURCE_EXHAUSTED}
       - {limit: grid/chat.AmendmentsBytesMax, bounds: "a room's pending edits to archived messages", hit: RESOURCE_EXHAUSTED}
       - {limit: grid/chat.ChannelsPerSlotMax, hit: RESOURCE_EXHAUSTED}
@@ -340,6 +341,8 @@ groups:
       - {limit: grid/leaderboard.RecordMetadataBytesMax, hit: INVALID_ARGUMENT}
       - {limit: grid/leaderboard.ScheduleBytesMax, hit: INVALID_ARGUMENT}
       - {limit: grid/leaderboard.PeriodsMax, bounds: "past periods that a board keeps", hit: "the oldest is deleted"}
+      - {limit: grid/leaderboard.ImportedMetadataBytesMax, hit: "the import reports the row"}
+      - {limit: grid/leaderboard.ImportedPeriodsMax, hit: "the import reports the oldest records"}
       - {limit: grid/leaderboard.KeepMax, bounds: "how long a board keeps its periods", hit: INVALID_ARGUMENT}
       - {limit: grid/leaderboard.PageRecordsMax, hit: INVALID_ARGUMENT}
       - {limit: grid/leaderboard.BoardsListedMax, bounds: "boards in one reply to board.list", hit: INVALID_ARGUMENT}

@@ -142,6 +142,12 @@ func messages() []rule {
 		}),
 		sdk: "Room.Remove",
 	}, {
+		what: "look up the number of an imported message by its id", may: anyone, idle: true,
+		ask: ask(chat.Find, func(s *fixture) *chat.FindRequest {
+			return &chat.FindRequest{Key: room(s.left()), ImportedID: s.user}
+		}),
+		sdk: "FindMessage",
+	}, {
 		what: "list the messages of a player in all rooms", may: backend,
 		ask: ask(chat.Sent, func(s *fixture) *walk.Request { return &walk.Request{User: s.user} }),
 		sdk: "SentMessages", shows: "I was here",

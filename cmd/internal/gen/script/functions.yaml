@@ -91,7 +91,7 @@
   functions:
     - {names: [leaderboard_create], differs: "finished periods are kept for a week or two periods, whichever is longer, up to 100 periods"}
     - {names: [leaderboard_delete]}
-    - {names: [leaderboard_list, leaderboards_get_id], differs: "no `create_time`, because leaderboards do not store it"}
+    - {names: [leaderboard_list, leaderboards_get_id], differs: "only leaderboards imported from Nakama have a `create_time`"}
     - {names: [leaderboard_ranks_disable], differs: "does nothing, because ranks use no extra memory"}
     - {names: [leaderboard_record_write], differs: "metadata is limited to 14 KiB; without a username, the record gets the owner's"}
     - {names: [leaderboard_records_list], differs: "an empty table of owners is treated as nil, so the page is still listed", javascript: ""}
