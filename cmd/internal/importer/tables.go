@@ -18,6 +18,8 @@ type Table struct {
 // tables lists the imported tables, in the order in which their sets are written.
 var tables = []Table{
 	storageTable,
+	leaderboardTable,
+	messageTable,
 }
 
 // Sets returns all sets, in the order in which they are written.
