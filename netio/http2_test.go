@@ -226,12 +226,11 @@ func TestHTTP2ConnectionLimit(t *testing.T) {
 	busy := s.dialHTTP2("")
 	busy.open("Slow", true)
 	s.until("the call runs", func() bool { v := s.Stats(); return v.HTTPRequests == 1 && v.HTTPIdle == 0 })
-	why := await[*http2.GoAwayFrame](t, s.dialHTTP2("")).DebugData()
-	if !bytes.Contains(why, []byte("connections_max")) {
-		t.Errorf("the rejection says %q", why)
-	}
+	rejected := s.dialGRPC(s.Addr())
+	s.expectCode(rejected, "1", "Echo", codes.Unavailable)
+	rejected.Close()
 	s.release()
-	s.until("the connection is idle", func() bool { return s.Stats().HTTPIdle == 1 })
+	s.until("the connection is idle", func() bool { v := s.Stats(); return v.HTTPIdle == 1 && v.Connections == 1 })
 	s.idle().Close() // evicts the HTTP/2 connection
 	s.expectEmpty()
 }

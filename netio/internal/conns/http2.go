@@ -1,9 +1,7 @@
 package conns
 
 import (
-	"bytes"
 	"context"
-	"encoding/binary"
 	"log/slog"
 	"net"
 	"net/http"
@@ -128,18 +126,4 @@ func (c *http2Conn) goAway() {
 	ctx, cancel := context.WithCancel(context.Background())
 	cancel() // Shutdown need not wait for the connection
 	go c.server.Shutdown(ctx)
-}
-
-// appendRefusal appends the response that rejects a new HTTP connection. An HTTP/2 client gets an
-// empty SETTINGS frame, which must come first, and a GOAWAY frame with the text.
-func (k *Conn) appendRefusal(b []byte, status int, text string) []byte {
-	if in, _ := k.socket.Peek(-1); !bytes.Contains(in, []byte(http2Preface)) {
-		return websocket.AppendRefusal(b, status, text)
-	}
-	const settings, goAway, refusedStream = 4, 7, 7
-	b = append(b, 0, 0, 0, settings, 0, 0, 0, 0, 0)
-	b = binary.BigEndian.AppendUint32(b, uint32(8+len(text))<<8|goAway) // length and type
-	b = append(b, 0, 0, 0, 0, 0)                                        // flags and stream
-	b = binary.BigEndian.AppendUint64(b, refusedStream)                 // last stream and error
-	return append(b, text...)
 }

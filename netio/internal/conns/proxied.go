@@ -88,6 +88,6 @@ func (k *Conn) refuseForeign(web bool, status int, text string) {
 		return
 	}
 	k.begin()
-	k.out.frames = k.appendRefusal(k.out.frames, status, text)
+	k.out.frames = websocket.AppendRefusal(k.out.frames, status, text)
 	k.stopServing()
 }

@@ -104,10 +104,11 @@ func (k *Conn) sendRejection() {
 	k.close()
 }
 
-// refuseHTTP sends an HTTP 503 response with the goodbye's text.
+// refuseHTTP sends an HTTP 503 response with the goodbye's text. An HTTP/2 client gets the same
+// HTTP/1 response and backs off. After a GOAWAY frame, gRPC clients would reconnect at once.
 func (k *Conn) refuseHTTP(g wire.Goodbye) {
 	k.begin()
-	k.out.frames = k.appendRefusal(k.out.frames, http.StatusServiceUnavailable,
+	k.out.frames = websocket.AppendRefusal(k.out.frames, http.StatusServiceUnavailable,
 		cmp.Or(g.Text, g.Reason.Text()))
 	k.stopServing()
 }
