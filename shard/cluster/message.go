@@ -26,6 +26,7 @@ const (
 	aboutAddress   subject = 9  // the node's number and address: [9]
 	aboutSlots     subject = 10 // the digests of a shard's slots: [10, shard]
 	aboutCut       subject = 11 // a step of a backup: [11, backup ID, cutStep, shard]
+	aboutReport    subject = 12 // request a report for the admin API: [12, topic, request]
 )
 
 // outcome is the first field of a reply to another node. It indicates whether the request

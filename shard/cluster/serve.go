@@ -51,6 +51,8 @@ func (n *Node) take(from grid.Origin, body []byte, answer func([]byte)) {
 		answer(done(n.slotDigests(int(readNumber(&in)))))
 	case about == aboutCut && more >= 3:
 		n.takeCut(&in, answer)
+	case about == aboutReport && more >= 2:
+		n.takeReport(&in, answer)
 	case about == aboutAddress:
 		answer(done(n.address()))
 	default:

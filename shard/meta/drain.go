@@ -1,6 +1,8 @@
 package meta
 
 import (
+	"slices"
+
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/pack"
@@ -35,6 +37,29 @@ func (c *Drain) apply(t *Topology, _ int64) (uint32, bool, error) {
 	}
 	n.Drains = true
 	return n.Number, true, nil
+}
+
+// ReplicaMove names the node that receives a shard's replica.
+type ReplicaMove struct {
+	Shard int
+	To    uint32
+}
+
+// PlanDrain predicts where a drain would move a node's replicas, or returns the reason why the
+// drain would be refused. The actual targets can differ if the cluster changes during the drain.
+func (t *Topology) PlanDrain(node uint32) (moves []ReplicaMove, err error) {
+	t = t.copied()
+	if _, _, err := (&Drain{Number: node}).apply(t, 0); err != nil {
+		return nil, err
+	}
+	p := newPlacement(t, &World{}) // at time zero, no live node counts as silent
+	for shard, replicas := range p.replicas {
+		if to := p.best(replicas); to != 0 && slices.Contains(replicas, node) {
+			p.put(shard, swapped(replicas, node, to))
+			moves = append(moves, ReplicaMove{shard, to})
+		}
+	}
+	return moves, nil
 }
 
 // open reports whether a node may get replicas.

@@ -1,0 +1,55 @@
+package cluster
+
+import (
+	"context"
+	"slices"
+
+	"github.com/thronggrid/throng/grid/fault"
+	"github.com/thronggrid/throng/grid/pack"
+	"github.com/thronggrid/throng/shard/meta"
+	"github.com/thronggrid/throng/shard/peer"
+)
+
+// Report is one node's reply to Gather.
+type Report struct {
+	Node uint32
+	Body []byte
+	Err  error // set if the node is unreachable, runs an older release or rejected the request
+}
+
+// Gather calls Options.Report on every live node, including this one, and returns the replies in
+// node order. It waits at most surveyTimeout, and works without a meta leader.
+func (n *Node) Gather(ctx context.Context, topic string, request []byte) []Report {
+	var reports []Report
+	for _, node := range n.meta.Topology().Nodes {
+		if node.State == meta.Live || node.Number == n.self.number {
+			reports = append(reports, Report{Node: node.Number})
+		}
+	}
+	body := pack.AppendBytes(pack.AppendString(appendSubject(nil, aboutReport, 2), topic), request)
+	errs := n.collect(ctx, len(reports), surveyTimeout,
+		func(i int, answered peer.Done) { n.call(reports[i].Node, slices.Clone(body), answered) },
+		func(i int, reply []byte) error {
+			reports[i].Body = reply
+			return nil
+		})
+	for i, err := range errs {
+		reports[i].Err = err
+	}
+	return reports
+}
+
+func (n *Node) takeReport(in *pack.Cursor, answer func([]byte)) {
+	topic, request := string(in.String()), slices.Clone(in.Bytes())
+	if in.Err() != nil || n.options.Report == nil {
+		answer(refused(fault.New(fault.InvalidArgument, "this node has no report %.64q", topic)))
+		return
+	}
+	go func() { // a large report must not delay the heartbeats on the same connection
+		if body, err := n.options.Report(topic, request); err != nil {
+			answer(refused(err))
+		} else {
+			answer(done(body))
+		}
+	}()
+}
