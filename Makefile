@@ -19,7 +19,7 @@ race: export GORACE = atexit_sleep_ms=0
 check test test-long race: export GOFLAGS := -trimpath -tags=pebblegozstd $(GOFLAGS)
 
 help: ## Show this list
-	@awk -F ':.*## ' '/^[a-z-]+:.*## / {printf "make %-10s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
+	@awk -F ':.*## ' '/^[a-z-]+:.*## / {printf "make %-11s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
 
 build: ## Build bin/throng
 	@[ -e bin/throng ] || echo "the first build takes a few minutes and prints no progress"
@@ -72,8 +72,8 @@ race: ## Run the tests of the server's packages and the abuse tests with the rac
 	CGO_ENABLED=1 go test -race -vet=off ./js
 	CGO_ENABLED=1 go test -count=1 -race -vet=off -parallel 1 -run '^TestAbuse' ./cmd/internal/e2e/abuse
 
-check: ## Check formatting, vet, other systems, staticcheck, the house rules, go.mod, generated files
-	@out=$$(gofmt -l .); [ -z "$$out" ] || { echo "not formatted, run make fmt:"; echo "$$out"; exit 1; }
+check: ## Check formatting, vet, other systems, staticcheck, the house rules, go.mod, generated files, the console
+	@out=$$(gofmt -l . | grep -v node_modules/); [ -z "$$out" ] || { echo "not formatted, run make fmt:"; echo "$$out"; exit 1; }
 	@big=$$(git ls-files -z | xargs -0 -r stat -c '%s %n' | awk '$$1 > 1048576 { print $$2 }'); \
 		[ -z "$$big" ] || { echo "files over 1 MiB do not belong in Git:"; echo "$$big"; exit 1; }
 	go vet ./...
@@ -82,6 +82,17 @@ check: ## Check formatting, vet, other systems, staticcheck, the house rules, go
 	go test -count=1 -run '^TestTidy' ./cmd/internal/lint
 	go mod tidy -diff
 	@.ci/fresh
+	.ci/console
+
+.PHONY: console screenshots
+console: ## Rebuild the web console's embedded files; needs Node
+	@.ci/test-needs console
+	npm --prefix netio/console/web run --silent build -- --outDir ../dist
+
+screenshots: build ## Save every console page to netio/console/web/build/screenshots, and update the README's picture
+	@.ci/test-needs
+	CONSOLE_NODES=3 CONSOLE_SCREENSHOTS=1 npm --prefix netio/console/web test
+	cp netio/console/web/build/screenshots/readme-dark.png docs/operate/console.png
 
 generate: ## Regenerate the reference pages and generated Go files
 	go generate ./...

@@ -17,6 +17,7 @@ import (
 	"github.com/thronggrid/throng/netio"
 	"github.com/thronggrid/throng/netio/admin"
 	"github.com/thronggrid/throng/netio/admin/route"
+	"github.com/thronggrid/throng/netio/console"
 	"github.com/thronggrid/throng/shard/host"
 )
 
@@ -36,6 +37,7 @@ func (n *Node) startAdmin() (err error) {
 		Addr: c.HTTP.Addr, Token: n.secrets.adminTokens,
 		TokenFile: tokenFile, Guard: n.guard,
 		Level: n.logs.level, Logger: n.log,
+		Console: console.Handler(),
 		Node: admin.Node{Health: n.health, Sample: n.sample, Metrics: n.series, Survey: n.survey,
 			ShardOf:  func(s grid.Slot) int { return n.core.Shards.ShardOf(s) },
 			Finalise: n.finalise, Forget: n.forget, Controller: orders{n}, Verify: n.verify,
@@ -88,7 +90,9 @@ func (n *Node) adminEnv() route.Env {
 		Calls: n.calls, Ops: n.calls.Ops(), Level: n.level, Events: n.events.stream,
 		Records:  cmp.Or[record.Store](n.services.Records, record.None{}),
 		Gateways: n.services.Gateways,
-		Services: []any{},
+		Services: []any{
+			operatorView{n},
+		},
 	}
 }
 

@@ -83,6 +83,7 @@ func (n *Node) join(ctx context.Context) error {
 		Table:   table, Replicas: c.Cluster.Replicas, Expected: n.expected(), Keys: keys,
 		DeadAfter: c.Cluster.DeadAfter, Isolate: n.setIsolated, Sessions: n.sessions, Full: n.full,
 		Secrets:      n.secrets.published.Load,
+		Report:       n.report,
 		DatabaseDown: func() bool { return n.database != nil && n.database.fails.Load() },
 		Checkpoints:  n.partWriter(),
 		Waits:        func(reason string) { n.waits.Store(&reason) },

@@ -38,6 +38,7 @@ import (
 	"github.com/thronggrid/throng/grid/script/series"
 	"github.com/thronggrid/throng/netio"
 	"github.com/thronggrid/throng/netio/admin"
+	"github.com/thronggrid/throng/netio/admin/operator"
 	"github.com/thronggrid/throng/netio/credential"
 	"github.com/thronggrid/throng/shard/assembly"
 	"github.com/thronggrid/throng/shard/cluster"
@@ -107,6 +108,9 @@ type Node struct {
 	started  time.Time
 	ready    atomic.Bool // startup has finished and all fields are set
 	stopping atomic.Bool
+
+	traffic  operator.History
+	reloaded atomic.Pointer[config.Config] // the argument of the latest Reload, if any
 
 	checkpointWriter *checkpoint.Writer // nil without a database
 }

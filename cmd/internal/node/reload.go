@@ -13,6 +13,7 @@ func (n *Node) Reload(c *config.Config) (changed bool) {
 	if n.stopping.Load() {
 		return false
 	}
+	n.reloaded.Store(c)
 	rotated := n.reloadSecrets(c) // set a new api_key before reloadSettings enables the API
 	return n.reloadSettings(c) || rotated
 }

@@ -204,6 +204,7 @@ func (n *Node) startBackground(s grid.Services) {
 		n.core.Shards.Sizes, n.calls.SetStateLimits)
 	n.background.Go(func() { n.guard.Run(ctx) })
 	n.background.Go(func() { n.watchOverload(ctx) })
+	n.background.Go(func() { n.recordTraffic(ctx) })
 	n.background.Go(func() { n.watchMembership(ctx) })
 }
 

@@ -44,7 +44,8 @@ func constants(root string) (map[string]limit, error) {
 			if err != nil || !d.IsDir() {
 				return err
 			}
-			if d.Name() == "testdata" || d.Name() == "client" || d.Name() == "recordtest" {
+			if d.Name() == "testdata" || d.Name() == "client" || d.Name() == "recordtest" ||
+				d.Name() == "node_modules" {
 				return fs.SkipDir
 			}
 			rel, err := filepath.Rel(root, p)

@@ -219,6 +219,14 @@ export interface CodeSetup {
   image: string;
 }
 
+export interface Configuration {
+  settings: Setting[];
+}
+
+export interface ConfigurationRequest {
+  node?: number | undefined;
+}
+
 export interface ConfirmCodesRequest {
   code: string;
 }
@@ -265,6 +273,14 @@ export interface CreatedKey {
 export interface DifferentSlot {
   slot: number;
   digests: Record<string, string>;
+}
+
+export interface DrainPlan {
+  moves: ReplicaMove[];
+}
+
+export interface DrainPlanRequest {
+  node: number;
 }
 
 export interface DrainQuery {
@@ -473,6 +489,11 @@ export interface RecoveryQuery {
   plan: string;
 }
 
+export interface ReplicaMove {
+  shard: number;
+  to: number;
+}
+
 export interface ReshardQuery {
   add?: number | undefined;
   remove?: string | undefined;
@@ -488,12 +509,32 @@ export interface SetPasswordRequest {
   new_password: string;
 }
 
+export interface Setting {
+  section: string;
+  name: string;
+  value: string;
+  origin: string;
+  doc: string;
+  reloadable: boolean;
+}
+
 export interface ShardQuery {
   shard: number;
 }
 
+export interface SlotMap {
+  ranges: SlotRange[];
+}
+
 export interface SlotQuery {
   slot?: number | undefined;
+}
+
+export interface SlotRange {
+  first: number;
+  last: number;
+  shard: number;
+  target: number;
 }
 
 export interface StaffAccount {
@@ -514,6 +555,24 @@ export interface StaffPage {
 
 export interface StaffPolicy {
   require_codes: boolean;
+}
+
+export interface Traffic {
+  points: TrafficPoint[];
+  missing: number[];
+}
+
+export interface TrafficPoint {
+  time: number;
+  players: number;
+  requests: number;
+  errors: number;
+  p50: number;
+  p99: number;
+}
+
+export interface TrafficRequest {
+  after?: number | undefined;
 }
 
 export interface TransferQuery {
@@ -596,6 +655,14 @@ export const api = {
   auditList: json<AuditRequest, AuditPage>("GET", "/admin/audit", "audit.read", true),
   /** Export the audit log as CSV. */
   auditExport: download<AuditFilter>("GET", "/admin/audit/export", "audit.read", true),
+  /** Show recent players, requests and latency. */
+  clusterTraffic: json<TrafficRequest, Traffic>("GET", "/admin/traffic", "cluster.read", true),
+  /** Show the shard of every slot. */
+  clusterSlots: json<Record<string, never>, SlotMap>("GET", "/admin/slots", "cluster.read", true),
+  /** Preview the drain of a node. */
+  nodeDrainPlan: json<DrainPlanRequest, DrainPlan>("GET", "/admin/drain/plan", "cluster.read", true),
+  /** Show a node's configuration without secrets. */
+  configGet: json<ConfigurationRequest, Configuration>("GET", "/admin/config", "config.read", true),
   /** Show nodes, shards and problems. */
   clusterStatus: json<SlotQuery, Cluster>("GET", "/admin/cluster", "cluster.read", true),
   /** Make every replica hash its state. */

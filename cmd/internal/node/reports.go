@@ -1,0 +1,55 @@
+package node
+
+import (
+	"context"
+	"encoding/json"
+
+	"github.com/thronggrid/throng/grid/fault"
+)
+
+// The topics of reports. A report is data that only one node has, which the admin API collects from
+// all nodes.
+const (
+	topicTraffic  = "traffic"
+	topicSettings = "settings"
+)
+
+// report answers a call of gather on any node. It must not block.
+func (n *Node) report(topic string, request []byte) ([]byte, error) {
+	if !n.ready.Load() {
+		return nil, n.errNotReady()
+	}
+	switch topic {
+	case topicTraffic:
+		return serveReport(request, n.traffic.After)
+	case topicSettings:
+		return serveReport(request, n.settings)
+	}
+	return nil, fault.New(fault.Unimplemented, "this node has no report %.64q", topic)
+}
+
+func serveReport[Q, R any](request []byte, serve func(Q) R) ([]byte, error) {
+	var q Q
+	if err := json.Unmarshal(request, &q); err != nil {
+		return nil, fault.New(fault.InvalidArgument, "decode the request for a report: %v", err)
+	}
+	return json.Marshal(serve(q))
+}
+
+// gather returns the report of each live node by node number, and the nodes that did not send one.
+// The node must be ready, and the request must be encodable as JSON.
+func gather[R any](
+	ctx context.Context, n *Node, topic string, request any,
+) (reports map[uint32]R, missing []uint32) {
+	body, _ := json.Marshal(request)
+	reports = map[uint32]R{}
+	for _, r := range n.core.Cluster.Gather(ctx, topic, body) {
+		var report R
+		if r.Err != nil || json.Unmarshal(r.Body, &report) != nil {
+			missing = append(missing, r.Node)
+		} else {
+			reports[r.Node] = report
+		}
+	}
+	return reports, missing
+}

@@ -1,0 +1,152 @@
+// The inputs of a dialog's form. Each function takes a label and returns a Field.
+import { Checkbox, NativeSelect, SimpleGrid, Textarea, TextInput } from "@mantine/core";
+import type { ReactNode } from "react";
+import { formatTime, type Numeric } from "./format";
+import { JsonEditor } from "./json";
+import { compactJson, indentJson, jsonError } from "./jsontext";
+
+/** One input of a form. Write your own if none of the functions below fits. */
+export interface Field<T> {
+  initial: T;
+  render(value: T, set: (value: T) => void, error: string | undefined): ReactNode;
+  /** Returns a message if the value is invalid. */
+  check?(value: T): string | undefined;
+  /** Converts a valid value to the form in which it is submitted. */
+  finish?(value: T): T;
+  /** Takes half of the form's width. */
+  half?: boolean;
+}
+
+export type Options<T extends string = string> = readonly (T | { value: T; label: string })[];
+
+interface Settings<T> {
+  initial?: T;
+  description?: string;
+  half?: boolean;
+}
+
+interface TextSettings<T = string> extends Settings<T> {
+  required?: boolean;
+  placeholder?: string;
+  /** Validates a value that is not empty. */
+  check?: (value: string) => string | undefined;
+}
+
+function inputProps(label: string, { description, placeholder, required }: TextSettings) {
+  return { label, description, placeholder, withAsterisk: required, "aria-required": required };
+}
+
+export function text(label: string, s: TextSettings & { type?: "password" | "datetime-local" } = {}): Field<string> {
+  return {
+    initial: s.initial ?? "",
+    half: s.half,
+    check: (value) => (value ? s.check?.(value) : s.required ? "This field is required." : undefined),
+    render: (value, set, error) => (
+      <TextInput
+        {...inputProps(label, s)}
+        type={s.type}
+        autoComplete="off"
+        value={value}
+        error={error}
+        onChange={(e) => set(e.target.value)}
+      />
+    ),
+  };
+}
+
+export function multiline(label: string, s: TextSettings = {}): Field<string> {
+  return {
+    ...text(label, s),
+    render: (value, set, error) => (
+      <Textarea {...inputProps(label, s)} rows={3} value={value} error={error} onChange={(e) => set(e.target.value)} />
+    ),
+  };
+}
+
+/** A 64-bit integer. It is submitted as decimal text, so that it is never rounded. */
+export function integer(label: string, s: TextSettings<Numeric> & { min?: number; max?: number } = {}): Field<string> {
+  const { min = -(2n ** 63n), max = 2n ** 63n - 1n } = s;
+  function check(value: string) {
+    if (!/^[+-]?\d+$/.test(value.trim())) return "Enter a whole number.";
+    if (BigInt(value) < min) return `The minimum is ${min}.`;
+    return BigInt(value) > max ? `The maximum is ${max}.` : s.check?.(value);
+  }
+  return {
+    ...text(label, { ...s, initial: s.initial?.toString(), check }),
+    finish: (value) => value && BigInt(value).toString(),
+  };
+}
+
+/** A time that is entered in the browser's time zone and submitted in RFC 3339 format. */
+export function time(label: string, s: TextSettings = {}): Field<string> {
+  const initial = s.initial && formatTime(new Date(s.initial)).replace(" ", "T");
+  const check = (value: string) => (isNaN(Date.parse(value)) ? "Enter a valid time." : s.check?.(value));
+  return {
+    ...text(label, { ...s, initial, check, type: "datetime-local" }),
+    finish: (value) => value && new Date(value).toISOString(),
+  };
+}
+
+/** JSON text. It is indented for editing and submitted without whitespace. */
+export function json(label: string, s: TextSettings = {}): Field<string> {
+  return {
+    ...text(label, {
+      ...s,
+      initial: indentJson(s.initial ?? ""),
+      check: (value) => jsonError(value) ?? s.check?.(value),
+    }),
+    finish: compactJson,
+    render: (value, set, error) => <JsonEditor {...inputProps(label, s)} value={value} error={error} onChange={set} />,
+  };
+}
+
+/** One of several options. The first is selected by default. */
+export function select<T extends string>(label: string, options: Options<T>, s: Settings<T> = {}): Field<T> {
+  const first = options[0];
+  return {
+    initial: s.initial ?? (typeof first === "object" ? first.value : (first as T)),
+    half: s.half,
+    render: (value, set) => (
+      <NativeSelect
+        label={label}
+        description={s.description}
+        data={options}
+        value={value}
+        onChange={(e) => set(e.target.value as T)}
+      />
+    ),
+  };
+}
+
+export function checkbox(label: string, s: Settings<boolean> = {}): Field<boolean> {
+  return {
+    initial: s.initial ?? false,
+    half: s.half,
+    render: (value, set) => (
+      <Checkbox label={label} description={s.description} checked={value} onChange={(e) => set(e.target.checked)} />
+    ),
+  };
+}
+
+/** One or more of several options. */
+export function checkboxes<T extends string>(label: string, options: readonly T[], s: Settings<T[]> = {}): Field<T[]> {
+  return {
+    initial: s.initial ?? [],
+    check: (value) => (value.length === 0 ? "Choose at least one." : undefined),
+    render: (value, set, error) => (
+      <Checkbox.Group
+        label={label}
+        description={s.description}
+        value={value}
+        error={error}
+        onChange={(next) => set(next as T[])}
+      >
+        <SimpleGrid cols={2} spacing="xs" my="xs">
+          {options.map((option) => (
+            <Checkbox key={option} value={option} label={option} />
+          ))}
+        </SimpleGrid>
+      </Checkbox.Group>
+    ),
+  };
+}
