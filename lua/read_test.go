@@ -98,7 +98,7 @@ func TestWarningsAboutMissingNames(t *testing.T) {
 		`N.storage_reed()`:                                   "nakama.storage_reed does not exist",
 		`require "nakama"["purchases_list"]()`:               "does not validate",
 		`local q = n.purchase_validate_apple q()`:            "purchases",
-		`pcall(n.authenticate_google, "")`:                   "social login",
+		`pcall(n.get_satori, "")`:                            "Satori",
 		`local _, k = pcall(require, "nakama") k.nothing()`:  "nakama.nothing",
 		`return function(nk) return {nk.nothing} end`:        "nakama.nothing",
 		`if n.nothing() then end`:                            "nakama.nothing",

@@ -37,6 +37,7 @@ type Accounts struct {
 	// entry: by default, an identity belongs to the account whose user id is derived from it.
 	owners   table
 	reserved table // username or identity → its encoded reservation
+	spent    table // used single-use credentials; see spent.go
 	// due sorts the reservations by the time at which Tick must next check them. Each key is that
 	// time, encoded by textOf, followed by the reserved username or identity.
 	due btree.Set[string]
@@ -64,7 +65,7 @@ func New() *Accounts { return new(Accounts) }
 // Clone returns an immutable copy of the slot's accounts in O(1).
 func (a *Accounts) Clone() *Accounts {
 	return &Accounts{users: a.users.clone(), owners: a.owners.clone(),
-		reserved: a.reserved.clone(), due: *a.due.Copy(),
+		reserved: a.reserved.clone(), spent: a.spent.clone(), due: *a.due.Copy(),
 		byName: [2]nameIndex{a.byName[0].clone(), a.byName[1].clone()}}
 }
 
@@ -76,6 +77,7 @@ func (a *Accounts) Sizes() (accounts, handles grid.Size) {
 	}
 	accounts = size(&a.users)
 	accounts.Bytes += a.byName[0].bytes + a.byName[1].bytes
+	accounts.Bytes += size(&a.spent).Bytes
 	return accounts, size(&a.owners).Plus(size(&a.reserved))
 }
 
@@ -181,9 +183,12 @@ func (a *Accounts) Tick(t *grid.Turn) {
 }
 
 // Encode writes a snapshot: the row counts of the account, owner and reservation tables, followed
-// by the rows of each table.
+// by the rows of each table. The used credentials are a fourth table, unless there are none.
 func (a *Accounts) Encode(e *pack.Encoder) {
-	tables := [...]*table{&a.users, &a.owners, &a.reserved}
+	tables := []*table{&a.users, &a.owners, &a.reserved}
+	if a.spent.count > 0 {
+		tables = append(tables, &a.spent)
+	}
 	b := pack.AppendArray(e.Begin(), len(tables))
 	for _, t := range tables {
 		b = pack.AppendUint(b, uint64(t.count))
@@ -199,6 +204,11 @@ func Decode(d *pack.Decoder) (*Accounts, error) {
 	a, in := New(), d.Next()
 	more := in.Fields(3)
 	users, owners, reserved := in.Uint(), in.Uint(), in.Uint()
+	var spent uint64
+	if more > 0 {
+		spent = in.Uint()
+		more--
+	}
 	if err := in.End(more); err != nil {
 		return nil, fmt.Errorf("decode accounts: %w", err)
 	}
@@ -210,6 +220,9 @@ func Decode(d *pack.Decoder) (*Accounts, error) {
 	}
 	if err := a.reserved.decode(d, reserved, handleKey(reservationBytes)); err != nil {
 		return nil, fmt.Errorf("decode reservations: %w", err)
+	}
+	if err := a.spent.decode(d, spent, spentKey); err != nil {
+		return nil, fmt.Errorf("decode used credentials: %w", err)
 	}
 	a.reserved.all(func(row string) bool {
 		h, value := cutHandle(row)

@@ -68,6 +68,9 @@ var (
 
 // Apply executes one account command. It implements grid.State.
 func (a *Accounts) Apply(t *grid.Turn, kind grid.Kind, b, out []byte) ([]byte, error) {
+	if kind == KindSpend {
+		return a.spend(t, b, out)
+	}
 	if kind < KindHold || kind > KindEndOthers && kind < KindSetDisplayName ||
 		kind > KindSetShadowed {
 		return out, grid.NoCommand(unknownCommandPrefix, kind)

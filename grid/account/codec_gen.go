@@ -476,3 +476,25 @@ func decodeSlotHits(in *pack.Cursor) (r slotHits, err error) {
 	err = in.End(more)
 	return r, err
 }
+
+// append appends r to b as a msgpack array.
+func (r *spendCommand) append(b []byte) []byte {
+	b = pack.AppendArray(b, 3)
+	b = pack.AppendBytes(b, r.digest[:])
+	b = pack.AppendInt(b, r.life)
+	b = pack.AppendInt(b, r.window)
+	return b
+}
+
+// decode decodes one spendCommand, skipping any fields that a later version added.
+func (r *spendCommand) decode(in *pack.Cursor) (err error) {
+	*r = spendCommand{}
+	more := in.Fields(3)
+	if r.digest, err = grid.ReadID(in); err != nil {
+		return err
+	}
+	r.life = in.Int()
+	r.window = in.Int()
+	err = in.End(more)
+	return err
+}

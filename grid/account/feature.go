@@ -14,6 +14,7 @@ var Feature = grid.Feature{
 		{Kind: KindSettle, Name: "account.settle", Write: true},
 		{Kind: KindAsk, Name: "account.ask", Write: true},
 		{Kind: KindCreate, Name: "account.create", Write: true, Enters: true},
+		{Kind: KindSpend, Name: "account.spend", Write: true, Enters: true, Since: SocialLevel},
 		{Kind: KindSetName, Name: "account.set_name", Write: true},
 		{Kind: KindSetDisplayName, Name: "account.set_display_name", Write: true},
 		{Kind: KindSetShadowed, Name: "account.set_shadowed", Write: true},

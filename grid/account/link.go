@@ -92,18 +92,24 @@ func (k handlers) unlink(
 	switch {
 	case i.Provider == Device && i.ID == "":
 		return done, fault.New(fault.InvalidArgument, "A device ID must be supplied.")
-	case !Known(i.Provider) || i.Provider == JWT:
+	case !Known(i.Provider), i.Provider == JWT,
+		IsSocial(i.Provider) && !c.Server: // players must not bypass hooks such as UnlinkApple
 		return done, errProvider
 	}
+	x, err := k.Get(ctx, user)
+	if err != nil {
+		return done, err
+	}
 	if i.ID == "" {
-		x, err := k.Get(ctx, user)
-		if err != nil {
-			return done, err
-		}
 		found := false
 		if i, found = x.of(i.Provider); !found {
 			return done, nil // as in Nakama, having nothing to unlink is a success
 		}
+	}
+	// An email address from a social provider has no password, so it is not enough to log in.
+	if _, hasEmail := x.of(Email); hasEmail && len(x.Secret) == 0 && len(x.Identities) == 2 &&
+		i.Provider != Email {
+		return done, errLast
 	}
 	return done, k.Unlink(ctx, user, i)
 }

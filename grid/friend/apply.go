@@ -18,6 +18,7 @@ type requester struct {
 	user     grid.ID
 	name     string
 	metadata string
+	provider string // see ChangeRequest.Provider
 }
 
 // apply changes the relationship between two users and sends the resulting notifications.
@@ -38,6 +39,10 @@ func apply(tx *outbox.Tx, by requester, other grid.ID, do change) error {
 		}
 		return mine.put(tx)
 	}
+	if by.provider != "" {
+		mine.noteProvider(by.provider)
+		theirs.noteProvider(by.provider)
+	}
 	var news *notification.Notification
 	if notify != nil {
 		news = notify(by.user, by.name)
@@ -53,7 +58,7 @@ func apply(tx *outbox.Tx, by requester, other grid.ID, do change) error {
 		if err := notification.Forget(tx, other, invitation.ID); err != nil {
 			return err
 		}
-		if news != nil {
+		if news != nil && mine.state != Friend {
 			news.Persistent = false
 		}
 	}

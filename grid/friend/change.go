@@ -31,6 +31,9 @@ func (s changer) add(
 	if r.Note {
 		return reply, s.change(ctx, c, r, keepStates, errAddSelf)
 	}
+	if r.Provider != "" {
+		return reply, s.change(ctx, c, r, addImported, errAddSelf)
+	}
 	return reply, s.change(ctx, c, r, add, errAddSelf)
 }
 
@@ -45,7 +48,11 @@ func (s changer) block(
 func (s changer) remove(
 	ctx context.Context, c *grid.Caller, r *ChangeRequest,
 ) (reply ChangeReply, err error) {
-	err = s.change(ctx, c, r, remove, errRemoveSelf, r.Users...)
+	do := remove
+	if r.Provider != "" {
+		do = removeSilently
+	}
+	err = s.change(ctx, c, r, do, errRemoveSelf, r.Users...)
 	if err == errNone {
 		err = nil
 	}
@@ -63,6 +70,8 @@ func (s changer) change(
 	switch {
 	case err != nil:
 		return err
+	case r.Provider != "" && !c.Server:
+		return errProvider
 	case slices.Contains(r.Users, user):
 		return errSelf
 	case slices.Contains(r.Names, ""):
@@ -82,7 +91,7 @@ func (s changer) change(
 		}
 		others = append(others, x.User)
 	}
-	by := requester{user: user, name: c.Username, metadata: r.Metadata}
+	by := requester{user: user, name: c.Username, metadata: r.Metadata, provider: r.Provider}
 	if by.name == "" || c.User != user {
 		x, err := s.accounts.Get(ctx, user)
 		if err != nil {

@@ -234,6 +234,9 @@ func (r *ChangeRequest) Fields() int {
 	if r.Note {
 		n = 5
 	}
+	if len(r.Provider) > 0 {
+		n = 6
+	}
 	return n
 }
 
@@ -255,6 +258,9 @@ func (r *ChangeRequest) Append(b []byte) []byte {
 	b = pack.AppendString(b, r.Metadata)
 	if r.Fields() > 4 {
 		b = pack.AppendBool(b, r.Note)
+	}
+	if r.Fields() > 5 {
+		b = pack.AppendString(b, r.Provider)
 	}
 	return b
 }

@@ -7,7 +7,7 @@ import (
 )
 
 // ChangeRequest names the players to add, remove or block. Encoding: [user or nil, [user id, …],
-// [name, …], metadata], optionally followed by Note. Unknown players are skipped.
+// [name, …], metadata], optionally followed by Note and Provider. Unknown players are skipped.
 //
 //codec:generate request
 type ChangeRequest struct {
@@ -22,6 +22,10 @@ type ChangeRequest struct {
 	// Note makes Add only update the metadata of friends and sent requests, without sending new
 	// requests.
 	Note bool `codec:"omitempty"`
+	// Provider marks the request as an import from a service such as "steam". Only a backend may
+	// set it. Add then makes the players friends at once, and stores the provider in the metadata
+	// of both. Remove keeps blocks and notifies nobody.
+	Provider string `codec:"omitempty"`
 }
 
 func readChange(in *pack.Cursor, n int) (r *ChangeRequest, err error) {
@@ -46,6 +50,9 @@ func readChange(in *pack.Cursor, n int) (r *ChangeRequest, err error) {
 	r.Metadata = string(in.String())
 	if n > 4 {
 		r.Note = in.Bool()
+	}
+	if n > 5 {
+		r.Provider = string(in.String())
 	}
 	switch {
 	case in.Err() != nil:

@@ -7,6 +7,7 @@ import (
 
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/account"
+	"github.com/thronggrid/throng/grid/account/signin"
 	"github.com/thronggrid/throng/grid/core/budget"
 	"github.com/thronggrid/throng/grid/core/call"
 	"github.com/thronggrid/throng/grid/core/rate"
@@ -20,6 +21,8 @@ type Service struct {
 	// VerifyExternal verifies a token from the game's own account service. If it is nil, such
 	// tokens are not accepted.
 	VerifyExternal func(token string) (account.Identity, error)
+	// Social verifies the credentials of social login providers. It may be nil.
+	Social signin.Providers
 	// SingleSession makes a login end the player's earlier sessions.
 	SingleSession bool
 	// HookResultBytesMax limits the size of a request that a before hook returns.

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/thronggrid/throng/grid/account"
+	"github.com/thronggrid/throng/grid/account/signin"
 	"github.com/thronggrid/throng/grid/fault"
 )
 
@@ -42,6 +43,9 @@ func (q unlinkEmail) values() (id, password string) { return q.Email, "" }
 func linkMethodsOf[Link, Unlink credential](name, provider, inUse string) []Method {
 	link := Handle(func(c *Call, q *Link) (Empty, error) {
 		id, password := (*q).values()
+		if proof, ok := signin.OIDC(c.Social, provider, id); ok {
+			return Empty{}, c.signin().Link(c.Caller.User, proof, false)
+		}
 		_, err := do(c, account.Link, &account.LinkRequest{
 			Identity: account.Identity{Provider: provider, ID: id}, Password: password})
 		switch fault.CodeOf(err) {
@@ -55,6 +59,9 @@ func linkMethodsOf[Link, Unlink credential](name, provider, inUse string) []Meth
 	})
 	unlink := Handle(func(c *Call, q *Unlink) (Empty, error) {
 		id, _ := (*q).values()
+		if proof, ok := signin.OIDC(c.Social, provider, id); ok {
+			return Empty{}, c.signin().Unlink(c.Caller.User, proof)
+		}
 		return noReply(do(c, account.Unlink,
 			&account.UnlinkRequest{Identity: account.Identity{Provider: provider, ID: id}}))
 	})

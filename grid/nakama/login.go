@@ -6,6 +6,7 @@ import (
 
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/account"
+	"github.com/thronggrid/throng/grid/account/signin"
 	"github.com/thronggrid/throng/grid/fault"
 )
 
@@ -38,6 +39,9 @@ type emailCredential struct {
 // authenticateID returns the handler for logins with a custom ID or a device ID.
 func authenticateID(provider string) Handler {
 	return Handle(func(c *Call, q *loginRequest[idCredential]) (out Session, err error) {
+		if proof, ok := signin.OIDC(c.Social, provider, q.Account.ID); ok {
+			return q.signIn(c, proof, q.Account.Vars, false)
+		}
 		id, err := identityOf(c, provider, q.Account.ID)
 		if err := cmp.Or(c.Tokens.CheckVars(q.Account.Vars), err, q.checkUsername()); err != nil {
 			return out, err

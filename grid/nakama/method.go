@@ -26,8 +26,6 @@ type Method struct {
 	Login bool
 	// Large marks a method whose reply can be megabytes long. Transports limit its concurrency.
 	Large bool
-	// Stub marks a method that always fails because the feature is missing. It has no hooks.
-	Stub bool
 	Handler
 }
 

@@ -5,7 +5,7 @@ import "slices"
 // Methods is the table of all API calls. It must not be modified. An invalid entry causes a panic
 // when the program starts.
 var Methods = mustBeValid(slices.Concat(
-	loginMethods, sessionMethods, accountMethods, linkMethods, userMethods, socialStubs,
+	loginMethods, sessionMethods, accountMethods, linkMethods, userMethods, socialMethods,
 	friendMethods, groupMethods, memberMethods, channelMethods, notificationMethods,
 	leaderboardMethods, tournamentMethods, storageMethods, matchMethods, eventMethods,
 ))

@@ -1,40 +1,143 @@
 package nakama
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
-	"github.com/thronggrid/throng/grid/fault"
+	"github.com/thronggrid/throng/grid/account"
+	"github.com/thronggrid/throng/grid/account/signin"
 )
 
-// socialStubs reject social logins with the errors that an unconfigured Nakama server returns.
-var socialStubs = slices.Concat(
-	socialStub("Apple", false), socialStub("Steam", false),
-	socialStub("Facebook", true), socialStub("Google", true),
+var socialMethods = slices.Concat(
+	providerMethods[tokenCredential](account.Apple, "Apple"),
+	providerMethods[tokenCredential](account.Google, "Google"),
+	providerMethods[instantCredential](account.FacebookInstant, "FacebookInstantGame"),
+	providerMethods[gameCenterCredential](account.GameCenter, "GameCenter"),
+	friendProviderMethods(account.Facebook, "Facebook", "account"),
+	friendProviderMethods(account.Steam, "Steam", "*"),
 )
 
-type socialCredential struct {
-	Token string `json:"token" pb:"1"`
+// socialCredential is a request message that holds a provider's credential.
+type socialCredential interface {
+	proof(provider string) signin.Credential
+	vars() map[string]string
 }
 
-// socialStub returns login and link methods for a social provider, which always fail. needsToken is
-// set if Nakama reports a missing token before it reports that the provider is not configured.
-func socialStub(provider string, needsToken bool) []Method {
-	handler := Handle(func(_ *Call, q *socialCredential) (Empty, error) {
-		if needsToken && q.Token == "" {
-			return Empty{}, invalid("%s access token is required.", provider)
-		}
-		return Empty{}, fault.New(fault.FailedPrecondition,
-			"%s authentication is not configured.", provider)
+type tokenCredential struct {
+	Token string            `json:"token" pb:"1"`
+	Vars  map[string]string `json:"vars" pb:"2"`
+}
+
+type instantCredential struct {
+	SignedPlayerInfo string            `json:"signed_player_info" pb:"1"`
+	Vars             map[string]string `json:"vars" pb:"2"`
+}
+
+type gameCenterCredential struct {
+	PlayerID  string            `json:"player_id" pb:"1"`
+	BundleID  string            `json:"bundle_id" pb:"2"`
+	Timestamp int64             `json:"timestamp_seconds,string" pb:"3"`
+	Salt      string            `json:"salt" pb:"4"`
+	Signature string            `json:"signature" pb:"5"`
+	KeyURL    string            `json:"public_key_url" pb:"6"`
+	Vars      map[string]string `json:"vars" pb:"7"`
+}
+
+func (q tokenCredential) vars() map[string]string      { return q.Vars }
+func (q instantCredential) vars() map[string]string    { return q.Vars }
+func (q gameCenterCredential) vars() map[string]string { return q.Vars }
+
+func (q tokenCredential) proof(provider string) signin.Credential {
+	return signin.Credential{Provider: provider, Token: q.Token}
+}
+
+func (q instantCredential) proof(provider string) signin.Credential {
+	return signin.Credential{Provider: provider, Token: q.SignedPlayerInfo}
+}
+
+func (q gameCenterCredential) proof(provider string) signin.Credential {
+	return signin.Credential{Provider: provider, GameCenter: signin.GameCenterProof{
+		PlayerID: q.PlayerID, BundleID: q.BundleID, Timestamp: q.Timestamp, Salt: q.Salt,
+		Signature: q.Signature, KeyURL: q.KeyURL}}
+}
+
+type syncLoginRequest struct {
+	loginRequest[tokenCredential]
+	Sync *bool `json:"sync" pb:"4,value"`
+}
+
+type syncLinkRequest struct {
+	Account tokenCredential `json:"account" pb:"1"`
+	Sync    *bool           `json:"sync" pb:"2,value"`
+}
+
+type importFriendsRequest struct {
+	Account tokenCredential `json:"account" pb:"1"`
+	Reset   *bool           `json:"reset" pb:"2,value"`
+}
+
+// providerMethods returns a provider's methods to log in, link and unlink, in that order.
+func providerMethods[C socialCredential](provider, name string) []Method {
+	end := strings.ToLower(name)
+	return []Method{{
+		Name: "Authenticate" + name, Route: "POST /v2/account/authenticate/" + end,
+		Body: "account", Login: true,
+		Handler: Handle(func(c *Call, q *loginRequest[C]) (Session, error) {
+			return q.signIn(c, q.Account.proof(provider), q.Account.vars(), false)
+		}),
+	}, {
+		Name: "Link" + name, Route: "POST /v2/account/link/" + end, Body: "*",
+		Handler: Handle(func(c *Call, q *C) (Empty, error) {
+			return Empty{}, c.signin().Link(c.Caller.User, (*q).proof(provider), false)
+		}),
+	}, {
+		Name: "Unlink" + name, Route: "POST /v2/account/unlink/" + end, Body: "*",
+		Handler: Handle(func(c *Call, q *C) (Empty, error) {
+			return Empty{}, c.signin().Unlink(c.Caller.User, (*q).proof(provider))
+		}),
+	}}
+}
+
+// friendProviderMethods returns the methods of a provider that also has friend lists. linkBody is
+// the Method.Body of its link method.
+func friendProviderMethods(provider, name, linkBody string) []Method {
+	all := providerMethods[tokenCredential](provider, name)
+	login, link := &all[0], &all[1]
+	login.Handler = Handle(func(c *Call, q *syncLoginRequest) (Session, error) {
+		return q.signIn(c, q.Account.proof(provider), q.Account.Vars, valueOr(q.Sync, false))
 	})
-	name, body := strings.ToLower(provider), ""
-	if needsToken {
-		body = "*"
+	link.Body = linkBody
+	link.Handler = Handle(func(c *Call, q *syncLinkRequest) (Empty, error) {
+		proof := q.Account.proof(provider)
+		return Empty{}, c.signin().Link(c.Caller.User, proof, valueOr(q.Sync, true))
+	})
+	return append(all, Method{
+		Name: "Import" + name + "Friends", Route: "POST /v2/friend/" + provider, Body: "account",
+		Handler: Handle(func(c *Call, q *importFriendsRequest) (Empty, error) {
+			proof := q.Account.proof(provider)
+			return Empty{}, c.signin().ImportFriends(c.Caller.User, proof, valueOr(q.Reset, false))
+		}),
+	})
+}
+
+func (c *Call) signin() signin.Client {
+	return signin.Client{Providers: c.Social, Accounts: &c.Accounts, Level: c.Level(),
+		Context: c.Context}
+}
+
+// signIn serves a login with a provider's credential.
+func (q *loginRequest[_]) signIn(
+	c *Call, proof signin.Credential, vars map[string]string, importFriends bool,
+) (out Session, err error) {
+	if err := cmp.Or(c.Tokens.CheckVars(vars), q.checkUsername()); err != nil {
+		return out, err
 	}
-	return []Method{
-		{Name: "Authenticate" + provider, Route: "POST /v2/account/authenticate/" + name,
-			Body: body, Login: true, Stub: true, Handler: handler},
-		{Name: "Link" + provider, Route: "POST /v2/account/link/" + name,
-			Body: body, Stub: true, Handler: handler},
+	x, created, err := c.signin().Login(proof, signin.LoginOptions{
+		Create: valueOr(q.Create, true), Username: q.Username, ImportFriends: importFriends})
+	if err != nil {
+		return out, err
 	}
+	c.Caller.User = x.User
+	return startSession(c, x, vars, created)
 }

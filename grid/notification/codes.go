@@ -56,6 +56,11 @@ func FriendAccept(who grid.ID, name string) *Notification {
 	return from(who, name, CodeFriendAccept, name+" accepted your friend request")
 }
 
+// FriendJoined returns the notification for a friendship that was imported from a social provider.
+func FriendJoined(who grid.ID, name string) *Notification {
+	return from(who, name, CodeFriendJoined, "Your friend has just joined the game")
+}
+
 // FriendRemove returns the notification for an ended friendship.
 func FriendRemove(who grid.ID, name string) *Notification {
 	return from(who, name, CodeFriendRemove, name+" removed you as a friend")

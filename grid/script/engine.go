@@ -8,6 +8,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/thronggrid/throng/grid/account/signin"
 	"github.com/thronggrid/throng/grid/core/budget"
 	"github.com/thronggrid/throng/grid/core/clock"
 	"github.com/thronggrid/throng/grid/script/cache"
@@ -38,6 +39,7 @@ type Options struct {
 	Now     func() time.Time // the time that scripts see; defaults to the real time
 	Budgets *budget.Set      // concurrency limits of functions and HTTP hosts; optional
 	Cores   int              // the node's CPU cores, which limit bcrypt hashes; optional
+	Social  signin.Providers // verifies social logins; optional
 	Site    Site
 	// Level returns the cluster's active feature level. If it is nil, all features are active.
 	Level func() uint64
@@ -77,7 +79,7 @@ func NewEngine(o Options) *Engine {
 		Now: o.Now, Log: o.Log, Cache: cache.New(o.Now), Series: o.Series, SQL: o.SQL,
 		Web: web.New(o.Web, o.Budgets), Bcrypt: o.Budgets.Get(bcryptBudget(o.Cores)),
 		Senders: make(chan struct{}, nk.SendersMax), Clock: clock.Real(), Level: o.Level,
-		Config: o.Config}}
+		Social: o.Social, Config: o.Config}}
 }
 
 // Environment is what an Interpreter needs from the node.

@@ -11,7 +11,7 @@ func TestMissingFunctions(t *testing.T) {
 		"class A { f() { return `${this.nk.jsonEncode()}` } }":   "nk.jsonEncode",
 		"(ctx, logger2, api, p) => [1].map(() => api.nope())":    "nk.nope",
 		"nk2.purchasesList()":                                    "does not validate or store purchases",
-		"nk.authenticateApple()":                                 "social login",
+		"nk.getSatori()":                                         "Satori",
 		"nk.storageRead(); nk.uuidv4(); nk.hasOwnProperty('a')":  "",
 		"if (nk.maybe) nk.maybe(); nk.perhaps?.()":               "",
 		"'nk.a()'; /* nk.b() */ tank.c(); (a, b, c, d) => c.e()": "",

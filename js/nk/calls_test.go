@@ -18,6 +18,7 @@ import (
 	"time"
 
 	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/account/signin"
 	"github.com/thronggrid/throng/grid/nakama"
 	"github.com/thronggrid/throng/grid/nakama/alias"
 	"github.com/thronggrid/throng/grid/script"
@@ -47,6 +48,16 @@ func (oneRow) Run(context.Context, gamesql.Statement) (gamesql.Result, error) {
 	return gamesql.Result{Affected: 1, Columns: []string{"user_id"}, Cells: []gamesql.Cell{{Type: gamesql.Null}}}, nil
 }
 
+// trustingProviders accepts every social credential as the ID of its owner.
+type trustingProviders struct{ signin.Providers }
+
+func (trustingProviders) Configured(string) bool { return true }
+func (trustingProviders) IssuerOf(string) string { return "" }
+
+func (trustingProviders) Verify(_ context.Context, c signin.Credential) (signin.Player, error) {
+	return signin.Player{ID: c.Token + c.GameCenter.PlayerID}, nil
+}
+
 // TestCalls runs testdata/calls.js, and compares the result of each call with testdata/calls.txt.
 func TestCalls(t *testing.T) {
 	echo := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
@@ -60,7 +71,7 @@ func TestCalls(t *testing.T) {
 	}
 	files := map[string]string{"index.js": readFile(t, "testdata/calls.js"), "data.txt": "hello"}
 	w := scripttest.New(t, script.Languages{js.Read}, files, func(o *script.Options) {
-		o.SQL = oneRow{}
+		o.SQL, o.Social = oneRow{}, trustingProviders{}
 		o.Limits.Time, o.Web = 2*time.Minute, web.Options{Hosts: []string{"127.0.0.1"}}
 	})
 	player := w.Connect(grid.UserID("custom", "player"), 1)

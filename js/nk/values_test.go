@@ -74,7 +74,6 @@ func TestConversions(t *testing.T) {
 		{`nk.storageRead([{collection: "c", key: "k", userId: 1}])`,
 			"userId to be string (argument 1 of storageRead)"},
 		{`nk.purchasesList()`, "GoError: nk.purchasesList does not exist: Throng does not validate"},
-		{`nk.linkGameCenter()`, "GoError: Game Center authentication is not configured"},
 		{`[typeof nk.registerRpc, typeof nk.md5_hash, nk.md5Hash === nk.md5Hash]`, "undefined,undefined,true"},
 		{`({...nk}).md5Hash.name`, "md5Hash"},
 	} {

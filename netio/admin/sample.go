@@ -6,6 +6,7 @@ import (
 	"github.com/thronggrid/throng/grid/core/budget"
 	"github.com/thronggrid/throng/grid/core/meter"
 	"github.com/thronggrid/throng/netio"
+	"github.com/thronggrid/throng/netio/social"
 )
 
 // Sample is a snapshot of a node's counters and gauges. Times are in µs.
@@ -26,6 +27,7 @@ type Sample struct {
 	Database   Database
 	Scripts    Scripts
 	Budgets    []budget.Stats
+	Social     []social.Stats
 	Matches    Matches
 	Matchmaker Matchmaker
 	Indexes    []Index

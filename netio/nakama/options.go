@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/account/signin"
 	"github.com/thronggrid/throng/grid/core/call"
 	"github.com/thronggrid/throng/netio/credential"
 )
@@ -33,6 +34,8 @@ type Options struct {
 	// Gateways deliver the messages that backends send to streams. If nil, the messages are
 	// dropped.
 	Gateways grid.Gateways
+	// Social verifies the credentials of social login providers. It may be nil.
+	Social signin.Providers
 	// BackendJWT verifies tokens from the game's own account service. If nil, they are not
 	// accepted.
 	BackendJWT *credential.BackendJWT

@@ -11,6 +11,7 @@ type Config struct {
 	Cluster   Cluster
 	Clients   Clients
 	Tokens    Tokens
+	Social    Social
 	Providers Providers
 	Scripts   Scripts
 	Events    Events
@@ -37,6 +38,7 @@ func (c *Config) Sections() []Section {
 		{"The cluster", c.Cluster.keys()},
 		{"Clients", c.Clients.keys()},
 		{"Tokens", c.Tokens.keys()},
+		{"Social login", c.Social.keys()},
 		{"Mock providers", c.Providers.keys()},
 		{"Scripts", append(c.Scripts.keys(), c.Scripts.sqlKeys()...)},
 		{"The event stream", c.Events.keys()},

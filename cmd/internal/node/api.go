@@ -44,7 +44,7 @@ func (n *Node) openAPI(
 		BodyBytesMax: c.Limits.RequestBytesMax,
 		APIKey:       apiKeys(c), Refuse: a.refusal, Level: level,
 		BackendJWT: n.secrets.studio, SingleSession: c.Clients.SingleSession,
-		Logger: n.log})
+		Social: n.social, Logger: n.log})
 	if err != nil {
 		return nil, fmt.Errorf("serve the HTTP API: %w", err)
 	}

@@ -40,6 +40,7 @@ import (
 	"github.com/thronggrid/throng/netio/admin"
 	"github.com/thronggrid/throng/netio/admin/operator"
 	"github.com/thronggrid/throng/netio/credential"
+	"github.com/thronggrid/throng/netio/social"
 	"github.com/thronggrid/throng/shard/assembly"
 	"github.com/thronggrid/throng/shard/cluster"
 	"github.com/thronggrid/throng/shard/memory"
@@ -81,6 +82,7 @@ type Node struct {
 	waits atomic.Pointer[string]
 
 	budgets   *budget.Set
+	social    *social.Verifier
 	calls     *call.Client    // runs operations for all client protocols
 	outbox    *outbox.Sweeper // nil without record tables
 	events    events

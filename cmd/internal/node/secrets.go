@@ -5,6 +5,7 @@ import (
 	"crypto/sha256"
 	"crypto/tls"
 	"encoding/hex"
+	"maps"
 	"strings"
 	"sync/atomic"
 
@@ -24,6 +25,8 @@ type secrets struct {
 	// These values are kept only to detect changes on reload and mismatches between nodes.
 	jwtKeys, eventKeys, clusterKeys, peerCAs, peerCert []string
 
+	social map[string][]string // the login providers' secrets, by configuration key
+
 	published atomic.Pointer[cluster.Secrets] // nil until the node serves clients
 }
 
@@ -39,6 +42,9 @@ func (n *Node) readSecrets() (err error) {
 	}
 	n.clientTLS.warnExpired(n.log)
 	if err := n.readSharedKeys(); err != nil {
+		return err
+	}
+	if err := n.openSocial(); err != nil {
 		return err
 	}
 	return n.readAdmin()
@@ -79,7 +85,7 @@ func nonEmpty(values ...[]byte) (all []string) {
 func (n *Node) fingerprints(c *config.Config) map[string][]string {
 	s, id := &n.secrets, n.core.Topology.Topology().Cluster
 	all := map[string][]string{}
-	for name, values := range map[string][]string{
+	byKey := map[string][]string{
 		"server_key_file":     strings.Fields(s.serverKeys),
 		"admin_token_file":    strings.Fields(s.adminTokens),
 		"token_keys_file":     s.tokenKeys.Lines(),
@@ -90,7 +96,9 @@ func (n *Node) fingerprints(c *config.Config) map[string][]string {
 		"cluster_secret_file": s.clusterKeys,
 		"peer_tls_ca_file":    s.peerCAs,
 		"peer_tls_cert_file":  s.peerCert,
-	} {
+	}
+	maps.Copy(byKey, s.social)
+	for name, values := range byKey {
 		for _, value := range values {
 			mac := hmac.New(sha256.New, []byte(value))
 			mac.Write([]byte("fingerprint " + name + " " + id.String()))

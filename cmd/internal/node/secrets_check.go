@@ -14,6 +14,7 @@ func CheckSecrets(c *config.Config) (wrong config.Mistakes) {
 	secretIn := func(s secret.File) func(string) error {
 		return func(file string) error { _, err := s.Read(file); return err }
 	}
+	socialSecret := func(file string) error { _, err := readSocialSecrets(file); return err }
 	for _, one := range []struct {
 		key, file string
 		read      func(file string) error
@@ -21,6 +22,13 @@ func CheckSecrets(c *config.Config) (wrong config.Mistakes) {
 		{"server_key_file", c.Node.ServerKeyFile, secretIn(secret.Server)},
 		{"admin_token_file", c.HTTP.AdminTokenFile, secretIn(secret.Admin)},
 		{"cluster_secret_file", c.Cluster.SecretFile, secretIn(secret.Cluster)},
+		{"facebook_app_secret_file", c.Social.FacebookSecretFile, socialSecret},
+		{"facebook_instant_secret_file", c.Social.InstantSecretFile, socialSecret},
+		{"steam_publisher_key_file", c.Social.SteamKeyFile, socialSecret},
+		{"google_credentials_file", c.Social.GoogleCredentialsFile, func(file string) error {
+			_, err := readGoogleClient(file)
+			return err
+		}},
 		{"token_keys_file", c.Tokens.KeysFile, func(string) error {
 			_, err := readTokenKeys(c)
 			return err

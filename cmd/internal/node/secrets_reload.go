@@ -18,6 +18,7 @@ func (n *Node) reloadSecrets(c *config.Config) (changed bool) {
 	for _, reload := range []func(*config.Config) error{
 		n.reloadServerKeys, n.reloadAdminTokens, n.reloadTokenKeys, n.reloadJWTKeys,
 		n.reloadEventKeys, n.reloadPeerCredentials, n.reloadDatabaseCredentials, n.configureScripts,
+		n.configureSocial,
 	} {
 		if err := reload(c); err != nil {
 			n.log.Error("a secret was not reloaded, and its old value stays in use", "error", err)

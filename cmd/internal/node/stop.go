@@ -89,6 +89,9 @@ func (n *Node) Stop(ctx context.Context) error {
 	if n.gameDatabase != nil {
 		n.gameDatabase.Close()
 	}
+	if n.social != nil {
+		n.social.Close()
+	}
 	n.events.close()
 	n.memory.Close() // last, so that the memory limit also covers the shutdown
 	return errors.Join(errs...)

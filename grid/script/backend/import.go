@@ -28,6 +28,13 @@ type imported struct {
 			DisplayName                            string `json:"display_name"`
 			AvatarURL                              string `json:"avatar_url"`
 			Language                               string `json:"lang_tag"`
+
+			Apple           string `json:"apple_id"`
+			Facebook        string `json:"facebook_id"`
+			FacebookInstant string `json:"facebook_instant_game_id"`
+			GameCenter      string `json:"gamecenter_id"`
+			Google          string `json:"google_id"`
+			Steam           string `json:"steam_id"`
 		}
 		Wallet   string
 		CustomID string `json:"custom_id"`
@@ -68,6 +75,14 @@ func (x *imported) identities() (all []account.Identity, err error) {
 	}
 	for _, d := range x.Account.Devices {
 		add(account.Device, d.ID)
+	}
+	u := x.Account.User
+	for _, i := range [][2]string{{account.Apple, u.Apple}, {account.Facebook, u.Facebook},
+		{account.FacebookInstant, u.FacebookInstant}, {account.GameCenter, u.GameCenter},
+		{account.Google, u.Google}, {account.Steam, u.Steam}} {
+		if i[1] != "" {
+			all = append(all, account.Identity{Provider: i[0], ID: i[1]})
+		}
 	}
 	if len(all) == 0 {
 		err = fault.New(fault.InvalidArgument, "the export has no custom id and no device to log "+

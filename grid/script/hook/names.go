@@ -40,11 +40,9 @@ func Realtime(name string) (is, known bool) {
 func requests() map[string]*request {
 	all := make(map[string]*request)
 	for _, m := range nakama.Methods {
-		if !m.Stub {
-			r := &request{name: m.Name, members: membersOf(m.Fields), reply: m.Reply}
-			maps.Copy(r.members, requestOverrides[m.Name])
-			all[strings.ToLower(m.Name)] = r
-		}
+		r := &request{name: m.Name, members: membersOf(m.Fields), reply: m.Reply}
+		maps.Copy(r.members, requestOverrides[m.Name])
+		all[strings.ToLower(m.Name)] = r
 	}
 	for name, m := range messages() {
 		var member []rune
@@ -77,16 +75,10 @@ func Messages() []string { return slices.Sorted(maps.Keys(messages())) }
 
 // unservedMethods returns the calls of Nakama's API that Throng does not implement.
 func unservedMethods() []string {
-	all := []string{"ImportFacebookFriends", "ImportSteamFriends",
+	return []string{
 		"ValidatePurchaseApple", "ValidatePurchaseGoogle", "ValidatePurchaseHuawei",
 		"ValidatePurchaseFacebookInstant", "ValidatePurchaseSamsung", "ValidateSubscriptionApple",
 		"ValidateSubscriptionGoogle", "GetSubscription", "ListSubscriptions"}
-	for _, provider := range []string{
-		"Apple", "Facebook", "FacebookInstantGame", "GameCenter", "Google", "Steam",
-	} {
-		all = append(all, "Authenticate"+provider, "Link"+provider, "Unlink"+provider)
-	}
-	return all
 }
 
 // unsupported reports whether a lower-case name is a Nakama request that Throng does not implement.

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/thronggrid/throng/grid/account"
+	"github.com/thronggrid/throng/grid/account/signin"
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/nakama/alias"
 )
@@ -15,6 +16,10 @@ const authenticationFailure = "error authenticating"
 // such as a device ID.
 func authenticate(provider string) func(Call) {
 	return func(c Call) {
+		if proof, ok := signin.OIDC(c.Social, provider, c.CheckString(1)); ok {
+			c.authenticateSocial(proof.Provider)
+			return
+		}
 		identity, err := account.NewIdentity(provider, c.CheckString(1))
 		c.checkArgument(1, authenticationFailure, err)
 		r := account.Registration{Identity: identity, Name: c.newUsername(2)}
@@ -78,6 +83,10 @@ func link(provider, label string) func(Call) {
 	return func(c Call) {
 		r := account.LinkRequest{User: c.id(1, "user ID"),
 			Identity: account.Identity{Provider: provider, ID: c.CheckString(2)}}
+		if proof, ok := signin.OIDC(c.Social, provider, r.Identity.ID); ok {
+			c.linkSocial(proof.Provider)
+			return
+		}
 		if provider == account.Email {
 			r.Password = c.CheckString(3)
 		}
@@ -93,6 +102,10 @@ func link(provider, label string) func(Call) {
 // last identity cannot be removed.
 func unlink(provider string) func(Call) {
 	return func(c Call) {
+		if proof, ok := signin.OIDC(c.Social, provider, c.OptString(2, "")); ok {
+			c.unlinkSocial(proof.Provider)
+			return
+		}
 		must(c, "error unlinking", account.Unlink, &account.UnlinkRequest{User: c.id(1, "user ID"),
 			Identity: account.Identity{Provider: provider, ID: c.OptString(2, "")}})
 	}

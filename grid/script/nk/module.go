@@ -20,6 +20,7 @@ import (
 
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/account"
+	"github.com/thronggrid/throng/grid/account/signin"
 	"github.com/thronggrid/throng/grid/core/budget"
 	"github.com/thronggrid/throng/grid/core/clock"
 	"github.com/thronggrid/throng/grid/fault"
@@ -41,6 +42,7 @@ type Host struct {
 	Now      func() time.Time // the time that scripts see; script tests can override it
 	Clock    clock.Clock      // the real clock, which script tests do not override
 	Level    func() uint64    // returns the cluster's active feature level
+	Social   signin.Providers // may be nil
 	Cache    *cache.Cache
 	Series   *series.Set
 	Web      *web.Client

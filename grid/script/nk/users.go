@@ -7,7 +7,13 @@ import (
 	"github.com/thronggrid/throng/grid/script/backend"
 )
 
-func usersGetID(c Call) { c.returnUsers(c.ids(1, "user ID"), nil) }
+func usersGetID(c Call) {
+	ids := c.ids(1, "user ID")
+	linked, err := c.accounts.UsersOf(c.CallContext(), account.Facebook,
+		c.stringList(2, "Facebook ID"))
+	c.check("failed to get users", err)
+	c.returnUsers(append(ids, linked...), nil)
+}
 
 func usersGetUsername(c Call) {
 	c.table(1)

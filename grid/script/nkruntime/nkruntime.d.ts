@@ -227,18 +227,18 @@ declare namespace nkruntime {
     authenticateDevice(id: string, username?: string | null, create?: boolean | null): AuthResult;
     /** Checks a password, and by default creates the account if necessary. */
     authenticateEmail(email: string, password: string, username?: string | null, create?: boolean | null): AuthResult;
-    /** @deprecated Always throws: only custom ID, device and email login are supported; these raise a 'not configured' error. */
-    authenticateApple(...args: any[]): any;
-    /** @deprecated Always throws: only custom ID, device and email login are supported; these raise a 'not configured' error. */
-    authenticateFacebook(...args: any[]): any;
-    /** @deprecated Always throws: only custom ID, device and email login are supported; these raise a 'not configured' error. */
-    authenticateFacebookInstantGame(...args: any[]): any;
-    /** @deprecated Always throws: only custom ID, device and email login are supported; these raise a 'not configured' error. */
-    authenticateGameCenter(...args: any[]): any;
-    /** @deprecated Always throws: only custom ID, device and email login are supported; these raise a 'not configured' error. */
-    authenticateGoogle(...args: any[]): any;
-    /** @deprecated Always throws: only custom ID, device and email login are supported; these raise a 'not configured' error. */
-    authenticateSteam(...args: any[]): any;
+    /** Verifies a credential from Apple, and by default creates the account if necessary. */
+    authenticateApple(token: string, username?: string | null, create?: boolean | null): AuthResult;
+    /** Verifies a credential from Facebook, and by default creates the account if necessary. */
+    authenticateFacebook(token: string, importFriends?: boolean | null, username?: string | null, create?: boolean | null): AuthResult;
+    /** Verifies a credential from Facebook Instant Games, and by default creates the account if necessary. */
+    authenticateFacebookInstantGame(signedPlayerInfo: string, username?: string | null, create?: boolean | null): AuthResult;
+    /** Verifies a credential from Game Center, and by default creates the account if necessary. */
+    authenticateGameCenter(playerId: string, bundleId: string, timestamp: number, salt: string, signature: string, publicKeyUrl: string, username?: string | null, create?: boolean | null): AuthResult;
+    /** Verifies a credential from Google, and by default creates the account if necessary. */
+    authenticateGoogle(token: string, username?: string | null, create?: boolean | null): AuthResult;
+    /** Verifies a credential from Steam, and by default creates the account if necessary. */
+    authenticateSteam(token: string, importFriends?: boolean | null, username?: string | null, create?: boolean | null): AuthResult;
     /** Issues a session token. */
     authenticateTokenGenerate(userId: string, username?: string | null, expires?: number | null, vars?: Strings | null): TokenGenerateResult;
     /** Adds a custom ID to an account. */
@@ -253,30 +253,30 @@ declare namespace nkruntime {
     unlinkDevice(userId: string, id: string): void;
     /** Removes an account's email login. */
     unlinkEmail(userId: string, email?: string | null): void;
-    /** @deprecated Always throws: see `authenticateApple`. */
-    linkApple(...args: any[]): any;
-    /** @deprecated Always throws: see `authenticateApple`. */
-    linkFacebook(...args: any[]): any;
-    /** @deprecated Always throws: see `authenticateApple`. */
-    linkFacebookInstantGame(...args: any[]): any;
-    /** @deprecated Always throws: see `authenticateApple`. */
-    linkGameCenter(...args: any[]): any;
-    /** @deprecated Always throws: see `authenticateApple`. */
-    linkGoogle(...args: any[]): any;
-    /** @deprecated Always throws: see `authenticateApple`. */
-    linkSteam(...args: any[]): any;
-    /** @deprecated Always throws: see `authenticateApple`. */
-    unlinkApple(...args: any[]): any;
-    /** @deprecated Always throws: see `authenticateApple`. */
-    unlinkFacebook(...args: any[]): any;
-    /** @deprecated Always throws: see `authenticateApple`. */
-    unlinkFacebookInstantGame(...args: any[]): any;
-    /** @deprecated Always throws: see `authenticateApple`. */
-    unlinkGameCenter(...args: any[]): any;
-    /** @deprecated Always throws: see `authenticateApple`. */
-    unlinkGoogle(...args: any[]): any;
-    /** @deprecated Always throws: see `authenticateApple`. */
-    unlinkSteam(...args: any[]): any;
+    /** Verifies a credential from Apple and adds that login to an account. */
+    linkApple(userId: string, token: string): void;
+    /** Verifies a credential from Facebook and adds that login to an account. */
+    linkFacebook(userId: string, username: string, token: string, importFriends?: boolean | null): void;
+    /** Verifies a credential from Facebook Instant Games and adds that login to an account. */
+    linkFacebookInstantGame(userId: string, signedPlayerInfo: string): void;
+    /** Verifies a credential from Game Center and adds that login to an account. */
+    linkGameCenter(userId: string, playerId: string, bundleId: string, timestamp: number, salt: string, signature: string, publicKeyUrl: string): void;
+    /** Verifies a credential from Google and adds that login to an account. */
+    linkGoogle(userId: string, token: string): void;
+    /** Verifies a credential from Steam and adds that login to an account. */
+    linkSteam(userId: string, username: string, token: string, importFriends?: boolean | null): void;
+    /** Removes an account's Apple login. */
+    unlinkApple(userId: string, token?: string | null): void;
+    /** Removes an account's Facebook login. */
+    unlinkFacebook(userId: string, token?: string | null): void;
+    /** Removes an account's Facebook Instant Games login. */
+    unlinkFacebookInstantGame(userId: string, signedPlayerInfo?: string | null): void;
+    /** Removes an account's Game Center login. */
+    unlinkGameCenter(userId: string, playerId?: string | null, bundleId?: string | null, timestamp?: number | null, salt?: string | null, signature?: string | null, publicKeyUrl?: string | null): void;
+    /** Removes an account's Google login. */
+    unlinkGoogle(userId: string, token?: string | null): void;
+    /** Removes an account's Steam login. */
+    unlinkSteam(userId: string, token?: string | null): void;
     /** Closes a session's connection. */
     sessionDisconnect(sessionId: string, reason?: PresenceReason | null): void;
     /** Revokes the given tokens, or all of the player's tokens. */
@@ -550,9 +550,9 @@ declare namespace nkruntime {
     registerBeforeAddGroupUsers(fn: BeforeHookFunction<AddGroupUsersRequest>): void;
     /** Runs after each successful AddGroupUsers request. */
     registerAfterAddGroupUsers<Reply = AddGroupUsersReply>(fn: AfterHookFunction<Reply, AddGroupUsersRequest>): void;
-    /** Never runs, because Throng does not serve this call. */
+    /** Checks or changes each AuthenticateApple request. */
     registerBeforeAuthenticateApple(fn: BeforeHookFunction<AuthenticateAppleRequest>): void;
-    /** Never runs, because Throng does not serve this call. */
+    /** Runs after each successful AuthenticateApple request. */
     registerAfterAuthenticateApple<Reply = AuthenticateAppleReply>(fn: AfterHookFunction<Reply, AuthenticateAppleRequest>): void;
     /** Checks or changes each AuthenticateCustom request. */
     registerBeforeAuthenticateCustom(fn: BeforeHookFunction<AuthenticateCustomRequest>): void;
@@ -566,25 +566,25 @@ declare namespace nkruntime {
     registerBeforeAuthenticateEmail(fn: BeforeHookFunction<AuthenticateEmailRequest>): void;
     /** Runs after each successful AuthenticateEmail request. */
     registerAfterAuthenticateEmail<Reply = AuthenticateEmailReply>(fn: AfterHookFunction<Reply, AuthenticateEmailRequest>): void;
-    /** Never runs, because Throng does not serve this call. */
+    /** Checks or changes each AuthenticateFacebook request. */
     registerBeforeAuthenticateFacebook(fn: BeforeHookFunction<AuthenticateFacebookRequest>): void;
-    /** Never runs, because Throng does not serve this call. */
+    /** Runs after each successful AuthenticateFacebook request. */
     registerAfterAuthenticateFacebook<Reply = AuthenticateFacebookReply>(fn: AfterHookFunction<Reply, AuthenticateFacebookRequest>): void;
-    /** Never runs, because Throng does not serve this call. */
+    /** Checks or changes each AuthenticateFacebookInstantGame request. */
     registerBeforeAuthenticateFacebookInstantGame(fn: BeforeHookFunction<AuthenticateFacebookInstantGameRequest>): void;
-    /** Never runs, because Throng does not serve this call. */
+    /** Runs after each successful AuthenticateFacebookInstantGame request. */
     registerAfterAuthenticateFacebookInstantGame<Reply = AuthenticateFacebookInstantGameReply>(fn: AfterHookFunction<Reply, AuthenticateFacebookInstantGameRequest>): void;
-    /** Never runs, because Throng does not serve this call. */
+    /** Checks or changes each AuthenticateGameCenter request. */
     registerBeforeAuthenticateGameCenter(fn: BeforeHookFunction<AuthenticateGameCenterRequest>): void;
-    /** Never runs, because Throng does not serve this call. */
+    /** Runs after each successful AuthenticateGameCenter request. */
     registerAfterAuthenticateGameCenter<Reply = AuthenticateGameCenterReply>(fn: AfterHookFunction<Reply, AuthenticateGameCenterRequest>): void;
-    /** Never runs, because Throng does not serve this call. */
+    /** Checks or changes each AuthenticateGoogle request. */
     registerBeforeAuthenticateGoogle(fn: BeforeHookFunction<AuthenticateGoogleRequest>): void;
-    /** Never runs, because Throng does not serve this call. */
+    /** Runs after each successful AuthenticateGoogle request. */
     registerAfterAuthenticateGoogle<Reply = AuthenticateGoogleReply>(fn: AfterHookFunction<Reply, AuthenticateGoogleRequest>): void;
-    /** Never runs, because Throng does not serve this call. */
+    /** Checks or changes each AuthenticateSteam request. */
     registerBeforeAuthenticateSteam(fn: BeforeHookFunction<AuthenticateSteamRequest>): void;
-    /** Never runs, because Throng does not serve this call. */
+    /** Runs after each successful AuthenticateSteam request. */
     registerAfterAuthenticateSteam<Reply = AuthenticateSteamReply>(fn: AfterHookFunction<Reply, AuthenticateSteamRequest>): void;
     /** Checks or changes each BanGroupUsers request. */
     registerBeforeBanGroupUsers(fn: BeforeHookFunction<BanGroupUsersRequest>): void;
@@ -650,13 +650,13 @@ declare namespace nkruntime {
     registerBeforeGetUsers(fn: BeforeHookFunction<GetUsersRequest>): void;
     /** Runs after each successful GetUsers request. */
     registerAfterGetUsers<Reply = GetUsersReply>(fn: AfterHookFunction<Reply, GetUsersRequest>): void;
-    /** Never runs, because Throng does not serve this call. */
+    /** Checks or changes each ImportFacebookFriends request. */
     registerBeforeImportFacebookFriends(fn: BeforeHookFunction<ImportFacebookFriendsRequest>): void;
-    /** Never runs, because Throng does not serve this call. */
+    /** Runs after each successful ImportFacebookFriends request. */
     registerAfterImportFacebookFriends<Reply = ImportFacebookFriendsReply>(fn: AfterHookFunction<Reply, ImportFacebookFriendsRequest>): void;
-    /** Never runs, because Throng does not serve this call. */
+    /** Checks or changes each ImportSteamFriends request. */
     registerBeforeImportSteamFriends(fn: BeforeHookFunction<ImportSteamFriendsRequest>): void;
-    /** Never runs, because Throng does not serve this call. */
+    /** Runs after each successful ImportSteamFriends request. */
     registerAfterImportSteamFriends<Reply = ImportSteamFriendsReply>(fn: AfterHookFunction<Reply, ImportSteamFriendsRequest>): void;
     /** Checks or changes each JoinGroup request. */
     registerBeforeJoinGroup(fn: BeforeHookFunction<JoinGroupRequest>): void;
@@ -674,9 +674,9 @@ declare namespace nkruntime {
     registerBeforeLeaveGroup(fn: BeforeHookFunction<LeaveGroupRequest>): void;
     /** Runs after each successful LeaveGroup request. */
     registerAfterLeaveGroup<Reply = LeaveGroupReply>(fn: AfterHookFunction<Reply, LeaveGroupRequest>): void;
-    /** Never runs, because Throng does not serve this call. */
+    /** Checks or changes each LinkApple request. */
     registerBeforeLinkApple(fn: BeforeHookFunction<LinkAppleRequest>): void;
-    /** Never runs, because Throng does not serve this call. */
+    /** Runs after each successful LinkApple request. */
     registerAfterLinkApple<Reply = LinkAppleReply>(fn: AfterHookFunction<Reply, LinkAppleRequest>): void;
     /** Checks or changes each LinkCustom request. */
     registerBeforeLinkCustom(fn: BeforeHookFunction<LinkCustomRequest>): void;
@@ -690,25 +690,25 @@ declare namespace nkruntime {
     registerBeforeLinkEmail(fn: BeforeHookFunction<LinkEmailRequest>): void;
     /** Runs after each successful LinkEmail request. */
     registerAfterLinkEmail<Reply = LinkEmailReply>(fn: AfterHookFunction<Reply, LinkEmailRequest>): void;
-    /** Never runs, because Throng does not serve this call. */
+    /** Checks or changes each LinkFacebook request. */
     registerBeforeLinkFacebook(fn: BeforeHookFunction<LinkFacebookRequest>): void;
-    /** Never runs, because Throng does not serve this call. */
+    /** Runs after each successful LinkFacebook request. */
     registerAfterLinkFacebook<Reply = LinkFacebookReply>(fn: AfterHookFunction<Reply, LinkFacebookRequest>): void;
-    /** Never runs, because Throng does not serve this call. */
+    /** Checks or changes each LinkFacebookInstantGame request. */
     registerBeforeLinkFacebookInstantGame(fn: BeforeHookFunction<LinkFacebookInstantGameRequest>): void;
-    /** Never runs, because Throng does not serve this call. */
+    /** Runs after each successful LinkFacebookInstantGame request. */
     registerAfterLinkFacebookInstantGame<Reply = LinkFacebookInstantGameReply>(fn: AfterHookFunction<Reply, LinkFacebookInstantGameRequest>): void;
-    /** Never runs, because Throng does not serve this call. */
+    /** Checks or changes each LinkGameCenter request. */
     registerBeforeLinkGameCenter(fn: BeforeHookFunction<LinkGameCenterRequest>): void;
-    /** Never runs, because Throng does not serve this call. */
+    /** Runs after each successful LinkGameCenter request. */
     registerAfterLinkGameCenter<Reply = LinkGameCenterReply>(fn: AfterHookFunction<Reply, LinkGameCenterRequest>): void;
-    /** Never runs, because Throng does not serve this call. */
+    /** Checks or changes each LinkGoogle request. */
     registerBeforeLinkGoogle(fn: BeforeHookFunction<LinkGoogleRequest>): void;
-    /** Never runs, because Throng does not serve this call. */
+    /** Runs after each successful LinkGoogle request. */
     registerAfterLinkGoogle<Reply = LinkGoogleReply>(fn: AfterHookFunction<Reply, LinkGoogleRequest>): void;
-    /** Never runs, because Throng does not serve this call. */
+    /** Checks or changes each LinkSteam request. */
     registerBeforeLinkSteam(fn: BeforeHookFunction<LinkSteamRequest>): void;
-    /** Never runs, because Throng does not serve this call. */
+    /** Runs after each successful LinkSteam request. */
     registerAfterLinkSteam<Reply = LinkSteamReply>(fn: AfterHookFunction<Reply, LinkSteamRequest>): void;
     /** Checks or changes each ListChannelMessages request. */
     registerBeforeListChannelMessages(fn: BeforeHookFunction<ListChannelMessagesRequest>): void;
@@ -790,9 +790,9 @@ declare namespace nkruntime {
     registerBeforeSessionRefresh(fn: BeforeHookFunction<SessionRefreshRequest>): void;
     /** Runs after each successful SessionRefresh request. */
     registerAfterSessionRefresh<Reply = SessionRefreshReply>(fn: AfterHookFunction<Reply, SessionRefreshRequest>): void;
-    /** Never runs, because Throng does not serve this call. */
+    /** Checks or changes each UnlinkApple request. */
     registerBeforeUnlinkApple(fn: BeforeHookFunction<UnlinkAppleRequest>): void;
-    /** Never runs, because Throng does not serve this call. */
+    /** Runs after each successful UnlinkApple request. */
     registerAfterUnlinkApple<Reply = UnlinkAppleReply>(fn: AfterHookFunction<Reply, UnlinkAppleRequest>): void;
     /** Checks or changes each UnlinkCustom request. */
     registerBeforeUnlinkCustom(fn: BeforeHookFunction<UnlinkCustomRequest>): void;
@@ -806,25 +806,25 @@ declare namespace nkruntime {
     registerBeforeUnlinkEmail(fn: BeforeHookFunction<UnlinkEmailRequest>): void;
     /** Runs after each successful UnlinkEmail request. */
     registerAfterUnlinkEmail<Reply = UnlinkEmailReply>(fn: AfterHookFunction<Reply, UnlinkEmailRequest>): void;
-    /** Never runs, because Throng does not serve this call. */
+    /** Checks or changes each UnlinkFacebook request. */
     registerBeforeUnlinkFacebook(fn: BeforeHookFunction<UnlinkFacebookRequest>): void;
-    /** Never runs, because Throng does not serve this call. */
+    /** Runs after each successful UnlinkFacebook request. */
     registerAfterUnlinkFacebook<Reply = UnlinkFacebookReply>(fn: AfterHookFunction<Reply, UnlinkFacebookRequest>): void;
-    /** Never runs, because Throng does not serve this call. */
+    /** Checks or changes each UnlinkFacebookInstantGame request. */
     registerBeforeUnlinkFacebookInstantGame(fn: BeforeHookFunction<UnlinkFacebookInstantGameRequest>): void;
-    /** Never runs, because Throng does not serve this call. */
+    /** Runs after each successful UnlinkFacebookInstantGame request. */
     registerAfterUnlinkFacebookInstantGame<Reply = UnlinkFacebookInstantGameReply>(fn: AfterHookFunction<Reply, UnlinkFacebookInstantGameRequest>): void;
-    /** Never runs, because Throng does not serve this call. */
+    /** Checks or changes each UnlinkGameCenter request. */
     registerBeforeUnlinkGameCenter(fn: BeforeHookFunction<UnlinkGameCenterRequest>): void;
-    /** Never runs, because Throng does not serve this call. */
+    /** Runs after each successful UnlinkGameCenter request. */
     registerAfterUnlinkGameCenter<Reply = UnlinkGameCenterReply>(fn: AfterHookFunction<Reply, UnlinkGameCenterRequest>): void;
-    /** Never runs, because Throng does not serve this call. */
+    /** Checks or changes each UnlinkGoogle request. */
     registerBeforeUnlinkGoogle(fn: BeforeHookFunction<UnlinkGoogleRequest>): void;
-    /** Never runs, because Throng does not serve this call. */
+    /** Runs after each successful UnlinkGoogle request. */
     registerAfterUnlinkGoogle<Reply = UnlinkGoogleReply>(fn: AfterHookFunction<Reply, UnlinkGoogleRequest>): void;
-    /** Never runs, because Throng does not serve this call. */
+    /** Checks or changes each UnlinkSteam request. */
     registerBeforeUnlinkSteam(fn: BeforeHookFunction<UnlinkSteamRequest>): void;
-    /** Never runs, because Throng does not serve this call. */
+    /** Runs after each successful UnlinkSteam request. */
     registerAfterUnlinkSteam<Reply = UnlinkSteamReply>(fn: AfterHookFunction<Reply, UnlinkSteamRequest>): void;
     /** Checks or changes each UpdateAccount request. */
     registerBeforeUpdateAccount(fn: BeforeHookFunction<UpdateAccountRequest>): void;
@@ -1034,8 +1034,6 @@ declare namespace nkruntime {
     /** Always undefined, because Throng does not verify accounts. */
     verifyTime: number;
   }
-  /** The IDs of social logins are always undefined, because Throng does not support them. */
-  interface User extends Partial<Record<`${"apple" | "facebook" | "facebookInstantGame" | "gamecenter" | "google" | "steam"}Id`, string>> {}
 
   interface Account {
     user: User;
@@ -1186,10 +1184,22 @@ declare namespace nkruntime {
     location: string;
     timezone: string;
     metadata: Data;
+    /** Null or undefined if there is none. */
+    facebookId: string;
+    /** Null or undefined if there is none. */
+    googleId: string;
+    /** Null or undefined if there is none. */
+    gamecenterId: string;
+    /** Null or undefined if there is none. */
+    steamId: string;
     online: boolean;
     edgeCount: number;
     createTime: number;
     updateTime: number;
+    /** Null or undefined if there is none. */
+    facebookInstantGameId: string;
+    /** Null or undefined if there is none. */
+    appleId: string;
   }
 
   interface UserGroup {
@@ -1204,24 +1214,24 @@ declare namespace nkruntime {
   type AddFriendsReply = void;
   type AddGroupUsersRequest = {groupId: string; userIds: string[]};
   type AddGroupUsersReply = void;
-  type AuthenticateAppleRequest = Data;
-  type AuthenticateAppleReply = any;
+  type AuthenticateAppleRequest = {account: {token: string; vars: {[key: string]: string}}; create?: boolean; username: string};
+  type AuthenticateAppleReply = {created: boolean; refreshToken: string; token: string};
   type AuthenticateCustomRequest = {account: {id: string; vars: {[key: string]: string}}; create?: boolean; username: string};
   type AuthenticateCustomReply = {created: boolean; refreshToken: string; token: string};
   type AuthenticateDeviceRequest = {account: {id: string; vars: {[key: string]: string}}; create?: boolean; username: string};
   type AuthenticateDeviceReply = {created: boolean; refreshToken: string; token: string};
   type AuthenticateEmailRequest = {account: {email: string; password: string; vars: {[key: string]: string}}; create?: boolean; username: string};
   type AuthenticateEmailReply = {created: boolean; refreshToken: string; token: string};
-  type AuthenticateFacebookRequest = Data;
-  type AuthenticateFacebookReply = any;
-  type AuthenticateFacebookInstantGameRequest = Data;
-  type AuthenticateFacebookInstantGameReply = any;
-  type AuthenticateGameCenterRequest = Data;
-  type AuthenticateGameCenterReply = any;
-  type AuthenticateGoogleRequest = Data;
-  type AuthenticateGoogleReply = any;
-  type AuthenticateSteamRequest = Data;
-  type AuthenticateSteamReply = any;
+  type AuthenticateFacebookRequest = {account: {token: string; vars: {[key: string]: string}}; create?: boolean; sync?: boolean; username: string};
+  type AuthenticateFacebookReply = {created: boolean; refreshToken: string; token: string};
+  type AuthenticateFacebookInstantGameRequest = {account: {signedPlayerInfo: string; vars: {[key: string]: string}}; create?: boolean; username: string};
+  type AuthenticateFacebookInstantGameReply = {created: boolean; refreshToken: string; token: string};
+  type AuthenticateGameCenterRequest = {account: {bundleId: string; playerId: string; publicKeyUrl: string; salt: string; signature: string; timestampSeconds: string; vars: {[key: string]: string}}; create?: boolean; username: string};
+  type AuthenticateGameCenterReply = {created: boolean; refreshToken: string; token: string};
+  type AuthenticateGoogleRequest = {account: {token: string; vars: {[key: string]: string}}; create?: boolean; username: string};
+  type AuthenticateGoogleReply = {created: boolean; refreshToken: string; token: string};
+  type AuthenticateSteamRequest = {account: {token: string; vars: {[key: string]: string}}; create?: boolean; sync?: boolean; username: string};
+  type AuthenticateSteamReply = {created: boolean; refreshToken: string; token: string};
   type BanGroupUsersRequest = {groupId: string; userIds: string[]};
   type BanGroupUsersReply = void;
   type BlockFriendsRequest = {ids: string[]; usernames: string[]};
@@ -1254,10 +1264,10 @@ declare namespace nkruntime {
   type GetSubscriptionReply = any;
   type GetUsersRequest = {facebookIds: string[]; ids: string[]; usernames: string[]};
   type GetUsersReply = {users: {appleId: string; avatarUrl: string; createTime?: string; displayName: string; edgeCount: number; facebookId: string; facebookInstantGameId: string; gamecenterId: string; googleId: string; id: string; langTag: string; location: string; metadata: string; online: boolean; steamId: string; timezone: string; updateTime?: string; username: string}[]};
-  type ImportFacebookFriendsRequest = Data;
-  type ImportFacebookFriendsReply = any;
-  type ImportSteamFriendsRequest = Data;
-  type ImportSteamFriendsReply = any;
+  type ImportFacebookFriendsRequest = {account: {token: string; vars: {[key: string]: string}}; reset?: boolean};
+  type ImportFacebookFriendsReply = void;
+  type ImportSteamFriendsRequest = {account: {token: string; vars: {[key: string]: string}}; reset?: boolean};
+  type ImportSteamFriendsReply = void;
   type JoinGroupRequest = {groupId: string};
   type JoinGroupReply = void;
   type JoinTournamentRequest = {tournamentId: string};
@@ -1266,24 +1276,24 @@ declare namespace nkruntime {
   type KickGroupUsersReply = void;
   type LeaveGroupRequest = {groupId: string};
   type LeaveGroupReply = void;
-  type LinkAppleRequest = Data;
-  type LinkAppleReply = any;
+  type LinkAppleRequest = {token: string; vars: {[key: string]: string}};
+  type LinkAppleReply = void;
   type LinkCustomRequest = {id: string; vars: {[key: string]: string}};
   type LinkCustomReply = void;
   type LinkDeviceRequest = {id: string; vars: {[key: string]: string}};
   type LinkDeviceReply = void;
   type LinkEmailRequest = {email: string; password: string; vars: {[key: string]: string}};
   type LinkEmailReply = void;
-  type LinkFacebookRequest = Data;
-  type LinkFacebookReply = any;
-  type LinkFacebookInstantGameRequest = Data;
-  type LinkFacebookInstantGameReply = any;
-  type LinkGameCenterRequest = Data;
-  type LinkGameCenterReply = any;
-  type LinkGoogleRequest = Data;
-  type LinkGoogleReply = any;
-  type LinkSteamRequest = Data;
-  type LinkSteamReply = any;
+  type LinkFacebookRequest = {account: {token: string; vars: {[key: string]: string}}; sync?: boolean};
+  type LinkFacebookReply = void;
+  type LinkFacebookInstantGameRequest = {signedPlayerInfo: string; vars: {[key: string]: string}};
+  type LinkFacebookInstantGameReply = void;
+  type LinkGameCenterRequest = {bundleId: string; playerId: string; publicKeyUrl: string; salt: string; signature: string; timestampSeconds: string; vars: {[key: string]: string}};
+  type LinkGameCenterReply = void;
+  type LinkGoogleRequest = {token: string; vars: {[key: string]: string}};
+  type LinkGoogleReply = void;
+  type LinkSteamRequest = {account: {token: string; vars: {[key: string]: string}}; sync?: boolean};
+  type LinkSteamReply = void;
   type ListChannelMessagesRequest = {channelId: string; cursor: string; forward?: boolean; limit?: number};
   type ListChannelMessagesReply = {cacheableCursor: string; messages: {channelId: string; code: number; content: string; createTime?: string; groupId: string; messageId: string; persistent: boolean; roomName: string; senderId: string; updateTime?: string; userIdOne: string; userIdTwo: string; username: string}[]; nextCursor: string; prevCursor: string};
   type ListFriendsRequest = {cursor: string; limit?: number; state?: number};
@@ -1324,24 +1334,24 @@ declare namespace nkruntime {
   type SessionLogoutReply = void;
   type SessionRefreshRequest = {token: string; vars: {[key: string]: string}};
   type SessionRefreshReply = {created: boolean; refreshToken: string; token: string};
-  type UnlinkAppleRequest = Data;
-  type UnlinkAppleReply = any;
+  type UnlinkAppleRequest = {token: string; vars: {[key: string]: string}};
+  type UnlinkAppleReply = void;
   type UnlinkCustomRequest = {id: string; vars: {[key: string]: string}};
   type UnlinkCustomReply = void;
   type UnlinkDeviceRequest = {id: string; vars: {[key: string]: string}};
   type UnlinkDeviceReply = void;
   type UnlinkEmailRequest = {email: string; password: string; vars: {[key: string]: string}};
   type UnlinkEmailReply = void;
-  type UnlinkFacebookRequest = Data;
-  type UnlinkFacebookReply = any;
-  type UnlinkFacebookInstantGameRequest = Data;
-  type UnlinkFacebookInstantGameReply = any;
-  type UnlinkGameCenterRequest = Data;
-  type UnlinkGameCenterReply = any;
-  type UnlinkGoogleRequest = Data;
-  type UnlinkGoogleReply = any;
-  type UnlinkSteamRequest = Data;
-  type UnlinkSteamReply = any;
+  type UnlinkFacebookRequest = {token: string; vars: {[key: string]: string}};
+  type UnlinkFacebookReply = void;
+  type UnlinkFacebookInstantGameRequest = {signedPlayerInfo: string; vars: {[key: string]: string}};
+  type UnlinkFacebookInstantGameReply = void;
+  type UnlinkGameCenterRequest = {bundleId: string; playerId: string; publicKeyUrl: string; salt: string; signature: string; timestampSeconds: string; vars: {[key: string]: string}};
+  type UnlinkGameCenterReply = void;
+  type UnlinkGoogleRequest = {token: string; vars: {[key: string]: string}};
+  type UnlinkGoogleReply = void;
+  type UnlinkSteamRequest = {token: string; vars: {[key: string]: string}};
+  type UnlinkSteamReply = void;
   type UpdateAccountRequest = {avatarUrl?: string; displayName?: string; langTag?: string; location?: string; timezone?: string; username?: string};
   type UpdateAccountReply = void;
   type UpdateGroupRequest = {avatarUrl?: string; description?: string; groupId: string; langTag?: string; name?: string; open?: boolean};
@@ -1477,6 +1487,12 @@ declare namespace nkruntime {
   type AccountCustom = LinkCustomRequest;
   type AccountDevice = Device & Partial<LinkDeviceRequest>;
   type AccountEmail = LinkEmailRequest;
+  type AccountApple = UnlinkAppleRequest;
+  type AccountFacebook = UnlinkFacebookRequest;
+  type AccountFacebookInstantGame = UnlinkFacebookInstantGameRequest;
+  type AccountGameCenter = UnlinkGameCenterRequest;
+  type AccountGoogle = UnlinkGoogleRequest;
+  type AccountSteam = UnlinkSteamRequest;
   type ReadStorageObjectId = ReadStorageObjectsRequest["objectIds"][0];
   type WriteStorageObject = WriteStorageObjectsRequest["objects"][0];
   type DeleteStorageObjectId = DeleteStorageObjectsRequest["objectIds"][0];
@@ -1492,12 +1508,6 @@ declare namespace nkruntime {
 
   // Types of features that Throng does not have
 
-  type AccountApple = Data;
-  type AccountFacebook = Data;
-  type AccountFacebookInstantGame = Data;
-  type AccountGameCenter = Data;
-  type AccountGoogle = Data;
-  type AccountSteam = Data;
   type ValidatedPurchase = Data;
   type ValidatedSubscription = Data;
   type ValidatePurchaseResponse = Data;

@@ -172,6 +172,8 @@ groups:
       - {limit: grid.NameBytesMax, hit: INVALID_ARGUMENT}
       - {limit: grid/account.IdentitiesMax, bounds: "identities of one account", hit: RESOURCE_EXHAUSTED}
       - {limit: grid/account.IdentityBytesMax, bounds: "the id of an identity", hit: INVALID_ARGUMENT}
+      - {limit: netio/social.CredentialBytesMax, bounds: "a token or signature from a login provider", hit: UNAUTHENTICATED}
+      - {limit: netio/social.ReplyBytesMax, bounds: "a reply from a login provider", hit: UNAVAILABLE}
       - {limit: grid/account.PasswordBytesMin, bounds: "password length", hit: INVALID_ARGUMENT}
       - {limit: grid/account.PasswordBytesMax, bounds: "password length", hit: INVALID_ARGUMENT}
       - {limit: grid/account.SecretBytesMax, bounds: "a stored password hash", hit: INVALID_ARGUMENT}

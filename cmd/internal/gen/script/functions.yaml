@@ -57,20 +57,20 @@
     - {names: [account_update_id], differs: "the username, display name and other fields change in separate steps, so an error may leave a partial update"}
     - {names: [account_delete_id], differs: "the second argument has no effect: deletions are not recorded"}
     - {names: [account_export_id], differs: "up to 8 MiB; [`throng admin user export`](commands.md) has no such limit"}
-    - {names: [account_import_id], differs: "objects get new timestamps, and the ledger gets an entry; a new account needs a custom ID or a device, may get a different user ID, and has no email address"}
+    - {names: [account_import_id], differs: "objects get new timestamps, and the ledger gets an entry; a new account needs a custom ID, a device or a social login, may get a different user ID, and has no email address"}
     - {names: [users_search], differs: "Throng only: `(text, field, limit, cursor)` [finds players](../howto/sql.md#search-for-players) by name or email address"}
-    - {names: [users_get_id], differs: "ignores Facebook IDs"}
+    - {names: [users_get_id]}
     - {names: [users_get_username, users_get_random, users_get_friend_status]}
     - {names: [users_ban_id, users_unban_id]}
 
 - family: Logins and sessions
   functions:
     - {names: [authenticate_custom, authenticate_device, authenticate_email]}
-    - {names: [authenticate_apple, authenticate_facebook, authenticate_facebook_instant_game, authenticate_game_center, authenticate_google, authenticate_steam], missing: "only custom ID, device and email login are supported; these raise a 'not configured' error"}
+    - {names: [authenticate_apple, authenticate_facebook, authenticate_facebook_instant_game, authenticate_game_center, authenticate_google, authenticate_steam], differs: "the provider must be configured, and [more is checked](../howto/social-login.md)"}
     - {names: [authenticate_token_generate], differs: "the account must exist; its username is used if none is given"}
     - {names: [link_custom, link_device, link_email, unlink_custom, unlink_device, unlink_email]}
-    - {names: [link_apple, link_facebook, link_facebook_instant_game, link_gamecenter, link_google, link_steam], missing: "see `authenticate_apple`"}
-    - {names: [unlink_apple, unlink_facebook, unlink_facebook_instant_game, unlink_gamecenter, unlink_google, unlink_steam], missing: "see `authenticate_apple`"}
+    - {names: [link_apple, link_facebook, link_facebook_instant_game, link_gamecenter, link_google, link_steam], differs: "never changes the email address"}
+    - {names: [unlink_apple, unlink_facebook, unlink_facebook_instant_game, unlink_gamecenter, unlink_google, unlink_steam], differs: "an email address without a password does not count as a remaining login"}
     - {names: [session_disconnect], differs: "the reason has no effect"}
     - {names: [session_logout]}
 

@@ -50,8 +50,8 @@ func TestModuleAsked(t *testing.T) {
 	if !there["storage_read"] {
 		t.Error("storage_read must work")
 	}
-	if works, exists := there["link_steam"]; !exists || works {
-		t.Error("link_steam must exist only to raise an error")
+	if !there["link_steam"] {
+		t.Error("link_steam must work")
 	}
 	if _, exists := there["purchases_list"]; exists {
 		t.Error("purchases_list must not exist")

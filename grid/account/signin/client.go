@@ -1,0 +1,209 @@
+package signin
+
+import (
+	"context"
+
+	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/account"
+	"github.com/thronggrid/throng/grid/core/call"
+	"github.com/thronggrid/throng/grid/fault"
+	"github.com/thronggrid/throng/grid/profile"
+)
+
+// Client serves one request. It acts with a backend's rights, so its caller decides which user the
+// request may change.
+type Client struct {
+	Providers Providers // nil if no provider is configured
+	Accounts  *account.Client
+	Level     uint64                 // the cluster's active feature level
+	Context   func() context.Context // returns the context for one step of the request
+}
+
+// LoginOptions configures Client.Login.
+type LoginOptions struct {
+	Create        bool   // create the account if it does not exist
+	Username      string // for a new account; generated if empty
+	ImportFriends bool
+}
+
+func do[Q grid.Request, R any](c Client, op grid.Operation[Q, R], r Q) (R, error) {
+	return call.Do(c.Context(), c.Accounts.Calls, grid.Caller{Server: true, Heard: true}, op, r)
+}
+
+// OIDC reports whether a custom ID is really a token from a configured OpenID Connect issuer.
+// Nakama's SDKs have no other way to send such a token.
+func OIDC(all Providers, provider, id string) (c Credential, ok bool) {
+	if all != nil && provider == account.Custom {
+		c = Credential{Provider: all.IssuerOf(id), Token: id}
+	}
+	return c, c.Provider != ""
+}
+
+func (c Client) verify(proof Credential) (Player, error) {
+	provider := proof.Provider
+	configured := c.Providers != nil && c.Providers.Configured(provider)
+	// For Apple and Steam, Nakama reports missing configuration before a missing token.
+	switch field := proof.missing(); {
+	case field != "" && (configured || provider != account.Apple && provider != account.Steam):
+		return Player{}, fault.New(fault.InvalidArgument, "%s is required.", field)
+	case !configured:
+		return Player{}, fault.New(fault.FailedPrecondition,
+			"%s authentication is not configured.", Label(provider))
+	case c.Level < account.SocialLevel:
+		return Player{}, fault.New(fault.FailedPrecondition, "Social logins are unavailable "+
+			"until the server's upgrade is completed with 'throng admin finalise'.")
+	}
+	p, err := c.Providers.Verify(c.Context(), proof)
+	return p, explain(provider, err)
+}
+
+// redeem verifies a credential, runs the action that it authorizes, and then records its use.
+func (c Client) redeem(proof Credential, action func(Player) error) (Player, error) {
+	p, err := c.verify(proof)
+	if err != nil {
+		return p, err
+	}
+	checkOnly := p.Use
+	checkOnly.Life = 0
+	if err := c.spend(proof.Provider, checkOnly); err != nil {
+		return p, err
+	}
+	if err := action(p); err != nil {
+		return p, err
+	}
+	return p, c.spend(proof.Provider, p.Use)
+}
+
+func (c Client) spend(provider string, use account.SingleUse) error {
+	if use == (account.SingleUse{}) {
+		return nil
+	}
+	err := c.Accounts.Spend(c.Context(), use)
+	if fault.CodeOf(err) == fault.Unauthenticated {
+		c.Providers.Replayed(provider)
+	}
+	return explain(provider, err)
+}
+
+// Login returns the account of a credential's owner. It succeeds even if the player's profile or
+// friends cannot be copied from the provider.
+func (c Client) Login(
+	proof Credential, o LoginOptions,
+) (x *account.Account, created bool, err error) {
+	provider := proof.Provider
+	p, err := c.redeem(proof, func(p Player) (err error) {
+		id := account.Identity{Provider: provider, ID: p.ID}
+		if x, err = c.relink(id, p.PreviousID); fault.CodeOf(err) == fault.NotFound {
+			x, created, err = c.Accounts.Login(c.Context(),
+				account.Registration{Identity: id, Name: o.Username}, o.Create)
+		}
+		if err == nil && x.Banned {
+			return account.ErrBanned
+		}
+		return err
+	})
+	if err != nil {
+		return nil, false, err
+	}
+	if created && p.Email != "" {
+		c.optional(provider, "store the email address", c.addEmail(x.User, p.Email))
+	}
+	if created || provider == account.Google {
+		c.optional(provider, "fill the profile", c.fillProfile(x.User, p))
+	}
+	if o.ImportFriends && p.Friends != nil {
+		c.optional(provider, "import friends", c.importFriends(x.User, provider, p, false))
+	}
+	return x, created, nil
+}
+
+// relink finds the account of a player whose ID the provider has replaced, and links the new ID to
+// it. The error is NOT_FOUND if there is no previous ID, or no account for either ID.
+func (c Client) relink(id account.Identity, previous string) (*account.Account, error) {
+	if previous == "" {
+		return nil, errNoPreviousID
+	}
+	x, err := c.Accounts.Of(c.Context(), id)
+	if fault.CodeOf(err) != fault.NotFound {
+		return x, err
+	}
+	x, err = c.Accounts.Of(c.Context(), account.Identity{Provider: id.Provider, ID: previous})
+	if err != nil {
+		return nil, err
+	}
+	return x, c.Accounts.Link(c.Context(), x.User, id, nil)
+}
+
+var errNoPreviousID = fault.New(fault.NotFound, "the player has no previous ID")
+
+// Link adds a credential's identity to an account, replacing any other from the same provider. It
+// never changes the account's email address.
+func (c Client) Link(user grid.ID, proof Credential, importFriends bool) error {
+	provider := proof.Provider
+	p, err := c.redeem(proof, func(p Player) error {
+		id := account.Identity{Provider: provider, ID: p.ID}
+		// An account that still has the previous ID keeps its login.
+		_, err := c.relink(id, p.PreviousID)
+		if err != nil && fault.CodeOf(err) != fault.NotFound {
+			return err
+		}
+		return c.Accounts.Link(c.Context(), user, id, nil)
+	})
+	if fault.CodeOf(err) == fault.AlreadyExists {
+		return fault.New(fault.AlreadyExists, "%s ID is already in use.", Label(provider))
+	} else if err != nil {
+		return err
+	}
+	c.optional(provider, "fill the profile", c.fillProfile(user, p))
+	if importFriends && p.Friends != nil {
+		c.optional(provider, "import friends", c.importFriends(user, provider, p, false))
+	}
+	return nil
+}
+
+// Unlink removes a provider from an account. The credential may be empty except for its Provider.
+// Otherwise it must be valid and belong to the linked identity.
+func (c Client) Unlink(user grid.ID, proof Credential) (err error) {
+	var p Player
+	if proof != (Credential{Provider: proof.Provider}) {
+		if p, err = c.verify(proof); err != nil {
+			return err
+		}
+	}
+	_, err = do(c, account.Unlink, &account.UnlinkRequest{User: user,
+		Identity: account.Identity{Provider: proof.Provider, ID: p.ID}})
+	return err
+}
+
+func (c Client) optional(provider, step string, err error) {
+	if err != nil {
+		c.Providers.Skipped(provider, step, err)
+	}
+}
+
+// addEmail gives a new account an email address without a password.
+func (c Client) addEmail(user grid.ID, address string) error {
+	id, err := account.NewIdentity(account.Email, address)
+	if err != nil {
+		return err
+	}
+	return c.Accounts.Link(c.Context(), user, id, nil)
+}
+
+// fillProfile copies the provider's name and picture to the profile fields that are empty.
+func (c Client) fillProfile(user grid.ID, p Player) error {
+	if p.Name == "" && p.Picture == "" {
+		return nil
+	}
+	reply, err := do(c, profile.Get, &profile.GetRequest{Users: []grid.ID{user}})
+	if err != nil || len(reply.Users) == 0 {
+		return err
+	}
+	if reply.Users[0].DisplayName == "" && p.Name != "" {
+		err = c.Accounts.SetDisplayName(c.Context(), user, p.Name)
+	}
+	if err == nil && reply.Users[0].AvatarURL == "" && p.Picture != "" {
+		_, err = do(c, profile.Update, &profile.UpdateRequest{User: user, AvatarURL: &p.Picture})
+	}
+	return err
+}
