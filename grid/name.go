@@ -9,7 +9,8 @@ import (
 )
 
 const (
-	// NameBytesMax is the maximum length of a username.
+	// NameBytesMax is the maximum length of a new username. A username imported from Nakama can
+	// have this many characters instead.
 	NameBytesMax = 128
 	// TextCharactersMax is the maximum length of a display name and of most profile fields.
 	TextCharactersMax = 255
@@ -51,9 +52,8 @@ func ReadLastNames(in *pack.Cursor, more int) (n Names, left int) {
 
 // Check validates the username and display name. Either may be empty.
 func (n Names) Check() error {
-	if len(n.Username) > NameBytesMax {
-		return fault.New(fault.InvalidArgument,
-			"the name of a user has %d bytes: at most %d", len(n.Username), NameBytesMax)
+	if len(n.Username) > NameBytesMax && utf8.RuneCountInString(n.Username) > NameBytesMax {
+		return NameTooLong(n.Username)
 	}
 	for i := range len(n.Username) {
 		if c := n.Username[i]; c < ' ' || c == 0x7f {
@@ -62,6 +62,12 @@ func (n Names) Check() error {
 		}
 	}
 	return CheckText("display_name", n.DisplayName)
+}
+
+// NameTooLong returns the error for a username that exceeds NameBytesMax.
+func NameTooLong(name string) error {
+	return fault.New(fault.InvalidArgument,
+		"the name of a user has %d bytes: at most %d", len(name), NameBytesMax)
 }
 
 // CheckText validates a short text that other users see. The first argument is the field's name,

@@ -89,7 +89,7 @@ var users = ID{
 // as "custom") and id. The result is a UUIDv5, so it is the same on every node.
 func UserID(provider, id string) ID { return derive(users, provider+":"+id) }
 
-// IsDerived reports whether id is a UUIDv5, as every account's user id is.
+// IsDerived reports whether id is a UUIDv5, as user ids are unless they were imported.
 func (id ID) IsDerived() bool { return id[6]>>4 == 5 && id[8]>>6 == 2 }
 
 // ClientID derives the namespace for a client's request ids from its user and a nonce chosen by the

@@ -93,7 +93,7 @@ func (a *Accounts) account(user grid.ID) *Account {
 }
 
 func (a *Accounts) setAccount(x *Account) {
-	a.setRow(x.User, string(x.append(pack.AppendArray(nil, x.fields()))))
+	a.setRow(x.User, string(x.encode()))
 }
 
 // setRow stores a user's encoded account. An empty row deletes the account.

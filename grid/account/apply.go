@@ -57,8 +57,6 @@ var (
 	errNameTaken = fault.New(fault.AlreadyExists, "Username is already in use.")
 	errLast      = fault.New(fault.PermissionDenied,
 		"Cannot unlink last account identifier. Check profile exists and is not last link.")
-	errMany = fault.New(fault.ResourceExhausted,
-		"an account has at most %d ids to log in with: unlink one first", IdentitiesMax)
 	errLate = fault.New(fault.Aborted, "it was reserved too long ago: ask again")
 	errRace = fault.New(fault.Aborted,
 		"the account was made, or linked, at the same time: log in again")
@@ -68,7 +66,12 @@ var (
 
 // Apply executes one account command. It implements grid.State.
 func (a *Accounts) Apply(t *grid.Turn, kind grid.Kind, b, out []byte) ([]byte, error) {
-	if kind == KindSpend {
+	switch kind {
+	case kindImport:
+		return a.applyImport(t, b, out)
+	case kindRehash:
+		return a.rehash(b, out)
+	case KindSpend:
 		return a.spend(t, b, out)
 	}
 	if kind < KindHold || kind > KindEndOthers && kind < KindSetDisplayName ||
@@ -128,7 +131,7 @@ func (a *Accounts) create(t *grid.Turn, r *body, out []byte) ([]byte, error) {
 		return out, err
 	}
 	x := &Account{User: r.user, Names: grid.Names{Username: string(r.handle[1:])},
-		Created: t.Stamp / 1_000_000, Version: 1,
+		Created: t.Stamp / 1_000_000, Version: FirstVersion,
 		Identities: []Identity{r.identity}, Secret: r.secret}
 	if t.FeatureLevel >= ExactCreationLevel {
 		x.fraction = t.Stamp % 1_000_000
@@ -203,6 +206,7 @@ func (a *Accounts) change(t *grid.Turn, kind grid.Kind, r *body) error {
 		x.Shadowed = r.flag
 	case KindRemove:
 		a.remove(t, x)
+		t.Events().Add(accountDeleted, event.ID(x.User))
 		return nil
 	}
 	renamed := kind == KindSetName || kind == KindSetDisplayName
@@ -227,8 +231,13 @@ func (a *Accounts) link(t *grid.Turn, x *Account, r *body) error {
 	isNew := x.identity(r.identity) < 0
 	was, replaces := x.of(r.identity.Provider)
 	replaces = replaces && isNew && r.identity.Provider != Device
-	if isNew && !replaces && len(x.Identities) >= IdentitiesMax {
-		return errMany
+	limit := IdentitiesMax
+	if !x.User.IsDerived() {
+		limit = ImportedIdentitiesMax
+	}
+	if isNew && !replaces && len(x.Identities) >= limit {
+		return fault.New(fault.ResourceExhausted,
+			"an account has at most %d ids to log in with: unlink one first", limit)
 	}
 	if err := a.take(t, x.User, idHandle(r.identity.User()), r.until); err != nil {
 		return err
@@ -274,7 +283,16 @@ func (a *Accounts) remove(t *grid.Turn, x *Account) {
 	for _, i := range x.Identities {
 		release(t, x.User, idHandle(i.User()), Identity{})
 	}
-	release(t, x.User, nameHandle(x.Username), x.Identities[0])
+	var heir Identity
+	if len(x.Identities) > 0 { // an imported account may have none
+		heir = x.Identities[0]
+	}
+	release(t, x.User, nameHandle(x.Username), heir)
+	a.removeRow(t, x)
+}
+
+// removeRow deletes an account without releasing its username and identities.
+func (a *Accounts) removeRow(t *grid.Turn, x *Account) {
 	a.setRow(x.User, "")
 	// The user id was derived from a login identity. Mark that identity as released, so that the id
 	// is not reused. Skip this if another account now owns the identity.
@@ -283,5 +301,4 @@ func (a *Accounts) remove(t *grid.Turn, x *Account) {
 		a.setOwner(first, nobody)
 	}
 	t.Sessions.EndAll(t, x.User, grid.LoggedOut)
-	t.Events().Add(accountDeleted, event.ID(x.User))
 }

@@ -34,7 +34,7 @@ func accountIn(reply []byte, err error) (*Account, error) {
 
 // Named returns the account with the given username, or a NOT_FOUND error.
 func (c *Client) Named(ctx context.Context, name string) (*Account, error) {
-	if err := CheckName(name); err != nil {
+	if err := checkStoredName(name); err != nil {
 		return nil, err
 	}
 	x, _, err := c.find(ctx, nameHandle(name))
@@ -44,6 +44,16 @@ func (c *Client) Named(ctx context.Context, name string) (*Account, error) {
 // Of returns the account linked to the given identity, or a NOT_FOUND error.
 func (c *Client) Of(ctx context.Context, i Identity) (*Account, error) {
 	x, _, err := c.find(ctx, idHandle(i.User()))
+	return x, err
+}
+
+// lookUp returns the account with an identity that a person has typed. It tries an e-mail address
+// as typed and then in lower case, because an imported address can contain capitals.
+func (c *Client) lookUp(ctx context.Context, i Identity) (*Account, error) {
+	x, err := c.Of(ctx, i)
+	if fault.CodeOf(err) == fault.NotFound && i != i.folded() {
+		return c.Of(ctx, i.folded())
+	}
 	return x, err
 }
 

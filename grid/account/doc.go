@@ -7,7 +7,7 @@
 //	Client.Get, Named, Of  look up an account by user id, username or identity
 //	Client.Some            returns random users
 //	Client.Logout, EndOthers, Ban, Delete
-//	Client.HashPassword, VerifyPassword
+//	Client.HashPassword, Authenticate
 //
 // Accounts require feature level 2.
 //
@@ -24,6 +24,9 @@
 //
 // User ids are never reused. Logging in with an identity that was unlinked, or whose account was
 // deleted, creates an account with a random id in the same slot.
+//
+// An account imported from Nakama keeps its random user id, so all of its identities are linked.
+// See import.go.
 //
 // # Handles
 //

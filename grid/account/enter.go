@@ -40,11 +40,16 @@ func (a *Accounts) Enter(id grid.ID, byIdentity bool) (
 	return id, x.Names, nil
 }
 
-// Good reports whether a login's token is still valid. If the user has no account, the token was
-// issued before accounts were introduced and is accepted. Good implements grid.Users.
+// Good reports whether a login's token is still valid. It implements grid.Users.
+//
+// A token from before accounts were introduced is accepted although its user has no account. A
+// token from Nakama is not: its user was deleted before the import, or has not been imported yet.
 func (a *Accounts) Good(user, login grid.ID, version uint64) bool {
 	x := a.account(user)
-	return x == nil || x.Good(version, login, false)
+	if x == nil {
+		return version == 0 || user.IsDerived()
+	}
+	return x.Good(version, login, false)
 }
 
 // Since returns the logical time at which all of the user's logins were last revoked. It implements

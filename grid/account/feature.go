@@ -25,6 +25,8 @@ var Feature = grid.Feature{
 		{Kind: KindRemove, Name: "account.remove", Write: true, Frees: true},
 		{Kind: KindEndOthers, Name: "account.end_others", Write: true, Idempotent: true,
 			Enters: true},
+		{Kind: kindImport, Name: "account.import", Write: true, Idempotent: true, Since: 3},
+		{Kind: kindRehash, Name: "account.rehash", Write: true, Idempotent: true, Since: 3},
 	},
 	State:  grid.StateOf(New, Decode),
 	Things: [2]string{"accounts", "names"},

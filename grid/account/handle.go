@@ -53,7 +53,7 @@ func cutHandle(row string) (h handle, value string) {
 		return handle(row[:1+len(grid.ID{})]), row[1+len(grid.ID{}):]
 	case strings.HasPrefix(row, string(aName)):
 		name, value, found := strings.Cut(row, "\x00")
-		if found && CheckName(name[1:]) == nil {
+		if found && checkStoredName(name[1:]) == nil {
 			return handle(name), value
 		}
 	}

@@ -37,7 +37,7 @@ func (k handlers) find(
 	case r.Name != "":
 		x, err = k.Named(ctx, r.Name)
 	case r.Identity != Identity{}:
-		x, err = k.Of(ctx, r.Identity.folded())
+		x, err = k.lookUp(ctx, r.Identity)
 	default:
 		var user grid.ID
 		if user, err = c.Whom(r.User); err == nil {

@@ -22,6 +22,15 @@ func CheckName(name string) error {
 	return nil
 }
 
+// checkStoredName validates the username of an existing account. Unlike CheckName, it limits the
+// length in characters, as Nakama's database does.
+func checkStoredName(name string) error {
+	if len(name) > grid.NameBytesMax && (grid.Names{Username: name}).Check() == nil {
+		return nil
+	}
+	return CheckName(name)
+}
+
 // hasControl reports whether text contains ASCII control characters.
 func hasControl(text string) bool {
 	return strings.ContainsFunc(text, func(r rune) bool { return r < ' ' || r == 0x7f })

@@ -55,9 +55,14 @@ func (c *Client) HashPassword(ctx context.Context, password string) (secret []by
 }
 
 // VerifyPassword returns an error if the password is wrong. The secret argument is the stored hash,
-// as returned by HashPassword.
+// as returned by HashPassword or imported from Nakama.
 func (c *Client) VerifyPassword(ctx context.Context, password string, secret []byte) error {
-	if len(secret) != 1+saltBytes+hashBytes || secret[0] != hashFormat {
+	switch {
+	case isBcrypt(secret):
+		return c.verifyBcrypt(ctx, password, secret)
+	case isRehashed(secret):
+		password = bcryptPrefix(password)
+	case len(secret) != 1+saltBytes+hashBytes || secret[0] != hashFormat:
 		return errPassword // the account has no password
 	}
 	hash, err := c.hash(ctx, password, secret[1:1+saltBytes])

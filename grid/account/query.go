@@ -21,6 +21,8 @@ func (a *Accounts) Query(kind grid.Kind, b, out []byte) ([]byte, error) {
 		return a.some(b, out)
 	case kindSearch:
 		return a.search(b, out)
+	case kindReadImport:
+		return a.readImport(b, out)
 	case kindCensus:
 		return a.census(b, out)
 	}

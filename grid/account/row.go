@@ -13,6 +13,8 @@ import (
 const (
 	// IdentitiesMax is the maximum number of identities per account.
 	IdentitiesMax = 50
+	// ImportedIdentitiesMax is the maximum number of identities of an account from Nakama.
+	ImportedIdentitiesMax = 3000
 	// IdentityBytesMax is the maximum length of an identity's id.
 	IdentityBytesMax = 255
 	// SecretBytesMax is the maximum length of a password hash.
@@ -23,6 +25,9 @@ const (
 
 	providerBytesMax = 16
 )
+
+// FirstVersion is the Version of an account whose logins were never revoked all at once.
+const FirstVersion = 1
 
 // Account is a player's account.
 type Account struct {
@@ -35,8 +40,9 @@ type Account struct {
 	Renamed    int64  // Unix seconds of the last username or display name change, or 0
 	// Shadowed is set if the player is shadow-banned. Replies to players never reveal it.
 	Shadowed bool
+	Verified int64 // when Nakama marked the account as verified, in Unix seconds, or 0
 	// Version is the version that valid tokens must carry. It is the logical time at which all
-	// logins were last revoked, or 1 if they never were.
+	// logins were last revoked, or FirstVersion if they never were.
 	Version  uint64
 	revoked  []revocation
 	fraction int64 // sub-second part of the creation time, in microseconds
@@ -90,17 +96,26 @@ const (
 	renamedFields = 2
 	// shadowedFields is the number of fields added to the encoded account of a shadow-banned user.
 	shadowedFields = renamedFields + 1
+	// verifiedFields is the number of fields added to an encoded account that has a Verified time.
+	verifiedFields = shadowedFields + 1
 )
 
 // fields returns the number of fields in the account's encoding.
 func (x *Account) fields() int {
 	switch {
+	case x.Verified != 0:
+		return accountFields + verifiedFields
 	case x.Shadowed:
 		return accountFields + shadowedFields
 	case x.Renamed == 0 && x.DisplayName == "":
 		return accountFields
 	}
 	return accountFields + renamedFields
+}
+
+// encode returns the account's value in the users table.
+func (x *Account) encode() []byte {
+	return x.append(pack.AppendArray(make([]byte, 0, 128), x.fields()))
 }
 
 func (x *Account) append(b []byte) []byte {
@@ -118,8 +133,11 @@ func (x *Account) append(b []byte) []byte {
 	if x.fields() > accountFields {
 		b = pack.AppendInt(pack.AppendString(b, x.DisplayName), x.Renamed)
 	}
-	if x.Shadowed {
-		b = pack.AppendBool(b, true)
+	if x.fields() >= accountFields+shadowedFields {
+		b = pack.AppendBool(b, x.Shadowed)
+	}
+	if x.Verified != 0 {
+		b = pack.AppendInt(b, x.Verified)
 	}
 	return b
 }
@@ -152,10 +170,14 @@ func (x *Account) decode(in *pack.Cursor, more int) (err error) {
 		x.Shadowed = in.Bool()
 		more--
 	}
+	if more > 0 {
+		x.Verified = in.Int()
+		more--
+	}
 	if err := in.End(more); err != nil {
 		return err
 	}
-	return CheckName(x.Username)
+	return checkStoredName(x.Username)
 }
 
 func (i Identity) check() error {

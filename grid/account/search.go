@@ -99,7 +99,7 @@ func (k handlers) search(
 }
 
 func (c *Client) searchEmail(ctx context.Context, address string) (reply SearchReply, _ error) {
-	x, err := c.Of(ctx, Identity{Email, address}.folded())
+	x, err := c.lookUp(ctx, Identity{Email, address})
 	if err == nil {
 		reply.Users = []SearchResult{{x.User, x.Names}}
 	} else if fault.CodeOf(err) != fault.NotFound {

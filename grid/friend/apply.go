@@ -77,7 +77,7 @@ func replace(tx *outbox.Tx, s *side, was State, whose string) error {
 	if s.state == was {
 		return nil
 	}
-	if s.updated = tx.Now; s.state >= Blocked {
+	if s.updated, s.changed = tx.Now, 0; s.state >= Blocked {
 		s.metadata = ""
 	}
 	n, err := recount(tx, s.user, was, s.state)

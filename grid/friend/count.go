@@ -48,12 +48,14 @@ func readCounters(row *record.Row) (n counters) {
 	return n
 }
 
-func (n *counters) put(tx record.Tx, user grid.ID) error {
+func (n *counters) put(tx record.Tx, user grid.ID) error { return tx.Put(Counts, n.row(user)) }
+
+func (n *counters) row(user grid.ID) *record.Row {
 	row := &record.Row{Key: []record.Value{record.UUID(user)}}
 	for _, count := range n {
 		row.Columns = append(row.Columns, record.Uint(count))
 	}
-	return tx.Put(Counts, row)
+	return row
 }
 
 // move counts a relationship under its new state instead of its old one. It checks no limits.

@@ -18,7 +18,7 @@
 //	friends        user_id, friend_id: UUIDs  key
 //	               state, a uint              a State
 //	               updated, an int            µs since 1970
-//	               doc                        {"metadata"}, optional
+//	               doc                        {"metadata", "changed"}, both optional
 //
 //	friend_counts  user_id, a UUID            key
 //	               friends, sent, received,   uints: how many rows the user has in each State

@@ -1,6 +1,7 @@
 package friend
 
 import (
+	"cmp"
 	"context"
 
 	"github.com/thronggrid/throng/grid"
@@ -78,7 +79,7 @@ func (s reader) list(
 		rows.To = []record.Value{record.Uint(uint64(Blocked))}
 	}
 	list := (&ListRequest{User: user, State: r.State}).Append(nil)
-	if rows.After, err = grid.PositionOf(list, r.Cursor); err != nil {
+	if err := tables.ResumeEdges(&rows, list, r.Cursor); err != nil {
 		return reply, err
 	}
 	page, err := tables.Scan(ctx, s.records, Table, rows)
@@ -102,7 +103,7 @@ func (r *ListRequest) entries(rows []*record.Row) (all []Entry, _ error) {
 			return nil, err
 		}
 		if x.state <= Blocked && (r.State == nil || *r.State == x.state) {
-			all = append(all, Entry{x.other, x.state, x.updated, x.metadata})
+			all = append(all, Entry{x.other, x.state, cmp.Or(x.changed, x.updated), x.metadata})
 		}
 	}
 	return all, nil

@@ -4,6 +4,7 @@ import (
 	"context"
 
 	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/nakama/oldcursor"
 	"github.com/thronggrid/throng/grid/pack"
 	"github.com/thronggrid/throng/grid/record"
 )
@@ -44,7 +45,8 @@ func (s reader) ofFriends(
 	}
 	list := (&OfFriendsRequest{User: user}).Append(nil)
 	from, err := grid.PositionOf(list, r.Cursor)
-	if err != nil {
+	// Nakama lists in another order. Its cursor restarts the list, so that no player is missed.
+	if _, old := oldcursor.Decode(r.Cursor, "friendsOfFriendsListCursor"); err != nil && !old {
 		return reply, err
 	}
 	err = s.records.View(ctx, func(v record.Reader) error {

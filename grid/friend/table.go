@@ -36,6 +36,9 @@ type side struct {
 	state       State
 	updated     int64
 	metadata    string
+	// changed is set only by an import. Nakama orders lists by creation time, so an imported row
+	// has that time in updated, and the time of the last change here.
+	changed int64
 }
 
 func (s *side) key() []record.Value {
@@ -47,13 +50,24 @@ func (s *side) put(tx record.Tx) error {
 	if s.state == unrelated {
 		return tx.Delete(Table, s.key()...)
 	}
+	return tx.Put(Table, s.row())
+}
+
+func (s *side) row() *record.Row {
 	row := &record.Row{Key: s.key(),
 		Columns: []record.Value{record.Uint(uint64(s.state)), record.Int(s.updated)}}
+	var fields []byte
+	n := 0
 	if s.metadata != "" {
-		row.Doc = pack.AppendString(pack.AppendMap(nil, 1), "metadata")
-		row.Doc = pack.AppendString(row.Doc, s.metadata)
+		fields, n = pack.AppendString(pack.AppendString(fields, "metadata"), s.metadata), n+1
 	}
-	return tx.Put(Table, row)
+	if s.changed != 0 {
+		fields, n = pack.AppendInt(pack.AppendString(fields, "changed"), s.changed), n+1
+	}
+	if n > 0 {
+		row.Doc = append(pack.AppendMap(nil, n), fields...)
+	}
+	return row
 }
 
 // read decodes a row of Table into s. It skips unknown document fields, which a later version may
@@ -69,6 +83,8 @@ func (s *side) read(row *record.Row) error {
 		switch string(in.String()) {
 		case "metadata":
 			s.metadata = string(in.String())
+		case "changed":
+			s.changed = in.Int()
 		default:
 			in.Skip()
 		}

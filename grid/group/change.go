@@ -130,7 +130,7 @@ func (g *stored) count(was, is State) error {
 		return errRequests
 	case is == Banned && *n > BannedMax:
 		return errBanned
-	case is.In() && !was.In() && *n > min(g.Most, MembersMax):
+	case is.In() && !was.In() && *n > g.capacity():
 		return errFull
 	}
 	return nil
@@ -154,8 +154,7 @@ func (s *membership) put(tx record.Tx) error {
 	if s.State == None {
 		return tx.Delete(Members, s.key()...)
 	}
-	return tx.Put(Members, &record.Row{Key: s.key(),
-		Columns: []record.Value{stateValue(s.State), record.Int(s.Since)}})
+	return tx.Put(Members, s.row())
 }
 
 func stateValue(s State) record.Value { return record.Uint(uint64(s.Number())) }

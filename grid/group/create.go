@@ -97,6 +97,5 @@ func (x *change) takeName() error {
 	if there != nil {
 		return errTaken
 	}
-	return x.Put(Names, &record.Row{
-		Key: []record.Value{record.String(x.Name)}, Columns: []record.Value{record.UUID(x.ID)}})
+	return x.Put(Names, x.nameRow())
 }

@@ -68,8 +68,9 @@ func (s *service) edit(ctx context.Context, c *grid.Caller, r *UpdateRequest) (D
 func (s *service) delete(
 	ctx context.Context, c *grid.Caller, r *DeleteRequest,
 ) (reply DeleteReply, err error) {
-	err = outbox.Update(ctx, &s.Services, func(tx *outbox.Tx) error {
-		reply.Deleted = false
+	more := true
+	step := func(tx *outbox.Tx) error {
+		reply.Deleted, more = false, false
 		was, err := load(tx, r.Group)
 		if was == nil || err != nil {
 			return err
@@ -82,8 +83,34 @@ func (s *service) delete(
 		if by != Superadmin {
 			return ErrDelete
 		}
+		if more = x.Members > MembersMax || x.requests+x.banned > RequestsMax+BannedMax; more {
+			return x.shrink()
+		}
 		reply.Deleted = true
 		return x.remove()
-	})
+	}
+	for more && err == nil {
+		err = outbox.Update(ctx, &s.Services, step)
+	}
 	return reply, err
+}
+
+// shrink removes one page of a group's users, lowest rank first. It is for imported groups that are
+// too large to delete in one transaction.
+func (x *change) shrink() error {
+	page, err := x.Scan(Members, record.Range{Index: ofGroup, Backward: true,
+		Prefix: []record.Value{record.UUID(x.ID)}, Limit: record.RowsMax})
+	if err != nil {
+		return err
+	}
+	if page.Next == nil { // the counts are too high, as they are during an import
+		x.Members, x.requests, x.banned = len(page.Rows), 0, 0
+		return x.save()
+	}
+	for _, row := range page.Rows {
+		if err := x.move(membershipOf(row), None, 0, grid.Names{}); err != nil {
+			return err
+		}
+	}
+	return x.save()
 }

@@ -68,7 +68,7 @@ func (s *service) join(ctx context.Context, c *grid.Caller, r *OneRequest) (Done
 			return nil
 		case !known:
 			return errUsers
-		case x.Members >= min(x.Most, MembersMax):
+		case x.Members >= x.capacity():
 			return errFull
 		}
 		if err := x.checkGroups(is); err != nil {

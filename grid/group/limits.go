@@ -1,7 +1,8 @@
 package group
 
 const (
-	// MembersMax is the maximum number of members, regardless of the group's own limit.
+	// MembersMax is the maximum number of members, regardless of the group's own limit. A group
+	// imported from Nakama keeps a higher limit.
 	MembersMax = 10_000
 	// MembersDefault is a group's default member limit.
 	MembersDefault = 100

@@ -6,6 +6,7 @@ import (
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/internal/tables"
+	"github.com/thronggrid/throng/grid/nakama/oldcursor"
 	"github.com/thronggrid/throng/grid/record"
 )
 
@@ -20,6 +21,9 @@ func (s reader) list(
 	of.Limit, of.Cursor = 0, nil
 	list := of.Append(nil)
 	after, err := grid.PositionOf(list, r.Cursor)
+	if old, ok := oldcursor.Decode(r.Cursor, "groupListCursor"); ok {
+		after, err = r.positionOf(old), nil
+	}
 	if err != nil {
 		return reply, err
 	}
@@ -74,12 +78,11 @@ func (s reader) members(
 	ctx context.Context, _ *grid.Caller, r *MembersRequest,
 ) (reply MembersReply, err error) {
 	list := (&MembersRequest{Group: r.Group, State: r.State}).Append(nil)
-	after, err := grid.PositionOf(list, r.Cursor)
-	if err != nil {
+	in := inStates(record.Range{Index: ofGroup, Limit: r.Limit,
+		Prefix: []record.Value{record.UUID(r.Group)}}, r.State)
+	if err := tables.ResumeEdges(&in, list, r.Cursor); err != nil {
 		return reply, err
 	}
-	in := inStates(record.Range{Index: ofGroup, Limit: r.Limit, After: after,
-		Prefix: []record.Value{record.UUID(r.Group)}}, r.State)
 	page, err := tables.Scan(ctx, s.store, Members, in)
 	reply.Next = grid.CursorOf(list, page.Next)
 	for _, row := range page.Rows {
@@ -99,12 +102,11 @@ func (s reader) places(
 		}
 	}
 	list := (&PlacesRequest{User: user, State: r.State}).Append(nil)
-	after, err := grid.PositionOf(list, r.Cursor)
-	if err != nil {
+	in := inStates(record.Range{Index: ofUser, Limit: r.Limit,
+		Prefix: []record.Value{record.UUID(user)}}, r.State)
+	if err := tables.ResumeEdges(&in, list, r.Cursor); err != nil {
 		return reply, err
 	}
-	in := inStates(record.Range{Index: ofUser, Limit: r.Limit, After: after,
-		Prefix: []record.Value{record.UUID(user)}}, r.State)
 	err = s.store.View(ctx, func(tx record.Reader) error {
 		page, err := tx.Scan(Members, in)
 		if err != nil {

@@ -13,6 +13,15 @@ import (
 type stored struct {
 	Group
 	requests, banned int
+	uncapped         bool // the group was imported with a limit above MembersMax, and keeps it
+}
+
+// capacity returns how many members the group may have.
+func (g *stored) capacity() int {
+	if g.uncapped {
+		return g.Most
+	}
+	return min(g.Most, MembersMax)
 }
 
 // load returns a group, nil if there is none.
@@ -50,9 +59,19 @@ func (g *stored) row() *record.Row {
 			record.String(g.Language), record.Uint(uint64(g.Members))}}
 }
 
+// nameRow returns the group's row of Names.
+func (g *stored) nameRow() *record.Row {
+	return &record.Row{
+		Key: []record.Value{record.String(g.Name)}, Columns: []record.Value{record.UUID(g.ID)}}
+}
+
 // document encodes the group's unindexed fields for its table row, and appends them to b.
 func (g *stored) document(b []byte) []byte {
-	b = pack.AppendMap(b, 7+texts)
+	if g.uncapped {
+		b = pack.AppendBool(pack.AppendString(pack.AppendMap(b, 8+texts), "uncapped"), true)
+	} else {
+		b = pack.AppendMap(b, 7+texts)
+	}
 	b = pack.AppendString(pack.AppendString(b, "name"), g.Name)
 	b = pack.AppendBytes(pack.AppendString(b, "creator"), g.Creator[:])
 	for i, text := range g.all() {
@@ -86,6 +105,8 @@ func (g *stored) decodeDocument(doc []byte) error {
 			g.requests = int(in.Int())
 		case "banned":
 			g.banned = int(in.Int())
+		case "uncapped":
+			g.uncapped = in.Bool()
 		case "created":
 			g.Created = in.Int()
 		case "updated":
@@ -106,6 +127,11 @@ type membership struct {
 
 func (s *membership) key() []record.Value {
 	return []record.Value{record.UUID(s.group), record.UUID(s.User)}
+}
+
+func (s *membership) row() *record.Row {
+	return &record.Row{Key: s.key(),
+		Columns: []record.Value{stateValue(s.State), record.Int(s.Since)}}
 }
 
 // find loads a user's membership in a group. Its State is None if there is no row.

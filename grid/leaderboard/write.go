@@ -1,6 +1,7 @@
 package leaderboard
 
 import (
+	"cmp"
 	"encoding/binary"
 
 	"github.com/thronggrid/throng/grid"
@@ -16,6 +17,9 @@ func (b *Boards) writeRecord(
 	var r WriteRequest
 	if _, err := r.decode(in, n); err != nil {
 		return out, err
+	}
+	if t.FeatureLevel < 3 && len(r.Username) > grid.NameBytesMax { // fail as older replicas do
+		return out, cmp.Or(checkSizesAtLevel(t, r.Board, "", ""), grid.NameTooLong(r.Username))
 	}
 	if err := checkSizesAtLevel(t, r.Board, "record's metadata", r.Metadata); err != nil {
 		return out, err

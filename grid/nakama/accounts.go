@@ -2,6 +2,7 @@ package nakama
 
 import (
 	"encoding/json"
+	"time"
 
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/account"
@@ -23,6 +24,8 @@ type Account struct {
 	Email    string   `json:"email,omitempty" pb:"3"`
 	Devices  []Device `json:"devices,omitempty" pb:"4"`
 	CustomID string   `json:"custom_id,omitempty" pb:"5"`
+	// VerifyTime is set only for accounts that Nakama had marked as verified before an import.
+	VerifyTime time.Time `json:"verify_time,omitzero" pb:"6"`
 }
 
 // Device is a device ID that is linked to an account.
@@ -31,13 +34,13 @@ type Device struct {
 }
 
 // NewAccount combines a user with their login identities and wallet.
-func NewAccount(u User, identities []account.Identity, amounts wallet.Amounts) Account {
-	out := Account{User: u, Wallet: "{}"}
+func NewAccount(u User, x *account.Account, amounts wallet.Amounts) Account {
+	out := Account{User: u, Wallet: "{}", VerifyTime: fromSeconds(x.Verified)}
 	if len(amounts) > 0 {
 		b, _ := json.Marshal(amounts) // a map of integers always encodes
 		out.Wallet = JSON(b)
 	}
-	for _, i := range identities {
+	for _, i := range x.Identities {
 		switch i.Provider {
 		case account.Custom:
 			out.CustomID = i.ID
@@ -73,7 +76,7 @@ func getAccount(c *Call, _ *Empty) (out Account, err error) {
 	if fault.CodeOf(err) == fault.FailedPrecondition {
 		err = nil // without record tables, wallets are empty
 	}
-	out = NewAccount(*u, c.Account.Identities, w.Amounts)
+	out = NewAccount(*u, c.Account, w.Amounts)
 	out.Wallet = normalize(out.Wallet)
 	return out, err
 }

@@ -66,7 +66,7 @@ func checkPassword(ctx context.Context, c *Call, x *account.Account, password st
 	if err := c.AdmitPassword(c.Peer.Addr, x.User, c.Now()); err != nil {
 		return err
 	}
-	if err := c.Accounts.VerifyPassword(ctx, password, x.Secret); err != nil {
+	if err := c.Accounts.Authenticate(ctx, x, password); err != nil {
 		if fault.CodeOf(err) == fault.Unavailable { // the password was not checked
 			c.passwordAttempts.Refund(attemptKey(c.Peer.Addr, x.User), &passwordRate)
 		}

@@ -30,6 +30,8 @@ type Claims struct {
 	Vars     map[string]string // session variables set by the game
 	Version  uint64            // the account's token version when the token was issued
 	Expires  int64             // Unix seconds
+	// FromNakama is set if Nakama issued the token, before the game was imported.
+	FromNakama bool
 }
 
 // Tokens issues, verifies and revokes players' tokens.
@@ -76,6 +78,8 @@ func (c *Call) tokenAccount(t *Claims, refresh bool) (*account.Account, error) {
 	ctx := c.Context()
 	x, err := c.Accounts.Get(ctx, t.User)
 	switch {
+	case t.FromNakama && refresh && (err != nil || x.Banned): // give the reason, as Nakama does
+		return nil, cmp.Or[error](err, account.ErrBanned)
 	case err == nil && !x.Good(t.Version, t.ID, refresh):
 		return nil, nil
 	case fault.CodeOf(err) != fault.NotFound:

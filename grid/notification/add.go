@@ -71,9 +71,7 @@ func (n *Notification) store(tx record.Tx, users []grid.ID) (fresh []grid.ID, er
 		if err := c.put(tx); err != nil {
 			return nil, err
 		}
-		err := tx.Put(Table, &record.Row{Key: keys[i], Doc: n.document(),
-			Columns: []record.Value{record.Uint(c.last), record.Uint(uint64(from))}})
-		if err != nil {
+		if err := tx.Put(Table, n.row(user, c.last)); err != nil {
 			return nil, err
 		}
 	}

@@ -6,6 +6,7 @@ import (
 
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/internal/tables"
+	"github.com/thronggrid/throng/grid/nakama/oldcursor"
 	"github.com/thronggrid/throng/grid/record"
 )
 
@@ -68,7 +69,12 @@ func (s reader) list(
 	if l.user, err = c.Whom(r.User); err != nil {
 		return reply, err
 	}
-	if l.after, err = decodeListCursor(r.Cursor); err != nil {
+	if old, ok := oldcursor.Decode(r.Cursor, "notificationCacheableCursor"); ok {
+		l.after.personal, err = s.lastSeen(ctx, l.user, old)
+	} else {
+		l.after, err = decodeListCursor(r.Cursor)
+	}
+	if err != nil {
 		return reply, err
 	}
 	err = s.records.View(ctx, func(v record.Reader) (err error) {

@@ -80,10 +80,18 @@ func loadCounts(r record.Reader, users []grid.ID) ([]count, error) {
 	return all, err
 }
 
-func (c *count) put(tx record.Tx) error {
-	return tx.Put(Counts, &record.Row{
+func (c *count) put(tx record.Tx) error { return tx.Put(Counts, c.row()) }
+
+func (c *count) row() *record.Row {
+	return &record.Row{
 		Key: []record.Value{record.UUID(c.user)}, Columns: []record.Value{record.Uint(c.last),
-			record.Uint(c.kept[fromBackend]), record.Uint(c.kept[fromPlayers])}})
+			record.Uint(c.kept[fromBackend]), record.Uint(c.kept[fromPlayers])}}
+}
+
+// row returns the row of Table that stores the notification for a user under a sequence number.
+func (n *Notification) row(user grid.ID, number uint64) *record.Row {
+	return &record.Row{Key: []record.Value{record.UUID(user), record.UUID(n.ID)}, Doc: n.document(),
+		Columns: []record.Value{record.Uint(number), record.Uint(uint64(n.origin()))}}
 }
 
 // document encodes the notification's unindexed fields for its row in Table.

@@ -19,8 +19,8 @@ func textOf(n grid.Names, status string) text {
 	if n == (grid.Names{}) && status == "" {
 		return ""
 	}
-	display := len(n.DisplayName)
-	head := [textHead]byte{byte(len(n.Username)), byte(display >> 8), byte(display)}
+	name, display := len(n.Username), len(n.DisplayName) // each length takes 12 bits
+	head := [textHead]byte{byte(name), byte(name>>8<<4 | display>>8), byte(display)}
 	return text(string(head[:]) + n.Username + n.DisplayName + status)
 }
 
@@ -32,8 +32,8 @@ func (t text) cut() (n grid.Names, status string) {
 	if len(t) < textHead {
 		return n, ""
 	}
-	display := textHead + int(t[0])
-	behind := display + int(t[1])<<8 + int(t[2])
+	display := textHead + int(t[1]>>4)<<8 + int(t[0])
+	behind := display + int(t[1]&0xf)<<8 + int(t[2])
 	n.Username, n.DisplayName = string(t[textHead:display]), string(t[display:behind])
 	return n, string(t[behind:])
 }

@@ -1,6 +1,7 @@
 package presence
 
 import (
+	"strings"
 	"testing"
 
 	"github.com/thronggrid/throng/grid"
@@ -22,5 +23,13 @@ func TestLevelOneHasNoNames(t *testing.T) {
 	}
 	if string(gridtest.Encode(got)) != string(gridtest.Encode(want)) {
 		t.Error("there is a name in the state")
+	}
+}
+
+func TestTextHoldsTheLongestNames(t *testing.T) {
+	want := grid.Names{Username: strings.Repeat("🦊", grid.NameBytesMax),
+		DisplayName: strings.Repeat("🦉", grid.TextCharactersMax)}
+	if got, status := textOf(want, "away").cut(); want.Check() != nil || got != want || status != "away" {
+		t.Errorf("got %v and %q", got, status)
 	}
 }

@@ -19,6 +19,11 @@ var Table = &record.Table{
 
 const updated = "updated" // name of the Profile.Updated field in the database
 
+// Row returns the row of Table that stores a user's profile.
+func (p *Profile) Row(user grid.ID) *record.Row {
+	return &record.Row{Key: []record.Value{record.UUID(user)}, Doc: p.append(nil)}
+}
+
 // append encodes the profile as a database document.
 func (p *Profile) append(b []byte) []byte {
 	fields := 1

@@ -112,6 +112,5 @@ func update(tx record.Tx, now int64, body, out []byte) ([]byte, error) {
 	}
 	p.Updated = now
 	event.Of(tx).Add(profileUpdated, event.ID(user))
-	row := &record.Row{Key: []record.Value{record.UUID(user)}, Doc: p.append(nil)}
-	return pack.AppendArray(out, 0), tx.Put(Table, row)
+	return pack.AppendArray(out, 0), tx.Put(Table, p.Row(user))
 }

@@ -22,13 +22,11 @@ func (a Amounts) append(b []byte) []byte {
 	return b
 }
 
-// readAmounts reads and validates a list of [currency, amount] pairs.
+// readAmounts reads a list of [currency, amount] pairs. It applies no limits, because an imported
+// wallet may exceed them.
 func readAmounts(in *pack.Cursor) (Amounts, error) {
 	n := in.Array()
-	if n > CurrenciesMax {
-		return nil, errCurrencies
-	}
-	a := make(Amounts, n)
+	a := make(Amounts, min(n, CurrenciesMax))
 	for range n {
 		more := in.Fields(2)
 		currency := string(in.String())
@@ -36,27 +34,20 @@ func readAmounts(in *pack.Cursor) (Amounts, error) {
 		if err := in.End(more); err != nil {
 			return nil, err
 		}
-		if err := checkCurrency(currency); err != nil {
-			return nil, err
-		}
 		if _, double := a[currency]; double {
 			return nil, fault.New(fault.InvalidArgument, "%q is there twice", currency)
-		}
-		if by < -AmountMax || by > AmountMax {
-			return nil, fault.New(fault.OutOfRange,
-				"%d of %q: use up to %d", by, currency, AmountMax)
 		}
 		a[currency] = by
 	}
 	return a, in.Err()
 }
 
-func checkCurrency(name string) error {
-	if name == "" || len(name) > CurrencyBytesMax || !utf8.ValidString(name) ||
+func (l limits) checkCurrency(name string) error {
+	if name == "" || len(name) > l.currencyBytes || !utf8.ValidString(name) ||
 		strings.Contains(name, "\x00") {
 		return fault.New(fault.InvalidArgument,
 			"invalid currency name %.100q: use 1 to %d bytes of UTF-8 without the "+
-				"character U+0000", name, CurrencyBytesMax)
+				"character U+0000", name, l.currencyBytes)
 	}
 	return nil
 }
@@ -80,29 +71,33 @@ func readMap(in *pack.Cursor) Amounts {
 	return a
 }
 
-var errCurrencies = fault.New(fault.ResourceExhausted,
-	"a wallet has at most %d currencies", CurrenciesMax)
-
 // add adds the given amounts to the balances. It returns an error if a balance would be negative or
-// exceed a limit.
-func (a Amounts) add(change Amounts) error {
+// exceed a limit. The currencies that a wallet already has stay usable even if an import has put
+// their number or their names over the limit.
+func (a Amounts) add(change Amounts, l limits) error {
+	room := max(l.currencies, len(a))
 	for _, currency := range slices.Sorted(maps.Keys(change)) {
-		has, by := a[currency], change[currency]
+		has, exists := a[currency]
+		if err := l.checkCurrency(currency); err != nil && !exists {
+			return err
+		}
+		by := change[currency]
 		switch {
-		case has+by < 0:
+		case by > 0 && has > l.amount-by:
+			return fault.New(fault.OutOfRange, "%d of %q and %d more: a wallet has up to %d",
+				has, currency, by, l.amount)
+		case has+by < 0 || has < 0 && by < 0: // the sum of two negative numbers can overflow
 			return fault.New(fault.FailedPrecondition, "wallet update rejected negative value at "+
 				"path '%s': there are %d, and the change is %d", currency, has, by)
-		case has+by > AmountMax:
-			return fault.New(fault.OutOfRange, "%d of %q and %d more: a wallet has up to %d",
-				has, currency, by, AmountMax)
 		}
 		a[currency] = has + by
 	}
-	if len(a) > CurrenciesMax { // too many currencies: drop the ones with a zero balance
+	if len(a) > room { // too many currencies: drop the ones with a zero balance
 		maps.DeleteFunc(a, func(_ string, has int64) bool { return has == 0 })
 	}
-	if len(a) > CurrenciesMax {
-		return errCurrencies
+	if max(len(a), len(change)) > room {
+		return fault.New(fault.ResourceExhausted,
+			"a wallet has at most %d currencies", l.currencies)
 	}
 	return nil
 }

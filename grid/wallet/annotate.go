@@ -8,16 +8,23 @@ import (
 )
 
 // AnnotateRequest replaces the metadata of a ledger entry. Encoding: [user, entry number,
-// metadata].
+// metadata], optionally followed by ID.
 //
 //codec:generate request read=.decode
 type AnnotateRequest struct {
-	User     grid.ID `codec:"user"`
+	User     grid.ID `codec:"user,nil"`
 	Number   uint64  // the number of the ledger entry
 	Metadata string  // a JSON object
+	// ID selects an imported entry by its UUID, instead of by User and Number.
+	ID grid.ID `codec:"omitempty"`
 }
 
-func (r *AnnotateRequest) validate() error { return checkMetadata([]byte(r.Metadata)) }
+func (r *AnnotateRequest) validate() error {
+	if (r.User == grid.ID{}) == (r.ID == grid.ID{}) {
+		return fault.New(fault.InvalidArgument, "name either a user or the id of an imported entry")
+	}
+	return checkMetadata([]byte(r.Metadata))
+}
 
 // checkMetadata validates a ledger entry's metadata.
 func checkMetadata(metadata []byte) error {
@@ -31,10 +38,13 @@ func checkMetadata(metadata []byte) error {
 	return nil
 }
 
-// AnnotateReply holds the updated ledger entry. Encoding: [entry].
+// AnnotateReply holds the updated ledger entry. Encoding: [entry], optionally followed by User.
 //
-//codec:generate decode=decodeAnnotateReply
-type AnnotateReply struct{ Entry Entry }
+//codec:generate append=appendAnnotateReply decode=decodeAnnotateReply
+type AnnotateReply struct {
+	Entry Entry
+	User  grid.ID `codec:"omitempty"` // the wallet's owner; set only for imported entries
+}
 
 // prepareAnnotate validates a request to replace a ledger entry's metadata, and builds the command
 // body.
@@ -48,15 +58,20 @@ func prepareAnnotate(
 	return c.User[:], r.Append(pack.AppendArray(out, r.Fields())), nil
 }
 
-func annotate(tx record.Tx, _ int64, body, out []byte) ([]byte, error) {
+func annotate(tx record.Tx, now int64, body, out []byte) ([]byte, error) {
 	in := pack.NewCursor(body)
 	var r AnnotateRequest
 	if err := r.decode(&in, in.Array()); err != nil {
 		return out, err
 	}
 	var row *record.Row
+	var err error
+	if r.ID != (grid.ID{}) {
+		if r.User, r.Number, err = findEntry(tx, r.ID); err != nil {
+			return out, err
+		}
+	}
 	if r.Number <= record.UintMax {
-		var err error
 		row, err = tx.Get(Entries, record.UUID(r.User), record.Uint(r.Number))
 		if err != nil {
 			return out, err
@@ -71,6 +86,9 @@ func annotate(tx record.Tx, _ int64, body, out []byte) ([]byte, error) {
 		return out, err
 	}
 	e.Metadata = r.Metadata
-	c := Change{r.User, e.Amounts, e.Metadata}
-	return e.append(pack.AppendArray(out, 1)), tx.Put(Entries, c.entry(e.Number, e.Time))
+	reply := AnnotateReply{Entry: e}
+	if e.ID != (grid.ID{}) {
+		reply.Entry.Updated, reply.User = now, r.User
+	}
+	return appendAnnotateReply(out, reply), tx.Put(Entries, reply.Entry.row(r.User))
 }

@@ -9,14 +9,25 @@ import (
 
 // Fields returns the number of fields that Append appends.
 func (r *AnnotateRequest) Fields() int {
-	return 3
+	n := 3
+	if r.ID != (grid.ID{}) {
+		n = 4
+	}
+	return n
 }
 
 // Append appends the fields of the request to b, without an array header.
 func (r *AnnotateRequest) Append(b []byte) []byte {
-	b = pack.AppendBytes(b, r.User[:])
+	if r.User != (grid.ID{}) {
+		b = pack.AppendBytes(b, r.User[:])
+	} else {
+		b = pack.AppendNil(b)
+	}
 	b = pack.AppendUint(b, r.Number)
 	b = pack.AppendString(b, r.Metadata)
+	if r.Fields() > 3 {
+		b = pack.AppendBytes(b, r.ID[:])
+	}
 	return b
 }
 
@@ -26,15 +37,36 @@ func (r *AnnotateRequest) decode(in *pack.Cursor, n int) (err error) {
 	if err = grid.CheckFields(n, 3); err != nil {
 		return err
 	}
-	if r.User, err = grid.ReadUser(in); err != nil {
-		return err
+	if !in.Nil() {
+		if r.User, err = grid.ReadUser(in); err != nil {
+			return err
+		}
 	}
 	r.Number = in.Uint()
 	r.Metadata = string(in.String())
+	if n >= 4 {
+		if r.ID, err = grid.ReadID(in); err != nil {
+			return err
+		}
+	}
 	if err = in.Err(); err != nil {
 		return err
 	}
 	return r.validate()
+}
+
+// appendAnnotateReply appends r to b as a msgpack array.
+func appendAnnotateReply(b []byte, r AnnotateReply) []byte {
+	n := 1
+	if r.User != (grid.ID{}) {
+		n = 2
+	}
+	b = pack.AppendArray(b, n)
+	b = r.Entry.append(b)
+	if n > 1 {
+		b = pack.AppendBytes(b, r.User[:])
+	}
+	return b
 }
 
 // decodeAnnotateReply decodes one AnnotateReply, skipping any fields that a later version added.
@@ -42,6 +74,12 @@ func decodeAnnotateReply(in *pack.Cursor) (r AnnotateReply, err error) {
 	more := in.Fields(1)
 	if r.Entry, err = readEntry(in); err != nil {
 		return r, err
+	}
+	if more >= 1 {
+		more -= 1
+		if r.User, err = grid.ReadID(in); err != nil {
+			return r, err
+		}
 	}
 	err = in.End(more)
 	return r, err
@@ -94,11 +132,19 @@ func decodeGetReply(in *pack.Cursor) (r GetReply, err error) {
 
 // append appends r to b as a msgpack array.
 func (r *Entry) append(b []byte) []byte {
-	b = pack.AppendArray(b, 4)
+	n := 4
+	if r.ID != (grid.ID{}) {
+		n = 6
+	}
+	b = pack.AppendArray(b, n)
 	b = pack.AppendUint(b, r.Number)
 	b = pack.AppendInt(b, r.Time)
 	b = r.Amounts.append(b)
 	b = pack.AppendString(b, r.Metadata)
+	if n > 4 {
+		b = pack.AppendBytes(b, r.ID[:])
+		b = pack.AppendInt(b, r.Updated)
+	}
 	return b
 }
 
@@ -111,6 +157,13 @@ func readEntry(in *pack.Cursor) (r Entry, err error) {
 		return r, err
 	}
 	r.Metadata = string(in.String())
+	if more >= 2 {
+		more -= 2
+		if r.ID, err = grid.ReadID(in); err != nil {
+			return r, err
+		}
+		r.Updated = in.Int()
+	}
 	err = in.End(more)
 	return r, err
 }

@@ -18,10 +18,13 @@
 //	                time, an int       Unix microseconds
 //	                doc                {"changes": {currency: amount, …}, "metadata"}
 //
+// An entry imported from Nakama also has "id" and "updated" in its document, and a row in EntryIDs.
+//
 // # Invariants
 //
-//	I1  A balance is never negative or above AmountMax.
-//	I2  The changes in a user's ledger add up to the wallet.
+//	I1  No change makes a balance negative or above AmountMax.
+//	I2  The changes in a user's ledger add up to the wallet, unless the wallet was imported:
+//	    Nakama can change a wallet without writing to its ledger.
 //	I3  A request is atomic, and executes once even if the client retries it.
 //
 // # Failure and limits

@@ -15,7 +15,7 @@ func Fill(t *testing.T, store record.Store, user grid.ID, times int) {
 	body := r.Append(pack.AppendArray(nil, 1))
 	for i := range times {
 		err := store.Update(t.Context(), func(tx record.Tx) error {
-			_, err := update(tx, int64(i), body, nil)
+			_, err := limitsOf(new(grid.Services)).update(tx, int64(i), body, nil)
 			return err
 		})
 		if err != nil {

@@ -36,6 +36,9 @@ var Feature = grid.Feature{
 	Events: []*event.Type{walletChanged},
 	Ops: func(s grid.Services) []grid.Op {
 		from := reader{s.Records}
+		update := func(tx record.Tx, now int64, body, out []byte) ([]byte, error) {
+			return limitsOf(&s).update(tx, now, body, out)
+		}
 		return []grid.Op{
 			Get.ServedBy(readGet, from.get, appendGetReply),
 			Update.CommittedBy(prepareUpdate, update),
@@ -43,6 +46,6 @@ var Feature = grid.Feature{
 			Annotate.CommittedBy(prepareAnnotate, annotate),
 		}
 	},
-	Tables:     []*record.Table{Table, Entries},
+	Tables:     []*record.Table{Table, Entries, EntryIDs},
 	DeleteUser: DeleteUser,
 }

@@ -18,7 +18,7 @@ var sample = Change{grid.ID{1}, Amounts{"coins": 5, "gems": -1}, `{"for":"a win"
 func FuzzRequests(f *testing.F) {
 	for i, r := range []grid.Request{&GetRequest{User: grid.ID{1}}, &UpdateRequest{[]Change{sample, sample}},
 		&LedgerRequest{User: grid.ID{1}, Limit: 1, Cursor: []byte("cursor")},
-		&AnnotateRequest{grid.ID{1}, 1, `{"for":"a win"}`}} {
+		&AnnotateRequest{grid.ID{1}, 1, `{"for":"a win"}`, grid.ID{}}} {
 		f.Add(byte(i), r.Append(nil))
 	}
 	f.Fuzz(func(t *testing.T, which byte, fields []byte) {
@@ -76,7 +76,7 @@ func FuzzRows(f *testing.F) {
 
 // FuzzReplies checks that decoded replies survive an encoding round trip.
 func FuzzReplies(f *testing.F) {
-	e := Entry{3, 4, sample.Amounts, sample.Metadata}
+	e := Entry{3, 4, sample.Amounts, sample.Metadata, grid.ID{5}, 6}
 	f.Add(appendLedgerReply(nil, LedgerReply{[]Entry{e, e}, []byte("next")}))
 	f.Add(appendGetReply(nil, GetReply{sample.Amounts}))
 	f.Fuzz(func(t *testing.T, reply []byte) {

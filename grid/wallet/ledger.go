@@ -19,6 +19,10 @@ type Entry struct {
 	Time     int64   // Unix time in microseconds
 	Amounts  Amounts `codec:"amounts"`
 	Metadata string
+	// the entry's UUID in Nakama; set only for imported entries
+	ID grid.ID `codec:"omitempty"`
+	// when the metadata last changed, in Unix microseconds; set only for imported entries
+	Updated int64 `codec:"grouped"`
 }
 
 // LedgerRequest asks for the changes of a user's wallet, the latest first. Encoding: [user, limit,
@@ -61,7 +65,11 @@ type reader struct{ records record.Store }
 func (s reader) ledger(
 	ctx context.Context, _ *grid.Caller, r *LedgerRequest,
 ) (reply LedgerReply, err error) {
-	page, err := tables.Scan(ctx, s.records, Entries, record.Range{After: r.Cursor, Backward: true,
+	after, err := s.positionOf(ctx, r)
+	if err != nil {
+		return reply, err
+	}
+	page, err := tables.Scan(ctx, s.records, Entries, record.Range{After: after, Backward: true,
 		Prefix: []record.Value{record.UUID(r.User)}, Limit: r.Limit})
 	if err != nil {
 		return reply, err

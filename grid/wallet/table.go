@@ -1,6 +1,7 @@
 package wallet
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 
@@ -76,14 +77,25 @@ func load(r record.Reader, changes []Change) (map[grid.ID]*wallet, error) {
 const (
 	changesField  = "changes"
 	metadataField = "metadata"
+	idField       = "id"
+	updatedField  = "updated"
 )
 
 // entry returns the database row that records this wallet change in the ledger.
 func (c *Change) entry(number uint64, now int64) *record.Row {
-	doc := c.Amounts.appendMap(pack.AppendString(pack.AppendMap(nil, 2), changesField))
-	doc = pack.AppendString(pack.AppendString(doc, metadataField), c.Metadata)
-	return &record.Row{Key: []record.Value{record.UUID(c.User), record.Uint(number)},
-		Columns: []record.Value{record.Int(now)}, Doc: doc}
+	return (&Entry{Number: number, Time: now, Amounts: c.Amounts, Metadata: c.Metadata}).row(c.User)
+}
+
+func (e *Entry) row(user grid.ID) *record.Row {
+	doc := pack.AppendMap(nil, 2)
+	if e.ID != (grid.ID{}) {
+		doc = pack.AppendString(pack.AppendString(pack.AppendMap(nil, 4), idField), e.ID.String())
+		doc = pack.AppendInt(pack.AppendString(doc, updatedField), e.Updated)
+	}
+	doc = e.Amounts.appendMap(pack.AppendString(doc, changesField))
+	doc = pack.AppendString(pack.AppendString(doc, metadataField), e.Metadata)
+	return &record.Row{Key: []record.Value{record.UUID(user), record.Uint(e.Number)},
+		Columns: []record.Value{record.Int(e.Time)}, Doc: doc}
 }
 
 // parseEntry decodes a ledger row, skipping unknown fields.
@@ -96,11 +108,15 @@ func parseEntry(row *record.Row) (e Entry, err error) {
 			e.Amounts = readMap(&in)
 		case metadataField:
 			e.Metadata = string(in.String())
+		case idField:
+			e.ID, err = grid.ParseID(string(in.String()))
+		case updatedField:
+			e.Updated = in.Int()
 		default:
 			in.Skip()
 		}
 	}
-	if err := in.Done(); err != nil {
+	if err := cmp.Or(in.Done(), err); err != nil {
 		return e, fmt.Errorf("entry %d in the ledger of %v: %w", e.Number, row.Key[0], err)
 	}
 	return e, nil
@@ -110,6 +126,9 @@ func parseEntry(row *record.Row) (e Entry, err error) {
 func DeleteUser(ctx context.Context, store record.Store, user grid.ID) error {
 	owned := record.Range{Prefix: []record.Value{record.UUID(user)}, Limit: PageEntriesMax}
 	return tables.Drain(ctx, store, Entries, owned, func(tx record.Tx, page record.Page) error {
+		if err := deleteEntryIDs(tx, page.Rows); err != nil {
+			return err
+		}
 		if err := tables.Delete(tx, Entries, page.Rows); err != nil || page.Next != nil {
 			return err
 		}

@@ -74,7 +74,7 @@ func prepareUpdate(
 type accountChecker interface{ CheckAccount(user grid.ID) error }
 
 // update applies wallet changes in a transaction. The body comes from prepareUpdate.
-func update(tx record.Tx, now int64, body, out []byte) ([]byte, error) {
+func (l limits) update(tx record.Tx, now int64, body, out []byte) ([]byte, error) {
 	in := pack.NewCursor(body)
 	in.Fields(1)
 	changes, err := readChanges(&in)
@@ -98,7 +98,7 @@ func update(tx record.Tx, now int64, body, out []byte) ([]byte, error) {
 				return out, err
 			}
 		}
-		if err := w.amounts.add(c.Amounts); err != nil {
+		if err := w.amounts.add(c.Amounts, l); err != nil {
 			return out, err
 		}
 		w.entries++

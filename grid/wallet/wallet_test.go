@@ -38,9 +38,8 @@ func TestRefusals(t *testing.T) {
 		want    fault.Code
 	}{
 		"negative value at path 'coins'": {[]wallet.Change{coins(2, 1), coins(1, -6)}, fault.FailedPrecondition},
-		"up to 9007199254740991":         {[]wallet.Change{coins(1, wallet.AmountMax)}, fault.OutOfRange},
-		"use up to 9007199254740991":     {[]wallet.Change{coins(1, wallet.AmountMax+1)}, fault.OutOfRange},
-		"at most 100 currencies":         {[]wallet.Change{{User: grid.ID{1}, Amounts: many}}, fault.ResourceExhausted},
+		"up to 9223372036854775807":      {[]wallet.Change{coins(1, wallet.AmountMax)}, fault.OutOfRange},
+		"at most 1000 currencies":        {[]wallet.Change{{User: grid.ID{1}, Amounts: many}}, fault.ResourceExhausted},
 		"no currencies":                  {[]wallet.Change{{User: grid.ID{1}}}, fault.InvalidArgument},
 		"zero UUID":                      {[]wallet.Change{coins(0, 1)}, fault.InvalidArgument},
 		"use up to 100":                  {make([]wallet.Change, wallet.ChangesMax+1), fault.InvalidArgument},
@@ -76,10 +75,34 @@ func TestRefusals(t *testing.T) {
 	}
 }
 
+func atLevel2() *call.Client {
+	return slottest.New().Client(func(s *grid.Services) { s.FeatureLevel = func() uint64 { return 2 } })
+}
+
+func TestLargerWalletsNeedLevel3(t *testing.T) {
+	many := wallet.Amounts{}
+	for i := range 101 {
+		many[fmt.Sprint(i)] = 1
+	}
+	old, current := atLevel2(), slottest.New().Client()
+	for want, amounts := range map[fault.Code]wallet.Amounts{
+		fault.OutOfRange: {"coins": 1 << 53}, fault.InvalidArgument: {strings.Repeat("x", 65): 1},
+		fault.ResourceExhausted: many,
+	} {
+		r := &wallet.UpdateRequest{Changes: []wallet.Change{{User: grid.ID{1}, Amounts: amounts}}}
+		if _, err := call.Do(t.Context(), old, studio, wallet.Update, r); fault.CodeOf(err) != want {
+			t.Errorf("at level 2: %v, want %v", err, want)
+		}
+		if _, err := call.Do(t.Context(), current, studio, wallet.Update, r); err != nil {
+			t.Errorf("at level 3: %v", err)
+		}
+	}
+}
+
 // TestSpentCurrencies checks that a full wallet drops currencies with a zero balance to make room for new ones.
 func TestSpentCurrencies(t *testing.T) {
-	calls := slottest.New().Client()
-	for week := range wallet.CurrenciesMax + 1 {
+	calls := atLevel2() // a wallet is full at 100 currencies
+	for week := range 101 {
 		for _, by := range []int64{5, -5} {
 			_, err := call.Do(t.Context(), calls, studio, wallet.Update, &wallet.UpdateRequest{Changes: []wallet.Change{
 				{User: grid.ID{1}, Amounts: wallet.Amounts{fmt.Sprint("tokens of week ", week): by}}}})

@@ -7,6 +7,7 @@ import (
 	"github.com/cespare/xxhash/v2"
 
 	"github.com/thronggrid/throng/grid/leaderboard"
+	"github.com/thronggrid/throng/grid/nakama/oldcursor"
 )
 
 // OfCursor encodes a cursor as text. A nil cursor becomes the empty string.
@@ -18,7 +19,10 @@ func Cursor(text string) (cursor []byte, is bool) {
 		return nil, true
 	}
 	b, err := base64.RawURLEncoding.DecodeString(text)
-	return b, err == nil
+	if err != nil { // some of the cursors that Nakama issued use other variants of base64
+		b = oldcursor.Bytes(text)
+	}
+	return b, b != nil
 }
 
 // Leaderboard cursors are prefixed with a hash of the board's name and the period's end. Without

@@ -17,23 +17,26 @@ type field struct {
 	typeID int64
 }
 
-// decode reads a gob stream that consists of type definitions and one struct of the named type.
-func decode(b []byte, typeName string) (Cursor, bool) {
+// decode reads a gob stream that consists of type definitions and one struct. It returns nil if
+// the stream is invalid.
+func decode(b []byte) (c Cursor, typeName string) {
 	types := map[int64]*structType{}
 	for stream := (reader{rest: b}); ; {
 		message := reader{rest: stream.bytes()}
 		switch id := message.int(); {
 		case id >= 0: // a value; a negative id starts a definition
-			if types[id] == nil || types[id].name != typeName {
-				return nil, false
+			if types[id] != nil {
+				c = message.value(types[id], types)
 			}
-			c := message.value(types[id], types)
-			return c, !message.failed && len(message.rest)+len(stream.rest) == 0
+			if c == nil || message.failed || len(message.rest)+len(stream.rest) > 0 {
+				return nil, ""
+			}
+			return c, types[id].name
 		case message.uint() == structTag:
 			types[-id] = message.definition()
 		}
 		if message.failed {
-			return nil, false
+			return nil, ""
 		}
 	}
 }

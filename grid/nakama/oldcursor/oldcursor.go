@@ -24,14 +24,28 @@ type Cursor map[string]any
 // Parse decodes a cursor whose struct type has the given name in Nakama, such as "edgeListCursor".
 // It returns false for any other text, including Throng's own cursors.
 func Parse(text, typeName string) (Cursor, bool) {
-	if len(text) > longestText || len(text) < len(typeName) {
-		return nil, false
+	return Decode(Bytes(text), typeName)
+}
+
+// Bytes removes the base64 from any of Nakama's cursors. It returns nil for other text.
+func Bytes(text string) []byte {
+	if len(text) > longestText {
+		return nil
 	}
 	b, err := base64.RawURLEncoding.DecodeString(strings.Map(urlAlphabet, text))
-	if err != nil {
+	if c, _ := decode(b); c == nil || err != nil {
+		return nil
+	}
+	return b
+}
+
+// Decode is like Parse, for a cursor without its base64.
+func Decode(b []byte, typeName string) (Cursor, bool) {
+	if len(b) > longestText || len(b) < len(typeName) {
 		return nil, false
 	}
-	return decode(b, typeName)
+	c, name := decode(b)
+	return c, name == typeName
 }
 
 // urlAlphabet maps every variant of base64 to the URL variant without padding. A space is a plus

@@ -47,11 +47,11 @@ func TestParseReadsWhatGobWrites(t *testing.T) {
 			t.Errorf("got %v, %v", c, ok)
 		}
 	}
-	if _, ok := decode(b, "another"); ok {
+	if _, ok := Decode(b, "another"); ok {
 		t.Error("accepted a cursor of another type")
 	}
 	for n := range b {
-		if _, ok := decode(b[:n], "sample"); ok {
+		if _, ok := Decode(b[:n], "sample"); ok {
 			t.Errorf("accepted the first %d bytes", n)
 		}
 	}

@@ -114,14 +114,22 @@ func (c Client) exportLists(ctx context.Context, user grid.ID) map[string]export
 		},
 		"wallet_ledgers": func(cursor []byte) ([]json.RawMessage, []byte, error) {
 			r, err := Do(ctx, c, wallet.Ledger, &wallet.LedgerRequest{User: user, Cursor: cursor})
-			return encodePage(r.Entries, r.Next, err, func(e *wallet.Entry) any {
-				changes, _ := json.Marshal(e.Amounts) // a map of integers always encodes
-				return map[string]any{"id": fmt.Sprint(e.Number), "user_id": user.String(),
-					"changeset": string(changes), "metadata": cmp.Or(e.Metadata, "{}"),
-					"create_time": time.UnixMicro(e.Time).UTC().Truncate(time.Second)}
-			})
+			return encodePage(r.Entries, r.Next, err,
+				func(e *wallet.Entry) any { return exportedEntry(user, e) })
 		},
 	}
+}
+
+// exportedEntry converts a ledger entry for an export.
+func exportedEntry(user grid.ID, e *wallet.Entry) any {
+	changes, _ := json.Marshal(e.Amounts) // a map of integers always encodes
+	out := map[string]any{"id": fmt.Sprint(e.Number), "user_id": user.String(),
+		"changeset": string(changes), "metadata": cmp.Or(e.Metadata, "{}"),
+		"create_time": time.Unix(e.Time/1e6, 0).UTC()}
+	if e.ID != (grid.ID{}) {
+		out["id"], out["update_time"] = e.ID.String(), time.Unix(e.Updated/1e6, 0).UTC()
+	}
+	return out
 }
 
 // exportedMessage converts a chat message for an export. It keeps the content exactly as it was

@@ -93,5 +93,5 @@ func (c Client) Account(
 	if err != nil && !withoutTables(err) {
 		return nakama.Account{}, wrap("failed to get the wallet", err)
 	}
-	return nakama.NewAccount(u, a.Identities, r.Amounts), nil
+	return nakama.NewAccount(u, a, r.Amounts), nil
 }

@@ -76,7 +76,8 @@ func withUserID(entry any, id grid.ID) tree {
 var accountReply = replyOf(account.Find.Decode, func(_ *served, r *account.FindReply) tree {
 	u := profile.User{ID: r.User, Names: r.Names, Created: r.Created,
 		Social: account.SocialIDsOf(r.Identities)}
-	return treeOf(nakama.NewAccount(nakama.NewUser(&u), r.Identities, nil),
+	x := &account.Account{Identities: r.Identities}
+	return treeOf(nakama.NewAccount(nakama.NewUser(&u), x, nil),
 		"wallet", "metadata", "online", "edge_count", "update_time")
 })
 

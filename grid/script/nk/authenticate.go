@@ -70,7 +70,7 @@ func (c Call) loginWithPassword(
 	if err != nil || created {
 		return a, created, err
 	}
-	err = c.accounts.VerifyPassword(ctx, password, a.Secret)
+	err = c.accounts.Authenticate(ctx, a, password)
 	if err == nil && a.Banned {
 		err = account.ErrBanned
 	}

@@ -27,7 +27,8 @@ var fieldRules = map[reflect.Type]map[string]fieldRule{
 		"facebook_instant_game_id": {optional: true}, "gamecenter_id": {optional: true},
 		"google_id": {optional: true}},
 	reflect.TypeFor[nakama.Account](): {
-		"email": {optional: true}, "devices": {optional: true}, "custom_id": {optional: true}},
+		"email": {optional: true}, "devices": {optional: true}, "custom_id": {optional: true},
+		"verify_time": {optional: true}},
 	reflect.TypeFor[nakama.Group](): {"id": {format: emptyIfZeroID},
 		"creator_id": {format: emptyIfZeroID}},
 	reflect.TypeFor[nakama.StorageObjectAck](): {

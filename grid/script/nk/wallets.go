@@ -1,6 +1,7 @@
 package nk
 
 import (
+	"cmp"
 	"maps"
 	"math"
 	"slices"
@@ -36,9 +37,8 @@ func (c Call) amounts(n int, changeset Value) wallet.Amounts {
 	for currency, v := range c.object(n, changeset).entries {
 		c.expect(v.Kind == KindNumber && v.Number == math.Trunc(v.Number), n,
 			"expects changeset values to be whole numbers")
-		c.expect(!c.JavaScript || math.Abs(v.Number) < 1<<63, n,
-			"expects changeset values to fit in 64 bits")
-		all[currency.Native.String()] = clamp(v.Number)
+		c.expect(math.Abs(v.Number) < 1<<63, n, "expects changeset values to fit in 64 bits")
+		all[currency.Native.String()] = int64(v.Number)
 	}
 	return all
 }
@@ -116,19 +116,26 @@ func ledgerUpdate(c Call) {
 	name, digits, _ := strings.Cut(id, ".")
 	user, _ := grid.ParseID(name)
 	number, _ := strconv.ParseUint(digits, 10, 64)
-	c.expect(number != 0 && ledgerID(user, number) == id, 1, "expects a valid id")
-	r := wallet.AnnotateRequest{User: user, Number: number, Metadata: c.encode(c.table(2))}
+	r := wallet.AnnotateRequest{User: user, Number: number}
+	if imported, err := grid.ParseID(id); err == nil {
+		r = wallet.AnnotateRequest{ID: imported}
+	} else {
+		c.expect(number != 0 && ledgerID(user, number) == id, 1, "expects a valid id")
+	}
+	r.Metadata = c.encode(c.table(2))
 	reply := must(c, "failed to update user wallet ledger", wallet.Annotate, &r)
-	c.Return(ledgerRecord(user, &reply.Entry))
+	c.Return(ledgerRecord(cmp.Or(reply.User, user), &reply.Entry))
 }
 
-// ledgerID returns the ID that scripts use for a ledger entry.
+// ledgerID returns the ID that scripts use for a ledger entry, unless the entry has a UUID from
+// Nakama.
 func ledgerID(user grid.ID, number uint64) string {
 	return user.String() + "." + strconv.FormatUint(number, 10)
 }
 
 func ledgerRecord(user grid.ID, e *wallet.Entry) Record {
 	return Record{{"changeset", NewDictionary(e.Amounts)}, {"create_time", seconds(e.Time)},
-		{"id", ledgerID(user, e.Number)}, {"metadata", JSON(e.Metadata)},
-		{"update_time", seconds(e.Time)}, {"user_id", user.String()}}
+		{"id", cmp.Or(alias.IDText(e.ID), ledgerID(user, e.Number))},
+		{"metadata", JSON(e.Metadata)},
+		{"update_time", seconds(cmp.Or(e.Updated, e.Time))}, {"user_id", user.String()}}
 }

@@ -170,6 +170,8 @@ groups:
   - title: Accounts
     limits:
       - {limit: grid.NameBytesMax, hit: INVALID_ARGUMENT}
+      - {limit: grid/account.ImportedIdentitiesMax, hit: RESOURCE_EXHAUSTED}
+      - {limit: grid/account.BcryptCostMax, bounds: "the cost of an imported bcrypt hash", hit: the import reports it}
       - {limit: grid/account.IdentitiesMax, bounds: "identities of one account", hit: RESOURCE_EXHAUSTED}
       - {limit: grid/account.IdentityBytesMax, bounds: "the id of an identity", hit: INVALID_ARGUMENT}
       - {limit: netio/social.CredentialBytesMax, bounds: "a token or signature from a login provider", hit: UNAUTHENTICATED}

@@ -1,0 +1,167 @@
+package account
+
+import (
+	"bytes"
+	"slices"
+	"strings"
+
+	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/core/bulk"
+	"github.com/thronggrid/throng/grid/fault"
+	"github.com/thronggrid/throng/grid/pack"
+)
+
+// The command and the query with which an import reaches a slot. An empty value stands for an
+// absent item. import.go describes the items.
+const (
+	kindImport     grid.Kind = 0x059a // [key, value, key, value, …] → []
+	kindReadImport grid.Kind = 0x059b // [key, …] → [value, …]
+)
+
+// importItem is a decoded item of an import.
+type importItem struct {
+	kind    byte    // anAccount, aTombstone, aName or anID
+	user    grid.ID // the id in the key, unless the key is a username
+	handle  handle  // the username, or else the id, as a key of Accounts.owners
+	present bool    // false deletes the item
+
+	account *Account // the value of an account item
+	owner   grid.ID  // the value of any other item
+}
+
+var errItem = fault.New(fault.InvalidArgument, "an imported account item is malformed")
+
+func parseItem(key, value []byte) (item importItem, err error) {
+	const kindAt = 2 // the key starts with the slot number
+	if len(key) <= kindAt {
+		return item, errItem
+	}
+	item.kind, item.present = key[kindAt], len(value) > 0
+	switch rest := key[kindAt+1:]; {
+	case item.kind == aName && checkStoredName(pack.View(rest)) == nil:
+		item.handle = handle(key[kindAt:])
+	case len(rest) == len(nobody) &&
+		slices.Contains([]byte{anID, anAccount, aTombstone}, item.kind):
+		item.user = grid.ID(rest)
+		item.handle = idHandle(item.user)
+	default:
+		return item, errItem
+	}
+	switch {
+	case !item.present:
+	case item.kind == anAccount:
+		if item.account, err = parseAccount(item.user, pack.View(value)); err == nil {
+			err = item.account.CheckImport()
+		}
+	case len(value) == len(nobody) && !strings.HasPrefix(pack.View(value), afterAll):
+		item.owner = grid.ID(value)
+	default:
+		err = errItem
+	}
+	return item, err
+}
+
+// applyImport applies kindImport.
+func (a *Accounts) applyImport(t *grid.Turn, b, out []byte) ([]byte, error) {
+	in := pack.NewCursor(b)
+	items := make([]importItem, min(in.Array()/2, bulk.BatchItemsMax))
+	for i := range items {
+		item, err := parseItem(in.Bytes(), in.Bytes())
+		if err != nil || item.handle.slot() != t.Slot {
+			return out, errItem
+		}
+		if item.present && max(a.users.count, a.owners.count)+i >= RowsMax {
+			return out, errFull
+		}
+		items[i] = item
+	}
+	if in.Done() != nil {
+		return out, errItem
+	}
+	for _, item := range items {
+		switch {
+		case item.kind == anAccount:
+			a.importAccount(t, a.account(item.user), item.account)
+		case item.kind == aTombstone && !item.present:
+			a.owners.set(item.handle.key(), "")
+		default:
+			a.setOwner(item.handle, item.owner)
+		}
+	}
+	return pack.AppendArray(out, 0), nil
+}
+
+// importAccount replaces the account was with x. A nil account does not exist.
+func (a *Accounts) importAccount(t *grid.Turn, was, x *Account) {
+	switch {
+	case was != nil && x != nil:
+		a.replace(t, was, x)
+	case was != nil: // the import deletes or reassigns the username and identities itself
+		a.removeRow(t, was)
+	case x != nil:
+		a.setAccount(x)
+	}
+}
+
+// replace updates an imported account. It keeps what the source does not know about: logouts, a
+// shadow ban and a rehashed password.
+func (a *Accounts) replace(t *grid.Turn, was, x *Account) {
+	x.Shadowed, x.revoked = was.Shadowed, was.revoked
+	if !was.Banned && !x.Banned {
+		x.Version = was.Version
+	}
+	if bytes.Equal(passwordID(was.Secret), passwordID(x.Secret)) {
+		x.Secret = was.Secret
+	}
+	// The import does not know the names and identities that the player took on this server, so
+	// release them here. Releasing one that already has a new owner has no effect.
+	kept := x.handles()
+	for _, h := range was.handles() {
+		if !slices.Contains(kept, h) {
+			release(t, x.User, h, Identity{})
+		}
+	}
+	a.setAccount(x)
+	if x.Banned {
+		t.Sessions.EndAll(t, x.User, grid.Banned)
+	} else if x.Names != was.Names {
+		t.Sessions.Renamed(t, x.User)
+	}
+}
+
+// readImport answers kindReadImport.
+func (a *Accounts) readImport(b, out []byte) ([]byte, error) {
+	in := pack.NewCursor(b)
+	n := min(in.Array(), bulk.BatchItemsMax)
+	reply := pack.AppendArray(out, n)
+	for range n {
+		item, err := parseItem(in.Bytes(), nil)
+		if err != nil {
+			return out, err
+		}
+		reply = pack.AppendBytes(reply, a.itemValue(&item))
+	}
+	if in.Done() != nil {
+		return out, errItem
+	}
+	return reply, nil
+}
+
+// itemValue returns an item's current value, without the logouts and shadow ban of an account.
+func (a *Accounts) itemValue(item *importItem) []byte {
+	if item.kind != anAccount {
+		owner, isNew := a.owner(item.handle)
+		if isNew || (owner == nobody) != (item.kind == aTombstone) {
+			return nil
+		}
+		return owner[:]
+	}
+	x := a.account(item.user)
+	if x == nil {
+		return nil
+	}
+	if x.Shadowed, x.revoked = false, nil; !x.Banned {
+		x.Version = FirstVersion
+	}
+	return x.encode()
+}

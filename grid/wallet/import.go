@@ -1,0 +1,70 @@
+package wallet
+
+import (
+	"cmp"
+	"context"
+
+	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/fault"
+	"github.com/thronggrid/throng/grid/nakama/oldcursor"
+	"github.com/thronggrid/throng/grid/record"
+)
+
+// EntryIDs maps the UUID of each ledger entry imported from Nakama to the entry's key in Entries.
+var EntryIDs = &record.Table{
+	Name:    "wallet_ledger_ids",
+	Key:     []record.Column{{Name: "id", Type: record.TypeUUID}},
+	Columns: Entries.Key,
+}
+
+// ImportedRow returns the row of Table for a wallet with the given number of ledger entries.
+func ImportedRow(user grid.ID, balances Amounts, entries uint64) *record.Row {
+	return (&wallet{balances, entries}).row(user)
+}
+
+// ImportedEntryRows returns the rows of Entries and EntryIDs for an imported ledger entry.
+func ImportedEntryRows(user grid.ID, e *Entry) (entryRow, idRow *record.Row) {
+	entryRow = e.row(user)
+	return entryRow, &record.Row{Key: []record.Value{record.UUID(e.ID)}, Columns: entryRow.Key}
+}
+
+// findEntry returns the owner and number of the imported ledger entry with the given UUID.
+func findEntry(r record.Reader, id grid.ID) (user grid.ID, number uint64, _ error) {
+	row, err := r.Get(EntryIDs, record.UUID(id))
+	if row == nil {
+		return user, 0, cmp.Or[error](err,
+			fault.New(fault.NotFound, "no ledger has the entry %v", id))
+	}
+	return row.Columns[0].UUID(), row.Columns[1].Uint(), nil
+}
+
+// deleteEntryIDs deletes the rows of EntryIDs that refer to the given rows of Entries.
+func deleteEntryIDs(tx record.Tx, entries []*record.Row) error {
+	for _, row := range entries {
+		// A damaged entry must not prevent the deletion of its owner, so ignore decoding errors.
+		if e, _ := parseEntry(row); e.ID != (grid.ID{}) {
+			if err := tx.Delete(EntryIDs, record.UUID(e.ID)); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
+// positionOf returns the position in Entries after which a page starts. It also accepts a cursor
+// that Nakama issued, which holds the UUID of the previous page's last entry.
+func (s reader) positionOf(ctx context.Context, r *LedgerRequest) (after []byte, err error) {
+	old, ok := oldcursor.Decode(r.Cursor, "walletLedgerListCursor")
+	if !ok {
+		return r.Cursor, nil
+	}
+	err = s.records.View(ctx, func(v record.Reader) error {
+		user, number, err := findEntry(v, old.ID("Id"))
+		if fault.CodeOf(err) == fault.NotFound || err == nil && user != r.User {
+			return grid.ErrCursor
+		}
+		after = record.AppendTuple(nil, record.UUID(user), record.Uint(number))
+		return err
+	})
+	return after, err
+}
