@@ -46,11 +46,12 @@ func (r *Recent) Session(token string) (Login, error) {
 	}
 	c := new(loginClaims)
 	g, err := c.readLogin(r.logins.session, token)
-	if err == nil {
-		// Round(0) strips the monotonic clock reading, because token times use the wall clock.
-		place.Store(&recentToken{[]byte(token), g, now.Round(0), c.ExpiresAt.Time, keys})
+	if l := r.logins; err != nil { // Nakama's tokens are not cached
+		return l.readNakama(l.session, l.options.NakamaKeys().Session, token, err)
 	}
-	return g, err
+	// Round(0) strips the monotonic clock reading, because token times use the wall clock.
+	place.Store(&recentToken{[]byte(token), g, now.Round(0), c.ExpiresAt.Time, keys})
+	return g, nil
 }
 
 func (t *recentToken) is(token string) bool {

@@ -28,6 +28,8 @@
 // of its purpose under the node's key. A refresh token is reusable until it expires, as the SDKs
 // expect.
 //
+// After an import, Logins can also verify the tokens that Nakama issued; see NakamaKeys.
+//
 // # Match tokens
 //
 // A match token lets matched players join their match. Its key is derived in the same way:

@@ -30,6 +30,8 @@ type Login struct {
 	// ASCII makes Issue escape non-ASCII characters in the claims, because nakama-js 2.8 cannot
 	// decode UTF-8.
 	ASCII bool
+	// FromNakama is set if a parsed token was issued by Nakama. Issue ignores it.
+	FromNakama bool
 }
 
 // Logins issues and verifies the tokens of Nakama's API. Their claims have the format that Nakama's
@@ -98,10 +100,22 @@ func (l *Logins) CheckVars(vars map[string]string) error {
 func (l *Logins) Lifetimes() Lifetimes { return l.options.Lifetimes }
 
 // Session verifies a session token and returns its claims.
-func (l *Logins) Session(token string) (Login, error) { return readLogin(l.session, token) }
+func (l *Logins) Session(token string) (Login, error) {
+	g, err := readLogin(l.session, token)
+	if err != nil {
+		return l.readNakama(l.session, l.options.NakamaKeys().Session, token, err)
+	}
+	return g, nil
+}
 
 // Refresh verifies a refresh token and returns its claims. The token is reusable until it expires.
-func (l *Logins) Refresh(token string) (Login, error) { return readLogin(l.refresh, token) }
+func (l *Logins) Refresh(token string) (Login, error) {
+	g, err := readLogin(l.refresh, token)
+	if err != nil {
+		return l.readNakama(l.refresh, l.options.NakamaKeys().Refresh, token, err)
+	}
+	return g, nil
+}
 
 func readLogin(v *verifier, token string) (Login, error) {
 	return new(loginClaims).readLogin(v, token)

@@ -65,6 +65,8 @@ type Options struct {
 	Keys      Keys
 	Lifetimes Lifetimes
 	Now       func() time.Time // default: time.Now
+	// NakamaKeys returns the current keys with which Logins verifies tokens that Nakama issued.
+	NakamaKeys func() NakamaKeys
 }
 
 // Tokens issues and verifies the server's own tokens.
@@ -89,6 +91,9 @@ func (o *Options) complete() error {
 	}
 	if o.Lifetimes == (Lifetimes{}) {
 		o.Lifetimes = DefaultLifetimes()
+	}
+	if o.NakamaKeys == nil {
+		o.NakamaKeys = func() NakamaKeys { return NakamaKeys{} }
 	}
 	if o.Now == nil {
 		o.Now = time.Now

@@ -23,6 +23,8 @@ type Options struct {
 	Calls *call.Client
 	// Keys sign players' tokens. The node may also use them for other tokens.
 	Keys credential.Keys
+	// NakamaKeys, if set, returns the current keys that verify tokens issued by Nakama.
+	NakamaKeys func() credential.NakamaKeys
 	// Lifetimes are the token lifetimes, by default credential.DefaultLifetimes. SDKs refresh a
 	// token before each call once it has less than five minutes left.
 	Lifetimes credential.Lifetimes

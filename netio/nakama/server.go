@@ -61,8 +61,8 @@ func New(o Options) (*Server, error) {
 	if o.Refuse == nil {
 		o.Refuse = func() error { return nil }
 	}
-	logins, err := credential.NewLogins(
-		credential.Options{Keys: o.Keys, Lifetimes: o.Lifetimes, Now: o.Now})
+	logins, err := credential.NewLogins(credential.Options{
+		Keys: o.Keys, NakamaKeys: o.NakamaKeys, Lifetimes: o.Lifetimes, Now: o.Now})
 	if err != nil {
 		return nil, fmt.Errorf("configure player tokens: %w", err)
 	}

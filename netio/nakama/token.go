@@ -2,6 +2,7 @@ package nakama
 
 import (
 	"context"
+	"math"
 	"net/http"
 	"strings"
 	"time"
@@ -55,7 +56,7 @@ func (t tokens) VerifyRefresh(token string) (api.Claims, error) {
 
 func claimsOf(l *credential.Login) api.Claims {
 	return api.Claims{ID: l.ID, User: l.User, Username: l.Username, Vars: l.Vars,
-		Version: l.Version, Expires: l.Expires}
+		Version: l.Version, Expires: l.Expires, FromNakama: l.FromNakama}
 }
 
 // matchTokenLife is how long matched players can use their token to join the match.
@@ -96,6 +97,9 @@ func (s *Server) Logout(ctx context.Context, user grid.ID, token, refresh string
 func (s *Server) revoke(ctx context.Context, login credential.Login, refresh bool) error {
 	// Refreshing keeps the login ID, so the login may have other tokens that expire later than the
 	// one being revoked. To cover them, remember the logout for a refresh token's full lifetime.
-	until := s.options.Now().Add(s.logins.Lifetimes().Refresh + credential.Leeway)
-	return s.service.Accounts.Logout(ctx, login.User, login.ID, refresh, until.UnixMicro())
+	until := s.options.Now().Add(s.logins.Lifetimes().Refresh + credential.Leeway).UnixMicro()
+	if login.BeganOnNakama() { // the lifetime of Nakama's tokens is unknown
+		until = math.MaxInt64
+	}
+	return s.service.Accounts.Logout(ctx, login.User, login.ID, refresh, until)
 }

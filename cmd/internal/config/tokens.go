@@ -15,6 +15,9 @@ type Tokens struct {
 	SessionLife time.Duration
 	RefreshLife time.Duration
 
+	NakamaSessionKeyFile string
+	NakamaRefreshKeyFile string
+
 	JWTKeyFile      string
 	ExtraJWTKeyFile string
 	JWTAlgorithms   []string
@@ -42,6 +45,18 @@ func (t *Tokens) keys() []Key {
 			"single-use on the binary protocol and reusable over HTTP",
 		value: span(&t.RefreshLife, lives.Refresh,
 			credential.RefreshLifeMin, credential.RefreshLifeMax, ""),
+	}, {
+		Name: "nakama_session_key_file",
+		Doc: "`file` with Nakama's session.encryption_key, to accept the session " +
+			"tokens that Nakama issued before an import",
+		Secret: true, Reloadable: true,
+		value: file(&t.NakamaSessionKeyFile),
+	}, {
+		Name: "nakama_refresh_key_file",
+		Doc: "`file` with Nakama's session.refresh_encryption_key, to accept the refresh " +
+			"tokens that Nakama issued before an import",
+		Secret: true, Reloadable: true,
+		value: file(&t.NakamaRefreshKeyFile),
 	}, {
 		Name: "jwt_key_file",
 		Doc: "`file` with the key that verifies JWTs from your account service: a PEM public key " +

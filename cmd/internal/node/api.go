@@ -12,6 +12,7 @@ import (
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/core/call"
 	"github.com/thronggrid/throng/grid/fault"
+	"github.com/thronggrid/throng/netio/credential"
 	"github.com/thronggrid/throng/netio/nakama"
 )
 
@@ -43,6 +44,7 @@ func (n *Node) openAPI(
 		ServerKey: n.secrets.serverKeys, Gateways: gateways,
 		BodyBytesMax: c.Limits.RequestBytesMax,
 		APIKey:       apiKeys(c), Refuse: a.refusal, Level: level,
+		NakamaKeys: func() credential.NakamaKeys { return n.secrets.nakamaKeysAt(level()) },
 		BackendJWT: n.secrets.studio, SingleSession: c.Clients.SingleSession,
 		Social: n.social, Logger: n.log})
 	if err != nil {

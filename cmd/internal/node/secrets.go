@@ -15,7 +15,7 @@ import (
 	"github.com/thronggrid/throng/shard/cluster"
 )
 
-// secrets holds the keys and tokens that a node has loaded. Only the published field is safe for
+// secrets holds the keys and tokens that a node has loaded. Only the atomic fields are safe for
 // concurrent use. The others belong to the goroutine that starts or reloads the node.
 type secrets struct {
 	serverKeys, adminTokens string // one per line
@@ -27,7 +27,8 @@ type secrets struct {
 
 	social map[string][]string // the login providers' secrets, by configuration key
 
-	published atomic.Pointer[cluster.Secrets] // nil until the node serves clients
+	nakamaKeys atomic.Pointer[credential.NakamaKeys]
+	published  atomic.Pointer[cluster.Secrets] // nil until the node serves clients
 }
 
 // readSecrets reads the secrets that are needed before the data directory is opened.
@@ -41,6 +42,9 @@ func (n *Node) readSecrets() (err error) {
 		return err
 	}
 	n.clientTLS.warnExpired(n.log)
+	if err := n.loadNakamaKeys(c); err != nil {
+		return err
+	}
 	if err := n.readSharedKeys(); err != nil {
 		return err
 	}
@@ -96,6 +100,9 @@ func (n *Node) fingerprints(c *config.Config) map[string][]string {
 		"cluster_secret_file": s.clusterKeys,
 		"peer_tls_ca_file":    s.peerCAs,
 		"peer_tls_cert_file":  s.peerCert,
+
+		"nakama_session_key_file": nonEmpty(s.nakamaKeys.Load().Session),
+		"nakama_refresh_key_file": nonEmpty(s.nakamaKeys.Load().Refresh),
 	}
 	maps.Copy(byKey, s.social)
 	for name, values := range byKey {

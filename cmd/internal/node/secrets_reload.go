@@ -17,6 +17,7 @@ func (n *Node) reloadSecrets(c *config.Config) (changed bool) {
 	n.api.SetHTTPKeys(c.Clients.HTTPKeys)
 	for _, reload := range []func(*config.Config) error{
 		n.reloadServerKeys, n.reloadAdminTokens, n.reloadTokenKeys, n.reloadJWTKeys,
+		n.loadNakamaKeys,
 		n.reloadEventKeys, n.reloadPeerCredentials, n.reloadDatabaseCredentials, n.configureScripts,
 		n.configureSocial,
 	} {

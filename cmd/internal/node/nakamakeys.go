@@ -1,0 +1,54 @@
+package node
+
+import (
+	"bytes"
+	"errors"
+	"fmt"
+	"os"
+
+	"github.com/thronggrid/throng/cmd/internal/config"
+	"github.com/thronggrid/throng/netio/credential"
+)
+
+// loadNakamaKeys reads the keys that verify the tokens that Nakama issued before an import.
+func (n *Node) loadNakamaKeys(c *config.Config) (err error) {
+	var k credential.NakamaKeys
+	if k.Session, err = readNakamaKey(c.Tokens.NakamaSessionKeyFile); err != nil {
+		return fmt.Errorf("read nakama_session_key_file: %w", err)
+	}
+	if k.Refresh, err = readNakamaKey(c.Tokens.NakamaRefreshKeyFile); err != nil {
+		return fmt.Errorf("read nakama_refresh_key_file: %w", err)
+	}
+	if k.Session != nil && bytes.Equal(k.Session, k.Refresh) {
+		return errors.New("nakama_session_key_file and nakama_refresh_key_file hold the same " +
+			"key: use Nakama's session.encryption_key and session.refresh_encryption_key")
+	}
+	if k.Public() {
+		n.log.Warn("anyone can log in as any player, because nakama_session_key_file or " +
+			"nakama_refresh_key_file holds Nakama's public default key: remove that setting")
+	}
+	n.secrets.nakamaKeys.Store(&k)
+	return nil
+}
+
+// readNakamaKey returns a file's content without the final line end, or nil if file is "".
+func readNakamaKey(file string) ([]byte, error) {
+	if file == "" {
+		return nil, nil
+	}
+	key, err := os.ReadFile(file)
+	key = bytes.TrimSuffix(bytes.TrimSuffix(key, []byte("\n")), []byte("\r"))
+	if err == nil && len(key) == 0 {
+		err = fmt.Errorf("%s is empty", file)
+	}
+	return key, err
+}
+
+// nakamaKeysAt returns the keys for Nakama's tokens. There are none below the feature level of
+// imports, because older replicas would open sessions for players who have no account.
+func (s *secrets) nakamaKeysAt(level uint64) credential.NakamaKeys {
+	if level < 3 {
+		return credential.NakamaKeys{}
+	}
+	return *s.nakamaKeys.Load()
+}
