@@ -17,6 +17,8 @@ type Table struct {
 
 // tables lists the imported tables, in the order in which their sets are written.
 var tables = []Table{
+	usersTable, tombstonesTable, walletsTable, friendsTable, groupsTable, membersTable,
+	notificationsTable,
 	storageTable,
 	leaderboardTable,
 	messageTable,
