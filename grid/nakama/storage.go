@@ -8,6 +8,7 @@ import (
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/nakama/alias"
+	"github.com/thronggrid/throng/grid/nakama/oldcursor"
 	"github.com/thronggrid/throng/grid/storage"
 )
 
@@ -152,6 +153,22 @@ type listObjectsRequest struct {
 	pagination `pb:"limit=3,cursor=4"`
 }
 
+// SetStorageCursor sets the cursor of an otherwise complete request, from a text that Throng or
+// Nakama issued. It reports whether the text is well formed.
+func SetStorageCursor(r *storage.ListRequest, text string) (ok bool) {
+	old, isOld := oldcursor.Parse(text, "storageCursor")
+	if !isOld {
+		r.Cursor, ok = alias.Cursor(text)
+		return ok
+	}
+	read := old.Int("Read")
+	if ok = read >= 0 && read <= 2; ok {
+		r.Cursor = r.CursorAfter(&storage.Object{
+			Key: old.Text("Key"), Owner: old.ID("UserID"), Read: storage.AccessOf(read)})
+	}
+	return ok
+}
+
 // listObjects returns a page of one user's objects or, without a user ID, of the public objects.
 func listObjects(c *Call, q *listObjectsRequest) (out objectList, err error) {
 	limit, err := checkLimit(q.Limit, 1, storage.PageObjectsMax)
@@ -159,12 +176,11 @@ func listObjects(c *Call, q *listObjectsRequest) (out objectList, err error) {
 	if err := cmp.Or(err, ownerErr); err != nil {
 		return out, err
 	}
-	cursor, ok := alias.Cursor(q.Cursor)
-	if !ok {
+	r := &storage.ListRequest{Collection: q.Collection, Owner: owner, Public: q.UserID == "",
+		Limit: limit, ByPermission: true}
+	if !SetStorageCursor(r, q.Cursor) {
 		return out, invalid("Malformed cursor was used.")
 	}
-	r := &storage.ListRequest{Collection: q.Collection, Owner: owner, Public: q.UserID == "",
-		Limit: limit, Cursor: cursor, ByPermission: true}
 	// Large objects make the operation return short pages. Keep reading, because many games never
 	// request a second page.
 	var all []storage.Object

@@ -10,6 +10,7 @@ import (
 const (
 	amongPublic = 'p'
 	amongAll    = 'a'
+	amongLater  = 'l' // see listLater
 )
 
 // listAll lists a collection's public objects and then its non-public objects. Non-public objects
@@ -28,6 +29,8 @@ func listAll(r record.Reader, c *grid.Caller, q ListRequest) (reply ListReply, e
 		if reply, err = listHidden(r, &q); reply.Next == nil {
 			return reply, err
 		}
+	case amongLater:
+		return listLater(r, c, q)
 	default:
 		return reply, errCursor
 	}

@@ -7,6 +7,7 @@ import (
 
 	"github.com/thronggrid/throng/grid/core/clock"
 	"github.com/thronggrid/throng/grid/index"
+	"github.com/thronggrid/throng/grid/nakama"
 	"github.com/thronggrid/throng/grid/script/backend"
 	"github.com/thronggrid/throng/grid/storage"
 )
@@ -97,9 +98,11 @@ const shortPagesMax = 2
 // storageList lists a collection, for one user or for all users.
 func storageList(c Call) {
 	r := storage.ListRequest{Owner: c.optionalID(1, "user_id"), Collection: c.OptString(2, ""),
-		Public: c.OptString(1, "") == "", Cursor: c.cursor(4), ByPermission: true}
+		Public: c.OptString(1, "") == "", ByPermission: true}
 	limit, by := c.intBetween(3, 100, 0, math.MaxInt, "limit must not be negative"), c.caller(5)
 	r.Hidden = r.Public && by.Server
+	c.expect(nakama.SetStorageCursor(&r, c.OptString(4, "")), 4,
+		"expects cursor to be valid when provided")
 	var out []any
 	// Fetch several pages if necessary, because a page of large objects holds fewer than requested.
 	for short := 0; len(out) < limit && short < shortPagesMax; {
