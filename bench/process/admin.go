@@ -17,13 +17,22 @@ const (
 	answerBytesMax = 16 << 20
 )
 
+// AdminFlags returns the flags with which a throng command reaches the server's admin port.
+func (t *Throng) AdminFlags() []string {
+	return []string{"--http-addr", t.options.HTTP, "--admin-token-file", t.adminTokenFile()}
+}
+
+func (t *Throng) adminTokenFile() string {
+	return filepath.Join(filepath.Dir(t.KeyFile()), adminFile)
+}
+
 // Get fetches a path from the server's admin port. It returns the body even for an error status.
 func (t *Throng) Get(ctx context.Context, path string) ([]byte, error) {
 	return t.get(ctx, path, requestTimeout)
 }
 
 func (t *Throng) get(ctx context.Context, path string, timeout time.Duration) ([]byte, error) {
-	token, err := os.ReadFile(filepath.Join(filepath.Dir(t.KeyFile()), adminFile))
+	token, err := os.ReadFile(t.adminTokenFile())
 	if err != nil {
 		return nil, fmt.Errorf("read the admin token: %w", err)
 	}

@@ -36,7 +36,7 @@ func New() *cobra.Command {
 		newBoards(), newChat(), newCheckpoint(), newConnect(), newHTTP(), newIdle(), newLua(),
 		newMatch(), newMatchmaker(), newPresence(), newRatings(), newScale(), newSocial(), newTLS(),
 		newCrash(), newDiskfull(), newEvents(), newFailover(), newNemesis(), newReshard(),
-		newResume(), newRolling(), newOverload(), newSoak(), newScript())
+		newResume(), newRolling(), newOverload(), newSoak(), newScript(), newImport())
 	return group
 }
 
