@@ -35,6 +35,8 @@ type entry struct {
 	stored uint64 // the item's hash on the server, before the run wrote to it
 	size   int    // of the key and the value, for sizing batches
 	value  []byte // the item's value in the source; not stored in manifests
+
+	written bool // set during verification if this run wrote or deleted the item
 }
 
 // append encodes the entry without its key and value. The XOR shortens unchanged items' entries.

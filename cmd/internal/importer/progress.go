@@ -25,14 +25,19 @@ func (p *progress) begin(step string, total int64) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.step, p.done, p.total = step, 0, total
-	p.print()
 }
 
-// add advances the current step.
+// add advances the current step. Besides the periodic lines, it prints one when the step is
+// complete, and one halfway through a large step.
 func (p *progress) add(n int) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	if p.done += int64(n); time.Since(p.printed) >= progressInterval {
+	before := p.done
+	p.done += int64(n)
+	crosses := func(mark int64) bool { return before < mark && mark <= p.done }
+	const manyRows = 10_000
+	if crosses(p.total) || p.total >= manyRows && crosses(p.total/2) ||
+		time.Since(p.printed) >= progressInterval {
 		p.print()
 	}
 }

@@ -37,6 +37,8 @@ type run struct {
 	source   int64  // see state.Source
 	state    state  // as stored on the server
 	rawState []byte // the encoding of state
+
+	lostWrites bool // verification failed for an item that this run wrote or deleted
 }
 
 // plan holds a set's items and the changes that the server needs.
@@ -85,7 +87,7 @@ func Run(ctx context.Context, o Options) (*Report, error) {
 
 func newRun(o Options) *run {
 	return &run{Options: o, report: newReport(),
-		progress: progress{out: cmp.Or(o.Progress, io.Discard)}}
+		progress: progress{out: cmp.Or(o.Progress, io.Discard), printed: time.Now()}}
 }
 
 // apply runs the phases that follow the reading of the source.

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"net/url"
+	"os"
 	"strings"
 	"time"
 
@@ -33,7 +34,7 @@ func parseAddress(address string) (*pgx.ConnConfig, error) {
 		return nil, ErrAddress
 	}
 	if u.User == nil {
-		u.User = url.User("root")
+		u.User = url.User(cmp.Or(os.Getenv("PGUSER"), "root"))
 	}
 	if len(u.Path) <= 1 {
 		u.Path = "/nakama"

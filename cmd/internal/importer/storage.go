@@ -11,6 +11,9 @@ import (
 var storageTable = Table{Name: "storage", Sets: []*bulk.Set{storage.Imported}, Read: readStorage}
 
 func readStorage(r *Reader) error {
+	if err := noteCollation(r); err != nil {
+		return err
+	}
 	const query = `SELECT user_id, collection, "key", value, version, "read", "write", create_time,
 		update_time FROM storage`
 	var o storage.Object
@@ -40,6 +43,17 @@ func readStorage(r *Reader) error {
 		}
 		o.Value, o.Read, o.Write = pack.View(value), permission(read, 2), permission(write, 1)
 		r.PutRow(storage.Imported, storage.ImportedRow(&o))
+		return nil
+	})
+}
+
+// noteCollation adds a note if the source does not sort text by bytes.
+func noteCollation(r *Reader) error {
+	var database string
+	return r.Each("SELECT current_database() WHERE 'a' < 'B'", []any{&database}, func() error {
+		r.Note("the database "+database,
+			`keys are listed in a language's order there, and in byte order ("B" before "a") here`,
+			"sort storage lists in the game if their order matters")
 		return nil
 	})
 }

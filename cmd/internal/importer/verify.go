@@ -15,6 +15,12 @@ func (x *run) verify(ctx context.Context) error {
 		}
 		p.report.Server, equal = &digest, equal && digest == p.report.Source
 	}
+	if !x.lostWrites { // otherwise the next run repeats the writes
+		x.state.Writing = false
+		if err := x.saveState(ctx); err != nil {
+			return err
+		}
+	}
 	if !equal {
 		return fmt.Errorf("verification failed: Throng differs from Nakama in %d of the items",
 			Count(x.report.Mismatches))
@@ -32,15 +38,20 @@ func (x *run) readBack(ctx context.Context, p *plan) (digest Digest, err error) 
 			if digest.add(e.stored); e.stored == e.wanted {
 				continue
 			}
-			problem := "different on Throng"
-			if e.stored == 0 {
-				problem = "missing on Throng"
+			problem := "changed or deleted on Throng after it was imported, and left as it is"
+			remedy := "--overwrite restores Nakama's data"
+			if e.written {
+				x.lostWrites = true
+				problem = "written by this run, but different when read back"
+				remedy = "keep players and scripts off Throng, and run the import again"
 			}
-			x.addFinding(&x.report.Mismatches, p.table, p.describe(e.key), problem,
-				"if a player or script changed it on Throng, --overwrite restores Nakama's data")
+			x.addFinding(&x.report.Mismatches, p.table, p.describe(e.key), problem, remedy)
 		}
 		x.progress.add(len(batch))
 	}
-	err = b.finish(eachEntry(p.manifest, func(e *entry) error { return b.add(e, e.size) }))
+	err = b.finish(eachEntry(p.manifest, func(e *entry) error {
+		e.written = e.stored != e.wanted
+		return b.add(e, e.size)
+	}))
 	return digest, err
 }

@@ -40,8 +40,7 @@ func (x *run) write(ctx context.Context) error {
 			return fmt.Errorf("finish %s: %w", p.Name, err)
 		}
 	}
-	x.state.Writing = false
-	return x.saveState(ctx)
+	return nil
 }
 
 // writeList sends a list of changes to the server, and adds the acknowledged items to count.

@@ -5,10 +5,10 @@ package postgres
 import (
 	"context"
 	"fmt"
+	"math/rand/v2"
 	"net/url"
 	"os"
 	"path/filepath"
-	"sync/atomic"
 	"testing"
 
 	"github.com/jackc/pgx/v5"
@@ -23,8 +23,7 @@ type Server struct {
 	Process *postgres.Server
 	Dir     string
 
-	url     string
-	schemas atomic.Int64
+	url string
 }
 
 // Start returns the database server named by THRONG_TEST_SQL_URL. If that is unset, it starts a
@@ -56,7 +55,7 @@ func (s *Server) URL() string { return s.url }
 // Empty returns the URL of a new, empty schema, which is dropped when the test ends.
 func (s *Server) Empty(t testing.TB) string {
 	t.Helper()
-	name := fmt.Sprintf("t%d_%d", os.Getpid(), s.schemas.Add(1))
+	name := fmt.Sprintf("t%x", rand.Uint64()) // several Servers can share one database
 	s.exec(t, "CREATE SCHEMA "+name)
 	t.Cleanup(func() { s.exec(t, "DROP SCHEMA "+name+" CASCADE") })
 	u, err := url.Parse(s.url)
