@@ -266,14 +266,12 @@ func TestRunChecksTheSchema(t *testing.T) {
 	t.Parallel()
 	s := importtest.NewSource(t)
 	program.Must(t, nakamadb.Generate(t.Context(), s.Conn, 100))
-	// Go back to the schema of Nakama 2.0, and add a game's own table and column.
+	// Go back to the schema of Nakama 2.1, and add a game's own table and column.
 	s.Exec(`delete from migration_info where id > '2019'; drop table purchase, subscription;
 		alter table users drop apple_id, drop facebook_instant_game_id;
 		alter table user_device drop preferences, drop push_token_amazon, drop push_token_android,
 			drop push_token_huawei, drop push_token_ios, drop push_token_web;
-		alter table user_edge drop metadata; alter table leaderboard_record drop max_num_score;
-		alter table leaderboard drop category, drop title, drop description, drop duration, drop start_time,
-			drop end_time, drop join_required, drop size, drop max_size, drop max_num_score, drop enable_ranks;
+		alter table user_edge drop metadata; alter table leaderboard drop enable_ranks;
 		create table auctions (id int); alter table storage add karma int`)
 	r := importtest.Import(t, s, importtest.StartNode(t))
 	if !strings.Contains(r.Schema, "initial_schema") || !slices.Contains(r.OtherTables, "auctions") ||

@@ -16,8 +16,8 @@ var migrations = []string{
 	"20250926112031", "20251015150737", "20260319134532",
 }
 
-// knownColumns lists the columns of the imported tables. Nakama's first migration created the
-// required columns, and later migrations added the others.
+// knownColumns lists the columns of the imported tables. Nakama 2.1 has the required columns, and
+// later versions added the others.
 var knownColumns = map[string]struct{ required, added string }{
 	"users": {"id username display_name avatar_url lang_tag location timezone metadata wallet " +
 		"email password facebook_id google_id gamecenter_id steam_id custom_id edge_count " +
@@ -35,11 +35,11 @@ var knownColumns = map[string]struct{ required, added string }{
 	"group_edge": {"source_id destination_id state position update_time", ""},
 	"message": {"id code sender_id username stream_mode stream_subject stream_descriptor " +
 		"stream_label content create_time update_time", ""},
-	"leaderboard": {"id authoritative sort_order operator reset_schedule metadata create_time",
+	"leaderboard": {"id authoritative sort_order operator reset_schedule metadata create_time " +
 		"category title description duration start_time end_time join_required size max_size " +
-			"max_num_score enable_ranks"},
+		"max_num_score", "enable_ranks"},
 	"leaderboard_record": {"leaderboard_id owner_id username score subscore num_score metadata " +
-		"create_time update_time expiry_time", "max_num_score"},
+		"create_time update_time expiry_time max_num_score", ""},
 	"purchase": {"", "transaction_id user_id product_id store environment raw_response " +
 		"purchase_time refund_time create_time update_time"},
 	"subscription": {"", "original_transaction_id user_id product_id store environment " +
@@ -76,7 +76,8 @@ func (r *Reader) readSchema() error {
 		for column := range strings.FieldsSeq(knownColumns[table].required) {
 			if !slices.Contains(r.columns[table], column) {
 				return fmt.Errorf("unknown schema: the column %s.%s is missing (the last "+
-					"migration is %q)", table, column, r.run.report.Schema)
+					"migration is %q); Nakama 2.1 to 3.40 is supported, so upgrade an older "+
+					"database with 'nakama migrate up'", table, column, r.run.report.Schema)
 			}
 		}
 	}
@@ -104,7 +105,7 @@ func (r *Reader) readMigrations() error {
 	case err != nil:
 		return fmt.Errorf("read the table migration_info: %w", err)
 	case len(unknown) > 0:
-		return fmt.Errorf("unknown schema: the migrations %q are not part of Nakama 2.0 to 3.40; "+
+		return fmt.Errorf("unknown schema: the migrations %q are not part of Nakama 2.1 to 3.40; "+
 			"use a newer throng, or pass --ignore-migration NAME for each migration that does "+
 			"not change the meaning of the imported tables", unknown)
 	case r.run.report.Schema == "":
