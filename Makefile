@@ -26,7 +26,7 @@ build: ## Build bin/throng
 	go build -pgo $(PGO) -o bin/throng ./cmd/throng
 
 run: build ## Build, and serve clients on 127.0.0.1:7400 with data in ./data
-	bin/throng serve --data-dir ./data
+	bin/throng serve --data-dir ./data --console-link
 
 cluster: build ## Build, and run a cluster of three nodes on this machine, with data in ./data/cluster
 	bin/throng cluster

@@ -69,6 +69,7 @@ func (o *Options) Check() error {
 type Frame struct {
 	Addr     string // where to connect a client
 	KeyFile  string // path of the server key, or "" for an external server
+	Console  string // a link that logs in to the console, or "" for an external server
 	Nodes    []Node // empty unless the demo started a cluster
 	Elapsed  time.Duration
 	Sessions int

@@ -24,6 +24,7 @@ type demo struct {
 	board      string
 	addrs      []string
 	keyFile    string       // "" for a server that the demo did not start
+	console    string       // a login link; "" like keyFile
 	restarters []*restarter // one per node of the demo's own cluster
 	backend    *client.Client
 	bots       []bot
@@ -119,6 +120,7 @@ func (d *demo) draw(ctx context.Context) {
 		f := d.counters.frame(before, now)
 		before = now
 		f.Addr, f.KeyFile, f.Elapsed = strings.Join(d.addrs, ","), d.keyFile, time.Since(d.begin)
+		f.Console = d.console
 		d.fill(&f)
 		d.options.Draw(f)
 		for drawn := true; drawn; {
@@ -139,6 +141,7 @@ func (d *demo) draw(ctx context.Context) {
 // start starts the servers, or connects to running ones, and creates the leaderboard.
 func (d *demo) start(ctx context.Context) (err error) {
 	if d.options.Nodes == 1 {
+		d.Config.Selection.Admin = true // for the console
 		err = d.Start(ctx)
 	} else if err = d.StartCluster(ctx, d.options.Nodes); err == nil {
 		for _, n := range d.Cluster.Nodes {
@@ -150,7 +153,7 @@ func (d *demo) start(ctx context.Context) (err error) {
 	}
 	d.Players.APIKey, d.addrs = d.options.APIKey, d.Addrs()
 	if d.Server.Owned() {
-		d.keyFile = d.Server.KeyFile()
+		d.keyFile, d.console = d.Server.KeyFile(), d.Server.ConsoleLink(ctx)
 	}
 	if d.backend, err = d.Players.Dial(ctx, 0, player.Backend); err != nil {
 		return err

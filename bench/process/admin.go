@@ -28,10 +28,23 @@ func (t *Throng) adminTokenFile() string {
 
 // Get fetches a path from the server's admin port. It returns the body even for an error status.
 func (t *Throng) Get(ctx context.Context, path string) ([]byte, error) {
-	return t.get(ctx, path, requestTimeout)
+	return t.send(ctx, http.MethodGet, path, requestTimeout)
 }
 
-func (t *Throng) get(ctx context.Context, path string, timeout time.Duration) ([]byte, error) {
+// ConsoleLink returns a link that logs in to the server's console, or else the reason why there is
+// none.
+func (t *Throng) ConsoleLink(ctx context.Context) string {
+	body, err := t.send(ctx, http.MethodPost, "/admin/login/links", requestTimeout)
+	link, err := Decode[struct{ URL string }](body, err)
+	if err != nil {
+		return fmt.Sprintf("run 'throng admin console' for a link (%v)", err)
+	}
+	return link.URL
+}
+
+func (t *Throng) send(
+	ctx context.Context, method, path string, timeout time.Duration,
+) ([]byte, error) {
 	token, err := os.ReadFile(t.adminTokenFile())
 	if err != nil {
 		return nil, fmt.Errorf("read the admin token: %w", err)
@@ -39,7 +52,7 @@ func (t *Throng) get(ctx context.Context, path string, timeout time.Duration) ([
 	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
 	url := "http://" + t.options.HTTP + path
-	q, err := http.NewRequestWithContext(ctx, http.MethodGet, url, http.NoBody)
+	q, err := http.NewRequestWithContext(ctx, method, url, http.NoBody)
 	if err != nil {
 		return nil, fmt.Errorf("admin request: %w", err)
 	}
@@ -68,7 +81,7 @@ func (t *Throng) Metrics(ctx context.Context) (map[string]float64, error) {
 
 // HeapProfile forces a garbage collection, and returns a profile of the heap in pprof's format.
 func (t *Throng) HeapProfile(ctx context.Context) ([]byte, error) {
-	return t.get(ctx, "/debug/pprof/heap?gc=1", ReadyWait)
+	return t.send(ctx, http.MethodGet, "/debug/pprof/heap?gc=1", ReadyWait)
 }
 
 // MetricsAfterGC is like Metrics, but first forces a garbage collection, so that the heap metrics

@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/core/audit"
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/netio/admin/access"
 	"github.com/thronggrid/throng/netio/admin/auditlog"
@@ -44,6 +45,13 @@ func NewGuard(o GuardOptions) *Guard {
 
 // Run stores delayed audit entries until ctx ends.
 func (g *Guard) Run(ctx context.Context) { g.recorder.Run(ctx) }
+
+// RecordSystem adds an audit entry for something that the cluster did by itself.
+func (g *Guard) RecordSystem(action, target string) {
+	e := route.NewEntry()
+	e.Actor, e.Action, e.Target, e.Result = "system", action, target, audit.OK
+	g.recorder.End(audit.Changes, e)
+}
 
 func (g *Guard) newCall(ctx context.Context, r *http.Request, action string) *route.Call {
 	c := &route.Call{Context: ctx, Env: g.env(), Action: action, Request: r, Recorder: g.recorder}

@@ -70,7 +70,7 @@ var nodeRoutes = route.List(
 		Name: "log_level.set", Pattern: "PUT /admin/log-level", Scope: route.ClusterWrite,
 		Doc: "Set the node's log level", Changes: true}, logLevel),
 	pageRoute((*Server).profile, route.Spec{
-		Name: "node.profile", Pattern: "GET " + profilePath, Scope: route.ClusterWrite,
+		Name: "node.profile", Pattern: "GET " + profilePath, Scope: route.TokenOnly,
 		Doc: "Download a Go runtime profile", Slow: true}),
 	route.Raw[route.Empty, route.File](route.Spec{
 		Name: "operation.call", Pattern: "POST /admin/call", Scope: route.Self,

@@ -12,10 +12,10 @@ import (
 var errServerKey = fault.New(fault.Unauthenticated, "This endpoint is for backends: send "+
 	"the server key, as in Authorization: Bearer KEY. Player tokens are not accepted.")
 
-// hasServerKey requires the server key as a bearer token.
+// hasServerKey requires the server key or a named key as a bearer token.
 func (s *Server) hasServerKey(q *request) error {
 	key, is := strings.CutPrefix(q.Header.Get("Authorization"), "Bearer ")
-	if !is || !s.serverKeys.Has(key) {
+	if !is || !s.serverKeys.Has(key) && !s.takeNamedKey(q, key) {
 		return errServerKey
 	}
 	return nil
@@ -26,11 +26,24 @@ func (s *Server) callOperation(q *request) (any, error) {
 	if err != nil {
 		return nil, err
 	}
-	ctx := s.deadlines.context()
-	reply, err := s.operations.Call(ctx, q.PathValue("name"), body, q.Header.Get("Idempotency-Key"))
+	ctx, name, once := s.deadlines.context(), q.PathValue("name"), q.Header.Get("Idempotency-Key")
+	if q.namedKey == "" {
+		reply, err := s.operations.Call(ctx, name, body, once)
+		return encoded(reply), err
+	}
+	var reply []byte
+	err = s.withKey(q, "operation.call", func(allow allowFunc) (err error) {
+		reply, err = s.operations.CallIf(ctx, name, body, once, allow)
+		return err
+	})
 	return encoded(reply), err
 }
 
-func (s *Server) describeOperations(*request) (any, error) {
+func (s *Server) describeOperations(q *request) (any, error) {
+	if q.namedKey != "" {
+		if err := s.withKey(q, "operation.list", func(allowFunc) error { return nil }); err != nil {
+			return nil, err
+		}
+	}
 	return encoded(s.operations.Document()), nil
 }

@@ -33,6 +33,8 @@ type Options struct {
 	// ServerKey authenticates backends that call functions or operations, like Nakama's HTTP key.
 	// If it is empty, no key is accepted.
 	ServerKey string
+	// NamedKeys checks named API keys. If it is nil, they are not accepted.
+	NamedKeys NamedKeys
 	// Gateways deliver the messages that backends send to streams. If nil, the messages are
 	// dropped.
 	Gateways grid.Gateways

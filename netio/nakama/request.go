@@ -23,6 +23,8 @@ type request struct {
 	w            http.ResponseWriter // nil for a gRPC call
 	grpc         *grpc.Call          // nil for a REST request
 	bodyBytesMax int64
+	// namedKey is the backend's named API key, if any. It has not been checked; see withKey.
+	namedKey string
 	// These fields measure login latency. They hold the clock, and the time when the whole body had
 	// arrived.
 	now      func() int64

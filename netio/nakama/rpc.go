@@ -71,23 +71,31 @@ func (s *Server) serveRPC(w http.ResponseWriter, r *http.Request) {
 // callRPC runs an RPC function for an authorized request, and returns its result.
 func (s *Server) callRPC(q *request, name, payload string, query url.Values) (string, error) {
 	query.Del("http_key")
-	reply, err := call.Do(s.deadlines.context(), s.options.Calls, q.CallerWithPeer(), function.Call,
-		&function.Request{Name: name, Payload: payload, Query: query.Encode()})
+	r := &function.Request{Name: name, Payload: payload, Query: query.Encode()}
+	if q.namedKey != "" {
+		return s.callWithKey(q, r)
+	}
+	return s.callFunction(q, r)
+}
+
+func (s *Server) callFunction(q *request, r *function.Request) (string, error) {
+	ctx := s.deadlines.context()
+	reply, err := call.Do(ctx, s.options.Calls, q.CallerWithPeer(), function.Call, r)
 	return reply.Payload, err
 }
 
 // authorizeRPC authenticates a backend or a player, and sets q.Caller. The key is the request's
-// http_key, if any.
+// http_key, if any. A named key is only saved here, and callRPC checks it.
 func (s *Server) authorizeRPC(q *request, key string) error {
 	given := key != "" // an SDK may send an empty key beside a token
 	if user, _, basic := q.BasicAuth(); basic && !given {
 		key, given = user, true
 	}
 	if given {
-		if !s.serverKeys.Has(key) && !s.httpKeys.Has(key) {
+		q.Caller.Server = s.serverKeys.Has(key) || s.httpKeys.Has(key)
+		if !q.Caller.Server && !s.takeNamedKey(q, key) {
 			return errHTTPKeyInvalid
 		}
-		q.Caller.Server = true
 		q.Header.Del("Authorization") // hide the key, as functions may log or forward headers
 		return nil
 	}

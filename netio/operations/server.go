@@ -97,6 +97,14 @@ func (s *Server) Document() []byte { return s.document() }
 // Call runs an operation with backend rights and returns its JSON reply. An empty body means {}. A
 // non-empty idempotency key ensures that a retried write is applied only once.
 func (s *Server) Call(ctx context.Context, name string, body []byte, key string) ([]byte, error) {
+	return s.CallIf(ctx, name, body, key, func(*grid.Op, grid.Request) error { return nil })
+}
+
+// CallIf is like Call, but first passes the decoded request to allow, and stops if that fails.
+func (s *Server) CallIf(
+	ctx context.Context, name string, body []byte, key string,
+	allow func(*grid.Op, grid.Request) error,
+) ([]byte, error) {
 	o := s.byName[name]
 	switch {
 	case o == nil:
@@ -119,6 +127,9 @@ func (s *Server) Call(ctx context.Context, name string, body []byte, key string)
 	q, wrong := o.read(tree)
 	if wrong != nil {
 		return nil, wrong.fault()
+	}
+	if err := allow(&o.Op, q); err != nil {
+		return nil, err
 	}
 	out, err := s.ask(ctx, o, q, key)
 	if err != nil {

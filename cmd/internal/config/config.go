@@ -16,6 +16,7 @@ type Config struct {
 	Scripts   Scripts
 	Events    Events
 	HTTP      HTTP
+	Console   Console
 	Limits    Limits
 	State     State
 	Resources Resources
@@ -43,6 +44,7 @@ func (c *Config) Sections() []Section {
 		{"Scripts", append(c.Scripts.keys(), c.Scripts.sqlKeys()...)},
 		{"The event stream", c.Events.keys()},
 		{"The HTTP port", c.HTTP.keys()},
+		{"Staff logins", c.Console.keys()},
 		{"Limits", c.Limits.keys()},
 		{"Limits on the state", c.State.keys()},
 		{"Disk and memory", c.Resources.keys()},

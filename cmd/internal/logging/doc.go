@@ -11,7 +11,7 @@
 // # Invariants
 //
 //	I1  Per window, a message is written at most the allowed number of times, plus one
-//	    record that counts the rest.
+//	    record that counts the rest. Only the message "audit" is never dropped.
 //	I2  After a window ends, the next record or Flush logs how many records it dropped.
 //	    Close logs all remaining counts.
 //	I3  At most MessagesMax messages are tracked. All others share one allowance.

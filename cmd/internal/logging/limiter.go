@@ -139,6 +139,9 @@ type handler struct {
 
 // Handle implements slog.Handler.
 func (h *handler) Handle(ctx context.Context, r slog.Record) error {
+	if r.Message == "audit" { // an audited change; see netio/admin/auditlog
+		return h.Handler.Handle(ctx, r)
+	}
 	may, ended := h.limiter.admit(message{r.Level, r.Message})
 	h.limiter.logDropped(ended)
 	if !may {

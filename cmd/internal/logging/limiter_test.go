@@ -53,6 +53,10 @@ func TestLimiter(t *testing.T) {
 	log.Warn("a") // the same text at another level has its own limit
 	log.Info("b")
 	expect("a i=0", "a i=1", "a", "b")
+	for range 3 {
+		log.Info("audit")
+	}
+	expect("audit", "audit", "audit")
 
 	now = now.Add(Window - 1)
 	limiter.Flush()

@@ -8,7 +8,6 @@ import (
 	"path/filepath"
 	"strings"
 
-	"github.com/thronggrid/throng/cmd/internal/datadir"
 	"github.com/thronggrid/throng/cmd/internal/secret"
 	"github.com/thronggrid/throng/durable/disk"
 	"github.com/thronggrid/throng/grid"
@@ -24,10 +23,8 @@ import (
 // startAdmin opens the admin HTTP port, unless it is disabled.
 func (n *Node) startAdmin() (err error) {
 	c := n.config
-	n.guard = admin.NewGuard(admin.GuardOptions{Env: n.adminEnv, Logger: n.log,
-		BacklogFile: filepath.Join(c.Node.DataDir, datadir.AuditBacklog)})
-	if c.HTTP.Addr == "" {
-		return nil
+	if err := n.openGuard(); err != nil || c.HTTP.Addr == "" {
+		return err
 	}
 	tokenFile := secret.Admin.In(c.HTTP.AdminTokenFile, c.Node.DataDir)
 	if whole, err := filepath.Abs(tokenFile); err == nil {

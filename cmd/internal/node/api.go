@@ -41,7 +41,7 @@ func (n *Node) openAPI(
 	a.reload(c)
 	a.Server, err = nakama.New(nakama.Options{
 		Calls: calls, Keys: n.secrets.tokenKeys, Lifetimes: tokenLifetimes(&c.Tokens),
-		ServerKey: n.secrets.serverKeys, Gateways: gateways,
+		ServerKey: n.secrets.serverKeys, NamedKeys: n.guard, Gateways: gateways,
 		BodyBytesMax: c.Limits.RequestBytesMax,
 		APIKey:       apiKeys(c), Refuse: a.refusal, Level: level,
 		NakamaKeys: func() credential.NakamaKeys { return n.secrets.nakamaKeysAt(level()) },

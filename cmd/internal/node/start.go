@@ -203,6 +203,7 @@ func (n *Node) startBackground(s grid.Services) {
 	n.stateLimits = startStateLimits(grid.Limits(n.config.State),
 		n.core.Shards.Sizes, n.calls.SetStateLimits)
 	n.background.Go(func() { n.guard.Run(ctx) })
+	n.background.Go(func() { n.auditNodeFailures(ctx) })
 	n.background.Go(func() { n.watchOverload(ctx) })
 	n.background.Go(func() { n.recordTraffic(ctx) })
 	n.background.Go(func() { n.watchMembership(ctx) })

@@ -30,6 +30,10 @@ var (
 // LinkLifeMax is the time within which a login link must be used.
 const LinkLifeMax = 15 * time.Minute
 
+// linkLength is the length of a link's secret. It keeps 100 random bits, and lets a link to a local
+// node fit on one line of a terminal.
+const linkLength = 36
+
 // LoginOptions lists the optional ways to log in.
 type LoginOptions struct {
 	OIDC bool `json:"oidc"`
@@ -59,10 +63,11 @@ func login(c *route.Call, q *LoginRequest) (LoginReply, error) {
 	}
 	if verified.Codes.enabled() && q.Code == "" {
 		c.Detail("code_required", true)
-		return LoginReply{CodeRequired: true}, members.update(c, name, func(m *member) error {
+		err := members.update(c, name, func(m *member) error {
 			m.refundAttempt()
 			return nil
 		})
+		return LoginReply{CodeRequired: true}, c.Refuse(err)
 	}
 	return LoginReply{}, startSession(c, name, func(m *member) error {
 		if !bytes.Equal(m.Password, verified.Password) {
@@ -90,8 +95,8 @@ type LoginLink struct {
 // createLink creates a temporary account. The secret is in the URL's fragment, which browsers do
 // not send, so it appears in no proxy's log.
 func createLink(c *route.Call, q *CreateLinkRequest) (LoginLink, error) {
-	name := "link-" + strings.ToLower(rand.Text()[:8])
-	secret := newSecret(name)
+	name := "link-" + strings.ToLower(rand.Text()[:6])
+	secret := newSecret(name)[:linkLength]
 	m := member{Name: name, Kind: route.ByLink, Role: cmp.Or(q.Role, route.Admin),
 		Created: now(c), Link: hashOf(secret), Expires: now(c).Add(LinkLifeMax)}
 	if err := m.Role.Check(); err != nil {

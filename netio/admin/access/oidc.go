@@ -30,8 +30,9 @@ var oidcRoutes = route.List(
 
 // OIDCOptions configures logins with OpenID Connect. They are off if Issuer is empty.
 type OIDCOptions struct {
-	Issuer, ClientID, ClientSecret string
-	Scopes                         []string // requested in addition to openid and email
+	Issuer, ClientID string
+	ClientSecret     func() (string, error) // called for each login
+	Scopes           []string               // requested in addition to openid and email
 	// RoleClaim names the claim of the ID token that holds a string or a list of strings.
 	RoleClaim string
 	// Roles maps the claim's values to roles, as "value=role". The highest matching role applies.
@@ -86,9 +87,10 @@ func (s *Service) oauthConfig(ctx context.Context) (*oauth2.Config, error) {
 		}
 		s.provider.Store(provider)
 	}
-	return &oauth2.Config{ClientID: o.ClientID, ClientSecret: o.ClientSecret,
+	secret, err := o.ClientSecret()
+	return &oauth2.Config{ClientID: o.ClientID, ClientSecret: secret,
 		Endpoint: s.provider.Load().Endpoint(), RedirectURL: s.options.URL + CallbackPath,
-		Scopes: append([]string{oidc.ScopeOpenID, "email"}, o.Scopes...)}, nil
+		Scopes: append([]string{oidc.ScopeOpenID, "email"}, o.Scopes...)}, err
 }
 
 func startOIDC(c *route.Call) (string, error) {
@@ -115,11 +117,7 @@ func finishOIDC(c *route.Call) (string, error) {
 		delete(claims, "email") // the user may have typed in anybody's address
 	}
 	subject := hashOf(token.Issuer + " " + token.Subject)
-	email, _ := claims["email"].(string)
-	name := strings.ToLower(email)
-	if checkName(name) != nil {
-		name = "oidc-" + subject[:16]
-	}
+	name := accountName(claims, subject)
 	c.Target(name)
 	c.Detail("subject", token.Subject)
 	role := serviceOf(c).options.OIDC.roleOf(claims)
@@ -135,6 +133,18 @@ func finishOIDC(c *route.Call) (string, error) {
 		}
 		return nil
 	})
+}
+
+// accountName returns the user's e-mail address, or else a name that ends in a part of the subject.
+func accountName(claims map[string]any, subject string) string {
+	email, _ := claims["email"].(string)
+	username, _ := claims["preferred_username"].(string)
+	for _, name := range []string{email, username + "+" + subject[:8]} {
+		if name = strings.ToLower(name); checkName(name) == nil {
+			return name
+		}
+	}
+	return "user+" + subject[:8]
 }
 
 // fetchIDToken exchanges the code in the provider's callback for a verified ID token.

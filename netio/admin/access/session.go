@@ -116,7 +116,8 @@ func startSession(c *route.Call, name string, admit func(*member) error) error {
 	return err
 }
 
-// setCookie sets a cookie that scripts cannot read. A negative life deletes the cookie.
+// setCookie sets a cookie that scripts cannot read. A negative life deletes the cookie. Browsers
+// send cookies to every port of a host, so the path keeps it away from the game API and its hooks.
 func setCookie(c *route.Call, name, value string, life time.Duration, site http.SameSite) {
 	// A proxy may have replaced the Host header, so only the Origin header shows that the browser
 	// uses plain HTTP, for example through an SSH tunnel.

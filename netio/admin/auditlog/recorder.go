@@ -10,9 +10,9 @@ package auditlog
 
 import (
 	"context"
-	"crypto/rand"
 	"fmt"
 	"log/slog"
+	"strings"
 	"sync/atomic"
 	"time"
 
@@ -37,6 +37,12 @@ const (
 	anonymousInterval = 10 * time.Second
 	summaryInterval   = time.Minute
 )
+
+// logMessages holds the log message for each class. A node limits repeats of each message
+// separately, and never drops the message for changes.
+var logMessages = [...]string{audit.Changes: "audit", audit.Backend: "audit: backend",
+	audit.Logins: "audit: account", audit.Refusals: "audit: refused",
+	audit.Anonymous: "audit: anonymous"}
 
 // Recorder implements route.Recorder. It is safe for concurrent use.
 type Recorder struct {
@@ -74,7 +80,11 @@ func (r *Recorder) Begin(ctx context.Context, class audit.Class, e audit.Entry) 
 
 // End records an action with its result.
 func (r *Recorder) End(class audit.Class, e audit.Entry) {
-	if class == audit.Anonymous && r.anonymous.Take(rate.Key{}, &r.anonymousLimit, r.now()) != nil {
+	var bucket rate.Key
+	if strings.HasPrefix(e.Action, "login.") {
+		bucket[0] = 1 // so that other refusals cannot hide failed logins
+	}
+	if class == audit.Anonymous && r.anonymous.Take(bucket, &r.anonymousLimit, r.now()) != nil {
 		r.omitted.Add(1)
 		return
 	}
@@ -89,7 +99,7 @@ func (r *Recorder) record(class audit.Class, e audit.Entry) {
 			attributes = append(attributes, audit.Recorded.Fields[i], *text)
 		}
 	}
-	r.log.Info("audit", attributes...)
+	r.log.Info(logMessages[class], attributes...)
 	events := r.env().Events.NewBatch()
 	events.Add(audit.Recorded, values...)
 	events.Flush()
@@ -135,9 +145,10 @@ func (r *Recorder) Run(ctx context.Context) {
 }
 
 func (r *Recorder) recordOmitted() {
-	if n, now := r.omitted.Swap(0), time.Now(); n > 0 {
-		r.record(audit.Anonymous, audit.Entry{ID: audit.NewID(now, rand.Text()[:8]), Time: now,
-			Actor: new(route.Actor).String(), Action: "audit.omitted",
-			Details: fmt.Sprintf("refusals=%d", n), Result: audit.Refused})
+	if n := r.omitted.Swap(0); n > 0 {
+		e := route.NewEntry()
+		e.Actor, e.Action, e.Result = new(route.Actor).String(), "audit.omitted", audit.Refused
+		e.Details = fmt.Sprintf("refusals=%d", n)
+		r.record(audit.Anonymous, e)
 	}
 }

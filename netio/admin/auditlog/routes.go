@@ -12,8 +12,8 @@ import (
 	"github.com/thronggrid/throng/netio/admin/route"
 )
 
-// Routes lists the routes that read the audit log.
-var Routes = route.List(List, Export)
+// Routes lists the routes of the audit log.
+var Routes = route.List(List, Export, ReportExport)
 
 // List returns a page of entries, newest first.
 var List = route.New(route.Spec{Name: "audit.list", Pattern: "GET /admin/audit",
@@ -22,6 +22,18 @@ var List = route.New(route.Spec{Name: "audit.list", Pattern: "GET /admin/audit",
 // Export downloads all matching entries as a CSV file.
 var Export = route.Download(route.Spec{Name: "audit.export", Pattern: "GET /admin/audit/export",
 	Doc: "Export the audit log as CSV", Scope: route.AuditRead, Export: true, Slow: true}, export)
+
+// ReportExport records that the console saves a table as a file. The console builds that file from
+// ordinary list requests, which are not audited.
+var ReportExport = route.New(route.Spec{Name: "console.export", Pattern: "POST /admin/me/export",
+	Doc: "Record the export of a table", Scope: route.Self, Export: true},
+	func(*route.Call, *TableExport) (route.Empty, error) { return route.Empty{}, nil })
+
+// TableExport names an exported table and the URL of the view that shows it.
+type TableExport struct {
+	Table string `json:"table" audit:"target"`
+	View  string `json:"view" audit:"detail"`
+}
 
 // AuditFilter selects entries. Empty fields match every entry.
 type AuditFilter struct {

@@ -23,6 +23,12 @@ type Recorder interface {
 	End(audit.Class, audit.Entry)
 }
 
+// NewEntry returns an audit entry with the current time and a new id.
+func NewEntry() audit.Entry {
+	now := time.Now().UTC()
+	return audit.Entry{ID: audit.NewID(now, rand.Text()[:8]), Time: now}
+}
+
 // Target adds a part, such as a user id, to the target of the request's audit entry.
 func (c *Call) Target(part string) {
 	if c.entry.Target != "" && part != "" {
@@ -71,7 +77,7 @@ func (c *Call) describeField(f *Field, value any) {
 	}
 }
 
-// Refuse marks the request as refused for the audit log, and returns err.
+// Refuse marks the request as refused for the audit log, and returns err, which may be nil.
 func (c *Call) Refuse(err error) error {
 	c.refused = true
 	return err
@@ -115,8 +121,8 @@ func (c *Call) Finish(err error) {
 
 func (c *Call) entryWith(result string) audit.Entry {
 	if c.entry.ID == "" {
-		c.entry.Time = time.Now().UTC()
-		c.entry.ID = audit.NewID(c.entry.Time, rand.Text()[:8])
+		fresh := NewEntry()
+		c.entry.ID, c.entry.Time = fresh.ID, fresh.Time
 	}
 	e := c.entry
 	e.Actor, e.Role, e.Action, e.Result = c.Actor.String(), string(c.Actor.Role), c.Action, result

@@ -92,7 +92,7 @@ var Grants = []Grant{
 	{PlayersImpersonate, Developer, "Call the API as a player"},
 	{ConfigRead, Developer, "See the configuration, without secrets"},
 	{EventsWrite, Developer, "Publish custom events"},
-	{ClusterWrite, Admin, "Reshard, drain, recover and profile nodes"},
+	{ClusterWrite, Admin, "Reshard, drain and recover the cluster"},
 	{Backups, Admin, "Download backups and start checkpoints"},
 	{AuditRead, Admin, "Search and export the audit log"},
 	{OperationsAll, Admin, "Call every operation"},

@@ -15,6 +15,7 @@ import (
 
 	"github.com/thronggrid/throng/cmd/internal/cli"
 	"github.com/thronggrid/throng/cmd/internal/cli/admin/board"
+	"github.com/thronggrid/throng/cmd/internal/cli/admin/staff"
 	"github.com/thronggrid/throng/cmd/internal/cli/admin/user"
 	"github.com/thronggrid/throng/cmd/internal/cli/adminclient"
 	"github.com/thronggrid/throng/cmd/internal/cli/exit"
@@ -39,6 +40,7 @@ func New() *cobra.Command {
 		newFinalise(), newForget(), newRecover(), newReshard(), newWatch(), newPause(), newResume(),
 		newCancel(), newNode(), newTransfer(), newVerify(), newCheckpoint(), newLua(),
 		board.New(), user.New())
+	group.AddCommand(staff.Commands()...)
 	return group
 }
 

@@ -26,7 +26,10 @@ import (
 	"github.com/thronggrid/throng/cmd/internal/cli/exit"
 	"github.com/thronggrid/throng/cmd/internal/config"
 	"github.com/thronggrid/throng/cmd/internal/secret"
+	"github.com/thronggrid/throng/cmd/internal/spelling"
 	"github.com/thronggrid/throng/grid/fault"
+	"github.com/thronggrid/throng/netio/admin/access"
+	"github.com/thronggrid/throng/netio/credential"
 )
 
 const httpAddrDefault = "127.0.0.1:7401"
@@ -35,7 +38,8 @@ const httpAddrDefault = "127.0.0.1:7401"
 const Help = `The node's address comes from --http-addr, the environment or the file in
 THRONG_CONFIG, and defaults to 127.0.0.1:7401. On Linux, the admin token of a
 local node is found automatically if the token file belongs to the node's user
-and you are that user or root. Otherwise, use --admin-token-file.`
+and you are that user or root. Otherwise, use --admin-token-file. That file
+can also hold a named API key from 'throng admin key create'.`
 
 // Client sends requests to a node's admin HTTP port.
 type Client struct {
@@ -43,16 +47,23 @@ type Client struct {
 	InProject     bool      // Find also looks for config.ProjectFile
 	tokenFile     string    // path of the admin token; if empty, Find takes the configured path
 	tokenFromFlag bool      // tokenFile was set by a flag
+	askFirst      bool      // call findToken if tokenFile cannot be read
 	say           io.Writer // receives notices about slow calls; may be nil
 	// foundToken holds the token (a string) from the file that the node named, so that later
 	// requests are not sent twice.
 	foundToken atomic.Value
 }
 
+// New returns a client for a known address and token file. It does not need Find.
+func New(addr, tokenFile string) *Client {
+	return &Client{Addr: addr, tokenFile: tokenFile, tokenFromFlag: true}
+}
+
 // AddFlags registers --http-addr and --admin-token-file.
 func (t *Client) AddFlags(flags *pflag.FlagSet) {
 	t.AddAddr(flags)
-	flags.StringVar(&t.tokenFile, "admin-token-file", "", "`file` with the node's admin token")
+	flags.StringVar(&t.tokenFile, "admin-token-file", "",
+		"`file` with the node's admin token or a named API key")
 }
 
 // AddAddr registers --http-addr and its alias --http.
@@ -79,7 +90,7 @@ func (t *Client) Find() error {
 		c.HTTP.Addr = cmp.Or(os.Getenv("THRONG_HTTP_ADDR"), httpAddrDefault)
 	}
 	t.Addr = cmp.Or(t.Addr, c.HTTP.Addr)
-	t.tokenFromFlag = t.tokenFile != ""
+	t.tokenFromFlag, t.askFirst = t.tokenFile != "", true
 	t.tokenFile = cmp.Or(t.tokenFile, secret.Admin.In(c.HTTP.AdminTokenFile, c.Node.DataDir))
 	if t.Addr == "" {
 		return exit.Usagef("http_addr is empty, so the node has no HTTP port")
@@ -164,12 +175,14 @@ func withUnknownOutcome(ctx context.Context, err error, see string) error {
 func (t *Client) order(
 	ctx context.Context, method, path string, body []byte,
 ) (io.ReadCloser, error) {
-	token, err := secret.Admin.Read(t.tokenFile)
+	token, err := readToken(t.tokenFile)
 	if t.tokenFromFlag && err != nil {
 		return nil, tokenError(err)
 	}
 	if found, ok := t.foundToken.Load().(string); ok {
 		token = found
+	} else if err != nil && t.askFirst {
+		token = t.findToken(ctx)
 	}
 	a, err := t.send(ctx, method, path, body, token) // a 401 reply names the correct token file
 	if err != nil {
@@ -197,6 +210,37 @@ func (t *Client) order(
 		return nil, fmt.Errorf("the node refused: %w", why.err())
 	}
 	return a.Body, nil
+}
+
+// readToken reads the admin token or a named key from a file.
+func readToken(file string) (string, error) {
+	if strings.HasPrefix(file, credential.NamedKeyPrefix) { // keep the key out of the error
+		return "", errors.New("want the name of a file, not the key itself")
+	}
+	data, err := os.ReadFile(file)
+	if err != nil {
+		return secret.Admin.Read(file) // for its error, which hides a token given as the name
+	}
+	key := strings.TrimFunc(string(data), spelling.Blank)
+	if strings.HasPrefix(key, credential.NamedKeyPrefix) {
+		return strings.Fields(key)[0], nil
+	}
+	return secret.Admin.Parse(file, data)
+}
+
+// findToken asks the node for its token file, on the one route that does not record a request
+// without a token as a refusal. If that fails, it returns "", and the real request reports why.
+func (t *Client) findToken(ctx context.Context) string {
+	a, err := t.Request(ctx, http.MethodGet, access.GetMe.Path(), "")
+	if err != nil {
+		return ""
+	}
+	defer a.Body.Close()
+	token, err := t.tokenIn(ctx, refusalOf(a).TokenFile)
+	if err == nil {
+		t.foundToken.Store(token)
+	}
+	return token
 }
 
 // tokenIn reads the admin token from the file that the node named in its 401 response. It does so

@@ -209,6 +209,7 @@ func runCluster(ctx context.Context, stdout, stderr io.Writer, o *clusterOptions
 			return err
 		}
 	}
+	fmt.Fprintf(stderr, "console %s\n", c.Nodes[0].ConsoleLink(ctx))
 	fmt.Fprint(stdout, clusterText(c, o))
 	var wg sync.WaitGroup
 	for _, n := range c.Nodes {

@@ -25,7 +25,7 @@ chat. The others use Throng's protocol, in the same rooms and leaderboard.
 The demo starts its own server in a temporary directory on a free port. On a
 terminal it redraws a screen every second, which also shows the address and the
 server key file for your own clients. Otherwise, or if TERM is dumb, it prints a
-line every five seconds.
+line every five seconds. Both show a link that logs in to the web console.
 
 --nodes 3 starts a cluster of three processes. The keys 1, 2 and 3 kill (SIGKILL)
 or restart a node; --kill does that automatically. The demo keeps reading back
@@ -116,7 +116,14 @@ func show(
 		return demo.Run(ctx, o)
 	}
 	o.Every = lineEvery
-	o.Draw = func(f demo.Frame) { fmt.Fprintln(lines, lineText(&f)) }
+	shown := ""
+	o.Draw = func(f demo.Frame) {
+		if f.Console != shown {
+			shown = f.Console
+			fmt.Fprintln(cmd.ErrOrStderr(), "console", shown)
+		}
+		fmt.Fprintln(lines, lineText(&f))
+	}
 	return demo.Run(ctx, o)
 }
 

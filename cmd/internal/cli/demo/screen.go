@@ -121,13 +121,13 @@ func (s *screen) draw(f demo.Frame) {
 }
 
 // fitting splits text into lines and drops lines until they fit in rows; 0 means no limit. It keeps
-// the last two lines, which show how to connect to the server.
+// the last three lines, which show how to connect to the server.
 func fitting(text string, rows int) []string {
 	lines := strings.Split(strings.TrimSuffix(text, "\n"), "\n")
 	if rows <= 0 || len(lines) <= rows {
 		return lines
 	}
-	last := min(2, rows-1)
+	last := min(3, rows-1)
 	return slices.Concat(lines[:rows-last], lines[len(lines)-last:])
 }
 
@@ -167,6 +167,9 @@ func screenText(f *demo.Frame) string {
 	fmt.Fprintf(&b, "\n  your own client:  %s\n", f.Addr)
 	if f.KeyFile != "" {
 		fmt.Fprintf(&b, "  the server key:   %s\n", f.KeyFile)
+	}
+	if f.Console != "" { // on its own line, so that it fits in 80 columns
+		fmt.Fprintln(&b, f.Console)
 	}
 	return b.String()
 }

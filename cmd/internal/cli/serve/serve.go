@@ -92,7 +92,7 @@ func New() *cobra.Command { return WithTransport(nil) }
 func WithTransport(t netio.Transport) *cobra.Command {
 	var flags *config.Flags
 	var restore restoreFlags
-	var watch bool
+	var watch, link bool
 	cmd := &cobra.Command{
 		Use:     "serve",
 		Short:   "Run a node",
@@ -100,12 +100,14 @@ func WithTransport(t netio.Transport) *cobra.Command {
 		Example: serveExample,
 		Args:    cli.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			return run(cmd, flags, restore, watch, t)
+			return run(cmd, flags, restore, watch, link, t)
 		},
 	}
 	flags = config.AddFlags(cmd.Flags())
 	cmd.Flags().BoolVar(&watch, "watch", false,
 		"reload the modules when their files change, and read ./throng.yaml by default")
+	cmd.Flags().BoolVar(&link, "console-link", false,
+		"print a link that logs in to the console as admin; for development only")
 	cmd.Flags().BoolVar(&restore.on, "restore", false,
 		"restore a lost cluster from the last checkpoint in database_url")
 	cmd.Flags().IntVar(&restore.nodes, "restore-nodes", 1,
@@ -120,7 +122,8 @@ type restoreFlags struct {
 }
 
 func run(
-	cmd *cobra.Command, flags *config.Flags, restore restoreFlags, watch bool, t netio.Transport,
+	cmd *cobra.Command, flags *config.Flags, restore restoreFlags, watch, link bool,
+	t netio.Transport,
 ) error {
 	stdout, stderr := queueOutput(cmd)
 	abortOnPanic()
@@ -160,7 +163,7 @@ func run(
 	r := &reloader{load: load, now: c, log: logs.Logger}
 	for ctx.Err() == nil {
 		o.Config = r.now
-		err := serveOnce(ctx, o, stdout, hangups, r, w)
+		err := serveOnce(ctx, o, stdout, hangups, r, w, link)
 		if mistake, ok := errors.AsType[node.ModulesError](err); ok && watch && len(w.files) > 0 {
 			w.awaitFix(ctx, mistake)
 		} else if !node.NeedsRestart(err) {
@@ -174,7 +177,7 @@ func run(
 // watcher may be nil.
 func serveOnce(
 	ctx context.Context, o node.Options, stdout io.Writer, hangups <-chan os.Signal, r *reloader,
-	w *watcher,
+	w *watcher, consoleLink bool,
 ) error {
 	datadir.RemoveStalePID(o.Config.Node.DataDir)
 	n, err := node.Start(ctx, o)
@@ -193,6 +196,9 @@ func serveOnce(
 		ready += " grpc=" + addr
 	}
 	fmt.Fprintln(stdout, ready)
+	if consoleLink {
+		printConsoleLink(ctx, stdout, n, &o)
+	}
 
 	r.apply = n.Reload
 	reloading, stopReloading := context.WithCancel(ctx)

@@ -557,6 +557,11 @@ export interface StaffPolicy {
   require_codes: boolean;
 }
 
+export interface TableExport {
+  table: string;
+  view: string;
+}
+
 export interface Traffic {
   points: TrafficPoint[];
   missing: number[];
@@ -655,6 +660,8 @@ export const api = {
   auditList: json<AuditRequest, AuditPage>("GET", "/admin/audit", "audit.read", true),
   /** Export the audit log as CSV. */
   auditExport: download<AuditFilter>("GET", "/admin/audit/export", "audit.read", true),
+  /** Record the export of a table. */
+  consoleExport: json<TableExport, Record<string, never>>("POST", "/admin/me/export", "self", false),
   /** Show recent players, requests and latency. */
   clusterTraffic: json<TrafficRequest, Traffic>("GET", "/admin/traffic", "cluster.read", true),
   /** Show the shard of every slot. */
@@ -704,7 +711,7 @@ export const api = {
   /** Set the node's log level. */
   logLevelSet: json<Level, Level>("PUT", "/admin/log-level", "cluster.write", false),
   /** Download a Go runtime profile. */
-  nodeProfile: download<Record<string, never>>("GET", "/debug/pprof/", "cluster.write", true),
+  nodeProfile: download<Record<string, never>>("GET", "/debug/pprof/", "token", true),
   /** Run an operation, if you have its scopes (audited). */
   operationCall: download<Record<string, never>>("POST", "/admin/call", "self", false),
   /** Import data (its start and end are audited). */

@@ -1,0 +1,93 @@
+// Package staff implements the commands for staff accounts, API keys, the audit log and login
+// links.
+package staff
+
+import (
+	"fmt"
+	"io"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/thronggrid/throng/cmd/internal/cli"
+	"github.com/thronggrid/throng/cmd/internal/cli/adminclient"
+	"github.com/thronggrid/throng/netio/admin/access"
+	"github.com/thronggrid/throng/netio/admin/route"
+)
+
+// Commands returns the subcommands of "throng admin" that this package implements.
+func Commands() []*cobra.Command {
+	return []*cobra.Command{newConsole(), newStaff(), newKey(), newAudit()}
+}
+
+// command completes cmd so that it calls run, and prints the result as JSON or with text.
+func command[R any](
+	cmd *cobra.Command, run func(*cobra.Command, *adminclient.Client, []string) (R, error),
+	text func(io.Writer, R),
+) *cobra.Command {
+	var t adminclient.Command
+	if cmd.Args == nil {
+		cmd.Args = cli.NoArgs
+	}
+	t.Join(cmd, func(cmd *cobra.Command, args []string) error {
+		result, err := run(cmd, &t.Client, args)
+		if err != nil {
+			return err
+		}
+		return t.Print(cmd, result, func(w io.Writer) error {
+			table := cli.NewTable(w)
+			text(table, result)
+			return table.Flush()
+		})
+	})
+	return cmd
+}
+
+var oneName = cli.Args(1, "give one name")
+
+// removal completes a command that removes the named account or key after a confirmation.
+func removal(
+	cmd *cobra.Command, to route.Typed[access.NameRequest, route.Empty], question, done string,
+) *cobra.Command {
+	cmd.Args = oneName
+	sure := cmd.Flags().Bool("yes", false, "skip the confirmation prompt")
+	return command(cmd,
+		func(cmd *cobra.Command, t *adminclient.Client, args []string) (access.NameRequest, error) {
+			q := access.NameRequest{Name: args[0]}
+			if !*sure {
+				if err := cli.Confirm(cmd, fmt.Sprintf(question, cli.Quote(q.Name))); err != nil {
+					return q, err
+				}
+			}
+			_, err := adminclient.Send(cmd.Context(), t, to, &q)
+			return q, err
+		}, func(w io.Writer, q access.NameRequest) { fmt.Fprintln(w, q.Name, done) })
+}
+
+func timeText(t time.Time) string {
+	if t.IsZero() {
+		return "-"
+	}
+	return t.UTC().Format(time.RFC3339)
+}
+
+const consoleHelp = `Print a link that logs a browser in to the web console. The link works once,
+within 15 minutes, and creating it needs the admin token. Use it for the first
+login and in emergencies. For daily work, 'throng admin staff add' gives each
+person an account, so that the audit log shows who did what.`
+
+func newConsole() *cobra.Command {
+	var q access.CreateLinkRequest
+	cmd := &cobra.Command{Use: "console", Short: "Print a link that logs in to the web console",
+		Long: consoleHelp, Example: "  throng admin console\n  throng admin console --role viewer"}
+	addRole(cmd, &q.Role, route.Admin)
+	return command(cmd,
+		func(cmd *cobra.Command, t *adminclient.Client, _ []string) (access.LoginLink, error) {
+			return adminclient.Send(cmd.Context(), t, access.CreateLink, &q)
+		}, func(w io.Writer, link access.LoginLink) { fmt.Fprintln(w, link.URL) })
+}
+
+func addRole(cmd *cobra.Command, role *route.Role, preset route.Role) {
+	cmd.Flags().StringVar((*string)(role), "role", string(preset),
+		"`role`: viewer, support, developer or admin")
+}
