@@ -4,6 +4,7 @@ import { useMutation } from "@tanstack/react-query";
 import { ChevronLeft, ChevronRight, Download } from "lucide-react";
 import type { ReactNode } from "react";
 import { useLocation, useNavigate, useSearchParams } from "react-router";
+import { api } from "../api.gen";
 import { download, toCsv, type Cell } from "./csv";
 import { Loaded, useData } from "./data";
 import { InRow } from "./dialog";
@@ -115,9 +116,12 @@ interface PagedProps<Row> extends TableProps<Row> {
   param?: `${string}cursor`;
   /** The refresh interval in milliseconds. */
   every?: number;
+  /** Replaces the CSV export, for a table that the server can export itself. */
+  exportAll?: () => Promise<void>;
 }
 
 async function exportCsv<Row>({ name, columns, load }: PagedProps<Row>) {
+  await api.consoleExport({ table: name, view: location.pathname + location.search });
   const exported = columns.filter((c) => c.value);
   const lines: Cell[][] = [];
   let cursor = "";
@@ -159,7 +163,7 @@ export function PagedTable<Row>(props: PagedProps<Row>) {
   const { cursor, backLabel, back, forward } = useCursor(param);
   const page = useData(["table", name, deps, cursor], () => load(cursor), { every });
   const csv = useMutation({
-    mutationFn: () => exportCsv(props),
+    mutationFn: () => props.exportAll?.() ?? exportCsv(props),
     onError: ({ message }) => notifications.show({ color: "red", title: "The export failed", message }),
   });
   const rows = page.data?.rows ?? [];
