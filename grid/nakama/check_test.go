@@ -13,8 +13,8 @@ type withField[T any] struct {
 func handlerOf[Q, R any]() Handler { return Handle(func(*Call, *Q) (r R, err error) { return r, nil }) }
 
 func TestCheckMethods(t *testing.T) {
-	first := Method{Name: "First", Script: "first", Route: "GET /v2/a/{token}",
-		Handler: handlerOf[socialCredential, Empty]()}
+	first := Method{Name: "First", Script: "first", Route: "GET /v2/a/{token}", Body: "*",
+		Handler: handlerOf[tokenCredential, Empty]()}
 	valid := Method{Name: "Second", Route: "GET /v2/b", Handler: handlerOf[withField[JSON], Empty]()}
 	if err := checkMethods([]Method{first, valid}); err != nil {
 		t.Fatal(err)

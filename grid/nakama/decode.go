@@ -63,8 +63,37 @@ func decode(b []byte, fields []Field, v reflect.Value, body string) (err error) 
 	default:
 		err = decodeObject(b, fields, v, body)
 	}
-	if err != nil {
+	if value, ok := errors.AsType[notStringError](err); ok {
+		return value.locate(b)
+	} else if err != nil {
 		return invalid("invalid request body: %v", err)
+	}
+	return nil
+}
+
+// notStringError reports a map value that is not a string. It is the slice of the request body that
+// holds the value.
+type notStringError []byte
+
+func (e notStringError) Error() string {
+	return fmt.Sprintf("invalid value for string field value: %.32s", []byte(e))
+}
+
+// locate returns Nakama's error, which gives the value's line and column in the body.
+func (e notStringError) locate(body []byte) error {
+	before := body[:cap(body)-cap(e)]
+	line := before[bytes.LastIndexByte(before, '\n')+1:]
+	return invalid("proto: (line %d:%d): %v",
+		1+bytes.Count(before, []byte("\n")), 1+utf8.RuneCount(line), e)
+}
+
+// checkStrings checks that each value of a JSON object is a string or null.
+func checkStrings(object []byte) error {
+	for key, rest := jsontext.Next(object[1:]); key != nil; key, rest = jsontext.Next(rest) {
+		var value []byte
+		if value, rest = jsontext.Next(rest); value[0] != '"' && value[0] != 'n' {
+			return notStringError(value)
+		}
 	}
 	return nil
 }
@@ -127,6 +156,10 @@ func decodeValue(b []byte, fields []Field, v reflect.Value) (err error) {
 		return err
 	case v.Kind() == reflect.Struct:
 		return decodeObject(b, fields, v, "*")
+	case v.Kind() == reflect.Map && b[0] == '{':
+		if err := checkStrings(b); err != nil {
+			return err
+		}
 	case fields != nil:
 		return decodeObjects(b, fields, v)
 	}

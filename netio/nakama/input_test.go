@@ -120,7 +120,7 @@ func TestWrongJSON(t *testing.T) {
 	for body, says := range map[string]string{
 		`null`: "want a JSON object", `[1]`: "want a JSON object", `"id"`: "want a JSON object",
 		`{"id":5}`: "cannot unmarshal number", `{"id":"custom-ann","id":"custom-bob"}`: "duplicate field id",
-		`{"vars":{"a":{}}}`: "cannot unmarshal object", `{id:"custom-ann"}`: "invalid character",
+		`{"vars":{"a":{}}}`: "invalid value for string field", `{id:"custom-ann"}`: "invalid character",
 	} {
 		refuses(t, body, says)
 	}
