@@ -13,21 +13,20 @@ import (
 	"github.com/thronggrid/throng/grid/leaderboard/cron"
 )
 
-var leaderboardTable = Table{Name: "leaderboard", Also: []string{"leaderboard_record"},
-	Sets: []*bulk.Set{leaderboard.ImportedBoards, leaderboard.ImportedRecords},
-	Read: func(r *Reader) error {
-		skipped, err := readBoards(r)
-		if err != nil {
-			return err
-		}
-		return readBoardRecords(r, skipped)
-	}}
+var (
+	leaderboardTable = Table{Name: "leaderboard", Sets: []*bulk.Set{leaderboard.ImportedBoards},
+		Read: func(r *Reader) error {
+			return eachBoard(r, func(b *leaderboard.ImportedBoard) { putBoard(r, b) })
+		}}
+	boardRecordTable = Table{Name: "leaderboard_record", Read: readBoardRecords,
+		Sets: []*bulk.Set{leaderboard.ImportedRecords}}
+)
 
 // boardSeconds converts a time to Unix seconds, which is the precision of leaderboards.
 func boardSeconds(t Time) int64 { return int64(t) / 1_000_000 }
 
-// readBoards converts leaderboards and tournaments, and returns the names of the misfits.
-func readBoards(r *Reader) (skipped map[string]bool, err error) {
+// eachBoard converts each leaderboard and tournament, and passes it to f.
+func eachBoard(r *Reader, f func(*leaderboard.ImportedBoard)) error {
 	// The column size does not name its round. It belongs to the latest round that has records.
 	query := `SELECT id, authoritative, sort_order, operator, reset_schedule, metadata, create_time,
 		NOT coalesce(` + r.Column("leaderboard", "enable_ranks", "true") + `, true),
@@ -44,8 +43,7 @@ func readBoards(r *Reader) (skipped map[string]bool, err error) {
 	dest := []any{&b.Name, &b.Authoritative, &order, &operator, &schedule, &metadata, &created,
 		&b.Unranked, &rules.Duration, &rules.Category, &rules.Title, &rules.Description, &start,
 		&end, &rules.JoinRequired, &rules.MaxSize, &rules.MaxAttempts, &size, &round}
-	skipped = map[string]bool{}
-	return skipped, r.Each(query, dest, func() error {
+	return r.Each(query, dest, func() error {
 		if b.Sort = leaderboard.Descending; order == 0 {
 			b.Sort = leaderboard.Ascending
 		}
@@ -57,9 +55,7 @@ func readBoards(r *Reader) (skipped map[string]bool, err error) {
 			rules.Start, rules.End = boardSeconds(start), boardSeconds(end)
 			setTournament(&b, rules, size, boardSeconds(cmp.Or(round, end)))
 		}
-		if !putBoard(r, &b) {
-			skipped[b.Name] = true
-		}
+		f(&b)
 		return nil
 	})
 }
@@ -77,13 +73,13 @@ func setTournament(b *leaderboard.ImportedBoard, rules leaderboard.Rules, size i
 	b.Rules, rules.Created = &rules, b.Created
 }
 
-// putBoard adds a board to the import, and reports whether it fits.
-func putBoard(r *Reader, b *leaderboard.ImportedBoard) bool {
+// putBoard adds a board to the import, or reports why it does not fit.
+func putBoard(r *Reader, b *leaderboard.ImportedBoard) {
 	key, value, err := b.Item()
 	if err != nil {
 		r.Misfit(fmt.Sprintf("%q (%v)", b.Name, err), "the board has an unsupported setting",
 			"change the setting in Nakama, or delete the board")
-		return false
+		return
 	}
 	if b.Rules == nil && b.Schedule != "" || b.Rules != nil && !b.Rules.Ended(r.Now.Unix()) {
 		r.Note(fmt.Sprintf("%q", b.Name),
@@ -91,7 +87,6 @@ func putBoard(r *Reader, b *leaderboard.ImportedBoard) bool {
 			"deploy your modules to Throng only after the last run, or rewards are granted twice")
 	}
 	r.Put(leaderboard.ImportedBoards, key, value)
-	return true
 }
 
 // excessPeriods returns, for each board with too many periods, the end of the latest period that
@@ -111,9 +106,20 @@ func excessPeriods(r *Reader) (map[string]Time, error) {
 	})
 }
 
-func readBoardRecords(r *Reader, skipped map[string]bool) error {
+// misfitBoards returns the names of the boards that cannot be imported.
+func misfitBoards(r *Reader) (map[string]bool, error) {
+	names := map[string]bool{}
+	return names, eachBoard(r, func(b *leaderboard.ImportedBoard) {
+		if _, _, err := b.Item(); err != nil {
+			names[b.Name] = true
+		}
+	})
+}
+
+func readBoardRecords(r *Reader) error {
+	skipped, boardsErr := misfitBoards(r)
 	excess, err := excessPeriods(r)
-	if err != nil {
+	if err := cmp.Or(boardsErr, err); err != nil {
 		return err
 	}
 	// Metadata keeps PostgreSQL's spaces, because clients receive the stored text.

@@ -21,6 +21,7 @@ var tables = []Table{
 	notificationsTable,
 	storageTable,
 	leaderboardTable,
+	boardRecordTable,
 	messageTable,
 }
 
