@@ -197,5 +197,10 @@ func (q *aroundPage) around(
 	}
 	p := q.period(board, &info)
 	p.clearRanks(&info, page.Records)
+	// Around a tournament record, Nakama returns a previous cursor exactly when it returns a next
+	// one. Imported tournaments keep that behaviour.
+	if info.Tournament != nil && info.Created != 0 && (page.Next == nil || page.Previous == nil) {
+		page.Previous = page.Next
+	}
 	return newRecordList(c, p, &page, &info), err
 }
