@@ -26,7 +26,6 @@ func TestHooks(t *testing.T) {
 		init.registerRtBefore("MatchJoin", () => ({get a() { throw "getter" }}))`))
 	_, err := g.Runtime.Hooks()
 	equal(t, err, nil)
-	g.wantLogged(4, "does not validate or store purchases")
 	ctx, by := t.Context(), new(grid.Caller)
 	for name, want := range map[string]string{"ChannelJoin": "map[a:[1] mode:before] <nil>",
 		"GetAccount": "<nil> <nil>", "MatchJoin": "<nil> src/main.ts:5: getter"} {

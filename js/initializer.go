@@ -32,15 +32,6 @@ var initializerFunctions = func() map[string]nk.Function {
 			all["register"+prefix+method] = registration(run)
 		}
 	}
-	for _, name := range []string{"PurchaseNotificationApple", "PurchaseNotificationGoogle",
-		"SubscriptionNotificationApple", "SubscriptionNotificationGoogle"} {
-		all["register"+name] = registration(func(c nk.Call) {
-			if c.CheckKind(1, nk.KindFunction); c.Warns {
-				c.Log.Warn("a module registers a function that is never called: Throng does not "+
-					"validate or store purchases", "for", name, "where", c.Position())
-			}
-		})
-	}
 	return all
 }()
 

@@ -94,10 +94,10 @@ func TestDataFilesOfOtherTypes(t *testing.T) {
 func TestWarningsAboutMissingNames(t *testing.T) {
 	const other = `N = require("nakama") function helper() end function string.trim() end return {price = print}`
 	for code, want := range map[string]string{
-		"local function buy()\nn.purchases_list() end": "a.lua:2: in function buy: nakama.purchases_list does not",
+		"local function buy()\nn.get_satori() end":           "a.lua:2: in function buy: nakama.get_satori does not",
 		`N.storage_reed()`:                                   "nakama.storage_reed does not exist",
-		`require "nakama"["purchases_list"]()`:               "does not validate",
-		`local q = n.purchase_validate_apple q()`:            "purchases",
+		`require "nakama"["get_satori"]()`:                   "does not connect to Satori",
+		`local q = n.get_satori q()`:                         "Satori",
 		`pcall(n.get_satori, "")`:                            "Satori",
 		`local _, k = pcall(require, "nakama") k.nothing()`:  "nakama.nothing",
 		`return function(nk) return {nk.nothing} end`:        "nakama.nothing",
@@ -118,7 +118,7 @@ func TestWarningsAboutMissingNames(t *testing.T) {
 		`if n.nothing then n.nothing() end if type(io) == "table" then io.open() end`: "",
 		`local u = table.unpack or unpack u({}) function n.mine() end N.mine()`:       "",
 		`for _, n in pairs({}) do n.nothing() end local function f(io) io.x(f()) end`: "",
-		`repeat local f = print until f() -- n.purchases_list()`:                      "",
+		`repeat local f = print until f() -- n.get_satori()`:                          "",
 		`for k, v in pairs({}) do _G[k] = v end made()`:                               "",
 	} {
 		m, err := luatest.Read(dirOf("a.lua", `local n = require("nakama") `+code,

@@ -1,7 +1,7 @@
 // Package bundle executes several writes to record tables atomically. For example, a backend can
 // deduct coins and store the purchased item in one step.
 //
-// Each write is an ordinary storage, profile or wallet request, wrapped with Of. The writes run in
+// Each write is a storage, profile, wallet or purchase request, wrapped with Of. The writes run in
 // order in one record transaction, and each sees the effects of the earlier ones. If one fails, the
 // bundle returns its error and package record/commit rolls back the others. A bundle holds up to
 // WritesMax writes, each subject to its usual limits. The package is stateless.
@@ -12,6 +12,7 @@ import (
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/pack"
 	"github.com/thronggrid/throng/grid/profile"
+	"github.com/thronggrid/throng/grid/purchase"
 	"github.com/thronggrid/throng/grid/record"
 	"github.com/thronggrid/throng/grid/storage"
 	"github.com/thronggrid/throng/grid/wallet"
@@ -44,7 +45,9 @@ var Feature = grid.Feature{
 // parts returns the operations allowed in a bundle, by kind.
 func parts(s grid.Services) map[grid.Kind]grid.Op {
 	all := make(map[grid.Kind]grid.Op)
-	for _, f := range []*grid.Feature{&storage.Feature, &profile.Feature, &wallet.Feature} {
+	for _, f := range []*grid.Feature{
+		&storage.Feature, &profile.Feature, &wallet.Feature, &purchase.Feature,
+	} {
 		for _, op := range f.Ops(s) {
 			if op.Commit != nil {
 				all[op.Kind] = op
@@ -87,8 +90,8 @@ func (b bundles) prepare(
 		op, is := b.parts[kind]
 		if !is {
 			return nil, out, fault.New(fault.InvalidArgument,
-				"requests of kind %#04x cannot be in a bundle: only storage, profile and "+
-					"wallet writes can", uint16(kind))
+				"requests of kind %#04x cannot be in a bundle: only storage, profile, "+
+					"wallet and purchase writes can", uint16(kind))
 		}
 		size := fields.Array()
 		if err := fields.Err(); err != nil {

@@ -4,6 +4,7 @@ import (
 	"context"
 	"reflect"
 	"sync/atomic"
+	"time"
 
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/account"
@@ -12,6 +13,7 @@ import (
 	"github.com/thronggrid/throng/grid/core/call"
 	"github.com/thronggrid/throng/grid/core/rate"
 	"github.com/thronggrid/throng/grid/fault"
+	"github.com/thronggrid/throng/grid/purchase"
 )
 
 // Service holds the dependencies and state that all calls on a node share.
@@ -34,6 +36,10 @@ type Service struct {
 	Level func() uint64
 	// Now returns the time of a monotonic clock, in nanoseconds.
 	Now func() int64
+	// WallClock returns the current date and time.
+	WallClock func() time.Time
+	// Stores verifies receipts. If it is nil, no app store is configured.
+	Stores purchase.Stores
 
 	passwordAttempts rate.Buckets
 }

@@ -8,4 +8,5 @@ var Methods = mustBeValid(slices.Concat(
 	loginMethods, sessionMethods, accountMethods, linkMethods, userMethods, socialMethods,
 	friendMethods, groupMethods, memberMethods, channelMethods, notificationMethods,
 	leaderboardMethods, tournamentMethods, storageMethods, matchMethods, eventMethods,
+	purchaseMethods, subscriptionMethods,
 ))

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/purchase"
 	"github.com/thronggrid/throng/grid/script/callback"
 	"github.com/thronggrid/throng/grid/script/job"
 	"github.com/thronggrid/throng/grid/script/nk"
@@ -55,6 +56,7 @@ type Node struct {
 	Calls    grid.Calls
 	Logins   nk.Logins
 	Gateways grid.Gateways
+	Stores   purchase.Stores // may be nil
 	// Starting is an optional callback that runs just before the modules' top-level code. From then
 	// on, Runtime.OpenMatch may be called.
 	Starting func()
@@ -65,6 +67,7 @@ type Node struct {
 func (r *Runtime) Start(n Node) error {
 	r.services.Calls = job.WithHistory(n.Calls)
 	r.services.Logins, r.services.Gateways = n.Logins, n.Gateways
+	r.services.Stores = n.Stores
 	if n.Starting != nil {
 		n.Starting()
 	}

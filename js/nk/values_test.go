@@ -73,7 +73,7 @@ func TestConversions(t *testing.T) {
 		{`nk.binaryToString(new Uint8Array([96, 97, 98, 99]).subarray(1, 3)) + "."`, "ab."},
 		{`nk.storageRead([{collection: "c", key: "k", userId: 1}])`,
 			"userId to be string (argument 1 of storageRead)"},
-		{`nk.purchasesList()`, "GoError: nk.purchasesList does not exist: Throng does not validate"},
+		{`nk.getSatori()`, "GoError: nk.getSatori does not exist: Throng does not connect to Satori"},
 		{`[typeof nk.registerRpc, typeof nk.md5_hash, nk.md5Hash === nk.md5Hash]`, "undefined,undefined,true"},
 		{`({...nk}).md5Hash.name`, "md5Hash"},
 	} {

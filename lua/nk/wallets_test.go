@@ -28,7 +28,9 @@ func TestWallets(t *testing.T) {
 		assert(nk.wallet_update(user, {}).coins == 8)
 		all = nk.wallets_update({{user_id = user, changeset = {}}, {user_id = other, changeset = {keys = 2}}})
 		assert(all[1].updated.coins == 8 and all[2].updated.keys == 2 and all[2].previous.keys == 0)
-		refused("nakama.purchases_list does not exist", nk.purchases_list)
+		refused("nakama.get_satori does not exist", nk.get_satori)
+		local p = nk.purchase_validate_huawei(nk.uuid_v4(), "signature", "receipt", false).validated_purchases[1]
+		assert(p.transaction_id == "receipt" and p.provider_response == "signature" and p.create_time == nil)
 		refused("expects changeset to be supplied", nk.wallets_update, {{user_id = user}})
 
 		local items, cursor = nk.wallet_ledger_list(user, 3)

@@ -6,6 +6,7 @@ import (
 	"github.com/thronggrid/throng/grid/core/budget"
 	"github.com/thronggrid/throng/grid/core/meter"
 	"github.com/thronggrid/throng/netio"
+	"github.com/thronggrid/throng/netio/purchase"
 	"github.com/thronggrid/throng/netio/social"
 )
 
@@ -28,6 +29,7 @@ type Sample struct {
 	Scripts    Scripts
 	Budgets    []budget.Stats
 	Social     []social.Stats
+	Purchases  []purchase.Stats
 	Matches    Matches
 	Matchmaker Matchmaker
 	Indexes    []Index

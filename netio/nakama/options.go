@@ -3,11 +3,13 @@ package nakama
 import (
 	"errors"
 	"log/slog"
+	"net/http"
 	"time"
 
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/account/signin"
 	"github.com/thronggrid/throng/grid/core/call"
+	"github.com/thronggrid/throng/grid/purchase"
 	"github.com/thronggrid/throng/netio/credential"
 )
 
@@ -55,6 +57,10 @@ type Options struct {
 	Refuse func() error
 	Logger *slog.Logger     // if nil, nothing is logged
 	Now    func() time.Time // default: time.Now
+	// Stores verifies receipts. If it is nil, no app store is configured.
+	Stores purchase.Stores
+	// StoreNotifications, if set, serves the notifications that app stores send to /v2/console/.
+	StoreNotifications http.Handler
 }
 
 func (o *Options) validate() error {

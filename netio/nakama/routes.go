@@ -71,6 +71,9 @@ func (s *Server) newRoutes(methods []api.Method) *http.ServeMux {
 	mux.HandleFunc(apiPath+"rpc/{id...}", s.serveRPC)
 	mux.Handle(apiPath+"rpc", protected)
 	mux.Handle(apiPath+"rpc/{$}", protected)
+	if h := s.options.StoreNotifications; h != nil {
+		mux.Handle("POST "+apiPath+"console/", h)
+	}
 	mux.Handle("/", unmatched)
 	for pattern, h := range fallbacks {
 		unmatched.Handle(pattern, h)

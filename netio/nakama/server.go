@@ -72,7 +72,8 @@ func New(o Options) (*Server, error) {
 	s.socket = envelope.Socket{Match: s.matches.Match, Token: s.matchToken, Hooks: o.Calls}
 	s.service = api.Service{Accounts: account.Client{Calls: o.Calls}, Tokens: tokens{s},
 		SingleSession: o.SingleSession, HookResultBytesMax: o.BodyBytesMax,
-		Social: o.Social, Context: s.deadlines.context, Level: o.Level, Now: o.Calls.Now}
+		Social: o.Social, Context: s.deadlines.context, Level: o.Level, Now: o.Calls.Now,
+		WallClock: o.Now, Stores: o.Stores}
 	if o.BackendJWT != nil {
 		s.service.VerifyExternal = o.BackendJWT.Verify
 	}

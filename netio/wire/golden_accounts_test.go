@@ -7,6 +7,7 @@ import (
 	"github.com/thronggrid/throng/grid/account"
 	"github.com/thronggrid/throng/grid/bundle"
 	"github.com/thronggrid/throng/grid/profile"
+	"github.com/thronggrid/throng/grid/purchase"
 	"github.com/thronggrid/throng/grid/storage"
 	"github.com/thronggrid/throng/grid/wallet"
 )
@@ -62,6 +63,17 @@ func accountVectors(w *world) goldens {
 			bundle.Of(storage.Write, &storage.WriteRequest{Objects: []storage.Object{
 				{Collection: "things", Key: "sword", Owner: alice, Value: `{"edge":2}`}}})}}),
 		names("seq", "low", "writes"), names("replies"))
+	w.ask(all, "purchase_record", "the backend records a purchase", &w.server,
+		writeOf(purchase.KindRecord, 85, 11, 11, &purchase.RecordRequest{Purchases: []purchase.Purchase{
+			{Transaction: "2001", User: alice, Product: "gems", Environment: purchase.Production}}}),
+		names("seq", "low", "purchases", "only new"), names("purchases"))
+	w.ask(all, "purchase_list", "a player's purchases", &w.server,
+		readOf(purchase.KindList, grid.Leader, 86, &purchase.ListRequest{User: alice}),
+		names("subscriptions", "user", "transaction", "product", "limit", "cursor"),
+		names("purchases", "next", "previous"))
+	w.ask(all, "purchase_deliver", "the backend starts to handle a store's notification", &w.server,
+		writeOf(purchase.KindDeliver, 87, 12, 12, &purchase.DeliverRequest{Notification: grid.ID{1}}),
+		names("seq", "low", "notification", "step"), nil)
 
 	w.ask(all, "account_rename", "a player changes the own name", &w.alice,
 		readOf(account.KindRenameAccount, grid.Leader, 79, &account.RenameRequest{Name: "alice2"}),

@@ -15,6 +15,7 @@ type Config struct {
 	Providers Providers
 	Scripts   Scripts
 	Events    Events
+	Purchases Purchases
 	HTTP      HTTP
 	Console   Console
 	Limits    Limits
@@ -43,6 +44,7 @@ func (c *Config) Sections() []Section {
 		{"Mock providers", c.Providers.keys()},
 		{"Scripts", append(c.Scripts.keys(), c.Scripts.sqlKeys()...)},
 		{"The event stream", c.Events.keys()},
+		{"Purchases", c.Purchases.keys()},
 		{"The HTTP port", c.HTTP.keys()},
 		{"Staff logins", c.Console.keys()},
 		{"Limits", c.Limits.keys()},

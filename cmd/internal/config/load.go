@@ -77,7 +77,8 @@ func load(file found, s Sources) (*Config, error) {
 		c.origins[k.Name] = e.origin
 	}
 	wrong = slices.Concat(wrong, c.Tokens.check(c), c.Cluster.check(c), c.Clients.check(c),
-		c.Events.check(c), c.Social.check(c), c.Console.check(c), c.checkPorts())
+		c.Events.check(c), c.Social.check(c), c.Console.check(c),
+		c.Purchases.check(c), c.checkPorts())
 	if len(wrong) > 0 {
 		wrong.sort()
 		return nil, wrong

@@ -23,6 +23,7 @@ var tables = []Table{
 	leaderboardTable,
 	boardRecordTable,
 	messageTable,
+	purchaseTable, subscriptionTable,
 }
 
 // Sets returns all sets, in the order in which they are written.

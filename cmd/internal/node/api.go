@@ -44,8 +44,10 @@ func (n *Node) openAPI(
 		ServerKey: n.secrets.serverKeys, NamedKeys: n.guard, Gateways: gateways,
 		BodyBytesMax: c.Limits.RequestBytesMax,
 		APIKey:       apiKeys(c), Refuse: a.refusal, Level: level,
-		NakamaKeys: func() credential.NakamaKeys { return n.secrets.nakamaKeysAt(level()) },
-		BackendJWT: n.secrets.studio, SingleSession: c.Clients.SingleSession,
+		Stores:             n.stores,
+		StoreNotifications: n.stores.Notifications(calls, n.scripts.PurchaseCallback),
+		NakamaKeys:         func() credential.NakamaKeys { return n.secrets.nakamaKeysAt(level()) },
+		BackendJWT:         n.secrets.studio, SingleSession: c.Clients.SingleSession,
 		Social: n.social, Logger: n.log})
 	if err != nil {
 		return nil, fmt.Errorf("serve the HTTP API: %w", err)

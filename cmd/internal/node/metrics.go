@@ -25,6 +25,7 @@ func (n *Node) sample(s *admin.Sample) {
 	s.Incarnation = n.core.Shards.Incarnation()
 	s.Edge, s.Scripts = n.edge.Stats(), sampleScripts(n.scripts.Stats())
 	s.Budgets, s.Social = n.budgets.Stats(), n.social.Stats()
+	s.Purchases = n.stores.Stats()
 	s.Matches = admin.Matches(n.matches.Stats())
 	s.Matchmaker = admin.Matchmaker(n.matcher.Work())
 	for _, x := range n.indexes.Stats() {

@@ -40,6 +40,7 @@ import (
 	"github.com/thronggrid/throng/netio/admin"
 	"github.com/thronggrid/throng/netio/admin/operator"
 	"github.com/thronggrid/throng/netio/credential"
+	"github.com/thronggrid/throng/netio/purchase"
 	"github.com/thronggrid/throng/netio/social"
 	"github.com/thronggrid/throng/shard/assembly"
 	"github.com/thronggrid/throng/shard/cluster"
@@ -95,6 +96,7 @@ type Node struct {
 
 	gameDatabase *gamedb.Database
 	scriptConfig atomic.Pointer[nk.Config]
+	stores       *purchase.Stores
 
 	secrets     secrets
 	tokens      *credential.Tokens

@@ -12,6 +12,7 @@ import (
 	"github.com/thronggrid/throng/cmd/internal/config"
 	"github.com/thronggrid/throng/cmd/internal/secret"
 	"github.com/thronggrid/throng/netio/credential"
+	"github.com/thronggrid/throng/netio/purchase"
 	"github.com/thronggrid/throng/shard/cluster"
 )
 
@@ -25,6 +26,7 @@ type secrets struct {
 	// These values are kept only to detect changes on reload and mismatches between nodes.
 	jwtKeys, eventKeys, clusterKeys, peerCAs, peerCert []string
 
+	stores purchase.Settings
 	social map[string][]string // the login providers' secrets, by configuration key
 
 	nakamaKeys atomic.Pointer[credential.NakamaKeys]
@@ -90,11 +92,17 @@ func (n *Node) fingerprints(c *config.Config) map[string][]string {
 	s, id := &n.secrets, n.core.Topology.Topology().Cluster
 	all := map[string][]string{}
 	byKey := map[string][]string{
-		"server_key_file":     strings.Fields(s.serverKeys),
-		"admin_token_file":    strings.Fields(s.adminTokens),
-		"token_keys_file":     s.tokenKeys.Lines(),
-		"api_key":             strings.Fields(apiKeys(c)),
-		"http_key":            c.Clients.HTTPKeys,
+		"server_key_file":  strings.Fields(s.serverKeys),
+		"admin_token_file": strings.Fields(s.adminTokens),
+		"token_keys_file":  s.tokenKeys.Lines(),
+		"api_key":          strings.Fields(apiKeys(c)),
+		"http_key":         c.Clients.HTTPKeys,
+
+		"iap_apple_shared_secret_file":     nonEmpty([]byte(s.stores.AppleSecret)),
+		"iap_google_credentials_file":      nonEmpty([]byte(s.stores.Google.Secret)),
+		"iap_huawei_client_secret_file":    nonEmpty([]byte(s.stores.HuaweiSecret)),
+		"iap_facebook_instant_secret_file": s.stores.FacebookSecrets,
+
 		"jwt_key_file":        s.jwtKeys,
 		"events_secret_file":  s.eventKeys,
 		"cluster_secret_file": s.clusterKeys,

@@ -58,5 +58,5 @@ func CheckSecrets(c *config.Config) (wrong config.Mistakes) {
 			wrong = append(wrong, c.FileError(one.key, err))
 		}
 	}
-	return wrong
+	return append(wrong, checkStoreSecrets(c)...)
 }

@@ -112,6 +112,9 @@ func (n *Node) prepare() error {
 	if err := backup.CheckFinished(n.files, c.Node.DataDir); err != nil {
 		return err
 	}
+	if err := n.openStores(); err != nil {
+		return err
+	}
 	return n.readSecrets()
 }
 
@@ -173,7 +176,7 @@ func (n *Node) serveClients(ctx context.Context, s *grid.Services) (err error) {
 		return err
 	}
 	err = n.scripts.Start(ctx, n.calls, script.Node{
-		Calls: n.calls, Logins: n.api, Gateways: n.core.Forwarder})
+		Calls: n.calls, Logins: n.api, Gateways: n.core.Forwarder, Stores: n.stores})
 	if err != nil {
 		return ModulesError{err}
 	}

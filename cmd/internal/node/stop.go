@@ -86,6 +86,9 @@ func (n *Node) Stop(ctx context.Context) error {
 	if n.database != nil {
 		n.database.Close()
 	}
+	if n.stores != nil {
+		n.stores.Close()
+	}
 	if n.gameDatabase != nil {
 		n.gameDatabase.Close()
 	}

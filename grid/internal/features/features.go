@@ -23,6 +23,7 @@ import (
 	"github.com/thronggrid/throng/grid/party"
 	"github.com/thronggrid/throng/grid/presence"
 	"github.com/thronggrid/throng/grid/profile"
+	"github.com/thronggrid/throng/grid/purchase"
 	"github.com/thronggrid/throng/grid/script/function"
 	"github.com/thronggrid/throng/grid/script/job"
 	"github.com/thronggrid/throng/grid/script/module"
@@ -62,4 +63,5 @@ var All = []grid.Feature{
 	bulk.Feature,
 	staff.Feature,
 	audit.Feature,
+	purchase.Feature,
 }

@@ -7,6 +7,7 @@ import (
 
 	"github.com/thronggrid/throng/grid/bundle"
 	"github.com/thronggrid/throng/grid/profile"
+	"github.com/thronggrid/throng/grid/purchase"
 	"github.com/thronggrid/throng/grid/storage"
 	"github.com/thronggrid/throng/grid/wallet"
 )
@@ -14,6 +15,8 @@ import (
 // Batch is a set of writes that commit atomically, in the order of the struct's fields. It may hold
 // more wallets and objects than a single request allows.
 type Batch struct {
+	// Purchase is optional. If it is already recorded, the batch fails with purchase.ErrSeen.
+	Purchase *purchase.Purchase
 	Wallets  []wallet.Change
 	Writes   []storage.Object
 	Deletes  []storage.ObjectID
@@ -34,6 +37,11 @@ func IsEmptyChange(c wallet.Change) bool { return len(c.Amounts) == 0 }
 // Commit applies all writes of a batch in one transaction.
 func (c Client) Commit(ctx context.Context, b *Batch) (result BatchResult, err error) {
 	var parts []bundle.Part
+	if b.Purchase != nil {
+		parts = append(parts, bundle.Of(purchase.Record,
+			&purchase.RecordRequest{Purchases: []purchase.Purchase{*b.Purchase}, OnlyNew: true}))
+	}
+	walletsStart := len(parts)
 	changes := slices.DeleteFunc(slices.Clone(b.Wallets), IsEmptyChange)
 	for chunk := range slices.Chunk(changes, wallet.ChangesMax) {
 		parts = append(parts, bundle.Of(wallet.Update, &wallet.UpdateRequest{Changes: chunk}))
@@ -56,7 +64,7 @@ func (c Client) Commit(ctx context.Context, b *Batch) (result BatchResult, err e
 	if err != nil || len(reply.Replies) < writesEnd {
 		return result, err
 	}
-	for _, encoded := range reply.Replies[:walletsEnd] {
+	for _, encoded := range reply.Replies[walletsStart:walletsEnd] {
 		r, failed := bundle.ReplyTo(wallet.Update, encoded)
 		result.Wallets, err = append(result.Wallets, r.Wallets...), cmp.Or(err, failed)
 	}

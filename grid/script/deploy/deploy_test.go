@@ -266,7 +266,7 @@ func TestJobs(t *testing.T) {
 func TestReloadWarns(t *testing.T) {
 	inCluster(t, func(c *cluster) {
 		n := c.start(1, says("one"))
-		n.write(says("two") + "\n" + `return function() nk.purchases_list("") end`)
+		n.write(says("two") + "\n" + `return function() nk.get_satori("") end`)
 		if err := os.WriteFile(filepath.Join(n.dir, "main.go"), nil, 0o600); err != nil {
 			c.Fatal(err)
 		}
@@ -277,7 +277,7 @@ func TestReloadWarns(t *testing.T) {
 		if n.stop(); err != nil || len(s.Warnings) != 2 {
 			c.Fatalf("warnings %q, error %v", s.Warnings, err)
 		}
-		for i, want := range []string{"main.go: not loaded", "main.lua:2: nakama.purchases_list"} {
+		for i, want := range []string{"main.go: not loaded", "main.lua:2: nakama.get_satori"} {
 			if !strings.HasPrefix(s.Warnings[i], want) || !strings.Contains(n.log.String(), want) {
 				c.Errorf("want %q in %q and in the log:\n%s", want, s.Warnings, &n.log)
 			}

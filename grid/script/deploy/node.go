@@ -18,6 +18,7 @@ import (
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/index"
 	"github.com/thronggrid/throng/grid/matchmaker"
+	"github.com/thronggrid/throng/grid/purchase"
 	"github.com/thronggrid/throng/grid/script"
 	"github.com/thronggrid/throng/grid/script/function"
 	"github.com/thronggrid/throng/grid/script/module"
@@ -341,6 +342,14 @@ func (n *Node) Matchmaker() matchmaker.Hooks {
 		return v.runtime.Matchmaker()
 	}
 	return matchmaker.Hooks{}
+}
+
+// PurchaseCallback returns the current modules' callback for a store's notifications, or nil.
+func (n *Node) PurchaseCallback(store purchase.Store, subscription bool) purchase.Callback {
+	if v := n.current.Load(); v != nil {
+		return v.runtime.PurchaseCallback(store, subscription)
+	}
+	return nil
 }
 
 var _ turn.Rules = (*Node)(nil)

@@ -22,11 +22,9 @@ var replacements = map[string]string{
 	"leaderboard":        "leaderboard_list (leaderboardList in JavaScript) or tournament_list",
 	"leaderboard_record": "leaderboard_records_list (leaderboardRecordsList in JavaScript)",
 	"wallet_ledger":      "wallet_ledger_list (walletLedgerList in JavaScript)",
-	"purchase":           ownRecords,
-	"subscription":       ownRecords,
+	"purchase":           "purchases_list (purchasesList in JavaScript)",
+	"subscription":       "subscriptions_list (subscriptionsList in JavaScript)",
 }
-
-const ownRecords = "storage_write (storageWrite in JavaScript) to keep your own records"
 
 // NakamaTables returns the names of the tables in which Nakama keeps players' data.
 func NakamaTables() []string { return slices.Collect(maps.Keys(replacements)) }

@@ -17,6 +17,7 @@ func (w *World) Functions() map[string]func(nk.Call) {
 		"player": w.player, "disconnect": w.disconnect,
 		"rpc": w.rpc, "before": w.before, "after": w.after,
 		"queue": w.queue, "matched": w.matched,
+		"receipt": w.receipt, "notify": w.notify,
 		"join": w.join, "send": w.send, "leave": w.leave, "tick": w.tick,
 		"signal":   nk.Functions["match_signal"].Run,
 		"messages": w.messages, "match": w.describe, "state": w.state,

@@ -35,6 +35,10 @@ declare module "throng/test" {
     advance(seconds: number): void;
     /** Sets the response to HTTP requests whose URL starts with `url`. */
     respond(url: string, code: number, body?: Payload): void;
+    /** Returns a valid receipt for a product. With a duration in seconds, it is a subscription. */
+    receipt(store: "apple" | "google" | "huawei" | "facebook_instant" | "samsung", product: string, seconds?: number): string;
+    /** Sends the store's notification about a receipt, and runs the registered callback. */
+    notify(receipt: string, type: "SUBSCRIBED" | "RENEWED" | "EXPIRED" | "CANCELLED" | "REFUNDED"): void;
 
     /** Adds a matchmaker ticket, by default for any two players, and returns its id. */
     queue(player: string, query?: string, min?: number, max?: number,

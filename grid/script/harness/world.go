@@ -34,6 +34,7 @@ type World struct {
 	host       *authoritative.Host
 	matchmaker matchmaker.Options
 	web        responses
+	stores     appStores
 	version    uint64                         // the modules' version
 	failure    atomic.Pointer[script.Failure] // the latest error raised in a module
 
@@ -91,7 +92,8 @@ func (w *World) start(o Options, archive []byte) error {
 	w.host.Connect(w.calls)
 	logins, err := o.Logins(w.calls)
 	if err == nil {
-		err = w.Runtime.Start(script.Node{Calls: scriptCalls{w.calls, w}, Logins: logins})
+		err = w.Runtime.Start(script.Node{
+			Calls: scriptCalls{w.calls, w}, Logins: logins, Stores: &w.stores})
 	}
 	if err == nil {
 		_, err = w.Runtime.Hooks()

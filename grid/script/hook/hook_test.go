@@ -116,7 +116,7 @@ func TestNames(t *testing.T) {
 	for name, want := range map[string]string{
 		"nonsense": "no such request", "board.submit": "register it for WriteLeaderboardRecord",
 		"board.create": "players cannot", "apple": "no such request",
-		"authenticateapple": "", "getsubscription": "WARN", "wallet.get": "",
+		"authenticateapple": "", "getsubscription": "", "pong": "WARN", "wallet.get": "",
 	} {
 		var said strings.Builder
 		if _, err := Join(map[string]Script{name: {}}, ops, slog.New(slog.NewTextHandler(&said, nil))); err != nil {

@@ -58,11 +58,10 @@ func requests() map[string]*request {
 	return all
 }
 
-// Methods returns the sorted names of the API calls for which hooks can be registered, including
-// the calls that Throng does not serve. JavaScript has registerBefore and registerAfter functions
-// that end with each name.
+// Methods returns the sorted names of the API calls for which hooks can be registered. JavaScript
+// has registerBefore and registerAfter functions that end with each name.
 func Methods() []string {
-	all := unservedMethods()
+	var all []string
 	for _, m := range nakama.Methods {
 		all = append(all, m.Name)
 	}
@@ -73,17 +72,5 @@ func Methods() []string {
 // Messages returns the sorted names of the realtime messages that can have hooks.
 func Messages() []string { return slices.Sorted(maps.Keys(messages())) }
 
-// unservedMethods returns the calls of Nakama's API that Throng does not implement.
-func unservedMethods() []string {
-	return []string{
-		"ValidatePurchaseApple", "ValidatePurchaseGoogle", "ValidatePurchaseHuawei",
-		"ValidatePurchaseFacebookInstant", "ValidatePurchaseSamsung", "ValidateSubscriptionApple",
-		"ValidateSubscriptionGoogle", "GetSubscription", "ListSubscriptions"}
-}
-
 // unsupported reports whether a lower-case name is a Nakama request that Throng does not implement.
-func unsupported(name string) bool {
-	return name == "pong" || slices.ContainsFunc(unservedMethods(), func(method string) bool {
-		return strings.EqualFold(method, name)
-	})
-}
+func unsupported(name string) bool { return name == "pong" }

@@ -9,6 +9,7 @@ import (
 	"github.com/thronggrid/throng/grid/group"
 	"github.com/thronggrid/throng/grid/leaderboard/cron"
 	"github.com/thronggrid/throng/grid/nakama"
+	"github.com/thronggrid/throng/grid/purchase"
 	"github.com/thronggrid/throng/grid/script/job"
 )
 
@@ -101,6 +102,23 @@ var declared = []Function{
 	{"wallet_ledger_list", ledgerList},
 	{"wallet_ledger_update", ledgerUpdate},
 	{"multi_update", multiUpdate},
+
+	{"purchase_validate_apple", validateReceipt(purchase.Apple, false)},
+	{"purchase_validate_google", validateReceipt(purchase.Google, false)},
+	{"purchase_validate_huawei", validateReceipt(purchase.Huawei, false)},
+	{"purchase_validate_facebook_instant", validateReceipt(purchase.FacebookInstant, false)},
+	{"purchase_validate_samsung", validateReceipt(purchase.Samsung, false)},
+	{"purchase_grant", purchaseGrant},
+	{"purchase_get_by_transaction_id", purchaseGet},
+	{"purchases_list", listPurchases("purchases")},
+	{"subscription_validate_apple", validateReceipt(purchase.Apple, true)},
+	{"subscription_validate_google", validateReceipt(purchase.Google, true)},
+	{"subscription_get_by_product_id", subscriptionGet},
+	{"subscriptions_list", listPurchases("subscriptions")},
+	registerNotification(purchase.Apple, false),
+	registerNotification(purchase.Google, false),
+	registerNotification(purchase.Apple, true),
+	registerNotification(purchase.Google, true),
 
 	{"leaderboard_create", boardCreate},
 	{"leaderboard_delete", boardDelete},

@@ -35,6 +35,8 @@ var fieldRules = map[reflect.Type]map[string]fieldRule{
 		"create_time": {omit: true}, "update_time": {omit: true}},
 	reflect.TypeFor[nakama.LeaderboardRecord](): {"display_name": {omit: true},
 		"username": {nullable: true}, "expiry_time": {nullable: true}},
+	reflect.TypeFor[nakama.ValidatedPurchase]():     purchaseRules,
+	reflect.TypeFor[nakama.ValidatedSubscription](): purchaseRules,
 	reflect.TypeFor[nakama.Match](): {"label": {nullable: true},
 		"tick_rate":    {optional: true, luaOnly: true},
 		"handler_name": {optional: true, luaOnly: true}},

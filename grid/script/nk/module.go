@@ -25,6 +25,7 @@ import (
 	"github.com/thronggrid/throng/grid/core/clock"
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/index"
+	"github.com/thronggrid/throng/grid/purchase"
 	"github.com/thronggrid/throng/grid/script/backend"
 	"github.com/thronggrid/throng/grid/script/cache"
 	"github.com/thronggrid/throng/grid/script/gamesql"
@@ -50,6 +51,8 @@ type Host struct {
 	Config   func() Config     // may be nil
 	Bcrypt   *budget.Budget    // limits concurrent bcrypt hashes
 	Files    map[string][]byte // the files that file_read can return, by path
+	// Stores verifies receipts. If it is nil, no app store is configured.
+	Stores purchase.Stores
 	// CheckMatch, if set, returns an error if modules that are still loading cannot create a match
 	// with the named handler.
 	CheckMatch func(name string) error

@@ -1,9 +1,6 @@
 package nk
 
-import (
-	"cmp"
-	"strings"
-)
+import "cmp"
 
 // Unsupported reports whether a name belongs to a feature that Nakama has and Throng does not.
 func Unsupported(name string) bool { return missingFeature(name) != "" }
@@ -15,10 +12,6 @@ func WhyMissing(name string) string {
 }
 
 func missingFeature(name string) string {
-	switch verb, _, _ := strings.Cut(name, "_"); verb {
-	case "purchase", "purchases", "subscription", "subscriptions":
-		return "Throng does not validate or store purchases"
-	}
 	if name == "get_satori" {
 		return "Throng does not connect to Satori"
 	}

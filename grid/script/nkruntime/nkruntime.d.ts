@@ -461,28 +461,30 @@ declare namespace nkruntime {
     tournamentRecordsList(id: string, ownerIds?: string[] | null, limit?: number | null, cursor?: string | null, expiry?: number | null): Required<TournamentRecordList>;
     /** Lists the records around an owner's record. */
     tournamentRecordsHaystack(id: string, ownerId: string, limit?: number | null, cursor?: string | null, expiry?: number | null): Required<TournamentRecordList>;
-    /** @deprecated Always throws: Throng does not validate or store purchases. */
-    purchaseValidateApple(...args: any[]): any;
-    /** @deprecated Always throws: Throng does not validate or store purchases. */
-    purchaseValidateGoogle(...args: any[]): any;
-    /** @deprecated Always throws: Throng does not validate or store purchases. */
-    purchaseValidateHuawei(...args: any[]): any;
-    /** @deprecated Always throws: Throng does not validate or store purchases. */
-    purchaseValidateFacebookInstant(...args: any[]): any;
-    /** @deprecated Always throws: Throng does not validate or store purchases. */
-    purchaseValidateSamsung(...args: any[]): any;
-    /** @deprecated Always throws: Throng does not validate or store purchases. */
-    purchaseGetByTransactionId(...args: any[]): any;
-    /** @deprecated Always throws: Throng does not validate or store purchases. */
-    purchasesList(...args: any[]): any;
-    /** @deprecated Always throws: Throng does not validate or store subscriptions. */
-    subscriptionValidateApple(...args: any[]): any;
-    /** @deprecated Always throws: Throng does not validate or store subscriptions. */
-    subscriptionValidateGoogle(...args: any[]): any;
-    /** @deprecated Always throws: Throng does not validate or store subscriptions. */
-    subscriptionGetByProductId(...args: any[]): any;
-    /** @deprecated Always throws: Throng does not validate or store subscriptions. */
-    subscriptionsList(...args: any[]): any;
+    /** Validates an App Store receipt. */
+    purchaseValidateApple(userId: string, receipt: string, persist?: boolean | null, sharedSecret?: string | null): ValidatePurchaseResponse;
+    /** Validates a Google Play receipt. */
+    purchaseValidateGoogle(userId: string, receipt: string, persist?: boolean | null, clientEmail?: string | null, privateKey?: string | null): ValidatePurchaseResponse;
+    /** Validates an AppGallery receipt. */
+    purchaseValidateHuawei(userId: string, receipt: string, signature: string, persist?: boolean | null): ValidatePurchaseResponse;
+    /** Validates a Facebook Instant Games purchase. */
+    purchaseValidateFacebookInstant(userId: string, signedRequest: string, persist?: boolean | null): ValidatePurchaseResponse;
+    /** Validates a Galaxy Store purchase. */
+    purchaseValidateSamsung(userId: string, purchaseId: string, persist?: boolean | null): ValidatePurchaseResponse;
+    /** Validates an App Store subscription. */
+    subscriptionValidateApple(userId: string, receipt: string, persist?: boolean | null, sharedSecret?: string | null): ValidateSubscriptionResponse;
+    /** Validates a Google Play subscription. */
+    subscriptionValidateGoogle(userId: string, receipt: string, persist?: boolean | null, clientEmail?: string | null, privateKey?: string | null): ValidateSubscriptionResponse;
+    /** Returns a recorded purchase, or null. */
+    purchaseGetByTransactionId(transactionId: string): ValidatedPurchase;
+    /** Returns a player's subscription, and throws if there is none. */
+    subscriptionGetByProductId(userId: string, productId: string): ValidatedSubscription;
+    /** Lists the purchases of one player or all players, newest first. */
+    purchasesList(userId?: string | null, limit?: number | null, cursor?: string | null): ValidatedPurchaseList;
+    /** Lists the subscriptions of one player or all players, newest first. */
+    subscriptionsList(userId?: string | null, limit?: number | null, cursor?: string | null): SubscriptionList;
+    /** Records a purchase and grants its goods atomically. Returns false if it was already recorded. */
+    purchaseGrant(purchase: ValidatedPurchase, changeset?: {[currency: string]: number}, writes?: StorageWriteRequest[] | null): boolean;
   }
 
   // Registration
@@ -642,9 +644,9 @@ declare namespace nkruntime {
     registerBeforeGetMatchmakerStats(fn: BeforeHookFunction<GetMatchmakerStatsRequest>): void;
     /** Runs after each successful GetMatchmakerStats request. */
     registerAfterGetMatchmakerStats<Reply = GetMatchmakerStatsReply>(fn: AfterHookFunction<Reply, GetMatchmakerStatsRequest>): void;
-    /** Never runs, because Throng does not serve this call. */
+    /** Checks or changes each GetSubscription request. */
     registerBeforeGetSubscription(fn: BeforeHookFunction<GetSubscriptionRequest>): void;
-    /** Never runs, because Throng does not serve this call. */
+    /** Runs after each successful GetSubscription request. */
     registerAfterGetSubscription<Reply = GetSubscriptionReply>(fn: AfterHookFunction<Reply, GetSubscriptionRequest>): void;
     /** Checks or changes each GetUsers request. */
     registerBeforeGetUsers(fn: BeforeHookFunction<GetUsersRequest>): void;
@@ -754,9 +756,9 @@ declare namespace nkruntime {
     registerBeforeListStorageObjects(fn: BeforeHookFunction<ListStorageObjectsRequest>): void;
     /** Runs after each successful ListStorageObjects request. */
     registerAfterListStorageObjects<Reply = ListStorageObjectsReply>(fn: AfterHookFunction<Reply, ListStorageObjectsRequest>): void;
-    /** Never runs, because Throng does not serve this call. */
+    /** Checks or changes each ListSubscriptions request. */
     registerBeforeListSubscriptions(fn: BeforeHookFunction<ListSubscriptionsRequest>): void;
-    /** Never runs, because Throng does not serve this call. */
+    /** Runs after each successful ListSubscriptions request. */
     registerAfterListSubscriptions<Reply = ListSubscriptionsReply>(fn: AfterHookFunction<Reply, ListSubscriptionsRequest>): void;
     /** Checks or changes each ListTournamentRecords request. */
     registerBeforeListTournamentRecords(fn: BeforeHookFunction<ListTournamentRecordsRequest>): void;
@@ -834,33 +836,33 @@ declare namespace nkruntime {
     registerBeforeUpdateGroup(fn: BeforeHookFunction<UpdateGroupRequest>): void;
     /** Runs after each successful UpdateGroup request. */
     registerAfterUpdateGroup<Reply = UpdateGroupReply>(fn: AfterHookFunction<Reply, UpdateGroupRequest>): void;
-    /** Never runs, because Throng does not serve this call. */
+    /** Checks or changes each ValidatePurchaseApple request. */
     registerBeforeValidatePurchaseApple(fn: BeforeHookFunction<ValidatePurchaseAppleRequest>): void;
-    /** Never runs, because Throng does not serve this call. */
+    /** Runs after each successful ValidatePurchaseApple request. */
     registerAfterValidatePurchaseApple<Reply = ValidatePurchaseAppleReply>(fn: AfterHookFunction<Reply, ValidatePurchaseAppleRequest>): void;
-    /** Never runs, because Throng does not serve this call. */
+    /** Checks or changes each ValidatePurchaseFacebookInstant request. */
     registerBeforeValidatePurchaseFacebookInstant(fn: BeforeHookFunction<ValidatePurchaseFacebookInstantRequest>): void;
-    /** Never runs, because Throng does not serve this call. */
+    /** Runs after each successful ValidatePurchaseFacebookInstant request. */
     registerAfterValidatePurchaseFacebookInstant<Reply = ValidatePurchaseFacebookInstantReply>(fn: AfterHookFunction<Reply, ValidatePurchaseFacebookInstantRequest>): void;
-    /** Never runs, because Throng does not serve this call. */
+    /** Checks or changes each ValidatePurchaseGoogle request. */
     registerBeforeValidatePurchaseGoogle(fn: BeforeHookFunction<ValidatePurchaseGoogleRequest>): void;
-    /** Never runs, because Throng does not serve this call. */
+    /** Runs after each successful ValidatePurchaseGoogle request. */
     registerAfterValidatePurchaseGoogle<Reply = ValidatePurchaseGoogleReply>(fn: AfterHookFunction<Reply, ValidatePurchaseGoogleRequest>): void;
-    /** Never runs, because Throng does not serve this call. */
+    /** Checks or changes each ValidatePurchaseHuawei request. */
     registerBeforeValidatePurchaseHuawei(fn: BeforeHookFunction<ValidatePurchaseHuaweiRequest>): void;
-    /** Never runs, because Throng does not serve this call. */
+    /** Runs after each successful ValidatePurchaseHuawei request. */
     registerAfterValidatePurchaseHuawei<Reply = ValidatePurchaseHuaweiReply>(fn: AfterHookFunction<Reply, ValidatePurchaseHuaweiRequest>): void;
-    /** Never runs, because Throng does not serve this call. */
+    /** Checks or changes each ValidatePurchaseSamsung request. */
     registerBeforeValidatePurchaseSamsung(fn: BeforeHookFunction<ValidatePurchaseSamsungRequest>): void;
-    /** Never runs, because Throng does not serve this call. */
+    /** Runs after each successful ValidatePurchaseSamsung request. */
     registerAfterValidatePurchaseSamsung<Reply = ValidatePurchaseSamsungReply>(fn: AfterHookFunction<Reply, ValidatePurchaseSamsungRequest>): void;
-    /** Never runs, because Throng does not serve this call. */
+    /** Checks or changes each ValidateSubscriptionApple request. */
     registerBeforeValidateSubscriptionApple(fn: BeforeHookFunction<ValidateSubscriptionAppleRequest>): void;
-    /** Never runs, because Throng does not serve this call. */
+    /** Runs after each successful ValidateSubscriptionApple request. */
     registerAfterValidateSubscriptionApple<Reply = ValidateSubscriptionAppleReply>(fn: AfterHookFunction<Reply, ValidateSubscriptionAppleRequest>): void;
-    /** Never runs, because Throng does not serve this call. */
+    /** Checks or changes each ValidateSubscriptionGoogle request. */
     registerBeforeValidateSubscriptionGoogle(fn: BeforeHookFunction<ValidateSubscriptionGoogleRequest>): void;
-    /** Never runs, because Throng does not serve this call. */
+    /** Runs after each successful ValidateSubscriptionGoogle request. */
     registerAfterValidateSubscriptionGoogle<Reply = ValidateSubscriptionGoogleReply>(fn: AfterHookFunction<Reply, ValidateSubscriptionGoogleRequest>): void;
     /** Checks or changes each WriteLeaderboardRecord request. */
     registerBeforeWriteLeaderboardRecord(fn: BeforeHookFunction<WriteLeaderboardRecordRequest>): void;
@@ -1044,6 +1046,8 @@ declare namespace nkruntime {
     devices: Device[];
     /** Null or undefined if there is none. */
     customId: string;
+    /** Null or undefined if there is none. */
+    verifyTime: number;
   }
 
   interface ChannelMessage {
@@ -1207,6 +1211,42 @@ declare namespace nkruntime {
     state: number;
   }
 
+  interface ValidatedPurchase {
+    userId: string;
+    productId: string;
+    transactionId: string;
+    store: ValidatedPurchaseStore;
+    purchaseTime: number;
+    /** Null or undefined if there is none. */
+    createTime: number;
+    /** Null or undefined if there is none. */
+    updateTime: number;
+    /** Null or undefined if there is none. */
+    refundTime: number;
+    providerResponse: string;
+    environment: ValidatedPurchaseEnvironment;
+    seenBefore: boolean;
+  }
+
+  interface ValidatedSubscription {
+    userId: string;
+    productId: string;
+    originalTransactionId: string;
+    store: ValidatedPurchaseStore;
+    purchaseTime: number;
+    /** Null or undefined if there is none. */
+    createTime: number;
+    /** Null or undefined if there is none. */
+    updateTime: number;
+    environment: ValidatedPurchaseEnvironment;
+    expiryTime: number;
+    /** Null or undefined if there is none. */
+    refundTime: number;
+    providerResponse: string;
+    providerNotification: string;
+    active: boolean;
+  }
+
   // Requests and replies in hooks. They follow the HTTP API, so 64-bit integers and JSON are strings.
   // An optional member is null if it is not set.
 
@@ -1260,8 +1300,8 @@ declare namespace nkruntime {
   type GetAccountReply = {customId: string; devices: {id: string; vars: {[key: string]: string}}[]; disableTime?: string; email: string; user: {appleId: string; avatarUrl: string; createTime?: string; displayName: string; edgeCount: number; facebookId: string; facebookInstantGameId: string; gamecenterId: string; googleId: string; id: string; langTag: string; location: string; metadata: string; online: boolean; steamId: string; timezone: string; updateTime?: string; username: string}; verifyTime?: string; wallet: string};
   type GetMatchmakerStatsRequest = void;
   type GetMatchmakerStatsReply = {completions: {completeTime?: string; createTime?: string}[]; oldestTicketCreateTime?: string; ticketCount: number};
-  type GetSubscriptionRequest = Data;
-  type GetSubscriptionReply = any;
+  type GetSubscriptionRequest = {productId: string};
+  type GetSubscriptionReply = {active: boolean; createTime?: string; environment: number; expiryTime?: string; originalTransactionId: string; productId: string; providerNotification: string; providerResponse: string; purchaseTime?: string; refundTime?: string; store: number; updateTime?: string; userId: string};
   type GetUsersRequest = {facebookIds: string[]; ids: string[]; usernames: string[]};
   type GetUsersReply = {users: {appleId: string; avatarUrl: string; createTime?: string; displayName: string; edgeCount: number; facebookId: string; facebookInstantGameId: string; gamecenterId: string; googleId: string; id: string; langTag: string; location: string; metadata: string; online: boolean; steamId: string; timezone: string; updateTime?: string; username: string}[]};
   type ImportFacebookFriendsRequest = {account: {token: string; vars: {[key: string]: string}}; reset?: boolean};
@@ -1316,8 +1356,8 @@ declare namespace nkruntime {
   type ListPartiesReply = {cursor: string; parties: {hidden: boolean; label: string; maxSize: number; open: boolean; partyId: string}[]};
   type ListStorageObjectsRequest = {collection: string; cursor: string; limit?: number; userId: string};
   type ListStorageObjectsReply = {cursor: string; objects: {collection: string; createTime?: string; key: string; permissionRead: number; permissionWrite: number; updateTime?: string; userId: string; value: string; version: string}[]};
-  type ListSubscriptionsRequest = Data;
-  type ListSubscriptionsReply = any;
+  type ListSubscriptionsRequest = {cursor: string; limit?: number};
+  type ListSubscriptionsReply = {cursor: string; prevCursor: string; validatedSubscriptions: {active: boolean; createTime?: string; environment: number; expiryTime?: string; originalTransactionId: string; productId: string; providerNotification: string; providerResponse: string; purchaseTime?: string; refundTime?: string; store: number; updateTime?: string; userId: string}[]};
   type ListTournamentRecordsRequest = {cursor: string; expiry?: string; limit?: number; ownerIds: string[]; tournamentId: string};
   type ListTournamentRecordsReply = {nextCursor: string; ownerRecords: {createTime?: string; displayName?: string; expiryTime?: string; leaderboardId: string; maxNumScore: number; metadata: string; numScore: number; ownerId: string; rank: string; score: string; subscore: string; updateTime?: string; username?: string}[]; prevCursor: string; rankCount: string; records: {createTime?: string; displayName?: string; expiryTime?: string; leaderboardId: string; maxNumScore: number; metadata: string; numScore: number; ownerId: string; rank: string; score: string; subscore: string; updateTime?: string; username?: string}[]};
   type ListTournamentRecordsAroundOwnerRequest = {cursor: string; expiry?: string; limit?: number; ownerId: string; tournamentId: string};
@@ -1356,20 +1396,20 @@ declare namespace nkruntime {
   type UpdateAccountReply = void;
   type UpdateGroupRequest = {avatarUrl?: string; description?: string; groupId: string; langTag?: string; name?: string; open?: boolean};
   type UpdateGroupReply = void;
-  type ValidatePurchaseAppleRequest = Data;
-  type ValidatePurchaseAppleReply = any;
-  type ValidatePurchaseFacebookInstantRequest = Data;
-  type ValidatePurchaseFacebookInstantReply = any;
-  type ValidatePurchaseGoogleRequest = Data;
-  type ValidatePurchaseGoogleReply = any;
-  type ValidatePurchaseHuaweiRequest = Data;
-  type ValidatePurchaseHuaweiReply = any;
-  type ValidatePurchaseSamsungRequest = Data;
-  type ValidatePurchaseSamsungReply = any;
-  type ValidateSubscriptionAppleRequest = Data;
-  type ValidateSubscriptionAppleReply = any;
-  type ValidateSubscriptionGoogleRequest = Data;
-  type ValidateSubscriptionGoogleReply = any;
+  type ValidatePurchaseAppleRequest = {persist?: boolean; receipt: string};
+  type ValidatePurchaseAppleReply = {validatedPurchases: {createTime?: string; environment: number; productId: string; providerResponse: string; purchaseTime?: string; refundTime?: string; seenBefore: boolean; store: number; transactionId: string; updateTime?: string; userId: string}[]};
+  type ValidatePurchaseFacebookInstantRequest = {persist?: boolean; signedRequest: string};
+  type ValidatePurchaseFacebookInstantReply = {validatedPurchases: {createTime?: string; environment: number; productId: string; providerResponse: string; purchaseTime?: string; refundTime?: string; seenBefore: boolean; store: number; transactionId: string; updateTime?: string; userId: string}[]};
+  type ValidatePurchaseGoogleRequest = {persist?: boolean; purchase: string};
+  type ValidatePurchaseGoogleReply = {validatedPurchases: {createTime?: string; environment: number; productId: string; providerResponse: string; purchaseTime?: string; refundTime?: string; seenBefore: boolean; store: number; transactionId: string; updateTime?: string; userId: string}[]};
+  type ValidatePurchaseHuaweiRequest = {persist?: boolean; purchase: string; signature: string};
+  type ValidatePurchaseHuaweiReply = {validatedPurchases: {createTime?: string; environment: number; productId: string; providerResponse: string; purchaseTime?: string; refundTime?: string; seenBefore: boolean; store: number; transactionId: string; updateTime?: string; userId: string}[]};
+  type ValidatePurchaseSamsungRequest = {persist?: boolean; purchaseId: string};
+  type ValidatePurchaseSamsungReply = {validatedPurchases: {createTime?: string; environment: number; productId: string; providerResponse: string; purchaseTime?: string; refundTime?: string; seenBefore: boolean; store: number; transactionId: string; updateTime?: string; userId: string}[]};
+  type ValidateSubscriptionAppleRequest = {persist?: boolean; receipt: string};
+  type ValidateSubscriptionAppleReply = {validatedSubscription: {active: boolean; createTime?: string; environment: number; expiryTime?: string; originalTransactionId: string; productId: string; providerNotification: string; providerResponse: string; purchaseTime?: string; refundTime?: string; store: number; updateTime?: string; userId: string}};
+  type ValidateSubscriptionGoogleRequest = {persist?: boolean; receipt: string};
+  type ValidateSubscriptionGoogleReply = {validatedSubscription: {active: boolean; createTime?: string; environment: number; expiryTime?: string; originalTransactionId: string; productId: string; providerNotification: string; providerResponse: string; purchaseTime?: string; refundTime?: string; store: number; updateTime?: string; userId: string}};
   type WriteLeaderboardRecordRequest = {leaderboardId: string; record: {metadata: string; operator: number; score: string; subscore: string}};
   type WriteLeaderboardRecordReply = {createTime?: string; displayName?: string; expiryTime?: string; leaderboardId: string; maxNumScore: number; metadata: string; numScore: number; ownerId: string; rank: string; score: string; subscore: string; updateTime?: string; username?: string};
   type WriteStorageObjectsRequest = {objects: {collection: string; key: string; permissionRead?: number; permissionWrite?: number; value: string; version: string}[]};
@@ -1506,24 +1546,27 @@ declare namespace nkruntime {
   type MatchDataMessageSend = MatchDataSendMessage;
   type EnvelopeMatchCreateMessage = EnvelopeMatchCreate;
 
-  // Types of features that Throng does not have
+  // Purchases and subscriptions
 
-  type ValidatedPurchase = Data;
-  type ValidatedSubscription = Data;
-  type ValidatePurchaseResponse = Data;
-  type ValidateSubscriptionResponse = Data;
-  type PurchaseNotificationAppleFunction = Handler<any[]>;
-  type PurchaseNotificationGoogleFunction = Handler<any[]>;
-  type SubscriptionNotificationAppleFunction = Handler<any[]>;
-  type SubscriptionNotificationGoogleFunction = Handler<any[]>;
+  type ValidatedPurchaseStore = "APPLE_APP_STORE" | "GOOGLE_PLAY_STORE" | "HUAWEI_APP_GALLERY" | "FACEBOOK_INSTANT_STORE" | "SAMSUNG_GALAXY_STORE";
+  type ValidatedPurchaseEnvironment = "UNKNOWN" | "SANDBOX" | "PRODUCTION";
+  type StoreNotificationType = "SUBSCRIBED" | "RENEWED" | "EXPIRED" | "CANCELLED" | "REFUNDED";
+  interface ValidatePurchaseResponse { validatedPurchases: ValidatedPurchase[] }
+  interface ValidateSubscriptionResponse { validatedSubscription: ValidatedSubscription }
+  interface ValidatedPurchaseList { validatedPurchases: ValidatedPurchase[]; cursor?: string; prevCursor?: string }
+  interface SubscriptionList { validatedSubscriptions: ValidatedSubscription[]; cursor?: string; prevCursor?: string }
+  type PurchaseNotificationAppleFunction = Handler<[purchase: ValidatedPurchase, providerPayload: string, type: StoreNotificationType]>;
+  type PurchaseNotificationGoogleFunction = Handler<[purchase: ValidatedPurchase, providerPayload: string, type: StoreNotificationType]>;
+  type SubscriptionNotificationAppleFunction = Handler<[subscription: ValidatedSubscription, providerPayload: string, type: StoreNotificationType]>;
+  type SubscriptionNotificationGoogleFunction = Handler<[subscription: ValidatedSubscription, providerPayload: string, type: StoreNotificationType]>;
   interface Initializer {
-    /** Never runs, because Throng does not validate purchases. */
+    /** Runs when Apple refunds a purchase. If it throws, the store retries. */
     registerPurchaseNotificationApple(fn: PurchaseNotificationAppleFunction): void;
-    /** Never runs, because Throng does not validate purchases. */
+    /** Runs when Google refunds a purchase. If it throws, the store retries. */
     registerPurchaseNotificationGoogle(fn: PurchaseNotificationGoogleFunction): void;
-    /** Never runs, because Throng does not validate purchases. */
+    /** Runs when Apple reports a change to a subscription. If it throws, the store retries. */
     registerSubscriptionNotificationApple(fn: SubscriptionNotificationAppleFunction): void;
-    /** Never runs, because Throng does not validate purchases. */
+    /** Runs when Google reports a change to a subscription. If it throws, the store retries. */
     registerSubscriptionNotificationGoogle(fn: SubscriptionNotificationGoogleFunction): void;
   }
 }

@@ -210,6 +210,22 @@ function wallets(nk, {bob}) {
   const page = nk.walletLedgerList(bob, 1);
   nk.walletLedgerList(bob, 5, page.cursor);
   nk.walletLedgerUpdate(page.items[0].id, {note: 1});
+
+  const purchase = nk.purchaseValidateApple(bob, "a", false, "secret").validatedPurchases[0];
+  nk.purchaseGrant(purchase, {gems: 1}, [{collection: "c", key: "none", userId: bob, value: {}, version: "0".repeat(32)}]);
+  nk.purchaseGetByTransactionId("a");
+  for (let i = 0; i < 2; i++) nk.purchaseGrant(purchase, {gems: 1});
+  nk.walletLedgerList(bob, 2);
+  nk.purchaseGetByTransactionId("a");
+  nk.purchaseGrant({...nk.purchaseValidateGoogle(bob, "g", true, "email,", "key").validatedPurchases[0], createTime: 5});
+  nk.purchaseValidateHuawei(bob, "h", "signature", false);
+  nk.purchaseValidateFacebookInstant(bob, "f", false);
+  nk.purchaseValidateSamsung(bob, "s", false);
+  nk.purchasesList(bob);
+  nk.subscriptionValidateApple(bob, "a");
+  nk.subscriptionValidateGoogle(bob, "g", false);
+  for (const product of ["gems", "none"]) nk.subscriptionGetByProductId(bob, product);
+  nk.subscriptionsList();
 }
 
 function notifications(nk, {ann, bob}) {

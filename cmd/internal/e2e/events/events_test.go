@@ -30,6 +30,7 @@ import (
 	"github.com/thronggrid/throng/grid/notification"
 	"github.com/thronggrid/throng/grid/party"
 	"github.com/thronggrid/throng/grid/profile"
+	"github.com/thronggrid/throng/grid/purchase"
 	"github.com/thronggrid/throng/grid/storage"
 	"github.com/thronggrid/throng/grid/turn"
 	"github.com/thronggrid/throng/grid/wallet"
@@ -128,6 +129,7 @@ func TestEachFeatureTells(t *testing.T) {
 		"session.started bob", "session.started")
 	s.boardsAndRooms()
 	s.records()
+	s.purchases()
 	s.groups()
 	s.together()
 	s.play()
@@ -345,4 +347,15 @@ func TestWrongKeys(t *testing.T) {
 			t.Errorf("%v: %v: %s", key, err, out)
 		}
 	}
+}
+
+func (s *story) purchases() {
+	p := purchase.Purchase{Transaction: "t1", Product: "gems", Environment: purchase.Production}
+	refund, vip := p, p
+	refund.Refunded, vip.Subscription, vip.Expires = 5, true, 1e6
+	must(s.studio.RecordPurchases(s.Context(),
+		purchase.RecordRequest{Purchases: []purchase.Purchase{p, p, refund, vip}}))
+	s.want("purchase.changed null apple gems t1 production true false",
+		"purchase.changed null apple gems t1 production false true",
+		"subscription.changed null apple gems t1 production true false 1970-01-01T00:00:01")
 }

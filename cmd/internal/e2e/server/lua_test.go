@@ -50,14 +50,14 @@ func TestLuaPaths(t *testing.T) {
 		"shop/buy.lua":    {Data: []byte(`require("lib.prices")`)},
 		"shop/a_test.lua": {Data: []byte(`require("throng.test") require("shop.buy")`)},
 		"shop/b_test.lua": {Data: []byte(`require("throng.test") error("not this file")`)},
-		"buy.lua":         {Data: []byte(`return function() require("nakama").purchases_list("") end`)},
+		"buy.lua":         {Data: []byte(`return function() require("nakama").get_satori("") end`)},
 	}))
 	for _, x := range []struct {
 		args, want string
 		ok         bool
 	}{
 		{"check .", "index.js: not loaded, because it does not declare InitModule (1 such .js and .ts files)\n" +
-			"warning: buy.lua:1: nakama.purchases_list", true},
+			"warning: buy.lua:1: nakama.get_satori", true},
 		{"check buy.lua --strict", "1 warning, and --strict", false},
 		{"check shop/buy.lua", "2 modules loaded with 0 warnings: lib.prices, shop.buy", true},
 		{"check notes.txt", "cannot run notes.txt", false},

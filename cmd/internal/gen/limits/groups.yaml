@@ -196,6 +196,17 @@ groups:
       - {limit: grid/wallet.PageEntriesMax, bounds: "changes in one reply to wallet.ledger", hit: INVALID_ARGUMENT}
       - {limit: grid/bundle.WritesMax, hit: INVALID_ARGUMENT}
 
+  - title: Purchases
+    limits:
+      - {limit: grid/purchase.IDBytesMax, hit: INVALID_ARGUMENT}
+      - {limit: grid/purchase.ResponseBytesMax, hit: INVALID_ARGUMENT}
+      - {limit: grid/purchase.BatchMax, hit: INVALID_ARGUMENT}
+      - {limit: grid/purchase.PageMax, hit: INVALID_ARGUMENT}
+      - {limit: netio/purchase.ReceiptBytesMax, hit: INVALID_ARGUMENT}
+      - {limit: netio/purchase.BodyBytesMax, hit: UNAVAILABLE}
+      - {limit: netio/purchase.RequestsMax, hit: UNAVAILABLE}
+      - {limit: netio/purchase.AcknowledgementsMax, hit: "the purchase is not acknowledged until it is validated again"}
+
   - title: Friends and notifications
     limits:
       - {limit: grid/friend.RelationsMax, bounds: "a user's friends, sent requests, received requests and blocked players, each counted separately", hit: "RESOURCE_EXHAUSTED; for received requests, the oldest is dropped"}

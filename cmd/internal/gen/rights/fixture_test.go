@@ -93,6 +93,8 @@ func (s *liveFixture) createData(t *testing.T) {
 	}
 	_, err := backend.UpdateWallets(ctx, wallet.Change{User: s.user, Amounts: wallet.Amounts{"coins": 7}})
 	program.Must(t, err, backend.Link(ctx, s.user, s.device(), ""))
+	_, err = backend.RecordPurchases(ctx, *s.purchase("no_ads"))
+	program.Must(t, err)
 	s.lobby, err = backend.StartMatch(ctx, authoritative.CreateRequest{Module: "lobby"})
 	program.Must(t, err)
 }

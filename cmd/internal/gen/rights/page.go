@@ -27,6 +27,7 @@ func groups() []group {
 		{"Parties", parties()},
 		{"Matchmaker", tickets()},
 		{"Functions", functions()},
+		{"Purchases", purchases()},
 		{"Events", events()},
 	}
 }

@@ -15,7 +15,7 @@ import (
 var resultTypes = []any{nakama.Account{}, nakama.ChannelMessage{}, nakama.Friend{},
 	nakama.FriendOfFriend{}, nakama.GroupUser{}, nakama.LeaderboardRecord{}, nakama.Match{},
 	nakama.Party{}, nakama.StorageObject{}, nakama.StorageObjectAck{}, nakama.Tournament{},
-	nakama.UserGroup{}}
+	nakama.UserGroup{}, nakama.ValidatedPurchase{}, nakama.ValidatedSubscription{}}
 
 // hookTypes describes an API method or a socket message that can have hooks.
 type hookTypes struct {

@@ -156,5 +156,9 @@
 
 - family: Purchases
   functions:
-    - {names: [purchase_validate_apple, purchase_validate_google, purchase_validate_huawei, purchase_validate_facebook_instant, purchase_validate_samsung, purchase_get_by_transaction_id, purchases_list], missing: "Throng does not validate or store purchases"}
-    - {names: [subscription_validate_apple, subscription_validate_google, subscription_get_by_product_id, subscriptions_list], missing: "Throng does not validate or store subscriptions"}
+    - {names: [purchase_validate_apple, purchase_validate_google, purchase_validate_huawei, purchase_validate_facebook_instant, purchase_validate_samsung, subscription_validate_apple, subscription_validate_google], differs: "refuses receipts of other apps and, by default, sandbox receipts; see [purchases](../howto/purchases.md)"}
+    - {names: [purchase_get_by_transaction_id], differs: "returns no value for an unknown transaction"}
+    - {names: [subscription_get_by_product_id], differs: "a refunded subscription is not active"}
+    - {names: [purchases_list, subscriptions_list]}
+    - {names: [purchase_grant], differs: "Throng only: records a purchase and [grants its goods](../howto/purchases.md#grant-the-goods) in one transaction"}
+    - {names: [register_purchase_notification_apple, register_purchase_notification_google, register_subscription_notification_apple, register_subscription_notification_google], differs: "registers a callback for [refunds and renewals](../howto/purchases.md#refunds-and-renewals); Nakama has these functions only in JavaScript and Go"}

@@ -53,8 +53,8 @@ func TestModuleAsked(t *testing.T) {
 	if !there["link_steam"] {
 		t.Error("link_steam must work")
 	}
-	if _, exists := there["purchases_list"]; exists {
-		t.Error("purchases_list must not exist")
+	if _, exists := there["get_satori"]; exists {
+		t.Error("get_satori must not exist")
 	}
 }
 

@@ -56,6 +56,10 @@ func (w typeWriter) members(t reflect.Type) (all []string) {
 			continue
 		case name == "operator" && t == reflect.TypeFor[nakama.Tournament]():
 			typ = "Operator"
+		case strings.HasPrefix(t.Name(), "Validated") && name == "store":
+			typ = "ValidatedPurchaseStore"
+		case strings.HasPrefix(t.Name(), "Validated") && name == "environment":
+			typ = "ValidatedPurchaseEnvironment"
 		case name == "permissionRead" || name == "permissionWrite":
 			typ = strings.TrimPrefix(name, "permission") + "PermissionValues"
 		}

@@ -17,7 +17,7 @@ legal data access request.
 
 The object has the same fields as 'throng admin user show -o json', plus the
 lists "ledger", "objects", "friends", "groups", "notifications", "records",
-"messages" and "matches" (turn-based only).
+"messages", "matches" (turn-based only), "purchases" and "subscriptions".
 
 Changes made during the export may or may not be included. A user id works even
 if it has no account.`
@@ -51,6 +51,7 @@ func (o *command) export(cmd *cobra.Command, who *account.FindReply) error {
 		{"ledger", e.ledger}, {"objects", e.objects},
 		{"friends", e.friends}, {"groups", e.groups}, {"notifications", e.notifications},
 		{"records", e.records}, {"messages", e.messages}, {"matches", e.matches},
+		{"purchases", e.purchases(false)}, {"subscriptions", e.purchases(true)},
 	} {
 		w.begin(list.name)
 		for cursor, more := []byte(nil), true; more; more = cursor != nil {

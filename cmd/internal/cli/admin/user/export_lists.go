@@ -13,7 +13,9 @@ import (
 	"github.com/thronggrid/throng/grid/group"
 	"github.com/thronggrid/throng/grid/leaderboard"
 	"github.com/thronggrid/throng/grid/match"
+	"github.com/thronggrid/throng/grid/nakama"
 	"github.com/thronggrid/throng/grid/notification"
+	"github.com/thronggrid/throng/grid/purchase"
 	"github.com/thronggrid/throng/grid/storage"
 	"github.com/thronggrid/throng/grid/turn"
 	"github.com/thronggrid/throng/grid/wallet"
@@ -176,4 +178,20 @@ func (o exporter) matches(cursor []byte) (items []any, next []byte, err error) {
 		}{match.Name(v.Match), v.Game, v.Turn, len(v.Next) == 0, json.RawMessage(v.Data)})
 	}
 	return items, page.Next, err
+}
+
+// purchases returns the function that lists either one-time purchases or subscriptions.
+func (o exporter) purchases(subscriptions bool) func([]byte) ([]any, []byte, error) {
+	return func(cursor []byte) (items []any, next []byte, err error) {
+		page, err := adminclient.Call(o.ctx, o.client, purchase.List,
+			&purchase.ListRequest{Subscriptions: subscriptions, User: o.user, Cursor: cursor})
+		for _, p := range page.Purchases {
+			if subscriptions {
+				items = append(items, nakama.NewValidatedSubscription(&p, time.Now().UnixMicro()))
+			} else {
+				items = append(items, nakama.NewValidatedPurchase(&p))
+			}
+		}
+		return items, page.Next, err
+	}
 }

@@ -1,0 +1,178 @@
+package cluster_test
+
+import (
+	"fmt"
+	"io"
+	"net/http"
+	"os"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/thronggrid/throng/bench/process/program"
+	"github.com/thronggrid/throng/durable/recordtest/postgres"
+	"github.com/thronggrid/throng/netio/purchase/storetest"
+)
+
+const shopModule = `
+local nk = require("nakama")
+nk.register_rpc(function(context, receipt)
+  local p = nk.purchase_validate_google(context.user_id, receipt, false).validated_purchases[1]
+  local chest = {collection = "chests", key = nk.uuid_v4(), user_id = context.user_id, value = {locked = true}}
+  return tostring(nk.purchase_grant(p, {gems = 100}, {chest}))
+end, "buy")
+nk.register_rpc(function(context)
+  local id = context.user_id
+  return ("gems=%d ledger=%d chests=%d purchases=%d"):format(nk.account_get_id(id).wallet.gems or 0,
+    #nk.wallet_ledger_list(id), #nk.storage_list(id, "chests", 100), #nk.purchases_list(id))
+end, "goods")
+nk.register_req_after(function(context, reply)
+  if not reply.validated_purchases[1].seen_before then nk.wallet_update(context.user_id, {gems = 5}) end
+end, "ValidatePurchaseApple")
+nk.register_purchase_notification_apple(function(_, p) nk.wallet_update(p.user_id, {gems = -2}) end)`
+
+// shopper is a player who uses the REST API.
+type shopper struct {
+	*testing.T
+	token string
+}
+
+func shopFlags(t *testing.T, mock *storetest.Server) []string {
+	dir := t.TempDir()
+	program.Must(t, os.WriteFile(filepath.Join(dir, "shop.lua"), []byte(shopModule), 0o600))
+	return append(mock.Flags(t), "--script-dir", dir)
+}
+
+func newShopper(t *testing.T, addr string) shopper {
+	s := shopper{T: t}
+	reply := s.retry(addr, "account/authenticate/device", `{"id":"shopper-0001"}`)
+	s.token = regexp.MustCompile(`"token":"(.*?)"`).FindStringSubmatch(reply)[1]
+	return s
+}
+
+// send posts a body, or sends a GET if it is empty. It returns the status and the response, or an error's text.
+func (s shopper) send(addr, path, body string) string {
+	q, _ := http.NewRequestWithContext(s.Context(), "POST", "http://"+addr+"/v2/"+path, strings.NewReader(body))
+	if body == "" {
+		q.Method = "GET"
+	}
+	if q.SetBasicAuth("defaultkey", ""); s.token != "" {
+		q.Header.Set("Authorization", "Bearer "+s.token)
+	}
+	r, err := http.DefaultClient.Do(q)
+	if err != nil {
+		return err.Error()
+	}
+	defer r.Body.Close()
+	text, _ := io.ReadAll(r.Body)
+	return fmt.Sprint(r.StatusCode, " ", string(text))
+}
+
+func (s shopper) retry(addr, path, body string) (reply string) {
+	program.Eventually(s, path+" succeeds", func() bool {
+		reply = s.send(addr, path, body)
+		return strings.HasPrefix(reply, "200")
+	})
+	return reply
+}
+
+// TestReceiptGrantsOnceAcrossKill validates one receipt 100 times on three nodes. The store holds its responses until
+// all validations are in flight, and one node is killed when the first transaction has committed.
+func TestReceiptGrantsOnceAcrossKill(t *testing.T) {
+	const validations, token = 100, storetest.Google + "products/gems/tokens/t1"
+	mock := storetest.New(t)
+	o := startCluster(t, 0, nil, append(shopFlags(t, mock), "--database-url", postgres.Start(t).Empty(t),
+		"--script-timeout", "30s")...)
+	addr := func(node int) string { return o.Nodes[node].Place.Client }
+	s, receipt := newShopper(t, addr(0)), storetest.GoogleReceipt("t1")
+	for node := range 3 {
+		s.retry(addr(node), "rpc/goods", "")
+	}
+	inFlight, killed := make(chan struct{}), make(chan struct{})
+	release := sync.OnceFunc(func() { close(inFlight) })
+	defer release()
+	mock.Set(token, func() any {
+		<-inFlight
+		return storetest.Object{"purchaseState": 0, "acknowledgementState": 0}
+	})
+	// A node acknowledges after the commit and before its reply.
+	mock.Set(token+":acknowledge", sync.OnceValue(func() any {
+		o.Nodes[0].Kill()
+		close(killed)
+		return http.StatusNoContent
+	}))
+	var granted, retried atomic.Int32
+	var all sync.WaitGroup
+	for i := range validations {
+		all.Go(func() {
+			reply := s.send(addr(i%3), "rpc/buy?unwrap", receipt)
+			if !strings.HasPrefix(reply, "200") {
+				retried.Add(1)
+				reply = s.retry(addr(1+i%2), "rpc/buy?unwrap", receipt)
+			}
+			if reply == "200 true" {
+				granted.Add(1)
+			}
+		})
+	}
+	program.Eventually(t, "all validations reach the store", func() bool { return mock.Requests(token) >= validations })
+	release()
+	all.Wait()
+	select {
+	case <-killed:
+	case <-time.After(program.Patience):
+		t.Fatal("the purchase was not acknowledged")
+	}
+	t.Logf("%d validations were retried, and %d reported the grant", retried.Load(), granted.Load())
+	if granted.Load() > 1 { // 0 if the killed node had made the grant
+		t.Error("the receipt was new more than once")
+	}
+	program.Must(t, o.Nodes[0].Start(t.Context()))
+	for node := range 3 {
+		got := s.retry(addr(node), "rpc/buy?unwrap", receipt) + ", " + s.retry(addr(node), "rpc/goods?unwrap", "{}")
+		if got != "200 false, 200 gems=100 ledger=1 chests=1 purchases=1" {
+			t.Errorf("node %d: %s", node+1, got)
+		}
+	}
+}
+
+// TestPurchaseCalls checks every purchase call, a hook and a notification on a single node.
+func TestPurchaseCalls(t *testing.T) {
+	t.Parallel()
+	type object = storetest.Object
+	mock := storetest.New(t)
+	addr := program.Serve(t, t.TempDir(), shopFlags(t, mock)...)
+	s, j := newShopper(t, addr), storetest.JSON
+	huawei, signature := mock.SellHuawei("h")
+	jws, vip := mock.Transaction("a"), mock.Transaction("s", object{"expiresDate": 4e12})
+	stranger := mock.Transaction("b", object{"appAccountToken": "11111111-1111-4111-8111-111111111111"})
+	hook := "console/apple/notifications/" + storetest.Secret
+	for _, c := range [][3]string{
+		{"iap/purchase/apple", j(object{"receipt": jws, "persist": false}), `22:13:20Z","provider_response"`},
+		{"iap/purchase/apple", j(object{"receipt": jws}), `"environment":2}`},
+		{hook, mock.Notification("REFUND", jws), "^200"},
+		{hook, mock.Notification("REFUND", stranger), "^200"},
+		{"iap/purchase/apple", j(object{"receipt": jws}), `"refund_time".*"seen_before":true`},
+		{"iap/purchase/google", j(object{"purchase": mock.SellGoogle("g")}), `"store":1`},
+		{"iap/purchase/huawei", j(object{"purchase": huawei, "signature": signature}), `"store":2`},
+		{"iap/purchase/facebookinstant", j(object{"signed_request": storetest.FacebookReceipt(storetest.Secret, "f")}),
+			`"store":3`},
+		{"iap/purchase/samsung", j(object{"purchase_id": mock.SellSamsung("x")}), `"store":4`},
+		{"iap/purchase/samsung", j(object{"purchase_id": "outage"}), `^503 {"code":14`},
+		{"rpc/goods", "", "gems=8 ledger=3 chests=0 purchases=5"},
+		{"iap/subscription/google", j(object{"receipt": storetest.GoogleReceipt("g")}), `^400 {"code":9`},
+		{"iap/subscription/gems", "", "^404 .*subscription not found"},
+		{"iap/subscription/apple", j(object{"receipt": vip}), `"active":true`},
+		{"iap/subscription", "{}", `"original_transaction_id":"s".*"active":true`},
+		{hook, mock.Notification("REFUND", vip), "^200"},
+		{"iap/subscription/gems", "", `"refund_time".*"}\s*$`},
+	} {
+		if got := s.send(addr, c[0], c[1]); !regexp.MustCompile(c[2]).MatchString(got) {
+			t.Errorf("%s: %.400s, want %s", c[0], got, c[2])
+		}
+	}
+}

@@ -1,0 +1,59 @@
+package importer
+
+import (
+	"fmt"
+
+	"github.com/thronggrid/throng/grid/core/bulk"
+	"github.com/thronggrid/throng/grid/fault"
+	"github.com/thronggrid/throng/grid/purchase"
+	"github.com/thronggrid/throng/grid/record"
+)
+
+var (
+	purchaseTable     = receiptTable("purchase", purchase.Purchases)
+	subscriptionTable = receiptTable("subscription", purchase.Subscriptions)
+)
+
+// receiptTable imports Nakama's purchases or subscriptions. It includes the rows of deleted
+// players, whose receipts could otherwise be redeemed again.
+func receiptTable(name string, to *record.Table) Table {
+	set := bulk.Rows(to)
+	return Table{Name: name, Sets: []*bulk.Set{set}, Read: func(r *Reader) error {
+		const noTime = "null::timestamptz"
+		text := func(column string) string { return r.Column(name, column, "'{}'") + "::text" }
+		own := "transaction_id, " + noTime + ", ''::text"
+		if to == purchase.Subscriptions {
+			own = "original_transaction_id, expire_time, " + text("raw_notification")
+		}
+		query := fmt.Sprintf(`select %s, %s, %s, product_id, store, environment,
+			coalesce(user_id, '00000000-0000-0000-0000-000000000000'),
+			purchase_time, create_time, update_time from %s`,
+			own, text("raw_response"), r.Column(name, "refund_time", noTime), name)
+		var p purchase.Purchase
+		return r.Each(query, []any{&p.Transaction, (*Time)(&p.Expires), &p.Notification,
+			&p.Response, (*Time)(&p.Refunded), &p.Product, &p.Store, &p.Environment, &p.User,
+			(*Time)(&p.Purchased), (*Time)(&p.Created), (*Time)(&p.Updated),
+		}, func() error {
+			putPurchase(r, set, p)
+			return nil
+		})
+	}}
+}
+
+func putPurchase(r *Reader, set *bulk.Set, p purchase.Purchase) {
+	name := fmt.Sprintf("transaction %.40q of user %v", p.Transaction, p.User)
+	bare := p // imported responses may exceed purchase.ResponseBytesMax
+	bare.Response, bare.Notification = "{}", "{}"
+	if err := bare.Check(); err != nil {
+		r.Misfit(name+": "+fault.Of(err).Message, "the purchase has an invalid field",
+			"correct the row; if it is skipped, its receipt can be redeemed again")
+		return
+	}
+	row := p.Row()
+	if len(row.Doc) > record.DocumentBytesMax {
+		r.Note(name, "the store's response to a purchase is too large for a row",
+			"the purchase is imported without the response")
+		row = bare.Row()
+	}
+	r.PutRow(set, row)
+}

@@ -1,0 +1,35 @@
+package importer_test
+
+import (
+	"testing"
+
+	"github.com/thronggrid/throng/cmd/internal/importer/importtest"
+	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/core/call"
+	"github.com/thronggrid/throng/grid/purchase"
+)
+
+func TestImportedReceiptsAreSeen(t *testing.T) {
+	src := importtest.NewSource(t)
+	src.Exec(`insert into purchase (transaction_id, product_id, refund_time, raw_response) values
+		('a', 'gems', to_timestamp(5e8), '{"a":1}'), ('b', 'gems', to_timestamp(5e8), to_jsonb(repeat('x', 5000000)))`)
+	src.Exec(`insert into subscription (original_transaction_id, product_id, purchase_time, expire_time, refund_time)
+		values ('s', 'vip', '0001-01-01', to_timestamp(9e8), to_timestamp(5e8))`)
+	importtest.EachStore(t, func(t *testing.T, node *importtest.Node) {
+		if report := importtest.Import(t, src, node); len(report.Notes) != 1 {
+			t.Errorf("want a note about the large response: %+v", report.Notes)
+		}
+		replays := []purchase.Purchase{{Transaction: "a", User: grid.ID{1}}, {Transaction: "b"},
+			{Subscription: true, Transaction: "s", User: grid.ID{1}, Period: 1, Expires: 9e14}}
+		reply, err := call.Do(t.Context(), node.Services.Calls, grid.Caller{Server: true}, purchase.Record,
+			&purchase.RecordRequest{Purchases: replays})
+		if err != nil {
+			t.Fatal(err)
+		}
+		for _, p := range reply.Purchases {
+			if !p.SeenBefore || p.Refunded != 5e14 || p.User != (grid.ID{}) {
+				t.Errorf("%+v", p)
+			}
+		}
+	})
+}

@@ -1,0 +1,72 @@
+package purchase
+
+import (
+	"math"
+	"time"
+
+	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/fault"
+	"github.com/thronggrid/throng/grid/pack"
+	"github.com/thronggrid/throng/grid/record"
+)
+
+// deliveries holds a row for each store notification that is being handled or has been handled.
+var deliveries = &record.Table{
+	Name:    "iap_deliveries",
+	Key:     []record.Column{{Name: "id", Type: record.TypeUUID}},
+	Columns: []record.Column{{Name: "locked_until", Type: record.TypeInt}},
+}
+
+const (
+	lockTime = time.Minute   // how long a notification stays locked if its node dies
+	forever  = math.MaxInt64 // the locked_until value of a handled notification
+)
+
+// Step is a stage in the handling of a store's notification.
+type Step uint8
+
+// The steps. Begin fails with ALREADY_EXISTS after Done, and with UNAVAILABLE while another caller
+// is handling the notification.
+const (
+	Begin Step = iota
+	Done
+	Failed
+)
+
+// Words returns the names of the steps, indexed by value.
+func (Step) Words() []string { return []string{"begin", "done", "failed"} }
+
+// DeliverRequest records the progress of a store's notification, so that duplicates are ignored.
+//
+//codec:generate request read=readDeliver
+type DeliverRequest struct {
+	Notification grid.ID
+	Step         Step
+}
+
+func (r *DeliverRequest) validate() error {
+	if r.Step > Failed {
+		return invalid("unknown step %d: use 0 (begin), 1 (done) or 2 (failed)", r.Step)
+	}
+	return nil
+}
+
+func commitDeliver(tx record.Tx, now int64, body, out []byte) ([]byte, error) {
+	in := pack.NewCursor(body)
+	r, err := readDeliver(&in, in.Array())
+	if err != nil {
+		return out, err
+	}
+	key := []record.Value{record.UUID(r.Notification)}
+	switch row, err := tx.Get(deliveries, key...); {
+	case err != nil:
+		return out, err
+	case row != nil && row.Columns[0].Int() == forever:
+		return out, fault.New(fault.AlreadyExists, "the notification has already been handled")
+	case row != nil && row.Columns[0].Int() > now && r.Step == Begin:
+		return out, Unavailable("the notification is being handled")
+	}
+	until := [...]int64{Begin: now + lockTime.Microseconds(), Done: forever, Failed: 0}[r.Step]
+	return pack.AppendArray(out, 0),
+		tx.Put(deliveries, &record.Row{Key: key, Columns: []record.Value{record.Int(until)}})
+}

@@ -1,0 +1,29 @@
+package purchase
+
+import "github.com/thronggrid/throng/grid/event"
+
+var (
+	purchaseChanged = event.NewType("purchase.changed",
+		"user store product transaction environment new refunded",
+		"a purchase was recorded or refunded, or its refund was reversed")
+	subscriptionChanged = event.NewType("subscription.changed",
+		"user store product transaction environment new refunded expires",
+		"a subscription was recorded, or its owner, product, expiry time or refund changed")
+)
+
+// emitEvent emits an event if p is new or differs from its old state in a field that events have.
+func (p *Purchase) emitEvent(to *event.Batch, old *Purchase) {
+	if old != nil && old.User == p.User && old.Product == p.Product &&
+		old.Expires == p.Expires && old.Refunded == p.Refunded {
+		return
+	}
+	t, values := purchaseChanged, []event.Value{event.ID(p.User), event.Text(p.Store.String()),
+		event.Text(p.Product), event.Text(p.Transaction), event.Text(p.Environment.String()),
+		event.Bool(old == nil), event.Bool(p.Refunded != 0)}
+	if p.Subscription {
+		t, values = subscriptionChanged, append(values, event.Time(p.Expires))
+	}
+	if to.Wants(t) {
+		to.Add(t, values...)
+	}
+}

@@ -1,0 +1,67 @@
+package purchase
+
+import (
+	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/event"
+	"github.com/thronggrid/throng/grid/fault"
+	"github.com/thronggrid/throng/grid/pack"
+	"github.com/thronggrid/throng/grid/record"
+)
+
+// The message kinds of purchase requests.
+const (
+	KindRecord  grid.Kind = 0x3101
+	KindList    grid.Kind = 0x3102
+	KindDeliver grid.Kind = 0x3103
+)
+
+// The purchase operations, which are only for backends and scripts.
+var (
+	Record = grid.Operation[*RecordRequest, RecordReply]{
+		Op:     grid.Op{Kind: KindRecord, Name: "purchase.record", Write: true, ServerOnly: true},
+		Decode: decodeRecordReply}
+	List = grid.Operation[*ListRequest, ListReply]{
+		Op:     grid.Op{Kind: KindList, Name: "purchase.list", ServerOnly: true},
+		Decode: decodeListReply}
+	Deliver = grid.Operation[*DeliverRequest, struct{}]{
+		Op:     grid.Op{Kind: KindDeliver, Name: "purchase.deliver", Write: true, ServerOnly: true},
+		Decode: grid.DecodeNothing}
+)
+
+// level is the feature level that introduced purchases.
+const level = 3
+
+// Feature declares the purchase feature.
+var Feature = grid.Feature{
+	Kinds:  0x3100,
+	Since:  level,
+	Events: []*event.Type{purchaseChanged, subscriptionChanged},
+	Ops: func(s grid.Services) []grid.Op {
+		return []grid.Op{
+			Record.CommittedBy(prepare(&s, readRecord), commitRecord),
+			List.ServedBy(readList, reader{s.Records}.list, appendListReply),
+			Deliver.CommittedBy(prepare(&s, readDeliver), commitDeliver),
+		}
+	},
+	Tables:     []*record.Table{Purchases, Subscriptions, deliveries},
+	DeleteUser: deleteUser,
+}
+
+var errLevel = fault.New(fault.FailedPrecondition,
+	"purchases need feature level %d: run 'throng admin finalise'", level)
+
+// prepare returns the Prepare function of a write whose command body is the request itself.
+func prepare[Q grid.Request](
+	s *grid.Services, read func(*pack.Cursor, int) (Q, error),
+) grid.Prepare {
+	return func(c *grid.Caller, in *pack.Cursor, n int, out []byte) (key, body []byte, err error) {
+		if !s.AtLevel(level) {
+			return nil, out, errLevel
+		}
+		q, err := read(in, n)
+		if err != nil {
+			return nil, out, err
+		}
+		return c.User[:], q.Append(pack.AppendArray(out, q.Fields())), nil
+	}
+}

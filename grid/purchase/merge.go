@@ -1,0 +1,80 @@
+package purchase
+
+import (
+	"cmp"
+
+	"github.com/thronggrid/throng/grid"
+)
+
+// unclaimed reports whether p is known only from notifications that named no player. The first
+// player who validates the receipt of such a subscription becomes its owner.
+func (p *Purchase) unclaimed() bool { return p.User == (grid.ID{}) && p.Response == "" }
+
+// merged returns the stored purchase p, updated with a store's report about the same transaction.
+// Reports can be repeated and arrive in any order, because clients replay old receipts and stores
+// retry notifications.
+func (p *Purchase) merged(report *Purchase) Purchase {
+	m := *p
+	if report.Store != p.Store || report.Environment == Sandbox && p.Environment == Production {
+		return m // an unrelated transaction has the same ID
+	}
+	if p.Subscription {
+		if p.unclaimed() {
+			m.User = report.User
+		}
+		m.Response = cmp.Or(m.Response, report.Response)
+		m.mergeSubscription(report)
+	} else {
+		m.mergeRefund(report)
+	}
+	if p.User == (grid.ID{}) && !p.unclaimed() { // store no new details about a deleted player
+		m.Response, m.Notification = p.Response, p.Notification
+	}
+	return m
+}
+
+func (p *Purchase) mergeSubscription(report *Purchase) {
+	order := p.comparePeriod(report)
+	if order < 0 {
+		return
+	}
+	// Within a period, Apple's receipts do not show extensions such as a grace period, so only a
+	// notification can shorten the subscription.
+	shortens := p.Store == Apple && report.Notification == "" && report.Expires < p.Expires
+	if order > 0 || report.AsOf >= p.AsOf && !shortens {
+		if report.Expires > max(p.Expires, report.AsOf) || order > 0 {
+			p.Refunded = 0 // the player has paid again
+		}
+		p.Product, p.Expires = report.Product, report.Expires
+		p.Period, p.AsOf = report.Period, report.AsOf
+		p.Response = cmp.Or(report.Response, p.Response)
+		p.Notification = cmp.Or(report.Notification, p.Notification)
+	}
+	p.mergeRefund(report)
+}
+
+// comparePeriod returns -1, 0 or 1 if the report is about an earlier, the same or a later period
+// than the stored subscription p.
+func (p *Purchase) comparePeriod(report *Purchase) int {
+	switch {
+	case p.Period != 0 && report.Period != 0:
+		return cmp.Compare(report.Period, p.Period)
+	// The remaining cases estimate the order for an imported row, which has no period.
+	case report.Period > max(p.Updated, p.Refunded) && report.Expires != p.Expires:
+		return 1
+	case p.Store == Google && report.Product == p.Product:
+		return 0
+	}
+	return cmp.Compare(report.Expires, p.Expires)
+}
+
+// mergeRefund keeps the latest refund, unless the store has reversed it.
+func (p *Purchase) mergeRefund(report *Purchase) {
+	p.Reversed = max(p.Reversed, report.Reversed)
+	if p.Refunded <= p.Reversed {
+		p.Refunded = 0
+	}
+	if report.Refunded > max(p.Refunded, p.Reversed) {
+		p.Refunded, p.AsOf = report.Refunded, max(p.AsOf, report.AsOf)
+	}
+}

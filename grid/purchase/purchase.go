@@ -1,0 +1,121 @@
+package purchase
+
+import (
+	"strings"
+	"unicode/utf8"
+
+	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/fault"
+)
+
+const (
+	// IDBytesMax is the maximum length of a transaction ID or a product ID.
+	IDBytesMax = 1024
+	// ResponseBytesMax is the maximum size of a store's response or notification in a purchase.
+	ResponseBytesMax = 256 << 10
+	// BatchMax is the maximum number of purchases in one receipt or request.
+	BatchMax = 1000
+	// PageMax is the maximum number of purchases in one page of a list.
+	PageMax = 100
+)
+
+// Store identifies an app store. The numbers match Nakama's.
+type Store uint8
+
+// The supported stores.
+const (
+	Apple Store = iota
+	Google
+	Huawei
+	FacebookInstant
+	Samsung
+)
+
+// StoreNames holds each store's name in the configuration, in events and in metrics.
+var StoreNames = [...]string{"apple", "google", "huawei", "facebook_instant", "samsung"}
+
+// String returns the store's entry in StoreNames.
+func (s Store) String() string { return StoreNames[s] }
+
+// Words returns the names of the stores, indexed by value.
+func (Store) Words() []string { return StoreNames[:] }
+
+// Title returns the store's name for use in a sentence.
+func (s Store) Title() string {
+	return [...]string{"Apple", "Google", "Huawei", "Facebook Instant", "Samsung"}[s]
+}
+
+// Environment distinguishes test purchases from paid ones. The numbers match Nakama's.
+type Environment uint8
+
+// The environments.
+const (
+	Unknown Environment = iota
+	Sandbox
+	Production
+)
+
+// String returns the environment's name in lower case.
+func (e Environment) String() string { return e.Words()[e] }
+
+// Words returns the names of the environments, indexed by value.
+func (Environment) Words() []string { return []string{"unknown", "sandbox", "production"} }
+
+// Purchase is a one-time purchase or a subscription. Times are Unix microseconds, or 0 if unset.
+//
+//codec:generate append=.append decode=readPurchase
+type Purchase struct {
+	Subscription bool
+	// Transaction is the store's ID of the purchase. A subscription keeps it across renewals.
+	Transaction string
+	User        grid.ID `codec:"user,nil"` // zero if the owner is unknown or was deleted
+	Product     string
+	Store       Store
+	Environment Environment
+	Purchased   int64
+	Created     int64 // when the purchase was first recorded; set by the server
+	Updated     int64 // when the record last changed; set by the server
+	Refunded    int64
+	Reversed    int64 // when the store last reversed a refund
+	Expires     int64 // when a subscription ends unless it is renewed
+	// Period is the start of the billing period (Apple) or plan (Google) that Expires refers to.
+	Period int64
+	// AsOf is when the store reported this state. It is 0 for an unchanged import from Nakama.
+	AsOf int64
+	// Response is the store's JSON response to the validation. It is empty if the purchase is known
+	// only from notifications.
+	Response     string
+	Notification string // the body of the store's latest notification
+	SeenBefore   bool   // in the reply to a write: the transaction was already recorded
+}
+
+// Active reports whether a subscription is paid for at the given time.
+func (p *Purchase) Active(now int64) bool { return p.Expires > now && p.Refunded == 0 }
+
+// Check validates the fields of a purchase.
+func (p *Purchase) Check() error {
+	switch {
+	case p.Transaction == "" || !isText(p.Transaction, IDBytesMax):
+		return invalid("a transaction ID must be text of 1 to %d bytes", IDBytesMax)
+	case !isText(p.Product, IDBytesMax):
+		return invalid("a product ID must be text of at most %d bytes", IDBytesMax)
+	case p.Store > Samsung || p.Environment > Production:
+		return invalid("unknown store %d or environment %d", p.Store, p.Environment)
+	case !isText(p.Response, ResponseBytesMax) || !isText(p.Notification, ResponseBytesMax):
+		return invalid("a store's response must be text of at most %d bytes", ResponseBytesMax)
+	}
+	for _, t := range p.times() {
+		if year10000 := int64(253402300800e6); *t < 0 || *t >= year10000 {
+			return invalid("the time %d of a purchase must be between the years 1970 and 9999", *t)
+		}
+	}
+	return nil
+}
+
+func isText(s string, limit int) bool {
+	return len(s) <= limit && utf8.ValidString(s) && !strings.Contains(s, "\x00")
+}
+
+func invalid(format string, args ...any) error {
+	return fault.New(fault.InvalidArgument, format, args...)
+}

@@ -1,0 +1,98 @@
+package purchase
+
+import (
+	"cmp"
+
+	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/event"
+	"github.com/thronggrid/throng/grid/fault"
+	"github.com/thronggrid/throng/grid/pack"
+	"github.com/thronggrid/throng/grid/record"
+)
+
+// ErrSeen rejects a RecordRequest with OnlyNew if one of its transactions is already recorded.
+var ErrSeen = fault.New(fault.AlreadyExists, "the purchase is already recorded")
+
+// RecordRequest stores purchases that the caller has verified, or updates their stored state.
+//
+//codec:generate request read=readRecord required=1
+type RecordRequest struct {
+	Purchases []Purchase `codec:"batch"`
+	// OnlyNew makes the request, and a bundle that contains it, fail for a recorded transaction.
+	OnlyNew bool
+}
+
+func readBatch(in *pack.Cursor) ([]Purchase, error) {
+	n := in.Array()
+	if n > BatchMax {
+		return nil, invalid("%d purchases in one request: use up to %d", n, BatchMax)
+	}
+	all := make([]Purchase, n)
+	for i := range all {
+		p, err := readPurchase(in)
+		if err := cmp.Or(err, p.Check()); err != nil {
+			return nil, err
+		}
+		all[i] = p
+	}
+	return all, in.Err()
+}
+
+// RecordReply holds the stored state of each purchase in the request. Response is shortened to
+// "{}", so that the reply is small enough to be kept for retries.
+//
+//codec:generate append=appendRecordReply decode=decodeRecordReply
+type RecordReply struct{ Purchases []Purchase }
+
+func commitRecord(tx record.Tx, now int64, body, out []byte) ([]byte, error) {
+	in := pack.NewCursor(body)
+	r, err := readRecord(&in, in.Array())
+	if err != nil {
+		return out, err
+	}
+	for i := range r.Purchases {
+		p := &r.Purchases[i]
+		if err := p.save(tx, now, r.OnlyNew); err != nil {
+			return out, err
+		}
+		if p.Response != "" {
+			p.Response = "{}"
+		}
+	}
+	return appendRecordReply(out, RecordReply{r.Purchases}), nil
+}
+
+// save merges p into its row, and replaces p with the result.
+func (p *Purchase) save(tx record.Tx, now int64, onlyNew bool) error {
+	t := tableOf(p.Subscription)
+	row, err := tx.Get(t, record.String(p.Transaction))
+	if err != nil {
+		return err
+	}
+	old, err := parse(t, row)
+	if err != nil {
+		return err
+	}
+	p.Created, p.AsOf, p.SeenBefore = now, cmp.Or(p.AsOf, now), false
+	if p.Notification == "" {
+		p.Response = cmp.Or(p.Response, "{}")
+	}
+	if old != nil {
+		if onlyNew {
+			return ErrSeen
+		}
+		old.SeenBefore = true
+		if *p = old.merged(p); *p == *old {
+			return nil
+		}
+	}
+	accounts, can := tx.(interface{ CheckAccount(grid.ID) error })
+	if can && p.User != (grid.ID{}) && (old == nil || old.User != p.User) {
+		if err := accounts.CheckAccount(p.User); err != nil {
+			return err
+		}
+	}
+	p.Updated = now
+	p.emitEvent(event.Of(tx), old)
+	return tx.Put(t, p.Row())
+}

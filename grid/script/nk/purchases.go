@@ -1,0 +1,163 @@
+package nk
+
+import (
+	"encoding/json"
+	"reflect"
+	"slices"
+
+	"github.com/thronggrid/throng/grid/fault"
+	"github.com/thronggrid/throng/grid/nakama"
+	"github.com/thronggrid/throng/grid/nakama/alias"
+	"github.com/thronggrid/throng/grid/purchase"
+	"github.com/thronggrid/throng/grid/script/backend"
+	"github.com/thronggrid/throng/grid/wallet"
+)
+
+// The names that scripts see for the values of purchase.Store and purchase.Environment.
+var (
+	storeNames = []string{"APPLE_APP_STORE", "GOOGLE_PLAY_STORE", "HUAWEI_APP_GALLERY",
+		"FACEBOOK_INSTANT_STORE", "SAMSUNG_GALAXY_STORE"}
+	environmentNames = []string{"UNKNOWN", "SANDBOX", "PRODUCTION"}
+)
+
+var purchaseRules = map[string]fieldRule{
+	"store":       {format: func(v reflect.Value) any { return storeNames[v.Int()] }},
+	"environment": {format: func(v reflect.Value) any { return environmentNames[v.Int()] }},
+	"create_time": {optional: true}, "update_time": {optional: true},
+	"refund_time": {optional: true},
+}
+
+var (
+	purchaseFields     = via(nakama.NewValidatedPurchase)
+	subscriptionFields = converter[nakama.ValidatedSubscription]()
+)
+
+// Purchase converts a purchase or subscription to the form that scripts receive.
+func (h *Host) Purchase(p *purchase.Purchase) Record {
+	if p.Subscription {
+		return subscriptionFields(new(nakama.NewValidatedSubscription(p, h.Now().UnixMicro())))
+	}
+	return purchaseFields(p)
+}
+
+// StoredPurchase is like Purchase, but refund_time is 0 instead of nil if there was no refund, as
+// in Nakama's lists and notifications.
+func (h *Host) StoredPurchase(p *purchase.Purchase) Record {
+	return h.Purchase(p).set("refund_time", seconds(p.Refunded))
+}
+
+// NotificationMode returns the Key.Mode of the callback for a store's notifications.
+func NotificationMode(store purchase.Store, subscription bool) string {
+	if subscription {
+		return "subscription_notification_" + store.String()
+	}
+	return "purchase_notification_" + store.String()
+}
+
+func registerNotification(store purchase.Store, subscription bool) Function {
+	mode := NotificationMode(store, subscription)
+	return whileLoading("register_"+mode, registerSingle(mode))
+}
+
+// validateReceipt implements the purchase_validate_* and subscription_validate_* functions.
+func validateReceipt(store purchase.Store, subscription bool) func(Call) {
+	return func(c Call) {
+		r := purchase.Receipt{Store: store, Subscription: subscription, User: c.id(1, "user id")}
+		data, flag := 2, 3 // the positions of the receipt and of the persist argument
+		switch store {
+		case purchase.Apple:
+			r.Credentials.Secret = c.OptString(4, "")
+		case purchase.Google:
+			r.Credentials.Email, r.Credentials.Secret = c.OptString(4, ""), c.OptString(5, "")
+		case purchase.Huawei:
+			signature := 3
+			if !c.JavaScript { // Nakama's Lua function takes the signature first
+				data, signature = 3, 2
+			}
+			r.Signature, flag = c.nonEmpty(signature, "signature"), 4
+		}
+		r.Data = c.nonEmpty(data, "receipt")
+		c.spendBytes(len(r.Data))
+		persist := c.OptBool(flag, true)
+		var all []purchase.Purchase
+		var err error
+		ctx, client := c.CallContext(), purchase.Client{Calls: c.Calls, Stores: c.Stores}
+		c.Wait(func() { all, err = client.Validate(ctx, &r, persist) })
+		c.check("error validating "+store.Title()+" receipt", err)
+		if subscription {
+			c.Return(Record{{"validated_subscription", c.Purchase(&all[0])}})
+		} else {
+			c.Return(Record{{"validated_purchases", list(all, c.Purchase)}})
+		}
+	}
+}
+
+func purchaseGet(c Call) {
+	r := purchase.ListRequest{Transaction: c.nonEmpty(1, "a transaction ID string")}
+	if all := must(c, "error retrieving purchase", purchase.List, &r).Purchases; len(all) > 0 {
+		c.Return(c.StoredPurchase(&all[0]))
+	} else {
+		c.Return(Null)
+	}
+}
+
+func subscriptionGet(c Call) {
+	p, err := purchase.Client{Calls: c.backend.Calls}.Subscription(c.CallContext(),
+		c.id(1, "user id"), c.nonEmpty(2, "a product ID string"), c.Now().UnixMicro())
+	c.check("error retrieving subscription", err)
+	c.Return(c.Purchase(p))
+}
+
+// listPurchases returns the function that lists either "purchases" or "subscriptions".
+func listPurchases(what string) func(Call) {
+	return func(c Call) {
+		page := must(c, "error retrieving "+what, purchase.List, &purchase.ListRequest{
+			Subscriptions: what == "subscriptions", User: c.optionalID(1, "user ID"),
+			Limit: c.limit(2, purchase.PageMax), Cursor: c.cursor(3)})
+		c.returnFields(Field{"validated_" + what, list(page.Purchases, c.StoredPurchase)},
+			Field{"cursor", nullIfZero(alias.OfCursor(page.Next))},
+			Field{"prev_cursor", nullIfZero(alias.OfCursor(page.Previous))})
+	}
+}
+
+// purchaseGrant implements purchase_grant(purchase, changeset, objects), which records a purchase
+// and grants its goods in one transaction. It returns false if the purchase was already recorded.
+func purchaseGrant(c Call) {
+	const failure = "error granting purchase"
+	p := readPurchase(fields{c.table(1).Table, c, 1})
+	_, err := c.backend.Commit(c.CallContext(), &backend.Batch{
+		Purchase: p,
+		Wallets: []wallet.Change{
+			{User: p.User, Amounts: c.amounts(2, c.optionalTable(2)), Metadata: ledgerNote(p)}},
+		Writes: readList(c, 3, c.optionalTable(3), "data", readObject),
+	})
+	seen := err != nil && fault.Of(err).Message == purchase.ErrSeen.Message
+	if !seen {
+		c.check(failure, err)
+	}
+	if ctx := c.CallContext(); c.Stores != nil {
+		c.Wait(func() { c.Stores.Acknowledge(ctx, p, new(purchase.Receipt)) })
+	}
+	c.Return(!seen)
+}
+
+// ledgerNote returns the metadata that links a wallet change to its purchase.
+func ledgerNote(p *purchase.Purchase) string {
+	note, _ := json.Marshal(map[string]string{ // strings always encode
+		"product_id": p.Product, "transaction_id": p.Transaction})
+	return string(note)
+}
+
+// readPurchase reads an element of validated_purchases.
+func readPurchase(f fields) *purchase.Purchase {
+	f.c.expect(f.number("create_time", 0) == 0, f.n,
+		"expects a purchase that is not recorded yet: validate it with persist set to false")
+	store := slices.Index(storeNames, f.required("store"))
+	f.expect(store >= 0, "store", "a name such as "+storeNames[0])
+	environment := slices.Index(environmentNames, f.required("environment"))
+	f.expect(environment >= 0, "environment", "SANDBOX or PRODUCTION")
+	return &purchase.Purchase{Transaction: f.required("transaction_id"), User: f.user(),
+		Product: f.required("product_id"), Purchased: f.number("purchase_time", 0) * 1e6,
+		Store: purchase.Store(store), Environment: purchase.Environment(environment),
+		Response: f.optional("provider_response")}
+}

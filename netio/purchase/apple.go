@@ -1,0 +1,166 @@
+package purchase
+
+import (
+	"cmp"
+	"context"
+	"crypto/x509"
+	"crypto/x509/pkix"
+	_ "embed" // for Apple's root certificate
+	"encoding/asn1"
+	"encoding/base64"
+	"encoding/json"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/golang-jwt/jwt/v5"
+	"github.com/google/uuid"
+
+	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/purchase"
+)
+
+//go:embed apple_root.pem
+var appleRoot []byte
+
+// applePurposes holds the extensions that mark the App Store's signing certificate and its issuer.
+// Apple's root also certifies keys that belong to developers.
+var applePurposes = []asn1.ObjectIdentifier{
+	{1, 2, 840, 113635, 100, 6, 11, 1}, {1, 2, 840, 113635, 100, 6, 2, 1}}
+
+// appleTransaction is the payload of a StoreKit 2 transaction.
+type appleTransaction struct {
+	BundleID, Environment, ProductID, AppAccountToken string
+	TransactionID, OriginalTransactionID              scalar
+	PurchaseDate, OriginalPurchaseDate                scalar
+	ExpiresDate, RevocationDate, SignedDate           scalar
+}
+
+func (t *appleTransaction) purchase() purchase.Purchase {
+	p := purchase.Purchase{Store: purchase.Apple, Transaction: string(t.TransactionID),
+		Product: t.ProductID, Environment: environment(t.Environment != "Production"),
+		Purchased: t.PurchaseDate.micros(), Refunded: t.RevocationDate.micros(),
+		Expires: t.ExpiresDate.micros(), AsOf: t.SignedDate.micros(),
+		User: playerID(t.AppAccountToken)}
+	if p.Expires != 0 {
+		p.Subscription, p.Transaction = true, string(t.OriginalTransactionID)
+		p.Period, p.Purchased = p.Purchased, cmp.Or(t.OriginalPurchaseDate.micros(), p.Purchased)
+	}
+	return p
+}
+
+// playerID returns the first of a purchase's account IDs that is a UUID, or zero.
+func playerID(accounts ...string) grid.ID {
+	for _, text := range accounts {
+		if id, err := uuid.Parse(text); err == nil {
+			return grid.ID(id)
+		}
+	}
+	return grid.ID{}
+}
+
+func (s session) verifyApple(
+	ctx context.Context, r *purchase.Receipt,
+) ([]purchase.Purchase, error) {
+	if !strings.Contains(r.Data, ".") { // old receipts are base64, which has no dots
+		return s.verifyAppleReceipt(ctx, r)
+	}
+	var t appleTransaction
+	_, err := s.openAppleJWS(r.Data, &t)
+	if err := cmp.Or(err, s.checkBundle(t.BundleID)); err != nil {
+		return nil, err
+	}
+	p := t.purchase()
+	if p.Subscription != r.Subscription {
+		return nil, errWrongCall(r.Subscription)
+	}
+	p.Response = encode(map[string]string{"jws": r.Data})
+	return []purchase.Purchase{p}, nil
+}
+
+func (s session) checkBundle(id string) error {
+	return checkApp(id, s.AppleBundleIDs, "iap_apple_bundle_ids")
+}
+
+// openAppleJWS verifies a JSON Web Signature from the App Store, decodes its payload into v, and
+// returns the payload.
+func (s session) openAppleJWS(jws string, v any) (json.RawMessage, error) {
+	var header struct {
+		Alg string
+		X5c [][]byte
+	}
+	var claims struct{ SignedDate scalar }
+	parts := strings.SplitN(jws, ".", 4)
+	if len(parts) != 3 {
+		return nil, purchase.Refusal("A JWS must have three parts.")
+	}
+	payload := fromBase64(parts[1])
+	if cmp.Or(json.Unmarshal(fromBase64(parts[0]), &header), json.Unmarshal(payload, &claims),
+		json.Unmarshal(payload, v)) != nil {
+		return nil, purchase.Refusal("The JWS is malformed.")
+	}
+	if header.Alg != "ES256" {
+		return nil, purchase.Refusal("The signature algorithm must be ES256.")
+	}
+	// A transaction outlives its certificate, so the chain must be valid at the time of signing.
+	at := time.Now()
+	if signed := claims.SignedDate.micros(); signed != 0 && signed < at.UnixMicro() {
+		at = time.UnixMicro(signed)
+	}
+	key, err := appleSigningKey(header.X5c, s.AppleRoots, at)
+	if err != nil {
+		return nil, err
+	}
+	if jwt.SigningMethodES256.Verify(parts[0]+"."+parts[1], fromBase64(parts[2]), key) != nil {
+		return nil, errSignature
+	}
+	return payload, nil
+}
+
+var errSignature = purchase.Refusal("The signature does not match.")
+
+// appleSigningKey verifies a chain of DER certificates and returns the public key of the first. The
+// chain's own root is ignored. If roots is nil, Apple's root is used.
+func appleSigningKey(chain [][]byte, roots *x509.CertPool, at time.Time) (any, error) {
+	if len(chain) != 3 {
+		return nil, purchase.Refusal("The certificate chain must have three certificates.")
+	}
+	leaf, err := x509.ParseCertificate(chain[0])
+	issuer, issuerErr := x509.ParseCertificate(chain[1])
+	if cmp.Or(err, issuerErr) != nil {
+		return nil, purchase.Refusal("A certificate is malformed.")
+	}
+	if roots == nil {
+		roots = x509.NewCertPool()
+		roots.AppendCertsFromPEM(appleRoot)
+	}
+	// Verify the issuer first, so that no time is spent on a huge key that the client made up.
+	options := x509.VerifyOptions{Roots: roots, CurrentTime: at,
+		KeyUsages: []x509.ExtKeyUsage{x509.ExtKeyUsageAny}}
+	if _, err = issuer.Verify(options); err == nil {
+		options.Roots = x509.NewCertPool()
+		options.Roots.AddCert(issuer)
+		_, err = leaf.Verify(options)
+	}
+	if err != nil {
+		return nil, purchase.Refusal("The certificate chain is not trusted: %.200s.", err.Error())
+	}
+	for i, c := range []*x509.Certificate{leaf, issuer} {
+		hasPurpose := func(e pkix.Extension) bool { return e.Id.Equal(applePurposes[i]) }
+		if !slices.ContainsFunc(c.Extensions, hasPurpose) {
+			return nil, purchase.Refusal("A certificate's purpose is not App Store signing.")
+		}
+	}
+	return leaf.PublicKey, nil
+}
+
+var toURLAlphabet = strings.NewReplacer("+", "-", "/", "_", "=", "")
+
+// fromBase64 decodes either base64 alphabet, with or without padding. Invalid text gives nil.
+func fromBase64(text string) []byte {
+	data, err := base64.RawURLEncoding.DecodeString(toURLAlphabet.Replace(text))
+	if err != nil {
+		return nil
+	}
+	return data
+}

@@ -1,0 +1,57 @@
+package purchase
+
+import (
+	"slices"
+	"time"
+
+	"github.com/thronggrid/throng/grid/fault"
+	"github.com/thronggrid/throng/grid/purchase"
+)
+
+// Stats holds one store's counters since the node started.
+type Stats struct {
+	Store                   purchase.Store
+	Receipts, Notifications Outcomes
+	AcknowledgeFailures     uint64
+}
+
+// Outcomes counts requests that were accepted, were refused as invalid, or must be retried.
+type Outcomes struct{ Accepted, Refused, Failed uint64 }
+
+func (o *Outcomes) add(err error) {
+	switch fault.CodeOf(err) {
+	case fault.OK:
+		o.Accepted++
+	case fault.Unavailable:
+		o.Failed++
+	default:
+		o.Refused++
+	}
+}
+
+// Stats returns the counters of all stores.
+func (s *Stores) Stats() []Stats {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	all := slices.Clone(s.stats[:])
+	for i := range all {
+		all[i].Store = purchase.Store(i)
+	}
+	return all
+}
+
+func (s *Stores) count(store purchase.Store, change func(*Stats)) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	change(&s.stats[store])
+}
+
+// warn logs a failure, at most once a second for each store.
+func (s *Stores) warn(store purchase.Store, message string, err error) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if time.Since(s.warned[store]) >= time.Second {
+		s.warned[store] = time.Now()
+		s.log.Warn(message, "store", store.String(), "error", err)
+	}
+}
