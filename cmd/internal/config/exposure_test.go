@@ -45,6 +45,7 @@ func TestExposure(t *testing.T) {
 		"clients": {Sources{Flags: []Setting{{"client_addr", "0.0.0.0:7400"}}},
 			[]string{`--client-addr "0.0.0.0:7400" is reachable from the network, so it cannot use auto-generated ` +
 				"secrets: set --server-key-file and --token-keys-file ('throng keys DIR'"}},
+		"gRPC": {Sources{Flags: []Setting{{"grpc_addr", ":7349"}}}, []string{`--grpc-addr ":7349" is reachable`}},
 		"one key": {Sources{Environ: []string{"THRONG_CLIENT_ADDR=:7400", "THRONG_SERVER_KEY_FILE=key"}},
 			[]string{"secrets: set THRONG_TOKEN_KEYS_FILE ("}},
 		"HTTP": {Sources{Flags: []Setting{{"http_addr", ":7401"}}},

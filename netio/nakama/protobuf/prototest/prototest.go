@@ -31,6 +31,7 @@ var scalars = map[string]descriptorpb.FieldDescriptorProto_Type{
 	"bytes":  descriptorpb.FieldDescriptorProto_TYPE_BYTES,
 	"bool":   descriptorpb.FieldDescriptorProto_TYPE_BOOL,
 	"int32":  descriptorpb.FieldDescriptorProto_TYPE_INT32,
+	"uint32": descriptorpb.FieldDescriptorProto_TYPE_UINT32,
 	"int64":  descriptorpb.FieldDescriptorProto_TYPE_INT64,
 	"double": descriptorpb.FieldDescriptorProto_TYPE_DOUBLE,
 }
