@@ -52,7 +52,7 @@ func noteCollation(r *Reader) error {
 	var database string
 	return r.Each("SELECT current_database() WHERE 'a' < 'B'", []any{&database}, func() error {
 		r.Note("the database "+database,
-			`keys are listed in a language's order there, and in byte order ("B" before "a") here`,
+			`this database sorts keys by language, and Throng sorts them by bytes ("B" before "a")`,
 			"sort storage lists in the game if their order matters")
 		return nil
 	})
