@@ -14,6 +14,7 @@ import (
 	"github.com/thronggrid/throng/grid/leaderboard"
 	"github.com/thronggrid/throng/grid/match"
 	"github.com/thronggrid/throng/grid/nakama"
+	"github.com/thronggrid/throng/grid/nakama/alias"
 	"github.com/thronggrid/throng/grid/notification"
 	"github.com/thronggrid/throng/grid/purchase"
 	"github.com/thronggrid/throng/grid/storage"
@@ -38,7 +39,9 @@ func (o exporter) ledger(cursor []byte) (items []any, next []byte, err error) {
 			Time     time.Time       `json:"time"`
 			Amounts  wallet.Amounts  `json:"amounts"`
 			Metadata json.RawMessage `json:"metadata,omitempty"`
-		}{e.Number, time.UnixMicro(e.Time).UTC(), e.Amounts, json.RawMessage(e.Metadata)})
+			ID       string          `json:"id,omitempty"` // only imported entries have one
+		}{e.Number, time.UnixMicro(e.Time).UTC(), e.Amounts, json.RawMessage(e.Metadata),
+			alias.IDText(e.ID)})
 	}
 	return items, page.Next, err
 }
