@@ -10,7 +10,7 @@ func (s *fixture) purchase(product string) *purchase.RecordRequest {
 
 func purchases() []rule {
 	return []rule{{
-		what: "record a purchase without a receipt", may: backend, idle: true,
+		what: "record a purchase without a receipt", may: backend,
 		ask: ask(purchase.Record,
 			func(s *fixture) *purchase.RecordRequest { return s.purchase("gems") }),
 		sdk: "RecordPurchases",
