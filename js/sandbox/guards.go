@@ -37,7 +37,7 @@ func guardFor(owner, name string) guard {
 	case "ArrayPrototype.flat", "ArrayPrototype.flatMap", "String.raw":
 		return func(vm *VM, c goja.FunctionCall, _ native) goja.Value {
 			vm.builtin.keeps = false
-			return vm.helper(name)(c)
+			return vm.polyfill(name)(c)
 		}
 	case "Array.from", "TypedArray.from":
 		return listArgument(0)

@@ -29,14 +29,14 @@ func parseJSON(vm *VM, c goja.FunctionCall, f native) goja.Value {
 		return value
 	}
 	setArgument(&c, 0, value)
-	return vm.helper("revive")(c)
+	return vm.polyfill("revive")(c)
 }
 
 // stringify passes JSON.stringify a replacer function that checks each value before it is written.
 func stringify(vm *VM, c goja.FunctionCall, f native) goja.Value {
 	replacer, indent := callable(c.Argument(1)), 0
 	if replacer == nil && self(c.Argument(1)) != nil {
-		replacer = callable(vm.helper("pick")(goja.FunctionCall{Arguments: c.Arguments[1:]}))
+		replacer = callable(vm.polyfill("pick")(goja.FunctionCall{Arguments: c.Arguments[1:]}))
 	}
 	if c.Argument(2).ToBoolean() {
 		indent = 1

@@ -115,7 +115,7 @@ func (vm *VM) fitList(v goja.Value) goja.Value {
 		return v
 	}
 	args := []goja.Value{v, vm.ToValue(length)}
-	return vm.helper("withLength")(goja.FunctionCall{Arguments: args})
+	return vm.polyfill("withLength")(goja.FunctionCall{Arguments: args})
 }
 
 // fitKeys stops the call if v is a string or typed array with too many indexes to list as keys.

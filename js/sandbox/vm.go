@@ -48,13 +48,13 @@ type Host struct {
 	cpu       *limit.CPU
 	regexps   limit.Lane // for slow regular expressions, which cannot be paused
 	templates sync.Map   // goja's templates for built-in objects, copied with limit checks added
-	helpers   func() (*Program, error)
+	polyfills func() (*Program, error)
 }
 
 // NewHost returns a Host. Its scripts get the current time from the given function.
 func NewHost(now func() time.Time) *Host {
 	return &Host{now: now, cpu: limit.NewCPU(clock.Real()), regexps: make(limit.Lane, 1),
-		helpers: sync.OnceValues(compileHelpers)}
+		polyfills: sync.OnceValues(compilePolyfills)}
 }
 
 // VM is a sandboxed JavaScript runtime that runs one call at a time. Code that is passed directly
@@ -79,7 +79,7 @@ type VM struct {
 	intrinsics, guarded []pointer   // goja's built-in objects, and which of them are guarded
 	intrinsicNames      reflect.Type
 	regexps             map[*regexp2.Regexp]*regexp2.Regexp // this VM's copy of each pattern
-	helpers             *goja.Object                        // the functions of helpers.js
+	polyfills           *goja.Object                        // the functions of polyfills.js
 	// name of the hook that adds checks to eval code
 	evalHook string
 	entered  int // counts calls of script functions

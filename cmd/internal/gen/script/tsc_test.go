@@ -12,6 +12,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/thronggrid/throng/bench/needs"
 	"github.com/thronggrid/throng/cmd/internal/gen/generated"
 	"github.com/thronggrid/throng/grid/script/nkruntime"
 )
@@ -27,7 +28,7 @@ var (
 func TestTypeScript(t *testing.T) {
 	tsc, _ := filepath.Abs("testdata/node_modules/typescript/bin/tsc")
 	if _, err := os.Stat(tsc); err != nil {
-		t.Skip("the TypeScript compiler is not installed: run .ci/test-needs")
+		needs.Met(t, fmt.Errorf("the TypeScript compiler is not installed: run .ci/test-needs: %w", err))
 	}
 	files := examples(t, "README.md", "CONTRIBUTING.md", "docs", "cmd/internal/cli", "grid/script")
 	fromGuide := func(name string) bool { return strings.HasPrefix(name, "docs/howto/typescript.md/") }
