@@ -17,7 +17,7 @@ import (
 // Bounds on token lifetimes.
 const (
 	SessionLifeMin = time.Minute
-	SessionLifeMax = 24 * time.Hour // short, because a session token cannot be revoked
+	SessionLifeMax = RefreshLifeMax // for shipped games that never refresh their tokens
 	RefreshLifeMin = time.Hour
 	RefreshLifeMax = 365 * 24 * time.Hour
 )

@@ -85,7 +85,7 @@ func (c *Clients) keys() []Key {
 	}}
 }
 
-const apiKeyBytesMax = 128
+const apiKeyBytesMax = 1024
 
 func checkAPIKey(key string) error {
 	if len(key) > apiKeyBytesMax || strings.ContainsFunc(key, func(r rune) bool {

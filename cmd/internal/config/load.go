@@ -30,6 +30,16 @@ type found struct {
 	wrong   Mistakes
 }
 
+// Key returns the key with the given name, or nil.
+func (c *Config) Key(name string) *Key {
+	for _, k := range c.Keys() {
+		if k.Name == name {
+			return &k
+		}
+	}
+	return nil
+}
+
 // Load builds a configuration from all sources. The error is of type Mistakes, unless the file
 // could not be read.
 func Load(s Sources) (*Config, error) {
@@ -38,6 +48,12 @@ func Load(s Sources) (*Config, error) {
 		return nil, err
 	}
 	return load(file, s)
+}
+
+// Validate returns the Mistakes in the text of a configuration file, or nil.
+func Validate(name string, text []byte) error {
+	_, err := load(parseFile(name, text), Sources{})
+	return err
 }
 
 // load merges the parsed file with the environment and the flags, and validates the result.

@@ -88,7 +88,7 @@ func (s *Scripts) sqlKeys() []Key {
 // checkVariable validates a KEY=value pair. The error does not quote it.
 func checkVariable(pair string) error {
 	if name, _, is := strings.Cut(pair, "="); !is || name == "" {
-		return errors.New("want KEY=value for each, and no comma in a value")
+		return errors.New("want KEY=value for each; if a value has commas, use a YAML or JSON list")
 	}
 	return nil
 }

@@ -103,7 +103,14 @@ type list struct {
 	opaque bool // if secret is also set, redact whole items, not just values
 }
 
-func (v *list) String() string      { return strings.Join(*v.at, ",") }
+func (v *list) String() string {
+	if strings.ContainsAny(strings.Join(*v.at, ""), ",\n") {
+		array, _ := json.Marshal(*v.at) // cannot fail
+		return string(array)
+	}
+	return strings.Join(*v.at, ",")
+}
+
 func (v *list) reset()              { *v.at = nil }
 func (v *list) defaultText() string { return "" }
 func (v *list) kind() string        { return "list" }
@@ -130,8 +137,8 @@ func (v *list) set(text string) error {
 	return v.setAll(strings.Split(text, ","))
 }
 
-// setAll validates and stores the items. They must not contain commas, so that String can join
-// them.
+// setAll validates and stores the items. Only secret items may contain commas. In any other item,
+// a comma means that two items were quoted as one.
 func (v *list) setAll(texts []string) error {
 	texts = slices.Clone(texts)
 	for i, t := range texts {
@@ -143,7 +150,7 @@ func (v *list) setAll(texts []string) error {
 		if t == "" {
 			return errors.New("the list has an empty item")
 		}
-		if strings.Contains(t, ",") {
+		if strings.Contains(t, ",") && !v.secret {
 			return fmt.Errorf("list items must not contain commas: %s", v.quote(t))
 		}
 		if v.check != nil {
