@@ -26,6 +26,17 @@ func (c *Config) YAML() string {
 	return b.String()
 }
 
+// ChangedYAML renders the keys that differ from their defaults as a configuration file.
+func (c *Config) ChangedYAML() string {
+	var b strings.Builder
+	for _, k := range c.Keys() {
+		if k.Text() != k.Default() {
+			fmt.Fprintf(&b, "%s: %s\n", k.Name, k.yaml())
+		}
+	}
+	return b.String()
+}
+
 // comment returns the key's description for the generated YAML file.
 func (k *Key) comment() string {
 	s := strings.ReplaceAll(k.Doc, "`", "")

@@ -136,7 +136,7 @@ func entryOf(key, value *yaml.Node) (e entry, problem string) {
 		e.text = value.Value
 		return e, ""
 	case value.Kind != yaml.SequenceNode:
-		return e, " has nested keys, but all keys are flat: remove the indentation"
+		return e, nestedKeys(key.Value, value)
 	}
 	e.sequence = true
 	for _, item := range value.Content {

@@ -87,6 +87,15 @@ func (k *Key) set(e *entry) error {
 	return k.value.set(text)
 }
 
+// SetNearest sets the key to a list of values, or to a single one. It replaces a number that is
+// out of range with the nearest allowed one, and reports whether it did.
+func (k *Key) SetNearest(values []string) (clamped bool, err error) {
+	if n, is := k.value.(interface{ clamp(string) bool }); is && n.clamp(values[0]) {
+		return true, nil
+	}
+	return false, k.set(&entry{text: values[0], texts: values, sequence: k.isList()})
+}
+
 // looksSecret reports whether text looks like a hexadecimal or PEM key rather than a file name.
 func looksSecret(text string) bool {
 	if strings.ContainsAny(text, "\n\r") || strings.Contains(text, "-----BEGIN") {

@@ -12,7 +12,7 @@ func TestOddFiles(t *testing.T) {
 		"shards: 1\ndata_dir: caf\xe9\n":            ":2: invalid YAML",
 		"shards: 1\nlog_level: info\x00\n":          ":2: invalid YAML",
 		"jwt_issuer: !env ISSUER":                   ":1: jwt_issuer has a tag, !env: remove it",
-		"server_key: x":                             `:1: unknown key "server_key": did you mean server_key_file?`,
+		"admin_token: x":                            `:1: unknown key "admin_token": did you mean admin_token_file?`,
 		"client_addr: '127.0.0.1:'":                 `:1: client_addr "127.0.0.1:": invalid port ""`,
 		"http_addr: 127.0.0.1:7400":                 ":1: http_addr 127.0.0.1:7400: --client-addr 127",
 		"client_addr: :80\nhttp_addr: 127.0.0.1:80": ":2: http_addr 127.0.0.1:80: client_addr :80 has the same port",

@@ -84,6 +84,16 @@ func (v *number[T]) set(text string) error {
 	return nil
 }
 
+// clamp reports whether text is a number outside the range. If so, it sets the nearest bound.
+func (v *number[T]) clamp(text string) bool {
+	n, err := v.notation.parse(text)
+	if err != nil || v.set(text) == nil {
+		return false
+	}
+	*v.at = min(max(T(n), v.min), v.max)
+	return true
+}
+
 // An ambiguousError reports an ambiguous unit, such as MB.
 type ambiguousError string
 

@@ -4,6 +4,10 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+
+	"go.yaml.in/yaml/v3"
+
+	"github.com/thronggrid/throng/cmd/internal/config/nakama"
 )
 
 // NameBytesMax is the maximum length of a name for which Nearest makes a suggestion.
@@ -12,6 +16,9 @@ const NameBytesMax = 64
 // unknownKey returns the Mistake for an unknown key in the file.
 func unknownKey(e entry, names []string) Mistake {
 	name := shortened(e.key)
+	if hint := nakama.Hint(e.key, e.origin.spell); hint != "" {
+		return e.origin.lineMistake("unknown key %q: %s", name, hint)
+	}
 	if near := Nearest(e.key, names); near != "" {
 		return e.origin.lineMistake("unknown key %q: did you mean %s?", name, near)
 	}
@@ -23,10 +30,31 @@ func unknownVariable(variable, key string, names []string) Mistake {
 	o := Origin{Source: FromEnvironment}
 	m := Mistake{Origin: o, At: shortened(variable)}
 	m.Text = " is not a known variable: unset it, or see 'throng config doc' for all keys"
-	if near := Nearest(key, append(slices.Clone(names), "config")); near != "" {
+	if hint := nakama.Hint(key, o.spell); hint != "" {
+		m.Text = " is not a known variable: " + hint
+	} else if near := Nearest(key, append(slices.Clone(names), "config")); near != "" {
 		m.Text = fmt.Sprintf(" is not a known variable: did you mean %s?", o.spell(near))
 	}
 	return m
+}
+
+// NakamaFlagHint explains what replaces one of Nakama's flags. It returns "" for other names.
+func NakamaFlagHint(name string) string { return nakama.Hint(name, Origin{}.spell) }
+
+// nestedKeys returns the error text for a key whose value is a mapping. If that is a section of
+// Nakama's configuration, the text has a line of advice for each key.
+func nestedKeys(section string, mapping *yaml.Node) string {
+	var hints string
+	for i := 0; i < min(len(mapping.Content), 2*listedMax); i += 2 {
+		name := section + "." + mapping.Content[i].Value
+		if hint := nakama.Hint(name, Origin{Source: FromFile}.spell); hint != "" {
+			hints += "\n    " + hint
+		}
+	}
+	if nakama.IsSection(section) {
+		return ": " + nakama.Hint(section, nil) + hints
+	}
+	return " has nested keys, but all keys are flat: remove the indentation"
 }
 
 // Nearest suggests a correction for a misspelled name. It returns the closest candidate by edit

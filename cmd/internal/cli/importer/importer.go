@@ -15,6 +15,7 @@ import (
 	"github.com/thronggrid/throng/cmd/internal/cli"
 	"github.com/thronggrid/throng/cmd/internal/cli/adminclient"
 	"github.com/thronggrid/throng/cmd/internal/cli/exit"
+	"github.com/thronggrid/throng/cmd/internal/cli/importer/configcmd"
 	"github.com/thronggrid/throng/cmd/internal/importer"
 )
 
@@ -30,7 +31,7 @@ func Command() *cobra.Command {
 		"Move a game's data and configuration from Nakama.\n\n"+
 			"The guide docs/operate/migrate.md goes from the first dry run to the switch.")
 	cmd.Example = "  throng import nakama --from postgres@localhost:5432/nakama --dry-run"
-	cmd.AddCommand(newNakama(), newFinish())
+	cmd.AddCommand(newNakama(), newFinish(), configcmd.New())
 	return cmd
 }
 

@@ -57,7 +57,7 @@ func New() *cobra.Command {
 					return err
 				}
 			}
-			return makeKeys(args[0], tlsHosts, cmd.OutOrStdout(), cmd.ErrOrStderr())
+			return Make(args[0], tlsHosts, cmd.OutOrStdout(), cmd.ErrOrStderr())
 		},
 	}
 	cmd.Flags().StringSliceVar(&tlsHosts, "tls", nil,
@@ -65,10 +65,10 @@ func New() *cobra.Command {
 	return cmd
 }
 
-// makeKeys creates the missing secret files in dir, and prints the "throng serve" flags that refer
+// Make creates the missing secret files in dir, and prints the "throng serve" flags that refer
 // to them. It keeps relative paths relative, because an absolute path might contain spaces that the
 // shell would split on.
-func makeKeys(dir string, tlsHosts []string, stdout, stderr io.Writer) error {
+func Make(dir string, tlsHosts []string, stdout, stderr io.Writer) error {
 	if err := disk.MakeDir(disk.Owned(vfs.Default, dir), dir); err != nil {
 		return datadir.WithOwnerAdvice(fmt.Errorf("create the key directory: %w", err))
 	}

@@ -15,7 +15,7 @@ import (
 func TestKeysPair(t *testing.T) {
 	for _, lost := range []string{"", "tls.pem", "tls.key"} {
 		dir := t.TempDir()
-		again := func() error { return makeKeys(dir, []string{"localhost"}, io.Discard, io.Discard) }
+		again := func() error { return Make(dir, []string{"localhost"}, io.Discard, io.Discard) }
 		program.Must(t, again())
 		if lost != "" {
 			program.Must(t, os.Remove(filepath.Join(dir, lost)))
@@ -65,7 +65,7 @@ func TestKeysSpace(t *testing.T) {
 	t.Chdir(t.TempDir())
 	for dir, want := range map[string]bool{"keys": false, "my keys": true} {
 		var said strings.Builder
-		program.Must(t, makeKeys(dir, nil, io.Discard, &said))
+		program.Must(t, Make(dir, nil, io.Discard, &said))
 		if strings.Contains(said.String(), "has a space") != want {
 			t.Errorf("for %q it says\n%s", dir, said.String())
 		}
@@ -81,7 +81,7 @@ func TestKeysKept(t *testing.T) {
 		{"localhost example.test ::2", "example.test, ::2"},
 	} {
 		var out, said strings.Builder
-		program.Must(t, makeKeys("my/keys", strings.Fields(c.hosts), &out, &said))
+		program.Must(t, Make("my/keys", strings.Fields(c.hosts), &out, &said))
 		file := filepath.Join("my", "keys", "tls.pem")
 		if !strings.Contains(out.String(), " --tls-cert-file "+file+" ") {
 			t.Errorf("it prints %s: want paths as the directory was given", out.String())

@@ -82,6 +82,9 @@ func wrongFlag(cmd *cobra.Command, err error) error {
 	if letters := unknown.GetSpecifiedShortnames(); len(letters) > 1 {
 		name, _, _ = strings.Cut(letters, "=") // a long flag written with one dash
 	}
+	if hint := config.NakamaFlagHint(name); hint != "" && keyFlags(cmd.Flags()) != nil {
+		return exit.Usagef("%w: %s", err, hint)
+	}
 	if near := config.Nearest(name, names); near != "" {
 		return exit.Usagef("%w: did you mean --%s?", err, near)
 	}
