@@ -18,10 +18,6 @@ import (
 // ServeHTTP checks a request's origin, credentials and rights, runs its route's handler, and
 // records the outcome in the audit log.
 func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
-	if c := connOf(r.Context()); c != nil {
-		c.answering(1)
-		defer c.answering(-1)
-	}
 	head := w.Header()
 	head.Set("Cache-Control", "no-store")
 	head.Set("X-Content-Type-Options", "nosniff")
@@ -45,6 +41,13 @@ func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	c.Writer, c.Services = w, append(c.Services, s)
 	var reply any
 	err := s.admit(c, to)
+	// A request that is logging in or waiting to be identified counts as idle, so that such
+	// requests cannot use up the connections that health checks and operators need.
+	protected := c.Actor.Kind != "" || slices.Contains(probeRoutes, to)
+	if conn := connOf(ctx); conn != nil && protected {
+		conn.answering(1)
+		defer conn.answering(-1)
+	}
 	if err == nil {
 		reply, err = to.Serve(c)
 	}

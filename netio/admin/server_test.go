@@ -254,6 +254,13 @@ func TestIdleMakeRoom(t *testing.T) {
 	for range ConnectionsMax { // half-sent requests must not block new connections either
 		send(t, s, "GET /li")
 	}
+	for range ConnectionsMax { // nor must logins whose body is slow to arrive
+		c := send(t, s, "POST /admin/login HTTP/1.1\r\nHost: localhost\r\nContent-Length: 9\r\n"+
+			"Expect: 100-continue\r\n\r\n")
+		if _, err := c.Read(make([]byte, 1)); err != nil { // wait until the handler reads the body
+			t.Fatal(err)
+		}
+	}
 	if said := exchange(t, s, "GET /readyz HTTP/1.0\r\n\r\n"); !strings.Contains(said, " 200 ") {
 		t.Errorf("behind connections that ask for nothing is answered %q", said)
 	}

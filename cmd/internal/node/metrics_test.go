@@ -42,7 +42,7 @@ func TestStateOf(t *testing.T) {
 	want := "boards records sessions tokens streams presences channels messages accounts names " +
 		"parties party_members listed_matches listed_parties jobs schedules module_versions " +
 		"authoritative_matches match_checkpoints tournaments turn_matches turn_seats tickets matchmaker_players " +
-		"requests duties"
+		"staff_and_keys audit_entries requests duties"
 	if is := strings.Join(kinds, " "); is != want {
 		t.Errorf("the kinds are %s", is)
 	}

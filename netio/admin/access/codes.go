@@ -91,6 +91,9 @@ func confirmCodes(c *route.Call, q *ConfirmCodesRequest) (reply RecoveryCodes, e
 	if c.Actor.Kind != route.ByPassword {
 		return reply, errNoPassword
 	}
+	if _, err := throttleAddress(c); err != nil {
+		return reply, err
+	}
 	var hashes []string
 	for range recoveryCodes {
 		code := rand.Text()[:16]

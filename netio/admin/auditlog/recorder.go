@@ -49,6 +49,7 @@ type Recorder struct {
 	env     func() route.Env
 	log     *slog.Logger
 	backlog backlog
+	failing atomic.Bool // the last attempt to store an entry failed
 
 	now            func() int64 // monotonic nanoseconds
 	anonymous      rate.Buckets
@@ -106,12 +107,12 @@ func (r *Recorder) record(class audit.Class, e audit.Entry) {
 	r.storeOrQueue(pending{class, e})
 }
 
-// storeOrQueue stores an entry or adds it to the backlog. While there is a backlog it does not try
-// to store the entry, so that an outage does not delay every request.
+// storeOrQueue stores an entry or adds it to the backlog. During an outage it does not try to
+// store the entry, because that would delay every request.
 func (r *Recorder) storeOrQueue(p pending) {
 	ctx, cancel := context.WithTimeout(context.Background(), storeTimeout)
 	defer cancel()
-	if !r.backlog.empty() || r.store(ctx, p) != nil {
+	if r.failing.Load() && !r.backlog.empty() || r.store(ctx, p) != nil {
 		r.backlog.add(p)
 	}
 }
@@ -121,7 +122,9 @@ func (r *Recorder) store(ctx context.Context, p pending) error {
 	if err := env.CheckStaffStore(); err != nil {
 		return err
 	}
-	return audit.Store(ctx, env.Calls, p.Class, &p.Entry)
+	err := audit.Store(ctx, env.Calls, p.Class, &p.Entry)
+	r.failing.Store(err != nil)
+	return err
 }
 
 // Run retries the backlog and records the number of omitted refusals, until ctx ends.

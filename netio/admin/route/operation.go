@@ -15,6 +15,8 @@ import (
 // of a feature that is not listed here needs OperationsAll.
 func OperationScopes(op *grid.Op) []Scope {
 	switch op.Name {
+	case "account.find": // returns device and custom ids, which are enough to log in as the player
+		return []Scope{PlayersRead, PlayersExport}
 	case "account.delete":
 		return []Scope{PlayersDelete}
 	case "board.create", "board.delete":
@@ -30,7 +32,7 @@ func OperationScopes(op *grid.Op) []Scope {
 	switch feature, _, _ := strings.Cut(op.Name, "."); feature {
 	case "account", "profile", "session", "presence":
 		read, write = PlayersRead, PlayersWrite
-	case "wallet", "purchase", "subscription":
+	case "wallet", "purchase":
 		read, write = WalletsRead, WalletsWrite
 	case "storage", "index":
 		read, write = StorageRead, StorageWrite

@@ -178,6 +178,7 @@ func (k *secretServer) configure(more string) {
 		{"jwt_key_file", "studio.secret", k.draw("the studio's secret") + "\n"},
 		{"extra_jwt_key_file", "extra.secret", k.draw("its next secret") + "\n"},
 		{"cluster_secret_file", "cluster.secret", secret.Generate()},
+		{"oidc_client_secret_file", "oidc.secret", secret.Generate()},
 		{"events_secret_file", "events.secret", "whsec_" + base64.StdEncoding.EncodeToString([]byte(rand.Text()))},
 	} {
 		k.write(k.key(s.base), s.text)

@@ -123,10 +123,13 @@ func TestEachFeatureTells(t *testing.T) {
 	dir, modules := t.TempDir(), t.TempDir()
 	program.Must(t, os.WriteFile(filepath.Join(modules, "pay.lua"), []byte(module), 0o600))
 	s := &story{T: t, file: filepath.Join(t.TempDir(), "events")}
-	s.addr = program.Serve(t, dir, "--events-file", s.file, "--lua-dir", modules)
+	var adminAddr string
+	s.addr, adminAddr = program.ServeHTTP(t, dir, "--events-file", s.file, "--lua-dir", modules)
 	s.studio, s.ada, s.bob = program.DialBackend(t, s.addr, dir), s.player("ada"), s.player("bob")
 	s.want("account.created ada", "account.created bob", "session.started ada 00000000-0000-0000-",
 		"session.started bob", "session.started")
+	program.Fetch(t, adminAddr, "/admin/cluster", "")
+	s.want("audit.recorded anonymous  127.0.0.1 cluster.status   refused")
 	s.boardsAndRooms()
 	s.records()
 	s.purchases()

@@ -87,8 +87,9 @@ func TestOperationsFollowRoles(t *testing.T) {
 		callOperation(t, viewer, "board.info", &leaderboard.InfoRequest{Board: "weekly"}),
 		callOperation(t, support, "function.call", &function.Request{Name: "grant"}),
 		callOperation(t, viewer, "account.ban", &account.BanRequest{User: user, Banned: true}),
+		callOperation(t, viewer, "account.find", &account.FindRequest{User: user}),
 	}
-	if want := []int{403, 200, 200, 200, 403, 403}; !slices.Equal(got, want) {
+	if want := []int{403, 200, 200, 200, 403, 403, 403}; !slices.Equal(got, want) {
 		t.Errorf("got %v, want %v", got, want)
 	}
 	n.Audited(t, audit.OK, "staff:sue board.submit weekly/"+user.String())

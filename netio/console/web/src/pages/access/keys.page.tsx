@@ -72,11 +72,11 @@ function scopesField(grants: Grant[]): field.Field<Scope[]> {
     check: (value) => (value.length === 0 ? "Choose at least one." : undefined),
     render: (value, set, error) => (
       <Checkbox.Group label="Scopes" withAsterisk value={value} error={error} onChange={(next) => set(next as Scope[])}>
-        <SimpleGrid cols={2} spacing="xs" my="xs" p={4} mah={340} style={{ overflowY: "auto" }}>
+        <SimpleGrid cols={3} spacing="xs" my="xs">
           {grants
             .toSorted((a, b) => a.scope.localeCompare(b.scope))
             .map((g) => (
-              <Checkbox key={g.scope} value={g.scope} label={g.scope} description={g.doc} />
+              <Checkbox size="xs" radius="sm" key={g.scope} value={g.scope} label={g.scope} description={g.doc} />
             ))}
         </SimpleGrid>
       </Checkbox.Group>
