@@ -1,6 +1,14 @@
 package admin
 
-import "net/http"
+import (
+	"context"
+	"crypto/sha256"
+	"fmt"
+	"net/http"
+
+	"github.com/thronggrid/throng/grid/script/module"
+	"github.com/thronggrid/throng/netio/admin/route"
+)
 
 // Modules describes the script version that each node runs.
 type Modules struct {
@@ -16,6 +24,30 @@ type ModulesNode struct {
 	Node    uint32 `json:"node"`
 	Version uint64 `json:"version"`
 	Error   string `json:"error,omitempty"` // why the deployed version failed to load
+}
+
+// DeployModules deploys an uploaded archive of modules to all nodes or to none.
+var DeployModules = route.New(route.Spec{
+	Name: "modules.deploy", Pattern: "POST /admin/modules/deploy", Scope: route.ModulesWrite,
+	Doc: "Upload and deploy modules", Changes: true, Slow: true,
+	BodyBytes: module.ArchiveBytesMax*4/3 + BodyBytesMax, // JSON holds the archive in base64
+}, deployModules)
+
+// DeployRequest holds built modules and their data files.
+type DeployRequest struct {
+	Archive []byte `json:"archive"` // from script.Modules.Archive
+}
+
+// Deployer is the node's side of DeployModules.
+type Deployer func(ctx context.Context, archive []byte) (Modules, error)
+
+func deployModules(c *route.Call, q *DeployRequest) (Modules, error) {
+	c.Detail("sha256", fmt.Sprintf("%x", sha256.Sum256(q.Archive)))
+	m, err := route.Service[Deployer](c)(c, q.Archive)
+	if err == nil {
+		c.Detail("version", m.Version)
+	}
+	return m, err
 }
 
 // modules responds with the script version that each node runs. A POST request reloads the scripts

@@ -88,6 +88,7 @@ func (n *Node) adminEnv() route.Env {
 		Records:  cmp.Or[record.Store](n.services.Records, record.None{}),
 		Gateways: n.services.Gateways,
 		Services: []any{
+			admin.Deployer(n.deployModules),
 			operatorView{n},
 		},
 	}

@@ -3,6 +3,7 @@ package node
 import (
 	"context"
 	"os"
+	"slices"
 	"time"
 
 	"github.com/thronggrid/throng/cmd/internal/config"
@@ -76,6 +77,19 @@ func (n scriptCluster) Live() (all []uint32) {
 // ReloadModules deploys the modules in this node's script_dir to all nodes.
 func (n *Node) ReloadModules(ctx context.Context) (admin.Modules, error) {
 	return n.modules(ctx, true)
+}
+
+// deployModules deploys an uploaded archive to all nodes.
+func (n *Node) deployModules(ctx context.Context, archive []byte) (admin.Modules, error) {
+	if err := n.scripts.Deploy(ctx, archive); err != nil {
+		return admin.Modules{}, err
+	}
+	m, err := n.modules(ctx, false)
+	if (scriptCluster{n, n.config.Scripts.Dir != ""}).SingleNode() {
+		m.Warnings = append(slices.Clone(m.Warnings), "a single node runs only its script_dir "+
+			"after a restart: put these modules there to keep them")
+	}
+	return m, err
 }
 
 // modules returns the module version that each node runs, optionally reloading the modules first.

@@ -57,7 +57,13 @@ func (n *Node) Reload(ctx context.Context) error {
 	case archive == nil:
 		return fault.New(fault.FailedPrecondition,
 			"this node has no script_dir: restart it with --script-dir, or use a node that has one")
-	case !n.canStore():
+	}
+	return n.activate(ctx, archive)
+}
+
+// activate has every live node load an archive. If they all succeed, they all switch to it.
+func (n *Node) activate(ctx context.Context, archive []byte) error {
+	if !n.canStore() {
 		return fault.New(fault.FailedPrecondition, "modules can be reloaded once the upgrade is "+
 			"finalised: until then, restart each node")
 	}

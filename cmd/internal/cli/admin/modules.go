@@ -60,12 +60,48 @@ func moduleCommand(method string, cmd *cobra.Command, inProject bool) *cobra.Com
 		if err := json.NewDecoder(said).Decode(&m); err != nil {
 			return fmt.Errorf("decode the node's module status: %w", err)
 		}
-		for _, text := range m.Warnings {
-			fmt.Fprintln(cmd.ErrOrStderr(), "warning:", text)
-		}
-		return c.Print(cmd, m, func(w io.Writer) error { return printModules(w, &m) })
+		return reportModules(&c, cmd, &m)
 	})
 	return cmd
+}
+
+const deployHelp = `Build the modules in DIR on this machine, and deploy them to all nodes.
+
+The nodes do not need a script_dir. As with 'throng script reload', all nodes
+keep the current modules if any node cannot load the new ones. A cluster keeps
+the modules across restarts. A single node runs its script_dir after a restart.`
+
+// NewDeploy returns the command "throng script deploy", which calls build to make the archive.
+func NewDeploy(
+	build func(dir, entrypoint string, warnings io.Writer) ([]byte, error),
+) *cobra.Command {
+	cmd := &cobra.Command{Use: "deploy DIR", Short: "Upload local modules to all nodes",
+		Long: deployHelp, Example: "  throng script deploy modules",
+		Args: cli.Args(1, "want one directory with modules")}
+	entrypoint := cmd.Flags().String("script-entrypoint", "",
+		"the `file` with InitModule (default $THRONG_SCRIPT_ENTRYPOINT)")
+	c := adminclient.Command{Client: adminclient.Client{InProject: true}}
+	c.Join(cmd, func(cmd *cobra.Command, args []string) error {
+		archive, err := build(args[0], *entrypoint, cmd.ErrOrStderr())
+		if err != nil {
+			return err
+		}
+		m, err := adminclient.Send(
+			cmd.Context(), &c.Client, admin.DeployModules, &admin.DeployRequest{Archive: archive})
+		if err != nil {
+			return err
+		}
+		return reportModules(&c, cmd, &m)
+	})
+	return cmd
+}
+
+// reportModules prints the warnings to standard error, and the versions in the chosen format.
+func reportModules(c *adminclient.Command, cmd *cobra.Command, m *admin.Modules) error {
+	for _, text := range m.Warnings {
+		fmt.Fprintln(cmd.ErrOrStderr(), "warning:", text)
+	}
+	return c.Print(cmd, m, func(w io.Writer) error { return printModules(w, m) })
 }
 
 func printModules(w io.Writer, m *admin.Modules) error {

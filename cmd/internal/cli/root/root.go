@@ -52,6 +52,7 @@ func newRoot(v versionInfo) *cobra.Command {
 	operators.AddCommand(backup.New("throng admin"), backup.NewRestore("throng admin"))
 	scripts := script.New()
 	admin.AddModuleCommands(scripts, "throng script", true)
+	scripts.AddCommand(admin.NewDeploy(script.Archive))
 	root.AddCommand(
 		serve.New(), serve.NewConfig(), cluster.New(), keys.New(), health.New(), operators,
 		backup.New("throng"), backup.NewRestore("throng"), database.NewRecords(),

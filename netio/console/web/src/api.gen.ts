@@ -270,6 +270,10 @@ export interface CreatedKey {
   secret: string;
 }
 
+export interface DeployRequest {
+  archive: string;
+}
+
 export interface DifferentSlot {
   slot: number;
   digests: Record<string, string>;
@@ -706,6 +710,8 @@ export const api = {
   modulesGet: json<Record<string, never>, Modules>("GET", "/admin/lua", "modules.read", true),
   /** Reload the modules. */
   modulesReload: json<Record<string, never>, Modules>("POST", "/admin/lua", "modules.write", true),
+  /** Upload and deploy modules. */
+  modulesDeploy: json<DeployRequest, Modules>("POST", "/admin/modules/deploy", "modules.write", false),
   /** Show the node's log level. */
   logLevelGet: json<Record<string, never>, Level>("GET", "/admin/log-level", "cluster.read", true),
   /** Set the node's log level. */
