@@ -176,8 +176,10 @@ func runCluster(ctx context.Context, stdout, stderr io.Writer, o *clusterOptions
 		}
 	}
 	options := process.ClusterOptions{Dir: dir, Places: places, Logs: dir, Limits: true}
+	// The nodes cannot share a configured gRPC port. Each still serves gRPC on its client port.
+	options.Args = []string{"--grpc-addr="}
 	if o.scriptDir != "" {
-		options.Args = []string{"--script-dir", o.scriptDir}
+		options.Args = append(options.Args, "--script-dir", o.scriptDir)
 	}
 	if o.configFile != "" {
 		options.Args = append(options.Args, "--config", o.configFile)
