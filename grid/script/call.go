@@ -27,6 +27,7 @@ const (
 
 // A handler holds the state of one registered function, shared by all its calls.
 type handler struct {
+	usage
 	language *language
 	budget   *budget.Budget // limits concurrent calls
 	until    atomic.Int64   // the function has reduced limits until this value of Engine.nanos
@@ -90,6 +91,8 @@ func (c *invocation) run(ctx context.Context, vm VM, results int, args ...any) (
 	c.Limits, c.timedOut = limits, err != nil && (module.TimedOut || took >= limits.Time)
 	e.counts.calls.Add(1)
 	e.counts.nanos.Add(uint64(took))
+	c.handler.calls.Add(1)
+	c.handler.nanos.Add(uint64(took))
 	if err == nil {
 		return all, nil
 	}
@@ -109,6 +112,7 @@ func (c *invocation) run(ctx context.Context, vm VM, results int, args ...any) (
 	default:
 		failure.refusal = refusal(ctx, module.Refused, failure)
 	}
+	c.countFailure(failure)
 	return nil, failure
 }
 

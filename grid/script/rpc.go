@@ -51,8 +51,10 @@ func (c *rpc) serve(vm VM) error {
 		return c.runtime.Fail(c.name, err)
 	}
 	if kind := out[0].Kind; kind != nk.KindNil && kind != nk.KindString {
-		return c.runtime.Fail(c.name, &Error{user: c.player(),
-			Message: fmt.Sprintf("the function returned a %s instead of a string", kind)})
+		err := &Error{user: c.player(),
+			Message: fmt.Sprintf("the function returned a %s instead of a string", kind)}
+		c.countFailure(err)
+		return c.runtime.Fail(c.name, err)
 	}
 	c.reply = out[0].Text()
 	return nil

@@ -6,6 +6,7 @@ import (
 
 	"github.com/thronggrid/throng/netio/admin/access"
 	"github.com/thronggrid/throng/netio/admin/auditlog"
+	"github.com/thronggrid/throng/netio/admin/develop"
 	"github.com/thronggrid/throng/netio/admin/game"
 	"github.com/thronggrid/throng/netio/admin/operator"
 	"github.com/thronggrid/throng/netio/admin/route"
@@ -18,6 +19,7 @@ var Routes = slices.Concat(
 	access.Routes,
 	auditlog.Routes,
 	game.Routes,
+	develop.Routes,
 	operator.Routes,
 	nodeRoutes,
 	route.List(importRoute),

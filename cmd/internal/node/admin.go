@@ -15,6 +15,7 @@ import (
 	"github.com/thronggrid/throng/grid/record"
 	"github.com/thronggrid/throng/netio"
 	"github.com/thronggrid/throng/netio/admin"
+	"github.com/thronggrid/throng/netio/admin/develop"
 	"github.com/thronggrid/throng/netio/admin/route"
 	"github.com/thronggrid/throng/netio/console"
 	"github.com/thronggrid/throng/shard/host"
@@ -88,7 +89,7 @@ func (n *Node) adminEnv() route.Env {
 		Records:  cmp.Or[record.Store](n.services.Records, record.None{}),
 		Gateways: n.services.Gateways,
 		Services: []any{
-			admin.Deployer(n.deployModules),
+			admin.Deployer(n.deployModules), developView{n}, develop.API(n.api), n.scripts,
 			operatorView{n},
 		},
 	}

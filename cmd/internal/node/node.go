@@ -38,6 +38,7 @@ import (
 	"github.com/thronggrid/throng/grid/script/series"
 	"github.com/thronggrid/throng/netio"
 	"github.com/thronggrid/throng/netio/admin"
+	"github.com/thronggrid/throng/netio/admin/develop"
 	"github.com/thronggrid/throng/netio/admin/operator"
 	"github.com/thronggrid/throng/netio/credential"
 	"github.com/thronggrid/throng/netio/purchase"
@@ -107,11 +108,12 @@ type Node struct {
 	indexes     *index.Indexes
 	matcher     *matchmaker.Matcher
 
-	logs     *Logs
-	series   *series.Set // custom metrics defined by scripts
-	started  time.Time
-	ready    atomic.Bool // startup has finished and all fields are set
-	stopping atomic.Bool
+	logs      *Logs
+	scriptLog *develop.LogBuffer
+	series    *series.Set // custom metrics defined by scripts
+	started   time.Time
+	ready     atomic.Bool // startup has finished and all fields are set
+	stopping  atomic.Bool
 
 	traffic  operator.History
 	reloaded atomic.Pointer[config.Config] // the argument of the latest Reload, if any

@@ -10,8 +10,11 @@ import (
 // The topics of reports. A report is data that only one node has, which the admin API collects from
 // all nodes.
 const (
-	topicTraffic  = "traffic"
-	topicSettings = "settings"
+	topicTraffic   = "traffic"
+	topicSettings  = "settings"
+	topicFunctions = "functions"
+	topicJobs      = "jobs"
+	topicLogs      = "logs"
 )
 
 // report answers a call of gather on any node. It must not block.
@@ -24,6 +27,12 @@ func (n *Node) report(topic string, request []byte) ([]byte, error) {
 		return serveReport(request, n.traffic.After)
 	case topicSettings:
 		return serveReport(request, n.settings)
+	case topicFunctions:
+		return json.Marshal(n.scripts.Functions())
+	case topicJobs:
+		return json.Marshal(n.scripts.Jobs())
+	case topicLogs:
+		return serveReport(request, n.readScriptLog)
 	}
 	return nil, fault.New(fault.Unimplemented, "this node has no report %.64q", topic)
 }

@@ -25,7 +25,7 @@ func Languages() script.Languages { return script.Languages{lua.Read, js.Read} }
 // newScripts returns the component that deploys and runs the modules.
 func (n *Node) newScripts() *deploy.Node {
 	c, o := &n.config.Scripts, ScriptOptions(n.config, n.version)
-	o.Log, o.Series, o.Budgets, o.Cores = n.log, n.series, n.budgets, n.cores
+	o.Log, o.Series, o.Budgets, o.Cores = n.scriptLog.Tee(n.log), n.series, n.budgets, n.cores
 	o.SQL, o.Config = n.gameDatabase, func() nk.Config { return *n.scriptConfig.Load() }
 	o.Social = n.social
 	return deploy.New(deploy.Options{Dir: c.Dir, Cluster: scriptCluster{n, c.Dir != ""},

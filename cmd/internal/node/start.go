@@ -31,6 +31,7 @@ import (
 	"github.com/thronggrid/throng/grid/script"
 	"github.com/thronggrid/throng/grid/script/series"
 	"github.com/thronggrid/throng/netio"
+	"github.com/thronggrid/throng/netio/admin/develop"
 	"github.com/thronggrid/throng/netio/nakama"
 	"github.com/thronggrid/throng/shard"
 )
@@ -72,6 +73,7 @@ func Start(ctx context.Context, o Options) (*Node, error) {
 		onFatal:   o.Fatal,
 		transport: o.Transport, files: disk.Owned(vfs.Default, o.Config.Node.DataDir),
 		logs: o.Logs, log: o.Logs.Logger, series: series.New(), started: time.Now(),
+		scriptLog:      develop.NewLogBuffer(),
 		stopBackground: func() {}, done: make(chan struct{}),
 	}
 	n.clock = clock.Watched(n.logClockJump)
@@ -162,7 +164,8 @@ func (n *Node) serveClients(ctx context.Context, s *grid.Services) (err error) {
 	}
 	n.scripts = n.newScripts()
 	n.matches = n.core.HostMatches(
-		authoritative.Options{Open: n.scripts.OpenMatch, Clock: n.clock, Log: n.log})
+		authoritative.Options{Open: n.scripts.OpenMatch, Clock: n.clock,
+			Log: n.scriptLog.Tee(n.log)})
 	s.FeatureLevel, s.Indexes, s.Gateways = n.level, n.indexes.Serve, n.core.Forwarder
 	s.Functions, s.Matches = n.scripts, n.matches
 	edge := n.edgeOptions(*s)

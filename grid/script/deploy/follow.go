@@ -138,6 +138,7 @@ type jobs struct {
 	running      chan struct{} // semaphore that limits the worker goroutines
 	done, failed atomic.Uint64
 	dropped      atomic.Uint64 // board reset jobs dropped from a full queue
+	table        jobTable
 }
 
 // startJobs starts one more job worker, unless JobsMax are already running. The worker runs jobs
@@ -161,10 +162,12 @@ func (n *Node) startJobs(ctx context.Context) {
 func (n *Node) runJob(ctx context.Context) bool {
 	v, runner := n.current.Load(), job.Runner{Calls: n.calls, Clock: n.options.Clock}
 	var dropped uint64
+	finish := func(error) {}
 	j, err := runner.RunNext(ctx, v.number, func(ctx context.Context, j job.Job) error {
-		dropped = job.ReplayOf(ctx).Dropped
+		dropped, finish = job.ReplayOf(ctx).Dropped, n.trackJob(j)
 		return v.runtime.RunJob(ctx, j)
 	})
+	finish(err)
 	switch {
 	case j == nil:
 		return false

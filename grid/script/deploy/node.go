@@ -296,6 +296,7 @@ func (n *Node) switchTo(v *version) error {
 	if err := errors.Join(n.calls.SetHooks(v.hooks), n.options.Indexes.Set(v.indexes)); err != nil {
 		return err
 	}
+	n.jobs.table.setPlan(v.runtime.Plan())
 	n.current.Store(v)
 	n.tried.Store(v)
 	n.log.Info("modules loaded", "version", v.number, "modules", len(v.names))

@@ -1,6 +1,7 @@
 package route
 
 import (
+	"cmp"
 	"context"
 	"crypto/rand"
 	"encoding/json"
@@ -83,11 +84,17 @@ func (c *Call) Refuse(err error) error {
 	return err
 }
 
+// RecordFailure marks the request as failed in the audit log, although its handler returns a reply.
+// The error's message is left out, because it may quote the request.
+func (c *Call) RecordFailure(e *fault.Error) {
+	c.failure = &fault.Error{Code: e.Code, Unknown: e.Unknown, Thrown: true}
+}
+
 // BeginChange stores the request's audit entry with an unknown result, so that the change leaves a
 // trace even if the node crashes. Only a route that does not set Spec.Changes, because just some of
 // its requests are changes, needs to call it. After an error the change must not be made.
 func (c *Call) BeginChange() error {
-	c.audited, c.class = true, audit.Changes
+	c.audited, c.begun, c.class = true, true, audit.Changes
 	if c.Backend {
 		c.class = audit.Backend
 	}
@@ -100,7 +107,7 @@ func (c *Call) Finish(err error) {
 		return
 	}
 	result := audit.OK
-	if err != nil {
+	if err = cmp.Or(err, c.failure); err != nil {
 		f := fault.Of(err)
 		result, c.entry.Error = audit.Failed, f.Code.String()
 		if !f.Thrown { // a script's message may quote its payload
@@ -111,7 +118,10 @@ func (c *Call) Finish(err error) {
 		}
 	}
 	if c.refused {
-		result, c.class = audit.Refused, audit.Refusals
+		result = audit.Refused
+	}
+	if c.refused && !c.begun { // a stored entry is replaced only within its own class
+		c.class = audit.Refusals
 	}
 	if c.Actor.Kind == "" {
 		c.class = audit.Anonymous

@@ -60,7 +60,9 @@ type Call struct {
 	class   audit.Class
 	audited bool // the request is recorded even if it is not refused
 	refused bool
-	sent    bool // a part of a download has been written
+	begun   bool  // the entry has been stored with an unknown result
+	failure error // set by RecordFailure
+	sent    bool  // a part of a download has been written
 }
 
 // Require returns an error if the caller does not have a scope.

@@ -136,6 +136,9 @@ groups:
       - {limit: grid/script.CallsMax, hit: "further calls wait, and then fail with UNAVAILABLE"}
       - {limit: grid/script/pool.BytesMax, bounds: "the initial size of the JavaScript VMs that serve a node's calls, and the size of the idle ones", hit: "calls wait for a VM, and idle VMs are dropped"}
       - {limit: grid/script/deploy.JobsMax, hit: "further jobs wait"}
+      - {limit: netio/admin/develop.LogLinesMax, hit: "the oldest is dropped, and the console shows a gap"}
+      - {limit: netio/admin/develop.LogBatchMax, hit: "the console shows the newest lines and a gap"}
+      - {limit: netio/admin/develop.LogTextBytesMax, hit: "the console shows it truncated"}
       - {limit: grid/script/module.ReasonBytesMax, bounds: "the error message of a node that cannot load the modules", hit: "it is truncated"}
       - {limit: grid/script/module.StagedMax, bounds: "how long an unfinished reload blocks other reloads if its node fails"}
       - {limit: grid/script/job.WaitingMax, hit: "further ones are dropped"}

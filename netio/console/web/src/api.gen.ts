@@ -292,6 +292,33 @@ export interface DrainQuery {
   undo?: number | undefined;
 }
 
+export interface Endpoint {
+  name: string;
+  route: string;
+  template: string;
+  login: boolean;
+  needs_player: boolean;
+  read_only: boolean;
+}
+
+export interface EndpointCall {
+  endpoint: string;
+  user_id?: string | undefined;
+  body?: string | undefined;
+  vars?: Record<string, string> | undefined;
+}
+
+export interface EndpointResult {
+  status: number;
+  code?: string | undefined;
+  body: string;
+  seconds: number;
+}
+
+export interface Endpoints {
+  endpoints: Endpoint[];
+}
+
 export interface Entry {
   id: string;
   time: string;
@@ -307,6 +334,13 @@ export interface Entry {
 
 export interface FeatureLevel {
   level: number;
+}
+
+export interface FunctionsRequest {
+  q?: string | undefined;
+  limit?: number | undefined;
+  cursor?: string | undefined;
+  sort?: string | undefined;
 }
 
 export interface Grant {
@@ -334,6 +368,32 @@ export interface HotRow {
   over: number;
 }
 
+export interface Job {
+  kind: string;
+  name?: string | undefined;
+  schedule?: string | undefined;
+  next?: string | undefined;
+  running: number;
+  runs: number;
+  errors: number;
+  last?: JobRun | undefined;
+  last_error?: RecentError | undefined;
+}
+
+export interface JobRun {
+  started: string;
+  seconds: number;
+  subject: string;
+  node: number;
+  failed: boolean;
+}
+
+export interface Jobs {
+  jobs: Job[];
+  missing: number[];
+  cursor?: string | undefined;
+}
+
 export interface KeyPage {
   keys: APIKey[];
   cursor?: string | undefined;
@@ -342,6 +402,16 @@ export interface KeyPage {
 
 export interface Level {
   level: string;
+}
+
+export interface LogLine {
+  time: string;
+  node: number;
+  level: string;
+  message: string;
+  fields: string;
+  dropped?: number | undefined;
+  restarted?: boolean | undefined;
 }
 
 export interface LoginLink {
@@ -361,6 +431,20 @@ export interface LoginRequest {
   name: string;
   password: string;
   code?: string | undefined;
+}
+
+export interface Logs {
+  lines: LogLine[];
+  position: string;
+  nodes: number[];
+  missing: number[];
+}
+
+export interface LogsRequest {
+  q?: string | undefined;
+  level?: string | undefined;
+  node?: number | undefined;
+  after?: string | undefined;
 }
 
 export interface Loss {
@@ -400,6 +484,16 @@ export interface Me {
   must_enroll: boolean;
 }
 
+export interface ModuleFile {
+  path: string;
+  bytes: number;
+}
+
+export interface ModuleFiles {
+  files: ModuleFile[];
+  cursor?: string | undefined;
+}
+
 export interface Modules {
   version: number;
   modules: string[];
@@ -426,6 +520,12 @@ export interface Moves {
 export interface MovesQuery {
   do?: string | undefined;
   rate?: number | undefined;
+}
+
+export interface NameFilter {
+  q?: string | undefined;
+  limit?: number | undefined;
+  cursor?: string | undefined;
 }
 
 export interface NameRequest {
@@ -485,6 +585,11 @@ export interface RateQuery {
   rate?: number | undefined;
 }
 
+export interface RecentError {
+  time: string;
+  text: string;
+}
+
 export interface RecoveryCodes {
   codes: string[];
 }
@@ -505,6 +610,22 @@ export interface ReshardQuery {
   to?: number | undefined;
   balance?: number | undefined;
   version?: number | undefined;
+}
+
+export interface ScriptFunction {
+  kind: string;
+  name: string;
+  language: string;
+  calls: string;
+  errors: string;
+  seconds: number;
+  last_error?: RecentError | undefined;
+}
+
+export interface ScriptFunctions {
+  functions: ScriptFunction[];
+  missing: number[];
+  cursor?: string | undefined;
 }
 
 export interface SetPasswordRequest {
@@ -666,6 +787,18 @@ export const api = {
   auditExport: download<AuditFilter>("GET", "/admin/audit/export", "audit.read", true),
   /** Record the export of a table. */
   consoleExport: json<TableExport, Record<string, never>>("POST", "/admin/me/export", "self", false),
+  /** List the deployed files. */
+  modulesFiles: json<NameFilter, ModuleFiles>("GET", "/admin/modules/files", "modules.read", true),
+  /** List functions with their calls and errors. */
+  modulesFunctions: json<FunctionsRequest, ScriptFunctions>("GET", "/admin/modules/functions", "modules.read", true),
+  /** List jobs with their last and next run. */
+  modulesJobs: json<NameFilter, Jobs>("GET", "/admin/modules/jobs", "modules.read", true),
+  /** Read the latest script logs. */
+  modulesLogs: json<LogsRequest, Logs>("GET", "/admin/modules/logs", "modules.read", true),
+  /** List API methods and RPC functions. */
+  explorerList: json<Record<string, never>, Endpoints>("GET", "/admin/explorer", "functions.call", true),
+  /** Call the API as a player or backend, with the scopes for that call. */
+  explorerCall: json<EndpointCall, EndpointResult>("POST", "/admin/explorer", "functions.call", false),
   /** Show recent players, requests and latency. */
   clusterTraffic: json<TrafficRequest, Traffic>("GET", "/admin/traffic", "cluster.read", true),
   /** Show the shard of every slot. */
