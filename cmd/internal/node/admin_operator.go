@@ -45,7 +45,7 @@ func (v operatorView) Slots() (m operator.SlotMap) {
 		if !moving {
 			target = table.Shard(slot)
 		}
-		m.Append(int(slot), table.Shard(slot), target)
+		m.Add(table.Shard(slot), target)
 	}
 	return m
 }

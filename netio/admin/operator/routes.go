@@ -3,7 +3,9 @@
 package operator
 
 import (
+	"cmp"
 	"context"
+	"slices"
 	"time"
 
 	"github.com/thronggrid/throng/netio/admin/route"
@@ -13,7 +15,7 @@ import (
 type Cluster interface {
 	// Samples calls History.After on every live node, and lists the nodes that did not reply.
 	Samples(ctx context.Context, after int) (byNode map[uint32][]Sample, missing []uint32)
-	// Slots returns this node's copy of the slot table.
+	// Slots summarises this node's copy of the slot table.
 	Slots() SlotMap
 	// PlanDrain previews the drain of a node, or returns the reason why it would be refused.
 	PlanDrain(node uint32) (DrainPlan, error)
@@ -26,7 +28,7 @@ var Routes = route.List(
 	route.New(route.Spec{Name: "cluster.traffic", Pattern: "GET /admin/traffic",
 		Doc: "Show recent players, requests and latency", Scope: route.ClusterRead}, getTraffic),
 	route.New(route.Spec{Name: "cluster.slots", Pattern: "GET /admin/slots",
-		Doc: "Show the shard of every slot", Scope: route.ClusterRead}, getSlots),
+		Doc: "Count each shard's slots", Scope: route.ClusterRead}, getSlots),
 	route.New(route.Spec{Name: "node.drain_plan", Pattern: "GET /admin/drain/plan",
 		Doc: "Preview the drain of a node", Scope: route.ClusterRead}, planDrain),
 	route.New(route.Spec{Name: "config.get", Pattern: "GET /admin/config",
@@ -51,27 +53,28 @@ func getTraffic(c *route.Call, q *TrafficRequest) (Traffic, error) {
 	return Traffic{Points: merge(byNode, until), Missing: missing}, nil
 }
 
-// SlotMap lists all slots in order.
+// SlotMap counts the slots of each shard by where they are moving.
 type SlotMap struct {
-	Ranges []SlotRange `json:"ranges"`
+	Groups []SlotGroup `json:"groups"` // sorted by shard, then by target
 }
 
-// SlotRange is a run of slots with the same shard and the same target.
-type SlotRange struct {
-	First  int `json:"first"`
-	Last   int `json:"last"`
+// SlotGroup counts the slots that have the same shard and the same target.
+type SlotGroup struct {
 	Shard  int `json:"shard"`
 	Target int `json:"target"` // where the slots are moving; equal to Shard if they stay
+	Slots  int `json:"slots"`
 }
 
-// Append adds the next slot.
-func (m *SlotMap) Append(slot, shard, target int) {
-	i := len(m.Ranges) - 1
-	if i >= 0 && m.Ranges[i].Shard == shard && m.Ranges[i].Target == target {
-		m.Ranges[i].Last = slot
-		return
+// Add counts one slot.
+func (m *SlotMap) Add(shard, target int) {
+	group := SlotGroup{Shard: shard, Target: target}
+	i, found := slices.BinarySearchFunc(m.Groups, group, func(a, b SlotGroup) int {
+		return cmp.Or(a.Shard-b.Shard, a.Target-b.Target)
+	})
+	if !found {
+		m.Groups = slices.Insert(m.Groups, i, group)
 	}
-	m.Ranges = append(m.Ranges, SlotRange{First: slot, Last: slot, Shard: shard, Target: target})
+	m.Groups[i].Slots++
 }
 
 func getSlots(c *route.Call, _ *route.Empty) (SlotMap, error) {

@@ -647,19 +647,18 @@ export interface ShardQuery {
   shard: number;
 }
 
+export interface SlotGroup {
+  shard: number;
+  target: number;
+  slots: number;
+}
+
 export interface SlotMap {
-  ranges: SlotRange[];
+  groups: SlotGroup[];
 }
 
 export interface SlotQuery {
   slot?: number | undefined;
-}
-
-export interface SlotRange {
-  first: number;
-  last: number;
-  shard: number;
-  target: number;
 }
 
 export interface StaffAccount {
@@ -801,7 +800,7 @@ export const api = {
   explorerCall: json<EndpointCall, EndpointResult>("POST", "/admin/explorer", "functions.call", false),
   /** Show recent players, requests and latency. */
   clusterTraffic: json<TrafficRequest, Traffic>("GET", "/admin/traffic", "cluster.read", true),
-  /** Show the shard of every slot. */
+  /** Count each shard's slots. */
   clusterSlots: json<Record<string, never>, SlotMap>("GET", "/admin/slots", "cluster.read", true),
   /** Preview the drain of a node. */
   nodeDrainPlan: json<DrainPlanRequest, DrainPlan>("GET", "/admin/drain/plan", "cluster.read", true),

@@ -1,5 +1,5 @@
 import { Progress } from "@mantine/core";
-import { api, type Moves, type SlotRange } from "../../api.gen";
+import { api, type Moves, type SlotGroup } from "../../api.gen";
 import { formatNumber, Loaded, Panel, plural, useData } from "../../ui";
 import { InRow } from "../../ui/dialog";
 import { MoveControls } from "./reshard";
@@ -8,13 +8,13 @@ import { every, shardColor } from "./status";
 const rows = 16;
 
 async function load() {
-  const [{ ranges }, moves] = await Promise.all([api.clusterSlots({}), api.reshardProgress({})]);
-  return { ranges, moves };
+  const [{ groups }, moves] = await Promise.all([api.clusterSlots({}), api.reshardProgress({})]);
+  return { groups, moves };
 }
 
 function summary({ left, planned, paused }: Moves) {
   if (left === 0) return "No slots are moving. Each square is one slot, in the colour of its shard.";
-  return `${paused ? "Paused" : "Moving"}: ${formatNumber(planned - left)} of ${plural(planned, "slot")} done. Faded slots have not moved yet.`;
+  return `${paused ? "Paused" : "Moving"}: ${formatNumber(planned - left)} of ${plural(planned, "slot")} done. Faded slots are waiting to move.`;
 }
 
 /** Shows the shard of every slot, and the progress of resharding. */
@@ -22,7 +22,7 @@ export function Slots() {
   const slots = useData(["slots"], load, { every });
   return (
     <Loaded query={slots}>
-      {({ ranges, moves }) => (
+      {({ groups, moves }) => (
         <Panel
           title="Slots"
           description={summary(moves)}
@@ -35,35 +35,43 @@ export function Slots() {
           {moves.left > 0 && (
             <Progress aria-label="Slots moved" size="sm" value={100 * (1 - moves.left / moves.planned)} />
           )}
-          <svg
-            role="img"
-            aria-label="Slots by shard"
-            viewBox={`0 0 ${((ranges.at(-1)?.last ?? 0) + 1) / rows} ${rows}`}
-          >
-            {ranges.map((range) => (
-              <Squares key={range.first} {...range} />
-            ))}
-          </svg>
+          <Squares groups={groups} />
         </Panel>
       )}
     </Loaded>
   );
 }
 
-function Squares({ first, last, shard, target }: SlotRange) {
+/** Returns an SVG path with one square for each slot. The squares fill columns from left to right. */
+function squares(first: number, count: number) {
   let path = "";
-  for (let slot = first; slot <= last; slot++) path += `M${Math.floor(slot / rows)} ${slot % rows}h.8v.8h-.8z`;
-  const moving = target !== shard;
+  for (let i = first; i < first + count; i++) path += `M${Math.floor(i / rows)} ${i % rows}h.8v.8h-.8z`;
+  return path;
+}
+
+function Squares({ groups }: { groups: SlotGroup[] }) {
+  let total = 0;
+  const paths = groups.map(({ shard, target, slots }) => {
+    const first = total;
+    const moving = target !== shard;
+    total += slots;
+    return (
+      <path
+        key={first}
+        d={squares(first, slots)}
+        fill={shardColor(shard)}
+        opacity={moving ? 0.35 : 1}
+        stroke="transparent"
+        strokeWidth={0.2}
+        data-moving={moving}
+      >
+        <title>{`${plural(slots, "slot")} on shard ${shard}${moving ? `, moving to shard ${target}` : ""}`}</title>
+      </path>
+    );
+  });
   return (
-    <path
-      d={path}
-      fill={shardColor(shard)}
-      opacity={moving ? 0.3 : 1}
-      stroke="transparent"
-      strokeWidth={0.2}
-      data-moving={moving}
-    >
-      <title>{`Slots ${first} to ${last}: shard ${shard}${moving ? `, moving to shard ${target}` : ""}`}</title>
-    </path>
+    <svg role="img" aria-label="Slots by shard" viewBox={`0 0 ${total / rows} ${rows}`}>
+      {paths}
+    </svg>
   );
 }
