@@ -86,7 +86,7 @@ func clusterOf(s *cluster.Survey, alone bool) *admin.Cluster {
 func groupOf(
 	s *cluster.Survey, number int, wanted []uint32, c *meta.Configuration,
 ) admin.ClusterShard {
-	out := admin.ClusterShard{Shard: number}
+	out := admin.ClusterShard{Shard: number, Replicas: []admin.ClusterReplica{}}
 	voters, learners := c.Voters, c.Learners
 	said := make(map[uint32]*cluster.Replica)
 	for node, sight := range s.Nodes {

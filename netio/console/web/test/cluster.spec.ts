@@ -14,7 +14,7 @@ async function choose(page: Page, subject: string, action: string) {
 test("add a shard and watch slots move", async ({ page, open }) => {
   const bots = await startBots(90);
   try {
-    await admin("/admin/moves?rate=4096", {}); // slow enough to watch
+    await admin("/admin/moves?rate=1024", {}); // slow enough to watch
     await open("/cluster");
     await page.getByRole("button", { name: "Add shards" }).click();
     await expect(page.getByRole("row", { name: "Shard 3 New" })).toContainText("0 → 1,024");
@@ -37,7 +37,7 @@ test("add a shard and watch slots move", async ({ page, open }) => {
 });
 
 test("pause and resume the removal of a shard", async ({ page, open }) => {
-  await admin("/admin/moves?rate=4096", {});
+  await admin("/admin/moves?rate=1024", {});
   await open("/cluster");
   await choose(page, "shard 0", "Remove shard");
   await submit(page);
@@ -48,6 +48,25 @@ test("pause and resume the removal of a shard", async ({ page, open }) => {
   await page.getByRole("button", { name: "Resume" }).click();
   await submit(page);
   await patiently(page.getByRole("rowheader", { name: "Shard 0" })).toBeHidden();
+});
+
+test("stop moving slots, rebalance and change a leader", async ({ page, open }) => {
+  await admin("/admin/moves?rate=1024", {});
+  await open("/cluster");
+  for (const name of ["Add shards", "Stop moving"]) {
+    await page.getByRole("button", { name }).click();
+    await submit(page);
+  }
+  await admin("/admin/moves?rate=0", {});
+  await patiently(page.getByText("No slots are moving")).toBeVisible();
+  await patiently(page.getByText("no leader")).toHaveCount(0);
+  await page.getByRole("button", { name: "Rebalance" }).click();
+  await expect(page.getByRole("dialog")).toContainText("will move");
+  await submit(page);
+  await patiently(page.getByRole("rowheader", { name: "1,024 slots" })).toHaveCount(4);
+  if (nodes === 1) return;
+  await choose(page, "shard 1", "Change leader");
+  await submit(page);
 });
 
 test("preview a drain and watch it finish", async ({ page, open, allowStatus }) => {
@@ -75,6 +94,7 @@ test("preview a drain and watch it finish", async ({ page, open, allowStatus }) 
     ...keys,
   ]);
   try {
+    // Wait until the new node's column has a replica.
     await patiently(
       page.locator(".node-map td:last-child[data-down=false]:nth-child(5)", { hasText: /Follower|Leader/ }),
     ).not.toHaveCount(0);
@@ -108,5 +128,5 @@ test("kill a node and see it on the map", async ({ page, open, allowStatus }) =>
   await expect(async () => {
     await open("/audit?search=node.dead");
     await expect(page.getByRole("row", { name: /node\.dead\D*3/ })).toBeVisible({ timeout: 5000 });
-  }).toPass();
+  }).toPass({ timeout: 60_000 });
 });

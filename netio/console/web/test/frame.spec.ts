@@ -33,6 +33,40 @@ test("a login link works once, and a lost session shows the login form", async (
   await expect(page.getByRole("alert")).toContainText("The login link did not work");
 });
 
+test("single sign-on returns to the requested view", async ({ page, allowStatus }) => {
+  allowStatus(401);
+  // A login link stands in for the identity provider. Both end at the home page.
+  const { url } = await admin<{ url: string }>("/admin/login/links", {});
+  await page.route("**/admin/login", (route) => route.fulfill({ json: { oidc: true } }));
+  await page.route("**/admin/login/oidc", (route) =>
+    route.fulfill({
+      contentType: "text/html",
+      body: `<link rel="icon" href="/console/assets/logo.svg"><a href="${url}">Continue</a>`,
+    }),
+  );
+  await page.goto("/console/configuration?q=zone");
+  await page.getByRole("link", { name: "Use single sign-on" }).click();
+  await page.getByRole("link", { name: "Continue" }).click();
+  await expect(page.getByRole("searchbox")).toHaveValue("zone");
+});
+
+test("a table's page survives a reload, and a filter resets it", async ({ page, open }) => {
+  for (let i = 0; i < 53; i++) await admin("/admin/moves?rate=777777", {});
+  await admin("/admin/moves?rate=0", {});
+  await open("/audit?search=777777");
+  const rows = page.locator("tbody tr");
+  await expect(rows).toHaveCount(50);
+  await page.getByRole("button", { name: "Next" }).click();
+  await page.reload();
+  await expect(rows).toHaveCount(3);
+  await page.getByRole("button", { name: "Previous" }).click();
+  await expect(rows).toHaveCount(50);
+  await page.goBack();
+  await expect(rows).toHaveCount(3);
+  await page.getByLabel("Result").selectOption("ok");
+  await expect(rows).toHaveCount(50);
+});
+
 test("pages and dialogs work with the keyboard", async ({ page, open }) => {
   await open("/missing");
   await expect(page.getByText("Page not found")).toBeVisible();
@@ -46,6 +80,15 @@ test("pages and dialogs work with the keyboard", async ({ page, open }) => {
   await expect(page.getByRole("dialog").getByRole("checkbox")).toBeFocused();
   await page.keyboard.press("Escape");
   await expect(button).toBeFocused();
+
+  await open("/cluster");
+  const menu = page.getByRole("button", { name: "Actions for shard 1" });
+  await menu.press("Enter");
+  await page.getByRole("menuitem", { name: "Remove shard" }).press("Enter");
+  await expect(page.getByRole("table", { name: "Plan" })).toBeVisible();
+  await expect(page.getByRole("button", { name: "Cancel" })).toBeFocused();
+  await page.keyboard.press("Escape");
+  await expect(menu).toBeFocused();
 });
 
 test("filters and the theme survive a reload", async ({ page, open }) => {

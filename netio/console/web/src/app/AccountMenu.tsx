@@ -20,7 +20,7 @@ async function logOut() {
 
 /** Shows who is logged in, with a menu to log out. */
 export function AccountMenu() {
-  const { name, role } = useSession();
+  const { kind, name, role } = useSession();
   return (
     <Menu position="bottom-end" shadow="md">
       <Menu.Target>
@@ -33,7 +33,7 @@ export function AccountMenu() {
           lh={1.5}
           rightSection={<ChevronDown size={14} />}
         >
-          <UserText width={180}>{name}</UserText>
+          <UserText width={180}>{kind === "link" ? "Login link" : name}</UserText>
           <Badge component="span" ml="xs">
             {role}
           </Badge>

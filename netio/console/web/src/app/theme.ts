@@ -31,6 +31,7 @@ export const colors: CSSVariablesResolver = () => ({
     "--canvas": "#f6f6fa",
     "--line": "#e4e4ed",
     "--mantine-color-text": "#1c1d2b",
+    "--mantine-color-placeholder": "#6c6f85",
     "--mantine-color-dimmed": "#63667c",
     "--mantine-color-error": "#c22525",
     "--mantine-color-red-light-color": "#b92020",
@@ -39,5 +40,10 @@ export const colors: CSSVariablesResolver = () => ({
     "--mantine-color-yellow-light-color": "#8a5200",
     "--mantine-color-orange-light-color": "#a93a09",
   },
-  dark: { "--canvas": "#11121b", "--line": "#292b3c", "--mantine-color-error": "#ff8787" },
+  dark: {
+    "--canvas": "#11121b",
+    "--line": "#292b3c",
+    "--mantine-color-error": "#ff8787",
+    "--mantine-color-placeholder": "#9194ab",
+  },
 });

@@ -2,13 +2,15 @@ import { useElementSize } from "@mantine/hooks";
 import { useEffect, useRef } from "react";
 import uPlot from "uplot";
 
-const height = 170;
+const height = 200;
+/** The shortest period that the time axis covers, even if there is less data. */
+const secondsMin = 120;
 
 interface ChartProps {
   /** The lines, with colours as #rrggbb. Pass a constant, because a new array rebuilds the chart. */
   lines: { label: string; color: string }[];
-  /** Unix times in seconds, followed by the values of each line. Null leaves a gap. */
-  data: [number[], ...(number | null)[][]];
+  /** Unix times in seconds, followed by the values of each line. */
+  data: [number[], ...number[][]];
   format: (value: number) => string;
 }
 
@@ -22,7 +24,10 @@ function options({ lines, format }: Omit<ChartProps, "data">, width: number): uP
     padding: [8, 14, 0, 0],
     cursor: { y: false, drag: { x: false }, sync: { key: "time" } },
     legend: { markers: { width: 0, fill: (_, i) => lines[i - 1]?.color ?? "" } },
-    scales: { y: { range: (_, _min, max) => [0, max * 1.15 || 1] } },
+    scales: {
+      x: { range: (_, min, max) => [Math.min(min, max - secondsMin), max] },
+      y: { range: (_, _min, max) => [0, max * 1.15 || 1] },
+    },
     axes: [
       {
         ...axis,
@@ -31,10 +36,15 @@ function options({ lines, format }: Omit<ChartProps, "data">, width: number): uP
         incrs: [60, 120, 300, 600, 900, 1800],
         values: (_, ticks) => ticks.map((t) => clock(t).slice(0, 5)),
       },
-      { ...axis, size: 58, grid: { stroke: "#7d809726", width: 1 }, values: (_, ticks) => ticks.map(format) },
+      {
+        ...axis,
+        size: (_, labels: string[] | null) => 14 + 6.5 * Math.max(2, ...(labels ?? []).map((l) => l.length)),
+        grid: { stroke: "#7d809726", width: 1 },
+        values: (_, ticks) => ticks.map(format),
+      },
     ],
     series: [
-      { label: " ", value: (_, t: number | null) => (t === null ? "" : clock(t)) },
+      { value: (_, t: number | null) => (t === null ? "" : clock(t)) },
       ...lines.map(({ label, color }): uPlot.Series => ({
         label,
         stroke: color,

@@ -1,6 +1,6 @@
 import { ActionIcon, Button, Menu, Modal, Tooltip } from "@mantine/core";
 import { Ellipsis, type LucideIcon } from "lucide-react";
-import { createContext, use, useState, type ReactNode } from "react";
+import { createContext, use, useRef, useState, type ReactNode } from "react";
 import { Form, type FormProps } from "./form";
 import { useCan, type Right } from "./session";
 import { Value } from "./values";
@@ -85,10 +85,18 @@ export function Action<Values, Result, Plan = undefined>(props: ActionProps<Valu
 /** A drop-down menu of Action elements. */
 export function ActionMenu({ label = "More actions", children }: { label?: string; children: ReactNode }) {
   const inRow = use(InRow);
+  const button = useRef<HTMLButtonElement>(null);
+  // The menu's own returnFocus is delayed, and would take the focus away from a new dialog.
   return (
-    <Menu position="bottom-end" shadow="md">
+    <Menu returnFocus={false} onClose={() => button.current?.focus()} position="bottom-end" shadow="md">
       <Menu.Target>
-        <ActionIcon aria-label={label} color="gray" variant={inRow ? "subtle" : "default"} size={inRow ? 26 : 36}>
+        <ActionIcon
+          ref={button}
+          aria-label={label}
+          color="gray"
+          variant={inRow ? "subtle" : "default"}
+          size={inRow ? 26 : 36}
+        >
           <Ellipsis size={16} />
         </ActionIcon>
       </Menu.Target>

@@ -96,9 +96,10 @@ function ShardHeading({ shard }: { shard: ClusterShard }) {
 
 function roleOf(replica: ClusterReplica, leader: number) {
   if (replica.node === leader) return "Leader";
-  if (!replica.wanted) return "Leaving";
-  if (!replica.voter) return "Copying";
-  return replica.answers ? "Follower" : "Offline";
+  if (!replica.voter && replica.wanted) return "Copying";
+  if (!replica.answers) return "Offline";
+  if (!replica.voter) return "Non-voting";
+  return replica.wanted ? "Follower" : "Leaving";
 }
 
 /** A healthy follower under load is a few log entries behind, which is not worth showing. */

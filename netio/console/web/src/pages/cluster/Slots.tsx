@@ -1,16 +1,11 @@
 import { Progress } from "@mantine/core";
-import { api, type Moves, type SlotGroup } from "../../api.gen";
-import { formatNumber, Loaded, Panel, plural, useData } from "../../ui";
+import type { Moves, SlotGroup } from "../../api.gen";
+import { formatNumber, Panel, plural } from "../../ui";
 import { InRow } from "../../ui/dialog";
 import { MoveControls } from "./reshard";
-import { every, shardColor } from "./status";
+import { shardColor } from "./status";
 
 const rows = 16;
-
-async function load() {
-  const [{ groups }, moves] = await Promise.all([api.clusterSlots({}), api.reshardProgress({})]);
-  return { groups, moves };
-}
 
 function summary({ left, planned, paused }: Moves) {
   if (left === 0) return "No slots are moving. Each square is one slot, in the colour of its shard.";
@@ -18,27 +13,20 @@ function summary({ left, planned, paused }: Moves) {
 }
 
 /** Shows the shard of every slot, and the progress of resharding. */
-export function Slots() {
-  const slots = useData(["slots"], load, { every });
+export function Slots({ groups, moves }: { groups: SlotGroup[]; moves: Moves }) {
   return (
-    <Loaded query={slots}>
-      {({ groups, moves }) => (
-        <Panel
-          title="Slots"
-          description={summary(moves)}
-          actions={
-            <InRow value>
-              <MoveControls moves={moves} />
-            </InRow>
-          }
-        >
-          {moves.left > 0 && (
-            <Progress aria-label="Slots moved" size="sm" value={100 * (1 - moves.left / moves.planned)} />
-          )}
-          <Squares groups={groups} />
-        </Panel>
-      )}
-    </Loaded>
+    <Panel
+      title="Slots"
+      description={summary(moves)}
+      actions={
+        <InRow value>
+          <MoveControls moves={moves} />
+        </InRow>
+      }
+    >
+      {moves.left > 0 && <Progress aria-label="Slots moved" size="sm" value={100 * (1 - moves.left / moves.planned)} />}
+      <Squares groups={groups} />
+    </Panel>
   );
 }
 

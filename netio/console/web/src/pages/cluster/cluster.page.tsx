@@ -1,11 +1,11 @@
 import { Network } from "lucide-react";
 import { api } from "../../api.gen";
-import { definePage, Loaded, Page } from "../../ui";
+import { definePage, Loaded, Page, useData } from "../../ui";
 import "./map.css";
 import { NodeMap } from "./NodeMap";
 import { AddShards, Rebalance } from "./reshard";
 import { Slots } from "./Slots";
-import { Health, Problems, useCluster } from "./status";
+import { every, Health, Problems } from "./status";
 
 export default definePage({
   path: "/cluster",
@@ -15,13 +15,23 @@ export default definePage({
   component: ClusterPage,
 });
 
+/** Fetches everything at once, so that the slot counts on the page agree. */
+async function load() {
+  const [cluster, { groups }, moves] = await Promise.all([
+    api.clusterStatus({}),
+    api.clusterSlots({}),
+    api.reshardProgress({}),
+  ]);
+  return { cluster, groups, moves };
+}
+
 function ClusterPage() {
-  const cluster = useCluster();
+  const map = useData(["cluster map"], load, { every });
   return (
     <Page
       title="Cluster"
       description="Data is divided into slots. Each slot belongs to a shard, and nodes hold the shards' replicas."
-      badges={cluster.isSuccess && <Health cluster={cluster.data} />}
+      badges={map.isSuccess && <Health cluster={map.data.cluster} />}
       actions={
         <>
           <Rebalance />
@@ -29,9 +39,15 @@ function ClusterPage() {
         </>
       }
     >
-      {cluster.data && <Problems cluster={cluster.data} />}
-      <Slots />
-      <Loaded query={cluster}>{(data) => <NodeMap cluster={data} />}</Loaded>
+      <Loaded query={map}>
+        {({ cluster, groups, moves }) => (
+          <>
+            <Problems cluster={cluster} />
+            <Slots groups={groups} moves={moves} />
+            <NodeMap cluster={cluster} />
+          </>
+        )}
+      </Loaded>
     </Page>
   );
 }

@@ -88,7 +88,7 @@ function Figures({ now, cluster }: { now?: TrafficPoint; cluster?: Cluster }) {
   const nodes = cluster?.nodes ?? [];
   return (
     <SimpleGrid cols={{ base: 2, md: 4 }}>
-      <Stat label="Players online" value={now && formatNumber(now.players)} hint="Open client connections" />
+      <Stat label="Players online" value={now && formatNumber(now.players)} hint="Connections, except idle HTTP" />
       <Stat
         label="Requests per second"
         value={now && formatNumber(Math.round(now.requests))}
@@ -126,7 +126,7 @@ function Charts({ points }: { points: TrafficPoint[] }) {
         <Chart
           lines={latency}
           format={formatDuration}
-          data={[times, points.map((p) => p.p50 || null), points.map((p) => p.p99 || null)]}
+          data={[times, points.map((p) => p.p50), points.map((p) => p.p99)]}
         />
       </Panel>
     </SimpleGrid>

@@ -11,8 +11,7 @@ export const useCluster = () => useData(["cluster"], () => api.clusterStatus({})
 const shardColors = ["#7869ec", "#1fb8a0", "#3f9cf0", "#f0a13a", "#e667a8", "#8fbf3f", "#b06ee0", "#8792ab"];
 export const shardColor = (shard: number) => shardColors[shard % shardColors.length];
 
-export function Health({ cluster }: { cluster: Cluster | undefined }) {
-  if (!cluster) return null;
+export function Health({ cluster }: { cluster: Cluster }) {
   if (cluster.status === "ok") return <Badge color="teal">Healthy</Badge>;
   return cluster.status === "critical" ? <Badge color="red">Critical</Badge> : <Badge color="orange">Degraded</Badge>;
 }
@@ -25,6 +24,8 @@ export function NodeState({ node }: { node: ClusterNode }) {
   if (node.drains) return <Badge color="orange">{node.replicas > 0 ? "Draining" : "Drained"}</Badge>;
   return <Badge color="teal">Live</Badge>;
 }
+
+const sentence = (text: string) => text && `${text.charAt(0).toUpperCase()}${text.slice(1)}.`;
 
 /** The failed health checks, each with its remedy. */
 export function Problems({ cluster }: { cluster: Cluster }) {
@@ -39,9 +40,9 @@ export function Problems({ cluster }: { cluster: Cluster }) {
       {cluster.problems.map((problem) => (
         <Text key={problem.text} size="sm">
           <Text span inherit fw={600}>
-            {problem.text}:
+            {sentence(problem.text)}
           </Text>{" "}
-          {problem.do}
+          {sentence(problem.do)}
         </Text>
       ))}
     </Alert>
