@@ -9,7 +9,7 @@ VERSION  ?= $(shell git describe --tags --always --dirty)
 TARGETS  ?= linux/amd64 linux/arm64 darwin/amd64 darwin/arm64 windows/amd64
 
 .DEFAULT_GOAL := help
-.PHONY: help build run cluster release test test-long test-needs race check generate profile bench fuzz soak mutants fmt
+.PHONY: help build run cluster release image test test-long test-needs race check generate profile bench fuzz soak mutants fmt
 
 # All checks use the same flags as bench/process/program, so each package is compiled once. Only the
 # race detector needs cgo; the tag keeps Pebble from compiling zstd's C code then.
@@ -38,6 +38,14 @@ release: ## Build dist/ for Linux, macOS and Windows: static binaries, and their
 		CGO_ENABLED=0 GOOS=$$os GOARCH=$$arch go build -trimpath -pgo $(PGO) \
 			-ldflags "-s -w -X main.version=$(VERSION)" -o dist/throng-$$os-$$arch$$end ./cmd/throng || exit 1; done
 	cd dist && sha256sum throng-* > SHA256SUMS
+
+ARCH       ?= $(shell go env GOARCH)
+IMAGE_FILE ?= dist/throng-image.tar
+
+image: ## Build the container image for ARCH as dist/throng-image.tar, without Docker; BINARY packs an existing build
+	$(if $(BINARY),,$(MAKE) release TARGETS=linux/$(ARCH))
+	@mkdir -p $(dir $(IMAGE_FILE))
+	go run ./cmd/internal/gen/image $(or $(BINARY),dist/throng-linux-$(ARCH)) throng:$(or $(VERSION),latest) $(IMAGE_FILE)
 
 test-needs:
 	@.ci/test-needs

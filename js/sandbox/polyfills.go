@@ -10,8 +10,8 @@ import (
 //go:embed polyfills.js
 var polyfillsSource string
 
-// compilePolyfills compiles polyfills.js. Its source map reports every position as line 0, which marks
-// built-in code, so errors point to the calling script instead.
+// compilePolyfills compiles polyfills.js. Its source map reports every position as line 0, which
+// marks built-in code, so errors point to the calling script instead.
 func compilePolyfills() (*Program, error) {
 	lines := "AADA" + strings.Repeat(";AAAA", strings.Count(polyfillsSource, "\n"))
 	return Compile("native", polyfillsSource,

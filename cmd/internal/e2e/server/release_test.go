@@ -16,6 +16,9 @@ import (
 	"github.com/thronggrid/throng/bench/process/program"
 )
 
+// repo is the root of the repository.
+const repo = "../../../.."
+
 // nobody is the id of a Unix user that owns no files.
 const nobody = 7400
 

@@ -1,0 +1,25 @@
+{{- with include "throng.moduleDir" . }}
+# A cluster keeps its modules across restarts, so new modules must be deployed. The job uploads its
+# own copy, because Kubernetes updates the files of running pods only after a delay.
+apiVersion: batch/v1
+kind: Job
+metadata:
+  name: {{ $.Release.Name }}-modules
+  annotations:
+    helm.sh/hook: post-install,post-upgrade
+    helm.sh/hook-delete-policy: before-hook-creation
+spec:
+  backoffLimit: 4
+  template:
+    spec:
+      restartPolicy: Never
+      {{- include "throng.pod" $ | nindent 6 }}
+      containers:
+        - name: deploy
+          args: [script, deploy, {{ quote . }}, --http-addr, "{{ $.Release.Name }}-admin:7401"]
+          {{- with $.Values.config.script_entrypoint }}
+          env:
+            - {name: THRONG_SCRIPT_ENTRYPOINT, value: {{ quote . }}}
+          {{- end }}
+          {{- include "throng.container" $ | nindent 10 }}
+{{- end }}

@@ -1,0 +1,89 @@
+apiVersion: apps/v1
+kind: StatefulSet
+metadata:
+  name: {{ .Release.Name }}
+  labels: {{- include "throng.labels" . | nindent 4 }}
+spec:
+  serviceName: {{ .Release.Name }}-peers
+  replicas: {{ .Values.nodes }}
+  # A node is not ready without a majority, so the pods must not wait for each other to start.
+  podManagementPolicy: Parallel
+  # Lets a restarted node catch up before an upgrade stops the next one.
+  minReadySeconds: 30
+  selector:
+    matchLabels: {{- include "throng.labels" . | nindent 6 }}
+  template:
+    metadata:
+      labels: {{- include "throng.labels" . | nindent 8 }}
+      annotations:
+        checksum/config: {{ toJson .Values.config | sha256sum | quote }}
+        {{- with .Values.podAnnotations }}
+        {{- toYaml . | nindent 8 }}
+        {{- end }}
+    spec:
+      # As the container's first process, a node would report a crash as a usage error.
+      shareProcessNamespace: true
+      terminationGracePeriodSeconds: 30
+      {{- if .Values.separateMachines }}
+      affinity:
+        podAntiAffinity:
+          requiredDuringSchedulingIgnoredDuringExecution:
+            - topologyKey: kubernetes.io/hostname
+              labelSelector:
+                matchLabels: {{- include "throng.labels" . | nindent 18 }}
+      {{- end }}
+      topologySpreadConstraints:
+        - topologyKey: topology.kubernetes.io/zone
+          maxSkew: 1
+          whenUnsatisfiable: ScheduleAnyway
+          labelSelector:
+            matchLabels: {{- include "throng.labels" . | nindent 14 }}
+      {{- include "throng.pod" . | nindent 6 }}
+        - name: config
+          configMap:
+            name: {{ .Release.Name }}-config
+      containers:
+        - name: throng
+          args: [serve]
+          env:
+            - name: POD_NAME
+              valueFrom:
+                fieldRef: {fieldPath: metadata.name}
+            - name: THRONG_CONFIG
+              value: /etc/throng/$(POD_NAME).yaml
+          {{- with .Values.envSecret }}
+          envFrom:
+            - secretRef:
+                name: {{ quote . }}
+          {{- end }}
+          ports:
+            - {name: client, containerPort: 7400}
+            - {name: admin, containerPort: 7401}
+            - {name: peer, containerPort: 7402}
+          startupProbe:
+            httpGet: {path: /livez, port: admin}
+            periodSeconds: 5
+            failureThreshold: 120
+          livenessProbe:
+            httpGet: {path: /livez, port: admin}
+            timeoutSeconds: 5
+            failureThreshold: 6
+          readinessProbe:
+            httpGet: {path: /readyz, port: admin}
+            periodSeconds: 5
+            timeoutSeconds: 3
+          resources: {{ toJson .Values.resources }}
+          {{- include "throng.container" . | nindent 10 }}
+            - {name: config, mountPath: /etc/throng, readOnly: true}
+            - {name: data, mountPath: /var/lib/throng}
+  volumeClaimTemplates:
+    - metadata:
+        name: data
+      spec:
+        accessModes: [ReadWriteOnce]
+        {{- with .Values.storage.className }}
+        storageClassName: {{ quote . }}
+        {{- end }}
+        resources:
+          requests:
+            storage: {{ .Values.storage.size }}

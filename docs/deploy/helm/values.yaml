@@ -1,0 +1,51 @@
+# docs/deploy/kubernetes.md explains how to install, upgrade and resize the cluster.
+
+# The image that `make image` builds, as you named it in your registry.
+image: throng:latest
+imagePullPolicy: IfNotPresent
+imagePullSecrets: []
+
+# The number of nodes. Remove a node from the cluster before you lower this.
+nodes: 3
+
+# Makes the first pod create the cluster. Set it for the first installation only: if that pod lost
+# its volume while this is set, it would create a second cluster instead of rejoining.
+bootstrap: false
+
+# The Secret with the files from `throng keys`. All its entries appear as files in /keys.
+keysSecret: throng-keys
+
+# A Secret with environment variables, such as THRONG_DATABASE_URL.
+envSecret: ""
+
+# Keys of throng.yaml, such as api_key. A change restarts the pods one at a time.
+config: {}
+
+# Server code, which every installation and upgrade deploys to all nodes. Set at most one of these.
+modules:
+  # A ConfigMap with the files.
+  configMap: ""
+  # A directory in the image, for modules that have subdirectories or exceed a ConfigMap's 1 MiB.
+  path: ""
+
+# The Service for players. Each port serves all client protocols: REST, WebSocket and gRPC.
+service:
+  type: ClusterIP
+  ports: [7400] # [7349, 7350] for a game that was shipped for Nakama
+  annotations: {}
+
+# Each node's volume.
+storage:
+  size: 20Gi
+  className: ""
+
+# A node rejects new data when it uses 80 % of the memory limit.
+resources:
+  requests: {cpu: 1, memory: 4Gi}
+  limits: {memory: 4Gi}
+
+# Whether each node needs a machine of its own. Turn this off only for testing.
+separateMachines: true
+nodeSelector: {}
+tolerations: []
+podAnnotations: {}
