@@ -13,6 +13,7 @@ import (
 
 	"github.com/thronggrid/throng/grid/core/meter"
 	"github.com/thronggrid/throng/grid/fault"
+	"github.com/thronggrid/throng/grid/purchase"
 )
 
 var update = flag.Bool("update", false, "rewrite testdata/getters.txt")
@@ -62,7 +63,7 @@ func fields(t *testing.T, v reflect.Value, path string, each func(path string)) 
 	case time.Time:
 		set(time.UnixMicro(amount))
 		return
-	case fault.Code, string: // these types are metric labels, not values
+	case fault.Code, purchase.Store, string: // these types are metric labels, not values
 		return
 	}
 	switch {
