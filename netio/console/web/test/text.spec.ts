@@ -15,6 +15,7 @@ test("spreadsheets neither run nor round CSV cells", () => {
   for (const cell of ["=1+1", "+1", "-1+1", "@a", " =1", "\tx", "\u200b=1", "＝1", "9007199254740993"]) {
     expect(toCsv([[cell]])).toBe(`\ufeff"'${cell}"\r\n`);
   }
+  expect(toCsv([["a;=1+1;b", "a\n @b"]])).toBe(`\ufeff"a;'=1+1;b","a\n '@b"\r\n`);
   expect(toCsv([[-5, "12", 'a",\n', undefined]])).toBe('\ufeff"-5","12","a"",\n",""\r\n');
 });
 
