@@ -21,5 +21,9 @@ spec:
           env:
             - {name: THRONG_SCRIPT_ENTRYPOINT, value: {{ quote . }}}
           {{- end }}
+          # A namespace with a resource quota refuses pods that request nothing.
+          resources:
+            requests: {cpu: 100m, memory: 128Mi}
+            limits: {cpu: 1, memory: 1Gi}
           {{- include "throng.container" $ | nindent 10 }}
 {{- end }}

@@ -72,6 +72,12 @@ spec:
             httpGet: {path: /readyz, port: admin}
             periodSeconds: 5
             timeoutSeconds: 3
+          {{- if semverCompare ">=1.30-0" .Capabilities.KubeVersion.Version }}
+          # A Service sends new connections to a pod for a moment after it starts terminating.
+          lifecycle:
+            preStop:
+              sleep: {seconds: 5}
+          {{- end }}
           resources: {{ toJson .Values.resources }}
           {{- include "throng.container" . | nindent 10 }}
             - {name: config, mountPath: /etc/throng, readOnly: true}
