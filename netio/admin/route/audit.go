@@ -43,12 +43,12 @@ const detailRunesMax = 200
 
 // Detail adds a named value to the request's audit entry. The value must not be a secret.
 func (c *Call) Detail(name string, value any) {
-	text := textOf(value)
-	if _, isText := value.(string); isText && strings.ContainsAny(text, " =") {
+	text := fmt.Sprintf("%.*s", detailRunesMax, textOf(value))
+	isText := reflect.Indirect(reflect.ValueOf(value)).Kind() == reflect.String
+	if isText && strings.ContainsAny(text, ` ="`) { // so that it cannot pose as further details
 		text = strconv.Quote(text)
 	}
-	c.entry.Details = strings.TrimSpace(
-		fmt.Sprintf("%s %s=%.*s", c.entry.Details, name, detailRunesMax, text))
+	c.entry.Details = strings.TrimSpace(c.entry.Details + " " + name + "=" + text)
 }
 
 // textOf returns the JSON of a value, or the text itself if the JSON is a string.

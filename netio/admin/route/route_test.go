@@ -107,6 +107,15 @@ func TestEntryPrecedesChange(t *testing.T) {
 	}
 }
 
+func TestTextCannotPoseAsDetails(t *testing.T) {
+	c, spaces := &Call{}, strings.Repeat(" ", detailRunesMax)
+	c.Detail("name", new("a player=bob"))
+	c.Detail("reason", spaces+"cut")
+	if want := `name="a player=bob" reason="` + spaces + `"`; c.entry.Details != want {
+		t.Errorf("got %s, want %s", c.entry.Details, want)
+	}
+}
+
 func TestNilsBecomeEmpty(t *testing.T) {
 	type item struct{ Tags []string }
 	shared := []item{{}}
