@@ -15,6 +15,7 @@ import (
 	"github.com/thronggrid/throng/netio/admin/access"
 	"github.com/thronggrid/throng/netio/admin/auditlog"
 	"github.com/thronggrid/throng/netio/admin/route"
+	"github.com/thronggrid/throng/netio/internal/proxy"
 )
 
 // Guard identifies the senders of requests and records their actions in the audit log. The admin
@@ -22,6 +23,7 @@ import (
 // use.
 type Guard struct {
 	env      func() route.Env
+	proxies  func() []netip.Prefix
 	url      string
 	access   *access.Service
 	recorder *auditlog.Recorder
@@ -32,6 +34,8 @@ type GuardOptions struct {
 	// Env returns the node's services. It is called for each request.
 	Env    func() route.Env
 	Access access.Options
+	// Proxies returns the proxies whose X-Forwarded-For headers the admin port trusts.
+	Proxies func() []netip.Prefix
 	// BacklogFile holds the audit entries that could not be stored yet.
 	BacklogFile string
 	Logger      *slog.Logger
@@ -39,7 +43,7 @@ type GuardOptions struct {
 
 // NewGuard returns a Guard. The caller must call Run.
 func NewGuard(o GuardOptions) *Guard {
-	return &Guard{env: o.Env, url: o.Access.URL, access: access.New(o.Access),
+	return &Guard{env: o.Env, proxies: o.Proxies, url: o.Access.URL, access: access.New(o.Access),
 		recorder: auditlog.NewRecorder(o.Env, o.BacklogFile, o.Logger)}
 }
 
@@ -74,6 +78,20 @@ func (g *Guard) WithKey(
 	}
 	c.Finish(err)
 	return err
+}
+
+// clientAddr returns the address of a request's sender, which may be behind a trusted proxy.
+func (g *Guard) clientAddr(r *http.Request) string {
+	forwarded := strings.Join(r.Header.Values("X-Forwarded-For"), ",")
+	peer, err := netip.ParseAddrPort(r.RemoteAddr)
+	if forwarded == "" || err != nil || g.proxies == nil {
+		return r.RemoteAddr
+	}
+	trusted := proxy.Networks(g.proxies())
+	if client := trusted.Client(forwarded); client.IsValid() && trusted.Has(peer.Addr()) {
+		return netip.AddrPortFrom(client, 0).String()
+	}
+	return r.RemoteAddr
 }
 
 // checkHost refuses a host name that the operator has not configured. Otherwise a web page could

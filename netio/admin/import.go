@@ -3,7 +3,6 @@ package admin
 import (
 	"context"
 	"io"
-	"net/http"
 	"time"
 
 	"github.com/thronggrid/throng/grid/core/bulk"
@@ -33,8 +32,6 @@ func importBatch(c *route.Call) (any, error) {
 	}
 	ctx, cancel := context.WithTimeout(r.Context(), importTimeout)
 	defer cancel()
-	// A batch can take longer than ReadTimeout to arrive over a slow link.
-	_ = http.NewResponseController(w).SetReadDeadline(time.Now().Add(importTimeout))
 	request, err := io.ReadAll(r.Body)
 	if err != nil {
 		return nil, fault.New(fault.InvalidArgument, "read the body: %v", err)

@@ -19,6 +19,9 @@ const (
 	// ConnectionsMax limits open connections. At the limit, a new connection evicts the oldest idle
 	// one, or is rejected if none is idle.
 	ConnectionsMax = 64
+	// staffRequestsMax limits the concurrent requests of staff and named keys, so that health
+	// checks and the admin token always get a connection.
+	staffRequestsMax = 48
 	// HeadBytesMax is the approximate size limit for request headers.
 	HeadBytesMax = 8 << 10
 	// BodyBytesMax is how large the body of a request may be.

@@ -1,7 +1,6 @@
 package admin
 
 import (
-	"cmp"
 	"context"
 	"fmt"
 	"net/http"
@@ -29,7 +28,7 @@ func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		s.serveUnrouted(w, r, methods)
 		return
 	}
-	r.Body = http.MaxBytesReader(w, r.Body, cmp.Or(to.BodyBytes, BodyBytesMax))
+	r.RemoteAddr = s.options.Guard.clientAddr(r)
 	timeout := slowCallTimeout
 	if !to.Slow {
 		timeout = CallTimeout
@@ -41,14 +40,21 @@ func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	c.Writer, c.Services = w, append(c.Services, s)
 	var reply any
 	err := s.admit(c, to)
+	if c.Actor.Kind != "" && c.Actor.Kind != route.ByToken {
+		defer s.staffRequests.Add(-1)
+		if s.staffRequests.Add(1) > staffRequestsMax {
+			err = c.Refuse(errBusy)
+		}
+	}
 	// A request that is logging in or waiting to be identified counts as idle, so that such
 	// requests cannot use up the connections that health checks and operators need.
 	protected := c.Actor.Kind != "" || slices.Contains(probeRoutes, to)
-	if conn := connOf(ctx); conn != nil && protected {
+	if conn := connOf(ctx); conn != nil && protected && err == nil {
 		conn.answering(1)
 		defer conn.answering(-1)
 	}
 	if err == nil {
+		limitBody(c, to)
 		reply, err = to.Serve(c)
 	}
 	c.Finish(err)
@@ -61,6 +67,22 @@ func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		limitWrite(w) // the audit log may have used up the time
 		answer(w, http.StatusOK, reply)
 	}
+}
+
+var errBusy = fault.New(fault.Unavailable,
+	"staff and API keys have %d requests in progress on this node: retry", staffRequestsMax)
+
+// limitBody limits the size of the request's body. The body of a refused request is also decoded,
+// for the audit log, so only a caller with the route's scope gets the route's higher limit.
+func limitBody(c *route.Call, to *route.Route) {
+	limit := int64(BodyBytesMax)
+	if to.BodyBytes != 0 && c.Actor.Has(to.Scope) {
+		limit = to.BodyBytes
+		if deadline, _ := c.Deadline(); to.Slow { // an upload can take longer than ReadTimeout
+			_ = http.NewResponseController(c.Writer).SetReadDeadline(deadline)
+		}
+	}
+	c.Request.Body = http.MaxBytesReader(c.Writer, c.Request.Body, limit)
 }
 
 // limitWrite gives the response AnswerTimeout. If that fails, the server's WriteTimeout applies.

@@ -7,6 +7,7 @@ import (
 	"log/slog"
 	"net"
 	"net/http"
+	"sync/atomic"
 
 	"github.com/thronggrid/throng/netio/credential"
 )
@@ -20,6 +21,8 @@ type Server struct {
 	metrics  http.Handler
 	ended    chan struct{}
 	tokens   credential.Accepted
+
+	staffRequests atomic.Int32 // requests of staff and named keys that are in progress
 }
 
 // Start listens on o.Addr and serves in the background.

@@ -5,6 +5,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/thronggrid/throng/cmd/internal/config"
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/core/clock"
 	"github.com/thronggrid/throng/grid/fault"
@@ -70,12 +71,17 @@ func (v operatorView) Settings(ctx context.Context, node uint32) ([]operator.Set
 	return all[node], nil
 }
 
+// currentConfig returns the configuration with the changes of the latest reload.
+func (n *Node) currentConfig() *config.Config {
+	if next := n.reloaded.Load(); next != nil {
+		return n.config.Reloaded(next)
+	}
+	return n.config
+}
+
 // settings returns the configuration that is in effect, without secrets.
 func (n *Node) settings(struct{}) (all []operator.Setting) {
-	c := n.config
-	if next := n.reloaded.Load(); next != nil {
-		c = c.Reloaded(next)
-	}
+	c := n.currentConfig()
 	for _, section := range c.Sections() {
 		for _, k := range section.Keys {
 			all = append(all, operator.Setting{

@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"net/netip"
 	"path/filepath"
 	"time"
 
@@ -31,6 +32,7 @@ func (n *Node) openGuard() error {
 		return lines[0], nil
 	}
 	n.guard = admin.NewGuard(admin.GuardOptions{Env: n.adminEnv, Logger: n.log,
+		Proxies:     func() []netip.Prefix { return n.currentConfig().Edge().Proxies },
 		BacklogFile: filepath.Join(n.config.Node.DataDir, datadir.AuditBacklog),
 		Access: access.Options{URL: c.Origin(), OIDC: access.OIDCOptions{
 			Issuer: c.OIDCIssuer, ClientID: c.OIDCClientID, ClientSecret: clientSecret,

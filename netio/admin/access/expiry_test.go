@@ -64,7 +64,7 @@ func TestThrottleRecovers(t *testing.T) {
 	var stored member
 	for minutes, want := range []int{AttemptsMax, 1, 1} {
 		got := 0
-		for m := stored; m.chargeAttempt(time.Unix(1e9+int64(minutes)*60, 0)); stored = m {
+		for m := stored; m.chargeAttempt(time.Unix(1e9+int64(minutes)*60, 0), false); stored = m {
 			got++
 		}
 		if got != want {

@@ -16,7 +16,7 @@ const (
 	// PasswordLengthMin is the minimum number of characters in a staff password.
 	PasswordLengthMin = 12
 	// AttemptsMax is the number of failed logins after which a staff account allows only one
-	// attempt per minute.
+	// attempt per minute. A browser that has logged in to the account before gets twice as many.
 	AttemptsMax = 5
 
 	attemptInterval = time.Minute
@@ -40,20 +40,33 @@ func hashPassword(c *route.Call, password string) ([]byte, error) {
 	return (&account.Client{Calls: c.Calls}).HashPassword(c, password)
 }
 
-// throttleAddress counts a login attempt from the caller's network. Call refund if it succeeds.
+// throttleAddress counts a login attempt from the caller's network. Call refund if it succeeds. A
+// browser that has logged in before is counted under its account instead of its network.
 func throttleAddress(c *route.Call) (refund func(), err error) {
 	from, _ := netip.ParseAddrPort(c.Request.RemoteAddr) // invalid addresses share one bucket
 	s, key := serviceOf(c), rate.Network(from.Addr())
+	if name := browserAccount(c); name != "" {
+		key = nameKey(name)
+	}
 	if s.byAddress.Take(key, &addressLimit, s.now().UnixNano()) != nil {
 		return nil, c.Refuse(errThrottled)
 	}
 	return func() { s.byAddress.Refund(key, &addressLimit) }, nil
 }
 
-// chargeAttempt counts a login attempt as failed, and reports whether it may go ahead.
-func (m *member) chargeAttempt(at time.Time) bool {
+func nameKey(name string) rate.Key {
+	sum := sha256.Sum256([]byte(name))
+	return rate.Key(sum[:])
+}
+
+// chargeAttempt counts a login attempt as failed, and reports whether it may go ahead. If not,
+// the caller must not store the account.
+func (m *member) chargeAttempt(at time.Time, knownBrowser bool) bool {
 	debt := max(m.Throttle.Sub(at), 0) + attemptInterval
 	m.Throttle = at.Add(debt)
+	if knownBrowser {
+		return debt <= 2*AttemptsMax*attemptInterval
+	}
 	return debt <= AttemptsMax*attemptInterval
 }
 
@@ -73,7 +86,7 @@ func verifyPassword(c *route.Call, name, password string) (found member, err err
 		return found, err
 	}
 	err = members.update(c, name, func(m *member) error {
-		if found = *m; !m.chargeAttempt(now(c)) {
+		if found = *m; !m.chargeAttempt(now(c), m.knowsBrowser(c)) {
 			return c.Refuse(errThrottled)
 		}
 		return nil
@@ -81,8 +94,7 @@ func verifyPassword(c *route.Call, name, password string) (found member, err err
 	c.Target(found.Name) // an unknown name is not recorded, because it may be a mistyped password
 	hasher, s := account.Client{Calls: c.Calls}, serviceOf(c)
 	if fault.CodeOf(err) == fault.NotFound {
-		sum := sha256.Sum256([]byte(name))
-		if s.byUnknownName.Take(rate.Key(sum[:]), &nameLimit, s.now().UnixNano()) != nil {
+		if s.byUnknownName.Take(nameKey(name), &nameLimit, s.now().UnixNano()) != nil {
 			return found, c.Refuse(errThrottled)
 		}
 	} else if err != nil {

@@ -29,6 +29,7 @@ type member struct {
 	Created   time.Time  `json:"created"`
 	LastLogin time.Time  `json:"last_login,omitzero"`
 	Sessions  []session  `json:"sessions,omitempty"` // oldest first
+	Browsers  []string   `json:"browsers,omitempty"` // hashes of browserCookie values
 
 	Password []byte `json:"password,omitempty"` // an Argon2id hash
 	// Throttle grows by attemptInterval with each failed login; see chargeAttempt.
@@ -50,12 +51,7 @@ func (m *member) actor() route.Actor {
 }
 
 // SessionOf returns the secret in a request's session cookie, or "" if there is none.
-func SessionOf(r *http.Request) string {
-	if cookie, err := r.Cookie(sessionCookie); err == nil {
-		return cookie.Value
-	}
-	return ""
-}
+func SessionOf(r *http.Request) string { return cookieOf(r, sessionCookie) }
 
 // isCallers reports whether the request was sent in this session.
 func (s session) isCallers(c *route.Call) bool { return s.Hash == hashOf(SessionOf(c.Request)) }
@@ -97,6 +93,7 @@ func IdentifySession(c *route.Call) error {
 func startSession(c *route.Call, name string, admit func(*member) error) error {
 	secret := newSecret(name)
 	var actor route.Actor
+	var browser string
 	err := members.put(c, name, func(m *member, _ bool) error {
 		if err := admit(m); err != nil {
 			return c.Refuse(err)
@@ -104,16 +101,20 @@ func startSession(c *route.Call, name string, admit func(*member) error) error {
 		if m.Disabled {
 			return c.Refuse(fault.New(fault.Unauthenticated, "this account is disabled"))
 		}
-		actor, m.LastLogin = m.actor(), now(c)
+		actor, browser, m.LastLogin = m.actor(), m.rememberBrowser(c), now(c)
 		m.Sessions = append(m.Sessions[max(0, len(m.Sessions)-SessionsMax+1):],
 			session{hashOf(secret), now(c).Add(SessionLifeMax)})
 		return nil
 	})
-	if err == nil {
-		c.Actor = actor
-		setCookie(c, sessionCookie, secret, SessionLifeMax, http.SameSiteStrictMode)
+	if err != nil {
+		return err
 	}
-	return err
+	c.Actor = actor
+	setCookie(c, sessionCookie, secret, SessionLifeMax, http.SameSiteStrictMode)
+	if browser != "" { // Lax, so that it is also sent when an OpenID provider redirects back
+		setCookie(c, browserCookie, browser, browserLife, http.SameSiteLaxMode)
+	}
+	return nil
 }
 
 // setCookie sets a cookie that scripts cannot read. A negative life deletes the cookie. Browsers

@@ -50,7 +50,7 @@ func TestCluster(t *testing.T) {
 		admintest.Expect(t, 401, ann.At(places[i%3].HTTP), access.Login,
 			&access.LoginRequest{Name: "ann", Password: "x"})
 	}
-	login(t, 429, ann, "ann", "")
+	login(t, 429, n.Browser(), "ann", "")
 	admintest.Must(t, bob, access.RemoveStaff, &access.NameRequest{Name: "ann"})
 	everywhere(401, "Cookie: "+sessionCookie(ann))
 

@@ -2,7 +2,9 @@ package staff
 
 import (
 	"fmt"
+	"net/http"
 	"net/url"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -22,7 +24,8 @@ func login(t *testing.T, status int, c admintest.Caller, name, code string) acce
 }
 
 func sessionCookie(c admintest.Caller) string {
-	return c.Jar.Cookies(&url.URL{Scheme: "http", Host: c.Addr, Path: "/admin"})[0].String()
+	all := c.Jar.Cookies(&url.URL{Scheme: "http", Host: c.Addr, Path: "/admin"})
+	return all[slices.IndexFunc(all, func(c *http.Cookie) bool { return c.Name == "throng_session" })].String()
 }
 
 func TestSessionsEnd(t *testing.T) {
@@ -79,14 +82,7 @@ func TestLoginsAreThrottled(t *testing.T) {
 		login(t, 429, n.Browser(), name, "")
 	}
 	n.Audited(t, audit.Refused, "login.password ann too many")
-	for i := 0; ; i++ {
-		_, a := admintest.Send(t, n.Browser(), access.Login, &access.LoginRequest{Name: fmt.Sprint(i), Password: "x"})
-		if a.Status == 429 {
-			break
-		} else if i == 100 {
-			t.Fatal("an address that tries many names is not throttled")
-		}
-	}
+	failLogins(t, n.Browser(), "name#") // an address that tries many names is throttled too
 }
 
 func TestOneTimeCodes(t *testing.T) {
@@ -118,7 +114,7 @@ func TestOneTimeCodes(t *testing.T) {
 	}
 	admintest.Expect(t, 400, ann, access.StartCodes, proof) // replacing the secret needs a code
 	login(t, 401, fresh, "ann", "1")
-	login(t, 429, fresh, "ann", recovery.Codes[1]) // wrong codes count as failed logins
+	login(t, 429, n.Browser(), "ann", recovery.Codes[1]) // wrong codes count as failed logins
 }
 
 func TestLoginLinkWorksOnce(t *testing.T) {
