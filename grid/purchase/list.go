@@ -7,6 +7,7 @@ import (
 
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/internal/tables"
+	"github.com/thronggrid/throng/grid/nakama/oldcursor"
 	"github.com/thronggrid/throng/grid/record"
 )
 
@@ -61,6 +62,27 @@ func (r *ListRequest) rows() record.Range {
 	return rows
 }
 
+// position returns the direction and index position in the request's cursor, or nil for the first
+// page. It accepts cursors for the named list, and cursors that Nakama issued.
+func (r *ListRequest) position(list []byte) ([]byte, error) {
+	old, ok := oldcursor.Decode(r.Cursor, "purchasesListCursor") // also used for subscriptions
+	if !ok || r.Transaction != "" || r.Product != "" {
+		return grid.PositionOf(list, r.Cursor)
+	}
+	position := []byte{toNewer}
+	if old.Bool("IsNext") {
+		position[0] = toOlder
+	}
+	if r.User != (grid.ID{}) {
+		if old.ID("UserId") != r.User {
+			return nil, grid.ErrCursor
+		}
+		position = record.AppendTuple(position, record.UUID(r.User))
+	}
+	return record.AppendTuple(position, record.Int(old.Time("PurchaseTime").UnixMicro()),
+		record.String(old.Text("TransactionId"))), nil
+}
+
 type reader struct{ records record.Store }
 
 func (s reader) list(
@@ -68,7 +90,7 @@ func (s reader) list(
 ) (reply ListReply, err error) {
 	t, rows := tableOf(r.Subscriptions), r.rows()
 	list := fmt.Append(nil, t.Name, rows.Prefix)
-	position, err := grid.PositionOf(list, r.Cursor)
+	position, err := r.position(list)
 	if err != nil {
 		return reply, err
 	}
