@@ -19,6 +19,7 @@ func TestBoards(t *testing.T) {
 		assert(all[2].sort_order == "1" and all[2].operator == "increment")
 		assert(#nk.leaderboards_get_id({}) == 0)
 
+		nk.tournament_create("cup", false, "desc", "best", 3600) -- is not listed
 		local list, cursor = nk.leaderboard_list(1)
 		assert(#list == 1 and list[1].id == "race" and cursor)
 		list, cursor = nk.leaderboard_list(1, cursor)
@@ -26,6 +27,9 @@ func TestBoards(t *testing.T) {
 		nk.leaderboard_ranks_disable("race")
 		nk.leaderboard_delete("sum")
 		assert(#nk.leaderboard_list() == 1)
+		nk.leaderboard_create("!first")
+		local nakamaCursor = "Lv-VAwEBFUxlYWRlcmJvYXJkTGlzdEN1cnNvcgH_lgABAQEGT2Zmc2V0AQQAAAAF_5YBAgA="
+		assert(nk.leaderboard_list(1, nakamaCursor)[1].id == "!first")
 
 		refused("expects a leaderboard ID string", nk.leaderboard_create, "")
 		refused("expects sort order to be", nk.leaderboard_create, "x", false, "up")

@@ -4,6 +4,7 @@ import (
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/leaderboard"
 	"github.com/thronggrid/throng/grid/leaderboard/cron"
+	"github.com/thronggrid/throng/grid/nakama/oldcursor"
 )
 
 var operators = map[string]leaderboard.Operator{"best": leaderboard.Best, "set": leaderboard.Set,
@@ -53,29 +54,46 @@ func boardDelete(c Call) {
 		&leaderboard.DeleteRequest{Board: c.boardID()})
 }
 
+// boardList lists leaderboards by name, without tournaments. A cursor that Nakama issued restarts
+// the list, because Nakama uses another order.
 func boardList(c Call) {
-	page := must(c, "error listing leaderboards", leaderboard.List, &leaderboard.ListRequest{
-		Limit: c.intBetween(1, 10, 1, 100, "limit must be 1-100"), After: string(c.cursor(2))})
-	var names []string
-	for i := range page.Boards {
-		names = append(names, page.Boards[i].Board)
+	limit, cursor := c.intBetween(1, 10, 1, 100, "limit must be 1-100"), c.cursor(2)
+	if _, old := oldcursor.Decode(cursor, "LeaderboardListCursor"); old {
+		cursor = nil
 	}
-	c.returnPage("leaderboards", list(names, c.findBoard), []byte(page.Next))
+	boards := []any{}
+	for more := true; more; more = len(cursor) > 0 && len(boards) < limit {
+		page := must(c, "error listing leaderboards", leaderboard.List,
+			&leaderboard.ListRequest{Limit: limit - len(boards), After: string(cursor)})
+		for _, b := range page.Boards {
+			if info := c.findBoard(b.Board); info != nil && info.Tournament == nil {
+				boards = append(boards, Leaderboard(b.Board, info))
+			}
+		}
+		cursor = []byte(page.Next)
+	}
+	c.returnPage("leaderboards", boards, cursor)
 }
 
 func boardsGet(c Call) {
-	c.Return(list(c.stringsIn(1, c.table(1), "each leaderboard id must be a string"), c.findBoard))
+	names := c.stringsIn(1, c.table(1), "each leaderboard id must be a string")
+	c.Return(list(names, func(name *string) Record {
+		if info := c.findBoard(*name); info != nil {
+			return Leaderboard(*name, info)
+		}
+		return nil
+	}))
 }
 
-// findBoard returns the named leaderboard's definition for a script, or nil if the leaderboard does
-// not exist or the name is invalid.
-func (c Call) findBoard(name *string) Record {
-	info, err := try(c, leaderboard.Info, &leaderboard.InfoRequest{Board: *name})
+// findBoard returns the named leaderboard's definition, or nil if the leaderboard does not exist or
+// the name is invalid.
+func (c Call) findBoard(name string) *leaderboard.InfoReply {
+	info, err := try(c, leaderboard.Info, &leaderboard.InfoRequest{Board: name})
 	if code := fault.CodeOf(err); code == fault.NotFound || code == fault.InvalidArgument {
 		return nil
 	}
 	c.check("error reading leaderboard", err)
-	return Leaderboard(*name, &info)
+	return &info
 }
 
 // boardRanksDisable only checks that the leaderboard exists. Ranks use no extra memory in Throng,
