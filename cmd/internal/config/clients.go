@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"strings"
 	"time"
+	"unicode"
 
 	"github.com/thronggrid/throng/netio/websocket"
 )
@@ -75,7 +76,7 @@ func (c *Clients) keys() []Key {
 		Doc: "`keys` that call Lua functions over HTTP without a player, as Nakama's " +
 			"runtime.http_key does, and allow nothing else; never shown (default none)",
 		Reloadable: true,
-		value:      &list{at: &c.HTTPKeys, check: checkAPIKey, secret: true, opaque: true},
+		value:      &list{at: &c.HTTPKeys, check: checkHTTPKey, secret: true, opaque: true},
 	}, {
 		Name: "extra_api_keys",
 		Doc: "`keys` that are accepted in addition to api_key, for older or newer builds of the " +
@@ -88,10 +89,16 @@ func (c *Clients) keys() []Key {
 const apiKeyBytesMax = 1024
 
 func checkAPIKey(key string) error {
-	if len(key) > apiKeyBytesMax || strings.ContainsFunc(key, func(r rune) bool {
-		return r <= ' ' || r == ':' || r > '~'
-	}) {
-		return fmt.Errorf("want up to %d letters and digits, without spaces and colons",
+	if strings.Contains(key, ":") {
+		return errors.New("want no colon, because HTTP basic authentication ends the key there")
+	}
+	return checkHTTPKey(key)
+}
+
+func checkHTTPKey(key string) error {
+	if len(key) > apiKeyBytesMax || strings.ContainsFunc(key, unicode.IsControl) ||
+		key != strings.TrimSpace(key) {
+		return fmt.Errorf("want up to %d bytes, without control characters or surrounding spaces",
 			apiKeyBytesMax)
 	}
 	return nil

@@ -13,8 +13,7 @@ func nodeKeys() []Key {
 		{Names: "config", Review: true,
 			Dropped: "a file cannot include others; pass all of them to 'throng import config'"},
 		{Names: "data_dir", To: "data_dir", Review: true,
-			Dropped: "Throng stores game data there, so set data_dir to an empty directory on a " +
-				"persistent disk"},
+			Dropped: "Throng stores game data in its data_dir, so it needs its own directory"},
 		{Names: "shutdown_grace_sec",
 			Dropped: "a node stops within 15 seconds, and in a cluster its matches move on"},
 		{Names: "database.address", To: "database_url", Review: true,

@@ -14,6 +14,7 @@ import (
 	"github.com/thronggrid/throng/cmd/internal/config"
 	"github.com/thronggrid/throng/cmd/internal/config/nakama"
 	"github.com/thronggrid/throng/cmd/internal/secret"
+	"github.com/thronggrid/throng/grid/storage"
 )
 
 // A conversion is a Throng configuration that is being built from Nakama's.
@@ -49,6 +50,7 @@ func convert(from settings, keysDir string) (*conversion, error) {
 	}
 	l := &c.to.Limits
 	l.FrameBytesMax = max(l.FrameBytesMax, l.MessageBytesMax) // both limit a message
+	c.convertStorage(from.text("socket.max_request_size_bytes"))
 	c.to.Node.ServerKeyFile = filepath.Join(keysDir, secret.Server.Base)
 	c.to.Tokens.KeysFile = filepath.Join(keysDir, secret.TokenKeys)
 	c.to.HTTP.AdminTokenFile = filepath.Join(keysDir, secret.Admin.Base)
@@ -85,15 +87,26 @@ func (c *conversion) convertDefaults() {
 		c.from.put("runtime.path", filepath.Join(dir, "modules"))
 	}
 	const loggedOut = "players must log in again after the move"
-	for _, d := range []struct{ name, effect string }{
-		{"session.encryption_key", loggedOut},
-		{"session.refresh_encryption_key", loggedOut},
-		{"runtime.http_key", "calls with that key are refused"},
+	for _, d := range []struct{ name, value, effect string }{
+		{"session.encryption_key", "defaultencryptionkey", loggedOut},
+		{"session.refresh_encryption_key", "defaultrefreshencryptionkey", loggedOut},
+		{"runtime.http_key", "defaulthttpkey", "calls with that key are refused"},
 	} {
 		if c.from.text(d.name) == "" {
 			c.warn("%s: not set, and Nakama's default is public, so %s. To keep the default, "+
-				"pass it after --", d.name, d.effect)
+				"end the command with: -- --%[1]s %[3]s", d.name, d.effect, d.value)
 		}
+	}
+}
+
+// convertStorage sets the data directory, and the size limit of storage values. Nakama limits a
+// value only by requestBytes, the maximum size of a request.
+func (c *conversion) convertStorage(requestBytes string) {
+	const dir = "throng-data" // both servers default to "data", where Nakama keeps its modules
+	c.set("data_dir", "data_dir", dir)
+	c.warn("data_dir: set to %s, which must be on a persistent disk", dir)
+	if n, _ := strconv.Atoi(requestBytes); n > storage.ValueBytesDefault {
+		c.set("the size limit of storage values", "storage_value_bytes_max", requestBytes)
 	}
 }
 

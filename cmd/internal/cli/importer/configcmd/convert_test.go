@@ -95,6 +95,28 @@ func TestConvert(t *testing.T) {
 	}
 }
 
+func TestShippedGameKeepsWorking(t *testing.T) {
+	t.Chdir(t.TempDir())
+	out, notes, err := execute(t, `
+data_dir: data
+socket: {server_key: "my clé!", max_request_size_bytes: 2097152}
+runtime: {http_key: "a:b c"}`)
+	program.Must(t, err, os.WriteFile("throng.yaml", []byte(out), 0o600))
+	c, err := config.Load(config.Sources{File: "throng.yaml"})
+	program.Must(t, err)
+	for key, want := range map[string]string{
+		"api_key": "my clé!", "storage_value_bytes_max": "2MiB", "data_dir": "throng-data",
+	} {
+		if got := c.Key(key).Text(); got != want {
+			t.Errorf("%s is %q, want %q", key, got, want)
+		}
+	}
+	if !strings.Contains(out, `http_key: ["a:b c"]`) ||
+		!strings.Contains(notes, "-- --session.encryption_key defaultencryptionkey\n") {
+		t.Errorf("want the HTTP key, and the flag for the default session key:\n%s", out)
+	}
+}
+
 func TestSecretsAreNotOverwritten(t *testing.T) {
 	t.Chdir(t.TempDir())
 	for i, key := range []string{"first", "first", "second"} {
