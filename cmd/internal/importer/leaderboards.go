@@ -83,7 +83,7 @@ func putBoard(r *Reader, b *leaderboard.ImportedBoard) {
 	}
 	if b.Rules == nil && b.Schedule != "" || b.Rules != nil && !b.Rules.Ended(r.Now.Unix()) {
 		r.Note(fmt.Sprintf("%q", b.Name),
-			"until the switch, both servers run the board's reset and end callbacks",
+			"the board resets or ends, and every server with modules would run its callbacks",
 			"deploy your modules to Throng only after the last run, or rewards are granted twice")
 	}
 	r.Put(leaderboard.ImportedBoards, key, value)

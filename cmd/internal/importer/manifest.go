@@ -76,7 +76,8 @@ func (x *run) loadState(ctx context.Context) (err error) {
 		return err
 	}
 	if err := json.Unmarshal(x.rawState, &x.state); err != nil {
-		return fmt.Errorf("decode the server's import state: %w", err)
+		return fmt.Errorf("decode the server's import state: %w; check that --http-addr is "+
+			"Throng's admin port, and not Nakama's console", err)
 	}
 	x.report.Resumed = x.state.Writing
 	return nil

@@ -39,7 +39,7 @@ func (x *run) readBack(ctx context.Context, p *plan) (digest Digest, err error) 
 				continue
 			}
 			problem := "changed or deleted on Throng after it was imported, and left as it is"
-			remedy := "--overwrite restores Nakama's data"
+			remedy := "--overwrite restores Nakama's data, which undoes players' progress on Throng"
 			if e.written {
 				x.lostWrites = true
 				problem = "written by this run, but different when read back"

@@ -1,20 +1,40 @@
 package importer
 
 import (
+	"io"
+	"net/http"
+	"net/http/httptest"
 	"path/filepath"
 	"strings"
 	"testing"
 
 	"github.com/thronggrid/throng/bench/process/program"
+	"github.com/thronggrid/throng/cmd/internal/importer"
 	"github.com/thronggrid/throng/cmd/internal/importer/importtest"
 	"github.com/thronggrid/throng/cmd/internal/secret"
 )
+
+func TestResolvedConflictsHaveNoRemedy(t *testing.T) {
+	for _, verified := range []bool{false, true} {
+		var out strings.Builder
+		report := &importer.Report{Verified: verified, Conflicts: []importer.Finding{{Remedy: "--overwrite"}}}
+		program.Must(t, printReport(&out, report, false))
+		if strings.Contains(out.String(), "Overwritten") != verified ||
+			strings.Contains(out.String(), "Remedy") == verified {
+			t.Errorf("verified is %v:\n%s", verified, &out)
+		}
+	}
+}
 
 // The commands run in order, against one node's admin port. None of them prints the password.
 func TestNakamaCommand(t *testing.T) {
 	s, n, closed := importtest.NewSource(t), importtest.StartNode(t), program.FreeAddr(t)
 	s.Exec(`insert into storage (collection, key, value)
 		values ('c', 'large', jsonb_build_object('a', repeat('x', 2000000))), ('', e'\033[2J', '{}')`)
+	console := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+		_, _ = io.WriteString(w, "<html>")
+	}))
+	defer console.Close()
 	from := "nakama --from " + s.URL
 	for _, test := range []struct {
 		args, want string
@@ -25,6 +45,7 @@ func TestNakamaCommand(t *testing.T) {
 		{"nakama --from ann:hunter2@" + closed, "connect to Nakama's database", false},
 		{"nakama --from ann:1/hunter2@" + closed, "percent-encode", false},
 		{from + " --http-addr " + closed, "is it running?", false},
+		{from + " --http-addr " + console.Listener.Addr().String(), "not Nakama's console", false},
 		{from + " --dry-run --http-addr " + closed, "1 do not fit", false},
 		{from + " -o json", `"problem":"the collection or key is empty"`, false},
 		{from + " --skip-misfits", "Left out 1 row that did not fit.\nVerified", true},

@@ -19,7 +19,14 @@ func printReport(out io.Writer, r *importer.Report, dryRun bool) error {
 	printNames(w, "Columns that are not imported", r.OtherColumns)
 	printFindings(w, "Note", r.Notes)
 	printFindings(w, "Does not fit", r.Misfits)
-	printFindings(w, "Conflict", r.Conflicts)
+	if r.Verified { // any conflicts were resolved by --overwrite
+		for _, f := range r.Conflicts {
+			f.Remedy = ""
+			printFindings(w, "Overwritten", []importer.Finding{f})
+		}
+	} else {
+		printFindings(w, "Conflict", r.Conflicts)
+	}
 	printFindings(w, "Mismatch", r.Mismatches)
 	misfits := importer.Count(r.Misfits)
 	switch {
