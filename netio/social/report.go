@@ -57,7 +57,8 @@ func (v *Verifier) Skipped(provider, step string, err error) {
 	}
 }
 
-// Stats returns the counters of the providers that have been used, sorted by name.
+// Stats returns the counters of the built-in providers and of each OpenID Connect issuer that has
+// been used, sorted by name.
 func (v *Verifier) Stats() (all []Stats) {
 	for provider, value := range v.reports.Range {
 		r := value.(*report)

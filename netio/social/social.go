@@ -86,6 +86,11 @@ func New(o Options, s Settings) *Verifier {
 	v := &Verifier{options: o}
 	v.certificates, _ = lru.New(certificatesMax) // fails only if the size is not positive
 	v.grants, _ = lru.New(grantsMax)
+	// Export the counters from the start, so that monitoring sees the first failure as an increase.
+	for _, name := range []string{account.Apple, account.Facebook, account.FacebookInstant,
+		account.GameCenter, account.Google, account.Steam} {
+		v.reports.Store(name, new(report))
+	}
 	v.Configure(s)
 	return v
 }
