@@ -83,7 +83,8 @@ func wrongFlag(cmd *cobra.Command, err error) error {
 	if letters := unknown.GetSpecifiedShortnames(); len(letters) > 1 {
 		name, _, _ = strings.Cut(letters, "=") // a long flag written with one dash
 	}
-	if hint := config.NakamaFlagHint(name); hint != "" && keyFlags(cmd.Flags()) != nil {
+	hint := config.NakamaFlagHint(name)
+	if hint != "" && keyFlags(cmd.Flags()) != nil && cmd.Flags().Lookup(name) == nil {
 		return exit.Usagef("%w: %s", err, hint)
 	}
 	if near := config.Nearest(name, names); near != "" {
