@@ -25,7 +25,7 @@ func (s *suite) refused() {
 		"a key with many zero bytes":  item(zeros, 1, 1, ""),
 		"long columns of an index":    item("a", 1, 1, long[:record.KeyBytesMax-9]),
 		"a uint of 64 bits":           item("a", record.UintMax+1, 1, ""),
-		"a document that is too long": with(document(strings.Repeat(long, 1<<10))),
+		"a document that is too long": with(document(strings.Repeat("x", record.DocumentBytesMax))),
 	} {
 		s.wantCode(what, s.put1(row), fault.InvalidArgument)
 	}
