@@ -1,6 +1,6 @@
-// Package provider supplies the HTTP client for requests to login providers and app stores. The
-// client can send all requests to a mock server instead, so the code that uses it needs only the
-// real URLs.
+// Package provider has the code that the clients of login providers and app stores share: sending
+// requests, classifying outages, and decoding signed data. Its HTTP client can send all requests to
+// a mock server instead, so callers need only the real URLs.
 package provider
 
 import (

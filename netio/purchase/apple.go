@@ -7,7 +7,6 @@ import (
 	"crypto/x509/pkix"
 	_ "embed" // for Apple's root certificate
 	"encoding/asn1"
-	"encoding/base64"
 	"encoding/json"
 	"slices"
 	"strings"
@@ -18,6 +17,7 @@ import (
 
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/purchase"
+	"github.com/thronggrid/throng/netio/provider"
 )
 
 //go:embed apple_root.pem
@@ -94,8 +94,8 @@ func (s session) openAppleJWS(jws string, v any) (json.RawMessage, error) {
 	if len(parts) != 3 {
 		return nil, purchase.Refusal("A JWS must have three parts.")
 	}
-	payload := fromBase64(parts[1])
-	if cmp.Or(json.Unmarshal(fromBase64(parts[0]), &header), json.Unmarshal(payload, &claims),
+	payload := provider.Base64(parts[1])
+	if cmp.Or(json.Unmarshal(provider.Base64(parts[0]), &header), json.Unmarshal(payload, &claims),
 		json.Unmarshal(payload, v)) != nil {
 		return nil, purchase.Refusal("The JWS is malformed.")
 	}
@@ -111,7 +111,8 @@ func (s session) openAppleJWS(jws string, v any) (json.RawMessage, error) {
 	if err != nil {
 		return nil, err
 	}
-	if jwt.SigningMethodES256.Verify(parts[0]+"."+parts[1], fromBase64(parts[2]), key) != nil {
+	signature := provider.Base64(parts[2])
+	if jwt.SigningMethodES256.Verify(parts[0]+"."+parts[1], signature, key) != nil {
 		return nil, errSignature
 	}
 	return payload, nil
@@ -152,15 +153,4 @@ func appleSigningKey(chain [][]byte, roots *x509.CertPool, at time.Time) (any, e
 		}
 	}
 	return leaf.PublicKey, nil
-}
-
-var toURLAlphabet = strings.NewReplacer("+", "-", "/", "_", "=", "")
-
-// fromBase64 decodes either base64 alphabet, with or without padding. Invalid text gives nil.
-func fromBase64(text string) []byte {
-	data, err := base64.RawURLEncoding.DecodeString(toURLAlphabet.Replace(text))
-	if err != nil {
-		return nil
-	}
-	return data
 }

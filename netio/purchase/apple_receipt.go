@@ -54,7 +54,7 @@ func (s session) fetchAppleReceipt(ctx context.Context, data string) (r appleRec
 	}
 	for _, host := range []string{"buy", "sandbox"} {
 		r = appleReceipt{}
-		q := request{url: "https://" + host + ".itunes.apple.com/verifyReceipt", body: body}
+		q := request{URL: "https://" + host + ".itunes.apple.com/verifyReceipt", JSON: encode(body)}
 		if r.text, err = s.fetch(ctx, q, &r); err != nil || r.Status == nil {
 			return r, cmp.Or(err, s.malformed())
 		}

@@ -3,12 +3,10 @@ package purchase
 import (
 	"context"
 	"encoding/json"
-	"slices"
 	"strings"
 
-	"github.com/golang-jwt/jwt/v5"
-
 	"github.com/thronggrid/throng/grid/purchase"
+	"github.com/thronggrid/throng/netio/provider"
 )
 
 // verifyFacebook checks a signed request locally. Each app has its own secret, so the signature
@@ -16,10 +14,8 @@ import (
 func (s session) verifyFacebook(
 	_ context.Context, q *purchase.Receipt,
 ) ([]purchase.Purchase, error) {
-	signature, encoded, _ := strings.Cut(q.Data, ".")
-	if !slices.ContainsFunc(s.FacebookSecrets, func(secret string) bool {
-		return jwt.SigningMethodHS256.Verify(encoded, fromBase64(signature), []byte(secret)) == nil
-	}) {
+	payload, ok := provider.FacebookPayload(q.Data, s.FacebookSecrets)
+	if !ok {
 		return nil, errSignature
 	}
 	var r struct {
@@ -28,7 +24,6 @@ func (s session) verifyFacebook(
 		Token   scalar      `json:"purchase_token"`
 		Seconds json.Number `json:"purchase_time"`
 	}
-	payload := fromBase64(encoded)
 	if json.Unmarshal(payload, &r) != nil {
 		return nil, purchase.Refusal("The signed request is malformed.")
 	}

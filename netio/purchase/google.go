@@ -59,7 +59,7 @@ func (s session) googleLogin() login {
 		assertion, err := jwt.NewWithClaims(jwt.SigningMethodRS256, jwt.MapClaims{
 			"iss": account.Email, "aud": googleTokenURL, "iat": now, "exp": now + 3600,
 			"scope": "https://www.googleapis.com/auth/androidpublisher"}).SignedString(key)
-		return request{url: googleTokenURL, form: url.Values{"assertion": {assertion},
+		return request{URL: googleTokenURL, Form: url.Values{"assertion": {assertion},
 			"grant_type": {"urn:ietf:params:oauth:grant-type:jwt-bearer"}}}, err
 	}, func(token string) string { return "Bearer " + token }}
 }
@@ -67,13 +67,11 @@ func (s session) googleLogin() login {
 var errGoogleUnknown = purchase.Refusal(
 	"Google does not know this purchase of this product, or its token has expired.")
 
-// callGoogle calls a path below an app's "purchases" resource. It decodes the response into v and
-// returns its text.
-func (s session) callGoogle(
-	ctx context.Context, app, path string, body map[string]any, v any,
-) (string, error) {
+// callGoogle calls a path below an app's "purchases" resource, and posts the JSON body unless that
+// is empty. It decodes the response into v and returns its text.
+func (s session) callGoogle(ctx context.Context, app, path, body string, v any) (string, error) {
 	r, err := s.sendAs(ctx, s.googleLogin(),
-		request{url: googleAppsURL + app + "/purchases/" + path, body: body})
+		request{URL: googleAppsURL + app + "/purchases/" + path, JSON: body})
 	switch r.status {
 	case http.StatusBadRequest, http.StatusNotFound, http.StatusGone:
 		return "", errGoogleUnknown
@@ -102,7 +100,7 @@ func (s session) verifyGoogle(
 		ProductID                                       string
 	}
 	path := "products/" + r.ProductID + "/tokens/" + r.PurchaseToken
-	text, err := s.callGoogle(ctx, r.PackageName, path, nil, &x)
+	text, err := s.callGoogle(ctx, r.PackageName, path, "", &x)
 	switch {
 	case err != nil:
 		return nil, err
@@ -146,7 +144,7 @@ func (s session) fetchGoogleSubscription(
 ) (x googleSubscription, err error) {
 	now := time.Now().UnixMicro()
 	path := "subscriptionsv2/tokens/" + r.PurchaseToken
-	text, err := s.callGoogle(ctx, r.PackageName, path, nil, &x)
+	text, err := s.callGoogle(ctx, r.PackageName, path, "", &x)
 	x.state = strings.TrimPrefix(x.SubscriptionState, "SUBSCRIPTION_STATE_")
 	switch {
 	case err != nil:

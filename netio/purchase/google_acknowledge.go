@@ -73,7 +73,7 @@ func (s *Stores) retryAcknowledging(
 		ctx, cancel := context.WithTimeout(s.closed, timeout)
 		x, err := s.session(purchase.Google, override), errGoogleUnknown
 		for i := 0; i < len(apps) && err == errGoogleUnknown; i++ {
-			_, err = x.callGoogle(ctx, apps[i], path, map[string]any{}, nil)
+			_, err = x.callGoogle(ctx, apps[i], path, "{}", nil)
 		}
 		if cancel(); err == nil {
 			return

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/thronggrid/throng/grid/purchase"
+	"github.com/thronggrid/throng/netio/provider"
 )
 
 // googleTypes maps the type of a subscription notification to the type that scripts receive. Other
@@ -42,7 +43,7 @@ func (s session) googleNotification(
 		Voided          *googleClaim `json:"voidedPurchaseNotification"`
 	}
 	if json.Unmarshal(body, &push) != nil ||
-		json.Unmarshal(fromBase64(push.Message.Data), &m) != nil {
+		json.Unmarshal(provider.Base64(push.Message.Data), &m) != nil {
 		return nil, purchase.Refusal("It must be a Pub/Sub message with JSON data.")
 	}
 	const subscription, partialRefund = 1, 2
@@ -114,7 +115,7 @@ func (s session) confirmRefund(
 		TestPurchaseContext    *struct{}
 		PurchaseCompletionTime time.Time
 	}
-	text, err := s.callGoogle(ctx, c.PackageName, "productsv2/tokens/"+c.PurchaseToken, nil, &x)
+	text, err := s.callGoogle(ctx, c.PackageName, "productsv2/tokens/"+c.PurchaseToken, "", &x)
 	if err != nil || len(x.ProductLineItem) == 0 {
 		return nil, cmp.Or(err, s.malformed())
 	}
@@ -142,7 +143,7 @@ func (s session) findVoided(ctx context.Context, c *googleClaim, order string) e
 			VoidedPurchases []struct{ PurchaseToken, OrderID string }
 			TokenPagination struct{ NextPageToken string }
 		}
-		_, err := s.callGoogle(ctx, c.PackageName, "voidedpurchases?"+query.Encode(), nil, &page)
+		_, err := s.callGoogle(ctx, c.PackageName, "voidedpurchases?"+query.Encode(), "", &page)
 		if err != nil {
 			return err
 		}

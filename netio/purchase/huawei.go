@@ -12,6 +12,7 @@ import (
 	"strings"
 
 	"github.com/thronggrid/throng/grid/purchase"
+	"github.com/thronggrid/throng/netio/provider"
 )
 
 const (
@@ -33,7 +34,7 @@ var huaweiReasons = map[string]string{"5": "Huawei does not accept the token or 
 // openHuawei verifies and decodes purchase data. Each app has its own key, so the signature also
 // proves that the purchase belongs to this app.
 func (s session) openHuawei(data, signature string) (p huaweiPurchase, err error) {
-	hash, raw := sha256.Sum256([]byte(data)), fromBase64(signature)
+	hash, raw := sha256.Sum256([]byte(data)), provider.Base64(signature)
 	if rsa.VerifyPKCS1v15(s.HuaweiKey, crypto.SHA256, hash[:], raw) != nil &&
 		rsa.VerifyPSS(s.HuaweiKey, crypto.SHA256, hash[:], raw, nil) != nil {
 		return p, errSignature
@@ -47,7 +48,7 @@ func (s session) openHuawei(data, signature string) (p huaweiPurchase, err error
 func (s session) huaweiLogin() login {
 	account := purchase.Credentials{Email: s.HuaweiClientID, Secret: s.HuaweiSecret}
 	return login{account, func() (request, error) {
-		return request{url: huaweiTokenURL, form: url.Values{"grant_type": {"client_credentials"},
+		return request{URL: huaweiTokenURL, Form: url.Values{"grant_type": {"client_credentials"},
 			"client_id": {s.HuaweiClientID}, "client_secret": {s.HuaweiSecret}}}, nil
 	}, func(token string) string {
 		return "Basic " + base64.StdEncoding.EncodeToString([]byte("APPAT:"+token))
@@ -70,9 +71,9 @@ func (s session) verifyHuawei(
 		site = huaweiAppTouchURL
 	}
 	r, err := s.sendAs(ctx, s.huaweiLogin(), request{
-		url: site + "/applications/purchases/tokens/verify",
-		body: map[string]any{
-			"purchaseToken": claimed.PurchaseToken, "productId": claimed.ProductID}})
+		URL: site + "/applications/purchases/tokens/verify",
+		JSON: encode(map[string]any{
+			"purchaseToken": claimed.PurchaseToken, "productId": claimed.ProductID})})
 	var order struct{ ResponseCode, PurchaseTokenData, DataSignature string }
 	if err := cmp.Or(err, s.decode(r, &order)); err != nil {
 		return nil, err

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/thronggrid/throng/grid/purchase"
+	"github.com/thronggrid/throng/netio/provider"
 )
 
 // cachedTokens is how many accounts the cache holds. Scripts can pass credentials of their own.
@@ -51,7 +52,7 @@ func (s session) sendAs(ctx context.Context, l login, q request) (r response, er
 		if token, err = s.token(ctx, l, token); err != nil {
 			return r, err
 		}
-		q.authorization = l.header(token)
+		q.Authorization = l.header(token)
 		if r, err = s.send(ctx, q); r.status != http.StatusUnauthorized {
 			return r, err
 		}
@@ -66,7 +67,7 @@ func (s session) token(ctx context.Context, l login, rejected string) (string, e
 	case t.lock <- struct{}{}:
 		defer func() { <-t.lock }()
 	case <-ctx.Done():
-		return "", s.networkFailure(ctx.Err())
+		return "", s.outage("%s", provider.Cause(ctx.Err()))
 	}
 	if t.value != rejected && time.Now().Before(t.expires) {
 		return t.value, nil

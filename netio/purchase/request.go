@@ -3,13 +3,8 @@ package purchase
 import (
 	"cmp"
 	"context"
-	"crypto/tls"
 	"encoding/json"
-	"errors"
 	"fmt"
-	"io"
-	"net/http"
-	"net/url"
 	"regexp"
 	"strconv"
 	"strings"
@@ -18,6 +13,7 @@ import (
 	"github.com/thronggrid/throng/grid/core/budget"
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/purchase"
+	"github.com/thronggrid/throng/netio/provider"
 )
 
 const (
@@ -32,12 +28,7 @@ const (
 	timeout = 7 * time.Second
 )
 
-// request is a request to a store. It is a POST if it has a JSON body or a form.
-type request struct {
-	url, authorization string
-	body               map[string]any
-	form               url.Values
-}
+type request = provider.Request
 
 type response struct {
 	status int
@@ -47,48 +38,19 @@ type response struct {
 // send sends a request. It reports a network failure, a rate limit or a server error as an outage,
 // and leaves other statuses to the caller.
 func (s session) send(ctx context.Context, q request) (r response, err error) {
-	method, body, contentType := http.MethodPost, "", "application/json; charset=UTF-8"
-	switch {
-	case q.form != nil:
-		body, contentType = q.form.Encode(), "application/x-www-form-urlencoded"
-	case q.body != nil:
-		body = encode(q.body)
-	default:
-		method = http.MethodGet
-	}
-	out, err := http.NewRequestWithContext(ctx, method, q.url, strings.NewReader(body))
-	if err != nil {
-		return r, s.outage("its URL is invalid")
-	}
-	out.Header.Set("Content-Type", contentType)
-	if q.authorization != "" {
-		out.Header.Set("Authorization", q.authorization)
-	}
 	place, err := s.budgets.Get(budget.Options{Name: "store " + s.store.String(),
 		Running: RequestsMax, Wait: 2 * time.Second, Stall: 2 * time.Second}).Enter(ctx)
 	if err != nil {
 		return r, s.outage("too many requests are waiting for it")
 	}
 	defer func() { place.Leave(ctx.Err() != nil) }()
-	got, err := s.http.Do(out)
-	if err != nil {
-		return r, s.networkFailure(err)
-	}
-	defer got.Body.Close()
-	if got.StatusCode >= 500 || got.StatusCode == http.StatusTooManyRequests {
-		e := fault.Of(s.outage("HTTP status %d", got.StatusCode))
-		seconds, _ := strconv.Atoi(got.Header.Get("Retry-After")) // 0 if absent or a date
-		e.Retry = time.Duration(max(1, min(seconds, 3600))) * time.Second
+	got, outage := provider.Send(ctx, s.http, q, BodyBytesMax)
+	if outage != nil {
+		e := fault.Of(s.outage("%s", outage.Cause))
+		e.Retry = cmp.Or(outage.Retry, e.Retry)
 		return r, e
 	}
-	data, err := io.ReadAll(io.LimitReader(got.Body, BodyBytesMax+1))
-	if err != nil {
-		return r, s.networkFailure(err)
-	}
-	if len(data) > BodyBytesMax {
-		return r, s.outage("its response exceeds %d bytes", BodyBytesMax)
-	}
-	return response{got.StatusCode, strings.ToValidUTF8(string(data), "\uFFFD")}, nil
+	return response{got.Status, strings.ToValidUTF8(string(got.Body), "\uFFFD")}, nil
 }
 
 // fetch sends a request, decodes the response into v and returns its text.
@@ -116,17 +78,6 @@ func (s session) outage(format string, args ...any) error {
 }
 
 func (s session) malformed() error { return s.outage("its response is malformed") }
-
-// networkFailure classifies an error without quoting it, because it can contain a URL or address.
-func (s session) networkFailure(err error) error {
-	if errors.Is(err, context.DeadlineExceeded) {
-		return s.outage("the request timed out")
-	}
-	if errors.As(err, new(*tls.CertificateVerificationError)) {
-		return s.outage("the server does not trust its TLS certificate")
-	}
-	return s.outage("the connection failed")
-}
 
 // encode returns the JSON text of a value that cannot fail to encode.
 func encode(v any) string {

@@ -24,7 +24,7 @@ func (s session) verifySamsung(
 		Status, Mode, PackageName, ItemID, PurchaseDate string
 		ErrorCode                                       scalar
 	}
-	text, err := s.fetch(ctx, request{url: samsungURL + id}, &r)
+	text, err := s.fetch(ctx, request{URL: samsungURL + id}, &r)
 	switch {
 	case err != nil:
 		return nil, err

@@ -35,12 +35,12 @@ type Settings struct {
 }
 
 // ParseGoogleCredentials parses the JSON key file of a Google service account.
-func ParseGoogleCredentials(file string) (c purchase.Credentials, err error) {
+func ParseGoogleCredentials(file []byte) (c purchase.Credentials, err error) {
 	var account struct {
 		Email  string `json:"client_email"`
 		Secret string `json:"private_key"`
 	}
-	if json.Unmarshal([]byte(file), &account) != nil || account.Email == "" {
+	if json.Unmarshal(file, &account) != nil || account.Email == "" {
 		return c, errors.New("want a service account's JSON key, with client_email and private_key")
 	}
 	if _, err := jwt.ParseRSAPrivateKeyFromPEM([]byte(account.Secret)); err != nil {

@@ -36,7 +36,7 @@ type world struct {
 func newWorld(t testing.TB) *world {
 	w := &world{TB: t, Server: storetest.New(t)}
 	apps, secret := []string{storetest.App}, []string{storetest.Secret}
-	google, err := ParseGoogleCredentials(w.ServiceAccount())
+	google, err := ParseGoogleCredentials([]byte(w.ServiceAccount()))
 	w.want(err, "<nil>")
 	w.settings = &Settings{AppleBundleIDs: apps, AppleSecret: secret[0], AppleRoots: x509.NewCertPool(),
 		GooglePackages: apps, Google: google, AppleNotificationIDs: secret, GoogleNotificationIDs: secret,

@@ -4,7 +4,6 @@ import (
 	"context"
 	"crypto/hmac"
 	"crypto/sha256"
-	"encoding/base64"
 	"encoding/hex"
 	"encoding/json"
 	"net/url"
@@ -15,6 +14,7 @@ import (
 	"github.com/thronggrid/throng/grid/account/signin"
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/friend"
+	"github.com/thronggrid/throng/netio/provider"
 )
 
 const (
@@ -79,9 +79,11 @@ func (c check) limitedLogin(ctx context.Context) (signin.Player, error) {
 func (c check) graph(ctx context.Context, path string, query url.Values, into any) error {
 	query.Set("access_token", c.Token)
 	if c.FacebookSecret != "" {
-		query.Set("appsecret_proof", hex.EncodeToString(sign(c.FacebookSecret, c.Token)))
+		mac := hmac.New(sha256.New, []byte(c.FacebookSecret))
+		mac.Write([]byte(c.Token))
+		query.Set("appsecret_proof", hex.EncodeToString(mac.Sum(nil)))
 	}
-	r, err := c.send(ctx, request{url: graphURL + path + "?" + query.Encode()})
+	r, err := c.send(ctx, request{URL: graphURL + path + "?" + query.Encode()})
 	if err != nil {
 		return err
 	}
@@ -137,38 +139,19 @@ func (c check) facebookFriends(ctx context.Context) (ids []string, err error) {
 	return nil, fault.New(fault.ResourceExhausted, "The Facebook friend list is too long.")
 }
 
-// instant verifies the signed player info of Facebook Instant Games: an HMAC, a dot and a payload.
+// instant verifies the signed player info of Facebook Instant Games.
 func (c check) instant(context.Context) (p signin.Player, err error) {
-	signature, payload, _ := strings.Cut(c.Token, ".")
-	if !slices.ContainsFunc(c.InstantSecrets, func(secret string) bool {
-		return hmac.Equal(fromBase64(signature), sign(secret, payload))
-	}) {
+	payload, ok := provider.FacebookPayload(c.Token, c.InstantSecrets)
+	if !ok {
 		return p, errSignature
 	}
 	var info struct {
 		Player string `json:"player_id"`
 		Issued int64  `json:"issued_at"`
 	}
-	if json.Unmarshal(fromBase64(payload), &info) != nil {
+	if json.Unmarshal(payload, &info) != nil {
 		return p, refuse("the player info is malformed")
 	}
-	return signin.Player{ID: info.Player, Use: c.use(payload, c.SignatureAgeMax)},
+	return signin.Player{ID: info.Player, Use: c.use(string(payload), c.SignatureAgeMax)},
 		c.checkAge(time.Unix(info.Issued, 0))
-}
-
-func sign(secret, text string) []byte {
-	mac := hmac.New(sha256.New, []byte(secret))
-	mac.Write([]byte(text))
-	return mac.Sum(nil)
-}
-
-var toRawURLAlphabet = strings.NewReplacer("+", "-", "/", "_", "=", "")
-
-// fromBase64 decodes any variant of base64. It returns nil for invalid text.
-func fromBase64(text string) []byte {
-	b, err := base64.RawURLEncoding.DecodeString(toRawURLAlphabet.Replace(text))
-	if err != nil {
-		return nil
-	}
-	return b
 }

@@ -13,6 +13,7 @@ import (
 	"golang.org/x/crypto/x509roots/fallback/bundle"
 
 	"github.com/thronggrid/throng/grid/account/signin"
+	"github.com/thronggrid/throng/netio/provider"
 )
 
 const (
@@ -67,8 +68,8 @@ func (c check) gameCenter(ctx context.Context) (p signin.Player, err error) {
 	}
 	data := []byte(proof.PlayerID + proof.BundleID)
 	data = binary.BigEndian.AppendUint64(data, uint64(proof.Timestamp))
-	data = append(data, fromBase64(proof.Salt)...)
-	if cert.CheckSignature(x509.SHA256WithRSA, data, fromBase64(proof.Signature)) != nil {
+	data = append(data, provider.Base64(proof.Salt)...)
+	if cert.CheckSignature(x509.SHA256WithRSA, data, provider.Base64(proof.Signature)) != nil {
 		return p, errSignature
 	}
 	return signin.Player{ID: proof.PlayerID, Use: c.use(string(data), c.SignatureAgeMax)}, nil
@@ -102,7 +103,7 @@ func (c check) certificate(ctx context.Context, address string) (*x509.Certifica
 }
 
 func (c check) fetchCertificate(ctx context.Context, address string) (*x509.Certificate, error) {
-	r, err := c.send(ctx, request{url: address})
+	r, err := c.send(ctx, request{URL: address})
 	if err != nil {
 		return nil, err
 	}
@@ -136,7 +137,7 @@ func (c check) verifyChain(ctx context.Context, cert *x509.Certificate) error {
 		if i < 0 || n == intermediatesMax || !errors.As(err, new(x509.UnknownAuthorityError)) {
 			return refuse("the certificate chain is invalid (%v)", err)
 		}
-		r, err := c.send(ctx, request{url: last.IssuingCertificateURL[i]})
+		r, err := c.send(ctx, request{URL: last.IssuingCertificateURL[i]})
 		if err != nil {
 			return err
 		}

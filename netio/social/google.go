@@ -65,8 +65,8 @@ func (c check) google(ctx context.Context) (p signin.Player, err error) {
 
 		Error struct{ Errors []struct{ Domain string } }
 	}
-	r, err := c.send(ctx,
-		request{url: "https://www.googleapis.com/games/v1/players/me", bearer: token})
+	r, err := c.send(ctx, request{URL: "https://www.googleapis.com/games/v1/players/me",
+		Authorization: "Bearer " + token})
 	switch {
 	case err != nil:
 		return p, err
@@ -98,7 +98,7 @@ func (c check) exchangeCode(ctx context.Context) (string, error) {
 		Token string `json:"access_token"`
 		Error string
 	}
-	r, err := c.send(ctx, request{url: "https://oauth2.googleapis.com/token", form: form})
+	r, err := c.send(ctx, request{URL: "https://oauth2.googleapis.com/token", Form: form})
 	if err != nil {
 		return "", err
 	}

@@ -21,7 +21,7 @@ func (c check) steam(ctx context.Context) (p signin.Player, err error) {
 		query.Set("identity", c.SteamIdentity)
 	}
 	r, err := c.send(ctx,
-		request{url: steamURL + "ISteamUserAuth/AuthenticateUserTicket/v1/?" + query.Encode()})
+		request{URL: steamURL + "ISteamUserAuth/AuthenticateUserTicket/v1/?" + query.Encode()})
 	if err != nil {
 		return p, err
 	}
@@ -56,7 +56,7 @@ func (c check) steam(ctx context.Context) (p signin.Player, err error) {
 
 func (c check) steamFriends(ctx context.Context, id string) (ids []string, err error) {
 	query := url.Values{"key": {c.SteamKey}, "steamid": {id}, "relationship": {"friend"}}
-	r, err := c.send(ctx, request{url: steamURL + "ISteamUser/GetFriendList/v1/?" + query.Encode()})
+	r, err := c.send(ctx, request{URL: steamURL + "ISteamUser/GetFriendList/v1/?" + query.Encode()})
 	var out struct {
 		FriendsList *struct{ Friends []struct{ SteamID string } }
 	}

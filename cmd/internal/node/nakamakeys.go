@@ -41,7 +41,7 @@ func readNakamaKey(file string) ([]byte, error) {
 	if err == nil && len(key) == 0 {
 		err = fmt.Errorf("%s is empty", file)
 	}
-	return key, err
+	return key, withoutPath(err)
 }
 
 // nakamaKeysAt returns the keys for Nakama's tokens. There are none below the feature level of

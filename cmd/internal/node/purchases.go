@@ -4,11 +4,8 @@ import (
 	"cmp"
 	"errors"
 	"io/fs"
-	"os"
 
 	"github.com/thronggrid/throng/cmd/internal/config"
-	"github.com/thronggrid/throng/cmd/internal/secret"
-	feature "github.com/thronggrid/throng/grid/purchase"
 	"github.com/thronggrid/throng/netio/provider"
 	"github.com/thronggrid/throng/netio/purchase"
 )
@@ -46,15 +43,14 @@ func storeSettings(c *config.Purchases) (s purchase.Settings, key string, err er
 		GooglePackages: c.GooglePackages, GoogleNotificationIDs: c.GoogleNotificationIDs,
 		HuaweiClientID: c.HuaweiClientID, HuaweiOrderURL: c.HuaweiOrderURL}
 	s.HuaweiKey, _ = purchase.ParseHuaweiKey(c.HuaweiPublicKey) // already validated, or not set
-	if s.Google, err = readServiceAccount(c.GoogleCredentialsFile); err != nil {
+	s.Google, err = readProviderFile(c.GoogleCredentialsFile, purchase.ParseGoogleCredentials)
+	if err != nil {
 		return s, "iap_google_credentials_file", err
 	}
 	read := func(name, file string) (lines []string) {
-		if file != "" && err == nil {
+		if err == nil {
 			key = name
-			if lines, err = secret.ReadLines(file); len(lines) == 0 {
-				err = cmp.Or(err, errors.New("the file is empty"))
-			}
+			lines, err = readProviderSecrets(file)
 		}
 		return lines
 	}
@@ -62,17 +58,6 @@ func storeSettings(c *config.Purchases) (s purchase.Settings, key string, err er
 	s.HuaweiSecret = cmp.Or(read("iap_huawei_client_secret_file", c.HuaweiSecretFile)...)
 	s.FacebookSecrets = read("iap_facebook_instant_secret_file", c.FacebookSecretFile)
 	return s, key, err
-}
-
-func readServiceAccount(file string) (c feature.Credentials, err error) {
-	if file == "" {
-		return c, nil
-	}
-	data, err := os.ReadFile(file)
-	if err != nil {
-		return c, err
-	}
-	return purchase.ParseGoogleCredentials(string(data))
 }
 
 // checkStoreSecrets is the part of CheckSecrets that covers the app stores.

@@ -6,6 +6,7 @@ import (
 
 	"github.com/thronggrid/throng/cmd/internal/config"
 	"github.com/thronggrid/throng/cmd/internal/secret"
+	"github.com/thronggrid/throng/netio/social"
 )
 
 // CheckSecrets validates the secret and certificate files that c refers to. It skips missing and
@@ -14,7 +15,7 @@ func CheckSecrets(c *config.Config) (wrong config.Mistakes) {
 	secretIn := func(s secret.File) func(string) error {
 		return func(file string) error { _, err := s.Read(file); return err }
 	}
-	socialSecret := func(file string) error { _, err := readSocialSecrets(file); return err }
+	socialSecret := func(file string) error { _, err := readProviderSecrets(file); return err }
 	for _, one := range []struct {
 		key, file string
 		read      func(file string) error
@@ -26,7 +27,7 @@ func CheckSecrets(c *config.Config) (wrong config.Mistakes) {
 		{"facebook_instant_secret_file", c.Social.InstantSecretFile, socialSecret},
 		{"steam_publisher_key_file", c.Social.SteamKeyFile, socialSecret},
 		{"google_credentials_file", c.Social.GoogleCredentialsFile, func(file string) error {
-			_, err := readGoogleClient(file)
+			_, err := readProviderFile(file, social.ParseGoogleClient)
 			return err
 		}},
 		{"token_keys_file", c.Tokens.KeysFile, func(string) error {

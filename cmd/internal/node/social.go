@@ -2,12 +2,9 @@ package node
 
 import (
 	"cmp"
-	"errors"
-	"os"
 	"time"
 
 	"github.com/thronggrid/throng/cmd/internal/config"
-	"github.com/thronggrid/throng/cmd/internal/secret"
 	"github.com/thronggrid/throng/grid/account"
 	"github.com/thronggrid/throng/netio/provider"
 	"github.com/thronggrid/throng/netio/social"
@@ -49,13 +46,14 @@ func (n *Node) configureSocial(all *config.Config) error {
 		s.Issuers = append(s.Issuers, issuer)
 	}
 	var err error
-	if s.GoogleClient, err = readGoogleClient(c.GoogleCredentialsFile); err != nil {
+	s.GoogleClient, err = readProviderFile(c.GoogleCredentialsFile, social.ParseGoogleClient)
+	if err != nil {
 		return config.Mistakes{all.FileError("google_credentials_file", err)}
 	}
 	secrets := map[string][]string{
 		"google_credentials_file": nonEmpty([]byte(s.GoogleClient.Secret))}
 	read := func(key, file string) []string {
-		lines, failure := readSocialSecrets(file)
+		lines, failure := readProviderSecrets(file)
 		if failure != nil {
 			err = config.Mistakes{all.FileError(key, failure)}
 		}
@@ -71,27 +69,4 @@ func (n *Node) configureSocial(all *config.Config) error {
 	n.secrets.social = secrets
 	n.social.Configure(s)
 	return nil
-}
-
-// readSocialSecrets returns the lines of an optional secret file.
-func readSocialSecrets(file string) ([]string, error) {
-	if file == "" {
-		return nil, nil
-	}
-	lines, err := secret.ReadLines(file)
-	if err == nil && len(lines) == 0 {
-		err = errors.New("the file is empty")
-	}
-	return lines, err
-}
-
-func readGoogleClient(file string) (c social.GoogleClient, err error) {
-	if file == "" {
-		return c, nil
-	}
-	data, err := os.ReadFile(file)
-	if e, ok := errors.AsType[*os.PathError](err); ok {
-		return c, e.Err // omit the name, in case the key was set to the JSON itself
-	}
-	return social.ParseGoogleClient(data)
 }
