@@ -8,7 +8,8 @@
 // # Invariants
 //
 //	I1  Exactly one Record request finds a transaction ID new. Rows are never deleted.
-//	I2  A row keeps its first owner. Deleting the account leaves it permanently ownerless.
+//	I2  A row keeps its first owner. Deleting the account leaves it ownerless, until a
+//	    subscription is paid for again.
 //	I3  A refund ends only when the store reverses it or a subscription is paid again.
 //	I4  An older report about a subscription never replaces a newer one.
 //

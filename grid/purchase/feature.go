@@ -43,7 +43,7 @@ var Feature = grid.Feature{
 			Deliver.CommittedBy(prepare(&s, readDeliver), commitDeliver),
 		}
 	},
-	Tables:     []*record.Table{Purchases, Subscriptions, deliveries},
+	Tables:     []*record.Table{Purchases, Subscriptions, deliveries, unacknowledged},
 	DeleteUser: deleteUser,
 }
 

@@ -27,8 +27,15 @@ func (p *Purchase) merged(report *Purchase) Purchase {
 	} else {
 		m.mergeRefund(report)
 	}
-	if p.User == (grid.ID{}) && !p.unclaimed() { // store no new details about a deleted player
-		m.Response, m.Notification = p.Response, p.Notification
+	if ownerDeleted := p.User == (grid.ID{}) && !p.unclaimed(); ownerDeleted {
+		m.Response = p.Response
+		// Stores reuse the ID for later payments, which must benefit the player's new account.
+		if m.Expires > p.Expires {
+			m.User, m.Response = report.User, report.Response
+		}
+	}
+	if m.User == (grid.ID{}) { // the notification may contain details about a deleted player
+		m.Notification = p.Notification
 	}
 	return m
 }

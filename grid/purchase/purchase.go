@@ -99,7 +99,7 @@ func (p *Purchase) Check() error {
 		return invalid("a transaction ID must be text of 1 to %d bytes", IDBytesMax)
 	case !isText(p.Product, IDBytesMax):
 		return invalid("a product ID must be text of at most %d bytes", IDBytesMax)
-	case p.Store > Samsung || p.Environment > Production:
+	case int(p.Store) >= len(StoreNames) || p.Environment > Production:
 		return invalid("unknown store %d or environment %d", p.Store, p.Environment)
 	case !isText(p.Response, ResponseBytesMax) || !isText(p.Notification, ResponseBytesMax):
 		return invalid("a store's response must be text of at most %d bytes", ResponseBytesMax)

@@ -136,6 +136,29 @@ func TestDeletedOwnerStillBlocksReplays(t *testing.T) {
 	}
 }
 
+func TestSubscribingAgainAfterDeletion(t *testing.T) {
+	for _, notified := range []bool{false, true} {
+		w := newWorld(t)
+		report := func(user grid.ID, period int64, notification string) purchase.Purchase {
+			return w.record(purchase.Purchase{Subscription: true, Transaction: "a", User: user,
+				Period: period, Expires: period + 10, Notification: notification})
+		}
+		report(ann, 10, "")
+		if err := purchase.Feature.DeleteUser(t.Context(), w.Records, ann); err != nil {
+			t.Fatal(err)
+		}
+		if got := report(bob, 10, ""); got.User != (grid.ID{}) {
+			t.Errorf("the old receipt was redeemed again: %+v", got)
+		}
+		if notified && report(grid.ID{}, 50, `{"name":"Ann"}`).Notification != "" {
+			t.Error("a notification about a deleted player was stored")
+		}
+		if report(bob, 50, "").User != bob || report(grid.ID{3}, 60, "").User != bob {
+			t.Errorf("notified %t: the new period does not belong to its first player", notified)
+		}
+	}
+}
+
 // TestReportsInAnyOrder delivers each prefix of a subscription's history shuffled and twice. The result must always be
 // the state of the prefix's last report.
 func TestReportsInAnyOrder(t *testing.T) {

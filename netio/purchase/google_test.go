@@ -5,7 +5,9 @@ import (
 	"testing"
 	"time"
 
+	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/purchase"
+	"github.com/thronggrid/throng/grid/record/memory"
 	"github.com/thronggrid/throng/netio/purchase/storetest"
 )
 
@@ -67,6 +69,30 @@ func TestGoogleAcknowledgement(t *testing.T) {
 	w.want(w.validate(r), "seen=false")
 	wait()
 	w.want(w.stores.Stats()[purchase.Google].AcknowledgeFailures, "1")
+}
+
+func TestAcknowledgementOutlivesItsNode(t *testing.T) {
+	records, err := memory.New(purchase.Feature.Tables...)
+	first, second := newWorld(t), newWorld(t)
+	first.want(err, "<nil>")
+	backlog := &purchase.Backlog{Services: &grid.Services{Records: records}}
+	first.stores.UseBacklog(backlog)
+	second.stores.UseBacklog(backlog)
+	receipt := first.SellGoogle("a")
+	first.Set(storetest.Google+"products/gems/tokens/a:acknowledge", 503)
+	first.want(first.buy(purchase.Google, receipt), "seen=false")
+	first.stores.Close()
+
+	wait := second.expectAcknowledgement("products/gems/tokens/a", 0)
+	go second.stores.ResumeAcknowledging(t.Context())
+	wait()
+	for left, tick, start := 1, time.Tick(time.Millisecond), time.Now(); left > 0; <-tick {
+		left = 0
+		err := backlog.Each(t.Context(), func(purchase.Acknowledgement) { left++ })
+		if err != nil || time.Since(start) > time.Minute {
+			t.Fatalf("the backlog still has %d entries, %v", left, err)
+		}
+	}
 }
 
 func TestGoogleSubscription(t *testing.T) {

@@ -30,6 +30,7 @@ type Stores struct {
 	log      *slog.Logger
 	settings atomic.Pointer[Settings]
 	tokens   tokenCache
+	backlog  *purchase.Backlog // nil keeps acknowledgements only in memory
 
 	closed context.Context // ends the acknowledgements in the background
 	close  context.CancelFunc
@@ -53,7 +54,7 @@ func New(client *http.Client, budgets *budget.Set, log *slog.Logger) *Stores {
 // Configure replaces the settings, which must not be modified afterwards.
 func (s *Stores) Configure(x *Settings) { s.settings.Store(x) }
 
-// Close abandons the acknowledgements that are still being retried.
+// Close stops retrying acknowledgements. They stay in the backlog.
 func (s *Stores) Close() {
 	s.close()
 	s.http.CloseIdleConnections()
@@ -83,16 +84,23 @@ func (s *Stores) Verify(ctx context.Context, r *purchase.Receipt) ([]purchase.Pu
 	return all, err
 }
 
-// verifiers holds each store's check, and Nakama's name for the request field with its receipt.
-var verifiers = [...]struct {
-	verify func(session, context.Context, *purchase.Receipt) ([]purchase.Purchase, error)
-	field  string
+// verifiers describes each store.
+var verifiers = [len(purchase.StoreNames)]struct {
+	verify     func(session, context.Context, *purchase.Receipt) ([]purchase.Purchase, error)
+	field      string // Nakama's name for the request field with the receipt
+	configured func(session) bool
 }{
-	purchase.Apple:           {session.verifyApple, "Receipt"},
-	purchase.Google:          {session.verifyGoogle, "Purchase"},
-	purchase.Huawei:          {session.verifyHuawei, "Purchase"},
-	purchase.FacebookInstant: {session.verifyFacebook, "SignedRequest"},
-	purchase.Samsung:         {session.verifySamsung, "Purchase ID"},
+	purchase.Apple: {session.verifyApple, "Receipt",
+		func(s session) bool { return len(s.AppleBundleIDs) > 0 }},
+	purchase.Google: {session.verifyGoogle, "Purchase", func(s session) bool {
+		return len(s.GooglePackages) > 0 && (s.Google.Secret != "" || s.override.Secret != "")
+	}},
+	purchase.Huawei: {session.verifyHuawei, "Purchase",
+		func(s session) bool { return s.HuaweiKey != nil }},
+	purchase.FacebookInstant: {session.verifyFacebook, "SignedRequest",
+		func(s session) bool { return len(s.FacebookSecrets) > 0 }},
+	purchase.Samsung: {session.verifySamsung, "Purchase ID",
+		func(s session) bool { return len(s.SamsungPackages) > 0 }},
 }
 
 func (s session) verify(ctx context.Context, r *purchase.Receipt) ([]purchase.Purchase, error) {
@@ -123,16 +131,7 @@ func (s session) verify(ctx context.Context, r *purchase.Receipt) ([]purchase.Pu
 	return all, nil
 }
 
-func (s session) configured() bool {
-	return [...]bool{
-		purchase.Apple: len(s.AppleBundleIDs) > 0,
-		purchase.Google: len(s.GooglePackages) > 0 &&
-			(s.Google.Secret != "" || s.override.Secret != ""),
-		purchase.Huawei:          s.HuaweiKey != nil,
-		purchase.FacebookInstant: len(s.FacebookSecrets) > 0,
-		purchase.Samsung:         len(s.SamsungPackages) > 0,
-	}[s.store]
-}
+func (s session) configured() bool { return verifiers[s.store].configured(s) }
 
 // allows reports whether a user may own purchases from p's environment.
 func (s session) allows(p *purchase.Purchase, user grid.ID) bool {

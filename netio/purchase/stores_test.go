@@ -95,7 +95,7 @@ func FuzzInput(f *testing.F) {
 		w.Set(storetest.Google+"subscriptionsv2/tokens/a", text)
 		got := w.post(appleHook, text) + w.post(googleHook, text) + w.buy(purchase.Apple, "a") +
 			w.subscribe(purchase.Google, storetest.GoogleReceipt("a"))
-		for store := range purchase.Samsung + 1 {
+		for store := range purchase.Store(len(purchase.StoreNames)) {
 			got += w.buy(store, text)
 		}
 		if strings.Contains(got, "INTERNAL") {

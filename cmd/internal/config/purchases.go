@@ -103,7 +103,8 @@ func (p *Purchases) otherKeys() []Key {
 func checkSandbox(item string) error {
 	id, _ := uuid.Parse(item) // invalid text differs from id.String()
 	if id.String() != item && !slices.Contains(purchase.StoreNames[:], item) {
-		return errors.New("want user IDs, or the store names apple, google, huawei or samsung")
+		return errors.New("want user IDs, or the store names " +
+			strings.Join(purchase.StoreNames[:], ", "))
 	}
 	return nil
 }

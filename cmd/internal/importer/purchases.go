@@ -30,14 +30,34 @@ func receiptTable(name string, to *record.Table) Table {
 			purchase_time, create_time, update_time from %s`,
 			own, text("raw_response"), r.Column(name, "refund_time", noTime), name)
 		var p purchase.Purchase
-		return r.Each(query, []any{&p.Transaction, (*Time)(&p.Expires), &p.Notification,
+		err := r.Each(query, []any{&p.Transaction, (*Time)(&p.Expires), &p.Notification,
 			&p.Response, (*Time)(&p.Refunded), &p.Product, &p.Store, &p.Environment, &p.User,
 			(*Time)(&p.Purchased), (*Time)(&p.Created), (*Time)(&p.Updated),
 		}, func() error {
 			putPurchase(r, set, p)
 			return nil
 		})
+		if err != nil || to != purchase.Purchases {
+			return err
+		}
+		return putLowerCaseSamsungIDs(r, set)
 	}}
+}
+
+// putLowerCaseSamsungIDs adds an ownerless row for each hexadecimal Samsung ID that Nakama has only
+// with capitals. Throng looks such IDs up in lower case, so their receipts would count as new.
+func putLowerCaseSamsungIDs(r *Reader, set *bulk.Set) error {
+	p := purchase.Purchase{Store: purchase.Samsung, Response: "{}"}
+	query := fmt.Sprintf(`select lower(transaction_id), min(product_id), min(create_time)
+		from purchase p where store = %d and transaction_id ~* '^([0-9a-f]{2})+$'
+		and not exists (select 1 from purchase where transaction_id = lower(p.transaction_id))
+		group by 1`, p.Store)
+	return r.Each(query, []any{&p.Transaction, &p.Product, (*Time)(&p.Created)}, func() error {
+		r.Note(fmt.Sprintf("transaction %.40q", p.Transaction), "a Samsung ID has capitals",
+			"its lower-case form is also recorded, without an owner")
+		putPurchase(r, set, p)
+		return nil
+	})
 }
 
 func putPurchase(r *Reader, set *bulk.Set, p purchase.Purchase) {

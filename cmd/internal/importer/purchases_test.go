@@ -1,12 +1,14 @@
 package importer_test
 
 import (
+	"strings"
 	"testing"
 
 	"github.com/thronggrid/throng/cmd/internal/importer/importtest"
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/core/call"
 	"github.com/thronggrid/throng/grid/purchase"
+	"github.com/thronggrid/throng/netio/purchase/storetest"
 )
 
 func TestImportedReceiptsAreSeen(t *testing.T) {
@@ -32,4 +34,16 @@ func TestImportedReceiptsAreSeen(t *testing.T) {
 			}
 		}
 	})
+}
+
+func TestImportedSamsungIDsAreSeenInAnyCase(t *testing.T) {
+	src, mock := playerSource(t, 1), storetest.New(t)
+	src.Exec(`insert into purchase (transaction_id, product_id, store)
+		select unnest('{AB,Ab,CD,cd}'::text[]), 'gems', 4`)
+	c := gameClient{t: t, node: importtest.StartNode(t, mock.Flags(t)...)}
+	importtest.Import(t, src, c.node)
+	for _, id := range []string{"AB", "ab", "CD"} {
+		mock.SellSamsung(strings.ToLower(id))
+		c.as(1).want(200, "POST /v2/iap/purchase/samsung", `{"purchase_id":"`+id+`"}`, `"seen_before":true`)
+	}
 }

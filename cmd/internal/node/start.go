@@ -26,6 +26,7 @@ import (
 	"github.com/thronggrid/throng/grid/core/slot"
 	"github.com/thronggrid/throng/grid/index"
 	"github.com/thronggrid/throng/grid/matchmaker"
+	"github.com/thronggrid/throng/grid/purchase"
 	"github.com/thronggrid/throng/grid/record/commit"
 	"github.com/thronggrid/throng/grid/record/outbox"
 	"github.com/thronggrid/throng/grid/script"
@@ -171,6 +172,7 @@ func (n *Node) serveClients(ctx context.Context, s *grid.Services) (err error) {
 	edge := n.edgeOptions(*s)
 	n.calls, s.Calls = edge.Calls, edge.Calls
 	n.matches.Connect(n.calls)
+	n.stores.UseBacklog(&purchase.Backlog{Services: s})
 	if n.api, err = n.openAPI(ctx, n.calls, s.Gateways, n.level); err != nil {
 		return err
 	}
@@ -195,6 +197,7 @@ func (n *Node) startBackground(s grid.Services) {
 	if s.Records != nil {
 		n.outbox = outbox.Start(s, n.log)
 		n.background.Go(func() { n.indexSenders(ctx, s.Archive) })
+		n.background.Go(func() { n.stores.ResumeAcknowledging(ctx) })
 	}
 	n.matcher = matchmaker.Start(matchmaker.Options{Calls: n.calls, Clock: n.clock, Log: n.log,
 		Records: s.Records, Hooks: n.scripts.Matchmaker,

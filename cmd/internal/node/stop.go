@@ -68,6 +68,9 @@ func (n *Node) Stop(ctx context.Context) error {
 	if n.admin != nil {
 		errs = append(errs, n.admin.Shutdown(ctx))
 	}
+	if n.stores != nil {
+		n.stores.Close()
+	}
 	if n.indexes != nil {
 		n.indexes.Close()
 	}
@@ -85,9 +88,6 @@ func (n *Node) Stop(ctx context.Context) error {
 	}
 	if n.database != nil {
 		n.database.Close()
-	}
-	if n.stores != nil {
-		n.stores.Close()
 	}
 	if n.gameDatabase != nil {
 		n.gameDatabase.Close()

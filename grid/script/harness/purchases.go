@@ -4,6 +4,7 @@ import (
 	"context"
 	"slices"
 	"strconv"
+	"strings"
 	"sync"
 
 	"github.com/thronggrid/throng/grid/purchase"
@@ -44,7 +45,7 @@ func (*appStores) Acknowledge(context.Context, *purchase.Purchase, *purchase.Rec
 func (w *World) receipt(c nk.Call) {
 	store := slices.Index(purchase.StoreNames[:], c.CheckString(1))
 	if store < 0 {
-		c.ArgError(1, "expects apple, google, huawei, facebook_instant or samsung")
+		c.ArgError(1, "expects one of "+strings.Join(purchase.StoreNames[:], ", "))
 	}
 	now := w.clock.Micros()
 	p := purchase.Purchase{Store: purchase.Store(store), Product: c.CheckString(2),

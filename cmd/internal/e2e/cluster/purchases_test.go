@@ -1,6 +1,7 @@
 package cluster_test
 
 import (
+	"encoding/json"
 	"fmt"
 	"io"
 	"net/http"
@@ -14,6 +15,7 @@ import (
 	"time"
 
 	"github.com/thronggrid/throng/bench/process/program"
+	"github.com/thronggrid/throng/cmd/internal/secret"
 	"github.com/thronggrid/throng/durable/recordtest/postgres"
 	"github.com/thronggrid/throng/netio/purchase/storetest"
 )
@@ -174,5 +176,35 @@ func TestPurchaseCalls(t *testing.T) {
 		if got := s.send(addr, c[0], c[1]); !regexp.MustCompile(c[2]).MatchString(got) {
 			t.Errorf("%s: %.400s, want %s", c[0], got, c[2])
 		}
+	}
+}
+
+// TestPurchaseSurvivesRestore backs a node up while Google refuses acknowledgements. The restored node must send the
+// acknowledgement by itself, know the receipt, and list the purchase in the player's export.
+func TestPurchaseSurvivesRestore(t *testing.T) {
+	t.Parallel()
+	const acknowledge = storetest.Google + "products/gems/tokens/paid-token:acknowledge"
+	mock, dir := storetest.New(t), t.TempDir()
+	first, second, file := filepath.Join(dir, "a"), filepath.Join(dir, "b"), filepath.Join(dir, "backup")
+	receipt, token := mock.SellGoogle("paid-token"), filepath.Join(first, secret.Admin.Base)
+	mock.Set(acknowledge, http.StatusServiceUnavailable)
+	t.Run("before", func(t *testing.T) {
+		addr, admin := program.ServeHTTP(t, first, shopFlags(t, mock)...)
+		newShopper(t, addr).retry(addr, "rpc/buy?unwrap", receipt)
+		program.Run(t, "backup", "--http-addr", admin, "--admin-token-file", token, "--with-keys", file)
+	})
+	program.Run(t, "restore", "--data-dir", second, file)
+	failed := mock.Requests(acknowledge)
+	mock.Set(acknowledge, http.StatusNoContent)
+	addr, admin := program.ServeHTTP(t, second, shopFlags(t, mock)...)
+	program.Eventually(t, "the purchase is acknowledged", func() bool { return mock.Requests(acknowledge) > failed })
+	if got := newShopper(t, addr).retry(addr, "rpc/buy?unwrap", receipt); got != "200 false" {
+		t.Errorf("the receipt after the restore: %s", got)
+	}
+	export := program.Run(t, "admin", "user", "export", "device:shopper-0001", "--http-addr", admin,
+		"--admin-token-file", filepath.Join(second, secret.Admin.Base))
+	var all struct{ Purchases json.RawMessage }
+	if json.Unmarshal(export, &all) != nil || !strings.Contains(string(all.Purchases), "paid-token") {
+		t.Errorf("the export does not have the purchase: %s", export)
 	}
 }

@@ -208,7 +208,7 @@ groups:
       - {limit: netio/purchase.ReceiptBytesMax, hit: INVALID_ARGUMENT}
       - {limit: netio/purchase.BodyBytesMax, hit: UNAVAILABLE}
       - {limit: netio/purchase.RequestsMax, hit: UNAVAILABLE}
-      - {limit: netio/purchase.AcknowledgementsMax, hit: "the purchase is not acknowledged until it is validated again"}
+      - {limit: netio/purchase.AcknowledgementsMax, hit: "the acknowledgement is stored and sent later"}
 
   - title: Friends and notifications
     limits:
