@@ -69,6 +69,8 @@ func (a *Accounts) Apply(t *grid.Turn, kind grid.Kind, b, out []byte) ([]byte, e
 	switch kind {
 	case kindImport:
 		return a.applyImport(t, b, out)
+	case kindDisplace:
+		return a.displace(t, b, out)
 	case kindRehash:
 		return a.rehash(b, out)
 	case KindSpend:
@@ -288,11 +290,6 @@ func (a *Accounts) remove(t *grid.Turn, x *Account) {
 		heir = x.Identities[0]
 	}
 	release(t, x.User, nameHandle(x.Username), heir)
-	a.removeRow(t, x)
-}
-
-// removeRow deletes an account without releasing its username and identities.
-func (a *Accounts) removeRow(t *grid.Turn, x *Account) {
 	a.setRow(x.User, "")
 	// The user id was derived from a login identity. Mark that identity as released, so that the id
 	// is not reused. Skip this if another account now owns the identity.

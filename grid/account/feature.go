@@ -26,6 +26,7 @@ var Feature = grid.Feature{
 		{Kind: KindEndOthers, Name: "account.end_others", Write: true, Idempotent: true,
 			Enters: true},
 		{Kind: kindImport, Name: "account.import", Write: true, Idempotent: true, Since: 3},
+		{Kind: kindDisplace, Name: "account.displace", Write: true, Since: 3},
 		{Kind: kindRehash, Name: "account.rehash", Write: true, Idempotent: true, Since: 3},
 	},
 	State:  grid.StateOf(New, Decode),

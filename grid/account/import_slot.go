@@ -18,6 +18,9 @@ const (
 	kindReadImport grid.Kind = 0x059b // [key, …] → [value, …]
 )
 
+// kindDisplace notifies a user's slot that an import has taken away a username or identity.
+const kindDisplace grid.Kind = 0x059d
+
 // importItem is a decoded item of an import.
 type importItem struct {
 	kind    byte    // anAccount, aTombstone, aName or anID
@@ -85,10 +88,44 @@ func (a *Accounts) applyImport(t *grid.Turn, b, out []byte) ([]byte, error) {
 		case item.kind == aTombstone && !item.present:
 			a.owners.set(item.handle.key(), "")
 		default:
+			// The import updates its own accounts, but not those that were created on this server.
+			if was, _ := a.owner(item.handle); was != item.owner && was.IsDerived() {
+				send(t, grid.SlotOf(was[:]), kindDisplace, &body{user: was, handle: item.handle})
+			}
 			a.setOwner(item.handle, item.owner)
 		}
 	}
 	return pack.AppendArray(out, 0), nil
+}
+
+// displace applies kindDisplace. An account that loses its username gets a generated one.
+func (a *Accounts) displace(t *grid.Turn, b, out []byte) ([]byte, error) {
+	var r body
+	if r.decode(b) != nil || r.handle == "" {
+		return out, errItem
+	}
+	switch x := a.account(r.user); {
+	case x == nil || !x.has(r.handle):
+	case r.handle[0] == anID:
+		unlink(t, x, slices.Index(x.handles()[1:], r.handle))
+		a.setAccount(x)
+	default:
+		x.Username, x.Renamed = a.unusedName(t.Slot, x.User), t.Stamp/1_000_000
+		a.setOwner(nameHandle(x.Username), x.User)
+		a.setAccount(x)
+		t.Sessions.Renamed(t, x.User)
+	}
+	return pack.AppendArray(out, 0), nil
+}
+
+// unusedName derives from seed a free username that hashes to this slot.
+func (a *Accounts) unusedName(slot grid.Slot, seed grid.ID) string {
+	for ; ; seed = grid.ClientID(seed, nil) {
+		h := nameHandle(LettersOf(seed))
+		if h.slot() == slot && a.checkFree(&body{handle: h}) != errNameTaken {
+			return string(h[1:])
+		}
+	}
 }
 
 // importAccount replaces the account was with x. A nil account does not exist.
@@ -96,8 +133,8 @@ func (a *Accounts) importAccount(t *grid.Turn, was, x *Account) {
 	switch {
 	case was != nil && x != nil:
 		a.replace(t, was, x)
-	case was != nil: // the import deletes or reassigns the username and identities itself
-		a.removeRow(t, was)
+	case was != nil:
+		a.remove(t, was)
 	case x != nil:
 		a.setAccount(x)
 	}

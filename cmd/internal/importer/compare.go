@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"cmp"
 	"context"
+	"slices"
 )
 
 // candidate is an item that is in the source, in the server's manifest, or in both.
@@ -12,6 +13,14 @@ type candidate struct {
 	// expected holds the hashes that earlier runs may have left on the server. They differ only
 	// after an interrupted run.
 	expected [2]uint64
+}
+
+// conflicts reports whether the item must change although no import left it in its present state.
+func (c *candidate) conflicts() bool {
+	// An item that an interrupted run was about to replace may be absent. For example, deleting an
+	// account frees its username before the new owner is written.
+	halfDone := c.stored == 0 && c.expected[0] != c.expected[1]
+	return c.stored != c.wanted && !slices.Contains(c.expected[:], c.stored) && !halfDone
 }
 
 // compare fills a plan's new manifest and its lists of changes, and reports conflicts.
@@ -30,7 +39,7 @@ func (x *run) compare(ctx context.Context, p *plan) error {
 	b.done = func(batch []candidate) {
 		for i := range batch {
 			c := &batch[i]
-			if c.stored != c.wanted && c.stored != c.expected[0] && c.stored != c.expected[1] {
+			if c.conflicts() {
 				x.addFinding(&x.report.Conflicts, p.table, p.describe(c.key),
 					"created, changed or deleted on Throng, and different in Nakama",
 					"--overwrite replaces it with Nakama's data")

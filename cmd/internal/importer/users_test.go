@@ -2,6 +2,7 @@ package importer_test
 
 import (
 	"bytes"
+	"context"
 	"encoding/json"
 	"fmt"
 	"net/url"
@@ -15,8 +16,12 @@ import (
 	"golang.org/x/crypto/bcrypt"
 
 	"github.com/thronggrid/throng/bench/process/program"
+	"github.com/thronggrid/throng/cmd/internal/importer"
 	"github.com/thronggrid/throng/cmd/internal/importer/importtest"
+	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/account"
+	"github.com/thronggrid/throng/grid/core/bulk"
+	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/netio/client"
 )
 
@@ -113,6 +118,62 @@ func TestSecondRunMovesNamesAndLogins(t *testing.T) {
 	c.as(3).wantList("/v2/account", "id", playerID(4).String())
 	c.login(200, "device", `{"id":"moved-device"}`).wantList("/v2/account", "username", "p1")
 	c.want(200, "POST /v2/account/authenticate/device?username=p4", `{"id":"removed-device"}`, `"created":true`)
+}
+
+func TestOverwriteKeepsNamesAndLoginsUnique(t *testing.T) {
+	src, c := playerSource(t, 2), gameClient{t: t, node: importtest.StartNode(t)}
+	importtest.Import(t, src, c.node)
+	c.want(200, "POST /v2/account/authenticate/device?username=wanted", `{"id":"wanted-device"}`)
+	local, doomed := c.login(200, "device", `{"id":"wanted-device"}`), c.as(2)
+	doomed.want(200, "PUT /v2/account", `{"username":"added"}`)
+	doomed.want(200, "POST /v2/account/link/device", `{"id":"added-device"}`)
+	c.awaitOwner("wanted", true)
+	src.Exec(`update users set username = 'wanted' where id = p(1);
+		insert into user_device (id, user_id) values ('wanted-device', p(1));
+		delete from users where id = p(2)`)
+	o := importtest.Options(src, c.node)
+	o.Overwrite = true
+	importtest.Run(t, o)
+	program.Eventually(t, "the local account loses its name and device", func() bool {
+		return !strings.Contains(local.want(200, "GET /v2/account", ""), "wanted")
+	})
+	c.awaitOwner(stringsNamed("username", local.want(200, "GET /v2/account", "")), true)
+	c.login(200, "device", `{"id":"wanted-device"}`).want(200, "GET /v2/account", "", `"wanted"`, playerID(1).String())
+	accounts := account.Client{Calls: c.node.Services.Calls}
+	device := account.Identity{Provider: "device", ID: "added-device"}
+	program.Eventually(t, "the deleted account's name and device are free", func() bool {
+		return accounts.Rename(t.Context(), playerID(1), "added") == nil &&
+			accounts.Link(t.Context(), playerID(1), device, nil) == nil
+	})
+}
+
+// awaitOwner waits until a username has an owner, or until it has none.
+func (c gameClient) awaitOwner(name string, owned bool) {
+	c.t.Helper()
+	key := bulk.SlotKey(grid.SlotOf(name), []byte("n"+name))
+	program.Eventually(c.t, "the owner of "+name+" is up to date", func() bool {
+		owners, err := account.ImportedOwners.Read(c.t.Context(), c.node.Services, [][]byte{key})
+		return err == nil && (owners[0] != nil) == owned
+	})
+}
+
+func TestResumeAfterANameWasFreed(t *testing.T) {
+	src, c := playerSource(t, 2), gameClient{t: t, node: importtest.StartNode(t)}
+	importtest.Import(t, src, c.node)
+	src.Exec(`delete from users where id = p(1); update users set username = 'p1' where id = p(2)`)
+	o := importtest.Options(src, c.node)
+	o.Server = func(ctx context.Context, b []byte) ([]byte, error) {
+		if q, _ := bulk.DecodeRequest(b); q.Action == bulk.WriteItems && q.Items[0].Value != nil {
+			return nil, fault.New(fault.InvalidArgument, "interrupted after the deletions")
+		}
+		return c.node.Import(ctx, b)
+	}
+	if _, err := importer.Run(t.Context(), o); err == nil {
+		t.Fatal("the run was not interrupted")
+	}
+	c.awaitOwner("p1", false)
+	importtest.Import(t, src, c.node)
+	c.as(2).wantList("/v2/user?usernames=p1", "id", playerID(2).String())
 }
 
 func TestPlayerFindings(t *testing.T) {
