@@ -47,7 +47,7 @@ func (l *Limits) keys() []Key {
 	}, {
 		Name: "request_bytes_max",
 		Doc: "maximum `size` of a REST request body or gRPC message, before and after " +
-			"decompression; an RPC function's payload is limited to 256KiB regardless",
+			"decompression",
 		value: size(&l.RequestBytesMax, nakama.BodyBytesMax, 1<<10, 16<<20, ""),
 	}, {
 		Name: "connections_max",

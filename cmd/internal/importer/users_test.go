@@ -12,6 +12,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/gobwas/ws/wsutil"
 	"github.com/golang-jwt/jwt/v5"
 	"golang.org/x/crypto/bcrypt"
 
@@ -217,6 +218,16 @@ func TestNakamaTokens(t *testing.T) {
 		}
 		if (err == nil) != (status == 200) {
 			t.Errorf("REST answers %d, but opening a session gives %v", status, err)
+		}
+		ws, err := program.DialWebSocket(t.Context(), "ws://"+c.node.Addr+"/ws?token="+token)
+		var pong []byte
+		if err == nil {
+			defer ws.Close()
+			_ = wsutil.WriteClientText(ws, []byte(`{"cid":"1","ping":{}}`)) // a failure shows below
+			pong, err = wsutil.ReadServerText(ws)
+		}
+		if bytes.Contains(pong, []byte("pong")) != (status == 200) {
+			t.Errorf("REST answers %d, but the WebSocket gives %s, %v", status, pong, err)
 		}
 		return player
 	}

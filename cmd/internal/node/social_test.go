@@ -16,6 +16,7 @@ import (
 	"github.com/thronggrid/throng/bench/process/program"
 	"github.com/thronggrid/throng/cmd/internal/config"
 	"github.com/thronggrid/throng/cmd/internal/secret"
+	"github.com/thronggrid/throng/durable/recordtest/postgres"
 	mock "github.com/thronggrid/throng/netio/social/socialtest"
 )
 
@@ -102,9 +103,26 @@ func socialProof(s *mock.Server, route, player string) mock.Object {
 	return ticket(player)
 }
 
-func TestSocialLoginAndLink(t *testing.T) {
-	s := mock.New(t)
-	guest := socialPlayer{t: t, node: startNode(t, socialConfig(t, s))}
+// onEachStore runs a test with a node on the embedded store, and with a node on PostgreSQL.
+func onEachStore(t *testing.T, test func(*testing.T, *mock.Server, socialPlayer)) {
+	for _, store := range []string{"embedded", "postgres"} {
+		t.Run(store, func(t *testing.T) {
+			s := mock.New(t)
+			c := socialConfig(t, s)
+			if store == "postgres" {
+				if testing.Short() {
+					t.Skip("starts a database")
+				}
+				c.Node.DatabaseURL = postgres.Start(t).Empty(t)
+			}
+			test(t, s, socialPlayer{t: t, node: startNode(t, c)})
+		})
+	}
+}
+
+func TestSocialLoginAndLink(t *testing.T) { onEachStore(t, testSocialLoginAndLink) }
+
+func testSocialLoginAndLink(t *testing.T, s *mock.Server, guest socialPlayer) {
 	for route, field := range map[string]string{"apple": "apple", "google": "google", "facebook": "facebook",
 		"steam": "steam", "gamecenter": "gamecenter", "facebookinstantgame": "facebook_instant_game", "custom": ""} {
 		proof := func(player string) mock.Object { return socialProof(s, route, player) }
@@ -154,8 +172,9 @@ func TestSocialLoginAndLink(t *testing.T) {
 	guest.expect("account/authenticate/steam", ticket("ann"), 503, `"code":14`)
 }
 
-func TestSocialFriendImport(t *testing.T) {
-	guest := socialPlayer{t: t, node: startNode(t, socialConfig(t, mock.New(t)))}
+func TestSocialFriendImport(t *testing.T) { onEachStore(t, testSocialFriendImport) }
+
+func testSocialFriendImport(_ *testing.T, _ *mock.Server, guest socialPlayer) {
 	guest.login("device?username=stranger", mock.Object{"id": rand.Text()})
 	for _, route := range []string{"facebook", "steam"} {
 		last, first := guest.login(route, ticket("f2")), guest.login(route, ticket("f0"))

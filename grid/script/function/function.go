@@ -13,9 +13,9 @@ import (
 
 // The limits of this feature.
 const (
-	NameBytesMax    = 128       // the name of an RPC function
-	PayloadBytesMax = 256 << 10 // the payload of an RPC call
-	ReplyBytesMax   = 2 << 20   // the result of an RPC call
+	NameBytesMax    = 128      // the name of an RPC function
+	PayloadBytesMax = 16 << 20 // the payload of an RPC call, if the limit on requests allows it
+	ReplyBytesMax   = 2 << 20  // the result of an RPC call
 )
 
 // KindCall is the kind of Call.
