@@ -131,7 +131,7 @@ func (c *Cluster) Start(ctx context.Context) error {
 	if err := c.Ready(ctx); err != nil || len(c.Nodes) < 3 { // too few nodes to tolerate a failure
 		return err
 	}
-	return Retry(ctx, ReadyWait, readyPause, c.replicated)
+	return Retry(ctx, ReadyWait, readyPause, c.Replicated)
 }
 
 // StartTogether starts all nodes concurrently and waits until they are ready. Use it if the first

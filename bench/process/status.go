@@ -77,9 +77,9 @@ func (n *Node) Healthy(ctx context.Context) error {
 	return errors.New(strings.Join(texts, ": "))
 }
 
-// replicated returns an error unless every shard and the meta group have three responding voters.
+// Replicated returns an error unless every shard and the meta group have three responding voters.
 // Until then the cluster may not survive the loss of a node.
-func (c *Cluster) replicated(ctx context.Context) error {
+func (c *Cluster) Replicated(ctx context.Context) error {
 	s, err := c.Nodes[0].Status(ctx)
 	if err != nil {
 		return err

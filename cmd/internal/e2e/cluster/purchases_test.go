@@ -75,6 +75,11 @@ func (s shopper) send(addr, path, body string) string {
 }
 
 func (s shopper) retry(addr, path, body string) (reply string) {
+	defer func() {
+		if !strings.HasPrefix(reply, "200") {
+			s.Log("the last reply:", reply)
+		}
+	}()
 	program.Eventually(s, path+" succeeds", func() bool {
 		reply = s.send(addr, path, body)
 		return strings.HasPrefix(reply, "200")
@@ -89,6 +94,7 @@ func TestReceiptGrantsOnceAcrossKill(t *testing.T) {
 	mock := storetest.New(t)
 	o := startCluster(t, 0, nil, append(shopFlags(t, mock), "--database-url", postgres.Start(t).Empty(t),
 		"--script-timeout", "30s")...)
+	program.Eventually(t, "the cluster can lose a node", func() bool { return o.Replicated(t.Context()) == nil })
 	addr := func(node int) string { return o.Nodes[node].Place.Client }
 	s, receipt := newShopper(t, addr(0)), storetest.GoogleReceipt("t1")
 	for node := range 3 {
