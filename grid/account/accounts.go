@@ -20,7 +20,7 @@ const (
 	RowsMax = 1 << 20
 	// rowBytes is the approximate memory overhead of each stored account, owner or reservation.
 	rowBytes = 12
-	// tickMax is the maximum number of reservations that one Tick processes.
+	// tickMax is the maximum number of reservations, and of bans, that one Tick processes.
 	tickMax = 64
 )
 
@@ -41,6 +41,8 @@ type Accounts struct {
 	// due sorts the reservations by the time at which Tick must next check them. Each key is that
 	// time, encoded by textOf, followed by the reserved username or identity.
 	due btree.Set[string]
+	// bans sorts the temporary bans by their end. Its keys come from banKey.
+	bans btree.Set[string]
 	// byName indexes the slot's users for searches, by username and by display name.
 	byName [2]nameIndex
 }
@@ -66,6 +68,7 @@ func New() *Accounts { return new(Accounts) }
 func (a *Accounts) Clone() *Accounts {
 	return &Accounts{users: a.users.clone(), owners: a.owners.clone(),
 		reserved: a.reserved.clone(), spent: a.spent.clone(), due: *a.due.Copy(),
+		bans:   *a.bans.Copy(),
 		byName: [2]nameIndex{a.byName[0].clone(), a.byName[1].clone()}}
 }
 
@@ -98,9 +101,10 @@ func (a *Accounts) setAccount(x *Account) {
 
 // setRow stores a user's encoded account. An empty row deletes the account.
 func (a *Accounts) setRow(user grid.ID, row string) {
-	before := a.Names(user)
+	old, _ := a.users.get(string(user[:]))
 	a.users.set(string(user[:]), row)
-	a.reindex(user, before, namesIn(row))
+	a.reindex(user, namesIn(old), namesIn(row))
+	a.scheduleBan(user, old, row)
 }
 
 // owner returns the user who owns a username or identity, or the zero id if nobody does. isNew is
@@ -157,9 +161,14 @@ func textOf(stamp int64) string {
 // timeOf decodes a logical time that textOf encoded.
 func timeOf(text string) int64 { return int64(binary.BigEndian.Uint64([]byte(text[:8]))) }
 
-// Due returns the logical time at which Tick must next check a reservation, or math.MaxInt64.
+// Due returns the logical time at which the next reservation or ban expires, or math.MaxInt64.
 func (a *Accounts) Due() int64 {
-	first, found := a.due.Min()
+	return min(firstTime(&a.due), firstTime(&a.bans))
+}
+
+// firstTime returns the earliest time in a set whose keys start with a time, or math.MaxInt64.
+func firstTime(set *btree.Set[string]) int64 {
+	first, found := set.Min()
 	if !found {
 		return math.MaxInt64
 	}
@@ -167,8 +176,10 @@ func (a *Accounts) Due() int64 {
 }
 
 // Tick processes expired reservations of usernames and identities. For each, it asks the user's
-// slot whether the reservation was used. The reservation is kept until the answer arrives.
+// slot whether the reservation was used. The reservation is kept until the answer arrives. Tick
+// also lifts expired bans.
 func (a *Accounts) Tick(t *grid.Turn) {
+	a.liftExpiredBans(t)
 	for range tickMax {
 		first, found := a.due.Min()
 		if !found || timeOf(first) > t.Stamp {
@@ -227,6 +238,10 @@ func Decode(d *pack.Decoder) (*Accounts, error) {
 	a.reserved.all(func(row string) bool {
 		h, value := cutHandle(row)
 		a.due.Insert(value[8:16] + string(h))
+		return true
+	})
+	a.users.all(func(row string) bool {
+		a.scheduleBan(grid.ID([]byte(row[:len(nobody)])), "", row[len(nobody):])
 		return true
 	})
 	a.buildIndexes()

@@ -194,13 +194,9 @@ func (a *Accounts) change(t *grid.Turn, kind grid.Kind, r *body) error {
 	case KindEndLogins:
 		x.logout(t, r)
 	case KindSetBanned:
-		x.Banned = r.flag
-		x.endLogins(t.Stamp)
-		why := grid.LoggedOut
-		if x.Banned {
-			why = grid.Banned
+		if err := x.setBanned(t, r); err != nil {
+			return err
 		}
-		t.Sessions.EndAll(t, x.User, why)
 	case KindSetShadowed:
 		if x.Shadowed == r.flag {
 			return nil

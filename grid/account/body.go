@@ -14,11 +14,11 @@ import (
 type body struct {
 	user     grid.ID
 	handle   handle `codec:"bytes"`
-	until    int64  // expiry of the username or identity reservation, or 0 if none
+	until    int64  // expiry of the reservation or ban, or 0 if none
 	flag     bool
 	identity Identity `codec:"inline"`
 	secret   []byte   // password hash
-	text     string   `codec:"omitempty"` // a display name
+	text     string   `codec:"omitempty"` // a display name, or the reason for a ban
 }
 
 const bodyFields = 7

@@ -160,6 +160,9 @@ func appendFindReply(b []byte, r FindReply) []byte {
 	if r.Shadowed {
 		n = 7
 	}
+	if len(r.BanReason) > 0 {
+		n = 9
+	}
 	b = pack.AppendArray(b, n)
 	b = pack.AppendBytes(b, r.User[:])
 	b = pack.AppendString(b, r.Names.Username)
@@ -174,6 +177,10 @@ func appendFindReply(b []byte, r FindReply) []byte {
 	b = pack.AppendString(b, r.Names.DisplayName)
 	if n > 6 {
 		b = pack.AppendBool(b, r.Shadowed)
+	}
+	if n > 7 {
+		b = pack.AppendString(b, r.BanReason)
+		b = pack.AppendInt(b, r.BanUntil)
 	}
 	return b
 }
@@ -206,6 +213,11 @@ func decodeFindReply(in *pack.Cursor) (r FindReply, err error) {
 		if more >= 1 {
 			more -= 1
 			r.Shadowed = in.Bool()
+			if more >= 2 {
+				more -= 2
+				r.BanReason = string(in.String())
+				r.BanUntil = in.Int()
+			}
 		}
 	}
 	err = in.End(more)
@@ -214,7 +226,14 @@ func decodeFindReply(in *pack.Cursor) (r FindReply, err error) {
 
 // Fields returns the number of fields that Append appends.
 func (r *BanRequest) Fields() int {
-	return 2
+	n := 2
+	if len(r.Reason) > 0 {
+		n = 3
+	}
+	if r.Until != 0 {
+		n = 4
+	}
+	return n
 }
 
 // Append appends the fields of the request to b, without an array header.
@@ -225,6 +244,12 @@ func (r *BanRequest) Append(b []byte) []byte {
 		b = pack.AppendNil(b)
 	}
 	b = pack.AppendBool(b, r.Banned)
+	if r.Fields() > 2 {
+		b = pack.AppendString(b, r.Reason)
+	}
+	if r.Fields() > 3 {
+		b = pack.AppendInt(b, r.Until)
+	}
 	return b
 }
 
@@ -240,6 +265,12 @@ func readBan(in *pack.Cursor, n int) (r *BanRequest, err error) {
 		}
 	}
 	r.Banned = in.Bool()
+	if n >= 3 {
+		r.Reason = string(in.String())
+	}
+	if n >= 4 {
+		r.Until = in.Int()
+	}
 	return r, in.Err()
 }
 

@@ -47,16 +47,12 @@ func (k handlers) find(
 	if err != nil {
 		return reply, err
 	}
-	return FindReply{User: x.User, Names: x.Names, Created: x.Created * 1_000_000,
-		Banned: x.Banned, Identities: x.Identities, Shadowed: c.Server && x.Shadowed}, nil
-}
-
-func (k handlers) ban(ctx context.Context, c *grid.Caller, r *BanRequest) (done Done, err error) {
-	user, err := c.Whom(r.User)
-	if err != nil {
-		return done, err
+	reply = FindReply{User: x.User, Names: x.Names, Created: x.Created * 1_000_000,
+		Banned: x.Banned, Identities: x.Identities}
+	if c.Server {
+		reply.Shadowed, reply.BanReason, reply.BanUntil = x.Shadowed, x.BanReason, x.BanUntil
 	}
-	return done, k.Ban(ctx, user, r.Banned)
+	return reply, nil
 }
 
 // delete deletes a user. Once started, the deletion continues even if ctx is cancelled.

@@ -34,6 +34,7 @@ func (r *FindRequest) validate() error {
 
 // FindReply is an account without its secrets. Encoding: [user, name, created, banned, [[provider,
 // id], …], display name]. For a backend, true is appended if the user is shadow-banned.
+// If a ban has a reason or an end, the shadow ban flag, the reason and the end are appended.
 //
 //codec:generate append=appendFindReply decode=decodeFindReply required=5
 //codec:generate order=User,Username,Created,Banned,Identities,DisplayName,Shadowed
@@ -45,15 +46,21 @@ type FindReply struct {
 	Identities []Identity // the user's login identities
 	// whether the user is shadow-banned; reported only to backends
 	Shadowed bool `codec:"omitempty"`
+	// why the user is banned; reported only to backends
+	BanReason string `codec:"omitempty"`
+	// when the ban ends, in Unix microseconds; 0 if it is permanent
+	BanUntil int64 `codec:"grouped"`
 }
 
-// BanRequest bans or unbans a user. Encoding: [user, banned]. It ends the user's sessions and
-// revokes all tokens.
+// BanRequest bans or unbans a user. Encoding: [user, banned], optionally followed by Reason and
+// Until. It ends the user's sessions and revokes all tokens. A ban replaces any earlier ban.
 //
 //codec:generate request read=readBan
 type BanRequest struct {
 	User   grid.ID `codec:"user,nil"`
 	Banned bool
+	Reason string `codec:"omitempty"` // a note for staff, which clients never receive
+	Until  int64  `codec:"omitempty"` // when the ban ends, in Unix microseconds; 0 for never
 }
 
 // ShadowRequest sets or lifts a shadow ban. Encoding: [user, shadowed]. A shadow ban hides a user's

@@ -12,12 +12,12 @@ import (
 // FuzzRequests checks that accepted requests and replies survive an encoding round trip.
 func FuzzRequests(f *testing.F) {
 	f.Add((&FindRequest{Identity: Identity{"custom", "player-0001"}}).Append(nil))
-	f.Add((&BanRequest{grid.ID{1}, true}).Append(nil))
+	f.Add((&BanRequest{grid.ID{1}, true, "spam", 9}).Append(nil))
 	f.Add((&RenameRequest{grid.ID{1}, "ann"}).Append(nil))
 	f.Add((&LinkRequest{grid.ID{1}, Identity{"email", "ann@example.com"}, "correct horse"}).Append(nil))
 	f.Add((&UnlinkRequest{Identity: Identity{Provider: "custom"}}).Append(nil))
 	f.Add(appendFindReply(nil, FindReply{grid.ID{1}, grid.Names{Username: "ann", DisplayName: "Ann"}, 5, true,
-		[]Identity{{"custom", "player-0001"}}, true}))
+		[]Identity{{"custom", "player-0001"}}, true, "spam", 9}))
 	f.Fuzz(func(t *testing.T, b []byte) {
 		n, in := 0, pack.NewCursor(b)
 		for ; in.Err() == nil && len(in.Rest()) > 0; n++ {

@@ -41,6 +41,10 @@ type Account struct {
 	// Shadowed is set if the player is shadow-banned. Replies to players never reveal it.
 	Shadowed bool
 	Verified int64 // when Nakama marked the account as verified, in Unix seconds, or 0
+
+	BanReason string // a note for staff, which clients never receive
+	BanUntil  int64  // when the ban ends, in Unix microseconds; 0 if it is permanent
+
 	// Version is the version that valid tokens must carry. It is the logical time at which all
 	// logins were last revoked, or FirstVersion if they never were.
 	Version  uint64
@@ -98,11 +102,15 @@ const (
 	shadowedFields = renamedFields + 1
 	// verifiedFields is the number of fields added to an encoded account that has a Verified time.
 	verifiedFields = shadowedFields + 1
+	// banFields is the number of fields added to an encoded account whose ban has a reason or end.
+	banFields = verifiedFields + 2
 )
 
 // fields returns the number of fields in the account's encoding.
 func (x *Account) fields() int {
 	switch {
+	case x.BanReason != "" || x.BanUntil != 0:
+		return accountFields + banFields
 	case x.Verified != 0:
 		return accountFields + verifiedFields
 	case x.Shadowed:
@@ -136,8 +144,11 @@ func (x *Account) append(b []byte) []byte {
 	if x.fields() >= accountFields+shadowedFields {
 		b = pack.AppendBool(b, x.Shadowed)
 	}
-	if x.Verified != 0 {
+	if x.fields() >= accountFields+verifiedFields {
 		b = pack.AppendInt(b, x.Verified)
+	}
+	if x.fields() >= accountFields+banFields {
+		b = pack.AppendInt(pack.AppendString(b, x.BanReason), x.BanUntil)
 	}
 	return b
 }
@@ -173,6 +184,10 @@ func (x *Account) decode(in *pack.Cursor, more int) (err error) {
 	if more > 0 {
 		x.Verified = in.Int()
 		more--
+	}
+	if more >= 2 {
+		x.BanReason, x.BanUntil = string(in.String()), in.Int()
+		more -= 2
 	}
 	if err := in.End(more); err != nil {
 		return err

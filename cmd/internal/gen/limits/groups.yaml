@@ -182,6 +182,7 @@ groups:
       - {limit: grid/account.PasswordBytesMin, bounds: "password length", hit: INVALID_ARGUMENT}
       - {limit: grid/account.PasswordBytesMax, bounds: "password length", hit: INVALID_ARGUMENT}
       - {limit: grid/account.SecretBytesMax, bounds: "a stored password hash", hit: INVALID_ARGUMENT}
+      - {limit: grid/account.BanYearsMax, bounds: "years until a temporary ban ends", hit: INVALID_ARGUMENT}
       - {limit: grid/account.SearchPageMax, bounds: "users on a page of search results", hit: INVALID_ARGUMENT}
       - {limit: grid/account.RowsMax, bounds: "accounts per slot, and usernames per slot including reserved ones", hit: RESOURCE_EXHAUSTED}
 

@@ -1,0 +1,94 @@
+package account
+
+import (
+	"context"
+	"time"
+	"unsafe"
+
+	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/fault"
+	"github.com/thronggrid/throng/grid/pack"
+)
+
+const (
+	// BanYearsMax is the maximum length of a temporary ban.
+	BanYearsMax = 100
+	// banLevel is the feature level from which a ban can have a reason and an end.
+	banLevel = 3
+)
+
+var errBanEnd = fault.New(fault.InvalidArgument,
+	"a ban must end in the future, and within %d years", BanYearsMax)
+
+func (k handlers) ban(ctx context.Context, c *grid.Caller, r *BanRequest) (done Done, err error) {
+	user, err := c.Whom(r.User)
+	switch {
+	case err != nil:
+		return done, err
+	case r.Reason == "" && r.Until == 0:
+		return done, k.Ban(ctx, user, r.Banned)
+	case !r.Banned:
+		return done, fault.New(fault.InvalidArgument, "lifting a ban takes no reason or end")
+	case !k.services.AtLevel(banLevel):
+		return done, fault.New(fault.Unimplemented,
+			"a ban cannot have a reason or an end until you run: throng admin finalise")
+	}
+	if err := grid.CheckText("reason", r.Reason); err != nil {
+		return done, err
+	}
+	return done, k.change(ctx, KindSetBanned,
+		&body{user: user, flag: true, text: r.Reason, until: r.Until})
+}
+
+// setBanned applies a KindSetBanned command. Nodes send a reason or an end only from banLevel.
+func (x *Account) setBanned(t *grid.Turn, r *body) error {
+	const longest = BanYearsMax * 366 * 24 * time.Hour
+	why := grid.LoggedOut
+	if x.Banned, x.BanReason, x.BanUntil = r.flag, "", 0; x.Banned {
+		if r.until != 0 && (r.until <= t.Stamp || r.until-t.Stamp > longest.Microseconds()) {
+			return errBanEnd
+		}
+		why, x.BanReason, x.BanUntil = grid.Banned, r.text, r.until
+	}
+	x.endLogins(t.Stamp)
+	t.Sessions.EndAll(t, x.User, why)
+	return nil
+}
+
+// banKey returns the key in Accounts.bans for an encoded account: the end of its ban, followed by
+// the user id. It returns "" if the row is empty or has no temporary ban.
+func banKey(user grid.ID, row string) string {
+	in := pack.NewCursor(unsafe.Slice(unsafe.StringData(row), len(row)))
+	if row == "" || in.Fields(accountFields) < banFields {
+		return ""
+	}
+	x, err := parseAccount(user, row)
+	if err != nil || x.BanUntil <= 0 {
+		return ""
+	}
+	return textOf(x.BanUntil) + string(user[:])
+}
+
+// scheduleBan updates the list of temporary bans when a user's encoded account is replaced.
+func (a *Accounts) scheduleBan(user grid.ID, oldRow, newRow string) {
+	if key := banKey(user, oldRow); key != "" {
+		a.bans.Delete(key)
+	}
+	if key := banKey(user, newRow); key != "" {
+		a.bans.Insert(key)
+	}
+}
+
+// liftExpiredBans lifts up to tickMax bans. The tokens that a ban revoked stay revoked.
+func (a *Accounts) liftExpiredBans(t *grid.Turn) {
+	for range tickMax {
+		key, found := a.bans.Min()
+		if !found || timeOf(key) > t.Stamp {
+			return
+		}
+		x := a.account(grid.ID([]byte(key[8:])))
+		x.Banned, x.BanReason, x.BanUntil = false, "", 0
+		a.setAccount(x)
+		x.emitEvent(t, KindSetBanned, nil, true)
+	}
+}
