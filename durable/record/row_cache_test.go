@@ -5,7 +5,10 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/cockroachdb/pebble/v2/vfs"
 	"pgregory.net/rapid"
+
+	"github.com/thronggrid/throng/grid/record"
 )
 
 // The row cache always matches the committed data, and holds recently read rows.
@@ -47,4 +50,37 @@ func TestRowCacheMatchesStore(t *testing.T) {
 			}
 		}
 	})
+}
+
+// TestIndexOnKeyColumns checks the index of a table without other columns, for which Put consults only the cache.
+func TestIndexOnKeyColumns(t *testing.T) {
+	table := &record.Table{Name: "marks", Key: []record.Column{{Name: "n", Type: record.TypeUint}},
+		Indexes: []record.Index{{Name: "by_n", Columns: []string{"n"}}}}
+	s := mustOpen(t, testOptions(t, vfs.NewMem(), table))
+	defer s.Close()
+	row := &record.Row{Key: []record.Value{record.Uint(1)}}
+	// Each word is a transaction: g gets and thus caches the row, p puts it, and d deletes it.
+	for _, steps := range []string{"p", "gp", "gdp", "gpd", "gp", "gd", "pp", "dgp"} {
+		must(t, s.Update(t.Context(), func(tx record.Tx) (err error) {
+			for _, step := range steps {
+				switch step {
+				case 'g':
+					_, err = tx.Get(table, row.Key...)
+				case 'p':
+					err = tx.Put(table, row)
+				case 'd':
+					err = tx.Delete(table, row.Key...)
+				}
+				must(t, err)
+			}
+			return nil
+		}))
+		must(t, s.View(t.Context(), func(r record.Reader) error {
+			page, err := r.Scan(table, record.Range{Index: "by_n", Limit: 2})
+			if (len(page.Rows) == 1) != (steps[len(steps)-1] == 'p') {
+				t.Errorf("after %s, the index has %d rows", steps, len(page.Rows))
+			}
+			return err
+		}))
+	}
 }

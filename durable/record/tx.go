@@ -230,10 +230,16 @@ func (x *tx) put(s *shape, t *record.Table, r *record.Row, isNew bool) (err erro
 	}
 	x.key = s.appendRowKey(x.key[:0], r.Key)
 	var old *record.Row
-	if s.kept > 0 {
+	switch {
+	case s.kept == 0:
+	case len(s.Columns) > 0:
 		if old, err = x.load(s, x.key); err != nil {
 			return err
 		}
+	// A table with only key columns needs no read, because a row's index entries never change. A
+	// cached row has them already, and writing them again for any other row does no harm.
+	case x.store.rowCache.get(x.key) != nil:
+		old = r
 	}
 	if !isNew && x.store.rowCache.hide(x.key) {
 		x.hid = true

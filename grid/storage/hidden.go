@@ -13,8 +13,8 @@ const (
 	amongLater  = 'l' // see listLater
 )
 
-// listAll lists a collection's public objects and then its non-public objects. Non-public objects
-// have no index, so each request scans up to listedRows rows and may return an empty page.
+// listAll lists a collection's public objects and then its non-public objects. For the non-public
+// ones, each request scans up to listedRows rows and may return an empty page.
 func listAll(r record.Reader, c *grid.Caller, q ListRequest) (reply ListReply, err error) {
 	among := byte(amongPublic)
 	if len(q.Cursor) > 0 {

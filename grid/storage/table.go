@@ -18,7 +18,10 @@ var (
 
 // Objects is the table of all storage objects, keyed by owner first.
 var Objects = &record.Table{
-	Name: "storage_objects", Key: []record.Column{ownerColumn, collectionColumn, keyColumn}}
+	Name: "storage_objects", Key: []record.Column{ownerColumn, collectionColumn, keyColumn},
+	Indexes:  []record.Index{{Name: byCollection, Columns: []string{"collection"}}},
+	Versions: []record.Version{{Level: 3, Indexes: 1}},
+}
 
 // Public is the table that indexes publicly readable objects.
 var Public = &record.Table{
