@@ -178,3 +178,20 @@ func (s sender) pushOnce(
 	}
 	return nil
 }
+
+// Broadcasts returns a page of the stored broadcasts, newest first, and the cursor of the next page
+// or nil.
+func Broadcasts(
+	ctx context.Context, store record.Store, limit int, cursor []byte,
+) (all []Notification, next []byte, err error) {
+	page, err := tables.Scan(ctx, store, broadcastsTable,
+		record.Range{Index: byNumber, Backward: true, Limit: limit, After: cursor})
+	for _, row := range page.Rows {
+		n, err := stored(row.Key[0].UUID(), row)
+		if err != nil {
+			return nil, nil, err
+		}
+		all = append(all, n)
+	}
+	return all, page.Next, err
+}

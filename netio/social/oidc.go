@@ -57,6 +57,14 @@ func (s *Settings) issuer(provider string) *Issuer {
 	return nil
 }
 
+// IssuerProviders returns the identity provider name of each configured issuer.
+func (v *Verifier) IssuerProviders() (names []string) {
+	for _, i := range v.settings.Load().Issuers {
+		names = append(names, i.Provider)
+	}
+	return names
+}
+
 // IssuerOf implements signin.Providers.
 func (v *Verifier) IssuerOf(token string) string {
 	issuers, claims := v.settings.Load().Issuers, jwt.MapClaims{}

@@ -90,6 +90,7 @@ func (n *Node) adminEnv() route.Env {
 		Gateways: n.services.Gateways,
 		Services: []any{
 			admin.Deployer(n.deployModules), developView{n}, develop.API(n.api), n.scripts,
+			n.calls, n.social,
 			operatorView{n},
 		},
 	}

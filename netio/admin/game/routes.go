@@ -3,11 +3,10 @@
 // after package route has checked the caller's scope.
 package game
 
-import (
-	"slices"
-
-	"github.com/thronggrid/throng/netio/admin/route"
-)
+import "slices"
 
 // Routes lists the routes of all areas.
-var Routes = slices.Concat[[]*route.Route]()
+var Routes = slices.Concat(
+	playerRoutes, banRoutes, privacyRoutes, sessionRoutes, walletRoutes, storageRoutes,
+	friendRoutes, notificationRoutes, purchaseRoutes,
+)

@@ -16,7 +16,9 @@ import (
 	"github.com/thronggrid/throng/cmd/internal/cli"
 	"github.com/thronggrid/throng/cmd/internal/cli/admin/board"
 	"github.com/thronggrid/throng/cmd/internal/cli/admin/staff"
+	"github.com/thronggrid/throng/cmd/internal/cli/admin/storage"
 	"github.com/thronggrid/throng/cmd/internal/cli/admin/user"
+	"github.com/thronggrid/throng/cmd/internal/cli/admin/wallet"
 	"github.com/thronggrid/throng/cmd/internal/cli/adminclient"
 	"github.com/thronggrid/throng/cmd/internal/cli/exit"
 	"github.com/thronggrid/throng/grid/core/clock"
@@ -40,6 +42,7 @@ func New() *cobra.Command {
 		newFinalise(), newForget(), newRecover(), newReshard(), newWatch(), newPause(), newResume(),
 		newCancel(), newNode(), newTransfer(), newVerify(), newCheckpoint(), newLua(),
 		board.New(), user.New())
+	group.AddCommand(storage.New(), wallet.New())
 	group.AddCommand(staff.Commands()...)
 	return group
 }

@@ -110,6 +110,19 @@ export interface APIKey {
   expires?: string | undefined;
 }
 
+export interface AddLoginRequest {
+  user_id: string;
+  provider: string;
+  id: string;
+  password?: string | undefined;
+}
+
+export interface AnnotateLedgerRequest {
+  user_id: string;
+  number: string;
+  metadata: string;
+}
+
 export interface AuditFilter {
   search?: string | undefined;
   actor?: string | undefined;
@@ -137,6 +150,12 @@ export interface AuditRequest {
 
 export interface BackupQuery {
   keys?: number | undefined;
+}
+
+export interface BanRequest {
+  user_id: string;
+  until?: string | undefined;
+  reason?: string | undefined;
 }
 
 export interface Checkpoint {
@@ -219,6 +238,17 @@ export interface CodeSetup {
   image: string;
 }
 
+export interface CollectionList {
+  collections: string[];
+  cursor?: string | undefined;
+}
+
+export interface CollectionsRequest {
+  prefix?: string | undefined;
+  limit?: number | undefined;
+  cursor?: string | undefined;
+}
+
 export interface Configuration {
   settings: Setting[];
 }
@@ -270,6 +300,18 @@ export interface CreatedKey {
   secret: string;
 }
 
+export interface DeleteNotificationRequest {
+  user_id: string;
+  id: string;
+}
+
+export interface DeleteObjectRequest {
+  user_id?: string | undefined;
+  collection: string;
+  key: string;
+  version: string;
+}
+
 export interface DeployRequest {
   archive: string;
 }
@@ -290,6 +332,18 @@ export interface DrainPlanRequest {
 export interface DrainQuery {
   node: number;
   undo?: number | undefined;
+}
+
+export interface EditNotificationRequest {
+  user_id: string;
+  id: string;
+  subject: string;
+  content: string;
+}
+
+export interface EndSessionRequest {
+  user_id: string;
+  session_id: string;
 }
 
 export interface Endpoint {
@@ -336,6 +390,36 @@ export interface FeatureLevel {
   level: number;
 }
 
+export interface FoundPlayer {
+  user_id: string;
+  username: string;
+  display_name: string;
+  created: string;
+  banned: boolean;
+  ban_reason?: string | undefined;
+  ban_until?: string | undefined;
+  shadowed: boolean;
+  matched: string;
+}
+
+export interface Friend {
+  user_id: string;
+  username: string;
+  state: string;
+  since: string;
+  metadata: string;
+}
+
+export interface FriendList {
+  friends: Friend[];
+  cursor?: string | undefined;
+}
+
+export interface FriendRequest {
+  user_id: string;
+  friend_id: string;
+}
+
 export interface FunctionsRequest {
   q?: string | undefined;
   limit?: number | undefined;
@@ -368,6 +452,11 @@ export interface HotRow {
   over: number;
 }
 
+export interface Identity {
+  provider: string;
+  id: string;
+}
+
 export interface Job {
   kind: string;
   name?: string | undefined;
@@ -398,6 +487,18 @@ export interface KeyPage {
   keys: APIKey[];
   cursor?: string | undefined;
   scopes: Grant[];
+}
+
+export interface Ledger {
+  entries: LedgerEntry[];
+  cursor?: string | undefined;
+}
+
+export interface LedgerEntry {
+  number: string;
+  time: string;
+  amounts: Record<string, string>;
+  metadata: string;
 }
 
 export interface Level {
@@ -532,6 +633,14 @@ export interface NameRequest {
   name: string;
 }
 
+export interface NewNotification {
+  subject: string;
+  content?: string | undefined;
+  code: number;
+  persistent: boolean;
+  request_id: string;
+}
+
 export interface NextMove {
   slot: number;
   from: number;
@@ -540,6 +649,45 @@ export interface NextMove {
 
 export interface NodeQuery {
   node: number;
+}
+
+export interface NotificationList {
+  notifications: StoredNotification[];
+  cursor?: string | undefined;
+}
+
+export interface NotificationsRequest {
+  user_id?: string | undefined;
+  limit?: number | undefined;
+  cursor?: string | undefined;
+}
+
+export interface NotifyRequest {
+  user_id: string;
+  subject: string;
+  content?: string | undefined;
+  code: number;
+  persistent: boolean;
+  request_id: string;
+}
+
+export interface ObjectList {
+  objects: StoredObject[];
+  cursor?: string | undefined;
+}
+
+export interface ObjectName {
+  user_id?: string | undefined;
+  collection: string;
+  key: string;
+}
+
+export interface ObjectsRequest {
+  collection?: string | undefined;
+  user_id?: string | undefined;
+  key_prefix?: string | undefined;
+  limit?: number | undefined;
+  cursor?: string | undefined;
 }
 
 export interface Page {
@@ -569,6 +717,59 @@ export interface PlannedShard {
   ends: boolean;
 }
 
+export interface Player {
+  user_id: string;
+  username: string;
+  display_name: string;
+  created: string;
+  banned: boolean;
+  ban_reason?: string | undefined;
+  ban_until?: string | undefined;
+  shadowed: boolean;
+  online: boolean;
+  logins: Identity[];
+  profile?: Profile | undefined;
+}
+
+export interface PlayerList {
+  players: FoundPlayer[];
+  cursor?: string | undefined;
+}
+
+export interface PlayerLoginRequest {
+  user_id: string;
+  provider: string;
+  id: string;
+}
+
+export interface PlayerPageRequest {
+  user_id: string;
+  limit?: number | undefined;
+  cursor?: string | undefined;
+}
+
+export interface PlayerRequest {
+  user_id: string;
+}
+
+export interface PlayerSearchRequest {
+  q?: string | undefined;
+  limit?: number | undefined;
+  cursor?: string | undefined;
+}
+
+export interface PlayerSession {
+  id: string;
+  opened: string;
+  connected: boolean;
+  streams: string[];
+}
+
+export interface PlayerSessionList {
+  sessions: PlayerSession[];
+  cursor?: string | undefined;
+}
+
 export interface Problem {
   status: string;
   check: string;
@@ -576,9 +777,45 @@ export interface Problem {
   do: string;
 }
 
+export interface Profile {
+  avatar_url: string;
+  lang_tag: string;
+  location: string;
+  timezone: string;
+  metadata: string;
+}
+
 export interface Proof {
   password: string;
   code?: string | undefined;
+}
+
+export interface Purchase {
+  transaction_id: string;
+  user_id?: string | undefined;
+  username?: string | undefined;
+  product_id: string;
+  store: string;
+  environment: string;
+  status: string;
+  purchased?: string | undefined;
+  expires?: string | undefined;
+  refunded?: string | undefined;
+  response: string;
+  notification: string;
+}
+
+export interface PurchaseList {
+  purchases: Purchase[];
+  cursor?: string | undefined;
+}
+
+export interface PurchasesRequest {
+  subscriptions?: boolean | undefined;
+  user_id?: string | undefined;
+  transaction_id?: string | undefined;
+  limit?: number | undefined;
+  cursor?: string | undefined;
 }
 
 export interface RateQuery {
@@ -596,6 +833,12 @@ export interface RecoveryCodes {
 
 export interface RecoveryQuery {
   plan: string;
+}
+
+export interface RefundRequest {
+  subscription?: boolean | undefined;
+  transaction_id: string;
+  refunded: boolean;
 }
 
 export interface ReplicaMove {
@@ -681,6 +924,29 @@ export interface StaffPolicy {
   require_codes: boolean;
 }
 
+export interface StoredNotification {
+  id: string;
+  subject: string;
+  content: string;
+  code: string;
+  sender_id?: string | undefined;
+  sender_name?: string | undefined;
+  created: string;
+}
+
+export interface StoredObject {
+  user_id?: string | undefined;
+  collection: string;
+  key: string;
+  username?: string | undefined;
+  value: string;
+  version: string;
+  read: string;
+  write: string;
+  created: string;
+  updated: string;
+}
+
 export interface TableExport {
   table: string;
   view: string;
@@ -709,6 +975,18 @@ export interface TransferQuery {
   node: number;
 }
 
+export interface UpdatePlayerRequest {
+  user_id: string;
+  username?: string | undefined;
+  display_name?: string | undefined;
+  avatar_url?: string | undefined;
+  lang_tag?: string | undefined;
+  location?: string | undefined;
+  timezone?: string | undefined;
+  metadata?: string | undefined;
+  old_metadata?: string | undefined;
+}
+
 export interface UpdateStaffRequest {
   name: string;
   role?: Role | undefined;
@@ -716,6 +994,13 @@ export interface UpdateStaffRequest {
   disabled?: boolean | undefined;
   reset_codes?: boolean | undefined;
   logout?: boolean | undefined;
+}
+
+export interface UpdateWalletRequest {
+  user_id: string;
+  amounts: Record<string, string>;
+  reason?: string | undefined;
+  request_id: string;
 }
 
 export interface UseLinkRequest {
@@ -729,6 +1014,24 @@ export interface Verified {
   slots_written: number;
   missing: number[];
   differ: DifferentSlot[];
+}
+
+export interface Wallet {
+  balances: Record<string, string>;
+}
+
+export interface WithdrawRequest {
+  id: string;
+}
+
+export interface WriteObjectRequest {
+  user_id?: string | undefined;
+  collection: string;
+  key: string;
+  value: string;
+  version?: string | undefined;
+  read?: string | undefined;
+  write?: string | undefined;
 }
 
 export const api = {
@@ -786,6 +1089,76 @@ export const api = {
   auditExport: download<AuditFilter>("GET", "/admin/audit/export", "audit.read", true),
   /** Record the export of a table. */
   consoleExport: json<TableExport, Record<string, never>>("POST", "/admin/me/export", "self", false),
+  /** Search for players. */
+  playerSearch: json<PlayerSearchRequest, PlayerList>("GET", "/admin/players", "players.read", true),
+  /** Show a player's account. */
+  playerGet: json<PlayerRequest, Player>("GET", "/admin/players/account", "players.read", true),
+  /** Edit a player's names and profile. */
+  playerUpdate: json<UpdatePlayerRequest, Record<string, never>>("POST", "/admin/players/update", "players.write", false),
+  /** Add a login, or set a password. */
+  playerLink: json<AddLoginRequest, Record<string, never>>("POST", "/admin/players/link", "players.write", false),
+  /** Remove a login. */
+  playerUnlink: json<PlayerLoginRequest, Record<string, never>>("POST", "/admin/players/unlink", "players.write", false),
+  /** Ban a player. */
+  playerBan: json<BanRequest, Record<string, never>>("POST", "/admin/players/ban", "players.write", false),
+  /** Lift a ban. */
+  playerUnban: json<PlayerRequest, Record<string, never>>("POST", "/admin/players/unban", "players.write", false),
+  /** Shadow-ban a player. */
+  playerShadow: json<PlayerRequest, Record<string, never>>("POST", "/admin/players/shadow", "players.write", false),
+  /** Lift a shadow ban. */
+  playerUnshadow: json<PlayerRequest, Record<string, never>>("POST", "/admin/players/unshadow", "players.write", false),
+  /** Export all of a player's data. */
+  playerExport: download<PlayerRequest>("GET", "/admin/players/export", "players.export", true),
+  /** Delete a player and all their data. */
+  playerDelete: json<PlayerRequest, Record<string, never>>("POST", "/admin/players/delete", "players.delete", false),
+  /** List a player's live sessions. */
+  sessionList: json<PlayerPageRequest, PlayerSessionList>("GET", "/admin/sessions", "players.read", true),
+  /** Disconnect a session. */
+  sessionEnd: json<EndSessionRequest, Record<string, never>>("POST", "/admin/sessions/end", "players.write", false),
+  /** Revoke a player's tokens and end all sessions. */
+  playerLogout: json<PlayerRequest, Record<string, never>>("POST", "/admin/players/logout", "players.write", false),
+  /** Show a player's balances. */
+  walletGet: json<PlayerRequest, Wallet>("GET", "/admin/wallet", "wallets.read", true),
+  /** List a wallet's changes. */
+  walletLedger: json<PlayerPageRequest, Ledger>("GET", "/admin/wallet/ledger", "wallets.read", true),
+  /** Add or deduct currency. */
+  walletUpdate: json<UpdateWalletRequest, Wallet>("POST", "/admin/wallet/update", "wallets.write", false),
+  /** Edit a ledger entry's metadata. */
+  walletAnnotate: json<AnnotateLedgerRequest, Record<string, never>>("POST", "/admin/wallet/annotate", "wallets.write", false),
+  /** List storage collections. */
+  storageCollections: json<CollectionsRequest, CollectionList>("GET", "/admin/storage/collections", "storage.read", true),
+  /** List storage objects. */
+  storageList: json<ObjectsRequest, ObjectList>("GET", "/admin/storage", "storage.read", true),
+  /** Show a storage object. */
+  storageGet: json<ObjectName, StoredObject>("GET", "/admin/storage/object", "storage.read", true),
+  /** Create or edit a storage object. */
+  storageWrite: json<WriteObjectRequest, StoredObject>("POST", "/admin/storage/write", "storage.write", false),
+  /** Delete a storage object. */
+  storageDelete: json<DeleteObjectRequest, Record<string, never>>("POST", "/admin/storage/delete", "storage.write", false),
+  /** List a player's friends, requests and blocks. */
+  friendList: json<PlayerPageRequest, FriendList>("GET", "/admin/friends", "social.read", true),
+  /** Make two players friends. */
+  friendAdd: json<FriendRequest, Record<string, never>>("POST", "/admin/friends/add", "social.write", false),
+  /** Remove a friend, request or block. */
+  friendRemove: json<FriendRequest, Record<string, never>>("POST", "/admin/friends/remove", "social.write", false),
+  /** Block a player for another. */
+  friendBlock: json<FriendRequest, Record<string, never>>("POST", "/admin/friends/block", "social.write", false),
+  /** List a player's notifications, or broadcasts. */
+  notificationList: json<NotificationsRequest, NotificationList>("GET", "/admin/notifications", "social.read", true),
+  /** Notify a player. */
+  notificationSend: json<NotifyRequest, Record<string, never>>("POST", "/admin/notifications/send", "social.write", false),
+  /** Notify all players. */
+  notificationBroadcast: json<NewNotification, Record<string, never>>("POST", "/admin/notifications/broadcast", "social.write", false),
+  /** Edit a player's notification. */
+  notificationEdit: json<EditNotificationRequest, Record<string, never>>("POST", "/admin/notifications/edit", "social.write", false),
+  /** Delete a player's notification. */
+  notificationDelete: json<DeleteNotificationRequest, Record<string, never>>("POST", "/admin/notifications/delete", "social.write", false),
+  /** Delete a broadcast for all players. */
+  notificationWithdraw: json<WithdrawRequest, Record<string, never>>("POST", "/admin/notifications/withdraw", "social.write", false),
+  /** List purchases or subscriptions. */
+  purchaseList: json<PurchasesRequest, PurchaseList>("GET", "/admin/purchases", "wallets.read", true),
+  /** Mark a purchase as refunded, or as paid. */
+  purchaseRefund: json<RefundRequest, Record<string, never>>("POST", "/admin/purchases/refund", "wallets.write", false),
   /** List the deployed files. */
   modulesFiles: json<NameFilter, ModuleFiles>("GET", "/admin/modules/files", "modules.read", true),
   /** List functions with their calls and errors. */

@@ -20,29 +20,6 @@ func Commands() []*cobra.Command {
 	return []*cobra.Command{newConsole(), newStaff(), newKey(), newAudit()}
 }
 
-// command completes cmd so that it calls run, and prints the result as JSON or with text.
-func command[R any](
-	cmd *cobra.Command, run func(*cobra.Command, *adminclient.Client, []string) (R, error),
-	text func(io.Writer, R),
-) *cobra.Command {
-	var t adminclient.Command
-	if cmd.Args == nil {
-		cmd.Args = cli.NoArgs
-	}
-	t.Join(cmd, func(cmd *cobra.Command, args []string) error {
-		result, err := run(cmd, &t.Client, args)
-		if err != nil {
-			return err
-		}
-		return t.Print(cmd, result, func(w io.Writer) error {
-			table := cli.NewTable(w)
-			text(table, result)
-			return table.Flush()
-		})
-	})
-	return cmd
-}
-
 var oneName = cli.Args(1, "give one name")
 
 // removal completes a command that removes the named account or key after a confirmation.
@@ -51,7 +28,7 @@ func removal(
 ) *cobra.Command {
 	cmd.Args = oneName
 	sure := cmd.Flags().Bool("yes", false, "skip the confirmation prompt")
-	return command(cmd,
+	return adminclient.NewCommand(cmd,
 		func(cmd *cobra.Command, t *adminclient.Client, args []string) (access.NameRequest, error) {
 			q := access.NameRequest{Name: args[0]}
 			if !*sure {
@@ -81,7 +58,7 @@ func newConsole() *cobra.Command {
 	cmd := &cobra.Command{Use: "console", Short: "Print a link that logs in to the web console",
 		Long: consoleHelp, Example: "  throng admin console\n  throng admin console --role viewer"}
 	addRole(cmd, &q.Role, route.Admin)
-	return command(cmd,
+	return adminclient.NewCommand(cmd,
 		func(cmd *cobra.Command, t *adminclient.Client, _ []string) (access.LoginLink, error) {
 			return adminclient.Send(cmd.Context(), t, access.CreateLink, &q)
 		}, func(w io.Writer, link access.LoginLink) { fmt.Fprintln(w, link.URL) })

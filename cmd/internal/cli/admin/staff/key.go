@@ -24,10 +24,11 @@ func newKey() *cobra.Command {
 	group := cli.Group("key", "Manage API keys for backends", keyHelp)
 	group.Example = keyExample
 	group.AddCommand(newCreateKey(),
-		command(&cobra.Command{Use: "list", Short: "List API keys",
+		adminclient.NewCommand(&cobra.Command{Use: "list", Short: "List API keys",
 			Long:    "List the API keys. Their secrets cannot be shown.",
 			Example: "  throng admin key list"}, listKeys, printKeys),
-		command(&cobra.Command{Use: "scopes", Short: "List the scopes that a key can have",
+		adminclient.NewCommand(&cobra.Command{Use: "scopes",
+			Short:   "List the scopes that a key can have",
 			Long:    "List the scopes that an API key can have.",
 			Example: "  throng admin key scopes"}, listScopes, printScopes),
 		removal(&cobra.Command{Use: "revoke NAME", Short: "Revoke an API key",
@@ -43,7 +44,7 @@ func newCreateKey() *cobra.Command {
 		Example: keyExample}
 	scopes := cmd.Flags().StringSlice("scopes", nil, "`scopes` from 'throng admin key scopes'")
 	life := cmd.Flags().Duration("expires-in", 0, "`time` until the key expires, such as 720h")
-	return command(cmd,
+	return adminclient.NewCommand(cmd,
 		func(cmd *cobra.Command, t *adminclient.Client, args []string) (access.CreatedKey, error) {
 			q := access.CreateKeyRequest{Name: args[0]}
 			for _, s := range *scopes {

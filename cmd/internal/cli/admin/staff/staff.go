@@ -24,7 +24,7 @@ func newStaff() *cobra.Command {
 	group := cli.Group("staff", "Manage staff accounts", staffHelp)
 	group.Example = "  throng admin staff add ann --role support\n  throng admin staff list"
 	group.AddCommand(newAdd(), newUpdate(), newRequireCodes(),
-		command(&cobra.Command{Use: "list", Short: "List staff accounts",
+		adminclient.NewCommand(&cobra.Command{Use: "list", Short: "List staff accounts",
 			Long:    "List the staff accounts, including the temporary accounts of login links.",
 			Example: "  throng admin staff list"}, listStaff, printStaff),
 		removal(&cobra.Command{Use: "remove NAME", Short: "Remove a staff account",
@@ -99,7 +99,7 @@ func newAdd() *cobra.Command {
 		Example: "  throng admin staff add ann --role support"}
 	addRole(cmd, &q.Role, route.Viewer)
 	file := addPasswordFile(cmd)
-	return command(cmd,
+	return adminclient.NewCommand(cmd,
 		func(cmd *cobra.Command, t *adminclient.Client, args []string) (c changed, err error) {
 			q.Name = args[0]
 			if q.Password, err = c.choosePassword(cmd, *file); err == nil {
@@ -122,7 +122,7 @@ func newUpdate() *cobra.Command {
 	disabled := flags.Bool("disabled", false, "refuse logins; --disabled=false allows them again")
 	flags.BoolVar(&q.ResetCodes, "reset-codes", false, "remove the one-time codes")
 	flags.BoolVar(&q.Logout, "logout", false, "end all sessions")
-	return command(cmd,
+	return adminclient.NewCommand(cmd,
 		func(cmd *cobra.Command, t *adminclient.Client, args []string) (c changed, err error) {
 			if flags.Changed("disabled") {
 				q.Disabled = disabled
@@ -147,7 +147,7 @@ func newRequireCodes() *cobra.Command {
 			"until they have set up an authenticator app in the console.",
 		Example: "  throng admin staff require-codes\n  throng admin staff require-codes --off"}
 	off := cmd.Flags().Bool("off", false, "make one-time codes optional again")
-	return command(cmd,
+	return adminclient.NewCommand(cmd,
 		func(cmd *cobra.Command, t *adminclient.Client, _ []string) (access.StaffPolicy, error) {
 			return adminclient.Send(cmd.Context(), t, access.SetPolicy,
 				&access.StaffPolicy{RequireCodes: !*off})

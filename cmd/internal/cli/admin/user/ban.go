@@ -1,41 +1,60 @@
 package user
 
 import (
+	"time"
+
 	"github.com/spf13/cobra"
 
 	"github.com/thronggrid/throng/cmd/internal/cli/adminclient"
+	"github.com/thronggrid/throng/cmd/internal/cli/exit"
 	"github.com/thronggrid/throng/grid/account"
+	"github.com/thronggrid/throng/netio/admin/game"
+	"github.com/thronggrid/throng/netio/admin/route"
 )
 
 const banHelp = `Ban a player. This closes the player's connections on all nodes and revokes all
 tokens, except session tokens of the binary protocol, which last until they expire
 (session_token_life). Scores, messages and objects stay. 'throng admin user unban'
-lets the player log in again.`
+lets the player log in again.
+
+The ban is permanent unless you set --expires-in. It replaces any earlier ban.`
 
 func newBan() *cobra.Command {
-	return newSetBan(true, &cobra.Command{Use: "ban", Short: "Ban a player", Long: banHelp,
-		Example: "  throng admin user ban ann\n" +
-			"  throng admin user ban 8f2a8b2f-9989-5439-aa68-fd8aed9ae1c1"})
+	var o command
+	cmd := &cobra.Command{Use: "ban", Short: "Ban a player", Long: banHelp,
+		Example: "  throng admin user ban ann --reason 'speed hack' --expires-in 72h\n" +
+			"  throng admin user ban 8f2a8b2f-9989-5439-aa68-fd8aed9ae1c1"}
+	reason := cmd.Flags().String("reason", "", "`note` for staff, which the game does not show")
+	length := cmd.Flags().Duration("expires-in", 0, "`time` until the ban ends, such as 72h")
+	o.setUp(cmd, func(cmd *cobra.Command, who *account.FindReply) error {
+		q, done := game.BanRequest{User: route.ID(who.User), Reason: *reason}, "is banned"
+		who.Banned, who.BanReason, who.BanUntil = true, *reason, 0
+		if cmd.Flags().Changed("expires-in") {
+			if *length < time.Second {
+				return exit.Usagef("--expires-in must be at least 1s; omit it for a permanent ban")
+			}
+			q.Until = time.Now().Add(*length).UTC().Round(time.Second)
+			who.BanUntil, done = q.Until.UnixMicro(), done+" until "+q.Until.Format(time.RFC3339)
+		}
+		if _, err := adminclient.Send(cmd.Context(), &o.Client, game.BanPlayer, &q); err != nil {
+			return err
+		}
+		return o.changed(cmd, who, done)
+	})
+	return cmd
 }
 
 func newUnban() *cobra.Command {
-	return newSetBan(false, &cobra.Command{Use: "unban", Short: "Unban a player",
-		Long:    "Allow a banned player to log in again.",
-		Example: "  throng admin user unban ann"})
-}
-
-func newSetBan(banned bool, cmd *cobra.Command) *cobra.Command {
 	var o command
+	cmd := &cobra.Command{Use: "unban", Short: "Unban a player",
+		Long:    "Allow a banned player to log in again.",
+		Example: "  throng admin user unban ann"}
 	o.setUp(cmd, func(cmd *cobra.Command, who *account.FindReply) error {
-		_, err := adminclient.Call(cmd.Context(), &o.Client, account.Ban,
-			&account.BanRequest{User: who.User, Banned: banned})
+		_, err := adminclient.Send(cmd.Context(), &o.Client, game.UnbanPlayer, playerRequest(who))
 		if err != nil {
 			return err
 		}
-		who.Banned = banned
-		if banned {
-			return o.changed(cmd, who, "is banned")
-		}
+		who.Banned, who.BanReason, who.BanUntil = false, "", 0
 		return o.changed(cmd, who, "may log in again")
 	})
 	return cmd
@@ -56,16 +75,16 @@ func newShadow() *cobra.Command {
   throng admin user shadow ann --lift`}
 	cmd.Flags().BoolVar(&lift, "lift", false, "lift the shadow ban")
 	o.setUp(cmd, func(cmd *cobra.Command, who *account.FindReply) error {
-		_, err := adminclient.Call(cmd.Context(), &o.Client, account.Shadow,
-			&account.ShadowRequest{User: who.User, Shadowed: !lift})
+		to, done := game.ShadowPlayer, "is shadow-banned"
+		if lift {
+			to, done = game.UnshadowPlayer, "is no longer shadow-banned"
+		}
+		_, err := adminclient.Send(cmd.Context(), &o.Client, to, playerRequest(who))
 		if err != nil {
 			return err
 		}
 		who.Shadowed = !lift
-		if lift {
-			return o.changed(cmd, who, "is no longer shadow-banned")
-		}
-		return o.changed(cmd, who, "is shadow-banned")
+		return o.changed(cmd, who, done)
 	})
 	return cmd
 }

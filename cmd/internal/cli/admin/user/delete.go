@@ -8,6 +8,7 @@ import (
 	"github.com/thronggrid/throng/cmd/internal/cli"
 	"github.com/thronggrid/throng/cmd/internal/cli/adminclient"
 	"github.com/thronggrid/throng/grid/account"
+	"github.com/thronggrid/throng/netio/admin/game"
 )
 
 const deleteHelp = `Disconnect a player and delete all their data: account, profile, wallet,
@@ -36,8 +37,7 @@ func newDelete() *cobra.Command {
 				return err
 			}
 		}
-		_, err := adminclient.Call(cmd.Context(), &o.Client, account.Delete,
-			&account.DeleteRequest{User: who.User})
+		_, err := adminclient.Send(cmd.Context(), &o.Client, game.DeletePlayer, playerRequest(who))
 		if err != nil {
 			return err
 		}

@@ -14,6 +14,9 @@ import (
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/account"
 	"github.com/thronggrid/throng/grid/fault"
+	"github.com/thronggrid/throng/netio/admin/game"
+	"github.com/thronggrid/throng/netio/admin/game/export"
+	"github.com/thronggrid/throng/netio/admin/route"
 )
 
 const help = `Manage players on a running server. You can connect to any node.
@@ -28,7 +31,7 @@ func New() *cobra.Command {
 	group.Example = `  throng admin user show ann
   throng admin user ban email:ann@example.com`
 	group.AddCommand(newFind(), newShow(), newBan(), newUnban(), newShadow(), newExport(),
-		newDelete())
+		newDelete(), newSearch())
 	return group
 }
 
@@ -64,11 +67,15 @@ func (o *command) setUp(
 // account.
 func (o *command) changed(cmd *cobra.Command, who *account.FindReply, what string) error {
 	if o.JSON() {
-		return cli.PrintJSON(cmd.OutOrStdout(), viewOf(who))
+		return cli.PrintJSON(cmd.OutOrStdout(), export.NewAccount(who))
 	}
 	_, err := fmt.Fprintf(cmd.OutOrStdout(), "%s (%s) %s\n",
 		cli.Quote(who.Username), who.User, what)
 	return err
+}
+
+func playerRequest(who *account.FindReply) *game.PlayerRequest {
+	return &game.PlayerRequest{User: route.ID(who.User)}
 }
 
 // These prefixes force an argument to be read as a username or as a user id.

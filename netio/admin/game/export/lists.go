@@ -1,11 +1,9 @@
-package user
+package export
 
 import (
-	"context"
 	"encoding/json"
 	"time"
 
-	"github.com/thronggrid/throng/cmd/internal/cli/adminclient"
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/chat"
 	"github.com/thronggrid/throng/grid/core/walk"
@@ -25,13 +23,12 @@ import (
 // exporter reads the lists in a player's export. Each method returns one page of a list, and the
 // cursor of the next page or nil.
 type exporter struct {
-	ctx    context.Context
-	client *adminclient.Client
+	source Source
 	user   grid.ID
 }
 
 func (o exporter) ledger(cursor []byte) (items []any, next []byte, err error) {
-	page, err := adminclient.Call(o.ctx, o.client, wallet.Ledger,
+	page, err := read(o.source, wallet.Ledger,
 		&wallet.LedgerRequest{User: o.user, Cursor: cursor})
 	for _, e := range page.Entries {
 		items = append(items, struct {
@@ -47,7 +44,7 @@ func (o exporter) ledger(cursor []byte) (items []any, next []byte, err error) {
 }
 
 func (o exporter) objects(cursor []byte) (items []any, next []byte, err error) {
-	page, err := adminclient.Call(o.ctx, o.client, storage.List,
+	page, err := read(o.source, storage.List,
 		&storage.ListRequest{Owner: o.user, Cursor: cursor})
 	for _, x := range page.Objects {
 		items = append(items, struct {
@@ -63,7 +60,7 @@ func (o exporter) objects(cursor []byte) (items []any, next []byte, err error) {
 }
 
 func (o exporter) records(cursor []byte) (items []any, next []byte, err error) {
-	page, err := adminclient.Call(o.ctx, o.client, leaderboard.Owned,
+	page, err := read(o.source, leaderboard.Owned,
 		&walk.Request{User: o.user, Cursor: cursor})
 	for _, x := range page.Records {
 		item := struct {
@@ -84,7 +81,7 @@ func (o exporter) records(cursor []byte) (items []any, next []byte, err error) {
 }
 
 func (o exporter) messages(cursor []byte) (items []any, next []byte, err error) {
-	page, err := adminclient.Call(o.ctx, o.client, chat.Sent,
+	page, err := read(o.source, chat.Sent,
 		&walk.Request{User: o.user, Cursor: cursor})
 	for _, m := range page.Messages {
 		items = append(items, struct {
@@ -105,7 +102,7 @@ var states = [...]string{
 	friend.Blocked: "blocked"}
 
 func (o exporter) friends(cursor []byte) (items []any, next []byte, err error) {
-	page, err := adminclient.Call(o.ctx, o.client, friend.List,
+	page, err := read(o.source, friend.List,
 		&friend.ListRequest{User: o.user, Cursor: cursor})
 	for _, e := range page.Entries {
 		items = append(items, struct {
@@ -120,7 +117,7 @@ func (o exporter) friends(cursor []byte) (items []any, next []byte, err error) {
 }
 
 func (o exporter) notifications(cursor []byte) (items []any, next []byte, err error) {
-	page, err := adminclient.Call(o.ctx, o.client, notification.List,
+	page, err := read(o.source, notification.List,
 		&notification.ListRequest{User: o.user, Cursor: cursor})
 	for _, n := range page.Notifications {
 		items = append(items, struct {
@@ -145,7 +142,7 @@ var ranks = [...]string{
 func (o exporter) groups(cursor []byte) (items []any, next []byte, err error) {
 	r := &group.PlacesRequest{User: o.user, Cursor: cursor}
 	for {
-		page, err := adminclient.Call(o.ctx, o.client, group.Places, r)
+		page, err := read(o.source, group.Places, r)
 		if err != nil {
 			return nil, nil, err
 		}
@@ -169,7 +166,7 @@ func (o exporter) groups(cursor []byte) (items []any, next []byte, err error) {
 
 // matches lists a user's turn-based matches, with the state that is visible to the user.
 func (o exporter) matches(cursor []byte) (items []any, next []byte, err error) {
-	page, err := adminclient.Call(o.ctx, o.client, turn.List,
+	page, err := read(o.source, turn.List,
 		&turn.ListRequest{User: o.user, Cursor: cursor})
 	for _, v := range page.Matches {
 		items = append(items, struct {
@@ -186,7 +183,7 @@ func (o exporter) matches(cursor []byte) (items []any, next []byte, err error) {
 // purchases returns the function that lists either one-time purchases or subscriptions.
 func (o exporter) purchases(subscriptions bool) func([]byte) ([]any, []byte, error) {
 	return func(cursor []byte) (items []any, next []byte, err error) {
-		page, err := adminclient.Call(o.ctx, o.client, purchase.List,
+		page, err := read(o.source, purchase.List,
 			&purchase.ListRequest{Subscriptions: subscriptions, User: o.user, Cursor: cursor})
 		for _, p := range page.Purchases {
 			if subscriptions {

@@ -1,0 +1,51 @@
+package game
+
+import (
+	"time"
+
+	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/account"
+	"github.com/thronggrid/throng/netio/admin/route"
+)
+
+// The routes that ban players.
+var (
+	BanPlayer = route.New(route.Spec{Name: "player.ban", Pattern: "POST /admin/players/ban",
+		Doc: "Ban a player", Scope: route.PlayersWrite, Changes: true}, banPlayer)
+	UnbanPlayer = route.New(route.Spec{Name: "player.unban", Pattern: "POST /admin/players/unban",
+		Doc: "Lift a ban", Scope: route.PlayersWrite, Changes: true}, unbanPlayer)
+	ShadowPlayer = route.New(route.Spec{Name: "player.shadow",
+		Pattern: "POST /admin/players/shadow", Doc: "Shadow-ban a player",
+		Scope: route.PlayersWrite, Changes: true}, setShadowed(true))
+	UnshadowPlayer = route.New(route.Spec{Name: "player.unshadow",
+		Pattern: "POST /admin/players/unshadow", Doc: "Lift a shadow ban",
+		Scope: route.PlayersWrite, Changes: true}, setShadowed(false))
+
+	banRoutes = route.List(BanPlayer, UnbanPlayer, ShadowPlayer, UnshadowPlayer)
+)
+
+// BanRequest bans a player, and replaces the reason and end of any earlier ban.
+type BanRequest struct {
+	User   route.ID  `json:"user_id" audit:"target"`
+	Until  time.Time `json:"until,omitzero" audit:"detail"` // omitted for a permanent ban
+	Reason string    `json:"reason,omitempty" audit:"detail"`
+}
+
+func banPlayer(c *route.Call, q *BanRequest) (route.Empty, error) {
+	ban := account.BanRequest{User: grid.ID(q.User), Banned: true, Reason: q.Reason}
+	if !q.Until.IsZero() {
+		ban.Until = max(q.Until.UnixMicro(), 1) // 0 would make the ban permanent
+	}
+	return changePlayer(c, q.User, account.Ban, &ban)
+}
+
+func unbanPlayer(c *route.Call, q *PlayerRequest) (route.Empty, error) {
+	return changePlayer(c, q.User, account.Ban, &account.BanRequest{User: grid.ID(q.User)})
+}
+
+func setShadowed(shadowed bool) func(*route.Call, *PlayerRequest) (route.Empty, error) {
+	return func(c *route.Call, q *PlayerRequest) (route.Empty, error) {
+		return changePlayer(c, q.User, account.Shadow,
+			&account.ShadowRequest{User: grid.ID(q.User), Shadowed: shadowed})
+	}
+}

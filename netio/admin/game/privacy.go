@@ -1,0 +1,63 @@
+package game
+
+import (
+	"context"
+	"net/http"
+	"time"
+
+	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/account"
+	"github.com/thronggrid/throng/grid/fault"
+	"github.com/thronggrid/throng/netio/admin/game/export"
+	"github.com/thronggrid/throng/netio/admin/route"
+)
+
+// The routes that export and delete all of a player's data. Both accept a user id without an
+// account, because data can be written for a player after the deletion.
+var (
+	ExportPlayer = route.Download(route.Spec{Name: "player.export",
+		Pattern: "GET /admin/players/export", Doc: "Export all of a player's data",
+		Scope: route.PlayersExport, Export: true, Slow: true}, exportPlayer)
+	DeletePlayer = route.New(route.Spec{Name: "player.delete",
+		Pattern: "POST /admin/players/delete", Doc: "Delete a player and all their data",
+		Scope: route.PlayersDelete, Changes: true, Slow: true}, deletePlayer)
+
+	privacyRoutes = route.List(ExportPlayer, DeletePlayer)
+)
+
+// exportPageTimeout limits the time to read and send one page of an export. The whole export has no
+// time limit, because it must be complete.
+const exportPageTimeout = 30 * time.Second
+
+// sourceOf returns a source that runs operations on this node, within the request's time limit.
+func sourceOf(c *route.Call) export.Source {
+	return func(op *grid.Op, q grid.Request) ([]byte, error) {
+		return c.Calls.Call(c, grid.Caller{Server: true}, op.Kind, q)
+	}
+}
+
+func exportPlayer(c *route.Call, q *PlayerRequest) error {
+	who, err := route.Do(c, account.Find, &account.FindRequest{User: grid.ID(q.User)})
+	if err != nil && fault.CodeOf(err) != fault.NotFound {
+		return err
+	}
+	who.User = grid.ID(q.User)
+	c.Detail("player", who.Username)
+	source := func(op *grid.Op, q grid.Request) ([]byte, error) {
+		deadline := time.Now().Add(exportPageTimeout)
+		ctx, cancel := context.WithDeadline(c.Request.Context(), deadline)
+		defer cancel()
+		// If the deadline cannot be extended, the server's write timeout applies.
+		_ = http.NewResponseController(c.Writer).SetWriteDeadline(deadline)
+		return c.Calls.Call(ctx, grid.Caller{Server: true}, op.Kind, q)
+	}
+	return export.Write(c.Attach(q.User.String()+".json", "application/json"), source, &who)
+}
+
+func deletePlayer(c *route.Call, q *PlayerRequest) (route.Empty, error) {
+	_, err := affected(c, q.User)
+	if err == nil || fault.CodeOf(err) == fault.NotFound {
+		_, err = route.Do(c, account.Delete, &account.DeleteRequest{User: grid.ID(q.User)})
+	}
+	return route.Empty{}, err
+}
