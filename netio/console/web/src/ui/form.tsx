@@ -20,8 +20,11 @@ export interface FormProps<Values, Result, Plan> {
   /** Asks the server what the action would do. The form can be submitted once that is shown. */
   preview?: (values: Values) => Promise<Plan>;
   renderPreview?: (plan: Plan) => ReactNode;
-  /** Makes the change. Afterwards, all data on the page is fetched again. */
-  run: (values: Values, plan: Plan) => Promise<Result>;
+  /**
+   * Makes the change. Afterwards, all data on the page is fetched again. The request id stays the
+   * same while the dialog is open, so that the server can recognise a retry.
+   */
+  run: (values: Values, plan: Plan, requestId: string) => Promise<Result>;
   /** The notification to show after success. */
   done?: string;
   /** Called after success, for example to leave the page of a deleted object. */
@@ -58,8 +61,9 @@ export function Form<Values, Result, Plan>(props: FormProps<Values, Result, Plan
   const [submitted, setSubmitted] = useState(false);
   const { inputs, values } = useFields<Values>(props.fields ?? {}, submitted || !!preview);
   const plan = usePreview(preview, values);
+  const [requestId] = useState(() => crypto.getRandomValues(new BigUint64Array(1))[0]!.toString(36));
   const change = useMutation({
-    mutationFn: (valid: Values) => props.run(valid, plan.data as Plan),
+    mutationFn: (valid: Values) => props.run(valid, plan.data as Plan, requestId),
     onSuccess: async (result) => {
       if (props.done) notifications.show({ color: "teal", role: "status", message: props.done });
       if (!renderResult) close();

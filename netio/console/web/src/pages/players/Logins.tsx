@@ -1,0 +1,75 @@
+import { api, type Player } from "../../api.gen";
+import { Action, field, Id, PagedTable } from "../../ui";
+import { Name, Toolbar } from "./parts";
+
+const pageRows = 50;
+
+export function Logins({ player: { user_id, username, logins } }: { player: Player }) {
+  // The account holds all logins, and an imported one can have thousands of devices.
+  function load(cursor: string) {
+    const end = Number(cursor) + pageRows;
+    return Promise.resolve({ rows: logins.slice(end - pageRows, end), next: end < logins.length ? String(end) : "" });
+  }
+  return (
+    <>
+      <Toolbar start="Keep device ids and custom ids private: they can be enough to log in.">
+        <Action
+          label="Set e-mail and password"
+          submit="Save"
+          right={api.playerLink.scope}
+          description="This replaces the player's address and password. Devices that are logged in stay logged in."
+          fields={{
+            id: field.text("E-mail address", {
+              required: true,
+              initial: logins.find((l) => l.provider === "email")?.id,
+            }),
+            password: field.text("New password", { required: true, type: "password" }),
+          }}
+          run={(v) => api.playerLink({ user_id, provider: "email", ...v })}
+          done="The login is saved"
+        />
+        <Action
+          label="Add login"
+          right={api.playerLink.scope}
+          description="A player can have several device ids. A new custom id replaces the current one."
+          fields={{
+            provider: field.select("Provider", ["device", "custom"]),
+            id: field.text("Login id", { required: true }),
+          }}
+          run={(v) => api.playerLink({ user_id, ...v })}
+          done="The login is added"
+        />
+      </Toolbar>
+      <PagedTable
+        name="Logins"
+        deps={[logins]}
+        load={load}
+        empty="This player has no way to log in"
+        columns={[
+          { title: "Provider", value: (l) => l.provider, width: 180 },
+          {
+            title: "Login id",
+            value: (l) => l.id,
+            render: (l) => (l.id ? <Id value={l.id} full /> : "Hidden for your role"),
+          },
+        ]}
+        actions={(login) => (
+          <Action
+            label="Remove"
+            title="Remove login"
+            right={api.playerUnlink.scope}
+            disabled={logins.length === 1 && "Add another login before you remove the last one."}
+            danger={
+              <>
+                <Name>{username}</Name> will no longer be able to log in with <Name>{login.id}</Name>. Devices that are
+                logged in stay logged in.
+              </>
+            }
+            run={() => api.playerUnlink({ user_id, ...login })}
+            done="The login is removed"
+          />
+        )}
+      />
+    </>
+  );
+}

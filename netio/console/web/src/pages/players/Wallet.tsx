@@ -1,0 +1,94 @@
+import { Box, Title } from "@mantine/core";
+import { api, type LedgerEntry, type Player } from "../../api.gen";
+import { Action, field, formatNumber, Loaded, PagedTable, Panel, Time, useData, UserText } from "../../ui";
+import { JsonCell, Name } from "./parts";
+
+function Balances({ balances }: { balances: Record<string, string> }) {
+  const all = Object.entries(balances);
+  return (
+    <Box display="flex" mah={240} style={{ flexWrap: "wrap", gap: "8px 48px", overflowY: "auto" }}>
+      {all.length === 0 && <Box c="dimmed">The wallet is empty.</Box>}
+      {all.map(([currency, amount]) => (
+        <div key={currency}>
+          <Box fz="xs" fw={550} c="dimmed">
+            <UserText width={200}>{currency}</UserText>
+          </Box>
+          <Box fz={24} fw={620}>
+            {formatNumber(amount)}
+          </Box>
+        </div>
+      ))}
+    </Box>
+  );
+}
+
+function changeText({ amounts }: LedgerEntry) {
+  return Object.entries(amounts)
+    .map(([currency, n]) => `${currency} ${n.startsWith("-") ? "" : "+"}${formatNumber(n)}`)
+    .join(", ");
+}
+
+export function Wallet({ player: { user_id, username } }: { player: Player }) {
+  const wallet = useData(["wallet", user_id], () => api.walletGet({ user_id }));
+  const change = (
+    <Action
+      label="Change balance"
+      primary
+      right={api.walletUpdate.scope}
+      description={
+        <>
+          The amount is added to the wallet of <Name>{username}</Name>. A negative amount is deducted.
+        </>
+      }
+      fields={{
+        currency: field.text("Currency", {
+          required: true,
+          half: true,
+          placeholder: Object.keys(wallet.data?.balances ?? {})[0],
+        }),
+        amount: field.integer("Amount", { required: true, half: true }),
+        reason: field.text("Reason", { description: "It is stored in the ledger and the audit log." }),
+      }}
+      run={(v, _, request_id) =>
+        api.walletUpdate({ user_id, amounts: { [v.currency]: v.amount }, reason: v.reason, request_id })
+      }
+      done="The balance is changed"
+    />
+  );
+  return (
+    <>
+      <Panel title="Balances" actions={change}>
+        <Loaded query={wallet}>{(data) => <Balances {...data} />}</Loaded>
+      </Panel>
+      <Title order={2}>Ledger</Title>
+      <PagedTable
+        name="Ledger"
+        deps={[user_id]}
+        load={(cursor) => api.walletLedger({ user_id, cursor }).then((r) => ({ rows: r.entries, next: r.cursor }))}
+        empty="The ledger has no entries"
+        columns={[
+          { title: "Entry", value: (e) => e.number, numeric: true, width: 1 },
+          { title: "Time", value: (e) => e.time, render: (e) => <Time value={e.time} /> },
+          { title: "Change", value: changeText },
+          {
+            title: "Metadata",
+            value: (e) => e.metadata,
+            render: (e) => <JsonCell title="Metadata" text={e.metadata} />,
+          },
+        ]}
+        actions={({ number, metadata }) => (
+          <Action
+            label="Edit"
+            title={`Edit ledger entry ${number}`}
+            submit="Save"
+            right={api.walletAnnotate.scope}
+            description="This replaces the entry's metadata. To correct an amount, change the balance."
+            fields={{ metadata: field.json("Metadata", { initial: metadata || "{}", required: true }) }}
+            run={(v) => api.walletAnnotate({ user_id, number, ...v })}
+            done="The entry is saved"
+          />
+        )}
+      />
+    </>
+  );
+}

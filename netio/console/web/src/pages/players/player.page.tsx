@@ -1,0 +1,79 @@
+import { Alert, Badge } from "@mantine/core";
+import { Ban } from "lucide-react";
+import { useParams } from "react-router";
+import { api, type Player } from "../../api.gen";
+import { definePage, Id, Loaded, Page, Time, UrlTabs, useData, UserText } from "../../ui";
+import { PlayerNotifications } from "../notifications/Notifications";
+import { Purchases } from "../purchases/Purchases";
+import { PlayerStorage } from "../storage/Objects";
+import { Account } from "./Account";
+import { Friends } from "./Friends";
+import { Logins } from "./Logins";
+import { BanBadges } from "./parts";
+import { PlayerActions } from "./PlayerActions";
+import { Sessions } from "./Sessions";
+import { Wallet } from "./Wallet";
+
+export default definePage({ path: "/players/:id", title: "Player", right: api.playerGet.scope, component: PlayerPage });
+
+function PlayerPage() {
+  const { id = "" } = useParams();
+  const query = useData(["player", id], () => api.playerGet({ user_id: id }));
+  const player = query.data;
+  return (
+    <Page
+      title={player?.username ?? "Player"}
+      parent={{ title: "Players", to: "/players" }}
+      description={<Id value={id} full />}
+      actions={player && <PlayerActions player={player} />}
+      badges={
+        player && (
+          <>
+            <Badge color={player.online ? "teal" : "gray"}>{player.online ? "Online" : "Offline"}</Badge>
+            <BanBadges player={player} />
+          </>
+        )
+      }
+    >
+      {player?.banned && (
+        <Alert
+          role="note"
+          color="red"
+          icon={<Ban size={18} />}
+          title={
+            player.ban_until ? (
+              <>
+                Banned until <Time value={player.ban_until} />
+              </>
+            ) : (
+              "Banned permanently"
+            )
+          }
+        >
+          <UserText wrap>{player.ban_reason ?? "No reason was given."}</UserText>
+        </Alert>
+      )}
+      <Loaded query={query} errorTitle="Could not load the player">
+        {(loaded) => <PlayerTabs player={loaded} />}
+      </Loaded>
+    </Page>
+  );
+}
+
+function PlayerTabs({ player }: { player: Player }) {
+  const id = player.user_id;
+  return (
+    <UrlTabs
+      tabs={[
+        { id: "account", label: "Account", content: <Account player={player} /> },
+        { id: "logins", label: "Logins", content: <Logins player={player} /> },
+        { id: "wallet", label: "Wallet", content: <Wallet player={player} /> },
+        { id: "storage", label: "Storage", content: <PlayerStorage id={id} /> },
+        { id: "friends", label: "Friends", content: <Friends player={player} /> },
+        { id: "notifications", label: "Notifications", content: <PlayerNotifications id={id} /> },
+        { id: "purchases", label: "Purchases", content: <Purchases buyer={id} /> },
+        { id: "sessions", label: "Sessions", content: <Sessions player={player} /> },
+      ]}
+    />
+  );
+}
