@@ -58,7 +58,7 @@ func newPut() *cobra.Command {
 	var q game.WriteObjectRequest
 	cmd := &cobra.Command{Use: "put", Short: "Create or edit a storage object", Long: putHelp,
 		Example: `  throng admin storage put inventory sword --user ann --value '{"level":3}'
-  throng admin storage put config shop --global --force --value - < shop.json`}
+  throng admin storage put config shop --global --force --value '{"open":true}'`}
 	cmd.Flags().StringVar(&q.Value, "value", "", "the `JSON` to store, or - for standard input")
 	cmd.Flags().StringVar(&q.Version, "version", "", "the `version` to replace")
 	cmd.Flags().StringVar(&q.Read, "read", "", "`players` who may read it: owner, all or none")
