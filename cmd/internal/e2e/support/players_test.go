@@ -17,6 +17,7 @@ import (
 	"github.com/thronggrid/throng/netio/admin/game"
 	"github.com/thronggrid/throng/netio/admin/route"
 	"github.com/thronggrid/throng/netio/client"
+	"github.com/thronggrid/throng/netio/social/socialtest"
 )
 
 func TestMain(m *testing.M) { program.Main(m) }
@@ -24,18 +25,23 @@ func TestMain(m *testing.M) { program.Main(m) }
 // fixture is a node with a logged-in member of the support staff.
 type fixture struct {
 	*admintest.Node
-	staff admintest.Caller
+	staff     admintest.Caller
+	providers *socialtest.Server
 }
 
 // TestSupport runs the tests that can share a node. Each one uses its own players.
 func TestSupport(t *testing.T) {
 	t.Parallel()
-	n := admintest.Start(t)
-	f := fixture{n, n.Staff(t, "sam", route.Support)}
+	providers := socialtest.New(t)
+	n := admintest.Start(t, func(c *config.Config) {
+		c.Providers.MockURL, c.Social.AppleClientIDs = providers.URL, []string{socialtest.App}
+		c.Social.Issuers = []string{"x " + socialtest.Issuer + " " + socialtest.App}
+	})
+	f := fixture{n, n.Staff(t, "sam", route.Support), providers}
 	for name, test := range map[string]func(*testing.T){
 		"search": f.search, "account": f.account, "sessions": f.sessions, "friends": f.friends,
 		"wallet": f.wallet, "storage": f.storage, "notifications": f.notifications, "purchases": f.purchases,
-		"data commands": f.dataCommands, "user commands": f.userCommands,
+		"data commands": f.dataCommands, "user commands": f.userCommands, "social ids": f.socialIDs,
 	} {
 		t.Run(name, test)
 	}
@@ -99,6 +105,17 @@ func (f fixture) search(t *testing.T) {
 	}
 	expect(t, f.Audited(t, audit.OK, "player.link Zora email").Details, "provider=email player=Zora")
 	admintest.Expect(t, 400, f.staff, game.SearchPlayers, &game.PlayerSearchRequest{Page: route.Page{Cursor: "?"}})
+}
+
+func (f fixture) socialIDs(t *testing.T) {
+	for path, body := range map[string]string{
+		"apple?username=pip":  `{"token":"` + f.providers.IDToken("https://appleid.apple.com", "4711", nil) + `"}`,
+		"custom?username=odo": `{"id":"` + f.providers.IDToken(socialtest.Issuer, "4711", nil) + `"}`,
+	} {
+		player := admintest.Caller{Addr: "defaultkey:@" + f.ClientAddr}
+		expect(t, player.Do(t, http.MethodPost, "/v2/account/authenticate/"+path, body).Status, http.StatusOK)
+	}
+	expect(t, found(t, f.staff, "4711"), "odo by oidc-x;pip by apple;")
 }
 
 func (f fixture) account(t *testing.T) {
