@@ -40,6 +40,8 @@ func typeScript(routes []*route.Route) (string, error) {
 			c.mistake("Doc and a known Scope are required")
 		case r.Changes && r.Scope != route.Public && r.Method() == http.MethodGet:
 			c.mistake("a change must not use GET")
+		case !r.Changes && !r.Export && !r.Raw && r.Method() != http.MethodGet:
+			c.mistake("set Changes, so that the route is audited, or use GET")
 		case r.Changes && slices.Contains(route.Viewer.Scopes(), r.Scope):
 			c.mistake("a viewer must not be able to change anything")
 		}
