@@ -38,8 +38,8 @@ type Class uint8
 // The classes of entries. Their numbers are stored.
 const (
 	Changes   Class = iota // changes and exports through the admin API
-	Backend                // named keys on the client port, and reads through /admin/call
-	Logins                 // logins, logouts and changes to the caller's own account
+	Backend                // changes with named keys on the client port
+	Logins                 // logins, changes to the caller's own account, and audited reads
 	Refusals               // refused requests of identified callers
 	Anonymous              // refused requests of unidentified callers
 	classes

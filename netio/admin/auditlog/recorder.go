@@ -41,7 +41,7 @@ const (
 // logMessages holds the log message for each class. A node limits repeats of each message
 // separately, and never drops the message for changes.
 var logMessages = [...]string{audit.Changes: "audit", audit.Backend: "audit: backend",
-	audit.Logins: "audit: account", audit.Refusals: "audit: refused",
+	audit.Logins: "audit: access", audit.Refusals: "audit: refused",
 	audit.Anonymous: "audit: anonymous"}
 
 // Recorder implements route.Recorder. It is safe for concurrent use.

@@ -22,11 +22,12 @@ var (
 		Pattern: "POST /admin/players/update", Doc: "Edit a player's names and profile",
 		Scope: route.PlayersWrite, Changes: true, BodyBytes: 1 << 20}, updatePlayer)
 	LinkLogin = route.New(route.Spec{Name: "player.link", Pattern: "POST /admin/players/link",
-		Doc: "Add a login, or set a password", Scope: route.PlayersWrite, Changes: true}, linkLogin)
+		Doc: "Add a login, or set a password", Scope: route.PlayersLink, Changes: true}, linkLogin)
 	UnlinkLogin = route.New(route.Spec{Name: "player.unlink", Pattern: "POST /admin/players/unlink",
 		Doc: "Remove a login", Scope: route.PlayersWrite, Changes: true}, unlinkLogin)
 
-	playerRoutes = route.List(SearchPlayers, GetPlayer, UpdatePlayer, LinkLogin, UnlinkLogin)
+	playerRoutes = route.List(
+		SearchPlayers, FindPlayer, GetPlayer, UpdatePlayer, LinkLogin, UnlinkLogin)
 )
 
 // PlayerSummary is the part of an account that lists show.

@@ -15,6 +15,27 @@ import (
 var SearchPlayers = route.New(route.Spec{Name: "player.search", Pattern: "GET /admin/players",
 	Doc: "Search for players", Scope: route.PlayersRead}, searchPlayers)
 
+// FindPlayer returns the player with an exact user id, username or login.
+var FindPlayer = route.New(route.Spec{Name: "player.find", Pattern: "GET /admin/players/find",
+	Doc: "Look up one player", Scope: route.PlayersRead}, findPlayer)
+
+// FindPlayerRequest has either a user id, a username, or a login's provider and id.
+type FindPlayerRequest struct {
+	User     route.ID `json:"user_id,omitzero"`
+	Username string   `json:"username,omitempty"`
+	Provider string   `json:"provider,omitempty"`
+	ID       string   `json:"id,omitempty"`
+}
+
+func findPlayer(c *route.Call, q *FindPlayerRequest) (Player, error) {
+	who, err := route.Do(c, account.Find, &account.FindRequest{User: grid.ID(q.User),
+		Name: q.Username, Identity: account.Identity{Provider: q.Provider, ID: q.ID}})
+	if err != nil {
+		return Player{}, err
+	}
+	return getPlayer(c, &PlayerRequest{route.ID(who.User)})
+}
+
 // PlayerSearchRequest holds the text to search for. An empty text lists all players.
 type PlayerSearchRequest struct {
 	Query string `json:"q,omitempty"`

@@ -17,6 +17,8 @@ func OperationScopes(op *grid.Op) []Scope {
 	switch op.Name {
 	case "account.find": // returns device and custom ids, which are enough to log in as the player
 		return []Scope{PlayersRead, PlayersExport}
+	case "account.link":
+		return []Scope{PlayersLink}
 	case "account.delete":
 		return []Scope{PlayersDelete}
 	case "board.create", "board.delete":
@@ -65,7 +67,7 @@ func (c *Call) AllowOperation(op *grid.Op, target string) error {
 	if changes(op) {
 		return c.BeginChange()
 	}
-	c.audited, c.class = !c.Backend, audit.Backend
+	c.audited, c.class = !c.Backend, audit.Logins // so that a viewer cannot evict changes
 	return nil
 }
 

@@ -14,6 +14,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/core/audit"
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/pack"
@@ -36,6 +37,7 @@ func echo(method string) Typed[sample, sample] {
 // trail is a Recorder that keeps its entries in memory.
 type trail struct {
 	entries []string
+	class   audit.Class // of the latest entry
 	broken  error
 }
 
@@ -44,7 +46,8 @@ func (l *trail) Begin(_ context.Context, class audit.Class, e audit.Entry) error
 	return l.broken
 }
 
-func (l *trail) End(_ audit.Class, e audit.Entry) {
+func (l *trail) End(class audit.Class, e audit.Entry) {
+	l.class = class
 	l.entries = append(l.entries, e.Result+" "+e.Target+" "+e.Details)
 }
 
@@ -66,6 +69,15 @@ func TestRequestsArriveExactly(t *testing.T) {
 				t.Errorf("%s %s: got %v, %v", path, body, got, err)
 			}
 		}
+	}
+}
+
+func TestReadsCannotEvictChanges(t *testing.T) {
+	l := &trail{}
+	c := &Call{Recorder: l, Actor: Actor{Kind: ByPassword, Scopes: Viewer.Scopes()}, Request: &http.Request{}}
+	c.Finish(c.AllowOperation(&grid.Op{Name: "board.info"}, ""))
+	if l.class == audit.Changes || l.class == audit.Backend {
+		t.Errorf("a read is recorded in class %d", l.class)
 	}
 }
 

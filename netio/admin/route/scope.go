@@ -19,6 +19,7 @@ const (
 	SocialRead         Scope = "social.read"
 	MatchesRead        Scope = "matches.read"
 	PlayersWrite       Scope = "players.write"
+	PlayersLink        Scope = "players.link"
 	PlayersExport      Scope = "players.export"
 	PlayersDelete      Scope = "players.delete"
 	WalletsWrite       Scope = "wallets.write"
@@ -78,7 +79,8 @@ var Grants = []Grant{
 	{SocialRead, Viewer, "See friends, groups, chat and notifications"},
 	{MatchesRead, Viewer, "See matches, parties and the matchmaker"},
 	{PlayersWrite, Support, "Edit, ban and log out players"},
-	{PlayersExport, Support, "Export a player's data"},
+	{PlayersLink, Support, "Add logins and set passwords, which allows logging in as any player"},
+	{PlayersExport, Support, "Export players' data, including the ids that log in as them"},
 	{PlayersDelete, Support, "Delete players"},
 	{WalletsWrite, Support, "Change wallets and purchases"},
 	{StorageWrite, Support, "Write and delete storage objects"},

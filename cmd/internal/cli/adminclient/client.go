@@ -212,6 +212,12 @@ func (t *Client) order(
 	return a.Body, nil
 }
 
+// HasNamedKey reports whether the client's token file holds a named API key.
+func (t *Client) HasNamedKey() bool {
+	key, _ := readToken(t.tokenFile) // the next request reports an error
+	return strings.HasPrefix(key, credential.NamedKeyPrefix)
+}
+
 // readToken reads the admin token or a named key from a file.
 func readToken(file string) (string, error) {
 	if strings.HasPrefix(file, credential.NamedKeyPrefix) { // keep the key out of the error

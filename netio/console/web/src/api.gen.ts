@@ -15,6 +15,7 @@ export type Scope =
   | "social.read"
   | "matches.read"
   | "players.write"
+  | "players.link"
   | "players.export"
   | "players.delete"
   | "wallets.write"
@@ -388,6 +389,13 @@ export interface Entry {
 
 export interface FeatureLevel {
   level: number;
+}
+
+export interface FindPlayerRequest {
+  user_id?: string | undefined;
+  username?: string | undefined;
+  provider?: string | undefined;
+  id?: string | undefined;
 }
 
 export interface FoundPlayer {
@@ -1091,12 +1099,14 @@ export const api = {
   consoleExport: json<TableExport, Record<string, never>>("POST", "/admin/me/export", "self", false),
   /** Search for players. */
   playerSearch: json<PlayerSearchRequest, PlayerList>("GET", "/admin/players", "players.read", true),
+  /** Look up one player. */
+  playerFind: json<FindPlayerRequest, Player>("GET", "/admin/players/find", "players.read", true),
   /** Show a player's account. */
   playerGet: json<PlayerRequest, Player>("GET", "/admin/players/account", "players.read", true),
   /** Edit a player's names and profile. */
   playerUpdate: json<UpdatePlayerRequest, Record<string, never>>("POST", "/admin/players/update", "players.write", false),
   /** Add a login, or set a password. */
-  playerLink: json<AddLoginRequest, Record<string, never>>("POST", "/admin/players/link", "players.write", false),
+  playerLink: json<AddLoginRequest, Record<string, never>>("POST", "/admin/players/link", "players.link", false),
   /** Remove a login. */
   playerUnlink: json<PlayerLoginRequest, Record<string, never>>("POST", "/admin/players/unlink", "players.write", false),
   /** Ban a player. */

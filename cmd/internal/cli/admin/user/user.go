@@ -142,7 +142,7 @@ func requestOf(text string) *account.FindRequest {
 func (o *command) ask(
 	cmd *cobra.Command, r *account.FindRequest,
 ) (*account.FindReply, error) {
-	found, err := adminclient.Call(cmd.Context(), &o.Client, account.Find, r)
+	found, err := lookUp(cmd.Context(), &o.Client, r)
 	if err != nil {
 		return nil, err
 	}
