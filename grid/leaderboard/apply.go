@@ -85,6 +85,8 @@ func (b *Boards) apply(
 			return out, err
 		}
 		return b.delete(&r, t, out), nil
+	case kindCorrect:
+		return b.correct(t, in, n, out)
 	case kindStripe:
 		return pack.AppendArray(out, 0), b.addStripe(in, n)
 	case kindUnstripe:

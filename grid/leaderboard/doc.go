@@ -66,7 +66,8 @@
 // A board with a schedule is reset periodically. A finished period is identified by its end time,
 // and retained for the board's Keep duration unless it is empty. It accepts no more scores, and
 // expires as a whole. The reset is performed by Tick or by the first write at or after the end, so
-// only logical time determines the period of a score.
+// only logical time determines the period of a score. Moderators can still change or remove the
+// records of a finished period (correct.go).
 //
 // # Cursors
 //

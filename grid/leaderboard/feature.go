@@ -19,6 +19,8 @@ var Feature = grid.Feature{
 	},
 	Internal: []grid.Op{
 		{Kind: kindPlace, Name: "board.place", Write: true, Idempotent: true, Since: 2},
+		{Kind: kindCorrect, Name: "board.correct", Write: true, Frees: true,
+			Since: CorrectionLevel},
 		{Kind: kindImportBoards, Name: "board.import", Write: true, Idempotent: true, Since: 3},
 		{Kind: kindImportRecords, Name: "board.import_records", Write: true, Idempotent: true,
 			Since: 3},

@@ -32,6 +32,7 @@ const (
 	kindUnstripe  grid.Kind = 0x0182 // outbox message: drop a stripe
 	kindUnstriped grid.Kind = 0x0183 // outbox message: confirm that a stripe was dropped
 	kindPlace     grid.Kind = 0x0184 // command: hide or show a user's records for a shadow ban
+	kindCorrect   grid.Kind = 0x0187 // command: apply a Correction
 	kindTally     grid.Kind = 0x0190 // query: count the records that rank before given positions
 	kindListed    grid.Kind = 0x0191 // query: list a slot's boards
 	kindOwned     grid.Kind = 0x0192 // query: list an owner's records in a slot

@@ -1,0 +1,147 @@
+package leaderboard
+
+import (
+	"cmp"
+	"context"
+	"math"
+	"slices"
+
+	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/event"
+	"github.com/thronggrid/throng/grid/leaderboard/ranking"
+	"github.com/thronggrid/throng/grid/pack"
+)
+
+// CorrectionLevel is the feature level from which Correct is available.
+const CorrectionLevel = 3
+
+// Correction is a moderator's change to an existing record, in any retained period. It ignores the
+// board's operator and a tournament's rules. Only the admin API can make corrections.
+type Correction struct {
+	Board    string
+	Owner    grid.ID
+	End      int64 // the period's end in Unix seconds, or 0 for a period that never ends
+	Remove   bool  // remove the record, and ignore the following fields
+	Score    int64
+	Subscore *int64 // nil keeps the subscore
+	Metadata string // "" keeps the metadata
+}
+
+const correctionFields = 8
+
+func (r *Correction) encode() []byte {
+	b := pack.AppendString(pack.AppendArray(nil, correctionFields), r.Board)
+	b = pack.AppendBool(pack.AppendInt(pack.AppendBytes(b, r.Owner[:]), r.End), r.Remove)
+	b = pack.AppendString(pack.AppendInt(b, r.Score), r.Metadata)
+	return pack.AppendBool(pack.AppendInt(b, *cmp.Or(r.Subscore, new(int64))), r.Subscore != nil)
+}
+
+func (r *Correction) decode(in *pack.Cursor, n int) error {
+	name, err := boardName(in, n, correctionFields)
+	if err = cmp.Or(err, readOwner(in, &r.Owner)); err != nil {
+		return err
+	}
+	r.Board, r.End, r.Remove = string(name), in.Int(), in.Bool()
+	r.Score, r.Metadata = in.Int(), string(in.String())
+	subscore := in.Int()
+	if in.Bool() {
+		r.Subscore = &subscore
+	}
+	if min(r.Score, subscore) == math.MinInt64 {
+		return errRange
+	}
+	return cmp.Or(in.Err(), checkText("record's metadata", r.Metadata, RecordMetadataBytesMax))
+}
+
+// Correct applies a correction, and returns the record's previous score and subscore. It returns
+// NOT_FOUND if the owner has no record in the period.
+func Correct(ctx context.Context, c grid.Calls, r Correction) (score, subscore int64, _ error) {
+	for {
+		reply, err := c.Command(ctx, grid.SlotOf(r.Board), kindCorrect, r.encode())
+		if err != nil {
+			return 0, 0, err
+		}
+		in := pack.NewCursor(reply)
+		if in.Array() != 1 {
+			return in.Int(), in.Int(), in.Err()
+		}
+		r.Board += string(in.String())
+	}
+}
+
+// correct executes a Correction, and replies with [old score, old subscore]. If the owner belongs
+// to another stripe, it changes nothing and replies with [suffix of that stripe's key].
+func (b *Boards) correct(t *grid.Turn, in *pack.Cursor, n int, out []byte) ([]byte, error) {
+	var r Correction
+	if err := r.decode(in, n); err != nil {
+		return out, err
+	}
+	x, ok := b.get(r.Board)
+	if !ok {
+		return out, noBoard(r.Board)
+	}
+	if x.stripes > 0 && !x.holds(&r.Owner) {
+		s := x.stripe(stripeOf(&r.Owner, x.stripes))
+		return pack.AppendString(pack.AppendArray(out, 1), s.key()[len(x.name):]), nil
+	}
+	if !x.hasRecord(r.End, &r.Owner) {
+		if x = b.shadow(x); x == nil || !x.hasRecord(r.End, &r.Owner) {
+			return out, noRecord(&r.Owner, displayName(r.Board))
+		}
+	}
+	due := x.due()
+	x = b.writable(x)
+	x.past = slices.Clone(x.past)
+	p := x.openPeriod(r.End)
+	place, old, _ := p.locate(&r.Owner)
+	if r.Remove {
+		b.removeFrom(p, &r.Owner)
+		if p == &x.now {
+			x.countEntrant(-1)
+			t.Events().Add(boardRemoved, x.inEvent(), event.ID(r.Owner))
+		}
+		x.past = slices.DeleteFunc(x.past, func(p period) bool { return p.set.Len() == 0 })
+		b.setTimer(x, due)
+		b.dropEmptyShadow(x)
+	} else {
+		b.replaceScore(t, x, p, place, &r)
+	}
+	out = pack.AppendInt(pack.AppendArray(out, 2), x.sort.key(old.Score))
+	return pack.AppendInt(out, x.sort.key(old.Sub)), nil
+}
+
+// hasRecord reports whether the owner has a record in the period with exactly the given end.
+func (x *board) hasRecord(end int64, owner *grid.ID) (found bool) {
+	if end == x.now.end {
+		_, found = x.now.set.Find(owner)
+	} else if i, retained := x.findPast(end); retained {
+		_, found = x.past[i].set.Find(owner)
+	}
+	return found
+}
+
+// replaceScore stores a correction's values in a record of the writable period p. The record keeps
+// its times and its count of attempts, unless its owner had only joined a tournament.
+func (b *Boards) replaceScore(
+	t *grid.Turn, x *board, p *period, place ranking.Ordinal, r *Correction,
+) {
+	old := p.set.At(place)
+	next := old
+	if next.Score = x.sort.key(r.Score); r.Subscore != nil {
+		next.Sub = x.sort.key(*r.Subscore)
+	}
+	// The owner's first attempt would discard the score of a record without writes.
+	if d := *cmp.Or(p.set.Detail(place), &ranking.Detail{}); x.rules != nil && d.Writes == 0 {
+		d.Created, next.Stamp = cmp.Or(d.Created, secondsOf(old.Stamp)), x.tie(&r.Owner)
+		b.extraBytes += p.setDetail(place, d, t.Stamp)
+	}
+	if next != old {
+		p.set.Move(place, next.Score, next.Sub, next.Stamp)
+	}
+	if r.Metadata != "" {
+		b.extraBytes += p.setMetadata(&r.Owner, r.Metadata)
+	}
+	if p == &x.now {
+		x.emitScore(t, &r.Owner, next.Score, next.Sub, true)
+	}
+}
