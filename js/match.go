@@ -183,7 +183,7 @@ func (h *matchHandler) Restore(tick int64, s authoritative.Settings, saved []byt
 	})
 }
 
-// StateJSON returns the match state as JSON, for a game's tests.
+// StateJSON returns the match state as JSON, for a game's tests and the admin API.
 func (h *matchHandler) StateJSON() (text []byte, err error) {
 	failed := h.run(context.Background(), h.interpreter.Limits, func() {
 		text, err = h.binding.Inspect(h.state, nk.StringBytesMax)

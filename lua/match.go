@@ -189,7 +189,7 @@ func (h *matchHandler) Save() ([]byte, error) {
 	return saved, nil
 }
 
-// StateJSON returns the match state as JSON, for a game's tests.
+// StateJSON returns the match state as JSON, for a game's tests and the admin API.
 func (h *matchHandler) StateJSON() ([]byte, error) {
 	return value.AppendJSON(nil, h.kept, h.limits.Bytes, false)
 }

@@ -86,6 +86,8 @@ func (h *Host) takeRequest(message []byte, done answer) error {
 	case askSignal:
 		data := string(in.String())
 		r.do = func(l *loop) ([]byte, error) { return l.signal(data) }
+	case askState:
+		r.do = (*loop).inspect
 	case askHandOver:
 		epoch := in.Uint()
 		r.do, r.handsOver = func(l *loop) ([]byte, error) { return l.handOver(epoch) }, true

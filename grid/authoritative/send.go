@@ -29,6 +29,7 @@ const (
 	// askWithdraw reports that an accepted session failed to join. Hosts on older releases just
 	// return an error.
 	askWithdraw
+	askState // returns the tick, followed by the match's state as JSON
 )
 
 // newMessage returns the header of a message about a match. fields is the number of fields after

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/core/walk"
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/pack"
 )
@@ -14,6 +15,9 @@ import (
 // archived ones. Any other error is a *fault.Error, and leaves the buffer unmodified. Queries may
 // run concurrently with each other, but not with Apply.
 func (c *Channels) Query(kind grid.Kind, body, out []byte) ([]byte, error) {
+	if kind == KindKeys {
+		return walk.AppendKeys(out, body, &c.byKey)
+	}
 	in := pack.NewCursor(body)
 	n := in.Array()
 	reply, err := out, in.Err()

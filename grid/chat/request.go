@@ -24,6 +24,7 @@ const (
 	kindRecall   grid.Kind = 0x0496 // reloads an idle channel's recent messages; see Recall
 	kindRelease  grid.Kind = 0x0497 // evicts channels for an import; see Release
 	kindReleased grid.Kind = 0x0498 // queries whether channels are already evicted
+	KindKeys     grid.Kind = 0x0499 // an internal query that lists a slot's channels for walk.Keys
 )
 
 // The kinds of pushes to the sessions on a stream.

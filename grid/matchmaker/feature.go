@@ -34,6 +34,7 @@ const (
 	kindRenamed      grid.Kind = 0x228C // a player was renamed; the body is a Member
 
 	kindLastMatch grid.Kind = 0x2291 // a query for the id of a user's last match
+	kindWaiting   grid.Kind = 0x2292 // a query for a page of the waiting tickets
 
 	// KindMatched is the push that announces a match, in a Matched. It is repeated until the player
 	// confirms the match.

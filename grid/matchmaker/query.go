@@ -50,6 +50,8 @@ func (p *pool) Query(kind grid.Kind, body, out []byte) (reply []byte, err error)
 		reply, err = p.changes(&in, out)
 	case kindLastMatch:
 		reply, err = p.lastMatch(&in, out)
+	case kindWaiting:
+		reply, err = p.listWaiting(&in, out)
 	case kindUnnamed:
 		reply, err = p.listUnnamed(&in, out)
 	default:

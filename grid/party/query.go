@@ -4,6 +4,7 @@ import (
 	"cmp"
 
 	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/core/walk"
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/pack"
 )
@@ -14,6 +15,9 @@ var errOutside = fault.New(fault.PermissionDenied,
 // Query appends the reply to a query, one array, to out. On error it returns out unchanged and a
 // *fault.Error. It may run concurrently with other queries, but not with Apply.
 func (s *Parties) Query(kind grid.Kind, body, out []byte) ([]byte, error) {
+	if kind == KindKeys {
+		return walk.AppendKeys(out, body, &s.byKey)
+	}
 	if kind != KindGet {
 		return out, fault.New(fault.Unimplemented, "unknown party query %#04x", uint16(kind))
 	}

@@ -19,6 +19,8 @@ const (
 	KindTake grid.Kind = 0x0D81
 	// KindLetIn is the internal command that Accept sends to the party's slot.
 	KindLetIn grid.Kind = 0x0D82
+	// KindKeys is the internal query that lists a slot's parties, even hidden ones, for walk.Keys.
+	KindKeys grid.Kind = 0x0D91
 )
 
 // SettingsRequest creates or updates a party: [party, open, hidden, size, label]. As in all

@@ -1,12 +1,14 @@
-// Package walk lists a user's data that may be in any slot, such as leaderboard records. It queries
-// the slots in order and returns the results in pages.
+// Package walk lists data that may be in any slot, such as a user's leaderboard records. It queries
+// all slots and returns the results in pages.
 package walk
 
 import (
 	"context"
 	"encoding/binary"
+	"sync/atomic"
 
 	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/core/call"
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/pack"
 )
@@ -78,7 +80,7 @@ const numberBytes = 2
 var errCursor = fault.New(fault.InvalidArgument,
 	"invalid cursor: pass the cursor from the previous page unchanged")
 
-// Slots fills a page with a user's data by querying slots in order. The query of the given kind
+// Slots fills a page with a user's data in the order of the slots. The query of the given kind
 // must take a Request and return a Page.
 func Slots(
 	ctx context.Context, c grid.Calls, kind grid.Kind, r *Request,
@@ -93,16 +95,34 @@ func Slots(
 			place = nil
 		}
 	}
+	query := func(slot grid.Slot, cursor []byte) ([]byte, error) {
+		q := Request{r.User, cursor}
+		return c.Query(ctx, slot, kind, q.Append(pack.AppendArray(nil, q.Fields())))
+	}
+	// Most slots have nothing, and thousands of round trips in a row would take a second. Fetch the
+	// first replies of the later slots concurrently, until they are enough to fill the page.
+	first := make([][]byte, grid.Slots)
+	var fetched atomic.Int64
+	err = call.EachSlot(func(slot grid.Slot) (err error) {
+		if int(slot) > at && fetched.Load() < PageBytes {
+			first[slot], err = query(slot, nil)
+			fetched.Add(int64(len(first[slot])))
+		}
+		return err
+	})
+	if err != nil {
+		return page, err
+	}
 	for size := 0; at < grid.Slots; {
 		if size >= PageBytes {
 			page.Next = append(binary.BigEndian.AppendUint16(nil, uint16(at)), place...)
 			break
 		}
-		q := Request{r.User, place}
-		body := q.Append(pack.AppendArray(nil, q.Fields()))
-		reply, err := c.Query(ctx, grid.Slot(at), kind, body)
-		if err != nil {
-			return page, err
+		reply := first[at]
+		if reply == nil || place != nil {
+			if reply, err = query(grid.Slot(at), place); err != nil {
+				return page, err
+			}
 		}
 		in := pack.NewCursor(reply)
 		some, err := DecodePage(&in)
