@@ -15,7 +15,7 @@ func streamForm() *form {
 	schema := object{"description": "It is " + streamsWanted + ".", "example": "room:lobby"}
 	return stringForm(schema, streamsWanted,
 		func(to reflect.Value, text string) bool {
-			key, is := parseStream(text)
+			key, is := ParseStream(text)
 			to.Set(reflect.ValueOf(key).Convert(to.Type()))
 			return is
 		}, func(v reflect.Value) string {
@@ -23,8 +23,8 @@ func streamForm() *form {
 		})
 }
 
-// parseStream converts text such as "room:lobby" to a stream key. The operation validates the name.
-func parseStream(text string) (key string, is bool) {
+// ParseStream converts text such as "room:lobby" to a stream key. The operation validates the name.
+func ParseStream(text string) (key string, is bool) {
 	word, name, _ := strings.Cut(text, ":")
 	kind, known := grid.StreamKindOf(word)
 	if !known {

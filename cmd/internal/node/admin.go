@@ -16,6 +16,7 @@ import (
 	"github.com/thronggrid/throng/netio"
 	"github.com/thronggrid/throng/netio/admin"
 	"github.com/thronggrid/throng/netio/admin/develop"
+	"github.com/thronggrid/throng/netio/admin/game"
 	"github.com/thronggrid/throng/netio/admin/route"
 	"github.com/thronggrid/throng/netio/console"
 	"github.com/thronggrid/throng/shard/host"
@@ -91,6 +92,7 @@ func (n *Node) adminEnv() route.Env {
 		Services: []any{
 			admin.Deployer(n.deployModules), developView{n}, develop.API(n.api), n.scripts,
 			n.calls, n.social,
+			game.MatchHosts{Hosts: n.services.Matches},
 			operatorView{n},
 		},
 	}

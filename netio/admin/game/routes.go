@@ -9,4 +9,6 @@ import "slices"
 var Routes = slices.Concat(
 	playerRoutes, banRoutes, privacyRoutes, sessionRoutes, walletRoutes, storageRoutes,
 	friendRoutes, notificationRoutes, purchaseRoutes,
+	groupRoutes, memberRoutes, boardRoutes, scoreRoutes, channelRoutes, messageRoutes,
+	matchRoutes, partyRoutes, matchmakerRoutes,
 )

@@ -15,6 +15,8 @@ import (
 
 	"github.com/thronggrid/throng/cmd/internal/cli"
 	"github.com/thronggrid/throng/cmd/internal/cli/admin/board"
+	"github.com/thronggrid/throng/cmd/internal/cli/admin/match"
+	"github.com/thronggrid/throng/cmd/internal/cli/admin/score"
 	"github.com/thronggrid/throng/cmd/internal/cli/admin/staff"
 	"github.com/thronggrid/throng/cmd/internal/cli/admin/storage"
 	"github.com/thronggrid/throng/cmd/internal/cli/admin/user"
@@ -41,7 +43,7 @@ func New() *cobra.Command {
 	group.AddCommand(newStatus(), newNodes(), newShards(), newLocate(), newCheck(), newLevel(),
 		newFinalise(), newForget(), newRecover(), newReshard(), newWatch(), newPause(), newResume(),
 		newCancel(), newNode(), newTransfer(), newVerify(), newCheckpoint(), newLua(),
-		board.New(), user.New())
+		board.New(), score.New(), match.New(), user.New())
 	group.AddCommand(storage.New(), wallet.New())
 	group.AddCommand(staff.Commands()...)
 	return group

@@ -159,6 +159,89 @@ export interface BanRequest {
   reason?: string | undefined;
 }
 
+export interface Board {
+  board: string;
+  sort?: string | undefined;
+  operator?: string | undefined;
+  authoritative?: boolean | undefined;
+  schedule?: string | undefined;
+  keep_seconds?: number | undefined;
+  stripes?: number | undefined;
+  metadata?: string | undefined;
+  tournament?: TournamentRules | undefined;
+  current: BoardPeriod;
+  past?: BoardPeriod[] | undefined;
+  status?: string | undefined;
+}
+
+export interface BoardList {
+  boards: Board[];
+  cursor?: string | undefined;
+}
+
+export interface BoardPeriod {
+  end: number;
+  scores: number;
+}
+
+export interface BoardRequest {
+  board: string;
+}
+
+export interface BoardSettings {
+  board: string;
+  sort?: string | undefined;
+  operator?: string | undefined;
+  authoritative?: boolean | undefined;
+  schedule?: string | undefined;
+  keep_seconds?: number | undefined;
+  stripes?: number | undefined;
+  metadata?: string | undefined;
+  tournament?: TournamentRules | undefined;
+}
+
+export interface BoardsRequest {
+  prefix?: string | undefined;
+  limit?: number | undefined;
+  cursor?: string | undefined;
+}
+
+export interface ChannelList {
+  channels: ChatChannel[];
+  cursor?: string | undefined;
+}
+
+export interface ChannelRequest {
+  channel: string;
+}
+
+export interface ChannelsRequest {
+  kind: string;
+  prefix?: string | undefined;
+  limit?: number | undefined;
+  cursor?: string | undefined;
+}
+
+export interface ChatChannel {
+  channel: string;
+  title: string;
+  latest?: ChatMessage | undefined;
+}
+
+export interface ChatMessage {
+  channel: string;
+  seq: string;
+  channel_title?: string | undefined;
+  sender_id?: string | undefined;
+  username: string;
+  time: string;
+  content: string;
+  event?: string | undefined;
+  edited: boolean;
+  removed: boolean;
+  shadowed: boolean;
+}
+
 export interface Checkpoint {
   number: number;
   made: string;
@@ -441,6 +524,42 @@ export interface Grant {
   doc: string;
 }
 
+export interface GroupInfo {
+  group_id: string;
+  name: string;
+  description: string;
+  language: string;
+  avatar_url: string;
+  metadata: string;
+  open: boolean;
+  members: number;
+  max_members: number;
+  creator_id: string;
+  created: string;
+  updated: string;
+}
+
+export interface GroupList {
+  groups: GroupInfo[];
+  cursor?: string | undefined;
+}
+
+export interface GroupRequest {
+  group_id: string;
+}
+
+export interface GroupRoleRequest {
+  group_id: string;
+  user_id: string;
+  role: string;
+}
+
+export interface GroupSearchRequest {
+  q?: string | undefined;
+  limit?: number | undefined;
+  cursor?: string | undefined;
+}
+
 export interface Hot {
   kind: string;
   seconds: number;
@@ -513,6 +632,26 @@ export interface Level {
   level: string;
 }
 
+export interface LiveMatch {
+  match_id: string;
+  authoritative: boolean;
+  players: number;
+  label: string;
+  module: string;
+  tick_rate?: number | undefined;
+}
+
+export interface LiveParty {
+  party_id: string;
+  open: boolean;
+  hidden: boolean;
+  max_size: number;
+  label: string;
+  leader: Participant;
+  members: Participant[];
+  requests: Participant[];
+}
+
 export interface LogLine {
   time: string;
   node: number;
@@ -583,6 +722,48 @@ export interface LostNode {
   silent_seconds: number;
 }
 
+export interface MatchList {
+  matches: LiveMatch[];
+  cursor?: string | undefined;
+}
+
+export interface MatchPlayersRequest {
+  match_id: string;
+  limit?: number | undefined;
+  cursor?: string | undefined;
+}
+
+export interface MatchRequest {
+  match_id: string;
+}
+
+export interface MatchSignalReply {
+  data: string;
+}
+
+export interface MatchSignalRequest {
+  match_id: string;
+  data?: string | undefined;
+}
+
+export interface MatchState {
+  tick: string;
+  state: string;
+}
+
+export interface MatchesRequest {
+  q?: string | undefined;
+  authoritative?: boolean | undefined;
+  limit?: number | undefined;
+  cursor?: string | undefined;
+}
+
+export interface MatchmakerStats {
+  tickets: number;
+  oldest_seconds: number;
+  recent_seconds: number[];
+}
+
 export interface Me {
   kind: string;
   name: string;
@@ -591,6 +772,42 @@ export interface Me {
   code_enabled: boolean;
   recovery_codes_left: number;
   must_enroll: boolean;
+}
+
+export interface MembersRequest {
+  group_id: string;
+  role?: string | undefined;
+  limit?: number | undefined;
+  cursor?: string | undefined;
+}
+
+export interface Membership {
+  group_id: string;
+  user_id: string;
+  name: string;
+  role: string;
+  since: string;
+}
+
+export interface MembershipList {
+  memberships: Membership[];
+  cursor?: string | undefined;
+}
+
+export interface MessageList {
+  messages: ChatMessage[];
+  cursor?: string | undefined;
+}
+
+export interface MessageRequest {
+  channel: string;
+  seq: string;
+}
+
+export interface MessagesRequest {
+  channel: string;
+  limit?: number | undefined;
+  cursor?: string | undefined;
 }
 
 export interface ModuleFile {
@@ -703,6 +920,31 @@ export interface Page {
   cursor?: string | undefined;
 }
 
+export interface Participant {
+  user_id: string;
+  username: string;
+}
+
+export interface ParticipantList {
+  players: Participant[];
+  cursor?: string | undefined;
+}
+
+export interface PartiesRequest {
+  party_id?: string | undefined;
+  limit?: number | undefined;
+  cursor?: string | undefined;
+}
+
+export interface PartyList {
+  parties: LiveParty[];
+  cursor?: string | undefined;
+}
+
+export interface PartyRequest {
+  party_id: string;
+}
+
 export interface Place {
   slot: number;
   shard: number;
@@ -737,6 +979,13 @@ export interface Player {
   online: boolean;
   logins: Identity[];
   profile?: Profile | undefined;
+}
+
+export interface PlayerGroupsRequest {
+  user_id: string;
+  role?: string | undefined;
+  limit?: number | undefined;
+  cursor?: string | undefined;
 }
 
 export interface PlayerList {
@@ -863,6 +1112,38 @@ export interface ReshardQuery {
   version?: number | undefined;
 }
 
+export interface Score {
+  board: string;
+  period: number;
+  owner_id: string;
+  username: string;
+  is_player: boolean;
+  rank?: number | undefined;
+  score: string;
+  subscore: string;
+  metadata: string;
+  updated?: string | undefined;
+}
+
+export interface ScoreList {
+  scores: Score[];
+  cursor?: string | undefined;
+}
+
+export interface ScoreRequest {
+  board: string;
+  owner_id: string;
+  period?: number | undefined;
+}
+
+export interface ScoresRequest {
+  board: string;
+  period?: number | undefined;
+  owner_id?: string | undefined;
+  limit?: number | undefined;
+  cursor?: string | undefined;
+}
+
 export interface ScriptFunction {
   kind: string;
   name: string;
@@ -883,6 +1164,15 @@ export interface SetPasswordRequest {
   password: string;
   code?: string | undefined;
   new_password: string;
+}
+
+export interface SetScoreRequest {
+  board: string;
+  owner_id: string;
+  period?: number | undefined;
+  score: (string | null);
+  subscore?: string | undefined;
+  metadata?: string | undefined;
 }
 
 export interface Setting {
@@ -960,6 +1250,29 @@ export interface TableExport {
   view: string;
 }
 
+export interface TicketList {
+  tickets: WaitingTicket[];
+  cursor?: string | undefined;
+}
+
+export interface TournamentRules {
+  title?: string | undefined;
+  start?: string | undefined;
+  end?: string | undefined;
+  duration_seconds: number;
+  max_size?: number | undefined;
+  max_attempts?: number | undefined;
+  join_required?: boolean | undefined;
+  category?: number | undefined;
+  description?: string | undefined;
+}
+
+export interface TournamentsRequest {
+  ended?: boolean | undefined;
+  limit?: number | undefined;
+  cursor?: string | undefined;
+}
+
 export interface Traffic {
   points: TrafficPoint[];
   missing: number[];
@@ -981,6 +1294,18 @@ export interface TrafficRequest {
 export interface TransferQuery {
   shard: number;
   node: number;
+}
+
+export interface UpdateGroupRequest {
+  group_id: string;
+  name?: string | undefined;
+  description?: string | undefined;
+  language?: string | undefined;
+  avatar_url?: string | undefined;
+  metadata?: string | undefined;
+  open?: boolean | undefined;
+  max_members?: number | undefined;
+  old_metadata?: string | undefined;
 }
 
 export interface UpdatePlayerRequest {
@@ -1022,6 +1347,17 @@ export interface Verified {
   slots_written: number;
   missing: number[];
   differ: DifferentSlot[];
+}
+
+export interface WaitingTicket {
+  ticket_id: string;
+  party_id?: string | undefined;
+  players: Participant[];
+  query: string;
+  properties: string;
+  min_players: number;
+  max_players: number;
+  waited_seconds: number;
 }
 
 export interface Wallet {
@@ -1169,6 +1505,66 @@ export const api = {
   purchaseList: json<PurchasesRequest, PurchaseList>("GET", "/admin/purchases", "wallets.read", true),
   /** Mark a purchase as refunded, or as paid. */
   purchaseRefund: json<RefundRequest, Record<string, never>>("POST", "/admin/purchases/refund", "wallets.write", false),
+  /** Search groups. */
+  groupSearch: json<GroupSearchRequest, GroupList>("GET", "/admin/groups", "social.read", true),
+  /** Show a group. */
+  groupGet: json<GroupRequest, GroupInfo>("GET", "/admin/groups/get", "social.read", true),
+  /** Edit a group. */
+  groupUpdate: json<UpdateGroupRequest, Record<string, never>>("POST", "/admin/groups/update", "social.write", false),
+  /** Delete a group. */
+  groupDelete: json<GroupRequest, Record<string, never>>("POST", "/admin/groups/delete", "social.write", false),
+  /** List a group's members. */
+  groupMembers: json<MembersRequest, MembershipList>("GET", "/admin/groups/members", "social.read", true),
+  /** List a player's groups. */
+  playerGroups: json<PlayerGroupsRequest, MembershipList>("GET", "/admin/players/groups", "social.read", true),
+  /** Add, promote, demote, remove or ban a group's member. */
+  groupSetRole: json<GroupRoleRequest, Record<string, never>>("POST", "/admin/groups/role", "social.write", false),
+  /** List leaderboards. */
+  boardList: json<BoardsRequest, BoardList>("GET", "/admin/boards", "boards.read", true),
+  /** List tournaments. */
+  tournamentList: json<TournamentsRequest, BoardList>("GET", "/admin/tournaments", "boards.read", true),
+  /** Show a leaderboard or tournament. */
+  boardGet: json<BoardRequest, Board>("GET", "/admin/boards/get", "boards.read", true),
+  /** Create a leaderboard or tournament. */
+  boardCreate: json<BoardSettings, Record<string, never>>("POST", "/admin/boards/create", "boards.manage", false),
+  /** Delete a leaderboard or tournament. */
+  boardDelete: json<BoardRequest, Record<string, never>>("POST", "/admin/boards/delete", "boards.manage", false),
+  /** List a board's scores. */
+  scoreList: json<ScoresRequest, ScoreList>("GET", "/admin/scores", "boards.read", true),
+  /** List a player's scores. */
+  playerScores: json<PlayerPageRequest, ScoreList>("GET", "/admin/players/scores", "boards.read", true),
+  /** Correct or add a score. */
+  scoreSet: json<SetScoreRequest, Record<string, never>>("POST", "/admin/scores/set", "boards.write", false),
+  /** Remove a score. */
+  scoreRemove: json<ScoreRequest, Record<string, never>>("POST", "/admin/scores/remove", "boards.write", false),
+  /** List chat channels. */
+  channelList: json<ChannelsRequest, ChannelList>("GET", "/admin/channels", "social.read", true),
+  /** Show a chat channel. */
+  channelGet: json<ChannelRequest, ChatChannel>("GET", "/admin/channels/get", "social.read", true),
+  /** Read a channel's history. */
+  messageList: json<MessagesRequest, MessageList>("GET", "/admin/messages", "social.read", true),
+  /** List a player's chat messages. */
+  playerMessages: json<PlayerPageRequest, MessageList>("GET", "/admin/players/messages", "social.read", true),
+  /** Remove a chat message. */
+  messageRemove: json<MessageRequest, Record<string, never>>("POST", "/admin/messages/remove", "social.write", false),
+  /** List live matches. */
+  matchList: json<MatchesRequest, MatchList>("GET", "/admin/matches", "matches.read", true),
+  /** Show a match. */
+  matchGet: json<MatchRequest, LiveMatch>("GET", "/admin/matches/get", "matches.read", true),
+  /** List a match's players. */
+  matchPlayers: json<MatchPlayersRequest, ParticipantList>("GET", "/admin/matches/players", "matches.read", true),
+  /** Show an authoritative match's state. */
+  matchState: json<MatchRequest, MatchState>("GET", "/admin/matches/state", "matches.read", true),
+  /** Send a signal to an authoritative match. */
+  matchSignal: json<MatchSignalRequest, MatchSignalReply>("POST", "/admin/matches/signal", "matches.write", false),
+  /** List parties, including hidden ones. */
+  partyList: json<PartiesRequest, PartyList>("GET", "/admin/parties", "matches.read", true),
+  /** Close a party. */
+  partyClose: json<PartyRequest, Record<string, never>>("POST", "/admin/parties/close", "matches.write", false),
+  /** Show the matchmaker's waiting times. */
+  matchmakerStats: json<Record<string, never>, MatchmakerStats>("GET", "/admin/matchmaker", "matches.read", true),
+  /** List waiting matchmaker tickets. */
+  matchmakerTickets: json<Page, TicketList>("GET", "/admin/matchmaker/tickets", "matches.read", true),
   /** List the deployed files. */
   modulesFiles: json<NameFilter, ModuleFiles>("GET", "/admin/modules/files", "modules.read", true),
   /** List functions with their calls and errors. */

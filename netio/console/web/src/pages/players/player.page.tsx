@@ -3,6 +3,9 @@ import { Ban } from "lucide-react";
 import { useParams } from "react-router";
 import { api, type Player } from "../../api.gen";
 import { definePage, Id, Loaded, Page, Time, UrlTabs, useData, UserText } from "../../ui";
+import { PlayerScores } from "../boards/scores";
+import { PlayerMessages } from "../chat/messages";
+import { PlayerGroups } from "../groups/members";
 import { PlayerNotifications } from "../notifications/Notifications";
 import { Purchases } from "../purchases/Purchases";
 import { PlayerStorage } from "../storage/Objects";
@@ -70,6 +73,9 @@ function PlayerTabs({ player }: { player: Player }) {
         { id: "wallet", label: "Wallet", content: <Wallet player={player} /> },
         { id: "storage", label: "Storage", content: <PlayerStorage id={id} /> },
         { id: "friends", label: "Friends", content: <Friends player={player} /> },
+        { id: "groups", label: "Groups", content: <PlayerGroups id={id} /> },
+        { id: "scores", label: "Scores", content: <PlayerScores id={id} /> },
+        { id: "messages", label: "Messages", content: <PlayerMessages id={id} /> },
         { id: "notifications", label: "Notifications", content: <PlayerNotifications id={id} /> },
         { id: "purchases", label: "Purchases", content: <Purchases buyer={id} /> },
         { id: "sessions", label: "Sessions", content: <Sessions player={player} /> },

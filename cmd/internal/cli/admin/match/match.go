@@ -1,0 +1,104 @@
+// Package match implements "throng admin match", which inspects live matches.
+package match
+
+import (
+	"fmt"
+	"io"
+
+	"github.com/spf13/cobra"
+
+	"github.com/thronggrid/throng/cmd/internal/cli"
+	"github.com/thronggrid/throng/cmd/internal/cli/adminclient"
+	"github.com/thronggrid/throng/netio/admin/game"
+)
+
+const help = `Inspect the live matches on all nodes. An authoritative match runs one of your
+modules on the server. In a relayed match, the server only forwards data.`
+
+const listExample = "  throng admin match list --query +label.map:cave -o json"
+
+// New returns the match command group.
+func New() *cobra.Command {
+	group := cli.Group("match", "Inspect and signal live matches", help)
+	group.Example = listExample
+	group.AddCommand(newList(), newShow(), newState(), newSignal())
+	return group
+}
+
+var oneMatch = cli.Args(1, "give one match id")
+
+func newList() *cobra.Command {
+	var q game.MatchesRequest
+	cmd := &cobra.Command{Use: "list", Short: "List live matches", Example: listExample,
+		Long: "List live matches. Relayed matches have no module or label."}
+	cmd.Flags().StringVar(&q.Query, "query", "", "`query` that the labels must match")
+	adminclient.AddPage(cmd, &q.Page)
+	return adminclient.NewCommand(cmd,
+		func(cmd *cobra.Command, t *adminclient.Client, _ []string) (game.MatchList, error) {
+			return adminclient.Send(cmd.Context(), t, game.ListMatches, &q)
+		}, func(w io.Writer, page game.MatchList) {
+			printMatches(w, page.Matches...)
+			adminclient.PrintNext(w, page.Cursor)
+		})
+}
+
+func printMatches(w io.Writer, all ...game.LiveMatch) {
+	fmt.Fprintln(w, "MATCH\tPLAYERS\tMODULE\tLABEL")
+	for _, m := range all {
+		fmt.Fprintf(w, "%s\t%d\t%s\t%s\n", m.ID, m.Players, cli.Cell(m.Module), cli.Cell(m.Label))
+	}
+}
+
+// details is a match with a page of its players.
+type details struct {
+	Match game.LiveMatch `json:"match"`
+	game.ParticipantList
+}
+
+func newShow() *cobra.Command {
+	var q game.MatchPlayersRequest
+	cmd := &cobra.Command{Use: "show MATCH", Short: "Show a match and its players", Args: oneMatch,
+		Long:    "Show a match's module, label and players.",
+		Example: "  throng admin match show $MATCH_ID"}
+	adminclient.AddPage(cmd, &q.Page)
+	return adminclient.NewCommand(cmd,
+		func(cmd *cobra.Command, t *adminclient.Client, args []string) (d details, err error) {
+			q.Match = args[0]
+			d.Match, err = adminclient.Send(cmd.Context(), t, game.GetMatch, &q.MatchRequest)
+			if err == nil {
+				d.ParticipantList, err = adminclient.Send(cmd.Context(), t, game.MatchPlayers, &q)
+			}
+			return d, err
+		}, func(w io.Writer, d details) {
+			printMatches(w, d.Match)
+			fmt.Fprintln(w, "\nUSER ID\tUSERNAME")
+			for _, p := range d.Players {
+				fmt.Fprintf(w, "%s\t%s\n", p.User, cli.Cell(p.Username))
+			}
+			adminclient.PrintNext(w, d.Cursor)
+		})
+}
+
+func newState() *cobra.Command {
+	cmd := &cobra.Command{Use: "state MATCH", Short: "Print an authoritative match's state",
+		Long: "Print the current state of an authoritative match as JSON.",
+		Args: oneMatch, Example: "  throng admin match state $MATCH_ID"}
+	return adminclient.NewCommand(cmd,
+		func(cmd *cobra.Command, t *adminclient.Client, args []string) (game.MatchState, error) {
+			q := game.MatchRequest{Match: args[0]}
+			return adminclient.Send(cmd.Context(), t, game.GetMatchState, &q)
+		}, func(w io.Writer, s game.MatchState) { fmt.Fprintln(w, cli.Plain(s.State)) })
+}
+
+func newSignal() *cobra.Command {
+	cmd := &cobra.Command{Use: "signal MATCH DATA", Short: "Send a signal to a match",
+		Long:    "Pass text to an authoritative match's signal function, and print the answer.",
+		Args:    cli.Args(2, "give a match id and the data"),
+		Example: "  throng admin match signal $MATCH_ID pause"}
+	return adminclient.NewCommand(cmd, func(
+		cmd *cobra.Command, t *adminclient.Client, args []string,
+	) (game.MatchSignalReply, error) {
+		q := game.MatchSignalRequest{MatchRequest: game.MatchRequest{Match: args[0]}, Data: args[1]}
+		return adminclient.Send(cmd.Context(), t, game.SignalMatch, &q)
+	}, func(w io.Writer, r game.MatchSignalReply) { fmt.Fprintln(w, cli.Plain(r.Data)) })
+}

@@ -1,0 +1,109 @@
+import { Button, SimpleGrid, Stack } from "@mantine/core";
+import { Send, Swords } from "lucide-react";
+import { api, ApiError } from "../../api.gen";
+import {
+  Action,
+  definePage,
+  Empty,
+  Facts,
+  field,
+  formatNumber,
+  Id,
+  JsonView,
+  Loaded,
+  Page,
+  PagedTable,
+  Panel,
+  PlayerLink,
+  useData,
+  useParam,
+} from "../../ui";
+import { every, matchBadge } from "./live";
+
+export default definePage({ path: "/matches/match", title: "Match", right: api.matchGet.scope, component: Match });
+
+function Match() {
+  const [id] = useParam("id");
+  const query = useData(["match", id], () => api.matchGet({ match_id: id }), { every });
+  const heading = { title: "Match", parent: { title: "Matches", to: "/matches" }, description: <Id value={id} full /> };
+  if (query.error instanceof ApiError && query.error.status === 404) {
+    return (
+      <Page {...heading}>
+        <Panel>
+          <Empty icon={Swords} title="This match has ended or does not exist" />
+        </Panel>
+      </Page>
+    );
+  }
+  return (
+    <Loaded query={query}>
+      {(m) => (
+        <Page {...heading} badges={matchBadge(m)} actions={m.authoritative && <Signal id={id} />}>
+          {m.authoritative ? (
+            <SimpleGrid cols={{ base: 1, md: 2 }}>
+              <Stack>
+                <Panel title="Details">
+                  <Facts
+                    items={{ Module: m.module, "Ticks per second": m.tick_rate, Label: m.label, Players: m.players }}
+                  />
+                </Panel>
+                <Players id={id} />
+              </Stack>
+              <State id={id} />
+            </SimpleGrid>
+          ) : (
+            <Players id={id} />
+          )}
+        </Page>
+      )}
+    </Loaded>
+  );
+}
+
+function Signal({ id }: { id: string }) {
+  return (
+    <Action
+      label="Send signal"
+      icon={Send}
+      right={api.matchSignal.scope}
+      description="The module's signal function receives this text, and may change or end the match."
+      fields={{ data: field.multiline("Data") }}
+      run={(v) => api.matchSignal({ match_id: id, ...v })}
+      renderResult={(r) => <Facts items={{ Answer: r.data }} />}
+    />
+  );
+}
+
+function Players({ id }: { id: string }) {
+  return (
+    <PagedTable
+      name="Match players"
+      deps={[id]}
+      every={every}
+      empty="Nobody is in this match"
+      load={(cursor) => api.matchPlayers({ match_id: id, cursor }).then((r) => ({ rows: r.players, next: r.cursor }))}
+      columns={[
+        { title: "Player", value: (p) => p.username, render: (p) => <PlayerLink id={p.user_id} name={p.username} /> },
+        { title: "User id", value: (p) => p.user_id, render: (p) => <Id value={p.user_id} /> },
+      ]}
+    />
+  );
+}
+
+/** The match's state. It is not polled, because encoding it delays the match's next tick. */
+function State({ id }: { id: string }) {
+  const query = useData(["match state", id], () => api.matchState({ match_id: id }));
+  return (
+    <Panel
+      title="State"
+      description={query.data && `Before tick ${formatNumber(query.data.tick)}`}
+      actions={
+        <Button size="xs" variant="default" onClick={() => void query.refetch()}>
+          Refresh
+        </Button>
+      }
+    >
+      <Loaded query={query}>{({ state }) => <JsonView text={state} />}</Loaded>
+    </Panel>
+  );
+}
