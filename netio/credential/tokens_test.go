@@ -197,8 +197,8 @@ func TestOptionsAreChecked(t *testing.T) {
 		says   string
 	}{
 		{func(o *Options) { o.Keys = Keys{} }, "no keys"},
-		{func(o *Options) { o.Lifetimes.Session = time.Second }, "want 1m0s to 24h0m0s"},
-		{func(o *Options) { o.Lifetimes.Session = -1 }, "want 1m0s to 24h0m0s"},
+		{func(o *Options) { o.Lifetimes.Session = time.Second }, "want 1m0s to 8760h0m0s"},
+		{func(o *Options) { o.Lifetimes.Session = -1 }, "want 1m0s to 8760h0m0s"},
 		{func(o *Options) { o.Lifetimes.Session = 8761 * time.Hour }, "want 1m0s to 8760h0m0s"},
 		{func(o *Options) { o.Lifetimes.Refresh = time.Minute }, "want 1h0m0s to 8760h0m0s"},
 		{func(o *Options) { o.Lifetimes.Refresh = 9000 * time.Hour }, "want 1h0m0s to 8760h0m0s"},
