@@ -275,7 +275,7 @@ func readMembers(in *pack.Cursor, n int) (r *MembersRequest, err error) {
 	if r.Group, err = grid.ReadID(in); err != nil {
 		return r, err
 	}
-	if r.State, err = ReadState(in); err != nil {
+	if r.State, err = readState(in); err != nil {
 		return r, err
 	}
 	if r.Limit, r.Cursor, err = grid.ReadPage(in, PageMax); err != nil {
@@ -312,7 +312,7 @@ func readPlaces(in *pack.Cursor, n int) (r *PlacesRequest, err error) {
 			return r, err
 		}
 	}
-	if r.State, err = ReadState(in); err != nil {
+	if r.State, err = readState(in); err != nil {
 		return r, err
 	}
 	if r.Limit, r.Cursor, err = grid.ReadPage(in, PageMax); err != nil {
@@ -344,7 +344,7 @@ func decodeMembersReply(in *pack.Cursor) (r MembersReply, err error) {
 		var e Standing
 		more2 := in.Fields(3)
 		e.User = readUncheckedID(in)
-		if e.State, err = ReadState(in); err != nil {
+		if e.State, err = readState(in); err != nil {
 			return r, err
 		}
 		e.Since = in.Int()
@@ -384,7 +384,7 @@ func decodePlacesReply(in *pack.Cursor) (r PlacesReply, err error) {
 		if err = e.Group.decode(in); err != nil {
 			return r, err
 		}
-		if e.State, err = ReadState(in); err != nil {
+		if e.State, err = readState(in); err != nil {
 			return r, err
 		}
 		e.Since = in.Int()

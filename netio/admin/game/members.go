@@ -120,7 +120,7 @@ func setGroupRole(c *route.Call, q *GroupRoleRequest) (done route.Empty, _ error
 	}
 	id, player := grid.ID(q.Group), grid.ID(q.User)
 	auditUsername(c, player)
-	was, err := group.ReadState(c, c.Records, id, player)
+	was, err := group.MemberState(c, c.Records, id, player)
 	if err != nil {
 		return done, err
 	}
@@ -130,7 +130,7 @@ func setGroupRole(c *route.Call, q *GroupRoleRequest) (done route.Empty, _ error
 		return done, err
 	}
 	// The operations skip a group's only superadmin without an error.
-	now, err := group.ReadState(c, c.Records, id, player)
+	now, err := group.MemberState(c, c.Records, id, player)
 	if now == was {
 		err = fault.New(fault.FailedPrecondition, "the player is the group's only superadmin: "+
 			"promote another member first, or delete the group")
