@@ -69,6 +69,20 @@ func (o *Options) Run(ctx context.Context, r *runner.Runner) error {
 	return nil
 }
 
+// Seed starts the servers and imports a generated game, for another benchmark. The SQL script extra
+// can add rows to the game first.
+func (o *Options) Seed(ctx context.Context, r *runner.Runner, extra string) error {
+	b := &bench{Runner: r}
+	err := b.prepare(ctx, o)
+	if err == nil {
+		err = b.exec(ctx, extra)
+	}
+	if err == nil {
+		_, err = b.runImport(ctx, "none")
+	}
+	return err
+}
+
 // prepare generates the source and starts the servers.
 func (b *bench) prepare(ctx context.Context, o *Options) error {
 	db, err := b.StartPostgres(ctx)

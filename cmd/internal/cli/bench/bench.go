@@ -36,7 +36,8 @@ func New() *cobra.Command {
 		newBoards(), newChat(), newCheckpoint(), newConnect(), newHTTP(), newIdle(), newLua(),
 		newMatch(), newMatchmaker(), newPresence(), newRatings(), newScale(), newSocial(), newTLS(),
 		newCrash(), newDiskfull(), newEvents(), newFailover(), newNemesis(), newReshard(),
-		newResume(), newRolling(), newOverload(), newSoak(), newScript(), newImport())
+		newResume(), newRolling(), newOverload(), newSoak(), newScript(), newImport(),
+		newConsole())
 	return group
 }
 
