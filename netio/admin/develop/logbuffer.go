@@ -115,12 +115,15 @@ func (b *LogBuffer) Read(node uint32, q LogQuery) (out LogBatch) {
 	first := max(after.Lines, end.Lines-min(end.Lines, LogLinesMax))
 	gap.Dropped = int(first - after.Lines)
 	for n := end.Lines; n > first; n-- {
-		switch line := *lines[(n-1)%LogLinesMax]; {
+		line, full := *lines[(n-1)%LogLinesMax], len(out.Lines) == LogBatchMax
+		if !full {
+			line.Node, gap.Time = node, line.Time
+		}
+		switch {
 		case !q.matches(&line):
-		case len(out.Lines) == LogBatchMax:
+		case full:
 			gap.Dropped++
 		default:
-			line.Node, gap.Time = node, line.Time
 			out.Lines = append(out.Lines, line)
 		}
 	}

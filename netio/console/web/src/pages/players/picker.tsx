@@ -54,7 +54,7 @@ export function playerField(label: string): field.Field<string> {
 }
 
 /** A filter that keeps a user id in the URL as ?player=. */
-export function PlayerFilter() {
+export function PlayerFilter({ placeholder = "Filter by player" }) {
   const [id, set] = useParam("player");
-  return <PlayerSelect aria-label="Player" placeholder="Filter by player" w={260} id={id} set={set} />;
+  return <PlayerSelect aria-label="Player" placeholder={placeholder} w={260} id={id} set={set} />;
 }
