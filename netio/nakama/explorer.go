@@ -40,6 +40,9 @@ func (s *Server) CallFunctionAs(
 	if err != nil {
 		return "", err
 	}
+	if len(payload) > s.options.BodyBytesMax {
+		return "", api.ErrTooLarge
+	}
 	return s.callRPC(q, name, payload, nil)
 }
 

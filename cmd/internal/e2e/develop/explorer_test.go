@@ -64,6 +64,7 @@ func TestExplorerActsLikeAClient(t *testing.T) {
 	call(t, dev, ann, "ListGroups", "", 404, "")
 	call(t, dev, backend, "ListGroups", "", 200, "")
 	call(t, dev, ann, "ListFriends", "{", 400, "")
+	call(t, dev, ann, "rpc/echo", strings.Repeat("x", 300<<10), 400, "too large")
 	call(t, dev, route.ID{1}, "rpc/echo", "x", 404, "")
 	seen := admintest.Must(t, dev, develop.CallEndpoint,
 		&develop.EndpointCall{Endpoint: "rpc/context", User: ann, Vars: map[string]string{"build": "beta"}}).Body
