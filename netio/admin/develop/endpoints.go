@@ -121,6 +121,8 @@ func scopeOf(m *nakama.Method) route.Scope {
 	switch scopes, listed := areaScopes[area(m)]; {
 	case m.Name == "GetAccount": // the reply has device ids, which are enough to log in
 		return route.PlayersExport
+	case strings.HasPrefix(m.Name, "Link"):
+		return route.PlayersLink
 	case m.Name == "DeleteAccount":
 		return route.PlayersDelete
 	case m.Name == "ListUserGroups":

@@ -89,6 +89,7 @@ func TestExplorerNeedsEveryScope(t *testing.T) {
 	}{
 		{"rpc/echo", ann, route.PlayersImpersonate}, {"AuthenticateDevice", backend, route.PlayersImpersonate},
 		{"GetAccount", ann, route.PlayersExport}, {"DeleteAccount", ann, route.PlayersDelete},
+		{"LinkDevice", ann, route.PlayersLink},
 		{"WriteStorageObjects", backend, route.StorageWrite}, {"ReadStorageObjects", ann, route.StorageRead},
 	} {
 		others := slices.DeleteFunc(route.Developer.Scopes(), func(s route.Scope) bool { return s == c.needs })
