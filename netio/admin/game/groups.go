@@ -125,8 +125,7 @@ func updateGroup(c *route.Call, q *UpdateGroupRequest) (done route.Empty, _ erro
 	}
 	c.Detail("group", g.Name)
 	if q.OldMetadata != nil && *q.OldMetadata != g.Metadata {
-		return done, fault.New(fault.Aborted,
-			"the group's metadata has changed since it was read: open it again")
+		return done, errChanged("group's metadata")
 	}
 	if q.Metadata != nil {
 		c.Detail("metadata", "replaced")

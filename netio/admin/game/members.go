@@ -119,7 +119,7 @@ func setGroupRole(c *route.Call, q *GroupRoleRequest) (done route.Empty, _ error
 		return done, err
 	}
 	id, player := grid.ID(q.Group), grid.ID(q.User)
-	auditUsername(c, player)
+	_, _ = affected(c, q.User) // only for the audit entry: a member may have no account
 	was, err := group.MemberState(c, c.Records, id, player)
 	if err != nil {
 		return done, err

@@ -131,7 +131,7 @@ func removeMessage(c *route.Call, q *MessageRequest) (done route.Empty, _ error)
 		return done, err
 	}
 	c.Detail("sender_id", route.ID(m.Sender))
-	c.Detail("username", m.Username)
+	c.Detail("player", m.Username)
 	_, err = call.Do(c, c.Calls, chat.Speaker(grid.ID{}, grid.Names{}), chat.Remove,
 		&chat.RemoveRequest{Key: key, Seq: q.Seq, ImportedID: m.ImportedID})
 	return done, err

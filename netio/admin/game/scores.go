@@ -130,7 +130,7 @@ func (q *ScoreRequest) correct(c *route.Call, b *Board, change leaderboard.Corre
 	}
 	change.Board, change.Owner = q.Board, grid.ID(q.Owner)
 	change.End = int64(*cmp.Or(q.Period, &b.Current.End))
-	auditUsername(c, change.Owner)
+	_, _ = affected(c, q.Owner) // only for the audit entry: the owner need not be a player
 	score, subscore, err := leaderboard.Correct(c, c.Calls, change)
 	if fault.CodeOf(err) == fault.NotFound {
 		return fault.New(fault.NotFound, "%v has no score in that period of %.128q",
@@ -140,13 +140,6 @@ func (q *ScoreRequest) correct(c *route.Call, b *Board, change leaderboard.Corre
 		c.Detail("old_subscore", subscore)
 	}
 	return err
-}
-
-// auditUsername adds a user's name to the audit entry, if the name can be found.
-func auditUsername(c *route.Call, id grid.ID) {
-	if names, _ := usernames(c, []grid.ID{id}); names[id] != "" {
-		c.Detail("username", names[id])
-	}
 }
 
 // SetScoreRequest replaces a score, whatever the board's operator. A missing score is added, but
