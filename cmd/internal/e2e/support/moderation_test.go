@@ -36,7 +36,7 @@ func TestModeration(t *testing.T) {
 		c.Scripts.Dir, c.Resources.ChatEvictAfter = t.TempDir(), 100*time.Millisecond
 		program.Must(t, os.WriteFile(filepath.Join(c.Scripts.Dir, "arena.lua"), []byte(arena), 0o600))
 	})
-	f := fixture{n, n.Staff(t, "mona", route.Support)}
+	f := fixture{Node: n, staff: n.Staff(t, "mona", route.Support)}
 	for name, test := range map[string]func(*testing.T){
 		"boards": f.boards, "scores": f.scores, "stripes": f.stripes, "groups": f.groups, "chat": f.chat,
 		"matches": f.matches,
