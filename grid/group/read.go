@@ -151,7 +151,9 @@ func admit(ctx context.Context, s grid.Services, c *grid.Caller, key []byte) err
 }
 
 // MemberState returns a user's state in a group, or None if the user or the group is unknown.
-func MemberState(ctx context.Context, store record.Store, group, user grid.ID) (s State, err error) {
+func MemberState(
+	ctx context.Context, store record.Store, group, user grid.ID,
+) (s State, err error) {
 	err = store.View(ctx, func(r record.Reader) error {
 		is, err := find(r, group, user)
 		s = is.State
