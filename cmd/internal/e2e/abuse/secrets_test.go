@@ -73,7 +73,7 @@ type secretServer struct {
 	log   *transcript
 	ended func() error
 
-	webhook string // a URL that rejects all events
+	webhook string // a URL that rejects all events and provider requests
 }
 
 // A transcript collects a process's output.
@@ -178,6 +178,8 @@ func (k *secretServer) configure(more string) {
 		{"jwt_key_file", "studio.secret", k.draw("the studio's secret") + "\n"},
 		{"extra_jwt_key_file", "extra.secret", k.draw("its next secret") + "\n"},
 		{"cluster_secret_file", "cluster.secret", secret.Generate()},
+		{"nakama_session_key_file", "nakama-session.key", secret.Generate()},
+		{"nakama_refresh_key_file", "nakama-refresh.key", secret.Generate()},
 		{"oidc_client_secret_file", "oidc.secret", secret.Generate()},
 		{"events_secret_file", "events.secret", "whsec_" + base64.StdEncoding.EncodeToString([]byte(rand.Text()))},
 	} {
@@ -187,9 +189,10 @@ func (k *secretServer) configure(more string) {
 			k.add(s.key, one)
 		}
 	}
-	text := strings.Join(lines, "\n")
+	text := strings.Join(append(lines, k.configureProviders()...), "\n")
 	for _, key := range config.Default().Keys() {
 		if key.File() && !strings.Contains(text, key.Name+": ") &&
+			key.Name != "provider_roots_file" && // holds only public certificates
 			// Skip TLS files, because a PEM key is not a single word that the test could search for.
 			!strings.Contains(key.Name, "tls_") {
 			k.Fatalf("the key %s names a secret: set it here, so that it is looked for", key.Name)
