@@ -22,7 +22,7 @@ import (
 func TestArena(t *testing.T) {
 	t.Parallel()
 	program.Run(t, "lua", "test", example+"/arena/modules")
-	ctx, stop := context.WithTimeout(t.Context(), program.Patience)
+	ctx, stop := context.WithTimeout(t.Context(), 3*program.Patience) // covers all the steps together
 	defer stop()
 	b, err := browser.Open(ctx, example, "")
 	needs.Met(t, err)
