@@ -46,6 +46,9 @@ func (f fixture) userCommands(t *testing.T) {
 	id := newPlayer(t, f.Node, "uma")
 	f.run(t, "user search UM -o json", 0, id.String())
 	f.run(t, "user ban uma --expires-in 0", 2, "at least 1s")
+	f.run(t, "user ban uma --expires-in 7", 2, "such as 12h or 7d")
+	f.run(t, "user ban "+newPlayer(t, f.Node, "wes").String()+" --expires-in 7d", 0, "is banned until")
+	f.run(t, "audit wes --since 7d", 0, "player.ban")
 	for _, step := range [][3]string{
 		{"ban uma --reason spam --expires-in 1h", "is banned until", "player.ban spam until"},
 		{"export uma", `"ban_reason":"spam","ban_until":"`, "player.export"},

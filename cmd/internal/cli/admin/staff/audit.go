@@ -13,6 +13,7 @@ import (
 	"github.com/thronggrid/throng/cmd/internal/cli"
 	"github.com/thronggrid/throng/cmd/internal/cli/adminclient"
 	"github.com/thronggrid/throng/cmd/internal/cli/exit"
+	"github.com/thronggrid/throng/cmd/internal/config"
 	"github.com/thronggrid/throng/netio/admin"
 	"github.com/thronggrid/throng/netio/admin/auditlog"
 )
@@ -56,7 +57,7 @@ func newAudit() *cobra.Command {
 
 func setTime(to *time.Time) func(string) error {
 	return func(text string) (err error) {
-		if age, err := time.ParseDuration(text); err == nil {
+		if age, err := config.ParseDuration(text); err == nil {
 			*to = time.Now().Add(-age)
 			return nil
 		}

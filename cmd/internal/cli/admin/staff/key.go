@@ -43,7 +43,7 @@ func newCreateKey() *cobra.Command {
 		Long:    "Create an API key and print its secret. The secret cannot be shown again.",
 		Example: keyExample}
 	scopes := cmd.Flags().StringSlice("scopes", nil, "`scopes` from 'throng admin key scopes'")
-	life := cmd.Flags().Duration("expires-in", 0, "`time` until the key expires, such as 720h")
+	life := adminclient.ExpiresIn(cmd, "`time` until the key expires, such as 30d")
 	return adminclient.NewCommand(cmd,
 		func(cmd *cobra.Command, t *adminclient.Client, args []string) (access.CreatedKey, error) {
 			q := access.CreateKeyRequest{Name: args[0]}

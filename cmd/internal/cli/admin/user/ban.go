@@ -25,7 +25,7 @@ func newBan() *cobra.Command {
 		Example: "  throng admin user ban ann --reason 'speed hack' --expires-in 72h\n" +
 			"  throng admin user ban 8f2a8b2f-9989-5439-aa68-fd8aed9ae1c1"}
 	reason := cmd.Flags().String("reason", "", "`note` for staff, which the game does not show")
-	length := cmd.Flags().Duration("expires-in", 0, "`time` until the ban ends, such as 72h")
+	length := adminclient.ExpiresIn(cmd, "`time` until the ban ends, such as 12h or 7d")
 	o.setUp(cmd, func(cmd *cobra.Command, who *account.FindReply) error {
 		q, done := game.BanRequest{User: route.ID(who.User), Reason: *reason}, "is banned"
 		who.Banned, who.BanReason, who.BanUntil = true, *reason, 0
