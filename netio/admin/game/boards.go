@@ -54,7 +54,7 @@ type TournamentRules struct {
 	Title           string    `json:"title,omitempty"`
 	Start           time.Time `json:"start,omitzero"`
 	End             time.Time `json:"end,omitzero"`
-	DurationSeconds int       `json:"duration_seconds"`
+	DurationSeconds int       `json:"duration_seconds"` // 0 creates one round that lasts until End
 	MaxSize         int       `json:"max_size,omitempty"`
 	MaxAttempts     int       `json:"max_attempts,omitempty"`
 	JoinRequired    bool      `json:"join_required,omitempty"`
@@ -69,6 +69,9 @@ type Board struct {
 	Past    []BoardPeriod `json:"past,omitempty"` // newest first; omitted from lists
 	// Status is a tournament's status: "upcoming", "open", "closed" or "ended".
 	Status string `json:"status,omitempty"`
+	// A tournament's current round accepts scores from Opens until Closes.
+	Opens  time.Time `json:"opens,omitzero"`
+	Closes time.Time `json:"closes,omitzero"`
 }
 
 // BoardPeriod is the time between two resets of a board.
@@ -95,7 +98,10 @@ func boardOf(name string, info *leaderboard.InfoReply) Board {
 			Start: timeOfSeconds(r.Start), End: timeOfSeconds(r.End), Category: r.Category,
 			DurationSeconds: int(r.Duration), MaxSize: r.MaxSize, MaxAttempts: r.MaxAttempts,
 			JoinRequired: r.JoinRequired}
-		b.Status = tournamentStatus(r, info.Schedule, time.Now().Unix())
+		now := time.Now().Unix()
+		round := r.Round(info.Schedule, now)
+		b.Status = tournamentStatus(r, round, now)
+		b.Opens, b.Closes = timeOfSeconds(round.Opens), timeOfSeconds(round.Closes)
 		b.Current.End = cmp.Or(b.Current.End, int(r.End))
 	}
 	for _, p := range slices.Backward(info.Periods) {
@@ -108,8 +114,8 @@ func boardOf(name string, info *leaderboard.InfoReply) Board {
 	return b
 }
 
-func tournamentStatus(r *leaderboard.Rules, schedule string, now int64) string {
-	switch round := r.Round(schedule, now); {
+func tournamentStatus(r *leaderboard.Rules, round leaderboard.Round, now int64) string {
+	switch {
 	case r.Ended(now):
 		return "ended"
 	case round.Open(now):
@@ -209,6 +215,12 @@ func createBoard(c *route.Call, q *BoardSettings) (done route.Empty, err error) 
 			Start: max(t.Start.Unix(), 0), End: max(t.End.Unix(), 0), Category: t.Category,
 			Duration: int64(t.DurationSeconds), MaxSize: t.MaxSize, MaxAttempts: t.MaxAttempts,
 			JoinRequired: t.JoinRequired}
+		if rules := r.Tournament; rules.Duration == 0 {
+			if rules.End == 0 || q.Schedule != "" {
+				return done, invalid("a tournament that repeats or has no end needs a round length")
+			}
+			rules.Duration = rules.End - cmp.Or(rules.Start, now.Unix())
+		}
 	}
 	reply, err := route.Do(c, leaderboard.Create, &r)
 	if fault.CodeOf(err) == fault.AlreadyExists || err == nil && !reply.Created {

@@ -172,6 +172,8 @@ export interface Board {
   current: BoardPeriod;
   past?: BoardPeriod[] | undefined;
   status?: string | undefined;
+  opens?: string | undefined;
+  closes?: string | undefined;
 }
 
 export interface BoardList {

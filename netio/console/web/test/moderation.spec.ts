@@ -73,6 +73,7 @@ test("a tournament is created, corrected and deleted", async ({ page, open }) =>
   await input(page, "Id").fill(hostile.path);
   await input(page, "Title").fill(hostile.markup);
   await input(page, "Attempts").fill("1");
+  await input(page, "Round length").fill("1440");
   await screenshot(page, "tournament-create");
   await submit(page);
   await expect(page.getByRole("heading", { name: hostile.markup })).toBeVisible();
@@ -93,6 +94,19 @@ test("a tournament is created, corrected and deleted", async ({ page, open }) =>
   await submit(page);
   await expect(row(page, "Dragon Cup")).toBeVisible();
   await expect(row(page, hostile.markup)).toBeHidden();
+});
+
+test("a tournament without a round length is open from its start to its end", async ({ page, open, allowStatus }) => {
+  allowStatus(400);
+  await open("/tournaments", "developer");
+  await button(page, "Create tournament").click();
+  await input(page, "Id").fill("weekend_cup");
+  await page.keyboard.press("Enter");
+  await expect(page.getByRole("dialog")).toContainText("needs a round length");
+  await input(page, "Start").fill("2099-01-02T18:00");
+  await input(page, "End").fill("2099-01-04T23:00");
+  await submit(page);
+  await expect(page.getByRole("main")).toContainText("Round from 2099-01-02 18:00:00 until 2099-01-04 23:00:00");
 });
 
 test("a score in a past period is removed", async ({ page, open }) => {

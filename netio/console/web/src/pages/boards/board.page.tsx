@@ -40,6 +40,13 @@ function BoardPage() {
         <Page
           title={b.tournament?.title ?? board}
           parent={listOf(b)}
+          description={
+            b.opens && (
+              <>
+                Round from <Time value={b.opens} /> until <Time value={b.closes} />
+              </>
+            )
+          }
           badges={<StatusBadge status={b.status} />}
           actions={<Actions b={b} />}
         >

@@ -75,7 +75,11 @@ export function CreateTournament() {
         metadata,
         start: field.time("Start (now if empty)", { half }),
         end: field.time("End (never if empty)", { half }),
-        minutes: field.integer("Minutes that each round is open", { half, required: true, min: 1, initial: 1440 }),
+        minutes: field.integer("Round length in minutes", {
+          half,
+          min: 1,
+          placeholder: "One round, from start to end",
+        }),
         category: count("Category", "0", 127),
         ...ranking,
         size: count("Players per round", "Unlimited"),
