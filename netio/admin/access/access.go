@@ -66,8 +66,8 @@ var validName = regexp.MustCompile(`^[a-z0-9][a-z0-9._@+-]{0,127}$`)
 
 func checkName(name string) error {
 	if !validName.MatchString(name) {
-		return fault.New(fault.InvalidArgument, "a name must start with a lower-case letter or "+
-			"a digit, and have at most 128 of these or of . _ @ + -")
+		return fault.New(fault.InvalidArgument, "a name must consist of 1 to 128 lower-case "+
+			"letters, digits and . _ @ + -, and start with a letter or digit")
 	}
 	return nil
 }

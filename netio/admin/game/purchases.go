@@ -100,6 +100,8 @@ func markRefund(c *route.Call, q *RefundRequest) (done route.Empty, _ error) {
 	}
 	p := &found.Purchases[0]
 	c.Detail("user_id", route.ID(p.User))
+	c.Detail("product", p.Product)
+	_, _ = affected(c, route.ID(p.User)) // only names the buyer, who may be unknown or deleted
 	switch {
 	case q.Refunded == (p.Refunded != 0):
 		return done, nil

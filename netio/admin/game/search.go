@@ -76,8 +76,11 @@ func searchPlayers(c *route.Call, q *PlayerSearchRequest) (list PlayerList, _ er
 		}
 	}
 	if grid.CheckText("name", text) == nil { // a transaction id can be too long for a name
-		page, err := route.Do(c, account.Search,
-			&account.SearchRequest{Text: text, Limit: q.Limit, Cursor: cursor})
+		search := account.SearchRequest{Text: text, Limit: q.Limit, Cursor: cursor}
+		if text == "" { // sort the list of all players by one name, not by a mix of both
+			search.Field = account.ByUsername
+		}
+		page, err := route.Do(c, account.Search, &search)
 		if err != nil {
 			return list, err
 		}

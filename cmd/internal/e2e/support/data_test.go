@@ -113,5 +113,6 @@ func (f fixture) purchases(t *testing.T) {
 			q := game.PurchasesRequest{Subscriptions: subscription, User: id}
 			expect(t, admintest.Must(t, f.staff, game.ListPurchases, &q).Purchases[0].Status, want)
 		}
+		f.run(t, "audit purchase.refund "+transaction, 0, "player=pat")
 	}
 }

@@ -19,7 +19,7 @@ Object.assign(globalThis, { __webpack_nonce__: nonce });
 
 createRoot(document.getElementById("root")!).render(
   <MantineProvider theme={theme} cssVariablesResolver={colors} defaultColorScheme="auto" getStyleNonce={() => nonce}>
-    <Notifications limit={3} />
+    <Notifications limit={3} position="bottom-center" containerWidth={300} />
     <QueryClientProvider client={queries}>
       <BrowserRouter basename="/console" useTransitions={false}>
         <App />

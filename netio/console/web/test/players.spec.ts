@@ -59,6 +59,28 @@ test("an edit fails if the object has changed meanwhile", async ({ page, open, a
   expect((await readBag(id)).value).toBe('{"gold":2}');
 });
 
+test("the wallet warns of a new currency, and the player's history shows a change", async ({ page, open }) => {
+  const { id } = await player("Saver");
+  await admin("/admin/wallet/update", { user_id: id, amounts: { gems: "35" }, reason: "outage", request_id: "1" });
+  await open(`/players/${id}?tab=wallet`);
+  await expect(page.getByRole("region", { name: "Balances" })).toContainText("35");
+  await button(page, "Change balance").click();
+  await input(page, "Currency").fill("Gems");
+  await expect(page.getByRole("dialog")).toContainText("adds a new currency");
+  await input(page, "Currency").fill("gems");
+  await expect(page.getByRole("dialog")).toContainText("Balance: 35");
+  await button(page, "Cancel").click();
+  await page.getByRole("link", { name: "History" }).click();
+  await expect(row(page, "wallet.update")).toContainText("reason=outage");
+});
+
+test("the list of all players is sorted by username, whatever their display names", async ({ page, open }) => {
+  await op("account.display_name", { user: (await player("zzz")).id, name: "!" });
+  await player("!!first");
+  await open("/players", "viewer");
+  await expect(page.getByRole("row").nth(1)).toContainText("!!first");
+});
+
 test("a wallet change whose reply is lost is applied once", async ({ page, open, allowStatus }) => {
   allowStatus(504);
   await open(`/players/${(await player("Rich")).id}?tab=wallet`, "support");

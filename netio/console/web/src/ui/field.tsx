@@ -81,8 +81,9 @@ export function integer(label: string, s: TextSettings<Numeric> & { min?: number
 export function time(label: string, s: TextSettings = {}): Field<string> {
   const initial = s.initial && formatTime(new Date(s.initial)).replace(" ", "T");
   const check = (value: string) => (isNaN(Date.parse(value)) ? "Enter a valid time." : s.check?.(value));
+  const zone = Intl.DateTimeFormat().resolvedOptions().timeZone.replaceAll("_", " ");
   return {
-    ...text(label, { ...s, initial, check, type: "datetime-local" }),
+    ...text(`${label} · ${zone}`, { ...s, initial, check, type: "datetime-local" }),
     finish: (value) => value && new Date(value).toISOString(),
   };
 }

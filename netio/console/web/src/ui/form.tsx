@@ -113,7 +113,7 @@ export function Form<Values, Result, Plan>(props: FormProps<Values, Result, Plan
             {(data) => props.renderPreview?.(data)}
           </Loaded>
         )}
-        {change.error && <Failure error={change.error} />}
+        {values && change.error && <Failure error={change.error} />}
         <Group justify="end" gap="xs">
           <Button variant="default" onClick={close} data-cancel>
             Cancel

@@ -44,7 +44,7 @@ function AuditLog() {
       description="Changes, exports and refusals through the console, the command line and API keys."
     >
       <Group gap="xs">
-        <TextFilter param="search" label="Action, player id or any text" width={240} />
+        <TextFilter param="search" label="Player, action or any text" width={240} />
         <TextFilter param="actor" label="Actor, such as staff:ann" width={210} />
         <SelectFilter
           param="result"
@@ -64,8 +64,20 @@ function AuditLog() {
           { title: "Time", render: (e) => <Time value={e.time} /> },
           { title: "Actor", render: (e) => <UserText width={140}>{e.actor}</UserText> },
           { title: "Action", value: (e) => e.action },
-          { title: "Target", render: (e) => <UserText width={170}>{e.target}</UserText> },
-          { title: "Details", render: (e) => <UserText width={170}>{e.details || e.error}</UserText> },
+          {
+            title: "Target",
+            width: "18%",
+            render: (e) => (
+              <UserText wrap mono>
+                {e.target}
+              </UserText>
+            ),
+          },
+          {
+            title: "Details",
+            width: "32%",
+            render: (e) => <UserText wrap>{[e.details, e.error].filter(Boolean).join("\n")}</UserText>,
+          },
           { title: "Result", render: (e) => <Badge color={resultColors[e.result]}>{e.result}</Badge> },
         ]}
         actions={(e) => <ViewEntry entry={e} />}

@@ -1,16 +1,28 @@
-import { Ban, Download, Eye, EyeOff, Trash2 } from "lucide-react";
-import { useNavigate } from "react-router";
+import { Button } from "@mantine/core";
+import { Ban, Download, Eye, EyeOff, ScrollText, Trash2 } from "lucide-react";
+import { Link, useNavigate } from "react-router";
 import { api, type Player } from "../../api.gen";
-import { Action, ActionMenu, download, field } from "../../ui";
+import { Action, ActionMenu, download, field, href, useCan } from "../../ui";
 import { Name } from "./parts";
 
-/** The buttons that ban, export and delete a player. */
+/** The buttons that ban, export and delete a player, and that show earlier changes. */
 export function PlayerActions({ player }: { player: Player }) {
   const navigate = useNavigate();
+  const can = useCan();
   const who = { user_id: player.user_id };
   const name = <Name>{player.username}</Name>;
   return (
     <>
+      {can(api.auditList.scope) && (
+        <Button
+          component={Link}
+          to={href("/audit", { search: player.user_id })}
+          variant="default"
+          leftSection={<ScrollText size={15} />}
+        >
+          History
+        </Button>
+      )}
       {player.banned && (
         <Action
           label="Unban"

@@ -1,4 +1,4 @@
-import { Box, Title } from "@mantine/core";
+import { Box, Text, Title } from "@mantine/core";
 import { api, type LedgerEntry, type Player } from "../../api.gen";
 import { Action, field, formatNumber, Loaded, PagedTable, Panel, Time, useData, UserText } from "../../ui";
 import { JsonCell, Name } from "./parts";
@@ -28,6 +28,29 @@ function changeText({ amounts }: LedgerEntry) {
     .join(", ");
 }
 
+/** Asks for a currency, and shows its balance or warns that it is new, which may be a typing error. */
+function currencyField(balances: Record<string, string> | undefined): field.Field<string> {
+  const input = field.text("Currency", { required: true, half: true, placeholder: Object.keys(balances ?? {})[0] });
+  return {
+    ...input,
+    render: (currency, set, error) => {
+      const balance = new Map(Object.entries(balances ?? {})).get(currency);
+      return (
+        <>
+          {input.render(currency, set, error)}
+          <Text size="xs" mt={4} aria-live="polite" c={balance ? "dimmed" : "var(--mantine-color-orange-light-color)"}>
+            {balances &&
+              currency &&
+              (balance
+                ? `Balance: ${formatNumber(balance)}`
+                : "This adds a new currency to the wallet. Check its spelling and case.")}
+          </Text>
+        </>
+      );
+    },
+  };
+}
+
 export function Wallet({ player: { user_id, username } }: { player: Player }) {
   const wallet = useData(["wallet", user_id], () => api.walletGet({ user_id }));
   const change = (
@@ -41,11 +64,7 @@ export function Wallet({ player: { user_id, username } }: { player: Player }) {
         </>
       }
       fields={{
-        currency: field.text("Currency", {
-          required: true,
-          half: true,
-          placeholder: Object.keys(wallet.data?.balances ?? {})[0],
-        }),
+        currency: currencyField(wallet.data?.balances),
         amount: field.integer("Amount", { required: true, half: true }),
         reason: field.text("Reason", { description: "It is stored in the ledger and the audit log." }),
       }}
