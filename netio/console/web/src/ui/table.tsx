@@ -121,7 +121,9 @@ interface PagedProps<Row> extends TableProps<Row> {
 }
 
 async function exportCsv<Row>({ name, columns, load }: PagedProps<Row>) {
-  await api.consoleExport({ table: name, view: location.pathname + location.search });
+  const view = new URL(location.href);
+  view.searchParams.delete("q"); // it may be a device id, which must stay out of the audit log
+  await api.consoleExport({ table: name, view: view.pathname + view.search });
   const exported = columns.filter((c) => c.value);
   const lines: Cell[][] = [];
   let cursor = "";
