@@ -15,7 +15,8 @@ func FuzzImport(f *testing.F) {
 	x := Account{User: grid.ID{1}, Names: grid.Names{Username: strings.Repeat("é", 128)},
 		Identities: ids[:2], Verified: 7}
 	x.ImportItems(1_000_001, 2, func(_ *bulk.Set, key, value []byte) { f.Add(key, value) })
-	f.Add(TombstoneItem(x.User))
+	key, value := TombstoneItem(x.User)
+	f.Add(key, value)
 	f.Fuzz(func(t *testing.T, key, value []byte) {
 		a, turn := New(), new(grid.Turn)
 		if item, err := parseItem(key, nil); err == nil {

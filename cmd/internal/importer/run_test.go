@@ -38,7 +38,7 @@ func expectObjects(t *testing.T, n *importtest.Node, want string) {
 		&storage.ListRequest{Collection: "c"})
 	var got []string
 	for _, o := range page.Objects {
-		got = append(got, o.Key+strings.Trim(o.Value, `{"n":}`))
+		got = append(got, o.Key+strings.Trim(o.Value, `{"n:}`))
 	}
 	if err != nil || strings.Join(got, " ") != want {
 		t.Fatalf("got objects %v, %v; want %s", got, err, want)

@@ -110,7 +110,7 @@ func TestStorageIndexFollowsImports(t *testing.T) {
 				&index.FindRequest{Index: "numbers", Query: "*", Order: []string{"value.n"}, Limit: 10})
 			got := ""
 			for _, o := range page.Objects {
-				got += o.Key + strings.Trim(o.Value, `{"n":}`) + " "
+				got += o.Key + strings.Trim(o.Value, `{"n:}`) + " "
 			}
 			return err == nil && got == objects
 		})

@@ -57,7 +57,7 @@ func (s settings) parse(data []byte) error {
 		return err
 	}
 	if document.Content[0].Kind != yaml.MappingNode {
-		return errors.New("want Nakama's YAML configuration, with sections such as socket:")
+		return errors.New("want Nakama's YAML configuration, with sections such as socket")
 	}
 	return s.flatten("", document.Content[0], new(valuesMax))
 }
