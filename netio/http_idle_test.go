@@ -4,10 +4,13 @@ import (
 	"bufio"
 	"context"
 	"crypto/tls"
+	"flag"
 	"fmt"
 	"io"
 	"net"
 	"net/http"
+	"os"
+	"os/exec"
 	"runtime"
 	"strings"
 	"testing"
@@ -124,6 +127,13 @@ func withAndWithoutTLS(t *testing.T, test func(t *testing.T, secured bool)) {
 // TestIdleHTTPIsSmall compares the memory of idle HTTP connections and idle sockets. Both figures include the client's
 // TCP socket, but not its TLS session.
 func TestIdleHTTPIsSmall(t *testing.T) {
+	// Use a new process, because timers of earlier tests can release their memory during the measurement.
+	if only := "^" + t.Name() + "$"; flag.Lookup("test.run").Value.String() != only {
+		if out, err := exec.Command(os.Args[0], "-test.run", only).CombinedOutput(); err != nil {
+			t.Errorf("%v\n%s", err, out)
+		}
+		return
+	}
 	withAndWithoutTLS(t, func(t *testing.T, secured bool) {
 		const n = 400
 		s := serveHTTP(t, secured, nil)
