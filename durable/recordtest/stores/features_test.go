@@ -17,8 +17,8 @@ func TestFeaturesOnADatabase(t *testing.T) {
 	proxy.Delays.Store(1000)
 	proxy.Up(t)
 	for _, args := range [][]string{
-		{"./grid/profile", "./grid/notification"},
-		{"./grid/storage", "./grid/index", "./grid/wallet", "./grid/purchase", "./grid/friend", "./grid/group",
+		{"./grid/profile", "./grid/notification", "./grid/purchase"},
+		{"./grid/storage", "./grid/index", "./grid/wallet", "./grid/friend", "./grid/group",
 			"./grid/chat/history", "./grid/record/commit", "./grid/account", "-rapid.checks=5", "-rapid.nofailfile"},
 	} {
 		c := exec.Command("go", append([]string{"test", "-count=1", "-vet=off", "-p=1"}, args...)...)

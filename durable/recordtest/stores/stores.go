@@ -7,6 +7,7 @@ import (
 	"context"
 	"crypto/rand"
 	"fmt"
+	"math"
 	mathrand "math/rand/v2"
 	"net/url"
 	"os"
@@ -57,7 +58,7 @@ func New(tables ...*record.Table) (record.Store, error) {
 	var owner grid.ID
 	rand.Read(owner[:])
 	s.SetOwner(owner)
-	return s, s.Raise(ctx, 1)
+	return s, s.Raise(ctx, math.MaxInt32) // the newest schema, as in memory
 }
 
 func create(ctx context.Context, address, schema string) error {
