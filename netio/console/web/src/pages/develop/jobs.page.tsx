@@ -14,7 +14,7 @@ import {
   useParam,
   UserText,
 } from "../../ui";
-import { every, kindLabel, lastErrorColumn, Missing } from "./shared";
+import { every, kindLabel, lastErrorColumn, Missing } from "./script-status";
 
 export default definePage({
   path: "/jobs",

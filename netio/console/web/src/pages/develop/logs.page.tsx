@@ -17,7 +17,7 @@ import {
   UserText,
   type Column,
 } from "../../ui";
-import { every, Missing } from "./shared";
+import { every, Missing } from "./script-status";
 
 export default definePage({
   path: "/logs",

@@ -23,7 +23,7 @@ import {
   UserText,
   Value,
 } from "../../ui";
-import { every, kindLabel, lastErrorColumn, Missing } from "./shared";
+import { every, kindLabel, lastErrorColumn, Missing } from "./script-status";
 
 export default definePage({
   path: "/modules",
