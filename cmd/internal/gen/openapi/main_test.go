@@ -26,7 +26,7 @@ func TestInWords(t *testing.T) {
 		t.Fatal(err)
 	}
 	const comment = "It asks: [a, [b]]. Up to\n PayloadBytesMax of Request.Payload; nil: all\n"
-	const want = "It asks. Up to 262144 bytes of `payload`; null: all"
+	const want = "It asks. Up to 16777216 bytes of `payload`; null: all"
 	if got := s.inWords("function.", comment); got != want {
 		t.Errorf("got %q, want %q", got, want)
 	}
