@@ -51,7 +51,7 @@ func NoArgs(cmd *cobra.Command, args []string) error {
 	}
 	if len(near) > 0 {
 		return exit.Usagef("unknown command %q: did you mean '%s'?", args[0],
-			strings.Join(near[:min(len(near), 2)], "' or '"))
+			strings.Join(near[:min(len(near), 6)], "' or '"))
 	}
 	return exit.Usagef("unknown command %q", args[0])
 }
