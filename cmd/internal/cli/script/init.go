@@ -89,7 +89,7 @@ func projectFiles(language string) (files map[string]string, err error) {
 	}
 	return files, fs.WalkDir(templates, ".", func(path string, d fs.DirEntry, err error) error {
 		part, name, _ := strings.Cut(strings.TrimPrefix(path, "templates/"), "/")
-		if err != nil || d.IsDir() || part != "common" && part != language {
+		if err != nil || d.IsDir() || part != "project" && part != language {
 			return err
 		}
 		content, err := templates.ReadFile(path)
