@@ -1,11 +1,13 @@
 package console_test
 
 import (
+	"fmt"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"testing"
 
+	"github.com/thronggrid/throng/bench/needs"
 	"github.com/thronggrid/throng/bench/process/program"
 )
 
@@ -16,8 +18,8 @@ func TestMain(m *testing.M) { program.Main(m) }
 func TestBrowser(t *testing.T) {
 	web := filepath.Join(program.Root(t), "netio", "console", "web")
 	playwright := filepath.Join(web, "node_modules", "@playwright", "test", "cli.js")
-	if _, err := os.Stat(playwright); err != nil && os.Getenv("CI") == "" {
-		t.Skip("the console's packages are not installed: run make test-long")
+	if _, err := os.Stat(playwright); err != nil {
+		needs.Met(t, fmt.Errorf("the console's packages are not installed: run make test-long: %w", err))
 	}
 	cmd := exec.Command("node", playwright, "test", "--forbid-only", "--global-timeout=1000000")
 	cmd.Dir, cmd.Stdout, cmd.Stderr = web, t.Output(), t.Output()
