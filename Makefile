@@ -17,6 +17,8 @@ check test test-long race: export CGO_ENABLED = 0
 # By default, a program built with the race detector sleeps for a second before it exits.
 race: export GORACE = atexit_sleep_ms=0
 check test test-long race: export GOFLAGS := -trimpath -tags=pebblegozstd $(GOFLAGS)
+# Without root, .ci/test-needs links valkey-server here.
+test test-long race: export PATH := $(PATH):$(HOME)/.local/bin
 
 help: ## Show this list
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / {printf "make %-11s %s\n", $$1, $$2}' $(MAKEFILE_LIST)

@@ -23,6 +23,7 @@ type Report struct {
 	Peers   []*Peer  `json:"peers"`
 	Targets []Target `json:"targets"`
 	Faults  []Fault  `json:"faults,omitempty"`
+	Notes   []string `json:"notes,omitempty"`
 	Env     Env      `json:"env"`
 }
 
@@ -90,6 +91,11 @@ func New(name string) *Report {
 func (r *Report) Check(name string, ok bool, format string, args ...any) {
 	r.Checks = append(r.Checks, Check{Name: name, OK: ok, Detail: fmt.Sprintf(format, args...)})
 	r.OK = ok && (r.OK || len(r.Checks) == 1)
+}
+
+// Note records a caveat about the results, such as a comparison that could not run.
+func (r *Report) Note(format string, args ...any) {
+	r.Notes = append(r.Notes, fmt.Sprintf(format, args...))
 }
 
 // Metric records a measurement. NaN and infinities become -1, because JSON cannot encode them.
@@ -173,6 +179,7 @@ func (r *Report) Add(name string, part *Report) {
 		}
 	}
 	r.Targets, r.Faults = append(r.Targets, part.Targets...), append(r.Faults, part.Faults...)
+	r.Notes = append(r.Notes, part.Notes...)
 	maps.Copy(r.Env.Versions, part.Env.Versions)
 }
 

@@ -21,6 +21,7 @@ func (r *Report) WriteTable(w io.Writer) error {
 	}
 	section(&b, "faults", faultRows(r.Faults))
 	section(&b, "targets", targetRows(r.Targets))
+	section(&b, "notes", slices.Collect(slices.Chunk(r.Notes, 1)))
 	section(&b, "checks", checkRows(r.Checks))
 	verdict := "OK: every check held"
 	if !r.OK {

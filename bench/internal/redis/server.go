@@ -36,19 +36,20 @@ type Server struct {
 }
 
 // Start runs a Redis server on loopback with its files in dir, and waits until it answers. The
-// server fsyncs before each reply. Automatic snapshots and log rewrites are turned off.
-func Start(ctx context.Context, program, dir string) (*Server, error) {
+// server fsyncs before each reply. Automatic snapshots and log rewrites are turned off. The
+// args are added to its command line.
+func Start(ctx context.Context, program, dir string, args ...string) (*Server, error) {
 	places, err := process.Loopback(1)
 	if err != nil {
 		return nil, err
 	}
 	s := &Server{Addr: places[0].Client}
 	host, port, _ := net.SplitHostPort(s.Addr)
-	s.command = process.Command{Name: program, Dir: dir, Args: []string{
+	s.command = process.Command{Name: program, Dir: dir, Args: append([]string{
 		"--bind", host, "--port", port, "--dir", dir, "--daemonize", "no",
 		"--appendonly", "yes", "--appendfsync", "always", "--save", "",
 		"--auto-aof-rewrite-percentage", "0",
-	}}
+	}, args...)}
 	if err := s.Restart(ctx); err != nil {
 		return nil, err
 	}

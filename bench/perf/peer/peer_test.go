@@ -1,7 +1,10 @@
 package peer
 
 import (
+	"context"
+	"fmt"
 	"math/rand/v2"
+	"os/exec"
 	"slices"
 	"strings"
 	"testing"
@@ -11,24 +14,76 @@ import (
 
 	"github.com/thronggrid/throng/bench/internal/redis"
 	"github.com/thronggrid/throng/bench/load"
+	"github.com/thronggrid/throng/bench/needs"
+	"github.com/thronggrid/throng/bench/report"
+	"github.com/thronggrid/throng/bench/runner"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m, goleak.IgnoreCurrent()) }
 
-func TestRatiosAreTakenWithinRounds(t *testing.T) {
-	rs := rounds{
-		throng: []sample{{rate: 30}, {rate: 20}, {rate: 100}},
-		redis:  []sample{{rate: 10}, {rate: 20}, {rate: 50}},
+// Ratios are taken within rounds. T4 uses the fastest peer, T9 the floor, and the other targets Redis.
+func TestTargetsChooseTheirPeer(t *testing.T) {
+	of := func(name string, a, b, c float64) series {
+		return series{&side{name: name, server: &redis.Server{Name: strings.Fields(name)[0]}},
+			[]sample{{rate: a}, {rate: b}, {rate: c}}}
 	}
-	if got := rs.ratios((*sample).getRate); !slices.Equal(got, []float64{3, 1, 2}) {
-		t.Errorf("ratio %g", got)
+	rs := &rounds{throng: of("throng", 30, 20, 100), floor: of("floor", 60, 40, 200)}
+	rs.addPeer(of("valkey", 1, 1, 900))
+	rs.addPeer(of("valkey threaded", 30, 20, 50))
+	rs.addPeer(of("redis", 10, 20, 50))
+	r := report.New("")
+	for _, c := range (&Options{Only: []string{"T3", "submit-50x1", "fan-out-4x1"}}).comparisons() {
+		c.judge(r, rs)
+	}
+	var got []string
+	for _, x := range r.Targets {
+		got = append(got, fmt.Sprint(x.Want, x.Runs, x.Floor))
+	}
+	want := []string{"≥ 3 × Redis[3 1 2] 0", "≥ 1.3 × Valkey threaded[1 1 2] 2", "≥ 0.85 × the floor[0.5 0.5 0.5] 0"}
+	if !slices.Equal(got, want) || len(rs.peers) != 2 {
+		t.Errorf("%q, with %d peers", got, len(rs.peers))
+	}
+}
+
+func startBeside(t *testing.T, program string) *report.Report {
+	o := Defaults()
+	o.Beside = program
+	r, err := runner.Do(t.Context(), "", runner.Config{}, func(ctx context.Context, r *runner.Runner) error {
+		return (&bench{Runner: r, options: &o}).startPeers(ctx)
+	})
+	if err != nil || !r.OK {
+		t.Fatalf("%+v, %v", r, err)
+	}
+	return r
+}
+
+func TestMissingValkeyIsReported(t *testing.T) {
+	for _, program := range []string{"", "./missing", "redis-server"} {
+		var table strings.Builder
+		r := startBeside(t, program)
+		if r.WriteTable(&table); len(r.Peers) != 1 || !strings.Contains(table.String(), "Valkey was not measured") {
+			t.Errorf("beside %q:\n%s", program, &table)
+		}
+	}
+}
+
+func TestValkeyRunsWithAndWithoutThreads(t *testing.T) {
+	_, err := exec.LookPath("valkey-server")
+	if _, noInstaller := exec.LookPath("micromamba"); err != nil && noInstaller != nil {
+		t.Skip(err)
+	}
+	needs.Met(t, err)
+	r := startBeside(t, "valkey-server")
+	if len(r.Notes) != 0 || len(r.Peers) != 3 ||
+		r.Peers[1].Config["io-threads"] != "1" || r.Peers[2].Config["io-threads"] == "1" {
+		t.Errorf("%+v", r)
 	}
 }
 
 func TestWhatIsCompared(t *testing.T) {
 	o := Defaults()
 	o.Only = []string{"T4"}
-	if o.wants("T3") || !o.wants("T4") || !o.wantsBoards() {
+	if len(o.comparisons()) != 2 || !o.wantsBoards() {
 		t.Errorf("%+v", o)
 	}
 	if o.Only = []string{"T8"}; o.wantsBoards() {

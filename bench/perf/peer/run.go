@@ -20,9 +20,10 @@ type Options struct {
 	Members int      // members per leaderboard, at least 1
 	Seconds float64  // measured time of each short run, up to load.SecondsMax
 	Rounds  int      // runs per server and workload; 0 means 7
-	Only    []string // IDs of the targets to compare, such as "T3"; empty means all
+	Only    []string // entries of Comparisons and Workloads; empty means all
 	Redis   string   // the redis-server program
 	Addr    string   // an external server to use instead of starting Redis
+	Beside  string   // optional program of a second server; the report notes if it is missing
 }
 
 const roundsDefault = 7
@@ -30,16 +31,23 @@ const roundsDefault = 7
 // Comparisons returns the IDs of the performance targets that are measured against Redis.
 func Comparisons() []string { return []string{"T3", "T4", "T5", "T8", "T9"} }
 
+// Workloads returns the names of the single workloads, such as "submit-50x1".
+func Workloads() (names []string) {
+	for _, c := range new(Options).comparisons() {
+		names = append(names, c.name())
+	}
+	return names
+}
+
 // Defaults returns the default options.
 func Defaults() Options {
 	return Options{Members: 1_000_000, Seconds: 2, Redis: "redis-server"}
 }
 
-func (o *Options) wants(target string) bool {
-	return len(o.Only) == 0 || slices.Contains(o.Only, target)
+func (o *Options) wantsBoards() bool {
+	return slices.ContainsFunc(o.comparisons(),
+		func(c comparison) bool { return c.target != "T8" && c.target != "T9" })
 }
-
-func (o *Options) wantsBoards() bool { return o.wants("T3") || o.wants("T4") || o.wants("T5") }
 
 const boards = 2
 
@@ -48,33 +56,24 @@ const settle = 2 * time.Second
 
 type bench struct {
 	*runner.Runner
-	options *Options
-	dir     string // holds the files of Redis and the baseline server
-	redis   *redis.Server
-	names   []string // leaderboard names
-	rooms   []string
+	options  *Options
+	external *redis.Server // the server at Options.Addr
+	names    []string      // leaderboard names
+	rooms    []string
 
-	throng, other *side
-	floor         *side // the baseline server, or nil if no selected workload needs it
+	throng *side
+	peers  []*side // the Redis-compatible servers
+	floor  *side   // the baseline server, or nil if no selected workload needs it
 }
 
 // Run runs the comparison. It is a runner.Func.
-func (o *Options) Run(ctx context.Context, r *runner.Runner) (err error) {
+func (o *Options) Run(ctx context.Context, r *runner.Runner) error {
 	table := r.Config.Table(runtime.GOMAXPROCS(0)) // a single server's default shard count
 	b := &bench{Runner: r, options: o,
 		names: load.Boards(table, boards), rooms: load.Rooms(table, "room", load.TalkRooms)}
-	if b.dir, err = r.TempDir(); err != nil {
+	if err := b.startPeers(ctx); err != nil {
 		return err
 	}
-	if o.Addr == "" {
-		b.redis, err = redis.Start(ctx, o.Redis, b.dir)
-	} else {
-		err = b.borrow(ctx)
-	}
-	if err != nil {
-		return err
-	}
-	r.Cleanup(func() error { return b.release(context.WithoutCancel(ctx)) })
 	if !o.wantsBoards() {
 		return runner.Steps(ctx, b.prepare, b.startFloor, b.compare)
 	}
@@ -83,12 +82,12 @@ func (o *Options) Run(ctx context.Context, r *runner.Runner) (err error) {
 
 // borrow connects to an external server. It fails if the benchmark's keys already exist there.
 func (b *bench) borrow(ctx context.Context) (err error) {
-	if b.redis, err = redis.At(ctx, b.options.Addr); err != nil {
+	if b.external, err = redis.At(ctx, b.options.Addr); err != nil {
 		return err
 	}
 	var there []string
 	for _, key := range slices.Concat(b.names, b.rooms) {
-		n, err := b.redis.Do(ctx, "EXISTS", key)
+		n, err := b.external.Do(ctx, "EXISTS", key)
 		if err != nil {
 			return err
 		}
@@ -99,18 +98,15 @@ func (b *bench) borrow(ctx context.Context) (err error) {
 	if len(there) > 0 {
 		return fmt.Errorf("%s has keys that the benchmark would overwrite (%s); "+
 			"use an empty server",
-			b.redis.Addr, strings.Join(there, " "))
+			b.external.Addr, strings.Join(there, " "))
 	}
 	return nil
 }
 
-// release kills Redis, or deletes the benchmark's keys if Redis is an external server.
+// release deletes the benchmark's keys from the external server.
 func (b *bench) release(ctx context.Context) error {
-	if b.redis.Kill(); b.redis.Process != nil {
-		return nil
-	}
 	keys := slices.Concat(b.names, b.rooms)
-	if _, err := b.redis.Do(ctx, append([]string{"DEL"}, keys...)...); err != nil {
+	if _, err := b.external.Do(ctx, append([]string{"DEL"}, keys...)...); err != nil {
 		return fmt.Errorf("delete the bench's keys (%s): %w", strings.Join(keys, " "), err)
 	}
 	return nil
@@ -120,16 +116,6 @@ func (b *bench) prepare(ctx context.Context) error {
 	if err := b.Start(ctx); err != nil {
 		return err
 	}
-	name, c := b.redis.Name, b.redis.Config
-	b.Bench = "peer " + name
-	b.Env.Versions[name] = b.redis.Version
-	if b.redis.Process != nil || b.redis.Durable() {
-		b.Check(name+" fsyncs before it answers", b.redis.Durable(),
-			"appendonly %s, appendfsync %s", c["appendonly"], c["appendfsync"])
-	} else {
-		b.Logf("%s may not fsync before replying, as Throng does, so writes are not comparable",
-			name)
-	}
 	b.throng = &side{name: "throng", addr: b.Server.Addr, child: b.Server.Process(),
 		metric: b.Metric,
 		boards: load.Throng(b.Server.Key, b.names, b.options.Members), chat: load.ThrongChat,
@@ -137,11 +123,6 @@ func (b *bench) prepare(ctx context.Context) error {
 			return load.ThrongSignals(b.Server.Key, room)
 		},
 		listener: load.ThrongListener}
-	b.other = &side{name: name, addr: b.redis.Addr, child: b.redis.Process,
-		metric: b.Peer(name, c).Metric,
-		boards: load.Redis(b.names, b.options.Members), chat: load.RedisChat,
-		signals:  load.RedisSignals,
-		listener: func(_ int, room string) load.Listener { return load.RedisListener(room) }}
 	return nil
 }
 
@@ -150,7 +131,7 @@ func (b *bench) fill(ctx context.Context) error {
 		return err
 	}
 	members := b.options.Members
-	for _, s := range []*side{b.throng, b.other} {
+	for _, s := range append([]*side{b.throng}, b.peers...) {
 		b.Logf("%s: preloading %d boards of %d members", s.name, boards,
 			members)
 		rate, err := load.Preload(ctx, []string{s.addr}, s.boards, boards, members)
@@ -159,38 +140,45 @@ func (b *bench) fill(ctx context.Context) error {
 		}
 		b.Logf("%s: preloaded at %.0f/s", s.name, rate)
 	}
-	process.Pause(ctx, settle)
+	process.Pause(ctx, min(settle, load.Seconds(b.options.Seconds)))
 	return nil
 }
 
-// sizes checks that both servers hold exactly the preloaded number of records.
+// sizes checks that all servers hold exactly the preloaded number of records.
 func (b *bench) sizes(ctx context.Context) error {
 	for _, name := range b.names {
 		n, err := b.Server.Records(ctx, name)
 		if err != nil {
 			return err
 		}
-		card, err := b.redis.Do(ctx, "ZCARD", name)
-		if err != nil {
-			return err
+		whole, seen := n == b.options.Members, ""
+		for _, p := range b.peers {
+			card, err := p.server.Do(ctx, "ZCARD", name)
+			if err != nil {
+				return err
+			}
+			whole = whole && card[0] == strconv.Itoa(b.options.Members)
+			seen += fmt.Sprintf(", %s in %s", card[0], p.name)
 		}
-		b.Check("board "+name+" is whole",
-			n == b.options.Members && card[0] == strconv.Itoa(b.options.Members),
-			"%d records, %s in %s, want %d", n, card[0], b.redis.Name, b.options.Members)
+		b.Check("board "+name+" is whole", whole,
+			"%d records%s, want %d", n, seen, b.options.Members)
 	}
 	return nil
 }
 
 // startFloor starts the baseline server if a workload needs it. The server uses Throng's protocol.
-func (b *bench) startFloor(ctx context.Context) (err error) {
-	needed := func(c comparison) bool { return c.floored && b.options.wants(c.target) }
-	if !slices.ContainsFunc(b.comparisons(), needed) {
+func (b *bench) startFloor(ctx context.Context) error {
+	if !slices.ContainsFunc(b.options.comparisons(), func(c comparison) bool { return c.floored }) {
 		return nil
+	}
+	dir, err := b.TempDir()
+	if err != nil {
+		return err
 	}
 	s := *b.throng
 	s.name, s.metric = "floor", b.Peer("floor", map[string]string{}).Metric
 	s.child, s.addr, err = process.StartServer(ctx, process.Command{
-		Name: b.Server.Program(), Args: []string{"bench", FloorCommand, b.dir}})
+		Name: b.Server.Program(), Args: []string{"bench", FloorCommand, dir}})
 	if err != nil {
 		return fmt.Errorf("start the floor server: %w", err)
 	}

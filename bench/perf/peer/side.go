@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/thronggrid/throng/bench/internal/redis"
 	"github.com/thronggrid/throng/bench/load"
 	"github.com/thronggrid/throng/bench/process"
 )
@@ -13,6 +14,7 @@ type side struct {
 	name   string
 	addr   string
 	child  *process.Process
+	server *redis.Server                                 // nil for Throng and the floor
 	metric func(name string, value float64, unit string) // records a metric for this server
 
 	// These functions implement each workload in the server's protocol.
@@ -29,23 +31,24 @@ type sample struct {
 	ownCPU   float64 // load generator CPU time per operation, in µs
 }
 
-const warmUp = time.Second
+const warmUp = 500 * time.Millisecond
 
 // work runs one short measurement against a server.
-type work func(ctx context.Context, s *side, d time.Duration, seed uint64) (sample, error)
+type work func(ctx context.Context, b *bench, s *side, seed uint64) (sample, error)
 
-func (b *bench) onBoards(kind load.Kind, conns, depth int) work {
-	return func(ctx context.Context, s *side, d time.Duration, seed uint64) (sample, error) {
-		return s.measure(ctx, d, load.Plan{
+func onBoards(kind load.Kind, conns, depth int) work {
+	return func(ctx context.Context, b *bench, s *side, seed uint64) (sample, error) {
+		return b.measure(ctx, s, load.Plan{
 			Conns: conns, Depth: depth, Seed: seed, Dialect: s.boards,
 			Source: load.Random(kind, boards, b.options.Members),
 		})
 	}
 }
 
-func (s *side) measure(ctx context.Context, d time.Duration, p load.Plan) (sample, error) {
+func (b *bench) measure(ctx context.Context, s *side, p load.Plan) (sample, error) {
+	d := load.Seconds(b.options.Seconds)
 	p.Addrs = []string{s.addr}
-	m, err := load.Measure(ctx, p, warmUp, d, s.child)
+	m, err := load.Measure(ctx, p, min(warmUp, d), d, s.child)
 	if err != nil {
 		return sample{}, fmt.Errorf("%s: %w", s.name, err)
 	}
@@ -55,17 +58,15 @@ func (s *side) measure(ctx context.Context, d time.Duration, p load.Plan) (sampl
 // listeners is the number of room members in the fan-out workloads.
 const listeners = 1000
 
-func (b *bench) chatting(
-	ctx context.Context, s *side, d time.Duration, seed uint64,
-) (sample, error) {
+func chatting(ctx context.Context, b *bench, s *side, seed uint64) (sample, error) {
 	p := load.Chat(s.chat(b.rooms))
 	p.Seed = seed
-	return s.measure(ctx, d, p)
+	return b.measure(ctx, s, p)
 }
 
 // signalling returns a workload that counts deliveries of non-durable messages to a large room.
 func signalling(conns, depth int) work {
-	return func(ctx context.Context, s *side, d time.Duration, seed uint64) (sample, error) {
+	return func(ctx context.Context, b *bench, s *side, seed uint64) (sample, error) {
 		room := load.Rooms(nil, "large", 1)[0]
 		a, err := load.Listen(ctx, s.addr, listeners, func(i int) load.Listener {
 			return s.listener(i, room)
@@ -74,7 +75,7 @@ func signalling(conns, depth int) work {
 			return sample{}, fmt.Errorf("%s: %w", s.name, err)
 		}
 		defer a.Close()
-		return s.measure(ctx, d, load.Plan{Conns: conns, Depth: depth, Sliding: true, Seed: seed,
+		return b.measure(ctx, s, load.Plan{Conns: conns, Depth: depth, Sliding: true, Seed: seed,
 			Dialect: s.signals(room), Source: load.Talk, Audience: a})
 	}
 }

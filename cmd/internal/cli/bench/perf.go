@@ -290,13 +290,18 @@ func newMatchmaker() *cobra.Command {
 }
 
 const peerHelp = `Compare Throng with %[1]s on this machine, using the same leaderboards,
-messages, pipelining and connections, in short alternating runs. Takes a few minutes.
+messages, pipelining and connections, in short alternating runs. Takes ten minutes.
 
 The benchmark starts %[2]s (%[3]s)
 with an append-only file that is fsynced before each reply, to match Throng's
 durability, and prints its effective configuration. Each result is the median
 ratio of adjacent runs. Where system calls limit the work, the benchmark also
 measures the floor: a server that makes those calls and nothing else.
+
+Redis and Valkey run beside each other by default (--beside), and the report notes
+if one is missing. Valkey runs with and without I/O threads, and the faster setting
+counts. Target T4 is judged against the fastest server, T9 against the floor, and
+the others against Redis.
 
 --addr uses a server that is already running, and leaves its configuration
 unchanged. The server must accept the Redis protocol without a password. The
@@ -321,13 +326,18 @@ func newRedis(title string) *cobra.Command {
 	}
 	c := newCommand("peer "+name, o.Run, "Compare boards, chat and fan-out with "+title,
 		fmt.Sprintf(peerHelp, title, o.Redis, install),
-		"", "--only T3,T5 --members 100000 --rounds 3 -o json")
+		"", "--only T3,T5 --members 100000 --rounds 3 -o json",
+		"--only submit-50x1 --members 10000 --rounds 1 --seconds 1")
 	c.intFlag(&o.Members, "members", 1, unlimited, "`number` of records on each of two boards")
 	c.secondsFlag(&o.Seconds, "`seconds` to measure each run")
 	c.intFlag(&o.Rounds, "rounds", 0, unlimited, "`number` of runs per server (default 7)")
-	c.onlyFlag(&o.Only, peer.Comparisons())
+	c.onlyFlag(&o.Only, append(peer.Comparisons(), peer.Workloads()...))
 	c.Flags().StringVar(&o.Redis, "redis", o.Redis, "the server's `program`")
 	c.Flags().StringVar(&o.Addr, "addr", "", "`host:port` of a running server")
+	beside := map[string]string{"redis": "valkey-server", "valkey": "redis-server"}[name]
+	c.Flags().StringVar(&o.Beside, "beside", beside,
+		"`program` of a second server to compare with; none if empty, or by default with --addr")
+	c.defaultIf(func() bool { return o.Addr != "" }, "beside", "")
 	c.reject("--redis starts a server, --addr takes one that runs; use only one of them",
 		func() bool { return c.Flags().Changed("redis") && o.Addr != "" })
 	c.reject("--addr: want host:port", func() bool {
