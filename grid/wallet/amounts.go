@@ -13,10 +13,19 @@ import (
 // Amounts maps currency names to integer amounts.
 type Amounts map[string]int64
 
+// currencies returns the sorted currency names, in the given empty buffer if they fit.
+func (a Amounts) currencies(names []string) []string {
+	for currency := range a {
+		names = append(names, currency)
+	}
+	slices.Sort(names)
+	return names
+}
+
 // append encodes the amounts as [[currency, amount], …], sorted by currency.
 func (a Amounts) append(b []byte) []byte {
 	b = pack.AppendArray(b, len(a))
-	for _, currency := range slices.Sorted(maps.Keys(a)) {
+	for _, currency := range a.currencies(make([]string, 0, 8)) {
 		b = pack.AppendInt(pack.AppendString(pack.AppendArray(b, 2), currency), a[currency])
 	}
 	return b
@@ -55,7 +64,7 @@ func (l limits) checkCurrency(name string) error {
 // appendMap appends the amounts as a msgpack map, the format used in the database.
 func (a Amounts) appendMap(b []byte) []byte {
 	b = pack.AppendMap(b, len(a))
-	for _, currency := range slices.Sorted(maps.Keys(a)) {
+	for _, currency := range a.currencies(make([]string, 0, 8)) {
 		b = pack.AppendInt(pack.AppendString(b, currency), a[currency])
 	}
 	return b
@@ -76,7 +85,7 @@ func readMap(in *pack.Cursor) Amounts {
 // their number or their names over the limit.
 func (a Amounts) add(change Amounts, l limits) error {
 	room := max(l.currencies, len(a))
-	for _, currency := range slices.Sorted(maps.Keys(change)) {
+	for _, currency := range change.currencies(make([]string, 0, 8)) {
 		has, exists := a[currency]
 		if err := l.checkCurrency(currency); err != nil && !exists {
 			return err

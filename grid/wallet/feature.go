@@ -39,9 +39,11 @@ var Feature = grid.Feature{
 		update := func(tx record.Tx, now int64, body, out []byte) ([]byte, error) {
 			return limitsOf(&s).update(tx, now, body, out)
 		}
+		pay := Update.CommittedBy(prepareUpdate, update)
+		pay.Reads = updateReads
 		return []grid.Op{
 			Get.ServedBy(readGet, from.get, appendGetReply),
-			Update.CommittedBy(prepareUpdate, update),
+			pay,
 			Ledger.ServedBy(readLedger, from.ledger, appendLedgerReply),
 			Annotate.CommittedBy(prepareAnnotate, annotate),
 		}

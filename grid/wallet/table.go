@@ -87,7 +87,7 @@ func (c *Change) entry(number uint64, now int64) *record.Row {
 }
 
 func (e *Entry) row(user grid.ID) *record.Row {
-	doc := pack.AppendMap(nil, 2)
+	doc := pack.AppendMap(make([]byte, 0, 64+len(e.Metadata)), 2)
 	if e.ID != (grid.ID{}) {
 		doc = pack.AppendString(pack.AppendString(pack.AppendMap(nil, 4), idField), e.ID.String())
 		doc = pack.AppendInt(pack.AppendString(doc, updatedField), e.Updated)

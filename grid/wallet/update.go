@@ -55,6 +55,8 @@ type UpdateReply struct {
 }
 
 // prepareUpdate validates a request to change wallets, and builds the command body.
+// Encoding: [changes, whole]. Only a script can set whole, by adding the field to its request. The
+// reply then lists all currencies of each wallet.
 func prepareUpdate(
 	c *grid.Caller, in *pack.Cursor, n int, out []byte,
 ) (key, body []byte, err error) {
@@ -66,7 +68,20 @@ func prepareUpdate(
 		return nil, out, err
 	}
 	r := UpdateRequest{changes}
-	return c.User[:], r.Append(pack.AppendArray(out, r.Fields())), nil
+	whole := c.Script && n > 1 && in.Bool()
+	return c.User[:], pack.AppendBool(r.Append(pack.AppendArray(out, 2)), whole), in.Err()
+}
+
+// updateReads lists the wallets that an update will read. It implements grid.Op.Reads.
+func updateReads(body []byte, want func(*record.Table, ...record.Value)) {
+	in := pack.NewCursor(body)
+	in.Fields(1)
+	for range in.Array() {
+		more := in.Fields(1)
+		if user, err := grid.ReadUser(&in); err == nil && in.End(more) == nil {
+			want(Table, record.UUID(user))
+		}
+	}
 }
 
 // accountChecker is a transaction that can check whether a user has an account. The transactions of
@@ -76,11 +91,12 @@ type accountChecker interface{ CheckAccount(user grid.ID) error }
 // update applies wallet changes in a transaction. The body comes from prepareUpdate.
 func (l limits) update(tx record.Tx, now int64, body, out []byte) ([]byte, error) {
 	in := pack.NewCursor(body)
-	in.Fields(1)
+	more := in.Fields(1)
 	changes, err := readChanges(&in)
 	if err != nil {
 		return out, err
 	}
+	whole := more > 0 && in.Bool()
 	all, err := load(tx, changes)
 	if err != nil {
 		return out, err
@@ -107,7 +123,10 @@ func (l limits) update(tx record.Tx, now int64, body, out []byte) ([]byte, error
 		for currency := range c.Amounts {
 			then[currency] = w.amounts[currency]
 		}
-		reply, amounts[i] = then.append(reply), then
+		if amounts[i] = then; whole {
+			then = w.amounts
+		}
+		reply = then.append(reply)
 	}
 	for i := range changes {
 		if err := tx.Put(Entries, entries[i]); err != nil {

@@ -48,3 +48,19 @@ func TestWallets(t *testing.T) {
 		refused("expects limit to be 0-100", nk.wallet_ledger_list, user, 101)
 	`)
 }
+
+// TestWalletResultsAreAtomic checks that each result shows the wallet right after its own change, which a separate read
+// could not.
+func TestWalletResultsAreAtomic(t *testing.T) {
+	luatest.Run(t, `
+		local user = "4c2ae592-b2a7-445e-98ec-697694478b1c"
+		local changes = {{user_id = user, changeset = {coins = 1}}, {user_id = user, changeset = {gems = 5}}}
+		local all = nk.wallets_update(changes)
+		assert(all[1].updated.gems == nil and all[2].updated.coins == 1 and all[2].previous.gems == 0)
+		local _, all = nk.multi_update(nil, nil, nil, changes)
+		assert(all[1].updated.gems == 5 and all[2].updated.coins == 2 and all[2].updated.gems == 10)
+		for i = 1, 20 do changes[i] = changes[1] end
+		all = nk.wallets_update(changes)
+		assert(all[20].updated.coins == 22 and all[20].updated.gems == 10, "a long list is completed by reads")
+	`)
+}

@@ -27,6 +27,7 @@ type Batch struct {
 // lost (see job.ReplyDropped).
 type BatchResult struct {
 	Wallets []wallet.Amounts // the new amounts, one entry for each non-empty wallet change
+	Whole   bool             // Wallets also lists the currencies that did not change
 	Acks    []storage.Ack
 }
 
@@ -43,8 +44,13 @@ func (c Client) Commit(ctx context.Context, b *Batch) (result BatchResult, err e
 	}
 	walletsStart := len(parts)
 	changes := slices.DeleteFunc(slices.Clone(b.Wallets), IsEmptyChange)
+	result.Whole = c.asksWhole(ctx, changes)
 	for chunk := range slices.Chunk(changes, wallet.ChangesMax) {
-		parts = append(parts, bundle.Of(wallet.Update, &wallet.UpdateRequest{Changes: chunk}))
+		if q := (&wallet.UpdateRequest{Changes: chunk}); result.Whole {
+			parts = append(parts, bundle.Of(updateWhole, wholeRequest{q}))
+		} else {
+			parts = append(parts, bundle.Of(wallet.Update, q))
+		}
 	}
 	walletsEnd := len(parts)
 	for chunk := range slices.Chunk(b.Writes, storage.BatchObjectsMax) {

@@ -31,6 +31,9 @@ func historyOf(ctx context.Context) *history {
 	return j
 }
 
+// Recorded reports whether calls with ctx are recorded in a job's history.
+func Recorded(ctx context.Context) bool { return historyOf(ctx) != nil }
+
 // Call implements grid.Calls.
 func (c withHistory) Call(
 	ctx context.Context, by grid.Caller, kind grid.Kind, q grid.Request,

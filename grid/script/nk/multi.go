@@ -32,7 +32,7 @@ func multiUpdate(c Call) {
 		acks = ackList(b.Writes, result.Acks)
 	}
 	if len(b.Wallets) > 0 {
-		wallets = list(c.balances(failure, b.Wallets, result.Wallets), (*balance).record)
+		wallets = list(c.balances(failure, b.Wallets, result), (*balance).record)
 	}
 	c.returnFields(Field{"storage_write_acks", acks}, Field{"wallet_update_acks", wallets})
 }

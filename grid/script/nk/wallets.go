@@ -65,32 +65,34 @@ func (c Call) changeWallets(changes []wallet.Change) []balance {
 	const failure = "failed to update user wallet"
 	if len(changes) == 0 || len(changes) > wallet.ChangesMax ||
 		slices.ContainsFunc(changes, backend.IsEmptyChange) {
-		result := c.commit(failure, &backend.Batch{Wallets: changes})
-		return c.balances(failure, changes, result.Wallets)
+		return c.balances(failure, changes, c.commit(failure, &backend.Batch{Wallets: changes}))
 	}
-	r := must(c, failure, wallet.Update, &wallet.UpdateRequest{Changes: changes})
-	return c.balances(failure, changes, r.Wallets)
+	result, err := c.backend.UpdateWallets(c.CallContext(), changes)
+	c.check(failure, err)
+	return c.balances(failure, changes, result)
 }
 
-// balances returns each wallet's full contents before and after its change. The results argument,
-// from the update's reply, has one entry per non-empty change and lists only the changed
-// currencies. The other currencies are read from the current wallet.
-func (c Call) balances(
-	failure string, changes []wallet.Change, results []wallet.Amounts,
-) []balance {
-	all, dropped := make([]balance, len(changes)), false
+// balances returns each wallet's full contents before and after its change. Currencies that the
+// update's result omits are read from the current wallet.
+func (c Call) balances(failure string, changes []wallet.Change, r backend.BatchResult) []balance {
+	all, results, dropped := make([]balance, len(changes)), r.Wallets, false
 	for i, change := range changes {
 		b, empty := &all[i], backend.IsEmptyChange(change)
-		b.user, b.updated = change.User, wallet.Amounts{}
+		b.user = change.User
 		// The results are missing if a resumed job lost the write's reply (see job.ReplyDropped).
 		// Leave the balances empty in that case.
 		if dropped = dropped || !empty && len(results) == 0; dropped {
 			continue
 		}
-		maps.Copy(b.updated, must(c, failure, wallet.Get, &wallet.GetRequest{User: b.user}).Amounts)
-		if !empty {
-			maps.Copy(b.updated, results[0])
-			results = results[1:]
+		if r.Whole && !empty {
+			b.updated, results = results[0], results[1:]
+		} else {
+			b.updated = wallet.Amounts{}
+			current := must(c, failure, wallet.Get, &wallet.GetRequest{User: b.user})
+			if maps.Copy(b.updated, current.Amounts); !empty {
+				maps.Copy(b.updated, results[0])
+				results = results[1:]
+			}
 		}
 		b.previous = maps.Clone(b.updated)
 		for currency, n := range change.Amounts {
