@@ -3,6 +3,7 @@ package storage
 import (
 	"crypto/md5"
 	"encoding/hex"
+	"slices"
 
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/pack"
@@ -68,6 +69,7 @@ func (w writer) prepareObject(c *grid.Caller, in *pack.Cursor, b []byte) ([]byte
 	if !may {
 		return b, errDenied
 	}
+	b = slices.Grow(b, len(collection)+len(key)+len(wanted)+len(value)+80)
 	var version [2 * md5.Size]byte
 	sum := md5.Sum(value)
 	hex.Encode(version[:], sum[:])

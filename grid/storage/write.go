@@ -1,6 +1,8 @@
 package storage
 
 import (
+	"slices"
+
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/event"
 	"github.com/thronggrid/throng/grid/pack"
@@ -138,7 +140,7 @@ func write(tx record.Tx, now int64, body, out []byte) ([]byte, error) {
 	out = pack.AppendArray(pack.AppendArray(out, 1), len(all))
 	for i := range all {
 		c := &all[i]
-		doc = c.to.append(doc[:0])
+		doc = c.to.append(slices.Grow(doc[:0], len(c.to.value)+128))
 		if err := tx.Put(Objects, &record.Row{Key: c.key, Doc: doc}); err != nil {
 			return out, err
 		}

@@ -225,7 +225,7 @@ func (n *Node) edgeOptions(s grid.Services) netio.Options {
 	var accounts account.Client
 	shards := commit.Over(routedShards{n.core.Router, n.core.Forwarder}, commit.Options{
 		Ops: slot.Ops(&s), Records: s.Records, Clock: n.clock, Gate: &n.gate, Logger: n.log,
-		FindAccount: accounts.Check, Budgets: n.budgets})
+		FindAccount: accounts.Check, Budgets: n.budgets, Linger: commit.DefaultLinger})
 	calls := call.New(call.Options{Shards: shards, Ops: slot.Ops, Services: s,
 		Random: func(b []byte) { rand.Read(b) }, Now: clock.Nanos(),
 		Logger: n.log, ShardOf: n.core.Shards.ShardOf, Budgets: n.budgets, Cores: n.cores})

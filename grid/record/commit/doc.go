@@ -11,8 +11,8 @@
 //	group.do       executes them in one record transaction, with one sync
 //	group.answer   delivers one batch of outcomes to each shard client
 //
-// The next group grows while the current one waits for the disk or a CPU. There is no goroutine per
-// write.
+// The next group grows while the current one waits for the disk or a CPU. A busy node also waits
+// briefly for a fuller group (linger.go). There is no goroutine per write.
 //
 // Only one group runs at a time, even with a database. Running two or four groups concurrently,
 // with different clients in each, cut throughput by a third. PostgreSQL tracks reads by index page

@@ -80,6 +80,7 @@ func (c *committer) finish(n int, err error, now int64) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	l := &c.mu.load
+	c.mu.writers = l.stats.Running + l.stats.Waiting
 	l.hung = fault.CodeOf(err) == fault.Unavailable && l.overdue(now) > queueWait
 	l.stats.Micros += uint64(now-l.began) * uint64(n)
 	if l.stats.Running -= n; l.stats.Running == 0 && !l.hung {

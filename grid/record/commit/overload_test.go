@@ -40,7 +40,8 @@ func newSlowQueue(t *testing.T, delay time.Duration) *slowQueue {
 			q.executed.Add(1)
 			return out, nil
 		})
-	shards := commit.Over(new(slots), commit.Options{Ops: []grid.Op{op}, Records: q, Clock: clock.Real()})
+	shards := commit.Over(new(slots), commit.Options{Ops: []grid.Op{op}, Records: q, Clock: clock.Real(),
+		Linger: commit.DefaultLinger})
 	q.client = shards.Open(func(o *grid.Outcomes) {
 		if o.Err == nil {
 			q.served.Add(int64(len(o.Refs)))
@@ -77,7 +78,7 @@ func TestHungStoreRefusesWrites(t *testing.T) {
 		q.delay.Store(0)
 		time.Sleep(time.Minute)
 		q.write(3, 1000)
-		synctest.Wait()
+		time.Sleep(time.Second)
 		if q.served.Load() != 1256 || q.executed.Load() != 2*1256 { // this store runs each transaction twice
 			t.Errorf("%d writes were served and %d executed", q.served.Load(), q.executed.Load())
 		}
@@ -100,5 +101,36 @@ func TestOverloadedQueueIsShortAndFair(t *testing.T) {
 			t.Errorf("%d greedy and %d modest writes were queued, and %d served", greedy, modest, served)
 		}
 		time.Sleep(time.Minute)
+	})
+}
+
+func TestOnlyBusyQueueLingers(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		q := newSlowQueue(t, 0)
+		for _, step := range []struct {
+			what   string
+			writes int
+			sleep  time.Duration
+			served int64
+		}{
+			{"an idle queue", 1, 0, 1},
+			{"a single writer", 1, 0, 1},
+			{"a burst", 10, 0, 10},
+			{"some writers return", 6, 0, 0},
+			{"the others return", 4, 0, 10},
+			{"only two return", 2, commit.DefaultLinger - 1, 0},
+			{"the wait ends", 0, 1, 2},
+			{"the queue is no longer busy", 1, 0, 1},
+			{"a large burst", 200, 0, 200},
+			{"a full group", 64, commit.DefaultLinger, 64},
+			{"idle again", 1, 0, 1},
+		} {
+			q.write(1, step.writes)
+			time.Sleep(step.sleep)
+			synctest.Wait()
+			if served := q.served.Swap(0); served != step.served {
+				t.Errorf("%s: %d writes were served, want %d", step.what, served, step.served)
+			}
+		}
 	})
 }

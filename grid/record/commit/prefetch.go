@@ -61,13 +61,14 @@ func (a *prefetch) begin(now int64, requests []request, bodies []byte, from int)
 	clear(a.rows)
 	clear(a.keys)
 	a.tables, a.keys, a.shared = a.tables[:0], a.keys[:0], 0
+	want, wantShared := a.want, a.wantShared // each method value is an allocation
 	for i := range requests {
 		r := &requests[i]
 		if r.op.Reads != nil {
-			r.op.Reads(bodies[from:r.end:r.end], a.want)
+			r.op.Reads(bodies[from:r.end:r.end], want)
 		}
 		if r.op.SharedReads != nil {
-			r.op.SharedReads(now, bodies[from:r.end:r.end], a.wantShared)
+			r.op.SharedReads(now, bodies[from:r.end:r.end], wantShared)
 		}
 		from = r.end
 	}
@@ -81,23 +82,24 @@ type prefetcher interface {
 
 // load prefetches the collected rows, up to aheadBytes. Writes read the rest on demand.
 func (a *prefetch) load(tx record.Reader) error {
-	for size := 0; len(a.keys) > 0 && size < aheadBytes; {
-		t, n := a.tables[0], 1
-		for n < min(len(a.keys), aheadRows) && a.tables[n] == t {
+	tables, keys := a.tables, a.keys
+	for size := 0; len(keys) > 0 && size < aheadBytes; {
+		t, n := tables[0], 1
+		for n < min(len(keys), aheadRows) && tables[n] == t {
 			n++
 		}
-		rows, err := tx.GetMany(t, a.keys[:n]...)
+		rows, err := tx.GetMany(t, keys[:n]...)
 		if err != nil {
 			return err
 		}
 		for i, row := range rows {
-			a.key = record.AppendTuple(a.key[:0], a.keys[i]...)
+			a.key = record.AppendTuple(a.key[:0], keys[i]...)
 			a.rows[place{t, string(a.key)}] = row
 			if row != nil {
 				size += row.Bytes()
 			}
 		}
-		a.tables, a.keys = a.tables[n:], a.keys[n:]
+		tables, keys = tables[n:], keys[n:]
 	}
 	return nil
 }

@@ -26,6 +26,9 @@ type Options struct {
 	Gate    *gate.Gate   // admission control; may be nil
 	Logger  *slog.Logger // logs panics; may be nil
 	Budgets *budget.Set  // receives the queue's metrics; may be nil
+	// Linger is how long a busy node waits for a fuller group, usually DefaultLinger. Zero
+	// disables the wait.
+	Linger time.Duration
 	// FindAccount returns NOT_FOUND if a user has no account. If FindAccount is nil, every user is
 	// assumed to have an account.
 	FindAccount func(context.Context, grid.ID) error
@@ -40,6 +43,8 @@ type committer struct {
 
 	shortLookupsUntil int64 // account lookups use the short timeout until then (µs); owned by c.run
 
+	filled chan struct{} // ends c.linger
+
 	mu struct {
 		sync.Mutex
 		waiting queue
@@ -47,6 +52,8 @@ type committer struct {
 		load    load
 		spare   queue // an empty queue whose buffers can be reused
 		running bool  // a goroutine is executing c.run
+		writers int   // writes running or queued when the last transaction ended
+		awaited int   // the queue length that c.linger waits for, or 0
 	}
 }
 
@@ -84,7 +91,7 @@ func Over(s grid.Shards, o Options) grid.Shards {
 	if o.Logger == nil {
 		o.Logger = slog.New(slog.DiscardHandler)
 	}
-	c := &committer{options: o}
+	c := &committer{options: o, filled: make(chan struct{}, 1)}
 	c.mu.load.size = groupWritesMax
 	if o.Budgets != nil {
 		o.Budgets.Include(c.stats)
@@ -184,6 +191,9 @@ func (c *committer) wake() {
 		c.mu.running = true
 		go c.run()
 	}
+	if len(c.mu.waiting.requests) >= c.mu.awaited {
+		c.endLinger()
+	}
 }
 
 // run executes queued writes until the queue is empty.
@@ -204,6 +214,7 @@ func (c *committer) run() {
 		}
 		q.reset()
 		c.mu.spare = q
+		c.linger()
 		c.mu.Unlock()
 	}
 }
