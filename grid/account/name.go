@@ -40,30 +40,51 @@ const letters = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ"
 
 // LettersOf derives a ten-letter default username from an id.
 func LettersOf(id grid.ID) string {
-	var name [10]byte
-	for i := range name {
-		name[i] = letters[int(id[i])%len(letters)]
-	}
+	name := spell(id)
 	return string(name[:])
 }
 
-// drawn caches one unused random username per slot. Finding a name that hashes to a particular slot
-// takes about grid.Slots tries, so the names that hash to other slots are saved for later logins.
-type drawn struct {
-	mu    sync.Mutex
-	names [grid.Slots]string
+func spell(id grid.ID) (name randomName) {
+	for i := range name {
+		name[i] = letters[int(id[i])%len(letters)]
+	}
+	return name
 }
 
+// drawn caches unused random usernames by slot. Finding a name that hashes to a particular slot
+// takes about grid.Slots tries, so the names that hash to other slots are saved for later logins.
+// With two names per slot, such a search is needed five times less often than with one.
+type drawn struct {
+	mu    sync.Mutex
+	names *[grid.Slots][2]randomName // allocated on first use, since most Clients never need it
+}
+
+// randomName holds ten letters. The zero value marks a free place in the cache.
+type randomName [10]byte
+
 // take returns a random username that hashes to the given slot.
-func (d *drawn) take(at grid.Slot, random func([]byte)) (name string) {
+func (d *drawn) take(at grid.Slot, random func([]byte)) string {
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	var id grid.ID
-	for d.names[at] == "" {
-		random(id[:])
-		name = LettersOf(id)
-		d.names[grid.SlotOf(name)] = name
+	if d.names == nil {
+		d.names = new([grid.Slots][2]randomName)
 	}
-	name, d.names[at] = d.names[at], ""
-	return name
+	own := &d.names[at]
+	if own[0] == (randomName{}) {
+		d.refill(at, random)
+	}
+	name := own[0]
+	*own = [2]randomName{own[1]}
+	return string(name[:])
+}
+
+// refill draws names until one hashes to the given slot.
+func (d *drawn) refill(at grid.Slot, random func([]byte)) {
+	var id grid.ID
+	for d.names[at][0] == (randomName{}) {
+		random(id[:])
+		name := spell(id)
+		place := &d.names[grid.SlotOf(name[:])]
+		*place = [2]randomName{name, place[0]}
+	}
 }
