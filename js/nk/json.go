@@ -1,20 +1,20 @@
 package nk
 
 import (
-	"bytes"
 	"encoding/json"
 	"errors"
 	"fmt"
 	"math"
 	"reflect"
 	"slices"
-	"strconv"
 	"time"
 
 	"github.com/dop251/goja"
 
 	"github.com/thronggrid/throng/grid/core/jsontext"
+	"github.com/thronggrid/throng/grid/pack"
 	"github.com/thronggrid/throng/grid/script/nk"
+	"github.com/thronggrid/throng/js/sandbox"
 )
 
 // depthMax is how deeply objects and arrays may be nested in a value that is converted to or from
@@ -32,54 +32,18 @@ func (vm *VM) parseJSON(text []byte) (goja.Value, error) {
 	if !json.Valid(text) {
 		return nil, json.Unmarshal(text, new(struct{})) // describes the syntax error
 	}
-	return vm.decode(bytes.TrimSpace(text), 0)
-}
-
-// decode converts one valid JSON value.
-func (vm *VM) decode(text []byte, depth int) (goja.Value, error) {
-	vm.Spend(1 + len(text)/16)
-	switch text[0] {
-	case '{', '[':
-		if depth == depthMax {
-			return nil, fmt.Errorf("the value is nested more than %d levels deep", depthMax)
-		}
-		return vm.decodeMembers(text, depth+1)
-	case '"':
-		s, err := jsontext.Text(text)
-		return vm.rt.ToValue(s), err
-	case 'n':
-		return goja.Null(), nil
-	case 't', 'f':
-		return vm.rt.ToValue(text[0] == 't'), nil
+	r := sandbox.JSONReader{Runtime: vm.rt, Tokens: text, Spend: vm.Spend}
+	if v := r.Read(depthMax); v != nil {
+		return v, nil
 	}
-	n, _ := strconv.ParseFloat(string(text), 64) // too large a number becomes Infinity
-	return vm.rt.ToValue(n), nil
-}
-
-func (vm *VM) decodeMembers(text []byte, depth int) (goja.Value, error) {
-	var members []any // for an object, names and values alternate
-	for item, rest := jsontext.Next(text[1:]); item != nil; item, rest = jsontext.Next(rest) {
-		v, err := vm.decode(item, depth)
-		if err != nil {
-			return nil, err
-		}
-		members = append(members, v)
-	}
-	if text[0] == '[' {
-		return vm.rt.NewArray(members...), nil
-	}
-	o := vm.rt.NewObject()
-	for pair := range slices.Chunk(members, 2) {
-		define(o, pair[0].(goja.Value).String(), pair[1].(goja.Value))
-	}
-	return o, nil
+	return nil, fmt.Errorf("the value is nested more than %d levels deep", depthMax)
 }
 
 // EncodeJSON implements nk.VM. It follows Nakama rather than JSON.stringify: keys are sorted,
 // undefined becomes null, a Set becomes a list, a Map becomes a list of pairs, and toJSON methods
 // are not called. A function is always an error.
 func (vm *VM) EncodeJSON(v nk.Value, limit int, _ bool) ([]byte, error) {
-	e := encoder{vm: vm, limit: limit}
+	e := encoder{vm: vm, limit: limit, out: make([]byte, 0, 128)}
 	e.value(v, 0)
 	return e.out, e.err
 }
@@ -132,6 +96,16 @@ func (e *encoder) marshal(v any, size int) {
 	}
 }
 
+// quote writes a string. A short one needs no allocation.
+func (e *encoder) quote(text string) {
+	var buffer [64]byte
+	if len(text) > len(buffer) {
+		e.marshal(text, len(text))
+	} else {
+		e.write(pack.View(jsontext.AppendMarshaled(buffer[:0], text)))
+	}
+}
+
 func (e *encoder) value(v nk.Value, depth int) {
 	native := Unwrap(v)
 	o, isObject := native.(*goja.Object)
@@ -146,8 +120,7 @@ func (e *encoder) value(v nk.Value, depth int) {
 	switch {
 	case e.err != nil:
 	case v.Kind == nk.KindString:
-		text := v.Text()
-		e.marshal(text, len(text))
+		e.quote(v.Text())
 	case math.IsNaN(v.Number) || math.IsInf(v.Number, 0):
 		e.unsupported("the number "+native.String(), native.String())
 	case v.Kind <= nk.KindNumber || goja.IsBigInt(native):
@@ -183,7 +156,7 @@ func (e *encoder) object(o *goja.Object, depth int) {
 		if i > 0 {
 			e.write(",")
 		}
-		e.marshal(names[i], len(names[i]))
+		e.quote(names[i])
 		e.write(":")
 		e.value(e.vm.Wrap(o.Get(names[i])), depth)
 	}

@@ -3,6 +3,7 @@ package nk
 import (
 	"reflect"
 	"strconv"
+	"strings"
 	"time"
 
 	"github.com/dop251/goja"
@@ -92,7 +93,7 @@ type table struct {
 	o  *goja.Object
 }
 
-func (t table) Field(name string) nk.Value { return t.read(t.o.Get(nakama.CamelCase(name))) }
+func (t table) Field(name string) nk.Value { return t.read(t.o.Get(t.vm.camelCase(name))) }
 func (t table) Index(i int) nk.Value       { return t.read(t.o.GetIdx(int64(i))) }
 func (t table) IsArray() bool              { return t.o.ClassName() == "Array" }
 
@@ -204,7 +205,7 @@ func (vm *VM) newObject(fields []nk.Field, isRecord bool) (goja.Value, error) {
 			if f.Value == nil {
 				continue
 			}
-			f.Name = nakama.CamelCase(f.Name)
+			f.Name = vm.camelCase(f.Name)
 		}
 		v, err := vm.ToValue(f.Value)
 		if err != nil {
@@ -213,6 +214,23 @@ func (vm *VM) newObject(fields []nk.Field, isRecord bool) (goja.Value, error) {
 		define(o, f.Name, v)
 	}
 	return o, nil
+}
+
+// namesMax limits the field names that a VM remembers.
+const namesMax = 256
+
+// camelCase returns the JavaScript spelling of one of the API's field names.
+func (vm *VM) camelCase(name string) string {
+	if !strings.Contains(name, "_") {
+		return name
+	}
+	spelled, known := vm.names[name]
+	if !known {
+		if spelled = nakama.CamelCase(name); len(vm.names) < namesMax {
+			vm.names[name] = spelled
+		}
+	}
+	return spelled
 }
 
 // define creates an ordinary property. Unlike an assignment it runs no setter, so the name

@@ -43,12 +43,13 @@ type VM struct {
 
 	rt      *goja.Runtime
 	saver   Saver
-	nesting int // the depth of nested nk calls
+	nesting int               // the depth of nested nk calls
+	names   map[string]string // results of camelCase
 }
 
 // New binds the script functions to a runtime.
 func New(rt *goja.Runtime, s Sandbox, saver Saver, h *nk.Host) *VM {
-	vm := &VM{Sandbox: s, rt: rt, saver: saver}
+	vm := &VM{Sandbox: s, rt: rt, saver: saver, names: make(map[string]string)}
 	vm.Module = nk.New(vm, h)
 	vm.Module.JavaScript = true
 	return vm

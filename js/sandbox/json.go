@@ -1,8 +1,74 @@
 package sandbox
 
-import "github.com/dop251/goja"
+import (
+	"encoding/json"
+	"strconv"
 
-// parseJSON checks the depth and size of the text before goja parses it recursively.
+	"github.com/dop251/goja"
+
+	"github.com/thronggrid/throng/grid/core/jsontext"
+)
+
+// JSONReader converts valid JSON to JavaScript values, several times faster than goja's parser.
+type JSONReader struct {
+	Runtime *goja.Runtime
+	Tokens  jsontext.Tokens
+	Spend   func(steps int) // charges the work to the script; may be nil
+}
+
+// Read returns the next value, or nil if it has more than the given levels of nesting.
+func (r *JSONReader) Read(levels int) goja.Value { return r.value(r.next(), levels) }
+
+func (r *JSONReader) next() []byte {
+	token := r.Tokens.Next()
+	if r.Spend != nil && !jsontext.Closes(token) {
+		r.Spend(1 + len(token)/16)
+	}
+	return token
+}
+
+func (r *JSONReader) value(token []byte, levels int) goja.Value {
+	switch first := token[0]; {
+	case first == '"':
+		return r.Runtime.ToValue(jsontext.Unquote(token))
+	case first == 'n':
+		return goja.Null()
+	case first == 't' || first == 'f':
+		return r.Runtime.ToValue(first == 't')
+	case first != '{' && first != '[':
+		n, _ := strconv.ParseFloat(string(token), 64) // too large a number becomes Infinity
+		return r.Runtime.ToValue(n)
+	case levels == 0:
+		return nil
+	case first == '{':
+		return r.object(levels - 1)
+	}
+	elements := make([]any, 0, 8)
+	for token = r.next(); !jsontext.Closes(token); token = r.next() {
+		v := r.value(token, levels-1)
+		if v == nil {
+			return nil
+		}
+		elements = append(elements, v)
+	}
+	return r.Runtime.NewArray(elements...)
+}
+
+func (r *JSONReader) object(levels int) goja.Value {
+	o := r.Runtime.NewObject()
+	for name := r.next(); !jsontext.Closes(name); name = r.next() {
+		v := r.Read(levels)
+		if v == nil {
+			return nil
+		}
+		// Unlike an assignment, this cannot run the setter of "__proto__".
+		_ = o.DefineDataProperty(jsontext.Unquote(name), v,
+			goja.FLAG_TRUE, goja.FLAG_TRUE, goja.FLAG_TRUE)
+	}
+	return o
+}
+
+// parseJSON checks the depth and size of the text before it is parsed recursively.
 func parseJSON(vm *VM, c goja.FunctionCall, f native) goja.Value {
 	text, depth, quoted := vm.textArgument(&c, 0), 0, false
 	bytes := len(text)
@@ -24,7 +90,12 @@ func parseJSON(vm *VM, c goja.FunctionCall, f native) goja.Value {
 		}
 	}
 	vm.allocate(float64(bytes))
-	value := f(goja.FunctionCall{This: c.This, Arguments: c.Arguments[:1]})
+	var value goja.Value
+	if r := (JSONReader{Runtime: vm.Runtime, Tokens: []byte(text)}); json.Valid(r.Tokens) {
+		value = r.Read(nestingMax)
+	} else { // let goja throw its SyntaxError
+		value = f(goja.FunctionCall{This: c.This, Arguments: c.Arguments[:1]})
+	}
 	if callable(c.Argument(1)) == nil {
 		return value
 	}

@@ -5,6 +5,7 @@ import (
 
 	"github.com/thronggrid/throng/grid/script/nk"
 	"github.com/thronggrid/throng/lua/internal/value"
+	"github.com/thronggrid/throng/lua/sandbox"
 )
 
 // Wrap returns the language-neutral view of a Lua value, without copying it.
@@ -94,13 +95,13 @@ func Convert(l *lua.LState, v any) (lua.LValue, error) {
 }
 
 func convertFields(l *lua.LState, fields []nk.Field) (lua.LValue, error) {
-	t := l.CreateTable(0, len(fields))
+	t := sandbox.NewObject(l, len(fields))
 	for _, f := range fields {
 		converted, err := Convert(l, f.Value)
 		if err != nil {
 			return nil, err
 		}
-		t.RawSetString(f.Name, converted)
+		sandbox.SetMember(t, lua.LString(f.Name), converted)
 	}
 	return t, nil
 }

@@ -153,3 +153,38 @@ func (h *Shared) dropDeletedKeys(t *lua.LTable) {
 	}
 	*tableKeys.of(p), *tableKeyIndex.of(p) = keys, index
 }
+
+// NewObject returns an empty table with room for n string keys. CreateTable sizes only one of the
+// three structures that hold a key.
+func NewObject(l *lua.LState, n int) *lua.LTable {
+	t := l.CreateTable(0, 0)
+	if n > 0 {
+		reserveKeys(unsafe.Pointer(t), n)
+	}
+	return t
+}
+
+// reserveKeys makes room for n string keys in a table that has no key list yet.
+func reserveKeys(t unsafe.Pointer, n int) {
+	if values := tableByString.of(t); *values == nil {
+		*values = make(map[string]lua.LValue, n)
+	}
+	*tableKeys.of(t), *tableKeyIndex.of(t) = make([]lua.LValue, 0, n), make(map[lua.LValue]int, n)
+}
+
+// SetMember is a faster RawSet for a key that is a string. RawSet would copy the key to the heap
+// twice, and give an empty table room for 32 keys.
+func SetMember(t *lua.LTable, key, v lua.LValue) {
+	p, name := unsafe.Pointer(t), string(key.(lua.LString))
+	keys := tableKeys.of(p)
+	if *keys == nil {
+		reserveKeys(p, 4)
+	}
+	values := *tableByString.of(p)
+	if v == lua.LNil || values == nil || len(values) != len(*keys) {
+		t.RawSetString(name, v) // the key list has deleted keys, or keys of other types
+	} else if values[name] = v; len(values) > len(*keys) {
+		(*tableKeyIndex.of(p))[key] = len(*keys)
+		*keys = append(*keys, key)
+	}
+}

@@ -42,6 +42,23 @@ func replaceOperators() {
 	handlers[lua.OP_LEN] = withLongLists(handlers[lua.OP_LEN])
 	handlers[lua.OP_FORPREP] = withNumericStrings(handlers[lua.OP_FORPREP])
 	handlers[lua.OP_TAILCALL] = withResumableBody(handlers[lua.OP_TAILCALL])
+	for _, op := range []int{lua.OP_SETTABLE, lua.OP_SETTABLEKS} {
+		handlers[op] = withPlainMembers(handlers[op])
+	}
+}
+
+// withPlainMembers speeds up the assignment to a string key of a table without a metatable.
+func withPlainMembers(store handler) handler {
+	return func(l *lua.LState, i instruction, baseFrame unsafe.Pointer) int {
+		function, registers := activation(l)
+		t, isTable := registers[i.A()].(*lua.LTable)
+		key := operand(function, registers, i.B())
+		if _, isText := key.(lua.LString); !isText || !isTable || t.Metatable != lua.LNil {
+			return store(l, i, baseFrame)
+		}
+		SetMember(t, key, operand(function, registers, i.C()))
+		return 0
+	}
 }
 
 // destination returns the register stack and the index at which a VM instruction stores its result.

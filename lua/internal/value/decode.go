@@ -5,8 +5,13 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"strconv"
+	"unicode"
 
 	lua "github.com/yuin/gopher-lua"
+
+	"github.com/thronggrid/throng/grid/core/jsontext"
+	"github.com/thronggrid/throng/lua/sandbox"
 )
 
 // Two bytes of JSON can become hundreds in memory, so the decoder estimates what it allocates.
@@ -36,32 +41,41 @@ func FromJSON(l *lua.LState, text []byte) (lua.LValue, error) {
 // FromJSON converts JSON to a Lua value within the budget. A leading byte order mark is ignored.
 func (b Budget) FromJSON(l *lua.LState, text []byte) (lua.LValue, error) {
 	text = bytes.TrimPrefix(text, []byte("\ufeff"))
-	d := &reader{Decoder: json.NewDecoder(bytes.NewReader(text)), budget: b}
-	v, err := d.read(l, 0)
-	read, rest := text[:d.InputOffset()], text[d.InputOffset():]
-	if err == nil && len(bytes.TrimSpace(rest)) > 0 {
-		err = errors.New("unexpected data after the JSON value")
+	text = bytes.TrimRightFunc(text, unicode.IsSpace)
+	if !json.Valid(text) {
+		return nil, syntaxError(text)
 	}
-	if err == nil {
-		return v, nil
+	d := reader{rest: text, budget: b, pending: make([]lua.LValue, 0, min(len(text)/4, 64))}
+	return d.read(l, d.rest.Next(), 0)
+}
+
+// syntaxError describes the first mistake in invalid JSON.
+func syntaxError(text []byte) error {
+	d := json.NewDecoder(bytes.NewReader(text))
+	err, at := d.Decode(new(json.RawMessage)), int64(len(text))
+	if syntax, ok := errors.AsType[*json.SyntaxError](err); ok {
+		at = min(at, max(0, syntax.Offset-1))
+	} else if err == nil {
+		err, at = errors.New("unexpected data after the JSON value"), d.InputOffset()
 	}
-	if lines := bytes.Count(read, []byte("\n")); lines > 0 {
+	if lines := bytes.Count(text[:at], []byte("\n")); lines > 0 {
 		err = fmt.Errorf("%w (line %d)", err, lines+1)
 	}
-	return nil, err
+	return err
 }
 
+// reader converts valid JSON in one pass.
 type reader struct {
-	*json.Decoder
+	rest          jsontext.Tokens
 	budget        Budget
 	values, bytes int // values decoded so far, and their estimated memory
+	// pending is a stack with the contents of the open arrays and objects, so that each table can
+	// be created at its final size. For an object, keys and values alternate.
+	pending []lua.LValue
 }
 
-func (d *reader) read(l *lua.LState, depth int) (lua.LValue, error) {
-	token, err := d.Token()
-	if err != nil {
-		return nil, err
-	}
+// read converts the value that starts with the given token.
+func (d *reader) read(l *lua.LState, token []byte, depth int) (lua.LValue, error) {
 	if d.values++; d.values%spendEvery == 0 && d.budget.Spend != nil {
 		d.budget.Spend(spendEvery)
 	}
@@ -69,17 +83,21 @@ func (d *reader) read(l *lua.LState, depth int) (lua.LValue, error) {
 		return nil, fmt.Errorf("the JSON has more than %d values, and needs more than %d MiB of "+
 			"memory", valuesMax, d.budget.Bytes>>20)
 	}
-	switch x := token.(type) {
-	case bool:
-		return lua.LBool(x), nil
-	case float64:
-		return lua.LNumber(x), nil
-	case string:
-		return lua.LString(x), nil
-	case json.Delim:
-		return d.table(l, x == '{', depth+1)
+	switch first := token[0]; first {
+	case '{', '[':
+		return d.table(l, first == '{', depth+1)
+	case '"':
+		return lua.LString(jsontext.Unquote(token)), nil
+	case 'n':
+		return lua.LNil, nil
+	case 't', 'f':
+		return lua.LBool(first == 't'), nil
 	}
-	return lua.LNil, nil
+	n, err := strconv.ParseFloat(string(token), 64)
+	if err != nil {
+		return nil, fmt.Errorf("the number %.40s is too large", token)
+	}
+	return lua.LNumber(n), nil
 }
 
 func (d *reader) table(l *lua.LState, isObject bool, depth int) (lua.LValue, error) {
@@ -91,24 +109,33 @@ func (d *reader) table(l *lua.LState, isObject bool, depth int) (lua.LValue, err
 	default:
 		d.bytes += arrayBytes
 	}
-	t := l.CreateTable(0, 0)
-	for i := 1; d.More(); i++ {
-		var key lua.LValue = lua.LNumber(i)
+	from := len(d.pending)
+	for i, token := 1, d.rest.Next(); !jsontext.Closes(token); i, token = i+1, d.rest.Next() {
 		if isObject {
-			name, err := d.Token()
-			if err != nil {
-				return nil, err
-			}
-			key, d.bytes = lua.LString(name.(string)), d.bytes+memberBytes
+			d.pending = append(d.pending, lua.LString(jsontext.Unquote(token)))
+			token, d.bytes = d.rest.Next(), d.bytes+memberBytes
 		} else if i == lua.MaxArrayIndex { // beyond this index, gopher-lua reports a wrong length
 			return nil, fmt.Errorf("an array has more than %d elements", i-1)
 		}
-		v, err := d.read(l, depth)
+		v, err := d.read(l, token, depth)
 		if err != nil {
 			return nil, err
 		}
-		t.RawSet(key, v)
+		d.pending = append(d.pending, v)
 	}
-	_, err := d.Token()
-	return t, err
+	items := d.pending[from:]
+	d.pending = d.pending[:from]
+	if isObject {
+		// Repeated keys and nulls must not reserve much memory that the script is not charged for.
+		t := sandbox.NewObject(l, min(len(items)/2, 16))
+		for i := 0; i < len(items); i += 2 {
+			sandbox.SetMember(t, items[i], items[i+1])
+		}
+		return t, nil
+	}
+	t := l.CreateTable(len(items), 0)
+	for i, v := range items {
+		t.RawSetInt(i+1, v)
+	}
+	return t, nil
 }

@@ -12,6 +12,8 @@ import (
 	"strings"
 
 	lua "github.com/yuin/gopher-lua"
+
+	"github.com/thronggrid/throng/grid/core/jsontext"
 )
 
 // depthMax limits nesting, which also catches cyclic tables.
@@ -47,7 +49,7 @@ func (w *writer) write(v lua.LValue, depth int) error {
 	case lua.LNumber:
 		return w.number(float64(v))
 	case lua.LString:
-		return w.text(string(v))
+		w.b = jsontext.AppendMarshaled(w.b, string(v))
 	case *lua.LTable:
 		if depth == depthMax {
 			return errDepth
@@ -58,7 +60,8 @@ func (w *writer) write(v lua.LValue, depth int) error {
 		return w.object(v, depth+1)
 	default:
 		if w.functions && v.Type() == lua.LTFunction {
-			return w.text("function")
+			w.b = append(w.b, `"function"`...)
+			return nil
 		}
 		return fmt.Errorf("a %s has no JSON", v.Type())
 	}
@@ -77,12 +80,6 @@ func (w *writer) number(n float64) error {
 		w.b = append(w.b, text...)
 	}
 	return nil
-}
-
-func (w *writer) text(s string) error {
-	text, err := json.Marshal(s)
-	w.b = append(w.b, text...)
-	return err
 }
 
 func (w *writer) array(t *lua.LTable, n, depth int) error {
@@ -105,7 +102,7 @@ func (w *writer) object(t *lua.LTable, depth int) error {
 		key   string
 		value lua.LValue
 	}
-	var all []member
+	all := make([]member, 0, 12)
 	t.ForEach(func(key, value lua.LValue) { all = append(all, member{key.String(), value}) })
 	slices.SortFunc(all, func(a, b member) int { return strings.Compare(a.key, b.key) })
 	w.b = append(w.b, '{')
@@ -113,10 +110,7 @@ func (w *writer) object(t *lua.LTable, depth int) error {
 		if i > 0 {
 			w.b = append(w.b, ',')
 		}
-		if err := w.text(m.key); err != nil {
-			return err
-		}
-		w.b = append(w.b, ':')
+		w.b = append(jsontext.AppendMarshaled(w.b, m.key), ':')
 		if err := w.write(m.value, depth); err != nil {
 			return err
 		}

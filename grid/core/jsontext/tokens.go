@@ -1,0 +1,37 @@
+package jsontext
+
+import (
+	"bytes"
+	"encoding/json"
+	"unicode/utf8"
+)
+
+// Tokens is the unread part of a valid JSON document. Unlike a recursive use of the function Next,
+// it reads nested values in one pass.
+type Tokens []byte
+
+// Next returns the next bracket, key or scalar value. It must not be called after the last one.
+func (t *Tokens) Next() (token []byte) {
+	b, end := *t, 1
+	for b[0] <= ' ' || b[0] == ',' || b[0] == ':' {
+		b = b[1:]
+	}
+	if b[0] != '{' && b[0] != '[' && !Closes(b) {
+		end = endOf(b)
+	}
+	*t = b[end:]
+	return b[:end]
+}
+
+// Closes reports whether a token ends an object or array.
+func Closes(token []byte) bool { return token[0] == '}' || token[0] == ']' }
+
+// Unquote returns the content of a string token. Invalid UTF-8 becomes U+FFFD.
+func Unquote(token []byte) string {
+	if bytes.IndexByte(token, '\\') < 0 && utf8.Valid(token) {
+		return string(token[1 : len(token)-1])
+	}
+	var text string
+	_ = json.Unmarshal(token, &text) // the token is valid
+	return text
+}
