@@ -15,7 +15,8 @@ import (
 // committer implements group commit across all Raft groups, with one Pebble batch and one fsync at
 // a time. Changes that arrive during a write join the next batch. The first caller to join a batch
 // is its leader. The leader waits for the previous write, then waits up to GatherWait for groups
-// that called Log.Announce, and commits the batch.
+// that called Log.Announce, and commits the batch. If the last of those groups arrives in time, it
+// commits the batch itself, so that the write does not wait for the leader to be scheduled.
 //
 // With one write at a time, a crash can tear only the last WAL record. Recovery relies on that to
 // tell a torn write from corruption (invariant I1 in doc.go).
@@ -82,12 +83,18 @@ func (c *committer) commit(a *announcer, entries int, ch *change) error {
 		r.err = c.latch.Fail(fmt.Errorf("gather a commit: %w", err))
 	}
 	c.join(r, a, entries)
-	if !leads {
+	if leads {
+		for c.mu.committing {
+			c.changed.Wait()
+		}
+		c.gather(r)
+	}
+	if leads && c.mu.open == r || !leads && r.gathered && c.mu.awaited == 0 {
+		c.flush(r)
+	} else {
 		c.mu.Unlock()
 		<-r.done
-		return r.err
 	}
-	c.lead(r)
 	return r.err
 }
 
@@ -101,13 +108,12 @@ func (c *committer) refusal() error {
 	return nil
 }
 
-// lead waits for the previous commit to finish, and then writes r on behalf of all its callers. It
-// is called with mu held, and releases mu.
-func (c *committer) lead(r *groupCommit) {
-	for c.mu.committing {
-		c.changed.Wait()
+// flush writes the open batch r on behalf of all its callers. It is called with mu held and no
+// commit in progress, and releases mu.
+func (c *committer) flush(r *groupCommit) {
+	if r.gathered {
+		c.endGather()
 	}
-	c.gather(r)
 	c.mu.open, c.mu.committing = nil, true
 	for _, a := range r.members {
 		a.inOpen = false

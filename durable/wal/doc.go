@@ -100,7 +100,7 @@
 // # Concurrency and failures
 //
 // All methods are safe for concurrent use, and writes to one group are serialized. The package has
-// no goroutine; the first caller of a group commit writes it. Only write locks are held during I/O.
+// no goroutine; one caller of each group commit writes it. Only write locks are held during I/O.
 // They are channels, so that simulated time can advance.
 //
 // The first I/O error, corrupt entry or fatal Pebble error is latched (package disk), passed to

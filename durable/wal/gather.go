@@ -50,9 +50,6 @@ func (c *committer) join(r *groupCommit, a *announcer, entries int) {
 		r.members = append(r.members, a)
 	}
 	a.coming = max(0, a.coming-entries)
-	if c.mu.awaited == 0 {
-		c.changed.Broadcast()
-	}
 }
 
 // gather delays a commit by up to GatherWait, so that entries promised with Log.Announce can share
@@ -69,9 +66,13 @@ func (c *committer) gather(r *groupCommit) {
 	} else {
 		c.mu.timer.Reset(c.wait)
 	}
-	for c.mu.awaited > 0 && !c.mu.late {
+	for c.mu.open == r && c.mu.awaited > 0 && !c.mu.late {
 		c.changed.Wait()
 	}
+}
+
+// endGather stops waiting for announced entries.
+func (c *committer) endGather() {
 	c.mu.timer.Stop()
 	c.mu.gathering = false
 	if c.mu.awaited > 0 {
