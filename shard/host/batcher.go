@@ -16,48 +16,25 @@ const (
 	roundWaitMax = 200 * time.Millisecond
 )
 
-// batcher is the goroutine that decides when each group's batch becomes a log entry. Raft's cost is
-// per entry and per fsync, so the small batches of all groups are proposed together in rounds and
-// share one fsync. A round starts when the previous one completes. A full batch is proposed as soon
-// as its group has capacity. The drawback is that a lightly loaded shard runs at the pace of the
-// slowest in its round.
+// batcher decides when each group's batch becomes a log entry. Raft's cost is per entry and per
+// fsync, so the small batches of all groups are proposed together in rounds and share one fsync. A
+// full batch is proposed as soon as its group has capacity. The drawback is that a lightly loaded
+// shard runs at the pace of the slowest in its round.
 //
-// These alternatives measured worse:
-//
-//   - Batching per group: groups drift out of phase and double the fsyncs.
-//   - Proposing on the caller's goroutine: commands have less time to accumulate, and 500
-//     unpipelined connections use 20% more CPU time per command.
-//   - Proposing at 128 commands: the extra fsyncs and socket writes make chat cost 10% more.
+// The goroutine that makes a batch ready also proposes it (see advance). The batcher's own
+// goroutine only takes over the work that could block that caller. Decision 34 has the reasons.
 type batcher struct {
-	host   *Host
-	wake   chan struct{}
-	round  atomic.Pointer[round]
-	began  int64         // start of the current round, in µs
-	late   timer         // fires if the round takes too long
-	took   atomic.Int64  // latency of a recent entry, in µs
-	visits chan struct{} // lets awaitProposed wait until the batcher is between proposals
-	ended  chan struct{} // closed when run returns
-}
+	host  *Host
+	wake  chan struct{}
+	round atomic.Pointer[round] // the latest round
+	took  atomic.Int64          // latency of a recent entry, in µs
 
-// round is a set of command batches that were proposed to their Raft groups together.
-type round struct {
-	open atomic.Int32 // number of batches still in flight
-}
-
-func newBatcher(h *Host) *batcher {
-	b := &batcher{host: h, wake: make(chan struct{}, 1),
-		visits: make(chan struct{}), ended: make(chan struct{})}
-	b.round.Store(new(round))
-	b.late = timer{clock: h.clock, wake: b.kick, at: neverAt}
-	return b
-}
-
-// awaitProposed waits until the batcher has finished any proposals that it has started.
-func (b *batcher) awaitProposed() {
-	select {
-	case b.visits <- struct{}{}:
-	case <-b.ended:
-	}
+	// proposing is the lock for taking and proposing batches, and guards the fields below. It is a
+	// channel for the same reason as Group.leaderToken.
+	proposing chan struct{}
+	late      timer // fires if the round takes too long
+	refill    timer // ends the wait for more commands
+	proposals []proposal
 }
 
 type proposal struct {
@@ -65,91 +42,130 @@ type proposal struct {
 	batch *batch
 }
 
-// kick wakes the batcher to check the groups' command queues. It never blocks.
+func newBatcher(h *Host) *batcher {
+	b := &batcher{host: h, wake: make(chan struct{}, 1), proposing: make(chan struct{}, 1)}
+	b.round.Store(new(round))
+	b.late = timer{clock: h.clock, wake: b.advance, at: neverAt}
+	b.refill = timer{clock: h.clock, wake: b.advance, at: neverAt}
+	return b
+}
+
+// awaitProposed waits until all batches that were taken from the queues have been proposed.
+func (b *batcher) awaitProposed() {
+	b.proposing <- struct{}{}
+	<-b.proposing
+}
+
+// kick wakes the batcher's goroutine to check the groups' command queues. It never blocks.
 func (b *batcher) kick() { chans.Wake(b.wake) }
 
 func (b *batcher) run(stop <-chan struct{}) {
-	defer close(b.ended)
-	defer b.late.stop()
-	var all []proposal
 	for {
 		select {
 		case <-b.wake:
-		case <-b.visits:
 		case <-stop:
 			return
 		}
-		for {
-			all = b.gather(all[:0])
-			if len(all) == 0 {
-				break
-			}
-			for i, p := range all {
-				p.group.propose(p.batch)
-				all[i] = proposal{}
-			}
-			select {
-			case <-b.visits:
-			default:
-			}
-		}
+		b.proposing <- struct{}{}
+		b.proposeReady(true)
+		<-b.proposing
 	}
 }
 
-// gather takes the command batches that are ready from all groups' queues, and appends them to all.
-// It tells the write-ahead log to expect the batches, so that they share an fsync.
-func (b *batcher) gather(all []proposal) []proposal {
-	begins := b.roundBegins()
+// advance proposes the batches that are ready, on the caller's goroutine. It never blocks and calls
+// no client, so an event loop may call it.
+func (b *batcher) advance() {
 	for _, g := range *b.host.roster.Load() {
-		own := g.inFlight.Load()
 		if g.loads.hasReady.Load() {
-			if own > 0 {
+			b.kick()
+			return
+		}
+	}
+	select {
+	case b.proposing <- struct{}{}:
+		defer func() { <-b.proposing }()
+		b.proposeReady(false)
+	default:
+		b.kick()
+	}
+}
+
+// proposeReady proposes the batches that are ready, and sets a timer for the others.
+// Resuming commands after a load can call their clients, so only run sets mayResume.
+func (b *batcher) proposeReady(mayResume bool) {
+	now, last := b.host.clock.Micros(), b.round.Load()
+	var next *round
+	switch inFlight := last.inFlight(); {
+	case inFlight && now < b.lateAt(last):
+	case !inFlight && last.refilling(now):
+		b.refill.set(last.refillUntil.Load())
+	default:
+		b.refill.stop()
+		next = &round{began: now}
+		b.round.Store(next)
+	}
+	for _, g := range *b.host.roster.Load() {
+		if g.loads.hasReady.Load() {
+			if !mayResume || g.inFlight.Load() > 0 {
 				continue // wait, so that commands for the loaded objects stay in order
 			}
 			g.resumeLoads()
 		}
-		joins := begins && own == 0
+		b.gather(g, next)
+	}
+	for _, p := range b.proposals {
+		p.group.propose(p.batch)
+	}
+	clear(b.proposals)
+	b.proposals = b.proposals[:0]
+	if r := b.round.Load(); r.inFlight() {
+		b.late.setOnce(b.lateAt(r))
+	}
+}
+
+// lateAt returns the time, in µs, at which the batcher stops waiting for a round.
+func (b *batcher) lateAt(r *round) int64 {
+	return r.began + min(max(2*b.took.Load(), roundWaitMin.Microseconds()),
+		roundWaitMax.Microseconds())
+}
+
+// gather moves a group's ready batches to b.proposals, and tells the write-ahead log to expect
+// them, so that they share an fsync. If no round is starting, r is nil.
+func (b *batcher) gather(g *Group, r *round) {
+	for {
+		own := g.inFlight.Load()
+		joins := r != nil && own == 0
 		next := g.queue.take(joins, own < entriesInFlightMax)
 		if next == nil {
-			continue
+			return
 		}
 		if joins {
-			next.round = b.round.Load()
-			next.round.open.Add(1)
+			r.add(next)
 		}
 		g.inFlight.Add(1)
 		g.log.Announce()
-		all = append(all, proposal{g, next})
+		b.proposals = append(b.proposals, proposal{g, next})
 	}
-	return all
 }
 
-// inRound reports whether the latest round of proposals is still in flight. If so, a caller that
-// queues a small batch need not wake the batcher, which wakes anyway when the round ends or times
-// out. inRound is safe for concurrent use.
-func (b *batcher) inRound() bool { return b.round.Load().open.Load() > 0 }
-
-// roundBegins starts a new round and returns true if the previous round has finished or timed out.
-func (b *batcher) roundBegins() bool {
-	now := b.host.clock.Micros()
-	if b.inRound() {
-		late := b.began + min(max(2*b.took.Load(), roundWaitMin.Microseconds()),
-			roundWaitMax.Microseconds())
-		if now < late {
-			b.late.setOnce(late)
-			return false
-		}
-		b.round.Store(new(round)) // stop waiting for the old round
+// queued is called after commands were added to the queues. If they must wait, the end of the round
+// or a timer will propose them.
+func (b *batcher) queued(commands int, full bool) {
+	r := b.round.Load()
+	r.queued.Add(int64(commands))
+	if full || !r.inFlight() && !r.refilling(b.host.clock.Micros()) {
+		b.advance()
 	}
-	b.began = now
-	return true
 }
 
-// settled records that a batch's log entry was applied or has failed.
+// settled records that a batch's log entry was applied or has failed, and proposes the batches that
+// waited for it.
 func (b *batcher) settled(g *Group, of *batch) {
 	g.inFlight.Add(-1)
 	if of.round != nil {
-		of.round.open.Add(-1)
+		of.round.settle(b.host.clock.Micros())
 	}
-	b.kick()
+	if !b.round.Load().inFlight() || g.queue.full() || g.loads.hasReady.Load() {
+		b.advance()
+	}
 }

@@ -120,15 +120,15 @@ func (c *client) Confirm(s grid.Slot, ref grid.Ref) error {
 
 // Flush submits all buffered commands and reads to their groups.
 func (c *client) Flush() {
-	wake := false
+	commands, anyFull := 0, false
 	for _, i := range c.used {
 		s := &c.stages[i]
 		g := s.group
 		if len(s.refs) > 0 {
 			if full, err := g.queue.add(c, s); err != nil {
 				c.refuse(s, err)
-			} else if full || !c.host.batcher.inRound() {
-				wake = true
+			} else {
+				commands, anyFull = commands+len(s.refs), anyFull || full
 			}
 		}
 		if len(s.confirms) > 0 {
@@ -137,8 +137,8 @@ func (c *client) Flush() {
 		s.reset()
 	}
 	c.used = c.used[:0]
-	if wake {
-		c.host.batcher.kick()
+	if commands > 0 {
+		c.host.batcher.queued(commands, anyFull)
 	}
 }
 

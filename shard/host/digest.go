@@ -39,6 +39,10 @@ type digested struct {
 // computing unneeded digests during log replay.
 const markLife = time.Minute
 
+// pendingMarks limits a group's unapplied digest requests. On a stalled disk they could otherwise
+// fill Raft's buffer of proposals, and Group.propose would block.
+const pendingMarks = 16
+
 // Mark proposes an empty entry that makes every replica of a group compute its digest, which later
 // appears in Status. Going through the log makes the digests comparable while writes continue. It
 // does nothing unless this node leads the group.
@@ -49,7 +53,13 @@ func (h *Host) Mark(number int) {
 	}
 	e := shard.Entry{Level: h.level.Load(), At: h.clock.Micros(), Origin: uint64(h.origin),
 		Number: h.numbers.Add(1)}
-	g.raft.Load().ApplyLog(raft.Log{Data: e.AppendHead(nil)}, 0)
+	g.goroutines.start(func() {
+		defer g.marks.Add(-1)
+		if g.marks.Add(1) <= pendingMarks {
+			// If this fails, the caller finds no new digest in Status.
+			_ = g.raft.Load().ApplyLog(raft.Log{Data: e.AppendHead(nil)}, 0).Error()
+		}
+	})
 }
 
 // marked starts hashing the replica's state. It is called for the empty log entry that Host.Mark

@@ -8,9 +8,9 @@
 // # Writes and reads
 //
 // ShardClient.Write stages a command, and Flush moves staged commands to each group's queue. The
-// batcher proposes each batch as one entry, and groups share fsyncs. Once the entry is committed,
-// the group's applier (Raft's FSM goroutine) executes it and delivers the outcomes, in one call per
-// client.
+// batcher proposes each batch as one entry, normally on the goroutine that made it ready, and
+// groups share fsyncs. Once the entry is committed, the group's applier (Raft's FSM goroutine)
+// executes it and delivers the outcomes, in one call per client.
 //
 // ShardClient.Read queries the machine on the caller's goroutine and then checks that this node
 // still holds the leader lease (lease.go).
@@ -34,6 +34,7 @@
 //
 //	client      its event loop's goroutine
 //	queue       own lock; clients append, the batcher takes
+//	batcher     the holder of its proposing lock; clients and appliers never wait for that lock
 //	machine     the applier (Raft's FSM goroutine) writes, queries read
 //	between     the applier holds it per entry; a backup holds it for all groups
 //	pending     own lock; the batcher adds, the applier or the watcher takes

@@ -3,9 +3,14 @@ package host
 import (
 	"errors"
 	"sync"
+	"sync/atomic"
+	"time"
 
 	"github.com/hashicorp/raft"
 )
+
+// flightCheckDelay is the longest time for which a failed proposal can go unnoticed.
+const flightCheckDelay = 10 * time.Millisecond
 
 // flight is a proposed log entry for which Raft has not yet reported success or failure.
 type flight struct {
@@ -14,8 +19,14 @@ type flight struct {
 }
 
 // flights lists a group's pending Raft proposals in order. Group.watch waits for their results.
+//
+// A successful proposal needs no watcher, so the watcher is only woken at once if a failure is
+// likely: the node has stopped leading, or the previous proposal failed. A timer covers the
+// remaining case, the first proposal that Raft rejects during a leadership transfer.
 type flights struct {
 	watcher worker
+	check   timer       // wakes the watcher; guarded by batcher.proposing
+	failing atomic.Bool // the last proposal that the watcher checked had failed
 
 	mu      sync.Mutex
 	waiting []flight
@@ -30,7 +41,6 @@ func (f *flights) add(one flight) {
 // take removes and returns all pending proposals. It reuses old, the slice from the previous call,
 // as the new list.
 func (f *flights) take(old []flight) []flight {
-	clear(old)
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	all := f.waiting
@@ -44,6 +54,9 @@ func (f *flights) none() bool {
 	return len(f.waiting) == 0
 }
 
+// checkFlights wakes the watcher to check all proposals made so far.
+func (g *Group) checkFlights() { g.flights.watcher.call(&g.goroutines, g.watch) }
+
 // watch waits for Raft proposals and reports failures to their clients. It returns when this node
 // stops leading. Successful proposals are answered by fsm.apply instead.
 func (g *Group) watch() {
@@ -53,9 +66,7 @@ func (g *Group) watch() {
 		for i := range all {
 			g.settled(&all[i])
 		}
-		if len(all) > 0 {
-			continue
-		}
+		clear(all) // release the entries' bytes
 		if g.flights.watcher.leave(func() bool { return !g.Serving() && g.flights.none() }) {
 			return
 		}
@@ -66,6 +77,7 @@ func (g *Group) watch() {
 // settled waits for a proposal and, if it failed, reports the error to the batch's clients.
 func (g *Group) settled(f *flight) {
 	err := f.future.Error()
+	g.flights.failing.Store(err != nil)
 	if err == nil {
 		return
 	}

@@ -69,6 +69,7 @@ type Group struct {
 	swept atomic.Bool
 	// digest is the state hash computed for the latest Host.Mark request.
 	digest atomic.Pointer[digested]
+	marks  atomic.Int32 // Host.Mark requests in progress
 }
 
 // errUnknown is the outcome of a command that may yet be committed.
@@ -110,7 +111,8 @@ func (p *pending) drain() []*batch {
 	return all
 }
 
-// propose submits a batch to Raft as one log entry. The batcher calls it.
+// propose submits a batch to Raft as one log entry. The caller holds batcher.proposing. It does
+// not block, because Raft buffers 64 proposals, more than entriesInFlightMax and pendingMarks allow.
 func (g *Group) propose(b *batch) {
 	b.number, b.proposed = g.host.numbers.Add(1), g.host.clock.Micros()
 	e := shard.Entry{Level: g.host.level.Load(), At: b.proposed,
@@ -123,7 +125,11 @@ func (g *Group) propose(b *batch) {
 	}
 	f := g.raft.Load().ApplyLog(raft.Log{Data: data}, 0)
 	g.flights.add(flight{f, e.Number})
-	g.flights.watcher.call(&g.goroutines, g.watch)
+	if !g.Serving() || g.flights.failing.Load() {
+		g.checkFlights()
+	} else {
+		g.flights.check.setOnce(e.At + flightCheckDelay.Microseconds())
+	}
 }
 
 // fail answers all commands of a batch with err, returning their bytes so that clients can retry.

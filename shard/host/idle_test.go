@@ -33,6 +33,7 @@ func TestAnIdleReplicaIsSmall(t *testing.T) {
 				return &hooked{inner, make(chan raft.RPC)}
 			}
 		})
+		time.Sleep(2 * flightCheckDelay) // let the first shard start its watcher
 		goroutines, heap := held()
 		startMore(t, h, replicas)
 		more, after := held()

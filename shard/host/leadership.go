@@ -102,7 +102,7 @@ func (g *Group) resign(r *leadership) {
 		return
 	}
 	g.lease.end(r.term)
-	g.flights.watcher.kick()
+	g.checkFlights()
 	g.confirms.worker.kick()
 	if g.machine != nil {
 		g.host.dispatcher.in.leads(g, false)

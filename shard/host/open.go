@@ -55,6 +55,7 @@ func (h *Host) openGroup(number int, founders []uint32) (*Group, error) {
 		g.state = g.machine
 	}
 	g.flights.watcher, g.confirms.worker = newWorker(), newWorker()
+	g.flights.check = timer{clock: h.clock, wake: g.checkFlights, at: neverAt}
 	g.leaderToken <- struct{}{}
 	g.fsm = newFSM(g)
 	if err := g.checkStart(snapshots); err != nil {

@@ -128,6 +128,13 @@ func (b *batch) absorb(next *batch) {
 // holds mu, and the queue must not be empty.
 func (q *queue) hasFull() bool { return len(q.batches) > 1 || !q.batches[0].room(1, 1) }
 
+// full reports whether a full batch is waiting.
+func (q *queue) full() bool {
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	return len(q.batches) > 0 && q.hasFull()
+}
+
 // last returns the newest batch, or starts one if a command of the given size does not fit.
 func (q *queue) last(c *client, bytes int) *batch {
 	if n := len(q.batches); n > 0 {

@@ -181,15 +181,14 @@ func (h *Host) retire(groups []*Group) error {
 	for _, g := range groups {
 		g.refuseAll()
 	}
-	if h.running {
-		h.batcher.awaitProposed()
-	}
 	for _, g := range groups {
 		for _, b := range g.queue.drain() {
 			g.fail(b, errNotServing)
 		}
 	}
+	h.batcher.awaitProposed()
 	for _, g := range groups {
+		g.checkFlights()
 		g.goroutines.wait()
 	}
 	for _, g := range groups {
