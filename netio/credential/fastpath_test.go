@@ -3,8 +3,11 @@ package credential
 import (
 	"reflect"
 	"testing"
+	"time"
 
 	"github.com/golang-jwt/jwt/v5"
+
+	"github.com/thronggrid/throng/grid"
 )
 
 // TestOwnTokensAreReadQuickly checks that the fast path accepts tokens that the server issued. It must reject tokens
@@ -42,4 +45,44 @@ func TestOwnTokensAreReadQuickly(t *testing.T) {
 	refused(l.refresh, token)
 	clock.Time = clock.Add(SessionLifeMax)
 	refused(l.session, token)
+}
+
+// checkScanLogin fails if scanLogin accepts claims that the full parser rejects or reads differently.
+func checkScanLogin(t *testing.T, l *Logins, payload string) bool {
+	got, ok := scanLogin(payload, l.options.Now().Unix())
+	if ok {
+		want, err := readLogin(l.session, l.sessionKeys.signJSON([]byte(payload)))
+		if err != nil || !reflect.DeepEqual(got, want) {
+			t.Fatalf("%q: got %+v, want %+v, %v", payload, got, want, err)
+		}
+	}
+	return ok
+}
+
+func ordinaryClaims(l *Logins) string {
+	g := Login{ID: grid.ID{0xab}, User: grid.ID{2}, Username: "ann", Vars: map[string]string{"a": "1"}, Version: 12}
+	return string(g.encode(nil, l.options.Now(), l.options.Now().Add(time.Hour)))
+}
+
+// TestScanLogin tries every edit of one byte, which includes dates in the past and the future.
+func TestScanLogin(t *testing.T) {
+	l, _ := someLogins(t, keyA)
+	payload := ordinaryClaims(l)
+	if !checkScanLogin(t, l, payload) {
+		t.Fatal("ordinary claims are not accepted")
+	}
+	for i := range payload {
+		checkScanLogin(t, l, payload[:i])
+		for c := range 256 {
+			start := payload[:i] + string([]byte{byte(c)})
+			checkScanLogin(t, l, start+payload[i:])
+			checkScanLogin(t, l, start+payload[i+1:])
+		}
+	}
+}
+
+func FuzzScanLogin(f *testing.F) {
+	l, _ := someLogins(f, keyA)
+	f.Add(ordinaryClaims(l))
+	f.Fuzz(func(t *testing.T, payload string) { checkScanLogin(t, l, payload[:min(len(payload), 500)]) })
 }

@@ -9,6 +9,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"strings"
+	"sync"
 	"sync/atomic"
 	"time"
 
@@ -42,6 +43,8 @@ type signingKey struct {
 	id     string // the kid header of tokens; reveals nothing about the secret
 	secret []byte
 	header string // the encoded JWT header of tokens signed with this key
+
+	signers *sync.Pool
 }
 
 // GenerateKeys generates random keys in the format that ParseKeys reads.
@@ -96,7 +99,8 @@ func (k *keySet) add(secret []byte) {
 	id := hex.EncodeToString(sum[:8])
 	header := `{"alg":"HS256","kid":"` + id + `","typ":"JWT"}`
 	k.list = append(k.list, signingKey{id: id, secret: secret,
-		header: base64.RawURLEncoding.EncodeToString([]byte(header))})
+		signers: &sync.Pool{New: func() any { return &signer{mac: hmac.New(sha256.New, secret)} }},
+		header:  base64.RawURLEncoding.EncodeToString([]byte(header))})
 }
 
 // derive returns separate keys for one purpose, such as match tokens. A token signed with them is
@@ -136,8 +140,10 @@ func (k Keys) sign(c jwt.Claims) (string, error) {
 // reformat the JSON.
 func (k Keys) signJSON(payload []byte) string {
 	key := &k.current().list[0]
-	signed := key.header + "." + base64.RawURLEncoding.EncodeToString(payload)
-	return signed + signature(key.secret, signed)
+	s := key.signers.Get().(*signer)
+	defer key.signers.Put(s)
+	b := append(append(s.token[:0], key.header...), '.')
+	return string(s.appendSignature(base64.RawURLEncoding.AppendEncode(b, payload)))
 }
 
 // verifier returns a verifier for tokens signed with k.

@@ -6,7 +6,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/golang-jwt/jwt/v5"
 	"github.com/google/uuid"
 
 	"github.com/thronggrid/throng/grid"
@@ -73,8 +72,9 @@ func (l *Logins) Issue(g Login) (w wire.Tokens, err error) {
 			w.SessionUntil = w.RefreshUntil
 		}
 	}
-	w.Session = l.sessionKeys.signJSON(g.claims(now, w.SessionUntil).encode(g.ASCII))
-	w.Refresh = l.refreshKeys.signJSON(g.claims(now, w.RefreshUntil).encode(g.ASCII))
+	var buf [256]byte
+	w.Session = l.sessionKeys.signJSON(g.encode(buf[:0], now, w.SessionUntil))
+	w.Refresh = l.refreshKeys.signJSON(g.encode(buf[:0], now, w.RefreshUntil))
 	if n := max(len(w.Session), len(w.Refresh)); n > wire.TokenBytesMax {
 		return w, fault.New(fault.InvalidArgument,
 			"the session variables make a token of %d bytes: at most %d are allowed, "+
@@ -101,6 +101,11 @@ func (l *Logins) Lifetimes() Lifetimes { return l.options.Lifetimes }
 
 // Session verifies a session token and returns its claims.
 func (l *Logins) Session(token string) (Login, error) {
+	if payload, ok := l.sessionKeys.open(token); ok {
+		if g, ok := scanLogin(payload, l.options.Now().Unix()); ok {
+			return g, nil
+		}
+	}
 	g, err := readLogin(l.session, token)
 	if err != nil {
 		return l.readNakama(l.session, l.options.NakamaKeys().Session, token, err)
@@ -118,10 +123,7 @@ func (l *Logins) Refresh(token string) (Login, error) {
 }
 
 func readLogin(v *verifier, token string) (Login, error) {
-	return new(loginClaims).readLogin(v, token)
-}
-
-func (c *loginClaims) readLogin(v *verifier, token string) (Login, error) {
+	c := new(loginClaims)
 	if _, err := v.read(token, c, &c.claims); err != nil {
 		return Login{}, err
 	}
@@ -147,14 +149,6 @@ type loginClaims struct {
 	Username string            `json:"usn"`
 	Vars     map[string]string `json:"vrs,omitempty"`
 	Version  uint64            `json:"ver,omitempty"`
-}
-
-func (g *Login) claims(now, until time.Time) *loginClaims {
-	return &loginClaims{
-		claims: claims{IssuedAt: jwt.NewNumericDate(now), ExpiresAt: jwt.NewNumericDate(until)},
-		Login:  g.ID.String(), User: g.User.String(), Username: g.Username, Vars: g.Vars,
-		Version: g.Version,
-	}
 }
 
 // UnmarshalJSON reads the claims of a token whose signature is not yet checked.

@@ -5,30 +5,52 @@ import (
 	"encoding/base64"
 	"encoding/json"
 	"fmt"
+	"strconv"
 	"strings"
+	"time"
 	"unicode/utf16"
 
 	"github.com/thronggrid/throng/grid/core/jsontext"
 )
 
-// encode returns the claims as JSON. No single encoding suits all of Nakama's SDKs:
+// encode returns the claims as JSON, in buf if they fit. No encoding suits all of Nakama's SDKs:
 //
 //   - .NET and Unity read UTF-8, but do not decode JSON escapes.
 //   - Defold and nakama-js 2.8 drop "-" and "_" from the base64 before they decode it.
 //   - nakama-js 2.8 also reads the bytes as Latin-1, so it needs ASCII.
-func (c *loginClaims) encode(ascii bool) []byte {
-	var b bytes.Buffer
-	e := json.NewEncoder(&b)
-	e.SetEscapeHTML(false)
-	_ = e.Encode(c) // encoding strings and numbers cannot fail
-	payload := bytes.TrimSpace(b.Bytes())
+func (g *Login) encode(buf []byte, now, until time.Time) []byte {
+	b := strconv.AppendInt(append(buf, `{"iat":`...), now.Unix(), 10)
+	b = strconv.AppendInt(append(b, `,"exp":`...), until.Unix(), 10)
+	b = append(append(b, `,"tid":"`...), g.ID.String()...)
+	b = append(append(b, `","uid":"`...), g.User.String()...)
+	if b = append(b, `","usn":`...); plain(g.Username) {
+		b = append(append(append(b, '"'), g.Username...), '"')
+	} else {
+		b = appendJSON(b, g.Username)
+	}
+	if len(g.Vars) > 0 {
+		b = appendJSON(append(b, `,"vrs":`...), g.Vars)
+	}
+	if g.Version != 0 {
+		b = strconv.AppendUint(append(b, `,"ver":`...), g.Version, 10)
+	}
+	payload := append(b, '}')
 	switch {
 	case !bytes.ContainsFunc(payload, risky):
 		return payload
-	case ascii:
+	case g.ASCII:
 		return escapeRisky(payload)
 	}
 	return alignStrings(payload)
+}
+
+// appendJSON appends a value as JSON, without escaping HTML.
+func appendJSON(b []byte, v any) []byte {
+	var out bytes.Buffer
+	e := json.NewEncoder(&out)
+	e.SetEscapeHTML(false)
+	_ = e.Encode(v) // encoding strings cannot fail
+	return append(b, bytes.TrimSpace(out.Bytes())...)
 }
 
 // risky reports whether encoding r in base64url can produce "-" or "_", which some SDKs drop.

@@ -65,7 +65,7 @@ func (s *Server) hasToken(q *request) error {
 	if !ok {
 		return api.ErrTokenInvalid
 	}
-	login, err := s.recent.Session(token)
+	login, err := s.logins.Session(token)
 	if err != nil {
 		return api.ErrTokenInvalid
 	}

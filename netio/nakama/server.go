@@ -29,7 +29,6 @@ type Server struct {
 	recorder   *telemetry.Recorder // records login metrics
 
 	logins  *credential.Logins
-	recent  *credential.Recent // caches verified session tokens
 	matches *credential.Matches
 	socket  envelope.Socket // the fields that all sockets share
 
@@ -77,7 +76,6 @@ func New(o Options) (*Server, error) {
 	if o.BackendJWT != nil {
 		s.service.VerifyExternal = o.BackendJWT.Verify
 	}
-	s.recent = logins.Recent()
 	s.SetAPIKeys(o.APIKey)
 	s.SetServerKeys(o.ServerKey)
 	if s.operations, err = operations.New(o.Calls, o.Gateways); err != nil {
