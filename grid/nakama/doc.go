@@ -18,7 +18,7 @@
 //
 // # Reply structs
 //
-// Replies are encoded by encoding/json. A field has a json tag and is a string, bool, int, int64,
+// Replies follow encoding/json's rules. A field has a json tag and is a string, bool, int, int64,
 // float64, time.Time, map[string]string, JSON, Enum or struct, or a pointer to or slice of these.
 // Tag an int64 with ",string", because Nakama sends 64-bit integers as strings, and use
 // ",omitempty" or ",omitzero" where Nakama omits a zero value. After hooks receive the same values

@@ -57,22 +57,3 @@ func newObjectList(all []storage.Object, next []byte) objectList {
 type ackList struct {
 	Acks []StorageObjectAck `json:"acks,omitempty" pb:"1"`
 }
-
-// AppendJSON encodes the storage write acknowledgements as JSON. It avoids reflection, because
-// storage writes are the most common call.
-func (l ackList) AppendJSON(b []byte) []byte {
-	if len(l.Acks) == 0 {
-		return append(b, "{}"...)
-	}
-	b = append(b, `{"acks":[`...)
-	for _, a := range l.Acks {
-		b = AppendString(append(b, `{"collection":`...), a.Collection)
-		b = AppendString(append(b, `,"key":`...), a.Key)
-		b = AppendString(append(b, `,"version":`...), a.Version)
-		b = AppendString(append(b, `,"user_id":`...), a.UserID)
-		b = a.CreateTime.AppendFormat(append(b, `,"create_time":"`...), time.RFC3339Nano)
-		b = a.UpdateTime.AppendFormat(append(b, `","update_time":"`...), time.RFC3339Nano)
-		b = append(b, `"},`...)
-	}
-	return append(b[:len(b)-1], "]}"...)
-}

@@ -1,7 +1,6 @@
 package nakama
 
 import (
-	"encoding/json"
 	"strings"
 	"testing"
 )
@@ -20,16 +19,5 @@ func TestNormalize(t *testing.T) {
 		if got := normalizeWithinLimit(given); got != want {
 			t.Errorf("%s was written as %s, want %s", given, got, want)
 		}
-	}
-}
-
-func TestAcksEncodeLikeEncodingJSON(t *testing.T) {
-	var list ackList
-	for i := range int64(3) {
-		want, err := json.Marshal(list)
-		if got := list.AppendJSON(nil); err != nil || string(got) != string(want) {
-			t.Errorf("got %s, want %s, %v", got, want, err)
-		}
-		list.Acks = append(list.Acks, StorageObjectAck{"a", `"<`, "v", "u", exactTime(i), exactTime(1e15)})
 	}
 }

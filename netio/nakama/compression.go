@@ -1,12 +1,12 @@
 package nakama
 
 import (
-	"bytes"
-	"compress/flate"
-	"compress/gzip"
 	"io"
 	"strings"
 	"sync"
+
+	"github.com/klauspost/compress/flate"
+	"github.com/klauspost/compress/gzip"
 )
 
 // compressBytesMin is the minimum size of a reply that is compressed. A smaller reply fits into one
@@ -55,12 +55,11 @@ func compressionFor(accepted string) *compression {
 	return nil
 }
 
-func (p *compression) compress(body []byte) []byte {
+// compress writes body to out. It ignores errors, which mean that the client is gone.
+func (p *compression) compress(out io.Writer, body []byte) {
 	w := p.writers.Get().(compressor)
 	defer p.writers.Put(w)
-	var out bytes.Buffer
-	w.Reset(&out)
-	_, _ = w.Write(body) // writes to a bytes.Buffer cannot fail
+	w.Reset(out)
+	_, _ = w.Write(body)
 	_ = w.Close()
-	return out.Bytes()
 }

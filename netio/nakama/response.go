@@ -1,6 +1,7 @@
 package nakama
 
 import (
+	"bytes"
 	"net/http"
 	"strconv"
 	"sync"
@@ -77,22 +78,20 @@ func (s *Server) answer(w http.ResponseWriter, r *http.Request, status int, v an
 		return
 	}
 	h["Content-Type"], h["Vary"] = isJSON, varyByEncoding
-	if len(body) < compressBytesMin {
-		w.WriteHeader(status) // the HTTP server sets Content-Length
-		_, _ = w.Write(body)
-		return
+	if len(body) >= compressBytesMin {
+		if p := compressionFor(r.Header.Get("Accept-Encoding")); p != nil {
+			h["Content-Encoding"] = []string{p.name}
+			w.WriteHeader(status)
+			p.compress(w, body)
+			return
+		}
 	}
-	if p := compressionFor(r.Header.Get("Accept-Encoding")); p != nil {
-		body = p.compress(body)
-		h.Set("Content-Encoding", p.name)
-	}
-	h.Set("Content-Length", strconv.Itoa(len(body)))
-	w.WriteHeader(status)
-	_, _ = w.Write(body) // an error means that the client is gone
+	w.WriteHeader(status) // the HTTP server sets Content-Length
+	_, _ = w.Write(body)  // an error means that the client is gone
 }
 
 // bufferBytes is the size of the pooled buffers for encoding replies.
-const bufferBytes = 2 << 10
+const bufferBytes = 64 << 10
 
 var buffers = sync.Pool{New: func() any { return new([bufferBytes]byte) }}
 
@@ -122,7 +121,11 @@ func (s *Server) encodeLarge(m *api.Method, c *api.Call, request any) (any, erro
 	err := s.limitLarge(m, c, func() error {
 		reply, err := m.Handle(c, request)
 		if err == nil {
-			b, err = api.EncodeJSON(nil, reply)
+			buffer := buffers.Get().(*[bufferBytes]byte)
+			defer buffers.Put(buffer)
+			if b, err = api.EncodeJSON(buffer[:0], reply); len(b) <= bufferBytes {
+				b = bytes.Clone(b)
+			}
 		}
 		return err
 	})
