@@ -1,14 +1,17 @@
-// Package postgres runs a private PostgreSQL server that listens only on a Unix socket.
+// Package postgres runs a private PostgreSQL server, by default only on a Unix socket.
 package postgres
 
 import (
 	"context"
+	"crypto/rand"
 	"errors"
 	"fmt"
+	"net"
 	"net/url"
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -26,6 +29,7 @@ type Server struct {
 	bin      string // the directory with PostgreSQL's executables
 	dir      string // the data directory
 	settings []string
+	tcpURL   string           // set by ListenTCP
 	child    *process.Process // the last program started, or nil
 }
 
@@ -117,10 +121,52 @@ func (s *Server) Log() string { return s.dir + ".log" }
 
 // URL returns the server's connection URL.
 func (s *Server) URL() string {
+	if s.tcpURL != "" {
+		return s.tcpURL
+	}
 	// Encode spaces as %20, because PostgreSQL's tools do not decode "+". Leave slashes unescaped,
 	// for readability.
 	host := strings.NewReplacer("+", "%20", "%2F", "/").Replace(url.QueryEscape(s.dir))
 	return "postgres://throng@/postgres?host=" + host
+}
+
+// PID returns the ID of the server's main process, which is the parent of all its others.
+func (s *Server) PID() int { return s.child.PID() }
+
+// Exec runs a statement on a new connection.
+func (s *Server) Exec(ctx context.Context, sql string) error {
+	conn, err := pgx.Connect(ctx, s.URL())
+	if err != nil {
+		return err
+	}
+	defer conn.Close(ctx)
+	_, err = conn.Exec(ctx, sql)
+	return err
+}
+
+// ListenTCP restarts the server on a free loopback port, and changes URL to match. Every local user
+// can reach that port, so it requires a password.
+func (s *Server) ListenTCP(ctx context.Context) error {
+	places, err := process.Loopback(1)
+	if err != nil {
+		return err
+	}
+	addr, password := places[0].Client, rand.Text()
+	host, port, err := net.SplitHostPort(addr)
+	if err != nil {
+		return err
+	}
+	if err := s.Exec(ctx, "ALTER ROLE throng PASSWORD '"+password+"'"); err != nil {
+		return err
+	}
+	s.Stop()
+	const rules = "local all all trust\nhost all all samehost md5\n" // md5 also allows SCRAM
+	if err := os.WriteFile(filepath.Join(s.dir, "pg_hba.conf"), []byte(rules), 0o600); err != nil {
+		return err
+	}
+	s.settings = append(slices.Clip(s.settings), "listen_addresses="+host, "port="+port)
+	s.tcpURL = "postgres://throng:" + password + "@" + addr + "/postgres?sslmode=disable"
+	return s.Start(ctx)
 }
 
 // Start starts a stopped server and waits until it accepts connections.

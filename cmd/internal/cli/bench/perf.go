@@ -312,7 +312,7 @@ func newPeer() *cobra.Command {
 	group := cli.Group("peer", "Compare with another server in the same run",
 		"Compare Throng with another server on this machine, in the same run.")
 	group.Example = "  throng bench peer redis\n  throng bench peer valkey --addr 127.0.0.1:6379"
-	group.AddCommand(newRedis("Redis"), newRedis("Valkey"), newRedis("KeyDB"))
+	group.AddCommand(newRedis("Redis"), newRedis("Valkey"), newRedis("KeyDB"), newNakama())
 	return group
 }
 

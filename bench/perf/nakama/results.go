@@ -1,0 +1,121 @@
+package nakama
+
+import (
+	"bytes"
+	"fmt"
+	"math"
+	"os"
+	"path/filepath"
+	"strings"
+
+	"github.com/thronggrid/throng/bench/report"
+)
+
+// row holds the results of one workload.
+type row struct {
+	workload
+	offered     float64             // the fixed rate, per second
+	full, paced map[string][]sample // by server, one sample per round
+}
+
+func cpuOf(s *sample) float64 { return s.cpu }
+func p99Of(s *sample) float64 { return s.p99 }
+
+// advantage returns Nakama's median CPU time per operation divided by a server's.
+func advantage(samples map[string][]sample, server string) float64 {
+	return report.MedianOf(samples[Nakama], cpuOf) / report.MedianOf(samples[server], cpuOf)
+}
+
+// record adds a workload's medians to the report.
+func (b *run) record(w row) {
+	b.rows = append(b.rows, w)
+	b.r.Metric(w.name+", fixed rate", w.offered, "1/s")
+	var ops int64
+	for _, s := range b.servers {
+		median := func(name, unit string, of []sample, get func(*sample) float64) float64 {
+			v := report.MedianOf(of, get)
+			s.metric(w.name+name, v, unit)
+			return v
+		}
+		full, paced := w.full[s.name], w.paced[s.name]
+		b.r.Logf("%-10s %-8s %6.0f/s %7.1f µs CPU (database %6.1f), p99 %5.1f ms; "+
+			"at %.0f/s: %6.1f µs, p99 %.2f ms", w.name, s.name,
+			median("", "1/s", full, func(m *sample) float64 { return m.rate }),
+			median(", CPU", "µs CPU/op", full, cpuOf),
+			median(", database CPU", "µs CPU/op", full, func(m *sample) float64 { return m.database }),
+			median(", p99", "ms", full, p99Of), w.offered,
+			median(", CPU at the fixed rate", "µs CPU/op", paced, cpuOf),
+			median(", p99 at the fixed rate", "ms", paced, p99Of))
+		if s.name != Nakama && w.full[Nakama] != nil {
+			s.metric(w.name+", CPU ratio", advantage(w.full, s.name), "")
+		}
+		for i := range full {
+			ops += full[i].ops + paced[i].ops
+		}
+	}
+	b.r.Check(w.name+": every answer is correct", true, "%d operations measured", ops)
+}
+
+// mean returns the geometric mean of a server's advantage over the twelve workloads that remain
+// without one language's, at full speed and at the fixed rate. It returns false in a partial run.
+func (b *run) mean(server, without string) (full, paced float64, ok bool) {
+	const count = 12
+	n := 0
+	for _, w := range b.rows {
+		if !strings.HasSuffix(w.name, without) && w.full[Nakama] != nil {
+			full += math.Log(advantage(w.full, server))
+			paced += math.Log(advantage(w.paced, server))
+			n++
+		}
+	}
+	return math.Exp(full / count), math.Exp(paced / count), n == count
+}
+
+// targets compares one Throng server with the project's goals.
+func (b *run) targets(s *server) {
+	const unit = "× less CPU than Nakama"
+	goals := map[string]float64{"mean": 10, "friends": 5}
+	if s.name == Postgres {
+		goals = map[string]float64{"mean": 7, "friends": 3, "script-lua": 6, "script-js": 6}
+	}
+	if full, paced, ok := b.mean(s.name, "-js"); ok {
+		b.r.AtLeast(s.name+": geometric mean, CPU", full, goals["mean"], unit)
+		s.metric("mean CPU ratio", full, "")
+		s.metric("mean CPU ratio at the fixed rate", paced, "")
+	}
+	if full, _, ok := b.mean(s.name, "-lua"); ok {
+		s.metric("mean CPU ratio with JavaScript", full, "")
+	}
+	for _, w := range b.rows {
+		if goal, ok := goals[w.name]; ok {
+			b.r.AtLeast(s.name+": "+w.name+", CPU", advantage(w.full, s.name), goal, unit)
+		}
+	}
+	for _, w := range b.rows {
+		ratio := report.MedianOf(w.paced[s.name], p99Of) / report.MedianOf(w.paced[Nakama], p99Of)
+		b.r.AtMost(s.name+": "+w.name+", p99", ratio, 1, "× Nakama's at the same rate")
+	}
+}
+
+// summarize completes the report, and saves it with the plot.
+func (b *run) summarize() error {
+	for _, s := range b.servers {
+		s.metric("CPU between turns", 100*s.between.Seconds()/(s.between+s.during).Seconds(), "%")
+		if s.name != Nakama && b.servers[0].name == Nakama {
+			b.targets(s)
+		}
+	}
+	if b.Report == "" {
+		return nil
+	}
+	var text bytes.Buffer
+	if err := b.r.WriteJSON(&text); err != nil {
+		return err
+	}
+	for name, data := range map[string][]byte{"nakama.json": text.Bytes(), "cpu.svg": b.plot()} {
+		if err := os.WriteFile(filepath.Join(b.Report, name), data, 0o644); err != nil {
+			return fmt.Errorf("--report: %w", err)
+		}
+	}
+	return nil
+}

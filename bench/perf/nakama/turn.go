@@ -1,0 +1,133 @@
+package nakama
+
+import (
+	"context"
+	"fmt"
+	"math"
+	"sync"
+	"time"
+
+	"github.com/thronggrid/throng/bench/load"
+	"github.com/thronggrid/throng/bench/process"
+)
+
+const (
+	inFlight     = 64 // connections, each with one request in flight
+	replyTimeout = 30 * time.Second
+)
+
+// turn is one server's turn at one workload. Its connections close when ctx ends.
+type turn struct {
+	*server
+	work    workload
+	ctx     context.Context
+	fail    context.CancelCauseFunc
+	readers sync.WaitGroup
+
+	ops    []func() error // one per connection; performs an operation and checks the result
+	verify func() error   // optional; runs after the last operation
+}
+
+// sample is the result of one measurement.
+type sample struct {
+	ops           int64
+	rate          float64 // per second
+	p99           float64 // ms
+	cpu, database float64 // µs per operation; cpu includes database
+}
+
+// takeTurn connects, warms the connections up, and calls do.
+func (s *server) takeTurn(
+	ctx context.Context, w workload, warm time.Duration, do func(*turn) error,
+) error {
+	s.turns++
+	t := &turn{server: s, work: w}
+	t.ctx, t.fail = context.WithCancelCause(ctx)
+	err := w.connect(t)
+	if err == nil {
+		_, err = t.drive(warm, 0)
+	}
+	if err == nil {
+		_, err = t.finish()
+	}
+	if err == nil {
+		err = do(t)
+	}
+	if err == nil && t.verify != nil {
+		err = t.verify()
+	}
+	err = process.Outcome(t.ctx, err)
+	t.fail(nil)
+	t.readers.Wait()
+	if err == nil {
+		_, err = s.settle(ctx) // keep the disconnects out of the next server's turn
+	}
+	return err
+}
+
+// finish waits for the work that the server has deferred, and returns its CPU time.
+func (t *turn) finish() (usage, error) {
+	process.Pause(t.ctx, t.work.deferred)
+	return t.settle(t.ctx)
+}
+
+// measure is like drive, but also measures CPU time, from an idle server until it is idle again.
+func (t *turn) measure(d time.Duration, rate float64) (sample, error) {
+	before, err := t.usage()
+	if err != nil {
+		return sample{}, err
+	}
+	m, err := t.drive(d, rate)
+	if err != nil {
+		return m, err
+	}
+	after, err := t.finish()
+	perOp := func(d time.Duration) float64 { return max(0, d.Seconds()) * 1e6 / float64(m.ops) }
+	m.cpu, m.database = perOp(after.total-before.total), perOp(after.database-before.database)
+	return m, err
+}
+
+// drive starts operations for d, and waits for them all. At rate 0, every connection works at full
+// speed. Otherwise, operations follow a fixed schedule and their latency counts from the scheduled
+// time, so a stall also counts against the operations that it delays.
+func (t *turn) drive(d time.Duration, rate float64) (sample, error) {
+	var (
+		latencies load.Latencies
+		workers   sync.WaitGroup
+	)
+	due := make(chan time.Time, len(t.ops))
+	begin := time.Now()
+	watchdog := time.AfterFunc(2*d+replyTimeout, func() {
+		t.fail(fmt.Errorf("a reply or a delivery is still missing after %v", replyTimeout))
+	})
+	defer watchdog.Stop()
+	for _, op := range t.ops {
+		perform := func(start time.Time) bool {
+			err := op()
+			if err != nil {
+				t.fail(err)
+			}
+			latencies.Record(time.Since(start))
+			return err == nil
+		}
+		workers.Go(func() {
+			for more := rate == 0; more; {
+				more = perform(time.Now()) && time.Since(begin) < d
+			}
+			for start := range due {
+				perform(start)
+			}
+		})
+	}
+	if rate > 0 {
+		n := int(math.Ceil(rate * d.Seconds()))
+		if err := schedule(t.ctx, due, n, load.Seconds(1/rate)); err != nil {
+			t.fail(err)
+		}
+	}
+	close(due)
+	workers.Wait()
+	elapsed, h := time.Since(begin), latencies.Take()
+	return sample{ops: h.TotalCount(), rate: float64(h.TotalCount()) / elapsed.Seconds(),
+		p99: load.Millis(h, 99)}, context.Cause(t.ctx)
+}

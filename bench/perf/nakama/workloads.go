@@ -1,0 +1,209 @@
+package nakama
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"math/rand/v2"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+)
+
+// dataset is a set of the kinds of data that workloads need besides accounts.
+type dataset int
+
+const (
+	saves dataset = 1 << iota
+	friendships
+	scores  // a leaderboard that workloads write to
+	ranking // a leaderboard that never changes, so that every rank is known
+)
+
+const (
+	friendCount = 50
+	readBackMax = 2000 // the number of players whose writes are read back after a workload
+	// archiveDelay covers the interval at which Throng moves chat from its log to its store.
+	archiveDelay = 250 * time.Millisecond
+)
+
+// action makes requests as a player, and checks the replies.
+type action func(c *client, a *account) error
+
+// workload is one row of the comparison.
+type workload struct {
+	name, title string
+	needs       dataset
+	connect     func(*turn) error // sets the turn's operations
+	stored      action            // optional; reads a player's writes back
+	deferred    time.Duration     // how long a server may idle before it finishes the work
+}
+
+// workloads returns the workloads in the order in which they run. Chat and sign-up come last,
+// because they leave a faster server with more data.
+func workloads() []workload {
+	return []workload{
+		{name: "login", title: "Log in", connect: rest((*client).login)},
+		{name: "account", title: "Get the account", connect: rest((*client).getAccount)},
+		{name: "read", title: "Read an object", needs: saves, connect: rest((*client).readSave)},
+		{name: "friends", title: "List 50 friends", needs: friendships,
+			connect: rest((*client).listFriends)},
+		{name: "around", title: "Ten records around a player", needs: ranking,
+			connect: rest((*client).listAround)},
+		{name: "write", title: "Write an object", needs: saves,
+			connect: rest((*client).writeSave), stored: (*client).readSave},
+		{name: "score", title: "Write a score", needs: scores,
+			connect: rest((*client).writeScore), stored: (*client).readScore},
+		{name: "script-lua", title: "Lua: read, save, pay, score", needs: saves | scores,
+			connect: rest(play("bench_play_lua")), stored: (*client).readProgress},
+		{name: "script-js", title: "JavaScript: read, save, pay, score", needs: saves | scores,
+			connect: rest(play("bench_play_js")), stored: (*client).readProgress},
+		{name: "echo-lua", title: "Lua echo over the socket", connect: echo("bench_echo_lua")},
+		{name: "echo-js", title: "JavaScript echo over the socket", connect: echo("bench_echo_js")},
+		{name: "relay", title: "Relayed data, matches of 8", connect: relay},
+		{name: "chat", title: "Stored chat, rooms of 4", connect: chat, deferred: archiveDelay},
+		{name: "signup", title: "Sign up", connect: rest((*client).signUp),
+			stored: (*client).login},
+	}
+}
+
+// Workloads returns the names that Options.Only accepts.
+func Workloads() (names []string) {
+	for _, w := range workloads() {
+		names = append(names, w.name)
+	}
+	return names
+}
+
+// rest makes a workload that performs an action for random players. Each player belongs to one
+// connection, so the player's state is always known.
+func rest(do action) func(*turn) error {
+	return func(t *turn) error {
+		for i := range inFlight {
+			c, err := t.dial(t.ctx, i)
+			if err != nil {
+				return err
+			}
+			random := rand.New(rand.NewPCG(uint64(t.turns), uint64(i)))
+			owned := (len(t.accounts) - i + inFlight - 1) / inFlight
+			t.ops = append(t.ops, func() error {
+				return do(c, &t.accounts[i+inFlight*random.IntN(owned)])
+			})
+		}
+		return nil
+	}
+}
+
+// seed creates n accounts, and the data that the workloads need.
+func (s *server) seed(ctx context.Context, n int, selected []workload) error {
+	var needs dataset
+	for _, w := range selected {
+		needs |= w.needs
+	}
+	s.accounts = make([]account, n)
+	for i := range s.accounts {
+		s.accounts[i] = account{index: i, name: fmt.Sprintf("%s-%d", s.run, i)}
+	}
+	for _, step := range []struct {
+		part    dataset
+		players int
+		do      action
+	}{
+		{0, n, (*client).register},
+		{scores | ranking, 1, (*client).createBoards},
+		{0, 1, (*client).analyze},
+		{saves, n, (*client).writeSave},
+		{scores, n, (*client).writeScore},
+		{ranking, n, (*client).enterRanking},
+		{friendships, s.listers() * (friendCount + 1), (*client).invite},
+		{friendships, s.listers(), (*client).accept},
+		{0, 1, (*client).analyze},
+	} {
+		if step.part != 0 && step.part&needs == 0 {
+			continue
+		}
+		err := s.each(ctx, step.players, func(c *client, i int) error {
+			defer func() { s.accounts[i].written = false }()
+			return step.do(c, &s.accounts[i])
+		})
+		if err != nil {
+			return err
+		}
+	}
+	_, err := s.settle(ctx)
+	return err
+}
+
+// register creates an account, with a token that outlasts the run.
+func (c *client) register(a *account) error {
+	token, expires, err := c.authenticate(a, true)
+	if a.token = token; err != nil || time.Until(expires) > 12*time.Hour {
+		return err
+	}
+	reply, err := c.rpc(a, "bench_token", "{}")
+	a.token = string(reply)
+	return err
+}
+
+func (c *client) createBoards(a *account) error {
+	_, first := c.rpc(a, "bench_board", c.run+"-scores")
+	_, second := c.rpc(a, "bench_board", c.run+"-ranking")
+	return cmp.Or(first, second)
+}
+
+// analyze updates the database's statistics. Without them, PostgreSQL plans for empty tables.
+func (c *client) analyze(a *account) (err error) {
+	if c.database != nil {
+		ctx, cancel := context.WithTimeout(context.Background(), replyTimeout)
+		defer cancel()
+		err = c.database.Exec(ctx, "ANALYZE")
+	} else if c.name == Nakama {
+		_, err = c.rpc(a, "bench_analyze", "{}")
+	}
+	return err
+}
+
+func (c *client) enterRanking(a *account) error {
+	return c.submit(a, "-ranking", strconv.Itoa(len(c.accounts)-a.index))
+}
+
+// listers returns the number of players who have friendCount friends. They are the first accounts,
+// and have no friends in common: account i is a friend of account i modulo that number.
+func (s *server) listers() int { return len(s.accounts) / (friendCount + 1) }
+
+func (c *client) invite(a *account) error {
+	if a.index < c.listers() {
+		return nil
+	}
+	return c.expect(a, "POST /v2/friend?ids="+c.accounts[a.index%c.listers()].id, "")
+}
+
+func (c *client) accept(a *account) error {
+	var ids []string
+	for i := range friendCount {
+		ids = append(ids, c.accounts[a.index+(i+1)*c.listers()].id)
+	}
+	for some := range slices.Chunk(ids, 10) {
+		if err := c.expect(a, "POST /v2/friend?ids="+strings.Join(some, "&ids="), ""); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// readBack checks the stored data of an even sample of the players that a workload has changed.
+func (s *server) readBack(ctx context.Context, w workload) error {
+	var changed []*account
+	for _, list := range append(s.signedUp[:], s.accounts) {
+		for i := range list {
+			if list[i].written {
+				changed, list[i].written = append(changed, &list[i]), false
+			}
+		}
+	}
+	n := min(len(changed), readBackMax)
+	return s.each(ctx, n, func(c *client, i int) error {
+		return w.stored(c, changed[i*len(changed)/n])
+	})
+}
