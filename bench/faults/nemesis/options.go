@@ -5,7 +5,7 @@ import "math"
 // Options configures the benchmark.
 type Options struct {
 	Nodes   int     // NodesMin to process.NodesMax
-	Minutes float64 // duration, up to MinutesMax; there is at least one fault
+	Minutes float64 // duration, up to MinutesMax; extended if there were too few faults
 	Clients int     // clients per workload (scores, chat, objects), 1 to ClientsMax
 	Seed    uint64  // random seed for operations and faults
 	Break   string  // optional bug to plant in the servers; see Bugs

@@ -87,7 +87,7 @@ func (b *bench) floors(r *report.Report, elections, installed float64) {
 		return
 	}
 	faults, sorts := b.options.faultsMin()
-	r.Check("faults enough, of sorts enough", len(b.faults) >= faults && len(b.sorts()) >= sorts,
+	r.Check("faults enough, of sorts enough", b.enoughFaults(),
 		"%d faults, minimum %d; %d kinds, minimum %d; seed %d", len(b.faults), faults,
 		len(b.sorts()), sorts, b.options.Seed)
 	rate, slowest := b.rate(b.worked), b.before/rateShare

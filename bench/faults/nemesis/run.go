@@ -86,8 +86,7 @@ func (b *bench) runRounds(ctx context.Context) error {
 	if b.options.Break == forgetsEvicted {
 		return b.noteFinding(ctx, b.evictionRound(ctx))
 	}
-	length := time.Duration(b.options.Minutes * float64(time.Minute))
-	for n := 1; time.Since(b.begin) < length && !b.bad(); n++ {
+	for n := 1; b.needsRound(time.Since(b.begin)) && !b.bad(); n++ {
 		if err := b.noteFinding(ctx, b.round(ctx, n)); err != nil {
 			return err
 		}
@@ -96,6 +95,19 @@ func (b *bench) runRounds(ctx context.Context) error {
 		return nil
 	}
 	return b.noteFinding(ctx, b.evictionRound(ctx))
+}
+
+// needsRound reports whether to inject another fault. A slow machine gets limited extra time to
+// reach the minimum. A run with a planted bug gets none, because it uses only a few fault kinds.
+func (b *bench) needsRound(elapsed time.Duration) bool {
+	length := time.Duration(b.options.Minutes * float64(time.Minute))
+	return elapsed < length ||
+		b.options.Break == "" && !b.enoughFaults() && elapsed < 2*length+time.Minute
+}
+
+func (b *bench) enoughFaults() bool {
+	faults, sorts := b.options.faultsMin()
+	return len(b.faults) >= faults && len(b.sorts()) >= sorts
 }
 
 // noteFinding records an unexpected reply, a node failure or a failed admin command for the report.

@@ -25,6 +25,21 @@ func TestFaultFloors(t *testing.T) {
 	}
 }
 
+func TestSlowRunContinues(t *testing.T) {
+	for _, c := range []struct {
+		minutes, faults, sorts int
+		want                   bool
+	}{{2, 18, 8, true}, {3, 18, 8, false}, {3, 17, 8, true}, {6, 18, 7, true}, {7, 17, 8, false}} {
+		b := &bench{options: &Options{Minutes: 3}}
+		for i := range c.faults {
+			b.faults = append(b.faults, report.Fault{Sort: fmt.Sprint(i % c.sorts)})
+		}
+		if b.needsRound(time.Duration(c.minutes)*time.Minute) != c.want {
+			t.Errorf("%+v", c)
+		}
+	}
+}
+
 // The random schedule includes every fault kind. Concurrent faults hit different nodes. Faults that must run alone are
 // never combined. Faults that wipe a node are spaced out.
 func TestDeckDealsAllSorts(t *testing.T) {

@@ -142,7 +142,8 @@ For each fault, the report lists the writes, the client errors, and two recovery
 times: until the first successful write, and until every leaderboard and room has
 accepted a write. The run also fails if any leaderboard or room accepts no write
 for 15 s, even while the database is down, or if there were too few faults,
-writes, elections or installed snapshots.
+writes, elections or installed snapshots. If --minutes pass with too few faults,
+the run continues until it has enough, for at most twice that time plus a minute.
 
 The benchmark runs its own PostgreSQL. If none is installed, no objects are stored
 and rooms keep only their newest messages. As root, each node gets a network
