@@ -107,7 +107,7 @@ screenshots: build ## Save every console page to netio/console/web/build/screens
 generate: ## Regenerate the reference pages and generated Go files
 	go generate ./...
 
-profile: ## Record the CPU profile for profile-guided optimisation
+profile: ## Record the CPU profile for profile-guided optimisation, under a mixed player load
 	go run ./cmd/internal/gen/pgo cmd/throng/cpu.pgo
 
 bench: ## Run the Go benchmarks; see docs/reference/benchmarks.md for comparisons with other servers
