@@ -96,13 +96,6 @@ func First(n int, of func(int, *rand.Rand) Source) func(int, *rand.Rand) Source 
 	}
 }
 
-// Nakama's message deliveries per second to a room of 1,000 members, with 4 and with 64 messages in
-// flight.
-const (
-	NakamaFan4  = 97_000
-	NakamaFan64 = 111_000
-)
-
 // deliveryTimeout limits the wait for all listeners to receive the last messages.
 const deliveryTimeout = 10 * time.Second
 

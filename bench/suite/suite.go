@@ -23,9 +23,11 @@ import (
 
 // Options configures the suite.
 type Options struct {
-	Only   []string // IDs of the targets to measure, such as "T3"; empty means all
-	Redis  string   // the redis-server program
-	Report string   // optional directory for the HTML page
+	Only     []string // IDs of the targets to measure, such as "T3"; empty means all
+	Redis    string   // the redis-server program
+	Valkey   string   // the valkey-server program
+	Baseline string   // optional throng binary to judge T12 against
+	Report   string   // optional directory for the HTML page
 }
 
 type part struct {
@@ -41,12 +43,12 @@ func parts() []part {
 	}
 	return []part{
 		of("connect", "connect -n 14000", "T1", "T2"),
-		of("peer", "peer redis", peer.Comparisons()...),
-		of("boards", "boards", "T6", "T7", "T11"),
+		of("peer", "peer redis --rounds 5 --seconds 1", peer.Comparisons()...),
+		of("boards", "boards --seconds 60 --restarts 5", "T6", "T7", "T11"),
 		of("replicas", "boards --nodes 3", "T12"),
 		of("failover", "failover", "T13"),
 		of("rolling", "rolling", "T14"),
-		of("idle", "idle --nodes 3 --shards 64", "T15"),
+		of("idle", "idle --nodes 3 --shards 64 --seconds 10", "T15"),
 	}
 }
 
@@ -68,6 +70,12 @@ func (o *Options) chosen(dir string) (all []part) {
 		}
 		if o.Redis != "" && (p.Name == "peer" || p.Name == "boards") {
 			p.Args = append(p.Args, "--redis", o.Redis)
+		}
+		if o.Valkey != "" && p.Name == "peer" {
+			p.Args = append(p.Args, "--beside", o.Valkey)
+		}
+		if o.Baseline != "" && p.Name == "replicas" {
+			p.Args = append(p.Args, "--baseline", o.Baseline)
 		}
 		if dir != "" {
 			p.Args = append(p.Args, "--dir", dir)

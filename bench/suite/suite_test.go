@@ -15,9 +15,11 @@ import (
 // program imitates throng bench. It prints a passing report, a failing report, or none.
 const program = `#!/bin/sh
 case "$*" in
-"bench peer redis --only T3 --redis r -o json") echo '{"checks": [{"name": "<b>", "ok": true}],
+"bench peer redis --rounds 5 --seconds 1 --only T3 --redis r --beside v -o json")
+  echo '{"checks": [{"name": "<b>", "ok": true}],
   "metrics": [{"name": "rate", "value": 3000}], "peers": [{"name": "redis", "metrics": [{"name": "rate", "value": 7}]}],
   "targets": [{"id": "T3", "value": 6, "want": "≥ 2 ×", "met": true, "limit": 2, "runs": [2, 6, 99]}]}';;
+"bench boards --nodes 3 --baseline old -o json") echo '{"notes": ["a caveat"]}';;
 "bench rolling -o json") echo '{"checks": [{"name": "whole", "detail": "1 lost"}]}'; exit 1;;
 *) echo begun >&2; echo "no room" >&2; exit 1;;
 esac`
@@ -25,7 +27,8 @@ esac`
 // The report and the page include every benchmark, even after one has failed.
 func TestRun(t *testing.T) {
 	dir := t.TempDir()
-	o := Options{Only: []string{"T3", "T13", "T14"}, Redis: "r", Report: filepath.Join(dir, "new")}
+	o := Options{Only: []string{"T3", "T12", "T13", "T14"}, Redis: "r", Valkey: "v", Baseline: "old",
+		Report: filepath.Join(dir, "new")}
 	var c runner.Config
 	c.Program = filepath.Join(dir, "throng")
 	if err := os.WriteFile(c.Program, []byte(program), 0o700); err != nil {
@@ -36,7 +39,7 @@ func TestRun(t *testing.T) {
 		t.Fatalf("%+v, %v", r, err)
 	}
 	page, err := os.ReadFile(filepath.Join(o.Report, "index.html"))
-	for _, want := range []string{"A check did not hold", "throng bench peer redis --only T3", "&lt;b&gt;",
+	for _, want := range []string{"A check did not hold", "throng bench peer redis --rounds", "a caveat", "&lt;b&gt;",
 		`3,000<td class="n">7`, `<circle cx="150"`, "exit status 1: no room", "1 lost", `href="rolling.json"`} {
 		if !strings.Contains(string(page), want) {
 			t.Errorf("the page lacks %s: %v", want, err)

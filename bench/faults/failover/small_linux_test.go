@@ -14,7 +14,7 @@ func TestSmallRun(t *testing.T) {
 	o.Kills, o.Pauses, o.Cuts, o.Rate = 1, 1, 0, 100
 	r, m := small.Run(t, o.Run)
 	if len(r.Faults) != 2 || m["leader killed, next write, max"] == 0 ||
-		m["leader paused, next write, max"] == 0 || len(r.Targets) != 3 {
+		m["leader paused, next write, max"] == 0 || len(r.Targets) != 2 {
 		t.Errorf("%+v, faults %+v, targets %+v", m, r.Faults, r.Targets)
 	}
 }

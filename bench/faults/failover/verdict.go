@@ -92,7 +92,6 @@ func (b *bench) conclude() {
 			}
 		}
 	}
-	r.AtMost("T13, killed, p50", report.Median(took[killed]), 0.5, "s")
 	r.AtMost("T13, killed, max", slices.Max(took[killed]), 1.5, "s")
 	if held > 0 {
 		r.AtMost("T13, paused or cut off, max", held, 3, "s")

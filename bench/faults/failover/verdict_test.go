@@ -16,19 +16,19 @@ func TestVerdict(t *testing.T) {
 		name  string
 		spoil func(killed, paused *fault)
 		ok    bool
-		met   [3]bool // whether each target is met: killed p50, killed max, paused max
+		met   [2]bool // whether each target is met: killed max, paused max
 	}{
-		{"right", func(*fault, *fault) {}, true, [3]bool{true, true, true}},
+		{"right", func(*fault, *fault) {}, true, [2]bool{true, true}},
 		{"a slow shard", func(k, _ *fault) { k.shards[0].lasts = 1600 * ms }, true,
-			[3]bool{false, false, true}},
+			[2]bool{false, true}},
 		{"a pause too long", func(_, p *fault) { p.shards[0].lasts = 7 * time.Second }, true,
-			[3]bool{true, true, false}},
+			[2]bool{true, false}},
 		{"a shard that took nothing", func(k, _ *fault) { k.shards[1].lasts = 0 }, false,
-			[3]bool{false, false, true}},
+			[2]bool{false, true}},
 		{"a player who wrote nothing", func(_, p *fault) { p.stuck = 1 }, false,
-			[3]bool{true, true, true}},
+			[2]bool{true, true}},
 		{"hardly any load", func(_, p *fault) { p.acked = windowWritesMin - 1 }, false,
-			[3]bool{true, true, true}},
+			[2]bool{true, true}},
 	} {
 		k := fault{kind: killed, shards: []outage{{0, 100 * ms}, {1, 200 * ms}}, acked: 100}
 		p := fault{kind: paused, shards: []outage{{2, 3 * time.Second}}, acked: 100}

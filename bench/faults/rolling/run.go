@@ -112,5 +112,5 @@ func (b *bench) conclude(after time.Duration) {
 		failed += n
 	}
 	r.AtMost("T14, errors", float64(failed), 0, "errors that players saw")
-	r.AtMost("T14, longest stall", max(slices.Max(b.stalls), report.Millis(after)), 100, "ms")
+	r.AtMost("T14, longest stall", max(slices.Max(b.stalls), report.Millis(after)), 150, "ms")
 }

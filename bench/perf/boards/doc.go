@@ -12,6 +12,7 @@
 // A cluster has one leaderboard per shard, and the results are:
 //
 //	rate      submits per second over all nodes
+//	CPU       per submit, alternating with a cluster of the baseline binary if there is one
 //	latency   measured at half that rate, compared with 4 KiB fsyncs on the same disk
 //	replicas  sample pages from every replica must match the leader's
 package boards

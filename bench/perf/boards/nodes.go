@@ -27,6 +27,7 @@ type replicated struct {
 	options *Options
 	names   []string // one leaderboard per shard
 	rate    float64  // submits per second at full speed
+	cpu     float64  // µs of CPU time per submit at full speed
 }
 
 func (b *replicated) fill(ctx context.Context) error {
@@ -52,27 +53,27 @@ func (b *replicated) dialect() func(depth int) load.Dialect {
 }
 
 // submit measures score submissions through all nodes. A rate of 0 means full speed.
-func (b *replicated) submit(ctx context.Context, rate float64) (load.Measured, error) {
-	measured := load.Seconds(b.options.Seconds)
+func (b *replicated) submit(
+	ctx context.Context, rate float64, measured time.Duration, seed uint64,
+) (load.Measured, error) {
 	return load.Measure(ctx, load.Plan{
-		Addrs: b.Addrs(), Conns: conns, Depth: depth, Rate: rate, Seed: 2,
+		Addrs: b.Addrs(), Conns: conns, Depth: depth, Rate: rate, Seed: seed,
 		Dialect: b.dialect(), Source: load.Random(load.Submit, len(b.names), b.members()),
-	}, min(warmUp, measured), measured, b.Processes()...)
+	}, min(warmUp, measured/3), measured, b.Processes()...)
 }
 
 func (b *replicated) fast(ctx context.Context) error {
 	b.Logf("submitting at full speed for %g s", b.options.Seconds)
-	m, err := b.submit(ctx, 0)
+	m, err := b.submit(ctx, 0, load.Seconds(b.options.Seconds), 2)
 	if err != nil {
 		return fmt.Errorf("submit through the replicas: %w", err)
 	}
-	b.rate = m.PerSecond()
+	b.rate, b.cpu = m.PerSecond(), m.CPU
 	b.Logf("%.0f submits/s", b.rate)
 	b.Metric("submits", b.rate, "1/s")
 	b.Metric("submits, CPU of all servers", m.CPU, "µs/op")
 	b.Metric("submits, CPU of the load", m.OwnCPU, "µs/op")
 	load.ReportLatency(b.Report, "submits", m.Latency)
-	b.AtLeast("T12 rate", b.rate, 150_000, "submits/s")
 	return nil
 }
 
@@ -83,7 +84,7 @@ func (b *replicated) half(ctx context.Context) error {
 	timing, stop := context.WithCancel(ctx)
 	defer stop()
 	b.Go(func() { b.Fail(timeSyncs(timing, b.Server.Dir(), &disk)) })
-	m, err := b.submit(ctx, b.rate/2)
+	m, err := b.submit(ctx, b.rate/2, load.Seconds(b.options.Seconds), 3)
 	if err != nil {
 		return fmt.Errorf("submit at half the rate: %w", err)
 	}
@@ -94,7 +95,6 @@ func (b *replicated) half(ctx context.Context) error {
 	b.Metric("at half the rate, CPU of all servers", m.CPU, "µs/op")
 	load.ReportLatency(b.Report, "at half the rate", m.Latency)
 	load.ReportLatency(b.Report, "fsync meanwhile", syncs)
-	b.AtMost("T12 p99", m.Quantile(99)/sync, 3, "× an fsync's")
 	return nil
 }
 

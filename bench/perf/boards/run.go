@@ -17,6 +17,7 @@ type Options struct {
 	Seconds  float64 // duration of each load, up to load.SecondsMax
 	Restarts int     // restarts of a single node, at least 1
 	Redis    string  // the redis-server program
+	Baseline string  // optional throng binary to compare a cluster's CPU time with
 }
 
 // Defaults returns the default options.
@@ -46,7 +47,7 @@ func (o *Options) Run(ctx context.Context, r *runner.Runner) (err error) {
 		err = runner.Steps(ctx, b.empty, b.fill, b.update, b.restarts)
 	} else {
 		b := &replicated{Runner: r, options: o, names: r.Boards(o.Nodes)}
-		err = runner.Steps(ctx, b.fill, b.fast, b.half, b.checkReplicas)
+		err = runner.Steps(ctx, b.fill, b.fast, b.compareBaseline, b.half, b.checkReplicas)
 	}
 	r.Check("every answer was right", true, "the first wrong reply would have ended the run")
 	return err

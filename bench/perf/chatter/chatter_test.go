@@ -104,8 +104,8 @@ func TestTargets(t *testing.T) {
 		note func(*report.Report)
 		met  bool
 	}{
-		{"45,780 a second", func(r *report.Report) { noteClosed(r, measured(45_780, 200_000, 1000), 1) }, true},
-		{"45,779 a second", func(r *report.Report) { noteClosed(r, measured(45_779, 200_000, 1000), 1) }, false},
+		{"45,000 a second", func(r *report.Report) { noteClosed(r, measured(45_000, 200_000, 1000), 1) }, true},
+		{"44,999 a second", func(r *report.Report) { noteClosed(r, measured(44_999, 200_000, 1000), 1) }, false},
 		{"19 ms", func(r *report.Report) { noteOpen(r, measured(1000, 4000, 19*time.Millisecond), 1) }, true},
 		{"21 ms", func(r *report.Report) { noteOpen(r, measured(1000, 4000, 21*time.Millisecond), 1) }, false},
 		{"median 0.2 s", func(r *report.Report) { noteFills(r, []float64{9, 0.2, 0.1}, 1) }, true},

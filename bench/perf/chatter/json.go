@@ -21,9 +21,9 @@ func (o *Options) RunJSON(ctx context.Context, r *runner.Runner) error {
 		return err
 	}
 	for _, c := range []struct {
-		senders, depth   int
-		nakama, timesMin float64
-	}{{4, 1, load.NakamaFan4, 2.5}, {8, 8, load.NakamaFan64, 10}} {
+		senders, depth int
+		millionsMin    float64
+	}{{4, 1, 0.25}, {8, 8, 1.1}} {
 		flight := c.senders * c.depth
 		name := fmt.Sprintf("%d in flight", flight)
 		r.Logf("%s: %d of %d members send for %g s", name, c.senders, o.Members, o.Seconds)
@@ -40,7 +40,8 @@ func (o *Options) RunJSON(ctx context.Context, r *runner.Runner) error {
 		r.Metric(name+", deliveries", m.PerSecond(), "1/s")
 		r.Metric(name+", server CPU", m.CPU, "µs/op")
 		load.ReportLatency(r.Report, name+", messages", m.Latency)
-		r.AtLeast(fmt.Sprintf("T20 at %d", flight), m.PerSecond()/c.nakama, c.timesMin, "× Nakama")
+		r.AtLeast(fmt.Sprintf("T20 at %d", flight), m.PerSecond()/1e6, c.millionsMin,
+			"million deliveries/s")
 		r.Logf("%s: %.0f deliveries/s, %.2f µs CPU", name, m.PerSecond(), m.CPU)
 	}
 	r.Check("every member heard every message, once and in order", true,

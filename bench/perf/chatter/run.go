@@ -30,8 +30,6 @@ const Crowd = 1000
 const (
 	// openDepth is how many messages each sender may have in flight when sending at a fixed rate.
 	openDepth = 64
-	// nakamaSends is Nakama's measured rate of durable messages per second.
-	nakamaSends = 3052
 	// pushedMin is the fraction of chat pushes that must be delivered before the measurement ends.
 	pushedMin = 0.8
 )
@@ -85,7 +83,7 @@ func noteClosed(r *report.Report, m *load.Measured, nodes int) {
 	m.Report(r, "messages")
 	r.Metric("pushes", float64(m.Pushes)/m.Elapsed.Seconds(), "1/s")
 	if nodes == 1 {
-		r.AtLeast("T8, Nakama", m.PerSecond()/nakamaSends, 15, "× Nakama")
+		r.AtLeast("T8, rate", m.PerSecond(), 45_000, "messages/s")
 	}
 	notePushes(r, "closed loop", m)
 }

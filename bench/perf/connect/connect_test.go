@@ -26,7 +26,8 @@ func TestMemoryIsTheSlope(t *testing.T) {
 		protocol protocol
 		met      string
 	}{
-		{300, false, nativeProtocol{}, "T1"}, {614, false, nativeProtocol{}, "T1"}, {615, false, nativeProtocol{}, ""},
+		{300, false, nativeProtocol{}, "T1"}, {1024, false, nativeProtocol{}, "T1"},
+		{1025, false, nativeProtocol{}, ""},
 		{12 << 10, true, nativeProtocol{}, "T24"}, {12<<10 + 1, true, nativeProtocol{}, ""},
 		{2 << 10, false, nakamaProtocol{}, "T20 memory"}, {2<<10 + 1, false, nakamaProtocol{}, ""},
 	} {
@@ -45,7 +46,7 @@ func TestLoginsAreComparedRoundByRound(t *testing.T) {
 	// In the third round, a busy machine slows down both the connects and the logins.
 	rounds := []round{
 		{sample{16_000, 9}, sample{6000, 60}},
-		{sample{15_000, 10}, sample{5332, 70}},
+		{sample{15_000, 10}, sample{5300, 70}},
 		{sample{2000, 90}, sample{900, 151}},
 	}
 	r := report.New("connect")
@@ -53,7 +54,7 @@ func TestLoginsAreComparedRoundByRound(t *testing.T) {
 	if got := met(r); !got["T2"] || !got["T2 CPU"] {
 		t.Errorf("%+v", r.Targets)
 	}
-	rounds[0].login, rounds[1].login = sample{5331, 70}, sample{5331, 71}
+	rounds[0].login, rounds[1].login = sample{5299, 70}, sample{5299, 71}
 	r = report.New("connect")
 	noteLogins(r, true, rounds)
 	if got := met(r); got["T2"] || got["T2 CPU"] {

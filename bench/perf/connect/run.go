@@ -30,8 +30,6 @@ const (
 	workers   = 64
 	// users is the number of existing accounts that log in repeatedly.
 	users = 1000
-	// nakamaLogins is Nakama's measured rate of logins per second.
-	nakamaLogins = 2666
 	// Polling interval and timeout while waiting for memory to settle.
 	pollEvery = time.Second
 	restMax   = 2 * time.Minute

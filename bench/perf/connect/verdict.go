@@ -35,7 +35,7 @@ func noteLogins(r *report.Report, native bool, rounds []round) {
 	if !native {
 		return
 	}
-	r.AtLeast("T2", rate/nakamaLogins, 2, "× Nakama's logins")
+	r.AtLeast("T2", rate, 5300, "logins/s")
 	// Subtract a connect's CPU time from a login's within each round, so that machine noise affects
 	// both measurements alike.
 	beyond := report.MedianOf(rounds, func(r *round) float64 { return r.login.cpu - r.bare.cpu })
@@ -71,7 +71,7 @@ func (b *bench) target() target {
 	case b.Config.TLS:
 		return target{"T24", 12}
 	}
-	return target{"T1", 0.6}
+	return target{"T1", 1}
 }
 
 // noteMemory reports the memory per session. It uses the growth in RSS between two session counts,

@@ -32,7 +32,7 @@ const board = "weekly"
 
 // Targets for server CPU time per request, in µs.
 const (
-	loginMax = 157 // a third of Nakama's CPU time per login
+	loginMax = 157
 	writeMax = 150
 )
 

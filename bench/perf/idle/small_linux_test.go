@@ -14,7 +14,7 @@ func TestSmallRun(t *testing.T) {
 	o.Nodes, o.Shards, o.Seconds, o.Settle = 2, 3, 0.2, 0
 	r, m := small.Run(t, o.Run)
 	if m["live heap of a node"] == 0 || m["goroutines of a node"] <= m["goroutines of a node with one shard"] ||
-		len(r.Targets) != 3 {
+		len(r.Targets) != 1 {
 		t.Errorf("%+v, targets %+v", m, r.Targets)
 	}
 }

@@ -20,6 +20,7 @@ type game struct {
 	players [Players]*participant
 	fast    *atomic.Bool   // whether players send at full speed
 	took    load.Latencies // time from a message's scheduled send to its receipt
+	turn    int            // messages sent at the fixed rate
 
 	named  sync.Once // sets id and prefix once
 	id     string
@@ -28,12 +29,11 @@ type game struct {
 
 // play makes the players send in turn, each at the given rate, until ctx ends.
 func (g *game) play(ctx context.Context, first time.Time, rate float64) error {
-	turn := 0
 	for due := range load.Schedule(ctx, first, load.Seconds(1/rate/Players)) {
-		if err := g.players[turn%Players].sendOne(due); err != nil {
+		if err := g.players[g.turn%Players].sendOne(due); err != nil {
 			return err
 		}
-		turn++
+		g.turn++
 	}
 	return nil
 }

@@ -13,6 +13,8 @@ type Options struct {
 	Matches int     // number of matches, 1 to MatchesMax
 	Rate    float64 // messages a second that each player sends, load.RateMin to RateMax
 
+	// NoBare omits the bare relay, because the open file limit is too low for its players.
+	NoBare bool
 	// Authoritative measures server-run matches. Rate is then their ticks per second.
 	Authoritative bool
 	// JavaScript runs the authoritative matches in JavaScript instead of Lua.
@@ -29,10 +31,12 @@ const (
 
 	// window is the number of messages in flight per player at full speed.
 	window = 8
-	// perCoreMin is the target for deliveries per second and core: four times Nakama's 71,000.
+	// perCoreMin is the target for deliveries per second and core.
 	perCoreMin = 284_000
-	// latencyMax is the target for p99 latency, in ms.
-	latencyMax = 10
+	// latencyMax is the target for p99 latency, as a multiple of the bare relay's.
+	latencyMax = 2
+	// rounds is the number of parts into which the time at the fixed rate is split.
+	rounds = 5
 )
 
 const (

@@ -12,8 +12,8 @@ func TestSmallRun(t *testing.T) {
 	o := matches.Defaults()
 	o.Matches, o.Seconds, o.Warm = 3, 0.3, 0
 	r, m := small.Run(t, o.Run)
-	if m["as fast as they go, server CPU"] == 0 || m["at the rate, p99"] == 0 || len(r.Checks) != 2 ||
-		len(r.Targets) != 2 {
+	if m["as fast as they go, server CPU"] == 0 || m["at the rate, p99"] == 0 || len(r.Checks) != 3 ||
+		len(r.Targets) != 2 || len(r.Targets[0].Runs) != 5 || r.Targets[0].Value <= 0 {
 		t.Errorf("%+v, targets %+v", m, r.Targets)
 	}
 }
@@ -23,8 +23,9 @@ func TestAcrossNodes(t *testing.T) {
 	t.Parallel()
 	o := matches.Defaults()
 	o.Nodes, o.Matches, o.Rate, o.Seconds, o.Warm = 3, 2, 60, 1, 0
+	o.NoBare = true
 	r, m := small.Run(t, o.Run)
-	if m["at the rate, deliveries"] == 0 || len(r.Checks) != 2 {
+	if m["at the rate, deliveries"] == 0 || len(r.Checks) != 2 || len(r.Notes) != 1 {
 		t.Errorf("%+v, checks %+v", m, r.Checks)
 	}
 }

@@ -33,12 +33,6 @@ end, "storage")
 // The request body of the echo and storage functions, and the reply that both must give.
 const payload, echoed = `"{\"level\":3}"`, `{"payload":"{\"level\":3}"}`
 
-// Nakama's calls per second on a similar machine, shared with its clients.
-const (
-	nakamaEcho  = 10_547
-	nakamaCount = 2_622
-)
-
 // Options configures the benchmark.
 type Options struct {
 	runner.Timing
@@ -60,16 +54,16 @@ func (o *Options) Run(ctx context.Context, r *runner.Runner) error {
 	}
 	for _, f := range []struct {
 		name, what, payload, want string
-		nakama, times             float64
+		rateMin                   float64
 	}{
-		{"echo", "echo", payload, echoed, nakamaEcho, 3},
-		{"count", "1,000 steps", `""`, `{"payload":"3003"}`, nakamaCount, 1.2},
+		{"echo", "echo", payload, echoed, 32_000},
+		{"count", "1,000 steps", `""`, `{"payload":"3003"}`, 3_100},
 	} {
 		m, err := s.measure(ctx, f.what, f.name, f.payload, f.want)
 		if err != nil {
 			return err
 		}
-		r.AtLeast("T21 "+f.what, m.PerSecond()/f.nakama, f.times, "× Nakama")
+		r.AtLeast("T21 "+f.what, m.PerSecond(), f.rateMin, "calls/s")
 	}
 	return s.run(ctx)
 }

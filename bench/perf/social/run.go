@@ -38,11 +38,9 @@ func Defaults() Options {
 }
 
 const (
-	// batchesMin is the target for batches of storage writes per second: ten times Nakama's rate on
-	// a similar machine.
+	// batchesMin is the target for batches of storage writes per second.
 	batchesMin = 21_000
-	// inDatabaseMin is the target for write batches per second with a local PostgreSQL: twice
-	// Nakama's rate.
+	// inDatabaseMin is the target for write batches per second with a local PostgreSQL.
 	inDatabaseMin = 4_340
 	// overHTTPMax is the target for server CPU time per batch of storage writes over HTTP, in µs.
 	overHTTPMax = 150

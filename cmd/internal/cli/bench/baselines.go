@@ -9,6 +9,7 @@ import (
 
 	"github.com/thronggrid/throng/bench/perf/connect"
 	"github.com/thronggrid/throng/bench/perf/floor"
+	"github.com/thronggrid/throng/bench/perf/matches"
 	"github.com/thronggrid/throng/bench/perf/peer"
 	"github.com/thronggrid/throng/bench/process"
 )
@@ -47,6 +48,23 @@ func newTLSBare() *cobra.Command {
 			}
 			fmt.Fprintf(cmd.OutOrStdout(), "ready client=%s\n", l.Addr())
 			return connect.ServeBare(l, cert)
+		},
+	}
+}
+
+// newRelayBare returns the hidden command that throng bench match runs as its baseline.
+func newRelayBare() *cobra.Command {
+	return &cobra.Command{
+		Use: matches.BareCommand, Hidden: true, Args: cobra.NoArgs,
+		Short: "Run a baseline server that only forwards match messages",
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			places, err := process.Loopback(1)
+			if err != nil {
+				return err
+			}
+			return matches.ServeBare(places[0].Client, func() {
+				fmt.Fprintf(cmd.OutOrStdout(), "ready client=%s\n", places[0].Client)
+			})
 		},
 	}
 }

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"math"
 	"math/rand/v2"
+	"os/exec"
 	"slices"
 	"strings"
 
@@ -91,6 +92,18 @@ func (c *command) onlyFlag(p *[]string, targets []string) {
 		"comma-separated `targets` to measure, out of "+strings.Join(targets, ", ")+
 			" (docs/reference/benchmarks.md describes them)")
 	c.check(func() error { return oneOf("only", targets, *p...) })
+}
+
+// baselineFlag adds --baseline, and checks the program before the benchmark starts.
+func (c *command) baselineFlag(p *string) {
+	c.Flags().StringVar(p, "baseline", "",
+		"an earlier throng `binary` to compare the CPU time of replicated writes with (T12)")
+	c.check(func() error {
+		if _, err := exec.LookPath(*p); err != nil && *p != "" {
+			return fmt.Errorf("--baseline: %w", err)
+		}
+		return nil
+	})
 }
 
 func oneOf(flag string, valid []string, values ...string) error {

@@ -37,10 +37,12 @@ the open file limit (ulimit -n) 1,000 above the number of sessions.`
 const secondsUsage = "`seconds` to measure each load"
 
 const allHelp = `Run the core benchmarks in sequence and print one report with all their targets:
-connect, peer redis, boards on one and three nodes, failover, rolling and idle.
---report also writes an HTML page with plots and each benchmark's command line.
+connect, peer with Redis and Valkey, boards on one and three nodes, failover,
+rolling and idle. --report also writes an HTML page with plots and each
+benchmark's command line.
 
-Needs redis-server and an otherwise idle machine. Takes about twenty minutes.`
+Needs redis-server and an otherwise idle machine. The report notes if valkey-server
+or --baseline is missing. Takes about fifteen minutes.`
 
 func newAll() *cobra.Command {
 	var o suite.Options
@@ -48,6 +50,8 @@ func newAll() *cobra.Command {
 		"--report ./report", "--only T3,T12 -o json")
 	c.Flags().StringVar(&o.Report, "report", "", "`directory` for index.html and the JSON reports")
 	c.Flags().StringVar(&o.Redis, "redis", "", "the redis-server `program`")
+	c.Flags().StringVar(&o.Valkey, "valkey", "", "the valkey-server `program`")
+	c.baselineFlag(&o.Baseline)
 	c.onlyFlag(&o.Only, suite.Targets())
 	return c.Command
 }
@@ -60,7 +64,8 @@ about a gigabyte of temporary disk space.
 With --nodes 3, measure replication instead: submits per second when each must
 reach the disks of a majority, and their latency at half that rate compared with
 an fsync. The load is spread over all nodes, with one leaderboard per node. At
-the end all replicas must match. Takes about a minute.`
+the end all replicas must match. Takes about a minute. --baseline adds a cluster
+of another Throng binary, and compares the CPU time per write in alternating runs.`
 
 func newBoards() *cobra.Command {
 	o := boards.Defaults()
@@ -74,6 +79,9 @@ func newBoards() *cobra.Command {
 	c.intFlag(&o.Restarts, "restarts", 1, unlimited, "`number` of restarts; single node only")
 	c.Flags().StringVar(&o.Redis, "redis", o.Redis,
 		"the redis-server `program` to compare restarts with; single node only")
+	c.baselineFlag(&o.Baseline)
+	c.reject("--baseline compares clusters: add --nodes 3",
+		func() bool { return o.Nodes == 1 && o.Baseline != "" })
 	c.reject("--restarts is for a single node and cannot be combined with --nodes",
 		func() bool { return o.Nodes > 1 && c.Flags().Changed("restarts") })
 	return c.Command
@@ -227,7 +235,9 @@ func newScript() *cobra.Command {
 
 const matchHelp = `Measure relayed matches. Eight players per match exchange small messages over
 Nakama's realtime socket, first at a fixed rate and then at full speed. Each
-message must reach exactly its recipients, in order. Takes half a minute.
+message must reach exactly its recipients, in order. The fixed rate alternates with
+a bare relay, a server that only forwards messages, to compare their p99 latency.
+Takes 40 seconds.
 
 With --authoritative, the server runs 2,000 matches of four players at 10 ticks
 per second, with an empty Lua handler. The report shows CPU time, memory and tick
@@ -250,6 +260,7 @@ func newMatch() *cobra.Command {
 	c.defaultIf(ticking, "rate", matches.AuthoritativeRate)
 	c.check(func() error {
 		if !o.Authoritative {
+			o.NoBare = serverflags.CheckFiles("--matches", 2*o.Matches*matches.Players, true) != nil
 			return serverflags.CheckFiles("--matches", o.Matches*matches.Players, true)
 		}
 		if o.Rate != math.Ceil(o.Rate) || o.Rate > authoritative.RateMax {
