@@ -115,6 +115,8 @@ func (p *pool) afterConnect(ctx context.Context, c *pgx.Conn) error {
 	if strings.Contains(version, "CockroachDB") {
 		p.cockroach.Store(true)
 		clear(settings)
+	} else if err := preferLZ4(ctx, c, settings); err != nil {
+		return err
 	}
 	if p.noSettings.Load() {
 		maps.Copy(settings, p.settings)
@@ -128,6 +130,19 @@ func (p *pool) afterConnect(ctx context.Context, c *pgx.Conn) error {
 		_, err = c.Exec(ctx, setStatement(settings, false))
 	}
 	c.PgConn().CustomData()[stateKey] = state
+	return err
+}
+
+// preferLZ4 adds the setting that compresses large documents with LZ4, which is several times
+// faster than PostgreSQL's default. It does nothing if the server has no LZ4, or if the operator
+// has chosen a method.
+func preferLZ4(ctx context.Context, c *pgx.Conn, settings map[string]string) error {
+	const name = "default_toast_compression"
+	found, err := c.Exec(ctx, "SELECT FROM pg_settings WHERE name = '"+name+
+		"' AND source = 'default' AND 'lz4' = ANY (enumvals)")
+	if found.RowsAffected() > 0 {
+		settings[name] = "lz4"
+	}
 	return err
 }
 

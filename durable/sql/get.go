@@ -155,9 +155,10 @@ func (x *tx) Ahead(tables []*record.Table, keys [][]record.Value) error {
 		wanted[s] = append(wanted[s], e)
 	}
 	var all []*query
+	room := earlyBytesMax
 	for _, s := range order {
 		for some := range slices.Chunk(wanted[s], record.RowsMax) {
-			all = append(all, s.ahead(some))
+			all = append(all, s.ahead(some, max(earlyRowBytes, earlyBytes/len(keys)), &room))
 		}
 	}
 	if len(all) == 0 {
@@ -166,17 +167,19 @@ func (x *tx) Ahead(tables []*record.Table, keys [][]record.Value) error {
 	return x.ask(nil, all...)
 }
 
-// ahead returns the query that prefetches rows.
-func (s *shape) ahead(all []*early) *query {
+// ahead returns the query that prefetches rows of up to rowBytes each. It deducts their size from
+// *room, and keeps none once that is used up.
+func (s *shape) ahead(all []*early, rowBytes int, room *int) *query {
 	keys := make([][]record.Value, len(all))
 	for i, e := range all {
 		keys[i] = e.key
 	}
-	return &query{text: s.early, args: lists(s.Key, keys), more: &s.more.many,
+	args := append(lists(s.Key, keys), int64(rowBytes))
+	return &query{text: s.early, args: args, more: &s.more.many,
 		into: newTarget(s, s.columns[len(s.Key):]),
 		each: func(r *record.Row, n int64) {
-			if n < 0 {
-				all[-n-1].left = true
+			if *room -= len(r.Doc); n < 0 || *room < 0 {
+				all[max(n, -n)-1].left = true
 				return
 			}
 			r.Key = cloned(keys[n-1])

@@ -18,8 +18,8 @@ type shape struct {
 	list string // SELECT list, including the document
 	get  string
 	many string // selects several rows, each with the index of its key
-	// early is the query that prefetches rows. If a row's document is larger than earlyBytesMax,
-	// the query omits the document and negates the row's key index to signal that.
+	// early is the query that prefetches rows. If a row's document is larger than the last
+	// argument, the query omits the document and negates the row's key index to signal that.
 	early  string
 	put    string
 	add    string // INSERT that skips existing rows
@@ -31,8 +31,12 @@ type shape struct {
 	more struct{ get, many, scan atomic.Bool }
 }
 
-// earlyBytesMax is the largest prefetched document, so that prefetching 1,000 rows stays cheap.
-const earlyBytesMax = 4 << 10
+// Limits that keep a prefetch cheap. The database knows only a document's compressed size.
+const (
+	earlyBytes    = 2 << 20  // compressed; each row gets an equal share
+	earlyRowBytes = 4 << 10  // the smallest share
+	earlyBytesMax = 16 << 20 // uncompressed; further rows are dropped
+)
 
 // types maps column types to SQL types.
 var types = map[record.Type]string{record.TypeBytes: "BYTEA", record.TypeString: "BYTEA",
@@ -81,7 +85,7 @@ func newShape(t *record.Table, version int) *shape {
 	s.many = "SELECT " + rest + "doc::TEXT, _doc, _at" + from
 	s.early = fmt.Sprintf("SELECT %[1]sCASE WHEN %[2]s THEN doc::TEXT END, CASE WHEN %[2]s THEN "+
 		"_doc END, CASE WHEN %[2]s THEN _at ELSE -_at END%[3]s", rest, fmt.Sprintf(
-		"coalesce(pg_column_size(doc), octet_length(_doc), 0) <= %d", earlyBytesMax), from)
+		"coalesce(pg_column_size(doc), octet_length(_doc), 0) <= $%d::BIGINT", len(t.Key)+1), from)
 	s.remove = "DELETE FROM " + table + " WHERE (" + key + ") IN (SELECT * FROM " +
 		arrays(t.Key) + ")"
 	all := strings.Join(names(s.columns), ", ")

@@ -28,9 +28,11 @@ var Feature = grid.Feature{
 	Events: []*event.Type{profileUpdated},
 	Ops: func(s grid.Services) []grid.Op {
 		from := reader{s.Records, &account.Client{Calls: s.Calls}}
+		change := Update.CommittedBy(prepareUpdate, update)
+		change.Reads = updateReads
 		return []grid.Op{
 			Get.ServedBy(readGet, from.get, appendGetReply),
-			Update.CommittedBy(prepareUpdate, update),
+			change,
 		}
 	},
 	Tables:     []*record.Table{Table},

@@ -114,3 +114,12 @@ func update(tx record.Tx, now int64, body, out []byte) ([]byte, error) {
 	event.Of(tx).Add(profileUpdated, event.ID(user))
 	return pack.AppendArray(out, 0), tx.Put(Table, p.Row(user))
 }
+
+// updateReads names the profile that an update will read. It implements grid.Op.Reads.
+func updateReads(body []byte, want func(*record.Table, ...record.Value)) {
+	in := pack.NewCursor(body)
+	in.Fields(1)
+	if user, err := grid.ReadUser(&in); err == nil {
+		want(Table, record.UUID(user))
+	}
+}
