@@ -2,6 +2,7 @@ package record
 
 import (
 	"bytes"
+	"fmt"
 	"slices"
 
 	"github.com/cockroachdb/pebble/v2"
@@ -28,9 +29,16 @@ func (x *tx) Add(t *record.Table, rows ...*record.Row) error {
 			return x.Fail(err)
 		}
 	}
+	// Pebble inserts sorted keys faster. If a key occurs twice, the first row is kept.
+	order := func(a, b *record.Row) int {
+		return slices.CompareFunc(a.Key, b.Key, record.Value.Compare)
+	}
+	rows = slices.Clone(rows)
+	slices.SortStableFunc(rows, order)
+	rows = slices.CompactFunc(rows, func(a, b *record.Row) bool { return order(a, b) == 0 })
+
 	// Do all lookups before any write. A read after a write forces tx.reader to copy the pending
-	// writes into an indexed Pebble batch, which supports reads. For a table without secondary
-	// indexes, this order avoids the copy.
+	// writes into an indexed Pebble batch, which supports reads.
 	var absent [][]*record.Row
 	for len(rows) > 0 {
 		n := 1
@@ -42,8 +50,7 @@ func (x *tx) Add(t *record.Table, rows ...*record.Row) error {
 		}
 		rows = rows[n:]
 	}
-	// Write in reverse order, so that if a key occurs twice, the first row overwrites the second.
-	for _, run := range slices.Backward(absent) {
+	for _, run := range absent {
 		before := x.batch.Len()
 		for _, r := range run {
 			if err := x.put(s, t, r, true); err != nil {
@@ -53,6 +60,26 @@ func (x *tx) Add(t *record.Table, rows ...*record.Row) error {
 		if key := run[0].Key; len(run) >= runMin {
 			x.key = s.appendRowKey(x.key[:0], key[:len(key)-1])
 			x.store.appends.add(x.key, x.batch.Len()-before)
+		}
+	}
+	return x.indexNew(s, slices.Concat(absent...))
+}
+
+// indexNew writes the index entries of new rows, in key order.
+func (x *tx) indexNew(s *shape, rows []*record.Row) error {
+	keys := make([][]byte, 0, s.kept*len(rows))
+	x.key = x.key[:0]
+	for i := range s.kept {
+		for _, r := range rows {
+			from := len(x.key)
+			x.key = s.appendIndexKey(x.key, i, r)
+			keys = append(keys, x.key[from:]) // stays valid if x.key is reallocated
+		}
+	}
+	slices.SortFunc(keys, bytes.Compare)
+	for _, key := range keys {
+		if err := x.batch.Set(key, nil, nil); err != nil {
+			return x.Fail(fmt.Errorf("index the table %s: %w", s.Name, err))
 		}
 	}
 	return nil

@@ -10,10 +10,11 @@ import (
 )
 
 // TestAddReplacesNothing checks that Add never overwrites a row, whether committed or not, but can recreate a deleted
-// row.
+// row. Each row must have exactly one index entry.
 func TestAddReplacesNothing(t *testing.T) {
 	table := &record.Table{Name: "lines", Columns: []record.Column{{Name: "by", Type: record.TypeUint}},
 		Key: []record.Column{{Name: "room", Type: record.TypeUint}, {Name: "n", Type: record.TypeUint}}}
+	table.Indexes = []record.Index{{Name: "by_writer", Columns: []string{"by"}}}
 	key := func(at [2]uint64) []record.Value { return []record.Value{record.Uint(at[0]), record.Uint(at[1])} }
 	rapid.Check(t, func(r *rapid.T) {
 		s := mustOpen(t, testOptions(t, vfs.NewMem(), table))
@@ -49,7 +50,30 @@ func TestAddReplacesNothing(t *testing.T) {
 					r.Fatalf("%v has %v, %v; want row %d", at, row, err, model[at])
 				}
 			}
+			page, err := from.Scan(table, record.Range{Index: "by_writer", Limit: record.RowsMax})
+			if err != nil || len(page.Rows) != len(model) {
+				r.Fatalf("the index has %d rows, %v; want %d", len(page.Rows), err, len(model))
+			}
 			return nil
 		}))
 	})
+}
+
+// Reading between the writes would index the Pebble batch and cost a lookup per row.
+func TestAddDoesNotReadAfterWriting(t *testing.T) {
+	table := &record.Table{Name: "lines", Key: []record.Column{{Name: "n", Type: record.TypeUint}},
+		Columns: []record.Column{{Name: "by", Type: record.TypeUint}},
+		Indexes: []record.Index{{Name: "by_writer", Columns: []string{"by"}}}}
+	s := mustOpen(t, testOptions(t, vfs.NewMem(), table))
+	defer s.Close()
+	row := func(n uint64) *record.Row {
+		return &record.Row{Key: []record.Value{record.Uint(n)}, Columns: []record.Value{record.Uint(n)}}
+	}
+	must(t, s.Update(t.Context(), func(x record.Tx) error {
+		err := x.(record.Adder).Add(table, row(1), row(2))
+		if x.(*tx).batch.Indexed() {
+			t.Error("Add read its own writes")
+		}
+		return err
+	}))
 }

@@ -220,7 +220,7 @@ func (x *tx) Put(t *record.Table, r *record.Row) error {
 }
 
 // put implements Put. If isNew is set, the row does not exist yet, so no cache entry needs
-// invalidating.
+// invalidating, and the caller writes its index entries.
 func (x *tx) put(s *shape, t *record.Table, r *record.Row, isNew bool) (err error) {
 	if err := x.CheckPut(t, r); err != nil {
 		return err
@@ -231,7 +231,7 @@ func (x *tx) put(s *shape, t *record.Table, r *record.Row, isNew bool) (err erro
 	x.key = s.appendRowKey(x.key[:0], r.Key)
 	var old *record.Row
 	switch {
-	case s.kept == 0:
+	case s.kept == 0, isNew:
 	case len(s.Columns) > 0:
 		if old, err = x.load(s, x.key); err != nil {
 			return err
@@ -247,6 +247,9 @@ func (x *tx) put(s *shape, t *record.Table, r *record.Row, isNew bool) (err erro
 	x.value = appendValue(x.value[:0], x.key, r, s.written)
 	if err := x.batch.Set(x.key, x.value, nil); err != nil {
 		return x.Fail(fmt.Errorf("put into the table %s: %w", t.Name, err))
+	}
+	if isNew {
+		return nil
 	}
 	return x.reindex(s, old, r)
 }
