@@ -71,7 +71,7 @@ func (s *Sessions) open(t *grid.Turn, r *OpenRequest, out []byte) ([]byte, error
 		return out, errSlotFull
 	}
 	if count > 0 && !r.Server && t.FeatureLevel >= 3 {
-		s.releaseAt(t, r.User, t.Fences)
+		s.releaseAt(t, r.User, t.Fences, t.Stamp)
 	}
 	if r.endsLogins() {
 		t.Users.EndLogins(r.User, t.Stamp)
@@ -209,14 +209,19 @@ func (s *Sessions) confirm(r *ConfirmRequest, out []byte) ([]byte, error) {
 	return pack.AppendArray(out, 0), nil
 }
 
-func (s *Sessions) detachOne(t *grid.Turn, r *DetachRequest, out []byte) []byte {
-	var found entry
-	s.each(&r.User, 0, func(e entry) bool {
-		if e.isBound(r.Origin, r.Conn) {
+// onConnection returns the user's session on a connection. Its row is nil if there is none.
+func (s *Sessions) onConnection(user *grid.ID, origin grid.Origin, conn uint64) (found entry) {
+	s.each(user, 0, func(e entry) bool {
+		if e.isBound(origin, conn) {
 			found = e
 		}
 		return found.row == nil
 	})
+	return found
+}
+
+func (s *Sessions) detachOne(t *grid.Turn, r *DetachRequest, out []byte) []byte {
+	found := s.onConnection(&r.User, r.Origin, r.Conn)
 	if found.row != nil {
 		s.detach(t, found, r.Grace)
 	}

@@ -10,40 +10,53 @@ import (
 	"github.com/thronggrid/throng/grid/pack"
 )
 
-// ReleaseRequest is the body of KindRelease. Encoding: [user, [gateway, …]]. It lists gateways that
-// have exited or stopped responding, but are not yet declared dead. The user's sessions on those
-// gateways are removed from matches, parties and matchmaking. A gateway sends this request when the
-// player opens a new session.
+// ReleaseRequest is the body of KindRelease. Encoding: [user, origin, conn, sent, [gateway, …]]. A
+// gateway sends it when a player opens a new session, to remove the player's older sessions on
+// failed gateways from matches, parties and matchmaking.
+//
+// An isolated gateway considers all others failed, and its request may arrive after the player has
+// moved to one of them. The request therefore has no effect unless the new session is still on its
+// connection, and it spares sessions that were opened after it was sent.
 type ReleaseRequest struct {
 	User   grid.ID
-	Exited grid.Fences
+	Origin grid.Origin // the new session's gateway
+	Conn   uint64      // the connection number on that gateway
+	Sent   int64       // Unix time in microseconds
+	Exited grid.Fences // gateways that have exited or gone silent, but are not yet declared dead
 }
 
+const releaseFields = 5
+
 // Fields is the number of fields that Append appends.
-func (r *ReleaseRequest) Fields() int { return 2 }
+func (r *ReleaseRequest) Fields() int { return releaseFields }
 
 // Append appends the fields of the request.
 func (r *ReleaseRequest) Append(b []byte) []byte {
-	return r.Exited.Append(pack.AppendBytes(b, r.User[:]))
+	b = pack.AppendUint(pack.AppendBytes(b, r.User[:]), uint64(r.Origin))
+	return r.Exited.Append(pack.AppendInt(pack.AppendUint(b, r.Conn), r.Sent))
 }
 
 func (s *Sessions) release(t *grid.Turn, in *pack.Cursor, n int, out []byte) ([]byte, error) {
-	user, err := readUserOf(in, n, 2)
+	user, err := readUserOf(in, n, releaseFields)
+	origin, conn, sent := grid.Origin(in.Uint()), in.Uint(), in.Int()
 	exited, wrong := grid.ReadFences(in)
 	if err = cmp.Or(err, wrong); err != nil {
 		return out, fault.New(fault.InvalidArgument, "decode session.release: %v", err)
 	}
-	s.releaseAt(t, user, exited)
+	if own := s.onConnection(&user, origin, conn); own.row != nil {
+		s.releaseAt(t, user, exited, min(sent, own.id.Opened()))
+	}
 	return pack.AppendArray(out, 0), nil
 }
 
 // releaseAt removes a user's sessions on failed gateways from their matches, parties and
-// matchmaking. A session that cannot be resumed is ended. A resumable session is kept, because it
-// may belong to another device that is about to reconnect.
-func (s *Sessions) releaseAt(t *grid.Turn, user grid.ID, lost grid.Fences) {
+// matchmaking, if they were opened before the given time. A session that cannot be resumed is
+// ended. A resumable session is kept, because it may belong to another device that is about to
+// reconnect.
+func (s *Sessions) releaseAt(t *grid.Turn, user grid.ID, lost grid.Fences, before int64) {
 	for _, e := range s.ofUser(user) {
 		switch {
-		case !lost.Dead(e.origin):
+		case !lost.Dead(e.origin) || e.id.Opened() >= before:
 		case e.resumable():
 			s.giveUpSeats(t, e)
 		default:

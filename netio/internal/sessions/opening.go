@@ -121,9 +121,10 @@ func (l *Loop) openSession(k *Client) {
 		if r.Single && o.comesBack && o.ended != nil {
 			r.Left = o.ended.Session
 		}
-		l.noticeExits()
-		l.release(k)
-		err = l.command(k.Number(), &k.User, session.KindOpen, &r)
+		if err = l.command(k.Number(), &k.User, session.KindOpen, &r); err == nil {
+			l.noticeExits()
+			l.release(k)
+		}
 	}
 	if err != nil {
 		l.refuseHello(k, err)

@@ -43,7 +43,8 @@ func (l *Loop) missedRelease(k *Client) bool {
 // gateways are declared dead.
 func (l *Loop) release(k *Client) {
 	if len(l.exited) > 0 && !k.Is(conns.IsServer) {
-		_ = l.command(k.Number(), &k.User, session.KindRelease,
-			&session.ReleaseRequest{User: k.User, Exited: l.exited})
+		_ = l.command(k.Number(), &k.User, session.KindRelease, &session.ReleaseRequest{
+			User: k.User, Origin: l.server.options.Origin, Conn: k.Number(),
+			Sent: time.Now().UnixMicro(), Exited: l.exited})
 	}
 }

@@ -2,6 +2,7 @@ package play_test
 
 import (
 	"fmt"
+	"math"
 	"sync"
 	"sync/atomic"
 	"testing"
@@ -80,18 +81,55 @@ func TestBlockAfterMatchmaking(t *testing.T) {
 	})
 }
 
+// release applies a request from c's gateway that reports another gateway as failed.
+func (w *world) release(c grid.Caller, sent int64, failed grid.Origin) {
+	w.shards.Command(w, grid.SlotOf(c.User[:]), session.KindRelease, &session.ReleaseRequest{
+		User: c.User, Origin: c.Origin, Conn: c.Conn, Sent: sent, Exited: grid.Fences{failed + 1}})
+}
+
+// TestLateReleaseFromIsolatedNode covers a player who moved from the isolated node 3 to node 2. Node 3 considered node
+// 2 failed, and its request arrives when the partition heals. The player must stay in the party.
+func TestLateReleaseFromIsolatedNode(t *testing.T) {
+	secret := session.Secret{1}
+	for name, move := range map[string]func(*world) (abandoned, current grid.Caller, sent int64){
+		"resumed session": func(w *world) (grid.Caller, grid.Caller, int64) {
+			abandoned := w.connectAt("ada", 3, secret)
+			c := abandoned
+			c.Origin = grid.OriginOf(2, 1)
+			w.shards.Command(w, grid.SlotOf(c.User[:]), session.KindResume, &session.ResumeRequest{User: c.User,
+				Session: c.Session, Origin: c.Origin, Conn: c.Conn, Secret: secret, Next: session.Secret{2}})
+			return abandoned, c, math.MaxInt64
+		},
+		"new session": func(w *world) (grid.Caller, grid.Caller, int64) {
+			return w.connectAt("ada", 3, secret), w.connectAt("ada", 2, secret), math.MaxInt64
+		},
+		"abandoned login arrives late too": func(w *world) (grid.Caller, grid.Caller, int64) {
+			c := w.connectAt("ada", 2, secret)
+			return w.connectAt("ada", 3, secret), c, c.Session.Opened() - 1
+		},
+	} {
+		inWorld(t, func(w *world) {
+			bob := w.connect("bob")
+			w.createParty(bob, true)
+			abandoned, current, sent := move(w)
+			w.want(name+": join", w.joinParty(current), fault.OK)
+			w.release(abandoned, sent, current.Origin)
+			w.want(name+": members", len(must(w, bob, party.Get, &party.Request{Party: team}).Members), 2)
+		})
+	}
+}
+
 // TestRelease checks that sessions which were connected to a lost node are removed from their parties and lose their
 // matchmaker tickets. Resumable sessions must not be ended.
 func TestRelease(t *testing.T) {
 	inWorld(t, func(w *world) {
-		healthy, lost := w.connect("ada"), w.connectAt("ada", 2, session.Secret{})
-		resumable := w.connectAt("ada", 2, session.Secret{1})
+		lost, resumable := w.connectAt("ada", 2, session.Secret{}), w.connectAt("ada", 2, session.Secret{1})
+		healthy := w.connect("ada")
 		w.createParty(lost, true)
 		w.joinParty(healthy)
 		w.joinParty(resumable)
 		w.queue(lost)
-		w.shards.Command(w, grid.SlotOf(lost.User[:]), session.KindRelease,
-			&session.ReleaseRequest{User: lost.User, Exited: grid.Fences{lost.Origin + 1}})
+		w.release(healthy, healthy.Session.Opened(), lost.Origin)
 		p := must(w, healthy, party.Get, &party.Request{Party: team})
 		w.want("members", len(p.Members), 1)
 		w.want("sessions", len(must(w, backend, session.List, &session.ListRequest{User: lost.User}).Sessions), 2)
