@@ -63,6 +63,8 @@ func (w *world) call(ctx context.Context, to *tally, serve func()) {
 	if s, most := w.Stats(), w.options.Running; s.Running > most+most/8 || s.Waiting > WaitingMax {
 		w.Errorf("over the limits: %+v", s)
 	}
+	// Simultaneous events run in random order. A few microseconds that depend on the arrival time keep calls apart.
+	time.Sleep(time.Duration(began.UnixNano() % 10007))
 	done := make(chan struct{})
 	w.Go(func() { serve(); close(done) })
 	timedOut := clock.Wait(w.clock, w.timeout, done)
