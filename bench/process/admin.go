@@ -84,12 +84,6 @@ func (t *Throng) HeapProfile(ctx context.Context) ([]byte, error) {
 	return t.send(ctx, http.MethodGet, "/debug/pprof/heap?gc=1", ReadyWait)
 }
 
-// CPUProfile profiles the server for the given time, and returns the result in pprof's format.
-func (t *Throng) CPUProfile(ctx context.Context, seconds int) ([]byte, error) {
-	return t.send(ctx, http.MethodGet, fmt.Sprint("/debug/pprof/profile?seconds=", seconds),
-		time.Duration(seconds)*time.Second+ReadyWait)
-}
-
 // MetricsAfterGC is like Metrics, but first forces a garbage collection, so that the heap metrics
 // count only live objects.
 func (t *Throng) MetricsAfterGC(ctx context.Context) (map[string]float64, error) {

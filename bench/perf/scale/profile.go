@@ -20,7 +20,7 @@ func (o *Options) Profile(ctx context.Context, r *runner.Runner) ([]byte, error)
 	}
 	recorded := make(chan []byte, 1)
 	b.Go(func() {
-		profile, err := b.Server.CPUProfile(ctx, int(math.Ceil(b.Seconds)))
+		profile, err := b.Server.ProfileCPU(ctx, int(math.Ceil(b.Seconds)))
 		b.Fail(err)
 		recorded <- profile
 	})
