@@ -112,7 +112,7 @@ func (p *pending) drain() []*batch {
 }
 
 // propose submits a batch to Raft as one log entry. The caller holds batcher.proposing. It does
-// not block, because Raft buffers 64 proposals, more than entriesInFlightMax and pendingMarks allow.
+// not block, because Raft buffers 64 proposals, more than entriesInFlightMax plus pendingMarks.
 func (g *Group) propose(b *batch) {
 	b.number, b.proposed = g.host.numbers.Add(1), g.host.clock.Micros()
 	e := shard.Entry{Level: g.host.level.Load(), At: b.proposed,
