@@ -7,12 +7,16 @@ import (
 
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/core/call"
+	"github.com/thronggrid/throng/grid/core/clock"
 	"github.com/thronggrid/throng/grid/fault"
 )
 
-// Some writes must check that an account exists. Accounts are stored in slots, but a record
-// transaction must not wait for a slot. The transaction is therefore rolled back, all needed
-// accounts are looked up together, and the transaction runs again.
+// Some writes must check that an account exists, and accounts are stored in slots. A group assumes
+// that they all exist, and looks them up together before it commits. If one is missing, or takes
+// longer than confirmTimeout, the transaction is rolled back and runs again with the results.
+
+// confirmTimeout is how long an open transaction, which may hold locks, waits for slots.
+const confirmTimeout = 5 * time.Millisecond
 
 // An account lookup blocks all record writes on the node. The normal timeout is long enough for a
 // leader election. After a failed lookup the short timeout applies for a while, so that one
@@ -28,7 +32,20 @@ var errLookUp = errors.New("accounts must be looked up first")
 // accounts holds the pending and completed account lookups for one batch of writes.
 type accounts struct {
 	results map[grid.ID]error
-	pending []grid.ID
+	pending []grid.ID // assumed to exist, and not yet looked up
+	running *lookup
+	refuted bool // the transaction's last attempt was rolled back because of its assumptions
+}
+
+// open reports whether an account is still only assumed to exist.
+func (a *accounts) open() bool { return len(a.pending) > 0 || a.running != nil }
+
+// lookup is a search for accounts that runs in the background.
+type lookup struct {
+	users   []grid.ID
+	timeout time.Duration
+	errs    []error // one per user; valid once done is closed
+	done    chan struct{}
 }
 
 // CheckAccount returns NOT_FOUND if a user has no account. An operation's grid.Commit function
@@ -45,22 +62,48 @@ func (x *trackedTx) CheckAccount(user grid.ID) error {
 	return err
 }
 
-// lookUp checks whether each user in g.accounts.pending has an account, and stores the results.
-func (g *group) lookUp() {
-	c, users, timeout := g.committer, g.accounts.pending, lookupTimeout
-	if g.now < c.shortLookupsUntil {
-		timeout = lookupTimeoutShort
+// confirm reports whether the group may commit, because all accounts that it assumed do exist.
+func (g *group) confirm() bool {
+	a := &g.accounts
+	if a.open() {
+		late := clock.Wait(g.committer.options.Clock, confirmTimeout, g.startLookup().done)
+		a.refuted = late || !g.lookUp() || a.open()
 	}
-	ctx, cancel := context.WithTimeout(context.Background(), timeout)
-	defer cancel()
-	errs := make([]error, len(users))
-	_ = call.Each(len(users), func(i int) error {
-		if find := c.options.FindAccount; find != nil {
-			errs[i] = find(ctx, users[i])
-		}
-		return nil
-	})
-	for i, err := range errs {
+	return !a.refuted
+}
+
+// startLookup returns the running lookup. If there is none, it starts one for the pending users.
+func (g *group) startLookup() *lookup {
+	c, a := g.committer, &g.accounts
+	if a.running != nil {
+		return a.running
+	}
+	l := &lookup{a.pending, lookupTimeout, make([]error, len(a.pending)), make(chan struct{})}
+	if g.now < c.shortLookupsUntil {
+		l.timeout = lookupTimeoutShort
+	}
+	a.pending, a.running = nil, l
+	go func() {
+		defer close(l.done)
+		ctx, cancel := context.WithTimeout(context.Background(), l.timeout)
+		defer cancel()
+		_ = call.Each(len(l.users), func(i int) error {
+			if find := c.options.FindAccount; find != nil {
+				l.errs[i] = find(ctx, l.users[i])
+			}
+			return nil
+		})
+	}()
+	return l
+}
+
+// lookUp completes a lookup, stores its results, and reports whether it found all accounts.
+func (g *group) lookUp() (found bool) {
+	l := g.startLookup()
+	<-l.done
+	c, users := g.committer, l.users
+	g.accounts.running, found = nil, true
+	for i, err := range l.errs {
 		switch fault.CodeOf(err) {
 		case fault.OK, fault.Unimplemented: // there are no accounts below feature level 2
 		case fault.NotFound:
@@ -73,10 +116,11 @@ func (g *group) lookUp() {
 			// Switch to the short timeout for a while, but only if this lookup had the long one. If
 			// failures with the short timeout extended that period, lookups on a slow but healthy
 			// shard would fail forever.
-			if timeout == lookupTimeout {
+			if l.timeout == lookupTimeout {
 				c.shortLookupsUntil = g.now + shortLookupsFor.Microseconds()
 			}
 		}
+		found = found && g.accounts.results[users[i]] == nil
 	}
-	g.accounts.pending = nil
+	return found
 }

@@ -13,6 +13,7 @@ import (
 	"github.com/thronggrid/throng/grid/core/slot"
 	"github.com/thronggrid/throng/grid/core/slot/slottest"
 	"github.com/thronggrid/throng/grid/fault"
+	"github.com/thronggrid/throng/grid/record"
 	"github.com/thronggrid/throng/grid/record/commit"
 	"github.com/thronggrid/throng/grid/record/memory"
 	"github.com/thronggrid/throng/grid/wallet"
@@ -50,4 +51,47 @@ func TestUnavailableAccounts(t *testing.T) {
 			}
 		}
 	})
+}
+
+// countingStore counts write transactions.
+type countingStore struct {
+	record.Store
+	updates int
+}
+
+func (s *countingStore) Update(ctx context.Context, f func(record.Tx) error) (err error) {
+	s.updates++
+	return s.Store.Update(ctx, func(tx record.Tx) error {
+		if err == nil { // unlike the memory store, real ones do not repeat a function that failed
+			err = f(tx)
+		}
+		return err
+	})
+}
+
+// TestFirstPayment checks that a transaction is repeated only if the account is missing or slow to find.
+func TestFirstPayment(t *testing.T) {
+	missing := fault.New(fault.NotFound, "no account")
+	for _, c := range []struct {
+		delay          time.Duration
+		err            error
+		updates, coins int
+	}{{time.Millisecond, nil, 1, 1}, {time.Second, nil, 2, 1}, {0, missing, 2, 0}, {time.Second, missing, 2, 0}} {
+		synctest.Test(t, func(t *testing.T) {
+			var store countingStore
+			store.Store, _ = memory.New(slot.Tables()...)
+			shards := commit.Over(slottest.New(), commit.Options{Ops: slot.Ops(new(grid.Services)), Records: &store,
+				Clock: clock.Real(), FindAccount: func(context.Context, grid.ID) error {
+					time.Sleep(c.delay)
+					return c.err
+				}})
+			calls := call.New(call.Options{Shards: shards, Ops: slot.Ops, Now: clock.Nanos()})
+			_, err := calls.Call(t.Context(), grid.Caller{Server: true}, wallet.KindUpdate, &wallet.UpdateRequest{
+				Changes: []wallet.Change{{User: grid.ID{1}, Amounts: wallet.Amounts{"coins": 1}}}})
+			has, _ := wallet.OfUser(t.Context(), &store, grid.ID{1})
+			if fault.CodeOf(err) != fault.CodeOf(c.err) || store.updates != c.updates || int(has["coins"]) != c.coins {
+				t.Errorf("%+v: %v after %d transactions, and the wallet has %v", c, err, store.updates, has)
+			}
+		})
+	}
 }

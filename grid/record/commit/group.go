@@ -58,13 +58,15 @@ func (g *group) serve(requests []request, bodies []byte, from int) {
 }
 
 func (g *group) commit() error {
-	for g.accounts = (accounts{}); ; g.lookUp() {
+	for g.accounts = (accounts{}); ; g.accounts.refuted = false {
 		g.now = g.committer.options.Clock.Micros()
 		err := g.committer.options.Records.Update(context.Background(), g.do)
 		if err == nil {
 			g.committer.expiry = g.rows.expiry
 		}
-		if len(g.accounts.pending) == 0 {
+		if g.accounts.open() {
+			g.lookUp()
+		} else if !g.accounts.refuted {
 			return err
 		}
 	}
@@ -73,7 +75,7 @@ func (g *group) commit() error {
 // do executes the batch of writes in the transaction tx. The store may call it again if the
 // transaction is retried.
 func (g *group) do(tx record.Tx) error {
-	g.out, g.ends, g.broken = g.out[:0], g.ends[:0], nil
+	g.out, g.ends, g.broken, g.accounts.refuted = g.out[:0], g.ends[:0], nil, false
 	if err := g.load(tx); err != nil {
 		return err
 	}
@@ -93,7 +95,7 @@ func (g *group) do(tx record.Tx) error {
 		}
 		g.ends = append(g.ends, len(g.out))
 	}
-	if len(g.accounts.pending) > 0 {
+	if !g.confirm() {
 		return errLookUp
 	}
 	return g.rows.store(tx, g.now, g.out)
