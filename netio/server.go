@@ -190,7 +190,6 @@ func (s *Server) stop() {
 		if err := s.engine.Stop(); err != nil {
 			s.options.Logger.Warn("the event loops have ended with an error", "error", err)
 		}
-		s.http.Close()
 		s.fan.Close()
 		s.stopped()
 		s.conns.Wait()

@@ -33,7 +33,7 @@ func (s *Server) takeNamedKey(q *request, key string) bool {
 
 // withKey calls serve within the rights of the request's named key.
 func (s *Server) withKey(q *request, action string, serve func(allowFunc) error) error {
-	return s.options.NamedKeys.WithKey(s.deadlines.context(), q.Request, q.namedKey, action, serve)
+	return s.options.NamedKeys.WithKey(s.callContext(), q.Request, q.namedKey, action, serve)
 }
 
 // callWithKey runs an RPC function as a backend, if the request's named key allows it.

@@ -26,7 +26,7 @@ func (s *Server) callOperation(q *request) (any, error) {
 	if err != nil {
 		return nil, err
 	}
-	ctx, name, once := s.deadlines.context(), q.PathValue("name"), q.Header.Get("Idempotency-Key")
+	ctx, name, once := s.callContext(), q.PathValue("name"), q.Header.Get("Idempotency-Key")
 	if q.namedKey == "" {
 		reply, err := s.operations.Call(ctx, name, body, once)
 		return encoded(reply), err

@@ -5,8 +5,6 @@ import (
 	"net/http/httptest"
 	"strings"
 	"testing"
-	"testing/synctest"
-	"time"
 
 	api "github.com/thronggrid/throng/grid/nakama"
 )
@@ -31,20 +29,6 @@ func FuzzPayload(f *testing.F) {
 			Request: httptest.NewRequest("POST", "/", strings.NewReader(text))}
 		if got, err := q.payload(false); (err == nil) != good || good && got != want {
 			t.Errorf("%q, %v", got, err)
-		}
-	})
-}
-
-// TestDeadlines checks that each call gets its full timeout, whenever the previous call started.
-func TestDeadlines(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		var d deadlines
-		for _, pause := range []time.Duration{0, 0, deadlineGrain, 1, deadlineGrain / 2, CallTimeout, time.Hour} {
-			<-time.After(pause)
-			end, _ := d.context().Deadline()
-			if left := time.Until(end); left < CallTimeout || left > CallTimeout+deadlineGrain {
-				t.Errorf("after %v a call has %v", pause, left)
-			}
 		}
 	})
 }

@@ -79,7 +79,7 @@ func (s *Server) callRPC(q *request, name, payload string, query url.Values) (st
 }
 
 func (s *Server) callFunction(q *request, r *function.Request) (string, error) {
-	ctx := s.deadlines.context()
+	ctx := s.callContext()
 	reply, err := call.Do(ctx, s.options.Calls, q.CallerWithPeer(), function.Call, r)
 	return reply.Payload, err
 }

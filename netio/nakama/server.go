@@ -1,6 +1,7 @@
 package nakama
 
 import (
+	"context"
 	"fmt"
 	"log/slog"
 	"math"
@@ -14,6 +15,7 @@ import (
 	api "github.com/thronggrid/throng/grid/nakama"
 	"github.com/thronggrid/throng/netio/credential"
 	"github.com/thronggrid/throng/netio/grpc"
+	"github.com/thronggrid/throng/netio/internal/deadline"
 	"github.com/thronggrid/throng/netio/internal/httpserver"
 	"github.com/thronggrid/throng/netio/nakama/envelope"
 	"github.com/thronggrid/throng/netio/operations"
@@ -34,7 +36,7 @@ type Server struct {
 
 	apiKeys, httpKeys, serverKeys credential.Accepted
 
-	deadlines    deadlines
+	deadlines    deadline.Shared
 	largeReplies *budget.Budget // limits how many large replies are built at once
 }
 
@@ -71,7 +73,7 @@ func New(o Options) (*Server, error) {
 	s.socket = envelope.Socket{Match: s.matches.Match, Token: s.matchToken, Hooks: o.Calls}
 	s.service = api.Service{Accounts: account.Client{Calls: o.Calls}, Tokens: tokens{s},
 		SingleSession: o.SingleSession, HookResultBytesMax: o.BodyBytesMax,
-		Social: o.Social, Context: s.deadlines.context, Level: o.Level, Now: o.Calls.Now,
+		Social: o.Social, Context: s.callContext, Level: o.Level, Now: o.Calls.Now,
 		WallClock: o.Now, Stores: o.Stores}
 	if o.BackendJWT != nil {
 		s.service.VerifyExternal = o.BackendJWT.Verify
@@ -89,6 +91,11 @@ func New(o Options) (*Server, error) {
 	s.grpc = grpc.New(grpc.Options{
 		Service: grpcService, Methods: methods, MessageBytesMax: o.BodyBytesMax, Logger: o.Logger})
 	return s, nil
+}
+
+// callContext returns a context that expires about CallTimeout from now.
+func (s *Server) callContext() context.Context {
+	return s.deadlines.Context(context.Background(), CallTimeout)
 }
 
 // ServeHTTP implements http.Handler.

@@ -47,7 +47,7 @@
 // gnet drains all posted tasks before polling sockets, so a turn never schedules its own successor.
 // The waker goroutine does that, which lets the loop poll first (waker.go). Reads have a budget per
 // turn; once it is spent, connections queue for the next turn, with their input left in gnet's
-// buffer. Slow work runs on a bounded worker pool (workers.go).
+// buffer. Slow work runs on pooled goroutines (runner.go), within limits (workers.go).
 //
 // On an overloaded node, other goroutines post new work during every turn, so gnet would never
 // poll. After unpolledMax without input, the loop therefore pauses its turns briefly.
@@ -57,6 +57,7 @@
 //	Loop, Conn    owned by the loop's goroutine
 //	Loop.Inbox    guarded by its mutex
 //	addresses     guarded by its mutex
+//	runner        guarded by its mutex, under which no other lock is taken
 //	quota         guarded by its mutex
 //	pipe          guarded by its mutex; lock it before a quota
 //	Limits        immutable; replaced as a whole

@@ -44,14 +44,18 @@ func (k *Conn) startHandshake() bool {
 	c := secure.Server(k.socket, k.tlsConfig())
 	k.socket, l.handshakes.running[k] = c, l.tick
 	k.Jobs++
-	go job{conn: k, work: func() func() {
+	j := job{conn: k, work: func() func() {
 		defer s.handshakes.release(&held)
 		err := c.Handshake()
 		return func() {
 			delete(l.handshakes.running, k)
 			k.secured(c, err)
 		}
-	}}.run()
+	}}
+	go func() {
+		j.execute()
+		k.loop.Post()
+	}()
 	k.ServeParked()
 	return true
 }

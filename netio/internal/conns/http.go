@@ -80,8 +80,7 @@ func (k *Conn) receiveHTTP() {
 func (k *Conn) activate() *httpConn {
 	l := k.loop
 	if len(l.http.unused) == 0 {
-		h := new(httpConn)
-		h.Exchange = l.server.options.HTTP.NewExchange(func() { l.postResponse(h) })
+		h := &httpConn{Exchange: l.server.options.HTTP.NewExchange()}
 		l.http.unused = append(l.http.unused, h)
 	}
 	last := len(l.http.unused) - 1
@@ -134,7 +133,7 @@ func (h *httpConn) start() {
 		h.respondSoon()
 	case h.claimRequest(r.URL.Path):
 		h.beginHandling()
-		server.Start(h.Exchange)
+		h.conn.loop.runner.add(h)
 	default:
 		h.shed(fault.Unavailable, tooManyRequests)
 		h.respondSoon()

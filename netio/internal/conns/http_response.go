@@ -13,13 +13,14 @@ const (
 	pieceBytes    = 256 << 10 // bytes of one response body written per loop iteration
 )
 
-// postResponse passes a handler's response to the loop. It runs on the handler's goroutine.
-func (l *Loop) postResponse(h *httpConn) {
+// run implements task. It runs the request's handler, and passes the response to the loop.
+func (h *httpConn) run() {
+	l := h.conn.loop
+	l.server.options.HTTP.Handle(h.Exchange)
 	l.Inbox.Lock()
 	defer l.Inbox.Unlock()
 	if !l.Inbox.Closed {
 		l.Inbox.handled = append(l.Inbox.handled, h)
-		l.PostTurn()
 	}
 }
 

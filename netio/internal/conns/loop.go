@@ -38,8 +38,8 @@ type Handler interface {
 	Flush()
 }
 
-// Loop is the connection state of one gnet event loop. All fields except Inbox, waker, ticks, seen
-// and Counts belong to the loop's goroutine.
+// Loop is the connection state of one gnet event loop. All fields except Inbox, waker, ticks, seen,
+// runner and Counts belong to the loop's goroutine.
 type Loop struct {
 	watched map[*Conn]func(wire.Frame) bool // interceptors of outgoing frames; see Conn.Watch
 
@@ -89,6 +89,7 @@ type Loop struct {
 	Inbox  Inbox
 	Counts LoopCounts
 	waker  waker
+	runner runner
 	ticks  atomic.Uint32 // the current tick; copied to l.tick when the loop runs
 	seen   atomic.Uint32 // the tick at which the loop last ran
 }
@@ -110,6 +111,7 @@ type Inbox struct {
 func (l *Loop) Init(s *Server, e gnet.EventLoop, h Handler) {
 	l.server, l.events, l.handler = s, e, h
 	l.waker, l.Budget = newWaker(), s.options.ReadsPerTurn
+	l.runner.post = l.Post
 	l.http.active = make(map[*Conn]*httpConn)
 	l.http.http2 = make(map[*Conn]*http2Conn)
 	l.handshakes.running = make(map[*Conn]uint32)
@@ -161,6 +163,7 @@ func (l *Loop) Run(context.Context) error {
 	defer l.recoverPanic()
 	l.Budget = l.server.options.ReadsPerTurn
 	yield := l.unpolled >= unpolledMax
+	l.runner.inTurn = true
 	defer l.endTurn(time.Now(), yield)
 	l.takeInbox(yield)
 	l.evictExcess()
@@ -174,9 +177,11 @@ func (l *Loop) Run(context.Context) error {
 	return nil
 }
 
-// endTurn adds the duration of a loop iteration to l.unpolled. If yield is set, it schedules the
-// next iteration after a short pause, so that gnet can poll the sockets.
+// endTurn starts the queued tasks, and adds the duration of a loop iteration to l.unpolled. If
+// yield is set, it schedules the next iteration after a short pause, so that gnet can poll.
 func (l *Loop) endTurn(began time.Time, yield bool) {
+	l.runner.inTurn = false
+	l.runner.dispatch()
 	if l.unpolled += time.Since(began); !yield {
 		return
 	}

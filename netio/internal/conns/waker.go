@@ -42,6 +42,7 @@ func (l *Loop) runWaker() {
 		case <-ticker.C:
 			l.Tick()
 		case <-l.server.running.Done():
+			l.runner.close()
 			return
 		}
 	}

@@ -1,6 +1,7 @@
 package conns
 
 import (
+	"context"
 	"runtime/debug"
 	"sync"
 	"time"
@@ -15,65 +16,59 @@ const JobsMax = 1024
 // job is work that is too slow to run on the event loop.
 type job struct {
 	conn *Conn
+	pool *Workers
 	// work runs on a worker goroutine. The function that it returns then runs on the loop, unless
 	// the connection has closed.
 	work func() (then func())
 	then func()
 }
 
-// Workers is a pool of goroutines that run jobs.
+// Workers limits how many jobs of one kind run at once. The goroutines belong to the loops.
 type Workers struct {
-	running <-chan struct{} // closed when the workers should exit
-	queue   chan job
+	running context.Context // done when queued jobs should be dropped
+	queue   chan *job
 	all     sync.WaitGroup
 
-	mu        sync.Mutex
-	unstarted int // goroutines that may still be started
-	free      int // idle goroutines; negative if jobs are queued
+	mu   sync.Mutex
+	free int // how many more jobs may run
 }
 
-// idleWorkers is how many goroutines a pool keeps after a burst of jobs.
-const idleWorkers = 256
-
-// NewWorkers returns a pool of up to n goroutines, which are started as they are needed.
+// NewWorkers returns a pool that runs up to n jobs at once.
 func (s *Server) NewWorkers(n int) *Workers {
-	return &Workers{running: s.running.Done(), queue: make(chan job, JobsMax), unstarted: n}
+	return &Workers{running: s.running, queue: make(chan *job, JobsMax), free: n}
 }
 
 // Waiting returns the number of queued jobs.
 func (w *Workers) Waiting() int { return len(w.queue) }
 
-// Wait waits for the workers, which exit when the event loops stop.
+// Wait waits for the running jobs. Call it after the event loops have stopped.
 func (w *Workers) Wait() { w.all.Wait() }
 
-func (w *Workers) run(j job) {
-	for {
-		j.run()
-		if !w.keep() {
-			return
-		}
-		select {
-		case j = <-w.queue:
-		case <-w.running:
-			return
-		}
-	}
-}
-
-// keep reports whether a goroutine that has finished a job should wait for another.
-func (w *Workers) keep() bool {
+// next returns the queued job that takes the place of a finished one, or nil.
+func (w *Workers) next() *job {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	if w.free >= idleWorkers {
-		w.unstarted++
-		return false
+	if len(w.queue) > 0 && w.running.Err() == nil {
+		return <-w.queue
 	}
 	w.free++
-	return true
+	w.all.Done()
+	return nil
 }
 
-// run executes the job on a worker and passes the result to the connection's event loop.
-func (j job) run() {
+// run implements task. It continues with the pool's queued jobs, which may belong to other loops.
+func (j *job) run() {
+	j.execute()
+	for queued := j.pool.next(); queued != nil; queued = j.pool.next() {
+		j.conn.loop.Post()
+		j = queued
+		j.execute()
+		j.conn.loop.Post()
+	}
+}
+
+// execute runs the job on a worker and passes the result to the connection's event loop.
+func (j *job) execute() {
 	k := j.conn
 	defer func() {
 		if cause := recover(); cause != nil {
@@ -87,7 +82,7 @@ func (j job) run() {
 				}
 			}
 		}
-		k.loop.enqueueResult(j)
+		k.loop.enqueueResult(*j)
 	}()
 	j.then = j.work()
 }
@@ -95,18 +90,20 @@ func (j job) run() {
 // Submit runs the callback on a worker. The function that the callback returns then runs on k's
 // loop, if k is still open. If the queue is full, Submit returns an error for the client.
 func (w *Workers) Submit(k *Conn, work func() (then func())) error {
-	j := job{conn: k, work: work}
+	j := &job{conn: k, pool: w, work: work}
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	if w.free <= 0 && w.unstarted > 0 {
-		w.unstarted--
+	if w.free > 0 {
+		w.free--
 		k.Jobs++
-		w.all.Go(func() { w.run(j) })
+		w.all.Add(1)
+		if k.loop.runner.add(j); w.free == 0 {
+			k.loop.runner.dispatch() // the batch cannot grow
+		}
 		return nil
 	}
 	select {
 	case w.queue <- j:
-		w.free--
 		k.Jobs++
 		return nil
 	default:
@@ -123,7 +120,6 @@ func (l *Loop) enqueueResult(j job) {
 	defer l.Inbox.Unlock()
 	if !l.Inbox.Closed {
 		l.Inbox.results = append(l.Inbox.results, j)
-		l.PostTurn()
 	}
 }
 

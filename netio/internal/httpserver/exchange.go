@@ -37,8 +37,7 @@ type Exchange struct {
 	Request  *http.Request // nil until the headers have been parsed
 	Panicked bool          // the handler panicked, so the response must not be sent
 
-	server  *Server
-	handled func()
+	server *Server
 
 	in      bytes.Buffer // unparsed input
 	scanned int          // bytes of input already searched for the end of the headers
@@ -50,10 +49,9 @@ type Exchange struct {
 	response  response
 }
 
-// NewExchange returns an empty Exchange. Server.Start calls handled each time it finishes running
-// the handler for one of the Exchange's requests.
-func (s *Server) NewExchange(handled func()) *Exchange {
-	return &Exchange{server: s, handled: handled, response: response{header: http.Header{}}}
+// NewExchange returns an empty Exchange.
+func (s *Server) NewExchange() *Exchange {
+	return &Exchange{server: s, response: response{header: http.Header{}}}
 }
 
 // Feed appends a copy of b to the input.

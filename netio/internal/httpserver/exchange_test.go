@@ -14,7 +14,7 @@ import (
 // firstRequest feeds the input in pieces of the given size. If the first request is complete and valid, it returns the
 // body and the number of bytes that follow the request.
 func firstRequest(input []byte, size int) (x *Exchange, body []byte, rest int, valid bool) {
-	x, rest = newServer().NewExchange(nil), len(input)
+	x, rest = newServer().NewExchange(), len(input)
 	for piece := range slices.Chunk(input, size) {
 		x.Feed(piece)
 		rest -= len(piece)

@@ -41,7 +41,7 @@ func newServer() *Server {
 // answers serves the raw requests and returns the server's output.
 func answers(requests string) *bufio.Reader {
 	s := newServer()
-	x := s.NewExchange(nil)
+	x := s.NewExchange()
 	x.Feed([]byte(requests))
 	var out []byte
 	for step := x.Next(); step != Idle && step != Incomplete; step = x.Next() {

@@ -6,8 +6,6 @@
 // The header parser and the handler interface come from net/http; simple.go adds a fast path for
 // ordinary headers. A request's context is never cancelled. Statuses without a body (1xx, 204, 304)
 // are not supported. HTTP/2 requests reach the same handler through http2.go.
-//
-// Server.mu guards the idle goroutines. No other lock is taken under it.
 package httpserver
 
 import (
@@ -16,12 +14,7 @@ import (
 	"net/http"
 	"runtime/debug"
 	"slices"
-	"sync"
 )
-
-// idleWorkersMax is how many goroutines are kept for later requests. Reusing a goroutine saves
-// growing a new stack.
-const idleWorkersMax = 512
 
 // Options configures New. All fields are required.
 type Options struct {
@@ -37,13 +30,9 @@ type Options struct {
 type Server struct {
 	options Options
 	dates   dates
-
-	mu     sync.Mutex
-	idle   []chan *Exchange // one channel per idle goroutine, most recently used last
-	closed bool
 }
 
-// New returns a server. Close ends its goroutines.
+// New returns a server.
 func New(o Options) *Server { return &Server{options: o} }
 
 // Serves reports whether the path starts with one of the prefixes in Options.Paths.
@@ -63,48 +52,4 @@ func (s *Server) Handle(x *Exchange) {
 		}
 	}()
 	s.options.Handler.ServeHTTP(&x.response, x.Request)
-}
-
-// Start runs the handler for x's request on another goroutine, which then calls the function that
-// was passed to NewExchange. The caller limits how many handlers run at once.
-func (s *Server) Start(x *Exchange) {
-	s.mu.Lock()
-	last := len(s.idle) - 1
-	if last < 0 {
-		s.mu.Unlock()
-		go s.work(x)
-		return
-	}
-	worker := s.idle[last]
-	s.idle = s.idle[:last]
-	s.mu.Unlock()
-	worker <- x
-}
-
-// work handles x and later requests, until the goroutine is no longer needed.
-func (s *Server) work(x *Exchange) {
-	for next := make(chan *Exchange, 1); x != nil; x = <-next {
-		s.Handle(x)
-		s.mu.Lock()
-		if s.closed || len(s.idle) == idleWorkersMax {
-			close(next)
-		} else {
-			s.idle = append(s.idle, next)
-		}
-		s.mu.Unlock()
-		x.handled()
-	}
-}
-
-// Close ends the idle goroutines. The others end when their handlers return.
-func (s *Server) Close() {
-	if s == nil {
-		return
-	}
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	for _, worker := range s.idle {
-		close(worker)
-	}
-	s.idle, s.closed = nil, true
 }

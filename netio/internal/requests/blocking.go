@@ -59,10 +59,8 @@ func (l *Loop) block(k *Conn, op *grid.Op, q *telemetry.Request, f wire.Frame) {
 func (l *Loop) await(
 	k *Conn, q *telemetry.Request, work func(context.Context) (then func()),
 ) bool {
-	ctx, cancel := context.WithCancel(l.server.options.Running)
+	ctx, cancel := context.WithCancel(l.deadlines.Context(l.server.options.Running, BlockedTimeMax))
 	err := l.server.workers.Submit(&k.Conn, func() func() {
-		ctx, done := context.WithTimeout(ctx, BlockedTimeMax)
-		defer done()
 		then := work(ctx)
 		return func() {
 			cancel()

@@ -27,6 +27,7 @@ func TestBlockedAreBounded(t *testing.T) {
 		if err := submit(); err != nil {
 			t.Fatal(err)
 		}
+		l.Run(t.Context())
 		<-begun
 	}
 	for range conns.JobsMax {

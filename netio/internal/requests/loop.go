@@ -10,6 +10,7 @@ import (
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/pack"
 	"github.com/thronggrid/throng/netio/internal/conns"
+	"github.com/thronggrid/throng/netio/internal/deadline"
 	"github.com/thronggrid/throng/netio/internal/sessions"
 )
 
@@ -17,7 +18,8 @@ import (
 // the loop's goroutine.
 type Loop struct {
 	sessions.Loop
-	server *Server
+	server    *Server
+	deadlines deadline.Shared
 
 	cursor    pack.Cursor    // reads the current request; a field to avoid allocation
 	scratch   []byte         // the prepared body of the request being served
