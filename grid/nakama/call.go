@@ -2,6 +2,7 @@ package nakama
 
 import (
 	"context"
+	"maps"
 	"reflect"
 	"sync/atomic"
 	"time"
@@ -74,6 +75,7 @@ func (c *Call) setAccount(x *account.Account) {
 func (c *Call) CallerWithPeer() grid.Caller {
 	caller := c.Caller
 	caller.Peer = new(c.Peer)
+	caller.Peer.Header = maps.Clone(c.Peer.Header) // a script may keep it; the transport reuses it
 	return caller
 }
 

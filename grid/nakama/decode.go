@@ -107,9 +107,7 @@ func decodeObject(b []byte, fields []Field, v reflect.Value, body string) error 
 	for key, rest := jsontext.Next(b[1:]); key != nil; key, rest = jsontext.Next(rest) {
 		var value []byte
 		value, rest = jsontext.Next(rest)
-		name, _ := jsontext.Text(key) // keys in valid JSON are strings
-		i := slices.IndexFunc(fields,
-			func(f Field) bool { return f.Name == name || f.CamelName == name })
+		i := findField(fields, key)
 		if i < 0 || fields[i].hookOnly {
 			continue
 		}
@@ -128,6 +126,21 @@ func decodeObject(b []byte, fields []Field, v reflect.Value, body string) error 
 		}
 	}
 	return nil
+}
+
+// findField returns the index of the field that a quoted key names, or -1.
+func findField(fields []Field, key []byte) int {
+	name := key[1 : len(key)-1]
+	if bytes.IndexByte(name, '\\') >= 0 {
+		text, _ := jsontext.Text(key) // keys in valid JSON are strings
+		name = []byte(text)
+	}
+	for i := range fields {
+		if fields[i].Name == string(name) || fields[i].CamelName == string(name) {
+			return i
+		}
+	}
+	return -1
 }
 
 func decodeValue(b []byte, fields []Field, v reflect.Value) (err error) {

@@ -5,6 +5,7 @@ import (
 	"encoding/base64"
 	"encoding/json"
 	"fmt"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -36,7 +37,7 @@ func (g *Login) encode(buf []byte, now, until time.Time) []byte {
 	}
 	payload := append(b, '}')
 	switch {
-	case !bytes.ContainsFunc(payload, risky):
+	case !slices.ContainsFunc(payload, func(c byte) bool { return risky(rune(c)) }):
 		return payload
 	case g.ASCII:
 		return escapeRisky(payload)

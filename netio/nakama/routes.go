@@ -119,7 +119,10 @@ func (s *Server) serve(auth authorize, h handler) http.HandlerFunc {
 
 // isClean reports whether a path is canonical. ServeMux redirects other paths.
 func isClean(u *url.URL) bool {
-	p := u.EscapedPath()
+	p := u.Path
+	if u.RawPath != "" { // escaped slashes and dots do not count
+		p = u.EscapedPath()
+	}
 	clean := path.Clean(p)
 	return p == clean || p == clean+"/"
 }

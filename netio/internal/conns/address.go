@@ -74,3 +74,13 @@ func (m *Limits) tooMany(count int64, peer netip.Addr) bool {
 func (m *Limits) applyTo(peer netip.Addr) bool {
 	return m.PerNetwork > 0 && !m.Exempt.Has(peer) && !m.Proxies.Has(peer)
 }
+
+// formatAddr equals a.String, with one allocation instead of three.
+func formatAddr(a net.Addr) string {
+	if tcp, is := a.(*net.TCPAddr); is && tcp.Zone == "" {
+		if ip, ok := netip.AddrFromSlice(tcp.IP); ok {
+			return netip.AddrPortFrom(ip.Unmap(), uint16(tcp.Port)).String()
+		}
+	}
+	return a.String()
+}

@@ -73,3 +73,11 @@ func TestExempt(t *testing.T) {
 		t.Error("without a limit there are too many")
 	}
 }
+
+func TestFormatAddr(t *testing.T) {
+	for _, ip := range []net.IP{nil, {127, 0, 0, 1}, net.IPv4(127, 0, 0, 1), net.IPv6loopback} {
+		if a := (&net.TCPAddr{IP: ip, Port: 7350}); formatAddr(a) != a.String() {
+			t.Errorf("got %s, want %s", formatAddr(a), a)
+		}
+	}
+}

@@ -89,7 +89,7 @@ func (h *httpConn) identify(from net.Addr) bool {
 			return false
 		}
 	}
-	r.RemoteAddr, h.network = from.String(), s.limitedNetwork(from)
+	r.RemoteAddr, h.network = formatAddr(from), s.limitedNetwork(from)
 	return true
 }
 

@@ -50,7 +50,7 @@ func (k *Conn) Resume() {
 // reported.
 func (k *Conn) Addr() string {
 	if a := k.socket.RemoteAddr(); a != nil {
-		return a.String()
+		return formatAddr(a)
 	}
 	return ""
 }

@@ -122,9 +122,8 @@ func (k *Conn) serveMessages() {
 // event handles one result from the WebSocket decoder.
 func (k *Conn) event(e websocket.Event, err error) {
 	l := k.loop
-	var wrong *websocket.CloseError
-	switch {
-	case errors.As(err, &wrong):
+	switch wrong, failed := errors.AsType[*websocket.CloseError](err); {
+	case failed:
 		l.Counts.BadFrames.Add(1)
 		k.hangUp(wrong.Code, wrong.Text)
 	case e.Kind == websocket.Data && k.ws.translator != nil:

@@ -45,6 +45,7 @@ type Exchange struct {
 	closes  bool         // the connection closes after the current response
 
 	headBytes int // approximate memory used by the parsed headers
+	parser    simpleParser
 	body      body
 	response  response
 }
@@ -114,6 +115,9 @@ func (x *Exchange) EndResponse() {
 }
 
 func (x *Exchange) releaseRequest() {
+	if x.Request != nil {
+		x.parser.reset()
+	}
 	x.body.data.Reset()
 	shrink(&x.body.data)
 	x.Request, x.headBytes, x.body = nil, 0, body{data: x.body.data}

@@ -37,9 +37,10 @@ func (x *Exchange) readHead() Step {
 	}
 	head := x.in.Next(size)
 	x.scanned, x.headBytes = 0, size+headerLineBytes*bytes.Count(head, []byte("\n"))
-	if r := parseSimple(string(head)); r != nil {
+	if r := x.parser.parse(string(head)); r != nil {
 		return x.begin(r)
 	}
+	x.parser.reset()
 	r, err := parseHead(head)
 	switch {
 	case err == nil:

@@ -1,16 +1,36 @@
 package httpserver
 
 import (
+	"encoding/binary"
 	"net/http"
 	"net/url"
 	"strconv"
 	"strings"
 )
 
-// parseSimple is a faster http.ReadRequest for the ordinary HTTP/1.1 headers that SDKs send. It
+// keptHeadersMax is the size of the largest header map that is reused.
+const keptHeadersMax = 28
+
+// simpleParser holds the memory of one parsed request, and reuses it for the next.
+type simpleParser struct {
+	request http.Request
+	url     url.URL
+	header  http.Header
+}
+
+// reset invalidates the last request. Its strings and header values stay valid.
+func (p *simpleParser) reset() {
+	if len(p.header) > keptHeadersMax {
+		p.header = nil
+	}
+	clear(p.header)
+	p.request, p.url = http.Request{}, url.URL{}
+}
+
+// parse is a faster http.ReadRequest for the ordinary HTTP/1.1 headers that SDKs send. It
 // returns nil for anything unusual or invalid, which net/http must then parse. Otherwise the result
-// equals net/http's, except that Body is always http.NoBody.
-func parseSimple(head string) *http.Request {
+// equals net/http's, except that Body is always http.NoBody. Call reset between requests.
+func (p *simpleParser) parse(head string) *http.Request {
 	line, rest := cutLine(head)
 	method, target, _ := strings.Cut(line, " ")
 	target, version, _ := strings.Cut(target, " ")
@@ -19,13 +39,17 @@ func parseSimple(head string) *http.Request {
 	}
 	// Copy the target, so that a handler that keeps part of the URL does not keep all headers.
 	target = strings.Clone(target)
-	u, err := url.ParseRequestURI(target)
+	u, err := p.parseTarget(target)
 	if err != nil {
 		return nil
 	}
 	values := make([]string, strings.Count(rest, "\n"))
-	r := &http.Request{Method: method, URL: u, RequestURI: target, Proto: version, ProtoMajor: 1,
-		ProtoMinor: 1, Header: http.Header{}, Body: http.NoBody}
+	if p.header == nil {
+		p.header = http.Header{}
+	}
+	r := &p.request
+	*r = http.Request{Method: method, URL: u, RequestURI: target, Proto: version, ProtoMajor: 1,
+		ProtoMinor: 1, Header: p.header, Body: http.NoBody}
 	for ; rest != "\r\n"; values = values[1:] {
 		line, rest = cutLine(rest)
 		name, value, found := strings.Cut(line, ":")
@@ -38,6 +62,16 @@ func parseSimple(head string) *http.Request {
 		}
 	}
 	return r
+}
+
+// parseTarget is a faster url.ParseRequestURI for a target that starts with a slash.
+func (p *simpleParser) parseTarget(target string) (*url.URL, error) {
+	path, query, hasQuery := strings.Cut(target, "?")
+	if !consistsOf(path, &pathBytes) || !isPrintable(query) || hasQuery && query == "" {
+		return url.ParseRequestURI(target)
+	}
+	p.url = url.URL{Path: path, RawQuery: query}
+	return &p.url, nil
 }
 
 // addSimple adds a header with one value to r. It returns false if the header is repeated, or needs
@@ -74,18 +108,36 @@ func cutLine(s string) (line, rest string) {
 	return "", ""
 }
 
-// isName reports whether s consists of one or more ASCII letters, digits and hyphens.
-func isName(s string) bool {
+// The bytes of ordinary method and header names, and of paths that need no escaping.
+var nameBytes, pathBytes = alphanumericAnd("-"), alphanumericAnd("-_./")
+
+func alphanumericAnd(others string) (set [256]bool) {
+	for _, c := range "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789" + others {
+		set[c] = true
+	}
+	return set
+}
+
+func consistsOf(s string, set *[256]bool) bool {
 	for _, c := range []byte(s) {
-		if (c < 'a' || c > 'z') && (c < 'A' || c > 'Z') && (c < '0' || c > '9') && c != '-' {
+		if !set[c] {
 			return false
 		}
 	}
-	return s != ""
+	return true
 }
+
+func isName(s string) bool { return s != "" && consistsOf(s, &nameBytes) }
 
 // isPrintable reports whether s consists of printable ASCII characters and spaces.
 func isPrintable(s string) bool {
+	const ones = 0x0101010101010101
+	for ; len(s) >= 8; s = s[8:] { // tokens are long, so test eight bytes at a time
+		w := binary.LittleEndian.Uint64([]byte(s[:8]))
+		if ((w-' '*ones)|(w+ones))&(0x80*ones) != 0 {
+			return false
+		}
+	}
 	for _, c := range []byte(s) {
 		if c < ' ' || c > '~' {
 			return false

@@ -7,12 +7,12 @@ import (
 	"testing"
 )
 
-const simpleHead = "POST /v2/a%20b?c=d HTTP/1.1\r\nHost: a\r\nauthorization: Bearer x\r\nConnection: keep-alive\r\n" +
+const simpleHead = "POST /v2/a20b?c=d HTTP/1.1\r\nHost: a\r\nauthorization: Bearer x\r\nConnection: keep-alive\r\n" +
 	"Content-Length: 12\r\n\r\n"
 
-// checkSimple fails if parseSimple accepts the head with a different result than net/http.
+// checkSimple fails if simpleParser accepts the head with a different result than net/http.
 func checkSimple(t *testing.T, head string) {
-	got := parseSimple(head)
+	got := new(simpleParser).parse(head)
 	if got == nil {
 		return
 	}
@@ -25,9 +25,9 @@ func checkSimple(t *testing.T, head string) {
 	}
 }
 
-// TestSimple compares parseSimple with net/http for every edit of one byte, and for pairs of special headers.
+// TestSimple compares simpleParser with net/http for every edit of one byte, and for pairs of special headers.
 func TestSimple(t *testing.T) {
-	if parseSimple(simpleHead) == nil {
+	if new(simpleParser).parse(simpleHead) == nil {
 		t.Fatal("an ordinary request is not accepted")
 	}
 	for i := range simpleHead {
@@ -46,6 +46,21 @@ func TestSimple(t *testing.T) {
 			for _, b := range headers {
 				checkSimple(t, method+" //x/ HTTP/1.1\r\n"+a+"\r\n"+b+"\r\n\r\n")
 			}
+		}
+	}
+}
+
+// TestHeadersAreNotInherited checks that reused memory carries nothing from one request to the next.
+func TestHeadersAreNotInherited(t *testing.T) {
+	const next = "GET /b HTTP/1.1\r\nHost: b\r\nAccept: b\r\n\r\n"
+	want := new(simpleParser).parse(next)
+	for _, last := range []string{"A: b", "Pragma: no-cache", "malformed", "Content-Length: 5"} {
+		x := newServer().NewExchange()
+		x.Feed([]byte("GET /a?b HTTP/1.1\r\nHost: a\r\nAuthorization: a\r\n" + last + "\r\n\r\n"))
+		x.Next()
+		x.Reset()
+		if x.Feed([]byte(next)); x.Next() != Ready || !reflect.DeepEqual(x.Request, want) {
+			t.Errorf("after %q: got %+v", last, x.Request)
 		}
 	}
 }

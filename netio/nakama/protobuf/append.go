@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 	"time"
+	"unicode/utf8"
 
 	"google.golang.org/protobuf/encoding/protowire"
 )
@@ -96,6 +97,9 @@ func (s *shape) appendScalar(b []byte, n protowire.Number, v reflect.Value) []by
 		return protowire.AppendVarint(b, v.Uint())
 	case double:
 		return protowire.AppendFixed64(b, math.Float64bits(v.Float()))
+	}
+	if utf8.ValidString(v.String()) { // much faster than ToValidUTF8
+		return protowire.AppendString(b, v.String())
 	}
 	return protowire.AppendString(b, strings.ToValidUTF8(v.String(), "\uFFFD"))
 }
