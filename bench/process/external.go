@@ -70,6 +70,9 @@ func Listener(addr string) (Info, error) {
 	if err != nil {
 		return Info{}, err
 	}
+	if !isLocal(at.IP) {
+		return Info{}, fmt.Errorf("%s is not an address of this machine", at.IP)
+	}
 	var sockets []string
 	for _, file := range []string{"/proc/net/tcp", "/proc/net/tcp6"} {
 		table, _ := os.ReadFile(file) // IPv6 may be disabled
@@ -91,6 +94,15 @@ func Listener(addr string) (Info, error) {
 		return Info{}, fmt.Errorf("%d visible processes listen on port %d", len(found), at.Port)
 	}
 	return found[0], nil
+}
+
+func isLocal(ip net.IP) bool {
+	own, _ := net.InterfaceAddrs() // if this fails, only loopback counts
+	return ip == nil || ip.IsLoopback() || ip.IsUnspecified() ||
+		slices.ContainsFunc(own, func(a net.Addr) bool {
+			network, ok := a.(*net.IPNet)
+			return ok && network.IP.Equal(ip)
+		})
 }
 
 // CPUOf returns the CPU time of any process.

@@ -118,7 +118,8 @@ func (c *client) listFriends(a *account) error {
 		}
 		seen[i/n] = true
 	}
-	if id, _ = field(ids, "id"); id != nil || bytes.Count(reply, []byte(`state":0`)) != friendCount {
+	id, _ = field(ids, "id")
+	if id != nil || bytes.Count(reply, []byte(`state":0`)) != friendCount {
 		return wrong(reply, "%d mutual friends", friendCount)
 	}
 	return nil

@@ -42,7 +42,8 @@ func (b *run) record(w row) {
 			"at %.0f/s: %6.1f µs, p99 %.2f ms", w.name, s.name,
 			median("", "1/s", full, func(m *sample) float64 { return m.rate }),
 			median(", CPU", "µs CPU/op", full, cpuOf),
-			median(", database CPU", "µs CPU/op", full, func(m *sample) float64 { return m.database }),
+			median(", database CPU", "µs CPU/op", full,
+				func(m *sample) float64 { return m.database }),
 			median(", p99", "ms", full, p99Of), w.offered,
 			median(", CPU at the fixed rate", "µs CPU/op", paced, cpuOf),
 			median(", p99 at the fixed rate", "ms", paced, p99Of))

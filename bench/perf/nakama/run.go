@@ -111,7 +111,7 @@ func (o *Options) Run(ctx context.Context, r *runner.Runner) error {
 	}
 	for _, s := range b.servers {
 		r.Logf("%s: creating %d accounts and their data", s.name, o.Accounts)
-		if err := s.seed(ctx, o.Accounts, selected); err != nil {
+		if err := b.prepare(ctx, s, selected); err != nil {
 			return fmt.Errorf("set up %s: %w", s.name, err)
 		}
 	}
@@ -123,6 +123,21 @@ func (o *Options) Run(ctx context.Context, r *runner.Runner) error {
 	return b.summarize()
 }
 
+// prepare gives a server its data, and checks that the measured processes did that work.
+func (b *run) prepare(ctx context.Context, s *server, selected []workload) error {
+	used, err := s.cost(ctx, func() error { return s.seed(ctx, b.Accounts, selected) })
+	if err != nil {
+		return err
+	}
+	least := time.Duration(b.Accounts) * 5 * time.Microsecond
+	if s.name == Nakama && min(used.database, used.total-used.database) < least {
+		return fmt.Errorf("process %d or database process %d stayed idle; "+
+			"correct --pid and --database-pid", s.pid, s.databasePID)
+	}
+	_, err = s.checkpoint(ctx)
+	return err
+}
+
 // compare measures one workload on all servers.
 func (b *run) compare(ctx context.Context, w workload) error {
 	d := load.Seconds(b.Seconds)
@@ -132,6 +147,9 @@ func (b *run) compare(ctx context.Context, w workload) error {
 	err := b.round(ctx, w, 0, d/3, func(t *turn) error {
 		m, err := t.measure(d/2, 0)
 		result.offered = min(result.offered, math.Ceil(m.rate/2))
+		if err == nil && w.writes() {
+			err = t.analyze(ctx)
+		}
 		return err
 	})
 	for i := 0; i < b.Rounds && err == nil; i++ {
@@ -153,11 +171,35 @@ func (b *run) compare(ctx context.Context, w workload) error {
 		return err
 	}
 	for _, s := range b.servers {
-		if err := s.active(func() error { return s.readBack(ctx, w) }); err != nil {
-			return fmt.Errorf("%s: read the writes back: %w", s.name, err)
+		if err := s.active(func() error { return b.conclude(ctx, s, result) }); err != nil {
+			return fmt.Errorf("%s: %w", s.name, err)
 		}
 	}
 	b.record(result)
+	return nil
+}
+
+// conclude ends a workload on one server. It spreads the cost of a checkpoint over the workload's
+// operations, and reads their writes back.
+func (b *run) conclude(ctx context.Context, s *server, w row) error {
+	defer func() { s.performed = 0 }()
+	if s.database != nil && w.writes() {
+		used, err := s.checkpoint(ctx)
+		if err != nil {
+			return err
+		}
+		var share sample
+		share.charge(used, s.performed)
+		s.metric(w.name+", checkpoint CPU", share.cpu, "µs CPU/op")
+		b.r.Logf("%-10s %-8s includes %.1f µs CPU for a checkpoint", w.name, s.name, share.cpu)
+		for i := range b.Rounds {
+			w.full[s.name][i].charge(used, s.performed)
+			w.paced[s.name][i].charge(used, s.performed)
+		}
+	}
+	if err := s.readBack(ctx, w.workload); err != nil {
+		return fmt.Errorf("read the writes back: %w", err)
+	}
 	return nil
 }
 

@@ -27,9 +27,10 @@ type server struct {
 	throng           *process.Throng  // nil for Nakama
 	database         *postgres.Server // nil unless the run started it
 
-	accounts []account
-	signedUp [inFlight][]account // by connection
-	turns    int
+	accounts  []account
+	signedUp  [inFlight][]account // by connection
+	turns     int
+	performed int64 // operations of the current workload, including warm-up
 
 	// CPU time at the end of the last turn, and in total during and between turns.
 	last, during, between time.Duration
@@ -75,6 +76,8 @@ func (b *run) startThrong(ctx context.Context, name, modules string) (err error)
 			return err
 		}
 		s.databasePID = s.database.PID()
+		// A median would hide periodic checkpoints, so the run takes and counts them itself.
+		own.Args = append(own.Args, "--checkpoint-interval", "24h")
 		own.Env = append(slices.Clip(own.Env), "THRONG_DATABASE_URL="+s.database.URL())
 	}
 	host, err := own.Open(ctx)
@@ -198,6 +201,41 @@ func (s *server) usage() (u usage, err error) {
 	own, err := process.CPUOf(s.pid)
 	u.total = own + u.database
 	return u, err
+}
+
+// cost runs work, and returns the CPU time that the server used until it was idle again.
+func (s *server) cost(ctx context.Context, work func() error) (usage, error) {
+	before, err := s.usage()
+	if err == nil {
+		err = work()
+	}
+	if err != nil {
+		return usage{}, err
+	}
+	after, err := s.settle(ctx)
+	return usage{after.total - before.total, after.database - before.database}, err
+}
+
+// checkpoint saves the in-memory state of Throng on PostgreSQL. Other servers have no such work.
+func (s *server) checkpoint(ctx context.Context) (usage, error) {
+	if s.database == nil {
+		return usage{}, nil
+	}
+	return s.cost(ctx, func() error { return s.throng.Checkpoint(ctx) })
+}
+
+// analyze updates the database's statistics. Without them, PostgreSQL plans for empty tables.
+func (s *server) analyze(ctx context.Context) error {
+	if s.database != nil {
+		return s.database.Exec(ctx, "ANALYZE")
+	}
+	if s.name != Nakama {
+		return nil
+	}
+	return s.each(ctx, 1, func(c *client, _ int) error {
+		_, err := c.rpc(&s.accounts[0], "bench_analyze", "{}")
+		return err
+	})
 }
 
 // settle waits until the server has finished its background work, and returns its CPU time.

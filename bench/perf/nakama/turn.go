@@ -36,6 +36,12 @@ type sample struct {
 	cpu, database float64 // µs per operation; cpu includes database
 }
 
+// charge adds CPU time that was spent on n operations.
+func (m *sample) charge(u usage, n int64) {
+	m.cpu += max(0, u.total.Seconds()) * 1e6 / float64(n)
+	m.database += max(0, u.database.Seconds()) * 1e6 / float64(n)
+}
+
 // takeTurn connects, warms the connections up, and calls do.
 func (s *server) takeTurn(
 	ctx context.Context, w workload, warm time.Duration, do func(*turn) error,
@@ -45,10 +51,7 @@ func (s *server) takeTurn(
 	t.ctx, t.fail = context.WithCancelCause(ctx)
 	err := w.connect(t)
 	if err == nil {
-		_, err = t.drive(warm, 0)
-	}
-	if err == nil {
-		_, err = t.finish()
+		_, err = t.measure(warm, 0)
 	}
 	if err == nil {
 		err = do(t)
@@ -65,25 +68,14 @@ func (s *server) takeTurn(
 	return err
 }
 
-// finish waits for the work that the server has deferred, and returns its CPU time.
-func (t *turn) finish() (usage, error) {
-	process.Pause(t.ctx, t.work.deferred)
-	return t.settle(t.ctx)
-}
-
 // measure is like drive, but also measures CPU time, from an idle server until it is idle again.
-func (t *turn) measure(d time.Duration, rate float64) (sample, error) {
-	before, err := t.usage()
-	if err != nil {
-		return sample{}, err
-	}
-	m, err := t.drive(d, rate)
-	if err != nil {
-		return m, err
-	}
-	after, err := t.finish()
-	perOp := func(d time.Duration) float64 { return max(0, d.Seconds()) * 1e6 / float64(m.ops) }
-	m.cpu, m.database = perOp(after.total-before.total), perOp(after.database-before.database)
+func (t *turn) measure(d time.Duration, rate float64) (m sample, err error) {
+	used, err := t.cost(t.ctx, func() (err error) {
+		m, err = t.drive(d, rate)
+		process.Pause(t.ctx, t.work.deferred)
+		return err
+	})
+	m.charge(used, m.ops)
 	return m, err
 }
 
@@ -128,6 +120,7 @@ func (t *turn) drive(d time.Duration, rate float64) (sample, error) {
 	close(due)
 	workers.Wait()
 	elapsed, h := time.Since(begin), latencies.Take()
+	t.performed += h.TotalCount()
 	return sample{ops: h.TotalCount(), rate: float64(h.TotalCount()) / elapsed.Seconds(),
 		p99: load.Millis(h, 99)}, context.Cause(t.ctx)
 }

@@ -40,6 +40,8 @@ type workload struct {
 	deferred    time.Duration     // how long a server may idle before it finishes the work
 }
 
+func (w workload) writes() bool { return w.stored != nil || w.deferred > 0 }
+
 // workloads returns the workloads in the order in which they run. Chat and sign-up come last,
 // because they leave a faster server with more data.
 func workloads() []workload {
@@ -112,13 +114,11 @@ func (s *server) seed(ctx context.Context, n int, selected []workload) error {
 	}{
 		{0, n, (*client).register},
 		{scores | ranking, 1, (*client).createBoards},
-		{0, 1, (*client).analyze},
 		{saves, n, (*client).writeSave},
 		{scores, n, (*client).writeScore},
 		{ranking, n, (*client).enterRanking},
 		{friendships, s.listers() * (friendCount + 1), (*client).invite},
 		{friendships, s.listers(), (*client).accept},
-		{0, 1, (*client).analyze},
 	} {
 		if step.part != 0 && step.part&needs == 0 {
 			continue
@@ -131,8 +131,7 @@ func (s *server) seed(ctx context.Context, n int, selected []workload) error {
 			return err
 		}
 	}
-	_, err := s.settle(ctx)
-	return err
+	return s.analyze(ctx)
 }
 
 // register creates an account, with a token that outlasts the run.
@@ -150,18 +149,6 @@ func (c *client) createBoards(a *account) error {
 	_, first := c.rpc(a, "bench_board", c.run+"-scores")
 	_, second := c.rpc(a, "bench_board", c.run+"-ranking")
 	return cmp.Or(first, second)
-}
-
-// analyze updates the database's statistics. Without them, PostgreSQL plans for empty tables.
-func (c *client) analyze(a *account) (err error) {
-	if c.database != nil {
-		ctx, cancel := context.WithTimeout(context.Background(), replyTimeout)
-		defer cancel()
-		err = c.database.Exec(ctx, "ANALYZE")
-	} else if c.name == Nakama {
-		_, err = c.rpc(a, "bench_analyze", "{}")
-	}
-	return err
 }
 
 func (c *client) enterRanking(a *account) error {
