@@ -1,6 +1,7 @@
 package grid
 
 import (
+	"context"
 	"errors"
 	"time"
 
@@ -104,6 +105,9 @@ type Op struct {
 	// function may block. Such requests have no request id. Kind, Name and ServerOnly still apply,
 	// but the fields that control a slot's commands and queries do not. See Operation.ServedBy.
 	Serve Serve
+	// Direct, if set, is like Serve but stores the reply in a variable, without encoding it. The
+	// last argument points to that variable, whose type is Types.Reply.
+	Direct func(ctx context.Context, c *Caller, in *pack.Cursor, n int, reply any) error
 	// Commit, if set, executes the prepared body in a record transaction instead of a slot. See
 	// CommittedBy.
 	Commit Commit

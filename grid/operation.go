@@ -95,6 +95,29 @@ func (o Operation[Q, R]) ServedBy(
 	return op
 }
 
+// ServedDirectlyBy is like ServedBy, but callers in the same process receive the handler's reply
+// without encoding and decoding. The reply must share no mutable memory, and must hold nothing that
+// its encoding omits. Requests are still decoded, because that validates them.
+func (o Operation[Q, R]) ServedDirectlyBy(
+	read func(in *pack.Cursor, n int) (Q, error),
+	serve func(context.Context, *Caller, Q) (R, error),
+	write func(out []byte, reply R) []byte,
+) Op {
+	op := o.ServedBy(read, serve, write)
+	op.Direct = func(ctx context.Context, c *Caller, in *pack.Cursor, n int, into any) error {
+		q, err := read(in, n)
+		if err != nil {
+			return err
+		}
+		reply, err := serve(ctx, c, q)
+		if err == nil {
+			*into.(*R) = reply
+		}
+		return err
+	}
+	return op
+}
+
 // AppendNothing appends an empty reply.
 func AppendNothing(out []byte, _ struct{}) []byte { return pack.AppendArray(out, 0) }
 

@@ -215,21 +215,31 @@ func (c *Client) Many(
 	ctx context.Context, users []grid.ID, names []string,
 ) ([]*Account, error) {
 	all := make([]*Account, len(users)+len(names))
-	err := call.Each(len(all), func(i int) (err error) {
-		if i < len(users) {
-			all[i], err = c.Get(ctx, users[i])
-		} else {
-			all[i], err = c.Named(ctx, names[i-len(users)])
-		}
+	keep := func(i int, x *Account, err error) error {
 		if code := fault.CodeOf(err); code == fault.NotFound || code == fault.InvalidArgument {
-			all[i], err = nil, nil
+			return nil
 		}
+		all[i] = x
 		return err
-	})
+	}
+	err := call.QueryMany(ctx, c.Calls, call.Queries{Kind: KindGet, Count: len(users),
+		Body: func(i int, b []byte) (grid.Slot, []byte) {
+			return grid.SlotOf(users[i][:]), pack.AppendBytes(pack.AppendArray(b, 1), users[i][:])
+		},
+		Result: func(i int, reply []byte, err error) error {
+			x, err := accountIn(reply, err)
+			return keep(i, x, err)
+		}})
+	if err == nil {
+		err = call.Each(len(names), func(i int) error {
+			x, err := c.Named(ctx, names[i])
+			return keep(len(users)+i, x, err)
+		})
+	}
 	if err != nil {
 		return nil, err
 	}
-	seen := map[grid.ID]bool{}
+	seen := make(map[grid.ID]bool, len(all))
 	return slices.DeleteFunc(all, func(x *Account) bool {
 		again := x == nil || seen[x.User]
 		if !again {

@@ -49,9 +49,9 @@ var Feature = grid.Feature{
 			Add.ServedBy(readChange, to.add, appendChangeReply),
 			Remove.ServedBy(readChange, to.remove, appendChangeReply),
 			Block.ServedBy(readChange, to.block, appendChangeReply),
-			List.ServedBy(readList, from.list, appendListReply),
+			List.ServedDirectlyBy(readList, from.list, appendListReply),
 			OfFriends.ServedBy(readOfFriends, from.ofFriends, appendOfFriendsReply),
-			Count.ServedBy(readCount, from.count, appendCountReply),
+			Count.ServedDirectlyBy(readCount, from.count, appendCountReply),
 		}
 	},
 	Closed:     []grid.StreamKind{grid.StreamDirect},

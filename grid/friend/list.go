@@ -103,6 +103,9 @@ func (r *ListRequest) entries(rows []*record.Row) (all []Entry, _ error) {
 			return nil, err
 		}
 		if x.state <= Blocked && (r.State == nil || *r.State == x.state) {
+			if all == nil {
+				all = make([]Entry, 0, len(rows))
+			}
 			all = append(all, Entry{x.other, x.state, cmp.Or(x.changed, x.updated), x.metadata})
 		}
 	}

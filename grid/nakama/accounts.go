@@ -64,19 +64,19 @@ func getAccount(c *Call, _ *Empty) (out Account, err error) {
 	if !c.hasAccounts() {
 		return out, errNoAccounts
 	}
-	_, users, err := loadUsers(c, []grid.ID{c.Caller.User}, nil, withEdgeCounts)
+	users, err := loadUsers(c, []grid.ID{c.Caller.User}, nil, withEdgeCounts)
 	if err != nil {
 		return out, err
 	}
-	u := users[c.Caller.User]
-	if u == nil { // the account was just deleted, or the token is from a release without accounts
-		u = new(NewUser(new(profile.Profile{}.Of(c.Account))))
+	u, found := users.get(c.Caller.User)
+	if !found { // the account was just deleted, or the token is from a release without accounts
+		u = NewUser(new(profile.Profile{}.Of(c.Account)))
 	}
 	w, err := do(c, wallet.Get, &wallet.GetRequest{})
 	if fault.CodeOf(err) == fault.FailedPrecondition {
 		err = nil // without record tables, wallets are empty
 	}
-	out = NewAccount(*u, c.Account, w.Amounts)
+	out = NewAccount(u, c.Account, w.Amounts)
 	out.Wallet = normalize(out.Wallet)
 	return out, err
 }

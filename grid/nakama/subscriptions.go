@@ -45,7 +45,7 @@ func NewValidatedSubscription(p *purchase.Purchase, now int64) ValidatedSubscrip
 		if p.Created == 0 || p.AsOf == 0 || strings.HasPrefix(message, `"`) {
 			return message
 		}
-		return string(appendNormalized(nil, cmp.Or(message, "{}")))
+		return string(quoteJSON(cmp.Or(message, "{}")))
 	}
 	return ValidatedSubscription{alias.IDText(p.User), p.Product, p.Transaction, int(p.Store),
 		exactTime(p.Purchased), timeIfSet(p.Created), timeIfSet(p.Updated), int(p.Environment),

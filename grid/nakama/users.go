@@ -92,9 +92,10 @@ func getUsers(c *Call, q *getUsersRequest) (out userList, err error) {
 	if err != nil {
 		return out, err
 	}
-	found, users, err := loadUsers(c, append(ids, linked...), q.Usernames, withEdgeCounts)
-	for _, id := range found {
-		out.Users = append(out.Users, *users[id])
+	users, err := loadUsers(c, append(ids, linked...), q.Usernames, withEdgeCounts)
+	for _, id := range users.ids {
+		u, _ := users.get(id)
+		out.Users = append(out.Users, u)
 	}
 	return out, err
 }
@@ -102,11 +103,32 @@ func getUsers(c *Call, q *getUsersRequest) (out userList, err error) {
 // These constants tell loadUsers whether to count the entries in each user's friend list.
 const withEdgeCounts, withoutEdgeCounts = true, false
 
-// loadUsers looks up users by ID and by username, with their online status. The first result lists
-// the ID of each user found, without duplicates.
-func loadUsers(
-	c *Call, ids []grid.ID, names []string, countEdges bool,
-) (found []grid.ID, users map[grid.ID]*User, err error) {
+// loadedUsers is the result of loadUsers.
+type loadedUsers struct {
+	ids   []grid.ID // the users that were found, without duplicates
+	users []loadedUser
+	index map[grid.ID]int // a user's position in ids and users
+}
+
+type loadedUser struct {
+	profile *profile.User
+	online  bool
+	edges   int
+}
+
+// get returns a user in Nakama's form, and reports whether the user was found.
+func (l *loadedUsers) get(id grid.ID) (u User, found bool) {
+	i, found := l.index[id]
+	if found {
+		u = NewUser(l.users[i].profile)
+		u.Metadata = normalize(u.Metadata)
+		u.Online, u.EdgeCount = l.users[i].online, l.users[i].edges
+	}
+	return u, found
+}
+
+// loadUsers looks up users by ID and by username, with their online status.
+func loadUsers(c *Call, ids []grid.ID, names []string, countEdges bool) (loadedUsers, error) {
 	var requests []profile.GetRequest
 	for chunk := range slices.Chunk(ids, profile.UsersMax) {
 		requests = append(requests, profile.GetRequest{Users: chunk})
@@ -114,42 +136,44 @@ func loadUsers(
 	for chunk := range slices.Chunk(names, profile.UsersMax) {
 		requests = append(requests, profile.GetRequest{Names: chunk})
 	}
-	users = make(map[grid.ID]*User)
+	n := len(ids) + len(names)
+	l := loadedUsers{make([]grid.ID, 0, n), make([]loadedUser, 0, n), make(map[grid.ID]int, n)}
 	for i := range requests {
 		reply, err := do(c, profile.Get, &requests[i])
 		if err != nil {
-			return nil, nil, err
+			return loadedUsers{}, err
 		}
-		for _, u := range reply.Users {
-			if users[u.ID] == nil {
-				u.Metadata = normalize(u.Metadata)
-				found, users[u.ID] = append(found, u.ID), new(NewUser(&u))
+		for j := range reply.Users {
+			u := &reply.Users[j]
+			if _, again := l.index[u.ID]; !again {
+				l.index[u.ID] = len(l.ids)
+				l.ids, l.users = append(l.ids, u.ID), append(l.users, loadedUser{profile: u})
 			}
 		}
 	}
-	for chunk := range slices.Chunk(found, session.OnlineMax) {
+	for chunk := range slices.Chunk(l.ids, session.OnlineMax) {
 		online, err := do(c, session.Online, &session.OnlineRequest{Users: chunk})
 		if err != nil {
-			return nil, nil, err
+			return loadedUsers{}, err
 		}
 		for _, id := range online.Users {
-			users[id].Online = true
+			l.users[l.index[id]].online = true
 		}
 	}
 	if !countEdges {
-		return found, users, nil
+		return l, nil
 	}
-	for chunk := range slices.Chunk(found, friend.UsersMax) {
+	for chunk := range slices.Chunk(l.ids, friend.UsersMax) {
 		reply, err := do(c, friend.Count, &friend.CountRequest{Users: chunk})
 		// FailedPrecondition means that there are no record tables, and therefore no friends.
 		if err != nil && fault.CodeOf(err) != fault.FailedPrecondition {
-			return nil, nil, err
+			return loadedUsers{}, err
 		}
 		for i, n := range reply.Counts {
-			users[chunk[i]].EdgeCount = n
+			l.users[l.index[chunk[i]]].edges = n
 		}
 	}
-	return found, users, nil
+	return l, nil
 }
 
 // joinUsers loads the user that each entry refers to, and passes the entry and the user to the
@@ -158,10 +182,11 @@ func joinUsers[T, U any](
 	c *Call, entries []T, convert func(*T, User) U, countEdges bool, userID func(*T) grid.ID,
 ) (out []U, err error) {
 	ids := convertAll(entries, userID)
-	_, users, err := loadUsers(c, ids, nil, countEdges)
+	users, err := loadUsers(c, ids, nil, countEdges)
+	out = slices.Grow(out, len(users.ids))
 	for i, id := range ids {
-		if u := users[id]; u != nil {
-			out = append(out, convert(&entries[i], *u))
+		if u, found := users.get(id); found {
+			out = append(out, convert(&entries[i], u))
 		}
 	}
 	return out, err

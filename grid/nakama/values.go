@@ -1,12 +1,6 @@
 package nakama
 
 import (
-	"bytes"
-	"cmp"
-	"encoding/json"
-	"maps"
-	"slices"
-	"strings"
 	"time"
 
 	"github.com/thronggrid/throng/grid"
@@ -26,36 +20,8 @@ func metadataOf(metadata string) JSON {
 	case grid.IsObject([]byte(metadata)):
 		return JSON(metadata)
 	}
-	return JSON(appendNormalized(nil, map[string]any{"text": metadata}))
+	return `{"text": ` + JSON(quoteJSON(metadata)) + "}"
 }
-
-// appendNormalized appends v as PostgreSQL formats jsonb: with a space after each comma and colon,
-// and with keys sorted by length, then alphabetically.
-func appendNormalized(b []byte, v any) []byte {
-	switch v := v.(type) {
-	case map[string]any:
-		b = append(b, '{')
-		for i, name := range slices.SortedFunc(maps.Keys(v), shorter) {
-			b = appendComma(b, i)
-			b = append(appendNormalized(b, name), ": "...)
-			b = appendNormalized(b, v[name])
-		}
-		return append(b, '}')
-	case []any:
-		b = append(b, '[')
-		for i := range v {
-			b = appendNormalized(appendComma(b, i), v[i])
-		}
-		return append(b, ']')
-	}
-	var one bytes.Buffer
-	out := json.NewEncoder(&one)
-	out.SetEscapeHTML(false)
-	_ = out.Encode(v) // cannot fail, because v was decoded from JSON
-	return append(b, bytes.TrimSuffix(one.Bytes(), []byte("\n"))...)
-}
-
-func shorter(a, b string) int { return cmp.Or(cmp.Compare(len(a), len(b)), strings.Compare(a, b)) }
 
 func appendComma(b []byte, i int) []byte {
 	if i == 0 {
@@ -85,18 +51,6 @@ func convertAll[T, U any](all []T, convert func(*T) U) []U {
 		out[i] = convert(&all[i])
 	}
 	return out
-}
-
-// normalize formats a JSON object as Nakama's database returns it, because some games compare the
-// text. Invalid JSON is returned unchanged.
-func normalize[T ~string](object T) T {
-	in := json.NewDecoder(strings.NewReader(string(object)))
-	in.UseNumber()
-	var v any
-	if err := in.Decode(&v); err != nil {
-		return object
-	}
-	return T(appendNormalized(nil, v))
 }
 
 // normalizeWithinLimit formats leaderboard metadata as Nakama's database would. That format adds

@@ -31,7 +31,7 @@ var Feature = grid.Feature{
 		change := Update.CommittedBy(prepareUpdate, update)
 		change.Reads = updateReads
 		return []grid.Op{
-			Get.ServedBy(readGet, from.get, appendGetReply),
+			Get.ServedDirectlyBy(readGet, from.get, appendGetReply),
 			change,
 		}
 	},

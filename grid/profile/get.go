@@ -2,6 +2,7 @@ package profile
 
 import (
 	"context"
+	"slices"
 
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/account"
@@ -90,6 +91,7 @@ func (s reader) get(
 	case err != nil:
 		return reply, err
 	}
+	reply.Users = slices.Grow(reply.Users, len(accounts))
 	for i, x := range accounts {
 		reply.Users = append(reply.Users, profiles[i].Of(x))
 	}

@@ -16,7 +16,7 @@ var Feature = grid.Feature{
 	Lacks:  unknownCommandPrefix,
 	Ops: func(s grid.Services) []grid.Op {
 		return append(Ops(),
-			Online.ServedBy(readOnline, onlineHandler{s.Calls}.online, appendOnline),
+			Online.ServedDirectlyBy(readOnline, onlineHandler{s.Calls}.online, appendOnline),
 			Enter.ServedBy(readEnter, enterHandler{s}.enter, appendEntered))
 	},
 	Internal: []grid.Op{

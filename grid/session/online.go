@@ -5,6 +5,7 @@ import (
 
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/core/call"
+	"github.com/thronggrid/throng/grid/pack"
 	"github.com/thronggrid/throng/grid/presence"
 )
 
@@ -16,10 +17,11 @@ func (s onlineHandler) online(
 	ctx context.Context, c *grid.Caller, r *OnlineRequest,
 ) (reply OnlineReply, err error) {
 	online := make([]bool, len(r.Users))
-	err = call.Each(len(r.Users), func(i int) (err error) {
-		online[i], err = s.isOnline(ctx, *c, r.Users[i])
-		return err
-	})
+	queries := haveStatus
+	if c.Server {
+		queries = haveSession
+	}
+	err = call.QueryMany(ctx, s.calls, queries(r.Users, online))
 	for i, user := range r.Users {
 		if online[i] {
 			reply.Users = append(reply.Users, user)
@@ -28,14 +30,37 @@ func (s onlineHandler) online(
 	return reply, err
 }
 
-// isOnline reports whether the caller can see the user online. Players see only users who publish a
-// status.
-func (s onlineHandler) isOnline(ctx context.Context, c grid.Caller, user grid.ID) (bool, error) {
-	if c.Server {
-		r, err := call.Do(ctx, s.calls, c, List, &ListRequest{User: user})
-		return len(r.Sessions) > 0, err
-	}
-	r, err := call.Do(ctx, s.calls, c, presence.Count,
-		&presence.CountRequest{Key: grid.StatusKey(nil, user)})
-	return r.Count > 0, err
+// haveStatus returns the queries that set online[i] if users[i] publishes a status. Players see
+// only those users online.
+func haveStatus(users []grid.ID, online []bool) call.Queries {
+	return call.Queries{Kind: presence.KindCount, Count: len(users),
+		Body: func(i int, b []byte) (grid.Slot, []byte) {
+			key := grid.StatusKey(make([]byte, 0, 1+len(grid.ID{})), users[i])
+			return grid.SlotOf(key), pack.AppendBytes(pack.AppendArray(b, 1), key)
+		},
+		Result: func(i int, reply []byte, err error) error {
+			if err != nil {
+				return err
+			}
+			r, err := presence.DecodeCountReply(new(pack.NewCursor(reply)))
+			online[i] = r.Count > 0
+			return err
+		}}
+}
+
+// haveSession returns the queries that set online[i] if users[i] has a session.
+func haveSession(users []grid.ID, online []bool) call.Queries {
+	return call.Queries{Kind: KindList, Count: len(users),
+		Body: func(i int, b []byte) (grid.Slot, []byte) {
+			r := ListRequest{User: users[i]}
+			return grid.SlotOf(users[i][:]), r.Append(pack.AppendArray(b, r.Fields()))
+		},
+		Result: func(i int, reply []byte, err error) error {
+			if err != nil {
+				return err
+			}
+			r, err := List.Decode(new(pack.NewCursor(reply)))
+			online[i] = len(r.Sessions) > 0
+			return err
+		}}
 }

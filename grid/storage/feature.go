@@ -17,7 +17,7 @@ var Feature = grid.Feature{
 		put.SharedReads, drop.SharedReads = laneHeads, laneHeads
 		return []grid.Op{
 			put, drop,
-			Read.ServedBy(readNames, from.read, appendReadReply),
+			Read.ServedDirectlyBy(readNames, from.read, appendReadReply),
 			List.ServedBy(readList, from.list, AppendListReply),
 		}
 	},

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"reflect"
 	"runtime/debug"
 	"sync"
 	"sync/atomic"
@@ -57,8 +58,8 @@ type Client struct {
 
 	budgets *budgets
 
-	mu   sync.Mutex
-	idle []*worker
+	workers  pool[worker]
+	batchers pool[batcher]
 }
 
 // New returns a Client that serves the operations listed by o.Ops.
@@ -104,7 +105,16 @@ var _ grid.Calls = (*Client)(nil)
 func Do[Q grid.Request, R any](
 	ctx context.Context, c grid.Calls, caller grid.Caller, op grid.Operation[Q, R], q Q,
 ) (reply R, err error) {
-	b, err := c.Call(ctx, caller, op.Kind, q)
+	var b []byte
+	if own, ok := c.(*Client); ok && own.repliesDirectly(op.Kind, reflect.TypeFor[R]()) {
+		into, request := new(R), encode(q)
+		request.into = into
+		if b, err = own.call(ctx, caller, op.Kind, request); b == nil {
+			return *into, err
+		}
+	} else {
+		b, err = c.Call(ctx, caller, op.Kind, q)
+	}
 	if err != nil {
 		return reply, err
 	}
@@ -118,11 +128,24 @@ func Do[Q grid.Request, R any](
 	return reply, nil
 }
 
+// repliesDirectly reports whether an operation can return a reply of the given type unencoded.
+func (c *Client) repliesDirectly(kind grid.Kind, reply reflect.Type) bool {
+	op := c.ops[kind]
+	return op != nil && op.Direct != nil && op.Types.Reply == reply
+}
+
+// requestBytes is the initial size of a request's buffer. Most requests then need one allocation.
+const requestBytes = 128
+
+func encode(q grid.Request) asked {
+	return asked{fields: q.Append(make([]byte, 0, requestBytes)), n: q.Fields()}
+}
+
 // Call calls an operation and returns its reply, one msgpack array.
 func (c *Client) Call(
 	ctx context.Context, caller grid.Caller, kind grid.Kind, q grid.Request,
 ) ([]byte, error) {
-	return c.call(ctx, caller, kind, asked{fields: q.Append(nil), n: q.Fields()})
+	return c.call(ctx, caller, kind, encode(q))
 }
 
 // CallOnce is like Call, but takes an idempotency key as its last argument. Retrying a write with
@@ -182,6 +205,7 @@ type asked struct {
 	fields []byte
 	n      int
 	id     grid.RequestID
+	into   any // if set, Op.Direct stores the reply here, and the encoded reply is nil
 }
 
 // run serves a request and blocks until the reply arrives. It records the slot and the timings in
@@ -197,10 +221,10 @@ func (c *Client) run(
 	}
 	caller.Limits = c.StateLimits()
 	if op.Serve != nil {
-		return c.serve(ctx, caller, op, q.fields, q.n)
+		return c.serve(ctx, caller, op, q)
 	}
 	in := pack.NewCursor(q.fields)
-	key, body, err := op.Accept(caller, &in, q.n, nil)
+	key, body, err := op.Accept(caller, &in, q.n, make([]byte, 0, len(q.fields)+requestBytes))
 	if err != nil {
 		return nil, err
 	}
@@ -212,7 +236,7 @@ func (c *Client) run(
 		}
 	}
 	r.Slot = grid.SlotOf(key)
-	if q.id.Seq == 0 {
+	if op.Write && q.id.Seq == 0 {
 		q.id.Mark = grid.MarkOf(q.fields)
 	}
 	reply, err := c.ask(ctx, op, r, q.id, body)
@@ -250,7 +274,7 @@ func (c *Client) ask(
 // serve runs an operation's Serve function. A panic is logged with its stack and returned as a
 // generic internal error.
 func (c *Client) serve(
-	ctx context.Context, caller *grid.Caller, op *grid.Op, fields []byte, n int,
+	ctx context.Context, caller *grid.Caller, op *grid.Op, q asked,
 ) (reply []byte, err error) {
 	if err := op.Allow(caller); err != nil {
 		return nil, err
@@ -262,8 +286,12 @@ func (c *Client) serve(
 			reply, err = nil, errFault
 		}
 	}()
-	in := pack.NewCursor(fields)
-	reply, err = op.Serve(ctx, caller, &in, n, nil)
+	in := pack.NewCursor(q.fields)
+	if q.into != nil {
+		err = op.Direct(ctx, caller, &in, q.n, q.into)
+	} else {
+		reply, err = op.Serve(ctx, caller, &in, q.n, nil)
+	}
 	if err != nil && errors.Is(err, ctx.Err()) {
 		err = errUnknown
 	}
@@ -319,11 +347,7 @@ func (c *Client) Gather(
 // take returns an idle worker from the pool, or a new one. The pool needs no size limit, because
 // package budget limits the requests in flight.
 func (c *Client) take(r *telemetry.Request) *worker {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	if n := len(c.idle); n > 0 {
-		w := c.idle[n-1]
-		c.idle = c.idle[:n-1]
+	if w := c.workers.take(); w != nil {
 		w.request = r
 		return w
 	}
@@ -332,10 +356,29 @@ func (c *Client) take(r *telemetry.Request) *worker {
 	return w
 }
 
-func (c *Client) put(w *worker) {
-	c.mu.Lock()
-	c.idle = append(c.idle, w)
-	c.mu.Unlock()
+func (c *Client) put(w *worker) { c.workers.put(w) }
+
+// pool holds idle values. Unlike sync.Pool it never drops one, because a shard client cannot be
+// closed.
+type pool[T any] struct {
+	mu   sync.Mutex
+	idle []*T
+}
+
+// take returns an idle value, or nil.
+func (p *pool[T]) take() (x *T) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if n := len(p.idle); n > 0 {
+		x, p.idle = p.idle[n-1], p.idle[:n-1]
+	}
+	return x
+}
+
+func (p *pool[T]) put(x *T) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.idle = append(p.idle, x)
 }
 
 // Changes reports whether the operation of the given kind can modify state.

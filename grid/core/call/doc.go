@@ -5,6 +5,7 @@
 // A Client prepares a request with its caller's rights. A pooled worker then sends it to the
 // responsible slot, on any node, and waits. The worker follows redirects and merges the replies of
 // several slots, so the caller sees one reply. An operation with a Serve function needs no worker.
+// Lists use QueryMany, which reads many slots with at most one round trip per shard.
 //
 // Each shard, the record tables and password hashing have separate budgets (budgets.go), so one
 // that is slow delays only the requests that need it. Reads of this node's memory need no budget.

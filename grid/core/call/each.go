@@ -28,6 +28,12 @@ func EachSlot(f func(grid.Slot) error) error {
 }
 
 func each(n, atOnce int, f func(i int) error) error {
+	switch n {
+	case 0:
+		return nil
+	case 1:
+		return f(0)
+	}
 	var all sync.WaitGroup
 	var state struct {
 		sync.Mutex

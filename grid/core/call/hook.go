@@ -109,6 +109,7 @@ func (c *Client) runHooked(
 	if exempt || pick == nil {
 		return c.run(ctx, caller, r, q)
 	}
+	q.into = nil // hooks need the encoded reply
 	request := append(pack.AppendArray(nil, q.n), q.fields...)
 	hook := pick(caller, request)
 	if err := hook.Admit(caller); err != nil {

@@ -13,8 +13,10 @@ import (
 // Keys returns one row key for each id. Each key consists of the prefix values followed by the id.
 func Keys(ids []grid.ID, prefix ...record.Value) [][]record.Value {
 	keys := make([][]record.Value, len(ids))
+	values := make([]record.Value, 0, len(ids)*(len(prefix)+1))
 	for i, id := range ids {
-		keys[i] = append(slices.Clip(prefix), record.UUID(id))
+		key := append(append(values, prefix...), record.UUID(id))
+		keys[i], values = slices.Clip(key), key[len(key):]
 	}
 	return keys
 }
