@@ -24,7 +24,7 @@
 // and are then sent in bulk. Serialization failures and deadlocks (40001, 40P01) are retried after
 // a random delay. Each call costs these round trips:
 //
-//	View    with a single read: one, shared by concurrent key lookups (read_batch.go)
+//	View    with a single read: one, shared by concurrent lookups and scans (read_batch.go)
 //	View    with several reads: one per read, and one to commit (query.go)
 //	Update  one per read, and one to write and commit
 //	Ahead   one to prefetch rows of several tables (get.go), for package commit

@@ -78,7 +78,7 @@ func (x *tx) ask(kept *shape, queries ...*query) error {
 // read decodes each result row and passes it to the query's callback.
 func (q *query) read(rows pgx.Rows) error {
 	for rows.Next() {
-		row, n, err := q.into.read(rows)
+		row, n, err := q.into.read(rows.RawValues())
 		if err != nil {
 			return fmt.Errorf("a row of the table %s in the database: %w", q.into.shape.Name, err)
 		}

@@ -10,12 +10,13 @@ import (
 
 	"github.com/jackc/pgx/v5/pgconn"
 
+	"github.com/thronggrid/throng/grid/pack"
 	"github.com/thronggrid/throng/grid/record"
 )
 
-// rounds batches the key lookups of Views that read only once. A batch is called a round and runs
-// as one transaction, which reads duplicate keys once. Lookups that arrive while a round is running
-// join the next round.
+// rounds batches the lookups and scans of Views that read only once. A batch is called a round and
+// runs as one transaction in one round trip, with one statement for all keys of a table. Reads that
+// arrive while a round is running join the next round.
 //
 // Unlike a cache, batching cannot return stale rows, because a round starts only after all its
 // lookups were requested.
@@ -28,17 +29,27 @@ type rounds struct {
 }
 
 const (
-	// roundKeysMax limits the keys in one batch of lookups, to bound its memory.
-	roundKeysMax = 64
+	// roundKeysMax limits the keys in one round, so that no read waits long for the others.
+	roundKeysMax = 1024
+	// scanKeys is how many keys a scan counts as.
+	scanKeys = 32
 	// joinKeysMax is the maximum number of keys in a lookup that is batched with others. Larger
 	// lookups gain nothing from batching.
-	joinKeysMax = 16
+	joinKeysMax = 128
+	// roundBytesMax limits the documents that a round holds for lookups. A caller whose rows do not
+	// fit reads them separately. Each scan holds at most one page in addition.
+	roundBytesMax = 16 << 20
 )
 
-// round is a batch of lookups that share one transaction.
+// errTooLarge means that a read must be repeated outside a round, because its rows are large.
+var errTooLarge = errors.New("the rows are too large for a batched read")
+
+// round is a batch of reads that share one transaction.
 type round struct {
 	of     []*wanted
+	scans  []*query
 	keys   int
+	bytes  int // size of the documents that lookups have received
 	done   chan struct{}
 	broken error // set if the batch's transaction failed
 
@@ -50,50 +61,81 @@ type round struct {
 // wanted holds one table's distinct keys and results within a batch of lookups.
 type wanted struct {
 	shape *shape
-	at    map[string]int // maps an encoded key to its index in the slices below
-	keys  [][]record.Value
-	rows  []*record.Row // nil for missing rows
+	at    map[string]*lookup // by encoded key
+	all   []*lookup
+}
+
+// lookup is one key of a round, and its result.
+type lookup struct {
+	encoded string
+	key     []record.Value
+	row     *record.Row // nil if the row does not exist
+	large   bool        // the row exists, but did not fit into the round
+	shared  bool        // the key was requested more than once
+}
+
+// newLookups copies valid keys, because their caller may return before its round has run.
+func newLookups(of *shape, keys [][]record.Value) []*lookup {
+	size := 0
+	for _, key := range keys {
+		size += record.TupleBytes(key)
+	}
+	b, values := make([]byte, 0, size), make([]record.Value, 0, len(keys)*len(of.Key))
+	all, out := make([]lookup, len(keys)), make([]*lookup, len(keys))
+	for i, key := range keys {
+		b = record.AppendTuple(b[len(b):], key...)
+		values, _, _ = record.DecodeTuple(b, of.Key, values[len(values):])
+		all[i], out[i] = lookup{encoded: pack.View(b), key: slices.Clip(values)}, &all[i]
+	}
+	return out
 }
 
 // get reads the rows with the given keys, batched with other callers' lookups. All rows come from
-// one database snapshot, taken after the call starts.
+// one database snapshot, taken after the call starts. The error may be errTooLarge.
 func (s *rounds) get(
 	ctx context.Context, of *shape, keys [][]record.Value,
 ) ([]*record.Row, error) {
-	r, w, places := s.join(of, keys)
-	select {
-	case <-r.done:
-	case <-ctx.Done():
-		s.leave(r)
-		return nil, ctx.Err()
-	}
-	if r.broken != nil {
-		return nil, r.broken
+	all := newLookups(of, keys)
+	if err := s.wait(ctx, s.join(len(all), func(r *round) { r.add(of, all) })); err != nil {
+		return nil, err
 	}
 	rows := make([]*record.Row, len(keys))
-	for i, at := range places {
-		if row := w.rows[at]; row != nil {
-			rows[i] = row.Clone() // other callers may have requested the same row
+	for i, l := range all {
+		if l.large {
+			return nil, errTooLarge
+		}
+		if rows[i] = l.row; l.row != nil && l.shared {
+			rows[i] = l.row.Clone()
 		}
 	}
 	return rows, nil
 }
 
-// join adds keys to a batch of lookups that has not started yet. It returns the batch, and each
-// key's index in it.
-func (s *rounds) join(of *shape, keys [][]record.Value) (r *round, w *wanted, places []int) {
+// scan runs a query in the next round. After an error the query may still be running.
+func (s *rounds) scan(ctx context.Context, q *query) error {
+	return s.wait(ctx, s.join(scanKeys, func(r *round) { r.scans = append(r.scans, q) }))
+}
+
+func (s *rounds) wait(ctx context.Context, r *round) error {
+	select {
+	case <-r.done:
+		return r.broken
+	case <-ctx.Done():
+		s.leave(r)
+		return ctx.Err()
+	}
+}
+
+// join calls add with a round that has not started and has room for a number of keys.
+func (s *rounds) join(keys int, add func(*round)) *round {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	places = make([]int, len(keys))
-	if n := len(s.waiting); n > 0 {
-		r = s.waiting[n-1]
-		w = r.add(of, keys, places)
+	if n := len(s.waiting); n == 0 || s.waiting[n-1].keys+keys > roundKeysMax {
+		s.waiting = append(s.waiting, &round{done: make(chan struct{})})
 	}
-	if w == nil {
-		r = &round{done: make(chan struct{})}
-		s.waiting = append(s.waiting, r)
-		w = r.add(of, keys, places)
-	}
+	r := s.waiting[len(s.waiting)-1]
+	add(r)
+	r.keys += keys
 	r.waits++
 	// Use at most half of the connection pool. Running more batches at once would make each smaller
 	// and starve other transactions.
@@ -101,7 +143,7 @@ func (s *rounds) join(of *shape, keys [][]record.Value) (r *round, w *wanted, pl
 		s.running++
 		go s.run()
 	}
-	return r, w, places
+	return r
 }
 
 // leave removes one waiting caller from a batch of lookups. It cancels the batch's query if no
@@ -114,45 +156,42 @@ func (s *rounds) leave(r *round) {
 	}
 }
 
-// add adds keys to the batch and stores each key's index in the places slice. It returns nil if the
-// batch is full.
-func (r *round) add(of *shape, keys [][]record.Value, places []int) *wanted {
+// add adds lookups to the round. If the round already has a key, its lookup replaces the caller's.
+func (r *round) add(of *shape, all []*lookup) {
 	at := slices.IndexFunc(r.of, func(w *wanted) bool { return w.shape == of })
-	w := &wanted{shape: of, at: make(map[string]int)}
-	if at >= 0 {
-		w = r.of[at]
-	}
-	var encoded []byte
-	fresh := 0
-	for i, key := range keys {
-		encoded = record.AppendTuple(encoded[:0], key...)
-		known := false
-		if places[i], known = w.at[string(encoded)]; !known {
-			places[i] = -1
-			fresh++
-		}
-	}
-	if fresh > 0 && r.keys > 0 && r.keys+fresh > roundKeysMax {
-		return nil
-	}
 	if at < 0 {
-		r.of = append(r.of, w)
+		at = len(r.of)
+		r.of = append(r.of, &wanted{shape: of, at: make(map[string]*lookup, len(all))})
 	}
-	for i, key := range keys {
-		if places[i] >= 0 {
-			continue
+	w := r.of[at]
+	for i, l := range all {
+		if first := w.at[l.encoded]; first != nil {
+			all[i], first.shared = first, true
+		} else {
+			w.at[l.encoded], w.all = l, append(w.all, l)
 		}
-		encoded = record.AppendTuple(encoded[:0], key...)
-		if n, known := w.at[string(encoded)]; known { // the caller passed this key twice
-			places[i] = n
-			continue
-		}
-		places[i] = len(w.keys)
-		w.at[string(encoded)] = places[i]
-		w.keys = append(w.keys, cloned(key)) // copy the key, since the caller may return early
-		r.keys++
 	}
-	return w
+}
+
+// query returns the statement for one table's keys. The database omits documents that exceed their
+// share of roundBytesMax. It only knows their compressed size, so they are counted here too.
+func (r *round) query(w *wanted) *query {
+	s := w.shape
+	q := &query{into: newTarget(s, s.columns[len(s.Key):])}
+	if len(w.all) == 1 {
+		q.text, q.args = s.get, arguments(w.all[0].key)
+	} else {
+		at := func(row, column int) record.Value { return w.all[row].key[column] }
+		q.text, q.args = s.early, append(listed(s.Key, len(w.all), at), roundBytesMax/len(w.all))
+	}
+	q.each = func(row *record.Row, n int64) {
+		l := w.all[max(n, -n)-1]
+		if l.large = n < 0 || r.bytes+len(row.Doc) > roundBytesMax; !l.large {
+			r.bytes += len(row.Doc)
+			row.Key, l.row = l.key, row
+		}
+	}
+	return q
 }
 
 // run executes the queued batches of lookups until none is left.
@@ -179,17 +218,15 @@ func (s *rounds) run() {
 	}
 }
 
-// read fetches the rows for all keys in the batch, in one round trip.
+// read runs all statements of the batch in one round trip.
 func (r *round) read(ctx context.Context, s *Store) error {
 	x := &tx{Attempt: record.NewAttempt(ctx), ctx: ctx, store: s, begin: views}
 	defer x.release()
-	var once atomic.Bool
-	all := make([]*query, len(r.of))
-	for i, w := range r.of {
-		w.rows = make([]*record.Row, len(w.keys))
-		all[i] = w.shape.getMany(w.keys, func(row *record.Row, n int64) { w.rows[n-1] = row })
-		all[i].more = &once
+	all := r.scans
+	for _, w := range r.of {
+		all = append(all, r.query(w))
 	}
+	all[0].more = new(atomic.Bool) // no further read follows
 	err := x.ask(nil, all...)
 	var refused *pgconn.PgError
 	if err != nil && x.broken == nil ||

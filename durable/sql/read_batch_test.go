@@ -3,6 +3,8 @@ package sql
 import (
 	"context"
 	"fmt"
+	"runtime"
+	"strings"
 	"sync"
 	"sync/atomic"
 	"testing"
@@ -10,6 +12,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"github.com/thronggrid/throng/durable/recordtest/postgres"
+	"github.com/thronggrid/throng/grid/pack"
 	"github.com/thronggrid/throng/grid/record"
 )
 
@@ -96,4 +99,86 @@ func TestARowThatCannotBeRead(t *testing.T) {
 		})
 	}
 	busy.Wait()
+}
+
+// TestLargeRowsLeaveTheRound checks that a round refuses rows beyond its memory limit, however well they compress, and
+// that their readers still get them.
+func TestLargeRowsLeaveTheRound(t *testing.T) {
+	s := mustOpen(t, postgres.Start(t).Empty(t), 1, hot)
+	doc := pack.AppendString(pack.AppendString(pack.AppendMap(nil, 1), "x"), strings.Repeat("x", 3<<20))
+	var keys [][]record.Value
+	for n := range uint64(roundBytesMax/len(doc) + 1) {
+		keys = append(keys, key(n))
+		must(t, s.Update(t.Context(), func(tx record.Tx) error {
+			return tx.Put(hot, &record.Row{Key: key(n), Columns: key(n), Doc: doc})
+		}))
+	}
+	if _, err := s.rounds.get(t.Context(), s.stored.Load().of[hot], keys); err != errTooLarge {
+		t.Errorf("all rows in one round: %v", err)
+	}
+	var rows []*record.Row
+	var page record.Page
+	must(t, s.View(t.Context(), func(r record.Reader) (err error) {
+		rows, err = r.GetMany(hot, keys...)
+		return err
+	}))
+	must(t, s.View(t.Context(), func(r record.Reader) (err error) {
+		page, err = r.Scan(hot, record.Range{Limit: record.RowsMax})
+		return err
+	}))
+	if len(page.Rows) != 1 || page.Next == nil {
+		t.Errorf("a page of %d rows, next %x", len(page.Rows), page.Next)
+	}
+	for i, row := range append(rows, page.Rows...) {
+		if row == nil || len(row.Doc) != len(doc) {
+			t.Errorf("row %d is incomplete", i)
+		}
+	}
+}
+
+// TestScansShareARound checks that concurrent scans run in one round, and that each gets its own rows.
+func TestScansShareARound(t *testing.T) {
+	s := mustOpen(t, postgres.Start(t).Empty(t), 1, hot)
+	const scans = 5
+	s.rounds.running = s.pool.size() // hold back the round
+	var busy sync.WaitGroup
+	for n := range uint64(scans) {
+		must(t, s.Update(t.Context(), func(tx record.Tx) error {
+			return tx.Put(hot, &record.Row{Key: key(n), Columns: key(n)})
+		}))
+	}
+	var finished atomic.Bool
+	for n := range uint64(scans) {
+		busy.Go(func() {
+			defer finished.Store(true)
+			var page record.Page
+			err := s.View(t.Context(), func(r record.Reader) (err error) {
+				page, err = r.Scan(hot, record.Range{From: key(n), Limit: 1})
+				return err
+			})
+			if err != nil || len(page.Rows) != 1 || page.Rows[0].Key[0].Uint() != n ||
+				(page.Next == nil) != (n == scans-1) {
+				t.Errorf("from %d: %+v, %v", n, page, err)
+			}
+		})
+	}
+	for joined := false; !joined && !finished.Load(); runtime.Gosched() {
+		s.rounds.mu.Lock()
+		joined = len(s.rounds.waiting) == 1 && len(s.rounds.waiting[0].scans) == scans
+		s.rounds.mu.Unlock()
+	}
+	if finished.Load() {
+		t.Error("a scan ran outside the round")
+	}
+	s.rounds.run()
+	busy.Wait()
+}
+
+// FuzzResultRow checks that no result row causes a panic.
+func FuzzResultRow(f *testing.F) {
+	f.Add([]byte("12345678"), []byte(`{"a":1}`), uint8(record.TypeUUID))
+	f.Fuzz(func(_ *testing.T, cell, text []byte, of uint8) {
+		to := newTarget(newShape(hot, 1), []record.Column{{Type: record.Type(of%5 + 1)}})
+		_, _, _ = to.read([][]byte{cell, text, nil, make([]byte, 8)})
+	})
 }

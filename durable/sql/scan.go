@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"fmt"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/thronggrid/throng/grid/record"
@@ -25,21 +26,73 @@ func (x *tx) Scan(t *record.Table, r record.Range) (page record.Page, err error)
 	if bounds.Empty() {
 		return page, nil
 	}
-	query := s.scan(&r, &bounds)
-	size, all := 0, 0
-	query.each = func(row *record.Row, rows int64) {
-		size, all = size+row.Bytes(), int(rows)
-		if n := len(page.Rows); n == 0 || n < r.Limit && size <= record.PageBytesMax {
-			page.Rows = append(page.Rows, row)
+	if x.joins(&s.more.scan) {
+		page, err := x.scanInRound(s, r, &bounds)
+		if err != errTooLarge {
+			return page, x.joined(&s.more.scan, err)
 		}
 	}
+	query, p := s.scan(&r, &bounds), pager{limit: r.Limit}
+	query.each = func(row *record.Row, matches int64) {
+		p.add(row)
+		p.matches = int(matches)
+	}
 	if err := x.ask(s, query); err != nil {
+		return page, err
+	}
+	return p.page(t, bounds.Index), nil
+}
+
+// scanInRound reads a page together with other transactions' reads. It limits the size of each row
+// instead of their running total, which halves the database's work, and returns errTooLarge if the
+// page has a larger row.
+func (x *tx) scanInRound(s *shape, r record.Range, b *record.Bounds) (record.Page, error) {
+	from, _, args := s.source(&r, b)
+	for i, arg := range args {
+		if b, ok := arg.([]byte); ok {
+			args[i] = bytes.Clone(b) // the round may outlive this call
+		}
+	}
+	p, large := pager{limit: r.Limit}, false
+	err := x.store.rounds.scan(x.ctx, &query{args: args, into: newTarget(s, s.columns),
+		text: "SELECT " + strings.Join(names(s.columns), ", ") + ", " +
+			smallDocument(strconv.Itoa(record.PageBytesMax/r.Limit), "1::BIGINT") + from,
+		each: func(row *record.Row, n int64) {
+			p.matches++
+			large = p.add(row) && n < 0 || large
+		}})
+	switch {
+	case err != nil:
 		return record.Page{}, err
+	case large:
+		return record.Page{}, errTooLarge
 	}
-	if n := len(page.Rows); n < all {
-		page.Next = t.AppendPosition(nil, bounds.Index, page.Rows[n-1])
+	return p.page(s.Table, b.Index), nil
+}
+
+// pager collects the rows of one page.
+type pager struct {
+	rows         []*record.Row
+	limit, bytes int
+	matches      int // rows in the range, up to limit+1
+}
+
+// add appends the next row, and reports whether it was within the page's limits.
+func (p *pager) add(row *record.Row) bool {
+	p.bytes += row.Bytes()
+	fits := len(p.rows) == 0 || len(p.rows) < p.limit && p.bytes <= record.PageBytesMax
+	if fits {
+		p.rows = append(p.rows, row)
 	}
-	return page, nil
+	return fits
+}
+
+func (p *pager) page(t *record.Table, index int) record.Page {
+	page := record.Page{Rows: p.rows}
+	if n := len(p.rows); n < p.matches {
+		page.Next = t.AppendPosition(nil, index, p.rows[n-1])
+	}
+	return page
 }
 
 // where builds a WHERE clause.
@@ -120,9 +173,9 @@ func (w *where) cursor(r *record.Range, columns []record.Column, how string) {
 	w.compare(distinct, how, values)
 }
 
-// scan returns the query for one page of a range. The last column of each result row is the number
-// of matching rows, capped at Limit+1. Rows beyond the page's byte limit are omitted.
-func (s *shape) scan(r *record.Range, b *record.Bounds) *query {
+// source returns the clauses that select the first Limit+1 rows of a range, starting with FROM. It
+// also returns the ORDER BY clause separately.
+func (s *shape) source(r *record.Range, b *record.Bounds) (from, order string, args []any) {
 	columns := s.Position(b.Index)
 	w := conditions(r, b, columns)
 	direction := ""
@@ -133,11 +186,19 @@ func (s *shape) scan(r *record.Range, b *record.Bounds) *query {
 	if len(w.text) > 0 {
 		condition = " WHERE " + strings.Join(w.text, " AND ")
 	}
-	order := " ORDER BY " + strings.Join(names(columns), direction+", ") + direction
+	order = " ORDER BY " + strings.Join(names(columns), direction+", ") + direction
+	from = " FROM " + quote(s.Name) + condition + order + " LIMIT " + strconv.Itoa(r.Limit+1)
+	return from, order, w.args
+}
+
+// scan returns the query for one page of a range. The last column of each result row is the number
+// of matching rows, capped at Limit+1. Rows beyond the page's byte limit are omitted.
+func (s *shape) scan(r *record.Range, b *record.Bounds) *query {
+	from, order, args := s.source(r, b)
 	text := fmt.Sprintf(`SELECT %s, _rows FROM (SELECT *, count(*) OVER () AS _rows, `+
 		`sum(coalesce(pg_column_size(doc), 0) + coalesce(octet_length(_doc), 0)) OVER (%s `+
-		`ROWS BETWEEN UNBOUNDED PRECEDING AND 1 PRECEDING) AS _before FROM (SELECT * FROM %s%s%s `+
-		`LIMIT %d) AS p) AS q WHERE coalesce(_before, 0) <= %d%s`, s.list, order[1:],
-		quote(s.Name), condition, order, r.Limit+1, record.PageBytesMax, order)
-	return &query{text: text, args: w.args, into: newTarget(s, s.columns), more: &s.more.scan}
+		`ROWS BETWEEN UNBOUNDED PRECEDING AND 1 PRECEDING) AS _before FROM (SELECT *%s) `+
+		`AS p) AS q WHERE coalesce(_before, 0) <= %d%s`, s.list, order[1:],
+		from, record.PageBytesMax, order)
+	return &query{text: text, args: args, into: newTarget(s, s.columns), more: &s.more.scan}
 }

@@ -18,8 +18,7 @@ type shape struct {
 	list string // SELECT list, including the document
 	get  string
 	many string // selects several rows, each with the index of its key
-	// early is the query that prefetches rows. If a row's document is larger than the last
-	// argument, the query omits the document and negates the row's key index to signal that.
+	// early is like many, but omits documents larger than its last argument; see smallDocument.
 	early  string
 	put    string
 	add    string // INSERT that skips existing rows
@@ -65,6 +64,14 @@ func arrays(columns []record.Column, more ...string) string {
 	return "unnest(" + strings.Join(all, ", ") + ")"
 }
 
+// smallDocument returns the end of a SELECT list: the two document columns and a positive number.
+// If the stored document exceeds the given size, it is omitted and the number is negated.
+func smallDocument(size, number string) string {
+	when := "CASE WHEN coalesce(pg_column_size(doc), octet_length(_doc), 0) <= " + size + " THEN "
+	return when + "doc::TEXT END, " + when + "_doc END, " +
+		when + number + " ELSE -" + number + " END"
+}
+
 func newShape(t *record.Table, version int) *shape {
 	further := t.At(version).Columns
 	s := &shape{Table: t, version: version, columns: slices.Concat(t.Key, further)}
@@ -83,9 +90,8 @@ func newShape(t *record.Table, version int) *shape {
 	s.get = "SELECT " + rest + "doc::TEXT, _doc, 1::BIGINT FROM " + table + " WHERE " +
 		strings.Join(equal, " AND ")
 	s.many = "SELECT " + rest + "doc::TEXT, _doc, _at" + from
-	s.early = fmt.Sprintf("SELECT %[1]sCASE WHEN %[2]s THEN doc::TEXT END, CASE WHEN %[2]s THEN "+
-		"_doc END, CASE WHEN %[2]s THEN _at ELSE -_at END%[3]s", rest, fmt.Sprintf(
-		"coalesce(pg_column_size(doc), octet_length(_doc), 0) <= $%d::BIGINT", len(t.Key)+1), from)
+	s.early = "SELECT " + rest + smallDocument(fmt.Sprintf("$%d::BIGINT", len(t.Key)+1), "_at") +
+		from
 	s.remove = "DELETE FROM " + table + " WHERE (" + key + ") IN (SELECT * FROM " +
 		arrays(t.Key) + ")"
 	all := strings.Join(names(s.columns), ", ")

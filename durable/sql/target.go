@@ -2,68 +2,34 @@ package sql
 
 import (
 	"bytes"
+	"encoding/binary"
+	"errors"
 	"fmt"
-
-	"github.com/jackc/pgx/v5"
 
 	"github.com/thronggrid/throng/grid/record"
 )
 
-// target is a reusable destination for rows.Scan. It receives the selected table columns, the two
-// document columns and a final number (a key index or row count).
+// target decodes a query's result rows: the selected table columns, the two document columns and a
+// final number (a key index or row count). It reads the wire format directly, which is several
+// times faster than rows.Scan. pgx requests the binary format for all of our column types.
 type target struct {
-	shape     *shape
-	columns   []record.Column
-	cells     []cell
-	text, raw view
-	number    int64
-	all       []any // pointers for rows.Scan
+	shape   *shape
+	columns []record.Column
 }
 
-// cell holds one column value, in the field for its type.
-type cell struct {
-	number int64
-	id     [16]byte
-	bytes  view
-}
-
-// A view holds a column's bytes without copying them from the connection's buffer, so it is valid
-// only until the next row. A nil view means NULL.
-type view []byte
-
-// ScanBytes implements pgtype.BytesScanner.
-func (v *view) ScanBytes(b []byte) error {
-	*v = b
-	return nil
-}
-
-func newTarget(s *shape, columns []record.Column) *target {
-	t := &target{shape: s, columns: columns, cells: make([]cell, len(columns)),
-		all: make([]any, 0, len(columns)+3)}
-	for i, c := range columns {
-		switch c.Type {
-		case record.TypeUint, record.TypeInt:
-			t.all = append(t.all, &t.cells[i].number)
-		case record.TypeUUID:
-			t.all = append(t.all, &t.cells[i].id)
-		default:
-			t.all = append(t.all, &t.cells[i].bytes)
-		}
-	}
-	t.all = append(t.all, &t.text, &t.raw, &t.number)
-	return t
-}
+func newTarget(s *shape, columns []record.Column) *target { return &target{s, columns} }
 
 // read decodes the current result row. It also returns the query's last column, which is a key
 // index or a row count. The row's key is set only if the query selected the key columns.
-func (t *target) read(rows pgx.Rows) (*record.Row, int64, error) {
-	if err := rows.Scan(t.all...); err != nil {
-		return nil, 0, err
+func (t *target) read(cells [][]byte) (*record.Row, int64, error) {
+	if len(cells) != len(t.columns)+3 || len(cells[len(cells)-1]) != 8 {
+		return nil, 0, errors.New("the result has unexpected columns")
 	}
+	text, raw, number := cells[len(cells)-3], cells[len(cells)-2], cells[len(cells)-1]
 	values := make([]record.Value, len(t.columns))
 	for i, c := range t.columns {
 		var err error
-		if values[i], err = t.cells[i].value(c); err != nil {
+		if values[i], err = decodeCell(c, cells[i]); err != nil {
 			return nil, 0, err
 		}
 	}
@@ -73,30 +39,35 @@ func (t *target) read(rows pgx.Rows) (*record.Row, int64, error) {
 	}
 	r.Columns, _ = t.shape.Complete(values)
 	switch {
-	case t.raw != nil:
-		r.Doc = bytes.Clone(t.raw)
-	case t.text != nil:
+	case raw != nil:
+		r.Doc = bytes.Clone(raw)
+	case text != nil:
 		var err error
-		if r.Doc, err = fromJSON(t.text); err != nil {
+		if r.Doc, err = fromJSON(text); err != nil {
 			return nil, 0, err
 		}
 	}
-	return r, t.number, nil
+	return r, int64(binary.BigEndian.Uint64(number)), nil
 }
 
-func (c *cell) value(of record.Column) (v record.Value, err error) {
-	switch of.Type {
-	case record.TypeInt:
-		return record.Int(c.number), nil
-	case record.TypeUint:
-		if c.number < 0 {
-			return v, fmt.Errorf("the column %s: it is negative", of.Name)
-		}
-		return record.Uint(uint64(c.number)), nil
-	case record.TypeUUID:
-		return record.UUID(c.id), nil
-	case record.TypeString:
-		return record.String(string(c.bytes)), nil
+// decodeCell copies a column's value from PostgreSQL's binary format.
+func decodeCell(of record.Column, b []byte) (v record.Value, err error) {
+	switch {
+	case of.Type == record.TypeString:
+		return record.String(string(b)), nil
+	case of.Type == record.TypeBytes:
+		return record.Bytes(bytes.Clone(b)), nil
+	case of.Type == record.TypeUUID && len(b) == 16:
+		return record.UUID([16]byte(b)), nil
+	case of.Type == record.TypeUUID || len(b) != 8:
+		return v, fmt.Errorf("the column %s: it is not %v", of.Name, of.Type)
 	}
-	return record.Bytes(bytes.Clone(c.bytes)), nil
+	n := int64(binary.BigEndian.Uint64(b))
+	switch {
+	case of.Type == record.TypeInt:
+		return record.Int(n), nil
+	case n < 0:
+		return v, fmt.Errorf("the column %s: it is negative", of.Name)
+	}
+	return record.Uint(uint64(n)), nil
 }
