@@ -109,7 +109,7 @@
 // # Limits
 //
 // The limits of grid/record apply. Memory use is the block cache (including memtables), half as
-// much for the row cache, up to three times TransactionBytesMax per Update, and PageBytesMax per
-// page. An Update's callback blocks all other writers. Give rows that are used together a common
+// much for the row cache, up to three times TransactionBytesMax per Update, and about two pages per
+// Scan. An Update's callback blocks all other writers. Give rows that are used together a common
 // key prefix.
 package record

@@ -67,7 +67,7 @@ func (s *Store) view(ctx context.Context, f func(record.Reader) error) error {
 	x := &tx{Attempt: record.NewAttempt(ctx), store: s, shapes: s.shapes.Load()}
 	// Take the snapshot only after loading the table layouts. Any index that a layout lists as
 	// built is then complete in the snapshot.
-	x.from = s.pebble.NewSnapshot()
+	x.from = s.syncs.views.take(s.pebble)
 	defer x.release()
 	// Note the newest transaction that the snapshot may contain. We wait below until that
 	// transaction is durable, so that the caller never acts on data that a crash could lose.
@@ -205,7 +205,11 @@ func (s *Store) Close() error {
 // closeFiles closes Pebble and the high-water mark file.
 func (s *Store) closeFiles() error {
 	s.fs.Hurry()
-	err := s.pebble.Close()
+	var err error
+	if s.syncs != nil {
+		err = s.syncs.views.expire()
+	}
+	err = errors.Join(err, s.pebble.Close())
 	if s.mark != nil {
 		err = errors.Join(err, s.mark.close())
 	}

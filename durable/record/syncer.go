@@ -1,6 +1,7 @@
 package record
 
 import (
+	"errors"
 	"fmt"
 	"sync"
 	"sync/atomic"
@@ -24,6 +25,7 @@ type syncer struct {
 	mark  *mark
 	count *atomic.Uint64 // completed syncs
 	begun atomic.Uint64  // number of the last transaction that may be visible
+	views snapshots
 
 	key, number []byte // encoding buffers, owned by the syncing goroutine
 
@@ -58,7 +60,7 @@ func newSyncer(
 // apply makes a transaction visible, and returns its number. The caller holds the write lock.
 func (y *syncer) apply(b *pebble.Batch) (uint64, error) {
 	n := y.begun.Add(1)
-	if err := b.Commit(pebble.NoSync); err != nil {
+	if err := errors.Join(b.Commit(pebble.NoSync), y.views.expire()); err != nil {
 		_ = y.latch.Fail(fmt.Errorf("write to the record tables: %w", err))
 	}
 	y.mu.Lock()
