@@ -98,6 +98,13 @@ type readObjectsRequest struct {
 	} `json:"object_ids" pb:"1"`
 }
 
+// ReadsOneObject reports whether a request reads a single storage object. Its reply is then at most
+// a quarter as large as other replies of a Large method can be.
+func ReadsOneObject(request any) bool {
+	q, ok := request.(*readObjectsRequest)
+	return ok && len(q.ObjectIDs) == 1
+}
+
 // readObjects returns the requested objects, sorted and without duplicates.
 func readObjects(c *Call, q *readObjectsRequest) (out objectList, err error) {
 	ids := make([]storage.ObjectID, len(q.ObjectIDs))

@@ -121,7 +121,7 @@ func (b *protoBinding) serve(q *request) (any, error) {
 	var out []byte
 	m := b.Method
 	m.Handle = func(c *api.Call, request any) (reply any, err error) {
-		err = b.server.limitLarge(&b.Method, c, func() (err error) {
+		err = b.server.limitLarge(&b.Method, c, request, func() (err error) {
 			if reply, err = b.Handle(c, request); err == nil {
 				out = b.encode(reply)
 			}

@@ -105,12 +105,19 @@ var (
 // largeRepliesMax is the number of potentially large replies that can be built concurrently.
 const largeRepliesMax = 16
 
+// objectRepliesMax is the same limit for reads of one object. Their replies are smaller, and the
+// more of them run at once, the more share a database statement.
+const objectRepliesMax = 4 * largeRepliesMax
+
 // limitLarge calls a function that builds a method's reply. If the reply can be large, concurrency
 // is limited to bound memory use. The body has already been read, so a slow client cannot hold up
 // others.
-func (s *Server) limitLarge(m *api.Method, c *api.Call, build func() error) error {
+func (s *Server) limitLarge(m *api.Method, c *api.Call, request any, build func() error) error {
 	if !m.Large {
 		return build()
+	}
+	if api.ReadsOneObject(request) {
+		return s.objectReplies.Do(c.Context(), build)
 	}
 	return s.largeReplies.Do(c.Context(), build)
 }
@@ -118,7 +125,7 @@ func (s *Server) limitLarge(m *api.Method, c *api.Call, build func() error) erro
 // encodeLarge runs a method and encodes its reply as JSON, both within limitLarge.
 func (s *Server) encodeLarge(m *api.Method, c *api.Call, request any) (any, error) {
 	var b []byte
-	err := s.limitLarge(m, c, func() error {
+	err := s.limitLarge(m, c, request, func() error {
 		reply, err := m.Handle(c, request)
 		if err == nil {
 			buffer := buffers.Get().(*[bufferBytes]byte)

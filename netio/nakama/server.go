@@ -36,8 +36,9 @@ type Server struct {
 
 	apiKeys, httpKeys, serverKeys credential.Accepted
 
-	deadlines    deadline.Shared
-	largeReplies *budget.Budget // limits how many large replies are built at once
+	deadlines     deadline.Shared
+	largeReplies  *budget.Budget // limits how many large replies are built at once
+	objectReplies *budget.Budget // the same for reads of one storage object
 }
 
 var _ http.Handler = (*Server)(nil)
@@ -70,6 +71,7 @@ func New(o Options) (*Server, error) {
 	s := &Server{options: o, logins: logins, matches: credential.NewMatches(o.Keys, o.Now),
 		recorder:     newLoginRecorder(o.Calls.Telemetry),
 		largeReplies: o.Calls.Budgets().Get(call.DatabaseBudget("storage reads", largeRepliesMax))}
+	s.objectReplies = o.Calls.Budgets().Get(call.DatabaseBudget("object reads", objectRepliesMax))
 	s.socket = envelope.Socket{Match: s.matches.Match, Token: s.matchToken, Hooks: o.Calls}
 	s.service = api.Service{Accounts: account.Client{Calls: o.Calls}, Tokens: tokens{s},
 		SingleSession: o.SingleSession, HookResultBytesMax: o.BodyBytesMax,

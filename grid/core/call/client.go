@@ -307,7 +307,7 @@ func (c *Client) Query(
 ) ([]byte, error) {
 	w := c.take(new(telemetry.Request)) // internal queries are not recorded in metrics
 	defer c.put(w)
-	return w.readSlot(ctx, grid.Leader, slot, kind, body, nil)
+	return w.readSlot(ctx, grid.Leader, slot, kind, body)
 }
 
 // Command executes an internal command, which clients cannot send, on a slot. A request ID ensures

@@ -83,7 +83,7 @@ func (w *worker) write(
 func (w *worker) read(
 	ctx context.Context, op *grid.Op, level grid.Level, slot grid.Slot, body []byte,
 ) ([]byte, error) {
-	reply, err := w.readSlot(ctx, level, slot, op.Kind, body, nil)
+	reply, err := w.readSlot(ctx, level, slot, op.Kind, body)
 	switch {
 	case err != grid.ErrPartial:
 		return reply, err
@@ -104,7 +104,7 @@ func (w *worker) gather(
 	}
 	g := grid.Gathering{Level: level,
 		Read: func(slot grid.Slot, kind grid.Kind, body, out []byte) ([]byte, error) {
-			reply, err := w.readSlot(ctx, level, slot, kind, body, nil)
+			reply, err := w.readSlot(ctx, level, slot, kind, body)
 			return append(out, reply...), err
 		}}
 	return g.Finish(op.Scatter, body, part, nil)
@@ -112,9 +112,9 @@ func (w *worker) gather(
 
 // readSlot queries one slot, here or on another node.
 func (w *worker) readSlot(
-	ctx context.Context, level grid.Level, slot grid.Slot, kind grid.Kind, body, out []byte,
+	ctx context.Context, level grid.Level, slot grid.Slot, kind grid.Kind, body []byte,
 ) ([]byte, error) {
-	reply, err := w.shards.Read(slot, level, kind, body, out)
+	reply, err := w.readLocal(level, slot, kind, body)
 	if err != grid.ErrRemote {
 		return reply, err
 	}
@@ -125,6 +125,24 @@ func (w *worker) readSlot(
 		})
 		return err
 	})
+	return reply, err
+}
+
+// replyBuffer is scratch space, so that a typical reply is allocated once instead of growing.
+type replyBuffer [4 << 10]byte
+
+var replyBuffers = sync.Pool{New: func() any { return new(replyBuffer) }}
+
+// readLocal queries a slot on this node, or returns grid.ErrRemote.
+func (w *worker) readLocal(
+	level grid.Level, slot grid.Slot, kind grid.Kind, body []byte,
+) ([]byte, error) {
+	buffer := replyBuffers.Get().(*replyBuffer)
+	defer replyBuffers.Put(buffer)
+	reply, err := w.shards.Read(slot, level, kind, body, buffer[:0])
+	if cap(reply) <= len(buffer) {
+		reply = append([]byte(nil), reply...)
+	}
 	return reply, err
 }
 
