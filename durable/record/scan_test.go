@@ -45,3 +45,31 @@ func TestDeepPagesReadFewBlocks(t *testing.T) {
 		}
 	}
 }
+
+// TestIndexPagesOfLargeRows pages through an index whose first rows are the last in key order, so that they are not
+// among the rows that are loaded in advance.
+func TestIndexPagesOfLargeRows(t *testing.T) {
+	table := logs()
+	s := mustOpen(t, testOptions(t, vfs.NewMem(), table))
+	defer func() { must(t, s.Close()) }()
+	const rows = 9
+	for step := range uint64(rows) {
+		put(t, s, table, logRow(1, step, rows-step, record.PageBytesMax/4))
+	}
+	r, last := record.Range{Index: "by_last", Limit: rows}, uint64(0)
+	for range 3 {
+		must(t, s.View(t.Context(), func(v record.Reader) error {
+			page, err := v.Scan(table, r)
+			for _, row := range page.Rows {
+				if last++; row.Columns[0].Uint() != last {
+					t.Errorf("row %d is %v", last, row.Columns)
+				}
+			}
+			r.After = page.Next
+			return err
+		}))
+	}
+	if last != rows || r.After != nil {
+		t.Errorf("three pages have %d rows, next %x", last, r.After)
+	}
+}
