@@ -43,12 +43,12 @@ func parts() []part {
 	}
 	return []part{
 		of("connect", "connect -n 14000", "T1", "T2"),
-		of("peer", "peer redis --rounds 5 --seconds 1", peer.Comparisons()...),
-		of("boards", "boards --seconds 60 --restarts 5", "T6", "T7", "T11"),
+		of("peer", "peer redis --rounds 5", peer.Comparisons()...),
+		of("boards", "boards", "T6", "T7", "T11"),
 		of("replicas", "boards --nodes 3", "T12"),
 		of("failover", "failover", "T13"),
 		of("rolling", "rolling", "T14"),
-		of("idle", "idle --nodes 3 --shards 64 --seconds 10", "T15"),
+		of("idle", "idle --nodes 3 --shards 64", "T15"),
 	}
 }
 

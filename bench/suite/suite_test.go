@@ -15,7 +15,7 @@ import (
 // program imitates throng bench. It prints a passing report, a failing report, or none.
 const program = `#!/bin/sh
 case "$*" in
-"bench peer redis --rounds 5 --seconds 1 --only T3 --redis r --beside v -o json")
+"bench peer redis --rounds 5 --only T3 --redis r --beside v -o json")
   echo '{"checks": [{"name": "<b>", "ok": true}],
   "metrics": [{"name": "rate", "value": 3000}], "peers": [{"name": "redis", "metrics": [{"name": "rate", "value": 7}]}],
   "targets": [{"id": "T3", "value": 6, "want": "≥ 2 ×", "met": true, "limit": 2, "runs": [2, 6, 99]}]}';;
