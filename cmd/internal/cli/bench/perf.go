@@ -42,7 +42,7 @@ rolling and idle. --report also writes an HTML page with plots and each
 benchmark's command line.
 
 Needs redis-server and an otherwise idle machine. The report notes if valkey-server
-or --baseline is missing. Takes about fifteen minutes.`
+or --baseline is missing. Takes about twenty minutes.`
 
 func newAll() *cobra.Command {
 	var o suite.Options
