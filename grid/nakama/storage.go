@@ -98,11 +98,12 @@ type readObjectsRequest struct {
 	} `json:"object_ids" pb:"1"`
 }
 
-// ReadsOneObject reports whether a request reads a single storage object. Its reply is then at most
-// a quarter as large as other replies of a Large method can be.
-func ReadsOneObject(request any) bool {
+// ReadsOneObject reports whether a request reads a single storage object, which the limits keep to
+// a quarter of the size that other replies of a Large method can have.
+func ReadsOneObject(request any, l *grid.Limits) bool {
 	q, ok := request.(*readObjectsRequest)
-	return ok && len(q.ObjectIDs) == 1
+	return ok && len(q.ObjectIDs) == 1 &&
+		l.Of(grid.StorageValueBytesBound) <= storage.ReplyBytesMax/4
 }
 
 // readObjects returns the requested objects, sorted and without duplicates.

@@ -116,7 +116,7 @@ func (s *Server) limitLarge(m *api.Method, c *api.Call, request any, build func(
 	if !m.Large {
 		return build()
 	}
-	if api.ReadsOneObject(request) {
+	if api.ReadsOneObject(request, s.options.Calls.StateLimits()) {
 		return s.objectReplies.Do(c.Context(), build)
 	}
 	return s.largeReplies.Do(c.Context(), build)
