@@ -35,7 +35,7 @@ func TestSwappedBoardsAreReadOffTheLoop(t *testing.T) {
 			}
 			disk.Reads.Store(0)
 			disk.OnRead = func() {
-				if stack := debug.Stack(); !bytes.Contains(stack, []byte("conns.(*Workers)")) {
+				if stack := debug.Stack(); !bytes.Contains(stack, []byte("conns.(*runner).work(")) {
 					t.Errorf("the disk is read outside a worker:\n%s", stack)
 				}
 			}
