@@ -40,7 +40,7 @@ func TestMemoryLimitRefusesBeforeTheServerDies(t *testing.T) {
 	}
 	defer c.Close()
 
-	boards := fillMemory(ctx, t, c)
+	boards := fillMemory(ctx, t, c, 0)
 	if boards < 2 { // usually 6 boards fit, but the Raft log uses a varying share of the limit
 		t.Errorf("refused after %d boards", boards)
 	}
@@ -52,6 +52,12 @@ func TestMemoryLimitRefusesBeforeTheServerDies(t *testing.T) {
 		t.Errorf("a read gives %+v, %v", info, err)
 	}
 	late, err := throng.Dial(ctx, client.Options{Credential: client.Custom("late-comer")})
+	// Temporary buffers count too, so the server may have fallen below the limit again.
+	for tries := 0; err == nil && tries < 3; tries++ {
+		late.Close()
+		boards = fillMemory(ctx, t, c, boards-1)
+		late, err = throng.Dial(ctx, client.Options{Credential: client.Custom("late-comer")})
+	}
 	if err == nil {
 		late.Close()
 	}
@@ -79,9 +85,9 @@ const (
 func boardName(i int) string { return fmt.Sprintf("full/%d", i) }
 
 // fillMemory creates and fills boards until the server reaches its memory limit, and returns the number of boards.
-func fillMemory(ctx context.Context, t *testing.T, c *client.Client) (boards int) {
+func fillMemory(ctx context.Context, t *testing.T, c *client.Client, first int) (boards int) {
 	t.Helper()
-	for ; ctx.Err() == nil; boards++ {
+	for boards = first; ctx.Err() == nil; boards++ {
 		short, cancel := context.WithTimeout(ctx, 2*time.Second)
 		err := fillBoard(short, c, boards)
 		late := short.Err() != nil
