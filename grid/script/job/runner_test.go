@@ -16,6 +16,7 @@ import (
 	"github.com/thronggrid/throng/grid/core/slot/slottest"
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/leaderboard"
+	"github.com/thronggrid/throng/grid/script/backend"
 	"github.com/thronggrid/throng/grid/script/job"
 	"github.com/thronggrid/throng/grid/script/module"
 	"github.com/thronggrid/throng/grid/wallet"
@@ -102,6 +103,29 @@ func TestWhichJobs(t *testing.T) {
 	w.pass(time.Hour)
 	if got, want := w.runAll(2), []string{"tidy 00:08"}; !slices.Equal(got, want) {
 		t.Errorf("after an hour without a handler for boards: %q, want %q", got, want)
+	}
+}
+
+// TestWalletRequestOfJobIsUnchanged checks that a job does not ask for whole wallets. Its requests must match the ones
+// that an earlier release recorded.
+func TestWalletRequestOfJobIsUnchanged(t *testing.T) {
+	w := newWorld(t, job.Plan{Schedules: []job.Schedule{{Name: "pay", Cron: "1 0 * * *"}}})
+	w.pass(time.Minute)
+	var currencies []int
+	pay := func(ctx context.Context, currency string) {
+		r, err := backend.Client{Calls: job.WithHistory(w.calls), Script: true}.UpdateWallets(ctx,
+			[]wallet.Change{{User: grid.ID{1}, Amounts: wallet.Amounts{currency: 1}}})
+		if err != nil {
+			t.Fatal(err)
+		}
+		currencies = append(currencies, len(r.Wallets[0]))
+	}
+	pay(t.Context(), "gems")
+	pay(t.Context(), "coins")
+	_, err := job.Runner{Calls: w.calls, Clock: w}.RunNext(t.Context(), 1,
+		func(ctx context.Context, _ job.Job) error { pay(ctx, "coins"); return nil })
+	if want := []int{1, 2, 1}; err != nil || !slices.Equal(currencies, want) {
+		t.Errorf("the replies list %v currencies, want %v: %v", currencies, want, err)
 	}
 }
 
