@@ -14,8 +14,8 @@ import (
 // gateway sends it when a player opens a new session, to remove the player's older sessions on
 // failed gateways from matches, parties and matchmaking.
 //
-// An isolated gateway considers all others failed, and its request may arrive after the player has
-// moved to one of them. The request therefore has no effect unless the new session is still on its
+// An isolated gateway may report a healthy one, and its request may arrive after the player has
+// moved there. The request therefore has no effect unless the new session is still on its
 // connection, and it spares sessions that were opened after it was sent.
 type ReleaseRequest struct {
 	User   grid.ID

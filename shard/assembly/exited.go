@@ -13,8 +13,13 @@ import (
 // exits tracks nodes that have exited or gone silent, until the cluster declares them dead. A
 // connection that was merely closed does not count: that node is probably still serving players.
 type exits struct {
-	mu     sync.Mutex // serializes updates of fences
-	fences atomic.Pointer[grid.Fences]
+	fences atomic.Pointer[grid.Fences] // a copy of lost, or empty while isolated
+
+	mu   sync.Mutex
+	lost grid.Fences
+	// isolated is set when most nodes are lost, because the fault is then probably this node's
+	// own. It stays set until no node is lost, since the links come back one by one.
+	isolated bool
 }
 
 // Exited returns the nodes that have exited or gone silent but have not been declared dead yet. For
@@ -32,7 +37,7 @@ func (n *Node) Exited() grid.Fences {
 func (n *Node) updateExits(e peer.Event, t *meta.Topology) {
 	n.exits.mu.Lock()
 	defer n.exits.mu.Unlock()
-	fences := slices.Clone(n.Exited())
+	fences := slices.Clone(n.exits.lost)
 	lost := e.State == peer.Gone || e.Silent
 	// Releasing an exited node's sessions (session.KindRelease) needs feature level 3.
 	if lost && t.Level >= 3 {
@@ -43,5 +48,16 @@ func (n *Node) updateExits(e peer.Event, t *meta.Topology) {
 		return at == nil || at.State != meta.Live || at.Incarnation >= fence.Incarnation() ||
 			e.State == peer.Up && e.Node+1 == fence
 	})
+	live := 0
+	for i := range t.Nodes {
+		if t.Nodes[i].State == meta.Live {
+			live++
+		}
+	}
+	n.exits.lost = fences
+	n.exits.isolated = len(fences) > 0 && (n.exits.isolated || 2*len(fences) > live)
+	if n.exits.isolated {
+		fences = nil
+	}
 	n.exits.fences.Store(&fences)
 }
