@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"strconv"
+	"strings"
 	"unicode"
 
 	lua "github.com/yuin/gopher-lua"
@@ -54,6 +55,9 @@ func syntaxError(text []byte) error {
 	d := json.NewDecoder(bytes.NewReader(text))
 	err, at := d.Decode(new(json.RawMessage)), int64(len(text))
 	if syntax, ok := errors.AsType[*json.SyntaxError](err); ok {
+		if strings.HasSuffix(syntax.Error(), "exceeded max depth") {
+			return errDepth
+		}
 		at = min(at, max(0, syntax.Offset-1))
 	} else if err == nil {
 		err, at = errors.New("unexpected data after the JSON value"), d.InputOffset()

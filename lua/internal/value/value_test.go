@@ -31,6 +31,7 @@ func TestJSON(t *testing.T) {
 	for text, want := range map[string]string{
 		`{"a":1} x`: "unexpected data", `[`: "EOF", `{"a":}`: "invalid", "[1,\n2,\n// x\n3]": "(line 3)",
 		strings.Repeat("[", 200) + strings.Repeat("]", 200): "nested",
+		strings.Repeat("[", 11_000):                         "nested",
 		"[" + strings.Repeat("{},", valuesMax) + "1]":       "more than 50000 values",
 	} {
 		if _, err := FromJSON(l, []byte(text)); err == nil || !strings.Contains(err.Error(), want) {
