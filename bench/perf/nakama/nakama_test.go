@@ -56,8 +56,17 @@ func TestSummary(t *testing.T) {
 	if mean := b.r.Targets[0]; math.Abs(mean.Value-8) > 1e-9 || mean.Met || !b.r.Targets[1].Met || !b.r.OK {
 		t.Errorf("targets %+v, OK %t", b.r.Targets, b.r.OK)
 	}
+	if !bytes.Contains([]byte(b.Summary), []byte("16384.0× less")) {
+		t.Error(b.Summary)
+	}
 	plot := b.plot()
-	if err := xml.Unmarshal(plot, new(struct{})); err != nil || !bytes.Contains(plot, []byte("8.0× less")) {
+	b.servers, b.Report = b.servers[1:], t.TempDir()
+	program.Must(t, b.summarize())
+	if _, err := os.Stat(filepath.Join(b.Report, "cpu.svg")); err == nil {
+		t.Error("a run without Nakama wrote cpu.svg")
+	}
+	if err := xml.Unmarshal(plot, new(struct{})); err != nil ||
+		!bytes.Contains(plot, []byte("8.0× less at the fixed rate")) {
 		t.Errorf("%v in %s", err, plot)
 	}
 }

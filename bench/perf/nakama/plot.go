@@ -13,7 +13,7 @@ const (
 	plotWidth = 840
 	margin    = 20
 	barsLeft  = 250
-	barsTop   = 108
+	barsTop   = 120
 	barLength = 450
 	barPitch  = 13
 	rowGap    = 11
@@ -46,13 +46,14 @@ func (b *run) plot() []byte {
 		`fill="#1f2328">`+"\n", plotWidth, height))
 	out.box(0, 0, plotWidth, height, "#fff") // keeps the text readable on a dark page
 	out.text(margin, 32, `font-size="18" font-weight="bold"`,
-		"CPU time per operation, including the database (shorter is better)")
+		"CPU time per operation at full speed, including the database (shorter is better)")
 	for i, s := range b.servers {
 		x := margin + i*(plotWidth-2*margin)/len(styles)
 		out.box(x, 55, 12, 12, styles[s.name].color)
 		out.text(x+18, 66, `font-weight="bold"`, styles[s.name].title)
-		if mean, _, ok := b.mean(s.name, "-js"); ok && s.name != Nakama {
+		if mean, paced, ok := b.mean(s.name, "-js"); ok && s.name != Nakama {
 			out.text(x+18, 83, note, times(mean)+" (geometric mean, Lua)")
+			out.text(x+18, 98, note, times(paced)+" at the fixed rate")
 		}
 	}
 	for i, w := range b.rows {
@@ -72,8 +73,9 @@ func (b *run) plot() []byte {
 			out.text(barsLeft+length+6, y+j*barPitch+10, `font-size="11"`, label)
 		}
 	}
-	out.text(margin, height-14, note, fmt.Sprintf("Each row has its own scale. Full speed, "+
-		"one request at a time per connection, %s accounts, %d cores, median of %d.",
+	out.text(margin, height-14, note, fmt.Sprintf("Each row has its own scale. "+
+		"Full speed favours batching; "+
+		"one request per connection, %s accounts, %d cores, median of %d.",
 		report.Number(float64(b.Accounts)), b.r.Env.Cores, b.Rounds))
 	return append(out, "</svg>\n"...)
 }

@@ -98,6 +98,25 @@ func (b *run) targets(s *server) {
 	}
 }
 
+// table lists the servers' CPU times side by side.
+func (b *run) table() string {
+	out := fmt.Appendf(nil, "\nCPU time per operation at full speed\n%-10s", "workload")
+	for _, s := range b.servers {
+		out = fmt.Appendf(out, " %24s", s.name)
+	}
+	for _, w := range b.rows {
+		out = fmt.Appendf(out, "\n%-10s", w.name)
+		for _, s := range b.servers {
+			cell := fmt.Sprintf("%.1f µs", report.MedianOf(w.full[s.name], cpuOf))
+			if s.name != Nakama && w.full[Nakama] != nil {
+				cell += fmt.Sprintf(" %11s", times(advantage(w.full, s.name)))
+			}
+			out = fmt.Appendf(out, " %24s", cell)
+		}
+	}
+	return string(out) + "\n"
+}
+
 // summarize completes the report, and saves it with the plot.
 func (b *run) summarize() error {
 	for _, s := range b.servers {
@@ -106,6 +125,7 @@ func (b *run) summarize() error {
 			b.targets(s)
 		}
 	}
+	b.Summary = b.table()
 	if b.Report == "" {
 		return nil
 	}
@@ -113,8 +133,12 @@ func (b *run) summarize() error {
 	if err := b.r.WriteJSON(&text); err != nil {
 		return err
 	}
+	prefix := ""
+	if b.servers[0].name != Nakama {
+		prefix = "throng-only-" // keeps a comparison in the same directory
+	}
 	for name, data := range map[string][]byte{"nakama.json": text.Bytes(), "cpu.svg": b.plot()} {
-		if err := os.WriteFile(filepath.Join(b.Report, name), data, 0o644); err != nil {
+		if err := os.WriteFile(filepath.Join(b.Report, prefix+name), data, 0o644); err != nil {
 			return fmt.Errorf("--report: %w", err)
 		}
 	}

@@ -47,6 +47,8 @@ type Options struct {
 	Seconds  float64 // the length of each measurement
 	Report   string  // optional directory for the plot and the profiles
 	Profile  bool    // record Throng's CPU profile for each workload
+
+	Summary string // set by Run: the table that ends the text output
 }
 
 // Defaults returns the default options.
@@ -126,6 +128,9 @@ func (o *Options) Run(ctx context.Context, r *runner.Runner) error {
 // prepare gives a server its data, and checks that the measured processes did that work.
 func (b *run) prepare(ctx context.Context, s *server, selected []workload) error {
 	used, err := s.cost(ctx, func() error { return s.seed(ctx, b.Accounts, selected) })
+	if n := s.retries.Load(); n > 0 {
+		b.r.Logf("%s: retried %d friend requests after HTTP status 503", s.name, n)
+	}
 	if err != nil {
 		return err
 	}

@@ -9,6 +9,7 @@ import (
 	"net/http"
 	"slices"
 	"strconv"
+	"sync/atomic"
 	"time"
 
 	"github.com/thronggrid/throng/bench/internal/player"
@@ -29,6 +30,7 @@ type server struct {
 
 	accounts  []account
 	signedUp  [inFlight][]account // by connection
+	retries   atomic.Int64        // during setup
 	turns     int
 	performed int64 // operations of the current workload, including warm-up
 
@@ -139,7 +141,8 @@ func (s *server) probe(ctx context.Context) (config map[string]string, err error
 	if a.token, _, err = c.authenticate(a, true); hasStatus(err, http.StatusUnauthorized) {
 		return nil, errors.New("it rejects the server key; pass its socket.server_key as --key")
 	} else if err != nil {
-		return nil, fmt.Errorf("log in: %w", process.Outcome(ctx, err))
+		return nil, fmt.Errorf("log in: %w; --addr must be the HTTP API (usually port 7350), "+
+			"not gRPC (7349) or the console (7351)", process.Outcome(ctx, err))
 	}
 	var body []byte
 	for _, function := range []string{"bench_echo_lua", "bench_echo_js", "bench_database"} {

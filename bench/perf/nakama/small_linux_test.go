@@ -153,3 +153,18 @@ func TestLatencyCountsFromSchedule(t *testing.T) {
 		t.Errorf("got %+v, %v", m, err)
 	}
 }
+
+func TestUnavailableServer(t *testing.T) {
+	busy := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+		w.WriteHeader(http.StatusServiceUnavailable)
+	}))
+	defer busy.Close()
+	s := &server{addr: busy.Listener.Addr().String()}
+	err := s.each(t.Context(), 1, func(c *client, _ int) error { return c.addFriends(&account{}, "a") })
+	if err == nil || s.retries.Load() != 4 {
+		t.Errorf("%v after %d retries", err, s.retries.Load())
+	}
+	if _, err := s.probe(t.Context()); err == nil || !strings.Contains(err.Error(), "7350") {
+		t.Errorf("no hint in %v", err)
+	}
+}

@@ -5,6 +5,7 @@ import (
 	"context"
 	"fmt"
 	"math/rand/v2"
+	"net/http"
 	"slices"
 	"strconv"
 	"strings"
@@ -117,8 +118,7 @@ func (s *server) seed(ctx context.Context, n int, selected []workload) error {
 		{saves, n, (*client).writeSave},
 		{scores, n, (*client).writeScore},
 		{ranking, n, (*client).enterRanking},
-		{friendships, s.listers() * (friendCount + 1), (*client).invite},
-		{friendships, s.listers(), (*client).accept},
+		{friendships, s.listers(), (*client).befriend},
 	} {
 		if step.part != 0 && step.part&needs == 0 {
 			continue
@@ -159,20 +159,30 @@ func (c *client) enterRanking(a *account) error {
 // and have no friends in common: account i is a friend of account i modulo that number.
 func (s *server) listers() int { return len(s.accounts) / (friendCount + 1) }
 
-func (c *client) invite(a *account) error {
-	if a.index < c.listers() {
-		return nil
+// addFriends retries a request that the server rejects as temporarily unavailable.
+func (c *client) addFriends(a *account, ids ...string) error {
+	for attempt := 1; ; attempt++ {
+		err := c.expect(a, "POST /v2/friend?ids="+strings.Join(ids, "&ids="), "")
+		if attempt == 5 || !hasStatus(err, http.StatusServiceUnavailable) {
+			return err
+		}
+		c.retries.Add(1)
 	}
-	return c.expect(a, "POST /v2/friend?ids="+c.accounts[a.index%c.listers()].id, "")
 }
 
-func (c *client) accept(a *account) error {
+// befriend builds a player's list on one connection, so that its changes never contend.
+func (c *client) befriend(a *account) error {
 	var ids []string
 	for i := range friendCount {
-		ids = append(ids, c.accounts[a.index+(i+1)*c.listers()].id)
+		friend := &c.accounts[a.index+(i+1)*c.listers()]
+		if err := c.addFriends(friend, a.id); err != nil {
+			return err
+		}
+		c.conn.SetDeadline(time.Now().Add(replyTimeout))
+		ids = append(ids, friend.id)
 	}
 	for some := range slices.Chunk(ids, 10) {
-		if err := c.expect(a, "POST /v2/friend?ids="+strings.Join(some, "&ids="), ""); err != nil {
+		if err := c.addFriends(a, some...); err != nil {
 			return err
 		}
 	}

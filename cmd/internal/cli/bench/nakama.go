@@ -21,6 +21,7 @@ database, because the run leaves its accounts and their data there:
 
   throng bench peer nakama --write-modules ./modules
   nakama migrate up --database.address USER@127.0.0.1:5432/DB
+  export NAKAMA_TELEMETRY=0
   nakama --database.address USER@127.0.0.1:5432/DB --runtime.path ./modules \
     --socket.address 127.0.0.1 --console.address 127.0.0.1 --logger.level warn
 
@@ -57,7 +58,11 @@ func newNakama() *cobra.Command {
 	})
 	c.RunE = func(cmd *cobra.Command, args []string) error {
 		if !f.Changed("write-modules") {
-			return c.execute(cmd, args)
+			err := c.execute(cmd, args)
+			if err == nil && cmd.Flag("output").Value.String() != "json" {
+				_, err = fmt.Fprint(cmd.OutOrStdout(), o.Summary)
+			}
+			return err
 		}
 		if err := nakama.WriteModules(*modules); err != nil {
 			return fmt.Errorf("--write-modules: %w", err)
