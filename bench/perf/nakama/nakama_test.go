@@ -47,8 +47,9 @@ func TestSummary(t *testing.T) {
 	b.newServer(Nakama, "", "")
 	b.newServer(Embedded, "", "")
 	for _, w := range workloads() {
-		// One row in twelve doubles the mean. JavaScript and the outlier must not count.
-		cpu := 4 * max(1, map[string]float64{"friends": 1 << 12, "echo-js": 99}[w.name])
+		// One row doubles the mean. The two JavaScript rows and the outlier must not count.
+		doubling := math.Exp2(float64(len(workloads()) - 2))
+		cpu := 4 * max(1, map[string]float64{"friends": doubling, "echo-js": 99}[w.name])
 		samples := map[string][]sample{Nakama: {{cpu: cpu}}, Embedded: {{cpu: 1}, {cpu: 50}, {cpu: 1}}}
 		b.record(row{workload: w, full: samples, paced: samples})
 	}

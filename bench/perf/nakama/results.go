@@ -57,11 +57,15 @@ func (b *run) record(w row) {
 	b.r.Check(w.name+": every answer is correct", true, "%d operations measured", ops)
 }
 
-// mean returns the geometric mean of a server's advantage over the twelve workloads that remain
+// mean returns the geometric mean of a server's advantage over the workloads that remain
 // without one language's, at full speed and at the fixed rate. It returns false in a partial run.
 func (b *run) mean(server, without string) (full, paced float64, ok bool) {
-	const count = 12
-	n := 0
+	var n, count float64
+	for _, w := range workloads() {
+		if !strings.HasSuffix(w.name, without) {
+			count++
+		}
+	}
 	for _, w := range b.rows {
 		if !strings.HasSuffix(w.name, without) && w.full[Nakama] != nil {
 			full += math.Log(advantage(w.full, server))

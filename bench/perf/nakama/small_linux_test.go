@@ -64,7 +64,7 @@ func TestSmallRun(t *testing.T) {
 	withStandIn(t, func(o Options, _ int) {
 		o.Report = t.TempDir()
 		r, m := small.Run(t, o.Run)
-		if len(r.Checks) != 14 || len(r.Targets) != 2*14+6 || len(r.Peers) != 1 {
+		if n := len(workloads()); len(r.Checks) != n || len(r.Targets) != 2*n+6 || len(r.Peers) != 1 {
 			t.Errorf("checks %+v, targets %+v", r.Checks, r.Targets)
 		}
 		if m["postgres: write, database CPU"] == 0 || m["postgres: score, checkpoint CPU"] == 0 ||
