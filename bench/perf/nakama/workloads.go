@@ -32,7 +32,8 @@ const (
 // action makes requests as a player, and checks the replies.
 type action func(c *client, a *account) error
 
-// workload is one row of the comparison.
+// workload is one row of the comparison. A name that ends in -lua or -js counts only in that
+// language's mean. The goals in run.targets refer to workloads by name.
 type workload struct {
 	name, title string
 	needs       dataset
