@@ -46,6 +46,20 @@ func (a *archive) Store(rows []grid.ArchiveRow) (err error) {
 	return err
 }
 
+// processArchive is one process's connection to the archive. A crashed single node can still commit to its discarded
+// disk while its goroutines stop, and must not archive those messages.
+type processArchive struct {
+	*archive
+	of *life
+}
+
+func (a processArchive) Store(rows []grid.ArchiveRow) error {
+	if a.of.crashed.Load() {
+		return errArchive
+	}
+	return a.archive.Store(rows)
+}
+
 // Load reads an evicted channel, and delays the result so that it can become outdated.
 func (a *archive) Load(ctx context.Context, request []byte) (grid.Done, error) {
 	fails, millis := a.draw(300)

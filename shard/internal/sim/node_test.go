@@ -52,6 +52,7 @@ type life struct {
 	matches *authoritative.Host // set before the process serves clients
 	at      *assembly.Node      // nil until the process is ready; guarded by node.mu
 	leaving atomic.Bool         // a graceful shutdown is in progress
+	crashed atomic.Bool         // the process is dead, although its goroutines may still run
 	cut     atomic.Bool         // the node is isolated and must refuse clients
 	doubts  atomic.Uint64       // counts the events in which pushes to sessions may have been lost
 	over    atomic.Int64        // when the process first stopped serving, in ns, or 0
@@ -295,7 +296,7 @@ func (n *node) prepare(l *life) (o assembly.Options, err error) {
 	return assembly.Options{
 		Host: host.Options{
 			FS: countingFS{d.fs(), n.w}, Dir: "data", Clock: l.clock, Gate: g, Space: l.space,
-			Logger: n.w.log.With("node", n.index), SessionGrace: grace, Archive: n.w.archive,
+			Logger: n.w.log.With("node", n.index), SessionGrace: grace, Archive: processArchive{n.w.archive, l},
 			LogBytesMax: 2 << 10, RetainBytes: 4 << 10, SwapAfter: n.w.swapAfter(),
 			EvictAfter: evictAfter,
 			MayLead:    func() bool { return !l.leaving.Load() },
@@ -330,6 +331,7 @@ func (n *node) kill(life int, wipe bool) bool {
 		n.mu.Unlock()
 		return false
 	}
+	l.crashed.Store(true)
 	l.on.close() // disconnect first, so that no write is acknowledged after the disk is cloned
 	old := n.disk
 	if n.disk = old.crash(n.w.chance()); wipe {
