@@ -165,6 +165,12 @@ func (s *session) setStatus(ctx context.Context, n int) error {
 // queue adds a matchmaker ticket for a two-player match. The ticket matches only this run's
 // players, never real players on the same cluster.
 func (s *session) queue(ctx context.Context, _ int) error {
-	return s.send(ctx, "matchmaker_add", fmt.Sprintf(`{"min_count":2,"max_count":2,`+
+	err := s.send(ctx, "matchmaker_add", fmt.Sprintf(`{"min_count":2,"max_count":2,`+
 		`"query":"+properties.game:%s","string_properties":{"game":%[1]q}}`, s.Name), `"ticket"`)
+	// A very active player may queue again just as the previous ticket is matched, which the server
+	// refuses.
+	if err != nil && strings.Contains(err.Error(), "a player was matched") {
+		return nil
+	}
+	return err
 }
