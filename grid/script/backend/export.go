@@ -79,6 +79,7 @@ func encodePage[T, M any](
 // exportLists returns the functions that fetch each paginated section of a user's account export,
 // keyed by the section's JSON name.
 func (c Client) exportLists(ctx context.Context, user grid.ID) map[string]exportList {
+	listed := ListedMessages{}
 	return map[string]exportList{
 		"objects": func(cursor []byte) ([]json.RawMessage, []byte, error) {
 			r, err := Do(ctx, c, storage.List, &storage.ListRequest{Owner: user, Cursor: cursor})
@@ -98,7 +99,7 @@ func (c Client) exportLists(ctx context.Context, user grid.ID) map[string]export
 		},
 		"messages": func(cursor []byte) ([]json.RawMessage, []byte, error) {
 			r, err := Do(ctx, c, chat.Sent, &walk.Request{User: user, Cursor: cursor})
-			return encodePage(r.Messages, r.Next, err, exportedMessage)
+			return encodePage(listed.Add(r.Messages), r.Next, err, exportedMessage)
 		},
 		"leaderboard_records": func(cursor []byte) ([]json.RawMessage, []byte, error) {
 			r, err := Do(ctx, c, leaderboard.Owned, &walk.Request{User: user, Cursor: cursor})

@@ -13,6 +13,7 @@ import (
 	"github.com/thronggrid/throng/grid/core/jsontext"
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/pack"
+	"github.com/thronggrid/throng/grid/script/backend"
 )
 
 // Source runs an operation with a backend's rights, and returns the encoded reply.
@@ -38,7 +39,7 @@ func Write(to io.Writer, source Source, who *account.FindReply) error {
 	}
 	w := &document{to: to}
 	w.write(head[:len(head)-1])
-	e := exporter{source, who.User}
+	e := exporter{source, who.User, backend.ListedMessages{}}
 	for _, list := range []struct {
 		name string
 		page func(cursor []byte) (items []any, next []byte, err error)

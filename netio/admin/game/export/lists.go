@@ -15,6 +15,7 @@ import (
 	"github.com/thronggrid/throng/grid/nakama/alias"
 	"github.com/thronggrid/throng/grid/notification"
 	"github.com/thronggrid/throng/grid/purchase"
+	"github.com/thronggrid/throng/grid/script/backend"
 	"github.com/thronggrid/throng/grid/storage"
 	"github.com/thronggrid/throng/grid/turn"
 	"github.com/thronggrid/throng/grid/wallet"
@@ -25,6 +26,7 @@ import (
 type exporter struct {
 	source Source
 	user   grid.ID
+	listed backend.ListedMessages
 }
 
 func (o exporter) ledger(cursor []byte) (items []any, next []byte, err error) {
@@ -83,7 +85,7 @@ func (o exporter) records(cursor []byte) (items []any, next []byte, err error) {
 func (o exporter) messages(cursor []byte) (items []any, next []byte, err error) {
 	page, err := read(o.source, chat.Sent,
 		&walk.Request{User: o.user, Cursor: cursor})
-	for _, m := range page.Messages {
+	for _, m := range o.listed.Add(page.Messages) {
 		items = append(items, struct {
 			Room    string    `json:"room"`
 			Channel string    `json:"channel"` // the channel id, formatted as in the event stream
