@@ -112,19 +112,20 @@ func (g *Group) park(p parked, s grid.Slot, m *grid.Miss, until int64) bool {
 	case now >= until, e.bytes.Load()+bytes > ParkedBytesMax:
 		return false
 	case l != nil:
-	case e.failing.Load() && e.running.Load() >= loadReaders:
+	case e.running.Add(1) > loadReaders && e.failing.Load(): // shards count concurrently
+		e.running.Add(-1)
 		return false // while the archive hangs, do not queue behind the reads that are stuck
 	default:
 		l = &load{key: m.Key, slot: s, term: g.serving.Load(), until: until,
 			removed: make(chan struct{})}
 		if !g.goroutines.start(func() { g.runLoad(l, m.Request) }) {
+			e.running.Add(-1)
 			return false
 		}
 		if g.loads.byKey == nil {
 			g.loads.byKey = make(map[string]*load)
 		}
 		g.loads.byKey[l.key] = l
-		e.running.Add(1)
 		bytes += loadBytes
 	}
 	l.parked, l.bytes = append(l.parked, p), l.bytes+bytes
