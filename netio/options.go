@@ -66,9 +66,9 @@ type Options struct {
 	// client that offers both HTTP/1.1 and HTTP/2, which gets HTTP/2 there.
 	GRPCAddr string
 
-	// HTTP serves requests whose path has a prefix in HTTPPaths. Other requests are rejected,
-	// except WebSocket upgrades. GET /healthcheck runs on an event loop and must not block.
-	// It also receives all HTTP/2 requests, including gRPC calls.
+	// HTTP serves all HTTP requests except WebSocket handshakes, including gRPC calls. Health
+	// checks run on an event loop and must not block. Under the prefixes in HTTPPaths, it also
+	// gets invalid handshakes, and a new connection's first request is exempt from HelloTimeout.
 	HTTP      http.Handler
 	HTTPPaths []string
 

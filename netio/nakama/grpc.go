@@ -25,7 +25,7 @@ func (s *Server) grpcMethods(methods []api.Method) (map[string]grpc.Method, erro
 	rpcCodec, err := protobuf.New(reflect.TypeFor[rpcMessage]())
 	errs := []error{err}
 	all := map[string]grpc.Method{
-		"Healthcheck": s.serveGRPC(anyone, constant([]byte{}, nil), s.clientError),
+		"Healthcheck": s.serveGRPC(s.checkReady, constant([]byte{}, nil), s.clientError),
 		"RpcFunc": s.serveGRPC(anyone,
 			func(q *request) (any, error) { return s.serveRPCMessage(q, rpcCodec) },
 			func(_ *http.Request, err error) *fault.Error { return fault.Of(err) }),

@@ -21,7 +21,7 @@ const (
 	apiPath    = "/v2/"
 )
 
-// Prefixes returns the path prefixes, other than "/", that the listener must route to the Server.
+// Prefixes returns the API's path prefixes, for netio.Options.HTTPPaths.
 func Prefixes() []string { return []string{healthPath, apiPath} }
 
 // handler serves an authorized request. A REST reply is encoded as JSON; nil means an empty body.
@@ -62,8 +62,9 @@ func (s *Server) newRoutes(methods []api.Method) *http.ServeMux {
 			add(route, auth, h)
 		}
 	}
-	add("GET /{$}", anyone, constant(nil, nil))
-	add("GET "+healthPath, anyone, constant(api.Empty{}, nil))
+	// ServeHTTP answers health checks itself, so only other methods get here.
+	mux.Handle("/{$}", s.serve(anyone, constant(nil, errMethod)))
+	mux.Handle(healthPath, s.serve(anyone, constant(nil, errMethod)))
 	// The event loops handle WebSocket upgrades, so this route sees only plain HTTP requests.
 	add("GET "+socketPath, anyone, constant(nil, errNoUpgrade))
 	add("POST "+operations.Path+"{name}", s.hasServerKey, s.callOperation)

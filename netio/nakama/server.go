@@ -110,6 +110,10 @@ func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	if answered := allowOrigin(w, r); answered {
 		return
 	}
+	if httpserver.IsHealthCheck(r) {
+		s.serveHealth(w, r)
+		return
+	}
 	if err := s.options.Refuse(); err != nil {
 		s.fail(w, r, err)
 		return

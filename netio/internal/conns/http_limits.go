@@ -33,8 +33,7 @@ func isHealthCheck(r *http.Request) bool {
 	if httpserver.IsGRPC(r) {
 		return r.URL.Path == grpcPath+"Healthcheck"
 	}
-	return r.URL.Path == "/healthcheck" &&
-		(r.Method == http.MethodGet || r.Method == http.MethodHead)
+	return httpserver.IsHealthCheck(r)
 }
 
 // httpQuotas bounds the resources that HTTP clients hold on a node.

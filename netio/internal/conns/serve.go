@@ -90,7 +90,7 @@ func (k *Conn) serveSocket() {
 		}
 		return
 	case foreign && websocket.IsHTTP(b):
-		if l.server.options.HTTP.Serves(websocket.Path(b)) {
+		if l.server.options.HTTP.Serves(b) {
 			k.beginHTTP()
 			return
 		}

@@ -96,8 +96,8 @@ func (x *Exchange) begin(r *http.Request) Step {
 	if status, text := check(r); status != http.StatusOK {
 		return x.Reject(status, text)
 	}
-	switch upgrade := r.Header["Upgrade"]; {
-	case upgrade == nil || !strings.EqualFold(upgrade[0], "websocket"):
+	switch {
+	case !x.server.isHandshake(r):
 	case r.ContentLength != 0:
 		return x.Reject(http.StatusBadRequest, "a WebSocket upgrade must not have a body")
 	case x.in.Len() > 0 || x.ended:

@@ -11,17 +11,15 @@
 package httpserver
 
 import (
-	"bytes"
 	"log/slog"
 	"net/http"
 	"runtime/debug"
-	"slices"
 )
 
 // Options configures New. All fields are required.
 type Options struct {
 	Handler http.Handler
-	Paths   []string // path prefixes to serve
+	Paths   []string // the API's path prefixes; see Serves
 	// BodyBytesMax is the size limit of a request body. A larger body is not received, and the
 	// handler gets an *http.MaxBytesError when it reads.
 	BodyBytesMax int
@@ -36,13 +34,6 @@ type Server struct {
 
 // New returns a server.
 func New(o Options) *Server { return &Server{options: o} }
-
-// Serves reports whether the path starts with one of the prefixes in Options.Paths.
-func (s *Server) Serves(path []byte) bool {
-	return s != nil && slices.ContainsFunc(s.options.Paths, func(prefix string) bool {
-		return bytes.HasPrefix(path, []byte(prefix))
-	})
-}
 
 // Handle runs the handler for x's request on the calling goroutine.
 func (s *Server) Handle(x *Exchange) {

@@ -56,27 +56,27 @@ func statuses(said []byte) (all []string) {
 func smuggle(a *abuser) {
 	h := aHello(a.user())
 	hello := string(frameOf(wire.KindHello, 1, h.Append(nil)))
-	const bad, get = "400", "GET / HTTP/1.1\r\n"
+	const bad, get, last = "400", "GET / HTTP/1.1\r\n", "Host: x\r\nConnection: close\r\n"
 	for what, c := range map[string]struct{ request, status string }{
-		"a body":             {"POST / HTTP/1.1\r\nHost: x\r\nContent-Length: 5\r\n\r\nhello", "405"},
+		"a body":             {"POST / HTTP/1.1\r\n" + last + "Content-Length: 5\r\n\r\nhello", "501"},
 		"an upgrade, a body": {get + upgradeLines + "Content-Length: 9\r\n\r\n" + hello, bad},
 		"two lengths": {get + upgradeLines +
 			"Content-Length: 0\r\nTransfer-Encoding: chunked\r\n\r\n" + hello, bad},
-		"a request behind":    {get + "Host: x\r\n\r\n" + upgradeRequest + hello, "426"},
+		"a request behind":    {get + "Host: x\r\n\r\n" + upgradeRequest + hello, "200 400"},
 		"one behind upgrade":  {upgradeRequest + get + "Host: x\r\n\r\n", "101"},
-		"a frame behind":      {get + "Host: x\r\n\r\n" + hello, "426"},
+		"a frame behind":      {get + "Host: x\r\n\r\n" + hello + "\r\n\r\n", "200 400"},
 		"a frame, upgraded":   {upgradeRequest + hello, "101"},
 		"a bare LF":           {get + strings.Replace(upgradeLines, "\r\n", "\n", 1) + "\r\n" + hello, bad},
 		"a bare CR":           {get + "Host: x\rUpgrade: y\r\n" + upgradeLines + "\r\n" + hello, bad},
 		"a folded line":       {get + "X: y\r\n Upgrade: z\r\n" + upgradeLines + "\r\n" + hello, bad},
 		"a zero":              {get + "X: \x00\r\n" + upgradeLines + "\r\n" + hello, bad},
-		"a long head":         {get + "X: " + strings.Repeat("y", 9000) + "\r\n\r\n" + hello, "431"},
+		"a long head":         {get + "X: " + strings.Repeat("y", 10_000) + "\r\n" + upgradeLines + "\r\n", "431"},
 		"HTTP/1.0":            {"GET / HTTP/1.0\r\n" + upgradeLines + "\r\n" + hello, bad},
-		"an absolute address": {"GET http://x/ HTTP/1.1\r\nHost: x\r\n\r\n" + hello, "426"},
-		"CONNECT":             {"CONNECT x:80 HTTP/1.1\r\nHost: x\r\n\r\n" + hello, "405"},
+		"an absolute address": {"GET http://x/ HTTP/1.1\r\n" + last + "\r\n" + hello, "200"},
+		"CONNECT":             {"CONNECT x:80 HTTP/1.1\r\n" + last + "\r\n" + hello, "404"},
 	} {
 		said := a.exchangeRaw(a.addr, c.request)
-		if got := statuses(said); !slices.Equal(got, []string{c.status}) {
+		if got := statuses(said); !slices.Equal(got, strings.Fields(c.status)) {
 			a.Errorf("%s: answered with %v, want %s: %.200q", what, got, c.status, said)
 		}
 		// The server sends its name only after a successful login, so finding the name proves that the appended login

@@ -199,7 +199,7 @@ func (k *secretServer) breakHellos() {
 	defer all.Wait()
 	for _, request := range []string{
 		"GET /?token=" + k.draw("a token in the query") + " HTTP/1.1\r\n" + upgradeLines + "\r\n",
-		"GET /" + k.draw("a token in the path") + " HTTP/1.1\r\nHost: x\r\n\r\n",
+		"GET /" + k.draw("a token in the path") + " HTTP/1.1\r\nHost: x\r\nConnection: close\r\n\r\n",
 		"GET / HTTP/1.1\r\n" + upgradeLines + "Sec-WebSocket-Protocol: " + k.draw("a protocol") + "\r\n\r\n",
 		"GET / HTTP/1.1\r\n" + upgradeLines + "Authorization: Bearer " + k.draw("a header") + "\r\n\r\n",
 		"POST / HTTP/1.1\r\nAuthorization Bearer " + k.draw("a bad header") + "\r\n\r\n",
