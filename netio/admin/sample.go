@@ -26,6 +26,7 @@ type Sample struct {
 	Log        Log
 	Records    Records
 	Database   Database
+	Backups    Backups
 	Scripts    Scripts
 	Budgets    []budget.Stats
 	Social     []social.Stats

@@ -9,6 +9,7 @@ import (
 type Config struct {
 	Node      Node
 	Cluster   Cluster
+	Backups   Backups
 	Clients   Clients
 	Tokens    Tokens
 	Social    Social
@@ -38,6 +39,7 @@ func (c *Config) Sections() []Section {
 	return []Section{
 		{"The node", c.Node.keys()},
 		{"The cluster", c.Cluster.keys()},
+		{"Scheduled backups", c.Backups.keys()},
 		{"Clients", c.Clients.keys()},
 		{"Tokens", c.Tokens.keys()},
 		{"Social login", c.Social.keys()},

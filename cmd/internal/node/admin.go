@@ -103,6 +103,11 @@ func (n *Node) backup(ctx context.Context, w io.Writer, q admin.BackupQuery) err
 	if !n.ready.Load() {
 		return fault.New(fault.Unavailable, "the node is starting; retry once it is ready")
 	}
+	return n.writeBackup(ctx, w, q)
+}
+
+// writeBackup is like backup, but also works while the node's background tasks are starting.
+func (n *Node) writeBackup(ctx context.Context, w io.Writer, q admin.BackupQuery) error {
 	o := host.BackupOptions{Version: n.version, Records: n.records}
 	var err error
 	if q.Keys {

@@ -59,6 +59,7 @@ func (n *Node) sample(s *admin.Sample) {
 	}
 	sampleWaiting(s, &shards)
 	n.events.sample(s)
+	s.Backups = n.sampleBackups()
 	memory := n.memory.Stats()
 	s.Memory = admin.Memory{UsedBytes: memory.UsedBytes, LimitBytes: memory.LimitBytes,
 		High: memory.High}

@@ -20,6 +20,7 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"github.com/thronggrid/throng/cmd/internal/config"
+	"github.com/thronggrid/throng/durable/backup/schedule"
 	"github.com/thronggrid/throng/durable/checkpoint"
 	"github.com/thronggrid/throng/durable/disk"
 	"github.com/thronggrid/throng/durable/gamedb"
@@ -72,6 +73,7 @@ type Node struct {
 	// database holds the record tables if database_url is set, and is nil otherwise.
 	database    *database
 	checkpoints atomic.Pointer[checkpoint.Scheduler] // nil without a database
+	backups     *schedule.Scheduler                  // nil without backup_url
 
 	core      *assembly.Node // the shards and cluster membership
 	clustered bool

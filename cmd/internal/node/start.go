@@ -144,6 +144,9 @@ func (n *Node) start(ctx context.Context) error {
 	if err := n.join(ctx); err != nil {
 		return err
 	}
+	if err := n.openBackups(ctx); err != nil {
+		return err
+	}
 	if err := n.serveClients(ctx, &services); err != nil {
 		return fmt.Errorf("serve clients: %w", err)
 	}
@@ -208,6 +211,9 @@ func (n *Node) startBackground(s grid.Services) {
 		n.background.Go(func() { checkpoints.Run(ctx) })
 		n.background.Go(func() { n.database.heartbeat(ctx) })
 		n.background.Go(func() { n.maintainDatabase(ctx, level) })
+	}
+	if n.backups != nil {
+		n.background.Go(func() { n.backups.Run(ctx) })
 	}
 	n.stateLimits = startStateLimits(grid.Limits(n.config.State),
 		n.core.Shards.Sizes, n.calls.SetStateLimits)

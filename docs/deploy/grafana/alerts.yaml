@@ -126,6 +126,12 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "the last checkpoint is over 15 minutes old; check the log of the meta group's leader"
+      - alert: ThrongBackupOld
+        expr: throng_backup_age_seconds{job="throng"} > 2 * throng_backup_interval_seconds{job="throng"} + 300
+        for: 15m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} finds no recent backup at backup_url; check its log and the log of the meta group's leader"
       - alert: ThrongMessagesWait
         expr: throng_unarchived_age_seconds{job="throng"} > 300
         for: 5m

@@ -44,7 +44,9 @@ The keys in the data directory (server.key and token.keys) are included only
 with --with-keys; protect such a backup like a password. Without them, a
 restored node generates new keys and rejects existing player tokens. Keys stored
 elsewhere (server_key_file, token_keys_file) are never included, so copy them
-yourself.`
+yourself.
+
+For scheduled backups to a directory or to S3, set backup_url on the nodes.`
 
 // backupExample is a format string; %[1]s is the parent command's path.
 const backupExample = `  %[1]s backup --admin-token-file data/admin.token today.throng
@@ -85,7 +87,7 @@ func New(parent string) *cobra.Command {
 	flags.BoolVar(&f.keys, "with-keys", false, "include the keys in the node's data directory")
 	flags.BoolVar(&f.verify, "verify", true, "read the file back and recompute all digests")
 	cli.AddOutput(cmd, &f.output)
-	cmd.AddCommand(newBackupVerify(parent))
+	cmd.AddCommand(newBackupVerify(parent), newBackupList(parent))
 	return cmd
 }
 
@@ -208,7 +210,9 @@ func newBackupVerify(parent string) *cobra.Command {
 		Use:   "verify FILE",
 		Short: "Check a backup",
 		Long: `Read a backup, verify every checksum and value, and recompute all digests. The
-command writes nothing and holds one slot in memory at a time.`,
+command writes nothing and holds one slot in memory at a time.
+
+` + sourceHelp,
 		Example: fmt.Sprintf("  %[1]s backup verify today.throng\n"+
 			"  %[1]s backup verify -o json today.throng", parent),
 		Args: cli.OneFile,
@@ -225,7 +229,8 @@ command writes nothing and holds one slot in memory at a time.`,
 
 func runVerify(cmd *cobra.Command, file, output string) error {
 	bar := progress.New(cmd.ErrOrStderr(), "verifying")
-	sum, err := verifyFile(file, bar)
+	var sum backup.Summary
+	file, err := openSource(cmd, file, bar, verifyInto(&sum))
 	bar.Clear()
 	if err != nil {
 		return err

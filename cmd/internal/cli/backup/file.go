@@ -13,15 +13,19 @@ import (
 	"github.com/thronggrid/throng/cmd/internal/cli/exit"
 	"github.com/thronggrid/throng/cmd/internal/cli/progress"
 	"github.com/thronggrid/throng/durable/backup"
+	"github.com/thronggrid/throng/durable/backup/store"
 	"github.com/thronggrid/throng/durable/disk"
 	"github.com/thronggrid/throng/shard/host"
 )
 
-// checkNew returns an error if file already exists, is "-", or is in a missing directory.
+// checkNew returns an error if file already exists, is "-" or a URL, or has no directory.
 func checkNew(file string) error {
 	if file == "-" {
 		return exit.Usagef(
 			"cannot write a backup to stdout, because it is read back: give a file name")
+	}
+	if store.IsURL(file) {
+		return exit.Usagef("give a file name; to back up to S3, set backup_url on the nodes")
 	}
 	_, err := os.Lstat(file)
 	switch {
@@ -55,7 +59,7 @@ func writeFile(
 	}
 	if err == nil && verify {
 		to.Begin("verifying", int64(sum.Bytes))
-		sum, err = verifyFile(f.Name(), to)
+		err = openBackup(f.Name(), to, verifyInto(&sum))
 	}
 	if err != nil {
 		return sum, err
@@ -88,14 +92,12 @@ func readParts(from io.Reader, name string, to *progress.Bar) (sum backup.Summar
 	return sum, nil
 }
 
-// verifyFile reads a backup and recomputes all its digests.
-func verifyFile(file string, to *progress.Bar) (backup.Summary, error) {
-	var sum backup.Summary
-	err := openBackup(file, to, func(r *backup.Reader) (err error) {
-		sum, err = host.VerifyBackup(r)
+// verifyInto returns a function that reads a backup and recomputes all its digests.
+func verifyInto(sum *backup.Summary) func(*backup.Reader) error {
+	return func(r *backup.Reader) (err error) {
+		*sum, err = host.VerifyBackup(r)
 		return err
-	})
-	return sum, err
+	}
 }
 
 // openBackup opens a backup file and calls f with its reader.

@@ -22,6 +22,8 @@ import (
 
 const restoreHelp = `Restore a backup into a data directory for 'throng serve'.
 
+` + sourceHelp + `
+
 The directory must be empty or not exist. The restored data is read back, and
 its digests are compared with the backup's and printed. Until then the directory
 contains the file restore.unfinished, and 'throng serve' rejects it. If a
@@ -54,6 +56,7 @@ func NewRestore(parent string) *cobra.Command {
 		Long:  restoreHelp,
 		Example: fmt.Sprintf(`  %[1]s restore --data-dir restored today.throng
   throng serve --data-dir restored
+  %[1]s restore --data-dir restored s3://my-bucket/game
   %[1]s restore --dry-run today.throng`, parent),
 		Args: cli.OneFile,
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -83,7 +86,7 @@ func restore(cmd *cobra.Command, file, dataDir, output string) error {
 	bar := progress.New(cmd.ErrOrStderr(), "restoring")
 	var sum backup.Summary
 	var keys []string
-	err := openBackup(file, bar, func(r *backup.Reader) (err error) {
+	file, err := openSource(cmd, file, bar, func(r *backup.Reader) (err error) {
 		sum, err = host.Restore(r, host.RestoreOptions{
 			FS: disk.Owned(vfs.Default, dataDir), Dir: dataDir, Clock: clock.Real(),
 			Logger: slog.New(slog.DiscardHandler),

@@ -13,6 +13,7 @@ import (
 	"github.com/thronggrid/throng/bench/process/program"
 	"github.com/thronggrid/throng/cmd/internal/e2e/page"
 	"github.com/thronggrid/throng/durable/recordtest/postgres"
+	"github.com/thronggrid/throng/durable/recordtest/s3"
 )
 
 // root is the repository root.
@@ -48,7 +49,7 @@ func runPage(t *testing.T, blocks []*page.Block) {
 	var r *reader
 	for _, b := range blocks {
 		checkBlock(t, b)
-		if what := b.Opts["needs"]; what != "" && what != "postgres" && !has(t, what) {
+		if what := b.Opts["needs"]; what != "" && what != "postgres" && what != "s3" && !has(t, what) {
 			continue
 		}
 		runs := slices.Contains([]string{"sh", "console", "output"}, b.Lang) || b.Opts["file"] != ""
@@ -61,6 +62,10 @@ func runPage(t *testing.T, blocks []*page.Block) {
 		if b.Opts["needs"] == "postgres" {
 			r.env = append(r.env, postgres.StartLocal(t).Env()...)
 			t.Cleanup(r.end) // stop the page's commands before the database stops
+		}
+		if b.Opts["needs"] == "s3" {
+			r.env = append(r.env, s3.Start(t).Env()...)
+			t.Cleanup(r.end)
 		}
 		r.run(b)
 	}
@@ -79,7 +84,7 @@ func has(t *testing.T, what string) (is bool) {
 				needs.Met(t, fmt.Errorf("%w: run .ci/test-needs", err))
 			}
 		default:
-			t.Errorf("needs=%s: want node, chromium or postgres", what)
+			t.Errorf("needs=%s: want node, chromium, postgres or s3", what)
 		}
 		is = true
 	})

@@ -1,0 +1,149 @@
+package restore_test
+
+import (
+	"encoding/json"
+	"math"
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/thronggrid/throng/bench/process"
+	"github.com/thronggrid/throng/bench/process/program"
+	"github.com/thronggrid/throng/cmd/internal/e2e/game"
+	"github.com/thronggrid/throng/durable/recordtest/postgres"
+	"github.com/thronggrid/throng/durable/recordtest/s3"
+)
+
+const backupAge = "throng_backup_age_seconds"
+
+type listed struct {
+	File, Cluster string
+	Created       time.Time
+	Verified      bool
+}
+
+// verified returns the verified backups in a store, oldest first.
+func verified(t *testing.T, url string) (out []listed) {
+	t.Helper()
+	var all []listed
+	program.Must(t, json.Unmarshal(program.Run(t, "backup", "list", "-o", "json", url), &all))
+	for _, b := range all {
+		if b.Verified {
+			out = append(out, b)
+		}
+	}
+	return out
+}
+
+// awaitBackup waits until a node knows of a backup that began after the call.
+func awaitBackup(t *testing.T, http string) {
+	t.Helper()
+	began := time.Now()
+	program.Eventually(t, "there is a new backup", func() bool {
+		return time.Since(began).Seconds() > program.Scrape(t, http).Values[backupAge]
+	})
+}
+
+// TestLostDisk restores a single node from S3, after the node has also run with an empty data directory.
+// docs/operate/scheduled-backups.md has the plain case.
+func TestLostDisk(t *testing.T) {
+	server := s3.Start(t)
+	server.Setenv(t)
+	const url = "s3://my-bucket/game"
+	flags := []string{"--backup-url", url, "--backup-interval", "1s", "--backups-kept", "1"}
+	var g *game.Game
+	var key string
+	step(t, "play", func(t *testing.T) {
+		s := serve(t, t.TempDir(), "", append(flags, "--lua-dir", game.Modules)...)
+		g, key = game.Fill(t, s.Node, "game"), s.Key
+		awaitBackup(t, s.HTTP)
+	})
+	before := verified(t, url)
+	good := before[len(before)-1].File
+	if said := string(program.Run(t, "backup", "verify", url)); !strings.HasPrefix(said, good+": ") {
+		t.Errorf("verify chose another backup than %s:\n%s", good, said)
+	}
+	step(t, "start empty", func(t *testing.T) {
+		s := serve(t, t.TempDir(), "", flags...)
+		awaitBackup(t, s.HTTP)
+		awaitBackup(t, s.HTTP)
+	})
+	said, err := exec.Command("throng", "restore", "--data-dir", t.TempDir(), url).CombinedOutput()
+	if err == nil || !strings.Contains(string(said), "2 clusters") || !strings.Contains(string(said), good) {
+		t.Errorf("restore must refuse to choose, and offer %s: %v\n%s", good, err, said)
+	}
+	s := serve(t, game.Restore(t, good), "")
+	g.Check(t, game.Node{Addr: s.Addr, Key: key})
+	g.Finish(t, s.Node)
+}
+
+// TestFailingStore checks that a node serves players, and reports it, if its credentials are wrong.
+func TestFailingStore(t *testing.T) {
+	s3.Start(t).Setenv(t)
+	t.Setenv("AWS_SECRET_ACCESS_KEY", "mistyped")
+	s := serve(t, t.TempDir(), "", "--backup-url", "s3://my-bucket")
+	program.Must(t, s.Login("player-ada"))
+	program.Eventually(t, "the failure is counted", func() bool {
+		return program.Scrape(t, s.HTTP).Values["throng_backup_failures_total"] > 0
+	})
+	if age := program.Scrape(t, s.HTTP).Values[backupAge]; !math.IsInf(age, 1) {
+		t.Errorf("the age without a backup is %v", age)
+	}
+}
+
+// TestRestartKeepsSchedule checks that a restarted node recognises its backup in a directory.
+func TestRestartKeepsSchedule(t *testing.T) {
+	t.Parallel()
+	data, backups := t.TempDir(), filepath.Join(t.TempDir(), "backups")
+	step(t, "first start", func(t *testing.T) {
+		s := serve(t, data, "", "--backup-url", backups)
+		program.Eventually(t, "there is a backup", func() bool {
+			return !math.IsInf(program.Scrape(t, s.HTTP).Values[backupAge], 1)
+		})
+	})
+	first := verified(t, backups)[0]
+	step(t, "restart", func(t *testing.T) {
+		s := serve(t, data, "", "--backup-url", backups)
+		least := time.Since(first.Created).Seconds() - 0.1
+		if age := program.Scrape(t, s.HTTP).Values[backupAge]; age < least || age > 3600 {
+			t.Errorf("the age after a restart is %v, want about %v", age, least)
+		}
+	})
+	if all := verified(t, backups); len(all) != 1 {
+		t.Errorf("the store has %v", all)
+	}
+	serve(t, game.Restore(t, backups), "")
+}
+
+// TestOncePerCluster checks that three nodes share one schedule, which survives the death of their leader.
+func TestOncePerCluster(t *testing.T) {
+	s3.Start(t).Setenv(t)
+	const url, interval = "s3://my-bucket/game", 3 * time.Second
+	places, err := process.Loopback(3)
+	program.Must(t, err)
+	c, err := process.NewCluster(t.Context(), process.ClusterOptions{Program: program.Path(t),
+		Dir: filepath.Join(t.TempDir(), "cluster"), Places: places, Args: []string{
+			"--database-url", postgres.Start(t).Empty(t), "--backup-url", url,
+			"--backup-interval", interval.String(), "--backups-kept", "1000", "--dead-after", "3s"}})
+	program.Must(t, err)
+	t.Cleanup(c.Kill)
+	program.Must(t, c.Start(t.Context()), c.Ready(t.Context()))
+	awaitBackup(t, c.Nodes[0].Place.HTTP)
+	leader, err := c.MetaLeader(t.Context())
+	program.Must(t, err)
+	leader.Kill()
+	awaitBackup(t, c.Nodes[leader.Number()%3].Place.HTTP)
+	program.Must(t, leader.Start(t.Context()), c.Ready(t.Context()))
+	for _, n := range c.Nodes {
+		awaitBackup(t, n.Place.HTTP)
+	}
+	all := verified(t, url)
+	for i, b := range all[1:] {
+		if b.Cluster != all[0].Cluster || b.Created.Sub(all[i].Created) < interval {
+			t.Errorf("%s follows %s", b.File, all[i].File)
+		}
+	}
+	program.Run(t, "backup", "verify", url)
+}

@@ -1,0 +1,58 @@
+package node
+
+import (
+	"context"
+	"fmt"
+	"io"
+	"time"
+
+	"github.com/thronggrid/throng/durable/backup"
+	"github.com/thronggrid/throng/durable/backup/schedule"
+	"github.com/thronggrid/throng/durable/backup/store"
+	"github.com/thronggrid/throng/netio/admin"
+	"github.com/thronggrid/throng/shard/host"
+)
+
+// firstListTimeout is how long the start waits for backup_url, so that the first scrape has the age
+// of the last backup. A store that is down must not keep the game down.
+const firstListTimeout = 2 * time.Second
+
+// openBackups creates the scheduler of backups, if backup_url is set.
+func (n *Node) openBackups(ctx context.Context) error {
+	c := n.config.Backups
+	if c.URL == "" {
+		return nil
+	}
+	to, err := store.Open(c.URL, n.clock)
+	if err != nil {
+		return fmt.Errorf("open backup_url: %w", err)
+	}
+	n.backups = schedule.New(schedule.Options{
+		Store: to, Cluster: n.core.Topology.Topology().Cluster, Interval: c.Interval, Kept: c.Kept,
+		Clock: n.clock, Logger: n.log,
+		Leads: func() bool { return n.core.Cluster.Leads() && !n.stopping.Load() },
+		Write: func(ctx context.Context, w io.Writer) error {
+			return n.writeBackup(ctx, w, admin.BackupQuery{Keys: true})
+		},
+		Verify: func(from io.Reader, name string) error {
+			r, err := backup.NewReader(from, name)
+			if err == nil {
+				_, err = host.VerifyBackup(r)
+			}
+			return err
+		},
+	})
+	ctx, cancel := context.WithTimeout(ctx, firstListTimeout)
+	defer cancel()
+	_, _ = n.backups.Refresh(ctx) // Run tries again at once, and logs a failure
+	return nil
+}
+
+func (n *Node) sampleBackups() admin.Backups {
+	if n.backups == nil {
+		return admin.Backups{}
+	}
+	s := n.backups.Stats()
+	return admin.Backups{Missing: s.Missing, AgeMicros: uint64(s.Age.Microseconds()),
+		IntervalMicros: uint64(n.config.Backups.Interval.Microseconds()), Failures: s.Failures}
+}

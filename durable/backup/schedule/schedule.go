@@ -1,0 +1,206 @@
+// Package schedule takes a cluster's periodic backups, and prunes the old ones.
+//
+// The store is the only state. Every node lists it to learn the age of the last backup, and the
+// cluster's leader takes a backup when that age reaches the interval. Restarts and leader changes
+// therefore neither skip nor repeat a backup.
+//
+// A Scheduler considers only the backups that carry its cluster's ID. A node that has lost its disk
+// gets a new ID, and so cannot prune the backups of the data that it lost.
+//
+// A failure is logged, counted and retried with a growing delay.
+package schedule
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"io"
+	"log/slog"
+	"slices"
+	"sync/atomic"
+	"time"
+
+	"github.com/thronggrid/throng/durable/backup/store"
+	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/core/clock"
+)
+
+const (
+	listInterval = time.Minute // the longest time between listings of the store
+	retryMin     = 5 * time.Second
+	retryMax     = 10 * time.Minute
+	// deposedAfter is how many seconds a backup continues without the leadership, whose lease can
+	// lapse briefly on a busy node.
+	deposedAfter = 3
+	// skewMax is how far in the future a backup may be dated. Later ones were taken with a wrong
+	// clock, and are ignored so that they neither delay nor displace new backups.
+	skewMax = time.Minute
+)
+
+var errDeposed = errors.New("this node no longer leads the cluster")
+
+// Options configures New. All fields are required.
+type Options struct {
+	Store    *store.Store
+	Cluster  grid.ID
+	Interval time.Duration // at least a second
+	Kept     int           // at least 1
+	Clock    clock.Clock
+	Logger   *slog.Logger
+
+	Leads  func() bool // reports whether this node is responsible for the backups
+	Write  func(context.Context, io.Writer) error
+	Verify func(r io.Reader, name string) error
+}
+
+// A Scheduler takes backups while Run is running. Stats may be called concurrently.
+type Scheduler struct {
+	o        Options
+	last     atomic.Int64 // Unix µs of the newest verified backup, or 0
+	failures atomic.Uint64
+	warned   bool // about the backups of other clusters
+}
+
+// New returns a scheduler, which is idle until Run is called.
+func New(o Options) *Scheduler { return &Scheduler{o: o} }
+
+// Stats describes the cluster's backups as this node last saw them.
+type Stats struct {
+	Missing  bool          // no verified backup is known
+	Age      time.Duration // of the newest verified backup, unless it is missing
+	Failures uint64
+}
+
+// Stats returns the current statistics.
+func (s *Scheduler) Stats() Stats {
+	last := s.last.Load()
+	return Stats{last == 0, max(0, s.now().Sub(time.UnixMicro(last))), s.failures.Load()}
+}
+
+func (s *Scheduler) now() time.Time { return time.UnixMicro(s.o.Clock.Micros()) }
+
+// Run takes backups until ctx ends, which abandons a running backup.
+func (s *Scheduler) Run(ctx context.Context) {
+	for retry := retryMin; ; {
+		err := s.step(ctx)
+		wait := min(s.o.Interval, listInterval)
+		switch due := s.o.Interval - s.Stats().Age; {
+		case ctx.Err() != nil:
+			return
+		case errors.Is(err, errDeposed):
+			s.o.Logger.Info("abandoned a scheduled backup", "reason", errDeposed)
+		case err != nil:
+			wait, retry = min(retry, s.o.Interval), min(2*retry, retryMax)
+			s.failures.Add(1)
+			s.o.Logger.Error("scheduled backups are failing; check backup_url",
+				"error", err, "retry_in", wait)
+		case due > 0:
+			wait, retry = min(wait, due), retryMin
+		}
+		if !clock.Wait(s.o.Clock, wait, ctx.Done()) {
+			return
+		}
+	}
+}
+
+func (s *Scheduler) step(ctx context.Context) error {
+	own, err := s.Refresh(ctx)
+	if err != nil || !s.o.Leads() {
+		return err
+	}
+	// Prune first as well, because the remains of an interrupted backup may be filling the store.
+	err = s.prune(ctx, own)
+	if stats := s.Stats(); !stats.Missing && stats.Age < s.o.Interval {
+		return err
+	}
+	if err := s.take(ctx); err != nil {
+		return err
+	}
+	if own, err = s.Refresh(ctx); err != nil {
+		return err
+	}
+	return s.prune(ctx, own)
+}
+
+// Refresh lists the store, updates Stats, and returns this cluster's backups, newest first. It must
+// not be called while Run is running.
+func (s *Scheduler) Refresh(ctx context.Context) (own []store.Entry, err error) {
+	all, err := s.o.Store.List(ctx)
+	if err != nil {
+		return nil, err
+	}
+	var last int64
+	for _, e := range slices.Backward(all) {
+		switch {
+		case e.Cluster != s.o.Cluster.String() && !e.Unfinished && !s.warned:
+			s.warned = true
+			s.o.Logger.Warn("backup_url has backups of another cluster, which are never pruned; "+
+				"if this node has lost its data, stop it and restore",
+				"backup", s.o.Store.Locate(e.Name))
+		case e.Cluster == s.o.Cluster.String() && e.Taken.Sub(s.now()) <= skewMax:
+			own = append(own, e)
+			if !e.Unfinished {
+				last = max(last, e.Taken.UnixMicro())
+			}
+		}
+	}
+	s.last.Store(last)
+	return own, nil
+}
+
+// prune removes the unfinished backups, and the finished ones beyond the number to keep.
+func (s *Scheduler) prune(ctx context.Context, own []store.Entry) (err error) {
+	kept := 0
+	for _, e := range own {
+		if !e.Unfinished && kept < s.o.Kept {
+			kept++
+		} else {
+			err = cmp.Or(err, s.o.Store.Remove(ctx, e))
+		}
+	}
+	return err
+}
+
+// take saves one backup. It gives up if another node may have become responsible for it.
+func (s *Scheduler) take(ctx context.Context) error {
+	ctx, cancel := context.WithCancelCause(ctx)
+	defer cancel(nil)
+	go func() {
+		for missed := 0; clock.Wait(s.o.Clock, time.Second, ctx.Done()); {
+			if missed++; s.o.Leads() {
+				missed = 0
+			} else if missed == deposedAfter {
+				cancel(errDeposed)
+			}
+		}
+	}()
+	began := s.now()
+	name := store.Name(began, s.o.Cluster)
+	where := s.o.Store.Locate(name)
+	err := s.o.Store.Save(ctx, name, s.o.Write, func(r io.Reader) error {
+		return s.o.Verify(&paced{r, ctx, s, s.now()}, where)
+	})
+	if err == nil {
+		s.o.Logger.Info("took a scheduled backup", "backup", where,
+			"took", s.now().Sub(began).Round(time.Millisecond))
+	}
+	return err
+}
+
+// paced sleeps for twice the time that its caller works between reads, so that verifying a backup
+// takes a third of a core, like writing one.
+type paced struct {
+	r     io.Reader
+	ctx   context.Context
+	s     *Scheduler
+	since time.Time
+}
+
+func (p *paced) Read(b []byte) (int, error) {
+	if worked := p.s.now().Sub(p.since); worked >= time.Millisecond {
+		clock.Wait(p.s.o.Clock, min(2*worked, time.Second), p.ctx.Done())
+	}
+	n, err := p.r.Read(b)
+	p.since = p.s.now()
+	return n, err
+}
