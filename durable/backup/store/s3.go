@@ -36,8 +36,8 @@ func ParseURL(text string) (*url.URL, error) {
 	u, err := url.Parse(text)
 	switch {
 	case strings.Contains(text, "@"):
-		return nil, errors.New("the URL must not contain credentials: set AWS_ACCESS_KEY_ID and " +
-			"AWS_SECRET_ACCESS_KEY")
+		return nil, errors.New("an S3 URL must not contain credentials: set AWS_ACCESS_KEY_ID " +
+			"and AWS_SECRET_ACCESS_KEY")
 	case err != nil, u.Scheme != "s3", u.Fragment != "":
 		return nil, errors.New("want a directory, or a URL such as s3://bucket/prefix")
 	case s3utils.CheckValidBucketNameStrict(u.Host) != nil:
@@ -49,7 +49,7 @@ func ParseURL(text string) (*url.URL, error) {
 	query.Del("endpoint")
 	query.Del("region")
 	if err != nil || len(query) > 0 {
-		return nil, errors.New("the URL's only parameters are endpoint and region")
+		return nil, errors.New("an S3 URL's only parameters are endpoint and region")
 	}
 	return u, wrong
 }

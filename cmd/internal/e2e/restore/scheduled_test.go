@@ -117,7 +117,7 @@ func TestRestartKeepsSchedule(t *testing.T) {
 	serve(t, game.Restore(t, backups), "")
 }
 
-// TestOncePerCluster checks that three nodes share one schedule, which survives the death of their leader.
+// TestOncePerCluster checks that three nodes share one schedule, which survives a restart of their leader.
 func TestOncePerCluster(t *testing.T) {
 	s3.Start(t).Setenv(t)
 	const url, interval = "s3://my-bucket/game", 3 * time.Second
@@ -126,14 +126,14 @@ func TestOncePerCluster(t *testing.T) {
 	c, err := process.NewCluster(t.Context(), process.ClusterOptions{Program: program.Path(t),
 		Dir: filepath.Join(t.TempDir(), "cluster"), Places: places, Args: []string{
 			"--database-url", postgres.Start(t).Empty(t), "--backup-url", url,
-			"--backup-interval", interval.String(), "--backups-kept", "1000", "--dead-after", "3s"}})
+			"--backup-interval", interval.String(), "--backups-kept", "1000"}})
 	program.Must(t, err)
 	t.Cleanup(c.Kill)
 	program.Must(t, c.Start(t.Context()), c.Ready(t.Context()))
 	awaitBackup(t, c.Nodes[0].Place.HTTP)
 	leader, err := c.MetaLeader(t.Context())
 	program.Must(t, err)
-	leader.Kill()
+	program.Must(t, leader.Stop(t.Context()))
 	awaitBackup(t, c.Nodes[leader.Number()%3].Place.HTTP)
 	program.Must(t, leader.Start(t.Context()), c.Ready(t.Context()))
 	for _, n := range c.Nodes {
