@@ -67,8 +67,8 @@ type Options struct {
 	GRPCAddr string
 
 	// HTTP serves all HTTP requests except WebSocket handshakes, including gRPC calls. Health
-	// checks run on an event loop and must not block. Under the prefixes in HTTPPaths, it also
-	// gets invalid handshakes, and a new connection's first request is exempt from HelloTimeout.
+	// checks and CORS preflights run on an event loop and must not block. Under the prefixes in
+	// HTTPPaths, HTTP also gets invalid handshakes, and HelloTimeout ends with the request line.
 	HTTP      http.Handler
 	HTTPPaths []string
 

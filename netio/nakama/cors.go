@@ -4,29 +4,29 @@ import (
 	"net/http"
 	"slices"
 	"strings"
+
+	"github.com/thronggrid/throng/netio/internal/httpserver"
 )
 
 // Request headers that browsers may send. allowedHeaders need CORS permission; freeHeaders do not.
 var (
-	allowedHeaders = []string{"Authorization", "Content-Type", "User-Agent"}
+	allowedHeaders = strings.Split(httpserver.CORSHeaders, ",")
 	freeHeaders    = []string{"Accept", "Accept-Language", "Content-Language", "Origin"}
 )
 
-var allowedMethods = []string{
-	http.MethodGet, http.MethodHead, http.MethodPost, http.MethodPut, http.MethodDelete,
-}
+var allowedMethods = strings.Split(httpserver.CORSMethods, ",")
 
 // allowOrigin sets the CORS headers that allow any origin. It reports whether the request was a
 // preflight, which it has then answered.
 func allowOrigin(w http.ResponseWriter, r *http.Request) (answered bool) {
-	if r.Header.Get("Origin") == "" {
+	preflight := httpserver.IsPreflight(r)
+	if preflight || r.Header.Get("Origin") != "" {
+		w.Header().Set("Access-Control-Allow-Origin", "*")
+	}
+	if !preflight {
 		return false
 	}
 	method := r.Header.Get("Access-Control-Request-Method")
-	if r.Method != http.MethodOptions || method == "" {
-		w.Header().Set("Access-Control-Allow-Origin", "*")
-		return false
-	}
 	if !slices.Contains(allowedMethods, method) {
 		w.WriteHeader(http.StatusMethodNotAllowed)
 		return true
@@ -45,7 +45,6 @@ func allowOrigin(w http.ResponseWriter, r *http.Request) (answered bool) {
 			}
 		}
 	}
-	w.Header().Set("Access-Control-Allow-Origin", "*")
 	w.Header().Set("Access-Control-Allow-Methods", method)
 	if len(allowed) > 0 {
 		w.Header().Set("Access-Control-Allow-Headers", strings.Join(allowed, ","))

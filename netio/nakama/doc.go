@@ -5,7 +5,7 @@
 // The routes are derived from the method table in grid/nakama, which also has the handlers and
 // lists the differences from Nakama. This package adds:
 //
-//	GET       /healthcheck, /    no authentication
+//	GET       /healthcheck, /    no authentication; also HEAD and OPTIONS
 //	GET, POST /v2/rpc/{id}       a session token, an HTTP key or the server key
 //	POST      /v2/op/{name}      the server key
 //	GET       /v2/openapi.json   the server key
@@ -24,8 +24,8 @@
 //
 // # Invariants
 //
-//	I1  The body is read only after the client has sent a valid key or token. The exception is
-//	    the gRPC method RpcFunc, whose key can be in the body.
+//	I1  The body is read only after the client has sent a valid key or token. The exceptions are
+//	    the gRPC method RpcFunc, whose key can be in the body, and forms (see isForm).
 //	I2  The memory used for a request's input is proportional to Options.BodyBytesMax.
 //	I3  A write that may have been applied never gets a 5xx status, because the .NET SDK would
 //	    retry it and an "incr" leaderboard would count it twice. The shard client retries with

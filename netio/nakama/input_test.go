@@ -68,9 +68,7 @@ func TestBombs(t *testing.T) {
 func TestBrokenPacking(t *testing.T) {
 	whole := packed(t, "gzip", `{"id":"custom-ann"}`)
 	refuses(t, whole[:len(whole)/2], "cannot read the body", "Content-Encoding", "gzip")
-	refuses(t, `{"id":"custom-ann"}`, "cannot read the body", "Content-Encoding", "gzip")
 	refuses(t, `{"id":"custom-ann"}`, "cannot read the body", "Content-Encoding", "deflate")
-	refuses(t, `{"id":"custom-ann"}`, `encoded as "br"`, "Content-Encoding", "br")
 }
 
 // TestHalfBody checks the error when the client closes a real connection in the middle of the body.

@@ -55,8 +55,8 @@ type Options struct {
 	// Refuse, if set, is called before each request. If it returns an error, the request fails with
 	// that error. It must be safe for concurrent use.
 	Refuse func() error
-	// Ready, if set, makes health checks fail with status 503 while it returns false. Other requests
-	// are unaffected. It runs on event loops, so it must not block.
+	// Ready, if set, makes health checks fail with status 503 while it returns false. Other
+	// requests are unaffected. It runs on event loops, so it must not block.
 	Ready  func() bool
 	Logger *slog.Logger     // if nil, nothing is logged
 	Now    func() time.Time // default: time.Now

@@ -86,30 +86,60 @@ func bodyError(err error) error {
 }
 
 // decompress returns a reader that decompresses a body. An empty body is valid in any encoding.
+// As in Nakama, other encodings are ignored, because some clients name their character set here.
 func decompress(sent io.Reader, encoding string) (io.Reader, error) {
 	encoding = strings.ToLower(strings.TrimSpace(encoding))
-	if encoding == "" || encoding == "identity" {
+	if encoding != gzipped.name && encoding != deflated.name {
 		return sent, nil
 	}
 	in := bufio.NewReader(sent)
 	head, err := in.Peek(2)
-	if len(head) == 0 && err == io.EOF {
+	switch {
+	case len(head) == 0 && err == io.EOF:
 		return in, nil
-	}
-	switch encoding {
-	case gzipped.name:
-		return gzip.NewReader(in)
-	case deflated.name:
-		if isZlib(head) { // the standard requires the zlib wrapper, but many clients omit it
-			return zlib.NewReader(in)
-		}
+	case encoding == deflated.name && isZlib(head): // the standard form, which many clients ignore
+		return zlib.NewReader(in)
+	case encoding == deflated.name:
 		return flate.NewReader(in), nil
+	case string(head) == gzipMagic:
+		return gzip.NewReader(in)
 	}
-	return nil, fault.New(fault.InvalidArgument,
-		"the body is encoded as %.32q: use gzip, deflate, or nothing", encoding)
+	return in, nil // a proxy has decompressed the body, and left the header
 }
+
+const gzipMagic = "\x1f\x8b"
 
 // isZlib reports whether head is a zlib header: the deflate method and a valid checksum.
 func isZlib(head []byte) bool {
 	return len(head) == 2 && head[0]&0x0f == 8 && (int(head[0])<<8|int(head[1]))%31 == 0
+}
+
+// isForm reports whether a request is a form submission. Nakama lets a client that can send only
+// these call any API method: by default the path's GET method, or else the one in overrideHeader.
+func isForm(r *http.Request) bool {
+	return r.Method == http.MethodPost &&
+		r.Header.Get("Content-Type") == "application/x-www-form-urlencoded"
+}
+
+const overrideHeader = "X-Http-Method-Override"
+
+// serveForm routes a form submission with another HTTP method, and its fields as the query.
+func (s *Server) serveForm(w http.ResponseWriter, r *http.Request, method string) {
+	form, err := io.ReadAll(http.MaxBytesReader(w, r.Body, int64(s.options.BodyBytesMax)))
+	if err != nil {
+		s.fail(w, r, bodyError(err))
+		return
+	}
+	r.Method, r.URL.RawQuery = method, r.URL.RawQuery+"&"+string(form)
+	r.Body, r.ContentLength = http.NoBody, 0
+	s.routes.ServeHTTP(w, r)
+}
+
+// serveWrongMethod answers a request whose path has no route for its HTTP method.
+func (s *Server) serveWrongMethod(w http.ResponseWriter, r *http.Request) {
+	if isForm(r) {
+		s.serveForm(w, r, http.MethodGet)
+		return
+	}
+	s.fail(w, r, errMethod)
 }

@@ -61,10 +61,8 @@ func setRetryAfter(w http.ResponseWriter, e *fault.Error) {
 	}
 }
 
-// answer writes v as JSON, compressed if it is large and the client accepts compression. If v is
-// nil, the body is empty.
+// answer writes v as JSON. If v is nil, the body is empty.
 func (s *Server) answer(w http.ResponseWriter, r *http.Request, status int, v any) {
-	h := w.Header()
 	if v == nil {
 		w.WriteHeader(status)
 		return
@@ -77,7 +75,13 @@ func (s *Server) answer(w http.ResponseWriter, r *http.Request, status int, v an
 		w.WriteHeader(http.StatusInternalServerError)
 		return
 	}
-	h["Content-Type"], h["Vary"] = isJSON, varyByEncoding
+	send(w, r, status, isJSON, body)
+}
+
+// send writes a response, compressed if it is large and the client accepts compression.
+func send(w http.ResponseWriter, r *http.Request, status int, contentType []string, body []byte) {
+	h := w.Header()
+	h["Content-Type"], h["Vary"] = contentType, varyByEncoding
 	if len(body) >= compressBytesMin {
 		if p := compressionFor(r.Header.Get("Accept-Encoding")); p != nil {
 			h["Content-Encoding"] = []string{p.name}

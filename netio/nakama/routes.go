@@ -54,7 +54,7 @@ func (s *Server) newRoutes(methods []api.Method) *http.ServeMux {
 	add := func(route string, auth authorize, h handler) {
 		mux.Handle(route, s.serve(auth, h))
 		_, pattern, _ := strings.Cut(api.NormalizeRoute(route), " ")
-		fallbacks[pattern] = s.serve(anyone, constant(nil, errMethod))
+		fallbacks[pattern] = http.HandlerFunc(s.serveWrongMethod)
 	}
 	for _, m := range methods {
 		for _, route := range append([]string{m.Route}, m.Aliases...) {
@@ -63,8 +63,8 @@ func (s *Server) newRoutes(methods []api.Method) *http.ServeMux {
 		}
 	}
 	// ServeHTTP answers health checks itself, so only other methods get here.
-	mux.Handle("/{$}", s.serve(anyone, constant(nil, errMethod)))
-	mux.Handle(healthPath, s.serve(anyone, constant(nil, errMethod)))
+	mux.HandleFunc("/{$}", s.serveWrongMethod)
+	mux.HandleFunc(healthPath, s.serveWrongMethod)
 	// The event loops handle WebSocket upgrades, so this route sees only plain HTTP requests.
 	add("GET "+socketPath, anyone, constant(nil, errNoUpgrade))
 	add("POST "+operations.Path+"{name}", s.hasServerKey, s.callOperation)

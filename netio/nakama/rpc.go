@@ -2,8 +2,8 @@ package nakama
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/json"
-	"io"
 	"net/http"
 	"net/url"
 	"unicode/utf8"
@@ -61,8 +61,10 @@ func (s *Server) serveRPC(w http.ResponseWriter, r *http.Request) {
 	case err != nil:
 		s.failRPC(w, r, err)
 	case query.Has("unwrap"):
-		w.Header().Set("Content-Type", r.Header.Get("Content-Type"))
-		_, _ = io.WriteString(w, payload) // an error means that the client is gone
+		contentType := cmp.Or(r.Header.Get("Content-Type"), "text/plain") // as in Nakama
+		buffer := buffers.Get().(*[bufferBytes]byte)
+		defer buffers.Put(buffer)
+		send(w, r, http.StatusOK, []string{contentType}, append(buffer[:0], payload...))
 	default:
 		s.answer(w, r, http.StatusOK, rpcReply{payload})
 	}

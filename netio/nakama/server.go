@@ -6,6 +6,7 @@ import (
 	"log/slog"
 	"math"
 	"net/http"
+	"strings"
 	"time"
 
 	"github.com/thronggrid/throng/grid/account"
@@ -120,6 +121,11 @@ func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	}
 	if !isClean(r.URL) {
 		s.fail(w, r, errNotFound) // the mux would redirect, which no SDK follows with a POST
+		return
+	}
+	if method := r.Header[overrideHeader]; method != nil && method[0] != "" && isForm(r) &&
+		!strings.HasPrefix(r.URL.Path, apiPath+"rpc/") {
+		s.serveForm(w, r, strings.ToUpper(method[0]))
 		return
 	}
 	s.routes.ServeHTTP(w, r)

@@ -97,8 +97,8 @@ func TestCORS(t *testing.T) {
 			[3]string{"*", "PUT", "Authorization,Content-Type"}},
 		"without headers": {"OPTIONS /v2/account", []string{method, "GET"}, 200, [3]string{"*", "GET"}},
 		"free headers":    {"OPTIONS /", []string{method, "GET", headers, "accept"}, 200, [3]string{"*", "GET"}},
-		"another header":  {"OPTIONS /v2/account", []string{method, "GET", headers, "x-other"}, 403, [3]string{}},
-		"another method":  {"OPTIONS /v2/account", []string{method, "PATCH"}, 405, [3]string{}},
+		"another header":  {"OPTIONS /v2/account", []string{method, "GET", headers, "x-other"}, 403, [3]string{"*"}},
+		"another method":  {"OPTIONS /v2/account", []string{method, "PATCH"}, 405, [3]string{"*"}},
 		"an answer":       {"GET /healthcheck", nil, 200, [3]string{"*"}},
 		"an error":        {"GET /v2/account", nil, 401, [3]string{"*"}},
 		"not there":       {"GET /nope", nil, 404, [3]string{"*"}},
@@ -178,6 +178,10 @@ func TestPackedRequests(t *testing.T) {
 	for way, encoding := range map[string]string{"gzip": "gzip", "zlib": "deflate", "flate": "deflate"} {
 		got := w.ask("POST /v2/account/authenticate/custom", packed(t, way, `{"id":"custom-ann"}`),
 			"Authorization", basic(apiKey), "Content-Encoding", encoding)
+		want(t, got, http.StatusOK, object{"token": "*", "refresh_token": "*"})
+	}
+	for _, label := range []string{"UTF-8", "utf8", "ISO-8859-1", "identity", "none", "br", "gzip", "binary, 8bit"} {
+		got := w.ask(loginLine, `{"id":"custom-ann"}`, "Authorization", basic(apiKey), "Content-Encoding", label)
 		want(t, got, http.StatusOK, object{"token": "*", "refresh_token": "*"})
 	}
 	got := w.ask("POST /v2/account/authenticate/custom", "", "Authorization", basic(apiKey), "Content-Encoding", "gzip")

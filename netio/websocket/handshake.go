@@ -17,7 +17,8 @@ import (
 
 const (
 	// HandshakeBytesMax is the maximum size of a WebSocket upgrade request, including its headers.
-	HandshakeBytesMax = 8 << 10
+	// It equals Nakama's limit.
+	HandshakeBytesMax = 9 << 10
 	// Subprotocol is the WebSocket subprotocol name of Throng's binary protocol. Clients may omit
 	// it.
 	Subprotocol = "throng.v1"
@@ -26,21 +27,15 @@ const (
 )
 
 // IsHTTP reports whether b starts with an HTTP method. A frame of the binary protocol never
-// matches: it starts with a big-endian length, and a capital letter in the first byte would mean
-// over 1 GiB.
+// matches: it starts with a big-endian length, and a printable first byte would mean over 512 MiB.
 func IsHTTP(b []byte) bool {
 	if len(b) < SniffBytes || string(b[:SniffBytes]) == "PROX" { // a PROXY protocol header
 		return false
 	}
-	for i, c := range b[:SniffBytes] {
-		if c == ' ' && i > 0 {
-			return true
-		}
-		if c < 'A' || c > 'Z' {
-			return false
-		}
-	}
-	return true
+	method, _, _ := bytes.Cut(b[:SniffBytes], []byte(" "))
+	return len(method) > 0 && !bytes.ContainsFunc(method, func(c rune) bool {
+		return c < ' ' || c > '~' || strings.ContainsRune(`"(),/:;<=>?@[\]{}`, c)
+	})
 }
 
 // Path returns the path of the HTTP request at the start of b, or nil if b does not hold the whole
@@ -106,16 +101,18 @@ func (p *Policy) Handshake(b, out []byte, accept func(*Request) error) (
 ) {
 	r = new(Request)
 	end := bytes.Index(b[:min(len(b), HandshakeBytesMax)], []byte("\r\n\r\n"))
-	if end < 0 {
-		if len(b) < HandshakeBytesMax {
-			return Unfinished, 0, out, r
-		}
+	switch used = end + 4; {
+	case end < 0 && len(b) >= HandshakeBytesMax:
 		return Refused, len(b), AppendRefusal(out, http.StatusRequestHeaderFieldsTooLarge,
 			fmt.Sprintf("the headers have more than %d bytes", HandshakeBytesMax)), r
-	}
-	used = end + 4
-	if !wellFormed(b[:used]) {
+	case end < 0 && !bytes.Contains(b, []byte("\n\n")) && !bytes.Contains(b, []byte("\n\r\n")):
+		return Unfinished, 0, out, r
+	case end < 0 || !WellFormed(b[:used]):
 		return Refused, len(b), AppendRefusal(out, http.StatusBadRequest, cannotRead), r
+	}
+	// nginx forwards a handshake in HTTP/1.0 unless configured otherwise, and Nakama accepts that.
+	if line, _, _ := bytes.Cut(b, []byte("\r")); bytes.HasSuffix(line, []byte(" HTTP/1.0")) {
+		line[len(line)-1] = '1'
 	}
 	x := &exchange{in: b[:used], out: out}
 	u := ws.Upgrader{
@@ -139,7 +136,7 @@ func (p *Policy) Handshake(b, out []byte, accept func(*Request) error) (
 	}
 	if _, err := u.Upgrade(x); err != nil {
 		status, text := refusal(err)
-		return Refused, len(b), AppendRefusal(out, status, text), r
+		return Refused, len(b), appendRefusal(out, status, text, !errors.Is(err, errOrigin)), r
 	}
 	return Upgraded, used, x.out, r
 }
@@ -156,9 +153,9 @@ func (r *Request) chooseProtocol(offered []byte) (chosen string, valid bool) {
 	return "", true
 }
 
-// wellFormed reports whether all header lines end in CRLF and none is folded. Otherwise a proxy
+// WellFormed reports whether all header lines end in CRLF and none is folded. Otherwise a proxy
 // might parse the headers differently.
-func wellFormed(head []byte) bool {
+func WellFormed(head []byte) bool {
 	for i, c := range head {
 		switch c {
 		case '\n':
@@ -248,9 +245,16 @@ func refusal(err error) (status int, text string) {
 	return http.StatusBadRequest, cannotRead
 }
 
-// AppendRefusal appends an HTTP error response that closes the connection.
+// AppendRefusal appends an HTTP error that closes the connection. Any web page may read it.
 func AppendRefusal(b []byte, status int, text string) []byte {
+	return appendRefusal(b, status, text, true)
+}
+
+func appendRefusal(b []byte, status int, text string, anyOrigin bool) []byte {
 	b = fmt.Appendf(b, "HTTP/1.1 %d %s\r\n", status, http.StatusText(status))
+	if anyOrigin {
+		b = append(b, "Access-Control-Allow-Origin: *\r\n"...)
+	}
 	switch status {
 	case http.StatusMethodNotAllowed:
 		b = append(b, "Allow: GET\r\nConnection: close\r\n"...)
@@ -258,7 +262,8 @@ func AppendRefusal(b []byte, status int, text string) []byte {
 		b = append(b, "Upgrade: websocket\r\nSec-WebSocket-Version: 13\r\n"+
 			"Connection: Upgrade, close\r\n"...)
 	case http.StatusServiceUnavailable:
-		b = append(b, "Retry-After: 1\r\nConnection: close\r\n"...)
+		b = append(b, "Retry-After: 1\r\nAccess-Control-Expose-Headers: Retry-After\r\n"+
+			"Connection: close\r\n"...)
 	default:
 		b = append(b, "Connection: close\r\n"...)
 	}

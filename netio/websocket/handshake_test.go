@@ -132,7 +132,6 @@ func TestRefusals(t *testing.T) {
 		{"no key", request("Sec-WebSocket-Key:"), 400, "Sec-WebSocket-Key"},
 		{"a short key", request("Sec-WebSocket-Key: x"), 400, "Sec-WebSocket-Key"},
 		{"post", request("POST / HTTP/1.1"), 405, "begins with GET"},
-		{"HTTP/1.0", request("GET / HTTP/1.0"), 400, "HTTP/1.1"},
 		{"HTTP/2", request("GET / HTTP/2.0"), 400, "HTTP/1.1"},
 		{"no version of HTTP", request("GET /"), 400, "cannot be read"},
 		{"no HTTP", "GET \r\n\r\n", 400, "cannot be read"},
@@ -140,11 +139,12 @@ func TestRefusals(t *testing.T) {
 		{"a body", request("Content-Length: 5"), 400, "not have a body"},
 		{"a body in chunks", request("Transfer-Encoding: chunked"), 400, "not have a body"},
 		{"a bare LF", "GET / HTTP/1.1\nHost: x\r\n\r\n", 400, "cannot be read"},
+		{"only bare LFs", "GET / HTTP/1.1\nHost: x\n\n", 400, "cannot be read"},
 		{"a bare CR", request("X: a\rY: b"), 400, "cannot be read"},
 		{"a folded line", request("X: a\r\n b"), 400, "cannot be read"},
 		{"a zero", request("X: \x00"), 400, "cannot be read"},
-		{"large", request(large), 431, "more than 8192 bytes"},
-		{"large, without end", request(large)[:HandshakeBytesMax], 431, "more than 8192 bytes"},
+		{"large", request(large), 431, "more than 9216 bytes"},
+		{"large, without end", request(large)[:HandshakeBytesMax], 431, "more than 9216 bytes"},
 	} {
 		t.Run(tc.name, func(t *testing.T) {
 			v, used, out, _ := anyone(t).Handshake([]byte(tc.in), nil, nil)
@@ -237,7 +237,7 @@ func TestDialer(t *testing.T) {
 
 func TestIsHTTP(t *testing.T) {
 	for b, want := range map[string]bool{
-		"GET / HTTP/1.1": true, "GET ": true, "GET": false, "": false, "get ": false,
+		"GET / HTTP/1.1": true, "GET ": true, "GET": false, "": false, "get ": true, "M-SEARCH": true, `{"a"`: false,
 		"PROPFIND /": true, "PROXY TCP4": false,
 		"POST": true, "HEAD": true, "PUT /": true, "DELETE": true, "OPTIONS": true, "PATCH": true,
 		"\x00\x00\x00\x10": false, "\x16\x03\x01\x02": false,

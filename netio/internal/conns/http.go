@@ -128,7 +128,7 @@ func (h *httpConn) advance() {
 func (h *httpConn) start() {
 	server := h.conn.loop.server.options.HTTP
 	switch r := h.Request; {
-	case isHealthCheck(r):
+	case isExempt(r):
 		server.Handle(h.Exchange)
 		h.respondSoon()
 	case h.claimRequest(r.URL.Path):

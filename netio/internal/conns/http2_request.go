@@ -19,7 +19,7 @@ func (c *http2Conn) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	case !h.identify(c.client):
 	case !h.ReceiveStream(h.claimInput):
 		h.shed(fault.Unavailable, tooMuchInput)
-	case !isHealthCheck(r) && !h.claimRequest(r.URL.Path):
+	case !isExempt(r) && !h.claimRequest(r.URL.Path):
 		h.shed(fault.Unavailable, tooManyRequests)
 	default:
 		c.running.Add(1)

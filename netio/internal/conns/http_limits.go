@@ -27,13 +27,13 @@ const (
 	grpcPath = "/nakama.api.Nakama/" // a gRPC call's path is this prefix and the method's name
 )
 
-// isHealthCheck reports whether a request is exempt from the limit on requests in flight. Over
-// HTTP/1, it is served on the event loop.
-func isHealthCheck(r *http.Request) bool {
+// isExempt reports whether a request is a health check or a CORS preflight. These are exempt from
+// the limit on requests in flight. Over HTTP/1, they are served on the event loop.
+func isExempt(r *http.Request) bool {
 	if httpserver.IsGRPC(r) {
 		return r.URL.Path == grpcPath+"Healthcheck"
 	}
-	return httpserver.IsHealthCheck(r)
+	return httpserver.IsHealthCheck(r) // includes all OPTIONS requests
 }
 
 // httpQuotas bounds the resources that HTTP clients hold on a node.
@@ -82,7 +82,7 @@ func (h *httpConn) identify(from net.Addr) bool {
 	if a := s.clientBehind(from, strings.Join(r.Header["X-Forwarded-For"], ",")); a.IsValid() {
 		from = &net.TCPAddr{IP: a.AsSlice()}
 		h.forwarded = from
-		if why := s.countConn(from); why != "" {
+		if why := s.countConn(from); why != "" && !httpserver.IsPreflight(r) {
 			s.Counts.Rejected.Add(1)
 			h.Reject(http.StatusServiceUnavailable, why)
 			return false

@@ -105,20 +105,21 @@ func (k *Conn) accept() {
 	}
 }
 
-// refuse sends an HTTP error instead of the delayed WebSocket upgrade response. It returns false if
-// no response is pending.
+// refuse sends an HTTP error instead of a goodbye, and returns true, if the client waits for an HTTP
+// response. It may have begun its first request, or its WebSocket upgrade response may be delayed.
 func (k *Conn) refuse(g *wire.Goodbye) bool {
-	if k.Protocol() == nil || k.ws.unfinished == nil || k.ws.unfinished.accepted == nil {
+	switch {
+	case k.Protocol() != nil && k.ws.unfinished != nil && k.ws.unfinished.accepted != nil:
+		k.ws = nil
+		k.loop.Counts.WebSockets.Add(-1)
+	case k.State != Fresh || k.ws != nil || !websocket.IsHTTP(k.opening()):
 		return false
 	}
 	status := http.StatusServiceUnavailable
 	if g.Reason == wire.Unauthenticated {
 		status = http.StatusUnauthorized
 	}
-	k.ws = nil
-	k.loop.Counts.WebSockets.Add(-1)
-	k.begin()
-	k.out.frames = websocket.AppendRefusal(k.out.frames, status, cmp.Or(g.Text, g.Reason.Text()))
+	k.queueRefusal(status, cmp.Or(g.Text, g.Reason.Text()))
 	return true
 }
 

@@ -87,7 +87,6 @@ func (k *Conn) refuseForeign(web bool, status int, text string) {
 		k.GoodbyeWith(wire.Goodbye{Reason: wire.HelloExpected, Text: text})
 		return
 	}
-	k.begin()
-	k.out.frames = websocket.AppendRefusal(k.out.frames, status, text)
+	k.queueRefusal(status, text)
 	k.stopServing()
 }

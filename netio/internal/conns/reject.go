@@ -5,6 +5,7 @@ import (
 	"net"
 	"net/http"
 
+	"github.com/thronggrid/throng/netio/internal/httpserver"
 	"github.com/thronggrid/throng/netio/internal/proxy"
 	"github.com/thronggrid/throng/netio/internal/secure"
 	"github.com/thronggrid/throng/netio/websocket"
@@ -24,6 +25,7 @@ const (
 // rejection is a connection that will be rejected once its protocol is known.
 type rejection struct {
 	number  uint64
+	since   uint32 // the tick of the rejection
 	goodbye wire.Goodbye
 }
 
@@ -64,24 +66,27 @@ func (k *Conn) reject(g wire.Goodbye) {
 		return
 	}
 	k.Mark(turned, true)
-	l.turned = append(l.turned, rejection{k.Number(), g})
+	l.turned = append(l.turned, rejection{k.Number(), l.tick, g})
 }
 
 // noRoom returns the goodbye for exceeding a connection limit.
 func noRoom(why string) wire.Goodbye { return wire.Goodbye{Reason: wire.Overloaded, Text: why} }
 
-// sendRejection rejects a connection once its first bytes show which protocol to reply in.
-func (k *Conn) sendRejection() {
-	b, err := k.socket.Peek(-1)
-	if err != nil {
-		return
-	}
+// opening returns a new connection's input, without any PROXY header.
+func (k *Conn) opening() []byte {
+	b, _ := k.socket.Peek(-1) // after an error, there is no input
 	if proxy.IsHeader(b) {
 		if _, size, err := proxy.Header(b); err == nil {
-			b = b[min(size, len(b)):] // skip the PROXY header
+			return b[min(size, len(b)):]
 		}
 	}
-	if len(b) < websocket.SniffBytes {
+	return b
+}
+
+// sendRejection rejects a connection once its first bytes show which protocol to reply in.
+func (k *Conn) sendRejection() {
+	b := k.opening()
+	if _, incomplete := httpserver.SniffPreflight(b); incomplete || len(b) < websocket.SniffBytes {
 		return
 	}
 	_, secured := k.socket.(*secure.Conn)
@@ -95,34 +100,43 @@ func (k *Conn) sendRejection() {
 			g = t.goodbye
 		}
 	}
-	if !websocket.IsHTTP(b) {
+	if method := string(b[:websocket.SniffBytes]); method == "POST" || method == "PUT " {
+		k.GoodbyeWith(g) // closing before the body arrives would reset the connection
+	} else {
 		k.drop(g)
-		return
 	}
-	k.refuseHTTP(g)
-	k.Flush()
-	k.close()
 }
 
 // refuseHTTP sends an HTTP 503 response with the goodbye's text. An HTTP/2 client gets the same
 // HTTP/1 response and backs off. After a GOAWAY frame, gRPC clients would reconnect at once.
 func (k *Conn) refuseHTTP(g wire.Goodbye) {
-	k.begin()
-	k.out.frames = websocket.AppendRefusal(k.out.frames, http.StatusServiceUnavailable,
-		cmp.Or(g.Text, g.Reason.Text()))
+	k.queueRefusal(http.StatusServiceUnavailable, cmp.Or(g.Text, g.Reason.Text()))
 	k.stopServing()
 }
 
-// expireRejections closes rejected connections that sent nothing in time.
+// queueRefusal queues an HTTP error, unless the request is a CORS preflight, which must succeed.
+func (k *Conn) queueRefusal(status int, text string) {
+	k.begin()
+	if preflight, _ := httpserver.SniffPreflight(k.opening()); preflight {
+		k.out.frames = append(k.out.frames, httpserver.PreflightResponse...)
+	} else {
+		k.out.frames = websocket.AppendRefusal(k.out.frames, status, text)
+	}
+}
+
+// expireRejections closes rejected connections that have not spoken or left in time.
 func (l *Loop) expireRejections() {
 	for len(l.turned) > 0 {
 		k := l.table.get(l.turned[0].number)
 		if k != nil {
-			if int32(l.tick-(k.deadline-ticksPerHello)) < turnedTicks {
+			if int32(l.tick-l.turned[0].since) < turnedTicks {
 				return
 			}
-			l.now = k
-			k.drop(l.turned[0].goodbye)
+			if l.now = k; k.State >= Leaving {
+				k.close()
+			} else {
+				k.drop(l.turned[0].goodbye)
+			}
 		}
 		l.turned = l.turned[1:]
 	}

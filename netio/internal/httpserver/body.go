@@ -10,8 +10,8 @@ import (
 
 const (
 	chunkLineBytesMax = 4 << 10 // longest chunk header or trailer line
-	// A chunked body may have chunkOverheadBytes of framing for each chunk, and
-	// chunkExcessBytesMax more in total for extensions and trailers.
+	// Each chunk may have chunkOverheadBytes of framing, plus twice its size as in net/http. A body
+	// may have chunkExcessBytesMax more in total for extensions and trailers.
 	chunkOverheadBytes  = 128
 	chunkExcessBytesMax = 16 << 10
 )
@@ -36,6 +36,10 @@ type body struct {
 	next    chunkLine // the kind of line expected after the current chunk's data
 	excess  int       // framing bytes that count towards chunkExcessBytesMax
 	err     error     // nil while incomplete, io.EOF once complete, or the reason for giving up
+
+	// trailers is set if lines followed the last chunk. They are not parsed, so the connection must
+	// close in case a proxy took them for another request.
+	trailers bool
 }
 
 // expect prepares to receive n more body bytes. It sets b.err if they would exceed the size limit.
@@ -90,9 +94,12 @@ func (b *body) parseLine(line []byte) {
 		default:
 			b.next = dataEndLine
 			b.expect(int64(n))
+			b.excess -= 2 * b.missing
 		}
 	case len(line) == 0:
 		b.err = io.EOF
+	default:
+		b.trailers = true
 	}
 }
 

@@ -14,7 +14,7 @@ import (
 const keyHeader = "Sec-Websocket-Key"
 
 // Serves reports whether a new connection whose input is b needs an Exchange. It returns false for
-// a WebSocket handshake outside Options.Paths, and while the request could still turn out to be one.
+// a WebSocket handshake outside Options.Paths, and for an incomplete request that may be one.
 func (s *Server) Serves(b []byte) bool {
 	if s == nil || s.isAPI(string(websocket.Path(b))) {
 		return s != nil
@@ -22,7 +22,7 @@ func (s *Server) Serves(b []byte) bool {
 	if size := headSize(b[:min(len(b), websocket.HandshakeBytesMax)], 0); size > 0 {
 		return !hasHeader(b[:size], keyHeader)
 	}
-	return len(b) >= websocket.HandshakeBytesMax
+	return len(b) >= websocket.HandshakeBytesMax || startsBadly(b)
 }
 
 func (s *Server) isAPI(path string) bool {
@@ -37,11 +37,12 @@ func (s *Server) isHandshake(r *http.Request) bool {
 		r.ContentLength == 0 && strings.EqualFold(r.Header.Get("Upgrade"), "websocket"))
 }
 
-// IsHealthCheck reports whether an HTTP request is a load balancer's health check.
+// IsHealthCheck reports whether an HTTP request is a load balancer's health check. As in Nakama,
+// OPTIONS works on any path, so test for a CORS preflight first.
 func IsHealthCheck(r *http.Request) bool {
 	path, method := r.URL.Path, r.Method
-	return (path == "/" || path == "/healthcheck" || path == "*" || path == "") &&
-		(method == http.MethodGet || method == http.MethodHead || method == http.MethodOptions)
+	return method == http.MethodOptions || (path == "/" || path == "/healthcheck" || path == "") &&
+		(method == http.MethodGet || method == http.MethodHead)
 }
 
 // hasHeader reports whether the unparsed head of a request has a header with the given name.

@@ -101,7 +101,7 @@ func (x *Exchange) Next() Step {
 		}
 		b.err = io.ErrUnexpectedEOF
 	}
-	if x.closes || b.err != io.EOF {
+	if x.closes || b.trailers || b.err != io.EOF {
 		x.DropInput()
 	}
 	return Ready

@@ -8,6 +8,8 @@ import (
 	"net/http"
 	"strings"
 	"sync"
+
+	"github.com/thronggrid/throng/netio/websocket"
 )
 
 const (
@@ -29,7 +31,7 @@ func (x *Exchange) readHead() Step {
 	case size > 0:
 	case len(b) >= HeaderBytesMax:
 		return x.Reject(http.StatusRequestHeaderFieldsTooLarge, "the request headers are too large")
-	case x.ended:
+	case x.ended, startsBadly(b):
 		return x.Reject(http.StatusBadRequest, malformed)
 	default:
 		x.scanned = max(0, len(b)-len("\n\r"))
@@ -38,13 +40,13 @@ func (x *Exchange) readHead() Step {
 	head := x.in.Next(size)
 	x.scanned, x.headBytes = 0, size+headerLineBytes*bytes.Count(head, []byte("\n"))
 	if r := x.parser.parse(string(head)); r != nil {
-		return x.begin(r)
+		return x.begin(r, nil) // an ordinary head needs no second look
 	}
 	x.parser.reset()
 	r, err := parseHead(head)
 	switch {
 	case err == nil:
-		return x.begin(r)
+		return x.begin(r, head)
 	case strings.HasPrefix(err.Error(), "unsupported transfer encoding"):
 		return x.Reject(http.StatusNotImplemented, "only chunked transfer encoding is supported")
 	}
@@ -68,6 +70,12 @@ func headSize(b []byte, at int) int {
 	}
 }
 
+// startsBadly reports whether b's first line is complete and cannot be a request line.
+func startsBadly(b []byte) bool {
+	line, _, complete := bytes.Cut(b, []byte("\n"))
+	return complete && !bytes.Contains(line, []byte(" HTTP/"))
+}
+
 // headReader presents a byte slice to http.ReadRequest.
 type headReader struct {
 	source   bytes.Reader
@@ -89,11 +97,11 @@ func parseHead(head []byte) (*http.Request, error) {
 	return r, err
 }
 
-// begin validates r and makes it the current request.
-func (x *Exchange) begin(r *http.Request) Step {
+// begin validates r and makes it the current request. The head is r's text, or nil if it is simple.
+func (x *Exchange) begin(r *http.Request, head []byte) Step {
 	x.Request = r
 	x.response.old, x.response.bare = !r.ProtoAtLeast(1, 1), r.Method == http.MethodHead
-	if status, text := check(r); status != http.StatusOK {
+	if status, text := check(r, head); status != http.StatusOK {
 		return x.Reject(status, text)
 	}
 	switch {
@@ -106,28 +114,33 @@ func (x *Exchange) begin(r *http.Request) Step {
 	default:
 		return Upgrade
 	}
-	// Close after chunked and HTTP/1.0 requests to prevent request smuggling. net/http hides a
-	// chunked request's Content-Length and ignores an HTTP/1.0 request's Transfer-Encoding. In both
-	// cases a proxy could disagree about where the request ends.
-	chunked := len(r.TransferEncoding) > 0
-	x.closes = r.Close || chunked || x.response.old
+	x.closes = r.Close || isAmbiguous(r, head)
 	if r.ContentLength == 0 {
 		return Ready
 	}
 	r.Body, x.body.limit = &x.body, x.server.options.BodyBytesMax
-	if chunked {
+	if r.TransferEncoding != nil {
 		x.body.next = sizeLine
 	} else {
 		x.body.expect(r.ContentLength)
 	}
-	if r.Header["Expect"] != nil && !x.response.old && x.body.err == nil {
+	if r.Header.Get("Expect") != "" && !x.response.old && x.body.err == nil {
 		return Continue
 	}
 	return Ready
 }
 
+// isAmbiguous reports whether a proxy could disagree about where a request ends. The connection
+// closes after such a request, so that no other can be smuggled behind it. net/http hides a chunked
+// request's Content-Length and an HTTP/1.0 request's Transfer-Encoding, so this looks at the head.
+func isAmbiguous(r *http.Request, head []byte) bool {
+	return !websocket.WellFormed(head) ||
+		r.TransferEncoding != nil && hasHeader(head, "Content-Length") ||
+		r.ProtoMinor == 0 && hasHeader(head, "Transfer-Encoding")
+}
+
 // check validates a parsed request. It returns StatusOK if the request is valid.
-func check(r *http.Request) (status int, text string) {
+func check(r *http.Request, head []byte) (status int, text string) {
 	for name := range r.Header {
 		if strings.IndexByte(name, ' ') >= 0 { // a proxy may have parsed this header differently
 			return http.StatusBadRequest, "the name of a header has a space"
@@ -136,20 +149,16 @@ func check(r *http.Request) (status int, text string) {
 	switch expect := r.Header["Expect"]; {
 	case r.ProtoMajor != 1:
 		return http.StatusHTTPVersionNotSupported, "speak HTTP/1.1"
-	case r.ProtoMinor > 0 && r.Host == "":
+	case r.ProtoMinor > 0 && r.Host == "" && r.Method != http.MethodConnect &&
+		!hasHeader(head, "Host"):
 		return http.StatusBadRequest, "the header Host is missing"
-	case r.ProtoMinor == 0 && hasBody(r.Method) && r.Header.Get("Content-Length") == "":
-		return http.StatusLengthRequired, "the request needs a Content-Length header"
-	case expect != nil && !strings.EqualFold(expect[0], "100-continue"):
+	case r.ProtoMinor == 0 && r.ContentLength == 0 && hasHeader(head, "Transfer-Encoding"):
+		return http.StatusLengthRequired, "HTTP/1.0 has no Transfer-Encoding: send Content-Length"
+	case expect != nil && expect[0] != "" &&
+		!strings.Contains(strings.ToLower(expect[0]), "100-continue"):
 		return http.StatusExpectationFailed, "only Expect: 100-continue is supported"
 	}
 	return http.StatusOK, ""
-}
-
-// hasBody reports whether requests with this method carry a body. HTTP/1.0 proxies omit
-// Content-Length for other methods.
-func hasBody(method string) bool {
-	return method == http.MethodPost || method == http.MethodPut || method == http.MethodPatch
 }
 
 // UpgradeRequest encodes the current request again, as input for the WebSocket handshake.

@@ -88,6 +88,8 @@ func (x *Exchange) BeginResponse(b []byte) []byte {
 	b = append(b, "\r\n"...)
 	if x.Closes() {
 		b = appendHeader(b, "Connection", "close")
+	} else if w.old {
+		b = appendHeader(b, "Connection", "keep-alive")
 	}
 	return append(b, "\r\n"...)
 }
@@ -107,9 +109,7 @@ func appendHeader(b []byte, name, value string) []byte {
 // call fails with UNAVAILABLE instead.
 func (x *Exchange) Reject(status int, text string) Step {
 	x.DropInput()
-	if status == http.StatusServiceUnavailable {
-		x.response.header.Set("Retry-After", "1")
-	}
+	x.response.beginRefusal(status == http.StatusServiceUnavailable)
 	if IsGRPC(x.Request) {
 		x.response.setGRPCStatus(fault.Unavailable, text)
 	} else {
@@ -123,19 +123,24 @@ func (x *Exchange) Reject(status int, text string) Step {
 // because reconnecting would add to the load. A gRPC call gets the error as its status.
 func (x *Exchange) Shed(code fault.Code, text string) {
 	w := &x.response
-	w.reset()
-	if code != fault.Aborted {
-		w.header.Set("Retry-After", "1")
-		w.header.Set("Access-Control-Expose-Headers", "Retry-After")
-	}
+	w.beginRefusal(code != fault.Aborted)
 	if IsGRPC(x.Request) {
 		w.setGRPCStatus(code, text)
 		return
 	}
 	w.header.Set("Content-Type", "application/json")
-	w.header.Set("Access-Control-Allow-Origin", "*")
 	w.WriteHeader(code.HTTP())
 	fmt.Fprintf(w, `{"code":%d,"message":%q}`, code, text)
+}
+
+// beginRefusal empties the response, and sets the headers that let a web page read an error.
+func (w *response) beginRefusal(retry bool) {
+	w.reset()
+	w.header.Set("Access-Control-Allow-Origin", "*")
+	if retry {
+		w.header.Set("Retry-After", "1")
+		w.header.Set("Access-Control-Expose-Headers", "Retry-After")
+	}
 }
 
 // dates caches the Date header, which is formatted once a second.

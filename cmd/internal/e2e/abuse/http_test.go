@@ -71,8 +71,9 @@ func smuggle(a *abuser) {
 		"a folded line":       {get + "X: y\r\n Upgrade: z\r\n" + upgradeLines + "\r\n" + hello, bad},
 		"a zero":              {get + "X: \x00\r\n" + upgradeLines + "\r\n" + hello, bad},
 		"a long head":         {get + "X: " + strings.Repeat("y", 10_000) + "\r\n" + upgradeLines + "\r\n", "431"},
-		"HTTP/1.0":            {"GET / HTTP/1.0\r\n" + upgradeLines + "\r\n" + hello, bad},
+		"HTTP/1.0":            {"GET / HTTP/1.0\r\n" + upgradeLines + "\r\n" + hello, "101"},
 		"an absolute address": {"GET http://x/ HTTP/1.1\r\n" + last + "\r\n" + hello, "200"},
+		"a lower-case method": {"get / HTTP/1.1\r\n" + last + "\r\n" + hello, "501"},
 		"CONNECT":             {"CONNECT x:80 HTTP/1.1\r\n" + last + "\r\n" + hello, "404"},
 	} {
 		said := a.exchangeRaw(a.addr, c.request)
@@ -84,10 +85,6 @@ func smuggle(a *abuser) {
 		if bytes.Contains(said, []byte("throng/")) {
 			a.Errorf("%s: a frame behind it was served: %.200q", what, said)
 		}
-	}
-	said := a.exchangeRaw(a.addr, "get / HTTP/1.1\r\nHost: x\r\n\r\n"+hello)
-	if !bytes.Contains(said, []byte("docs/protocol.md")) || len(statuses(said)) > 0 {
-		a.Errorf("a method in small letters: %q", said)
 	}
 	a.checkHealthy()
 }
