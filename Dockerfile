@@ -27,7 +27,7 @@ ENV THRONG_DATA_DIR=/var/lib/throng THRONG_CLIENT_ADDR=:7400 \
     THRONG_SERVER_KEY_FILE=/keys/server.key THRONG_TOKEN_KEYS_FILE=/keys/token.keys \
     THRONG_ADMIN_TOKEN_FILE=/keys/admin.token THRONG_CLUSTER_SECRET_FILE=/keys/cluster.secret
 EXPOSE 7400
-# A clean stop takes at most 15 seconds: run with --stop-timeout 30.
+# A clean stop takes at most shutdown_timeout, 60 seconds by default: run with --stop-timeout 65.
 STOPSIGNAL SIGTERM
 HEALTHCHECK --interval=10s --timeout=3s --start-period=60s CMD ["/throng", "health"]
 ENTRYPOINT ["/throng"]

@@ -258,7 +258,8 @@ func TestHTTP2IdleTimeout(t *testing.T) {
 
 // TestHTTP2Drain checks that a client is told to leave, and still receives the reply to its running call.
 func TestHTTP2Drain(t *testing.T) {
-	for _, drain := range []func(*Server){func(s *Server) { s.Isolate(true) }, func(s *Server) { s.conns.Leave() }} {
+	stop := func(s *Server) { s.conns.Leave(); s.conns.CloseIdle() }
+	for _, drain := range []func(*Server){func(s *Server) { s.Isolate(true) }, stop} {
 		s := serveGRPC(t, true, nil)
 		c := s.dialHTTP2("")
 		id := c.open("Slow", true)

@@ -282,9 +282,9 @@ func TestHTTPAbandoned(t *testing.T) {
 	})
 }
 
-// TestHTTPDraining checks that idle connections close at once, and busy ones after their response.
+// TestHTTPDraining checks that idle connections close, and busy ones after their response, however long that takes.
 func TestHTTPDraining(t *testing.T) {
-	for _, how := range []string{"isolate", "shut down", "time out"} {
+	for _, how := range []string{"isolate", "shut down"} {
 		s := serveHTTP(t, false, nil)
 		idle, busy := s.idle(), s.send(getRequest("/v2/rpc/slow"))
 		s.until("the handler runs", func() bool { return s.Stats().HTTPRequests == 1 })
@@ -292,10 +292,11 @@ func TestHTTPDraining(t *testing.T) {
 			s.Isolate(true)
 		} else {
 			s.conns.Leave()
+			s.conns.CloseIdle()
 		}
-		if s.expectClosed(idle); how == "time out" {
-			s.laps(2)
-		} else if s.release(); !s.expect(busy, 200).Close {
+		s.expectClosed(idle)
+		s.laps(2)
+		if s.release(); !s.expect(busy, 200).Close {
 			t.Errorf("%s: the response does not announce the close", how)
 		}
 		s.expectClosed(busy)

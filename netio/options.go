@@ -95,6 +95,10 @@ type Options struct {
 	ReconnectAfter  time.Duration // reconnect delay sent at shutdown; default 500 ms
 	Agent           string        // server name sent to clients; default "throng"
 
+	// DismissTime is the longest time over which Shutdown spreads its goodbyes, so that other nodes
+	// can take the clients. If it is zero, all clients get theirs at once.
+	DismissTime time.Duration
+
 	// UnauthenticatedMax is the number of unauthenticated connections above which the oldest are
 	// evicted. The default is 65536.
 	UnauthenticatedMax int
@@ -201,7 +205,7 @@ func (s *Server) connOptions(p *websocket.Policy) conns.Options {
 		FrameBytesMax: o.FrameBytesMax, MessageBytesMax: o.MessageBytesMax,
 		OutBytesMax: o.OutBytesMax, ReadsPerTurn: o.ReadsPerTurn,
 		HelloTimeout: o.HelloTimeout, PingAfter: o.PingAfter, ReconnectAfter: o.ReconnectAfter,
-		WebSocket: p, Detect: o.Detect, HTTP: s.http,
+		DismissTime: o.DismissTime, WebSocket: p, Detect: o.Detect, HTTP: s.http,
 		// gRPC clients offer only h2. Browsers offer both, and need HTTP/1.1 for WebSockets.
 		TLS:             withProtocols(o.TLS, "http/1.1", "h2"),
 		HTTPIdleTimeout: o.HTTPIdleTimeout,

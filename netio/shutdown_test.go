@@ -1,11 +1,19 @@
 package netio
 
 import (
+	"bytes"
 	"context"
 	"errors"
+	"fmt"
+	"io"
 	"net"
+	"os"
+	"runtime"
+	"sync"
 	"testing"
 	"time"
+
+	"github.com/gobwas/ws"
 
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/session"
@@ -28,7 +36,10 @@ func TestShutdown(t *testing.T) {
 		t.Fatalf("got %+v, want goodbye", f)
 	}
 	busy.send(kindPut, 0, put(2, 1, "a", 2)) // sent after the goodbye, so it must be ignored
-	s.dial().goodbye(wire.Shutdown)
+	if c, err := net.Dial("tcp", s.Addr().String()); err == nil {
+		c.Close()
+		t.Error("the port is still open")
+	}
 	s.shards.release()
 	busy.number(id)
 	busy.ended()
@@ -38,10 +49,6 @@ func TestShutdown(t *testing.T) {
 	<-s.running.Done()
 	if w := s.Stats().Writes; w != 1 {
 		t.Errorf("%d writes were served", w)
-	}
-	if c, err := net.Dial("tcp", s.Addr().String()); err == nil {
-		c.Close()
-		t.Error("the port is still open")
 	}
 }
 
@@ -127,5 +134,120 @@ func TestCutKeepsUnstoredDetaches(t *testing.T) {
 	s.until("all are stored", func() bool { return s.Stats().Detaching == 0 })
 	if all, detached := s.shards.detached(); all != sessions+1 || detached != sessions {
 		t.Errorf("%d of %d sessions are detached", detached, all)
+	}
+}
+
+// Connections that were accepted before the shutdown are served, even if they send their request only afterwards.
+func TestShutdownServesAcceptedConnections(t *testing.T) {
+	withAndWithoutTLS(t, func(t *testing.T, secured bool) {
+		s := serveHTTP(t, secured, nil)
+		idle, fresh, unused := s.idle(), s.secure(s.dial().Conn), s.dial()
+		s.until("all are accepted", func() bool { return s.Stats().Connections == 3 })
+		s.StopAccepting()
+		s.conns.Leave()
+		s.laps(2)
+		for _, c := range []net.Conn{idle, fresh} {
+			if _, err := io.WriteString(c, getRequest("/v2/")); err != nil {
+				t.Fatal(err)
+			}
+			if !s.expect(c, 200).Close {
+				t.Error("the response does not announce the close")
+			}
+			s.expectClosed(c)
+		}
+		s.conns.CloseIdle()
+		s.expectClosed(unused.Conn)
+		s.expectEmpty()
+	})
+}
+
+// While the port closes, each new connection is either refused or served. A proxy retries only the first kind.
+func TestStopAcceptingResetsNoConnection(t *testing.T) {
+	if runtime.GOOS != "linux" {
+		t.Skip("other systems reset the backlog")
+	}
+	for round := range 8 {
+		t.Run(fmt.Sprint(round), func(t *testing.T) {
+			t.Parallel()
+			s := serveHTTP(t, false, nil)
+			var clients sync.WaitGroup
+			for range 8 {
+				clients.Go(func() {
+					for range 2000 {
+						c, err := net.DialTimeout("tcp", s.Addr().String(), 200*time.Millisecond)
+						if err != nil {
+							return
+						}
+						io.WriteString(c, "GET /v2/ HTTP/1.0\r\n\r\n")
+						if b, err := io.ReadAll(c); err != nil || !bytes.Contains(b, []byte(" 200 ")) {
+							t.Errorf("got %q, %v", b, err)
+						}
+						c.Close()
+					}
+				})
+			}
+			s.until("clients are served", func() bool { return s.Stats().Accepted > 50 })
+			s.StopAccepting()
+			clients.Wait()
+		})
+	}
+}
+
+// A handler keeps running when its client has gone, so the shutdown must wait for it.
+func TestShutdownWaitsForAbandonedRequests(t *testing.T) {
+	s := serveHTTP(t, false, nil)
+	c := s.send(getRequest("/v2/rpc/slow")).(*net.TCPConn)
+	s.until("the handler runs", func() bool { return s.Stats().HTTPRequests == 1 })
+	c.SetLinger(0)
+	c.Close()
+	s.until("the connection is gone", func() bool { return s.Stats().Connections == 0 })
+	if s.conns.Leave(); s.conns.Empty() {
+		t.Error("the shutdown would not wait")
+	}
+	s.release()
+	s.until("the handler has ended", s.conns.Empty)
+}
+
+// With other nodes to protect, a loop sends 100 goodbyes a second, or more if it must in order to finish in time.
+func TestShutdownSpreadsGoodbyes(t *testing.T) {
+	const sockets = 41
+	for limit, least := range map[time.Duration]time.Duration{
+		time.Hour: 400 * time.Millisecond, 205 * time.Millisecond: 200 * time.Millisecond} {
+		s := serve(t, func(o *Options) { o.Loops, o.DismissTime = 1, limit })
+		var all []*peer
+		for range sockets {
+			all = append(all, s.login())
+		}
+		began := time.Now()
+		s.conns.Leave()
+		for _, p := range all {
+			p.goodbye(wire.Shutdown)
+		}
+		if took := time.Since(began); took < least {
+			t.Errorf("limit %v: all goodbyes came within %v, want at least %v", limit, took, least)
+		}
+	}
+}
+
+// A stopping server ends a WebSocket's connection only after the client's close frame. Other messages are ignored.
+func TestShutdownAwaitsCloseFrame(t *testing.T) {
+	s := serveLaps(t, nil)
+	p, w := s.loginWeb(7)
+	s.conns.Leave()
+	if f := p.frame(); f.Kind != wire.KindGoodbye {
+		t.Fatalf("got %+v, want goodbye", f)
+	}
+	if f, err := ws.ReadFrame(w.Conn); err != nil || f.Header.OpCode != ws.OpClose {
+		t.Fatalf("got %+v, %v, want a close frame", f, err)
+	}
+	p.send(kindPut, 0, put(1, 1, "a", 1))
+	w.SetReadDeadline(time.Now().Add(100 * time.Millisecond))
+	if _, err := w.Conn.Read(make([]byte, 1)); !errors.Is(err, os.ErrDeadlineExceeded) {
+		t.Fatalf("got %v before the close frame", err)
+	}
+	w.SetReadDeadline(time.Now().Add(patience))
+	w.Conn.Write(webFrame(ws.OpClose, true, nil))
+	if rest, err := io.ReadAll(w.Conn); len(rest) > 0 || err != nil || s.Stats().Writes != 0 {
+		t.Errorf("got %q, %v, and %d writes", rest, err, s.Stats().Writes)
 	}
 }

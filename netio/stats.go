@@ -17,7 +17,7 @@ type Stats struct {
 	Limit         int    // the connection limit
 	Accepted      uint64 // connections accepted
 	Upgraded      uint64 // connections upgraded to WebSocket
-	Rejected      uint64 // connections rejected by a limit or during shutdown
+	Rejected      uint64 // connections rejected by a limit or while the node is isolated
 	OverIPLimit   uint64 // connections rejected by the per-address limit
 	LastLimitedIP string // the last address to hit the per-address limit, if any
 	OverLimit     uint64 // connections rejected by Options.ConnectionsMax

@@ -265,14 +265,15 @@ func TestShutdownDuringACheck(t *testing.T) {
 	ended := make(chan error, 1)
 	go func() { ended <- s.Shutdown(context.Background()) }()
 	idle.goodbye(wire.Shutdown)
-	for _, p := range []*peer{first, p} {
-		if f := p.frame(); f.Kind != wire.KindGoodbye {
-			t.Fatalf("got %+v, want goodbye", f)
-		}
-	}
 	close(busy)
-	first.ended()
-	p.ended()
+	if f := first.frame(); f.Kind != wire.KindHello || f.Flags&wire.Error != 0 {
+		t.Fatalf("got %+v, want a welcome", f)
+	}
+	first.goodbye(wire.Shutdown)
+	if f := p.frame(); f.Kind != wire.KindHello || f.Flags&wire.Error == 0 {
+		t.Fatalf("got %+v, want a refusal", f)
+	}
+	p.goodbye(wire.Unauthenticated)
 	if err := <-ended; err != nil {
 		t.Error(err)
 	}

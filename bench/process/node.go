@@ -80,7 +80,7 @@ func (n *Node) Ready(ctx context.Context) error {
 		return errors.New("the node is not running")
 	}
 	return n.child.AwaitReady(ctx, readyPause, func(ctx context.Context) error {
-		if body, err := n.Get(ctx, "/readyz"); err != nil {
+		if body, err := n.Get(ctx, "/readyz?once"); err != nil {
 			return fmt.Errorf("the node was not ready in time: %s%w", body, err)
 		}
 		return nil

@@ -15,8 +15,9 @@ import (
 // LogTailBytes is how many bytes of a child process's latest output are included in errors.
 const LogTailBytes = 4 << 10
 
-// StopWait is how long Stop waits for a child process to exit before killing it.
-const StopWait = 30 * time.Second
+// StopWait is how long Stop waits for a child process to exit before killing it. It exceeds the
+// default shutdown_timeout.
+const StopWait = 65 * time.Second
 
 // Process is a child process that is running or has exited.
 type Process struct {

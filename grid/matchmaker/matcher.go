@@ -45,9 +45,10 @@ type Options struct {
 // Matcher groups tickets into matches while its node leads the ticket pool's slot (Home).
 type Matcher struct {
 	Options
-	stop   context.CancelFunc
-	done   sync.WaitGroup
-	totals totals
+	stop      context.CancelFunc
+	finishing atomic.Bool // no more rounds start
+	done      sync.WaitGroup
+	totals    totals
 
 	index
 	due     *btree.BTreeG[*waiter] // tickets ordered by the time of their next search
@@ -98,6 +99,17 @@ func newMatcher(o Options) *Matcher {
 	return m
 }
 
+// Finish is like Close, but lets the current round and its hooks run until ctx ends. The next
+// leader would call an interrupted hook again.
+func (m *Matcher) Finish(ctx context.Context) {
+	if m != nil {
+		m.finishing.Store(true)
+		defer context.AfterFunc(ctx, m.stop)()
+		m.done.Wait()
+		m.Close()
+	}
+}
+
 // Close stops the Matcher, and does nothing if m is nil. The next leader's Matcher takes over the
 // waiting tickets.
 func (m *Matcher) Close() {
@@ -116,7 +128,7 @@ func (m *Matcher) reset() {
 }
 
 func (m *Matcher) run(ctx context.Context) {
-	for ctx.Err() == nil {
+	for ctx.Err() == nil && !m.finishing.Load() {
 		var more bool
 		var err error
 		if m.Leads() {

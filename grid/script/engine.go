@@ -82,6 +82,9 @@ func NewEngine(o Options) *Engine {
 		Social: o.Social, Config: o.Config}}
 }
 
+// Sending reports whether a notification to everyone is still being sent in the background.
+func (e *Engine) Sending() bool { return len(e.shared.Senders) > 0 }
+
 // Environment is what an Interpreter needs from the node.
 type Environment struct {
 	Host   *nk.Host     // its Calls, Logins and Gateways are set before Interpreter.Load

@@ -96,9 +96,14 @@ func (s *Server) live(w http.ResponseWriter, _ *http.Request) {
 	answerHealth(w, h.dead())
 }
 
-func (s *Server) ready(w http.ResponseWriter, _ *http.Request) {
+// ready answers a readiness check. With ?once, the caller says that it is not a load balancer.
+func (s *Server) ready(w http.ResponseWriter, r *http.Request) {
 	h := s.options.Node.Health()
-	answerHealth(w, h.unready())
+	reasons := h.unready()
+	if s.options.Node.Checked != nil && len(reasons) == 0 && !r.URL.Query().Has("once") {
+		s.options.Node.Checked()
+	}
+	answerHealth(w, reasons)
 }
 
 func answerHealth(w http.ResponseWriter, reasons []Reason) {

@@ -54,6 +54,8 @@ type Node struct {
 	Sample func(*Sample)
 	// Metrics collects additional metrics, such as ones defined by scripts.
 	Metrics prometheus.Collector
+	// Checked, if set, is called when the node passes a load balancer's readiness check.
+	Checked func()
 	// Survey queries the state of every node in the cluster.
 	Survey Survey
 	// ShardOf returns the shard that serves a slot.

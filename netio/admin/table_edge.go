@@ -14,7 +14,7 @@ func connectionTable(s *Sample) []Metric {
 		counter("throng_connections_upgraded_total",
 			"Connections upgraded to WebSocket.", s.Edge.Upgraded),
 		counter("throng_connections_refused_total",
-			"Connections rejected because of a limit or during shutdown.", s.Edge.Rejected),
+			"Connections rejected by a limit or while the node is cut off.", s.Edge.Rejected),
 		counter("throng_connections_crowded_total",
 			"Connections rejected because of connections_per_ip_max.", s.Edge.OverIPLimit),
 		counter("throng_connections_full_total",

@@ -52,6 +52,9 @@ func (p *Port) Serve(engine *gnet.Client) error {
 	return nil
 }
 
+// Quiesce does nothing on this system, so Close resets the connections that wait to be accepted.
+func (p *Port) Quiesce() {}
+
 // Close stops listening and waits for the accepting goroutine.
 func (p *Port) Close() {
 	p.listener.Close()

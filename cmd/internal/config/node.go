@@ -13,6 +13,7 @@ type Node struct {
 	SnapshotLogBytes int64
 	SwapAfter        time.Duration
 	ServerKeyFile    string
+	ShutdownTimeout  time.Duration
 	DatabaseURL      string // empty if there is no database
 
 	CheckpointInterval time.Duration // 0 disables periodic checkpoints
@@ -44,6 +45,12 @@ func (n *Node) keys() []Key {
 		Doc: "`time` after which an unused small leaderboard or turn-based match moves from " +
 			"memory to a temporary file, until it is used again",
 		value: span(&n.SwapAfter, 2*time.Minute, 100*time.Millisecond, 24*time.Hour, ""),
+	}, {
+		Name: "shutdown_timeout",
+		Doc: "maximum `time` from SIGTERM until the node has exited. If a load balancer checks " +
+			"the node, the first quarter is spent failing its checks. Let your service manager " +
+			"wait five seconds longer",
+		value: span(&n.ShutdownTimeout, time.Minute, 5*time.Second, 24*time.Hour, ""),
 	}, {
 		Name: "server_key_file",
 		Doc: "`file` with the server key, which authenticates your backend (default " +

@@ -42,7 +42,7 @@ func (n *Node) startAdmin() (err error) {
 			Finalise: n.finalise, Forget: n.forget, Controller: orders{n}, Verify: n.verify,
 			Recovery: admin.Recovery{Assess: n.planRecovery, Order: n.startRecovery},
 			Hot:      n.hot, Backup: n.backup, Import: n.Import,
-			Checkpoints: nodeCheckpoints{n}, Modules: n.modules},
+			Checked: n.checks.passed, Checkpoints: nodeCheckpoints{n}, Modules: n.modules},
 	})
 	if err != nil {
 		return cannotListen("serve HTTP", "http_addr", err)

@@ -48,7 +48,7 @@ func (n *Node) openAPI(
 		StoreNotifications: n.stores.Notifications(calls, n.scripts.PurchaseCallback),
 		NakamaKeys:         func() credential.NakamaKeys { return n.secrets.nakamaKeysAt(level()) },
 		BackendJWT:         n.secrets.studio, SingleSession: c.Clients.SingleSession,
-		Social: n.social, Logger: n.log})
+		Social: n.social, Ready: n.answersHealthCheck, Logger: n.log})
 	if err != nil {
 		return nil, fmt.Errorf("serve the HTTP API: %w", err)
 	}

@@ -38,7 +38,7 @@ func (n *Node) openShards(ctx context.Context) (err error) {
 			Fatal: n.fatal, Space: n.space, Gate: &n.gate,
 			MemTableBytes: uint64(n.bufferBytes(wal.DefaultMemTableBytes)),
 			EvictAfter:    n.evictAfter(),
-			MayLead:       func() bool { return !n.stopping.Load() },
+			MayLead:       func() bool { return !n.drained.Load() },
 			LogBytesMax:   n.config.Node.SnapshotLogBytes,
 			SwapAfter:     n.config.Node.SwapAfter,
 			RetainBytes:   n.config.Node.RetainedLogBytes(),

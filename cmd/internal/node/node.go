@@ -6,7 +6,8 @@
 // memory and open files. A node lowers the memory limit to match memory_limit while it runs, and
 // raises the open file limit.
 //
-// start.go and stop.go define the order of the components. The admin files implement the admin API.
+// start.go, drain.go and stop.go define the order of the components. The admin files implement the
+// admin API.
 package node
 
 import (
@@ -116,6 +117,8 @@ type Node struct {
 	started   time.Time
 	ready     atomic.Bool // startup has finished and all fields are set
 	stopping  atomic.Bool
+	drained   atomic.Bool // the stop has reached the point at which the node must not lead
+	checks    healthChecks
 
 	traffic  operator.History
 	reloaded atomic.Pointer[config.Config] // the argument of the latest Reload, if any

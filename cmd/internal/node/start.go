@@ -256,6 +256,7 @@ func (n *Node) edgeOptions(s grid.Services) netio.Options {
 		HTTPBodyBytesMax:   c.Limits.RequestBytesMax,
 		OutBytesMax:        c.Limits.OutgoingBytesMax,
 		PendingMax:         c.Limits.PendingRequestsMax,
+		DismissTime:        n.stopPlan().dismiss,
 	}
 }
 

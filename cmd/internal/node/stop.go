@@ -39,12 +39,12 @@ func (n *Node) leave(ctx context.Context) {
 	}
 }
 
-// Stop shuts the node down and releases its ports and files. ctx limits how long it waits for
-// clients and peers. Later calls do nothing.
+// Stop shuts the node down and releases its ports and files. It waits for clients and peers until
+// shutdown_timeout has passed or ctx ends. Later calls do nothing.
 //
-// Writes waiting for disk space are abandoned first, because they could block forever. The client
-// and admin ports close before the shards, so that pending requests are answered. The record tables
-// close after the shards, because the shards archive messages to those tables.
+// Writes waiting for disk space are abandoned first, because they could block forever. The node
+// then drains, and keeps leading its shards and matches meanwhile. The record tables close after
+// the shards, because the shards archive messages to those tables.
 func (n *Node) Stop(ctx context.Context) error {
 	n.space.GiveUp()
 	n.lifecycle.Lock()
@@ -52,19 +52,21 @@ func (n *Node) Stop(ctx context.Context) error {
 	if n.stopping.Swap(true) {
 		return nil
 	}
-	n.matcher.Close()
-	n.scripts.Close(ctx)
+	ctx, cancel := context.WithTimeout(ctx, n.stopPlan().peers)
+	defer cancel()
+	if n.edge != nil {
+		n.drain(ctx)
+	}
+	n.scripts.Close()
 	n.stopBackground()
 	n.background.Wait()
 	if n.outbox != nil {
 		n.outbox.Close()
 	}
+	n.drained.Store(true)
 	n.handOver(ctx)
 	n.matches.Close(ctx)
 	var errs []error
-	if n.edge != nil {
-		errs = append(errs, n.edge.Shutdown(ctx))
-	}
 	if n.admin != nil {
 		errs = append(errs, n.admin.Shutdown(ctx))
 	}

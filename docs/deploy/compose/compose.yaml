@@ -12,7 +12,7 @@ x-node: &node
     keys: {condition: service_completed_successfully}
   # Limit restarts, because they cannot fix a failed disk.
   restart: on-failure:5
-  stop_grace_period: 30s
+  stop_grace_period: 65s # five seconds more than shutdown_timeout
   # As PID 1 the node cannot end itself with a signal, so a crash would look like a usage error.
   init: true
   ulimits: {nofile: 1048576}

@@ -109,7 +109,7 @@ func (c *cluster) try(number uint32, module string) (*node, error) {
 		o.Indexes = index.New(index.Options{Records: s.Records, Clock: s.Clock, Log: o.Scripts.Log})
 	})
 	n.Node = deploy.New(o)
-	c.Cleanup(func() { n.Close(c.Context()); o.Indexes.Close() })
+	c.Cleanup(func() { n.Close(); o.Indexes.Close() })
 	return n, n.Start(c.Context(), calls, script.Node{Calls: calls})
 }
 
@@ -136,7 +136,8 @@ func (n *node) writeFile(name, module string) {
 }
 
 func (n *node) stop() {
-	n.Close(n.Context())
+	n.Shutdown(n.Context())
+	n.Close()
 	n.set(func() { n.known[n.number] = false })
 }
 
@@ -174,7 +175,7 @@ func TestReload(t *testing.T) {
 			c.allSay("old", one, two, three)
 		}
 		one.write(says("new"))
-		two.Close(c.Context()) // node 2 stops responding, but the cluster still considers it live
+		two.Close() // node 2 stops responding, but the cluster still considers it live
 		if err := one.Reload(c.Context()); err == nil || !strings.Contains(err.Error(), "nodes [2] have not") {
 			c.Errorf("with a node that does not answer: %v", err)
 		}

@@ -136,6 +136,7 @@ func (n *Node) archive(ctx context.Context, version uint64) ([]byte, error) {
 // jobs holds a node's job workers and counters.
 type jobs struct {
 	running      chan struct{} // semaphore that limits the worker goroutines
+	stopping     atomic.Bool   // no more jobs are claimed
 	done, failed atomic.Uint64
 	dropped      atomic.Uint64 // board reset jobs dropped from a full queue
 	table        jobTable
@@ -151,7 +152,7 @@ func (n *Node) startJobs(ctx context.Context) {
 	case n.jobs.running <- struct{}{}:
 		n.done.Go(func() {
 			defer func() { <-n.jobs.running }()
-			for n.runJob(ctx) {
+			for !n.jobs.stopping.Load() && n.runJob(ctx) {
 			}
 		})
 	default:

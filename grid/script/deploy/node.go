@@ -303,18 +303,30 @@ func (n *Node) switchTo(v *version) error {
 	return nil
 }
 
-// Close interrupts this node's running jobs, so that other nodes can resume them. It then calls the
-// modules' shutdown function.
-func (n *Node) Close(ctx context.Context) {
+// Shutdown stops claiming jobs and calls the modules' shutdown function. Functions, hooks and
+// running jobs continue until Close.
+func (n *Node) Shutdown(ctx context.Context) {
+	n.jobs.stopping.Store(true)
+	if v := n.current.Load(); v != nil {
+		v.runtime.Shutdown(ctx)
+	}
+}
+
+// AwaitJobs waits until this node runs no job and no notification to everyone, or ctx ends.
+func (n *Node) AwaitJobs(ctx context.Context) {
+	for (len(n.jobs.running) > 0 || n.engine.Sending()) && ctx.Err() == nil {
+		_ = clock.Sleep(ctx, n.options.Clock, reloadPollEvery)
+	}
+}
+
+// Close interrupts this node's running jobs, so that other nodes can resume them.
+func (n *Node) Close() {
 	if n == nil || n.stop == nil {
 		return
 	}
 	n.stop()
 	n.done.Wait()
 	n.stop = nil
-	if v := n.current.Load(); v != nil {
-		v.runtime.Shutdown(ctx)
-	}
 }
 
 // Stats holds a node's script and job statistics.

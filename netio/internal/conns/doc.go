@@ -42,6 +42,11 @@
 // An idle client is pinged and then disconnected (keepalive.go). A client with more than a quarter
 // of OutBytesMax unread gets no pushes, and receives a "missed" frame once it catches up (slow.go).
 //
+// # Shutdown
+//
+// A stopping server finishes the work in progress, and spreads its goodbyes over time
+// (shutdown.go). An isolated server disconnects everyone at once (goodbye.go).
+//
 // # Fairness
 //
 // gnet drains all posted tasks before polling sockets, so a turn never schedules its own successor.

@@ -16,10 +16,9 @@ func (l *Loop) Open(c gnet.Conn, k *Conn, owner any) {
 	l.table.add(k)
 	c.SetContext(owner)
 	k.addUnauthenticated()
-	why := s.closing() // check again: a shutdown may have begun just before k was added
 	switch {
-	case why != 0:
-		k.reject(wire.Goodbye{Reason: why})
+	case s.cut.Load():
+		k.reject(wire.Goodbye{Reason: wire.CutOff})
 	case full != "":
 		k.reject(noRoom(full))
 	default:
@@ -62,7 +61,4 @@ func (k *Conn) Closed() {
 }
 
 // Ended decrements the open connection count. Call it after Closed.
-func (s *Server) Ended() {
-	s.Counts.Open.Add(-1)
-	s.checkEmpty()
-}
+func (s *Server) Ended() { s.Counts.Open.Add(-1) }

@@ -5,6 +5,7 @@ import (
 
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/netio/internal/httpserver"
+	"github.com/thronggrid/throng/netio/wire"
 )
 
 // httpLoop is an event loop's HTTP state.
@@ -13,7 +14,6 @@ type httpLoop struct {
 	unused  []*httpConn         // kept for reuse
 	handled []*httpConn         // requests whose responses are ready, oldest first
 	scratch []byte              // space for the first write of a response
-	stopAt  uint32              // tick at which a shutdown stops waiting for requests
 
 	http2     map[*Conn]*http2Conn // the connections that speak HTTP/2
 	unflushed connQueue            // HTTP/2 connections whose output or state has changed
@@ -162,8 +162,8 @@ func (k *Conn) upgradeHTTP(request []byte) {
 	l.table.add(k)
 	k.State = Fresh
 	k.addUnauthenticated()
-	if why := l.server.closing(); why != 0 {
-		k.refuseHTTP(noRoom(why.Text()))
+	if l.server.cut.Load() {
+		k.refuseHTTP(noRoom(wire.CutOff.Text()))
 		return
 	}
 	k.upgradeWebSocket(request)

@@ -28,7 +28,8 @@ type http2Conn struct {
 	conn *Conn
 	// server serves only this connection, because http.Server.Shutdown is the only way to send a
 	// GOAWAY frame and cannot be undone.
-	server *http.Server
+	server  *http.Server
+	leaving bool // goAway has been called
 
 	running atomic.Int32 // requests that have been received and not yet answered
 	used    atomic.Bool  // a request has begun since the last call to flush
@@ -123,6 +124,10 @@ func (c *http2Conn) flush() {
 // goAway tells the client to send no more requests. The connection closes once the open requests
 // are answered.
 func (c *http2Conn) goAway() {
+	if c.leaving {
+		return
+	}
+	c.leaving = true
 	ctx, cancel := context.WithCancel(context.Background())
 	cancel() // Shutdown need not wait for the connection
 	go c.server.Shutdown(ctx)

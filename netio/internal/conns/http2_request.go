@@ -31,8 +31,8 @@ func (c *http2Conn) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	if h.Panicked || !h.claimStreamOutput() {
 		panic(http.ErrAbortHandler) // makes net/http reset the stream
 	}
-	if s.closing() != 0 {
-		w.Header().Set("Connection", "close") // in case goAway ran before net/http had started
+	if s.closing() {
+		w.Header().Set("Connection", "close") // makes net/http send a GOAWAY frame
 	}
 	h.SendStream(w)
 }

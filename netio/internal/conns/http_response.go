@@ -58,7 +58,7 @@ func (h *httpConn) respond() {
 		k.close()
 		return
 	}
-	if l.server.closing() != 0 {
+	if l.server.closing() {
 		h.DropInput()
 	}
 	if b := h.ResponseBody(); len(b) > smallHTTPBytes && !h.claimOutput(cap(b)) {
@@ -132,7 +132,7 @@ func (h *httpConn) send() {
 // endResponse continues with the next request after a response has been sent.
 func (h *httpConn) endResponse() {
 	s := h.conn.loop.server
-	if h.Closes() || s.closing() != 0 {
+	if h.Closes() || s.cut.Load() {
 		h.conn.endHTTP()
 		return
 	}

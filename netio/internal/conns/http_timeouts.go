@@ -9,7 +9,6 @@ import (
 const (
 	httpRequestTimeout  = 30 * time.Second // time limit for receiving a whole request
 	httpResponseTimeout = time.Minute      // time limit for sending a whole response
-	httpStopTimeout     = 3 * time.Second  // how long a shutdown waits for requests in progress
 
 	expiriesTick = 1024 // most connections that each waitList expires per tick
 	// excessMax is how far the connection count may exceed ConnectionsMax while other event loops
@@ -36,18 +35,10 @@ func (k *Conn) waitOn(list waitList) {
 	}
 }
 
-// expireHTTP enforces the timeouts for idle connections, incomplete requests and shutdown.
+// expireHTTP enforces the timeouts for idle connections and incomplete requests.
 func (l *Loop) expireHTTP() {
 	l.expire(idleList, (*Conn).expireIdle)
 	l.expire(receivingList, func(k *Conn) { l.http.active[k].endInput() })
-	if l.Shutdown && int32(l.tick-l.http.stopAt) >= 0 {
-		for k := range l.http.active {
-			k.close()
-		}
-		for k := range l.http.http2 {
-			k.close()
-		}
-	}
 }
 
 // expireIdle closes an HTTP/1 connection that has been idle for too long. An HTTP/2 connection only

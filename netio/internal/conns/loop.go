@@ -84,7 +84,8 @@ type Loop struct {
 	unauthenticated      []uint64    // connections without a session, oldest first
 	unauthenticatedCount int         // connections that are still unauthenticated
 	leaving              []uint64    // connections that were sent a goodbye
-	Shutdown             bool        // all connections have been sent a goodbye
+	Shutdown             bool        // the server is stopping
+	shutdown             shutdown
 
 	Inbox  Inbox
 	Counts LoopCounts
@@ -98,13 +99,12 @@ type Loop struct {
 // queues.
 type Inbox struct {
 	sync.Mutex
-	Closed   bool        // the loop has stopped
-	posted   bool        // a call to Loop.Run is scheduled
-	results  []job       // finished worker jobs
-	handled  []*httpConn // HTTP requests whose responses are ready
-	http2    []uint64    // numbers of the HTTP/2 connections to flush
-	shutdown bool        // disconnect all clients because the server is stopping
-	cut      bool        // disconnect all clients because the node is isolated
+	Closed  bool        // the loop has stopped
+	posted  bool        // a call to Loop.Run is scheduled
+	results []job       // finished worker jobs
+	handled []*httpConn // HTTP requests whose responses are ready
+	http2   []uint64    // numbers of the HTTP/2 connections to flush
+	cut     bool        // disconnect all clients because the node is isolated
 }
 
 // Init initialises the loop, registers it with s and starts the goroutine that wakes the loop.
@@ -167,6 +167,9 @@ func (l *Loop) Run(context.Context) error {
 	defer l.endTurn(time.Now(), yield)
 	l.takeInbox(yield)
 	l.evictExcess()
+	if l.server.left.Load() {
+		l.continueShutdown()
+	}
 	if l.handler.Turn(l.handleTicks()) || len(l.results) > 0 || l.parked.len() > 0 ||
 		len(l.http.handled) > 0 || l.http.unflushed.len() > 0 {
 		l.waker.wake()
@@ -194,9 +197,8 @@ func (l *Loop) endTurn(began time.Time, yield bool) {
 	})
 }
 
-// takeInbox collects worker results, HTTP responses and shutdown requests from the Inbox. If yield
-// is set, it prevents other goroutines from scheduling the next iteration; endTurn will schedule
-// it.
+// takeInbox collects worker results and HTTP responses from the Inbox. If yield is set, it prevents
+// other goroutines from scheduling the next iteration; endTurn will schedule it.
 func (l *Loop) takeInbox(yield bool) {
 	l.Inbox.Lock()
 	l.Inbox.posted = yield
@@ -210,15 +212,10 @@ func (l *Loop) takeInbox(yield bool) {
 		l.http.unflushed.add(number)
 	}
 	l.Inbox.http2 = l.Inbox.http2[:0]
-	shutdown := l.Inbox.shutdown && !l.Shutdown
 	cut := l.Inbox.cut
 	l.Inbox.cut = false
 	l.Inbox.Unlock()
-	switch {
-	case shutdown:
-		l.Shutdown, l.http.stopAt = true, l.after(httpStopTimeout)
-		l.goodbyeAll(wire.Shutdown)
-	case cut:
+	if cut {
 		l.goodbyeAll(wire.CutOff)
 	}
 }

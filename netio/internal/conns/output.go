@@ -38,6 +38,9 @@ func (l *Loop) flush() {
 		}
 		l.dirty[i] = nil
 		l.now = k
+		if l.Shutdown && k.State == Open && l.table.row(k).dismissed {
+			k.leaveIfDone() // before the reply can prompt another request
+		}
 		k.Flush()
 		if k.State == Leaving {
 			k.finish()

@@ -42,6 +42,8 @@ type Translator interface {
 	// Overdue is called on every ping and pong. It resumes the client messages that have waited too
 	// long for a push, such as a join confirmation. AppendNext then returns their next requests.
 	Overdue()
+	// Busy reports whether a client message or one of its hooks is unfinished.
+	Busy() bool
 	// HoldEarly keeps a stream's broadcasts from reaching the client before the reply to its join.
 	// It takes translated messages and returns the ones to write now. It may copy the others and
 	// hold them for AppendReleased.
@@ -163,7 +165,9 @@ func (k *Conn) translate(e *websocket.Event) {
 	if !e.Last {
 		return
 	}
-	w.unfinished = nil
+	if w.unfinished = nil; w.deaf {
+		return
+	}
 	frames, err := w.translator.AppendRequest(l.asked[:0], text)
 	if err == ErrKept {
 		l.Budget--

@@ -12,7 +12,7 @@ import (
 	"github.com/thronggrid/throng/netio/wire"
 )
 
-// A connection is rejected if it exceeds a limit or arrives during shutdown. Depending on its
+// A connection is rejected if it exceeds a limit or the node is isolated. Depending on its
 // protocol, it gets a goodbye frame or an HTTP error, so the server waits briefly for its first
 // bytes. If RejectedMax connections are already waiting, the server sends a goodbye immediately.
 const (

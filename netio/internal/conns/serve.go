@@ -22,6 +22,8 @@ func (k *Conn) serveBytes() {
 	l := k.loop
 	switch {
 	case k.State == Gone:
+	case k.awaitsClose():
+		k.skipToClose()
 	case k.State >= Leaving:
 		k.socket.Discard(-1)
 	case k.State == HTTP:

@@ -11,7 +11,6 @@ import (
 	"github.com/thronggrid/throng/netio/internal/httpserver"
 	"github.com/thronggrid/throng/netio/internal/proxy"
 	"github.com/thronggrid/throng/netio/websocket"
-	"github.com/thronggrid/throng/netio/wire"
 )
 
 // Options configures New. Only Detect, TLS, HTTP and the gRPC fields are optional.
@@ -26,6 +25,7 @@ type Options struct {
 	HelloTimeout       time.Duration
 	PingAfter          time.Duration      // idle time before a client is pinged
 	ReconnectAfter     time.Duration      // reconnect delay sent at shutdown
+	DismissTime        time.Duration      // time over which a shutdown may spread its goodbyes
 	WebSocket          *websocket.Policy  // allowed origins
 	Detect             Detect             // recognises other WebSocket protocols
 	TLS                *tls.Config        // if set, all clients must use TLS
@@ -58,10 +58,10 @@ type Server struct {
 	http       httpQuotas
 	Counts     ServerCounts
 
-	left    atomic.Bool   // set once Leave has started the shutdown
-	cut     atomic.Bool   // the node is cut off from its cluster; see Isolate
-	empty   chan struct{} // closed when no connection is left after Leave
-	emptied sync.Once
+	left       atomic.Bool  // Leave has been called
+	closesIdle atomic.Bool  // CloseIdle has been called
+	cut        atomic.Bool  // the node is cut off from its cluster; see Isolate
+	working    atomic.Int64 // goroutines that are running jobs for any Workers
 
 	mu struct {
 		sync.Mutex
@@ -73,8 +73,7 @@ type Server struct {
 // New returns a server that has no loops or limits yet. The context must end when the event loops
 // have stopped.
 func New(running context.Context, o Options) *Server {
-	s := &Server{options: o, running: running, empty: make(chan struct{}),
-		handshakes: quota{total: HandshakesMax, small: 1}}
+	s := &Server{options: o, running: running, handshakes: quota{total: HandshakesMax, small: 1}}
 	s.http.init()
 	s.SetLimits(&Limits{})
 	return s
@@ -104,17 +103,6 @@ func (s *Server) notify(set func(*Inbox)) {
 	}
 }
 
-// Leave sends every client a goodbye and rejects new clients. The channel returned by Empty is
-// closed once all connections have ended and been cleaned up.
-func (s *Server) Leave() {
-	s.left.Store(true)
-	s.notify(func(i *Inbox) { i.shutdown = true })
-	s.checkEmpty()
-}
-
-// Empty returns a channel that is closed once Leave has been called and no connection remains.
-func (s *Server) Empty() <-chan struct{} { return s.empty }
-
 // Isolate(true) closes all connections and rejects new ones until Isolate(false) is called.
 func (s *Server) Isolate(isolated bool) {
 	was := s.cut.Swap(isolated)
@@ -123,28 +111,11 @@ func (s *Server) Isolate(isolated bool) {
 	}
 }
 
-// closing returns the reason why new connections are currently rejected, or 0 if they are accepted.
-func (s *Server) closing() wire.Reason {
-	switch {
-	case s.left.Load():
-		return wire.Shutdown
-	case s.cut.Load():
-		return wire.CutOff
-	}
-	return 0
-}
+// closing reports whether HTTP connections must close after their current response.
+func (s *Server) closing() bool { return s.left.Load() || s.cut.Load() }
 
 // Settle adds n, which may be negative, to the count of pending cleanups for closed connections.
-func (s *Server) Settle(n int) {
-	s.Counts.Unsettled.Add(int64(n))
-	s.checkEmpty()
-}
-
-func (s *Server) checkEmpty() {
-	if s.left.Load() && s.Counts.Open.Load() == 0 && s.Counts.Unsettled.Load() == 0 {
-		s.emptied.Do(func() { close(s.empty) })
-	}
-}
+func (s *Server) Settle(n int) { s.Counts.Unsettled.Add(int64(n)) }
 
 // Close stops all loops from scheduling more work. Call it before gnet shuts down.
 func (s *Server) Close() {

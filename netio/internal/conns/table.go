@@ -26,6 +26,7 @@ type row struct {
 	generation uint32
 	silent     uint8    // idle sweeps since the last input; see keepalive.go
 	answers    bool     // the client answers pings
+	dismissed  bool     // the socket gets its goodbye once it is not busy; see shutdown.go
 	list       waitList // the list that the row is on, if any
 	links
 }

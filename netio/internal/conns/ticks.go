@@ -12,19 +12,16 @@ func (l *Loop) after(d time.Duration) uint32 {
 func (k *Conn) timedOut() bool { return int32(k.loop.tick-k.deadline) >= 0 }
 
 // handleTicks enforces connection timeouts and reports whether the loop's clock has advanced.
-// During shutdown, it checks the timeouts even if the clock has not advanced.
 func (l *Loop) handleTicks() (ticked bool) {
 	now := l.ticks.Load()
 	passed := now - l.tick
 	l.tick = now
-	if passed > 0 || l.Shutdown {
+	if passed > 0 {
 		l.makeRoom()
 		l.expireRejections()
 		l.expireHellos()
 		l.expireHTTP()
 		l.endLeaving()
-	}
-	if passed > 0 {
 		l.maintainHandshakes()
 		l.sweepIdle(passed)
 		l.seen.Store(now)

@@ -57,7 +57,7 @@ func (k *Conn) secured(c *secure.Conn, err error) {
 
 // serveSecured decrypts and serves input, including data that precedes a TLS close.
 func (k *Conn) serveSecured(c *secure.Conn) {
-	if k.State >= Leaving {
+	if k.State >= Leaving && !k.awaitsClose() {
 		c.DiscardAll()
 		return
 	}

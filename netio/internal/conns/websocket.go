@@ -13,14 +13,16 @@ import (
 // webSocket is the state of a WebSocket connection. Without a translator, its payload is treated as
 // a raw stream of frames, and each flush becomes one message.
 type webSocket struct {
-	decoder    websocket.Decoder
-	code       websocket.Code // the close code; text is the close reason
-	closed     bool           // the close frame was written
-	translator Translator     // nil for the binary protocol
-	unfinished *unfinished    // partial message or unsent upgrade response, or nil
-	rest       []byte         // payload not yet served, or nil
-	control    []byte         // control frames to write before the next message
-	text       string
+	decoder     websocket.Decoder
+	code        websocket.Code // the close code; text is the close reason
+	closed      bool           // the close frame was written
+	deaf        bool           // further messages are ignored, because the server is stopping
+	awaitsClose bool           // the client's close frame is still expected; see shutdown.go
+	translator  Translator     // nil for the binary protocol
+	unfinished  *unfinished    // partial message or unsent upgrade response, or nil
+	rest        []byte         // payload not yet served, or nil
+	control     []byte         // control frames to write before the next message
+	text        string
 }
 
 // upgradeWebSocket performs the WebSocket handshake and returns the bytes consumed.
@@ -199,7 +201,7 @@ func (w *webSocket) closeCode() websocket.Code {
 // writeClose writes the close frame and reports whether all output has been sent.
 func (k *Conn) writeClose() bool {
 	if w := k.ws; !w.closed {
-		w.closed = true
+		w.closed, k.deadline = true, k.loop.tick+LingerTicks
 		w.control = websocket.AppendClose(w.control, w.closeCode(), w.text)
 		k.write(nil)
 	}

@@ -1,7 +1,6 @@
 package conns
 
 import (
-	"context"
 	"runtime/debug"
 	"sync"
 	"time"
@@ -25,9 +24,9 @@ type job struct {
 
 // Workers limits how many jobs of one kind run at once. The goroutines belong to the loops.
 type Workers struct {
-	running context.Context // done when queued jobs should be dropped
-	queue   chan *job
-	all     sync.WaitGroup
+	server *Server
+	queue  chan *job
+	all    sync.WaitGroup
 
 	mu   sync.Mutex
 	free int // how many more jobs may run
@@ -35,7 +34,7 @@ type Workers struct {
 
 // NewWorkers returns a pool that runs up to n jobs at once.
 func (s *Server) NewWorkers(n int) *Workers {
-	return &Workers{running: s.running, queue: make(chan *job, JobsMax), free: n}
+	return &Workers{server: s, queue: make(chan *job, JobsMax), free: n}
 }
 
 // Waiting returns the number of queued jobs.
@@ -48,10 +47,11 @@ func (w *Workers) Wait() { w.all.Wait() }
 func (w *Workers) next() *job {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	if len(w.queue) > 0 && w.running.Err() == nil {
+	if len(w.queue) > 0 && w.server.running.Err() == nil {
 		return <-w.queue
 	}
 	w.free++
+	w.server.working.Add(-1)
 	w.all.Done()
 	return nil
 }
@@ -96,6 +96,7 @@ func (w *Workers) Submit(k *Conn, work func() (then func())) error {
 	if w.free > 0 {
 		w.free--
 		k.Jobs++
+		w.server.working.Add(1)
 		w.all.Add(1)
 		if k.loop.runner.add(j); w.free == 0 {
 			k.loop.runner.dispatch() // the batch cannot grow

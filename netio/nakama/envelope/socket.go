@@ -374,5 +374,8 @@ func (s *Socket) AppendNext(frames []byte) []byte {
 	return frames
 }
 
+// Busy implements conns.Translator.
+func (s *Socket) Busy() bool { return len(s.waiting) > 0 || s.hooking != nil }
+
 // SetUsername replaces the name from the player's token, which is out of date after a rename.
 func (s *Socket) SetUsername(name string) { s.Username = name }

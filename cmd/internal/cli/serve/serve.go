@@ -68,10 +68,11 @@ rotate them without rejecting a request.
 Logs: Logs go to stderr. Once a minute the node logs the number of dropped
 pushes, slow or rejected clients and rate-limited requests, if there were any.
 
-Stopping: SIGINT, SIGTERM or closing the terminal starts a clean shutdown, and a
-second signal exits immediately. <data-dir>/throng.pid holds the process id; a
-killed node leaves it behind until the next start. If a disk write fails, the
-node exits with code 74 and acknowledges nothing more. Check the disk before
+Stopping: SIGINT, SIGTERM or closing the terminal starts a clean shutdown, which
+finishes the work in progress and takes at most --shutdown-timeout. A second
+signal exits immediately. <data-dir>/throng.pid holds the process id; a killed
+node leaves it behind until the next start. If a disk write fails, the node
+exits with code 74 and acknowledges nothing more. Check the disk before
 restarting it.`
 
 const serveExample = `  throng serve
@@ -81,9 +82,6 @@ const serveExample = `  throng serve
   throng serve --client-addr 127.0.0.1:0 --http-addr 127.0.0.1:0
   throng serve --jwt-key-file studio.pem --jwt-algorithms ES256 --jwt-audience game
   throng serve --log-level debug --log-format text`
-
-// stopTimeout is how long a clean stop may take.
-const stopTimeout = 15 * time.Second
 
 // New returns the serve command.
 func New() *cobra.Command { return WithTransport(nil) }
@@ -217,9 +215,15 @@ func serveOnce(
 		o.Logs.Error("stopping", "reason", err)
 	}
 	stopReloading()
-	stopping, cancel := context.WithTimeout(context.WithoutCancel(ctx), stopTimeout)
-	defer cancel()
-	return errors.Join(err, n.Stop(stopping))
+	stopped := make(chan error, 1)
+	go func() { stopped <- n.Stop(context.WithoutCancel(ctx)) }()
+	select {
+	case stopErr := <-stopped:
+		return errors.Join(err, stopErr)
+	case <-time.After(o.Config.Node.ShutdownTimeout): // for example because the disk hangs
+		return errors.New("the node did not stop within shutdown_timeout; acknowledged writes " +
+			"are safe")
+	}
 }
 
 func restoreCheckpoint(

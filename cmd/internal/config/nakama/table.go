@@ -14,8 +14,9 @@ func nodeKeys() []Key {
 			Dropped: "a file cannot include others; pass all of them to 'throng import config'"},
 		{Names: "data_dir", To: "data_dir", Review: true,
 			Dropped: "Throng stores game data in its data_dir, so it needs its own directory"},
-		{Names: "shutdown_grace_sec",
-			Dropped: "a node stops within 15 seconds, and in a cluster its matches move on"},
+		{Names: "shutdown_grace_sec", To: "shutdown_timeout",
+			Dropped: "a node finishes its work within shutdown_timeout, and in a cluster its " +
+				"matches move on"},
 		{Names: "database.address", To: "database_url", Review: true,
 			Dropped: "pass this address to 'throng import nakama --from'. A cluster needs a " +
 				"database of its own in database_url, and a single node needs none"},

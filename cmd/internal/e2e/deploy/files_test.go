@@ -9,6 +9,7 @@ import (
 	"path/filepath"
 	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 	"testing"
 
@@ -141,6 +142,26 @@ func TestImageGetsAllFolders(t *testing.T) {
 	for _, folder := range found {
 		if line := "!" + string(folder[1]); !slices.Contains(strings.Fields(string(text)), line) {
 			t.Fatalf(".dockerignore lacks the line %s", line)
+		}
+	}
+}
+
+// TestServiceManagersWaitForStop checks that no service definition kills a node before shutdown_timeout has passed.
+func TestServiceManagersWaitForStop(t *testing.T) {
+	c, err := config.Load(config.Sources{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	want := strconv.Itoa(int(c.Node.ShutdownTimeout.Seconds()) + 5)
+	for file, setting := range map[string]string{
+		"docs/deploy/systemd/throng.service": "TimeoutStopSec=",
+		"docs/deploy/compose/compose.yaml":   "stop_grace_period: ",
+		"docs/deploy/README.md":              "--stop-timeout ",
+		"Dockerfile":                         "--stop-timeout ",
+	} {
+		text, err := os.ReadFile(filepath.Join(repo, file))
+		if got := regexp.MustCompile(setting + `(\d+)`).FindSubmatch(text); got == nil || string(got[1]) != want {
+			t.Errorf("%s has %q, %v; want %s seconds", file, got, err, want)
 		}
 	}
 }

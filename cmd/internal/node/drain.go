@@ -1,0 +1,98 @@
+package node
+
+import (
+	"context"
+	"sync/atomic"
+	"time"
+)
+
+// stopPlan divides shutdown_timeout among the steps of a stop. Only notice is always used up.
+type stopPlan struct {
+	notice  time.Duration // how long load balancers have to notice that the node is not ready
+	dismiss time.Duration // the time over which sockets are asked to reconnect
+	work    time.Duration // when requests and jobs are cut off, from the start of the stop
+	peers   time.Duration // when the node stops waiting for its peers, and closes its files
+}
+
+func (n *Node) stopPlan() stopPlan {
+	t := n.config.Node.ShutdownTimeout
+	p := stopPlan{notice: t / 4, dismiss: t / 3, work: t - t/6, peers: t - t/20}
+	if !n.clustered {
+		p.dismiss = 0 // there is no other node to protect
+	}
+	if n.Err() != nil { // the node has lost its cluster, so it should restart soon
+		p.notice, p.work = 0, t/6
+	}
+	return p
+}
+
+const (
+	// checkedWithin is how recent a health check must be for a stop to wait for load balancers.
+	checkedWithin = 2 * time.Minute
+	// callWaitMax is how long a step of the stop waits for functions and hooks that are running.
+	callWaitMax = 10 * time.Second
+)
+
+// healthChecks tells whether a load balancer watches the node. It is safe for concurrent use.
+type healthChecks struct {
+	last, previous atomic.Int64 // the times of the last two checks that passed, in Unix seconds
+}
+
+func (h *healthChecks) passed() { h.previous.Store(h.last.Swap(time.Now().Unix())) }
+
+// regular reports whether the node is checked repeatedly. A script that waits for the node to start
+// makes only one check that passes.
+func (h *healthChecks) regular() bool {
+	return time.Since(time.Unix(h.previous.Load(), 0)) < checkedWithin
+}
+
+// answersHealthCheck reports whether a health check on the client port passes. It does not block.
+func (n *Node) answersHealthCheck() bool {
+	if n.stopping.Load() {
+		return false
+	}
+	n.checks.passed()
+	return true
+}
+
+// drain moves the clients to other nodes, and finishes the work that the node has accepted.
+func (n *Node) drain(ctx context.Context) {
+	plan := n.stopPlan()
+	ctx, cancel := context.WithTimeout(ctx, plan.work)
+	defer cancel()
+	n.announceStop(ctx, plan.notice)
+	n.edge.StopAccepting()
+	if len(scriptCluster{Node: n}.Live()) < 2 && n.matches.Stats().Running > 0 {
+		// No other node takes these matches, so they end while their players can still be told.
+		// Running functions may need them, and finish first.
+		requests, cancel := context.WithTimeout(ctx, callWaitMax)
+		defer cancel()
+		n.edge.AwaitRequests(requests)
+		n.matches.Close(ctx)
+	}
+	if err := n.edge.Shutdown(ctx); err != nil {
+		n.log.Warn("the stop cut off clients; raise shutdown_timeout if that happens often",
+			"error", err)
+	}
+	n.scripts.AwaitJobs(ctx)
+	hooks, cancel := context.WithTimeout(ctx, callWaitMax)
+	defer cancel()
+	n.matcher.Finish(hooks)
+}
+
+// announceStop serves normally while load balancers notice that the node is not ready. Meanwhile,
+// the modules' shutdown function runs, and jobs can finish without adding to the downtime.
+func (n *Node) announceStop(ctx context.Context, notice time.Duration) {
+	noticed, cancel := context.WithTimeout(ctx, notice)
+	defer cancel()
+	watched := n.checks.regular()
+	if watched {
+		n.log.Info("failing health checks, so that load balancers stop sending players",
+			"for", notice)
+	}
+	n.scripts.Shutdown(ctx)
+	n.scripts.AwaitJobs(noticed)
+	if watched {
+		<-noticed.Done()
+	}
+}
