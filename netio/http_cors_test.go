@@ -186,6 +186,8 @@ func TestHandshakeOrRequest(t *testing.T) {
 		on("GET /v2/a HTTP/1.1") + "\r\n":                                            101,
 		on("GET /ws HTTP/1.0") + "\r\n":                                              101,
 		on("GET /ws HTTP/1.1") + "Cookie: " + strings.Repeat("c", 9000) + "\r\n\r\n": 101,
+		on("GET /ws HTTP/1.1") + "Connection: keep-alive\r\nUpgrade: h2c\r\n\r\n":    101,
+		on("GET /ws HTTP/1.1") + "upgrade: websocket, WebSocket\r\n\r\n":             101,
 		on("POST /v2/a HTTP/1.1") + "\r\n":                                           200,
 		on("GET /v2/a HTTP/1.1") + "Content-Length: 1\r\n\r\nx":                      200,
 		"GET /v2/a" + fixed:                                                          200,

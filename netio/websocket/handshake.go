@@ -110,10 +110,7 @@ func (p *Policy) Handshake(b, out []byte, accept func(*Request) error) (
 	case end < 0 || !WellFormed(b[:used]):
 		return Refused, len(b), AppendRefusal(out, http.StatusBadRequest, cannotRead), r
 	}
-	// nginx forwards a handshake in HTTP/1.0 unless configured otherwise, and Nakama accepts that.
-	if line, _, _ := bytes.Cut(b, []byte("\r")); bytes.HasSuffix(line, []byte(" HTTP/1.0")) {
-		line[len(line)-1] = '1'
-	}
+	normalize(b[:used])
 	x := &exchange{in: b[:used], out: out}
 	u := ws.Upgrader{
 		OnRequest: func(target []byte) error {
@@ -139,6 +136,36 @@ func (p *Policy) Handshake(b, out []byte, accept func(*Request) error) (
 		return Refused, len(b), appendRefusal(out, status, text, !errors.Is(err, errOrigin)), r
 	}
 	return Upgraded, used, x.out, r
+}
+
+// normalize rewrites, in place, what proxies send and Nakama accepts but gobwas/ws does not. nginx
+// forwards in HTTP/1.0 by default, and other proxies add to the client's Connection and Upgrade.
+func normalize(head []byte) {
+	if line, _, _ := bytes.Cut(head, []byte("\r")); bytes.HasSuffix(line, []byte(" HTTP/1.0")) {
+		line[len(line)-1] = '1'
+	}
+	for line := range bytes.Lines(head) {
+		name, value, _ := bytes.Cut(bytes.TrimRight(line, "\r\n"), []byte(":"))
+		if bytes.EqualFold(name, []byte("Connection")) {
+			keepToken(name, value, "upgrade")
+		} else if bytes.EqualFold(name, []byte("Upgrade")) {
+			keepToken(name, value, "websocket")
+		}
+	}
+}
+
+// keepToken reduces a header's list of values to the token. If the list does not have the token, it
+// renames the header so that it is ignored.
+func keepToken(name, list []byte, token string) {
+	for one := range bytes.SplitSeq(list, []byte(",")) {
+		if bytes.EqualFold(bytes.TrimSpace(one), []byte(token)) {
+			for i := copy(list, token); i < len(list); i++ {
+				list[i] = ' '
+			}
+			return
+		}
+	}
+	name[0] = 'X'
 }
 
 // chooseProtocol reads a Sec-WebSocket-Protocol header. Unlike the parser in gobwas/ws it accepts

@@ -276,3 +276,16 @@ func FuzzHandshake(f *testing.F) {
 		}
 	})
 }
+
+func BenchmarkHandshake(b *testing.B) {
+	in, p := request("Origin: https://game.example", "User-Agent: game"), anyone(b)
+	var head, out []byte
+	b.ReportAllocs()
+	for b.Loop() {
+		var v Verdict
+		head = append(head[:0], in...)
+		if v, _, out, _ = p.Handshake(head, out[:0], nil); v != Upgraded {
+			b.Fatalf("%s", out)
+		}
+	}
+}
