@@ -200,12 +200,12 @@ func (t *Client) order(
 		why = refusalOf(a)
 	}
 	switch {
-	case a.StatusCode == http.StatusUnauthorized:
-		return nil, fmt.Errorf("the node refused: %w; use --admin-token-file for a different token",
-			why.err())
 	case why.fromClientPort():
 		return nil, fmt.Errorf("%s looks like the node's client port: set --http-addr to its HTTP "+
 			"port (http_addr, by default %s)", t.Addr, httpAddrDefault)
+	case a.StatusCode == http.StatusUnauthorized:
+		return nil, fmt.Errorf("the node refused: %w; use --admin-token-file for a different token",
+			why.err())
 	case why.Message != "":
 		return nil, fmt.Errorf("the node refused: %w", why.err())
 	}
@@ -302,12 +302,12 @@ func (r *refusal) err() error {
 	return errors.New(strings.TrimPrefix(r.Code+": "+r.Message, ": "))
 }
 
-// fromClientPort reports whether the response came from a node's client port, which expects a
-// WebSocket or TLS handshake.
+// fromClientPort reports whether the response came from a node's client port. That port
+// answers in the format of Nakama's API, or expects a WebSocket or TLS handshake.
 func (r *refusal) fromClientPort() bool {
 	has := func(text string) bool { return strings.Contains(r.Message, text) }
-	return r.Code == "" &&
-		(has("handshake error") || has("speaks WebSocket") || has("this port, client_addr"))
+	return r.Code == "" && (has(`Not Found {"code":5,`) || has(`Unauthorized {"code":16,`) ||
+		has("handshake error") || has("speaks WebSocket") || has("this port, client_addr"))
 }
 
 // refusalOf decodes and closes an error response. For status 200 it returns the zero value.

@@ -58,8 +58,7 @@ func TestStatusOfAFullNode(t *testing.T) {
 	}
 }
 
-// A command that is sent to the client port by mistake must report that mistake. The test covers both GET and POST,
-// because the port rejects them differently.
+// A command that is sent to the client port by mistake must report that mistake, for both GET and POST.
 func TestAdminAtTheClientPort(t *testing.T) {
 	t.Parallel()
 	client, _ := program.ServeHTTP(t, t.TempDir())
