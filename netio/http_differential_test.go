@@ -147,7 +147,7 @@ func (g *generator) request() string {
 		lines = append(lines, invalidHeaders[g.IntN(len(invalidHeaders))])
 	}
 	framing, body := g.body(version != "HTTP/1.0")
-	lines = append(lines, framing...)
+	lines, g.last = append(lines, framing...), g.last || version == "HTTP/1.0" && framing == nil
 	if g.rarely() {
 		lines, g.last = append(lines, "X-Folded: a\r\n\t b"), true
 	}
@@ -233,6 +233,8 @@ func TestSmuggling(t *testing.T) {
 		"a bare LF in a trailer":          {post + chunked + "\r\n0\r\nA: b\nC: d\r\n\r\n", 400},
 		"chunks and a length":             {post + chunked + "Content-Length: 40\r\n\r\n0\r\n\r\n", 0},
 		"chunks and a length in HTTP/1.0": {old + chunked + "Content-Length: 1\r\n\r\nx", 0},
+		"no length in HTTP/1.0":           {old + "\r\n", 0},
+		"pipelining in HTTP/1.0":          {"GET /v2/a HTTP/1.0\r\nConnection: keep-alive\r\n\r\n", 0},
 		"a trailer":                       {post + chunked + "\r\n0\r\nA: b\r\n\r\n", 0},
 		"a folded header":                 {post + "A: b\r\n Content-Length: 33\r\n\r\n", 0},
 		"a bare LF":                       {post + "A: b\n\n", 0},
@@ -259,6 +261,21 @@ func TestSmuggling(t *testing.T) {
 			}
 		}
 	}
+}
+
+func TestKeepAliveInHTTP10(t *testing.T) {
+	s := serveHTTP(t, false, nil)
+	c := s.dial()
+	for _, step := range []struct {
+		line, length string
+		closes       bool
+	}{{"GET /", "", false}, {"POST /v2/", "Content-Length: 0\r\n", false}, {"POST /v2/", "", true}} {
+		io.WriteString(c, step.line+" HTTP/1.0\r\nConnection: Keep-Alive\r\n"+step.length+"\r\n")
+		if r := s.expect(c, 200); r.Close != step.closes {
+			t.Errorf("%+v: the response has the headers %v", step, r.Header)
+		}
+	}
+	s.expectClosed(c)
 }
 
 // otherwiseHandled matches input that is for another protocol on the client port, or that TestSmuggling has Throng

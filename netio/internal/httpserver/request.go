@@ -114,7 +114,7 @@ func (x *Exchange) begin(r *http.Request, head []byte) Step {
 	default:
 		return Upgrade
 	}
-	x.closes = r.Close || isAmbiguous(r, head)
+	x.closes = r.Close || isAmbiguous(r, head) || x.mayHaveUnsizedBody(r)
 	if r.ContentLength == 0 {
 		return Ready
 	}
@@ -139,6 +139,13 @@ func isAmbiguous(r *http.Request, head []byte) bool {
 		r.ProtoMinor == 0 && hasHeader(head, "Transfer-Encoding")
 }
 
+// mayHaveUnsizedBody reports whether an HTTP/1.0 request without a length may be followed by a
+// body, which must not be parsed as another request. HTTP/1.0 clients do not pipeline.
+func (x *Exchange) mayHaveUnsizedBody(r *http.Request) bool {
+	return r.ProtoMinor == 0 && r.Header["Content-Length"] == nil &&
+		(x.in.Len() > 0 || r.Method != http.MethodGet && r.Method != http.MethodHead)
+}
+
 // check validates a parsed request. It returns StatusOK if the request is valid.
 func check(r *http.Request, head []byte) (status int, text string) {
 	for name := range r.Header {
@@ -153,7 +160,7 @@ func check(r *http.Request, head []byte) (status int, text string) {
 		!hasHeader(head, "Host"):
 		return http.StatusBadRequest, "the header Host is missing"
 	case r.ProtoMinor == 0 && r.ContentLength == 0 && hasHeader(head, "Transfer-Encoding"):
-		return http.StatusLengthRequired, "HTTP/1.0 has no Transfer-Encoding: send Content-Length"
+		return http.StatusLengthRequired, "the request needs a Content-Length header"
 	case expect != nil && expect[0] != "" &&
 		!strings.Contains(strings.ToLower(expect[0]), "100-continue"):
 		return http.StatusExpectationFailed, "only Expect: 100-continue is supported"

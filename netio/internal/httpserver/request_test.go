@@ -76,7 +76,7 @@ func TestRequests(t *testing.T) {
 		"a long answer":   {"GET /long" + end + "\r\n", "200 131072, 200 2"},
 		"a long echo":     {sized("/echo", 100_000), "200 100000, 200 2"},
 		"close":           {"GET /" + end + "Connection: close\r\n\r\n", "200 2 close"},
-		"HTTP/1.0":        {"GET / HTTP/1.0\r\nConnection: keep-alive\r\n\r\n", "200 2, 200 2"},
+		"HTTP/1.0":        {"GET / HTTP/1.0\r\nConnection: keep-alive\r\n\r\n", "200 2 close"},
 		"1.0, in chunks":  {"POST / HTTP/1.0\r\nTransfer-Encoding: chunked\r\n\r\n", "411 close"},
 		"HTTP/2":          {"PRI * HTTP/2.0\r\n\r\n", "505 close"},
 		"chunks":          {"POST /" + end + "Transfer-Encoding: chunked\r\n\r\n1\r\nx\r\n0\r\n\r\n", "200 2, 200 2"},
