@@ -129,9 +129,11 @@ func (g *generator) request() string {
 	version := g.one("HTTP/1.1", "HTTP/1.0", "HTTP/1.0", "HTTP/1.2")
 	lines := []string{g.one("GET", "POST", "POST", "PUT", "DELETE", "HEAD", "OPTIONS", "PATCH", "TRACE", "PROPFIND",
 		"M-SEARCH", "post", "X", "PRI", "CONNECT") + " " +
-		g.one("/v2/account", "/", "/healthcheck", "/ws", "/nope", "*", "/v2/rpc/a%2Fb?x=1&y=%20", "/v2/é?q=ü", "//v2/a",
-			"/v2/../a", "/v2/a?", "/v2/a?q={\"a\":[1]}|%", "/v2/a#b", "/v2/a;b", "/v2/%zz", "http://game.example/v2/a?b",
-			"https://ann@game.example:443", "game.example:80", "/v2/a?"+strings.Repeat("ids=1234&", 200)) + " " + version}
+		g.one("/v2/account", "/", "/healthcheck", "/ws", "/nope", "*", "/v2/rpc/a%2Fb?x=1&y=%20", "/v2/é?q=ü",
+			"/v2/../a", "/v2/a?", "/v2/a?q={\"a\":[1]}|%", "/v2/a#b", "/v2/a;b", "/v2/%zz",
+			"//v2/a", "http://game.example/v2/a?b",
+			"https://ann@game.example:443", "game.example:80",
+			"/v2/a?"+strings.Repeat("ids=1234&", 200)) + " " + version}
 	if !g.rarely() {
 		lines = append(lines, g.header("Host", g.one("game.example", "10.0.0.1:7350", "[::1]:80", "my_host", "")))
 	}
@@ -251,9 +253,9 @@ func TestSmuggling(t *testing.T) {
 	for _, rest := range []string{
 		"Content-Length: 0\r\nContent-Length: 33\r\n\r\n", "Content-Length : 33\r\n\r\n", "Content-Length: +0\r\n\r\n",
 		"Content-Length: 0, 0\r\n\r\n", "A: b\rContent-Length: 33\r\n\r\n", "Transfer-Encoding : chunked\r\n\r\n",
-		"Transfer-Encoding: xchunked\r\n\r\n", "Transfer-Encoding: chunked, identity\r\n\r\n", chunked + chunked + "\r\n",
+		"Transfer-Encoding: xchunked\r\n\r\n", "Transfer-Encoding: chunked, identity\r\n\r\n",
 		chunked + "\r\n0\n\r\n", chunked + "\r\n1;a\nx\r\n0\r\n\r\n", chunked + "\r\n1\r\nxy\r\n0\r\n\r\n",
-		chunked + "\r\n0x0\r\n\r\n",
+		chunked + "\r\n0x0\r\n\r\n", chunked + chunked + "\r\n",
 	} {
 		for _, addr := range []string{s.reference, s.throng} {
 			if got := s.converse(t, addr, post+rest+hidden); len(got.served) > 0 || got.status < 400 {

@@ -148,7 +148,8 @@ func TestForms(t *testing.T) {
 		{"GET /v2/friend", "", "", "", 200, "{}"},
 		{"POST /v2/user", strings.Repeat("a", BodyBytesMax+1), form, "", 400, "too large"},
 	} {
-		got := w.ask(c.line, c.body, "Authorization", "Bearer "+token, "Content-Type", c.contentType, override, c.override)
+		got := w.ask(c.line, c.body, "Authorization", "Bearer "+token, "Content-Type", c.contentType,
+			override, c.override)
 		if got.Code != c.status || !strings.Contains(got.Body.String(), c.has) {
 			t.Errorf("%s as %q: %d %s", c.line, c.override, got.Code, got.Body)
 		}

@@ -107,8 +107,8 @@ func (k *Conn) accept() {
 	}
 }
 
-// refuse sends an HTTP error instead of a goodbye, and returns true, if the client waits for an HTTP
-// response. It may have begun its first request, or its WebSocket upgrade response may be delayed.
+// refuse sends an HTTP error instead of a goodbye, and returns true, if the client expects HTTP:
+// it has begun its first request, or its WebSocket upgrade response has been delayed.
 func (k *Conn) refuse(g *wire.Goodbye) bool {
 	switch {
 	case k.Protocol() != nil && k.ws.unfinished != nil && k.ws.unfinished.accepted != nil:
