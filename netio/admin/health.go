@@ -16,6 +16,8 @@ type Health struct {
 	MemoryFull bool // new data and sessions are refused until memory is freed
 	EdgeFull   bool // the connection limit has been reached
 	Shards     []ShardHealth
+	// Behind explains why the node has not caught up with its cluster. It is empty if it has.
+	Behind string
 }
 
 // ShardHealth is the health of one of the node's shards.
@@ -70,6 +72,9 @@ func (h *Health) unready() []Reason {
 	}
 	if h.EdgeFull {
 		out = append(out, Reason{"edge", "the connections_max limit has been reached"})
+	}
+	if h.Behind != "" {
+		out = append(out, Reason{"replicas", h.Behind})
 	}
 	for _, s := range h.Shards {
 		switch {

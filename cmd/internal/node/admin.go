@@ -60,6 +60,9 @@ func (n *Node) health() admin.Health {
 	edge, space, shards := n.edge.Stats(), n.space.Stats(), n.core.Shards.Health()
 	healthOf(&h, &edge, &space, &shards)
 	_, h.MemoryFull = n.full()
+	if n.clustered {
+		n.standing.Load().apply(&h)
+	}
 	return h
 }
 

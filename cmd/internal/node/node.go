@@ -82,6 +82,8 @@ type Node struct {
 	mesh      *mesh.Mesh // nil on a single node
 	// member is an atomic copy of core.Cluster, for admin handlers that run during startup.
 	member atomic.Pointer[cluster.Node]
+	// standing is nil on a single node, and until the first survey of the cluster.
+	standing atomic.Pointer[standing]
 
 	// waits describes what startup is waiting for. It is nil until the node waits for a peer.
 	waits atomic.Pointer[string]

@@ -221,6 +221,9 @@ func (n *Node) startBackground(s grid.Services) {
 	n.background.Go(func() { n.auditNodeFailures(ctx) })
 	n.background.Go(func() { n.watchOverload(ctx) })
 	n.background.Go(func() { n.recordTraffic(ctx) })
+	if n.clustered {
+		n.background.Go(func() { n.watchStanding(ctx) })
+	}
 	n.background.Go(func() { n.watchMembership(ctx) })
 }
 
