@@ -2,4 +2,4 @@ apiVersion: v2
 name: throng
 description: A cluster of the Throng game server
 type: application
-version: 0.1.0
+version: 0.2.0

@@ -15,13 +15,22 @@ bootstrap: false
 # The Secret with the files from `throng keys`. All its entries appear as files in /keys.
 keysSecret: throng-keys
 
+# More Secrets, such as a certificate from cert-manager. Each appears as files in /secrets/NAME.
+secrets: []
+
 # A Secret with environment variables, such as THRONG_DATABASE_URL.
 envSecret: ""
 
 # Keys of throng.yaml, such as api_key. A change restarts the pods one at a time.
 config: {}
 
-# Server code, which every installation and upgrade deploys to all nodes. Set at most one of these.
+# What stops an upgrade from restarting a pod while another is down.
+#   policy: admission policies check before each restart. Installing them needs cluster-wide rights.
+#   start:  `helm upgrade` checks only once, when it starts.
+#   none:   nothing.
+upgradeGuard: policy
+
+# Server code, which every installation, upgrade and rollback deploys. Set at most one of these.
 modules:
   # A ConfigMap with the files.
   configMap: ""
@@ -34,7 +43,7 @@ service:
   ports: [7400] # [7349, 7350] for a game that was shipped for Nakama
   annotations: {}
 
-# Each node's volume.
+# Each node's volume. After the installation, the class is fixed and volumes are resized by hand.
 storage:
   size: 20Gi
   className: ""

@@ -41,7 +41,12 @@ volumes:
   {{- with .Values.modules.configMap }}
   - name: modules
     configMap:
+      {{- /* There is no copy if Helm cannot read the cluster, as under Argo CD. */}}
+      {{- if lookup "v1" "ConfigMap" $.Release.Namespace . }}
+      name: {{ $.Release.Name }}-modules-copy
+      {{- else }}
       name: {{ quote . }}
+      {{- end }}
   {{- end }}
 {{- end }}
 

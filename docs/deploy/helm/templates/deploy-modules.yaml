@@ -6,7 +6,7 @@ kind: Job
 metadata:
   name: {{ $.Release.Name }}-modules
   annotations:
-    helm.sh/hook: post-install,post-upgrade
+    helm.sh/hook: post-install,post-upgrade,post-rollback
     helm.sh/hook-delete-policy: before-hook-creation
 spec:
   backoffLimit: 4

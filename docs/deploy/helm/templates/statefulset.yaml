@@ -1,15 +1,17 @@
+{{- include "throng.checkUpgrade" . -}}
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
   name: {{ .Release.Name }}
   labels: {{- include "throng.labels" . | nindent 4 }}
+    {{- if include "throng.guarded" . }}
+    throng/guarded: "true"
+    {{- end }}
 spec:
   serviceName: {{ .Release.Name }}-peers
   replicas: {{ .Values.nodes }}
   # A node is not ready without a majority, so the pods must not wait for each other to start.
   podManagementPolicy: Parallel
-  # Lets a restarted node catch up before an upgrade stops the next one.
-  minReadySeconds: 30
   selector:
     matchLabels: {{- include "throng.labels" . | nindent 6 }}
   template:
@@ -23,7 +25,7 @@ spec:
     spec:
       # As the container's first process, a node would report a crash as a usage error.
       shareProcessNamespace: true
-      terminationGracePeriodSeconds: 30
+      terminationGracePeriodSeconds: {{ include "throng.graceSeconds" . }}
       {{- if .Values.separateMachines }}
       affinity:
         podAntiAffinity:
@@ -42,6 +44,10 @@ spec:
         - name: config
           configMap:
             name: {{ .Release.Name }}-config
+        {{- range $i, $name := .Values.secrets }}
+        - name: secret-{{ $i }}
+          secret: {secretName: {{ quote $name }}, defaultMode: 0440}
+        {{- end }}
       containers:
         - name: throng
           args: [serve]
@@ -68,20 +74,19 @@ spec:
             httpGet: {path: /livez, port: admin}
             timeoutSeconds: 5
             failureThreshold: 6
+          # Passes once the node has caught up, which lets an upgrade stop the next one.
           readinessProbe:
             httpGet: {path: /readyz, port: admin}
             periodSeconds: 5
             timeoutSeconds: 3
-          {{- if semverCompare ">=1.30-0" .Capabilities.KubeVersion.Version }}
-          # A Service sends new connections to a pod for a moment after it starts terminating.
-          lifecycle:
-            preStop:
-              sleep: {seconds: 5}
-          {{- end }}
+            successThreshold: 2
           resources: {{ toJson .Values.resources }}
           {{- include "throng.container" . | nindent 10 }}
             - {name: config, mountPath: /etc/throng, readOnly: true}
             - {name: data, mountPath: /var/lib/throng}
+            {{- range $i, $name := .Values.secrets }}
+            - {name: secret-{{ $i }}, mountPath: /secrets/{{ $name }}, readOnly: true}
+            {{- end }}
   volumeClaimTemplates:
     - metadata:
         name: data
@@ -92,4 +97,4 @@ spec:
         {{- end }}
         resources:
           requests:
-            storage: {{ .Values.storage.size }}
+            storage: {{ include "throng.claimSize" . }}
