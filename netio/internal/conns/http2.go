@@ -29,7 +29,8 @@ type http2Conn struct {
 	// server serves only this connection, because http.Server.Shutdown is the only way to send a
 	// GOAWAY frame and cannot be undone.
 	server  *http.Server
-	leaving bool // goAway has been called
+	began   int64 // as returned by Loop.Nanos
+	leaving bool  // goAway has been called
 
 	running atomic.Int32 // requests that have been received and not yet answered
 	used    atomic.Bool  // a request has begun since the last call to flush
@@ -50,7 +51,7 @@ func (k *Conn) beginHTTP2() {
 	if a, is := client.(*net.TCPAddr); is {
 		client = &net.TCPAddr{IP: a.IP, Port: a.Port} // gnet reuses the memory of a.Zone
 	}
-	c := &http2Conn{conn: k}
+	c := &http2Conn{conn: k, began: l.Nanos()}
 	c.pipe = pipe{client: client, network: s.limitedNetwork(client), quota: &s.http.input,
 		notify: c.post}
 	c.changed.L = &c.mu

@@ -22,6 +22,8 @@ const (
 	// dismissedMax is how long a dismissed socket that is always busy is still served. A client of
 	// another protocol then has as long again for the messages that were already read.
 	dismissedMax = 10 * time.Second
+	// http2StartTime lets a new HTTP/2 connection send its first request before it is told to stop.
+	http2StartTime = 500 * time.Millisecond
 
 	shutdownRowsTurn = 2048 // rows of the connection table that are checked per loop iteration
 )
@@ -105,7 +107,9 @@ func (k *Conn) closeIfUnused() {
 	switch {
 	case !l.server.closesIdle.Load():
 	case l.http.http2[k] != nil:
-		l.http.http2[k].goAway()
+		if c := l.http.http2[k]; l.Nanos()-c.began > int64(http2StartTime) {
+			c.goAway()
+		}
 	case k.State == Greeting || k.inHandshake() || l.http.active[k] != nil:
 	case k.socket.InboundBuffered() > 0 || hasInput(k.socket.Fd()):
 	case k.ws != nil:
