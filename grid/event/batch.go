@@ -84,10 +84,13 @@ func (b *Batch) appendID(out []byte) []byte {
 func (b *Batch) finish(out []byte, t *Type, values []Value) {
 	out = append(append(out, `","source":"`+source+`","type":"`...), t.Name...)
 	out = appendTime(append(out, `","time":`...), b.micros)
-	if values[0].sort != aNull {
-		out = values[0].append(append(out, `,"subject":`...))
+	switch first := &values[0]; first.sort {
+	case aText:
+		out = appendSubject(out, first.text)
+	case anID:
+		out = first.append(append(out, subjectKey...))
 	}
-	out = append(out, `,"data":{`...)
+	out = append(out, dataKey...)
 	for i := range values {
 		out = append(append(append(out, '"'), t.Fields[i]...), '"', ':')
 		out = append(values[i].append(out), ',')

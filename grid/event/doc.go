@@ -16,6 +16,7 @@
 //	I3  The state never depends on events.
 //	I4  A nil *Stream or *Batch discards events without allocating. Nodes without an
 //	    event stream use nil.
+//	I5  Every line is a valid CloudEvent, whatever its values are.
 //
 // # Concurrency, failure and limits
 //

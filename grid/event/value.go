@@ -3,6 +3,8 @@ package event
 import (
 	"encoding/hex"
 	"encoding/json"
+	"maps"
+	"slices"
 	"strconv"
 	"time"
 	"unicode/utf8"
@@ -47,12 +49,16 @@ func ID(id [16]byte) Value {
 	return Value{sort: anID, id: id}
 }
 
-// Time returns an RFC 3339 value for a Unix time in microseconds, or null for 0.
+// lastTime is the end of the year 9999, the limit of RFC 3339, in Unix microseconds.
+const lastTime = 253402300800*1_000_000 - 1
+
+// Time returns an RFC 3339 value for a Unix time in microseconds, or null for 0. A time outside the
+// years 1970 to 9999 becomes the nearest one within them.
 func Time(micros int64) Value {
 	if micros == 0 {
 		return Value{}
 	}
-	return Value{sort: aTime, number: micros}
+	return Value{sort: aTime, number: min(max(micros, 0), lastTime)}
 }
 
 // Map returns a JSON object value. It allocates, so check Batch.Wants first.
@@ -60,8 +66,33 @@ func Map[V string | int64](m map[string]V) Value {
 	if len(m) == 0 {
 		return Value{sort: asItIs, text: "{}"}
 	}
-	b, _ := json.Marshal(m) // cannot fail for these types
+	b, _ := json.Marshal(withValidNames(m)) // cannot fail for these types
 	return Value{sort: asItIs, text: string(jsontext.Printable(b))}
+}
+
+// withValidNames replaces invalid UTF-8 in the names of m. Names that would become equal are
+// extended, because strict JSON parsers reject an object with duplicate names.
+func withValidNames[V any](m map[string]V) map[string]V {
+	var invalid []string
+	for name := range m {
+		if !utf8.ValidString(name) {
+			invalid = append(invalid, name)
+		}
+	}
+	if invalid == nil {
+		return m
+	}
+	m = maps.Clone(m)
+	slices.Sort(invalid)
+	for i, name := range invalid {
+		valid := string([]rune(name))
+		for _, taken := m[valid]; taken; _, taken = m[valid] {
+			valid += strconv.Itoa(i)
+		}
+		m[valid] = m[name]
+		delete(m, name)
+	}
+	return m
 }
 
 func (v *Value) append(b []byte) []byte {

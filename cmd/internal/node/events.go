@@ -43,9 +43,14 @@ func (n *Node) openEvents() error {
 	c, e := &n.config.Events, &n.events
 	open := func(name string, deliver func(context.Context, []byte) error) error {
 		dir := filepath.Join(n.config.Node.DataDir, datadir.Events, name)
+		var repaired []byte // reused, because a spool delivers one batch at a time
+		send := func(ctx context.Context, lines []byte) error {
+			repaired = event.RepairSubjects(repaired[:0], lines)
+			return deliver(ctx, repaired)
+		}
 		s, err := spool.Open(spool.Options{FS: n.files, BytesMax: c.BufferBytes,
 			Dir: dir, DeadLetter: n.setAside(dir),
-			DiskLow: n.diskTight, Deliver: deliver,
+			DiskLow: n.diskTight, Deliver: send,
 			Clock: n.clock, Random: mathrand.Int64N, Logger: n.log.With("to", name)})
 		if err != nil {
 			return fmt.Errorf("open the event buffer: %w", err)
