@@ -18,6 +18,10 @@ func socialTable(s *Sample) []Metric {
 			"Credentials that could not be verified, because the provider was unavailable or "+
 				"rejected the server's key.",
 			func(p *social.Stats) float64 { return float64(p.Failed) }),
+		each("throng_social_rejecting", Gauge,
+			"1 if five different clients failed to log in with the provider in the last hour, "+
+				"and none has succeeded since.",
+			func(p *social.Stats) float64 { return number(p.Rejecting) }),
 		each("throng_social_skipped_total", Counter,
 			"Optional steps of logins that failed, such as a friend import or a key refresh.",
 			func(p *social.Stats) float64 { return float64(p.Skipped) }),

@@ -18,7 +18,8 @@ import (
 )
 
 const (
-	graphURL = "https://graph.facebook.com/v22.0/"
+	// Facebook serves a request for an expired version with its oldest remaining one.
+	graphURL, gamingGraphURL = "https://graph.facebook.com/v22.0/", "https://graph.fb.gg/v22.0/"
 	// friendPagesMax is enough for Facebook's limit of 5,000 friends at its default page size.
 	friendPagesMax = 201
 )
@@ -83,7 +84,11 @@ func (c check) graph(ctx context.Context, path string, query url.Values, into an
 		mac.Write([]byte(c.Token))
 		query.Set("appsecret_proof", hex.EncodeToString(mac.Sum(nil)))
 	}
-	r, err := c.send(ctx, request{URL: graphURL + path + "?" + query.Encode()})
+	base := graphURL
+	if strings.HasPrefix(c.Token, "GG") { // a token of Facebook Login for Gaming
+		base = gamingGraphURL
+	}
+	r, err := c.send(ctx, request{URL: base + path + "?" + query.Encode()})
 	if err != nil {
 		return err
 	}

@@ -3,14 +3,13 @@ package social
 import (
 	"context"
 	"crypto/x509"
+	_ "embed" // for the code-signing roots
 	"encoding/binary"
 	"errors"
 	"net/http"
 	"regexp"
 	"slices"
 	"time"
-
-	"golang.org/x/crypto/x509roots/fallback/bundle"
 
 	"github.com/thronggrid/throng/grid/account/signin"
 	"github.com/thronggrid/throng/netio/provider"
@@ -35,18 +34,11 @@ var (
 	appleName    = regexp.MustCompile(`^Apple,? Inc\.$`)
 )
 
-// publicRoots returns Mozilla's roots. Game Center's certificates are code-signing certificates
-// from DigiCert, not from Apple's own authority. The system's pool is not used, because on some
-// platforms it verifies only TLS certificates.
-func publicRoots() *x509.CertPool {
-	pool := x509.NewCertPool()
-	for root := range bundle.Roots() {
-		if cert, err := x509.ParseCertificate(root.Certificate); err == nil {
-			pool.AddCertWithConstraint(cert, root.Constraint)
-		}
-	}
-	return pool
-}
+// codeSigningRoots holds the roots of DigiCert, which issues Game Center's certificates. The
+// system's and Mozilla's roots are for TLS, and drop roots that are still valid for code signing.
+//
+//go:embed gamecenter_roots.pem
+var codeSigningRoots []byte
 
 func (c check) gameCenter(ctx context.Context) (p signin.Player, err error) {
 	proof := c.GameCenter
@@ -123,10 +115,11 @@ func (c check) fetchCertificate(ctx context.Context, address string) (*x509.Cert
 // verifyChain checks that a code-signing certificate leads to a trusted root. Apple publishes only
 // the certificate itself, so each issuer is downloaded from the URL in the certificate below it.
 func (c check) verifyChain(ctx context.Context, cert *x509.Certificate) error {
-	o := x509.VerifyOptions{Roots: c.options.Roots, Intermediates: x509.NewCertPool(),
+	o := x509.VerifyOptions{Roots: c.settings.Load().Roots, Intermediates: x509.NewCertPool(),
 		CurrentTime: c.options.Now(), KeyUsages: []x509.ExtKeyUsage{x509.ExtKeyUsageCodeSigning}}
 	if o.Roots == nil {
-		o.Roots = publicRoots()
+		o.Roots = x509.NewCertPool()
+		o.Roots.AppendCertsFromPEM(codeSigningRoots)
 	}
 	for last, n := cert, 0; ; n++ {
 		_, err := cert.Verify(o)

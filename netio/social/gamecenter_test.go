@@ -1,10 +1,12 @@
 package social
 
 import (
+	"crypto/sha256"
 	"crypto/x509"
 	"encoding/pem"
 	"fmt"
 	"os"
+	"slices"
 	"testing"
 	"time"
 
@@ -84,19 +86,52 @@ func TestRealGameCenter(t *testing.T) {
 			"X5H/qhE2m7hzox6lZJpH98ZEUbouWRfZX2ZhUlCkAX09oRNi7fI7mWL1/o88MaI/y6k6tLr14JTzmlxgdyhw+QRLxRPA6NuvUlRS" +
 			"JpyJ4aGtNH5/wHdKQWL8nUnFYiYmaY8R7IjzNxPfy8UJTUWmeZvMSgND4u8EjADPsz7ZtZyWAPi8kYcAb6M8k0jwLD3vrYCB8XXy" +
 			"O2RQb/FY2TM4zJuI7PzLlvvgOJXbbfVtHx7Evnm5NYoyzgzw=="}
-	w.v.Configure(Settings{GameCenterBundleIDs: []string{p.BundleID}, SignatureAgeMax: time.Minute})
+	roots := x509.NewCertPool()
+	w.v.Configure(Settings{GameCenterBundleIDs: []string{p.BundleID}, SignatureAgeMax: time.Minute, Roots: roots})
 	// The root of the 2019 certificate has been retired, so trust the certificate itself.
-	w.v.options.Roots.AddCert(serve(mock.KeyPath, "gc-prod-4.pem"))
+	roots.AddCert(serve(mock.KeyPath, "gc-prod-4.pem"))
 	w.millis.Store(p.Timestamp)
 	if _, err := w.v.Verify(t.Context(), gameCenter(p)); err != nil {
 		t.Error(err)
 	}
 
 	// The 2021 certificate must lead to a built-in root.
-	w.v.options.Roots = nil
+	w.v.Configure(Settings{})
 	w.millis.Store(serve(mock.KeyPath, "gc-prod-6.pem").NotBefore.UnixMilli())
 	serve("/cacerts.digicert.com/DigiCertTrustedG4CodeSigningRSA4096SHA3842021CA1.crt", "digicert-ca1.pem")
-	if _, err := (check{Verifier: w.v}).certificate(t.Context(), p.KeyURL); err != nil {
-		t.Error(err)
+	cert, err := check{Verifier: w.v}.certificate(t.Context(), p.KeyURL)
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	// So must its successors, although browsers distrust what that root issues after 14 September 2026. Verification
+	// reads the parsed dates, so changing them leaves the signature valid.
+	for year := 2026; year < 2036; year++ {
+		cert.NotBefore = time.Date(year, 10, 1, 0, 0, 0, 0, time.UTC)
+		cert.NotAfter = cert.NotBefore.AddDate(1, 0, 0)
+		w.millis.Store(cert.NotBefore.UnixMilli())
+		if err := (check{Verifier: w.v}).verifyChain(t.Context(), cert); err != nil {
+			t.Errorf("issued in %d: %v", year, err)
+		}
+	}
+}
+
+func TestCodeSigningRoots(t *testing.T) {
+	var got []string
+	for block, rest := pem.Decode(codeSigningRoots); block != nil; block, rest = pem.Decode(rest) {
+		cert, err := x509.ParseCertificate(block.Bytes)
+		if err != nil {
+			t.Fatal(err)
+		}
+		got = append(got, fmt.Sprintf("%x until %d", sha256.Sum256(cert.Raw), cert.NotAfter.Year()))
+	}
+	want := []string{
+		"552f7bdcf1a7af9e6ce672017f4f12abf77240c78e761ac203d1d9d20ac89988 until 2038",
+		"7353b6d6c2d6da4247773f3f07d075decb5134212bead0928ef1f46115260941 until 2046",
+		"26c56ad2208d1e9b152f66853bf4797cbeb7552c1f3f477251e8cb1ae7e797bf until 2046",
+		"31ad6648f8104138c738f39ea4320133393e3a18cc02296ef97c2ac9ef6731d0 until 2038",
+	}
+	if !slices.Equal(got, want) {
+		t.Errorf("got %q", got)
 	}
 }

@@ -55,15 +55,16 @@ type Settings struct {
 	SteamIdentity       string // optional; the identity for which the game requests its tickets
 	Issuers             []Issuer
 
+	Roots *x509.CertPool // for Game Center certificates; nil selects the built-in roots
+
 	SignatureAgeMax time.Duration // for Game Center and Facebook Instant Games
 	SingleUse       []string      // the providers whose credentials must not be replayed
 	RetryWindow     time.Duration // how long such a credential stays usable after its first use
 }
 
-// Options configures New. All fields except Roots are required.
+// Options configures New. All fields are required.
 type Options struct {
-	HTTP    *http.Client   // see provider.NewHTTPClient
-	Roots   *x509.CertPool // for Game Center certificates; nil selects Mozilla's roots
+	HTTP    *http.Client // see provider.NewHTTPClient
 	Budgets *budget.Set
 	Log     *slog.Logger
 	Now     func() time.Time
@@ -142,7 +143,7 @@ func (v *Verifier) Verify(ctx context.Context, c signin.Credential) (p signin.Pl
 	if !enabled {
 		return p, fault.New(fault.FailedPrecondition, "The login provider is not configured.")
 	}
-	defer func() { v.record(c.Provider, err) }()
+	defer func() { v.record(c.Provider, budget.OwnerOf(ctx), err) }()
 	if len(c.Token)+len(c.GameCenter.Salt)+len(c.GameCenter.Signature) > CredentialBytesMax {
 		return p, refuse("the credential is larger than %d bytes", CredentialBytesMax)
 	}

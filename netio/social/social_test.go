@@ -36,12 +36,12 @@ func newWorld(t testing.TB) *world {
 	w, roots, app := &world{Server: mock.New(t), t: t}, x509.NewCertPool(), []string{mock.App}
 	w.millis.Store(time.Now().UnixMilli())
 	roots.AddCert(w.Root)
-	w.v = New(Options{HTTP: provider.NewHTTPClient(w.URL), Roots: roots, Budgets: budget.NewSet(clock.Real()),
+	w.v = New(Options{HTTP: provider.NewHTTPClient(w.URL), Budgets: budget.NewSet(clock.Real()),
 		Log: slog.New(slog.NewTextHandler(w, nil)), Now: w.now,
 	}, Settings{AppleClientIDs: []string{"web", mock.App},
 		GoogleClient:   GoogleClient{ID: mock.App, Secret: mock.Secret},
 		FacebookAppIDs: app, FacebookSecret: mock.Secret, InstantSecrets: []string{"next", mock.Secret},
-		GameCenterBundleIDs: app, SteamAppID: 480, SteamKey: mock.Secret,
+		GameCenterBundleIDs: app, Roots: roots, SteamAppID: 480, SteamKey: mock.Secret,
 		Issuers:         []Issuer{{"oidc-x", mock.Issuer, app}},
 		SignatureAgeMax: 10 * time.Minute, RetryWindow: time.Minute,
 		SingleUse: []string{"apple", "steam", "gamecenter", "facebookinstant"}})

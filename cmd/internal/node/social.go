@@ -17,16 +17,12 @@ var defaultSingleUse = []string{
 
 // openSocial creates the verifier for social logins.
 func (n *Node) openSocial() error {
-	roots, err := providerRoots(n.config)
-	if err != nil {
-		return err
-	}
 	mock := n.config.Providers.MockURL
 	if mock != "" {
 		n.log.Warn("logins and purchases are verified by a mock: remove provider_mock_url in " +
 			"production")
 	}
-	n.social = social.New(social.Options{HTTP: provider.NewHTTPClient(mock), Roots: roots,
+	n.social = social.New(social.Options{HTTP: provider.NewHTTPClient(mock),
 		Budgets: n.budgets, Log: n.log, Now: time.Now}, social.Settings{})
 	return n.configureSocial(n.config)
 }
@@ -46,6 +42,9 @@ func (n *Node) configureSocial(all *config.Config) error {
 		s.Issuers = append(s.Issuers, issuer)
 	}
 	var err error
+	if s.Roots, err = providerRoots(all); err != nil {
+		return err
+	}
 	s.GoogleClient, err = readProviderFile(c.GoogleCredentialsFile, social.ParseGoogleClient)
 	if err != nil {
 		return config.Mistakes{all.FileError("google_credentials_file", err)}

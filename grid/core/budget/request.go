@@ -51,6 +51,14 @@ func ForStep(ctx context.Context, owner grid.ID, changed *atomic.Bool) context.C
 // HasOwner reports whether ctx belongs to a request, as opposed to the node's background work.
 func HasOwner(ctx context.Context) bool { return requestOf(ctx) != nil }
 
+// OwnerOf returns the owner of the request that ctx belongs to, or zero if there is none.
+func OwnerOf(ctx context.Context) (owner grid.ID) {
+	if r := requestOf(ctx); r != nil {
+		owner = r.owner
+	}
+	return owner
+}
+
 // Owner identifies a client for fair sharing: by user, or before login by network address. The peer
 // may be nil.
 func Owner(user grid.ID, peer *grid.Peer) grid.ID {

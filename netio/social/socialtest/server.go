@@ -24,7 +24,7 @@ const (
 
 // Server imitates the providers. Facebook access tokens, Steam tickets and Play Games codes have
 // the form APP:PLAYER:ANYTHING. Every player's friends are "f0", "f1" and "f2", except that the
-// player "private" hides them.
+// player "private" hides them. Tokens of Facebook Login for Gaming have the prefix GG.
 type Server struct {
 	URL      string
 	Requests atomic.Int64
@@ -50,6 +50,7 @@ func New(t testing.TB) *Server {
 		"POST /oauth2.googleapis.com/token":                                    s.exchange,
 		"GET /www.googleapis.com/games/v1/players/me":                          playGamesPlayer,
 		"GET /graph.facebook.com/v22.0/{path...}":                              graph,
+		"GET /graph.fb.gg/v22.0/{path...}":                                     graph,
 		"GET /partner.steam-api.com/ISteamUserAuth/AuthenticateUserTicket/v1/": steamTicket,
 		"GET /partner.steam-api.com/ISteamUser/GetFriendList/v1/":              steamFriends,
 	} {
@@ -128,8 +129,9 @@ func graph(r *http.Request) (int, Object) {
 		return 400, Object{"error": Object{"code": code, "message": message}}
 	}
 	token := r.FormValue("access_token")
-	switch app, player := split(token); {
-	case player == "":
+	bare, gaming := strings.CutPrefix(token, "GG")
+	switch app, player := split(bare); {
+	case player == "" || gaming != strings.HasPrefix(r.URL.Path, "/graph.fb.gg/"):
 		return fail(190, "Malformed access token "+token)
 	case r.FormValue("appsecret_proof") != hex.EncodeToString(mac(token)):
 		return fail(100, "Invalid appsecret_proof provided in the API argument")
