@@ -42,6 +42,9 @@ type Sample struct {
 	Outbox     Outbox
 	Archive    Archive
 	Events     []Events
+
+	Certificates []Certificate
+	SecretsStale bool // a secret or certificate could not be reloaded
 }
 
 // Writes holds the latencies of write commands and their counts by outcome, summed over all shards.

@@ -54,7 +54,7 @@ func metricsOf(s *Sample) []Metric {
 		writeTable(s), shardTable(s), peerTable(s), logTable(s), recordTable(s), databaseTable(s),
 		diskTable(s), memoryTable(s), stateTable(s), archiveTable(s), scriptsTable(s),
 		matchesTable(s), matchmakerTable(s), indexesTable(s), eventsTable(s), ceilingsTable(s),
-		budgetsTable(s), socialTable(s), purchasesTable(s), backupsTable(s))
+		budgetsTable(s), socialTable(s), secretsTable(s), purchasesTable(s), backupsTable(s))
 }
 
 // emitter receives a metric's values, one per label combination.

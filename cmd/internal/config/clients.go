@@ -57,7 +57,7 @@ func (c *Clients) keys() []Key {
 	}, {
 		Name: "tls_cert_file",
 		Doc: "PEM `file` with the client port's certificate chain; if set, clients must use TLS; " +
-			"reloaded on SIGHUP",
+			"reloaded when it changes",
 		value: file(&c.TLSCertFile),
 	}, {
 		Name:   "tls_key_file",

@@ -26,6 +26,7 @@ func (n *Node) sample(s *admin.Sample) {
 	s.Edge, s.Scripts = n.edge.Stats(), sampleScripts(n.scripts.Stats())
 	s.Budgets, s.Social = n.budgets.Stats(), n.social.Stats()
 	s.Purchases = n.stores.Stats()
+	s.Certificates, s.SecretsStale = *n.secrets.expiry.Load(), n.secrets.stale.Load()
 	s.Matches = admin.Matches(n.matches.Stats())
 	s.Matchmaker = admin.Matchmaker(n.matcher.Work())
 	for _, x := range n.indexes.Stats() {

@@ -11,6 +11,7 @@ import (
 
 	"github.com/thronggrid/throng/cmd/internal/config"
 	"github.com/thronggrid/throng/cmd/internal/secret"
+	"github.com/thronggrid/throng/netio/admin"
 	"github.com/thronggrid/throng/netio/credential"
 	"github.com/thronggrid/throng/netio/purchase"
 	"github.com/thronggrid/throng/shard/cluster"
@@ -26,24 +27,29 @@ type secrets struct {
 	// These values are kept only to detect changes on reload and mismatches between nodes.
 	jwtKeys, eventKeys, clusterKeys, peerCAs, peerCert []string
 
+	peerTLS *tls.Config // nil without TLS between nodes
+	files   fileWatch
+
 	stores purchase.Settings
 	social map[string][]string // the login providers' secrets, by configuration key
 
 	nakamaKeys atomic.Pointer[credential.NakamaKeys]
-	published  atomic.Pointer[cluster.Secrets] // nil until the node serves clients
+	published  atomic.Pointer[cluster.Secrets]     // nil until the node serves clients
+	expiry     atomic.Pointer[[]admin.Certificate] // likewise
+	stale      atomic.Bool                         // the last reload kept an old value
 }
 
 // readSecrets reads the secrets that are needed before the data directory is opened.
 func (n *Node) readSecrets() (err error) {
 	c, s := n.config, &n.secrets
 	secret.WarnWorldReadable(n.log, c)
+	s.files.addNew(c)
 	if s.studio, s.jwtKeys, err = loadJWTVerifier(&c.Tokens); err != nil {
 		return err
 	}
 	if n.clientTLS, err = openClientTLS(&c.Clients); err != nil {
 		return err
 	}
-	n.clientTLS.warnExpired(n.log)
 	if err := n.loadNakamaKeys(c); err != nil {
 		return err
 	}
@@ -72,7 +78,7 @@ func serverKeyFile(c *config.Config) string {
 func (s *secrets) notePeers(first, extra []byte, t *tls.Config, authorities []string) {
 	s.clusterKeys, s.peerCAs = nonEmpty(first, extra), authorities
 	if t != nil {
-		s.peerCert = nonEmpty(t.Certificates[0].Certificate...)
+		s.peerCert, s.peerTLS = nonEmpty(t.Certificates[0].Certificate...), t
 	}
 }
 
@@ -132,4 +138,6 @@ func (n *Node) publishSecrets(c *config.Config) {
 		delete(all, "admin_token_file")
 	}
 	n.secrets.published.Store(&cluster.Secrets{Shared: n.secrets.shared(), Fingerprints: all})
+	n.secrets.files.addNew(c) // the keys that the node generated or copied while starting
+	n.noteExpiry()
 }

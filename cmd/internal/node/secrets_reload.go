@@ -9,10 +9,11 @@ import (
 	"github.com/thronggrid/throng/cmd/internal/secret"
 )
 
-// reloadSecrets rereads all secrets and reports whether any changed or could not be read. An
-// unreadable secret keeps its old value, and the others are still reloaded.
+// reloadSecrets rereads all secrets and certificates, and reports whether any changed or could not
+// be read. An unreadable one keeps its old value, and the others are still reloaded.
 func (n *Node) reloadSecrets(c *config.Config) (changed bool) {
-	before := n.fingerprints(c)
+	n.secrets.files.loaded, _ = sumFiles(c) // first, so that no later change is missed
+	before, chain, failed := n.fingerprints(c), n.clientTLS.chain(), false
 	n.api.SetAPIKeys(apiKeys(c))
 	n.api.SetHTTPKeys(c.Clients.HTTPKeys)
 	for _, reload := range []func(*config.Config) error{
@@ -20,12 +21,17 @@ func (n *Node) reloadSecrets(c *config.Config) (changed bool) {
 		n.loadNakamaKeys,
 		n.configureStores,
 		n.reloadEventKeys, n.reloadPeerCredentials, n.reloadDatabaseCredentials, n.configureScripts,
-		n.configureSocial,
+		n.configureSocial, n.reloadClientTLS,
 	} {
 		if err := reload(c); err != nil {
 			n.log.Error("a secret was not reloaded, and its old value stays in use", "error", err)
-			changed = true
+			failed = true
 		}
+	}
+	n.secrets.stale.Store(failed)
+	if changed = !slices.Equal(chain, n.clientTLS.chain()); changed {
+		n.log.Info("reloaded the certificate for clients",
+			"expires", n.clientTLS.now.Load().Leaf.NotAfter)
 	}
 	for name, now := range n.fingerprints(c) {
 		if !slices.Equal(now, before[name]) {
@@ -34,7 +40,14 @@ func (n *Node) reloadSecrets(c *config.Config) (changed bool) {
 		}
 	}
 	n.publishSecrets(c)
-	return changed
+	return changed || failed
+}
+
+func (n *Node) reloadClientTLS(c *config.Config) error {
+	if n.clientTLS == nil {
+		return nil
+	}
+	return n.clientTLS.load(&c.Clients)
 }
 
 func (n *Node) reloadServerKeys(c *config.Config) error {
@@ -96,6 +109,11 @@ func (n *Node) reloadPeerCredentials(c *config.Config) error {
 	tls, authorities, err := peerTLS(&c.Cluster)
 	if err != nil {
 		return err
+	}
+	if tls != nil {
+		if err := verifyOwn(tls); err != nil && verifyOwn(n.secrets.peerTLS) == nil {
+			return fmt.Errorf("verify --peer-tls-cert-file with --peer-tls-ca-file: %w", err)
+		}
 	}
 	first, extra, err := clusterSecrets(n.log, c, true)
 	if err != nil {

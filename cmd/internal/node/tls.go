@@ -2,11 +2,11 @@ package node
 
 import (
 	"bytes"
+	"cmp"
 	"crypto/tls"
 	"crypto/x509"
 	"encoding/pem"
 	"fmt"
-	"log/slog"
 	"os"
 	"slices"
 	"sync/atomic"
@@ -14,6 +14,7 @@ import (
 
 	"github.com/thronggrid/throng/cmd/internal/config"
 	"github.com/thronggrid/throng/cmd/internal/spelling"
+	"github.com/thronggrid/throng/netio/admin"
 )
 
 // clientTLS holds the client port's reloadable certificate.
@@ -27,33 +28,32 @@ func openClientTLS(c *config.Clients) (*clientTLS, error) {
 		return nil, nil
 	}
 	t := new(clientTLS)
-	_, err := t.load(c)
-	return t, err
+	return t, t.load(c)
 }
 
-// load reads the certificate files. It returns the certificate if it has changed, and nil
-// otherwise.
-func (t *clientTLS) load(c *config.Clients) (renewed *x509.Certificate, err error) {
+// load reads the certificate files. It keeps a valid certificate if the new one is not valid now.
+func (t *clientTLS) load(c *config.Clients) error {
 	own, err := readKeyPair("--tls-cert-file", c.TLSCertFile, "--tls-key-file", c.TLSKeyFile)
 	if err != nil {
-		return nil, err
+		return err
 	}
-	was := t.now.Swap(&own)
-	if was != nil && slices.EqualFunc(was.Certificate, own.Certificate, bytes.Equal) {
-		return nil, nil
+	current := func(c *x509.Certificate) bool {
+		return time.Since(c.NotBefore) >= 0 && time.Until(c.NotAfter) > 0
 	}
-	return own.Leaf, nil
+	if was := t.now.Load(); was != nil && current(was.Leaf) && !current(own.Leaf) {
+		return fmt.Errorf("the certificate in --tls-cert-file is valid only from %v to %v",
+			own.Leaf.NotBefore, own.Leaf.NotAfter)
+	}
+	t.now.Store(&own)
+	return nil
 }
 
-// warnExpired logs a warning if the certificate has expired.
-func (t *clientTLS) warnExpired(log *slog.Logger) {
+// chain returns the DER certificates that clients receive, or nil if t is nil.
+func (t *clientTLS) chain() []string {
 	if t == nil {
-		return
+		return nil
 	}
-	if leaf := t.now.Load().Leaf; time.Now().After(leaf.NotAfter) {
-		log.Warn("the client port's certificate has expired; clients will reject it",
-			"expired", leaf.NotAfter)
-	}
+	return nonEmpty(t.now.Load().Certificate...)
 }
 
 // config returns the client port's TLS configuration, or nil if t is nil.
@@ -97,6 +97,53 @@ func peerTLS(c *config.Cluster) (_ *tls.Config, authorities []string, err error)
 	}, authorities, nil
 }
 
+// verifyOwn returns an error unless a node with the same CA file would accept this node.
+func verifyOwn(t *tls.Config) error {
+	o := x509.VerifyOptions{Roots: t.RootCAs, Intermediates: x509.NewCertPool()}
+	own := &t.Certificates[0]
+	for _, cert := range parseCertificates(nonEmpty(own.Certificate[1:]...)) {
+		o.Intermediates.AddCert(cert)
+	}
+	_, asServer := own.Leaf.Verify(o)
+	o.KeyUsages = []x509.ExtKeyUsage{x509.ExtKeyUsageClientAuth}
+	_, asClient := own.Leaf.Verify(o)
+	return cmp.Or(asServer, asClient)
+}
+
+// parseCertificates parses DER certificates, and skips other data.
+func parseCertificates(all []string) (parsed []*x509.Certificate) {
+	for _, der := range all {
+		if cert, err := x509.ParseCertificate([]byte(der)); err == nil {
+			parsed = append(parsed, cert)
+		}
+	}
+	return parsed
+}
+
+// noteExpiry publishes when the certificates in use expire, and warns of those that are overdue for
+// renewal. The alert ThrongCertificateExpires has the same rule.
+func (n *Node) noteExpiry() {
+	var all []admin.Certificate
+	note := func(key string, file []string) {
+		certs := parseCertificates(file)
+		if certs == nil {
+			return
+		}
+		first := slices.MinFunc(certs,
+			func(a, b *x509.Certificate) int { return a.NotAfter.Compare(b.NotAfter) })
+		life, left := first.NotAfter.Sub(first.NotBefore), time.Until(first.NotAfter)
+		all = append(all, admin.Certificate{Key: key, Expires: first.NotAfter, Life: life})
+		if left < min(14*24*time.Hour, life/4) {
+			n.log.Warn("a certificate has expired or expires soon: renew it", "key", key,
+				"subject", first.Subject.String(), "expires", first.NotAfter)
+		}
+	}
+	note("tls_cert_file", n.clientTLS.chain())
+	note("peer_tls_cert_file", n.secrets.peerCert)
+	note("peer_tls_ca_file", n.secrets.peerCAs)
+	n.secrets.expiry.Store(&all)
+}
+
 // readKeyPair reads a certificate and its key. The flag names are used in errors.
 func readKeyPair(certFlag, certFile, keyFlag, keyFile string) (own tls.Certificate, err error) {
 	cert, err := readPEM(certFlag, certFile)
@@ -123,6 +170,14 @@ func readPEM(flag, file string) ([]byte, error) {
 	if err != nil || !bytes.Contains(text, []byte("-----BEGIN")) {
 		return nil, fmt.Errorf("%s %s is not PEM: convert a certificate with 'openssl x509 "+
 			"-inform DER -in … -out …', or a key with 'openssl pkey'", flag, file)
+	}
+	// Go's parsers skip an incomplete block, which would drop the end of a half-written chain.
+	rest := text
+	for block := new(pem.Block); block != nil; {
+		block, rest = pem.Decode(rest)
+	}
+	if bytes.Contains(rest, []byte("-----BEGIN")) || bytes.HasPrefix(rest, []byte("-")) {
+		return nil, fmt.Errorf("%s %s ends with an incomplete PEM block", flag, file)
 	}
 	return text, nil
 }

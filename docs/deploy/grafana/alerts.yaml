@@ -196,6 +196,25 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "shard {{ $labels.shard }} on {{ $labels.instance }} is behind in applying its log"
+      - alert: ThrongCertificateExpires
+        expr: >-
+          throng_certificate_expiry_timestamp_seconds{job="throng"} - time()
+          < clamp_max(throng_certificate_lifetime_seconds{job="throng"} / 4, 14 * 86400)
+        labels: {severity: warning}
+        annotations:
+          summary: "a certificate in {{ $labels.key }} on {{ $labels.instance }} expires soon or has expired; renew it"
+      - alert: ThrongSecretNotReloaded
+        expr: throng_secrets_stale{job="throng"} == 1
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} cannot load a key or certificate and uses the old one; its log names the file"
+      - alert: ThrongLoginsRejected
+        expr: throng_social_rejecting{job="throng"} == 1
+        for: 2m
+        labels: {severity: critical}
+        annotations:
+          summary: "all {{ $labels.provider }} logins fail on {{ $labels.instance }}; its log has the reason"
       - alert: ThrongJobFailed
         expr: increase(throng_lua_jobs_failed_total{job="throng"}[15m]) > 0
         labels: {severity: warning}

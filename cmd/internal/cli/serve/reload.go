@@ -5,8 +5,10 @@ import (
 	"errors"
 	"log/slog"
 	"os"
+	"time"
 
 	"github.com/thronggrid/throng/cmd/internal/config"
+	"github.com/thronggrid/throng/cmd/internal/node"
 )
 
 // A reloader applies configuration changes to a running node.
@@ -16,13 +18,19 @@ type reloader struct {
 	// apply passes the new configuration to the node, and reports whether a secret or certificate
 	// file changed.
 	apply func(*config.Config) (renewed bool)
+	poll  func() // reloads the node's secret and certificate files if they have changed
 	log   *slog.Logger
 }
 
-// run reloads the configuration each time a signal arrives, until ctx is done.
+// run reloads the configuration each time a signal arrives, and polls the files that it names,
+// until ctx is done.
 func (r *reloader) run(ctx context.Context, signals <-chan os.Signal) {
+	ticker := time.NewTicker(node.FilePollInterval)
+	defer ticker.Stop()
 	for {
 		select {
+		case <-ticker.C:
+			r.poll()
 		case <-signals:
 			r.reload()
 		case <-ctx.Done():

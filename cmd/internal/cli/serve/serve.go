@@ -61,9 +61,9 @@ To listen on a non-loopback address, you must provide the secret files yourself;
 or with a token. To accept JWTs from your own account service, set
 --jwt-key-file.
 
-SIGHUP also reloads all key and certificate files. A key file may hold two keys:
-the first is used and both are accepted. docs/howto/secrets.md shows how to
-rotate them without rejecting a request.
+Key and certificate files are reloaded when they change, and on SIGHUP. A key
+file may hold two keys: the first is used and both are accepted.
+docs/howto/secrets.md shows how to rotate them without rejecting a request.
 
 Logs: Logs go to stderr. Once a minute the node logs the number of dropped
 pushes, slow or rejected clients and rate-limited requests, if there were any.
@@ -198,7 +198,7 @@ func serveOnce(
 		printConsoleLink(ctx, stdout, n, &o)
 	}
 
-	r.apply = n.Reload
+	r.apply, r.poll = n.Reload, n.PollFiles
 	reloading, stopReloading := context.WithCancel(ctx)
 	var reloads sync.WaitGroup
 	reloads.Go(func() { r.run(reloading, hangups) })

@@ -109,9 +109,10 @@ func (n *rotatingNode) log() string {
 	return string(text)
 }
 
-// reload sends SIGHUP and waits for a message in the log.
-func (n *rotatingNode) reload(t *testing.T, message string) {
+// reload changes files, sends SIGHUP and waits for a message in the log, which may come before the signal.
+func (n *rotatingNode) reload(t *testing.T, message string, change func()) {
 	before := strings.Count(n.log(), message)
+	change()
 	program.Must(t, n.process.Signal(syscall.SIGHUP))
 	program.Eventually(t, message, func() bool { return strings.Count(n.log(), message) > before })
 }
@@ -161,8 +162,7 @@ func TestRotateAllSecrets(t *testing.T) {
 	stop := load.start(a, b)
 	defer stop()
 	for step, s := range [][2]secretSet{{old, next}, {next, old}, {next, nil}} {
-		a.write(t, s[0], s[1])
-		a.reload(t, `"key":"token_keys_file"`)
+		a.reload(t, `"key":"token_keys_file"`, func() { a.write(t, s[0], s[1]) })
 		c.stop()
 		c.write(t, s[0], s[1])
 		c.start(t)
@@ -177,8 +177,7 @@ func TestRotateAllSecrets(t *testing.T) {
 			}
 		}
 		load.awaitProgress()
-		b.write(t, s[0], s[1])
-		b.reload(t, `"key":"token_keys_file"`)
+		b.reload(t, `"key":"token_keys_file"`, func() { b.write(t, s[0], s[1]) })
 		a.awaitStatus(t, "is OK", 0)
 		load.awaitProgress()
 		load.secrets.Store(&next) // every node accepts the new secrets after the first step
@@ -191,10 +190,11 @@ func TestRotateAllSecrets(t *testing.T) {
 	}
 	load.round(a, join(next), next, "", true)
 
-	program.Must(t, os.WriteFile(b.path("server.key"), []byte("broken"), 0o600))
-	b.reload(t, "a secret was not reloaded")
+	overwrite := func(name, text string) func() {
+		return func() { program.Must(t, os.WriteFile(b.path(name), []byte(text), 0o600)) }
+	}
+	b.reload(t, "a secret was not reloaded", overwrite("server.key", "broken"))
 	load.round(a, b, next, "", true)
-	program.Must(t, os.WriteFile(b.path("token.keys"), []byte(secret.Generate()), 0o600))
-	b.reload(t, `"key":"token_keys_file"`)
+	b.reload(t, `"key":"token_keys_file"`, overwrite("token.keys", secret.Generate()))
 	a.awaitStatus(t, "DEGRADED: the keys in token_keys_file differ", 1)
 }

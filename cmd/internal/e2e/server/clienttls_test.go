@@ -26,13 +26,13 @@ func writeCertificate(t *testing.T, cert, key string) *x509.CertPool {
 	return roots
 }
 
-// TestClientTLS checks that a node serves TLS, and picks up a renewed certificate on SIGHUP.
+// TestClientTLS checks that a node serves TLS, and picks up a renewed certificate without a signal.
 func TestClientTLS(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
 	cert, key := filepath.Join(dir, "cert.pem"), filepath.Join(dir, "key.pem")
 	roots := writeCertificate(t, cert, key)
-	addr, process := program.Start(t, filepath.Join(dir, "data"),
+	addr, _ := program.Start(t, filepath.Join(dir, "data"),
 		"--tls-cert-file", cert, "--tls-key-file", key)
 	dial := func(o client.Options) error {
 		o.Credential = client.Custom("somebody")
@@ -49,14 +49,9 @@ func TestClientTLS(t *testing.T) {
 		t.Error("a client that speaks no TLS is served")
 	}
 	renewed := writeCertificate(t, cert, key)
-	if err := process.Signal(syscall.SIGHUP); err != nil {
-		t.Fatal(err)
-	}
-	for tries := 0; dial(client.Options{TLS: &tls.Config{RootCAs: renewed}}) != nil; tries++ {
-		if tries == 10_000 {
-			t.Fatal("the renewed certificate is not shown")
-		}
-	}
+	program.Eventually(t, "the renewed certificate", func() bool {
+		return dial(client.Options{TLS: &tls.Config{RootCAs: renewed}}) == nil
+	})
 }
 
 // TestReloadSaysRenewed checks that a reload logs a renewed certificate with its expiry, and otherwise logs that
