@@ -22,6 +22,7 @@ func (s Metrics) Documented(t testing.TB, alone bool) {
 	for _, m := range admin.Table() {
 		documented[m.Name] = true
 		missing := alone && slices.Contains(m.Labels, "node") ||
+			strings.HasPrefix(m.Name, "throng_certificate_") || // only with TLS
 			slices.Contains(m.Labels, "index") // only Lua modules create indexes
 		if s.Types[m.Name] != m.Type.String() && !missing {
 			t.Errorf("%s is exported as %q, want a %s", m.Name, s.Types[m.Name], m.Type)
