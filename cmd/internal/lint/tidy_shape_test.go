@@ -24,6 +24,7 @@ const (
 // the reason.
 var long = map[string]string{
 	"netio/client/released_7af55fc2_test.go": "generated: one line for each name in the released SDK",
+	"netio/client/released_d3e51e44_test.go": "generated: one line for each name in the released SDK",
 }
 
 func checkFileSize(t *tree) []finding {

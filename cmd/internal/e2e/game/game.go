@@ -1,5 +1,5 @@
 // Package game fills a server with every kind of durable state, and checks that all of it survives
-// a restore or an upgrade. It uses only operations that the last release (commit 7af55fc2)
+// a restore or an upgrade. It uses only operations that the last release (commit d3e51e44)
 // supports.
 package game
 
@@ -50,7 +50,9 @@ var (
 		`group.ban {"group":"$group","users":["$banned"]}`,
 		`notification.send {"users":["$ada"],` +
 			`"notification":{"subject":"gift","content":"{}","code":1,"persistent":true}}`,
-		`account.ban {"user":"$banned","banned":true}`,
+		`purchase.record {"purchases":[{"transaction":"$name-order","user":"$ada","product":"sword"},` +
+			`{"subscription":true,"transaction":"$name-plan","user":"$ada","product":"pass","expires":4000000000000000}]}`,
+		`account.ban {"user":"$banned","banned":true,"reason":"speed hack"}`,
 		`account.delete {"user":"$deleted"}`,
 	}
 	// memoryReads and recordReads map each read call to text that its reply must contain once all
@@ -79,6 +81,8 @@ var (
 		`friend.list {"user":"$ada"}`:                              "$banned",
 		`group.members {"group":"$group"}`:                         "$bob",
 		`notification.list {"user":"$ada"}`:                        "gift",
+		`purchase.list {"user":"$ada"}`:                            "sword",
+		`purchase.list {"user":"$ada","subscriptions":true}`:       "pass",
 	}
 )
 

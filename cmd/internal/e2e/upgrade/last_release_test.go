@@ -104,7 +104,7 @@ func mixedCluster(t *testing.T, old string) {
 	games[0].Check(t, at(0))
 	u.roll(next, nodes[:1])
 	u.roll(next, nodes[2:])
-	u.says("raised from 2 to ", "finalise", "--dry-run")
+	u.says("raised from 3 to ", "finalise", "--dry-run")
 	u.says("from now on", "finalise")
 	program.Eventually(u, "the new rule", func() bool { return !strings.HasPrefix(u.status(), " ") })
 	t.Run("checkpoint after finalising", func(t *testing.T) {

@@ -10,9 +10,10 @@ import (
 )
 
 // The commits of earlier releases. This version must read their data and run in one cluster with them.
+// TestReleasedData covers the data formats of the releases in between too.
 const (
 	firstRelease = "f600ec8"  // feature level 1
-	lastRelease  = "7af55fc2" // feature level 2
+	lastRelease  = "d3e51e44" // feature level 3
 )
 
 const root = "../../../.." // the repository root

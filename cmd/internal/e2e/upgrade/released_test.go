@@ -54,7 +54,7 @@ func TestReleasedData(t *testing.T) {
 		makeReleased(t, *releasedMake)
 		return
 	}
-	for _, format := range []string{"format-1", "format-2"} {
+	for _, format := range []string{"format-1", "format-2", "format-3"} {
 		t.Run(format, func(t *testing.T) {
 			t.Parallel()
 			checkReleased(t, "testdata/released/"+format+".tar.gz")
@@ -83,9 +83,11 @@ func checkReleased(t *testing.T, archive string) {
 		addr := program.Serve(t, data)
 		got := readAll(t, addr, data)
 		got.Tokens, got.User = want.Tokens, want.User
-		for _, all := range got.Rooms {
-			for i := range all {
-				all[i].Changed = 0 // ignore Changed, which this version sets when it replays the log
+		for room, all := range got.Rooms {
+			for i := range min(len(all), len(want.Rooms[room])) {
+				if want.Rooms[room][i].Changed == 0 { // this version may set it when it replays an older log
+					all[i].Changed = 0
+				}
 			}
 		}
 		if !reflect.DeepEqual(got, want) {
