@@ -6,6 +6,7 @@ import (
 	"crypto/x509"
 	"encoding/pem"
 	"fmt"
+	"log/slog"
 	"math/big"
 	"net"
 	"net/http"
@@ -116,6 +117,21 @@ func TestCertificatesReload(t *testing.T) {
 	n.secrets.stale.Store(true) // as after an error that does not show in the files
 	poll(n, retryPolls)
 	expect("retried", next, 0)
+}
+
+func TestExpiryWarning(t *testing.T) {
+	for days, want := range map[[2]int]bool{{-70, 20}: false, {-80, 10}: true, {-4, 2}: false, {-5, 1}: true,
+		{-2, -1}: true} {
+		var log strings.Builder
+		n := &Node{log: slog.New(slog.NewTextHandler(&log, nil))}
+		for _, p := range []keyPair{newKeyPair(t, -1, 900), newKeyPair(t, days[0], days[1])} {
+			block, _ := pem.Decode([]byte(p.cert))
+			n.secrets.peerCAs = append(n.secrets.peerCAs, string(block.Bytes))
+		}
+		if n.noteExpiry(); strings.Contains(log.String(), "key=peer_tls_ca_file") != want {
+			t.Errorf("valid on days %v: logged %q", days, log.String())
+		}
+	}
 }
 
 // TestProviderKeyReloads also checks that clients are told apart by their address for throng_social_rejecting.

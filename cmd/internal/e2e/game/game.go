@@ -51,7 +51,8 @@ var (
 		`notification.send {"users":["$ada"],` +
 			`"notification":{"subject":"gift","content":"{}","code":1,"persistent":true}}`,
 		`purchase.record {"purchases":[{"transaction":"$name-order","user":"$ada","product":"sword"},` +
-			`{"subscription":true,"transaction":"$name-plan","user":"$ada","product":"pass","expires":4000000000000000}]}`,
+			`{"subscription":true,"transaction":"$name-plan","user":"$ada","product":"pass",` +
+			`"expires":4000000000000000}]}`,
 		`account.ban {"user":"$banned","banned":true,"reason":"speed hack"}`,
 		`account.delete {"user":"$deleted"}`,
 	}
