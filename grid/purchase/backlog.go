@@ -1,7 +1,9 @@
 package purchase
 
 import (
+	"cmp"
 	"context"
+	"time"
 
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/internal/tables"
@@ -24,8 +26,8 @@ type Acknowledgement struct {
 	Product  string
 }
 
-// Backlog stores the acknowledgements that Google has not accepted yet, so that they outlive the
-// node that sends them. All nodes of a cluster share it.
+// Backlog stores unfinished work, so that it outlives the node that does it: the acknowledgements
+// that Google has not accepted yet, and the tasks for notifications. All nodes share it.
 type Backlog struct{ Services *grid.Services }
 
 // Add stores an acknowledgement.
@@ -46,17 +48,49 @@ func (b *Backlog) Remove(ctx context.Context, a Acknowledgement) error {
 
 // Each calls f for each stored acknowledgement, outside any transaction.
 func (b *Backlog) Each(ctx context.Context, f func(Acknowledgement)) error {
-	if !b.Services.AtLevel(level) {
+	return b.each(ctx, unacknowledged, record.Range{}, func(row *record.Row) error {
+		c := row.Columns
+		f(Acknowledgement{row.Key[0].Text(), c[0].Text(), c[1].Text(), c[2].Text()})
 		return nil
-	}
-	for rows := (record.Range{Limit: PageMax}); ; {
-		page, err := tables.Scan(ctx, b.Services.Records, unacknowledged, rows)
+	})
+}
+
+// stores reports whether the cluster can store purchases.
+func (b *Backlog) stores() bool {
+	return b != nil && b.Services.Records != nil && b.Services.AtLevel(level)
+}
+
+// each calls f for each row in a range, outside any transaction.
+func (b *Backlog) each(
+	ctx context.Context, t *record.Table, rows record.Range, f func(*record.Row) error,
+) error {
+	for rows.Limit = PageMax; b.stores(); {
+		page, err := tables.Scan(ctx, b.Services.Records, t, rows)
 		for _, row := range page.Rows {
-			c := row.Columns
-			f(Acknowledgement{row.Key[0].Text(), c[0].Text(), c[1].Text(), c[2].Text()})
+			err = cmp.Or(err, f(row))
 		}
 		if rows.After = page.Next; err != nil || rows.After == nil {
 			return err
 		}
 	}
+	return nil
+}
+
+// Throttle enforces a store's quota for the whole cluster. It allows a burst of calls with the same
+// name, and then one for each interval. Other calls fail with UNAVAILABLE.
+func (b *Backlog) Throttle(ctx context.Context, name string, burst int, each time.Duration) error {
+	if !b.stores() {
+		return record.ErrNone
+	}
+	return b.update(ctx, func(tx record.Tx, now int64) error {
+		id := grid.UserID("quota", name)
+		until, err := getNumber(tx, deliveries, id)
+		if until = max(until, now) + each.Microseconds(); err != nil {
+			return err
+		}
+		if until-now > int64(burst)*each.Microseconds() {
+			return Unavailable("the quota for %s is used up for now", name)
+		}
+		return putNumber(tx, deliveries, id, until)
+	})
 }

@@ -31,8 +31,9 @@ type Stores interface {
 	// Verify returns the one or more purchases that a receipt proves. An invalid receipt gives
 	// FAILED_PRECONDITION with the reason, and an outage gives UNAVAILABLE.
 	Verify(ctx context.Context, r *Receipt) ([]Purchase, error)
-	// Acknowledge confirms a recorded purchase to its store, if the store requires that. It retries
-	// failures in the background. The receipt is empty if the caller no longer has it.
+	// Acknowledge confirms a recorded purchase to its store, if the store requires that, and starts
+	// the callbacks that waited for its owner. It retries failures in the background. The receipt
+	// is empty if the caller no longer has it.
 	Acknowledge(ctx context.Context, p *Purchase, r *Receipt)
 }
 

@@ -10,7 +10,8 @@ import (
 	"github.com/thronggrid/throng/grid/record"
 )
 
-// deliveries holds a row for each store notification that is being handled or has been handled.
+// deliveries holds a row for each store notification that is being handled, is queued or has
+// been handled. Backlog.Throttle also keeps its times here.
 var deliveries = &record.Table{
 	Name:    "iap_deliveries",
 	Key:     []record.Column{{Name: "id", Type: record.TypeUUID}},
@@ -57,16 +58,18 @@ func commitDeliver(tx record.Tx, now int64, body, out []byte) ([]byte, error) {
 	if err != nil {
 		return out, err
 	}
-	key := []record.Value{record.UUID(r.Notification)}
-	switch row, err := tx.Get(deliveries, key...); {
+	return pack.AppendArray(out, 0), deliver(tx, now, r.Notification, r.Step)
+}
+
+func deliver(tx record.Tx, now int64, id grid.ID, step Step) error {
+	switch until, err := getNumber(tx, deliveries, id); {
 	case err != nil:
-		return out, err
-	case row != nil && row.Columns[0].Int() == forever:
-		return out, fault.New(fault.AlreadyExists, "the notification has already been handled")
-	case row != nil && row.Columns[0].Int() > now && r.Step == Begin:
-		return out, Unavailable("the notification is being handled")
+		return err
+	case until == forever:
+		return fault.New(fault.AlreadyExists, "the notification has already been handled")
+	case until > now && step == Begin:
+		return Unavailable("the notification is being handled")
 	}
-	until := [...]int64{Begin: now + lockTime.Microseconds(), Done: forever, Failed: 0}[r.Step]
-	return pack.AppendArray(out, 0),
-		tx.Put(deliveries, &record.Row{Key: key, Columns: []record.Value{record.Int(until)}})
+	until := [...]int64{Begin: now + lockTime.Microseconds(), Done: forever, Failed: 0}[step]
+	return putNumber(tx, deliveries, id, until)
 }

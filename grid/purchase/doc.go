@@ -1,20 +1,28 @@
 // Package purchase records in-app purchases and subscriptions in record tables.
 //
 // The stores' APIs are behind the Stores interface, which netio/purchase implements. Client
-// combines that interface with this package's operations to validate receipts and to handle the
-// stores' notifications. A Record request can be part of a bundle, which then grants the goods in
-// the same transaction.
+// combines that interface with this package's operations to validate receipts. A Record request can
+// be part of a bundle, which then grants the goods in the same transaction.
+//
+// # Notifications
+//
+// Backlog keeps a store's message as a Task until it is verified and recorded. Recording queues a
+// further Task for each callback, in the transaction that detects duplicates. Any node can lease a
+// task. Jobs and the record outbox would not do: a job is not retried after an error and cannot be
+// added in a record transaction, and the outbox delivers only to slots.
 //
 // # Invariants
 //
-//	I1  Exactly one Record request finds a transaction ID new. Rows are never deleted.
-//	I2  A row keeps its first owner. Deleting the account leaves it ownerless, until a
-//	    subscription is paid for again.
+//	I1  At most one validation finds a transaction ID new. Rows are never deleted.
+//	I2  A row keeps its first owner. Deleting the account leaves it ownerless, and a
+//	    subscription then goes to the next player named in a report.
 //	I3  A refund ends only when the store reverses it or a subscription is paid again.
 //	I4  An older report about a subscription never replaces a newer one.
+//	I5  The callbacks for a row run one at a time and in order, with the row's latest state.
+//	I6  The callbacks for one payment's refunds and reversals alternate.
 //
 // # Concurrency, failure and limits
 //
-// The package keeps no state in memory. Each write is one serializable transaction, and needs
-// feature level 3. The limits are in purchase.go.
+// The package keeps no state in memory. Each write is one serializable transaction. Purchases need
+// feature level 3, and tasks need level 4. The limits are in purchase.go and queue.go.
 package purchase

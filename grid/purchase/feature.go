@@ -43,7 +43,8 @@ var Feature = grid.Feature{
 			Deliver.CommittedBy(prepare(&s, readDeliver), commitDeliver),
 		}
 	},
-	Tables:     []*record.Table{Purchases, Subscriptions, deliveries, unacknowledged},
+	Tables: []*record.Table{
+		Purchases, Subscriptions, deliveries, unacknowledged, tasks, marks, tokens},
 	DeleteUser: deleteUser,
 }
 

@@ -6,9 +6,14 @@ import (
 	"github.com/thronggrid/throng/grid"
 )
 
-// unclaimed reports whether p is known only from notifications that named no player. The first
-// player who validates the receipt of such a subscription becomes its owner.
+// unclaimed reports whether p is known only from notifications that named no player.
 func (p *Purchase) unclaimed() bool { return p.User == (grid.ID{}) && p.Response == "" }
+
+// redeemable reports whether p is a one-time purchase that no validation has recorded, and that is
+// known only because it was refunded and the refund was reversed.
+func (p *Purchase) redeemable() bool {
+	return !p.Subscription && p.Response == "" && p.Refunded == 0 && p.Reversed != 0
+}
 
 // merged returns the stored purchase p, updated with a store's report about the same transaction.
 // Reports can be repeated and arrive in any order, because clients replay old receipts and stores
@@ -19,23 +24,19 @@ func (p *Purchase) merged(report *Purchase) Purchase {
 		return m // an unrelated transaction has the same ID
 	}
 	if p.Subscription {
-		if p.unclaimed() {
-			m.User = report.User
-		}
+		m.User = cmp.Or(p.User, report.User)
 		m.Response = cmp.Or(m.Response, report.Response)
 		m.mergeSubscription(report)
 	} else {
 		m.mergeRefund(report)
 	}
-	if ownerDeleted := p.User == (grid.ID{}) && !p.unclaimed(); ownerDeleted {
-		m.Response = p.Response
-		// Stores reuse the ID for later payments, which must benefit the player's new account.
-		if m.Expires > p.Expires {
-			m.User, m.Response = report.User, report.Response
+	switch {
+	case m.User == (grid.ID{}): // the report may contain details about a deleted player
+		if m.Notification = p.Notification; !p.unclaimed() {
+			m.Response = p.Response
 		}
-	}
-	if m.User == (grid.ID{}) { // the notification may contain details about a deleted player
-		m.Notification = p.Notification
+	case m.User != p.User:
+		m.Response = cmp.Or(report.Response, m.Response)
 	}
 	return m
 }

@@ -10,13 +10,17 @@ import (
 	"github.com/thronggrid/throng/grid/fault"
 )
 
-// The types of notification that scripts receive. The names match Nakama's.
+// The types of notification that scripts receive. The first five match Nakama's.
 const (
 	Subscribed = "SUBSCRIBED"
 	Renewed    = "RENEWED"
 	Expired    = "EXPIRED"
 	Cancelled  = "CANCELLED"
 	Refunded   = "REFUNDED"
+
+	Updated           = "UPDATED" // a subscription's expiry or product changed without a payment
+	RefundReversed    = "REFUND_REVERSED"
+	PartiallyRefunded = "PARTIALLY_REFUNDED" // some units of a one-time purchase were refunded
 )
 
 // Notification is a store's verified report of a refund or of a change to a subscription.
@@ -26,39 +30,50 @@ type Notification struct {
 	Age      time.Duration // the time since the store first sent the notification
 	Purchase Purchase
 	Payload  string // the store's details as JSON, for scripts
+	Payment  string // the store's ID of the payment that the notification is about
 }
+
+// Key returns a UUID that is the same for all duplicates of the notification.
+func (n *Notification) Key() grid.ID { return grid.UserID(n.Purchase.Store.String(), n.ID) }
 
 // Callback runs the game's code for a notification.
 type Callback func(context.Context, *Notification) error
 
-// claimTime is how long the notification of a new subscription waits for a player to validate the
-// receipt, if the store does not name the player.
+// claimTime is how long Notify waits for a player to validate the receipt of a new subscription, if
+// the store does not name the player.
 const claimTime = 10 * time.Minute
 
-// Notify records a notification. Unless the notification is a duplicate, is outdated or has no
-// player, Notify then passes it to the callback, with the stored state of its purchase. The
-// callback may be nil. After an error, the store must send the notification again.
-func (c Client) Notify(ctx context.Context, n Notification, callback Callback) error {
-	stored, err := c.record(ctx, n.Purchase)
-	if fault.CodeOf(err) == fault.NotFound { // the store's account ID does not belong to a player
-		n.Purchase.User = grid.ID{}
-		stored, err = c.record(ctx, n.Purchase)
+// Save records a store's report and returns the stored purchase. It ignores the report's user if
+// there is no such player.
+func (c Client) Save(ctx context.Context, report Purchase) (*Purchase, error) {
+	stored, err := c.record(ctx, report)
+	if fault.CodeOf(err) == fault.NotFound {
+		report.User = grid.ID{}
+		stored, err = c.record(ctx, report)
 	}
+	if err != nil {
+		return nil, err
+	}
+	return &stored[0], nil
+}
+
+// Notify handles a notification without a queue, for script tests and feature level 3. It records
+// the notification and runs the callback, which may be nil, unless the notification is a duplicate,
+// is outdated or has no player. After an error, the store must send the notification again.
+func (c Client) Notify(ctx context.Context, n Notification, callback Callback) error {
+	p, err := c.Save(ctx, n.Purchase)
 	if err != nil || callback == nil || n.Type == "" {
 		return err
 	}
-	p := stored[0]
-	if n.Type == Subscribed && p.unclaimed() && n.Age < claimTime {
+	if n.Type == Subscribed && p.User == (grid.ID{}) && n.Age < claimTime {
 		return Unavailable("no player has validated the subscription yet")
 	}
-	if p.User == (grid.ID{}) || n.outdatedBy(&p) {
+	if p.User == (grid.ID{}) || n.outdatedBy(p) {
 		return nil
 	}
-	p.SeenBefore, p.Response = p.Response != "", n.Payload
-	n.Purchase = p
+	n.describe(p)
 	step := func(s Step) error {
-		_, err := call.Do(ctx, c.Calls, backend, Deliver,
-			&DeliverRequest{grid.UserID(p.Store.String(), n.ID), s})
+		_, err := call.Do(ctx, c.Calls, backend, Deliver, &DeliverRequest{n.Key(), s})
 		return err
 	}
 	if err := step(Begin); fault.CodeOf(err) == fault.AlreadyExists {
@@ -74,12 +89,29 @@ func (c Client) Notify(ctx context.Context, n Notification, callback Callback) e
 	return nil
 }
 
+// describe replaces the reported purchase with the stored one, in the form that callbacks receive.
+func (n *Notification) describe(stored *Purchase) {
+	n.Purchase = *stored
+	n.Purchase.SeenBefore, n.Purchase.Response = stored.Response != "", n.Payload
+}
+
+// movesMoney reports whether the notification is about a payment or a refund. The game needs those
+// even if they are late, whereas the others only describe a state.
+func (n *Notification) movesMoney() bool {
+	return n.Type != Expired && n.Type != Cancelled && n.Type != Updated
+}
+
 // outdatedBy reports whether the stored state contradicts the notification, so that acting on the
 // notification would be a mistake.
 func (n *Notification) outdatedBy(stored *Purchase) bool {
+	replaced := n.Purchase.Period != 0 && stored.Period > n.Purchase.Period
 	switch n.Type {
-	case Expired, Cancelled:
-		return stored.Expires > n.Purchase.Expires
+	case Expired:
+		return stored.Active(stored.AsOf) && (replaced || stored.Expires > n.Purchase.Expires)
+	case Cancelled:
+		return replaced || stored.Expires > max(n.Purchase.Expires, stored.AsOf)
+	case Updated:
+		return replaced || !stored.Active(stored.AsOf)
 	case Refunded:
 		return stored.Reversed != 0 && stored.Reversed >= n.Purchase.Refunded
 	}

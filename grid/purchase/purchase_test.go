@@ -130,7 +130,8 @@ func TestDeletedOwnerStillBlocksReplays(t *testing.T) {
 		p.User = bob
 		seen := w.record(p).SeenBefore
 		got := w.list(purchase.ListRequest{Subscriptions: subscription}, "a").Purchases[0]
-		if !seen || got.User != (grid.ID{}) || got.Response != "{}" {
+		restored := subscription && got.User == bob && got.Response == p.Response
+		if !seen || !restored && (subscription || got.User != (grid.ID{}) || got.Response != "{}") {
 			t.Errorf("seen %t: %+v", seen, got)
 		}
 	}
@@ -146,9 +147,6 @@ func TestSubscribingAgainAfterDeletion(t *testing.T) {
 		report(ann, 10, "")
 		if err := purchase.Feature.DeleteUser(t.Context(), w.Records, ann); err != nil {
 			t.Fatal(err)
-		}
-		if got := report(bob, 10, ""); got.User != (grid.ID{}) {
-			t.Errorf("the old receipt was redeemed again: %+v", got)
 		}
 		if notified && report(grid.ID{}, 50, `{"name":"Ann"}`).Notification != "" {
 			t.Error("a notification about a deleted player was stored")

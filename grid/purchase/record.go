@@ -64,18 +64,17 @@ func commitRecord(tx record.Tx, now int64, body, out []byte) ([]byte, error) {
 
 // save merges p into its row, and replaces p with the result.
 func (p *Purchase) save(tx record.Tx, now int64, onlyNew bool) error {
-	t := tableOf(p.Subscription)
-	row, err := tx.Get(t, record.String(p.Transaction))
-	if err != nil {
-		return err
-	}
-	old, err := parse(t, row)
+	old, err := p.find(tx)
 	if err != nil {
 		return err
 	}
 	p.Created, p.AsOf, p.SeenBefore = now, cmp.Or(p.AsOf, now), false
 	if p.Notification == "" {
 		p.Response = cmp.Or(p.Response, "{}")
+	}
+	if old != nil && p.Notification == "" && old.redeemable() && old.Store == p.Store {
+		p.mergeRefund(old)
+		old = nil
 	}
 	if old != nil {
 		if onlyNew {
@@ -94,5 +93,5 @@ func (p *Purchase) save(tx record.Tx, now int64, onlyNew bool) error {
 	}
 	p.Updated = now
 	p.emitEvent(event.Of(tx), old)
-	return tx.Put(t, p.Row())
+	return tx.Put(tableOf(p.Subscription), p.Row())
 }

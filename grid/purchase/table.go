@@ -1,6 +1,7 @@
 package purchase
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 
@@ -95,8 +96,17 @@ func parse(t *record.Table, row *record.Row) (*Purchase, error) {
 	return p, nil
 }
 
-// deleteUser removes the owner and the store's messages from a user's rows. The rows remain, so
-// that nobody can redeem their receipts again.
+// get reads a purchase or a subscription. It returns nil if there is none.
+func get(v record.Reader, subscription bool, transaction string) (*Purchase, error) {
+	row, err := v.Get(tableOf(subscription), record.String(transaction))
+	if err != nil {
+		return nil, err
+	}
+	return parse(tableOf(subscription), row)
+}
+
+// deleteUser removes the owner and the store's messages from a user's rows, and deletes their
+// callbacks. The rows remain, so that no receipt counts as new again.
 func deleteUser(ctx context.Context, store record.Store, user grid.ID) error {
 	if user == (grid.ID{}) {
 		return nil
@@ -110,7 +120,11 @@ func deleteUser(ctx context.Context, store record.Store, user grid.ID) error {
 					return err
 				}
 				p.User, p.Response, p.Notification = grid.ID{}, "{}", ""
-				if err := tx.Put(t, p.Row()); err != nil {
+				task, err := firstTask(tx, queueOf(p.Subject()))
+				for task != nil && err == nil {
+					task, err = pop(tx, task)
+				}
+				if err := cmp.Or(err, tx.Put(t, p.Row())); err != nil {
 					return err
 				}
 			}

@@ -2,25 +2,15 @@ package purchase
 
 import (
 	"cmp"
+	"context"
 	"encoding/json"
 	"time"
 
 	"github.com/thronggrid/throng/grid/purchase"
 )
 
-// appleTypes maps a notification's type, or its type and subtype, to the type that scripts receive.
-// Other notifications only update the stored subscription.
-var appleTypes = map[string]string{
-	"SUBSCRIBED": purchase.Subscribed, "OFFER_REDEEMED": purchase.Subscribed,
-	"DID_CHANGE_RENEWAL_PREF": purchase.Subscribed, "DID_RENEW": purchase.Renewed,
-	"EXPIRED": purchase.Expired, "GRACE_PERIOD_EXPIRED": purchase.Expired,
-	"REFUND": purchase.Refunded, "REVOKE": purchase.Refunded,
-	"DID_CHANGE_RENEWAL_STATUS AUTO_RENEW_DISABLED": purchase.Cancelled,
-}
-
-// appleNotification verifies an App Store Server Notification of version 2. It returns nil for a
-// notification that changes nothing.
-func (s session) appleNotification(body []byte) (*purchase.Notification, error) {
+// appleMessage verifies an App Store Server Notification of version 2.
+func (s session) appleMessage(body []byte) (*message, error) {
 	var envelope struct{ SignedPayload string }
 	if json.Unmarshal(body, &envelope) != nil || envelope.SignedPayload == "" {
 		return nil, purchase.Refusal("It has no signedPayload: select version 2 notifications.")
@@ -34,34 +24,51 @@ func (s session) appleNotification(body []byte) (*purchase.Notification, error) 
 	if err != nil || m.Data == nil {
 		return nil, err
 	}
-	p, err := s.openAppleData(m.Data)
+	kind, known := appleEvents[m.NotificationType+" "+m.Subtype]
+	if !known {
+		if kind, known = appleEvents[m.NotificationType]; !known {
+			s.warnUnknown(m.NotificationType)
+		}
+	}
+	var t appleTransaction
+	p, err := s.openAppleData(m.Data, &t)
 	if p == nil {
 		return nil, err
 	}
 	p.AsOf = cmp.Or(m.SignedDate.micros(), time.Now().UnixMicro())
-	kind := cmp.Or(appleTypes[m.NotificationType], appleTypes[m.NotificationType+" "+m.Subtype])
+	id := cmp.Or(m.NotificationUUID, string(payload))
+	n := purchase.Notification{ID: id, Type: kind, Age: time.Since(time.UnixMicro(p.AsOf)),
+		Payload: encode(m.Data), Payment: string(t.TransactionID)}
 	switch {
 	case kind == purchase.Refunded:
 		p.Refunded = cmp.Or(p.Refunded, p.AsOf)
-	case m.NotificationType == "REFUND_REVERSED":
+	case kind == purchase.RefundReversed:
 		p.Refunded, p.Reversed = 0, p.AsOf
 	case !p.Subscription:
 		return nil, nil // recording a new purchase here would make the player's receipt a replay
+	case kind == purchase.Expired && p.Expires > max(t.ExpiresDate.micros(), p.AsOf):
+		n.Type = purchase.Updated // a grace period is still running
+	case kind == purchase.Subscribed || kind == purchase.Renewed:
+		// Two events can report one payment, such as an upgrade with an offer.
+		n.ID = encode([]any{kind, t.TransactionID, t.ProductID, t.ExpiresDate.micros()})
 	}
-	return &purchase.Notification{ID: cmp.Or(m.NotificationUUID, string(payload)), Type: kind,
-		Age: time.Since(time.UnixMicro(p.AsOf)), Purchase: *p, Payload: encode(m.Data)}, nil
+	n.Purchase = *p
+	return &message{id, func(context.Context) (report, error) {
+		return report{notifications: []purchase.Notification{n}}, nil
+	}}, nil
 }
 
 // openAppleData verifies the signed parts of a notification's data, and adds their payloads to data
-// for scripts. It returns nil if the data has no transaction.
-func (s session) openAppleData(data map[string]any) (_ *purchase.Purchase, err error) {
+// for scripts. It decodes the transaction into t, and returns nil if the data has no transaction.
+func (s session) openAppleData(
+	data map[string]any, t *appleTransaction,
+) (_ *purchase.Purchase, err error) {
 	bundle, _ := data["bundleId"].(string)
 	signed, _ := data["signedTransactionInfo"].(string)
 	if err := s.checkBundle(bundle); err != nil || signed == "" {
 		return nil, err
 	}
-	var t appleTransaction
-	data["transactionInfo"], err = s.openAppleJWS(signed, &t)
+	data["transactionInfo"], err = s.openAppleJWS(signed, t)
 	if err := cmp.Or(err, s.checkBundle(t.BundleID)); err != nil {
 		return nil, err
 	}

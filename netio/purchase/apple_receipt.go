@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"encoding/json"
+	"regexp"
 	"slices"
 
 	"github.com/thronggrid/throng/grid/purchase"
@@ -45,8 +46,11 @@ var appleReasons = map[int]string{21002: " The receipt is malformed.",
 	21003: " The receipt could not be authenticated.", 21006: " The subscription has expired.",
 	21010: " The Apple account was not found."}
 
+var base64Text = regexp.MustCompile(`^[A-Za-z0-9+/\s]+[=\s]*$`)
+
 // fetchAppleReceipt asks the production service, and then the sandbox if Apple says so.
 func (s session) fetchAppleReceipt(ctx context.Context, data string) (r appleReceipt, err error) {
+	const unreadable = 21002 // the receipt is malformed, or Apple has a temporary problem
 	const wrongSecret, unavailable, isSandbox, internalError = 21004, 21005, 21007, 21009
 	body := map[string]any{"receipt-data": data, "exclude-old-transactions": true}
 	if secret := cmp.Or(s.override.Secret, s.AppleSecret); secret != "" {
@@ -68,7 +72,8 @@ func (s session) fetchAppleReceipt(ctx context.Context, data string) (r appleRec
 	case status == wrongSecret:
 		return r, s.badCredentials(status)
 	case status == unavailable, status == internalError, r.Retryable == true, r.Retryable == 1.0,
-		status/100 == 211 && r.Retryable == nil:
+		status/100 == 211 && r.Retryable == nil,
+		status == unreadable && base64Text.MatchString(data):
 		return r, s.outage("status %d", status)
 	}
 	return r, purchase.Refusal("Status: %d.%s", *r.Status, appleReasons[*r.Status])

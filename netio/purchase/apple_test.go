@@ -1,9 +1,9 @@
 package purchase
 
 import (
+	"crypto/rand"
 	"crypto/x509"
 	"encoding/json"
-	"errors"
 	"fmt"
 	"os"
 	"strings"
@@ -113,11 +113,14 @@ func TestAppleOldReceipts(t *testing.T) {
 		"m499 gems": receipt(storetest.App, many...), "com.other": receipt("com.other", item("6")),
 		"no purchases": receipt(storetest.App), "iap_sandbox": {"status": 21007}, "malformed": {},
 		"Invalid Receipt. Status: 21003": {"status": 21003}, "unavailable: status 21005": {"status": 21005},
+		"unavailable: status 21002": {"status": 21002},
 		"unavailable: status 21150": {"status": 21150, "is-retryable": true},
 	} {
 		w.Set(storetest.Apple+"R", response)
 		w.want(w.buy(purchase.Apple, "R"), want)
 	}
+	w.Set(storetest.Apple+"{}", object{"status": 21002})
+	w.want(w.buy(purchase.Apple, "{}"), "Invalid Receipt. Status: 21002")
 	w.Set(storetest.Apple+"R", mixed)
 	w.want(w.subscribe(purchase.Apple, "R"), "9 gems production 7 user=1 seen=false refunded=false active=true")
 	w.want(w.validate(purchase.Receipt{Data: "R", Credentials: purchase.Credentials{Secret: "hush"}}), "credentials")
@@ -134,19 +137,53 @@ func TestAppleRefund(t *testing.T) {
 	w.want(w.post(appleHook, w.Notification("REFUND", storetest.NewChain().Transaction("1"))), "400")
 	w.want(w.buy(purchase.Apple, jws), "refunded=false")
 
-	w.during = func() error {
-		w.during = nil
-		w.want(w.post(appleHook, refund), "500 nothing") // a concurrent duplicate
-		return errors.New("the callback fails")
-	}
-	w.want(w.post(appleHook, refund), "500 REFUNDED")
 	w.want(w.post(appleHook, refund), "200 REFUNDED 1 gems production 1700000000 user=1 seen=true refunded=true")
 	w.want(w.post(appleHook, refund), "200 nothing")
 	w.want(w.buy(purchase.Apple, jws), "seen=true refunded=true")
+	w.want(w.post(appleHook, w.Notification("REFUND_REVERSED", jws)), "200 REFUND_REVERSED")
 	w.want(w.post(appleHook, w.Notification("REFUND_REVERSED", jws)), "200 nothing")
 	w.want(w.post(appleHook, refund), "200 nothing")
 	w.want(w.buy(purchase.Apple, jws), "seen=true refunded=false")
-	w.want(w.stores.Stats()[purchase.Apple].Notifications, "{5 2 2}")
+	w.want(w.stores.Stats()[purchase.Apple].Notifications, "{6 2 0}")
+
+	// A reversal that overtakes its refund cancels it.
+	w.buy(purchase.Apple, w.Transaction("2"))
+	w.accept(appleHook, w.Notification("REFUND_REVERSED", w.Transaction("2")))
+	w.accept(appleHook, w.Notification("REFUND", w.Transaction("2", object{"revocationDate": days(-1)})))
+	w.told("")
+
+	// If the receipt was never validated, the reversal makes it good again.
+	w.accept(appleHook, w.Notification("REFUND", w.Transaction("3", object{"revocationDate": days(-1)})))
+	w.want(w.buy(purchase.Apple, w.Transaction("3")), "seen=true refunded=true")
+	w.accept(appleHook, w.Notification("REFUND_REVERSED", w.Transaction("3")))
+	w.want(w.buy(purchase.Apple, w.Transaction("3")), "seen=false refunded=false")
+	w.want(w.buy(purchase.Apple, w.Transaction("3")), "seen=true refunded=false")
+}
+
+// apple sends a notification, given as its type and subtype.
+func (w *world) apple(event, transaction string) {
+	w.Helper()
+	kind, subtype, _ := strings.Cut(event, " ")
+	w.accept(appleHook, storetest.JSON(object{"signedPayload": w.Sign(object{"notificationType": kind,
+		"subtype": subtype, "notificationUUID": rand.Text(),
+		"data": object{"bundleId": storetest.App, "signedTransactionInfo": transaction}})}))
+}
+
+func TestAppleGrantsOnlyForPayments(t *testing.T) {
+	w := newWorld(t)
+	gold := w.Transaction("1", object{"productId": "gold", "expiresDate": days(9)})
+	w.subscribe(purchase.Apple, gold)
+	for _, free := range []string{"DID_CHANGE_RENEWAL_PREF DOWNGRADE", "DID_CHANGE_RENEWAL_PREF", "OFFER_REDEEMED",
+		"OFFER_REDEEMED DOWNGRADE", "DID_CHANGE_RENEWAL_STATUS AUTO_RENEW_ENABLED", "PRICE_INCREASE", "NOVEL"} {
+		w.apple(free, gold)
+	}
+	w.told("")
+	w.want(w.logged, "type NOVEL")
+	platinum := w.Transaction("1", object{"transactionId": "2", "productId": "platinum", "purchaseDate": days(0),
+		"expiresDate": days(30)})
+	w.apple("DID_CHANGE_RENEWAL_PREF UPGRADE", platinum)
+	w.apple("OFFER_REDEEMED UPGRADE", platinum)
+	w.told("SUBSCRIBED platinum")
 }
 
 func TestAppleSubscription(t *testing.T) {
@@ -154,11 +191,12 @@ func TestAppleSubscription(t *testing.T) {
 	first := w.Transaction("1", object{"purchaseDate": days(-31), "expiresDate": days(-1)})
 	second := w.Transaction("1", object{"transactionId": "2", "purchaseDate": days(-1), "expiresDate": days(29)})
 	subscribed := w.Notification("SUBSCRIBED", first)
-	w.want(w.post(appleHook, subscribed), "500 nothing") // the player is not known yet
+	w.want(w.post(appleHook, subscribed), "200 nothing") // the player is not known yet
 	w.want(w.subscribe(purchase.Apple, first), "active=false")
-	w.want(w.post(appleHook, subscribed), "200 SUBSCRIBED")
+	w.told("SUBSCRIBED gems")
+	w.want(w.post(appleHook, subscribed), "200 nothing")
 	grace := object{"signedRenewalInfo": w.Sign(object{"gracePeriodExpiresDate": days(3)})}
-	w.want(w.post(appleHook, w.Notification("DID_FAIL_TO_RENEW", first, grace)), "200 nothing")
+	w.want(w.post(appleHook, w.Notification("DID_FAIL_TO_RENEW", first, grace)), "200 UPDATED")
 	w.want(w.subscribe(purchase.Apple, first), "active=true")
 	w.want(w.post(appleHook, w.Notification("DID_RENEW", second)), "200 RENEWED")
 	w.want(w.post(appleHook, w.Notification("EXPIRED", first)), "200 nothing")

@@ -6,11 +6,12 @@ import (
 	"encoding/json"
 	"net/http"
 	"net/url"
-	"strings"
+	"slices"
 	"time"
 
 	"github.com/golang-jwt/jwt/v5"
 
+	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/purchase"
 )
@@ -21,7 +22,10 @@ const (
 )
 
 // googleReceipt identifies a purchase. Everything else about the purchase comes from Google.
-type googleReceipt struct{ PackageName, ProductID, PurchaseToken string }
+type googleReceipt struct {
+	PackageName, ProductID, PurchaseToken string
+	ProductIDs                            []string // of a bundle
+}
 
 // parseGoogleReceipt parses the JSON from Play Billing, also inside the wrappers that Unity adds.
 func parseGoogleReceipt(text string) (googleReceipt, error) {
@@ -88,87 +92,114 @@ func (s session) verifyGoogle(
 	if err := cmp.Or(err, s.checkGoogleReceipt(r)); err != nil {
 		return nil, err
 	}
+	var all []purchase.Purchase
 	if q.Subscription {
-		x, err := s.fetchGoogleSubscription(ctx, r)
-		return []purchase.Purchase{x.purchase}, err
+		var x googleSubscription
+		x, err = s.fetchGoogleSubscription(ctx, r)
+		for _, item := range x.items { // the reply shows the first
+			if item.ProductID == r.ProductID && item.active() {
+				all = slices.Insert(all, 0, item.purchase)
+			} else {
+				all = append(all, item.purchase)
+			}
+		}
+	} else {
+		all, err = s.fetchGooglePurchase(ctx, r)
+	}
+	if err == errPending { // remember that a player is waiting, for acknowledgeNotified
+		id, linkErr := s.backlog.Linked(ctx, r.PurchaseToken)
+		if linkErr == nil && id == "" {
+			linkErr = s.backlog.Link(ctx, r.PurchaseToken, r.PurchaseToken)
+		}
+		err = cmp.Or(retryable(linkErr), err)
+	}
+	return all, err
+}
+
+// errPending is retryable, so that the game keeps the receipt.
+var errPending error = &fault.Error{Code: fault.Unavailable, Retry: time.Minute,
+	Message: "The payment is pending: validate it again once it is complete."}
+
+var errGoogleCancelled = purchase.Refusal("State: 1. The purchase was cancelled or refunded.")
+
+// googleAccount holds the IDs that a game attached to a purchase.
+type googleAccount struct{ ObfuscatedExternalAccountID, ObfuscatedExternalProfileID string }
+
+func (a googleAccount) player() grid.ID {
+	return playerID(a.ObfuscatedExternalAccountID, a.ObfuscatedExternalProfileID)
+}
+
+// fetchGooglePurchase returns the products of a one-time purchase that is paid for.
+func (s session) fetchGooglePurchase(
+	ctx context.Context, r googleReceipt,
+) ([]purchase.Purchase, error) {
+	if r.ProductID == "" || len(r.ProductIDs) > 1 {
+		x, all, err := s.fetchGoogleProducts(ctx, r)
+		states := map[string]scalar{"PURCHASED": "0", "CANCELLED": "1", "PENDING": "2"}
+		return all, cmp.Or(err, s.checkState(states[x.PurchaseStateContext.PurchaseState]))
 	}
 	if !plainID.MatchString(r.ProductID) {
 		return nil, purchase.Refusal("The product ID is malformed.")
 	}
 	var x struct {
+		googleAccount
 		PurchaseState, PurchaseType, PurchaseTimeMillis scalar
 		ProductID                                       string
 	}
 	path := "products/" + r.ProductID + "/tokens/" + r.PurchaseToken
 	text, err := s.callGoogle(ctx, r.PackageName, path, "", &x)
-	switch {
-	case err != nil:
+	if err := cmp.Or(err, s.checkState(x.PurchaseState)); err != nil {
 		return nil, err
-	case x.PurchaseState == "1":
-		return nil, purchase.Refusal("State: 1. The purchase was cancelled or refunded.")
-	case x.PurchaseState == "2":
-		return nil, errPending
-	case x.PurchaseState != "0":
-		return nil, s.malformed()
-	case x.ProductID != "" && x.ProductID != r.ProductID:
+	}
+	if x.ProductID != "" && x.ProductID != r.ProductID {
 		return nil, purchase.Refusal("The token belongs to another product.")
 	}
 	return []purchase.Purchase{{Store: purchase.Google, Transaction: r.PurchaseToken,
 		Product: r.ProductID, Purchased: x.PurchaseTimeMillis.micros(), Response: text,
-		Environment: environment(x.PurchaseType == "0")}}, nil
+		Environment: environment(x.PurchaseType == "0"), User: x.player()}}, nil
 }
 
-var errPending = purchase.Refusal("The payment is pending: validate it again once it is complete.")
-
-// googleAccount holds the IDs that a game attached to a purchase.
-type googleAccount struct{ ObfuscatedExternalAccountID, ObfuscatedExternalProfileID string }
-
-// googleSubscription is Google's SubscriptionPurchaseV2 resource.
-type googleSubscription struct {
-	SubscriptionState, LinkedPurchaseToken, LatestOrderID string
-
-	StartTime                  time.Time
-	TestPurchase               *struct{}
-	ExternalAccountIdentifiers googleAccount
-	LineItems                  []struct {
-		ProductID, LatestSuccessfulOrderID string
-		ExpiryTime                         time.Time
+func (s session) checkState(state scalar) error {
+	switch state {
+	case "0":
+		return nil
+	case "1":
+		return errGoogleCancelled
+	case "2":
+		return errPending
 	}
-
-	state    string // SubscriptionState without its prefix
-	purchase purchase.Purchase
+	return s.malformed()
 }
 
-func (s session) fetchGoogleSubscription(
+// googleProducts is Google's ProductPurchaseV2 resource.
+type googleProducts struct {
+	googleAccount
+	ProductLineItem []struct {
+		ProductID           string
+		ProductOfferDetails struct{ Quantity, RefundableQuantity int }
+	}
+	PurchaseStateContext   struct{ PurchaseState string }
+	TestPurchaseContext    *struct{}
+	PurchaseCompletionTime time.Time
+}
+
+// fetchGoogleProducts returns all products of a one-time purchase, whatever its state.
+func (s session) fetchGoogleProducts(
 	ctx context.Context, r googleReceipt,
-) (x googleSubscription, err error) {
-	now := time.Now().UnixMicro()
-	path := "subscriptionsv2/tokens/" + r.PurchaseToken
-	text, err := s.callGoogle(ctx, r.PackageName, path, "", &x)
-	x.state = strings.TrimPrefix(x.SubscriptionState, "SUBSCRIPTION_STATE_")
-	switch {
-	case err != nil:
-		return x, err
-	case strings.HasPrefix(x.state, "PENDING"):
-		return x, errPending
-	case len(x.LineItems) == 0:
-		return x, s.malformed()
+) (x googleProducts, all []purchase.Purchase, _ error) {
+	text, err := s.callGoogle(ctx, r.PackageName, "productsv2/tokens/"+r.PurchaseToken, "", &x)
+	if err != nil || len(x.ProductLineItem) == 0 {
+		return x, nil, cmp.Or(err, s.malformed())
 	}
-	item := x.LineItems[0]
-	for _, other := range x.LineItems { // a deferred change of plan lists both plans
-		if other.ExpiryTime.After(item.ExpiryTime) {
-			item = other
+	for _, item := range x.ProductLineItem {
+		id := r.PurchaseToken
+		if len(x.ProductLineItem) > 1 {
+			id = purchase.ItemID(id, item.ProductID)
 		}
+		all = append(all, purchase.Purchase{Store: purchase.Google, Transaction: id,
+			Product: item.ProductID, User: x.player(), Response: text,
+			Environment: environment(x.TestPurchaseContext != nil),
+			Purchased:   max(x.PurchaseCompletionTime.UnixMicro(), 0)})
 	}
-	x.LatestOrderID = cmp.Or(item.LatestSuccessfulOrderID, x.LatestOrderID)
-	start, account := max(x.StartTime.UnixMicro(), 0), x.ExternalAccountIdentifiers
-	x.purchase = purchase.Purchase{Subscription: true, Store: purchase.Google,
-		Transaction: cmp.Or(x.LinkedPurchaseToken, r.PurchaseToken), Product: item.ProductID,
-		Environment: environment(x.TestPurchase != nil), Purchased: start, Period: start,
-		Expires: max(item.ExpiryTime.UnixMicro(), 0), AsOf: now, Response: text,
-		User: playerID(account.ObfuscatedExternalAccountID, account.ObfuscatedExternalProfileID)}
-	if x.state == "EXPIRED" || x.state == "ON_HOLD" || x.state == "PAUSED" {
-		x.purchase.Expires = min(x.purchase.Expires, now)
-	}
-	return x, nil
+	return x, all, nil
 }

@@ -1,12 +1,15 @@
 package purchase
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
 	"net/url"
 	"time"
 
+	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/account"
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/purchase"
 )
@@ -18,40 +21,63 @@ const AcknowledgementsMax = 10_000
 // three days. A failure is not returned, because the purchase is already recorded and the caller
 // must learn that it was new.
 func (s *Stores) Acknowledge(ctx context.Context, p *purchase.Purchase, r *purchase.Receipt) {
-	x := s.session(purchase.Google, r.Credentials)
-	if p.Store != purchase.Google || !x.configured() || !needsAcknowledgement(p) {
-		return
+	if p.Store == purchase.Google && needsAcknowledgement(p) &&
+		s.session(purchase.Google, r.Credentials).configured() {
+		receipt, _ := parseGoogleReceipt(r.Data) // the caller may no longer have it
+		a := acknowledgementOf(p, receipt)
+		s.changeBacklog(ctx, (*purchase.Backlog).Add, a)
+		s.startAcknowledging(ctx, a, r.Credentials)
 	}
-	a := purchase.Acknowledgement{Token: p.Transaction, Resource: "products", Product: p.Product}
-	if receipt, err := parseGoogleReceipt(r.Data); err == nil {
-		a.App, a.Token = receipt.PackageName, receipt.PurchaseToken
-	}
+	s.wake(ctx, p)
+}
+
+func acknowledgementOf(p *purchase.Purchase, r googleReceipt) purchase.Acknowledgement {
+	token, _ := purchase.SplitItemID(p.Transaction)
+	a := purchase.Acknowledgement{Token: cmp.Or(r.PurchaseToken, token), App: r.PackageName,
+		Resource: "products", Product: p.Product}
 	if p.Subscription {
 		a.Resource = "subscriptions"
 	}
-	s.changeBacklog(ctx, (*purchase.Backlog).Add, a)
-	s.startAcknowledging(ctx, a, r.Credentials)
+	return a
 }
 
-// UseBacklog makes acknowledgements survive a restart. Call it before the first Acknowledge.
-func (s *Stores) UseBacklog(b *purchase.Backlog) { s.backlog = b }
+// acknowledgeNotified acknowledges the purchase in a report if a player can receive it: it has an
+// owner, it names a player, or a player has tried to validate it. Otherwise Google refunds it,
+// unless a player validates it in time.
+func (s session) acknowledgeNotified(ctx context.Context, r report, owned bool) error {
+	if r.pending == nil {
+		return nil
+	}
+	if !owned && r.buyer != (grid.ID{}) {
+		err := (&account.Client{Calls: s.backlog.Services.Calls}).Check(ctx, r.buyer)
+		if owned = err == nil; !owned && fault.CodeOf(err) != fault.NotFound {
+			return err
+		}
+	}
+	if !owned {
+		if id, err := s.backlog.Linked(ctx, r.pending.Token); id != r.pending.Token {
+			return err
+		}
+	}
+	if err := s.backlog.Add(ctx, *r.pending); err != nil {
+		return err
+	}
+	s.startAcknowledging(ctx, *r.pending, purchase.Credentials{})
+	return nil
+}
 
-// ResumeAcknowledging sends the acknowledgements in the backlog, and returns when ctx ends. It
-// reads the backlog again every hour, to take over from nodes that have stopped.
-func (s *Stores) ResumeAcknowledging(ctx context.Context) {
+// resumeAcknowledging sends the acknowledgements in the backlog.
+func (s *Stores) resumeAcknowledging(ctx context.Context) {
 	var noOverride purchase.Credentials
-	for tick := time.Tick(time.Hour); ctx.Err() == nil; {
-		if s.session(purchase.Google, noOverride).configured() {
-			err := s.backlog.Each(ctx,
-				func(a purchase.Acknowledgement) { s.startAcknowledging(ctx, a, noOverride) })
-			if err != nil && ctx.Err() == nil {
-				s.warn(purchase.Google, "failed to read the unacknowledged purchases", err)
-			}
-		}
-		select {
-		case <-tick:
-		case <-ctx.Done():
-		}
+	if !s.session(purchase.Google, noOverride).configured() {
+		return
+	}
+	impatient, cancel := context.WithCancel(ctx)
+	cancel() // do not wait for the first attempts
+	err := s.backlog.Each(ctx,
+		func(a purchase.Acknowledgement) { s.startAcknowledging(impatient, a, noOverride) })
+	if err != nil && ctx.Err() == nil {
+		s.warn(purchase.Google, "failed to read the unacknowledged purchases", err)
 	}
 }
 
@@ -60,10 +86,7 @@ func (s *Stores) changeBacklog(ctx context.Context,
 	change func(*purchase.Backlog, context.Context, purchase.Acknowledgement) error,
 	a purchase.Acknowledgement,
 ) {
-	if s.backlog == nil {
-		return
-	}
-	ctx, cancel := context.WithTimeout(ctx, 2*time.Second)
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), 2*time.Second)
 	defer cancel()
 	if err := change(s.backlog, ctx, a); err != nil {
 		s.warn(purchase.Google, "failed to update the unacknowledged purchases", err)
@@ -79,21 +102,31 @@ func (s *Stores) startAcknowledging(
 		return
 	}
 	ctx, tried := context.WithTimeout(ctx, 500*time.Millisecond)
-	go func() {
+	defer tried()
+	if s.spawn(func() {
 		defer tried()
-		if s.retryAcknowledging(a, override, tried); s.closed.Err() == nil {
-			s.changeBacklog(s.closed, (*purchase.Backlog).Remove, a)
+		if s.retryAcknowledging(a, override, tried) {
+			s.changeBacklog(ctx, (*purchase.Backlog).Remove, a)
 		}
 		s.mu.Lock()
 		defer s.mu.Unlock()
 		delete(s.acknowledging, a.Token)
-	}()
-	<-ctx.Done()
+	}) {
+		<-ctx.Done()
+	}
 }
 
+// needsAcknowledgement is true for at most one item of a purchase.
 func needsAcknowledgement(p *purchase.Purchase) bool {
-	var x struct{ AcknowledgementState, ConsumptionState scalar }
-	return json.Unmarshal([]byte(p.Response), &x) == nil && x.ConsumptionState != "1" &&
+	var x struct {
+		googleProducts
+		AcknowledgementState, ConsumptionState scalar
+	}
+	if json.Unmarshal([]byte(p.Response), &x) != nil || x.ConsumptionState == "1" {
+		return false
+	}
+	_, item := purchase.SplitItemID(p.Transaction)
+	return (item == "" || len(x.ProductLineItem) > 0 && x.ProductLineItem[0].ProductID == item) &&
 		(x.AcknowledgementState == "0" || x.AcknowledgementState == "ACKNOWLEDGEMENT_STATE_PENDING")
 }
 
@@ -112,33 +145,40 @@ func (s *Stores) markAcknowledging(token string) bool {
 }
 
 // retryAcknowledging sends an acknowledgement, for each configured app if it names none. It retries
-// outages for a day and a half, and calls failed after each failed attempt.
+// outages for Google's three days, and calls failed after each failed attempt. It returns false if
+// the node stops first.
 func (s *Stores) retryAcknowledging(
 	a purchase.Acknowledgement, override purchase.Credentials, failed func(),
-) {
+) bool {
 	apps := []string{a.App}
 	if a.App == "" {
 		apps = s.settings.Load().GooglePackages
 	}
 	path := a.Resource + "/" + url.PathEscape(a.Product) + "/tokens/" + url.PathEscape(a.Token) +
 		":acknowledge"
-	for pause := time.Second; ; pause *= 2 {
+	for pause, start := time.Second, time.Now(); ; pause = min(2*pause, 10*time.Minute) {
 		ctx, cancel := context.WithTimeout(s.closed, timeout)
 		x, err := s.session(purchase.Google, override), errGoogleUnknown
 		for i := 0; i < len(apps) && err == errGoogleUnknown; i++ {
 			_, err = x.callGoogle(ctx, apps[i], path, "{}", nil)
 		}
-		if cancel(); err == nil {
-			return
+		if cancel(); err == nil || s.closed.Err() != nil {
+			return err == nil
 		}
 		s.acknowledgeFailed(err)
-		if failed(); fault.CodeOf(err) != fault.Unavailable || pause > 24*time.Hour {
-			return
+		if failed(); fault.CodeOf(err) != fault.Unavailable {
+			return true // Google also refuses a purchase that is already acknowledged
+		}
+		if time.Since(start) > 72*time.Hour {
+			s.count(purchase.Google, func(x *Stats) { x.Abandoned++ })
+			s.log.Error("gave up acknowledging a purchase, which Google will refund",
+				"product", a.Product, "transaction", a.Token, "error", err)
+			return true
 		}
 		select {
 		case <-time.After(pause):
-		case <-s.closed.Done():
-			return
+		case <-s.draining.Done():
+			return false
 		}
 	}
 }

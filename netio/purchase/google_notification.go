@@ -5,157 +5,177 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
-	"net/url"
+	"slices"
+	"strings"
 	"time"
 
 	"github.com/thronggrid/throng/grid/purchase"
 	"github.com/thronggrid/throng/netio/provider"
 )
 
-// googleTypes maps the type of a subscription notification to the type that scripts receive. Other
-// notifications only update the stored subscription.
-var googleTypes = map[int]string{1: purchase.Renewed, 2: purchase.Renewed, 3: purchase.Cancelled,
-	4: purchase.Subscribed, 12: purchase.Refunded, 13: purchase.Expired}
-
 // googleClaim is the content of a notification from Google. It is unsigned, so it counts only as
 // far as Google's API confirms it.
 type googleClaim struct {
 	googleReceipt
 	NotificationType, ProductType, RefundType int
-	OrderID                                   string
+	OrderID, SKU                              string
 
 	message string // Pub/Sub's message ID
 	at      time.Time
 }
 
-// googleNotification verifies a real-time developer notification that Pub/Sub has pushed. It
-// returns nil for a notification that changes nothing.
-func (s session) googleNotification(
-	ctx context.Context, body []byte,
-) (n *purchase.Notification, err error) {
+// googleMessage parses a real-time developer notification that Pub/Sub has pushed.
+func (s session) googleMessage(body []byte) (*message, error) {
 	var push struct {
-		Message struct{ Data, MessageID string }
+		Message *struct{ Data, MessageID string }
 	}
 	var m struct {
 		PackageName     string
 		EventTimeMillis scalar
 		Changed         *googleClaim `json:"subscriptionNotification"`
 		Voided          *googleClaim `json:"voidedPurchaseNotification"`
+		Bought          *googleClaim `json:"oneTimeProductNotification"`
 	}
-	if json.Unmarshal(body, &push) != nil ||
-		json.Unmarshal(provider.Base64(push.Message.Data), &m) != nil {
-		return nil, purchase.Refusal("It must be a Pub/Sub message with JSON data.")
+	if json.Unmarshal(body, &push) != nil || push.Message == nil {
+		return nil, errNotPubSub
 	}
-	const subscription, partialRefund = 1, 2
-	c := cmp.Or(m.Changed, m.Voided)
-	if c == nil || c.RefundType == partialRefund {
+	if json.Unmarshal(provider.Base64(push.Message.Data), &m) != nil {
+		return nil, purchase.Refusal("The message's data must be JSON.")
+	}
+	c := cmp.Or(m.Changed, m.Voided, m.Bought)
+	if c == nil { // a test, or a chargeback under review
 		return nil, nil
 	}
-	c.PackageName, c.message, c.at = m.PackageName, push.Message.MessageID, time.Now()
+	c.PackageName, c.ProductID = m.PackageName, c.SKU
+	c.message, c.at = push.Message.MessageID, time.Now()
 	if at := m.EventTimeMillis.micros(); at != 0 && at < c.at.UnixMicro() {
 		c.at = time.UnixMicro(at)
 	}
-	switch err = s.checkGoogleReceipt(c.googleReceipt); {
-	case err != nil:
-	case m.Changed != nil:
-		n, err = s.confirmSubscription(ctx, c, googleTypes[c.NotificationType])
+	const subscription, purchased = 1, 1
+	id, kind := c.message, cmp.Or(googleRefunds[c.RefundType].callback, purchase.Refunded)
+	confirm := s.confirmRefund
+	switch {
+	case c == m.Changed:
+		confirm, kind = s.confirmSubscription, googleEvents[c.NotificationType].callback
+	case c == m.Bought && c.NotificationType != purchased:
+		return nil, nil // a pending payment was cancelled
+	case c == m.Bought:
+		confirm = s.confirmPurchase
 	case c.ProductType == subscription:
-		n, err = s.confirmSubscription(ctx, c, purchase.Refunded)
-	default:
-		n, err = s.confirmRefund(ctx, c)
+		confirm, kind, id = s.confirmSubscription, purchase.Refunded, c.OrderID
+	case kind == purchase.Refunded:
+		id = "" // repeated claims share one task, because each attempt uses up Google's quota
 	}
-	if err == errPending {
-		return nil, nil
-	}
-	return n, err
+	id = fmt.Sprint(c.PurchaseToken, " ", c.NotificationType, " ", id)
+	return &message{id, func(ctx context.Context) (report, error) {
+		if _, known := googleEvents[c.NotificationType]; c == m.Changed && !known {
+			s.warnUnknown(c.NotificationType)
+		}
+		r, err := confirm(ctx, c, kind)
+		if err == errGoogleUnknown && kind == purchase.Refunded && c != m.Bought {
+			return s.confirmLateRefund(ctx, c, c == m.Changed || c.ProductType == subscription)
+		} else if err == errPending {
+			return report{}, nil // Google notifies again when the payment is complete
+		}
+		return r, err
+	}}, s.checkGoogleReceipt(c.googleReceipt)
 }
 
+// confirmPurchase records nothing, because the player's receipt must still count as new.
+func (s session) confirmPurchase(ctx context.Context, c *googleClaim, _ string) (report, error) {
+	all, err := s.fetchGooglePurchase(ctx, c.googleReceipt)
+	if err != nil || !needsAcknowledgement(&all[0]) {
+		return report{}, err
+	}
+	r := report{pending: new(acknowledgementOf(&all[0], c.googleReceipt))}
+	if s.allows(&all[0], all[0].User) {
+		r.buyer = all[0].User
+	}
+	return r, nil
+}
+
+// confirmSubscription returns a notification for each item of a subscription. Their IDs come from
+// Google's data, so that a repeated claim cannot run a callback again.
 func (s session) confirmSubscription(
 	ctx context.Context, c *googleClaim, kind string,
-) (*purchase.Notification, error) {
+) (r report, _ error) {
 	x, err := s.fetchGoogleSubscription(ctx, c.googleReceipt)
 	if err != nil {
-		return nil, err
+		return r, err
 	}
-	n := &purchase.Notification{Type: kind, Age: time.Since(c.at), Purchase: x.purchase,
-		Payload: x.purchase.Response}
-	// Derive the ID from Google's data, so that a repeated claim cannot run a callback again.
-	confirmed, id := x.purchase.Active(x.purchase.AsOf), fmt.Sprint(x.LatestOrderID, x.LineItems)
-	switch kind {
-	case purchase.Subscribed:
-		id = ""
-	case purchase.Expired:
-		confirmed = !confirmed
-	case purchase.Cancelled: // a player can cancel several times in one period
-		confirmed, id = !confirmed || x.state == "CANCELED", id+c.message
-	case purchase.Refunded:
-		confirmed, id = true, cmp.Or(c.OrderID, x.LatestOrderID)
-		current := id == x.LatestOrderID || x.LatestOrderID == ""
-		if !current || x.state != "EXPIRED" {
-			err = s.findVoided(ctx, c, id)
-		}
-		if current { // refunding an earlier period does not end the subscription
-			n.Purchase.Refunded = c.at.UnixMicro()
+	var refunds map[int]string
+	if kind == purchase.Refunded {
+		if refunds, err = s.confirmOrders(ctx, c, &x); err != nil {
+			return r, err
 		}
 	}
-	if n.ID = c.PurchaseToken + " " + kind + " " + id; !confirmed {
-		n.Type = ""
-	}
-	return n, err
-}
-
-// confirmRefund checks that Google has voided a one-time purchase.
-func (s session) confirmRefund(
-	ctx context.Context, c *googleClaim,
-) (*purchase.Notification, error) {
-	var x struct {
-		googleAccount
-		ProductLineItem        []struct{ ProductID string }
-		PurchaseStateContext   struct{ PurchaseState string }
-		TestPurchaseContext    *struct{}
-		PurchaseCompletionTime time.Time
-	}
-	text, err := s.callGoogle(ctx, c.PackageName, "productsv2/tokens/"+c.PurchaseToken, "", &x)
-	if err != nil || len(x.ProductLineItem) == 0 {
-		return nil, cmp.Or(err, s.malformed())
-	}
-	if x.PurchaseStateContext.PurchaseState != "CANCELLED" {
-		err = s.findVoided(ctx, c, "")
-	}
-	return &purchase.Notification{ID: c.PurchaseToken, Type: purchase.Refunded, Payload: text,
-		Purchase: purchase.Purchase{Store: purchase.Google, Transaction: c.PurchaseToken,
-			Product: x.ProductLineItem[0].ProductID, Refunded: c.at.UnixMicro(),
-			User:        playerID(x.ObfuscatedExternalAccountID, x.ObfuscatedExternalProfileID),
-			Environment: environment(x.TestPurchaseContext != nil),
-			Purchased:   max(x.PurchaseCompletionTime.UnixMicro(), 0)}}, err
-}
-
-// findVoided searches Google's list of voided purchases for the claim's token and the optional
-// order ID. That list can lag, so the error for a missing entry is retryable.
-func (s session) findVoided(ctx context.Context, c *googleClaim, order string) error {
-	const pages = 10                        // of 1,000 purchases each
-	query := url.Values{"type": {"1"}}      // include subscriptions
-	if time.Since(c.at) < 28*24*time.Hour { // the list reaches back 30 days
-		query.Set("startTime", fmt.Sprint(c.at.Add(-24*time.Hour).UnixMilli()))
-	}
-	for range pages {
-		var page struct {
-			VoidedPurchases []struct{ PurchaseToken, OrderID string }
-			TokenPagination struct{ NextPageToken string }
-		}
-		_, err := s.callGoogle(ctx, c.PackageName, "voidedpurchases?"+query.Encode(), "", &page)
-		if err != nil {
-			return err
-		}
-		for _, v := range page.VoidedPurchases {
-			if v.PurchaseToken == c.PurchaseToken && (order == "" || v.OrderID == order) {
-				return nil
+	for i, item := range x.items {
+		p, order := item.purchase, item.LatestSuccessfulOrderID
+		n := purchase.Notification{Type: x.confirmedType(&item, kind), Age: time.Since(c.at),
+			Purchase: p, Payload: p.Response, Payment: order}
+		id := fmt.Sprint(order, " ", p.Product, " ", item.ExpiryTime.UnixMicro())
+		switch refund, refunded := refunds[i]; {
+		case refunded:
+			n.Type, n.Payment, id = kind, refund, refund
+			if refund == order || order == "" { // refunding an earlier period does not end it
+				n.Purchase.Refunded = c.at.UnixMicro()
 			}
+		case n.Type == purchase.Subscribed:
+			id = ""
+		case n.Type == purchase.Renewed:
+			id = cmp.Or(order, id)
+		case n.Type == purchase.Cancelled: // a player can cancel several times in one period
+			id += c.message
 		}
-		if page.TokenPagination.NextPageToken == "" {
-			break
+		if n.ID = c.PurchaseToken + " " + n.Type + " " + id; item.unlisted {
+			n.ID = p.Transaction + id // the same for all later tokens
+		} else if len(x.LineItems) > 1 {
+			n.ID += " " + p.Product // not its row, which can differ when a late duplicate arrives
 		}
-		query.Set("token", page.TokenPagination.NextPageToken)
+		r.notifications = append(r.notifications, n)
 	}
-	return purchase.Unavailable("Google does not list the purchase as refunded.")
+	if p := &x.items[0].purchase; needsAcknowledgement(p) && x.hasItem(googleItem.active) {
+		r.pending = new(acknowledgementOf(p, c.googleReceipt))
+	}
+	return r, nil
+}
+
+func (x *googleSubscription) hasItem(f func(googleItem) bool) bool {
+	return slices.ContainsFunc(x.items, f)
+}
+
+func (i googleItem) active() bool { return i.purchase.Active(i.purchase.AsOf) }
+
+// renewed reports whether the item's order has the suffix that Google gives to renewals.
+func (i googleItem) renewed() bool { return strings.Contains(i.LatestSuccessfulOrderID, "..") }
+
+// carriedOver reports whether a change of plan has kept the item without a payment.
+func (i googleItem) carriedOver() bool {
+	old := i.ItemReplacement
+	return i.DeferredItemReplacement != nil || i.DeferredItemRemoval != nil ||
+		old.ReplacementMode == "DEFERRED" || old.ReplacementMode == "KEEP_EXISTING" ||
+		old.ProductID == i.ProductID && old.ReplacementMode == "WITHOUT_PRORATION"
+}
+
+// confirmedType returns the callback for one item, given the type that a notification claims for
+// the whole subscription. It leaves refunds to confirmOrders.
+func (x *googleSubscription) confirmedType(item *googleItem, kind string) string {
+	active := item.active()
+	deferred := len(x.items) == 1 &&
+		slices.ContainsFunc(x.LineItems, func(i googleItem) bool { return i.ExpiryTime.IsZero() })
+	switch {
+	case kind == "", active && kind == purchase.Refunded:
+		return ""
+	case !active && (item.unlisted || x.hasItem(googleItem.active) ||
+		kind == purchase.Expired || kind == purchase.Refunded):
+		return purchase.Expired
+	case kind == purchase.Subscribed && !deferred && !item.carriedOver(),
+		kind == purchase.Renewed && (item.renewed() || !x.hasItem(googleItem.renewed)),
+		kind == purchase.Cancelled && (!active || x.state == "CANCELED"):
+		return kind
+	// An item can also resume when another one, whose payment had failed, expires.
+	case active && (len(x.items) > 1 || kind == purchase.Updated || kind == purchase.Subscribed):
+		return purchase.Updated
+	}
+	return ""
 }

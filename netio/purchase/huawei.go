@@ -17,7 +17,7 @@ import (
 
 const (
 	huaweiTokenURL    = "https://oauth-login.cloud.huawei.com/oauth2/v3/token"
-	huaweiOrderURL    = "https://orders-dre.iap.hicloud.com"
+	huaweiOrderURL    = "https://orders-dre.iap.cloud.huawei.eu"
 	huaweiAppTouchURL = "https://orders-at-dre.iap.dbankcloud.com" // for carriers' accounts
 )
 

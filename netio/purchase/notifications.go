@@ -1,8 +1,10 @@
 package purchase
 
 import (
+	"cmp"
 	"context"
 	"crypto/subtle"
+	"fmt"
 	"io"
 	"net/http"
 	"slices"
@@ -13,15 +15,24 @@ import (
 	"github.com/thronggrid/throng/grid/purchase"
 )
 
-// notifyTimeout covers recording a notification and running its callback.
-const notifyTimeout = 45 * time.Second
+// replyTime is how long the reply to a stored notification waits for its callbacks. By default,
+// Pub/Sub sends a message again after ten seconds.
+const replyTime = 5 * time.Second
 
 // Callbacks returns the game's callback for a kind of notification, or nil if it has none.
 type Callbacks func(store purchase.Store, subscription bool) purchase.Callback
 
-// Notifications returns the handler for Nakama's notification paths. It answers 400 to an invalid
-// notification, and 500 if the store should retry.
-func (s *Stores) Notifications(calls grid.Calls, callbacks Callbacks) http.Handler {
+// Connect gives access to the cluster's tables and to the game. Call it before serving requests.
+func (s *Stores) Connect(b *purchase.Backlog, callbacks Callbacks) {
+	s.backlog, s.callbacks = b, callbacks
+}
+
+var errNotPubSub = purchase.Refusal("It must be a Pub/Sub message: turn off payload unwrapping.")
+
+// Notifications returns the handler for Nakama's notification paths. It answers 200 once a
+// notification is stored, and 500 if the store should retry. An invalid notification gets 400 if
+// it claims to be from Apple, but 200 from Google, because Pub/Sub repeats any other status.
+func (s *Stores) Notifications() http.Handler {
 	mux := http.NewServeMux()
 	for _, store := range []purchase.Store{purchase.Apple, purchase.Google} {
 		serve := func(w http.ResponseWriter, r *http.Request) {
@@ -30,14 +41,18 @@ func (s *Stores) Notifications(calls grid.Calls, callbacks Callbacks) http.Handl
 				http.NotFound(w, r)
 				return
 			}
-			err := x.receive(r, purchase.Client{Calls: calls}, callbacks)
+			err := x.receive(r)
 			s.count(store, func(x *Stats) { x.Notifications.add(err) })
 			if fault.CodeOf(err) == fault.Unavailable {
 				s.warn(store, "a store's notification failed, and the store will retry it", err)
 				http.Error(w, "Retry later.", http.StatusInternalServerError)
 			} else if err != nil {
 				s.warn(store, "refused a store's notification", err)
-				http.Error(w, fault.Of(err).Message, http.StatusBadRequest)
+				status := http.StatusBadRequest
+				if store == purchase.Google && err != errNotPubSub {
+					status = http.StatusOK
+				}
+				http.Error(w, fault.Of(err).Message, status)
 			}
 		}
 		mux.HandleFunc("POST /v2/console/"+store.String()+"/notifications/{id...}", serve)
@@ -56,51 +71,120 @@ func (s session) hasEndpoint(id string) bool {
 	})
 }
 
-func (s session) receive(r *http.Request, client purchase.Client, callbacks Callbacks) error {
+// A message is a store's notification, checked as far as possible without asking the store.
+type message struct {
+	id      string // the same for duplicates
+	confirm func(context.Context) (report, error)
+}
+
+// A report is the verified content of a message.
+type report struct {
+	notifications []purchase.Notification
+	// pending is a purchase that Google wants acknowledged, and buyer is the player that it names.
+	pending *purchase.Acknowledgement
+	buyer   grid.ID
+}
+
+// parse returns nil for a message that changes nothing.
+func (s session) parse(body string) (*message, error) {
+	if s.store == purchase.Apple {
+		return s.appleMessage([]byte(body))
+	}
+	return s.googleMessage([]byte(body))
+}
+
+func (s session) receive(r *http.Request) error {
 	body, err := io.ReadAll(io.LimitReader(r.Body, purchase.ResponseBytesMax+1))
-	if err != nil || len(body) > purchase.ResponseBytesMax {
-		return fault.New(fault.InvalidArgument, "The body is incomplete or too large.")
-	}
-	n, err := s.verifyNotification(body)
-	if err != nil || n == nil {
-		return err
-	}
-	p := &n.Purchase
-	p.Response, p.Notification = "", string(body)
-	if err := checkPurchase(p); err != nil {
-		return err
-	}
-	// Do not use the request's context: a callback should finish even if the store disconnects.
-	ctx, cancel := context.WithTimeout(s.closed, notifyTimeout)
-	defer cancel()
-	allowed, err := s.allowsNotification(ctx, client, p)
-	if allowed {
-		err = client.Notify(ctx, *n, callbacks(s.store, p.Subscription))
-	}
 	if err != nil {
-		return purchase.Unavailable("%v", err)
+		return purchase.Unavailable("the body is incomplete")
 	}
+	if len(body) > purchase.ResponseBytesMax {
+		return fault.New(fault.InvalidArgument, "The body is too large.")
+	}
+	m, err := s.parse(string(body))
+	if err != nil || m == nil {
+		return err
+	}
+	// Do not use the request's context: the work should finish even if the store disconnects.
+	ctx, cancel := context.WithTimeout(s.closed, taskTime)
+	defer cancel()
+	if !s.backlog.Queues() {
+		_, err := s.process(ctx, string(body))
+		return err
+	}
+	subject := grid.UserID(s.store.String()+" message", m.id)
+	if err := s.backlog.Accept(ctx, subject, s.store, string(body)); err != nil {
+		return retryable(err)
+	}
+	s.startAndWait(ctx, subject, replyTime)
 	return nil
 }
 
-func (s session) verifyNotification(body []byte) (*purchase.Notification, error) {
-	if s.store == purchase.Apple {
-		return s.appleNotification(body)
+// retryable makes an error UNAVAILABLE, because it is not the fault of a receipt or message.
+func retryable(err error) error {
+	if err == nil {
+		return nil
 	}
-	ctx, cancel := context.WithTimeout(s.closed, timeout)
-	defer cancel()
-	return s.googleNotification(ctx, body)
+	return purchase.Unavailable("%v", err)
+}
+
+// process verifies and records a message, and returns the subjects whose callbacks it has queued.
+// Without a queue it runs the callbacks. Only an UNAVAILABLE error is worth a retry.
+func (s session) process(ctx context.Context, body string) (subjects []grid.ID, _ error) {
+	m, err := s.parse(body)
+	if err != nil || m == nil {
+		return nil, err
+	}
+	r, err := m.confirm(ctx)
+	if err != nil {
+		return nil, err
+	}
+	client, owned := purchase.Client{Calls: s.backlog.Services.Calls}, false
+	var inline []purchase.Notification
+	for _, n := range r.notifications {
+		p := &n.Purchase
+		p.Response, p.Notification = "", body
+		if err := checkPurchase(p); err != nil {
+			return subjects, err
+		}
+		allowed, err := s.allowsNotification(ctx, p)
+		if allowed && s.backlog.Queues() {
+			subjects = append(subjects, p.Subject())
+			p, err = s.backlog.Notify(ctx, n)
+		} else if allowed {
+			inline = append(inline, n)
+			p, err = client.Save(ctx, *p)
+		}
+		if err != nil {
+			return subjects, retryable(err)
+		}
+		owned = owned || allowed && p.User != grid.ID{}
+	}
+	err = s.acknowledgeNotified(ctx, r, owned)
+	for _, n := range inline {
+		err = cmp.Or(client.Notify(ctx, n, s.callbacks(s.store, n.Purchase.Subscription)), err)
+	}
+	return subjects, retryable(err)
 }
 
 // allowsNotification reports whether the purchase's environment is allowed for the player that the
-// store names, or else for the recorded owner.
-func (s session) allowsNotification(
-	ctx context.Context, client purchase.Client, p *purchase.Purchase,
-) (bool, error) {
+// store names, or else for the recorded owner. A subscription without an owner may yet be validated
+// by a player in iap_sandbox, so it is allowed, but p.User is cleared.
+func (s session) allowsNotification(ctx context.Context, p *purchase.Purchase) (bool, error) {
 	if s.allows(p, p.User) {
 		return true, nil
 	}
-	page, err := client.List(ctx,
-		&purchase.ListRequest{Subscriptions: p.Subscription, Transaction: p.Transaction})
-	return len(page.Purchases) > 0 && s.allows(p, page.Purchases[0].User), err
+	id, _ := purchase.SplitItemID(p.Transaction)
+	stored, err := s.backlog.Items(ctx, p.Subscription, id)
+	if p.User = (grid.ID{}); len(stored) > 0 {
+		p.User = stored[0].User
+	}
+	unowned := p.Subscription && p.User == grid.ID{} && len(s.Sandbox) > 0
+	return err == nil && (unowned || s.allows(p, p.User)), err
+}
+
+// warnUnknown logs an event that is missing from the tables in lifecycle.go.
+func (s session) warnUnknown(event any) {
+	s.warn(s.store, "a store's notification has an unknown type, and runs no callback",
+		fmt.Errorf("type %v", event))
 }

@@ -13,16 +13,18 @@ type Stats struct {
 	Store                   purchase.Store
 	Receipts, Notifications Outcomes
 	AcknowledgeFailures     uint64
+	Retries, Abandoned      uint64 // failed attempts at stored work, and work that was given up
+	Waiting                 int64  // the whole cluster's tasks
 }
 
 // Outcomes counts requests that were accepted, were refused as invalid, or must be retried.
 type Outcomes struct{ Accepted, Refused, Failed uint64 }
 
 func (o *Outcomes) add(err error) {
-	switch fault.CodeOf(err) {
-	case fault.OK:
+	switch {
+	case err == nil:
 		o.Accepted++
-	case fault.Unavailable:
+	case fault.CodeOf(err) == fault.Unavailable && err != errPending:
 		o.Failed++
 	default:
 		o.Refused++

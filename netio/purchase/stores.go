@@ -6,6 +6,10 @@
 //
 // A Stores is safe for concurrent use. Each store has its own budget of concurrent requests, each
 // request has a timeout, and an outage is a retryable UNAVAILABLE error.
+//
+// A notification is stored before it is answered. Workers then confirm it, record it and run its
+// callbacks, and retry each step through purchase.Backlog. Below feature level 4 the request does
+// all of that itself, and the store retries.
 package purchase
 
 import (
@@ -30,10 +34,16 @@ type Stores struct {
 	log      *slog.Logger
 	settings atomic.Pointer[Settings]
 	tokens   tokenCache
-	backlog  *purchase.Backlog // nil keeps acknowledgements only in memory
+	voided   atomic.Pointer[voidedList]
 
-	closed context.Context // ends the acknowledgements in the background
-	close  context.CancelFunc
+	backlog   *purchase.Backlog
+	callbacks Callbacks
+
+	// Background work does not start once draining is done, and is interrupted once closed is.
+	draining, closed context.Context
+	drain, close     context.CancelFunc
+	running          sync.WaitGroup
+	workers          chan struct{} // holds a value for each busy worker
 
 	mu            sync.Mutex
 	stats         [len(purchase.StoreNames)]Stats
@@ -47,18 +57,14 @@ var _ purchase.Stores = (*Stores)(nil)
 func New(client *http.Client, budgets *budget.Set, log *slog.Logger) *Stores {
 	s := &Stores{http: client, budgets: budgets, log: log, acknowledging: make(map[string]bool)}
 	s.closed, s.close = context.WithCancel(context.Background())
+	s.draining, s.drain = context.WithCancel(s.closed)
+	s.workers = make(chan struct{}, WorkersMax)
 	s.Configure(new(Settings))
 	return s
 }
 
 // Configure replaces the settings, which must not be modified afterwards.
 func (s *Stores) Configure(x *Settings) { s.settings.Store(x) }
-
-// Close stops retrying acknowledgements. They stay in the backlog.
-func (s *Stores) Close() {
-	s.close()
-	s.http.CloseIdleConnections()
-}
 
 // A session talks to one store, with one version of the settings.
 type session struct {
@@ -78,7 +84,7 @@ func (s *Stores) Verify(ctx context.Context, r *purchase.Receipt) ([]purchase.Pu
 	defer cancel()
 	all, err := s.session(r.Store, r.Credentials).verify(ctx, r)
 	s.count(r.Store, func(x *Stats) { x.Receipts.add(err) })
-	if fault.CodeOf(err) == fault.Unavailable {
+	if fault.CodeOf(err) == fault.Unavailable && err != errPending {
 		s.warn(r.Store, "a receipt could not be verified", err)
 	}
 	return all, err

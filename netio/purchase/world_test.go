@@ -1,12 +1,15 @@
 package purchase
 
 import (
+	"cmp"
 	"context"
 	"crypto/x509"
 	"fmt"
 	"log/slog"
 	"net/http/httptest"
 	"strings"
+	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -30,8 +33,23 @@ type world struct {
 	settings *Settings
 	stores   *Stores
 	client   purchase.Client
+	shards   *slottest.Shards
+	backlog  *purchase.Backlog
+	clock    skippingClock
 	during   func() error // if set, runs inside the callback for notifications
+
+	mu     sync.Mutex
+	called []purchase.Notification
+	logged string
 }
+
+// skippingClock stands still, except that a test can skip ahead.
+type skippingClock struct {
+	clock.Clock
+	now atomic.Int64
+}
+
+func (c *skippingClock) Micros() int64 { return c.now.Load() }
 
 func newWorld(t testing.TB) *world {
 	w := &world{TB: t, Server: storetest.New(t)}
@@ -43,18 +61,83 @@ func newWorld(t testing.TB) *world {
 		HuaweiKey: &w.Key.PublicKey, HuaweiClientID: apps[0], HuaweiSecret: secret[0],
 		FacebookSecrets: []string{"next", secret[0]}, SamsungPackages: apps}
 	w.settings.AppleRoots.AppendCertsFromPEM(w.Root())
+	w.shards, w.clock.Clock = slottest.New(), clock.Real()
+	w.shards.Tick(time.Now().UnixMicro())
+	w.clock.now.Store(time.Now().UnixMicro())
+	services := grid.Services{Clock: &w.clock, FeatureLevel: w.shards.Level}
+	services.Calls = w.shards.Client(func(s *grid.Services) { services.Records = s.Records })
+	w.backlog = &purchase.Backlog{Services: &services}
+	w.restart()
+	return w
+}
+
+// restart replaces the node, and keeps the tables.
+func (w *world) restart() {
+	if w.stores != nil {
+		w.stores.Close()
+	}
 	w.stores = New(provider.NewHTTPClient(w.URL), budget.NewSet(clock.Real()), slog.New(slog.NewTextHandler(w, nil)))
 	w.stores.Configure(w.settings)
-	t.Cleanup(w.stores.Close)
-	shards := slottest.New()
-	shards.Tick(time.Now().UnixMicro())
-	w.client = purchase.Client{Calls: shards.Client(), Stores: w.stores}
-	return w
+	w.stores.Connect(w.backlog, func(purchase.Store, bool) purchase.Callback { return w.callback })
+	w.Cleanup(w.stores.Close)
+	w.client = purchase.Client{Calls: w.backlog.Services.Calls, Stores: w.stores}
+}
+
+func (w *world) callback(_ context.Context, n *purchase.Notification) error {
+	w.mu.Lock()
+	w.called = append(w.called, *n)
+	w.mu.Unlock()
+	if w.during != nil {
+		return w.during()
+	}
+	return nil
+}
+
+// idle waits until no worker is busy.
+func (w *world) idle() {
+	for range WorkersMax {
+		w.stores.workers <- struct{}{}
+	}
+	for range WorkersMax {
+		<-w.stores.workers
+	}
+}
+
+// callbacks returns the callbacks since it was last called.
+func (w *world) callbacks() (all []purchase.Notification) {
+	w.idle()
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	all, w.called = w.called, nil
+	return all
+}
+
+// skip lets time pass, and runs the tasks that are then due.
+func (w *world) skip(d time.Duration) {
+	w.idle()
+	w.clock.now.Add(d.Microseconds())
+	w.want(w.stores.poll(w.Context()), "<nil>")
+	w.idle()
+}
+
+// told checks the types and products of the callbacks since the last check.
+func (w *world) told(want string) {
+	w.Helper()
+	var got []string
+	for _, n := range w.callbacks() {
+		got = append(got, n.Type+" "+n.Purchase.Product)
+	}
+	if strings.Join(got, ", ") != want {
+		w.Errorf("the callbacks were %q, want %q", got, want)
+	}
 }
 
 // Write receives the log, and checks it for secrets.
 func (w *world) Write(line []byte) (int, error) {
 	w.want(string(line), "")
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	w.logged += string(line)
 	return len(line), nil
 }
 
@@ -94,18 +177,27 @@ func (w *world) huawei(data, signature string) string {
 	return w.validate(purchase.Receipt{Store: purchase.Huawei, User: ann, Data: data, Signature: signature})
 }
 
-// post sends a notification. It returns the status, the type that the callback received, and further details.
+// send sends a notification, and returns the response.
+func (w *world) send(path, body string) *httptest.ResponseRecorder {
+	r := httptest.NewRecorder()
+	w.stores.Notifications().ServeHTTP(r, httptest.NewRequest("POST", "/v2/console/"+path, strings.NewReader(body)))
+	return r
+}
+
+// post sends a notification. It returns the status, the types that the callback received, and further details.
 func (w *world) post(path, body string) string {
-	r, called := httptest.NewRecorder(), "nothing"
-	w.stores.Notifications(w.client.Calls, func(purchase.Store, bool) purchase.Callback {
-		return func(_ context.Context, n *purchase.Notification) error {
-			if called = n.Type + " " + describe([]purchase.Purchase{n.Purchase}, nil); w.during != nil {
-				return w.during()
-			}
-			return nil
-		}
-	}).ServeHTTP(r, httptest.NewRequest("POST", "/v2/console/"+path, strings.NewReader(body)))
-	return fmt.Sprint(r.Code, " ", called, " ", r.Body)
+	r, called := w.send(path, body), ""
+	for _, n := range w.callbacks() {
+		called += n.Type + " " + describe([]purchase.Purchase{n.Purchase}, nil)
+	}
+	return fmt.Sprint(r.Code, " ", cmp.Or(called, "nothing"), " ", r.Body)
+}
+
+// accept sends a notification, which must get status 200.
+func (w *world) accept(path, body string) {
+	w.Helper()
+	w.want(w.send(path, body).Code, "200")
+	w.idle()
 }
 
 const appleHook, googleHook = "apple/notifications/" + storetest.Secret, "google/subscriptions/" + storetest.Secret

@@ -45,7 +45,7 @@ func (n *Node) openAPI(
 		BodyBytesMax: c.Limits.RequestBytesMax,
 		APIKey:       apiKeys(c), Refuse: a.refusal, Level: level,
 		Stores:             n.stores,
-		StoreNotifications: n.stores.Notifications(calls, n.scripts.PurchaseCallback),
+		StoreNotifications: n.stores.Notifications(),
 		NakamaKeys:         func() credential.NakamaKeys { return n.secrets.nakamaKeysAt(level()) },
 		BackendJWT:         n.secrets.studio, SingleSession: c.Clients.SingleSession,
 		Social: n.social, Ready: n.answersHealthCheck, Logger: n.log})

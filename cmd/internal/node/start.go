@@ -175,7 +175,7 @@ func (n *Node) serveClients(ctx context.Context, s *grid.Services) (err error) {
 	edge := n.edgeOptions(*s)
 	n.calls, s.Calls = edge.Calls, edge.Calls
 	n.matches.Connect(n.calls)
-	n.stores.UseBacklog(&purchase.Backlog{Services: s})
+	n.stores.Connect(&purchase.Backlog{Services: s}, n.scripts.PurchaseCallback)
 	if n.api, err = n.openAPI(ctx, n.calls, s.Gateways, n.level); err != nil {
 		return err
 	}
@@ -200,7 +200,7 @@ func (n *Node) startBackground(s grid.Services) {
 	if s.Records != nil {
 		n.outbox = outbox.Start(s, n.log)
 		n.background.Go(func() { n.indexSenders(ctx, s.Archive) })
-		n.background.Go(func() { n.stores.ResumeAcknowledging(ctx) })
+		n.background.Go(func() { n.stores.Run(ctx) })
 	}
 	n.matcher = matchmaker.Start(matchmaker.Options{Calls: n.calls, Clock: n.clock, Log: n.log,
 		Records: s.Records, Hooks: n.scripts.Matchmaker,

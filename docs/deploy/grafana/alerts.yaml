@@ -220,6 +220,17 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "a job failed on {{ $labels.instance }} and will not be retried; check the log"
+      - alert: ThrongPurchasesAreRetried
+        expr: increase(throng_iap_notifications_retried_total{job="throng"}[1h]) + increase(throng_iap_notifications_failed_total{job="throng"}[1h]) + increase(throng_iap_acknowledgements_failed_total{job="throng"}[1h]) > 0
+        for: 2h
+        labels: {severity: warning}
+        annotations:
+          summary: "notifications or acknowledgements for {{ $labels.store }} keep failing on {{ $labels.instance }}; check its log"
+      - alert: ThrongPurchaseAbandoned
+        expr: increase(throng_iap_abandoned_total{job="throng"}[1h]) > 0
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} gave up on a purchase or refund from {{ $labels.store }}; its log names the purchase"
       - alert: ThrongScriptsAreStopped
         expr: increase(throng_lua_stopped_total{job="throng"}[5m]) > 0
         for: 10m

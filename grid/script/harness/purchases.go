@@ -79,14 +79,18 @@ func (s *appStores) change(c nk.Call, now int64) purchase.Notification {
 		c.ArgError(1, "expects a result of test.receipt")
 	case kind == purchase.Refunded:
 		p.Refunded = now
+	case kind == purchase.RefundReversed:
+		p.Refunded, p.Reversed = 0, now
+	case !p.Subscription && kind != purchase.PartiallyRefunded:
+		c.ArgError(2, "expects REFUNDED, PARTIALLY_REFUNDED or REFUND_REVERSED")
 	case !p.Subscription:
-		c.ArgError(2, "expects REFUNDED for a one-time purchase")
 	case kind == purchase.Renewed:
 		p.Period, p.Expires, p.Refunded = p.Expires, 2*p.Expires-p.Period, 0
 	case kind == purchase.Expired:
 		p.Expires = min(p.Expires, now)
-	case kind != purchase.Subscribed && kind != purchase.Cancelled:
-		c.ArgError(2, "expects SUBSCRIBED, RENEWED, EXPIRED, CANCELLED or REFUNDED")
+	case kind != purchase.Subscribed && kind != purchase.Cancelled && kind != purchase.Updated:
+		c.ArgError(2,
+			"expects SUBSCRIBED, RENEWED, UPDATED, EXPIRED, CANCELLED, REFUNDED or REFUND_REVERSED")
 	}
 	n := purchase.Notification{ID: p.Transaction + kind + strconv.FormatInt(p.Expires, 10),
 		Type: kind, Purchase: *p, Payload: "{}"}

@@ -38,7 +38,7 @@ declare module "throng/test" {
     /** Returns a valid receipt for a product. With a duration in seconds, it is a subscription. */
     receipt(store: "apple" | "google" | "huawei" | "facebook_instant" | "samsung", product: string, seconds?: number): string;
     /** Sends the store's notification about a receipt, and runs the registered callback. */
-    notify(receipt: string, type: "SUBSCRIBED" | "RENEWED" | "EXPIRED" | "CANCELLED" | "REFUNDED"): void;
+    notify(receipt: string, type: "SUBSCRIBED" | "RENEWED" | "EXPIRED" | "CANCELLED" | "REFUNDED" | "UPDATED" | "REFUND_REVERSED" | "PARTIALLY_REFUNDED"): void;
 
     /** Adds a matchmaker ticket, by default for any two players, and returns its id. */
     queue(player: string, query?: string, min?: number, max?: number,

@@ -1550,23 +1550,23 @@ declare namespace nkruntime {
 
   type ValidatedPurchaseStore = "APPLE_APP_STORE" | "GOOGLE_PLAY_STORE" | "HUAWEI_APP_GALLERY" | "FACEBOOK_INSTANT_STORE" | "SAMSUNG_GALAXY_STORE";
   type ValidatedPurchaseEnvironment = "UNKNOWN" | "SANDBOX" | "PRODUCTION";
-  type StoreNotificationType = "SUBSCRIBED" | "RENEWED" | "EXPIRED" | "CANCELLED" | "REFUNDED";
+  type StoreNotificationType = "SUBSCRIBED" | "RENEWED" | "EXPIRED" | "CANCELLED" | "REFUNDED" | "UPDATED" | "REFUND_REVERSED" | "PARTIALLY_REFUNDED";
   interface ValidatePurchaseResponse { validatedPurchases: ValidatedPurchase[] }
   interface ValidateSubscriptionResponse { validatedSubscription: ValidatedSubscription }
   interface ValidatedPurchaseList { validatedPurchases: ValidatedPurchase[]; cursor?: string; prevCursor?: string }
   interface SubscriptionList { validatedSubscriptions: ValidatedSubscription[]; cursor?: string; prevCursor?: string }
-  type PurchaseNotificationAppleFunction = Handler<[purchase: ValidatedPurchase, providerPayload: string, type: StoreNotificationType]>;
-  type PurchaseNotificationGoogleFunction = Handler<[purchase: ValidatedPurchase, providerPayload: string, type: StoreNotificationType]>;
-  type SubscriptionNotificationAppleFunction = Handler<[subscription: ValidatedSubscription, providerPayload: string, type: StoreNotificationType]>;
-  type SubscriptionNotificationGoogleFunction = Handler<[subscription: ValidatedSubscription, providerPayload: string, type: StoreNotificationType]>;
+  type PurchaseNotificationAppleFunction = Handler<[purchase: ValidatedPurchase, providerPayload: string, type: StoreNotificationType, id: string]>;
+  type PurchaseNotificationGoogleFunction = Handler<[purchase: ValidatedPurchase, providerPayload: string, type: StoreNotificationType, id: string]>;
+  type SubscriptionNotificationAppleFunction = Handler<[subscription: ValidatedSubscription, providerPayload: string, type: StoreNotificationType, id: string]>;
+  type SubscriptionNotificationGoogleFunction = Handler<[subscription: ValidatedSubscription, providerPayload: string, type: StoreNotificationType, id: string]>;
   interface Initializer {
-    /** Runs when Apple refunds a purchase. If it throws, the store retries. */
+    /** Runs when Apple refunds a purchase or reverses a refund. If it throws, it is retried. */
     registerPurchaseNotificationApple(fn: PurchaseNotificationAppleFunction): void;
-    /** Runs when Google refunds a purchase. If it throws, the store retries. */
+    /** Runs when Google refunds a purchase, or some of its units. If it throws, it is retried. */
     registerPurchaseNotificationGoogle(fn: PurchaseNotificationGoogleFunction): void;
-    /** Runs when Apple reports a change to a subscription. If it throws, the store retries. */
+    /** Runs when Apple reports a change to a subscription. If it throws, it is retried. */
     registerSubscriptionNotificationApple(fn: SubscriptionNotificationAppleFunction): void;
-    /** Runs when Google reports a change to a subscription. If it throws, the store retries. */
+    /** Runs when Google reports a change to a subscription. If it throws, it is retried. */
     registerSubscriptionNotificationGoogle(fn: SubscriptionNotificationGoogleFunction): void;
   }
 }

@@ -8,6 +8,7 @@ import (
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/account"
 	"github.com/thronggrid/throng/grid/fault"
+	"github.com/thronggrid/throng/grid/purchase"
 	"github.com/thronggrid/throng/netio/admin/game/export"
 	"github.com/thronggrid/throng/netio/admin/route"
 )
@@ -51,7 +52,14 @@ func exportPlayer(c *route.Call, q *PlayerRequest) error {
 		_ = http.NewResponseController(c.Writer).SetWriteDeadline(deadline)
 		return c.Calls.Call(ctx, grid.Caller{Server: true}, op.Kind, q)
 	}
-	return export.Write(c.Attach(q.User.String()+".json", "application/json"), source, &who)
+	backlog := purchase.Backlog{Services: &grid.Services{Records: c.Records}}
+	waiting := func(p *purchase.Purchase) ([]*purchase.Notification, error) {
+		ctx, cancel := context.WithTimeout(c.Request.Context(), exportPageTimeout)
+		defer cancel()
+		return backlog.Callbacks(ctx, p)
+	}
+	file := c.Attach(q.User.String()+".json", "application/json")
+	return export.Write(file, source, waiting, &who)
 }
 
 func deletePlayer(c *route.Call, q *PlayerRequest) (route.Empty, error) {

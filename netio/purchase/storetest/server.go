@@ -32,7 +32,7 @@ const (
 	Google       = "androidpublisher.googleapis.com/androidpublisher/v3/applications/" + App +
 		"/purchases/"
 	GoogleToken = "oauth2.googleapis.com/token"
-	Huawei      = "orders-dre.iap.hicloud.com/applications/purchases/tokens/verify"
+	Huawei      = "orders-dre.iap.cloud.huawei.eu/applications/purchases/tokens/verify"
 	Samsung     = "iap.samsungapps.com/iap/v6/receipt"
 )
 

@@ -4,16 +4,19 @@ import (
 	"encoding/json"
 	"fmt"
 	"io"
+	"math/rand/v2"
 	"net/http"
 	"os"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"sync"
 	"sync/atomic"
 	"testing"
 	"time"
 
+	"github.com/thronggrid/throng/bench/process"
 	"github.com/thronggrid/throng/bench/process/program"
 	"github.com/thronggrid/throng/cmd/internal/secret"
 	"github.com/thronggrid/throng/durable/recordtest/postgres"
@@ -35,7 +38,8 @@ end, "goods")
 nk.register_req_after(function(context, reply)
   if not reply.validated_purchases[1].seen_before then nk.wallet_update(context.user_id, {gems = 5}) end
 end, "ValidatePurchaseApple")
-nk.register_purchase_notification_apple(function(_, p) nk.wallet_update(p.user_id, {gems = -2}) end)`
+nk.register_purchase_notification_apple(function(_, p) nk.wallet_update(p.user_id, {gems = -2}) end)
+nk.register_purchase_notification_google(function() error("not now") end)`
 
 // shopper is a player who uses the REST API.
 type shopper struct {
@@ -148,6 +152,71 @@ func TestReceiptGrantsOnceAcrossKill(t *testing.T) {
 	}
 }
 
+const grantingModule = `
+local nk = require("nakama")
+nk.register_rpc(function(context, payload)
+  local q = nk.json_decode(payload)
+  local validate, reply = nk["purchase_validate_" .. q.store]
+  if q.store == "huawei" then
+    reply = validate(context.user_id, q.signature, q.receipt, false)
+  else
+    reply = validate(context.user_id, q.receipt, false)
+  end
+  return tostring(nk.purchase_grant(reply.validated_purchases[1], {[q.store] = 1}))
+end, "buy")`
+
+// TestEachStoreGrantsOnceAcrossKill covers one-time purchases, which are all that Huawei, Samsung and Facebook have.
+// Each receipt is sent three times in a seeded order, and the node is killed while some are in flight.
+func TestEachStoreGrantsOnceAcrossKill(t *testing.T) {
+	t.Parallel()
+	const each, senders = 10, 8
+	mock, dir, modules, addr := storetest.New(t), t.TempDir(), t.TempDir(), program.FreeAddr(t)
+	program.Must(t, os.WriteFile(filepath.Join(modules, "main.lua"), []byte(grantingModule), 0o600))
+	flags := append(mock.Flags(t), "--script-dir", modules, "--client-addr", addr, "--shards", "1")
+	var bodies []string
+	for i := range each {
+		id := fmt.Sprint("-", i)
+		huawei, signature := mock.SellHuawei("h" + id)
+		for _, c := range [][2]string{{"apple", mock.Transaction("a" + id)}, {"google", mock.SellGoogle("g" + id)},
+			{"huawei", huawei}, {"samsung", mock.SellSamsung("s" + id)},
+			{"facebook_instant", storetest.FacebookReceipt(storetest.Secret, "f"+id)}} {
+			body := storetest.JSON(storetest.Object{"store": c[0], "receipt": c[1], "signature": signature})
+			bodies = append(bodies, body, body, body)
+		}
+	}
+	random := rand.New(rand.NewPCG(*purchaseSeed, 0))
+	random.Shuffle(len(bodies), func(i, j int) { bodies[i], bodies[j] = bodies[j], bodies[i] })
+	node := startKillable(t, dir, flags)
+	s, killAt := newShopper(t, addr), int32(each+random.IntN(len(bodies)/2))
+	var sent atomic.Int32
+	var all sync.WaitGroup
+	for part := range slices.Chunk(bodies, len(bodies)/senders) {
+		all.Go(func() {
+			for _, body := range part {
+				if s.retry(addr, "rpc/buy?unwrap", body); sent.Add(1) == killAt {
+					node.Kill()
+				}
+			}
+		})
+	}
+	program.Eventually(t, "the node is killed", node.Exited)
+	program.Start(t, dir, flags...)
+	all.Wait()
+	account := s.retry(addr, "account", "")
+	if n := len(regexp.MustCompile(fmt.Sprintf(`\\": ?%d[,}]`, each)).FindAllString(account, -1)); n != 5 {
+		t.Errorf("only %d stores granted %d purchases: %s", n, each, account)
+	}
+}
+
+// startKillable starts a single node that need not exit cleanly.
+func startKillable(t *testing.T, dir string, flags []string) *process.Process {
+	node, _, err := process.StartServer(t.Context(),
+		process.Command{Name: program.Path(t), Args: program.ServeArgs(dir, flags...), Stderr: os.Stderr})
+	program.Must(t, err)
+	t.Cleanup(node.Kill)
+	return node
+}
+
 // TestPurchaseCalls checks every purchase call, a hook and a notification on a single node.
 func TestPurchaseCalls(t *testing.T) {
 	t.Parallel()
@@ -186,7 +255,7 @@ func TestPurchaseCalls(t *testing.T) {
 }
 
 // TestPurchaseSurvivesRestore backs a node up while Google refuses acknowledgements. The restored node must send the
-// acknowledgement by itself, know the receipt, and list the purchase in the player's export.
+// acknowledgement by itself, know the receipt, and export the purchase with its refund, whose callback keeps failing.
 func TestPurchaseSurvivesRestore(t *testing.T) {
 	t.Parallel()
 	const acknowledge = storetest.Google + "products/gems/tokens/paid-token:acknowledge"
@@ -197,6 +266,14 @@ func TestPurchaseSurvivesRestore(t *testing.T) {
 	t.Run("before", func(t *testing.T) {
 		addr, admin := program.ServeHTTP(t, first, shopFlags(t, mock)...)
 		newShopper(t, addr).retry(addr, "rpc/buy?unwrap", receipt)
+		mock.Set(storetest.Google+"productsv2/tokens/paid-token", `{"orderId": "refunded-order",
+			"productLineItem": [{"productId": "gems"}], "purchaseStateContext": {"purchaseState": "CANCELLED"}}`)
+		newShopper(t, addr).retry(addr, "console/google/notifications/"+storetest.Secret, storetest.GoogleNotification(
+			"voidedPurchaseNotification", storetest.Object{"purchaseToken": "paid-token", "productType": 2}))
+		program.Eventually(t, "the refund's callback has failed", func() bool {
+			_, metrics := program.Fetch(t, admin, "/metrics", "")
+			return !strings.Contains(metrics, `throng_iap_notifications_retried_total{store="google"} 0`)
+		})
 		program.Run(t, "backup", "--http-addr", admin, "--admin-token-file", token, "--with-keys", file)
 	})
 	program.Run(t, "restore", "--data-dir", second, file)
@@ -210,7 +287,8 @@ func TestPurchaseSurvivesRestore(t *testing.T) {
 	export := program.Run(t, "admin", "user", "export", "device:shopper-0001", "--http-addr", admin,
 		"--admin-token-file", filepath.Join(second, secret.Admin.Base))
 	var all struct{ Purchases json.RawMessage }
-	if json.Unmarshal(export, &all) != nil || !strings.Contains(string(all.Purchases), "paid-token") {
+	if json.Unmarshal(export, &all) != nil || !regexp.MustCompile(
+		`(?s)paid-token.*waiting_notifications.*refunded-order`).Match(all.Purchases) {
 		t.Errorf("the export does not have the purchase: %s", export)
 	}
 }

@@ -209,6 +209,9 @@ groups:
       - {limit: netio/purchase.ReceiptBytesMax, hit: INVALID_ARGUMENT}
       - {limit: netio/purchase.BodyBytesMax, hit: UNAVAILABLE}
       - {limit: netio/purchase.RequestsMax, hit: UNAVAILABLE}
+      - {limit: grid/purchase.TasksMax, hit: "the store gets status 500 and retries"}
+      - {limit: grid/purchase.TaskAgeMax, hit: "the notification is dropped and logged"}
+      - {limit: netio/purchase.WorkersMax, hit: "the notification is stored and handled later"}
       - {limit: netio/purchase.AcknowledgementsMax, hit: "the acknowledgement is stored and sent later"}
 
   - title: Friends and notifications

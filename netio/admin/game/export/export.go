@@ -13,6 +13,7 @@ import (
 	"github.com/thronggrid/throng/grid/core/jsontext"
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/pack"
+	"github.com/thronggrid/throng/grid/purchase"
 	"github.com/thronggrid/throng/grid/script/backend"
 )
 
@@ -27,8 +28,11 @@ func read[Q grid.Request, R any](s Source, op grid.Operation[Q, R], q Q) (reply 
 	return op.Decode(new(pack.NewCursor(b)))
 }
 
+// Callbacks returns the stores' notifications about a purchase that have yet to reach the game.
+type Callbacks func(*purchase.Purchase) ([]*purchase.Notification, error)
+
 // Write writes a player's export. For a user without an account, only who.User needs to be set.
-func Write(to io.Writer, source Source, who *account.FindReply) error {
+func Write(to io.Writer, source Source, waiting Callbacks, who *account.FindReply) error {
 	v := NewAccount(who)
 	if err := source.Complete(v, who.User); err != nil {
 		return err
@@ -47,7 +51,7 @@ func Write(to io.Writer, source Source, who *account.FindReply) error {
 		{"ledger", e.ledger}, {"objects", e.objects},
 		{"friends", e.friends}, {"groups", e.groups}, {"notifications", e.notifications},
 		{"records", e.records}, {"messages", e.messages}, {"matches", e.matches},
-		{"purchases", e.purchases(false)}, {"subscriptions", e.purchases(true)},
+		{"purchases", e.purchases(false, waiting)}, {"subscriptions", e.purchases(true, waiting)},
 	} {
 		w.begin(list.name)
 		for cursor, more := []byte(nil), true; more && w.err == nil; more = cursor != nil {

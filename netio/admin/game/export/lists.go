@@ -182,16 +182,37 @@ func (o exporter) matches(cursor []byte) (items []any, next []byte, err error) {
 	return items, page.Next, err
 }
 
+// undelivered lists the payloads of the notifications that wait for their callbacks.
+type undelivered struct {
+	Payloads []string `json:"waiting_notifications,omitempty"`
+}
+
 // purchases returns the function that lists either one-time purchases or subscriptions.
-func (o exporter) purchases(subscriptions bool) func([]byte) ([]any, []byte, error) {
+func (o exporter) purchases(
+	subscriptions bool, waiting Callbacks,
+) func([]byte) ([]any, []byte, error) {
 	return func(cursor []byte) (items []any, next []byte, err error) {
 		page, err := read(o.source, purchase.List,
 			&purchase.ListRequest{Subscriptions: subscriptions, User: o.user, Cursor: cursor})
 		for _, p := range page.Purchases {
+			notifications, err := waiting(&p)
+			if err != nil {
+				return nil, nil, err
+			}
+			var u undelivered
+			for _, n := range notifications {
+				u.Payloads = append(u.Payloads, n.Payload)
+			}
 			if subscriptions {
-				items = append(items, nakama.NewValidatedSubscription(&p, time.Now().UnixMicro()))
+				items = append(items, struct {
+					nakama.ValidatedSubscription
+					undelivered
+				}{nakama.NewValidatedSubscription(&p, time.Now().UnixMicro()), u})
 			} else {
-				items = append(items, nakama.NewValidatedPurchase(&p))
+				items = append(items, struct {
+					nakama.ValidatedPurchase
+					undelivered
+				}{nakama.NewValidatedPurchase(&p), u})
 			}
 		}
 		return items, page.Next, err

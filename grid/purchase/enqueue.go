@@ -1,0 +1,145 @@
+package purchase
+
+import (
+	"cmp"
+	"context"
+
+	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/fault"
+	"github.com/thronggrid/throng/grid/record"
+)
+
+// marks holds numbers by ID: the counts of tasks, the times of each payment's latest refund and
+// reversal that a store has notified, and whether a subscription was ever reported as expired.
+var marks = &record.Table{
+	Name:    "iap_marks",
+	Key:     []record.Column{{Name: "id", Type: record.TypeUUID}},
+	Columns: []record.Column{{Name: "number", Type: record.TypeInt}},
+}
+
+// getNumber reads a row of marks or deliveries. It returns 0 if there is none.
+func getNumber(v record.Reader, t *record.Table, id grid.ID) (int64, error) {
+	row, err := v.Get(t, record.UUID(id))
+	if row == nil {
+		return 0, err
+	}
+	return row.Columns[0].Int(), err
+}
+
+func putNumber(tx record.Tx, t *record.Table, id grid.ID, n int64) error {
+	return tx.Put(t, &record.Row{
+		Key: []record.Value{record.UUID(id)}, Columns: []record.Value{record.Int(n)}})
+}
+
+// Notify records a notification, and queues its callback unless the game has no use for it. It
+// returns the stored purchase, and can be repeated.
+func (b *Backlog) Notify(ctx context.Context, n Notification) (stored *Purchase, err error) {
+	var before *Purchase
+	if err := b.Services.Records.View(ctx, func(v record.Reader) (err error) {
+		before, err = get(v, n.Purchase.Subscription, n.Purchase.Transaction)
+		return err
+	}); err != nil {
+		return nil, err
+	}
+	stored, err = Client{Calls: b.Services.Calls}.Save(ctx, n.Purchase)
+	if err != nil || n.Type == "" {
+		return stored, err
+	}
+	n.Purchase.Transaction = stored.Transaction
+	return stored, b.update(ctx,
+		func(tx record.Tx, now int64) error { return n.enqueue(tx, now, before) })
+}
+
+// enqueue queues the callback for a recorded notification. before is the purchase as it was stored
+// until then, or nil.
+func (n Notification) enqueue(tx record.Tx, now int64, before *Purchase) error {
+	stored, err := get(tx, n.Purchase.Subscription, n.Purchase.Transaction)
+	if err != nil || stored.User == (grid.ID{}) && !stored.Subscription {
+		return err // a one-time purchase never gains an owner
+	}
+	if err := deliver(tx, now, n.Key(), Done); fault.CodeOf(err) == fault.AlreadyExists {
+		return nil
+	} else if err != nil {
+		return err
+	}
+	if news, err := n.isNews(tx, before, stored); !news || err != nil {
+		return err
+	}
+	// Keep no personal data but the payload, and not even that if it is about a deleted player.
+	n.Purchase.User, n.Purchase.Notification = grid.ID{}, ""
+	limit := int64(TasksMax)
+	if stored.User == (grid.ID{}) {
+		if limit /= 2; !stored.unclaimed() {
+			n.Payload = "{}"
+		}
+	}
+	subject, task := stored.Subject(), Task{Store: stored.Store, Since: now, Notification: &n}
+	expired, err := getNumber(tx, marks, subject)
+	if err := cmp.Or(err, push(tx, subject, task, limit)); err != nil {
+		return err
+	}
+	switch grants := n.Type == Subscribed || n.Type == Renewed || n.Type == RefundReversed; {
+	case n.Type == Expired:
+		return putNumber(tx, marks, subject, 1)
+	case grants && stored.Subscription && !stored.Active(now) && expired+stored.Refunded != 0:
+		// The payment was overtaken by the subscription's end, which must remain the last word.
+		n.ID, n.Type = n.ID+" "+Expired, Expired
+		n.Purchase.Period, n.Purchase.Expires = stored.Period, stored.Expires
+		return push(tx, subject, task, limit)
+	}
+	return nil
+}
+
+// isNews reports whether a notification changes what the game knows about its payment. Refunds and
+// reversals must alternate, and a payment that was already refunded grants nothing.
+func (n *Notification) isNews(tx record.Tx, before, stored *Purchase) (bool, error) {
+	if !n.movesMoney() || n.Type == PartiallyRefunded {
+		return true, nil
+	}
+	payment := stored.Transaction + " " + n.Payment
+	refund, reversal := grid.UserID(Refunded, payment), grid.UserID(RefundReversed, payment)
+	refunded, err := getNumber(tx, marks, refund)
+	reversed, reversedErr := getNumber(tx, marks, reversal)
+	if err := cmp.Or(err, reversedErr); err != nil {
+		return false, err
+	}
+	report, told := n.Purchase, Purchase{Refunded: refunded, Reversed: reversed}
+	if n.Type == Subscribed || n.Type == Renewed {
+		return refunded == 0 && (stored.Refunded == 0 || stored.Period > report.Period), nil
+	}
+	// Without marks, the row stands in for what happened at feature level 3 or on Nakama.
+	if told == (Purchase{}) && before != nil && before.comparePeriod(&report) == 0 {
+		if told.Reversed = before.Reversed; n.Type == RefundReversed {
+			told.Refunded = before.Refunded
+		}
+	}
+	if n.Type == Refunded {
+		report.Refunded = cmp.Or(report.Refunded, report.AsOf, 1)
+	}
+	was := told.Refunded != 0
+	told.mergeRefund(&report)
+	is := told.Refunded != 0
+	return is != was && is == (n.Type == Refunded), cmp.Or(
+		putNumber(tx, marks, refund, told.Refunded), putNumber(tx, marks, reversal, told.Reversed))
+}
+
+// check reads the purchase of a queued notification, and reports whether the callback has become
+// wrong. An expiry is also wrong if the player has the product through another subscription.
+func (n *Notification) check(v record.Reader, now int64) (p *Purchase, outdated bool, err error) {
+	p, err = get(v, n.Purchase.Subscription, n.Purchase.Transaction)
+	if p == nil || n.movesMoney() {
+		return p, p == nil, err
+	}
+	if outdated = n.outdatedBy(p); outdated || n.Type != Expired || p.User == (grid.ID{}) {
+		return p, outdated, nil
+	}
+	same := ListRequest{User: p.User, Product: p.Product, Limit: PageMax}
+	page, err := v.Scan(Subscriptions, same.rows())
+	for _, row := range page.Rows {
+		other, err := parse(Subscriptions, row)
+		if err != nil || other.Transaction != p.Transaction && other.Active(now) {
+			return p, err == nil, err
+		}
+	}
+	return p, false, err
+}

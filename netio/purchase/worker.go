@@ -1,0 +1,209 @@
+package purchase
+
+import (
+	"context"
+	"errors"
+	"time"
+
+	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/fault"
+	"github.com/thronggrid/throng/grid/purchase"
+)
+
+const (
+	// WorkersMax is how many notifications a node works on at a time.
+	WorkersMax = 32
+
+	// taskTime covers verifying a message, or a callback with the largest script_timeout.
+	taskTime = 70 * time.Second
+)
+
+// Run retries the backlog's acknowledgements and tasks, including those that other nodes have left
+// behind. It returns when ctx ends, and does not interrupt the work that it has started.
+func (s *Stores) Run(ctx context.Context) {
+	for i, tick := 0, time.Tick(time.Second); ctx.Err() == nil; i++ {
+		if i%600 == 0 {
+			s.resumeAcknowledging(ctx)
+		}
+		x := s.settings.Load()
+		if s.backlog.Queues() && len(x.AppleNotificationIDs)+len(x.GoogleNotificationIDs) > 0 {
+			if err := s.poll(ctx); err != nil && ctx.Err() == nil && i%60 == 0 {
+				s.log.Warn("failed to read the stores' waiting notifications", "error", err)
+			}
+		}
+		select {
+		case <-tick:
+		case <-ctx.Done():
+		}
+	}
+}
+
+// poll starts the tasks that are due, and counts all that are waiting.
+func (s *Stores) poll(ctx context.Context) error {
+	subjects, err := s.backlog.Due(ctx)
+	for _, subject := range subjects {
+		s.start(ctx, subject)
+	}
+	for store := purchase.Apple; store <= purchase.Google && err == nil; store++ {
+		var n int64
+		if n, err = s.backlog.Waiting(ctx, store); err == nil {
+			s.count(store, func(x *Stats) { x.Waiting = n })
+		}
+	}
+	return err
+}
+
+// Drain stops taking work from the backlog, and waits until the running tasks have finished or ctx
+// ends. Notifications and acknowledgements are still stored afterwards, for any node to handle.
+func (s *Stores) Drain(ctx context.Context) {
+	s.mu.Lock()
+	s.drain()
+	s.mu.Unlock()
+	idle := make(chan struct{})
+	go func() {
+		s.running.Wait()
+		close(idle)
+	}()
+	select {
+	case <-idle:
+	case <-ctx.Done():
+	}
+}
+
+// Close is like Drain, but interrupts the running tasks. They stay in the backlog.
+func (s *Stores) Close() {
+	s.close()
+	s.Drain(context.Background())
+	s.http.CloseIdleConnections()
+}
+
+// spawn runs f in the background, unless the node is stopping.
+func (s *Stores) spawn(f func()) bool {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if s.draining.Err() != nil {
+		return false
+	}
+	s.running.Go(f)
+	return true
+}
+
+// start waits for a free worker, and has it run the subject's due tasks. The result is closed when
+// the worker is done, or at once if none was started.
+func (s *Stores) start(ctx context.Context, subject grid.ID) <-chan struct{} {
+	done := make(chan struct{})
+	select {
+	case s.workers <- struct{}{}:
+		release := func() { <-s.workers; close(done) }
+		if !s.spawn(func() { defer release(); s.work(subject) }) {
+			release()
+		}
+	case <-ctx.Done():
+		close(done)
+	}
+	return done
+}
+
+// startAndWait waits a limited time for the subject's tasks, so that a request's effects are
+// usually complete when it is answered.
+func (s *Stores) startAndWait(ctx context.Context, subject grid.ID, limit time.Duration) {
+	ctx, cancel := context.WithTimeout(ctx, limit)
+	defer cancel()
+	select {
+	case <-s.start(ctx, subject):
+	case <-ctx.Done():
+	}
+}
+
+// wake runs the callbacks that waited for a player to validate a subscription.
+func (s *Stores) wake(ctx context.Context, p *purchase.Purchase) {
+	if !p.Subscription || !s.backlog.Queues() {
+		return
+	}
+	if woken, err := s.backlog.Wake(ctx, p.Subject()); err != nil {
+		s.warn(p.Store, "failed to look for a subscription's waiting notifications", err)
+	} else if woken {
+		s.startAndWait(ctx, p.Subject(), time.Second)
+	}
+}
+
+// work runs a subject's due tasks, and the callbacks that they queue. If a table is unavailable,
+// the task stays due or its lease runs out, and poll finds it again.
+func (s *Stores) work(subject grid.ID) {
+	for s.draining.Err() == nil {
+		ctx, cancel := context.WithTimeout(s.closed, timeout)
+		t, err := s.backlog.Take(ctx, subject)
+		if cancel(); t == nil || err != nil {
+			return
+		}
+		queued, err := s.runTask(t)
+		s.settle(t, err)
+		for _, next := range queued {
+			s.work(next)
+		}
+	}
+}
+
+var errNoOwner = errors.New("no player has validated the subscription")
+
+// runTask runs a task and keeps its lease alive meanwhile.
+func (s *Stores) runTask(t *purchase.Task) (queued []grid.ID, _ error) {
+	ctx, cancel := context.WithTimeout(s.closed, taskTime)
+	defer cancel()
+	s.running.Go(func() {
+		for tick := time.Tick(purchase.LeaseTime / 5); ; {
+			select {
+			case <-tick:
+				_ = s.backlog.Renew(ctx, t) // the lease outlasts several failures
+			case <-ctx.Done():
+				return
+			}
+		}
+	})
+	n := t.Notification
+	if n == nil {
+		return s.session(t.Store, purchase.Credentials{}).process(ctx, t.Message)
+	}
+	if callback := s.callbacks(t.Store, n.Purchase.Subscription); callback == nil {
+		return nil, nil
+	} else if n.Purchase.User != (grid.ID{}) {
+		return nil, retryable(callback(ctx, n))
+	}
+	return nil, errNoOwner
+}
+
+// settle deletes or postpones a task that has run, and reports its failure.
+func (s *Stores) settle(t *purchase.Task, failure error) {
+	end, age := s.backlog.Finish, s.backlog.Services.Clock.Micros()-t.Since
+	switch {
+	case failure == nil:
+	case failure == errNoOwner: // routine for players who no longer open the game
+		s.log.Info("dropped a store's notification", append(about(t), "error", failure)...)
+	case fault.CodeOf(failure) != fault.Unavailable:
+		s.count(t.Store, func(x *Stats) { x.Notifications.Refused++ })
+		s.warn(t.Store, "refused a store's notification", failure)
+	case age < purchase.TaskAgeMax.Microseconds():
+		end = s.backlog.Postpone
+		s.count(t.Store, func(x *Stats) { x.Retries++ })
+		s.warn(t.Store, "a store's notification failed, and will be retried", failure)
+	default:
+		s.count(t.Store, func(x *Stats) { x.Abandoned++ })
+		s.log.Error("gave up on a store's notification; correct the player's goods by hand",
+			append(about(t), "error", failure)...)
+	}
+	// Record the outcome even during Close, because otherwise the callback would run again.
+	ctx, cancel := context.WithTimeout(context.Background(), 3*time.Second)
+	defer cancel()
+	if err := end(ctx, t); err != nil {
+		s.warn(t.Store, "failed to record the outcome of a notification, which will repeat", err)
+	}
+}
+
+// about returns the log attributes that identify a task.
+func about(t *purchase.Task) []any {
+	if n := t.Notification; n != nil {
+		return []any{"store", t.Store.String(), "type", n.Type, "product", n.Purchase.Product,
+			"transaction", n.Purchase.Transaction, "user", n.Purchase.User.String()}
+	}
+	return []any{"store", t.Store.String(), "message", t.Message}
+}

@@ -1,0 +1,222 @@
+package purchase
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"os"
+	"regexp"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/purchase"
+	"github.com/thronggrid/throng/netio/purchase/storetest"
+)
+
+// period returns the transaction of a subscription's nth month. The first ends in nine days.
+func (w *world) period(n int, changes ...object) string {
+	return w.Transaction("1", append(changes, object{"transactionId": fmt.Sprint(n), "productId": "vip",
+		"purchaseDate": 1.7e12 + n, "expiresDate": days(30*n - 21)})...)
+}
+
+func (w *world) waiting(store purchase.Store, want int64) {
+	w.Helper()
+	if n, err := w.backlog.Waiting(w.Context(), store); n != want || err != nil {
+		w.Errorf("%d tasks are waiting, want %d (%v)", n, want, err)
+	}
+}
+
+func TestFailedCallbacksAreRetriedInOrder(t *testing.T) {
+	w := newWorld(t)
+	w.subscribe(purchase.Apple, w.period(1))
+	w.during = func() error { return errors.New("the callback fails") }
+	w.apple("DID_RENEW", w.period(2))
+	w.apple("REFUND", w.period(2))
+	w.skip(999 * time.Millisecond)
+	w.told("RENEWED vip")
+	w.skip(time.Hour)
+	w.skip(29 * time.Minute)
+	w.told("RENEWED vip")
+	w.want(w.stores.Stats()[purchase.Apple].Waiting, "2")
+	w.restart()
+	w.during = nil
+	w.skip(2 * time.Minute)
+	w.told("RENEWED vip, REFUNDED vip")
+	w.waiting(purchase.Apple, 0)
+}
+
+func TestGivingUpIsLoud(t *testing.T) {
+	w := newWorld(t)
+	w.subscribe(purchase.Apple, w.period(1))
+	w.during = func() error { return errors.New("the callback fails") }
+	w.apple("DID_RENEW", w.period(2))
+	w.apple("SUBSCRIBED", w.Transaction("ownerless", object{"expiresDate": days(1)}))
+	w.skip(purchase.TaskAgeMax - time.Second)
+	w.waiting(purchase.Apple, 2)
+	w.skip(24 * time.Hour)
+	w.waiting(purchase.Apple, 0)
+	s := w.stores.Stats()[purchase.Apple]
+	w.want([]uint64{s.Retries, s.Abandoned}, "[2 1]")
+	w.want(regexp.MustCompile(`level=ERROR msg="gave up.*`).FindString(w.logged), "RENEWED product=vip transaction=1 ")
+	w.want(w.logged, "transaction=ownerless")
+}
+
+func TestStoreOutageIsRetried(t *testing.T) {
+	w := newWorld(t)
+	w.setGoogle("a", "ACTIVE", -30, nil, item("vip", 1, "1"))
+	w.subscribe(purchase.Google, storetest.GoogleReceipt("a"))
+	w.Set(storetest.Google+"subscriptionsv2/tokens/a", 503)
+	w.google("a", 2)
+	w.restart()
+	w.setGoogle("a", "ACTIVE", -30, nil, item("vip", 31, "1..0"))
+	w.skip(time.Second)
+	w.told("RENEWED vip")
+}
+
+func TestFullQueueAsksTheStoreToRetry(t *testing.T) {
+	w := newWorld(t)
+	body := w.Notification("SUBSCRIBED", w.period(1))
+	m, err := w.stores.session(purchase.Apple, purchase.Credentials{}).parse(body)
+	subject, stored := grid.UserID("apple message", m.id), -1
+	for ; err == nil; stored++ { // fill the message's share of the queue
+		subject[14], subject[15] = byte(stored>>8), byte(stored)
+		err = w.backlog.Accept(t.Context(), subject, purchase.Apple, "")
+	}
+	w.want(fmt.Sprint(16*stored), fmt.Sprint(purchase.TasksMax))
+	w.want(w.post(appleHook, body), "500 nothing")
+}
+
+func TestDeadNodeLosesItsLease(t *testing.T) {
+	w := newWorld(t)
+	w.subscribe(purchase.Apple, w.period(1))
+	w.stores.Drain(t.Context())
+	p := purchase.Purchase{Subscription: true, Transaction: "1", Product: "vip"}
+	_, err := w.backlog.Notify(t.Context(), purchase.Notification{ID: "n", Type: purchase.Renewed, Purchase: p})
+	task, takeErr := w.backlog.Take(t.Context(), p.Subject())
+	w.restart()
+	w.skip(purchase.LeaseTime - time.Second)
+	w.want(errors.Join(err, takeErr, w.backlog.Renew(t.Context(), task)), "<nil>")
+	w.subscribe(purchase.Apple, w.period(1))
+	w.skip(purchase.LeaseTime - time.Second)
+	w.told("")
+	w.skip(time.Second)
+	w.told("RENEWED vip")
+}
+
+func TestDrainFinishesRunningCallbacks(t *testing.T) {
+	w := newWorld(t)
+	w.subscribe(purchase.Apple, w.period(1))
+	running, release := make(chan struct{}), make(chan struct{})
+	w.during = func() error {
+		close(running)
+		<-release
+		return nil
+	}
+	go w.send(appleHook, w.Notification("DID_RENEW", w.period(2)))
+	<-running
+	impatient, cancel := context.WithCancel(t.Context())
+	cancel()
+	w.stores.Drain(impatient)
+	w.want(w.send(appleHook, w.Notification("DID_RENEW", w.period(3))).Code, "200")
+	close(release)
+	w.stores.Drain(t.Context())
+	w.waiting(purchase.Apple, 1)
+	w.told("RENEWED vip")
+	w.restart()
+	w.during = nil
+	w.skip(0)
+	w.told("RENEWED vip")
+}
+
+func TestRestoreAfterDeletion(t *testing.T) {
+	w := newWorld(t)
+	w.subscribe(purchase.Apple, w.period(1))
+	w.during = func() error { return errors.New("the callback fails") }
+	w.apple("DID_RENEW", w.period(2))
+	w.told("RENEWED vip")
+	w.want(purchase.Feature.DeleteUser(t.Context(), w.backlog.Services.Records, ann), "<nil>")
+	w.waiting(purchase.Apple, 0)
+	w.during = nil
+	w.apple("DID_RENEW", w.period(3))
+	w.want(w.validate(purchase.Receipt{Subscription: true, User: bob, Data: w.period(1)}),
+		"user=2 seen=true refunded=false active=true")
+	if all := w.callbacks(); len(all) != 1 || all[0].Purchase.User != bob || all[0].Payload != "{}" {
+		t.Errorf("the renewal without an owner gave %+v", all)
+	}
+	w.want(w.subscribe(purchase.Apple, w.period(3)), "user=2")
+}
+
+func TestReviewerGetsEarlyNotification(t *testing.T) {
+	w := newWorld(t)
+	w.settings.Sandbox = []string{ann.String()}
+	jws := w.period(1, object{"environment": "Sandbox", "appAccountToken": bob.String()})
+	w.apple("SUBSCRIBED", jws)
+	w.told("")
+	w.want(w.subscribe(purchase.Apple, jws), "user=1")
+	w.told("SUBSCRIBED vip")
+}
+
+func TestLevel3LeavesRetriesToTheStore(t *testing.T) {
+	w := newWorld(t)
+	w.shards.SetLevel(3)
+	first := w.period(1)
+	subscribed := w.Notification("SUBSCRIBED", first)
+	refund := w.Notification("REFUND", w.period(1, object{"revocationDate": days(-1)}))
+	w.want(w.post(appleHook, subscribed), "500 nothing")
+	w.subscribe(purchase.Apple, first)
+	w.during = func() error { return errors.New("the callback fails") }
+	w.want(w.post(appleHook, subscribed), "500 SUBSCRIBED")
+	w.during = nil
+	w.want(w.post(appleHook, subscribed), "200 SUBSCRIBED")
+	w.want(w.post(appleHook, refund), "200 REFUNDED")
+	w.waiting(purchase.Apple, 0)
+
+	// Without stored links, a chain of tokens is followed through Google.
+	w.setGoogle("a", "ACTIVE", -3, nil, item("vip", 1, "1"))
+	w.subscribe(purchase.Google, storetest.GoogleReceipt("a"))
+	w.setGoogle("b", "EXPIRED", -2, object{"linkedPurchaseToken": "a"}, item("vip", -1, "2"))
+	w.setGoogle("c", "ACTIVE", -1, object{"linkedPurchaseToken": "b"}, item("vip", 9, "3"))
+	w.google("c", 4)
+	w.google("b", 13)
+	w.told("SUBSCRIBED vip")
+	link, _ := w.backlog.Linked(t.Context(), "c")
+
+	w.shards.SetLevel(4)
+	if later, err := w.backlog.Linked(t.Context(), "c"); link+later != "" || err != nil {
+		t.Errorf("level 3 stored the link %q (%v)", later, err)
+	}
+	w.want(w.post(appleHook, subscribed), "200 nothing")
+	w.want(w.post(appleHook, refund), "200 nothing")
+	w.want(w.post(appleHook, w.Notification("REFUND_REVERSED", first)), "200 REFUND_REVERSED")
+}
+
+// TestManualListsEvents compares the tables of events in the manual with those that the server uses.
+func TestManualListsEvents(t *testing.T) {
+	page, err := os.ReadFile("../../docs/howto/purchases.md")
+	if err != nil {
+		t.Fatal(err)
+	}
+	google := map[string]string{}
+	for _, table := range []map[int]googleEvent{googleEvents, googleRefunds} {
+		for _, e := range table {
+			google[e.name] = e.callback
+		}
+	}
+	for store, want := range map[string]map[string]string{"Apple": appleEvents, "Google": google} {
+		_, section, _ := strings.Cut(string(page), "### "+store+"'s events\n")
+		section, _, _ = strings.Cut(section, "\n#")
+		got := map[string]string{}
+		rows := regexp.MustCompile("(?m)^\\| (`.*?) \\|.*\\| (?:`(\\w+)`|none) \\|$")
+		for _, row := range rows.FindAllStringSubmatch(section, -1) {
+			for _, event := range regexp.MustCompile("`(.*?)`").FindAllStringSubmatch(row[1], -1) {
+				got[event[1]] = row[2]
+			}
+		}
+		if !maps.Equal(got, want) {
+			t.Errorf("the manual has these events of %s:\n%v\nwant:\n%v", store, got, want)
+		}
+	}
+}
