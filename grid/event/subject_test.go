@@ -96,7 +96,8 @@ func TestEveryCharacterGivesAValidEvent(t *testing.T) {
 }
 
 func FuzzEveryType(f *testing.F) {
-	for _, text := range []string{"", " ", "\u00a0\u2028", "a\nb", "\x7f\u0085", "\ufdd0\uffff\U0010fffe",
+	for _, text := range []string{"", " ", "\u00a0\u2028", "a\nb", "\x7f\u0085",
+		"\ufdd0\uffff\U0010fffe",
 		"\xff\xc0\x80",
 		"\xed\xa0\x80", `\ud800`, `","data":{`, `x,`, `,"subject":"`, `\`, "é😀"} {
 		f.Add(text)
