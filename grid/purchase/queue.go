@@ -41,6 +41,7 @@ var tasks = &record.Table{
 type Task struct {
 	Store        Store
 	Since        int64         // when the task was added, in Unix microseconds
+	Failures     int           `json:",omitempty"`
 	Message      string        `json:",omitempty"`
 	Notification *Notification `json:",omitempty"` // nil for a message
 
@@ -226,10 +227,11 @@ func (b *Backlog) Renew(ctx context.Context, t *Task) error {
 	})
 }
 
-// Postpone releases a task that failed. The pause is half of its age, from a second to an hour.
+// Postpone releases a task that failed. The pause doubles each time, from a second to an hour.
 func (b *Backlog) Postpone(ctx context.Context, t *Task) error {
 	return b.changeLeased(ctx, t, func(tx record.Tx, t *Task, now int64) error {
-		t.due, t.lease = now+min(max((now-t.Since)/2, 1e6), time.Hour.Microseconds()), 0
+		pause := min(time.Second<<min(t.Failures, 12), time.Hour)
+		t.due, t.lease, t.Failures = now+pause.Microseconds(), 0, t.Failures+1
 		return t.put(tx)
 	})
 }

@@ -38,12 +38,12 @@ func TestFailedCallbacksAreRetriedInOrder(t *testing.T) {
 	w.skip(999 * time.Millisecond)
 	w.told("RENEWED vip")
 	w.skip(time.Hour)
-	w.skip(29 * time.Minute)
+	w.skip(1999 * time.Millisecond)
 	w.told("RENEWED vip")
 	w.want(w.stores.Stats()[purchase.Apple].Waiting, "2")
 	w.restart()
 	w.during = nil
-	w.skip(2 * time.Minute)
+	w.skip(time.Millisecond)
 	w.told("RENEWED vip, REFUNDED vip")
 	w.waiting(purchase.Apple, 0)
 }
