@@ -1,7 +1,9 @@
 package node
 
 import (
+	"cmp"
 	"context"
+	"sync"
 	"sync/atomic"
 	"time"
 )
@@ -29,7 +31,7 @@ func (n *Node) stopPlan() stopPlan {
 const (
 	// checkedWithin is how recent a health check must be for a stop to wait for load balancers.
 	checkedWithin = 2 * time.Minute
-	// callWaitMax is how long a step of the stop waits for functions and hooks that are running.
+	// callWaitMax is how long the last node's matches wait for running functions and hooks.
 	callWaitMax = 10 * time.Second
 )
 
@@ -55,13 +57,16 @@ func (n *Node) answersHealthCheck() bool {
 	return true
 }
 
-// drain moves the clients to other nodes, and finishes the work that the node has accepted.
+// drain moves the clients to other nodes, and finishes the work that the node has accepted. The
+// tasks in n.background keep running, and are cancelled afterwards.
 func (n *Node) drain(ctx context.Context) {
 	plan := n.stopPlan()
 	ctx, cancel := context.WithTimeout(ctx, plan.work)
 	defer cancel()
 	n.announceStop(ctx, plan.notice)
 	n.edge.StopAccepting()
+	var background sync.WaitGroup // work that other nodes take on from here
+	background.Go(func() { n.stores.Drain(ctx) })
 	if len(scriptCluster{Node: n}.Live()) < 2 && n.matches.Stats().Running > 0 {
 		// No other node takes these matches, so they end while their players can still be told.
 		// Running functions may need them, and finish first.
@@ -70,14 +75,14 @@ func (n *Node) drain(ctx context.Context) {
 		n.edge.AwaitRequests(requests)
 		n.matches.Close(ctx)
 	}
-	if err := n.edge.Shutdown(ctx); err != nil {
-		n.log.Warn("the stop cut off clients; raise shutdown_timeout if that happens often",
-			"error", err)
-	}
+	err := n.edge.Shutdown(ctx)
+	n.matcher.Finish(ctx) // last, because no other node matches players while this one leads
+	background.Wait()
 	n.scripts.AwaitJobs(ctx)
-	hooks, cancel := context.WithTimeout(ctx, callWaitMax)
-	defer cancel()
-	n.matcher.Finish(hooks)
+	if ctx.Err() != nil {
+		n.log.Warn("the stop cut off work in progress; consider raising shutdown_timeout",
+			"error", cmp.Or(err, ctx.Err()))
+	}
 }
 
 // announceStop serves normally while load balancers notice that the node is not ready. Meanwhile,

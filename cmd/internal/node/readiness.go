@@ -1,6 +1,7 @@
 package node
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -26,22 +27,17 @@ type standing struct {
 // one is ready, and a follower cannot tell from its own log how far behind it is.
 func (n *Node) watchStanding(ctx context.Context) {
 	var before *admin.Cluster
-	for restored := false; ; {
-		pause := compareCatchingUp
+	for pause := compareCatchingUp; ; {
 		if survey, err := n.core.Cluster.Survey(ctx, false); err == nil {
 			now := clusterOf(survey, false)
-			s := standing{allFull: allFull(now.Nodes)}
-			if !restored {
-				s.behind = missingReplica(now)
-				restored = s.behind == ""
-			} else {
-				s.behind = laggingReplica(before, now)
+			s := standing{laggingReplica(cmp.Or(before, now), now), allFull(now.Nodes)}
+			if pause == compareCatchingUp {
+				if s.behind = cmp.Or(missingReplica(now), s.behind); s.behind == "" {
+					pause = compareEvery
+				}
 			}
 			n.standing.Store(&s)
 			before = now
-		}
-		if restored {
-			pause = compareEvery
 		}
 		select {
 		case <-ctx.Done():

@@ -13,11 +13,13 @@ import (
 	"sync"
 	"syscall"
 	"testing"
+	"time"
 
 	"github.com/gobwas/ws/wsutil"
 
 	"github.com/thronggrid/throng/bench/process"
 	"github.com/thronggrid/throng/bench/process/program"
+	"github.com/thronggrid/throng/netio/purchase/storetest"
 )
 
 // stopModule runs each kind of server code. Each reports to the test, waits for it, writes, and reports again.
@@ -32,6 +34,7 @@ nk.register_rpc(function(_, name) work(name) return name end, "work")
 nk.register_rt_before(function(_, e) work("before") return e end, "StatusUpdate")
 nk.register_rt_after(function() work("after") end, "StatusUpdate")
 nk.register_matchmaker_matched(function() work("matched") end)
+nk.register_purchase_notification_apple(function() work("refund") end)
 nk.register_shutdown(function() nk.http_request(URL .. "/end/shutdown", "GET", {}) end)
 if JOB then nk.register_cron(function() work("job") end, "job", "* * * * * * *") end`
 
@@ -158,6 +161,33 @@ func TestStopFinishesAcceptedWork(t *testing.T) {
 		if got := n.count("/end/" + name); got != 1 {
 			t.Errorf("%s finished %d times", name, got)
 		}
+	}
+}
+
+// A purchase callback can outlast the reply to the store.
+func TestStopFinishesPurchaseCallback(t *testing.T) {
+	t.Parallel()
+	mock := storetest.New(t)
+	n := startStopping(t, false, nil, mock.Flags(t)...)
+	token, receipt := login(t, n.client, "player-refund"), mock.Transaction("a")
+	for _, request := range [][2]string{
+		{"iap/purchase/apple", storetest.JSON(storetest.Object{"receipt": receipt})},
+		{"console/apple/notifications/" + storetest.Secret, mock.Notification("REFUND", receipt)},
+	} {
+		q, _ := http.NewRequest("POST", "http://"+n.client+"/v2/"+request[0], strings.NewReader(request[1]))
+		q.Header.Set("Authorization", "Bearer "+token)
+		r, err := http.DefaultClient.Do(q)
+		program.Must(t, err)
+		if r.Body.Close(); r.StatusCode != http.StatusOK {
+			t.Fatal(request[0], r.Status)
+		}
+	}
+	n.await("/begin/refund")
+	n.terminate()
+	defer time.AfterFunc(2*time.Second, n.release).Stop() // a node that did not wait would be gone by then
+	program.Must(t, n.Wait())
+	if got := n.count("/end/refund"); got != 1 {
+		t.Errorf("the callback finished %d times", got)
 	}
 }
 
