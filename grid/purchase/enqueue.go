@@ -3,6 +3,7 @@ package purchase
 import (
 	"cmp"
 	"context"
+	"errors"
 
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/fault"
@@ -34,48 +35,98 @@ func putNumber(tx record.Tx, t *record.Table, id grid.ID, n int64) error {
 // Notify records a notification, and queues its callback unless the game has no use for it. It
 // returns the stored purchase, and can be repeated.
 func (b *Backlog) Notify(ctx context.Context, n Notification) (stored *Purchase, err error) {
-	var before *Purchase
-	if err := b.Services.Records.View(ctx, func(v record.Reader) (err error) {
-		before, err = get(v, n.Purchase.Subscription, n.Purchase.Transaction)
-		return err
-	}); err != nil {
-		return nil, err
+	if n.Type == Refunded || n.Type == RefundReversed {
+		if err := b.Services.Records.Update(ctx, n.seedMarks); err != nil {
+			return nil, err
+		}
 	}
 	stored, err = Client{Calls: b.Services.Calls}.Save(ctx, n.Purchase)
 	if err != nil || n.Type == "" {
 		return stored, err
 	}
 	n.Purchase.Transaction = stored.Transaction
-	return stored, b.update(ctx,
-		func(tx record.Tx, now int64) error { return n.enqueue(tx, now, before) })
+	return stored, b.update(ctx, n.enqueue)
 }
 
-// enqueue queues the callback for a recorded notification. before is the purchase as it was stored
-// until then, or nil.
-func (n Notification) enqueue(tx record.Tx, now int64, before *Purchase) error {
+// readMarks returns the keys of a payment's marks, and their values as a purchase.
+func (n *Notification) readMarks(tx record.Tx) (refund, reversal grid.ID, p Purchase, err error) {
+	payment := n.Purchase.Transaction + " " + n.Payment
+	refund, reversal = grid.UserID(Refunded, payment), grid.UserID(RefundReversed, payment)
+	if p.Refunded, err = getNumber(tx, marks, refund); err == nil {
+		p.Reversed, err = getNumber(tx, marks, reversal)
+	}
+	return refund, reversal, p, err
+}
+
+// seedMarks lets the row stand in for what happened at feature level 3 or on Nakama, if the payment
+// has no marks. It runs before the row changes, so that a retry reaches the same result.
+func (n *Notification) seedMarks(tx record.Tx) error {
+	refund, reversal, told, err := n.readMarks(tx)
+	if err != nil || told != (Purchase{}) {
+		return err
+	}
+	row, err := get(tx, n.Purchase.Subscription, n.Purchase.Transaction)
+	if row == nil || row.comparePeriod(&n.Purchase) != 0 {
+		return err
+	}
+	if n.Type == RefundReversed {
+		told.Refunded = row.Refunded
+	}
+	return cmp.Or(
+		putNumber(tx, marks, refund, told.Refunded), putNumber(tx, marks, reversal, row.Reversed))
+}
+
+// UndoesRefund reports whether a reversal follows its refund, at feature level 3. Call it before
+// recording the reversal. The answer is remembered for the store's retries.
+func (b *Backlog) UndoesRefund(ctx context.Context, n *Notification) (undoes bool, _ error) {
+	key := grid.UserID(RefundReversed, n.ID)
+	err := b.Services.Records.Update(ctx, func(tx record.Tx) error {
+		known, err := getNumber(tx, deliveries, key)
+		row, rowErr := get(tx, n.Purchase.Subscription, n.Purchase.Transaction)
+		// The row does not show the refund of an earlier period.
+		undoes = known != 0 || row != nil &&
+			(row.Refunded != 0 || row.Subscription && row.comparePeriod(&n.Purchase) < 0)
+		if err := cmp.Or(err, rowErr); err != nil || !undoes {
+			return err
+		}
+		return putNumber(tx, deliveries, key, forever)
+	})
+	return undoes, err
+}
+
+// ErrUnowned means that a callback was not queued, because too many are waiting for a player.
+var ErrUnowned = errors.New("too many notifications are waiting for a player to validate")
+
+// enqueue queues the callback for a recorded notification.
+func (n Notification) enqueue(tx record.Tx, now int64) error {
 	stored, err := get(tx, n.Purchase.Subscription, n.Purchase.Transaction)
 	if err != nil || stored.User == (grid.ID{}) && !stored.Subscription {
 		return err // a one-time purchase never gains an owner
 	}
-	if err := deliver(tx, now, n.Key(), Done); fault.CodeOf(err) == fault.AlreadyExists {
+	err = n.eachKey(func(key grid.ID) error { return deliver(tx, now, key, Done) })
+	if fault.CodeOf(err) == fault.AlreadyExists {
 		return nil
 	} else if err != nil {
 		return err
 	}
-	if news, err := n.isNews(tx, before, stored); !news || err != nil {
+	if news, err := n.isNews(tx, stored); !news || err != nil {
 		return err
 	}
 	// Keep no personal data but the payload, and not even that if it is about a deleted player.
 	n.Purchase.User, n.Purchase.Notification = grid.ID{}, ""
-	limit := int64(TasksMax)
+	n.Purchase.SeenBefore = stored.Response != ""
 	if stored.User == (grid.ID{}) {
-		if limit /= 2; !stored.unclaimed() {
+		count, err := getNumber(tx, marks, laneOf(stored.Store, stored.Subject()[0]))
+		if err != nil || count >= TasksMax/2/lanes {
+			return cmp.Or(err, ErrUnowned)
+		}
+		if !stored.unclaimed() {
 			n.Payload = "{}"
 		}
 	}
 	subject, task := stored.Subject(), Task{Store: stored.Store, Since: now, Notification: &n}
 	expired, err := getNumber(tx, marks, subject)
-	if err := cmp.Or(err, push(tx, subject, task, limit)); err != nil {
+	if err := cmp.Or(err, push(tx, subject, task)); err != nil {
 		return err
 	}
 	switch grants := n.Type == Subscribed || n.Type == Renewed || n.Type == RefundReversed; {
@@ -85,33 +136,24 @@ func (n Notification) enqueue(tx record.Tx, now int64, before *Purchase) error {
 		// The payment was overtaken by the subscription's end, which must remain the last word.
 		n.ID, n.Type = n.ID+" "+Expired, Expired
 		n.Purchase.Period, n.Purchase.Expires = stored.Period, stored.Expires
-		return push(tx, subject, task, limit)
+		return push(tx, subject, task)
 	}
 	return nil
 }
 
 // isNews reports whether a notification changes what the game knows about its payment. Refunds and
 // reversals must alternate, and a payment that was already refunded grants nothing.
-func (n *Notification) isNews(tx record.Tx, before, stored *Purchase) (bool, error) {
+func (n *Notification) isNews(tx record.Tx, stored *Purchase) (bool, error) {
 	if !n.movesMoney() || n.Type == PartiallyRefunded {
 		return true, nil
 	}
-	payment := stored.Transaction + " " + n.Payment
-	refund, reversal := grid.UserID(Refunded, payment), grid.UserID(RefundReversed, payment)
-	refunded, err := getNumber(tx, marks, refund)
-	reversed, reversedErr := getNumber(tx, marks, reversal)
-	if err := cmp.Or(err, reversedErr); err != nil {
+	refund, reversal, told, err := n.readMarks(tx)
+	if err != nil {
 		return false, err
 	}
-	report, told := n.Purchase, Purchase{Refunded: refunded, Reversed: reversed}
+	report := n.Purchase
 	if n.Type == Subscribed || n.Type == Renewed {
-		return refunded == 0 && (stored.Refunded == 0 || stored.Period > report.Period), nil
-	}
-	// Without marks, the row stands in for what happened at feature level 3 or on Nakama.
-	if told == (Purchase{}) && before != nil && before.comparePeriod(&report) == 0 {
-		if told.Reversed = before.Reversed; n.Type == RefundReversed {
-			told.Refunded = before.Refunded
-		}
+		return told.Refunded == 0 && (stored.Refunded == 0 || stored.Period > report.Period), nil
 	}
 	if n.Type == Refunded {
 		report.Refunded = cmp.Or(report.Refunded, report.AsOf, 1)

@@ -31,10 +31,21 @@ type Notification struct {
 	Purchase Purchase
 	Payload  string // the store's details as JSON, for scripts
 	Payment  string // the store's ID of the payment that the notification is about
+	// OldID is the ID that release d3e51e44 gives a payment's notification, if that differs from ID.
+	// A duplicate may reach either release during an upgrade, so both IDs are checked and recorded.
+	OldID string `json:"-"`
 }
 
 // Key returns a UUID that is the same for all duplicates of the notification.
 func (n *Notification) Key() grid.ID { return grid.UserID(n.Purchase.Store.String(), n.ID) }
+
+// eachKey calls f with each key that marks the notification as handled, until f fails.
+func (n *Notification) eachKey(f func(grid.ID) error) error {
+	if err := f(n.Key()); err != nil || n.OldID == "" || n.OldID == n.ID {
+		return err
+	}
+	return f(grid.UserID(n.Purchase.Store.String(), n.OldID))
+}
 
 // Callback runs the game's code for a notification.
 type Callback func(context.Context, *Notification) error
@@ -73,10 +84,13 @@ func (c Client) Notify(ctx context.Context, n Notification, callback Callback) e
 	}
 	n.describe(p)
 	step := func(s Step) error {
-		_, err := call.Do(ctx, c.Calls, backend, Deliver, &DeliverRequest{n.Key(), s})
-		return err
+		return n.eachKey(func(key grid.ID) error {
+			_, err := call.Do(ctx, c.Calls, backend, Deliver, &DeliverRequest{key, s})
+			return err
+		})
 	}
 	if err := step(Begin); fault.CodeOf(err) == fault.AlreadyExists {
+		_ = step(Done) // release the first key if only the second was marked
 		return nil
 	} else if err != nil {
 		return err

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"encoding/json"
+	"errors"
 	"time"
 
 	"github.com/thronggrid/throng/grid"
@@ -86,8 +87,8 @@ func firstTask(v record.Reader, r record.Range) (*Task, error) {
 
 func laneOf(store Store, n byte) grid.ID { return grid.ID{byte(store), n % lanes} }
 
-// push appends a task to a queue, unless the store already has about limit tasks.
-func push(tx record.Tx, subject grid.ID, t Task, limit int64) error {
+// push appends a task to a queue, unless the store already has about TasksMax tasks.
+func push(tx record.Tx, subject grid.ID, t Task) error {
 	r, lane := queueOf(subject), laneOf(t.Store, subject[0])
 	r.Backward = true
 	last, err := firstTask(tx, r)
@@ -95,7 +96,7 @@ func push(tx record.Tx, subject grid.ID, t Task, limit int64) error {
 	if err := cmp.Or(err, countErr); err != nil {
 		return err
 	}
-	if count >= limit/lanes {
+	if count >= TasksMax/lanes {
 		return Unavailable("too many notifications are waiting")
 	}
 	if t.subject, t.due = subject, t.Since; last != nil {
@@ -134,7 +135,7 @@ func (b *Backlog) Accept(ctx context.Context, subject grid.ID, store Store, mess
 		if t, err := firstTask(tx, queueOf(subject)); t != nil || err != nil {
 			return err
 		}
-		return push(tx, subject, Task{Store: store, Since: now, Message: message}, TasksMax)
+		return push(tx, subject, Task{Store: store, Since: now, Message: message})
 	})
 }
 
@@ -199,21 +200,27 @@ func (b *Backlog) Take(ctx context.Context, subject grid.ID) (taken *Task, _ err
 		}
 		t.due, t.lease, taken = now+LeaseTime.Microseconds(), now, t
 		if err = t.put(tx); stored != nil {
+			// A validation since the refund has granted the goods by itself.
+			seen := stored.Subscription || t.Notification.Purchase.SeenBefore
 			t.Notification.describe(stored)
+			t.Notification.Purchase.SeenBefore = t.Notification.Purchase.SeenBefore && seen
 		}
 		return err
 	})
 	return taken, err
 }
 
-// changeLeased calls f with the stored form of a task, unless another node has taken it over.
+// ErrLeaseLost means that another worker has taken a task over.
+var ErrLeaseLost = errors.New("another worker has taken the notification over")
+
+// changeLeased calls f with the stored form of a task, or returns ErrLeaseLost.
 func (b *Backlog) changeLeased(
 	ctx context.Context, t *Task, f func(tx record.Tx, stored *Task, now int64) error,
 ) error {
 	return b.update(ctx, func(tx record.Tx, now int64) error {
 		stored, err := firstTask(tx, queueOf(t.subject))
 		if err != nil || stored == nil || stored.number != t.number || stored.lease != t.lease {
-			return err
+			return cmp.Or(err, ErrLeaseLost)
 		}
 		return f(tx, stored, now)
 	})

@@ -123,7 +123,10 @@ func (s session) confirmSubscription(
 		case n.Type == purchase.Subscribed:
 			id = ""
 		case n.Type == purchase.Renewed:
-			id = cmp.Or(order, id)
+			if id = cmp.Or(order, id); len(x.items) == 1 {
+				n.OldID = fmt.Sprintf("%s %s %s[{%s %s %v}]", c.PurchaseToken, n.Type,
+					x.LatestOrderID, item.ProductID, order, item.ExpiryTime)
+			}
 		case n.Type == purchase.Cancelled: // a player can cancel several times in one period
 			id += c.message
 		}

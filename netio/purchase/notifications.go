@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"crypto/subtle"
+	"errors"
 	"fmt"
 	"io"
 	"net/http"
@@ -133,7 +134,7 @@ func retryable(err error) error {
 func (s session) process(ctx context.Context, body string) (subjects []grid.ID, _ error) {
 	m, err := s.parse(body)
 	if err != nil || m == nil {
-		return nil, err
+		return nil, retryable(err) // the node that accepted it may have a newer configuration
 	}
 	r, err := m.confirm(ctx)
 	if err != nil {
@@ -152,10 +153,13 @@ func (s session) process(ctx context.Context, body string) (subjects []grid.ID, 
 			subjects = append(subjects, p.Subject())
 			p, err = s.backlog.Notify(ctx, n)
 		} else if allowed {
+			p, err = s.saveUnqueued(ctx, &n)
 			inline = append(inline, n)
-			p, err = client.Save(ctx, *p)
 		}
-		if err != nil {
+		if errors.Is(err, purchase.ErrUnowned) { // a retry would take the room of paying players
+			s.count(s.store, func(x *Stats) { x.Abandoned++ })
+			s.warn(s.store, "recorded a store's notification, but dropped its callback", err)
+		} else if err != nil {
 			return subjects, retryable(err)
 		}
 		owned = owned || allowed && p.User != grid.ID{}
@@ -165,6 +169,21 @@ func (s session) process(ctx context.Context, body string) (subjects []grid.ID, 
 		err = cmp.Or(client.Notify(ctx, n, s.callbacks(s.store, n.Purchase.Subscription)), err)
 	}
 	return subjects, retryable(err)
+}
+
+// saveUnqueued records a notification at feature level 3. It clears the type of a reversal that has
+// overtaken its refund, because the game has taken nothing that it could give back.
+func (s session) saveUnqueued(
+	ctx context.Context, n *purchase.Notification,
+) (*purchase.Purchase, error) {
+	if n.Type == purchase.RefundReversed {
+		if undoes, err := s.backlog.UndoesRefund(ctx, n); err != nil {
+			return nil, err
+		} else if !undoes {
+			n.Type = ""
+		}
+	}
+	return purchase.Client{Calls: s.backlog.Services.Calls}.Save(ctx, n.Purchase)
 }
 
 // allowsNotification reports whether the purchase's environment is allowed for the player that the

@@ -150,16 +150,7 @@ var errNoOwner = errors.New("no player has validated the subscription")
 func (s *Stores) runTask(t *purchase.Task) (queued []grid.ID, _ error) {
 	ctx, cancel := context.WithTimeout(s.closed, taskTime)
 	defer cancel()
-	s.running.Go(func() {
-		for tick := time.Tick(purchase.LeaseTime / 5); ; {
-			select {
-			case <-tick:
-				_ = s.backlog.Renew(ctx, t) // the lease outlasts several failures
-			case <-ctx.Done():
-				return
-			}
-		}
-	})
+	s.running.Go(func() { s.keepLease(ctx, t, cancel) })
 	n := t.Notification
 	if n == nil {
 		return s.session(t.Store, purchase.Credentials{}).process(ctx, t.Message)
@@ -172,6 +163,27 @@ func (s *Stores) runTask(t *purchase.Task) (queued []grid.ID, _ error) {
 	return nil, errNoOwner
 }
 
+// keepLease renews a task's lease until ctx ends. It stops the task before another node can take it
+// over, or as soon as one has.
+func (s *Stores) keepLease(ctx context.Context, t *purchase.Task, stop func()) {
+	const every, heldFor = purchase.LeaseTime / 5, purchase.LeaseTime * 9 / 10
+	expiry := time.AfterFunc(heldFor, stop)
+	defer expiry.Stop()
+	for tick := time.Tick(every); ; {
+		select {
+		case <-tick:
+		case <-ctx.Done():
+			return
+		}
+		sent := time.Now()
+		if err := s.backlog.Renew(ctx, t); err == nil {
+			expiry.Reset(heldFor - time.Since(sent))
+		} else if errors.Is(err, purchase.ErrLeaseLost) {
+			stop()
+		}
+	}
+}
+
 // settle deletes or postpones a task that has run, and reports its failure.
 func (s *Stores) settle(t *purchase.Task, failure error) {
 	end, age := s.backlog.Finish, s.backlog.Services.Clock.Micros()-t.Since
@@ -181,7 +193,7 @@ func (s *Stores) settle(t *purchase.Task, failure error) {
 		s.log.Info("dropped a store's notification", append(about(t), "error", failure)...)
 	case fault.CodeOf(failure) != fault.Unavailable:
 		s.count(t.Store, func(x *Stats) { x.Notifications.Refused++ })
-		s.warn(t.Store, "refused a store's notification", failure)
+		s.log.Warn("refused a store's notification", append(about(t), "error", failure)...)
 	case age < purchase.TaskAgeMax.Microseconds():
 		end = s.backlog.Postpone
 		s.count(t.Store, func(x *Stats) { x.Retries++ })

@@ -81,6 +81,7 @@ func TestFullQueueAsksTheStoreToRetry(t *testing.T) {
 	body := w.Notification("SUBSCRIBED", w.period(1))
 	m, err := w.stores.session(purchase.Apple, purchase.Credentials{}).parse(body)
 	subject, stored := grid.UserID("apple message", m.id), -1
+	subject[13]++                // no filler may have the message's own subject
 	for ; err == nil; stored++ { // fill the message's share of the queue
 		subject[14], subject[15] = byte(stored>>8), byte(stored)
 		err = w.backlog.Accept(t.Context(), subject, purchase.Apple, "")

@@ -54,9 +54,9 @@ type subscriptionGame struct {
 	node    *process.Process
 }
 
-// The node is killed in these callbacks: before the game acts in the first, and afterwards in the second. The gap is
-// larger than the number of callbacks that a node runs at once.
-const killBefore, killAfter = 10, 50
+// A node is killed in these callbacks: before the game acts in the first, and afterwards in the second. The gap is
+// larger than the number of callbacks that can run at once. Both fail, in case they came from another node.
+const killBefore, killAfter = 10, 60
 
 func (g *subscriptionGame) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	var n storeNews
@@ -68,8 +68,10 @@ func (g *subscriptionGame) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	switch g.calls++; {
 	case g.calls == killBefore:
 		g.node.Kill()
+		w.WriteHeader(http.StatusServiceUnavailable)
 		return
 	case g.calls == killAfter:
+		defer w.WriteHeader(http.StatusServiceUnavailable)
 		defer g.node.Kill()
 	case g.random.IntN(8) == 0:
 		w.WriteHeader(http.StatusServiceUnavailable)
@@ -129,44 +131,54 @@ const subscriptionSteps = 9
 var purchaseSeed = flag.Uint64("purchase-seed", 1, "selects the histories in the model tests of purchases")
 
 // TestSubscriptionModel delivers each store's notifications late, twice and out of order, while players validate,
-// callbacks fail and the node is killed twice. No notification that got status 200 is needed again. The game must end
+// callbacks fail and a node is killed twice. No notification that got status 200 is needed again. The game must end
 // with the store's entitlements.
 func TestSubscriptionModel(t *testing.T) {
 	t.Parallel()
-	for _, store := range []string{"apple", "google"} {
-		t.Run(store, func(t *testing.T) {
+	for _, run := range []string{"apple on three nodes", "google on three nodes", "google on one node"} {
+		t.Run(run, func(t *testing.T) {
 			t.Parallel()
-			runSubscriptionModel(t, store, *purchaseSeed)
+			runSubscriptionModel(t, strings.Fields(run)[0], strings.Contains(run, "three"), *purchaseSeed)
 		})
 	}
 }
 
-func runSubscriptionModel(t *testing.T, store string, seed uint64) {
+// startStoreNodes starts a single node, or a cluster with PostgreSQL. It returns the client addresses, and the admin
+// address and process of the node to kill. The function starts that node again.
+func startStoreNodes(
+	t *testing.T, clustered bool, flags []string,
+) (addrs []string, admin string, node *process.Process, restart func() *process.Process) {
+	if !clustered {
+		dir, addr, admin := t.TempDir(), program.FreeAddr(t), program.FreeAddr(t)
+		flags = append(flags, "--shards", "1", "--client-addr", addr, "--http-addr", admin)
+		restart = func() *process.Process { return startKillable(t, dir, flags) }
+		return []string{addr}, admin, restart(), restart
+	}
+	c := startCluster(t, 0, nil, append(flags, "--database-url", postgres.Start(t).Empty(t))...)
+	program.Eventually(t, "the cluster can lose a node", func() bool { return c.Replicated(t.Context()) == nil })
+	first := c.Nodes[0]
+	return c.Addrs(), first.Place.HTTP, first.Process(), func() *process.Process {
+		program.Must(t, first.Start(t.Context()))
+		return first.Process()
+	}
+}
+
+func runSubscriptionModel(t *testing.T, store string, clustered bool, seed uint64) {
 	const players = 40
 	mock := storetest.New(t)
 	game := &subscriptionGame{random: rand.New(rand.NewPCG(seed, players)), told: map[string][]storeNews{},
 		seen: map[string]bool{}}
 	server := httptest.NewServer(game)
 	defer server.Close()
-	dir, modules, addr, admin := t.TempDir(), t.TempDir(), program.FreeAddr(t), program.FreeAddr(t)
-	module := fmt.Appendf(nil, forwardingModule, server.URL)
+	modules, module := t.TempDir(), fmt.Appendf(nil, forwardingModule, server.URL)
 	program.Must(t, os.WriteFile(filepath.Join(modules, "main.lua"), module, 0o600))
-	flags := append(mock.Flags(t), "--script-dir", modules, "--script-http-hosts", "127.0.0.1", "--shards", "1",
-		"--script-timeout", "30s", "--client-addr", addr, "--http-addr", admin, "--log-level", "error")
-	if store == "apple" { // the queue is the same for both stores, so one of them can cover the database
-		flags = append(flags, "--database-url", postgres.Start(t).Empty(t))
-	}
-	start := func() *process.Process {
-		game.mu.Lock()
-		defer game.mu.Unlock()
-		game.node = startKillable(t, dir, flags)
-		return game.node
-	}
-	node := start()
+	addrs, admin, node, restart := startStoreNodes(t, clustered, append(mock.Flags(t), "--script-dir", modules,
+		"--script-http-hosts", "127.0.0.1", "--script-timeout", "30s", "--log-level", "error"))
+	game.node = node
 	models, voided := map[string]storeModel{}, newVoidedList(mock)
 	var all []func()
 	for i := range uint64(players) {
-		s, random := shopper{T: t}, rand.New(rand.NewPCG(seed, i))
+		s, random, addr := shopper{T: t}, rand.New(rand.NewPCG(seed, i)), addrs[0]
 		login := s.retry(addr, "account/authenticate/device", fmt.Sprintf(`{"id":"subscriber-%d"}`, i))
 		s.token = regexp.MustCompile(`"token":"(.*?)"`).FindStringSubmatch(login)[1]
 		user := regexp.MustCompile(`"id":"(.*?)"`).FindStringSubmatch(s.retry(addr, "account", ""))[1]
@@ -175,7 +187,7 @@ func runSubscriptionModel(t *testing.T, store string, seed uint64) {
 			models[user] = newGoogleModel(mock, voided, random, fmt.Sprint(i), account)
 		}
 		m := models[user]
-		all = append(all, func() { game.play(s, addr, store, user, m, random) })
+		all = append(all, func() { game.play(s, addrs, store, user, m, random) })
 	}
 	var playing sync.WaitGroup
 	defer playing.Wait()
@@ -184,7 +196,10 @@ func runSubscriptionModel(t *testing.T, store string, seed uint64) {
 	}
 	for range 2 {
 		program.Eventually(t, "the node is killed", node.Exited)
-		node = start()
+		game.mu.Lock()
+		node = restart()
+		game.node = node
+		game.mu.Unlock()
 	}
 	playing.Wait()
 	wrong := ""
@@ -195,19 +210,20 @@ func runSubscriptionModel(t *testing.T, store string, seed uint64) {
 		return wrong == "" && strings.Contains(metrics, `throng_iap_notifications_waiting{store="`+store+`"} 0`)
 	})
 	// Only a callback that was running during a kill can repeat.
-	if game.repeats == 0 || game.repeats > 2*purchase.WorkersMax {
+	if game.repeats == 0 || game.repeats > 1+2*purchase.WorkersMax {
 		t.Error("wrong number of repeated callbacks")
 	}
 }
 
 // play runs one subscription's history.
-func (g *subscriptionGame) play(s shopper, addr, store, user string, m storeModel, random *rand.Rand) {
+func (g *subscriptionGame) play(s shopper, addrs []string, store, user string, m storeModel, random *rand.Rand) {
+	anyNode := func() string { return addrs[rand.N(len(addrs))] }
 	var unsent []string
 	send := func(n int) {
 		random.Shuffle(len(unsent), func(i, j int) { unsent[i], unsent[j] = unsent[j], unsent[i] })
 		for _, body := range unsent[:n] {
 			program.Eventually(s, "the node answers", func() bool {
-				reply := s.send(addr, "console/"+store+"/notifications/"+storetest.Secret, body)
+				reply := s.send(anyNode(), "console/"+store+"/notifications/"+storetest.Secret, body)
 				if reply[0] == '4' || reply[0] == '5' {
 					s.Error("a notification got", reply)
 				}
@@ -223,7 +239,7 @@ func (g *subscriptionGame) play(s shopper, addr, store, user string, m storeMode
 		}
 		send(random.IntN(len(unsent)/2 + 1))
 		if step == validateAt || random.IntN(8) == 0 {
-			g.validate(s, addr, store, user, m.receipt())
+			g.validate(s, anyNode(), store, user, m.receipt())
 		}
 	}
 	send(len(unsent))
