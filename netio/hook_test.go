@@ -2,6 +2,7 @@ package netio
 
 import (
 	"context"
+	"errors"
 	"slices"
 	"sync"
 	"testing"
@@ -88,15 +89,15 @@ func TestHooksKeepOrder(t *testing.T) {
 	}
 }
 
-// A slow hook blocks only its own connection and is cancelled when that closes.
+// A slow hook blocks only its own connection and continues when that closes.
 func TestSlowHook(t *testing.T) {
 	s := serve(t, nil)
-	begun, ended := make(chan struct{}), make(chan struct{})
+	begun, gone, ended := make(chan struct{}), make(chan struct{}), make(chan error)
 	err := s.calls.SetHooks(hooksOf(kindFill, &call.Hook{
 		Before: func(ctx context.Context, _ *grid.Caller, r []byte) ([]byte, error) {
 			close(begun)
-			<-ctx.Done()
-			close(ended)
+			<-gone
+			ended <- ctx.Err()
 			return r, nil
 		}}))
 	if err != nil {
@@ -107,5 +108,9 @@ func TestSlowHook(t *testing.T) {
 	<-begun
 	s.loginAs(playerHello(3)).works()
 	p.Close()
-	<-ended
+	s.until("the connection is closed", func() bool { return s.Stats().Connections == 1 })
+	close(gone)
+	if err := <-ended; errors.Is(err, context.Canceled) {
+		t.Error("the hook was cancelled")
+	}
 }

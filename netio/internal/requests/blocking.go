@@ -47,7 +47,7 @@ func (l *Loop) block(k *Conn, op *grid.Op, q *telemetry.Request, f wire.Frame) {
 	if op.Kind == function.KindCall || op.Kind == authoritative.KindJoin {
 		caller.Peer = l.Peer(&k.Client)
 	}
-	l.await(k, q, func(ctx context.Context) func() {
+	l.await(k, q, op.Kind == function.KindCall, func(ctx context.Context) func() {
 		reply, err := l.server.options.Calls.Serve(ctx, caller, op.Kind, body)
 		return func() { l.answer(k, &late, reply, err) }
 	})
@@ -56,14 +56,17 @@ func (l *Loop) block(k *Conn, op *grid.Op, q *telemetry.Request, f wire.Frame) {
 // await pauses k's input and runs the callback on a worker. The callback returns a function, which
 // runs on the event loop before k is resumed. If the worker queue is full, await fails the request
 // and returns false.
+//
+// Closing the connection cancels the work, unless it is a script. A script that has taken a
+// player's coins must still grant the goods.
 func (l *Loop) await(
-	k *Conn, q *telemetry.Request, work func(context.Context) (then func()),
+	k *Conn, q *telemetry.Request, script bool, work func(context.Context) (then func()),
 ) bool {
 	ctx, cancel := context.WithCancel(l.deadlines.Context(l.server.options.Running, BlockedTimeMax))
 	err := l.server.workers.Submit(&k.Conn, func() func() {
+		defer cancel()
 		then := work(ctx)
 		return func() {
-			cancel()
 			k.rare.blocked = nil
 			k.releaseRare()
 			then()
@@ -75,7 +78,9 @@ func (l *Loop) await(
 		l.Fail(&k.Client, q, err)
 		return false
 	}
-	k.busy().blocked = cancel
+	if k.busy().blocked = cancel; script {
+		k.rare.blocked = func() {}
+	}
 	k.Pause()
 	return true
 }

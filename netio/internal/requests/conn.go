@@ -22,8 +22,8 @@ type Conn struct {
 type rare struct {
 	reads  []pendingRead // reads that wait for the leader, or for another node
 	serial uint32        // the serial number given to the latest pending read
-	// blocked cancels the blocking request in progress, if any. Later requests wait while it is
-	// set.
+	// blocked is set during a blocking request, and makes later requests wait. It is called if the
+	// connection closes.
 	blocked context.CancelFunc
 	hooked  *hooked // the request whose hooks are running; it blocks later ones
 	paid    bool    // the next request was counted toward the rate limit before its hook ran

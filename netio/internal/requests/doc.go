@@ -12,8 +12,8 @@
 //
 // Blocking operations run on workers (blocking.go), as do hooks (hook.go). Meanwhile the
 // connection's input is paused to preserve request order, but pushes continue. Closing the
-// connection cancels the operation's context. Only pings in a translated protocol, such as
-// Nakama's, skip the queue; package conns answers them.
+// connection cancels an operation's context, but lets a script finish. Only pings in a translated
+// protocol, such as Nakama's, skip the queue; package conns answers them.
 //
 // # Rate limits
 //

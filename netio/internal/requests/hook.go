@@ -91,7 +91,7 @@ func (l *Loop) before(k *Conn, h *hooked, q *telemetry.Request) {
 		l.serveHooked(k, h)
 		return
 	}
-	l.await(k, q, func(ctx context.Context) func() {
+	l.await(k, q, true, func(ctx context.Context) func() {
 		request, err := h.Before(ctx, &h.caller, h.request)
 		return func() {
 			if h.request = request; err != nil {
@@ -197,15 +197,13 @@ func (l *Loop) callNamed(k *Conn, q *telemetry.Request, f wire.Frame) {
 			return
 		}
 	}
-	taken := l.await(k, q, func(ctx context.Context) func() {
+	taken := l.await(k, q, true, func(ctx context.Context) func() {
 		var err error
 		switch {
 		case hook == nil: // a script reload has removed the hook
 		case before && hook.Before != nil:
 			request, err = hook.Before(ctx, &caller, request)
 		case !before && hook.After != nil:
-			ctx, done := context.WithTimeout(l.server.options.Running, BlockedTimeMax)
-			defer done()
 			hook.After(ctx, &caller, request, reply)
 		}
 		return func() {

@@ -143,8 +143,10 @@ func TestStopFinishesAcceptedWork(t *testing.T) {
 	for _, id := range []string{"player-one", "player-two"} {
 		n.socket(id).hears(`{"cid":"1","matchmaker_add":{"min_count":2,"max_count":2,"query":"*"}}`, "ticket")
 	}
-	n.await("/begin/http", "/begin/gone", "/begin/before", "/begin/matched")
-	program.Must(t, gone.(*net.TCPConn).SetLinger(0), gone.Close())
+	dropped := n.socket("player-dropped")
+	dropped.send(`{"cid":"1","rpc":{"id":"work","payload":"dropped"}}`)
+	n.await("/begin/http", "/begin/gone", "/begin/dropped", "/begin/before", "/begin/matched")
+	program.Must(t, gone.(*net.TCPConn).SetLinger(0), gone.Close(), dropped.Close())
 
 	n.terminate()
 	n.release()
@@ -157,7 +159,7 @@ func TestStopFinishesAcceptedWork(t *testing.T) {
 		t.Errorf("the socket got %s", got)
 	}
 	program.Must(t, n.Wait())
-	for _, name := range []string{"http", "gone", "before", "after", "queued", "matched", "shutdown"} {
+	for _, name := range []string{"http", "gone", "dropped", "before", "after", "queued", "matched", "shutdown"} {
 		if got := n.count("/end/" + name); got != 1 {
 			t.Errorf("%s finished %d times", name, got)
 		}
