@@ -64,6 +64,8 @@ type Options struct {
 	Full func() (disk, memory bool)
 	// DatabaseDown, if set, reports whether the node's database is unavailable.
 	DatabaseDown func() bool
+	// Finishing, if set, provides NodeStatus.Finishing.
+	Finishing func() bool
 	// Report, if set, answers Gather. It is called concurrently and must not block.
 	Report func(topic string, request []byte) ([]byte, error)
 	// Checkpoints writes this node's part of each checkpoint. It is nil without a database.

@@ -42,6 +42,8 @@ type NodeStatus struct {
 	// Fingerprints identify the node's secrets. The map is empty if the node is starting or runs an
 	// older release.
 	Fingerprints map[string][]string
+	// Finishing reports that the node is stopping, and may still have work that needs the shards.
+	Finishing bool
 }
 
 const (
@@ -52,10 +54,10 @@ const (
 
 // status encodes this node's reply to a survey, which NodeStatus.decode reads. In order, it holds
 // the program version, a heartbeat, each replica's digest, whether disk and memory are full, each
-// replica's size, the database's ID, whether the database is down, and the fingerprints of the
-// node's secrets.
+// replica's size, the database's ID, whether the database is down, the fingerprints of the
+// node's secrets, and whether it is finishing.
 func (n *Node) status() []byte {
-	b := pack.AppendString(pack.AppendArray(nil, statusFields+6), n.options.Version)
+	b := pack.AppendString(pack.AppendArray(nil, statusFields+7), n.options.Version)
 	s := n.heartbeat()
 	b = pack.AppendArray(s.append(b), 2*len(s.replicas))
 	for i := range s.replicas {
@@ -73,7 +75,8 @@ func (n *Node) status() []byte {
 	d, _ := n.host.Database() // disk errors are reported elsewhere
 	away := n.options.DatabaseDown
 	b = pack.AppendBool(pack.AppendBytes(b, d.ID[:]), away != nil && away())
-	return appendFingerprints(b, n.secrets().Fingerprints)
+	b = appendFingerprints(b, n.secrets().Fingerprints)
+	return pack.AppendBool(b, n.options.Finishing != nil && n.options.Finishing())
 }
 
 // markLed makes every replica of the groups that this node leads compute a hash of its state.
@@ -114,6 +117,10 @@ func (s *NodeStatus) decode(body []byte) error {
 		}
 		if more > 0 && in.IsArray() {
 			s.Fingerprints = readFingerprints(&in)
+			more--
+		}
+		if more > 0 && in.Kind() == pack.KindBool {
+			s.Finishing = in.Bool()
 			more--
 		}
 	}

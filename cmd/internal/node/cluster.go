@@ -85,6 +85,7 @@ func (n *Node) join(ctx context.Context) error {
 		Secrets:      n.secrets.published.Load,
 		Report:       n.report,
 		DatabaseDown: func() bool { return n.database != nil && n.database.fails.Load() },
+		Finishing:    n.finishing.Load,
 		Checkpoints:  n.partWriter(),
 		Waits:        func(reason string) { n.waits.Store(&reason) },
 	})

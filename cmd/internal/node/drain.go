@@ -6,6 +6,8 @@ import (
 	"sync"
 	"sync/atomic"
 	"time"
+
+	"github.com/thronggrid/throng/grid/core/clock"
 )
 
 // stopPlan divides shutdown_timeout among the steps of a stop. Only notice is always used up.
@@ -31,6 +33,8 @@ func (n *Node) stopPlan() stopPlan {
 const (
 	// checkedWithin is how recent a health check must be for a stop to wait for load balancers.
 	checkedWithin = 2 * time.Minute
+	// peerPollInterval is how often a drained node asks whether its peers have drained too.
+	peerPollInterval = 200 * time.Millisecond
 	// callWaitMax is how long the last node's matches wait for running functions and hooks.
 	callWaitMax = 10 * time.Second
 )
@@ -63,6 +67,7 @@ func (n *Node) drain(ctx context.Context) {
 	plan := n.stopPlan()
 	ctx, cancel := context.WithTimeout(ctx, plan.work)
 	defer cancel()
+	n.finishing.Store(true)
 	n.announceStop(ctx, plan.notice)
 	n.edge.StopAccepting()
 	var background sync.WaitGroup // work that other nodes take on from here
@@ -82,6 +87,26 @@ func (n *Node) drain(ctx context.Context) {
 	if ctx.Err() != nil {
 		n.log.Warn("the stop cut off work in progress; consider raising shutdown_timeout",
 			"error", cmp.Or(err, ctx.Err()))
+	}
+	n.finishing.Store(false)
+	if n.clustered && n.Err() == nil {
+		n.awaitStoppingPeers(ctx)
+	}
+}
+
+// awaitStoppingPeers waits until the other nodes that are stopping have finished their work. When a
+// whole cluster is stopped, the idle nodes would otherwise take the majority from the busy ones.
+func (n *Node) awaitStoppingPeers(ctx context.Context) {
+	for finishing := true; finishing; {
+		survey, err := n.core.Cluster.Survey(ctx, false)
+		if err != nil {
+			return
+		}
+		finishing = false
+		for _, peer := range survey.Nodes {
+			finishing = finishing || peer.Finishing
+		}
+		finishing = finishing && clock.Wait(n.clock, peerPollInterval, ctx.Done())
 	}
 }
 

@@ -119,6 +119,7 @@ type Node struct {
 	started   time.Time
 	ready     atomic.Bool // startup has finished and all fields are set
 	stopping  atomic.Bool
+	finishing atomic.Bool // the stop is finishing the work that the node has accepted
 	drained   atomic.Bool // the stop has reached the point at which the node must not lead
 	checks    healthChecks
 
