@@ -31,13 +31,18 @@ type Notification struct {
 	Purchase Purchase
 	Payload  string // the store's details as JSON, for scripts
 	Payment  string // the store's ID of the payment that the notification is about
-	// OldID is the ID that release d3e51e44 gives a payment's notification, if that differs from ID.
+	// OldID is the ID that release d3e51e44 gives a payment's notification, if it is different.
 	// A duplicate may reach either release during an upgrade, so both IDs are checked and recorded.
 	OldID string `json:"-"`
 }
 
 // Key returns a UUID that is the same for all duplicates of the notification.
 func (n *Notification) Key() grid.ID { return grid.UserID(n.Purchase.Store.String(), n.ID) }
+
+// PaymentKey returns a UUID that is the same for a payment, its refunds and their reversals.
+func (n *Notification) PaymentKey() grid.ID {
+	return grid.UserID("payment", n.Purchase.Transaction+" "+n.Payment)
+}
 
 // eachKey calls f with each key that marks the notification as handled, until f fails.
 func (n *Notification) eachKey(f func(grid.ID) error) error {

@@ -50,7 +50,8 @@ func (s session) appleMessage(body []byte) (*message, error) {
 		n.Type = purchase.Updated // a grace period is still running
 	case kind == purchase.Subscribed || kind == purchase.Renewed:
 		// Two events can report one payment, such as an upgrade with an offer.
-		n.OldID, n.ID = id, encode([]any{kind, t.TransactionID, t.ProductID, t.ExpiresDate.micros()})
+		n.OldID = id
+		n.ID = encode([]any{kind, t.TransactionID, t.ProductID, t.ExpiresDate.micros()})
 	}
 	n.Purchase = *p
 	return &message{id, func(context.Context) (report, error) {

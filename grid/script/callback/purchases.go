@@ -17,7 +17,7 @@ func (s *Set) PurchaseCallback(store purchase.Store, subscription bool) purchase
 	return func(ctx context.Context, n *purchase.Notification) error {
 		err := s.Runtime.Enter(ctx, k, func(_ nk.VM, run Run) error {
 			_, err := run(k, 0, s.Host.StoredPurchase(&n.Purchase), n.Payload, n.Type,
-				n.Key().String())
+				n.Key().String(), n.PaymentKey().String())
 			return err
 		})
 		if err != nil {

@@ -14,11 +14,16 @@ import (
 // appStores stands in for the app stores during a test. A receipt is its transaction ID.
 type appStores struct {
 	mu   sync.Mutex
-	sold []purchase.Purchase
+	sold []sale
+}
+
+type sale struct {
+	purchase.Purchase
+	period int64 // the length of a subscription's period, in microseconds
 }
 
 // find returns the purchase with the given receipt, or nil. The caller must hold s.mu.
-func (s *appStores) find(receipt string) *purchase.Purchase {
+func (s *appStores) find(receipt string) *sale {
 	for i := range s.sold {
 		if s.sold[i].Transaction == receipt {
 			return &s.sold[i]
@@ -35,7 +40,7 @@ func (s *appStores) Verify(_ context.Context, r *purchase.Receipt) ([]purchase.P
 	if p == nil || p.Store != r.Store || p.Subscription != r.Subscription {
 		return nil, purchase.Refusal("Use test.receipt to make one for this store and function.")
 	}
-	return []purchase.Purchase{*p}, nil
+	return []purchase.Purchase{p.Purchase}, nil
 }
 
 // Acknowledge implements purchase.Stores.
@@ -56,7 +61,7 @@ func (w *World) receipt(c nk.Call) {
 	w.stores.mu.Lock()
 	defer w.stores.mu.Unlock()
 	p.Transaction = "receipt-" + strconv.Itoa(len(w.stores.sold)+1)
-	w.stores.sold = append(w.stores.sold, p)
+	w.stores.sold = append(w.stores.sold, sale{p, p.Expires - now})
 	c.ReturnString(p.Transaction)
 }
 
@@ -85,7 +90,8 @@ func (s *appStores) change(c nk.Call, now int64) purchase.Notification {
 		c.ArgError(2, "expects REFUNDED, PARTIALLY_REFUNDED or REFUND_REVERSED")
 	case !p.Subscription:
 	case kind == purchase.Renewed:
-		p.Period, p.Expires, p.Refunded = p.Expires, 2*p.Expires-p.Period, 0
+		p.Period = max(p.Expires, now, p.Period+1)
+		p.Expires, p.Refunded = p.Period+p.period, 0
 	case kind == purchase.Expired:
 		p.Expires = min(p.Expires, now)
 	case kind != purchase.Subscribed && kind != purchase.Cancelled && kind != purchase.Updated:
@@ -93,7 +99,7 @@ func (s *appStores) change(c nk.Call, now int64) purchase.Notification {
 			"expects SUBSCRIBED, RENEWED, UPDATED, EXPIRED, CANCELLED, REFUNDED or REFUND_REVERSED")
 	}
 	n := purchase.Notification{ID: p.Transaction + kind + strconv.FormatInt(p.Expires, 10),
-		Type: kind, Purchase: *p, Payload: "{}"}
+		Type: kind, Purchase: p.Purchase, Payload: "{}", Payment: strconv.FormatInt(p.Period, 10)}
 	n.Purchase.Response, n.Purchase.Notification = "", "{}"
 	return n
 }

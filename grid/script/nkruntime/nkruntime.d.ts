@@ -1555,10 +1555,10 @@ declare namespace nkruntime {
   interface ValidateSubscriptionResponse { validatedSubscription: ValidatedSubscription }
   interface ValidatedPurchaseList { validatedPurchases: ValidatedPurchase[]; cursor?: string; prevCursor?: string }
   interface SubscriptionList { validatedSubscriptions: ValidatedSubscription[]; cursor?: string; prevCursor?: string }
-  type PurchaseNotificationAppleFunction = Handler<[purchase: ValidatedPurchase, providerPayload: string, type: StoreNotificationType, id: string]>;
-  type PurchaseNotificationGoogleFunction = Handler<[purchase: ValidatedPurchase, providerPayload: string, type: StoreNotificationType, id: string]>;
-  type SubscriptionNotificationAppleFunction = Handler<[subscription: ValidatedSubscription, providerPayload: string, type: StoreNotificationType, id: string]>;
-  type SubscriptionNotificationGoogleFunction = Handler<[subscription: ValidatedSubscription, providerPayload: string, type: StoreNotificationType, id: string]>;
+  type PurchaseNotificationAppleFunction = Handler<[purchase: ValidatedPurchase, providerPayload: string, type: StoreNotificationType, id: string, payment: string]>;
+  type PurchaseNotificationGoogleFunction = Handler<[purchase: ValidatedPurchase, providerPayload: string, type: StoreNotificationType, id: string, payment: string]>;
+  type SubscriptionNotificationAppleFunction = Handler<[subscription: ValidatedSubscription, providerPayload: string, type: StoreNotificationType, id: string, payment: string]>;
+  type SubscriptionNotificationGoogleFunction = Handler<[subscription: ValidatedSubscription, providerPayload: string, type: StoreNotificationType, id: string, payment: string]>;
   interface Initializer {
     /** Runs when Apple refunds a purchase or reverses a refund. If it throws, it is retried. */
     registerPurchaseNotificationApple(fn: PurchaseNotificationAppleFunction): void;
