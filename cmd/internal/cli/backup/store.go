@@ -89,6 +89,9 @@ func runList(cmd *cobra.Command, location, output string) error {
 	if err != nil {
 		return err
 	}
+	if len(entries) == 0 {
+		fmt.Fprintf(cmd.ErrOrStderr(), "%s has no scheduled backups\n", from.Locate(""))
+	}
 	out := []entryJSON{}
 	for _, e := range entries {
 		out = append(out, entryJSON{File: from.Locate(e.Name), Bytes: e.Bytes, Created: e.Taken,
