@@ -22,7 +22,7 @@ func TestImportedReceiptsAreSeen(t *testing.T) {
 			t.Errorf("want a note about the large response: %+v", report.Notes)
 		}
 		replays := []purchase.Purchase{{Transaction: "a", User: grid.ID{1}}, {Transaction: "b"},
-			{Subscription: true, Transaction: "s", User: grid.ID{1}, Period: 1, Expires: 9e14}}
+			{Subscription: true, Transaction: "s", Period: 1, Expires: 9e14}}
 		reply, err := call.Do(t.Context(), node.Services.Calls, grid.Caller{Server: true}, purchase.Record,
 			&purchase.RecordRequest{Purchases: replays})
 		if err != nil {
