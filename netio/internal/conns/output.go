@@ -38,7 +38,7 @@ func (l *Loop) flush() {
 		}
 		l.dirty[i] = nil
 		l.now = k
-		if l.Shutdown && k.State == Open && l.table.row(k).dismissed {
+		if l.Shutdown && k.State == Open && l.table.row(k).dismissal != staying {
 			k.leaveIfDone() // before the reply can prompt another request
 		}
 		k.Flush()

@@ -165,7 +165,7 @@ func (k *Conn) translate(e *websocket.Event) {
 	if !e.Last {
 		return
 	}
-	if w.unfinished = nil; w.deaf {
+	if w.unfinished = nil; l.Shutdown && k.isDeaf() {
 		return
 	}
 	frames, err := w.translator.AppendRequest(l.asked[:0], text)

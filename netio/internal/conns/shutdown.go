@@ -28,6 +28,17 @@ const (
 	shutdownRowsTurn = 2048 // rows of the connection table that are checked per loop iteration
 )
 
+// dismissal is how far a stopping server has got with a socket.
+type dismissal uint8
+
+const (
+	staying   dismissal = iota
+	dismissed           // it gets its goodbye once it is not busy
+	deaf                // its further messages are ignored, so that it stops being busy
+)
+
+func (k *Conn) isDeaf() bool { return k.loop.table.row(k).dismissal == deaf }
+
 // shutdown is a loop's progress in ending its connections.
 type shutdown struct {
 	began     int64   // when the loop noticed the shutdown, as returned by Nanos
@@ -85,13 +96,13 @@ func (l *Loop) continueShutdown() {
 		}
 		l.now = k
 		switch {
-		case r.dismissed:
+		case r.dismissal != staying:
 			k.leaveIfDone()
 		case k.State != Open:
 			k.closeIfUnused()
 		case l.server.options.DismissTime == 0 || float64(s.dismissed) <= due:
 			s.dismissed++
-			r.dismissed, k.deadline = true, l.after(dismissedMax)
+			r.dismissal, k.deadline = dismissed, l.after(dismissedMax)
 			k.leaveIfDone()
 		}
 	}
@@ -125,8 +136,8 @@ func (k *Conn) leaveIfDone() {
 	case k.Is(Choked) || !k.isBusy():
 	case !k.timedOut():
 		return
-	case k.Protocol() != nil && !k.ws.deaf:
-		k.ws.deaf, k.deadline = true, k.loop.after(dismissedMax)
+	case k.Protocol() != nil && !k.isDeaf():
+		k.loop.table.row(k).dismissal, k.deadline = deaf, k.loop.after(dismissedMax)
 		return
 	}
 	if k.ws != nil {
@@ -164,6 +175,6 @@ func (k *Conn) isBusy() bool {
 		return k.loop.handler.Blocked(k)
 	}
 	w := k.ws
-	return !k.settled() || len(w.rest) > 0 || w.translator.Busy() || !w.deaf &&
+	return !k.settled() || len(w.rest) > 0 || w.translator.Busy() || !k.isDeaf() &&
 		(w.unfinished != nil || k.socket.InboundBuffered() > 0 || hasInput(k.socket.Fd()))
 }

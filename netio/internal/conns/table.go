@@ -24,9 +24,9 @@ type table struct {
 type row struct {
 	conn       *Conn // nil if the row is free
 	generation uint32
-	silent     uint8    // idle sweeps since the last input; see keepalive.go
-	answers    bool     // the client answers pings
-	dismissed  bool     // the socket gets its goodbye once it is not busy; see shutdown.go
+	silent     uint8 // idle sweeps since the last input; see keepalive.go
+	answers    bool  // the client answers pings
+	dismissal  dismissal
 	list       waitList // the list that the row is on, if any
 	links
 }

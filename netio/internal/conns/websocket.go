@@ -16,7 +16,6 @@ type webSocket struct {
 	decoder     websocket.Decoder
 	code        websocket.Code // the close code; text is the close reason
 	closed      bool           // the close frame was written
-	deaf        bool           // further messages are ignored, because the server is stopping
 	awaitsClose bool           // the client's close frame is still expected; see shutdown.go
 	translator  Translator     // nil for the binary protocol
 	unfinished  *unfinished    // partial message or unsent upgrade response, or nil
