@@ -237,9 +237,11 @@ func TestShutdownAwaitsCloseFrame(t *testing.T) {
 	if f := p.frame(); f.Kind != wire.KindGoodbye {
 		t.Fatalf("got %+v, want goodbye", f)
 	}
-	if f, err := ws.ReadFrame(w.Conn); err != nil || f.Header.OpCode != ws.OpClose {
-		t.Fatalf("got %+v, %v, want a close frame", f, err)
+	h, err := ws.ReadHeader(w.Conn) // w.Read would answer the close frame
+	if err != nil || h.OpCode != ws.OpClose {
+		t.Fatalf("got %+v, %v, want a close frame", h, err)
 	}
+	io.CopyN(io.Discard, w.Conn, h.Length)
 	p.send(kindPut, 0, put(1, 1, "a", 1))
 	w.SetReadDeadline(time.Now().Add(100 * time.Millisecond))
 	if _, err := w.Conn.Read(make([]byte, 1)); !errors.Is(err, os.ErrDeadlineExceeded) {
