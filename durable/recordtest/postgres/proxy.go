@@ -2,6 +2,7 @@ package postgres
 
 import (
 	"bufio"
+	"bytes"
 	"encoding/binary"
 	"io"
 	"math/rand/v2"
@@ -9,6 +10,7 @@ import (
 	"net/url"
 	"os"
 	"path/filepath"
+	"strings"
 	"sync"
 	"sync/atomic"
 	"testing"
@@ -26,6 +28,12 @@ type Proxy struct {
 
 	Cut   atomic.Int64 // connections dropped so far
 	Parts atomic.Int64 // round trips so far, excluding logins
+
+	// Set the next two fields before calling Up.
+	Latency time.Duration // added to every round trip
+	// Watch is called before each round trip that executes statements, which waits until it
+	// returns. It receives the statements of the transaction's round trips, ending with this one.
+	Watch func(transaction [][]string)
 
 	network, server, here string
 
@@ -120,6 +128,9 @@ type session struct {
 	deaf   atomic.Bool  // drop all further replies
 	status atomic.Int32 // last transaction status ('I', 'T' or 'E'), or 0 during login
 	late   atomic.Int64 // delay for the next reply
+
+	prepared map[string]string // SQL by statement name
+	trips    [][]string        // statements of the open transaction
 }
 
 func (p *Proxy) serve(client net.Conn) {
@@ -132,7 +143,7 @@ func (p *Proxy) serve(client net.Conn) {
 	if !p.keep(client) {
 		return
 	}
-	s := &session{client: client, server: server}
+	s := &session{client: client, server: server, prepared: map[string]string{}}
 	go s.answer()
 	in := bufio.NewReader(client)
 	for {
@@ -144,6 +155,10 @@ func (p *Proxy) serve(client net.Conn) {
 		if ready {
 			p.Parts.Add(1)
 		}
+		if ready && p.Watch != nil {
+			s.report(part, p.Watch)
+		}
+		time.Sleep(p.Latency)
 		if ready && part[0] != 'd' && one(&p.Conflicts) { // never inject a conflict into COPY data
 			if err := s.refuse(); err != nil {
 				return
@@ -169,6 +184,32 @@ func (p *Proxy) serve(client net.Conn) {
 			_, _ = io.Copy(io.Discard, client)
 			return
 		}
+	}
+}
+
+// report passes the statements that a round trip executes to watch.
+func (s *session) report(part []byte, watch func([][]string)) {
+	var statements []string
+	for in := bufio.NewReader(bytes.NewReader(part)); ; {
+		m, err := message(in, nil)
+		if err != nil {
+			break
+		}
+		switch fields := strings.SplitN(string(m[5:]), "\x00", 3); m[0] {
+		case 'P': // parse: name, SQL
+			s.prepared[fields[0]] = fields[1]
+		case 'B': // bind: portal, name
+			statements = append(statements, s.prepared[fields[1]])
+		case 'Q':
+			statements = append(statements, fields[0])
+		}
+	}
+	if s.status.Load() == 'I' {
+		s.trips = nil
+	}
+	if len(statements) > 0 {
+		s.trips = append(s.trips, statements)
+		watch(s.trips)
 	}
 }
 

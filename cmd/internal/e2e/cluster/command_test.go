@@ -67,11 +67,11 @@ func TestClusterCommand(t *testing.T) {
 // friends tracks the messages and scores of two test players who share a chat room.
 type friends struct {
 	t      *testing.T
-	both   [2]*friend
+	both   [2]*roommate
 	scores int64 // number of scores that each player has submitted
 }
 
-type friend struct {
+type roommate struct {
 	player *client.Client
 	room   *client.Room
 	said   []string // messages that this player sent and the server acknowledged
@@ -87,7 +87,7 @@ func meet(t *testing.T, c *localCluster) *friends {
 	}
 	f := &friends{t: t}
 	for i, node := range []int{1, 3} {
-		a := &friend{player: c.dial(node, client.Custom(fmt.Sprintf("player-%d", node)))}
+		a := &roommate{player: c.dial(node, client.Custom(fmt.Sprintf("player-%d", node)))}
 		if a.room, err = a.player.Join(t.Context(), "tavern", client.JoinOptions{}); err != nil {
 			t.Fatal(err)
 		}
@@ -101,7 +101,7 @@ func (f *friends) play(n int) {
 	f.t.Helper()
 	before := f.scores
 	f.scores += int64(n)
-	each := func(do func(a *friend) error) {
+	each := func(do func(a *roommate) error) {
 		f.t.Helper()
 		errs := make([]error, len(f.both))
 		var wg sync.WaitGroup
@@ -115,7 +115,7 @@ func (f *friends) play(n int) {
 			}
 		}
 	}
-	each(func(a *friend) error {
+	each(func(a *roommate) error {
 		for score := before + 1; score <= f.scores; score++ {
 			text := fmt.Sprintf("%s has %d", a.player.User(), score)
 			if _, err := a.room.Send(f.t.Context(), text); err != nil {
@@ -129,7 +129,7 @@ func (f *friends) play(n int) {
 		}
 		return nil
 	})
-	each(func(a *friend) error {
+	each(func(a *roommate) error {
 		for len(a.heard) < int(2*f.scores) {
 			e, err := a.room.Next(f.t.Context())
 			switch {
