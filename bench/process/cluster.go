@@ -34,6 +34,7 @@ type ClusterOptions struct {
 	Dir     string // holds secrets and data directories; existing ones are reused
 	Places  []Place
 	Args    []string // more arguments for each node
+	Env     []string // more environment variables for each node
 	Found   []string // extra arguments for the start that bootstraps the cluster
 	Logs    string   // optional existing directory for node logs
 	Limits  bool     // keep the server's default rate limits
@@ -80,7 +81,7 @@ func NewCluster(ctx context.Context, o ClusterOptions) (*Cluster, error) {
 		n.Throng, err = newThrong(ThrongOptions{
 			Program: o.Program, Dir: NodeDir(cmp.Or(place.Parent, o.Dir), n.number),
 			Client: place.Client, HTTP: place.HTTP, Namespace: place.Namespace,
-			KeyFile: c.secret(keyFile), Log: log, Limits: o.Limits,
+			KeyFile: c.secret(keyFile), Log: log, Limits: o.Limits, Env: o.Env,
 		})
 		if err != nil {
 			return nil, err

@@ -24,7 +24,7 @@ type Own struct {
 	Limits  bool      // keep the server's default rate limits
 	Admin   bool      // open a single server's admin port
 	Serve   []string  // the subcommand that runs a single server; defaults to serve
-	Env     []string  // extra environment variables for a single server
+	Env     []string  // extra environment variables for the server, or for each node
 }
 
 // Selection chooses between a server that the benchmark starts and an external server. An external
@@ -195,7 +195,7 @@ func (o *Own) OpenClusterAt(
 	}
 	c, err := StartCluster(ctx, ClusterOptions{
 		Program: o.Program, Dir: scratch.Path, Places: places, Args: slices.Concat(args, o.Args),
-		Limits: o.Limits,
+		Limits: o.Limits, Env: o.Env,
 	})
 	if err != nil {
 		return nil, errors.Join(Outcome(ctx, err), scratch.Close())

@@ -2,7 +2,11 @@
 
 package lan
 
-import "os"
+import (
+	"context"
+	"os"
+	"time"
+)
 
 // Namespace is a stub, because only Linux has network namespaces.
 type Namespace struct{}
@@ -15,5 +19,10 @@ func (n *Namespace) Do(do func() error) error { return do() }
 
 // Close does nothing.
 func (n *Namespace) Close() error { return nil }
+
+// NewTimer returns a function that sleeps until a given time. It may wake a millisecond late.
+func NewTimer(ctx context.Context) (sleep func(until time.Time) error, err error) {
+	return func(until time.Time) error { time.Sleep(time.Until(until)); return ctx.Err() }, nil
+}
 
 func openDevice(string) (*os.File, error) { return nil, errUnsupported }

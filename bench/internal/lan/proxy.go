@@ -1,6 +1,7 @@
 package lan
 
 import (
+	"bytes"
 	"context"
 	"errors"
 	"fmt"
@@ -11,7 +12,7 @@ import (
 
 const (
 	chunkBytes = 32 << 10
-	chunksMax  = 64
+	chunksMax  = 1024 // in flight in one direction; reading pauses beyond that
 	// resend is the delay that simulates TCP retransmitting a lost packet.
 	resend      = 200 * time.Millisecond
 	dialTimeout = 5 * time.Second
@@ -118,14 +119,18 @@ type chunk struct {
 // pump copies one direction of a connection, and closes both ends when the copying stops.
 func (p *Proxies) pump(from, to int, in, out *net.TCPConn) {
 	chunks := make(chan chunk, chunksMax)
+	ctx, cancel := context.WithCancel(p.life)
 	var writer sync.WaitGroup
 	writer.Go(func() {
 		defer in.Close()
 		defer out.Close()
+		defer cancel()
+		sleep, err := NewTimer(ctx)
 		for c := range chunks {
-			if !p.arrive(c, from, to) {
+			if err != nil || sleep(c.due) != nil || !p.await(from, to) {
 				return
 			}
+			p.passed.Add(1)
 			if _, err := out.Write(c.bytes); err != nil {
 				return
 			}
@@ -133,15 +138,14 @@ func (p *Proxies) pump(from, to int, in, out *net.TCPConn) {
 	})
 	defer writer.Wait()
 	defer close(chunks)
-	for {
-		b := make([]byte, chunkBytes)
+	for b := make([]byte, chunkBytes); ; {
 		n, err := in.Read(b)
 		if err != nil {
 			return
 		}
 		select {
-		case chunks <- p.depart(b[:n], from, to):
-		case <-p.life.Done():
+		case chunks <- p.depart(bytes.Clone(b[:n]), from, to):
+		case <-ctx.Done():
 			return
 		}
 	}
@@ -158,18 +162,6 @@ func (p *Proxies) depart(b []byte, from, to int) chunk {
 		p.delayed.Add(1)
 	}
 	return chunk{time.Now().Add(wait), b}
-}
-
-func (p *Proxies) arrive(c chunk, from, to int) bool {
-	if wait := time.Until(c.due); wait > 0 {
-		select {
-		case <-time.After(wait):
-		case <-p.life.Done():
-			return false
-		}
-	}
-	p.passed.Add(1)
-	return p.await(from, to)
 }
 
 // Reset resets all connections from and to a node, and returns how many there were.

@@ -19,6 +19,8 @@ type account struct {
 	id, token string
 	written   bool // changed since the last read-back
 	progress
+	tried   int      // requests of the social workloads
+	entries []string // what the latest of those workloads has added to a list
 }
 
 type progress struct{ Level, Coins, Score int }

@@ -18,16 +18,18 @@ import (
 // from the servers.
 type client struct {
 	*server
-	index int // from 0 to inFlight-1
+	index int    // from 0
+	group string // the ID of the last group that it created
 	conn  net.Conn
 	in    *bufio.Reader
 	out   []byte
 	body  bytes.Buffer
 }
 
-// dial opens a connection that closes when ctx ends.
+// dial opens a connection that closes when ctx ends. The index selects the node.
 func (s *server) dial(ctx context.Context, index int) (*client, error) {
-	conn, err := (&net.Dialer{Timeout: replyTimeout}).DialContext(ctx, "tcp", s.addr)
+	dialer := net.Dialer{Timeout: replyTimeout}
+	conn, err := dialer.DialContext(ctx, "tcp", s.addrs[index%len(s.addrs)])
 	if err != nil {
 		return nil, err
 	}
@@ -35,13 +37,13 @@ func (s *server) dial(ctx context.Context, index int) (*client, error) {
 	return &client{server: s, index: index, conn: conn, in: bufio.NewReaderSize(conn, 32<<10)}, nil
 }
 
-// each calls do for every i below n, on up to inFlight connections.
+// each calls do for every i below n, on up to setupConns connections.
 func (s *server) each(ctx context.Context, n int, do func(c *client, i int) error) error {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
-	return load.Each(ctx, min(n, inFlight), inFlight, func(first int) error {
+	return load.Each(ctx, min(n, setupConns), setupConns, func(first int) error {
 		c, err := s.dial(ctx, first)
-		for i := first; i < n && err == nil; i += inFlight {
+		for i := first; i < n && err == nil; i += setupConns {
 			c.conn.SetDeadline(time.Now().Add(replyTimeout))
 			err = do(c, i)
 		}
@@ -63,7 +65,7 @@ func (c *client) call(a *account, route, body string) ([]byte, error) {
 		scheme, credential = "Bearer ", a.token
 	}
 	c.out = fmt.Appendf(c.out[:0], "%s HTTP/1.1\r\nHost: %s\r\nAuthorization: %s%s\r\n"+
-		"Accept: application/json\r\n", route, c.addr, scheme, credential)
+		"Accept: application/json\r\n", route, c.addrs[0], scheme, credential)
 	if body != "" {
 		c.out = fmt.Appendf(c.out, "Content-Type: application/json\r\nContent-Length: %d\r\n",
 			len(body))

@@ -7,7 +7,9 @@ import (
 	"math"
 	"os"
 	"path/filepath"
+	"strings"
 	"testing"
+	"time"
 
 	"github.com/thronggrid/throng/bench/process/program"
 	"github.com/thronggrid/throng/bench/report"
@@ -44,20 +46,20 @@ func TestDeliveries(t *testing.T) {
 func TestSummary(t *testing.T) {
 	b := &run{Options: new(Defaults()), r: &runner.Runner{Report: report.New("nakama")}}
 	b.r.Config.Progress = t.Output()
-	b.newServer(Nakama, "", "")
-	b.newServer(Embedded, "", "")
+	b.newServer(Nakama, "")
+	b.newServer(Embedded, "")
 	for _, w := range workloads() {
-		// One row doubles the mean. The two JavaScript rows and the outlier must not count.
-		doubling := math.Exp2(float64(len(workloads()) - 2))
-		cpu := 4 * max(1, map[string]float64{"friends": doubling, "echo-js": 99}[w.name])
+		// One row doubles the mean. The JavaScript rows, the social rows and the outlier must not count.
+		cpu := 3 * max(1, map[string]float64{"friends": 1 << 12, "echo-js": 99, "join-group": 99}[w.name])
 		samples := map[string][]sample{Nakama: {{cpu: cpu}}, Embedded: {{cpu: 1}, {cpu: 50}, {cpu: 1}}}
 		b.record(row{workload: w, full: samples, paced: samples})
 	}
 	program.Must(t, b.summarize())
-	if mean := b.r.Targets[0]; math.Abs(mean.Value-8) > 1e-9 || mean.Met || !b.r.Targets[1].Met || !b.r.OK {
+	if mean := b.r.Targets[0]; math.Abs(mean.Value-6) > 1e-9 || mean.Limit != 8 || mean.Met ||
+		!b.r.Targets[1].Met || !b.r.OK {
 		t.Errorf("targets %+v, OK %t", b.r.Targets, b.r.OK)
 	}
-	if !bytes.Contains([]byte(b.Summary), []byte("16384.0× less")) {
+	if !bytes.Contains([]byte(b.Summary), []byte("12288.0× less")) {
 		t.Error(b.Summary)
 	}
 	plot := b.plot()
@@ -67,8 +69,32 @@ func TestSummary(t *testing.T) {
 		t.Error("a run without Nakama wrote cpu.svg")
 	}
 	if err := xml.Unmarshal(plot, new(struct{})); err != nil ||
-		!bytes.Contains(plot, []byte("8.0× less at the fixed rate")) {
+		!bytes.Contains(plot, []byte("6.0× less at the fixed rate")) {
 		t.Errorf("%v in %s", err, plot)
+	}
+}
+
+func TestDelayTargets(t *testing.T) {
+	b := &run{Options: new(Defaults()), r: &runner.Runner{Report: report.New("nakama")}}
+	b.r.Config.Progress, b.DatabaseDelay = t.Output(), time.Millisecond
+	b.newServer(Nakama, "")
+	b.newServer(Postgres, "")
+	for _, w := range workloads() {
+		b.record(row{workload: w,
+			full:  map[string][]sample{Nakama: {{rate: 100, p50: 1}}, Postgres: {{rate: 150, p50: 9}}},
+			paced: map[string][]sample{Nakama: {{rate: 9, p50: 4}}, Postgres: {{rate: 1, p50: 3}}}})
+	}
+	program.Must(t, b.summarize())
+	var missed []string
+	for _, target := range b.r.Targets {
+		if !target.Met {
+			missed = append(missed, strings.TrimSuffix(strings.TrimPrefix(target.ID, "postgres: "), ", rate"))
+		}
+	}
+	const writes = "write score script-lua script-js chat signup notify add-friend new-group join-group"
+	if strings.Join(missed, " ") != writes || len(b.r.Targets) != 2*len(workloads()) ||
+		!strings.Contains(b.Summary, "3.00 ms      150/s") {
+		t.Errorf("targets %+v, summary %s", b.r.Targets, b.Summary)
 	}
 }
 

@@ -26,12 +26,12 @@ func content(n int) string {
 // echo makes a workload that calls a function over the socket.
 func echo(function string) func(*turn) error {
 	return func(t *turn) error {
-		t.ops = make([]func() error, inFlight)
-		return load.Each(t.ctx, inFlight, inFlight, func(i int) error {
+		t.ops = make([]func() error, t.inFlight)
+		return load.Each(t.ctx, t.inFlight, setupConns, func(i int) error {
 			s, err := t.open(&t.accounts[i])
 			n := i
 			t.ops[i] = func() error {
-				n += inFlight
+				n += t.inFlight
 				payload := content(n)
 				reply, err := s.request(rpcCall, message{}.text(1, function).text(2, payload))
 				if err == nil && string(reply.get(rpcCall).get(2)) != payload {
@@ -65,7 +65,7 @@ func (t *turn) gather(
 ) ([]*member, error) {
 	all := make([]*member, groups*size)
 	t.ops = make([]func() error, len(all))
-	return all, load.Each(t.ctx, groups, inFlight, func(g int) (err error) {
+	return all, load.Each(t.ctx, groups, setupConns, func(g int) (err error) {
 		for seat := range size {
 			i := g*size + seat
 			m := &member{account: &t.accounts[i], group: all[g*size:][:size],
@@ -160,13 +160,17 @@ func relay(t *turn) error {
 	}, func(m *member, text string) error {
 		return m.send(matchDataSend, message{}.text(1, m.place).number(2, 1).text(3, text))
 	})
+	if t.inFlight < Defaults().InFlight {
+		t.ops = t.ops[:t.inFlight]
+	}
 	return err
 }
 
 // chat is the workload in which every member of a room sends stored messages. The sender receives
 // both the message and an acknowledgement.
 func chat(t *turn) error {
-	all, err := t.gather(inFlight/roomSize, roomSize, roomSize+1, func(m *member) (message, error) {
+	rooms := (t.inFlight + roomSize - 1) / roomSize
+	all, err := t.gather(rooms, roomSize, roomSize+1, func(m *member) (message, error) {
 		const room = 1
 		name := fmt.Sprintf("%s-%d", m.group[0].name, t.turns)
 		persistent := string(message{}.number(1, 1))
@@ -176,6 +180,7 @@ func chat(t *turn) error {
 	}, func(m *member, text string) error {
 		return m.send(channelMessageSend, message{}.text(1, m.place).text(2, text))
 	})
+	t.ops = t.ops[:t.inFlight]
 	t.verify = func() error {
 		return t.each(t.ctx, 1, func(c *client, _ int) error {
 			return c.readHistory(all[t.turns*roomSize%len(all)])

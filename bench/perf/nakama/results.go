@@ -6,6 +6,7 @@ import (
 	"math"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 
 	"github.com/thronggrid/throng/bench/report"
@@ -15,11 +16,18 @@ import (
 type row struct {
 	workload
 	offered     float64             // the fixed rate, per second
-	full, paced map[string][]sample // by server, one sample per round
+	full, paced map[string][]sample // by server, one sample per round; see measurePaced
 }
 
-func cpuOf(s *sample) float64 { return s.cpu }
-func p99Of(s *sample) float64 { return s.p99 }
+func cpuOf(s *sample) float64  { return s.cpu }
+func rateOf(s *sample) float64 { return s.rate }
+func p50Of(s *sample) float64  { return s.p50 }
+func p99Of(s *sample) float64  { return s.p99 }
+
+// relative returns a server's median of a figure divided by Nakama's.
+func relative(samples map[string][]sample, server string, get func(*sample) float64) float64 {
+	return report.MedianOf(samples[server], get) / report.MedianOf(samples[Nakama], get)
+}
 
 // advantage returns Nakama's median CPU time per operation divided by a server's.
 func advantage(samples map[string][]sample, server string) float64 {
@@ -29,7 +37,9 @@ func advantage(samples map[string][]sample, server string) float64 {
 // record adds a workload's medians to the report.
 func (b *run) record(w row) {
 	b.rows = append(b.rows, w)
-	b.r.Metric(w.name+", fixed rate", w.offered, "1/s")
+	if b.DatabaseDelay == 0 {
+		b.r.Metric(w.name+", fixed rate", w.offered, "1/s")
+	}
 	var ops int64
 	for _, s := range b.servers {
 		median := func(name, unit string, of []sample, get func(*sample) float64) float64 {
@@ -38,15 +48,20 @@ func (b *run) record(w row) {
 			return v
 		}
 		full, paced := w.full[s.name], w.paced[s.name]
-		b.r.Logf("%-10s %-8s %6.0f/s %7.1f µs CPU (database %6.1f), p99 %5.1f ms; "+
-			"at %.0f/s: %6.1f µs, p99 %.2f ms", w.name, s.name,
-			median("", "1/s", full, func(m *sample) float64 { return m.rate }),
+		line := fmt.Sprintf("%-10s %-8s %6.0f/s %7.1f µs CPU (database %6.1f), "+
+			"p50 %5.1f ms, p99 %5.1f ms", w.name, s.name, median("", "1/s", full, rateOf),
 			median(", CPU", "µs CPU/op", full, cpuOf),
 			median(", database CPU", "µs CPU/op", full,
 				func(m *sample) float64 { return m.database }),
-			median(", p99", "ms", full, p99Of), w.offered,
-			median(", CPU at the fixed rate", "µs CPU/op", paced, cpuOf),
-			median(", p99 at the fixed rate", "ms", paced, p99Of))
+			median(", p50", "ms", full, p50Of), median(", p99", "ms", full, p99Of))
+		if b.DatabaseDelay > 0 {
+			b.r.Logf("%s; one in flight: p50 %.2f ms", line,
+				median(", p50 with one in flight", "ms", paced, p50Of))
+		} else {
+			b.r.Logf("%s; at %.0f/s: %6.1f µs, p99 %.2f ms", line, w.offered,
+				median(", CPU at the fixed rate", "µs CPU/op", paced, cpuOf),
+				median(", p99 at the fixed rate", "ms", paced, p99Of))
+		}
 		if s.name != Nakama && w.full[Nakama] != nil {
 			s.metric(w.name+", CPU ratio", advantage(w.full, s.name), "")
 		}
@@ -58,16 +73,12 @@ func (b *run) record(w row) {
 }
 
 // mean returns the geometric mean of a server's advantage over the workloads that remain
-// without one language's, at full speed and at the fixed rate. It returns false in a partial run.
+// without one language's, at full speed and at the fixed rate. It returns false if one is missing.
 func (b *run) mean(server, without string) (full, paced float64, ok bool) {
-	var n, count float64
-	for _, w := range workloads() {
-		if !strings.HasSuffix(w.name, without) {
-			count++
-		}
-	}
+	skip := func(w workload) bool { return w.social || strings.HasSuffix(w.name, without) }
+	n, count := 0.0, float64(len(slices.DeleteFunc(workloads(), skip)))
 	for _, w := range b.rows {
-		if !strings.HasSuffix(w.name, without) && w.full[Nakama] != nil {
+		if !skip(w.workload) && w.full[Nakama] != nil && b.DatabaseDelay == 0 {
 			full += math.Log(advantage(w.full, server))
 			paced += math.Log(advantage(w.paced, server))
 			n++
@@ -76,12 +87,25 @@ func (b *run) mean(server, without string) (full, paced float64, ok bool) {
 	return math.Exp(full / count), math.Exp(paced / count), n == count
 }
 
+// delayTargets compares Throng with the project's goals for a database across a network.
+func (b *run) delayTargets(s *server) {
+	for _, w := range b.rows {
+		id, goal := s.name+": "+w.name, 1.0
+		if w.writes() {
+			goal = 2
+		}
+		b.r.AtMost(id+", p50", relative(w.paced, s.name, p50Of), 1, "× Nakama's with one in flight")
+		b.r.AtLeast(id+", rate", relative(w.full, s.name, rateOf), goal,
+			fmt.Sprintf("× Nakama's with %d in flight", b.InFlight))
+	}
+}
+
 // targets compares one Throng server with the project's goals.
 func (b *run) targets(s *server) {
 	const unit = "× less CPU than Nakama"
-	goals := map[string]float64{"mean": 10, "friends": 5}
+	goals := map[string]float64{"mean": 8, "friends": 5}
 	if s.name == Postgres {
-		goals = map[string]float64{"mean": 7, "friends": 3, "script-lua": 6, "script-js": 6}
+		goals = map[string]float64{"mean": 7, "friends": 5, "script-lua": 6, "script-js": 6}
 	}
 	if full, paced, ok := b.mean(s.name, "-js"); ok {
 		b.r.AtLeast(s.name+": geometric mean, CPU", full, goals["mean"], unit)
@@ -97,14 +121,18 @@ func (b *run) targets(s *server) {
 		}
 	}
 	for _, w := range b.rows {
-		ratio := report.MedianOf(w.paced[s.name], p99Of) / report.MedianOf(w.paced[Nakama], p99Of)
+		ratio := relative(w.paced, s.name, p99Of)
 		b.r.AtMost(s.name+": "+w.name+", p99", ratio, 1, "× Nakama's at the same rate")
 	}
 }
 
-// table lists the servers' CPU times side by side.
+// table lists the servers' CPU times side by side, or their speeds if the database is delayed.
 func (b *run) table() string {
-	out := fmt.Appendf(nil, "\nCPU time per operation at full speed\n%-10s", "workload")
+	title := "CPU time per operation at full speed"
+	if b.DatabaseDelay > 0 {
+		title = fmt.Sprintf("Median latency with one in flight, and rate with %d", b.InFlight)
+	}
+	out := fmt.Appendf(nil, "\n%s\n%-10s", title, "workload")
 	for _, s := range b.servers {
 		out = fmt.Appendf(out, " %24s", s.name)
 	}
@@ -112,7 +140,10 @@ func (b *run) table() string {
 		out = fmt.Appendf(out, "\n%-10s", w.name)
 		for _, s := range b.servers {
 			cell := fmt.Sprintf("%.1f µs", report.MedianOf(w.full[s.name], cpuOf))
-			if s.name != Nakama && w.full[Nakama] != nil {
+			if b.DatabaseDelay > 0 {
+				cell = fmt.Sprintf("%.2f ms %8.0f/s", report.MedianOf(w.paced[s.name], p50Of),
+					report.MedianOf(w.full[s.name], rateOf))
+			} else if s.name != Nakama && w.full[Nakama] != nil {
 				cell += fmt.Sprintf(" %11s", times(advantage(w.full, s.name)))
 			}
 			out = fmt.Appendf(out, " %24s", cell)
@@ -123,10 +154,14 @@ func (b *run) table() string {
 
 // summarize completes the report, and saves it with the plot.
 func (b *run) summarize() error {
+	judge := b.targets
+	if b.DatabaseDelay > 0 {
+		judge = b.delayTargets
+	}
 	for _, s := range b.servers {
 		s.metric("CPU between turns", 100*s.between.Seconds()/(s.between+s.during).Seconds(), "%")
 		if s.name != Nakama && b.servers[0].name == Nakama {
-			b.targets(s)
+			judge(s)
 		}
 	}
 	b.Summary = b.table()

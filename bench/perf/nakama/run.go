@@ -1,9 +1,9 @@
-// Package nakama compares Throng with a running Nakama, using one client and one set of modules.
+// Package nakama compares Throng with Nakama, using one client and one set of modules.
 //
 // The servers take turns at each workload. A turn measures one server at full speed, and then at a
-// fixed rate that is the same for all servers. Every reply is checked, and a wrong or missing one
-// ends the run. CPU time includes the database's, so everything must run on one Linux machine.
-// docs/operate/compare-nakama.md describes the method.
+// fixed rate that is the same for all servers or, with a database delay, with one request in
+// flight. A wrong or missing reply ends the run. CPU time includes the database's, so everything
+// must run on one Linux machine. docs/operate/compare-nakama.md describes the method.
 package nakama
 
 import (
@@ -40,6 +40,11 @@ type Options struct {
 	Addr, Key        string // Nakama's address and server key
 	PID, DatabasePID int    // the processes of Nakama and its PostgreSQL; 0 finds them
 
+	Program                  string        // a Nakama executable to start instead; optional
+	InFlight                 int           // connections; at most AccountsMin
+	Nodes                    int           // of Throng on PostgreSQL
+	DatabaseDelay, NodeDelay time.Duration // added to each round trip
+
 	Servers  []string
 	Only     []string // workload names; empty selects all
 	Accounts int
@@ -54,7 +59,7 @@ type Options struct {
 // Defaults returns the default options.
 func Defaults() Options {
 	return Options{Addr: "127.0.0.1:7350", Key: player.APIKey, Accounts: 10_000, Rounds: 5,
-		Seconds: 1, Servers: []string{Nakama, Embedded, Postgres}}
+		Seconds: 1, InFlight: 64, Nodes: 1, Servers: []string{Nakama, Embedded, Postgres}}
 }
 
 //go:embed modules
@@ -104,7 +109,8 @@ func (o *Options) Run(ctx context.Context, r *runner.Runner) error {
 			return fmt.Errorf("--report: %w", err)
 		}
 	}
-	b := &run{Options: o, r: r, id: strings.ToLower(rand.Text()[:8])}
+	b := &run{Options: new(*o), r: r, id: strings.ToLower(rand.Text()[:8])}
+	defer func() { o.Summary = b.Summary }()
 	selected := slices.DeleteFunc(workloads(), func(w workload) bool {
 		return len(o.Only) > 0 && !slices.Contains(o.Only, w.name)
 	})
@@ -137,9 +143,10 @@ func (b *run) prepare(ctx context.Context, s *server, selected []workload) error
 	least := time.Duration(b.Accounts) * 5 * time.Microsecond
 	if s.name == Nakama && min(used.database, used.total-used.database) < least {
 		return fmt.Errorf("process %d or database process %d stayed idle; "+
-			"correct --pid and --database-pid", s.pid, s.databasePID)
+			"correct --pid and --database-pid", s.pids[0], s.databasePID)
 	}
 	_, err = s.checkpoint(ctx)
+	s.retried = b.databaseRetries(ctx, s)
 	return err
 }
 
@@ -151,7 +158,7 @@ func (b *run) compare(ctx context.Context, w workload) error {
 	// The first round warms the servers up, and finds a rate that they can all sustain.
 	err := b.round(ctx, w, 0, d/3, func(t *turn) error {
 		m, err := t.measure(d/2, 0)
-		result.offered = min(result.offered, math.Ceil(m.rate/2))
+		result.offered = min(result.offered, max(1, math.Ceil(m.rate/2)))
 		if err == nil && w.writes() {
 			err = t.analyze(ctx)
 		}
@@ -163,7 +170,7 @@ func (b *run) compare(ctx context.Context, w workload) error {
 			if err != nil {
 				return err
 			}
-			paced, err := t.measure(d, result.offered)
+			paced, err := b.measurePaced(t, d, result.offered)
 			result.full[t.name] = append(result.full[t.name], full)
 			result.paced[t.name] = append(result.paced[t.name], paced)
 			return err
@@ -185,9 +192,19 @@ func (b *run) compare(ctx context.Context, w workload) error {
 }
 
 // conclude ends a workload on one server. It spreads the cost of a checkpoint over the workload's
-// operations, and reads their writes back.
+// operations, reports failures and retries, and reads the writes back.
 func (b *run) conclude(ctx context.Context, s *server, w row) error {
 	defer func() { s.performed = 0 }()
+	if failed := float64(s.failed.Swap(0)); w.social {
+		s.metric(w.name+", failed requests", failed, "")
+		if s.name != Nakama {
+			b.r.AtMost(s.name+": "+w.name+", failures", failed, 0, "requests")
+		}
+	}
+	if before := s.retried; s.database != nil {
+		s.retried = b.databaseRetries(ctx, s)
+		s.metric(w.name+", database retries", s.retried-before, "")
+	}
 	if s.database != nil && w.writes() {
 		used, err := s.checkpoint(ctx)
 		if err != nil {
@@ -224,7 +241,7 @@ func (b *run) round(
 // profile saves Throng's CPU profile at full speed. It has its own turn, because profiling costs
 // CPU time.
 func (b *run) profile(t *turn) error {
-	if t.throng == nil {
+	if t.nodes == nil {
 		return nil
 	}
 	seconds := max(2, int(b.Seconds))
@@ -233,7 +250,7 @@ func (b *run) profile(t *turn) error {
 		_, err := t.drive(time.Duration(seconds)*time.Second, 0)
 		done <- err
 	}()
-	data, err := t.throng.ProfileCPU(t.ctx, seconds)
+	data, err := t.nodes[0].ProfileCPU(t.ctx, seconds)
 	if err := errors.Join(<-done, err); err != nil {
 		return err
 	}

@@ -6,56 +6,72 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"net"
 	"net/http"
+	"net/url"
 	"slices"
 	"strconv"
 	"sync/atomic"
 	"time"
 
+	"github.com/jackc/pgx/v5"
+
+	"github.com/thronggrid/throng/bench/internal/lan"
 	"github.com/thronggrid/throng/bench/internal/player"
 	"github.com/thronggrid/throng/bench/postgres"
 	"github.com/thronggrid/throng/bench/process"
+	"github.com/thronggrid/throng/bench/report"
+	"github.com/thronggrid/throng/bench/runner"
 )
 
 // server is one of the compared servers, with the data that it should hold.
 type server struct {
-	name, addr string
-	basic      string // the Authorization header of logins
-	run        string // the run's ID
-	metric     func(name string, value float64, unit string)
+	name     string
+	inFlight int
+	addrs    []string // one per node
+	basic    string   // the Authorization header of logins
+	run      string   // the run's ID
+	metric   func(name string, value float64, unit string)
 
-	pid, databasePID int              // databasePID is 0 for the embedded store
-	throng           *process.Throng  // nil for Nakama
-	database         *postgres.Server // nil unless the run started it
+	pids        []int             // one per node
+	databasePID int               // 0 for the embedded store
+	nodes       []*process.Throng // nil for Nakama
+	database    *postgres.Server  // nil except for Throng on PostgreSQL
 
 	accounts  []account
-	signedUp  [inFlight][]account // by connection
-	retries   atomic.Int64        // during setup
+	seeded    []account              // as they were before the first workload
+	signedUp  [AccountsMin][]account // by connection
+	names     atomic.Int64           // see newName
+	retries   atomic.Int64           // during setup
 	turns     int
-	performed int64 // operations of the current workload, including warm-up
+	performed int64        // operations of the current workload, including warm-up
+	retried   float64      // Throng's count of database retries before the current workload
+	failed    atomic.Int64 // requests of the current workload
 
 	// CPU time at the end of the last turn, and in total during and between turns.
 	last, during, between time.Duration
 }
 
-func (b *run) newServer(name, addr, key string) *server {
-	s := &server{name: name, addr: addr, run: b.id,
+func (b *run) newServer(name, key string, addrs ...string) *server {
+	s := &server{name: name, addrs: addrs, run: b.id, inFlight: b.InFlight,
 		basic: "Basic " + base64.StdEncoding.EncodeToString([]byte(key+":"))}
 	s.metric = func(metric string, v float64, unit string) { b.r.Metric(name+": "+metric, v, unit) }
 	b.servers = append(b.servers, s)
 	return s
 }
 
-// start checks Nakama, and then starts the Throng servers.
+// start starts or finds Nakama, and then starts the Throng servers.
 func (b *run) start(ctx context.Context) error {
-	if slices.Contains(b.Servers, Nakama) {
-		if err := b.attach(ctx); err != nil {
-			return fmt.Errorf("check Nakama at %s: %w", b.Addr, err)
-		}
-	}
 	dir, err := b.r.TempDir()
 	if err == nil {
 		err = WriteModules(dir)
+	}
+	if err == nil && slices.Contains(b.Servers, Nakama) {
+		if err := b.launch(ctx, dir); err != nil {
+			return fmt.Errorf("start Nakama: %w", err)
+		} else if err := b.attach(ctx); err != nil {
+			return fmt.Errorf("check Nakama at %s: %w", b.Addr, err)
+		}
 	}
 	for _, name := range []string{Embedded, Postgres} {
 		if err == nil && slices.Contains(b.Servers, name) {
@@ -65,22 +81,61 @@ func (b *run) start(ctx context.Context) error {
 	return err
 }
 
-func (b *run) startThrong(ctx context.Context, name, modules string) (err error) {
-	s, own := b.newServer(name, "", player.APIKey), b.r.Config.Own
+// delay returns an address that reaches addr through a delaying proxy in this process, if needed.
+func (b *run) delay(addr string, roundTrip time.Duration) string {
+	if roundTrip == 0 {
+		return addr
+	}
+	p, err := lan.NewProxies([]string{addr}, func(net.Addr) int { return lan.Clients })
+	if b.r.Fail(err); err != nil {
+		return ""
+	}
+	b.r.Cleanup(p.Close)
+	p.Isolate(1, lan.Fault{Delay: roundTrip / 2}, true)
+	return p.Addr(1)
+}
+
+// startDatabase starts a server's PostgreSQL, and measures the round trip at the URL it returns.
+func (b *run) startDatabase(ctx context.Context, name string) (*postgres.Server, *url.URL, error) {
+	db, err := b.r.StartPostgres(ctx, b.settings...)
+	if err != nil {
+		return nil, nil, fmt.Errorf("%w (or leave %s out of --servers)", err, name)
+	}
+	// Nakama reaches its database over TCP, which costs more than a Unix socket.
+	if err := db.ListenTCP(ctx); err != nil {
+		return nil, nil, err
+	}
+	u, _ := url.Parse(db.URL()) // the server has just accepted it
+	u.Host = b.delay(u.Host, b.DatabaseDelay)
+	conn, err := pgx.Connect(ctx, u.String())
+	if err != nil {
+		return nil, nil, err
+	}
+	defer conn.Close(ctx)
+	var times []float64
+	for begin := time.Now(); len(times) < 51 && err == nil; begin = time.Now() {
+		err, times = conn.Ping(ctx), append(times, report.Millis(time.Since(begin)))
+	}
+	b.r.Metric(name+": database round trip", report.Median(times), "ms")
+	return db, u, err
+}
+
+func (b *run) startThrong(ctx context.Context, name, modules string) error {
+	s, own := b.newServer(name, player.APIKey), b.r.Config.Own
 	own.Admin = true
 	own.Args = append([]string{"--script-dir", modules, "--session-token-life", "24h"}, own.Args...)
 	if name == Postgres {
-		if s.database, err = b.r.StartPostgres(ctx, b.settings...); err != nil {
-			return fmt.Errorf("%w (or leave postgres out of --servers)", err)
-		}
-		// Nakama reaches its database over TCP, which costs more than a Unix socket.
-		if err := s.database.ListenTCP(ctx); err != nil {
+		db, url, err := b.startDatabase(ctx, name)
+		if err != nil {
 			return err
 		}
-		s.databasePID = s.database.PID()
+		s.database, s.databasePID = db, db.PID()
 		// A median would hide periodic checkpoints, so the run takes and counts them itself.
 		own.Args = append(own.Args, "--checkpoint-interval", "24h")
-		own.Env = append(slices.Clip(own.Env), "THRONG_DATABASE_URL="+s.database.URL())
+		own.Env = append(slices.Clip(own.Env), "THRONG_DATABASE_URL="+url.String())
+		if b.Nodes > 1 {
+			return b.startCluster(ctx, s, own)
+		}
 	}
 	host, err := own.Open(ctx)
 	if err != nil {
@@ -88,13 +143,48 @@ func (b *run) startThrong(ctx context.Context, name, modules string) (err error)
 	}
 	b.r.OnEnd(host.End)
 	host.Describe(&b.r.Env)
-	s.throng, s.addr, s.pid = host.Server, host.Server.Addr, host.Server.Process().PID()
+	s.addNode(host.Server)
 	return nil
+}
+
+func (b *run) startCluster(ctx context.Context, s *server, own process.Own) error {
+	places, err := process.Loopback(b.Nodes)
+	if err != nil {
+		return err
+	}
+	for i := range places {
+		places[i].Advertise = b.delay(places[i].Peer, b.NodeDelay)
+	}
+	c, err := own.OpenClusterAt(ctx, places, runner.Shards(b.Nodes)...)
+	if err != nil {
+		return err
+	}
+	b.r.OnEnd(c.End)
+	c.Describe(&b.r.Env)
+	for _, n := range c.Nodes {
+		s.addNode(n.Throng)
+	}
+	return c.AwaitBalanced(ctx, b.Nodes)
+}
+
+func (s *server) addNode(n *process.Throng) {
+	s.nodes, s.addrs = append(s.nodes, n), append(s.addrs, n.Addr)
+	s.pids = append(s.pids, n.Process().PID())
+}
+
+// databaseRetries returns how many transactions Throng has retried since it started.
+func (b *run) databaseRetries(ctx context.Context, s *server) (sum float64) {
+	for _, n := range s.nodes {
+		metrics, err := n.Metrics(ctx)
+		b.r.Fail(err)
+		sum += metrics["throng_database_retries_total"]
+	}
+	return sum
 }
 
 // attach checks that Nakama is ready for the run, and finds its processes.
 func (b *run) attach(ctx context.Context) error {
-	s := b.newServer(Nakama, b.Addr, b.Key)
+	s := b.newServer(Nakama, b.Key, b.Addr)
 	config, err := s.probe(ctx)
 	if err != nil {
 		return err
@@ -112,7 +202,7 @@ func (b *run) attach(ctx context.Context) error {
 		return fmt.Errorf("find its PostgreSQL: %w; run it on this machine and pass "+
 			"its main process as --database-pid", err)
 	}
-	s.pid, s.databasePID = self.PID, database.PID
+	s.pids, s.databasePID = []int{self.PID}, database.PID
 	shown := map[string]string{"process": fmt.Sprintf("%d (%s)", self.PID, self.Name),
 		"database process": strconv.Itoa(database.PID), "database": config["server_version"],
 		"accounts before the run": config["accounts"]}
@@ -135,7 +225,7 @@ func (s *server) probe(ctx context.Context) (config map[string]string, err error
 	defer cancel()
 	c, err := s.dial(ctx, 0)
 	if err != nil {
-		return nil, fmt.Errorf("%w; start it as --help describes, or correct --addr", err)
+		return nil, fmt.Errorf("%w; pass its executable as --nakama, or correct --addr", err)
 	}
 	a := &account{name: s.run + "-probe"}
 	if a.token, _, err = c.authenticate(a, true); hasStatus(err, http.StatusUnauthorized) {
@@ -145,10 +235,10 @@ func (s *server) probe(ctx context.Context) (config map[string]string, err error
 			"not gRPC (7349) or the console (7351)", process.Outcome(ctx, err))
 	}
 	var body []byte
-	for _, function := range []string{"bench_echo_lua", "bench_echo_js", "bench_database"} {
-		if body, err = c.rpc(a, function, "{}"); hasStatus(err, http.StatusNotFound) {
-			return nil, fmt.Errorf("function %s is missing; write the modules with "+
-				"--write-modules DIR, and restart Nakama with --runtime.path DIR", function)
+	for _, name := range []string{"echo_lua", "echo_js", "notify", "database"} {
+		if body, err = c.rpc(a, "bench_"+name, "{}"); hasStatus(err, http.StatusNotFound) {
+			return nil, fmt.Errorf("function bench_%s is missing; write the modules with "+
+				"--write-modules DIR, and restart Nakama with --runtime.path DIR", name)
 		} else if err != nil {
 			return nil, err
 		}
@@ -201,8 +291,11 @@ func (s *server) usage() (u usage, err error) {
 			return u, err
 		}
 	}
-	own, err := process.CPUOf(s.pid)
-	u.total = own + u.database
+	u.total = u.database
+	for _, pid := range s.pids {
+		own, failed := process.CPUOf(pid)
+		u.total, err = u.total+own, errors.Join(err, failed)
+	}
 	return u, err
 }
 
@@ -224,7 +317,7 @@ func (s *server) checkpoint(ctx context.Context) (usage, error) {
 	if s.database == nil {
 		return usage{}, nil
 	}
-	return s.cost(ctx, func() error { return s.throng.Checkpoint(ctx) })
+	return s.cost(ctx, func() error { return s.nodes[0].Checkpoint(ctx) })
 }
 
 // analyze updates the database's statistics. Without them, PostgreSQL plans for empty tables.
@@ -245,14 +338,14 @@ func (s *server) analyze(ctx context.Context) error {
 func (s *server) settle(ctx context.Context) (usage, error) {
 	const (
 		step     = 30 * time.Millisecond
-		quiet    = step / 10
+		quiet    = step / 10 // for each node
 		stepsMax = 60
 	)
 	now, err := s.usage()
 	for i := 0; i < stepsMax && err == nil; i++ {
 		before := now
 		process.Pause(ctx, step)
-		if now, err = s.usage(); now.total-before.total < quiet {
+		if now, err = s.usage(); now.total-before.total < quiet*time.Duration(len(s.pids)) {
 			break
 		}
 	}

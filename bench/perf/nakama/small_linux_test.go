@@ -2,8 +2,11 @@ package nakama
 
 import (
 	"bytes"
+	"cmp"
 	"context"
+	"encoding/base64"
 	"errors"
+	"fmt"
 	"io"
 	"log"
 	"net/http"
@@ -15,6 +18,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"sync"
 	"testing"
 	"time"
 
@@ -53,7 +57,7 @@ func withStandIn(t *testing.T, test func(o Options, pid int), edits ...string) {
 
 func wantFailure(t *testing.T, o Options, workload, want string) {
 	t.Helper()
-	o.Servers, o.Only, o.Accounts = []string{Nakama}, []string{workload}, inFlight
+	o.Servers, o.Only, o.Accounts = []string{Nakama}, []string{workload}, o.InFlight
 	_, err := runner.Do(t.Context(), workload, small.Config(t), o.Run)
 	if err == nil || !strings.Contains(err.Error(), want) {
 		t.Errorf("%s: got %v, want %q", workload, err, want)
@@ -62,9 +66,9 @@ func wantFailure(t *testing.T, o Options, workload, want string) {
 
 func TestSmallRun(t *testing.T) {
 	withStandIn(t, func(o Options, _ int) {
-		o.Report = t.TempDir()
+		o.Report, o.InFlight = t.TempDir(), 7
 		r, m := small.Run(t, o.Run)
-		if n := len(workloads()); len(r.Checks) != n || len(r.Targets) != 2*n+6 || len(r.Peers) != 1 {
+		if n := len(workloads()); len(r.Checks) != n || len(r.Targets) != 2*(n+4)+6 || len(r.Peers) != 1 {
 			t.Errorf("checks %+v, targets %+v", r.Checks, r.Targets)
 		}
 		if m["postgres: write, database CPU"] == 0 || m["postgres: score, checkpoint CPU"] == 0 ||
@@ -79,6 +83,123 @@ func TestSmallRun(t *testing.T) {
 			}
 		}
 	})
+}
+
+// standIn is a Throng that takes Nakama's arguments.
+const standIn = `#!/bin/sh
+[ "$1" = migrate ] && exit
+while [ $# -gt 0 ]; do
+  case $1 in
+    --database.address) db=postgres://$2 ;;
+    --runtime.path) dir=$2 ;;
+    --socket.port) port=$2 ;;
+  esac
+  shift 2
+done
+exec "$STAND_IN" serve --data-dir "$0.data" --client-addr "127.0.0.1:$port" --http-addr "" --script-dir "$dir" \
+  --database-url "$db" --script-sql-url "${db%/*}/template1" --script-timeout 1m --script-sql-timeout 1m
+`
+
+func TestDelayedCluster(t *testing.T) {
+	small.Config(t)
+	t.Setenv("STAND_IN", program.Path(t))
+	o := Defaults()
+	o.Program = filepath.Join(t.TempDir(), "nakama")
+	program.Must(t, os.WriteFile(o.Program, []byte(standIn), 0o700))
+	o.Servers, o.Only, o.Accounts, o.Rounds, o.Seconds = []string{Nakama, Postgres}, []string{"new-group"}, 16, 1, 0.02
+	o.DatabaseDelay, o.NodeDelay, o.Nodes, o.InFlight = 4*time.Millisecond, time.Millisecond, 3, 3
+	r, err := runner.Do(t.Context(), "delayed", small.Config(t), o.Run)
+	if errors.Is(err, postgres.ErrMissing) {
+		needs.Met(t, err)
+	}
+	program.Must(t, err)
+	m := map[string]float64{}
+	for _, metric := range slices.Concat(r.Metrics, r.Peers[0].Metrics) {
+		m[metric.Name] = metric.Value
+	}
+	for _, name := range []string{"nakama: database round trip", "postgres: database round trip",
+		"new-group, p50 with one in flight", "postgres: new-group, p50 with one in flight"} {
+		if m[name] < 4 {
+			t.Errorf("%s is %g ms, which is less than the delay", name, m[name])
+		}
+	}
+	if _, ok := m["postgres: new-group, database retries"]; !ok || !r.OK || len(r.Targets) != 3 {
+		t.Errorf("checks %+v, targets %+v, metrics %v", r.Checks, r.Targets, m)
+	}
+}
+
+func TestProgram(t *testing.T) {
+	listener := httptest.NewServer(nil)
+	defer listener.Close()
+	addr, dir := listener.Listener.Addr().String(), t.TempDir()
+	installed := filepath.Join(dir, "nakama")
+	program.Must(t, os.WriteFile(installed, nil, 0o700))
+	self := fmt.Sprintf("/proc/%d/exe", os.Getpid()) // the test's name contains "nakama"
+	for _, c := range []struct {
+		name, path, want string
+		o                Options
+		fails            bool
+	}{
+		{"running", dir, "", Options{Addr: addr}, false},
+		{"flag", "", installed, Options{Addr: addr, Program: installed}, false},
+		{"wrong flag", dir, "", Options{Addr: addr, Program: installed + "x"}, true},
+		{"delay, installed", dir, installed, Options{Addr: addr, DatabaseDelay: 1}, false},
+		{"delay, running", "", self, Options{Addr: addr, DatabaseDelay: 1}, false},
+		{"delay, neither", "", "", Options{Addr: "127.0.0.1:0", DatabaseDelay: 1}, true},
+	} {
+		t.Setenv("PATH", c.path)
+		if got, err := c.o.program(); got != c.want || (err != nil) != c.fails {
+			t.Errorf("%s: got %q, %v", c.name, got, err)
+		}
+	}
+}
+
+// The server fails every fifth request, and rejects a repeated one.
+func TestSocialRequestsAreNew(t *testing.T) {
+	for _, w := range workloads() {
+		if w.name != "add-friend" && w.name != "join-group" {
+			continue
+		}
+		var mu sync.Mutex
+		var requests, failed int64
+		seen := map[[2]string]bool{}
+		mock := httptest.NewServer(http.HandlerFunc(func(out http.ResponseWriter, r *http.Request) {
+			mu.Lock()
+			defer mu.Unlock()
+			body, _ := io.ReadAll(r.Body)
+			claims, _ := base64.RawURLEncoding.DecodeString(strings.Split(r.Header.Get("Authorization")+".", ".")[1])
+			user, _ := field(claims, "uid")
+			pair := [2]string{string(user), cmp.Or(r.FormValue("ids"), r.URL.Path)}
+			slices.Sort(pair[:])
+			if name := r.FormValue("username"); name != "" {
+				claims = fmt.Appendf(nil, `{"uid":%q,"usn":%[1]q,"exp":9999999999}`, name)
+				fmt.Fprintf(out, `{"created":true,"token":"x.%s.x"}`, base64.RawURLEncoding.EncodeToString(claims))
+			} else if requests++; requests%5 == 0 {
+				failed++
+				out.WriteHeader(http.StatusServiceUnavailable)
+			} else if name, _ := field(body, "name"); name != nil {
+				fmt.Fprintf(out, `{"id":"%s","name":"%[1]s","creator_id":"%s"}`, name, user)
+			} else if seen[pair] {
+				out.WriteHeader(http.StatusBadRequest)
+			} else {
+				seen[pair] = true
+			}
+		}))
+		defer mock.Close()
+		s := &server{addrs: []string{mock.Listener.Addr().String()}, inFlight: 3}
+		program.Must(t, s.seed(t.Context(), 10, nil))
+		turn := &turn{server: s, work: w}
+		turn.ctx, turn.fail = context.WithCancelCause(t.Context())
+		defer turn.fail(nil)
+		program.Must(t, w.connect(turn))
+		for range 100 { // far more requests than ten players have pairs
+			_, err := turn.drive(0, 0)
+			program.Must(t, err)
+		}
+		if s.failed.Load() != 60 || failed != 60 || s.performed != 240 {
+			t.Errorf("%s: counted %d of %d failures, and %d operations", w.name, s.failed.Load(), failed, s.performed)
+		}
+	}
 }
 
 // tamper returns the address of a proxy that rewrites the replies to a route.
@@ -115,6 +236,8 @@ func TestWrongAnswerFailsRun(t *testing.T) {
 			{"around", "/owner/", `"score":"`, "${0}1", answer},
 			{"score", "owner_ids", `"score":"`, "${0}1", lost},
 			{"script-lua", "GET /v2/account", "coins", "gems", lost},
+			{"notify", "GET /v2/notification", `"subject":"`, "${0}x", lost},
+			{"join-group", "/group?", `"id":"`, "${0}x", lost},
 			{"chat", "GET /v2/channel", ".+", "{}", "more messages in the history"},
 			{"login", "bench_database", `"fsync":"on"`, `"fsync":"off"`, "turn fsync"},
 			{"login", "bench_database", `"backend":"`, "$0-", "find its PostgreSQL"},
@@ -159,7 +282,7 @@ func TestUnavailableServer(t *testing.T) {
 		w.WriteHeader(http.StatusServiceUnavailable)
 	}))
 	defer busy.Close()
-	s := &server{addr: busy.Listener.Addr().String()}
+	s := &server{addrs: []string{busy.Listener.Addr().String()}}
 	err := s.each(t.Context(), 1, func(c *client, _ int) error { return c.addFriends(&account{}, "a") })
 	if err == nil || s.retries.Load() != 4 {
 		t.Errorf("%v after %d retries", err, s.retries.Load())

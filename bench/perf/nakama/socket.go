@@ -68,7 +68,7 @@ type socket struct {
 // open opens a player's socket, which closes when the turn ends.
 func (t *turn) open(a *account) (*socket, error) {
 	conn, in, _, err := ws.Dialer{Timeout: replyTimeout}.Dial(t.ctx,
-		"ws://"+t.addr+"/ws?format=protobuf&token="+a.token)
+		"ws://"+t.addrs[a.index%len(t.addrs)]+"/ws?format=protobuf&token="+a.token)
 	if err != nil {
 		return nil, fmt.Errorf("open a socket: %w", err)
 	}

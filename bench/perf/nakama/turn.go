@@ -2,17 +2,19 @@ package nakama
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"math"
 	"sync"
 	"time"
 
+	"github.com/thronggrid/throng/bench/internal/lan"
 	"github.com/thronggrid/throng/bench/load"
 	"github.com/thronggrid/throng/bench/process"
 )
 
 const (
-	inFlight     = 64 // connections, each with one request in flight
+	setupConns   = 64 // connections that load data and read it back
 	replyTimeout = 30 * time.Second
 )
 
@@ -32,7 +34,7 @@ type turn struct {
 type sample struct {
 	ops           int64
 	rate          float64 // per second
-	p99           float64 // ms
+	p50, p99      float64 // ms
 	cpu, database float64 // µs per operation; cpu includes database
 }
 
@@ -79,6 +81,17 @@ func (t *turn) measure(d time.Duration, rate float64) (m sample, err error) {
 	return m, err
 }
 
+// measurePaced measures at a fixed rate or, with a database delay, with one request in flight.
+func (b *run) measurePaced(t *turn, d time.Duration, rate float64) (sample, error) {
+	if b.DatabaseDelay == 0 {
+		return t.measure(d, rate)
+	}
+	all, n := t.ops, 0
+	defer func() { t.ops = all }()
+	t.ops = []func() error{func() error { n++; return all[n%len(all)]() }}
+	return t.measure(d/2, 0)
+}
+
 // drive starts operations for d, and waits for them all. At rate 0, every connection works at full
 // speed. Otherwise, operations follow a fixed schedule and their latency counts from the scheduled
 // time, so a stall also counts against the operations that it delays.
@@ -96,11 +109,14 @@ func (t *turn) drive(d time.Duration, rate float64) (sample, error) {
 	for _, op := range t.ops {
 		perform := func(start time.Time) bool {
 			err := op()
-			if err != nil {
+			if status, _ := errors.AsType[statusError](err); err == nil {
+				latencies.Record(time.Since(start))
+			} else if t.work.social && (status >= 500 || status == 409 || status == 429) {
+				t.failed.Add(1)
+			} else {
 				t.fail(err)
 			}
-			latencies.Record(time.Since(start))
-			return err == nil
+			return t.ctx.Err() == nil
 		}
 		workers.Go(func() {
 			for more := rate == 0; more; {
@@ -122,5 +138,16 @@ func (t *turn) drive(d time.Duration, rate float64) (sample, error) {
 	elapsed, h := time.Since(begin), latencies.Take()
 	t.performed += h.TotalCount()
 	return sample{ops: h.TotalCount(), rate: float64(h.TotalCount()) / elapsed.Seconds(),
-		p99: load.Millis(h, 99)}, context.Cause(t.ctx)
+		p50: load.Millis(h, 50), p99: load.Millis(h, 99)}, context.Cause(t.ctx)
+}
+
+// schedule sends n evenly spaced times to due, each as soon as it has come.
+func schedule(ctx context.Context, due chan<- time.Time, n int, every time.Duration) error {
+	sleep, err := lan.NewTimer(ctx)
+	for next := time.Now(); n > 0 && err == nil; n, next = n-1, next.Add(every) {
+		if err = sleep(next); err == nil {
+			due <- next
+		}
+	}
+	return err
 }

@@ -40,13 +40,15 @@ type workload struct {
 	connect     func(*turn) error // sets the turn's operations
 	stored      action            // optional; reads a player's writes back
 	deferred    time.Duration     // how long a server may idle before it finishes the work
+	social      bool              // in no mean; failed requests are counted and do not end the run
 }
 
 func (w workload) writes() bool { return w.stored != nil || w.deferred > 0 }
 
-// workloads returns the workloads in the order in which they run. Chat and sign-up come last,
-// because they leave a faster server with more data.
+// workloads returns the workloads in the order in which they run. Those from chat on leave a faster
+// server with more data, so they come last. Friend requests add notifications, so notify is first.
 func workloads() []workload {
+	groups := listed("GET /v2/user/{id}/group?limit=100")
 	return []workload{
 		{name: "login", title: "Log in", connect: rest((*client).login)},
 		{name: "account", title: "Get the account", connect: rest((*client).getAccount)},
@@ -69,6 +71,14 @@ func workloads() []workload {
 		{name: "chat", title: "Stored chat, rooms of 4", connect: chat, deferred: archiveDelay},
 		{name: "signup", title: "Sign up", connect: rest((*client).signUp),
 			stored: (*client).login},
+		{name: "notify", title: "Lua: send a stored notification", social: true,
+			connect: rest((*client).notify), stored: listed("GET /v2/notification?limit=100")},
+		{name: "add-friend", title: "Add a friend", social: true,
+			connect: rest((*client).requestFriend), stored: listed("GET /v2/friend?limit=1000")},
+		{name: "new-group", title: "Create a group", social: true,
+			connect: rest((*client).createGroup), stored: groups},
+		{name: "join-group", title: "Join one group", social: true, connect: joinGroup,
+			stored: groups},
 	}
 }
 
@@ -84,15 +94,15 @@ func Workloads() (names []string) {
 // connection, so the player's state is always known.
 func rest(do action) func(*turn) error {
 	return func(t *turn) error {
-		for i := range inFlight {
+		for i := range t.inFlight {
 			c, err := t.dial(t.ctx, i)
 			if err != nil {
 				return err
 			}
 			random := rand.New(rand.NewPCG(uint64(t.turns), uint64(i)))
-			owned := (len(t.accounts) - i + inFlight - 1) / inFlight
+			owned := (len(t.accounts) - i + t.inFlight - 1) / t.inFlight
 			t.ops = append(t.ops, func() error {
-				return do(c, &t.accounts[i+inFlight*random.IntN(owned)])
+				return do(c, &t.accounts[i+t.inFlight*random.IntN(owned)])
 			})
 		}
 		return nil
@@ -132,6 +142,7 @@ func (s *server) seed(ctx context.Context, n int, selected []workload) error {
 			return err
 		}
 	}
+	s.seeded = slices.Clone(s.accounts)
 	return s.analyze(ctx)
 }
 

@@ -2,7 +2,7 @@
 -- player create leaderboards and coins.
 local nk = require("nakama")
 
--- The measured functions. index.js has the same two.
+-- The measured functions. index.js has the first two as well.
 
 nk.register_rpc(function(context, payload)
   return payload
@@ -18,6 +18,11 @@ nk.register_rpc(function(context, payload)
   local record = nk.leaderboard_record_write(request.board, user, context.username, request.score)
   return nk.json_encode({level = save.level, coins = wallet.coins, score = record.score})
 end, "bench_play_lua")
+
+nk.register_rpc(function(context, subject)
+  nk.notification_send(context.user_id, subject, {coins = 10}, 1, nil, true)
+  return nk.json_encode({subject = subject})
+end, "bench_notify")
 
 -- The functions that set a run up.
 

@@ -3,21 +3,24 @@ package bench
 import (
 	"fmt"
 	"net"
+	"slices"
 	"strings"
+	"time"
 
 	"github.com/spf13/cobra"
 
 	"github.com/thronggrid/throng/bench/perf/nakama"
+	"github.com/thronggrid/throng/bench/process"
 )
 
-const nakamaHelp = `Compare Throng with a running Nakama on twelve workloads, using the same client
-and the same modules. Throng runs on its embedded store and on PostgreSQL. The
-servers take turns, and every answer is checked. The report gives the rate, the
-p99 latency and the CPU time per operation, including the database's. Takes
-about 11 minutes, and needs Linux and an installed PostgreSQL.
+const nakamaHelp = `Compare Throng with Nakama on sixteen workloads, using the same client and the
+same modules. Throng runs on its embedded store and on PostgreSQL. The servers
+take turns, and every answer is checked. The report gives the rate, the latency
+and the CPU time per operation, including the database's. Takes about 14
+minutes, or 5 with --database-delay. Needs Linux and an installed PostgreSQL.
 
-First start Nakama on this machine with the benchmark's modules. Give it a new
-database, because the run leaves its accounts and their data there:
+The run starts Nakama from --nakama, or from PATH if none is running. To start
+it yourself, use this machine, the benchmark's modules and a new database:
 
   throng bench peer nakama --write-modules ./modules
   nakama migrate up --database.address USER@127.0.0.1:5432/DB
@@ -31,6 +34,7 @@ func newNakama() *cobra.Command {
 	o := nakama.Defaults()
 	c := newCommand("peer nakama", o.Run, "Compare CPU time, rate and latency with Nakama",
 		nakamaHelp, "--addr 127.0.0.1:7350 -o json --report ./report",
+		"--database-delay 2ms --nodes 3 --node-delay 1ms",
 		"--servers embedded --only friends --profile --report .")
 	f := c.Flags()
 	f.StringVar(&o.Addr, "addr", o.Addr, "`host:port` of Nakama's HTTP API")
@@ -38,6 +42,7 @@ func newNakama() *cobra.Command {
 	c.intFlag(&o.PID, "pid", 0, unlimited, "Nakama's process `id` (default: found by its port)")
 	c.intFlag(&o.DatabasePID, "database-pid", 0, unlimited,
 		"`id` of the main process of Nakama's PostgreSQL (default: found by its connections)")
+	addNakamaSetup(c, &o)
 	f.StringSliceVar(&o.Servers, "servers", o.Servers, "comma-separated `servers` to measure")
 	f.StringSliceVar(&o.Only, "only", nil,
 		"comma-separated `workloads` to measure, out of "+strings.Join(nakama.Workloads(), ", "))
@@ -71,4 +76,26 @@ func newNakama() *cobra.Command {
 		return nil
 	}
 	return c.Command
+}
+
+// addNakamaSetup adds the flags that shape the servers, their network and the load.
+func addNakamaSetup(c *command, o *nakama.Options) {
+	f := c.Flags()
+	f.StringVar(&o.Program, "nakama", "", "Nakama `executable` to start, on a new database")
+	f.DurationVar(&o.DatabaseDelay, "database-delay", 0,
+		"round-trip `time` to add between each server and its database; implies --rounds 3")
+	f.DurationVar(&o.NodeDelay, "node-delay", 0, "round-trip `time` to add between the nodes")
+	c.intFlag(&o.Nodes, "nodes", 1, process.NodesMax, "`number` of nodes of Throng on PostgreSQL")
+	c.intFlag(&o.InFlight, "in-flight", 1, nakama.AccountsMin, "`number` of requests in flight")
+	delayed := func() bool { return o.DatabaseDelay > 0 }
+	c.defaultIf(delayed, "rounds", 3)
+	c.defaultIf(delayed, "servers", nakama.Nakama+","+nakama.Postgres)
+	bad := func(d time.Duration) bool { return d < 0 || d > 50*time.Millisecond }
+	c.reject("--database-delay: want 0 to 50ms", func() bool { return bad(o.DatabaseDelay) })
+	c.reject("--node-delay: want 0 to 50ms", func() bool { return bad(o.NodeDelay) })
+	c.reject("--database-delay: the embedded store has no database; leave it out of --servers",
+		func() bool { return delayed() && slices.Contains(o.Servers, nakama.Embedded) })
+	c.reject("--node-delay needs --nodes", func() bool { return o.NodeDelay > 0 && o.Nodes == 1 })
+	c.reject("--nodes needs postgres in --servers",
+		func() bool { return o.Nodes > 1 && !slices.Contains(o.Servers, nakama.Postgres) })
 }
