@@ -25,6 +25,11 @@ type told struct{ by, code int }
 type model struct {
 	invited, blocked, friends map[two]bool   // friendships are stored in both directions
 	told                      map[int][]told // stored notifications, by recipient
+	ever                      map[int]int    // number of notifications sent to each player
+}
+
+func newModel() *model {
+	return &model{map[two]bool{}, map[two]bool{}, map[two]bool{}, map[int][]told{}, map[int]int{}}
 }
 
 func (m *model) add(t two) {
@@ -73,6 +78,7 @@ func (m *model) end(t two) {
 func (m *model) tell(t two, code int) {
 	m.forget(t, code)
 	m.told[t[1]] = append(m.told[t[1]], told{t[0], code})
+	m.ever[t[1]]++
 }
 
 func (m *model) forget(t two, code int) {
@@ -99,7 +105,7 @@ func TestModel(t *testing.T) {
 	p := newPlayers(t, "ann", "bob", "cat", "dan")
 	rapid.Check(t, func(t *rapid.T) {
 		w := p.world(t)
-		m := &model{map[two]bool{}, map[two]bool{}, map[two]bool{}, map[int][]told{}}
+		m := newModel()
 		act := func(op grid.Operation[*friend.ChangeRequest, friend.ChangeReply], model func(two)) func(*rapid.T) {
 			return func(t *rapid.T) {
 				at := rapid.Permutation([]int{0, 1, 2, 3}).Draw(t, "players")
