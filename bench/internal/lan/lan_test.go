@@ -1,12 +1,14 @@
 package lan
 
 import (
+	"context"
 	"errors"
 	"io"
 	"net"
 	"net/netip"
 	"os"
 	"os/exec"
+	"runtime"
 	"sync"
 	"syscall"
 	"testing"
@@ -195,6 +197,25 @@ func TestProxiesCloseWhatWaitsAtACut(t *testing.T) {
 	}
 	if receives(t, c, long) {
 		t.Error("an answer of a closed proxy")
+	}
+}
+
+func TestTimer(t *testing.T) {
+	ctx, cancel := context.WithCancel(t.Context())
+	defer cancel()
+	sleep, err := NewTimer(ctx)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for wait := -time.Millisecond; wait < 2*time.Millisecond; wait += 100 * time.Microsecond {
+		until := time.Now().Add(wait)
+		if err := sleep(until); err != nil || time.Now().Before(until) {
+			t.Errorf("a sleep of %v ended %v early: %v", wait, time.Until(until), err)
+		}
+	}
+	go cancel()
+	if runtime.GOOS == "linux" && sleep(time.Now().Add(time.Hour)) == nil {
+		t.Error("a sleep outlasted its context")
 	}
 }
 

@@ -65,6 +65,7 @@ func wantFailure(t *testing.T, o Options, workload, want string) {
 }
 
 func TestSmallRun(t *testing.T) {
+	t.Parallel()
 	withStandIn(t, func(o Options, _ int) {
 		o.Report, o.InFlight = t.TempDir(), 7
 		r, m := small.Run(t, o.Run)
@@ -101,14 +102,13 @@ exec "$STAND_IN" serve --data-dir "$0.data" --client-addr "127.0.0.1:$port" --ht
 `
 
 func TestDelayedCluster(t *testing.T) {
-	small.Config(t)
-	t.Setenv("STAND_IN", program.Path(t))
-	o := Defaults()
+	t.Parallel()
+	config, o := small.Config(t), Defaults()
 	o.Program = filepath.Join(t.TempDir(), "nakama")
-	program.Must(t, os.WriteFile(o.Program, []byte(standIn), 0o700))
+	program.Must(t, os.WriteFile(o.Program, []byte(strings.Replace(standIn, "$STAND_IN", config.Program, 1)), 0o700))
 	o.Servers, o.Only, o.Accounts, o.Rounds, o.Seconds = []string{Nakama, Postgres}, []string{"new-group"}, 16, 1, 0.02
 	o.DatabaseDelay, o.NodeDelay, o.Nodes, o.InFlight = 4*time.Millisecond, time.Millisecond, 3, 3
-	r, err := runner.Do(t.Context(), "delayed", small.Config(t), o.Run)
+	r, err := runner.Do(t.Context(), "delayed", config, o.Run)
 	if errors.Is(err, postgres.ErrMissing) {
 		needs.Met(t, err)
 	}
@@ -224,6 +224,7 @@ func tamper(t *testing.T, addr, route, pattern, replacement string) string {
 }
 
 func TestWrongAnswerFailsRun(t *testing.T) {
+	t.Parallel()
 	const answer, lost = "nakama: wrong answer", "read the writes back: wrong answer"
 	withStandIn(t, func(o Options, pid int) {
 		wantFailure(t, o, "echo-lua", answer)
