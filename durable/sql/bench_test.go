@@ -31,7 +31,9 @@ func BenchmarkGet(b *testing.B) {
 			b.RunParallel(func(p *testing.PB) {
 				for p.Next() {
 					err := s.View(b.Context(), func(r record.Reader) error {
-						_, err := r.Get(table, ownerAt(rand.Uint64N(among)), record.Uint(0))
+						key := []record.Value{ownerAt(rand.Uint64N(among)), record.Uint(0)}
+						record.Preload(r, record.Read{Table: table, Keys: [][]record.Value{key}})
+						_, err := r.Get(table, key...)
 						return err
 					})
 					if err != nil {

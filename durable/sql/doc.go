@@ -24,8 +24,8 @@
 // and are then sent in bulk. Serialization failures and deadlocks (40001, 40P01) are retried after
 // a random delay. Each call costs these round trips:
 //
-//	View    with a single read: one, shared by concurrent lookups and scans (read_batch.go)
-//	View    with several reads: one per read, and one to commit (query.go)
+//	View    that preloads all it reads: one, shared by concurrent Views (preload.go)
+//	View    otherwise: one per read, and one to commit if there are several (query.go)
 //	Update  one per read, and one to write and commit
 //	Ahead   one to prefetch rows of several tables (get.go), for package commit
 //	Add     three, because new rows use COPY (copy.go), which halves the database's work

@@ -32,12 +32,6 @@ func (x *tx) GetMany(t *record.Table, keys ...[]record.Value) ([]*record.Row, er
 	if err := t.CheckKeys(keys); err != nil {
 		return nil, x.Fail(err)
 	}
-	if len(keys) > 0 && len(keys) <= joinKeysMax && x.joins(s.readsAgain(keys)) {
-		rows, err := x.store.rounds.get(x.ctx, s, keys)
-		if err != errTooLarge {
-			return rows, x.joined(s.readsAgain(keys), err)
-		}
-	}
 	out := make([]*record.Row, len(keys))
 	var ask [][]record.Value
 	var places []int // result index of each key that must be queried
@@ -87,21 +81,6 @@ func (s *shape) readsAgain(keys [][]record.Value) *atomic.Bool {
 		return &s.more.get
 	}
 	return &s.more.many
-}
-
-// joins reports whether a read can be batched with other transactions' reads. It must be
-// the first read of a read-only transaction that is not expected to read again. The more argument
-// holds that prediction.
-func (x *tx) joins(more *atomic.Bool) bool {
-	return x.begin == views && x.reads == 0 && !x.long && !more.Load()
-}
-
-// joined records the outcome of a batched read, which has used up the transaction's snapshot.
-func (x *tx) joined(more *atomic.Bool, err error) error {
-	if x.reads, x.more = 1, more; err != nil {
-		return x.fail(err)
-	}
-	return nil
 }
 
 // find looks up a key in the transaction's buffered writes and prefetched rows. It returns false if

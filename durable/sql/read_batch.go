@@ -14,9 +14,9 @@ import (
 	"github.com/thronggrid/throng/grid/record"
 )
 
-// rounds batches the lookups and scans of Views that read only once. A batch is called a round and
-// runs as one transaction in one round trip, with one statement for all keys of a table. Reads that
-// arrive while a round is running join the next round.
+// rounds batches the lookups and scans that Views announce with Preload. A batch is called a round
+// and runs as one transaction in one round trip, with one statement for all keys of a table. Reads
+// that arrive while a round is running join the next round.
 //
 // Unlike a cache, batching cannot return stale rows, because a round starts only after all its
 // lookups were requested.
@@ -33,16 +33,10 @@ const (
 	roundKeysMax = 1024
 	// scanKeys is how many keys a scan counts as.
 	scanKeys = 32
-	// joinKeysMax is the maximum number of keys in a lookup that is batched with others. Larger
-	// lookups gain nothing from batching.
-	joinKeysMax = 128
 	// roundBytesMax limits the documents that a round holds for lookups. A caller whose rows do not
-	// fit reads them separately. Each scan holds at most one page in addition.
+	// fit reads them separately. Each scan also holds at most one page and joinedBytesMax.
 	roundBytesMax = 16 << 20
 )
-
-// errTooLarge means that a read must be repeated outside a round, because its rows are large.
-var errTooLarge = errors.New("the rows are too large for a batched read")
 
 // round is a batch of reads that share one transaction.
 type round struct {
@@ -90,32 +84,7 @@ func newLookups(of *shape, keys [][]record.Value) []*lookup {
 	return out
 }
 
-// get reads the rows with the given keys, batched with other callers' lookups. All rows come from
-// one database snapshot, taken after the call starts. The error may be errTooLarge.
-func (s *rounds) get(
-	ctx context.Context, of *shape, keys [][]record.Value,
-) ([]*record.Row, error) {
-	all := newLookups(of, keys)
-	if err := s.wait(ctx, s.join(len(all), func(r *round) { r.add(of, all) })); err != nil {
-		return nil, err
-	}
-	rows := make([]*record.Row, len(keys))
-	for i, l := range all {
-		if l.large {
-			return nil, errTooLarge
-		}
-		if rows[i] = l.row; l.row != nil && l.shared {
-			rows[i] = l.row.Clone()
-		}
-	}
-	return rows, nil
-}
-
-// scan runs a query in the next round. After an error the query may still be running.
-func (s *rounds) scan(ctx context.Context, q *query) error {
-	return s.wait(ctx, s.join(scanKeys, func(r *round) { r.scans = append(r.scans, q) }))
-}
-
+// wait returns when a round has run. After an error its queries may still be running.
 func (s *rounds) wait(ctx context.Context, r *round) error {
 	select {
 	case <-r.done:
@@ -194,6 +163,16 @@ func (r *round) query(w *wanted) *query {
 	return q
 }
 
+// queries returns all statements of the batch.
+func (r *round) queries() []*query {
+	all := r.scans
+	for _, w := range r.of {
+		all = append(all, r.query(w))
+	}
+	all[0].more = new(atomic.Bool) // no further read is expected
+	return all
+}
+
 // run executes the queued batches of lookups until none is left.
 func (s *rounds) run() {
 	for {
@@ -222,12 +201,7 @@ func (s *rounds) run() {
 func (r *round) read(ctx context.Context, s *Store) error {
 	x := &tx{Attempt: record.NewAttempt(ctx), ctx: ctx, store: s, begin: views}
 	defer x.release()
-	all := r.scans
-	for _, w := range r.of {
-		all = append(all, r.query(w))
-	}
-	all[0].more = new(atomic.Bool) // no further read follows
-	err := x.ask(nil, all...)
+	err := x.ask(nil, r.queries()...)
 	var refused *pgconn.PgError
 	if err != nil && x.broken == nil ||
 		errors.As(x.broken, &refused) && classify(refused) != conflict {

@@ -2,6 +2,7 @@ package sql
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"runtime"
 	"strings"
@@ -23,6 +24,7 @@ var hot = &record.Table{Name: "hot", Key: []record.Column{{Name: "n", Type: reco
 // memory.
 func value(ctx context.Context, s *Store, n uint64) (value uint64, err error) {
 	err = s.View(ctx, func(r record.Reader) error {
+		record.Preload(r, record.Read{Table: hot, Keys: [][]record.Value{key(n)}})
 		row, err := r.Get(hot, key(n)...)
 		if err != nil || row == nil || row.Key[0].Uint() != n {
 			return fmt.Errorf("row %d is %v, %w", n, row, err)
@@ -104,25 +106,36 @@ func TestARowThatCannotBeRead(t *testing.T) {
 // TestLargeRowsLeaveTheRound checks that a round refuses rows beyond its memory limit, however well they compress, and
 // that their readers still get them.
 func TestLargeRowsLeaveTheRound(t *testing.T) {
-	s := mustOpen(t, postgres.Start(t).Empty(t), 1, hot)
+	small := &record.Table{Name: "small", Key: hot.Key}
+	s := mustOpen(t, postgres.Start(t).Empty(t), 1, hot, small)
 	doc := pack.AppendString(pack.AppendString(pack.AppendMap(nil, 1), "x"), strings.Repeat("x", 3<<20))
 	var keys [][]record.Value
 	for n := range uint64(roundBytesMax/len(doc) + 1) {
 		keys = append(keys, key(n))
 		must(t, s.Update(t.Context(), func(tx record.Tx) error {
-			return tx.Put(hot, &record.Row{Key: key(n), Columns: key(n), Doc: doc})
+			return errors.Join(tx.Put(small, &record.Row{Key: key(n)}),
+				tx.Put(hot, &record.Row{Key: key(n), Columns: key(n), Doc: doc}))
 		}))
 	}
-	if _, err := s.rounds.get(t.Context(), s.stored.Load().of[hot], keys); err != errTooLarge {
-		t.Errorf("all rows in one round: %v", err)
+	preload := func(r record.Reader, read record.Read) {
+		if record.Preload(r, read); r.(*tx).reads > 0 {
+			t.Errorf("all rows in one round: %+v", read)
+		}
 	}
+	must(t, s.View(t.Context(), func(r record.Reader) error {
+		preload(r, record.Read{Table: small, Range: record.Range{Limit: 2},
+			Joins: []record.Join{{Table: hot, Columns: []int{0}}}})
+		return nil
+	}))
 	var rows []*record.Row
 	var page record.Page
 	must(t, s.View(t.Context(), func(r record.Reader) (err error) {
+		preload(r, record.Read{Table: hot, Keys: keys})
 		rows, err = r.GetMany(hot, keys...)
 		return err
 	}))
 	must(t, s.View(t.Context(), func(r record.Reader) (err error) {
+		preload(r, record.Read{Table: hot, Range: record.Range{Limit: record.RowsMax}})
 		page, err = r.Scan(hot, record.Range{Limit: record.RowsMax})
 		return err
 	}))
@@ -153,7 +166,9 @@ func TestScansShareARound(t *testing.T) {
 			defer finished.Store(true)
 			var page record.Page
 			err := s.View(t.Context(), func(r record.Reader) (err error) {
-				page, err = r.Scan(hot, record.Range{From: key(n), Limit: 1})
+				in := record.Range{From: key(n), Limit: 1}
+				record.Preload(r, record.Read{Table: hot, Range: in})
+				page, err = r.Scan(hot, in)
 				return err
 			})
 			if err != nil || len(page.Rows) != 1 || page.Rows[0].Key[0].Uint() != n ||
@@ -179,6 +194,9 @@ func FuzzResultRow(f *testing.F) {
 	f.Add([]byte("12345678"), []byte(`{"a":1}`), uint8(record.TypeUUID))
 	f.Fuzz(func(_ *testing.T, cell, text []byte, of uint8) {
 		to := newTarget(newShape(hot, 1), []record.Column{{Type: record.Type(of%5 + 1)}})
-		_, _, _ = to.read([][]byte{cell, text, nil, make([]byte, 8)})
+		row := [][]byte{cell, text, nil, make([]byte, 8)}
+		_, _, _ = to.read(row)
+		to.joins = []joined{{target: newTarget(to.shape, to.columns)}}
+		_, _, _ = to.read(append(row, row...)[of%9:])
 	})
 }

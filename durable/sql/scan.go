@@ -26,11 +26,8 @@ func (x *tx) Scan(t *record.Table, r record.Range) (page record.Page, err error)
 	if bounds.Empty() {
 		return page, nil
 	}
-	if x.joins(&s.more.scan) {
-		page, err := x.scanInRound(s, r, &bounds)
-		if err != errTooLarge {
-			return page, x.joined(&s.more.scan, err)
-		}
+	if page, ok := x.pages[s.pageID(&r, &bounds)]; ok {
+		return page, nil
 	}
 	query, p := s.scan(&r, &bounds), pager{limit: r.Limit}
 	query.each = func(row *record.Row, matches int64) {
@@ -41,33 +38,6 @@ func (x *tx) Scan(t *record.Table, r record.Range) (page record.Page, err error)
 		return page, err
 	}
 	return p.page(t, bounds.Index), nil
-}
-
-// scanInRound reads a page together with other transactions' reads. It limits the size of each row
-// instead of their running total, which halves the database's work, and returns errTooLarge if the
-// page has a larger row.
-func (x *tx) scanInRound(s *shape, r record.Range, b *record.Bounds) (record.Page, error) {
-	from, _, args := s.source(&r, b)
-	for i, arg := range args {
-		if b, ok := arg.([]byte); ok {
-			args[i] = bytes.Clone(b) // the round may outlive this call
-		}
-	}
-	p, large := pager{limit: r.Limit}, false
-	err := x.store.rounds.scan(x.ctx, &query{args: args, into: newTarget(s, s.columns),
-		text: "SELECT " + strings.Join(names(s.columns), ", ") + ", " +
-			smallDocument(strconv.Itoa(record.PageBytesMax/r.Limit), "1::BIGINT") + from,
-		each: func(row *record.Row, n int64) {
-			p.matches++
-			large = p.add(row) && n < 0 || large
-		}})
-	switch {
-	case err != nil:
-		return record.Page{}, err
-	case large:
-		return record.Page{}, errTooLarge
-	}
-	return p.page(s.Table, b.Index), nil
 }
 
 // pager collects the rows of one page.

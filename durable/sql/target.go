@@ -15,14 +15,36 @@ import (
 type target struct {
 	shape   *shape
 	columns []record.Column
+	joins   []joined // further tables, whose cells follow
 }
 
-func newTarget(s *shape, columns []record.Column) *target { return &target{s, columns} }
+// joined decodes one join of a scan, and holds its part of the current result row.
+type joined struct {
+	*target
+	early
+}
+
+// trailingCells counts the document columns and the final number.
+const trailingCells = 3
+
+func newTarget(s *shape, columns []record.Column) *target { return &target{s, columns, nil} }
 
 // read decodes the current result row. It also returns the query's last column, which is a key
 // index or a row count. The row's key is set only if the query selected the key columns.
 func (t *target) read(cells [][]byte) (*record.Row, int64, error) {
-	if len(cells) != len(t.columns)+3 || len(cells[len(cells)-1]) != 8 {
+	for i := len(t.joins) - 1; i >= 0; i-- {
+		j := &t.joins[i]
+		own := cells[max(0, len(cells)-len(j.columns)-trailingCells):]
+		cells, j.early = cells[:len(cells)-len(own)], early{}
+		if len(own) > 0 && own[len(own)-1] != nil { // all are NULL if the row does not exist
+			row, n, err := j.read(own)
+			if err != nil {
+				return nil, 0, fmt.Errorf("its row of the table %s: %w", j.shape.Name, err)
+			}
+			j.row, j.left = row, n < 0
+		}
+	}
+	if len(cells) != len(t.columns)+trailingCells || len(cells[len(cells)-1]) != 8 {
 		return nil, 0, errors.New("the result has unexpected columns")
 	}
 	text, raw, number := cells[len(cells)-3], cells[len(cells)-2], cells[len(cells)-1]

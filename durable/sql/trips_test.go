@@ -36,6 +36,12 @@ func TestRoundTrips(t *testing.T) {
 	ahead := func(tx record.Tx) error {
 		return tx.(reader).Ahead([]*record.Table{one, other, one}, [][]record.Value{key(1), key(1), key(2)})
 	}
+	preload := func(tx record.Tx) error {
+		record.Preload(tx, record.Read{Table: one, Keys: [][]record.Value{key(7)}}, record.Read{Table: one,
+			Range: record.Range{Limit: 5}, Joins: []record.Join{{Table: other, Columns: []int{0}}}})
+		_, err := tx.Scan(one, record.Range{Limit: 5})
+		return err
+	}
 	type steps []func(record.Tx) error
 	for _, c := range []struct {
 		what   string
@@ -48,6 +54,9 @@ func TestRoundTrips(t *testing.T) {
 		{"two reads", 3, false, steps{get(one, 1), get(other, 1)}},
 		{"a read again", 1, false, steps{get(one, 1)}},
 		{"writes", 1, true, steps{put(one, 1), put(other, 1)}},
+		{"two reads, which change the prediction", 3, false, steps{get(one, 1), get(other, 1)}},
+		{"a preloaded lookup, scan and join", 1, false, steps{preload, get(one, 7), get(other, 1)}},
+		{"a read that was not preloaded", 4, false, steps{preload, get(other, 2)}},
 		{"a read and a write", 2, true, steps{get(one, 1), put(one, 1)}},
 		{"reads ahead and a write", 2, true,
 			steps{ahead, get(one, 1), get(other, 1), get(one, 2), put(one, 2), get(one, 2)}},

@@ -27,6 +27,7 @@ type tx struct {
 	wrote  bool                         // some buffered writes have been sent
 	noCopy bool                         // use INSERT instead of COPY
 	early  map[*shape]map[string]*early // prefetched rows, by encoded key
+	pages  map[pageID]record.Page       // preloaded pages; see preload.go
 
 	scratch []byte
 

@@ -35,7 +35,9 @@ func MayMeet(ctx context.Context, s *grid.Services, who grid.ID, others ...grid.
 // the player.
 func Unblocked(r record.Reader, who grid.ID, others ...grid.ID) (fine []grid.ID, _ error) {
 	for some := range slices.Chunk(others, record.RowsMax) {
-		rows, err := r.GetMany(Table, tables.Keys(some, record.UUID(who))...)
+		keys := tables.Keys(some, record.UUID(who))
+		record.Preload(r, record.Read{Table: Table, Keys: keys})
+		rows, err := r.GetMany(Table, keys...)
 		if err != nil {
 			return nil, err
 		}

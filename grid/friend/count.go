@@ -26,7 +26,7 @@ type CountReply struct {
 func (s reader) count(
 	ctx context.Context, _ *grid.Caller, r *CountRequest,
 ) (reply CountReply, err error) {
-	rows, err := tables.GetMany(ctx, s.records, Counts, tables.Keys(r.Users)...)
+	rows, err := tables.OfUsers(ctx, s.records, Counts, r.Users...)
 	reply.Counts = make([]int, len(r.Users))
 	for i, row := range rows {
 		for _, n := range readCounters(row) {

@@ -15,6 +15,8 @@ const (
 
 	// examinedMax limits how many friends of friends the server examines to fill one page.
 	examinedMax = 5000
+	// listsAtOnce is how many friends' lists OfFriends reads in one database round trip.
+	listsAtOnce = 16
 	// rowsAtOnce is the number of relationships that DeleteUser deletes per transaction.
 	rowsAtOnce = 50
 )

@@ -66,9 +66,9 @@ func (s reader) list(
 	}
 	if len(r.Among) > 0 {
 		keys := tables.Keys(r.Among, record.UUID(user))
-		rows, err := tables.GetMany(ctx, s.records, Table, keys...)
+		page, err := tables.ReadUsers(ctx, s.records, record.Read{Table: Table, Keys: keys})
 		if err == nil {
-			reply.Entries, err = r.entries(rows)
+			reply.Entries, err = r.entries(page.Rows)
 		}
 		return reply, err
 	}
@@ -82,7 +82,7 @@ func (s reader) list(
 	if err := tables.ResumeEdges(&rows, list, r.Cursor); err != nil {
 		return reply, err
 	}
-	page, err := tables.Scan(ctx, s.records, Table, rows)
+	page, err := tables.ReadUsers(ctx, s.records, record.Read{Table: Table, Range: rows})
 	if err != nil {
 		return reply, err
 	}

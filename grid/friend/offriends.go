@@ -104,10 +104,13 @@ func (w *walk) run() error {
 		if err != nil {
 			return err
 		}
-		for _, row := range friends.Rows {
+		for i, row := range friends.Rows {
 			friend := grid.ID(row.Key[1].UUID())
 			if friend != w.friend {
 				w.friend, w.after = friend, nil
+			}
+			if i%listsAtOnce == 0 {
+				w.preload(friends.Rows[i:min(i+listsAtOnce, len(friends.Rows))])
 			}
 			if full, err := w.friends(); full || err != nil {
 				return err
@@ -118,6 +121,20 @@ func (w *walk) run() error {
 			return nil
 		}
 	}
+}
+
+// preload announces the reads for the next page of each friend's list. The first friend is the
+// current one.
+func (w *walk) preload(friends []*record.Row) {
+	reads := make([]record.Read, len(friends))
+	between := []record.Join{
+		{Table: Table, Prefix: []record.Value{record.UUID(w.user)}, Columns: []int{1}}}
+	for i, row := range friends {
+		reads[i] = record.Read{Table: Table, Joins: between,
+			Range: friendsOf(row.Key[1].UUID(), nil, OfFriendsMax)}
+	}
+	reads[0].Range.After = w.after
+	record.Preload(w.Reader, reads...)
 }
 
 // positionOf returns the cursor position from which a scan continues after the given row.

@@ -83,7 +83,7 @@ func (s reader) members(
 	if err := tables.ResumeEdges(&in, list, r.Cursor); err != nil {
 		return reply, err
 	}
-	page, err := tables.Scan(ctx, s.store, Members, in)
+	page, err := tables.ReadUsers(ctx, s.store, record.Read{Table: Members, Range: in})
 	reply.Next = grid.CursorOf(list, page.Next)
 	for _, row := range page.Rows {
 		reply.Members = append(reply.Members, membershipOf(row).Standing)
@@ -108,6 +108,8 @@ func (s reader) places(
 		return reply, err
 	}
 	err = s.store.View(ctx, func(tx record.Reader) error {
+		record.Preload(tx, record.Read{Table: Members, Range: in,
+			Joins: []record.Join{{Table: Groups, Columns: []int{0}}}})
 		page, err := tx.Scan(Members, in)
 		if err != nil {
 			return err
@@ -141,23 +143,21 @@ var errChannel = fault.New(fault.InvalidArgument, "Group not found: Invalid chan
 
 // admit allows only a group's members to join its stream.
 func admit(ctx context.Context, s grid.Services, c *grid.Caller, key []byte) error {
-	return s.Records.View(ctx, func(tx record.Reader) error {
-		is, err := find(tx, grid.ID(key[1:]), c.User)
-		if err == nil && !is.State.In() {
-			err = errChannel
-		}
-		return err
-	})
+	state, err := MemberState(ctx, s.Records, grid.ID(key[1:]), c.User)
+	if err == nil && !state.In() {
+		err = errChannel
+	}
+	return err
 }
 
 // MemberState returns a user's state in a group, or None if the user or the group is unknown.
 func MemberState(
 	ctx context.Context, store record.Store, group, user grid.ID,
 ) (s State, err error) {
-	err = store.View(ctx, func(r record.Reader) error {
-		is, err := find(r, group, user)
-		s = is.State
-		return err
-	})
-	return s, err
+	rows, err := tables.GetMany(ctx, store, Members,
+		[]record.Value{record.UUID(group), record.UUID(user)})
+	if err != nil || rows[0] == nil {
+		return None, err
+	}
+	return membershipOf(rows[0]).State, nil
 }

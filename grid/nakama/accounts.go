@@ -6,6 +6,7 @@ import (
 
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/account"
+	"github.com/thronggrid/throng/grid/core/call"
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/profile"
 	"github.com/thronggrid/throng/grid/wallet"
@@ -64,19 +65,19 @@ func getAccount(c *Call, _ *Empty) (out Account, err error) {
 	if !c.hasAccounts() {
 		return out, errNoAccounts
 	}
-	users, err := loadUsers(c, []grid.ID{c.Caller.User}, nil, withEdgeCounts)
+	ctx := ReadingUsers(c.Context(), wallet.Table)
+	users, _, err := c.loadUsers(ctx, []grid.ID{c.Caller.User}, nil, withEdgeCounts)
 	if err != nil {
 		return out, err
 	}
-	u, found := users.get(c.Caller.User)
-	if !found { // the account was just deleted, or the token is from a release without accounts
-		u = NewUser(new(profile.Profile{}.Of(c.Account)))
+	if len(users) == 0 { // the account was just deleted, or the token is older than accounts
+		users = append(users, NewUser(new(profile.Profile{}.Of(c.Account))))
 	}
-	w, err := do(c, wallet.Get, &wallet.GetRequest{})
+	w, err := call.Do(ctx, c.Calls, c.Caller, wallet.Get, &wallet.GetRequest{})
 	if fault.CodeOf(err) == fault.FailedPrecondition {
 		err = nil // without record tables, wallets are empty
 	}
-	out = NewAccount(u, c.Account, w.Amounts)
+	out = NewAccount(users[0], c.Account, w.Amounts)
 	out.Wallet = normalize(out.Wallet)
 	return out, err
 }

@@ -4,8 +4,11 @@ import (
 	"time"
 
 	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/core/call"
 	"github.com/thronggrid/throng/grid/friend"
+	"github.com/thronggrid/throng/grid/internal/tables"
 	"github.com/thronggrid/throng/grid/nakama/alias"
+	"github.com/thronggrid/throng/grid/profile"
 )
 
 var friendMethods = []Method{
@@ -89,11 +92,12 @@ func listFriends(c *Call, q *statePage) (out friendList, err error) {
 	if q.State != nil { // clamp the state, so that an invalid number cannot overflow to a valid one
 		r.State = new(friend.State(min(uint64(*q.State), uint64(friend.Blocked)+1)))
 	}
-	page, err := do(c, friend.List, r)
+	ctx := tables.WithUserRows(c.Context(), profile.Table)
+	page, err := call.Do(ctx, c.Calls, c.Caller, friend.List, r)
 	if err != nil {
 		return out, err
 	}
-	all, err := joinUsers(c, page.Entries, NewFriend, withoutEdgeCounts,
+	all, err := joinUsers(ctx, c, page.Entries, NewFriend, withoutEdgeCounts,
 		func(e *friend.Entry) grid.ID { return e.User })
 	for i := range all {
 		all[i].Metadata = normalize(all[i].Metadata)
@@ -115,7 +119,7 @@ func listFriendsOfFriends(c *Call, q *pagination) (out friendOfFriendList, err e
 	if err != nil {
 		return out, err
 	}
-	all, err := joinUsers(c, page.All, NewFriendOfFriend, withEdgeCounts,
+	all, err := joinUsers(ReadingUsers(c.Context()), c, page.All, NewFriendOfFriend, withEdgeCounts,
 		func(a *friend.Acquaintance) grid.ID { return a.User })
 	return friendOfFriendList{all, alias.OfCursor(page.Next)}, err
 }

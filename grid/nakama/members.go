@@ -2,6 +2,7 @@ package nakama
 
 import (
 	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/core/call"
 	"github.com/thronggrid/throng/grid/group"
 	"github.com/thronggrid/throng/grid/nakama/alias"
 )
@@ -121,11 +122,12 @@ func listMembers(c *Call, q *listMembersRequest) (out groupUserList, err error) 
 		return out, err
 	}
 	r.Group = id
-	page, err := do(c, group.ListMembers, &r)
+	ctx := ReadingUsers(c.Context())
+	page, err := call.Do(ctx, c.Calls, c.Caller, group.ListMembers, &r)
 	if err != nil {
 		return out, err
 	}
-	all, err := joinUsers(c, page.Members, NewGroupUser, withEdgeCounts,
+	all, err := joinUsers(ctx, c, page.Members, NewGroupUser, withEdgeCounts,
 		func(s *group.Standing) grid.ID { return s.User })
 	return groupUserList{all, alias.OfCursor(page.Next)}, err
 }

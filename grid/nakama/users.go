@@ -2,14 +2,18 @@ package nakama
 
 import (
 	"cmp"
+	"context"
 	"slices"
 	"time"
 
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/account"
+	"github.com/thronggrid/throng/grid/core/call"
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/friend"
+	"github.com/thronggrid/throng/grid/internal/tables"
 	"github.com/thronggrid/throng/grid/profile"
+	"github.com/thronggrid/throng/grid/record"
 	"github.com/thronggrid/throng/grid/session"
 )
 
@@ -92,101 +96,91 @@ func getUsers(c *Call, q *getUsersRequest) (out userList, err error) {
 	if err != nil {
 		return out, err
 	}
-	users, err := loadUsers(c, append(ids, linked...), q.Usernames, withEdgeCounts)
-	for _, id := range users.ids {
-		u, _ := users.get(id)
-		out.Users = append(out.Users, u)
-	}
-	return out, err
+	users, _, err := c.loadUsers(ReadingUsers(c.Context()), append(ids, linked...), q.Usernames,
+		withEdgeCounts)
+	return userList{append(out.Users, users...)}, err
 }
 
-// These constants tell loadUsers whether to count the entries in each user's friend list.
+// These constants tell LoadUsers whether to count the entries in each user's friend list.
 const withEdgeCounts, withoutEdgeCounts = true, false
 
-// loadedUsers is the result of loadUsers.
-type loadedUsers struct {
-	ids   []grid.ID // the users that were found, without duplicates
-	users []loadedUser
-	index map[grid.ID]int // a user's position in ids and users
+// ReadingUsers returns a context in which a list of users, LoadUsers and the users' rows of any
+// further tables share one database round trip. Use it only for reads.
+func ReadingUsers(ctx context.Context, more ...*record.Table) context.Context {
+	return tables.WithUserRows(ctx, append(more, profile.Table, friend.Counts)...)
 }
 
-type loadedUser struct {
-	profile *profile.User
-	online  bool
-	edges   int
-}
-
-// get returns a user in Nakama's form, and reports whether the user was found.
-func (l *loadedUsers) get(id grid.ID) (u User, found bool) {
-	i, found := l.index[id]
-	if found {
-		u = NewUser(l.users[i].profile)
-		u.Metadata = normalize(u.Metadata)
-		u.Online, u.EdgeCount = l.users[i].online, l.users[i].edges
-	}
-	return u, found
-}
-
-// loadUsers looks up users by ID and by username, with their online status.
-func loadUsers(c *Call, ids []grid.ID, names []string, countEdges bool) (loadedUsers, error) {
-	var requests []profile.GetRequest
-	for chunk := range slices.Chunk(ids, profile.UsersMax) {
-		requests = append(requests, profile.GetRequest{Users: chunk})
-	}
-	for chunk := range slices.Chunk(names, profile.UsersMax) {
-		requests = append(requests, profile.GetRequest{Names: chunk})
-	}
+// LoadUsers looks up users by ID and by username, with their online status. It omits duplicates and
+// unknown users, and also returns each user's position.
+func LoadUsers(
+	ctx context.Context, calls grid.Calls, by grid.Caller, ids []grid.ID, names []string,
+	countEdges bool,
+) (users []User, index map[grid.ID]int, _ error) {
 	n := len(ids) + len(names)
-	l := loadedUsers{make([]grid.ID, 0, n), make([]loadedUser, 0, n), make(map[grid.ID]int, n)}
-	for i := range requests {
-		reply, err := do(c, profile.Get, &requests[i])
+	users, index = make([]User, 0, n), make(map[grid.ID]int, n)
+	found := make([]grid.ID, 0, n)
+	for len(ids)+len(names) > 0 {
+		r := &profile.GetRequest{Users: ids[:min(len(ids), profile.UsersMax)]}
+		r.Names = names[:min(len(names), profile.UsersMax-len(r.Users))]
+		ids, names = ids[len(r.Users):], names[len(r.Names):]
+		reply, err := call.Do(ctx, calls, by, profile.Get, r)
 		if err != nil {
-			return loadedUsers{}, err
+			return nil, nil, err
 		}
-		for j := range reply.Users {
-			u := &reply.Users[j]
-			if _, again := l.index[u.ID]; !again {
-				l.index[u.ID] = len(l.ids)
-				l.ids, l.users = append(l.ids, u.ID), append(l.users, loadedUser{profile: u})
+		for i := range reply.Users {
+			u := &reply.Users[i]
+			if _, again := index[u.ID]; !again {
+				index[u.ID] = len(users)
+				users, found = append(users, NewUser(u)), append(found, u.ID)
 			}
 		}
 	}
-	for chunk := range slices.Chunk(l.ids, session.OnlineMax) {
-		online, err := do(c, session.Online, &session.OnlineRequest{Users: chunk})
+	for chunk := range slices.Chunk(found, min(session.OnlineMax, friend.UsersMax)) {
+		online, err := call.Do(ctx, calls, by, session.Online, &session.OnlineRequest{Users: chunk})
 		if err != nil {
-			return loadedUsers{}, err
+			return nil, nil, err
 		}
 		for _, id := range online.Users {
-			l.users[l.index[id]].online = true
+			users[index[id]].Online = true
 		}
-	}
-	if !countEdges {
-		return l, nil
-	}
-	for chunk := range slices.Chunk(l.ids, friend.UsersMax) {
-		reply, err := do(c, friend.Count, &friend.CountRequest{Users: chunk})
+		if !countEdges {
+			continue
+		}
+		reply, err := call.Do(ctx, calls, by, friend.Count, &friend.CountRequest{Users: chunk})
 		// FailedPrecondition means that there are no record tables, and therefore no friends.
 		if err != nil && fault.CodeOf(err) != fault.FailedPrecondition {
-			return loadedUsers{}, err
+			return nil, nil, err
 		}
 		for i, n := range reply.Counts {
-			l.users[l.index[chunk[i]]].edges = n
+			users[index[chunk[i]]].EdgeCount = n
 		}
 	}
-	return l, nil
+	return users, index, nil
+}
+
+// loadUsers is LoadUsers for a client, which receives normalized metadata.
+func (c *Call) loadUsers(
+	ctx context.Context, ids []grid.ID, names []string, countEdges bool,
+) ([]User, map[grid.ID]int, error) {
+	users, index, err := LoadUsers(ctx, c.Calls, c.Caller, ids, names, countEdges)
+	for i := range users {
+		users[i].Metadata = normalize(users[i].Metadata)
+	}
+	return users, index, err
 }
 
 // joinUsers loads the user that each entry refers to, and passes the entry and the user to the
 // conversion function. It skips entries whose account has just been deleted.
 func joinUsers[T, U any](
-	c *Call, entries []T, convert func(*T, User) U, countEdges bool, userID func(*T) grid.ID,
+	ctx context.Context, c *Call, entries []T, convert func(*T, User) U, countEdges bool,
+	userID func(*T) grid.ID,
 ) (out []U, err error) {
 	ids := convertAll(entries, userID)
-	users, err := loadUsers(c, ids, nil, countEdges)
-	out = slices.Grow(out, len(users.ids))
+	users, index, err := c.loadUsers(ctx, ids, nil, countEdges)
+	out = slices.Grow(out, len(users))
 	for i, id := range ids {
-		if u, found := users.get(id); found {
-			out = append(out, convert(&entries[i], u))
+		if at, found := index[id]; found {
+			out = append(out, convert(&entries[i], users[at]))
 		}
 	}
 	return out, err

@@ -36,7 +36,12 @@ func (s reader) get(
 ) (reply GetReply, err error) {
 	var found [][]Kept // the recipients of each id
 	var broadcasts []*record.Row
+	reads := []record.Read{{Table: broadcastsTable, Keys: tables.Keys(r.IDs)}}
+	for _, id := range r.IDs {
+		reads = append(reads, lookup(r.User, id))
+	}
 	err = s.records.View(ctx, func(v record.Reader) (err error) {
+		record.Preload(v, reads...)
 		found = make([][]Kept, len(r.IDs))
 		for i, id := range r.IDs {
 			row, n, err := find(v, r.User, id)
@@ -47,7 +52,7 @@ func (s reader) get(
 				found[i] = []Kept{{row.Key[0].UUID(), n}}
 			}
 		}
-		broadcasts, err = v.GetMany(broadcastsTable, tables.Keys(r.IDs)...)
+		broadcasts, err = v.GetMany(broadcastsTable, reads[0].Keys...)
 		return err
 	})
 	if err != nil {
@@ -74,15 +79,23 @@ func errAmbiguous(id grid.ID) error {
 		"several users have the notification %v: name the user", id)
 }
 
+// lookup returns the read that find makes.
+func lookup(user, id grid.ID) record.Read {
+	if user != (grid.ID{}) {
+		return record.Read{Table: Table, Keys: tables.Keys([]grid.ID{id}, record.UUID(user))}
+	}
+	return record.Read{Table: Table,
+		Range: record.Range{Index: byID, Prefix: []record.Value{record.UUID(id)}, Limit: 2}}
+}
+
 // find returns a personal notification and its row, or a nil row if it does not exist. If user is
 // zero, the notification must have only one recipient.
 func find(r record.Reader, user, id grid.ID) (row *record.Row, n Notification, err error) {
-	if user != (grid.ID{}) {
-		row, err = r.Get(Table, record.UUID(user), record.UUID(id))
+	if read := lookup(user, id); read.Keys != nil {
+		row, err = r.Get(Table, read.Keys[0]...)
 	} else {
 		var page record.Page
-		page, err = r.Scan(Table,
-			record.Range{Index: byID, Prefix: []record.Value{record.UUID(id)}, Limit: 2})
+		page, err = r.Scan(Table, read.Range)
 		if len(page.Rows) > 1 {
 			return nil, n, errAmbiguous(id)
 		}

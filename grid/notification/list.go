@@ -77,15 +77,17 @@ func (s reader) list(
 	if err != nil {
 		return reply, err
 	}
+	var newer record.Page
+	since := record.Range{Index: byNumber, Limit: 1,
+		From: []record.Value{record.Uint(l.after.broadcast + 1)}}
 	err = s.records.View(ctx, func(v record.Reader) (err error) {
-		reply, err = l.page(v, new(inbox))
+		record.Preload(v, record.Read{Table: Table, Range: l.rows()},
+			record.Read{Table: broadcastsTable, Range: since})
+		if newer, err = v.Scan(broadcastsTable, since); err == nil && len(newer.Rows) == 0 {
+			reply, err = l.page(v, new(inbox))
+		}
 		return err
 	})
-	if err != nil {
-		return reply, err
-	}
-	newer, err := tables.Scan(ctx, s.records, broadcastsTable, record.Range{Index: byNumber,
-		From: []record.Value{record.Uint(l.after.broadcast + 1)}, Limit: 1})
 	if err != nil || len(newer.Rows) == 0 {
 		return reply, err
 	}
@@ -93,6 +95,12 @@ func (s reader) list(
 		return reply, err
 	}
 	err = s.records.View(ctx, func(v record.Reader) error {
+		since.Limit = l.limit
+		record.Preload(v, record.Read{Table: Table, Range: l.rows()},
+			record.Read{Table: rosterTable, Keys: [][]record.Value{{record.Uint(0)}}},
+			record.Read{Table: marksTable, Keys: tables.Keys([]grid.ID{l.user})},
+			record.Read{Table: broadcastsTable, Range: since, // page looks these up by key
+				Joins: []record.Join{{Table: broadcastsTable, Columns: []int{0}}}})
 		x, err := loadInbox(v, l.user)
 		if err == nil {
 			reply, err = l.page(v, x)
@@ -145,10 +153,15 @@ func (l *listing) page(v record.Reader, x *inbox) (reply ListReply, err error) {
 	return reply, nil
 }
 
+// rows returns the range of the user's own notifications after the cursor.
+func (l *listing) rows() record.Range {
+	return record.Range{Index: byNumber, Prefix: []record.Value{record.UUID(l.user)},
+		From: []record.Value{record.Uint(l.after.personal + 1)}, Limit: l.limit}
+}
+
 // personal returns up to a page of the user's own notifications. Large ones take several scans.
 func (l *listing) personal(v record.Reader) (all []numbered, _ error) {
-	rows := record.Range{Index: byNumber, Prefix: []record.Value{record.UUID(l.user)},
-		From: []record.Value{record.Uint(l.after.personal + 1)}}
+	rows := l.rows()
 	for more := true; more && len(all) < l.limit; more = rows.After != nil {
 		rows.Limit = l.limit - len(all)
 		page, err := v.Scan(Table, rows)

@@ -7,6 +7,7 @@ import (
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/account"
 	"github.com/thronggrid/throng/grid/fault"
+	"github.com/thronggrid/throng/grid/internal/tables"
 	"github.com/thronggrid/throng/grid/pack"
 	"github.com/thronggrid/throng/grid/record"
 )
@@ -80,20 +81,20 @@ func (s reader) get(
 	for i, x := range accounts {
 		ids[i] = x.User
 	}
-	var profiles []Profile
-	err = s.records.View(ctx, func(r record.Reader) (err error) {
-		profiles, err = load(r, ids...)
-		return err
-	})
+	rows, err := tables.OfUsers(ctx, s.records, Table, ids...)
 	switch {
 	case err == record.ErrNone:
-		profiles = make([]Profile, len(ids))
+		rows = make([]*record.Row, len(ids))
 	case err != nil:
 		return reply, err
 	}
 	reply.Users = slices.Grow(reply.Users, len(accounts))
 	for i, x := range accounts {
-		reply.Users = append(reply.Users, profiles[i].Of(x))
+		p, err := parse(rows[i])
+		if err != nil {
+			return GetReply{}, err
+		}
+		reply.Users = append(reply.Users, p.Of(x))
 	}
 	return reply, nil
 }

@@ -6,7 +6,6 @@ import (
 	"slices"
 
 	"github.com/thronggrid/throng/grid"
-	"github.com/thronggrid/throng/grid/internal/tables"
 	"github.com/thronggrid/throng/grid/pack"
 	"github.com/thronggrid/throng/grid/record"
 )
@@ -57,22 +56,14 @@ func (p *Profile) decode(doc []byte) error {
 	return in.Done()
 }
 
-// load returns the users' profiles. A user without a stored profile gets an empty one.
-func load(r record.Reader, users ...grid.ID) ([]Profile, error) {
-	rows, err := r.GetMany(Table, tables.Keys(users)...)
-	if err != nil {
-		return nil, err
-	}
-	all := make([]Profile, len(users))
-	for i, row := range rows {
-		if row == nil {
-			continue
-		}
-		if err := all[i].decode(row.Doc); err != nil {
-			return nil, fmt.Errorf("the profile of %v: %w", users[i], err)
+// parse decodes a row of Table. A nil row gives an empty profile.
+func parse(row *record.Row) (p Profile, err error) {
+	if row != nil {
+		if err = p.decode(row.Doc); err != nil {
+			err = fmt.Errorf("the profile of %v: %w", row.Key[0], err)
 		}
 	}
-	return all, nil
+	return p, err
 }
 
 // DeleteUser deletes a user's profile, if there is one.

@@ -97,11 +97,14 @@ func update(tx record.Tx, now int64, body, out []byte) ([]byte, error) {
 	if err != nil {
 		return out, err
 	}
-	all, err := load(tx, user)
+	row, err := tx.Get(Table, record.UUID(user))
 	if err != nil {
 		return out, err
 	}
-	p := &all[0]
+	p, err := parse(row)
+	if err != nil {
+		return out, err
+	}
 	for _, text := range p.texts() {
 		if !in.Nil() {
 			*text = string(in.String())

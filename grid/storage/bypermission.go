@@ -46,6 +46,7 @@ func (s reader) listByPermission(
 	} else if len(q.Cursor) > 0 {
 		return listOwn(r, c, q)
 	}
+	record.Preload(r, record.Read{Table: Objects, Range: l.rows(from)}) // each pass may use it
 	scanned := false
 	for ; permission < permissions && l.reply.Next == nil; permission, from = permission+1, nil {
 		absent := scanned && l.unseen&(1<<permission) != 0
@@ -67,13 +68,18 @@ func (s reader) listByPermission(
 	return l.reply, nil
 }
 
+// rows returns the range of a pass's first scan.
+func (l *permissionList) rows(after []byte) record.Range {
+	return record.Range{Limit: l.Limit + 1, After: after, Prefix: l.ownerPrefix()}
+}
+
 // scan adds the objects with the given read permission to the reply. If it stops before the last
 // such object, it sets the reply's cursor. It returns true if it stopped because it had scanned
 // passScansMax database pages.
 func (l *permissionList) scan(
 	r record.Reader, permission byte, from []byte,
 ) (exhausted bool, err error) {
-	in := record.Range{Limit: l.Limit + 1, After: from, Prefix: l.ownerPrefix()}
+	in := l.rows(from)
 	for range passScansMax {
 		page, err := r.Scan(Objects, in)
 		if err != nil {

@@ -54,6 +54,7 @@ func (s reader) read(
 		keys[i] = keyOf(o.Owner, o.Collection, o.Key)
 	}
 	err = s.store.View(ctx, func(r record.Reader) error {
+		record.Preload(r, record.Read{Table: Objects, Keys: keys})
 		var done int
 		reply.Objects, done, err = find(r, c, keys)
 		if err == nil && done < len(keys) {
@@ -151,8 +152,11 @@ func (s reader) list(
 
 // listPublic lists the publicly readable objects of all owners.
 func listPublic(r record.Reader, c *grid.Caller, q *ListRequest) (reply ListReply, err error) {
-	page, err := r.Scan(Public, record.Range{Limit: q.Limit, After: q.Cursor,
-		Prefix: []record.Value{record.String(q.Collection)}})
+	in := record.Range{Limit: q.Limit, After: q.Cursor,
+		Prefix: []record.Value{record.String(q.Collection)}}
+	record.Preload(r, record.Read{Table: Public, Range: in,
+		Joins: []record.Join{{Table: Objects, Columns: []int{2, 0, 1}}}}) // see objectKey
+	page, err := r.Scan(Public, in)
 	if err != nil {
 		return reply, err
 	}
@@ -175,6 +179,7 @@ const listedRows = 10 * record.RowsMax
 // objects, it may return a short or empty page even though more pages follow.
 func listOwn(r record.Reader, c *grid.Caller, q *ListRequest) (reply ListReply, err error) {
 	in := record.Range{Limit: q.Limit, After: q.Cursor, Prefix: q.ownerPrefix()}
+	record.Preload(r, record.Read{Table: Objects, Range: in})
 	size := 0
 	for looked := 0; ; {
 		page, err := r.Scan(Objects, in)

@@ -4,6 +4,7 @@ import (
 	"context"
 
 	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/internal/tables"
 	"github.com/thronggrid/throng/grid/record"
 )
 
@@ -33,17 +34,14 @@ func (s reader) get(
 }
 
 // OfUser returns a user's balances.
-func OfUser(ctx context.Context, store record.Store, user grid.ID) (a Amounts, err error) {
-	err = store.View(ctx, func(r record.Reader) error {
-		row, err := r.Get(Table, record.UUID(user))
-		if err != nil {
-			return err
-		}
-		w, err := parseWallet(row)
-		if err == nil {
-			a = w.amounts
-		}
-		return err
-	})
-	return a, err
+func OfUser(ctx context.Context, store record.Store, user grid.ID) (Amounts, error) {
+	rows, err := tables.OfUsers(ctx, store, Table, user)
+	if err != nil {
+		return nil, err
+	}
+	w, err := parseWallet(rows[0])
+	if err != nil {
+		return nil, err
+	}
+	return w.amounts, nil
 }

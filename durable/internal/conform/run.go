@@ -26,6 +26,7 @@ func Run(t *testing.T, open func(t *testing.T, tables ...*record.Table) record.S
 		{"Ranges", (*suite).ranges},
 		{"Pages", (*suite).pages},
 		{"LargePages", (*suite).largePages},
+		{"Preload", (*suite).preload},
 		{"Cursors", (*suite).cursors},
 		{"Indexes", (*suite).indexes},
 		{"OwnWrites", (*suite).ownWrites},

@@ -1,5 +1,6 @@
 // Package tables implements the record table access patterns that several features share: reading
-// one page or one set of rows, and deleting a large range in batches. It keeps no state.
+// one page or one set of rows, and deleting a large range in batches. It keeps no state beyond
+// one request.
 package tables
 
 import (
@@ -26,6 +27,7 @@ func GetMany(
 	ctx context.Context, s record.Store, t *record.Table, keys ...[]record.Value,
 ) (rows []*record.Row, err error) {
 	err = s.View(ctx, func(v record.Reader) (err error) {
+		record.Preload(v, record.Read{Table: t, Keys: keys})
 		rows, err = v.GetMany(t, keys...)
 		return err
 	})
@@ -37,6 +39,7 @@ func Scan(
 	ctx context.Context, s record.Store, t *record.Table, r record.Range,
 ) (page record.Page, err error) {
 	err = s.View(ctx, func(v record.Reader) (err error) {
+		record.Preload(v, record.Read{Table: t, Range: r})
 		page, err = v.Scan(t, r)
 		return err
 	})

@@ -6,10 +6,7 @@ import (
 
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/account"
-	"github.com/thronggrid/throng/grid/friend"
 	"github.com/thronggrid/throng/grid/nakama"
-	"github.com/thronggrid/throng/grid/profile"
-	"github.com/thronggrid/throng/grid/session"
 	"github.com/thronggrid/throng/grid/wallet"
 )
 
@@ -18,48 +15,12 @@ import (
 func (c Client) Users(ctx context.Context, ids []grid.ID, names []string) ([]nakama.User, error) {
 	isSystem := func(id grid.ID) bool { return id == grid.ID{} }
 	players := slices.DeleteFunc(slices.Clone(ids), isSystem)
-	var requests []profile.GetRequest
-	for chunk := range slices.Chunk(players, profile.UsersMax) {
-		requests = append(requests, profile.GetRequest{Users: chunk})
-	}
-	for chunk := range slices.Chunk(names, profile.UsersMax) {
-		requests = append(requests, profile.GetRequest{Names: chunk})
-	}
-	var users []nakama.User
-	var found []grid.ID
-	positions := make(map[grid.ID]int)
-	for i := range requests {
-		r, err := Do(ctx, c, profile.Get, &requests[i])
-		if err != nil {
-			return nil, err
-		}
-		for _, u := range r.Users {
-			if _, seen := positions[u.ID]; !seen {
-				positions[u.ID] = len(users)
-				users, found = append(users, nakama.NewUser(&u)), append(found, u.ID)
-			}
-		}
-	}
-	for chunk := range slices.Chunk(found, min(session.OnlineMax, friend.UsersMax)) {
-		online, err := Do(ctx, c, session.Online, &session.OnlineRequest{Users: chunk})
-		if err != nil {
-			return nil, err
-		}
-		for _, id := range online.Users {
-			users[positions[id]].Online = true
-		}
-		friends, err := Do(ctx, c, friend.Count, &friend.CountRequest{Users: chunk})
-		if err != nil && !withoutTables(err) {
-			return nil, wrap("failed to count friends", err)
-		}
-		for i, n := range friends.Counts {
-			users[positions[chunk[i]]].EdgeCount = n
-		}
-	}
-	if len(players) < len(ids) {
+	users, _, err := nakama.LoadUsers(nakama.ReadingUsers(ctx), c.Calls,
+		grid.Caller{Server: true, Script: c.Script}, players, names, true)
+	if err == nil && len(players) < len(ids) {
 		users = append(users, nakama.SystemUser())
 	}
-	return users, nil
+	return users, err
 }
 
 // JoinUsers looks up the user that each item refers to, and passes the item and the user to the

@@ -7,6 +7,7 @@ import (
 	"github.com/thronggrid/throng/grid/nakama"
 	"github.com/thronggrid/throng/grid/profile"
 	"github.com/thronggrid/throng/grid/script/backend"
+	"github.com/thronggrid/throng/grid/wallet"
 )
 
 func accountGet(c Call) {
@@ -45,6 +46,7 @@ func accountsGet(c Call) {
 // accountList converts accounts for scripts. In Lua, each result also has the user's profile fields
 // at its top level.
 func (c Call) accountList(all ...*account.Account) []any {
+	c = c.readingUsers(wallet.Table)
 	id := func(a *account.Account) grid.ID { return a.User }
 	return joinUsers(c, all, id, func(item **account.Account, u nakama.User) any {
 		a := *item

@@ -1,6 +1,7 @@
 package nk
 
 import (
+	"context"
 	"strings"
 
 	"github.com/thronggrid/throng/grid"
@@ -12,6 +13,15 @@ import (
 type Call struct {
 	*Module
 	Frame
+	ctx context.Context // set by readingUsers
+}
+
+// CallContext returns the context for the operations that the function calls.
+func (c Call) CallContext() context.Context {
+	if c.ctx != nil {
+		return c.ctx
+	}
+	return c.Module.CallContext()
 }
 
 // try calls an operation with backend permissions.

@@ -35,6 +35,7 @@ func friendMetadataUpdate(c Call) {
 }
 
 func friendsList(c Call) {
+	c = c.readingUsers()
 	r := friend.ListRequest{User: c.id(1, "user ID"), Limit: c.limit(2, friend.PageMax),
 		Cursor: c.cursor(4)}
 	if state := c.stateFilter(3, int(friend.Blocked)); state >= 0 {
@@ -46,6 +47,7 @@ func friendsList(c Call) {
 
 // friendStatus returns a user's relationships with the listed players, where one exists.
 func friendStatus(c Call) {
+	c = c.readingUsers()
 	r := friend.ListRequest{User: c.id(1, "user ID")}
 	var all []friend.Entry
 	for r.Among = range slices.Chunk(c.requiredIDs(2, "user ID"), friend.UsersMax) {

@@ -59,6 +59,7 @@ func (c Call) memberState(n int) group.State {
 }
 
 func groupUsersList(c Call) {
+	c = c.readingUsers()
 	id := c.id(1, "group ID")
 	all, next := c.members(id, c.memberState(3), c.limit(2, membersMax), c.cursor(4))
 	user := func(s group.Standing) grid.ID { return s.User }

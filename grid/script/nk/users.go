@@ -4,6 +4,7 @@ import (
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/account"
 	"github.com/thronggrid/throng/grid/nakama"
+	"github.com/thronggrid/throng/grid/record"
 	"github.com/thronggrid/throng/grid/script/backend"
 )
 
@@ -50,6 +51,12 @@ func usersBan(banned bool) func(Call) {
 			find(c, "failed to ban users", account.Ban, &r)
 		}
 	}
+}
+
+// readingUsers returns a Call whose reads share a database round trip; see nakama.ReadingUsers.
+func (c Call) readingUsers(more ...*record.Table) Call {
+	c.ctx = nakama.ReadingUsers(c.CallContext(), more...)
+	return c
 }
 
 // joinUsers looks up the user that each item refers to, and passes the item and the user to the
