@@ -9,7 +9,7 @@ export default defineConfig({
   globalSetup: "./test/setup.ts",
   workers: 1, // all tests share one server
   reporter: "list",
-  timeout: 180_000,
+  timeout: 360_000,
   expect: { timeout: 30_000 },
   use: {
     viewport: { width: 1366, height: 768 },

@@ -52,7 +52,7 @@ func All(t testing.TB, root string) (out []Page) {
 		switch {
 		case err != nil:
 			return err
-		case d.IsDir() && slices.Contains([]string{".git", "bin", "data", "dist", "node_modules"}, d.Name()):
+		case d.IsDir() && slices.Contains([]string{".git", "bin", "build", "data", "dist", "node_modules"}, d.Name()):
 			return fs.SkipDir
 		case filepath.Ext(name) != ".md":
 			return nil
