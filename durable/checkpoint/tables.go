@@ -13,16 +13,16 @@ import (
 
 // The record tables that hold checkpoints. The package comment describes each table.
 var (
-	lastTable = &record.Table{Name: "checkpoint",
+	lastTable = &record.Table{Name: "checkpoint", Bulk: true,
 		Key: []record.Column{{Name: "one", Type: record.TypeUint}},
 		Columns: []record.Column{{Name: "run", Type: record.TypeUUID},
 			{Name: "number", Type: record.TypeUint}, {Name: "made", Type: record.TypeUint}}}
-	pagesTable = &record.Table{Name: "checkpoint_pages", Key: []record.Column{
+	pagesTable = &record.Table{Name: "checkpoint_pages", Bulk: true, Key: []record.Column{
 		{Name: "number", Type: record.TypeUint}, {Name: "shard", Type: record.TypeUint},
 		{Name: "page", Type: record.TypeUint}}}
-	chunksTable = &record.Table{Name: "checkpoint_chunks",
+	chunksTable = &record.Table{Name: "checkpoint_chunks", Bulk: true,
 		Key: []record.Column{{Name: "sum", Type: record.TypeUUID}}}
-	looseTable = &record.Table{Name: "checkpoint_loose", Key: []record.Column{
+	looseTable = &record.Table{Name: "checkpoint_loose", Bulk: true, Key: []record.Column{
 		{Name: "number", Type: record.TypeUint}, {Name: "batch", Type: record.TypeUint}}}
 )
 

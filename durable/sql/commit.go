@@ -25,14 +25,9 @@ func takenOver(err error) bool {
 
 // commit sends the buffered writes and commits the transaction.
 func (x *tx) commit() error {
-	if err := x.connect(); err != nil {
+	b, err := x.batch()
+	if err != nil {
 		return err
-	}
-	b := &pgx.Batch{}
-	if !x.open() {
-		if err := x.start(b); err != nil {
-			return err
-		}
 	}
 	if !x.writes() {
 		b.Queue("COMMIT")
@@ -46,7 +41,7 @@ func (x *tx) commit() error {
 		b = &pgx.Batch{}
 	}
 	for _, t := range x.store.options.Tables { // write tables in a fixed order to avoid deadlocks
-		if s := x.shapes[t]; x.kept[s] != nil || x.added[s] != nil {
+		if s := x.shapes.of[t]; x.kept[s] != nil || x.added[s] != nil {
 			x.flush(b, s)
 		}
 	}
@@ -57,8 +52,9 @@ func (x *tx) commit() error {
 	// unknown.
 	ctx, cancel := x.store.withTimeout(context.WithoutCancel(x.ctx))
 	defer cancel(nil)
-	err := x.exec(ctx, b)
-	if err == nil {
+	began := x.store.options.Clock.Micros()
+	if err = x.exec(ctx, b); err == nil {
+		x.store.pool.observe(began)
 		x.store.trimCommits(us)
 	} else if classify(err) == interrupted {
 		// Close the connection. If it were reused, it could delete the throng_commits row that

@@ -17,12 +17,12 @@ import (
 // Defaults that the URL can override.
 const (
 	connectTimeout = 2 * time.Second
-	// defaultConnections caps pgx's default of one connection per core, so that six nodes fit
-	// within PostgreSQL's default limit of 100.
-	defaultConnections = 16
 	// idleTimeout closes connections left over from a burst, so that other nodes can use the
 	// capacity.
 	idleTimeout = time.Minute
+	// pingAfter is how long a connection may be idle before it costs a round trip to check it. A
+	// node's heartbeat keeps one connection fresher than that.
+	pingAfter = 2 * time.Second
 )
 
 // openPool configures a pool from the URL. It does not connect yet.
@@ -36,8 +36,11 @@ func openPool(ctx context.Context, o *Options) (*pool, error) {
 	conn.ConnectTimeout = cmp.Or(conn.ConnectTimeout, connectTimeout)
 	// After a failover, idle connections may lead to a machine that no longer responds.
 	c.PingTimeout = cmp.Or(c.PingTimeout, conn.ConnectTimeout)
+	c.ShouldPing = func(_ context.Context, p pgxpool.ShouldPingParams) bool {
+		return p.IdleDuration > pingAfter
+	}
 	if !given("pool_max_conns") {
-		c.MaxConns = min(c.MaxConns, defaultConnections)
+		c.MaxConns = connectionsMax
 	}
 	if !given("pool_max_conn_idle_time") {
 		c.MaxConnIdleTime = idleTimeout
@@ -46,7 +49,9 @@ func openPool(ctx context.Context, o *Options) (*pool, error) {
 		conn.ValidateConnect = requireWritable
 	}
 	p := &pool{clock: o.Clock, log: o.Logger, permits: make(chan struct{}, c.MaxConns),
-		keepNames: given("default_query_exec_mode"), settings: maps.Clone(conn.RuntimeParams)}
+		keepNames: given("default_query_exec_mode"), settings: maps.Clone(conn.RuntimeParams),
+		fixed: given("pool_max_conns")}
+	p.adjust(1)
 	// A non-default query mode in the URL suggests a connection pooler. In that case always use
 	// pgx's cache_describe mode, because the other non-default modes cannot encode our arguments.
 	p.unnamed.Store(conn.DefaultQueryExecMode != pgx.QueryExecModeCacheStatement)

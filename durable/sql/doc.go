@@ -16,18 +16,19 @@
 //
 // Only servers that accept writes are used (config.go). Behind a pooler such as PgBouncer nothing
 // is kept in the server's session (connect.go). The pool shrinks while the server is at its
-// connection limit (pool.go). failure.go decides which errors are retried.
+// connection limit (pool.go), and grows with the latency (latency.go). failure.go decides which
+// errors are retried.
 //
 // # Transactions
 //
-// All transactions are SERIALIZABLE. Writes are buffered until the commit or a scan of their table,
-// and are then sent in bulk. Serialization failures and deadlocks (40001, 40P01) are retried after
-// a random delay. Each call costs these round trips:
+// All transactions are serializable: on PostgreSQL most writes lock the owners of their rows
+// (lock.go), and everything else is SERIALIZABLE. Writes are buffered until the commit or an
+// unplanned scan of their table, and are then sent in bulk. Serialization failures and deadlocks
+// (40001, 40P01) are retried after a random delay. Each call costs these round trips:
 //
 //	View    that preloads all it reads: one, shared by concurrent Views (preload.go)
 //	View    otherwise: one per read, and one to commit if there are several (query.go)
-//	Update  one per read, and one to write and commit
-//	Ahead   one to prefetch rows of several tables (get.go), for package commit
+//	Update  one for a record.Plan (prefetch.go), one per other read, and one to write and commit
 //	Add     three, because new rows use COPY (copy.go), which halves the database's work
 //
 // If the reply to a COMMIT is lost, the transaction's row in throng_commits decides the outcome

@@ -1,18 +1,10 @@
 package sql
 
 import (
-	"slices"
 	"sync/atomic"
 
 	"github.com/thronggrid/throng/grid/record"
 )
-
-// early holds the result of prefetching one row.
-type early struct {
-	key  []record.Value
-	row  *record.Row // nil if the row does not exist
-	left bool        // the row was too large to prefetch
-}
 
 // Get implements record.Reader.
 func (x *tx) Get(t *record.Table, key ...record.Value) (*record.Row, error) {
@@ -43,7 +35,9 @@ func (x *tx) GetMany(t *record.Table, keys ...[]record.Value) ([]*record.Row, er
 				// The key has a buffered Add, which takes effect only if the row does not exist.
 				// Send the buffered writes and let the database answer.
 				kept = s
+				x.forgetRanges(s)
 			}
+			x.useRow(s, key, false)
 			ask, places = append(ask, key), append(places, i)
 		}
 	}
@@ -104,69 +98,6 @@ func (x *tx) find(s *shape, key []record.Value) (row *record.Row, known bool) {
 		return e.row, true
 	}
 	return nil, false
-}
-
-// Ahead prefetches keys[i] from tables[i] in one round trip, skipping large rows. Prefetched rows
-// are shared between later reads and must not be modified.
-func (x *tx) Ahead(tables []*record.Table, keys [][]record.Value) error {
-	if x.early == nil {
-		x.early = map[*shape]map[string]*early{}
-	}
-	var order []*shape
-	wanted := map[*shape][]*early{}
-	for i, t := range tables {
-		s, err := x.shape(t)
-		if err != nil {
-			return err
-		}
-		if err := t.CheckKey(keys[i]); err != nil {
-			continue // skip an invalid key; the later Get reports the error
-		}
-		if x.early[s] == nil {
-			x.early[s] = map[string]*early{}
-		}
-		x.scratch = record.AppendTuple(x.scratch[:0], keys[i]...)
-		if x.early[s][string(x.scratch)] != nil {
-			continue
-		}
-		e := &early{key: keys[i]}
-		x.early[s][string(x.scratch)] = e
-		if wanted[s] == nil {
-			order = append(order, s)
-		}
-		wanted[s] = append(wanted[s], e)
-	}
-	var all []*query
-	room := earlyBytesMax
-	for _, s := range order {
-		for some := range slices.Chunk(wanted[s], record.RowsMax) {
-			all = append(all, s.ahead(some, max(earlyRowBytes, earlyBytes/len(keys)), &room))
-		}
-	}
-	if len(all) == 0 {
-		return nil
-	}
-	return x.ask(nil, all...)
-}
-
-// ahead returns the query that prefetches rows of up to rowBytes each. It deducts their size from
-// *room, and keeps none once that is used up.
-func (s *shape) ahead(all []*early, rowBytes int, room *int) *query {
-	keys := make([][]record.Value, len(all))
-	for i, e := range all {
-		keys[i] = e.key
-	}
-	args := append(lists(s.Key, keys), int64(rowBytes))
-	return &query{text: s.early, args: args, more: &s.more.many,
-		into: newTarget(s, s.columns[len(s.Key):]),
-		each: func(r *record.Row, n int64) {
-			if *room -= len(r.Doc); n < 0 || *room < 0 {
-				all[max(n, -n)-1].left = true
-				return
-			}
-			r.Key = cloned(keys[n-1])
-			all[n-1].row = r
-		}}
 }
 
 // cloned returns a deep copy of a key.

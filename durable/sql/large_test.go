@@ -30,17 +30,18 @@ func TestAheadLimits(t *testing.T) {
 			text[i] = 'a' + byte(rand.IntN(c.letters))
 		}
 		doc := pack.AppendString(pack.AppendString(pack.AppendMap(nil, 1), "x"), text)
-		var tables []*record.Table
+		var plan record.Plan
 		var keys [][]record.Value
 		for n := range uint64(c.rows) {
-			tables, keys = append(tables, table), append(keys, key(n))
+			plan.Get(table, key(n)...)
+			keys = append(keys, key(n))
 			put := func(tx record.Tx) error { return tx.Put(table, &record.Row{Key: key(n), Doc: doc}) }
 			if err := s.Update(t.Context(), put); err != nil {
 				t.Fatal(err)
 			}
 		}
-		err := s.run(t.Context(), updates, func(x *tx) error {
-			err := x.Ahead(tables, keys)
+		err := s.run(t.Context(), new(needs), func(x *tx) error {
+			err := x.Prefetch(&plan)
 			for _, key := range keys {
 				if row, _ := x.Get(table, key...); row == nil || len(row.Doc) != len(doc) {
 					t.Errorf("%+v: row %v is missing or incomplete", c, key)

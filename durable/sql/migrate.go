@@ -119,6 +119,7 @@ func (s *Store) retryMigration(ctx context.Context, f func() error) (err error) 
 
 // define creates missing tables and migrates all tables to a feature level. It is idempotent.
 func (s *Store) define(ctx context.Context, level uint64) (*shapes, error) {
+	catalog := "throng_tables"
 	if !s.options.Reads {
 		if err := s.makeBase(ctx); err != nil {
 			return nil, err
@@ -127,7 +128,14 @@ func (s *Store) define(ctx context.Context, level uint64) (*shapes, error) {
 			return nil, err
 		}
 	}
-	all := &shapes{level, map[*record.Table]*shape{}}
+	if !s.options.Reads && !s.pool.cockroach.Load() {
+		err := s.pool.QueryRow(ctx, "SELECT relnamespace::REGNAMESPACE || '.throng_tables' "+
+			"FROM pg_class WHERE oid = 'throng_tables'::REGCLASS").Scan(&catalog)
+		if err != nil {
+			return nil, err
+		}
+	}
+	all := &shapes{level, map[*record.Table]*shape{}, openings(catalog)}
 	for _, t := range s.options.Tables {
 		version, err := s.migrate(ctx, t, t.VersionAt(level))
 		if err != nil {

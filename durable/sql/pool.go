@@ -27,7 +27,12 @@ type pool struct {
 	// permits is a semaphore that limits the connections in use. To lower the limit, the pool holds
 	// some permits itself.
 	permits  chan struct{}
-	withheld atomic.Int32
+	withheld atomic.Int32 // permits held because the server has refused a connection
+	reserved atomic.Int32 // permits held because the database is near
+	fixed    bool         // the URL sets the pool's size
+
+	latency latency
+	batches atomic.Int32 // the number of batches in flight that the latency calls for
 
 	// These flags record what earlier connections detected about the server. See connect.go.
 	cockroach  atomic.Bool
@@ -43,7 +48,9 @@ type pool struct {
 const shrinkFor = 2 * time.Second
 
 // size returns how many connections may be in use at the moment.
-func (p *pool) size() int { return max(1, cap(p.permits)-int(p.withheld.Load())) }
+func (p *pool) size() int {
+	return max(1, cap(p.permits)-int(p.withheld.Load()+p.reserved.Load()))
+}
 
 // acquire waits for a connection, which must be returned with release.
 func (p *pool) acquire(ctx context.Context) (*pgxpool.Conn, error) {
@@ -68,7 +75,7 @@ func (p *pool) acquire(ctx context.Context) (*pgxpool.Conn, error) {
 // false if that would leave no permits.
 func (p *pool) withhold(cause error) bool {
 	n := int(p.withheld.Add(1))
-	if n >= cap(p.permits) {
+	if n+int(p.reserved.Load()) >= cap(p.permits) {
 		p.withheld.Add(-1)
 		return false
 	}

@@ -8,7 +8,6 @@ import (
 	"strings"
 	"sync/atomic"
 
-	"github.com/thronggrid/throng/grid/pack"
 	"github.com/thronggrid/throng/grid/record"
 )
 
@@ -17,26 +16,25 @@ const joinedBytesMax = 4 << 20
 
 // pageID identifies a page within a transaction.
 type pageID struct {
-	of           *shape
-	index, limit int
-	low, high    string
-	backward     bool
+	span
+	of    *shape
+	limit int
 }
 
 func (s *shape) pageID(r *record.Range, b *record.Bounds) pageID {
-	return pageID{s, b.Index, r.Limit, pack.View(b.Low), pack.View(b.High), r.Backward}
+	return pageID{spanOf(r, b), s, r.Limit}
 }
 
 // Preload implements record.Preload. It skips invalid reads, which fail when they are made.
 func (x *tx) Preload(reads ...record.Read) {
-	if x.begin != views || x.Begin() != nil {
+	if x.needs != nil || x.Begin() != nil {
 		return
 	}
 	var lookups []wanted
 	var scans []*pageRead
 	keys := 0
 	for _, read := range reads {
-		s := x.shapes[read.Table]
+		s := x.shapes.of[read.Table]
 		if s != nil && len(read.Keys) > 0 && s.CheckKeys(read.Keys) == nil {
 			lookups = append(lookups, wanted{shape: s, all: newLookups(s, read.Keys)})
 			keys += len(read.Keys)
@@ -74,11 +72,11 @@ func (x *tx) Preload(reads ...record.Read) {
 
 // remember keeps the results of a Preload, and reports whether they are complete.
 func (x *tx) remember(lookups []wanted, scans []*pageRead) (complete bool) {
-	if complete = true; x.early == nil {
-		x.early, x.pages = map[*shape]map[string]*early{}, map[pageID]record.Page{}
+	if complete = true; x.pages == nil {
+		x.pages = map[pageID]record.Page{}
 	}
 	for _, w := range lookups {
-		rows := x.earlyRows(w.shape, len(w.all))
+		rows := tableMap(&x.early, w.shape, len(w.all))
 		for _, l := range w.all {
 			e := &early{row: l.row, left: l.large}
 			if l.row != nil && l.shared {
@@ -93,7 +91,7 @@ func (x *tx) remember(lookups []wanted, scans []*pageRead) (complete bool) {
 		}
 		x.pages[p.id] = p.page(p.id.of.Table, p.id.index)
 		for i, j := range p.joins {
-			rows, key := x.earlyRows(x.shapes[j.Table], len(p.rows)), []record.Value(nil)
+			rows, key := tableMap(&x.early, x.shapes.of[j.Table], len(p.rows)), []record.Value(nil)
 			for n, from := range p.rows {
 				e := &p.joined[n*len(p.joins)+i]
 				if key = j.Key(key[:0], from); e.row != nil {
@@ -105,14 +103,6 @@ func (x *tx) remember(lookups []wanted, scans []*pageRead) (complete bool) {
 		}
 	}
 	return complete
-}
-
-// earlyRows returns the map of a table's preloaded rows, which it creates if necessary.
-func (x *tx) earlyRows(s *shape, size int) map[string]*early {
-	if x.early[s] == nil {
-		x.early[s] = make(map[string]*early, size)
-	}
-	return x.early[s]
 }
 
 // pageRead is the query for one page in a round, and its result. It limits the size of each row
@@ -128,7 +118,7 @@ type pageRead struct {
 
 // pageRead returns the query for a scan, or nil if the scan is invalid or its range is empty.
 func (x *tx) pageRead(read *record.Read) *pageRead {
-	s, r := x.shapes[read.Table], &read.Range
+	s, r := x.shapes.of[read.Table], &read.Range
 	if s == nil || r.Limit == 0 {
 		return nil
 	}
@@ -145,7 +135,7 @@ func (x *tx) pageRead(read *record.Read) *pageRead {
 	table := " FROM " + quote(s.Name)
 	columns, joins := "", ""
 	for i, j := range read.Joins {
-		if to := x.shapes[j.Table]; to != nil {
+		if to := x.shapes.of[j.Table]; to != nil {
 			columns, joins = fmt.Sprintf("%s, _%d.*", columns, i), joins+p.join(i, to, j)
 		}
 	}

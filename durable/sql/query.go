@@ -39,20 +39,17 @@ func (x *tx) ask(kept *shape, queries ...*query) error {
 		x.more.Store(true)
 		return x.fail(errReadAgain)
 	}
-	if err := x.connect(); err != nil {
+	b, err := x.batch()
+	if err != nil {
 		return err
 	}
-	b, ends := &pgx.Batch{}, false
-	if x.reads++; x.reads == 1 {
-		if err := x.start(b); err != nil {
-			return err
-		}
-		if x.begin == views {
-			x.more = queries[0].more
-			ends = !x.long && !x.more.Load()
-		}
+	ends := false
+	if x.reads++; x.reads == 1 && x.needs == nil {
+		x.more = queries[0].more
+		ends = !x.long && !x.more.Load()
 	}
 	if kept != nil {
+		x.keepPrefetched(kept)
 		x.flush(b, kept)
 	}
 	var own error // a local error, not from the database
@@ -65,7 +62,7 @@ func (x *tx) ask(kept *shape, queries ...*query) error {
 	if ends {
 		b.Queue("COMMIT")
 	}
-	err := x.conn.SendBatch(x.ctx, b).Close()
+	err = x.conn.SendBatch(x.ctx, b).Close()
 	if own != nil {
 		return x.Fail(own)
 	}

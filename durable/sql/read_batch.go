@@ -106,9 +106,7 @@ func (s *rounds) join(keys int, add func(*round)) *round {
 	add(r)
 	r.keys += keys
 	r.waits++
-	// Use at most half of the connection pool. Running more batches at once would make each smaller
-	// and starve other transactions.
-	if s.running < max(1, s.store.pool.size()/2) {
+	if s.running < s.store.pool.readBatches() {
 		s.running++
 		go s.run()
 	}
@@ -199,7 +197,7 @@ func (s *rounds) run() {
 
 // read runs all statements of the batch in one round trip.
 func (r *round) read(ctx context.Context, s *Store) error {
-	x := &tx{Attempt: record.NewAttempt(ctx), ctx: ctx, store: s, begin: views}
+	x := &tx{Attempt: record.NewAttempt(ctx), ctx: ctx, store: s}
 	defer x.release()
 	err := x.ask(nil, r.queries()...)
 	var refused *pgconn.PgError

@@ -25,8 +25,8 @@ const (
 // errLate is the cause of a context that has exceeded txTimeout.
 var errLate = errors.New("the database has not answered in time")
 
-// run executes f in a transaction and retries transient errors.
-func (s *Store) run(ctx context.Context, begin string, f func(*tx) error) error {
+// run executes f in a transaction and retries transient errors. It is read-only if needs is nil.
+func (s *Store) run(ctx context.Context, needs *needs, f func(*tx) error) error {
 	within, cancel := s.withTimeout(ctx)
 	defer cancel(nil)
 	all, err := s.shapes(within)
@@ -38,7 +38,7 @@ func (s *Store) run(ctx context.Context, begin string, f func(*tx) error) error 
 	noCopy := s.noCopy.Load()
 	for pause := pauseMin; ; pause = min(2*pause, pauseMax) {
 		x := &tx{Attempt: record.NewAttempt(ctx), ctx: within, store: s,
-			shapes: all.of, begin: begin, long: long, noCopy: noCopy}
+			shapes: all, needs: needs, long: long, noCopy: noCopy}
 		err := x.do(f)
 		switch {
 		case x.broken == nil: // no database error
@@ -52,6 +52,7 @@ func (s *Store) run(ctx context.Context, begin string, f func(*tx) error) error 
 			return s.explain(x)
 		case errors.Is(x.broken, errReadAgain):
 			long = true
+		case x.restarts():
 		case errors.Is(x.broken, errNotCopied):
 			noCopy = true
 		default:

@@ -12,32 +12,52 @@ import (
 
 // Scan implements record.Reader.
 func (x *tx) Scan(t *record.Table, r record.Range) (page record.Page, err error) {
-	s, err := x.shape(t)
-	if err != nil {
+	s, bounds, err := x.bounds(t, &r)
+	if err != nil || bounds.Empty() {
 		return page, err
 	}
-	bounds, err := r.Bounds(t)
-	if err == nil && bounds.Index != record.ByKey {
-		err = t.CheckIndex(s.version, bounds.Index)
-	}
-	if err != nil {
-		return page, x.Fail(err)
-	}
-	if bounds.Empty() {
-		return page, nil
+	if x.needs != nil {
+		return x.scanForUpdate(s, &r, &bounds)
 	}
 	if page, ok := x.pages[s.pageID(&r, &bounds)]; ok {
 		return page, nil
 	}
-	query, p := s.scan(&r, &bounds), pager{limit: r.Limit}
-	query.each = func(row *record.Row, matches int64) {
-		p.add(row)
-		p.matches = int(matches)
-	}
-	if err := x.ask(s, query); err != nil {
+	query, p := s.scan(&r, &bounds)
+	if err := x.ask(nil, query); err != nil {
 		return page, err
 	}
 	return p.page(t, bounds.Index), nil
+}
+
+// bounds validates a range, and returns it in encoded form with the table's layout.
+func (x *tx) bounds(t *record.Table, r *record.Range) (s *shape, b record.Bounds, err error) {
+	if s, err = x.shape(t); err != nil {
+		return nil, b, err
+	}
+	if b, err = r.Bounds(t); err == nil && b.Index != record.ByKey {
+		err = t.CheckIndex(s.version, b.Index)
+	}
+	if err != nil {
+		err = x.Fail(err)
+	}
+	return s, b, err
+}
+
+// scanForUpdate reads a page in a write transaction, from earlier results if possible.
+func (x *tx) scanForUpdate(s *shape, r *record.Range, b *record.Bounds) (_ record.Page, err error) {
+	page, known := x.fetchedPage(s, r, b)
+	if !known {
+		x.forgetRanges(s)
+		if err := x.ask(s, x.fetchRange(s, *r, b)); err != nil {
+			return page, err
+		}
+		page, _ = x.fetchedPage(s, r, b)
+	}
+	if r.Loose && x.began == locking {
+		delete(x.ranges[s], spanOf(r, b)) // no lock keeps it valid
+		page.Rows, err = x.reread(s, b, page.Rows)
+	}
+	return page, err
 }
 
 // pager collects the rows of one page.
@@ -161,14 +181,20 @@ func (s *shape) source(r *record.Range, b *record.Bounds) (from, order string, a
 	return from, order, w.args
 }
 
-// scan returns the query for one page of a range. The last column of each result row is the number
-// of matching rows, capped at Limit+1. Rows beyond the page's byte limit are omitted.
-func (s *shape) scan(r *record.Range, b *record.Bounds) *query {
+// scan returns the query for one page of a range, and the pager that receives it. The last column
+// of each result row is the number of matching rows, capped at Limit+1. Rows beyond the page's byte
+// limit are omitted.
+func (s *shape) scan(r *record.Range, b *record.Bounds) (*query, *pager) {
 	from, order, args := s.source(r, b)
 	text := fmt.Sprintf(`SELECT %s, _rows FROM (SELECT *, count(*) OVER () AS _rows, `+
 		`sum(coalesce(pg_column_size(doc), 0) + coalesce(octet_length(_doc), 0)) OVER (%s `+
 		`ROWS BETWEEN UNBOUNDED PRECEDING AND 1 PRECEDING) AS _before FROM (SELECT *%s) `+
 		`AS p) AS q WHERE coalesce(_before, 0) <= %d%s`, s.list, order[1:],
 		from, record.PageBytesMax, order)
-	return &query{text: text, args: args, into: newTarget(s, s.columns), more: &s.more.scan}
+	p := &pager{limit: r.Limit}
+	return &query{text: text, args: args, into: newTarget(s, s.columns), more: &s.more.scan,
+		each: func(row *record.Row, matches int64) {
+			p.add(row)
+			p.matches = int(matches)
+		}}, p
 }

@@ -23,7 +23,7 @@ var listTable = &record.Table{
 func scanCost(t *testing.T, s *Store, r record.Range) (page record.Page, read int) {
 	const count = `SELECT sum(pg_stat_get_xact_tuples_returned(oid))::BIGINT FROM pg_class
 		WHERE relname LIKE 'lists%'`
-	must(t, s.run(t.Context(), updates, func(x *tx) (err error) {
+	must(t, s.run(t.Context(), new(needs), func(x *tx) (err error) {
 		_, err = x.Get(hot, key(0)...) // begins the transaction
 		must(t, err)
 		var before, after int

@@ -113,7 +113,7 @@ func exercise(t *testing.T, s *Store) {
 
 // setting returns the value that a PostgreSQL setting has inside the store's transactions.
 func setting(t *testing.T, s *Store, name string) (value string) {
-	must(t, s.run(t.Context(), updates, func(x *tx) error {
+	must(t, s.run(t.Context(), new(needs), func(x *tx) error {
 		if _, err := x.Get(hot, key(0)...); err != nil {
 			return err
 		}
@@ -144,7 +144,7 @@ func testPgBouncer(t *testing.T, server *postgres.Server) {
 	psql(t, url, "CREATE SCHEMA game")
 	for _, more := range []string{"", "", "&search_path=game&lock_timeout=1h",
 		"&default_query_exec_mode=exec", "&default_query_exec_mode=simple_protocol"} {
-		s := mustOpen(t, url+more, 1, hot)
+		s := mustOpen(t, url+more, lockingLevel, hot)
 		exercise(t, s)
 		if got := setting(t, s, "enable_seqscan"); got != "off" {
 			t.Errorf("%q: enable_seqscan is %s in our transactions", more, got)
@@ -161,14 +161,14 @@ func testPgBouncer(t *testing.T, server *postgres.Server) {
 	if got := psql(t, url, "SELECT count(*) FROM game.hot"); got != "16" {
 		t.Errorf("the schema that search_path names has %s rows", got)
 	}
-	_, err := open(t, url+"&options=-cwork_mem%3D1MB", 1, hot)
+	_, err := open(t, url+"&options=-cwork_mem%3D1MB", lockingLevel, hot)
 	wantError(t, err, "pooler")
-	exercise(t, mustOpen(t, server.Bouncer(t, "max_client_conn=2").URL()+"&dbname=pooled", 1, hot))
+	exercise(t, mustOpen(t, server.Bouncer(t, "max_client_conn=2").URL()+"&dbname=pooled", lockingLevel, hot))
 }
 
 func testConnectionLimit(t *testing.T, server *postgres.Server) {
 	psql(t, server.URL(), "CREATE ROLE few LOGIN CONNECTION LIMIT 1", "CREATE SCHEMA AUTHORIZATION few")
-	s := mustOpen(t, server.URL()+"&user=few&pool_max_conns=8", 1, hot)
+	s := mustOpen(t, server.URL()+"&user=few&pool_max_conns=8", lockingLevel, hot)
 	held, err := s.pool.acquire(t.Context())
 	must(t, err)
 	var requests sync.WaitGroup
@@ -181,7 +181,7 @@ func testConnectionLimit(t *testing.T, server *postgres.Server) {
 
 func testReadOnly(t *testing.T, server *postgres.Server) {
 	url := server.Empty(t)
-	s := mustOpen(t, url, 1, hot)
+	s := mustOpen(t, url, lockingLevel, hot)
 	psql(t, url, "ALTER SYSTEM SET default_transaction_read_only = on", "SELECT pg_reload_conf()")
 	await(t, "writes fail", func() bool {
 		err := putHot(s, 1)
@@ -203,13 +203,13 @@ func testReadOnly(t *testing.T, server *postgres.Server) {
 // testFailover restarts the primary as a standby before the new primary is reachable.
 func testFailover(t *testing.T, next *postgres.Server) {
 	old := postgres.StartOwn(t)
-	must(t, putHot(mustOpen(t, next.URL(), 1, hot), 2))
+	must(t, putHot(mustOpen(t, next.URL(), lockingLevel, hot), 2))
 	next.Process.Stop()
 	stores := []*Store{
-		mustOpen(t, old.URL()+","+next.Dir, 1, hot),
+		mustOpen(t, old.URL()+","+next.Dir, lockingLevel, hot),
 		// This URL disables the standby check at login, so the store drops the connection only when its first
 		// transaction fails.
-		mustOpen(t, next.URL()+","+old.Dir+"&target_session_attrs=any", 1, hot),
+		mustOpen(t, next.URL()+","+old.Dir+"&target_session_attrs=any", lockingLevel, hot),
 	}
 	old.Process.Stop()
 	must(t, os.WriteFile(filepath.Join(old.Dir, "standby.signal"), nil, 0o666))
@@ -227,21 +227,21 @@ func testFailover(t *testing.T, next *postgres.Server) {
 func testRestrictedRole(t *testing.T, server *postgres.Server) {
 	url := server.URL() + "&search_path=locked"
 	psql(t, url, "CREATE ROLE node LOGIN", "CREATE SCHEMA locked")
-	_, err := open(t, url+"&user=node", 1, hot)
+	_, err := open(t, url+"&user=node", lockingLevel, hot)
 	wantError(t, err, "USAGE")
 	psql(t, url, "GRANT USAGE ON SCHEMA locked TO node",
 		"ALTER DEFAULT PRIVILEGES IN SCHEMA locked GRANT SELECT, INSERT, UPDATE, DELETE ON TABLES TO node")
-	_, err = open(t, url+"&user=node", 1, hot)
+	_, err = open(t, url+"&user=node", lockingLevel, hot)
 	wantError(t, err, "throng migrate up")
-	mustOpen(t, url, 1, hot)
-	s := mustOpen(t, url+"&user=node", 1, hot)
+	mustOpen(t, url, lockingLevel, hot)
+	s := mustOpen(t, url+"&user=node", lockingLevel, hot)
 	exercise(t, s)
 	must(t, s.Prepare(t.Context(), 1))
 }
 
 func testTimeouts(t *testing.T, server *postgres.Server) {
 	url := server.Empty(t)
-	mustOpen(t, url, 1, hot)
+	mustOpen(t, url, lockingLevel, hot)
 	other, err := pgx.Connect(t.Context(), url)
 	must(t, err)
 	defer other.Close(t.Context())
@@ -258,7 +258,7 @@ func testTimeouts(t *testing.T, server *postgres.Server) {
 		}))
 	}
 	s, ended := mustOpen(t, url+"&idle_in_transaction_session_timeout=100", 1, hot), false
-	must(t, s.run(t.Context(), updates, func(x *tx) error {
+	must(t, s.run(t.Context(), new(needs), func(x *tx) error {
 		_, err := x.Get(hot, key(2)...)
 		if err == nil && !ended {
 			session := fmt.Sprint("SELECT 1 FROM pg_stat_activity WHERE pid = ", x.conn.Conn().PgConn().PID())
@@ -277,7 +277,7 @@ func testEncodings(t *testing.T, server *postgres.Server) {
 		urls = append(urls, server.URL()+"&dbname="+name)
 	}
 	for _, url := range urls {
-		s, err := open(t, url, 1, hot)
+		s, err := open(t, url, lockingLevel, hot)
 		wantError(t, err, "UTF8")
 		wantError(t, s.Prepare(t.Context(), 1), "UTF8")
 		if n := psql(t, url, countTables); n != "0" {
@@ -294,7 +294,7 @@ func testExistingLatin1(t *testing.T, server *postgres.Server) {
 	psql(t, url, tables, create(hot, 0, 1)[0],
 		fmt.Sprintf(`INSERT INTO throng_tables VALUES ('hot', '\x%x')`, schema.Encode(hot)),
 		`INSERT INTO hot VALUES (1, 1, '{"name": "`+hotText+`"}')`)
-	old := mustOpen(t, url, 1, hot)
+	old := mustOpen(t, url, lockingLevel, hot)
 	must(t, errors.Join(checkHot(old, 1), putHot(old, 2)))
 
 	page, err := os.ReadFile("../../docs/operate/database.md")
@@ -307,7 +307,7 @@ func testExistingLatin1(t *testing.T, server *postgres.Server) {
 		t.Fatalf("%v: %s", err, out)
 	}
 	url += "_utf8"
-	s := mustOpen(t, url, 1, hot)
+	s := mustOpen(t, url, lockingLevel, hot)
 	must(t, errors.Join(checkHot(s, 1), checkHot(s, 2)))
 	if got := psql(t, url, "SELECT doc->>'name' FROM hot"); got != hotText || s.ID() != old.ID() {
 		t.Errorf("the converted database has %q and the id %v, want %v", got, s.ID(), old.ID())
@@ -323,7 +323,7 @@ func testTakenNames(t *testing.T, server *postgres.Server) {
 	for _, foreign := range []string{"TABLE indexed (id UUID)", "VIEW indexed AS SELECT 1", "SEQUENCE indexed_by_c"} {
 		url := server.Empty(t)
 		before := psql(t, url, "CREATE "+foreign, countTables)
-		s, err := open(t, url, 1, hot, indexed)
+		s, err := open(t, url, lockingLevel, hot, indexed)
 		wantError(t, err, strings.Fields(foreign)[1]+": ")
 		wantError(t, s.Prepare(t.Context(), 1), "do not belong to Throng")
 		if after := psql(t, url, countTables); after != before {
@@ -340,12 +340,12 @@ func testTakenNames(t *testing.T, server *postgres.Server) {
 		t.Errorf("%s tables were left in the wrong database", n)
 	}
 	psql(t, url, create(indexed, 0, 1)...) // simulate a node that crashed before adding the table to the catalog
-	mustOpen(t, url, 1, hot, indexed)
+	mustOpen(t, url, lockingLevel, hot, indexed)
 }
 
 func testCleanup(t *testing.T, server *postgres.Server) {
 	url := server.Empty(t)
-	s := mustOpen(t, url+"&pool_max_conns=1", 1, hot)
+	s := mustOpen(t, url+"&pool_max_conns=1", lockingLevel, hot)
 	rows := func(want string) func() bool {
 		return func() bool { return psql(t, url, "SELECT count(*) FROM throng_commits") == want }
 	}
@@ -372,7 +372,7 @@ func testDeepPages(t *testing.T, server *postgres.Server) {
 			r.After = indexed.AppendPosition(nil, []int{record.ByKey, 0}[i/2], middle)
 			bounds, err := r.Bounds(indexed)
 			must(t, err)
-			q := newShape(indexed, 1).scan(&r, &bounds)
+			q, _ := newShape(indexed, 1).scan(&r, &bounds)
 			var out []struct{ Plan map[string]any }
 			must(t, s.pool.QueryRow(t.Context(), "EXPLAIN (ANALYZE, BUFFERS, FORMAT JSON) "+q.text, q.args...).
 				Scan(&out))
@@ -388,11 +388,11 @@ func testDeepPages(t *testing.T, server *postgres.Server) {
 // applies.
 func testCockroachVersion(t *testing.T, server *postgres.Server) {
 	url := server.Empty(t) + ",pg_catalog" // appended to the search_path at the end of the URL
-	if got := setting(t, mustOpen(t, url, 1, hot), "plan_cache_mode"); got != "force_generic_plan" {
+	if got := setting(t, mustOpen(t, url, lockingLevel, hot), "plan_cache_mode"); got != "force_generic_plan" {
 		t.Errorf("plan_cache_mode is %s on PostgreSQL", got)
 	}
 	psql(t, url, "CREATE FUNCTION version() RETURNS TEXT AS $$SELECT 'CockroachDB CCL v25.2.0'$$ LANGUAGE SQL")
-	if got := setting(t, mustOpen(t, url, 1, hot), "plan_cache_mode"); got != "auto" {
+	if got := setting(t, mustOpen(t, url, lockingLevel, hot), "plan_cache_mode"); got != "auto" {
 		t.Errorf("plan_cache_mode is %s on CockroachDB", got)
 	}
 }

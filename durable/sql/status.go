@@ -104,6 +104,7 @@ func (s *Store) Heartbeat(ctx context.Context) error {
 	if us == nil {
 		return nil // SetOwner has not been called yet
 	}
+	began := s.options.Clock.Micros()
 	done, err := s.pool.Exec(ctx, "INSERT INTO throng_seen SELECT TRUE, now() FROM throng_owner "+
 		"WHERE cluster = $1 ON CONFLICT (one) DO UPDATE SET at = excluded.at", *us)
 	switch {
@@ -114,6 +115,8 @@ func (s *Store) Heartbeat(ctx context.Context) error {
 		return errors.Join(errUnusable, s.copyOwner(ctx))
 	case err != nil && classify(err) != conflict: // ignore a conflict with another node's heartbeat
 		return err
+	case err == nil:
+		s.pool.observe(began)
 	}
 	s.sweepIfDue()
 	return nil

@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"log/slog"
+	"sync"
 	"sync/atomic"
 
 	"github.com/thronggrid/throng/grid"
@@ -41,6 +42,7 @@ type Store struct {
 	away      atomic.Bool // the last transaction found the database unavailable
 	noCopy    atomic.Bool // the database rejects our COPY statements
 	rounds    rounds
+	upgraded  sync.Map // the set of owners whose shared rows get written; see tx.useWritten
 
 	running   context.Context // cancelled by Close
 	stop      context.CancelFunc
@@ -51,6 +53,8 @@ type Store struct {
 type shapes struct {
 	level uint64
 	of    map[*record.Table]*shape
+
+	openings [3][]string // by isolation
 }
 
 var _ record.Store = (*Store)(nil)
@@ -105,18 +109,12 @@ func (s *Store) Close() {
 	s.pool.conns.Close()
 }
 
-// The statements that begin transactions.
-const (
-	views   = "BEGIN ISOLATION LEVEL SERIALIZABLE READ ONLY"
-	updates = "BEGIN ISOLATION LEVEL SERIALIZABLE"
-)
-
 // View implements record.Store.
 func (s *Store) View(ctx context.Context, f func(record.Reader) error) error {
-	return s.run(ctx, views, func(x *tx) error { return f(x) })
+	return s.run(ctx, nil, func(x *tx) error { return f(x) })
 }
 
 // Update implements record.Store.
 func (s *Store) Update(ctx context.Context, f func(record.Tx) error) error {
-	return s.run(ctx, updates, func(x *tx) error { return f(x) })
+	return s.run(ctx, new(needs), func(x *tx) error { return f(x) })
 }

@@ -41,7 +41,7 @@ func mustOpen(t testing.TB, url string, level uint64, tables ...*record.Table) *
 func TestStoreConforms(t *testing.T) {
 	server := postgres.Start(t)
 	conform.Run(t, func(t *testing.T, tables ...*record.Table) record.Store {
-		return mustOpen(t, server.Empty(t), 1, tables...)
+		return mustOpen(t, server.Empty(t), lockingLevel, tables...)
 	})
 }
 
@@ -54,7 +54,7 @@ func TestStoreConformsBehindFaults(t *testing.T) {
 		p.Cuts.Store(150)
 		p.Conflicts.Store(20)
 		p.Delays.Store(1000)
-		return mustOpen(t, through, 1, tables...)
+		return mustOpen(t, through, lockingLevel, tables...)
 	})
 }
 

@@ -11,10 +11,13 @@ import (
 	"github.com/thronggrid/throng/grid/record"
 )
 
-// reader is a transaction that can also prefetch rows, as package commit requires.
-type reader interface {
-	record.Tx
-	Ahead(tables []*record.Table, keys [][]record.Value) error
+// prefetch prefetches the rows with the given keys from a table.
+func prefetch(tx record.Tx, t *record.Table, keys ...uint64) error {
+	var p record.Plan
+	for _, n := range keys {
+		p.Get(t, key(n)...)
+	}
+	return tx.(record.Prefetcher).Prefetch(&p)
 }
 
 // TestRoundTrips checks the number of round trips for each kind of transaction.
@@ -23,7 +26,7 @@ func TestRoundTrips(t *testing.T) {
 	one, other := &record.Table{Name: "one", Key: column}, &record.Table{Name: "other", Key: column}
 	p, through := postgres.NewProxy(t, postgres.Start(t).Empty(t))
 	p.Up(t)
-	s := mustOpen(t, through, 1, one, other)
+	s := mustOpen(t, through, lockingLevel, one, other)
 	get := func(table *record.Table, n uint64) func(record.Tx) error {
 		return func(tx record.Tx) error {
 			_, err := tx.Get(table, key(n)...)
@@ -34,7 +37,16 @@ func TestRoundTrips(t *testing.T) {
 		return func(tx record.Tx) error { return tx.Put(table, &record.Row{Key: key(n)}) }
 	}
 	ahead := func(tx record.Tx) error {
-		return tx.(reader).Ahead([]*record.Table{one, other, one}, [][]record.Value{key(1), key(1), key(2)})
+		var p record.Plan
+		p.Get(one, key(1)...)
+		p.Share(other, key(1)...)
+		p.Get(one, key(2)...)
+		p.Scan(one, record.Range{Prefix: key(3), Limit: 1})
+		return tx.(record.Prefetcher).Prefetch(&p)
+	}
+	scan := func(tx record.Tx) error {
+		_, err := tx.Scan(one, record.Range{Prefix: key(3), Limit: 1})
+		return err
 	}
 	preload := func(tx record.Tx) error {
 		record.Preload(tx, record.Read{Table: one, Keys: [][]record.Value{key(7)}}, record.Read{Table: one,
@@ -59,7 +71,7 @@ func TestRoundTrips(t *testing.T) {
 		{"a read that was not preloaded", 4, false, steps{preload, get(other, 2)}},
 		{"a read and a write", 2, true, steps{get(one, 1), put(one, 1)}},
 		{"reads ahead and a write", 2, true,
-			steps{ahead, get(one, 1), get(other, 1), get(one, 2), put(one, 2), get(one, 2)}},
+			steps{ahead, get(one, 1), get(other, 1), get(one, 2), put(one, 2), get(one, 2), put(one, 3), scan}},
 	} {
 		do := func() {
 			all := func(tx record.Tx) error {
@@ -82,7 +94,7 @@ func TestRoundTrips(t *testing.T) {
 		}
 		do() // the first warm-up run prepares the statements
 		do() // the second warm-up run teaches the store whether this View reads more than once
-		// The pool pings a connection that was idle for a second, which adds a round trip. Take the minimum of several
+		// The pool pings a connection that was idle for long, which adds a round trip. Take the minimum of several
 		// runs.
 		n := int64(math.MaxInt64)
 		for range 3 {
@@ -125,9 +137,7 @@ func TestAhead(t *testing.T) {
 		t.Fatal(err)
 	}
 	err = s.Update(t.Context(), func(tx record.Tx) error {
-		err := tx.(reader).Ahead([]*record.Table{table, table, table, table, table},
-			[][]record.Value{key(1), key(4), key(3), key(2), key(1)})
-		if err != nil {
+		if err := prefetch(tx, table, 1, 4, 3, 2, 1); err != nil {
 			return err
 		}
 		sizes(tx, 10, 300<<10, -1, 40)

@@ -3,6 +3,8 @@ package sql
 import (
 	"cmp"
 	"context"
+	"slices"
+	"strings"
 	"sync/atomic"
 
 	"github.com/jackc/pgx/v5"
@@ -16,8 +18,7 @@ type tx struct {
 	record.Attempt
 	ctx    context.Context // the caller's context plus the database timeout
 	store  *Store
-	shapes map[*record.Table]*shape
-	begin  string        // the BEGIN statement
+	shapes *shapes
 	conn   *pgxpool.Conn // nil until the first statement
 	reads  int           // number of reads so far
 	more   *atomic.Bool  // predicts whether this View will read more than once
@@ -28,6 +29,12 @@ type tx struct {
 	noCopy bool                         // use INSERT instead of COPY
 	early  map[*shape]map[string]*early // prefetched rows, by encoded key
 	pages  map[pageID]record.Page       // preloaded pages; see preload.go
+	ranges map[*shape]map[span]*pager   // the first rows of ranges that an Update has read
+
+	needs    *needs         // shared by the attempts at an Update; nil for a View
+	began    isolation      // the isolation that the attempt began with
+	unlocked []record.Owner // owners to lock in the next round trip
+	owners   []record.Owner // a reusable buffer
 
 	scratch []byte
 
@@ -56,31 +63,28 @@ func (x *tx) do(f func(*tx) error) error {
 // writes reports whether the transaction has sent or buffered any write.
 func (x *tx) writes() bool { return x.wrote || len(x.kept)+len(x.added) > 0 }
 
-// connect acquires a connection from the pool, unless the transaction already has one.
-func (x *tx) connect() (err error) {
-	if x.conn == nil {
-		if x.conn, err = x.store.pool.acquire(x.ctx); err != nil {
-			return x.fail(err)
-		}
+// batch returns the start of the next round trip's statements, which begin the transaction and take
+// locks as necessary. If search_path must be set first, it begins the transaction immediately.
+func (x *tx) batch() (b *pgx.Batch, err error) {
+	b = &pgx.Batch{}
+	if x.conn != nil {
+		return b, x.lock(b, false)
 	}
-	return nil
-}
-
-// start queues BEGIN in the given empty batch. If search_path must be set first, it sends BEGIN
-// immediately instead.
-func (x *tx) start(b *pgx.Batch) error {
-	state := stateOf(x.conn)
-	if state.setupFirst {
-		if _, err := x.conn.Exec(x.ctx, x.begin+"; "+state.setup); err != nil {
-			return x.fail(err)
-		}
-		return nil
+	if x.conn, err = x.store.pool.acquire(x.ctx); err != nil {
+		return nil, x.fail(err)
 	}
-	b.Queue(x.begin)
+	state, opening := stateOf(x.conn), x.opening()
 	if state.setup != "" {
-		b.Queue(state.setup)
+		opening = append(slices.Clip(opening), state.setup)
 	}
-	return nil
+	if !state.setupFirst {
+		for _, statement := range opening {
+			b.Queue(statement)
+		}
+	} else if _, err := x.conn.Exec(x.ctx, strings.Join(opening, "; ")); err != nil {
+		return nil, x.fail(err)
+	}
+	return b, x.lock(b, true)
 }
 
 // open reports whether the transaction has begun in the database, and not ended.
@@ -115,7 +119,7 @@ func (x *tx) shape(t *record.Table) (*shape, error) {
 	if err := x.Begin(); err != nil {
 		return nil, err
 	}
-	s := x.shapes[t]
+	s := x.shapes.of[t]
 	if s == nil {
 		return nil, x.Fail(record.Unopened(t))
 	}

@@ -83,6 +83,7 @@ func (x *tx) mayPut(t *record.Table, rows ...*record.Row) (*shape, error) {
 		if err := t.CheckVersion(s.version, r); err != nil {
 			return nil, x.Fail(err)
 		}
+		x.useWritten(s, r.Key)
 	}
 	return s, nil
 }
@@ -106,6 +107,7 @@ func (x *tx) Delete(t *record.Table, key ...record.Value) error {
 	if err := x.CheckDelete(t, key); err != nil {
 		return err
 	}
+	x.useWritten(s, key)
 	x.keep(s, &write{key: cloned(key)})
 	return nil
 }
@@ -147,7 +149,6 @@ func (x *tx) flush(b *pgx.Batch, s *shape) {
 	}
 	delete(x.kept, s)
 	delete(x.added, s)
-	delete(x.early, s)
 	if len(gone) > 0 {
 		b.Queue(s.remove, lists(s.Key, gone)...)
 	}
@@ -156,5 +157,21 @@ func (x *tx) flush(b *pgx.Batch, s *shape) {
 	}
 	if len(added) > 0 {
 		b.Queue(s.add, s.lists(added)...)
+	}
+}
+
+// keepPrefetched updates a table's prefetched rows, before its buffered writes are sent.
+func (x *tx) keepPrefetched(s *shape) {
+	for key, e := range x.early[s] {
+		if w := x.own(s)[key]; w != nil {
+			e.row, e.left = w.row, w.adds
+		}
+	}
+}
+
+// forgetRanges drops a table's fetched ranges if its buffered writes are about to be sent.
+func (x *tx) forgetRanges(s *shape) {
+	if len(x.kept[s])+len(x.added[s]) > 0 {
+		delete(x.ranges, s)
 	}
 }

@@ -20,8 +20,8 @@ import (
 // Progress is the table that records how far each other table has been copied. The destination
 // store must be opened with this table.
 var Progress = &record.Table{
-	Name: "copied_tables",
-	Key:  []record.Column{{Name: "name", Type: record.TypeString}},
+	Name: "copied_tables", Bulk: true,
+	Key: []record.Column{{Name: "name", Type: record.TypeString}},
 	Columns: []record.Column{
 		{Name: "source", Type: record.TypeUint}, // the source's Options.State when the copy began
 		{Name: "rows", Type: record.TypeUint},   // rows copied so far

@@ -92,7 +92,7 @@ func (s twice) Update(_ context.Context, f func(record.Tx) error) error {
 
 type farTx struct{ record.Tx }
 
-func (farTx) Ahead([]*record.Table, [][]record.Value) error { return nil }
+func (farTx) Prefetch(*record.Plan) error { return nil }
 
 func TestOnlyWhatIsCommitted(t *testing.T) {
 	for _, c := range []struct {
@@ -101,9 +101,7 @@ func TestOnlyWhatIsCommitted(t *testing.T) {
 	}{{twice{}, 1}, {twice{tx: farTx{}}, 1}, {twice{end: errors.New("lost")}, 0}} {
 		var got string
 		_ = stream(&got).Over(c.store).Update(t.Context(), func(tx record.Tx) error {
-			if _, prefetcher := tx.(interface {
-				Ahead([]*record.Table, [][]record.Value) error
-			}); prefetcher != (c.store.tx != nil) {
+			if _, prefetcher := tx.(record.Prefetcher); prefetcher != (c.store.tx != nil) {
 				t.Error("a database is not known as one, or another store is")
 			}
 			event.Of(tx).Add(said, event.Text("once"))

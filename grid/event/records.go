@@ -38,7 +38,7 @@ func (t *eventStore) Update(ctx context.Context, f func(record.Tx) error) error 
 	var last *Batch // events of the transaction's latest attempt; a retry discards earlier events
 	err := t.Store.Update(ctx, func(tx record.Tx) error {
 		last = t.stream.NewBatch()
-		if database, is := tx.(prefetcher); is {
+		if database, is := tx.(record.Prefetcher); is {
 			return f(&prefetchCarrier{carrier{tx, last}, database})
 		}
 		return f(&carrier{tx, last})
@@ -57,12 +57,7 @@ type carrier struct {
 // Events implements Carrier.
 func (c *carrier) Events() *Batch { return c.batch }
 
-// prefetcher is the optional prefetch method of SQL transactions, which package record/commit uses.
-type prefetcher interface {
-	Ahead(tables []*record.Table, keys [][]record.Value) error
-}
-
 type prefetchCarrier struct {
 	carrier
-	prefetcher
+	record.Prefetcher
 }

@@ -21,6 +21,28 @@ type requester struct {
 	provider string // see ChangeRequest.Provider
 }
 
+// planChanges declares what apply reads for each of the other players.
+func planChanges(by requester, others []grid.ID, do change) *record.Plan {
+	var ids []grid.ID // of the notifications that the change may send or withdraw
+	for _, mine := range []State{unrelated, Received, Friend} {
+		if _, _, notify := do(mine, mine); notify != nil {
+			ids = append(ids, notify(by.user, by.name).ID)
+		}
+	}
+	if is, _, _ := do(Sent, Received); is != Sent {
+		ids = append(ids, notification.FriendRequest(by.user, by.name).ID)
+	}
+	p, user := new(record.Plan), record.UUID(by.user)
+	for _, other := range others {
+		p.Get(Table, user, record.UUID(other))
+		p.Get(Table, record.UUID(other), user)
+		p.Get(Counts, user)
+		p.Get(Counts, record.UUID(other))
+		notification.Plan(p, other, ids...)
+	}
+	return p
+}
+
 // apply changes the relationship between two users and sends the resulting notifications.
 func apply(tx *outbox.Tx, by requester, other grid.ID, do change) error {
 	mine, theirs, err := load(tx, by.user, other)

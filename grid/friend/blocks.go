@@ -31,6 +31,11 @@ func MayMeet(ctx context.Context, s *grid.Services, who grid.ID, others ...grid.
 	return err
 }
 
+// PlanUnblocked declares what Unblocked reads.
+func PlanUnblocked(p *record.Plan, who, other grid.ID) {
+	p.Get(Table, record.UUID(who), record.UUID(other))
+}
+
 // Unblocked filters a list of users. It drops any who have blocked the player, or are blocked by
 // the player.
 func Unblocked(r record.Reader, who grid.ID, others ...grid.ID) (fine []grid.ID, _ error) {

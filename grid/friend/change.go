@@ -60,8 +60,8 @@ func (s changer) remove(
 }
 
 // change applies a state transition to the user's relationship with each target player. The targets
-// are the ids in others, followed by the users that r names. Each target has its own transaction,
-// so a failure does not undo the earlier changes.
+// are the ids in others, followed by the users that r names. If one exceeds a limit, the changes
+// before it are made.
 func (s changer) change(
 	ctx context.Context, c *grid.Caller, r *ChangeRequest, do change, errSelf error,
 	others ...grid.ID,
@@ -99,13 +99,27 @@ func (s changer) change(
 		}
 		by.name = x.Username
 	}
-	for _, other := range others {
-		err := outbox.Update(ctx, s.services, func(tx *outbox.Tx) error {
-			return apply(tx, by, other, do)
-		})
-		if err != nil {
-			return err
+	err = s.apply(ctx, by, others, do)
+	if len(others) > 1 && fault.CodeOf(err) == fault.ResourceExhausted && fault.Of(err).Retry == 0 {
+		// A limit was reached. Make the changes that come before the one that exceeds it.
+		for i := range others {
+			if err = s.apply(ctx, by, others[i:i+1], do); err != nil {
+				break
+			}
 		}
 	}
-	return nil
+	return err
+}
+
+// apply changes a user's relationships with other players in one transaction.
+func (s changer) apply(ctx context.Context, by requester, others []grid.ID, do change) error {
+	return outbox.Update(ctx, s.services, planChanges(by, others, do), func(tx *outbox.Tx) error {
+		for _, other := range others {
+			if err := apply(tx, by, other, do); err != nil {
+				return err
+			}
+			tx.Now++ // lists are ordered by time
+		}
+		return nil
+	})
 }

@@ -9,6 +9,7 @@ import (
 	"github.com/thronggrid/throng/grid/account"
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/notification"
+	"github.com/thronggrid/throng/grid/record"
 	"github.com/thronggrid/throng/grid/record/outbox"
 )
 
@@ -50,7 +51,8 @@ func entered(ctx context.Context, s grid.Services, c *grid.Caller, key []byte) e
 	if err != nil || other == c.User || c.Shadowed || slices.Contains(there, other) {
 		return err
 	}
-	return outbox.Update(ctx, &s, func(tx *outbox.Tx) error {
-		return notification.Add(tx, notification.Chat(c.User, c.Username), other)
-	})
+	n, p := notification.Chat(c.User, c.Username), new(record.Plan)
+	notification.Plan(p, other, n.ID)
+	return outbox.Update(ctx, &s, p,
+		func(tx *outbox.Tx) error { return notification.Add(tx, n, other) })
 }

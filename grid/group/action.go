@@ -29,7 +29,17 @@ func (s *service) act(ctx context.Context, c *grid.Caller, r *UsersRequest, a ac
 	if err != nil {
 		return err
 	}
-	return s.update(ctx, r.Group, errDenied, func(x *change) error {
+	p := planCaller(c, r.Group, r.Users...)
+	if a.adds {
+		added := notification.GroupAdd(who, r.Group, "")
+		for _, user := range r.Users {
+			p.Scan(Members, groupsOf(user))
+			planNotify(&p.Plan, added, user)
+		}
+	} else {
+		p.Scan(Members, adminsOf(r.Group))
+	}
+	return s.update(ctx, p, errDenied, func(x *change) error {
 		by, err := x.roleOf(c)
 		if err != nil {
 			return err

@@ -21,11 +21,9 @@ type change struct {
 
 // update loads a group, calls f and saves any changes, in one transaction. The none argument is the
 // error to return if the group does not exist.
-func (s *service) update(
-	ctx context.Context, id grid.ID, none error, f func(*change) error,
-) error {
-	return outbox.Update(ctx, &s.Services, func(tx *outbox.Tx) error {
-		was, err := load(tx, id)
+func (s *service) update(ctx context.Context, p *plan, none error, f func(*change) error) error {
+	return outbox.Update(ctx, &s.Services, &p.Plan, func(tx *outbox.Tx) error {
+		was, err := load(tx, p.group)
 		if err != nil {
 			return err
 		}
@@ -169,8 +167,8 @@ func remove(tx record.Tx, g *stored, gone func(user grid.ID) error) error {
 	if err := tx.Delete(Names, record.String(g.Name)); err != nil {
 		return err
 	}
-	all := record.Range{Prefix: []record.Value{record.UUID(g.ID)}, Limit: record.RowsMax}
-	for more := true; more; {
+	all := rowsOf(g.ID)
+	for more := g.Members+g.requests+g.banned > 0; more; {
 		page, err := tx.Scan(Members, all)
 		if err != nil {
 			return err
@@ -194,7 +192,9 @@ func remove(tx record.Tx, g *stored, gone func(user grid.ID) error) error {
 
 // hasOneSuperadmin reports whether the group has exactly one superadmin.
 func hasOneSuperadmin(r record.Reader, group grid.ID) (bool, error) {
-	page, err := r.Scan(Members, record.Range{Index: ofGroup, Limit: 2,
-		Prefix: []record.Value{record.UUID(group), stateValue(Superadmin)}})
-	return len(page.Rows) == 1, err
+	page, err := r.Scan(Members, adminsOf(group))
+	is := func(i int) bool {
+		return i < len(page.Rows) && membershipOf(page.Rows[i]).State == Superadmin
+	}
+	return is(0) && !is(1), err
 }

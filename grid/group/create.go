@@ -35,11 +35,17 @@ func (s *service) create(
 	if _, known := called[user]; !known {
 		return reply, errUsers
 	}
-	err = outbox.Update(ctx, &s.Services, func(tx *outbox.Tx) error {
+	id := r.ID
+	if id == (grid.ID{}) {
+		s.Calls.Random(id[:])
+	}
+	p := newPlan(id)
+	p.Get(Names, record.String(r.Name))
+	p.Scan(Members, groupsOf(user))
+	err = outbox.Update(ctx, &s.Services, &p.Plan, func(tx *outbox.Tx) error {
 		x := &change{tx, r.group(user, tx.Now), &s.Services}
-		if x.ID == (grid.ID{}) {
-			x.ID = tx.NewID()
-		} else if there, err := load(tx, x.ID); err != nil {
+		x.ID = id
+		if there, err := load(tx, x.ID); err != nil {
 			return err
 		} else if there != nil {
 			reply.Group = there.Group
@@ -59,7 +65,7 @@ func (s *service) create(
 
 // group builds the new group that r describes, with no members yet.
 func (r *CreateRequest) group(creator grid.ID, now int64) (g stored) {
-	g.Group = Group{ID: r.ID, Creator: creator, Name: r.Name, Texts: r.Texts, Open: r.Open,
+	g.Group = Group{Creator: creator, Name: r.Name, Texts: r.Texts, Open: r.Open,
 		Most: cmp.Or(r.Most, MembersDefault), Created: now, Updated: now}
 	g.setDefaults()
 	return g

@@ -28,7 +28,11 @@ func (s *service) edit(ctx context.Context, c *grid.Caller, r *UpdateRequest) (D
 		return Done{}, fault.New(fault.PermissionDenied,
 			"players cannot change the creator of a group; use the server key")
 	}
-	return Done{}, s.update(ctx, r.Group, errUpdate, func(x *change) error {
+	p := planCaller(c, r.Group)
+	if r.Name != nil {
+		p.Get(Names, record.String(*r.Name))
+	}
+	return Done{}, s.update(ctx, p, errUpdate, func(x *change) error {
 		by, err := x.roleOf(c)
 		if err != nil {
 			return err
@@ -37,11 +41,12 @@ func (s *service) edit(ctx context.Context, c *grid.Caller, r *UpdateRequest) (D
 			return errUpdate
 		}
 		if r.Name != nil && *r.Name != x.Name {
-			if err := x.Delete(Names, record.String(x.Name)); err != nil {
-				return err
-			}
+			was := x.Name
 			x.Name = *r.Name
 			if err := x.takeName(); err != nil {
+				return err
+			}
+			if err := x.Delete(Names, record.String(was)); err != nil {
 				return err
 			}
 		}
@@ -89,8 +94,12 @@ func (s *service) delete(
 		reply.Deleted = true
 		return x.remove()
 	}
+	// A large group would hold up a batch, so a deletion has a transaction of its own.
+	p := planCaller(c, r.Group)
+	p.Scan(Members, rowsOf(r.Group))
+	p.Alone = true
 	for more && err == nil {
-		err = outbox.Update(ctx, &s.Services, step)
+		err = outbox.Update(ctx, &s.Services, &p.Plan, step)
 	}
 	return reply, err
 }

@@ -56,7 +56,10 @@ func (s *service) join(ctx context.Context, c *grid.Caller, r *OneRequest) (Done
 	if err != nil {
 		return Done{}, err
 	}
-	return Done{}, s.update(ctx, r.Group, errNoGroup, func(x *change) error {
+	p := newPlan(r.Group, user)
+	p.Scan(Members, groupsOf(user))
+	p.thenAdmins(user, func(g *stored, is State) bool { return !g.Open && is == None })
+	return Done{}, s.update(ctx, p, errNoGroup, func(x *change) error {
 		is, err := find(x, x.ID, user)
 		if err != nil {
 			return err
@@ -80,7 +83,7 @@ func (s *service) join(ctx context.Context, c *grid.Caller, r *OneRequest) (Done
 		if err := x.move(is, to, 0, names); err != nil {
 			return err
 		}
-		admins, err := x.admins()
+		admins, err := admins(x, x.ID)
 		if err != nil {
 			return err
 		}
@@ -90,10 +93,11 @@ func (s *service) join(ctx context.Context, c *grid.Caller, r *OneRequest) (Done
 
 // notify sends a notification to the given users, skipping any who block or are blocked by its
 // sender. Otherwise a blocked player could reach them by putting a message in a group's name.
-func (x *change) notify(n *notification.Notification, users ...grid.ID) error {
-	users, err := friend.Unblocked(x, n.Sender, users...)
-	if err != nil {
-		return err
+func (x *change) notify(n *notification.Notification, users ...grid.ID) (err error) {
+	if n.Sender != (grid.ID{}) {
+		if users, err = friend.Unblocked(x, n.Sender, users...); err != nil {
+			return err
+		}
 	}
 	return notification.Add(x.Tx, n, users...)
 }
@@ -103,9 +107,8 @@ func (x *change) notify(n *notification.Notification, users ...grid.ID) error {
 const notifiedAdminsMax = 100
 
 // admins returns up to notifiedAdminsMax of the group's superadmins and admins.
-func (x *change) admins() (all []grid.ID, err error) {
-	page, err := x.Scan(Members, record.Range{Index: ofGroup, Limit: notifiedAdminsMax,
-		Prefix: []record.Value{record.UUID(x.ID)}, To: []record.Value{stateValue(Admin)}})
+func admins(r record.Reader, group grid.ID) (all []grid.ID, err error) {
+	page, err := r.Scan(Members, adminsOf(group))
 	for _, row := range page.Rows {
 		all = append(all, membershipOf(row).User)
 	}
@@ -117,8 +120,7 @@ func (x *change) checkGroups(s membership) error {
 	if s.State != None {
 		return nil
 	}
-	page, err := x.Scan(Members, record.Range{Index: ofUser, Limit: GroupsOfUserMax,
-		Prefix: []record.Value{record.UUID(s.User)}, To: []record.Value{stateValue(Request)}})
+	page, err := x.Scan(Members, groupsOf(s.User))
 	if err == nil && len(page.Rows) == GroupsOfUserMax {
 		err = errGroups
 	}
@@ -136,7 +138,9 @@ func (s *service) leave(ctx context.Context, c *grid.Caller, r *OneRequest) (Don
 	if err != nil {
 		return Done{}, err
 	}
-	return Done{}, s.update(ctx, r.Group, nil, func(x *change) error {
+	p := newPlan(r.Group, user)
+	p.thenAdmins(user, func(_ *stored, is State) bool { return is == Request })
+	return Done{}, s.update(ctx, p, nil, func(x *change) error {
 		is, err := find(x, x.ID, user)
 		to := leaves(is.State)
 		if err != nil || to == is.State {
@@ -155,7 +159,7 @@ func (s *service) leave(ctx context.Context, c *grid.Caller, r *OneRequest) (Don
 		if err := x.move(is, to, 0, called[user]); err != nil {
 			return err
 		}
-		admins, err := x.admins()
+		admins, err := admins(x, x.ID)
 		if err != nil {
 			return err
 		}

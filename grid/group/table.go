@@ -42,6 +42,7 @@ var Members = &record.Table{
 		{Name: ofGroup, Columns: []string{"group_id", "state", "since"}},
 		{Name: ofUser, Columns: []string{"user_id", "state", "since"}},
 	},
+	Owners: [][]string{{"group_id"}, {"user_id"}},
 }
 
 // The names of the indexes.

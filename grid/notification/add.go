@@ -11,6 +11,16 @@ import (
 	"github.com/thronggrid/throng/grid/record/outbox"
 )
 
+// Plan declares what Add and Forget read for a user's notifications with the given ids.
+func Plan(p *record.Plan, user grid.ID, ids ...grid.ID) { personalReads(p.Get, user, ids) }
+
+func personalReads(want func(*record.Table, ...record.Value), user grid.ID, ids []grid.ID) {
+	want(Counts, record.UUID(user))
+	for _, id := range ids {
+		want(Table, record.UUID(user), record.UUID(id))
+	}
+}
+
 // Add pushes n to all sessions of the users once the transaction commits. A persistent notification
 // is also stored. A notification caused by a player replaces an earlier one with the same sender,
 // code and group. Add does not modify n.

@@ -70,7 +70,7 @@ func (n *Notification) storeOnce(tx record.Tx) error {
 		return err
 	}
 	key := []record.Value{record.UUID(n.ID)}
-	personal, err := tx.Scan(Table, record.Range{Index: byID, Prefix: key, Limit: 1})
+	personal, err := tx.Scan(Table, record.Range{Index: byID, Prefix: key, Limit: 1, Loose: true})
 	if err != nil {
 		return err
 	}

@@ -40,14 +40,24 @@ func prepareDelete(
 	return c.User[:], grid.AppendIDs(pack.AppendBytes(pack.AppendArray(out, 2), user[:]), ids), nil
 }
 
-func remove(tx record.Tx, _ int64, body, out []byte) ([]byte, error) {
+func readDeleted(body []byte) (user grid.ID, ids []grid.ID, err error) {
 	in := pack.NewCursor(body)
 	in.Fields(2)
-	user, err := grid.ReadUser(&in)
-	if err != nil {
-		return out, err
+	if user, err = grid.ReadUser(&in); err == nil {
+		ids, err = grid.ReadIDs(&in, DeletedMax)
 	}
-	ids, err := grid.ReadIDs(&in, DeletedMax)
+	return user, ids, err
+}
+
+// removeReads implements grid.Op.Reads.
+func removeReads(body []byte, want func(*record.Table, ...record.Value)) {
+	user, ids, _ := readDeleted(body)
+	personalReads(want, user, ids)
+	want(marksTable, record.UUID(user))
+}
+
+func remove(tx record.Tx, _ int64, body, out []byte) ([]byte, error) {
+	user, ids, err := readDeleted(body)
 	if err != nil {
 		return out, err
 	}

@@ -70,6 +70,17 @@ func prepareEdit(c *grid.Caller, in *pack.Cursor, n int, out []byte) (key, body 
 	return c.User[:], r.Append(pack.AppendArray(out, 1)), nil
 }
 
+// editReads implements grid.Op.Reads.
+func editReads(body []byte, want func(*record.Table, ...record.Value)) {
+	in := pack.NewCursor(body)
+	r, _ := readEdit(&in, in.Array())
+	for _, c := range r.Changes {
+		if c.User != (grid.ID{}) {
+			want(Table, record.UUID(c.User), record.UUID(c.ID))
+		}
+	}
+}
+
 func edit(tx record.Tx, _ int64, body, out []byte) ([]byte, error) {
 	in := pack.NewCursor(body)
 	r, err := readEdit(&in, in.Array())

@@ -43,12 +43,15 @@ var Feature = grid.Feature{
 	Events: events,
 	Since:  2,
 	Ops: func(s grid.Services) []grid.Op {
+		drop, change := Delete.CommittedBy(prepareDelete, remove), Edit.CommittedBy(prepareEdit, edit)
+		drop.Reads, drop.SharedReads = removeReads, rosterReads
+		change.Reads = editReads
 		return []grid.Op{
 			List.ServedBy(readList, reader{s.Records, s.Calls}.list, appendListReply),
-			Delete.CommittedBy(prepareDelete, remove),
+			drop,
 			Send.ServedBy(readSend, sender{&s}.send, appendSendReply),
 			Get.ServedBy(readGet, reader{s.Records, s.Calls}.get, appendGetReply),
-			Edit.CommittedBy(prepareEdit, edit),
+			change,
 			Withdraw.CommittedBy(prepareWithdraw, withdraw),
 		}
 	},

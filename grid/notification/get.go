@@ -95,6 +95,7 @@ func find(r record.Reader, user, id grid.ID) (row *record.Row, n Notification, e
 		row, err = r.Get(Table, read.Keys[0]...)
 	} else {
 		var page record.Page
+		read.Range.Loose = true
 		page, err = r.Scan(Table, read.Range)
 		if len(page.Rows) > 1 {
 			return nil, n, errAmbiguous(id)

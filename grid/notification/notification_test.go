@@ -236,7 +236,7 @@ func TestPlayersPushOutNothing(t *testing.T) {
 	chat := func(by int) {
 		t.Helper()
 		n := notification.Chat(grid.ID{2, byte(by), byte(by >> 8)}, fmt.Sprint(by))
-		err := outbox.Update(t.Context(), &w.services, func(tx *outbox.Tx) error {
+		err := outbox.Update(t.Context(), &w.services, nil, func(tx *outbox.Tx) error {
 			return notification.Add(tx, n, ann.User)
 		})
 		if err != nil {

@@ -7,7 +7,6 @@ import (
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/account"
 	"github.com/thronggrid/throng/grid/core/call"
-	"github.com/thronggrid/throng/grid/internal/tables"
 	"github.com/thronggrid/throng/grid/record"
 )
 
@@ -62,10 +61,6 @@ func (s reader) findBroadcast(ctx context.Context, user, id grid.ID) ([]Kept, er
 func (s reader) withoutBroadcast(
 	ctx context.Context, id grid.ID, users []grid.ID,
 ) ([]grid.ID, error) {
-	rows, err := tables.GetMany(ctx, s.records, broadcastsTable, []record.Value{record.UUID(id)})
-	if err != nil || rows[0] == nil {
-		return users, err
-	}
 	have, err := s.recipients(ctx, id, users)
 	return slices.DeleteFunc(slices.Clone(users), func(user grid.ID) bool {
 		return slices.ContainsFunc(have, func(k Kept) bool { return k.User == user })

@@ -58,6 +58,11 @@ func (r *roster) active(id grid.ID) int {
 	return -1
 }
 
+// rosterReads implements grid.Op.SharedReads.
+func rosterReads(_ int64, _ []byte, want func(*record.Table, ...record.Value)) {
+	want(rosterTable, record.Uint(0))
+}
+
 func loadRoster(from record.Reader) (r roster, err error) {
 	row, err := from.Get(rosterTable, record.Uint(0))
 	if row == nil {

@@ -1,8 +1,10 @@
 package notification
 
 import (
+	"cmp"
 	"context"
 	"encoding/binary"
+	"errors"
 	"slices"
 	"sync/atomic"
 
@@ -10,6 +12,7 @@ import (
 	"github.com/thronggrid/throng/grid/account"
 	"github.com/thronggrid/throng/grid/core/call"
 	"github.com/thronggrid/throng/grid/core/push"
+	"github.com/thronggrid/throng/grid/record"
 	"github.com/thronggrid/throng/grid/record/outbox"
 	"github.com/thronggrid/throng/grid/session"
 )
@@ -65,18 +68,38 @@ func (s sender) send(ctx context.Context, c *grid.Caller, r *SendRequest) (SendR
 
 // add notifies users, in transactions of up to sentAtOnce recipients. It skips the users who
 // already have the notification as a broadcast.
-func (s sender) add(ctx context.Context, n *Notification, users []grid.ID) (err error) {
-	if n.Persistent {
-		from := reader{s.services.Records, s.services.Calls}
-		if users, err = from.withoutBroadcast(ctx, n.ID, users); err != nil {
-			return err
-		}
-	}
+func (s sender) add(ctx context.Context, n *Notification, users []grid.ID) error {
 	parts := slices.Collect(slices.Chunk(users, sentAtOnce))
 	return call.Each(len(parts), func(i int) error {
-		return outbox.Update(ctx, s.services, func(tx *outbox.Tx) error {
-			return Add(tx, n, parts[i]...)
-		})
+		err := s.addSome(ctx, n, parts[i], n.Persistent)
+		if err == errBroadcast {
+			from := reader{s.services.Records, s.services.Calls}
+			if parts[i], err = from.withoutBroadcast(ctx, n.ID, parts[i]); err == nil {
+				err = s.addSome(ctx, n, parts[i], false)
+			}
+		}
+		return err
+	})
+}
+
+var errBroadcast = errors.New("the id belongs to a broadcast")
+
+// addSome notifies users in one transaction. With check, it may return errBroadcast instead.
+func (s sender) addSome(ctx context.Context, n *Notification, users []grid.ID, check bool) error {
+	p, id := new(record.Plan), record.UUID(n.ID)
+	for i := 0; n.Persistent && i < len(users); i++ {
+		Plan(p, users[i], n.ID)
+	}
+	if check {
+		p.Share(broadcastsTable, id)
+	}
+	return outbox.Update(ctx, s.services, p, func(tx *outbox.Tx) error {
+		if check {
+			if row, err := tx.Get(broadcastsTable, id); row != nil || err != nil {
+				return cmp.Or(err, errBroadcast)
+			}
+		}
+		return Add(tx, n, users...)
 	})
 }
 

@@ -52,6 +52,14 @@ func (r *DeliverRequest) validate() error {
 	return nil
 }
 
+// deliverReads implements grid.Op.Reads.
+func deliverReads(body []byte, want func(*record.Table, ...record.Value)) {
+	in := pack.NewCursor(body)
+	if r, err := readDeliver(&in, in.Array()); err == nil {
+		want(deliveries, record.UUID(r.Notification))
+	}
+}
+
 func commitDeliver(tx record.Tx, now int64, body, out []byte) ([]byte, error) {
 	in := pack.NewCursor(body)
 	r, err := readDeliver(&in, in.Array())

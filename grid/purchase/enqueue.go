@@ -62,18 +62,29 @@ func (n *Notification) readMarks(tx record.Tx) (refund, reversal grid.ID, p Purc
 // has no marks. It runs before the row changes, so that a retry reaches the same result.
 func (n *Notification) seedMarks(tx record.Tx) error {
 	refund, reversal, told, err := n.readMarks(tx)
-	if err != nil || told != (Purchase{}) {
+	seeded, seededErr := tx.Get(marks, record.UUID(refund))
+	if err := cmp.Or(err, seededErr); err != nil || seeded != nil {
 		return err
 	}
+	handled := false
+	err = n.eachKey(func(key grid.ID) error {
+		until, err := getNumber(tx, deliveries, key)
+		handled = handled || until == forever
+		return err
+	})
+	if handled || err != nil { // a duplicate from level 3 says nothing about what the game knows
+		return err
+	}
+	// Even zeros are stored. Otherwise a reversal could find this refund in the row before its
+	// callback is queued, and give back goods that the game has never taken.
 	row, err := get(tx, n.Purchase.Subscription, n.Purchase.Transaction)
-	if row == nil || row.comparePeriod(&n.Purchase) != 0 {
-		return err
+	if row != nil && row.comparePeriod(&n.Purchase) == 0 {
+		if told.Reversed = row.Reversed; n.Type == RefundReversed {
+			told.Refunded = row.Refunded
+		}
 	}
-	if n.Type == RefundReversed {
-		told.Refunded = row.Refunded
-	}
-	return cmp.Or(
-		putNumber(tx, marks, refund, told.Refunded), putNumber(tx, marks, reversal, row.Reversed))
+	return cmp.Or(err,
+		putNumber(tx, marks, refund, told.Refunded), putNumber(tx, marks, reversal, told.Reversed))
 }
 
 // UndoesRefund reports whether a reversal follows its refund, at feature level 3. Call it before
@@ -175,8 +186,9 @@ func (n *Notification) check(v record.Reader, now int64) (p *Purchase, outdated 
 	if outdated = n.outdatedBy(p); outdated || n.Type != Expired || p.User == (grid.ID{}) {
 		return p, outdated, nil
 	}
-	same := ListRequest{User: p.User, Product: p.Product, Limit: PageMax}
-	page, err := v.Scan(Subscriptions, same.rows())
+	same := (&ListRequest{User: p.User, Product: p.Product, Limit: PageMax}).rows()
+	same.Loose = true
+	page, err := v.Scan(Subscriptions, same)
 	for _, row := range page.Rows {
 		other, err := parse(Subscriptions, row)
 		if err != nil || other.Transaction != p.Transaction && other.Active(now) {

@@ -37,11 +37,10 @@ var Feature = grid.Feature{
 	Since:  level,
 	Events: []*event.Type{purchaseChanged, subscriptionChanged},
 	Ops: func(s grid.Services) []grid.Op {
-		return []grid.Op{
-			Record.CommittedBy(prepare(&s, readRecord), commitRecord),
-			List.ServedBy(readList, reader{s.Records}.list, appendListReply),
-			Deliver.CommittedBy(prepare(&s, readDeliver), commitDeliver),
-		}
+		save := Record.CommittedBy(prepare(&s, readRecord), commitRecord)
+		mark := Deliver.CommittedBy(prepare(&s, readDeliver), commitDeliver)
+		save.Reads, mark.Reads = recordReads, deliverReads
+		return []grid.Op{save, List.ServedBy(readList, reader{s.Records}.list, appendListReply), mark}
 	},
 	Tables: []*record.Table{
 		Purchases, Subscriptions, deliveries, unacknowledged, tasks, marks, tokens},

@@ -44,6 +44,19 @@ func readBatch(in *pack.Cursor) ([]Purchase, error) {
 //codec:generate append=appendRecordReply decode=decodeRecordReply
 type RecordReply struct{ Purchases []Purchase }
 
+// recordReads implements grid.Op.Reads.
+func recordReads(body []byte, want func(*record.Table, ...record.Value)) {
+	in := pack.NewCursor(body)
+	r, err := readRecord(&in, in.Array())
+	for i := 0; err == nil && i < len(r.Purchases); i++ {
+		p := &r.Purchases[i]
+		want(tableOf(p.Subscription), record.String(p.Transaction))
+		if other := p.otherID(); p.Store == Google {
+			want(tableOf(p.Subscription), record.String(other))
+		}
+	}
+}
+
 func commitRecord(tx record.Tx, now int64, body, out []byte) ([]byte, error) {
 	in := pack.NewCursor(body)
 	r, err := readRecord(&in, in.Array())

@@ -111,7 +111,8 @@ func deleteUser(ctx context.Context, store record.Store, user grid.ID) error {
 	if user == (grid.ID{}) {
 		return nil
 	}
-	owned := record.Range{Index: byUser, Prefix: []record.Value{record.UUID(user)}, Limit: PageMax}
+	owned := record.Range{Index: byUser, Prefix: []record.Value{record.UUID(user)}, Limit: PageMax,
+		Loose: true}
 	for _, t := range []*record.Table{Purchases, Subscriptions} {
 		err := tables.Drain(ctx, store, t, owned, func(tx record.Tx, page record.Page) error {
 			for _, row := range page.Rows {

@@ -66,15 +66,21 @@ func (b *Backlog) Items(
 	return all, err
 }
 
+// otherID returns the ID under which Google may have reported the same purchase; see find.
+func (p *Purchase) otherID() string {
+	other, product := SplitItemID(p.Transaction)
+	if product == "" && !p.Subscription {
+		return ItemID(other, p.Product)
+	}
+	return other
+}
+
 // find returns the stored purchase that p reports on, or nil. Google describes an item of a bundle
 // both alone and with the others, and the two reports must not both be new. A new add-on gets the
 // owner of its subscription.
 func (p *Purchase) find(v record.Reader) (*Purchase, error) {
 	old, err := get(v, p.Subscription, p.Transaction)
-	other, product := SplitItemID(p.Transaction)
-	if product == "" && !p.Subscription {
-		other = ItemID(other, p.Product)
-	}
+	other := p.otherID()
 	if old != nil || err != nil || p.Store != Google || len(other) > IDBytesMax {
 		return old, err
 	}

@@ -31,6 +31,11 @@
 // serializable: each sees all that were acknowledged before it began. A successful Update is on
 // disk, and so is everything that a transaction has read by the time it returns.
 //
+// A write that players wait for should declare its reads in a Plan and call Update. With a database
+// it then takes two round trips, which it shares with other writes. On PostgreSQL a transaction
+// locks the owners of the rows that it uses (Table.Owners). It holds up all other writes if it uses
+// more than about RowsMax owners, mixes in a Bulk table, or scans a range without an owner.
+//
 // Features use only the Store interface. Their tables are package-level values, passed to the store
 // when it is opened.
 //

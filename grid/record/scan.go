@@ -14,6 +14,9 @@ type Range struct {
 	After    []byte  // Page.Next from the previous page of this range
 	Backward bool    // scan in descending order
 	Limit    int     // page size, 1 to RowsMax
+	// Loose lets a write transaction miss rows that others add to the range meanwhile, and get a
+	// short page. Without it, a scan whose prefix names no Owner may hold up all other writes.
+	Loose bool
 }
 
 // Page is one page of a scan. It is shorter than the limit if it would exceed PageBytesMax.
@@ -86,6 +89,12 @@ func (r *Range) resume(b *Bounds, columns []Column) error {
 
 // Empty reports whether the bounds exclude every row.
 func (b *Bounds) Empty() bool { return b.High != nil && bytes.Compare(b.Low, b.High) >= 0 }
+
+// Contains reports whether the bounds include an encoded sort key.
+func (b *Bounds) Contains(position []byte) bool {
+	return bytes.Compare(position, b.Low) >= 0 &&
+		(b.High == nil || bytes.Compare(position, b.High) < 0)
+}
 
 // AppendPosition appends a row's encoded sort key for an index: the indexed columns followed by the
 // primary key. If the index is ByKey, it appends only the primary key.

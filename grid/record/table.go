@@ -1,6 +1,7 @@
 package record
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 )
@@ -12,6 +13,12 @@ type Table struct {
 	Key     []Column // primary key; at least one column
 	Columns []Column // non-key columns
 	Indexes []Index
+
+	// Owners lists the sets of key columns that say whom a row belongs to; the default is the first
+	// key column. Write transactions wait for each other only if they have a common Owner.
+	Owners [][]string
+	// Bulk marks a table without owners, which only background work writes.
+	Bulk bool
 
 	// Versions lists the additions since the table's first release, in order.
 	Versions []Version
@@ -61,7 +68,7 @@ func (t *Table) check() error {
 		}
 		seen[c.Name] = true
 	}
-	if err := t.checkIndexes(); err != nil {
+	if err := cmp.Or(t.checkIndexes(), t.checkOwners()); err != nil {
 		return err
 	}
 	return t.checkVersions()

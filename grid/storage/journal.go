@@ -15,23 +15,27 @@ const (
 	laneChanges = 4096
 )
 
-var laneColumn = record.Column{Name: "lane", Type: record.TypeUint}
+var (
+	laneColumn = record.Column{Name: "lane", Type: record.TypeUint}
+	byLane     = [][]string{{"collection", "lane"}}
+	byOwner    = [][]string{{"user_id"}}
+)
 
 // The tables that store the change journals. The package comment describes their columns.
 var (
 	journals = &record.Table{
 		Name: "storage_journals", Key: []record.Column{{Name: "id", Type: record.TypeUint}}}
 	heads = &record.Table{
-		Name:    "storage_heads",
+		Name: "storage_heads", Owners: byLane,
 		Key:     []record.Column{collectionColumn, laneColumn},
 		Columns: []record.Column{{Name: "number", Type: record.TypeUint}}}
 	changes = &record.Table{
-		Name: "storage_changes",
-		Key:  []record.Column{collectionColumn, laneColumn, {Name: "place", Type: record.TypeUint}},
+		Name: "storage_changes", Owners: byLane,
+		Key: []record.Column{collectionColumn, laneColumn, {Name: "place", Type: record.TypeUint}},
 		Columns: []record.Column{
 			{Name: "number", Type: record.TypeUint}, ownerColumn, keyColumn}}
 	recent = &record.Table{
-		Name: "storage_recent",
+		Name: "storage_recent", Owners: byOwner,
 		Key: []record.Column{
 			collectionColumn, {Name: "updated", Type: record.TypeInt}, ownerColumn, keyColumn}}
 )

@@ -24,8 +24,8 @@ var Objects = &record.Table{
 }
 
 // Public is the table that indexes publicly readable objects.
-var Public = &record.Table{
-	Name: "storage_public", Key: []record.Column{collectionColumn, keyColumn, ownerColumn}}
+var Public = &record.Table{Name: "storage_public", Owners: byOwner,
+	Key: []record.Column{collectionColumn, keyColumn, ownerColumn}}
 
 // keyOf returns an object's key in the Objects table.
 func keyOf(owner grid.ID, collection, key string) []record.Value {

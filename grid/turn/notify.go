@@ -25,7 +25,11 @@ func (r referee) notify(ctx context.Context, m *Match) error {
 	if m.ended() {
 		n = ended
 	}
-	err := outbox.Update(ctx, r.Services, func(tx *outbox.Tx) error {
+	p := new(record.Plan)
+	for _, user := range users {
+		notification.Plan(p, user, yours.ID, n.ID)
+	}
+	err := outbox.Update(ctx, r.Services, p, func(tx *outbox.Tx) error {
 		for i := 0; n == ended && i < len(users); i++ {
 			if err := notification.Forget(tx, users[i], yours.ID); err != nil {
 				return err

@@ -58,6 +58,17 @@ func prepareAnnotate(
 	return c.User[:], r.Append(pack.AppendArray(out, r.Fields())), nil
 }
 
+// annotateReads implements grid.Op.Reads.
+func annotateReads(body []byte, want func(*record.Table, ...record.Value)) {
+	in := pack.NewCursor(body)
+	var r AnnotateRequest
+	if _ = r.decode(&in, in.Array()); r.ID != (grid.ID{}) {
+		want(EntryIDs, record.UUID(r.ID))
+	} else {
+		want(Entries, record.UUID(r.User), record.Uint(r.Number))
+	}
+}
+
 func annotate(tx record.Tx, now int64, body, out []byte) ([]byte, error) {
 	in := pack.NewCursor(body)
 	var r AnnotateRequest

@@ -40,12 +40,13 @@ var Feature = grid.Feature{
 			return limitsOf(&s).update(tx, now, body, out)
 		}
 		pay := Update.CommittedBy(prepareUpdate, update)
-		pay.Reads = updateReads
+		note := Annotate.CommittedBy(prepareAnnotate, annotate)
+		pay.Reads, note.Reads = updateReads, annotateReads
 		return []grid.Op{
 			Get.ServedBy(readGet, from.get, appendGetReply),
 			pay,
 			Ledger.ServedBy(readLedger, from.ledger, appendLedgerReply),
-			Annotate.CommittedBy(prepareAnnotate, annotate),
+			note,
 		}
 	},
 	Tables:     []*record.Table{Table, Entries, EntryIDs},

@@ -13,6 +13,7 @@ import (
 
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/purchase"
+	"github.com/thronggrid/throng/grid/record"
 	"github.com/thronggrid/throng/netio/purchase/storetest"
 )
 
@@ -220,4 +221,34 @@ func TestManualListsEvents(t *testing.T) {
 			t.Errorf("the manual has these events of %s:\n%v\nwant:\n%v", store, got, want)
 		}
 	}
+}
+
+// TestReversalOvertakesRecordedRefund stops a refund between recording it and queueing its callback, as a crash would.
+// The game has taken nothing, so the reversal must give nothing back.
+func TestReversalOvertakesRecordedRefund(t *testing.T) {
+	w := newWorld(t)
+	w.subscribe(purchase.Apple, w.period(1))
+	w.stores.Drain(t.Context())
+	services, updates := *w.backlog.Services, 0
+	services.Records = failingUpdates{services.Records, func() bool { updates++; return updates > 1 }}
+	refund := w.Notification("REFUND", w.period(1, object{"revocationDate": days(-1)}))
+	w.stores.backlog = &purchase.Backlog{Services: &services}
+	_, err := w.stores.session(purchase.Apple, purchase.Credentials{}).process(t.Context(), refund)
+	w.want(err, "crashed")
+	w.restart()
+	w.apple("REFUND_REVERSED", w.period(1))
+	w.accept(appleHook, refund)
+	w.told("")
+}
+
+type failingUpdates struct {
+	record.Store
+	fails func() bool
+}
+
+func (s failingUpdates) Update(ctx context.Context, f func(record.Tx) error) error {
+	if s.fails() {
+		return errors.New("crashed")
+	}
+	return s.Store.Update(ctx, f)
 }

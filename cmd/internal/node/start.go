@@ -172,7 +172,7 @@ func (n *Node) serveClients(ctx context.Context, s *grid.Services) (err error) {
 			Log: n.scriptLog.Tee(n.log)})
 	s.FeatureLevel, s.Indexes, s.Gateways = n.level, n.indexes.Serve, n.core.Forwarder
 	s.Functions, s.Matches = n.scripts, n.matches
-	edge := n.edgeOptions(*s)
+	edge := n.edgeOptions(s)
 	n.calls, s.Calls = edge.Calls, edge.Calls
 	n.matches.Connect(n.calls)
 	n.stores.Connect(&purchase.Backlog{Services: s}, n.scripts.PurchaseCallback)
@@ -227,15 +227,23 @@ func (n *Node) startBackground(s grid.Services) {
 	n.background.Go(func() { n.watchMembership(ctx) })
 }
 
-// edgeOptions returns the options for the server on the client port.
-func (n *Node) edgeOptions(s grid.Services) netio.Options {
+// edgeOptions returns the options for the server on the client port. It gives s.Records the write
+// queue.
+func (n *Node) edgeOptions(s *grid.Services) netio.Options {
 	c := n.config
 	limits := c.Edge()
 	var accounts account.Client
-	shards := commit.Over(routedShards{n.core.Router, n.core.Forwarder}, commit.Options{
-		Ops: slot.Ops(&s), Records: s.Records, Clock: n.clock, Gate: &n.gate, Logger: n.log,
-		FindAccount: accounts.Check, Budgets: n.budgets, Linger: commit.DefaultLinger})
-	calls := call.New(call.Options{Shards: shards, Ops: slot.Ops, Services: s,
+	queue := commit.Options{Ops: slot.Ops(new(*s)), Records: s.Records, Clock: n.clock,
+		Gate: &n.gate, Logger: n.log, FindAccount: accounts.Check, Budgets: n.budgets,
+		Linger: commit.DefaultLinger}
+	if n.database != nil {
+		queue.Groups = n.database.WriteBatches
+	}
+	shards := commit.Over(routedShards{n.core.Router, n.core.Forwarder}, queue)
+	if s.Records != nil {
+		s.Records = shards.Records()
+	}
+	calls := call.New(call.Options{Shards: shards, Ops: slot.Ops, Services: *s,
 		Random: func(b []byte) { rand.Read(b) }, Now: clock.Nanos(),
 		Logger: n.log, ShardOf: n.core.Shards.ShardOf, Budgets: n.budgets, Cores: n.cores})
 	accounts.Calls = calls

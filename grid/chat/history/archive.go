@@ -16,7 +16,7 @@ import (
 
 // Table stores the archived messages. The record store must be opened with it and with Revisions.
 var Table = &record.Table{
-	Name: "chat_messages",
+	Name: "chat_messages", Bulk: true,
 	Key: []record.Column{
 		{Name: "key", Type: record.TypeBytes}, {Name: "seq", Type: record.TypeUint},
 	},

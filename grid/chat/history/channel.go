@@ -16,7 +16,7 @@ import (
 // Revisions stores the number of each channel's latest edit or removal, which an evicted channel
 // needs to continue its numbering. A channel without changes has no row.
 var Revisions = &record.Table{
-	Name:    "chat_revisions",
+	Name: "chat_revisions", Bulk: true,
 	Key:     []record.Column{{Name: "key", Type: record.TypeBytes}},
 	Columns: []record.Column{{Name: "revision", Type: record.TypeUint}},
 }

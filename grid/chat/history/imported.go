@@ -17,7 +17,7 @@ import (
 // IDs maps the original ids of imported messages to their numbers. The row of a removed message may
 // be outdated, so readers must compare the id of the message that they find.
 var IDs = &record.Table{
-	Name: "chat_imported_ids",
+	Name: "chat_imported_ids", Bulk: true,
 	Key: []record.Column{
 		{Name: "key", Type: record.TypeBytes}, {Name: "id", Type: record.TypeUUID},
 	},

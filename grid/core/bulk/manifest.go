@@ -11,7 +11,7 @@ import (
 
 // manifests holds one row per block of a manifest, with the document {"data": bytes}. Manifests
 // have positive numbers. The row with stateKey holds the importer's state.
-var manifests = &record.Table{Name: "import_manifests", Key: []record.Column{
+var manifests = &record.Table{Name: "import_manifests", Bulk: true, Key: []record.Column{
 	{Name: "manifest", Type: record.TypeInt},
 	{Name: "set_name", Type: record.TypeString},
 	{Name: "block", Type: record.TypeInt},

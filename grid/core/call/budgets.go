@@ -119,10 +119,31 @@ func (b *budgets) over(store record.Store) record.Store {
 	if _, none := store.(record.None); none || store == nil {
 		return store
 	}
-	return &budgetedStore{store: store,
+	s := &budgetedStore{store: store,
 		views:   b.set.Get(DatabaseBudget("database reads", TransactionsMax)),
 		updates: b.set.Get(DatabaseBudget("database transactions", TransactionsMax))}
+	if batcher, is := store.(record.Batcher); is {
+		return &budgetedBatcher{s, batcher, b.writes}
+	}
+	return s
 }
+
+// budgetedBatcher is a budgetedStore whose batched functions count as batched writes.
+type budgetedBatcher struct {
+	*budgetedStore
+	batcher record.Batcher
+	writes  *budget.Budget
+}
+
+// Batch implements record.Batcher.
+func (s *budgetedBatcher) Batch(ctx context.Context, p *record.Plan, f func(record.Tx) error) error {
+	err := transact(ctx, s.writes, func() error { return s.batcher.Batch(ctx, p, f) })
+	noteWrite(ctx, err)
+	return err
+}
+
+// Later implements record.Batcher.
+func (s *budgetedBatcher) Later(f func(record.Tx) error) { s.batcher.Later(f) }
 
 // View implements record.Store.
 func (s *budgetedStore) View(ctx context.Context, f func(record.Reader) error) error {

@@ -18,8 +18,8 @@ import (
 // confirmTimeout is how long an open transaction, which may hold locks, waits for slots.
 const confirmTimeout = 5 * time.Millisecond
 
-// An account lookup blocks all record writes on the node. The normal timeout is long enough for a
-// leader election. After a failed lookup the short timeout applies for a while, so that one
+// An account lookup blocks its group, which may be the only one. The normal timeout is long enough
+// for a leader election. After a failed lookup the short timeout applies for a while, so that one
 // unavailable shard does not keep stalling all writes.
 const (
 	lookupTimeout      = 3 * time.Second
@@ -79,7 +79,7 @@ func (g *group) startLookup() *lookup {
 		return a.running
 	}
 	l := &lookup{a.pending, lookupTimeout, make([]error, len(a.pending)), make(chan struct{})}
-	if g.now < c.shortLookupsUntil {
+	if g.now < c.shortLookupsUntil.Load() {
 		l.timeout = lookupTimeoutShort
 	}
 	a.pending, a.running = nil, l
@@ -117,7 +117,7 @@ func (g *group) lookUp() (found bool) {
 			// failures with the short timeout extended that period, lookups on a slow but healthy
 			// shard would fail forever.
 			if l.timeout == lookupTimeout {
-				c.shortLookupsUntil = g.now + shortLookupsFor.Microseconds()
+				c.shortLookupsUntil.Store(g.now + shortLookupsFor.Microseconds())
 			}
 		}
 		found = found && g.accounts.results[users[i]] == nil

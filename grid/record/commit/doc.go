@@ -1,22 +1,24 @@
 // Package commit batches and deduplicates writes to record tables. It executes the operations that
-// have a grid.Commit function.
+// have a grid.Commit function, and the functions passed to record.Update.
 //
 // # The path of a write
 //
 // Over wraps a grid.Shards, so that edges send these writes like any others:
 //
-//	client.Write   checks the gate and copies the prepared body into the queue
-//	run            takes a group of up to a few hundred writes, in arrival order
-//	prefetch.load  prefetches the rows that they declare
-//	group.do       executes them in one record transaction, with one sync
-//	group.answer   delivers one batch of outcomes to each shard client
+//	client.Write  checks the gate and copies the prepared body into the queue
+//	take          takes a group of up to a few hundred writes, in arrival order
+//	group.load    prefetches the rows that they declare
+//	group.do      executes them in one record transaction, with one sync
+//	group.answer  delivers one batch of outcomes to each shard client
+//
+// An operation that also calls slots queues a function instead (Shards.Records, function.go).
 //
 // The next group grows while the current one waits for the disk or a CPU. A busy node also waits
 // briefly for a fuller group (linger.go). There is no goroutine per write.
 //
-// Only one group runs at a time, even with a database. Running two or four groups concurrently,
-// with different clients in each, cut throughput by a third. PostgreSQL tracks reads by index page
-// or table, so it aborted one in seven transactions even though they shared no row.
+// Several groups run at once if the database is far (Options.Groups). A write stays in the queue
+// while a running group has one of its owners (record.Owner). Writes to one busy group or player
+// therefore collect and share the next transaction, and others pass them.
 //
 // # Deduplication
 //
@@ -34,15 +36,15 @@
 // # Invariants
 //
 //	I1  A write and its outcome are stored atomically.
-//	I2  The writes of one shard client execute in the order in which it staged them.
+//	I2  The writes of one connection execute in the order in which they were staged.
 //	I3  A failed write changes nothing and does not affect its group. If it had modified
-//	    the transaction, the group is retried with one transaction per write.
+//	    the transaction, the writes before it and after it run again as two groups.
 //
 // # Concurrency, failure and limits
 //
-// A shard client belongs to one goroutine. Groups belong to a goroutine that runs while writes are
-// queued. If the store fails, every write in the group gets its error, which may report an unknown
-// outcome. A panic in a grid.Commit is logged and returned as an error. QueueBytesMax limits the
-// queue, and each client stores at most RequestsMax outcomes of up to OutcomeBytesMax each.
-// Writes that would wait for more than a few seconds are refused (overload.go).
+// A shard client belongs to one goroutine, and so does each running group. If the store fails,
+// every write in the group gets its error, which may report an unknown outcome. A panic in a write
+// is logged and returned as an error. QueueBytesMax limits the queue, and each client stores at
+// most RequestsMax outcomes of up to OutcomeBytesMax each. Writes that would wait for more than a
+// few seconds are refused (overload.go).
 package commit

@@ -1,6 +1,10 @@
 package commit
 
-import "github.com/thronggrid/throng/grid/record"
+import (
+	"context"
+
+	"github.com/thronggrid/throng/grid/record"
+)
 
 // expiry tracks the progress of deleting expired clients. Each scan resumes where the previous scan
 // stopped, because a database would otherwise have to step over the recently deleted rows. Once per
@@ -10,6 +14,48 @@ type expiry struct {
 	last  uint64 // clients that last wrote in this 10-minute period or earlier have expired
 	after []byte // cursor at which the next scan of the Periods table resumes
 	done  bool
+}
+
+// expiresAtOnce is how many clients are deleted from a database together.
+const expiresAtOnce = 64
+
+// expire deletes a few expired clients in the group's own transaction, on an embedded store.
+func (g *group) expire(tx record.Tx) error {
+	if g.database {
+		return nil
+	}
+	g.expiry = g.committer.expiry // only one group runs at a time
+	return g.expiry.expireAt(tx, g.now, g.rows.renewed*expiresMax)
+}
+
+// keepExpiry records the progress of a group whose transaction has committed. On a database the scan
+// would delay the group by two round trips, so it gets a transaction of its own.
+func (g *group) keepExpiry() {
+	c, now := g.committer, g.now
+	if !g.database {
+		c.expiry = g.expiry
+	} else if c.expiries.Add(int64(g.rows.renewed*expiresMax)) >= expiresAtOnce &&
+		!c.expiring.Swap(true) {
+		limit := int(min(c.expiries.Swap(0), record.RowsMax))
+		go func() {
+			defer c.expiring.Store(false)
+			var next expiry
+			if c.options.Records.Update(context.Background(), func(tx record.Tx) error {
+				next = c.expiry
+				return next.expireAt(tx, now, limit)
+			}) == nil {
+				c.expiry = next
+			}
+		}()
+	}
+}
+
+// expireAt is like expire, for the clients that are inactive at the given time.
+func (e *expiry) expireAt(tx record.Tx, now int64, limit int) error {
+	if limit == 0 || now < 2*period {
+		return nil
+	}
+	return e.expire(tx, uint64(now/period)-2, limit)
 }
 
 // expire deletes the stored write results of up to limit inactive clients. A client is inactive if
@@ -22,7 +68,7 @@ func (e *expiry) expire(tx record.Tx, last uint64, limit int) error {
 		return nil
 	}
 	page, err := tx.Scan(Periods, record.Range{
-		To: []record.Value{record.Uint(last)}, After: e.after, Limit: limit})
+		To: []record.Value{record.Uint(last)}, After: e.after, Limit: limit, Loose: true})
 	if err != nil {
 		return err
 	}

@@ -1,7 +1,9 @@
 package commit
 
 import (
+	"cmp"
 	"context"
+	"errors"
 	"runtime/debug"
 
 	"github.com/thronggrid/throng/grid"
@@ -13,13 +15,13 @@ import (
 var errFault = &fault.Error{Code: fault.Internal,
 	Message: "internal server error; nothing was changed; see the server's log"}
 
-// group is a batch of writes that share a transaction. It belongs to the committer's goroutine.
+// group is a batch of writes that share a transaction. It belongs to one goroutine.
 type group struct {
 	committer *committer
-	requests  []request
-	bodies    []byte
-	from      int // offset of the first request's body in g.bodies
+	requests  []*request
 	now       int64
+	began     int64 // when the group was taken from the queue, in µs
+	left      int   // how many of those writes are unanswered
 
 	out  []byte // the encoded result of each write, concatenated
 	ends []int
@@ -35,22 +37,28 @@ type group struct {
 	// transaction stores this error as the write's result, and does not execute the write again.
 	failed error
 
-	clients []*client // the shard clients that sent the batch's writes
+	database bool   // the store is a record.Prefetcher
+	expiry   expiry // the state to keep if the transaction commits
+
+	outcomes map[*client]*grid.Outcomes // the results to deliver
 }
 
 // serve executes a batch of writes and sends each write's result to its client.
-func (g *group) serve(requests []request, bodies []byte, from int) {
-	g.requests, g.bodies, g.from, g.failed = requests, bodies, from, nil
-	began := g.committer.options.Clock.Micros()
-	err := g.commit()
-	if g.broken != nil && len(requests) > 1 {
-		for i := range requests {
-			g.serve(requests[i:i+1], bodies, from)
-			from = requests[i].end
-		}
+func (g *group) serve(requests []*request) {
+	if len(requests) == 0 {
 		return
 	}
-	if g.broken != nil {
+	g.requests, g.failed, g.broken = requests, nil, nil
+	began := g.committer.options.Clock.Micros()
+	err := g.commit()
+	broken := g.broken != nil && errors.Is(err, g.broken) // and not by a failure of the store
+	if at := len(g.ends); broken && len(requests) > 1 {
+		g.serve(requests[:at])
+		g.serve(requests[at : at+1])
+		g.serve(requests[at+1:])
+		return
+	}
+	if broken {
 		g.failed = g.broken
 		err = g.commit()
 	}
@@ -62,7 +70,7 @@ func (g *group) commit() error {
 		g.now = g.committer.options.Clock.Micros()
 		err := g.committer.options.Records.Update(context.Background(), g.do)
 		if err == nil {
-			g.committer.expiry = g.rows.expiry
+			g.keepExpiry()
 		}
 		if g.accounts.open() {
 			g.lookUp()
@@ -80,16 +88,12 @@ func (g *group) do(tx record.Tx) error {
 		return err
 	}
 	x := trackedTx{Tx: tx, read: &g.read, accounts: &g.accounts}
-	from := g.from
-	for i := range g.requests {
-		r := &g.requests[i]
-		body := g.bodies[from:r.end:r.end]
-		from = r.end
-		if prior, err := g.rows.admit(i, &r.id, r.op.Kind, g.out); err != nil {
+	for i, r := range g.requests {
+		if prior, err := g.rows.admit(i, r, g.out); err != nil {
 			g.out = appendError(g.out, err)
 		} else if prior != nil {
 			g.out = append(g.out, prior...)
-		} else if err := g.execute(&x, i, body); err != nil {
+		} else if err := g.execute(&x, i); err != nil {
 			g.broken = err
 			return err
 		}
@@ -98,37 +102,44 @@ func (g *group) do(tx record.Tx) error {
 	if !g.confirm() {
 		return errLookUp
 	}
-	return g.rows.store(tx, g.now, g.out)
+	if err := g.rows.store(tx, g.now, g.out); err != nil {
+		return err
+	}
+	return g.expire(tx)
 }
 
 // load reads the stored results of the clients' earlier writes, to detect retries. It also
 // prefetches the rows that the batch's writes will read.
 func (g *group) load(tx record.Tx) error {
 	g.rows.begin(g.requests)
-	g.rows.expiry = g.committer.expiry
-	g.read.begin(g.now, g.requests, g.bodies, g.from)
-	if database, is := tx.(prefetcher); is {
-		for _, key := range g.rows.keys {
-			g.read.want(Outcomes, key...)
-		}
-		if err := database.Ahead(g.read.tables, g.read.keys); err != nil {
-			return err
-		}
-		return g.rows.load(tx)
+	running := g.requests
+	if g.failed != nil {
+		running = nil
 	}
-	if err := g.rows.load(tx); err != nil {
+	g.read.begin(g.now, running)
+	database, is := tx.(record.Prefetcher)
+	if g.database = is; !is {
+		return cmp.Or(g.rows.load(tx), g.read.load(tx))
+	}
+	for _, key := range g.rows.keys {
+		g.read.plan.Get(Outcomes, key...)
+	}
+	if err := g.read.fetch(tx, database, running); err != nil {
 		return err
 	}
-	return g.read.load(tx)
+	return g.rows.load(tx)
 }
 
 // execute runs write i of the batch and records the write's result. A returned error aborts the
 // transaction.
-func (g *group) execute(x *trackedTx, i int, body []byte) error {
-	r := &g.requests[i]
+func (g *group) execute(x *trackedTx, i int) error {
+	r := g.requests[i]
 	from, out, err := len(g.out), g.out, g.failed
-	if err == nil {
-		out, err = g.call(x, r.op, body, append(g.out, byte(fault.OK)))
+	if x.touched = false; err == nil {
+		out, err = g.call(x, r, append(g.out, byte(fault.OK)))
+	}
+	if r.function != nil {
+		r.function.err = err
 	}
 	if err != nil {
 		if x.touched {
@@ -145,17 +156,22 @@ func (g *group) execute(x *trackedTx, i int, body []byte) error {
 	return nil
 }
 
-// call calls op.Commit. It logs a panic with its stack and returns a generic error.
-func (g *group) call(x *trackedTx, op *grid.Op, body, out []byte) (_ []byte, err error) {
-	x.touched = false
+// call calls a write's function or op.Commit. It logs a panic with its stack and returns a generic
+// error.
+func (g *group) call(x *trackedTx, r *request, out []byte) (_ []byte, err error) {
+	name := ""
 	defer func() {
 		if cause := recover(); cause != nil {
 			g.committer.options.Logger.Error("panic while writing to the record tables",
-				"request", op.Name, "fault", cause, "stack", string(debug.Stack()))
+				"request", name, "fault", cause, "stack", string(debug.Stack()))
 			err = errFault
 		}
 	}()
-	return op.Commit(x, g.now, body, out)
+	if r.function != nil {
+		return out, r.function.call(x)
+	}
+	name = r.op.Name
+	return r.op.Commit(x, g.now, r.body, out)
 }
 
 func appendError(out []byte, err error) []byte {
@@ -170,30 +186,38 @@ func (g *group) answer(began int64, err error) {
 		err = fault.Of(err)
 	}
 	took := g.committer.options.Clock.Micros() - began
-	g.committer.finish(len(g.requests), err, began+took)
-	from := 0
-	for i := range g.requests {
-		r := &g.requests[i]
-		o := r.client.outcomes
+	if g.outcomes == nil {
+		g.outcomes = map[*client]*grid.Outcomes{}
+	}
+	for i, r := range g.requests {
+		if r.function != nil {
+			continue
+		}
+		o := g.outcomes[r.client]
 		if o == nil {
 			o = &grid.Outcomes{Err: err, Steps: grid.Steps{
 				Queue: uint32(began - r.came), Commit: uint32(took)}}
-			r.client.outcomes = o
-			g.clients = append(g.clients, r.client)
+			g.outcomes[r.client] = o
 		}
-		o.Refs = append(o.Refs, r.ref)
-		if err == nil {
+		if o.Refs = append(o.Refs, r.ref); err == nil {
+			from := 0
+			if i > 0 {
+				from = g.ends[i-1]
+			}
 			o.Bytes = append(o.Bytes, g.out[from:g.ends[i]]...)
 			o.Ends = append(o.Ends, uint32(len(o.Bytes)))
-			from = g.ends[i]
 		}
 	}
-	for i, k := range g.clients {
-		o := k.outcomes
-		k.outcomes, g.clients[i] = nil, nil
+	g.finish(g.requests, err, began+took)
+	for k, o := range g.outcomes {
 		k.deliver(o)
 	}
-	g.clients = g.clients[:0]
+	clear(g.outcomes)
+	for _, r := range g.requests {
+		if f := r.function; f != nil {
+			f.done <- cmp.Or(err, f.err)
+		}
+	}
 	if cap(g.out) > keptBytesMax {
 		g.out = nil
 	}

@@ -9,5 +9,12 @@ const (
 	groupWritesMax = 256     // maximum number of writes in one transaction
 	groupBytesMax  = 1 << 20 // maximum total body size of a batch with several writes
 	keptBytesMax   = 1 << 20 // maximum size of a buffer that is kept for reuse
-	requestBytes   = 128     // upper bound of the queue overhead per write
+	requestBytes   = 256     // the queue's overhead per write
+	rowBytes       = 192     // and per planned read
+
+	// Each owner takes a place in the database's lock table.
+	groupOwnersMax   = 3 * groupWritesMax
+	runningOwnersMax = 2 * groupOwnersMax
+	// examinedMax is how far a group looks into the queue for writes that need not wait.
+	examinedMax = 8 * groupWritesMax
 )

@@ -1,6 +1,8 @@
 package commit
 
-import "time"
+import (
+	"time"
+)
 
 // DefaultLinger is the value of Options.Linger on a node. Three times as much raised the 99th
 // percentile of latency.
@@ -16,14 +18,29 @@ const (
 // last transaction ended, so clients that wait for each reply are not delayed once all have written
 // again. The caller must hold c.mu, which is released during the wait.
 func (c *committer) linger() {
-	q, want := &c.mu.waiting, min(c.mu.writers, fullWrites)
-	if c.options.Linger == 0 || want < busyWrites || len(q.requests) >= want ||
-		len(q.bodies) >= groupBytesMax {
+	if want := min(c.mu.writers, fullWrites); want >= busyWrites {
+		c.await(want, c.options.Linger)
+	}
+}
+
+// stagger spreads the starts of concurrent groups over the duration of a transaction. Otherwise the
+// first few writes of a burst would each take a group, and the rest would wait for a whole
+// transaction. The caller must hold c.mu, which is released during the wait.
+func (c *committer) stagger() {
+	if l := &c.mu.load; c.mu.groups > 0 && len(c.mu.waiting) > 0 {
+		gap := min(l.typical()/time.Duration(c.options.Groups()), 2*c.options.Linger)
+		c.await(fullWrites, gap-time.Duration(c.options.Clock.Micros()-l.began)*time.Microsecond)
+	}
+}
+
+// await waits up to a given time until a number of writes are queued.
+func (c *committer) await(writes int, limit time.Duration) {
+	if limit <= 0 || len(c.mu.waiting) >= writes || c.mu.bytes >= groupBytesMax {
 		return
 	}
-	c.mu.awaited = want
+	c.mu.awaited = writes
 	c.mu.Unlock()
-	timer := c.options.Clock.AfterFunc(c.options.Linger, func() {
+	timer := c.options.Clock.AfterFunc(limit, func() {
 		c.mu.Lock()
 		defer c.mu.Unlock()
 		c.endLinger()

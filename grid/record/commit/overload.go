@@ -25,7 +25,7 @@ const (
 // load tracks how far the committer is behind. committer.mu guards it.
 type load struct {
 	stats   budget.Stats
-	began   int64            // when the running transaction began, in µs
+	began   int64            // when the latest group began, in µs
 	took    [2]time.Duration // durations of the last two transactions
 	size    int              // estimated number of writes that fit in a transaction; see begin
 	hung    bool             // the last transaction timed out
@@ -36,7 +36,7 @@ type load struct {
 // ignore a single outlier.
 func (l *load) typical() time.Duration { return min(l.took[0], l.took[1]) }
 
-// overdue returns how much longer than expected the running transaction has taken so far.
+// overdue returns how much longer than expected the latest transaction has taken so far.
 func (l *load) overdue(now int64) time.Duration {
 	if l.stats.Running == 0 {
 		return 0
@@ -68,43 +68,48 @@ func (l *load) admit(client grid.ID, now int64) error {
 // In that case n becomes the estimate of how many writes fit in a transaction.
 func (l *load) begin(n int, full bool, now int64) {
 	l.began, l.senders = now, nil
-	l.stats.Running, l.stats.Waiting = n, l.stats.Waiting-n
+	l.stats.Running, l.stats.Waiting = l.stats.Running+n, l.stats.Waiting-n
 	l.stats.Admitted += uint64(n)
 	if l.size = groupWritesMax; full {
 		l.size = n
 	}
 }
 
-// finish updates the load statistics after n writes have ended. Their transaction returned err.
-func (c *committer) finish(n int, err error, now int64) {
+// finish updates the load statistics after some of a group's writes have ended. Their transaction
+// returned err.
+func (g *group) finish(requests []*request, err error, now int64) {
+	c, n := g.committer, len(requests)
 	c.mu.Lock()
 	defer c.mu.Unlock()
+	c.release(requests)
 	l := &c.mu.load
-	c.mu.writers = l.stats.Running + l.stats.Waiting
+	c.mu.writers = g.left + l.stats.Waiting
 	l.hung = fault.CodeOf(err) == fault.Unavailable && l.overdue(now) > queueWait
-	l.stats.Micros += uint64(now-l.began) * uint64(n)
-	if l.stats.Running -= n; l.stats.Running == 0 && !l.hung {
-		l.took = [2]time.Duration{l.took[1], time.Duration(now-l.began) * time.Microsecond}
+	l.stats.Micros += uint64(now-g.began) * uint64(n)
+	l.stats.Running -= n
+	if g.left -= n; g.left == 0 && !l.hung {
+		l.took = [2]time.Duration{l.took[1], time.Duration(now-g.began) * time.Microsecond}
 	}
 }
 
-// abandon refuses all queued writes if the running transaction hangs. Otherwise they would execute
+// abandon refuses all queued writes if the running transactions hang. Otherwise they would execute
 // long after their clients have given up.
 func (c *committer) abandon() {
 	c.mu.Lock()
-	var refused []request
+	var refused []*request
 	l := &c.mu.load
 	if l.overdue(c.options.Clock.Micros()) > queueWait {
-		refused = append(append(refused, c.mu.taken...), c.mu.waiting.requests...)
-		c.mu.taken = nil
-		c.mu.waiting.reset()
+		refused, c.mu.waiting, c.mu.bytes = c.mu.waiting, nil, 0
 		l.stats.Waiting = 0
 		l.stats.Refused += uint64(len(refused))
 	}
 	c.mu.Unlock()
 	for i, r := range refused {
-		err := budget.Refusal(queueName, uint64(i))
-		r.client.deliver(&grid.Outcomes{Refs: []grid.Ref{r.ref}, Err: err})
+		if err := budget.Refusal(queueName, uint64(i)); r.function != nil {
+			r.function.done <- err
+		} else {
+			r.client.deliver(&grid.Outcomes{Refs: []grid.Ref{r.ref}, Err: err})
+		}
 	}
 }
 
@@ -112,6 +117,6 @@ func (c *committer) stats() budget.Stats {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	s := c.mu.load.stats
-	s.Name, s.Limit = queueName, groupWritesMax
+	s.Name, s.Limit = queueName, groupWritesMax*c.options.Groups()
 	return s
 }

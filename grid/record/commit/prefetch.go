@@ -17,9 +17,7 @@ type prefetch struct {
 	rows map[place]*record.Row // a nil value means that the row does not exist
 	key  []byte                // reusable buffer for encoding keys
 
-	tables []*record.Table // row i to prefetch is keys[i] in tables[i]
-	keys   [][]record.Value
-	shared int // number of leading keys whose rows are read by several writes
+	plan record.Plan // the plans of all writes, merged
 }
 
 // place identifies a row by table and encoded key.
@@ -28,67 +26,65 @@ type place struct {
 	key   string
 }
 
-// want adds a row to the rows to prefetch.
-func (a *prefetch) want(t *record.Table, key ...record.Value) {
-	a.tables, a.keys = append(a.tables, t), append(a.keys, key)
-}
-
-// wantShared schedules a prefetch of a row that several writes read, unless the row is already
-// scheduled. Such rows are kept together at the front of the prefetch list, because consecutive
-// rows of one table are fetched in one call.
-func (a *prefetch) wantShared(t *record.Table, key ...record.Value) {
-	for i := range a.shared {
-		if a.tables[i] == t && slices.EqualFunc(a.keys[i], key, same) {
+// share schedules a prefetch of a row that several writes read, unless it is already scheduled.
+func (a *prefetch) share(t *record.Table, key ...record.Value) {
+	rows := a.plan.Rows
+	for _, r := range rows[:min(len(rows), aheadRows)] { // the cap keeps the search fast
+		if r.Table == t && slices.EqualFunc(r.Key, key, same) {
 			return
 		}
 	}
-	if a.shared == aheadRows { // cap the shared rows, so that the duplicate search stays fast
-		a.want(t, key...)
-		return
-	}
-	a.tables, a.keys = slices.Insert(a.tables, a.shared, t), slices.Insert(a.keys, a.shared, key)
-	a.shared++
+	a.plan.Share(t, key...)
 }
 
 func same(a, b record.Value) bool { return a.Compare(b) == 0 }
 
-// begin lists the rows to prefetch for a batch of writes. Each write declares them through Op.Reads
-// and Op.SharedReads.
-func (a *prefetch) begin(now int64, requests []request, bodies []byte, from int) {
+// begin merges the plans of a group's writes. The rows from Op.SharedReads come first, because
+// consecutive rows of one table are fetched in one call.
+func (a *prefetch) begin(now int64, requests []*request) {
 	if a.rows == nil {
 		a.rows = make(map[place]*record.Row)
 	}
 	clear(a.rows)
-	clear(a.keys)
-	a.tables, a.keys, a.shared = a.tables[:0], a.keys[:0], 0
-	want, wantShared := a.want, a.wantShared // each method value is an allocation
-	for i := range requests {
-		r := &requests[i]
-		if r.op.Reads != nil {
-			r.op.Reads(bodies[from:r.end:r.end], want)
+	clear(a.plan.Rows)
+	a.plan = record.Plan{Rows: a.plan.Rows[:0]}
+	share := a.share // each method value is an allocation
+	for _, r := range requests {
+		if r.op != nil && r.op.SharedReads != nil {
+			r.op.SharedReads(now, r.body, share)
 		}
-		if r.op.SharedReads != nil {
-			r.op.SharedReads(now, bodies[from:r.end:r.end], wantShared)
-		}
-		from = r.end
+	}
+	for _, r := range requests {
+		a.plan.Rows = append(a.plan.Rows, r.plan.Rows...)
+		a.plan.Ranges = append(a.plan.Ranges, r.plan.Ranges...)
 	}
 }
 
-// prefetcher is implemented by SQL transactions, which can prefetch rows from several tables in one
-// round trip.
-type prefetcher interface {
-	Ahead(tables []*record.Table, keys [][]record.Value) error
+// fetch lets a database prefetch the planned reads, and then those that depend on them.
+func (a *prefetch) fetch(tx record.Tx, database record.Prefetcher, requests []*request) error {
+	var next record.Plan
+	err := database.Prefetch(&a.plan)
+	for _, r := range requests {
+		if then := r.plan.Then; then != nil && err == nil {
+			_ = then(tx, &next) // the write itself will meet the same error
+		}
+	}
+	if err != nil {
+		return err
+	}
+	return database.Prefetch(&next)
 }
 
-// load prefetches the collected rows, up to aheadBytes. Writes read the rest on demand.
+// load prefetches the planned rows from an embedded store, up to aheadBytes. Writes read the rest
+// on demand.
 func (a *prefetch) load(tx record.Reader) error {
-	tables, keys := a.tables, a.keys
-	for size := 0; len(keys) > 0 && size < aheadBytes; {
-		t, n := tables[0], 1
-		for n < min(len(keys), aheadRows) && tables[n] == t {
-			n++
+	var keys [][]record.Value
+	for planned, size := a.plan.Rows, 0; len(planned) > 0 && size < aheadBytes; {
+		t := planned[0].Table
+		for keys = keys[:0]; len(planned) > 0 && len(keys) < aheadRows && planned[0].Table == t; {
+			keys, planned = append(keys, planned[0].Key), planned[1:]
 		}
-		rows, err := tx.GetMany(t, keys[:n]...)
+		rows, err := tx.GetMany(t, keys...)
 		if err != nil {
 			return err
 		}
@@ -99,7 +95,6 @@ func (a *prefetch) load(tx record.Reader) error {
 				size += row.Bytes()
 			}
 		}
-		tables, keys = tables[n:], keys[n:]
 	}
 	return nil
 }

@@ -32,9 +32,9 @@ func (s strictStore) Update(ctx context.Context, f func(record.Tx) error) error 
 	return s.Store.Update(ctx, func(tx record.Tx) error { return f(strictTx{tx, map[string]bool{}}) })
 }
 
-func (x strictTx) Ahead(tables []*record.Table, keys [][]record.Value) error {
-	for i, t := range tables {
-		x.fetched[fmt.Sprint(t.Name, keys[i])] = true
+func (x strictTx) Prefetch(p *record.Plan) error {
+	for _, r := range p.Rows {
+		x.fetched[fmt.Sprint(r.Table.Name, r.Key)] = true
 	}
 	return nil
 }

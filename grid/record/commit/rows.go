@@ -37,6 +37,7 @@ var Periods = &record.Table{
 	Key: []record.Column{
 		{Name: "period", Type: record.TypeUint}, {Name: "client_id", Type: record.TypeUUID},
 	},
+	Owners: [][]string{{"client_id"}},
 }
 
 // Tables lists the tables that this package needs in the store.
@@ -68,19 +69,19 @@ type rows struct {
 	keys [][]record.Value
 	doc  []byte
 
-	expiry expiry // progress of deleting expired clients; kept only on commit
+	renewed int // clients that have made their first write of this period
 }
 
 // begin collects the distinct clients of the requests.
-func (t *rows) begin(requests []request) {
+func (t *rows) begin(requests []*request) {
 	clear(t.all)
 	clear(t.at)
 	t.all, t.of, t.keys = t.all[:0], t.of[:0], t.keys[:0]
 	if t.at == nil {
 		t.at = make(map[grid.ID]int)
 	}
-	for i := range requests {
-		id := &requests[i].id
+	for _, r := range requests {
+		id := &r.id
 		if id.Seq == 0 {
 			t.of = append(t.of, -1)
 			continue
@@ -120,11 +121,11 @@ func (t *rows) load(tx record.Tx) error {
 // admit checks whether write i of the batch is a retry, and if so returns its stored result. If it
 // returns neither a result nor an error, the write is new and should execute. The out argument
 // holds the batch's results so far.
-func (t *rows) admit(i int, id *grid.RequestID, kind grid.Kind, out []byte) ([]byte, error) {
+func (t *rows) admit(i int, q *request, out []byte) ([]byte, error) {
 	if t.of[i] < 0 {
 		return nil, nil
 	}
-	r := &t.all[t.of[i]]
+	r, id, kind := &t.all[t.of[i]], &q.id, q.op.Kind
 	if id.Low > r.low {
 		r.forget(id.Low)
 	}
@@ -180,10 +181,11 @@ func (o *outcome) bytes(out []byte) []byte {
 	return o.stored
 }
 
-// store saves the clients' new write results in the Outcomes table, and deletes a few expired
-// clients. The out argument holds the batch's encoded results.
+// store saves the clients' new write results in the Outcomes table. The out argument holds the
+// batch's encoded results.
 func (t *rows) store(tx record.Tx, now int64, out []byte) error {
-	current, renewed := uint64(now/period), 0
+	current := uint64(now / period)
+	t.renewed = 0
 	for i := range t.all {
 		r := &t.all[i]
 		if !r.changed {
@@ -191,7 +193,7 @@ func (t *rows) store(tx record.Tx, now int64, out []byte) error {
 		}
 		key := t.keys[i]
 		if r.period != current {
-			renewed++
+			t.renewed++
 			if r.period != 0 {
 				err := tx.Delete(Periods, record.Uint(r.period), key[0])
 				if err != nil {
@@ -209,10 +211,7 @@ func (t *rows) store(tx record.Tx, now int64, out []byte) error {
 			return err
 		}
 	}
-	if renewed == 0 || current < 2 {
-		return nil
-	}
-	return t.expiry.expire(tx, current-2, renewed*expiresMax)
+	return nil
 }
 
 // append encodes the stored results of a client's writes as a msgpack map: "low" is the client's

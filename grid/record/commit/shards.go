@@ -3,8 +3,9 @@ package commit
 import (
 	"context"
 	"log/slog"
-	"runtime"
+	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/thronggrid/throng/grid"
@@ -29,6 +30,8 @@ type Options struct {
 	// Linger is how long a busy node waits for a fuller group, usually DefaultLinger. Zero
 	// disables the wait.
 	Linger time.Duration
+	// Groups returns how many groups may run at once. If it is nil, the answer is one.
+	Groups func() int
 	// FindAccount returns NOT_FOUND if a user has no account. If FindAccount is nil, every user is
 	// assumed to have an account.
 	FindAccount func(context.Context, grid.ID) error
@@ -36,63 +39,46 @@ type Options struct {
 
 // committer executes the record writes of all shard clients.
 type committer struct {
-	expiry expiry // progress of deleting expired clients; used only by c.run
-
 	options Options
 	ops     []*grid.Op // indexed by kind; nil for operations without a Commit
 
-	shortLookupsUntil int64 // account lookups use the short timeout until then (µs); owned by c.run
+	shortLookupsUntil atomic.Int64 // account lookups use the short timeout until then (µs)
+	waking            atomic.Bool  // a timer will call c.wake
+	clients           atomic.Uint64
 
-	filled chan struct{} // ends c.linger
+	filled chan struct{} // ends c.await
+
+	expiry   expiry       // progress of deleting expired clients
+	expiries atomic.Int64 // how many clients a database should delete next
+	expiring atomic.Bool  // a goroutine is deleting them, and owns c.expiry
 
 	mu struct {
 		sync.Mutex
-		waiting queue
-		taken   []request // writes that c.run has taken from the queue but not yet started
-		load    load
-		spare   queue // an empty queue whose buffers can be reused
-		running bool  // a goroutine is executing c.run
-		writers int   // writes running or queued when the last transaction ended
-		awaited int   // the queue length that c.linger waits for, or 0
+		waiting    []*request           // in arrival order
+		bytes      int                  // the size of the waiting writes
+		busy       map[record.Owner]int // how many running writes have each owner
+		load       load
+		groups     int  // the number of running groups
+		collecting bool // a goroutine is about to take the next group
+		writers    int  // writes that were in the last group to end, or queued at that time
+		awaited    int  // the queue length that c.await waits for, or 0
 	}
-}
-
-// queue holds writes in arrival order.
-type queue struct {
-	requests []request
-	bodies   []byte
-}
-
-// request is one queued write. Its body is stored in queue.bodies and ends at offset request.end.
-type request struct {
-	client *client
-	op     *grid.Op
-	id     grid.RequestID
-	ref    grid.Ref
-	end    int
-	came   int64 // arrival time in microseconds
-}
-
-// reset empties the queue, and frees its buffer if a burst made it large.
-func (q *queue) reset() {
-	clear(q.requests)
-	if cap(q.bodies) > keptBytesMax {
-		q.bodies = nil
-	}
-	q.requests, q.bodies = q.requests[:0], q.bodies[:0]
 }
 
 // Over returns a grid.Shards that executes writes to record tables itself, and passes all other
 // requests to s.
-func Over(s grid.Shards, o Options) grid.Shards {
+func Over(s grid.Shards, o Options) Shards {
 	if o.Records == nil {
 		o.Records = record.None{}
 	}
 	if o.Logger == nil {
 		o.Logger = slog.New(slog.DiscardHandler)
 	}
+	if o.Groups == nil {
+		o.Groups = func() int { return 1 }
+	}
 	c := &committer{options: o, filled: make(chan struct{}, 1)}
-	c.mu.load.size = groupWritesMax
+	c.mu.load.size, c.mu.busy = groupWritesMax, map[record.Owner]int{}
 	if o.Budgets != nil {
 		o.Budgets.Include(c.stats)
 	}
@@ -106,17 +92,19 @@ func Over(s grid.Shards, o Options) grid.Shards {
 		}
 		c.ops[op.Kind] = op
 	}
-	return shards{s, c}
+	return Shards{s, c}
 }
 
-type shards struct {
+// Shards is the result of Over.
+type Shards struct {
 	grid.Shards
 	committer *committer
 }
 
 // Open implements grid.Shards.
-func (s shards) Open(deliver grid.Deliver) grid.ShardClient {
-	return &client{ShardClient: s.Shards.Open(deliver), committer: s.committer, deliver: deliver}
+func (s Shards) Open(deliver grid.Deliver) grid.ShardClient {
+	return &client{ShardClient: s.Shards.Open(deliver), committer: s.committer, deliver: deliver,
+		salt: record.Owner(s.committer.clients.Add(1) * 0x9E3779B97F4A7C15)}
 }
 
 // client is a grid.ShardClient that diverts record writes to the committer.
@@ -125,8 +113,7 @@ type client struct {
 	committer *committer
 	deliver   grid.Deliver
 	staged    bool
-
-	outcomes *grid.Outcomes // write results to deliver; owned by the committer goroutine
+	salt      record.Owner // tells the connections of different shard clients apart
 }
 
 // Write implements grid.ShardClient.
@@ -166,74 +153,14 @@ func (c *committer) add(
 			return err
 		}
 	}
-	now := c.options.Clock.Micros()
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	q := &c.mu.waiting
-	if len(q.bodies)+len(body)+requestBytes*len(q.requests) > QueueBytesMax {
-		return errQueueFull
+	r := &request{client: k, op: op, id: id, ref: ref, body: slices.Clip(slices.Clone(body))}
+	// The connection counts as an owner, which keeps its writes in order.
+	r.owners = append(make([]record.Owner, 0, 3), k.salt+record.Owner(ref.Conn))
+	if id.Seq != 0 {
+		r.owners = Outcomes.AppendOwners(r.owners, []record.Value{record.UUID(id.Client)})
 	}
-	if err := c.mu.load.admit(id.Client, now); err != nil {
-		return err
+	if op.Reads != nil {
+		op.Reads(r.body, r.plan.Get)
 	}
-	q.bodies = append(q.bodies, body...)
-	q.requests = append(q.requests,
-		request{client: k, op: op, id: id, ref: ref, end: len(q.bodies), came: now})
-	return nil
-}
-
-// wake starts the goroutine that executes queued writes, unless the queue is empty or the goroutine
-// is already running.
-func (c *committer) wake() {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	if !c.mu.running && len(c.mu.waiting.requests) > 0 {
-		c.mu.running = true
-		go c.run()
-	}
-	if len(c.mu.waiting.requests) >= c.mu.awaited {
-		c.endLinger()
-	}
-}
-
-// run executes queued writes until the queue is empty.
-func (c *committer) run() {
-	g := &group{committer: c}
-	for {
-		runtime.Gosched() // let runnable goroutines add their writes to this batch
-		c.mu.Lock()
-		if len(c.mu.waiting.requests) == 0 {
-			c.mu.running = false
-			c.mu.Unlock()
-			return
-		}
-		q := c.mu.waiting
-		c.mu.waiting, c.mu.spare, c.mu.taken = c.mu.spare, queue{}, q.requests
-		for from := 0; len(c.mu.taken) > 0; {
-			from = c.serveNext(g, q.bodies, from)
-		}
-		q.reset()
-		c.mu.spare = q
-		c.linger()
-		c.mu.Unlock()
-	}
-}
-
-// serveNext executes as many writes from c.mu.taken as fit in one transaction. Their bodies start
-// at bodies[from], and the result is the offset just past the last one. The caller must hold c.mu,
-// which is released during the transaction.
-func (c *committer) serveNext(g *group, bodies []byte, from int) int {
-	all, n := c.mu.taken, 1
-	for n < min(groupWritesMax, len(all)) && all[n].end-from <= groupBytesMax {
-		n++
-	}
-	c.mu.taken = all[n:]
-	c.mu.load.begin(n, n < len(all), c.options.Clock.Micros())
-	patience := abandonAfter + 2*c.mu.load.typical()
-	c.mu.Unlock()
-	watchdog := c.options.Clock.AfterFunc(patience, c.abandon)
-	g.serve(all[:n], bodies, from)
-	watchdog.Stop()
-	c.mu.Lock()
-	return all[n-1].end
+	return c.enqueue(r)
 }

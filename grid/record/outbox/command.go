@@ -84,9 +84,9 @@ func sendAll(ctx context.Context, s *grid.Services, commands []command) {
 	})
 }
 
-// forget deletes the successfully delivered commands from the outbox table.
-func forget(ctx context.Context, s *grid.Services, commands []command) error {
-	return s.Records.Update(ctx, func(tx record.Tx) error {
+// forget returns a transaction that deletes the successfully delivered commands.
+func forget(commands []command) func(record.Tx) error {
+	return func(tx record.Tx) error {
 		for i := range commands {
 			if commands[i].err != nil {
 				continue
@@ -96,7 +96,7 @@ func forget(ctx context.Context, s *grid.Services, commands []command) error {
 			}
 		}
 		return nil
-	})
+	}
 }
 
 // isRefused reports whether the slot rejected the command permanently.

@@ -8,7 +8,8 @@
 //
 // # Invariants
 //
-//	I1  Update returns after its commands are delivered, unless their slots time out.
+//	I1  Update returns after its commands are delivered, unless their slots time out. With a
+//	    record.Batcher their rows are deleted a moment later.
 //	I2  Delivery is at least once, so commands must be safe to apply late or repeatedly.
 //
 // # The outbox table

@@ -40,10 +40,10 @@ type pushed struct {
 }
 
 // Update runs f in a record transaction, possibly more than once, and then sends the queued
-// commands and pushes.
-func Update(ctx context.Context, s *grid.Services, f func(*Tx) error) error {
+// commands and pushes. The plan may be nil; see record.Update.
+func Update(ctx context.Context, s *grid.Services, p *record.Plan, f func(*Tx) error) error {
 	var done *Tx
-	err := s.Records.Update(ctx, func(tx record.Tx) error {
+	err := record.Update(ctx, s.Records, p, func(tx record.Tx) error {
 		done = &Tx{Tx: tx, Now: s.Clock.Micros(), services: s}
 		return f(done)
 	})
@@ -56,7 +56,12 @@ func Update(ctx context.Context, s *grid.Services, f func(*Tx) error) error {
 	sortBySlot(done.commands)
 	for some := range slices.Chunk(done.commands, commandsAtOnce) {
 		send(ctx, s, some)
-		if forget(ctx, s, some) != nil || ctx.Err() != nil {
+		if b, is := s.Records.(record.Batcher); is {
+			b.Later(forget(some)) // the caller need not wait
+		} else if s.Records.Update(ctx, forget(some)) != nil {
+			break
+		}
+		if ctx.Err() != nil {
 			break // the Sweeper delivers the remaining commands later
 		}
 	}

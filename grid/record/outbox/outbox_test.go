@@ -54,7 +54,7 @@ func TestSent(t *testing.T) {
 		s := &grid.Services{Records: store, Calls: to, Clock: clock.Real()}
 		send := func(text string, fail error) {
 			t.Helper()
-			err := outbox.Update(t.Context(), s, func(tx *outbox.Tx) error {
+			err := outbox.Update(t.Context(), s, nil, func(tx *outbox.Tx) error {
 				if err := tx.Send([]byte("key"), 7, []byte(text)); err != nil {
 					return err
 				}
@@ -125,7 +125,7 @@ func TestManySent(t *testing.T) {
 			t.Fatal(err)
 		}
 		s := &grid.Services{Records: store, Calls: new(slow), Clock: clock.Real()}
-		err = outbox.Update(t.Context(), s, func(tx *outbox.Tx) error {
+		err = outbox.Update(t.Context(), s, nil, func(tx *outbox.Tx) error {
 			for i := range uint32(10_000) {
 				if err := tx.Send(binary.BigEndian.AppendUint32(nil, i), 7, nil); err != nil {
 					return err
@@ -175,7 +175,7 @@ func TestSentLast(t *testing.T) {
 			}
 			to, begin := &slowSlots{takes: takes}, time.Now()
 			s := &grid.Services{Records: store, Calls: to, Clock: clock.Real()}
-			err = outbox.Update(t.Context(), s, func(tx *outbox.Tx) error {
+			err = outbox.Update(t.Context(), s, nil, func(tx *outbox.Tx) error {
 				return errors.Join(tx.SendLast([]byte("a"), 2, nil), tx.Send([]byte("b"), 1, nil))
 			})
 			if got := to.arrived[2].Sub(begin); err != nil || got != want {

@@ -53,9 +53,15 @@ func Start(s grid.Services, log *slog.Logger) *Sweeper {
 	return w
 }
 
-// Close stops the Sweeper.
+// Close stops the Sweeper. It waits briefly until the rows of delivered commands are deleted, so
+// that no other node sends them again.
 func (w *Sweeper) Close() {
 	w.stop()
+	if b, is := w.services.Records.(record.Batcher); is {
+		ctx, cancel := context.WithTimeout(context.Background(), time.Second)
+		defer cancel()
+		_ = b.Batch(ctx, new(record.Plan), func(record.Tx) error { return nil })
+	}
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	w.timer.Stop()
@@ -137,7 +143,7 @@ func sweepRange(
 			}
 			failed = errors.Join(failed, c.err)
 		}
-		if err := forget(ctx, s, commands); err != nil {
+		if err := s.Records.Update(ctx, forget(commands)); err != nil {
 			return errors.Join(failed, err)
 		}
 	}

@@ -65,7 +65,7 @@ func TestSweeperSkipsDeletedRows(t *testing.T) {
 			defer outbox.Start(s, slog.New(slog.DiscardHandler)).Close()
 			time.Sleep(2 * time.Minute)
 			full.Store(0)
-			err = outbox.Update(t.Context(), &s, func(tx *outbox.Tx) error { return tx.Send(nil, 7, nil) })
+			err = outbox.Update(t.Context(), &s, nil, func(tx *outbox.Tx) error { return tx.Send(nil, 7, nil) })
 			time.Sleep(5 * time.Minute)
 			if err != nil || to.arrived.Load() != 1 || (full.Load() == 0) != (level == 3) {
 				t.Errorf("level %d: %d arrived after %d full scans: %v", level, to.arrived.Load(), full.Load(), err)

@@ -1,0 +1,142 @@
+package commit_test
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"sync"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/core/clock"
+	"github.com/thronggrid/throng/grid/fault"
+	"github.com/thronggrid/throng/grid/record"
+	"github.com/thronggrid/throng/grid/record/commit"
+	"github.com/thronggrid/throng/grid/record/memory"
+)
+
+// farStore is a store whose transactions take a second, and which runs up to four groups at once.
+type farStore struct {
+	record.Store
+	shards commit.Shards
+	began  time.Time
+
+	mu           sync.Mutex
+	transactions int
+	done         []string // each write's name and the second in which it ended
+}
+
+func newFarStore(t *testing.T) *farStore {
+	store, err := memory.New(append(commit.Tables, accounts)...)
+	if err != nil {
+		t.Fatal(err)
+	}
+	s := &farStore{Store: store, began: time.Now()}
+	s.shards = commit.Over(new(slots), commit.Options{Records: s, Clock: clock.Real(), Linger: commit.DefaultLinger,
+		Ops: []grid.Op{grid.Op{Kind: kindAdd, Write: true}.CommittedBy(nil, add)}, Groups: func() int { return 4 }})
+	return s
+}
+
+func (s *farStore) Update(ctx context.Context, f func(record.Tx) error) error {
+	s.mu.Lock()
+	s.transactions++
+	s.mu.Unlock()
+	time.Sleep(time.Second)
+	return s.Store.Update(ctx, f)
+}
+
+func (s *farStore) note(name string, err error) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.done = append(s.done, fmt.Sprintf("%s@%d %v", name, time.Since(s.began)/time.Second, fault.CodeOf(err)))
+}
+
+// pay adds coins to the first account in a batched function that claims all the accounts.
+func (s *farStore) pay(ctx context.Context, name string, amount int64, owners ...string) {
+	var p record.Plan
+	for _, owner := range owners {
+		p.Get(accounts, record.String(owner))
+	}
+	go func() {
+		s.note(name, record.Update(ctx, s.shards.Records(), &p, func(tx record.Tx) error {
+			_, err := add(tx, 0, addBody(owners[0], amount), nil)
+			return err
+		}))
+	}()
+	time.Sleep(10 * time.Millisecond)
+}
+
+func (s *farStore) want(t *testing.T, transactions int, coins int64, done ...string) {
+	t.Helper()
+	time.Sleep(time.Minute)
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	var row *record.Row
+	err := s.View(t.Context(), func(r record.Reader) (err error) {
+		row, err = r.Get(accounts, record.String("hot"))
+		return err
+	})
+	if slices.Sort(s.done); s.transactions != transactions || !slices.Equal(s.done, done) || err != nil ||
+		row.Columns[0].Int() != coins {
+		t.Errorf("%d transactions gave %q and %v (%v)", s.transactions, s.done, row, err)
+	}
+}
+
+func TestOnlyCommonOwnersWait(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		s := newFarStore(t)
+		s.pay(t.Context(), "a", 1, "hot")
+		s.pay(t.Context(), "b", 1, "hot")
+		s.pay(t.Context(), "c", 1, "hot", "warm")
+		s.pay(t.Context(), "d", 1, "warm") // must not overtake c
+		s.pay(t.Context(), "e", 1, "cold")
+		s.want(t, 3, 3, "a@1 OK", "b@2 OK", "c@2 OK", "d@2 OK", "e@1 OK")
+	})
+}
+
+func TestConnectionsKeepTheirOrder(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		s := newFarStore(t)
+		client := s.shards.Open(func(o *grid.Outcomes) { s.note(fmt.Sprint(o.Refs[0].ID), o.Err) })
+		for i, conn := range []uint64{1, 1, 2} {
+			_ = client.Write(0, kindAdd, grid.RequestID{}, addBody("hot", 1), grid.Ref{Conn: conn, ID: uint32(i)})
+			client.Flush()
+			time.Sleep(10 * time.Millisecond)
+		}
+		s.want(t, 3, 3, "0@1 OK", "1@2 OK", "2@1 OK")
+	})
+}
+
+func TestFunctionsFailAlone(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		s := newFarStore(t)
+		ctx, cancel := context.WithCancel(t.Context())
+		s.pay(t.Context(), "a", 1, "hot")
+		for i, amount := range []int64{2, -100, 4, failsLate, 8, faults, 16} {
+			s.pay(t.Context(), fmt.Sprint("b", i), amount, "hot")
+		}
+		s.pay(ctx, "c", 32, "hot")
+		cancel()
+		s.want(t, 6, 31, "a@1 OK", "b0@3 OK", "b1@3 FAILED_PRECONDITION", "b2@3 OK", "b3@5 ABORTED", "b4@6 OK",
+			"b5@6 INTERNAL", "b6@6 OK", "c@0 CANCELLED")
+	})
+}
+
+func TestLaterSharesATransaction(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		s := newFarStore(t)
+		later := func(tx record.Tx) error {
+			_, err := add(tx, 0, addBody("hot", 2), nil)
+			return err
+		}
+		s.shards.Records().Later(later)
+		s.shards.Records().Later(func(record.Tx) error { return errors.New("discarded") })
+		s.pay(t.Context(), "a", 1, "hot")
+		s.want(t, 1, 3, "a@1 OK")
+		s.shards.Records().Later(later)
+		s.want(t, 2, 5, "a@1 OK")
+	})
+}
