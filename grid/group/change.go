@@ -168,7 +168,7 @@ func remove(tx record.Tx, g *stored, gone func(user grid.ID) error) error {
 		return err
 	}
 	all := rowsOf(g.ID)
-	for more := g.Members+g.requests+g.banned > 0; more; {
+	for more := true; more; {
 		page, err := tx.Scan(Members, all)
 		if err != nil {
 			return err
