@@ -35,6 +35,7 @@ func TestCluster(t *testing.T) {
 		}
 		all.Wait()
 	})
+	t.Run("streamer", c.befriendOnePlayer)
 	t.Run("deletion", c.deleteAmongRequests)
 	c.checkTables(t)
 }
@@ -176,6 +177,31 @@ func (c *cluster) views(t *testing.T, node int, ids []grid.ID, tokens []string) 
 			"WHERE user_id = $1", id.String()).Scan(&all[i].ever))
 	}
 	return all
+}
+
+// befriendOnePlayer lets many players send a request to one player, who then accepts them. All requests must succeed.
+func (c *cluster) befriendOnePlayer(t *testing.T) {
+	const fans = 90
+	ids, tokens := c.login(t, fans+1)
+	var requests, replies []step
+	for i := range fans {
+		requests = append(requests, step{"POST friend", two{i, fans}})
+		replies = append(replies, step{"POST friend", two{fans, i}})
+	}
+	check := func(want string) {
+		t.Helper()
+		got := c.query(t, fmt.Sprintf("SELECT friends, received, last FROM friend_counts "+
+			"JOIN notification_counts USING (user_id) WHERE user_id = '%v'", ids[fans]))
+		if !slices.Equal(got, []string{want}) {
+			t.Errorf("friends, requests and notifications: %v, want %s", got, want)
+		}
+	}
+	succeed(t, c.sendSteps(ids, tokens, requests))
+	check(fmt.Sprintf("(0,%d,%d)", fans, fans))
+	for some := range slices.Chunk(replies, 15) {
+		succeed(t, c.sendSteps(ids, tokens, some))
+	}
+	check(fmt.Sprintf("(%d,0,%d)", fans, fans))
 }
 
 // deleteAmongRequests deletes accounts while other players change their relationships with them.

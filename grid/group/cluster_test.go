@@ -35,6 +35,7 @@ func TestCluster(t *testing.T) {
 		}
 		all.Wait()
 	})
+	t.Run("crowd", c.joinOneGroup)
 	t.Run("names", c.raceForNames)
 	t.Run("deletion", c.deleteSuperadmins)
 	c.checkTables(t)
@@ -225,6 +226,22 @@ func (c *cluster) checkMessages(t *testing.T, possible []*model) {
 	})
 	if !slices.Contains(want, len(history.Messages)) {
 		t.Errorf("the channel has %d messages, want one of %v", len(history.Messages), want)
+	}
+}
+
+// joinOneGroup lets more players join a group than it has room for.
+func (c *cluster) joinOneGroup(t *testing.T) {
+	const players, room = 90, 60
+	ids, tokens := c.login(t, players+1)
+	id := c.create(t, ids[players], true, room+1)
+	join := fmt.Sprint("POST group/", id, "/join")
+	messages := together(players, func(i int) string { return c.send(i, tokens[i], join, nil) })
+	stand, outcomes := c.memberships(t, id, ids), map[string]int{}
+	for i, why := range messages {
+		outcomes[string(stand[i])+" "+why]++
+	}
+	if want := map[string]int{"2 ": room, "- Group is full.": players - room}; !maps.Equal(outcomes, want) {
+		t.Errorf("the players' states and errors are %v, want %v", outcomes, want)
 	}
 }
 
