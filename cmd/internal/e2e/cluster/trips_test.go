@@ -105,7 +105,7 @@ var tripCases = []tripCase{
 	writes(2, "nk.account_update_id", profiled, `nk.account_update_id(a, {level = 2}, name)`),
 	writes(46, "nk.account_delete_id", veteran, `nk.account_delete_id(a)`, notOptimised),
 	reads(9, "nk.account_export_id", veteran, `nk.account_export_id(a)`,
-		"it reads each kind of data in turn", notOptimised),
+		"it reads each kind of data in turn"),
 	writes(5, "nk.account_import_id", profiled+paid+saved+`v.export = nk.account_export_id(a)`,
 		`nk.account_import_id(v.export, c)`, notOptimised),
 	reads(1, "nk.users_get_id", profiled, `nk.users_get_id({a, b, c})`),
@@ -138,7 +138,7 @@ var tripCases = []tripCase{
 	reads(1, "nk.storage_read", saved, `nk.storage_read({save(a), save(b)})`),
 	reads(1, "nk.storage_list", saved, `nk.storage_list(a, name, 10)`),
 	reads(2, "nk.storage_list, all players", saved, `nk.storage_list(nil, name, 10)`,
-		"public objects are listed first, then the others", notOptimised),
+		"public objects are listed first, then the others"),
 	writes(2, "nk.multi_update", profiled+paid+saved, `nk.multi_update({{user_id = a, location = "Oslo"}}, `+
 		`{save(a)}, {save(b)}, {{user_id = a, changeset = {coins = 1}}}, true)`),
 	writes(2, "storage.write", saved, func(f *fixture) error {
@@ -192,14 +192,14 @@ var tripCases = []tripCase{
 	reads(1, "ListFriends", profiled+befriended+popular, "GET /v2/friend"),
 	reads(1, "ListFriends, one state", profiled+befriended, "GET /v2/friend?state=0"),
 	reads(4, "ListFriendsOfFriends", profiled+befriended, "GET /v2/friend/friends",
-		"the friends, their lists, the commit and the profiles are separate steps", notOptimised),
+		"the friends, their lists, the commit and the profiles are separate steps"),
 	writes(2, "nk.friends_add", popular, inviting),
 	writes(2, "nk.friends_delete", befriended, `nk.friends_delete(a, "a", {b})`),
 	writes(2, "nk.friends_block", befriended, blocking),
 	writes(2, "nk.friend_metadata_update", befriended, `nk.friend_metadata_update(a, b, {best = true})`),
 	reads(1, "nk.friends_list", profiled+befriended, `nk.friends_list(b)`),
 	reads(4, "nk.friends_of_friends_list", profiled+befriended, `nk.friends_of_friends_list(a)`,
-		"the friends, their lists, the commit and the profiles are separate steps", notOptimised),
+		"the friends, their lists, the commit and the profiles are separate steps"),
 	reads(1, "nk.users_get_friend_status", profiled+befriended, `nk.users_get_friend_status(b, {a, c})`),
 	writes(2, "friend.add", popular, func(f *fixture) error {
 		return f.player.AddFriends(f.ctx, friend.ChangeRequest{Users: []grid.ID{f.b}})
@@ -208,7 +208,7 @@ var tripCases = []tripCase{
 	writes(2, "friend.block", befriended, `{"for":"$a","users":["$b"]}`),
 	reads(1, "friend.list", befriended, `{"user":"$b"}`),
 	reads(3, "friend.of_friends", befriended, `{"user":"$a"}`,
-		"the friends, their lists and the commit are separate steps", notOptimised),
+		"the friends, their lists and the commit are separate steps"),
 	reads(1, "friend.count", befriended, `{"users":["$a","$b"]}`),
 
 	// Groups
@@ -327,7 +327,7 @@ var tripCases = []tripCase{
 	// Broadcasts come last, so that the cases above run without any.
 	writes(6, "nk.notification_send_all", "", `nk.notification_send_all("news", {}, 1, true)`, notOptimised),
 	reads(2, "ListNotifications, with a broadcast", notified+announced, "GET /v2/notification?limit=10",
-		"the list of broadcasts is read only if there are new ones", notOptimised),
+		"the list of broadcasts is read only if there are new ones"),
 	writes(2, "DeleteNotifications, a broadcast", announced, "DELETE /v2/notification?ids=$id"),
 	writes(2, "nk.notification_withdraw", announced, `nk.notification_withdraw(id)`),
 	writes(2, "notification.withdraw", announced, `{"id":"$id"}`),
