@@ -8,6 +8,7 @@ import (
 	"github.com/thronggrid/throng/grid/account"
 	"github.com/thronggrid/throng/grid/core/call"
 	"github.com/thronggrid/throng/grid/fault"
+	"github.com/thronggrid/throng/grid/friend"
 	"github.com/thronggrid/throng/grid/profile"
 	"github.com/thronggrid/throng/grid/wallet"
 )
@@ -153,9 +154,9 @@ func (q *updateAccountRequest) steps(c *Call) (steps []updateStep) {
 	if r != (profile.UpdateRequest{}) {
 		add(func() (err error) {
 			if err = r.Check(); err == nil {
-				// The profile update needs record tables. Check that they exist by reading the
-				// wallet, which also needs them.
-				_, err = do(c, wallet.Get, &wallet.GetRequest{})
+				// The profile update needs record tables. Counting nobody's friends checks that
+				// they exist, without a round trip to the database.
+				_, err = do(c, friend.Count, &friend.CountRequest{})
 			}
 			return err
 		}, func() error {

@@ -267,7 +267,11 @@ func (r *Notification) decode(in *pack.Cursor) (err error) {
 
 // Fields returns the number of fields that Append appends.
 func (r *SendRequest) Fields() int {
-	return 3
+	n := 3
+	if len(r.More) > 0 {
+		n = 4
+	}
+	return n
 }
 
 // Append appends the fields of the request to b, without an array header.
@@ -278,6 +282,14 @@ func (r *SendRequest) Append(b []byte) []byte {
 	}
 	b = r.Notification.append(b)
 	b = grid.AppendCursor(b, r.Cursor)
+	if r.Fields() > 3 {
+		b = pack.AppendArray(b, len(r.More))
+		for i2 := range r.More {
+			b = pack.AppendArray(b, 2)
+			b = pack.AppendBytes(b, r.More[i2].User[:])
+			b = r.More[i2].Notification.append(b)
+		}
+	}
 	return b
 }
 
@@ -294,6 +306,25 @@ func readSend(in *pack.Cursor, n int) (r *SendRequest, err error) {
 		return r, err
 	}
 	r.Cursor = grid.ReadCursor(in)
+	if n >= 4 {
+		count := in.Array()
+		var list []Kept
+		for range count {
+			var e Kept
+			more := in.Fields(2)
+			if e.User, err = grid.ReadUser(in); err != nil {
+				return r, err
+			}
+			if err = e.Notification.decode(in); err != nil {
+				return r, err
+			}
+			if err = in.End(more); err != nil {
+				return r, err
+			}
+			list = append(list, e)
+		}
+		r.More = list
+	}
 	if err = in.Err(); err != nil {
 		return r, err
 	}

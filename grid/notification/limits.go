@@ -14,6 +14,8 @@ const (
 	DeletedMax = 1000
 	// UsersMax is how many users one request may name.
 	UsersMax = 1000
+	// MoreMax is how many further notifications one request may send.
+	MoreMax = sentAtOnce - 1
 
 	// sentAtOnce is the number of recipients per transaction.
 	sentAtOnce = 100

@@ -292,3 +292,30 @@ func TestRefusals(t *testing.T) {
 		t.Errorf("unexpected result %q", got)
 	}
 }
+
+func TestSendMore(t *testing.T) {
+	w := newWorld(t)
+	a, b := grid.ID{1}, grid.ID{2}
+	r := &notification.SendRequest{Users: []grid.ID{a}, Notification: sample("won"),
+		More: []notification.Kept{{User: b, Notification: sample("lost")}, {User: a, Notification: sample("paid")}}}
+	for range 2 { // a retry adds nothing
+		if reply, err := do(w, backend, notification.Send, r); err != nil || reply.Users != 3 {
+			t.Fatal(reply, err)
+		}
+	}
+	for user, want := range map[grid.ID]string{a: "won paid ", b: "lost "} {
+		if got, _ := w.list(grid.Caller{User: user}, 10, nil); got != want {
+			t.Errorf("%v has %q, want %q", user, got, want)
+		}
+	}
+	for _, spoil := range []func(){
+		func() { r.Users = nil }, // this must not become a broadcast
+		func() { r.Users, r.More[1].Content = []grid.ID{a}, "no JSON" },
+		func() { r.More = slices.Repeat(r.More[:1], notification.MoreMax+1) },
+	} {
+		spoil()
+		if _, err := do(w, backend, notification.Send, r); fault.CodeOf(err) != fault.InvalidArgument {
+			t.Errorf("an invalid request got %v", err)
+		}
+	}
+}

@@ -12,12 +12,15 @@ import (
 	"github.com/thronggrid/throng/grid/account"
 	"github.com/thronggrid/throng/grid/core/call"
 	"github.com/thronggrid/throng/grid/core/push"
+	"github.com/thronggrid/throng/grid/fault"
+	"github.com/thronggrid/throng/grid/internal/tables"
 	"github.com/thronggrid/throng/grid/record"
 	"github.com/thronggrid/throng/grid/record/outbox"
 	"github.com/thronggrid/throng/grid/session"
 )
 
-// SendRequest sends a notification to users. Encoding: [[user, …], notification, cursor or nil].
+// SendRequest sends a notification to users. Encoding: [[user, …], notification, cursor or nil],
+// optionally followed by More.
 //
 //codec:generate request read=readSend
 type SendRequest struct {
@@ -30,12 +33,24 @@ type SendRequest struct {
 	// Cursor continues a broadcast. It is SendReply.Next from the previous request for the same
 	// notification, or nil at the start. A retry repeats only that request's part of the broadcast.
 	Cursor []byte `codec:"cursor"`
+	// More lists up to MoreMax further notifications for the same transaction, each with its one
+	// recipient. It requires exactly one user in Users. Pushes to one user may arrive in any order.
+	More []Kept `codec:"omitempty"`
 }
 
-// validate checks the notification and discards any creation time that the sender supplied.
+// validate checks the notifications and discards any creation time that the sender supplied.
 func (r *SendRequest) validate() error {
+	if len(r.More) > MoreMax || len(r.More) > 0 && len(r.Users) != 1 {
+		return fault.New(fault.InvalidArgument, "%d further notifications and %d users: use up to "+
+			"%d, with one user", len(r.More), len(r.Users), MoreMax)
+	}
 	r.Notification.Created = 0
-	return r.Notification.check()
+	err := r.Notification.check()
+	for i := range r.More {
+		r.More[i].Created = 0
+		err = cmp.Or(err, r.More[i].check())
+	}
+	return err
 }
 
 // SendReply holds the number of users notified. Encoding: [user count, next cursor or nil].
@@ -56,6 +71,9 @@ func (s sender) send(ctx context.Context, c *grid.Caller, r *SendRequest) (SendR
 		s.services.Calls.Random(n.ID[:])
 	}
 	switch {
+	case len(r.More) > 0:
+		all := append([]Kept{{r.Users[0], n}}, r.More...)
+		return SendReply{Users: len(all)}, s.addEach(ctx, all)
 	case len(r.Users) > 0:
 		return SendReply{Users: len(r.Users)}, s.add(ctx, &n, r.Users)
 	case n.Persistent && s.services.AtLevel(broadcastLevel):
@@ -66,41 +84,72 @@ func (s sender) send(ctx context.Context, c *grid.Caller, r *SendRequest) (SendR
 	return s.pushToAll(ctx, &n, r.Cursor, c.User)
 }
 
-// add notifies users, in transactions of up to sentAtOnce recipients. It skips the users who
-// already have the notification as a broadcast.
+// add notifies users, in transactions of up to sentAtOnce recipients.
 func (s sender) add(ctx context.Context, n *Notification, users []grid.ID) error {
 	parts := slices.Collect(slices.Chunk(users, sentAtOnce))
 	return call.Each(len(parts), func(i int) error {
-		err := s.addSome(ctx, n, parts[i], n.Persistent)
-		if err == errBroadcast {
-			from := reader{s.services.Records, s.services.Calls}
-			if parts[i], err = from.withoutBroadcast(ctx, n.ID, parts[i]); err == nil {
-				err = s.addSome(ctx, n, parts[i], false)
-			}
-		}
-		return err
+		return s.deliver(ctx, delivery{n, parts[i]})
 	})
 }
 
-var errBroadcast = errors.New("the id belongs to a broadcast")
+// addEach sends each notification to its own recipient, in one transaction.
+func (s sender) addEach(ctx context.Context, all []Kept) error {
+	deliveries := make([]delivery, len(all))
+	for i := range all {
+		if all[i].ID == (grid.ID{}) {
+			s.services.Calls.Random(all[i].ID[:])
+		}
+		deliveries[i] = delivery{&all[i].Notification, []grid.ID{all[i].User}}
+	}
+	return s.deliver(ctx, deliveries...)
+}
 
-// addSome notifies users in one transaction. With check, it may return errBroadcast instead.
-func (s sender) addSome(ctx context.Context, n *Notification, users []grid.ID, check bool) error {
-	p, id := new(record.Plan), record.UUID(n.ID)
-	for i := 0; n.Persistent && i < len(users); i++ {
-		Plan(p, users[i], n.ID)
-	}
-	if check {
-		p.Share(broadcastsTable, id)
-	}
-	return outbox.Update(ctx, s.services, p, func(tx *outbox.Tx) error {
-		if check {
-			if row, err := tx.Get(broadcastsTable, id); row != nil || err != nil {
-				return cmp.Or(err, errBroadcast)
+// delivery is a notification with its recipients.
+type delivery struct {
+	*Notification
+	users []grid.ID
+}
+
+var errBroadcast = errors.New("an id belongs to a broadcast")
+
+// deliver notifies users in one transaction. It skips the users who already have a notification as
+// a broadcast.
+func (s sender) deliver(ctx context.Context, all ...delivery) error {
+	p, ids := new(record.Plan), []grid.ID(nil)
+	for _, d := range all {
+		if d.Persistent {
+			p.Share(broadcastsTable, record.UUID(d.ID))
+			ids = append(ids, d.ID)
+			for _, user := range d.users {
+				Plan(p, user, d.ID)
 			}
 		}
-		return Add(tx, n, users...)
-	})
+	}
+	send := func(tx *outbox.Tx) error {
+		rows, err := tx.GetMany(broadcastsTable, tables.Keys(ids)...)
+		if slices.ContainsFunc(rows, func(row *record.Row) bool { return row != nil }) {
+			return errBroadcast
+		}
+		for i := 0; i < len(all) && err == nil; i++ {
+			err = Add(tx, all[i].Notification, all[i].users...)
+		}
+		return err
+	}
+	err := outbox.Update(ctx, s.services, p, send)
+	if err != errBroadcast {
+		return err
+	}
+	from := reader{s.services.Records, s.services.Calls}
+	for i, d := range all {
+		if !d.Persistent {
+			continue
+		}
+		if all[i].users, err = from.withoutBroadcast(ctx, d.ID, d.users); err != nil {
+			return err
+		}
+	}
+	ids = nil // the broadcasts have been dealt with
+	return outbox.Update(ctx, s.services, p, send)
 }
 
 // outOfTime reports whether this request has spent longer than sendingMax on broadcasting n.

@@ -19,7 +19,7 @@ func databaseTable(s *Sample) []Metric {
 		gauge("throng_database_connections",
 			"Database connections in use by a transaction.", s.Database.Connections),
 		gauge("throng_database_connections_limit",
-			"Maximum database connections (pool_max_conns in database_url); 0 without a database.",
+			"Maximum database connections, by default set by the latency; 0 without a database.",
 			s.Database.ConnectionsMax),
 		counter("throng_database_retries_total",
 			"Transactions retried after a conflict or a lost connection.", s.Database.Retries),

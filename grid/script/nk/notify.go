@@ -36,8 +36,21 @@ func (c Call) notification(first int) notification.Notification {
 
 // notificationsSend validates all notifications before it sends any.
 func notificationsSend(c Call) {
-	for _, r := range readList(c, 1, c.table(1), "notifications", readNotification) {
-		c.notify(r)
+	all := readList(c, 1, c.table(1), "notifications", readNotification)
+	for i := range all {
+		c.replayable().Random(all[i].Notification.ID[:])
+	}
+	for len(all) > 0 {
+		// A player's second notification starts a new request, so that the pushes stay in order.
+		r, seen := all[0], map[grid.ID]bool{all[0].Users[0]: true}
+		for all = all[1:]; len(all) > 0 && len(r.More) < notification.MoreMax; all = all[1:] {
+			next := notification.Kept{User: all[0].Users[0], Notification: all[0].Notification}
+			if seen[next.User] {
+				break
+			}
+			r.More, seen[next.User] = append(r.More, next), true
+		}
+		must(c, "failed to send notifications", notification.Send, &r)
 	}
 }
 

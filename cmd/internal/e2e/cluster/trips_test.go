@@ -48,7 +48,15 @@ func writes(trips int, name, given string, call any, reason ...string) tripCase 
 	return tripCase{writeTripsMax, trips, name, given, call, strings.Join(reason, "")}
 }
 
-const notOptimised = "not optimised"
+// Reasons that several cases have.
+const (
+	inSteps      = "works through each kind of data in turn"
+	listsFirst   = "lists the present friends first"
+	findsAdmins  = "finds the admins before it reads their notifications"
+	findsUser    = "finds the recipient first"
+	acknowledges = "also stores the acknowledgement that Google must get"
+	addOns       = "reads the subscription's other items first, and " + acknowledges
+)
 
 // The data that cases start from.
 const (
@@ -93,9 +101,9 @@ var tripCases = []tripCase{
 	reads(1, "GetAccount, new", "", "GET /v2/account"),
 	reads(1, "GetAccount", profiled+paid+befriended, "GET /v2/account"),
 	writes(2, "UpdateAccount, first", "", `PUT /v2/account {"location":"Oslo"}`),
-	writes(3, "UpdateAccount", profiled, `PUT /v2/account {"location":"Oslo","display_name":"Ann"}`, notOptimised),
+	writes(2, "UpdateAccount", profiled, `PUT /v2/account {"location":"Oslo","display_name":"Ann"}`),
 	writes(0, "UpdateAccount, username", profiled, `PUT /v2/account {"username":"$name"}`),
-	writes(46, "DeleteAccount", veteran, "DELETE /v2/account", notOptimised),
+	writes(46, "DeleteAccount", veteran, "DELETE /v2/account", inSteps),
 	reads(1, "GetUsers", profiled+befriended, "GET /v2/user?ids=$b&ids=$c&usernames=$name-a"),
 	writes(0, "nk.authenticate_custom", "", `nk.authenticate_custom(name)`),
 	writes(0, "nk.link_device", "", linked),
@@ -103,11 +111,11 @@ var tripCases = []tripCase{
 	reads(1, "nk.account_get_id", profiled+paid, `nk.account_get_id(a)`),
 	reads(1, "nk.accounts_get_id", profiled+paid, `nk.accounts_get_id({a, b, c})`),
 	writes(2, "nk.account_update_id", profiled, `nk.account_update_id(a, {level = 2}, name)`),
-	writes(46, "nk.account_delete_id", veteran, `nk.account_delete_id(a)`, notOptimised),
+	writes(46, "nk.account_delete_id", veteran, `nk.account_delete_id(a)`, inSteps),
 	reads(9, "nk.account_export_id", veteran, `nk.account_export_id(a)`,
 		"it reads each kind of data in turn"),
 	writes(5, "nk.account_import_id", profiled+paid+saved+`v.export = nk.account_export_id(a)`,
-		`nk.account_import_id(v.export, c)`, notOptimised),
+		`nk.account_import_id(v.export, c)`, inSteps),
 	reads(1, "nk.users_get_id", profiled, `nk.users_get_id({a, b, c})`),
 	reads(1, "nk.users_get_username", profiled, `nk.users_get_username({name .. "-a", name .. "-b"})`),
 	reads(1, "nk.users_get_random", profiled, `nk.users_get_random(3)`),
@@ -133,7 +141,8 @@ var tripCases = []tripCase{
 	reads(1, "ListStorageObjects, public", saved, "GET /v2/storage/$name?limit=10"),
 	writes(2, "nk.storage_write", saved, `nk.storage_write({save(a), save(b), save(c)})`),
 	writes(3, "nk.storage_write_retry", saved,
-		`nk.storage_write_retry({save(a)}, function() return {save(a)} end, 1)`, notOptimised),
+		`nk.storage_write_retry({save(a)}, function() return {save(a)} end, 1)`,
+		"a read, the script's function, and a write"),
 	writes(2, "nk.storage_delete", saved, `nk.storage_delete({save(a), save(b)})`),
 	reads(1, "nk.storage_read", saved, `nk.storage_read({save(a), save(b)})`),
 	reads(1, "nk.storage_list", saved, `nk.storage_list(a, name, 10)`),
@@ -187,8 +196,8 @@ var tripCases = []tripCase{
 	writes(2, "BlockFriends, a friend", befriended, "POST /v2/friend/block?ids=$b"),
 	writes(2, "BlockFriends, after a request", inviting, "POST /v2/friend/block?ids=$b"),
 	writes(3, "ImportFacebookFriends", `acquaint("facebook")`, `POST /v2/friend/facebook {"token":"480:$name:x"}`,
-		notOptimised),
-	writes(3, "ImportSteamFriends", `acquaint("steam")`, `POST /v2/friend/steam {"token":"480:$name:x"}`, notOptimised),
+		listsFirst),
+	writes(3, "ImportSteamFriends", `acquaint("steam")`, `POST /v2/friend/steam {"token":"480:$name:x"}`, listsFirst),
 	reads(1, "ListFriends", profiled+befriended+popular, "GET /v2/friend"),
 	reads(1, "ListFriends, one state", profiled+befriended, "GET /v2/friend?state=0"),
 	reads(4, "ListFriendsOfFriends", profiled+befriended, "GET /v2/friend/friends",
@@ -217,11 +226,12 @@ var tripCases = []tripCase{
 	writes(2, "UpdateGroup, rename", leader, `PUT /v2/group/$g {"name":"$name-owls"}`),
 	writes(2, "DeleteGroup", leader, "DELETE /v2/group/$g"),
 	writes(2, "JoinGroup", openGroup, "POST /v2/group/$g/join"),
-	writes(3, "JoinGroup, closed", closed, "POST /v2/group/$g/join", notOptimised),
+	writes(3, "JoinGroup, closed", closed, "POST /v2/group/$g/join", findsAdmins),
 	writes(2, "LeaveGroup", member, "POST /v2/group/$g/leave"),
 	writes(3, "LeaveGroup, withdraw a request", closed+`nk.group_user_join(g, a, "a")`, "POST /v2/group/$g/leave",
-		notOptimised),
-	writes(3, "LeaveGroup, the last member", owner, "POST /v2/group/$g/leave", notOptimised),
+		findsAdmins),
+	writes(3, "LeaveGroup, the last member", owner, "POST /v2/group/$g/leave",
+		"also finds and deletes the group's requests and bans"),
 	writes(2, "AddGroupUsers", owner, "POST /v2/group/$g/add?user_ids=$b&user_ids=$c"),
 	writes(2, "AddGroupUsers, accept", applied, "POST /v2/group/$g/add?user_ids=$b"),
 	writes(2, "KickGroupUsers", leader, "POST /v2/group/$g/kick?user_ids=$b"),
@@ -269,7 +279,7 @@ var tripCases = []tripCase{
 
 	// Purchases and subscriptions
 	writes(2, "ValidatePurchaseApple", "", `POST /v2/iap/purchase/apple {"receipt":"$apple"}`),
-	writes(3, "ValidatePurchaseGoogle", "", `POST /v2/iap/purchase/google {"purchase":"$google"}`, notOptimised),
+	writes(3, "ValidatePurchaseGoogle", "", `POST /v2/iap/purchase/google {"purchase":"$google"}`, acknowledges),
 	writes(2, "ValidatePurchaseHuawei", "",
 		`POST /v2/iap/purchase/huawei {"purchase":"$huawei","signature":"$signature"}`),
 	writes(2, "ValidatePurchaseFacebookInstant", "",
@@ -277,11 +287,11 @@ var tripCases = []tripCase{
 	writes(2, "ValidatePurchaseSamsung", "", `POST /v2/iap/purchase/samsung {"purchase_id":"$samsung"}`),
 	writes(2, "ValidateSubscriptionApple", "", `POST /v2/iap/subscription/apple {"receipt":"$apple_sub"}`),
 	writes(4, "ValidateSubscriptionGoogle", "", `POST /v2/iap/subscription/google {"receipt":"$google_sub"}`,
-		notOptimised),
+		addOns),
 	reads(1, "ListSubscriptions", renewing, "POST /v2/iap/subscription {}"),
 	reads(1, "GetSubscription", renewing, "GET /v2/iap/subscription/gems"),
 	writes(2, "nk.purchase_validate_apple", "", bought),
-	writes(3, "nk.purchase_validate_google", "", `nk.purchase_validate_google(a, v.google)`, notOptimised),
+	writes(3, "nk.purchase_validate_google", "", `nk.purchase_validate_google(a, v.google)`, acknowledges),
 	writes(2, "nk.purchase_validate_huawei", "", `nk.purchase_validate_huawei(a, v.signature, v.huawei)`),
 	writes(2, "nk.purchase_validate_facebook_instant", "", `nk.purchase_validate_facebook_instant(a, v.facebook)`),
 	writes(2, "nk.purchase_validate_samsung", "", `nk.purchase_validate_samsung(a, v.samsung)`),
@@ -292,7 +302,7 @@ var tripCases = []tripCase{
 	reads(1, "nk.purchases_list", bought, `nk.purchases_list(a)`),
 	reads(1, "nk.purchases_list, all players", bought, `nk.purchases_list()`),
 	writes(2, "nk.subscription_validate_apple", "", renewing),
-	writes(4, "nk.subscription_validate_google", "", `nk.subscription_validate_google(a, v.google_sub)`, notOptimised),
+	writes(4, "nk.subscription_validate_google", "", `nk.subscription_validate_google(a, v.google_sub)`, addOns),
 	reads(1, "nk.subscription_get_by_product_id", renewing, `nk.subscription_get_by_product_id(a, "gems")`),
 	reads(1, "nk.subscriptions_list", renewing, `nk.subscriptions_list(a)`),
 	writes(2, "purchase.record", "", `{"purchases":[{"transaction":"$name","user":"$a","product":"sword"}]}`),
@@ -304,17 +314,17 @@ var tripCases = []tripCase{
 	writes(2, "nk.notification_send, first", "", `nk.notification_send(a, "gift", {}, 1, nil, true)`),
 	writes(2, "nk.notification_send", notified, `nk.notification_send(a, "gift", {}, 1, b, true)`),
 	writes(0, "nk.notification_send, not stored", "", `nk.notification_send(a, "gift", {}, 1, nil, false)`),
-	writes(4, "nk.notifications_send", notified, `nk.notifications_send({`+
+	writes(2, "nk.notifications_send", notified, `nk.notifications_send({`+
 		`{user_id = a, subject = "won", content = {}, code = 1, persistent = true}, `+
-		`{user_id = b, subject = "lost", content = {}, code = 2, persistent = true}})`, notOptimised),
+		`{user_id = b, subject = "lost", content = {}, code = 2, persistent = true}})`),
 	reads(1, "nk.notifications_list", notified, `nk.notifications_list(a)`),
 	reads(1, "nk.notifications_get_id", notified, `nk.notifications_get_id({id}, a)`),
 	reads(1, "nk.notifications_get_id, no user", notified, `nk.notifications_get_id({id})`),
-	writes(3, "nk.notifications_update", notified,
-		`nk.notifications_update({{id = id, subject = "read"}})`, notOptimised),
+	writes(3, "nk.notifications_update", notified, `nk.notifications_update({{id = id, subject = "read"}})`,
+		findsUser),
 	writes(2, "nk.notifications_delete", notified, `nk.notifications_delete({{user_id = a, notification_id = id}})`),
 	writes(2, "nk.notifications_delete_id", notified, `nk.notifications_delete_id({id}, a)`),
-	writes(3, "nk.notifications_delete_id, no user", notified, `nk.notifications_delete_id({id})`, notOptimised),
+	writes(3, "nk.notifications_delete_id, no user", notified, `nk.notifications_delete_id({id})`, findsUser),
 	writes(2, "notification.send", notified, `{"users":["$a","$b"],`+gift+`}`),
 	reads(1, "notification.list", notified, `{"user":"$a"}`),
 	reads(1, "notification.get", notified, `{"user":"$a","ids":["$id"]}`),
@@ -325,7 +335,8 @@ var tripCases = []tripCase{
 	}),
 
 	// Broadcasts come last, so that the cases above run without any.
-	writes(6, "nk.notification_send_all", "", `nk.notification_send_all("news", {}, 1, true)`, notOptimised),
+	writes(6, "nk.notification_send_all", "", `nk.notification_send_all("news", {}, 1, true)`,
+		"also records its progress in pushing to online players"),
 	reads(2, "ListNotifications, with a broadcast", notified+announced, "GET /v2/notification?limit=10",
 		"the list of broadcasts is read only if there are new ones"),
 	writes(2, "DeleteNotifications, a broadcast", announced, "DELETE /v2/notification?ids=$id"),
@@ -336,7 +347,7 @@ var tripCases = []tripCase{
 // TestRoundTrips counts the database round trips of each operation on players' data. With -v it prints the table.
 //
 // Every run of a case uses new players. A run with an unexpected count is repeated, because a retry, the previous case
-// or the start of a deduplication period can change a single run. If no run matches, the shortest is reported.
+// or the start of a deduplication period can change a single run.
 func TestRoundTrips(t *testing.T) {
 	t.Parallel()
 	const runsMax = 5
@@ -346,9 +357,8 @@ func TestRoundTrips(t *testing.T) {
 		t.Run(c.name, func(t *testing.T) {
 			trips := n.measure(t, i, c)
 			for run := 1; run < runsMax && len(trips) != c.trips; run++ {
-				if again := n.measure(t, i, c); len(again) == c.trips || len(again) < len(trips) {
-					trips = again
-				}
+				t.Logf("run %d took %d round trips", run, len(trips))
+				trips = n.measure(t, i, c)
 			}
 			fmt.Fprintln(&table, strings.TrimSpace(fmt.Sprintf("%-42s %2d  %s", c.name, len(trips), c.reason)))
 			switch {

@@ -226,6 +226,7 @@ groups:
       - {limit: grid/notification.PageMax, bounds: "notifications in one reply", hit: INVALID_ARGUMENT}
       - {limit: grid/notification.DeletedMax, bounds: "notifications that one request deletes", hit: INVALID_ARGUMENT}
       - {limit: grid/notification.UsersMax, bounds: "recipients of one notification.send", hit: INVALID_ARGUMENT}
+      - {limit: grid/notification.MoreMax, bounds: "further notifications in one notification.send", hit: INVALID_ARGUMENT}
 
   - title: Groups
     limits:
