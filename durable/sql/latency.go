@@ -7,7 +7,7 @@ import (
 )
 
 // The longer a round trip takes, the more of them must be in flight, or requests would spend most
-// of their time waiting for a turn. On a near database, fewer and larger batches cost less CPU time.
+// of their time waiting for a turn. On a near database, larger batches cost less CPU time.
 const (
 	// batchEvery is the latency that justifies one more batch in flight.
 	batchEvery = time.Millisecond

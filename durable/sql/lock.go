@@ -5,6 +5,7 @@ import (
 	"maps"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/jackc/pgx/v5"
 
@@ -39,7 +40,7 @@ const (
 	// 7,000 locks for the whole server.
 	locksMax = record.RowsMax + 100
 
-	// waitForLocks also limits how long a frozen or unreachable node can keep the locks.
+	// waitForLocks also limits how long a node that freezes between round trips keeps the locks.
 	waitForLocks = `SELECT set_config('idle_in_transaction_session_timeout', '3s', TRUE), ` +
 		`count(CASE WHEN alone THEN pg_advisory_xact_lock(id) ` +
 		`ELSE pg_advisory_xact_lock_shared(id) END)` + fromLocks
@@ -57,15 +58,15 @@ var errRestart = errors.New("the transaction needs other locks")
 // needs records what the attempts at a write transaction have used so far.
 type needs struct {
 	owners map[record.Owner]bool // true if the lock must be exclusive
-	owned  bool                  // a table with owners
 	bulk   bool                  // a table without owners
 	wide   bool                  // rows of unknown owners, or of too many
+	last   *shape                // the table with owners that was used last, if any
 }
 
 // isolation returns the isolation that the transaction needs, as far as is known.
 func (x *tx) isolation() isolation {
 	switch n := x.needs; {
-	case !n.owned || x.store.pool.cockroach.Load():
+	case n.last == nil || x.store.pool.cockroach.Load():
 		return serializable
 	case n.bulk || n.wide || x.shapes.level < lockingLevel:
 		return fenced
@@ -79,7 +80,9 @@ func (x *tx) use(s *shape) bool {
 	if n == nil {
 		return false // a View
 	}
-	n.owned, n.bulk = n.owned || !s.Bulk, n.bulk || s.Bulk
+	if n.bulk = n.bulk || s.Bulk; !s.Bulk {
+		n.last = s
+	}
 	return x.isolation() == locking
 }
 
@@ -143,8 +146,19 @@ func (x *tx) opening() []string {
 	if x.needs == nil {
 		return []string{"BEGIN ISOLATION LEVEL SERIALIZABLE READ ONLY"}
 	}
-	x.began = x.isolation()
+	if x.began = x.isolation(); x.began == fenced && x.shapes.level >= lockingLevel {
+		x.store.logFence(x.needs)
+	}
 	return x.shapes.openings[x.began]
+}
+
+// logFence reports a transaction that holds up the others, at most once a minute.
+func (s *Store) logFence(n *needs) {
+	now, due := s.options.Clock.Micros(), s.nextFenceLog.Load()
+	if now >= due && s.nextFenceLog.CompareAndSwap(due, now+time.Minute.Microseconds()) {
+		s.options.Logger.Info("a large transaction holds up other database writes while it runs",
+			"table", n.last.Name, "owners", len(n.owners))
+	}
 }
 
 // openings returns the statements that begin each kind of write transaction. The name of

@@ -124,7 +124,8 @@ func testFrozenNode(t *testing.T, url string) {
 	must(t, s.Update(t.Context(), func(tx record.Tx) error {
 		return sit(tx, room, seat(1, 2, 0), func() {
 			once.Do(func() {
-				must(t, s.Update(t.Context(), func(tx record.Tx) error { return sit(tx, room, seat(1, 3, 0), func() {}) }))
+				other := func(tx record.Tx) error { return sit(tx, room, seat(1, 3, 0), func() {}) }
+				must(t, s.Update(t.Context(), other))
 			})
 		})
 	}))

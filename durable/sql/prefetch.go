@@ -20,10 +20,11 @@ type span struct {
 	index     int
 	low, high string
 	backward  bool
+	loose     bool
 }
 
 func spanOf(r *record.Range, b *record.Bounds) span {
-	return span{b.Index, pack.View(b.Low), pack.View(b.High), r.Backward}
+	return span{b.Index, pack.View(b.Low), pack.View(b.High), r.Backward, r.Loose}
 }
 
 // scanAhead is the least number of rows that a write transaction reads from a range. A batch of
@@ -165,8 +166,8 @@ func (x *tx) fetchedPage(s *shape, r *record.Range, b *record.Bounds) (record.Pa
 	return p.page(s.Table, b.Index), true
 }
 
-// reread makes the rows of a loose scan as reliable as those of a lookup. It drops the rows that
-// have left the range since they were scanned.
+// reread locks the rows of a loose scan and reads them again. It drops the rows that have left the
+// range since they were scanned.
 func (x *tx) reread(s *shape, b *record.Bounds, rows []*record.Row) ([]*record.Row, error) {
 	keys := make([][]record.Value, len(rows))
 	for i, row := range rows {

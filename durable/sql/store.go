@@ -47,6 +47,8 @@ type Store struct {
 	running   context.Context // cancelled by Close
 	stop      context.CancelFunc
 	nextSweep atomic.Int64 // next cleanup of throng_commits, in Unix µs
+
+	nextFenceLog atomic.Int64 // in Unix µs
 }
 
 // shapes holds the layouts of all tables at a feature level.

@@ -20,6 +20,17 @@ func prefetch(tx record.Tx, t *record.Table, keys ...uint64) error {
 	return tx.(record.Prefetcher).Prefetch(&p)
 }
 
+func getStep(table *record.Table, n uint64) func(record.Tx) error {
+	return func(tx record.Tx) error {
+		_, err := tx.Get(table, key(n)...)
+		return err
+	}
+}
+
+func putStep(table *record.Table, n uint64) func(record.Tx) error {
+	return func(tx record.Tx) error { return tx.Put(table, &record.Row{Key: key(n)}) }
+}
+
 // TestRoundTrips checks the number of round trips for each kind of transaction.
 func TestRoundTrips(t *testing.T) {
 	column := []record.Column{{Name: "n", Type: record.TypeUint}}
@@ -27,15 +38,7 @@ func TestRoundTrips(t *testing.T) {
 	p, through := postgres.NewProxy(t, postgres.Start(t).Empty(t))
 	p.Up(t)
 	s := mustOpen(t, through, lockingLevel, one, other)
-	get := func(table *record.Table, n uint64) func(record.Tx) error {
-		return func(tx record.Tx) error {
-			_, err := tx.Get(table, key(n)...)
-			return err
-		}
-	}
-	put := func(table *record.Table, n uint64) func(record.Tx) error {
-		return func(tx record.Tx) error { return tx.Put(table, &record.Row{Key: key(n)}) }
-	}
+	get, put := getStep, putStep
 	ahead := func(tx record.Tx) error {
 		var p record.Plan
 		p.Get(one, key(1)...)

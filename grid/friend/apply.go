@@ -21,28 +21,6 @@ type requester struct {
 	provider string // see ChangeRequest.Provider
 }
 
-// planChanges declares what apply reads for each of the other players.
-func planChanges(by requester, others []grid.ID, do change) *record.Plan {
-	var ids []grid.ID // of the notifications that the change may send or withdraw
-	for _, mine := range []State{unrelated, Received, Friend} {
-		if _, _, notify := do(mine, mine); notify != nil {
-			ids = append(ids, notify(by.user, by.name).ID)
-		}
-	}
-	if is, _, _ := do(Sent, Received); is != Sent {
-		ids = append(ids, notification.FriendRequest(by.user, by.name).ID)
-	}
-	p, user := new(record.Plan), record.UUID(by.user)
-	for _, other := range others {
-		p.Get(Table, user, record.UUID(other))
-		p.Get(Table, record.UUID(other), user)
-		p.Get(Counts, user)
-		p.Get(Counts, record.UUID(other))
-		notification.Plan(p, other, ids...)
-	}
-	return p
-}
-
 // apply changes the relationship between two users and sends the resulting notifications.
 func apply(tx *outbox.Tx, by requester, other grid.ID, do change) error {
 	mine, theirs, err := load(tx, by.user, other)
@@ -120,8 +98,7 @@ func replace(tx *outbox.Tx, s *side, was State, whose string) error {
 
 // dropOldest deletes the oldest friend request that a user has received.
 func dropOldest(tx record.Tx, user grid.ID) error {
-	page, err := tx.Scan(Table, record.Range{Index: byState, Limit: 1,
-		Prefix: []record.Value{record.UUID(user), record.Uint(uint64(Received))}})
+	page, err := tx.Scan(Table, requestsTo(user, 1))
 	if err != nil || len(page.Rows) == 0 {
 		return err
 	}
@@ -165,6 +142,13 @@ func leaveDirectStream(tx *outbox.Tx, user, other grid.ID) error {
 func DeleteUser(ctx context.Context, store record.Store, user grid.ID) error {
 	owned := record.Range{Prefix: []record.Value{record.UUID(user)}, Limit: rowsAtOnce}
 	return tables.Drain(ctx, store, Table, owned, func(tx record.Tx, page record.Page) error {
+		var p record.Plan
+		for _, row := range page.Rows {
+			planPair(&p, user, row.Key[1].UUID())
+		}
+		if err := tables.Prefetch(tx, &p); err != nil {
+			return err
+		}
 		for _, row := range page.Rows {
 			if err := end(tx, user, row.Key[1].UUID()); err != nil {
 				return err

@@ -113,6 +113,7 @@ func Apart(
 			for i, p := range some {
 				keys[i] = (&side{user: p[0], other: p[1]}).key()
 			}
+			record.Preload(r, record.Read{Table: Table, Keys: keys})
 			rows, err := r.GetMany(Table, keys...)
 			if err != nil {
 				return err

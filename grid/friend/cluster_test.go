@@ -36,6 +36,7 @@ func TestCluster(t *testing.T) {
 		all.Wait()
 	})
 	t.Run("streamer", c.befriendOnePlayer)
+	t.Run("streamer at the limit", c.befriendFullPlayer)
 	t.Run("deletion", c.deleteAmongRequests)
 	c.checkTables(t)
 }
@@ -202,6 +203,33 @@ func (c *cluster) befriendOnePlayer(t *testing.T) {
 		succeed(t, c.sendSteps(ids, tokens, some))
 	}
 	check(fmt.Sprintf("(%d,0,%d)", fans, fans))
+}
+
+// befriendFullPlayer sends requests to a player whose count claims that there is no room. Each replaces the oldest.
+func (c *cluster) befriendFullPlayer(t *testing.T) {
+	const early, late = 45, 40
+	ids, tokens := c.login(t, early+late+1)
+	star := ids[early+late]
+	var requests []step
+	for i := range early + late {
+		requests = append(requests, step{"POST friend", two{i, early + late}})
+	}
+	pad := func(n int) {
+		const update = "UPDATE friend_counts SET received = received + $1 WHERE user_id = $2"
+		if _, err := c.db.Exec(t.Context(), update, n, star.String()); err != nil {
+			t.Fatal(err)
+		}
+	}
+	succeed(t, c.sendSteps(ids, tokens, requests[:early]))
+	pad(friend.RelationsMax - early)
+	succeed(t, c.sendSteps(ids, tokens, requests[early:]))
+	pad(early - friend.RelationsMax)
+	kept := c.query(t, fmt.Sprintf("SELECT friend_id FROM friends WHERE user_id = '%v'", star))
+	for _, id := range ids[early : early+late] {
+		if len(kept) != early || !slices.Contains(kept, fmt.Sprintf("(%v)", id)) {
+			t.Fatalf("the player has %d requests, want %d including %v", len(kept), early, id)
+		}
+	}
 }
 
 // deleteAmongRequests deletes accounts while other players change their relationships with them.

@@ -20,6 +20,13 @@ const userRows = 20
 func DeleteUser(ctx context.Context, store record.Store, user grid.ID) error {
 	owned := record.Range{Index: ofUser, Prefix: []record.Value{record.UUID(user)}, Limit: userRows}
 	return tables.Drain(ctx, store, Members, owned, func(tx record.Tx, page record.Page) error {
+		var p record.Plan
+		for _, row := range page.Rows {
+			p.Get(Groups, row.Key[0])
+		}
+		if err := tables.Prefetch(tx, &p); err != nil {
+			return err
+		}
 		for _, row := range page.Rows {
 			if err := deleteMembership(tx, membershipOf(row)); err != nil {
 				return err

@@ -94,10 +94,8 @@ func (s *service) delete(
 		reply.Deleted = true
 		return x.remove()
 	}
-	// A large group would hold up a batch, so a deletion has a transaction of its own.
 	p := planCaller(c, r.Group)
 	p.Scan(Members, rowsOf(r.Group))
-	p.Alone = true
 	for more && err == nil {
 		err = outbox.Update(ctx, &s.Services, &p.Plan, step)
 	}

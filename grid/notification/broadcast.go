@@ -70,6 +70,10 @@ func (n *Notification) storeOnce(tx record.Tx) error {
 		return err
 	}
 	key := []record.Value{record.UUID(n.ID)}
+	// Senders of personal notifications read this row too, so none can slip past the scan.
+	if _, err := tx.Get(broadcastsTable, key...); err != nil {
+		return err
+	}
 	personal, err := tx.Scan(Table, record.Range{Index: byID, Prefix: key, Limit: 1, Loose: true})
 	if err != nil {
 		return err

@@ -43,7 +43,8 @@ var Feature = grid.Feature{
 	Events: events,
 	Since:  2,
 	Ops: func(s grid.Services) []grid.Op {
-		drop, change := Delete.CommittedBy(prepareDelete, remove), Edit.CommittedBy(prepareEdit, edit)
+		drop := Delete.CommittedBy(prepareDelete, remove)
+		change := Edit.CommittedBy(prepareEdit, edit)
 		drop.Reads, drop.SharedReads = removeReads, rosterReads
 		change.Reads = editReads
 		return []grid.Op{

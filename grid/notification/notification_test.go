@@ -296,6 +296,7 @@ func TestRefusals(t *testing.T) {
 func TestSendMore(t *testing.T) {
 	w := newWorld(t)
 	a, b := grid.ID{1}, grid.ID{2}
+	at := w.open(a)
 	r := &notification.SendRequest{Users: []grid.ID{a}, Notification: sample("won"),
 		More: []notification.Kept{{User: b, Notification: sample("lost")}, {User: a, Notification: sample("paid")}}}
 	for range 2 { // a retry adds nothing
@@ -307,6 +308,9 @@ func TestSendMore(t *testing.T) {
 		if got, _ := w.list(grid.Caller{User: user}, 10, nil); got != want {
 			t.Errorf("%v has %q, want %q", user, got, want)
 		}
+	}
+	if got := w.pushed[at]; len(got) != 2 || got[0].Subject != "won" {
+		t.Errorf("the pushes are %+v", got)
 	}
 	for _, spoil := range []func(){
 		func() { r.Users = nil }, // this must not become a broadcast

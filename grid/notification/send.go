@@ -34,7 +34,7 @@ type SendRequest struct {
 	// notification, or nil at the start. A retry repeats only that request's part of the broadcast.
 	Cursor []byte `codec:"cursor"`
 	// More lists up to MoreMax further notifications for the same transaction, each with its one
-	// recipient. It requires exactly one user in Users. Pushes to one user may arrive in any order.
+	// recipient. It requires exactly one user in Users.
 	More []Kept `codec:"omitempty"`
 }
 

@@ -40,7 +40,8 @@ var Feature = grid.Feature{
 		save := Record.CommittedBy(prepare(&s, readRecord), commitRecord)
 		mark := Deliver.CommittedBy(prepare(&s, readDeliver), commitDeliver)
 		save.Reads, mark.Reads = recordReads, deliverReads
-		return []grid.Op{save, List.ServedBy(readList, reader{s.Records}.list, appendListReply), mark}
+		list := List.ServedBy(readList, reader{s.Records}.list, appendListReply)
+		return []grid.Op{save, list, mark}
 	},
 	Tables: []*record.Table{
 		Purchases, Subscriptions, deliveries, unacknowledged, tasks, marks, tokens},

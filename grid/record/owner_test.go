@@ -10,7 +10,8 @@ import (
 // TestOwners pins the numbers that nodes lock, because a cluster may run two releases at once.
 func TestOwners(t *testing.T) {
 	table := &record.Table{Name: "t", Key: []record.Column{
-		{Name: "user", Type: record.TypeUUID}, {Name: "name", Type: record.TypeString}, {Name: "n", Type: record.TypeUint}}}
+		{Name: "user", Type: record.TypeUUID}, {Name: "name", Type: record.TypeString},
+		{Name: "n", Type: record.TypeUint}}}
 	key := []record.Value{record.UUID([16]byte{1}), record.String("a"), record.Uint(2)}
 	got := table.AppendOwners(nil, key)
 	table.Owners = [][]string{{"name", "n"}}

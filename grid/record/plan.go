@@ -1,6 +1,9 @@
 package record
 
-import "context"
+import (
+	"context"
+	"slices"
+)
 
 // A Plan declares what a write transaction will read, so that a database can lock and fetch it all
 // in one round trip. A read that is missing from the plan works, but costs another round trip.
@@ -10,8 +13,6 @@ type Plan struct {
 	Ranges []PlannedRange
 	// Then, if set, declares the reads that depend on these, for a second round trip.
 	Then func(r Reader, next *Plan) error
-	// Alone keeps a transaction that may be long out of the batches, and ignores Then.
-	Alone bool
 }
 
 // PlannedRow is a lookup in a Plan.
@@ -47,10 +48,11 @@ func (p *Plan) Scan(t *Table, r Range) {
 	}
 }
 
-// AppendOwners appends the owners that the transaction needs for itself, possibly repeating some.
-func (p *Plan) AppendOwners(all []Owner) []Owner {
+// AppendOwners appends the owners of the plan's reads, and removes duplicates. It includes the
+// owners of shared rows only if asked to.
+func (p *Plan) AppendOwners(all []Owner, shared bool) []Owner {
 	for _, r := range p.Rows {
-		if !r.Shared {
+		if shared || !r.Shared {
 			all = r.Table.AppendOwners(all, r.Key)
 		}
 	}
@@ -59,7 +61,8 @@ func (p *Plan) AppendOwners(all []Owner) []Owner {
 			all = append(all, owner)
 		}
 	}
-	return all
+	slices.Sort(all)
+	return slices.Compact(all)
 }
 
 // Prefetcher is implemented by the transactions of a database.
@@ -86,7 +89,7 @@ func Update(ctx context.Context, s Store, p *Plan, f func(Tx) error) error {
 	if p == nil || len(p.Rows)+len(p.Ranges) == 0 {
 		return s.Update(ctx, f)
 	}
-	if b, is := s.(Batcher); is && !p.Alone {
+	if b, is := s.(Batcher); is {
 		return b.Batch(ctx, p, f)
 	}
 	return s.Update(ctx, func(tx Tx) error {

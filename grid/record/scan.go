@@ -15,7 +15,8 @@ type Range struct {
 	Backward bool    // scan in descending order
 	Limit    int     // page size, 1 to RowsMax
 	// Loose lets a write transaction miss rows that others add to the range meanwhile, and get a
-	// short page. Without it, a scan whose prefix names no Owner may hold up all other writes.
+	// short page, so it cannot prove that a row is absent. Without it, a scan whose prefix names no
+	// Owner may hold up all other writes.
 	Loose bool
 }
 

@@ -14,8 +14,9 @@ type Table struct {
 	Columns []Column // non-key columns
 	Indexes []Index
 
-	// Owners lists the sets of key columns that say whom a row belongs to; the default is the first
-	// key column. Write transactions wait for each other only if they have a common Owner.
+	// Owners lists the sets of key columns that name a row's owners; the default is the first
+	// key column. Write transactions wait for each other only if they have a common Owner. An empty
+	// list suits a table that they write but never read.
 	Owners [][]string
 	// Bulk marks a table without owners, which only background work writes.
 	Bulk bool

@@ -173,7 +173,8 @@ func putRecent(tx record.Tx, keys [][]record.Value) error {
 
 // drop deletes the rows of a disabled change journal, and then unregisters the journal.
 func (j Journal) drop(ctx context.Context) error {
-	in := record.Range{Prefix: []record.Value{record.String(j.Collection)}, Limit: record.RowsMax}
+	in := record.Range{Prefix: []record.Value{record.String(j.Collection)}, Limit: record.RowsMax,
+		Loose: true} // nothing adds rows to a disabled journal
 	for more := true; more; {
 		err := changeJournals(ctx, j.Store, func(tx record.Tx, all map[string]listed) error {
 			if more = false; all[j.Collection].phase != dropping {

@@ -296,6 +296,7 @@ func (a *Archive) Read(
 
 func (a *Archive) page(r record.Range) (page record.Page, err error) {
 	err = a.store.View(context.Background(), func(rd record.Reader) (err error) {
+		record.Preload(rd, record.Read{Table: Table, Range: r})
 		page, err = rd.Scan(Table, r)
 		return err
 	})

@@ -136,7 +136,9 @@ type budgetedBatcher struct {
 }
 
 // Batch implements record.Batcher.
-func (s *budgetedBatcher) Batch(ctx context.Context, p *record.Plan, f func(record.Tx) error) error {
+func (s *budgetedBatcher) Batch(
+	ctx context.Context, p *record.Plan, f func(record.Tx) error,
+) error {
 	err := transact(ctx, s.writes, func() error { return s.batcher.Batch(ctx, p, f) })
 	noteWrite(ctx, err)
 	return err

@@ -56,6 +56,15 @@ func Delete(tx record.Tx, t *record.Table, rows []*record.Row) error {
 	return nil
 }
 
+// Prefetch lets a database read a plan's rows in one round trip, in a transaction that is not
+// batched.
+func Prefetch(tx record.Tx, p *record.Plan) error {
+	if database, is := tx.(record.Prefetcher); is {
+		return database.Prefetch(p)
+	}
+	return nil
+}
+
 // Drain empties a range of rows, using one transaction per page. The remove callback must delete
 // every row of its page, because each transaction scans from the start of the range. The callback
 // runs at least once, even if the range is empty.

@@ -28,8 +28,8 @@ func (g *group) expire(tx record.Tx) error {
 	return g.expiry.expireAt(tx, g.now, g.rows.renewed*expiresMax)
 }
 
-// keepExpiry records the progress of a group whose transaction has committed. On a database the scan
-// would delay the group by two round trips, so it gets a transaction of its own.
+// keepExpiry records the progress of a group whose transaction has committed. On a database the
+// scan would delay the group by two round trips, so it gets a transaction of its own.
 func (g *group) keepExpiry() {
 	c, now := g.committer, g.now
 	if !g.database {

@@ -39,7 +39,9 @@ type batcher struct {
 }
 
 // Records returns Options.Records as a store whose batches share the queue of s.
-func (s Shards) Records() record.Batcher { return batcher{s.committer.options.Records, s.committer} }
+func (s Shards) Records() record.Batcher {
+	return batcher{s.committer.options.Records, s.committer}
+}
 
 // Batch implements record.Batcher.
 func (b batcher) Batch(ctx context.Context, p *record.Plan, run func(record.Tx) error) error {

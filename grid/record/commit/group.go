@@ -51,6 +51,11 @@ func (g *group) serve(requests []*request) {
 	g.requests, g.failed, g.broken = requests, nil, nil
 	began := g.committer.options.Clock.Micros()
 	err := g.commit()
+	if half := len(requests) / 2; err == errWide {
+		g.serve(requests[:half])
+		g.serve(requests[half:])
+		return
+	}
 	broken := g.broken != nil && errors.Is(err, g.broken) // and not by a failure of the store
 	if at := len(g.ends); broken && len(requests) > 1 {
 		g.serve(requests[:at])

@@ -45,11 +45,12 @@ func (l *load) overdue(now int64) time.Duration {
 }
 
 // admit counts a new write, or refuses it. The client is zero for a write without a request id.
-func (l *load) admit(client grid.ID, now int64) error {
+// Overdue groups matter only if no other can start, because they may be waiting for a single lock.
+func (l *load) admit(client grid.ID, now int64, saturated bool) error {
 	s := &l.stats
 	wait := time.Duration(s.Waiting/l.size) * l.typical()
 	long := wait > queueWait/2 && client != grid.ID{}
-	hangs := l.overdue(now) > queueWait || l.hung && l.overdue(now) > queueWait/8
+	hangs := saturated && l.overdue(now) > queueWait || l.hung && l.overdue(now) > queueWait/8
 	if hangs || wait > queueWait || long && l.senders[client] {
 		s.Refused++
 		return budget.Refusal(queueName, s.Refused)

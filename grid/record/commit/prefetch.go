@@ -1,6 +1,7 @@
 package commit
 
 import (
+	"errors"
 	"slices"
 
 	"github.com/thronggrid/throng/grid/record"
@@ -60,19 +61,38 @@ func (a *prefetch) begin(now int64, requests []*request) {
 	}
 }
 
-// fetch lets a database prefetch the planned reads, and then those that depend on them.
+// errWide splits a group that needs too many locks, because a database would hold up all other
+// writes for it.
+var errWide = errors.New("the group has too many owners")
+
+// fetch lets a database prefetch the planned reads, and then the reads that depend on them.
 func (a *prefetch) fetch(tx record.Tx, database record.Prefetcher, requests []*request) error {
 	var next record.Plan
-	err := database.Prefetch(&a.plan)
-	for _, r := range requests {
-		if then := r.plan.Then; then != nil && err == nil {
-			_ = then(tx, &next) // the write itself will meet the same error
-		}
+	wide := func() bool {
+		return len(requests) > 1 && len(a.plan.Rows)+len(next.Rows) > groupWritesMax &&
+			len(next.AppendOwners(a.plan.AppendOwners(nil, true), true)) > groupOwnersMax
 	}
-	if err != nil {
+	if wide() {
+		return errWide
+	}
+	if err := database.Prefetch(&a.plan); err != nil {
 		return err
 	}
+	for _, r := range requests {
+		if r.plan.Then != nil {
+			planNext(tx, r, &next)
+		}
+	}
+	if len(next.Rows) > 0 && wide() {
+		return errWide
+	}
 	return database.Prefetch(&next)
+}
+
+// planNext calls Plan.Then. It ignores an error or panic, which the write itself will meet again.
+func planNext(tx record.Tx, r *request, next *record.Plan) {
+	defer func() { _ = recover() }()
+	_ = r.plan.Then(tx, next)
 }
 
 // load prefetches the planned rows from an embedded store, up to aheadBytes. Writes read the rest

@@ -29,15 +29,14 @@ func (r *request) bytes() int {
 
 // enqueue adds a write to the queue. It does not start a transaction.
 func (c *committer) enqueue(r *request) error {
-	r.owners = r.plan.AppendOwners(r.owners)
-	slices.Sort(r.owners)
-	r.owners, r.came = slices.Compact(r.owners), c.options.Clock.Micros()
+	r.owners, r.came = r.plan.AppendOwners(r.owners, false), c.options.Clock.Micros()
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if c.mu.bytes+r.bytes() > QueueBytesMax {
 		return errQueueFull
 	}
-	if err := c.mu.load.admit(r.id.Client, r.came); err != nil {
+	saturated := c.mu.groups >= c.options.Groups()
+	if err := c.mu.load.admit(r.id.Client, r.came, saturated); err != nil {
 		return err
 	}
 	c.mu.waiting, c.mu.bytes = append(c.mu.waiting, r), c.mu.bytes+r.bytes()

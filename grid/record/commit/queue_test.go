@@ -26,7 +26,8 @@ type farStore struct {
 
 	mu           sync.Mutex
 	transactions int
-	done         []string // each write's name and the second in which it ended
+	stuck        time.Duration // how much longer the next transaction takes
+	done         []string      // each write's name and the second in which it ended
 }
 
 func newFarStore(t *testing.T) *farStore {
@@ -43,8 +44,10 @@ func newFarStore(t *testing.T) *farStore {
 func (s *farStore) Update(ctx context.Context, f func(record.Tx) error) error {
 	s.mu.Lock()
 	s.transactions++
+	took := time.Second + s.stuck
+	s.stuck = 0
 	s.mu.Unlock()
-	time.Sleep(time.Second)
+	time.Sleep(took)
 	return s.Store.Update(ctx, f)
 }
 
@@ -138,5 +141,71 @@ func TestLaterSharesATransaction(t *testing.T) {
 		s.want(t, 1, 3, "a@1 OK")
 		s.shards.Records().Later(later)
 		s.want(t, 2, 5, "a@1 OK")
+	})
+}
+
+// widestStore is a database that records the most locks that one of its transactions needed.
+type widestStore struct {
+	record.Store
+	widest int
+}
+
+type widestTx struct {
+	record.Tx
+	store  *widestStore
+	owners []record.Owner
+}
+
+func (s *widestStore) Update(ctx context.Context, f func(record.Tx) error) error {
+	return s.Store.Update(ctx, func(tx record.Tx) error { return f(&widestTx{Tx: tx, store: s}) })
+}
+
+func (x *widestTx) Prefetch(p *record.Plan) error {
+	x.owners = p.AppendOwners(x.owners, true)
+	x.store.widest = max(x.store.widest, len(x.owners))
+	return nil
+}
+
+// TestWideGroupsAreSplit queues writes whose many locks become known only once they are in a group.
+func TestWideGroupsAreSplit(t *testing.T) {
+	for _, dependent := range []bool{false, true} {
+		synctest.Test(t, func(t *testing.T) {
+			s := newFarStore(t)
+			database := &widestStore{Store: s.Store}
+			s.Store = database
+			s.pay(t.Context(), "a", 1, "hot")
+			for i := range 20 {
+				var p record.Plan
+				wide := func(_ record.Reader, p *record.Plan) error {
+					for j := range 100 {
+						p.Share(accounts, record.String(fmt.Sprint(i, j, "")))
+					}
+					return nil
+				}
+				if p.Get(accounts, record.String("hot")); dependent {
+					p.Then = wide
+				} else {
+					_ = wide(nil, &p)
+				}
+				go record.Update(t.Context(), s.shards.Records(), &p, func(tx record.Tx) error {
+					_, err := add(tx, 0, addBody("hot", 1), nil)
+					return err
+				})
+			}
+			if s.want(t, 8, 21, "a@1 OK"); database.widest != 501 {
+				t.Errorf("a transaction needed %d locks", database.widest)
+			}
+		})
+	}
+}
+
+func TestStuckGroupRefusesNobody(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		s := newFarStore(t)
+		s.stuck = 9 * time.Second
+		s.pay(t.Context(), "a", 1, "locked")
+		time.Sleep(3 * time.Second)
+		s.pay(t.Context(), "b", 1, "hot")
+		s.want(t, 2, 1, "a@10 OK", "b@4 OK")
 	})
 }

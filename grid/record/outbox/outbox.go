@@ -1,6 +1,7 @@
 package outbox
 
 import (
+	"bytes"
 	"context"
 	"slices"
 	"time"
@@ -17,6 +18,7 @@ var Table = &record.Table{
 	Name:    "outbox",
 	Key:     []record.Column{{Name: "id", Type: record.TypeUUID}},
 	Columns: []record.Column{{Name: "created", Type: record.TypeInt}},
+	Owners:  [][]string{},
 }
 
 // deliveryMax is how long Update waits for its commands to be delivered to slots.
@@ -65,9 +67,15 @@ func Update(ctx context.Context, s *grid.Services, p *record.Plan, f func(*Tx) e
 			break // the Sweeper delivers the remaining commands later
 		}
 	}
-	return call.Each(len(done.pushes), func(i int) error {
-		e := &done.pushes[i]
-		_, _ = push.Sender{Calls: s.Calls, Gateways: s.Gateways}.User(ctx, e.user, e.kind, e.body)
+	all, to := done.pushes, push.Sender{Calls: s.Calls, Gateways: s.Gateways}
+	slices.SortStableFunc(all, func(a, b pushed) int { return bytes.Compare(a.user[:], b.user[:]) })
+	return call.Each(len(all), func(i int) error {
+		// The call for a user's first push sends them all, so that they stay in order.
+		if user := all[i].user; i == 0 || all[i-1].user != user {
+			for ; i < len(all) && all[i].user == user; i++ {
+				_, _ = to.User(ctx, user, all[i].kind, all[i].body)
+			}
+		}
 		return nil
 	})
 }
@@ -99,8 +107,8 @@ func (tx *Tx) SendLast(key []byte, kind grid.Kind, body []byte) error {
 	return err
 }
 
-// Push queues an event, one msgpack array, for all of a user's sessions. Pushes are unordered. Push
-// retains body.
+// Push queues an event, one msgpack array, for all of a user's sessions. Each user's pushes stay
+// in order. Push retains body.
 func (tx *Tx) Push(user grid.ID, kind grid.Kind, body []byte) {
 	tx.pushes = append(tx.pushes, pushed{user, kind, body})
 }

@@ -53,8 +53,8 @@ func Start(s grid.Services, log *slog.Logger) *Sweeper {
 	return w
 }
 
-// Close stops the Sweeper. It waits briefly until the rows of delivered commands are deleted, so
-// that no other node sends them again.
+// Close stops the Sweeper. It also starts the queued deletions of delivered commands, so that no
+// other node sends them again.
 func (w *Sweeper) Close() {
 	w.stop()
 	if b, is := w.services.Records.(record.Batcher); is {

@@ -2,6 +2,8 @@ package nk
 
 import (
 	"context"
+	"fmt"
+	"slices"
 	"time"
 
 	"github.com/thronggrid/throng/grid"
@@ -40,17 +42,16 @@ func notificationsSend(c Call) {
 	for i := range all {
 		c.replayable().Random(all[i].Notification.ID[:])
 	}
-	for len(all) > 0 {
-		// A player's second notification starts a new request, so that the pushes stay in order.
-		r, seen := all[0], map[grid.ID]bool{all[0].Users[0]: true}
-		for all = all[1:]; len(all) > 0 && len(r.More) < notification.MoreMax; all = all[1:] {
-			next := notification.Kept{User: all[0].Users[0], Notification: all[0].Notification}
-			if seen[next.User] {
-				break
-			}
-			r.More, seen[next.User] = append(r.More, next), true
+	failure, sent := "failed to send notifications", 0
+	for some := range slices.Chunk(all, 1+notification.MoreMax) {
+		r := some[0]
+		for _, next := range some[1:] {
+			r.More = append(r.More,
+				notification.Kept{User: next.Users[0], Notification: next.Notification})
 		}
-		must(c, "failed to send notifications", notification.Send, &r)
+		must(c, failure, notification.Send, &r)
+		sent += len(some)
+		failure = fmt.Sprintf("failed to send notifications after the first %d", sent)
 	}
 }
 

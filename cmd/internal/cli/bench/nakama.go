@@ -85,7 +85,8 @@ func addNakamaSetup(c *command, o *nakama.Options) {
 	f.DurationVar(&o.DatabaseDelay, "database-delay", 0,
 		"round-trip `time` to add between each server and its database; implies --rounds 3")
 	f.DurationVar(&o.NodeDelay, "node-delay", 0, "round-trip `time` to add between the nodes")
-	c.intFlag(&o.Nodes, "nodes", 1, process.NodesMax, "`number` of nodes of Throng on PostgreSQL")
+	c.intFlag(&o.Nodes, "nodes", 1, process.NodesMax,
+		"`number` of nodes of Throng on PostgreSQL, up to 9")
 	c.intFlag(&o.InFlight, "in-flight", 1, nakama.AccountsMin, "`number` of requests in flight")
 	delayed := func() bool { return o.DatabaseDelay > 0 }
 	c.defaultIf(delayed, "rounds", 3)
@@ -95,7 +96,8 @@ func addNakamaSetup(c *command, o *nakama.Options) {
 	c.reject("--node-delay: want 0 to 50ms", func() bool { return bad(o.NodeDelay) })
 	c.reject("--database-delay: the embedded store has no database; leave it out of --servers",
 		func() bool { return delayed() && slices.Contains(o.Servers, nakama.Embedded) })
-	c.reject("--node-delay needs --nodes", func() bool { return o.NodeDelay > 0 && o.Nodes == 1 })
+	c.reject("--node-delay needs --nodes of 2 or more",
+		func() bool { return o.NodeDelay > 0 && o.Nodes == 1 })
 	c.reject("--nodes needs postgres in --servers",
 		func() bool { return o.Nodes > 1 && !slices.Contains(o.Servers, nakama.Postgres) })
 }

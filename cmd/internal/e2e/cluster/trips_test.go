@@ -366,6 +366,8 @@ func TestRoundTrips(t *testing.T) {
 				t.Errorf("%d round trips, want %d:%s", len(trips), c.trips, describeTrips(trips))
 			case len(trips) > 0 && changesData(trips) != (c.limit == writeTripsMax):
 				t.Errorf("a write must change data, and a read must not:%s", describeTrips(trips))
+			case strings.Contains(strings.Join(slices.Concat(trips...), ";"), "IN SHARE MODE"):
+				t.Errorf("a transaction holds up all other writes:%s", describeTrips(trips))
 			case (c.trips > c.limit) != (c.reason != ""):
 				t.Errorf("a case needs a reason exactly if it takes more than %d round trips", c.limit)
 			}
