@@ -84,8 +84,8 @@ func lookup(user, id grid.ID) record.Read {
 	if user != (grid.ID{}) {
 		return record.Read{Table: Table, Keys: tables.Keys([]grid.ID{id}, record.UUID(user))}
 	}
-	return record.Read{Table: Table,
-		Range: record.Range{Index: byID, Prefix: []record.Value{record.UUID(id)}, Limit: 2}}
+	return record.Read{Table: Table, Range: record.Range{Index: byID,
+		Prefix: []record.Value{record.UUID(id)}, Limit: 2, Loose: true}}
 }
 
 // find returns a personal notification and its row, or a nil row if it does not exist. If user is
@@ -95,7 +95,6 @@ func find(r record.Reader, user, id grid.ID) (row *record.Row, n Notification, e
 		row, err = r.Get(Table, read.Keys[0]...)
 	} else {
 		var page record.Page
-		read.Range.Loose = true
 		page, err = r.Scan(Table, read.Range)
 		if len(page.Rows) > 1 {
 			return nil, n, errAmbiguous(id)

@@ -103,7 +103,7 @@ var tripCases = []tripCase{
 	writes(2, "UpdateAccount, first", "", `PUT /v2/account {"location":"Oslo"}`),
 	writes(2, "UpdateAccount", profiled, `PUT /v2/account {"location":"Oslo","display_name":"Ann"}`),
 	writes(0, "UpdateAccount, username", profiled, `PUT /v2/account {"username":"$name"}`),
-	writes(46, "DeleteAccount", veteran, "DELETE /v2/account", inSteps),
+	writes(44, "DeleteAccount", veteran, "DELETE /v2/account", inSteps),
 	reads(1, "GetUsers", profiled+befriended, "GET /v2/user?ids=$b&ids=$c&usernames=$name-a"),
 	writes(0, "nk.authenticate_custom", "", `nk.authenticate_custom(name)`),
 	writes(0, "nk.link_device", "", linked),
@@ -111,7 +111,7 @@ var tripCases = []tripCase{
 	reads(1, "nk.account_get_id", profiled+paid, `nk.account_get_id(a)`),
 	reads(1, "nk.accounts_get_id", profiled+paid, `nk.accounts_get_id({a, b, c})`),
 	writes(2, "nk.account_update_id", profiled, `nk.account_update_id(a, {level = 2}, name)`),
-	writes(46, "nk.account_delete_id", veteran, `nk.account_delete_id(a)`, inSteps),
+	writes(44, "nk.account_delete_id", veteran, `nk.account_delete_id(a)`, inSteps),
 	reads(9, "nk.account_export_id", veteran, `nk.account_export_id(a)`,
 		"it reads each kind of data in turn"),
 	writes(5, "nk.account_import_id", profiled+paid+saved+`v.export = nk.account_export_id(a)`,
@@ -335,7 +335,7 @@ var tripCases = []tripCase{
 	}),
 
 	// Broadcasts come last, so that the cases above run without any.
-	writes(6, "nk.notification_send_all", "", `nk.notification_send_all("news", {}, 1, true)`,
+	writes(7, "nk.notification_send_all", "", `nk.notification_send_all("news", {}, 1, true)`,
 		"also records its progress in pushing to online players"),
 	reads(2, "ListNotifications, with a broadcast", notified+announced, "GET /v2/notification?limit=10",
 		"the list of broadcasts is read only if there are new ones"),
