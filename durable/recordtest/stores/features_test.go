@@ -16,12 +16,13 @@ func TestFeaturesOnADatabase(t *testing.T) {
 	proxy.Conflicts.Store(100)
 	proxy.Delays.Store(1000)
 	proxy.Up(t)
+	const skip = "-skip=^TestCluster$" // those tests start a database of their own
 	for _, args := range [][]string{
 		{"./grid/profile", "./grid/notification", "./grid/purchase"},
 		{"./grid/storage", "./grid/index", "./grid/wallet", "./grid/friend", "./grid/group",
 			"./grid/chat/history", "./grid/record/commit", "./grid/account", "-rapid.checks=5", "-rapid.nofailfile"},
 	} {
-		c := exec.Command("go", append([]string{"test", "-count=1", "-vet=off", "-p=1"}, args...)...)
+		c := exec.Command("go", append([]string{"test", "-count=1", "-vet=off", "-p=1", skip}, args...)...)
 		c.Dir, c.Env = "../../..", append(os.Environ(), stores.Variable+"="+through)
 		if out, err := c.CombinedOutput(); err != nil {
 			t.Errorf("%v\n%s", err, out)

@@ -313,19 +313,23 @@ func TestClientsExpire(t *testing.T) {
 		}
 		return counts
 	}
-	for i := range 20 {
+	for i := range 65 {
 		write(byte(i))
 	}
 	w.now += 11 * 60 * 1e6
 	write(0) // client 0 writes again, so it must not expire
-	if n := rows(); n != [2]int{20, 20} {
+	if n := rows(); n != [2]int{65, 65} {
 		t.Errorf("%d clients after one period", n)
 	}
 	w.now += 10 * 60 * 1e6
-	for i := range 10 {
+	for i := range 32 {
 		write(byte(100 + i))
 	}
-	if n := rows(); n != [2]int{11, 11} {
+	// A database deletes 64 at a time, in the background.
+	for end := time.Now().Add(time.Minute); rows()[0] > 33 && time.Now().Before(end); {
+		time.Sleep(time.Millisecond)
+	}
+	if n := rows(); n != [2]int{33, 33} {
 		t.Errorf("%d clients, want only clients from the last two periods", n)
 	}
 }

@@ -2,6 +2,7 @@ package deploy_test
 
 import (
 	"fmt"
+	"io"
 	"math/rand/v2"
 	"net/http"
 	"os"
@@ -38,6 +39,7 @@ type pod struct {
 	process *process.Process
 	status  string    // last reported phase and readiness
 	passed  time.Time // when the probes last passed
+	reason  string    // why the last probe failed
 }
 
 const (
@@ -151,7 +153,12 @@ func (k *kubelet) probe(p *pod) bool {
 		if err != nil {
 			return false
 		}
+		body, _ := io.ReadAll(response.Body)
 		if response.Body.Close(); response.StatusCode != http.StatusOK {
+			if reason := string(body); reason != p.reason {
+				p.reason = reason
+				k.Log(p.Metadata.Name, path, reason)
+			}
 			return false
 		}
 	}
