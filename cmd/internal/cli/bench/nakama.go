@@ -16,8 +16,8 @@ import (
 const nakamaHelp = `Compare Throng with Nakama on sixteen workloads, using the same client and the
 same modules. Throng runs on its embedded store and on PostgreSQL. The servers
 take turns, and every answer is checked. The report gives the rate, the latency
-and the CPU time per operation, including the database's. Takes about 14
-minutes, or 5 with --database-delay. Needs Linux and an installed PostgreSQL.
+and the CPU time per operation, including the database's. Takes about 18
+minutes, or 6 with --database-delay. Needs Linux and an installed PostgreSQL.
 
 The run starts Nakama from --nakama, or from PATH if none is running. To start
 it yourself, use this machine, the benchmark's modules and a new database:
