@@ -24,7 +24,7 @@ func (g *group) expire(tx record.Tx) error {
 	if g.database {
 		return nil
 	}
-	g.expiry = g.committer.expiry // only one group runs at a time
+	g.expiry = *g.committer.expiry.Load()
 	return g.expiry.expireAt(tx, g.now, g.rows.renewed*expiresMax)
 }
 
@@ -33,7 +33,7 @@ func (g *group) expire(tx record.Tx) error {
 func (g *group) keepExpiry() {
 	c, now := g.committer, g.now
 	if !g.database {
-		c.expiry = g.expiry
+		c.expiry.Store(new(g.expiry))
 	} else if c.expiries.Add(int64(g.rows.renewed*expiresMax)) >= expiresAtOnce &&
 		!c.expiring.Swap(true) {
 		limit := int(min(c.expiries.Swap(0), record.RowsMax))
@@ -41,10 +41,10 @@ func (g *group) keepExpiry() {
 			defer c.expiring.Store(false)
 			var next expiry
 			if c.options.Records.Update(context.Background(), func(tx record.Tx) error {
-				next = c.expiry
+				next = *c.expiry.Load()
 				return next.expireAt(tx, now, limit)
 			}) == nil {
-				c.expiry = next
+				c.expiry.Store(&next)
 			}
 		}()
 	}

@@ -48,9 +48,9 @@ type committer struct {
 
 	filled chan struct{} // ends c.await
 
-	expiry   expiry       // progress of deleting expired clients
-	expiries atomic.Int64 // how many clients a database should delete next
-	expiring atomic.Bool  // a goroutine is deleting them, and owns c.expiry
+	expiry   atomic.Pointer[expiry] // progress of deleting expired clients
+	expiries atomic.Int64           // how many clients a database should delete next
+	expiring atomic.Bool            // a goroutine is deleting them
 
 	mu struct {
 		sync.Mutex
@@ -78,6 +78,7 @@ func Over(s grid.Shards, o Options) Shards {
 		o.Groups = func() int { return 1 }
 	}
 	c := &committer{options: o, filled: make(chan struct{}, 1)}
+	c.expiry.Store(new(expiry))
 	c.mu.load.size, c.mu.busy = groupWritesMax, map[record.Owner]int{}
 	if o.Budgets != nil {
 		o.Budgets.Include(c.stats)
