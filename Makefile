@@ -73,11 +73,11 @@ synctested = $(shell go list -f '{{.ImportPath}} {{.TestImports}} {{.XTestImport
 	./shard/... ./durable/... ./grid/... ./netio/... | grep $(1) testing/synctest | cut -d ' ' -f 1)
 
 # Go 1.26's race detector crashes when two timers of a synctest bubble fire at once, so those tests
-# run on one CPU.
+# run on one CPU. TestCluster would spend most of its time limit on building the server.
 race: ## Run the tests of the server's packages and the abuse tests with the race detector
 	@.ci/test-needs
 	CGO_ENABLED=1 go test -race -vet=off -cpu 1 -timeout 20m $(call synctested)
-	CGO_ENABLED=1 go test -race -vet=off $(call synctested,-v)
+	CGO_ENABLED=1 go test -race -vet=off -skip '^TestCluster$$' $(call synctested,-v)
 	CGO_ENABLED=1 go test -race -vet=off -run Share ./lua ./lua/sandbox
 	CGO_ENABLED=1 go test -race -vet=off ./js
 	CGO_ENABLED=1 go test -count=1 -race -vet=off -parallel 1 -run '^TestAbuse' ./cmd/internal/e2e/abuse
