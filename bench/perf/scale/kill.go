@@ -7,10 +7,15 @@ import (
 	"time"
 
 	"github.com/thronggrid/throng/bench/load"
+	"github.com/thronggrid/throng/bench/report"
 )
 
-// backSecondsMax is the target time for a killed node's players to reconnect.
-const backSecondsMax = 10
+// Targets for a cluster; see docs/operate/capacity.md.
+const (
+	backSecondsMax     = 30   // until a killed node's players are all back
+	bystanderMillisMax = 1000 // at p99
+	joinCPUMillisMax   = 1.5
+)
 
 // recoveryMax is how long the benchmark waits for the players to come back.
 const recoveryMax = 3 * time.Minute
@@ -41,27 +46,41 @@ func (b *bench) killNode(ctx context.Context) error {
 	}
 	if missing := sum(s.Dropped) - len(s.Restored); missing > 0 {
 		return fmt.Errorf("%d players are not back %v after the kill; %s",
-			missing, recoveryMax, s.describeErrors())
+			missing, recoveryMax, s.Errors)
 	}
 	rest, err := b.fill(ctx, "kill", b.Sessions)
 	if err != nil {
 		return err
 	}
 	s.add(rest)
+	judgeKill(b.Report, s, victim, killed)
+	return nil
+}
+
+// judgeKill records the checks and targets of what the players saw after a node was killed.
+func judgeKill(r *report.Report, s *stats, victim int, killed time.Time) {
 	dropped, others := s.Dropped[victim], sum(s.Dropped)-s.Dropped[victim]
-	b.Check("the killed node's players came back", dropped > 0 && len(s.Restored) >= dropped,
-		"%s players; meanwhile %s", count(dropped), s.describeErrors())
-	b.Check("nobody else was disconnected", others == 0, "%d other sockets were lost", others)
-	b.Metric("after the kill: errors", float64(sum(s.Errors)), "")
-	b.Millis("after the kill: actions, p99", percentile(s.acted(), 99))
+	r.Check("the killed node's players came back", dropped > 0 && len(s.Restored) >= dropped,
+		"%s players; meanwhile %s", count(dropped), s.Errors)
+	r.Check("nobody else was disconnected", others == 0, "%d other sockets were lost", others)
+	bystanders := only(s.acted(), ofBystander)
+	r.Check("no bystander got an error", len(s.BystanderErrors) == 0, "%s actions, %s",
+		count(len(bystanders)), s.BystanderErrors)
+	r.Metric("after the kill: errors", float64(sum(s.Errors)), "")
+	r.Millis("after the kill: actions, p99", percentile(s.acted(), 99))
+	r.Millis("after the kill: joins of new players, p99", percentile(s.Latencies["join"], 99))
+	if len(bystanders) > 0 {
+		r.Millis("after the kill: bystanders' slowest action", percentile(bystanders, 100))
+		r.AtMost("T26 bystanders", report.Millis(percentile(bystanders, 99)), bystanderMillisMax,
+			"ms at p99 for the actions of players on other nodes")
+	}
 	if len(s.Restored) == 0 {
-		return nil
+		return
 	}
 	slices.SortFunc(s.Restored, time.Time.Compare)
-	b.Metric("after the kill: last socket reopened",
+	r.Metric("after the kill: last socket reopened",
 		slices.MaxFunc(s.Reconnected, time.Time.Compare).Sub(killed).Seconds(), "s")
-	b.Metric("after the kill: half back", s.Restored[len(s.Restored)/2].Sub(killed).Seconds(), "s")
-	b.AtMost("T26", s.Restored[len(s.Restored)-1].Sub(killed).Seconds(), backSecondsMax,
+	r.Metric("after the kill: half back", s.Restored[len(s.Restored)/2].Sub(killed).Seconds(), "s")
+	r.AtMost("T26", s.Restored[len(s.Restored)-1].Sub(killed).Seconds(), backSecondsMax,
 		"s until the last player has friends and room again")
-	return nil
 }

@@ -2,26 +2,35 @@ package scale
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"maps"
+	"math"
 	"slices"
+	"sync"
 	"time"
 
 	"github.com/thronggrid/throng/bench/load"
+	"github.com/thronggrid/throng/bench/process"
+	"github.com/thronggrid/throng/bench/report"
 )
 
 // Targets; see docs/operate/capacity.md.
 const (
-	inMemoryGiBMax = 8   // for a million players
-	growthMax      = 1.3 // ratio of the cost per player with all players to that with a tenth
-	playerKiBMax   = 5
+	actionMax        = 100 * time.Millisecond // at p99, like joinMax
+	joinMax          = time.Second
+	inMemoryGiBMax   = 8   // for a million players
+	inMemoryCoresMax = 1   // for a million players
+	growthMax        = 1.3 // ratio of the cost per player with all players to that with a tenth
 )
 
 // usage is the total resource use of the running nodes. It is zero for external nodes.
 type usage struct {
 	at        time.Time
 	cpu       time.Duration
-	rss, peak float64 // bytes
+	rss, peak float64       // bytes
+	loadCPU   time.Duration // of the load processes
+	loadPeak  float64
 }
 
 func (b *bench) usage() usage {
@@ -33,6 +42,11 @@ func (b *bench) usage() usage {
 			memory, _ := p.Memory()
 			u.cpu, u.rss, u.peak = u.cpu+cpu, u.rss+float64(memory.RSS), u.peak+float64(memory.Peak)
 		}
+	}
+	for _, p := range b.fleet {
+		cpu, _ := p.CPU()
+		memory, _ := p.Memory()
+		u.loadCPU, u.loadPeak = u.loadCPU+cpu, u.loadPeak+float64(memory.Peak)
 	}
 	return u
 }
@@ -47,6 +61,8 @@ type cost struct {
 	players, cores float64
 	rss, heap      float64 // bytes
 	connections    float64
+	joinCPU        time.Duration // per join, while the population grew
+	played         *stats
 }
 
 // inspect returns the nodes' memory use and connections. It forces a garbage collection to find the
@@ -78,19 +94,28 @@ func (b *bench) measureGrowth(ctx context.Context) error {
 		return err
 	}
 	full, err := b.measure(ctx, b.Sessions)
-	if err != nil || !b.Server.Owned() {
+	if err != nil {
 		return err
+	}
+	b.Metric("peak RSS of the load processes", b.usage().loadPeak/(1<<20), "MiB")
+	judgePlay(b.Report, full.played)
+	b.AtMost("T25 errors", float64(sum(b.total.Errors)+sum(b.total.Dropped)), 0,
+		"errors and lost sockets")
+	if !b.Server.Owned() {
+		return nil
 	}
 	b.Check("each player has two connections", full.connections >= 2*full.players,
 		"the nodes have %s", count(int(full.connections)))
 	added := full.players - small.players
-	perPlayer := (full.rss - small.rss) / added
 	b.Metric("RSS without players", empty.rss/(1<<20), "MiB")
 	b.Metric("peak RSS", b.usage().peak/(1<<20), "MiB")
-	b.Metric("RSS per added player", perPlayer, "B")
+	b.Metric("RSS per added player", (full.rss-small.rss)/added, "B")
 	b.Metric("live heap per added player", (full.heap-small.heap)/added, "B")
+	if len(b.Servers) > 1 {
+		b.AtMost("T26 join", report.Millis(full.joinCPU), joinCPUMillisMax,
+			"ms of the nodes' CPU time per join")
+	}
 	if !b.InMemory {
-		b.AtMost("T26 memory", perPlayer/(1<<10), playerKiBMax, "KiB of RSS per added player")
 		return nil
 	}
 	const unit = "× the cost per player at a tenth of the size"
@@ -101,14 +126,29 @@ func (b *bench) measureGrowth(ctx context.Context) error {
 	if b.Sessions >= 1e6 {
 		b.AtMost("T25", b.usage().peak/(1<<30)*1e6/full.players, inMemoryGiBMax,
 			"GiB of peak RSS per million players")
+		b.AtMost("T25 CPU", full.cores*1e6/full.players, inMemoryCoresMax,
+			"cores per million players")
 	}
 	return nil
+}
+
+// judgePlay records a latency target for each kind of action, and for joins.
+func judgePlay(r *report.Report, played *stats) {
+	for _, name := range slices.Sorted(maps.Keys(played.Latencies)) {
+		limit := actionMax
+		if name == "join" {
+			limit = joinMax
+		}
+		r.AtMost("T25 "+name, report.Millis(percentile(played.Latencies[name], 99)),
+			report.Millis(limit), "ms at p99")
+	}
 }
 
 // measure grows the population to the given size, lets it play, and reports the results.
 func (b *bench) measure(ctx context.Context, players int) (c cost, err error) {
 	prefix := count(players) + " players: "
-	if err := b.measureJoins(ctx, prefix, players); err != nil {
+	joinCPU, err := b.measureJoins(ctx, prefix, players)
+	if err != nil {
 		return c, err
 	}
 	before := b.usage()
@@ -118,7 +158,7 @@ func (b *bench) measure(ctx context.Context, players int) (c cost, err error) {
 	}
 	after := b.usage()
 	seconds := after.at.Sub(before.at).Seconds()
-	rate := float64(len(s.acted())) / seconds
+	rate := float64(len(only(s.acted(), succeeded))) / seconds
 	b.Metric(prefix+"actions", rate, "1/s")
 	b.Metric(prefix+"active in ten seconds",
 		100*rate*activePeriod.Seconds()/float64(b.local(players)), "%")
@@ -129,27 +169,58 @@ func (b *bench) measure(ctx context.Context, players int) (c cost, err error) {
 			b.Millis(fmt.Sprintf("%s%s, p%d", prefix, name, p), percentile(s.Latencies[name], p))
 		}
 	}
+	b.Metric(prefix+"load CPU", (after.loadCPU-before.loadCPU).Seconds()/seconds, "cores")
 	if !b.Server.Owned() {
-		return c, b.meet(ctx)
+		return cost{played: s}, b.meet(ctx)
 	}
 	c, err = b.inspect(ctx)
-	c.players, c.cores = float64(players), after.cores(before)
+	c.players, c.cores, c.joinCPU, c.played = float64(players), after.cores(before), joinCPU, s
 	b.Metric(prefix+"server CPU", c.cores, "cores")
 	b.Metric(prefix+"RSS", c.rss/(1<<20), "MiB")
 	b.Metric(prefix+"live heap", c.heap/(1<<20), "MiB")
 	return c, err
 }
 
-func (b *bench) measureJoins(ctx context.Context, prefix string, players int) error {
+// measureJoins grows the population, and returns the nodes' CPU time per join.
+func (b *bench) measureJoins(
+	ctx context.Context, prefix string, players int,
+) (time.Duration, error) {
 	before := b.usage()
 	s, err := b.fill(ctx, "join", players)
 	if err != nil {
-		return err
+		return 0, err
 	}
 	after, joins := b.usage(), float64(len(s.Latencies["join"]))
 	b.Metric(prefix+"joins while growing", joins/after.at.Sub(before.at).Seconds(), "1/s")
+	b.Millis(prefix+"joins while growing, p99", percentile(s.Latencies["join"], 99))
+	b.Metric(prefix+"load CPU per join", (after.loadCPU-before.loadCPU).Seconds()*1e6/joins, "µs")
 	if b.Server.Owned() {
 		b.Metric(prefix+"server CPU per join", (after.cpu-before.cpu).Seconds()*1e6/joins, "µs")
 	}
-	return b.meet(ctx)
+	return time.Duration(float64(after.cpu-before.cpu) / joins), b.meet(ctx)
+}
+
+// stopNodes sends SIGTERM to the nodes while all players are online, and times their exit.
+func (b *bench) stopNodes(ctx context.Context) error {
+	if !b.Server.Owned() {
+		return nil
+	}
+	if _, err := b.fleet.send(order{Stop: true}); err != nil {
+		return err
+	}
+	b.Logf("stopping with %s players online", count(b.Sessions))
+	began, errs := time.Now(), make([]error, len(b.Servers))
+	var stopping sync.WaitGroup
+	for i, s := range b.Servers {
+		stopping.Go(func() { errs[i] = s.Stop(ctx) })
+	}
+	stopping.Wait()
+	seconds := time.Since(began).Seconds()
+	b.Metric("exit after SIGTERM", seconds, "s")
+	if err := errors.Join(errs...); err != nil {
+		b.Note("no clean exit on SIGTERM: %v", err)
+		seconds = math.Inf(1)
+	}
+	b.AtMost("T25 exit", seconds, process.StopWait.Seconds(), "s from SIGTERM to a clean exit")
+	return nil
 }

@@ -86,7 +86,8 @@ func (b *bench) startPlayers(ctx context.Context) error {
 	n := b.processesFor(b.local(b.Sessions))
 	for i := range n {
 		p, err := startLoad(ctx, b.Runner, assignment{Game: b.Game, Target: target,
-			First: b.Machine - 1 + i*b.Machines, Stride: n * b.Machines, AtOnce: 1 + atOnce/n})
+			First: b.Machine - 1 + i*b.Machines, Stride: n * b.Machines, AtOnce: 1 + atOnce/n,
+			Doomed: len(target.Addrs) - 1})
 		if err != nil {
 			return err
 		}

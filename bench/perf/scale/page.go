@@ -10,6 +10,7 @@ import (
 	"math"
 	"os"
 	"path/filepath"
+	"sort"
 
 	"github.com/thronggrid/throng/bench/report"
 )
@@ -54,6 +55,21 @@ func (t *timeline) plot(title string, value func(point) float64) plot {
 	return p
 }
 
+// plotLatency plots the p99 of requests at the time when they were due. Plotted by their end, a
+// stall would show as an interval without latency.
+func (t *timeline) plotLatency(of string, requests []request) plot {
+	due := map[int64][]request{}
+	for _, r := range requests {
+		i := sort.Search(len(t.points), func(i int) bool { return t.points[i].end >= r.Due })
+		if len(t.points) > 0 {
+			end := t.points[min(i, len(t.points)-1)].end
+			due[end] = append(due[end], r)
+		}
+	}
+	return t.plot("Latency of "+of+", p99 in ms",
+		func(p point) float64 { return report.Millis(percentile(due[p.end], 99)) })
+}
+
 // writePage writes the report as index.html and report.json, if the options ask for it.
 func (b *bench) writePage(context.Context) error {
 	if b.PageDir == "" {
@@ -63,8 +79,13 @@ func (b *bench) writePage(context.Context) error {
 	plots := []plot{
 		t.plot("Players online", func(p point) float64 { return p.online }),
 		t.plot("Joins, actions and read-backs per second", func(p point) float64 { return p.rate }),
-		t.plot("Latency of actions, p99 in ms", func(p point) float64 { return p.p99 }),
+		t.plotLatency("actions", b.total.acted()),
+		t.plotLatency("joins", b.total.Latencies["join"]),
 		t.plot("Errors per second", func(p point) float64 { return p.errors }),
+	}
+	if b.Kill {
+		plots = append(plots,
+			t.plotLatency("the bystanders' actions", only(b.total.acted(), ofBystander)))
 	}
 	if b.Server.Owned() {
 		plots = append(plots,

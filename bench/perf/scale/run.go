@@ -50,7 +50,7 @@ type bench struct {
 	dial     player.Dialer // connects to the first node
 	meetings int           // calls of meet so far
 	timeline timeline
-	total    *stats // everything that happened while all nodes were up
+	total    *stats // everything that has happened so far
 }
 
 // start starts the servers and the load processes, without any players yet.
@@ -65,8 +65,7 @@ func (o *Options) start(ctx context.Context, r *runner.Runner) (*bench, error) {
 		}
 	}
 	err := runner.Steps(ctx, b.startNodes, b.startPlayers)
-	// The nodes' data is temporary, and ending a million sessions takes longer than a clean
-	// shutdown allows.
+	// The nodes' data is temporary, so a run that fails need not wait for a clean shutdown.
 	for _, s := range b.Servers {
 		b.Defer(s.Kill)
 	}
@@ -83,7 +82,8 @@ func (o *Options) Run(ctx context.Context, r *runner.Runner) error {
 	if err != nil {
 		return err
 	}
-	return runner.Steps(ctx, b.measureGrowth, b.checkPlay, b.killNode, b.verify, b.writePage)
+	return runner.Steps(ctx, b.measureGrowth, b.checkPlay, b.killNode, b.verify, b.stopNodes,
+		b.writePage)
 }
 
 // phase sends o to the load processes, and polls their status until done returns true. Each call of
@@ -113,7 +113,7 @@ func (b *bench) phase(
 		}
 		if time.Since(progressed) > stallMax {
 			return nil, fmt.Errorf("%s: no progress for %v with %d players online; %s",
-				name, stallMax, s.Online, all.describeErrors())
+				name, stallMax, s.Online, all.Errors)
 		}
 	}
 	return nil, ctx.Err()
@@ -150,10 +150,10 @@ func (b *bench) checkPlay(ctx context.Context) error {
 	began := time.Now()
 	_, err := b.phase(ctx, "play", order{Sessions: b.Sessions},
 		func(status) bool { return matched() || time.Since(began) > requestTimeout })
-	if b.Active > 0 && len(t.acted()) == 0 {
+	if b.Active > 0 && len(only(t.acted(), succeeded)) == 0 {
 		b.Check("players acted", false, "no action was completed; raise --active or --seconds")
 	}
-	b.Check("no errors", len(t.Errors) == 0, "%s", t.describeErrors())
+	b.Check("no errors", len(t.Errors) == 0, "%s", t.Errors)
 	b.Check("no socket was lost", len(t.Dropped) == 0, "%d lost", sum(t.Dropped))
 	messages, statuses := t.Pushes["channel_message"], t.Pushes["status_presence_event"]
 	b.Check("players received pushes", matched() && messages >= len(t.Latencies["chat"]) &&
@@ -171,7 +171,7 @@ func (b *bench) verify(ctx context.Context) error {
 		return err
 	}
 	b.Check("no acknowledged write was lost", s.Lost+len(s.Errors) == 0,
-		"%s read back, %d lost, %s", count(s.Verified), s.Lost, s.describeErrors())
+		"%s read back, %d lost, %s", count(s.Verified), s.Lost, s.Errors)
 	return nil
 }
 

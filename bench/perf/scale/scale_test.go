@@ -3,6 +3,7 @@ package scale
 import (
 	"context"
 	"errors"
+	"maps"
 	"os"
 	"path/filepath"
 	"slices"
@@ -15,6 +16,7 @@ import (
 	"github.com/thronggrid/throng/bench/needs"
 	"github.com/thronggrid/throng/bench/postgres"
 	"github.com/thronggrid/throng/bench/process/program"
+	"github.com/thronggrid/throng/bench/report"
 	"github.com/thronggrid/throng/bench/runner"
 )
 
@@ -34,8 +36,8 @@ func TestSingleNode(t *testing.T) {
 			t.Errorf("in memory %t: %v", inMemory, m)
 		}
 		page, err := os.ReadFile(filepath.Join(o.PageDir, "index.html"))
-		if n := strings.Count(string(page), "<polyline"); n != 6 || strings.Contains(string(page), "NaN") {
-			t.Errorf("the page has %d plots, want 6 without NaN: %v", n, err)
+		if n := strings.Count(string(page), "<polyline"); n != 7 || strings.Contains(string(page), "NaN") {
+			t.Errorf("the page has %d plots, want 7 without NaN: %v", n, err)
 		}
 	}
 }
@@ -51,7 +53,7 @@ func TestKill(t *testing.T) {
 			needs.Met(t, err)
 		}
 		return err
-	}, "no errors")
+	}, "no errors", "no bystander got an error")
 	if m["nodes"] != 3 || m["load processes"] != 2 || m["after the kill: half back"] == 0 {
 		t.Error(m)
 	}
@@ -138,6 +140,33 @@ func TestFriendsAndRooms(t *testing.T) {
 	for room, n := range members {
 		if n != g.RoomSize {
 			t.Errorf("room %s has %d members", room, n)
+		}
+	}
+}
+
+// TestVerdicts checks that failures count against latency, and that only bystanders decide their check and target.
+func TestVerdicts(t *testing.T) {
+	killed, refused := time.Now(), errors.New("refused")
+	for _, bystanderFails := range []bool{false, true} {
+		s := newStats()
+		for range 98 {
+			s.Latencies["save"] = append(s.Latencies["save"], request{Took: time.Millisecond, Bystander: true})
+		}
+		s.Latencies["chat"] = []request{{Took: 100 * time.Millisecond}}
+		s.Latencies["join"] = []request{{Took: 900 * time.Millisecond}}
+		s.addRequest("save", killed, bystanderFails, refused)
+		s.Dropped[2], s.Reconnected, s.Restored = 1, []time.Time{killed}, []time.Time{killed.Add(29 * time.Second)}
+		r := report.New("")
+		judgePlay(r, s)
+		judgeKill(r, s, 2, killed)
+		met := map[string]bool{}
+		for _, target := range r.Targets {
+			met[target.ID] = target.Met
+		}
+		want := map[string]bool{"T25 chat": true, "T25 join": true, "T25 save": false, "T26": true,
+			"T26 bystanders": !bystanderFails}
+		if !maps.Equal(met, want) || r.OK == bystanderFails {
+			t.Errorf("a bystander fails: %t; got %+v and %+v", bystanderFails, r.Targets, r.Checks)
 		}
 	}
 }

@@ -31,8 +31,14 @@ type session struct {
 	device player.Device
 	node   int // index of the node that the device uses
 	joined bool
+	victim bool   // the player has been online on the node that --kill kills
 	acts   uint32 // actions so far
+	since  int64  // when the player first came online, in Unix milliseconds
 }
+
+// isBystander reports whether the player was online at the given time, and has never been on the
+// node that --kill kills. The caller holds s.busy.
+func (s *session) isBystander(at time.Time) bool { return !s.victim && s.since <= at.UnixMilli() }
 
 // join connects the player, trying random nodes until it succeeds or the run ends. It returns the
 // time at which the socket was opened. The caller holds s.busy.
@@ -48,11 +54,11 @@ func (s *session) join() (connected time.Time) {
 			err = runner.Steps(ctx, s.follow, s.joinRoom)
 		}
 		if cancel(); err == nil {
-			s.joined = true
+			s.joined, s.victim = true, s.victim || s.node == s.Doomed
 			s.online.Add(1)
 			break
 		}
-		s.fail("join", err)
+		s.record(func(t *stats) { t.Errors.add("join: "+err.Error(), 1) })
 		if !errors.Is(err, syscall.ECONNREFUSED) {
 			pause = min(2*pause, retryPauseMax)
 		}
@@ -110,13 +116,9 @@ func (s *session) act(due time.Time) {
 	if err == nil {
 		err = a.do(s, ctx, n)
 	}
-	if err != nil {
-		s.fail(a.name, err)
-		return
-	}
 	s.record(func(t *stats) {
-		t.Latencies[a.name] = append(t.Latencies[a.name], time.Since(due))
-		if a.stored != nil {
+		t.addRequest(a.name, due, s.isBystander(due), err)
+		if err == nil && a.stored != nil {
 			s.unverified = append(s.unverified, write{a, s.number, n})
 		}
 	})
@@ -131,6 +133,9 @@ func (s *session) Pushed(message []byte) {
 // Disconnected implements player.SocketEvents. The player reconnects after a random pause, without
 // any limit on how many others do the same.
 func (s *session) Disconnected() {
+	if s.stopping.Load() {
+		return
+	}
 	go func() {
 		s.busy.Lock()
 		defer s.busy.Unlock()

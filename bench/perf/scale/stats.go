@@ -1,6 +1,7 @@
 package scale
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"slices"
@@ -11,12 +12,11 @@ import (
 
 // stats describes what players did and saw in an interval.
 type stats struct {
-	// Latencies holds the latency of each successful action or join, keyed by action name or
-	// "join".
-	Latencies map[string][]time.Duration
-	Errors    map[string]int // failures by message
-	Pushes    map[string]int // received pushes by name
-	Dropped   map[int]int    // lost sockets by the index of their node
+	// Latencies holds every action and join that has ended, keyed by action name or "join".
+	Latencies               map[string][]request
+	Errors, BystanderErrors failures       // the second is a subset of the first
+	Pushes                  map[string]int // received pushes by name
+	Dropped                 map[int]int    // lost sockets by the index of their node
 
 	// Reconnected holds the time at which each disconnected player opened a new socket. Restored
 	// holds the time at which each had also followed friends and rejoined the chat room.
@@ -27,19 +27,45 @@ type stats struct {
 	Lost     int // acknowledged writes that were missing
 }
 
+// request is the outcome of one action or join.
+type request struct {
+	Due int64 // when it was scheduled, in Unix milliseconds
+	// Took is the time from Due to the reply. A failure counts as at least requestTimeout, so that
+	// a server cannot improve its latency by refusing requests.
+	Took      time.Duration
+	Failed    bool `json:",omitzero"`
+	Bystander bool `json:",omitzero"` // see session.isBystander
+}
+
 // messagesMax limits the distinct error messages in a stats value.
 const messagesMax = 20
 
 func newStats() *stats {
-	return &stats{Latencies: map[string][]time.Duration{}, Errors: map[string]int{},
-		Pushes: map[string]int{}, Dropped: map[int]int{}}
+	return &stats{Latencies: map[string][]request{}, Errors: failures{},
+		BystanderErrors: failures{}, Pushes: map[string]int{}, Dropped: map[int]int{}}
 }
 
-func (s *stats) addErrors(message string, n int) {
-	if s.Errors[message] == 0 && len(s.Errors) >= messagesMax {
+// failures counts errors by message.
+type failures map[string]int
+
+func (f failures) add(message string, n int) {
+	if f[message] == 0 && len(f) >= messagesMax {
 		message = "other errors"
 	}
-	s.Errors[message] += n
+	f[message] += n
+}
+
+// addRequest records an action or join that ends now.
+func (s *stats) addRequest(name string, due time.Time, bystander bool, err error) {
+	r := request{due.UnixMilli(), time.Since(due), err != nil, bystander}
+	if r.Failed {
+		r.Took = max(r.Took, requestTimeout)
+		s.Errors.add(name+": "+err.Error(), 1)
+		if bystander {
+			s.BystanderErrors.add(name+": "+err.Error(), 1)
+		}
+	}
+	s.Latencies[name] = append(s.Latencies[name], r)
 }
 
 func (s *stats) add(o *stats) {
@@ -47,7 +73,10 @@ func (s *stats) add(o *stats) {
 		s.Latencies[name] = append(s.Latencies[name], latencies...)
 	}
 	for message, n := range o.Errors {
-		s.addErrors(message, n)
+		s.Errors.add(message, n)
+	}
+	for message, n := range o.BystanderErrors {
+		s.BystanderErrors.add(message, n)
 	}
 	for name, n := range o.Pushes {
 		s.Pushes[name] += n
@@ -60,22 +89,31 @@ func (s *stats) add(o *stats) {
 	s.Left, s.Verified, s.Lost = s.Left+o.Left, s.Verified+o.Verified, s.Lost+o.Lost
 }
 
-// acted returns the latencies of all actions, without joins.
-func (s *stats) acted() (all []time.Duration) {
-	for _, a := range actions {
-		all = append(all, s.Latencies[a.name]...)
+// acted returns all actions, without joins.
+func (s *stats) acted() (all []request) {
+	for name, requests := range s.Latencies {
+		if name != "join" {
+			all = append(all, requests...)
+		}
 	}
 	return all
 }
 
-// describeErrors returns the number of errors and the most frequent messages.
-func (s *stats) describeErrors() string {
-	messages := slices.SortedFunc(maps.Keys(s.Errors),
-		func(a, b string) int { return s.Errors[b] - s.Errors[a] })
+func only(requests []request, keep func(request) bool) []request {
+	return slices.DeleteFunc(slices.Clone(requests), func(r request) bool { return !keep(r) })
+}
+
+func succeeded(r request) bool   { return !r.Failed }
+func ofBystander(r request) bool { return r.Bystander }
+
+// String returns the number of errors and the most frequent messages.
+func (f failures) String() string {
+	messages := slices.SortedFunc(maps.Keys(f),
+		func(a, b string) int { return f[b] - f[a] })
 	for i, m := range messages {
-		messages[i] = fmt.Sprintf("%d × %s", s.Errors[m], m)
+		messages[i] = fmt.Sprintf("%d × %s", f[m], m)
 	}
-	return fmt.Sprintf("%d errors%s", sum(s.Errors), report.Examples(messages))
+	return fmt.Sprintf("%d errors%s", sum(f), report.Examples(messages))
 }
 
 func sum[K comparable](counts map[K]int) (total int) {
@@ -85,11 +123,11 @@ func sum[K comparable](counts map[K]int) (total int) {
 	return total
 }
 
-// percentile sorts the latencies and returns a percentile, or 0 if there are none.
-func percentile(latencies []time.Duration, percent int) time.Duration {
-	if len(latencies) == 0 {
+// percentile sorts the requests and returns a percentile of their latency, or 0 if there are none.
+func percentile(requests []request, percent int) time.Duration {
+	if len(requests) == 0 {
 		return 0
 	}
-	slices.Sort(latencies)
-	return latencies[len(latencies)*percent/100]
+	slices.SortFunc(requests, func(a, b request) int { return cmp.Compare(a.Took, b.Took) })
+	return requests[min(len(requests)*percent/100, len(requests)-1)].Took
 }

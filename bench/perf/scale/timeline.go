@@ -12,10 +12,11 @@ const pointEvery = time.Second
 // point summarises about a second of the run.
 type point struct {
 	phase          string
+	end            int64   // in Unix milliseconds
 	seconds        float64 // since the start of the run
 	online         float64
 	rate, errors   float64 // per second; rate counts joins, actions and verifications
-	p99            float64 // latency of actions, in ms
+	p99            float64 // latency of the actions that ended, in ms
 	cores, mibytes float64 // CPU and RSS of all nodes; 0 for external nodes
 }
 
@@ -50,7 +51,8 @@ func (t *timeline) add(phase string, s status, read func() usage) (p point, isNe
 	}
 	u, acted := read(), t.since.acted()
 	seconds := u.at.Sub(t.last.at).Seconds()
-	p = point{phase: phase, seconds: u.at.Sub(t.began).Seconds(), online: float64(s.Online),
+	p = point{phase: phase, end: u.at.UnixMilli(), seconds: u.at.Sub(t.began).Seconds(),
+		online: float64(s.Online),
 		rate:   float64(len(acted)+len(t.since.Latencies["join"])+t.since.Verified) / seconds,
 		errors: float64(sum(t.since.Errors)) / seconds, p99: report.Millis(percentile(acted, 99)),
 		cores: u.cores(t.last), mibytes: u.rss / (1 << 20)}

@@ -24,6 +24,7 @@ type assignment struct {
 	Target
 	First, Stride int // the process simulates the players First, First+Stride and so on
 	AtOnce        int // concurrent joins while the population grows, and concurrent verifications
+	Doomed        int // index of the node that --kill kills
 }
 
 // order tells a load process what to do until the next order.
@@ -31,6 +32,7 @@ type order struct {
 	Sessions int  // players to keep online
 	Play     bool // players act, leave and are replaced
 	Verify   bool // read the acknowledged writes back
+	Stop     bool // the nodes are stopping, so players do not reconnect
 }
 
 // status is a load process's reply to an order.
@@ -61,6 +63,7 @@ type worker struct {
 	dialers []player.Dialer // one per node
 
 	online, pending, lastWrite atomic.Int64
+	stopping                   atomic.Bool
 	// lanes limits a soak's concurrent actions. After a stall, a burst of them would fill the
 	// server's pools, which would look like a leak.
 	lanes [16]sync.Mutex
@@ -104,6 +107,7 @@ func (w *worker) take(o order) status {
 	defer w.mu.Unlock()
 	s := status{int(w.online.Load()), int(w.pending.Load()), len(w.unverified), w.stats}
 	w.order, w.stats = o, newStats()
+	w.stopping.Store(o.Stop)
 	return s
 }
 
@@ -121,10 +125,14 @@ func (w *worker) run() {
 		}
 		for ; actionsDue >= 1; actionsDue-- {
 			s := w.sessions[rand.N(n)]
-			w.start(func() { s.act(due) })
+			if !w.start(func() { s.act(due) }) {
+				w.stats.addRequest(pickAction(rand.N(100)).name, due, true, errBacklog)
+			}
 		}
 		for ; leavesDue >= 1; leavesDue-- {
-			w.start(func() { w.replaceOldest(due) })
+			if !w.start(func() { w.replaceOldest(due) }) {
+				w.stats.addRequest("join", due, false, errBacklog)
+			}
 		}
 		for range w.AtOnce - int(w.pending.Load()) {
 			if n < w.order.Sessions {
@@ -137,17 +145,19 @@ func (w *worker) run() {
 	}
 }
 
-// start runs a task in the background. The caller holds w.mu.
-func (w *worker) start(task func()) {
+var errBacklog = errors.New("too many unanswered requests")
+
+// start runs a task in the background, and reports whether there was room for it.
+func (w *worker) start(task func()) bool {
 	if w.pending.Load() >= pendingMax {
-		w.stats.addErrors("too many unanswered requests", 1)
-		return
+		return false
 	}
 	w.pending.Add(1)
 	go func() {
 		defer w.pending.Add(-1)
 		task()
 	}()
+	return true
 }
 
 // grow adds players, one at a time, until there are as many as the current order asks for.
@@ -191,7 +201,8 @@ func (w *worker) newSession() *session {
 func (w *worker) welcome(s *session, due time.Time) {
 	defer s.busy.Unlock()
 	s.join()
-	w.record(func(t *stats) { t.Latencies["join"] = append(t.Latencies["join"], time.Since(due)) })
+	s.since = time.Now().UnixMilli()
+	w.record(func(t *stats) { t.addRequest("join", due, false, nil) })
 }
 
 // verify reads acknowledged writes back until none is left. It logs in as each writer without
@@ -211,7 +222,7 @@ func (w *worker) verify() {
 		cancel()
 		w.record(func(t *stats) {
 			if err != nil {
-				t.addErrors("verify "+next.action.name+": "+err.Error(), 1)
+				t.Errors.add("verify "+next.action.name+": "+err.Error(), 1)
 			} else if t.Verified++; !stored {
 				t.Lost++
 			}
@@ -236,8 +247,4 @@ func (w *worker) record(update func(*stats)) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	update(w.stats)
-}
-
-func (w *worker) fail(step string, err error) {
-	w.record(func(t *stats) { t.addErrors(step+": "+err.Error(), 1) })
 }
