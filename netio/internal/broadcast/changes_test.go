@@ -84,7 +84,7 @@ func TestCrowdIsReported(t *testing.T) {
 				&presence.EnterRequest{Key: key, Session: i + 1, User: grid.ID{1}, HasStatus: true})
 		}
 		with := a.fan.Stats().Crowd
-		if a.fan.uncountTranslated(string(key)); with != crowdMin+5 || a.fan.Stats().Crowd != 0 {
+		if a.fan.uncountTranslated(key); with != crowdMin+5 || a.fan.Stats().Crowd != 0 {
 			t.Errorf("the crowd is %d and then %d, want %d and 0", with, a.fan.Stats().Crowd, crowdMin+5)
 		}
 	})

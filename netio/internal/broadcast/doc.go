@@ -1,6 +1,6 @@
 // Package broadcast fans pushes out to the members of streams, such as chat rooms. Each event loop
-// tracks its own connections' subscriptions (subscriptions.go), and all loops write from shared
-// batches.
+// tracks its own connections' subscriptions (subscriptions.go) in arrays without pointers
+// (rooms.go), and all loops write from shared batches.
 //
 // # Delivery
 //

@@ -115,7 +115,7 @@ func (l *Loop) deliverSome() {
 		case k == nil:
 		case d.reply != nil:
 			d.reply()
-		case k.State != conns.Open || !d.isFor(memberOf(k)):
+		case k.State != conns.Open || !d.isFor(l, memberOf(k)):
 		case k.Protocol() == nil:
 			k.Push(d.kind, d.frame[wire.HeadBytes:])
 		default:
@@ -126,11 +126,9 @@ func (l *Loop) deliverSome() {
 
 // isFor reports whether follower k should receive the push. It returns false if a script has also
 // subscribed k to the status stream, because that subscription delivers the same push.
-func (d *delivery) isFor(k *Member) bool {
-	for i := range k.subscriptions() {
-		if k.subscription(i).room.key == string(d.key) {
-			return false
-		}
+func (d *delivery) isFor(l *Loop, k *Member) bool {
+	if l.IsIn(k, d.key) {
+		return false
 	}
 	return len(d.to) == 0 || d.to.Has(&grid.Listener{Session: k.Session, User: k.User})
 }

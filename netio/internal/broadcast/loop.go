@@ -22,8 +22,7 @@ type Member struct {
 	conns.Conn
 	User    grid.ID
 	Session grid.SessionID
-	first   subscription
-	more    *[]subscription // further subscriptions, or nil
+	first   uint32 // the index of its first subscription in the loop's rooms, or 0
 }
 
 // member returns m. Structs that embed a Member inherit this method, which lets memberOf find the
@@ -40,6 +39,7 @@ type Loop struct {
 	fan     *FanOut
 	handler Handler
 	rooms   rooms
+	missing conns.Scan // notifies all subscribers of lost pushes
 
 	backlog  []*grid.Outcomes // command results waiting to be handled
 	first    int              // index of the first unfinished entry in backlog
@@ -67,7 +67,7 @@ type Loop struct {
 // Init initialises the loop and registers it with f.
 func (l *Loop) Init(f *FanOut, s *conns.Server, e gnet.EventLoop, c conns.Handler, h Handler) {
 	l.fan, l.handler = f, h
-	l.rooms.byKey = make(map[string]*room)
+	l.rooms.init()
 	l.Loop.Init(s, e, c)
 	f.loops[l.Number()].Store(l)
 }
@@ -84,13 +84,14 @@ func (l *Loop) Broadcast() {
 	l.assignParts()
 	l.EndEvent() // flush connections with replies first, including their pushes
 	l.writeBroadcasts()
+	l.missing.Step(&l.Loop, missSubscribed)
 	l.EndEvent()
 }
 
 // HasMore reports whether work remains for the loop's next iteration.
 func (l *Loop) HasMore() bool {
 	return len(l.backlog) > 0 || len(l.pushes) > 0 || l.pushesAfter != never || len(l.parts) > 0 ||
-		len(l.deliveries) > 0
+		len(l.deliveries) > 0 || !l.missing.Done()
 }
 
 // End unsubscribes a connection from all streams and users, and discards its pending pushes.

@@ -140,7 +140,7 @@ func (l *Loop) takeQueue() {
 	l.queue.missed = false
 	l.Inbox.Unlock()
 	if missed {
-		l.missAll()
+		l.missing.Start(&l.Loop)
 	}
 }
 

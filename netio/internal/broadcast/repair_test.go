@@ -216,13 +216,13 @@ func TestRepairGivesUp(t *testing.T) {
 			r.change(6, false)
 			r.change(1, false)
 			r.deliver(2)
-			r.reading = sync.OnceFunc(func() { r.fan.uncountTranslated(string(r.key)) })
+			r.reading = sync.OnceFunc(func() { r.fan.uncountTranslated(r.key) })
 			r.repair()
 		}, true},
 		"the last socket has left": {func(r *lossyRoom) {
 			r.send(bystander)
 			r.announce()
-			r.fan.uncountTranslated(string(r.key))
+			r.fan.uncountTranslated(r.key)
 		}, true},
 	} {
 		r := newLossyRoom(t)

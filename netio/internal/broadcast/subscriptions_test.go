@@ -3,41 +3,62 @@ package broadcast
 import (
 	"fmt"
 	"runtime"
+	"slices"
+	"strings"
 	"testing"
-	"unsafe"
 
 	"pgregory.net/rapid"
 
 	"github.com/thronggrid/throng/grid"
 )
 
-// aLoop returns a Loop without connections.
-func aLoop() *Loop {
-	l := &Loop{fan: new(FanOut)}
-	l.rooms.byKey = make(map[string]*room)
-	return l
+// aLoop returns a Loop with n connections.
+func aLoop(t testing.TB, n int) (*Loop, []*Member) {
+	a := newAudience(t, 1)
+	t.Cleanup(a.close)
+	members := make([]*Member, n)
+	for i := range members {
+		members[i] = a.connect(a.loops[0]).k
+	}
+	return &a.loops[0].Loop, members
 }
 
 // The streams' member lists and the connections' subscriptions stay consistent under random joins and leaves. The loop
 // asks for the pushes of exactly the slots in which it has subscribers.
 func TestRooms(t *testing.T) {
+	outer := t
+	keys := rapid.Custom(func(t *rapid.T) string { // on both sides of the longest shortKey
+		size := rapid.SampledFrom([]int{1, 2, len(shortKey{}) - 1, len(shortKey{}), 60}).Draw(t, "size")
+		return strings.Repeat(rapid.SampledFrom([]string{"\x00", "a", "b"}).Draw(t, "byte"), size)
+	})
 	rapid.Check(t, func(t *rapid.T) {
-		l := aLoop()
-		conns := make([]*Member, 5)
+		l, conns := aLoop(outer, 5)
 		model := make([]map[string]bool, len(conns))
 		for i := range conns {
-			conns[i], model[i] = &Member{}, map[string]bool{}
+			model[i] = map[string]bool{}
 		}
 		t.Repeat(map[string]func(*rapid.T){
 			"enter": func(t *rapid.T) {
-				i, key := rapid.IntRange(0, 4).Draw(t, "who"), rapid.StringN(1, 1, 2).Draw(t, "key")
+				i, key := rapid.IntRange(0, 4).Draw(t, "who"), keys.Draw(t, "key")
 				l.Enter(conns[i], []byte(key))
 				model[i][key] = true
 			},
 			"leave": func(t *rapid.T) {
-				i, key := rapid.IntRange(0, 4).Draw(t, "who"), rapid.StringN(1, 1, 2).Draw(t, "key")
+				i, key := rapid.IntRange(0, 4).Draw(t, "who"), keys.Draw(t, "key")
 				l.Leave(conns[i], []byte(key))
 				delete(model[i], key)
+			},
+			"follow": func(t *rapid.T) {
+				i, want := rapid.IntRange(0, 4).Draw(t, "who"), rapid.SliceOfN(keys, 0, 4).Draw(t, "keys")
+				for _, key := range l.Follow(conns[i], want) {
+					if !model[i][key] || slices.Contains(want, key) {
+						t.Fatalf("left %q", key)
+					}
+					delete(model[i], key)
+				}
+				for _, key := range want {
+					model[i][key] = true
+				}
 			},
 			"leave all": func(t *rapid.T) {
 				i := rapid.IntRange(0, 4).Draw(t, "who")
@@ -53,8 +74,15 @@ func checkRooms(t *rapid.T, l *Loop, conns []*Member, model []map[string]bool) {
 	count := map[string]int{}
 	slots := map[grid.Slot]bool{}
 	for i, k := range conns {
-		if k.subscriptions() != len(model[i]) {
-			t.Fatalf("%d subscriptions, want %d", k.subscriptions(), len(model[i]))
+		n := 0
+		for at := k.first; at != 0; n++ {
+			s := l.rooms.subscriptions.At(at)
+			if at = s.next; l.rooms.members(s.room)[s.at] != k.Row() {
+				t.Fatal("the subscription is another's")
+			}
+		}
+		if n != len(model[i]) {
+			t.Fatalf("%d subscriptions, want %d", n, len(model[i]))
 		}
 		for key := range model[i] {
 			if count[key]++; !l.IsIn(k, []byte(key)) {
@@ -62,17 +90,12 @@ func checkRooms(t *rapid.T, l *Loop, conns []*Member, model []map[string]bool) {
 			}
 			slots[grid.SlotOf(key)] = true
 		}
-		for n := range k.subscriptions() {
-			if s := k.subscription(n); s.room.members[s.at] != k {
-				t.Fatal("the subscription is another's")
-			}
-		}
 	}
-	if len(l.rooms.byKey) != len(count) {
-		t.Fatalf("%d rooms, want %d", len(l.rooms.byKey), len(count))
+	if n := len(l.rooms.byShortKey) + len(l.rooms.byLongKey); n != len(count) {
+		t.Fatalf("%d rooms, want %d", n, len(count))
 	}
 	for key, n := range count {
-		if r := l.rooms.byKey[key]; r == nil || len(r.members) != n {
+		if r := l.rooms.find([]byte(key)); len(l.rooms.members(r)) != n || string(l.rooms.key(r)) != key {
 			t.Fatalf("%q: not %d members", key, n)
 		}
 	}
@@ -83,32 +106,33 @@ func checkRooms(t *rapid.T, l *Loop, conns []*Member, model []map[string]bool) {
 	}
 }
 
-// TestBytesOfIdleConnection limits the memory of an idle connection on its status stream, excluding gnet.
-func TestBytesOfIdleConnection(t *testing.T) {
-	const many = 50_000
-	l := aLoop()
-	conns := make([]*Member, many)
-	heap := func() uint64 {
+// A player's own status stream and a shared room take little memory, and no heap object per player.
+func TestMemoryOfSubscriptions(t *testing.T) {
+	const many = 20_000
+	l, members := aLoop(t, many)
+	heap := func() (m runtime.MemStats) {
 		runtime.GC()
-		var m runtime.MemStats
 		runtime.ReadMemStats(&m)
-		return m.HeapAlloc
+		return m
 	}
 	before := heap()
-	for i := range conns {
-		conns[i] = &Member{}
-	}
-	connected := heap()
-	for i, k := range conns {
+	for i, k := range members {
 		l.Enter(k, grid.StatusKey(nil, grid.UserID("custom", fmt.Sprint(i))))
+		l.Enter(k, streamKey(i/100))
 	}
-	entered := heap()
-	each, subscription := (connected-before)/many, (entered-connected)/many
-	t.Logf("%d bytes a connection (%d by its fields), %d more for its one stream",
-		each, unsafe.Sizeof(Member{}), subscription)
-	if each > 112 || subscription > 120 {
-		t.Errorf("%d and %d bytes: want at most 112 and 120", each, subscription)
+	after := heap()
+	size, objects := int64(after.HeapAlloc-before.HeapAlloc)/many, int64(after.HeapObjects-before.HeapObjects)
+	if size > 120 || objects > many/20 {
+		t.Errorf("%d bytes each and %d objects in all: want at most 120 and %d", size, objects, many/20)
 	}
-	runtime.KeepAlive(conns)
 	runtime.KeepAlive(l)
+}
+
+// A closed connection joins no room, because the next connection in its row would get the room's messages.
+func TestClosedConnectionEntersNoRoom(t *testing.T) {
+	l, members := aLoop(t, 1)
+	members[0].Closed()
+	if l.Enter(members[0], streamKey(1)); l.rooms.find(streamKey(1)) != 0 {
+		t.Error("the room exists")
+	}
 }

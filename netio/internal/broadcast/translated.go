@@ -92,16 +92,16 @@ func (x *translated) observeMessage(seq uint64) bool {
 // countTranslated registers k as a member that cannot fetch missed pushes, so that the gateway
 // refetches them for this stream. It does nothing and returns false for a binary-protocol client.
 // The same goes for status streams, which are numerous and rarely change.
-func (f *FanOut) countTranslated(k *Member, key string) (counts bool) {
+func (f *FanOut) countTranslated(k *Member, key []byte) (counts bool) {
 	if k.Protocol() == nil || grid.StreamKind(key[0]) == grid.StreamStatus {
 		return false
 	}
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	x := f.mu.translated[key]
+	x := f.mu.translated[string(key)]
 	if x == nil {
-		x = &translated{key: key}
-		f.mu.translated[key] = x
+		x = &translated{key: string(key)}
+		f.mu.translated[x.key] = x
 	}
 	x.members++
 	return true
@@ -109,12 +109,12 @@ func (f *FanOut) countTranslated(k *Member, key string) (counts bool) {
 
 // uncountTranslated undoes countTranslated. When the last member using another protocol leaves, the
 // gateway stops refetching messages and tells the remaining members to fetch what they missed.
-func (f *FanOut) uncountTranslated(key string) {
+func (f *FanOut) uncountTranslated(key []byte) {
 	f.mu.Lock()
-	x := f.mu.translated[key]
+	x := f.mu.translated[string(key)]
 	abandoned := x.members == 1 && x.hasGap()
 	if x.members--; x.members == 0 {
-		delete(f.mu.translated, key)
+		delete(f.mu.translated, x.key)
 		delete(f.mu.crowds, x)
 	}
 	if abandoned {

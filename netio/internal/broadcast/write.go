@@ -53,18 +53,15 @@ func (l *Loop) assign(p *part, s *segment) {
 	if s.loops&bit(l.Number()) == 0 || len(s.frames) == 0 {
 		return
 	}
-	r := l.rooms.byKey[s.key]
-	if r == nil {
-		return
-	}
-	for _, k := range r.members {
+	for _, row := range l.rooms.members(l.rooms.find([]byte(s.key))) {
+		k, _ := l.Row(int(row))
 		if k.State != conns.Open {
 			continue
 		}
 		if k.Links == 0 || l.links[k.Links-1].broadcast != p.broadcast {
-			p.targets = append(p.targets, &k.Conn)
+			p.targets = append(p.targets, k)
 		}
-		l.link(&k.Conn, p.broadcast, s)
+		l.link(k, p.broadcast, s)
 	}
 }
 
@@ -169,14 +166,13 @@ func (l *Loop) missLost(b *batch) {
 		if !s.lost || s.loops&bit(l.Number()) == 0 {
 			continue
 		}
-		if r := l.rooms.byKey[s.key]; r != nil {
-			for _, k := range r.members {
-				k.Miss()
-			}
+		for _, row := range l.rooms.members(l.rooms.find([]byte(s.key))) {
+			k, _ := l.Row(int(row))
+			k.Miss()
 		}
 	}
 	if b.lost {
-		l.missAll()
+		l.missing.Start(&l.Loop)
 	}
 }
 
@@ -188,15 +184,9 @@ func keep[T any](list []T) []T {
 	return list[:0]
 }
 
-// missAll notifies every subscribed connection that it may have missed pushes.
-func (l *Loop) missAll() {
-	for i := 0; ; i++ {
-		k, is := l.Row(i)
-		if !is {
-			return
-		}
-		if k != nil && memberOf(k).subscriptions() > 0 {
-			k.Miss()
-		}
+// missSubscribed notifies a connection that it may have missed pushes, if it has subscriptions.
+func missSubscribed(k *conns.Conn) {
+	if memberOf(k).first != 0 {
+		k.Miss()
 	}
 }

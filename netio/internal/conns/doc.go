@@ -49,6 +49,10 @@
 //
 // # Fairness
 //
+// No turn does work in proportion to the number of connections. Pings, timeouts, isolation and
+// shutdown each handle at most visitsTurn connections per turn (ticks.go), and the table of
+// connections grows by pages (table.go).
+//
 // gnet drains all posted tasks before polling sockets, so a turn never schedules its own successor.
 // The waker goroutine does that, which lets the loop poll first (waker.go). Reads have a budget per
 // turn; once it is spent, connections queue for the next turn, with their input left in gnet's

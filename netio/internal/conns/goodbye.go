@@ -45,7 +45,7 @@ func (k *Conn) stopServing() {
 	}
 	k.State = Leaving
 	k.deadline = l.tick + LingerTicks
-	l.leaving = append(l.leaving, k.Number())
+	l.leaving.add(k.Number())
 }
 
 // close closes the connection immediately, without sending a goodbye frame.
@@ -110,47 +110,38 @@ func (k *Conn) finish() {
 }
 
 // endLeaving closes connections that are still open too long after their goodbye. During shutdown,
-// connections with requests in flight stay open until the server stops.
-func (l *Loop) endLeaving() {
-	staying := l.leaving[:0]
-	for _, handle := range l.leaving {
-		k := l.table.get(handle)
+// connections with requests in flight stay open until the server stops. It reports whether more
+// connections are due for this check.
+func (l *Loop) endLeaving() (more bool) {
+	for range min(l.leavingDue, visitsTurn) {
+		l.leavingDue--
+		k := l.Find(l.leaving.take())
 		if k == nil {
 			continue
 		}
-		l.now = k
+		l.leaving.add(k.Number())
 		k.finish()
 		if k.State != Gone && k.timedOut() && (k.settled() || !l.Shutdown) {
 			k.close()
 		}
-		if k.State != Gone {
-			staying = append(staying, handle)
-		}
 	}
-	l.leaving = staying
+	return l.leavingDue > 0
 }
 
-// goodbyeAll sends a goodbye to each of the loop's connections, in that connection's protocol.
-func (l *Loop) goodbyeAll(why wire.Reason) {
-	for i := range l.table.rows {
-		k := l.table.rows[i].conn
-		if k == nil || k.State >= Leaving {
-			continue
+// cutOff sends the goodbye of an isolated node, in the connection's protocol.
+func (k *Conn) cutOff() {
+	switch l := k.loop; {
+	case k.State >= Leaving || k.Is(turned):
+	case l.http.http2[k] != nil:
+		l.http.http2[k].goAway()
+	case k.State == HTTP:
+		if l.http.active[k] == nil { // an active connection closes after its response
+			k.closeIdle()
 		}
-		l.now = k
-		switch {
-		case k.Is(turned):
-		case l.http.http2[k] != nil:
-			l.http.http2[k].goAway()
-		case k.State == HTTP:
-			if l.http.active[k] == nil { // an active connection closes after its response
-				k.closeIdle()
-			}
-		case k.State == Fresh && k.ws == nil: // its protocol has not been detected yet
-			k.reject(wire.Goodbye{Reason: why})
-			k.serve()
-		default:
-			k.Goodbye(why)
-		}
+	case k.State == Fresh && k.ws == nil: // its protocol has not been detected yet
+		k.reject(wire.Goodbye{Reason: wire.CutOff})
+		k.serve()
+	default:
+		k.Goodbye(wire.CutOff)
 	}
 }

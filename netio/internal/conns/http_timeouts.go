@@ -10,7 +10,6 @@ const (
 	httpRequestTimeout  = 30 * time.Second // time limit for receiving a whole request
 	httpResponseTimeout = time.Minute      // time limit for sending a whole response
 
-	expiriesTick = 1024 // most connections that each waitList expires per tick
 	// excessMax is how far the connection count may exceed ConnectionsMax while other event loops
 	// close idle connections. listen.FilesReserve must cover excessMax plus RejectedMax file
 	// descriptors.
@@ -35,10 +34,11 @@ func (k *Conn) waitOn(list waitList) {
 	}
 }
 
-// expireHTTP enforces the timeouts for idle connections and incomplete requests.
-func (l *Loop) expireHTTP() {
-	l.expire(idleList, (*Conn).expireIdle)
-	l.expire(receivingList, func(k *Conn) { l.http.active[k].endInput() })
+// expireHTTP enforces the timeouts for idle connections and incomplete requests. It reports
+// whether more may have timed out.
+func (l *Loop) expireHTTP() (more bool) {
+	more = l.expire(idleList, (*Conn).expireIdle)
+	return l.expire(receivingList, func(k *Conn) { l.http.active[k].endInput() }) || more
 }
 
 // expireIdle closes an HTTP/1 connection that has been idle for too long. An HTTP/2 connection only
@@ -52,17 +52,18 @@ func (k *Conn) expireIdle() {
 	k.waitOn(idleList)
 }
 
-// expire calls end for the list's connections that have timed out. The callback must take the
-// connection off the front of the list.
-func (l *Loop) expire(list waitList, end func(*Conn)) {
-	for range expiriesTick {
+// expire calls end for some of the list's connections that have timed out, and reports whether
+// there may be more. The callback must take the connection off the front of the list.
+func (l *Loop) expire(list waitList, end func(*Conn)) (more bool) {
+	for range visitsTurn {
 		k := l.table.first(list)
 		if k == nil || !k.timedOut() {
-			return
+			return false
 		}
 		l.now = k
 		end(k)
 	}
+	return true
 }
 
 // closeIdle closes an HTTP connection that is between requests.

@@ -10,7 +10,8 @@ import (
 //
 // A timer would be the largest cost of an idle connection. Instead, the loop sweeps over all its
 // connections lapsPerPing times in each PingAfter period. For each connection, it counts the sweeps
-// (laps) since the last input.
+// (laps) since the last input. The count is in the connection's table row, so the sweep reads a
+// Conn only if it is due for a ping. Each tick makes more rows due, and turns check them in steps.
 //
 // If the loop or the machine is paused, that time does not count as idle. The loop reads pending
 // input first, and then continues the sweep where it stopped.
@@ -34,6 +35,7 @@ func (k *Conn) idleLimits() idleLimits {
 type walk struct {
 	ticks int // ticks elapsed in this sweep
 	row   int // next row of the connection table to check
+	due   int // the rows before this one are due
 }
 
 // lapTicks returns the duration in ticks of one idle sweep over all connections.
@@ -49,7 +51,7 @@ func (k *Conn) watch(answers bool) {
 	if !answers {
 		return
 	}
-	l.table.row(k).answers = true
+	l.table.row(k).pingAt = k.idleLimits().ping
 	if err := k.socket.SetKeepAlive(false, 0, 0, 0); err != nil {
 		l.server.options.Logger.Warn(
 			"failed to disable TCP keepalive; a briefly silent client may "+
@@ -57,24 +59,35 @@ func (k *Conn) watch(answers bool) {
 	}
 }
 
-// sweepIdle checks the next connections for idleness. The more clock ticks have passed, the more
-// connections it checks.
-func (l *Loop) sweepIdle(passed uint32) {
+// advanceSweep makes more connections due for an idle check, in proportion to the ticks that have
+// passed. The next lap starts only when this one is complete.
+func (l *Loop) advanceSweep(passed uint32) {
 	w, lap := &l.walk, l.server.options.lapTicks()
+	if w.ticks == lap {
+		if w.row < w.due {
+			return
+		}
+		*w = walk{}
+	}
 	most := 1 + lap/10
 	w.ticks = min(lap, w.ticks+int(min(passed, uint32(most))))
-	for end := len(l.table.rows) * w.ticks / lap; w.row < end; w.row++ {
-		r := &l.table.rows[w.row]
-		if !r.answers {
+	w.due = l.table.rows.Len() * w.ticks / lap
+}
+
+// sweepIdle checks some of the connections that are due, and reports whether more remain.
+func (l *Loop) sweepIdle() (more bool) {
+	w := &l.walk
+	for end, visits := min(w.due, w.row+rowsTurn), 0; w.row < end && visits < visitsTurn; {
+		r := l.table.rows.At(uint32(w.row))
+		if w.row++; r.pingAt == 0 {
 			continue
 		}
-		if r.silent++; r.silent > lapsPerPing/2 {
+		if r.silent++; r.silent >= r.pingAt {
+			visits++
 			l.checkIdle(r)
 		}
 	}
-	if w.ticks == lap {
-		*w = walk{}
-	}
+	return w.row < w.due
 }
 
 // checkIdle pings or closes an idle connection. It skips unauthenticated and closing connections,
@@ -84,7 +97,6 @@ func (l *Loop) checkIdle(r *row) {
 	k, kernelEnds := r.conn, l.server.options.KernelEndsUnread
 	l.now = k
 	switch waits := k.idleLimits(); {
-	case r.silent < waits.ping:
 	case k.State != Open || kernelEnds && k.Unread() > 0:
 		r.silent = 0
 	case r.silent == waits.ping:
@@ -104,7 +116,7 @@ func (k *Conn) ping() {
 		return
 	}
 	k.begin()
-	k.ws.control = websocket.AppendPing(k.ws.control)
+	k.out.control = websocket.AppendPing(k.out.control)
 }
 
 // heard records that input arrived on k. It reports whether k had been idle until now.

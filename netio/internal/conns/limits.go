@@ -21,10 +21,13 @@ const (
 	ticksPerHello    = 100                    // a tick lasts HelloTimeout / ticksPerHello
 	flushBytes       = 64 << 10               // output size that triggers an early flush
 	bufferBytes      = 512                    // initial output buffer size
-	pooledBytesMax   = 4 << 20                // total size of the output buffers pooled per loop
+	smallBufferBytes = 2 << 10                // larger output buffers count as large
+	pooledBytesMax   = 4 << 20                // a loop's pooled output buffers, per size class
 	pooledHTTPMax    = 256                    // HTTP request states pooled per loop
 	resultsTurn      = 32                     // worker results handled per loop iteration
 	stalledTurn      = 1024                   // slow readers checked per loop iteration
+	rowsTurn         = 4096                   // table rows that a sweep reads per loop iteration
+	visitsTurn       = 128                    // connections that a sweep pings or closes per loop iteration
 	chokedPause      = 2 * time.Millisecond   // interval between checks of slow readers
 	greetingBytesMax = 4 * wire.HelloBytesMax // input limit until the handshake completes
 )

@@ -54,8 +54,8 @@ type Loop struct {
 	traffic traffic     // frames and bytes transferred in the current event
 	dirty   []*Conn     // connections to flush at the end of this event
 	buffers []*outgoing // unused output buffers, kept for reuse
-	// pooledBytes is the total capacity of the unused output buffers.
-	pooledBytes int
+	// The total capacities of the unused output buffers; see Loop.pooled.
+	pooledSmall, pooledLarge int
 	// gathered is scratch space for pushes to a connection that has no output buffer.
 	gathered []byte
 	response []byte                       // scratch space for WebSocket handshake responses
@@ -83,7 +83,9 @@ type Loop struct {
 	turned               []rejection // connections awaiting rejection, oldest first
 	unauthenticated      []uint64    // connections without a session, oldest first
 	unauthenticatedCount int         // connections that are still unauthenticated
-	leaving              []uint64    // connections that were sent a goodbye
+	leaving              connQueue   // connections that were sent a goodbye
+	leavingDue           int         // how many of them are still to be checked in this tick
+	cutOff               Scan        // disconnects the clients of an isolated node
 	Shutdown             bool        // the server is stopping
 	shutdown             shutdown
 
@@ -170,7 +172,9 @@ func (l *Loop) Run(context.Context) error {
 	if l.server.left.Load() {
 		l.continueShutdown()
 	}
-	if l.handler.Turn(l.handleTicks()) || len(l.results) > 0 || l.parked.len() > 0 ||
+	ticked := l.handleTicks()
+	l.sweep()
+	if l.handler.Turn(ticked) || len(l.results) > 0 || l.parked.len() > 0 ||
 		len(l.http.handled) > 0 || l.http.unflushed.len() > 0 {
 		l.waker.wake()
 	}
@@ -216,7 +220,7 @@ func (l *Loop) takeInbox(yield bool) {
 	l.Inbox.cut = false
 	l.Inbox.Unlock()
 	if cut {
-		l.goodbyeAll(wire.CutOff)
+		l.cutOff.Start(l)
 	}
 }
 

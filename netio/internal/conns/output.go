@@ -2,8 +2,9 @@ package conns
 
 // outgoing is an output buffer that a connection borrows from its loop.
 type outgoing struct {
-	frames []byte
-	start  int // offset of the frame being built
+	frames  []byte
+	start   int    // offset of the frame being built
+	control []byte // WebSocket control frames to write before the next message
 }
 
 // waiting returns the encoded frames that are buffered for the connection's next flush.
@@ -22,7 +23,7 @@ func (k *Conn) begin() {
 	}
 	if n := len(l.buffers); n > 0 {
 		k.out, l.buffers = l.buffers[n-1], l.buffers[:n-1]
-		l.pooledBytes -= cap(k.out.frames)
+		*l.pooled(k.out) -= cap(k.out.frames)
 	} else {
 		k.out = &outgoing{frames: make([]byte, 0, bufferBytes)}
 	}
@@ -57,7 +58,7 @@ func (k *Conn) Flush() {
 	case k.State == Gone:
 	case k.Links != 0:
 		k.writePushes()
-	case len(k.waiting()) > 0 || k.ws.waits():
+	case len(k.waiting()) > 0 || k.hasControl():
 		k.write(k.waiting())
 	}
 }
@@ -127,18 +128,29 @@ func (k *Conn) writePushes() {
 	} else {
 		l.gathered = b[:0]
 	}
-	if len(b) > 0 || k.ws.waits() {
+	if len(b) > 0 || k.hasControl() {
 		k.write(b)
 	}
 }
 
 // release returns k's output buffer to the loop's pool.
 func (k *Conn) release() {
-	l := k.loop
-	if o := k.out; o != nil && cap(o.frames) <= flushBytes && l.pooledBytes < pooledBytesMax {
-		l.pooledBytes += cap(o.frames)
-		o.frames = o.frames[:0]
+	l, o := k.loop, k.out
+	if k.out = nil; o == nil || cap(o.frames) > flushBytes || cap(o.control) > bufferBytes {
+		return
+	}
+	if pooled := l.pooled(o); *pooled < pooledBytesMax {
+		*pooled += cap(o.frames)
+		o.frames, o.control = o.frames[:0], o.control[:0]
 		l.buffers = append(l.buffers, o)
 	}
-	k.out = nil
+}
+
+// pooled returns the total capacity of the unused buffers in o's size class. With a single limit, a
+// few large buffers would leave no room for the many small ones that a busy turn needs.
+func (l *Loop) pooled(o *outgoing) *int {
+	if cap(o.frames) > smallBufferBytes {
+		return &l.pooledLarge
+	}
+	return &l.pooledSmall
 }

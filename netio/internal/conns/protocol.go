@@ -28,6 +28,7 @@ type Protocol interface {
 
 // Translator converts between a Protocol's messages and frames for one connection.
 type Translator interface {
+	framing() *webSocket // see Framing
 	Protocol() Protocol
 	// AppendOpening appends the request frames to serve right after hello.
 	AppendOpening(frames []byte) []byte
@@ -98,11 +99,11 @@ type unfinished struct {
 	accepted []byte
 }
 
-// accept queues the delayed WebSocket upgrade response, if any.
+// accept queues the delayed WebSocket upgrade response, if any, ahead of all other output.
 func (k *Conn) accept() {
 	if w := k.ws; k.Protocol() != nil && w.unfinished != nil {
 		k.begin()
-		w.control = append(w.unfinished.accepted, w.control...) // the response must come first
+		k.out.control = slices.Insert(k.out.control, 0, w.unfinished.accepted...)
 		w.unfinished = nil
 	}
 }
@@ -140,8 +141,10 @@ func (k *Conn) greetingMax() int {
 func (k *Conn) greet(h *wire.Hello) {
 	h.Nonce = make([]byte, wire.NonceBytesMin)
 	rand.Read(h.Nonce) // never fails
-	b := wire.Begin(nil, wire.KindHello, 0, 0)
-	k.take(k.ws.translator.AppendOpening(wire.End(h.Append(b), 0)))
+	l := k.loop
+	b := wire.End(h.Append(wire.Begin(l.asked[:0], wire.KindHello, 0, 0)), 0)
+	l.asked = k.ws.translator.AppendOpening(b)
+	k.take(l.asked)
 }
 
 // translate appends a WebSocket fragment to the client message being received. Once the message is

@@ -13,7 +13,7 @@ const upgradeRequest = "GET / HTTP/1.1\r\nHost: a\r\nConnection: Upgrade\r\nUpgr
 	"Sec-WebSocket-Version: 13\r\nSec-WebSocket-Key: dGhlIHNhbXBsZSBub25jZQ==\r\n\r\n"
 
 // mute is a fake protocol that produces no messages or requests.
-type mute struct{}
+type mute struct{ *Framing }
 
 func (mute) Protocol() Protocol                             { return mute{} }
 func (mute) HoldEarly(_ string, b []byte) []byte            { return b }
@@ -27,7 +27,7 @@ func (mute) AppendRequest(frames, _ []byte) ([]byte, error) { return frames, nil
 func (mute) AppendFrame(text []byte, _ wire.Frame) []byte   { return text }
 func (mute) AppendPush(text []byte, _ wire.Frame) []byte    { return text }
 func detectMute(*websocket.Request) (Translator, *wire.Hello, error) {
-	return mute{}, new(wire.Hello), nil
+	return mute{new(Framing)}, new(wire.Hello), nil
 }
 
 // broken is a fake socket whose first write fails and closes the connection.

@@ -24,8 +24,6 @@ const (
 	dismissedMax = 10 * time.Second
 	// http2StartTime lets a new HTTP/2 connection send its first request before it is told to stop.
 	http2StartTime = 500 * time.Millisecond
-
-	shutdownRowsTurn = 2048 // rows of the connection table that are checked per loop iteration
 )
 
 // dismissal is how far a stopping server has got with a socket.
@@ -87,9 +85,10 @@ func (l *Loop) continueShutdown() {
 		s.rate = max(dismissalsMin, sockets/l.server.options.DismissTime.Seconds())
 	}
 	due := s.rate * time.Duration(l.Nanos()-s.began).Seconds()
-	for range min(len(l.table.rows), shutdownRowsTurn) {
-		s.row = (s.row + 1) % len(l.table.rows)
-		r := &l.table.rows[s.row]
+	ended := 0
+	for range min(l.table.rows.Len(), rowsTurn) {
+		s.row = (s.row + 1) % l.table.rows.Len()
+		r := l.table.rows.At(uint32(s.row))
 		k := r.conn
 		if k == nil || k.State >= Leaving || k.Is(turned) {
 			continue
@@ -104,6 +103,12 @@ func (l *Loop) continueShutdown() {
 			s.dismissed++
 			r.dismissal, k.deadline = dismissed, l.after(dismissedMax)
 			k.leaveIfDone()
+		}
+		if k.State >= Leaving {
+			if ended++; ended == visitsTurn {
+				l.waker.wake()
+				return
+			}
 		}
 	}
 	if l.table.live > 0 {

@@ -80,7 +80,7 @@ func TestUnreadPongCounts(t *testing.T) {
 		c := connect(l)
 		c.k.socket = kernelSocket{c, pair[0]}
 		for range 5 * lapsPerPing {
-			l.sweepIdle(uint32(l.server.options.lapTicks()))
+			sweepLap(l)
 		}
 		if open := c.k.State == Open; open != (sent != "") {
 			t.Errorf("the client sent %q, and open is %t", sent, open)

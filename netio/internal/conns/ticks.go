@@ -11,7 +11,7 @@ func (l *Loop) after(d time.Duration) uint32 {
 // timedOut reports whether a connection's deadline has passed.
 func (k *Conn) timedOut() bool { return int32(k.loop.tick-k.deadline) >= 0 }
 
-// handleTicks enforces connection timeouts and reports whether the loop's clock has advanced.
+// handleTicks starts the checks for timeouts, and reports whether the loop's clock has advanced.
 func (l *Loop) handleTicks() (ticked bool) {
 	now := l.ticks.Load()
 	passed := now - l.tick
@@ -20,13 +20,22 @@ func (l *Loop) handleTicks() (ticked bool) {
 		l.makeRoom()
 		l.expireRejections()
 		l.expireHellos()
-		l.expireHTTP()
-		l.endLeaving()
+		l.leavingDue = l.leaving.len()
 		l.maintainHandshakes()
-		l.sweepIdle(passed)
+		l.advanceSweep(passed)
 		l.seen.Store(now)
 	}
 	return passed > 0
+}
+
+// sweep takes one step in each job whose size grows with the number of connections. If any has
+// more to do, it schedules another turn.
+func (l *Loop) sweep() {
+	l.cutOff.Step(l, (*Conn).cutOff)
+	pinging, expiring, closing := l.sweepIdle(), l.expireHTTP(), l.endLeaving()
+	if pinging || expiring || closing || !l.cutOff.Done() {
+		l.waker.wake()
+	}
 }
 
 // Tick advances the loop's clock by one tick. It is safe for concurrent use.

@@ -19,7 +19,7 @@ func (t *table) linksAt(list waitList, at uint32) *links {
 	if at == 0 {
 		return &t.lists[list]
 	}
-	return &t.rows[at-1].links
+	return &t.rows.At(at - 1).links
 }
 
 // move removes k from its list, if any, and appends it to another. It returns the previous list.
@@ -41,7 +41,7 @@ func (t *table) move(k *Conn, to waitList) (from waitList) {
 // first returns the oldest connection on a list, or nil if the list is empty.
 func (t *table) first(list waitList) *Conn {
 	if at := t.lists[list].next; at != 0 {
-		return t.rows[at-1].conn
+		return t.rows.At(at - 1).conn
 	}
 	return nil
 }

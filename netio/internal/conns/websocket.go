@@ -20,9 +20,14 @@ type webSocket struct {
 	translator  Translator     // nil for the binary protocol
 	unfinished  *unfinished    // partial message or unsent upgrade response, or nil
 	rest        []byte         // payload not yet served, or nil
-	control     []byte         // control frames to write before the next message
 	text        string
 }
+
+// Framing must be embedded in a Translator. It holds the connection's WebSocket state, so that the
+// two are one heap object.
+type Framing struct{ ws webSocket }
+
+func (f *Framing) framing() *webSocket { return &f.ws }
 
 // upgradeWebSocket performs the WebSocket handshake and returns the bytes consumed.
 func (k *Conn) upgradeWebSocket(b []byte) (used int) {
@@ -51,7 +56,7 @@ func (k *Conn) upgradeWebSocket(b []byte) (used int) {
 	if v == websocket.Upgraded && translator != nil {
 		l.Counts.Upgraded.Add(1)
 		l.Counts.WebSockets.Add(1)
-		k.ws = new(webSocket)
+		k.ws = translator.framing()
 		k.ws.decoder.Ends, k.ws.decoder.Text = true, !translator.Protocol().Binary()
 		k.ws.translator = translator
 		k.ws.unfinished = &unfinished{accepted: bytes.Clone(response)}
@@ -137,7 +142,7 @@ func (k *Conn) event(e websocket.Event, err error) {
 			return
 		}
 		k.begin()
-		k.ws.control = websocket.AppendPong(k.ws.control, e.Data)
+		k.out.control = websocket.AppendPong(k.out.control, e.Data)
 		k.askOverdue()
 	case e.Kind == websocket.Pong:
 		k.askOverdue()
@@ -201,14 +206,15 @@ func (w *webSocket) closeCode() websocket.Code {
 func (k *Conn) writeClose() bool {
 	if w := k.ws; !w.closed {
 		w.closed, k.deadline = true, k.loop.tick+LingerTicks
-		w.control = websocket.AppendClose(w.control, w.closeCode(), w.text)
+		k.begin()
+		k.out.control = websocket.AppendClose(k.out.control, w.closeCode(), w.text)
 		k.write(nil)
 	}
 	return k.State != Gone && k.Unread() == 0
 }
 
-// waits reports whether control frames wait to be written.
-func (w *webSocket) waits() bool { return w != nil && len(w.control) > 0 }
+// hasControl reports whether control frames wait to be written.
+func (k *Conn) hasControl() bool { return k.out != nil && len(k.out.control) > 0 }
 
 // transmit gives bytes to gnet, as one message if the connection speaks WebSocket.
 func (k *Conn) transmit(b []byte) error {
@@ -219,9 +225,9 @@ func (k *Conn) transmit(b []byte) error {
 		return err
 	}
 	parts := l.pieces[:0]
-	if len(k.ws.control) > 0 {
-		parts = append(parts, k.ws.control)
-		k.ws.control = nil
+	if k.hasControl() {
+		parts = append(parts, k.out.control)
+		k.out.control = k.out.control[:0]
 	}
 	switch {
 	case len(b) == 0:

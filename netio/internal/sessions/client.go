@@ -12,6 +12,7 @@ type Client struct {
 	broadcast.Member
 	ID         grid.ID  // the namespace of the client's request ids
 	grid.Names          // the user's current username and display name
+	expires    int64    // when its HTTP login token expires, in Unix seconds; 0 without one
 	opening    *opening // handshake state; nil once the session is open
 }
 

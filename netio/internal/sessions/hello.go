@@ -60,8 +60,8 @@ func (l *Loop) authenticated(k *Client, id identity, err error) {
 	k.Mark(conns.IsServer, id.server)
 	o.spend, o.spendUntil = id.spend, id.spendUntil
 	o.known, o.login, o.shown = id.known, id.login, id.shown
-	if id.token.expires != 0 || id.token.vars != nil {
-		l.tokens[k] = id.token
+	if k.expires = id.token.expires; len(id.token.vars) > 0 {
+		l.vars[k] = id.token.vars
 	}
 	l.admit(k, id.user)
 }

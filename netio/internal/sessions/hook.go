@@ -23,8 +23,7 @@ type token struct {
 
 // Peer returns the client information that is exposed to scripts.
 func (l *Loop) Peer(k *Client) *grid.Peer {
-	t := l.tokens[k]
-	return &grid.Peer{Addr: k.Addr(), Vars: t.vars, Expires: t.expires, Lang: k.Lang()}
+	return &grid.Peer{Addr: k.Addr(), Vars: l.vars[k], Expires: k.expires, Lang: k.Lang()}
 }
 
 // hookedLogin is a hello in the form that authentication hooks expect.

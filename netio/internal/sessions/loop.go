@@ -98,8 +98,8 @@ type Loop struct {
 	exited      grid.Fences // gateways known to have exited, from Options.Exited
 	exitNoticed int64       // when the list of exited gateways changed, in Unix µs
 
-	shadows map[*Client]struct{} // shadow-banned clients; too rare for a Client field
-	tokens  map[*Client]token    // claims of clients that used an HTTP login token
+	shadows map[*Client]struct{}          // shadow-banned clients; too rare for a Client field
+	vars    map[*Client]map[string]string // the variables of the HTTP login tokens that have any
 
 	Recorder *telemetry.Recorder
 	Hellos   atomic.Uint64 // successful handshakes
@@ -119,7 +119,7 @@ func (l *Loop) Init(
 	l.server = s
 	l.window = newOpenWindow()
 	l.detaching = make(map[uint64]*detach)
-	l.tokens = make(map[*Client]token)
+	l.vars = make(map[*Client]map[string]string)
 	l.shadows = make(map[*Client]struct{})
 	l.Recorder = s.options.Calls.Telemetry.NewRecorder()
 	l.Shards = shards.Open(l.Deliver)
@@ -158,7 +158,7 @@ func (l *Loop) EndClient(k *Client) {
 	}
 	l.End(&k.Member)
 	l.shadow(k, false)
-	delete(l.tokens, k)
+	delete(l.vars, k)
 	k.opening = nil
 }
 

@@ -33,6 +33,7 @@ var (
 
 // Socket is the conns.Translator for one Nakama connection.
 type Socket struct {
+	conns.Framing
 	Username string
 	Format   Format
 	User     grid.ID

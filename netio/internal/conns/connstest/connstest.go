@@ -45,6 +45,15 @@ func (s *Socket) Write(b []byte) (int, error) {
 	return len(b), nil
 }
 
+// Writev implements gnet.Conn.
+func (s *Socket) Writev(parts [][]byte) (int, error) {
+	before := len(s.Got)
+	for _, b := range parts {
+		s.Got = append(s.Got, b...)
+	}
+	return len(s.Got) - before, nil
+}
+
 // Events is a fake event loop that ignores scheduled tasks.
 type Events struct{ gnet.EventLoop }
 
