@@ -13,6 +13,8 @@ const (
 
 	shards = 64
 	swept  = 4 // buckets examined for eviction per insertion
+
+	bucketsPerPage = 256
 )
 
 // Key identifies a bucket: a user id or a network address.
@@ -33,7 +35,8 @@ func Network(from netip.Addr) Key {
 // concurrent use.
 type Bucket struct {
 	full    atomic.Int64
-	holders int // number of unreleased Hold calls; guarded by the shard's mutex
+	holders int32  // number of unreleased Hold calls; guarded by the shard's mutex
+	at      uint32 // position in the shard's pages
 }
 
 // Take atomically charges one request to the bucket. See Limit.Take for the results.
@@ -51,10 +54,36 @@ func (b *Bucket) Take(l *Limit, now int64) (after, over int64) {
 // holds its bucket while it is open, so that its requests need no lock.
 type Buckets struct{ shards [shards]shard }
 
+// shard stores its buckets in pages without pointers, so that the garbage collector has no object
+// to mark per user. A page never moves, because connections refer to their buckets directly.
 type shard struct {
 	sync.Mutex
-	byKey   map[Key]*Bucket
-	resting int // number of buckets that no connection is using
+	byKey   map[Key]uint32 // positions in pages
+	pages   []*[bucketsPerPage]Bucket
+	free    []uint32 // positions of dropped buckets
+	resting int      // number of buckets that no connection is using
+}
+
+func (s *shard) bucket(at uint32) *Bucket { return &s.pages[at/bucketsPerPage][at%bucketsPerPage] }
+
+// add creates a full bucket and returns its position.
+func (s *shard) add(k Key) uint32 {
+	at := uint32(len(s.byKey))
+	if n := len(s.free); n > 0 {
+		at, s.free = s.free[n-1], s.free[:n-1]
+	} else if at%bucketsPerPage == 0 {
+		s.pages = append(s.pages, new([bucketsPerPage]Bucket))
+	}
+	if s.byKey == nil {
+		s.byKey = make(map[Key]uint32)
+	}
+	s.byKey[k], *s.bucket(at) = at, Bucket{at: at}
+	return at
+}
+
+func (s *shard) drop(k Key, b *Bucket) {
+	delete(s.byKey, k)
+	s.free = append(s.free, b.at)
 }
 
 func (t *Buckets) shard(k Key) *shard { return &t.shards[(k[7]^k[15])%shards] }
@@ -68,23 +97,21 @@ func (t *Buckets) Hold(k Key, now int64) *Bucket {
 }
 
 func (s *shard) hold(k Key, now int64) *Bucket {
-	b := s.byKey[k]
-	if b == nil {
+	at, found := s.byKey[k]
+	if !found {
 		s.sweep(now)
-		if s.byKey == nil {
-			s.byKey = make(map[Key]*Bucket)
-		}
-		b = new(Bucket)
-		s.byKey[k] = b
-	} else if b.holders == 0 {
+		at = s.add(k)
+	}
+	b := s.bucket(at)
+	if found && b.holders == 0 {
 		s.resting--
 	}
 	b.holders++
 	return b
 }
 
-// Release undoes a call to Hold. An unused bucket is dropped only once it has refilled, so that a
-// client cannot reset its limit by reconnecting.
+// Release undoes a call to Hold, after which the caller must not use the bucket. An unused bucket
+// is dropped only once it has refilled, so that a client cannot reset its limit by reconnecting.
 func (t *Buckets) Release(k Key, b *Bucket, now int64) {
 	s := t.shard(k)
 	s.Lock()
@@ -97,7 +124,7 @@ func (s *shard) release(k Key, b *Bucket, now int64) {
 	switch {
 	case b.holders > 0:
 	case b.full.Load() <= now:
-		delete(s.byKey, k)
+		s.drop(k, b)
 	default:
 		s.resting++
 		if s.resting > RestingMax/shards {
@@ -130,19 +157,23 @@ func (t *Buckets) Refund(k Key, l *Limit) {
 	s := t.shard(k)
 	s.Lock()
 	defer s.Unlock()
-	if b := s.byKey[k]; b != nil {
-		b.full.Add(-l.interval)
+	if at, found := s.byKey[k]; found {
+		s.bucket(at).full.Add(-l.interval)
 	}
 }
 
 // sweep examines a few random buckets and drops the unused ones that have refilled. If there are
 // too many unused buckets, it also drops some that are still refilling.
 func (s *shard) sweep(now int64) {
+	if s.resting == 0 {
+		return
+	}
 	looked := 0
-	for k, b := range s.byKey {
+	for k, at := range s.byKey {
+		b := s.bucket(at)
 		full := b.full.Load() <= now || s.resting > RestingMax/shards
 		if b.holders == 0 && full {
-			delete(s.byKey, k)
+			s.drop(k, b)
 			s.resting--
 		}
 		if looked++; looked >= swept && s.resting <= RestingMax/shards {

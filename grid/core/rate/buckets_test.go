@@ -2,6 +2,7 @@ package rate
 
 import (
 	"encoding/binary"
+	"runtime"
 	"sync"
 	"testing"
 	"time"
@@ -125,5 +126,41 @@ func TestTakeWithoutHolding(t *testing.T) {
 	var none Limit
 	if err := all.Take(id, &none, now); err != nil {
 		t.Error(err)
+	}
+}
+
+// Buckets are not heap objects, and a new key gets a full bucket of its own even where the memory is reused.
+func TestBucketsShareMemory(t *testing.T) {
+	objects := func() int {
+		var m runtime.MemStats
+		runtime.GC()
+		runtime.ReadMemStats(&m)
+		return int(m.HeapObjects)
+	}
+	const users = 100_000
+	all, held := new(Buckets), make([]*Bucket, users)
+	before := objects()
+	for i := range held {
+		held[i] = all.Hold(keyNumber(i), 1)
+		held[i].full.Store(int64(i))
+	}
+	if n := objects() - before; n > users/50 {
+		t.Errorf("%d heap objects for %d users", n, users)
+	}
+	i := 0
+	allocs := testing.AllocsPerRun(users/2-1, func() {
+		all.Release(keyNumber(i), held[i], users)
+		if held[i] = all.Hold(keyNumber(i+1<<40), users); held[i].full.Swap(int64(i)) != 0 {
+			t.Fatal("a new bucket is not full")
+		}
+		i += 2
+	})
+	if allocs != 0 {
+		t.Errorf("replacing a user allocates %v times", allocs)
+	}
+	for i, b := range held {
+		if b.full.Load() != int64(i) || b.holders != 1 {
+			t.Fatalf("user %d has the bucket of user %d, with %d holders", i, b.full.Load(), b.holders)
+		}
 	}
 }
