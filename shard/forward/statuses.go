@@ -16,7 +16,7 @@ const (
 	statusLevel = 3
 	// Status messages are rate-limited to one per statusPause, counted across all peers. A burst of
 	// statusBurst/statusPause messages is allowed, so occasional changes are sent at once.
-	statusPause = 4 * time.Millisecond
+	statusPause = 8 * time.Millisecond
 	statusBurst = 500 * time.Millisecond
 	// statusRetry is the interval between attempts to tell a node that it has missed changes.
 	statusRetry = 500 * time.Millisecond

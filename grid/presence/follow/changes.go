@@ -1,10 +1,10 @@
 package follow
 
 import (
+	"bytes"
 	"time"
 
 	"github.com/thronggrid/throng/grid"
-	"github.com/thronggrid/throng/grid/pack"
 	"github.com/thronggrid/throng/grid/presence"
 )
 
@@ -26,38 +26,37 @@ func (t *Tracker) pushed(key []byte, to grid.Audience, kind grid.Kind, body []by
 // changed applies a status change. If the user's sessions are being fetched, it buffers the change
 // until that read finishes.
 func (t *Tracker) changed(i userID, body []byte) {
-	in := pack.NewCursor(body)
-	c, err := presence.DecodeStatusChange(&in)
-	switch r, reading := t.reads[i]; {
-	case err != nil || len(r.changes) == heldMax:
+	if !t.users.at(i).reading {
+		t.apply(i, body)
+	} else if w := t.waiting[i]; len(w.changes) < heldMax {
+		w.changes = append(w.changes, bytes.Clone(body))
+		t.waiting[i] = w
+	} else {
 		t.skip(i)
-	case reading:
-		r.changes = append(r.changes, c)
-		t.reads[i] = r
-	default:
-		t.apply(i, &c)
 	}
 }
 
 // skip drops a status change, and marks the user as stale so that the status is fetched again.
 func (t *Tracker) skip(i userID) {
 	t.stats.Skipped++
-	t.stale[i] = struct{}{}
+	t.markStale(i)
 }
 
 // apply applies a status change to the cache. No read of the user's sessions may be in flight.
-func (t *Tracker) apply(i userID, c *presence.StatusChange) {
+func (t *Tracker) apply(i userID, body []byte) {
 	var room [4]presence.Member
-	u, v := t.users.at(i), changedAt(c.Stamp)
-	members := u.sessions.unpack(u.id, room[:0])
+	c, err := viewChange(body)
+	u, v, members := t.users.at(i), changedAt(c.Stamp), t.members(i, room[:0])
 	switch {
+	case err != nil:
+		t.skip(i)
 	case u.version == 0: // the first read is still to come, and will include the change
 	case v < u.version && u.version.isRead(): // the last read included the change
 	case v < u.version, // a change from a new leader has overtaken this one
 		len(members) == presence.PageMembersMax, t.isThrottled(i), t.gateway.Congested():
 		t.skip(i)
 	default:
-		t.update(i, v, withChange(members, c))
+		t.update(i, v, withChange(members, &c))
 	}
 }
 
@@ -65,20 +64,26 @@ func (t *Tracker) apply(i userID, c *presence.StatusChange) {
 // the user is first cached, because followers get that state in the reply to their follow request.
 func (t *Tracker) update(i userID, v version, members []presence.Member) {
 	u := t.users.at(i)
-	was := *u
-	u.version, u.sessions = v, packSessions(u.id, members)
-	if was.version == 0 || was.sessions == u.sessions {
+	t.packed = packSessions(t.packed[:0], u.id, members)
+	known := u.version != 0
+	if u.version = v; bytes.Equal(t.packed, t.sessions.list(u.sessions)) {
 		return
 	}
-	var room [4]presence.Member
-	t.event = appendEvent(t.event[:0], t.keyOf(i), was.sessions.unpack(u.id, room[:0]), members)
-	followers := t.send(i, nil, presence.KindChanged, t.event)
-	cost := max(eventCost, time.Duration(followers)*followerCost)
-	t.debts[i] = max(t.debts[i], t.now) + cost.Microseconds()
+	if known {
+		var room [4]presence.Member
+		t.event = appendEvent(t.event[:0], t.keyOf(i), t.members(i, room[:0]), members)
+		followers := t.send(i, nil, presence.KindChanged, t.event)
+		cost := max(eventCost, time.Duration(followers)*followerCost)
+		u.paidAt = max(u.paidAt, t.now) + cost.Microseconds()
+	}
+	t.sessions.resize(&u.sessions, len(t.packed)) // last, because members may refer to the cache
+	copy(t.sessions.list(u.sessions), t.packed)
 }
 
 // isThrottled reports whether a user has caused too many events recently.
-func (t *Tracker) isThrottled(i userID) bool { return t.debts[i] > t.now+burstCost.Microseconds() }
+func (t *Tracker) isThrottled(i userID) bool {
+	return t.users.at(i).paidAt > t.now+burstCost.Microseconds()
+}
 
 // send passes a push to a user's followers, and returns their number.
 func (t *Tracker) send(i userID, to grid.Audience, kind grid.Kind, body []byte) int {

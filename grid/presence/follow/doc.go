@@ -14,10 +14,16 @@
 //	I3  A change is dropped only if the user is then read again, so the cache converges.
 //	I4  A user is cached only while followed or being read.
 //
+// # Memory
+//
+// Users, follows and cached sessions are stored in pages without pointers (table.go), and a status
+// change allocates nothing. Freed space is reused. It is released when nobody follows anybody.
+//
 // # Concurrency
 //
 // The exported methods add to an inbox and never block. One goroutine, Run, owns all other state
-// and makes all callbacks.
+// and makes all callbacks. Work that grows with the number of players, such as rereading statuses
+// or ending the follows of closed connections, is spread over many iterations of Run.
 //
 // # Limits
 //

@@ -5,22 +5,47 @@ import (
 
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/fault"
+	"github.com/thronggrid/throng/grid/presence"
 	"github.com/thronggrid/throng/grid/session"
 )
 
-// graph records which connections follow which users. A follow takes 12 bytes and has no pointers.
+// graph records which connections follow which users, and caches the users' sessions.
 type graph struct {
-	users     users
-	followers []follower        // position 0 is unused, so that no edgeID is zero
-	byConn    map[uint64]uint32 // positions in followers
-	free      []uint32          // unused positions in followers
+	users     table[grid.ID, user]
+	followers table[uint64, follower]
+	edges     arena[edge]
+	sessions  arena[byte]
 	follows   int
 }
+
+// user is the cached state of a followed user.
+type user struct {
+	id       grid.ID // zero if the entry is free
+	sessions span    // in graph.sessions; see packSessions
+	version  version
+	paidAt   int64  // rate limiter: when the user's debt ends, in µs; see eventCost
+	first    edgeID // head of the list of the user's followers
+	reading  bool   // a read of the sessions is in flight
+	reread   bool   // that read counts toward rereadsMax
+	stale    bool   // the sessions may be out of date
+	due      bool   // the entry's position is in Tracker.due, even if the entry is free
+}
+
+// userID is a position in graph.users. Zero means none.
+type userID = uint32
+
+// version orders the cached statuses of a user. It is twice the slot's logical time, plus one if
+// the status was fetched rather than pushed. Zero means that the status has not been fetched yet.
+type version int64
+
+func changedAt(stamp int64) version { return version(2 * stamp) }
+func readAt(stamp int64) version    { return version(2*stamp + 1) }
+func (v version) isRead() bool      { return v%2 == 1 }
 
 // follower is a connection that follows at least one user.
 type follower struct {
 	conn  uint64
-	edges []edge
+	edges span // in graph.edges
 }
 
 // edge is one follow. The edges that lead to the same user form a doubly linked list.
@@ -29,8 +54,8 @@ type edge struct {
 	prev, next edgeID
 }
 
-// edgeID locates an edge. Its low positionBits bits index follower.edges, and the others index
-// graph.followers. Zero means none.
+// edgeID locates an edge. Its low positionBits bits index follower.edges, and the others are a
+// position in graph.followers. Zero means none.
 type edgeID uint32
 
 const positionBits = 10
@@ -46,77 +71,67 @@ var (
 )
 
 func newGraph() graph {
-	return graph{users: newUsers(), followers: make([]follower, 1), byConn: map[uint64]uint32{}}
+	return graph{users: newTable[grid.ID, user](), followers: newTable[uint64, follower]()}
 }
+
+// edgesOf returns the edges of the follower at a position.
+func (g *graph) edgesOf(at uint32) []edge { return g.edges.list(g.followers.at(at).edges) }
 
 func (g *graph) edge(id edgeID) *edge {
-	return &g.followers[id>>positionBits].edges[id&(1<<positionBits-1)]
+	return &g.edgesOf(uint32(id >> positionBits))[id&(1<<positionBits-1)]
 }
 
-// position returns the index of f's edge to a user, or -1.
-func (f *follower) position(u userID) int {
-	return slices.IndexFunc(f.edges, func(e edge) bool { return e.user == u })
+// position returns the index of a follower's edge to a user, or -1.
+func (g *graph) position(at uint32, u userID) int {
+	return slices.IndexFunc(g.edgesOf(at), func(e edge) bool { return e.user == u })
 }
 
 // add makes a connection follow users. If it reaches a limit, it returns an error but keeps the
 // follows added so far.
 func (g *graph) add(conn uint64, ids []grid.ID) error {
-	if len(ids) == 0 {
-		return nil
-	}
-	at := g.followerOf(conn)
-	if at == 0 {
+	at := g.followers.find(conn)
+	switch {
+	case at != 0, len(ids) == 0:
+	case g.followers.len() == FollowersMax:
 		return errFollowers
+	default:
+		at = g.followers.add(conn)
+		g.followers.at(at).conn = conn
 	}
-	f := &g.followers[at]
-	for n, id := range ids {
-		i := g.users.find(id)
+	for _, id := range ids {
+		f, i := g.followers.at(at), g.users.find(id)
+		n := f.edges.len()
 		switch {
-		case i != 0 && f.position(i) >= 0:
+		case i != 0 && g.position(at, i) >= 0:
 			continue
-		case len(f.edges) == session.FollowedMax:
+		case n == session.FollowedMax:
 			return errFollows
 		case i == 0:
 			i = g.users.add(id)
+			g.users.at(i).id = id
 		}
-		f.edges = append(slices.Grow(f.edges, len(ids)-n), edge{user: i})
-		g.link(edgeID(at<<positionBits) + edgeID(len(f.edges)-1))
+		g.edges.resize(&f.edges, n+1)
+		g.edgesOf(at)[n].user = i
+		g.link(edgeID(at<<positionBits) + edgeID(n))
 		g.follows++
 	}
 	return nil
 }
 
-// followerOf returns a connection's position in g.followers, and adds the connection if necessary.
-// It returns zero if there is no room.
-func (g *graph) followerOf(conn uint64) uint32 {
-	at := g.byConn[conn]
-	if at != 0 || len(g.byConn) == FollowersMax {
-		return at
-	}
-	if n := len(g.free); n > 0 {
-		at, g.free = g.free[n-1], g.free[:n-1]
-	} else {
-		at, g.followers = uint32(len(g.followers)), append(g.followers, follower{})
-	}
-	g.byConn[conn], g.followers[at].conn = at, conn
-	return at
-}
-
-// remove deletes the edge at a position of g.followers[at], and returns the edge's user. The
-// follower is deleted with its last edge.
+// remove deletes one of a follower's edges, and returns the edge's user. The follower is deleted
+// with its last edge.
 func (g *graph) remove(at uint32, position int) userID {
-	f, base := &g.followers[at], edgeID(at<<positionBits)
-	u, last := f.edges[position].user, len(f.edges)-1
-	g.unlink(f.edges[position])
+	f, edges := g.followers.at(at), g.edgesOf(at)
+	u, last := edges[position].user, len(edges)-1
+	g.unlink(edges[position])
 	if position != last {
-		g.unlink(f.edges[last])
-		f.edges[position] = f.edges[last]
-		g.link(base + edgeID(position))
+		g.unlink(edges[last])
+		edges[position] = edges[last]
+		g.link(edgeID(at<<positionBits) + edgeID(position))
 	}
 	g.follows--
-	if f.edges = f.edges[:last]; last == 0 {
-		delete(g.byConn, f.conn)
-		*f, g.free = follower{}, append(g.free, at)
+	if g.edges.resize(&f.edges, last); last == 0 {
+		g.followers.remove(f.conn, at)
 	}
 	return u
 }
@@ -145,7 +160,13 @@ func (g *graph) unlink(e edge) {
 // appendFollowers appends the connections that follow a user.
 func (g *graph) appendFollowers(conns []uint64, u *user) []uint64 {
 	for id := u.first; id != 0; id = g.edge(id).next {
-		conns = append(conns, g.followers[id>>positionBits].conn)
+		conns = append(conns, g.followers.at(uint32(id>>positionBits)).conn)
 	}
 	return conns
+}
+
+// members appends a user's cached sessions to out. Their texts are valid until the cache changes.
+func (g *graph) members(i userID, out []presence.Member) []presence.Member {
+	u := g.users.at(i)
+	return unpackSessions(g.sessions.list(u.sessions), u.id, out)
 }

@@ -20,12 +20,21 @@ const (
 	heldMax       = 64    // status changes buffered per user while a read is in flight
 	requestsTurn  = 64    // follow requests started per iteration of Tracker.Run
 	refreshesTurn = 1024  // stale users refreshed per iteration of Tracker.Run
+	unfollowsTurn = 4096  // follows of closed connections ended per iteration of Tracker.Run
 	scanTurn      = 16384 // cached users checked for lost pushes per iteration of Tracker.Run
 	bufferKept    = 4096  // lists with a larger capacity are not reused
 
-	// rereadsMax limits concurrent reads of stale users. It is low because after an election every
-	// node reads from the same new leader, and a flood of reads could cause the next election.
-	rereadsMax = 64
+	// A follow asks most nodes twice, so a busy gateway collects its queries. Each flush adds to a
+	// debt, which drains in real time: queryCost per query, but at most flushCostMax. While the debt
+	// exceeds flushBurst, queries wait. A query therefore waits for at most flushCostMax.
+	queryCost    = 4 * time.Millisecond
+	flushCostMax = 50 * time.Millisecond
+	flushBurst   = time.Second
+
+	// rereadsMax limits the reads of stale users from other nodes, both in flight and per
+	// refreshPause. It is low because after an election every node reads from the same new leader,
+	// and a flood of reads could cause the next election.
+	rereadsMax = 256
 	// refreshPause is the interval at which stale users are read again.
 	refreshPause = 50 * time.Millisecond
 	// A follow request polls until pending status changes have arrived. The pause starts at

@@ -1,17 +1,18 @@
 package follow
 
 import (
+	"time"
+
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/pack"
 	"github.com/thronggrid/throng/grid/presence"
 )
 
-// read holds the requests and changes that wait for a read of one user's sessions.
-type read struct {
+// waiters holds the requests and encoded changes that wait for a read of one user's sessions.
+type waiters struct {
 	requests []*request
-	changes  []presence.StatusChange
-	isReread bool // the read counts toward rereadsMax
+	changes  [][]byte
 }
 
 // ask sends t.query to the leader of ref.Slot. If this node is the leader, the reply is handled
@@ -24,10 +25,30 @@ func (t *Tracker) ask(ref grid.Ref) {
 	if t.reply = reply; err == grid.ErrRemote {
 		if err = t.shards.Ask(ref.Slot, grid.Leader, ref.Kind, t.query, ref); err == nil {
 			t.queries++
+			t.unsent++
 			return
 		}
 	}
 	t.answered(ref, reply, err)
+}
+
+// flush sends the queries for other nodes, in one message per node. After many recent flushes it
+// lets more queries collect first. The argument counts this iteration's rereads, which have their
+// own pace and must not use up the allowance of new follows.
+func (t *Tracker) flush(rereads int) {
+	t.unsentRereads += rereads
+	if t.unsent == 0 || t.flushSet {
+		return
+	}
+	if wait := time.Duration(t.flushPaidAt-t.now)*time.Microsecond - flushBurst; wait > 0 {
+		t.flushSet = true
+		t.postAfter(wait, func() { t.flushSet = false })
+		return
+	}
+	cost := min(time.Duration(t.unsent-t.unsentRereads)*queryCost, flushCostMax)
+	t.flushPaidAt = max(t.flushPaidAt, t.now) + cost.Microseconds()
+	t.unsent, t.unsentRereads = 0, 0
+	t.shards.Flush()
 }
 
 // settle handles replies from other nodes.
@@ -62,18 +83,13 @@ func (t *Tracker) keyOf(i userID) []byte {
 	return t.key
 }
 
-// startRead reads a user's sessions, unless a read is in flight. The given requests continue when
-// the read has finished.
-func (t *Tracker) startRead(i userID, waiting ...*request) {
-	r, reading := t.reads[i]
-	r.requests = append(r.requests, waiting...)
-	if t.reads[i] = r; !reading {
-		t.sendRead(i)
+// startRead reads a user's sessions, unless a read is in flight.
+func (t *Tracker) startRead(i userID) {
+	u := t.users.at(i)
+	if u.reading {
+		return
 	}
-}
-
-func (t *Tracker) sendRead(i userID) {
-	delete(t.stale, i)
+	u.reading, u.stale = true, false
 	key := t.keyOf(i)
 	t.query = pack.AppendBytes(pack.AppendArray(t.query[:0], 3), key)
 	t.query = pack.AppendInt(pack.AppendNil(t.query), presence.PageMembersMax)
@@ -82,22 +98,23 @@ func (t *Tracker) sendRead(i userID) {
 
 // finishRead caches the result of a read, and continues the changes and requests that waited.
 func (t *Tracker) finishRead(i userID, reply []byte, err error) {
-	r := t.reads[i]
-	delete(t.reads, i)
-	if r.isReread {
+	w, u := t.waiting[i], t.users.at(i)
+	delete(t.waiting, i)
+	if u.reread {
 		t.rereads--
 	}
+	u.reading, u.reread = false, false
 	if err == nil {
 		err = t.store(i, reply)
 	}
 	if err != nil {
-		t.stale[i] = struct{}{}
+		t.markStale(i)
 	}
-	for n := range r.changes {
-		t.apply(i, &r.changes[n])
+	for _, change := range w.changes {
+		t.apply(i, change)
 	}
 	t.evict(i)
-	for _, q := range r.requests {
+	for _, q := range w.requests {
 		if err != nil {
 			q.done(nil, err)
 		} else {
@@ -111,11 +128,29 @@ func (t *Tracker) store(i userID, reply []byte) error {
 	in := pack.NewCursor(reply)
 	in.Fields(2)
 	stamp := in.Int()
-	list, err := presence.DecodeListReply(&in)
-	if err == nil {
-		t.update(i, readAt(stamp), list.Members)
+	in.Fields(3)
+	in.Uint()
+	var room [4]presence.Member
+	members := room[:0]
+	for range min(in.Array(), presence.PageMembersMax) {
+		m, err := viewMember(&in)
+		if err != nil {
+			return err
+		}
+		members = append(members, m)
 	}
-	return err
+	if in.Err() == nil {
+		t.update(i, readAt(stamp), members)
+	}
+	return in.Err()
+}
+
+// markStale queues a user for a new read.
+func (t *Tracker) markStale(i userID) {
+	u := t.users.at(i)
+	if u.stale = true; !u.due {
+		u.due, t.due = true, append(t.due, i)
+	}
 }
 
 // scanSome scans the next batch of cached users, and marks a user as stale if pushes from the slot
@@ -131,7 +166,7 @@ func (t *Tracker) scanSome() {
 		i := t.scanAt
 		if t.users.at(i).id != (grid.ID{}) && t.scanSlots.has(grid.SlotOf(t.keyOf(i))) &&
 			!ignoreLoss {
-			t.stale[i] = struct{}{}
+			t.markStale(i)
 		}
 	}
 	if t.scanAt > t.users.last {
@@ -139,43 +174,35 @@ func (t *Tracker) scanSome() {
 	}
 }
 
-// beginRefresh queues the stale users for a new read, unless the previous refresh is still running.
-// It also deletes expired rate limiter entries.
+// beginRefresh allows one pass over the stale users, with up to rereadsMax reads from other nodes.
 func (t *Tracker) beginRefresh() {
-	t.timerSet = false
-	for i, paid := range t.debts {
-		if paid <= t.now {
-			delete(t.debts, i)
-		}
-	}
-	if len(t.due) > 0 {
-		return
-	}
-	if t.due = nil; len(t.stale) == 0 {
-		t.stale = map[userID]struct{}{} // an emptied map keeps its memory
-	}
-	for i := range t.stale {
-		if !t.isThrottled(i) {
-			t.due = append(t.due, i)
-		}
-	}
+	t.timerSet, t.dueLeft, t.rereadsLeft = false, len(t.due), rereadsMax
 }
 
-// refreshSome starts to read some of the stale users.
-func (t *Tracker) refreshSome() {
+// refreshSome starts to read some of the stale users. It returns the number of queries for other
+// nodes.
+func (t *Tracker) refreshSome() int {
+	before := t.rereadsLeft
 	for n := 0; n < refreshesTurn && t.canRefresh(); n++ {
 		i := t.due[0]
-		t.due = t.due[1:]
-		_, stale := t.stale[i]
-		if _, reading := t.reads[i]; stale && !reading {
-			t.reads[i] = read{isReread: true}
+		u := t.users.at(i)
+		t.due, t.dueLeft, u.due = t.due[1:], t.dueLeft-1, false
+		switch {
+		case !u.stale:
+		case u.reading || t.isThrottled(i):
+			t.markStale(i)
+		default:
+			u.reread = true
 			t.rereads++
-			t.sendRead(i)
+			if t.startRead(i); u.reading {
+				t.rereadsLeft--
+			}
 		}
 	}
+	return before - t.rereadsLeft
 }
 
 // canRefresh reports whether a stale user is due and may be read now.
 func (t *Tracker) canRefresh() bool {
-	return len(t.due) > 0 && t.rereads < rereadsMax && t.hasRoom()
+	return t.dueLeft > 0 && t.rereadsLeft > 0 && t.rereads < rereadsMax && t.hasRoom()
 }

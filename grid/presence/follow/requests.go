@@ -1,6 +1,8 @@
 package follow
 
 import (
+	"bytes"
+
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/pack"
@@ -46,8 +48,8 @@ func (t *Tracker) Follow(conn uint64, users Users, done func(reply []byte, err e
 func (t *Tracker) Unfollow(conn uint64, users Users, done func()) {
 	t.post(func() {
 		for _, id := range users {
-			at := t.byConn[conn]
-			if position := t.followers[at].position(t.users.find(id)); position >= 0 {
+			at := t.followers.find(conn)
+			if position := t.position(at, t.users.find(id)); position >= 0 {
 				t.evict(t.remove(at, position))
 			}
 		}
@@ -55,26 +57,50 @@ func (t *Tracker) Unfollow(conn uint64, users Users, done func()) {
 	})
 }
 
-// Disconnect ends all follows of a connection.
+// Disconnect ends all follows of a connection, whose number must not be used again.
 func (t *Tracker) Disconnect(conn uint64) {
 	if !t.used.Load() {
 		return
 	}
-	t.post(func() {
-		at := t.byConn[conn]
-		for n := len(t.followers[at].edges); n > 0; n-- {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	t.mu.closed = append(t.mu.closed, conn)
+	t.signal()
+}
+
+// disconnectSome ends the follows of some closed connections. The others wait, so that a mass
+// disconnect does not delay the remaining players.
+func (t *Tracker) disconnectSome() {
+	for left := unfollowsTurn; left > 0 && len(t.closed) > 0; left-- {
+		last := len(t.closed) - 1
+		at := t.followers.find(t.closed[last])
+		t.closed = t.closed[:last]
+		for n := len(t.edgesOf(at)); n > 0; n, left = n-1, left-1 {
 			t.evict(t.remove(at, n-1))
 		}
-	})
+	}
 }
 
 // evict forgets a user, unless the user is followed or being read.
 func (t *Tracker) evict(i userID) {
-	if _, reading := t.reads[i]; !reading && t.users.at(i).first == 0 {
-		delete(t.stale, i)
-		delete(t.debts, i)
-		t.users.remove(i)
+	if u := t.users.at(i); !u.reading && u.first == 0 {
+		t.sessions.resize(&u.sessions, 0)
+		t.users.remove(u.id, i)
+		*u = user{due: u.due}
 	}
+}
+
+// isAbandoned reports whether a request's connection has closed, or follows nobody any more. Such a
+// request causes no further queries.
+func (t *Tracker) isAbandoned(r *request) bool { return t.followers.find(r.conn) == 0 }
+
+// uncached returns the position of a request's n-th user if the request must wait for the first
+// read of that user. Otherwise it returns zero.
+func (t *Tracker) uncached(r *request, n int) userID {
+	if i := t.users.find(r.users[n]); t.users.at(i).version == 0 && !t.isAbandoned(r) {
+		return i
+	}
+	return 0
 }
 
 // startSome starts the oldest queued requests.
@@ -98,13 +124,16 @@ func (t *Tracker) check(r *request) {
 		t.ask(grid.Ref{Conn: serial, ID: uint32(n), Kind: presence.KindStatusPending,
 			Slot: grid.SlotOf(r.users[n][:])})
 	}
-	if r.round == 0 && t.byConn[r.conn] != 0 {
+	switch {
+	case t.isAbandoned(r):
+	case r.round == 0:
 		for n := range r.users {
 			ask(n)
 		}
-	}
-	for _, n := range again {
-		ask(n)
+	default:
+		for _, n := range again {
+			ask(n)
+		}
 	}
 	t.checked(serial, 0, nil)
 }
@@ -125,9 +154,11 @@ func (t *Tracker) checked(serial uint64, n int, reply []byte) {
 		r.round++
 		return
 	}
-	for _, id := range r.users {
-		if i := t.users.find(id); i != 0 && t.users.at(i).version == 0 {
+	for n := range r.users {
+		if i := t.uncached(r, n); i != 0 {
 			t.startRead(i)
+		} else if r.cached == n {
+			r.cached++
 		}
 	}
 	t.post(func() { t.advance(r) }) // the changes that were pending may still be in the inbox
@@ -137,22 +168,23 @@ func (t *Tracker) checked(serial uint64, n int, reply []byte) {
 // the first missing user.
 func (t *Tracker) advance(r *request) {
 	for ; r.cached < len(r.users); r.cached++ {
-		if i := t.users.find(r.users[r.cached]); i != 0 && t.users.at(i).version == 0 {
-			t.startRead(i, r)
+		if i := t.uncached(r, r.cached); i != 0 {
+			w := t.waiting[i]
+			w.requests = append(w.requests, r)
+			t.waiting[i] = w
+			t.startRead(i)
 			return
 		}
 	}
 	var room [4]presence.Member
-	reply := pack.AppendArray(make([]byte, 0, 64*len(r.users)), len(r.users))
-	for _, id := range r.users {
-		members := room[:0]
-		if i := t.users.find(id); i != 0 { // otherwise the user was unfollowed meanwhile
-			members = t.users.at(i).sessions.unpack(id, members)
-		}
-		if reply = appendList(reply, members); len(reply) > ReplyBytesMax {
+	reply := pack.AppendArray(t.event[:0], len(r.users))
+	for _, id := range r.users { // a user who was unfollowed meanwhile has no sessions
+		reply = appendList(reply, t.members(t.users.find(id), room[:0]))
+		if len(reply) > ReplyBytesMax {
 			r.done(nil, errReplySize)
 			return
 		}
 	}
-	r.done(reply, nil)
+	t.event = reply
+	r.done(bytes.Clone(reply), nil)
 }

@@ -10,13 +10,10 @@ import (
 	"github.com/thronggrid/throng/grid/presence"
 )
 
-// sessions packs the visible members of a status stream into one string, sorted by session id. Each
+// packSessions appends the visible members of a status stream, which are sorted by session id. Each
 // member is an eight-byte session id followed by four strings with varint length prefixes: the user
 // id (empty for the stream's owner), the username, the display name and the status.
-type sessions string
-
-func packSessions(owner grid.ID, members []presence.Member) sessions {
-	b := make([]byte, 0, 128)
+func packSessions(b []byte, owner grid.ID, members []presence.Member) []byte {
 	for i := range members {
 		m, other := &members[i], ""
 		if m.User != owner {
@@ -27,24 +24,46 @@ func packSessions(owner grid.ID, members []presence.Member) sessions {
 			b = append(binary.AppendUvarint(b, uint64(len(text))), text...)
 		}
 	}
-	return sessions(b)
+	return b
 }
 
-// unpack appends the members to out, without copying their texts.
-func (s sessions) unpack(owner grid.ID, out []presence.Member) []presence.Member {
+// unpackSessions appends the members to out, without copying their texts.
+func unpackSessions(s []byte, owner grid.ID, out []presence.Member) []presence.Member {
 	text := func() (t string) {
-		size, n := binary.Uvarint([]byte(s[:min(len(s), binary.MaxVarintLen32)]))
-		t, s = string(s[n:n+int(size)]), s[n+int(size):]
+		size, n := binary.Uvarint(s)
+		t, s = pack.View(s[n:n+int(size)]), s[n+int(size):]
 		return t
 	}
 	for len(s) > 0 {
 		m := presence.Member{User: owner}
-		m.Session, s = grid.SessionID(binary.BigEndian.Uint64([]byte(s[:8]))), s[8:]
+		m.Session, s = grid.SessionID(binary.BigEndian.Uint64(s)), s[8:]
 		copy(m.User[:], text())
 		m.Username, m.DisplayName, m.Status = text(), text(), text()
 		out = append(out, m)
 	}
 	return out
+}
+
+// viewMember decodes a presence.Member with a status. Unlike the decoders of package presence, it
+// does not copy the texts.
+func viewMember(in *pack.Cursor) (m presence.Member, err error) {
+	more := in.Fields(3)
+	if m.Session, err = grid.ReadSession(in); err != nil {
+		return m, err
+	}
+	m.User, err = grid.ReadUser(in)
+	m.Status = pack.View(in.String())
+	m.Names, more = grid.ReadLastNames(in, more)
+	return m, cmp.Or(err, in.End(more))
+}
+
+// viewChange decodes a presence.StatusChange without copying its texts.
+func viewChange(body []byte) (c presence.StatusChange, err error) {
+	in := pack.NewCursor(body)
+	more := in.Fields(3)
+	c.Stamp, c.Visible = in.Int(), in.Bool()
+	c.Member, err = viewMember(&in)
+	return c, cmp.Or(err, in.End(more))
 }
 
 // search finds a session in a sorted list of members.
@@ -69,7 +88,8 @@ func withChange(members []presence.Member, c *presence.StatusChange) []presence.
 
 // appendEvent appends the presence.ChangedEvent that turns one sorted list of members into another.
 func appendEvent(b, key []byte, before, after []presence.Member) []byte {
-	var joined, left, updated []presence.Member
+	var room [3][2]presence.Member
+	joined, left, updated := room[0][:0], room[1][:0], room[2][:0]
 	for _, m := range after {
 		if i, found := search(before, m.Session); !found {
 			joined = append(joined, m)

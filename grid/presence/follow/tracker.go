@@ -43,29 +43,36 @@ type Tracker struct {
 	queries int   // queries in flight
 	stats   Stats
 
+	unsent        int   // queries that wait for a flush; they count as in flight
+	unsentRereads int   // the rereads among them
+	flushPaidAt   int64 // when the debt for flushes ends, in µs; see queryCost
+	flushSet      bool  // the next flush is scheduled
+
 	queued   []*request          // follow requests that have not started, oldest first
 	checking map[uint64]*request // requests with KindStatusPending queries in flight
 	serial   uint64              // the latest key in checking
+	closed   []uint64            // closed connections whose follows have yet to end
 
-	reads     map[userID]read     // reads in flight
-	rereads   int                 // reads in flight that refresh a stale user
-	stale     map[userID]struct{} // users whose cached status may be out of date
-	due       []userID            // the stale users that the current refresh has yet to read
-	debts     map[userID]int64    // rate limiter: when each user's debt ends, in µs; see eventCost
-	dataDebt  int64               // when the node's debt for stream data ends; see dataBurstCost
-	timerSet  bool                // the next refresh is scheduled
-	lost      slotSet             // slots that have lost pushes since the current scan began
-	scanSlots slotSet             // slots whose users the current scan marks as stale
-	scanAt    userID              // the next user to scan, or zero between scans
+	waiting     map[userID]waiters // what waits for the reads in flight
+	rereads     int                // reads in flight that refresh a stale user
+	due         []userID           // includes all stale users, in the order of their next read
+	dueLeft     int                // how many of them the current refresh may still examine
+	rereadsLeft int                // how many it may still read from other nodes
+	dataDebt    int64              // when the node's debt for stream data ends; see dataBurstCost
+	timerSet    bool               // the next refresh is scheduled
+	lost        slotSet            // slots that have lost pushes since the current scan began
+	scanSlots   slotSet            // slots whose users the current scan marks as stale
+	scanAt      userID             // the next user to scan, or zero between scans
 
-	key, query, reply, event []byte // reusable buffers
-	conns                    []uint64
+	key, query, reply, event, packed []byte // reusable buffers
+	conns                            []uint64
 }
 
 // inbox holds the input queued for the next iteration of Run.
 type inbox struct {
 	tasks  []func()
 	pushes grid.Effects
+	closed []uint64
 	lost   slotSet
 	drops  uint64 // pushes dropped because the inbox was full
 }
@@ -111,8 +118,7 @@ func (r *rate) add(micros int64, n int) {
 // grid.Shards.Open.
 func New(open func(grid.Deliver) grid.ShardClient, g Gateway, c clock.Clock) *Tracker {
 	return &Tracker{open: open, gateway: g, clock: c, wake: make(chan struct{}, 1),
-		graph: newGraph(), checking: map[uint64]*request{}, reads: map[userID]read{},
-		stale: map[userID]struct{}{}, debts: map[userID]int64{}}
+		graph: newGraph(), checking: map[uint64]*request{}, waiting: map[userID]waiters{}}
 }
 
 // Stats returns the sizes and counters as of Run's latest iteration.
@@ -189,27 +195,27 @@ func (t *Tracker) Run(ctx context.Context) {
 	}
 }
 
-// turn is one iteration of Run. It processes the inbox, and then starts a limited number of
-// queries, batched into one message per node.
+// turn is one iteration of Run. It processes the inbox, and then does a limited amount of each kind
+// of other work.
 func (t *Tracker) turn() {
 	t.now = t.clock.Micros()
 	t.handleInbox()
+	t.disconnectSome()
 	t.scanSome()
-	t.refreshSome()
 	t.startSome()
-	if t.shards != nil {
-		t.shards.Flush()
+	t.flush(t.refreshSome())
+	if t.users.len() == 0 && t.users.last > entriesPerPage { // release the memory
+		t.graph, t.due, t.dueLeft, t.scanAt = newGraph(), nil, 0, 0
 	}
-	waiting := len(t.queued) + len(t.due)
 	scans := t.scanAt != 0 || t.lost != (slotSet{})
-	if scans || len(t.queued) > 0 && t.hasRoom() || t.canRefresh() {
+	if scans || len(t.closed) > 0 || len(t.queued) > 0 && t.hasRoom() || t.canRefresh() {
 		t.signal()
 	}
-	if !t.timerSet && waiting+len(t.stale)+len(t.debts) > 0 {
+	if !t.timerSet && len(t.queued)+len(t.due) > 0 {
 		t.timerSet = true
 		t.postAfter(refreshPause, t.beginRefresh)
 	}
-	t.stats.Followers, t.stats.Follows, t.stats.Users = len(t.byConn), t.follows, t.users.count
+	t.stats.Followers, t.stats.Follows, t.stats.Users = t.followers.len(), t.follows, t.users.len()
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	t.mu.stats = t.stats
@@ -221,7 +227,9 @@ func (t *Tracker) handleInbox() {
 	t.mu.rate.add(t.now, len(t.spare.pushes.Pushes)+int(t.spare.drops))
 	t.mu.Unlock()
 	in, e := &t.spare, &t.spare.pushes
-	t.lost.addAll(in.lost[:])
+	if in.lost != (slotSet{}) {
+		t.lost.addAll(in.lost[:])
+	}
 	t.stats.Skipped += in.drops
 	for i := range e.Pushes {
 		p := &e.Pushes[i]
@@ -232,7 +240,9 @@ func (t *Tracker) handleInbox() {
 	}
 	clear(in.tasks)
 	e.Reset()
-	if *in = (inbox{tasks: in.tasks[:0], pushes: *e}); cap(in.tasks)+cap(e.Pushes) > bufferKept {
+	t.closed = append(t.closed, in.closed...)
+	*in = inbox{tasks: in.tasks[:0], pushes: *e, closed: in.closed[:0]}
+	if cap(in.tasks)+cap(e.Pushes) > bufferKept {
 		*in = inbox{}
 	}
 }

@@ -6,6 +6,7 @@ import (
 	"runtime"
 	"slices"
 	"testing"
+	"time"
 
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/chat"
@@ -67,7 +68,7 @@ func TestFollowersConverge(t *testing.T) {
 				t.Fatalf("seed %d: %d follows ended, want %v", seed, follows-w.Stats().Follows, w.views[conn])
 			}
 		}
-		if s := w.Stats(); s.Users+s.Followers+len(w.reads)+len(w.checking)+len(w.stale)+w.queries != 0 {
+		if s := w.Stats(); s.Users+s.Followers+len(w.waiting)+len(w.checking)+len(w.due)+w.queries != 0 {
 			t.Fatalf("seed %d: state remains after all followers have left: %+v", seed, s)
 		}
 	}
@@ -177,7 +178,7 @@ func TestMemoryPerFollow(t *testing.T) {
 		return int(m.HeapAlloc)
 	}
 	const follows = 60_000
-	for followersPerUser, limit := range map[int]int{20: 24, 2: 64, 1: 108} {
+	for followersPerUser, limit := range map[int]int{20: 24, 2: 84, 1: 150} {
 		w, count := newWorld(t), follows/followersPerUser
 		for n := range count {
 			w.set(userN(n), 1, "in level 1")
@@ -255,17 +256,112 @@ func BenchmarkUnfollowedChange(b *testing.B) {
 // TestRereadsArePaced checks that an election causes few reads at a time, and that new follows do not wait for them.
 func TestRereadsArePaced(t *testing.T) {
 	w := newWorld(t)
-	for n := range 10 * rereadsMax {
+	for n := range 30 * rereadsMax {
 		w.follow(uint64(n), userN(n))
-		w.set(userN(n), 1, "a")
 	}
+	w.set(userN(30*rereadsMax-1), 1, "a")
 	w.pushes, w.remote = nil, true
 	w.Recheck(func(grid.Slot) bool { return true })
 	w.run()
+	for range 25 {
+		if w.tick(); len(w.replies) != rereadsMax {
+			t.Fatalf("%d queries are in flight, want %d", len(w.replies), rereadsMax)
+		}
+		if w.release(&w.replies); len(w.replies) != 0 {
+			t.Fatalf("%d more queries were sent without a pause", len(w.replies))
+		}
+	}
 	w.tick()
-	w.tick()
-	if w.follow(0, userN(1)); len(w.replies) != rereadsMax+1 {
-		t.Errorf("%d queries are in flight, want %d", len(w.replies), rereadsMax+1)
+	w.tick() // no replies arrive
+	if w.follow(0, userN(1)); len(w.replies) != rereadsMax+1 || w.flushPaidAt > w.micros+queryCost.Microseconds() {
+		t.Errorf("%d queries are in flight, want %d; the debt ends at %d", len(w.replies), rereadsMax+1, w.flushPaidAt)
 	}
 	w.converge()
+}
+
+// TestMessagesPerJoin counts the messages to 11 other nodes while players join, each following 20 uncached users.
+func TestMessagesPerJoin(t *testing.T) {
+	for perSecond, want := range map[int]float64{1: 19, 20: 12, 100: 2.6, 500: 0.6} {
+		w, joins := newWorld(t), 10*perSecond
+		w.remote = true
+		answered, slowest := 0, int64(0)
+		for ms := 0; answered < joins; ms++ {
+			if n := ms * perSecond / 1000; ms%(1000/perSecond) == 0 && n < joins {
+				users, began := make(Users, 20), w.micros
+				for i := range users {
+					users[i] = userN(20*n + i)
+				}
+				w.Follow(uint64(n), users, func([]byte, error) { answered, slowest = answered+1, max(slowest, w.micros-began) })
+			}
+			w.release(&w.replies)
+			w.pass(time.Millisecond)
+		}
+		got, limit := float64(w.messages)/float64(joins), 2*flushCostMax+5*time.Millisecond
+		if perSecond == 1 {
+			limit = 2 * time.Millisecond // two round trips
+		}
+		t.Logf("%d joins a second: %.1f messages per join, slowest %d µs", perSecond, got, slowest)
+		if got > want || slowest > limit.Microseconds() {
+			t.Errorf("want at most %v messages and %v", want, limit)
+		}
+	}
+}
+
+// TestClosedConnectionCausesNoQueries closes a connection at each stage of its follow request.
+func TestClosedConnectionCausesNoQueries(t *testing.T) {
+	for _, pending := range []bool{false, true} {
+		w, ann := newWorld(t), userN(0)
+		w.remote, w.pending = true, pending
+		w.Follow(1, Users{ann}, func([]byte, error) {})
+		w.Disconnect(1)
+		if w.run(); w.messages != 0 {
+			t.Errorf("a request that had not started sent %d messages", w.messages)
+		}
+		w.follow(2, ann)
+		w.Disconnect(2)
+		if w.converge(); w.messages != 1 || w.Stats().Users != 0 {
+			t.Errorf("pending %v: %d messages, want 1; %+v", pending, w.messages, w.Stats())
+		}
+	}
+}
+
+// TestMassDisconnectIsPaced checks that a follow is answered while many follows have yet to end, and that the memory is
+// released in the end.
+func TestMassDisconnectIsPaced(t *testing.T) {
+	c, remaining := newCrowd(t, 2000), 0
+	for conn := range uint64(2000) {
+		c.Disconnect(conn)
+	}
+	c.Follow(2000, Users{userN(0)}, func([]byte, error) { remaining = c.follows })
+	if c.run(); remaining < 40_000-unfollowsTurn-20 || c.follows != 1 {
+		t.Errorf("the follow was answered with %d follows left, and %d remain", remaining, c.follows)
+	}
+	c.Disconnect(2000)
+	if c.run(); len(c.edges.pages)+len(c.sessions.pages) != 0 {
+		t.Error("the arenas keep their pages")
+	}
+}
+
+// TestArenaKeepsLists compares an arena with slices, and checks that it reuses freed blocks.
+func TestArenaKeepsLists(t *testing.T) {
+	var a arena[int]
+	var spans [50]span
+	var want [len(spans)][]int
+	r := rand.New(rand.NewPCG(1, 2))
+	for step := range 5000 {
+		i, n := r.IntN(len(spans)), r.IntN(1<<r.IntN(9))
+		if step%500 == 0 {
+			n = 5*pageElements + step
+		}
+		a.resize(&spans[i], n)
+		for want[i] = want[i][:min(n, len(want[i]))]; len(want[i]) < n; want[i] = append(want[i], step) {
+			a.list(spans[i])[len(want[i])] = step
+		}
+		if j := r.IntN(len(spans)); !slices.Equal(a.list(spans[i]), want[i]) || !slices.Equal(a.list(spans[j]), want[j]) {
+			t.Fatalf("step %d: list %d or %d has changed", step, i, j)
+		}
+	}
+	if len(a.pages) > 6 {
+		t.Errorf("%d pages, want at most 6", len(a.pages))
+	}
 }

@@ -27,15 +27,23 @@ type world struct {
 	remote, congested bool
 	pending           bool // the reply to KindStatusPending
 	deliver           grid.Deliver
-	timers            []func()
-	pushes, replies   []func() // messages on their way to the tracker
-	lists, events     int      // numbers of KindStampedList queries and of events
+	timers            []timer
+	unsent            []func()           // replies to the queries that wait for Flush
+	nodes             map[grid.Slot]bool // the nodes that these queries go to
+	messages          int                // messages sent to other nodes
+	pushes, replies   []func()           // messages on their way to the tracker
+	lists, events     int                // numbers of KindStampedList queries and of events
 
 	views map[uint64]map[grid.ID]view // the statuses that each connection has been shown
 }
 
+type timer struct {
+	at int64
+	f  func()
+}
+
 func newWorld(t testing.TB) *world {
-	w := &world{t: t, streams: presence.New(), views: map[uint64]map[grid.ID]view{}}
+	w := &world{t: t, streams: presence.New(), views: map[uint64]map[grid.ID]view{}, nodes: map[grid.Slot]bool{}}
 	w.Tracker = New(func(d grid.Deliver) grid.ShardClient { w.deliver = d; return w }, w, w)
 	return w
 }
@@ -44,10 +52,14 @@ func userN(n int) grid.ID { return grid.ID{1, byte(n), byte(n >> 8), byte(n >> 1
 
 func (w *world) Micros() int64   { return w.micros }
 func (w *world) Congested() bool { return w.congested }
-func (w *world) Flush()          {}
 
-func (w *world) AfterFunc(_ time.Duration, f func()) clock.Timer {
-	w.timers = append(w.timers, f)
+func (w *world) Flush() {
+	w.replies, w.unsent, w.messages = append(w.replies, w.unsent...), nil, w.messages+len(w.nodes)
+	clear(w.nodes)
+}
+
+func (w *world) AfterFunc(d time.Duration, f func()) clock.Timer {
+	w.timers = append(w.timers, timer{w.micros + d.Microseconds(), f})
 	return nil
 }
 
@@ -66,11 +78,12 @@ func (w *world) Read(_ grid.Slot, _ grid.Level, kind grid.Kind, body, out []byte
 	return w.answer(kind, body, out)
 }
 
-// Ask computes the reply now, and queues it for later delivery. If w.congested is set at delivery, an error is
-// delivered instead.
-func (w *world) Ask(_ grid.Slot, _ grid.Level, kind grid.Kind, body []byte, ref grid.Ref) error {
+// Ask computes the reply now, and Flush queues it for later delivery. If w.congested is set at delivery, an error
+// is delivered instead.
+func (w *world) Ask(s grid.Slot, _ grid.Level, kind grid.Kind, body []byte, ref grid.Ref) error {
 	reply, err := w.answer(kind, body, []byte{0})
-	w.replies = append(w.replies, func() {
+	w.nodes[s%11] = true
+	w.unsent = append(w.unsent, func() {
 		if w.congested {
 			err = fault.New(fault.Unavailable, "no leader")
 		}
@@ -178,9 +191,18 @@ func (w *world) release(queue *[]func()) {
 	w.run()
 }
 
-func (w *world) tick() {
-	w.micros += refreshPause.Microseconds()
-	w.release(&w.timers)
+func (w *world) tick() { w.pass(refreshPause) }
+
+// pass advances the clock, and fires the timers that are due.
+func (w *world) pass(d time.Duration) {
+	w.micros += d.Microseconds()
+	w.timers = slices.DeleteFunc(w.timers, func(t timer) bool {
+		if t.at <= w.micros {
+			t.f()
+		}
+		return t.at <= w.micros
+	})
+	w.run()
 }
 
 // converge delivers everything, and checks that each view shows the true statuses.

@@ -41,6 +41,8 @@ type FanOut struct {
 	Follows       *follow.Tracker // nil until TrackFollows
 	deliveryBytes atomic.Int64    // bytes of follow pushes and replies queued for the loops
 
+	spareDeliveries sync.Pool // of *delivery
+
 	// mu is locked by shard goroutines, event loops and timers. Lock order: mu first, then a loop's
 	// Inbox.
 	mu struct {

@@ -16,16 +16,33 @@ import (
 // to their status streams. The tracker's pushes and replies reach each loop through one queue,
 // which keeps them in order.
 
-// delivery is a push or a reply from the follow.Tracker to connections of one event loop.
+// delivery is a push or a reply from the follow.Tracker to connections of one event loop. It is
+// reused with its buffers, through FanOut.spareDeliveries.
 type delivery struct {
-	conns []uint64 // the recipients that have not been served yet
-	bytes int      // the amount counted in FanOut.deliveryBytes
-	reply func()   // answers a request; nil for a push
+	conns  []uint64
+	served int // conns[:served] have been served
+	bytes  int // the amount counted in FanOut.deliveryBytes
+
+	done  func([]byte, error) // answers a request; nil for a push
+	reply []byte
+	err   error
 
 	kind         grid.Kind
 	key, frame   []byte
 	to           grid.Audience
+	translated   []byte // the memory of translations
 	translations []translation
+}
+
+// newDelivery returns an empty delivery to the given connections.
+func (f *FanOut) newDelivery(to ...uint64) *delivery {
+	d, _ := f.spareDeliveries.Get().(*delivery)
+	if d == nil {
+		d = new(delivery)
+	}
+	*d = delivery{conns: append(d.conns[:0], to...), key: d.key[:0], frame: d.frame[:0],
+		to: d.to[:0], translated: d.translated[:0], translations: d.translations[:0]}
+	return d
 }
 
 // deliveriesTurn limits the recipients that an event loop serves per iteration. Each recipient
@@ -50,37 +67,38 @@ func (f followGateway) Congested() bool { return f.deliveryBytes.Load() > Pendin
 func (f followGateway) Send(
 	all []uint64, key []byte, to grid.Audience, kind grid.Kind, body []byte,
 ) {
-	all, key, to = slices.Clone(all), slices.Clone(key), slices.Clone(to)
 	slices.Sort(all) // groups the connections by loop
-	frame := conns.AppendPush(nil, kind, body)
 	for len(all) > 0 {
 		loop, n := conns.LoopOfNumber(all[0]), 1
 		for n < len(all) && conns.LoopOfNumber(all[n]) == loop {
 			n++
 		}
-		f.loops[loop].Load().enqueueDelivery(&delivery{conns: all[:n], bytes: 8*n + len(frame),
-			kind: kind, key: key, frame: frame, to: to})
+		d := f.newDelivery(all[:n]...)
+		d.kind, d.key, d.to = kind, append(d.key, key...), append(d.to, to...)
+		d.frame = conns.AppendPush(d.frame, kind, body)
+		f.loops[loop].Load().enqueueDelivery(d)
 		all = all[n:]
 	}
 }
 
 // FollowUsers serves follow.KindFollow. The callback runs on the loop, unless k has closed.
 func (l *Loop) FollowUsers(k *Member, users follow.Users, done func([]byte, error)) {
-	to := []uint64{k.Number()}
+	d := l.fan.newDelivery(k.Number())
 	l.fan.Follows.Follow(k.Number(), users, func(reply []byte, err error) {
-		l.enqueueDelivery(
-			&delivery{conns: to, bytes: len(reply), reply: func() { done(reply, err) }})
+		d.done, d.reply, d.err = done, reply, err
+		l.enqueueDelivery(d)
 	})
 }
 
 // UnfollowUsers serves follow.KindUnfollow. The callback runs on the loop, unless k has closed.
 func (l *Loop) UnfollowUsers(k *Member, users follow.Users, done func([]byte, error)) {
-	d := &delivery{conns: []uint64{k.Number()}, reply: func() {
+	d := l.fan.newDelivery(k.Number())
+	d.done = func([]byte, error) {
 		joined := slices.DeleteFunc(users, func(user grid.ID) bool {
 			return !l.IsIn(k, grid.StatusKey(nil, user))
 		})
 		done(joined.Append(pack.AppendArray(nil, len(joined))), nil)
-	}}
+	}
 	l.fan.Follows.Unfollow(k.Number(), users, func() { l.enqueueDelivery(d) })
 }
 
@@ -95,7 +113,7 @@ func (l *Loop) enqueueDelivery(d *delivery) {
 	l.Inbox.Lock()
 	defer l.Inbox.Unlock()
 	if !l.Inbox.Closed {
-		d.bytes += deliveryOverhead
+		d.bytes = deliveryOverhead + 8*len(d.conns) + len(d.frame) + len(d.reply)
 		l.fan.deliveryBytes.Add(int64(d.bytes))
 		l.queue.deliveries = append(l.queue.deliveries, d)
 		l.PostTurn()
@@ -106,20 +124,25 @@ func (l *Loop) enqueueDelivery(d *delivery) {
 func (l *Loop) deliverSome() {
 	for n := 0; n < deliveriesTurn && len(l.deliveries) > 0; n++ {
 		d := l.deliveries[0]
-		k := l.Find(d.conns[0])
-		if d.conns = d.conns[1:]; len(d.conns) == 0 {
+		k := l.Find(d.conns[d.served])
+		d.served++
+		last := d.served == len(d.conns)
+		if last {
 			l.deliveries[0], l.deliveries = nil, l.deliveries[1:]
 			l.fan.deliveryBytes.Add(-int64(d.bytes))
 		}
 		switch {
 		case k == nil:
-		case d.reply != nil:
-			d.reply()
+		case d.done != nil:
+			d.done(d.reply, d.err)
 		case k.State != conns.Open || !d.isFor(l, memberOf(k)):
 		case k.Protocol() == nil:
 			k.Push(d.kind, d.frame[wire.HeadBytes:])
 		default:
 			k.PushTranslated(d.in(k.Protocol()))
+		}
+		if last {
+			l.fan.spareDeliveries.Put(d)
 		}
 	}
 }
@@ -140,7 +163,9 @@ func (d *delivery) in(p conns.Protocol) []byte {
 			return t.messages
 		}
 	}
-	message := conns.Translate(make([]byte, 0, 384+len(d.frame)), p, d.frame)
+	from := len(d.translated)
+	d.translated = conns.Translate(d.translated, p, d.frame)
+	message := d.translated[from:]
 	d.translations = append(d.translations, translation{protocol: p, messages: message})
 	return message
 }
