@@ -15,17 +15,18 @@ import (
 type action struct {
 	name    string
 	percent int // share of all actions
-	do      func(s *session, ctx context.Context, n int) error
+	// do uses Nakama's protocol, and doBinary uses Throng's own.
+	do, doBinary func(s *session, ctx context.Context, n int) error
 	// stored reports whether the server has the write. It is nil if the action stores nothing.
 	stored func(s *session, ctx context.Context, n int) (bool, error)
 }
 
 var actions = []action{
-	{"save", 30, (*session).save, (*session).hasSave},
-	{"score", 20, (*session).score, (*session).hasScore},
-	{"chat", 30, (*session).chat, (*session).hasMessage},
-	{"status", 10, (*session).setStatus, nil},
-	{"queue", 10, (*session).queue, nil},
+	{"save", 30, (*session).save, (*session).saveBinary, (*session).hasSave},
+	{"score", 20, (*session).score, (*session).scoreBinary, (*session).hasScore},
+	{"chat", 30, (*session).chat, (*session).chatBinary, (*session).hasMessage},
+	{"status", 10, (*session).setStatus, (*session).setStatusBinary, nil},
+	{"queue", 10, (*session).queue, (*session).queueBinary, nil},
 }
 
 // pickAction maps a number from 0 to 99 to an action.
@@ -87,11 +88,14 @@ func (s *session) joinRoom(ctx context.Context) error {
 
 // save writes a new object each time, so that a later save cannot hide a lost one.
 func (s *session) save(ctx context.Context, n int) error {
-	value := fmt.Sprintf(`{"turn":%d,"level":12,"coins":4711,`+
-		`"items":["sword","bow","potion","potion"],"position":[12.5,0,-3.25]}`, n)
 	return s.call(ctx, "PUT /v2/storage",
-		fmt.Sprintf(`{"objects":[{"collection":"saves","key":"%d","value":%q}]}`, n, value),
+		fmt.Sprintf(`{"objects":[{"collection":"saves","key":"%d","value":%q}]}`, n, savedGame(n)),
 		`"version"`)
+}
+
+func savedGame(n int) string {
+	return fmt.Sprintf(`{"turn":%d,"level":12,"coins":4711,`+
+		`"items":["sword","bow","potion","potion"],"position":[12.5,0,-3.25]}`, n)
 }
 
 func (s *session) hasSave(ctx context.Context, n int) (bool, error) {
@@ -128,14 +132,15 @@ func (s *session) message(n int) string {
 	return fmt.Sprintf("message %d of player %d: anyone up for a match?", n, s.number)
 }
 
+func (s *session) content(n int) string { return `{"text":"` + s.message(n) + `"}` }
+
 func (s *session) chat(ctx context.Context, n int) error {
 	return s.say(ctx, s.channel(s.number), n)
 }
 
 func (s *session) say(ctx context.Context, channel string, n int) error {
-	content := `{"text":"` + s.message(n) + `"}`
 	return s.send(ctx, "channel_message_send",
-		fmt.Sprintf(`{"channel_id":%q,"content":%q}`, channel, content),
+		fmt.Sprintf(`{"channel_id":%q,"content":%q}`, channel, s.content(n)),
 		`"channel_message_ack"`)
 }
 
@@ -165,10 +170,13 @@ func (s *session) setStatus(ctx context.Context, n int) error {
 // queue adds a matchmaker ticket for a two-player match. The ticket matches only this run's
 // players, never real players on the same cluster.
 func (s *session) queue(ctx context.Context, _ int) error {
-	err := s.send(ctx, "matchmaker_add", fmt.Sprintf(`{"min_count":2,"max_count":2,`+
-		`"query":"+properties.game:%s","string_properties":{"game":%[1]q}}`, s.Name), `"ticket"`)
-	// A very active player may queue again just as the previous ticket is matched, which the server
-	// refuses.
+	return unlessMatched(s.send(ctx, "matchmaker_add", fmt.Sprintf(`{"min_count":2,"max_count":2,`+
+		`"query":"+properties.game:%s","string_properties":{"game":%[1]q}}`, s.Name), `"ticket"`))
+}
+
+// unlessMatched ignores the refusal that a very active player gets for queueing again just as the
+// previous ticket is matched.
+func unlessMatched(err error) error {
 	if err != nil && strings.Contains(err.Error(), "a player was matched") {
 		return nil
 	}

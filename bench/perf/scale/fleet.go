@@ -21,9 +21,16 @@ type loadProcess struct {
 	statuses *json.Decoder
 }
 
+// roomyBytes is the machine's memory per player above which load processes collect garbage rarely.
+// Their collections take CPU time from the nodes, and delay replies.
+const roomyBytes = 8 << 10
+
 // startLoad starts a load process, which is killed when ctx ends.
 func startLoad(ctx context.Context, r *runner.Runner, a assignment) (*loadProcess, error) {
 	cmd := exec.CommandContext(ctx, r.Config.Program, "bench", WorkerCommand)
+	if os.Getenv("GOGC") == "" && r.Env.MemoryMiB<<20 >= int64(a.Sessions)*roomyBytes {
+		cmd.Env = append(os.Environ(), "GOGC=300")
+	}
 	process.Bind(cmd)
 	orders, err := cmd.StdinPipe()
 	if err != nil {

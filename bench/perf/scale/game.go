@@ -17,6 +17,7 @@ type Game struct {
 	RoomSize int           // players in a chat room
 	Active   float64       // percentage of the online players that acts in each activePeriod
 	Stay     time.Duration // length of a session; 0 turns churn off
+	Binary   bool          // use Throng's own protocol instead of Nakama's
 	// AllFeatures is set for a soak test. Players then perform soakActions, and each group of
 	// cohortSize players gets its own leaderboard.
 	AllFeatures bool
@@ -26,6 +27,14 @@ const (
 	activePeriod = 10 * time.Second
 	boards       = 16
 )
+
+// connections returns how many connections a player keeps open.
+func (g *Game) connections() int {
+	if g.Binary {
+		return 1
+	}
+	return 2
+}
 
 func (g *Game) login(player int) string { return fmt.Sprintf("%s-%09d", g.Name, player) }
 

@@ -29,12 +29,12 @@ type usage struct {
 	at        time.Time
 	cpu       time.Duration
 	rss, peak float64       // bytes
-	loadCPU   time.Duration // of the load processes
+	loadCPU   time.Duration // of the load processes and the coordinator
 	loadPeak  float64
 }
 
 func (b *bench) usage() usage {
-	u := usage{at: time.Now()}
+	u := usage{at: time.Now(), loadCPU: process.SelfCPU()}
 	for _, p := range b.Processes() {
 		if p != nil {
 			// Errors mean that the node has exited. Its players will report that.
@@ -104,7 +104,8 @@ func (b *bench) measureGrowth(ctx context.Context) error {
 	if !b.Server.Owned() {
 		return nil
 	}
-	b.Check("each player has two connections", full.connections >= 2*full.players,
+	b.Check("each player has "+[]string{1: "a connection", 2: "two connections"}[b.connections()],
+		int(full.connections) >= b.connections()*b.Sessions,
 		"the nodes have %s", count(int(full.connections)))
 	added := full.players - small.players
 	b.Metric("RSS without players", empty.rss/(1<<20), "MiB")
@@ -151,6 +152,9 @@ func (b *bench) measure(ctx context.Context, players int) (c cost, err error) {
 	if err != nil {
 		return c, err
 	}
+	if _, err := b.fleet.send(order{Collect: true}); err != nil {
+		return c, err
+	}
 	before := b.usage()
 	s, err := b.play(ctx, players, load.Seconds(b.Seconds))
 	if err != nil {
@@ -164,6 +168,9 @@ func (b *bench) measure(ctx context.Context, players int) (c cost, err error) {
 		100*rate*activePeriod.Seconds()/float64(b.local(players)), "%")
 	b.Metric(prefix+"players replaced", float64(s.Left)/seconds, "1/s")
 	b.Metric(prefix+"pushes", float64(sum(s.Pushes))/seconds, "1/s")
+	if b.Binary {
+		b.Metric(prefix+"retries", float64(s.Retried), "")
+	}
 	for _, name := range slices.Sorted(maps.Keys(s.Latencies)) {
 		for _, p := range []int{50, 99} {
 			b.Millis(fmt.Sprintf("%s%s, p%d", prefix, name, p), percentile(s.Latencies[name], p))

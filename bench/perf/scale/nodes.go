@@ -26,13 +26,13 @@ const (
 	meetTimeout = 15 * time.Minute
 )
 
-// processesFor returns how many nodes, or load processes, are needed to hold two sockets per
-// player. It leaves a margin, because players pick their nodes at random.
+// processesFor returns how many nodes, or load processes, are needed to hold the players'
+// sockets. It leaves a margin, because players pick their nodes at random.
 func (o *Options) processesFor(players int) int {
 	if o.InMemory {
 		return 1
 	}
-	return 1 + players*2*103/100/min(o.Sockets, socketsMax)
+	return 1 + players*o.connections()*103/100/min(o.Sockets, socketsMax)
 }
 
 // NodesNeeded returns the smallest number of local nodes that can serve the run.

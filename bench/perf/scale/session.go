@@ -12,6 +12,7 @@ import (
 	"github.com/thronggrid/throng/bench/internal/player"
 	"github.com/thronggrid/throng/bench/process"
 	"github.com/thronggrid/throng/bench/runner"
+	"github.com/thronggrid/throng/grid"
 )
 
 const (
@@ -27,13 +28,15 @@ type session struct {
 	*worker
 	number int
 
-	busy   sync.Mutex // held while the player does anything; guards the fields below
-	device player.Device
-	node   int // index of the node that the device uses
-	joined bool
-	victim bool   // the player has been online on the node that --kill kills
-	acts   uint32 // actions so far
-	since  int64  // when the player first came online, in Unix milliseconds
+	busy    sync.Mutex // held while the player does anything; guards the fields below
+	device  player.Device
+	binary  player.BinaryDevice // replaces device on the binary protocol
+	entered grid.SessionID      // the binary session that has entered the player's streams
+	node    int                 // index of the node that the player uses
+	joined  bool
+	victim  bool   // the player has been online on the node that --kill kills
+	acts    uint32 // actions so far
+	since   int64  // when the player first came online, in Unix milliseconds
 }
 
 // isBystander reports whether the player was online at the given time, and has never been on the
@@ -46,11 +49,13 @@ func (s *session) join() (connected time.Time) {
 	for pause := retryPause; s.ctx.Err() == nil; {
 		ctx, cancel := context.WithTimeout(s.ctx, requestTimeout)
 		var err error
-		if !s.device.HasSocket() { // after a refused request, the player keeps the socket
+		if !s.hasSocket() { // after a refused request, the player keeps the socket
 			err = s.connect(ctx)
 			connected = time.Now()
 		}
-		if err == nil {
+		if err == nil && s.Binary {
+			err = s.enterBinary(ctx)
+		} else if err == nil {
 			err = runner.Steps(ctx, s.follow, s.joinRoom)
 		}
 		if cancel(); err == nil {
@@ -58,32 +63,52 @@ func (s *session) join() (connected time.Time) {
 			s.online.Add(1)
 			break
 		}
-		s.record(func(t *stats) { t.Errors.add("join: "+err.Error(), 1) })
-		if !errors.Is(err, syscall.ECONNREFUSED) {
+		if errors.Is(err, syscall.ECONNREFUSED) {
+			err = syscall.ECONNREFUSED // without addresses, which would make each message distinct
+		} else {
 			pause = min(2*pause, retryPauseMax)
 		}
+		s.record(func(t *stats) { t.Errors.add("join: "+err.Error(), 1) })
 		process.Pause(s.ctx, rand.N(pause))
 	}
 	return connected
 }
 
 // connect logs in and opens the socket at a random node.
-func (s *session) connect(ctx context.Context) error {
-	s.device.Close()
+func (s *session) connect(ctx context.Context) (err error) {
+	s.disconnect()
 	s.node = s.pickNode()
 	s.device.Dial = s.dialers[s.node]
-	err := s.login(ctx, true)
-	if err == nil {
+	if s.Binary {
+		err = s.binary.Connect(ctx, s.device.Dial, s.Game.login(s.number), s)
+	} else if err = s.login(ctx, true); err == nil {
 		err = s.device.Connect(ctx, s)
 	}
 	if err != nil {
-		s.device.Close()
+		s.disconnect()
 	}
 	return err
 }
 
+func (s *session) hasSocket() bool { return s.device.HasSocket() || s.binary.IsOpen() }
+
+// leave makes the player go offline for good.
+func (s *session) leave() {
+	s.busy.Lock()
+	defer s.busy.Unlock()
+	defer s.disconnect()
+	if s.binary.IsOpen() {
+		ctx, cancel := context.WithTimeout(s.ctx, requestTimeout)
+		defer cancel()
+		if err := s.binary.End(ctx); err != nil {
+			s.record(func(t *stats) { t.addError("leave: "+err.Error(), !s.victim) })
+		}
+	}
+}
+
 // disconnect closes the player's connections. The caller holds s.busy.
 func (s *session) disconnect() {
+	s.binary.Close()
 	if s.device.Close(); s.joined {
 		s.joined = false
 		s.online.Add(-1)
@@ -112,16 +137,23 @@ func (s *session) act(due time.Time) {
 	ctx, cancel := context.WithTimeout(s.ctx, requestTimeout)
 	defer cancel()
 	a, n := s.nextAction(), int(s.lastWrite.Add(1))
-	err := s.login(ctx, false) // renews a token that is about to expire
-	if err == nil {
-		err = a.do(s, ctx, n)
-	}
+	err := s.perform(ctx, a, n)
 	s.record(func(t *stats) {
 		t.addRequest(a.name, due, s.isBystander(due), err)
 		if err == nil && a.stored != nil {
 			s.unverified = append(s.unverified, write{a, s.number, n})
 		}
 	})
+}
+
+func (s *session) perform(ctx context.Context, a *action, n int) error {
+	if s.Binary {
+		return a.doBinary(s, ctx, n)
+	}
+	if err := s.login(ctx, false); err != nil { // renews a token that is about to expire
+		return err
+	}
+	return a.do(s, ctx, n)
 }
 
 // Pushed implements player.SocketEvents.
@@ -139,14 +171,18 @@ func (s *session) Disconnected() {
 	go func() {
 		s.busy.Lock()
 		defer s.busy.Unlock()
-		if !s.joined || s.device.HasSocket() {
+		if !s.joined || s.hasSocket() {
 			return // the player has left, or join has already replaced the socket
 		}
 		s.disconnect()
 		s.record(func(t *stats) { t.Dropped[s.node]++ })
 		process.Pause(s.ctx, rand.N(retryPause))
+		before := s.entered
 		connected := s.join()
 		s.record(func(t *stats) {
+			if s.Binary && s.entered == before {
+				t.Resumed++
+			}
 			t.Reconnected = append(t.Reconnected, connected)
 			t.Restored = append(t.Restored, time.Now())
 		})

@@ -23,6 +23,8 @@ type stats struct {
 	Reconnected, Restored []time.Time
 
 	Left     int // players who left for good
+	Resumed  int // disconnected players who came back with the same session
+	Retried  int // requests that were sent again, as the binary protocol demands
 	Verified int // acknowledged writes that were read back
 	Lost     int // acknowledged writes that were missing
 }
@@ -55,15 +57,18 @@ func (f failures) add(message string, n int) {
 	f[message] += n
 }
 
+func (s *stats) addError(message string, bystander bool) {
+	if s.Errors.add(message, 1); bystander {
+		s.BystanderErrors.add(message, 1)
+	}
+}
+
 // addRequest records an action or join that ends now.
 func (s *stats) addRequest(name string, due time.Time, bystander bool, err error) {
 	r := request{due.UnixMilli(), time.Since(due), err != nil, bystander}
 	if r.Failed {
 		r.Took = max(r.Took, requestTimeout)
-		s.Errors.add(name+": "+err.Error(), 1)
-		if bystander {
-			s.BystanderErrors.add(name+": "+err.Error(), 1)
-		}
+		s.addError(name+": "+err.Error(), bystander)
 	}
 	s.Latencies[name] = append(s.Latencies[name], r)
 }
@@ -86,6 +91,7 @@ func (s *stats) add(o *stats) {
 	}
 	s.Reconnected = append(s.Reconnected, o.Reconnected...)
 	s.Restored = append(s.Restored, o.Restored...)
+	s.Resumed, s.Retried = s.Resumed+o.Resumed, s.Retried+o.Retried
 	s.Left, s.Verified, s.Lost = s.Left+o.Left, s.Verified+o.Verified, s.Lost+o.Lost
 }
 

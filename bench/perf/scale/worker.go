@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"io"
 	"math/rand/v2"
+	"runtime"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -33,6 +34,8 @@ type order struct {
 	Play     bool // players act, leave and are replaced
 	Verify   bool // read the acknowledged writes back
 	Stop     bool // the nodes are stopping, so players do not reconnect
+	// Collect runs the garbage collector now, so that it is less likely to run during a measurement.
+	Collect bool
 }
 
 // status is a load process's reply to an order.
@@ -93,6 +96,9 @@ func Work(ctx context.Context, in io.Reader, out io.Writer) (err error) {
 	for err == nil {
 		var o order
 		if err = input.Decode(&o); err == nil {
+			if o.Collect {
+				runtime.GC()
+			}
 			err = json.NewEncoder(out).Encode(w.take(o))
 		}
 	}
@@ -182,10 +188,10 @@ func (w *worker) replaceOldest(due time.Time) {
 	w.stats.Left++
 	s := w.newSession()
 	w.mu.Unlock()
-	oldest.busy.Lock()
-	oldest.disconnect()
-	oldest.busy.Unlock()
+	var leaving sync.WaitGroup
+	leaving.Go(oldest.leave) // may wait for the old player's request, which the new player does not
 	w.welcome(s, due)
+	leaving.Wait()
 }
 
 // newSession adds a player and locks its busy mutex, which welcome unlocks. The caller holds w.mu.

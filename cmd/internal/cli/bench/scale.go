@@ -19,7 +19,15 @@ const scaleHelp = `Simulate a population of players on the protocol of Nakama's 
 logs in, keeps a socket and an HTTP connection open, follows friends and joins a
 room. Players then save, score, chat, change their status and queue for matches,
 while new players replace the oldest. The benchmark measures a tenth of the
-population and then all of it, and reads every acknowledged write back.
+population and then all of it, and reads every acknowledged write back. Last,
+it stops the nodes with SIGTERM while all players are online.
+
+The targets are a p99 of 100 ms for each kind of action and of 1 s for a join.
+Latency counts from when a request was due, and a failure counts as 30 s. With
+--kill, the players of the other nodes must see no error, and a p99 of at most 1 s.
+
+With --protocol binary, the same players use one connection each on Throng's own
+protocol, and resume their sessions after --kill.
 
 By default, players use real sockets. The benchmark starts as many nodes and load
 processes as the open file limit requires. More than one node needs PostgreSQL.
@@ -40,6 +48,11 @@ func newScale() *cobra.Command {
 		"--addr a:7400,b:7400 --server-key-file server.key --api-key KEY \\\n"+
 			"    --sessions 40000 --name trial1 --machines 2 --machine 1")
 	c.populationFlags(&o)
+	protocol := c.Flags().String("protocol", "nakama", "client `protocol`: nakama or binary")
+	c.check(func() error {
+		o.Binary = *protocol == "binary"
+		return oneOf("protocol", []string{"nakama", "binary"}, *protocol)
+	})
 	c.secondsFlag(&o.Seconds, "`seconds` to measure each population size, and to play after --kill")
 	c.Flags().BoolVar(&o.Kill, "kill", false, "kill one node after the measurement")
 	c.intFlag(&o.Nodes, "nodes", 0, scale.NodesMax, "`number` of nodes (default: as few as needed)")
