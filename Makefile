@@ -54,30 +54,36 @@ test-needs:
 	@echo "compiling the server (a few minutes the first time)"
 	@go list -export -deps ./cmd/throng >/dev/null # or several tests would compile it at once
 
-# Runs the suite $(1) and numbers the packages as they finish. Results are not cached, because Go
-# does not know that many tests run the server binary. make check vets, and make mutants plants bugs.
+# Runs the suite $(1), numbers the packages as they finish, and repeats the start of each failure at
+# the end. Results are not cached, because Go does not know that many tests run the server binary.
+# make check vets, and make mutants plants bugs.
 suite = set -eo pipefail; packages=$$(.ci/packages $(1) | awk '!seen[$$0]++'); \
 	go test -count=1 -vet=off -timeout 20m -skip '^TestMutants$$' $(2) $$packages | \
-	{ n=0; while IFS= read -r line; do case $$line in \
-		"ok  "* | FAIL?*) echo "$$line [$$((n += 1))/$$(wc -l <<<"$$packages")]" ;; \
-		*) printf '%s\n' "$$line" ;; esac; done; }
+	{ n=0 said= failed=; while IFS= read -r line; do case $$line in \
+		"ok  "* | FAIL?*) echo "$$line [$$((n += 1))/$$(wc -l <<<"$$packages")]"; \
+			[[ $$line = ok* ]] || failed+=$$line$$'\n'$${said:0:1500}$$'\n'; said= ;; \
+		*) printf '%s\n' "$$line"; said+=$$line$$'\n' ;; esac; done; printf %s "$$failed"; }
 
 test: test-needs ## Run the quick tests
 	@$(call suite,quick,-short)
 
 test-long: test-needs ## Run the long tests: simulation, clusters, databases, upgrades and the manual
 	@$(call suite,long)
+	@$(call suite,browser)
 
 # The server's packages whose tests use synctest; with -v, the others.
 synctested = $(shell go list -f '{{.ImportPath}} {{.TestImports}} {{.XTestImports}}' \
 	./shard/... ./durable/... ./grid/... ./netio/... | grep $(1) testing/synctest | cut -d ' ' -f 1)
 
+# These take minutes with the race detector, and other tests run the same concurrent code.
+unraced = ^Test(Cluster|LeadersDieAtEachStep|FeaturesOnADatabase|SameResultsAsAScan)$$
+
 # Go 1.26's race detector crashes when two timers of a synctest bubble fire at once, so those tests
-# run on one CPU. TestCluster would spend most of its time limit on building the server.
+# run on one CPU.
 race: ## Run the tests of the server's packages and the abuse tests with the race detector
 	@.ci/test-needs
-	CGO_ENABLED=1 go test -race -vet=off -cpu 1 -timeout 20m $(call synctested)
-	CGO_ENABLED=1 go test -race -vet=off -skip '^TestCluster$$' $(call synctested,-v)
+	CGO_ENABLED=1 go test -race -vet=off -cpu 1 -timeout 20m -skip '$(unraced)' $(call synctested)
+	CGO_ENABLED=1 go test -race -vet=off -skip '$(unraced)' $(call synctested,-v)
 	CGO_ENABLED=1 go test -race -vet=off -run Share ./lua ./lua/sandbox
 	CGO_ENABLED=1 go test -race -vet=off ./js
 	CGO_ENABLED=1 go test -count=1 -race -vet=off -parallel 1 -run '^TestAbuse' ./cmd/internal/e2e/abuse
