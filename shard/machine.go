@@ -233,7 +233,8 @@ func (m *Machine) Pending(out []grid.Slot) []grid.Slot {
 // Deliveries iterates over a slot's pending outbox messages under the machine's read lock. See
 // slot.Slot.Deliveries for the callbacks. It is safe for concurrent use.
 func (m *Machine) Deliveries(
-	s grid.Slot, want func(to grid.Slot) bool, each func(to grid.Slot, last uint64, body []byte),
+	s grid.Slot, want func(to grid.Slot, newest uint64) bool,
+	each func(to grid.Slot, last uint64, body []byte),
 ) {
 	m.mu.RLock()
 	defer m.mu.RUnlock()

@@ -16,6 +16,9 @@ const (
 	roundWaitMax = 200 * time.Millisecond
 )
 
+// ackDelayMax is how long outbox acknowledgements wait to share a log entry with another command.
+const ackDelayMax = 100 * time.Millisecond
+
 // batcher decides when each group's batch becomes a log entry. Raft's cost is per entry and per
 // fsync, so the small batches of all groups are proposed together in rounds and share one fsync. A
 // full batch is proposed as soon as its group has capacity. The drawback is that a lightly loaded
@@ -34,6 +37,7 @@ type batcher struct {
 	proposing chan struct{}
 	late      timer // fires if the round takes too long
 	refill    timer // ends the wait for more commands
+	acks      timer // ends the wait of deferred acknowledgements
 	proposals []proposal
 }
 
@@ -47,6 +51,7 @@ func newBatcher(h *Host) *batcher {
 	b.round.Store(new(round))
 	b.late = timer{clock: h.clock, wake: b.advance, at: neverAt}
 	b.refill = timer{clock: h.clock, wake: b.advance, at: neverAt}
+	b.acks = timer{clock: h.clock, wake: b.advance, at: neverAt}
 	return b
 }
 
@@ -110,6 +115,10 @@ func (b *batcher) proposeReady(mayResume bool) {
 				continue // wait, so that commands for the loaded objects stay in order
 			}
 			g.resumeLoads()
+		}
+		if until := g.queue.deferredUntil(now, false); until > 0 {
+			b.acks.setOnce(until)
+			continue
 		}
 		b.gather(g, next)
 	}

@@ -32,8 +32,11 @@ type deliveries struct {
 	bytes      int    // total bytes in flight
 	sources    []source
 
+	// stalled is set if messages may be waiting for an acknowledgement that the batcher defers.
+	stalled bool
+
 	asked grid.Slot // the slot whose outbox is being read
-	want  func(to grid.Slot) bool
+	want  func(to grid.Slot, newest uint64) bool
 	each  func(to grid.Slot, last uint64, body []byte)
 }
 
@@ -70,12 +73,17 @@ func (d *dispatcher) deliverAll(now int64) int64 {
 	}
 	for range grid.Slots {
 		s, some := d.dirty.after(d.next)
-		if !some || d.full() {
+		if !some {
+			break
+		}
+		if d.full() {
+			d.stalled = true
 			break
 		}
 		d.next = (s + 1) % grid.Slots
 		d.dirty.remove(s)
 		if d.sources[s].inFlight > rescanMax {
+			d.stalled = true
 			continue // the slot is rescanned when one of its deliveries completes
 		}
 		d.asked = s
@@ -94,8 +102,9 @@ func (d *dispatcher) full() bool {
 // wants reports whether the slot whose outbox is being scanned may send messages to the given slot
 // now. The scan calls wants before encoding the messages, to avoid needless work under the state
 // machine's read lock.
-func (d *dispatcher) wants(to grid.Slot) bool {
-	if _, busy := d.active[pair{d.asked, to}]; busy || d.full() {
+func (d *dispatcher) wants(to grid.Slot, newest uint64) bool {
+	if c, busy := d.active[pair{d.asked, to}]; busy || d.full() {
+		d.stalled = d.stalled || newest > c.last && c.until == 0
 		return false // the slot is rescanned after a completion or retry
 	}
 	if d.host.clients == nil && d.host.leader(to) == nil {
@@ -125,10 +134,23 @@ func (d *dispatcher) delivered(p pair, err error) {
 	if err == nil {
 		d.body = slot.AppendAcknowledged(d.body[:0], p.to, d.active[p].last)
 		err = d.write(p, p.from, slot.KindAcknowledged, d.body)
+		d.dirty.add(p.from) // find out whether more messages wait for this acknowledgement
 	}
 	if err != nil {
 		d.backOff(p)
 	}
+}
+
+// hurryAcks has deferred acknowledgements proposed at once if messages are waiting for them.
+func (d *dispatcher) hurryAcks(now int64) {
+	if !d.stalled {
+		return
+	}
+	d.stalled = false
+	for _, g := range d.led {
+		g.queue.deferredUntil(now, true)
+	}
+	d.host.batcher.kick()
 }
 
 // acknowledged completes a delivery once the sending slot has applied the acknowledgement. On error

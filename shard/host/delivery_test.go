@@ -411,3 +411,31 @@ func TestWhatIsDueIsDoneToTheEnd(t *testing.T) {
 		agree(t, h, 2, 3)
 	})
 }
+
+// TestAcknowledgementsShareEntries checks that an acknowledgement takes no log entry of its own while other commands
+// follow, and that it never delays the next message between the same slots.
+func TestAcknowledgementsShareEntries(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		h := open(t, vfs.NewMem(), nil)
+		user, room := apart(h)
+		s := newCaller(t, h).open(h, user, 1, false)
+		synctest.Wait()
+		entries := func() uint64 { return new(h.Stats().EntryCommands).Count() }
+		began, before := time.Now(), entries()
+		for i := range 10 {
+			s.track(room, fmt.Sprint(i))
+			synctest.Wait()
+		}
+		if n := entries() - before; n != 20 {
+			t.Errorf("%d entries for ten updates, want one in the user's shard and one in the room's for each", n)
+		}
+		for i := range 100 { // most of these find a delivery in flight
+			s.track(room, fmt.Sprint("status ", i))
+		}
+		synctest.Wait()
+		if got := present(t, h, room)[0].Status; got != "status 99" || time.Since(began) >= ackDelayMax {
+			t.Errorf("the status is %q after %v", got, time.Since(began))
+		}
+		agree(t, h, room+1, room+1)
+	})
+}

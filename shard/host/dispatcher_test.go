@@ -151,6 +151,7 @@ func present(t testing.TB, h *Host, room int) (members []presence.Member) {
 // agree checks that streams and sessions agree on all presences, and that all outboxes are empty.
 func agree(t testing.TB, h *Host, users, rooms int) {
 	t.Helper()
+	awaitAcks()
 	for _, g := range h.Groups() {
 		if pending := g.machine.Pending(nil); len(pending) > 0 {
 			t.Errorf("shard %d: slots %v still have pending work", g.number, pending)
@@ -275,4 +276,10 @@ func wander(t *testing.T, r *rand.Rand, h *Host, users, rooms int) {
 			}
 		}
 	}
+}
+
+// awaitAcks waits until deferred acknowledgements have been applied.
+func awaitAcks() {
+	time.Sleep(ackDelayMax)
+	synctest.Wait()
 }

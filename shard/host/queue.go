@@ -8,6 +8,7 @@ import (
 	"sync/atomic"
 
 	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/core/slot"
 	"github.com/thronggrid/throng/shard"
 )
 
@@ -31,6 +32,10 @@ type batch struct {
 	// in µs, at which commands give up waiting for that object.
 	deadlines map[string]int64
 
+	// urgent is false while the batch holds only outbox acknowledgements. No client waits for
+	// those, so they share the log entry of the group's next command, for up to ackDelayMax.
+	urgent bool
+
 	staged   int64 // when the first command was queued, in µs
 	proposed int64 // when the batch was proposed to Raft, in µs
 }
@@ -43,6 +48,16 @@ func (b *batch) part(c *client) *part {
 	}
 	b.parts = append(b.parts, part{client: c, from: len(b.commands), out: c.host.takeOutcomes()})
 	return &b.parts[len(b.parts)-1]
+}
+
+func isUrgent(r grid.Ref) bool { return r.Kind != slot.KindAcknowledged }
+
+// hurry makes the batch urgent. The time that acknowledgements have waited is not counted as
+// latency.
+func (b *batch) hurry(now func() int64) {
+	if b.urgent = true; b.count > 0 {
+		b.staged = now()
+	}
 }
 
 // steps returns the batch's latency breakdown, given the times when applying started and finished.
@@ -89,6 +104,9 @@ func (q *queue) add(c *client, s *stage) (full bool, err error) {
 		b.commands = append(b.commands, s.commands[at:s.ends[to-1]]...)
 		p.to = len(b.commands)
 		p.out.Refs = append(p.out.Refs, s.refs[from:to]...)
+		if !b.urgent && slices.ContainsFunc(s.refs[from:to], isUrgent) {
+			b.hurry(c.host.clock.Micros)
+		}
 		b.count += to - from
 		from, at = to, s.ends[to-1]
 	}
@@ -120,7 +138,7 @@ func (b *batch) absorb(next *batch) {
 		b.parts = append(b.parts, p)
 	}
 	b.commands = append(b.commands, next.commands...)
-	b.count, b.staged = b.count+next.count, next.staged
+	b.count, b.staged, b.urgent = b.count+next.count, next.staged, true
 	maps.Copy(b.deadlines, next.deadlines)
 }
 
@@ -183,6 +201,25 @@ func (q *queue) take(begins, room bool) *batch {
 	q.batches = slices.Delete(q.batches, 0, 1)
 	q.bytes.Add(-int64(len(b.commands)))
 	return b
+}
+
+// deferredUntil returns the time, in µs, until which the queue's only batch waits for an urgent
+// command. It returns 0 if the batch need not wait, or if force ends the wait.
+func (q *queue) deferredUntil(now int64, force bool) int64 {
+	if q.bytes.Load() == 0 {
+		return 0
+	}
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	if len(q.batches) == 0 || q.batches[0].urgent {
+		return 0
+	}
+	b := q.batches[0]
+	if until := b.staged + ackDelayMax.Microseconds(); now < until && !force && !q.hasFull() {
+		return until
+	}
+	b.urgent, b.staged = true, now
+	return 0
 }
 
 // drain removes and returns all command batches that are waiting to be proposed.

@@ -127,7 +127,8 @@ func (b *outbox) clone() outbox {
 func (s *Slot) Pending() bool { return s.outbox.count > 0 || s.archives() }
 
 // Deliveries builds one KindDeliver command for each destination slot that has queued messages. The
-// first argument is this slot's number, and the second is an optional filter on destinations.
+// first argument is this slot's number, and the second is an optional filter, which receives each
+// destination and the number of its newest message.
 //
 // The callback receives the destination, the number of the command's last message, and the
 // command's body. Acknowledge that number once the command commits. The body is valid only during
@@ -135,11 +136,12 @@ func (s *Slot) Pending() bool { return s.outbox.count > 0 || s.archives() }
 //
 // Deliveries may run concurrently with other reads, but not with Apply.
 func (s *Slot) Deliveries(
-	from grid.Slot, want func(to grid.Slot) bool, each func(to grid.Slot, last uint64, body []byte),
+	from grid.Slot, want func(to grid.Slot, newest uint64) bool,
+	each func(to grid.Slot, last uint64, body []byte),
 ) {
 	var body []byte
 	s.outbox.queues.Scan(func(to uint16, q *queue) bool {
-		if want != nil && !want(grid.Slot(to)) {
+		if want != nil && !want(grid.Slot(to), q.messages[len(q.messages)-1].number) {
 			return true
 		}
 		n, size := 0, 0

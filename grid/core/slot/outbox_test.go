@@ -232,13 +232,13 @@ func TestOnlyWhatIsWantedIsEncoded(t *testing.T) {
 	for to := range grid.Slot(100) {
 		s.outbox.Send(to, leaderboard.KindSubmit, make([]byte, 1000))
 	}
-	want := func(to grid.Slot) bool { return to == 7 }
+	want := func(to grid.Slot, newest uint64) bool { return to == 7 && newest == 8 }
 	s.Deliveries(1, want, func(to grid.Slot, last uint64, _ []byte) {
 		if to != 7 || last != 8 {
 			t.Errorf("messages up to %d for slot %d", last, to)
 		}
 	})
-	none := func(grid.Slot) bool { return false }
+	none := func(grid.Slot, uint64) bool { return false }
 	if n := testing.AllocsPerRun(10, func() { s.Deliveries(1, none, nil) }); n > 1 {
 		t.Errorf("%v allocations for nothing", n)
 	}
