@@ -7,14 +7,13 @@ import (
 
 // machine returns how many bytes of memory the machine has.
 func machine() (int64, error) {
-	const file = "/proc/meminfo"
-	b, err := os.ReadFile(file)
+	b, err := os.ReadFile(meminfo)
 	if err != nil {
 		return 0, err
 	}
-	all, ok := parseMachine(b)
+	all, ok := parseMeminfo(b, "MemTotal:")
 	if !ok {
-		return 0, errors.New(file + " has no valid MemTotal line")
+		return 0, errors.New(meminfo + " has no valid MemTotal line")
 	}
 	return all, nil
 }

@@ -134,11 +134,11 @@ func TestTheRuntimeGetsTheLimit(t *testing.T) {
 }
 
 func TestHowMuchMemoryThereIs(t *testing.T) {
-	if n, ok := parseMachine([]byte("MemFree: 3 kB\nMemTotal:  24680448 kB\n")); !ok || n != 24680448<<10 {
+	if n, ok := parseMeminfo([]byte("MemFree: 3 kB\nMemTotal:  24680448 kB\n"), "MemTotal:"); !ok || n != 24680448<<10 {
 		t.Errorf("machine: %d, %v", n, ok)
 	}
 	for _, bad := range []string{"", "MemTotal:\n", "MemTotal: x kB\n", "MemTotal: 1 MB\n"} {
-		if n, ok := parseMachine([]byte(bad)); ok {
+		if n, ok := parseMeminfo([]byte(bad), "MemTotal:"); ok {
 			t.Errorf("%q: %d", bad, n)
 		}
 	}
