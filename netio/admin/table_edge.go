@@ -40,7 +40,9 @@ func connectionTable(s *Sample) []Metric {
 		gauge("throng_http_buffered_bytes",
 			"Memory used by incomplete HTTP requests and unsent responses.", s.Edge.HTTPBytes),
 		counter("throng_http_requests_shed_total", "HTTP requests refused because of a limit on "+
-			"requests in flight or on buffered bytes.", s.Edge.HTTPShed),
+			"requests in flight or on buffered bytes, or for lack of CPU time.", s.Edge.HTTPShed),
+		counter("throng_saturated_ticks_total", "Ticks in which an event loop limited joins for "+
+			"lack of CPU time. Each loop has 100 ticks per hello_timeout.", s.Edge.Saturated),
 		counter("throng_hellos_total", "Successful handshakes.", s.Edge.Hellos),
 		counter("throng_hellos_resumed_total", "Handshakes that resumed a session.",
 			s.Edge.Resumed),

@@ -17,10 +17,11 @@ type LoopCounts struct {
 	Pushes      atomic.Uint64 // pushes written
 	PushesLost  atomic.Uint64 // pushes dropped because the client was not reading
 	Panics      atomic.Uint64 // recovered panics
+	Saturated   atomic.Uint64 // ticks in which joins were limited for lack of CPU time
 
 	HTTPIdle    atomic.Int64  // HTTP connections between requests
 	HTTPEvicted atomic.Uint64 // HTTP connections closed to make room for new connections
-	HTTPShed    atomic.Uint64 // HTTP requests refused because a quota was used up
+	HTTPShed    atomic.Uint64 // HTTP requests refused for lack of quota or CPU time
 
 	FramesIn, BytesIn, FramesOut, BytesOut atomic.Uint64
 }

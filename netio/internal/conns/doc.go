@@ -35,7 +35,8 @@
 //
 // Connections are counted per address (address.go). A rejected connection stays open briefly, until
 // its first bytes show whether to send an HTTP error or a goodbye (reject.go). Unauthenticated
-// connections can be evicted after a short grace period (unauthenticated.go).
+// connections can be evicted after a short grace period (unauthenticated.go). A loop that is short
+// of CPU time holds back logins, and refuses requests that have expired (saturation.go).
 //
 // # Idle and slow clients
 //

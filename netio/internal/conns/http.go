@@ -2,6 +2,7 @@ package conns
 
 import (
 	"net"
+	"time"
 
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/netio/internal/httpserver"
@@ -14,6 +15,9 @@ type httpLoop struct {
 	unused  []*httpConn         // kept for reuse
 	handled []*httpConn         // requests whose responses are ready, oldest first
 	scratch []byte              // space for the first write of a response
+
+	logins    []*httpConn // logins that wait for their turn, oldest first; see saturation.go
+	loginPace Pacer
 
 	http2     map[*Conn]*http2Conn // the connections that speak HTTP/2
 	unflushed connQueue            // HTTP/2 connections whose output or state has changed
@@ -35,9 +39,10 @@ type httpConn struct {
 	*httpserver.Exchange
 	conn      *Conn
 	phase     httpPhase
-	unsent    []byte   // the part of the response body that has not been written
-	network   network  // the client's network for quotas; 0 if exempt
-	forwarded net.Addr // the client named by a trusted proxy's X-Forwarded-For, or nil
+	ready     time.Time // when the request was complete
+	unsent    []byte    // the part of the response body that has not been written
+	network   network   // the client's network for quotas; 0 if exempt
+	forwarded net.Addr  // the client named by a trusted proxy's X-Forwarded-For, or nil
 
 	request, input, output claim // this connection's shares of the server's httpQuotas
 }
@@ -133,7 +138,7 @@ func (h *httpConn) start() {
 		h.respondSoon()
 	case h.claimRequest(r.URL.Path):
 		h.beginHandling()
-		h.conn.loop.runner.add(h)
+		h.dispatch()
 	default:
 		h.shed(fault.Unavailable, tooManyRequests)
 		h.respondSoon()

@@ -16,7 +16,11 @@ const (
 // run implements task. It runs the request's handler, and passes the response to the loop.
 func (h *httpConn) run() {
 	l := h.conn.loop
-	l.server.options.HTTP.Handle(h.Exchange)
+	if h.expired() {
+		h.shed(fault.Unavailable, tooSaturated)
+	} else {
+		l.server.options.HTTP.Handle(h.Exchange)
+	}
 	l.Inbox.Lock()
 	defer l.Inbox.Unlock()
 	if !l.Inbox.Closed {

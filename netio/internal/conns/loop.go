@@ -80,6 +80,7 @@ type Loop struct {
 	walk                 walk        // progress of the idle sweep; see keepalive.go
 	endsSilence          bool        // this is the client's first input after being idle
 	tick                 uint32      // this loop's clock
+	lateTicks            int         // ticks in a row that were handled late
 	turned               []rejection // connections awaiting rejection, oldest first
 	unauthenticated      []uint64    // connections without a session, oldest first
 	unauthenticatedCount int         // connections that are still unauthenticated
@@ -93,8 +94,9 @@ type Loop struct {
 	Counts LoopCounts
 	waker  waker
 	runner runner
-	ticks  atomic.Uint32 // the current tick; copied to l.tick when the loop runs
-	seen   atomic.Uint32 // the tick at which the loop last ran
+	ticks  atomic.Uint32             // the current tick; copied to l.tick when the loop runs
+	due    atomic.Pointer[time.Time] // when the oldest unhandled tick was due, or nil
+	seen   atomic.Uint32             // the tick at which the loop last ran
 }
 
 // Inbox passes work to a loop from other goroutines. Upper layers also use its mutex for their own

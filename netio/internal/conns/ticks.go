@@ -17,6 +17,10 @@ func (l *Loop) handleTicks() (ticked bool) {
 	passed := now - l.tick
 	l.tick = now
 	if passed > 0 {
+		if due := l.due.Swap(nil); due != nil {
+			l.noteLag(time.Since(*due))
+		}
+		l.startLogins()
 		l.makeRoom()
 		l.expireRejections()
 		l.expireHellos()

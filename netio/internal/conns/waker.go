@@ -39,7 +39,8 @@ func (l *Loop) runWaker() {
 			l.Post()
 		case <-l.waker.later:
 			pause.Reset(chokedPause)
-		case <-ticker.C:
+		case due := <-ticker.C:
+			l.due.CompareAndSwap(nil, &due)
 			l.Tick()
 		case <-l.server.running.Done():
 			l.runner.close()

@@ -11,7 +11,8 @@ import (
 // Each event loop limits how many sessions it opens concurrently, and queues the other connections.
 // New sessions are expensive: each player follows friends and joins rooms, which notifies many
 // other players. Admitting all of a failed node's players at once could delay Raft heartbeats until
-// healthy leaders step down.
+// healthy leaders step down. The limit reacts to slow shards, which may be on other nodes. A
+// conns.Pacer reacts sooner if this node's own CPU is saturated.
 const (
 	// The limit starts at windowStart. Each session that opens within openTarget raises it by one,
 	// and each slower session lowers it by one, down to windowMin.
@@ -32,6 +33,7 @@ type openWindow struct {
 	limit   int
 	floor   int                      // this many sessions may open at once, even if limit is lower
 	started map[uint64]time.Duration // when each session began to open, by connection number
+	pace    conns.Pacer
 }
 
 func newOpenWindow() openWindow {
@@ -82,7 +84,7 @@ func (l *Loop) admit(k *Client, user grid.ID) {
 	switch now := time.Duration(l.Nanos()); {
 	case k.Is(conns.IsServer):
 		l.openAs(k, user)
-	case len(l.queued) == 0 && l.window.hasRoom():
+	case len(l.queued) == 0 && l.mayOpen():
 		l.openCounted(k, user, now)
 	case len(l.queued) > 0 && now-l.queued[0].since > l.server.options.HelloTimeout/2:
 		l.refuseHello(k, errOpensQueued)
@@ -94,6 +96,10 @@ func (l *Loop) admit(k *Client, user grid.ID) {
 // admitQueued opens sessions for the oldest queued connections. It refuses those whose handshake
 // would probably time out, so that no session is opened only to be closed again.
 func (l *Loop) admitQueued(ticked bool) {
+	if ticked {
+		l.window.tick(time.Duration(l.Nanos()), l.Connections())
+		l.window.pace.Tick(l.Saturated())
+	}
 	for ; len(l.queued) > 0; l.queued = l.queued[1:] {
 		q, now := l.queued[0], time.Duration(l.Nanos())
 		k := sessionOf(l.Find(q.conn))
@@ -105,16 +111,16 @@ func (l *Loop) admitQueued(ticked bool) {
 			k.opening = nil
 		} else if now-q.since > l.server.options.HelloTimeout*3/4 {
 			l.refuseHello(k, errOpensQueued)
-		} else if l.window.hasRoom() {
+		} else if l.mayOpen() {
 			l.openCounted(k, q.user, now)
 		} else {
 			break
 		}
 	}
-	if ticked {
-		l.window.tick(time.Duration(l.Nanos()), l.Connections())
-	}
 }
+
+// mayOpen reports whether another session may start opening. The caller must then open one.
+func (l *Loop) mayOpen() bool { return l.window.hasRoom() && l.window.pace.Allow() }
 
 // openCounted opens a session, which counts toward the loop's limit until the slot answers.
 func (l *Loop) openCounted(k *Client, user grid.ID, now time.Duration) {

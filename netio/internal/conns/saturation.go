@@ -1,0 +1,100 @@
+package conns
+
+import (
+	"strings"
+	"time"
+
+	"github.com/thronggrid/throng/grid/fault"
+)
+
+// When the CPU is saturated, players who are online come first: a loop starts fewer logins and
+// sessions until it is on time again. It detects saturation from how late it handles its ticks,
+// which includes the waits for a core and behind its own work, but no wait for a disk or a peer.
+const (
+	// A loop is saturated once it has handled lateTicksMax ticks in a row more than lagMax late.
+	lagMax       = 25 * time.Millisecond
+	lateTicksMax = 3
+	// joinsMin is how many joins may start in one tick, however saturated the loop is.
+	joinsMin = 8
+	// httpWaitMax is how long an HTTP request may wait for its handler to start. Its client has
+	// probably given up by then.
+	httpWaitMax = 5 * time.Second
+
+	loginPath    = "/v2/account/authenticate/"
+	tooSaturated = "the server's CPU is saturated; retry shortly"
+)
+
+// Saturated reports whether the loop has been short of CPU time during its last ticks.
+func (l *Loop) Saturated() bool { return l.lateTicks >= lateTicksMax }
+
+// noteLag records how late the loop is handling a tick.
+func (l *Loop) noteLag(lag time.Duration) {
+	if l.lateTicks++; lag <= lagMax {
+		l.lateTicks = 0
+	}
+	if l.Saturated() {
+		l.Counts.Saturated.Add(1)
+	}
+}
+
+// Pacer limits how many joins a loop starts per tick. The zero value has no limit.
+type Pacer struct {
+	limit int // 0 if there is none
+	used  int // joins started in this tick
+}
+
+// Allow reports whether a join may start now, and counts it if so.
+func (p *Pacer) Allow() bool {
+	if p.limit > 0 && p.used >= p.limit {
+		return false
+	}
+	p.used++
+	return true
+}
+
+// Tick halves the rate of joins if the loop is saturated. Otherwise it raises the limit by a
+// quarter, or lifts it if most of it was unused.
+func (p *Pacer) Tick(saturated bool) {
+	switch {
+	case saturated:
+		p.limit = max(p.used/2, joinsMin)
+	case p.used < p.limit/2:
+		p.limit = 0
+	default:
+		p.limit += p.limit / 4
+	}
+	p.used = 0
+}
+
+// dispatch passes a request to its handler's goroutine. A login may have to wait for its turn.
+func (h *httpConn) dispatch() {
+	l := h.conn.loop
+	h.ready = time.Now()
+	if strings.HasPrefix(h.Request.URL.Path, loginPath) &&
+		(len(l.http.logins) > 0 || !l.http.loginPace.Allow()) {
+		l.http.logins = append(l.http.logins, h)
+		return
+	}
+	l.runner.add(h)
+}
+
+// expired reports whether a request has waited too long to start.
+func (h *httpConn) expired() bool { return time.Since(h.ready) > httpWaitMax }
+
+// startLogins starts the waiting logins that this tick has room for. Those that have expired or
+// lost their connection take no turn.
+func (l *Loop) startLogins() {
+	l.http.loginPace.Tick(l.Saturated())
+	for ; len(l.http.logins) > 0; l.http.logins = l.http.logins[1:] {
+		switch h := l.http.logins[0]; {
+		case h.conn.State == Gone || h.expired():
+			h.shed(fault.Unavailable, tooSaturated)
+			l.http.handled = append(l.http.handled, h)
+		case l.http.loginPace.Allow():
+			l.runner.add(h)
+		default:
+			return
+		}
+		l.http.logins[0] = nil
+	}
+}
