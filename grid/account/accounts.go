@@ -18,8 +18,6 @@ const (
 	// RowsMax is the maximum number of accounts in a slot. The same limit applies separately to the
 	// slot's handles (usernames and login identities), including reserved ones.
 	RowsMax = 1 << 20
-	// rowBytes is the approximate memory overhead of each stored account, owner or reservation.
-	rowBytes = 12
 	// tickMax is the maximum number of reservations, and of bans, that one Tick processes.
 	tickMax = 64
 )
@@ -75,8 +73,7 @@ func (a *Accounts) Clone() *Accounts {
 // Sizes returns the count and memory use of accounts and of handles (usernames and identities).
 func (a *Accounts) Sizes() (accounts, handles grid.Size) {
 	size := func(t *table) grid.Size {
-		n := int64(t.count)
-		return grid.Size{Count: n, Bytes: n*rowBytes + t.bytes}
+		return grid.Size{Count: int64(t.rows.Len()), Bytes: t.rows.Memory()}
 	}
 	accounts = size(&a.users)
 	accounts.Bytes += a.byName[0].bytes + a.byName[1].bytes
@@ -197,12 +194,12 @@ func (a *Accounts) Tick(t *grid.Turn) {
 // by the rows of each table. The used credentials are a fourth table, unless there are none.
 func (a *Accounts) Encode(e *pack.Encoder) {
 	tables := []*table{&a.users, &a.owners, &a.reserved}
-	if a.spent.count > 0 {
+	if a.spent.rows.Len() > 0 {
 		tables = append(tables, &a.spent)
 	}
 	b := pack.AppendArray(e.Begin(), len(tables))
 	for _, t := range tables {
-		b = pack.AppendUint(b, uint64(t.count))
+		b = pack.AppendUint(b, uint64(t.rows.Len()))
 	}
 	e.End(b)
 	for _, t := range tables {

@@ -126,7 +126,7 @@ func (a *Accounts) create(t *grid.Turn, r *body, out []byte) ([]byte, error) {
 		return out, fault.New(fault.InvalidArgument, "an account of %v for %q", r.user, r.identity)
 	case owner != nobody || reserved || isNew != (r.user == own) || a.account(r.user) != nil:
 		return out, errRace
-	case a.users.count >= RowsMax:
+	case a.users.rows.Len() >= RowsMax:
 		return out, errFull
 	}
 	if err := a.take(t, r.user, r.handle, r.until); err != nil {

@@ -74,7 +74,7 @@ func (a *Accounts) census(body, out []byte) ([]byte, error) {
 	if err = cmp.Or(err, in.Done()); err != nil {
 		return out, fault.Of(err)
 	}
-	reply := Census{Accounts: a.users.count}
+	reply := Census{Accounts: a.users.rows.Len()}
 	for _, user := range r.users {
 		if x := a.account(user); x != nil && x.CreatedMicros() <= r.by {
 			reply.Existed = append(reply.Existed, user)

@@ -73,7 +73,7 @@ func (a *Accounts) applyImport(t *grid.Turn, b, out []byte) ([]byte, error) {
 		if err != nil || item.handle.slot() != t.Slot {
 			return out, errItem
 		}
-		if item.present && max(a.users.count, a.owners.count)+i >= RowsMax {
+		if item.present && max(a.users.rows.Len(), a.owners.rows.Len())+i >= RowsMax {
 			return out, errFull
 		}
 		items[i] = item

@@ -24,7 +24,7 @@ func FuzzImport(f *testing.F) {
 		}
 		command := pack.AppendBytes(pack.AppendBytes(pack.AppendArray(nil, 2), key), value)
 		_, err := a.Apply(turn, kindImport, command, nil)
-		if err != nil && a.users.count+a.owners.count > 0 {
+		if err != nil && a.users.rows.Len()+a.owners.rows.Len() > 0 {
 			t.Errorf("the state changed despite %v", err)
 		}
 		_, _ = a.Query(kindReadImport, pack.AppendBytes(pack.AppendArray(nil, 1), key), nil)

@@ -369,7 +369,7 @@ func (w *world) end() error {
 		return err
 	}
 	for _, p := range w.places {
-		if n := p.reserved.count + p.due.Len(); n > 0 {
+		if n := p.reserved.rows.Len() + p.due.Len(); n > 0 {
 			return fmt.Errorf("%d reservations are left", n)
 		}
 	}

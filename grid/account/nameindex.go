@@ -150,7 +150,7 @@ func (a *Accounts) reindex(user grid.ID, before, after grid.Names) {
 
 // buildIndexes fills the empty name indexes from the users table.
 func (a *Accounts) buildIndexes() {
-	entries := make([]string, 0, a.users.count)
+	entries := make([]string, 0, a.users.rows.Len())
 	for i := range a.byName {
 		entries = entries[:0]
 		a.users.all(func(row string) bool {

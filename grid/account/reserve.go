@@ -38,7 +38,7 @@ func (a *Accounts) checkFree(r *body) error {
 			return errNameTaken
 		}
 		return errTaken
-	case owner == nobody && !reserved && a.owners.count+a.reserved.count >= RowsMax:
+	case owner == nobody && !reserved && a.owners.rows.Len()+a.reserved.rows.Len() >= RowsMax:
 		return errFull
 	}
 	return nil

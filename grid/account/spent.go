@@ -78,7 +78,7 @@ func (a *Accounts) pruneSpent(now int64) {
 	for range tickMax {
 		var oldest string
 		a.spent.all(func(row string) bool { oldest = row; return false })
-		if oldest == "" || timeOf(oldest[1:]) > now && a.spent.count < 2*spentMax {
+		if oldest == "" || timeOf(oldest[1:]) > now && a.spent.rows.Len() < 2*spentMax {
 			return
 		}
 		a.spent.set(oldest[:byExpiryKeyBytes], "")

@@ -26,13 +26,13 @@ func TestSpentCredentials(t *testing.T) {
 	spend(1, 60, 100, false)
 	spend(2, 149, 100, true)
 	spend(1, 149, 0, false)
-	if spend(3, 300, 100, true); a.spent.count != 2 {
-		t.Errorf("%d rows remain, want only the last credential's two", a.spent.count)
+	if spend(3, 300, 100, true); a.spent.rows.Len() != 2 {
+		t.Errorf("%d rows remain, want only the last credential's two", a.spent.rows.Len())
 	}
 	for n := range spentMax + 5 {
 		spend(n, 301, int64(1000+n), true)
 	}
-	if spend(spentMax, 400, 0, false); a.spent.count != 2*spentMax {
-		t.Errorf("a full slot has %d rows", a.spent.count)
+	if spend(spentMax, 400, 0, false); a.spent.rows.Len() != 2*spentMax {
+		t.Errorf("a full slot has %d rows", a.spent.rows.Len())
 	}
 }

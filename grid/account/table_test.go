@@ -22,7 +22,7 @@ func TestTableAgainstMap(t *testing.T) {
 		keys := rapid.SampledFrom([]int{3, 40, 400}).Draw(t, "keys")
 		for range rapid.IntRange(1, 3*keys).Draw(t, "steps") {
 			key := fmt.Sprintf("%03d", rapid.IntRange(0, keys-1).Draw(t, "key"))
-			value := strings.Repeat("v", rapid.SampledFrom([]int{0, 1, 30, 90, 3 * pageBytes}).Draw(t, "length"))
+			value := strings.Repeat("v", rapid.SampledFrom([]int{0, 1, 30, 90, 5000}).Draw(t, "length"))
 			if rapid.IntRange(0, 20).Draw(t, "clone") == 0 {
 				frozen, then = x.clone(), maps.Clone(model)
 			}
@@ -38,7 +38,7 @@ func TestTableAgainstMap(t *testing.T) {
 		check(t, &frozen, then)
 		var again table
 		d := pack.NewDecoder(bytes.NewReader(gridtest.Encode(state{&x})))
-		if err := again.decode(d, uint64(x.count), func(string) int { return 3 }); err != nil {
+		if err := again.decode(d, uint64(x.rows.Len()), func(string) int { return 3 }); err != nil {
 			t.Fatal(err)
 		}
 		check(t, &again, model)
@@ -59,7 +59,7 @@ func check(t *rapid.T, x *table, model map[string]string) {
 		size += len(key) + len(value)
 	}
 	slices.Sort(want)
-	if !slices.Equal(rows, want) || x.count != len(want) || x.bytes != int64(size) {
-		t.Fatalf("%d rows of %d bytes, want %d of %d", x.count, x.bytes, len(want), size)
+	if !slices.Equal(rows, want) || x.rows.Len() != len(want) || x.rows.Bytes() != int64(size) {
+		t.Fatalf("%d rows of %d bytes, want %d of %d", x.rows.Len(), x.rows.Bytes(), len(want), size)
 	}
 }

@@ -45,9 +45,9 @@ func (s *Streams) apply(t *grid.Turn, kind grid.Kind, in *pack.Cursor, n int) er
 }
 
 func (s *Streams) enter(t *grid.Turn, r *EnterRequest) error {
-	x, _ := s.byKey.Get(pack.View(r.Key))
-	old := x.find(r.Session)
-	if old == nil {
+	x := s.get(r.Key)
+	old := s.find(r.Key, x, r.Session)
+	if old.session == 0 {
 		s.join(t, x, r)
 		return nil
 	}
@@ -58,8 +58,9 @@ func (s *Streams) enter(t *grid.Turn, r *EnterRequest) error {
 	// Ignore the error. A party rejects an existing member only after removing that member, who is
 	// then about to leave the stream anyway.
 	_ = came(t, r)
-	text := old.text.after(t, r)
-	count := x.seen() - old.text.seen() + text.seen()
+	var room [valueRoom]byte
+	text := old.text.after(room[:0], t, r)
+	count := x.seen - old.text.seen() + text.seen()
 	if r.HasStatus || old.origin != r.Origin {
 		// Confirm the join again. The session may have missed the first confirmation, or may have
 		// moved to another gateway and missed the pushes sent to the old one.
@@ -68,21 +69,21 @@ func (s *Streams) enter(t *grid.Turn, r *EnterRequest) error {
 	if text == old.text && old.origin == r.Origin {
 		return nil
 	}
-	m := &member{old.session, old.user, r.Origin, text}
+	m := member{old.session, old.user, r.Origin, text}
 	s.rebind(t, r.Key, x, old, m)
-	pushNews(t, r.Key, old.text, m, count)
+	pushNews(t, r.Key, old.text, &m, count)
 	return nil
 }
 
 // rebind replaces a stream's member with its updated version. If this changes the set of nodes that
 // have members on the stream, rebind notifies the stream's gateways.
-func (s *Streams) rebind(t *grid.Turn, key []byte, x stream, old, m *member) {
+func (s *Streams) rebind(t *grid.Turn, key []byte, x stream, old, m member) {
 	fresh := !x.on(m.origin)
 	s.replace(key, x, old, m)
-	if old.origin == m.origin || x.len() == 1 {
+	if old.origin == m.origin || x.len == 1 {
 		return // no gateway needs notifying: the member did not move, or is the only member
 	}
-	if x, _ = s.byKey.Get(pack.View(key)); fresh || !x.on(old.origin) {
+	if fresh || !s.get(key).on(old.origin) {
 		s.pushNodes(t, key, old.origin)
 	}
 }
@@ -106,16 +107,17 @@ func (s *Streams) join(t *grid.Turn, x stream, r *EnterRequest) {
 		t.Outbox.Send(grid.SlotOf(r.User[:]), KindDropped, body)
 		return
 	}
-	m := &member{r.Session, r.User, r.Origin, text("").after(t, r)}
-	count := x.seen() + m.text.seen()
+	var room [valueRoom]byte
+	m := member{r.Session, r.User, r.Origin, text("").after(room[:0], t, r)}
+	count := x.seen + m.text.seen()
 	fresh := !x.on(m.origin)
-	s.add(r.Key, x, m)
+	s.replace(r.Key, x, member{}, m)
 	m.emitEvent(t, r.Key, matchJoined)
-	if fresh {
+	if fresh && x.len > 0 {
 		s.pushNodes(t, r.Key, 0)
 	}
 	pushEntered(t, r, count)
-	pushNews(t, r.Key, unseen, m, count)
+	pushNews(t, r.Key, unseen, &m, count)
 }
 
 // came notifies a party that a session is entering the party's stream. It returns an error if the
@@ -151,14 +153,14 @@ func pushEntered(t *grid.Turn, r *EnterRequest, count int) {
 // full returns an error if the stream x or its slot has no room for another presence.
 func (s *Streams) full(x stream) *fault.Error {
 	switch {
-	case x.len() >= MembersMax:
+	case x.len >= MembersMax:
 		return fault.New(fault.ResourceExhausted,
 			"%d sessions are on this stream, the most there may be: use several", MembersMax)
-	case x.len() == 0 && s.byKey.Len() >= StreamsPerSlotMax:
+	case x.len == 0 && s.streams >= StreamsPerSlotMax:
 		return fault.New(fault.ResourceExhausted,
 			"this stream's slot has %d streams, the most it may: leave some, or use another name",
 			StreamsPerSlotMax)
-	case s.members >= MembersPerSlotMax:
+	case s.members.Len() >= MembersPerSlotMax:
 		return fault.New(fault.ResourceExhausted,
 			"%d sessions are on the streams of this one's slot, the most there may be: "+
 				"leave some, or use another name", MembersPerSlotMax)
@@ -167,21 +169,21 @@ func (s *Streams) full(x stream) *fault.Error {
 }
 
 func (s *Streams) leave(t *grid.Turn, r *LeaveRequest) {
-	x, _ := s.byKey.Get(pack.View(r.Key))
-	m := x.find(r.Session)
+	x := s.get(r.Key)
+	m := s.find(r.Key, x, r.Session)
 	// When a party has ended, all members leave and need no notifications about each other.
 	tell := t.Parties == nil || grid.StreamKind(r.Key[0]) != grid.StreamParty ||
 		t.Parties.Gone(t, r.Key, r.Session)
-	if m == nil {
+	if m.session == 0 {
 		return
 	}
-	count := x.seen() - m.text.seen()
+	count := x.seen - m.text.seen()
 	m.emitEvent(t, r.Key, matchLeft)
-	s.remove(r.Key, x, m)
+	s.replace(r.Key, x, m, member{})
 	if tell {
 		pushNews(t, r.Key, m.text, &member{session: m.session, user: m.user, text: unseen}, count)
 	}
-	if x, _ = s.byKey.Get(pack.View(r.Key)); !x.on(m.origin) {
+	if x.len > 1 && !s.get(r.Key).on(m.origin) {
 		s.pushNodes(t, r.Key, m.origin)
 	}
 }

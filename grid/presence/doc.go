@@ -41,23 +41,22 @@
 //
 // # Data structures
 //
-// A slot's state is a copy-on-write map from stream to presences. A stream's presences are a sorted
-// slice, or a tree above 32. A stream that never had more than one presence stores it inline,
-// because most streams are one user's status.
+// A slot's presences are the rows of one packed.Table, sorted by stream and session, so there is no
+// heap object per presence or stream. member.go has the format.
 //
-// Streams with several members also count them per gateway, so that pushes go only to nodes with
-// members. The counts are derived, and are not part of snapshots or digests.
+// A second table counts the members of each stream that has several, in total and per gateway, so
+// that pushes go only to nodes with members. Most streams are one user's status, and need no such
+// row. The counts are derived, and Decode rebuilds them.
 //
 // # Invariants
 //
 //	I1  Apply is deterministic: the same commands give the same outbox messages and Encode
 //	    output, regardless of clones, snapshots and restores.
 //	I2  A command that fails has changed nothing.
-//	I3  A clone never changes. Members are immutable, and a group is copied before writing
-//	    unless it has the generation of its Streams.
+//	I3  A clone never changes.
 //	I4  No stream is empty. Its presences are sorted by session. A session appears once
 //	    and belongs to one user.
-//	I5  A group's shares count its members per gateway, and no count is zero.
+//	I5  A stream has counts exactly if it has several presences. No gateway's count is zero.
 //	I6  Encode lists streams by key and presences by session, hidden ones last, so equal
 //	    states give equal bytes whatever their layout in memory.
 //
@@ -69,6 +68,6 @@
 // are validated like client input, so they cannot cause a panic or a disproportionate allocation.
 // The limits are in limits.go.
 //
-// A stream with one presence uses 115 to 140 bytes, and each presence in a large stream about 80,
-// excluding names and statuses.
+// A presence uses about 50 bytes, plus 1.25 times its stream key, names and status. About 25
+// presences share one heap object.
 package presence

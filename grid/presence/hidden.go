@@ -23,15 +23,3 @@ func ListHidden(ctx context.Context, calls grid.Calls, r ListRequest) (ListReply
 	}
 	return List.Decode(new(pack.NewCursor(reply)))
 }
-
-// hiddenOnly returns a read-only view of the stream, in which exactly the hidden presences are
-// visible.
-func (x stream) hiddenOnly() stream {
-	switch {
-	case x.group != nil:
-		return stream{group: &group{shown: x.group.hidden}}
-	case x.one != nil && x.one.text == unseen:
-		return stream{one: &member{session: x.one.session, user: x.one.user}}
-	}
-	return stream{}
-}

@@ -9,15 +9,15 @@ import (
 	"github.com/thronggrid/throng/grid/pack"
 )
 
-// crowd returns a stream with n presences.
-func crowd(key []byte, n int) *Streams {
-	s := New()
-	g := &group{gen: s.gen}
+// crowd adds a stream with n presences. Its key must sort after those of the other streams.
+func crowd(s *Streams, key []byte, n int) *Streams {
+	var keys, values [valueRoom]byte
 	for i := range n {
-		g.append(&member{session: grid.SessionID(i + 1), user: person(i)})
+		m := member{session: grid.SessionID(i + 1), user: person(i)}
+		s.members.Append(memberKey(keys[:0], key, shownPart, m.session), m.value(values[:0], key))
 	}
-	s.byKey.Set(string(key), stream{group: g})
-	s.members = n
+	s.streams++
+	s.setCounts(key, stream{len: n, seen: n}, addShare(make([]byte, sharesAt), 0, n))
 	return s
 }
 
@@ -25,7 +25,7 @@ func crowd(key []byte, n int) *Streams {
 func scatter(n int) *Streams {
 	s := New()
 	for i := range n {
-		s.add(status(i), stream{}, &member{session: grid.SessionID(i + 1), user: person(i)})
+		s.replace(status(i), stream{}, member{}, member{session: grid.SessionID(i + 1), user: person(i)})
 	}
 	return s
 }
@@ -34,9 +34,8 @@ func scatter(n int) *Streams {
 // Existing members must still be able to update their status and leave.
 func TestFull(t *testing.T) {
 	hall := room("hall")
-	crowded, scattered := crowd(hall, MembersMax), scatter(StreamsPerSlotMax)
-	packed := crowd(hall, 2)
-	packed.members = MembersPerSlotMax
+	crowded, scattered := crowd(New(), hall, MembersMax), scatter(StreamsPerSlotMax)
+	packed := crowd(crowded.Clone(), room("wing"), MembersPerSlotMax-MembersMax)
 	for name, c := range map[string]struct {
 		s          *Streams
 		there, key []byte // keys of a stream that session 1 is on, and of a stream that rejects joins

@@ -35,7 +35,7 @@ func Lookup(
 }
 
 func (s *Streams) lookup(in *pack.Cursor, n int, out []byte) ([]byte, error) {
-	x, err := s.read(in, n, 2)
+	key, err := readQueryKey(in, n, 2)
 	if err != nil {
 		return out, err
 	}
@@ -44,7 +44,7 @@ func (s *Streams) lookup(in *pack.Cursor, n int, out []byte) ([]byte, error) {
 		return out, err
 	}
 	var reply Standing
-	if m := x.find(session); m != nil {
+	if m := s.find(key, s.get(key), session); m.session != 0 {
 		_, status := m.text.cut()
 		reply = Standing{Present: true, Hidden: m.text == unseen, Status: status}
 	}

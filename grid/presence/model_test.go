@@ -44,7 +44,7 @@ func (w *world) step(t *rapid.T) {
 	key := rapid.SampledFrom([][]byte{room("hall"), room("größe"), status(1),
 		grid.AppendKey(nil, grid.StreamCustom, "hall")}).Draw(t, "stream")
 	who := rapid.IntRange(0, w.people-1).Draw(t, "who")
-	// Mass joins and leaves make a stream's member set switch between a slice and a B-tree.
+	// Mass joins and leaves split and merge the pages that hold a stream's members.
 	crowd := rapid.SampledFrom([]int{1, 2, w.people / 2, w.people}).Draw(t, "crowd")
 	switch dice := rapid.IntRange(0, 9).Draw(t, "dice"); dice {
 	case 0:

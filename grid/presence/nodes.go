@@ -1,52 +1,44 @@
 package presence
 
 import (
-	"cmp"
+	"encoding/binary"
 	"slices"
+	"strings"
 
 	"github.com/thronggrid/throng/grid"
-	"github.com/thronggrid/throng/grid/pack"
 )
 
 // shares counts a stream's members per gateway. It is sorted by gateway and has no zero counts. A
 // node that restarts counts as a new gateway, because it has lost the pushes sent to it before the
 // restart.
-type shares []share
+//
+// Each share is a grid.Origin (8 bytes) and its count (4 bytes).
+type shares string
 
-type share struct {
-	origin  grid.Origin
-	members int
-}
+const shareBytes = 12
 
-// find returns the index of the gateway's member count, or the position at which to insert one.
-func (s shares) find(o grid.Origin) (int, bool) {
-	return slices.BinarySearchFunc(s, o, func(at share, o grid.Origin) int {
-		return cmp.Compare(at.origin, o)
-	})
-}
-
-// add increments the gateway's member count.
-func (s *shares) add(o grid.Origin) {
-	i, found := s.find(o)
-	if !found {
-		*s = slices.Insert(*s, i, share{origin: o})
+// addShare adds n to a gateway's count in b, a value of Streams.counts.
+func addShare(b []byte, o grid.Origin, n int) []byte {
+	at := sharesAt
+	for at < len(b) && binary.BigEndian.Uint64(b[at:]) < uint64(o) {
+		at += shareBytes
 	}
-	(*s)[i].members++
-}
-
-// remove decrements the gateway's member count.
-func (s *shares) remove(o grid.Origin) {
-	i, _ := s.find(o)
-	if (*s)[i].members--; (*s)[i].members == 0 {
-		*s = slices.Delete(*s, i, i+1)
+	if at == len(b) || binary.BigEndian.Uint64(b[at:]) != uint64(o) {
+		var share [shareBytes]byte
+		binary.BigEndian.PutUint64(share[:], uint64(o))
+		b = slices.Insert(b, at, share[:]...)
 	}
+	if n += int(binary.BigEndian.Uint32(b[at+8:])); n == 0 {
+		return slices.Delete(b, at, at+shareBytes)
+	}
+	binary.BigEndian.PutUint32(b[at+8:], uint32(n))
+	return b
 }
 
 // Nodes appends to out the nodes that have members on the stream. It may run concurrently with
 // queries. It implements grid.Members.
 func (s *Streams) Nodes(key []byte, out []uint32) []uint32 {
-	x, _ := s.byKey.Get(pack.View(key))
-	return x.nodes(out)
+	return s.get(key).nodes(out)
 }
 
 // Scan visits one page of streams in key order, starting after the given key ("" for the first
@@ -57,44 +49,38 @@ func (s *Streams) Scan(
 	after string, most int, each func(key string, nodes []uint32),
 ) (last string, more bool) {
 	var room [16]uint32
-	s.byKey.Ascend(after, func(key string, x stream) bool {
-		if key == after {
-			return true
-		}
-		if more = most == 0; more {
-			return false
+	for {
+		row := s.members.Seek(after + "\x01") // sorts after all rows of that stream
+		if row == "" || most == 0 {
+			return strings.Clone(last), row != ""
 		}
 		most--
-		last = key
-		each(key, x.nodes(room[:0]))
-		return true
-	})
-	return last, more
+		last = streamOf(row)
+		after = last
+		each(last, s.Nodes([]byte(last), room[:0]))
+	}
 }
 
 func (x stream) nodes(out []uint32) []uint32 {
-	switch {
-	case x.group != nil:
-		last := grid.Origin(0)
-		for i, at := range x.group.shares {
-			if i == 0 || at.origin.Node() != last.Node() {
-				out = append(out, at.origin.Node())
-			}
-			last = at.origin
+	if x.len == 1 {
+		return append(out, x.one.origin.Node())
+	}
+	for from, rest := len(out), string(x.shares); rest != ""; rest = rest[shareBytes:] {
+		if node := grid.Origin(uint64At(rest)).Node(); len(out) == from || node != out[len(out)-1] {
+			out = append(out, node)
 		}
-	case x.one != nil:
-		out = append(out, x.one.origin.Node())
 	}
 	return out
 }
 
 // on reports whether a gateway has members on the stream.
 func (x stream) on(o grid.Origin) bool {
-	if x.group != nil {
-		_, found := x.group.shares.find(o)
-		return found
+	for rest := string(x.shares); rest != ""; rest = rest[shareBytes:] {
+		if uint64At(rest) == uint64(o) {
+			return true
+		}
 	}
-	return x.one != nil && x.one.origin == o
+	return x.len == 1 && x.one.origin == o
 }
 
 // pushNodes tells a stream's gateways which nodes now have members on the stream. The gone argument

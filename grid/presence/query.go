@@ -2,6 +2,7 @@ package presence
 
 import (
 	"math"
+	"strings"
 
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/fault"
@@ -27,7 +28,7 @@ func (s *Streams) Query(kind grid.Kind, body, out []byte) ([]byte, error) {
 func (s *Streams) query(kind grid.Kind, in *pack.Cursor, n int, out []byte) ([]byte, error) {
 	switch kind {
 	case KindList, kindListHidden:
-		x, err := s.read(in, n, 3)
+		key, err := readQueryKey(in, n, 3)
 		if err != nil {
 			return out, err
 		}
@@ -36,55 +37,60 @@ func (s *Streams) query(kind grid.Kind, in *pack.Cursor, n int, out []byte) ([]b
 			return out, err
 		}
 		if kind == kindListHidden {
-			x = x.hiddenOnly()
+			return s.list(key, hiddenPart, &r, out), nil
 		}
-		return x.list(r.After, r.Limit, out), nil
+		return s.list(key, shownPart, &r, out), nil
 	case kindLookup:
 		return s.lookup(in, n, out)
 	case KindCount:
-		x, err := s.read(in, n, 1)
+		key, err := readQueryKey(in, n, 1)
 		if err != nil {
 			return out, err
 		}
-		return pack.AppendUint(pack.AppendArray(out, 1), uint64(x.seen())), nil
+		return pack.AppendUint(pack.AppendArray(out, 1), uint64(s.get(key).seen)), nil
 	}
 	return out, fault.New(fault.Unimplemented, "presences have no query %#04x", uint16(kind))
 }
 
-// read returns the stream named by a query's first field, after checking the field count. It
-// returns an empty stream if none has that key.
-func (s *Streams) read(in *pack.Cursor, n, want int) (stream, error) {
+// readQueryKey returns the stream key in a query's first field, after checking the field count.
+func readQueryKey(in *pack.Cursor, n, want int) ([]byte, error) {
 	if err := grid.CheckFields(n, want); err != nil {
-		return stream{}, err
+		return nil, err
 	}
-	key, err := readKey(in)
-	x, _ := s.byKey.Get(pack.View(key))
-	return x, err
+	return readKey(in)
 }
 
-// list appends a ListReply with the presences after the given session.
-func (x stream) list(after grid.SessionID, limit int, out []byte) []byte {
-	out = pack.AppendUint(pack.AppendArray(out, 3), uint64(x.seen()))
-	var page [PageMembersMax]*member
+// list appends a ListReply with a page of the presences in one part of a stream.
+func (s *Streams) list(key []byte, in part, r *ListRequest, out []byte) []byte {
+	x := s.get(key)
+	count := x.seen
+	if in == hiddenPart {
+		count = x.len - x.seen
+	}
+	var page [PageMembersMax]string
 	n, more := 0, false
-	if after < math.MaxUint64 {
-		x.each(after+1, func(m *member) bool {
-			if more = n == limit; !more {
-				page[n] = m
-				n++
+	if count > 0 && r.After < math.MaxUint64 {
+		var room [keyRoom]byte
+		from := memberKey(room[:0], key, in, r.After+1)
+		s.members.Ascend(from, func(row string) bool {
+			more = strings.HasPrefix(row, from[:len(key)+2])
+			if !more || n == r.Limit {
+				return false
 			}
-			return !more
+			page[n], n, more = row, n+1, false
+			return true
 		})
 	}
-	out = pack.AppendArray(out, n)
-	for _, m := range page[:n] {
+	out = pack.AppendArray(pack.AppendUint(pack.AppendArray(out, 3), uint64(count)), n)
+	for _, row := range page[:n] {
+		m := memberOf(row)
 		names, status := m.text.cut()
 		out = m.append(pack.AppendArray(out, 3+names.Fields()), names, status, "")
 	}
 	if !more {
 		return pack.AppendNil(out)
 	}
-	return grid.AppendSession(out, page[n-1].session)
+	return grid.AppendSession(out, memberOf(page[n-1]).session)
 }
 
 // append encodes the presence as the fields of a Member. The was argument is the previous status,

@@ -1,6 +1,7 @@
 package presence
 
 import (
+	"bytes"
 	"cmp"
 	"fmt"
 
@@ -17,19 +18,20 @@ import (
 //
 // Equal states give equal bytes. Encode is read-only, and on a clone it needs no lock.
 func (s *Streams) Encode(e *pack.Encoder) {
-	e.End(pack.AppendUint(pack.AppendArray(e.Begin(), 1), uint64(s.byKey.Len())))
-	member := func(m *member) bool {
+	e.End(pack.AppendUint(pack.AppendArray(e.Begin(), 1), uint64(s.streams)))
+	var key []byte
+	s.members.Ascend("", func(row string) bool {
+		if !isOn(row, key) {
+			key = append(key[:0], streamOf(row)...)
+			b := pack.AppendBytes(pack.AppendArray(e.Begin(), 2), key)
+			e.End(pack.AppendUint(b, uint64(max(1, s.several(key).len))))
+		}
+		m := memberOf(row)
 		names, status := m.text.cut()
 		b := grid.AppendSession(pack.AppendArray(e.Begin(), 4+names.Fields()), m.session)
 		b = pack.AppendBytes(b, m.user[:])
 		b = pack.AppendUint(b, uint64(m.origin))
 		e.End(names.AppendLast(AppendStatus(b, status, m.text == unseen)))
-		return e.Err() == nil
-	}
-	s.byKey.Scan(func(key string, x stream) bool {
-		b := pack.AppendBytes(pack.AppendArray(e.Begin(), 2), []byte(key))
-		e.End(pack.AppendUint(b, uint64(x.len())))
-		x.all(member)
 		return e.Err() == nil
 	})
 }
@@ -49,88 +51,79 @@ func Decode(d *pack.Decoder) (*Streams, error) {
 	s := New()
 	last := ""
 	for i := range count {
-		key, x, err := decodeStream(d, s.gen)
+		key, err := s.decodeStream(d, last)
 		if err != nil {
 			return nil, fmt.Errorf("stream %d of %d: %w", i+1, count, err)
 		}
-		if key <= last {
-			return nil, fmt.Errorf("stream %q does not follow %q", key, last)
-		}
-		if s.members += x.len(); s.members > MembersPerSlotMax {
-			return nil, fmt.Errorf("more than %d presences", MembersPerSlotMax)
-		}
-		s.byKey.Load(key, x)
-		s.keys += len(key)
-		x.all(func(m *member) bool {
-			s.texts += len(m.text)
-			return true
-		})
 		last = key
 	}
+	s.members.Trim()
 	return s, nil
 }
 
-// decodeStream reads a stream with its presences.
-func decodeStream(d *pack.Decoder, gen uint64) (key string, x stream, err error) {
+// decodeStream reads a stream with its presences, and returns its key. That must sort after the
+// given one.
+func (s *Streams) decodeStream(d *pack.Decoder, after string) (string, error) {
 	in := d.Next()
 	more := in.Fields(2)
 	raw, err := readKey(in)
 	if err != nil {
-		return "", x, err
+		return "", err
 	}
-	key = string(raw)
-	count := in.Uint()
-	if err := in.End(more); err != nil {
-		return key, x, err
+	key, count := bytes.Clone(raw), in.Uint()
+	switch err := in.End(more); {
+	case err != nil:
+		return "", err
+	case count < 1 || count > MembersMax:
+		return "", fmt.Errorf("%q with %d presences: from 1 to %d", key, count, MembersMax)
+	case string(key) <= after:
+		return "", fmt.Errorf("%q does not follow %q", key, after)
+	case s.members.Len()+int(count) > MembersPerSlotMax:
+		return "", fmt.Errorf("more than %d presences", MembersPerSlotMax)
 	}
-	if count < 1 || count > MembersMax {
-		return key, x, fmt.Errorf("%q with %d presences: from 1 to %d", key, count, MembersMax)
-	}
-	if count > 1 {
-		x.group = &group{gen: gen}
-	}
+	var texts, keys, values, room [valueRoom]byte
+	x, counts := stream{len: int(count)}, room[:sharesAt]
 	last, hidden := grid.SessionID(0), false
 	for i := range count {
-		m, err := decodeStoredMember(d.Next())
+		m, err := decodeStoredMember(texts[:0], d.Next())
 		if err == nil && m.text == unseen && !hidden {
 			last, hidden = 0, true
 		}
 		if err == nil && (m.session <= last || hidden != (m.text == unseen)) {
 			err = fmt.Errorf("session %d does not follow %d", m.session, last)
 		}
-		if err == nil && hidden && x.group != nil && x.group.shown.find(m.session) != nil {
+		if err == nil && hidden && x.seen > 0 && s.Present(key, m.session) {
 			err = fmt.Errorf("session %d is there twice", m.session)
 		}
 		if err != nil {
-			return key, x, fmt.Errorf("%q, presence %d of %d: %w", key, i+1, count, err)
+			return "", fmt.Errorf("%q, presence %d of %d: %w", key, i+1, count, err)
 		}
 		last = m.session
-		if count > 1 {
-			x.group.append(m)
-		} else {
-			x.one = m
-		}
+		s.members.Append(memberKey(keys[:0], key, m.part(), last), m.value(values[:0], key))
+		x.seen, counts = x.seen+m.text.seen(), addShare(counts, m.origin, 1)
 	}
-	return key, x, nil
+	if s.streams++; count > 1 {
+		s.setCounts(key, x, counts)
+	}
+	return pack.View(key), nil
 }
 
-func decodeStoredMember(in *pack.Cursor) (*member, error) {
+// decodeStoredMember reads a presence, and builds its text in the empty buffer b.
+func decodeStoredMember(b []byte, in *pack.Cursor) (m member, err error) {
 	more := in.Fields(4)
-	m := new(member)
-	var err error
 	if m.session, err = grid.ReadSession(in); err != nil {
-		return nil, err
+		return m, err
 	}
 	if m.user, err = grid.ReadUser(in); err != nil {
-		return nil, err
+		return m, err
 	}
 	m.origin = grid.Origin(in.Uint())
 	status, hidden, err := ReadStatus(in)
 	if err != nil {
-		return nil, err
+		return m, err
 	}
 	names, more := grid.ReadLastNames(in, more)
-	if m.text = textOf(names, pack.View(status)); hidden {
+	if m.text = textOf(b, names, pack.View(status)); hidden {
 		m.text = unseen
 	}
 	return m, cmp.Or(in.End(more), names.Check())

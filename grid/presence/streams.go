@@ -1,172 +1,151 @@
 package presence
 
 import (
-	"github.com/tidwall/btree"
+	"encoding/binary"
 
 	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/core/packed"
 	"github.com/thronggrid/throng/grid/pack"
 )
 
 // Streams is the state of all streams of one slot.
 type Streams struct {
-	gen     uint64 // copy-on-write generation; Clone increments it
-	byKey   btree.Map[string, stream]
-	members int // number of presences across all streams
-	keys    int // total size of the stream keys, in bytes
-	texts   int // total bytes of the members' usernames, display names and statuses
+	members packed.Table // one row per presence; see member.go
+	// counts has a row for each stream with several presences. Its key is the length of the
+	// stream's key (1 byte) and that key. Its value is the numbers of all and of visible presences
+	// (4 bytes each), and the shares.
+	counts  packed.Table
+	streams int
 }
 
 var _ grid.Members = (*Streams)(nil)
 
-// stream holds a stream's members. A sole member is stored directly. The group field is allocated
-// only when a second member joins.
-type stream struct {
-	one   *member
-	group *group
-}
+// sharesAt is the offset of the shares in a value of Streams.counts.
+const sharesAt = 8
 
-// member is one presence. It is immutable.
-type member struct {
-	session grid.SessionID
-	user    grid.ID
-	origin  grid.Origin
-	text    text
+// stream summarises a stream's members. Its shares are valid until the stream changes.
+type stream struct {
+	len    int    // number of presences
+	seen   int    // number of presences that are not hidden
+	shares shares // set if there are several presences
+	one    member // set if there is one
 }
 
 // New returns the state of a slot without streams.
-func New() *Streams { return &Streams{gen: 1} }
+func New() *Streams { return &Streams{} }
 
 // Len returns the number of streams and the total number of presences on them.
-func (s *Streams) Len() (streams, members int) { return s.byKey.Len(), s.members }
+func (s *Streams) Len() (streams, members int) { return s.streams, s.members.Len() }
 
 // Clone returns an immutable copy of the streams in O(1). The copy can be encoded on any goroutine,
 // because the original copies shared data before modifying it. Like Apply, Clone needs exclusive
 // access to s.
 func (s *Streams) Clone() *Streams {
-	c := &Streams{gen: s.gen, byKey: *s.byKey.Copy(), members: s.members}
-	s.gen++
-	return c
+	return &Streams{s.members.Clone(), s.counts.Clone(), s.streams}
 }
 
 // Present reports whether a session is on the stream, even if hidden. It is read-only.
 func (s *Streams) Present(key []byte, session grid.SessionID) bool {
-	x, _ := s.byKey.Get(pack.View(key))
-	return x.find(session) != nil
+	return s.lookUp(key, shownPart, session).session != 0 ||
+		s.lookUp(key, hiddenPart, session).session != 0
 }
 
-// add adds a new member to x, the stream with the given key.
-func (s *Streams) add(key []byte, x stream, m *member) {
-	switch {
-	case x.group != nil:
-		s.writable(key, x.group).set(m)
-	case x.one != nil:
-		g := &group{gen: s.gen}
-		g.set(x.one)
-		g.set(m)
-		s.byKey.Set(string(key), stream{group: g})
-	default:
-		s.byKey.Set(string(key), stream{one: m})
-		s.keys += len(key)
+func countsKey(b, key []byte) string { return pack.View(append(append(b, byte(len(key))), key...)) }
+
+// several returns a stream that has more than one presence, or else the zero stream.
+func (s *Streams) several(key []byte) (x stream) {
+	var room [keyRoom]byte
+	if v, found := s.counts.Get(countsKey(room[:0], key)); found {
+		x.len, x.seen, x.shares = uint32At(v), uint32At(v[4:]), shares(v[sharesAt:])
 	}
-	s.members++
-	s.texts += len(m.text)
+	return x
 }
 
-// replace swaps an existing member of a stream for its updated version, m.
-func (s *Streams) replace(key []byte, x stream, old, m *member) {
-	s.texts += len(m.text) - len(old.text)
-	if x.group != nil {
-		s.writable(key, x.group).set(m)
+// get returns the stream with the given key, or the zero stream if it has no presences.
+func (s *Streams) get(key []byte) stream {
+	if x := s.several(key); x.len > 0 {
+		return x
+	}
+	var room [keyRoom]byte
+	if row := s.members.Seek(memberKey(room[:0], key, shownPart, 0)); isOn(row, key) {
+		m := memberOf(row)
+		return stream{len: 1, seen: m.text.seen(), one: m}
+	}
+	return stream{}
+}
+
+// lookUp returns a session's presence in one part of a stream, or the zero member.
+func (s *Streams) lookUp(key []byte, in part, session grid.SessionID) member {
+	var room [keyRoom]byte
+	if row := s.members.Seek(memberKey(room[:0], key, in, session)); isOn(row, key) {
+		if m := memberOf(row); m.session == session {
+			return m
+		}
+	}
+	return member{}
+}
+
+// find returns a session's presence on x, the stream with the given key, or the zero member.
+func (s *Streams) find(key []byte, x stream, session grid.SessionID) (m member) {
+	if x.len <= 1 {
+		if x.one.session == session {
+			m = x.one
+		}
+		return m
+	}
+	if m = s.lookUp(key, shownPart, session); m.session == 0 && x.seen < x.len {
+		m = s.lookUp(key, hiddenPart, session)
+	}
+	return m
+}
+
+// replace replaces a presence on x, the stream with the given key. For a join, old is the zero
+// member. For a leave, m is.
+func (s *Streams) replace(key []byte, x stream, old, m member) {
+	var keys [keyRoom]byte
+	var values [valueRoom]byte
+	if old.session != 0 && (m.session == 0 || m.part() != old.part()) {
+		s.members.Delete(memberKey(keys[:0], key, old.part(), old.session))
+	}
+	if m.session != 0 {
+		s.members.Set(memberKey(keys[:0], key, m.part(), m.session), m.value(values[:0], key))
+	}
+	if old.session == m.session && old.origin == m.origin && old.part() == m.part() {
 		return
 	}
-	s.byKey.Set(string(key), stream{one: m})
-}
-
-// remove removes an existing member from a stream.
-func (s *Streams) remove(key []byte, x stream, m *member) {
-	if x.len() == 1 {
-		s.byKey.Delete(pack.View(key))
-		s.keys -= len(key)
-	} else {
-		s.writable(key, x.group).delete(m.session)
+	now := stream{len: x.len, seen: x.seen}
+	counts := append(values[:sharesAt], x.shares...)
+	if x.len == 1 {
+		counts = addShare(counts, x.one.origin, 1)
 	}
-	s.members--
-	s.texts -= len(m.text)
-}
-
-// writable returns a version of a stream's member group that is safe to modify. If g is shared with
-// a clone, writable copies g and stores the copy under key.
-func (s *Streams) writable(key []byte, g *group) *group {
-	if g.gen == s.gen {
-		return g
+	if old.session != 0 {
+		now.len, now.seen = now.len-1, now.seen-old.text.seen()
+		counts = addShare(counts, old.origin, -1)
 	}
-	c := g.fork(s.gen)
-	s.byKey.Set(string(key), stream{group: c})
-	return c
-}
-
-func (x stream) len() int {
+	if m.session != 0 {
+		now.len, now.seen = now.len+1, now.seen+m.text.seen()
+		counts = addShare(counts, m.origin, 1)
+	}
+	s.streams += min(now.len, 1) - min(x.len, 1)
 	switch {
-	case x.group != nil:
-		return x.group.len()
-	case x.one != nil:
-		return 1
-	}
-	return 0
-}
-
-// seen returns how many presences are not hidden.
-func (x stream) seen() int {
-	switch {
-	case x.group != nil:
-		return x.group.shown.len()
-	case x.one != nil:
-		return x.one.text.seen()
-	}
-	return 0
-}
-
-// find returns the presence of a session, or nil.
-func (x stream) find(session grid.SessionID) *member {
-	switch {
-	case x.group != nil:
-		return x.group.find(session)
-	case x.one != nil && x.one.session == session:
-		return x.one
-	}
-	return nil
-}
-
-// each calls f for the visible presences in session order, starting at the given session id, until
-// f returns false.
-func (x stream) each(from grid.SessionID, f func(*member) bool) {
-	switch {
-	case x.group != nil:
-		x.group.shown.each(from, f)
-	case x.one != nil && x.one.session >= from && x.one.text != unseen:
-		f(x.one)
+	case now.len > 1:
+		s.setCounts(key, now, counts)
+	case x.len > 1:
+		s.counts.Delete(countsKey(keys[:0], key))
 	}
 }
 
-// all calls f for every presence, hidden ones last, for as long as f returns true.
-func (x stream) all(f func(*member) bool) {
-	if x.group == nil {
-		f(x.one)
-		return
-	}
-	x.group.shown.each(0, f)
-	x.group.hidden.each(0, f)
+// setCounts stores the counts of a stream with several presences. The buffer b holds the shares,
+// after room for the other numbers.
+func (s *Streams) setCounts(key []byte, x stream, b []byte) {
+	var room [keyRoom]byte
+	binary.BigEndian.PutUint32(b, uint32(x.len))
+	binary.BigEndian.PutUint32(b[4:], uint32(x.seen))
+	s.counts.Overwrite(countsKey(room[:0], key), pack.View(b))
 }
-
-// Approximate memory overhead of one stream and one presence, excluding their strings.
-const (
-	streamBytes   = 48
-	presenceBytes = 72
-)
 
 // Sizes returns the count and memory use of streams and presences in O(1). It is read-only.
 func (s *Streams) Sizes() (streams, presences grid.Size) {
-	n, members := int64(s.byKey.Len()), int64(s.members)
-	return grid.Size{Count: n, Bytes: n*streamBytes + int64(s.keys)},
-		grid.Size{Count: members, Bytes: members*presenceBytes + int64(s.texts)}
+	return grid.Size{Count: int64(s.streams), Bytes: s.counts.Memory()},
+		grid.Size{Count: int64(s.members.Len()), Bytes: s.members.Memory()}
 }

@@ -8,20 +8,19 @@ import (
 )
 
 // text packs a presence's username, display name and status into one string, after a three-byte
-// header with the lengths of the two names. It is "" if all three are empty. Separate strings would
-// need over 50% more memory per presence.
+// header with the lengths of the two names. It is "" if all three are empty.
 type text string
 
 const textHead = 3
 
-// textOf encodes a presence's username, display name and status as one new string.
-func textOf(n grid.Names, status string) text {
+// textOf encodes a presence's username, display name and status in the empty buffer b.
+func textOf(b []byte, n grid.Names, status string) text {
 	if n == (grid.Names{}) && status == "" {
 		return ""
 	}
 	name, display := len(n.Username), len(n.DisplayName) // each length takes 12 bits
-	head := [textHead]byte{byte(name), byte(name>>8<<4 | display>>8), byte(display)}
-	return text(string(head[:]) + n.Username + n.DisplayName + status)
+	b = append(b, byte(name), byte(name>>8<<4|display>>8), byte(display))
+	return text(pack.View(append(append(append(b, n.Username...), n.DisplayName...), status...)))
 }
 
 // unseen is the text value that marks a presence as hidden. It cannot be mistaken for a visible
@@ -52,8 +51,9 @@ func (t text) seen() int {
 	return 1
 }
 
-// after returns a presence's encoded username, display name and status, as updated by r.
-func (t text) after(turn *grid.Turn, r *EnterRequest) text {
+// after returns a presence's encoded username, display name and status, as updated by r. It may
+// build the result in the empty buffer b.
+func (t text) after(b []byte, turn *grid.Turn, r *EnterRequest) text {
 	names, was := t.cut()
 	status := was
 	switch {
@@ -71,7 +71,7 @@ func (t text) after(turn *grid.Turn, r *EnterRequest) text {
 	if t != unseen && status == was && called == names {
 		return t
 	}
-	return textOf(called, status)
+	return textOf(b, called, status)
 }
 
 // isStatus reports whether key is a user's status stream.

@@ -181,9 +181,10 @@ func (s *Sessions) addStream(
 	t *grid.Turn, e entry, key, status []byte, hidden bool,
 ) (added bool) {
 	if added = e.streams.find(key) < 0; added {
-		next := *e.row
-		next.streams = e.streams.with(key)
-		s.put(entry{e.user, e.id, &next})
+		var room [rowRoom]byte
+		next := e
+		next.streams = e.streams.with(room[:0], key)
+		s.put(next)
 	}
 	s.enter(t, e, presence.EnterRequest{
 		Key: key, Status: status, HasStatus: true, Hidden: hidden})
@@ -196,9 +197,10 @@ func (s *Sessions) removeStream(t *grid.Turn, e entry, key []byte) bool {
 	if at < 0 {
 		return false
 	}
-	next := *e.row
-	next.streams = e.streams.without(at)
-	s.put(entry{e.user, e.id, &next})
+	var room [rowRoom]byte
+	next := e
+	next.streams = e.streams.without(room[:0], at)
+	s.put(next)
 	s.leave(t, e, key)
 	s.forgetSeat(e.user, key)
 	return true

@@ -74,7 +74,7 @@
 //	I1  Apply, Tick and Sweep are deterministic: the same commands give the same replies,
 //	    outbox messages and Encode output, regardless of clones, snapshots and restores.
 //	I2  A command that fails has changed nothing and sent nothing.
-//	I3  A clone never changes: rows are replaced, never modified.
+//	I3  A clone never changes.
 //	I4  A session is on a stream exactly if the last outbox message for the pair is an
 //	    EnterRequest. That request carries the session's latest origin.
 //	I5  The waiting index holds exactly the detached sessions. Each user with used tokens has
@@ -90,6 +90,8 @@
 // panic or a disproportionate allocation. Nothing depends on the delivery of pushes. The limits are
 // in limits.go.
 //
-// A session on one stream uses about 130 bytes, plus 60 while detached. A used token takes about
-// 70, plus 50 for a user's first.
+// Sessions are the rows of a packed.Table (see entry.go), so about 25 share one heap object. A
+// resumable session on one stream uses about 120 bytes, plus 60 while detached. A used token takes
+// about 70, plus 50 for a user's first. Tokens and deadlines are in B-trees whose items have no
+// pointers.
 package session

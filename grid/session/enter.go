@@ -98,9 +98,7 @@ func (s *Sessions) queryRemovals(in *pack.Cursor, n int, out []byte) ([]byte, er
 
 // countRemoval records an attempt to remove the session from a stream that requires permission.
 func (s *Sessions) countRemoval(e entry) entry {
-	next := *e.row
-	next.removals = min(next.removals, math.MaxUint32-1) + 1
-	e.row = &next
+	e.removals = min(e.removals, math.MaxUint32-1) + 1
 	s.put(e)
 	return e
 }

@@ -40,7 +40,7 @@ func (s *Sessions) open(t *grid.Turn, r *OpenRequest, out []byte) ([]byte, error
 		called.Names, called.shadowed = names, t.Users.Shadowed(user)
 	}
 	own, oldest, count := s.survey(r)
-	if own.row != nil {
+	if own.id != 0 {
 		return appendOpened(out, own.id, r.User, called), nil
 	}
 	spends := r.Spend != grid.ID{}
@@ -50,20 +50,20 @@ func (s *Sessions) open(t *grid.Turn, r *OpenRequest, out []byte) ([]byte, error
 		if lost, err = s.checkToken(&r.User, &r.Spend, r.SpendUntil, t.Stamp); err != nil {
 			return out, err
 		}
-		if err = s.spent.room(&r.User, t.Stamp); err != nil && lost.row == nil {
+		if err = s.spent.room(&r.User, t.Stamp); err != nil && lost.id == 0 {
 			return out, err
 		}
 	}
-	if err := r.checkLogin(t, count, lost.row != nil); err != nil {
+	if err := r.checkLogin(t, count, lost.id != 0); err != nil {
 		return out, err
 	}
 	full := count >= SessionsPerUserMax && !r.Server || count >= SessionsOfServersMax
 	switch {
 	case r.Single && count > 0:
 		s.EndAll(t, r.User, grid.LoggedInElsewhere)
-	case lost.row != nil:
+	case lost.id != 0:
 		s.end(t, lost, Replaced)
-	case full && oldest.row == nil:
+	case full && oldest.id == 0:
 		return out, errUserFull
 	case full:
 		s.end(t, oldest, MadeRoom)
@@ -81,7 +81,7 @@ func (s *Sessions) open(t *grid.Turn, r *OpenRequest, out []byte) ([]byte, error
 		s.spent.use(token{r.User, r.SpendUntil, r.Spend, id}, t.Stamp)
 		s.spent.confirm(&r.User, issuedIn(&r.Spend))
 	}
-	s.put(entry{r.User, id, &row{secret: r.Secret, origin: r.Origin, conn: r.Conn}})
+	s.put(entry{user: r.User, id: id, secret: r.Secret, origin: r.Origin, conn: r.Conn})
 	t.Events().Add(sessionStarted, event.ID(r.User), id.InEvent(), event.Bool(r.Server))
 	return appendOpened(out, id, r.User, called), nil
 }
@@ -126,7 +126,7 @@ func (s *Sessions) survey(r *OpenRequest) (own, oldest entry, count int) {
 			own = e
 			return false
 		}
-		if e.ends != 0 && (oldest.row == nil || e.ends < oldest.ends) {
+		if e.ends != 0 && (oldest.id == 0 || e.ends < oldest.ends) {
 			oldest = e
 		}
 		return true
@@ -156,7 +156,7 @@ func (s *Sessions) resume(t *grid.Turn, r *ResumeRequest, out []byte) ([]byte, e
 	case e.isOf(r.Origin, r.Conn) && e.secret == r.Next:
 		// The gateway is retrying a resume that already succeeded, so change nothing. If the
 		// connection has closed since, the session stays detached.
-	case e.secret == r.Secret, e.prior != nil && *e.prior == r.Secret:
+	case e.secret == r.Secret, e.hasPrior && e.prior == r.Secret:
 		if r.Refresh != (grid.ID{}) {
 			if _, err := s.checkToken(&r.User, &r.Refresh, r.RefreshUntil, t.Stamp); err != nil {
 				return out, err
@@ -175,11 +175,9 @@ func (s *Sessions) resume(t *grid.Turn, r *ResumeRequest, out []byte) ([]byte, e
 // bind binds a session to another connection.
 func (s *Sessions) bind(t *grid.Turn, e entry, r *ResumeRequest) {
 	s.spent.confirm(&e.user, e.id)
-	next := *e.row
-	prior := r.Secret
-	next.secret, next.prior = r.Next, &prior
-	next.origin, next.conn, next.ends = r.Origin, r.Conn, 0
-	now := entry{e.user, e.id, &next}
+	now := e
+	now.secret, now.prior, now.hasPrior = r.Next, r.Secret, true
+	now.origin, now.conn, now.ends = r.Origin, r.Conn, 0
 	s.put(now)
 	if e.ends == 0 && !e.isOf(r.Origin, r.Conn) {
 		pushEnded(t, e, Replaced)
@@ -201,38 +199,37 @@ func (s *Sessions) confirm(r *ConfirmRequest, out []byte) ([]byte, error) {
 		return out, err
 	}
 	s.spent.confirm(&e.user, e.id)
-	if e.prior != nil {
-		next := *e.row
-		next.prior = nil
-		s.put(entry{e.user, e.id, &next})
+	if e.hasPrior {
+		e.hasPrior = false
+		s.put(e)
 	}
 	return pack.AppendArray(out, 0), nil
 }
 
-// onConnection returns the user's session on a connection. Its row is nil if there is none.
+// onConnection returns the user's session on a connection. Its id is 0 if there is none.
 func (s *Sessions) onConnection(user *grid.ID, origin grid.Origin, conn uint64) (found entry) {
 	s.each(user, 0, func(e entry) bool {
 		if e.isBound(origin, conn) {
 			found = e
 		}
-		return found.row == nil
+		return found.id == 0
 	})
 	return found
 }
 
 func (s *Sessions) detachOne(t *grid.Turn, r *DetachRequest, out []byte) []byte {
 	found := s.onConnection(&r.User, r.Origin, r.Conn)
-	if found.row != nil {
+	if found.id != 0 {
 		s.detach(t, found, r.Grace)
 	}
-	return pack.AppendBool(pack.AppendArray(out, 1), found.row != nil)
+	return pack.AppendBool(pack.AppendArray(out, 1), found.id != 0)
 }
 
 // Sweep detaches the sessions whose gateways have been declared dead, and starts their grace
 // period. The period is given in microseconds and capped at GraceMax. Sweep scans all sessions.
 func (s *Sessions) Sweep(t *grid.Turn, grace int64) {
 	var lost []entry
-	s.rows.Scan(func(e entry) bool {
+	s.ascend(new(grid.ID), 0, func(e entry) bool {
 		if e.ends == 0 && t.Fences.Dead(e.origin) {
 			lost = append(lost, e)
 		}

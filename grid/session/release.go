@@ -43,7 +43,7 @@ func (s *Sessions) release(t *grid.Turn, in *pack.Cursor, n int, out []byte) ([]
 	if err = cmp.Or(err, wrong); err != nil {
 		return out, fault.New(fault.InvalidArgument, "decode session.release: %v", err)
 	}
-	if own := s.onConnection(&user, origin, conn); own.row != nil {
+	if own := s.onConnection(&user, origin, conn); own.id != 0 {
 		s.releaseAt(t, user, exited, min(sent, own.id.Opened()))
 	}
 	return pack.AppendArray(out, 0), nil

@@ -6,19 +6,18 @@ import (
 	"math"
 	"slices"
 
-	"github.com/tidwall/btree"
-
 	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/core/packed"
+	"github.com/thronggrid/throng/grid/pack"
 )
 
 // Sessions is the state of the sessions of all users of one slot.
 type Sessions struct {
-	rows *btree.BTreeG[entry]
+	rows packed.Table // the format is in entry.go
 	// waiting sorts the disconnected sessions by the end of their grace period. It is derived from
 	// the rows field, so clones omit it and Decode rebuilds it.
 	waiting tree[deadline]
 	spent   spent
-	texts   int // total size of the sessions' stream keys
 	// untold holds the connected sessions whose gateways have not acknowledged a rename. Only the
 	// user and session id of each element are set.
 	untold tree[entry]
@@ -26,29 +25,6 @@ type Sessions struct {
 	lostSeats links // matches and parties that users may rejoin (see seats.go); session ids are 0
 	requests  links // requests to join parties, possibly already answered
 }
-
-// entry is one session. Entries sort by user, then id.
-type entry struct {
-	user grid.ID
-	id   grid.SessionID
-	*row
-}
-
-// row holds a session's data. It is immutable.
-type row struct {
-	secret  Secret
-	prior   *Secret     // previous resume secret, valid until the new one is confirmed; may be nil
-	origin  grid.Origin // the session's latest gateway
-	conn    uint64      // the connection number on that gateway
-	ends    int64       // logical time at which the grace period ends; 0 while attached
-	streams streams
-	// removals counts how often the session was removed from streams that require permission; see
-	// enter.go.
-	removals uint32
-}
-
-// resumable reports whether the session has a secret with which a client can resume it.
-func (r *row) resumable() bool { return r.secret != Secret{} }
 
 // deadline records when a disconnected session's grace period ends.
 type deadline struct {
@@ -60,7 +36,6 @@ type deadline struct {
 // New returns the state of a slot without sessions.
 func New() *Sessions {
 	return &Sessions{
-		rows:    btree.NewBTreeGOptions(entryLess, btree.Options{NoLocks: true}),
 		waiting: tree[deadline]{less: deadlineLess},
 		untold:  tree[entry]{less: entryLess},
 		spent:   spent{byUser: tree[token]{less: tokenLess}, firsts: tree[first]{less: firstLess}},
@@ -71,7 +46,7 @@ func New() *Sessions {
 // goroutine, because the original copies shared data before modifying it. Like Apply, Clone needs
 // exclusive access to s.
 func (s *Sessions) Clone() *Sessions {
-	return &Sessions{rows: s.rows.Copy(), spent: spent{byUser: s.spent.byUser.Copy()},
+	return &Sessions{rows: s.rows.Clone(), spent: spent{byUser: s.spent.byUser.Copy()},
 		untold: s.untold.Copy(), lostSeats: s.lostSeats, requests: s.requests}
 }
 
@@ -117,15 +92,23 @@ func (s *Sessions) OfSession(user grid.ID, id grid.SessionID) (grid.Address, boo
 }
 
 func (s *Sessions) find(user *grid.ID, id grid.SessionID) (entry, bool) {
-	return s.rows.Get(entry{user: *user, id: id})
+	key := keyOf(user, id)
+	if e := entryOf(s.rows.Seek(pack.View(key[:]))); e.id == id && e.user == *user && id != 0 {
+		return e, true
+	}
+	return entry{}, false
 }
 
-// each calls f for a user's sessions in id order, starting at the given id, until f returns false.
-// f must not modify s.
+// ascend calls f for the sessions in order of user and id, starting at the given ones, until f
+// returns false. f must not add, change or remove a session.
+func (s *Sessions) ascend(user *grid.ID, from grid.SessionID, f func(entry) bool) {
+	key := keyOf(user, from)
+	s.rows.Ascend(pack.View(key[:]), func(row string) bool { return f(entryOf(row)) })
+}
+
+// each is like ascend, but stops after the user's last session.
 func (s *Sessions) each(user *grid.ID, from grid.SessionID, f func(entry) bool) {
-	s.rows.Ascend(entry{user: *user, id: from}, func(e entry) bool {
-		return e.user == *user && f(e)
-	})
+	s.ascend(user, from, func(e entry) bool { return e.user == *user && f(e) })
 }
 
 // ofUser returns a user's sessions in id order.
@@ -135,14 +118,14 @@ func (s *Sessions) ofUser(user grid.ID) []entry {
 
 // put adds a session, or replaces the stored data of an existing session.
 func (s *Sessions) put(e entry) {
-	s.texts += len(e.streams)
-	if old, ok := s.rows.Set(e); ok {
-		s.texts -= len(old.streams)
+	var room [rowRoom]byte
+	key := keyOf(&e.user, e.id)
+	if old := entryOf(s.rows.Set(pack.View(key[:]), e.value(room[:0]))); old.id != 0 {
 		if old.ends != 0 {
 			s.waiting.Delete(old.deadline())
 		}
 		if e.ends != 0 || !e.isOf(old.origin, old.conn) {
-			s.untold.Delete(e)
+			s.untold.Delete(entry{user: e.user, id: e.id})
 		}
 	}
 	if e.ends != 0 {
@@ -151,10 +134,9 @@ func (s *Sessions) put(e entry) {
 }
 
 func (s *Sessions) remove(e entry) {
-	if old, ok := s.rows.Delete(e); ok {
-		s.texts -= len(old.streams)
-	}
-	s.untold.Delete(e)
+	key := keyOf(&e.user, e.id)
+	s.rows.Delete(pack.View(key[:]))
+	s.untold.Delete(entry{user: e.user, id: e.id})
 	if e.ends != 0 {
 		s.waiting.Delete(e.deadline())
 	}
@@ -166,10 +148,9 @@ func (s *Sessions) detach(t *grid.Turn, e entry, grace int64) {
 	if !e.resumable() && t.FeatureLevel >= 2 {
 		grace = 0
 	}
-	next := *e.row
-	next.ends = max(1, t.Stamp)
-	next.ends += min(max(0, grace), GraceMax, never-next.ends)
-	s.put(entry{e.user, e.id, &next})
+	e.ends = max(1, t.Stamp)
+	e.ends += min(max(0, grace), GraceMax, never-e.ends)
+	s.put(e)
 }
 
 func (e entry) deadline() deadline { return deadline{e.ends, e.user, e.id} }
@@ -180,13 +161,13 @@ func (e entry) address() grid.Address {
 }
 
 // isBound reports whether the session is currently attached to the given connection.
-func (r *row) isBound(origin grid.Origin, conn uint64) bool {
-	return r.ends == 0 && r.isOf(origin, conn)
+func (e *entry) isBound(origin grid.Origin, conn uint64) bool {
+	return e.ends == 0 && e.isOf(origin, conn)
 }
 
 // isOf reports whether the given connection is the session's current or last one.
-func (r *row) isOf(origin grid.Origin, conn uint64) bool {
-	return r.origin == origin && r.conn == conn
+func (e *entry) isOf(origin grid.Origin, conn uint64) bool {
+	return e.origin == origin && e.conn == conn
 }
 
 func entryLess(a, b entry) bool {
@@ -212,11 +193,10 @@ func compareIDs(a, b *grid.ID) int {
 // never is the due time that means no work is scheduled.
 const never = math.MaxInt64
 
-// Approximate memory overhead of each session, match or party link, and used refresh token,
-// excluding their strings.
+// Approximate memory use of each disconnected session's deadline, match or party link, and used
+// refresh token.
 const (
-	sessionBytes  = 108
-	deadlineBytes = 68 // additional bytes while a session is disconnected
+	deadlineBytes = 68
 	linkBytes     = 64
 	spentBytes    = 100
 )
@@ -225,7 +205,7 @@ const (
 // read-only.
 func (s *Sessions) Sizes() (sessions, tokens grid.Size) {
 	n, waiting, used := int64(s.rows.Len()), int64(s.waiting.Len()), int64(s.spent.byUser.Len())
-	extra := int64(s.texts + (len(s.lostSeats)+len(s.requests))*linkBytes)
-	return grid.Size{Count: n, Bytes: n*sessionBytes + waiting*deadlineBytes + extra},
+	extra := int64(len(s.lostSeats)+len(s.requests)) * linkBytes
+	return grid.Size{Count: n, Bytes: s.rows.Memory() + waiting*deadlineBytes + extra},
 		grid.Size{Count: used, Bytes: used * spentBytes}
 }

@@ -7,7 +7,6 @@ import (
 	"math"
 	"slices"
 	"testing"
-	"unsafe"
 
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/core/gridtest"
@@ -371,7 +370,7 @@ func TestASlotHasSoManySessionsAndTokens(t *testing.T) {
 	}
 	w := newWorld()
 	for i := range SessionsPerSlotMax {
-		w.rows.Load(entry{nth(i), 1, &row{origin: gateway}})
+		w.put(entry{user: nth(i), id: 1, origin: gateway})
 	}
 	_, err := w.do(KindOpen, bodyOf(&OpenRequest{User: alice, Origin: gateway}))
 	want(t, "one session too many", err, fault.ResourceExhausted)
@@ -404,19 +403,6 @@ func TestASessionIsOnSoManyStreams(t *testing.T) {
 	w.track(t, c, room("more"), "")
 	if keys := w.list(alice)[0].Keys; len(keys) != StreamsMax || keys[StreamsMax-1] != room("more") {
 		t.Errorf("on %q", keys)
-	}
-}
-
-// TestStreamsThatWereLeftKeepNoMemory checks that leaving a stream copies the session's remaining stream keys, so that
-// the old key list can be garbage collected.
-func TestStreamsThatWereLeftKeepNoMemory(t *testing.T) {
-	s := streams("").with([]byte("\x02first")).with([]byte("\x02second"))
-	less := s.without(s.find([]byte("\x02second")))
-	if less != "\x06\x02first" || unsafe.StringData(string(less)) == unsafe.StringData(string(s)) {
-		t.Errorf("%q of %q", less, s)
-	}
-	if none := less.without(0); none != "" || none.count() != 0 {
-		t.Errorf("%q", none)
 	}
 }
 

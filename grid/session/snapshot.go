@@ -28,7 +28,7 @@ func (s *Sessions) Encode(e *pack.Encoder) {
 		head = s.requests.append(s.lostSeats.append(head))
 	}
 	e.End(head)
-	s.rows.Scan(func(x entry) bool {
+	s.ascend(new(grid.ID), 0, func(x entry) bool {
 		e.End(x.append(e.Begin(), s.untold.Has(x)))
 		return e.Err() == nil
 	})
@@ -49,7 +49,7 @@ func (e entry) append(b []byte, untold bool) []byte {
 	b = pack.AppendBytes(pack.AppendArray(b, fields), e.user[:])
 	b = grid.AppendSession(b, e.id)
 	b = pack.AppendBytes(b, e.secret[:])
-	if e.prior == nil {
+	if !e.hasPrior {
 		b = pack.AppendNil(b)
 	} else {
 		b = pack.AppendBytes(b, e.prior[:])
@@ -131,7 +131,6 @@ func (s *Sessions) decodeRows(d *pack.Decoder, count uint64) error {
 
 func decodeEntry(in *pack.Cursor) (x entry, untold bool, err error) {
 	more := in.Fields(8)
-	x.row = new(row)
 	if x.user, err = grid.ReadUser(in); err != nil {
 		return x, false, err
 	}
@@ -141,12 +140,10 @@ func decodeEntry(in *pack.Cursor) (x entry, untold bool, err error) {
 	if x.secret, err = readSecret(in); err != nil {
 		return x, false, err
 	}
-	if !in.Nil() {
-		prior, err := readSecret(in)
-		if err != nil {
+	if x.hasPrior = !in.Nil(); x.hasPrior {
+		if x.prior, err = readSecret(in); err != nil {
 			return x, false, err
 		}
-		x.prior = &prior
 	}
 	x.origin, x.conn = grid.Origin(in.Uint()), in.Uint()
 	if x.ends = in.Int(); x.ends < 0 {

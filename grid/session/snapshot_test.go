@@ -50,7 +50,7 @@ func stored(sessions, tokens uint64, values ...[]byte) []byte {
 }
 
 func sessionRow(user int, id grid.SessionID, ends int64, streams string) []byte {
-	b := entry{person(user), id, &row{ends: 9}}.append(nil, false)
+	b := entry{user: person(user), id: id, ends: 9}.append(nil, false)
 	b = b[:len(b)-3] // cut off the last two fields, which are replaced below
 	return pack.AppendBytes(pack.AppendInt(b, ends), []byte(streams))
 }

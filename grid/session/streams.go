@@ -10,8 +10,7 @@ import (
 	"github.com/thronggrid/throng/grid/pack"
 )
 
-// streams holds a session's stream keys in join order, each prefixed by a length byte. One string
-// uses less memory than a slice, since most sessions have few streams.
+// streams holds a session's stream keys in join order, each prefixed by a length byte.
 type streams string
 
 // first returns the first stream key and the remaining keys. The key aliases s and must not be
@@ -66,27 +65,21 @@ func (s streams) find(key []byte) int {
 	return -1
 }
 
-// with returns a copy of s with key appended.
-func (s streams) with(key []byte) streams {
-	b := make([]byte, 0, len(s)+1+len(key))
+// with returns a copy of s with key appended, which it builds in the empty buffer b.
+func (s streams) with(b, key []byte) streams {
 	b = append(append(b, s...), byte(len(key)))
-	return asStreams(append(b, key...))
+	return streams(pack.View(append(b, key...)))
 }
 
-// without returns s without the key at the given offset. It always copies, because a substring
-// would keep the whole old string alive.
-func (s streams) without(at int) streams {
-	rest := s[at+1+int(s[at]):]
-	b := make([]byte, 0, at+len(rest))
-	return asStreams(append(append(b, s[:at]...), rest...))
+// without returns a copy of s without the key at the given offset, which it builds in the empty
+// buffer b.
+func (s streams) without(b []byte, at int) streams {
+	return streams(pack.View(append(append(b, s[:at]...), s[at+1+int(s[at]):]...)))
 }
 
-// asStreams converts b to a list of stream keys without copying. The caller must not use b again.
-func asStreams(b []byte) streams { return streams(pack.View(b)) }
-
-// readStreams validates and copies a stream list from a snapshot.
+// readStreams validates a stream list from a snapshot. The result aliases b.
 func readStreams(b []byte) (streams, error) {
-	s, n := streams(b), 0
+	s, n := streams(pack.View(b)), 0
 	for rest := s; rest != ""; n++ {
 		if n == StreamsMax+FollowedMax {
 			return "", fmt.Errorf("more than %d streams", n)

@@ -58,7 +58,7 @@ func (s *Sessions) queryUsers(in *pack.Cursor, n int, out []byte) ([]byte, error
 		return out, fault.Of(err)
 	}
 	var users []User
-	s.rows.Ascend(entry{user: last, id: math.MaxUint64}, func(e entry) bool {
+	s.ascend(&last, math.MaxUint64, func(e entry) bool {
 		if len(users) == 0 || e.user != users[len(users)-1].ID {
 			if len(users) == usersMax {
 				return false

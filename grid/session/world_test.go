@@ -244,7 +244,7 @@ func (w *world) tick(t rapid.TB, at int64) (turns int, sent, pushed []string) {
 func checkIndexes(t rapid.TB, s *Sessions) {
 	t.Helper()
 	detached, due := 0, int64(math.MaxInt64)
-	s.rows.Scan(func(e entry) bool {
+	s.ascend(new(grid.ID), 0, func(e entry) bool {
 		if e.ends != 0 {
 			detached++
 			due = min(due, e.ends)

@@ -24,12 +24,16 @@ func Measure(b *testing.B, f func()) {
 }
 
 // Heap returns the size of the live heap in bytes.
-func Heap() float64 {
+func Heap() float64 { return float64(live().HeapAlloc) }
+
+// Objects returns the number of live objects on the heap.
+func Objects() float64 { return float64(live().HeapObjects) }
+
+func live() (m runtime.MemStats) {
 	runtime.GC()
 	runtime.GC()
-	var m runtime.MemStats
 	runtime.ReadMemStats(&m)
-	return float64(m.HeapAlloc)
+	return m
 }
 
 // MeasureSnapshot measures encoding a state, and decoding it.
