@@ -40,7 +40,8 @@ func BenchmarkSend(b *testing.B) {
 	}
 	eachFormat(b, func(b *testing.B, format Format) {
 		lobby := string(grid.AppendKey(nil, grid.StreamRoom, "lobby"))
-		s := Socket{Format: format, streams: joinedStreams{{key: lobby}}}
+		s := Socket{Format: format}
+		s.streams.put(joined{key: lobby})
 		message := text
 		if format == Protobuf {
 			message = binary

@@ -1,6 +1,8 @@
 package envelope
 
 import (
+	"slices"
+
 	"github.com/thronggrid/throng/grid"
 	api "github.com/thronggrid/throng/grid/nakama"
 	"github.com/thronggrid/throng/grid/nakama/alias"
@@ -82,15 +84,19 @@ func (m *channelJoin) begin(s *Socket) (_ *call, f *failure) {
 	if m.key, f = m.target(s); f != nil {
 		return nil, f
 	}
-	status := ""
-	if !m.keeps() {
-		status = presence.NotKept
-	}
-	return m.enter(s, status, m.Hidden), nil
+	return m.enter(s, m.status(), m.Hidden), nil
 }
 
 // keeps reports whether the session's messages are persistent.
 func (m *channelJoin) keeps() bool { return m.Persistence == nil || *m.Persistence }
+
+// status returns the status of the session's presence in the channel.
+func (m *channelJoin) status() string {
+	if m.keeps() {
+		return ""
+	}
+	return presence.NotKept
+}
 
 // target returns the stream key of the requested channel.
 func (m *channelJoin) target(s *Socket) (key string, f *failure) {
@@ -118,15 +124,19 @@ func (m *channelJoin) answered(s *Socket, in *pack.Cursor, r *reply) ([]*call, b
 	if !done {
 		return next, false, err
 	}
-	var all []member
-	for _, p := range m.there {
-		if m.again || p.Session != s.session {
-			all = append(all, memberOf(&p))
-		}
-	}
 	m.joined(s, joined{brief: !m.keeps()})
-	self := member{s.self(), m.keeps()}
-	r.Channel = &channel{alias.OfChannel(m.key), all, self, api.NewChannelTarget(m.key)}
+	others := slices.DeleteFunc(m.there,
+		func(p presence.Member) bool { return !m.again && p.Session == s.session })
+	self := presence.Member{Session: s.session, User: s.User, Status: m.status(),
+		Names: grid.Names{Username: s.Username}}
+	if s.writesDirectly() {
+		r.direct = func(b []byte) ([]byte, error) {
+			return appendChannel(b, m.key, others, &self), nil
+		}
+		return nil, true, nil
+	}
+	r.Channel = &channel{alias.OfChannel(m.key), members(others), memberOf(&self),
+		api.NewChannelTarget(m.key)}
 	return nil, true, nil
 }
 

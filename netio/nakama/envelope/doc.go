@@ -44,6 +44,9 @@
 // To add a message, add its type to messages, reply or push. Tag each field with its JSON name and
 // its protobuf number from testdata/messages.txt, which TestNumbers and TestNumbersOut check.
 //
+// The JSON for presences in channels and status streams is also written by hand, because there is
+// so much of it. A new field of those must be added to presences_json.go too.
+//
 // Protobuf omits Throng's extensions, such as a presence's display_name. If a protobuf envelope has
 // several messages, the last one wins.
 //

@@ -115,7 +115,11 @@ func (e *entry) take(in *pack.Cursor) (next []*call, done bool, err error) {
 	if err != nil {
 		return nil, false, err
 	}
-	e.there = append(e.there, page.Members...)
+	if e.there == nil {
+		e.there = page.Members
+	} else {
+		e.there = append(e.there, page.Members...)
+	}
 	if page.Next != 0 && len(e.there) < PresencesMax {
 		return e.list(page.Next), false, nil
 	}

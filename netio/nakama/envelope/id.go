@@ -27,7 +27,12 @@ func appendID(b []byte, id grid.ID) []byte {
 }
 
 // readID reads an id from a client. Some engines print UUIDs in upper case, which Nakama accepts.
-func readID(text string) (grid.ID, error) { return grid.ParseID(strings.ToLower(text)) }
+func readID(text string) (grid.ID, error) {
+	if id, is := parseID([]byte(text)); is {
+		return id, nil
+	}
+	return grid.ParseID(strings.ToLower(text))
+}
 
 // parseID is grid.ParseID without allocations.
 func parseID(text []byte) (id grid.ID, is bool) {

@@ -80,7 +80,7 @@ func TestMatchJoin(t *testing.T) {
 	} {
 		s := Socket{Match: tokens, session: 9}
 		if x.again {
-			s.streams = joinedStreams{{key: matchKey(grid.ID{0: 0x0a, 15: 0x0b})}}
+			s.streams.put(joined{key: matchKey(grid.ID{0: 0x0a, 15: 0x0b})})
 		}
 		text, want := strings.ReplaceAll(x.text, "ID", aMatch), strings.ReplaceAll(x.want, "ID", aMatch)
 		got := enter(t, &s, `{"cid":"1",`+text+`}`, x.there...)

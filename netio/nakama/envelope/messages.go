@@ -59,6 +59,9 @@ type reply struct {
 
 	Ticket      *ticketOne   `json:"matchmaker_ticket,omitempty" pb:"22"`
 	PartyTicket *partyTicket `json:"party_matchmaker_ticket,omitempty" pb:"47"`
+
+	// direct, if set, appends the JSON member that follows the cid, in place of the fields above.
+	direct func([]byte) ([]byte, error)
 }
 
 type ping struct{}

@@ -104,7 +104,7 @@ func TestPartyJoin(t *testing.T) {
 	if got := s.AppendFrame(nil, next); err != nil || string(got) != done {
 		t.Errorf("who is there is answered %q, %v", got, err)
 	}
-	s.streams = joinedStreams{{key: party.Key(id)}}
+	s.streams.put(joined{key: party.Key(id)})
 	if got := answer(true); got != done {
 		t.Errorf("who was there is answered %q", got)
 	}

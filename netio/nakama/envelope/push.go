@@ -89,6 +89,16 @@ type statusPresence struct {
 
 // AppendPush implements conns.Protocol.
 func (p Format) AppendPush(text []byte, f wire.Frame) []byte {
+	if p == JSON && f.Kind == presence.KindChanged {
+		if with, done := appendChanged(text, f.Body); done {
+			return with
+		}
+	}
+	return p.appendStructs(text, f)
+}
+
+// appendStructs appends a push by building and encoding the envelope's structs.
+func (p Format) appendStructs(text []byte, f wire.Frame) []byte {
 	in := pack.NewCursor(f.Body)
 	switch f.Kind {
 	case presence.KindChanged:

@@ -355,6 +355,13 @@ func (s *Socket) reply(text []byte, id uint32, r *reply) []byte {
 	if !s.replied(id, r) {
 		return text
 	}
+	if r.direct != nil {
+		b, err := r.direct(appendComma(appendField(append(text, '{'), `"cid":`, r.CID)))
+		if err == nil {
+			return append(b, '}')
+		}
+		r.Error = &failure{Message: err.Error()}
+	}
 	return s.Format.append(text, r)
 }
 

@@ -171,6 +171,9 @@ func (m *statusFollow) answered(s *Socket, in *pack.Cursor, r *reply) (_ []*call
 		}
 		m.found = true
 		return []*call{m.follow(s)}, false, nil
+	case s.Tracked && s.writesDirectly():
+		r.direct = func(b []byte) ([]byte, error) { return appendStatuses(b, in) }
+		return nil, true, nil
 	case s.Tracked:
 		r.Status, e = readStatuses(in)
 		return nil, true, e
