@@ -97,7 +97,7 @@ func (l *Loop) HasMore() bool {
 // End unsubscribes a connection from all streams and users, and discards its pending pushes.
 func (l *Loop) End(k *Member) {
 	l.leaveAll(k)
-	if l.fan.Follows != nil && k.Session != 0 {
+	if l.fan.Follows != nil && k.Session != 0 && !l.Abandons() {
 		l.fan.Follows.Disconnect(k.Number())
 	}
 	for k.Links != 0 {

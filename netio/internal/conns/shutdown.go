@@ -24,6 +24,8 @@ const (
 	dismissedMax = 10 * time.Second
 	// http2StartTime lets a new HTTP/2 connection send its first request before it is told to stop.
 	http2StartTime = 500 * time.Millisecond
+	// abandonMin is the least number of connections on a loop for which Abandons returns true.
+	abandonMin = 10_000
 )
 
 // dismissal is how far a stopping server has got with a socket.
@@ -42,8 +44,14 @@ type shutdown struct {
 	began     int64   // when the loop noticed the shutdown, as returned by Nanos
 	rate      float64 // sockets to dismiss per second
 	dismissed int
+	abandons  bool
 	row       int // the next row of the connection table to check
 }
+
+// Abandons reports whether the server is stopping and closes very many connections at once. Ending
+// their sessions costs far more than closing them, and would only notify players who are leaving
+// too, so the upper layers leave that to the next start.
+func (l *Loop) Abandons() bool { return l.shutdown.abandons }
 
 // Leave starts the shutdown. Call it after closing the listeners.
 func (s *Server) Leave() {
@@ -81,6 +89,7 @@ func (l *Loop) continueShutdown() {
 	s := &l.shutdown
 	if !l.Shutdown {
 		l.Shutdown, s.began = true, l.Nanos()
+		s.abandons = l.server.options.DismissTime == 0 && l.table.live >= abandonMin
 		sockets := float64(int64(l.table.live) - l.Counts.HTTPIdle.Load())
 		s.rate = max(dismissalsMin, sockets/l.server.options.DismissTime.Seconds())
 	}

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/thronggrid/throng/grid/pack"
 	"github.com/thronggrid/throng/netio/websocket"
 )
 
@@ -16,7 +17,7 @@ const keyHeader = "Sec-Websocket-Key"
 // Serves reports whether a new connection whose input is b needs an Exchange. It returns false for
 // a WebSocket handshake outside Options.Paths, and for an incomplete request that may be one.
 func (s *Server) Serves(b []byte) bool {
-	if s == nil || s.isAPI(string(websocket.Path(b))) {
+	if s == nil || s.isAPI(pack.View(websocket.Path(b))) {
 		return s != nil
 	}
 	if size := headSize(b[:min(len(b), websocket.HandshakeBytesMax)], 0); size > 0 {

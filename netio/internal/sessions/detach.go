@@ -31,9 +31,18 @@ func (l *Loop) detach(k *Client) {
 	l.Wake()
 }
 
+// detachesDue returns how many detach commands may be sent now. A stopping server closes all its
+// connections, and must not fill the shards' queues with more work than it can wait for.
+func (l *Loop) detachesDue() int {
+	if l.Shutdown {
+		return max(0, min(len(l.toDetach), stopDetachesMax-l.detachesSent))
+	}
+	return len(l.toDetach)
+}
+
 // detachSome reports at most n closed connections to their users' slots.
 func (l *Loop) detachSome(n int) {
-	n = min(n, len(l.toDetach))
+	n = min(n, l.detachesDue())
 	for _, number := range l.toDetach[:n] {
 		d := l.detaching[number]
 		if d == nil || d.inFlight {
@@ -45,15 +54,17 @@ func (l *Loop) detachSome(n int) {
 		}
 		if l.command(number, &d.user, session.KindDetach, &r) == nil {
 			d.inFlight = true
+			l.detachesSent++
 		} else {
 			l.notDetached = append(l.notDetached, number)
 		}
 	}
-	l.toDetach = l.toDetach[:copy(l.toDetach, l.toDetach[n:])]
+	l.toDetach = l.toDetach[n:]
 }
 
 // detached handles the outcome of a detach command.
 func (l *Loop) detached(number uint64, err error) {
+	l.detachesSent--
 	d := l.detaching[number]
 	if d == nil {
 		return
@@ -87,8 +98,9 @@ func (l *Loop) openedLate(number uint64) {
 	}
 }
 
-// retryDetaches retries failed detach commands. During shutdown it gives up after a timeout, and
-// the node detaches the remaining sessions when it next starts.
+// retryDetaches retries failed detach commands. During shutdown it gives up LingerTicks after the
+// last connection closed. The remaining sessions are detached when the node leaves its cluster or
+// next starts.
 func (l *Loop) retryDetaches() {
 	l.toDetach = append(l.toDetach, l.notDetached...)
 	l.notDetached = l.notDetached[:0]

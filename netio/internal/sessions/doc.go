@@ -13,7 +13,8 @@
 // # Closing
 //
 // When a connection closes, even during the handshake, a detach command is sent to the user's slot
-// and retried until acknowledged (detach.go). Only then does the session's grace period start.
+// and retried until acknowledged (detach.go). Only then does the session's grace period start. A
+// stopping single node with very many connections sends none (conns.Loop.Abandons).
 //
 // Only the slot ends a session; its KindEnded push closes the connection. That push can be lost in
 // a leader change or network failure, so Recheck compares local sessions with the affected slots, a

@@ -5,9 +5,10 @@ const (
 	// be acknowledged. Above it, the loop opens no new sessions.
 	DetachesMax = 1 << 20
 
-	detachesTurn = 1024    // detach commands sent per loop iteration
-	recheckTurn  = 32      // sessions that Recheck verifies per loop iteration
-	recheckRows  = 16384   // connection table rows that Recheck scans per loop iteration
-	answersKept  = 1 << 16 // a list of answered requests with a larger capacity is not reused
-	rechecksMax  = 128     // Recheck queries in flight per loop
+	detachesTurn    = 1024    // detach commands sent per loop iteration
+	stopDetachesMax = 4096    // detach commands in flight per loop during shutdown
+	recheckTurn     = 32      // sessions that Recheck verifies per loop iteration
+	recheckRows     = 2048    // connection table rows that Recheck scans per loop iteration
+	answersKept     = 1 << 16 // a list of answered requests with a larger capacity is not reused
+	rechecksMax     = 128     // Recheck queries in flight per loop
 )

@@ -87,10 +87,11 @@ type Loop struct {
 	window openWindow   // limits the sessions that are being opened
 	queued []queuedOpen // connections that wait for room in the window, oldest first
 
-	detaching   map[uint64]*detach // unacknowledged detach commands, by connection number
-	toDetach    []uint64           // connections whose detach command is due now
-	notDetached []uint64           // connections whose detach is retried at the next tick
-	detachTicks int                // ticks left for pending detaches during shutdown
+	detaching    map[uint64]*detach // unacknowledged detach commands, by connection number
+	toDetach     []uint64           // connections whose detach command is due now
+	notDetached  []uint64           // connections whose detach is retried at the next tick
+	detachesSent int                // detach commands in flight
+	detachTicks  int                // ticks left for pending detaches during shutdown
 
 	recheck recheck // progress of the current Recheck
 	asked   slotSet // slots requested by Recheck; guarded by the Inbox mutex
@@ -138,7 +139,7 @@ func (l *Loop) MaintainSessions(ticked bool) (more bool) {
 	l.admitQueued(ticked)
 	l.detachSome(detachesTurn)
 	l.recheckSome(recheckTurn)
-	return len(l.toDetach) > 0 || l.recheck.busy()
+	return l.detachesDue() > 0 || l.recheck.busy()
 }
 
 // Flush submits staged commands to the shards and records the latency of this event's replies.
@@ -153,7 +154,7 @@ func (l *Loop) Flush() {
 // EndClient detaches the session of a closed connection, and unsubscribes the connection from all
 // streams.
 func (l *Loop) EndClient(k *Client) {
-	if k.Is(bound) {
+	if k.Is(bound) && !l.Abandons() {
 		l.detach(k)
 	}
 	l.End(&k.Member)
