@@ -10,6 +10,7 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/netio/internal/conns"
 )
 
 // aLoop returns a Loop with n connections.
@@ -134,5 +135,28 @@ func TestClosedConnectionEntersNoRoom(t *testing.T) {
 	members[0].Closed()
 	if l.Enter(members[0], streamKey(1)); l.rooms.find(streamKey(1)) != 0 {
 		t.Error("the room exists")
+	}
+}
+
+// When a loop's queue has overflowed, it notifies all subscribers of the loss, over several turns.
+func TestLossIsReportedInSteps(t *testing.T) {
+	const many = 1000
+	l, members := aLoop(t, many)
+	for _, k := range members[1:] {
+		l.Enter(k, streamKey(1))
+	}
+	l.queue.missed = true
+	l.HandleQueue()
+	turns := 0
+	for ; l.HasMore(); turns++ {
+		l.Broadcast()
+	}
+	for i, k := range members {
+		if k.Is(conns.Missed) != (i > 0) {
+			t.Fatalf("connection %d is notified: %v", i, k.Is(conns.Missed))
+		}
+	}
+	if turns < 2 {
+		t.Errorf("it took %d turns", turns)
 	}
 }

@@ -22,7 +22,7 @@ const (
 	flushBytes       = 64 << 10               // output size that triggers an early flush
 	bufferBytes      = 512                    // initial output buffer size
 	smallBufferBytes = 2 << 10                // larger output buffers count as large
-	pooledBytesMax   = 4 << 20                // a loop's pooled output buffers, per size class
+	pooledBytesMax   = 4 << 20                // pooled output buffers per size class
 	pooledHTTPMax    = 256                    // HTTP request states pooled per loop
 	resultsTurn      = 32                     // worker results handled per loop iteration
 	stalledTurn      = 1024                   // slow readers checked per loop iteration

@@ -63,11 +63,12 @@ func TestDirectJSON(t *testing.T) {
 	text := rapid.SampledFrom([]string{"", "ann", presence.NotKept, `"<é>\`, "[", "a:", "{", "\xff\n\u2028"})
 	members := rapid.SliceOfN(rapid.Custom(func(t *rapid.T) presence.Member {
 		return presence.Member{Session: grid.SessionID(rapid.IntRange(1, 3).Draw(t, "session")),
-			User: grid.ID{1, 15: rapid.Byte().Draw(t, "user")}, Status: text.Draw(t, "status"), Was: text.Draw(t, "was"),
+			User:   grid.ID{1, 15: rapid.Byte().Draw(t, "user")},
+			Status: text.Draw(t, "status"), Was: text.Draw(t, "was"),
 			Names: grid.Names{Username: text.Draw(t, "username"), DisplayName: text.Draw(t, "display name")}}
 	}), 0, 3)
-	keys := rapid.SampledFrom([]string{string(grid.StatusKey(nil, grid.ID{1})), groupKey(grid.ID{2}), matchKey(grid.ID{3}),
-		string(grid.AppendKey(nil, grid.StreamRoom, `a "room"`)), grid.DirectKey(grid.ID{1}, grid.ID{2})})
+	keys := rapid.SampledFrom([]string{string(grid.StatusKey(nil, grid.ID{1})), groupKey(grid.ID{2}),
+		matchKey(grid.ID{3}), string(grid.AppendKey(nil, grid.StreamRoom, `a "room"`)), grid.DirectKey(grid.ID{1}, grid.ID{2})})
 	rapid.Check(t, func(t *rapid.T) {
 		key, a, b, c := keys.Draw(t, "key"), members.Draw(t, "a"), members.Draw(t, "b"), members.Draw(t, "c")
 		f := changedFrame(key, a, b, c)
@@ -104,7 +105,8 @@ func TestAllocationsForPresences(t *testing.T) {
 			Names: grid.Names{Username: fmt.Sprint("player", i)}})
 	}
 	lobby := string(grid.AppendKey(nil, grid.StreamRoom, "lobby"))
-	status, room := changedFrame(string(grid.StatusKey(nil, grid.ID{1})), all, all, all), changedFrame(lobby, all, all, nil)
+	status := changedFrame(string(grid.StatusKey(nil, grid.ID{1})), all, all, all)
+	room := changedFrame(lobby, all, all, nil)
 	s, text, online := &Socket{Tracked: true}, make([]byte, 0, 64<<10), followReply(all)
 	for name, x := range map[string]struct {
 		most float64
