@@ -69,7 +69,7 @@ test: test-needs ## Run the quick tests
 
 test-long: test-needs ## Run the long tests: simulation, clusters, databases, upgrades and the manual
 	@$(call suite,long)
-	@$(call suite,browser)
+	@$(call suite,alone,-p 1)
 
 # The server's packages whose tests use synctest; with -v, the others.
 synctested = $(shell go list -f '{{.ImportPath}} {{.TestImports}} {{.XTestImports}}' \

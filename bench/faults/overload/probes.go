@@ -10,12 +10,15 @@ import (
 
 	"github.com/thronggrid/throng/bench/internal/player"
 	"github.com/thronggrid/throng/bench/load"
+	"github.com/thronggrid/throng/bench/process"
 	"github.com/thronggrid/throng/netio/client"
 )
 
 const (
 	probeRate = 150 // probe requests per second
 	adminRate = 4   // requests per second to the admin port
+
+	keepAliveEvery = 5 * time.Second
 )
 
 // probe is a request that overload should not affect, because it does not use the database, the
@@ -75,11 +78,18 @@ func (b *bench) onSocket(
 	}
 	b.Cleanup(socket.Close)
 	var turn sync.Mutex
-	return func() error {
+	send := func() error {
 		turn.Lock()
 		defer turn.Unlock()
 		return load.Within(ctx, socket, replyTimeout, func() error { return ask(socket) })
-	}, nil
+	}
+	// Between phases nobody reads the socket, so the server's pings would go unanswered.
+	b.Go(func() {
+		for ctx.Err() == nil && send() == nil { // the next probe reports a failure
+			process.Pause(ctx, keepAliveEvery)
+		}
+	})
+	return send, nil
 }
 
 // newcomer creates an account, joins a room that does not exist yet, and sends a message.
