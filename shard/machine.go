@@ -14,10 +14,12 @@ import (
 )
 
 // Apply releases its lock after every bytesPerLock bytes of commands, so that queries can run. A
-// command counts as commandBytes plus its body, which may hold hundreds of outbox messages.
+// command counts as commandBytes plus its body, which may hold hundreds of outbox messages. A timer
+// command may end hundreds of sessions, so it counts as dueBytes more.
 const (
 	bytesPerLock = 20 << 10
 	commandBytes = 256
+	dueBytes     = 2 << 10
 )
 
 // Machine is the state of one shard: a map of slots.
@@ -117,9 +119,18 @@ func (m *Machine) apply(at int64, c *slot.Command, out []byte) []byte {
 	return out
 }
 
-// sweptPerLock is how many slots the cleanup after a dead node processes before it briefly releases
-// the lock.
-const sweptPerLock = 8
+// The cleanup after a dead node and Clone briefly release the lock after this many slots.
+const (
+	sweptPerLock  = 8
+	clonedPerLock = 64
+)
+
+// admitQueries lets waiting queries run. This is safe on the goroutine that applies entries,
+// because no other changes the slots.
+func (m *Machine) admitQueries() {
+	m.mu.Unlock()
+	m.mu.Lock()
+}
 
 // sweep handles the command that cleans up after a dead node. It records the node's earlier
 // incarnations as dead, and applies the command to every slot except c.Slot, even to slots frozen
@@ -134,8 +145,7 @@ func (m *Machine) sweep(at int64, c *slot.Command) {
 	swept := 0
 	one := func(i grid.Slot) {
 		if swept++; swept%sweptPerLock == 0 {
-			m.mu.Unlock() // let queries run; safe because only this goroutine changes the slots
-			m.mu.Lock()
+			m.admitQueries()
 		}
 		if i != c.Slot {
 			other := *c
@@ -151,6 +161,31 @@ func (m *Machine) sweep(at int64, c *slot.Command) {
 			one(i)
 		}
 	}
+}
+
+// Stranded is a session that is still attached to a dead gateway.
+type Stranded struct {
+	Slot grid.Slot
+	User grid.ID
+	grid.Address
+}
+
+// Stranded returns up to limit sessions that are attached to gateways which the given fences
+// declare dead. It holds the lock for one page of slots at a time, and is safe for concurrent use.
+func (m *Machine) Stranded(fences grid.Fences, limit int) (all []Stranded) {
+	for from := grid.Slot(0); from < grid.Slots && len(all) < limit; from += slotsPerPage {
+		m.mu.RLock()
+		for s := from; s < from+slotsPerPage && len(all) < limit; s++ {
+			if one := m.slots.get(s); one != nil {
+				one.Stranded(fences, func(user grid.ID, at grid.Address) bool {
+					all = append(all, Stranded{s, user, at})
+					return len(all) < limit
+				})
+			}
+		}
+		m.mu.RUnlock()
+	}
+	return all
 }
 
 // Query runs a query on one slot and appends the reply to out. On failure it returns out unchanged
@@ -302,8 +337,12 @@ func (m *Machine) Clone() *Machine {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	c := &Machine{applied: m.applied, fences: m.fences, level: m.level}
+	cloned := 0
 	for i, s := range m.slots.all() {
 		c.slots.page(i)[i%slotsPerPage].slot = s.Clone()
+		if cloned++; cloned%clonedPerLock == 0 {
+			m.admitQueries()
+		}
 	}
 	for i, x := range m.slots.allMoves() {
 		c.slots.page(i)[i%slotsPerPage].move = x.clone()

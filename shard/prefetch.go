@@ -21,6 +21,9 @@ func (r *run) read(e *Entry) (more bool, err error) {
 			break
 		}
 		r.commands = append(r.commands, c)
+		if c.Kind == slot.KindDue {
+			left -= dueBytes
+		}
 	}
 	return more, err
 }

@@ -79,6 +79,7 @@
 //	    EnterRequest. That request carries the session's latest origin.
 //	I5  The waiting index holds exactly the detached sessions. Each user with used tokens has
 //	    one entry in the expiry index. Only attached sessions await a rename acknowledgement.
+//	    The counts per gateway cover exactly the attached sessions.
 //	I6  At most one session opened by a refresh token is alive. Once that is confirmed or
 //	    has ended, the token opens no more, because its id is kept until it expires.
 //

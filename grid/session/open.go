@@ -225,21 +225,6 @@ func (s *Sessions) detachOne(t *grid.Turn, r *DetachRequest, out []byte) []byte 
 	return pack.AppendBool(pack.AppendArray(out, 1), found.id != 0)
 }
 
-// Sweep detaches the sessions whose gateways have been declared dead, and starts their grace
-// period. The period is given in microseconds and capped at GraceMax. Sweep scans all sessions.
-func (s *Sessions) Sweep(t *grid.Turn, grace int64) {
-	var lost []entry
-	s.ascend(new(grid.ID), 0, func(e entry) bool {
-		if e.ends == 0 && t.Fences.Dead(e.origin) {
-			lost = append(lost, e)
-		}
-		return true
-	})
-	for _, e := range lost {
-		s.detach(t, e, grace)
-	}
-}
-
 // Tick ends sessions whose grace period is over, in deadline order. It also drops expired refresh
 // tokens and expired rights to rejoin a match or party.
 //

@@ -18,6 +18,8 @@ type Sessions struct {
 	// the rows field, so clones omit it and Decode rebuilds it.
 	waiting tree[deadline]
 	spent   spent
+	// gateways lets the cleanup after a dead node skip this slot. Like waiting, it is derived.
+	gateways []gatewayCount
 	// untold holds the connected sessions whose gateways have not acknowledged a rename. Only the
 	// user and session id of each element are set.
 	untold tree[entry]
@@ -120,7 +122,9 @@ func (s *Sessions) ofUser(user grid.ID) []entry {
 func (s *Sessions) put(e entry) {
 	var room [rowRoom]byte
 	key := keyOf(&e.user, e.id)
+	s.countAttached(&e, 1)
 	if old := entryOf(s.rows.Set(pack.View(key[:]), e.value(room[:0]))); old.id != 0 {
+		s.countAttached(&old, -1)
 		if old.ends != 0 {
 			s.waiting.Delete(old.deadline())
 		}
@@ -135,7 +139,8 @@ func (s *Sessions) put(e entry) {
 
 func (s *Sessions) remove(e entry) {
 	key := keyOf(&e.user, e.id)
-	s.rows.Delete(pack.View(key[:]))
+	old := entryOf(s.rows.Delete(pack.View(key[:])))
+	s.countAttached(&old, -1)
 	s.untold.Delete(entry{user: e.user, id: e.id})
 	if e.ends != 0 {
 		s.waiting.Delete(e.deadline())

@@ -5,6 +5,7 @@ import (
 	"encoding/binary"
 	"fmt"
 	"math"
+	"slices"
 
 	"pgregory.net/rapid"
 
@@ -244,8 +245,11 @@ func (w *world) tick(t rapid.TB, at int64) (turns int, sent, pushed []string) {
 func checkIndexes(t rapid.TB, s *Sessions) {
 	t.Helper()
 	detached, due := 0, int64(math.MaxInt64)
+	attached := map[grid.Origin]int{}
 	s.ascend(new(grid.ID), 0, func(e entry) bool {
-		if e.ends != 0 {
+		if e.ends == 0 {
+			attached[e.origin]++
+		} else {
 			detached++
 			due = min(due, e.ends)
 			if _, ok := s.waiting.of.Get(e.deadline()); !ok {
@@ -254,6 +258,10 @@ func checkIndexes(t rapid.TB, s *Sessions) {
 		}
 		return true
 	})
+	if len(s.gateways) != len(attached) ||
+		slices.ContainsFunc(s.gateways, func(g gatewayCount) bool { return g.attached != attached[g.origin] }) {
+		t.Fatalf("the counts per gateway are %v, want %v", s.gateways, attached)
+	}
 	users, last := 0, token{}
 	s.spent.byUser.Scan(func(x token) bool {
 		if x.user != last.user {

@@ -9,6 +9,7 @@ import (
 	"github.com/thronggrid/throng/grid/core/slot"
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/pack"
+	"github.com/thronggrid/throng/grid/session"
 	"github.com/thronggrid/throng/shard"
 )
 
@@ -47,9 +48,10 @@ type groupTerm struct {
 	// sweepAt is the time, in µs, of the next check for dead nodes whose sessions need cleanup. It
 	// is neverAt while a cleanup is in flight, or if none is needed.
 	sweepAt    int64
-	sweepPause time.Duration // backoff after a failed KindSweep command
-	sweeps     int           // number of KindSweep commands in flight
-	unswept    bool          // a KindSweep command failed and must be retried
+	sweepPause time.Duration // backoff after a failed cleanup command
+	sweeps     int           // number of cleanup commands in flight
+	unswept    bool          // a cleanup command failed and must be retried
+	tickFrom   grid.Slot     // slot at which the next timer scan starts, so that all get their turn
 }
 
 // Bounds of the retry backoff.
@@ -214,7 +216,7 @@ func (d *dispatcher) handle(o *grid.Outcomes) {
 			}
 		case slot.KindDue:
 			d.ticked(p.from, err)
-		case slot.KindSweep:
+		case slot.KindSweep, session.KindDetach:
 			d.swept(d.term(p.from), err)
 		}
 	}

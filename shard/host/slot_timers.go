@@ -1,6 +1,7 @@
 package host
 
 import (
+	"slices"
 	"time"
 
 	"github.com/thronggrid/throng/grid"
@@ -13,6 +14,9 @@ const (
 	dueEvery, dueIdle = 100 * time.Millisecond, 2 * time.Second
 	// dueAgain is the delay before rescanning after a slot has processed timers.
 	dueAgain = 5 * time.Millisecond
+	// dueBatch limits a shard's timer commands in flight. After a node has died, sessions expire in
+	// all slots at once, and other commands must not wait for all of them.
+	dueBatch = 64
 )
 
 // tickAll fires the expired slot timers in all shards that this node leads. It returns when to call
@@ -42,11 +46,19 @@ func (d *dispatcher) expect(due int64) {
 	}
 }
 
-// tick proposes a KindDue command to each of a group's slots that has an expired timer.
+// tick proposes a KindDue command to a group's slots that have an expired timer, up to dueBatch.
 func (d *dispatcher) tick(g *Group, now int64) {
 	d.slots = g.machine.Due(now, d.slots[:0])
 	d.body = slot.AppendDue(d.body[:0])
+	room, t := dueBatch, &d.terms[g.number]
 	for _, s := range d.slots {
+		if d.ticking.has(s) {
+			room--
+		}
+	}
+	from, _ := slices.BinarySearch(d.slots, t.tickFrom)
+	for i := 0; i < len(d.slots) && room > 0; i++ {
+		s := d.slots[(from+i)%len(d.slots)]
 		if d.ticking.has(s) {
 			continue
 		}
@@ -54,6 +66,7 @@ func (d *dispatcher) tick(g *Group, now int64) {
 			return // retry in the next scan
 		}
 		d.ticking.add(s)
+		room, t.tickFrom = room-1, s+1
 	}
 }
 

@@ -3,7 +3,12 @@ package host
 import (
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/core/slot"
+	"github.com/thronggrid/throng/grid/pack"
+	"github.com/thronggrid/throng/grid/session"
 )
+
+// sweepBatch is how many sessions of dead nodes a shard detaches before it serves other commands.
+const sweepBatch = 1024
 
 // sweepAll proposes commands that detach the sessions of dead node incarnations (see SetFences), in
 // each shard that this node leads. It returns the time of the next check, in µs.
@@ -21,6 +26,9 @@ func (d *dispatcher) sweepAll(now int64) int64 {
 
 // sweep proposes a KindSweep command for each dead node whose sessions the shard has not detached
 // yet. Such a command affects all of the shard's slots, but is addressed to the first.
+//
+// The applier executes that command in one piece. So while the shard has sweepBatch such sessions
+// or more, sweep instead detaches a batch of them with ordinary commands, and then runs again.
 func (d *dispatcher) sweep(t *groupTerm) {
 	t.sweepAt, t.unswept = neverAt, false
 	var missing []grid.Origin
@@ -32,14 +40,26 @@ func (d *dispatcher) sweep(t *groupTerm) {
 		d.allSwept(t.group)
 		return
 	}
-	for _, o := range missing {
-		t.sweeps++
-		w := slot.Sweep{Origin: o, Grace: d.host.options.SessionGrace.Microseconds()}
-		d.body = w.Append(d.body[:0])
-		err := d.write(pair{firstSlot, firstSlot}, firstSlot, slot.KindSweep, d.body)
-		if err != nil {
+	write := func(to grid.Slot, kind grid.Kind) {
+		if err := d.write(pair{firstSlot, firstSlot}, to, kind, d.body); err != nil {
 			d.swept(t, err)
 		}
+	}
+	grace := d.host.options.SessionGrace.Microseconds()
+	if batch := t.group.machine.Stranded(missing, sweepBatch); len(batch) == sweepBatch {
+		t.sweeps += len(batch)
+		for _, s := range batch {
+			r := session.DetachRequest{User: s.User, Origin: s.Origin, Conn: s.Conn, Grace: grace}
+			d.body = r.Append(pack.AppendArray(d.body[:0], r.Fields()))
+			write(s.Slot, session.KindDetach)
+		}
+		return
+	}
+	t.sweeps += len(missing)
+	for _, o := range missing {
+		w := slot.Sweep{Origin: o, Grace: grace}
+		d.body = w.Append(d.body[:0])
+		write(firstSlot, slot.KindSweep)
 	}
 }
 

@@ -35,3 +35,8 @@ func (s *Slot) statusPending(body, out []byte) ([]byte, error) {
 	pending = pending || s.at(sessionsAt).(*session.Sessions).IsOpening(user)
 	return pack.AppendBool(pack.AppendArray(out, 1), pending), nil
 }
+
+// Stranded lists the sessions on dead gateways; see session.Sessions.Stranded.
+func (s *Slot) Stranded(fences grid.Fences, f func(user grid.ID, at grid.Address) bool) {
+	s.at(sessionsAt).(*session.Sessions).Stranded(fences, f)
+}

@@ -1,0 +1,87 @@
+package host
+
+import (
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/cockroachdb/pebble/v2/vfs"
+
+	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/core/slot"
+	"github.com/thronggrid/throng/grid/fault"
+	"github.com/thronggrid/throng/grid/session"
+)
+
+// batchWatcher records the most commands of each kind that the dispatcher sent in one round.
+type batchWatcher struct {
+	grid.ShardClient
+	round, peak map[grid.Kind]int
+	onSweep     func()
+}
+
+func (w *batchWatcher) Write(s grid.Slot, kind grid.Kind, id grid.RequestID, body []byte, ref grid.Ref) error {
+	if kind == slot.KindSweep {
+		w.onSweep()
+	}
+	w.round[kind]++
+	w.peak[kind] = max(w.peak[kind], w.round[kind])
+	return w.ShardClient.Write(s, kind, id, body, ref)
+}
+
+func (w *batchWatcher) Flush() {
+	clear(w.round)
+	w.ShardClient.Flush()
+}
+
+// TestADeadNodeIsCleanedUpInBatches checks that no command detaches all sessions of a dead node, that their timers
+// fire in batches, and that other nodes' sessions stay.
+func TestADeadNodeIsCleanedUpInBatches(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		const lost, kept, grace = 2*sweepBatch + 300, 100, 10 * time.Second
+		h := openShards(t, vfs.NewMem(), 1, func(o *Options) { o.SessionGrace = grace })
+		c, m := newCaller(t, h), h.Groups()[0].machine
+		for u := range lost + kept {
+			r := session.OpenRequest{User: userOf(u), Origin: grid.OriginOf(2, 1), Conn: uint64(u),
+				Secret: session.Secret{1}}
+			if u >= lost {
+				r.Origin = grid.OriginOf(3, 1)
+			}
+			err := c.client.Write(grid.SlotOf(r.User[:]), session.KindOpen, grid.RequestID{},
+				body(r.Fields(), r.Append), grid.Ref{})
+			if err != nil {
+				t.Fatal(err)
+			}
+		}
+		c.client.Flush()
+		for range lost + kept {
+			if r := <-c.in; r.err != nil || r.status != fault.OK {
+				t.Fatalf("open: %+v", r)
+			}
+		}
+		synctest.Wait()
+		fences, left := grid.Fences{h.Origin(), grid.OriginOf(2, 2)}, 0
+		w := &batchWatcher{h.dispatcher.client, map[grid.Kind]int{}, map[grid.Kind]int{},
+			func() { left = len(m.Stranded(fences, lost)) }}
+		h.dispatcher.client = w
+		sessions := func(after time.Duration) int64 {
+			time.Sleep(after)
+			synctest.Wait()
+			return new(m.Sizes()).Of("sessions").Count
+		}
+
+		h.SetFences(fences)
+		if n := sessions(grace - time.Second); n != lost+kept {
+			t.Errorf("%d sessions within the grace period, want %d", n, lost+kept)
+		}
+		if w.peak[session.KindDetach] != sweepBatch || left != lost%sweepBatch {
+			t.Errorf("detached %d sessions at once, and the last command %d", w.peak[session.KindDetach], left)
+		}
+		if n := len(m.Stranded(fences, lost)); n > 0 || !m.Fences().Dead(grid.OriginOf(2, 1)) {
+			t.Errorf("%d sessions are still attached, and the fences are %v", n, m.Fences())
+		}
+		if n := sessions(2 * time.Second); n != kept || w.peak[slot.KindDue] != dueBatch {
+			t.Errorf("%d sessions remain, want %d; %d timers fired at once", n, kept, w.peak[slot.KindDue])
+		}
+	})
+}
