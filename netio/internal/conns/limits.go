@@ -27,7 +27,7 @@ const (
 	resultsTurn      = 32                     // worker results handled per loop iteration
 	stalledTurn      = 1024                   // slow readers checked per loop iteration
 	rowsTurn         = 4096                   // table rows that a sweep reads per loop iteration
-	visitsTurn       = 128                    // connections that a sweep pings or closes per loop iteration
+	visitsTurn       = 128                    // connections that a sweep handles per iteration
 	chokedPause      = 2 * time.Millisecond   // interval between checks of slow readers
 	greetingBytesMax = 4 * wire.HelloBytesMax // input limit until the handshake completes
 )

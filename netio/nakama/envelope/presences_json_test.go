@@ -68,7 +68,8 @@ func TestDirectJSON(t *testing.T) {
 			Names: grid.Names{Username: text.Draw(t, "username"), DisplayName: text.Draw(t, "display name")}}
 	}), 0, 3)
 	keys := rapid.SampledFrom([]string{string(grid.StatusKey(nil, grid.ID{1})), groupKey(grid.ID{2}),
-		matchKey(grid.ID{3}), string(grid.AppendKey(nil, grid.StreamRoom, `a "room"`)), grid.DirectKey(grid.ID{1}, grid.ID{2})})
+		matchKey(grid.ID{3}), string(grid.AppendKey(nil, grid.StreamRoom, `a "room"`)),
+		grid.DirectKey(grid.ID{1}, grid.ID{2})})
 	rapid.Check(t, func(t *rapid.T) {
 		key, a, b, c := keys.Draw(t, "key"), members.Draw(t, "a"), members.Draw(t, "b"), members.Draw(t, "c")
 		f := changedFrame(key, a, b, c)
