@@ -26,15 +26,16 @@ type Options struct {
 	Only     []string // IDs of the targets to measure, such as "T3"; empty means all
 	Redis    string   // the redis-server program
 	Valkey   string   // the valkey-server program
-	Baseline string   // optional throng binary to judge T12 against
+	Baseline string   // optional throng binary of another release, to compare every row with
 	Report   string   // optional directory for the HTML page
 }
 
 type part struct {
-	Name    string // base name of the benchmark's JSON report file
-	Args    []string
-	targets []string
-	Report  report.Report
+	Name     string // base name of the benchmark's JSON report file
+	Args     []string
+	targets  []string
+	Report   report.Report
+	baseline *part // the same benchmark of the baseline binary, or nil
 }
 
 func parts() []part {
@@ -71,14 +72,17 @@ func (o *Options) chosen(dir string) (all []part) {
 		if o.Redis != "" && (p.Name == "peer" || p.Name == "boards") {
 			p.Args = append(p.Args, "--redis", o.Redis)
 		}
+		if dir != "" {
+			p.Args = append(p.Args, "--dir", dir)
+		}
+		if o.Baseline != "" { // older releases do not have the flags below
+			p.baseline = &part{Args: slices.Clone(p.Args)}
+		}
 		if o.Valkey != "" && p.Name == "peer" {
 			p.Args = append(p.Args, "--beside", o.Valkey)
 		}
 		if o.Baseline != "" && p.Name == "replicas" {
 			p.Args = append(p.Args, "--baseline", o.Baseline)
-		}
-		if dir != "" {
-			p.Args = append(p.Args, "--dir", dir)
 		}
 		if len(wanted) > 0 {
 			all = append(all, p)
@@ -98,13 +102,21 @@ func (o *Options) Run(ctx context.Context, r *runner.Runner) error {
 	for i := range all {
 		p := &all[i]
 		r.Logf("%d of %d: %s", i+1, len(all), p.Command())
-		err := p.run(ctx, &r.Config)
-		if ctx.Err() != nil {
-			return ctx.Err()
-		}
-		if err != nil {
+		if err := p.run(ctx, r.Config.Program, r.Config.Progress); err != nil {
 			p.Report = *report.New(p.Name)
 			p.Report.Check("it ran", false, "%v", err)
+		}
+		if p.baseline != nil && ctx.Err() == nil {
+			r.Logf("%d of %d: the same with the baseline", i+1, len(all))
+			err := p.baseline.run(ctx, o.Baseline, r.Config.Progress)
+			if compare(p.Name, &p.Report, &p.baseline.Report); err != nil {
+				p.Report.Check("the baseline ran", false, "%v", err)
+			} else if !p.baseline.Report.OK {
+				p.Report.Note("the baseline failed a check in %s", p.Name)
+			}
+		}
+		if ctx.Err() != nil {
+			return ctx.Err()
 		}
 		r.Add(p.Name, &p.Report)
 	}
@@ -117,11 +129,11 @@ func (o *Options) Run(ctx context.Context, r *runner.Runner) error {
 // Command returns the command line that runs only this benchmark.
 func (p *part) Command() string { return "throng bench " + strings.Join(p.Args, " ") }
 
-func (p *part) run(ctx context.Context, c *runner.Config) error {
-	cmd := exec.CommandContext(ctx, c.Program,
+func (p *part) run(ctx context.Context, program string, progress io.Writer) error {
+	cmd := exec.CommandContext(ctx, program,
 		slices.Concat([]string{"bench"}, p.Args, []string{"-o", "json"})...)
 	var out bytes.Buffer
-	last := lastLine{Writer: c.Progress}
+	last := lastLine{Writer: progress}
 	cmd.Stdout, cmd.Stderr = &out, &last
 	process.Bind(cmd)
 	// Interrupt the child, so that it stops its servers and removes their directories.

@@ -3,6 +3,7 @@
 package suite
 
 import (
+	"errors"
 	"os"
 	"path/filepath"
 	"strings"
@@ -17,30 +18,43 @@ const program = `#!/bin/sh
 case "$*" in
 "bench peer redis --rounds 5 --only T3 --redis r --beside v -o json")
   echo '{"checks": [{"name": "<b>", "ok": true}],
-  "metrics": [{"name": "rate", "value": 3000}], "peers": [{"name": "redis", "metrics": [{"name": "rate", "value": 7}]}],
+  "metrics": [{"name": "rate", "value": 3000, "unit": "1/s"}], "peers": [{"name": "redis", "metrics": [{"name": "rate", "value": 7}]}],
   "targets": [{"id": "T3", "value": 6, "want": "≥ 2 ×", "met": true, "limit": 2, "runs": [2, 6, 99]}]}';;
-"bench boards --nodes 3 --baseline old -o json") echo '{"notes": ["a caveat"]}';;
+"bench boards --nodes 3 --baseline "*"/old -o json") echo '{"notes": ["a caveat"]}';;
 "bench rolling -o json") echo '{"checks": [{"name": "whole", "detail": "1 lost"}]}'; exit 1;;
 *) echo begun >&2; echo "no room" >&2; exit 1;;
+esac`
+
+// oldProgram imitates an earlier release, which has neither --beside nor --baseline.
+const oldProgram = `#!/bin/sh
+case "$*" in
+"bench peer redis --rounds 5 --only T3 --redis r -o json")
+  echo '{"ok": true, "metrics": [{"name": "rate", "value": 4000, "unit": "1/s"}]}';;
+"bench boards --nodes 3 -o json") echo '{"ok": true}';;
+"bench failover -o json") echo '{"ok": false}'; exit 1;;
+*) echo "unknown command" >&2; exit 2;;
 esac`
 
 // The report and the page include every benchmark, even after one has failed.
 func TestRun(t *testing.T) {
 	dir := t.TempDir()
-	o := Options{Only: []string{"T3", "T12", "T13", "T14"}, Redis: "r", Valkey: "v", Baseline: "old",
-		Report: filepath.Join(dir, "new")}
+	o := Options{Only: []string{"T3", "T12", "T13", "T14"}, Redis: "r", Valkey: "v",
+		Baseline: filepath.Join(dir, "old"), Report: filepath.Join(dir, "new")}
 	var c runner.Config
 	c.Program = filepath.Join(dir, "throng")
-	if err := os.WriteFile(c.Program, []byte(program), 0o700); err != nil {
+	if err := errors.Join(os.WriteFile(c.Program, []byte(program), 0o700),
+		os.WriteFile(o.Baseline, []byte(oldProgram), 0o700)); err != nil {
 		t.Fatal(err)
 	}
 	r, err := runner.Do(t.Context(), "all", c, o.Run)
-	if err != nil || r.OK || len(r.Checks) != 3 || len(r.Targets) != 1 || r.Metrics[0].Name != "peer: rate" {
+	if err != nil || r.OK || len(r.Checks) != 4 || len(r.Targets) != 2 || r.Metrics[0].Name != "peer: rate" {
 		t.Fatalf("%+v, %v", r, err)
 	}
 	page, err := os.ReadFile(filepath.Join(o.Report, "index.html"))
 	for _, want := range []string{"A check did not hold", "throng bench peer redis --rounds", "a caveat", "&lt;b&gt;",
-		`3,000<td class="n">7`, `<circle cx="150"`, "exit status 1: no room", "1 lost", `href="rolling.json"`} {
+		`3,000<td class="n">7`, `<circle cx="150"`, "exit status 1: no room", "1 lost", `href="rolling.json"`,
+		"WORSE than the baseline: peer: rate, from 4,000 to 3,000 1/s", "the baseline failed a check in failover",
+		"exit status 2: unknown command"} {
 		if !strings.Contains(string(page), want) {
 			t.Errorf("the page lacks %s: %v", want, err)
 		}

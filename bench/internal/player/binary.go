@@ -1,6 +1,7 @@
 package player
 
 import (
+	"cmp"
 	"context"
 	"crypto/rand"
 	"errors"
@@ -10,6 +11,7 @@ import (
 	"github.com/thronggrid/throng/bench/load"
 	"github.com/thronggrid/throng/bench/process"
 	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/chat"
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/matchmaker"
 	"github.com/thronggrid/throng/grid/pack"
@@ -18,24 +20,14 @@ import (
 	"github.com/thronggrid/throng/netio/wire"
 )
 
-// BinaryDevice is the counterpart of a Device on Throng's own protocol. Like the Go SDK, it resumes its
-// session, answers pings, confirms matches and retries requests when the server asks it to. Unlike
-// the SDK, it needs no goroutine or buffer while it is idle. It is not safe for concurrent use.
+// BinaryDevice is a Device for Throng's own protocol. Like the Go SDK, it resumes its session,
+// answers pings, confirms matches and retries requests when the server asks it to. Unlike the SDK,
+// it needs no goroutine or buffer while it is idle. It is not safe for concurrent use.
 type BinaryDevice struct {
 	conn   *binaryConn
 	resume wire.ResumeToken
 	nonce  [wire.NonceBytesMin]byte
 	sent   uint32 // requests so far; numbers both frames and writes
-}
-
-// BinaryEvents receives what happens on a BinaryDevice's connection.
-type BinaryEvents interface {
-	// Received handles a push, which is valid only during the call. It must not block.
-	Received(push wire.Frame)
-	// Retried is called before a request is sent again.
-	Retried()
-	// Disconnected is called if the connection ends for any reason other than BinaryDevice.Close.
-	Disconnected()
 }
 
 // Frames whose replies nobody waits for use IDs that no other request has.
@@ -51,7 +43,7 @@ func (d *BinaryDevice) Session() grid.SessionID { return d.resume.Session }
 func (d *BinaryDevice) IsOpen() bool { return d.conn != nil && d.conn.isOpen() }
 
 // Connect logs in with a custom ID on a new connection, and resumes the session if it can.
-func (d *BinaryDevice) Connect(ctx context.Context, dial Dialer, id string, events BinaryEvents) error {
+func (d *BinaryDevice) Connect(ctx context.Context, dial Dialer, id string, e SocketEvents) error {
 	hello := wire.Hello{VersionMin: wire.Version, VersionMax: wire.Version, Nonce: d.nonce[:],
 		Provider: wire.ProviderCustom, Credential: id, Agent: "throng-bench", AnswersPings: true}
 	if d.Session() == 0 {
@@ -59,17 +51,14 @@ func (d *BinaryDevice) Connect(ctx context.Context, dial Dialer, id string, even
 	} else {
 		hello.Resume, hello.ComesBack = &d.resume, true
 	}
-	conn := &binaryConn{events: events}
+	conn := &binaryConn{events: e}
 	if err := conn.dial(ctx, dial, conn); err != nil {
 		return err
 	}
 	d.conn = conn
 	in, err := d.ask(ctx, hello.Append(d.begin(wire.KindHello)))
 	var welcome wire.Welcome
-	if err == nil {
-		err = welcome.Decode(&in)
-	}
-	if err == nil {
+	if err = cmp.Or(err, welcome.Decode(&in)); err == nil {
 		d.resume = welcome.Resume
 	}
 	return err
@@ -94,20 +83,18 @@ func (d *BinaryDevice) ask(ctx context.Context, frame []byte) (pack.Cursor, erro
 	return in, err
 }
 
-// Do sends a request and returns the body of the reply. While the server asks for a retry, Do
-// sends it again with the same request ID.
-func (d *BinaryDevice) Do(ctx context.Context, op *grid.Op, q grid.Request) (pack.Cursor, error) {
+// Do sends a request. While the server asks for a retry, it does so with the same request ID.
+func (d *BinaryDevice) Do(ctx context.Context, op *grid.Op, q grid.Request) error {
 	frame := d.begin(op.Kind)
 	frame = appendRequest(frame, op, uint64(d.sent), q)
 	for {
-		in, err := d.ask(ctx, frame)
+		_, err := d.ask(ctx, frame)
 		if err == nil || fault.Of(err).Retry == 0 {
-			return in, err
+			return err
 		}
 		if process.Pause(ctx, fault.Of(err).Retry); ctx.Err() != nil {
-			return in, err
+			return err
 		}
-		d.conn.events.Retried()
 	}
 }
 
@@ -125,8 +112,8 @@ func (d *BinaryDevice) Track(ctx context.Context, key, status string) error {
 	wait := &entering{key, make(chan error, 1)}
 	d.conn.entering.Store(wait)
 	defer d.conn.entering.Store(nil)
-	for q := (sessions.TrackRequest{Key: key, Status: status}); ; d.conn.events.Retried() {
-		if _, err := d.Do(ctx, &sessions.Track.Op, &q); err != nil {
+	for q := (&sessions.TrackRequest{Key: key, Status: status}); ; {
+		if err := d.Do(ctx, &sessions.Track.Op, q); err != nil {
 			return err
 		}
 		select {
@@ -139,7 +126,7 @@ func (d *BinaryDevice) Track(ctx context.Context, key, status string) error {
 
 // End ends the session, which would otherwise wait to be resumed.
 func (d *BinaryDevice) End(ctx context.Context) error {
-	_, err := d.Do(ctx, &sessions.End.Op, new(sessions.EndRequest))
+	err := d.Do(ctx, &sessions.End.Op, new(sessions.EndRequest))
 	if errors.Is(err, errLost) { // the server may close the connection before it replies
 		return nil
 	}
@@ -161,7 +148,7 @@ type entering struct {
 
 type binaryConn struct {
 	exchange
-	events   BinaryEvents
+	events   SocketEvents
 	entering atomic.Pointer[entering]
 }
 
@@ -185,37 +172,40 @@ func (c *binaryConn) parse(b []byte) (used int, err error) {
 
 var pingRequest = wire.End(append(wire.Begin(nil, wire.KindPing, 0, pingID), wire.EmptyArray), 0)
 
+// pushed handles a push. An error closes the connection, which the benchmark counts as lost.
 func (c *binaryConn) pushed(f wire.Frame) (err error) {
-	switch f.Kind {
+	switch in := pack.NewCursor(f.Body); f.Kind {
 	case wire.KindPing:
 		_, err = c.conn.Write(pingRequest)
-		return err
+	case wire.KindMissed:
+		return errors.New("the server dropped pushes")
+	case chat.KindMessage:
+		c.events.Pushed([]byte("channel_message"))
+	case presences.KindChanged: // [[stream kind, name], …]
+		if in.Array() > 0 && in.Array() > 0 && in.Uint() == uint64(grid.StreamStatus) {
+			c.events.Pushed([]byte("status_presence_event"))
+		} else {
+			c.events.Pushed([]byte("channel_presence_event"))
+		}
 	case presences.KindEntered, sessions.KindRefused:
-		c.entered(f)
-		return nil
+		in.Array()
+		key, refusal := grid.ReadStream(&in, nil)
+		if f.Kind == sessions.KindRefused {
+			refusal = fault.New(fault.Code(in.Uint()), "%s", in.String())
+		}
+		if w := c.entering.Load(); w != nil && w.key == string(key) && len(w.done) == 0 {
+			w.done <- refusal
+		}
 	case matchmaker.KindMatched:
+		c.events.Pushed([]byte("matchmaker_matched"))
 		var m matchmaker.Matched
-		if m, err = matchmaker.DecodeMatched(new(pack.NewCursor(f.Body))); err == nil {
-			b := wire.Begin(nil, matchmaker.Confirm.Kind, wire.NoReply, confirmID)
-			b = appendRequest(b, &matchmaker.Confirm.Op, 0, &matchmaker.TicketRequest{Ticket: m.Ticket})
+		if m, err = matchmaker.DecodeMatched(&in); err == nil {
+			op, q := &matchmaker.Confirm.Op, &matchmaker.TicketRequest{Ticket: m.Ticket}
+			b := appendRequest(wire.Begin(nil, op.Kind, wire.NoReply, confirmID), op, 0, q)
 			_, err = c.conn.Write(wire.End(b, 0))
 		}
 	}
-	c.events.Received(f)
 	return err
-}
-
-// entered passes a stream's confirmation or refusal to the Track that waits for it.
-func (c *binaryConn) entered(f wire.Frame) {
-	in := pack.NewCursor(f.Body)
-	in.Array()
-	key, err := grid.ReadStream(&in, nil)
-	if f.Kind == sessions.KindRefused {
-		err = fault.New(fault.Code(in.Uint()), "%s", in.String())
-	}
-	if wait := c.entering.Load(); wait != nil && wait.key == string(key) && len(wait.done) == 0 {
-		wait.done <- err
-	}
 }
 
 func (c *binaryConn) Closed() {

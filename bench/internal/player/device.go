@@ -23,6 +23,7 @@ type Device struct {
 // SocketEvents receives what happens on a Device's socket. Its methods must not block.
 type SocketEvents interface {
 	// Pushed handles a JSON message from the server. The slice is valid only during the call.
+	// A BinaryDevice passes only the name that the message has in Nakama's protocol.
 	Pushed(message []byte)
 	// Disconnected is called if the socket ends for any reason other than Device.Close.
 	Disconnected()

@@ -71,14 +71,14 @@ func (s *session) fetch(ctx context.Context, route, body string, into any) error
 }
 
 func (s *session) follow(ctx context.Context) error {
-	var ids []byte
+	ids := make([]byte, 0, 40*s.Friends)
 	for _, friend := range s.friends(s.number) {
-		ids = fmt.Appendf(ids, `,"%s"`, friend)
+		ids = append(append(append(ids, `,"`...), s.identify(friend).text...), '"')
 	}
-	if ids == nil {
+	if len(ids) == 0 {
 		return nil
 	}
-	return s.send(ctx, "status_follow", fmt.Sprintf(`{"user_ids":[%s]}`, ids[1:]), `"presences"`)
+	return s.send(ctx, "status_follow", `{"user_ids":[`+string(ids[1:])+`]}`, `"presences"`)
 }
 
 func (s *session) joinRoom(ctx context.Context) error {

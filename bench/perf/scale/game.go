@@ -42,6 +42,26 @@ func (g *Game) login(player int) string { return fmt.Sprintf("%s-%09d", g.Name, 
 // follow friends that another load process simulates.
 func (g *Game) user(player int) grid.ID { return grid.UserID(wire.ProviderCustom, g.login(player)) }
 
+// identity is a player's user ID in both of its forms.
+type identity struct {
+	player int
+	id     grid.ID
+	text   string
+}
+
+// identify is like user, but caches recent results. Each ID is needed once per friend, and deriving
+// it every time would take a sixth of a load process's CPU time.
+func (w *worker) identify(player int) *identity {
+	cached := &w.identities[player%len(w.identities)]
+	known := cached.Load()
+	if known == nil || known.player != player {
+		id := w.user(player)
+		known = &identity{player, id, id.String()}
+		cached.Store(known)
+	}
+	return known
+}
+
 func (g *Game) board(player int) string {
 	if g.AllFeatures {
 		return fmt.Sprintf("%s-%d", g.Name, player/cohortSize)
@@ -55,11 +75,12 @@ func (g *Game) board(player int) string {
 func (g *Game) spacing() int { return min(g.Sessions/500, 200) | 1 }
 
 // friends returns the players that a player follows.
-func (g *Game) friends(player int) (all []grid.ID) {
+func (g *Game) friends(player int) []int {
+	all := make([]int, 0, g.Friends)
 	for distance := g.spacing(); len(all) < g.Friends; distance += g.spacing() {
-		all = append(all, g.user(player+distance))
+		all = append(all, player+distance)
 		if player >= distance && len(all) < g.Friends {
-			all = append(all, g.user(player-distance))
+			all = append(all, player-distance)
 		}
 	}
 	return all

@@ -2,12 +2,10 @@ package scale
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"maps"
 	"math"
 	"slices"
-	"sync"
 	"time"
 
 	"github.com/thronggrid/throng/bench/load"
@@ -152,7 +150,8 @@ func (b *bench) measure(ctx context.Context, players int) (c cost, err error) {
 	if err != nil {
 		return c, err
 	}
-	if _, err := b.fleet.send(order{Collect: true}); err != nil {
+	collect := order{Sessions: players, Collect: true}
+	if _, err := b.phase(ctx, "join", collect, func(status) bool { return true }); err != nil {
 		return c, err
 	}
 	before := b.usage()
@@ -168,9 +167,6 @@ func (b *bench) measure(ctx context.Context, players int) (c cost, err error) {
 		100*rate*activePeriod.Seconds()/float64(b.local(players)), "%")
 	b.Metric(prefix+"players replaced", float64(s.Left)/seconds, "1/s")
 	b.Metric(prefix+"pushes", float64(sum(s.Pushes))/seconds, "1/s")
-	if b.Binary {
-		b.Metric(prefix+"retries", float64(s.Retried), "")
-	}
 	for _, name := range slices.Sorted(maps.Keys(s.Latencies)) {
 		for _, p := range []int{50, 99} {
 			b.Millis(fmt.Sprintf("%s%s, p%d", prefix, name, p), percentile(s.Latencies[name], p))
@@ -216,15 +212,11 @@ func (b *bench) stopNodes(ctx context.Context) error {
 		return err
 	}
 	b.Logf("stopping with %s players online", count(b.Sessions))
-	began, errs := time.Now(), make([]error, len(b.Servers))
-	var stopping sync.WaitGroup
-	for i, s := range b.Servers {
-		stopping.Go(func() { errs[i] = s.Stop(ctx) })
-	}
-	stopping.Wait()
+	began, n := time.Now(), len(b.Servers)
+	err := load.Each(ctx, n, n, func(i int) error { return b.Servers[i].Stop(ctx) })
 	seconds := time.Since(began).Seconds()
 	b.Metric("exit after SIGTERM", seconds, "s")
-	if err := errors.Join(errs...); err != nil {
+	if err != nil {
 		b.Note("no clean exit on SIGTERM: %v", err)
 		seconds = math.Inf(1)
 	}

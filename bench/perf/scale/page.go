@@ -60,10 +60,9 @@ func (t *timeline) plot(title string, value func(point) float64) plot {
 func (t *timeline) plotLatency(of string, requests []request) plot {
 	due := map[int64][]request{}
 	for _, r := range requests {
-		i := sort.Search(len(t.points), func(i int) bool { return t.points[i].end >= r.Due })
-		if len(t.points) > 0 {
-			end := t.points[min(i, len(t.points)-1)].end
-			due[end] = append(due[end], r)
+		i := sort.Search(len(t.points)-1, func(i int) bool { return t.points[i].end >= r.Due })
+		if i < len(t.points) {
+			due[t.points[i].end] = append(due[t.points[i].end], r)
 		}
 	}
 	return t.plot("Latency of "+of+", p99 in ms",

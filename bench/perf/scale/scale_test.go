@@ -3,6 +3,7 @@ package scale
 import (
 	"context"
 	"errors"
+	"fmt"
 	"maps"
 	"os"
 	"path/filepath"
@@ -28,12 +29,18 @@ func smallOptions() Options {
 
 func TestSingleNode(t *testing.T) {
 	t.Parallel()
-	for _, inMemory := range []bool{false, true} {
+	for _, c := range []struct{ inMemory, binary bool }{{false, false}, {true, false}, {true, true}} {
 		o := smallOptions()
-		o.InMemory, o.PageDir = inMemory, t.TempDir()
-		_, m := small.Run(t, o.Run)
+		o.InMemory, o.Binary, o.PageDir = c.inMemory, c.binary, t.TempDir()
+		r, m := small.Run(t, o.Run)
+		// Targets may be missed on a busy machine, but each must have a measurement.
+		for _, id := range []string{"T25 errors", "T25 exit"} {
+			if !slices.ContainsFunc(r.Targets, func(t report.Target) bool { return t.ID == id && t.Value >= 0 }) {
+				t.Errorf("%+v: %s is missing from %+v; notes: %q", c, id, r.Targets, r.Notes)
+			}
+		}
 		if m["200 players: actions"] == 0 || m["200 players: players replaced"] == 0 || m["200 players: RSS"] == 0 {
-			t.Errorf("in memory %t: %v", inMemory, m)
+			t.Errorf("%+v: %v", c, m)
 		}
 		page, err := os.ReadFile(filepath.Join(o.PageDir, "index.html"))
 		if n := strings.Count(string(page), "<polyline"); n != 7 || strings.Contains(string(page), "NaN") {
@@ -44,18 +51,25 @@ func TestSingleNode(t *testing.T) {
 
 func TestKill(t *testing.T) {
 	t.Parallel()
-	o := smallOptions()
-	o.Kill, o.Sockets = true, 300
-	// A stalled machine can cause an election before the kill, which players see as errors.
-	_, m := small.Run(t, func(ctx context.Context, r *runner.Runner) error {
-		err := o.Run(ctx, r)
-		if errors.Is(err, postgres.ErrMissing) {
-			needs.Met(t, err)
-		}
-		return err
-	}, "no errors", "no bystander got an error")
-	if m["nodes"] != 3 || m["load processes"] != 2 || m["after the kill: half back"] == 0 {
-		t.Error(m)
+	for _, binary := range []bool{false, true} {
+		t.Run(fmt.Sprint("binary=", binary), func(t *testing.T) {
+			t.Parallel()
+			o := smallOptions()
+			o.Kill, o.Binary = true, binary
+			o.Sockets = 150 * o.connections()
+			// A stalled machine can cause an election or a timeout, which players see as errors.
+			_, m := small.Run(t, func(ctx context.Context, r *runner.Runner) error {
+				err := o.Run(ctx, r)
+				if errors.Is(err, postgres.ErrMissing) {
+					needs.Met(t, err)
+				}
+				return err
+			}, "no errors", "no bystander got an error", "they resumed their sessions")
+			if m["nodes"] != 3 || m["load processes"] != 2 || m["after the kill: half back"] == 0 ||
+				m["after the kill: bystanders' slowest action"] == 0 {
+				t.Error(m)
+			}
+		})
 	}
 }
 
@@ -129,7 +143,7 @@ func TestFriendsAndRooms(t *testing.T) {
 		members[g.room(player)]++
 		friends := g.friends(player)
 		for i, friend := range friends {
-			if friend == g.user(player) || slices.Index(friends, friend) != i {
+			if friend == player || slices.Index(friends, friend) != i {
 				t.Fatalf("player %d follows itself, or follows a friend twice", player)
 			}
 		}
@@ -167,6 +181,35 @@ func TestVerdicts(t *testing.T) {
 			"T26 bystanders": !bystanderFails}
 		if !maps.Equal(met, want) || r.OK == bystanderFails {
 			t.Errorf("a bystander fails: %t; got %+v and %+v", bystanderFails, r.Targets, r.Checks)
+		}
+	}
+}
+
+func TestBystanders(t *testing.T) {
+	joined := time.UnixMilli(1000)
+	s := session{since: joined.UnixMilli()}
+	if !s.isBystander(joined) || s.isBystander(joined.Add(-time.Second)) {
+		t.Error("a player must be a bystander from the end of the first join")
+	}
+	if s.victim = true; s.isBystander(joined) {
+		t.Error("a victim is a bystander")
+	}
+}
+
+// A request that waits for two seconds is plotted when it was due, not when it ended.
+func TestLatencyPlot(t *testing.T) {
+	line := timeline{points: []point{{end: 1000, seconds: 1}, {end: 2000, seconds: 2}, {end: 4000, seconds: 4}}}
+	p := line.plotLatency("saves", []request{{Due: 1500, Took: 2 * time.Second}, {Due: 4100, Took: time.Second}})
+	if want := "100.0,140.0 200.0,0.0 400.0,70.0 "; p.Line != want {
+		t.Errorf("got %q, want %q", p.Line, want)
+	}
+}
+
+func TestIdentifyReplacesCachedPlayers(t *testing.T) {
+	w := new(worker)
+	for _, player := range []int{0, len(w.identities), 0, 0} {
+		if got, want := w.identify(player), w.user(player); got.id != want || got.text != want.String() {
+			t.Errorf("player %d is %+v, want %v", player, got, want)
 		}
 	}
 }

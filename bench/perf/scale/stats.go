@@ -24,7 +24,6 @@ type stats struct {
 
 	Left     int // players who left for good
 	Resumed  int // disconnected players who came back with the same session
-	Retried  int // requests that were sent again, as the binary protocol demands
 	Verified int // acknowledged writes that were read back
 	Lost     int // acknowledged writes that were missing
 }
@@ -91,7 +90,7 @@ func (s *stats) add(o *stats) {
 	}
 	s.Reconnected = append(s.Reconnected, o.Reconnected...)
 	s.Restored = append(s.Restored, o.Restored...)
-	s.Resumed, s.Retried = s.Resumed+o.Resumed, s.Retried+o.Retried
+	s.Resumed += o.Resumed
 	s.Left, s.Verified, s.Lost = s.Left+o.Left, s.Verified+o.Verified, s.Lost+o.Lost
 }
 

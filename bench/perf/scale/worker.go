@@ -34,8 +34,7 @@ type order struct {
 	Play     bool // players act, leave and are replaced
 	Verify   bool // read the acknowledged writes back
 	Stop     bool // the nodes are stopping, so players do not reconnect
-	// Collect runs the garbage collector now, so that it is less likely to run during a measurement.
-	Collect bool
+	Collect  bool // collect garbage now, rather than during the next measurement
 }
 
 // status is a load process's reply to an order.
@@ -67,6 +66,7 @@ type worker struct {
 
 	online, pending, lastWrite atomic.Int64
 	stopping                   atomic.Bool
+	identities                 [1 << 15]atomic.Pointer[identity] // see identify
 	// lanes limits a soak's concurrent actions. After a stall, a burst of them would fill the
 	// server's pools, which would look like a leak.
 	lanes [16]sync.Mutex

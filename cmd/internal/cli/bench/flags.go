@@ -95,9 +95,8 @@ func (c *command) onlyFlag(p *[]string, targets []string) {
 }
 
 // baselineFlag adds --baseline, and checks the program before the benchmark starts.
-func (c *command) baselineFlag(p *string) {
-	c.Flags().StringVar(p, "baseline", "",
-		"an earlier throng `binary` to compare the CPU time of replicated writes with (T12)")
+func (c *command) baselineFlag(p *string, what string) {
+	c.Flags().StringVar(p, "baseline", "", "an earlier throng `binary` to compare "+what)
 	c.check(func() error {
 		if _, err := exec.LookPath(*p); err != nil && *p != "" {
 			return fmt.Errorf("--baseline: %w", err)

@@ -21,6 +21,7 @@ func TestInvalidFlagsAreNamed(t *testing.T) {
 		{"scale --kill --nodes 2", "at least 3"},
 		{"scale --machines 2", "needs --addr"},
 		{"scale --sessions 100000000", "too many sockets"},
+		{"scale --protocol json", "nakama, binary"},
 		{"scale --name a.b", "--name"},
 		{"scale --active NaN", "--active"},
 		{"boards --nodes 3 --restarts 2", "single node"},

@@ -41,8 +41,11 @@ connect, peer with Redis and Valkey, boards on one and three nodes, failover,
 rolling and idle. --report also writes an HTML page with plots and each
 benchmark's command line.
 
+With --baseline, each benchmark also runs with that binary. The report then compares
+every row, and names the rows that are more than a tenth worse.
+
 Needs redis-server and an otherwise idle machine. The report notes if valkey-server
-or --baseline is missing. Takes about twenty minutes.`
+or --baseline is missing. Takes about twenty minutes, or forty with --baseline.`
 
 func newAll() *cobra.Command {
 	var o suite.Options
@@ -51,7 +54,7 @@ func newAll() *cobra.Command {
 	c.Flags().StringVar(&o.Report, "report", "", "`directory` for index.html and the JSON reports")
 	c.Flags().StringVar(&o.Redis, "redis", "", "the redis-server `program`")
 	c.Flags().StringVar(&o.Valkey, "valkey", "", "the valkey-server `program`")
-	c.baselineFlag(&o.Baseline)
+	c.baselineFlag(&o.Baseline, "every row with")
 	c.onlyFlag(&o.Only, suite.Targets())
 	return c.Command
 }
@@ -79,7 +82,7 @@ func newBoards() *cobra.Command {
 	c.intFlag(&o.Restarts, "restarts", 1, unlimited, "`number` of restarts; single node only")
 	c.Flags().StringVar(&o.Redis, "redis", o.Redis,
 		"the redis-server `program` to compare restarts with; single node only")
-	c.baselineFlag(&o.Baseline)
+	c.baselineFlag(&o.Baseline, "the CPU time of replicated writes with (T12)")
 	c.reject("--baseline compares clusters: add --nodes 3",
 		func() bool { return o.Nodes == 1 && o.Baseline != "" })
 	c.reject("--restarts is for a single node and cannot be combined with --nodes",
