@@ -71,7 +71,8 @@ func TestGroupedIndexMatchesModel(t *testing.T) {
 			low, high = low[:min(3, r.IntN(6))], high[:min(3, r.IntN(6))]
 			var want [][3]uint64
 			for at, by := range model {
-				if e := [3]uint64{by, at[0], at[1]}; slices.Compare(e[:], low) >= 0 && slices.Compare(e[:len(high)], high) <= 0 {
+				e := [3]uint64{by, at[0], at[1]}
+				if slices.Compare(e[:], low) >= 0 && slices.Compare(e[:len(high)], high) <= 0 {
 					want = append(want, e)
 				}
 			}
@@ -89,7 +90,11 @@ func TestGroupedIndexMatchesModel(t *testing.T) {
 			if step == 3 {
 				must(t, s.Raise(groupLevel))
 			}
-			must(t, s.Update(t.Context(), func(tx record.Tx) error { must(t, change(tx)); must(t, change(tx)); return check(tx) }))
+			must(t, s.Update(t.Context(), func(tx record.Tx) error {
+				must(t, change(tx))
+				must(t, change(tx))
+				return check(tx)
+			}))
 			must(t, s.View(t.Context(), check))
 		}
 		must(t, s.Close())
@@ -117,7 +122,8 @@ func TestGroupsWaitForTheirLevel(t *testing.T) {
 		}
 		must(t, s.Update(t.Context(), func(tx record.Tx) error { return tx.(record.Adder).Add(table, rows...) }))
 		keys := 0
-		must(t, disk.Scan(s.pebble, []byte{indexPrefix}, []byte{indexPrefix + 1}, func(_, _ []byte) error { keys++; return nil }))
+		count := func(_, _ []byte) error { keys++; return nil }
+		must(t, disk.Scan(s.pebble, []byte{indexPrefix}, []byte{indexPrefix + 1}, count))
 		if must(t, s.Close()); keys != want {
 			t.Errorf("level %d: %d keys, want %d", level, keys, want)
 		}

@@ -25,8 +25,8 @@ const (
 	bufferKept    = 4096  // lists with a larger capacity are not reused
 
 	// A follow asks most nodes twice, so a busy gateway collects its queries. Each flush adds to a
-	// debt, which drains in real time: queryCost per query, but at most flushCostMax. While the debt
-	// exceeds flushBurst, queries wait. A query therefore waits for at most flushCostMax.
+	// debt, which drains in real time: queryCost per query, but at most flushCostMax. While the
+	// debt exceeds flushBurst, queries wait. A query therefore waits for at most flushCostMax.
 	queryCost    = 4 * time.Millisecond
 	flushCostMax = 50 * time.Millisecond
 	flushBurst   = time.Second

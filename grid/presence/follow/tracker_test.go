@@ -291,7 +291,9 @@ func TestMessagesPerJoin(t *testing.T) {
 				for i := range users {
 					users[i] = userN(20*n + i)
 				}
-				w.Follow(uint64(n), users, func([]byte, error) { answered, slowest = answered+1, max(slowest, w.micros-began) })
+				w.Follow(uint64(n), users, func([]byte, error) {
+					answered, slowest = answered+1, max(slowest, w.micros-began)
+				})
 			}
 			w.release(&w.replies)
 			w.pass(time.Millisecond)
@@ -357,7 +359,8 @@ func TestArenaKeepsLists(t *testing.T) {
 		for want[i] = want[i][:min(n, len(want[i]))]; len(want[i]) < n; want[i] = append(want[i], step) {
 			a.list(spans[i])[len(want[i])] = step
 		}
-		if j := r.IntN(len(spans)); !slices.Equal(a.list(spans[i]), want[i]) || !slices.Equal(a.list(spans[j]), want[j]) {
+		j := r.IntN(len(spans))
+		if !slices.Equal(a.list(spans[i]), want[i]) || !slices.Equal(a.list(spans[j]), want[j]) {
 			t.Fatalf("step %d: list %d or %d has changed", step, i, j)
 		}
 	}
