@@ -155,9 +155,7 @@ func (c *catalog) others(all *shapes) error {
 		if err != nil {
 			return disk.Corrupt("the catalog of the record tables", err.Error())
 		}
-		s := c.shape(t, entry.id, t.Latest())
-		s.grouped = true // the catalog does not record whether a table is a bulk table
-		all.set(s)
+		all.set(c.shape(t, entry.id, t.Latest()))
 	}
 	return nil
 }

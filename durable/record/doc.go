@@ -35,7 +35,7 @@
 //	| 1 | 4  | tuple       |                  | 1       | 4   | 1 | tuple   | …   |
 //	+---+----+-------------+                  +---------+-----+---+---------+-----+
 //	+---+----+-------+---------+-------------+
-//	| X | id | index | columns | key columns | no value, or a group         index entry
+//	| X | id | index | columns | key columns | no value                     index entry
 //	| 1 | 4  | 1     | tuple   | tuple       |
 //	+---+----+-------+---------+-------------+
 //	+---+----+                                +---------+-----+------+
@@ -56,9 +56,6 @@
 //	upto     the key tuple of the last row in the new indexes; deleted when the build ends
 //	doc      the document, to the end of the value
 //	number   the last synced transaction, 8 bytes; follows that transaction in Pebble's log
-//
-// From feature level 4, one key of a bulk table's index can stand for a group of entries that
-// differ only in their last byte (group.go). A table must therefore stay a bulk table.
 //
 // The high-water mark file holds "thrgrecs" followed by a value in the same format as the value of
 // the key T. Its checksum uses "thrgrecs" as the key. The file is overwritten in place after each

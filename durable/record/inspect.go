@@ -124,13 +124,13 @@ func (x *Inspection) read() error {
 		count.Rows++
 		return nil
 	})
-	x.scan(indexPrefix, func(key, value []byte) error {
+	x.scan(indexPrefix, func(key, _ []byte) error {
 		_, count, err := x.tableOf(key, indexHeadBytes)
 		if err != nil {
 			return err
 		}
 		if at := int(key[indexHeadBytes-1]); at < len(count.Indexed) {
-			count.Indexed[at] += 1 + uint64(len(value))
+			count.Indexed[at]++
 			return nil
 		}
 		return unknownKey(key)

@@ -33,14 +33,11 @@ type shape struct {
 	written int // number of non-key columns written
 	kept    int // number of indexes that writes update, including any still being built
 	built   int // number of complete, readable indexes
-
-	grouped bool // the indexes may hold groups; see group.go
 }
 
 // newShape returns the storage layout of a table version whose indexes are all built.
 func newShape(t *record.Table, id uint32, version int) *shape {
-	s := &shape{Table: t, id: id, whole: t, version: version,
-		grouped: t.Bulk && len(t.Columns) > 0}
+	s := &shape{Table: t, id: id, whole: t, version: version}
 	at := t.At(version)
 	s.written, s.kept, s.built = len(at.Columns), len(at.Indexes), len(at.Indexes)
 	for i := range t.Indexes {

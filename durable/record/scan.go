@@ -26,11 +26,8 @@ func (x *tx) Scan(t *record.Table, r record.Range) (page record.Page, err error)
 	if b.Empty() {
 		return page, nil
 	}
-	low, high := s.bounds(b)
-	o := pebble.IterOptions{LowerBound: low, UpperBound: high}
-	if s.grouped && b.Index != record.ByKey {
-		o.LowerBound = s.groupStart(b, low)
-	}
+	var o pebble.IterOptions
+	o.LowerBound, o.UpperBound = s.bounds(b)
 	from, err := x.reader(s)
 	if err != nil {
 		return page, err
@@ -55,8 +52,6 @@ func (x *tx) Scan(t *record.Table, r record.Range) (page record.Page, err error)
 	}
 	if first(); b.Index == record.ByKey {
 		err = x.scanRows(s, it, step, add)
-	} else if s.grouped {
-		err = x.scanIndex(s, b.Index, copyGroups(it, step, &r, low, high), add)
 	} else {
 		err = x.scanIndex(s, b.Index, copyKeys(it, step, r.Limit+1), add)
 	}

@@ -28,11 +28,7 @@ type tx struct {
 type scratch struct{ key, value []byte }
 
 // scratchBytesMax is the largest scratch buffer that is kept.
-const scratchBytesMax = 512 << 10
-
-// batchBytesKept is the largest write batch whose memory is reused. It is above Pebble's default,
-// so that the chat archive's transactions fit.
-const batchBytesKept = 4 << 20
+const scratchBytesMax = 64 << 10
 
 func (s scratch) small() scratch {
 	if cap(s.key) > scratchBytesMax || cap(s.value) > scratchBytesMax {
@@ -302,7 +298,7 @@ func (x *tx) reindex(s *shape, old, r *record.Row) error {
 		}
 		var err error
 		if old != nil {
-			err = x.deleteEntry(s, x.key)
+			err = x.batch.Delete(x.key, nil)
 		}
 		if r != nil {
 			err = errors.Join(err, x.batch.Set(x.value, nil, nil))
