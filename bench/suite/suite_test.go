@@ -18,7 +18,8 @@ const program = `#!/bin/sh
 case "$*" in
 "bench peer redis --rounds 5 --only T3 --redis r --beside v -o json")
   echo '{"checks": [{"name": "<b>", "ok": true}],
-  "metrics": [{"name": "rate", "value": 3000, "unit": "1/s"}], "peers": [{"name": "redis", "metrics": [{"name": "rate", "value": 7}]}],
+  "metrics": [{"name": "rate", "value": 3000, "unit": "1/s"}],
+  "peers": [{"name": "redis", "metrics": [{"name": "rate", "value": 7}]}],
   "targets": [{"id": "T3", "value": 6, "want": "≥ 2 ×", "met": true, "limit": 2, "runs": [2, 6, 99]}]}';;
 "bench boards --nodes 3 --baseline "*"/old -o json") echo '{"notes": ["a caveat"]}';;
 "bench rolling -o json") echo '{"checks": [{"name": "whole", "detail": "1 lost"}]}'; exit 1;;
