@@ -24,9 +24,10 @@ func partOf(stack []string) string {
 		case strings.HasPrefix(function, "github.com/cockroachdb/pebble/"),
 			strings.HasPrefix(name, "durable/record.(*rowCache)."):
 			return cachesPart
-		case name == "grid/account.newPage", strings.HasPrefix(name, "grid/account.(*table)."),
+		case strings.HasPrefix(name, "grid/account.(*table)."),
 			strings.HasPrefix(name, "grid/account.(*nameIndex)."):
 			return accountsPart
+		case strings.HasPrefix(name, "grid/core/packed."): // a page counts for the table's owner
 		case own && !strings.HasPrefix(name, "grid/pack.") && !strings.HasPrefix(name, "grid."):
 			name, _, _ = strings.Cut(name, ".")
 			return name

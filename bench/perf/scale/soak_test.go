@@ -58,3 +58,15 @@ func FuzzProtoMessage(f *testing.F) {
 	f.Add([]byte{8, 1, 10, 2, 3, 4})
 	f.Fuzz(func(_ *testing.T, b []byte) { protoMessage(b).last(1) })
 }
+
+// TestPagesCountForTheirOwner checks that packed tables are attributed to the features that use them.
+func TestPagesCountForTheirOwner(t *testing.T) {
+	const own = "github.com/thronggrid/throng/"
+	for caller, want := range map[string]string{
+		"grid/account.(*table).set": accountsPart, "grid/session.(*Sessions).put": "grid/session",
+	} {
+		if got := partOf([]string{"slices.Grow[...]", own + "grid/core/packed.newPage", own + caller}); got != want {
+			t.Errorf("a page of %s counts for %q, want %q", caller, got, want)
+		}
+	}
+}
