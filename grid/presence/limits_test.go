@@ -9,7 +9,7 @@ import (
 	"github.com/thronggrid/throng/grid/pack"
 )
 
-// crowd adds a stream with n presences. Its key must sort after those of the other streams.
+// crowd adds a stream with n presences. Its key must sort after the other streams' keys.
 func crowd(s *Streams, key []byte, n int) *Streams {
 	var keys, values [valueRoom]byte
 	for i := range n {

@@ -62,7 +62,8 @@ func runModel(t *testing.T, seed uint64) {
 		}
 		got, found := x.Get(key)
 		if old != was || found != (m[key] != "") || got != strings.TrimPrefix(m[key], key) {
-			t.Fatalf("step %d, key %q: replaced %d bytes, want %d; has %d, %v", step, key, len(old), len(was), len(got), found)
+			t.Fatalf("step %d, key %q: replaced %d bytes, want %d; has %d, %v",
+				step, key, len(old), len(was), len(got), found)
 		}
 		if !overwrites {
 			views, copies = append(views, got), append(copies, strings.Clone(got))
@@ -103,7 +104,8 @@ func check(t *testing.T, x *Table, m model, from string) {
 			live += cost(len(row))
 		}
 		if p.rows == 0 || int(p.live) != live || p.prefix != prefixOf(p.row(0)) {
-			t.Fatalf("page %d has %d rows of %d bytes, and reports %d bytes and prefix %x", i, p.rows, live, p.live, p.prefix)
+			t.Fatalf("page %d has %d rows of %d bytes, and reports %d bytes and prefix %x",
+				i, p.rows, live, p.live, p.prefix)
 		}
 	}
 }
