@@ -102,7 +102,7 @@ func (s *Streams) decodeStream(d *pack.Decoder, after string) (string, error) {
 		s.members.Append(memberKey(keys[:0], key, m.part(), last), m.value(values[:0], key))
 		x.seen, counts = x.seen+m.text.seen(), addShare(counts, m.origin, 1)
 	}
-	if s.streams++; count > 1 {
+	if s.streams, s.keys = s.streams+1, s.keys+len(key); count > 1 {
 		s.setCounts(key, x, counts)
 	}
 	return pack.View(key), nil

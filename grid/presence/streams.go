@@ -16,6 +16,7 @@ type Streams struct {
 	// (4 bytes each), and the shares.
 	counts  packed.Table
 	streams int
+	keys    int // total size of the streams' keys
 }
 
 var _ grid.Members = (*Streams)(nil)
@@ -41,7 +42,7 @@ func (s *Streams) Len() (streams, members int) { return s.streams, s.members.Len
 // because the original copies shared data before modifying it. Like Apply, Clone needs exclusive
 // access to s.
 func (s *Streams) Clone() *Streams {
-	return &Streams{s.members.Clone(), s.counts.Clone(), s.streams}
+	return &Streams{s.members.Clone(), s.counts.Clone(), s.streams, s.keys}
 }
 
 // Present reports whether a session is on the stream, even if hidden. It is read-only.
@@ -126,7 +127,8 @@ func (s *Streams) replace(key []byte, x stream, old, m member) {
 		now.len, now.seen = now.len+1, now.seen+m.text.seen()
 		counts = addShare(counts, m.origin, 1)
 	}
-	s.streams += min(now.len, 1) - min(x.len, 1)
+	added := min(now.len, 1) - min(x.len, 1)
+	s.streams, s.keys = s.streams+added, s.keys+added*len(key)
 	switch {
 	case now.len > 1:
 		s.setCounts(key, now, counts)
@@ -146,6 +148,7 @@ func (s *Streams) setCounts(key []byte, x stream, b []byte) {
 
 // Sizes returns the count and memory use of streams and presences in O(1). It is read-only.
 func (s *Streams) Sizes() (streams, presences grid.Size) {
-	return grid.Size{Count: int64(s.streams), Bytes: s.counts.Memory()},
-		grid.Size{Count: int64(s.members.Len()), Bytes: s.members.Memory()}
+	keys := int64(s.keys) // one copy of each key counts for its stream
+	return grid.Size{Count: int64(s.streams), Bytes: s.counts.Memory() + keys},
+		grid.Size{Count: int64(s.members.Len()), Bytes: s.members.Memory() - keys}
 }

@@ -82,7 +82,7 @@ func TestDepartedPlayersLeaveOnlyAccounts(t *testing.T) {
 	before := s.Sizes().Of("accounts").Bytes
 	for i := range byte(100) {
 		err := accounts.Logout(t.Context(), users[0], grid.ID{i + 1}, false, 1000*minute)
-		if grown := s.Sizes().Of("accounts").Bytes - before; err != nil || grown > 16*30 {
+		if grown := s.Sizes().Of("accounts").Bytes - before; err != nil || grown > 16*36 {
 			t.Fatalf("%d logouts take %d bytes: %v", i+1, grown, err)
 		}
 	}
