@@ -125,8 +125,8 @@ const (
 	clonedPerLock = 64
 )
 
-// admitQueries lets waiting queries run. This is safe on the goroutine that applies entries,
-// because no other changes the slots.
+// admitQueries lets waiting queries run. Only the goroutine that applies entries may call it.
+// SwapIdle and TakeCopy may run then too, so they must not change what a slot encodes.
 func (m *Machine) admitQueries() {
 	m.mu.Unlock()
 	m.mu.Lock()

@@ -23,6 +23,12 @@ const (
 	KindStatusesLost grid.Kind = 0x03F4
 )
 
+// IsPending decodes the reply to KindStatusPending. A missing reply counts as false.
+func IsPending(reply []byte) bool {
+	in := pack.NewCursor(reply)
+	return reply != nil && in.Array() > 0 && in.Bool()
+}
+
 // StatusChange is the new state of one session on a status stream. Encoding: [stamp, visible,
 // member].
 type StatusChange struct {

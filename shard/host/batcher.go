@@ -109,6 +109,7 @@ func (b *batcher) proposeReady(mayResume bool) {
 		next = &round{began: now}
 		b.round.Store(next)
 	}
+	acksDue := int64(neverAt)
 	for _, g := range *b.host.roster.Load() {
 		if g.loads.hasReady.Load() {
 			if !mayResume || g.inFlight.Load() > 0 {
@@ -116,12 +117,13 @@ func (b *batcher) proposeReady(mayResume bool) {
 			}
 			g.resumeLoads()
 		}
-		if until := g.queue.deferredUntil(now, false); until > 0 {
-			b.acks.setOnce(until)
+		if until := g.queue.deferredUntil(now); until != neverAt {
+			acksDue = min(acksDue, until)
 			continue
 		}
 		b.gather(g, next)
 	}
+	b.acks.set(acksDue)
 	for _, p := range b.proposals {
 		p.group.propose(p.batch)
 	}

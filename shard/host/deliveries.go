@@ -142,15 +142,14 @@ func (d *dispatcher) delivered(p pair, err error) {
 }
 
 // hurryAcks has deferred acknowledgements proposed at once if messages are waiting for them.
-func (d *dispatcher) hurryAcks(now int64) {
+func (d *dispatcher) hurryAcks() {
 	if !d.stalled {
 		return
 	}
 	d.stalled = false
 	for _, g := range d.led {
-		g.queue.deferredUntil(now, true)
+		g.hurryAcks()
 	}
-	d.host.batcher.kick()
 }
 
 // acknowledged completes a delivery once the sending slot has applied the acknowledgement. On error

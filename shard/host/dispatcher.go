@@ -110,7 +110,7 @@ func (d *dispatcher) round() {
 	now := d.host.clock.Micros()
 	next := min(d.sweepAll(now), d.tickAll(now), d.deliverAll(now))
 	d.client.Flush()
-	d.hurryAcks(now)
+	d.hurryAcks()
 	d.host.count.delivering(&d.deliveries)
 	d.timer.set(next)
 }

@@ -13,6 +13,7 @@ import (
 	"github.com/thronggrid/throng/durable/wal"
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/fault"
+	"github.com/thronggrid/throng/grid/presence"
 	"github.com/thronggrid/throng/shard"
 )
 
@@ -170,6 +171,9 @@ func (g *Group) readLeader(s grid.Slot, kind grid.Kind, body, out []byte) ([]byt
 	reply, err := g.machine.Query(s, kind, body, out)
 	if !g.lease.holds(r.term) || !g.leads(r) {
 		return out, errLeaseOver
+	}
+	if kind == presence.KindStatusPending && err == nil && presence.IsPending(reply[len(out):]) {
+		g.hurryAcks() // a follower polls until the status change has left the outbox
 	}
 	return reply, err
 }

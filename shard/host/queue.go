@@ -32,8 +32,8 @@ type batch struct {
 	// in µs, at which commands give up waiting for that object.
 	deadlines map[string]int64
 
-	// urgent is false while the batch holds only outbox acknowledgements. No client waits for
-	// those, so they share the log entry of the group's next command, for up to ackDelayMax.
+	// urgent is false while the batch holds only outbox acknowledgements. They wait up to
+	// ackDelayMax to share the log entry of the group's next command; see Group.hurryAcks.
 	urgent bool
 
 	staged   int64 // when the first command was queued, in µs
@@ -204,22 +204,34 @@ func (q *queue) take(begins, room bool) *batch {
 }
 
 // deferredUntil returns the time, in µs, until which the queue's only batch waits for an urgent
-// command. It returns 0 if the batch need not wait, or if force ends the wait.
-func (q *queue) deferredUntil(now int64, force bool) int64 {
+// command, or neverAt if no batch waits. It ends a wait that is over.
+func (q *queue) deferredUntil(now int64) int64 {
 	if q.bytes.Load() == 0 {
-		return 0
+		return neverAt
 	}
 	q.mu.Lock()
 	defer q.mu.Unlock()
 	if len(q.batches) == 0 || q.batches[0].urgent {
-		return 0
+		return neverAt
 	}
 	b := q.batches[0]
-	if until := b.staged + ackDelayMax.Microseconds(); now < until && !force && !q.hasFull() {
+	if until := b.staged + ackDelayMax.Microseconds(); now < until && !q.hasFull() {
 		return until
 	}
 	b.urgent, b.staged = true, now
-	return 0
+	return neverAt
+}
+
+// hurryAcks has the group's deferred acknowledgements proposed at once, because something waits for
+// them. It never blocks.
+func (g *Group) hurryAcks() {
+	q := &g.queue
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	if len(q.batches) > 0 && !q.batches[0].urgent {
+		q.batches[0].hurry(g.host.clock.Micros)
+		g.host.batcher.kick()
+	}
 }
 
 // drain removes and returns all command batches that are waiting to be proposed.

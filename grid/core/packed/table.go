@@ -4,6 +4,8 @@ import (
 	"slices"
 	"sort"
 	"strings"
+
+	"github.com/thronggrid/throng/grid/core/invariant"
 )
 
 // Table is a sorted set of rows. The zero value is an empty table. Its methods do not retain their
@@ -129,6 +131,9 @@ func (t *Table) Delete(key string) (old string) {
 // Append adds a row that sorts after all others. It is faster than Set, and leaves no free space
 // except in the last page. Call Trim after the last row.
 func (t *Table) Append(key, value string) {
+	if invariant.Enabled && t.Seek(key) != "" {
+		panic("packed: Append of a row that does not sort last")
+	}
 	length := len(key) + len(value)
 	if t.own(); len(t.pages) == 0 || !t.pages[len(t.pages)-1].fits(length) {
 		t.pages = append(t.pages, newPage(max(pageBytes, cost(length))))

@@ -142,7 +142,7 @@ func (t *Tracker) check(r *request) {
 // the query failed. It is not retried, since the follower will get any such change as an event.
 func (t *Tracker) checked(serial uint64, n int, reply []byte) {
 	r := t.checking[serial]
-	if in := pack.NewCursor(reply); reply != nil && in.Array() > 0 && in.Bool() {
+	if presence.IsPending(reply) {
 		r.pending = append(r.pending, n)
 	}
 	if r.open--; r.open > 0 {
@@ -157,7 +157,12 @@ func (t *Tracker) checked(serial uint64, n int, reply []byte) {
 	for n := range r.users {
 		if i := t.uncached(r, n); i != 0 {
 			t.startRead(i)
-		} else if r.cached == n {
+			continue
+		}
+		if i := t.users.find(r.users[n]); t.users.at(i).stale && !t.isThrottled(i) {
+			t.startRead(i) // ahead of the other stale users; any difference follows as an event
+		}
+		if r.cached == n {
 			r.cached++
 		}
 	}

@@ -368,3 +368,22 @@ func TestArenaKeepsLists(t *testing.T) {
 		t.Errorf("%d pages, want at most 6", len(a.pages))
 	}
 }
+
+// TestFollowRereadsStaleUser checks that a new follower does not keep an outdated status until the user's turn comes.
+func TestFollowRereadsStaleUser(t *testing.T) {
+	w, last := newWorld(t), userN(4*rereadsMax-1)
+	for n := range 4 * rereadsMax {
+		w.follow(uint64(n), userN(n))
+	}
+	w.set(last, 1, "a")
+	w.pushes, w.remote = nil, true
+	w.Recheck(func(grid.Slot) bool { return true })
+	w.run()
+	w.follow(0, last)
+	w.release(&w.replies) // nothing is pending
+	w.release(&w.replies)
+	if u := w.users.at(w.users.find(last)); u.stale || u.reading {
+		t.Errorf("the user is still stale: %+v", u)
+	}
+	w.converge()
+}

@@ -14,8 +14,8 @@ const (
 	// A loop is saturated once it has handled lateTicksMax ticks in a row more than lagMax late.
 	lagMax       = 25 * time.Millisecond
 	lateTicksMax = 3
-	// joinsMin is how many joins may start in one tick, however saturated the loop is.
-	joinsMin = 8
+	// joinsMin is how many joins may start per second, however saturated the loop is.
+	joinsMin = 80
 	// httpWaitMax is how long an HTTP request may wait for its handler to start. Its client has
 	// probably given up by then.
 	httpWaitMax = 5 * time.Second
@@ -52,12 +52,18 @@ func (p *Pacer) Allow() bool {
 	return true
 }
 
-// Tick halves the rate of joins if the loop is saturated. Otherwise it raises the limit by a
-// quarter, or lifts it if most of it was unused.
-func (p *Pacer) Tick(saturated bool) {
+// Tick starts a new tick of the given loop.
+func (p *Pacer) Tick(l *Loop) {
+	tick := l.server.options.HelloTimeout / ticksPerHello
+	p.adapt(l.Saturated(), max(4, int(joinsMin*tick/time.Second))) // a quarter must be at least 1
+}
+
+// adapt halves the joins per tick, down to least, if the loop is saturated. Otherwise it raises the
+// limit by a quarter, or lifts it if most of it was unused.
+func (p *Pacer) adapt(saturated bool, least int) {
 	switch {
 	case saturated:
-		p.limit = max(p.used/2, joinsMin)
+		p.limit = max(p.used/2, least)
 	case p.used < p.limit/2:
 		p.limit = 0
 	default:
@@ -84,7 +90,7 @@ func (h *httpConn) expired() bool { return time.Since(h.ready) > httpWaitMax }
 // startLogins starts the waiting logins that this tick has room for. Those that have expired or
 // lost their connection take no turn.
 func (l *Loop) startLogins() {
-	l.http.loginPace.Tick(l.Saturated())
+	l.http.loginPace.Tick(l)
 	for ; len(l.http.logins) > 0; l.http.logins = l.http.logins[1:] {
 		switch h := l.http.logins[0]; {
 		case h.conn.State == Gone || h.expired():

@@ -13,6 +13,9 @@ import (
 	"github.com/thronggrid/throng/netio/internal/httpserver"
 )
 
+// perTick is joinsMin for the default tick of 100 ms.
+const perTick = joinsMin / 10
+
 // httpClient is a socket that has sent one request.
 type httpClient struct {
 	connstest.Socket
@@ -34,6 +37,8 @@ type busyLoop struct {
 func newBusyLoop(t *testing.T) *busyLoop {
 	l := &busyLoop{t: t}
 	l.Loop, _ = newFakeLoop(t)
+	synctest.Wait() // the loop's own ticker keeps its long period
+	l.server.options.HelloTimeout = 10 * time.Second
 	l.server.options.HTTP = httpserver.New(httpserver.Options{Paths: []string{"/v2/"},
 		Handler: http.HandlerFunc(func(http.ResponseWriter, *http.Request) { l.handled.Add(1) })})
 	return l
@@ -75,15 +80,15 @@ func TestSaturatedLoopDelaysOnlyLogins(t *testing.T) {
 		for range 40 {
 			clients = append(clients, l.request(loginPath+"device"), l.request("/v2/storage"))
 		}
-		clients[2*joinsMin].k.Closed() // the first login that has to wait
-		if n := l.tickLate(2 * lagMax); n != 40+2*joinsMin {
-			t.Errorf("%d requests ran in two ticks, want all 40 saves and %d logins", n, 2*joinsMin)
+		clients[2*perTick].k.Closed() // the first login that has to wait
+		if n := l.tickLate(2 * lagMax); n != 40+2*perTick {
+			t.Errorf("%d requests ran in two ticks, want all 40 saves and %d logins", n, 2*perTick)
 		}
-		if n := l.tickLate(0) + l.tickLate(0) + l.tickLate(0); n != 39-2*joinsMin || l.Saturated() {
+		if n := l.tickLate(0) + l.tickLate(0) + l.tickLate(0); n != 39-2*perTick || l.Saturated() {
 			t.Errorf("%d logins ran once the loop was on time, want the others that have a client", n)
 		}
 		for i, c := range clients {
-			if !bytes.HasPrefix(c.Got, []byte("HTTP/1.1 200")) && i != 2*joinsMin {
+			if !bytes.HasPrefix(c.Got, []byte("HTTP/1.1 200")) && i != 2*perTick {
 				t.Errorf("request %d got %q", i, c.Got)
 			}
 		}
@@ -95,7 +100,7 @@ func TestExpiredRequestsDoNotRun(t *testing.T) {
 		l := newBusyLoop(t)
 		l.saturate()
 		clients := []*httpClient{l.request("/v2/storage")}
-		for range 2 * joinsMin {
+		for range 2 * perTick {
 			clients = append(clients, l.request(loginPath+"device"))
 		}
 		time.Sleep(httpWaitMax + 1)
@@ -120,14 +125,14 @@ func TestPacerFindsTheCapacity(t *testing.T) {
 		for n < 10_000 && p.Allow() {
 			n++
 		}
-		if p.Tick(n > capacity); tick >= 20 {
+		if p.adapt(n > capacity, perTick); tick >= 20 {
 			admitted += n
 		}
 	}
 	if mean := admitted / ticks; mean < capacity*2/3 || mean > capacity {
 		t.Errorf("%d joins per tick at a capacity of %d", mean, capacity)
 	}
-	if p.Tick(false); p.limit != 0 {
+	if p.adapt(false, perTick); p.limit != 0 {
 		t.Errorf("the limit is %d after a tick without joins", p.limit)
 	}
 }

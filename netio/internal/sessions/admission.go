@@ -98,7 +98,7 @@ func (l *Loop) admit(k *Client, user grid.ID) {
 func (l *Loop) admitQueued(ticked bool) {
 	if ticked {
 		l.window.tick(time.Duration(l.Nanos()), l.Connections())
-		l.window.pace.Tick(l.Saturated())
+		l.window.pace.Tick(&l.Loop.Loop)
 	}
 	for ; len(l.queued) > 0; l.queued = l.queued[1:] {
 		q, now := l.queued[0], time.Duration(l.Nanos())
