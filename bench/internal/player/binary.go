@@ -182,7 +182,8 @@ func (c *binaryConn) pushed(f wire.Frame) (err error) {
 	case chat.KindMessage:
 		c.events.Pushed([]byte("channel_message"))
 	case presences.KindChanged: // [[stream kind, name], …]
-		if in.Array() > 0 && in.Array() > 0 && in.Uint() == uint64(grid.StreamStatus) {
+		in.Array()
+		if in.Array() > 0 && in.Uint() == uint64(grid.StreamStatus) {
 			c.events.Pushed([]byte("status_presence_event"))
 		} else {
 			c.events.Pushed([]byte("channel_presence_event"))
