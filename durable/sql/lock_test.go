@@ -51,10 +51,8 @@ func TestLocks(t *testing.T) {
 		"strangers": testStrangers, "limits": testLimits, "frozen": testFrozenNode, "shared": testSharedRow,
 		"loose": testLooseScan, "fetched ranges": testFetchedRanges,
 	} {
-		t.Run(name, func(t *testing.T) {
-			t.Parallel()
-			test(t, server.Empty(t))
-		})
+		// Not in parallel: all schemas of a database share its advisory locks.
+		t.Run(name, func(t *testing.T) { test(t, server.Empty(t)) })
 	}
 }
 
