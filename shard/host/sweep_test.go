@@ -1,6 +1,7 @@
 package host
 
 import (
+	"sync"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -16,14 +17,24 @@ import (
 // batchWatcher records the most commands of each kind that the dispatcher sent in one round.
 type batchWatcher struct {
 	grid.ShardClient
+	onSweep func()
+
+	mu          sync.Mutex
 	round, peak map[grid.Kind]int
-	onSweep     func()
+}
+
+func (w *batchWatcher) most(kind grid.Kind) int {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	return w.peak[kind]
 }
 
 func (w *batchWatcher) Write(s grid.Slot, kind grid.Kind, id grid.RequestID, body []byte, ref grid.Ref) error {
 	if kind == slot.KindSweep {
 		w.onSweep()
 	}
+	w.mu.Lock()
+	defer w.mu.Unlock()
 	w.round[kind]++
 	w.peak[kind] = max(w.peak[kind], w.round[kind])
 	return w.ShardClient.Write(s, kind, id, body, ref)
@@ -61,8 +72,8 @@ func TestADeadNodeIsCleanedUpInBatches(t *testing.T) {
 		}
 		synctest.Wait()
 		fences, left := grid.Fences{h.Origin(), grid.OriginOf(2, 2)}, 0
-		w := &batchWatcher{h.dispatcher.client, map[grid.Kind]int{}, map[grid.Kind]int{},
-			func() { left = len(m.Stranded(fences, lost)) }}
+		w := &batchWatcher{ShardClient: h.dispatcher.client, round: map[grid.Kind]int{}, peak: map[grid.Kind]int{},
+			onSweep: func() { left = len(m.Stranded(fences, lost)) }}
 		h.dispatcher.client = w
 		sessions := func(after time.Duration) int64 {
 			time.Sleep(after)
@@ -74,14 +85,14 @@ func TestADeadNodeIsCleanedUpInBatches(t *testing.T) {
 		if n := sessions(grace - time.Second); n != lost+kept {
 			t.Errorf("%d sessions within the grace period, want %d", n, lost+kept)
 		}
-		if w.peak[session.KindDetach] != sweepBatch || left != lost%sweepBatch {
-			t.Errorf("detached %d sessions at once, and the last command %d", w.peak[session.KindDetach], left)
+		if w.most(session.KindDetach) != sweepBatch || left != lost%sweepBatch {
+			t.Errorf("detached %d sessions at once, and the last command %d", w.most(session.KindDetach), left)
 		}
 		if n := len(m.Stranded(fences, lost)); n > 0 || !m.Fences().Dead(grid.OriginOf(2, 1)) {
 			t.Errorf("%d sessions are still attached, and the fences are %v", n, m.Fences())
 		}
-		if n := sessions(2 * time.Second); n != kept || w.peak[slot.KindDue] != dueBatch {
-			t.Errorf("%d sessions remain, want %d; %d timers fired at once", n, kept, w.peak[slot.KindDue])
+		if n := sessions(2 * time.Second); n != kept || w.most(slot.KindDue) != dueBatch {
+			t.Errorf("%d sessions remain, want %d; %d timers fired at once", n, kept, w.most(slot.KindDue))
 		}
 	})
 }
