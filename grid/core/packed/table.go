@@ -131,7 +131,7 @@ func (t *Table) Delete(key string) (old string) {
 // Append adds a row that sorts after all others. It is faster than Set, and leaves no free space
 // except in the last page. Call Trim after the last row.
 func (t *Table) Append(key, value string) {
-	if invariant.Enabled && t.Seek(key) != "" {
+	if invariant.Enabled && t.Seek(key+value) != "" {
 		panic("packed: Append of a row that does not sort last")
 	}
 	length := len(key) + len(value)
