@@ -69,9 +69,6 @@ func TestMissingValkeyIsReported(t *testing.T) {
 
 func TestValkeyRunsWithAndWithoutThreads(t *testing.T) {
 	_, err := exec.LookPath("valkey-server")
-	if _, noInstaller := exec.LookPath("micromamba"); err != nil && noInstaller != nil {
-		t.Skip(err)
-	}
 	needs.Met(t, err)
 	r := startBeside(t, "valkey-server")
 	if len(r.Notes) != 0 || len(r.Peers) != 3 ||
