@@ -20,6 +20,7 @@ func TestServerMovesAPlayer(t *testing.T) {
 	player.hears(lobby, "welcome")
 	studio.done(studio.send(session.KindLeave, 0,
 		unnumbered(&session.LeaveRequest{User: player.welcome.User, Key: lobby})))
+	s.shards.wait() // the reply may overtake the push that tells the player's gateway
 	studio.done(studio.say(lobby, "he is gone"))
 	player.hearsNothing()
 }
