@@ -77,10 +77,8 @@ func (x *tx) indexNew(s *shape, rows []*record.Row) error {
 		}
 	}
 	slices.SortFunc(keys, bytes.Compare)
-	for _, key := range keys {
-		if err := x.batch.Set(key, nil, nil); err != nil {
-			return x.Fail(fmt.Errorf("index the table %s: %w", s.Name, err))
-		}
+	if err := x.setEntries(s, keys); err != nil {
+		return x.Fail(fmt.Errorf("index the table %s: %w", s.Name, err))
 	}
 	return nil
 }

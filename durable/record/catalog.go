@@ -155,7 +155,9 @@ func (c *catalog) others(all *shapes) error {
 		if err != nil {
 			return disk.Corrupt("the catalog of the record tables", err.Error())
 		}
-		all.set(c.shape(t, entry.id, t.Latest()))
+		s := c.shape(t, entry.id, t.Latest())
+		s.coarse = endsInNumber(t) // the catalog does not record which tables are bulk tables
+		all.set(s)
 	}
 	return nil
 }

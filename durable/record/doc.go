@@ -57,6 +57,10 @@
 //	doc      the document, to the end of the value
 //	number   the last synced transaction, 8 bytes; follows that transaction in Pebble's log
 //
+// From feature level 4, the index of a bulk table whose key ends in a number also has block entries
+// (blocks.go). The key of one lacks the last byte, and its value is the byte 1. A table must
+// therefore stay a bulk table.
+//
 // The high-water mark file holds "thrgrecs" followed by a value in the same format as the value of
 // the key T. Its checksum uses "thrgrecs" as the key. The file is overwritten in place after each
 // sync but is not synced itself, so a power loss can leave an older or invalid mark. An invalid
@@ -74,7 +78,8 @@
 //
 //	I1  Pebble's log holds whole transactions in order. A crash leaves a prefix that
 //	    includes every acknowledged transaction.
-//	I2  A row has exactly one entry in each complete index, written in its transaction.
+//	I2  A row has exactly one entry in each complete index, or is covered by a block entry,
+//	    written in its transaction. Every entry refers to a row.
 //	I3  A table opens only if its stored schema matches one of its versions. Nothing that
 //	    needs a feature level is stored before that level is raised.
 //	I4  The high-water mark covers only transactions that are on disk. It covers all

@@ -37,7 +37,7 @@ type Stored struct {
 	Rows    uint64   // intact rows
 	Damaged uint64   // corrupt rows
 	Bytes   int64    // stored size of all rows
-	Indexed []uint64 // number of entries in each index
+	Indexed []uint64 // number of rows in each index
 }
 
 // Found is a row that an Inspection has read.
@@ -124,19 +124,46 @@ func (x *Inspection) read() error {
 		count.Rows++
 		return nil
 	})
-	x.scan(indexPrefix, func(key, _ []byte) error {
+	coarse := map[*Stored]bool{}
+	x.scan(indexPrefix, func(key, value []byte) error {
 		_, count, err := x.tableOf(key, indexHeadBytes)
 		if err != nil {
 			return err
 		}
 		if at := int(key[indexHeadBytes-1]); at < len(count.Indexed) {
-			count.Indexed[at]++
+			if count.Indexed[at]++; len(value) > 0 {
+				coarse[count] = true
+			}
 			return nil
 		}
 		return unknownKey(key)
 	})
+	for t := range coarse {
+		x.countCovered(t)
+	}
 	x.compare()
 	return nil
+}
+
+// countCovered counts the rows that each index covers, for a table with block entries.
+func (x *Inspection) countCovered(t *Stored) {
+	clear(t.Indexed)
+	x.Rows(t, func(f Found) bool {
+		for at := range t.Indexed {
+			covered := f.Row == nil // a damaged row has been reported
+			if !covered {
+				entry := x.shapes[t.Number].appendIndexKey(nil, at, f.Row)
+				// The scan of the indexes has reported any read error.
+				if covered, _ = hasKey(x.pebble.DB, blockOf(entry)); !covered {
+					covered, _ = hasKey(x.pebble.DB, entry)
+				}
+			}
+			if covered {
+				t.Indexed[at]++
+			}
+		}
+		return true
+	})
 }
 
 // compare checks that each fully built index has as many entries as its table has rows (invariant

@@ -33,11 +33,13 @@ type shape struct {
 	written int // number of non-key columns written
 	kept    int // number of indexes that writes update, including any still being built
 	built   int // number of complete, readable indexes
+
+	coarse bool // the indexes may hold block entries; see blocks.go
 }
 
 // newShape returns the storage layout of a table version whose indexes are all built.
 func newShape(t *record.Table, id uint32, version int) *shape {
-	s := &shape{Table: t, id: id, whole: t, version: version}
+	s := &shape{Table: t, id: id, whole: t, version: version, coarse: t.Bulk && endsInNumber(t)}
 	at := t.At(version)
 	s.written, s.kept, s.built = len(at.Columns), len(at.Indexes), len(at.Indexes)
 	for i := range t.Indexes {

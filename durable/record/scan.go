@@ -27,7 +27,9 @@ func (x *tx) Scan(t *record.Table, r record.Range) (page record.Page, err error)
 		return page, nil
 	}
 	var o pebble.IterOptions
-	o.LowerBound, o.UpperBound = s.bounds(b)
+	if o.LowerBound, o.UpperBound = s.bounds(b); s.coarse && b.Index != record.ByKey {
+		o.LowerBound = s.blockStart(b, o.LowerBound)
+	}
 	from, err := x.reader(s)
 	if err != nil {
 		return page, err
@@ -52,6 +54,8 @@ func (x *tx) Scan(t *record.Table, r record.Range) (page record.Page, err error)
 	}
 	if first(); b.Index == record.ByKey {
 		err = x.scanRows(s, it, step, add)
+	} else if s.coarse {
+		err = x.scanCoarse(s, it, &r, b, add)
 	} else {
 		err = x.scanIndex(s, b.Index, copyKeys(it, step, r.Limit+1), add)
 	}

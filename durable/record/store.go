@@ -28,6 +28,7 @@ type Store struct {
 	pebble   *pebble.DB
 	formats  disk.Formats
 	raising  chan struct{} // serializes calls to Raise
+	level    atomic.Uint64 // the highest feature level passed to Raise
 	stalls   *disk.Stalls
 	mark     *mark                  // the high-water mark file; nil until opened
 	shapes   atomic.Pointer[shapes] // table layouts; replaced only under the write lock
@@ -124,7 +125,8 @@ func (s *Store) write(
 	defer func() { <-s.writing }()
 	seen = s.syncs.begun.Load()
 	x := &tx{Attempt: record.NewAttempt(ctx), store: s, shapes: s.shapes.Load(),
-		from: s.pebble, batch: s.pebble.NewBatch(), scratch: s.scratch}
+		from: s.pebble, scratch: s.scratch,
+		batch: s.pebble.NewBatch(pebble.WithMaxRetainedSizeBytes(batchBytesKept))}
 	defer x.release()
 	if err := x.Begin(); err != nil {
 		return seen, false, err

@@ -28,7 +28,11 @@ type tx struct {
 type scratch struct{ key, value []byte }
 
 // scratchBytesMax is the largest scratch buffer that is kept.
-const scratchBytesMax = 64 << 10
+const scratchBytesMax = 512 << 10
+
+// batchBytesKept is the largest write batch whose memory is reused. It is above Pebble's default,
+// so that the chat archive's transactions fit.
+const batchBytesKept = 4 << 20
 
 func (s scratch) small() scratch {
 	if cap(s.key) > scratchBytesMax || cap(s.value) > scratchBytesMax {
@@ -298,7 +302,7 @@ func (x *tx) reindex(s *shape, old, r *record.Row) error {
 		}
 		var err error
 		if old != nil {
-			err = x.batch.Delete(x.key, nil)
+			err = x.deleteEntry(s, i, x.key)
 		}
 		if r != nil {
 			err = errors.Join(err, x.batch.Set(x.value, nil, nil))

@@ -97,4 +97,12 @@ func senders(t *testing.T, reopen Reopen) {
 		t.Errorf("exporting and deleting 10 messages read %d rows, want 30", rows)
 	}
 	a.expect(1, 1500)
+
+	a.open(4, history.Table, history.Revisions) // the embedded store now writes block entries
+	a.say(1, 300)
+	a.say(2, 250)
+	a.expect(1, 1800)
+	a.must(a.DeleteUser(t.Context(), grid.ID{1}))
+	a.expect(1, 0)
+	a.expect(2, 250)
 }
