@@ -20,7 +20,7 @@ const (
 	aboutHeartbeat subject = 3  // a heartbeat: [3, heartbeat]
 	aboutLastSeen  subject = 4  // request the age of each node's last heartbeat: [4]
 	aboutTransfer  subject = 5  // transfer leadership: [5, group, leader's term, new leader]
-	aboutStatus    subject = 6  // request the node's status: [6, whether to compute digests]
+	aboutStatus    subject = 6  // request the node's status: [6, compute digests?, omit sizes?]
 	aboutInventory subject = 7  // list the node's replicas for a forced recovery: [7]
 	aboutRecovery  subject = 8  // ask the node to join a forced recovery: [8, plan]
 	aboutAddress   subject = 9  // the node's number and address: [9]

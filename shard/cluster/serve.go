@@ -40,7 +40,7 @@ func (n *Node) take(from grid.Origin, body []byte, answer func([]byte)) {
 		if in.Bool() {
 			n.markLed()
 		}
-		answer(done(n.status()))
+		answer(done(n.status(more >= 2 && in.Bool())))
 	case about == aboutTransfer && more >= 3:
 		n.takeTransfer(&in, answer)
 	case about == aboutInventory:

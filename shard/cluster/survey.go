@@ -55,8 +55,8 @@ const (
 // status encodes this node's reply to a survey, which NodeStatus.decode reads. In order, it holds
 // the program version, a heartbeat, each replica's digest, whether disk and memory are full, each
 // replica's size, the database's ID, whether the database is down, the fingerprints of the
-// node's secrets, and whether it is finishing.
-func (n *Node) status() []byte {
+// node's secrets, and whether it is finishing. A quick survey gets no sizes.
+func (n *Node) status(quick bool) []byte {
 	b := pack.AppendString(pack.AppendArray(nil, statusFields+7), n.options.Version)
 	s := n.heartbeat()
 	b = pack.AppendArray(s.append(b), 2*len(s.replicas))
@@ -67,6 +67,9 @@ func (n *Node) status() []byte {
 	var disk, memory bool
 	if n.options.Full != nil {
 		disk, memory = n.options.Full()
+	}
+	if quick {
+		s.replicas = nil
 	}
 	b = pack.AppendArray(pack.AppendBool(pack.AppendBool(b, disk), memory), len(s.replicas))
 	for i := range s.replicas {
@@ -144,6 +147,16 @@ func (s *heartbeat) decodeBytes(in *pack.Cursor) {
 // Survey requests the status of all nodes, waiting up to surveyTimeout. If mark is set, all
 // replicas start computing a digest, which a later survey returns.
 func (n *Node) Survey(ctx context.Context, mark bool) (*Survey, error) {
+	return n.survey(ctx, mark, false)
+}
+
+// QuickSurvey is like Survey, but leaves out the replicas' sizes, for which every node would visit
+// all its slots. Use it for polling.
+func (n *Node) QuickSurvey(ctx context.Context) (*Survey, error) {
+	return n.survey(ctx, false, true)
+}
+
+func (n *Node) survey(ctx context.Context, mark, quick bool) (*Survey, error) {
 	t := n.meta.Topology()
 	if t.Version == 0 {
 		return nil, fault.New(fault.Unavailable,
@@ -163,7 +176,7 @@ func (n *Node) Survey(ctx context.Context, mark bool) (*Survey, error) {
 		said NodeStatus
 	}
 	answers := make(chan answer, len(t.Nodes))
-	question := pack.AppendBool(appendSubject(nil, aboutStatus, 1), mark)
+	question := pack.AppendBool(pack.AppendBool(appendSubject(nil, aboutStatus, 2), mark), quick)
 	for i := range t.Nodes {
 		node := t.Nodes[i].Number
 		s.Nodes[node] = &NodeStatus{Silent: -1}

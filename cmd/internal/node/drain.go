@@ -98,7 +98,7 @@ func (n *Node) drain(ctx context.Context) {
 // whole cluster is stopped, the idle nodes would otherwise take the majority from the busy ones.
 func (n *Node) awaitStoppingPeers(ctx context.Context) {
 	for finishing := true; finishing; {
-		survey, err := n.core.Cluster.Survey(ctx, false)
+		survey, err := n.core.Cluster.QuickSurvey(ctx)
 		if err != nil {
 			return
 		}

@@ -28,7 +28,7 @@ type standing struct {
 func (n *Node) watchStanding(ctx context.Context) {
 	var before *admin.Cluster
 	for pause := compareCatchingUp; ; {
-		if survey, err := n.core.Cluster.Survey(ctx, false); err == nil {
+		if survey, err := n.core.Cluster.QuickSurvey(ctx); err == nil {
 			now := clusterOf(survey, false)
 			s := standing{laggingReplica(cmp.Or(before, now), now), allFull(now.Nodes)}
 			if pause == compareCatchingUp {
