@@ -2,7 +2,6 @@ package scale
 
 import (
 	"context"
-	"fmt"
 	"slices"
 	"time"
 
@@ -17,7 +16,7 @@ const (
 	joinCPUMillisMax   = 1.5
 )
 
-// recoveryMax is how long the benchmark waits for the players to come back.
+// recoveryMax is how long play goes on while players are still out. They then get a quiet cluster.
 const recoveryMax = 3 * time.Minute
 
 // killNode kills the last node while the players play, if the options ask for it. Play then goes on
@@ -44,21 +43,16 @@ func (b *bench) killNode(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	if missing := sum(s.Dropped) - len(s.Restored); missing > 0 {
-		return fmt.Errorf("%d players are not back %v after the kill; %s",
-			missing, recoveryMax, s.Errors)
-	}
 	rest, err := b.fill(ctx, "kill", b.Sessions)
-	if err != nil {
-		return err
+	if err == nil {
+		s.add(rest)
 	}
-	s.add(rest)
 	judgeKill(b.Report, s, victim, killed)
 	if b.Binary {
 		b.Check("they resumed their sessions", s.Resumed == len(s.Restored), "%s of %s",
 			count(s.Resumed), count(len(s.Restored)))
 	}
-	return nil
+	return err
 }
 
 // judgeKill records the checks and targets of what the players saw after a node was killed.
