@@ -25,6 +25,10 @@ func (c *http2Conn) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		c.running.Add(1)
 		defer c.running.Add(-1)
 		c.post()
+		if !h.awaitTurn(r) {
+			h.shed(fault.Unavailable, tooSaturated)
+			break
+		}
 		s.http.input.release(&h.input)
 		s.options.HTTP.Handle(h.Exchange)
 	}

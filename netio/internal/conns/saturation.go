@@ -1,6 +1,8 @@
 package conns
 
 import (
+	"context"
+	"net/http"
 	"strings"
 	"time"
 
@@ -72,16 +74,40 @@ func (p *Pacer) adapt(saturated bool, least int) {
 	p.used = 0
 }
 
+func isLogin(path string) bool {
+	return strings.HasPrefix(path, loginPath) || strings.HasPrefix(path, grpcPath+"Authenticate")
+}
+
 // dispatch passes a request to its handler's goroutine. A login may have to wait for its turn.
 func (h *httpConn) dispatch() {
 	l := h.conn.loop
 	h.ready = time.Now()
-	if strings.HasPrefix(h.Request.URL.Path, loginPath) &&
-		(len(l.http.logins) > 0 || !l.http.loginPace.Allow()) {
+	if isLogin(h.Request.URL.Path) && (len(l.http.logins) > 0 || !l.http.loginPace.Allow()) {
 		l.http.logins = append(l.http.logins, h)
 		return
 	}
 	l.runner.add(h)
+}
+
+// awaitTurn blocks an HTTP/2 login while the loop limits logins. It reports whether the request may
+// start.
+func (h *httpConn) awaitTurn(r *http.Request) bool {
+	l := h.conn.loop
+	if !l.http.loginsPaced.Load() || !isLogin(r.URL.Path) {
+		return true
+	}
+	ctx, cancel := context.WithTimeout(r.Context(), httpWaitMax)
+	defer cancel()
+	waiter := &httpConn{conn: h.conn, ready: time.Now(), turn: make(chan struct{})}
+	l.Inbox.Lock()
+	l.Inbox.logins = append(l.Inbox.logins, waiter)
+	l.Inbox.Unlock()
+	select {
+	case <-waiter.turn:
+		return true
+	case <-ctx.Done():
+		return false
+	}
 }
 
 // expired reports whether a request has waited too long to start.
@@ -91,15 +117,23 @@ func (h *httpConn) expired() bool { return time.Since(h.ready) > httpWaitMax }
 // lost their connection take no turn.
 func (l *Loop) startLogins() {
 	l.http.loginPace.Tick(l)
+	l.http.loginsPaced.Store(l.http.loginPace.limit > 0)
+	l.Inbox.Lock()
+	l.http.logins, l.Inbox.logins = append(l.http.logins, l.Inbox.logins...), nil
+	l.Inbox.Unlock()
 	for ; len(l.http.logins) > 0; l.http.logins = l.http.logins[1:] {
-		switch h := l.http.logins[0]; {
-		case h.conn.State == Gone || h.expired():
+		h := l.http.logins[0]
+		switch gone := h.conn.State == Gone || h.expired(); {
+		case gone && h.turn != nil: // awaitTurn gives up by itself
+		case gone:
 			h.shed(fault.Unavailable, tooSaturated)
 			l.http.handled = append(l.http.handled, h)
-		case l.http.loginPace.Allow():
-			l.runner.add(h)
-		default:
+		case !l.http.loginPace.Allow():
 			return
+		case h.turn != nil:
+			close(h.turn)
+		default:
+			l.runner.add(h)
 		}
 		l.http.logins[0] = nil
 	}

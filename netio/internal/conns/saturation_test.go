@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"net"
 	"net/http"
+	"net/http/httptest"
 	"sync/atomic"
 	"testing"
 	"testing/synctest"
@@ -39,7 +40,7 @@ func newBusyLoop(t *testing.T) *busyLoop {
 	l.Loop, _ = newFakeLoop(t)
 	synctest.Wait() // the loop's own ticker keeps its long period
 	l.server.options.HelloTimeout = 10 * time.Second
-	l.server.options.HTTP = httpserver.New(httpserver.Options{Paths: []string{"/v2/"},
+	l.server.options.HTTP = httpserver.New(httpserver.Options{Paths: []string{"/v2/", grpcPath},
 		Handler: http.HandlerFunc(func(http.ResponseWriter, *http.Request) { l.handled.Add(1) })})
 	return l
 }
@@ -91,6 +92,34 @@ func TestSaturatedLoopDelaysOnlyLogins(t *testing.T) {
 			if !bytes.HasPrefix(c.Got, []byte("HTTP/1.1 200")) && i != 2*perTick {
 				t.Errorf("request %d got %q", i, c.Got)
 			}
+		}
+	})
+}
+
+func TestSaturatedLoopDelaysHTTP2Logins(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		l := newBusyLoop(t)
+		c := &http2Conn{conn: &Conn{loop: l.Loop, State: HTTP}}
+		c.client = &net.TCPAddr{IP: net.IPv4(127, 0, 0, 1)}
+		l.saturate()
+		var refused atomic.Int64
+		for range 3 * perTick {
+			for _, path := range []string{loginPath + "device", grpcPath + "AuthenticateDevice", "/v2/storage"} {
+				go func() {
+					w := httptest.NewRecorder()
+					if c.ServeHTTP(w, httptest.NewRequest("POST", path, nil)); w.Code == http.StatusServiceUnavailable {
+						refused.Add(1)
+					}
+				}()
+			}
+		}
+		synctest.Wait()
+		if n := l.tickLate(2 * lagMax); n != 4*perTick {
+			t.Errorf("%d requests ran, want all %d saves and %d logins", n, 3*perTick, perTick)
+		}
+		time.Sleep(httpWaitMax + 1)
+		if n := l.tickLate(0); n != 0 || refused.Load() != 5*perTick {
+			t.Errorf("%d expired logins ran and %d were refused, want 0 and %d", n, refused.Load(), 5*perTick)
 		}
 	})
 }
