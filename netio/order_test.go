@@ -122,12 +122,13 @@ func TestARefusalIsNotLost(t *testing.T) {
 	})
 }
 
-// Stream members get KindMissed when a direct or stream push is dropped for lack of space.
+// Only its recipients get KindMissed when a direct or stream push is dropped for lack of space.
 func TestMissedForWantOfRoom(t *testing.T) {
 	s := serve(t, func(o *Options) { o.Loops = 1 })
 	p, blocker := s.login(), s.login()
 	lobby := roomKey("lobby")
 	p.track(lobby)
+	blocker.track(roomKey("elsewhere"))
 	to := grid.Address{Origin: s.shards.Origin(), Conn: firstConn}
 	large := string(make([]byte, 1<<20))
 	for _, fill := range []func(){
@@ -151,9 +152,9 @@ func TestMissedForWantOfRoom(t *testing.T) {
 			p.hearsNothing()
 			blocker.works()
 		}
-		for _, f := range p.pushed {
+		for _, f := range append(p.pushed, blocker.pushed...) {
 			if f.Kind == wire.KindMissed {
-				t.Error("KindMissed came twice")
+				t.Error("KindMissed came twice, or reached a client that had missed nothing")
 			}
 		}
 	}

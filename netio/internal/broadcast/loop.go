@@ -53,6 +53,8 @@ type Loop struct {
 	pushesDone    uint64       // total pushes handled
 	pushesAfter   uint64       // how many result batches to handle before any push in l.queue
 
+	missed map[uint64]bool // taken from queue.missed; nil once that is empty too
+
 	parts    []part        // this loop's share of active batches, oldest first
 	targets  []*conns.Conn // reusable buffer for a broadcast's recipient list
 	links    []link        // the nodes of all connections' write lists
@@ -76,6 +78,7 @@ func (l *Loop) Init(f *FanOut, s *conns.Server, e gnet.EventLoop, c conns.Handle
 func (l *Loop) HandleQueue() {
 	l.takeQueue()
 	l.handleQueue(outcomesTurn, pushesTurn)
+	l.missSome()
 	l.deliverSome()
 }
 
@@ -91,7 +94,7 @@ func (l *Loop) Broadcast() {
 // HasMore reports whether work remains for the loop's next iteration.
 func (l *Loop) HasMore() bool {
 	return len(l.backlog) > 0 || len(l.pushes) > 0 || l.pushesAfter != never || len(l.parts) > 0 ||
-		len(l.deliveries) > 0 || !l.missing.Done()
+		len(l.deliveries) > 0 || l.missed != nil || !l.missing.Done()
 }
 
 // End unsubscribes a connection from all streams and users, and discards its pending pushes.

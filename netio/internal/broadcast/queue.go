@@ -5,6 +5,7 @@ import (
 
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/session"
+	"github.com/thronggrid/throng/netio/internal/conns"
 )
 
 // queue holds a loop's input from the shards. The Inbox mutex guards it.
@@ -18,7 +19,8 @@ type queue struct {
 	broadcasts []*batch     // batches to write
 	deliveries []*delivery  // output of the follow.Tracker
 	joining    bool         // a queued command result or push may add a subscription
-	missed     bool         // a push was dropped because the queue was full
+
+	missed map[uint64]bool // connections whose pushes were dropped because the queue was full
 }
 
 // Deliver queues command results for the loop, or releases them if the loop has stopped. It is a
@@ -90,7 +92,10 @@ func (l *Loop) enqueuePush(p *grid.Push, body []byte) bool {
 	from := uint32(len(l.queue.pushBytes))
 	full := len(l.queue.pushes) >= QueuedPushesMax || int(from)+len(body) > PendingBytesMax
 	if full && !movesSession(p.Kind) {
-		l.queue.missed = true
+		if l.queue.missed == nil {
+			l.queue.missed = make(map[uint64]bool)
+		}
+		l.queue.missed[p.To.Conn] = true
 		return true
 	}
 	l.queue.pushed++
@@ -136,11 +141,25 @@ func (l *Loop) takeQueue() {
 	}
 	l.queue.broadcasts = l.queue.broadcasts[:0]
 	l.deliveries, l.queue.deliveries = append(l.deliveries, l.queue.deliveries...), nil
-	missed := l.queue.missed
-	l.queue.missed = false
+	if len(l.missed) == 0 {
+		l.missed, l.queue.missed = l.queue.missed, nil
+	}
 	l.Inbox.Unlock()
-	if missed {
-		l.missing.Start(&l.Loop)
+}
+
+// missSome notifies some of the connections whose pushes did not fit into the queue.
+func (l *Loop) missSome() {
+	left := pushesTurn
+	for number := range l.missed {
+		if k := l.Find(number); k != nil && k.State == conns.Greeting {
+			k.MissEarly()
+		} else if k != nil {
+			k.Miss()
+		}
+		delete(l.missed, number)
+		if left--; left == 0 {
+			return
+		}
 	}
 }
 

@@ -138,18 +138,19 @@ func TestClosedConnectionEntersNoRoom(t *testing.T) {
 	}
 }
 
-// When a loop's queue has overflowed, it notifies all subscribers of the loss, over several turns.
+// When a loop's queue has overflowed, it notifies the recipients of the lost pushes, over several turns.
 func TestLossIsReportedInSteps(t *testing.T) {
-	const many = 1000
+	const many = 3 * pushesTurn
 	l, members := aLoop(t, many)
+	l.Enter(members[0], streamKey(1))
+	tooLarge := make([]byte, PendingBytesMax+1)
 	for _, k := range members[1:] {
-		l.Enter(k, streamKey(1))
+		l.enqueuePush(&grid.Push{To: grid.Address{Conn: k.Number()}}, tooLarge)
 	}
-	l.queue.missed = true
-	l.HandleQueue()
 	turns := 0
-	for ; l.HasMore(); turns++ {
-		l.Broadcast()
+	for more := true; more; more = l.HasMore() {
+		l.HandleQueue()
+		turns++
 	}
 	for i, k := range members {
 		if k.Is(conns.Missed) != (i > 0) {
