@@ -17,7 +17,7 @@ const (
 	// The limit starts at windowStart. Each session that opens within openTarget raises it by one,
 	// and each slower session lowers it by one, down to windowMin.
 	windowStart = 16
-	windowMin   = 2
+	windowMin   = 4
 	openTarget  = 200 * time.Millisecond
 	// The limit is never below the loop's connection count divided by connectionsPerOpen. A large
 	// node can then keep up with its normal login rate, even while garbage collection slows it
@@ -78,16 +78,14 @@ type queuedOpen struct {
 var errOpensQueued = fault.New(fault.ResourceExhausted,
 	"too many players are connecting at once: connect again later")
 
-// admit opens a session for an authenticated connection, or queues the connection. It refuses the
-// connection at once if the queue is too slow. Backends never wait.
+// admit opens a session for an authenticated connection, or queues the connection. It queues even
+// behind a long wait, because a refused client would only come back sooner. Backends never wait.
 func (l *Loop) admit(k *Client, user grid.ID) {
 	switch now := time.Duration(l.Nanos()); {
 	case k.Is(conns.IsServer):
 		l.openAs(k, user)
 	case len(l.queued) == 0 && l.mayOpen():
 		l.openCounted(k, user, now)
-	case len(l.queued) > 0 && now-l.queued[0].since > l.server.options.HelloTimeout/2:
-		l.refuseHello(k, errOpensQueued)
 	default:
 		l.queued = append(l.queued, queuedOpen{k.Number(), user, now})
 	}
