@@ -2,6 +2,7 @@ package presence
 
 import (
 	"math"
+	"strings"
 
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/pack"
@@ -35,9 +36,16 @@ type CountReply struct {
 	Count int `codec:"size"`
 }
 
-// readMember reads one member of a stream. The known argument is the number of required fields: 3
-// if a status is included, otherwise 2.
-func readMember(in *pack.Cursor, known int) (m Member, err error) {
+// readMember is like ViewMember, but copies the member's strings.
+func readMember(in *pack.Cursor, known int) (Member, error) {
+	m, err := ViewMember(in, known)
+	m.Status, m.Names, m.Was = strings.Clone(m.Status), m.Names.Clone(), strings.Clone(m.Was)
+	return m, err
+}
+
+// ViewMember reads one member of a stream, whose strings alias the input. The known argument is the
+// number of required fields: 3 if a status is included, otherwise 2.
+func ViewMember(in *pack.Cursor, known int) (m Member, err error) {
 	more := in.Fields(known)
 	if m.Session, err = grid.ReadSession(in); err != nil {
 		return m, err
@@ -46,10 +54,10 @@ func readMember(in *pack.Cursor, known int) (m Member, err error) {
 		return m, err
 	}
 	if known > 2 {
-		m.Status = string(in.String())
+		m.Status = pack.View(in.String())
 	}
 	names, was, more := readEnd(in, more)
-	m.Names, m.Was = names.Clone(), string(was)
+	m.Names, m.Was = names, pack.View(was)
 	return m, in.End(more)
 }
 

@@ -4,6 +4,8 @@ import (
 	"net/netip"
 	"sync"
 	"sync/atomic"
+
+	"github.com/thronggrid/throng/grid/core/arena"
 )
 
 const (
@@ -13,8 +15,6 @@ const (
 
 	shards = 64
 	swept  = 4 // buckets examined for eviction per insertion
-
-	bucketsPerPage = 256
 )
 
 // Key identifies a bucket: a user id or a network address.
@@ -36,7 +36,7 @@ func Network(from netip.Addr) Key {
 type Bucket struct {
 	full    atomic.Int64
 	holders int32  // number of unreleased Hold calls; guarded by the shard's mutex
-	at      uint32 // position in the shard's pages
+	at      uint32 // index in the shard's arena
 }
 
 // Take atomically charges one request to the bucket. See Limit.Take for the results.
@@ -54,36 +54,28 @@ func (b *Bucket) Take(l *Limit, now int64) (after, over int64) {
 // holds its bucket while it is open, so that its requests need no lock.
 type Buckets struct{ shards [shards]shard }
 
-// shard stores its buckets in pages without pointers, so that the garbage collector has no object
-// to mark per user. A page never moves, because connections refer to their buckets directly.
+// shard stores its buckets in an arena, so that the garbage collector has no object to mark per
+// user. Connections refer to their buckets directly.
 type shard struct {
 	sync.Mutex
-	byKey   map[Key]uint32 // positions in pages
-	pages   []*[bucketsPerPage]Bucket
-	free    []uint32 // positions of dropped buckets
-	resting int      // number of buckets that no connection is using
+	byKey   map[Key]uint32 // indexes in buckets
+	buckets arena.Arena[Bucket]
+	resting int // number of buckets that no connection is using
 }
 
-func (s *shard) bucket(at uint32) *Bucket { return &s.pages[at/bucketsPerPage][at%bucketsPerPage] }
-
-// add creates a full bucket and returns its position.
+// add creates a full bucket and returns its index.
 func (s *shard) add(k Key) uint32 {
-	at := uint32(len(s.byKey))
-	if n := len(s.free); n > 0 {
-		at, s.free = s.free[n-1], s.free[:n-1]
-	} else if at%bucketsPerPage == 0 {
-		s.pages = append(s.pages, new([bucketsPerPage]Bucket))
-	}
+	at := s.buckets.Add()
 	if s.byKey == nil {
 		s.byKey = make(map[Key]uint32)
 	}
-	s.byKey[k], *s.bucket(at) = at, Bucket{at: at}
+	s.byKey[k], *s.buckets.At(at) = at, Bucket{at: at}
 	return at
 }
 
 func (s *shard) drop(k Key, b *Bucket) {
 	delete(s.byKey, k)
-	s.free = append(s.free, b.at)
+	s.buckets.Free(b.at)
 }
 
 func (t *Buckets) shard(k Key) *shard { return &t.shards[(k[7]^k[15])%shards] }
@@ -102,7 +94,7 @@ func (s *shard) hold(k Key, now int64) *Bucket {
 		s.sweep(now)
 		at = s.add(k)
 	}
-	b := s.bucket(at)
+	b := s.buckets.At(at)
 	if found && b.holders == 0 {
 		s.resting--
 	}
@@ -158,7 +150,7 @@ func (t *Buckets) Refund(k Key, l *Limit) {
 	s.Lock()
 	defer s.Unlock()
 	if at, found := s.byKey[k]; found {
-		s.bucket(at).full.Add(-l.interval)
+		s.buckets.At(at).full.Add(-l.interval)
 	}
 }
 
@@ -170,7 +162,7 @@ func (s *shard) sweep(now int64) {
 	}
 	looked := 0
 	for k, at := range s.byKey {
-		b := s.bucket(at)
+		b := s.buckets.At(at)
 		full := b.full.Load() <= now || s.resting > RestingMax/shards
 		if b.holders == 0 && full {
 			s.drop(k, b)

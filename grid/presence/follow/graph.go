@@ -13,8 +13,8 @@ import (
 type graph struct {
 	users     table[grid.ID, user]
 	followers table[uint64, follower]
-	edges     arena[edge]
-	sessions  arena[byte]
+	edges     lists[edge]
+	sessions  lists[byte]
 	follows   int
 }
 

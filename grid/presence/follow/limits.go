@@ -22,13 +22,14 @@ const (
 	refreshesTurn = 1024  // stale users refreshed per iteration of Tracker.Run
 	unfollowsTurn = 4096  // follows of closed connections ended per iteration of Tracker.Run
 	scanTurn      = 16384 // cached users checked for lost pushes per iteration of Tracker.Run
+	usersKept     = 512   // a cache that has held more users is released once it is empty
 	bufferKept    = 4096  // lists with a larger capacity are not reused
 
-	// A follow asks most nodes twice, so a busy gateway collects its queries. Each flush adds to a
+	// A follow asks most nodes, so a busy gateway collects its queries. Each flush adds to a
 	// debt, which drains in real time: queryCost per query, but at most flushCostMax. While the
 	// debt exceeds flushBurst, queries wait. A query therefore waits for at most flushCostMax.
 	queryCost    = 4 * time.Millisecond
-	flushCostMax = 50 * time.Millisecond
+	flushCostMax = 100 * time.Millisecond
 	flushBurst   = time.Second
 
 	// rereadsMax limits the reads of stale users from other nodes, both in flight and per
@@ -38,10 +39,10 @@ const (
 	// refreshPause is the interval at which stale users are read again.
 	refreshPause = 50 * time.Millisecond
 	// A follow request polls until pending status changes have arrived. The pause starts at
-	// pendingPause and doubles each time. After pendingRounds pauses, half a second in all, the
-	// request stops waiting.
-	pendingPause  = 2 * time.Millisecond
-	pendingRounds = 8
+	// pendingPause and doubles each time. No pause starts that would end after pendingWaitMax, so
+	// an overloaded cluster, whose replies are slow, is polled less often.
+	pendingPause   = 2 * time.Millisecond
+	pendingWaitMax = 600 * time.Millisecond
 
 	// Status events are rate limited per followed user. Each event adds to the user's debt:
 	// followerCost per follower, but at least eventCost. The debt drains in real time. While it

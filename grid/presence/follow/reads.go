@@ -133,7 +133,7 @@ func (t *Tracker) store(i userID, reply []byte) error {
 	var room [4]presence.Member
 	members := room[:0]
 	for range min(in.Array(), presence.PageMembersMax) {
-		m, err := viewMember(&in)
+		m, err := presence.ViewMember(&in, 3)
 		if err != nil {
 			return err
 		}
@@ -162,14 +162,14 @@ func (t *Tracker) scanSome() {
 		}
 		t.scanSlots, t.lost, t.scanAt = t.lost, slotSet{}, 1
 	}
-	for end := min(t.scanAt+scanTurn, t.users.last); t.scanAt <= end; t.scanAt++ {
+	for end := min(t.scanAt+scanTurn, t.users.last()); t.scanAt <= end; t.scanAt++ {
 		i := t.scanAt
 		if t.users.at(i).id != (grid.ID{}) && t.scanSlots.has(grid.SlotOf(t.keyOf(i))) &&
 			!ignoreLoss {
 			t.markStale(i)
 		}
 	}
-	if t.scanAt > t.users.last {
+	if t.scanAt > t.users.last() {
 		t.scanAt = 0
 	}
 }

@@ -2,6 +2,8 @@ package follow
 
 import (
 	"bytes"
+	"slices"
+	"time"
 
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/fault"
@@ -12,16 +14,19 @@ import (
 // request is a call of Follow that waits for the users' statuses.
 //
 // The reply must include every acknowledged connect and status update, but these reach the status
-// stream slightly after they are acknowledged. A request therefore first polls the users' slots
-// until no change is pending. It then reads the statuses that are not cached.
+// stream slightly after they are acknowledged. A request therefore polls the users' slots until no
+// change is pending. It reads the statuses that are not cached together with its first poll, and
+// reads those that had a pending change again after its last.
 type request struct {
 	conn    uint64
 	users   Users
 	done    func(reply []byte, err error)
 	pending []int // indexes of the users that had a pending change in this round
+	changed []int // the same for the first round; in the end, without those still pending
 	open    int   // unanswered queries of this round
 	round   int
-	cached  int // users[:cached] are known to be in the cache
+	began   int64 // start of the first round, in µs
+	cached  int   // users[:cached] are known to be in the cache
 }
 
 var errReplySize = fault.New(fault.ResourceExhausted,
@@ -94,10 +99,12 @@ func (t *Tracker) evict(i userID) {
 // request causes no further queries.
 func (t *Tracker) isAbandoned(r *request) bool { return t.followers.find(r.conn) == 0 }
 
-// uncached returns the position of a request's n-th user if the request must wait for the first
-// read of that user. Otherwise it returns zero.
-func (t *Tracker) uncached(r *request, n int) userID {
-	if i := t.users.find(r.users[n]); t.users.at(i).version == 0 && !t.isAbandoned(r) {
+// awaited returns the position of a request's n-th user if the request must wait for a read of that
+// user. Otherwise it returns zero.
+func (t *Tracker) awaited(r *request, n int) userID {
+	i := t.users.find(r.users[n])
+	u := t.users.at(i)
+	if (u.version == 0 || u.reading && slices.Contains(r.changed, n)) && !t.isAbandoned(r) {
 		return i
 	}
 	return 0
@@ -108,6 +115,7 @@ func (t *Tracker) startSome() {
 	for n := 0; n < requestsTurn && len(t.queued) > 0 && t.hasRoom(); n++ {
 		r := t.queued[0]
 		t.queued[0], t.queued = nil, t.queued[1:]
+		r.began = t.now
 		t.check(r)
 	}
 }
@@ -129,6 +137,11 @@ func (t *Tracker) check(r *request) {
 	case r.round == 0:
 		for n := range r.users {
 			ask(n)
+			// Stale users go ahead of the others. Any difference follows as an event.
+			i := t.users.find(r.users[n])
+			if u := t.users.at(i); i != 0 && (u.version == 0 || u.stale && !t.isThrottled(i)) {
+				t.startRead(i)
+			}
 		}
 	default:
 		for _, n := range again {
@@ -149,31 +162,30 @@ func (t *Tracker) checked(serial uint64, n int, reply []byte) {
 		return
 	}
 	delete(t.checking, serial)
-	if len(r.pending) > 0 && r.round < pendingRounds {
-		t.postAfter(pendingPause<<r.round, func() { t.check(r) })
+	if r.round == 0 {
+		r.changed = r.pending
+	}
+	pause, waited := pendingPause<<r.round, time.Duration(t.now-r.began)*time.Microsecond
+	if len(r.pending) > 0 && waited+pause <= pendingWaitMax {
+		t.postAfter(pause, func() { t.check(r) })
 		r.round++
 		return
 	}
-	for n := range r.users {
-		if i := t.uncached(r, n); i != 0 {
+	r.changed = slices.DeleteFunc(slices.Clone(r.changed),
+		func(n int) bool { return slices.Contains(r.pending, n) })
+	for _, n := range r.changed {
+		if i := t.users.find(r.users[n]); i != 0 && !t.isThrottled(i) && !t.isAbandoned(r) {
 			t.startRead(i)
-			continue
-		}
-		if i := t.users.find(r.users[n]); t.users.at(i).stale && !t.isThrottled(i) {
-			t.startRead(i) // ahead of the other stale users; any difference follows as an event
-		}
-		if r.cached == n {
-			r.cached++
 		}
 	}
-	t.post(func() { t.advance(r) }) // the changes that were pending may still be in the inbox
+	t.post(func() { t.advance(r) }) // recent changes may still be in the inbox
 }
 
 // advance answers a request if all its users are cached. Otherwise it makes the request wait for
 // the first missing user.
 func (t *Tracker) advance(r *request) {
 	for ; r.cached < len(r.users); r.cached++ {
-		if i := t.uncached(r, r.cached); i != 0 {
+		if i := t.awaited(r, r.cached); i != 0 {
 			w := t.waiting[i]
 			w.requests = append(w.requests, r)
 			t.waiting[i] = w

@@ -44,25 +44,12 @@ func unpackSessions(s []byte, owner grid.ID, out []presence.Member) []presence.M
 	return out
 }
 
-// viewMember decodes a presence.Member with a status. Unlike the decoders of package presence, it
-// does not copy the texts.
-func viewMember(in *pack.Cursor) (m presence.Member, err error) {
-	more := in.Fields(3)
-	if m.Session, err = grid.ReadSession(in); err != nil {
-		return m, err
-	}
-	m.User, err = grid.ReadUser(in)
-	m.Status = pack.View(in.String())
-	m.Names, more = grid.ReadLastNames(in, more)
-	return m, cmp.Or(err, in.End(more))
-}
-
 // viewChange decodes a presence.StatusChange without copying its texts.
 func viewChange(body []byte) (c presence.StatusChange, err error) {
 	in := pack.NewCursor(body)
 	more := in.Fields(3)
 	c.Stamp, c.Visible = in.Int(), in.Bool()
-	c.Member, err = viewMember(&in)
+	c.Member, err = presence.ViewMember(&in, 3)
 	return c, cmp.Or(err, in.End(more))
 }
 

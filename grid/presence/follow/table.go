@@ -1,60 +1,58 @@
 package follow
 
-import "math/bits"
+import (
+	"math/bits"
 
-// The Tracker keeps its per-player state in a table or an arena. Both consist of pages without
+	"github.com/thronggrid/throng/grid/core/arena"
+)
+
+// The Tracker keeps its per-player state in a table or in lists. Both consist of pages without
 // pointers, so the garbage collector does not scan them, and growing never copies their content.
-
-const entriesPerPage = 512
 
 // table is a map that gives each entry a stable four-byte position. Position zero means none, and
 // holds a zero V.
 type table[K comparable, V any] struct {
 	positions map[K]uint32
-	pages     []*[entriesPerPage]V
-	free      []uint32
-	last      uint32 // the highest position ever used
+	values    arena.Arena[V]
 }
 
 func newTable[K comparable, V any]() table[K, V] {
-	return table[K, V]{positions: map[K]uint32{}, pages: []*[entriesPerPage]V{{}}}
+	t := table[K, V]{positions: map[K]uint32{}}
+	t.values.Add()
+	return t
 }
 
 func (t *table[K, V]) len() int          { return len(t.positions) }
 func (t *table[K, V]) find(key K) uint32 { return t.positions[key] }
-func (t *table[K, V]) at(i uint32) *V    { return &t.pages[i/entriesPerPage][i%entriesPerPage] }
+func (t *table[K, V]) at(i uint32) *V    { return t.values.At(i) }
+
+// last returns the highest position ever used.
+func (t *table[K, V]) last() uint32 { return uint32(t.values.Len() - 1) }
 
 // add inserts a key that is not in the table. A reused entry still has its last value.
-func (t *table[K, V]) add(key K) (i uint32) {
-	if n := len(t.free); n > 0 {
-		i, t.free = t.free[n-1], t.free[:n-1]
-	} else {
-		t.last++
-		if i = t.last; int(i/entriesPerPage) == len(t.pages) {
-			t.pages = append(t.pages, new([entriesPerPage]V))
-		}
-	}
+func (t *table[K, V]) add(key K) uint32 {
+	i := t.values.Add()
 	t.positions[key] = i
 	return i
 }
 
 func (t *table[K, V]) remove(key K, i uint32) {
 	delete(t.positions, key)
-	t.free = append(t.free, i)
+	t.values.Free(i)
 }
 
-// arena stores lists of varying length. Each list has a block of the next larger size class, and a
+// lists stores lists of varying length. Each list has a block of the next larger size class, and a
 // freed block is reused for that class only.
-type arena[T any] struct {
+type lists[T any] struct {
 	pages [][]T          // the length of a page is the part that has been handed out
 	free  [4 * 26][]span // by size class; see freeBlocks
 }
 
-// span locates a list in an arena. From the top, it has 24 bits for the page, 16 for the offset in
+// span locates one of the lists. From the top, it has 24 bits for the page, 16 for the offset in
 // the page and 24 for the length. Zero is the empty list.
 type span uint64
 
-// pageElements is the size of an arena's page. A longer list gets its own page.
+// pageElements is the size of a page of lists. A longer list gets its own page.
 const pageElements = 1 << 14
 
 func (s span) len() int { return int(s & (1<<24 - 1)) }
@@ -66,13 +64,13 @@ func blockSize(n int) int {
 }
 
 // freeBlocks returns the free list of a block size, which it finds by the size's top three bits.
-func (a *arena[T]) freeBlocks(size int) *[]span {
+func (a *lists[T]) freeBlocks(size int) *[]span {
 	n := bits.Len(uint(size))
 	return &a.free[4*n+size>>(n-3)&3]
 }
 
 // list returns the elements of a list, which are valid until the list is resized.
-func (a *arena[T]) list(s span) []T {
+func (a *lists[T]) list(s span) []T {
 	if s == 0 {
 		return nil
 	}
@@ -81,7 +79,7 @@ func (a *arena[T]) list(s span) []T {
 
 // resize changes a list's length, and keeps the elements that fit. Added elements have arbitrary
 // values.
-func (a *arena[T]) resize(s *span, n int) {
+func (a *lists[T]) resize(s *span, n int) {
 	old, size := *s, blockSize(n)
 	block := old - span(old.len())
 	if size == blockSize(old.len()) {
@@ -98,7 +96,7 @@ func (a *arena[T]) resize(s *span, n int) {
 	}
 }
 
-func (a *arena[T]) allocate(size int) span {
+func (a *lists[T]) allocate(size int) span {
 	if free := a.freeBlocks(size); len(*free) > 0 {
 		block := (*free)[len(*free)-1]
 		*free = (*free)[:len(*free)-1]

@@ -204,7 +204,7 @@ func (t *Tracker) turn() {
 	t.scanSome()
 	t.startSome()
 	t.flush(t.refreshSome())
-	if t.users.len() == 0 && t.users.last > entriesPerPage { // release the memory
+	if t.users.len() == 0 && t.users.last() > usersKept { // release the memory
 		t.graph, t.due, t.dueLeft, t.scanAt = newGraph(), nil, 0, 0
 	}
 	scans := t.scanAt != 0 || t.lost != (slotSet{})

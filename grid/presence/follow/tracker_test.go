@@ -281,7 +281,7 @@ func TestRereadsArePaced(t *testing.T) {
 
 // TestMessagesPerJoin counts the messages to 11 other nodes while players join, each following 20 uncached users.
 func TestMessagesPerJoin(t *testing.T) {
-	for perSecond, want := range map[int]float64{1: 19, 20: 12, 100: 2.6, 500: 0.6} {
+	for perSecond, want := range map[int]float64{1: 11, 20: 6.5, 100: 1.3, 500: 0.3} {
 		w, joins := newWorld(t), 10*perSecond
 		w.remote = true
 		answered, slowest := 0, int64(0)
@@ -298,14 +298,26 @@ func TestMessagesPerJoin(t *testing.T) {
 			w.release(&w.replies)
 			w.pass(time.Millisecond)
 		}
-		got, limit := float64(w.messages)/float64(joins), 2*flushCostMax+5*time.Millisecond
+		got, limit := float64(w.messages)/float64(joins), flushCostMax+5*time.Millisecond
 		if perSecond == 1 {
-			limit = 2 * time.Millisecond // two round trips
+			limit = time.Millisecond // one round trip
 		}
 		t.Logf("%d joins a second: %.1f messages per join, slowest %d µs", perSecond, got, slowest)
 		if got > want || slowest > limit.Microseconds() {
 			t.Errorf("want at most %v messages and %v", want, limit)
 		}
+	}
+}
+
+// TestSlowClusterIsPolledLess checks that the wait for a pending change is limited in time, not in rounds.
+func TestSlowClusterIsPolledLess(t *testing.T) {
+	w := newWorld(t)
+	w.remote, w.pending = true, true
+	w.follow(1, userN(0))
+	sent := w.messages
+	w.pass(pendingWaitMax)
+	if w.converge(); w.messages != sent || w.views[1] == nil {
+		t.Errorf("%d messages after the first round's %d; the follower sees %v", w.messages, sent, w.views[1])
 	}
 }
 
@@ -321,8 +333,9 @@ func TestClosedConnectionCausesNoQueries(t *testing.T) {
 		}
 		w.follow(2, ann)
 		w.Disconnect(2)
-		if w.converge(); w.messages != 1 || w.Stats().Users != 0 {
-			t.Errorf("pending %v: %d messages, want 1; %+v", pending, w.messages, w.Stats())
+		sent := w.messages
+		if w.converge(); sent == 0 || w.messages != sent || w.Stats().Users != 0 {
+			t.Errorf("pending %v: %d messages, %d before the close; %+v", pending, w.messages, sent, w.Stats())
 		}
 	}
 }
@@ -340,13 +353,13 @@ func TestMassDisconnectIsPaced(t *testing.T) {
 	}
 	c.Disconnect(2000)
 	if c.run(); len(c.edges.pages)+len(c.sessions.pages) != 0 {
-		t.Error("the arenas keep their pages")
+		t.Error("the lists keep their pages")
 	}
 }
 
-// TestArenaKeepsLists compares an arena with slices, and checks that it reuses freed blocks.
-func TestArenaKeepsLists(t *testing.T) {
-	var a arena[int]
+// TestListsKeepsLists compares an arena with slices, and checks that it reuses freed blocks.
+func TestListsKeepsLists(t *testing.T) {
+	var a lists[int]
 	var spans [50]span
 	var want [len(spans)][]int
 	r := rand.New(rand.NewPCG(1, 2))

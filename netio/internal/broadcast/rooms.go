@@ -2,7 +2,7 @@ package broadcast
 
 import (
 	"github.com/thronggrid/throng/grid"
-	"github.com/thronggrid/throng/netio/internal/arena"
+	"github.com/thronggrid/throng/grid/core/arena"
 )
 
 // rooms holds a loop's stream subscriptions, mirroring the state in the users' slots. It belongs to

@@ -1,6 +1,6 @@
 package conns
 
-import "github.com/thronggrid/throng/netio/internal/arena"
+import "github.com/thronggrid/throng/grid/core/arena"
 
 // A connection number encodes the connection's location, so lookups need no map. From high to low,
 // it holds the loop's index (8 bits), a generation that counts reuses of the table row (24 bits)

@@ -15,22 +15,6 @@ import (
 // written straight from the frames, without building the envelope's structs. The output is the same
 // as encoding/json's, which TestDirectJSON checks.
 
-// viewMember reads a presence that has the given number of required fields: 3 with a status, or 2.
-// Its strings alias the input. The caller checks the cursor for an error.
-func viewMember(in *pack.Cursor, known int) (m presence.Member) {
-	more := in.Fields(known)
-	m.Session, _ = grid.ReadSession(in)
-	m.User, _ = grid.ReadUser(in)
-	if known > 2 {
-		m.Status = pack.View(in.String())
-	}
-	if m.Names, more = grid.ReadLastNames(in, more); more > 0 {
-		m.Was, more = pack.View(in.String()), more-1
-	}
-	_ = in.End(more)
-	return m
-}
-
 // appendComma appends a comma, unless an object or array has just begun.
 func appendComma(b []byte) []byte {
 	if last := b[len(b)-1]; last == '{' || last == '[' || last == ':' {
@@ -115,14 +99,14 @@ func appendChanged(text, body []byte) (b []byte, done bool) {
 		start, list, updated := len(b), lists[i], lists[2]
 		b = append(appendComma(b), name...)
 		for range list.Array() {
-			if m := viewMember(&list, 3-i); isStatus {
+			if m, _ := presence.ViewMember(&list, 3-i); isStatus {
 				b = appendStatus(b, &m, [...]string{m.Status, m.Was}[i])
 			} else {
 				b = appendMember(b, &m)
 			}
 		}
 		for n := updated.Array(); isStatus && n > 0; n-- { // a change is a leave and a join
-			m := viewMember(&updated, 3)
+			m, _ := presence.ViewMember(&updated, 3)
 			b = appendStatus(b, &m, [...]string{m.Status, m.Was}[i])
 		}
 		if b = endList(b, start); list.Err() != nil || updated.Err() != nil {
@@ -148,7 +132,7 @@ func appendStatuses(b []byte, in *pack.Cursor) ([]byte, error) {
 		more := in.Fields(2) // a presence.ListReply, up to its members
 		in.Uint()
 		for range in.Array() {
-			m := viewMember(in, 3)
+			m, _ := presence.ViewMember(in, 3)
 			b = appendStatus(b, &m, m.Status)
 		}
 		_ = in.End(more)

@@ -5,7 +5,7 @@
 // valid. It never shrinks. It is not safe for concurrent use.
 package arena
 
-const pageLen = 1024
+const pageLen = 512
 
 // Arena is a list of values whose entries can be freed and reused. The zero value is empty.
 type Arena[T any] struct {
