@@ -129,3 +129,23 @@ func TestBlockEntriesWaitForTheirLevel(t *testing.T) {
 		}
 	}
 }
+
+func TestInspectChecksBlockEntries(t *testing.T) {
+	for name, damage := range map[string]func(s *shape, r *record.Row) []byte{
+		"a lost row":   func(s *shape, r *record.Row) []byte { return s.appendRowKey(nil, r.Key) },
+		"a lost entry": func(s *shape, r *record.Row) []byte { return blockOf(s.appendIndexKey(nil, 0, r)) },
+	} {
+		table, fs := lines(), vfs.NewMem()
+		s := mustOpen(t, testOptions(t, fs, table))
+		must(t, s.Raise(blockLevel))
+		rows := []*record.Row{{Key: uints(1, 1), Columns: uints(1)}, {Key: uints(1, 2), Columns: uints(2)}}
+		must(t, s.Update(t.Context(), func(tx record.Tx) error { return tx.(record.Adder).Add(table, rows...) }))
+		must(t, s.pebble.Delete(damage(s.shapes.Load().of[table], rows[0]), nil))
+		must(t, s.Close())
+		x, err := Inspect(fs, testOptions(t, fs).Dir)
+		if must(t, err); x.Damage.Count != 1 {
+			t.Errorf("%s: %d kinds of damage, want 1", name, x.Damage.Count)
+		}
+		must(t, x.Close())
+	}
+}

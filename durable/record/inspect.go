@@ -37,7 +37,7 @@ type Stored struct {
 	Rows    uint64   // intact rows
 	Damaged uint64   // corrupt rows
 	Bytes   int64    // stored size of all rows
-	Indexed []uint64 // number of rows in each index
+	Indexed []uint64 // number of entries in each index; see countCovered
 }
 
 // Found is a row that an Inspection has read.
@@ -145,29 +145,40 @@ func (x *Inspection) read() error {
 	return nil
 }
 
-// countCovered counts the rows that each index covers, for a table with block entries.
+// countCovered corrects the counts of a table with block entries. An entry that covers rows counts
+// once per row, and an entry that covers none still counts once.
 func (x *Inspection) countCovered(t *Stored) {
-	clear(t.Indexed)
+	has := func(key []byte) (n uint64) { // the scan of the indexes has reported any read error
+		if found, _ := hasKey(x.pebble.DB, key); found {
+			n = 1
+		}
+		return n
+	}
+	var block []byte
+	seen := map[string]uint64{} // whether each entry that the block's rows could have exists
 	x.Rows(t, func(f Found) bool {
-		for at := range t.Indexed {
-			covered := f.Row == nil // a damaged row has been reported
-			if !covered {
-				entry := x.shapes[t.Number].appendIndexKey(nil, at, f.Row)
-				// The scan of the indexes has reported any read error.
-				if covered, _ = hasKey(x.pebble.DB, blockOf(entry)); !covered {
-					covered, _ = hasKey(x.pebble.DB, entry)
-				}
+		if !bytes.Equal(blockOf(f.Key), block) {
+			block = blockOf(f.Key)
+			clear(seen)
+		}
+		for at := 0; at < len(t.Indexed) && f.Row != nil; at++ {
+			entry := x.shapes[t.Number].appendIndexKey(nil, at, f.Row)
+			covered, known := seen[string(blockOf(entry))]
+			if !known {
+				covered = has(blockOf(entry))
+				seen[string(blockOf(entry))] = covered
+				t.Indexed[at] -= covered
 			}
-			if covered {
-				t.Indexed[at]++
+			if covered == 1 {
+				t.Indexed[at] += 1 - has(entry)
 			}
 		}
 		return true
 	})
 }
 
-// compare checks that each fully built index has as many entries as its table has rows (invariant
-// I2 in doc.go).
+// compare checks that each fully built index covers as many rows as its table has (invariant I2 in
+// doc.go).
 func (x *Inspection) compare() {
 	for i := range x.Tables {
 		t := &x.Tables[i]

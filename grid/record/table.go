@@ -18,7 +18,8 @@ type Table struct {
 	// key column. Write transactions wait for each other only if they have a common Owner. An empty
 	// list suits a table that they write but never read.
 	Owners [][]string
-	// Bulk marks a table without owners, which only background work writes.
+	// Bulk marks a table without owners, which only background work writes. The embedded store
+	// indexes such a table differently, so the flag cannot be cleared in a later release.
 	Bulk bool
 
 	// Versions lists the additions since the table's first release, in order.

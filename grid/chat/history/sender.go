@@ -23,9 +23,14 @@ var (
 	erased = grid.ID(bytes.Repeat([]byte{0xff}, len(grid.ID{})))
 )
 
-// senderRows is the number of messages in one page of Sent, and in one transaction that erases or
-// indexes messages.
-const senderRows = 100
+const (
+	// senderRows is the number of messages in one page of Sent, and in one transaction that indexes
+	// messages or erases them by a scan.
+	senderRows = 100
+	// eraseRows is the number of messages in one transaction that erases them through the index.
+	// The embedded store reads up to 256 rows for each, while other writes wait.
+	eraseRows = 20
+)
 
 // indexCursor is the prefix of pagination cursors that use the sender index. A cursor without it
 // was issued before the index existed, and continues a scan of the whole table.
@@ -76,7 +81,7 @@ func (a *Archive) IndexSenders(ctx context.Context) (complete bool, err error) {
 	case <-ctx.Done():
 		return false, ctx.Err()
 	}
-	err = a.rewrite(ctx, unindexed, func(grid.ID) bool { return false })
+	err = a.rewrite(ctx, sentBy(unindexed, senderRows), func(grid.ID) bool { return false })
 	return err == nil, err
 }
 
@@ -124,13 +129,14 @@ func (a *Archive) DeleteUser(ctx context.Context, user grid.ID) error {
 	case !indexed:
 		return a.deleteByScan(ctx, user)
 	}
-	return a.rewrite(ctx, user, func(sender grid.ID) bool { return sender == user })
+	return a.rewrite(ctx, sentBy(user, eraseRows),
+		func(sender grid.ID) bool { return sender == user })
 }
 
-// rewrite updates all rows whose sender column has the given value, in batches. It erases the
-// messages of deleted users and corrects the column.
-func (a *Archive) rewrite(ctx context.Context, sender grid.ID, gone func(grid.ID) bool) error {
-	for r := sentBy(sender, senderRows); ; {
+// rewrite updates the rows in a range of the index, page by page. It erases the messages of
+// deleted users and corrects the sender column.
+func (a *Archive) rewrite(ctx context.Context, r record.Range, gone func(grid.ID) bool) error {
+	for {
 		page, err := tables.Scan(ctx, a.store, Table, r)
 		if err != nil || len(page.Rows) == 0 {
 			return err
