@@ -1,6 +1,7 @@
 package conns
 
 import (
+	"context"
 	"net"
 	"sync/atomic"
 	"time"
@@ -17,9 +18,10 @@ type httpLoop struct {
 	handled []*httpConn         // requests whose responses are ready, oldest first
 	scratch []byte              // space for the first write of a response
 
-	logins      []*httpConn // logins that wait for their turn, oldest first; see saturation.go
-	loginPace   Pacer
-	loginsPaced atomic.Bool // loginPace has a limit; read by HTTP/2 handlers
+	logins        []*httpConn // logins that wait for their turn, oldest first; see saturation.go
+	loginPace     Pacer
+	loginsPaced   atomic.Bool  // loginPace has a limit; read by HTTP/2 handlers
+	loginsUnpaced atomic.Int64 // HTTP/2 logins that have started in this tick without a limit
 
 	http2     map[*Conn]*http2Conn // the connections that speak HTTP/2
 	unflushed connQueue            // HTTP/2 connections whose output or state has changed
@@ -41,11 +43,14 @@ type httpConn struct {
 	*httpserver.Exchange
 	conn      *Conn
 	phase     httpPhase
-	ready     time.Time     // when the request was complete
-	turn      chan struct{} // closed when a waiting HTTP/2 login may start; nil for HTTP/1
-	unsent    []byte        // the part of the response body that has not been written
-	network   network       // the client's network for quotas; 0 if exempt
-	forwarded net.Addr      // the client named by a trusted proxy's X-Forwarded-For, or nil
+	ready     time.Time // when the request was complete
+	unsent    []byte    // the part of the response body that has not been written
+	network   network   // the client's network for quotas; 0 if exempt
+	forwarded net.Addr  // the client named by a trusted proxy's X-Forwarded-For, or nil
+
+	// These are set only for an HTTP/2 login that waits for its turn; see awaitTurn.
+	waiting context.Context // ends when the login gives up
+	turn    chan struct{}   // closed when it may start
 
 	request, input, output claim // this connection's shares of the server's httpQuotas
 }

@@ -93,12 +93,16 @@ func (h *httpConn) dispatch() {
 // start.
 func (h *httpConn) awaitTurn(r *http.Request) bool {
 	l := h.conn.loop
-	if !l.http.loginsPaced.Load() || !isLogin(r.URL.Path) {
+	if !isLogin(r.URL.Path) {
+		return true
+	}
+	if !l.http.loginsPaced.Load() {
+		l.http.loginsUnpaced.Add(1)
 		return true
 	}
 	ctx, cancel := context.WithTimeout(r.Context(), httpWaitMax)
 	defer cancel()
-	waiter := &httpConn{conn: h.conn, ready: time.Now(), turn: make(chan struct{})}
+	waiter := &httpConn{conn: h.conn, ready: time.Now(), waiting: ctx, turn: make(chan struct{})}
 	l.Inbox.Lock()
 	l.Inbox.logins = append(l.Inbox.logins, waiter)
 	l.Inbox.Unlock()
@@ -114,8 +118,9 @@ func (h *httpConn) awaitTurn(r *http.Request) bool {
 func (h *httpConn) expired() bool { return time.Since(h.ready) > httpWaitMax }
 
 // startLogins starts the waiting logins that this tick has room for. Those that have expired or
-// lost their connection take no turn.
+// lost their client take no turn.
 func (l *Loop) startLogins() {
+	l.http.loginPace.used += int(l.http.loginsUnpaced.Swap(0))
 	l.http.loginPace.Tick(l)
 	l.http.loginsPaced.Store(l.http.loginPace.limit > 0)
 	l.Inbox.Lock()
@@ -124,7 +129,7 @@ func (l *Loop) startLogins() {
 	for ; len(l.http.logins) > 0; l.http.logins = l.http.logins[1:] {
 		h := l.http.logins[0]
 		switch gone := h.conn.State == Gone || h.expired(); {
-		case gone && h.turn != nil: // awaitTurn gives up by itself
+		case h.turn != nil && (gone || h.waiting.Err() != nil): // awaitTurn gives up by itself
 		case gone:
 			h.shed(fault.Unavailable, tooSaturated)
 			l.http.handled = append(l.http.handled, h)

@@ -2,6 +2,7 @@ package conns
 
 import (
 	"bytes"
+	"context"
 	"net"
 	"net/http"
 	"net/http/httptest"
@@ -102,6 +103,11 @@ func TestSaturatedLoopDelaysHTTP2Logins(t *testing.T) {
 		c := &http2Conn{conn: &Conn{loop: l.Loop, State: HTTP}}
 		c.client = &net.TCPAddr{IP: net.IPv4(127, 0, 0, 1)}
 		l.saturate()
+		cancelled, cancel := context.WithCancel(t.Context())
+		cancel()
+		for range perTick { // these must not take a turn
+			c.ServeHTTP(httptest.NewRecorder(), httptest.NewRequestWithContext(cancelled, "POST", loginPath, nil))
+		}
 		var refused atomic.Int64
 		for range 3 * perTick {
 			for _, path := range []string{loginPath + "device", grpcPath + "AuthenticateDevice", "/v2/storage"} {
