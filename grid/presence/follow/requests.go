@@ -13,10 +13,11 @@ import (
 
 // request is a call of Follow that waits for the users' statuses.
 //
-// The reply must include every acknowledged connect and status update, but these reach the status
+// The reply should include every acknowledged connect and status update, but these reach the status
 // stream slightly after they are acknowledged. A request therefore polls the users' slots until no
 // change is pending. It reads the statuses that are not cached together with its first poll, and
-// reads those that had a pending change again after its last.
+// reads those that had a pending change again after its last. A change that the reply still misses,
+// because its push was slower than the poll, follows as an event.
 type request struct {
 	conn    uint64
 	users   Users
@@ -155,7 +156,9 @@ func (t *Tracker) check(r *request) {
 // the query failed. It is not retried, since the follower will get any such change as an event.
 func (t *Tracker) checked(serial uint64, n int, reply []byte) {
 	r := t.checking[serial]
-	if presence.IsPending(reply) {
+	// A read that is in flight may predate the change, so wait for it to end as well.
+	if presence.IsPending(reply) ||
+		reply != nil && r.round > 0 && t.users.at(t.users.find(r.users[n])).reading {
 		r.pending = append(r.pending, n)
 	}
 	if r.open--; r.open > 0 {

@@ -309,6 +309,27 @@ func TestMessagesPerJoin(t *testing.T) {
 	}
 }
 
+// TestSlowReadIsRepeated checks that a read from before a pending change does not answer the follow.
+func TestSlowReadIsRepeated(t *testing.T) {
+	w, ann := newWorld(t), userN(0)
+	w.remote, w.pending = true, true
+	w.follow(1, ann)
+	read := w.replies[1]
+	w.replies = w.replies[:1]
+	w.set(ann, 1, "here")
+	w.pending, w.pushes = false, nil
+	for step := range 100 {
+		if step == 10 {
+			read()
+		}
+		w.release(&w.replies)
+		w.pass(time.Millisecond)
+	}
+	if w.views[1][ann][1] != "here" {
+		t.Errorf("the reply has %v", w.views[1])
+	}
+}
+
 // TestSlowClusterIsPolledLess checks that the wait for a pending change is limited in time, not in rounds.
 func TestSlowClusterIsPolledLess(t *testing.T) {
 	w := newWorld(t)
@@ -357,8 +378,8 @@ func TestMassDisconnectIsPaced(t *testing.T) {
 	}
 }
 
-// TestListsKeepsLists compares an arena with slices, and checks that it reuses freed blocks.
-func TestListsKeepsLists(t *testing.T) {
+// TestListsMatchModel compares lists with slices, and checks that it reuses freed blocks.
+func TestListsMatchModel(t *testing.T) {
 	var a lists[int]
 	var spans [50]span
 	var want [len(spans)][]int
