@@ -264,7 +264,8 @@ func TestForwardedHTTP(t *testing.T) {
 	}
 	close(goOn)
 	<-done
-	if status, text := httpGet(t, s.dial(), "/v2/", ann); status != 200 {
-		t.Errorf("the same client, later: %d, %q", status, text)
-	}
+	s.until("the first request, which counts until its response is written, has ended", func() bool {
+		status, _ := httpGet(t, s.dial(), "/v2/", ann)
+		return status == 200
+	})
 }

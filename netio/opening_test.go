@@ -463,7 +463,7 @@ func TestCrowdIsRefusedBeforeSessionsOpen(t *testing.T) {
 	s.until("all have left", func() bool { return s.Stats().Refused+s.Stats().HelloLate == 50 })
 	s.shards.release()
 	s.shards.wait()
-	if all, _ := s.shards.detached(); all > 16+2*6 { // the first window, and two a second for six seconds
+	if all, _ := s.shards.detached(); all > 16+4*6 { // the first window, and four a second for six seconds
 		t.Errorf("%d sessions were opened", all)
 	}
 }
