@@ -39,8 +39,8 @@ func scanLines(t *testing.T, from record.Reader, table *record.Table, r record.R
 	}
 }
 
-// TestCoarseIndexMatchesModel adds, replaces and deletes rows before and after block entries are allowed, and compares ranges
-// of the index with a map. The numbers straddle 256, where a block ends.
+// TestCoarseIndexMatchesModel adds, replaces and deletes rows before and after block entries are allowed, and
+// compares ranges of the index with a map. The numbers straddle 256, where a block ends.
 func TestCoarseIndexMatchesModel(t *testing.T) {
 	for seed := range uint64(20) {
 		r, table, fs := rand.New(rand.NewPCG(seed, 0)), lines(), vfs.NewMem()
@@ -110,7 +110,8 @@ func TestCoarseIndexMatchesModel(t *testing.T) {
 	}
 }
 
-// TestBlockEntriesWaitForTheirLevel counts the index keys of 1,024 rows from four writers. Older releases need one per row.
+// TestBlockEntriesWaitForTheirLevel counts the index keys of 1,024 rows from four writers. Older releases need one per
+// row.
 func TestBlockEntriesWaitForTheirLevel(t *testing.T) {
 	for level, want := range map[uint64]int{blockLevel - 1: 1024, blockLevel: 16} {
 		table := lines()
