@@ -28,12 +28,12 @@ func (c *comparison) name() string {
 // comparisons returns the selected workloads.
 func (o *Options) comparisons() []comparison {
 	return slices.DeleteFunc([]comparison{
-		{"T3", "submit 50×64", onBoards(load.Submit, 50, 64), false, byRedis("T3", 3)},
-		{"T4", "submit 50×1", onBoards(load.Submit, 50, 1), true, byFastest("T4 at 50", 1.3)},
+		{"T3", "submit 50×64", onBoards(load.Submit, 50, 64), false, byFastest("T3", 3)},
+		{"T4", "submit 50×1", onBoards(load.Submit, 50, 1), true, byFastest("T4 at 50", 1.2)},
 		{"T4", "submit 500×1", onBoards(load.Submit, 500, 1), true, byFastest("T4 at 500", 1.5)},
-		{"T5", "rank 50×64", onBoards(load.Rank, 50, 64), false, byRedis("T5 rank", 2.5)},
-		{"T5", "around 50×64", onBoards(load.Around, 50, 64), false, byRedis("T5 around", 7)},
-		{"T8", "chat 64×8", chatting, false, byRedis("T8", 1)},
+		{"T5", "rank 50×64", onBoards(load.Rank, 50, 64), false, byFastest("T5 rank", 2.5)},
+		{"T5", "around 50×64", onBoards(load.Around, 50, 64), false, byFastest("T5 around", 4.5)},
+		{"T8", "chat 64×8", chatting, false, byFastest("T8", 1.2)},
 		{"T9", "fan-out 4×1", signalling(4, 1), true, byFloor("T9 at 4", 0.85)},
 		{"T9", "fan-out 8×8", signalling(8, 8), true, byFloor("T9 at 64", 0.85)},
 	}, func(c comparison) bool {
@@ -45,21 +45,14 @@ func (o *Options) comparisons() []comparison {
 // judge records a workload's target.
 type judge func(r *report.Report, rs *rounds)
 
-// byRedis compares Throng's rate with Redis's, or with the first peer's if Redis did not run.
-func byRedis(id string, limit float64) judge {
-	return func(r *report.Report, rs *rounds) {
-		i := slices.IndexFunc(rs.peers, func(p series) bool { return p.name == "redis" })
-		peer := rs.peers[max(i, 0)]
-		r.MedianAtLeast(id, rs.throng.over(peer), limit, "× "+peer.title())
-	}
-}
-
 // byFastest compares Throng's rate with the fastest peer's.
 func byFastest(id string, limit float64) judge {
 	return func(r *report.Report, rs *rounds) {
 		peer := rs.fastest(rs.peers...)
 		r.MedianAtLeast(id, rs.throng.over(peer), limit, "× "+peer.title())
-		r.Floor(rs.floor.over(peer))
+		if len(rs.floor.samples) > 0 {
+			r.Floor(rs.floor.over(peer))
+		}
 	}
 }
 

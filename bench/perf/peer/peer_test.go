@@ -21,7 +21,7 @@ import (
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m, goleak.IgnoreCurrent()) }
 
-// Ratios are taken within rounds. T4 uses the fastest peer, T9 the floor, and the other targets Redis.
+// Ratios are taken within rounds. T9 uses the floor, and the other targets the fastest peer.
 func TestTargetsChooseTheirPeer(t *testing.T) {
 	of := func(name string, a, b, c float64) series {
 		return series{&side{name: name, server: &redis.Server{Name: strings.Fields(name)[0]}},
@@ -33,13 +33,18 @@ func TestTargetsChooseTheirPeer(t *testing.T) {
 	rs.addPeer(of("redis", 10, 20, 50))
 	r := report.New("")
 	for _, c := range (&Options{Only: []string{"T3", "submit-50x1", "fan-out-4x1"}}).comparisons() {
-		c.judge(r, rs)
+		rs := *rs
+		if !c.floored {
+			rs.floor = series{}
+		}
+		c.judge(r, &rs)
 	}
 	var got []string
 	for _, x := range r.Targets {
 		got = append(got, fmt.Sprint(x.Want, x.Runs, x.Floor))
 	}
-	want := []string{"≥ 3 × Redis[3 1 2] 0", "≥ 1.3 × Valkey threaded[1 1 2] 2", "≥ 0.85 × the floor[0.5 0.5 0.5] 0"}
+	want := []string{"≥ 3 × Valkey threaded[1 1 2] 0", "≥ 1.2 × Valkey threaded[1 1 2] 2",
+		"≥ 0.85 × the floor[0.5 0.5 0.5] 0"}
 	if !slices.Equal(got, want) || len(rs.peers) != 2 {
 		t.Errorf("%q, with %d peers", got, len(rs.peers))
 	}

@@ -33,11 +33,10 @@ func (b *bench) startPeers(ctx context.Context) error {
 		b.Note("%s was not found: install it in PATH to compare with it", o.Beside)
 	}
 	if !b.hasPeer("redis") {
-		b.Note("Redis was not measured, so the targets that were set for it are judged against %s",
-			b.peers[0].title())
+		b.Note("Redis was not measured; the targets must hold against both Redis and Valkey")
 	}
 	if !b.hasPeer("valkey") {
-		b.Note("Valkey was not measured; T4 must hold against both Redis and Valkey")
+		b.Note("Valkey was not measured; the targets must hold against both Redis and Valkey")
 	}
 	return nil
 }

@@ -314,8 +314,8 @@ measures the floor: a server that makes those calls and nothing else.
 
 Redis and Valkey run beside each other by default (--beside), and the report notes
 if one is missing. Valkey runs with and without I/O threads, and the faster setting
-counts. Target T4 is judged against the fastest server, T9 against the floor, and
-the others against Redis.
+counts. Target T9 is judged against the floor, and the others against the fastest
+server.
 
 --addr uses a server that is already running, and leaves its configuration
 unchanged. The server must accept the Redis protocol without a password. The
