@@ -133,6 +133,13 @@ func (b *bench) measureGrowth(ctx context.Context) error {
 
 // judgePlay records a latency target for each kind of action, and for joins.
 func judgePlay(r *report.Report, played *stats) {
+	for _, a := range actions {
+		if n := len(played.Latencies[a.name]); n == 0 {
+			r.Note("T25 %s was not measured: raise --active or --seconds", a.name)
+		} else if n < 100 {
+			r.Note("T25 %s is the slowest of only %d requests", a.name, n)
+		}
+	}
 	for _, name := range slices.Sorted(maps.Keys(played.Latencies)) {
 		limit := actionMax
 		if name == "join" {

@@ -81,7 +81,7 @@ func (b *bench) startPlayers(ctx context.Context) error {
 	probe := player.Device{Dial: b.dial}
 	defer probe.Close()
 	if err := probe.Login(ctx, b.APIKey, b.Name+"-probe", true); err != nil {
-		return fmt.Errorf("log a player in (is --api-key right?): %w", err)
+		return fmt.Errorf("log a player in with --api-key, the server's api_key: %w", err)
 	}
 	n := b.processesFor(b.local(b.Sessions))
 	for i := range n {
@@ -130,16 +130,27 @@ func (b *bench) meet(ctx context.Context) error {
 	board := fmt.Sprintf("%s-machines-%d", b.Name, b.meetings)
 	_, err := b.backend(ctx, "board.create", `{"board":%q}`, board)
 	if err == nil {
-		_, err = b.backend(ctx, "board.submit", `{"board":%q,"owner":"%s","score":1}`,
-			board, b.user(b.Machine))
+		err = b.arrive(ctx, board)
 	}
 	for arrived := 0; err == nil && arrived < b.Machines; process.Pause(ctx, pollEvery) {
 		var info boardInfo
 		info, err = process.Decode[boardInfo](b.backend(ctx, "board.info", `{"board":%q}`, board))
 		if n, _ := strconv.Atoi(info.Records.String()); n > arrived {
 			arrived = n
-			b.Logf("%d of %d load machines are ready", arrived, b.Machines)
+			b.Logf("%d of %d load machines are ready; each needs its own --machine",
+				arrived, b.Machines)
 		}
 	}
 	return process.Outcome(ctx, err)
+}
+
+// arrive adds this machine's record to the leaderboard of a meeting.
+func (b *bench) arrive(ctx context.Context, board string) error {
+	reply, err := process.Decode[struct{ Changed bool }](b.backend(ctx, "board.submit",
+		`{"board":%q,"owner":"%s","score":1}`, board, b.user(b.Machine)))
+	if err == nil && !reply.Changed {
+		err = fmt.Errorf("--machine %d has already run with --name %s: "+
+			"give each machine its own number, and each run a new name", b.Machine, b.Name)
+	}
+	return err
 }

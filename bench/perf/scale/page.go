@@ -2,7 +2,6 @@ package scale
 
 import (
 	"bytes"
-	"context"
 	_ "embed" // for page.html
 	"errors"
 	"fmt"
@@ -69,8 +68,16 @@ func (t *timeline) plotLatency(of string, requests []request) plot {
 		func(p point) float64 { return report.Millis(percentile(due[p.end], 99)) })
 }
 
+// finish writes the page even if the run has failed, because the plots then show what happened.
+func (b *bench) finish(failure error) error {
+	if failure != nil {
+		b.Check("the run finished", false, "%v", failure)
+	}
+	return errors.Join(failure, b.writePage())
+}
+
 // writePage writes the report as index.html and report.json, if the options ask for it.
-func (b *bench) writePage(context.Context) error {
+func (b *bench) writePage() error {
 	if b.PageDir == "" {
 		return nil
 	}

@@ -82,8 +82,8 @@ func (o *Options) Run(ctx context.Context, r *runner.Runner) error {
 	if err != nil {
 		return err
 	}
-	return runner.Steps(ctx, b.measureGrowth, b.checkPlay, b.killNode, b.verify, b.stopNodes,
-		b.writePage)
+	return b.finish(
+		runner.Steps(ctx, b.measureGrowth, b.checkPlay, b.killNode, b.verify, b.stopNodes))
 }
 
 // phase sends o to the load processes, and polls their status until done returns true. Each call of
@@ -153,7 +153,7 @@ func (b *bench) checkPlay(ctx context.Context) error {
 	if b.Active > 0 && len(only(t.acted(), succeeded)) == 0 {
 		b.Check("players acted", false, "no action was completed; raise --active or --seconds")
 	}
-	b.Check("no errors", len(t.Errors) == 0, "%s", t.Errors)
+	b.Check("no errors", len(t.Errors) == 0, "%s while all nodes were up", t.Errors)
 	b.Check("no socket was lost", len(t.Dropped) == 0, "%d lost", sum(t.Dropped))
 	messages, statuses := t.Pushes["channel_message"], t.Pushes["status_presence_event"]
 	b.Check("players received pushes", matched() && messages >= len(t.Latencies["chat"]) &&

@@ -94,6 +94,13 @@ func TestLoadMachines(t *testing.T) {
 		metrics, err := r.Server.Get(ctx, "/metrics")
 		r.Check("200 players and the probe have accounts",
 			strings.Contains(string(metrics), "throng_state_things{kind=\"accounts\"} 201\n"), "%s", metrics)
+
+		o := smallOptions()
+		o.Name, o.Machines, o.Stay, o.PageDir = "trial", 2, 0, t.TempDir()
+		_, failure := runner.Do(ctx, "scale", external, o.Run)
+		written, _ := os.ReadFile(filepath.Join(o.PageDir, "report.json"))
+		r.Check("a used name is refused, and the report says so",
+			failure != nil && strings.Contains(string(written), "has already run"), "%v: %s", failure, written)
 		return err
 	})
 }
@@ -179,6 +186,9 @@ func TestVerdicts(t *testing.T) {
 		}
 		want := map[string]bool{"T25 chat": true, "T25 join": true, "T25 save": false, "T26": true,
 			"T26 bystanders": !bystanderFails}
+		if !slices.Contains(r.Notes, "T25 score was not measured: raise --active or --seconds") {
+			t.Errorf("notes: %q", r.Notes)
+		}
 		if !maps.Equal(met, want) || r.OK == bystanderFails {
 			t.Errorf("a bystander fails: %t; got %+v and %+v", bystanderFails, r.Targets, r.Checks)
 		}

@@ -59,7 +59,7 @@ func (o *Soak) Run(ctx context.Context, r *runner.Runner) error {
 		return err
 	}
 	soak := func(ctx context.Context) error { return b.soak(ctx, load.Seconds(60*o.Minutes)) }
-	return runner.Steps(ctx, soak, b.checkPlay, b.verify, b.writePage)
+	return b.finish(runner.Steps(ctx, soak, b.checkPlay, b.verify))
 }
 
 // soak keeps replacing players with new ones for the given time, and checks the server for leaks.
