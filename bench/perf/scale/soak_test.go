@@ -18,11 +18,11 @@ func TestSoakVerdict(t *testing.T) {
 		leak       float64 // bytes per departed player
 		ok, judged bool
 	}{
-		{"flat", "grid/chat", 20, 0, true, true},
+		{"flat", "grid/chat", 28, 0, true, true},
 		{"small leak", "grid/chat", 30, 32, false, true},
 		{"leak in the caches", cachesPart, 30, 500, false, true},
 		{"leak in the accounts", accountsPart, 30, 200, false, true},
-		{"short", "grid/chat", 15, 1000, true, false},
+		{"short", "grid/chat", 20, 1000, true, false},
 	} {
 		var samples []sample
 		for at := time.Duration(0); at <= c.minutes*time.Minute; at += sampleEvery {

@@ -13,9 +13,9 @@ const (
 	// warmUp is the initial period in which heap growth is ignored. It is long enough for the
 	// temporary state of a departed player to expire.
 	warmUp = 12 * time.Minute
-	// departedMin is how many players must leave after the warm-up. With fewer, the noise in the
-	// heap's size could be mistaken for growth.
-	departedMin = 40_000
+	// departedMin is how many players must leave after the warm-up. With fewer, noise and the last
+	// slots' first use of a feature could be mistaken for a leak.
+	departedMin = 90_000
 	// leakBytesMax is the most heap growth per departed player that is not considered a leak. It is
 	// less than the size of one map entry keyed by user ID.
 	leakBytesMax = 24
@@ -40,7 +40,7 @@ func judge(r *report.Report, samples []sample) {
 	r.Metric("live heap: rest", last.rest()/(1<<20), "MiB")
 	if !long {
 		r.Check("TOO SHORT TO JUDGE MEMORY", true,
-			"%s players must leave after a warm-up of %.0f minutes; by default, use --minutes 20",
+			"%s players must leave after a warm-up of %.0f minutes; by default, use --minutes 30",
 			count(departedMin), warmUp.Minutes())
 		return
 	}

@@ -13,7 +13,7 @@ and a leaderboard per cohort. Some rename, log out or delete an account.
 
 The benchmark profiles the node's live heap every 20 seconds. After a warm-up of
 12 minutes, only accounts may grow, and the storage caches up to their limits.
-The report names each package and kind of state that grew. A run of less than 20
+The report names each package and kind of state that grew. A run of less than 28
 minutes is too short to judge. With --report, the heap profiles are saved too.`
 
 func newSoak() *cobra.Command {
