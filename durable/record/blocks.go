@@ -101,13 +101,11 @@ func (x *tx) deleteEntry(s *shape, index int, entry []byte) error {
 }
 
 func hasKey(from pebble.Reader, key []byte) (bool, error) {
-	_, closer, err := from.Get(key)
+	_, err := readValue(from, key)
 	if errors.Is(err, pebble.ErrNotFound) {
 		return false, nil
-	} else if err != nil {
-		return false, err
 	}
-	return true, closer.Close()
+	return err == nil, err
 }
 
 // blockStart returns the key from which to scan a coarse index, given the scan's lower bound. If

@@ -44,8 +44,8 @@ func decodeNumber(key, value []byte) (n uint64, ok bool) {
 }
 
 // readValue returns a copy of the value that Pebble stores under key.
-func readValue(db *pebble.DB, key []byte) ([]byte, error) {
-	value, closer, err := db.Get(key)
+func readValue(from pebble.Reader, key []byte) ([]byte, error) {
+	value, closer, err := from.Get(key)
 	if err != nil {
 		return nil, err
 	}
