@@ -1,7 +1,6 @@
 package conns
 
 import (
-	"context"
 	"net"
 	"sync/atomic"
 	"time"
@@ -18,7 +17,7 @@ type httpLoop struct {
 	handled []*httpConn         // requests whose responses are ready, oldest first
 	scratch []byte              // space for the first write of a response
 
-	logins        []*httpConn // logins that wait for their turn, oldest first; see saturation.go
+	logins        []login // logins that wait for their turn, oldest first; see saturation.go
 	loginPace     Pacer
 	loginsPaced   atomic.Bool  // loginPace has a limit; read by HTTP/2 handlers
 	loginsUnpaced atomic.Int64 // HTTP/2 logins that have started in this tick without a limit
@@ -47,10 +46,6 @@ type httpConn struct {
 	unsent    []byte    // the part of the response body that has not been written
 	network   network   // the client's network for quotas; 0 if exempt
 	forwarded net.Addr  // the client named by a trusted proxy's X-Forwarded-For, or nil
-
-	// These are set only for an HTTP/2 login that waits for its turn; see awaitTurn.
-	waiting context.Context // ends when the login gives up
-	turn    chan struct{}   // closed when it may start
 
 	request, input, output claim // this connection's shares of the server's httpQuotas
 }

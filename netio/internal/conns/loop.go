@@ -107,7 +107,7 @@ type Inbox struct {
 	posted  bool        // a call to Loop.Run is scheduled
 	results []job       // finished worker jobs
 	handled []*httpConn // HTTP requests whose responses are ready
-	logins  []*httpConn // HTTP/2 logins that wait for their turn
+	logins  []login     // HTTP/2 logins that wait for their turn
 	http2   []uint64    // numbers of the HTTP/2 connections to flush
 	cut     bool        // disconnect all clients because the node is isolated
 }

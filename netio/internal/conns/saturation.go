@@ -74,6 +74,14 @@ func (p *Pacer) adapt(saturated bool, least int) {
 	p.used = 0
 }
 
+// login is a login request that waits for its turn.
+type login struct {
+	on *httpConn
+	// These are set only for HTTP/2, whose handler waits in awaitTurn.
+	waiting context.Context // ends when the login gives up
+	turn    chan struct{}   // closed when it may start
+}
+
 func isLogin(path string) bool {
 	return strings.HasPrefix(path, loginPath) || strings.HasPrefix(path, grpcPath+"Authenticate")
 }
@@ -83,7 +91,7 @@ func (h *httpConn) dispatch() {
 	l := h.conn.loop
 	h.ready = time.Now()
 	if isLogin(h.Request.URL.Path) && (len(l.http.logins) > 0 || !l.http.loginPace.Allow()) {
-		l.http.logins = append(l.http.logins, h)
+		l.http.logins = append(l.http.logins, login{on: h})
 		return
 	}
 	l.runner.add(h)
@@ -102,7 +110,7 @@ func (h *httpConn) awaitTurn(r *http.Request) bool {
 	}
 	ctx, cancel := context.WithTimeout(r.Context(), httpWaitMax)
 	defer cancel()
-	waiter := &httpConn{conn: h.conn, ready: time.Now(), waiting: ctx, turn: make(chan struct{})}
+	waiter := login{h, ctx, make(chan struct{})}
 	l.Inbox.Lock()
 	l.Inbox.logins = append(l.Inbox.logins, waiter)
 	l.Inbox.Unlock()
@@ -127,19 +135,20 @@ func (l *Loop) startLogins() {
 	l.http.logins, l.Inbox.logins = append(l.http.logins, l.Inbox.logins...), nil
 	l.Inbox.Unlock()
 	for ; len(l.http.logins) > 0; l.http.logins = l.http.logins[1:] {
-		h := l.http.logins[0]
-		switch gone := h.conn.State == Gone || h.expired(); {
-		case h.turn != nil && (gone || h.waiting.Err() != nil): // awaitTurn gives up by itself
-		case gone:
+		next := l.http.logins[0]
+		switch h := next.on; {
+		case next.turn != nil && (h.conn.State == Gone || next.waiting.Err() != nil):
+			// awaitTurn gives up by itself.
+		case next.turn == nil && (h.conn.State == Gone || h.expired()):
 			h.shed(fault.Unavailable, tooSaturated)
 			l.http.handled = append(l.http.handled, h)
 		case !l.http.loginPace.Allow():
 			return
-		case h.turn != nil:
-			close(h.turn)
+		case next.turn != nil:
+			close(next.turn)
 		default:
 			l.runner.add(h)
 		}
-		l.http.logins[0] = nil
+		l.http.logins[0] = login{}
 	}
 }
