@@ -71,7 +71,7 @@ func TestTableShowsWhatFailed(t *testing.T) {
 	if err := r.WriteTable(&b); err != nil {
 		t.Fatal(err)
 	}
-	for _, want := range []string{"1,234,567", "[FAIL]", "2 lost", "MISSED", "FAILED"} {
+	for _, want := range []string{"1,234,567", "[FAIL]", "2 lost", "MISSED", "FAILED", "1 of 1 targets not met"} {
 		if !strings.Contains(b.String(), want) {
 			t.Errorf("no %q in\n%s", want, b.String())
 		}

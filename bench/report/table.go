@@ -27,6 +27,10 @@ func (r *Report) WriteTable(w io.Writer) error {
 	if !r.OK {
 		verdict = "FAILED: see the checks above"
 	}
+	met := func(t Target) bool { return t.Met }
+	if missed := len(slices.DeleteFunc(slices.Clone(r.Targets), met)); missed > 0 {
+		verdict += fmt.Sprintf("; %d of %d targets not met", missed, len(r.Targets))
+	}
 	fmt.Fprintf(&b, "%s\n", verdict)
 	if _, err := io.WriteString(w, b.String()); err != nil {
 		return fmt.Errorf("write the report: %w", err)
