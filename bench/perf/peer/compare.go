@@ -127,7 +127,11 @@ func (b *bench) alternate(ctx context.Context, c *comparison) (*rounds, error) {
 		seed := rand.Uint64() // the same operations for every server
 		for k := range sides {
 			side := sides[(i+k)%len(sides)] // a different server goes first in each round
-			s, err := c.work(ctx, b, side, seed)
+			var s sample
+			err := b.alone(side, func() (err error) {
+				s, err = c.work(ctx, b, side, seed)
+				return err
+			})
 			if err != nil {
 				return nil, err
 			}

@@ -64,6 +64,7 @@ func (b *bench) startPeer(ctx context.Context, program string) error {
 	threads := min(max(runtime.GOMAXPROCS(0)/2, 2), 8)
 	if s, err = b.startServer(ctx, program, "--io-threads", strconv.Itoa(threads)); err == nil {
 		b.addPeer(s, s.Name+" with I/O threads")
+		b.peers[len(b.peers)-1].spins = true
 	}
 	return err
 }

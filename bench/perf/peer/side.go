@@ -1,6 +1,7 @@
 package peer
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"time"
@@ -16,6 +17,8 @@ type side struct {
 	child  *process.Process
 	server *redis.Server                                 // nil for Throng and the floor
 	metric func(name string, value float64, unit string) // records a metric for this server
+	// spins is set if the server keeps a core busy while it is idle, as Valkey's I/O threads do.
+	spins bool
 
 	// These functions implement each workload in the server's protocol.
 	boards   func(depth int) load.Dialect
@@ -32,6 +35,19 @@ type sample struct {
 }
 
 const warmUp = 500 * time.Millisecond
+
+// alone runs f while the other servers that would take a core from s are suspended.
+func (b *bench) alone(s *side, f func() error) (err error) {
+	for _, other := range b.peers {
+		if other.spins && other != s {
+			if err := other.child.Pause(); err != nil {
+				return err
+			}
+			defer func() { err = cmp.Or(err, other.child.Continue()) }()
+		}
+	}
+	return f()
+}
 
 // work runs one short measurement against a server.
 type work func(ctx context.Context, b *bench, s *side, seed uint64) (sample, error)
