@@ -162,6 +162,7 @@ func (u *upgrade) stop() {
 // roll restarts the nodes one by one with the given binary.
 func (u *upgrade) roll(to string, nodes []*process.Node) {
 	u.Helper()
+	session := u.player.Session()
 	for _, n := range nodes {
 		if err := n.Stop(u.Context()); err != nil {
 			u.Fatal(err)
@@ -175,6 +176,9 @@ func (u *upgrade) roll(to string, nodes []*process.Node) {
 		}
 		before := u.writes.Load()
 		program.Eventually(u, "writes", func() bool { return u.writes.Load() > before })
+		if now := u.player.Session(); now != session {
+			u.Errorf("the player's session %v was replaced by %v", session, now)
+		}
 		if code := u.writeScore(); code != u.writeScoreCode {
 			u.Errorf("WriteScore before the upgrade is finalised: %v", code)
 		}
