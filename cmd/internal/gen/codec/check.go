@@ -24,9 +24,9 @@ var conflicts = [][2]string{{"omitempty", "grouped"}, {"omitempty", "default"}, 
 func (w *writer) checkDirective(d *decl) {
 	for key, value := range d.directive {
 		switch key {
-		case "request":
+		case "request", "command", "reply":
 			if value != "" {
-				w.failAt(d.directivePos, "request takes no value")
+				w.failAt(d.directivePos, "%s takes no value", key)
 			}
 		case "read", "append", "decode":
 			if !token.IsIdentifier(strings.TrimPrefix(value, ".")) {

@@ -1,7 +1,7 @@
-// Command codec generates the msgpack encoders and decoders of the messages in grid from their
-// struct declarations.
+// Command codec generates the msgpack encoders and decoders of the messages in grid and shard from
+// their struct declarations.
 //
-//	go generate ./cmd/internal/gen/codec       # writes codec_gen.go in each package under grid
+//	go generate ./cmd/internal/gen/codec       # writes codec_gen.go in each of their packages
 //	go run ./cmd/internal/gen/codec FILE...    # prints codec_gen.go for the files of one package
 //
 // It only parses the source, so it also works on a package that does not compile yet.
@@ -16,6 +16,8 @@
 //	//codec:generate request read=readList
 //
 //	request      the methods Fields and Append, which implement grid.Request
+//	command      append=appendT and decode=decodeT for a type T, unless they are given
+//	reply        the same, for a reply
 //	read=F       func F(in *pack.Cursor, n int) (*T, error), which decodes a request of n fields
 //	append=F     func F(b []byte, r T) []byte, which encodes the array including its header
 //	decode=F     func F(in *pack.Cursor) (T, error), which decodes it and skips unknown fields
@@ -24,6 +26,9 @@
 //
 // A name that starts with a dot, as in decode=.decode, generates a method on *T instead. If T has a
 // method validate() error, decoders call it once they have read T without an error.
+//
+// A command, a reply and a request with read=.F also get a Codec method. Package grid uses it to
+// connect handlers that take and return structs; see grid.Prepared and grid.Handlers.
 //
 // # Fields
 //

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -33,10 +34,10 @@ func main() {
 	}
 }
 
-// generateAll returns the generated file of every package under grid that declares messages.
+// generateAll returns the generated file of every package that declares messages.
 func generateAll() (files []generated.File, err error) {
 	l := newLoader(generated.Root)
-	err = fs.WalkDir(os.DirFS(l.root), "grid", func(dir string, d fs.DirEntry, err error) error {
+	visit := func(dir string, d fs.DirEntry, err error) error {
 		if err != nil || !d.IsDir() {
 			return err
 		}
@@ -44,7 +45,9 @@ func generateAll() (files []generated.File, err error) {
 			files = append(files, generated.File{Path: path.Join(dir, outputName), Text: l.emit(p)})
 		}
 		return l.err
-	})
+	}
+	root := os.DirFS(l.root)
+	err = cmp.Or(fs.WalkDir(root, "grid", visit), fs.WalkDir(root, "shard", visit))
 	return files, err
 }
 

@@ -128,3 +128,19 @@ func TestInputSizeLimitsSlices(t *testing.T) {
 		}
 	}
 }
+
+//codec:generate request read=.read
+type addRequest struct {
+	Name string `codec:"view"`
+	By   int64
+}
+
+//codec:generate command
+type addCommand struct {
+	Name string `codec:"view"`
+	User grid.ID
+	By   int64
+}
+
+//codec:generate reply append=.append decode=.decode
+type addReply struct{ Total int64 }

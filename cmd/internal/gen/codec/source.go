@@ -160,6 +160,12 @@ func (l *loader) addTypes(p *pkg, group *ast.GenDecl) {
 			}
 		}
 		d := &decl{typ{p, spec.Type}, spec.Name.Name, parseOptions(items), pos}
+		if d.directive.has("command") || d.directive.has("reply") {
+			for _, verb := range []string{"append", "decode"} {
+				name := verb + strings.ToUpper(d.name[:1]) + d.name[1:]
+				d.directive[verb] = cmp.Or(d.directive[verb], name)
+			}
+		}
 		p.types[d.name] = d
 		if len(items) > 0 {
 			p.messages = append(p.messages, d)
