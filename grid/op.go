@@ -174,14 +174,21 @@ type RequestID struct {
 var (
 	// ErrForgotten means that the write's result was discarded, because the client had already
 	// reported the write as finished (its Seq is below RequestID.Low).
-	ErrForgotten = &fault.Error{Code: fault.Aborted, Unknown: true,
+	ErrForgotten = &fault.Error{Code: fault.Aborted, Unknown: true, Reason: "request.forgotten",
 		Message: "the request id was answered or given up before: its outcome is unknown here; " +
 			"read the state to learn whether it was done"}
 	// ErrDropped means that the original reply was too large to store.
-	ErrDropped = &fault.Error{Code: fault.Aborted, Unknown: true,
+	ErrDropped = &fault.Error{Code: fault.Aborted, Unknown: true, Reason: "request.dropped",
 		Message: "the request was answered before, and its result was not kept; " +
 			"read the state to learn whether it was done"}
 )
+
+// ErrReused rejects a write whose request id belongs to a different write.
+var ErrReused = fault.Define(fault.InvalidArgument, "request.reused",
+	"this request number was used for another request of the same client: use the next number, "+
+		"or start over with a new nonce").
+	Formerly("this request number was used for another request of the same client: count on, " +
+		"or begin anew with another nonce")
 
 // MarkOf returns the fingerprint of a request: a hash of the fields that the client sent.
 func MarkOf(fields []byte) uint32 { return uint32(xxhash.Sum64(fields)) }

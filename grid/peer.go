@@ -12,5 +12,5 @@ type Peer struct {
 }
 
 // ErrRefused is returned to a player when a hook rejects a request without giving a reason.
-var ErrRefused = &fault.Error{Code: fault.NotFound, Thrown: true,
+var ErrRefused = &fault.Error{Code: fault.NotFound, Thrown: true, Reason: "hook.refused",
 	Message: "Requested resource was not found."}

@@ -183,3 +183,13 @@ func (r *GetRequest) decode(in *pack.Cursor, n int) (err error) {
 	}
 	return in.Err()
 }
+
+// Codec returns the type's encoder and decoders; see pack.CodecOf.
+func (GetRequest) Codec() pack.Codec[GetRequest] {
+	return pack.Codec[GetRequest]{
+		Read: func(in *pack.Cursor, n int) (r GetRequest, err error) {
+			err = r.decode(in, n)
+			return r, err
+		},
+	}
+}

@@ -59,6 +59,16 @@ func (r *infoQuery) append(b []byte) []byte {
 	return b
 }
 
+// Codec returns the type's encoder and decoders; see pack.CodecOf.
+func (infoQuery) Codec() pack.Codec[infoQuery] {
+	return pack.Codec[infoQuery]{
+		Read: func(in *pack.Cursor, n int) (r infoQuery, err error) {
+			err = r.decode(in, n)
+			return r, err
+		},
+	}
+}
+
 // Fields returns the number of fields that Append appends.
 func (r *ArchivedRequest) Fields() int {
 	return 3
@@ -82,6 +92,16 @@ func (r *ArchivedRequest) decode(in *pack.Cursor, n int) (err error) {
 	r.Seq = in.Uint()
 	r.Change = in.Uint()
 	return in.Err()
+}
+
+// Codec returns the type's encoder and decoders; see pack.CodecOf.
+func (ArchivedRequest) Codec() pack.Codec[ArchivedRequest] {
+	return pack.Codec[ArchivedRequest]{
+		Read: func(in *pack.Cursor, n int) (r ArchivedRequest, err error) {
+			err = r.decode(in, n)
+			return r, err
+		},
+	}
 }
 
 // Fields returns the number of fields that Append appends.
@@ -158,6 +178,16 @@ func (r *releaseCommand) append(b []byte) []byte {
 	return b
 }
 
+// Codec returns the type's encoder and decoders; see pack.CodecOf.
+func (releaseCommand) Codec() pack.Codec[releaseCommand] {
+	return pack.Codec[releaseCommand]{
+		Read: func(in *pack.Cursor, n int) (r releaseCommand, err error) {
+			err = r.decode(in, n)
+			return r, err
+		},
+	}
+}
+
 // decode decodes a request of n fields whose array header has already been read.
 func (r *loadRequest) decode(in *pack.Cursor, n int) (err error) {
 	*r = loadRequest{}
@@ -179,6 +209,16 @@ func (r *loadRequest) append(b []byte) []byte {
 	b = pack.AppendInt(b, int64(r.keep))
 	b = pack.AppendBool(b, r.whole)
 	return b
+}
+
+// Codec returns the type's encoder and decoders; see pack.CodecOf.
+func (loadRequest) Codec() pack.Codec[loadRequest] {
+	return pack.Codec[loadRequest]{
+		Read: func(in *pack.Cursor, n int) (r loadRequest, err error) {
+			err = r.decode(in, n)
+			return r, err
+		},
+	}
 }
 
 // Append appends r to b as a msgpack array.

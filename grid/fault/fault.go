@@ -61,6 +61,10 @@ type Error struct {
 	// Trace identifies the failed request, so that an operator can find it in the log. The client
 	// fills it in; the server does not send it. It is empty if no reply was received.
 	Trace string
+
+	// Reason is a stable name for the cause, such as "party.full". Most errors have none.
+	Reason string
+	former string // the message that earlier releases have for this error, if it differs
 }
 
 // New returns an error with a code and a formatted message.
@@ -101,19 +105,24 @@ func CodeOf(err error) Code {
 	return Of(err).Code
 }
 
-// Append appends the error in its wire form. Encoding: [code, message, retry in ms, unknown], with
-// a trailing true if Thrown is set.
+// Append appends the error in its wire form. Encoding: [code, message, retry in ms, unknown],
+// followed by Thrown if it or Reason is set, and by Reason if that is set.
 func (e *Error) Append(b []byte) []byte {
 	n := 4
-	if e.Thrown {
-		n++
+	if e.Reason != "" {
+		n = 6
+	} else if e.Thrown {
+		n = 5
 	}
 	b = pack.AppendArray(b, n)
 	b = pack.AppendUint(b, uint64(e.Code))
 	b = pack.AppendString(b, e.Message)
 	b = pack.AppendUint(b, uint64(max(0, e.Retry.Milliseconds())))
-	if b = pack.AppendBool(b, e.Unknown); e.Thrown {
-		b = pack.AppendBool(b, true)
+	if b = pack.AppendBool(b, e.Unknown); n > 4 {
+		b = pack.AppendBool(b, e.Thrown)
+	}
+	if n > 5 {
+		b = pack.AppendString(b, e.Reason)
 	}
 	return b
 }
@@ -130,6 +139,10 @@ func Decode(c *pack.Cursor) (*Error, error) {
 	}
 	if more > 0 {
 		e.Thrown = c.Bool()
+		more--
+	}
+	if more > 0 && c.Kind() == pack.KindString {
+		e.Reason = string(c.String())
 		more--
 	}
 	if err := c.End(more); err != nil {

@@ -23,6 +23,7 @@ func draw(t *rapid.T) *fault.Error {
 		Retry:   time.Duration(rapid.Uint32().Draw(t, "retry")) * time.Millisecond,
 		Unknown: rapid.Bool().Draw(t, "unknown"),
 		Thrown:  rapid.Bool().Draw(t, "thrown"),
+		Reason:  rapid.String().Draw(t, "reason"),
 	}
 }
 

@@ -116,6 +116,16 @@ func (r *importBatch) append(b []byte) []byte {
 	return b
 }
 
+// Codec returns the type's encoder and decoders; see pack.CodecOf.
+func (importBatch) Codec() pack.Codec[importBatch] {
+	return pack.Codec[importBatch]{
+		Read: func(in *pack.Cursor, n int) (r importBatch, err error) {
+			err = r.decode(in, n)
+			return r, err
+		},
+	}
+}
+
 // Fields returns the number of fields that Append appends.
 func (r *ListRequest) Fields() int {
 	return 3

@@ -10,18 +10,19 @@ import (
 // Errors from tournament operations. Callers compare them by message text, because an error may
 // have been received from another node.
 var (
-	ErrEnded = fault.New(fault.FailedPrecondition,
+	ErrEnded = fault.Define(fault.FailedPrecondition, "tournament.ended",
 		"the tournament has ended: it takes nothing any more")
-	ErrClosed = fault.New(fault.FailedPrecondition,
+	ErrClosed = fault.Define(fault.FailedPrecondition, "tournament.closed",
 		"the tournament is not open now: tournament.get says when it is")
-	ErrFull = fault.New(fault.FailedPrecondition,
+	ErrFull = fault.Define(fault.FailedPrecondition, "tournament.full",
 		"the tournament is full: wait for its next round, or choose another one")
-	ErrNotJoined = fault.New(fault.FailedPrecondition,
+	ErrNotJoined = fault.Define(fault.FailedPrecondition, "tournament.not_joined",
 		"the owner has not joined this round of the tournament: send tournament.join first")
-	ErrNoAttempts = fault.New(fault.FailedPrecondition,
+	ErrNoAttempts = fault.Define(fault.FailedPrecondition, "tournament.no_attempts",
 		"the owner has used all attempts of this round: a server may add some")
-	ErrAttemptsUsed = fault.New(fault.PermissionDenied, "the record counts the attempts that "+
-		"its owner has used: only a server may remove it")
+	ErrAttemptsUsed = fault.Define(fault.PermissionDenied, "tournament.attempts_used",
+		"the record counts the attempts that "+
+			"its owner has used: only a server may remove it")
 )
 
 // errWrongBoardType returns the error for a tournament write to an ordinary board, or vice versa.

@@ -16,7 +16,7 @@ var (
 		"a player has %d tickets, the most there may be: remove one first", TicketsPerPlayerMax)
 	errFull = fault.New(fault.ResourceExhausted,
 		"as many tickets wait as the matchmaker holds: add this one later")
-	errMatched = fault.New(fault.FailedPrecondition,
+	errMatched = fault.Define(fault.FailedPrecondition, "matchmaker.unconfirmed",
 		"a player was matched, and has not confirmed that: see matchmaker.get")
 	errElsewhere = fault.New(fault.FailedPrecondition,
 		"a player waits in a later session: remove those tickets first")

@@ -2,6 +2,7 @@ package matchmaker
 
 import (
 	"context"
+	"errors"
 
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/core/call"
@@ -119,7 +120,7 @@ func (s partyService) addParty(
 func (s partyService) retryWhileMatched(ctx context.Context, f func() error) error {
 	for tries := 1; ; tries++ {
 		err := f()
-		if err == nil || fault.Of(err).Message != errMatched.Message || tries == putsMax ||
+		if !errors.Is(err, errMatched) || tries == putsMax ||
 			s.clock == nil || clock.Sleep(ctx, s.clock, grid.LingerTime) != nil {
 			return err
 		}

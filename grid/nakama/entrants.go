@@ -2,6 +2,7 @@ package nakama
 
 import (
 	"cmp"
+	"errors"
 
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/leaderboard"
@@ -30,9 +31,9 @@ func tournamentInfo(c *Call, name string) (leaderboard.InfoReply, error) {
 func joinTournament(c *Call, q *tournamentRequest) (Empty, error) {
 	_, err := write(c, leaderboard.Join, &leaderboard.JoinRequest{Board: q.ID})
 	switch {
-	case isError(err, leaderboard.ErrFull):
+	case errors.Is(err, leaderboard.ErrFull):
 		err = invalid("Tournament cannot be joined as it has reached its max size.")
-	case isError(err, leaderboard.ErrClosed), isError(err, leaderboard.ErrEnded):
+	case errors.Is(err, leaderboard.ErrClosed), errors.Is(err, leaderboard.ErrEnded):
 		err = invalid("Tournament is not active and cannot accept new joins.")
 	case isMissing(err):
 		err = errNoTournament
@@ -58,7 +59,7 @@ func writeAttempt(c *Call, q *attemptRequest) (out LeaderboardRecord, err error)
 		return out, err
 	}
 	reply, err := write(c, leaderboard.Attempt, r)
-	if isError(err, leaderboard.ErrNoAttempts) && info.Tournament.JoinRequired {
+	if errors.Is(err, leaderboard.ErrNoAttempts) && info.Tournament.JoinRequired {
 		// If a tournament requires joining and the player has no attempts left, Nakama silently
 		// drops the score and returns the existing record.
 		if own := ownRecord(c, q.ID); own != nil {
@@ -78,15 +79,15 @@ func writeAttempt(c *Call, q *attemptRequest) (out LeaderboardRecord, err error)
 func attemptError(err error) error {
 	code, text := fault.FailedPrecondition, ""
 	switch {
-	case isError(err, leaderboard.ErrEnded):
+	case errors.Is(err, leaderboard.ErrEnded):
 		code, text = fault.NotFound, "Tournament not found or has ended."
-	case isError(err, leaderboard.ErrClosed):
+	case errors.Is(err, leaderboard.ErrClosed):
 		text = "Tournament is not active and cannot accept new scores."
-	case isError(err, leaderboard.ErrFull):
+	case errors.Is(err, leaderboard.ErrFull):
 		text = "Tournament has reached max size."
-	case isError(err, leaderboard.ErrNotJoined):
+	case errors.Is(err, leaderboard.ErrNotJoined):
 		text = "Must join tournament before attempting to write value."
-	case isError(err, leaderboard.ErrNoAttempts):
+	case errors.Is(err, leaderboard.ErrNoAttempts):
 		text = "Reached allowed max number of score attempts."
 	case fault.CodeOf(err) == fault.PermissionDenied:
 		code, text = fault.PermissionDenied,
@@ -105,7 +106,7 @@ func deleteTournamentRecord(c *Call, q *tournamentRequest) (Empty, error) {
 	switch {
 	case isMissing(err):
 		err = errNoTournament
-	case fault.CodeOf(err) == fault.PermissionDenied && !isError(err, leaderboard.ErrAttemptsUsed):
+	case fault.CodeOf(err) == fault.PermissionDenied && !errors.Is(err, leaderboard.ErrAttemptsUsed):
 		err = fault.New(fault.PermissionDenied,
 			"Tournament only allows authoritative score deletions.")
 	}

@@ -2,6 +2,7 @@ package nakama
 
 import (
 	"cmp"
+	"errors"
 	"math"
 	"time"
 
@@ -103,7 +104,7 @@ func listTournaments(c *Call, q *listTournamentsRequest) (out tournamentList, er
 		r.EndsBy = tournament.NoEnd
 	}
 	page, err := do(c, tournament.List, r)
-	if isError(err, tournament.ErrCursor) {
+	if errors.Is(err, tournament.ErrCursor) {
 		err = alias.ErrCursor
 	}
 	all := convertAll(page.Tournaments, NewTournament)

@@ -23,12 +23,6 @@ func asInvalid(err error, code fault.Code) error {
 	return err
 }
 
-// isError reports whether err matches the target error. It compares messages instead of pointers,
-// because err may have been decoded from another node's reply.
-func isError(err error, target *fault.Error) bool {
-	return err != nil && fault.Of(err).Message == target.Message
-}
-
 // valueOr returns the value of an optional field, or fallback if the field is absent.
 func valueOr[T any](field *T, fallback T) T {
 	if field == nil {

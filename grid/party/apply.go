@@ -13,8 +13,9 @@ var (
 	errNotFound = fault.New(fault.NotFound,
 		"there is no such party: it has ended, or its id is another one")
 	errNotLeader = fault.New(fault.PermissionDenied, "only the party's leader may do that")
-	errFull      = fault.New(fault.ResourceExhausted,
-		"the party is full: the most members are what it was made with")
+	errFull      = fault.Define(fault.ResourceExhausted, "party.full",
+		"the party is full").
+		Formerly("the party is full: the most members are what it was made with")
 	errNoMember = fault.New(fault.FailedPrecondition,
 		"this session is not in the party, and does not ask to be: see party.get")
 	errNoRequest = fault.New(fault.FailedPrecondition,

@@ -11,7 +11,7 @@ import (
 )
 
 // ErrSeen rejects a RecordRequest with OnlyNew if one of its transactions is already recorded.
-var ErrSeen = fault.New(fault.AlreadyExists, "the purchase is already recorded")
+var ErrSeen = fault.Define(fault.AlreadyExists, "purchase.seen", "the purchase is already recorded")
 
 // RecordRequest stores purchases that the caller has verified, or updates their stored state.
 //

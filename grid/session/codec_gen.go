@@ -31,6 +31,16 @@ func (r *untrackBody) decode(in *pack.Cursor, n int) (err error) {
 	return in.Err()
 }
 
+// Codec returns the type's encoder and decoders; see pack.CodecOf.
+func (untrackBody) Codec() pack.Codec[untrackBody] {
+	return pack.Codec[untrackBody]{
+		Read: func(in *pack.Cursor, n int) (r untrackBody, err error) {
+			err = r.decode(in, n)
+			return r, err
+		},
+	}
+}
+
 // decode decodes a request of n fields whose array header has already been read.
 func (r *endBody) decode(in *pack.Cursor, n int) (err error) {
 	*r = endBody{}
@@ -53,6 +63,16 @@ func (r *endBody) decode(in *pack.Cursor, n int) (err error) {
 	return in.Err()
 }
 
+// Codec returns the type's encoder and decoders; see pack.CodecOf.
+func (endBody) Codec() pack.Codec[endBody] {
+	return pack.Codec[endBody]{
+		Read: func(in *pack.Cursor, n int) (r endBody, err error) {
+			err = r.decode(in, n)
+			return r, err
+		},
+	}
+}
+
 // decode decodes a request of n fields whose array header has already been read.
 func (r *leaveBody) decode(in *pack.Cursor, n int) (err error) {
 	*r = leaveBody{}
@@ -71,6 +91,16 @@ func (r *leaveBody) decode(in *pack.Cursor, n int) (err error) {
 		return err
 	}
 	return in.Err()
+}
+
+// Codec returns the type's encoder and decoders; see pack.CodecOf.
+func (leaveBody) Codec() pack.Codec[leaveBody] {
+	return pack.Codec[leaveBody]{
+		Read: func(in *pack.Cursor, n int) (r leaveBody, err error) {
+			err = r.decode(in, n)
+			return r, err
+		},
+	}
 }
 
 // append appends r to b as a msgpack array.
@@ -153,6 +183,16 @@ func (r *KnowsRequest) decode(in *pack.Cursor, n int) (err error) {
 		r.Shadowed = in.Bool()
 	}
 	return in.Err()
+}
+
+// Codec returns the type's encoder and decoders; see pack.CodecOf.
+func (KnowsRequest) Codec() pack.Codec[KnowsRequest] {
+	return pack.Codec[KnowsRequest]{
+		Read: func(in *pack.Cursor, n int) (r KnowsRequest, err error) {
+			err = r.decode(in, n)
+			return r, err
+		},
+	}
 }
 
 // DecodeListReply decodes one ListReply, skipping any fields that a later version added.
@@ -416,6 +456,16 @@ func (r *ListRequest) decode(in *pack.Cursor, n int) (err error) {
 	return in.Err()
 }
 
+// Codec returns the type's encoder and decoders; see pack.CodecOf.
+func (ListRequest) Codec() pack.Codec[ListRequest] {
+	return pack.Codec[ListRequest]{
+		Read: func(in *pack.Cursor, n int) (r ListRequest, err error) {
+			err = r.decode(in, n)
+			return r, err
+		},
+	}
+}
+
 // Fields returns the number of fields that Append appends.
 func (r *TrackRequest) Fields() int {
 	return 2
@@ -514,6 +564,16 @@ func (r *EndRequest) decode(in *pack.Cursor, n int) (err error) {
 	return in.Err()
 }
 
+// Codec returns the type's encoder and decoders; see pack.CodecOf.
+func (EndRequest) Codec() pack.Codec[EndRequest] {
+	return pack.Codec[EndRequest]{
+		Read: func(in *pack.Cursor, n int) (r EndRequest, err error) {
+			err = r.decode(in, n)
+			return r, err
+		},
+	}
+}
+
 // Fields returns the number of fields that Append appends.
 func (r *OnlineRequest) Fields() int {
 	return 1
@@ -593,6 +653,16 @@ func (r *ResumeRequest) decode(in *pack.Cursor, n int) (err error) {
 	return in.Err()
 }
 
+// Codec returns the type's encoder and decoders; see pack.CodecOf.
+func (ResumeRequest) Codec() pack.Codec[ResumeRequest] {
+	return pack.Codec[ResumeRequest]{
+		Read: func(in *pack.Cursor, n int) (r ResumeRequest, err error) {
+			err = r.decode(in, n)
+			return r, err
+		},
+	}
+}
+
 // Fields returns the number of fields that Append appends.
 func (r *ConfirmRequest) Fields() int {
 	return 4
@@ -624,6 +694,16 @@ func (r *ConfirmRequest) decode(in *pack.Cursor, n int) (err error) {
 	return in.Err()
 }
 
+// Codec returns the type's encoder and decoders; see pack.CodecOf.
+func (ConfirmRequest) Codec() pack.Codec[ConfirmRequest] {
+	return pack.Codec[ConfirmRequest]{
+		Read: func(in *pack.Cursor, n int) (r ConfirmRequest, err error) {
+			err = r.decode(in, n)
+			return r, err
+		},
+	}
+}
+
 // Fields returns the number of fields that Append appends.
 func (r *DetachRequest) Fields() int {
 	return 4
@@ -651,6 +731,16 @@ func (r *DetachRequest) decode(in *pack.Cursor, n int) (err error) {
 	r.Conn = in.Uint()
 	r.Grace = in.Int()
 	return in.Err()
+}
+
+// Codec returns the type's encoder and decoders; see pack.CodecOf.
+func (DetachRequest) Codec() pack.Codec[DetachRequest] {
+	return pack.Codec[DetachRequest]{
+		Read: func(in *pack.Cursor, n int) (r DetachRequest, err error) {
+			err = r.decode(in, n)
+			return r, err
+		},
+	}
 }
 
 // appendUsersPage appends r to b as a msgpack array.

@@ -2,6 +2,7 @@ package storage
 
 import (
 	"bytes"
+	"errors"
 	"unicode/utf8"
 
 	"github.com/thronggrid/throng/grid"
@@ -18,7 +19,7 @@ var (
 	errWriteAccess = fault.New(fault.InvalidArgument,
 		"Invalid Write permission supplied. It must be either 0 or 1.")
 	errValue   = fault.New(fault.InvalidArgument, "Value must be a JSON object.")
-	errVersion = fault.New(fault.FailedPrecondition,
+	errVersion = fault.Define(fault.FailedPrecondition, "storage.version",
 		"Storage write rejected - version check failed.")
 	errDenied = fault.New(fault.InvalidArgument,
 		"Storage write rejected - permission denied.")
@@ -30,9 +31,7 @@ var (
 )
 
 // IsVersionError reports whether a write failed its version check.
-func IsVersionError(err error) bool {
-	return err != nil && fault.Of(err).Message == errVersion.Message
-}
+func IsVersionError(err error) bool { return errors.Is(err, errVersion) }
 
 var errReplaced = fault.New(fault.ResourceExhausted, "the objects that are replaced or deleted "+
 	"have more than %d bytes: take fewer at a time", ReplacedBytesMax)

@@ -43,7 +43,7 @@ type ListRequest struct {
 }
 
 // ErrCursor is returned for an invalid ListRequest.Cursor.
-var ErrCursor = fault.New(fault.InvalidArgument,
+var ErrCursor = fault.Define(fault.InvalidArgument, "tournament.cursor",
 	"invalid cursor; pass the cursor from the previous page unchanged, or omit it")
 
 // search validates the request and converts it to a catalog search.

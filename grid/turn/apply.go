@@ -14,8 +14,9 @@ import (
 
 var (
 	// ErrNone means that the match does not exist, or that the player is not in it.
-	ErrNone = fault.New(fault.NotFound, "there is no such match, or the player is not in it")
-	errRace = &fault.Error{Code: fault.Aborted, Retry: 1,
+	ErrNone = fault.Define(fault.NotFound, "turn.not_found",
+		"there is no such match, or the player is not in it")
+	errRace = &fault.Error{Code: fault.Aborted, Retry: 1, Reason: "turn.race",
 		Message: "the match has gone on meanwhile: ask again"}
 	errLate = fault.New(fault.FailedPrecondition, "the deadline of the turn has passed")
 )

@@ -3,6 +3,7 @@ package turn
 import (
 	"cmp"
 	"context"
+	"errors"
 	"slices"
 
 	"github.com/cespare/xxhash/v2"
@@ -44,7 +45,7 @@ func (r referee) create(
 		was, err = r.decide(ctx, m, Event{Cause: Begun, Data: q.Params},
 			step{game: q.Game, players: q.Players})
 	}
-	if isRace(err) {
+	if errors.Is(err, errRace) {
 		was, err = Read(ctx, r.Calls, id)
 	}
 	if err == nil && (was.Game != q.Game || !slices.EqualFunc(was.Players, q.Players,
@@ -133,7 +134,7 @@ func (r referee) leave(ctx context.Context, c *grid.Caller, q *Request) (none st
 // It reports whether the match has advanced.
 func (r referee) timeOut(ctx context.Context, m *Match) bool {
 	_, err := r.decide(ctx, m, Event{Cause: TimedOut}, step{})
-	return err == nil || isRace(err)
+	return err == nil || errors.Is(err, errRace)
 }
 
 // settle reports a match's pending timeout and deleted accounts to the game's Rules, and sends any
@@ -143,7 +144,7 @@ func (r referee) settle(ctx context.Context, _ *grid.Caller, q *Request) (none s
 		var failed error // a failure for one event must not block the others
 		for _, e := range m.due() {
 			_, err := r.decide(ctx, m, e, step{})
-			if err == nil || isRace(err) {
+			if err == nil || errors.Is(err, errRace) {
 				return errRace // reread the match, since more events may be pending
 			}
 			failed = cmp.Or(failed, err)
@@ -153,15 +154,11 @@ func (r referee) settle(ctx context.Context, _ *grid.Caller, q *Request) (none s
 }
 
 func ignoreNotFound(err error) error {
-	if err != nil && fault.Of(err).Message == ErrNone.Message {
+	if errors.Is(err, ErrNone) {
 		return nil
 	}
 	return err
 }
-
-// isRace reports whether err means that a concurrent request changed the match first. It compares
-// error text, because errors cross the network and the game's Rules may return any error code.
-func isRace(err error) bool { return err != nil && fault.Of(err).Message == errRace.Message }
 
 // retryRaces reads a match and calls f, and retries if a concurrent request changed the match
 // first.
@@ -171,7 +168,7 @@ func (r referee) retryRaces(ctx context.Context, id grid.ID, f func(*Match) erro
 		if err == nil {
 			err = f(m)
 		}
-		if !isRace(err) {
+		if !errors.Is(err, errRace) {
 			return err
 		}
 	}

@@ -55,6 +55,16 @@ func (r *AnnotateRequest) decode(in *pack.Cursor, n int) (err error) {
 	return r.validate()
 }
 
+// Codec returns the type's encoder and decoders; see pack.CodecOf.
+func (AnnotateRequest) Codec() pack.Codec[AnnotateRequest] {
+	return pack.Codec[AnnotateRequest]{
+		Read: func(in *pack.Cursor, n int) (r AnnotateRequest, err error) {
+			err = r.decode(in, n)
+			return r, err
+		},
+	}
+}
+
 // appendAnnotateReply appends r to b as a msgpack array.
 func appendAnnotateReply(b []byte, r AnnotateReply) []byte {
 	n := 1

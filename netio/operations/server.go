@@ -165,7 +165,7 @@ func (s *Server) ask(
 		// nonces.
 		name := grid.ClientID(caller.User, []byte("idempotency key "+key))
 		reply, err := s.calls.CallOnce(ctx, caller, o.Kind, q, name)
-		if isReused(err) {
+		if errors.Is(err, grid.ErrReused) {
 			return nil, errKeyReused
 		}
 		return reply, err
@@ -175,13 +175,6 @@ func (s *Server) ask(
 
 var errKeyReused = fault.New(fault.InvalidArgument,
 	"this Idempotency-Key was already used for a different request: use a new key for each write")
-
-// isReused reports whether err means that the request number was already used for a different
-// request. It compares the error text, because the error may come from another node.
-func isReused(err error) bool {
-	return fault.CodeOf(err) == fault.InvalidArgument &&
-		strings.HasPrefix(fault.Of(err).Message, "this request number was used for another request")
-}
 
 var errAudience = fault.New(fault.InvalidArgument,
 	"to: over HTTP a message goes to the whole stream: omit this field, or use the binary protocol")

@@ -33,9 +33,6 @@ const (
 )
 
 var (
-	errReused = fault.New(fault.InvalidArgument,
-		"this request number was used for another request of the same client: count on, "+
-			"or begin anew with another nonce")
 	errRowsFull = &fault.Error{Code: fault.ResourceExhausted, Retry: time.Minute,
 		Message: "too many clients changed this slot in the last ten minutes; " +
 			"ask again in a minute"}
@@ -153,7 +150,7 @@ func (t *requests) admit(
 	was, prior := r.result(id.Seq)
 	switch {
 	case was != mark:
-		return 0, nil, errReused
+		return 0, nil, grid.ErrReused
 	case len(prior) == 0:
 		return 0, nil, grid.ErrDropped
 	}

@@ -53,7 +53,7 @@ func (s *Slot) Apply(t *grid.Turn, at int64, c *Command, out []byte) []byte {
 	o, prior, err := s.requests.admit(&c.ID, mark, s.stamp, t.FeatureLevel)
 	switch {
 	case err != nil:
-		return appendError(out, err)
+		return appendError(t, out, err)
 	case prior != nil:
 		return append(out, prior...)
 	}
@@ -79,7 +79,7 @@ func (s *Slot) execute(t *grid.Turn, c *Command, out []byte) (_ []byte, final bo
 	if e := (*grid.Redirect)(nil); errors.As(err, &e) {
 		return e.Append(append(out[:from], grid.StatusRedirect), &c.ID), false
 	}
-	return appendError(out[:from], err), fault.Of(err).Retry == 0
+	return appendError(t, out[:from], err), fault.Of(err).Retry == 0
 }
 
 func (s *Slot) dispatch(t *grid.Turn, c *Command, out []byte) ([]byte, error) {
@@ -134,8 +134,8 @@ func unknownKind(kind grid.Kind) error {
 		"this server does not know requests of kind %#04x", uint16(kind))
 }
 
-func appendError(out []byte, err error) []byte {
-	e := fault.Of(err)
+func appendError(t *grid.Turn, out []byte, err error) []byte {
+	e := fault.Of(err).AtLevel(t.FeatureLevel)
 	return e.Append(append(out, byte(e.Code)))
 }
 

@@ -11,12 +11,6 @@ import (
 	"github.com/thronggrid/throng/grid/record"
 )
 
-var (
-	errReused = fault.New(fault.InvalidArgument,
-		"this request number was used for another request of the same client: use the next "+
-			"number, or start over with a new nonce")
-)
-
 // period is the resolution, in microseconds, at which a client's last write is recorded.
 const period = int64(10 * time.Minute / time.Microsecond)
 
@@ -140,7 +134,7 @@ func (t *rows) admit(i int, q *request, out []byte) ([]byte, error) {
 		prior := o.bytes(out)
 		switch {
 		case o.mark != markOf(id, kind):
-			return nil, errReused
+			return nil, grid.ErrReused
 		case len(prior) == 0:
 			return nil, grid.ErrDropped
 		}

@@ -52,7 +52,7 @@ func (r *Request) validate() error {
 }
 
 // ErrNone is returned for an unknown function name.
-var ErrNone = fault.New(fault.NotFound, "RPC function not found")
+var ErrNone = fault.Define(fault.NotFound, "rpc.not_found", "RPC function not found")
 
 // Feature registers the RPC operation with a node.
 var Feature = grid.Feature{

@@ -168,7 +168,7 @@ func (c *claim) retry(
 // isTransient reports whether an error is transient, so that a retry may succeed.
 func isTransient(err error) bool {
 	e := fault.Of(err)
-	if e.Code == fault.Internal || ReplyDropped(err) || e.Message == grid.ErrForgotten.Message {
+	if e.Code == fault.Internal || ReplyDropped(err) || errors.Is(err, grid.ErrForgotten) {
 		return false
 	}
 	return e.Retry > 0 || e.Unknown || e.Code == fault.Unavailable
@@ -177,6 +177,4 @@ func isTransient(err error) bool {
 // ReplyDropped reports whether err means that a job's write succeeded but its reply is lost. The
 // job should continue. This happens when a write is resent after a runner crashed, and the original
 // reply was too large for the slot to store for retries.
-func ReplyDropped(err error) bool {
-	return err != nil && fault.Of(err).Message == grid.ErrDropped.Message
-}
+func ReplyDropped(err error) bool { return errors.Is(err, grid.ErrDropped) }

@@ -2,10 +2,10 @@ package nk
 
 import (
 	"encoding/json"
+	"errors"
 	"reflect"
 	"slices"
 
-	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/nakama"
 	"github.com/thronggrid/throng/grid/nakama/alias"
 	"github.com/thronggrid/throng/grid/purchase"
@@ -131,7 +131,7 @@ func purchaseGrant(c Call) {
 			{User: p.User, Amounts: c.amounts(2, c.optionalTable(2)), Metadata: ledgerNote(p)}},
 		Writes: readList(c, 3, c.optionalTable(3), "data", readObject),
 	})
-	seen := err != nil && fault.Of(err).Message == purchase.ErrSeen.Message
+	seen := errors.Is(err, purchase.ErrSeen)
 	if !seen {
 		c.check(failure, err)
 	}

@@ -24,7 +24,8 @@ type failure struct {
 	Code    int               `json:"code,omitempty" pb:"1"`
 	Message string            `json:"message" pb:"2"`
 	Context map[string]string `json:"context,omitempty" pb:"3"`
-	of      fault.Code        // the original error code
+	cause   error             // the original error, if any
+	of      fault.Code        // its code
 	thrown  bool              // raised by a script
 }
 
@@ -37,7 +38,7 @@ func failureOf(body []byte) *failure {
 	if err != nil {
 		e = fault.Of(err)
 	}
-	f := &failure{Code: codeFailed, Message: e.Message, of: e.Code}
+	f := &failure{Code: codeFailed, Message: e.Message, cause: e, of: e.Code}
 	switch e.Code {
 	case fault.Unimplemented:
 		f.Code = codeUnrecognised

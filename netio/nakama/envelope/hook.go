@@ -3,10 +3,10 @@ package envelope
 import (
 	"bytes"
 	"encoding/json"
+	"errors"
 
 	"github.com/thronggrid/throng/grid"
 	hooks "github.com/thronggrid/throng/grid/core/call"
-	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/match"
 	"github.com/thronggrid/throng/grid/pack"
 	"github.com/thronggrid/throng/netio/internal/conns"
@@ -124,7 +124,7 @@ func (s *Socket) hookAnswered(text []byte, f wire.Frame) []byte {
 	q := s.waiting[h.id]
 	if f.Flags&wire.Error != 0 {
 		e := failureOf(f.Body)
-		if e.of == fault.NotFound && e.Message == grid.ErrRefused.Message {
+		if errors.Is(e.cause, grid.ErrRefused) {
 			e.Code = codeUnrecognised
 		}
 		return s.reply(text, h.id, &reply{CID: q.cid, Error: e})

@@ -1,6 +1,8 @@
 package envelope
 
 import (
+	"errors"
+
 	"google.golang.org/protobuf/encoding/protowire"
 
 	api "github.com/thronggrid/throng/grid/nakama"
@@ -100,7 +102,7 @@ func (m *rpc) answered(_ *Socket, in *pack.Cursor, r *reply) ([]*call, bool, err
 }
 
 func (*rpc) failed(f *failure) *failure {
-	if f.Message == function.ErrNone.Message {
+	if errors.Is(f.cause, function.ErrNone) {
 		f.Code = codeNoFunction
 	}
 	return f

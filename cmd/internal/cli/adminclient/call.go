@@ -8,7 +8,6 @@ import (
 	"io"
 	"net/http"
 	"net/url"
-	"strings"
 	"time"
 
 	"github.com/thronggrid/throng/cmd/internal/cli"
@@ -24,8 +23,8 @@ const replyBytesMax = 64 << 20
 // slowCallDelay is how long a call may take before the user is shown the reason for the delay.
 const slowCallDelay = time.Second
 
-// noPath is the error message of an older node that does not have the requested route.
-const noPath = "nothing is served under this path"
+// errNoRoute means that the node runs an older release, which does not have the requested route.
+var errNoRoute = fault.New(fault.NotFound, "nothing is served under this path")
 
 // Call runs an operation through the admin API, with the same rights as the backend.
 func Call[Q grid.Request, R any](
@@ -78,7 +77,7 @@ func (t *Client) explainDelay(ctx context.Context) (stop func() bool) {
 // explain adds a cause or a remedy to the error of a request. It returns nil for nil.
 func (t *Client) explain(ctx context.Context, err error, write bool) error {
 	switch {
-	case fault.CodeOf(err) == fault.NotFound && strings.Contains(err.Error(), noPath):
+	case errors.Is(err, errNoRoute):
 		return errors.New("the node's version is too old for this command: upgrade it, or " +
 			"choose another node with --http-addr")
 	case fault.CodeOf(err) == fault.InvalidArgument:

@@ -294,6 +294,9 @@ type refusal struct {
 // err converts the error response to a Go error, which is a *fault.Error if the response has a
 // known error code.
 func (r *refusal) err() error {
+	if strings.HasPrefix(r.Message, errNoRoute.Message) { // each release lists its own routes
+		return errNoRoute
+	}
 	for code := fault.OK; code <= fault.Unauthenticated; code++ {
 		if code.String() == r.Code {
 			return fault.New(code, "%s", r.Message)

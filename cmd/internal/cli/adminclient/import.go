@@ -5,9 +5,7 @@ import (
 	"errors"
 	"io"
 	"net/http"
-	"strings"
 
-	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/netio/admin"
 )
 
@@ -17,7 +15,7 @@ func (t *Client) Import(ctx context.Context, request []byte) ([]byte, error) {
 	ctx, cancel := context.WithTimeout(ctx, admin.WriteTimeout)
 	defer cancel()
 	body, err := t.order(ctx, http.MethodPost, "/admin/import", request)
-	if fault.CodeOf(err) == fault.NotFound && strings.Contains(err.Error(), noPath) {
+	if errors.Is(err, errNoRoute) {
 		return nil, errors.New("the node's version is too old to import: upgrade it")
 	}
 	if err != nil {

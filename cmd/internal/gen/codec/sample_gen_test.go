@@ -195,3 +195,96 @@ func decodeWords(in *pack.Cursor) (r words, err error) {
 	err = in.End(more)
 	return r, err
 }
+
+// Fields returns the number of fields that Append appends.
+func (r *addRequest) Fields() int {
+	return 2
+}
+
+// Append appends the fields of the request to b, without an array header.
+func (r *addRequest) Append(b []byte) []byte {
+	b = pack.AppendString(b, r.Name)
+	b = pack.AppendInt(b, r.By)
+	return b
+}
+
+// read decodes a request of n fields whose array header has already been read.
+func (r *addRequest) read(in *pack.Cursor, n int) (err error) {
+	*r = addRequest{}
+	if err = grid.CheckFields(n, 2); err != nil {
+		return err
+	}
+	r.Name = pack.View(in.String())
+	r.By = in.Int()
+	return in.Err()
+}
+
+// Codec returns the type's encoder and decoders; see pack.CodecOf.
+func (addRequest) Codec() pack.Codec[addRequest] {
+	return pack.Codec[addRequest]{
+		Read: func(in *pack.Cursor, n int) (r addRequest, err error) {
+			err = r.read(in, n)
+			return r, err
+		},
+	}
+}
+
+// appendAddCommand appends r to b as a msgpack array.
+func appendAddCommand(b []byte, r addCommand) []byte {
+	b = pack.AppendArray(b, 3)
+	b = pack.AppendString(b, r.Name)
+	b = pack.AppendBytes(b, r.User[:])
+	b = pack.AppendInt(b, r.By)
+	return b
+}
+
+// decodeAddCommand decodes one addCommand, skipping any fields that a later version added.
+func decodeAddCommand(in *pack.Cursor) (r addCommand, err error) {
+	more := in.Fields(3)
+	r.Name = pack.View(in.String())
+	if r.User, err = grid.ReadID(in); err != nil {
+		return r, err
+	}
+	r.By = in.Int()
+	err = in.End(more)
+	return r, err
+}
+
+// Codec returns the type's encoder and decoders; see pack.CodecOf.
+func (addCommand) Codec() pack.Codec[addCommand] {
+	return pack.Codec[addCommand]{
+		Append: appendAddCommand,
+		Parse: func(b []byte) (r addCommand, err error) {
+			in := pack.NewCursor(b)
+			return decodeAddCommand(&in)
+		},
+	}
+}
+
+// append appends r to b as a msgpack array.
+func (r *addReply) append(b []byte) []byte {
+	b = pack.AppendArray(b, 1)
+	b = pack.AppendInt(b, r.Total)
+	return b
+}
+
+// decode decodes one addReply, skipping any fields that a later version added.
+func (r *addReply) decode(in *pack.Cursor) (err error) {
+	*r = addReply{}
+	more := in.Fields(1)
+	r.Total = in.Int()
+	err = in.End(more)
+	return err
+}
+
+// Codec returns the type's encoder and decoders; see pack.CodecOf.
+func (addReply) Codec() pack.Codec[addReply] {
+	return pack.Codec[addReply]{
+		Append: func(b []byte, r addReply) []byte { return r.append(b) },
+		Parse: func(b []byte) (r addReply, err error) {
+			in := pack.NewCursor(b)
+			err = r.decode(&in)
+			return r, err
+		},
+	}
+}
