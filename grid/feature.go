@@ -22,6 +22,9 @@ type Feature struct {
 	// Ops returns the operations that clients can call. It is called once for all edges, so the
 	// operations can share caches. Callers that only list operations pass zero Services.
 	Ops func(Services) []Op
+	// Scopes is the prefix of the operations' default scopes: "wallets" gives "wallets.read" and
+	// "wallets.write". Without a scope, only callers with "operations.all" can call an operation.
+	Scopes string
 	// Internal lists the commands that only nodes send. They have no Prepare.
 	Internal []Op
 	// State constructs the feature's per-slot state; see StateOf. Leave it zero if the feature has

@@ -94,6 +94,11 @@ type Op struct {
 	Since uint64
 	// ServerOnly restricts the operation to backends.
 	ServerOnly bool
+	// Scope names the scopes, separated by spaces, that staff and API keys need to call the
+	// operation. The default comes from Feature.Scopes.
+	Scope string
+	// Expose selects the APIs that are derived from the operation.
+	Expose Exposure
 	// OfSession marks an operation on the caller's own session, which requires a connection.
 	OfSession bool
 	// Types holds the declared request and reply types, for transports that encode them by
