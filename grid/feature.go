@@ -25,6 +25,8 @@ type Feature struct {
 	// Scopes is the prefix of the operations' default scopes: "wallets" gives "wallets.read" and
 	// "wallets.write". Without a scope, only callers with "operations.all" can call an operation.
 	Scopes string
+	// Pushes lists the messages that the feature sends to clients.
+	Pushes []PushType
 	// Internal lists the commands that only nodes send. They have no Prepare.
 	Internal []Op
 	// State constructs the feature's per-slot state; see StateOf. Leave it zero if the feature has
