@@ -137,8 +137,8 @@ else
 	go test ./shard/internal/sim -run Sim -count=1 -timeout 0 -v -sim.seeds $(SEEDS)
 endif
 
-mutants: ## Build each planted bug, and show how it is found
-	go test ./shard/internal/sim -run '^TestMutants$$' -count=1 -timeout 30m -v
+mutants: ## Build each planted bug of bench/mutant, and show how it is found
+	go test ./bench/mutant -run '^TestMutants$$' -count=1 -timeout 30m -v
 	go test ./cmd/internal/cli/bench -tags planted -run PlantedBug -count=1 -timeout 1h -v
 
 fmt: ## Format all Go files

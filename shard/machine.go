@@ -101,17 +101,12 @@ func (m *Machine) apply(at int64, c *slot.Command, out []byte) []byte {
 		if x.elsewhere() {
 			return m.applyElsewhere(at, c, x, out)
 		}
-		if x.out != nil && !loseChanges {
+		if x.out != nil {
 			x.out.keep(at, m.level, m.fences, c)
 		}
 	}
 	if p.slot == nil {
 		p.slot = slot.New()
-	}
-	if diverge && c.ID.Seq > 0 {
-		again := *c
-		again.ID = grid.RequestID{}
-		p.slot.Apply(&m.turn, at, &again, nil)
 	}
 	out = p.slot.Apply(&m.turn, at, c, out)
 	p.due, p.expiry = p.slot.Due(), p.slot.ExpiryDue()

@@ -104,7 +104,7 @@ func (m *Machine) applyMove(c *slot.Command, out []byte) []byte {
 }
 
 func (m *Machine) stepMove(kind grid.Kind, b *slot.Move, x *move, p place) error {
-	if b.Epoch < x.epoch && !acceptStale {
+	if b.Epoch < x.epoch {
 		return errStaleMove
 	}
 	switch kind {
@@ -122,7 +122,7 @@ func (m *Machine) stepMove(kind grid.Kind, b *slot.Move, x *move, p place) error
 		x.epoch = b.Epoch
 		return nil
 	}
-	if b.Epoch != x.epoch && !acceptStale {
+	if b.Epoch != x.epoch {
 		return errStaleMove // this migration attempt has not begun on this shard
 	}
 	switch kind {
@@ -252,9 +252,6 @@ func (m *Machine) install(b *slot.Move, x *move, p place) error {
 		return errParts
 	}
 	x.in.whole = true
-	if serveEarly {
-		return m.activate(b, x, p)
-	}
 	return nil
 }
 

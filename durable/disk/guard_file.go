@@ -17,9 +17,6 @@ type guardFile struct {
 func (f *guardFile) Write(p []byte) (n int, err error) {
 	err = f.fs.do("write", f.name, func() error {
 		m, err := f.File.Write(p[n:])
-		if fullOK && IsFull(err) {
-			m, err = len(p[n:]), nil
-		}
 		n += m
 		return err
 	}, nothing)

@@ -141,7 +141,7 @@ func (y *syncer) lead(r *round) {
 // to n durable. It then writes n to the high-water mark file.
 func (y *syncer) syncLog(n uint64) error {
 	y.number = appendNumber(y.number[:0], y.key, n)
-	if err := y.db.Set(y.key, y.number, disk.Durability()); err != nil {
+	if err := y.db.Set(y.key, y.number, pebble.Sync); err != nil {
 		return fmt.Errorf("sync the record tables: %w", err)
 	}
 	if err := y.latch.Err(); err != nil {

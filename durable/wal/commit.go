@@ -145,7 +145,7 @@ func (c *committer) flush(r *groupCommit) {
 func (c *committer) write(b *pebble.Batch) error {
 	began := max(1, c.clock.Micros())
 	c.since.Store(began)
-	err := b.Commit(disk.Durability())
+	err := b.Commit(pebble.Sync)
 	c.since.Store(0)
 	c.meters.sync.Record(uint64(max(0, c.clock.Micros()-began)))
 	if err != nil {

@@ -146,7 +146,5 @@ func (c *Channels) remove(x *channel) {
 	c.sums.add(x.counted, -1)
 	c.byKey.Delete(x.key)
 	c.evictions.epoch++
-	if !forgetChannel {
-		c.evictions.add(x.key)
-	}
+	c.evictions.add(x.key)
 }

@@ -33,7 +33,7 @@ func admit(ctx context.Context, s grid.Services, c *grid.Caller, key []byte) err
 	} else if err != nil {
 		return err
 	}
-	err := recall(&s, one, two, MayMeet(ctx, &s, one, two))
+	err := MayMeet(ctx, &s, one, two)
 	if errors.Is(err, ErrApart) {
 		return errTarget
 	}

@@ -80,9 +80,6 @@ func (boardCodec) Decode(data []byte) *board {
 	if err != nil {
 		panic(fmt.Sprintf("decode a board from the swap file: %v", err))
 	}
-	if loseIdleRecords {
-		x.now = period{end: x.now.end, set: ranking.New(0)}
-	}
 	return x
 }
 

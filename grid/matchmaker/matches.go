@@ -90,11 +90,7 @@ func (p *pool) createMatch(t *grid.Turn, m pendingMatch) {
 		}
 	}
 	for _, number := range ending {
-		if keepMatched {
-			p.note(number)
-		} else {
-			p.remove(t, number)
-		}
+		p.remove(t, number)
 	}
 }
 

@@ -163,7 +163,7 @@ func (p *pool) decodePlayer(d *pack.Decoder) error {
 	}
 	m, _ := p.matches.Get(x.match)
 	if _, twice := p.players.get(x.user); twice || x.due < 0 || (x.due == 0) != (m.time == 0) ||
-		x.match != 0 && (m.ticketOf(x.user) == nil || len(x.tickets) > 0 && !keepMatched) {
+		x.match != 0 && (m.ticketOf(x.user) == nil || len(x.tickets) > 0) {
 		return errInconsistent
 	}
 	if m.left++; x.match != 0 {
@@ -203,7 +203,7 @@ func (p *pool) consistent() bool {
 		return is
 	})
 	p.matches.Scan(func(_ int64, m pendingMatch) bool {
-		is = is && (m.left > 0 || keepMatched)
+		is = is && m.left > 0
 		return is
 	})
 	return is

@@ -66,7 +66,7 @@ func (s sender) broadcast(ctx context.Context, n *Notification, cursor []byte) (
 // oldest broadcast if there would be more than KeptMax.
 func (n *Notification) storeOnce(tx record.Tx) error {
 	r, err := loadRoster(tx)
-	if err != nil || r.position(n.ID) >= 0 && !broadcastTwice {
+	if err != nil || r.position(n.ID) >= 0 {
 		return err
 	}
 	key := []record.Value{record.UUID(n.ID)}

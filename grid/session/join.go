@@ -138,7 +138,7 @@ func (s *Sessions) named(r *leaveBody) (all []entry, err error) {
 func (s *Sessions) join(t *grid.Turn, r *joinBody, out []byte) ([]byte, error) {
 	all, err := s.named(&r.leaveBody)
 	for _, e := range all {
-		if err == nil && r.removals != uncounted && r.removals != uint64(e.removals) && !lateEntry {
+		if err == nil && r.removals != uncounted && r.removals != uint64(e.removals) {
 			err = errRemoved
 		}
 		if err == nil {

@@ -150,7 +150,7 @@ func (s *Sessions) resume(t *grid.Turn, r *ResumeRequest, out []byte) ([]byte, e
 		if _, called.Names, err = t.Users.Enter(r.User, false); err != nil {
 			return out, err
 		}
-		called.shadowed = t.Users.Shadowed(r.User) && !forgetShadowBan
+		called.shadowed = t.Users.Shadowed(r.User)
 	}
 	switch {
 	case e.isOf(r.Origin, r.Conn) && e.secret == r.Next:

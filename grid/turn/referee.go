@@ -85,12 +85,12 @@ func (r referee) play(ctx context.Context, c *grid.Caller, q *PlayRequest) (v Vi
 			return ErrNone
 		// The move is a retry and was already played, so just return the player's view of the
 		// match.
-		case p.moveTurn == move.moveTurn && p.moveHash == move.moveHash && !playTwice:
+		case p.moveTurn == move.moveTurn && p.moveHash == move.moveHash:
 		case m.ended():
 			return fault.New(fault.FailedPrecondition, "the match has ended")
 		case p.since == 0:
 			return fault.New(fault.FailedPrecondition, "it is not this player's turn")
-		case q.Turn < p.since && !playTwice || q.Turn > m.Turn:
+		case q.Turn < p.since || q.Turn > m.Turn:
 			return fault.New(fault.FailedPrecondition,
 				"the move is for turn %d, and the match is at turn %d", q.Turn, m.Turn)
 		case m.late:

@@ -71,8 +71,5 @@ func (rowCodec) Decode(data []byte) *Match {
 	if err != nil {
 		panic(fmt.Sprintf("decode a turn-based match from the swap file: %v", err))
 	}
-	if loseIdleView {
-		m.Players[0].view = "0"
-	}
 	return m
 }

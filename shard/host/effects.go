@@ -13,7 +13,7 @@ func (f *fsm) effectsOf(e *shard.Entry) *grid.Effects {
 	if f.g.machine == nil {
 		return nil // meta group entries have no side effects
 	}
-	if e.Origin == uint64(f.g.host.origin) && e.Number > f.g.after || actOnReplay {
+	if e.Origin == uint64(f.g.host.origin) && e.Number > f.g.after {
 		if f.effects.Events == nil {
 			f.effects.Events = f.g.host.events.NewBatch()
 		}

@@ -91,9 +91,7 @@ func (g *Group) settled(f *flight) {
 // outcome maps a Raft error to a command error. The outcome is unknown unless Raft definitely
 // rejected the proposal.
 func outcome(err error) error {
-	switch {
-	case failUnknown, errors.Is(err, raft.ErrNotLeader),
-		errors.Is(err, raft.ErrLeadershipTransferInProgress):
+	if errors.Is(err, raft.ErrNotLeader) || errors.Is(err, raft.ErrLeadershipTransferInProgress) {
 		return errNotServing
 	}
 	return errUnknown

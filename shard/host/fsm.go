@@ -117,9 +117,6 @@ func (f *fsm) apply(term, index uint64, data []byte) {
 	}
 	var b *batch
 	if e.Origin == uint64(f.g.host.origin) {
-		if ackEarly && index != 0 {
-			return
-		}
 		b = f.g.pending.take(e.Number)
 	}
 	effects := f.effectsOf(&e)

@@ -121,9 +121,6 @@ func (g *Group) propose(b *batch) {
 	data := b.encode(&e)
 	g.host.count.left(b, len(data))
 	g.pending.add(b)
-	if ackEarly {
-		g.fsm.early(data)
-	}
 	f := g.raft.Load().ApplyLog(raft.Log{Data: data}, 0)
 	g.flights.add(flight{f, e.Number})
 	if !g.Serving() || g.flights.failing.Load() {

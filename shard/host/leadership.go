@@ -130,8 +130,7 @@ func (g *Group) leads(r *leadership) bool {
 func (g *Group) beginTerm() *leadership {
 	r := g.raft.Load()
 	term := r.CurrentTerm()
-	if !skipBarrier &&
-		(g.barrier() != nil || r.CurrentTerm() != term || r.State() != raft.Leader) {
+	if g.barrier() != nil || r.CurrentTerm() != term || r.State() != raft.Leader {
 		return nil
 	}
 	return &leadership{term}

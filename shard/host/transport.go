@@ -252,9 +252,6 @@ func (t *transport) answered(id raft.ServerID, args *raft.AppendEntriesRequest,
 	if n := len(args.Entries); n > 0 {
 		stored = args.Entries[n-1].Index
 	}
-	if leaseFromAnswer {
-		sent = t.clock.Micros()
-	}
 	t.lease.answered(id, args.Term, sent, stored)
 }
 

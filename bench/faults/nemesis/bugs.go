@@ -10,31 +10,32 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/thronggrid/throng/bench/mutant"
 	"github.com/thronggrid/throng/bench/process"
 )
 
 const program = "github.com/thronggrid/throng/cmd/throng"
 
 type bug struct {
-	tag   string   // the build tag that compiles the bug into the server
+	name  string   // its name in package mutant
 	shown []string // the fault kinds that expose the bug
 }
 
 func bugs() map[string]bug {
 	return map[string]bug{
-		"ack-early":    {"mutant_ackearly", []string{cutOff}},
-		"stale-status": {"mutant_stalestatus", []string{"paused"}},
-		forgetsEvicted: {"mutant_forgetevicted", []string{"killed"}},
-		"keep-matched": {"mutant_keepmatched", []string{"killed"}},
-		"lose-changes": {"mutant_losechanges", []string{addsShard, removesShard}},
-		"idle-board":   {"mutant_idleboard", []string{cutOff}},
-		idleMatch:      {"mutant_idlematch", []string{cutOff}},
-		forgetsChannel: {"mutant_forgetchannel", []string{cutOff}},
-		"settle-early": {"mutant_settleearly", []string{"paused"}},
-		skipsChange:    {"mutant_skipchange", []string{databaseKilled, "paused"}},
-		playsTwice:     {"mutant_playtwice", []string{cutOff}},
+		"ack-early":    {"ackearly", []string{cutOff}},
+		"stale-status": {"stalestatus", []string{"paused"}},
+		forgetsEvicted: {"forgetevicted", []string{"killed"}},
+		"keep-matched": {"keepmatched", []string{"killed"}},
+		"lose-changes": {"losechanges", []string{addsShard, removesShard}},
+		"idle-board":   {"idleboard", []string{cutOff}},
+		idleMatch:      {"idlematch", []string{cutOff}},
+		forgetsChannel: {"forgetchannel", []string{cutOff}},
+		"settle-early": {"settleearly", []string{"paused"}},
+		skipsChange:    {"skipchange", []string{databaseKilled, "paused"}},
+		playsTwice:     {"playtwice", []string{cutOff}},
 
-		broadcastsTwice: {"mutant_broadcasttwice", []string{"killed"}},
+		broadcastsTwice: {"broadcasttwice", []string{"killed"}},
 	}
 }
 
@@ -50,8 +51,12 @@ func showing(name string, all []faultKind) []faultKind {
 
 // build compiles a server with a planted bug into dir, and returns its path.
 func build(ctx context.Context, dir, bug string) (string, error) {
+	overlay, err := mutant.Overlay(dir, bugs()[bug].name)
+	if err != nil {
+		return "", fmt.Errorf("build a server with bug %s: %w", bug, err)
+	}
 	path := filepath.Join(dir, "throng-"+bug)
-	build := exec.CommandContext(ctx, "go", "build", "-tags", bugs()[bug].tag, "-o", path, program)
+	build := exec.CommandContext(ctx, "go", "build", "-overlay", overlay, "-o", path, program)
 	process.Bind(build) // no compiler process may keep running after dir is removed
 	build.Env = append(os.Environ(), "GOTMPDIR="+dir)
 	out, err := build.CombinedOutput()

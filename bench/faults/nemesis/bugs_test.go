@@ -3,9 +3,20 @@ package nemesis
 import (
 	"context"
 	"os"
+	"path/filepath"
 	"testing"
 	"time"
+
+	"github.com/thronggrid/throng/bench/mutant"
 )
+
+func TestBugsExist(t *testing.T) {
+	for _, b := range bugs() {
+		if _, err := mutant.Overlay(t.TempDir(), b.name); err != nil {
+			t.Error(err)
+		}
+	}
+}
 
 // Interrupting the compilation of a server with a planted bug leaves no files outside the build directory.
 func TestBuildInterrupted(t *testing.T) {
@@ -17,7 +28,10 @@ func TestBuildInterrupted(t *testing.T) {
 		_, err := build(ctx, dir, "ack-early")
 		ended <- err
 	}()
-	for names(t, dir) == 0 && len(ended) == 0 {
+	for len(ended) == 0 {
+		if started, _ := filepath.Glob(filepath.Join(dir, "go-build*")); len(started) > 0 {
+			break
+		}
 		time.Sleep(time.Millisecond)
 	}
 	cancel()

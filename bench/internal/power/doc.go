@@ -8,7 +8,7 @@
 // Background writeback would hide a missing fsync. The kernel starts writeback after about 30
 // seconds, so cuts should be only seconds apart. For the same reason, ext4's journal commit
 // interval is raised from five seconds to CommitSeconds. No system-wide setting is changed. A
-// server built with the tag mutant_nofsync proves that the method works. The drive's own volatile
+// server with the planted bug nofsync proves that the method works. The drive's own volatile
 // cache is not modelled.
 //
 // A Disk needs root, loop devices and mkfs.ext4, and is not safe for concurrent use. If a killed

@@ -13,6 +13,8 @@ import (
 	"strings"
 	"sync"
 	"testing"
+
+	"github.com/thronggrid/throng/bench/mutant"
 )
 
 const (
@@ -63,11 +65,12 @@ var built = sync.OnceValues(func() (string, error) {
 	return Build("", flags...)
 })
 
-// Mutant builds throng with a deliberate bug, selected by a build tag, and returns the binary's
-// path.
-func Mutant(t testing.TB, tag string) string {
+// Mutant builds throng with the named bug of package mutant, and returns the binary's path.
+func Mutant(t testing.TB, bug string) string {
 	t.Helper()
-	path, err := Build("", append([]string{Link + next}, strings.Fields(Flags+","+tag)...)...)
+	overlay, err := mutant.Overlay(t.TempDir(), bug)
+	Must(t, err)
+	path, err := Build("", append(strings.Fields(Flags), Link+next, "-overlay", overlay)...)
 	Must(t, err)
 	return path
 }

@@ -52,7 +52,7 @@ func (v *evicted) add(r *row) {
 // highest returns the highest sequence number that may have been executed for a client before its
 // row was evicted, or 0 if there is none.
 func (v *evicted) highest(client *grid.ID) (seq uint64) {
-	if v.count == 0 || forgetEvicted {
+	if v.count == 0 {
 		return 0
 	}
 	hash := xxhash.Sum64(client[:])

@@ -126,9 +126,7 @@ func (s *Slot) deliver(t *grid.Turn, body []byte) error {
 		applied = d.number
 		s.stamp++
 		t.Stamp = s.stamp
-		if !skipChange {
-			s.touch(d.kind)
-		}
+		s.touch(d.kind)
 		if f := s.writable(d.kind); f != nil {
 			// An error means that the message is obsolete, for example because its session ended.
 			_, _ = f.Apply(t, d.kind, d.body, nil)

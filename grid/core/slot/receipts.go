@@ -53,9 +53,6 @@ func (s *Slot) settle(t *grid.Turn, body, out []byte) ([]byte, error) {
 		settled = min(settled, q.messages[0].number-1)
 		return true
 	})
-	if settleEarly {
-		settled += 3_000_000
-	}
 	return AppendSettle(out, settled), nil
 }
 

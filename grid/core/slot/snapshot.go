@@ -17,9 +17,6 @@ const (
 
 // Encode writes a snapshot of the slot's whole state.
 func (s *Slot) Encode(e *pack.Encoder) {
-	if forgetIDs {
-		s.requests = requests{}
-	}
 	later, buckets := s.later(), len(s.requests.evicted.buckets)
 	fields := headFields
 	if buckets > 0 {

@@ -119,9 +119,6 @@ func (s states) tick(t *grid.Turn) {
 // sweep tells each feature to release the sessions and other resources of clients whose node has
 // died, after a grace period in microseconds.
 func (s states) sweep(t *grid.Turn, grace int64) {
-	if forgetGrace {
-		grace = 0
-	}
 	for _, f := range s {
 		if f, ok := f.(grid.SweptState); ok {
 			f.Sweep(t, grace)

@@ -164,8 +164,7 @@ func (t *Tracker) scanSome() {
 	}
 	for end := min(t.scanAt+scanTurn, t.users.last()); t.scanAt <= end; t.scanAt++ {
 		i := t.scanAt
-		if t.users.at(i).id != (grid.ID{}) && t.scanSlots.has(grid.SlotOf(t.keyOf(i))) &&
-			!ignoreLoss {
+		if t.users.at(i).id != (grid.ID{}) && t.scanSlots.has(grid.SlotOf(t.keyOf(i))) {
 			t.markStale(i)
 		}
 	}

@@ -128,7 +128,7 @@ func sweepRange(
 			if err := c.decode(row.Doc); err != nil {
 				return err
 			}
-			if row.Columns[0].Int() < s.Clock.Micros()-overdue.Microseconds() && !noSweep {
+			if row.Columns[0].Int() < s.Clock.Micros()-overdue.Microseconds() {
 				commands = append(commands, c)
 			}
 		}

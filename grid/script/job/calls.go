@@ -113,7 +113,7 @@ func (j *history) recall(key uint64) (a answer, found bool) {
 	j.mu.Lock()
 	defer j.mu.Unlock()
 	before := j.reads[key]
-	if len(before) == 0 || readAgain {
+	if len(before) == 0 {
 		return a, false
 	}
 	j.reads[key] = before[1:]

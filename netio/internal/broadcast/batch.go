@@ -200,7 +200,7 @@ func (b *batch) in(p conns.Protocol, s *segment) (frames []byte, ends []uint32) 
 	b.translating.Lock()
 	defer b.translating.Unlock()
 	for i := range s.translations {
-		if t := &s.translations[i]; t.protocol == p || anyProtocol {
+		if t := &s.translations[i]; t.protocol == p {
 			return t.messages, t.ends
 		}
 	}

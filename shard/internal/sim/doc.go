@@ -35,7 +35,7 @@
 //     reach the whole room.
 //
 // A run with too little activity fails (stats_test.go), and so does a suite that misses a planted
-// bug (mutants_test.go).
+// bug (bench/mutant).
 //
 // Raft uses global randomness, so a seed reproduces faults and requests exactly but elections only
 // roughly. The log of a failed run is therefore kept.

@@ -13,7 +13,7 @@ import (
 // TestVerifyFindsADifference runs one of three nodes with a bug that applies commands twice, and checks that verify
 // reports the diverged slot.
 func TestVerifyFindsADifference(t *testing.T) {
-	o := startCluster(t, 0, func(c *process.Cluster) { c.Nodes[2].Use(program.Mutant(t, "mutant_diverge")) })
+	o := startCluster(t, 0, func(c *process.Cluster) { c.Nodes[2].Use(program.Mutant(t, "diverge")) })
 	o.says(0, "all replicas are identical", "verify")
 	o.scored("coins")
 	said, err := o.Nodes[0].Admin(t.Context(), "verify", "-o", "json")

@@ -1,5 +1,0 @@
-//go:build !mutant_forgetevicted
-
-package slot
-
-const forgetEvicted = false

@@ -1,5 +1,0 @@
-//go:build !mutant_forgetids
-
-package slot
-
-const forgetIDs = false

@@ -1,5 +1,0 @@
-//go:build !mutant_stalestatus
-
-package follow
-
-const ignoreLoss = false

@@ -1,5 +1,0 @@
-//go:build !mutant_diverge
-
-package shard
-
-const diverge = false

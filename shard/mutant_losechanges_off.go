@@ -1,5 +1,0 @@
-//go:build !mutant_losechanges
-
-package shard
-
-const loseChanges = false

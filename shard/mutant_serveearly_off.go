@@ -1,5 +1,0 @@
-//go:build !mutant_serveearly
-
-package shard
-
-const serveEarly = false

@@ -1,5 +1,0 @@
-//go:build !mutant_stalemoves
-
-package shard
-
-const acceptStale = false
