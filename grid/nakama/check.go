@@ -17,8 +17,8 @@ func mustBeValid(methods []Method) []Method {
 	return methods
 }
 
-// checkMethods validates the method table. Its error lists every method that a transport, hook or
-// script binding would be unable to serve.
+// checkMethods validates the method table. Its error lists every method that a transport or hook
+// would be unable to serve.
 func checkMethods(methods []Method) error {
 	c := checker{owners: make(map[string]string)}
 	for _, c.Method = range methods {
@@ -27,9 +27,6 @@ func checkMethods(methods []Method) error {
 			continue
 		}
 		c.claim("Name", c.Name, strings.ToLower(c.Name)) // hook names ignore case
-		if c.Script != "" {
-			c.claim("Script", c.Script, c.Script)
-		}
 		for _, route := range append([]string{c.Route}, c.Aliases...) {
 			c.claim("route", route, NormalizeRoute(route))
 			c.checkRoute(route)

@@ -13,7 +13,7 @@ type withField[T any] struct {
 func handlerOf[Q, R any]() Handler { return Handle(func(*Call, *Q) (r R, err error) { return r, nil }) }
 
 func TestCheckMethods(t *testing.T) {
-	first := Method{Name: "First", Script: "first", Route: "GET /v2/a/{token}", Body: "*",
+	first := Method{Name: "First", Route: "GET /v2/a/{token}", Body: "*",
 		Handler: handlerOf[tokenCredential, Empty]()}
 	valid := Method{Name: "Second", Route: "GET /v2/b", Handler: handlerOf[withField[JSON], Empty]()}
 	if err := checkMethods([]Method{first, valid}); err != nil {
@@ -22,7 +22,6 @@ func TestCheckMethods(t *testing.T) {
 	type nested = withField[[]withField[uint32]]
 	for want, change := range map[string]func(*Method){
 		`Name "FIRST" is already used`:      func(m *Method) { m.Name = "FIRST" },
-		`Script "first" is already used`:    func(m *Method) { m.Script = "first" },
 		`{value}" is already used by First`: func(m *Method) { m.Aliases = []string{"GET /v2/a/{value}"} },
 		"must have a verb":                  func(m *Method) { m.Route = "/v2/b" },
 		"a path under /v2/":                 func(m *Method) { m.Route = "GET /v3/b" },

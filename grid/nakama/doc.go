@@ -1,9 +1,9 @@
 // Package nakama defines Nakama's API once, independent of transport and script language.
 //
 // Methods is the table of API calls. Each has a request struct, a reply struct and a handler that
-// calls the grid's operations. REST and gRPC (netio/nakama), hooks (grid/script/hook) and script
-// bindings are derived from the table. Each of Nakama's objects has one struct and one conversion
-// from the grid's type, such as Group and NewGroup. Conversions do no I/O.
+// calls the grid's operations. REST and gRPC (netio/nakama) and hooks (grid/script/hook) are
+// derived from the table. Each of Nakama's objects has one struct and one conversion from the
+// grid's type, such as Group and NewGroup. Conversions do no I/O.
 //
 // # Request structs
 //

@@ -20,8 +20,6 @@ type Method struct {
 	// Body names the request field that the HTTP body holds. "*" means all fields that are not in
 	// the path. If Body is empty, the body is not read.
 	Body string
-	// Script, if set, exposes the method to scripts as a function with this name.
-	Script string
 	// Login marks a method that needs the API key instead of a session token.
 	Login bool
 	// Large marks a method whose reply can be megabytes long. Transports limit its concurrency.
@@ -48,16 +46,15 @@ func Handle[Q, R any](f func(*Call, *Q) (R, error)) Handler {
 // NewRequest returns a pointer to an empty request struct.
 func (h *Handler) NewRequest() any { return reflect.New(h.Request).Interface() }
 
-// ScriptEnv holds the node services that a script needs to call an API method through Handler.Run.
-// All fields are required.
+// ScriptEnv holds the node services that Handler.Run needs. All fields are required.
 type ScriptEnv struct {
 	Calls grid.Calls
 	Level func() uint64 // returns the cluster's active feature level
 	Now   func() int64  // returns monotonic time in nanoseconds
 }
 
-// Run serves a request for a script, with the caller's rights and without hooks. It does not
-// support methods that issue or revoke tokens.
+// Run serves a request from within the node, with the caller's rights and without hooks. It does
+// not support methods that issue or revoke tokens.
 func (h *Handler) Run(
 	ctx context.Context, env ScriptEnv, caller grid.Caller, request any,
 ) (reply any, err error) {

@@ -12,14 +12,12 @@ import (
 	"net/http"
 	"net/http/httptest"
 	"os"
-	"slices"
 	"strings"
 	"testing"
 	"time"
 
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/account/signin"
-	"github.com/thronggrid/throng/grid/nakama"
 	"github.com/thronggrid/throng/grid/nakama/alias"
 	"github.com/thronggrid/throng/grid/script"
 	"github.com/thronggrid/throng/grid/script/gamesql"
@@ -96,8 +94,7 @@ func TestCalls(t *testing.T) {
 func TestEveryFunctionIsCalled(t *testing.T) {
 	recorded := readFile(t, "testdata/calls.txt")
 	for name, f := range nk.JavaScriptFunctions {
-		derived := slices.ContainsFunc(nakama.Methods, func(m nakama.Method) bool { return m.Script == f.Name })
-		if !derived && !nk.Unsupported(f.Name) && !strings.Contains(recorded, "\n"+name+" = ") {
+		if !nk.Unsupported(f.Name) && !strings.Contains(recorded, "\n"+name+" = ") {
 			t.Errorf("no call of nk.%s succeeds: add one to testdata/calls.js, and run the tests with -rewrite", name)
 		}
 	}

@@ -8,7 +8,6 @@ import (
 	"github.com/thronggrid/throng/grid/friend"
 	"github.com/thronggrid/throng/grid/group"
 	"github.com/thronggrid/throng/grid/leaderboard/cron"
-	"github.com/thronggrid/throng/grid/nakama"
 	"github.com/thronggrid/throng/grid/purchase"
 	"github.com/thronggrid/throng/grid/script/job"
 )
@@ -19,17 +18,11 @@ type Function struct {
 	Run  func(Call)
 }
 
-// Functions holds all functions of the "nakama" module by name. It includes the functions listed in
-// this file and one for each nakama.Method that sets Script. It must not be modified.
+// Functions holds all functions of the "nakama" module by name. It must not be modified.
 var Functions = indexFunctions()
 
 func indexFunctions() map[string]Function {
 	all := slices.Concat(declared, socialFunctions())
-	for _, m := range nakama.Methods {
-		if m.Script != "" {
-			all = append(all, FromMethod(&m))
-		}
-	}
 	byName := make(map[string]Function, len(all))
 	for _, f := range all {
 		if byName[f.Name].Run != nil {

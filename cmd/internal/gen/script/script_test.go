@@ -5,7 +5,6 @@ import (
 	"testing"
 
 	"github.com/thronggrid/throng/cmd/internal/gen/generated"
-	"github.com/thronggrid/throng/grid/nakama"
 )
 
 func TestFresh(t *testing.T) {
@@ -64,16 +63,5 @@ func TestSignaturesMatchFunctions(t *testing.T) {
 		if err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("got %.200v, want %q", err, want)
 		}
-	}
-}
-
-func TestMethodSignature(t *testing.T) {
-	type message struct {
-		UserIDs []string `json:"user_ids"`
-	}
-	got := methodSignature(&nakama.Method{Script: "users_echo",
-		Handler: nakama.Handle(func(_ *nakama.Call, q *message) (*message, error) { return q, nil })}).Declaration()
-	if want := "usersEcho(callerId?: string | null, userIds?: string[] | null): {userIds: string[]}"; got != want {
-		t.Errorf("got %s, want %s", got, want)
 	}
 }

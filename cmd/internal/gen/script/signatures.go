@@ -32,15 +32,10 @@ func (s signature) Declaration() string {
 	})
 }
 
-// readSignatures parses signatures.txt, and adds the functions that are derived from API methods.
+// readSignatures parses signatures.txt.
 // It fails unless there is exactly one signature for each supported function.
 func readSignatures(source string) (map[string]signature, error) {
 	all := make(map[string]signature)
-	for _, m := range nakama.Methods {
-		if m.Script != "" {
-			all[nk.JavaScriptName(m.Script)] = methodSignature(&m)
-		}
-	}
 	var wrong []error
 	for line := range strings.SplitSeq(source, "\n") {
 		switch m := signatureLine.FindStringSubmatch(line); {
@@ -59,15 +54,6 @@ func readSignatures(source string) (map[string]signature, error) {
 		}
 	}
 	return all, errors.Join(wrong...)
-}
-
-// methodSignature describes the function that nk.FromMethod derives from an API method.
-func methodSignature(m *nakama.Method) signature {
-	params := slices.Insert(typeWriter{argument: true}.members(m.Request), 0, "callerId?: string")
-	text := fmt.Sprintf("%s(%s): %s", nk.JavaScriptName(m.Script), strings.Join(params, ", "),
-		typeWriter{}.of(m.Reply))
-	return signature{strings.Join(strings.Fields(text), " "),
-		"Calls " + m.Route + " as a player, or as the backend."}
 }
 
 // javaScriptTables renders one Markdown table per family that has JavaScript functions.

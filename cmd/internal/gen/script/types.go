@@ -12,12 +12,10 @@ import (
 	"github.com/thronggrid/throng/grid/script/nk"
 )
 
-// typeWriter converts the message structs of package nakama to TypeScript types, for the arguments
-// and results of nk functions.
+// typeWriter converts the message structs of package nakama to TypeScript types, for the results
+// of nk functions.
 type typeWriter struct {
-	argument bool // the type is passed to a function, so all of its fields are optional
-	// named collects an interface declaration for each named struct, by the interface's name. If it
-	// is nil, structs are written inline.
+	// named collects an interface declaration for each named struct, by the interface's name.
 	named map[string]string
 }
 
@@ -37,7 +35,7 @@ func (w typeWriter) of(t reflect.Type) string {
 		return "{[key: string]: " + w.of(t.Elem()) + "}"
 	case kind != reflect.Struct || t == reflect.TypeFor[time.Time]():
 		return "number"
-	case w.named == nil || t.Name() == "":
+	case t.Name() == "":
 		return "{" + strings.Join(w.members(t), "; ") + "}"
 	}
 	name := t.Name()
@@ -50,8 +48,6 @@ func (w typeWriter) members(t reflect.Type) (all []string) {
 	for _, f := range nakama.FieldsOf(t) {
 		name, typ := resultMember(t, f), w.of(f.Type)
 		switch {
-		case w.argument:
-			name = f.CamelName + "?"
 		case name == "":
 			continue
 		case name == "operator" && t == reflect.TypeFor[nakama.Tournament]():

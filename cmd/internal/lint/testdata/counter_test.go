@@ -88,7 +88,7 @@ func TestCounter(t *testing.T) {
 	}
 }
 
-// TestCounterAPI tests the example API call from CONTRIBUTING.md over REST, from scripts and in hooks. TestContributing
+// TestCounterAPI tests the example API call from CONTRIBUTING.md over REST, over gRPC and in hooks. TestContributing
 // supplies counterModules, which holds that page's Lua and JavaScript files.
 func TestCounterAPI(t *testing.T) {
 	for _, file := range []string{"counter.lua", "index.js"} {
@@ -120,7 +120,6 @@ func testCounterAPI(t *testing.T, file string) {
 	for _, step := range []struct{ name, method, path, body, want string }{
 		{"REST", "POST", "/v2/counter", `{"by": 3}`, `{"total":"3"}`},
 		{"the before hook caps the amount", "POST", "/v2/counter", `{"by": 50}`, `{"total":"13"}`},
-		{"a script calls it without hooks", "POST", "/v2/rpc/bonus?unwrap", "", `{"total":113}`},
 		{"the after hook saw both REST replies", "GET", "/v2/account", "", `{\"coins\": 16}`},
 	} {
 		r, got := httptest.NewRequest(step.method, step.path, strings.NewReader(step.body)), httptest.NewRecorder()
@@ -141,7 +140,7 @@ func testCounterAPI(t *testing.T, file string) {
 	var total wrapperspb.Int64Value // like the reply, it has one integer field with the number 1
 	ctx := metadata.AppendToOutgoingContext(t.Context(), "authorization", "Bearer "+token)
 	check(conn.Invoke(ctx, "/nakama.api.Nakama/AddCounter", wrapperspb.Int32(50), &total))
-	if total.Value != 123 {
-		t.Errorf("gRPC with the before hook: got %d, want 123", total.Value)
+	if total.Value != 23 {
+		t.Errorf("gRPC with the before hook: got %d, want 23", total.Value)
 	}
 }
