@@ -59,10 +59,25 @@ func (s shape) camelCase(v any) any {
 	return out
 }
 
-// requestOverrides lists, by method, the fields of Nakama's requests that cannot be derived from
-// the structs in package nakama.
+// userPresence is the shape of every kind of presence. Hooks do not see display names.
+var userPresence = members{"user_id": text, "session_id": text, "username": text,
+	"persistence": unread(flag), "status": unread(someText)}.shape()
+
+// requestOverrides lists, by request name, the fields of Nakama's requests that cannot be derived
+// from the structs in package nakama.
 var requestOverrides = map[string]members{
-	"Event": {"external": unread(flag), "timestamp": {check: text.check}},
+	"Event":         {"external": unread(flag), "timestamp": {check: text.check}},
+	"ChannelJoin":   {"hidden": someBool},
+	"MatchJoin":     {"match_id": alternative(text), "token": alternative(text)},
+	"MatchDataSend": {"presences": listOf(userPresence)},
+	"Rpc":           {"http_key": unread(text)},
+}
+
+// requestMembers returns the fields of the named request.
+func requestMembers(name string, fields []nakama.Field) members {
+	m := membersOf(fields)
+	maps.Copy(m, requestOverrides[name])
+	return m
 }
 
 // replyOverrides lists, by reply struct, the fields that hooks see differently from the struct's
@@ -85,7 +100,23 @@ func replyMembers(t reflect.Type) members {
 	return m
 }
 
+// replyEnvelope returns the fields of the envelopes that answer realtime requests.
+func replyEnvelope() members {
+	m := replyMembers(reflect.TypeFor[nakama.SocketReply]())
+	for name, s := range m {
+		m[name] = alternative(s)
+	}
+	m["cid"] = text
+	delete(m["channel_message_ack"].fields, "sender_id") // only a pushed message has these two
+	delete(m["channel_message_ack"].fields, "content")
+	return m
+}
+
 func replyShape(f nakama.Field) shape {
+	switch reflect.Zero(f.Type).Interface().(type) {
+	case nakama.Presence, nakama.ChannelPresence, nakama.StatusPresence:
+		return userPresence
+	}
 	switch t := f.Type; {
 	case t.Kind() == reflect.Slice:
 		f.Type = t.Elem()

@@ -2,9 +2,8 @@
 // and converts the scripts' results back into requests. It is independent of the script language.
 //
 // Scripts receive a request as a tree of JSON-like values. Each field has a shape, which validates
-// and normalizes it on its way to and from the script. The shapes of API methods are derived from
-// the table in grid/nakama, and messages.go lists the shapes of realtime messages. camel.go uses
-// the same shapes to build the form that JavaScript receives.
+// and normalizes it on its way to and from the script. The shapes are derived from the structs in
+// grid/nakama. camel.go uses the same shapes to build the form that JavaScript receives.
 //
 // Nakama's transports supply JSON. For the binary protocol, a view (views.go) maps an operation and
 // its fields to the equivalent Nakama request. An operation without a view is hooked under its own

@@ -40,11 +40,11 @@ func Realtime(name string) (is, known bool) {
 func requests() map[string]*request {
 	all := make(map[string]*request)
 	for _, m := range nakama.Methods {
-		r := &request{name: m.Name, members: membersOf(m.Fields), reply: m.Reply}
-		maps.Copy(r.members, requestOverrides[m.Name])
-		all[strings.ToLower(m.Name)] = r
+		all[strings.ToLower(m.Name)] = &request{name: m.Name, reply: m.Reply,
+			members: requestMembers(m.Name, m.Fields)}
 	}
-	for name, m := range messages() {
+	for name, message := range nakama.Messages {
+		m := requestMembers(name, nakama.FieldsOf(reflect.TypeOf(message)))
 		var member []rune
 		for _, c := range name {
 			if unicode.IsUpper(c) && member != nil {
@@ -70,7 +70,7 @@ func Methods() []string {
 }
 
 // Messages returns the sorted names of the realtime messages that can have hooks.
-func Messages() []string { return slices.Sorted(maps.Keys(messages())) }
+func Messages() []string { return slices.Sorted(maps.Keys(nakama.Messages)) }
 
 // unsupported reports whether a lower-case name is a Nakama request that Throng does not implement.
 func unsupported(name string) bool { return name == "pong" }

@@ -212,7 +212,7 @@ func membersOf(fields []nakama.Field) members {
 
 func shapeOf(f nakama.Field) shape {
 	switch v := reflect.Zero(f.Type).Interface().(type) {
-	case string, nakama.JSON:
+	case string, nakama.JSON, []byte: // bytes are base64
 		return text
 	case *string, time.Time:
 		return someText
@@ -224,7 +224,7 @@ func shapeOf(f nakama.Field) shape {
 		return number
 	case *int:
 		return someNumber
-	case int64:
+	case int64, nakama.Integer:
 		return long
 	case *int64:
 		return someLong
@@ -232,6 +232,10 @@ func shapeOf(f nakama.Field) shape {
 		return listOf(someText)
 	case map[string]string:
 		return vars
+	case map[string]float64:
+		return reals
+	case *nakama.Presence:
+		return userPresence
 	case nakama.Enum:
 		return oneOf(v.Names()...)
 	}

@@ -46,20 +46,6 @@ func isChannel[T string | []byte](key T) bool {
 	return false
 }
 
-// member is a presence in a chat room, in Nakama's format.
-type member struct {
-	who
-	Persistence bool `json:"persistence,omitempty" pb:"4"`
-}
-
-// channel is the reply to channel_join.
-type channel struct {
-	ID        string   `json:"id" pb:"1"`
-	Presences []member `json:"presences,omitempty" pb:"2"`
-	Self      member   `json:"self" pb:"3"`
-	api.ChannelTarget
-}
-
 // PresencesMax limits the presences listed in the reply to a join.
 const PresencesMax = 1000
 
@@ -72,11 +58,7 @@ const (
 
 // channelJoin is the channel_join message. Its reply lists the channel's presences.
 type channelJoin struct {
-	Target      string `json:"target" pb:"1"`
-	Type        int    `json:"type" pb:"2"`
-	Persistence *bool  `json:"persistence" pb:"3,value"` // defaults to true
-	Hidden      bool   `json:"hidden" pb:"4,value"`
-
+	api.ChannelJoin
 	entry
 }
 
@@ -135,16 +117,15 @@ func (m *channelJoin) answered(s *Socket, in *pack.Cursor, r *reply) ([]*call, b
 		}
 		return nil, true, nil
 	}
-	r.Channel = &channel{alias.OfChannel(m.key), members(others), memberOf(&self),
-		api.NewChannelTarget(m.key)}
+	r.Channel = &api.Channel{ID: alias.OfChannel(m.key), Presences: members(others),
+		Self: memberOf(&self), ChannelTarget: api.NewChannelTarget(m.key)}
 	return nil, true, nil
 }
 
 // channelLeave leaves a channel.
 type channelLeave struct {
 	basicMessage
-	Channel string `json:"channel_id" pb:"1"`
-
+	api.ChannelLeave
 	key string
 }
 

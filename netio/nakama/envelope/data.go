@@ -3,7 +3,6 @@ package envelope
 import (
 	"cmp"
 	"encoding/base64"
-	"errors"
 	"fmt"
 	"math"
 	"strconv"
@@ -11,6 +10,7 @@ import (
 
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/match"
+	api "github.com/thronggrid/throng/grid/nakama"
 	"github.com/thronggrid/throng/grid/nakama/alias"
 	"github.com/thronggrid/throng/netio/wire"
 )
@@ -30,7 +30,6 @@ type dataSend struct {
 }
 
 var (
-	errOpCode = errors.New("op_code is not a 64-bit integer")
 	// errDataMatch is sent without a request id (cid), as in Nakama, so that it reaches the SDK's
 	// error handler.
 	errDataMatch = badInput(errMatch.Message)
@@ -141,30 +140,7 @@ func appendSend(frames, id []byte, r match.SendRequest) []byte {
 // dataMessage is the slow path for match_data_send, used for protobuf and unusual JSON.
 type dataMessage struct {
 	basicMessage
-	ID        string  `json:"match_id" pb:"1"`
-	OpCode    integer `json:"op_code" pb:"2"`
-	Data      []byte  `json:"data" pb:"3"`
-	Presences []struct {
-		User     string `json:"user_id" pb:"1"` // only hooks use this field
-		Session  string `json:"session_id" pb:"2"`
-		Username string `json:"username" pb:"3"` // only hooks use this field
-	} `json:"presences" pb:"4"`
-	Reliable bool `json:"reliable" pb:"5"`
-}
-
-// integer is an int64 that may be quoted in JSON.
-type integer int64
-
-func (n *integer) UnmarshalJSON(b []byte) error {
-	if string(b) == "null" {
-		return nil
-	}
-	s := scan{text: b}
-	*n = integer(s.int())
-	if s.failed || s.peek() != 0 {
-		return errOpCode
-	}
-	return nil
+	api.MatchDataSend
 }
 
 // append validates the message and appends its frame.
@@ -195,11 +171,11 @@ func (m *dataMessage) begin(*Socket) (*call, *failure) { return nil, errSession 
 
 // matchData is the match_data push.
 type matchData struct {
-	ID       string `json:"match_id" pb:"1"`
-	From     *who   `json:"presence,omitempty" pb:"2"` // nil if the server sent the data
-	OpCode   int64  `json:"op_code,string" pb:"3"`
-	Data     []byte `json:"data" pb:"4"`
-	Reliable bool   `json:"reliable" pb:"5"`
+	ID       string        `json:"match_id" pb:"1"`
+	From     *api.Presence `json:"presence,omitempty" pb:"2"` // nil if the server sent the data
+	OpCode   int64         `json:"op_code,string" pb:"3"`
+	Data     []byte        `json:"data" pb:"4"`
+	Reliable bool          `json:"reliable" pb:"5"`
 }
 
 // appendData appends a match_data envelope in format p.

@@ -83,7 +83,7 @@ func TestUnreadableData(t *testing.T) {
 	var s Socket
 	f := ask(t, &s, `{"cid":"1","match_data_send":{"match_id":"`+aMatch+`.","op_code":"x"}}`)
 	want := `{"cid":"1","error":{"code":3,"message":"The message match_data_send cannot be read: ` +
-		errOpCode.Error() + `"}}`
+		`op_code is not a 64-bit integer"}}`
 	f.Flags = wire.Reply
 	if got := s.AppendFrame(nil, f); string(got) != want {
 		t.Errorf("got %s, want %s", got, want)

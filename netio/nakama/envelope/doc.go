@@ -41,8 +41,9 @@
 // Each request type implements the message interface, which issues shard calls and builds the
 // reply. Hooks always receive and return JSON, and later messages wait for them (hook.go).
 //
-// To add a message, add its type to messages, reply or push. Tag each field with its JSON name and
-// its protobuf number from testdata/messages.txt, which TestNumbers and TestNumbersOut check.
+// To add a message, add its type to messages or push. Declare the fields of requests and replies in
+// grid/nakama/realtime.go, where hooks find them. Tag each field with its JSON name and its
+// protobuf number from testdata/messages.txt, which TestNumbers and TestNumbersOut check.
 //
 // The JSON for presences in channels and status streams is also written by hand, because there is
 // so much of it. A new field of those must be added to presences_json.go too.

@@ -9,6 +9,7 @@ import (
 	"github.com/thronggrid/throng/grid/authoritative"
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/match"
+	api "github.com/thronggrid/throng/grid/nakama"
 	"github.com/thronggrid/throng/grid/pack"
 	"github.com/thronggrid/throng/grid/presence"
 	"github.com/thronggrid/throng/grid/session"
@@ -41,26 +42,16 @@ func matchOf(name string) (key string, f *failure) {
 
 func matchKey(id grid.ID) string { return string(match.Key(id)) }
 
-// matchState is the reply to match_create and match_join.
-type matchState struct {
-	ID            string  `json:"match_id" pb:"1"`
-	Authoritative bool    `json:"authoritative,omitempty" pb:"2"`
-	Label         *string `json:"label,omitempty" pb:"3,value"`
-	Size          int     `json:"size,omitempty" pb:"4"`
-	Presences     []who   `json:"presences,omitempty" pb:"5"`
-	Self          who     `json:"self" pb:"6"`
-}
-
 type matchPresences struct {
-	ID     string `json:"match_id" pb:"1"`
-	Joins  []who  `json:"joins,omitempty" pb:"2"`
-	Leaves []who  `json:"leaves,omitempty" pb:"3"`
+	ID     string         `json:"match_id" pb:"1"`
+	Joins  []api.Presence `json:"joins,omitempty" pb:"2"`
+	Leaves []api.Presence `json:"leaves,omitempty" pb:"3"`
 }
 
 // matchEntry is the join logic shared by matchCreate and matchJoin.
 type matchEntry struct {
 	entry
-	others []who
+	others []api.Presence
 	self   int // 1 if the session is among the presences, else 0
 }
 
@@ -88,16 +79,15 @@ func (m *matchEntry) count(s *Socket) {
 // reply records that the session has joined the match, and returns the response for the client. The
 // caller supplies the player count (size), because match_create counts this session but a first
 // match_join does not.
-func (m *matchEntry) reply(s *Socket, size int) *matchState {
+func (m *matchEntry) reply(s *Socket, size int) *api.MatchState {
 	m.joined(s, joined{})
-	return &matchState{ID: match.Name(grid.ID([]byte(m.key[1:]))), Size: size, Presences: m.others,
-		Self: s.self()}
+	return &api.MatchState{ID: match.Name(grid.ID([]byte(m.key[1:]))), Size: size,
+		Presences: m.others, Self: s.self()}
 }
 
 // matchCreate joins a new match or, if Name is set, the match with that name.
 type matchCreate struct {
-	Name string `json:"name" pb:"1"`
-
+	api.MatchCreate
 	matchEntry
 }
 
@@ -121,10 +111,7 @@ func (m *matchCreate) answered(s *Socket, in *pack.Cursor, r *reply) ([]*call, b
 
 // matchJoin joins a match by id or token. Without a token, a relayed match must not be empty.
 type matchJoin struct {
-	ID       string            `json:"match_id" pb:"1"`
-	Token    string            `json:"token" pb:"2"`
-	Metadata map[string]string `json:"metadata" pb:"3"` // for the match handler
-
+	api.MatchJoin
 	matchEntry
 	found bool // the match is known to exist, or need not be checked
 }
@@ -192,8 +179,7 @@ func leave(key string) *call {
 // matchLeave leaves a match.
 type matchLeave struct {
 	basicMessage
-	ID string `json:"match_id" pb:"1"`
-
+	api.MatchLeave
 	key string
 }
 

@@ -6,6 +6,7 @@ import (
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/matchmaker"
+	api "github.com/thronggrid/throng/grid/nakama"
 	"github.com/thronggrid/throng/grid/nakama/alias"
 	"github.com/thronggrid/throng/grid/pack"
 	"github.com/thronggrid/throng/grid/party"
@@ -20,19 +21,8 @@ var (
 
 // ticketAdd is the matchmaker_add message.
 type ticketAdd struct {
-	Min      int                `json:"min_count" pb:"1"`
-	Max      int                `json:"max_count" pb:"2"`
-	Query    string             `json:"query" pb:"3"`
-	Texts    map[string]string  `json:"string_properties" pb:"4"`
-	Numbers  map[string]float64 `json:"numeric_properties" pb:"5"`
-	Multiple *int               `json:"count_multiple" pb:"6,value"`
-
+	api.TicketAdd
 	id grid.ID
-}
-
-// ticketOne is a message that contains only a matchmaker ticket id.
-type ticketOne struct {
-	Ticket string `json:"ticket" pb:"1"`
 }
 
 // ticket validates the message and converts it to a ticket.
@@ -68,7 +58,7 @@ func (m *ticketAdd) begin(*Socket) (*call, *failure) {
 }
 
 func (m *ticketAdd) answered(_ *Socket, _ *pack.Cursor, r *reply) ([]*call, bool, error) {
-	r.Ticket = &ticketOne{m.id.String()}
+	r.Ticket = &api.TicketRef{Ticket: m.id.String()}
 	return nil, true, nil
 }
 
@@ -87,7 +77,7 @@ func (m *ticketAdd) adds() grid.ID { return m.id }
 // ticketRemove is the matchmaker_remove message.
 type ticketRemove struct {
 	basicMessage
-	ticketOne
+	api.TicketRef
 }
 
 func (m *ticketRemove) begin(*Socket) (*call, *failure) { return removal(m.Ticket) }
@@ -110,27 +100,14 @@ func (*ticketRemove) failed(f *failure) *failure {
 
 // partyTicketAdd is the party_matchmaker_add message.
 type partyTicketAdd struct {
-	ID       string             `json:"party_id" pb:"1"`
-	Min      int                `json:"min_count" pb:"2"`
-	Max      int                `json:"max_count" pb:"3"`
-	Query    string             `json:"query" pb:"4"`
-	Texts    map[string]string  `json:"string_properties" pb:"5"`
-	Numbers  map[string]float64 `json:"numeric_properties" pb:"6"`
-	Multiple *int               `json:"count_multiple" pb:"7,value"`
-
+	api.PartyTicketAdd
 	id grid.ID
-}
-
-// partyTicket is a message that identifies a party's matchmaker ticket.
-type partyTicket struct {
-	ID     string `json:"party_id" pb:"1"`
-	Ticket string `json:"ticket" pb:"2"`
 }
 
 func (m *partyTicketAdd) begin(*Socket) (_ *call, f *failure) {
 	r := matchmaker.PartyRequest{NeverAlone: true}
-	add := ticketAdd{Min: m.Min, Max: m.Max, Query: m.Query, Texts: m.Texts, Numbers: m.Numbers,
-		Multiple: m.Multiple}
+	add := ticketAdd{TicketAdd: api.TicketAdd{Min: m.Min, Max: m.Max, Query: m.Query,
+		Texts: m.Texts, Numbers: m.Numbers, Multiple: m.Multiple}}
 	if r.Ticket, f = add.ticket(); f == nil {
 		r.Party, f = partyOf(m.ID)
 	}
@@ -139,7 +116,7 @@ func (m *partyTicketAdd) begin(*Socket) (_ *call, f *failure) {
 }
 
 func (m *partyTicketAdd) answered(_ *Socket, _ *pack.Cursor, r *reply) ([]*call, bool, error) {
-	r.PartyTicket = &partyTicket{m.ID, m.id.String()}
+	r.PartyTicket = &api.PartyTicket{ID: m.ID, Ticket: m.id.String()}
 	return nil, true, nil
 }
 
@@ -158,7 +135,7 @@ func (m *partyTicketAdd) adds() grid.ID { return m.id }
 
 // partyTicketRemove cancels a party's ticket. As in Nakama, only the leader may do so.
 type partyTicketRemove struct {
-	partyTicket
+	api.PartyTicket
 	remove *call
 	leads  bool
 }
@@ -167,7 +144,7 @@ func (m *partyTicketRemove) begin(*Socket) (_ *call, f *failure) {
 	if m.remove, f = removal(m.Ticket); f != nil {
 		return nil, f
 	}
-	return (&partyOne{m.ID}).call(&party.Get.Op)
+	return (&partyOne{api.PartyRef{ID: m.ID}}).call(&party.Get.Op)
 }
 
 func (m *partyTicketRemove) answered(s *Socket, in *pack.Cursor, r *reply) ([]*call, bool, error) {

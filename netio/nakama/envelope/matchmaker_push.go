@@ -20,7 +20,7 @@ type ticketMatched struct {
 }
 
 type matchedUser struct {
-	Presence who                `json:"presence" pb:"1"`
+	Presence api.Presence       `json:"presence" pb:"1"`
 	Party    string             `json:"party_id,omitempty" pb:"2"`
 	Texts    map[string]string  `json:"string_properties,omitempty" pb:"5"`
 	Numbers  map[string]float64 `json:"numeric_properties,omitempty" pb:"6"`
@@ -82,6 +82,6 @@ func (s *Socket) queued(text []byte, in *pack.Cursor) []byte {
 	if err != nil {
 		return text
 	}
-	say := &partyTicket{api.PartyID(q.Party), q.Ticket.String()}
+	say := &api.PartyTicket{ID: api.PartyID(q.Party), Ticket: q.Ticket.String()}
 	return s.Format.append(text, &push{PartyTicket: say})
 }

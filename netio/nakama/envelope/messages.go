@@ -48,19 +48,9 @@ var messages = map[string]struct {
 
 // reply is the envelope for a response.
 type reply struct {
-	CID           string              `json:"cid,omitempty" pb:"1"`
-	Pong          *struct{}           `json:"pong,omitempty" pb:"33"`
-	Channel       *channel            `json:"channel,omitempty" pb:"2"`
-	Status        *status             `json:"status,omitempty" pb:"25"`
-	Match         *matchState         `json:"match,omitempty" pb:"12"`
-	Ack           *api.ChannelMessage `json:"channel_message_ack,omitempty" pb:"6,ack"`
-	Party         *partyState         `json:"party,omitempty" pb:"34"`
-	PartyRequests *partyAsked         `json:"party_join_request,omitempty" pb:"44"`
-	RPC           *rpc                `json:"rpc,omitempty" pb:"24"`
-	Error         *failure            `json:"error,omitempty" pb:"11"`
-
-	Ticket      *ticketOne   `json:"matchmaker_ticket,omitempty" pb:"22"`
-	PartyTicket *partyTicket `json:"party_matchmaker_ticket,omitempty" pb:"47"`
+	CID string `json:"cid,omitempty" pb:"1"`
+	api.SocketReply
+	Error *failure `json:"error,omitempty" pb:"11"`
 
 	// direct, if set, appends the JSON member that follows the cid, in place of the fields above.
 	direct func([]byte) ([]byte, error)
@@ -74,18 +64,14 @@ func (*ping) begin(s *Socket) (*call, *failure) {
 }
 
 func (*ping) answered(_ *Socket, _ *pack.Cursor, r *reply) ([]*call, bool, error) {
-	r.Pong = new(struct{})
+	r.Pong = new(api.Empty)
 	return nil, true, nil
 }
 
 func (*ping) failed(f *failure) *failure { return f }
 
-// rpc is the request to call a script function, and also its reply.
-type rpc struct {
-	ID      string `json:"id" pb:"1"`
-	Payload string `json:"payload,omitempty" pb:"2"`
-	HTTPKey string `json:"http_key,omitempty" pb:"3"` // ignored on the socket
-}
+// rpc is the request to call a script function.
+type rpc struct{ api.RPC }
 
 func (m *rpc) begin(*Socket) (*call, *failure) {
 	if m.ID == "" {
@@ -97,7 +83,7 @@ func (m *rpc) begin(*Socket) (*call, *failure) {
 
 func (m *rpc) answered(_ *Socket, in *pack.Cursor, r *reply) ([]*call, bool, error) {
 	is, err := function.Call.Decode(in)
-	r.RPC = &rpc{ID: m.ID, Payload: is.Payload}
+	r.RPC = &api.RPC{ID: m.ID, Payload: is.Payload}
 	return nil, true, err
 }
 

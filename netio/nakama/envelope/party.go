@@ -90,11 +90,7 @@ func (m *partyEnter) arrived(string) []*call {
 // partyCreate makes a party, which the session leads.
 type partyCreate struct {
 	basicMessage
-	Open   bool   `json:"open" pb:"1"`
-	Size   int    `json:"max_size" pb:"2"`
-	Label  string `json:"label" pb:"3"`
-	Hidden bool   `json:"hidden" pb:"4"`
-
+	api.PartyCreate
 	partyEnter
 }
 
@@ -113,15 +109,14 @@ func (m *partyCreate) answered(s *Socket, _ *pack.Cursor, r *reply) ([]*call, bo
 		return nil, false, nil
 	}
 	self := s.self()
-	r.Party = &partyState{ID: api.PartyID(m.id), Open: m.Open, Hidden: m.Hidden, Size: m.Size,
-		Label: m.Label, Self: self, Leader: self, Presences: []who{self}}
+	r.Party = &api.PartyState{ID: api.PartyID(m.id), Open: m.Open, Hidden: m.Hidden, Size: m.Size,
+		Label: m.Label, Self: self, Leader: self, Presences: []api.Presence{self}}
 	return nil, true, nil
 }
 
 // partyJoin joins an open party or requests to join a closed one.
 type partyJoin struct {
-	ID string `json:"party_id" pb:"1"`
-
+	api.PartyRef
 	partyEnter
 }
 
@@ -157,9 +152,7 @@ type (
 )
 
 // partyOne is a message that contains only a party id.
-type partyOne struct {
-	ID string `json:"party_id" pb:"1"`
-}
+type partyOne struct{ api.PartyRef }
 
 func (m *partyOne) call(op *grid.Op) (*call, *failure) {
 	id, f := partyOf(m.ID)

@@ -4,6 +4,7 @@ import (
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/match"
+	api "github.com/thronggrid/throng/grid/nakama"
 	"github.com/thronggrid/throng/grid/pack"
 	"github.com/thronggrid/throng/grid/party"
 )
@@ -11,8 +12,7 @@ import (
 // partyDecision is a leader's request to accept, remove or promote a session.
 type partyDecision struct {
 	basicMessage
-	ID       string `json:"party_id" pb:"1"`
-	Presence *who   `json:"presence" pb:"2"`
+	api.PartyMember
 
 	op          *grid.Op
 	doing, none string // error text: the action's name, and the message if the player is not found
@@ -51,10 +51,7 @@ func newPartyPromote() message {
 // partyUpdate changes a party's label and its open and hidden flags.
 type partyUpdate struct {
 	basicMessage
-	ID     string `json:"party_id" pb:"1"`
-	Label  string `json:"label" pb:"2"`
-	Open   bool   `json:"open" pb:"3"`
-	Hidden bool   `json:"hidden" pb:"4"`
+	api.PartyUpdate
 }
 
 func (m *partyUpdate) begin(*Socket) (*call, *failure) {
@@ -82,7 +79,7 @@ func (m *partyRequests) answered(s *Socket, in *pack.Cursor, r *reply) ([]*call,
 		r.Error = m.failed(&failure{of: fault.PermissionDenied})
 		return nil, true, err
 	}
-	r.PartyRequests = &partyAsked{m.ID, partyMembers(p.Requests)}
+	r.PartyRequests = &api.PartyRequests{ID: m.ID, Presences: partyMembers(p.Requests)}
 	return nil, true, nil
 }
 
@@ -93,9 +90,7 @@ func (m *partyRequests) failed(f *failure) *failure {
 // partyData is the party_data_send message, which sends data to the party's other members.
 type partyData struct {
 	basicMessage
-	ID     string  `json:"party_id" pb:"1"`
-	OpCode integer `json:"op_code" pb:"2"`
-	Data   []byte  `json:"data" pb:"3"`
+	api.PartyDataSend
 }
 
 func (m *partyData) begin(*Socket) (*call, *failure) {

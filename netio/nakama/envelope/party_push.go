@@ -9,29 +9,11 @@ import (
 	"github.com/thronggrid/throng/netio/wire"
 )
 
-// partyState is a party as one of its members sees it.
-type partyState struct {
-	ID        string `json:"party_id" pb:"1"`
-	Open      bool   `json:"open,omitempty" pb:"2"`
-	Hidden    bool   `json:"hidden,omitempty" pb:"3"`
-	Size      int    `json:"max_size" pb:"4"` // one SDK requires this field even if it is 0
-	Self      who    `json:"self" pb:"5"`
-	Leader    who    `json:"leader" pb:"6"`
-	Presences []who  `json:"presences" pb:"7"`
-	Label     string `json:"label,omitempty" pb:"8"`
-}
-
 // partyPresences is the party_presence_event push.
 type partyPresences struct {
-	ID     string `json:"party_id" pb:"1"`
-	Joins  []who  `json:"joins,omitempty" pb:"2"`
-	Leaves []who  `json:"leaves,omitempty" pb:"3"`
-}
-
-// partyAsked is the party_join_request message.
-type partyAsked struct {
-	ID        string `json:"party_id" pb:"1"`
-	Presences []who  `json:"presences,omitempty" pb:"2"`
+	ID     string         `json:"party_id" pb:"1"`
+	Joins  []api.Presence `json:"joins,omitempty" pb:"2"`
+	Leaves []api.Presence `json:"leaves,omitempty" pb:"3"`
 }
 
 type partyUpdated struct {
@@ -42,20 +24,20 @@ type partyUpdated struct {
 }
 
 type partyLed struct {
-	ID       string `json:"party_id" pb:"1"`
-	Presence who    `json:"presence" pb:"2"`
+	ID       string       `json:"party_id" pb:"1"`
+	Presence api.Presence `json:"presence" pb:"2"`
 }
 
 type partySent struct {
-	ID       string `json:"party_id" pb:"1"`
-	Presence who    `json:"presence" pb:"2"`
-	OpCode   int64  `json:"op_code,string" pb:"3"` // one SDK requires this field even if it is 0
-	Data     []byte `json:"data,omitempty" pb:"4"`
+	ID       string       `json:"party_id" pb:"1"`
+	Presence api.Presence `json:"presence" pb:"2"`
+	OpCode   int64        `json:"op_code,string" pb:"3"` // one SDK requires it even if it is 0
+	Data     []byte       `json:"data,omitempty" pb:"4"`
 }
 
-func partyMember(m *party.Member) who { return newPresence(m.User, m.Session, m.Names) }
+func partyMember(m *party.Member) api.Presence { return newPresence(m.User, m.Session, m.Names) }
 
-func partyMembers(members []party.Member) (all []who) {
+func partyMembers(members []party.Member) (all []api.Presence) {
 	for i := range members {
 		all = append(all, partyMember(&members[i]))
 	}
@@ -72,7 +54,7 @@ func (s *Socket) joinedParty(text []byte, in *pack.Cursor) []byte {
 	if p.Size == 0 {
 		return text // the only member already knows the state
 	}
-	state := &partyState{ID: api.PartyID(p.ID), Open: p.Open, Size: p.Size,
+	state := &api.PartyState{ID: api.PartyID(p.ID), Open: p.Open, Size: p.Size,
 		Presences: partyMembers(p.Members)}
 	for i := range p.Members {
 		m := &p.Members[i]
@@ -105,14 +87,15 @@ func (p Format) appendParty(text []byte, f wire.Frame) []byte {
 		case f.Kind == party.KindLed:
 			say.PartyLeader = &partyLed{api.PartyID(e.Party), partyMember(&e.Member)}
 		default:
-			say.PartyRequests = &partyAsked{api.PartyID(e.Party), []who{partyMember(&e.Member)}}
+			say.PartyRequests = &api.PartyRequests{ID: api.PartyID(e.Party),
+				Presences: []api.Presence{partyMember(&e.Member)}}
 		}
 	case party.KindEnded:
 		e, err := party.DecodeEndedEvent(&in)
 		if err != nil || e.Why == party.Declined {
 			return text // Nakama has no message for a declined request
 		}
-		say.PartyClose = &partyOne{api.PartyID(e.Party)}
+		say.PartyClose = &api.PartyRef{ID: api.PartyID(e.Party)}
 	default:
 		return text
 	}

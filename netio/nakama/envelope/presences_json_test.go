@@ -9,6 +9,7 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/thronggrid/throng/grid"
+	api "github.com/thronggrid/throng/grid/nakama"
 	"github.com/thronggrid/throng/grid/pack"
 	"github.com/thronggrid/throng/grid/presence"
 	"github.com/thronggrid/throng/netio/wire"
@@ -80,7 +81,8 @@ func TestDirectJSON(t *testing.T) {
 		replies := func(h *hooking) []byte { // with a hook running, the socket builds the structs
 			s := &Socket{Tracked: true, User: grid.ID{9}, Username: "me", session: 2, hooking: h}
 			got := replyTo(nil, s, cid, &statusFollow{found: true}, followReply(a, b, c))
-			join := &channelJoin{Persistence: &keeps, entry: entry{key: key, again: again, asked: true}}
+			join := &channelJoin{ChannelJoin: api.ChannelJoin{Persistence: &keeps},
+				entry: entry{key: key, again: again, asked: true}}
 			return replyTo(got, s, cid, join, listReply(nil, a))
 		}
 		if got, want := replies(nil), replies(new(hooking)); !bytes.Equal(got, want) {

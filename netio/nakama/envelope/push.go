@@ -28,41 +28,41 @@ type push struct {
 	MatchPresences  *matchPresences     `json:"match_presence_event,omitempty" pb:"18"`
 	MatchData       *matchData          `json:"match_data,omitempty" pb:"14"`
 
-	Party          *partyState     `json:"party,omitempty" pb:"34"`
-	PartyLeader    *partyLed       `json:"party_leader,omitempty" pb:"39"`
-	PartyClose     *partyOne       `json:"party_close,omitempty" pb:"42"`
-	PartyRequests  *partyAsked     `json:"party_join_request,omitempty" pb:"44"`
-	PartyData      *partySent      `json:"party_data,omitempty" pb:"48"`
-	PartyPresences *partyPresences `json:"party_presence_event,omitempty" pb:"50"`
-	PartyUpdate    *partyUpdated   `json:"party_update,omitempty" pb:"51"`
+	Party          *api.PartyState    `json:"party,omitempty" pb:"34"`
+	PartyLeader    *partyLed          `json:"party_leader,omitempty" pb:"39"`
+	PartyClose     *api.PartyRef      `json:"party_close,omitempty" pb:"42"`
+	PartyRequests  *api.PartyRequests `json:"party_join_request,omitempty" pb:"44"`
+	PartyData      *partySent         `json:"party_data,omitempty" pb:"48"`
+	PartyPresences *partyPresences    `json:"party_presence_event,omitempty" pb:"50"`
+	PartyUpdate    *partyUpdated      `json:"party_update,omitempty" pb:"51"`
 
-	Matched     *ticketMatched `json:"matchmaker_matched,omitempty" pb:"20"`
-	PartyTicket *partyTicket   `json:"party_matchmaker_ticket,omitempty" pb:"47"`
+	Matched     *ticketMatched   `json:"matchmaker_matched,omitempty" pb:"20"`
+	PartyTicket *api.PartyTicket `json:"party_matchmaker_ticket,omitempty" pb:"47"`
 }
 
 type channelPresences struct {
-	Channel string   `json:"channel_id" pb:"1"`
-	Joins   []member `json:"joins,omitempty" pb:"2"`
-	Leaves  []member `json:"leaves,omitempty" pb:"3"`
+	Channel string                `json:"channel_id" pb:"1"`
+	Joins   []api.ChannelPresence `json:"joins,omitempty" pb:"2"`
+	Leaves  []api.ChannelPresence `json:"leaves,omitempty" pb:"3"`
 	api.ChannelTarget
 }
 
 type statusPresences struct {
-	Joins  []statusPresence `json:"joins,omitempty" pb:"2"`
-	Leaves []statusPresence `json:"leaves,omitempty" pb:"3"`
+	Joins  []api.StatusPresence `json:"joins,omitempty" pb:"2"`
+	Leaves []api.StatusPresence `json:"leaves,omitempty" pb:"3"`
 }
 
 type streamPresences struct {
-	Stream stream   `json:"stream" pb:"1"`
-	Joins  []member `json:"joins,omitempty" pb:"2"`
-	Leaves []member `json:"leaves,omitempty" pb:"3"`
+	Stream stream                `json:"stream" pb:"1"`
+	Joins  []api.ChannelPresence `json:"joins,omitempty" pb:"2"`
+	Leaves []api.ChannelPresence `json:"leaves,omitempty" pb:"3"`
 }
 
 type streamData struct {
-	Stream   stream `json:"stream" pb:"1"`
-	Sender   *who   `json:"sender,omitempty" pb:"2"` // nil if a backend sent the data
-	Data     string `json:"data" pb:"3"`
-	Reliable bool   `json:"reliable" pb:"4"`
+	Stream   stream        `json:"stream" pb:"1"`
+	Sender   *api.Presence `json:"sender,omitempty" pb:"2"` // nil if a backend sent the data
+	Data     string        `json:"data" pb:"3"`
+	Reliable bool          `json:"reliable" pb:"4"`
 }
 
 type stream struct {
@@ -70,21 +70,6 @@ type stream struct {
 	Subject    string `json:"subject,omitempty" pb:"2"`
 	Subcontext string `json:"subcontext,omitempty" pb:"3"`
 	Label      string `json:"label,omitempty" pb:"4"`
-}
-
-// The who type is a user's presence in Nakama's format.
-type who struct {
-	User     string `json:"user_id" pb:"1"`
-	Session  string `json:"session_id" pb:"2"`
-	Username string `json:"username" pb:"3"`
-	// DisplayName is a Throng extension.
-	DisplayName string `json:"display_name,omitempty" pb:"-"`
-}
-
-// statusPresence is a presence with its status.
-type statusPresence struct {
-	who
-	Status string `json:"status" pb:"5,value"`
 }
 
 // AppendPush implements conns.Protocol.
@@ -192,7 +177,7 @@ func streamOf[T string | []byte](key T) stream {
 func streamPresencesOf(e *presence.ChangedEvent) *streamPresences {
 	out := &streamPresences{streamOf(e.Key), members(e.Joined), members(e.Left)}
 	if out.Stream.Mode == uint8(grid.StreamCustom) {
-		for _, all := range [][]member{out.Joins, out.Leaves} {
+		for _, all := range [][]api.ChannelPresence{out.Joins, out.Leaves} {
 			for i := range all {
 				all[i].Persistence = false
 			}
@@ -201,23 +186,23 @@ func streamPresencesOf(e *presence.ChangedEvent) *streamPresences {
 	return out
 }
 
-func presences(members []presence.Member) (all []who) {
+func presences(members []presence.Member) (all []api.Presence) {
 	for _, m := range members {
 		all = append(all, newPresence(m.User, m.Session, m.Names))
 	}
 	return all
 }
 
-func members(all []presence.Member) (out []member) {
+func members(all []presence.Member) (out []api.ChannelPresence) {
 	for i := range all {
 		out = append(out, memberOf(&all[i]))
 	}
 	return out
 }
 
-func memberOf(m *presence.Member) member {
-	return member{newPresence(m.User, m.Session, m.Names),
-		cmp.Or(m.Status, m.Was) != presence.NotKept}
+func memberOf(m *presence.Member) api.ChannelPresence {
+	return api.ChannelPresence{Presence: newPresence(m.User, m.Session, m.Names),
+		Persistence: cmp.Or(m.Status, m.Was) != presence.NotKept}
 }
 
 // statusOf builds a status_presence_event. A status change appears as a leave and a join.
@@ -229,21 +214,25 @@ func statusOf(e *presence.ChangedEvent) *statusPresences {
 	return &statusPresences{statuses(slices.Concat(e.Joined, e.Updated)), statuses(left)}
 }
 
-func statuses(members []presence.Member) (all []statusPresence) {
+func statuses(members []presence.Member) (all []api.StatusPresence) {
 	for _, m := range members {
-		all = append(all, statusPresence{newPresence(m.User, m.Session, m.Names), m.Status})
+		all = append(all, statusPresence(&m))
 	}
 	return all
 }
 
+func statusPresence(m *presence.Member) api.StatusPresence {
+	return api.StatusPresence{Presence: newPresence(m.User, m.Session, m.Names), Status: m.Status}
+}
+
 // newPresence returns a presence in Nakama's format. The session id becomes a UUID, as SDKs expect.
-func newPresence(user grid.ID, session grid.SessionID, called grid.Names) who {
-	return who{User: user.String(), Session: alias.OfSession(session).String(),
+func newPresence(user grid.ID, session grid.SessionID, called grid.Names) api.Presence {
+	return api.Presence{User: user.String(), Session: alias.OfSession(session).String(),
 		Username: called.Username, DisplayName: called.DisplayName}
 }
 
 // self returns the presence of the socket's own session.
-func (s *Socket) self() who {
+func (s *Socket) self() api.Presence {
 	return newPresence(s.User, s.session, grid.Names{Username: s.Username})
 }
 

@@ -13,9 +13,7 @@ import (
 
 // messageSend sends a message to a channel that the session has joined.
 type messageSend struct {
-	Channel string `json:"channel_id" pb:"1"`
-	Content string `json:"content" pb:"2"`
-
+	api.MessageSend
 	key string
 	unstored
 }
@@ -59,8 +57,7 @@ func (m *messageSend) failed(f *failure) *failure {
 
 // change holds the fields shared by chat message updates and removals.
 type change struct {
-	Channel string `json:"channel_id" pb:"1"`
-	ID      string `json:"message_id" pb:"2"`
+	api.MessageRef
 
 	key string
 	seq uint64
@@ -133,8 +130,7 @@ var (
 // messageUpdate edits one of the user's messages.
 type messageUpdate struct {
 	change
-	Content string `json:"content" pb:"3"`
-
+	api.MessageEdit
 	changed bool
 }
 

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/thronggrid/throng/grid"
+	api "github.com/thronggrid/throng/grid/nakama"
 	"github.com/thronggrid/throng/grid/pack"
 	"github.com/thronggrid/throng/grid/presence"
 	"github.com/thronggrid/throng/grid/presence/follow"
@@ -45,16 +46,10 @@ func (q *calls) done() (next []*call, all bool) {
 	return next, q.open == 0
 }
 
-// status is the reply to status_follow. It lists the users who are online.
-type status struct {
-	// One SDK requires this field even if the list is empty.
-	Presences []statusPresence `json:"presences" pb:"1"`
-}
-
 // statusUpdate sets the user's status. A nil Status makes the user appear offline.
 type statusUpdate struct {
 	basicMessage
-	Status *string `json:"status" pb:"1,value"`
+	api.StatusUpdate
 }
 
 func (m *statusUpdate) begin(s *Socket) (*call, *failure) {
@@ -108,8 +103,7 @@ func statusKeys(users []grid.ID) (keys []string) {
 // statusFollow subscribes to users' statuses and returns the users who are online.
 type statusFollow struct {
 	basicMessage
-	Users []string `json:"user_ids" pb:"1"`
-	Names []string `json:"usernames" pb:"2"`
+	api.StatusFollow
 
 	users []grid.ID
 	found bool // users is complete: Names is empty or has been looked up
@@ -120,7 +114,7 @@ type statusFollow struct {
 	calls
 	awaited []string // the keys of the streams that the session is not on yet
 	listed  bool     // all streams are joined, and their presences are being listed
-	online  []statusPresence
+	online  []api.StatusPresence
 }
 
 func (m *statusFollow) begin(s *Socket) (_ *call, f *failure) {
@@ -143,20 +137,19 @@ func (m *statusFollow) follow(s *Socket) *call {
 }
 
 // readStatuses converts the reply to follow.KindFollow.
-func readStatuses(in *pack.Cursor) (*status, error) {
+func readStatuses(in *pack.Cursor) (*api.Status, error) {
 	n := in.Array()
-	online := make([]statusPresence, 0, min(n, usersMax))
+	online := make([]api.StatusPresence, 0, min(n, usersMax))
 	for range n {
 		page, err := presence.DecodeListReply(in)
 		if err != nil {
 			return nil, err
 		}
 		for _, m := range page.Members {
-			online = append(online,
-				statusPresence{newPresence(m.User, m.Session, m.Names), m.Status})
+			online = append(online, statusPresence(&m))
 		}
 	}
-	return &status{online}, in.Err()
+	return &api.Status{Presences: online}, in.Err()
 }
 
 func (m *statusFollow) answered(s *Socket, in *pack.Cursor, r *reply) (_ []*call, _ bool, e error) {
@@ -185,7 +178,7 @@ func (m *statusFollow) answered(s *Socket, in *pack.Cursor, r *reply) (_ []*call
 	}
 	page, err := presence.DecodeListReply(in)
 	m.online = append(m.online, statuses(page.Members)...)
-	r.Status = &status{m.online}
+	r.Status = &api.Status{Presences: m.online}
 	next, all := m.done()
 	return next, all, err
 }
@@ -193,8 +186,8 @@ func (m *statusFollow) answered(s *Socket, in *pack.Cursor, r *reply) (_ []*call
 // enter queues a call for each status stream, to join it as a hidden presence. It returns the calls
 // that may be sent now.
 func (m *statusFollow) enter(r *reply) ([]*call, bool, error) {
-	m.online = []statusPresence{}
-	r.Status = &status{m.online}
+	m.online = []api.StatusPresence{}
+	r.Status = &api.Status{Presences: m.online}
 	m.keys = statusKeys(m.users)
 	m.awaited = slices.Clone(m.keys)
 	for _, key := range m.keys {
@@ -228,7 +221,7 @@ func (m *statusFollow) arrived(key string) []*call {
 // statusUnfollow unsubscribes from users' statuses.
 type statusUnfollow struct {
 	basicMessage
-	Users []string `json:"user_ids" pb:"1"`
+	api.StatusUnfollow
 
 	asked bool // the next reply is for follow.KindUnfollow
 	calls

@@ -7,6 +7,7 @@ import (
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/match"
+	api "github.com/thronggrid/throng/grid/nakama"
 	"github.com/thronggrid/throng/grid/pack"
 	"github.com/thronggrid/throng/grid/turn"
 	"github.com/thronggrid/throng/netio/wire"
@@ -107,7 +108,7 @@ func (m *turnCall) failed(f *failure) *failure { return f }
 
 // joinedTurnBased requests the player's view after joining a turn-based match. Fetching the view
 // only after the join ensures that no turn is missed.
-func (s *Socket) joinedTurnBased(key string, answer *matchState) {
+func (s *Socket) joinedTurnBased(key string, answer *api.MatchState) {
 	if id := grid.ID([]byte(key[1:])); match.SortOf(id) == match.TurnBased {
 		answer.Authoritative = true
 		q := &request{message: &turnCall{turn.KindGet, turn.PlayRequest{Match: id}}}

@@ -3,9 +3,11 @@ package envelope
 import (
 	"bytes"
 	"maps"
+	"reflect"
 	"slices"
 	"testing"
 
+	api "github.com/thronggrid/throng/grid/nakama"
 	"github.com/thronggrid/throng/netio/wire"
 )
 
@@ -43,5 +45,21 @@ func TestUnknownField(t *testing.T) {
 			want == "" && bytes.Contains(got, []byte("no field")) {
 			t.Errorf("%s is answered with %s, want %q", text, got, want)
 		}
+	}
+}
+
+// TestHooksSeeEveryField checks that each message has the fields that hooks derive from grid/nakama. A before hook
+// would drop any other field.
+func TestHooksSeeEveryField(t *testing.T) {
+	declared := make(map[string]map[string]bool)
+	for name, m := range api.Messages {
+		fields := make(map[string]bool)
+		for _, f := range api.FieldsOf(reflect.TypeOf(m)) {
+			fields[f.Name] = true
+		}
+		declared[string(appendSnake(nil, []byte(name))[1:])] = fields
+	}
+	if !reflect.DeepEqual(declared, known) {
+		t.Errorf("grid/nakama declares\n%v\nbut the socket accepts\n%v", declared, known)
 	}
 }
