@@ -31,8 +31,8 @@ func readLink(in *pack.Cursor, n int) (*LinkRequest, error) {
 // UnlinkRequest removes a login identity from an account. Encoding: [user or nil, provider, id or
 // nil]. The id is optional except for devices. The last identity cannot be removed.
 type UnlinkRequest struct {
-	User     grid.ID // defaults to the caller; only a backend may name another user
-	Identity Identity
+	User     grid.ID  // defaults to the caller; only a backend may name another user
+	Identity Identity `codec:"inline"`
 }
 
 // Fields is the number of fields that Append appends.

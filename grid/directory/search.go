@@ -19,10 +19,10 @@ import (
 type Search struct {
 	Query  string  // optional label query; see package query
 	Open   *bool   // if set, only open or only closed entries
-	Min    int     `codec:"size"`   // minimum size
-	Max    int     `codec:"size"`   // maximum size, or 0 for no upper bound
-	Limit  int     `codec:"size"`   // page size; the default and maximum is PageMax
-	Cursor []byte  `codec:"cursor"` // Next from the previous page, or nil
+	Min    int     `codec:"size" nakama:"min_size"` // minimum size
+	Max    int     `codec:"size" nakama:"max_size"` // maximum size, or 0 for no upper bound
+	Limit  int     `codec:"size"`                   // page size; the default and maximum is PageMax
+	Cursor []byte  `codec:"cursor"`                 // Next from the previous page, or nil
 	Label  *string // if set, the label must be exactly this
 	// Authoritative selects only authoritative or only relayed matches. If nil, both are returned.
 	Authoritative *bool

@@ -13,9 +13,9 @@ import (
 type ChangeRequest struct {
 	// For is the owner of the friend list, by default the caller. Only a backend may name another
 	// user.
-	For   grid.ID `codec:"user,nil"`
-	Users []grid.ID
-	Names []string // usernames; at most UsersMax together with Users
+	For   grid.ID   `codec:"user,nil"`
+	Users []grid.ID `nakama:"ids"`
+	Names []string  `nakama:"usernames"` // usernames; at most UsersMax together with Users
 	// Metadata is a JSON object that Add stores in the user's friend list. The other player cannot
 	// see it. If empty, the stored metadata is unchanged.
 	Metadata string

@@ -26,7 +26,7 @@ type Group struct {
 // Metadata to "{}".
 type Texts struct {
 	Description string
-	Language    string // a language tag, such as "en"
+	Language    string `nakama:"lang_tag"` // a language tag, such as "en"
 	AvatarURL   string
 	Metadata    string // a JSON object for the game's use; only a backend can set it
 }

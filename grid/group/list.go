@@ -17,7 +17,7 @@ type ListRequest struct {
 	// Name filters by name, ignoring case. A trailing % matches a prefix. It cannot be combined
 	// with other filters.
 	Name     string
-	Language string // optional language filter
+	Language string `nakama:"lang_tag"` // optional language filter
 	Open     *bool  // if set, only open or only closed groups
 	Members  int    // maximum member count, or 0 for any
 	Limit    int    `codec:"page=PageMax"` // page size; the default and maximum is PageMax

@@ -17,7 +17,7 @@ type CreateRequest struct {
 	Name  string
 	Texts `codec:"inline"`
 	Open  bool
-	Most  int // maximum member count; 0 means MembersDefault
+	Most  int `nakama:"max_count"` // maximum member count; 0 means MembersDefault
 }
 
 func (r *CreateRequest) validate() error {
@@ -49,10 +49,12 @@ const CreatorLevel = 3
 type UpdateRequest struct {
 	Group grid.ID
 
-	Name, Description, Language, AvatarURL *string
-	Metadata                               *string // backend only
-	Open                                   *bool
-	Most                                   int // maximum member count; 0 leaves it unchanged
+	Name, Description *string
+	Language          *string `nakama:"lang_tag"`
+	AvatarURL         *string
+	Metadata          *string // backend only
+	Open              *bool
+	Most              int // maximum member count; 0 leaves it unchanged
 
 	// replaces the recorded creator without changing any membership; backend only
 	Creator grid.ID `codec:"user,nil,omitempty"`

@@ -17,13 +17,13 @@ type InfoRequest struct {
 // PageRequest reads a page of records, starting at a rank or a cursor. Encoding: [board, rank,
 // limit, period, cursor or nil].
 type PageRequest struct {
-	Board  string
-	Rank   int   // the rank of the first record; the default is 1
-	Limit  int   // up to PageRecordsMax; the default is 10
-	Period int64 // the period's end in Unix seconds, or 0 for the current period
+	Board  string `nakama:"leaderboard_id"`
+	Rank   int    // the rank of the first record; the default is 1
+	Limit  int    // up to PageRecordsMax; the default is 10
+	Period int64  `nakama:"expiry"` // the period's end in Unix seconds, or 0 for the current period
 	// Cursor continues from an earlier page of the same board: pass that reply's Next or Previous
 	// value. If Cursor is set, Rank and Period are ignored.
-	Cursor []byte
+	Cursor []byte `nakama:"-"`
 }
 
 // Fields returns the number of fields that Append writes. Unused optional fields at the end are
@@ -68,10 +68,11 @@ func appendLimit(b []byte, limit int) []byte {
 // period, false, ExtraBehind]. Clients always send false in the fifth field. It asks for the board
 // as the owner sees it, and only a gateway may set it.
 type AroundRequest struct {
-	Board  string
-	Owner  grid.ID // defaults to the caller
-	Limit  int     // up to PageRecordsMax, including the owner's record; the default is 10
-	Period int64   // the period's end in Unix seconds, or 0 for the current period
+	Board string  `nakama:"leaderboard_id"`
+	Owner grid.ID // defaults to the caller
+	Limit int     // up to PageRecordsMax, including the owner's record; the default is 10
+	// the period's end in Unix seconds, or 0 for the current period
+	Period int64 `nakama:"expiry"`
 	// ExtraBehind decides where the extra record goes if Limit is even. With a Limit of 10, the
 	// page has five records before the owner's and four after it by default, or four before and
 	// five after if ExtraBehind is set.
@@ -115,9 +116,10 @@ func (r *AroundRequest) Append(b []byte) []byte {
 //
 //codec:generate request
 type OwnersRequest struct {
-	Board  string
+	Board  string    `nakama:"leaderboard_id"`
 	Owners []grid.ID // 1 to OwnersMax user ids
-	Period int64     `codec:"omitempty"` // the period's end in Unix seconds; 0 means current
+	// the period's end in Unix seconds; 0 means current
+	Period int64 `codec:"omitempty" nakama:"expiry"`
 }
 
 // appendPeriod appends the optional period field, unless it is 0.

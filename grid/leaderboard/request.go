@@ -142,7 +142,7 @@ type DeleteRequest struct {
 //
 //codec:generate request
 type SubmitRequest struct {
-	Board           string
+	Board           string  `nakama:"leaderboard_id"`
 	Owner           grid.ID `codec:"nil"` // defaults to the caller; only a backend may name another
 	Score, Subscore int64   // any value except math.MinInt64
 	// Metadata is game-defined text, such as JSON. If it is empty, the record keeps its metadata.
@@ -173,7 +173,7 @@ func (r *SubmitRequest) rename(key string) { r.Board = key }
 //
 //codec:generate request
 type RemoveRequest struct {
-	Board string
+	Board string  `nakama:"leaderboard_id,tournament_id"`
 	Owner grid.ID `codec:"nil"` // defaults to the caller; only a backend may name another
 }
 

@@ -36,7 +36,7 @@ var (
 //
 //codec:generate request
 type JoinRequest struct {
-	Board string
+	Board string `nakama:"tournament_id"`
 	// defaults to the caller; only a backend may name another
 	Owner      grid.ID       `codec:"nil"`
 	grid.Names `codec:"nil"` // the owner's names; see WriteRequest

@@ -19,7 +19,7 @@ type SendRequest struct {
 	OpCode int64  // game-defined message type
 	Data   []byte // the payload, up to DataBytesMax bytes
 	// up to grid.AudienceMax recipients; if empty, everyone except the sender
-	To []grid.SessionID
+	To []grid.SessionID `nakama:"presences"`
 	// Reliable is passed on to the recipients. It does not affect delivery.
 	Reliable bool
 }

@@ -27,7 +27,8 @@ type Ticket struct {
 	Query string
 	// Properties is an optional JSON object of strings and numbers.
 	Properties string
-	Min, Max   int // total players in the match, from 2 to CountMax
+	Min        int `nakama:"min_count"` // fewest players in the match, at least 2
+	Max        int `nakama:"max_count"` // most players in the match, up to CountMax
 	Multiple   int // if set, the player count, Min and Max must be multiples of this
 	// Patience is how long the ticket waits for Max players before it accepts fewer. Zero means
 	// PatienceDefault.

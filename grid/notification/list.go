@@ -17,8 +17,8 @@ import (
 type ListRequest struct {
 	// defaults to the caller; only a backend may name another user
 	User   grid.ID `codec:"user,nil"`
-	Limit  int     `codec:"page=PageMax"` // page size; the default and maximum is PageMax
-	Cursor []byte  // Next from the previous page, or nil
+	Limit  int     `codec:"page=PageMax"`      // page size; the default and maximum is PageMax
+	Cursor []byte  `nakama:"cacheable_cursor"` // Next from the previous page, or nil
 }
 
 // ListReply is a page of stored notifications. Encoding: [[notification, …], next].

@@ -16,7 +16,7 @@ type Settings struct {
 	Hidden bool // the party is omitted from listings
 	// Size is the maximum number of members, up to MembersMax. If it is 0, nobody can join the
 	// creator.
-	Size  int    `codec:"size"`
+	Size  int    `codec:"size" nakama:"max_size"`
 	Label string // searchable text set by the game; up to LabelBytesMax of UTF-8
 }
 

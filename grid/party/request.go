@@ -44,8 +44,8 @@ type Request struct {
 //
 //codec:generate request read=readMemberRequest
 type MemberRequest struct {
-	Party   grid.ID `codec:"id"`
-	Session grid.SessionID
+	Party   grid.ID        `codec:"id"`
+	Session grid.SessionID `nakama:"presence"`
 }
 
 // JoinReply reports whether the caller has joined the party or must wait for approval. Encoding:

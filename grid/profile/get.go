@@ -16,8 +16,9 @@ import (
 //
 //codec:generate request
 type GetRequest struct {
-	Users []grid.ID
-	Names []string // usernames; Users and Names together may have at most UsersMax entries
+	Users []grid.ID `nakama:"ids"`
+	// usernames; Users and Names together may have at most UsersMax entries
+	Names []string `nakama:"usernames"`
 }
 
 func readGet(in *pack.Cursor, n int) (*GetRequest, error) {

@@ -15,8 +15,10 @@ import (
 type UpdateRequest struct {
 	User grid.ID `codec:"user,nil"` // defaults to the caller; only a backend may name another user
 
-	AvatarURL, Language, Location, Timezone *string
-	Metadata                                *string // only a backend may set this
+	AvatarURL          *string
+	Language           *string `nakama:"lang_tag"`
+	Location, Timezone *string
+	Metadata           *string // only a backend may set this
 }
 
 func (r *UpdateRequest) texts() [texts]*string {

@@ -30,15 +30,16 @@ type Object struct {
 	// Version is a hash of Value. In a write it is the expected current version, which prevents
 	// lost updates: "" skips the check, and AnyNew requires that the object does not exist.
 	Version          string
-	Read, Write      Access `codec:"access"`
-	Created, Updated int64  // Unix time in microseconds; ignored in writes
+	Read             Access `codec:"access" nakama:"permission_read"`
+	Write            Access `codec:"access" nakama:"permission_write"`
+	Created, Updated int64  `nakama:"-"` // Unix time in microseconds; ignored in writes
 }
 
 // ObjectID names an object.
 type ObjectID struct {
 	Collection, Key string
 	// zero for a global object; to read their own objects, players must pass their user id
-	Owner   grid.ID `codec:"owner"`
+	Owner   grid.ID `codec:"owner" nakama:"user_id"`
 	Version string  // if set, a delete succeeds only for this version
 }
 

@@ -101,7 +101,7 @@ type DeleteRequest struct{ Objects []ObjectID }
 //codec:generate request
 type ListRequest struct {
 	Collection string  // if empty, lists all of the owner's collections in order
-	Owner      grid.ID `codec:"scope,with=Public"` // zero for global objects
+	Owner      grid.ID `codec:"scope,with=Public" nakama:"user_id"` // zero for global objects
 	// Public lists the publicly readable objects of all owners, sorted by key and then owner.
 	Public bool
 	Limit  int    // page size, up to PageObjectsMax; 0 means the maximum

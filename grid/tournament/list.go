@@ -31,9 +31,9 @@ var List = grid.Operation[*ListRequest, Page]{
 //
 //codec:generate request read=readList
 type ListRequest struct {
-	FirstCategory int
-	LastCategory  *int  // nil means no upper bound
-	StartsFrom    int64 // earliest start time
+	FirstCategory int   `nakama:"category_start"`
+	LastCategory  *int  `nakama:"category_end"` // nil means no upper bound
+	StartsFrom    int64 `nakama:"start_time"`   // earliest start time
 	// EndsBy selects tournaments that end by this time, including ones that have already ended.
 	// Zero selects all tournaments that have not ended yet. NoEnd selects the tournaments without
 	// an end time.

@@ -29,7 +29,7 @@ var Call = grid.Operation[*Request, Reply]{
 //
 //codec:generate request read=read required=1
 type Request struct {
-	Name    string // the function's name, case-insensitive
+	Name    string `nakama:"id"` // the function's name, case-insensitive
 	Payload string // passed to the function unchanged
 	Query   string // the URL query string, for calls over HTTP
 }
