@@ -1,13 +1,18 @@
 package hook
 
 import (
+	"cmp"
 	"encoding/base64"
+	"maps"
+	"slices"
 	"strings"
+	"time"
 
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/nakama/alias"
 	"github.com/thronggrid/throng/grid/pack"
+	"github.com/thronggrid/throng/grid/tournament"
 )
 
 // codec converts one value between its binary encoding and the form that hooks see. The read
@@ -154,6 +159,55 @@ func asNamed(kind grid.StreamKind, ending string) codec {
 	})
 }
 
+// asEnd is the codec for the end_time filter of a tournament list. Nakama uses 0 to select
+// tournaments that never end, whereas the binary protocol uses 0 for no filter.
+var asEnd = codec{func(in *pack.Cursor) (any, error) {
+	if n := in.Int(); n != 0 {
+		return max(n, 0), nil
+	}
+	return nil, nil
+}, func(b []byte, v any) ([]byte, error) {
+	if v == nil {
+		return pack.AppendInt(b, 0), nil
+	}
+	n, err := integer(v)
+	return pack.AppendInt(b, cmp.Or(n, tournament.NoEnd)), err
+}}
+
+// asTime is the codec for Unix microseconds. Hooks see zero as the empty string.
+var asTime = codec{func(in *pack.Cursor) (any, error) { return timeOf(in.Int()), nil },
+	func(b []byte, v any) ([]byte, error) {
+		if v == nil {
+			return pack.AppendInt(b, 0), nil
+		}
+		at, err := time.Parse(time.RFC3339, as[string](v))
+		return pack.AppendInt(b, at.UnixMicro()), err
+	}}
+
+// The codecs for a map of strings. asPairs encodes it as a flat array: [name, value, …].
+var (
+	asTexts = asStrings(func(in *pack.Cursor) int { return min(in.Map(), listMax) }, pack.AppendMap)
+	asPairs = asStrings(func(in *pack.Cursor) int { return (in.Array() + 1) / 2 },
+		func(b []byte, n int) []byte { return pack.AppendArray(b, 2*n) })
+)
+
+func asStrings(readCount func(*pack.Cursor) int, appendCount func([]byte, int) []byte) codec {
+	return simple(func(in *pack.Cursor) tree {
+		t := tree{}
+		for n := readCount(in); n > 0 && in.Err() == nil; n-- {
+			name := string(in.String())
+			t[name] = string(in.String())
+		}
+		return t
+	}, func(b []byte, t tree) []byte {
+		b = appendCount(b, len(t))
+		for _, name := range slices.Sorted(maps.Keys(t)) {
+			b = pack.AppendString(pack.AppendString(b, name), as[string](t[name]))
+		}
+		return b
+	})
+}
+
 // listMax is the maximum length of a list passed to a hook. No operation accepts longer lists.
 const listMax = 10_000
 
@@ -185,7 +239,7 @@ func asArray(all ...field) codec {
 	}, func(b []byte, v any) (_ []byte, err error) {
 		b = pack.AppendArray(b, len(all))
 		for i := 0; i < len(all) && err == nil; i++ {
-			b, err = all[i].appendTo(b, nil, as[tree](v))
+			b, err = all[i].append(b, nil, as[tree](v))
 		}
 		return b, err
 	}}

@@ -52,19 +52,26 @@ func Join(scripts map[string]Script, ops []grid.Op, log *slog.Logger) (call.Hook
 			return call.Hooks{}, err
 		}
 	}
-	for kind, all := range ways {
+	for _, op := range ops {
+		all := ways[op.Kind]
 		found := make([]*call.Hook, len(all))
 		for i := range all {
 			v, name := &all[i], strings.ToLower(all[i].name)
-			if s, is := scripts[name]; is && known[name] != nil {
-				s = known[name].inCamelCase(s)
-				found[i] = (&script{s, v.name, log}).hook(viewed{known[name], v})
-			} else if is {
-				found[i] = (&script{s, v.name, log}).hook(listed{})
+			s, hooked := scripts[name]
+			var e edge = listed{}
+			if r := known[name]; r != nil { // check the view even if it has no hook
+				var err error
+				if e, err = newViewed(&op, v, r); err != nil {
+					return call.Hooks{}, fmt.Errorf("mapping %s to %s: %w", op.Name, v.name, err)
+				}
+				s = r.inCamelCase(s)
+			}
+			if hooked {
+				found[i] = (&script{s, v.name, log}).hook(e)
 			}
 		}
 		if slices.ContainsFunc(found, func(h *call.Hook) bool { return h != nil }) {
-			hooks.Ops[kind] = picker(all, found)
+			hooks.Ops[op.Kind] = picker(all, found)
 		}
 	}
 	return hooks, nil

@@ -1,9 +1,6 @@
 package hook
 
 import (
-	"maps"
-	"slices"
-
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/authoritative"
 	"github.com/thronggrid/throng/grid/directory"
@@ -14,18 +11,13 @@ import (
 )
 
 func matchViews() []view {
-	id, matches := at("match_id", asMatchStream), on(grid.StreamMatch)
-	return append(joining(view{0, "MatchJoin", fields(id), matchReply, matches}),
-		view{authoritative.KindJoin, "MatchJoin",
-			fields(at("match_id", asMatch), at("metadata", asTexts)), matchReply, nil},
-		view{session.KindUntrack, "MatchLeave", fields(id), nil, matches},
-		view{match.KindSend, "MatchDataSend", fields(id, at("op_code", asNumber(0)),
-			at("data", asData), at("presences", asList(asPresence)), at("reliable", asBool)),
-			nil, matches},
-		view{match.KindList, "ListMatches", fields(at("query", asText), field{},
-			at("min_size", asNumber(0)), at("max_size", asNumber(0)), at("limit", asNumber(0)),
-			field{}, at("label", maybe(asText)), at("authoritative", maybe(asBool))),
-			matchesReply, nil})
+	matches := on(grid.StreamMatch)
+	return append(joining(view{name: "MatchJoin", reply: matchReply, when: matches}),
+		view{kind: authoritative.KindJoin, name: "MatchJoin", reply: matchReply,
+			irregular: byName{"ID": at("match_id", asMatch)}},
+		view{kind: session.KindUntrack, name: "MatchLeave", when: matches},
+		view{kind: match.KindSend, name: "MatchDataSend", when: matches},
+		view{kind: match.KindList, name: "ListMatches", reply: matchesReply})
 }
 
 // asMatchStream is the codec for a match's stream key, which hooks see as Nakama's match ID.
@@ -48,23 +40,6 @@ var asMatch = codec{func(in *pack.Cursor) (any, error) {
 		return b, wrong(v, "the id of a match")
 	}
 	return pack.AppendBytes(b, id[:]), nil
-}}
-
-// asTexts is the codec for a map of strings.
-var asTexts = codec{func(in *pack.Cursor) (any, error) {
-	t := tree{}
-	for n := min(in.Map(), listMax); n > 0 && in.Err() == nil; n-- {
-		name := string(in.String())
-		t[name] = string(in.String())
-	}
-	return t, nil
-}, func(b []byte, v any) ([]byte, error) {
-	t := as[tree](v)
-	b = pack.AppendMap(b, len(t))
-	for _, name := range slices.Sorted(maps.Keys(t)) {
-		b = pack.AppendString(pack.AppendString(b, name), as[string](t[name]))
-	}
-	return b, nil
 }}
 
 var matchReply = fromRequest(func(s *served) tree {

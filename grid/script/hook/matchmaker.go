@@ -67,23 +67,25 @@ func checkReals(v any) (_ any, err error) {
 func ticketViews() []view {
 	multiple := codec{func(in *pack.Cursor) (any, error) { return max(in.Int(), 1), nil },
 		asNumber(0).append}
-	add := fields(field{}, at("query", asText), ofTicket(readProperties, appendProperties),
-		at("min_count", asNumber(0)), at("max_count", asNumber(0)), at("count_multiple", multiple),
-		ofTicket(readPatience, appendPatience), ofTicket(readWider, appendWider))
-	id := asID
-	party := codec{func(in *pack.Cursor) (any, error) {
-		v, err := id.read(in)
+	add := byName{"Multiple": at("count_multiple", multiple),
+		"Properties": ofTicket(readProperties, appendProperties),
+		"Patience":   ofTicket(readPatience, appendPatience),
+		"Wider":      ofTicket(readWider, appendWider)}
+	addParty := maps.Clone(add)
+	addParty["Party"] = at("party_id", codec{func(in *pack.Cursor) (any, error) {
+		v, err := asID.read(in)
 		return as[string](v) + partyEnding, err
 	}, func(b []byte, v any) ([]byte, error) {
 		name := as[string](v)
-		return id.append(b, name[:max(0, len(name)-len(partyEnding))])
-	}}
+		return asID.append(b, name[:max(0, len(name)-len(partyEnding))])
+	}})
 	return []view{
-		{matchmaker.KindAdd, "MatchmakerAdd", add, ticketReply("matchmaker_ticket"), nil},
-		{matchmaker.KindAddParty, "PartyMatchmakerAdd", append(add, at("party_id", party)),
-			ticketReply("party_matchmaker_ticket"), nil},
-		{kind: matchmaker.KindRemove, name: "MatchmakerRemove", fields: fields(at("ticket", id))},
-		{matchmaker.KindStats, "GetMatchmakerStats", nil, statsReply, nil},
+		{kind: matchmaker.KindAdd, name: "MatchmakerAdd", irregular: add,
+			reply: ticketReply("matchmaker_ticket")},
+		{kind: matchmaker.KindAddParty, name: "PartyMatchmakerAdd", irregular: addParty,
+			reply: ticketReply("party_matchmaker_ticket")},
+		{kind: matchmaker.KindRemove, name: "MatchmakerRemove"},
+		{kind: matchmaker.KindStats, name: "GetMatchmakerStats", reply: statsReply},
 	}
 }
 

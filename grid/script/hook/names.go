@@ -19,6 +19,14 @@ type request struct {
 	reply    reflect.Type // the reply struct; nil for a realtime message
 }
 
+// fields returns the request's fields, without its envelope.
+func (r *request) fields() members {
+	if r.envelope != "" {
+		return r.members[r.envelope].fields
+	}
+	return r.members
+}
+
 // shaped validates and normalizes a request on its way to or from a hook.
 func (r *request) shaped(v any) (tree, error) {
 	v, err := r.members.check(v)

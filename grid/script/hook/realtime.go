@@ -1,6 +1,8 @@
 package hook
 
 import (
+	"slices"
+
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/chat"
 	"github.com/thronggrid/throng/grid/match"
@@ -32,32 +34,31 @@ func joining(v view) []view {
 
 func channelViews() []view {
 	channels := on(grid.StreamRoom, grid.StreamDirect, grid.StreamGroup)
-	id, content := at("channel_id", asChannel), at("content", asText)
-	message := field{func(_ *grid.Caller, in *pack.Cursor, t tree) error {
+	message := byName{"Seq": {func(_ *grid.Caller, in *pack.Cursor, t tree) error {
 		key, _ := alias.Channel(as[string](t["channel_id"]))
 		t["message_id"] = alias.OfMessage(key, in.Uint())
 		return nil
 	}, func(b []byte, _ *grid.Caller, t tree) ([]byte, error) {
 		key, _ := alias.Channel(as[string](t["channel_id"]))
 		return pack.AppendUint(b, alias.Message(key, as[string](t["message_id"]))), nil
-	}}
+	}}}
 	forward := codec{func(in *pack.Cursor) (any, error) { return !in.Bool(), nil },
 		func(b []byte, v any) ([]byte, error) { return pack.AppendBool(b, v == false), nil }}
 	return append(joining(view{name: "ChannelJoin", reply: channelReply, when: channels,
-		fields: fields(field{readTarget, appendTarget}, field{readJoinFlags, appendJoinFlags})}),
-		view{session.KindUntrack, "ChannelLeave", fields(id), nil, channels},
-		view{chat.KindSend, "ChannelMessageSend", fields(id, content), sentReply, channels},
-		view{chat.KindSignal, "ChannelMessageSend", fields(id, content),
-			ackReply(alias.CodeSent, false), channels},
-		view{chat.KindUpdate, "ChannelMessageUpdate", fields(id, message, content),
-			ackReply(alias.CodeUpdated, true), channels},
-		view{chat.KindRemove, "ChannelMessageRemove", fields(id, message),
-			ackReply(alias.CodeRemoved, true), channels},
-		view{chat.KindHistory, "ListChannelMessages", fields(id, field{},
-			at("limit", asNumber(chat.HistoryMessagesMax)), at("forward", forward)),
-			historyReply, channels},
-		view{function.KindCall, "Rpc", fields(at("id", asText), at("payload", asText)),
-			rpcReply, nil})
+		irregular: byName{
+			"Key": {readTarget, appendTarget}, "Status": {readJoinFlags, appendJoinFlags}}}),
+		view{kind: session.KindUntrack, name: "ChannelLeave", when: channels},
+		view{kind: chat.KindSend, name: "ChannelMessageSend", when: channels, reply: sentReply},
+		view{kind: chat.KindSignal, name: "ChannelMessageSend", when: channels,
+			reply: ackReply(alias.CodeSent, false)},
+		view{kind: chat.KindUpdate, name: "ChannelMessageUpdate", when: channels,
+			reply: ackReply(alias.CodeUpdated, true), irregular: message},
+		view{kind: chat.KindRemove, name: "ChannelMessageRemove", when: channels,
+			reply: ackReply(alias.CodeRemoved, true), irregular: message},
+		view{kind: chat.KindHistory, name: "ListChannelMessages", when: channels,
+			reply: historyReply, irregular: byName{"Backward": at("forward", forward),
+				"Limit": at("limit", asNumber(chat.HistoryMessagesMax))}},
+		view{kind: function.KindCall, name: "Rpc", reply: rpcReply})
 }
 
 // readTarget converts a channel's stream key to the type and target fields of channel_join.
@@ -125,39 +126,32 @@ func statusViews() []view {
 		return presence.AppendStatus(b, as[string](v), v == nil), nil
 	}}
 	user := asNamed(grid.StreamStatus, "")
-	one := fields(at("user_ids", required(codec{func(in *pack.Cursor) (any, error) {
+	one := byName{"Key": at("user_ids", required(codec{func(in *pack.Cursor) (any, error) {
 		id, err := user.read(in)
 		return []any{id}, err
-	}, func(b []byte, v any) ([]byte, error) { return user.append(b, as[[]any](v)[0]) }})))
-	all := joining(view{name: "StatusUpdate", when: own,
-		fields: fields(field{}, at("status", status))})
-	all = append(all,
-		joining(view{name: "StatusFollow", fields: one, when: on(grid.StreamStatus)})...)
-	return append(all, view{kind: session.KindUntrack, name: "StatusUpdate", when: own},
-		view{session.KindUntrack, "StatusUnfollow", one, nil, on(grid.StreamStatus)})
+	}, func(b []byte, v any) ([]byte, error) { return user.append(b, as[[]any](v)[0]) }}))}
+	others := on(grid.StreamStatus)
+	return slices.Concat(
+		joining(view{name: "StatusUpdate", when: own,
+			irregular: byName{"Status": at("status", status)}}),
+		joining(view{name: "StatusFollow", when: others, irregular: one}),
+		[]view{{kind: session.KindUntrack, name: "StatusUpdate", when: own},
+			{kind: session.KindUntrack, name: "StatusUnfollow", when: others, irregular: one}})
 }
 
 func partyViews() []view {
-	id := at("party_id", asNamed(grid.StreamParty, partyEnding))
-	decision := fields(id, at("presence", asPresence))
-	open, hidden, label := at("open", asBool), at("hidden", asBool), at("label", asText)
 	return []view{
-		{party.KindCreate, "PartyCreate",
-			fields(field{}, open, hidden, at("max_size", asNumber(0)), label), partyReply, nil},
-		{kind: party.KindUpdate, name: "PartyUpdate",
-			fields: fields(id, open, hidden, field{}, label)},
-		{kind: party.KindJoin, name: "PartyJoin", fields: fields(id)},
-		{kind: party.KindLeave, name: "PartyLeave", fields: fields(id)},
-		{session.KindUntrack, "PartyLeave", fields(id), nil, on(grid.StreamParty)},
-		{kind: party.KindClose, name: "PartyClose", fields: fields(id)},
-		{kind: party.KindAccept, name: "PartyAccept", fields: decision},
-		{kind: party.KindRemove, name: "PartyRemove", fields: decision},
-		{kind: party.KindPromote, name: "PartyPromote", fields: decision},
-		{party.KindGet, "PartyJoinRequestList", fields(id), joinRequestsReply, nil},
-		{kind: match.KindSend, name: "PartyDataSend",
-			fields: fields(id, at("op_code", asNumber(0)), at("data", asData))},
-		{party.KindList, "ListParties", fields(at("query", asText), at("open", maybe(asBool)),
-			field{}, field{}, at("limit", asNumber(0)), at("cursor", asCursor)),
-			partiesReply, nil},
+		{kind: party.KindCreate, name: "PartyCreate", reply: partyReply},
+		{kind: party.KindUpdate, name: "PartyUpdate"},
+		{kind: party.KindJoin, name: "PartyJoin"},
+		{kind: party.KindLeave, name: "PartyLeave"},
+		{kind: session.KindUntrack, name: "PartyLeave", when: on(grid.StreamParty)},
+		{kind: party.KindClose, name: "PartyClose"},
+		{kind: party.KindAccept, name: "PartyAccept"},
+		{kind: party.KindRemove, name: "PartyRemove"},
+		{kind: party.KindPromote, name: "PartyPromote"},
+		{kind: party.KindGet, name: "PartyJoinRequestList", reply: joinRequestsReply},
+		{kind: match.KindSend, name: "PartyDataSend"},
+		{kind: party.KindList, name: "ListParties", reply: partiesReply},
 	}
 }

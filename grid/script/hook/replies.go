@@ -14,6 +14,7 @@ import (
 	"github.com/thronggrid/throng/grid/pack"
 	"github.com/thronggrid/throng/grid/profile"
 	"github.com/thronggrid/throng/grid/storage"
+	"github.com/thronggrid/throng/grid/tournament"
 )
 
 // served is a binary protocol request that has succeeded.
@@ -144,4 +145,8 @@ var membersReply = replyOf(group.ListMembers.Decode, func(_ *served, r *group.Me
 
 var userGroupsReply = replyOf(group.Places.Decode, func(_ *served, r *group.PlacesReply) tree {
 	return pageTree("user_groups", r.Next, treesOf(r.Places, nakama.NewUserGroup))
+})
+
+var tournamentsReply = replyOf(tournament.List.Decode, func(_ *served, r *tournament.Page) tree {
+	return pageTree("tournaments", r.Next, treesOf(r.Tournaments, nakama.NewTournament))
 })

@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"reflect"
 
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/core/call"
@@ -137,6 +138,17 @@ func (named) reply(_ *grid.Caller, _ []byte, _ any, reply []byte) (any, error) {
 type viewed struct {
 	request *request
 	*view
+	fields []field
+}
+
+// newViewed derives the conversion of an operation's requests from their struct.
+func newViewed(op *grid.Op, v *view, r *request) (viewed, error) {
+	t := op.Types.Request.Elem()
+	fields, err := fieldsOf(t, r.fields(), v.irregular)
+	if err == nil && len(fields) < reflect.New(t).Interface().(grid.Request).Fields() {
+		err = fmt.Errorf("%v encodes more elements than its codec tags describe", t)
+	}
+	return viewed{r, v, fields}, err
 }
 
 // inside unwraps a realtime message from its envelope. Other requests are returned unchanged.

@@ -18,25 +18,45 @@ func treeOf(message any, omit ...string) tree {
 		name, options, _ := strings.Cut(v.Type().Field(i).Tag.Get("json"), ",")
 		switch {
 		case !field.IsValid() || slices.Contains(omit, name):
-		case field.Type() == reflect.TypeFor[time.Time]():
-			if !field.IsZero() {
-				t[name] = timeOf(field.Interface().(time.Time).UnixMicro())
-			}
-		case field.Kind() == reflect.Struct:
-			t[name] = treeOf(field.Interface(), omit...)
-		case field.Kind() == reflect.Slice:
-			for _, item := range field.Seq2() {
-				t[name] = append(as[[]any](t[name]), treeOf(item.Interface(), omit...))
-			}
-		case field.Kind() == reflect.String:
-			t[name] = field.String()
 		case strings.HasSuffix(options, "string"):
 			t[name] = longOf(field.Int())
 		default:
-			t[name] = field.Interface()
+			if value := valueOf(field, omit); value != nil {
+				t[name] = value
+			}
 		}
 	}
 	return t
+}
+
+// valueOf converts one field for treeOf. It returns nil for a zero time or an empty list.
+func valueOf(v reflect.Value, omit []string) any {
+	switch x := v.Interface().(type) {
+	case time.Time:
+		if x.IsZero() {
+			return nil
+		}
+		return timeOf(x.UnixMicro())
+	case map[string]string:
+		t := tree{}
+		for name, value := range x {
+			t[name] = value
+		}
+		return t
+	}
+	switch v.Kind() {
+	case reflect.Struct, reflect.Pointer:
+		return treeOf(v.Interface(), omit...)
+	case reflect.Slice:
+		var all any
+		for _, item := range v.Seq2() {
+			all = append(as[[]any](all), valueOf(item, omit))
+		}
+		return all
+	case reflect.String:
+		return v.String()
+	}
+	return v.Interface()
 }
 
 // treesOf converts each element to a Nakama message struct and then to a map, using treeOf.

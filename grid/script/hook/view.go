@@ -12,17 +12,18 @@ import (
 
 // view maps a binary protocol operation to the equivalent Nakama request.
 type view struct {
-	kind   grid.Kind
-	name   string
-	fields []field
-	reply  replier // if nil, the after hook receives an empty reply
+	kind  grid.Kind
+	name  string
+	reply replier // if nil, the after hook receives an empty reply
+	// irregular holds the request's fields whose conversion cannot be derived; see fieldsOf.
+	irregular byName
 	// when is an optional predicate that limits this mapping to certain requests. Its cursor is at
 	// the request's first field.
 	when func(c *grid.Caller, in pack.Cursor) bool
 }
 
-// field converts one field of a binary request to and from the map that hooks see. The zero value
-// hides the field from hooks.
+// field converts one field of a binary request to and from the map that hooks see. If read is nil,
+// the field is hidden from hooks.
 type field struct {
 	read   func(c *grid.Caller, in *pack.Cursor, t tree) error
 	append func(b []byte, c *grid.Caller, t tree) ([]byte, error)
@@ -54,13 +55,6 @@ func at(name string, c codec) field {
 	}}
 }
 
-func (f field) appendTo(b []byte, c *grid.Caller, t tree) ([]byte, error) {
-	if f.append == nil {
-		return pack.AppendNil(b), nil
-	}
-	return f.append(b, c, t)
-}
-
 // readFields decodes an array of fields into the map that hooks see.
 func readFields(all []field, c *grid.Caller, in *pack.Cursor) (tree, error) {
 	t := make(tree, len(all))
@@ -89,8 +83,8 @@ func changeFields(all []field, c *grid.Caller, array []byte, was, now tree) ([]b
 		values[i] = in.Raw()
 	}
 	for i, f := range all {
-		old, oldErr := f.appendTo(nil, c, was)
-		b, err := f.appendTo(nil, c, now)
+		old, oldErr := f.append(nil, c, was)
+		b, err := f.append(nil, c, now)
 		switch {
 		case err != nil && (oldErr == nil || oldErr.Error() != err.Error()):
 			return nil, err
