@@ -10,6 +10,8 @@ import (
 	"github.com/thronggrid/throng/grid/wallet"
 )
 
+// nk.account_get_id(userId: string): Account - Returns an account, or throws if it does not exist.
+// Differs: no `verify_time`; the system user has no account
 func accountGet(c Call) {
 	user := c.id(1, "user ID")
 	c.returnAccount("failed to get account for user_id "+user.String(), user)
@@ -27,7 +29,9 @@ func (c Call) returnAccount(failure string, user grid.ID) {
 	c.Return(append(c.accountList(c.account(failure, user)), nil)[0])
 }
 
-// accountsGet looks up accounts by user ID and by device ID.
+// nk.accounts_get_id(userIds?: string[], deviceIds?: string[]): Account[] - Returns the accounts
+// that exist.
+// Differs: no `verify_time`; the system user has no account
 func accountsGet(c Call) {
 	const failure = "failed to get accounts"
 	ctx, users := c.CallContext(), c.ids(1, "user ID")
@@ -67,6 +71,11 @@ func (c Call) accountList(all ...*account.Account) []any {
 
 // accountUpdate validates all fields before it changes any. It changes the username first, because
 // that step fails if the name is already in use.
+// nk.account_update_id(userId: string, username?: string, displayName?: string, timezone?: string,
+// location?: string, langTag?: string, avatarUrl?: string, metadata?: Data): void - Changes a
+// profile. Null keeps a field, and an empty string clears any field except the username.
+// Differs: the username, display name and other fields change in separate steps, so an error may
+// leave a partial update
 func accountUpdate(c Call) {
 	const failure = "error while trying to update user"
 	user := c.id(1, "user ID")
@@ -100,11 +109,15 @@ func (c Call) rename(failure string, user grid.ID, username, display *string) {
 	}
 }
 
+// nk.account_delete_id(userId: string, recorded?: boolean): void - Deletes an account and its data.
+// Differs: the second argument has no effect: deletions are not recorded
 func accountDelete(c Call) {
 	must(c, "error while trying to delete account", account.Delete,
 		&account.DeleteRequest{User: c.id(1, "user ID")})
 }
 
+// nk.account_export_id(userId: string): string - Returns all of a player's data as JSON.
+// Differs: up to 8 MiB; [`throng admin user export`](commands.md) has no such limit
 func accountExport(c Call) {
 	data, err := c.backend.ExportAccount(c.CallContext(), c.id(1, "user ID"), StringBytesMax)
 	c.check("error exporting account", err)
@@ -112,6 +125,10 @@ func accountExport(c Call) {
 	c.ReturnString(string(data))
 }
 
+// nk.account_import_id(data: string, userId?: string): Account - Restores exported data into a new
+// or existing account.
+// Differs: objects get new timestamps, and the ledger gets an entry; a new account needs a custom
+// ID, a device or a social login, may get a different user ID, and has no email address
 func accountImport(c Call) {
 	const failure = "error importing account"
 	data, user := c.input(1, "data to be present"), c.optionalID(2, "user ID")

@@ -12,8 +12,10 @@ import (
 
 const authenticationFailure = "error authenticating"
 
-// authenticate returns a script function that finds or creates an account by one type of login ID,
-// such as a device ID.
+// nk.authenticate_custom(id: string, username?: string, create?: boolean): AuthResult - Finds the
+// account with a custom ID, and by default creates it if necessary.
+// nk.authenticate_device(id: string, username?: string, create?: boolean): AuthResult - Finds the
+// account with a device ID, and by default creates it if necessary.
 func authenticate(provider string) func(Call) {
 	return func(c Call) {
 		if proof, ok := signin.OIDC(c.Social, provider, c.CheckString(1)); ok {
@@ -43,6 +45,9 @@ func (c Call) returnLogin(a *account.Account, created bool, err error) {
 }
 
 // authenticateEmail logs in with a password and either an email address or a username.
+// nk.authenticate_email(email: string, password: string, username?: string,
+// create?: boolean): AuthResult - Checks a password, and by default creates the account if
+// necessary.
 func authenticateEmail(c Call) {
 	address, password, name := c.OptString(1, ""), c.CheckString(2), c.newUsername(3)
 	c.checkArgument(2, authenticationFailure, account.CheckPassword(password))
@@ -77,8 +82,11 @@ func (c Call) loginWithPassword(
 	return a, false, err
 }
 
-// link returns a script function that adds a login identity to an account. The label describes the
-// identity type in error messages.
+// link adds a login identity. The label describes the identity type in error messages.
+// nk.link_custom(userId: string, id: string): void - Adds a custom ID to an account.
+// nk.link_device(userId: string, id: string): void - Adds a device ID to an account.
+// nk.link_email(userId: string, email: string, password: string): void - Adds an email login to an
+// account.
 func link(provider, label string) func(Call) {
 	return func(c Call) {
 		r := account.LinkRequest{User: c.id(1, "user ID"),
@@ -98,8 +106,10 @@ func link(provider, label string) func(Call) {
 	}
 }
 
-// unlink returns a script function that removes a login identity from an account. The account's
-// last identity cannot be removed.
+// unlink cannot remove an account's last identity.
+// nk.unlink_custom(userId: string, id?: string): void - Removes an account's custom ID.
+// nk.unlink_device(userId: string, id: string): void - Removes a device ID from an account.
+// nk.unlink_email(userId: string, email?: string): void - Removes an account's email login.
 func unlink(provider string) func(Call) {
 	return func(c Call) {
 		if proof, ok := signin.OIDC(c.Social, provider, c.OptString(2, "")); ok {

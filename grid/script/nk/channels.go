@@ -11,8 +11,9 @@ import (
 
 const sendFailure = "failed to send channel message"
 
-// channelID builds the ID of a room, direct chat or group chat. It does not check that the users or
-// the group exist.
+// nk.channel_id_build(senderId: string | null | void, target: string, type: ChanType): string -
+// Returns the ID of a room, direct chat or group chat.
+// Differs: does not check that the player or group exists, or whether a player is blocked
 func channelID(c Call) {
 	sender, target, s := c.optionalID(1, "sender id"), c.CheckString(2), alias.Stream{}
 	switch c.CheckInt(3) {
@@ -56,6 +57,12 @@ func (c Call) speaker(n int) grid.Caller {
 	return chat.Speaker(c.optionalID(n, "sender id"), grid.Names{Username: c.OptString(n+1, "")})
 }
 
+// nk.channel_message_send(channelId: string, content?: Data, senderId?: string, username?: string,
+// persist?: boolean): ChannelMessageSendAck - Sends a chat message, and by default stores it.
+// Differs in Lua: content is limited to 16 KiB; as on Nakama, a message is stored only if the fifth
+// argument is true
+// Differs in JavaScript: content is limited to 16 KiB; the result's `code` and `persistent` are
+// plain values, not wrapper objects
 func messageSend(c Call) {
 	key, content, by := c.channelKey(), c.messageContent(2), c.speaker(3)
 	if persist := c.OptBool(5, c.JavaScript); !persist { // as on Nakama, Lua defaults to false
@@ -95,6 +102,11 @@ func (c Call) messageSeq(key string) (seq uint64, imported grid.ID) {
 }
 
 // messageUpdate replaces a message's content, regardless of its sender.
+// nk.channel_message_update(channelId: string, messageId: string, content?: Data,
+// senderId?: string, username?: string, persist?: boolean): ChannelMessageSendAck - Edits a chat
+// message.
+// Differs: the last argument has no effect: the change is stored only if the original message was
+// stored
 func messageUpdate(c Call) {
 	key := c.channelKey()
 	seq, imported := c.messageSeq(key)
@@ -110,6 +122,10 @@ func messageUpdate(c Call) {
 }
 
 // messageRemove removes a message's content, regardless of its sender.
+// nk.channel_message_remove(channelId: string, messageId: string, senderId?: string,
+// username?: string, persist?: boolean): ChannelMessageSendAck - Removes a chat message.
+// Differs: the last argument has no effect: the change is stored only if the original message was
+// stored
 func messageRemove(c Call) {
 	key := c.channelKey()
 	seq, imported := c.messageSeq(key)
@@ -134,6 +150,9 @@ func (c Call) returnEdited(key string, seq uint64) {
 	c.Return(messageAck(key, &all[0], true))
 }
 
+// nk.channel_messages_list(channelId: string, limit?: number, forward?: boolean,
+// cursor?: string): Required<ChannelMessageList> - Lists a channel's history, by default oldest
+// first.
 func messagesList(c Call) {
 	r := alias.HistoryRequest{Channel: c.CheckString(1), Key: c.channelKey(),
 		Limit:   c.intBetween(2, 100, 1, 100, "limit must be 1-100"),

@@ -22,6 +22,10 @@ func (c Call) aesArguments(keyBytes int) (string, cipher.Block) {
 	return text, block
 }
 
+// nk.aes128_encrypt(text: string, key: string): string - Encrypts text with a 16-byte key and
+// returns base64.
+// nk.aes256_encrypt(text: string, key: string): string - Encrypts text with a 32-byte key and
+// returns base64.
 func aesEncrypt(keyBytes int) func(Call) {
 	return func(c Call) {
 		text, block := c.aesArguments(keyBytes)
@@ -39,6 +43,10 @@ func aesEncrypt(keyBytes int) func(Call) {
 	}
 }
 
+// nk.aes128_decrypt(encrypted: string, key: string): string - Reverses aes128Encrypt. The result is
+// padded with spaces to a multiple of 4 bytes.
+// nk.aes256_decrypt(encrypted: string, key: string): string - Reverses aes256Encrypt. The result is
+// padded with spaces to a multiple of 4 bytes.
 func aesDecrypt(keyBytes int) func(Call) {
 	return func(c Call) {
 		text, block := c.aesArguments(keyBytes)

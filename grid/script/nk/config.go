@@ -13,8 +13,10 @@ type Config struct {
 	Env                      []string // KEY=value
 }
 
-// getConfig returns the settings in the layout of Nakama's configuration file, whose names are the
-// same in all languages. It omits the keys that sign tokens, and the providers' sections are empty.
+// getConfig uses the layout of Nakama's configuration file, with the same names in all languages.
+// nk.get_config(): Config - Returns the server's settings, without the keys that sign tokens.
+// Differs: omits the keys that sign tokens, and the sections for external services, such as social
+// login and purchases, are empty; `server_key` is Throng's `api_key`
 func getConfig(c Call) {
 	var x Config
 	if c.Config != nil {

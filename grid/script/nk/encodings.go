@@ -9,6 +9,8 @@ import (
 	"github.com/google/uuid"
 )
 
+// nk.json_encode
+// Differs: up to 100 levels deep; the decoded value must fit in the memory limit of the call
 func jsonEncode(c Call) {
 	c.expect(c.ArgCount() > 0, 1, "value expected")
 	text := c.encode(c.Arg(1))
@@ -16,6 +18,8 @@ func jsonEncode(c Call) {
 	c.ReturnString(text)
 }
 
+// nk.json_decode
+// Differs: up to 100 levels deep; the decoded value must fit in the memory limit of the call
 func jsonDecode(c Call) {
 	text := c.CheckString(1)
 	c.spendBytes(len(text))
@@ -24,6 +28,8 @@ func jsonDecode(c Call) {
 	c.Return(v.Native)
 }
 
+// nk.binary_to_string(data: ArrayBufferLike | Uint8Array): string - Decodes UTF-8 bytes, such as a
+// match message's data.
 func binaryToString(c Call) {
 	data, ok := c.Arg(1).Bytes()
 	c.expect(ok, 1, "expects an ArrayBuffer")
@@ -32,20 +38,27 @@ func binaryToString(c Call) {
 	c.returnText(string(data))
 }
 
+// nk.string_to_binary(text: string): ArrayBuffer - Encodes a string as UTF-8.
 func stringToBinary(c Call) {
 	text := c.CheckString(1)
 	c.spendBytes(len(text))
 	c.returnBytes([]byte(text))
 }
 
+// nk.base16_encode(data: Bytes): string - Encodes data in hexadecimal.
 func base16Encode(c Call) { c.returnText(hex.EncodeToString([]byte(c.data(1, "string")))) }
 
+// nk.base16_decode(text: string): ArrayBuffer - Decodes hexadecimal.
 func base16Decode(c Call) {
 	data, err := hex.DecodeString(c.data(1, "string"))
 	c.check("not a valid base16 string", err)
 	c.returnBytes(data)
 }
 
+// nk.base64_encode(data: Bytes, padding?: boolean): string - Encodes data in base64, with padding
+// by default.
+// nk.base64url_encode(data: Bytes, padding?: boolean): string - Encodes data in URL-safe base64,
+// with padding by default.
 func base64Encode(padded *base64.Encoding) func(Call) {
 	return func(c Call) {
 		text, e := c.data(1, "string"), padded
@@ -56,8 +69,10 @@ func base64Encode(padded *base64.Encoding) func(Call) {
 	}
 }
 
-// base64Decode accepts input with or without padding. It ignores the script's padding argument,
-// which Nakama interprets differently for standard and URL-safe base64.
+// base64Decode ignores the padding argument, which Nakama interprets differently per alphabet.
+// nk.base64_decode(text: string, padding?: boolean): ArrayBuffer - Decodes base64.
+// nk.base64url_decode(text: string, padding?: boolean): ArrayBuffer - Decodes URL-safe base64.
+// Differs: accept input with or without padding, and ignore the second argument
 func base64Decode(unpadded *base64.Encoding, name string) func(Call) {
 	failure := "not a valid " + name + " string"
 	return func(c Call) {
@@ -68,6 +83,7 @@ func base64Decode(unpadded *base64.Encoding, name string) func(Call) {
 	}
 }
 
+// nk.secure_random_bytes(count: number): ArrayBuffer - Returns 1 to 1,000 unpredictable bytes.
 func randomBytes(c Call) {
 	n := c.CheckInt(1)
 	c.expect(n >= 1 && n <= 1000, 1, "count must be 1-1000")
@@ -76,6 +92,8 @@ func randomBytes(c Call) {
 	c.Return(b)
 }
 
+// nk.uuid_v4(): string - Returns a random UUID.
+// Differs in JavaScript: Nakama's JavaScript has `uuidv4`, but not the two conversions
 func uuidV4(c Call) {
 	var id uuid.UUID
 	c.replayable().Random(id[:])
@@ -84,12 +102,16 @@ func uuidV4(c Call) {
 	c.ReturnString(id.String())
 }
 
+// nk.uuid_bytes_to_string(data: Bytes): string - Formats 16 bytes as a UUID.
+// Differs in JavaScript: Nakama's JavaScript has `uuidv4`, but not the two conversions
 func uuidBytesToString(c Call) {
 	id, err := uuid.FromBytes([]byte(c.data(1, "a UUID byte string")))
 	c.expect(err == nil, 1, "not a valid UUID byte string")
 	c.ReturnString(id.String())
 }
 
+// nk.uuid_string_to_bytes(uuid: string): ArrayBuffer - Returns a UUID's 16 bytes.
+// Differs in JavaScript: Nakama's JavaScript has `uuidv4`, but not the two conversions
 func uuidStringToBytes(c Call) {
 	id := c.idFrom(1, c.input(1, "a UUID string"), "not a valid UUID string")
 	c.Return(id[:])

@@ -8,7 +8,9 @@ import (
 	"github.com/thronggrid/throng/grid/script/source"
 )
 
-// fileRead returns a file that was loaded with the modules.
+// nk.file_read(path: string): string - Returns a file from the module directory.
+// Differs: reads [the files that were loaded with the modules](../howto/modules.md#files); text
+// comes without a byte order mark
 func fileRead(c Call) {
 	name := c.input(1, "relative path string")
 	content, err := FindFile(c.Files, name)

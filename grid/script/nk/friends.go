@@ -8,7 +8,15 @@ import (
 	"github.com/thronggrid/throng/grid/nakama"
 )
 
-// friendsChange returns a function that adds, removes or blocks friends for a user.
+// nk.friends_add(userId: string, username: string, ids?: string[], usernames?: string[],
+// metadata?: Data): void - Sends or accepts friend requests for a player.
+// Differs: up to 100 users per call; adding a friend again replaces the metadata
+//
+// nk.friends_delete(userId: string, username: string, ids?: string[], usernames?: string[]): void -
+// Removes a player's friends, requests or blocks.
+// nk.friends_block(userId: string, username: string, ids?: string[], usernames?: string[]): void -
+// Blocks others for a player.
+// Differs: up to 100 users per call
 func friendsChange(
 	op grid.Operation[*friend.ChangeRequest, friend.ChangeReply], failure string,
 ) func(Call) {
@@ -26,14 +34,17 @@ func friendsChange(
 	}
 }
 
-// friendMetadataUpdate sets a user's metadata about a friend. It does nothing if the other player
-// is not in the user's friend list.
+// friendMetadataUpdate does nothing if the other player is not in the user's friend list.
+// nk.friend_metadata_update(userId: string, friendId: string, metadata: Data): void - Sets a
+// player's metadata about a friend.
 func friendMetadataUpdate(c Call) {
 	r := friend.ChangeRequest{For: c.id(1, "user ID"), Users: []grid.ID{c.id(2, "user ID")},
 		Metadata: c.encode(c.table(3)), Note: true}
 	must(c, "error updating friends metadata", friend.Add, &r)
 }
 
+// nk.friends_list(userId: string, limit?: number, state?: number,
+// cursor?: string): Required<FriendList> - Lists a player's friends, requests and blocks.
 func friendsList(c Call) {
 	c = c.readingUsers()
 	r := friend.ListRequest{User: c.id(1, "user ID"), Limit: c.limit(2, friend.PageMax),
@@ -45,7 +56,8 @@ func friendsList(c Call) {
 	c.returnPageOmitEmpty("friends", c.friendRecords(page.Entries), page.Next)
 }
 
-// friendStatus returns a user's relationships with the listed players, where one exists.
+// nk.users_get_friend_status(userId: string, otherIds: string[]): Friend[] - Returns a player's
+// relationships with the listed players.
 func friendStatus(c Call) {
 	c = c.readingUsers()
 	r := friend.ListRequest{User: c.id(1, "user ID")}
@@ -61,6 +73,9 @@ func (c Call) friendRecords(all []friend.Entry) []any {
 	return list(joinUsers(c, all, id, nakama.NewFriend), friendRecord)
 }
 
+// nk.friends_of_friends_list(userId: string, limit?: number,
+// cursor?: string): Required<FriendsOfFriendsList> - Lists the friends of a player's friends.
+// Differs: ordered by when the friendships began; omits players who have blocked the user
 func friendsOfFriends(c Call) {
 	const failure = "error while trying to list friends of friends for a user"
 	user := c.id(1, "user ID")

@@ -9,7 +9,10 @@ import (
 	"github.com/thronggrid/throng/grid/group"
 )
 
-// groupCreate creates a group. Its creator defaults to its first superadmin.
+// nk.group_create(userId: string, name: string, creatorId?: string, langTag?: string,
+// description?: string, avatarUrl?: string, open?: boolean, metadata?: Data,
+// maxCount?: number): Group - Creates a group with the player as its superadmin.
+// Differs: the creator defaults to the first superadmin; up to 10,000 members
 func groupCreate(c Call) {
 	r := group.CreateRequest{User: c.id(1, "user ID"), Name: c.CheckString(2),
 		Open: c.OptBool(7, false), Most: c.OptInt(9, group.MembersDefault)}
@@ -28,9 +31,11 @@ func groupCreate(c Call) {
 	c.Return(groupRecord(&reply.Group))
 }
 
-// groupUpdate changes a group's fields. If the script passes a user ID, that user must be an admin
-// of the group. The update still uses backend permissions, because admins cannot change metadata
-// themselves.
+// groupUpdate requires the caller, if given, to be an admin of the group. It still uses backend
+// permissions, because admins cannot change metadata themselves.
+// nk.group_update(groupId: string, callerId?: string, name?: string, creatorId?: string,
+// langTag?: string, description?: string, avatarUrl?: string, open?: boolean, metadata?: Data,
+// maxCount?: number): void - Changes a group. Null keeps a field.
 func groupUpdate(c Call) {
 	const failure = "error while trying to update group"
 	user := c.optionalID(2, "user ID")
@@ -57,11 +62,13 @@ func (c Call) isAdmin(user, groupID grid.ID) bool {
 }
 
 // groupDelete deletes a group, if it exists.
+// nk.group_delete(groupId: string): void - Deletes a group.
 func groupDelete(c Call) {
 	must(c, "error while trying to delete group", group.Delete,
 		&group.DeleteRequest{Group: c.id(1, "group ID")})
 }
 
+// nk.groups_get_id(groupIds: string[]): Group[] - Returns the groups that exist.
 func groupsGet(c Call) {
 	var all []group.Group
 	for ids := range slices.Chunk(c.requiredIDs(1, "group ID"), group.PageMax) {
@@ -71,6 +78,9 @@ func groupsGet(c Call) {
 	c.Return(list(all, groupRecord))
 }
 
+// nk.groups_list(name?: string, langTag?: string, open?: boolean, maxMembers?: number,
+// limit?: number, cursor?: string): Required<GroupList> - Searches for groups.
+// Differs: if no name is given to search for, the largest groups come first; up to 10,000 per call
 func groupsList(c Call) {
 	// Names are searched only by prefix, so drop a leading wildcard.
 	r := group.ListRequest{Name: strings.TrimLeft(c.OptString(1, ""), "% "),
@@ -93,6 +103,7 @@ func (c Call) groups(r group.ListRequest, limit int, from []byte) ([]group.Group
 
 // groupsRandom picks a random ID and returns the next groups in ID order, wrapping around at the
 // end.
+// nk.groups_get_random(count: number): Group[] - Returns up to 1,000 random groups.
 func groupsRandom(c Call) {
 	var from grid.ID
 	c.replayable().Random(from[:])

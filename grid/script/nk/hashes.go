@@ -16,16 +16,19 @@ const (
 	bcryptSteps   = 1000 // a hash is charged as bcryptSteps * 2^cost instructions
 )
 
+// nk.md5_hash(data: Bytes): string - Returns an MD5 hash in hexadecimal.
 func md5Hash(c Call) {
 	sum := md5.Sum([]byte(c.data(1, "input string")))
 	c.ReturnString(hex.EncodeToString(sum[:]))
 }
 
+// nk.sha256_hash(data: Bytes): string - Returns a SHA-256 hash in hexadecimal.
 func sha256Hash(c Call) {
 	sum := sha256.Sum256([]byte(c.data(1, "input string")))
 	c.ReturnString(hex.EncodeToString(sum[:]))
 }
 
+// nk.hmac_sha256_hash(data: Bytes, key: Bytes): ArrayBuffer - Returns an HMAC-SHA256 code.
 func hmacHash(c Call) {
 	text, key := c.data(1, "input string"), c.data(2, "key string")
 	c.expect(key != "", 2, "expects key string")
@@ -44,6 +47,9 @@ func (c Call) runBcrypt(cost int, run func()) {
 	c.check("", err)
 }
 
+// nk.bcrypt_hash(password: string): string - Hashes a password.
+// Differs: the cost is 13, as on Nakama; the default instruction limit allows six hashes per script
+// call
 func bcryptHash(c Call) {
 	text := []byte(c.data(1, "string"))
 	var hash []byte
@@ -53,6 +59,9 @@ func bcryptHash(c Call) {
 	c.ReturnString(string(hash))
 }
 
+// nk.bcrypt_compare(hash: string, password: string): boolean - Reports whether a password matches a
+// hash.
+// Differs: takes hashes with a cost of up to 14
 func bcryptCompare(c Call) {
 	hash, text := []byte(c.input(1, "string")), []byte(c.input(2, "string"))
 	cost, err := bcrypt.Cost(hash)

@@ -18,6 +18,15 @@ const httpTimeout = 5000
 
 var httpMethods = []string{"GET", "POST", "PUT", "PATCH", "DELETE", "HEAD"}
 
+// nk.http_request(url: string, method: RequestMethod, headers?: Strings, body?: string,
+// timeoutMs?: number, insecure?: boolean): HttpResponse - Sends an HTTP request and waits for the
+// response.
+// Differs in Lua: reaches only the hosts in [`script_http_hosts`](configuration.md); a host name
+// may resolve to a private address only with `script_http_private`; responses are limited to 8 MiB;
+// to catch a timeout with `pcall`, pass a timeout shorter than `script_timeout`
+// Differs in JavaScript: reaches only the hosts in [`script_http_hosts`](configuration.md); a host
+// name may resolve to a private address only with `script_http_private`; responses are limited to 8
+// MiB; to catch a timeout, make it shorter than `script_timeout`
 func httpRequest(c Call) {
 	const failure = "HTTP request error"
 	address, method := c.input(1, "URL string"), strings.ToUpper(c.CheckString(2))

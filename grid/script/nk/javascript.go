@@ -2,9 +2,7 @@ package nk
 
 import (
 	"cmp"
-	"maps"
 	"regexp"
-	"slices"
 	"strings"
 
 	"github.com/thronggrid/throng/grid/nakama"
@@ -13,9 +11,8 @@ import (
 // JavaScriptFunctions holds the functions of JavaScript's "nk" object, and JavaScriptDispatcher the
 // functions of a match's dispatcher, by their JavaScript names. They must not be modified.
 var (
-	JavaScriptFunctions = byJavaScriptName(
-		slices.AppendSeq(slices.Clone(javaScriptOnly), maps.Values(Functions)))
-	JavaScriptDispatcher = byJavaScriptName(DispatcherFunctions)
+	JavaScriptFunctions  = indexFunctions(Families, JavaScriptName)
+	JavaScriptDispatcher = indexFunctions([]Family{{"", DispatcherFunctions}}, JavaScriptName)
 )
 
 // irregularNames lists the JavaScript names that are not the camelCase form of the Lua name.
@@ -36,14 +33,13 @@ func JavaScriptName(name string) string {
 	return cmp.Or(irregularNames[name], nakama.CamelCase(name))
 }
 
-func byJavaScriptName(all []Function) map[string]Function {
-	byName := make(map[string]Function, len(all))
-	for _, f := range all {
-		if name := JavaScriptName(f.Name); name != "" {
-			byName[name] = f
-		}
+// LuaName returns the name of a function in Lua's "nakama" module, or "" if only JavaScript has it.
+func LuaName(name string) string {
+	switch name {
+	case "binary_to_string", "string_to_binary", "tournaments_ranks_disable":
+		return ""
 	}
-	return byName
+	return name
 }
 
 var (
@@ -62,13 +58,13 @@ func JavaScriptStub(name string) (_ Function, ok bool) {
 		return Function{}, false
 	}
 	fail := func(c Call) { c.RaiseError("%s", JavaScriptWhyMissing(name)) }
-	return Function{Run: fail}, missingFeature(SnakeCase(name)) != ""
+	return Function{Run: fail}, WhyUnsupported(SnakeCase(name)) != ""
 }
 
 // JavaScriptWhyMissing explains why the "nk" object has no working function with the given name. It
 // returns "" if there is one.
 func JavaScriptWhyMissing(name string) string {
-	why := missingFeature(SnakeCase(name))
+	why := WhyUnsupported(SnakeCase(name))
 	if _, exists := JavaScriptFunctions[name]; exists && why == "" {
 		return ""
 	}

@@ -38,7 +38,11 @@ func (c Call) schedule(n int) string {
 
 func (c Call) boardID() string { return c.nonEmpty(1, "a leaderboard ID string") }
 
-// boardCreate creates a leaderboard. If the leaderboard already exists, it is left unchanged.
+// nk.leaderboard_create(id: string, authoritative?: boolean, sortOrder?: SortOrderName,
+// operator?: OperatorName, resetSchedule?: string, metadata?: Data, enableRanks?: boolean): void -
+// Creates a leaderboard, unless it exists.
+// Differs: finished periods are kept for a week or two periods, whichever is longer, up to 100
+// periods
 func boardCreate(c Call) {
 	r := leaderboard.CreateRequest{Board: c.boardID(), Authoritative: c.OptBool(2, false),
 		Operator: c.operator(4, c.OptString(4, "best")), Schedule: c.schedule(5),
@@ -49,6 +53,7 @@ func boardCreate(c Call) {
 	}
 }
 
+// nk.leaderboard_delete(id: string): void - Deletes a leaderboard and its records.
 func boardDelete(c Call) {
 	must(c, "error deleting leaderboard", leaderboard.Delete,
 		&leaderboard.DeleteRequest{Board: c.boardID()})
@@ -56,6 +61,9 @@ func boardDelete(c Call) {
 
 // boardList lists leaderboards by name, without tournaments. A cursor that Nakama issued restarts
 // the list, because Nakama uses another order.
+// nk.leaderboard_list(limit?: number, cursor?: string): Required<LeaderboardList> - Lists
+// leaderboards.
+// Differs: only leaderboards imported from Nakama have a `create_time`
 func boardList(c Call) {
 	limit, cursor := c.intBetween(1, 10, 1, 100, "limit must be 1-100"), c.cursor(2)
 	if _, old := oldcursor.Decode(cursor, "LeaderboardListCursor"); old {
@@ -75,6 +83,8 @@ func boardList(c Call) {
 	c.returnPage("leaderboards", boards, cursor)
 }
 
+// nk.leaderboards_get_id(ids: string[]): Leaderboard[] - Returns the leaderboards that exist.
+// Differs: only leaderboards imported from Nakama have a `create_time`
 func boardsGet(c Call) {
 	names := c.stringsIn(1, c.table(1), "each leaderboard id must be a string")
 	c.Return(list(names, func(name *string) Record {
@@ -96,8 +106,8 @@ func (c Call) findBoard(name string) *leaderboard.InfoReply {
 	return &info
 }
 
-// boardRanksDisable only checks that the leaderboard exists. Ranks use no extra memory in Throng,
-// so disabling them would save nothing.
+// nk.leaderboard_ranks_disable(id: string): void - Exists for compatibility.
+// Differs: does nothing, because ranks use no extra memory
 func boardRanksDisable(c Call) {
 	must(c, "error disabling leaderboard ranks", leaderboard.Info,
 		&leaderboard.InfoRequest{Board: c.boardID()})

@@ -23,8 +23,8 @@ func (c Call) cacheKey() string {
 	return key
 }
 
-// cacheGet returns a copy of a cached value. If the key is missing, it returns the script's second
-// argument as the default.
+// nk.localcache_get(key: string, fallback?: any): any - Returns a cached value, or the fallback.
+// Differs in Lua: returns a copy, which the script may change
 func cacheGet(c Call) {
 	cached, found := c.Cache.Get(c.cacheKey())
 	switch {
@@ -44,6 +44,12 @@ func cacheGet(c Call) {
 	}
 }
 
+// nk.localcache_put(key: string, value: any, ttlSeconds?: number): void - Stores a value in this
+// node's cache.
+// Differs in Lua: stores a copy of up to 1 MiB, which cannot contain functions; a full cache evicts
+// the least recently used entries
+// Differs in JavaScript: also accepts objects, and stores a copy of up to 1 MiB; a full cache
+// evicts the least recently used entries
 func cachePut(c Call) {
 	key, ttl := c.cacheKey(), min(c.OptInt64(3, 0), math.MaxInt64/int64(time.Second))
 	c.expect(ttl >= 0, 3, "ttl must be 0 or more")
@@ -66,6 +72,10 @@ func (c Call) cacheValue(n int) cache.Value {
 	return cache.Value{Text: string(data), Kind: kind}
 }
 
+// nk.localcache_delete(key: string): void - Removes a cached value.
+// Differs in JavaScript: each language has its own keys, but clearing also removes Lua's entries
 func cacheDelete(c Call) { c.Cache.Delete(c.cacheKey()) }
 
+// nk.localcache_clear(): void - Empties this node's cache.
+// Differs in JavaScript: each language has its own keys, but clearing also removes Lua's entries
 func cacheClear(c Call) { c.Cache.Clear() }

@@ -11,6 +11,9 @@ import (
 	"github.com/thronggrid/throng/grid/presence"
 )
 
+// nk.match_create(name: string, params?: Data): string - Starts an authoritative match and returns
+// its ID.
+// Differs: the match runs on [a lightly loaded node](../howto/authoritative.md)
 func matchCreate(c Call) {
 	if !c.Loaded && c.RunOnce == nil {
 		c.RaiseError("match_create at the top level of a match module would run again for every " +
@@ -33,6 +36,9 @@ func (c Call) matchID(failure string) grid.ID {
 	return id
 }
 
+// nk.match_signal(id: string, data?: string): string - Calls a match's matchSignal handler and
+// returns its data.
+// Differs: the match runs on [a lightly loaded node](../howto/authoritative.md)
 func matchSignal(c Call) {
 	const failure = "failed to signal match"
 	r := authoritative.SignalRequest{ID: c.matchID(failure), Data: c.OptString(2, "")}
@@ -44,6 +50,8 @@ func matchSignal(c Call) {
 
 // matchGet looks up a match by ID. The script gets nil if the match has ended, or if it is a
 // relayed match without players.
+// nk.match_get(id: string): Match | null - Returns a running match.
+// Differs: results are ordered by ID, not by query score
 func matchGet(c Call) {
 	const failure = "failed to get match"
 	e := directory.Entry{ID: c.matchID(failure)}
@@ -60,6 +68,9 @@ func matchGet(c Call) {
 	}
 }
 
+// nk.match_list(limit?: number, authoritative?: boolean, label?: string, minSize?: number,
+// maxSize?: number, query?: string): Match[] - Searches for running matches.
+// Differs: results are ordered by ID, not by query score
 func matchList(c Call) {
 	s := directory.Search{Limit: c.OptInt(1, 1), Min: max(c.OptInt(4, 0), 0),
 		Query: c.OptString(6, ""), Authoritative: c.optionalBool(2)}
@@ -72,7 +83,10 @@ func matchList(c Call) {
 	c.Return(list(all, matchRecord))
 }
 
-// partyList returns a page of the parties that are not hidden.
+// nk.party_list(limit?: number, open?: boolean, showHidden?: boolean, query?: string,
+// cursor?: string): PartyList - Searches for parties.
+// Differs in Lua: never lists hidden parties; each result also has `party_id` and `max_size`
+// Differs in JavaScript: never lists hidden parties
 func partyList(c Call) {
 	all, next := c.search("failed to list parties", party.List, directory.Search{
 		Limit: c.intBetween(1, 10, 1, directory.PageMax, "expects limit to be 1-100"),

@@ -6,7 +6,12 @@ import (
 	"github.com/thronggrid/throng/grid/nakama"
 )
 
-// ownMembership returns a function that makes a user join or leave a group.
+// nk.group_user_join(groupId: string, userId: string, username: string): void - Joins an open
+// group, or asks to join a closed one.
+// Differs: if a group has become open, a user with a pending request joins by repeating the request
+//
+// nk.group_user_leave(groupId: string, userId: string, username: string): void - Removes a player
+// from a group.
 func ownMembership(op grid.Operation[*group.OneRequest, group.Done], verb string) func(Call) {
 	return func(c Call) {
 		r := group.OneRequest{Group: c.id(1, "group ID"), User: c.id(2, "user ID")}
@@ -15,7 +20,13 @@ func ownMembership(op grid.Operation[*group.OneRequest, group.Done], verb string
 	}
 }
 
-// membersChange returns a function that adds, kicks or bans users.
+// nk.group_users_add(groupId: string, userIds: string[], callerId?: string): void - Adds members,
+// or accepts their requests.
+// nk.group_users_ban(groupId: string, userIds: string[], callerId?: string): void - Removes members
+// and prevents them from joining again.
+// nk.group_users_kick(groupId: string, userIds: string[], callerId?: string): void - Removes
+// members.
+// Differs: up to 100 users per call
 func membersChange(op grid.Operation[*group.UsersRequest, group.Done], verb string) func(Call) {
 	return func(c Call) {
 		r := group.UsersRequest{Group: c.id(1, "group ID"), Users: c.requiredIDs(2, "user ID")}
@@ -25,7 +36,11 @@ func membersChange(op grid.Operation[*group.UsersRequest, group.Done], verb stri
 	}
 }
 
-// membersRank returns a function that promotes or demotes users.
+// nk.group_users_promote(groupId: string, userIds: string[], callerId?: string): void - Raises
+// members by one role.
+// nk.group_users_demote(groupId: string, userIds: string[], callerId?: string): void - Lowers
+// members by one role.
+// Differs: up to 100 users per call
 func membersRank(up bool, verb string) func(Call) {
 	return func(c Call) {
 		id, users, by := c.id(1, "group ID"), c.requiredIDs(2, "user ID"), c.caller(3)
@@ -58,6 +73,8 @@ func (c Call) memberState(n int) group.State {
 	return state
 }
 
+// nk.group_users_list(groupId: string, limit?: number, state?: number,
+// cursor?: string): Required<GroupUserList> - Lists a group's members.
 func groupUsersList(c Call) {
 	c = c.readingUsers()
 	id := c.id(1, "group ID")
@@ -67,6 +84,8 @@ func groupUsersList(c Call) {
 		list(joinUsers(c, all, user, nakama.NewGroupUser), groupUserRecord), next)
 }
 
+// nk.user_groups_list(userId: string, limit?: number, state?: number,
+// cursor?: string): Required<UserGroupList> - Lists a player's groups.
 func userGroupsList(c Call) {
 	r := group.PlacesRequest{User: c.id(1, "user ID"), State: c.memberState(3),
 		Limit: c.limit(2, group.PageMax), Cursor: c.cursor(4)}

@@ -11,6 +11,14 @@
 //  2. They call VM.Spend for work that grows with the input.
 //  3. Go's map order never reaches a script or a request, because a job that is replayed must
 //     make the same calls.
+//
+// # Descriptions
+//
+// `make generate` writes the references and the TypeScript declarations from the functions' doc
+// comments. A line that starts with "nk." names a function. Unless only Lua has it, the name is
+// followed by its TypeScript signature, a hyphen and a summary. Optional parameters also accept
+// null. A line that starts with "Differs:", "Differs in Lua:" or "Differs in JavaScript:" tells how
+// all functions in its paragraph differ from Nakama's. Any line may wrap.
 package nk
 
 import (

@@ -5,8 +5,13 @@ import (
 	"github.com/thronggrid/throng/grid/script/backend"
 )
 
-// multiUpdate changes profiles, storage objects and wallets atomically. Usernames and display names
-// are stored outside that transaction, so they change afterwards, one at a time.
+// multiUpdate changes names after its transaction, because they are stored outside it.
+// nk.multi_update(accounts?: UserUpdateAccount[], writes?: StorageWriteRequest[],
+// deletes?: StorageDeleteRequest[], wallets?: WalletUpdate[],
+// updateLedger?: boolean): MultiUpdateResult - Changes profiles, objects and wallets atomically.
+// Differs: usernames and display names change last, one at a time, so the rest may be committed
+// even if a name is rejected; wallets behave as in `wallets_update`; up to 100 parts per call,
+// where a part is one account, 128 objects or 100 wallets
 func multiUpdate(c Call) {
 	const failure = "error running multi update"
 	b := backend.Batch{

@@ -9,6 +9,8 @@ import (
 
 // notificationsList returns a user's stored notifications, oldest first. In Lua, the last page's
 // cursor can be used later to fetch newer notifications. In JavaScript it is null.
+// nk.notifications_list(userId: string, limit?: number, cursor?: string): NotificationsList - Lists
+// a player's stored notifications, oldest first.
 func notificationsList(c Call) {
 	const failure = "failed to list notifications"
 	user := c.id(1, "user_id")
@@ -43,10 +45,15 @@ func (c Call) storedNotifications(failure string) (all []notification.Kept) {
 	return all
 }
 
+// nk.notifications_get_id(ids: string[], userId?: string): Notification[] - Looks up stored
+// notifications.
+// Differs: a notification sent to all users has a single ID, so the user ID is required for it
 func notificationsGet(c Call) {
 	c.Return(list(c.storedNotifications("failed to get notifications"), c.notificationRecord))
 }
 
+// nk.notifications_delete_id(ids: string[], userId?: string): void - Deletes notifications by ID.
+// Differs: a notification sent to all users has a single ID, so the user ID is required for it
 func notificationsDeleteID(c Call) {
 	if user := c.optionalID(2, "user_id"); user != (grid.ID{}) {
 		c.deleteNotifications(user, c.ids(1, "notification id"))
@@ -57,8 +64,9 @@ func notificationsDeleteID(c Call) {
 	}
 }
 
-// notificationsDelete deletes notifications in batches per user. It processes users in the order in
-// which the script listed them.
+// notificationsDelete deletes in batches per user, in the order in which the script listed them.
+// nk.notifications_delete(notifications: NotificationDeleteRequest[]): void - Deletes notifications
+// of several players.
 func notificationsDelete(c Call) {
 	const invalid = "expects notification_id to be a valid UUID"
 	ids := make(map[grid.ID][]grid.ID)
@@ -80,12 +88,17 @@ func (c Call) deleteNotifications(user grid.ID, ids []grid.ID) {
 	}
 }
 
-// notificationWithdraw deletes a persistent broadcast for all users.
+// nk.notification_withdraw(id: string): boolean - Withdraws a broadcast.
+// Differs: Throng only: `(id)` deletes a notification that was sent to all users, and returns
+// whether it existed
 func notificationWithdraw(c Call) {
 	r := notification.WithdrawRequest{ID: c.id(1, "notification id")}
 	c.Return(must(c, "failed to withdraw the notification", notification.Withdraw, &r).Found)
 }
 
+// nk.notifications_update(updates: NotificationUpdate[]): void - Changes stored notifications.
+// Differs: a notification sent to all users requires `user_id` in the update; updates are applied
+// in batches of 100
 func notificationsUpdate(c Call) {
 	all := readList(c, 1, c.table(1), "data", func(f fields) notification.Change {
 		change := notification.Change{User: f.owner(), Subject: f.optional("subject"),

@@ -15,12 +15,20 @@ import (
 // SendersMax is how many notification_send_all calls may continue in the background on a node.
 const SendersMax = 8
 
+// nk.notification_send(userId: string, subject: string, content: Data, code: number,
+// senderId?: string, persistent?: boolean): void - Notifies a player.
+// Differs: the recipient need not have an account; the code must be above 0
 func notificationSend(c Call) {
 	user, n := c.id(1, "user_id"), c.notification(2)
 	n.Sender, n.Persistent = c.optionalID(5, "sender_id"), c.Arg(6).Truthy
 	c.notify(notification.SendRequest{Users: []grid.ID{user}, Notification: n})
 }
 
+// nk.notification_send_all(subject: string, content: Data, code: number,
+// persistent?: boolean): void - Notifies all players.
+// Differs: a persistent notification is [stored once](../howto/notifications.md#broadcasts);
+// returns after about a second at most, and any remaining online users are notified in the
+// background, unless the node stops first
 func notificationSendAll(c Call) {
 	n := c.notification(1)
 	n.Persistent = c.Arg(4).Truthy
@@ -37,6 +45,7 @@ func (c Call) notification(first int) notification.Notification {
 }
 
 // notificationsSend validates all notifications before it sends any.
+// nk.notifications_send(notifications: NotificationRequest[]): void - Sends several notifications.
 func notificationsSend(c Call) {
 	all := readList(c, 1, c.table(1), "notifications", readNotification)
 	for i := range all {

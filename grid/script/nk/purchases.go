@@ -54,12 +54,36 @@ func NotificationMode(store purchase.Store, subscription bool) string {
 	return "purchase_notification_" + store.String()
 }
 
+// nk.register_purchase_notification_apple
+// nk.register_purchase_notification_google
+// nk.register_subscription_notification_apple
+// nk.register_subscription_notification_google
+// Differs: registers a callback for [refunds and
+// renewals](../howto/purchases.md#refunds-and-renewals); Nakama has these functions only in
+// JavaScript and Go
 func registerNotification(store purchase.Store, subscription bool) Function {
 	mode := NotificationMode(store, subscription)
 	return whileLoading("register_"+mode, registerSingle(mode))
 }
 
-// validateReceipt implements the purchase_validate_* and subscription_validate_* functions.
+// nk.purchase_validate_apple(userId: string, receipt: string, persist?: boolean,
+// sharedSecret?: string): ValidatePurchaseResponse - Validates an App Store receipt.
+// nk.purchase_validate_google(userId: string, receipt: string, persist?: boolean,
+// clientEmail?: string, privateKey?: string): ValidatePurchaseResponse - Validates a Google Play
+// receipt.
+// nk.purchase_validate_huawei(userId: string, receipt: string, signature: string,
+// persist?: boolean): ValidatePurchaseResponse - Validates an AppGallery receipt.
+// nk.purchase_validate_facebook_instant(userId: string, signedRequest: string,
+// persist?: boolean): ValidatePurchaseResponse - Validates a Facebook Instant Games purchase.
+// nk.purchase_validate_samsung(userId: string, purchaseId: string,
+// persist?: boolean): ValidatePurchaseResponse - Validates a Galaxy Store purchase.
+// nk.subscription_validate_apple(userId: string, receipt: string, persist?: boolean,
+// sharedSecret?: string): ValidateSubscriptionResponse - Validates an App Store subscription.
+// nk.subscription_validate_google(userId: string, receipt: string, persist?: boolean,
+// clientEmail?: string, privateKey?: string): ValidateSubscriptionResponse - Validates a Google
+// Play subscription.
+// Differs: refuses receipts of other apps and, by default, sandbox receipts; see
+// [purchases](../howto/purchases.md)
 func validateReceipt(store purchase.Store, subscription bool) func(Call) {
 	return func(c Call) {
 		r := purchase.Receipt{Store: store, Subscription: subscription, User: c.id(1, "user id")}
@@ -92,6 +116,9 @@ func validateReceipt(store purchase.Store, subscription bool) func(Call) {
 	}
 }
 
+// nk.purchase_get_by_transaction_id(transactionId: string): ValidatedPurchase - Returns a recorded
+// purchase, or null.
+// Differs: returns no value for an unknown transaction
 func purchaseGet(c Call) {
 	r := purchase.ListRequest{Transaction: c.nonEmpty(1, "a transaction ID string")}
 	if all := must(c, "error retrieving purchase", purchase.List, &r).Purchases; len(all) > 0 {
@@ -101,6 +128,9 @@ func purchaseGet(c Call) {
 	}
 }
 
+// nk.subscription_get_by_product_id(userId: string, productId: string): ValidatedSubscription -
+// Returns a player's subscription, and throws if there is none.
+// Differs: a refunded subscription is not active
 func subscriptionGet(c Call) {
 	p, err := purchase.Client{Calls: c.backend.Calls}.Subscription(c.CallContext(),
 		c.id(1, "user id"), c.nonEmpty(2, "a product ID string"), c.Now().UnixMicro())
@@ -108,7 +138,10 @@ func subscriptionGet(c Call) {
 	c.Return(c.Purchase(p))
 }
 
-// listPurchases returns the function that lists either "purchases" or "subscriptions".
+// nk.purchases_list(userId?: string, limit?: number, cursor?: string): ValidatedPurchaseList -
+// Lists the purchases of one player or all players, newest first.
+// nk.subscriptions_list(userId?: string, limit?: number, cursor?: string): SubscriptionList - Lists
+// the subscriptions of one player or all players, newest first.
 func listPurchases(what string) func(Call) {
 	return func(c Call) {
 		page := must(c, "error retrieving "+what, purchase.List, &purchase.ListRequest{
@@ -120,8 +153,11 @@ func listPurchases(what string) func(Call) {
 	}
 }
 
-// purchaseGrant implements purchase_grant(purchase, changeset, objects), which records a purchase
-// and grants its goods in one transaction. It returns false if the purchase was already recorded.
+// nk.purchase_grant(purchase: ValidatedPurchase, changeset?: {[currency: string]: number},
+// writes?: StorageWriteRequest[]): boolean - Records a purchase and grants its goods atomically.
+// Returns false if it was already recorded.
+// Differs: Throng only: records a purchase and [grants its
+// goods](../howto/purchases.md#grant-the-goods) in one transaction
 func purchaseGrant(c Call) {
 	const failure = "error granting purchase"
 	p := readPurchase(fields{c.table(1).Table, c, 1})

@@ -10,6 +10,10 @@ import (
 	"github.com/thronggrid/throng/grid/nakama/alias"
 )
 
+// nk.leaderboard_record_write(id: string, ownerId: string, username?: string, score?: number,
+// subscore?: number, metadata?: Data, operator?: OperatorName): LeaderboardRecord - Submits a
+// score, which must be a whole number.
+// Differs: metadata is limited to 14 KiB; without a username, the record gets the owner's
 func recordWrite(c Call) {
 	r := c.writeRequest(c.boardID())
 	c.require(r.Score >= 0, 4, "expects score to be >= 0")
@@ -40,6 +44,7 @@ func (c Call) score(n int) int64 {
 	return clamp(c.CheckFloat(n))
 }
 
+// nk.leaderboard_record_delete(id: string, ownerId: string): void - Deletes a record.
 func recordDelete(c Call) {
 	must(c, "error deleting leaderboard record", leaderboard.Remove,
 		&leaderboard.RemoveRequest{Board: c.boardID(), Owner: c.id(2, "owner ID")})
@@ -113,8 +118,10 @@ func (l *listing) page(c Call, limit int, cursor string) (all leaderboard.PageRe
 	}
 }
 
-// recordsList returns a page of a leaderboard's records, and the records of the listed owners. The
-// page is empty unless the script passes a limit.
+// nk.leaderboard_records_list(id: string, ownerIds?: string[], limit?: number, cursor?: string,
+// expiry?: number): Required<LeaderboardRecordList> - Returns the owners' records and, if a limit
+// is given, a page of the ranking.
+// Differs in Lua: an empty table of owners is treated as nil, so the page is still listed
 func recordsList(c Call) {
 	owners := c.ids(2, "owner ID")
 	limit := c.intBetween(3, 0, 0, 10_000, "expects limit to be 0-10000")
@@ -136,6 +143,8 @@ func recordsList(c Call) {
 }
 
 // cursorFromRank returns the cursor of the page that starts at a rank, or "" for rank 1.
+// nk.leaderboard_records_list_cursor_from_rank(id: string, rank: number, expiry?: number): string -
+// Returns the cursor of the page that starts at a rank.
 func cursorFromRank(c Call) {
 	l, rank := c.listing(3, "error listing leaderboard records"), c.CheckInt(2)
 	c.expect(rank >= 1, 2, "invalid rank - must be > 1")
@@ -151,8 +160,9 @@ func cursorFromRank(c Call) {
 	c.Return(l.cursor(p.Next))
 }
 
-// recordsAround returns the leaderboard records ranked just above and below a player. The list is
-// empty if the player has no record.
+// recordsAround returns an empty list if the player has no record.
+// nk.leaderboard_records_haystack(id: string, ownerId: string, limit?: number, cursor?: string,
+// expiry?: number): Required<LeaderboardRecordList> - Lists the records around an owner's record.
 func recordsAround(c Call) {
 	owner, limit := c.id(2, "user ID"), c.intBetween(3, 10, 1, 100, "limit must be 1-100")
 	l := c.listing(5, "error listing leaderboard records haystack")

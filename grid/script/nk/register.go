@@ -61,6 +61,24 @@ func (c Call) register(mode, name string, fn Value) {
 
 // registerSingle implements register functions, such as register_shutdown, that take one callback
 // and no name.
+// nk.register_leaderboard_reset
+// Differs: runs as [a job](../howto/jobs.md): once per cluster, even if a node crashes during it
+//
+// nk.register_tournament_end
+// nk.register_tournament_reset
+// Differs: each runs as [a job](../howto/jobs.md): once per cluster, even if a node crashes during
+// it
+//
+// nk.register_matchmaker_matched
+// Differs: entries also have a `ticket`; the function is [called again](../howto/matchmaker.md#lua)
+// if its node crashes during the call
+//
+// nk.register_matchmaker_override
+// Differs: Nakama offers it only in Go; it [chooses among candidate
+// groups](../howto/matchmaker.md#lua)
+//
+// nk.register_shutdown
+// Differs: has the normal time limit of a call; clients are still served while it runs
 func registerSingle(mode string) func(Call) { return Registers(mode, "") }
 
 // Registers returns a function that registers its only argument under the given mode and name.
@@ -76,6 +94,12 @@ func registerRPC(c Call) {
 // registerHook implements the register_req_* and register_rt_* functions. It logs a warning if a
 // module uses register_req_* for a realtime message, or register_rt_* for an API request. Such a
 // hook still runs, but probably expects the wrong payload.
+// nk.register_req_before
+// nk.register_req_after
+// nk.register_rt_before
+// nk.register_rt_after
+// Differs: hooks apply to [all protocols](../howto/hooks.md); an unknown request name is an error,
+// and returning nil does not close the socket
 func registerHook(mode string, realtime bool) func(Call) {
 	warning := "a module registers a request hook for a realtime message: use register_rt_" + mode
 	if realtime {
@@ -99,7 +123,9 @@ func registerHook(mode string, realtime bool) func(Call) {
 	}
 }
 
-// registerCron registers a function that runs once in the cluster whenever its schedule is due.
+// nk.register_cron
+// Differs: Throng only: `(function, name, schedule)` runs [a job](../howto/jobs.md) whenever the
+// schedule is due
 func registerCron(c Call) {
 	fn, s := c.function(1), job.Schedule{Name: c.CheckString(2), Cron: c.CheckString(3)}
 	c.check("error registering the schedule", s.Check())
@@ -110,6 +136,9 @@ func registerCron(c Call) {
 	c.register(job.Scheduled, s.Name, fn)
 }
 
+// nk.register_storage_index
+// Differs: must be called while the modules load; every field is sortable; up to 64
+// [indexes](../howto/storage.md#indexes) of up to 1 GiB each
 func registerIndex(c Call) {
 	d := index.Definition{Name: c.CheckString(1), Collection: c.CheckString(2),
 		Key: c.OptString(3, ""), Fields: c.stringList(4, "field")}
@@ -125,9 +154,14 @@ func registerIndex(c Call) {
 	c.Indexes = append(c.Indexes, d)
 }
 
+// nk.register_storage_index_filter
+// Differs: each node calls it when it indexes an object, not when the object is written; an error
+// excludes the object
 func registerIndexFilter(c Call) { c.register(IndexFilter, c.CheckString(1), c.function(2)) }
 
 // registerTurnBased registers a turn-based game's rules, given as a table of functions.
+// nk.register_turn_based
+// Differs: Throng only: see [turn-based matches](../howto/turns.md)
 func registerTurnBased(c Call) {
 	rules, game := fields{c.table(1).Table, c, 1}, c.CheckString(2)
 	c.expect(game != "" && len(game) <= turn.GameBytesMax, 2, "expects the name of the game")
@@ -141,6 +175,10 @@ func registerTurnBased(c Call) {
 	}
 }
 
+// nk.run_once
+// Differs: runs on each node, at startup and on each reload; if `run_once` is called several times,
+// [every function runs](../howto/scripts.md#module-variables), but only an error in the first stops
+// the modules from loading
 func runOnce(c Call) {
 	if fn := c.function(1); c.RunOnce != nil {
 		c.RunOnce(fn)

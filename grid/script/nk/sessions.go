@@ -23,6 +23,9 @@ type Logins interface {
 	Logout(ctx context.Context, user grid.ID, session, refresh string) error
 }
 
+// nk.authenticate_token_generate(userId: string, username?: string, expires?: number,
+// vars?: Strings): TokenGenerateResult - Issues a session token.
+// Differs: the account must exist; its username is used if none is given
 func tokenGenerate(c Call) {
 	const failure = "error generating a token"
 	user, name := c.id(1, "user ID"), c.OptString(2, "")
@@ -33,6 +36,8 @@ func tokenGenerate(c Call) {
 	c.returnFields(Field{"token", token}, Field{"exp", expires})
 }
 
+// nk.session_logout(userId: string, token?: string, refreshToken?: string): void - Revokes the
+// given tokens, or all of the player's tokens.
 func sessionLogout(c Call) {
 	ctx, user := c.CallContext(), c.id(1, "user ID")
 	token, refresh := c.OptString(2, ""), c.OptString(3, "")
@@ -42,6 +47,9 @@ func sessionLogout(c Call) {
 }
 
 // sessionDisconnect ends a session, if it exists.
+// nk.session_disconnect(sessionId: string, reason?: PresenceReason): void - Closes a session's
+// connection.
+// Differs: the reason has no effect
 func sessionDisconnect(c Call) {
 	const failure = "failed to disconnect"
 	name := c.id(1, "session ID")
@@ -76,6 +84,11 @@ func (c Call) follow(s seat, key []byte) {
 // statusChange implements status_follow and status_unfollow. The returned function calls the
 // callback with the status stream of each listed user. It does nothing if the session is not
 // connected.
+// nk.status_follow(sessionId: string, userIds: string[]): void - Subscribes a session to players'
+// status changes.
+// nk.status_unfollow(sessionId: string, userIds: string[]): void - Unsubscribes a session from
+// players' status changes.
+// Differs: the session must be connected, and cannot follow its own user
 func statusChange(change func(Call, seat, []byte)) func(Call) {
 	return func(c Call) {
 		s := seat{session: alias.Session(c.id(1, "session id"))}

@@ -39,6 +39,9 @@ func rsaKey[K any](c Call, text string, parse func(der []byte) (K, error)) *rsa.
 	return key
 }
 
+// nk.rsa_sha256_hash(data: Bytes, pemKey: string): string - Signs data. Pass the result unchanged
+// to an encoder such as base64Encode.
+// Differs: RSA keys are limited to 4,096 bits
 func rsaHash(c Call) {
 	text := c.data(1, "input string")
 	key := rsaKey(c, c.input(2, "key string"), x509.ParsePKCS1PrivateKey)
@@ -49,6 +52,9 @@ func rsaHash(c Call) {
 	c.ReturnString(string(signature))
 }
 
+// nk.jwt_generate(algorithm: "HS256" | "RS256", key: string, claims: Data): string - Returns a
+// signed JSON Web Token.
+// Differs: RSA keys are limited to 4,096 bits
 func jwtGenerate(c Call) {
 	var key any
 	algorithm := c.input(1, "string")

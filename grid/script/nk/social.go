@@ -7,22 +7,9 @@ import (
 	"github.com/thronggrid/throng/grid/account/signin"
 )
 
-// socialFunctions returns the functions that log in with, link and unlink each social provider.
-func socialFunctions() (all []Function) {
-	for _, p := range []struct{ provider, login, link string }{
-		{account.Apple, "apple", "apple"},
-		{account.Facebook, "facebook", "facebook"},
-		{account.FacebookInstant, "facebook_instant_game", "facebook_instant_game"},
-		{account.GameCenter, "game_center", "gamecenter"},
-		{account.Google, "google", "google"},
-		{account.Steam, "steam", "steam"},
-	} {
-		all = append(all,
-			Function{"authenticate_" + p.login, func(c Call) { c.authenticateSocial(p.provider) }},
-			Function{"link_" + p.link, func(c Call) { c.linkSocial(p.provider) }},
-			Function{"unlink_" + p.link, func(c Call) { c.unlinkSocial(p.provider) }})
-	}
-	return all
+// social binds a function to one login provider.
+func social(run func(Call, string), provider string) func(Call) {
+	return func(c Call) { run(c, provider) }
 }
 
 func hasFriends(provider string) bool {
@@ -50,6 +37,23 @@ func (c Call) withSignin(f func(signin.Client) error) (err error) {
 	return err
 }
 
+// nk.authenticate_apple(token: string, username?: string, create?: boolean): AuthResult - Verifies
+// a credential from Apple, and by default creates the account if necessary.
+// nk.authenticate_facebook(token: string, importFriends?: boolean, username?: string,
+// create?: boolean): AuthResult - Verifies a credential from Facebook, and by default creates the
+// account if necessary.
+// nk.authenticate_facebook_instant_game(signedPlayerInfo: string, username?: string,
+// create?: boolean): AuthResult - Verifies a credential from Facebook Instant Games, and by default
+// creates the account if necessary.
+// nk.authenticate_game_center(playerId: string, bundleId: string, timestamp: number, salt: string,
+// signature: string, publicKeyUrl: string, username?: string, create?: boolean): AuthResult -
+// Verifies a credential from Game Center, and by default creates the account if necessary.
+// nk.authenticate_google(token: string, username?: string, create?: boolean): AuthResult - Verifies
+// a credential from Google, and by default creates the account if necessary.
+// nk.authenticate_steam(token: string, importFriends?: boolean, username?: string,
+// create?: boolean): AuthResult - Verifies a credential from Steam, and by default creates the
+// account if necessary.
+// Differs: the provider must be configured, and [more is checked](../howto/social-login.md)
 func (c Call) authenticateSocial(provider string) {
 	proof, n := c.credential(provider, 1)
 	var o signin.LoginOptions
@@ -67,6 +71,21 @@ func (c Call) authenticateSocial(provider string) {
 	c.returnLogin(a, created, err)
 }
 
+// nk.link_apple(userId: string, token: string): void - Verifies a credential from Apple and adds
+// that login to an account.
+// nk.link_facebook(userId: string, username: string, token: string,
+// importFriends?: boolean): void - Verifies a credential from Facebook and adds that login to an
+// account.
+// nk.link_facebook_instant_game(userId: string, signedPlayerInfo: string): void - Verifies a
+// credential from Facebook Instant Games and adds that login to an account.
+// nk.link_gamecenter(userId: string, playerId: string, bundleId: string, timestamp: number,
+// salt: string, signature: string, publicKeyUrl: string): void - Verifies a credential from Game
+// Center and adds that login to an account.
+// nk.link_google(userId: string, token: string): void - Verifies a credential from Google and adds
+// that login to an account.
+// nk.link_steam(userId: string, username: string, token: string, importFriends?: boolean): void -
+// Verifies a credential from Steam and adds that login to an account.
+// Differs: never changes the email address
 func (c Call) linkSocial(provider string) {
 	user, n := c.id(1, "user ID"), 2
 	if hasFriends(provider) {
@@ -78,6 +97,16 @@ func (c Call) linkSocial(provider string) {
 		c.withSignin(func(s signin.Client) error { return s.Link(user, proof, importFriends) }))
 }
 
+// nk.unlink_apple(userId: string, token?: string): void - Removes an account's Apple login.
+// nk.unlink_facebook(userId: string, token?: string): void - Removes an account's Facebook login.
+// nk.unlink_facebook_instant_game(userId: string, signedPlayerInfo?: string): void - Removes an
+// account's Facebook Instant Games login.
+// nk.unlink_gamecenter(userId: string, playerId?: string, bundleId?: string, timestamp?: number,
+// salt?: string, signature?: string, publicKeyUrl?: string): void - Removes an account's Game
+// Center login.
+// nk.unlink_google(userId: string, token?: string): void - Removes an account's Google login.
+// nk.unlink_steam(userId: string, token?: string): void - Removes an account's Steam login.
+// Differs: an email address without a password does not count as a remaining login
 func (c Call) unlinkSocial(provider string) {
 	user := c.id(1, "user ID")
 	proof, _ := c.credential(provider, 2)

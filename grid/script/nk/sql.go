@@ -16,10 +16,18 @@ const parametersMax = math.MaxUint16
 // ByteArray is binary data that JavaScript receives as an array of numbers.
 type ByteArray []byte
 
+// nk.sql_exec(query: string, args?: any[]): SqlExecResult - Runs a statement on the game's own
+// database.
+// Differs: reach only [the game's own tables](../howto/sql.md#run-sql); each call is one
+// transaction; results are limited to 10,000 rows and 8 MiB
 func sqlExec(c Call) {
 	c.returnFields(Field{"rows_affected", c.runSQL("sql exec error", false).Affected})
 }
 
+// nk.sql_query(query: string, args?: any[]): SqlQueryResult - Runs a query on the game's own
+// database and returns the rows.
+// Differs: reach only [the game's own tables](../howto/sql.md#run-sql); each call is one
+// transaction; results are limited to 10,000 rows and 8 MiB
 func sqlQuery(c Call) {
 	r := c.runSQL("sql query error", true)
 	var rows []any

@@ -12,7 +12,12 @@ import (
 	"github.com/thronggrid/throng/grid/storage"
 )
 
-// storageWrite writes objects atomically and returns their new versions.
+// nk.storage_write(objects: StorageWriteRequest[]): StorageWriteAck[] - Writes objects atomically.
+// Differs in Lua: a value that is a list raises an error, whereas Nakama loses the data; a
+// `permission_write` of 2 is stored as 0; up to 12,800 objects and 8 MiB per call; an owner need
+// not have an account
+// Differs in JavaScript: a `permissionWrite` of 2 is stored as 0; up to 12,800 objects and 8 MiB
+// per call; an owner need not have an account
 func storageWrite(c Call) {
 	objects := readList(c, 1, c.table(1), "data", readObject)
 	acks, err := c.writeObjects(objects)
@@ -51,6 +56,7 @@ func readObject(f fields) storage.Object {
 		Read: storage.AccessOf(read), Write: storage.AccessOf(write)}
 }
 
+// nk.storage_read(keys: StorageReadRequest[]): StorageObject[] - Returns the objects that exist.
 func storageRead(c Call) {
 	c.Return(c.loadObjects(c.keysToRead()))
 }
@@ -95,7 +101,12 @@ func (c Call) appendObjects(out []any, objects []storage.Object) []any {
 // a cursor. The value allows one such page for public objects and one for private objects.
 const shortPagesMax = 2
 
-// storageList lists a collection, for one user or for all users.
+// nk.storage_list(userId: string | null | void, collection: string, limit?: number,
+// cursor?: string, callerId?: string): Required<StorageObjectList> - Lists a collection for one
+// player, or for all players.
+// Differs: if neither a user nor a caller is given, it lists public objects first. To find the
+// others it scans up to 10,000 objects per call, so a short page may still have a cursor. An
+// [index](../howto/storage.md#indexes) is much faster
 func storageList(c Call) {
 	r := storage.ListRequest{Owner: c.optionalID(1, "user_id"), Collection: c.OptString(2, ""),
 		Public: c.OptString(1, "") == "", ByPermission: true}
@@ -119,6 +130,13 @@ func storageList(c Call) {
 	c.returnPage("objects", out, r.Cursor)
 }
 
+// nk.storage_index_list(index: string, query: string, limit?: number, order?: string[],
+// callerId?: string, cursor?: string): StorageIndexResult - Searches a storage index.
+// Differs in Lua: the limit counts only objects that the caller may read; an object's score is the
+// sum of the boosts (such as `^2`) of the query terms that it matches; not available in `run_once`
+// Differs in JavaScript: the limit counts only objects that the caller may read; an object's score
+// is the sum of the boosts (such as `^2`) of the query terms that it matches; not available in
+// `InitModule`
 func storageIndexList(c Call) {
 	r := index.FindRequest{Index: c.CheckString(1), Query: c.OptString(2, ""),
 		Order: c.stringList(4, "field"), Reader: c.optionalID(5, "caller ID")}
@@ -131,6 +149,12 @@ func storageIndexList(c Call) {
 	c.returnPage("objects", all, next)
 }
 
+// nk.storage_delete(keys: StorageDeleteRequest[]): void - Deletes objects atomically.
+// Differs in Lua: a value that is a list raises an error, whereas Nakama loses the data; a
+// `permission_write` of 2 is stored as 0; up to 12,800 objects and 8 MiB per call; an owner need
+// not have an account
+// Differs in JavaScript: a `permissionWrite` of 2 is stored as 0; up to 12,800 objects and 8 MiB
+// per call; an owner need not have an account
 func storageDelete(c Call) {
 	const failure = "failed to remove storage"
 	ids := readList(c, 1, c.table(1), "object IDs", readObjectID)
@@ -141,8 +165,10 @@ func storageDelete(c Call) {
 	}
 }
 
-// storageWriteRetry reads storage objects, passes them to the script's update function, and writes
-// the objects that the function returns. It starts over after a version conflict.
+// nk.storage_write_retry(keys: StorageReadRequest[], update: (objects: StorageObject[]) =>
+// StorageWriteRequest[], retries: number): StorageWriteAck[] - Reads, updates and writes objects,
+// and starts over after a version conflict.
+// Differs: an error in the update function propagates unchanged
 func storageWriteRetry(c Call) {
 	const failure = "failed to write storage objects with retry"
 	ids := c.keysToRead()

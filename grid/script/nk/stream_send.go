@@ -16,6 +16,9 @@ import (
 
 // streamSend sends data to a stream's members. It pushes directly, without an operation, because
 // the sender is not a member and nothing is stored.
+// nk.stream_send(stream: Stream, data: string, presences?: Presence[], reliable?: boolean): void -
+// Sends data to a stream, or to the listed presences.
+// Differs: up to 16 KiB of data; always reliable
 func streamSend(c Call) {
 	key, data := string(c.streamKey(1)), c.streamData(c.CheckString(2))
 	by := chat.Speaker(grid.ID{}, grid.Names{})
@@ -26,7 +29,11 @@ func streamSend(c Call) {
 var rawEnvelopes = []string{"stream_data", "stream_presence_event", "status_presence_event",
 	"channel_message", "channel_presence_event", "notifications"}
 
-// streamSendRaw sends an envelope that Nakama's client SDKs receive unchanged.
+// nk.stream_send_raw(stream: Stream, envelope: Data, presences?: Presence[],
+// reliable?: boolean): void - Sends a complete socket message to a stream.
+// Differs: up to 16 KiB; always reliable; the envelope must be `stream_data`,
+// `stream_presence_event`, `status_presence_event`, `channel_message`, `channel_presence_event` or
+// `notifications`
 func streamSendRaw(c Call) {
 	key, envelope := string(c.streamKey(1)), c.table(2)
 	name, _ := envelope.Table.Next(Value{})

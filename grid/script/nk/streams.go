@@ -15,15 +15,20 @@ import (
 	"github.com/thronggrid/throng/grid/session"
 )
 
-// streamJoin adds a session to a stream, and returns true if it was not already a member.
+// nk.stream_user_join(userId: string, sessionId: string, stream: Stream, hidden?: boolean,
+// persistence?: boolean, status?: string): boolean - Adds a session to a stream, and reports
+// whether it is new there.
+// Differs: `persistence` is always true for a presence with a status
 func streamJoin(c Call) {
 	wasMember := c.isMember(c.seat(), c.streamKey(3))
 	streamUpdate(c)
 	c.Return(!wasMember)
 }
 
-// streamUpdate adds a session to a stream. If the session is already a member, it updates the
-// presence's hidden flag, persistence and status.
+// streamUpdate also adds the session, if it is not a member yet.
+// nk.stream_user_update(userId: string, sessionId: string, stream: Stream, hidden?: boolean,
+// persistence?: boolean, status?: string): void - Changes a session's presence on a stream.
+// Differs: `persistence` is always true for a presence with a status
 func streamUpdate(c Call) {
 	const unknown = "session id does not exist"
 	s, key := c.seat(), c.streamKey(3)
@@ -49,12 +54,17 @@ func (c Call) isMember(s seat, key []byte) bool {
 	return i >= 0 && slices.Contains(all[i].Keys, string(key))
 }
 
+// nk.stream_user_leave(userId: string, sessionId: string, stream: Stream): void - Removes a session
+// from a stream.
 func streamLeave(c Call) {
 	s := c.seat()
 	c.leaveAll(c.streamKey(3), s)
 }
 
-// streamKick removes one presence, or a list of presences, from a stream.
+// nk.stream_user_kick(presence: Presence | Presence[], stream: Stream): void - Removes a presence
+// from a stream.
+// Differs in Lua: takes a table of presences, too
+// Differs in JavaScript: takes an array of presences, too
 func streamKick(c Call) {
 	if v, key := c.table(1), c.streamKey(2); v.Table.Len() > 0 {
 		c.leaveAll(key, readList(c, 1, v, "presences", readSeat)...)
@@ -63,7 +73,8 @@ func streamKick(c Call) {
 	}
 }
 
-// streamClose removes all members from a stream.
+// nk.stream_close(stream: Stream): void - Removes a stream's members.
+// Differs: a hidden presence has no status; on status streams, hidden presences are left out
 func streamClose(c Call) {
 	key := c.streamKey(1)
 	var all []seat
@@ -116,6 +127,9 @@ func (c Call) awaitStream(key []byte, want presence.Standing, all ...seat) {
 }
 
 // streamGet returns a session's presence metadata, or nil if it is not on the stream.
+// nk.stream_user_get(userId: string, sessionId: string, stream: Stream): Omit<Presence,
+// "userId" | "sessionId" | "node"> | null - Returns a session's state on a stream.
+// Differs: for a hidden presence it reports only that it is hidden
 func streamGet(c Call) {
 	s, key := c.seat(), c.streamKey(3)
 	r := presence.ListRequest{Key: key, After: s.session - 1, Limit: 1}
@@ -143,6 +157,9 @@ func (c Call) presenceMeta(m *presence.Member, hidden bool) Record {
 }
 
 // streamList returns a stream's visible members, followed by its hidden ones.
+// nk.stream_user_list(stream: Stream, includeHidden?: boolean,
+// includeVisible?: boolean): Presence[] - Lists a stream's members.
+// Differs: a hidden presence has no status; on status streams, hidden presences are left out
 func streamList(c Call) {
 	c.stream(1)
 	var out []any
@@ -192,6 +209,8 @@ func (c Call) eachVisible(visit func(*presence.Member)) {
 	}
 }
 
+// nk.stream_count(stream: Stream): number - Counts a stream's members.
+// Differs: a hidden presence has no status; on status streams, hidden presences are left out
 func streamCount(c Call) {
 	n := 0
 	if c.stream(1).Mode == alias.ModeNotifications {

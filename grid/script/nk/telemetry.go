@@ -18,10 +18,18 @@ func (c Call) log(level slog.Level) {
 	c.ReturnString(text)
 }
 
+// nk.metrics_counter_add(name: string, tags: Strings | null, delta: number): void - Adds to a
+// counter.
+// Differs: names begin with `throng_custom_` in Prometheus, and a counter cannot decrease
 func counterAdd(c Call) { c.metricDone(c.Series.Add(c.CheckString(1), c.tags(), c.CheckInt64(3))) }
 
+// nk.metrics_gauge_set(name: string, tags: Strings | null, value: number): void - Sets a gauge.
+// Differs: names begin with `throng_custom_` in Prometheus
 func gaugeSet(c Call) { c.metricDone(c.Series.Set(c.CheckString(1), c.tags(), c.CheckFloat(3))) }
 
+// nk.metrics_timer_record(name: string, tags: Strings | null, nanoseconds: number): void - Records
+// a duration.
+// Differs: names begin with `throng_custom_` in Prometheus
 func timerRecord(c Call) {
 	c.metricDone(c.Series.Record(c.CheckString(1), c.tags(), time.Duration(c.CheckInt64(3))))
 }
@@ -42,7 +50,10 @@ func (c Call) metricDone(err error) {
 	}
 }
 
-// publishEvent adds a custom event to the event stream.
+// nk.event(name: string, properties?: Strings, timestamp?: number, external?: boolean): void -
+// Publishes a custom event.
+// Differs: publishes to [the event stream](../howto/events.md) as `custom.studio` and ignores
+// `external`; up to 100 properties, 8 KiB in total
 func publishEvent(c Call) {
 	r := &custom.Request{Name: c.nonEmpty(1, "name string"), Properties: c.stringMap(2,
 		"properties keys must be strings", "properties values must be strings")}

@@ -30,7 +30,11 @@ func unixMillis(c Call) {
 	c.ReturnInt(at.UnixMilli())
 }
 
-// cronSearch returns a function that finds a schedule's next or previous time, in Unix seconds.
+// nk.cron_next(schedule: string, time: number): number - Returns the next time at which a cron
+// schedule is due.
+// nk.cron_prev(schedule: string, time: number): number - Returns the previous time at which a cron
+// schedule was due.
+// Differs: raises an error if there is no such time; see [schedules](../howto/jobs.md#schedules)
 func cronSearch(search func(string, int64) (int64, bool)) func(Call) {
 	const steps = 2000
 	return func(c Call) {

@@ -21,7 +21,13 @@ func (c Call) findTournament(name string) (tournament.Tournament, bool) {
 	return find(c, "error reading tournament", tournament.Get, &tournament.GetRequest{Board: name})
 }
 
-// tournamentCreate creates a tournament. An existing one is left unchanged.
+// nk.tournament_create(id: string, authoritative: boolean, sortOrder: SortOrderName,
+// operator: OperatorName, durationSeconds: number, resetSchedule?: string, metadata?: Data,
+// title?: string, description?: string, category?: number, startTime?: number, endTime?: number,
+// maxSize?: number, maxAttempts?: number, joinRequired?: boolean, enableRanks?: boolean): void -
+// Creates a tournament, unless it exists.
+// Differs: finished rounds are kept for a week or two rounds, whichever is longer, and the last
+// round is kept forever; see [tournaments](../howto/tournaments.md)
 func tournamentCreate(c Call) {
 	r := leaderboard.CreateRequest{Board: c.tournamentID(), Authoritative: c.OptBool(2, true),
 		Sort: c.sortOrder(3), Operator: c.operator(4, c.OptString(4, "best")),
@@ -41,6 +47,7 @@ func tournamentCreate(c Call) {
 }
 
 // tournamentDelete deletes a tournament, but never a plain leaderboard with that name.
+// nk.tournament_delete(id: string): void - Deletes a tournament and its records.
 func tournamentDelete(c Call) {
 	if t, ok := c.findTournament(c.tournamentID()); ok {
 		must(c, "error deleting tournament", leaderboard.Delete,
@@ -48,6 +55,10 @@ func tournamentDelete(c Call) {
 	}
 }
 
+// nk.tournament_list(categoryStart?: number, categoryEnd?: number, startTime?: number,
+// endTime?: number, limit?: number, cursor?: string): Required<TournamentList> - Lists tournaments.
+// Differs in Lua: start and end are optional; without them it lists the tournaments that have not
+// ended
 func tournamentList(c Call) {
 	first := c.intBetween(1, 0, 0, leaderboard.CategoryMax, "categoryStart must be 0-127")
 	last := c.intBetween(2, 0, first, leaderboard.CategoryMax,
@@ -68,6 +79,7 @@ func tournamentList(c Call) {
 }
 
 // tournamentsGet returns the listed tournaments that exist, without duplicates.
+// nk.tournaments_get_id(ids: string[]): Tournament[] - Returns the tournaments that exist.
 func tournamentsGet(c Call) {
 	var out []any
 	seen := make(map[string]bool)
@@ -83,16 +95,21 @@ func tournamentsGet(c Call) {
 	c.Return(out)
 }
 
-// tournamentRanksDisable only checks that the tournament exists. Ranks use no extra memory in
-// Throng, so disabling them would save nothing.
+// nk.tournament_ranks_disable(id: string): void - Exists for compatibility.
+// nk.tournaments_ranks_disable(id: string): void - Another name for tournamentRanksDisable.
+// Differs: does nothing, because ranks use no extra memory
 func tournamentRanksDisable(c Call) { c.tournament("error disabling tournament ranks") }
 
+// nk.tournament_join(id: string, userId: string, username?: string): void - Enters a player into a
+// tournament.
 func tournamentJoin(c Call) {
 	must(c, "error joining tournament", leaderboard.Join, &leaderboard.JoinRequest{
 		Board: c.tournamentID(), Owner: c.id(2, "user ID"),
 		Names: grid.Names{Username: c.OptString(3, "")}})
 }
 
+// nk.tournament_add_attempt(id: string, ownerId: string, count: number): void - Changes how many
+// scores an owner may submit.
 func tournamentAddAttempts(c Call) {
 	r := leaderboard.AttemptsRequest{Board: c.tournamentID(), Owner: c.id(2, "owner ID"),
 		Count: c.CheckInt64(3)}
@@ -100,6 +117,11 @@ func tournamentAddAttempts(c Call) {
 	must(c, "error adding tournament attempts", leaderboard.AddAttempts, &r)
 }
 
+// nk.tournament_record_write(id: string, ownerId: string, username?: string, score?: number,
+// subscore?: number, metadata?: Data, operator?: OperatorName): LeaderboardRecord - Submits a
+// score, which uses one attempt.
+// Differs: raises an error when no attempts are left, whereas Nakama raises none if the tournament
+// requires joining
 func tournamentRecordWrite(c Call) {
 	const failure = "error writing tournament record"
 	r := c.writeRequest(c.tournamentID())
@@ -111,6 +133,7 @@ func tournamentRecordWrite(c Call) {
 	c.Return(scoreRecord(r.Board, reply.End, t.Info.Tournament, &reply.Record))
 }
 
+// nk.tournament_record_delete(id: string, ownerId: string): void - Deletes a record.
 func tournamentRecordDelete(c Call) {
 	must(c, "error deleting tournament record", leaderboard.Withdraw,
 		&leaderboard.RemoveRequest{Board: c.tournamentID(), Owner: c.id(2, "owner ID")})
@@ -118,6 +141,9 @@ func tournamentRecordDelete(c Call) {
 
 // tournamentRecords lists a tournament's records. If the tournament has ended, the script must pass
 // an expiry time to select the period.
+// nk.tournament_records_list(id: string, ownerIds?: string[], limit?: number, cursor?: string,
+// expiry?: number): Required<TournamentRecordList> - Returns the owners' records and, if a limit is
+// given, a page of the ranking.
 func tournamentRecords(c Call) {
 	const failure = "error listing tournament records"
 	if t := c.tournament(failure); c.lenientInt(5) == 0 && t.Info.Tournament.Ended(t.Now) {
@@ -126,6 +152,8 @@ func tournamentRecords(c Call) {
 	recordsList(c)
 }
 
+// nk.tournament_records_haystack(id: string, ownerId: string, limit?: number, cursor?: string,
+// expiry?: number): Required<TournamentRecordList> - Lists the records around an owner's record.
 func tournamentAround(c Call) {
 	c.tournament("error listing tournament records haystack")
 	recordsAround(c)

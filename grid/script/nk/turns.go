@@ -25,6 +25,9 @@ func (c Call) turnMatchID() grid.ID {
 	return id
 }
 
+// nk.turn_match_create(game: string, userIds: string[], params?: Data, key?: string): string -
+// Starts a turn-based match and returns its ID.
+// Differs: Throng only: see [turn-based matches](../howto/turns.md)
 func turnCreate(c Call) {
 	r := turn.CreateRequest{Game: c.CheckString(1), Players: c.ids(2, "user_id")}
 	if params := c.optionalTable(3); !params.isEmpty() {
@@ -40,18 +43,25 @@ func turnCreate(c Call) {
 	c.ReturnString(match.Name(match.NewID(match.TurnBased, r.Key)))
 }
 
+// nk.turn_match_play(id: string, userId: string, turn: number, data: string): TurnView - Makes a
+// move for a player.
+// Differs: Throng only: see [turn-based matches](../howto/turns.md)
 func turnPlay(c Call) {
 	r := turn.PlayRequest{Match: c.turnMatchID(), User: c.id(2, "user_id"),
 		Turn: uint64(max(c.CheckInt64(3), 0)), Data: []byte(c.CheckString(4))}
 	c.Return(viewRecord(new(mustWithCode(c, turn.Play, &r))))
 }
 
+// nk.turn_match_leave(id: string, userId: string): void - Resigns for a player.
+// Differs: Throng only: see [turn-based matches](../howto/turns.md)
 func turnLeave(c Call) {
 	mustWithCode(c, turn.Leave, &turn.Request{Match: c.turnMatchID(), User: c.id(2, "user_id")})
 }
 
-// turnGet returns a player's view of a match, or the whole match if no player is named. It returns
-// nil if the match does not exist.
+// turnGet returns nil if the match does not exist.
+// nk.turn_match_get<U extends string | void = void>(id: string, userId?: U): (U extends string ?
+// TurnView : TurnMatch) | null - Returns a player's view of a match, or the whole match.
+// Differs: Throng only: see [turn-based matches](../howto/turns.md)
 func turnGet(c Call) {
 	const failure = "failed to get match"
 	r := turn.Request{Match: c.turnMatchID(), User: c.optionalID(2, "user_id")}
@@ -70,6 +80,9 @@ func turnGet(c Call) {
 	c.Return(out)
 }
 
+// nk.turn_match_list(userId: string, limit?: number, cursor?: string): TurnMatchList - Lists a
+// player's matches, newest first.
+// Differs: Throng only: see [turn-based matches](../howto/turns.md)
 func turnList(c Call) {
 	page := mustWithCode(c, turn.List,
 		&turn.ListRequest{User: c.id(1, "user_id"), Limit: c.OptInt(2, 0), Cursor: c.cursor(3)})

@@ -3,15 +3,16 @@ package nk
 import "cmp"
 
 // Unsupported reports whether a name belongs to a feature that Nakama has and Throng does not.
-func Unsupported(name string) bool { return missingFeature(name) != "" }
+func Unsupported(name string) bool { return WhyUnsupported(name) != "" }
 
 // WhyMissing is the message for a call to a function that does not exist or is unsupported.
 func WhyMissing(name string) string {
 	return "nakama." + name + " does not exist: " +
-		cmp.Or(missingFeature(name), "docs/reference/lua.md lists the functions")
+		cmp.Or(WhyUnsupported(name), "docs/reference/lua.md lists the functions")
 }
 
-func missingFeature(name string) string {
+// WhyUnsupported returns the reason for an Unsupported name, and "" for any other.
+func WhyUnsupported(name string) string {
 	if name == "get_satori" {
 		return "Throng does not connect to Satori"
 	}

@@ -8,6 +8,8 @@ import (
 	"github.com/thronggrid/throng/grid/script/backend"
 )
 
+// nk.users_get_id(userIds: string[] | null, facebookIds?: string[]): User[] - Looks up public
+// profiles by ID.
 func usersGetID(c Call) {
 	ids := c.ids(1, "user ID")
 	linked, err := c.accounts.UsersOf(c.CallContext(), account.Facebook,
@@ -16,11 +18,13 @@ func usersGetID(c Call) {
 	c.returnUsers(append(ids, linked...), nil)
 }
 
+// nk.users_get_username(usernames: string[]): User[] - Looks up public profiles by username.
 func usersGetUsername(c Call) {
 	c.table(1)
 	c.returnUsers(nil, c.stringList(1, "username"))
 }
 
+// nk.users_get_random(count: number): User[] - Returns up to 1,000 random players.
 func usersGetRandom(c Call) {
 	accounts := account.Client{Calls: c.replayable()}
 	ids, err := accounts.Some(c.CallContext(), c.randomCount())
@@ -28,6 +32,11 @@ func usersGetRandom(c Call) {
 	c.returnUsers(ids, nil)
 }
 
+// nk.users_search(text: string, field?: "name" | "username" | "display_name" | "email",
+// limit?: number, cursor?: string): Users & Page - Finds players by the beginning of a name, or by
+// email address.
+// Differs: Throng only: `(text, field, limit, cursor)` [finds
+// players](../howto/sql.md#search-for-players) by name or email address
 func usersSearch(c Call) {
 	page := must(c, "failed to search users", account.Search, &account.SearchRequest{
 		Text: c.CheckString(1), Field: c.OptString(2, ""),
@@ -43,7 +52,9 @@ func (c Call) returnUsers(ids []grid.ID, names []string) {
 	c.Return(list(users, userRecord))
 }
 
-// usersBan returns a function that bans or unbans users. It skips users that do not exist.
+// usersBan skips users that do not exist.
+// nk.users_ban_id(userIds: string[]): void - Bans players and ends their sessions.
+// nk.users_unban_id(userIds: string[]): void - Lifts bans.
 func usersBan(banned bool) func(Call) {
 	return func(c Call) {
 		for _, id := range c.ids(1, "user ID") {

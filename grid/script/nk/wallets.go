@@ -16,6 +16,12 @@ import (
 
 // Every wallet change is recorded in the ledger, so Nakama's update_ledger argument is ignored.
 
+// nk.wallet_update(userId: string, changeset: Wallet, metadata?: Data,
+// updateLedger?: boolean): WalletUpdateResult - Adds whole amounts to a wallet, or throws if a
+// balance would be negative.
+// Differs in Lua: every change is recorded in the ledger, regardless of the last argument
+// Differs in JavaScript: every change is recorded in the ledger, regardless of the last argument;
+// `previous` has 0 for a new currency
 func walletUpdate(c Call) {
 	b := c.changeWallets([]wallet.Change{
 		{User: c.id(1, "user_id"), Amounts: c.amounts(2, c.table(2)), Metadata: c.metadata(3)}})[0]
@@ -27,6 +33,10 @@ func walletUpdate(c Call) {
 	c.Return(NewDictionary(b.previous))
 }
 
+// nk.wallets_update(updates: WalletUpdate[], updateLedger?: boolean): WalletUpdateResult[] -
+// Changes several wallets atomically.
+// Differs: every change is recorded in the ledger; an unknown user fails the whole call, whereas
+// Nakama skips that user; up to 10,000 changes per call
 func walletsUpdate(c Call) {
 	changes := readList(c, 1, c.table(1), "updates", readWalletChange)
 	c.Return(list(c.changeWallets(changes), (*balance).record))
@@ -103,6 +113,9 @@ func (c Call) balances(failure string, changes []wallet.Change, r backend.BatchR
 }
 
 // ledgerList returns a wallet's changes, newest first. After the last page Lua's cursor is "".
+// nk.wallet_ledger_list(userId: string, limit?: number, cursor?: string): WalletLedgerList - Lists
+// a wallet's changes, newest first.
+// Differs: entry IDs are not UUIDs
 func ledgerList(c Call) {
 	r := wallet.LedgerRequest{User: c.id(1, "user_id"), Cursor: c.cursor(3),
 		Limit: c.intBetween(2, 100, 0, wallet.PageEntriesMax, "expects limit to be 0-100")}
@@ -112,7 +125,9 @@ func ledgerList(c Call) {
 	c.returnFields(Field{"items", all}, Field{"cursor", ByLanguage{next, nullIfZero(next)}})
 }
 
-// ledgerUpdate replaces a ledger entry's metadata and returns the entry.
+// nk.wallet_ledger_update(id: string, metadata: Data): WalletLedgerResult - Changes a ledger
+// entry's metadata.
+// Differs: takes an ID from `wallet_ledger_list`
 func ledgerUpdate(c Call) {
 	id := c.CheckString(1)
 	name, digits, _ := strings.Cut(id, ".")

@@ -2,6 +2,7 @@ package main
 
 import (
 	"reflect"
+	"regexp"
 	"strings"
 	"text/template"
 
@@ -26,8 +27,9 @@ type hookTypes struct {
 // Member returns the name of a socket message inside its envelope.
 func (h hookTypes) Member() string { return strings.ToLower(h.Name[:1]) + h.Name[1:] }
 
-// declarations renders the TypeScript declaration file.
-func declarations(families []family, signatures map[string]signature) (string, error) {
+// declarations renders the TypeScript declaration file. It includes the unsupported functions, so
+// that a project that mentions them still compiles.
+func declarations(families []family) (string, error) {
 	t, err := template.ParseFiles("nkruntime.d.ts.tmpl")
 	if err != nil {
 		return "", err
@@ -38,28 +40,19 @@ func declarations(families []family, signatures map[string]signature) (string, e
 	}
 	var b strings.Builder
 	err = t.Execute(&b, map[string]any{"Enums": nkruntime.Enums,
-		"Functions": declaredFunctions(families, signatures),
-		"Hooks":     describeHooks(hook.Methods()), "Messages": describeHooks(hook.Messages()),
+		"Families": families,
+		"Hooks":    describeHooks(hook.Methods()), "Messages": describeHooks(hook.Messages()),
 		"Results": results.declarations()})
 	return b.String(), err
 }
 
-// declaredFunctions returns the signatures in the order of the reference page. It includes the
-// unsupported functions, so that a project that mentions them still compiles.
-func declaredFunctions(families []family, signatures map[string]signature) (all []signature) {
-	for _, f := range families {
-		for _, r := range f.Functions {
-			for _, name := range r.javaScriptNames() {
-				s := signatures[name]
-				if r.Missing != "" {
-					s = signature{name + "(...args: any[]): any",
-						"@deprecated Always throws: " + javaScriptNote(r.Missing) + "."}
-				}
-				all = append(all, s)
-			}
-		}
-	}
-	return all
+var optionalType = regexp.MustCompile(`\?: [^,(){}]+[,)]`)
+
+// Declaration returns the signature with null added to the type of each optional parameter.
+func (f function) Declaration() string {
+	return f.JavaScript + optionalType.ReplaceAllStringFunc(f.Signature, func(p string) string {
+		return p[:len(p)-1] + " | null" + p[len(p)-1:]
+	})
 }
 
 func describeHooks(names []string) (all []hookTypes) {

@@ -1,10 +1,12 @@
 package main
 
 import (
+	"slices"
 	"strings"
 	"testing"
 
 	"github.com/thronggrid/throng/cmd/internal/gen/generated"
+	"github.com/thronggrid/throng/grid/script/nk"
 )
 
 func TestFresh(t *testing.T) {
@@ -17,51 +19,48 @@ func TestFresh(t *testing.T) {
 	}
 }
 
-func TestListSaysWhatThereIs(t *testing.T) {
-	there := module{"one": true, "refuses": false}
-	const rest = `{names: [refuses], missing: it is}`
-	for _, tc := range []struct{ functions, fails string }{
-		{`{names: [one]}, ` + rest, ""},
-		{`{names: [one], differs: so}, {names: [two], missing: why}, ` + rest, ""},
-		{rest, "one is not listed"},
-		{`{names: [one, two]}, ` + rest, "there is no two"},
-		{`{names: [one]}, {names: [two], differs: so}, ` + rest, "there is no two"},
-		{`{names: [one], missing: why}, ` + rest, "one is not missing"},
-		{`{names: [one, one]}, ` + rest, "one is listed twice"},
-		{`{names: [one], differs: so, missing: why}, ` + rest, "sets both differs and missing"},
+func TestDescriptionsMatchFunctions(t *testing.T) {
+	run := func(nk.Call) {}
+	declared := []nk.Family{{Functions: []nk.Function{
+		{Name: "one", Run: run}, {Name: "run_once", Run: run}, {Name: "get_satori"}}}}
+	const one = "// nk.one(): void - Does it.\n"
+	for source, want := range map[string]string{
+		"":                             "one has no signature",
+		"// nk.one\n":                  "one has no signature",
+		"// nk.one(): void\n":          "cannot read",
+		one + "// Differs in Go: so\n": "cannot read",
+		one + one:                      "one is described twice",
+		one + "// nk.two\n":            "two is described but not implemented",
+		one + "// nk.get_satori\n":     "get_satori is described but not implemented",
 	} {
-		families, err := read([]byte("[{family: X, functions: [" + tc.functions + "]}]"))
-		if err != nil {
-			t.Fatal(err)
-		}
-		if err := check(families, there); (err != nil) != (tc.fails != "") ||
-			err != nil && !strings.Contains(err.Error(), tc.fails) {
-			t.Errorf("%s: %v, want %q", tc.functions, err, tc.fails)
+		if _, err := describe(declared, source); err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("%q: got %v, want %q", source, err, want)
 		}
 	}
-	if _, err := read([]byte("[{group: X}]")); err == nil {
-		t.Error("an unknown key was accepted")
+	got, err := describe(declared, `// first is not part of the description.
+// nk.one(a: string,
+// b?: number): void - Does
+// it.
+// Differs in JavaScript: like
+// this
+//
+// nk.run_once
+// Differs: so
+`)
+	want := []function{
+		{Lua: "one", JavaScript: "one", Signature: "(a: string, b?: number): void", Doc: "Does it.",
+			JavaScriptNote: "like this"},
+		{Lua: "run_once", LuaNote: "so", JavaScriptNote: "so"}}
+	if err != nil || !slices.Equal(got[0].Functions[:2], want) || !got[0].Functions[2].Missing {
+		t.Errorf("got %+v, %v", got, err)
 	}
 }
 
 func TestModuleAsked(t *testing.T) {
-	there := open()
-	if !there["storage_read"] {
-		t.Error("storage_read must work")
-	}
-	if !there["link_steam"] {
-		t.Error("link_steam must work")
-	}
-	if _, exists := there["get_satori"]; exists {
-		t.Error("get_satori must not exist")
-	}
-}
-
-func TestSignaturesMatchFunctions(t *testing.T) {
-	_, err := readSignatures("nothing(): void // Does nothing.\nuuidv4(): string")
-	for _, want := range []string{"nothing does not exist", "a // summary", "storageRead has no signature"} {
-		if err == nil || !strings.Contains(err.Error(), want) {
-			t.Errorf("got %.200v, want %q", err, want)
+	for name, want := range map[string]bool{
+		"storage_read": true, "link_steam": true, "get_satori": false, "binary_to_string": false} {
+		if _, got := nk.Functions[name]; got != want {
+			t.Errorf("Lua has %s: %v, want %v", name, got, want)
 		}
 	}
 }
