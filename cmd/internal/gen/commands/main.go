@@ -21,7 +21,8 @@ func files() ([]generated.File, error) {
 	if err != nil {
 		return nil, err
 	}
-	return []generated.File{{Path: "docs/reference/commands.md", Text: []byte(page(commands))}}, nil
+	text, err := page(commands, sets)
+	return []generated.File{{Path: "docs/reference/commands.md", Text: []byte(text)}}, err
 }
 
 // command is one command in the output of throng describe.

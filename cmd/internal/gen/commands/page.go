@@ -3,6 +3,7 @@ package main
 import (
 	"fmt"
 	"regexp"
+	"slices"
 	"strings"
 
 	"github.com/thronggrid/throng/cmd/internal/gen/generated"
@@ -31,78 +32,88 @@ powershell) prints a shell completion script.
 A crash terminates the process with a signal. As PID 1 in a container it exits with code 2 instead,
 so [use an init process](../operate/service.md#exit-codes).
 
-| command | description |
-| --- | --- |
+Flags that several commands have are described once, under [Shared flags](#shared-flags).
+
+## All commands
+
 `
 
-// serve is the command whose section lists the configuration flags. Other commands link to it.
-const serve = "throng serve"
-
-// page renders the command reference.
-func page(commands []command) string {
+// page renders the command reference. The first command is throng itself, which has no section.
+func page(commands []command, sets []set) (string, error) {
 	var b strings.Builder
 	b.WriteString(strings.ReplaceAll(head, "'", "`"))
-	for _, c := range commands[1:] {
-		anchor := strings.ReplaceAll(c.Path, " ", "-")
-		fmt.Fprintf(&b, "| [`%s`](#%s) | %s |\n", c.Path, anchor, cell(c.Short))
+	paths := []string{commands[0].Path}
+	commands = commands[1:]
+	for _, c := range commands {
+		paths = append(paths, c.Path)
+		name := c.Path[strings.LastIndex(c.Path, " ")+1:]
+		fmt.Fprintf(&b, "%s- [`%s`](#%s): %s\n",
+			strings.Repeat("  ", c.depth()-1), name, anchor(c.Path), c.Short)
 	}
-	paths := make([]string, len(commands))
+	p := newProse(paths)
+	b.WriteString("\n## Shared flags\n")
+	parts := make([]help, len(sets))
+	for i, s := range sets {
+		var err error
+		if parts[i], err = s.find(commands); err != nil {
+			return "", err
+		}
+		fmt.Fprintf(&b, "\n### %s\n%s", s.name, parts[i].render(p))
+	}
 	for i := range commands {
-		paths[i] = commands[i].Path
+		c := &commands[i]
+		fmt.Fprintf(&b, "\n%s %s\n", strings.Repeat("#", min(1+c.depth(), 3)), c.Path)
+		if o := c.original(commands); o != c {
+			fmt.Fprintf(&b, "\nThe same as [`%s`](#%s).\n", o.Path, anchor(o.Path))
+		} else {
+			b.WriteString(c.section(p, sets, parts))
+		}
 	}
-	for _, c := range commands[1:] {
-		b.WriteString(c.section(newProse(paths)))
+	return b.String(), nil
+}
+
+// anchor returns the link fragment of a heading.
+func anchor(heading string) string { return strings.ToLower(strings.ReplaceAll(heading, " ", "-")) }
+
+// section renders the documentation of one command. parts holds the help of each set.
+func (c *command) section(p *prose, sets []set, parts []help) string {
+	var b strings.Builder
+	if c.arguments() != "" {
+		fmt.Fprintf(&b, "\n```text\n%s\n```\n", c.Usage)
+	}
+	own := c.help()
+	var links []string
+	for i, s := range sets {
+		if own.cut(parts[i]) {
+			links = append(links, fmt.Sprintf("[%s](#%s)", s.name, anchor(s.name)))
+		}
+	}
+	isKey := func(f flag) bool { return f.Section != "" }
+	if slices.ContainsFunc(own.flags, isKey) {
+		own.flags = slices.DeleteFunc(own.flags, isKey)
+		links = append(links, "every [configuration key](configuration.md), "+
+			"such as `--client-addr` for `client_addr`")
+	}
+	b.WriteString(own.render(p))
+	if len(links) > 0 {
+		b.WriteString("\nShared flags: " + strings.Join(links, ", ") + ".\n")
+	}
+	if example := dedent(c.Example); example != "" && example != c.Path {
+		b.WriteString("\n```sh parsed\n" + example + "\n```\n")
 	}
 	return b.String()
 }
 
-// section renders the documentation of one command.
-func (c *command) section(p *prose) string {
+// render returns the paragraphs and a list of the flags, each after an empty line.
+func (h *help) render(p *prose) string {
 	var b strings.Builder
-	level := strings.Repeat("#", min(1+strings.Count(c.Path, " "), 3))
-	fmt.Fprintf(&b, "\n%s %s\n\n```text\n%s\n```\n\n", level, c.Path, c.Usage)
-	b.WriteString(p.paragraphs(c.Long))
-	own, sections := c.flags()
-	if len(own) > 0 {
-		b.WriteString("\n" + table(p, own))
+	for _, text := range h.paragraphs {
+		b.WriteString("\n" + p.paragraphs(text))
 	}
-	switch {
-	case len(sections) > 0 && c.Path != serve:
-		fmt.Fprintf(&b, "\nIt also accepts the flags of [`%s`](#throng-serve) that are keys "+
-			"of the configuration.\n", serve)
-	case len(sections) > 0:
-		b.WriteString("\nAll other flags are keys of the [configuration](configuration.md), " +
-			"section by section.\n")
-		for _, flags := range sections {
-			fmt.Fprintf(&b, "\n%s:\n\n%s", flags[0].Section, table(p, flags))
-		}
+	if len(h.flags) > 0 {
+		b.WriteString("\n")
 	}
-	if c.Example != "" {
-		b.WriteString("\n```sh parsed\n" + dedent(c.Example) + "\n```\n")
-	}
-	return b.String()
-}
-
-// flags splits the command's own flags from the configuration flags, which it groups by section.
-func (c *command) flags() (own []flag, sections [][]flag) {
-	for _, f := range c.Flags {
-		last := len(sections) - 1
-		switch {
-		case f.Section == "":
-			own = append(own, f)
-		case last >= 0 && sections[last][0].Section == f.Section:
-			sections[last] = append(sections[last], f)
-		default:
-			sections = append(sections, []flag{f})
-		}
-	}
-	return own, sections
-}
-
-func table(p *prose, flags []flag) string {
-	var b strings.Builder
-	b.WriteString("| flag | default | description |\n| --- | --- | --- |\n")
-	for _, f := range flags {
+	for _, f := range h.flags {
 		name, value := "--"+f.Name, ""
 		if f.Shorthand != "" {
 			name = "-" + f.Shorthand + ", " + name
@@ -110,17 +121,13 @@ func table(p *prose, flags []flag) string {
 		if f.Value != "" {
 			name += " " + f.Value
 		}
-		// Leave the default column empty if the help text already states the default.
 		if f.Default != "" && !strings.Contains(f.Help, "(default") {
-			value = "`" + f.Default + "`"
+			value = " (default `" + f.Default + "`)"
 		}
-		fmt.Fprintf(&b, "| `%s` | %s | %s |\n", name, value, cell(p.marked(f.Help)))
+		fmt.Fprintf(&b, "- `%s`: %s%s\n", name, p.marked(f.Help), value)
 	}
 	return b.String()
 }
-
-// cell escapes text for a Markdown table cell.
-func cell(text string) string { return strings.ReplaceAll(text, "|", `\|`) }
 
 // dedent removes the two-space indent from each line of an example.
 func dedent(text string) string {
@@ -144,7 +151,7 @@ func newProse(paths []string) *prose {
 		`-o json`, `ulimit -n`,
 		`<[a-z_-]+>(?:/[a-z]+(?:\.[a-z]+)*)?`, // a path such as <data-dir>/admin.token
 		`\b[a-z]+(?:_[a-z]+)+\b`,
-		`\b[A-Z]+(?:_[A-Z]+)+\b`,
+		`\$?\b[A-Z]+(?:_[A-Z]+)+\b`,
 		`\b[a-z/-]+\.(?:keys?|token|unfinished|md)\b`,
 		`/(?:livez|readyz|metrics)\b`,
 	)...), "|"))}
@@ -162,7 +169,7 @@ func (p *prose) paragraphs(text string) string {
 	var out []string
 	// make a list after a colon its own paragraph
 	text = strings.ReplaceAll(text, ":\n  ", ":\n\n  ")
-	for _, one := range strings.Split(strings.TrimSpace(text), "\n\n") {
+	for _, one := range strings.Split(text, "\n\n") {
 		if strings.HasPrefix(one, "  ") {
 			out = append(out, "```text\n"+dedent(one)+"\n```\n")
 		} else {
