@@ -1,6 +1,7 @@
 package docs
 
 import (
+	"bytes"
 	"io/fs"
 	"os"
 	"path/filepath"
@@ -61,6 +62,39 @@ func TestDocsLinks(t *testing.T) {
 			} else if m[2] != "" && !anchors(prose(t, to))[m[2]] {
 				t.Errorf("%s links to #%s of %s, which has no such heading", p.Path, m[2], to)
 			}
+		}
+	}
+}
+
+// TestDocsPaths checks that the pages which code, alerts and deployment files name exist.
+func TestDocsPaths(t *testing.T) {
+	path := regexp.MustCompile(`\bdocs/[\w/-]+\.md\b`)
+	named := map[string]string{"docs/operate/full-disk.md": "the help of release d3e51e44"}
+	for _, dir := range []string{"bench", "cmd", "docs/deploy", "durable", "grid", "js", "lua", "netio", "shard"} {
+		err := fs.WalkDir(os.DirFS(root), dir, func(name string, d fs.DirEntry, err error) error {
+			switch {
+			case err != nil:
+				return err
+			case d.Name() == "node_modules" || d.Name() == "testdata":
+				return fs.SkipDir
+			case !d.Type().IsRegular() || strings.HasSuffix(name, "_test.go"):
+				return nil
+			}
+			text, err := os.ReadFile(filepath.Join(root, name))
+			if bytes.Contains(text, []byte("docs/")) {
+				for _, to := range path.FindAllString(string(text), -1) {
+					named[to] = name
+				}
+			}
+			return err
+		})
+		if err != nil {
+			t.Fatal(err)
+		}
+	}
+	for to, from := range named {
+		if _, err := os.Stat(filepath.Join(root, to)); err != nil {
+			t.Errorf("%s names %s, which is not there", from, to)
 		}
 	}
 }
