@@ -11,7 +11,7 @@ import (
 )
 
 // nk.account_get_id(userId: string): Account - Returns an account, or throws if it does not exist.
-// Differs: no `verify_time`; the system user has no account
+// Differs: only imported accounts have a `verify_time`; the system user has no account
 func accountGet(c Call) {
 	user := c.id(1, "user ID")
 	c.returnAccount("failed to get account for user_id "+user.String(), user)
@@ -31,7 +31,7 @@ func (c Call) returnAccount(failure string, user grid.ID) {
 
 // nk.accounts_get_id(userIds?: string[], deviceIds?: string[]): Account[] - Returns the accounts
 // that exist.
-// Differs: no `verify_time`; the system user has no account
+// Differs: only imported accounts have a `verify_time`; the system user has no account
 func accountsGet(c Call) {
 	const failure = "failed to get accounts"
 	ctx, users := c.CallContext(), c.ids(1, "user ID")

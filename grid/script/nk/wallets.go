@@ -115,7 +115,7 @@ func (c Call) balances(failure string, changes []wallet.Change, r backend.BatchR
 // ledgerList returns a wallet's changes, newest first. After the last page Lua's cursor is "".
 // nk.wallet_ledger_list(userId: string, limit?: number, cursor?: string): WalletLedgerList - Lists
 // a wallet's changes, newest first.
-// Differs: entry IDs are not UUIDs
+// Differs: entry IDs are not UUIDs, unless imported from Nakama
 func ledgerList(c Call) {
 	r := wallet.LedgerRequest{User: c.id(1, "user_id"), Cursor: c.cursor(3),
 		Limit: c.intBetween(2, 100, 0, wallet.PageEntriesMax, "expects limit to be 0-100")}
