@@ -32,7 +32,7 @@ func (w *writer) checkDirective(d *decl) {
 			if !token.IsIdentifier(strings.TrimPrefix(value, ".")) {
 				w.failAt(d.directivePos, "%s needs a function name, as in %[1]s=F", key)
 			}
-		case "required", "order":
+		case "required", "order", "kind":
 			if value == "" {
 				w.failAt(d.directivePos, "%s needs a value", key)
 			}

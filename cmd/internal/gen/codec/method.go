@@ -28,3 +28,10 @@ func (w *writer) codecMethod(d *decl) {
 	}
 	w.line("}\n}")
 }
+
+func (w *writer) kindMethod(d *decl) {
+	if kind, ok := d.directive["kind"]; ok {
+		w.begin("Kind", "returns "+kind+".")
+		w.line("func (*%s) Kind() grid.Kind { return %s }", d.name, kind)
+	}
+}

@@ -43,6 +43,7 @@ func (l *loader) emit(p *pkg) []byte {
 		if name, ok := d.directive["decode"]; ok {
 			w.decodeFunc(d, name)
 		}
+		w.kindMethod(d)
 		w.codecMethod(d)
 	}
 	text, err := format.Source(fmt.Appendf(nil,
