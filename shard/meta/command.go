@@ -1,6 +1,8 @@
 package meta
 
 import (
+	"cmp"
+
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/pack"
@@ -42,8 +44,8 @@ type Command interface {
 	// Append appends the body, one msgpack array.
 	Append(b []byte) []byte
 
-	// decode reads the body. Any error is recorded in the cursor.
-	decode(in *pack.Cursor)
+	// decode reads the body.
+	decode(in *pack.Cursor) error
 	// check validates the fields without reference to a topology.
 	check() error
 	// apply executes the command on t at the given time (µs). It returns the number of the affected
@@ -54,68 +56,90 @@ type Command interface {
 
 // Bootstrap bootstraps a cluster. The founder becomes node 1 and holds the only replica of every
 // shard. It fails if a different cluster already exists.
+//
+//codec:generate kind=KindBootstrap append=.Append decode=.decode
 type Bootstrap struct {
-	Cluster            grid.ID
+	Cluster            grid.ID `codec:"id"`
 	Incarnation, Nonce uint64
 	Founder            Profile
 	Level              uint64
-	Replicas           int
-	Table              *shard.Table
+	Replicas           int          `codec:"size"`
+	Table              *shard.Table `codec:"table"`
 	Tokens             [][]byte
 	Server             []byte
 	// Gone marks the original cluster's other nodes as dead after a restore from a backup.
-	Gone grid.Fences
+	Gone grid.Fences `codec:"omitempty,gone"`
 }
 
 // Join assigns a number to a new node and returns the number in Reply.Number. It is idempotent. If
 // a stopped node has the same peer address, the new node is taken to be that machine after losing
 // its data. The stopped node is then declared dead, so that its replicas move.
+//
+//codec:generate kind=KindJoin append=.Append decode=.decode
 type Join struct{ Profile }
 
 // Start registers a new incarnation of a node and marks it live.
+//
+//codec:generate kind=KindStart append=.Append decode=.decode
 type Start struct {
-	Number             uint32
+	Number             uint32 `codec:"number"`
 	Incarnation, Nonce uint64
 	Profile            Profile
 }
 
 // DeclareDead marks a node as dead, unless it has restarted with a new incarnation.
+//
+//codec:generate kind=KindDead append=.Append decode=.decode
 type DeclareDead struct {
-	Number      uint32
+	Number      uint32 `codec:"number"`
 	Incarnation uint64
 }
 
 // Leave records that a node has shut down gracefully and ended its sessions.
+//
+//codec:generate kind=KindLeave append=.Append decode=.decode
 type Leave struct {
-	Number      uint32
+	Number      uint32 `codec:"number"`
 	Incarnation uint64
 }
 
 // Forget removes a dead or stopped node that holds no replica. If that node joins again, it gets a
 // new number.
-type Forget struct{ Number uint32 }
+//
+//codec:generate kind=KindForget append=.Append decode=.decode
+type Forget struct {
+	Number uint32 `codec:"number"`
+}
 
 // Place assigns a shard's replicas to nodes. Version is the topology version that the decision was
 // based on. The command fails if the shard's placement has changed since.
+//
+//codec:generate kind=KindPlace append=.Append decode=.decode
 type Place struct {
-	Shard    int
-	Replicas []uint32 // sorted by number
+	Shard    int      `codec:"size"`
+	Replicas []uint32 `codec:"number"` // sorted by number
 	Version  uint64
 }
 
 // Report records a group's Raft configuration as seen by its leader. Shard may be MetaGroup.
 // Outdated reports are ignored.
+//
+//codec:generate kind=KindReport append=.Append decode=.decode
 type Report struct {
-	Shard         int
+	Shard         int `codec:"size"`
 	Configuration Configuration
 }
 
 // SetLevel raises the cluster's feature level. Every node that is not dead must support the new
 // level.
+//
+//codec:generate kind=KindSetLevel append=.Append decode=.decode
 type SetLevel struct{ Level uint64 }
 
 // SetKeys replaces the cluster's session token keys and server key. It fails if they have changed
 // since the topology version given by Version.
+//
+//codec:generate kind=KindSetKeys append=.Append decode=.decode
 type SetKeys struct {
 	Tokens  [][]byte
 	Server  []byte
@@ -124,19 +148,23 @@ type SetKeys struct {
 
 // SetReplicas sets the number of replicas per shard. It fails if that number has changed since the
 // topology version given by Version.
+//
+//codec:generate kind=KindSetReplicas append=.Append decode=.decode
 type SetReplicas struct {
-	Replicas int
+	Replicas int `codec:"size"`
 	Version  uint64
 }
 
 // Reshard adds shards and starts slot migrations. It fails if migrations are pending or the slot
 // table is no longer at Version.
+//
+//codec:generate kind=KindReshard append=.Append decode=.decode required=4
 type Reshard struct {
 	// Founders lists the nodes that hold each new shard's initial replicas, sorted by node number.
-	Founders [][]uint32
-	Moves    []shard.Destination // sorted by slot
+	Founders [][]uint32          `codec:"number"`
+	Moves    []shard.Destination `codec:"destinations"` // sorted by slot
 	// Leaving lists the shards to retire once they own no slots.
-	Leaving []int // sorted by number
+	Leaving []int `codec:"size"` // sorted by number
 	Version uint64
 	// Order is a random request ID. It makes retries idempotent and distinguishes identical
 	// requests from two operators. It is 0 if the command is never retried.
@@ -145,17 +173,25 @@ type Reshard struct {
 
 // Restart makes slot migrations start over. Each gets a new attempt number (epoch), so that shards
 // ignore commands from the earlier attempt.
+//
+//codec:generate kind=KindRestart
 type Restart struct{ Moves []shard.Move }
 
 // Switch completes migrations by assigning the slots to their target shards. It skips moves that
 // have finished or restarted.
+//
+//codec:generate kind=KindSwitch
 type Switch struct{ Moves []shard.Move }
 
 // Cancel cancels all pending migrations and shard retirements.
+//
+//codec:generate kind=KindCancel append=.Append decode=.decode
 type Cancel struct{}
 
 // SetPace pauses, resumes or rate-limits migrations. Nil fields are unchanged, so operators can set
 // them independently.
+//
+//codec:generate kind=KindSetPace append=.Append decode=.decode
 type SetPace struct {
 	Paused *bool
 	Rate   *uint64 // maximum bytes per second per node; 0 selects the default
@@ -163,34 +199,30 @@ type SetPace struct {
 
 // Retire removes a shard that is marked as Leaving and owns no slots. The shard's number is never
 // reused.
-type Retire struct{ Shard int }
+//
+//codec:generate kind=KindRetire append=.Append decode=.decode
+type Retire struct {
+	Shard int `codec:"size"`
+}
 
 // Drain moves all replicas off a node and keeps new ones away. Undo reverses that.
+//
+//codec:generate kind=KindDrain append=.Append decode=.decode
 type Drain struct {
-	Number uint32
+	Number uint32 `codec:"number"`
 	Undo   bool
 }
 
 // Reply is the result of a topology command that the meta group accepted.
+//
+//codec:generate append=.Append decode=.decode
 type Reply struct {
 	Version uint64 // topology version after the command
-	Number  uint32 // the affected node, or 0
-}
-
-// Append encodes the reply as [topology version, node number].
-func (r *Reply) Append(b []byte) []byte {
-	b = pack.AppendArray(b, 2)
-	b = pack.AppendUint(b, r.Version)
-	return pack.AppendUint(b, uint64(r.Number))
+	Number  uint32 `codec:"number"` // the affected node, or 0
 }
 
 // Decode reads what Append wrote.
-func (r *Reply) Decode(b []byte) error {
-	in := pack.NewCursor(b)
-	more := in.Fields(2)
-	r.Version, r.Number = in.Uint(), number(&in)
-	return in.End(more)
-}
+func (r *Reply) Decode(b []byte) error { return r.decode(new(pack.NewCursor(b))) }
 
 // Decode decodes and validates an untrusted command body. fault.Of converts its errors.
 func Decode(kind grid.Kind, body []byte) (Command, error) {
@@ -200,8 +232,7 @@ func Decode(kind grid.Kind, body []byte) (Command, error) {
 			"the meta group has no command of kind %#04x; run a newer version", uint16(kind))
 	}
 	in := pack.NewCursor(body)
-	c.decode(&in)
-	if err := in.Done(); err != nil {
+	if err := cmp.Or(c.decode(&in), in.Done()); err != nil {
 		return nil, err
 	}
 	if err := c.check(); err != nil {
@@ -212,45 +243,12 @@ func Decode(kind grid.Kind, body []byte) (Command, error) {
 
 // blank returns an empty command of the given kind, or nil if the kind is unknown.
 func blank(kind grid.Kind) Command {
-	switch kind {
-	case KindBootstrap:
-		return &Bootstrap{}
-	case KindJoin:
-		return &Join{}
-	case KindStart:
-		return &Start{}
-	case KindDead:
-		return &DeclareDead{}
-	case KindLeave:
-		return &Leave{}
-	case KindForget:
-		return &Forget{}
-	case KindPlace:
-		return &Place{}
-	case KindReport:
-		return &Report{}
-	case KindSetLevel:
-		return &SetLevel{}
-	case KindSetKeys:
-		return &SetKeys{}
-	case KindSetReplicas:
-		return &SetReplicas{}
-	case KindReshard:
-		return &Reshard{}
-	case KindRestart:
-		return &Restart{}
-	case KindSwitch:
-		return &Switch{}
-	case KindCancel:
-		return &Cancel{}
-	case KindSetPace:
-		return &SetPace{}
-	case KindLoaded:
-		return &Loaded{}
-	case KindRetire:
-		return &Retire{}
-	case KindDrain:
-		return &Drain{}
+	for _, c := range []Command{&Bootstrap{}, &Join{}, &Start{}, &DeclareDead{}, &Leave{},
+		&Forget{}, &Place{}, &Report{}, &SetLevel{}, &SetKeys{}, &SetReplicas{}, &Reshard{},
+		&Restart{}, &Switch{}, &Cancel{}, &SetPace{}, &Retire{}, &Drain{}, &Loaded{}} {
+		if c.Kind() == kind {
+			return c
+		}
 	}
 	return nil
 }

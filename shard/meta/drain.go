@@ -3,9 +3,7 @@ package meta
 import (
 	"slices"
 
-	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/fault"
-	"github.com/thronggrid/throng/grid/pack"
 )
 
 func (c *Drain) apply(t *Topology, _ int64) (uint32, bool, error) {
@@ -64,17 +62,3 @@ func (t *Topology) PlanDrain(node uint32) (moves []ReplicaMove, err error) {
 
 // open reports whether a node may get replicas.
 func (n *Node) open() bool { return n.State == Live && !n.Drains }
-
-// Kind returns KindDrain.
-func (c *Drain) Kind() grid.Kind { return KindDrain }
-
-// Append encodes the command as [node number, whether to stop draining].
-func (c *Drain) Append(b []byte) []byte {
-	return pack.AppendBool(pack.AppendUint(pack.AppendArray(b, 2), uint64(c.Number)), c.Undo)
-}
-
-func (c *Drain) decode(in *pack.Cursor) {
-	more := in.Fields(2)
-	c.Number, c.Undo = number(in), in.Bool()
-	_ = in.End(more)
-}

@@ -1,12 +1,9 @@
 package meta
 
 import (
-	"math"
 	"slices"
 
-	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/fault"
-	"github.com/thronggrid/throng/grid/pack"
 	"github.com/thronggrid/throng/shard"
 )
 
@@ -133,130 +130,4 @@ func (t *Topology) replaceTable(next *shard.Table) (uint32, bool, error) {
 	}
 	t.Table = next
 	return 0, true, nil
-}
-
-// Kind returns KindReshard.
-func (c *Reshard) Kind() grid.Kind { return KindReshard }
-
-// Append encodes the command as [Founders, Moves, Leaving, Version, Order]. Moves is flattened to
-// [slot, shard, slot, shard, …].
-func (c *Reshard) Append(b []byte) []byte {
-	b = pack.AppendArray(pack.AppendArray(b, 5), len(c.Founders))
-	for _, nodes := range c.Founders {
-		b = appendNumbers(b, nodes)
-	}
-	b = pack.AppendArray(b, 2*len(c.Moves))
-	for _, d := range c.Moves {
-		b = pack.AppendUint(pack.AppendUint(b, uint64(d.Slot)), uint64(d.To))
-	}
-	b = pack.AppendArray(b, len(c.Leaving))
-	for _, n := range c.Leaving {
-		b = pack.AppendUint(b, uint64(n))
-	}
-	return pack.AppendUint(pack.AppendUint(b, c.Version), c.Order)
-}
-
-func (c *Reshard) decode(in *pack.Cursor) {
-	more := in.Fields(4)
-	for range in.Array() {
-		c.Founders = append(c.Founders, decodeNumbers(in))
-	}
-	for range in.Array() / 2 {
-		c.Moves = append(c.Moves, shard.Destination{Slot: slotIn(in), To: small(in)})
-	}
-	for range in.Array() {
-		c.Leaving = append(c.Leaving, small(in))
-	}
-	c.Version = in.Uint()
-	if more > 0 { // older commands have no request ID
-		c.Order = in.Uint()
-		more--
-	}
-	_ = in.End(more)
-}
-
-// slotIn reads a slot number. A value that is too large is clamped instead of overflowing, so that
-// validation rejects it.
-func slotIn(in *pack.Cursor) grid.Slot { return grid.Slot(min(in.Uint(), math.MaxUint16)) }
-
-// Kind returns KindRestart.
-func (c *Restart) Kind() grid.Kind { return KindRestart }
-
-// Append encodes the command as one flat array with the Slot and Epoch of each migration.
-func (c *Restart) Append(b []byte) []byte { return appendMoves(b, c.Moves) }
-
-func (c *Restart) decode(in *pack.Cursor) { c.Moves = decodeMoves(in) }
-
-// Kind returns KindSwitch.
-func (c *Switch) Kind() grid.Kind { return KindSwitch }
-
-// Append encodes the command as one flat array with the Slot and Epoch of each migration.
-func (c *Switch) Append(b []byte) []byte { return appendMoves(b, c.Moves) }
-
-func (c *Switch) decode(in *pack.Cursor) { c.Moves = decodeMoves(in) }
-
-func appendMoves(b []byte, all []shard.Move) []byte {
-	b = pack.AppendArray(b, 2*len(all))
-	for _, m := range all {
-		b = pack.AppendUint(pack.AppendUint(b, uint64(m.Slot)), m.Epoch)
-	}
-	return b
-}
-
-func decodeMoves(in *pack.Cursor) (all []shard.Move) {
-	for range in.Array() / 2 {
-		all = append(all, shard.Move{Slot: slotIn(in), Epoch: in.Uint()})
-	}
-	return all
-}
-
-// Kind returns KindCancel.
-func (c *Cancel) Kind() grid.Kind { return KindCancel }
-
-// Append encodes the command as an empty array.
-func (c *Cancel) Append(b []byte) []byte { return pack.AppendArray(b, 0) }
-
-func (c *Cancel) decode(in *pack.Cursor) { _ = in.End(in.Array()) }
-
-// Kind returns KindSetPace.
-func (c *SetPace) Kind() grid.Kind { return KindSetPace }
-
-// Append encodes the command as [paused, bytes per second], with nil for a setting that is
-// unchanged.
-func (c *SetPace) Append(b []byte) []byte {
-	b = pack.AppendArray(b, 2)
-	if c.Paused != nil {
-		b = pack.AppendBool(b, *c.Paused)
-	} else {
-		b = pack.AppendNil(b)
-	}
-	if c.Rate != nil {
-		return pack.AppendUint(b, *c.Rate)
-	}
-	return pack.AppendNil(b)
-}
-
-func (c *SetPace) decode(in *pack.Cursor) {
-	more := in.Fields(2)
-	if !in.Nil() {
-		c.Paused = new(in.Bool())
-	}
-	if !in.Nil() {
-		c.Rate = new(in.Uint())
-	}
-	_ = in.End(more)
-}
-
-// Kind returns KindRetire.
-func (c *Retire) Kind() grid.Kind { return KindRetire }
-
-// Append encodes the command as [shard number].
-func (c *Retire) Append(b []byte) []byte {
-	return pack.AppendUint(pack.AppendArray(b, 1), uint64(c.Shard))
-}
-
-func (c *Retire) decode(in *pack.Cursor) {
-	more := in.Fields(1)
-	c.Shard = small(in)
-	_ = in.End(more)
 }

@@ -4,26 +4,13 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-
-	"github.com/thronggrid/throng/grid"
-	"github.com/thronggrid/throng/grid/pack"
 )
 
 // Loaded records that a shard has loaded all its slots from the checkpoint that is being restored.
-type Loaded struct{ Shard int }
-
-// Kind returns KindLoaded.
-func (c *Loaded) Kind() grid.Kind { return KindLoaded }
-
-// Append encodes the command as [Shard].
-func (c *Loaded) Append(b []byte) []byte {
-	return pack.AppendUint(pack.AppendArray(b, 1), uint64(c.Shard))
-}
-
-func (c *Loaded) decode(in *pack.Cursor) {
-	more := in.Fields(1)
-	c.Shard = small(in)
-	_ = in.End(more)
+//
+//codec:generate kind=KindLoaded append=.Append decode=.decode
+type Loaded struct {
+	Shard int `codec:"size"`
 }
 
 func (c *Loaded) check() error { return nil }

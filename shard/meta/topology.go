@@ -63,8 +63,10 @@ type Topology struct {
 type Identity [16]byte
 
 // Profile is how a node describes itself.
+//
+//codec:generate append=.append decode=.decode
 type Profile struct {
-	Identity Identity
+	Identity Identity `codec:"id"`
 	// Peer, Client and HTTP are the node's addresses, as host:port.
 	Peer, Client, HTTP string
 	Zone               string
@@ -73,7 +75,7 @@ type Profile struct {
 	// DeadAfter is how long the node may be silent or stopped before it is declared dead. An
 	// isolated node must close its sessions before that happens. The value is stored per node so
 	// that the node and the meta leader agree on it.
-	DeadAfter time.Duration
+	DeadAfter time.Duration `codec:"micros"`
 }
 
 // Node is one node of the cluster.
@@ -144,9 +146,11 @@ func (s *Shard) counts(node uint32) bool {
 
 // Configuration is a Raft group's membership as reported by its leader. Configurations are ordered
 // by Term, then Index. The nodes are sorted by number.
+//
+//codec:generate append=.append decode=.decode
 type Configuration struct {
 	Term, Index      uint64
-	Voters, Learners []uint32
+	Voters, Learners []uint32 `codec:"number"`
 }
 
 // Keys are the secrets that all nodes share.

@@ -2,6 +2,7 @@ package meta
 
 import (
 	"bytes"
+	"cmp"
 	"fmt"
 
 	"github.com/thronggrid/throng/grid"
@@ -128,9 +129,9 @@ func (t *Topology) decodeHead(d *pack.Decoder) (nodes, shards int, err error) {
 	more := in.Fields(9)
 	format := in.Uint()
 	t.Version = in.Uint()
-	decodeID(in, t.Cluster[:])
+	t.Cluster = readID(in)
 	t.Level, t.Replicas, t.replicasSet = in.Uint(), small(in), in.Uint()
-	t.Numbers, nodes, shards = number(in), small(in), small(in)
+	t.Numbers, nodes, shards = readNumber(in), small(in), small(in)
 	if err := in.End(more); err != nil {
 		return 0, 0, err
 	}
@@ -151,8 +152,7 @@ func (t *Topology) decodeHead(d *pack.Decoder) (nodes, shards int, err error) {
 	if err := t.checkSettings(shards > 0); err != nil {
 		return 0, 0, err
 	}
-	t.Meta.decode(d.Next())
-	if err := t.Meta.checkStored(); err != nil {
+	if err := cmp.Or(t.Meta.decode(d.Next()), t.Meta.checkStored()); err != nil {
 		return 0, 0, err
 	}
 	in = d.Next()
@@ -200,9 +200,9 @@ func (c *Configuration) checkStored() error {
 
 func decodeNode(in *pack.Cursor) (n Node, err error) {
 	more := in.Fields(6)
-	n.Number, n.Incarnation, n.Nonce = number(in), in.Uint(), in.Uint()
+	n.Number, n.Incarnation, n.Nonce = readNumber(in), in.Uint(), in.Uint()
 	n.State, n.Since = State(min(in.Uint(), 0xff)), in.Int()
-	n.Profile.decode(in)
+	_ = n.Profile.decode(in) // End returns the error
 	if more > 0 {
 		n.Drains = in.Bool()
 		more--
@@ -219,7 +219,7 @@ func decodeNode(in *pack.Cursor) (n Node, err error) {
 func decodeShard(in *pack.Cursor) (s Shard, err error) {
 	more := in.Fields(3)
 	s.Replicas, s.Placed = decodeNumbers(in), in.Uint()
-	s.Configuration.decode(in)
+	_ = s.Configuration.decode(in) // End returns the error
 	if more > 0 {
 		s.Leaving = in.Bool()
 		more--
