@@ -90,7 +90,7 @@ type clusterBackup struct {
 // askAll sends a backup step to all nodes concurrently, and fails if any node fails.
 func (b *clusterBackup) askAll(step cutStep, take func(node uint32, body []byte) error) error {
 	errs := b.collect(b.ctx, len(b.nodes), heldMax, func(i int, answered peer.Done) {
-		b.call(b.nodes[i], appendCut(b.id, step, 0), answered)
+		b.call(b.nodes[i], encode(&stepRequest{b.id, step, 0}), answered)
 	}, func(i int, body []byte) error { return take(b.nodes[i], body) })
 	for i, err := range errs {
 		if err != nil {
@@ -111,7 +111,7 @@ func (b *clusterBackup) keep(written <-chan struct{}) {
 // tell asks all nodes to perform one step of the backup, and ignores their replies.
 func (b *clusterBackup) tell(step cutStep) {
 	for _, node := range b.nodes {
-		b.call(node, appendCut(b.id, step, 0), func([]byte, error) {})
+		b.call(node, encode(&stepRequest{b.id, step, 0}), func([]byte, error) {})
 	}
 }
 
@@ -199,25 +199,22 @@ func (b *clusterBackup) readCloned(shards []backup.Shard, node uint32, body []by
 
 // pull downloads a cloned shard from a node into w and returns the shard's digest.
 func (b *clusterBackup) pull(w io.Writer, node uint32, number int) (digest uint64, err error) {
-	for last := false; !last; {
+	var p piece
+	for !p.last {
 		err := b.collect(b.ctx, 1, pieceTimeout, func(_ int, answered peer.Done) {
-			b.call(node, appendCut(b.id, cutPiece, number), answered)
+			b.call(node, encode(&stepRequest{b.id, cutPiece, number}), answered)
 		}, func(_ int, body []byte) error {
-			in := pack.NewCursor(body)
-			more := in.Fields(3)
-			data := in.Bytes()
-			last, digest = in.Bool(), in.Uint()
-			if err := in.End(more); err != nil {
+			if err := parse("a piece", body, p.decode); err != nil {
 				return err
 			}
-			_, err := w.Write(data)
+			_, err := w.Write(p.data)
 			return err
 		})[0]
 		if err != nil {
 			return 0, fmt.Errorf("fetch shard %d from node %d: %w", number, node, err)
 		}
 	}
-	return digest, context.Cause(b.ctx)
+	return p.digest, context.Cause(b.ctx)
 }
 
 // encodeNothing writes the empty state of a retired shard.

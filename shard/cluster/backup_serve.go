@@ -26,7 +26,7 @@ const (
 	// From feature level 3, each node writes its own slots to a checkpoint, using these steps
 	// instead of cutPiece. Their requests carry an extra field, cutRequest.argument.
 	cutCopies  cutStep = 7 // report which slots the node has; see offerCopies
-	cutWrite   cutStep = 8 // start writing slots to the database; see appendJob
+	cutWrite   cutStep = 8 // start writing slots to the database; see slotsJob
 	cutWritten cutStep = 9 // return the checkpoint.Part, or nothing if it is unfinished
 )
 
@@ -45,31 +45,35 @@ const (
 
 var errNoCut = fault.New(fault.Aborted, "the node is no longer part of this backup")
 
-// cutRequest is a message from a backup's coordinator.
+// stepRequest asks a node to perform one step of a backup.
+//
+//codec:generate request kind=aboutCut
+type stepRequest struct {
+	id    uint64 // backup ID
+	step  cutStep
+	shard int `codec:"size"` // used only by cutPiece
+}
+
+// cutRequest is a stepRequest that may have an argument.
+//
+//codec:generate request read=.read required=3
 type cutRequest struct {
-	id       uint64 // backup ID
-	step     cutStep
-	shard    int
-	answer   func([]byte)
-	argument []byte
+	stepRequest `codec:"inline"`
+	argument    []byte
+	answer      func([]byte) `codec:"-"`
 }
 
-// appendCut encodes a request to perform one step of the backup with the given ID. Only the
-// cutPiece step uses the shard number.
-func appendCut(id uint64, step cutStep, shard int) []byte {
-	b := pack.AppendUint(appendSubject(nil, aboutCut, 3), id)
-	return pack.AppendUint(pack.AppendUint(b, uint64(step)), uint64(shard))
+// piece is the reply to cutPiece: the next chunk of a shard's snapshot.
+//
+//codec:generate append=.append decode=.decode
+type piece struct {
+	data   []byte `codec:"view"`
+	last   bool
+	digest uint64 // of the shard; set in the last piece
 }
 
-func (n *Node) takeCut(in *pack.Cursor, answer func([]byte)) {
-	r := cutRequest{in.Uint(), cutStep(in.Uint()), int(readNumber(in)), answer, nil}
-	if r.step >= cutCopies {
-		r.argument = slices.Clone(in.Bytes())
-	}
-	if err := in.Err(); err != nil {
-		answer(refused(fault.Of(err)))
-		return
-	}
+func (n *Node) takeCut(r cutRequest, answer func([]byte)) {
+	r.answer = answer
 	select {
 	case n.cuts <- r:
 	default: // never full in normal use: a coordinator sends at most two requests at once
@@ -200,7 +204,7 @@ func (x *cutShards) answer(r *cutRequest) (body []byte, err error) {
 	return nil, nil
 }
 
-// piece returns the next chunk of a shard's snapshot, encoded as [data, is last chunk, digest].
+// piece returns the next encoded piece of a shard's snapshot.
 func (x *cutShards) piece(number int) ([]byte, error) {
 	if x.from == nil || x.number != number {
 		x.stop()
@@ -212,15 +216,14 @@ func (x *cutShards) piece(number int) ([]byte, error) {
 	}
 	data := make([]byte, pieceBytes)
 	size, err := io.ReadFull(x.from, data)
-	last, digest := err == io.EOF || err == io.ErrUnexpectedEOF, uint64(0)
-	if last {
-		digest = <-x.ended
+	p := piece{data: data[:size], last: err == io.EOF || err == io.ErrUnexpectedEOF}
+	if p.last {
+		p.digest = <-x.ended
 		x.from = nil
 	} else if err != nil {
 		return nil, err
 	}
-	b := pack.AppendBytes(pack.AppendArray(nil, 3), data[:size])
-	return pack.AppendUint(pack.AppendBool(b, last), digest), nil
+	return p.append(nil), nil
 }
 
 // begin starts encoding a shard. The clone is released when encoding ends.

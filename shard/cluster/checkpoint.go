@@ -36,9 +36,8 @@ func (b *clusterBackup) askEach(
 	take func(node uint32, body []byte) error,
 ) error {
 	errs := b.collect(b.ctx, len(nodes), pieceTimeout, func(i int, answered peer.Done) {
-		m := pack.AppendUint(appendSubject(nil, aboutCut, 4), b.id)
-		m = pack.AppendUint(pack.AppendUint(m, uint64(step)), 0)
-		b.call(nodes[i], pack.AppendBytes(m, arguments[nodes[i]]), answered)
+		r := cutRequest{stepRequest: stepRequest{b.id, step, 0}, argument: arguments[nodes[i]]}
+		b.call(nodes[i], encode(&r), answered)
 	}, func(i int, body []byte) error { return take(nodes[i], body) })
 	for i, err := range errs {
 		if err != nil {
@@ -80,7 +79,7 @@ func (b *clusterBackup) writeSlots(j checkpoint.Job) (*checkpoint.Part, error) {
 	}
 	jobs, all := map[uint32][]byte{}, new(checkpoint.Part)
 	for node, slots := range assigned {
-		jobs[node] = appendJob(nil, j, slots)
+		jobs[node] = (&slotsJob{j, slots}).append(nil)
 	}
 	err = b.askEach(slices.Sorted(maps.Keys(jobs)), cutWrite, jobs, nothing)
 	for err == nil && len(jobs) > 0 {
@@ -99,27 +98,18 @@ func (b *clusterBackup) writeSlots(j checkpoint.Job) (*checkpoint.Part, error) {
 	return all, err
 }
 
-// appendJob encodes the argument of cutWrite: [run, rate, [slot, …]].
-func appendJob(b []byte, j checkpoint.Job, slots []grid.Slot) []byte {
-	b = pack.AppendInt(pack.AppendBytes(pack.AppendArray(b, 3), j.Run[:]), j.Rate)
-	b = pack.AppendArray(b, len(slots))
-	for _, at := range slots {
-		b = pack.AppendUint(b, uint64(at))
-	}
-	return b
+// slotsJob is the argument of cutWrite.
+//
+//codec:generate append=.append decode=.decode
+type slotsJob struct {
+	checkpoint.Job `codec:"inline"`
+	slots          []grid.Slot
 }
 
-func decodeJob(b []byte) (j checkpoint.Job, slots []grid.Slot, err error) {
-	in := pack.NewCursor(b)
-	more := in.Fields(3)
-	j.Run, err = readID(&in)
-	j.Rate = max(in.Int(), 1)
-	for range in.Array() {
-		at := in.Uint()
-		if at >= grid.Slots {
-			return j, nil, fmt.Errorf("decode a checkpoint job: invalid slot %d", at)
-		}
-		slots = append(slots, grid.Slot(at))
+func (j *slotsJob) validate() error {
+	j.Rate = max(j.Rate, 1)
+	if len(j.slots) > 0 && slices.Max(j.slots) >= grid.Slots {
+		return fmt.Errorf("invalid slot %d", slices.Max(j.slots))
 	}
-	return j, slots, cmp.Or(err, in.End(more))
+	return nil
 }

@@ -43,8 +43,8 @@ func (x *cutShards) offerCopies() []byte {
 // startWriting starts a goroutine that writes this node's assigned slots to the checkpoint.
 // Cancelling x.ctx stops it.
 func (x *cutShards) startWriting(argument []byte) error {
-	j, assigned, err := decodeJob(argument)
-	switch {
+	var j slotsJob
+	switch err := parse("a checkpoint job", argument, j.decode); {
 	case err != nil:
 		return err
 	case x.copies == nil:
@@ -53,14 +53,14 @@ func (x *cutShards) startWriting(argument []byte) error {
 		return fault.New(fault.FailedPrecondition, "the node has no database: set database_url")
 	}
 	slots, written := map[grid.Slot]checkpoint.State{}, make(chan partResult, 1)
-	for _, at := range assigned {
+	for _, at := range j.slots {
 		if slots[at] = nil; x.copies.Rank(at) > 0 {
 			slots[at] = x.copies.Take(at)
 		}
 	}
 	x.copies, x.written = nil, written
 	x.running.Go(func() {
-		part, err := x.options.Checkpoints.Write(x.ctx, j, x.Number(), slots)
+		part, err := x.options.Checkpoints.Write(x.ctx, j.Job, x.Number(), slots)
 		written <- partResult{part, err}
 	})
 	return nil

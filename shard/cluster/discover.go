@@ -88,8 +88,9 @@ func (n *Node) checkRemoved() error {
 		asked = append(asked, others[int(n.turn.Add(1))%len(others)])
 	}
 	start := n.start()
-	errs := n.askEach(context.Background(), asked, appendProposal(nil, start.Kind(),
-		start.Append(nil)), discoverTimeout, func(peer.Node, []byte) error { return nil })
+	message := encode(&proposeRequest{start.Kind(), start.Append(nil)})
+	errs := n.askEach(context.Background(), asked, message, discoverTimeout,
+		func(peer.Node, []byte) error { return nil })
 	for _, err := range errs {
 		if fault.CodeOf(err) == fault.NotFound {
 			return ErrRemoved

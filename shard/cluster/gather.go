@@ -2,10 +2,8 @@ package cluster
 
 import (
 	"context"
-	"slices"
 
 	"github.com/thronggrid/throng/grid/fault"
-	"github.com/thronggrid/throng/grid/pack"
 	"github.com/thronggrid/throng/shard/meta"
 	"github.com/thronggrid/throng/shard/peer"
 )
@@ -26,9 +24,9 @@ func (n *Node) Gather(ctx context.Context, topic string, request []byte) []Repor
 			reports = append(reports, Report{Node: node.Number})
 		}
 	}
-	body := pack.AppendBytes(pack.AppendString(appendSubject(nil, aboutReport, 2), topic), request)
+	r := &reportRequest{topic, request}
 	errs := n.collect(ctx, len(reports), surveyTimeout,
-		func(i int, answered peer.Done) { n.call(reports[i].Node, slices.Clone(body), answered) },
+		func(i int, answered peer.Done) { n.call(reports[i].Node, encode(r), answered) },
 		func(i int, reply []byte) error {
 			reports[i].Body = reply
 			return nil
@@ -39,14 +37,19 @@ func (n *Node) Gather(ctx context.Context, topic string, request []byte) []Repor
 	return reports
 }
 
-func (n *Node) takeReport(in *pack.Cursor, answer func([]byte)) {
-	topic, request := string(in.String()), slices.Clone(in.Bytes())
-	if in.Err() != nil || n.options.Report == nil {
-		answer(refused(fault.New(fault.InvalidArgument, "this node has no report %.64q", topic)))
+//codec:generate request read=.read kind=aboutReport
+type reportRequest struct {
+	topic   string
+	request []byte
+}
+
+func (n *Node) takeReport(r reportRequest, answer func([]byte)) {
+	if n.options.Report == nil {
+		answer(refused(fault.New(fault.InvalidArgument, "this node has no report %.64q", r.topic)))
 		return
 	}
 	go func() { // a large report must not delay the heartbeats on the same connection
-		if body, err := n.options.Report(topic, request); err != nil {
+		if body, err := n.options.Report(r.topic, r.request); err != nil {
 			answer(refused(err))
 		} else {
 			answer(done(body))

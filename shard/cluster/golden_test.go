@@ -102,8 +102,8 @@ func TestRecordedRequests(t *testing.T) {
 	n.recovery = somePlan()
 	b := clusterBackup{Node: n, ctx: ctx, id: 1 << 63, nodes: []uint32{1}}
 	for name, send := range map[string]func(){
-		"join":         func() { peers.last = appendJoin(nil, []byte("c"), 0, Shape{300, 3}) },
-		"transfer":     func() { peers.last = (&transfer{group: 1024, term: 1 << 40, to: 3}).append(nil) },
+		"join":         func() { peers.last = encode(&joinRequest{[]byte("c"), 0, Shape{300, 3}}) },
+		"transfer":     func() { peers.last = encode(&transfer{group: 1024, term: 1 << 40, to: 3}) },
 		"propose":      func() { n.propose(&meta.Forget{Number: 300}, func([]byte, error) {}) },
 		"status":       func() { _, _ = n.Survey(ctx, true) },
 		"status/quick": func() { _, _ = n.QuickSurvey(ctx) },
@@ -239,11 +239,12 @@ func TestRecordedReplies(t *testing.T) {
 	nodes := []peer.Node{{Number: 1, Address: "a:1"}, {Number: 300, Address: "b:2"}}
 	plan, replicas := somePlan(), twoOfFive()[0]
 	replicas.generation = plan.generation
+	job := slotsJob{checkpoint.Job{Run: grid.ID{1, 15: 2}, Rate: 1 << 20}, []grid.Slot{3, 4095}}
 	for name, got := range map[string][]byte{
 		"heartbeat": someBeat().append(nil),
 		"plan":      plan.append(nil),
 		"inventory": replicas.append(nil),
-		"job":       appendJob(nil, checkpoint.Job{Run: grid.ID{1, 15: 2}, Rate: 1 << 20}, []grid.Slot{3, 4095}),
+		"job":       job.append(nil),
 		"joined": (&joinReply{cluster: grid.ID{1, 15: 2}, number: 3, peers: nodes, generation: 1 << 20,
 			setBackAt: 1 << 50}).append(nil),
 		"membership": (&membership{identity: meta.Identity{1, 15: 2}, cluster: grid.ID{3, 15: 4}, number: 5,
@@ -268,5 +269,20 @@ func TestRecordedReplies(t *testing.T) {
 	b := clusterBackup{Node: n, ctx: t.Context()}
 	if digest, err := b.pull(&state, 1, 0); err != nil || digest != 1<<63 || state.String() != "state" {
 		t.Errorf("the piece is read as %q, %x, %v", &state, digest, err)
+	}
+}
+
+// A node must not start from a record that it cannot understand.
+func TestInvalidRecords(t *testing.T) {
+	for want, c := range map[string]struct {
+		key   string
+		value []byte
+	}{
+		"format 2, this": {keyMembership, (&membership{format: 2}).append(nil)},
+		"no group 1025":  {keyRecovery, (&recovery{groups: []recoveredGroup{{group: 1025}}}).append(nil)},
+	} {
+		if _, err := DescribeSetting(c.key, c.value); err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("got %v, want %q", err, want)
+		}
 	}
 }

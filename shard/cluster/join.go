@@ -10,7 +10,6 @@ import (
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/core/clock"
 	"github.com/thronggrid/throng/grid/fault"
-	"github.com/thronggrid/throng/grid/pack"
 	"github.com/thronggrid/throng/shard/internal/chans"
 	"github.com/thronggrid/throng/shard/meta"
 	"github.com/thronggrid/throng/shard/peer"
@@ -24,44 +23,17 @@ const (
 )
 
 // joinReply is the reply to a node that asks to join the cluster.
+//
+//codec:generate append=.append decode=.decode required=4
 type joinReply struct {
 	cluster grid.ID
 	number  uint32
-	peers   []peer.Node
+	peers   []peer.Node `codec:"peers"`
 	// generation identifies the cluster's latest forced recovery.
 	generation uint32
 	// setBackAt is when the cluster was last rolled back to an earlier state, in µs. It is 0 if
 	// that never happened or the reply is from an older version.
 	setBackAt int64
-}
-
-const joinReplyFields = 4 // not counting the optional setBackAt
-
-func (w *joinReply) append(b []byte) []byte {
-	b = pack.AppendBytes(pack.AppendArray(b, joinReplyFields+1), w.cluster[:])
-	b = pack.AppendUint(b, uint64(w.number))
-	b = appendPeers(b, w.peers)
-	return pack.AppendInt(pack.AppendUint(b, uint64(w.generation)), w.setBackAt)
-}
-
-func (w *joinReply) decode(b []byte) error {
-	in := pack.NewCursor(b)
-	more := in.Fields(joinReplyFields)
-	var err error
-	if w.cluster, err = readID(&in); err != nil {
-		return fmt.Errorf("decode the join reply: %w", err)
-	}
-	w.number = readNumber(&in)
-	w.peers = readPeers(&in)
-	w.generation = readNumber(&in)
-	if more > 0 {
-		w.setBackAt = in.Int()
-		more--
-	}
-	if err := in.End(more); err != nil {
-		return fmt.Errorf("decode the join reply: %w", err)
-	}
-	return nil
 }
 
 // joinReply builds the reply to a joining node from the result of the meta.Join command.
@@ -88,7 +60,7 @@ func (n *Node) joinReply(answer []byte) []byte {
 // permanently rejected.
 func (n *Node) join(ctx context.Context) error {
 	r := meta.Join{Profile: n.profile()}
-	command := appendJoin(nil, r.Append(nil), 0, n.options.Expected)
+	command := encode(&joinRequest{command: r.Append(nil), expected: n.options.Expected})
 	for {
 		refusals, reasons := 0, []string{}
 		for _, address := range n.options.Join {
@@ -141,7 +113,7 @@ func (n *Node) askToJoin(ctx context.Context, address string, command []byte) (*
 					err = errNoLeader
 				}
 				if err == nil {
-					err = w.decode(body)
+					err = parse("the join reply", body, w.decode)
 				}
 			}
 			chans.TrySend(answered, result{&w, err})

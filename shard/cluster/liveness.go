@@ -198,7 +198,7 @@ func (n *Node) replicas() (out []Replica) {
 func (n *Node) takeHeartbeat(in *pack.Cursor, answer func([]byte)) {
 	var s heartbeat
 	if err := s.decode(in); err != nil {
-		answer(refused(fault.New(fault.InvalidArgument, "%v", err)))
+		answer(refused(fault.New(fault.InvalidArgument, "decode a heartbeat: %v", err)))
 		return
 	}
 	if !n.Leads() {

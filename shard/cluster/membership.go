@@ -1,7 +1,6 @@
 package cluster
 
 import (
-	"errors"
 	"fmt"
 
 	"github.com/thronggrid/throng/grid"
@@ -16,7 +15,6 @@ const keyMembership = "cluster"
 
 const (
 	membershipFormat = 1
-	membershipFields = 7
 	// addressBytesMax bounds the address of a node.
 	addressBytesMax = 256
 	// nodesMax is the maximum number of peers in a node's stored cluster membership.
@@ -24,24 +22,30 @@ const (
 )
 
 // membership is the node's identity and peer list, stored atomically in the data directory.
+//
+//codec:generate append=.append decode=.decode
 type membership struct {
-	identity meta.Identity // random, chosen when the directory is created
+	format   uint64        `codec:"format,default=membershipFormat"`
+	identity meta.Identity `codec:"identity"` // random, chosen when the directory is created
 	cluster  grid.ID       // zero until the node has joined
 	number   uint32        // 0 until the node has joined
 	alone    bool          // true for a single node, whose peer port stays closed
-	peers    []peer.Node
+	peers    []peer.Node   `codec:"peers"`
 	// generation identifies the last forced recovery that this node completed.
 	generation uint32
 }
 
-func (s *membership) append(b []byte) []byte {
-	b = pack.AppendUint(pack.AppendArray(b, membershipFields), membershipFormat)
-	b = pack.AppendBytes(b, s.identity[:])
-	b = pack.AppendBytes(b, s.cluster[:])
-	b = pack.AppendUint(b, uint64(s.number))
-	b = pack.AppendBool(b, s.alone)
-	b = appendPeers(b, s.peers)
-	return pack.AppendUint(b, uint64(s.generation))
+func readFormat(in *pack.Cursor) (format uint64, err error) {
+	if format = in.Uint(); in.Err() == nil && format != membershipFormat {
+		err = fmt.Errorf("format %d, this program reads %d; run a newer one",
+			format, membershipFormat)
+	}
+	return format, err
+}
+
+func readIdentity(in *pack.Cursor) (meta.Identity, error) {
+	id, err := grid.ReadID(in)
+	return meta.Identity(id), err
 }
 
 func appendPeers(b []byte, peers []peer.Node) []byte {
@@ -51,31 +55,6 @@ func appendPeers(b []byte, peers []peer.Node) []byte {
 		b = pack.AppendString(b, p.Address)
 	}
 	return b
-}
-
-func (s *membership) decode(b []byte) error {
-	in := pack.NewCursor(b)
-	more := in.Fields(membershipFields)
-	if format := in.Uint(); in.Err() == nil && format != membershipFormat {
-		return fmt.Errorf("decode the cluster membership: format %d, this program reads %d; "+
-			"run a newer one", format, membershipFormat)
-	}
-	id, err := readID(&in)
-	if err != nil {
-		return err
-	}
-	s.identity = meta.Identity(id)
-	if s.cluster, err = readID(&in); err != nil {
-		return err
-	}
-	s.number = readNumber(&in)
-	s.alone = in.Bool()
-	s.peers = readPeers(&in)
-	s.generation = readNumber(&in)
-	if err := in.End(more); err != nil {
-		return fmt.Errorf("decode the cluster membership: %w", err)
-	}
-	return nil
 }
 
 func readPeers(in *pack.Cursor) (peers []peer.Node) {
@@ -92,18 +71,6 @@ func readPeers(in *pack.Cursor) (peers []peer.Node) {
 	return peers
 }
 
-func readID(in *pack.Cursor) (id grid.ID, err error) {
-	b := in.Bytes()
-	if in.Err() != nil {
-		return id, in.Err()
-	}
-	if len(b) != len(id) {
-		return id, errors.New("an ID must have 16 bytes")
-	}
-	copy(id[:], b)
-	return id, nil
-}
-
 // loadMembership reads the stored membership. For a new data directory it generates a random
 // identity.
 func (n *Node) loadMembership() error {
@@ -112,7 +79,7 @@ func (n *Node) loadMembership() error {
 		return fmt.Errorf("read the cluster membership: %w", err)
 	}
 	if b != nil {
-		return n.self.decode(b)
+		return parse("the cluster membership", b, n.self.decode)
 	}
 	n.options.Random(n.self.identity[:])
 	return nil
@@ -132,7 +99,7 @@ func DescribeSetting(key string, value []byte) (string, error) {
 	case keyMembership:
 	case keyRecovery:
 		var r recovery
-		err := r.decode(value)
+		err := parse("a recovery", value, r.decode)
 		return fmt.Sprintf("forced recovery %d, with %d survivors",
 			r.generation>>randomBits, len(r.survivors)), err
 	case keyRejected:
@@ -141,7 +108,7 @@ func DescribeSetting(key string, value []byte) (string, error) {
 		return "", nil
 	}
 	var s membership
-	if err := s.decode(value); err != nil {
+	if err := parse("the cluster membership", value, s.decode); err != nil {
 		return "", err
 	}
 	switch {

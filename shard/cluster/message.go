@@ -10,24 +10,38 @@ import (
 	"github.com/thronggrid/throng/shard/peer"
 )
 
-// subject is the type of a message on the Members channel. A message is a msgpack array that starts
-// with its subject. The comments below list the elements of each array.
-type subject uint64
-
+// The subjects of the requests on the Members channel. A request is a msgpack array: its subject,
+// followed by its fields.
 const (
-	aboutJoin      subject = 1  // a new node requests a node number; see appendJoin
-	aboutPropose   subject = 2  // a command for the meta group: [2, kind, command]
-	aboutHeartbeat subject = 3  // a heartbeat: [3, heartbeat]
-	aboutLastSeen  subject = 4  // request the age of each node's last heartbeat: [4]
-	aboutTransfer  subject = 5  // transfer leadership: [5, group, leader's term, new leader]
-	aboutStatus    subject = 6  // request the node's status: [6, compute digests?, omit sizes?]
-	aboutInventory subject = 7  // list the node's replicas for a forced recovery: [7]
-	aboutRecovery  subject = 8  // ask the node to join a forced recovery: [8, plan]
-	aboutAddress   subject = 9  // the node's number and address: [9]
-	aboutSlots     subject = 10 // the digests of a shard's slots: [10, shard]
-	aboutCut       subject = 11 // a step of a backup: [11, backup ID, cutStep, shard]
-	aboutReport    subject = 12 // request a report for the admin API: [12, topic, request]
+	aboutJoin      grid.Kind = 1  // a new node requests a node number
+	aboutPropose   grid.Kind = 2  // a command for the meta group
+	aboutHeartbeat grid.Kind = 3  // a heartbeat: [3, heartbeat]
+	aboutLastSeen  grid.Kind = 4  // request the age of each node's last heartbeat: [4]
+	aboutTransfer  grid.Kind = 5  // transfer leadership
+	aboutStatus    grid.Kind = 6  // request the node's status
+	aboutInventory grid.Kind = 7  // list the node's replicas for a forced recovery: [7]
+	aboutRecovery  grid.Kind = 8  // ask the node to join a forced recovery: [8, encoded plan]
+	aboutAddress   grid.Kind = 9  // the node's number and address: [9]
+	aboutSlots     grid.Kind = 10 // the digests of a shard's slots
+	aboutCut       grid.Kind = 11 // a step of a backup
+	aboutReport    grid.Kind = 12 // request a report for the admin API
 )
+
+// request is a struct that holds the fields of a request.
+type request interface {
+	grid.Request
+	Kind() grid.Kind
+}
+
+func encode(r request) []byte { return r.Append(appendSubject(nil, r.Kind(), r.Fields())) }
+
+// parse runs a generated decoder on b. The first argument names the message in an error.
+func parse(what string, b []byte, decode func(*pack.Cursor) error) error {
+	if err := decode(new(pack.NewCursor(b))); err != nil {
+		return fmt.Errorf("decode %s: %w", what, err)
+	}
+	return nil
+}
 
 // outcome is the first field of a reply to another node. It indicates whether the request
 // succeeded.
@@ -41,7 +55,7 @@ const (
 )
 
 // appendSubject appends a message header. fields is the number of fields after the subject.
-func appendSubject(b []byte, s subject, fields int) []byte {
+func appendSubject(b []byte, s grid.Kind, fields int) []byte {
 	return pack.AppendUint(pack.AppendArray(b, 1+fields), uint64(s))
 }
 
@@ -92,27 +106,18 @@ func answerOf(answer []byte) (body []byte, leader peer.Node, again bool, err err
 }
 
 // transfer tells a leader to transfer leadership.
+//
+//codec:generate request read=.read kind=aboutTransfer
 type transfer struct {
-	group int
+	group int    `codec:"size"`
 	term  uint64 // the leader's term
 	to    uint32
 }
 
-func (t *transfer) append(b []byte) []byte {
-	b = appendSubject(b, aboutTransfer, 3)
-	b = pack.AppendUint(b, uint64(t.group))
-	b = pack.AppendUint(b, t.term)
-	return pack.AppendUint(b, uint64(t.to))
-}
-
-func (t *transfer) decode(in *pack.Cursor) {
-	t.group = int(min(in.Uint(), 1<<31))
-	t.term = in.Uint()
-	t.to = readNumber(in)
-}
-
 // heartbeat is the periodic message that shows a node is alive. It also reports the state of the
 // node's replicas.
+//
+//codec:generate append=.append decode=.decode
 type heartbeat struct {
 	origin   grid.Origin
 	sessions uint64
@@ -121,74 +126,22 @@ type heartbeat struct {
 
 // Replica is the state of a replica of a group, as its node reports it.
 type Replica struct {
-	Group   int
+	Group   int `codec:"size"`
 	Term    uint64
 	Leads   bool // the replica is the leader and is serving
 	Applied uint64
 	Last    uint64 // index of the newest entry in its log
 	// Voters and Learners are the group's latest configuration, and Index is its log index.
-	Index    uint64
-	Voters   []uint32
-	Learners []uint32
+	Index            uint64
+	Voters, Learners []uint32 `codec:"numbers"`
 	// Digest is the hash of the replica's state, as last computed on request. Bytes is the
 	// approximate size of that state. Only surveys fill in these two fields; heartbeats omit them.
-	Digest host.Digest
-	Bytes  uint64
+	Digest host.Digest `codec:"-"`
+	Bytes  uint64      `codec:"-"`
 }
 
-const (
-	heartbeatFields = 3
-	replicaFields   = 8
-	// serversMax bounds the members of one group's configuration that a heartbeat may name.
-	serversMax = 1 << 10
-)
-
-func (s *heartbeat) append(b []byte) []byte {
-	b = pack.AppendUint(pack.AppendArray(b, heartbeatFields), uint64(s.origin))
-	b = pack.AppendUint(b, s.sessions)
-	b = pack.AppendArray(b, len(s.replicas))
-	for i := range s.replicas {
-		r := &s.replicas[i]
-		b = pack.AppendUint(pack.AppendArray(b, replicaFields), uint64(r.Group))
-		b = pack.AppendUint(b, r.Term)
-		b = pack.AppendBool(b, r.Leads)
-		b = pack.AppendUint(b, r.Applied)
-		b = pack.AppendUint(b, r.Last)
-		b = pack.AppendUint(b, r.Index)
-		b = appendNumbers(b, r.Voters)
-		b = appendNumbers(b, r.Learners)
-	}
-	return b
-}
-
-func (s *heartbeat) decode(in *pack.Cursor) error {
-	more := in.Fields(heartbeatFields)
-	*s = heartbeat{origin: grid.Origin(in.Uint()), sessions: in.Uint()}
-	n := in.Array()
-	for range n {
-		var r Replica
-		more := in.Fields(replicaFields)
-		r.Group, r.Term, r.Leads = int(min(in.Uint(), 1<<31)), in.Uint(), in.Bool()
-		r.Applied, r.Last, r.Index = in.Uint(), in.Uint(), in.Uint()
-		r.Voters, r.Learners = readNumbers(in), readNumbers(in)
-		if in.End(more) != nil {
-			break
-		}
-		s.replicas = append(s.replicas, r)
-	}
-	if err := in.End(more); err != nil {
-		return fmt.Errorf("decode a heartbeat: %w", err)
-	}
-	return nil
-}
-
-func appendNumbers(b []byte, numbers []uint32) []byte {
-	b = pack.AppendArray(b, len(numbers))
-	for _, n := range numbers {
-		b = pack.AppendUint(b, uint64(n))
-	}
-	return b
-}
+// serversMax bounds the members of one group's configuration that a heartbeat may name.
+const serversMax = 1 << 10
 
 func readNumber(in *pack.Cursor) uint32 { return uint32(min(in.Uint(), 1<<32-1)) }
 

@@ -79,9 +79,9 @@ func TestGolden(t *testing.T) {
 		got  []byte
 		want string
 	}{
-		"transfer": {order.append(nil), "940502cd012c03"},
-		"join":     {appendJoin(nil, []byte("c"), 1, Shape{7, 3}), "9501c40163010703"},
-		"propose":  {appendProposal(nil, 0x0f01, []byte("c")), "9302cd0f01c40163"},
+		"transfer": {encode(&order), "940502cd012c03"},
+		"join":     {encode(&joinRequest{[]byte("c"), 1, Shape{7, 3}}), "9501c40163010703"},
+		"propose":  {encode(&proposeRequest{0x0f01, []byte("c")}), "9302cd0f01c40163"},
 		"beat": {someBeat().append(nil),
 			"93cf0000020000000007cd012c9298" + "0003c364650992010291" + "0398cd040004c20000009090"},
 		"welcome":  {w.append(nil), "95" + id("01") + "039201a3613a310007"},
@@ -97,12 +97,12 @@ func TestGolden(t *testing.T) {
 // TestFieldsThatCameLater decodes messages from older releases, which omit the newer fields.
 func TestFieldsThatCameLater(t *testing.T) {
 	var w joinReply
-	err := w.decode([]byte("\x94\xc4\x10ABCDEFGHIJKLMNOP\x03\x90\x05"))
+	err := parse("", []byte("\x94\xc4\x10ABCDEFGHIJKLMNOP\x03\x90\x05"), w.decode)
 	if err != nil || w.generation != 5 || w.setBackAt != 0 {
 		t.Errorf("a reply to a join: %+v, %v", w, err)
 	}
 	var r recovery
-	if err := r.decode([]byte("\x93\x05\x90\x90")); err != nil || r.generation != 5 || r.at != 0 {
+	if err := parse("", []byte("\x93\x05\x90\x90"), r.decode); err != nil || r.generation != 5 || r.at != 0 {
 		t.Errorf("a recovery: %+v, %v", r, err)
 	}
 }
@@ -127,6 +127,9 @@ func TestStatusAndLastSeen(t *testing.T) {
 
 // FuzzMessage decodes arbitrary peer messages and checks that valid ones round-trip.
 func FuzzMessage(f *testing.F) {
+	for _, message := range readRecording(f) {
+		f.Add(message)
+	}
 	f.Add(someBeat().append(nil))
 	f.Add(done([]byte("x")))
 	f.Add((&joinReply{number: 3, peers: []peer.Node{{Number: 1, Address: "a:1"}}}).append(nil))
@@ -147,20 +150,20 @@ func FuzzMessage(f *testing.F) {
 			}
 		}
 		var at membership
-		if at.decode(data) == nil {
+		if parse("", data, at.decode) == nil {
 			var again membership
-			if err := again.decode(at.append(nil)); err != nil || !reflect.DeepEqual(at, again) {
+			if err := parse("", at.append(nil), again.decode); err != nil || !reflect.DeepEqual(at, again) {
 				t.Errorf("%+v became %+v, %v", at, again, err)
 			}
 		}
 		var w joinReply
-		if w.decode(data) == nil && len(w.peers) > nodesMax {
+		if parse("", data, w.decode) == nil && len(w.peers) > nodesMax {
 			t.Errorf("%d nodes", len(w.peers))
 		}
 		var r recovery
-		if r.decode(data) == nil {
+		if parse("", data, r.decode) == nil {
 			var again recovery
-			if err := again.decode(r.append(nil)); err != nil || !reflect.DeepEqual(r, again) {
+			if err := parse("", r.append(nil), again.decode); err != nil || !reflect.DeepEqual(r, again) {
 				t.Errorf("%+v became %+v, %v", r, again, err)
 			}
 		}
@@ -170,7 +173,13 @@ func FuzzMessage(f *testing.F) {
 				t.Errorf("%+v became %+v, %v", d, again, err)
 			}
 		}
-		_ = new(inventory).decode(data)
+		_ = parse("", data, new(inventory).decode)
+		_ = parse("", data, new(piece).decode)
+		for _, r := range []interface{ read(*pack.Cursor, int) error }{new(joinRequest), new(proposeRequest),
+			new(transfer), new(statusRequest), new(slotsRequest), new(cutRequest), new(reportRequest)} {
+			in := pack.NewCursor(data)
+			_ = r.read(&in, in.Array())
+		}
 		_, _, _, _ = answerOf(data)
 		_, _ = decodeLastSeen(data)
 		var seen NodeStatus

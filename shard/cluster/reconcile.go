@@ -60,7 +60,7 @@ func (n *Node) balance(t *meta.Topology, w *world, now int64) {
 		if from := w.World.Leaders[m.Shard]; from == n.self.number {
 			n.transfers.add(order)
 		} else {
-			n.peers.Call(from, peer.Members, order.append(nil), func([]byte, error) {})
+			n.peers.Call(from, peer.Members, encode(&order), func([]byte, error) {})
 		}
 	}
 }

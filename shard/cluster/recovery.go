@@ -17,12 +17,14 @@ import (
 
 // recovery is the plan for a forced recovery. All survivors store it before any of them executes
 // it.
+//
+//codec:generate append=.append decode=.decode required=3
 type recovery struct {
 	// generation identifies this recovery. Its high bits count the cluster's recoveries, and its
 	// low 16 bits are random. If both sides of a network partition start a recovery, the random
 	// bits break the tie: the side with the lower generation is rejected.
 	generation uint32
-	survivors  []peer.Node
+	survivors  []peer.Node `codec:"peers"`
 	groups     []recoveredGroup
 	// at is when the recovery was requested, in µs. Older versions leave it 0.
 	at int64
@@ -30,9 +32,18 @@ type recovery struct {
 
 // recoveredGroup identifies the replica from which a group without a majority is rebuilt.
 type recoveredGroup struct {
-	node uint32
-	from host.Tail // only Group, Term and Index are stored
-	term uint64    // higher than any term that the group's replicas have seen
+	node  uint32
+	group int `codec:"size"`
+	// lastTerm and lastIndex identify the last entry in the replica's log.
+	lastTerm, lastIndex uint64
+	term                uint64 // higher than any term that the group's replicas have seen
+}
+
+func (g *recoveredGroup) validate() error {
+	if g.group > host.MetaGroup {
+		return fmt.Errorf("there is no group %d", g.group)
+	}
+	return nil
 }
 
 const (
@@ -45,49 +56,7 @@ const (
 	// recoveriesMax is the maximum number of forced recoveries. The count must fit in the peer
 	// handshake's 24-bit generation field, together with randomBits random bits.
 	recoveriesMax = 1<<(24-randomBits) - 1
-
-	recoveryFields       = 3 // excludes the optional timestamp
-	recoveredGroupFields = 5
 )
-
-func (r *recovery) append(b []byte) []byte {
-	b = pack.AppendUint(pack.AppendArray(b, recoveryFields+1), uint64(r.generation))
-	b = pack.AppendArray(appendPeers(b, r.survivors), len(r.groups))
-	for _, s := range r.groups {
-		b = pack.AppendArray(b, recoveredGroupFields)
-		for _, v := range [...]uint64{uint64(s.node), uint64(s.from.Group), s.from.Term,
-			s.from.Index, s.term} {
-			b = pack.AppendUint(b, v)
-		}
-	}
-	return pack.AppendInt(b, r.at)
-}
-
-func (r *recovery) decode(b []byte) error {
-	in := pack.NewCursor(b)
-	more := in.Fields(recoveryFields)
-	r.generation, r.survivors = readNumber(&in), readPeers(&in)
-	for range in.Array() {
-		more := in.Fields(recoveredGroupFields)
-		s := recoveredGroup{node: readNumber(&in), from: host.Tail{Group: int(readNumber(&in)),
-			Term: in.Uint(), Index: in.Uint()}, term: in.Uint()}
-		if in.End(more) != nil {
-			break
-		}
-		if s.from.Group > host.MetaGroup {
-			return fmt.Errorf("decode a recovery: there is no group %d", s.from.Group)
-		}
-		r.groups = append(r.groups, s)
-	}
-	if more > 0 {
-		r.at = in.Int()
-		more--
-	}
-	if err := in.End(more); err != nil {
-		return fmt.Errorf("decode a recovery: %w", err)
-	}
-	return nil
-}
 
 // loadRecovery reads the newest recovery that this node has agreed to.
 func (n *Node) loadRecovery() error {
@@ -95,7 +64,7 @@ func (n *Node) loadRecovery() error {
 	if err != nil || b == nil {
 		return err
 	}
-	return n.recovery.decode(b)
+	return parse("a recovery", b, n.recovery.decode)
 }
 
 // awaits reports whether a forced recovery is pending on this node, and the recovery plan lists the
@@ -109,7 +78,7 @@ func (n *Node) awaits(node uint32) bool {
 // does not show the assignment yet.
 func (n *Node) recoveredHere(number int, s *meta.Shard) bool {
 	return slices.ContainsFunc(n.recovery.groups, func(at recoveredGroup) bool {
-		return at.from.Group == number && at.node == n.self.number && s.Term < at.term
+		return at.group == number && at.node == n.self.number && s.Term < at.term
 	})
 }
 
@@ -149,9 +118,9 @@ func (n *Node) Recover(ctx context.Context, plan uint64) error {
 
 // takeRecovery handles a request to join a forced recovery. It replies with success only after this
 // node has restarted, because until then the node could still vote in its old Raft groups.
-func (n *Node) takeRecovery(in *pack.Cursor, answer func([]byte)) {
+func (n *Node) takeRecovery(plan []byte, answer func([]byte)) {
 	var r recovery
-	err := r.decode(in.Bytes())
+	err := parse("a recovery", plan, r.decode)
 	switch {
 	case err != nil:
 		answer(refused(fault.New(fault.InvalidArgument, "%v", err)))
@@ -212,7 +181,8 @@ func (n *Node) recover() error {
 	}
 	for i := range n.recovery.groups {
 		if s := &n.recovery.groups[i]; s.node == n.self.number {
-			if err := n.host.ForceSoleVoter(&s.from, s.term); err != nil {
+			from := host.Tail{Group: s.group, Term: s.lastTerm, Index: s.lastIndex}
+			if err := n.host.ForceSoleVoter(&from, s.term); err != nil {
 				return err
 			}
 		}

@@ -3,7 +3,6 @@ package cluster
 import (
 	"cmp"
 	"context"
-	"fmt"
 	"hash/fnv"
 	"slices"
 	"time"
@@ -53,17 +52,32 @@ type LostGroup struct {
 }
 
 // inventory lists a surviving node's replicas and connections.
+//
+//codec:generate append=.append decode=.decode
 type inventory struct {
-	node       peer.Node
+	node       peer.Node `codec:"-"`
 	generation uint32
-	reaches    []uint32 // the peers that the node is connected to
-	tails      []host.Tail
+	reaches    []uint32    `codec:"numbers"` // the peers that the node is connected to
+	tails      []host.Tail `codec:"tail"`
 }
 
-const (
-	inventoryFields = 3
-	tailFields      = 6
-)
+// sentTail is a host.Tail with its wire format.
+//
+//codec:generate append=.append decode=.decode order=Group,Current
+type sentTail struct {
+	Group                int `codec:"size"`
+	Term, Index, Current uint64
+	At                   int64
+	Voters               []uint32 `codec:"numbers"`
+}
+
+func appendTail(b []byte, t host.Tail) []byte { return (*sentTail)(&t).append(b) }
+
+func readTail(in *pack.Cursor) (t host.Tail, err error) {
+	err = (*sentTail)(&t).decode(in)
+	t.Group = min(t.Group, host.MetaGroup+1)
+	return t, err
+}
 
 func (n *Node) inventory() (*inventory, error) {
 	tails, err := n.host.Tails()
@@ -83,39 +97,6 @@ func (n *Node) takeInventory(answer func([]byte)) {
 	answer(done(r.append(nil)))
 }
 
-func (r inventory) append(b []byte) []byte {
-	b = pack.AppendUint(pack.AppendArray(b, inventoryFields), uint64(r.generation))
-	b = pack.AppendArray(appendNumbers(b, r.reaches), len(r.tails))
-	for _, t := range r.tails {
-		b = pack.AppendUint(pack.AppendArray(b, tailFields), uint64(t.Group))
-		for _, v := range [...]uint64{t.Current, t.Term, t.Index, uint64(max(0, t.At))} {
-			b = pack.AppendUint(b, v)
-		}
-		b = appendNumbers(b, t.Voters)
-	}
-	return b
-}
-
-func (r *inventory) decode(b []byte) error {
-	in := pack.NewCursor(b)
-	more := in.Fields(inventoryFields)
-	r.generation, r.reaches = readNumber(&in), readNumbers(&in)
-	for range in.Array() {
-		more := in.Fields(tailFields)
-		t := host.Tail{Group: int(min(in.Uint(), host.MetaGroup+1)), Current: in.Uint(),
-			Term: in.Uint(), Index: in.Uint(), At: int64(min(in.Uint(), 1<<62)),
-			Voters: readNumbers(&in)}
-		if in.End(more) != nil {
-			break
-		}
-		r.tails = append(r.tails, t)
-	}
-	if err := in.End(more); err != nil {
-		return fmt.Errorf("decode a node's replica inventory: %w", err)
-	}
-	return nil
-}
-
 // lossTimeout is how long to wait for a node to list its replicas and connections.
 const lossTimeout = 3 * time.Second
 
@@ -130,9 +111,10 @@ func (n *Node) Loss(ctx context.Context) (*Loss, error) {
 	others := *n.others.Load()
 	errs := n.askEach(ctx, others, appendSubject(nil, aboutInventory, 0), lossTimeout,
 		func(p peer.Node, body []byte) error {
-			r := inventory{node: p}
-			err := r.decode(body)
+			var r inventory
+			err := parse("a node's replica inventory", body, r.decode)
 			if err == nil && (r.generation >= n.generation || n.awaits(p.Number)) {
+				r.node = p
 				all = append(all, r)
 			}
 			return err
@@ -197,7 +179,7 @@ func (l *Loss) findLostGroups(all []inventory, t *meta.Topology) {
 	slices.SortFunc(l.Groups, func(a, b LostGroup) int { return cmp.Compare(a.Group, b.Group) })
 	for _, g := range l.Groups {
 		l.recovery.groups = append(l.recovery.groups,
-			recoveredGroup{node: g.From, from: g.Tail, term: current[g.Group] + 1})
+			recoveredGroup{g.From, g.Group, g.Term, g.Index, current[g.Group] + 1})
 	}
 }
 

@@ -39,13 +39,13 @@ func TestTheBestReplicaGoesOn(t *testing.T) {
 	var l Loss
 	l.findLostGroups(twoOfFive(), fourShards())
 	want := []recoveredGroup{
-		{node: 1, from: host.Tail{Group: 1, Term: 4, Index: 50}, term: 8},
-		{node: 2, from: host.Tail{Group: 2, Term: 5, Index: 60}, term: 6},
-		{node: 2, from: host.Tail{Group: 3}, term: 9},
-		{node: 2, from: host.Tail{Group: host.MetaGroup, Term: 2, Index: 100}, term: 3},
+		{node: 1, group: 1, lastTerm: 4, lastIndex: 50, term: 8},
+		{node: 2, group: 2, lastTerm: 5, lastIndex: 60, term: 6},
+		{node: 2, group: 3, term: 9},
+		{node: 2, group: host.MetaGroup, lastTerm: 2, lastIndex: 100, term: 3},
 	}
 	var got recovery
-	if err := got.decode(l.recovery.append(nil)); err != nil || !reflect.DeepEqual(got.groups, want) ||
+	if err := parse("", l.recovery.append(nil), got.decode); err != nil || !reflect.DeepEqual(got.groups, want) ||
 		len(got.survivors) != 2 {
 		t.Errorf("%+v, %v, want %+v", got, err, want)
 	}
@@ -85,8 +85,9 @@ func TestWhyThereIsNoRecovery(t *testing.T) {
 func TestRemainsAreReadAsTheyWereWritten(t *testing.T) {
 	want := twoOfFive()[0]
 	want.generation = 1<<randomBits + 5
-	got := inventory{node: want.node}
-	if err := got.decode(want.append(nil)); err != nil || !reflect.DeepEqual(got, want) {
+	var got inventory
+	err := parse("", want.append(nil), got.decode)
+	if got.node = want.node; err != nil || !reflect.DeepEqual(got, want) {
 		t.Errorf("%+v, %v, want %+v", got, err, want)
 	}
 }

@@ -138,7 +138,7 @@ func (n *Node) noteLeader(leader peer.Node) {
 
 // propose has the meta leader propose a command.
 func (n *Node) propose(c meta.Command, done func(reply []byte, err error)) {
-	n.ask(appendProposal(nil, c.Kind(), c.Append(nil)), done)
+	n.ask(encode(&proposeRequest{c.Kind(), c.Append(nil)}), done)
 }
 
 // isPermanent reports whether err is a permanent rejection that a retry cannot fix.

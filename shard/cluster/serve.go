@@ -1,6 +1,8 @@
 package cluster
 
 import (
+	"math"
+
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/pack"
@@ -17,7 +19,7 @@ func (n *Node) take(from grid.Origin, body []byte, answer func([]byte)) {
 	}
 	in := pack.NewCursor(body)
 	more := in.Array() - 1
-	about := subject(in.Uint())
+	about := grid.Kind(min(in.Uint(), math.MaxUint16))
 	if err := in.Err(); err != nil {
 		answer(refused(fault.Of(err)))
 		return
@@ -27,33 +29,30 @@ func (n *Node) take(from grid.Origin, body []byte, answer func([]byte)) {
 			"a node that has not joined cannot send message type %d", about)))
 		return
 	}
-	switch {
-	case about == aboutJoin && more >= 4:
-		n.takeJoin(&in, answer)
-	case about == aboutPropose && more >= 2:
-		n.takeProposal(&in, answer)
-	case about == aboutHeartbeat && more >= 1:
+	switch about {
+	case aboutJoin:
+		serve(&in, more, answer, n.takeJoin)
+	case aboutPropose:
+		serve(&in, more, answer, n.takeProposal)
+	case aboutHeartbeat:
 		n.takeHeartbeat(&in, answer)
-	case about == aboutLastSeen:
+	case aboutLastSeen:
 		n.takeLastSeen(answer)
-	case about == aboutStatus && more >= 1:
-		if in.Bool() {
-			n.markLed()
-		}
-		answer(done(n.status(more >= 2 && in.Bool())))
-	case about == aboutTransfer && more >= 3:
-		n.takeTransfer(&in, answer)
-	case about == aboutInventory:
+	case aboutStatus:
+		serve(&in, more, answer, n.takeStatus)
+	case aboutTransfer:
+		serve(&in, more, answer, n.takeTransfer)
+	case aboutInventory:
 		n.takeInventory(answer)
-	case about == aboutRecovery && more >= 1:
-		n.takeRecovery(&in, answer)
-	case about == aboutSlots && more >= 1:
-		answer(done(n.slotDigests(int(readNumber(&in)))))
-	case about == aboutCut && more >= 3:
-		n.takeCut(&in, answer)
-	case about == aboutReport && more >= 2:
-		n.takeReport(&in, answer)
-	case about == aboutAddress:
+	case aboutRecovery:
+		n.takeRecovery(in.Bytes(), answer)
+	case aboutSlots:
+		serve(&in, more, answer, n.takeSlots)
+	case aboutCut:
+		serve(&in, more, answer, n.takeCut)
+	case aboutReport:
+		serve(&in, more, answer, n.takeReport)
+	case aboutAddress:
 		answer(done(n.address()))
 	default:
 		answer(refused(fault.New(fault.Unimplemented,
@@ -61,32 +60,31 @@ func (n *Node) take(from grid.Origin, body []byte, answer func([]byte)) {
 	}
 }
 
+// serve decodes a request's fields and passes them to its handler.
+func serve[T any](in *pack.Cursor, fields int, answer func([]byte), take func(T, func([]byte))) {
+	if r, err := pack.CodecOf[T]().Read(in, fields); err != nil {
+		answer(refused(err))
+	} else {
+		take(r, answer)
+	}
+}
+
 // Leads reports whether this node leads the meta group, and holds its lease.
 func (n *Node) Leads() bool { return n.host.Confirmed(host.MetaGroup) }
 
-// appendProposal encodes a command for the meta group as [aboutPropose, kind, command].
-func appendProposal(b []byte, kind grid.Kind, command []byte) []byte {
-	b = appendSubject(b, aboutPropose, 2)
-	b = pack.AppendUint(b, uint64(kind))
-	return pack.AppendBytes(b, command)
+//codec:generate request read=.read kind=aboutPropose
+type proposeRequest struct {
+	kind    grid.Kind
+	command []byte `codec:"view"`
 }
 
-func (n *Node) takeProposal(in *pack.Cursor, answer func([]byte)) {
-	kind, command := in.Uint(), in.Bytes()
-	if err := in.Err(); err != nil {
-		answer(refused(fault.Of(err)))
-		return
-	}
-	n.proposeHere(grid.Kind(min(kind, 1<<16-1)), command, answer)
-}
-
-// proposeHere proposes a command, if this node leads the meta group.
-func (n *Node) proposeHere(kind grid.Kind, command []byte, answer func([]byte)) {
+// takeProposal proposes a command, if this node leads the meta group.
+func (n *Node) takeProposal(r proposeRequest, answer func([]byte)) {
 	if !n.Leads() {
 		answer(redirect(n.otherLeader()))
 		return
 	}
-	n.host.Propose(kind, command, func(reply []byte, err error) {
+	n.host.Propose(r.kind, r.command, func(reply []byte, err error) {
 		if err != nil {
 			answer(refused(err))
 			return
@@ -105,51 +103,38 @@ func (n *Node) otherLeader() peer.Node {
 	return peer.Node{Number: at.Number, Address: at.Peer}
 }
 
-func (n *Node) takeTransfer(in *pack.Cursor, answer func([]byte)) {
-	var t transfer
-	t.decode(in)
-	if err := in.Err(); err != nil {
-		answer(refused(fault.Of(err)))
-		return
-	}
+func (n *Node) takeTransfer(t transfer, answer func([]byte)) {
 	n.transfers.add(t)
 	answer(done(nil))
 }
 
-// appendJoin encodes a request to join the cluster. The command is an encoded meta.Join. The passed
-// argument is 1 if a member is forwarding the request to the meta leader, and 0 otherwise.
-func appendJoin(b, command []byte, passed uint64, expected Shape) []byte {
-	b = appendSubject(b, aboutJoin, 4)
-	b = pack.AppendBytes(b, command)
-	return expected.append(pack.AppendUint(b, passed))
+//codec:generate request read=.read kind=aboutJoin
+type joinRequest struct {
+	command  []byte `codec:"view"` // an encoded meta.Join
+	passed   uint64 // 1 if a member is forwarding the request to the meta leader, or else 0
+	expected Shape  `codec:"inline"`
 }
 
 // takeJoin handles a join request, forwarding it to the meta leader if necessary. A redirect would
 // not work, because the joining node can reach only its configured addresses.
-func (n *Node) takeJoin(in *pack.Cursor, answer func([]byte)) {
-	command, passed := in.Bytes(), in.Uint()
-	var expected Shape
-	expected.decode(in)
-	if err := in.Err(); err != nil {
-		answer(refused(fault.Of(err)))
-		return
-	}
+func (n *Node) takeJoin(r joinRequest, answer func([]byte)) {
 	leader := n.leader()
 	switch {
 	case n.Leads():
 		// Check the joining node's settings first, because assigning a node number is permanent.
 		if t := n.meta.Topology(); t.Version > 0 {
-			if err := expected.Check(t); err != nil {
+			if err := r.expected.Check(t); err != nil {
 				answer(refused(err))
 				return
 			}
 		}
-		n.proposeHere(meta.KindJoin, command, func(reply []byte) { answer(n.joinReply(reply)) })
-	case passed != 0 || leader == 0 || leader == n.self.number:
+		n.takeProposal(proposeRequest{meta.KindJoin, r.command},
+			func(reply []byte) { answer(n.joinReply(reply)) })
+	case r.passed != 0 || leader == 0 || leader == n.self.number:
 		answer(refused(errNoLeader))
 	default:
-		pass := appendJoin(nil, command, 1, expected)
-		n.peers.Call(leader, peer.Members, pass, func(reply []byte, err error) {
+		r.passed = 1
+		n.peers.Call(leader, peer.Members, encode(&r), func(reply []byte, err error) {
 			if err != nil {
 				answer(refused(errNoLeader))
 				return

@@ -2,13 +2,14 @@ package cluster
 
 import (
 	"github.com/thronggrid/throng/grid/fault"
-	"github.com/thronggrid/throng/grid/pack"
 	"github.com/thronggrid/throng/shard/meta"
 )
 
 // Shape is the shard and replica count that a joining node expects of the cluster. Zero accepts any
 // value.
-type Shape struct{ Shards, Replicas int }
+type Shape struct {
+	Shards, Replicas int `codec:"size"`
+}
 
 // Check refuses a node whose configuration does not fit the cluster.
 func (s Shape) Check(t *meta.Topology) error {
@@ -22,12 +23,4 @@ func (s Shape) Check(t *meta.Topology) error {
 			"each shard, not %d: leave --replicas out", t.Replicas, s.Replicas)
 	}
 	return nil
-}
-
-func (s Shape) append(b []byte) []byte {
-	return pack.AppendUint(pack.AppendUint(b, uint64(s.Shards)), uint64(s.Replicas))
-}
-
-func (s *Shape) decode(in *pack.Cursor) {
-	s.Shards, s.Replicas = int(readNumber(in)), int(readNumber(in))
 }

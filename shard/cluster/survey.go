@@ -2,7 +2,6 @@ package cluster
 
 import (
 	"context"
-	"slices"
 	"time"
 
 	"github.com/thronggrid/throng/grid"
@@ -46,102 +45,82 @@ type NodeStatus struct {
 	Finishing bool
 }
 
-const (
-	statusFields = 3 // fields that every release writes
-	// versionBytesMax is the length to which a node's version string is truncated.
-	versionBytesMax = 64
-)
+// versionBytesMax is the length to which a node's version string is truncated.
+const versionBytesMax = 64
 
-// status encodes this node's reply to a survey, which NodeStatus.decode reads. In order, it holds
-// the program version, a heartbeat, each replica's digest, whether disk and memory are full, each
-// replica's size, the database's ID, whether the database is down, the fingerprints of the
-// node's secrets, and whether it is finishing. A quick survey gets no sizes.
-func (n *Node) status(quick bool) []byte {
-	b := pack.AppendString(pack.AppendArray(nil, statusFields+7), n.options.Version)
-	s := n.heartbeat()
-	b = pack.AppendArray(s.append(b), 2*len(s.replicas))
-	for i := range s.replicas {
-		b = pack.AppendUint(b, s.replicas[i].Digest.Index)
-		b = pack.AppendUint(b, s.replicas[i].Digest.Sum)
-	}
-	var disk, memory bool
-	if n.options.Full != nil {
-		disk, memory = n.options.Full()
-	}
-	if quick {
-		s.replicas = nil
-	}
-	b = pack.AppendArray(pack.AppendBool(pack.AppendBool(b, disk), memory), len(s.replicas))
-	for i := range s.replicas {
-		b = pack.AppendUint(b, n.host.Bytes(s.replicas[i].Group))
-	}
-	d, _ := n.host.Database() // disk errors are reported elsewhere
-	away := n.options.DatabaseDown
-	b = pack.AppendBool(pack.AppendBytes(b, d.ID[:]), away != nil && away())
-	b = appendFingerprints(b, n.secrets().Fingerprints)
-	return pack.AppendBool(b, n.options.Finishing != nil && n.options.Finishing())
+//codec:generate request read=.read kind=aboutStatus required=1
+type statusRequest struct {
+	mark  bool // start computing digests
+	quick bool // omit the replicas' sizes
 }
 
-// markLed makes every replica of the groups that this node leads compute a hash of its state.
-func (n *Node) markLed() {
-	for group := range host.MetaGroup + 1 {
-		n.host.Mark(group)
+// statusReply is a NodeStatus as it is sent.
+//
+//codec:generate append=.append decode=.decode required=3
+type statusReply struct {
+	version      string
+	heartbeat    heartbeat
+	digests      []uint64 // each replica's Digest.Index and Digest.Sum
+	diskFull     bool
+	memoryFull   bool     `codec:"grouped"`
+	sizes        []uint64 `codec:"sizes"` // of each replica
+	database     grid.ID
+	databaseDown bool
+	fingerprints map[string][]string `codec:"fingerprints"`
+	finishing    bool
+}
+
+// readSizes ignores a value that is not an array.
+func readSizes(in *pack.Cursor) (sizes []uint64) {
+	if !in.IsArray() {
+		in.Skip()
+		return nil
 	}
+	for range in.Array() {
+		sizes = append(sizes, in.Uint())
+	}
+	return sizes
+}
+
+func (n *Node) takeStatus(r statusRequest, answer func([]byte)) {
+	if r.mark { // every replica of the groups that this node leads computes a hash of its state
+		for group := range host.MetaGroup + 1 {
+			n.host.Mark(group)
+		}
+	}
+	o := &n.options
+	d, _ := n.host.Database() // disk errors are reported elsewhere
+	s := statusReply{version: o.Version, heartbeat: *n.heartbeat(), database: d.ID,
+		databaseDown: o.DatabaseDown != nil && o.DatabaseDown(),
+		fingerprints: n.secrets().Fingerprints, finishing: o.Finishing != nil && o.Finishing()}
+	if o.Full != nil {
+		s.diskFull, s.memoryFull = o.Full()
+	}
+	for _, at := range s.heartbeat.replicas {
+		s.digests = append(s.digests, at.Digest.Index, at.Digest.Sum)
+		if !r.quick {
+			s.sizes = append(s.sizes, n.host.Bytes(at.Group))
+		}
+	}
+	answer(done(s.append(nil)))
 }
 
 func (s *NodeStatus) decode(body []byte) error {
-	in := pack.NewCursor(body)
-	more := in.Fields(statusFields)
-	version := in.String()
-	var b heartbeat
-	if err := b.decode(&in); err != nil {
+	var r statusReply
+	if err := parse("a node's status", body, r.decode); err != nil {
 		return err
 	}
-	for i := range in.Array() / 2 {
-		d := host.Digest{Index: in.Uint(), Sum: in.Uint()}
-		if i < len(b.replicas) {
-			b.replicas[i].Digest = d
-		}
+	*s = NodeStatus{Answered: true, Version: r.version[:min(len(r.version), versionBytesMax)],
+		Sessions: r.heartbeat.sessions, Replicas: r.heartbeat.replicas, DiskFull: r.diskFull,
+		MemoryFull: r.memoryFull, Database: r.database, DatabaseDown: r.databaseDown,
+		Fingerprints: r.fingerprints, Finishing: r.finishing}
+	for i := range min(len(s.Replicas), len(r.digests)/2) {
+		s.Replicas[i].Digest = host.Digest{Index: r.digests[2*i], Sum: r.digests[2*i+1]}
 	}
-	if more >= 2 {
-		s.DiskFull, s.MemoryFull = in.Bool(), in.Bool()
-		more -= 2
-		if more > 0 && in.IsArray() {
-			b.decodeBytes(&in)
-			more--
-		}
-		if more > 0 && in.Kind() == pack.KindBytes {
-			copy(s.Database[:], in.Bytes())
-			more--
-		}
-		if more > 0 && in.Kind() == pack.KindBool {
-			s.DatabaseDown = in.Bool()
-			more--
-		}
-		if more > 0 && in.IsArray() {
-			s.Fingerprints = readFingerprints(&in)
-			more--
-		}
-		if more > 0 && in.Kind() == pack.KindBool {
-			s.Finishing = in.Bool()
-			more--
-		}
+	for i := range min(len(s.Replicas), len(r.sizes)) {
+		s.Replicas[i].Bytes = r.sizes[i]
 	}
-	if err := in.End(more); err != nil {
-		return err
-	}
-	s.Answered, s.Version = true, string(version[:min(len(version), versionBytesMax)])
-	s.Sessions, s.Replicas = b.sessions, b.replicas
 	return nil
-}
-
-// decodeBytes reads the state size of each replica.
-func (s *heartbeat) decodeBytes(in *pack.Cursor) {
-	for i := range in.Array() {
-		if bytes := in.Uint(); i < len(s.replicas) {
-			s.replicas[i].Bytes = bytes
-		}
-	}
 }
 
 // Survey requests the status of all nodes, waiting up to surveyTimeout. If mark is set, all
@@ -176,11 +155,10 @@ func (n *Node) survey(ctx context.Context, mark, quick bool) (*Survey, error) {
 		said NodeStatus
 	}
 	answers := make(chan answer, len(t.Nodes))
-	question := pack.AppendBool(pack.AppendBool(appendSubject(nil, aboutStatus, 2), mark), quick)
 	for i := range t.Nodes {
 		node := t.Nodes[i].Number
 		s.Nodes[node] = &NodeStatus{Silent: -1}
-		n.call(node, slices.Clone(question), func(body []byte, err error) {
+		n.call(node, encode(&statusRequest{mark, quick}), func(body []byte, err error) {
 			a := answer{node: node}
 			if err == nil {
 				body, _, _, err = answerOf(body)

@@ -57,7 +57,7 @@ func (n *Node) Transfer(ctx context.Context, number int, to uint32) error {
 	for look := 0; n.options.Leader(number) != to; look++ {
 		if from := n.options.Leader(number); from != 0 && look%transferAgain == 0 {
 			order := transfer{group: number, to: to}
-			n.call(from, order.append(nil), func([]byte, error) {})
+			n.call(from, encode(&order), func([]byte, error) {})
 		}
 		select {
 		case <-late.c:

@@ -1,8 +1,8 @@
 package cluster
 
 import (
+	"cmp"
 	"context"
-	"slices"
 
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/fault"
@@ -12,12 +12,14 @@ import (
 	"github.com/thronggrid/throng/shard/peer"
 )
 
-// slotDigests encodes the per-slot digests of this node's replica of a shard.
-func (n *Node) slotDigests(number int) []byte {
-	if d := n.host.SlotDigests(number); d != nil {
-		return appendSlotDigests(nil, d)
-	}
-	return appendSlotDigests(nil, &host.SlotDigests{})
+//codec:generate request read=.read kind=aboutSlots
+type slotsRequest struct {
+	shard int `codec:"size"`
+}
+
+// takeSlots replies with the per-slot digests of this node's replica of a shard.
+func (n *Node) takeSlots(r slotsRequest, answer func([]byte)) {
+	answer(done(appendSlotDigests(nil, cmp.Or(n.host.SlotDigests(r.shard), &host.SlotDigests{}))))
 }
 
 // appendSlotDigests encodes the digests as one array: the log index, followed by each slot's number
@@ -54,9 +56,8 @@ func (n *Node) SlotDigests(ctx context.Context, number int) (map[uint32]host.Slo
 		return nil, fault.New(fault.NotFound, "there is no shard %d", number)
 	}
 	nodes, all := t.Shards[number].Voters, map[uint32]host.SlotDigests{}
-	question := pack.AppendUint(appendSubject(nil, aboutSlots, 1), uint64(number))
 	errs := n.collect(ctx, len(nodes), surveyTimeout, func(i int, answered peer.Done) {
-		n.call(nodes[i], slices.Clone(question), answered)
+		n.call(nodes[i], encode(&slotsRequest{number}), answered)
 	}, func(i int, body []byte) (err error) {
 		all[nodes[i]], err = decodeSlotDigests(body)
 		return err
