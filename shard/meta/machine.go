@@ -51,23 +51,23 @@ func (m *Machine) Apply(
 		if err != nil || !more {
 			return err
 		}
-		results.Done(m.apply(e.At, &c, results.Buffer()))
+		results.Done(m.apply(e, &c, results.Buffer()))
 	}
 }
 
 // apply executes a command, and appends its outcome.
-func (m *Machine) apply(at int64, c *slot.Command, out []byte) []byte {
+func (m *Machine) apply(entry *shard.Entry, c *slot.Command, out []byte) []byte {
 	before := m.now.Load()
 	next, reply, err := before, Reply{}, error(nil)
 	var command Command
 	if command, err = Decode(c.Kind, c.Body); err == nil {
-		next, reply, err = before.applied(command, at)
+		next, reply, err = before.applied(command, entry.At)
 	}
 	if next != before {
 		m.put(next)
 	}
 	if err != nil {
-		e := fault.Of(err)
+		e := fault.Of(err).AtLevel(entry.Level)
 		return e.Append(append(out, byte(e.Code)))
 	}
 	return reply.Append(append(out, byte(fault.OK)))
