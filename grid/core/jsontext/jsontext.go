@@ -1,10 +1,13 @@
 // Package jsontext scans JSON that is known to be valid. It finds an object's members four times
-// faster than encoding/json, without allocating.
+// faster than encoding/json, without allocating. It does not validate: invalid JSON gives
+// meaningless tokens or an early end.
 package jsontext
 
 import (
 	"bytes"
 	"encoding/json"
+
+	"github.com/thronggrid/throng/grid/pack"
 )
 
 // Next returns the next object key, object value or array element in b, and the remaining input. b
@@ -14,24 +17,28 @@ func Next(b []byte) (value, rest []byte) {
 	for i < len(b) && (b[i] <= ' ' || b[i] == ',' || b[i] == ':') {
 		i++
 	}
-	if b = b[i:]; len(b) == 0 || b[0] == '}' || b[0] == ']' {
-		return nil, b
+	if b = b[i:]; len(b) > 0 {
+		if end := endOf(b); end > 0 {
+			return b[:end], b[end:]
+		}
 	}
-	end := endOf(b)
-	return b[:end], b[end:]
+	return nil, b
 }
 
-// endOf returns the length of the JSON value at the start of b.
+// endOf returns the length of the JSON value at the start of b, or 0 if b does not start with a
+// complete value.
 func endOf(b []byte) int {
 	switch b[0] {
 	case '"':
 		return endOfText(b, 0)
 	case '{', '[':
 		depth := 0
-		for i := 0; ; i++ {
+		for i := 0; i < len(b); i++ {
 			switch b[i] {
 			case '"':
-				i = endOfText(b, i) - 1
+				if i = endOfText(b, i) - 1; i < 0 {
+					return 0
+				}
 			case '{', '[':
 				depth++
 			case '}', ']':
@@ -40,6 +47,7 @@ func endOf(b []byte) int {
 				}
 			}
 		}
+		return 0
 	}
 	i := 0 // the value is a number, true, false or null
 	for i < len(b) && b[i] > ' ' && b[i] != ',' && b[i] != '}' && b[i] != ']' {
@@ -49,12 +57,14 @@ func endOf(b []byte) int {
 }
 
 func endOfText(b []byte, i int) int {
-	for i++; b[i] != '"'; i++ {
-		if b[i] == '\\' {
+	for i++; i < len(b); i++ {
+		if b[i] == '"' {
+			return i + 1
+		} else if b[i] == '\\' {
 			i++
 		}
 	}
-	return i + 1
+	return 0
 }
 
 // escapes maps the character after a backslash to the byte that it represents.
@@ -62,10 +72,9 @@ var escapes = [256]byte{'"': '"', '\\': '\\', '/': '/', 'b': '\b', 'f': '\f', 'n
 	't': '\t'}
 
 // Text unquotes a JSON string. It returns "" for null and passes invalid UTF-8 through.
-func Text(value []byte) (text string, err error) {
+func Text(value []byte) (string, error) {
 	if value[0] != '"' {
-		err = json.Unmarshal(value, &text)
-		return text, err
+		return unmarshal(value)
 	}
 	inner := value[1 : len(value)-1]
 	var out []byte
@@ -75,10 +84,9 @@ func Text(value []byte) (text string, err error) {
 		case i < 0 && out == nil:
 			return string(inner), nil
 		case i < 0:
-			return string(append(out, inner...)), nil
+			return pack.View(append(out, inner...)), nil
 		case escapes[inner[i+1]] == 0: // leave \uXXXX escapes to encoding/json
-			err = json.Unmarshal(value, &text)
-			return text, err
+			return unmarshal(value)
 		}
 		if out == nil {
 			out = make([]byte, 0, len(inner))
@@ -86,4 +94,10 @@ func Text(value []byte) (text string, err error) {
 		out = append(append(out, inner[:i]...), escapes[inner[i+1]])
 		inner = inner[i+2:]
 	}
+}
+
+// unmarshal is a separate function because it allocates its result on the heap.
+func unmarshal(value []byte) (text string, err error) {
+	err = json.Unmarshal(value, &text)
+	return text, err
 }

@@ -2,7 +2,6 @@ package jsontext
 
 import (
 	"bytes"
-	"encoding/json"
 	"unicode/utf8"
 )
 
@@ -10,11 +9,14 @@ import (
 // it reads nested values in one pass.
 type Tokens []byte
 
-// Next returns the next bracket, key or scalar value. It must not be called after the last one.
+// Next returns the next bracket, key or scalar value. The token is empty at the end.
 func (t *Tokens) Next() (token []byte) {
 	b, end := *t, 1
-	for b[0] <= ' ' || b[0] == ',' || b[0] == ':' {
+	for len(b) > 0 && (b[0] <= ' ' || b[0] == ',' || b[0] == ':') {
 		b = b[1:]
+	}
+	if len(b) == 0 {
+		return nil
 	}
 	if b[0] != '{' && b[0] != '[' && !Closes(b) {
 		end = endOf(b)
@@ -31,7 +33,6 @@ func Unquote(token []byte) string {
 	if bytes.IndexByte(token, '\\') < 0 && utf8.Valid(token) {
 		return string(token[1 : len(token)-1])
 	}
-	var text string
-	_ = json.Unmarshal(token, &text) // the token is valid
+	text, _ := unmarshal(token) // the token is valid
 	return text
 }
