@@ -84,3 +84,27 @@ func FuzzJSON(f *testing.F) {
 		}
 	})
 }
+
+func TestUnsupportedJSON(t *testing.T) {
+	nested := func(depth int) string { return `{"a":` + strings.Repeat("[", depth) + strings.Repeat("]", depth) + "}" }
+	if _, err := fromJSON([]byte(nested(depthMax))); err != nil {
+		t.Error(err)
+	}
+	for _, text := range []string{``, `[]`, `"a"`, `{`, `{"a":}`, `{"a":[1`, `{"a":"b`, `{1:2}`, `{} 1`, `{"a":1.5}`,
+		`{"a":18446744073709551616}`, `{"a":"\u12"}`, nested(depthMax + 1)} {
+		if doc, err := fromJSON([]byte(text)); err != errJSON {
+			t.Errorf("%.30s gives %x, %v", text, doc, err)
+		}
+	}
+}
+
+func BenchmarkFromJSON(b *testing.B) {
+	text := []byte(`{"read": 1, "value": "{\"level\":12,\"items\":[` + strings.Repeat(`\"sword\",`, 20) + `1]}", ` +
+		`"write": 1, "created": 1800000000123456, "version": "0123456789abcdef0123456789abcdef", "tags": [1, true]}`)
+	b.ReportAllocs()
+	for b.Loop() {
+		if _, err := fromJSON(text); err != nil {
+			b.Fatal(err)
+		}
+	}
+}

@@ -1,7 +1,6 @@
 package credential
 
 import (
-	"bytes"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -10,6 +9,8 @@ import (
 	"time"
 
 	"github.com/golang-jwt/jwt/v5"
+
+	"github.com/thronggrid/throng/grid/core/jsontext"
 )
 
 // claims holds the standard JWT claims. They are parsed by hand, because encoding/json accepts
@@ -44,15 +45,15 @@ func (c *claims) UnmarshalJSON(b []byte) error { return members(b, c.read) }
 func (c *claims) read(name string, value []byte) (err error) {
 	switch name {
 	case "iss":
-		c.Issuer, err = readString(value)
+		c.Issuer, err = jsontext.Text(value)
 	case "aud":
 		err = json.Unmarshal(value, &c.Audience)
 	case "sub":
-		c.Subject, err = readString(value)
+		c.Subject, err = jsontext.Text(value)
 	case "typ":
-		c.Type, err = readString(value)
+		c.Type, err = jsontext.Text(value)
 	case "jti":
-		c.ID, err = readString(value)
+		c.ID, err = jsontext.Text(value)
 	case "iat":
 		c.IssuedAt, err = readDate(value)
 	case "nbf":
@@ -64,15 +65,6 @@ func (c *claims) read(name string, value []byte) (err error) {
 		return fmt.Errorf("the claim %s: %w", name, err)
 	}
 	return nil
-}
-
-// readString decodes a JSON string. It returns "" for null.
-func readString(b []byte) (s string, err error) {
-	if b[0] == '"' && bytes.IndexByte(b, '\\') < 0 {
-		return string(b[1 : len(b)-1]), nil
-	}
-	err = json.Unmarshal(b, &s)
-	return s, err
 }
 
 // dateMax is the latest date accepted in a claim: the end of year 9999, in Unix seconds. Package

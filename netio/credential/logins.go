@@ -9,6 +9,7 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/core/jsontext"
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/netio/wire"
 )
@@ -156,11 +157,11 @@ func (c *loginClaims) UnmarshalJSON(b []byte) error {
 	return members(b, func(name string, value []byte) (err error) {
 		switch name {
 		case "tid":
-			c.Login, err = readString(value)
+			c.Login, err = jsontext.Text(value)
 		case "uid":
-			c.User, err = readString(value)
+			c.User, err = jsontext.Text(value)
 		case "usn":
-			c.Username, err = readString(value)
+			c.Username, err = jsontext.Text(value)
 		case "vrs":
 			err = json.Unmarshal(value, &c.Vars)
 		case "ver":

@@ -5,8 +5,9 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"strings"
 	"unicode/utf8"
+
+	"github.com/thronggrid/throng/grid/core/jsontext"
 )
 
 // MembersMax is how many claims, and how many header fields, a token may have.
@@ -16,29 +17,23 @@ var errNoObject = errors.New("not a JSON object")
 
 // members calls f for each member of a JSON object that encoding/json has already validated.
 // Duplicate member names are an error, even if they are escaped differently.
-//
-// It scans by hand because json.Decoder took longer than the rest of token verification.
 func members(b []byte, f func(name string, value []byte) error) error {
 	if !utf8.Valid(b) { // encoding/json would replace invalid bytes, merging distinct names
 		return errors.New("not UTF-8")
 	}
-	rest, ok := skipPast(b, '{')
+	rest, ok := bytes.CutPrefix(bytes.TrimSpace(b), []byte("{"))
 	if !ok {
 		return errNoObject
 	}
 	var room [16]string
 	seen := room[:0]
-	for first := true; !bytes.HasPrefix(rest, []byte("}")); first = false {
-		if !first {
-			if rest, ok = skipPast(rest, ','); !ok {
-				return errNoObject
-			}
-		}
-		size := sizeOf(rest)
-		if size < 2 || rest[0] != '"' {
+	for mark := ""; !bytes.HasPrefix(bytes.TrimSpace(rest), []byte("}")); mark = "," {
+		key, after := tokenAfter(mark, rest)
+		value, after := tokenAfter(":", after)
+		if key == nil || key[0] != '"' || value == nil {
 			return errNoObject
 		}
-		name, err := readString(rest[:size])
+		name, err := jsontext.Text(key)
 		switch {
 		case err != nil:
 			return err
@@ -47,56 +42,19 @@ func members(b []byte, f func(name string, value []byte) error) error {
 		case len(seen) == MembersMax:
 			return fmt.Errorf("more than %d members", MembersMax)
 		}
-		seen = append(seen, name)
-		if rest, ok = skipPast(rest[size:], ':'); !ok {
-			return errNoObject
-		}
-		if size = sizeOf(rest); size == 0 {
-			return errNoObject
-		}
-		if err := f(name, rest[:size]); err != nil {
+		if err := f(name, value); err != nil {
 			return err
 		}
-		rest = bytes.TrimLeft(rest[size:], space)
+		seen, rest = append(seen, name), after
 	}
 	return nil
 }
 
-const space = " \t\r\n" // JSON whitespace
-
-// skipPast consumes the given delimiter and the whitespace around it, and returns the rest of b.
-func skipPast(b []byte, mark byte) ([]byte, bool) {
-	b = bytes.TrimLeft(b, space)
-	if len(b) == 0 || b[0] != mark {
-		return nil, false
+// tokenAfter returns the next key or value, or nil unless exactly the given separator precedes it.
+func tokenAfter(mark string, b []byte) (token, rest []byte) {
+	token, rest = jsontext.Next(b)
+	if string(bytes.TrimSpace(b[:len(b)-len(rest)-len(token)])) != mark {
+		return nil, nil
 	}
-	return bytes.TrimLeft(b[1:], space), true
-}
-
-// sizeOf returns the length of the JSON value at the start of b, or 0 if the value is incomplete.
-func sizeOf(b []byte) int {
-	depth, quoted := 0, false
-	for i := 0; i < len(b); i++ {
-		switch c := b[i]; {
-		case quoted && c == '\\':
-			i++ // skip the escaped character
-		case c == '"':
-			quoted = !quoted
-			if !quoted && depth == 0 {
-				return i + 1
-			}
-		case quoted:
-		case c == '{' || c == '[':
-			depth++
-		case depth > 0:
-			if c == '}' || c == ']' {
-				if depth--; depth == 0 {
-					return i + 1
-				}
-			}
-		case strings.IndexByte(":,}]"+space, c) >= 0: // end of a number or literal
-			return i
-		}
-	}
-	return 0
+	return token, rest
 }

@@ -69,6 +69,14 @@ func TestMembers(t *testing.T) {
 	}
 }
 
+func TestMembersChecksSeparators(t *testing.T) {
+	for _, s := range []string{`{"a":1,}`, `{,"a":1}`, `{"a" 1}`, `{"a",1}`, `{"a":1 "b":2}`, `{"a":1`, `{1:2}`} {
+		if err := members([]byte(s), func(string, []byte) error { return nil }); err != errNoObject {
+			t.Errorf("%s: %v", s, err)
+		}
+	}
+}
+
 // TestMembersMax checks that a JSON object in a token may have MembersMax members, but no more.
 func TestMembersMax(t *testing.T) {
 	var s []string
