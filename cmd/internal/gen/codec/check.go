@@ -24,7 +24,7 @@ var conflicts = [][2]string{{"omitempty", "grouped"}, {"omitempty", "default"}, 
 func (w *writer) checkDirective(d *decl) {
 	for key, value := range d.directive {
 		switch key {
-		case "request", "command", "reply":
+		case "request", "command", "reply", "bare":
 			if value != "" {
 				w.failAt(d.directivePos, "%s takes no value", key)
 			}

@@ -66,6 +66,10 @@ func (w *writer) validated(d *decl, value, err string) string {
 // expression for the final error.
 func (w *writer) readStruct(d *decl, value string) string {
 	groups, more := w.layout(d, value), w.local("more")
+	if d.directive.has("bare") {
+		w.readFields(groups[0])
+		return w.validated(d, value, "in.Err()")
+	}
 	w.line("%s := in.Fields(%d)", more, groups[0].end)
 	w.readFields(groups[0])
 	for _, g := range groups[1:] {

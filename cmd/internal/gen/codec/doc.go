@@ -24,6 +24,7 @@
 //	required=N   decoders accept a message that ends after its first N elements
 //	order=A,B    these fields come first on the wire; the others follow in declaration order
 //	kind=K       the method Kind, which returns the grid.Kind K
+//	bare         the message is its only field, such as a list, with no array around it
 //
 // A name that starts with a dot, as in decode=.decode, generates a method on *T instead. If T has a
 // method validate() error, decoders call it once they have read T without an error.

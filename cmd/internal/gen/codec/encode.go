@@ -61,7 +61,9 @@ func (w *writer) notEmpty(f field) string {
 func (w *writer) appendStruct(d *decl, value string) {
 	groups := w.layout(d, value)
 	count := w.count(groups)
-	w.line("b = pack.AppendArray(b, %s)", count)
+	if !d.directive.has("bare") {
+		w.line("b = pack.AppendArray(b, %s)", count)
+	}
 	w.appendFields(groups, count)
 }
 

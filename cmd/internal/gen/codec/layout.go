@@ -61,6 +61,9 @@ func (w *writer) layout(d *decl, value string) []group {
 			g.end++ // the page format encodes two elements: the limit and the cursor
 		}
 	}
+	if d.directive.has("bare") && (len(groups) > 1 || groups[0].end != 1) {
+		w.failf(d.typ, "bare needs a struct with one required field")
+	}
 	return groups
 }
 

@@ -196,6 +196,40 @@ func decodeWords(in *pack.Cursor) (r words, err error) {
 	return r, err
 }
 
+// appendNumbers appends r to b as a msgpack array.
+func appendNumbers(b []byte, r numbers) []byte {
+	b = pack.AppendArray(b, len(r.List))
+	for i := range r.List {
+		b = pack.AppendInt(b, r.List[i])
+	}
+	return b
+}
+
+// decodeNumbers decodes one numbers, skipping any fields that a later version added.
+func decodeNumbers(in *pack.Cursor) (r numbers, err error) {
+	count := in.Array()
+	var list []int64
+	for range count {
+		var e int64
+		e = in.Int()
+		list = append(list, e)
+	}
+	r.List = list
+	err = in.Err()
+	return r, err
+}
+
+// Codec returns the type's encoder and decoders; see pack.CodecOf.
+func (numbers) Codec() pack.Codec[numbers] {
+	return pack.Codec[numbers]{
+		Append: appendNumbers,
+		Parse: func(b []byte) (r numbers, err error) {
+			in := pack.NewCursor(b)
+			return decodeNumbers(&in)
+		},
+	}
+}
+
 // Fields returns the number of fields that Append appends.
 func (r *addRequest) Fields() int {
 	return 2

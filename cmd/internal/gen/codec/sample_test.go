@@ -129,6 +129,21 @@ func TestInputSizeLimitsSlices(t *testing.T) {
 	}
 }
 
+//codec:generate reply bare
+type numbers struct{ List []int64 }
+
+func TestBare(t *testing.T) {
+	codec := pack.CodecOf[numbers]()
+	wire := codec.Append(nil, numbers{[]int64{1, 2}})
+	if got, err := codec.Parse(wire); string(wire) != "\x92\x01\x02" || len(got.List) != 2 || err != nil {
+		t.Errorf("%x decodes as %v, %v", wire, got, err)
+	}
+	if _, err := codec.Parse([]byte("\x92\x01\xa0")); err == nil {
+		t.Error("a string was accepted as a number")
+	}
+	expectError(t, "//codec:generate reply bare\ntype T struct{ A, B int }", "a.go:4:", "one required field")
+}
+
 //codec:generate request read=.read
 type addRequest struct {
 	Name string `codec:"view"`
