@@ -10,6 +10,7 @@ import (
 	"fmt"
 
 	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/core/call"
 	"github.com/thronggrid/throng/grid/pack"
 	"github.com/thronggrid/throng/grid/session"
 )
@@ -29,7 +30,7 @@ func (s Sender) User(
 		return 0, nil
 	}
 	reply, err := s.Calls.Query(ctx, grid.SlotOf(user[:]), session.KindAddresses,
-		pack.AppendBytes(pack.AppendArray(nil, 1), user[:]))
+		call.AppendUserQuery(nil, call.UserQuery{User: user}))
 	if err != nil {
 		return 0, fmt.Errorf("find the connections of user %v: %w", user, err)
 	}

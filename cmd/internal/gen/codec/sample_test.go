@@ -141,7 +141,7 @@ func TestBare(t *testing.T) {
 	if _, err := codec.Parse([]byte("\x92\x01\xa0")); err == nil {
 		t.Error("a string was accepted as a number")
 	}
-	expectError(t, "//codec:generate reply bare\ntype T struct{ A, B int }", "a.go:4:", "one required field")
+	expectError(t, "//codec:generate reply bare\ntype T struct{ A, B int }", "a.go:3:", "one required field")
 }
 
 //codec:generate request read=.read
