@@ -5,6 +5,7 @@ import (
 	"sync"
 
 	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/core/call"
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/pack"
 )
@@ -71,16 +72,14 @@ func (r request) Append(b []byte) []byte { return append(b, r.fields...) }
 func (j *history) load(ctx context.Context, version uint64) error {
 	var all []byte
 	for place := range j.pieces {
-		query := pack.AppendUint(pack.AppendUint(pack.AppendArray(nil, 2), j.id), place)
-		reply, err := j.retry(ctx, func(ctx context.Context) ([]byte, error) {
+		query := appendPieceQuery(nil, pieceQuery{j.id, place})
+		r, err := call.Reply[pieceReply](j.retry(ctx, func(ctx context.Context) ([]byte, error) {
 			return j.Calls.Query(ctx, home(), kindPiece, query)
-		})
+		}))
 		if err != nil {
 			return err
 		}
-		in := pack.NewCursor(reply)
-		in.Fields(1)
-		all = append(all, in.Bytes()...)
+		all = append(all, r.piece...)
 	}
 	j.reads = make(map[uint64][]answer)
 	if j.pieces == 0 {

@@ -6,18 +6,9 @@ import (
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/leaderboard/cron"
-	"github.com/thronggrid/throng/grid/pack"
 )
 
-// The kinds of the job slot's commands and queries. A runner holds a job through a lease,
-// identified by a claim stamp. A job's history is transferred in chunks. "Dropped" counts the jobs
-// that did not fit in the queue. The bodies and replies are:
-//
-//	kindClaim  [modules version] → [] or [job id, claim, chunk count, dropped, Job fields…]
-//	kindNote   [job id, claim, chunk index, chunk, whether the chunk ends an entry]
-//	kindEnd    [job id, claim]
-//	kindDue    [modules version, now] → [bool]
-//	kindPiece  [job id, chunk index] → [chunk]
+// The kinds of the job slot's commands and queries.
 const (
 	kindPlan  grid.Kind = 0x1381 // replaces the active Plan
 	kindAdd   grid.Kind = 0x1382 // adds a Job to the queue
@@ -65,33 +56,26 @@ const (
 	TurnDue = "turn_due"
 )
 
-// Job is a unit of work, encoded as [job type, subject, due time].
+// Job is a unit of work.
+//
+//codec:generate request command
 type Job struct {
 	Handler string // the type of job
 	Subject string // the leaderboard, schedule or match that the job is for
 	At      int64  // the due time in Unix seconds
 }
 
-const jobFields = 3
-
-func (j *Job) append(b []byte) []byte {
-	return pack.AppendInt(pack.AppendString(pack.AppendString(b, j.Handler), j.Subject), j.At)
-}
-
-func readJob(in *pack.Cursor) Job {
-	return Job{string(in.String()), string(in.String()), in.Int()}
-}
-
 // Add enqueues a job from any slot's Apply. The job is dropped unless the active Plan lists the
 // job's type (j.Handler).
 func Add(t *grid.Turn, j Job) {
 	if t.FeatureLevel >= 2 {
-		t.Outbox.Send(home(), kindAdd, j.append(pack.AppendArray(nil, jobFields)))
+		t.Outbox.Send(home(), kindAdd, appendJob(nil, j))
 	}
 }
 
-// Plan lists the jobs that the modules handle, encoded as [modules version, [job type, …],
-// [[schedule name, cron expression], …]].
+// Plan lists the jobs that the modules handle.
+//
+//codec:generate command append=.Append decode=ReadPlan
 type Plan struct {
 	Version   uint64 // the modules' version; runners with another version get no jobs
 	Handlers  []string
@@ -105,46 +89,15 @@ type Schedule struct{ Name, Cron string }
 // call Send.
 func (p *Plan) Send(t *grid.Turn) { t.Outbox.Send(home(), kindPlan, p.Append(nil)) }
 
-// Append encodes the plan as one array.
-func (p *Plan) Append(b []byte) []byte {
-	b = pack.AppendArray(pack.AppendUint(pack.AppendArray(b, 3), p.Version), len(p.Handlers))
-	for _, h := range p.Handlers {
-		b = pack.AppendString(b, h)
-	}
-	b = pack.AppendArray(b, len(p.Schedules))
-	for _, s := range p.Schedules {
-		b = pack.AppendString(pack.AppendString(pack.AppendArray(b, 2), s.Name), s.Cron)
-	}
-	return b
-}
-
-// ReadPlan decodes and validates a plan.
-func ReadPlan(in *pack.Cursor) (p Plan, err error) {
-	more := in.Fields(3)
-	p.Version = in.Uint()
-	for n := in.Array(); n > 0 && in.Err() == nil; n-- {
-		p.Handlers = append(p.Handlers, string(in.String()))
-	}
-	for n := in.Array(); n > 0 && in.Err() == nil; n-- {
-		more := in.Fields(2)
-		p.Schedules = append(p.Schedules, Schedule{string(in.String()), string(in.String())})
-		_ = in.End(more) // any error is returned by the in.End call below
-	}
-	if err := in.End(more); err != nil {
-		return p, err
-	}
-	return p, p.Check()
-}
-
-// ReadPlanAt decodes and validates a job plan. It converts each cron expression to the form that is
-// stored at the given feature level.
-func ReadPlanAt(in *pack.Cursor, level uint64) (Plan, error) {
-	p, err := ReadPlan(in)
+// AtLevel converts each cron expression to the form that is stored at the given feature level.
+func (p *Plan) AtLevel(level uint64) (err error) {
 	for i := 0; i < len(p.Schedules) && err == nil; i++ {
 		p.Schedules[i].Cron, err = cron.ForLevel(p.Schedules[i].Cron, level)
 	}
-	return p, err
+	return err
 }
+
+func (p *Plan) validate() error { return p.Check() }
 
 // Check validates the plan's handler names and cron schedules.
 func (p *Plan) Check() error {

@@ -1,16 +1,15 @@
 package job
 
 import (
-	"cmp"
 	"math"
 	"slices"
 
 	"github.com/tidwall/btree"
 
 	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/core/call"
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/leaderboard/cron"
-	"github.com/thronggrid/throng/grid/pack"
 )
 
 const second = 1_000_000 // one second in microseconds
@@ -61,51 +60,31 @@ func (s *Jobs) Sizes() (jobs, schedules grid.Size) {
 }
 
 // errLost is returned to a runner whose job has finished or was taken over by another runner.
-var errLost = fault.New(fault.FailedPrecondition, "the job is done, or another node does it")
+var errLost = fault.Define(fault.FailedPrecondition, "job.lost",
+	"the job has finished, or another node has taken it over").
+	Formerly("the job is done, or another node does it")
+
+var commands = grid.Handlers[*Jobs]{
+	kindPlan:  grid.Action((*Jobs).setPlan),
+	kindAdd:   grid.Action((*Jobs).enqueue),
+	kindClaim: grid.Command((*Jobs).claim),
+	kindNote:  grid.Action((*Jobs).note),
+	kindEnd:   grid.Action((*Jobs).end),
+}
+
+var queries = grid.Handlers[*Jobs]{
+	kindDue:   grid.Query((*Jobs).anyDue),
+	kindPiece: grid.Query((*Jobs).piece),
+}
 
 // Apply executes one command. On error it returns a *fault.Error and changes nothing.
 func (s *Jobs) Apply(t *grid.Turn, kind grid.Kind, body, out []byte) ([]byte, error) {
-	in, err := pack.NewCursor(body), error(nil)
-	switch kind {
-	case kindPlan:
-		var p Plan
-		if p, err = ReadPlan(&in); err == nil {
-			s.setPlan(t, p)
-		}
-	case kindAdd:
-		more := in.Fields(jobFields)
-		j := readJob(&in)
-		if err = cmp.Or(in.End(more), checkName(j.Subject, subjectBytesMax)); err == nil &&
-			slices.Contains(s.plan.Handlers, j.Handler) {
-			s.add(j, t.FeatureLevel)
-		}
-	case kindClaim:
-		more := in.Fields(1)
-		version := in.Uint()
-		if err = in.End(more); err == nil {
-			return s.claim(t, version, out), nil
-		}
-	case kindNote:
-		err = s.note(t, &in)
-	case kindEnd:
-		more := in.Fields(2)
-		id, w := s.claimed(&in)
-		if err = in.End(more); err == nil && w != nil {
-			s.byID.Delete(id)
-			s.bytes -= w.size()
-		}
-	default:
-		err = grid.NoCommand(lacks, kind)
-	}
-	if err != nil {
-		return out, fault.Of(err)
-	}
-	return pack.AppendArray(out, 0), nil
+	return commands.Run(s, lacks, t, kind, body, out)
 }
 
 // setPlan replaces the set of job handlers and cron schedules. Unchanged schedules keep their next
 // due time.
-func (s *Jobs) setPlan(t *grid.Turn, p Plan) {
+func (s *Jobs) setPlan(t *grid.Turn, p Plan) error {
 	timers := make([]timer, len(p.Schedules))
 	for i, x := range p.Schedules {
 		if was := slices.Index(s.plan.Schedules, x); was >= 0 {
@@ -115,6 +94,7 @@ func (s *Jobs) setPlan(t *grid.Turn, p Plan) {
 		}
 	}
 	s.plan, s.timers = p, timers
+	return nil
 }
 
 // after returns the schedule's first due time after a logical time, or 0 if there is none.
@@ -123,6 +103,14 @@ func (s Schedule) after(stamp int64) int64 {
 		return at
 	}
 	return 0
+}
+
+func (s *Jobs) enqueue(t *grid.Turn, j Job) error {
+	err := checkName(j.Subject, subjectBytesMax)
+	if err == nil && slices.Contains(s.plan.Handlers, j.Handler) {
+		s.add(j, t.FeatureLevel)
+	}
+	return err
 }
 
 func (s *Jobs) add(j Job, level uint64) {
@@ -166,10 +154,10 @@ func (s *Jobs) next(version uint64, now int64) (id uint64, w *waiting) {
 	return id, w
 }
 
-func (s *Jobs) claim(t *grid.Turn, version uint64, out []byte) []byte {
-	id, w := s.next(version, t.Stamp)
+func (s *Jobs) claim(t *grid.Turn, c claimCommand) (claimReply, error) {
+	id, w := s.next(c.version, t.Stamp)
 	if w == nil {
-		return pack.AppendArray(out, 0)
+		return claimReply{}, nil
 	}
 	if w.Handler == TurnDue && w.claim == 0 { // let later events queue a new job for the match
 		s.turns.Delete(w.Subject)
@@ -182,46 +170,47 @@ func (s *Jobs) claim(t *grid.Turn, version uint64, out []byte) []byte {
 	}
 	now.history = slices.Clip(w.history[:w.whole])
 	s.put(id, &now)
-	out = pack.AppendInt(pack.AppendUint(pack.AppendArray(out, 4+jobFields), id), now.claim)
-	return now.Job.append(pack.AppendUint(pack.AppendUint(out, uint64(now.whole)), now.dropped))
+	return claimReply{id, now.claim, uint64(now.whole), now.dropped,
+		w.Handler, w.Subject, w.At}, nil
 }
 
-// claimed decodes a job ID and the timestamp that identifies a runner's lease on the job. It
-// returns the job only if no other runner has taken the job over since.
-func (s *Jobs) claimed(in *pack.Cursor) (id uint64, w *waiting) {
-	id = in.Uint()
-	claim := in.Int()
-	if w, found := s.byID.Get(id); found && claim != 0 && w.claim == claim {
-		return id, w
+// claimed returns a leased job, or nil if it has ended or another runner has taken it over.
+func (s *Jobs) claimed(l leaseID) *waiting {
+	if w, found := s.byID.Get(l.id); found && l.stamp != 0 && w.claim == l.stamp {
+		return w
 	}
-	return id, nil
+	return nil
+}
+
+func (s *Jobs) end(_ *grid.Turn, l leaseID) error {
+	if w := s.claimed(l); w != nil {
+		s.byID.Delete(l.id)
+		s.bytes -= w.size()
+	}
+	return nil
 }
 
 // note renews a job's lease and appends a chunk, if any, to the job's history. It ignores a chunk
 // that is already stored.
-func (s *Jobs) note(t *grid.Turn, in *pack.Cursor) error {
-	more := in.Fields(5)
-	id, w := s.claimed(in)
-	place, piece, last := in.Uint(), in.Bytes(), in.Bool()
-	switch err := in.End(more); {
-	case err != nil:
-		return err
+func (s *Jobs) note(t *grid.Turn, c noteCommand) error {
+	w := s.claimed(c.leaseID)
+	switch {
 	case w == nil:
 		return errLost
-	case place > uint64(len(w.history)) || len(piece) > pieceBytes:
+	case c.place > uint64(len(w.history)) || len(c.piece) > pieceBytes:
 		return fault.New(fault.InvalidArgument, "this is not the next piece of the history")
 	}
 	now := *w
 	now.until = t.Stamp + lease.Microseconds()
-	if len(piece) > 0 && place == uint64(len(w.history)) {
-		if now.bytes += len(piece); now.bytes > HistoryBytesMax {
+	if len(c.piece) > 0 && c.place == uint64(len(w.history)) {
+		if now.bytes += len(c.piece); now.bytes > HistoryBytesMax {
 			return errHistory
 		}
-		if now.history = append(w.history, string(piece)); last {
+		if now.history = append(w.history, string(c.piece)); c.last {
 			now.whole = len(now.history)
 		}
 	}
-	s.put(id, &now)
+	s.put(c.id, &now)
 	return nil
 }
 
@@ -256,22 +245,18 @@ func (s *Jobs) Tick(t *grid.Turn) {
 
 // Query serves a read-only query.
 func (s *Jobs) Query(kind grid.Kind, body, out []byte) ([]byte, error) {
-	in := pack.NewCursor(body)
-	more := in.Fields(2)
-	which, n := in.Uint(), in.Int()
-	if err := in.End(more); err != nil {
-		return out, fault.Of(err)
+	return queries.Run(s, "jobs have no query", nil, kind, body, out)
+}
+
+func (s *Jobs) anyDue(q dueQuery) (call.BoolReply, error) {
+	_, w := s.next(q.version, q.now)
+	return call.BoolReply{Yes: w != nil}, nil
+}
+
+func (s *Jobs) piece(q pieceQuery) (pieceReply, error) {
+	w, found := s.byID.Get(q.id)
+	if !found || q.place >= uint64(len(w.history)) {
+		return pieceReply{}, errLost
 	}
-	switch kind {
-	case kindDue:
-		_, w := s.next(which, n)
-		return pack.AppendBool(pack.AppendArray(out, 1), w != nil), nil
-	case kindPiece:
-		w, found := s.byID.Get(which)
-		if !found || n < 0 || n >= int64(len(w.history)) {
-			return out, errLost
-		}
-		return pack.AppendBytes(pack.AppendArray(out, 1), []byte(w.history[n])), nil
-	}
-	return out, fault.New(fault.Unimplemented, "jobs have no query %#04x", uint16(kind))
+	return pieceReply{w.history[q.place]}, nil
 }

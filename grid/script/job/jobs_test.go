@@ -6,14 +6,12 @@ import (
 
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/core/gridtest"
-	"github.com/thronggrid/throng/grid/pack"
 )
 
 const claimedAt = 7 * second
 
 func noteOf(place uint64, piece string, last bool) []byte {
-	b := pack.AppendUint((&claim{id: 1, stamp: claimedAt}).begin(5), place)
-	return pack.AppendBool(pack.AppendBytes(b, []byte(piece)), last)
+	return appendNoteCommand(nil, noteCommand{leaseID{1, claimedAt}, place, []byte(piece), last})
 }
 
 type command struct {
@@ -21,18 +19,18 @@ type command struct {
 	body []byte
 }
 
-// commands returns commands that create a job whose history has one complete entry and one incomplete entry.
-func commands() []command {
+// sampleCommands returns commands that create a job whose history has one complete entry and one incomplete entry.
+func sampleCommands() []command {
 	plan := Plan{1, []string{BoardReset}, []Schedule{{"tidy", "@daily"}}}
 	return []command{{kindPlan, plan.Append(nil)},
-		{kindAdd, (&Job{BoardReset, "race", 5}).append(pack.AppendArray(nil, jobFields))},
+		{kindAdd, appendJob(nil, Job{BoardReset, "race", 5})},
 		{kindClaim, []byte{0x91, 1}}, {kindNote, noteOf(0, "whole", true)},
 		{kindNote, noteOf(0, "whole", true)}, {kindNote, noteOf(1, "torn", false)}}
 }
 
 func sample(t testing.TB) *Jobs {
 	s := New()
-	for _, c := range commands() {
+	for _, c := range sampleCommands() {
 		if _, err := s.Apply(&grid.Turn{Stamp: claimedAt}, c.kind, c.body, nil); err != nil {
 			t.Fatal(err)
 		}
@@ -47,7 +45,7 @@ func TestHistory(t *testing.T) {
 	s := sample(t)
 	frozen := s.Clone()
 	before := string(gridtest.Encode(frozen))
-	s.claim(&grid.Turn{Stamp: claimedAt + lease.Microseconds()}, 1, nil)
+	_, _ = s.claim(&grid.Turn{Stamp: claimedAt + lease.Microseconds()}, claimCommand{1})
 	w, _ := s.byID.Get(1)
 	if w.claim = claimedAt; len(w.history) != 1 {
 		t.Fatalf("the history is %q", w.history)
@@ -63,7 +61,7 @@ func TestHistory(t *testing.T) {
 }
 
 func FuzzCommands(f *testing.F) {
-	for _, c := range commands() {
+	for _, c := range sampleCommands() {
 		f.Add(uint16(c.kind), c.body)
 	}
 	f.Fuzz(func(t *testing.T, kind uint16, body []byte) {
@@ -77,7 +75,7 @@ func FuzzCommands(f *testing.F) {
 func FuzzDecode(f *testing.F) {
 	gridtest.FuzzDecode(f, Decode, func(_ *testing.T, s *Jobs) {
 		s.Tick(&grid.Turn{Stamp: 1e15})
-		s.claim(&grid.Turn{Stamp: 1e15}, 1, nil)
+		_, _ = s.claim(&grid.Turn{Stamp: 1e15}, claimCommand{1})
 	}, New(), sample(f))
 }
 
@@ -92,10 +90,8 @@ func TestTooManyWait(t *testing.T) {
 		t.Errorf("the schedule's job is %+v", w)
 	}
 	for _, stamp := range []int64{1e12, 2e12} { // claim the job twice, as if the first claim's reply were lost
-		in := pack.NewCursor(s.claim(&grid.Turn{Stamp: stamp}, 1, nil))
-		in.Array()
-		if _, _, _, dropped := in.Uint(), in.Int(), in.Uint(), in.Uint(); dropped != 2 || s.dropped != 0 {
-			t.Errorf("the claim tells of %d dropped jobs, want 2; %d are left to tell", dropped, s.dropped)
+		if c, _ := s.claim(&grid.Turn{Stamp: stamp}, claimCommand{1}); c.dropped != 2 || s.dropped != 0 {
+			t.Errorf("the claim tells of %d dropped jobs, want 2; %d are left to tell", c.dropped, s.dropped)
 		}
 	}
 }
@@ -103,7 +99,7 @@ func TestTooManyWait(t *testing.T) {
 // TestManyResetsAreKept checks that at feature level 3, the queue accepts more leaderboard reset jobs than the limit of
 // level 2.
 func TestManyResetsAreKept(t *testing.T) {
-	s, add, turn := sample(t), commands()[1], &grid.Turn{FeatureLevel: 3}
+	s, add, turn := sample(t), sampleCommands()[1], &grid.Turn{FeatureLevel: 3}
 	for range waitingLimit(2) {
 		if _, err := s.Apply(turn, add.kind, add.body, nil); err != nil {
 			t.Fatal(err)
@@ -127,9 +123,9 @@ func TestTurnsDoNotPileUp(t *testing.T) {
 	add(1)
 	s = gridtest.Recode(t, Decode, s).Clone()
 	add(1)
-	s.claim(&grid.Turn{Stamp: claimedAt}, 0, nil)
+	_, _ = s.claim(&grid.Turn{Stamp: claimedAt}, claimCommand{0})
 	add(2)
-	s.claim(&grid.Turn{Stamp: claimedAt + lease.Microseconds()}, 0, nil) // claims the first job again
+	_, _ = s.claim(&grid.Turn{Stamp: claimedAt + lease.Microseconds()}, claimCommand{0}) // claims the first job again
 	add(2)
 	for s = New(); s.byID.Len() < turnQueueMax; {
 		s.add(Job{BoardReset, "race", 5}, 2)

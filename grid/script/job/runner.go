@@ -8,9 +8,9 @@ import (
 	"time"
 
 	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/core/call"
 	"github.com/thronggrid/throng/grid/core/clock"
 	"github.com/thronggrid/throng/grid/fault"
-	"github.com/thronggrid/throng/grid/pack"
 )
 
 // Calls is the part of call.Client that a Runner needs.
@@ -61,7 +61,7 @@ func (r Runner) RunNext(
 	if errors.Is(failed, ErrInterrupted) {
 		return &c.Job, failed
 	}
-	if _, err := c.command(running, kindEnd, c.begin(2)); err != nil {
+	if _, err := c.command(running, kindEnd, appendLeaseID(nil, c.leaseID)); err != nil {
 		return &c.Job, fmt.Errorf("%w: end it: %w", ErrInterrupted, err)
 	}
 	return &c.Job, failed
@@ -71,8 +71,7 @@ func (r Runner) RunNext(
 type claim struct {
 	Runner
 	Job
-	id      uint64
-	stamp   int64
+	leaseID
 	pieces  uint64      // number of chunks in the job's stored history
 	dropped uint64      // jobs dropped from a full queue, for this runner to log
 	waited  atomic.Bool // a call had to be retried
@@ -83,36 +82,25 @@ type claim struct {
 func (r Runner) claim(ctx context.Context, version uint64) (*claim, error) {
 	ctx, cancel := context.WithTimeout(ctx, lease)
 	defer cancel()
-	due := pack.AppendInt(pack.AppendUint(pack.AppendArray(nil, 2), version), r.Clock.Micros())
-	reply, err := r.Calls.Query(ctx, home(), kindDue, due)
-	in := pack.NewCursor(reply)
-	if in.Fields(1); err != nil || !in.Bool() {
+	due, err := call.Query[call.BoolReply](ctx, r.Calls, home(), kindDue,
+		dueQuery{version, r.Clock.Micros()})
+	if err != nil || !due.Yes {
 		return nil, err
 	}
-	reply, err = r.Calls.Repeat(ctx, home(), kindClaim,
-		pack.AppendUint(pack.AppendArray(nil, 1), version))
-	if in = pack.NewCursor(reply); err != nil || in.Array() == 0 {
+	c, err := call.Reply[claimReply](
+		r.Calls.Repeat(ctx, home(), kindClaim, appendClaimCommand(nil, claimCommand{version})))
+	if err != nil || c.id == 0 {
 		return nil, err
 	}
-	c := &claim{Runner: r, id: in.Uint(), stamp: in.Int(), pieces: in.Uint(),
-		dropped: in.Uint(), Job: readJob(&in)}
-	if in.Err() != nil {
-		return nil, in.Err()
-	}
-	return c, nil
-}
-
-// begin starts encoding a command about the leased job. It writes an array header for the given
-// number of fields, the job ID and the timestamp that identifies the lease.
-func (c *claim) begin(fields int) []byte {
-	return pack.AppendInt(pack.AppendUint(pack.AppendArray(nil, fields), c.id), c.stamp)
+	return &claim{Runner: r, Job: Job{c.handler, c.subject, c.at}, leaseID: leaseID{c.id, c.stamp},
+		pieces: c.pieces, dropped: c.dropped}, nil
 }
 
 // note renews the job's lease. If piece is not empty, it is also stored as the next chunk of the
 // job's history.
 func (c *claim) note(ctx context.Context, place uint64, piece []byte, last bool) error {
-	body := pack.AppendBytes(pack.AppendUint(c.begin(5), place), piece)
-	_, err := c.command(ctx, kindNote, pack.AppendBool(body, last))
+	body := appendNoteCommand(nil, noteCommand{c.leaseID, place, piece, last})
+	_, err := c.command(ctx, kindNote, body)
 	return err
 }
 
@@ -145,11 +133,11 @@ const tryMax = 10 * time.Second
 // retry repeats a call until it succeeds or fails permanently. If ctx ends during the retries, the
 // outcome is unknown and the error is wrapped in the type unanswered.
 func (c *claim) retry(
-	ctx context.Context, call func(context.Context) ([]byte, error),
+	ctx context.Context, send func(context.Context) ([]byte, error),
 ) ([]byte, error) {
 	for lastErr := error(nil); ; {
 		try, cancel := context.WithTimeout(ctx, tryMax)
-		reply, err := call(try)
+		reply, err := send(try)
 		cancel()
 		switch {
 		case err == nil || !isTransient(err):

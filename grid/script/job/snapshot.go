@@ -23,10 +23,10 @@ func (s *Jobs) Encode(e *pack.Encoder) {
 	}
 	e.End(b)
 	s.byID.Scan(func(id uint64, w *waiting) bool {
-		b := pack.AppendUint(pack.AppendArray(e.Begin(), 6+jobFields), id)
+		b := pack.AppendUint(pack.AppendArray(e.Begin(), 6+w.Job.Fields()), id)
 		b = pack.AppendUint(pack.AppendInt(pack.AppendInt(b, w.claim), w.until), w.dropped)
 		b = pack.AppendUint(pack.AppendUint(b, uint64(w.whole)), uint64(len(w.history)))
-		e.End(w.Job.append(b))
+		e.End(w.Job.Append(b))
 		for _, piece := range w.history {
 			e.End(pack.AppendBytes(e.Begin(), []byte(piece)))
 		}
@@ -60,10 +60,10 @@ func Decode(d *pack.Decoder) (s *Jobs, err error) {
 
 func (s *Jobs) decodeJob(d *pack.Decoder) error {
 	in := d.Next()
-	more := in.Fields(6 + jobFields)
+	more := in.Fields(6 + new(Job).Fields())
 	id, w := in.Uint(), &waiting{claim: in.Int(), until: in.Int(), dropped: in.Uint()}
 	whole, pieces := in.Uint(), in.Uint()
-	w.Job = readJob(in)
+	w.Job = Job{string(in.String()), string(in.String()), in.Int()}
 	if err := in.End(more); err != nil {
 		return err
 	}

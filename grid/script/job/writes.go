@@ -129,7 +129,7 @@ func (j *history) send(ctx context.Context, by grid.Caller, w *write) ([]byte, e
 		id.Low = o.number
 	}
 	binary.BigEndian.PutUint64(id.Client[:], j.id)
-	binary.BigEndian.PutUint64(id.Client[8:], xxhash.Sum64(j.Job.append(nil)))
+	binary.BigEndian.PutUint64(id.Client[8:], xxhash.Sum64(j.Job.Append(nil)))
 	reply, err := j.retry(ctx, func(ctx context.Context) ([]byte, error) {
 		return j.Calls.CallNumbered(ctx, by, w.kind, w.request, id)
 	})

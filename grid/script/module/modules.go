@@ -127,7 +127,8 @@ func (s *Modules) apply(t *grid.Turn, kind grid.Kind, in *pack.Cursor) error {
 	case kindCommit:
 		in.Fields(2)
 		number := in.Uint()
-		plan, err := job.ReadPlanAt(in, t.FeatureLevel)
+		plan, err := job.ReadPlan(in)
+		err = cmp.Or(err, plan.AtLevel(t.FeatureLevel))
 		switch {
 		case err != nil || number == s.current.number:
 			return err
@@ -143,7 +144,8 @@ func (s *Modules) apply(t *grid.Turn, kind grid.Kind, in *pack.Cursor) error {
 		more := in.Fields(3)
 		was := in.Uint()
 		archive, tooLarge := readArchive(in)
-		plan, err := job.ReadPlanAt(in, t.FeatureLevel)
+		plan, err := job.ReadPlan(in)
+		err = cmp.Or(err, plan.AtLevel(t.FeatureLevel))
 		rest, missing := s.listedParts(t, in, more)
 		if err = cmp.Or(err, tooLarge, missing); err != nil || was != s.current.number {
 			return cmp.Or(err, error(errGone))
