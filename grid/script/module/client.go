@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/core/call"
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/pack"
 	"github.com/thronggrid/throng/grid/script/job"
@@ -19,70 +20,55 @@ func home() grid.Slot { return grid.SlotOf([]byte("\x00modules")) }
 
 // Status returns the active and staged versions of the modules, and each node's deployment state.
 func (c Client) Status(ctx context.Context) (Status, error) {
-	reply, err := c.Calls.Query(ctx, home(), kindStatus, pack.AppendArray(nil, 0))
-	if err != nil {
-		return Status{}, err
-	}
-	in := pack.NewCursor(reply)
-	return readStatus(&in)
+	return call.Reply[Status](c.Calls.Query(ctx, home(), kindStatus, pack.AppendArray(nil, 0)))
 }
 
 // Archive returns the compressed module files of the given version, which must be active or staged.
 func (c Client) Archive(ctx context.Context, version uint64) ([]byte, error) {
 	var archive []byte
 	for index := range uint64(partsMax) {
-		query := pack.AppendUint(begin(2, version), index)
-		reply, err := c.Calls.Query(ctx, home(), kindArchive, query)
+		r, err := call.Query[archiveReply](ctx, c.Calls, home(), kindArchive,
+			archiveQuery{version, index})
 		if err != nil {
 			return nil, err
 		}
-		in := pack.NewCursor(reply)
-		more := in.Fields(1)
-		if archive = append(archive, in.Bytes()...); more == 0 || !in.Bool() {
-			return archive, in.Err()
+		if archive = append(archive, r.part...); !r.more {
+			return archive, nil
 		}
 	}
 	return nil, errParts
 }
 
-// upload sends all parts of an archive except the first. It returns the first part, and the encoded
-// list of the other parts' checksums.
-func (c Client) upload(ctx context.Context, archive []byte) (first, checksums []byte, _ error) {
+// upload sends all parts of an archive except the first, and returns the command that completes it.
+func (c Client) upload(ctx context.Context, archive []byte) (s stageCommand, _ error) {
 	if len(archive) > ArchiveBytesMax {
-		return nil, nil, errTooLarge(len(archive), ArchiveBytesMax)
+		return s, errTooLarge(len(archive), ArchiveBytesMax)
 	}
-	first = archive[:min(len(archive), PartBytesMax)]
-	rest := slices.Collect(slices.Chunk(archive[len(first):], PartBytesMax))
-	checksums = pack.AppendArray(nil, len(rest))
-	for _, part := range rest {
+	s.archive = archive[:min(len(archive), PartBytesMax)]
+	for part := range slices.Chunk(archive[len(s.archive):], PartBytesMax) {
 		sum := sha256.Sum256(part)
-		body := pack.AppendBytes(pack.AppendBytes(pack.AppendArray(nil, 2), sum[:]), part)
+		body := appendUploadCommand(nil, uploadCommand{string(sum[:]), string(part)})
 		_, err := c.Calls.Repeat(ctx, home(), kindUpload, body)
 		if fault.CodeOf(err) == fault.Unimplemented {
 			err = fault.New(fault.InvalidArgument, "%s until the upgrade is finalised",
 				errTooLarge(len(archive), PartBytesMax).Message)
 		}
 		if err != nil {
-			return nil, nil, err
+			return s, err
 		}
-		checksums = pack.AppendBytes(checksums, sum[:])
+		s.checksums = append(s.checksums, string(sum[:]))
 	}
-	return first, checksums, nil
-}
-
-func begin(fields int, version uint64) []byte {
-	return pack.AppendUint(pack.AppendArray(nil, fields), version)
+	return s, nil
 }
 
 // Stage uploads an archive of modules for all nodes to test, and returns the archive's version
 // number.
 func (c Client) Stage(ctx context.Context, archive []byte) (uint64, error) {
-	first, checksums, err := c.upload(ctx, archive)
+	s, err := c.upload(ctx, archive)
 	if err != nil {
 		return 0, err
 	}
-	body := pack.AppendBytes(pack.AppendArray(nil, 2), first)
-	return c.numbered(ctx, kindStage, append(body, checksums...))
+	return c.numbered(ctx, kindStage, appendStageCommand(nil, s))
 }
 
 // Publish activates an archive of modules without staging it, and returns the new version number.
@@ -91,34 +77,28 @@ func (c Client) Stage(ctx context.Context, archive []byte) (uint64, error) {
 func (c Client) Publish(
 	ctx context.Context, was uint64, archive []byte, plan *job.Plan,
 ) (uint64, error) {
-	first, checksums, err := c.upload(ctx, archive)
+	s, err := c.upload(ctx, archive)
 	if err != nil {
 		return 0, err
 	}
-	body := plan.Append(pack.AppendBytes(begin(4, was), first))
-	return c.numbered(ctx, kindPublish, append(body, checksums...))
+	return c.numbered(ctx, kindPublish, appendPublishCommand(nil, publishCommand{s, was, *plan}))
 }
 
 func (c Client) numbered(ctx context.Context, kind grid.Kind, body []byte) (uint64, error) {
-	reply, err := c.Calls.Command(ctx, home(), kind, body)
-	if err != nil {
-		return 0, err
-	}
-	in := pack.NewCursor(reply)
-	more := in.Fields(1)
-	version := in.Uint()
-	return version, in.End(more)
+	r, err := call.Reply[versionReply](c.Calls.Command(ctx, home(), kind, body))
+	return r.version, err
 }
 
 // Commit makes a staged version of the modules the active version.
 func (c Client) Commit(ctx context.Context, version uint64, plan *job.Plan) error {
-	_, err := c.Calls.Repeat(ctx, home(), kindCommit, plan.Append(begin(2, version)))
+	body := appendCommitCommand(nil, commitCommand{version, *plan})
+	_, err := c.Calls.Repeat(ctx, home(), kindCommit, body)
 	return err
 }
 
 // Abort discards a staged version of the modules. It does nothing if that version is not staged.
 func (c Client) Abort(ctx context.Context, version uint64) error {
-	_, err := c.Calls.Repeat(ctx, home(), kindAbort, begin(1, version))
+	_, err := c.Calls.Repeat(ctx, home(), kindAbort, appendAbortCommand(nil, abortCommand{version}))
 	return err
 }
 

@@ -24,17 +24,16 @@ const (
 	reportsMax = 256
 )
 
-// The kinds of the module slot's commands and queries, with their bodies in brackets. kindStage and
-// kindPublish reply with the new version number. parts.go adds fields for large archives.
+// The kinds of the module slot's commands and queries.
 const (
-	kindStage   grid.Kind = 0x1481 // uploads modules for testing: [archive] → [version]
-	kindCommit  grid.Kind = 0x1482 // activates the staged version: [version, job plan]
-	kindAbort   grid.Kind = 0x1483 // discards the staged version: [version]
-	kindPublish grid.Kind = 0x1484 // stages and activates: [old version, archive, job plan]
+	kindStage   grid.Kind = 0x1481 // uploads modules for testing
+	kindCommit  grid.Kind = 0x1482 // activates the staged version
+	kindAbort   grid.Kind = 0x1483 // discards the staged version
+	kindPublish grid.Kind = 0x1484 // stages and activates
 	kindReport  grid.Kind = 0x1485 // stores a node's Report
-	kindUpload  grid.Kind = 0x1486 // stores one part of an archive: [checksum, part]
+	kindUpload  grid.Kind = 0x1486 // stores one part of an archive
 	kindStatus  grid.Kind = 0x1491 // reads the deployment Status
-	kindArchive grid.Kind = 0x1492 // reads a version's files: [version] → [archive]
+	kindArchive grid.Kind = 0x1492 // reads a version's files
 )
 
 // lacks is the prefix of the error for an unknown command.
@@ -101,69 +100,68 @@ func (s *Modules) Sizes() (versions, _ grid.Size) {
 
 var (
 	errBusy = fault.New(fault.Aborted, "another reload is under way: wait until it has ended")
-	errGone = fault.New(fault.Aborted, "this version of the modules is neither staged nor in force")
+	errGone = fault.Define(fault.Aborted, "module.gone",
+		"this version of the modules is neither staged nor active").
+		Formerly("this version of the modules is neither staged nor in force")
 )
+
+var commands = grid.Handlers[*Modules]{
+	kindStage:   grid.Action((*Modules).stage),
+	kindCommit:  grid.Action((*Modules).commit),
+	kindAbort:   grid.Action((*Modules).abort),
+	kindPublish: grid.Action((*Modules).publish),
+	kindReport:  grid.Action((*Modules).report),
+	kindUpload:  grid.Action((*Modules).upload),
+}
+
+var queries = grid.Handlers[*Modules]{
+	kindStatus:  grid.Query((*Modules).queryStatus),
+	kindArchive: grid.Query((*Modules).archive),
+}
 
 // Apply executes one command. On error it returns a *fault.Error and changes nothing.
 func (s *Modules) Apply(t *grid.Turn, kind grid.Kind, body, out []byte) ([]byte, error) {
-	in := pack.NewCursor(body)
-	if err := s.apply(t, kind, &in); err != nil {
-		return out, fault.Of(err)
+	if _, err := commands.Run(s, lacks, t, kind, body, nil); err != nil {
+		return out, err
 	}
-	return pack.AppendUint(pack.AppendArray(out, 1), s.last), nil
+	return appendVersionReply(out, versionReply{s.last}), nil
 }
 
-func (s *Modules) apply(t *grid.Turn, kind grid.Kind, in *pack.Cursor) error {
-	switch kind {
-	case kindStage:
-		more := in.Fields(1)
-		archive, err := readArchive(in)
-		rest, missing := s.listedParts(t, in, more)
-		if err = cmp.Or(err, missing); err != nil || s.staged.number != 0 {
-			return cmp.Or(err, error(errBusy))
-		}
-		s.last++
-		s.staged, s.expires = version{s.last, archive, rest}, t.Stamp+StagedMax.Microseconds()
-	case kindCommit:
-		in.Fields(2)
-		number := in.Uint()
-		plan, err := job.ReadPlan(in)
-		err = cmp.Or(err, plan.AtLevel(t.FeatureLevel))
-		switch {
-		case err != nil || number == s.current.number:
-			return err
-		case number != s.staged.number || number == 0:
-			return errGone
-		}
-		s.activate(t, s.staged, plan)
-	case kindAbort:
-		if in.Fields(1); in.Uint() == s.staged.number && in.Err() == nil {
-			s.staged, s.expires = version{}, 0
-		}
-	case kindPublish:
-		more := in.Fields(3)
-		was := in.Uint()
-		archive, tooLarge := readArchive(in)
-		plan, err := job.ReadPlan(in)
-		err = cmp.Or(err, plan.AtLevel(t.FeatureLevel))
-		rest, missing := s.listedParts(t, in, more)
-		if err = cmp.Or(err, tooLarge, missing); err != nil || was != s.current.number {
-			return cmp.Or(err, error(errGone))
-		}
-		s.last++
-		s.activate(t, version{s.last, archive, rest}, plan)
-	case kindReport:
-		r, err := readReport(in)
-		if err != nil {
-			return err
-		}
-		s.report(r)
-	case kindUpload:
-		return s.upload(t, in)
-	default:
-		return grid.NoCommand(lacks, kind)
+func (s *Modules) stage(t *grid.Turn, c stageCommand) error {
+	v, err := s.assemble(t, c)
+	if err != nil || s.staged.number != 0 {
+		return cmp.Or(err, error(errBusy))
 	}
-	return in.Err()
+	s.last, s.staged, s.expires = v.number, v, t.Stamp+StagedMax.Microseconds()
+	return nil
+}
+
+func (s *Modules) commit(t *grid.Turn, c commitCommand) error {
+	switch err := c.plan.AtLevel(t.FeatureLevel); {
+	case err != nil || c.version == s.current.number:
+		return err
+	case c.version != s.staged.number || c.version == 0:
+		return errGone
+	}
+	s.activate(t, s.staged, c.plan)
+	return nil
+}
+
+func (s *Modules) abort(_ *grid.Turn, c abortCommand) error {
+	if c.version == s.staged.number {
+		s.staged, s.expires = version{}, 0
+	}
+	return nil
+}
+
+func (s *Modules) publish(t *grid.Turn, c publishCommand) error {
+	v, err := s.assemble(t, c.stageCommand)
+	if err = cmp.Or(c.plan.AtLevel(t.FeatureLevel), err); err != nil || c.was != s.current.number {
+		return cmp.Or(err, error(errGone))
+	}
+	s.last = v.number
+	s.activate(t, v, c.plan)
+	return nil
 }
 
 func errTooLarge(size, limit int) *fault.Error {
@@ -187,11 +185,12 @@ func (s *Modules) activate(t *grid.Turn, v version, plan job.Plan) {
 
 // report stores a node's latest deployment state. If too many nodes have reported, it drops the
 // oldest reports, which may be from removed nodes.
-func (s *Modules) report(r Report) {
+func (s *Modules) report(_ *grid.Turn, r Report) error {
 	others := slices.DeleteFunc(slices.Clone(s.reports), func(o Report) bool {
 		return o.Node == r.Node
 	})
 	s.reports = append(others[max(0, len(others)+1-reportsMax):], r)
+	return nil
 }
 
 // Due implements grid.TimedState.
@@ -217,24 +216,21 @@ func (s *Modules) Tick(t *grid.Turn) {
 
 // Query serves a read-only query.
 func (s *Modules) Query(kind grid.Kind, body, out []byte) ([]byte, error) {
-	switch in := pack.NewCursor(body); kind {
-	case kindStatus:
-		return s.status().append(out), nil
-	case kindArchive:
-		more := in.Fields(1)
-		number, index := in.Uint(), uint64(0)
-		if more > 0 {
-			index = in.Uint()
-		}
-		for _, v := range [...]version{s.current, s.staged} {
-			if v.number == number && number != 0 && index <= uint64(len(v.rest)) {
-				return v.appendPart(out, index), nil
-			}
-		}
-		return out, errGone
-	}
-	return out, fault.New(fault.Unimplemented, "modules have no query %#04x", uint16(kind))
+	return queries.Run(s, "modules have no query", nil, kind, body, out)
 }
+
+// archive returns one part of a version's archive.
+func (s *Modules) archive(q archiveQuery) (archiveReply, error) {
+	for _, v := range [...]version{s.current, s.staged} {
+		parts := append([]string{v.archive}, v.rest...)
+		if v.number == q.version && q.version != 0 && q.index < uint64(len(parts)) {
+			return archiveReply{parts[q.index], q.index < uint64(len(v.rest))}, nil
+		}
+	}
+	return archiveReply{}, errGone
+}
+
+func (s *Modules) queryStatus(struct{}) (Status, error) { return *s.status(), nil }
 
 func (s *Modules) status() *Status { return &Status{s.current.number, s.staged.number, s.reports} }
 

@@ -17,6 +17,10 @@ type plans int
 
 func (p *plans) Send(grid.Slot, grid.Kind, []byte) { *p++ }
 
+func begin(fields int, version uint64) []byte {
+	return pack.AppendUint(pack.AppendArray(nil, fields), version)
+}
+
 func stage(archive string) []byte  { return pack.AppendBytes([]byte{0x91}, []byte(archive)) }
 func commit(version uint64) []byte { return new(job.Plan).Append(begin(2, version)) }
 
@@ -102,7 +106,7 @@ func FuzzCommands(f *testing.F) {
 }
 
 func FuzzDecode(f *testing.F) {
-	gridtest.FuzzDecode(f, Decode, func(_ *testing.T, s *Modules) { s.report(Report{Node: 1}) },
+	gridtest.FuzzDecode(f, Decode, func(_ *testing.T, s *Modules) { _ = s.report(nil, Report{Node: 1}) },
 		New(), &Modules{2, version{1, "a", nil}, version{2, "b", []string{"c"}}, 9, []Report{{2, 1, 2, "why"}},
-			[]upload{{string(checksum(1)), "c", 9}}})
+			[]upload{{uploadCommand{string(checksum(1)), "c"}, 9}}})
 }

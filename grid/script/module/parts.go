@@ -1,7 +1,6 @@
 package module
 
 import (
-	"cmp"
 	"crypto/sha256"
 	"slices"
 
@@ -20,9 +19,11 @@ const (
 )
 
 // An upload is a part of an archive that waits for its kindStage or kindPublish command.
+//
+//codec:generate append=appendUpload decode=decodeUpload
 type upload struct {
-	checksum, part string
-	expires        int64 // in logical time
+	uploadCommand `codec:"inline"`
+	expires       int64 // in logical time
 }
 
 var (
@@ -30,59 +31,45 @@ var (
 	errUpload = fault.New(fault.Aborted, "an uploaded part of the modules has expired: try again")
 )
 
-func readUpload(in *pack.Cursor) (u upload, err error) {
-	if u.checksum = string(in.Bytes()); len(u.checksum) != sha256.Size {
-		return u, errParts
+func (c *uploadCommand) validate() error {
+	switch {
+	case len(c.checksum) != sha256.Size:
+		return errParts
+	case len(c.part) > PartBytesMax:
+		return errTooLarge(len(c.part), PartBytesMax)
 	}
-	u.part, err = readArchive(in)
-	return u, err
+	return nil
 }
 
 // upload stores one part of a module archive. Beyond uploadsMax parts, it drops the oldest.
-func (s *Modules) upload(t *grid.Turn, in *pack.Cursor) error {
-	in.Fields(2)
-	u, err := readUpload(in)
-	if err != nil {
-		return err
-	}
-	u.expires = t.Stamp + StagedMax.Microseconds()
+func (s *Modules) upload(t *grid.Turn, c uploadCommand) error {
+	u := upload{c, t.Stamp + StagedMax.Microseconds()}
 	others := slices.DeleteFunc(slices.Clone(s.uploads),
 		func(o upload) bool { return o.checksum == u.checksum })
 	s.uploads = append(others[max(0, len(others)+1-uploadsMax):], u)
 	return nil
 }
 
-// listedParts returns the uploaded parts whose checksums a command lists. The more argument is the
-// number of the command's unread fields.
-func (s *Modules) listedParts(t *grid.Turn, in *pack.Cursor, more int) (parts []string, _ error) {
-	if more == 0 || t.FeatureLevel < partsLevel {
-		return nil, nil
+// assemble returns the next version, from a command's archive and the uploaded parts that it lists.
+func (s *Modules) assemble(t *grid.Turn, c stageCommand) (v version, _ error) {
+	if t.FeatureLevel < partsLevel {
+		c.checksums = nil
 	}
-	n := in.Array()
-	if n >= partsMax {
-		return nil, errParts
+	switch {
+	case len(c.archive) > PartBytesMax:
+		return v, errTooLarge(len(c.archive), PartBytesMax)
+	case len(c.checksums) >= partsMax:
+		return v, errParts
 	}
-	for range n {
-		checksum := string(in.Bytes())
+	v = version{number: s.last + 1, archive: string(c.archive)}
+	for _, checksum := range c.checksums {
 		i := slices.IndexFunc(s.uploads, func(u upload) bool { return u.checksum == checksum })
 		if i < 0 {
-			return nil, errUpload
+			return v, errUpload
 		}
-		parts = append(parts, s.uploads[i].part)
+		v.rest = append(v.rest, s.uploads[i].part)
 	}
-	return parts, in.Err()
-}
-
-// appendPart appends the reply to kindArchive: [part], or [part, true] if another part follows.
-func (v *version) appendPart(b []byte, index uint64) []byte {
-	part := v.archive
-	if index > 0 {
-		part = v.rest[index-1]
-	}
-	if index == uint64(len(v.rest)) {
-		return pack.AppendBytes(pack.AppendArray(b, 1), []byte(part))
-	}
-	return pack.AppendBool(pack.AppendBytes(pack.AppendArray(b, 2), []byte(part)), true)
+	return v, nil
 }
 
 // partCounts returns the number of extra archive parts in the active version, the staged version
@@ -101,8 +88,7 @@ func (s *Modules) encodeParts(e *pack.Encoder) {
 		e.End(pack.AppendBytes(e.Begin(), []byte(part)))
 	}
 	for _, u := range s.uploads {
-		b := pack.AppendBytes(pack.AppendArray(e.Begin(), 3), []byte(u.checksum))
-		e.End(pack.AppendInt(pack.AppendBytes(b, []byte(u.part)), u.expires))
+		e.End(appendUpload(e.Begin(), u))
 	}
 }
 
@@ -120,11 +106,8 @@ func (s *Modules) decodeParts(d *pack.Decoder, counts [3]uint64) error {
 		}
 	}
 	for range counts[2] {
-		in := d.Next()
-		more := in.Fields(3)
-		u, err := readUpload(in)
-		u.expires = in.Int()
-		if err = cmp.Or(err, in.End(more)); err != nil {
+		u, err := decodeUpload(d.Next())
+		if err != nil {
 			return err
 		}
 		s.uploads = append(s.uploads, u)
