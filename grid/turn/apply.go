@@ -21,54 +21,43 @@ var (
 	errLate = fault.New(fault.FailedPrecondition, "the deadline of the turn has passed")
 )
 
+var commands = grid.Handlers[*Matches]{
+	kindStep:     grid.Command((*Matches).step),
+	kindNotified: grid.Action((*Matches).markNotified),
+	kindDismiss:  grid.Action((*Matches).dismiss),
+	kindDeleted:  grid.Action((*Matches).deleted),
+	kindSeat:     grid.Action((*Matches).applySeat),
+}
+
+var queries = grid.Handlers[*Matches]{
+	KindGet:   grid.Query((*Matches).get),
+	kindRead:  grid.Query((*Matches).read),
+	kindSeats: grid.Query((*Matches).querySeats),
+}
+
 // Apply executes a command. On error it returns a *fault.Error and leaves the state unchanged.
 func (s *Matches) Apply(t *grid.Turn, kind grid.Kind, body, out []byte) ([]byte, error) {
-	in, err := pack.NewCursor(body), error(nil)
-	switch kind {
-	case kindStep:
-		var deadline int64
-		if deadline, err = s.step(t, &in); err == nil {
-			return pack.AppendInt(pack.AppendArray(out, 1), deadline), nil
-		}
-	case kindNotified:
-		err = s.markNotified(t, &in)
-	case kindDismiss:
-		err = s.dismiss(t, &in)
-	case kindDeleted:
-		err = s.deleted(t, &in)
-	case kindSeat:
-		err = s.applySeat(&in)
-	default:
-		err = grid.NoCommand(unknownCommandPrefix, kind)
-	}
-	if err != nil {
-		return out, fault.Of(err)
-	}
-	return pack.AppendArray(out, 0), nil
+	return commands.Run(s, unknownCommandPrefix, t, kind, body, out)
 }
 
 // step creates a match or advances it by one turn, and returns the new deadline.
-func (s *Matches) step(t *grid.Turn, in *pack.Cursor) (deadline int64, _ error) {
-	x, err := readStep(in)
-	if err != nil {
-		return 0, err
-	}
+func (s *Matches) step(t *grid.Turn, x step) (r stepReply, err error) {
 	m := s.find(x.match)
 	switch {
 	case x.cause == Begun && m == nil && s.matches >= SlotMatchesMax:
-		return 0, fault.New(fault.ResourceExhausted, "this slot has %d matches", SlotMatchesMax)
+		return r, fault.New(fault.ResourceExhausted, "this slot has %d matches", SlotMatchesMax)
 	case x.cause == Begun && m == nil:
 		if m, err = newMatch(x.match, x.game, x.players); err != nil {
-			return 0, err
+			return r, err
 		}
 		m.Created = t.Stamp
 	case x.cause == Begun || m == nil || m.Turn != x.turn || m.ended():
-		return 0, errRace
+		return r, errRace
 	case x.cause == Moved && m.Deadline <= t.Stamp:
-		return 0, errLate
+		return r, errLate
 	}
 	if m, err = m.after(&x); err != nil {
-		return 0, err
+		return r, err
 	}
 	m.Deadline = t.Stamp + cmp.Or(x.Time, TimeDefault).Microseconds()
 	if m.ended() {
@@ -85,7 +74,7 @@ func (s *Matches) step(t *grid.Turn, in *pack.Cursor) (deadline int64, _ error) 
 	if t.Effects != nil && t.Members != nil {
 		m.push(t, t.Members.Nodes(match.Key(m.ID), nil))
 	}
-	return m.Deadline, nil
+	return stepReply{m.Deadline}, nil
 }
 
 // addEvents reports the creation, move, timeout or resignation in x to the event stream. It also
@@ -163,46 +152,45 @@ func (m *Match) after(x *step) (*Match, error) {
 	return m, nil
 }
 
-// markNotified records that a turn's notifications were sent.
-func (s *Matches) markNotified(t *grid.Turn, in *pack.Cursor) error {
-	more := in.Fields(2)
-	id, err := grid.ReadID(in)
-	turn := in.Uint()
-	if err = cmp.Or(err, in.End(more)); err != nil {
-		return err
-	}
-	if m := s.find(id); m != nil && m.notified < turn && turn <= m.Turn {
+// notifiedCommand reports that a turn's notifications were sent.
+//
+//codec:generate command
+type notifiedCommand struct {
+	match grid.ID
+	turn  uint64
+}
+
+func (s *Matches) markNotified(t *grid.Turn, c notifiedCommand) error {
+	if m := s.find(c.match); m != nil && m.notified < c.turn && c.turn <= m.Turn {
 		m = m.clone()
-		m.notified = turn
+		m.notified = c.turn
 		s.store(t, m)
 	}
 	return nil
 }
 
 // dismiss removes an ended match from a player's match list.
-func (s *Matches) dismiss(t *grid.Turn, in *pack.Cursor) error {
-	id, user, err := readPlayerBody(in)
-	if m := s.find(id); err == nil && m != nil && m.ended() && m.player(user) != nil {
+func (s *Matches) dismiss(t *grid.Turn, r Request) error {
+	if m := s.find(r.Match); m != nil && m.ended() && m.player(r.User) != nil {
 		m = m.clone()
-		*m.player(user) = Player{User: user, dismissed: true}
-		m.seat(t, user, false)
+		*m.player(r.User) = Player{User: r.User, dismissed: true}
+		m.seat(t, r.User, false)
 		s.store(t, m)
 	}
-	return err
+	return nil
 }
 
 // deleted records that a player's account was deleted. If the match is still running, a job later
 // reports the deletion to the game's Rules.
-func (s *Matches) deleted(t *grid.Turn, in *pack.Cursor) error {
-	id, user, err := readPlayerBody(in)
-	m := s.find(id)
-	if err != nil || m == nil || m.player(user) == nil {
-		return err
+func (s *Matches) deleted(t *grid.Turn, r Request) error {
+	m := s.find(r.Match)
+	if m == nil || m.player(r.User) == nil {
+		return nil
 	}
 	m = m.clone()
-	if p := m.player(user); m.ended() {
-		*p = Player{User: user, dismissed: true}
-		m.seat(t, user, false)
+	if p := m.player(r.User); m.ended() {
+		*p = Player{User: r.User, dismissed: true}
+		m.seat(t, r.User, false)
 	} else {
 		p.deleted, p.view, m.retry = true, "", t.Stamp
 	}
@@ -212,30 +200,26 @@ func (s *Matches) deleted(t *grid.Turn, in *pack.Cursor) error {
 
 // Query answers a query for a match, a player's view or a user's match list. It changes no state.
 func (s *Matches) Query(kind grid.Kind, body, out []byte) ([]byte, error) {
-	in := pack.NewCursor(body)
-	if kind == kindSeats {
-		return s.querySeats(&in, out)
-	}
-	if kind != KindGet && kind != kindRead {
-		return out, fault.New(fault.Unimplemented, "unknown turn query %#04x", uint16(kind))
-	}
-	id, user, err := readPlayerBody(&in)
-	switch m := s.find(id); {
-	case err != nil:
-		return out, fault.Of(err)
-	case m != nil && kind == kindRead:
-		return m.append(out), nil
-	case m == nil || m.player(user) == nil:
-		return out, ErrNone
-	default:
-		return appendView(out, m.viewOf(m.player(user))), nil
-	}
+	return queries.Run(s, "unknown turn query", nil, kind, body, out)
 }
 
-// step is the command that commits a turn. Encoding: [match, turn, cause, user or nil, move turn,
-// move hash, game, [player, …]], followed by the fields of Outcome.
+func (s *Matches) get(r Request) (View, error) {
+	if m := s.find(r.Match); m != nil && m.player(r.User) != nil {
+		return m.viewOf(m.player(r.User)), nil
+	}
+	return View{}, ErrNone
+}
+
+func (s *Matches) read(r Request) (Match, error) {
+	if m := s.find(r.Match); m != nil {
+		return *m, nil
+	}
+	return Match{}, ErrNone
+}
+
+// step is the command that commits a turn.
 //
-//codec:generate append=.append decode=readStep
+//codec:generate command append=.append
 type step struct {
 	match grid.ID
 	turn  uint64  // the match's turn number when this outcome was computed
@@ -250,6 +234,9 @@ type step struct {
 	Outcome `codec:"inline"`
 }
 
+//codec:generate reply
+type stepReply struct{ deadline int64 }
+
 func readCause(in *pack.Cursor) (Cause, error) {
 	cause := in.Uint()
 	if cause > uint64(Left) {
@@ -258,13 +245,5 @@ func readCause(in *pack.Cursor) (Cause, error) {
 	return Cause(cause), nil
 }
 
-// playerBody encodes a message body that identifies a player in a match: [match, user or nil].
-func playerBody(id, user grid.ID) []byte {
-	return (&Request{id, user}).Append(pack.AppendArray(nil, 2))
-}
-
-func readPlayerBody(in *pack.Cursor) (id, user grid.ID, _ error) {
-	more := in.Fields(2)
-	r, err := readRequest(in, 2)
-	return r.Match, r.User, cmp.Or(err, in.End(more))
-}
+// playerBody encodes a message that identifies a player in a match.
+func playerBody(id, user grid.ID) []byte { return appendRequest(nil, Request{id, user}) }

@@ -9,6 +9,36 @@ import (
 	"github.com/thronggrid/throng/grid/pack"
 )
 
+// appendNotifiedCommand appends r to b as a msgpack array.
+func appendNotifiedCommand(b []byte, r notifiedCommand) []byte {
+	b = pack.AppendArray(b, 2)
+	b = pack.AppendBytes(b, r.match[:])
+	b = pack.AppendUint(b, r.turn)
+	return b
+}
+
+// decodeNotifiedCommand decodes one notifiedCommand, skipping any fields that a later version added.
+func decodeNotifiedCommand(in *pack.Cursor) (r notifiedCommand, err error) {
+	more := in.Fields(2)
+	if r.match, err = grid.ReadID(in); err != nil {
+		return r, err
+	}
+	r.turn = in.Uint()
+	err = in.End(more)
+	return r, err
+}
+
+// Codec returns the type's encoder and decoders; see pack.CodecOf.
+func (notifiedCommand) Codec() pack.Codec[notifiedCommand] {
+	return pack.Codec[notifiedCommand]{
+		Append: appendNotifiedCommand,
+		Parse: func(b []byte) (r notifiedCommand, err error) {
+			in := pack.NewCursor(b)
+			return decodeNotifiedCommand(&in)
+		},
+	}
+}
+
 // append appends r to b as a msgpack array.
 func (r *step) append(b []byte) []byte {
 	b = pack.AppendArray(b, 12)
@@ -34,8 +64,8 @@ func (r *step) append(b []byte) []byte {
 	return b
 }
 
-// readStep decodes one step, skipping any fields that a later version added.
-func readStep(in *pack.Cursor) (r step, err error) {
+// decodeStep decodes one step, skipping any fields that a later version added.
+func decodeStep(in *pack.Cursor) (r step, err error) {
 	more := in.Fields(12)
 	if r.match, err = grid.ReadID(in); err != nil {
 		return r, err
@@ -70,6 +100,43 @@ func readStep(in *pack.Cursor) (r step, err error) {
 	r.Outcome.Views = list
 	err = in.End(more)
 	return r, err
+}
+
+// Codec returns the type's encoder and decoders; see pack.CodecOf.
+func (step) Codec() pack.Codec[step] {
+	return pack.Codec[step]{
+		Append: func(b []byte, r step) []byte { return r.append(b) },
+		Parse: func(b []byte) (r step, err error) {
+			in := pack.NewCursor(b)
+			return decodeStep(&in)
+		},
+	}
+}
+
+// appendStepReply appends r to b as a msgpack array.
+func appendStepReply(b []byte, r stepReply) []byte {
+	b = pack.AppendArray(b, 1)
+	b = pack.AppendInt(b, r.deadline)
+	return b
+}
+
+// decodeStepReply decodes one stepReply, skipping any fields that a later version added.
+func decodeStepReply(in *pack.Cursor) (r stepReply, err error) {
+	more := in.Fields(1)
+	r.deadline = in.Int()
+	err = in.End(more)
+	return r, err
+}
+
+// Codec returns the type's encoder and decoders; see pack.CodecOf.
+func (stepReply) Codec() pack.Codec[stepReply] {
+	return pack.Codec[stepReply]{
+		Append: appendStepReply,
+		Parse: func(b []byte) (r stepReply, err error) {
+			in := pack.NewCursor(b)
+			return decodeStepReply(&in)
+		},
+	}
 }
 
 // Fields returns the number of fields that Append appends.
@@ -137,6 +204,90 @@ func decodeListReply(in *pack.Cursor) (r ListReply, err error) {
 	return r, err
 }
 
+// append appends r to b as a msgpack array.
+func (r *Match) append(b []byte) []byte {
+	b = pack.AppendArray(b, 11)
+	b = pack.AppendBytes(b, r.ID[:])
+	b = pack.AppendString(b, r.Game)
+	b = pack.AppendUint(b, r.Turn)
+	b = pack.AppendBytes(b, r.State)
+	b = pack.AppendInt(b, r.Created)
+	b = pack.AppendInt(b, r.Deadline)
+	b = pack.AppendBool(b, r.late)
+	b = pack.AppendUint(b, r.notified)
+	b = pack.AppendInt(b, r.retry)
+	b = pack.AppendUint(b, r.tries)
+	b = pack.AppendArray(b, len(r.Players))
+	for i := range r.Players {
+		b = pack.AppendArray(b, 8)
+		b = pack.AppendBytes(b, r.Players[i].User[:])
+		b = pack.AppendBool(b, r.Players[i].Left)
+		b = pack.AppendString(b, r.Players[i].view)
+		b = pack.AppendUint(b, r.Players[i].since)
+		b = pack.AppendUint(b, r.Players[i].moveTurn)
+		b = pack.AppendUint(b, r.Players[i].moveHash)
+		b = pack.AppendBool(b, r.Players[i].deleted)
+		b = pack.AppendBool(b, r.Players[i].dismissed)
+	}
+	return b
+}
+
+// decode decodes one Match, skipping any fields that a later version added.
+func (r *Match) decode(in *pack.Cursor) (err error) {
+	*r = Match{}
+	more := in.Fields(11)
+	if r.ID, err = grid.ReadID(in); err != nil {
+		return err
+	}
+	r.Game = string(in.String())
+	r.Turn = in.Uint()
+	r.State = bytes.Clone(in.Bytes())
+	r.Created = in.Int()
+	r.Deadline = in.Int()
+	r.late = in.Bool()
+	r.notified = in.Uint()
+	r.retry = in.Int()
+	r.tries = in.Uint()
+	count := in.Array()
+	list := make([]Player, 0, min(count, PlayersMax))
+	for range count {
+		var e Player
+		more2 := in.Fields(8)
+		if e.User, err = grid.ReadUser(in); err != nil {
+			return err
+		}
+		e.Left = in.Bool()
+		e.view = string(in.String())
+		e.since = in.Uint()
+		e.moveTurn = in.Uint()
+		e.moveHash = in.Uint()
+		e.deleted = in.Bool()
+		e.dismissed = in.Bool()
+		if err = in.End(more2); err != nil {
+			return err
+		}
+		list = append(list, e)
+	}
+	r.Players = list
+	if err = in.End(more); err != nil {
+		return err
+	}
+	err = r.validate()
+	return err
+}
+
+// Codec returns the type's encoder and decoders; see pack.CodecOf.
+func (Match) Codec() pack.Codec[Match] {
+	return pack.Codec[Match]{
+		Append: func(b []byte, r Match) []byte { return r.append(b) },
+		Parse: func(b []byte) (r Match, err error) {
+			in := pack.NewCursor(b)
+			err = r.decode(&in)
+			return r, err
+		},
+	}
+}
+
 // Fields returns the number of fields that Append appends.
 func (r *Request) Fields() int {
 	return 2
@@ -168,6 +319,44 @@ func readRequest(in *pack.Cursor, n int) (r *Request, err error) {
 		}
 	}
 	return r, in.Err()
+}
+
+// appendRequest appends r to b as a msgpack array.
+func appendRequest(b []byte, r Request) []byte {
+	b = pack.AppendArray(b, 2)
+	b = pack.AppendBytes(b, r.Match[:])
+	if r.User != (grid.ID{}) {
+		b = pack.AppendBytes(b, r.User[:])
+	} else {
+		b = pack.AppendNil(b)
+	}
+	return b
+}
+
+// decodeRequest decodes one Request, skipping any fields that a later version added.
+func decodeRequest(in *pack.Cursor) (r Request, err error) {
+	more := in.Fields(2)
+	if r.Match, err = grid.ReadID(in); err != nil {
+		return r, err
+	}
+	if !in.Nil() {
+		if r.User, err = grid.ReadUser(in); err != nil {
+			return r, err
+		}
+	}
+	err = in.End(more)
+	return r, err
+}
+
+// Codec returns the type's encoder and decoders; see pack.CodecOf.
+func (Request) Codec() pack.Codec[Request] {
+	return pack.Codec[Request]{
+		Append: appendRequest,
+		Parse: func(b []byte) (r Request, err error) {
+			in := pack.NewCursor(b)
+			return decodeRequest(&in)
+		},
+	}
 }
 
 // Fields returns the number of fields that Append appends.
@@ -264,6 +453,100 @@ func readPlay(in *pack.Cursor, n int) (r *PlayRequest, err error) {
 	return r, r.validate()
 }
 
+// appendSeatCommand appends r to b as a msgpack array.
+func appendSeatCommand(b []byte, r seatCommand) []byte {
+	b = pack.AppendArray(b, 2)
+	b = pack.AppendBytes(b, r.key)
+	b = pack.AppendBool(b, r.add)
+	return b
+}
+
+// decodeSeatCommand decodes one seatCommand, skipping any fields that a later version added.
+func decodeSeatCommand(in *pack.Cursor) (r seatCommand, err error) {
+	more := in.Fields(2)
+	r.key = in.Bytes()
+	r.add = in.Bool()
+	err = in.End(more)
+	return r, err
+}
+
+// Codec returns the type's encoder and decoders; see pack.CodecOf.
+func (seatCommand) Codec() pack.Codec[seatCommand] {
+	return pack.Codec[seatCommand]{
+		Append: appendSeatCommand,
+		Parse: func(b []byte) (r seatCommand, err error) {
+			in := pack.NewCursor(b)
+			return decodeSeatCommand(&in)
+		},
+	}
+}
+
+// appendSeatsQuery appends r to b as a msgpack array.
+func appendSeatsQuery(b []byte, r seatsQuery) []byte {
+	b = pack.AppendArray(b, 3)
+	b = pack.AppendBytes(b, r.user[:])
+	b = pack.AppendBytes(b, r.after)
+	b = pack.AppendUint(b, uint64(r.limit))
+	return b
+}
+
+// decodeSeatsQuery decodes one seatsQuery, skipping any fields that a later version added.
+func decodeSeatsQuery(in *pack.Cursor) (r seatsQuery, err error) {
+	more := in.Fields(3)
+	if r.user, err = grid.ReadUser(in); err != nil {
+		return r, err
+	}
+	r.after = in.Bytes()
+	r.limit = int(min(in.Uint(), uint64(MatchesMax)))
+	err = in.End(more)
+	return r, err
+}
+
+// Codec returns the type's encoder and decoders; see pack.CodecOf.
+func (seatsQuery) Codec() pack.Codec[seatsQuery] {
+	return pack.Codec[seatsQuery]{
+		Append: appendSeatsQuery,
+		Parse: func(b []byte) (r seatsQuery, err error) {
+			in := pack.NewCursor(b)
+			return decodeSeatsQuery(&in)
+		},
+	}
+}
+
+// appendSeatsReply appends r to b as a msgpack array.
+func appendSeatsReply(b []byte, r seatsReply) []byte {
+	b = pack.AppendArray(b, len(r.keys))
+	for i := range r.keys {
+		b = pack.AppendBytes(b, []byte(r.keys[i]))
+	}
+	return b
+}
+
+// decodeSeatsReply decodes one seatsReply, skipping any fields that a later version added.
+func decodeSeatsReply(in *pack.Cursor) (r seatsReply, err error) {
+	count := in.Array()
+	var list []string
+	for range count {
+		var e string
+		e = string(in.Bytes())
+		list = append(list, e)
+	}
+	r.keys = list
+	err = in.Err()
+	return r, err
+}
+
+// Codec returns the type's encoder and decoders; see pack.CodecOf.
+func (seatsReply) Codec() pack.Codec[seatsReply] {
+	return pack.Codec[seatsReply]{
+		Append: appendSeatsReply,
+		Parse: func(b []byte) (r seatsReply, err error) {
+			in := pack.NewCursor(b)
+			return decodeSeatsReply(&in)
+		},
+	}
+}
+
 // appendView appends r to b as a msgpack array.
 func appendView(b []byte, r View) []byte {
 	b = pack.AppendArray(b, 7)
@@ -295,4 +578,15 @@ func DecodeView(in *pack.Cursor) (r View, err error) {
 	r.Data = string(in.String())
 	err = in.End(more)
 	return r, err
+}
+
+// Codec returns the type's encoder and decoders; see pack.CodecOf.
+func (View) Codec() pack.Codec[View] {
+	return pack.Codec[View]{
+		Append: appendView,
+		Parse: func(b []byte) (r View, err error) {
+			in := pack.NewCursor(b)
+			return DecodeView(&in)
+		},
+	}
 }

@@ -22,14 +22,13 @@ const (
 
 // The kinds of internal messages.
 const (
-	// kindStep commits the outcome of a turn (see step). The reply holds the match's new deadline.
-	kindStep     grid.Kind = 0x2181
-	kindNotified grid.Kind = 0x2182 // a turn's notifications were sent: [match, turn]
-	kindDeleted  grid.Kind = 0x2183 // a player's account was deleted: [match, user]
-	kindSeat     grid.Kind = 0x2184 // adds a match to a user's list, or removes it: [seatKey, add]
-	kindDismiss  grid.Kind = 0x2185 // removes an ended match from a user's list: [match, user]
-	kindRead     grid.Kind = 0x2191 // a query for the complete Match: [match, nil]
-	kindSeats    grid.Kind = 0x2192 // a query for a user's match list: [user, cursor, limit]
+	kindStep     grid.Kind = 0x2181 // commits the outcome of a turn
+	kindNotified grid.Kind = 0x2182 // a turn's notifications were sent
+	kindDeleted  grid.Kind = 0x2183 // a player's account was deleted
+	kindSeat     grid.Kind = 0x2184 // adds a match to a user's list, or removes it
+	kindDismiss  grid.Kind = 0x2185 // removes an ended match from a user's list
+	kindRead     grid.Kind = 0x2191 // a query for the complete Match
+	kindSeats    grid.Kind = 0x2192 // a query for a user's match list
 )
 
 // The handler names of the jobs that slots schedule. A job's subject is the match id.

@@ -7,7 +7,6 @@ import (
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/core/call"
 	"github.com/thronggrid/throng/grid/fault"
-	"github.com/thronggrid/throng/grid/pack"
 )
 
 // ListRequest asks for the matches of a player, the newest first. Encoding: [user or nil, limit,
@@ -49,12 +48,10 @@ func (r referee) list(ctx context.Context, c *grid.Caller, q *ListRequest) (p Li
 		keys, p.Next = keys[:q.Limit], []byte(keys[q.Limit-1][idBytes:])
 	}
 	p.Matches = make([]View, len(keys))
-	err = call.Each(len(keys), func(i int) error {
+	err = call.Each(len(keys), func(i int) (err error) {
 		id := matchOfSeat(keys[i])
-		reply, err := r.Calls.Query(ctx, slotOf(id), KindGet, playerBody(id, user))
-		if in := pack.NewCursor(reply); err == nil {
-			p.Matches[i], err = DecodeView(&in)
-		} else if fault.CodeOf(err) == fault.NotFound {
+		p.Matches[i], err = call.Query[View](ctx, r.Calls, slotOf(id), KindGet, Request{id, user})
+		if fault.CodeOf(err) == fault.NotFound {
 			// The player is no longer in the match, but the player's list has not been updated yet.
 			err = nil
 		}
@@ -68,15 +65,7 @@ func (r referee) list(ctx context.Context, c *grid.Caller, q *ListRequest) (p Li
 func (r referee) seats(
 	ctx context.Context, user grid.ID, after []byte, limit int,
 ) (keys []string, _ error) {
-	body := pack.AppendBytes(pack.AppendBytes(pack.AppendArray(nil, 3), user[:]), after)
-	reply, err := r.Calls.Query(ctx, grid.SlotOf(user[:]), kindSeats,
-		pack.AppendUint(body, uint64(limit)))
-	if err != nil {
-		return nil, err
-	}
-	in := pack.NewCursor(reply)
-	for range in.Array() {
-		keys = append(keys, string(in.Bytes()))
-	}
-	return keys, in.Err()
+	reply, err := call.Query[seatsReply](ctx, r.Calls, grid.SlotOf(user[:]), kindSeats,
+		seatsQuery{user, after, limit})
+	return reply.keys, err
 }

@@ -11,12 +11,15 @@ import (
 )
 
 // Match is the complete state of a turn-based match. Players see only a View.
+//
+//codec:generate reply append=.append decode=.decode
+//codec:generate order=ID,Game,Turn,State,Created,Deadline,late,notified,retry,tries
 type Match struct {
 	ID      grid.ID
-	Game    string // the name under which the rules are registered
-	Turn    uint64 // starts at 1; incremented by each move, timeout and resignation
-	Players []Player
-	State   []byte // opaque state defined by the rules
+	Game    string   // the name under which the rules are registered
+	Turn    uint64   // starts at 1; incremented by each move, timeout and resignation
+	Players []Player `codec:"cap=PlayersMax"`
+	State   []byte   // opaque state defined by the rules
 	// Created and Deadline are in µs since 1970. An ended match is deleted at its deadline.
 	Created, Deadline int64
 
@@ -28,8 +31,8 @@ type Match struct {
 
 // Player is a participant in a match.
 type Player struct {
-	User grid.ID
-	Left bool // resigned, or the account was deleted, before the match ended
+	User grid.ID `codec:"user"`
+	Left bool    // resigned, or the account was deleted, before the match ended
 
 	view     string
 	since    uint64 // turn number at which it became this player's move; 0 if it is not
@@ -117,44 +120,14 @@ func (m *Match) size() int64 {
 
 func slotOf(id grid.ID) grid.Slot { return grid.SlotOf(match.Key(id)) }
 
-// append encodes the complete match: [id, game, turn, state, created, deadline, late, notified,
-// retry, tries, [[user, left, view, since, move turn, move hash, deleted, dismissed], …]]. These
-// are the fields of Match and Player.
-func (m *Match) append(b []byte) []byte {
-	b = pack.AppendString(pack.AppendBytes(pack.AppendArray(b, 11), m.ID[:]), m.Game)
-	b = pack.AppendBytes(pack.AppendUint(b, m.Turn), m.State)
-	b = pack.AppendBool(pack.AppendInt(pack.AppendInt(b, m.Created), m.Deadline), m.late)
-	b = pack.AppendUint(pack.AppendInt(pack.AppendUint(b, m.notified), m.retry), m.tries)
-	b = pack.AppendArray(b, len(m.Players))
-	for _, p := range m.Players {
-		b = pack.AppendBool(pack.AppendBytes(pack.AppendArray(b, 8), p.User[:]), p.Left)
-		b = pack.AppendUint(pack.AppendUint(pack.AppendString(b, p.view), p.since), p.moveTurn)
-		b = pack.AppendBool(pack.AppendBool(pack.AppendUint(b, p.moveHash), p.deleted), p.dismissed)
+func (m *Match) validate() error {
+	if len(m.Players) > PlayersMax {
+		return fault.New(fault.InvalidArgument, "a match of %d players", len(m.Players))
 	}
-	return b
+	return nil
 }
 
-func readMatch(in *pack.Cursor) (_ *Match, err error) {
-	m, more := new(Match), in.Fields(11)
-	if m.ID, err = grid.ReadID(in); err != nil {
-		return nil, err
-	}
-	m.Game, m.Turn, m.State = string(in.String()), in.Uint(), slices.Clone(in.Bytes())
-	m.Created, m.Deadline, m.late = in.Int(), in.Int(), in.Bool()
-	m.notified, m.retry, m.tries = in.Uint(), in.Int(), in.Uint()
-	n := in.Array()
-	if n > PlayersMax {
-		return nil, fault.New(fault.InvalidArgument, "a match of %d players", n)
-	}
-	m.Players = make([]Player, n)
-	for i := range m.Players {
-		p, more := &m.Players[i], in.Fields(8)
-		if p.User, err = grid.ReadUser(in); err != nil {
-			return nil, err
-		}
-		p.Left, p.view, p.since = in.Bool(), string(in.String()), in.Uint()
-		p.moveTurn, p.moveHash, p.deleted, p.dismissed = in.Uint(), in.Uint(), in.Bool(), in.Bool()
-		_ = in.End(more) // any error is returned by the final in.End
-	}
-	return m, in.End(more)
+func readMatch(in *pack.Cursor) (*Match, error) {
+	m := new(Match)
+	return m, m.decode(in)
 }

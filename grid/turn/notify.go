@@ -8,7 +8,6 @@ import (
 	"github.com/thronggrid/throng/grid/core/push"
 	"github.com/thronggrid/throng/grid/match"
 	"github.com/thronggrid/throng/grid/notification"
-	"github.com/thronggrid/throng/grid/pack"
 	"github.com/thronggrid/throng/grid/record"
 	"github.com/thronggrid/throng/grid/record/outbox"
 )
@@ -43,7 +42,7 @@ func (r referee) notify(ctx context.Context, m *Match) error {
 	if err != nil {
 		return err
 	}
-	body := pack.AppendUint(pack.AppendBytes(pack.AppendArray(nil, 2), m.ID[:]), m.Turn)
+	body := appendNotifiedCommand(nil, notifiedCommand{m.ID, m.Turn})
 	_, err = r.Calls.Repeat(ctx, slotOf(m.ID), kindNotified, body)
 	return err
 }

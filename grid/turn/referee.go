@@ -9,10 +9,10 @@ import (
 	"github.com/cespare/xxhash/v2"
 
 	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/core/call"
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/friend"
 	"github.com/thronggrid/throng/grid/match"
-	"github.com/thronggrid/throng/grid/pack"
 )
 
 // referee serves requests for turn-based matches. It calls the game's Rules and commits the outcome
@@ -21,12 +21,11 @@ type referee struct{ *grid.Services }
 
 // Read returns the complete state of a match, or ErrNone. It is for server-side code only.
 func Read(ctx context.Context, calls grid.Calls, id grid.ID) (*Match, error) {
-	reply, err := calls.Query(ctx, slotOf(id), kindRead, playerBody(id, grid.ID{}))
+	m, err := call.Query[Match](ctx, calls, slotOf(id), kindRead, Request{Match: id})
 	if err != nil {
 		return nil, err
 	}
-	in := pack.NewCursor(reply)
-	return readMatch(&in)
+	return &m, nil
 }
 
 func (r referee) create(
@@ -189,13 +188,11 @@ func (r referee) decide(ctx context.Context, m *Match, e Event, x step) (_ *Matc
 	if m, err = m.after(&x); err != nil {
 		return nil, err
 	}
-	reply, err := r.Calls.Command(ctx, slotOf(m.ID), kindStep, x.append(nil))
+	reply, err := call.Reply[stepReply](r.Calls.Command(ctx, slotOf(m.ID), kindStep, x.append(nil)))
 	if err != nil {
 		return nil, err
 	}
-	in := pack.NewCursor(reply)
-	in.Fields(1)
-	m.Deadline = in.Int()
+	m.Deadline = reply.deadline
 	ctx, cancel := context.WithTimeout(ctx, notifyTimeout)
 	defer cancel()
 	_ = r.notify(ctx, m) // the turn is committed; a job retries failed notifications

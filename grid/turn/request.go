@@ -9,7 +9,7 @@ import (
 
 // Request identifies a player in a match. Encoding: [match, user or nil].
 //
-//codec:generate request read=readRequest
+//codec:generate request command read=readRequest
 type Request struct {
 	Match grid.ID
 	User  grid.ID `codec:"user,nil"` // defaults to the caller; only a backend may name another user
@@ -23,7 +23,7 @@ func prepareGet(c *grid.Caller, in *pack.Cursor, n int, out []byte) (key, body [
 	if err != nil {
 		return nil, out, err
 	}
-	return match.Key(r.Match), r.Append(pack.AppendArray(out, 2)), nil
+	return match.Key(r.Match), appendRequest(out, *r), nil
 }
 
 // CreateRequest begins a match. Encoding: [key, game, [user, …], params].

@@ -1,14 +1,12 @@
 package turn
 
 import (
-	"cmp"
 	"encoding/binary"
 	"strings"
 
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/core/swap/paged"
 	"github.com/thronggrid/throng/grid/fault"
-	"github.com/thronggrid/throng/grid/pack"
 )
 
 // Sizes of a user id and of a seat. A seat is a key in a user's slot that records that the user is
@@ -28,20 +26,21 @@ func matchOfSeat(key string) grid.ID { return grid.ID([]byte(key[seatBytes-idByt
 
 // seat asks a user's slot to add the match to the user's match list, or to remove it.
 func (m *Match) seat(t *grid.Turn, user grid.ID, is bool) {
-	body := pack.AppendBytes(pack.AppendArray(nil, 2), seatKey(user, m))
-	t.Outbox.Send(grid.SlotOf(user[:]), kindSeat, pack.AppendBool(body, is))
+	body := appendSeatCommand(nil, seatCommand{seatKey(user, m), is})
+	t.Outbox.Send(grid.SlotOf(user[:]), kindSeat, body)
 }
 
-func (s *Matches) applySeat(in *pack.Cursor) error {
-	more := in.Fields(2)
-	key, is := string(in.Bytes()), in.Bool()
-	switch err := in.End(more); {
-	case err != nil:
-		return err
-	case len(key) != seatBytes:
-		return fault.New(fault.InvalidArgument, "a seat of %d bytes", len(key))
+//codec:generate command
+type seatCommand struct {
+	key []byte `codec:"view"`
+	add bool
+}
+
+func (s *Matches) applySeat(_ *grid.Turn, c seatCommand) error {
+	if len(c.key) != seatBytes {
+		return fault.New(fault.InvalidArgument, "a seat of %d bytes", len(c.key))
 	}
-	s.setSeat(key, is)
+	s.setSeat(string(c.key), c.add)
 	return nil
 }
 
@@ -68,20 +67,20 @@ func (s *Matches) seatsOf(user grid.ID, after string, limit int) (keys []string)
 	return keys
 }
 
-// querySeats answers the query for a page of a user's match list.
-func (s *Matches) querySeats(in *pack.Cursor, out []byte) ([]byte, error) {
-	more := in.Fields(3)
-	user, err := grid.ReadUser(in)
-	after, limit := string(in.Bytes()), min(in.Uint(), MatchesMax)
-	if err = cmp.Or(err, in.End(more)); err != nil {
-		return out, err
-	}
-	keys := s.seatsOf(user, after, int(limit))
-	out = pack.AppendArray(out, len(keys))
-	for _, key := range keys {
-		out = pack.AppendBytes(out, []byte(key))
-	}
-	return out, nil
+//codec:generate command
+type seatsQuery struct {
+	user  grid.ID `codec:"user"`
+	after []byte  `codec:"view"`
+	limit int     `codec:"uint=MatchesMax"`
+}
+
+//codec:generate reply bare
+type seatsReply struct {
+	keys []string `codec:"bytes"`
+}
+
+func (s *Matches) querySeats(q seatsQuery) (seatsReply, error) {
+	return seatsReply{s.seatsOf(q.user, string(q.after), q.limit)}, nil
 }
 
 // HasUser reports whether the user has any turn-based match. It implements grid.PersonalState.

@@ -36,8 +36,8 @@ func (s *Matches) Missing(kind grid.Kind, body []byte) *paged.Miss {
 	if kind != KindGet && kind != kindRead {
 		return nil
 	}
-	id, _, _ := readPlayerBody(new(pack.NewCursor(body))) // Query reports a malformed body
-	return s.rows.Missing(matchKey(id))
+	r, _ := decodeRequest(new(pack.NewCursor(body))) // Query reports a malformed body
+	return s.rows.Missing(matchKey(r.Match))
 }
 
 // row is a match, seat or timer, in memory or on disk.

@@ -9,7 +9,7 @@ import (
 // …], deadline, data]. A higher turn means a newer view. It is sent in replies and in the
 // KindChanged push.
 //
-//codec:generate append=appendView decode=DecodeView
+//codec:generate reply decode=DecodeView
 type View struct {
 	Match grid.ID
 	Game  string
