@@ -1,66 +1,60 @@
 package matchmaker
 
 import (
-	"cmp"
 	"slices"
 
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/fault"
-	"github.com/thronggrid/throng/grid/pack"
 )
 
 var (
-	errNoTicket = fault.New(fault.NotFound,
-		"this session waits by no such ticket: it was matched, or has ended")
-	errTooMany = fault.New(fault.ResourceExhausted,
-		"a player has %d tickets, the most there may be: remove one first", TicketsPerPlayerMax)
-	errFull = fault.New(fault.ResourceExhausted,
-		"as many tickets wait as the matchmaker holds: add this one later")
+	errNoTicket = fault.Define(fault.NotFound, "matchmaker.no_ticket",
+		"this session has no such waiting ticket: it was matched or removed").
+		Formerly("this session waits by no such ticket: it was matched, or has ended")
+	errTooMany = fault.Define(fault.ResourceExhausted, "matchmaker.too_many",
+		"a player has reached the limit of %d tickets: remove one first", TicketsPerPlayerMax).
+		Formerly("a player has 3 tickets, the most there may be: remove one first")
+	errFull = fault.Define(fault.ResourceExhausted, "matchmaker.full",
+		"the matchmaker is full: add the ticket later").
+		Formerly("as many tickets wait as the matchmaker holds: add this one later")
 	errMatched = fault.Define(fault.FailedPrecondition, "matchmaker.unconfirmed",
 		"a player was matched, and has not confirmed that: see matchmaker.get")
-	errElsewhere = fault.New(fault.FailedPrecondition,
-		"a player waits in a later session: remove those tickets first")
+	errElsewhere = fault.Define(fault.FailedPrecondition, "matchmaker.newer_session",
+		"a player has tickets in a newer session: remove those tickets first").
+		Formerly("a player waits in a later session: remove those tickets first")
 )
+
+var commands = grid.Handlers[*pool]{
+	KindAdd:          grid.Action((*pool).add),
+	kindPut:          grid.Action((*pool).add),
+	KindRemove:       grid.Action((*pool).cancel),
+	KindConfirm:      grid.Action((*pool).confirm),
+	kindTake:         grid.Command((*pool).take),
+	kindName:         grid.Action((*pool).name),
+	kindWatch:        grid.Action((*pool).watch),
+	kindMoved:        grid.Action((*pool).moved),
+	kindEnded:        grid.Action((*pool).sessionEnded),
+	kindRenamed:      grid.Action((*pool).rename),
+	kindWatchParty:   grid.Action((*pool).watchParty),
+	kindUnwatchParty: grid.Action((*pool).unwatchParty),
+	kindRegrouped:    grid.Action((*pool).regrouped),
+}
 
 // Apply executes a command and appends its reply, one array, to out. On error it returns a
 // *fault.Error and leaves the state and out unchanged. It does not retain body.
 func (p *pool) Apply(t *grid.Turn, kind grid.Kind, body, out []byte) ([]byte, error) {
-	in := pack.NewCursor(body)
-	var missing []int64
-	var err error
-	switch kind {
-	case KindAdd, kindPut:
-		err = p.add(t, &in)
-	case KindRemove:
-		err = p.cancel(t, &in)
-	case KindConfirm:
-		err = p.confirm(&in)
-	case kindTake:
-		missing, err = p.take(t, &in)
-	case kindName:
-		err = p.name(t, &in)
-	case kindWatch, kindMoved, kindEnded:
-		err = p.applySessionMessage(t, kind, &in)
-	case kindRenamed:
-		err = p.rename(&in)
-	case kindWatchParty, kindUnwatchParty, kindRegrouped:
-		err = p.applyPartyMessage(t, kind, &in)
-	default:
-		err = grid.NoCommand(unknownCommandPrefix, kind)
-	}
-	if err != nil {
-		return out, fault.Of(err)
-	}
-	return appendList(out, missing, pack.AppendInt), nil
+	return commands.Run(p, unknownCommandPrefix, t, kind, body, out)
 }
 
-func (p *pool) add(t *grid.Turn, in *pack.Cursor) error {
-	more := in.Fields(3)
-	by := grid.Address{Origin: grid.Origin(in.Uint()), Conn: in.Uint()}
-	e, err := readEntry(in)
-	if err = cmp.Or(err, in.End(more)); err != nil {
-		return err
-	}
+//codec:generate command
+type addCommand struct {
+	origin grid.Origin // with conn, the caller's connection
+	conn   uint64
+	entry  *entry `codec:"entry"`
+}
+
+func (p *pool) add(t *grid.Turn, c addCommand) error {
+	by, e := grid.Address{Origin: c.origin, Conn: c.conn}, c.entry
 	if x, _ := p.playerOf(e.members[0]); p.waiting(x, e.ID) != nil || p.matchedBy(x, e.ID) {
 		return nil // this is a retry, and the ticket was already added
 	}
@@ -134,11 +128,7 @@ func (p *pool) matchedBy(x player, id grid.ID) bool {
 
 // cancel removes a ticket. Any member may remove a party's ticket, since leaving the party would
 // have the same effect.
-func (p *pool) cancel(t *grid.Turn, in *pack.Cursor) error {
-	own, err := readOwn(in)
-	if err != nil {
-		return err
-	}
+func (p *pool) cancel(t *grid.Turn, own ownTicket) error {
 	x, _ := p.playerOf(Member{Session: own.session, User: own.user})
 	e := p.waiting(x, own.id)
 	if e == nil {
@@ -148,11 +138,10 @@ func (p *pool) cancel(t *grid.Turn, in *pack.Cursor) error {
 	return nil
 }
 
-func (p *pool) confirm(in *pack.Cursor) error {
-	own, err := readOwn(in)
+func (p *pool) confirm(_ *grid.Turn, own ownTicket) error {
 	x, _ := p.playerOf(Member{Session: own.session, User: own.user})
-	if err == nil && x.due != 0 && p.matchedBy(x, own.id) {
+	if x.due != 0 && p.matchedBy(x, own.id) {
 		p.release(x)
 	}
-	return err
+	return nil
 }

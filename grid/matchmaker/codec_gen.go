@@ -8,35 +8,355 @@ import (
 	"github.com/thronggrid/throng/grid/party"
 )
 
-// appendProposal appends r to b as a msgpack array.
-func appendProposal(b []byte, r proposal) []byte {
-	b = pack.AppendArray(b, 2)
-	b = pack.AppendBytes(b, r.match[:])
-	b = pack.AppendArray(b, len(r.tickets))
-	for i := range r.tickets {
-		b = pack.AppendInt(b, r.tickets[i])
+// appendAddCommand appends r to b as a msgpack array.
+func appendAddCommand(b []byte, r addCommand) []byte {
+	b = pack.AppendArray(b, 3)
+	b = pack.AppendUint(b, uint64(r.origin))
+	b = pack.AppendUint(b, r.conn)
+	if r.entry != nil {
+		b = (*r.entry).append(b)
+	} else {
+		b = pack.AppendNil(b)
 	}
 	return b
 }
 
-// readProposal decodes one proposal, skipping any fields that a later version added.
-func readProposal(in *pack.Cursor) (r proposal, err error) {
-	more := in.Fields(2)
-	if r.match, err = readID(in); err != nil {
+// decodeAddCommand decodes one addCommand, skipping any fields that a later version added.
+func decodeAddCommand(in *pack.Cursor) (r addCommand, err error) {
+	more := in.Fields(3)
+	r.origin = grid.Origin(in.Uint())
+	r.conn = in.Uint()
+	if r.entry, err = readEntry(in); err != nil {
 		return r, err
 	}
+	err = in.End(more)
+	return r, err
+}
+
+// Codec returns the type's encoder and decoders; see pack.CodecOf.
+func (addCommand) Codec() pack.Codec[addCommand] {
+	return pack.Codec[addCommand]{
+		Append: appendAddCommand,
+		Parse: func(b []byte) (r addCommand, err error) {
+			in := pack.NewCursor(b)
+			return decodeAddCommand(&in)
+		},
+	}
+}
+
+// appendWaitingQuery appends r to b as a msgpack array.
+func appendWaitingQuery(b []byte, r waitingQuery) []byte {
+	b = pack.AppendArray(b, 2)
+	b = pack.AppendInt(b, r.after)
+	b = pack.AppendInt(b, int64(r.limit))
+	return b
+}
+
+// decodeWaitingQuery decodes one waitingQuery, skipping any fields that a later version added.
+func decodeWaitingQuery(in *pack.Cursor) (r waitingQuery, err error) {
+	more := in.Fields(2)
+	r.after = in.Int()
+	r.limit = int(in.Int())
+	err = in.End(more)
+	return r, err
+}
+
+// Codec returns the type's encoder and decoders; see pack.CodecOf.
+func (waitingQuery) Codec() pack.Codec[waitingQuery] {
+	return pack.Codec[waitingQuery]{
+		Append: appendWaitingQuery,
+		Parse: func(b []byte) (r waitingQuery, err error) {
+			in := pack.NewCursor(b)
+			return decodeWaitingQuery(&in)
+		},
+	}
+}
+
+// appendWaitingReply appends r to b as a msgpack array.
+func appendWaitingReply(b []byte, r waitingReply) []byte {
+	b = pack.AppendArray(b, len(r.page))
+	for i := range r.page {
+		if r.page[i] != nil {
+			b = (*r.page[i]).append(b)
+		} else {
+			b = pack.AppendNil(b)
+		}
+	}
+	return b
+}
+
+// decodeWaitingReply decodes one waitingReply, skipping any fields that a later version added.
+func decodeWaitingReply(in *pack.Cursor) (r waitingReply, err error) {
 	count := in.Array()
-	var list []int64
+	var list []*entry
 	for range count {
-		var e int64
-		if e, err = readNumber(in); err != nil {
+		var e *entry
+		if e, err = readEntry(in); err != nil {
 			return r, err
 		}
 		list = append(list, e)
 	}
-	r.tickets = list
+	r.page = list
+	err = in.Err()
+	return r, err
+}
+
+// Codec returns the type's encoder and decoders; see pack.CodecOf.
+func (waitingReply) Codec() pack.Codec[waitingReply] {
+	return pack.Codec[waitingReply]{
+		Append: appendWaitingReply,
+		Parse: func(b []byte) (r waitingReply, err error) {
+			in := pack.NewCursor(b)
+			return decodeWaitingReply(&in)
+		},
+	}
+}
+
+// appendTakeCommand appends r to b as a msgpack array.
+func appendTakeCommand(b []byte, r takeCommand) []byte {
+	b = pack.AppendArray(b, 2)
+	b = pack.AppendBool(b, r.scripted)
+	b = pack.AppendArray(b, len(r.groups))
+	for i := range r.groups {
+		b = pack.AppendArray(b, 2)
+		b = pack.AppendBytes(b, r.groups[i].match[:])
+		b = pack.AppendArray(b, len(r.groups[i].tickets))
+		for i2 := range r.groups[i].tickets {
+			b = pack.AppendInt(b, r.groups[i].tickets[i2])
+		}
+	}
+	return b
+}
+
+// decodeTakeCommand decodes one takeCommand, skipping any fields that a later version added.
+func decodeTakeCommand(in *pack.Cursor) (r takeCommand, err error) {
+	more := in.Fields(2)
+	r.scripted = in.Bool()
+	count := in.Array()
+	var list []proposal
+	for range count {
+		var e proposal
+		more2 := in.Fields(2)
+		if e.match, err = readID(in); err != nil {
+			return r, err
+		}
+		count2 := in.Array()
+		var list2 []int64
+		for range count2 {
+			var e2 int64
+			e2 = in.Int()
+			list2 = append(list2, e2)
+		}
+		e.tickets = list2
+		if err = in.End(more2); err != nil {
+			return r, err
+		}
+		list = append(list, e)
+	}
+	r.groups = list
 	err = in.End(more)
 	return r, err
+}
+
+// Codec returns the type's encoder and decoders; see pack.CodecOf.
+func (takeCommand) Codec() pack.Codec[takeCommand] {
+	return pack.Codec[takeCommand]{
+		Append: appendTakeCommand,
+		Parse: func(b []byte) (r takeCommand, err error) {
+			in := pack.NewCursor(b)
+			return decodeTakeCommand(&in)
+		},
+	}
+}
+
+// appendTakeReply appends r to b as a msgpack array.
+func appendTakeReply(b []byte, r takeReply) []byte {
+	b = pack.AppendArray(b, len(r.missing))
+	for i := range r.missing {
+		b = pack.AppendInt(b, r.missing[i])
+	}
+	return b
+}
+
+// decodeTakeReply decodes one takeReply, skipping any fields that a later version added.
+func decodeTakeReply(in *pack.Cursor) (r takeReply, err error) {
+	count := in.Array()
+	var list []int64
+	for range count {
+		var e int64
+		e = in.Int()
+		list = append(list, e)
+	}
+	r.missing = list
+	err = in.Err()
+	return r, err
+}
+
+// Codec returns the type's encoder and decoders; see pack.CodecOf.
+func (takeReply) Codec() pack.Codec[takeReply] {
+	return pack.Codec[takeReply]{
+		Append: appendTakeReply,
+		Parse: func(b []byte) (r takeReply, err error) {
+			in := pack.NewCursor(b)
+			return decodeTakeReply(&in)
+		},
+	}
+}
+
+// appendNameCommand appends r to b as a msgpack array.
+func appendNameCommand(b []byte, r nameCommand) []byte {
+	b = pack.AppendArray(b, 2)
+	b = pack.AppendInt(b, r.number)
+	b = pack.AppendBytes(b, r.id[:])
+	return b
+}
+
+// decodeNameCommand decodes one nameCommand, skipping any fields that a later version added.
+func decodeNameCommand(in *pack.Cursor) (r nameCommand, err error) {
+	more := in.Fields(2)
+	r.number = in.Int()
+	if r.id, err = readID(in); err != nil {
+		return r, err
+	}
+	err = in.End(more)
+	return r, err
+}
+
+// Codec returns the type's encoder and decoders; see pack.CodecOf.
+func (nameCommand) Codec() pack.Codec[nameCommand] {
+	return pack.Codec[nameCommand]{
+		Append: appendNameCommand,
+		Parse: func(b []byte) (r nameCommand, err error) {
+			in := pack.NewCursor(b)
+			return decodeNameCommand(&in)
+		},
+	}
+}
+
+// append appends r to b as a msgpack array.
+func (r *entry) append(b []byte) []byte {
+	b = pack.AppendArray(b, 11)
+	b = pack.AppendBytes(b, r.Ticket.ID[:])
+	b = pack.AppendString(b, r.Ticket.Query)
+	b = pack.AppendString(b, r.Ticket.Properties)
+	b = pack.AppendInt(b, int64(r.Ticket.Min))
+	b = pack.AppendInt(b, int64(r.Ticket.Max))
+	b = pack.AppendInt(b, int64(r.Ticket.Multiple))
+	b = appendWait(b, r.Ticket.Patience)
+	b = pack.AppendArray(b, len(r.Ticket.Wider))
+	for i := range r.Ticket.Wider {
+		b = pack.AppendArray(b, 2)
+		b = appendWait(b, r.Ticket.Wider[i].After)
+		b = pack.AppendString(b, r.Ticket.Wider[i].Query)
+	}
+	b = pack.AppendInt(b, r.number)
+	b = pack.AppendBytes(b, r.party[:])
+	b = pack.AppendArray(b, len(r.members))
+	for i2 := range r.members {
+		b = party.AppendMember(b, r.members[i2])
+	}
+	return b
+}
+
+// decode decodes one entry, skipping any fields that a later version added.
+func (r *entry) decode(in *pack.Cursor) (err error) {
+	*r = entry{}
+	more := in.Fields(11)
+	if r.Ticket.ID, err = readID(in); err != nil {
+		return err
+	}
+	r.Ticket.Query = pack.View(in.String())
+	r.Ticket.Properties = pack.View(in.String())
+	r.Ticket.Min = readCount(in)
+	r.Ticket.Max = readCount(in)
+	r.Ticket.Multiple = readCount(in)
+	r.Ticket.Patience = readWait(in)
+	if r.Ticket.Wider, err = readStages(in); err != nil {
+		return err
+	}
+	if err = in.Err(); err != nil {
+		return err
+	}
+	if err = r.Ticket.validate(); err != nil {
+		return err
+	}
+	r.number = in.Int()
+	if r.party, err = readID(in); err != nil {
+		return err
+	}
+	count := in.Array()
+	var list []Member
+	for range count {
+		var e Member
+		if e, err = party.ReadMember(in); err != nil {
+			return err
+		}
+		list = append(list, e)
+	}
+	r.members = list
+	if err = in.End(more); err != nil {
+		return err
+	}
+	err = r.validate()
+	return err
+}
+
+// appendChangesQuery appends r to b as a msgpack array.
+func appendChangesQuery(b []byte, r changesQuery) []byte {
+	b = pack.AppendArray(b, 2)
+	b = pack.AppendInt(b, r.count)
+	b = pack.AppendInt(b, r.after)
+	return b
+}
+
+// decodeChangesQuery decodes one changesQuery, skipping any fields that a later version added.
+func decodeChangesQuery(in *pack.Cursor) (r changesQuery, err error) {
+	more := in.Fields(2)
+	r.count = in.Int()
+	r.after = in.Int()
+	err = in.End(more)
+	return r, err
+}
+
+// Codec returns the type's encoder and decoders; see pack.CodecOf.
+func (changesQuery) Codec() pack.Codec[changesQuery] {
+	return pack.Codec[changesQuery]{
+		Append: appendChangesQuery,
+		Parse: func(b []byte) (r changesQuery, err error) {
+			in := pack.NewCursor(b)
+			return decodeChangesQuery(&in)
+		},
+	}
+}
+
+// appendChanges appends r to b as a msgpack array.
+func appendChanges(b []byte, r changes) []byte {
+	b = pack.AppendArray(b, 7)
+	b = pack.AppendBool(b, r.reset)
+	b = pack.AppendInt(b, r.count)
+	b = pack.AppendArray(b, len(r.ended))
+	for i := range r.ended {
+		b = pack.AppendInt(b, r.ended[i])
+	}
+	b = pack.AppendArray(b, len(r.added))
+	for i2 := range r.added {
+		if r.added[i2] != nil {
+			b = (*r.added[i2]).append(b)
+		} else {
+			b = pack.AppendNil(b)
+		}
+	}
+	b = pack.AppendBool(b, r.more)
+	b = pack.AppendInt(b, r.unnamed)
+	b = pack.AppendArray(b, len(r.renamed))
+	for i3 := range r.renamed {
+		if r.renamed[i3] != nil {
+			b = (*r.renamed[i3]).append(b)
+		} else {
+			b = pack.AppendNil(b)
+		}
+	}
+	return b
 }
 
 // decodeChanges decodes one changes, skipping any fields that a later version added.
@@ -48,9 +368,7 @@ func decodeChanges(in *pack.Cursor) (r changes, err error) {
 	var list []int64
 	for range count {
 		var e int64
-		if e, err = readNumber(in); err != nil {
-			return r, err
-		}
+		e = in.Int()
 		list = append(list, e)
 	}
 	r.ended = list
@@ -81,6 +399,156 @@ func decodeChanges(in *pack.Cursor) (r changes, err error) {
 	}
 	err = in.End(more)
 	return r, err
+}
+
+// Codec returns the type's encoder and decoders; see pack.CodecOf.
+func (changes) Codec() pack.Codec[changes] {
+	return pack.Codec[changes]{
+		Append: appendChanges,
+		Parse: func(b []byte) (r changes, err error) {
+			in := pack.NewCursor(b)
+			return decodeChanges(&in)
+		},
+	}
+}
+
+// appendUnnamedQuery appends r to b as a msgpack array.
+func appendUnnamedQuery(b []byte, r unnamedQuery) []byte {
+	b = pack.AppendArray(b, 1)
+	b = pack.AppendInt(b, r.after)
+	return b
+}
+
+// decodeUnnamedQuery decodes one unnamedQuery, skipping any fields that a later version added.
+func decodeUnnamedQuery(in *pack.Cursor) (r unnamedQuery, err error) {
+	more := in.Fields(1)
+	r.after = in.Int()
+	err = in.End(more)
+	return r, err
+}
+
+// Codec returns the type's encoder and decoders; see pack.CodecOf.
+func (unnamedQuery) Codec() pack.Codec[unnamedQuery] {
+	return pack.Codec[unnamedQuery]{
+		Append: appendUnnamedQuery,
+		Parse: func(b []byte) (r unnamedQuery, err error) {
+			in := pack.NewCursor(b)
+			return decodeUnnamedQuery(&in)
+		},
+	}
+}
+
+// appendUnnamedReply appends r to b as a msgpack array.
+func appendUnnamedReply(b []byte, r unnamedReply) []byte {
+	b = pack.AppendArray(b, len(r.matches))
+	for i := range r.matches {
+		b = r.matches[i].append(b)
+	}
+	return b
+}
+
+// decodeUnnamedReply decodes one unnamedReply, skipping any fields that a later version added.
+func decodeUnnamedReply(in *pack.Cursor) (r unnamedReply, err error) {
+	count := in.Array()
+	var list []unnamedMatch
+	for range count {
+		var e unnamedMatch
+		more2 := in.Fields(2)
+		e.number = in.Int()
+		count2 := in.Array()
+		var list2 []Entrant
+		for range count2 {
+			var e2 Entrant
+			if e2, err = readEntrant(in); err != nil {
+				return r, err
+			}
+			list2 = append(list2, e2)
+		}
+		e.tickets = list2
+		if err = in.End(more2); err != nil {
+			return r, err
+		}
+		list = append(list, e)
+	}
+	r.matches = list
+	err = in.Err()
+	return r, err
+}
+
+// Codec returns the type's encoder and decoders; see pack.CodecOf.
+func (unnamedReply) Codec() pack.Codec[unnamedReply] {
+	return pack.Codec[unnamedReply]{
+		Append: appendUnnamedReply,
+		Parse: func(b []byte) (r unnamedReply, err error) {
+			in := pack.NewCursor(b)
+			return decodeUnnamedReply(&in)
+		},
+	}
+}
+
+// append appends r to b as a msgpack array.
+func (r *unnamedMatch) append(b []byte) []byte {
+	b = pack.AppendArray(b, 2)
+	b = pack.AppendInt(b, r.number)
+	b = pack.AppendArray(b, len(r.tickets))
+	for i := range r.tickets {
+		b = appendEntrant(b, r.tickets[i])
+	}
+	return b
+}
+
+// appendLastMatchReply appends r to b as a msgpack array.
+func appendLastMatchReply(b []byte, r lastMatchReply) []byte {
+	b = pack.AppendArray(b, 1)
+	b = pack.AppendBytes(b, r.id[:])
+	return b
+}
+
+// decodeLastMatchReply decodes one lastMatchReply, skipping any fields that a later version added.
+func decodeLastMatchReply(in *pack.Cursor) (r lastMatchReply, err error) {
+	more := in.Fields(1)
+	if r.id, err = grid.ReadID(in); err != nil {
+		return r, err
+	}
+	err = in.End(more)
+	return r, err
+}
+
+// Codec returns the type's encoder and decoders; see pack.CodecOf.
+func (lastMatchReply) Codec() pack.Codec[lastMatchReply] {
+	return pack.Codec[lastMatchReply]{
+		Append: appendLastMatchReply,
+		Parse: func(b []byte) (r lastMatchReply, err error) {
+			in := pack.NewCursor(b)
+			return decodeLastMatchReply(&in)
+		},
+	}
+}
+
+// appendRenameMessage appends r to b as a msgpack array.
+func appendRenameMessage(b []byte, r renameMessage) []byte {
+	b = party.AppendMember(b, r.member)
+	return b
+}
+
+// decodeRenameMessage decodes one renameMessage, skipping any fields that a later version added.
+func decodeRenameMessage(in *pack.Cursor) (r renameMessage, err error) {
+	if r.member, err = party.ReadMember(in); err != nil {
+		return r, err
+	}
+	err = in.Err()
+	return r, err
+}
+
+// Codec returns the type's encoder and decoders; see pack.CodecOf.
+func (renameMessage) Codec() pack.Codec[renameMessage] {
+	return pack.Codec[renameMessage]{
+		Append: appendRenameMessage,
+		Parse: func(b []byte) (r renameMessage, err error) {
+			in := pack.NewCursor(b)
+			return decodeRenameMessage(&in)
+		},
+	}
 }
 
 // appendEntrant appends r to b as a msgpack array.
@@ -120,6 +588,20 @@ func readEntrant(in *pack.Cursor) (r Entrant, err error) {
 	return r, err
 }
 
+// appendMatched appends r to b as a msgpack array.
+func appendMatched(b []byte, r Matched) []byte {
+	b = pack.AppendArray(b, 5)
+	b = pack.AppendBytes(b, r.Ticket[:])
+	b = pack.AppendBytes(b, r.Match[:])
+	b = pack.AppendBool(b, r.Named)
+	b = pack.AppendInt(b, r.Time)
+	b = pack.AppendArray(b, len(r.Entrants))
+	for i := range r.Entrants {
+		b = appendEntrant(b, r.Entrants[i])
+	}
+	return b
+}
+
 // DecodeMatched decodes one Matched, skipping any fields that a later version added.
 func DecodeMatched(in *pack.Cursor) (r Matched, err error) {
 	more := in.Fields(5)
@@ -143,6 +625,65 @@ func DecodeMatched(in *pack.Cursor) (r Matched, err error) {
 	r.Entrants = list
 	err = in.End(more)
 	return r, err
+}
+
+// Codec returns the type's encoder and decoders; see pack.CodecOf.
+func (Matched) Codec() pack.Codec[Matched] {
+	return pack.Codec[Matched]{
+		Append: appendMatched,
+		Parse: func(b []byte) (r Matched, err error) {
+			in := pack.NewCursor(b)
+			return DecodeMatched(&in)
+		},
+	}
+}
+
+// appendQueued appends r to b as a msgpack array.
+func appendQueued(b []byte, r Queued) []byte {
+	b = pack.AppendArray(b, 2)
+	b = appendParty(b, r.Party)
+	b = pack.AppendBytes(b, r.Ticket[:])
+	return b
+}
+
+// DecodeQueued decodes one Queued, skipping any fields that a later version added.
+func DecodeQueued(in *pack.Cursor) (r Queued, err error) {
+	more := in.Fields(2)
+	if r.Party, err = readParty(in); err != nil {
+		return r, err
+	}
+	if r.Ticket, err = readID(in); err != nil {
+		return r, err
+	}
+	err = in.End(more)
+	return r, err
+}
+
+// Codec returns the type's encoder and decoders; see pack.CodecOf.
+func (Queued) Codec() pack.Codec[Queued] {
+	return pack.Codec[Queued]{
+		Append: appendQueued,
+		Parse: func(b []byte) (r Queued, err error) {
+			in := pack.NewCursor(b)
+			return DecodeQueued(&in)
+		},
+	}
+}
+
+// appendStatus appends r to b as a msgpack array.
+func appendStatus(b []byte, r Status) []byte {
+	b = pack.AppendArray(b, 3)
+	b = pack.AppendArray(b, len(r.Tickets))
+	for i := range r.Tickets {
+		b = pack.AppendBytes(b, r.Tickets[i][:])
+	}
+	b = pack.AppendBool(b, r.Deciding)
+	if r.Matched != nil {
+		b = appendMatched(b, (*r.Matched))
+	} else {
+		b = pack.AppendNil(b)
+	}
+	return b
 }
 
 // decodeStatus decodes one Status, skipping any fields that a later version added.
@@ -169,6 +710,29 @@ func decodeStatus(in *pack.Cursor) (r Status, err error) {
 	return r, err
 }
 
+// Codec returns the type's encoder and decoders; see pack.CodecOf.
+func (Status) Codec() pack.Codec[Status] {
+	return pack.Codec[Status]{
+		Append: appendStatus,
+		Parse: func(b []byte) (r Status, err error) {
+			in := pack.NewCursor(b)
+			return decodeStatus(&in)
+		},
+	}
+}
+
+// appendStats appends r to b as a msgpack array.
+func appendStats(b []byte, r Stats) []byte {
+	b = pack.AppendArray(b, 3)
+	b = pack.AppendInt(b, int64(r.Tickets))
+	b = pack.AppendInt(b, r.Oldest)
+	b = pack.AppendArray(b, len(r.Last))
+	for i := range r.Last {
+		b = appendWaited(b, r.Last[i])
+	}
+	return b
+}
+
 // decodeStats decodes one Stats, skipping any fields that a later version added.
 func decodeStats(in *pack.Cursor) (r Stats, err error) {
 	more := in.Fields(3)
@@ -186,6 +750,17 @@ func decodeStats(in *pack.Cursor) (r Stats, err error) {
 	r.Last = list
 	err = in.End(more)
 	return r, err
+}
+
+// Codec returns the type's encoder and decoders; see pack.CodecOf.
+func (Stats) Codec() pack.Codec[Stats] {
+	return pack.Codec[Stats]{
+		Append: appendStats,
+		Parse: func(b []byte) (r Stats, err error) {
+			in := pack.NewCursor(b)
+			return decodeStats(&in)
+		},
+	}
 }
 
 // appendWaited appends r to b as a msgpack array.
@@ -247,6 +822,28 @@ func (r *TicketRequest) Append(b []byte) []byte {
 	return b
 }
 
+// read decodes a request of n fields whose array header has already been read.
+func (r *TicketRequest) read(in *pack.Cursor, n int) (err error) {
+	*r = TicketRequest{}
+	if err = grid.CheckFields(n, 1); err != nil {
+		return err
+	}
+	if r.Ticket, err = readID(in); err != nil {
+		return err
+	}
+	return in.Err()
+}
+
+// Codec returns the type's encoder and decoders; see pack.CodecOf.
+func (TicketRequest) Codec() pack.Codec[TicketRequest] {
+	return pack.Codec[TicketRequest]{
+		Read: func(in *pack.Cursor, n int) (r TicketRequest, err error) {
+			err = r.read(in, n)
+			return r, err
+		},
+	}
+}
+
 // Fields returns the number of fields that Append appends.
 func (r *Request) Fields() int {
 	return 0
@@ -257,8 +854,8 @@ func (r *Request) Append(b []byte) []byte {
 	return b
 }
 
-// appendOwn appends r to b as a msgpack array.
-func appendOwn(b []byte, r ownTicket) []byte {
+// appendOwnTicket appends r to b as a msgpack array.
+func appendOwnTicket(b []byte, r ownTicket) []byte {
 	b = pack.AppendArray(b, 3)
 	b = pack.AppendBytes(b, r.user[:])
 	b = grid.AppendSession(b, r.session)
@@ -266,8 +863,8 @@ func appendOwn(b []byte, r ownTicket) []byte {
 	return b
 }
 
-// readOwn decodes one ownTicket, skipping any fields that a later version added.
-func readOwn(in *pack.Cursor) (r ownTicket, err error) {
+// decodeOwnTicket decodes one ownTicket, skipping any fields that a later version added.
+func decodeOwnTicket(in *pack.Cursor) (r ownTicket, err error) {
 	more := in.Fields(3)
 	if r.user, err = grid.ReadUser(in); err != nil {
 		return r, err
@@ -280,6 +877,17 @@ func readOwn(in *pack.Cursor) (r ownTicket, err error) {
 	}
 	err = in.End(more)
 	return r, err
+}
+
+// Codec returns the type's encoder and decoders; see pack.CodecOf.
+func (ownTicket) Codec() pack.Codec[ownTicket] {
+	return pack.Codec[ownTicket]{
+		Append: appendOwnTicket,
+		Parse: func(b []byte) (r ownTicket, err error) {
+			in := pack.NewCursor(b)
+			return decodeOwnTicket(&in)
+		},
+	}
 }
 
 // Fields returns the number of fields that Append appends.
@@ -303,4 +911,163 @@ func (r *Ticket) Append(b []byte) []byte {
 		b = pack.AppendString(b, r.Wider[i].Query)
 	}
 	return b
+}
+
+// read decodes a request of n fields whose array header has already been read.
+func (r *Ticket) read(in *pack.Cursor, n int) (err error) {
+	*r = Ticket{}
+	if err = grid.CheckFields(n, 8); err != nil {
+		return err
+	}
+	if r.ID, err = readID(in); err != nil {
+		return err
+	}
+	r.Query = pack.View(in.String())
+	r.Properties = pack.View(in.String())
+	r.Min = readCount(in)
+	r.Max = readCount(in)
+	r.Multiple = readCount(in)
+	r.Patience = readWait(in)
+	if r.Wider, err = readStages(in); err != nil {
+		return err
+	}
+	if err = in.Err(); err != nil {
+		return err
+	}
+	return r.validate()
+}
+
+// Codec returns the type's encoder and decoders; see pack.CodecOf.
+func (Ticket) Codec() pack.Codec[Ticket] {
+	return pack.Codec[Ticket]{
+		Read: func(in *pack.Cursor, n int) (r Ticket, err error) {
+			err = r.read(in, n)
+			return r, err
+		},
+	}
+}
+
+// appendSessionMessage appends r to b as a msgpack array.
+func appendSessionMessage(b []byte, r sessionMessage) []byte {
+	n := 4
+	if r.names != (grid.Names{}) {
+		n = 5
+	}
+	b = pack.AppendArray(b, n)
+	b = pack.AppendBytes(b, r.user[:])
+	b = grid.AppendSession(b, r.at.Session)
+	b = pack.AppendUint(b, uint64(r.at.Origin))
+	b = pack.AppendUint(b, r.at.Conn)
+	if n > 4 {
+		b = r.names.Append(b)
+	}
+	return b
+}
+
+// decodeSessionMessage decodes one sessionMessage, skipping any fields that a later version added.
+func decodeSessionMessage(in *pack.Cursor) (r sessionMessage, err error) {
+	more := in.Fields(4)
+	if r.user, err = grid.ReadUser(in); err != nil {
+		return r, err
+	}
+	if r.at.Session, err = grid.ReadSession(in); err != nil {
+		return r, err
+	}
+	r.at.Origin = grid.Origin(in.Uint())
+	r.at.Conn = in.Uint()
+	if more >= 1 {
+		more -= 1
+		r.names = grid.ReadNames(in)
+	}
+	err = in.End(more)
+	return r, err
+}
+
+// Codec returns the type's encoder and decoders; see pack.CodecOf.
+func (sessionMessage) Codec() pack.Codec[sessionMessage] {
+	return pack.Codec[sessionMessage]{
+		Append: appendSessionMessage,
+		Parse: func(b []byte) (r sessionMessage, err error) {
+			in := pack.NewCursor(b)
+			return decodeSessionMessage(&in)
+		},
+	}
+}
+
+// appendPartyTicket appends r to b as a msgpack array.
+func appendPartyTicket(b []byte, r partyTicket) []byte {
+	b = pack.AppendArray(b, 2)
+	b = pack.AppendBytes(b, r.party[:])
+	b = pack.AppendInt(b, r.number)
+	return b
+}
+
+// decodePartyTicket decodes one partyTicket, skipping any fields that a later version added.
+func decodePartyTicket(in *pack.Cursor) (r partyTicket, err error) {
+	more := in.Fields(2)
+	if r.party, err = readID(in); err != nil {
+		return r, err
+	}
+	r.number = in.Int()
+	err = in.End(more)
+	return r, err
+}
+
+// Codec returns the type's encoder and decoders; see pack.CodecOf.
+func (partyTicket) Codec() pack.Codec[partyTicket] {
+	return pack.Codec[partyTicket]{
+		Append: appendPartyTicket,
+		Parse: func(b []byte) (r partyTicket, err error) {
+			in := pack.NewCursor(b)
+			return decodePartyTicket(&in)
+		},
+	}
+}
+
+// appendWatchPartyMessage appends r to b as a msgpack array.
+func appendWatchPartyMessage(b []byte, r watchPartyMessage) []byte {
+	b = pack.AppendArray(b, 4)
+	b = pack.AppendBytes(b, r.partyTicket.party[:])
+	b = pack.AppendInt(b, r.partyTicket.number)
+	b = pack.AppendBytes(b, r.ticket[:])
+	b = pack.AppendArray(b, len(r.sessions))
+	for i := range r.sessions {
+		b = grid.AppendSession(b, r.sessions[i])
+	}
+	return b
+}
+
+// decodeWatchPartyMessage decodes one watchPartyMessage, skipping any fields that a later version added.
+func decodeWatchPartyMessage(in *pack.Cursor) (r watchPartyMessage, err error) {
+	more := in.Fields(4)
+	if r.partyTicket.party, err = readID(in); err != nil {
+		return r, err
+	}
+	r.partyTicket.number = in.Int()
+	if r.ticket, err = readID(in); err != nil {
+		return r, err
+	}
+	count := in.Array()
+	var list []grid.SessionID
+	for range count {
+		var e grid.SessionID
+		if e, err = grid.ReadSession(in); err != nil {
+			return r, err
+		}
+		list = append(list, e)
+	}
+	r.sessions = list
+	err = in.End(more)
+	return r, err
+}
+
+// Codec returns the type's encoder and decoders; see pack.CodecOf.
+func (watchPartyMessage) Codec() pack.Codec[watchPartyMessage] {
+	return pack.Codec[watchPartyMessage]{
+		Append: appendWatchPartyMessage,
+		Parse: func(b []byte) (r watchPartyMessage, err error) {
+			in := pack.NewCursor(b)
+			return decodeWatchPartyMessage(&in)
+		},
+	}
 }

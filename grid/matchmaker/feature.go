@@ -14,24 +14,20 @@ const (
 	KindConfirm  grid.Kind = 0x2205
 	KindStats    grid.Kind = 0x2206
 
-	kindPut grid.Kind = 0x2281 // adds a party's ticket to the pool
-	// kindTake turns proposed groups of tickets into matches. The body is [flag, [proposal, …]]. If
-	// the flag is set, the matches wait for Hooks.Matched to choose their ids. The reply lists the
-	// tickets that no longer exist.
-	kindTake grid.Kind = 0x2282
-	// kindName sets a match's id. The body is [match number, id from Hooks.Matched or zero].
-	kindName    grid.Kind = 0x2283
-	kindChanges grid.Kind = 0x2284 // a query for added and removed tickets; see pool.changes
+	kindPut     grid.Kind = 0x2281 // adds a party's ticket to the pool
+	kindTake    grid.Kind = 0x2282 // turns proposed groups of tickets into matches
+	kindName    grid.Kind = 0x2283 // sets a match's id
+	kindChanges grid.Kind = 0x2284 // a query for added and removed tickets
 	kindUnnamed grid.Kind = 0x2285 // a query for matches that wait for Hooks.Matched
 
 	// Messages between the pool and the slots of users and parties: see watch.go.
-	kindWatch        grid.Kind = 0x2286 // watch a session: [user, session, origin, conn]
-	kindMoved        grid.Kind = 0x2287 // a session's address changed; fields as in kindWatch
-	kindEnded        grid.Kind = 0x2288 // a session ended; fields as in kindWatch
-	kindWatchParty   grid.Kind = 0x2289 // watch a party: [party, ticket number, id, [session, …]]
-	kindUnwatchParty grid.Kind = 0x228A // stop watching a party: [party, ticket number]
-	kindRegrouped    grid.Kind = 0x228B // a party's members changed: [party, ticket number]
-	kindRenamed      grid.Kind = 0x228C // a player was renamed; the body is a Member
+	kindWatch        grid.Kind = 0x2286 // watch a session
+	kindMoved        grid.Kind = 0x2287 // a session's address changed
+	kindEnded        grid.Kind = 0x2288 // a session ended
+	kindWatchParty   grid.Kind = 0x2289 // watch a party
+	kindUnwatchParty grid.Kind = 0x228A // stop watching a party
+	kindRegrouped    grid.Kind = 0x228B // a party's members changed
+	kindRenamed      grid.Kind = 0x228C // a player was renamed
 
 	kindLastMatch grid.Kind = 0x2291 // a query for the id of a user's last match
 	kindWaiting   grid.Kind = 0x2292 // a query for a page of the waiting tickets

@@ -51,8 +51,8 @@ func FuzzApply(f *testing.F) {
 	_, own, _ := prepareOwn(callerOf(3), tickets[0].ID, nil)
 	for kind, body := range map[grid.Kind][]byte{
 		KindRemove: own, KindConfirm: own, KindGet: own, kindPut: tickets[1].appendCommand(nil, callerOf(4)),
-		kindTake:    appendProposal([]byte{0x92, 0xc3, 0x91}, proposal{tickets: w.pool.tickets.Keys()}),
-		kindEnded:   appendAddress([]byte{0x94}, memberOf(1).User, grid.Address{Session: 1}),
+		kindTake:    appendTakeCommand(nil, takeCommand{true, []proposal{{tickets: w.pool.tickets.Keys()}}}),
+		kindEnded:   appendSessionMessage(nil, sessionMessage{user: memberOf(1).User, at: grid.Address{Session: 1}}),
 		kindChanges: {0x92, 0, 0}, kindUnnamed: {0x91, 0},
 	} {
 		f.Add(byte(kind), body)
@@ -72,7 +72,7 @@ func FuzzApply(f *testing.F) {
 func FuzzReplies(f *testing.F) {
 	p := busy(f).pool
 	_, own, _ := prepareGet(callerOf(1), nil, 0, nil)
-	for kind, body := range map[grid.Kind][]byte{KindGet: own, KindStats: nil, kindChanges: {0x92, 0, 0}} {
+	for kind, body := range map[grid.Kind][]byte{KindGet: own, KindStats: {0x90}, kindChanges: {0x92, 0, 0}} {
 		reply, _ := p.Query(kind, body, nil)
 		f.Add(reply)
 	}

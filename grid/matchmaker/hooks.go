@@ -5,8 +5,8 @@ import (
 	"fmt"
 
 	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/core/call"
 	"github.com/thronggrid/throng/grid/core/clock"
-	"github.com/thronggrid/throng/grid/pack"
 )
 
 const (
@@ -70,31 +70,23 @@ func (m *Matcher) override(
 // nameAll calls Hooks.Matched for each match that still needs an id, including any left by the
 // previous leader. It blocks only while HooksMax calls are in flight.
 func (m *Matcher) nameAll(ctx context.Context, hooks Hooks) error {
-	reply, err := m.Calls.Query(ctx, Home(), kindUnnamed,
-		pack.AppendInt(pack.AppendArray(nil, 1), m.named))
+	reply, err := call.Query[unnamedReply](ctx, m.Calls, Home(), kindUnnamed, unnamedQuery{m.named})
 	if err != nil {
 		return fmt.Errorf("read unnamed matches: %w", err)
 	}
-	in := pack.NewCursor(reply)
-	for range in.Array() {
-		more := in.Fields(2)
-		number := in.Int()
-		tickets, err := readList(&in, readEntrant)
-		if err != nil || in.End(more) != nil {
-			return fmt.Errorf("decode unnamed matches: %w", in.Err())
-		}
+	for _, u := range reply.matches {
 		select {
 		case m.naming <- struct{}{}:
 		case <-ctx.Done():
 			return nil
 		}
-		m.named = number
+		m.named = u.number
 		m.done.Go(func() {
 			defer func() { <-m.naming }()
-			m.name(ctx, hooks, number, tickets)
+			m.name(ctx, hooks, u.number, u.tickets)
 		})
 	}
-	return in.Err()
+	return nil
 }
 
 // name calls Hooks.Matched for one match and sends the resulting id to the pool.
@@ -103,7 +95,7 @@ func (m *Matcher) name(ctx context.Context, hooks Hooks, number int64, tickets [
 	if hooks.Matched != nil {
 		id = hooks.Matched(ctx, tickets)
 	}
-	body := pack.AppendBytes(pack.AppendInt(pack.AppendArray(nil, 2), number), id[:])
+	body := appendNameCommand(nil, nameCommand{number, id})
 	for ctx.Err() == nil {
 		if _, err := m.Calls.Repeat(ctx, Home(), kindName, body); err == nil {
 			return

@@ -4,7 +4,7 @@ import (
 	"context"
 
 	"github.com/thronggrid/throng/grid"
-	"github.com/thronggrid/throng/grid/pack"
+	"github.com/thronggrid/throng/grid/core/call"
 )
 
 // Waiting is a ticket that has not been matched yet, as the admin API lists it.
@@ -19,30 +19,28 @@ type Waiting struct {
 func ListWaiting(
 	ctx context.Context, calls grid.Calls, after int64, limit int,
 ) (all []Waiting, _ error) {
-	body := pack.AppendInt(pack.AppendInt(pack.AppendArray(nil, 2), after), int64(limit))
-	reply, err := calls.Query(ctx, Home(), kindWaiting, body)
-	if err != nil {
-		return nil, err
-	}
-	in := pack.NewCursor(reply)
-	for range in.Array() {
-		e, err := readEntry(&in)
-		if err != nil {
-			return nil, err
-		}
+	r, err := call.Query[waitingReply](ctx, calls, Home(), kindWaiting, waitingQuery{after, limit})
+	for _, e := range r.page {
 		all = append(all, Waiting{e.Ticket, e.number, e.party, e.members})
 	}
-	return all, in.Err()
+	return all, err
 }
 
-// listWaiting answers the query from ListWaiting.
-func (p *pool) listWaiting(in *pack.Cursor, out []byte) ([]byte, error) {
-	more := in.Fields(2)
-	after, limit := in.Int(), in.Int()
-	var page []*entry
-	p.tickets.Ascend(after+1, func(_ int64, e *entry) bool {
-		page = append(page, e)
-		return int64(len(page)) < limit
+//codec:generate command
+type waitingQuery struct {
+	after int64
+	limit int
+}
+
+//codec:generate reply bare
+type waitingReply struct {
+	page []*entry `codec:"entry"`
+}
+
+func (p *pool) listWaiting(q waitingQuery) (r waitingReply, _ error) {
+	p.tickets.Ascend(q.after+1, func(_ int64, e *entry) bool {
+		r.page = append(r.page, e)
+		return len(r.page) < q.limit
 	})
-	return appendList(out, page, appendEntry), in.End(more)
+	return r, nil
 }

@@ -12,8 +12,8 @@ import (
 	"github.com/tidwall/btree"
 
 	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/core/call"
 	"github.com/thronggrid/throng/grid/core/clock"
-	"github.com/thronggrid/throng/grid/pack"
 	"github.com/thronggrid/throng/grid/record"
 )
 
@@ -156,15 +156,10 @@ func (m *Matcher) run(ctx context.Context) {
 // index.
 func (m *Matcher) follow(ctx context.Context) error {
 	for {
-		reply, err := m.Calls.Query(ctx, Home(), kindChanges,
-			pack.AppendInt(pack.AppendInt(pack.AppendArray(nil, 2), m.count), m.last))
+		c, err := call.Query[changes](ctx, m.Calls, Home(), kindChanges,
+			changesQuery{m.count, m.last})
 		if err != nil {
 			return fmt.Errorf("read the pool: %w", err)
-		}
-		in := pack.NewCursor(reply)
-		c, err := decodeChanges(&in)
-		if err != nil {
-			return fmt.Errorf("decode the pool: %w", err)
 		}
 		if c.reset {
 			m.reset()

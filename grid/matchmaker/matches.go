@@ -1,7 +1,6 @@
 package matchmaker
 
 import (
-	"cmp"
 	"encoding/binary"
 	"math"
 	"slices"
@@ -9,7 +8,6 @@ import (
 
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/event"
-	"github.com/thronggrid/throng/grid/pack"
 )
 
 const (
@@ -21,41 +19,42 @@ const (
 	tickMax, tickBytesMax = 256, 1 << 20
 )
 
-// proposal is a group of tickets that a Matcher asks the pool to turn into a match. Encoding: [id
-// for the new match, [ticket number, …]].
-//
-//codec:generate append=appendProposal decode=readProposal
+// proposal is a group of tickets that a Matcher asks the pool to turn into a match.
 type proposal struct {
 	match   grid.ID `codec:"id"`
-	tickets []int64 `codec:"number"`
+	tickets []int64
 }
 
-// take creates a match for each proposed group whose tickets are all still waiting. It returns the
-// numbers of proposed tickets that are no longer in the pool.
-func (p *pool) take(t *grid.Turn, in *pack.Cursor) (missing []int64, _ error) {
-	more := in.Fields(2)
-	scripted := in.Bool()
-	groups, err := readList(in, readProposal)
-	if err = cmp.Or(err, in.End(more)); err != nil {
-		return nil, err
-	}
-	for _, g := range groups {
+//codec:generate command
+type takeCommand struct {
+	scripted bool // the matches wait for Hooks.Matched to choose their ids
+	groups   []proposal
+}
+
+// takeReply lists the proposed tickets that are no longer in the pool.
+//
+//codec:generate reply bare
+type takeReply struct{ missing []int64 }
+
+// take creates a match for each proposed group whose tickets are all still waiting.
+func (p *pool) take(t *grid.Turn, c takeCommand) (r takeReply, _ error) {
+	for _, g := range c.groups {
 		m := pendingMatch{id: g.match}
 		for _, number := range g.tickets {
 			if e, found := p.tickets.Get(number); found {
 				m.tickets = append(m.tickets, e)
 			} else {
-				missing = append(missing, number)
+				r.missing = append(r.missing, number)
 			}
 		}
 		if m.left = countPlayers(m.tickets); m.left == 0 || len(m.tickets) < len(g.tickets) {
 			continue
 		}
-		if p.createMatch(t, m); !scripted {
+		if p.createMatch(t, m); !c.scripted {
 			p.announce(t, p.made, m)
 		}
 	}
-	return missing, nil
+	return r, nil
 }
 
 // countPlayers returns the number of players on the tickets, or 0 if a player appears twice or
@@ -94,20 +93,23 @@ func (p *pool) createMatch(t *grid.Turn, m pendingMatch) {
 	}
 }
 
+//codec:generate command
+type nameCommand struct {
+	number int64
+	id     grid.ID `codec:"id"` // zero keeps the proposed id
+}
+
 // name sets a match's id to the result of Hooks.Matched, and notifies the players. If the hook ran
 // more than once, only the first result counts.
-func (p *pool) name(t *grid.Turn, in *pack.Cursor) error {
-	more := in.Fields(2)
-	number := in.Int()
-	id, err := readID(in)
-	if err = cmp.Or(err, in.End(more)); err != nil || !p.unnamed.Contains(number) {
-		return err
+func (p *pool) name(t *grid.Turn, c nameCommand) error {
+	if !p.unnamed.Contains(c.number) {
+		return nil
 	}
-	m, _ := p.matches.Get(number)
-	if id != (grid.ID{}) {
-		m.id, m.named = id, true
+	m, _ := p.matches.Get(c.number)
+	if c.id != (grid.ID{}) {
+		m.id, m.named = c.id, true
 	}
-	p.announce(t, number, m)
+	p.announce(t, c.number, m)
 	return nil
 }
 
@@ -137,7 +139,9 @@ func (p *pool) pushMatch(t *grid.Turn, x player) (bytes int) {
 	x.due = t.Stamp + min(max(t.Stamp-m.time, resendMin.Microseconds()), resendMax.Microseconds())
 	p.put(x)
 	if t.Effects != nil && x.at.Origin != 0 {
-		t.Effects.Push(x.at, KindMatched, m.appendFor(t.Effects.Begin(), x.user))
+		var room [16]Entrant // a typical match needs no allocation
+		push := m.matchedFor(x.user, m.entrants(room[:0]))
+		t.Effects.Push(x.at, KindMatched, appendMatched(t.Effects.Begin(), push))
 	}
 	for _, e := range m.tickets {
 		bytes += e.size()
@@ -155,15 +159,17 @@ func (m *pendingMatch) ticketOf(user grid.ID) *entry {
 	return nil
 }
 
-// appendFor encodes the match as the Matched push for the given user, and appends it to b.
-func (m *pendingMatch) appendFor(b []byte, user grid.ID) []byte {
-	b = pack.AppendBytes(pack.AppendBytes(pack.AppendArray(b, 5), m.ticketOf(user).ID[:]), m.id[:])
-	return m.appendEntrants(pack.AppendInt(pack.AppendBool(b, m.named), m.time))
+// matchedFor returns the match as the given user sees it.
+func (m *pendingMatch) matchedFor(user grid.ID, entrants []Entrant) Matched {
+	return Matched{m.ticketOf(user).ID, m.id, m.named, m.time, entrants}
 }
 
-func (m *pendingMatch) appendEntrants(b []byte) []byte {
-	return appendList(b, m.tickets,
-		func(b []byte, e *entry) []byte { return appendEntrant(b, e.entrant()) })
+// entrants appends the visible parts of the match's tickets to all.
+func (m *pendingMatch) entrants(all []Entrant) []Entrant {
+	for _, e := range m.tickets {
+		all = append(all, e.entrant())
+	}
+	return all
 }
 
 // dueKey returns the player's key in the schedule of match resends (pool.due). The keys sort by

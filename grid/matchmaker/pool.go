@@ -1,7 +1,6 @@
 package matchmaker
 
 import (
-	"cmp"
 	"slices"
 	"unsafe"
 
@@ -9,7 +8,6 @@ import (
 
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/pack"
-	"github.com/thronggrid/throng/grid/party"
 )
 
 // pool is the matchmaker's state in a slot. All tickets are stored in one slot, which Home returns.
@@ -34,10 +32,12 @@ type pool struct {
 var _ grid.Tickets = (*pool)(nil)
 
 // entry is a ticket in the pool.
+//
+//codec:generate append=.append decode=.decode
 type entry struct {
-	number int64 // the slot's timestamp when the ticket was added; also the ticket's key
-	Ticket
-	party   grid.ID
+	Ticket  `codec:"inline"`
+	number  int64    // the slot's timestamp when the ticket was added; also the ticket's key
+	party   grid.ID  `codec:"id"`
 	members []Member // the member who added the ticket comes first
 }
 
@@ -82,31 +82,24 @@ func (e *entry) has(user grid.ID) bool {
 
 func (e *entry) entrant() Entrant { return Entrant{e.ID, e.party, e.Properties, e.members} }
 
-// appendEntry encodes e as one array: [ticket fields…, number, party, [member, …]].
-func appendEntry(b []byte, e *entry) []byte {
-	b = pack.AppendInt(e.Ticket.Append(pack.AppendArray(b, ticketFields+3)), e.number)
-	return appendList(pack.AppendBytes(b, e.party[:]), e.members, party.AppendMember)
+// readEntry decodes a ticket that does not alias the input.
+func readEntry(in *pack.Cursor) (*entry, error) {
+	e := new(entry)
+	err := e.decode(in)
+	e.copyStrings()
+	return e, err
 }
 
-func readEntry(in *pack.Cursor) (*entry, error) {
-	e, more := new(entry), in.Fields(ticketFields+3)
-	var errs [3]error
-	errs[0], e.number = e.Ticket.read(in), in.Int()
-	e.copyStrings()
-	e.party, errs[1] = readID(in)
-	e.members, errs[2] = readList(in, party.ReadMember)
-	if err := cmp.Or(cmp.Or(errs[:]...), in.End(more)); err != nil {
-		return nil, err
-	}
+func (e *entry) validate() error {
 	if n := len(e.members); n == 0 || n > e.Max {
-		return nil, invalid("a party of %d for a match of up to %d: ask for a larger one", n, e.Max)
+		return invalid("a party of %d for a match of up to %d: ask for a larger one", n, e.Max)
 	}
 	for i, m := range e.members {
 		if slices.ContainsFunc(e.members[:i], func(o Member) bool { return o.User == m.User }) {
-			return nil, invalid("%v is in the party with two sessions: remove one", m.User)
+			return invalid("%v is in the party with two sessions: remove one", m.User)
 		}
 	}
-	return e, nil
+	return nil
 }
 
 // playerOf returns the pool's state for m's user. It returns false if there is none, or if the

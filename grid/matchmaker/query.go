@@ -1,12 +1,11 @@
 package matchmaker
 
 import (
-	"cmp"
 	"context"
 	"slices"
 
 	"github.com/thronggrid/throng/grid"
-	"github.com/thronggrid/throng/grid/fault"
+	"github.com/thronggrid/throng/grid/core/call"
 	"github.com/thronggrid/throng/grid/match"
 	"github.com/thronggrid/throng/grid/pack"
 )
@@ -36,96 +35,100 @@ func (j *journal) note(number int64) {
 	j.count++
 }
 
-// Query appends the reply to a query to out.
-func (p *pool) Query(kind grid.Kind, body, out []byte) (reply []byte, err error) {
-	in := pack.NewCursor(body)
-	switch kind {
-	case KindGet:
-		reply, err = p.status(&in, out)
-	case KindStats:
-		oldest, _, _ := p.tickets.Min()
-		reply = pack.AppendInt(pack.AppendArray(out, 3), int64(p.tickets.Len()))
-		reply = appendList(pack.AppendInt(reply, oldest), p.last, appendWaited)
-	case kindChanges:
-		reply, err = p.changes(&in, out)
-	case kindLastMatch:
-		reply, err = p.lastMatch(&in, out)
-	case kindWaiting:
-		reply, err = p.listWaiting(&in, out)
-	case kindUnnamed:
-		reply, err = p.listUnnamed(&in, out)
-	default:
-		err = fault.New(fault.Unimplemented, "unknown matchmaker query %#04x", uint16(kind))
-	}
-	if err != nil {
-		return out, fault.Of(err)
-	}
-	return reply, nil
+var queries = grid.Handlers[*pool]{
+	KindGet:       grid.Query((*pool).status),
+	KindStats:     grid.Query((*pool).stats),
+	kindChanges:   (*pool).changes,
+	kindLastMatch: grid.Query((*pool).lastMatch),
+	kindWaiting:   grid.Query((*pool).listWaiting),
+	kindUnnamed:   (*pool).listUnnamed,
 }
 
-func (p *pool) status(in *pack.Cursor, out []byte) ([]byte, error) {
-	own, err := readOwn(in)
+// Query appends the reply to a query to out.
+func (p *pool) Query(kind grid.Kind, body, out []byte) ([]byte, error) {
+	return queries.Run(p, "unknown matchmaker query", nil, kind, body, out)
+}
+
+func (p *pool) stats(struct{}) (Stats, error) {
+	oldest, _, _ := p.tickets.Min()
+	return Stats{p.tickets.Len(), oldest, p.last}, nil
+}
+
+func (p *pool) status(own ownTicket) (Status, error) {
 	x, _ := p.playerOf(Member{Session: own.session, User: own.user})
-	out = appendList(pack.AppendArray(out, 3), x.tickets, func(b []byte, number int64) []byte {
+	s := Status{Deciding: x.match != 0 && x.due == 0}
+	for _, number := range x.tickets {
 		e, _ := p.tickets.Get(number)
-		return pack.AppendBytes(b, e.ID[:])
-	})
-	if out = pack.AppendBool(out, x.match != 0 && x.due == 0); x.due == 0 {
-		return pack.AppendNil(out), err
+		s.Tickets = append(s.Tickets, e.ID)
 	}
-	m, _ := p.matches.Get(x.match)
-	return m.appendFor(out, x.user), err
+	if m, _ := p.matches.Get(x.match); x.due != 0 {
+		s.Matched = new(m.matchedFor(x.user, m.entrants(nil)))
+	}
+	return s, nil
+}
+
+//codec:generate command
+type changesQuery struct {
+	count int64 // position in the journal, or -1
+	after int64 // number of the last ticket read
 }
 
 // changes describes how the pool has changed since a Matcher's previous query.
 //
-//codec:generate decode=decodeChanges required=6
+//codec:generate reply required=6
 type changes struct {
 	reset   bool     // the Matcher must discard its index and reread all tickets
 	count   int64    // position in the log of removals, for the next query
-	ended   []int64  `codec:"number"` // numbers of removed tickets
-	added   []*entry `codec:"entry"`  // new tickets, by number
+	ended   []int64  // numbers of removed tickets
+	added   []*entry `codec:"entry"` // new tickets, by number
 	more    bool     // more new tickets remain to be read
 	unnamed int64    // number of the last match that needs Hooks.Matched, or 0
 	renamed []*entry `codec:"entry"`
 }
 
-// changes returns the tickets added and removed since a Matcher's last query. The request is
-// [journal position or -1, number of the last ticket read].
-func (p *pool) changes(in *pack.Cursor, out []byte) ([]byte, error) {
-	more := in.Fields(2)
-	count, after := in.Int(), in.Int()
-	reset := count > p.count || count < p.count-int64(len(p.ended))
-	if reset {
-		count, after = p.count, 0
+// changes returns the tickets added and removed since a Matcher's last query. The reply can be
+// large, so it grows the buffer only once.
+func (p *pool) changes(_ *grid.Turn, body, out []byte) ([]byte, error) {
+	q, err := decodeChangesQuery(new(pack.NewCursor(body)))
+	c := changes{reset: q.count > p.count || q.count < p.count-int64(len(p.ended)), count: p.count}
+	if c.reset {
+		q = changesQuery{count: p.count}
 	}
-	out = pack.AppendInt(pack.AppendBool(pack.AppendArray(out, 7), reset), p.count)
-	ended := p.ended[len(p.ended)-int(p.count-count):]
-	out = appendList(out, ended, pack.AppendInt)
-	var added []*entry
+	c.ended = p.ended[len(p.ended)-int(p.count-q.count):]
 	bytes := 0
-	p.tickets.Ascend(after+1, func(_ int64, e *entry) bool {
-		added, bytes = append(added, e), bytes+e.size()
+	p.tickets.Ascend(q.after+1, func(_ int64, e *entry) bool {
+		c.added, bytes = append(c.added, e), bytes+e.size()
 		return bytes < pageBytes
 	})
-	unnamed, _ := p.unnamed.Max()
-	out = appendList(slices.Grow(out, bytes), added, appendEntry)
-	out = pack.AppendBool(out, bytes >= pageBytes)
-	return appendList(pack.AppendInt(out, unnamed), p.renamedIn(ended), appendEntry), in.End(more)
+	c.unnamed, _ = p.unnamed.Max()
+	c.more, c.renamed = bytes >= pageBytes, p.renamedIn(c.ended)
+	return appendChanges(slices.Grow(out, bytes), c), err
 }
 
-// listUnnamed lists the matches that wait for Hooks.Matched, after a given match number. The
-// request is [match number] and the reply is [[number, [entrant, …]], …].
-func (p *pool) listUnnamed(in *pack.Cursor, out []byte) ([]byte, error) {
-	more := in.Fields(1)
+//codec:generate command
+type unnamedQuery struct{ after int64 }
+
+//codec:generate reply bare
+type unnamedReply struct{ matches []unnamedMatch }
+
+//codec:generate append=.append
+type unnamedMatch struct {
+	number  int64
+	tickets []Entrant
+}
+
+// listUnnamed lists the matches that wait for Hooks.Matched, after a given match number. It encodes
+// an unnamedReply one match at a time, to limit its size.
+func (p *pool) listUnnamed(_ *grid.Turn, body, out []byte) ([]byte, error) {
+	q, err := decodeUnnamedQuery(new(pack.NewCursor(body)))
 	var page []byte
 	n := 0
-	p.unnamed.Ascend(in.Int()+1, func(number int64) bool {
+	p.unnamed.Ascend(q.after+1, func(number int64) bool {
 		m, _ := p.matches.Get(number)
-		page, n = m.appendEntrants(pack.AppendInt(pack.AppendArray(page, 2), number)), n+1
+		page, n = (&unnamedMatch{number, m.entrants(nil)}).append(page), n+1
 		return len(page) < pageBytes
 	})
-	return append(pack.AppendArray(out, n), page...), in.End(more)
+	return append(pack.AppendArray(out, n), page...), err
 }
 
 // hasSeat reports whether key identifies the last match that the matchmaker found for the user. The
@@ -134,20 +137,15 @@ func hasSeat(ctx context.Context, calls grid.Calls, user grid.ID, key []byte) (b
 	if grid.StreamKind(key[0]) != grid.StreamMatch {
 		return false, nil
 	}
-	reply, err := calls.Query(ctx, Home(), kindLastMatch,
-		pack.AppendBytes(pack.AppendArray(nil, 1), user[:]))
-	if err != nil {
-		return false, err
-	}
-	in := pack.NewCursor(reply)
-	more := in.Fields(1)
-	id, err := readID(&in)
-	return id != grid.ID{} && string(match.Key(id)) == string(key), cmp.Or(err, in.End(more))
+	r, err := call.Query[lastMatchReply](ctx, calls, Home(), kindLastMatch,
+		call.UserQuery{User: user})
+	return r.id != grid.ID{} && string(match.Key(r.id)) == string(key), err
 }
 
-func (p *pool) lastMatch(in *pack.Cursor, out []byte) ([]byte, error) {
-	more := in.Fields(1)
-	user, err := grid.ReadUser(in)
-	x, _ := p.players.get(user)
-	return pack.AppendBytes(pack.AppendArray(out, 1), x.lastMatch[:]), cmp.Or(err, in.End(more))
+//codec:generate reply
+type lastMatchReply struct{ id grid.ID }
+
+func (p *pool) lastMatch(q call.UserQuery) (lastMatchReply, error) {
+	x, _ := p.players.get(q.User)
+	return lastMatchReply{x.lastMatch}, nil
 }

@@ -1,12 +1,9 @@
 package matchmaker
 
 import (
-	"cmp"
 	"slices"
 
 	"github.com/thronggrid/throng/grid"
-	"github.com/thronggrid/throng/grid/pack"
-	"github.com/thronggrid/throng/grid/party"
 )
 
 // sendWatch asks a user's slot to notify the ticket pool whenever the session changes. The message
@@ -16,8 +13,7 @@ func sendWatch(t *grid.Turn, m Member, at grid.Address) {
 	if t.FeatureLevel < 3 {
 		m.Names = grid.Names{}
 	}
-	b := pack.AppendArray(t.Scratch[:0], addressFields+m.Names.Fields())
-	t.Scratch = m.Names.AppendLast(appendAddress(b, m.User, at))
+	t.Scratch = appendSessionMessage(t.Scratch[:0], sessionMessage{m.User, at, m.Names})
 	t.Outbox.Send(grid.SlotOf(m.User[:]), kindWatch, t.Scratch)
 }
 
@@ -26,17 +22,20 @@ func sendWatch(t *grid.Turn, m Member, at grid.Address) {
 func (w *watches) NamesChanged(t *grid.Turn, user grid.ID, session grid.SessionID, n grid.Names) {
 	if t.FeatureLevel >= 3 && n != (grid.Names{}) && w.sessions.Contains(session) {
 		m := Member{Session: session, User: user, Names: n}
-		t.Scratch = party.AppendMember(t.Scratch[:0], m)
+		t.Scratch = appendRenameMessage(t.Scratch[:0], renameMessage{m})
 		t.Outbox.Send(Home(), kindRenamed, t.Scratch)
 	}
 }
 
+//codec:generate command bare
+type renameMessage struct{ member Member }
+
 // rename updates a player's username and display name in the player's tickets and unconfirmed
 // match.
-func (p *pool) rename(in *pack.Cursor) error {
-	m, err := party.ReadMember(in)
+func (p *pool) rename(_ *grid.Turn, r renameMessage) error {
+	m := r.member
 	x, found := p.playerOf(m)
-	if err = cmp.Or(err, m.Names.Check()); err != nil || !found {
+	if err := m.Names.Check(); err != nil || !found {
 		return err
 	}
 	x.renamed = &m.Names

@@ -1,8 +1,6 @@
 package matchmaker
 
 import (
-	"cmp"
-
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/pack"
 	"github.com/thronggrid/throng/grid/party"
@@ -24,7 +22,7 @@ type Entrant struct {
 
 // Matched notifies a player of a match. Encoding: [ticket, match, named, time, [entrant, …]].
 //
-//codec:generate decode=DecodeMatched
+//codec:generate reply decode=DecodeMatched
 type Matched struct {
 	Ticket grid.ID `codec:"id"` // the recipient's ticket
 	Match  grid.ID `codec:"id"`
@@ -36,24 +34,27 @@ type Matched struct {
 
 // Queued notifies a party member that the leader has added a ticket. Encoding: [party's stream,
 // ticket].
-type Queued struct{ Party, Ticket grid.ID }
+//
+//codec:generate reply decode=DecodeQueued
+type Queued struct {
+	Party  grid.ID `codec:"party"`
+	Ticket grid.ID `codec:"id"`
+}
 
-// DecodeQueued decodes the push that notifies a party member of a new ticket.
-func DecodeQueued(in *pack.Cursor) (q Queued, _ error) {
-	more := in.Fields(2)
+func appendParty(b []byte, id grid.ID) []byte { return grid.AppendStream(b, party.Key(id)) }
+
+func readParty(in *pack.Cursor) (id grid.ID, _ error) {
 	key, err := grid.ReadStream(in, nil)
-	if err != nil {
-		return q, err
+	if err == nil {
+		copy(id[:], key[1:])
 	}
-	copy(q.Party[:], key[1:])
-	q.Ticket, err = readID(in)
-	return q, cmp.Or(err, in.End(more))
+	return id, err
 }
 
 // Status lists a session's waiting tickets, and the match found for the session, if any. It is the
 // reply to Get. Encoding: [[ticket, …], deciding, matched or nil].
 //
-//codec:generate decode=decodeStatus
+//codec:generate reply
 type Status struct {
 	Tickets  []grid.ID `codec:"id"` // the waiting tickets
 	Deciding bool      // a match was found, but a script has yet to choose its id
@@ -63,7 +64,7 @@ type Status struct {
 // Stats reports how many tickets are waiting, and how long recent ones waited. Encoding: [tickets,
 // oldest, [[added, matched], …]].
 //
-//codec:generate decode=decodeStats
+//codec:generate reply
 type Stats struct {
 	Tickets int    `codec:"count"` // number of waiting tickets
 	Oldest  int64  // when the oldest ticket was added, in µs since 1970, or 0
@@ -74,24 +75,3 @@ type Stats struct {
 //
 //codec:generate append=appendWaited decode=readWaited
 type Wait struct{ Added, Matched int64 }
-
-func appendList[T any](b []byte, all []T, one func([]byte, T) []byte) []byte {
-	b = pack.AppendArray(b, len(all))
-	for _, x := range all {
-		b = one(b, x)
-	}
-	return b
-}
-
-func readList[T any](in *pack.Cursor, one func(*pack.Cursor) (T, error)) (all []T, _ error) {
-	for range in.Array() {
-		x, err := one(in)
-		if err != nil {
-			return nil, err
-		}
-		all = append(all, x)
-	}
-	return all, in.Err()
-}
-
-func readNumber(in *pack.Cursor) (int64, error) { return in.Int(), in.Err() }

@@ -32,8 +32,10 @@ const neverAlone = `{"throng.never_alone":1}`
 
 // TicketRequest identifies one of the caller's tickets. Encoding: [ticket].
 //
-//codec:generate request
-type TicketRequest struct{ Ticket grid.ID }
+//codec:generate request read=.read
+type TicketRequest struct {
+	Ticket grid.ID `codec:"id"`
+}
 
 // Request is the empty request of Get and GetStats. Encoding: [].
 //
@@ -56,7 +58,7 @@ func readID(in *pack.Cursor) (grid.ID, error) {
 // called.
 func readTicket(in *pack.Cursor, n, want int) (t Ticket, err error) {
 	if err = grid.CheckFields(n, want); err == nil {
-		err = t.read(in)
+		err = t.read(in, n)
 	}
 	if err != nil {
 		return t, err
@@ -77,11 +79,9 @@ func prepareAdd(c *grid.Caller, in *pack.Cursor, n int, out []byte) (key, body [
 	return []byte(homeKey), e.appendCommand(out, c), nil
 }
 
-// appendCommand appends the command that adds a ticket. Encoding: [caller's gateway, caller's
-// connection number, ticket entry].
+// appendCommand appends the command that adds a ticket.
 func (e *entry) appendCommand(b []byte, by *grid.Caller) []byte {
-	b = pack.AppendUint(pack.AppendArray(b, 3), uint64(by.Origin))
-	return appendEntry(pack.AppendUint(b, by.Conn), e)
+	return appendAddCommand(b, addCommand{by.Origin, by.Conn, e})
 }
 
 func readPartyRequest(in *pack.Cursor, n int) (r *PartyRequest, err error) {
@@ -153,19 +153,15 @@ func (s partyService) put(ctx context.Context, c *grid.Caller, r *PartyRequest) 
 	return err
 }
 
-// prepareTicket converts a request to remove or confirm a ticket into a command for the pool:
-// [user, session, ticket].
+// prepareTicket converts a request to remove or confirm a ticket into a command for the pool.
 func prepareTicket(
 	c *grid.Caller, in *pack.Cursor, n int, out []byte,
 ) (key, body []byte, err error) {
-	if err := grid.CheckFields(n, 1); err != nil {
+	var r TicketRequest
+	if err := r.read(in, n); err != nil {
 		return nil, out, err
 	}
-	id, err := readID(in)
-	if err != nil {
-		return nil, out, err
-	}
-	return prepareOwn(c, id, out)
+	return prepareOwn(c, r.Ticket, out)
 }
 
 func prepareGet(c *grid.Caller, _ *pack.Cursor, _ int, out []byte) (key, body []byte, err error) {
@@ -176,13 +172,13 @@ func prepareOwn(c *grid.Caller, ticket grid.ID, out []byte) (key, body []byte, e
 	if err := c.CheckSession(); err != nil {
 		return nil, out, err
 	}
-	return []byte(homeKey), appendOwn(out, ownTicket{c.User, c.Session, ticket}), nil
+	return []byte(homeKey), appendOwnTicket(out, ownTicket{c.User, c.Session, ticket}), nil
 }
 
 // ownTicket identifies a caller and one of the caller's tickets. It is the body that Remove,
 // Confirm and Get send to the pool. Get leaves the ticket id zero.
 //
-//codec:generate append=appendOwn decode=readOwn
+//codec:generate command
 type ownTicket struct {
 	user    grid.ID `codec:"user"`
 	session grid.SessionID

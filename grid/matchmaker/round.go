@@ -9,9 +9,9 @@ import (
 	"time"
 
 	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/core/call"
 	"github.com/thronggrid/throng/grid/friend"
 	"github.com/thronggrid/throng/grid/match"
-	"github.com/thronggrid/throng/grid/pack"
 	"github.com/thronggrid/throng/grid/record"
 )
 
@@ -167,23 +167,21 @@ func (m *Matcher) unblocked(ctx context.Context, groups [][]*waiter) [][]*waiter
 // propose asks the pool to turn groups of tickets into matches. Tickets that the pool no longer has
 // are dropped from the index.
 func (m *Matcher) propose(ctx context.Context, groups [][]*waiter, scripted bool) error {
-	body := appendList(pack.AppendBool(pack.AppendArray(nil, 2), scripted), groups,
-		func(b []byte, group []*waiter) []byte {
-			var g proposal
-			m.Calls.Random(g.match[:])
-			g.match = match.NewID(match.Relayed, g.match)
-			for _, w := range group {
-				g.tickets = append(g.tickets, w.number)
-			}
-			return appendProposal(b, g)
-		})
+	c := takeCommand{scripted, make([]proposal, len(groups))}
+	for i, group := range groups {
+		g := &c.groups[i]
+		m.Calls.Random(g.match[:])
+		g.match = match.NewID(match.Relayed, g.match)
+		for _, w := range group {
+			g.tickets = append(g.tickets, w.number)
+		}
+	}
 	m.totals.groups.Add(uint64(len(groups)))
-	reply, err := m.Calls.Repeat(ctx, Home(), kindTake, body)
+	body := appendTakeCommand(nil, c)
+	r, err := call.Reply[takeReply](m.Calls.Repeat(ctx, Home(), kindTake, body))
 	if err != nil {
 		return fmt.Errorf("propose matches: %w", err)
 	}
-	in := pack.NewCursor(reply)
-	missing, err := readList(&in, readNumber)
-	m.drop(missing)
-	return err
+	m.drop(r.missing)
+	return nil
 }

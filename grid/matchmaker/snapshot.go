@@ -29,13 +29,13 @@ func (p *pool) Encode(e *pack.Encoder) {
 		b = pack.AppendUint(b, uint64(n))
 	}
 	end(appendList(pack.AppendInt(b, p.made), p.last, appendWaited))
-	p.tickets.Scan(func(_ int64, t *entry) bool { return end(appendEntry(e.Begin(), t)) })
+	p.tickets.Scan(func(_ int64, t *entry) bool { return end(t.append(e.Begin())) })
 	p.matches.Scan(func(number int64, m pendingMatch) bool {
 		b := pack.AppendBytes(pack.AppendInt(pack.AppendArray(e.Begin(), 5), number), m.id[:])
 		b = pack.AppendInt(pack.AppendBool(b, m.named), m.time)
 		end(pack.AppendInt(b, int64(len(m.tickets))))
 		for _, t := range m.tickets {
-			end(appendEntry(e.Begin(), t))
+			end(t.append(e.Begin()))
 		}
 		return e.Err() == nil
 	})
@@ -48,6 +48,9 @@ func (p *pool) Encode(e *pack.Encoder) {
 	})
 }
 
+// playerFields is the number of required fields of a player.
+const playerFields = 7
+
 func (x *player) append(b []byte) []byte {
 	optional := 0
 	if x.renamed != nil {
@@ -55,7 +58,9 @@ func (x *player) append(b []byte) []byte {
 	} else if x.lastMatch != (grid.ID{}) {
 		optional = 1
 	}
-	b = appendAddress(pack.AppendArray(b, addressFields+3+optional), x.user, x.at)
+	b = pack.AppendBytes(pack.AppendArray(b, playerFields+optional), x.user[:])
+	b = grid.AppendSession(b, x.at.Session)
+	b = pack.AppendUint(pack.AppendUint(b, uint64(x.at.Origin)), x.at.Conn)
 	b = pack.AppendInt(pack.AppendInt(appendList(b, x.tickets, pack.AppendInt), x.match), x.due)
 	if optional > 0 {
 		b = pack.AppendBytes(b, x.lastMatch[:])
@@ -139,21 +144,23 @@ func (p *pool) decodeMatch(d *pack.Decoder) (err error) {
 
 func (p *pool) decodePlayer(d *pack.Decoder) error {
 	var x player
-	var errs [3]error
+	var errs [4]error
 	in := d.Next()
-	more := in.Fields(addressFields + 3)
-	x.user, x.at, errs[0] = readAddress(in)
-	x.tickets, errs[1] = readList(in, readNumber)
+	more := in.Fields(playerFields)
+	x.user, errs[0] = grid.ReadUser(in)
+	x.at.Session, errs[1] = grid.ReadSession(in)
+	x.at.Origin, x.at.Conn = grid.Origin(in.Uint()), in.Uint()
+	x.tickets, errs[2] = readList(in, readNumber)
 	x.match, x.due = in.Int(), in.Int()
 	if more > 0 {
-		x.lastMatch, errs[2] = readID(in)
+		x.lastMatch, errs[3] = readID(in)
 		more--
 	}
 	if more > 0 {
 		x.renamed = new(grid.ReadNames(in).Clone())
 		more--
 	}
-	if err := cmp.Or(errs[0], errs[1], errs[2], in.End(more)); err != nil {
+	if err := cmp.Or(cmp.Or(errs[:]...), in.End(more)); err != nil {
 		return err
 	}
 	for _, number := range x.tickets {
@@ -208,3 +215,24 @@ func (p *pool) consistent() bool {
 	})
 	return is
 }
+
+func appendList[T any](b []byte, all []T, one func([]byte, T) []byte) []byte {
+	b = pack.AppendArray(b, len(all))
+	for _, x := range all {
+		b = one(b, x)
+	}
+	return b
+}
+
+func readList[T any](in *pack.Cursor, one func(*pack.Cursor) (T, error)) (all []T, _ error) {
+	for range in.Array() {
+		x, err := one(in)
+		if err != nil {
+			return nil, err
+		}
+		all = append(all, x)
+	}
+	return all, in.Err()
+}
+
+func readNumber(in *pack.Cursor) (int64, error) { return in.Int(), in.Err() }

@@ -19,21 +19,24 @@ import (
 // Ticket describes a player or party and the match that it is looking for. Encoding: [id, query,
 // properties, min, max, multiple, patience ms, [[after ms, query], …]].
 //
-//codec:generate request
+//codec:generate request read=.read
 type Ticket struct {
-	ID grid.ID // a random id chosen by the client
+	ID grid.ID `codec:"id"` // a random id chosen by the client
 	// Query must match every other ticket in the match. It refers to their properties as
 	// "properties.NAME"; see package query. An empty query matches all tickets.
-	Query string
+	Query string `codec:"view"`
 	// Properties is an optional JSON object of strings and numbers.
-	Properties string
-	Min        int `nakama:"min_count"` // fewest players in the match, at least 2
-	Max        int `nakama:"max_count"` // most players in the match, up to CountMax
-	Multiple   int // if set, the player count, Min and Max must be multiples of this
+	Properties string `codec:"view"`
+	// Min and Max limit the total number of players in the match, from 2 to CountMax.
+	Min int `codec:"count" nakama:"min_count"`
+	Max int `codec:"count" nakama:"max_count"`
+	// If Multiple is set, the player count, Min and Max must be multiples of it.
+	Multiple int `codec:"count"`
 	// Patience is how long the ticket waits for Max players before it accepts fewer. Zero means
 	// PatienceDefault.
 	Patience time.Duration `codec:"wait"`
-	Wider    []Stage       // queries that replace Query over time, ordered by After
+	// Wider lists the queries that replace Query over time, ordered by After.
+	Wider []Stage `codec:"stages"`
 }
 
 // Stage is a replacement query for a ticket. It takes effect once the ticket has waited for the
@@ -64,27 +67,24 @@ func invalid(format string, args ...any) error {
 	return fault.New(fault.InvalidArgument, format, args...)
 }
 
-// read decodes and validates a ticket, but does not parse its queries or properties. These strings
-// alias the input until copyStrings is called.
-func (t *Ticket) read(in *pack.Cursor) (err error) {
-	if t.ID, err = readID(in); err != nil {
-		return err
+// readStages decodes a ticket's wider queries, which alias the input.
+func readStages(in *pack.Cursor) (all []Stage, _ error) {
+	n := in.Array()
+	if n > StagesMax {
+		return nil, invalid("a ticket with %d wider queries: use up to %d", n, StagesMax)
 	}
-	t.Query, t.Properties = pack.View(in.String()), pack.View(in.String())
-	t.Min, t.Max, t.Multiple, t.Patience = readCount(in), readCount(in), readCount(in), readWait(in)
-	stages := in.Array()
-	if stages > StagesMax {
-		return invalid("a ticket with %d wider queries: use up to %d", stages, StagesMax)
-	}
-	for range stages {
+	for range n {
 		more := in.Fields(2)
-		t.Wider = append(t.Wider, Stage{readWait(in), pack.View(in.String())})
+		all = append(all, Stage{readWait(in), pack.View(in.String())})
 		_ = in.End(more) // any error is returned by in.Err below
 	}
-	return cmp.Or(in.Err(), t.checkCounts(), t.checkSizes(), t.checkTimes())
+	return all, in.Err()
 }
 
-// copyStrings copies the ticket's strings, so that they no longer alias the input.
+// validate checks a decoded ticket, but does not parse its queries or properties.
+func (t *Ticket) validate() error { return cmp.Or(t.checkCounts(), t.checkSizes(), t.checkTimes()) }
+
+// copyStrings copies a decoded ticket's strings, so that they no longer alias the input.
 func (t *Ticket) copyStrings() {
 	var all strings.Builder
 	all.Grow(t.bytes())

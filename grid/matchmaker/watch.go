@@ -1,7 +1,6 @@
 package matchmaker
 
 import (
-	"cmp"
 	"encoding/binary"
 	"slices"
 	"strings"
@@ -9,7 +8,6 @@ import (
 	"github.com/tidwall/btree"
 
 	"github.com/thronggrid/throng/grid"
-	"github.com/thronggrid/throng/grid/pack"
 	"github.com/thronggrid/throng/grid/party"
 )
 
@@ -21,73 +19,56 @@ type watches struct {
 	parties  btree.Set[string] // party id and ticket number; see watchKey
 }
 
-func sendOfSession(t *grid.Turn, to grid.Slot, kind grid.Kind, user grid.ID, at grid.Address) {
-	t.Scratch = appendAddress(pack.AppendArray(t.Scratch[:0], addressFields), user, at)
-	t.Outbox.Send(to, kind, t.Scratch)
+// sessionMessage is the pool's request to watch a session, or a user's slot's report that the
+// session has moved or ended.
+//
+//codec:generate command
+type sessionMessage struct {
+	user  grid.ID      `codec:"user"`
+	at    grid.Address `codec:"inline"`
+	names grid.Names   `codec:"omitempty,view"` // only in kindWatch
 }
 
-const addressFields = 4
-
-func appendAddress(b []byte, user grid.ID, at grid.Address) []byte {
-	b = grid.AppendSession(pack.AppendBytes(b, user[:]), at.Session)
-	return pack.AppendUint(pack.AppendUint(b, uint64(at.Origin)), at.Conn)
+func sendOfSession(t *grid.Turn, kind grid.Kind, user grid.ID, at grid.Address) {
+	t.Scratch = appendSessionMessage(t.Scratch[:0], sessionMessage{user: user, at: at})
+	t.Outbox.Send(Home(), kind, t.Scratch)
 }
 
-func readAddress(in *pack.Cursor) (user grid.ID, at grid.Address, err error) {
-	if user, err = grid.ReadUser(in); err == nil {
-		at.Session, err = grid.ReadSession(in)
-	}
-	at.Origin, at.Conn = grid.Origin(in.Uint()), in.Uint()
-	return user, at, err
-}
-
-// applySessionMessage handles the pool's request to watch a session, or a user's slot's report that
-// the session has moved or ended.
-func (p *pool) applySessionMessage(t *grid.Turn, kind grid.Kind, in *pack.Cursor) error {
-	more := in.Fields(addressFields)
-	user, at, err := readAddress(in)
-	names, more := grid.ReadLastNames(in, more)
-	if err = cmp.Or(err, in.End(more)); err != nil {
-		return err
-	}
-	if kind == kindWatch {
-		p.watch(t, user, at)
-		if t.Users != nil && t.Users.Names(user) != names {
-			p.NamesChanged(t, user, at.Session, t.Users.Names(user))
-		}
-		return nil
-	}
-	switch x, found := p.playerOf(Member{Session: at.Session, User: user}); {
-	case !found:
-	case kind == kindEnded:
-		p.deletePlayer(t, x)
-	case x.due != 0:
-		x.at = at
+func (p *pool) moved(t *grid.Turn, m sessionMessage) error {
+	x, found := p.playerOf(Member{Session: m.at.Session, User: m.user})
+	if x.at = m.at; x.due != 0 {
 		p.pushMatch(t, x)
-	default:
-		x.at = at
+	} else if found {
 		p.put(x)
 	}
 	return nil
 }
 
+func (p *pool) sessionEnded(t *grid.Turn, m sessionMessage) error {
+	if x, found := p.playerOf(Member{Session: m.at.Session, User: m.user}); found {
+		p.deletePlayer(t, x)
+	}
+	return nil
+}
+
 // watch subscribes the ticket pool to a session's changes. It notifies the pool at once if the
-// session has already ended or changed its address.
-func (w *watches) watch(t *grid.Turn, user grid.ID, expected grid.Address) {
-	at, found := t.Addresses.OfSession(user, expected.Session)
-	if !found {
-		sendOfSession(t, Home(), kindEnded, user, expected)
-		return
+// session has already ended, or changed its address or names.
+func (w *watches) watch(t *grid.Turn, m sessionMessage) error {
+	if at, found := t.Addresses.OfSession(m.user, m.at.Session); !found {
+		sendOfSession(t, kindEnded, m.user, m.at)
+	} else if w.sessions.Insert(at.Session); at != m.at {
+		sendOfSession(t, kindMoved, m.user, at)
 	}
-	if w.sessions.Insert(at.Session); at != expected {
-		sendOfSession(t, Home(), kindMoved, user, at)
+	if t.Users != nil && t.Users.Names(m.user) != m.names {
+		w.NamesChanged(t, m.user, m.at.Session, t.Users.Names(m.user))
 	}
+	return nil
 }
 
 // Resumed sends the ticket pool a watched session's new address. It implements grid.Tickets.
 func (w *watches) Resumed(t *grid.Turn, user grid.ID, at grid.Address) {
 	if w.sessions.Contains(at.Session) {
-		sendOfSession(t, Home(), kindMoved, user, at)
+		sendOfSession(t, kindMoved, user, at)
 	}
 }
 
@@ -95,23 +76,40 @@ func (w *watches) Resumed(t *grid.Turn, user grid.ID, at grid.Address) {
 func (w *watches) Ended(t *grid.Turn, user grid.ID, session grid.SessionID) {
 	if w.sessions.Contains(session) {
 		w.sessions.Delete(session)
-		sendOfSession(t, Home(), kindEnded, user, grid.Address{Session: session})
+		sendOfSession(t, kindEnded, user, grid.Address{Session: session})
 	}
 }
 
 func slotOfParty(id grid.ID) grid.Slot { return grid.SlotOf(party.Key(id)) }
 
+// partyTicket is the body of kindUnwatchParty and kindRegrouped.
+//
+//codec:generate command
+type partyTicket struct {
+	party  grid.ID `codec:"id"`
+	number int64
+}
+
+//codec:generate command
+type watchPartyMessage struct {
+	partyTicket `codec:"inline"`
+	ticket      grid.ID          `codec:"id"`
+	sessions    []grid.SessionID // the members on the ticket, leader first
+}
+
 func sendOfParty(t *grid.Turn, to grid.Slot, kind grid.Kind, id grid.ID, ticket int64) {
-	t.Scratch = pack.AppendInt(pack.AppendBytes(pack.AppendArray(t.Scratch[:0], 2), id[:]), ticket)
+	t.Scratch = appendPartyTicket(t.Scratch[:0], partyTicket{id, ticket})
 	t.Outbox.Send(to, kind, t.Scratch)
 }
 
 // watchParty asks the party's slot to notify the pool when the party's members differ from the
 // ticket's.
 func (e *entry) watchParty(t *grid.Turn) {
-	b := pack.AppendInt(pack.AppendBytes(pack.AppendArray(t.Scratch[:0], 4), e.party[:]), e.number)
-	t.Scratch = appendList(pack.AppendBytes(b, e.ID[:]), e.members,
-		func(b []byte, m Member) []byte { return grid.AppendSession(b, m.Session) })
+	m := watchPartyMessage{partyTicket: partyTicket{e.party, e.number}, ticket: e.ID}
+	for _, member := range e.members {
+		m.sessions = append(m.sessions, member.Session)
+	}
+	t.Scratch = appendWatchPartyMessage(t.Scratch[:0], m)
 	t.Outbox.Send(slotOfParty(e.party), kindWatchParty, t.Scratch)
 }
 
@@ -122,46 +120,30 @@ func watchKey(id grid.ID, ticket int64) string {
 	return string(binary.BigEndian.AppendUint64(id[:], uint64(ticket)))
 }
 
-// applyPartyMessage handles the pool's request to start or stop watching a party, or a report that
-// the party's members have changed.
-func (p *pool) applyPartyMessage(t *grid.Turn, kind grid.Kind, in *pack.Cursor) error {
-	in.Fields(2)
-	id, err := readID(in)
-	number := in.Int()
-	switch err = cmp.Or(err, in.Err()); {
-	case err != nil:
-	case kind == kindRegrouped:
-		p.remove(t, number)
-	case kind == kindUnwatchParty:
-		p.parties.Delete(watchKey(id, number))
-	default:
-		err = p.watchParty(t, id, number, in)
-	}
-	return err
+// regrouped cancels a ticket whose party's members have changed.
+func (p *pool) regrouped(t *grid.Turn, m partyTicket) error {
+	p.remove(t, m.number)
+	return nil
+}
+
+func (w *watches) unwatchParty(_ *grid.Turn, m partyTicket) error {
+	w.parties.Delete(watchKey(m.party, m.number))
+	return nil
 }
 
 // watchParty subscribes the ticket pool to a party's changes, and notifies the members of their new
 // ticket. If the members have already changed, it cancels the ticket instead.
-func (w *watches) watchParty(t *grid.Turn, id grid.ID, number int64, in *pack.Cursor) error {
-	ticket, err := readID(in)
-	if err != nil {
-		return err
-	}
-	expected, err := readList(in, grid.ReadSession)
-	if err != nil {
-		return err
-	}
-	members := t.Addresses.OfParty([]byte(party.Key(id)))
-	if len(members) != len(expected) || slices.ContainsFunc(members,
-		func(at grid.Address) bool { return !slices.Contains(expected, at.Session) }) {
-		sendOfParty(t, Home(), kindRegrouped, id, number)
+func (w *watches) watchParty(t *grid.Turn, m watchPartyMessage) error {
+	members := t.Addresses.OfParty([]byte(party.Key(m.party)))
+	if len(members) != len(m.sessions) || slices.ContainsFunc(members,
+		func(at grid.Address) bool { return !slices.Contains(m.sessions, at.Session) }) {
+		sendOfParty(t, Home(), kindRegrouped, m.party, m.number)
 		return nil
 	}
-	w.parties.Insert(watchKey(id, number))
+	w.parties.Insert(watchKey(m.party, m.number))
 	for _, at := range members {
-		if t.Effects != nil && at.Session != expected[0] {
-			b := grid.AppendStream(pack.AppendArray(t.Effects.Begin(), 2), party.Key(id))
-			t.Effects.Push(at, KindQueued, pack.AppendBytes(b, ticket[:]))
+		if e := t.Effects; e != nil && at.Session != m.sessions[0] {
+			e.Push(at, KindQueued, appendQueued(e.Begin(), Queued{m.party, m.ticket}))
 		}
 	}
 	return nil
