@@ -3,7 +3,10 @@
 package authoritative
 
 import (
+	"bytes"
+
 	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/directory"
 	"github.com/thronggrid/throng/grid/pack"
 )
 
@@ -28,6 +31,61 @@ func readPlayer(in *pack.Cursor) (r Player, err error) {
 	r.Username = string(in.String())
 	err = in.End(more)
 	return r, err
+}
+
+// appendKeyedChange appends r to b as a msgpack array.
+func appendKeyedChange(b []byte, r keyedChange) []byte {
+	b = pack.AppendArray(b, 7)
+	b = pack.AppendBytes(b, r.key)
+	b = r.change.record.Entry.Append(b)
+	b = pack.AppendUint(b, uint64(r.change.record.host))
+	b = pack.AppendUint(b, r.change.record.epoch)
+	b = pack.AppendUint(b, r.change.record.version)
+	b = pack.AppendBytes(b, r.change.record.checkpoint)
+	b = pack.AppendArray(b, len(r.change.leave))
+	for i := range r.change.leave {
+		b = r.change.leave[i].append(b)
+	}
+	return b
+}
+
+// decodeKeyedChange decodes one keyedChange, skipping any fields that a later version added.
+func decodeKeyedChange(in *pack.Cursor) (r keyedChange, err error) {
+	more := in.Fields(7)
+	r.key = in.Bytes()
+	if r.change.record.Entry, err = directory.DecodeEntry(in); err != nil {
+		return r, err
+	}
+	r.change.record.host = grid.Origin(in.Uint())
+	r.change.record.epoch = in.Uint()
+	r.change.record.version = in.Uint()
+	r.change.record.checkpoint = bytes.Clone(in.Bytes())
+	count := in.Array()
+	var list []Player
+	for range count {
+		var e Player
+		if e, err = readPlayer(in); err != nil {
+			return r, err
+		}
+		list = append(list, e)
+	}
+	r.change.leave = list
+	if err = in.End(more); err != nil {
+		return r, err
+	}
+	err = r.validate()
+	return r, err
+}
+
+// Codec returns the type's encoder and decoders; see pack.CodecOf.
+func (keyedChange) Codec() pack.Codec[keyedChange] {
+	return pack.Codec[keyedChange]{
+		Append: appendKeyedChange,
+		Parse: func(b []byte) (r keyedChange, err error) {
+			in := pack.NewCursor(b)
+			return decodeKeyedChange(&in)
+		},
+	}
 }
 
 // Fields returns the number of fields that Append appends.
@@ -190,6 +248,186 @@ func (GetRequest) Codec() pack.Codec[GetRequest] {
 		Read: func(in *pack.Cursor, n int) (r GetRequest, err error) {
 			err = r.decode(in, n)
 			return r, err
+		},
+	}
+}
+
+// appendGetQuery appends r to b as a msgpack array.
+func appendGetQuery(b []byte, r getQuery) []byte {
+	b = pack.AppendArray(b, 1)
+	b = pack.AppendBytes(b, r.key)
+	return b
+}
+
+// decodeGetQuery decodes one getQuery, skipping any fields that a later version added.
+func decodeGetQuery(in *pack.Cursor) (r getQuery, err error) {
+	more := in.Fields(1)
+	r.key = in.Bytes()
+	err = in.End(more)
+	return r, err
+}
+
+// Codec returns the type's encoder and decoders; see pack.CodecOf.
+func (getQuery) Codec() pack.Codec[getQuery] {
+	return pack.Codec[getQuery]{
+		Append: appendGetQuery,
+		Parse: func(b []byte) (r getQuery, err error) {
+			in := pack.NewCursor(b)
+			return decodeGetQuery(&in)
+		},
+	}
+}
+
+// append appends r to b as a msgpack array.
+func (r *savedMatch) append(b []byte) []byte {
+	b = pack.AppendArray(b, 7)
+	b = pack.AppendInt(b, r.tick)
+	b = pack.AppendString(b, r.label)
+	b = pack.AppendInt(b, r.interval)
+	b = pack.AppendArray(b, len(r.present))
+	for i := range r.present {
+		b = r.present[i].append(b)
+	}
+	b = pack.AppendArray(b, len(r.accepted))
+	for i2 := range r.accepted {
+		b = r.accepted[i2].append(b)
+	}
+	b = pack.AppendArray(b, len(r.kicked))
+	for i3 := range r.kicked {
+		b = r.kicked[i3].append(b)
+	}
+	b = pack.AppendBytes(b, r.state)
+	return b
+}
+
+// decode decodes one savedMatch, skipping any fields that a later version added.
+func (r *savedMatch) decode(in *pack.Cursor) (err error) {
+	*r = savedMatch{}
+	more := in.Fields(7)
+	r.tick = in.Int()
+	r.label = string(in.String())
+	r.interval = in.Int()
+	count := in.Array()
+	var list []Player
+	for range count {
+		var e Player
+		if e, err = readPlayer(in); err != nil {
+			return err
+		}
+		list = append(list, e)
+	}
+	r.present = list
+	count2 := in.Array()
+	var list2 []Player
+	for range count2 {
+		var e2 Player
+		if e2, err = readPlayer(in); err != nil {
+			return err
+		}
+		list2 = append(list2, e2)
+	}
+	r.accepted = list2
+	count3 := in.Array()
+	var list3 []Player
+	for range count3 {
+		var e3 Player
+		if e3, err = readPlayer(in); err != nil {
+			return err
+		}
+		list3 = append(list3, e3)
+	}
+	r.kicked = list3
+	r.state = in.Bytes()
+	err = in.End(more)
+	return err
+}
+
+// appendClaimReply appends r to b as a msgpack array.
+func appendClaimReply(b []byte, r claimReply) []byte {
+	b = pack.AppendArray(b, 1)
+	b = pack.AppendBytes(b, r.checkpoint)
+	return b
+}
+
+// decodeClaimReply decodes one claimReply, skipping any fields that a later version added.
+func decodeClaimReply(in *pack.Cursor) (r claimReply, err error) {
+	more := in.Fields(1)
+	r.checkpoint = in.Bytes()
+	err = in.End(more)
+	return r, err
+}
+
+// Codec returns the type's encoder and decoders; see pack.CodecOf.
+func (claimReply) Codec() pack.Codec[claimReply] {
+	return pack.Codec[claimReply]{
+		Append: appendClaimReply,
+		Parse: func(b []byte) (r claimReply, err error) {
+			in := pack.NewCursor(b)
+			return decodeClaimReply(&in)
+		},
+	}
+}
+
+// appendGetReply appends r to b as a msgpack array.
+func appendGetReply(b []byte, r getReply) []byte {
+	b = r.entry.Append(b)
+	return b
+}
+
+// decodeGetReply decodes one getReply, skipping any fields that a later version added.
+func decodeGetReply(in *pack.Cursor) (r getReply, err error) {
+	if r.entry, err = directory.DecodeEntry(in); err != nil {
+		return r, err
+	}
+	err = in.Err()
+	return r, err
+}
+
+// Codec returns the type's encoder and decoders; see pack.CodecOf.
+func (getReply) Codec() pack.Codec[getReply] {
+	return pack.Codec[getReply]{
+		Append: appendGetReply,
+		Parse: func(b []byte) (r getReply, err error) {
+			in := pack.NewCursor(b)
+			return decodeGetReply(&in)
+		},
+	}
+}
+
+// appendListReply appends r to b as a msgpack array.
+func appendListReply(b []byte, r listReply) []byte {
+	b = pack.AppendArray(b, 1)
+	b = pack.AppendArray(b, len(r.matches))
+	for i := range r.matches {
+		b = appendKeyedChange(b, r.matches[i])
+	}
+	return b
+}
+
+// decodeListReply decodes one listReply, skipping any fields that a later version added.
+func decodeListReply(in *pack.Cursor) (r listReply, err error) {
+	more := in.Fields(1)
+	count := in.Array()
+	var list []keyedChange
+	for range count {
+		var e keyedChange
+		if e, err = decodeKeyedChange(in); err != nil {
+			return r, err
+		}
+		list = append(list, e)
+	}
+	r.matches = list
+	err = in.End(more)
+	return r, err
+}
+
+// Codec returns the type's encoder and decoders; see pack.CodecOf.
+func (listReply) Codec() pack.Codec[listReply] {
+	return pack.Codec[listReply]{
+		Append: appendListReply,
+		Parse: func(b []byte) (r listReply, err error) {
+			in := pack.NewCursor(b)
+			return decodeListReply(&in)
 		},
 	}
 }

@@ -15,11 +15,10 @@ const (
 	KindGet    grid.Kind = 0x2004
 )
 
-// Message kinds that a Host sends to a match's slot. The body of each command is an encoded value
-// of type change.
+// Message kinds that a Host sends to a match's slot. The body of each command is a keyedChange.
 const (
 	kindStart  grid.Kind = 0x2081
-	kindClaim  grid.Kind = 0x2082 // takes over a match; the reply is [checkpoint]
+	kindClaim  grid.Kind = 0x2082 // takes over a match
 	kindUpdate grid.Kind = 0x2083
 	kindEnd    grid.Kind = 0x2084
 	kindList   grid.Kind = 0x2091 // a query for the slot's match records, without checkpoints
@@ -69,7 +68,7 @@ var Feature = grid.Feature{
 			Create.ServedBy(readCreate, g.create, appendCreateReply),
 			Join.ServedBy(readJoin, g.join, appendJoinReply),
 			Signal.ServedBy(readSignal, g.signal, appendSignalReply),
-			Get.PreparedBy(prepareGet),
+			grid.Prepared(Get, prepareGet),
 		}
 	},
 	Internal: []grid.Op{

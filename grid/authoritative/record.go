@@ -21,42 +21,36 @@ type record struct {
 	checkpoint []byte // the match's last saved state (see loop.save), or nil
 }
 
-// change is the body of a command from a host to a match's slot. It holds the match's new record
-// and the players to remove. Encoding: [stream key, the five fields of record, [player to remove,
-// …]].
+// change holds a match's new record and the players to remove.
 type change struct {
-	record
-	leave []Player
+	record `codec:"inline"`
+	leave  []Player
 }
 
-const changeFields = 7
+// keyedChange is the encoded form of a change. It starts with the match's stream key, which is the
+// routing key.
+//
+//codec:generate command
+type keyedChange struct {
+	key    []byte `codec:"view"`
+	change `codec:"inline"`
+}
 
 // checkpointBytesMax limits a checkpoint, which holds the handler's state and the player lists.
 const checkpointBytesMax = 2 * StateBytesMax
 
 func (c *change) append(b []byte) []byte {
-	b = c.Entry.Append(pack.AppendBytes(pack.AppendArray(b, changeFields), match.Key(c.ID)))
-	b = pack.AppendUint(pack.AppendUint(pack.AppendUint(b, uint64(c.host)), c.epoch), c.version)
-	return appendPlayers(pack.AppendBytes(b, c.checkpoint), c.leave)
+	return appendKeyedChange(b, keyedChange{match.Key(c.ID), *c})
 }
 
-func readChange(in *pack.Cursor) (c change, err error) {
-	more := in.Fields(changeFields)
-	key := in.Bytes()
-	if c.Entry, err = directory.DecodeEntry(in); err != nil {
-		return c, err
+func (c *keyedChange) validate() error {
+	if len(c.checkpoint) == 0 {
+		c.checkpoint = nil
 	}
-	c.host, c.epoch, c.version = grid.Origin(in.Uint()), in.Uint(), in.Uint()
-	if saved := in.Bytes(); len(saved) > 0 {
-		c.checkpoint = bytes.Clone(saved)
+	if !bytes.Equal(c.key, match.Key(c.ID)) || match.SortOf(c.ID) != match.Authoritative {
+		return errNotFound
 	}
-	if c.leave, err = readPlayers(in); err != nil {
-		return c, err
-	}
-	if !bytes.Equal(key, match.Key(c.ID)) || match.SortOf(c.ID) != match.Authoritative {
-		return c, errNotFound
-	}
-	return c, cmp.Or(in.End(more), checkRate(c.Rate),
+	return cmp.Or(checkRate(c.Rate),
 		checkSize("a module's name", len(c.Module), ModuleBytesMax),
 		checkSize("a label", len(c.Label), LabelBytesMax),
 		checkSize("a checkpoint", len(c.checkpoint), checkpointBytesMax))
@@ -70,7 +64,7 @@ func checkRate(rate int) error {
 }
 
 // Encode writes a snapshot of the slot's match records: [count], followed by each record in key
-// order. Records use the same encoding as commands (see change).
+// order. Records use the same encoding as commands (see keyedChange).
 func (s *Matches) Encode(e *pack.Encoder) {
 	e.End(pack.AppendUint(pack.AppendArray(e.Begin(), 1), uint64(s.byKey.Len())))
 	s.byKey.Scan(func(_ string, r *record) bool {
@@ -89,14 +83,14 @@ func Decode(d *pack.Decoder) (*Matches, error) {
 	}
 	s, last := New(), grid.ID{}
 	for i := range count {
-		c, err := readChange(d.Next())
+		c, err := decodeKeyedChange(d.Next())
 		if err == nil && bytes.Compare(c.ID[:], last[:]) <= 0 {
 			err = fmt.Errorf("id is out of order after %v", last)
 		}
 		if err != nil {
 			return nil, fmt.Errorf("match %d of %d: %w", i+1, count, err)
 		}
-		s.put(nil, nil, &c.record)
+		s.put(nil, nil, c.record)
 		last = c.ID
 	}
 	return s, nil

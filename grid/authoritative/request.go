@@ -100,25 +100,6 @@ type JoinReply struct {
 	Players []Player // players already in the match; includes the caller on a repeated join
 }
 
-func appendPlayers(b []byte, all []Player) []byte {
-	b = pack.AppendArray(b, len(all))
-	for i := range all {
-		b = all[i].append(b)
-	}
-	return b
-}
-
-func readPlayers(in *pack.Cursor) (all []Player, _ error) {
-	for range in.Array() {
-		p, err := readPlayer(in)
-		if err != nil {
-			return nil, err
-		}
-		all = append(all, p)
-	}
-	return all, in.Err()
-}
-
 // SignalRequest passes a string to a match's handler. Encoding: [id, data].
 //
 //codec:generate request read=readSignal
@@ -143,11 +124,11 @@ type GetRequest struct {
 	ID grid.ID `codec:"id"`
 }
 
-func prepareGet(_ *grid.Caller, in *pack.Cursor, n int, out []byte) (key, body []byte, err error) {
-	var r GetRequest
-	if err := r.decode(in, n); err != nil {
-		return nil, out, err
-	}
-	key = match.Key(r.ID)
-	return key, pack.AppendBytes(pack.AppendArray(out, 1), key), nil
+//codec:generate command
+type getQuery struct {
+	key []byte `codec:"view"`
+}
+
+func prepareGet(_ *grid.Caller, r GetRequest) (getQuery, error) {
+	return getQuery{match.Key(r.ID)}, nil
 }

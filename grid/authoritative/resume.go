@@ -6,7 +6,7 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/core/call"
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/match"
 	"github.com/thronggrid/throng/grid/pack"
@@ -18,15 +18,12 @@ var errLost = errors.New("the match was lost with its node and has no checkpoint
 func (l *loop) resume() error {
 	last := l.record
 	l.record.host, l.epoch, l.version = l.host.Cluster.Self(), last.epoch+1, 0
-	reply, err := l.host.command(kindClaim, &change{record: l.record})
+	reply, err := call.Reply[claimReply](l.host.command(kindClaim, &change{record: l.record}))
 	if err != nil {
 		l.rescan = l.host.pause(l.host.ctx, retryDelay)
 		return errNotOwner
 	}
-	in := pack.NewCursor(reply)
-	in.Fields(1)
-	checkpoint := in.Bytes()
-	saved, err := l.askLastHost(&last, len(checkpoint) > 0)
+	saved, err := l.askLastHost(&last, len(reply.checkpoint) > 0)
 	whole := err == nil
 	switch {
 	case whole:
@@ -36,10 +33,10 @@ func (l *loop) resume() error {
 	// would undo progress.
 	case fault.CodeOf(err) == fault.FailedPrecondition:
 		return err
-	case len(checkpoint) == 0:
+	case len(reply.checkpoint) == 0:
 		return fmt.Errorf("%w: %w", errLost, err)
 	default:
-		saved = checkpoint
+		saved = reply.checkpoint
 	}
 	if err := l.restore(saved); err != nil {
 		return err
@@ -91,28 +88,23 @@ func (l *loop) handOver(epoch uint64) ([]byte, error) {
 
 // restore rebuilds the match's players and handler from a state that loop.save encoded.
 func (l *loop) restore(saved []byte) (err error) {
-	in := pack.NewCursor(saved)
-	more := in.Fields(savedFields)
-	l.tick, l.Label = in.Int(), string(in.String())
-	l.interval = time.Duration(in.Int()) * time.Microsecond
-	accepted := make(map[grid.SessionID]Player)
-	for _, all := range []map[grid.SessionID]Player{l.present, accepted, l.kicked} {
-		some, wrong := readPlayers(&in)
-		for _, p := range some {
-			all[p.Session] = p
-		}
-		err = errors.Join(err, wrong)
-	}
-	state := in.Bytes()
-	if err = errors.Join(err, in.End(more)); err != nil {
+	var m savedMatch
+	if err := m.decode(new(pack.NewCursor(saved))); err != nil {
 		return fmt.Errorf("decode saved match: %w", err)
 	}
-	for _, p := range accepted {
+	l.tick, l.Label, l.interval = m.tick, m.label, time.Duration(m.interval)*time.Microsecond
+	for _, p := range m.present {
+		l.present[p.Session] = p
+	}
+	for _, p := range m.kicked {
+		l.kicked[p.Session] = p
+	}
+	for _, p := range m.accepted {
 		l.expect(Applicant{Player: p}, true)
 	}
 	l.kicks = len(l.kicked) > 0
 	if l.handler, err = l.host.Open(l.Module, l.ID, l); err != nil {
 		return err
 	}
-	return l.handler.Restore(l.tick, Settings{l.Rate, l.Label, l.interval}, state)
+	return l.handler.Restore(l.tick, Settings{l.Rate, l.Label, l.interval}, m.state)
 }

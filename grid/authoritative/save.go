@@ -10,7 +10,6 @@ import (
 	"github.com/thronggrid/throng/grid/directory"
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/match"
-	"github.com/thronggrid/throng/grid/pack"
 )
 
 // saveState tracks the commands that update a running match's record in its slot. At most one such
@@ -114,22 +113,27 @@ func (l *loop) noteSaved() {
 	l.outcome = nil
 }
 
-// save encodes everything that another loop needs to resume the match: [tick, label, checkpoint
-// interval in µs, [present players], [accepted players], [kicked players], state].
+// savedMatch is everything that another loop needs to resume a match.
+//
+//codec:generate append=.append decode=.decode
+type savedMatch struct {
+	tick                      int64
+	label                     string
+	interval                  int64 // between checkpoints, in µs
+	present, accepted, kicked []Player
+	state                     []byte `codec:"view"`
+}
+
+// save encodes the match as a savedMatch.
 func (l *loop) save() ([]byte, error) {
 	state, err := l.handler.Save()
 	if err = cmp.Or(err, checkSize("a state", len(state), StateBytesMax)); err != nil {
 		return nil, err
 	}
-	b := pack.AppendString(pack.AppendInt(pack.AppendArray(nil, savedFields), l.tick), l.Label)
-	b = pack.AppendInt(b, l.interval.Microseconds())
-	for _, all := range []map[grid.SessionID]Player{l.present, l.accepted(), l.kicked} {
-		b = appendPlayers(b, sorted(all))
-	}
-	return pack.AppendBytes(b, state), nil
+	m := savedMatch{l.tick, l.Label, l.interval.Microseconds(),
+		sorted(l.present), sorted(l.accepted()), sorted(l.kicked), state}
+	return m.append(nil), nil
 }
-
-const savedFields = 7
 
 // accepted returns the players who were accepted but have not joined yet.
 func (l *loop) accepted() map[grid.SessionID]Player {

@@ -31,73 +31,109 @@ func (s *Matches) Sizes() (matches, checkpoints grid.Size) { return s.matches, s
 
 var errDeposed = fault.New(fault.FailedPrecondition, "another host has claimed the match")
 
+var commands = grid.Handlers[*Matches]{
+	kindStart:  grid.Action((*Matches).start),
+	kindClaim:  grid.Command((*Matches).claim),
+	kindUpdate: grid.Action((*Matches).update),
+	kindEnd:    grid.Action((*Matches).end),
+}
+
+var queries = grid.Handlers[*Matches]{
+	KindGet:  grid.Query((*Matches).get),
+	kindList: grid.Query((*Matches).list),
+}
+
 // Apply executes a command from a host. All commands are idempotent.
 func (s *Matches) Apply(t *grid.Turn, kind grid.Kind, body, out []byte) ([]byte, error) {
-	if kind < kindStart || kind > kindEnd {
-		return out, grid.NoCommand(unknownCommandPrefix, kind)
-	}
-	in := pack.NewCursor(body)
-	c, err := readChange(&in)
-	if err != nil {
-		return out, fault.Of(err)
-	}
-	key, id := match.Key(c.ID), event.ID(c.ID)
-	was, found := s.byKey.Get(string(key))
+	return commands.Run(s, unknownCommandPrefix, t, kind, body, out)
+}
+
+// owned returns the match's record, if any. It also returns an error unless the command comes from
+// the match's current host.
+func (s *Matches) owned(c *keyedChange) (*record, error) {
+	was, found := s.byKey.Get(string(c.key))
 	switch {
-	case kind == kindStart && !found && s.byKey.Len() >= slotLimit(t.FeatureLevel):
-		return out, fault.New(fault.ResourceExhausted,
-			"this slot has %d matches, the most it may: create another", slotLimit(t.FeatureLevel))
-	case kind == kindStart && !found:
-		s.put(t, nil, &c.record)
-		if e := t.Effects; e != nil {
-			e.PushNodes(t, nil, key, kindStarted, pack.AppendArray(e.Begin(), 0))
-		}
-		t.Events().Add(matchCreated, id, event.Text(c.Module), event.Text(c.Label))
 	case !found:
-		return out, errNotFound
-	case kind == kindClaim && c.epoch == was.epoch+1:
-		next := *was
-		next.host, next.epoch, next.version = c.host, c.epoch, 0
-		s.put(t, was, &next)
-		t.Events().Add(matchMoved, id, event.Int(int(c.host.Node())))
+		return nil, errNotFound
 	case c.host != was.host || c.epoch != was.epoch:
-		return out, errDeposed
-	case kind == kindUpdate && c.version > was.version:
+		return was, errDeposed
+	}
+	return was, nil
+}
+
+func (s *Matches) start(t *grid.Turn, c keyedChange) error {
+	if was, err := s.owned(&c); was != nil {
+		return err
+	}
+	if limit := slotLimit(t.FeatureLevel); s.byKey.Len() >= limit {
+		return fault.New(fault.ResourceExhausted,
+			"this slot has %d matches, the most it may: create another", limit)
+	}
+	s.put(t, nil, c.record)
+	if e := t.Effects; e != nil {
+		e.PushNodes(t, nil, c.key, kindStarted, pack.AppendArray(e.Begin(), 0))
+	}
+	t.Events().Add(matchCreated, event.ID(c.ID), event.Text(c.Module), event.Text(c.Label))
+	return nil
+}
+
+//codec:generate reply
+type claimReply struct {
+	checkpoint []byte `codec:"view"`
+}
+
+func (s *Matches) claim(t *grid.Turn, c keyedChange) (claimReply, error) {
+	was, err := s.owned(&c)
+	if was != nil && c.epoch == was.epoch+1 {
+		s.put(t, was, record{was.Entry, c.host, c.epoch, 0, was.checkpoint})
+		t.Events().Add(matchMoved, event.ID(c.ID), event.Int(int(c.host.Node())))
+	} else if err != nil {
+		return claimReply{}, err
+	}
+	return claimReply{was.checkpoint}, nil
+}
+
+func (s *Matches) update(t *grid.Turn, c keyedChange) error {
+	was, err := s.owned(&c)
+	if err == nil && c.version > was.version {
 		if c.checkpoint == nil {
 			c.checkpoint = was.checkpoint
 		}
-		s.put(t, was, &c.record)
-		c.remove(t, key)
-	case kind == kindEnd:
+		s.put(t, was, c.record)
+		c.remove(t)
+	}
+	return err
+}
+
+func (s *Matches) end(t *grid.Turn, c keyedChange) error {
+	was, err := s.owned(&c)
+	if err == nil {
 		s.count(was, -1)
-		s.byKey.Delete(string(key))
-		directory.Remove(t, key)
-		c.remove(t, key)
-		t.Events().Add(matchEnded, id)
+		s.byKey.Delete(string(c.key))
+		directory.Remove(t, c.key)
+		c.remove(t)
+		t.Events().Add(matchEnded, event.ID(c.ID))
 	}
-	if kind == kindClaim {
-		return pack.AppendBytes(pack.AppendArray(out, 1), was.checkpoint), nil
-	}
-	return pack.AppendArray(out, 0), nil
+	return err
 }
 
 // remove removes the players in c.leave from the match's stream.
-func (c *change) remove(t *grid.Turn, key []byte) {
+func (c *keyedChange) remove(t *grid.Turn) {
 	for _, p := range c.leave {
 		t.Outbox.Send(grid.SlotOf(p.User[:]), session.KindLeave,
-			session.LeaveCommand(p.User, p.Session, string(key)))
+			session.LeaveCommand(p.User, p.Session, string(c.key)))
 	}
 }
 
 // put stores the match record r. The was argument is the record that r replaces, or nil. The
 // match's directory entry is also updated, unless t is nil.
-func (s *Matches) put(t *grid.Turn, was, r *record) {
+func (s *Matches) put(t *grid.Turn, was *record, r record) {
 	key := match.Key(r.ID)
 	if was != nil {
 		s.count(was, -1)
 	}
-	s.count(r, 1)
-	s.byKey.Set(string(key), r)
+	s.count(&r, 1)
+	s.byKey.Set(string(key), &r)
 	if t != nil && (was == nil || was.Entry != r.Entry) {
 		directory.Put(t, key, r.Entry)
 	}
@@ -116,25 +152,28 @@ func (s *Matches) count(r *record, by int64) {
 // Query returns one match's directory entry (KindGet), or all of the slot's match records so that a
 // new leader can take them over (kindList).
 func (s *Matches) Query(kind grid.Kind, body, out []byte) ([]byte, error) {
-	switch kind {
-	case KindGet:
-		in := pack.NewCursor(body)
-		in.Fields(1)
-		r, found := s.byKey.Get(string(in.Bytes()))
-		if !found {
-			return out, errNotFound
-		}
-		return r.Entry.Append(out), nil
-	case kindList:
-		out = pack.AppendArray(pack.AppendArray(out, 1), s.byKey.Len())
-		s.byKey.Scan(func(_ string, r *record) bool {
-			c := change{record: *r}
-			c.checkpoint = nil
-			out = c.append(out)
-			return true
-		})
-		return out, nil
+	return queries.Run(s, "unknown authoritative match query", nil, kind, body, out)
+}
+
+//codec:generate reply bare
+type getReply struct{ entry directory.Entry }
+
+func (s *Matches) get(q getQuery) (getReply, error) {
+	if r, found := s.byKey.Get(string(q.key)); found {
+		return getReply{r.Entry}, nil
 	}
-	return out, fault.New(fault.Unimplemented,
-		"unknown authoritative match query %#04x", uint16(kind))
+	return getReply{}, errNotFound
+}
+
+//codec:generate reply
+type listReply struct{ matches []keyedChange }
+
+func (s *Matches) list(struct{}) (all listReply, _ error) {
+	s.byKey.Scan(func(key string, r *record) bool {
+		c := keyedChange{[]byte(key), change{record: *r}}
+		c.checkpoint = nil
+		all.matches = append(all.matches, c)
+		return true
+	})
+	return all, nil
 }

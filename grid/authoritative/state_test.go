@@ -68,7 +68,7 @@ func TestModel(t *testing.T) {
 			}
 			want := New()
 			for _, r := range model {
-				want.put(nil, nil, &r)
+				want.put(nil, nil, r)
 			}
 			if !bytes.Equal(gridtest.Encode(s), gridtest.Encode(want)) ||
 				!bytes.Equal(gridtest.Encode(frozen), before) {

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/core/call"
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/pack"
 )
@@ -69,20 +70,15 @@ func (h *Host) notifyAll(n notices) {
 
 // records returns a slot's match records, without their checkpoints.
 func (h *Host) records(ctx context.Context, slot grid.Slot) (all []record, _ error) {
-	reply, err := h.slots().Query(ctx, slot, kindList, pack.AppendArray(nil, 0))
+	reply, err := call.Reply[listReply](
+		h.slots().Query(ctx, slot, kindList, pack.AppendArray(nil, 0)))
 	// Authoritative matches are disabled until an upgrade is finalised, so there are no records.
 	if fault.CodeOf(err) == fault.Unimplemented {
 		return nil, nil
 	} else if err != nil {
 		return nil, err
 	}
-	in := pack.NewCursor(reply)
-	in.Fields(1)
-	for range in.Array() {
-		c, err := readChange(&in)
-		if err != nil {
-			return nil, err
-		}
+	for _, c := range reply.matches {
 		all = append(all, c.record)
 	}
 	return all, nil
