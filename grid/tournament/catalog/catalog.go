@@ -43,7 +43,7 @@ const nameBytesMax = 512
 
 // The kinds of internal messages.
 const (
-	KindTell   grid.Kind = 0x2381 // adds or removes a tournament: [entry, listed]
+	KindTell   grid.Kind = 0x2381 // adds or removes a tournament
 	kindSearch grid.Kind = 0x2391 // a query that returns the entries matching a Search
 )
 
@@ -76,9 +76,15 @@ func (e Entry) before(o Entry) bool {
 
 func (e Entry) endsBefore(o Entry) bool { return e.End < o.End || e.End == o.End && e.before(o) }
 
+//codec:generate command
+type tellCommand struct {
+	entry  Entry
+	listed bool
+}
+
 // Tell sends the catalog a message to add or remove a tournament. Any slot may call it.
 func Tell(t *grid.Turn, e Entry, listed bool) {
-	t.Outbox.Send(home(), KindTell, pack.AppendBool(e.Append(pack.AppendArray(nil, 2)), listed))
+	t.Outbox.Send(home(), KindTell, appendTellCommand(nil, tellCommand{e, listed}))
 }
 
 // Catalog is the slot state that lists all tournaments.
@@ -104,27 +110,27 @@ func (c *Catalog) Sizes() (tournaments, _ grid.Size) {
 	return grid.Size{Count: n, Bytes: n * entryBytes}, grid.Size{}
 }
 
+var (
+	commands = grid.Handlers[*Catalog]{KindTell: grid.Action((*Catalog).update)}
+	queries  = grid.Handlers[*Catalog]{kindSearch: grid.Query((*Catalog).search)}
+)
+
 // Apply adds a tournament to the catalog, or removes one. On error it returns a *fault.Error and
 // leaves the catalog unchanged.
 func (c *Catalog) Apply(t *grid.Turn, kind grid.Kind, body, out []byte) ([]byte, error) {
-	if kind != KindTell {
-		return out, grid.NoCommand(UnknownCommandPrefix, kind)
-	}
-	in := pack.NewCursor(body)
-	more := in.Fields(2)
-	e, err := ReadEntry(&in)
-	listed := in.Bool()
-	switch err = cmp.Or(err, in.End(more)); {
-	case err != nil:
-		return out, fault.Of(err)
-	case !listed:
-		c.remove(e)
+	return commands.Run(c, UnknownCommandPrefix, t, kind, body, out)
+}
+
+func (c *Catalog) update(t *grid.Turn, m tellCommand) error {
+	switch {
+	case !m.listed:
+		c.remove(m.entry)
 	case !c.makeRoom(t):
-		return out, fault.New(fault.ResourceExhausted, "%d tournaments are listed", c.entries.Len())
+		return fault.New(fault.ResourceExhausted, "%d tournaments are listed", c.entries.Len())
 	default:
-		c.add(e)
+		c.add(m.entry)
 	}
-	return pack.AppendArray(out, 0), nil
+	return nil
 }
 
 func (c *Catalog) add(e Entry) {

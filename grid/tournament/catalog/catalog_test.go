@@ -41,7 +41,7 @@ func TestModel(t *testing.T) {
 			want = e.Append(want)
 		}
 		c = gridtest.Recode(t, Decode, c)
-		got, err := c.Query(kindSearch, all().append(nil), nil)
+		got, err := c.Query(kindSearch, appendSearch(nil, *all()), nil)
 		if err != nil || !bytes.Equal(got, want) || !bytes.Equal(gridtest.Encode(clone), was) {
 			t.Fatalf("%x, %v: want %+v, and the clone as it was", got, err, model)
 		}
@@ -83,7 +83,7 @@ func TestFinishedTournamentsMakeRoom(t *testing.T) {
 // FuzzApply runs arbitrary commands and queries.
 func FuzzApply(f *testing.F) {
 	f.Add(told(Entry{"cup", 5, 9, 1}, false))
-	f.Add(all().append(nil))
+	f.Add(appendSearch(nil, *all()))
 	skip := func(in *pack.Cursor) error { in.Skip(); return in.Err() }
 	f.Fuzz(func(t *testing.T, body []byte) {
 		c := sample()

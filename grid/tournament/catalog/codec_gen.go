@@ -30,15 +30,108 @@ func ReadEntry(in *pack.Cursor) (r Entry, err error) {
 	return r, err
 }
 
-// append appends r to b as a msgpack array.
-func (r *Search) append(b []byte) []byte {
+// appendTellCommand appends r to b as a msgpack array.
+func appendTellCommand(b []byte, r tellCommand) []byte {
+	b = pack.AppendArray(b, 2)
+	b = r.entry.Append(b)
+	b = pack.AppendBool(b, r.listed)
+	return b
+}
+
+// decodeTellCommand decodes one tellCommand, skipping any fields that a later version added.
+func decodeTellCommand(in *pack.Cursor) (r tellCommand, err error) {
+	more := in.Fields(2)
+	if r.entry, err = ReadEntry(in); err != nil {
+		return r, err
+	}
+	r.listed = in.Bool()
+	err = in.End(more)
+	return r, err
+}
+
+// Codec returns the type's encoder and decoders; see pack.CodecOf.
+func (tellCommand) Codec() pack.Codec[tellCommand] {
+	return pack.Codec[tellCommand]{
+		Append: appendTellCommand,
+		Parse: func(b []byte) (r tellCommand, err error) {
+			in := pack.NewCursor(b)
+			return decodeTellCommand(&in)
+		},
+	}
+}
+
+// appendSearch appends r to b as a msgpack array.
+func appendSearch(b []byte, r Search) []byte {
 	b = pack.AppendArray(b, 7)
 	b = pack.AppendInt(b, int64(r.CategoryMin))
 	b = pack.AppendInt(b, int64(r.CategoryMax))
 	b = pack.AppendInt(b, r.StartMin)
 	b = pack.AppendInt(b, r.EndMin)
 	b = pack.AppendInt(b, r.EndMax)
-	b = pack.AppendInt(b, int64(r.Limit))
+	b = pack.AppendUint(b, uint64(r.Limit))
 	b = r.After.Append(b)
 	return b
+}
+
+// decodeSearch decodes one Search, skipping any fields that a later version added.
+func decodeSearch(in *pack.Cursor) (r Search, err error) {
+	more := in.Fields(7)
+	r.CategoryMin = int(in.Int())
+	r.CategoryMax = int(in.Int())
+	r.StartMin = in.Int()
+	r.EndMin = in.Int()
+	r.EndMax = in.Int()
+	r.Limit = int(min(in.Uint(), uint64(foundMax)))
+	if r.After, err = ReadEntry(in); err != nil {
+		return r, err
+	}
+	err = in.End(more)
+	return r, err
+}
+
+// Codec returns the type's encoder and decoders; see pack.CodecOf.
+func (Search) Codec() pack.Codec[Search] {
+	return pack.Codec[Search]{
+		Append: appendSearch,
+		Parse: func(b []byte) (r Search, err error) {
+			in := pack.NewCursor(b)
+			return decodeSearch(&in)
+		},
+	}
+}
+
+// appendSearchReply appends r to b as a msgpack array.
+func appendSearchReply(b []byte, r searchReply) []byte {
+	b = pack.AppendArray(b, len(r.found))
+	for i := range r.found {
+		b = r.found[i].Append(b)
+	}
+	return b
+}
+
+// decodeSearchReply decodes one searchReply, skipping any fields that a later version added.
+func decodeSearchReply(in *pack.Cursor) (r searchReply, err error) {
+	count := in.Array()
+	var list []Entry
+	for range count {
+		var e Entry
+		if e, err = ReadEntry(in); err != nil {
+			return r, err
+		}
+		list = append(list, e)
+	}
+	r.found = list
+	err = in.Err()
+	return r, err
+}
+
+// Codec returns the type's encoder and decoders; see pack.CodecOf.
+func (searchReply) Codec() pack.Codec[searchReply] {
+	return pack.Codec[searchReply]{
+		Append: appendSearchReply,
+		Parse: func(b []byte) (r searchReply, err error) {
+			in := pack.NewCursor(b)
+			return decodeSearchReply(&in)
+		},
+	}
 }

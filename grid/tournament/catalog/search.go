@@ -6,8 +6,7 @@ import (
 	"math"
 
 	"github.com/thronggrid/throng/grid"
-	"github.com/thronggrid/throng/grid/fault"
-	"github.com/thronggrid/throng/grid/pack"
+	"github.com/thronggrid/throng/grid/core/call"
 )
 
 // Never is the end time that a Search uses for endless tournaments.
@@ -18,16 +17,17 @@ const foundMax = 1000
 
 // Search filters tournaments. All ranges are inclusive.
 //
-//codec:generate append=.append order=CategoryMin,CategoryMax,StartMin,EndMin,EndMax,Limit,After
+//codec:generate command order=CategoryMin,CategoryMax,StartMin,EndMin,EndMax,Limit,After
 type Search struct {
 	CategoryMin, CategoryMax int
 	StartMin                 int64
 	EndMin, EndMax           int64
 	After                    Entry // last entry of the previous page, or zero for the first page
-	Limit                    int
+	Limit                    int   `codec:"uint=foundMax"`
 }
 
-const searchFields = 7
+//codec:generate reply bare
+type searchReply struct{ found []Entry }
 
 func (s *Search) wants(e *Entry) bool {
 	end := cmp.Or(e.End, Never)
@@ -36,36 +36,17 @@ func (s *Search) wants(e *Entry) bool {
 }
 
 // Find returns the catalog entries that match a search.
-func Find(ctx context.Context, calls grid.Calls, s Search) (found []Entry, err error) {
-	reply, err := calls.Query(ctx, home(), kindSearch, s.append(nil))
-	if err != nil {
-		return nil, err
-	}
-	in := pack.NewCursor(reply)
-	for range min(in.Array(), foundMax) {
-		e, err := ReadEntry(&in)
-		if err != nil {
-			return nil, err
-		}
-		found = append(found, e)
-	}
-	return found, in.Err()
+func Find(ctx context.Context, calls grid.Calls, s Search) ([]Entry, error) {
+	r, err := call.Query[searchReply](ctx, calls, home(), kindSearch, s)
+	return r.found, err
 }
 
 // Query appends the catalog entries that match an encoded Search to out.
 func (c *Catalog) Query(kind grid.Kind, body, out []byte) ([]byte, error) {
-	if kind != kindSearch {
-		return out, fault.New(fault.Unimplemented, "unknown catalog query %#04x", uint16(kind))
-	}
-	in := pack.NewCursor(body)
-	more := in.Fields(searchFields)
-	s := Search{CategoryMin: int(in.Int()), CategoryMax: int(in.Int()), StartMin: in.Int(),
-		EndMin: in.Int(), EndMax: in.Int(), Limit: int(min(in.Uint(), foundMax))}
-	after, err := ReadEntry(&in)
-	if err = cmp.Or(err, in.End(more)); err != nil {
-		return out, fault.Of(err)
-	}
-	s.After = after
+	return queries.Run(c, "unknown catalog query", nil, kind, body, out)
+}
+
+func (c *Catalog) search(s Search) (searchReply, error) {
 	var found []Entry
 	each := func(e Entry) bool {
 		if len(found) < s.Limit && s.wants(&e) {
@@ -73,14 +54,10 @@ func (c *Catalog) Query(kind grid.Kind, body, out []byte) ([]byte, error) {
 		}
 		return len(found) < s.Limit
 	}
-	if after == (Entry{}) {
+	if s.After == (Entry{}) {
 		c.entries.Scan(each)
 	} else {
-		c.entries.Ascend(after, each)
+		c.entries.Ascend(s.After, each)
 	}
-	out = pack.AppendArray(out, len(found))
-	for i := range found {
-		out = found[i].Append(out)
-	}
-	return out, nil
+	return searchReply{found}, nil
 }
