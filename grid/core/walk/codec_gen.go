@@ -7,6 +7,72 @@ import (
 	"github.com/thronggrid/throng/grid/pack"
 )
 
+// appendKeysQuery appends r to b as a msgpack array.
+func appendKeysQuery(b []byte, r keysQuery) []byte {
+	b = pack.AppendArray(b, 4)
+	b = pack.AppendInt(b, int64(r.limit))
+	b = pack.AppendBytes(b, []byte(r.prefix))
+	b = pack.AppendBytes(b, []byte(r.after))
+	b = pack.AppendBytes(b, []byte(r.before))
+	return b
+}
+
+// decodeKeysQuery decodes one keysQuery, skipping any fields that a later version added.
+func decodeKeysQuery(in *pack.Cursor) (r keysQuery, err error) {
+	more := in.Fields(4)
+	r.limit = int(in.Int())
+	r.prefix = string(in.Bytes())
+	r.after = string(in.Bytes())
+	r.before = string(in.Bytes())
+	err = in.End(more)
+	return r, err
+}
+
+// Codec returns the type's encoder and decoders; see pack.CodecOf.
+func (keysQuery) Codec() pack.Codec[keysQuery] {
+	return pack.Codec[keysQuery]{
+		Append: appendKeysQuery,
+		Parse: func(b []byte) (r keysQuery, err error) {
+			in := pack.NewCursor(b)
+			return decodeKeysQuery(&in)
+		},
+	}
+}
+
+// appendKeysReply appends r to b as a msgpack array.
+func appendKeysReply(b []byte, r keysReply) []byte {
+	b = pack.AppendArray(b, len(r.keys))
+	for i := range r.keys {
+		b = pack.AppendBytes(b, []byte(r.keys[i]))
+	}
+	return b
+}
+
+// decodeKeysReply decodes one keysReply, skipping any fields that a later version added.
+func decodeKeysReply(in *pack.Cursor) (r keysReply, err error) {
+	count := in.Array()
+	var list []string
+	for range count {
+		var e string
+		e = string(in.Bytes())
+		list = append(list, e)
+	}
+	r.keys = list
+	err = in.Err()
+	return r, err
+}
+
+// Codec returns the type's encoder and decoders; see pack.CodecOf.
+func (keysReply) Codec() pack.Codec[keysReply] {
+	return pack.Codec[keysReply]{
+		Append: appendKeysReply,
+		Parse: func(b []byte) (r keysReply, err error) {
+			in := pack.NewCursor(b)
+			return decodeKeysReply(&in)
+		},
+	}
+}
+
 // Fields returns the number of fields that Append appends.
 func (r *Request) Fields() int {
 	return 2
@@ -30,4 +96,72 @@ func ReadRequest(in *pack.Cursor, n int) (r *Request, err error) {
 	}
 	r.Cursor = grid.ReadCursor(in)
 	return r, in.Err()
+}
+
+// appendRequest appends r to b as a msgpack array.
+func appendRequest(b []byte, r Request) []byte {
+	b = pack.AppendArray(b, 2)
+	b = pack.AppendBytes(b, r.User[:])
+	b = grid.AppendCursor(b, r.Cursor)
+	return b
+}
+
+// decodeRequest decodes one Request, skipping any fields that a later version added.
+func decodeRequest(in *pack.Cursor) (r Request, err error) {
+	more := in.Fields(2)
+	if r.User, err = grid.ReadUser(in); err != nil {
+		return r, err
+	}
+	r.Cursor = grid.ReadCursor(in)
+	err = in.End(more)
+	return r, err
+}
+
+// Codec returns the type's encoder and decoders; see pack.CodecOf.
+func (Request) Codec() pack.Codec[Request] {
+	return pack.Codec[Request]{
+		Append: appendRequest,
+		Parse: func(b []byte) (r Request, err error) {
+			in := pack.NewCursor(b)
+			return decodeRequest(&in)
+		},
+	}
+}
+
+// AppendPage appends r to b as a msgpack array.
+func AppendPage(b []byte, r Page) []byte {
+	b = pack.AppendArray(b, 2)
+	b = pack.AppendArray(b, len(r.Items))
+	for i := range r.Items {
+		b = appendRaw(b, r.Items[i])
+	}
+	b = grid.AppendCursor(b, r.Next)
+	return b
+}
+
+// DecodePage decodes one Page, skipping any fields that a later version added.
+func DecodePage(in *pack.Cursor) (r Page, err error) {
+	more := in.Fields(2)
+	count := in.Array()
+	var list [][]byte
+	for range count {
+		var e []byte
+		e = readRaw(in)
+		list = append(list, e)
+	}
+	r.Items = list
+	r.Next = grid.ReadCursor(in)
+	err = in.End(more)
+	return r, err
+}
+
+// Codec returns the type's encoder and decoders; see pack.CodecOf.
+func (Page) Codec() pack.Codec[Page] {
+	return pack.Codec[Page]{
+		Append: AppendPage,
+		Parse: func(b []byte) (r Page, err error) {
+			in := pack.NewCursor(b)
+			return DecodePage(&in)
+		},
+	}
 }

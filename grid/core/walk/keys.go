@@ -21,6 +21,17 @@ type KeyRange struct {
 	Limit  int    // at least 1
 }
 
+//codec:generate command
+type keysQuery struct {
+	limit                 int
+	prefix, after, before string `codec:"bytes"`
+}
+
+//codec:generate reply bare
+type keysReply struct {
+	keys []string `codec:"bytes"`
+}
+
 // Keys returns a page of the keys of all slots. Each slot must answer the query of the given kind
 // with AppendKeys.
 func Keys(ctx context.Context, c grid.Calls, kind grid.Kind, r KeyRange) ([]string, error) {
@@ -33,45 +44,36 @@ func Keys(ctx context.Context, c grid.Calls, kind grid.Kind, r KeyRange) ([]stri
 			before = keys[r.Limit-1]
 		}
 		mu.Unlock()
-		body := pack.AppendInt(pack.AppendArray(nil, 4), int64(r.Limit))
-		for _, key := range []string{r.Prefix, r.After, before} {
-			body = pack.AppendBytes(body, []byte(key))
-		}
-		reply, err := c.Query(ctx, slot, kind, body)
+		q := keysQuery{r.Limit, r.Prefix, r.After, before}
+		reply, err := call.Query[keysReply](ctx, c, slot, kind, q)
 		if err != nil {
 			return err
 		}
 		mu.Lock()
 		defer mu.Unlock()
-		in := pack.NewCursor(reply)
-		for range min(in.Array(), r.Limit) {
-			key := string(in.Bytes())
+		for _, key := range reply.keys {
 			i, _ := slices.BinarySearch(keys, key)
 			keys = slices.Insert(keys, i, key)
 		}
 		keys = keys[:min(len(keys), r.Limit)]
-		return in.Err()
+		return nil
 	})
 	return keys, err
 }
 
 // AppendKeys answers a query from Keys with the keys of one slot's map.
 func AppendKeys[V any](out, query []byte, m *btree.Map[string, V]) ([]byte, error) {
-	in := pack.NewCursor(query)
-	more := in.Fields(4)
-	limit := in.Int()
-	prefix, after, before := string(in.Bytes()), string(in.Bytes()), string(in.Bytes())
-	if err := in.End(more); err != nil {
+	q, err := decodeKeysQuery(new(pack.NewCursor(query)))
+	if err != nil {
 		return out, fault.Of(err)
 	}
-	var keys []byte
-	n := 0
-	m.Ascend(max(prefix, after+"\x00"), func(key string, _ V) bool {
-		if !strings.HasPrefix(key, prefix) || before != "" && key >= before {
+	var keys []string
+	m.Ascend(max(q.prefix, q.after+"\x00"), func(key string, _ V) bool {
+		if !strings.HasPrefix(key, q.prefix) || q.before != "" && key >= q.before {
 			return false
 		}
-		keys, n = pack.AppendBytes(keys, []byte(key)), n+1
-		return int64(n) < limit
+		keys = append(keys, key)
+		return len(keys) < q.limit
 	})
-	return append(pack.AppendArray(out, n), keys...), nil
+	return appendKeysReply(out, keysReply{keys}), nil
 }

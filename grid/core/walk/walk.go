@@ -18,7 +18,7 @@ const PageBytes = 64 << 10
 
 // Request asks for a page of a user's data from all slots. Encoding: [user, cursor or nil].
 //
-//codec:generate request read=ReadRequest
+//codec:generate request command read=ReadRequest
 type Request struct {
 	User   grid.ID `codec:"user"`
 	Cursor []byte  `codec:"cursor"` // Next from the previous page; nil for the first page
@@ -26,29 +26,16 @@ type Request struct {
 
 // Page is the reply to a Request. Encoding: [[item, …], next or nil]. A short or empty page need
 // not be the last.
+//
+//codec:generate reply append=AppendPage decode=DecodePage
 type Page struct {
-	Items [][]byte // msgpack values
-	Next  []byte   // cursor for the next page; nil on the last page
+	Items [][]byte `codec:"raw"`    // msgpack values; after decoding, they alias the input
+	Next  []byte   `codec:"cursor"` // cursor for the next page; nil on the last page
 }
 
-// AppendPage appends the encoding of a Page.
-func AppendPage(b []byte, p Page) []byte {
-	b = pack.AppendArray(pack.AppendArray(b, 2), len(p.Items))
-	for _, item := range p.Items {
-		b = append(b, item...)
-	}
-	return grid.AppendCursor(b, p.Next)
-}
+func appendRaw(b, value []byte) []byte { return append(b, value...) }
 
-// DecodePage decodes a Page. Its items alias the input.
-func DecodePage(in *pack.Cursor) (p Page, err error) {
-	more := in.Fields(2)
-	for range in.Array() {
-		p.Items = append(p.Items, in.Raw())
-	}
-	p.Next = grid.ReadCursor(in)
-	return p, in.End(more)
-}
+func readRaw(in *pack.Cursor) []byte { return in.Raw() }
 
 // Decode decodes a page, using the callback to decode each item. An item is an array with at least
 // the given number of fields.
@@ -96,8 +83,7 @@ func Slots(
 		}
 	}
 	query := func(slot grid.Slot, cursor []byte) ([]byte, error) {
-		q := Request{r.User, cursor}
-		return c.Query(ctx, slot, kind, q.Append(pack.AppendArray(nil, q.Fields())))
+		return c.Query(ctx, slot, kind, appendRequest(nil, Request{r.User, cursor}))
 	}
 	// Most slots have nothing, and thousands of round trips in a row would take a second. Fetch the
 	// first replies of the later slots concurrently, until they are enough to fill the page.
@@ -124,8 +110,7 @@ func Slots(
 				return page, err
 			}
 		}
-		in := pack.NewCursor(reply)
-		some, err := DecodePage(&in)
+		some, err := DecodePage(new(pack.NewCursor(reply)))
 		if err != nil {
 			return page, err
 		}
