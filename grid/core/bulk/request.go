@@ -30,6 +30,8 @@ const (
 )
 
 // Request is a message from an importer to a node.
+//
+//codec:generate append=.Append
 type Request struct {
 	Action Action
 	// State is the importer's state as the sender last saw it. If the stored state differs, every
@@ -41,20 +43,8 @@ type Request struct {
 	Items           []Item
 }
 
-// Append appends the encoded request.
-func (q *Request) Append(b []byte) []byte {
-	b = pack.AppendUint(pack.AppendArray(b, 7), uint64(q.Action))
-	b = pack.AppendString(pack.AppendBytes(b, q.State), q.Set)
-	b = pack.AppendInt(pack.AppendInt(b, q.Manifest), q.Block)
-	b = pack.AppendArray(pack.AppendBytes(b, q.Data), len(q.Items))
-	for _, item := range q.Items {
-		b = pack.AppendBytes(pack.AppendArray(b, 3), item.Key)
-		b = pack.AppendBool(pack.AppendBytes(b, item.Value), item.New)
-	}
-	return b
-}
-
-// DecodeRequest decodes a request. The result aliases b.
+// DecodeRequest decodes a request. Unlike a generated decoder, it rejects unknown fields. The
+// result aliases b.
 func DecodeRequest(b []byte) (*Request, error) {
 	in := pack.NewCursor(b)
 	in.Fields(7)
