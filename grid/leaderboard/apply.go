@@ -25,12 +25,7 @@ var (
 // buffer. On failure it changes nothing, and returns the buffer unmodified with a *fault.Error or a
 // *grid.Redirect. It does not retain body. The caller must have exclusive access to b.
 func (b *Boards) Apply(t *grid.Turn, kind grid.Kind, body, out []byte) ([]byte, error) {
-	in := pack.NewCursor(body)
-	n := in.Array()
-	reply, err := out, in.Err()
-	if err == nil {
-		reply, err = b.apply(t, kind, &in, n, out)
-	}
+	reply, err := b.apply(t, kind, body, out)
 	if err == nil {
 		b.hashCursors = b.hashCursors || t.FeatureLevel >= 2
 		return reply, nil
@@ -41,68 +36,66 @@ func (b *Boards) Apply(t *grid.Turn, kind grid.Kind, body, out []byte) ([]byte, 
 	return out, fault.Of(err)
 }
 
-func (b *Boards) apply(
-	t *grid.Turn, kind grid.Kind, in *pack.Cursor, n int, out []byte,
-) ([]byte, error) {
+// commands lists the commands that apply does not dispatch itself.
+var commands = grid.Handlers[*Boards]{
+	KindCreate:        (*Boards).applyCreate,
+	KindDelete:        grid.Command((*Boards).delete),
+	kindCorrect:       (*Boards).correct,
+	kindStripe:        grid.Action((*Boards).addStripe),
+	kindUnstripe:      grid.Action((*Boards).dropStripe),
+	kindUnstriped:     grid.Action((*Boards).dropRoot),
+	kindPlace:         grid.Action((*Boards).place),
+	kindImportBoards:  grid.Action((*Boards).importBoards),
+	kindImportRecords: grid.Action((*Boards).importRecords),
+}
+
+// apply calls the handlers of record writes directly, because they are hot and may be redirected.
+func (b *Boards) apply(t *grid.Turn, kind grid.Kind, body, out []byte) ([]byte, error) {
+	in := pack.NewCursor(body)
+	n := in.Array()
+	if in.Err() != nil {
+		return out, in.Err()
+	}
 	switch kind {
 	case KindSubmit:
-		return b.submit(t, in, n, out)
+		return b.submit(t, &in, n, out)
 	case KindWrite, KindAttempt, KindJoin, KindAddAttempts:
-		return b.writeRecord(t, kind, in, n, out)
+		return b.writeRecord(t, kind, &in, n, out)
 	case KindRemove, KindWithdraw:
-		return b.remove(t, kind, in, n, out)
-	case KindCreate:
-		var r CreateRequest
-		if _, err := r.decode(in, n); err != nil {
-			return out, err
-		}
-		if err := checkSizesAtLevel(t, r.Board, "board's metadata", r.Metadata); err != nil {
-			return out, err
-		}
-		boardLimit := 0
-		// Older replicas cannot read the unranked and tournament options. At feature level 1, leave
-		// these options unread, so that such a request fails with the same error on every replica.
-		if t.FeatureLevel >= 2 {
-			if found, err := r.readOptions(in, n); err != nil {
-				return out, err
-			} else if found {
-				n--
-			}
-		}
-		if n > createFields {
-			boardLimit = int(in.Uint())
-		}
-		if in.Err() != nil {
-			return out, in.Err()
-		}
-		return b.create(&r, boardLimit, t, out)
-	case KindDelete:
-		var r DeleteRequest
-		if _, err := r.decode(in, n); err != nil {
-			return out, err
-		}
-		if err := checkSizesAtLevel(t, r.Board, "", ""); err != nil {
-			return out, err
-		}
-		return b.delete(&r, t, out), nil
-	case kindCorrect:
-		return b.correct(t, in, n, out)
-	case kindStripe:
-		return pack.AppendArray(out, 0), b.addStripe(in, n)
-	case kindUnstripe:
-		return pack.AppendArray(out, 0), b.dropStripe(t, in, n)
-	case kindPlace:
-		user, shadowed, err := readPlaced(in, n)
-		if err == nil {
-			b.place(t, &user, shadowed)
-		}
-		return pack.AppendArray(out, 0), err
-	case kindUnstriped:
-		return pack.AppendArray(out, 0), b.dropRoot(in, n)
-	case kindImportBoards, kindImportRecords:
-		return pack.AppendArray(out, 0), b.importItems(t, kind, in, n)
+		return b.remove(t, kind, &in, n, out)
 	}
-	return out, grid.NoCommand(unknownCommand, kind)
+	// Pass a copy, so that the caller's Turn does not escape to the heap.
+	return commands.Run(b, unknownCommand, new(*t), kind, body, out)
+}
+
+// applyCreate executes a CreateRequest, whose fields may be followed by a limit on boards.
+func (b *Boards) applyCreate(t *grid.Turn, body, out []byte) ([]byte, error) {
+	var r CreateRequest
+	in := new(pack.NewCursor(body))
+	n := in.Array()
+	if _, err := r.decode(in, n); err != nil {
+		return out, err
+	}
+	if err := checkSizesAtLevel(t, r.Board, "board's metadata", r.Metadata); err != nil {
+		return out, err
+	}
+	boardLimit := 0
+	// Older replicas cannot read the unranked and tournament options. At feature level 1, leave
+	// these options unread, so that such a request fails with the same error on every replica.
+	if t.FeatureLevel >= 2 {
+		if found, err := r.readOptions(in, n); err != nil {
+			return out, err
+		} else if found {
+			n--
+		}
+	}
+	if n > createFields {
+		boardLimit = int(in.Uint())
+	}
+	if in.Err() != nil {
+		return out, in.Err()
+	}
+	return b.create(&r, boardLimit, t, out)
 }
 
 // create creates a board. The boardLimit argument is normally 0. If the node already has its
@@ -127,7 +120,7 @@ func (b *Boards) create(
 				"board %q exists, with sort %v, operator %v or other settings that differ: "+
 					"use those that board.info tells, or another name", x.name, x.sort, x.operator)
 		}
-		return pack.AppendBool(pack.AppendArray(out, 1), false), nil
+		return appendCreateReply(out, CreateReply{false}), nil
 	}
 	switch {
 	case boardLimit > 0:
@@ -155,22 +148,21 @@ func (b *Boards) create(
 	}
 	b.add(x)
 	t.Events().Add(boardCreated, x.inEvent())
-	return pack.AppendBool(pack.AppendArray(out, 1), true), nil
+	return appendCreateReply(out, CreateReply{true}), nil
 }
 
-func (b *Boards) delete(r *DeleteRequest, t *grid.Turn, out []byte) []byte {
-	records := 0
-	x, deleted := b.get(r.Board)
-	if deleted {
-		t.Events().Add(boardDeleted, x.inEvent())
-		x.updateCatalog(t, false)
-		records = b.drop(x)
-		if x.stripes > 0 {
-			b.add(x.dropStripes(b.gen, t.Outbox))
-		}
+func (b *Boards) delete(t *grid.Turn, r DeleteRequest) (DeleteReply, error) {
+	x, found := b.get(r.Board)
+	if err := checkSizesAtLevel(t, r.Board, "", ""); err != nil || !found {
+		return DeleteReply{}, err
 	}
-	out = pack.AppendBool(pack.AppendArray(out, 2), deleted)
-	return pack.AppendUint(out, uint64(records))
+	t.Events().Add(boardDeleted, x.inEvent())
+	x.updateCatalog(t, false)
+	records := b.drop(x)
+	if x.stripes > 0 {
+		b.add(x.dropStripes(b.gen, t.Outbox))
+	}
+	return DeleteReply{true, records}, nil
 }
 
 // target returns the board or stripe that a write modifies, after checking that the sender may
@@ -416,5 +408,5 @@ func (b *Boards) remove(
 		t.Events().Add(boardRemoved, x.inEvent(), event.ID(r.Owner))
 		b.dropEmptyShadow(x)
 	}
-	return pack.AppendBool(pack.AppendArray(out, 1), found), nil
+	return appendRemoveReply(out, RemoveReply{found}), nil
 }

@@ -11,6 +11,60 @@ import (
 	"github.com/thronggrid/throng/grid/pack"
 )
 
+// appendCorrectCommand appends r to b as a msgpack array.
+func appendCorrectCommand(b []byte, r correctCommand) []byte {
+	b = pack.AppendArray(b, 8)
+	b = pack.AppendString(b, r.Correction.Board)
+	b = pack.AppendBytes(b, r.Correction.Owner[:])
+	b = pack.AppendInt(b, r.Correction.End)
+	b = pack.AppendBool(b, r.Correction.Remove)
+	b = pack.AppendInt(b, r.Correction.Score)
+	b = pack.AppendString(b, r.Correction.Metadata)
+	if cmp.Or(r.Correction.Subscore, new(int64)) != nil {
+		b = pack.AppendInt(b, (*cmp.Or(r.Correction.Subscore, new(int64))))
+	} else {
+		b = pack.AppendNil(b)
+	}
+	b = pack.AppendBool(b, r.hasSubscore)
+	return b
+}
+
+// decodeCorrectCommand decodes one correctCommand, skipping any fields that a later version added.
+func decodeCorrectCommand(in *pack.Cursor) (r correctCommand, err error) {
+	more := in.Fields(8)
+	if r.Correction.Board, err = readBoardName(in); err != nil {
+		return r, err
+	}
+	if r.Correction.Owner, err = readOwnerID(in); err != nil {
+		return r, err
+	}
+	r.Correction.End = in.Int()
+	r.Correction.Remove = in.Bool()
+	r.Correction.Score = in.Int()
+	r.Correction.Metadata = string(in.String())
+	if !in.Nil() {
+		r.Correction.Subscore = new(int64)
+		(*r.Correction.Subscore) = in.Int()
+	}
+	r.hasSubscore = in.Bool()
+	if err = in.End(more); err != nil {
+		return r, err
+	}
+	err = r.validate()
+	return r, err
+}
+
+// Codec returns the type's encoder and decoders; see pack.CodecOf.
+func (correctCommand) Codec() pack.Codec[correctCommand] {
+	return pack.Codec[correctCommand]{
+		Append: appendCorrectCommand,
+		Parse: func(b []byte) (r correctCommand, err error) {
+			in := pack.NewCursor(b)
+			return decodeCorrectCommand(&in)
+		},
+	}
+}
+
 // append appends r to b as a msgpack array.
 func (r *ImportedBoard) append(b []byte) []byte {
 	b = pack.AppendArray(b, 9)
@@ -82,28 +136,6 @@ func decodeImportedRecord(in *pack.Cursor) (r ImportedRecord, err error) {
 	return r, err
 }
 
-// decode decodes a request of n fields whose array header has already been read.
-func (r *importBatch) decode(in *pack.Cursor, n int) (err error) {
-	*r = importBatch{}
-	if err = grid.CheckFields(n, 1); err != nil {
-		return err
-	}
-	count := in.Array()
-	var list []importItem
-	for range count {
-		var e importItem
-		more := in.Fields(2)
-		e.key = in.Bytes()
-		e.value = in.Bytes()
-		if err = in.End(more); err != nil {
-			return err
-		}
-		list = append(list, e)
-	}
-	r.items = list
-	return in.Err()
-}
-
 // append appends r to b as a msgpack array.
 func (r *importBatch) append(b []byte) []byte {
 	b = pack.AppendArray(b, 1)
@@ -116,12 +148,33 @@ func (r *importBatch) append(b []byte) []byte {
 	return b
 }
 
+// decodeImportBatch decodes one importBatch, skipping any fields that a later version added.
+func decodeImportBatch(in *pack.Cursor) (r importBatch, err error) {
+	more := in.Fields(1)
+	count := in.Array()
+	var list []importItem
+	for range count {
+		var e importItem
+		more2 := in.Fields(2)
+		e.key = in.Bytes()
+		e.value = in.Bytes()
+		if err = in.End(more2); err != nil {
+			return r, err
+		}
+		list = append(list, e)
+	}
+	r.items = list
+	err = in.End(more)
+	return r, err
+}
+
 // Codec returns the type's encoder and decoders; see pack.CodecOf.
 func (importBatch) Codec() pack.Codec[importBatch] {
 	return pack.Codec[importBatch]{
-		Read: func(in *pack.Cursor, n int) (r importBatch, err error) {
-			err = r.decode(in, n)
-			return r, err
+		Append: func(b []byte, r importBatch) []byte { return r.append(b) },
+		Parse: func(b []byte) (r importBatch, err error) {
+			in := pack.NewCursor(b)
+			return decodeImportBatch(&in)
 		},
 	}
 }
@@ -216,6 +269,107 @@ func decodeListed(in *pack.Cursor) (r Listed, err error) {
 	return r, err
 }
 
+// appendListQuery appends r to b as a msgpack array.
+func appendListQuery(b []byte, r listQuery) []byte {
+	b = pack.AppendArray(b, 4)
+	b = pack.AppendString(b, r.ListRequest.Prefix)
+	b = pack.AppendString(b, r.ListRequest.After)
+	b = pack.AppendInt(b, int64(cmp.Or(r.ListRequest.Limit, boardsListed)))
+	b = pack.AppendString(b, r.last)
+	return b
+}
+
+// decodeListQuery decodes one listQuery, skipping any fields that a later version added.
+func decodeListQuery(in *pack.Cursor) (r listQuery, err error) {
+	more := in.Fields(3)
+	r.ListRequest.Prefix = string(in.String())
+	r.ListRequest.After = string(in.String())
+	r.ListRequest.Limit = int(in.Int())
+	if err = in.Err(); err != nil {
+		return r, err
+	}
+	if err = r.ListRequest.validate(); err != nil {
+		return r, err
+	}
+	if more >= 1 {
+		more -= 1
+		r.last = string(in.String())
+	}
+	err = in.End(more)
+	return r, err
+}
+
+// Codec returns the type's encoder and decoders; see pack.CodecOf.
+func (listQuery) Codec() pack.Codec[listQuery] {
+	return pack.Codec[listQuery]{
+		Append: appendListQuery,
+		Parse: func(b []byte) (r listQuery, err error) {
+			in := pack.NewCursor(b)
+			return decodeListQuery(&in)
+		},
+	}
+}
+
+// appendSlotListing appends r to b as a msgpack array.
+func appendSlotListing(b []byte, r slotListing) []byte {
+	b = pack.AppendArray(b, len(r.boards))
+	for i := range r.boards {
+		b = r.boards[i].append(b)
+	}
+	return b
+}
+
+// decodeSlotListing decodes one slotListing, skipping any fields that a later version added.
+func decodeSlotListing(in *pack.Cursor) (r slotListing, err error) {
+	count := in.Array()
+	list := make([]Listed, 0, min(count, BoardsListedMax))
+	for range count {
+		var e Listed
+		if e, err = decodeListed(in); err != nil {
+			return r, err
+		}
+		list = append(list, e)
+	}
+	r.boards = list
+	err = in.Err()
+	return r, err
+}
+
+// Codec returns the type's encoder and decoders; see pack.CodecOf.
+func (slotListing) Codec() pack.Codec[slotListing] {
+	return pack.Codec[slotListing]{
+		Append: appendSlotListing,
+		Parse: func(b []byte) (r slotListing, err error) {
+			in := pack.NewCursor(b)
+			return decodeSlotListing(&in)
+		},
+	}
+}
+
+// decodeOwnedReply decodes one OwnedReply, skipping any fields that a later version added.
+func decodeOwnedReply(in *pack.Cursor) (r OwnedReply, err error) {
+	more := in.Fields(2)
+	count := in.Array()
+	var list []OwnedRecord
+	for range count {
+		var e OwnedRecord
+		more2 := in.Fields(3)
+		e.Board = string(in.String())
+		e.End = in.Int()
+		if e.Record, err = decodeRecord(in); err != nil {
+			return r, err
+		}
+		if err = in.End(more2); err != nil {
+			return r, err
+		}
+		list = append(list, e)
+	}
+	r.Records = list
+	r.Next = grid.ReadCursor(in)
+	err = in.End(more)
+	return r, err
+}
+
 // Fields returns the number of fields that Append appends.
 func (r *InfoRequest) Fields() int {
 	return 1
@@ -249,12 +403,38 @@ func (r *OwnersRequest) Append(b []byte) []byte {
 	return b
 }
 
+// appendCreateReply appends r to b as a msgpack array.
+func appendCreateReply(b []byte, r CreateReply) []byte {
+	b = pack.AppendArray(b, 1)
+	b = pack.AppendBool(b, r.Created)
+	return b
+}
+
 // DecodeCreateReply decodes one CreateReply, skipping any fields that a later version added.
 func DecodeCreateReply(in *pack.Cursor) (r CreateReply, err error) {
 	more := in.Fields(1)
 	r.Created = in.Bool()
 	err = in.End(more)
 	return r, err
+}
+
+// Codec returns the type's encoder and decoders; see pack.CodecOf.
+func (CreateReply) Codec() pack.Codec[CreateReply] {
+	return pack.Codec[CreateReply]{
+		Append: appendCreateReply,
+		Parse: func(b []byte) (r CreateReply, err error) {
+			in := pack.NewCursor(b)
+			return DecodeCreateReply(&in)
+		},
+	}
+}
+
+// appendDeleteReply appends r to b as a msgpack array.
+func appendDeleteReply(b []byte, r DeleteReply) []byte {
+	b = pack.AppendArray(b, 2)
+	b = pack.AppendBool(b, r.Deleted)
+	b = pack.AppendUint(b, uint64(r.Records))
+	return b
 }
 
 // DecodeDeleteReply decodes one DeleteReply, skipping any fields that a later version added.
@@ -264,6 +444,17 @@ func DecodeDeleteReply(in *pack.Cursor) (r DeleteReply, err error) {
 	r.Records = int(min(in.Uint(), uint64(math.MaxInt32)))
 	err = in.End(more)
 	return r, err
+}
+
+// Codec returns the type's encoder and decoders; see pack.CodecOf.
+func (DeleteReply) Codec() pack.Codec[DeleteReply] {
+	return pack.Codec[DeleteReply]{
+		Append: appendDeleteReply,
+		Parse: func(b []byte) (r DeleteReply, err error) {
+			in := pack.NewCursor(b)
+			return DecodeDeleteReply(&in)
+		},
+	}
 }
 
 // DecodeSubmitReply decodes one SubmitReply, skipping any fields that a later version added.
@@ -276,12 +467,30 @@ func DecodeSubmitReply(in *pack.Cursor) (r SubmitReply, err error) {
 	return r, err
 }
 
+// appendRemoveReply appends r to b as a msgpack array.
+func appendRemoveReply(b []byte, r RemoveReply) []byte {
+	b = pack.AppendArray(b, 1)
+	b = pack.AppendBool(b, r.Removed)
+	return b
+}
+
 // DecodeRemoveReply decodes one RemoveReply, skipping any fields that a later version added.
 func DecodeRemoveReply(in *pack.Cursor) (r RemoveReply, err error) {
 	more := in.Fields(1)
 	r.Removed = in.Bool()
 	err = in.End(more)
 	return r, err
+}
+
+// Codec returns the type's encoder and decoders; see pack.CodecOf.
+func (RemoveReply) Codec() pack.Codec[RemoveReply] {
+	return pack.Codec[RemoveReply]{
+		Append: appendRemoveReply,
+		Parse: func(b []byte) (r RemoveReply, err error) {
+			in := pack.NewCursor(b)
+			return DecodeRemoveReply(&in)
+		},
+	}
 }
 
 // append appends r to b as a msgpack array.
@@ -449,6 +658,50 @@ func (r *DeleteRequest) Append(b []byte) []byte {
 	return b
 }
 
+// read decodes a request of n fields whose array header has already been read.
+func (r *DeleteRequest) read(in *pack.Cursor, n int) (err error) {
+	*r = DeleteRequest{}
+	if err = grid.CheckFields(n, 1); err != nil {
+		return err
+	}
+	if r.Board, err = readBoardName(in); err != nil {
+		return err
+	}
+	return in.Err()
+}
+
+// appendDeleteRequest appends r to b as a msgpack array.
+func appendDeleteRequest(b []byte, r DeleteRequest) []byte {
+	b = pack.AppendArray(b, 1)
+	b = pack.AppendString(b, r.Board)
+	return b
+}
+
+// decodeDeleteRequest decodes one DeleteRequest, skipping any fields that a later version added.
+func decodeDeleteRequest(in *pack.Cursor) (r DeleteRequest, err error) {
+	more := in.Fields(1)
+	if r.Board, err = readBoardName(in); err != nil {
+		return r, err
+	}
+	err = in.End(more)
+	return r, err
+}
+
+// Codec returns the type's encoder and decoders; see pack.CodecOf.
+func (DeleteRequest) Codec() pack.Codec[DeleteRequest] {
+	return pack.Codec[DeleteRequest]{
+		Append: appendDeleteRequest,
+		Parse: func(b []byte) (r DeleteRequest, err error) {
+			in := pack.NewCursor(b)
+			return decodeDeleteRequest(&in)
+		},
+		Read: func(in *pack.Cursor, n int) (r DeleteRequest, err error) {
+			err = r.read(in, n)
+			return r, err
+		},
+	}
+}
+
 // Fields returns the number of fields that Append appends.
 func (r *SubmitRequest) Fields() int {
 	n := 4
@@ -523,6 +776,54 @@ func decodeRules(in *pack.Cursor) (r Rules, err error) {
 	return r, err
 }
 
+// appendOptions appends r to b as a msgpack array.
+func appendOptions(b []byte, r options) []byte {
+	n := 1
+	if r.rules != nil {
+		n = 2
+	}
+	b = pack.AppendArray(b, n)
+	b = pack.AppendBool(b, r.unranked)
+	if n > 1 {
+		if r.rules != nil {
+			b = (*r.rules).append(b)
+		} else {
+			b = pack.AppendNil(b)
+		}
+	}
+	return b
+}
+
+// appendPlaceCommand appends r to b as a msgpack array.
+func appendPlaceCommand(b []byte, r placeCommand) []byte {
+	b = pack.AppendArray(b, 2)
+	b = pack.AppendBytes(b, r.user[:])
+	b = pack.AppendBool(b, r.shadowed)
+	return b
+}
+
+// decodePlaceCommand decodes one placeCommand, skipping any fields that a later version added.
+func decodePlaceCommand(in *pack.Cursor) (r placeCommand, err error) {
+	more := in.Fields(2)
+	if r.user, err = readOwnerID(in); err != nil {
+		return r, err
+	}
+	r.shadowed = in.Bool()
+	err = in.End(more)
+	return r, err
+}
+
+// Codec returns the type's encoder and decoders; see pack.CodecOf.
+func (placeCommand) Codec() pack.Codec[placeCommand] {
+	return pack.Codec[placeCommand]{
+		Append: appendPlaceCommand,
+		Parse: func(b []byte) (r placeCommand, err error) {
+			in := pack.NewCursor(b)
+			return decodePlaceCommand(&in)
+		},
+	}
+}
+
 // appendPeriodHead appends r to b as a msgpack array.
 func appendPeriodHead(b []byte, r periodHead) []byte {
 	n := 2
@@ -551,6 +852,98 @@ func decodePeriodHead(in *pack.Cursor) (r periodHead, err error) {
 	return r, err
 }
 
+// appendStripeCommand appends r to b as a msgpack array.
+func appendStripeCommand(b []byte, r stripeCommand) []byte {
+	n := 7
+	if r.settings.options != (options{}) {
+		n = 8
+	}
+	b = pack.AppendArray(b, n)
+	b = pack.AppendString(b, r.key)
+	b = pack.AppendInt(b, r.end)
+	b = pack.AppendUint(b, uint64(r.settings.sort))
+	b = pack.AppendUint(b, uint64(r.settings.operator))
+	b = pack.AppendBool(b, r.settings.authoritative)
+	b = pack.AppendString(b, r.settings.schedule)
+	b = pack.AppendInt(b, r.settings.keep)
+	if n > 7 {
+		b = appendOptions(b, r.settings.options)
+	}
+	return b
+}
+
+// decodeStripeCommand decodes one stripeCommand, skipping any fields that a later version added.
+func decodeStripeCommand(in *pack.Cursor) (r stripeCommand, err error) {
+	more := in.Fields(7)
+	if r.key, err = readStripeKey(in); err != nil {
+		return r, err
+	}
+	r.end = in.Int()
+	r.settings.sort = Sort(min(in.Uint(), math.MaxUint8))
+	r.settings.operator = Operator(min(in.Uint(), math.MaxUint8))
+	r.settings.authoritative = in.Bool()
+	r.settings.schedule = string(in.String())
+	r.settings.keep = in.Int()
+	if more >= 1 {
+		more -= 1
+		more2 := in.Fields(1)
+		r.settings.options.unranked = in.Bool()
+		if more2 >= 1 {
+			more2 -= 1
+			if !in.Nil() {
+				r.settings.options.rules = new(Rules)
+				if (*r.settings.options.rules), err = decodeRules(in); err != nil {
+					return r, err
+				}
+			}
+		}
+		if err = in.End(more2); err != nil {
+			return r, err
+		}
+	}
+	err = in.End(more)
+	return r, err
+}
+
+// Codec returns the type's encoder and decoders; see pack.CodecOf.
+func (stripeCommand) Codec() pack.Codec[stripeCommand] {
+	return pack.Codec[stripeCommand]{
+		Append: appendStripeCommand,
+		Parse: func(b []byte) (r stripeCommand, err error) {
+			in := pack.NewCursor(b)
+			return decodeStripeCommand(&in)
+		},
+	}
+}
+
+// appendUnstripeCommand appends r to b as a msgpack array.
+func appendUnstripeCommand(b []byte, r unstripeCommand) []byte {
+	b = pack.AppendArray(b, 1)
+	b = pack.AppendString(b, r.key)
+	return b
+}
+
+// decodeUnstripeCommand decodes one unstripeCommand, skipping any fields that a later version added.
+func decodeUnstripeCommand(in *pack.Cursor) (r unstripeCommand, err error) {
+	more := in.Fields(1)
+	if r.key, err = readStripeKey(in); err != nil {
+		return r, err
+	}
+	err = in.End(more)
+	return r, err
+}
+
+// Codec returns the type's encoder and decoders; see pack.CodecOf.
+func (unstripeCommand) Codec() pack.Codec[unstripeCommand] {
+	return pack.Codec[unstripeCommand]{
+		Append: appendUnstripeCommand,
+		Parse: func(b []byte) (r unstripeCommand, err error) {
+			in := pack.NewCursor(b)
+			return decodeUnstripeCommand(&in)
+		},
+	}
+}
+
 // Fields returns the number of fields that Append appends.
 func (r *JoinRequest) Fields() int {
 	return 3
@@ -572,12 +965,30 @@ func (r *JoinRequest) Append(b []byte) []byte {
 	return b
 }
 
+// appendJoinReply appends r to b as a msgpack array.
+func appendJoinReply(b []byte, r JoinReply) []byte {
+	b = pack.AppendArray(b, 1)
+	b = pack.AppendBool(b, r.Joined)
+	return b
+}
+
 // decodeJoinReply decodes one JoinReply, skipping any fields that a later version added.
 func decodeJoinReply(in *pack.Cursor) (r JoinReply, err error) {
 	more := in.Fields(1)
 	r.Joined = in.Bool()
 	err = in.End(more)
 	return r, err
+}
+
+// Codec returns the type's encoder and decoders; see pack.CodecOf.
+func (JoinReply) Codec() pack.Codec[JoinReply] {
+	return pack.Codec[JoinReply]{
+		Append: appendJoinReply,
+		Parse: func(b []byte) (r JoinReply, err error) {
+			in := pack.NewCursor(b)
+			return decodeJoinReply(&in)
+		},
+	}
 }
 
 // Fields returns the number of fields that Append appends.
@@ -597,12 +1008,30 @@ func (r *AttemptsRequest) Append(b []byte) []byte {
 	return b
 }
 
+// appendAttemptsReply appends r to b as a msgpack array.
+func appendAttemptsReply(b []byte, r AttemptsReply) []byte {
+	b = pack.AppendArray(b, 1)
+	b = pack.AppendBool(b, r.Added)
+	return b
+}
+
 // decodeAttemptsReply decodes one AttemptsReply, skipping any fields that a later version added.
 func decodeAttemptsReply(in *pack.Cursor) (r AttemptsReply, err error) {
 	more := in.Fields(1)
 	r.Added = in.Bool()
 	err = in.End(more)
 	return r, err
+}
+
+// Codec returns the type's encoder and decoders; see pack.CodecOf.
+func (AttemptsReply) Codec() pack.Codec[AttemptsReply] {
+	return pack.Codec[AttemptsReply]{
+		Append: appendAttemptsReply,
+		Parse: func(b []byte) (r AttemptsReply, err error) {
+			in := pack.NewCursor(b)
+			return decodeAttemptsReply(&in)
+		},
+	}
 }
 
 // Fields returns the number of fields that Append appends.

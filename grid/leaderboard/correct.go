@@ -18,39 +18,33 @@ const CorrectionLevel = 3
 // Correction is a moderator's change to an existing record, in any retained period. It ignores the
 // board's operator and a tournament's rules. Only the admin API can make corrections.
 type Correction struct {
-	Board    string
-	Owner    grid.ID
-	End      int64 // the period's end in Unix seconds, or 0 for a period that never ends
-	Remove   bool  // remove the record, and ignore the following fields
+	Board    string  `codec:"boardName"`
+	Owner    grid.ID `codec:"ownerID"`
+	End      int64   // the period's end in Unix seconds, or 0 for never
+	Remove   bool    // remove the record, and ignore the following fields
 	Score    int64
-	Subscore *int64 // nil keeps the subscore
+	Subscore *int64 `codec:"default=new(int64)"` // nil keeps the subscore
 	Metadata string // "" keeps the metadata
 }
 
-const correctionFields = 8
-
-func (r *Correction) encode() []byte {
-	b := pack.AppendString(pack.AppendArray(nil, correctionFields), r.Board)
-	b = pack.AppendBool(pack.AppendInt(pack.AppendBytes(b, r.Owner[:]), r.End), r.Remove)
-	b = pack.AppendString(pack.AppendInt(b, r.Score), r.Metadata)
-	return pack.AppendBool(pack.AppendInt(b, *cmp.Or(r.Subscore, new(int64))), r.Subscore != nil)
+//codec:generate command order=Board,Owner,End,Remove,Score,Metadata
+type correctCommand struct {
+	Correction  `codec:"inline"`
+	hasSubscore bool
 }
 
-func (r *Correction) decode(in *pack.Cursor, n int) error {
-	name, err := boardName(in, n, correctionFields)
-	if err = cmp.Or(err, readOwner(in, &r.Owner)); err != nil {
-		return err
+func (r *Correction) encode() []byte {
+	return appendCorrectCommand(nil, correctCommand{*r, r.Subscore != nil})
+}
+
+func (c *correctCommand) validate() error {
+	if !c.hasSubscore {
+		c.Subscore = nil
 	}
-	r.Board, r.End, r.Remove = string(name), in.Int(), in.Bool()
-	r.Score, r.Metadata = in.Int(), string(in.String())
-	subscore := in.Int()
-	if in.Bool() {
-		r.Subscore = &subscore
-	}
-	if min(r.Score, subscore) == math.MinInt64 {
+	if c.Score == math.MinInt64 || c.Subscore != nil && *c.Subscore == math.MinInt64 {
 		return errRange
 	}
-	return cmp.Or(in.Err(), checkText("record's metadata", r.Metadata, RecordMetadataBytesMax))
+	return checkText("record's metadata", c.Metadata, RecordMetadataBytesMax)
 }
 
 // Correct applies a correction, and returns the record's previous score and subscore. It returns
@@ -71,9 +65,9 @@ func Correct(ctx context.Context, c grid.Calls, r Correction) (score, subscore i
 
 // correct executes a Correction, and replies with [old score, old subscore]. If the owner belongs
 // to another stripe, it changes nothing and replies with [suffix of that stripe's key].
-func (b *Boards) correct(t *grid.Turn, in *pack.Cursor, n int, out []byte) ([]byte, error) {
-	var r Correction
-	if err := r.decode(in, n); err != nil {
+func (b *Boards) correct(t *grid.Turn, body, out []byte) ([]byte, error) {
+	r, err := decodeCorrectCommand(new(pack.NewCursor(body)))
+	if err != nil {
 		return out, err
 	}
 	x, ok := b.get(r.Board)
@@ -104,7 +98,7 @@ func (b *Boards) correct(t *grid.Turn, in *pack.Cursor, n int, out []byte) ([]by
 		b.setTimer(x, due)
 		b.dropEmptyShadow(x)
 	} else {
-		b.replaceScore(t, x, p, place, &r)
+		b.replaceScore(t, x, p, place, &r.Correction)
 	}
 	out = pack.AppendInt(pack.AppendArray(out, 2), x.sort.key(old.Score))
 	return pack.AppendInt(out, x.sort.key(old.Sub)), nil

@@ -54,7 +54,7 @@ func (r *CreateRequest) settings() settings {
 	return settings{
 		sort: r.Sort, operator: r.Operator, authoritative: r.Authoritative,
 		schedule: r.Schedule, keep: int64(r.Keep / time.Second), metadata: r.Metadata,
-		stripes: r.Stripes, unranked: r.Unranked, rules: r.Tournament,
+		stripes: r.Stripes, options: options{r.Unranked, r.Tournament},
 	}
 }
 
@@ -83,12 +83,6 @@ func decodeSettings(in *pack.Cursor, n int) (s settings, err error) {
 		s.stripes = 0
 	}
 	return s, cmp.Or(in.Err(), s.check())
-}
-
-func (r *DeleteRequest) decode(in *pack.Cursor, n int) (name []byte, err error) {
-	name, err = boardName(in, n, 1)
-	r.Board = pack.View(name)
-	return name, err
 }
 
 func (r *SubmitRequest) decode(in *pack.Cursor, n int) (name []byte, err error) {

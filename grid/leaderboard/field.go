@@ -24,6 +24,12 @@ func boardName(in *pack.Cursor, n, want int) ([]byte, error) {
 	return name, checkName(name)
 }
 
+// readBoardName reads a board's name or a stripe's key. The result aliases the input.
+func readBoardName(in *pack.Cursor) (string, error) {
+	name, err := boardName(in, 1, 1)
+	return pack.View(name), err
+}
+
 // checkName checks a board's name, or the key of a stripe.
 func checkName(name []byte) error {
 	if len(name) == 0 || len(name) > BoardNameBytesMax && bytes.IndexByte(name, 0) < 0 {
@@ -77,6 +83,11 @@ func ownerOrCaller(in *pack.Cursor) (id grid.ID, err error) {
 	if in.Nil() {
 		return id, nil
 	}
+	err = readOwner(in, &id)
+	return id, err
+}
+
+func readOwnerID(in *pack.Cursor) (id grid.ID, err error) {
 	err = readOwner(in, &id)
 	return id, err
 }

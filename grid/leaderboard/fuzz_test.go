@@ -177,7 +177,7 @@ func decodeReply(kind grid.Kind, in *pack.Cursor) (err error) {
 	case KindList:
 		_, err = DecodeListReply(in)
 	case kindListed:
-		_, err = decodeAllListed(in)
+		_, err = decodeSlotListing(in)
 	case kindStripe, kindUnstripe, kindUnstriped, kindTally:
 		in.Skip()
 		err = in.Err()

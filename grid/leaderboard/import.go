@@ -9,6 +9,7 @@ import (
 
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/core/bulk"
+	"github.com/thronggrid/throng/grid/core/call"
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/pack"
 )
@@ -56,8 +57,8 @@ func (r *ImportedBoard) check() error {
 
 func (r *ImportedBoard) settings() settings {
 	return settings{sort: r.Sort, operator: r.Operator, authoritative: r.Authoritative,
-		unranked: r.Unranked, schedule: r.Schedule, metadata: r.Metadata, created: r.Created,
-		rules: r.Rules}
+		schedule: r.Schedule, metadata: r.Metadata, created: r.Created,
+		options: options{r.Unranked, r.Rules}}
 }
 
 // checkPublicName validates a board's name, and rejects the internal keys of stripes.
@@ -126,7 +127,7 @@ func (r *ImportedRecord) check() error {
 // importBatch is the body of the commands and queries that access imported items, and of the
 // queries' replies.
 //
-//codec:generate append=.append read=.decode
+//codec:generate command append=.append
 type importBatch struct{ items []importItem }
 
 type importItem struct {
@@ -155,14 +156,11 @@ func slotSet(name string, command, query grid.Kind, describe func([]byte) string
 	set.Read = func(ctx context.Context, s *grid.Services, keys [][]byte) ([][]byte, error) {
 		values, key := make([][]byte, len(keys)), func(i int) []byte { return keys[i] }
 		return values, bulk.BySlot(len(keys), key, func(slot grid.Slot, from, to int) error {
-			var b, found importBatch
+			var b importBatch
 			for _, key := range keys[from:to] {
 				b.items = append(b.items, importItem{key: trim(key)})
 			}
-			reply, err := s.Calls.Query(ctx, slot, query, b.append(nil))
-			if in := pack.NewCursor(reply); err == nil {
-				err = found.decode(&in, in.Array())
-			}
+			found, err := call.Query[importBatch](ctx, s.Calls, slot, query, b)
 			for i, item := range found.items[:min(len(found.items), to-from)] {
 				if len(item.value) > 0 {
 					values[from+i] = item.value
@@ -172,30 +170,4 @@ func slotSet(name string, command, query grid.Kind, describe func([]byte) string
 		})
 	}
 	return set
-}
-
-// importItems applies kindImportBoards or kindImportRecords.
-func (b *Boards) importItems(t *grid.Turn, kind grid.Kind, in *pack.Cursor, n int) error {
-	var r importBatch
-	if err := r.decode(in, n); err != nil {
-		return err
-	}
-	if kind == kindImportBoards {
-		return b.importBoards(t, r.items)
-	}
-	return b.importRecords(r.items)
-}
-
-// exportItems answers kindExportBoards or kindExportRecords.
-func (b *Boards) exportItems(kind grid.Kind, in *pack.Cursor, n int, out []byte) ([]byte, error) {
-	var r importBatch
-	if err := r.decode(in, n); err != nil {
-		return out, err
-	}
-	if kind == kindExportBoards {
-		b.exportBoards(r.items)
-	} else if err := b.exportRecords(r.items); err != nil {
-		return out, err
-	}
-	return r.append(out), nil
 }

@@ -13,9 +13,9 @@ import (
 
 // importBoards creates, updates or deletes boards for an import. It emits no events and queues no
 // jobs.
-func (b *Boards) importBoards(t *grid.Turn, items []importItem) (err error) {
-	all, count := make([]ImportedBoard, len(items)), b.byName.Len()-b.stripes-b.shadows
-	for i, item := range items {
+func (b *Boards) importBoards(t *grid.Turn, c importBatch) (err error) {
+	all, count := make([]ImportedBoard, len(c.items)), b.byName.Len()-b.stripes-b.shadows
+	for i, item := range c.items {
 		r, put := &all[i], len(item.value) > 0
 		if put {
 			*r, err = decodeImportedBoard(new(pack.NewCursor(item.value)))
@@ -39,7 +39,7 @@ func (b *Boards) importBoards(t *grid.Turn, items []importItem) (err error) {
 			"the import needs more than %d boards in one slot", BoardsPerSlotMax)
 	}
 	for i := range all {
-		b.importBoard(t, &all[i], len(items[i].value) == 0)
+		b.importBoard(t, &all[i], len(c.items[i].value) == 0)
 	}
 	return nil
 }
@@ -99,15 +99,16 @@ func (x *board) adoptPeriods(old *board) {
 // exportBoards replaces each item with the ImportedBoard that its key names. An empty board that
 // was not imported counts as missing, because games create their boards at startup and these must
 // not block the import.
-func (b *Boards) exportBoards(items []importItem) {
-	for i := range items {
-		x, found := b.get(pack.View(items[i].key))
-		items[i] = importItem{}
+func (b *Boards) exportBoards(q importBatch) (importBatch, error) {
+	for i := range q.items {
+		x, found := b.get(pack.View(q.items[i].key))
+		q.items[i] = importItem{}
 		if found && (x.isImported() || x.isStriped() || x.records() > 0) {
 			r := ImportedBoard{Sort: x.sort, Operator: x.operator, Authoritative: x.authoritative,
 				Unranked: x.unranked, Schedule: x.schedule, Metadata: x.metadata,
 				Created: x.created, Rules: x.rules, Entrants: x.entrants}
-			items[i].value = r.append(nil)
+			q.items[i].value = r.append(nil)
 		}
 	}
+	return q, nil
 }

@@ -62,10 +62,10 @@ func decodeChanges(items []importItem) (boards [][]recordChange, err error) {
 }
 
 // importRecords writes or deletes records in any period. It emits no events and queues no jobs.
-func (b *Boards) importRecords(items []importItem) error {
-	boards, err := decodeChanges(items)
+func (b *Boards) importRecords(_ *grid.Turn, c importBatch) error {
+	boards, err := decodeChanges(c.items)
 	for _, changes := range boards {
-		err = cmp.Or(err, b.checkChanges(changes, len(items)))
+		err = cmp.Or(err, b.checkChanges(changes, len(c.items)))
 	}
 	if err != nil {
 		return err
@@ -178,15 +178,15 @@ func (x *board) findImported(r *ImportedRecord) (*period, ranking.Ordinal) {
 }
 
 // exportRecords replaces each item with the ImportedRecord that its key names.
-func (b *Boards) exportRecords(items []importItem) error {
+func (b *Boards) exportRecords(q importBatch) (importBatch, error) {
 	var name string
 	var boards [2]*board // the named board and its shadow board; each may be nil
-	for i := range items {
-		r, err := parseRecordKey(items[i].key)
+	for i := range q.items {
+		r, err := parseRecordKey(q.items[i].key)
 		if err != nil {
-			return err
+			return q, err
 		}
-		if items[i] = (importItem{}); r.Board != name {
+		if q.items[i] = (importItem{}); r.Board != name {
 			name, boards = r.Board, [2]*board{}
 			if x, found := b.get(name); found {
 				boards = [2]*board{x, b.shadow(x)}
@@ -198,9 +198,9 @@ func (b *Boards) exportRecords(items []importItem) error {
 			}
 			if p, o := x.findImported(&r); p != nil {
 				found := x.exportRecord(p, new(p.set.Line(o)))
-				items[i].value = found.append(make([]byte, 0, 64))
+				q.items[i].value = found.append(make([]byte, 0, 64))
 			}
 		}
 	}
-	return nil
+	return q, nil
 }

@@ -172,11 +172,11 @@ func TestImportedTournamentContinues(t *testing.T) {
 func TestImportKeepsShadowedRecordsHidden(t *testing.T) {
 	s := newImportTarget(t, ImportedBoard{Schedule: "@hourly"})
 	s.put(oldRecord(5000, 1, 1))
-	s.b.place(s.turn(), &grid.ID{15: 1}, true)
+	_ = s.b.place(s.turn(), placeCommand{grid.ID{15: 1}, true})
 	s.putBoard(ImportedBoard{Schedule: "@daily"})
 	s.put(oldRecord(5000, 1, 3))
 	s.want(5000, "")
-	s.b.place(s.turn(), &grid.ID{15: 1}, false)
+	_ = s.b.place(s.turn(), placeCommand{grid.ID{15: 1}, false})
 	s.want(5000, "1 3")
 }
 

@@ -11,7 +11,6 @@ import (
 	"github.com/thronggrid/throng/grid/core/call"
 	"github.com/thronggrid/throng/grid/core/swap/paged"
 	"github.com/thronggrid/throng/grid/fault"
-	"github.com/thronggrid/throng/grid/pack"
 )
 
 // BoardsListedMax is the maximum number of boards in a ListReply.
@@ -68,25 +67,17 @@ type Listed struct {
 	Records       int    `codec:"size"` // the number of records in the current period
 }
 
-func appendListed(b []byte, all []Listed) []byte {
-	b = pack.AppendArray(b, len(all))
-	for i := range all {
-		b = all[i].append(b)
-	}
-	return b
+//codec:generate command required=3
+type listQuery struct {
+	ListRequest `codec:"inline"`
+	last        string // the highest name to return, or "" for no bound
 }
 
-func decodeAllListed(in *pack.Cursor) (all []Listed, err error) {
-	n := in.Array()
-	all = make([]Listed, 0, min(n, BoardsListedMax))
-	for range n {
-		l, err := decodeListed(in)
-		if err != nil {
-			return nil, err
-		}
-		all = append(all, l)
-	}
-	return all, in.Err()
+// slotListing holds up to Limit+1 of a slot's boards.
+//
+//codec:generate reply bare
+type slotListing struct {
+	boards []Listed `codec:"cap=BoardsListedMax"`
 }
 
 // listing builds one page of the alphabetical list of boards, by merging the results from every
@@ -116,22 +107,17 @@ func serveList(calls grid.Calls) grid.Op {
 
 // ask queries a slot and merges its boards into the page.
 func (l *listing) ask(ctx context.Context, slot grid.Slot) error {
-	b := l.Append(pack.AppendArray(nil, l.Fields()+1))
-	reply, err := l.calls.Query(ctx, slot, kindListed, pack.AppendString(b, l.last()))
-	if err != nil {
-		return err
-	}
-	in := pack.NewCursor(reply)
-	some, err := decodeAllListed(&in)
+	q := listQuery{l.ListRequest, l.last()}
+	reply, err := call.Query[slotListing](ctx, l.calls, slot, kindListed, q)
 	if err != nil {
 		return err
 	}
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	for i := range some {
-		had, _ := l.boards.Get(some[i].Board)
-		some[i].join(&had)
-		l.boards.Set(some[i].Board, some[i])
+	for _, b := range reply.boards {
+		had, _ := l.boards.Get(b.Board)
+		b.join(&had)
+		l.boards.Set(b.Board, b)
 		if l.boards.Len() > l.Limit+1 {
 			l.boards.PopMax()
 		}
@@ -177,19 +163,9 @@ func (l *Listed) join(other *Listed) {
 	l.Records = records
 }
 
-// list returns this slot's boards and stripes in name order. The query holds the fields of a
-// ListRequest, followed by the highest name to return ("" for no bound). The reply is an array of
-// up to Limit+1 Listed values. Merging a board's stripes relies on their keys sorting directly
-// after the board's name.
-func (b *Boards) list(in *pack.Cursor, n int, out []byte) ([]byte, error) {
-	r, err := readList(in, n)
-	if err != nil {
-		return out, err
-	}
-	last := ""
-	if n > r.Fields() {
-		last = string(in.String())
-	}
+// list returns this slot's boards and stripes in name order. Merging a board's stripes relies on
+// their keys sorting directly after the board's name.
+func (b *Boards) list(r listQuery) (slotListing, error) {
 	from := r.Prefix
 	if r.After != "" {
 		// Start after the board r.After and its stripes, whose keys are its name followed by a zero
@@ -199,7 +175,7 @@ func (b *Boards) list(in *pack.Cursor, n int, out []byte) ([]byte, error) {
 	var all []Listed
 	b.byName.Ascend(from, paged.Any, func(item boardItem) bool {
 		name := displayName(item.Key)
-		if !strings.HasPrefix(name, r.Prefix) || last != "" && name > last {
+		if !strings.HasPrefix(name, r.Prefix) || r.last != "" && name > r.last {
 			return false
 		}
 		x := item.Value()
@@ -214,7 +190,7 @@ func (b *Boards) list(in *pack.Cursor, n int, out []byte) ([]byte, error) {
 		all = append(all, l)
 		return len(all) <= r.Limit
 	})
-	return appendListed(out, all), in.Err()
+	return slotListing{all}, nil
 }
 
 // listed returns the summary of x for a board listing. For a striped board, only the first stripe's

@@ -14,25 +14,19 @@ var Owned = grid.Operation[*walk.Request, OwnedReply]{
 	Op: grid.Op{Kind: KindOwned, Name: "board.owned", ServerOnly: true}, Decode: decodeOwnedReply}
 
 // OwnedReply is a page of one owner's records.
+//
+//codec:generate decode=decodeOwnedReply
 type OwnedReply struct {
 	Records []OwnedRecord
-	Next    []byte // the cursor for the next page, or nil on the last page
+	Next    []byte `codec:"cursor"` // the cursor for the next page, or nil on the last page
 }
 
 // OwnedRecord is a record together with its board and period. Encoding: [board, end, record].
 type OwnedRecord struct {
-	Board  string
-	End    int64  // the period's end in Unix seconds, or 0 if it never ends
-	Record Record // its rank is 0 if the board is striped or the owner is shadow-banned
-}
-
-func decodeOwnedReply(in *pack.Cursor) (r OwnedReply, err error) {
-	r.Records, r.Next, err = walk.Decode(in, 3, func(in *pack.Cursor) (o OwnedRecord, err error) {
-		o.Board, o.End = string(in.String()), in.Int()
-		o.Record, err = decodeRecord(in)
-		return o, err
-	})
-	return r, err
+	Board string
+	End   int64 // the period's end in Unix seconds, or 0 if it never ends
+	// Record's rank is 0 if the board is striped or the owner is shadow-banned.
+	Record Record `codec:"record"`
 }
 
 func serveOwned(calls grid.Calls) grid.Op {
@@ -48,12 +42,7 @@ const ownedBoards = 100
 
 // owned lists an owner's records in this slot. The pagination cursor is the key of the last board
 // on the previous page.
-func (b *Boards) owned(in *pack.Cursor, n int, out []byte) ([]byte, error) {
-	r, err := walk.ReadRequest(in, n)
-	if err != nil {
-		return out, err
-	}
-	var page walk.Page
+func (b *Boards) owned(r walk.Request) (page walk.Page, _ error) {
 	boards := b.boardsOf(&r.User, string(r.Cursor), ownedBoards)
 	for _, x := range boards {
 		for i := range x.past {
@@ -64,7 +53,7 @@ func (b *Boards) owned(in *pack.Cursor, n int, out []byte) ([]byte, error) {
 	if len(boards) == ownedBoards {
 		page.Next = []byte(boards[ownedBoards-1].name)
 	}
-	return walk.AppendPage(out, page), nil
+	return page, nil
 }
 
 // appendOwned appends the record that an owner has in a period, if there is one.

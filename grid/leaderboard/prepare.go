@@ -13,7 +13,7 @@ func Ops() []grid.Op {
 	stripes := func(k grid.Kind) grid.Scatter { return &scatter{r, k} }
 	return []grid.Op{
 		Create.PreparedBy(prepareCreate),
-		Delete.PreparedBy(prepareDelete),
+		grid.Prepared(Delete, prepareDelete),
 		Submit.PreparedBy(r.prepareSubmit).ScatteredOver(stripes(KindSubmit)),
 		Write.PreparedBy(r.prepareWrite).ScatteredOver(stripes(KindWrite)),
 		Remove.PreparedBy(r.prepareRemove).ScatteredOver(stripes(KindRemove)),
@@ -53,14 +53,8 @@ func prepareCreate(
 	return key, pack.AppendUint(body, uint64(boardLimit)), nil
 }
 
-func prepareDelete(
-	_ *grid.Caller, in *pack.Cursor, n int, out []byte,
-) (key, body []byte, err error) {
-	var r DeleteRequest
-	if key, err = refuseStripeKey(r.decode(in, n)); err != nil {
-		return nil, out, err
-	}
-	return key, r.Append(pack.AppendArray(out, r.Fields())), nil
+func prepareDelete(_ *grid.Caller, r DeleteRequest) (DeleteRequest, error) {
+	return r, checkPublicName(r.Board)
 }
 
 func (e *routes) prepareSubmit(

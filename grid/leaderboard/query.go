@@ -16,25 +16,34 @@ const replyBytes = 16<<20 - 4<<10
 var errReplySize = fault.New(fault.ResourceExhausted,
 	"the records have too much metadata for one reply: request fewer records")
 
+// queries lists the queries about a whole slot. Reads of one board are not in a table, because they
+// are hot and their replies may be partial.
+var queries = grid.Handlers[*Boards]{
+	kindListed:        grid.Query((*Boards).list),
+	kindOwned:         grid.Query((*Boards).owned),
+	kindMisplaced:     grid.Query((*Boards).hasMisplaced),
+	kindExportBoards:  grid.Query((*Boards).exportBoards),
+	kindExportRecords: grid.Query((*Boards).exportRecords),
+}
+
+const unknownQuery = "boards have no query"
+
 // Query executes one leaderboard query and appends the reply to the out buffer. For a striped board
 // it appends the stripe layout instead, and returns grid.ErrPartial. Any other error is a
 // *fault.Error, and leaves the buffer unmodified. Queries may run concurrently with each other, but
 // not with Apply.
 func (b *Boards) Query(kind grid.Kind, body, out []byte) ([]byte, error) {
+	if kind > kindTally {
+		return queries.Run(b, unknownQuery, nil, kind, body, out)
+	}
 	in := pack.NewCursor(body)
-	n := in.Array()
-	reply, err := out, in.Err()
+	reader, n, err := readReader(&in, in.Array())
+	if in.Err() != nil {
+		err = in.Err()
+	}
+	reply := out
 	if err == nil {
-		var reader grid.ID
-		// A shadow-banned player's query is prefixed with that player's user id. Skip this check
-		// for kindOwned and later query kinds: their first field is an ordinary user id argument,
-		// which would be mistaken for the prefix.
-		if kind < kindOwned {
-			reader, n, err = readReader(&in, n)
-		}
-		if err == nil {
-			reply, err = b.query(kind, &in, n, &reader, out)
-		}
+		reply, err = b.query(kind, &in, n, &reader, out)
 	}
 	if len(reply)-len(out) > replyBytes && kind < kindTally {
 		err = errReplySize
@@ -77,20 +86,8 @@ func (b *Boards) query(
 		return b.info(&r, reader, out)
 	case kindTally:
 		return b.tally(in, n, reader, out)
-	case kindListed:
-		return b.list(in, n, out)
-	case kindOwned:
-		return b.owned(in, n, out)
-	case kindExportBoards, kindExportRecords:
-		return b.exportItems(kind, in, n, out)
-	case kindMisplaced:
-		user, shadowed, err := readPlaced(in, n)
-		if err != nil {
-			return out, err
-		}
-		return pack.AppendBool(pack.AppendArray(out, 1), len(b.misplaced(&user, shadowed)) > 0), nil
 	}
-	return out, fault.New(fault.Unimplemented, "boards have no query %#04x", uint16(kind))
+	return out, grid.NoCommand(unknownQuery, kind)
 }
 
 func (b *Boards) info(r *InfoRequest, reader *grid.ID, out []byte) ([]byte, error) {

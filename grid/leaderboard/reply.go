@@ -12,14 +12,14 @@ import (
 
 // CreateReply is the reply to a CreateRequest. Encoding: [created].
 //
-//codec:generate decode=DecodeCreateReply
+//codec:generate reply decode=DecodeCreateReply
 type CreateReply struct {
 	Created bool // false if the board already existed with the same settings
 }
 
 // DeleteReply is the reply to a DeleteRequest. Encoding: [deleted, records].
 //
-//codec:generate decode=DecodeDeleteReply
+//codec:generate reply decode=DecodeDeleteReply
 type DeleteReply struct {
 	Deleted bool // false if the board did not exist
 	Records int  `codec:"size"` // records deleted; only the first stripe is counted
@@ -35,7 +35,7 @@ type SubmitReply struct {
 
 // RemoveReply is the reply to a RemoveRequest. Encoding: [removed].
 //
-//codec:generate decode=DecodeRemoveReply
+//codec:generate reply decode=DecodeRemoveReply
 type RemoveReply struct {
 	Removed bool // false if the owner had no record
 }

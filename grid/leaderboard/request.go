@@ -124,17 +124,16 @@ func (r *CreateRequest) append(b []byte, n int) []byte {
 		b = pack.AppendInt(b, int64(r.Stripes))
 	}
 	if n > createFields {
-		set := r.settings()
-		b = set.appendOptions(b)
+		b = appendOptions(b, options{r.Unranked, r.Tournament})
 	}
 	return b
 }
 
 // DeleteRequest deletes a board with its records. Encoding: [board]. It requires the server key.
 //
-//codec:generate request
+//codec:generate request command read=.read
 type DeleteRequest struct {
-	Board string
+	Board string `codec:"boardName"`
 }
 
 // SubmitRequest submits a score. Encoding: [board, owner or nil, score, subscore,

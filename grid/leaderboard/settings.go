@@ -31,20 +31,27 @@ const (
 	ImportedPeriodsMax       = 100_000   // imported periods of one board
 )
 
-// settings is a board's configuration, which is fixed at creation.
+// settings is a board's configuration, which is fixed at creation. The tags select the fields that
+// a stripeCommand holds.
 type settings struct {
 	sort          Sort
 	operator      Operator
 	authoritative bool
 	schedule      string
-	keep          int64 // how long past periods are retained, in seconds
-	metadata      string
-	stripes       int // 0 if the board is not striped
-	// These options require feature level 2.
-	unranked bool
-	rules    *Rules // nil unless the board is a tournament
+	keep          int64  // how long past periods are retained, in seconds
+	metadata      string `codec:"-"`
+	stripes       int    `codec:"-"` // 0 if the board is not striped
+	options       `codec:"omitempty"`
 	// created is when Nakama created the board, in Unix seconds, or 0 unless it was imported.
-	created int64
+	created int64 `codec:"-"`
+}
+
+// options holds the settings that require feature level 2.
+//
+//codec:generate append=appendOptions
+type options struct {
+	unranked bool
+	rules    *Rules `codec:"omitempty"` // nil unless the board is a tournament
 }
 
 func (s *settings) isImported() bool { return s.created != 0 }
@@ -70,15 +77,8 @@ func DefaultKeep(schedule string, now int64) time.Duration {
 }
 
 // hasOptions reports whether the board is unranked or a tournament. Only then does its encoding
-// include the options array, [unranked, rules].
+// include the options.
 func (s *settings) hasOptions() bool { return s.unranked || s.rules != nil }
-
-func (s *settings) appendOptions(b []byte) []byte {
-	if s.rules != nil {
-		return s.rules.append(pack.AppendBool(pack.AppendArray(b, 2), s.unranked))
-	}
-	return pack.AppendBool(pack.AppendArray(b, 1), s.unranked)
-}
 
 // readOptions reads a board's optional unranked flag and tournament rules, and reports whether they
 // were present.

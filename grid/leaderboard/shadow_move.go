@@ -1,7 +1,6 @@
 package leaderboard
 
 import (
-	"cmp"
 	"context"
 	"slices"
 	"strings"
@@ -9,7 +8,6 @@ import (
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/core/call"
 	"github.com/thronggrid/throng/grid/leaderboard/ranking"
-	"github.com/thronggrid/throng/grid/pack"
 )
 
 // Existing records move as soon as a shadow ban is set or lifted. Waiting for the owner's next
@@ -17,30 +15,26 @@ import (
 
 // ShadowUser hides all of a user's records from other players, or shows them again.
 func ShadowUser(ctx context.Context, calls grid.Calls, user grid.ID, shadowed bool) error {
-	body := pack.AppendBytes(pack.AppendArray(nil, 2), user[:])
-	body = pack.AppendBool(body, shadowed)
+	body := appendPlaceCommand(nil, placeCommand{user, shadowed})
 	return call.EachSlot(func(slot grid.Slot) error {
-		reply, err := calls.Query(ctx, slot, kindMisplaced, body)
-		if err != nil {
-			return err
+		reply, err := call.Reply[call.BoolReply](calls.Query(ctx, slot, kindMisplaced, body))
+		if err == nil && reply.Yes {
+			_, err = calls.Repeat(ctx, slot, kindPlace, body)
 		}
-		in := pack.NewCursor(reply)
-		more := in.Fields(1)
-		some := in.Bool()
-		if err := in.End(more); err != nil || !some {
-			return err
-		}
-		_, err = calls.Repeat(ctx, slot, kindPlace, body)
 		return err
 	})
 }
 
-// readPlaced decodes a request to hide or show a user's records. Encoding: [user, shadowed].
-func readPlaced(in *pack.Cursor, n int) (user grid.ID, shadowed bool, err error) {
-	if err = grid.CheckFields(n, 2); err == nil {
-		err = readOwner(in, &user)
-	}
-	return user, in.Bool(), cmp.Or(err, in.Err())
+// placeCommand is the body of kindPlace and kindMisplaced.
+//
+//codec:generate command
+type placeCommand struct {
+	user     grid.ID `codec:"ownerID"`
+	shadowed bool
+}
+
+func (b *Boards) hasMisplaced(c placeCommand) (call.BoolReply, error) {
+	return call.BoolReply{Yes: len(b.misplaced(&c.user, c.shadowed)) > 0}, nil
 }
 
 // misplaced returns the boards on which a user's records have the wrong visibility. If the user is
@@ -52,8 +46,8 @@ func (b *Boards) misplaced(user *grid.ID, shadowed bool) []*board {
 
 // place moves a user's records to the hidden shadow boards if the user is shadow-banned, and back
 // to the public boards otherwise.
-func (b *Boards) place(t *grid.Turn, user *grid.ID, shadowed bool) {
-	for _, from := range b.misplaced(user, shadowed) {
+func (b *Boards) place(t *grid.Turn, c placeCommand) error {
+	for _, from := range b.misplaced(&c.user, c.shadowed) {
 		x, _ := b.byName.Get(strings.TrimSuffix(from.name, shadowSuffix))
 		if x.ended(t.Stamp) {
 			x = b.reset(t, x)
@@ -61,13 +55,14 @@ func (b *Boards) place(t *grid.Turn, user *grid.ID, shadowed bool) {
 		// openShadow also resets the hidden board if needed, so both boards are in the same period.
 		shadow := b.writable(b.openShadow(x, t.Stamp))
 		x = b.writable(x)
-		if shadowed {
-			b.moveAll(t, x, shadow, user)
+		if c.shadowed {
+			b.moveAll(t, x, shadow, &c.user)
 		} else {
-			b.moveAll(t, shadow, x, user)
+			b.moveAll(t, shadow, x, &c.user)
 		}
 		b.dropEmptyShadow(shadow)
 	}
+	return nil
 }
 
 // moveAll moves an owner's records in all periods from one board to another. Neither board may be

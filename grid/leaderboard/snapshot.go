@@ -65,7 +65,7 @@ func (x *board) encode(e *pack.Encoder) {
 	b = pack.AppendInt(b, x.now.end)
 	b = pack.AppendUint(b, uint64(len(x.past)))
 	if options {
-		b = x.appendOptions(b)
+		b = appendOptions(b, x.options)
 	}
 	if x.rules != nil {
 		b = x.window.append(b)

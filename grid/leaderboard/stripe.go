@@ -95,29 +95,28 @@ func (x *board) stripe(number int) stripe {
 	return stripe{name: x.name, born: x.born, of: x.stripes, number: number}
 }
 
-// stripeFields is the number of required fields in the message that creates a stripe.
-const stripeFields = 7
+// stripeCommand creates a stripe.
+//
+//codec:generate command
+type stripeCommand struct {
+	key      string `codec:"stripeKey"`
+	end      int64  // the end of the board's current period
+	settings `codec:"inline"`
+}
+
+// unstripeCommand drops a stripe, or confirms that it was dropped.
+//
+//codec:generate command
+type unstripeCommand struct {
+	key string `codec:"stripeKey"`
+}
 
 // createStripes asks other slots to create a new board's stripes, starting from stripe 1.
 func (x *board) createStripes(o grid.Outbox) {
 	for number := 1; number < x.stripes; number++ {
 		s := x.stripe(number)
-		key := s.append(nil)
-		fields := stripeFields
-		if x.hasOptions() {
-			fields++
-		}
-		b := pack.AppendString(pack.AppendArray(nil, fields), key)
-		b = pack.AppendInt(b, x.now.end)
-		b = pack.AppendUint(b, uint64(x.sort))
-		b = pack.AppendUint(b, uint64(x.operator))
-		b = pack.AppendBool(b, x.authoritative)
-		b = pack.AppendString(b, x.schedule)
-		b = pack.AppendInt(b, x.keep)
-		if x.hasOptions() {
-			b = x.appendOptions(b)
-		}
-		o.Send(grid.SlotOf(key), kindStripe, b)
+		c := stripeCommand{s.key(), x.now.end, x.settings}
+		o.Send(grid.SlotOf(c.key), kindStripe, appendStripeCommand(nil, c))
 	}
 }
 
@@ -129,72 +128,50 @@ func (x *board) dropStripes(gen uint64, o grid.Outbox) *board {
 	left.stripes = x.stripes
 	for number := 1; number < x.stripes; number++ {
 		s := x.stripe(number)
-		key := s.append(nil)
-		o.Send(grid.SlotOf(key), kindUnstripe, pack.AppendString(pack.AppendArray(nil, 1), key))
+		key := s.key()
+		o.Send(grid.SlotOf(key), kindUnstripe, appendUnstripeCommand(nil, unstripeCommand{key}))
 		left.leaving |= 1 << number
 	}
 	return left
 }
 
 // addStripe creates a stripe in this slot at the request of the board's own slot. It is idempotent.
-func (b *Boards) addStripe(in *pack.Cursor, n int) error {
-	key, err := stripeKey(in, n, stripeFields)
-	if err != nil {
-		return err
-	}
-	end := in.Int()
-	set, err := decodeSettings(in, stripeFields-2)
-	if n > stripeFields {
-		set.readOptions(in)
-	}
-	if err == nil && set.rules != nil {
-		err = cmp.Or(in.Err(), set.check())
-	}
-	switch {
+func (b *Boards) addStripe(_ *grid.Turn, c stripeCommand) error {
+	switch err := c.check(); {
 	case err != nil:
 		return err
-	case end < 0 || end > endMax || set.stripes != 0 || !set.hasPeriods() && end != 0:
-		return fault.New(fault.InvalidArgument, "a stripe whose first period ends at %d", end)
+	case c.end < 0 || c.end > endMax || !c.hasPeriods() && c.end != 0:
+		return fault.New(fault.InvalidArgument, "a stripe whose first period ends at %d", c.end)
 	case b.stripes >= StripesPerSlotMax:
 		return fault.New(fault.ResourceExhausted,
 			"the slot has %d stripes, the most it may", b.stripes)
 	}
-	if _, there := b.byName.Get(key); there {
+	if _, there := b.byName.Get(c.key); there {
 		return nil
 	}
-	set.schedule, set.metadata = strings.Clone(set.schedule), ""
-	x := &board{gen: b.gen, name: strings.Clone(key), settings: set}
+	x := &board{gen: b.gen, name: strings.Clone(c.key), settings: c.settings}
 	x.part, _ = parseStripe(x.name)
-	x.now = period{end: end, set: ranking.New(b.gen)}
+	x.now = period{end: c.end, set: ranking.New(b.gen)}
 	// Derive the tournament round from the period end in the message, not from the current time.
 	// The stripe then starts in the same round as its board, even if the message arrives late.
-	x.window = x.windowAt(cmp.Or(end, endMax)*second - 1)
+	x.window = x.windowAt(cmp.Or(c.end, endMax)*second - 1)
 	b.add(x)
 	return nil
 }
 
 // dropStripe deletes a stripe of a deleted board, and sends a confirmation to the board's own slot.
-func (b *Boards) dropStripe(t *grid.Turn, in *pack.Cursor, n int) error {
-	key, err := stripeKey(in, n, 1)
-	if err != nil {
-		return err
-	}
-	if x, there := b.byName.Get(key); there {
+func (b *Boards) dropStripe(t *grid.Turn, c unstripeCommand) error {
+	if x, there := b.byName.Get(c.key); there {
 		b.drop(x)
 	}
-	t.Outbox.Send(grid.SlotOf(displayName(key)), kindUnstriped,
-		pack.AppendString(pack.AppendArray(nil, 1), key))
+	t.Outbox.Send(grid.SlotOf(displayName(c.key)), kindUnstriped, appendUnstripeCommand(nil, c))
 	return nil
 }
 
 // dropRoot records that one stripe of a deleted board is gone. Once all stripes are gone, it makes
 // the board's name available again.
-func (b *Boards) dropRoot(in *pack.Cursor, n int) error {
-	key, err := stripeKey(in, n, 1)
-	if err != nil {
-		return err
-	}
-	s, _ := parseStripe(key)
+func (b *Boards) dropRoot(_ *grid.Turn, m unstripeCommand) error {
+	s, _ := parseStripe(m.key)
 	x, there := b.byName.Get(s.name)
 	if !there || x.born != s.born || x.leaving == 0 {
 		return nil
@@ -208,16 +185,13 @@ func (b *Boards) dropRoot(in *pack.Cursor, n int) error {
 	return nil
 }
 
-// stripeKey reads a message's first field, which must be the key of a stripe other than stripe 0.
-func stripeKey(in *pack.Cursor, n, want int) (string, error) {
-	key, err := boardName(in, n, want)
-	if err != nil {
-		return "", err
+// readStripeKey reads the key of a stripe other than stripe 0. The result aliases the input.
+func readStripeKey(in *pack.Cursor) (string, error) {
+	key, err := readBoardName(in)
+	if s, ok := parseStripe(key); err == nil && (!ok || s.number == 0) {
+		err = fault.New(fault.InvalidArgument, "%q is not the key of a stripe", key)
 	}
-	if s, ok := parseStripe(pack.View(key)); !ok || s.number == 0 {
-		return "", fault.New(fault.InvalidArgument, "%q is not the key of a stripe", key)
-	}
-	return pack.View(key), nil
+	return key, err
 }
 
 // write is implemented by the requests that change a record. Such a request can be redirected to a

@@ -87,7 +87,7 @@ func TestBackgroundWorkLeavesIdleBoardsOnDisk(t *testing.T) {
 		}
 		disk.Reads.Store(0)
 		x.DeleteUser(turn, person(777))
-		x.place(turn, new(person(4242)), true)
+		_ = x.place(turn, placeCommand{person(4242), true})
 	}
 	if reads, idle := disk.Reads.Load(), b.byName.Swapped().Count; reads > 8 || idle != 198 {
 		t.Errorf("a deletion and a shadow ban read %d pages, and %d boards are on disk", reads, idle)

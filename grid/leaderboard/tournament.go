@@ -4,11 +4,9 @@ import (
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/leaderboard/ranking"
-	"github.com/thronggrid/throng/grid/pack"
 )
 
-// Errors from tournament operations. Callers compare them by message text, because an error may
-// have been received from another node.
+// Errors from tournament operations.
 var (
 	ErrEnded = fault.Define(fault.FailedPrecondition, "tournament.ended",
 		"the tournament has ended: it takes nothing any more")
@@ -134,7 +132,7 @@ func (b *Boards) join(t *grid.Turn, at *location, r *WriteRequest, out []byte) (
 			b.extraBytes += x.now.setNames(place, r.Names)
 		}
 	}
-	return pack.AppendBool(pack.AppendArray(out, 1), joins), nil
+	return appendJoinReply(out, JoinReply{joins}), nil
 }
 
 // addAttempts grants a player extra tournament attempts. The gateway has converted the
@@ -153,7 +151,7 @@ func (b *Boards) addAttempts(
 		d.Extra = int32(max(0, min(most+int64(d.Extra)+count, AttemptsMax)) - most)
 		b.extraBytes += x.now.replaceDetail(at.place, d)
 	}
-	return pack.AppendBool(pack.AppendArray(out, 1), adds), nil
+	return appendAttemptsReply(out, AttemptsReply{adds}), nil
 }
 
 // countsAttempts reports whether the owner of record o has fewer tournament attempts left than a

@@ -44,7 +44,7 @@ type JoinRequest struct {
 
 // JoinReply is the reply to a JoinRequest. Encoding: [joined].
 //
-//codec:generate decode=decodeJoinReply
+//codec:generate reply
 type JoinReply struct {
 	Joined bool // false if the owner already had a record, or joining is not required
 }
@@ -61,7 +61,7 @@ type AttemptsRequest struct {
 
 // AttemptsReply is the reply to an AttemptsRequest. Encoding: [added].
 //
-//codec:generate decode=decodeAttemptsReply
+//codec:generate reply
 type AttemptsReply struct {
 	Added bool // false if the owner has no record, or attempts are unlimited
 }

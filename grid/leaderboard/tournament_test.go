@@ -166,7 +166,7 @@ func (c *contest) step(dice *rand.Rand) {
 		}
 		c.send(by, KindWithdraw, &RemoveRequest{"cup", owner}, want)
 	case 4:
-		want = (&board{name: "cup", settings: settings{rules: &c.rules}}).errWrongBoardType()
+		want = (&board{name: "cup", settings: settings{options: options{rules: &c.rules}}}).errWrongBoardType()
 		c.send(by, KindSubmit, &SubmitRequest{Board: "cup"}, want)
 		c.send(server, KindWrite, &WriteRequest{Board: "cup", Owner: owner}, want)
 		c.send(by, KindRemove, &RemoveRequest{Board: "cup"}, want)

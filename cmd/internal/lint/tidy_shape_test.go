@@ -23,6 +23,8 @@ const (
 // long lists the files ("dir/file.go") and functions ("dir/file.go Func") that may exceed the size limits, each with
 // the reason.
 var long = map[string]string{
+	"grid/leaderboard/codec_gen.go":          "generated: the codecs of all messages in the package",
+	"grid/matchmaker/codec_gen.go":           "generated: the codecs of all messages in the package",
 	"netio/client/released_7af55fc2_test.go": "generated: one line for each name in the released SDK",
 	"netio/client/released_d3e51e44_test.go": "generated: one line for each name in the released SDK",
 }
