@@ -14,17 +14,17 @@ import (
 // option is in neither list, because its value is optional.
 var (
 	flagOptions  = strings.Fields("omitempty grouped inline nil view bytes size stream -")
-	valueOptions = strings.Fields("default cap with")
+	valueOptions = strings.Fields("default cap with max of")
 )
 
 // conflicts lists pairs of options in which one would override the other.
 var conflicts = [][2]string{{"omitempty", "grouped"}, {"omitempty", "default"}, {"nil", "default"},
-	{"size", "uint"}, {"page", "with"}, {"stream", "view"}, {"stream", "bytes"}}
+	{"size", "uint"}, {"page", "with"}, {"stream", "view"}, {"stream", "bytes"}, {"cap", "max"}}
 
 func (w *writer) checkDirective(d *decl) {
 	for key, value := range d.directive {
 		switch key {
-		case "request", "command", "reply", "bare":
+		case "request", "command", "reply", "bare", "row":
 			if value != "" {
 				w.failAt(d.directivePos, "%s takes no value", key)
 			}
@@ -110,6 +110,8 @@ func (w *writer) checkApplies(f field) {
 	applies := map[string]bool{
 		"inline": outer == "struct",
 		"cap":    list,
+		"max":    list,
+		"of":     f.tag.has("max"),
 		"with":   f.format != "",
 		"view":   decoder == nil && (text || w.typeName(leaf) == "grid.Names"),
 		"bytes":  kind == "string" && !w.handWritten(f),

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"fmt"
 	"go/types"
 	"strings"
@@ -159,7 +160,12 @@ func (w *writer) readValue(f field) {
 func (w *writer) readSlice(f field, elem typ) {
 	count, list, e := w.local("count"), w.local("list"), w.local("e")
 	w.line("%s := in.Array()", count)
-	if f.tag.has("cap") {
+	if limit := f.tag["max"]; limit != "" {
+		noun := cmp.Or(f.tag["of"], strings.ToLower(lastName(f.value)))
+		w.line("if %s > %s {\nreturn %sfault.New(fault.InvalidArgument,\n%q, %[1]s, %[2]s)\n}",
+			count, limit, w.result, "%d "+noun+" in one request: use up to %d")
+		w.line("%s := make([]%s, 0, %s)", list, w.typeName(elem), count)
+	} else if f.tag.has("cap") {
 		w.line("%s := make([]%s, 0, min(%s, %s))", list, w.typeName(elem), count, f.tag["cap"])
 	} else {
 		w.line("var %s []%s", list, w.typeName(elem))

@@ -1,5 +1,5 @@
-// Command codec generates the msgpack encoders and decoders of the messages in grid and shard from
-// their struct declarations.
+// Command codec generates the encoders and decoders of the messages and table rows in grid and
+// shard from their struct declarations.
 //
 //	go generate ./cmd/internal/gen/codec       # writes codec_gen.go in each of their packages
 //	go run ./cmd/internal/gen/codec FILE...    # prints codec_gen.go for the files of one package
@@ -18,6 +18,7 @@
 //	request      the methods Fields and Append, which implement grid.Request
 //	command      append=appendT and decode=decodeT for a type T, unless they are given
 //	reply        the same, for a reply
+//	row          the functions that store T in a record table; see Rows
 //	read=F       func F(in *pack.Cursor, n int) (*T, error), which decodes a request of n fields
 //	append=F     func F(b []byte, r T) []byte, which encodes the array including its header
 //	decode=F     func F(in *pack.Cursor) (T, error), which decodes it and skips unknown fields
@@ -53,6 +54,7 @@
 //	uint        encode an integer as unsigned; uint=MAX also clamps the decoded value
 //	size        short for uint=math.MaxInt32
 //	cap=N       preallocate a decoded slice for up to N elements; this does not limit its length
+//	max=N       reject a slice of more than N elements; of=NOUN names them in the error
 //	stream      the field is a stream key; the tag is:"stream" implies this option
 //	page=MAX    the field is a page limit, followed by the field Cursor (see grid.ReadPage)
 //	with=F      the format's functions also take and return field F, in the same element
@@ -81,5 +83,41 @@
 // elements than there are bytes left. A slice can therefore grow to one element per input byte,
 // even if decoding then fails. For a []string in a 64 KiB frame (the default frame_bytes_max) that
 // is 1 MiB, and about five times as much is allocated while it grows. Give a slice in a client's
-// request a format that checks the length first, such as users=MAX.
+// request the option max=N, or a format that checks the length first, such as users=MAX.
+//
+// # Rows
+//
+// The tags key, column and doc place the fields of a struct, and of the structs that it embeds, in
+// a record.Row. Other fields are not stored. A field can have both a column and a doc tag.
+//
+//	//codec:generate row
+//	type item struct {
+//		user  grid.ID `key:"user_id"`
+//		count int64   `column:"count"`
+//		note  string  `doc:"note,omitempty"`
+//	}
+//
+//	var Items = item{}.table(record.Table{Name: "items"})
+//
+// This generates the following. A struct with only doc tags gets only the last two, and one without
+// doc tags only the others. Both decoders return the zero value for a nil row.
+//
+//	r.table(t)           returns t with its Key and Columns set
+//	r.key(), r.row()     return the key and the whole row
+//	itemOf(row)          decodes only the key and the columns, which cannot fail
+//	parseItem(row)       decodes the document too, and fails with INTERNAL if it is damaged
+//	r.appendDocument(b)  appends Row.Doc
+//
+// Fields are stored in declaration order, except for those that order=A,B lists. Never rename a
+// released key, column or entry. Add a column only at the end, and list it in Table.Versions.
+//
+// A key or column holds a grid.ID, a string, bytes, a bool or an integer. The option uint stores an
+// int as unsigned, and an array takes one name per element, separated by spaces. The format x
+// converts with xValue(field) record.Value and parseX(record.Value). Without parseX, the column is
+// only written.
+//
+// The document is a msgpack map. Its values are encoded as in messages, with the options uint,
+// bytes, view, nil and grouped, and with formats. The option omitempty omits an empty value, and a
+// document without entries is omitted too. A single doc tag without a name holds the whole map.
+// Decoders skip unknown entries, so an older release drops them when it rewrites the row.
 package main

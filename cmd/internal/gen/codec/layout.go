@@ -19,6 +19,8 @@ type field struct {
 	tag      options
 	format   string   // selects hand-written functions, such as appendX and decodeX for "x"
 	validate []string // validate methods to call after this field, if it ends an inlined struct
+
+	place, name string // in a row: the tag that stores the field, and its stored name
 }
 
 // element returns the field for an element of the slice or pointer f.
@@ -101,18 +103,22 @@ func (w *writer) fields(d *decl, value string) (all []field) {
 			}
 		}
 	}
-	return w.reorder(d, all)
+	return w.reorder(d, value, all)
 }
 
-// reorder moves the fields that the order directive lists to the front.
-func (w *writer) reorder(d *decl, rest []field) (first []field) {
+// reorder moves the fields that the order directive lists to the front. The name of an embedded
+// struct stands for all its fields.
+func (w *writer) reorder(d *decl, value string, rest []field) (first []field) {
 	for name := range strings.SplitSeq(d.directive["order"], ",") {
-		i := slices.IndexFunc(rest, func(f field) bool { return lastName(f.value) == name })
-		if i >= 0 {
+		named := func(f field) bool {
+			return slices.Contains(strings.Split(f.value[len(value)+1:], "."), name)
+		}
+		if name != "" && !slices.ContainsFunc(rest, named) {
+			w.failf(d.typ, "order lists unknown field %s", name)
+		}
+		for i := slices.IndexFunc(rest, named); i >= 0; i = slices.IndexFunc(rest, named) {
 			first = append(first, rest[i])
 			rest = slices.Delete(rest, i, i+1)
-		} else if name != "" {
-			w.failf(d.typ, "order lists unknown field %s", name)
 		}
 	}
 	return append(first, rest...)

@@ -62,6 +62,8 @@ func TestInvalidTags(t *testing.T) {
 		{"int", "view", "view does not apply"},
 		{"int", "bytes", "bytes does not apply"},
 		{"int", "stream", "stream does not apply"},
+		{"int", "max=9", "max does not apply"},
+		{"[]int", "of=items", "of does not apply"},
 		{"int", "with=B", "with does not apply"},
 		{"string", "cap=9", "cap does not apply"},
 		{"[]grid.ID", "users=9,cap=9", "cap does not apply"},

@@ -5,9 +5,12 @@ package main
 import (
 	"bytes"
 	"cmp"
+	"slices"
 
 	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/pack"
+	"github.com/thronggrid/throng/grid/record"
 )
 
 // Fields returns the number of fields that Append appends.
@@ -321,4 +324,260 @@ func (addReply) Codec() pack.Codec[addReply] {
 			return r, err
 		},
 	}
+}
+
+// appendLimited appends r to b as a msgpack array.
+func appendLimited(b []byte, r limited) []byte {
+	b = pack.AppendArray(b, 3)
+	b = pack.AppendArray(b, len(r.Items))
+	for i := range r.Items {
+		b = pack.AppendInt(b, int64(r.Items[i]))
+	}
+	b = pack.AppendArray(b, len(r.Names))
+	for i2 := range r.Names {
+		b = pack.AppendInt(b, int64(r.Names[i2]))
+	}
+	b = pack.AppendArray(b, len(r.Bags))
+	for i3 := range r.Bags {
+		b = pack.AppendInt(b, int64(r.Bags[i3]))
+	}
+	return b
+}
+
+// decodeLimited decodes one limited, skipping any fields that a later version added.
+func decodeLimited(in *pack.Cursor) (r limited, err error) {
+	more := in.Fields(3)
+	count := in.Array()
+	var list []int
+	for range count {
+		var e int
+		e = int(in.Int())
+		list = append(list, e)
+	}
+	r.Items = list
+	count2 := in.Array()
+	if count2 > 2 {
+		return r, fault.New(fault.InvalidArgument,
+			"%d names in one request: use up to %d", count2, 2)
+	}
+	list2 := make([]int, 0, count2)
+	for range count2 {
+		var e2 int
+		e2 = int(in.Int())
+		list2 = append(list2, e2)
+	}
+	r.Names = list2
+	count3 := in.Array()
+	if count3 > 1 {
+		return r, fault.New(fault.InvalidArgument,
+			"%d sacks in one request: use up to %d", count3, 1)
+	}
+	list3 := make([]int, 0, count3)
+	for range count3 {
+		var e3 int
+		e3 = int(in.Int())
+		list3 = append(list3, e3)
+	}
+	r.Bags = list3
+	err = in.End(more)
+	return r, err
+}
+
+// Codec returns the type's encoder and decoders; see pack.CodecOf.
+func (limited) Codec() pack.Codec[limited] {
+	return pack.Codec[limited]{
+		Append: appendLimited,
+		Parse: func(b []byte) (r limited, err error) {
+			in := pack.NewCursor(b)
+			return decodeLimited(&in)
+		},
+	}
+}
+
+// table returns t with the key and the columns of guild.
+func (r guild) table(t record.Table) *record.Table {
+	t.Key = append(t.Key, record.Column{Name: "id", Type: record.TypeUUID})
+	t.Columns = append(t.Columns, record.Column{Name: "initial", Type: initialValue(r.Title).Type()})
+	t.Columns = append(t.Columns, record.Column{Name: "open", Type: record.TypeUint})
+	t.Columns = append(t.Columns, record.Column{Name: "size", Type: record.TypeUint})
+	t.Columns = append(t.Columns, record.Column{Name: "home", Type: record.TypeInt})
+	t.Columns = append(t.Columns, record.Column{Name: "away", Type: record.TypeInt})
+	t.Columns = append(t.Columns, record.Column{Name: "rank", Type: fromOneValue(r.Rank).Type()})
+	return &t
+}
+
+// key returns the key of the row that stores r.
+func (r *guild) key() []record.Value {
+	return []record.Value{
+		record.UUID(r.ID),
+	}
+}
+
+// row returns the row that stores r.
+func (r *guild) row() *record.Row {
+	return &record.Row{
+		Key: r.key(),
+		Columns: []record.Value{
+			initialValue(r.Title),
+			record.Uint(func() uint64 {
+				if r.Open {
+					return 1
+				}
+				return 0
+			}()),
+			record.Uint(uint64(r.Size)),
+			record.Int(r.Wins[0]),
+			record.Int(r.Wins[1]),
+			fromOneValue(r.Rank),
+		},
+		Doc: r.appendDocument(nil),
+	}
+}
+
+// guildOf decodes a row's key and columns. A nil row gives the zero value.
+func guildOf(row *record.Row) (r guild) {
+	if row == nil {
+		return r
+	}
+	r.ID = row.Key[0].UUID()
+	r.Open = row.Columns[1].Uint() == 1
+	r.Size = int(row.Columns[2].Uint())
+	r.Wins[0] = row.Columns[3].Int()
+	r.Wins[1] = row.Columns[4].Int()
+	r.Rank = parseFromOne(row.Columns[5])
+	return r
+}
+
+// appendDocument appends the document of the row that stores r.
+func (r *guild) appendDocument(b []byte) []byte {
+	n := 4
+	if !(len(r.Details.Motto) > 0) {
+		n--
+	}
+	if !(len(r.Details.Motto) > 0) {
+		n--
+	}
+	b = pack.AppendMap(slices.Grow(b, 60+len(r.Title)+len(r.Details.Motto)), n)
+	b = pack.AppendString(b, "title")
+	b = pack.AppendString(b, r.Title)
+	if len(r.Details.Motto) > 0 {
+		b = pack.AppendString(b, "motto")
+		b = pack.AppendBytes(b, r.Details.Motto)
+	}
+	if len(r.Details.Motto) > 0 {
+		b = pack.AppendString(b, "since")
+		b = pack.AppendInt(b, r.Details.Since)
+	}
+	b = pack.AppendString(b, "owner")
+	if r.Owner != (grid.ID{}) {
+		b = pack.AppendBytes(b, r.Owner[:])
+	} else {
+		b = pack.AppendNil(b)
+	}
+	return b
+}
+
+// decodeDocument sets the fields that a document holds, and skips unknown ones.
+func (r *guild) decodeDocument(doc []byte) (err error) {
+	in := new(pack.NewCursor(doc))
+	for range in.Map() {
+		switch string(in.String()) {
+		case "title":
+			r.Title = string(in.String())
+		case "motto":
+			r.Details.Motto = bytes.Clone(in.Bytes())
+		case "since":
+			r.Details.Since = in.Int()
+		case "owner":
+			if !in.Nil() {
+				if r.Owner, err = grid.ReadUser(in); err != nil {
+					return err
+				}
+			}
+		default:
+			in.Skip()
+		}
+	}
+	return in.Done()
+}
+
+// parseGuild decodes a row with its document. A nil row gives the zero value.
+func parseGuild(row *record.Row) (r guild, err error) {
+	if row == nil {
+		return r, nil
+	}
+	r = guildOf(row)
+	if err = r.decodeDocument(row.Doc); err != nil {
+		err = fault.New(fault.Internal, "decode the main row %v: %v", row.Key, err)
+	}
+	return r, err
+}
+
+// appendDocument appends the document of the row that stores r.
+func (r *note) appendDocument(b []byte) []byte {
+	n := 1
+	if !(len(r.Text) > 0) {
+		n--
+	}
+	if n == 0 {
+		return b
+	}
+	b = pack.AppendMap(slices.Grow(b, 14+len(r.Text)), n)
+	if len(r.Text) > 0 {
+		b = pack.AppendString(b, "text")
+		b = pack.AppendString(b, r.Text)
+	}
+	return b
+}
+
+// decodeDocument sets the fields that a document holds, and skips unknown ones.
+func (r *note) decodeDocument(doc []byte) (err error) {
+	if len(doc) == 0 {
+		return nil
+	}
+	in := new(pack.NewCursor(doc))
+	for range in.Map() {
+		switch string(in.String()) {
+		case "text":
+			r.Text = string(in.String())
+		default:
+			in.Skip()
+		}
+	}
+	return in.Done()
+}
+
+// parseNote decodes a row with its document. A nil row gives the zero value.
+func parseNote(row *record.Row) (r note, err error) {
+	if row == nil {
+		return r, nil
+	}
+	if err = r.decodeDocument(row.Doc); err != nil {
+		err = fault.New(fault.Internal, "decode the main row %v: %v", row.Key, err)
+	}
+	return r, err
+}
+
+// appendDocument appends the document of the row that stores r.
+func (r *score) appendDocument(b []byte) []byte {
+	b = appendPoints(b, r.Points)
+	return b
+}
+
+// decodeDocument sets the fields that a document holds, and skips unknown ones.
+func (r *score) decodeDocument(doc []byte) (err error) {
+	in := new(pack.NewCursor(doc))
+	r.Points = readPoints(in)
+	return in.Done()
+}
+
+// parseScore decodes a row with its document. A nil row gives the zero value.
+func parseScore(row *record.Row) (r score, err error) {
+	if row == nil {
+		return r, nil
+	}
+	if err = r.decodeDocument(row.Doc); err != nil {
+		err = fault.New(fault.Internal, "decode the main row %v: %v", row.Key, err)
+	}
+	return r, err
 }

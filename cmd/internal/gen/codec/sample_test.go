@@ -7,7 +7,9 @@ import (
 	"testing"
 
 	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/pack"
+	"github.com/thronggrid/throng/grid/record"
 )
 
 // After changing these declarations or the generator, run: go run . sample_test.go >sample_gen_test.go
@@ -159,3 +161,66 @@ type addCommand struct {
 
 //codec:generate reply append=.append decode=.decode
 type addReply struct{ Total int64 }
+
+//codec:generate command
+type limited struct {
+	Items []int
+	Names []int `codec:"max=2"`
+	Bags  []int `codec:"max=1,of=sacks"`
+}
+
+func TestMax(t *testing.T) {
+	for wire, want := range map[string]string{
+		"\x93\x90\x92\x01\x02\x91\x03": "",
+		"\x93\x90\x93\x01\x02\x03\x90": "3 names in one request: use up to 2",
+		"\x93\x90\x90\x92\x01\x02":     "2 sacks in one request: use up to 1",
+	} {
+		got, err := limited{}.Codec().Parse([]byte(wire))
+		if want == "" && (err != nil || string(appendLimited(nil, got)) != wire) ||
+			want != "" && !errors.Is(err, fault.New(fault.InvalidArgument, "%s", want)) {
+			t.Errorf("%x decodes as %v, %v; want the error %q", wire, got, err, want)
+		}
+	}
+}
+
+// The rows of row_test.go.
+
+//codec:generate row order=Title,Details
+type guild struct {
+	ID    grid.ID  `key:"id"`
+	Open  bool     `column:"open"`
+	Size  int      `column:"size,uint"`
+	Wins  [2]int64 `column:"home away"`
+	Rank  uint8    `column:"rank,fromOne"`
+	Owner grid.ID  `doc:"owner,user,nil"`
+	Title string   `column:"initial,initial" doc:"title"`
+	Local int
+	Details
+}
+
+type Details struct {
+	Motto []byte `doc:"motto,omitempty"`
+	Since int64  `doc:"since,grouped"`
+}
+
+func fromOneValue(n uint8) record.Value  { return record.Uint(uint64(n) + 1) }
+func parseFromOne(v record.Value) uint8  { return uint8(v.Uint() - 1) }
+func initialValue(s string) record.Value { return record.String(s[:min(1, len(s))]) }
+
+//codec:generate row
+type note struct {
+	Text string `doc:"text,omitempty"`
+}
+
+//codec:generate row
+type score struct {
+	Points int `doc:",points"`
+}
+
+func appendPoints(b []byte, n int) []byte { return append(b, 0x81, 0xa0, byte(n)) }
+
+func readPoints(in *pack.Cursor) int {
+	in.Map()
+	in.Skip()
+	return int(in.Int())
+}

@@ -94,7 +94,8 @@ func (l *loader) parse(files []string) *pkg {
 	p := &pkg{types: map[string]*decl{}, funcs: map[string]*ast.FuncDecl{},
 		constTypes: map[string]string{}}
 	p.imports = map[string]string{"bytes": "bytes", "cmp": "cmp", "math": "math",
-		"grid": module + "grid", "pack": module + "grid/pack"}
+		"slices": "slices", "grid": module + "grid", "pack": module + "grid/pack",
+		"fault": module + "grid/fault", "record": module + "grid/record"}
 	for _, name := range files {
 		if filepath.Base(name) == outputName {
 			continue

@@ -34,6 +34,9 @@ func (l *loader) emit(p *pkg) []byte {
 		if d.directive.has("request") {
 			w.requestMethods(d)
 		}
+		if d.directive.has("row") {
+			w.rowFuncs(d)
+		}
 		if name, ok := d.directive["read"]; ok {
 			w.readFunc(d, name)
 		}
