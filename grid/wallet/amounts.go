@@ -62,7 +62,7 @@ func (l limits) checkCurrency(name string) error {
 }
 
 // appendMap appends the amounts as a msgpack map, the format used in the database.
-func (a Amounts) appendMap(b []byte) []byte {
+func appendMap(b []byte, a Amounts) []byte {
 	b = pack.AppendMap(b, len(a))
 	for _, currency := range a.currencies(make([]string, 0, 8)) {
 		b = pack.AppendInt(pack.AppendString(b, currency), a[currency])

@@ -3,14 +3,13 @@ package wallet
 import (
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/fault"
-	"github.com/thronggrid/throng/grid/pack"
 	"github.com/thronggrid/throng/grid/record"
 )
 
 // AnnotateRequest replaces the metadata of a ledger entry. Encoding: [user, entry number,
 // metadata], optionally followed by ID.
 //
-//codec:generate request read=.decode
+//codec:generate request command read=.read
 type AnnotateRequest struct {
 	User     grid.ID `codec:"user,nil"`
 	Number   uint64  // the number of the ledger entry
@@ -40,66 +39,46 @@ func checkMetadata(metadata []byte) error {
 
 // AnnotateReply holds the updated ledger entry. Encoding: [entry], optionally followed by User.
 //
-//codec:generate append=appendAnnotateReply decode=decodeAnnotateReply
+//codec:generate reply
 type AnnotateReply struct {
 	Entry Entry
 	User  grid.ID `codec:"omitempty"` // the wallet's owner; set only for imported entries
 }
 
-// prepareAnnotate validates a request to replace a ledger entry's metadata, and builds the command
-// body.
-func prepareAnnotate(
-	c *grid.Caller, in *pack.Cursor, n int, out []byte,
-) (key, body []byte, err error) {
-	var r AnnotateRequest
-	if err := r.decode(in, n); err != nil {
-		return nil, out, err
-	}
-	return c.User[:], r.Append(pack.AppendArray(out, r.Fields())), nil
-}
+func prepareAnnotate(_ *grid.Caller, r AnnotateRequest) (AnnotateRequest, error) { return r, nil }
 
-// annotateReads implements grid.Op.Reads.
-func annotateReads(body []byte, want func(*record.Table, ...record.Value)) {
-	in := pack.NewCursor(body)
-	var r AnnotateRequest
-	if _ = r.decode(&in, in.Array()); r.ID != (grid.ID{}) {
+func annotateReads(r AnnotateRequest, want func(*record.Table, ...record.Value)) {
+	if r.ID != (grid.ID{}) {
 		want(EntryIDs, record.UUID(r.ID))
 	} else {
 		want(Entries, record.UUID(r.User), record.Uint(r.Number))
 	}
 }
 
-func annotate(tx record.Tx, now int64, body, out []byte) ([]byte, error) {
-	in := pack.NewCursor(body)
-	var r AnnotateRequest
-	if err := r.decode(&in, in.Array()); err != nil {
-		return out, err
-	}
+func annotate(tx record.Tx, now int64, r AnnotateRequest) (reply AnnotateReply, err error) {
 	var row *record.Row
-	var err error
 	if r.ID != (grid.ID{}) {
 		if r.User, r.Number, err = findEntry(tx, r.ID); err != nil {
-			return out, err
+			return reply, err
 		}
 	}
 	if r.Number <= record.UintMax {
 		row, err = tx.Get(Entries, record.UUID(r.User), record.Uint(r.Number))
 		if err != nil {
-			return out, err
+			return reply, err
 		}
 	}
 	if row == nil {
-		return out, fault.New(fault.NotFound,
+		return reply, fault.New(fault.NotFound,
 			"the ledger of %v has no entry %d: see wallet.ledger", r.User, r.Number)
 	}
-	e, err := parseEntry(row)
+	e, err := parseLedgerRow(row)
 	if err != nil {
-		return out, err
+		return reply, err
 	}
-	e.Metadata = r.Metadata
-	reply := AnnotateReply{Entry: e}
-	if e.ID != (grid.ID{}) {
-		reply.Entry.Updated, reply.User = now, r.User
+	if e.Metadata = r.Metadata; e.ID != (grid.ID{}) {
+		e.Updated, reply.User = now, r.User
 	}
-	return appendAnnotateReply(out, reply), tx.Put(Entries, reply.Entry.row(r.User))
+	reply.Entry = e.Entry
+	return reply, tx.Put(Entries, e.row())
 }

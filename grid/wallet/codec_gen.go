@@ -3,8 +3,12 @@
 package wallet
 
 import (
+	"slices"
+
 	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/pack"
+	"github.com/thronggrid/throng/grid/record"
 )
 
 // Fields returns the number of fields that Append appends.
@@ -31,8 +35,8 @@ func (r *AnnotateRequest) Append(b []byte) []byte {
 	return b
 }
 
-// decode decodes a request of n fields whose array header has already been read.
-func (r *AnnotateRequest) decode(in *pack.Cursor, n int) (err error) {
+// read decodes a request of n fields whose array header has already been read.
+func (r *AnnotateRequest) read(in *pack.Cursor, n int) (err error) {
 	*r = AnnotateRequest{}
 	if err = grid.CheckFields(n, 3); err != nil {
 		return err
@@ -55,11 +59,59 @@ func (r *AnnotateRequest) decode(in *pack.Cursor, n int) (err error) {
 	return r.validate()
 }
 
+// appendAnnotateRequest appends r to b as a msgpack array.
+func appendAnnotateRequest(b []byte, r AnnotateRequest) []byte {
+	n := 3
+	if r.ID != (grid.ID{}) {
+		n = 4
+	}
+	b = pack.AppendArray(b, n)
+	if r.User != (grid.ID{}) {
+		b = pack.AppendBytes(b, r.User[:])
+	} else {
+		b = pack.AppendNil(b)
+	}
+	b = pack.AppendUint(b, r.Number)
+	b = pack.AppendString(b, r.Metadata)
+	if n > 3 {
+		b = pack.AppendBytes(b, r.ID[:])
+	}
+	return b
+}
+
+// decodeAnnotateRequest decodes one AnnotateRequest, skipping any fields that a later version added.
+func decodeAnnotateRequest(in *pack.Cursor) (r AnnotateRequest, err error) {
+	more := in.Fields(3)
+	if !in.Nil() {
+		if r.User, err = grid.ReadUser(in); err != nil {
+			return r, err
+		}
+	}
+	r.Number = in.Uint()
+	r.Metadata = string(in.String())
+	if more >= 1 {
+		more -= 1
+		if r.ID, err = grid.ReadID(in); err != nil {
+			return r, err
+		}
+	}
+	if err = in.End(more); err != nil {
+		return r, err
+	}
+	err = r.validate()
+	return r, err
+}
+
 // Codec returns the type's encoder and decoders; see pack.CodecOf.
 func (AnnotateRequest) Codec() pack.Codec[AnnotateRequest] {
 	return pack.Codec[AnnotateRequest]{
+		Append: appendAnnotateRequest,
+		Parse: func(b []byte) (r AnnotateRequest, err error) {
+			in := pack.NewCursor(b)
+			return decodeAnnotateRequest(&in)
+		},
 		Read: func(in *pack.Cursor, n int) (r AnnotateRequest, err error) {
-			err = r.decode(in, n)
+			err = r.read(in, n)
 			return r, err
 		},
 	}
@@ -93,6 +145,17 @@ func decodeAnnotateReply(in *pack.Cursor) (r AnnotateReply, err error) {
 	}
 	err = in.End(more)
 	return r, err
+}
+
+// Codec returns the type's encoder and decoders; see pack.CodecOf.
+func (AnnotateReply) Codec() pack.Codec[AnnotateReply] {
+	return pack.Codec[AnnotateReply]{
+		Append: appendAnnotateReply,
+		Parse: func(b []byte) (r AnnotateReply, err error) {
+			in := pack.NewCursor(b)
+			return decodeAnnotateReply(&in)
+		},
+	}
 }
 
 // Fields returns the number of fields that Append appends.
@@ -138,6 +201,43 @@ func decodeGetReply(in *pack.Cursor) (r GetReply, err error) {
 	}
 	err = in.End(more)
 	return r, err
+}
+
+// table returns t with the key and the columns of entryID.
+func (r entryID) table(t record.Table) *record.Table {
+	t.Key = append(t.Key, record.Column{Name: "id", Type: record.TypeUUID})
+	t.Columns = append(t.Columns, record.Column{Name: "user_id", Type: record.TypeUUID})
+	t.Columns = append(t.Columns, record.Column{Name: "number", Type: record.TypeUint})
+	return &t
+}
+
+// key returns the key of the row that stores r.
+func (r *entryID) key() []record.Value {
+	return []record.Value{
+		record.UUID(r.id),
+	}
+}
+
+// row returns the row that stores r.
+func (r *entryID) row() *record.Row {
+	return &record.Row{
+		Key: r.key(),
+		Columns: []record.Value{
+			record.UUID(r.user),
+			record.Uint(r.number),
+		},
+	}
+}
+
+// entryIDOf decodes a row's key and columns. A nil row gives the zero value.
+func entryIDOf(row *record.Row) (r entryID) {
+	if row == nil {
+		return r
+	}
+	r.id = row.Key[0].UUID()
+	r.user = row.Columns[0].UUID()
+	r.number = row.Columns[1].Uint()
+	return r
 }
 
 // append appends r to b as a msgpack array.
@@ -243,6 +343,163 @@ func decodeLedgerReply(in *pack.Cursor) (r LedgerReply, err error) {
 	return r, err
 }
 
+// table returns t with the key and the columns of wallet.
+func (r wallet) table(t record.Table) *record.Table {
+	t.Key = append(t.Key, record.Column{Name: "user_id", Type: record.TypeUUID})
+	t.Columns = append(t.Columns, record.Column{Name: "entries", Type: record.TypeUint})
+	return &t
+}
+
+// key returns the key of the row that stores r.
+func (r *wallet) key() []record.Value {
+	return []record.Value{
+		record.UUID(r.user),
+	}
+}
+
+// row returns the row that stores r.
+func (r *wallet) row() *record.Row {
+	return &record.Row{
+		Key: r.key(),
+		Columns: []record.Value{
+			record.Uint(r.entries),
+		},
+		Doc: r.appendDocument(nil),
+	}
+}
+
+// walletOf decodes a row's key and columns. A nil row gives the zero value.
+func walletOf(row *record.Row) (r wallet) {
+	if row == nil {
+		return r
+	}
+	r.user = row.Key[0].UUID()
+	r.entries = row.Columns[0].Uint()
+	return r
+}
+
+// appendDocument appends the document of the row that stores r.
+func (r *wallet) appendDocument(b []byte) []byte {
+	b = appendMap(b, r.amounts)
+	return b
+}
+
+// decodeDocument sets the fields that a document holds, and skips unknown ones.
+func (r *wallet) decodeDocument(doc []byte) (err error) {
+	in := new(pack.NewCursor(doc))
+	r.amounts = readMap(in)
+	return in.Done()
+}
+
+// parseWallet decodes a row with its document. A nil row gives the zero value.
+func parseWallet(row *record.Row) (r wallet, err error) {
+	if row == nil {
+		return r, nil
+	}
+	r = walletOf(row)
+	if err = r.decodeDocument(row.Doc); err != nil {
+		err = fault.New(fault.Internal, "decode the wallet row %v: %v", row.Key, err)
+	}
+	return r, err
+}
+
+// table returns t with the key and the columns of ledgerRow.
+func (r ledgerRow) table(t record.Table) *record.Table {
+	t.Key = append(t.Key, record.Column{Name: "user_id", Type: record.TypeUUID})
+	t.Key = append(t.Key, record.Column{Name: "number", Type: record.TypeUint})
+	t.Columns = append(t.Columns, record.Column{Name: "time", Type: record.TypeInt})
+	return &t
+}
+
+// key returns the key of the row that stores r.
+func (r *ledgerRow) key() []record.Value {
+	return []record.Value{
+		record.UUID(r.user),
+		record.Uint(r.Entry.Number),
+	}
+}
+
+// row returns the row that stores r.
+func (r *ledgerRow) row() *record.Row {
+	return &record.Row{
+		Key: r.key(),
+		Columns: []record.Value{
+			record.Int(r.Entry.Time),
+		},
+		Doc: r.appendDocument(nil),
+	}
+}
+
+// ledgerRowOf decodes a row's key and columns. A nil row gives the zero value.
+func ledgerRowOf(row *record.Row) (r ledgerRow) {
+	if row == nil {
+		return r
+	}
+	r.user = row.Key[0].UUID()
+	r.Entry.Number = row.Key[1].Uint()
+	r.Entry.Time = row.Columns[0].Int()
+	return r
+}
+
+// appendDocument appends the document of the row that stores r.
+func (r *ledgerRow) appendDocument(b []byte) []byte {
+	n := 4
+	if !(r.Entry.ID != (grid.ID{})) {
+		n--
+	}
+	if !(r.Entry.ID != (grid.ID{})) {
+		n--
+	}
+	b = pack.AppendMap(slices.Grow(b, 64+len(r.Entry.Metadata)), n)
+	if r.Entry.ID != (grid.ID{}) {
+		b = pack.AppendString(b, "id")
+		b = appendUUID(b, r.Entry.ID)
+	}
+	if r.Entry.ID != (grid.ID{}) {
+		b = pack.AppendString(b, "updated")
+		b = pack.AppendInt(b, r.Entry.Updated)
+	}
+	b = pack.AppendString(b, "changes")
+	b = appendMap(b, r.Entry.Amounts)
+	b = pack.AppendString(b, "metadata")
+	b = pack.AppendString(b, r.Entry.Metadata)
+	return b
+}
+
+// decodeDocument sets the fields that a document holds, and skips unknown ones.
+func (r *ledgerRow) decodeDocument(doc []byte) (err error) {
+	in := new(pack.NewCursor(doc))
+	for range in.Map() {
+		switch string(in.String()) {
+		case "id":
+			if r.Entry.ID, err = readUUID(in); err != nil {
+				return err
+			}
+		case "updated":
+			r.Entry.Updated = in.Int()
+		case "changes":
+			r.Entry.Amounts = readMap(in)
+		case "metadata":
+			r.Entry.Metadata = string(in.String())
+		default:
+			in.Skip()
+		}
+	}
+	return in.Done()
+}
+
+// parseLedgerRow decodes a row with its document. A nil row gives the zero value.
+func parseLedgerRow(row *record.Row) (r ledgerRow, err error) {
+	if row == nil {
+		return r, nil
+	}
+	r = ledgerRowOf(row)
+	if err = r.decodeDocument(row.Doc); err != nil {
+		err = fault.New(fault.Internal, "decode the wallet row %v: %v", row.Key, err)
+	}
+	return r, err
+}
+
 // append appends r to b as a msgpack array.
 func (r *Change) append(b []byte) []byte {
 	b = pack.AppendArray(b, 3)
@@ -283,6 +540,108 @@ func (r *UpdateRequest) Append(b []byte) []byte {
 	return b
 }
 
+// Fields returns the number of fields that Append appends.
+func (r *updateCommand) Fields() int {
+	return 2
+}
+
+// Append appends the fields of the request to b, without an array header.
+func (r *updateCommand) Append(b []byte) []byte {
+	b = pack.AppendArray(b, len(r.changes))
+	for i := range r.changes {
+		b = r.changes[i].append(b)
+	}
+	b = pack.AppendBool(b, r.whole)
+	return b
+}
+
+// read decodes a request of n fields whose array header has already been read.
+func (r *updateCommand) read(in *pack.Cursor, n int) (err error) {
+	*r = updateCommand{}
+	if err = grid.CheckFields(n, 1); err != nil {
+		return err
+	}
+	count := in.Array()
+	if count > ChangesMax {
+		return fault.New(fault.InvalidArgument,
+			"%d changes in one request: use up to %d", count, ChangesMax)
+	}
+	list := make([]Change, 0, count)
+	for range count {
+		var e Change
+		if e, err = readChange(in); err != nil {
+			return err
+		}
+		list = append(list, e)
+	}
+	r.changes = list
+	if n >= 2 {
+		r.whole = readFlag(in)
+	}
+	return in.Err()
+}
+
+// appendUpdateCommand appends r to b as a msgpack array.
+func appendUpdateCommand(b []byte, r updateCommand) []byte {
+	b = pack.AppendArray(b, 2)
+	b = pack.AppendArray(b, len(r.changes))
+	for i := range r.changes {
+		b = r.changes[i].append(b)
+	}
+	b = pack.AppendBool(b, r.whole)
+	return b
+}
+
+// decodeUpdateCommand decodes one updateCommand, skipping any fields that a later version added.
+func decodeUpdateCommand(in *pack.Cursor) (r updateCommand, err error) {
+	more := in.Fields(1)
+	count := in.Array()
+	if count > ChangesMax {
+		return r, fault.New(fault.InvalidArgument,
+			"%d changes in one request: use up to %d", count, ChangesMax)
+	}
+	list := make([]Change, 0, count)
+	for range count {
+		var e Change
+		if e, err = readChange(in); err != nil {
+			return r, err
+		}
+		list = append(list, e)
+	}
+	r.changes = list
+	if more >= 1 {
+		more -= 1
+		r.whole = readFlag(in)
+	}
+	err = in.End(more)
+	return r, err
+}
+
+// Codec returns the type's encoder and decoders; see pack.CodecOf.
+func (updateCommand) Codec() pack.Codec[updateCommand] {
+	return pack.Codec[updateCommand]{
+		Append: appendUpdateCommand,
+		Parse: func(b []byte) (r updateCommand, err error) {
+			in := pack.NewCursor(b)
+			return decodeUpdateCommand(&in)
+		},
+		Read: func(in *pack.Cursor, n int) (r updateCommand, err error) {
+			err = r.read(in, n)
+			return r, err
+		},
+	}
+}
+
+// appendUpdateReply appends r to b as a msgpack array.
+func appendUpdateReply(b []byte, r UpdateReply) []byte {
+	b = pack.AppendArray(b, 1)
+	b = pack.AppendArray(b, len(r.Wallets))
+	for i := range r.Wallets {
+		b = r.Wallets[i].append(b)
+	}
+	return b
+}
+
 // decodeUpdateReply decodes one UpdateReply, skipping any fields that a later version added.
 func decodeUpdateReply(in *pack.Cursor) (r UpdateReply, err error) {
 	more := in.Fields(1)
@@ -298,4 +657,15 @@ func decodeUpdateReply(in *pack.Cursor) (r UpdateReply, err error) {
 	r.Wallets = list
 	err = in.End(more)
 	return r, err
+}
+
+// Codec returns the type's encoder and decoders; see pack.CodecOf.
+func (UpdateReply) Codec() pack.Codec[UpdateReply] {
+	return pack.Codec[UpdateReply]{
+		Append: appendUpdateReply,
+		Parse: func(b []byte) (r UpdateReply, err error) {
+			in := pack.NewCursor(b)
+			return decodeUpdateReply(&in)
+		},
+	}
 }

@@ -36,12 +36,13 @@ var Feature = grid.Feature{
 	Events: []*event.Type{walletChanged},
 	Ops: func(s grid.Services) []grid.Op {
 		from := reader{s.Records}
-		update := func(tx record.Tx, now int64, body, out []byte) ([]byte, error) {
-			return limitsOf(&s).update(tx, now, body, out)
+		update := func(tx record.Tx, now int64, u updateCommand) (UpdateReply, error) {
+			return limitsOf(&s).update(tx, now, u)
 		}
-		pay := Update.CommittedBy(prepareUpdate, update)
-		note := Annotate.CommittedBy(prepareAnnotate, annotate)
-		pay.Reads, note.Reads = updateReads, annotateReads
+		served := grid.Operation[*updateCommand, UpdateReply]{Op: Update.Typed()}
+		pay := grid.Committed(served, prepareUpdate, update)
+		note := grid.Committed(Annotate, prepareAnnotate, annotate)
+		pay.Reads, note.Reads = updateReads, grid.Reading(annotateReads)
 		return []grid.Op{
 			Get.ServedBy(readGet, from.get, appendGetReply),
 			pay,

@@ -53,20 +53,20 @@ func FuzzRequests(f *testing.F) {
 // FuzzRows checks that decoding arbitrary wallet and ledger rows never panics. Valid rows must survive an encoding
 // round trip.
 func FuzzRows(f *testing.F) {
-	f.Add(sample.entry(1, 2).Doc)
-	f.Add(sample.Amounts.appendMap(nil))
+	f.Add((&ledgerRow{Entry: Entry{1, 2, sample.Amounts, sample.Metadata, grid.ID{5}, 6}}).row().Doc)
+	f.Add(appendMap(nil, sample.Amounts))
 	f.Fuzz(func(t *testing.T, doc []byte) {
 		row := &record.Row{Key: []record.Value{record.UUID(grid.ID{1}), record.Uint(7)},
 			Columns: []record.Value{record.Int(8)}, Doc: doc}
-		if e, err := parseEntry(row); err == nil {
-			again, err := parseEntry((&Change{grid.ID{1}, e.Amounts, e.Metadata}).entry(7, 8))
+		if e, err := parseLedgerRow(row); err == nil {
+			again, err := parseLedgerRow(e.row())
 			if err != nil || again.Metadata != e.Metadata || !maps.Equal(again.Amounts, e.Amounts) {
 				t.Errorf("%+v comes back as %+v, %v", e, again, err)
 			}
 		}
 		row.Columns[0] = record.Uint(8)
 		if w, err := parseWallet(row); err == nil {
-			again, err := parseWallet(w.row(grid.ID{1}))
+			again, err := parseWallet(w.row())
 			if err != nil || !reflect.DeepEqual(again, w) {
 				t.Errorf("%+v comes back as %+v, %v", w, again, err)
 			}

@@ -39,9 +39,9 @@ func OfUser(ctx context.Context, store record.Store, user grid.ID) (Amounts, err
 	if err != nil {
 		return nil, err
 	}
-	w, err := parseWallet(rows[0])
-	if err != nil {
-		return nil, err
+	if rows[0] == nil {
+		return Amounts{}, nil
 	}
-	return w.amounts, nil
+	w, err := parseWallet(rows[0])
+	return w.amounts, err
 }

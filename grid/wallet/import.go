@@ -11,21 +11,23 @@ import (
 )
 
 // EntryIDs maps the UUID of each ledger entry imported from Nakama to the entry's key in Entries.
-var EntryIDs = &record.Table{
-	Name:    "wallet_ledger_ids",
-	Key:     []record.Column{{Name: "id", Type: record.TypeUUID}},
-	Columns: Entries.Key,
+var EntryIDs = entryID{}.table(record.Table{Name: "wallet_ledger_ids"})
+
+//codec:generate row
+type entryID struct {
+	id     grid.ID `key:"id"`
+	user   grid.ID `column:"user_id"`
+	number uint64  `column:"number"`
 }
 
 // ImportedRow returns the row of Table for a wallet with the given number of ledger entries.
 func ImportedRow(user grid.ID, balances Amounts, entries uint64) *record.Row {
-	return (&wallet{balances, entries}).row(user)
+	return (&wallet{user, entries, balances}).row()
 }
 
 // ImportedEntryRows returns the rows of Entries and EntryIDs for an imported ledger entry.
 func ImportedEntryRows(user grid.ID, e *Entry) (entryRow, idRow *record.Row) {
-	entryRow = e.row(user)
-	return entryRow, &record.Row{Key: []record.Value{record.UUID(e.ID)}, Columns: entryRow.Key}
+	return (&ledgerRow{user, *e}).row(), (&entryID{e.ID, user, e.Number}).row()
 }
 
 // findEntry returns the owner and number of the imported ledger entry with the given UUID.
@@ -35,14 +37,15 @@ func findEntry(r record.Reader, id grid.ID) (user grid.ID, number uint64, _ erro
 		return user, 0, cmp.Or[error](err,
 			fault.New(fault.NotFound, "no ledger has the entry %v", id))
 	}
-	return row.Columns[0].UUID(), row.Columns[1].Uint(), nil
+	e := entryIDOf(row)
+	return e.user, e.number, nil
 }
 
 // deleteEntryIDs deletes the rows of EntryIDs that refer to the given rows of Entries.
 func deleteEntryIDs(tx record.Tx, entries []*record.Row) error {
 	for _, row := range entries {
 		// A damaged entry must not prevent the deletion of its owner, so ignore decoding errors.
-		if e, _ := parseEntry(row); e.ID != (grid.ID{}) {
+		if e, _ := parseLedgerRow(row); e.ID != (grid.ID{}) {
 			if err := tx.Delete(EntryIDs, record.UUID(e.ID)); err != nil {
 				return err
 			}

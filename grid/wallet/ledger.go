@@ -15,14 +15,14 @@ import (
 //
 //codec:generate append=.append decode=readEntry
 type Entry struct {
-	Number   uint64  // position in the user's ledger, starting at 1
-	Time     int64   // Unix time in microseconds
-	Amounts  Amounts `codec:"amounts"`
-	Metadata string
+	Number   uint64  `key:"number"`  // position in the user's ledger, starting at 1
+	Time     int64   `column:"time"` // Unix time in microseconds
+	Amounts  Amounts `codec:"amounts" doc:"changes,map"`
+	Metadata string  `doc:"metadata"`
 	// the entry's UUID in Nakama; set only for imported entries
-	ID grid.ID `codec:"omitempty"`
+	ID grid.ID `codec:"omitempty" doc:"id,uuid,omitempty"`
 	// when the metadata last changed, in Unix microseconds; set only for imported entries
-	Updated int64 `codec:"grouped"`
+	Updated int64 `codec:"grouped" doc:"updated,grouped"`
 }
 
 // LedgerRequest asks for the changes of a user's wallet, the latest first. Encoding: [user, limit,
@@ -76,11 +76,11 @@ func (s reader) ledger(
 	}
 	reply.Next = page.Next
 	for _, row := range page.Rows {
-		e, err := parseEntry(row)
+		e, err := parseLedgerRow(row)
 		if err != nil {
 			return reply, err
 		}
-		reply.Entries = append(reply.Entries, e)
+		reply.Entries = append(reply.Entries, e.Entry)
 	}
 	return reply, nil
 }

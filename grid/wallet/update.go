@@ -1,6 +1,8 @@
 package wallet
 
 import (
+	"maps"
+
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/event"
 	"github.com/thronggrid/throng/grid/fault"
@@ -30,49 +32,32 @@ func (c *Change) validate() error {
 	return checkMetadata([]byte(c.Metadata))
 }
 
-func readChanges(in *pack.Cursor) ([]Change, error) {
-	n := in.Array()
-	if n > ChangesMax {
-		return nil, fault.New(fault.InvalidArgument,
-			"%d changes in one request: use up to %d", n, ChangesMax)
-	}
-	all := make([]Change, n)
-	for i := range all {
-		var err error
-		if all[i], err = readChange(in); err != nil {
-			return nil, err
-		}
-	}
-	return all, in.Err()
+// updateCommand is an UpdateRequest as the server reads and executes it.
+//
+//codec:generate request command read=.read required=1
+type updateCommand struct {
+	changes []Change `codec:"max=ChangesMax"`
+	// whole makes the reply list all currencies of each wallet. Only a script can set it, by adding
+	// the field to its request.
+	whole bool `codec:"flag"`
 }
+
+// readFlag reads a last field in which clients may have put anything.
+func readFlag(in *pack.Cursor) bool { return in.Kind() == pack.KindBool && in.Bool() }
 
 // UpdateReply holds, for each change, the resulting balances of the affected currencies:
 // [[[[currency, amount], …], …]].
 //
-//codec:generate decode=decodeUpdateReply
+//codec:generate reply
 type UpdateReply struct {
 	Wallets []Amounts `codec:"amounts"`
 }
 
-// prepareUpdate validates a request to change wallets, and builds the command body.
-// Encoding: [changes, whole]. Only a script can set whole, by adding the field to its request. The
-// reply then lists all currencies of each wallet.
-func prepareUpdate(
-	c *grid.Caller, in *pack.Cursor, n int, out []byte,
-) (key, body []byte, err error) {
-	if err := grid.CheckFields(n, 1); err != nil {
-		return nil, out, err
-	}
-	changes, err := readChanges(in)
-	if err != nil {
-		return nil, out, err
-	}
-	r := UpdateRequest{changes}
-	whole := c.Script && n > 1 && in.Bool()
-	return c.User[:], pack.AppendBool(r.Append(pack.AppendArray(out, 2)), whole), in.Err()
+func prepareUpdate(c *grid.Caller, r updateCommand) (updateCommand, error) {
+	return updateCommand{r.changes, r.whole && c.Script}, nil
 }
 
-// updateReads lists the wallets that an update will read. It implements grid.Op.Reads.
+// updateReads implements grid.Op.Reads. It runs on an event loop, so it decodes only the users.
 func updateReads(body []byte, want func(*record.Table, ...record.Value)) {
 	in := pack.NewCursor(body)
 	in.Fields(1)
@@ -88,22 +73,16 @@ func updateReads(body []byte, want func(*record.Table, ...record.Value)) {
 // package record/commit implement it.
 type accountChecker interface{ CheckAccount(user grid.ID) error }
 
-// update applies wallet changes in a transaction. The body comes from prepareUpdate.
-func (l limits) update(tx record.Tx, now int64, body, out []byte) ([]byte, error) {
-	in := pack.NewCursor(body)
-	more := in.Fields(1)
-	changes, err := readChanges(&in)
-	if err != nil {
-		return out, err
-	}
-	whole := more > 0 && in.Bool()
+// update applies wallet changes in a transaction.
+func (l limits) update(tx record.Tx, now int64, u updateCommand) (reply UpdateReply, _ error) {
+	changes := u.changes
 	all, err := load(tx, changes)
 	if err != nil {
-		return out, err
+		return reply, err
 	}
-	entries := make([]*record.Row, len(changes))
+	entries := make([]Entry, len(changes))
 	amounts := make([]Amounts, len(changes))
-	reply := pack.AppendArray(pack.AppendArray(out, 1), len(changes))
+	reply.Wallets = make([]Amounts, len(changes))
 	for i := range changes {
 		c := &changes[i]
 		w := all[c.User]
@@ -111,34 +90,33 @@ func (l limits) update(tx record.Tx, now int64, body, out []byte) ([]byte, error
 		// account, because both are deleted together.
 		if accounts, can := tx.(accountChecker); can && w.entries == 0 {
 			if err := accounts.CheckAccount(c.User); err != nil {
-				return out, err
+				return reply, err
 			}
 		}
 		if err := w.amounts.add(c.Amounts, l); err != nil {
-			return out, err
+			return reply, err
 		}
 		w.entries++
-		entries[i] = c.entry(w.entries, now)
-		then := make(Amounts, len(c.Amounts))
+		entries[i] = Entry{Number: w.entries, Time: now, Amounts: c.Amounts, Metadata: c.Metadata}
+		amounts[i] = make(Amounts, len(c.Amounts))
 		for currency := range c.Amounts {
-			then[currency] = w.amounts[currency]
+			amounts[i][currency] = w.amounts[currency]
 		}
-		if amounts[i] = then; whole {
-			then = w.amounts
+		if reply.Wallets[i] = amounts[i]; u.whole {
+			reply.Wallets[i] = maps.Clone(w.amounts)
 		}
-		reply = then.append(reply)
 	}
-	for i := range changes {
-		if err := tx.Put(Entries, entries[i]); err != nil {
-			return out, err
+	for i, c := range changes {
+		if err := tx.Put(Entries, (&ledgerRow{c.User, entries[i]}).row()); err != nil {
+			return reply, err
 		}
-		changes[i].emitEvent(event.Of(tx), entries[i].Key[1].Uint(), amounts[i])
+		c.emitEvent(event.Of(tx), entries[i].Number, amounts[i])
 	}
 	for i := range changes {
 		user := changes[i].User
 		if w := all[user]; w != nil {
-			if err := tx.Put(Table, w.row(user)); err != nil {
-				return out, err
+			if err := tx.Put(Table, w.row()); err != nil {
+				return reply, err
 			}
 			delete(all, user)
 		}
