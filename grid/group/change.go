@@ -155,8 +155,6 @@ func (s *membership) put(tx record.Tx) error {
 	return tx.Put(Members, s.row())
 }
 
-func stateValue(s State) record.Value { return record.Uint(uint64(s.Number())) }
-
 // remove deletes a group and all its membership rows. It calls the gone callback with each member's
 // user id.
 func remove(tx record.Tx, g *stored, gone func(user grid.ID) error) error {

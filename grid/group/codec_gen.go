@@ -3,8 +3,12 @@
 package group
 
 import (
+	"slices"
+
 	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/pack"
+	"github.com/thronggrid/throng/grid/record"
 )
 
 // append appends r to b as a msgpack array.
@@ -595,6 +599,17 @@ func decodeCreateReply(in *pack.Cursor) (r CreateReply, err error) {
 	return r, err
 }
 
+// Codec returns the type's encoder and decoders; see pack.CodecOf.
+func (CreateReply) Codec() pack.Codec[CreateReply] {
+	return pack.Codec[CreateReply]{
+		Append: appendCreateReply,
+		Parse: func(b []byte) (r CreateReply, err error) {
+			in := pack.NewCursor(b)
+			return decodeCreateReply(&in)
+		},
+	}
+}
+
 // appendDeleteReply appends r to b as a msgpack array.
 func appendDeleteReply(b []byte, r DeleteReply) []byte {
 	b = pack.AppendArray(b, 1)
@@ -610,6 +625,17 @@ func decodeDeleteReply(in *pack.Cursor) (r DeleteReply, err error) {
 	return r, err
 }
 
+// Codec returns the type's encoder and decoders; see pack.CodecOf.
+func (DeleteReply) Codec() pack.Codec[DeleteReply] {
+	return pack.Codec[DeleteReply]{
+		Append: appendDeleteReply,
+		Parse: func(b []byte) (r DeleteReply, err error) {
+			in := pack.NewCursor(b)
+			return decodeDeleteReply(&in)
+		},
+	}
+}
+
 // appendDone appends r to b as a msgpack array.
 func appendDone(b []byte, r Done) []byte {
 	b = pack.AppendArray(b, 0)
@@ -621,4 +647,223 @@ func decodeDone(in *pack.Cursor) (r Done, err error) {
 	more := in.Fields(0)
 	err = in.End(more)
 	return r, err
+}
+
+// Codec returns the type's encoder and decoders; see pack.CodecOf.
+func (Done) Codec() pack.Codec[Done] {
+	return pack.Codec[Done]{
+		Append: appendDone,
+		Parse: func(b []byte) (r Done, err error) {
+			in := pack.NewCursor(b)
+			return decodeDone(&in)
+		},
+	}
+}
+
+// table returns t with the key and the columns of stored.
+func (r stored) table(t record.Table) *record.Table {
+	t.Key = append(t.Key, record.Column{Name: "id", Type: record.TypeUUID})
+	t.Columns = append(t.Columns, record.Column{Name: "name_folded", Type: foldedValue(r.Group.Name).Type()})
+	t.Columns = append(t.Columns, record.Column{Name: "open", Type: record.TypeUint})
+	t.Columns = append(t.Columns, record.Column{Name: "lang_tag", Type: record.TypeString})
+	t.Columns = append(t.Columns, record.Column{Name: "members", Type: record.TypeUint})
+	return &t
+}
+
+// key returns the key of the row that stores r.
+func (r *stored) key() []record.Value {
+	return []record.Value{
+		record.UUID(r.Group.ID),
+	}
+}
+
+// row returns the row that stores r.
+func (r *stored) row() *record.Row {
+	return &record.Row{
+		Key: r.key(),
+		Columns: []record.Value{
+			foldedValue(r.Group.Name),
+			record.Uint(func() uint64 {
+				if r.Group.Open {
+					return 1
+				}
+				return 0
+			}()),
+			record.String(r.Group.Texts.Language),
+			record.Uint(uint64(r.Group.Members)),
+		},
+		Doc: r.appendDocument(nil),
+	}
+}
+
+// storedOf decodes a row's key and columns. A nil row gives the zero value.
+func storedOf(row *record.Row) (r stored) {
+	if row == nil {
+		return r
+	}
+	r.Group.ID = row.Key[0].UUID()
+	r.Group.Open = row.Columns[1].Uint() == 1
+	r.Group.Texts.Language = row.Columns[2].Text()
+	r.Group.Members = int(row.Columns[3].Uint())
+	return r
+}
+
+// appendDocument appends the document of the row that stores r.
+func (r *stored) appendDocument(b []byte) []byte {
+	n := 12
+	if !(r.uncapped) {
+		n--
+	}
+	b = pack.AppendMap(slices.Grow(b, 208+len(r.Group.Name)+len(r.Group.Texts.Description)+len(r.Group.Texts.Language)+len(r.Group.Texts.AvatarURL)+len(r.Group.Texts.Metadata)), n)
+	if r.uncapped {
+		b = pack.AppendString(b, "uncapped")
+		b = pack.AppendBool(b, r.uncapped)
+	}
+	b = pack.AppendString(b, "name")
+	b = pack.AppendString(b, r.Group.Name)
+	b = pack.AppendString(b, "creator")
+	b = pack.AppendBytes(b, r.Group.Creator[:])
+	b = pack.AppendString(b, "description")
+	b = pack.AppendString(b, r.Group.Texts.Description)
+	b = pack.AppendString(b, "lang_tag")
+	b = pack.AppendString(b, r.Group.Texts.Language)
+	b = pack.AppendString(b, "avatar_url")
+	b = pack.AppendString(b, r.Group.Texts.AvatarURL)
+	b = pack.AppendString(b, "metadata")
+	b = pack.AppendString(b, r.Group.Texts.Metadata)
+	b = pack.AppendString(b, "most")
+	b = pack.AppendInt(b, int64(r.Group.Most))
+	b = pack.AppendString(b, "requests")
+	b = pack.AppendInt(b, int64(r.requests))
+	b = pack.AppendString(b, "banned")
+	b = pack.AppendInt(b, int64(r.banned))
+	b = pack.AppendString(b, "created")
+	b = pack.AppendInt(b, r.Group.Created)
+	b = pack.AppendString(b, "updated")
+	b = pack.AppendInt(b, r.Group.Updated)
+	return b
+}
+
+// decodeDocument sets the fields that a document holds, and skips unknown ones.
+func (r *stored) decodeDocument(doc []byte) (err error) {
+	in := new(pack.NewCursor(doc))
+	for range in.Map() {
+		switch string(in.String()) {
+		case "uncapped":
+			r.uncapped = in.Bool()
+		case "name":
+			r.Group.Name = string(in.String())
+		case "creator":
+			if r.Group.Creator, err = grid.ReadID(in); err != nil {
+				return err
+			}
+		case "description":
+			r.Group.Texts.Description = string(in.String())
+		case "lang_tag":
+			r.Group.Texts.Language = string(in.String())
+		case "avatar_url":
+			r.Group.Texts.AvatarURL = string(in.String())
+		case "metadata":
+			r.Group.Texts.Metadata = string(in.String())
+		case "most":
+			r.Group.Most = int(in.Int())
+		case "requests":
+			r.requests = int(in.Int())
+		case "banned":
+			r.banned = int(in.Int())
+		case "created":
+			r.Group.Created = in.Int()
+		case "updated":
+			r.Group.Updated = in.Int()
+		default:
+			in.Skip()
+		}
+	}
+	return in.Done()
+}
+
+// parseStored decodes a row with its document. A nil row gives the zero value.
+func parseStored(row *record.Row) (r stored, err error) {
+	if row == nil {
+		return r, nil
+	}
+	r = storedOf(row)
+	if err = r.decodeDocument(row.Doc); err != nil {
+		err = fault.New(fault.Internal, "decode the group row %v: %v", row.Key, err)
+	}
+	return r, err
+}
+
+// table returns t with the key and the columns of takenName.
+func (r takenName) table(t record.Table) *record.Table {
+	t.Key = append(t.Key, record.Column{Name: "name", Type: record.TypeString})
+	t.Columns = append(t.Columns, record.Column{Name: "group_id", Type: record.TypeUUID})
+	return &t
+}
+
+// key returns the key of the row that stores r.
+func (r *takenName) key() []record.Value {
+	return []record.Value{
+		record.String(r.name),
+	}
+}
+
+// row returns the row that stores r.
+func (r *takenName) row() *record.Row {
+	return &record.Row{
+		Key: r.key(),
+		Columns: []record.Value{
+			record.UUID(r.group),
+		},
+	}
+}
+
+// takenNameOf decodes a row's key and columns. A nil row gives the zero value.
+func takenNameOf(row *record.Row) (r takenName) {
+	if row == nil {
+		return r
+	}
+	r.name = row.Key[0].Text()
+	r.group = row.Columns[0].UUID()
+	return r
+}
+
+// table returns t with the key and the columns of membership.
+func (r membership) table(t record.Table) *record.Table {
+	t.Key = append(t.Key, record.Column{Name: "group_id", Type: record.TypeUUID})
+	t.Key = append(t.Key, record.Column{Name: "user_id", Type: record.TypeUUID})
+	t.Columns = append(t.Columns, record.Column{Name: "state", Type: stateValue(r.Standing.State).Type()})
+	t.Columns = append(t.Columns, record.Column{Name: "since", Type: record.TypeInt})
+	return &t
+}
+
+// key returns the key of the row that stores r.
+func (r *membership) key() []record.Value {
+	return []record.Value{
+		record.UUID(r.group),
+		record.UUID(r.Standing.User),
+	}
+}
+
+// row returns the row that stores r.
+func (r *membership) row() *record.Row {
+	return &record.Row{
+		Key: r.key(),
+		Columns: []record.Value{
+			stateValue(r.Standing.State),
+			record.Int(r.Standing.Since),
+		},
+	}
+}
+
+// membershipOf decodes a row's key and columns. A nil row gives the zero value.
+func membershipOf(row *record.Row) (r membership) {
+	if row == nil {
+		return r
+	}
+	r.group = row.Key[0].UUID()
+	r.Standing.User = row.Key[1].UUID()
+	r.Standing.State = parseState(row.Columns[0])
+	r.Standing.Since = row.Columns[1].Int()
+	return r
 }

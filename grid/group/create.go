@@ -1,7 +1,6 @@
 package group
 
 import (
-	"cmp"
 	"context"
 
 	"github.com/thronggrid/throng/grid"
@@ -43,7 +42,7 @@ func (s *service) create(
 	p.Get(Names, record.String(r.Name))
 	p.Scan(Members, groupsOf(user))
 	err = outbox.Update(ctx, &s.Services, &p.Plan, func(tx *outbox.Tx) error {
-		x := &change{tx, r.group(user, tx.Now), &s.Services}
+		x := &change{tx, stored{Group: *r.group(user, tx.Now)}, &s.Services}
 		x.ID = id
 		if there, err := load(tx, x.ID); err != nil {
 			return err
@@ -61,21 +60,6 @@ func (s *service) create(
 		return nil
 	})
 	return reply, err
-}
-
-// group builds the new group that r describes, with no members yet.
-func (r *CreateRequest) group(creator grid.ID, now int64) (g stored) {
-	g.Group = Group{Creator: creator, Name: r.Name, Texts: r.Texts, Open: r.Open,
-		Most: cmp.Or(r.Most, MembersDefault), Created: now, Updated: now}
-	g.setDefaults()
-	return g
-}
-
-// setDefaults replaces empty fields with their defaults.
-func (t *Texts) setDefaults() {
-	for i, text := range t.all() {
-		*text = cmp.Or(*text, defaults[i])
-	}
 }
 
 func (x *change) create(user grid.ID) error {
@@ -103,5 +87,5 @@ func (x *change) takeName() error {
 	if there != nil {
 		return errTaken
 	}
-	return x.Put(Names, x.nameRow())
+	return x.Put(Names, (&takenName{x.Name, x.ID}).row())
 }

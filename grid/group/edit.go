@@ -1,7 +1,6 @@
 package group
 
 import (
-	"cmp"
 	"context"
 
 	"github.com/thronggrid/throng/grid"
@@ -40,31 +39,20 @@ func (s *service) edit(ctx context.Context, c *grid.Caller, r *UpdateRequest) (D
 		if by != Superadmin && by != Admin {
 			return errUpdate
 		}
-		if r.Name != nil && *r.Name != x.Name {
-			was := x.Name
-			x.Name = *r.Name
+		was := x.Group
+		if r.apply(&x.Group); x.Name != was.Name {
 			if err := x.takeName(); err != nil {
 				return err
 			}
-			if err := x.Delete(Names, record.String(was)); err != nil {
+			if err := x.Delete(Names, record.String(was.Name)); err != nil {
 				return err
 			}
 		}
-		for i, text := range x.all() {
-			if to := *r.texts()[i]; to != nil {
-				*text = *to
-			}
-		}
-		x.setDefaults()
-		if r.Open != nil {
-			x.Open = *r.Open
-		}
-		if r.Creator != (grid.ID{}) && r.Creator != x.Creator && !s.AtLevel(CreatorLevel) {
+		if x.Creator != was.Creator && !s.AtLevel(CreatorLevel) {
 			return fault.New(fault.Unimplemented,
 				"a group's creator cannot change until you run: throng admin finalise")
 		}
-		x.Creator = cmp.Or(r.Creator, x.Creator)
-		x.Most, x.Updated = cmp.Or(r.Most, x.Most), x.Now
+		x.Updated = x.Now
 		x.Events().Add(groupUpdated, event.ID(x.ID), event.Text(x.Name), event.Bool(x.Open))
 		return nil
 	})

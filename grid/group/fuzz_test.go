@@ -86,14 +86,14 @@ func FuzzRequests(f *testing.F) {
 
 // FuzzDocument checks that decoding never panics, and that decoded documents survive an encoding round trip.
 func FuzzDocument(f *testing.F) {
-	f.Add(sample.document(nil))
+	f.Add(sample.appendDocument(nil))
 	f.Add([]byte{0x81, 0xa1, 'x', 0xc0})
 	f.Fuzz(func(t *testing.T, doc []byte) {
 		var g, again stored
 		if g.decodeDocument(doc) != nil {
 			return
 		}
-		if err := again.decodeDocument(g.document(nil)); err != nil || again != g {
+		if err := again.decodeDocument(g.appendDocument(nil)); err != nil || again != g {
 			t.Fatalf("%+v comes back as %+v, %v", g, again, err)
 		}
 	})
@@ -105,7 +105,7 @@ func TestRow(t *testing.T) {
 	if err := Groups.CheckRow(row); err != nil {
 		t.Fatal(err)
 	}
-	if g, err := groupOf(row); err != nil || *g != sample {
+	if g, err := parseStored(row); err != nil || g != sample {
 		t.Errorf("%+v comes back as %+v, %v", sample, g, err)
 	}
 	s := membership{Standing{grid.ID{1}, Banned, 5}, grid.ID{2}}

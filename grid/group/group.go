@@ -1,6 +1,8 @@
 package group
 
 import (
+	"cmp"
+
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/pack"
@@ -11,63 +13,56 @@ import (
 //
 //codec:generate append=.append decode=.decode
 type Group struct {
-	ID      grid.ID `codec:"uncheckedID"`
-	Creator grid.ID `codec:"uncheckedID"` // the creator may have left the group
-	Name    string  // unique among all groups
+	ID grid.ID `codec:"uncheckedID" key:"id"`
+	// the creator may have left the group
+	Creator grid.ID `codec:"uncheckedID" doc:"creator"`
+	Name    string  `column:"name_folded,folded" doc:"name"` // unique among all groups
 	Texts   `codec:"inline"`
-	Open    bool  // players can join without an admin's approval
-	Members int   // member count, including admins and superadmins
-	Most    int   // member limit; a value above MembersMax acts as MembersMax
-	Created int64 // creation time, in Unix microseconds
-	Updated int64 // time of the last edit, join or leave, in Unix microseconds
+	Open    bool `column:"open"`         // players can join without an admin's approval
+	Members int  `column:"members,uint"` // member count, including admins and superadmins
+
+	Most    int   `doc:"most"`    // member limit; a value above MembersMax acts as MembersMax
+	Created int64 `doc:"created"` // creation time, in Unix microseconds
+	Updated int64 `doc:"updated"` // time of the last edit, join or leave, in Unix microseconds
 }
 
 // Texts holds a group's descriptive fields. All are optional. Language defaults to "en" and
 // Metadata to "{}".
 type Texts struct {
-	Description string
-	Language    string `nakama:"lang_tag"` // a language tag, such as "en"
-	AvatarURL   string
-	Metadata    string // a JSON object for the game's use; only a backend can set it
+	Description string `doc:"description"`
+	// a language tag, such as "en"
+	Language  string `column:"lang_tag" doc:"lang_tag" nakama:"lang_tag"`
+	AvatarURL string `doc:"avatar_url"`
+	// a JSON object for the game's use; only a backend can set it
+	Metadata string `doc:"metadata"`
 }
 
-const (
-	texts    = 4
-	metadata = texts - 1 // index of Metadata in Texts.all
-)
-
-// textNames names the fields of Texts in stored documents and error messages.
-var textNames = [texts]string{"description", "lang_tag", "avatar_url", "metadata"}
-
-func (t *Texts) all() [texts]*string {
-	return [texts]*string{&t.Description, &t.Language, &t.AvatarURL, &t.Metadata}
+// setDefaults replaces empty fields with their defaults.
+func (t *Texts) setDefaults() {
+	t.Language, t.Metadata = cmp.Or(t.Language, "en"), cmp.Or(t.Metadata, "{}")
 }
-
-// defaults holds the default values for the fields of Texts.
-var defaults = [texts]string{1: "en", metadata: "{}"}
 
 var (
 	errNoName   = fault.New(fault.InvalidArgument, "Group name must be set.")
 	errMaxCount = fault.New(fault.InvalidArgument, "Group max count must be >= 1 when set.")
 )
 
-func checkName(name string) error {
-	if name == "" {
-		return errNoName
-	}
-	return grid.CheckText("name", name)
-}
-
-// checkText validates the field of Texts with the given index.
-func checkText(which int, text string) error {
+// check validates the fields that a request can set. Defaults must have been applied.
+func (g *Group) check() error {
+	err := cmp.Or(grid.CheckText("name", g.Name), grid.CheckText("description", g.Description),
+		grid.CheckText("lang_tag", g.Language), grid.CheckText("avatar_url", g.AvatarURL))
 	switch {
-	case which != metadata:
-		return grid.CheckText(textNames[which], text)
-	case len(text) > MetadataBytesMax:
+	case g.Name == "":
+		return errNoName
+	case err != nil:
+		return err
+	case len(g.Metadata) > MetadataBytesMax:
 		return fault.New(fault.InvalidArgument,
-			"metadata is too large (%d bytes); use up to %d", len(text), MetadataBytesMax)
-	case text != "" && !grid.IsObject([]byte(text)):
+			"metadata is too large (%d bytes); use up to %d", len(g.Metadata), MetadataBytesMax)
+	case !grid.IsObject([]byte(g.Metadata)):
 		return fault.New(fault.InvalidArgument, "metadata must be a JSON object")
+	case g.Most < 0:
+		return errMaxCount
 	}
 	return nil
 }

@@ -10,7 +10,7 @@ import (
 // numbers of join requests and bans.
 func ImportedRows(g Group, requests, banned int) (groupRow, nameRow *record.Row) {
 	s := stored{g, requests, banned, g.Most > MembersMax}
-	return s.row(), s.nameRow()
+	return s.row(), (&takenName{g.Name, g.ID}).row()
 }
 
 // ImportedMemberRow returns the row of Members for an imported member, join request or ban.

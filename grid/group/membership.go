@@ -4,9 +4,9 @@ import "github.com/thronggrid/throng/grid"
 
 // Standing is a user's membership in a group. Encoding: [user, state, join time].
 type Standing struct {
-	User  grid.ID `codec:"uncheckedID"`
-	State State   `codec:"state"`
-	Since int64   // when the user joined or asked to join, in µs since 1970
+	User  grid.ID `codec:"uncheckedID" key:"user_id"`
+	State State   `codec:"state" column:"state,state"`
+	Since int64   `column:"since"` // when the user joined or asked to join, in µs since 1970
 }
 
 // Place is a group together with a user's membership in it. Encoding: [group, state, join time].

@@ -46,7 +46,7 @@ func (p *plan) thenAdmins(user grid.ID, applies func(*stored, State) bool) {
 	p.Scan(Members, adminsOf(p.group))
 	p.Then = func(r record.Reader, next *record.Plan) error {
 		g, err := load(r, p.group)
-		if g == nil {
+		if g == nil || err != nil {
 			return err
 		}
 		is, err := find(r, p.group, user)

@@ -53,7 +53,7 @@ func listOf(rows []*record.Row, next []byte) (ListReply, error) {
 		if row == nil {
 			continue
 		}
-		g, err := groupOf(row)
+		g, err := parseStored(row)
 		if err != nil {
 			return reply, err
 		}
@@ -127,7 +127,7 @@ func (s reader) places(
 			if groups[i] == nil {
 				continue
 			}
-			g, err := groupOf(groups[i])
+			g, err := parseStored(groups[i])
 			if err != nil {
 				return err
 			}
@@ -156,7 +156,7 @@ func MemberState(
 ) (s State, err error) {
 	rows, err := tables.GetMany(ctx, store, Members,
 		[]record.Value{record.UUID(group), record.UUID(user)})
-	if err != nil || rows[0] == nil {
+	if err != nil {
 		return None, err
 	}
 	return membershipOf(rows[0]).State, nil

@@ -1,6 +1,8 @@
 package group
 
 import (
+	"cmp"
+
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/fault"
 )
@@ -20,24 +22,15 @@ type CreateRequest struct {
 	Most  int `nakama:"max_count"` // maximum member count; 0 means MembersDefault
 }
 
-func (r *CreateRequest) validate() error {
-	if err := checkName(r.Name); err != nil {
-		return err
-	}
-	for i, text := range r.all() {
-		if err := checkText(i, *text); err != nil {
-			return err
-		}
-	}
-	return checkMaxCount(r.Most)
+// group returns the group that r describes, with no members yet.
+func (r *CreateRequest) group(creator grid.ID, now int64) *Group {
+	g := &Group{Creator: creator, Name: r.Name, Texts: r.Texts, Open: r.Open,
+		Most: cmp.Or(r.Most, MembersDefault), Created: now, Updated: now}
+	g.setDefaults()
+	return g
 }
 
-func checkMaxCount(most int) error {
-	if most < 0 {
-		return errMaxCount
-	}
-	return nil
-}
+func (r *CreateRequest) validate() error { return r.group(r.User, 0).check() }
 
 // CreatorLevel is the feature level from which UpdateRequest.Creator is available.
 const CreatorLevel = 3
@@ -60,32 +53,24 @@ type UpdateRequest struct {
 	Creator grid.ID `codec:"user,nil,omitempty"`
 }
 
-func (r *UpdateRequest) texts() [texts]**string {
-	return [texts]**string{&r.Description, &r.Language, &r.AvatarURL, &r.Metadata}
+// apply makes the requested changes to g.
+func (r *UpdateRequest) apply(g *Group) {
+	g.Name, g.Description = *cmp.Or(r.Name, &g.Name), *cmp.Or(r.Description, &g.Description)
+	g.Language, g.AvatarURL = *cmp.Or(r.Language, &g.Language), *cmp.Or(r.AvatarURL, &g.AvatarURL)
+	g.Metadata, g.Open = *cmp.Or(r.Metadata, &g.Metadata), *cmp.Or(r.Open, &g.Open)
+	g.Most, g.Creator = cmp.Or(r.Most, g.Most), cmp.Or(r.Creator, g.Creator)
+	g.setDefaults()
 }
 
 var errNothing = fault.New(fault.InvalidArgument, "Specify at least one field to update.")
 
 func (r *UpdateRequest) validate() error {
-	some := r.Name != nil || r.Open != nil || r.Most != 0 || r.Creator != grid.ID{}
-	if r.Name != nil {
-		if err := checkName(*r.Name); err != nil {
-			return err
-		}
-	}
-	for i, text := range r.texts() {
-		if *text == nil {
-			continue
-		}
-		some = true
-		if err := checkText(i, **text); err != nil {
-			return err
-		}
-	}
-	if !some {
+	if *r == (UpdateRequest{Group: r.Group}) {
 		return errNothing
 	}
-	return checkMaxCount(r.Most)
+	valid := Group{Name: "any"}
+	r.apply(&valid)
+	return valid.check()
 }
 
 // DeleteRequest deletes a group. Encoding: [group].
@@ -95,15 +80,15 @@ type DeleteRequest struct{ Group grid.ID }
 
 // CreateReply has the group that was created. Encoding: [group].
 //
-//codec:generate append=appendCreateReply decode=decodeCreateReply
+//codec:generate reply
 type CreateReply struct{ Group Group }
 
 // DeleteReply reports whether the group existed. Encoding: [deleted].
 //
-//codec:generate append=appendDeleteReply decode=decodeDeleteReply
+//codec:generate reply
 type DeleteReply struct{ Deleted bool }
 
 // Done is the empty reply to a successful request. Encoding: [].
 //
-//codec:generate append=appendDone decode=decodeDone
+//codec:generate reply
 type Done struct{}

@@ -8,13 +8,8 @@ import (
 
 // Groups has a row for each group. Every kind of search has an index, so the cost of a page does
 // not depend on the total number of groups.
-var Groups = &record.Table{
+var Groups = stored{}.table(record.Table{
 	Name: "groups",
-	Key:  []record.Column{{Name: "id", Type: record.TypeUUID}},
-	Columns: []record.Column{
-		{Name: "name_folded", Type: record.TypeBytes}, {Name: "open", Type: record.TypeUint},
-		{Name: "lang_tag", Type: record.TypeString}, {Name: "members", Type: record.TypeUint},
-	},
 	Indexes: []record.Index{
 		{Name: byName, Columns: []string{"name_folded"}},
 		{Name: bySize, Columns: []string{"members"}},
@@ -22,28 +17,20 @@ var Groups = &record.Table{
 		{Name: byLanguage, Columns: []string{"lang_tag", "members"}},
 		{Name: byBoth, Columns: []string{"open", "lang_tag", "members"}},
 	},
-}
+})
 
 // Names has a row for each group name, which enforces uniqueness.
-var Names = &record.Table{
-	Name:    "group_names",
-	Key:     []record.Column{{Name: "name", Type: record.TypeString}},
-	Columns: []record.Column{{Name: "group_id", Type: record.TypeUUID}},
-}
+var Names = takenName{}.table(record.Table{Name: "group_names"})
 
 // Members has a row for each member, join request and ban.
-var Members = &record.Table{
+var Members = membership{}.table(record.Table{
 	Name: "group_members",
-	Key: []record.Column{
-		{Name: "group_id", Type: record.TypeUUID}, {Name: "user_id", Type: record.TypeUUID}},
-	Columns: []record.Column{
-		{Name: "state", Type: record.TypeUint}, {Name: "since", Type: record.TypeInt}},
 	Indexes: []record.Index{
 		{Name: ofGroup, Columns: []string{"group_id", "state", "since"}},
 		{Name: ofUser, Columns: []string{"user_id", "state", "since"}},
 	},
 	Owners: [][]string{{"group_id"}, {"user_id"}},
-}
+})
 
 // The names of the indexes.
 const (
@@ -59,3 +46,5 @@ const (
 // fold case-folds a name. It converts to upper case first, because some lower-case letters share a
 // capital.
 func fold(name string) []byte { return []byte(strings.ToLower(strings.ToUpper(name))) }
+
+func foldedValue(name string) record.Value { return record.Bytes(fold(name)) }
