@@ -78,8 +78,8 @@ func Browse(
 	page, err := tables.Scan(ctx, store, Objects, rows)
 	reply.Next = page.Next
 	for _, row := range page.Rows {
-		var o stored
-		if err := o.decode(row.Doc); err != nil {
+		o, err := parseStored(row)
+		if err != nil {
 			return reply, err
 		}
 		reply.Objects = append(reply.Objects, o.object(row.Key))

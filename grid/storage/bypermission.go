@@ -86,8 +86,8 @@ func (l *permissionList) scan(
 			return false, err
 		}
 		for _, row := range page.Rows {
-			var s stored
-			if err := s.decode(row.Doc); err != nil {
+			s, err := parseStored(row)
+			if err != nil {
 				return false, err
 			}
 			l.unseen &^= 1 << s.read.Number()

@@ -3,8 +3,13 @@
 package storage
 
 import (
+	"math"
+	"slices"
+
 	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/pack"
+	"github.com/thronggrid/throng/grid/record"
 )
 
 // appendAck appends r to b as a msgpack array.
@@ -14,6 +19,81 @@ func appendAck(b []byte, r Ack) []byte {
 	b = pack.AppendInt(b, r.Created)
 	b = pack.AppendInt(b, r.Updated)
 	return b
+}
+
+// decodeSentObject decodes one sentObject, skipping any fields that a later version added.
+func decodeSentObject(in *pack.Cursor) (r sentObject, err error) {
+	more := in.Fields(7)
+	r.collection = readText(in)
+	r.key = readText(in)
+	if r.owner, err = readOwner(in); err != nil {
+		return r, err
+	}
+	r.value = readText(in)
+	r.wanted = readText(in)
+	r.read = readAccess(in)
+	r.write = readAccess(in)
+	if err = in.End(more); err != nil {
+		return r, err
+	}
+	err = r.validate()
+	return r, err
+}
+
+// decodeSentID decodes one sentID, skipping any fields that a later version added.
+func decodeSentID(in *pack.Cursor) (r sentID, err error) {
+	more := in.Fields(4)
+	r.collection = readText(in)
+	r.key = readText(in)
+	if r.owner, err = readOwner(in); err != nil {
+		return r, err
+	}
+	r.wanted = readText(in)
+	if err = in.End(more); err != nil {
+		return r, err
+	}
+	err = r.validate()
+	return r, err
+}
+
+// append appends r to b as a msgpack array.
+func (r *target) append(b []byte) []byte {
+	n := 4
+	if len(r.value) > 0 {
+		n = 8
+	}
+	b = pack.AppendArray(b, n)
+	b = pack.AppendBytes(b, r.owner[:])
+	b = appendText(b, r.collection)
+	b = appendText(b, r.key)
+	b = appendText(b, r.wanted)
+	if n > 4 {
+		b = appendText(b, r.value)
+		b = appendText(b, r.version)
+		b = pack.AppendUint(b, uint64(r.read))
+		b = pack.AppendUint(b, uint64(r.write))
+	}
+	return b
+}
+
+// decodeTarget decodes one target, skipping any fields that a later version added.
+func decodeTarget(in *pack.Cursor) (r target, err error) {
+	more := in.Fields(4)
+	if r.owner, err = grid.ReadID(in); err != nil {
+		return r, err
+	}
+	r.collection = readText(in)
+	r.key = readText(in)
+	r.wanted = readText(in)
+	if more >= 4 {
+		more -= 4
+		r.value = readText(in)
+		r.version = readText(in)
+		r.read = Access(min(in.Uint(), math.MaxUint8))
+		r.write = Access(min(in.Uint(), math.MaxUint8))
+	}
+	err = in.End(more)
+	return r, err
 }
 
 // decodeWriteReply decodes one WriteReply, skipping any fields that a later version added.
@@ -143,6 +223,20 @@ func decodeListReply(in *pack.Cursor) (r ListReply, err error) {
 }
 
 // Fields returns the number of fields that Append appends.
+func (r *WriteRequest) Fields() int {
+	return 1
+}
+
+// Append appends the fields of the request to b, without an array header.
+func (r *WriteRequest) Append(b []byte) []byte {
+	b = pack.AppendArray(b, len(r.Objects))
+	for i := range r.Objects {
+		b = appendWritten(b, r.Objects[i])
+	}
+	return b
+}
+
+// Fields returns the number of fields that Append appends.
 func (r *ReadRequest) Fields() int {
 	return 1
 }
@@ -203,4 +297,68 @@ func (r *ListRequest) Append(b []byte) []byte {
 		b = pack.AppendBool(b, r.ByPermission)
 	}
 	return b
+}
+
+// appendDocument appends the document of the row that stores r.
+func (r *stored) appendDocument(b []byte) []byte {
+	n := 6
+	if !(r.read != 0) {
+		n--
+	}
+	if !(r.write != 0) {
+		n--
+	}
+	b = pack.AppendMap(slices.Grow(b, 95+len(r.version)+len(r.value)), n)
+	b = pack.AppendString(b, "version")
+	b = appendText(b, r.version)
+	b = pack.AppendString(b, "created")
+	b = pack.AppendInt(b, r.created)
+	b = pack.AppendString(b, "updated")
+	b = pack.AppendInt(b, r.updated)
+	if r.read != 0 {
+		b = pack.AppendString(b, "read")
+		b = appendAccess(b, r.read)
+	}
+	if r.write != 0 {
+		b = pack.AppendString(b, "write")
+		b = appendAccess(b, r.write)
+	}
+	b = pack.AppendString(b, "value")
+	b = appendText(b, r.value)
+	return b
+}
+
+// decodeDocument sets the fields that a document holds, and skips unknown ones.
+func (r *stored) decodeDocument(doc []byte) (err error) {
+	in := new(pack.NewCursor(doc))
+	for range in.Map() {
+		switch string(in.String()) {
+		case "version":
+			r.version = readText(in)
+		case "created":
+			r.created = in.Int()
+		case "updated":
+			r.updated = in.Int()
+		case "read":
+			r.read = readAccess(in)
+		case "write":
+			r.write = readAccess(in)
+		case "value":
+			r.value = readText(in)
+		default:
+			in.Skip()
+		}
+	}
+	return in.Done()
+}
+
+// parseStored decodes a row with its document. A nil row gives the zero value.
+func parseStored(row *record.Row) (r stored, err error) {
+	if row == nil {
+		return r, nil
+	}
+	if err = r.decodeDocument(row.Doc); err != nil {
+		err = fault.New(fault.Internal, "decode the storage row %v: %v", row.Key, err)
+	}
+	return r, err
 }

@@ -13,15 +13,15 @@ import (
 // FuzzDocument checks that decoding an arbitrary stored object never panics. Valid objects must survive an encoding
 // round trip.
 func FuzzDocument(f *testing.F) {
-	f.Add((&stored{value: []byte("{}"), version: []byte("ab"), read: ByAll, write: ByNone}).append(nil))
+	f.Add((&stored{value: []byte("{}"), version: []byte("ab"), read: ByAll, write: ByNone}).appendDocument(nil))
 	f.Add([]byte{0x81, 0xa1, 'x', 0xc0})
 	f.Fuzz(func(t *testing.T, doc []byte) {
 		var s, again stored
-		if s.decode(doc) != nil || s.read == invalidAccess || s.write == invalidAccess {
+		if s.decodeDocument(doc) != nil || s.read == invalidAccess || s.write == invalidAccess {
 			return
 		}
-		b := s.append(nil)
-		if err := again.decode(b); err != nil || !bytes.Equal(again.append(nil), b) {
+		b := s.appendDocument(nil)
+		if err := again.decodeDocument(b); err != nil || !bytes.Equal(again.appendDocument(nil), b) {
 			t.Fatalf("%+v comes back as %+v, %v", s, again, err)
 		}
 	})

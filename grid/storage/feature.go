@@ -11,8 +11,8 @@ var Feature = grid.Feature{
 	Events: events,
 	Ops: func(s grid.Services) []grid.Op {
 		from := reader{s.Records, s.AtLevel}
-		put := Write.CommittedBy(writer{s.AtLevel}.prepareWrite, write)
-		drop := Delete.CommittedBy(prepareDelete, remove)
+		put := Write.CommittedBy(prepareEach(writer{s.AtLevel}.prepareWrite), write)
+		drop := Delete.CommittedBy(prepareEach(prepareDelete), remove)
 		put.Reads, drop.Reads = changed, changed
 		put.SharedReads, drop.SharedReads = laneHeads, laneHeads
 		return []grid.Op{

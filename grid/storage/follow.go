@@ -131,8 +131,8 @@ func (j Journal) Read(
 		for i, row := range rows {
 			var o *Object
 			if row != nil {
-				var s stored
-				if err := s.decode(row.Doc); err != nil {
+				s, err := parseStored(row)
+				if err != nil {
 					return err
 				}
 				o = new(s.object(row.Key))

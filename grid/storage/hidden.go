@@ -49,11 +49,11 @@ func listHidden(r record.Reader, q *ListRequest) (reply ListReply, err error) {
 			return reply, err
 		}
 		for _, row := range page.Rows {
-			var s stored
 			if row.Key[1].Text() != q.Collection {
 				continue
 			}
-			if err := s.decode(row.Doc); err != nil {
+			s, err := parseStored(row)
+			if err != nil {
 				return reply, err
 			}
 			if s.read == ByAll {

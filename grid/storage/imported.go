@@ -18,9 +18,8 @@ var Imported = func() *bulk.Set {
 
 // ImportedRow returns the row that stores an object with its own version and timestamps.
 func ImportedRow(o *Object) *record.Row {
-	s := stored{[]byte(o.Value), []byte(o.Version), o.Created, o.Updated, o.Read, o.Write}
-	return &record.Row{Key: keyOf(o.Owner, o.Collection, o.Key),
-		Doc: s.append(make([]byte, 0, len(o.Value)+128))}
+	s := stored{[]byte(o.Version), o.Created, o.Updated, o.Read, o.Write, []byte(o.Value)}
+	return &record.Row{Key: keyOf(o.Owner, o.Collection, o.Key), Doc: s.appendDocument(nil)}
 }
 
 // writeImported stores or deletes objects, and updates the public index and the change journals.
@@ -28,7 +27,7 @@ func writeImported(ctx context.Context, s *grid.Services, items []bulk.Item) (er
 	rows, all := make([]*record.Row, len(items)), make([]change, len(items))
 	for i, item := range items {
 		if rows[i], err = bulk.DecodeRow(Objects, item); err == nil && item.Value != nil {
-			err = all[i].to.decode(rows[i].Doc)
+			all[i].to, err = parseStored(rows[i])
 		}
 		if err != nil {
 			return err
@@ -60,7 +59,7 @@ func loadImported(tx record.Tx, items []bulk.Item, all []change) error {
 	for i, row := range rows {
 		if row != nil && err == nil {
 			existing[i].was = new(stored)
-			err = existing[i].was.decode(row.Doc)
+			*existing[i].was, err = parseStored(row)
 		}
 	}
 	return err

@@ -3,7 +3,6 @@ package storage
 import (
 	"bytes"
 
-	"github.com/thronggrid/throng/grid/pack"
 	"github.com/thronggrid/throng/grid/record"
 )
 
@@ -62,16 +61,11 @@ func laneOf(seed int64) uint64 { return uint64(seed) * 0x9E3779B97F4A7C15 >> 32 
 // laneHeads reports which of the change journals' counters a storage write will read, so that those
 // rows can be prefetched. It implements grid.Op.SharedReads.
 func laneHeads(now int64, body []byte, want func(*record.Table, ...record.Value)) {
-	in := pack.NewCursor(body)
-	in.Fields(2)
-	in.Skip()
 	var last []byte
-	for range in.Array() {
-		more := in.Fields(2)
-		in.Skip() // skip the owner field
-		if collection := in.String(); in.End(more) == nil && !bytes.Equal(collection, last) {
-			last = collection
-			want(heads, record.String(string(collection)), record.Uint(laneOf(now)))
+	for _, n, in := openCommand(body); n > 0; n-- {
+		if t, err := decodeTarget(&in); err == nil && !bytes.Equal(t.collection, last) {
+			last = t.collection
+			want(heads, record.String(string(last)), record.Uint(laneOf(now)))
 		}
 	}
 }

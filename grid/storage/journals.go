@@ -163,7 +163,7 @@ func putRecent(tx record.Tx, keys [][]record.Value) error {
 	for _, row := range rows {
 		var s stored
 		if err == nil && row != nil {
-			if err = s.decode(row.Doc); err == nil {
+			if s, err = parseStored(row); err == nil {
 				err = tx.Put(recent, &record.Row{Key: recentKey(row.Key, s.updated)})
 			}
 		}

@@ -1,117 +1,120 @@
 package storage
 
 import (
+	"cmp"
 	"crypto/md5"
 	"encoding/hex"
 	"slices"
 
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/pack"
+	"github.com/thronggrid/throng/grid/record"
 )
 
-// wantedFields is the number of fields per object in a storage write command. Encoding: [owner,
-// collection, key, expected version, value, new version, read permission, write permission].
-const wantedFields = 8
+// Saves are a hot path, so requests and commands are decoded one object at a time, without copying.
+// A command is [caller is a backend, [target, …]].
+
+// sentObject is an Object in a WriteRequest.
+//
+//codec:generate decode=decodeSentObject
+type sentObject struct {
+	collection, key []byte  `codec:"text"`
+	owner           grid.ID `codec:"owner"`
+	value, wanted   []byte  `codec:"text"`
+	read, write     Access  `codec:"access"`
+}
+
+// sentID is an ObjectID in a request.
+//
+//codec:generate decode=decodeSentID
+type sentID struct {
+	collection, key []byte  `codec:"text"`
+	owner           grid.ID `codec:"owner"`
+	wanted          []byte  `codec:"text"`
+}
+
+func (o *sentObject) validate() error { return checkNames(o.collection, o.key) }
+func (o *sentID) validate() error     { return checkNames(o.collection, o.key) }
+
+// target is an object in a command. A delete ends with the expected version.
+//
+//codec:generate append=.append decode=decodeTarget
+type target struct {
+	owner                   grid.ID
+	collection, key, wanted []byte `codec:"text"`
+	value                   []byte `codec:"text,omitempty"`
+	version                 []byte `codec:"text,grouped"`
+	read, write             Access `codec:"grouped"`
+}
+
+func (t *target) rowKey() []record.Value {
+	return keyOf(t.owner, string(t.collection), string(t.key))
+}
+
+// prepareEach returns a Prepare that calls prepare to append each object to the command.
+func prepareEach(prepare func(*grid.Caller, *pack.Cursor, []byte) ([]byte, error)) grid.Prepare {
+	return func(c *grid.Caller, in *pack.Cursor, n int, out []byte) (key, body []byte, err error) {
+		count, err := beginBatch(in, n)
+		if err != nil {
+			return nil, out, err
+		}
+		body = pack.AppendArray(pack.AppendBool(pack.AppendArray(out, 2), c.Server), count)
+		for range count {
+			if body, err = prepare(c, in, body); err != nil {
+				return nil, out, err
+			}
+		}
+		return c.User[:], body, nil
+	}
+}
+
+// openCommand returns a command's header, and a cursor at the first of its n targets.
+func openCommand(body []byte) (server bool, n int, in pack.Cursor) {
+	in = pack.NewCursor(body)
+	in.Fields(2)
+	server, n = in.Bool(), in.Array()
+	return server, n, in
+}
 
 // writer validates write requests.
 type writer struct {
 	atLevel func(uint64) bool // reports whether a feature level is active
 }
 
-// prepareWrite validates a storage write request and builds the command body. Encoding: [caller is
-// a backend, objects].
-func (w writer) prepareWrite(
-	c *grid.Caller, in *pack.Cursor, n int, out []byte,
-) (key, body []byte, err error) {
-	count, err := beginBatch(in, n)
-	if err != nil {
-		return nil, out, err
-	}
-	body = pack.AppendBool(pack.AppendArray(out, 2), c.Server)
-	body = pack.AppendArray(body, count)
-	for range count {
-		if body, err = w.prepareObject(c, in, body); err != nil {
-			return nil, out, err
-		}
-	}
-	return c.User[:], body, nil
-}
-
-// prepareObject validates one object to be written, and appends it to the command body. The checks
-// run in the same order as Nakama's.
-func (w writer) prepareObject(c *grid.Caller, in *pack.Cursor, b []byte) ([]byte, error) {
-	more := in.Fields(writtenFields)
-	collection, key := in.String(), in.String()
-	owner, err := readOwner(in)
-	if err != nil {
-		return b, err
-	}
-	value, wanted := in.String(), in.String()
-	read, write := AccessOf(in.Int()), AccessOf(in.Int())
-	if err := in.End(more); err != nil {
-		return b, err
-	}
-	if err := checkNames(collection, key); err != nil {
-		return b, err
-	}
-	owner, may := ownerFor(c, owner)
+// prepareWrite validates one object to be written. The checks run in the same order as Nakama's.
+func (w writer) prepareWrite(c *grid.Caller, in *pack.Cursor, b []byte) ([]byte, error) {
+	o, err := decodeSentObject(in)
 	switch {
-	case len(value) == 0:
+	case err != nil:
+		return b, err
+	case len(o.value) == 0:
 		return b, errNotSet
-	case read == invalidAccess:
+	case o.read == invalidAccess:
 		return b, errReadAccess
-	case write == invalidAccess || write == ByAll:
+	case o.write == invalidAccess || o.write == ByAll:
 		return b, errWriteAccess
 	}
-	if err := w.checkValue(value, c.Limits); err != nil {
+	if err := w.checkValue(o.value, c.Limits); err != nil {
 		return b, err
 	}
+	owner, may := ownerFor(c, o.owner)
 	if !may {
 		return b, errDenied
 	}
-	b = slices.Grow(b, len(collection)+len(key)+len(wanted)+len(value)+80)
 	var version [2 * md5.Size]byte
-	sum := md5.Sum(value)
+	sum := md5.Sum(o.value)
 	hex.Encode(version[:], sum[:])
-	b = pack.AppendBytes(pack.AppendArray(b, wantedFields), owner[:])
-	b = pack.AppendString(pack.AppendString(b, collection), key)
-	b = pack.AppendString(pack.AppendString(b, wanted), value)
-	b = pack.AppendString(b, version[:])
-	return pack.AppendUint(pack.AppendUint(b, uint64(read)), uint64(write)), nil
+	t := target{owner, o.collection, o.key, o.wanted, o.value, version[:], o.read, o.write}
+	return t.append(slices.Grow(b, len(t.collection)+len(t.key)+len(t.wanted)+len(t.value)+80)), nil
 }
 
-// prepareDelete validates a storage delete request and builds the command body. Encoding: [caller
-// is a backend, [[owner, collection, key, version], …]].
-func prepareDelete(
-	c *grid.Caller, in *pack.Cursor, n int, out []byte,
-) (key, body []byte, err error) {
-	count, err := beginBatch(in, n)
-	if err != nil {
-		return nil, out, err
+// prepareDelete validates one object to be deleted.
+func prepareDelete(c *grid.Caller, in *pack.Cursor, b []byte) ([]byte, error) {
+	o, err := decodeSentID(in)
+	owner, may := ownerFor(c, o.owner)
+	if err != nil || !may {
+		return b, cmp.Or[error](err, errDelete)
 	}
-	body = pack.AppendBool(pack.AppendArray(out, 2), c.Server)
-	body = pack.AppendArray(body, count)
-	for range count {
-		more := in.Fields(nameFields)
-		collection, key := in.String(), in.String()
-		owner, err := readOwner(in)
-		if err != nil {
-			return nil, out, err
-		}
-		wanted := in.String()
-		if err := in.End(more); err != nil {
-			return nil, out, err
-		}
-		if err := checkNames(collection, key); err != nil {
-			return nil, out, err
-		}
-		owner, may := ownerFor(c, owner)
-		if !may {
-			return nil, out, errDelete
-		}
-		body = pack.AppendBytes(pack.AppendArray(body, nameFields), owner[:])
-		body = pack.AppendString(pack.AppendString(body, collection), key)
-		body = pack.AppendString(body, wanted)
-	}
-	return c.User[:], body, nil
+	t := target{owner: owner, collection: o.collection, key: o.key, wanted: o.wanted}
+	return t.append(b), nil
 }

@@ -27,20 +27,11 @@ func readNames(in *pack.Cursor, n int) (*ReadRequest, error) {
 	}
 	r := &ReadRequest{Objects: make([]ObjectID, count)}
 	for i := range r.Objects {
-		o := &r.Objects[i]
-		more := in.Fields(nameFields)
-		collection, key := in.String(), in.String()
-		if o.Owner, err = readOwner(in); err != nil {
+		o, err := decodeSentID(in)
+		if err != nil {
 			return nil, err
 		}
-		_ = in.String() // skip the version, which reads ignore
-		if err := in.End(more); err != nil {
-			return nil, err
-		}
-		if err := checkNames(collection, key); err != nil {
-			return nil, err
-		}
-		o.Collection, o.Key = string(collection), string(key)
+		r.Objects[i] = ObjectID{string(o.collection), string(o.key), o.owner, ""}
 	}
 	return r, nil
 }
@@ -78,17 +69,15 @@ func find(
 			return nil, done, err
 		}
 		for _, row := range rows {
-			var s stored
-			if row != nil {
-				if err := s.decode(row.Doc); err != nil {
-					return nil, done, err
+			s, err := parseStored(row)
+			if err != nil {
+				return nil, done, err
+			}
+			if row != nil && mayRead(c, row.Key[0].UUID(), s.read) {
+				if size += len(s.value); size > ReplyBytesMax && len(objects) > 0 {
+					return objects, done, nil
 				}
-				if mayRead(c, row.Key[0].UUID(), s.read) {
-					if size += len(s.value); size > ReplyBytesMax && len(objects) > 0 {
-						return objects, done, nil
-					}
-					objects = append(objects, s.object(row.Key))
-				}
+				objects = append(objects, s.object(row.Key))
 			}
 			done++
 		}
@@ -187,8 +176,8 @@ func listOwn(r record.Reader, c *grid.Caller, q *ListRequest) (reply ListReply, 
 			return reply, err
 		}
 		for _, row := range page.Rows {
-			var s stored
-			if err := s.decode(row.Doc); err != nil {
+			s, err := parseStored(row)
+			if err != nil {
 				return reply, err
 			}
 			if !mayRead(c, q.Owner, s.read) {

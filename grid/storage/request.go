@@ -15,30 +15,17 @@ const (
 
 // WriteRequest writes objects, all or none. Encoding: [objects], each [collection, key, owner or
 // nil, value, expected version, read permission, write permission].
-type WriteRequest struct{ Objects []Object }
-
-// Fields is the number of fields that Append appends.
-func (r *WriteRequest) Fields() int { return 1 }
-
-// Append appends the fields of the request.
-func (r *WriteRequest) Append(b []byte) []byte {
-	b = pack.AppendArray(b, len(r.Objects))
-	for i := range r.Objects {
-		o := &r.Objects[i]
-		b = pack.AppendArray(b, writtenFields)
-		b = pack.AppendString(pack.AppendString(b, o.Collection), o.Key)
-		b = pack.AppendString(appendOwner(b, o.Owner), o.Value)
-		b = pack.AppendString(b, o.Version)
-		b = appendAccess(appendAccess(b, o.Read), o.Write)
-	}
-	return b
+//
+//codec:generate request
+type WriteRequest struct {
+	Objects []Object `codec:"written"`
 }
 
-// The number of encoded fields in an Object within a write request, and in an ObjectID.
-const (
-	writtenFields = 7
-	nameFields    = 4
-)
+func appendWritten(b []byte, o Object) []byte {
+	b = pack.AppendString(pack.AppendString(pack.AppendArray(b, 7), o.Collection), o.Key)
+	b = pack.AppendString(pack.AppendString(appendOwner(b, o.Owner), o.Value), o.Version)
+	return appendAccess(appendAccess(b, o.Read), o.Write)
+}
 
 // appendOwner appends an owner's user id, or msgpack nil if there is no owner.
 func appendOwner(b []byte, id grid.ID) []byte { return grid.AppendWhom(b, id) }

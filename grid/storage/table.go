@@ -4,7 +4,6 @@ import (
 	"context"
 
 	"github.com/thronggrid/throng/grid"
-	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/internal/tables"
 	"github.com/thronggrid/throng/grid/pack"
 	"github.com/thronggrid/throng/grid/record"
@@ -42,61 +41,21 @@ func objectKey(public []record.Value) []record.Value {
 	return []record.Value{public[2], public[0], public[1]}
 }
 
-// stored is a storage object as decoded from its database row. Its slices alias the row.
+// stored is the document of an object's row. Its slices alias the row.
+//
+//codec:generate row
 type stored struct {
-	value, version   []byte
-	created, updated int64
-	read, write      Access
+	version []byte `doc:"version,text"`
+	created int64  `doc:"created"`
+	updated int64  `doc:"updated"`
+	read    Access `doc:"read,access,omitempty"`
+	write   Access `doc:"write,access,omitempty"`
+	value   []byte `doc:"value,text"`
 }
 
-// append encodes the object as a database document.
-func (s *stored) append(b []byte) []byte {
-	fields := 4
-	for _, a := range []Access{s.read, s.write} {
-		if a != ByOwner {
-			fields++
-		}
-	}
-	b = pack.AppendMap(b, fields)
-	b = pack.AppendString(pack.AppendString(b, "version"), s.version)
-	b = pack.AppendInt(pack.AppendString(b, "created"), s.created)
-	b = pack.AppendInt(pack.AppendString(b, "updated"), s.updated)
-	if s.read != ByOwner {
-		b = pack.AppendUint(pack.AppendString(b, "read"), uint64(s.read.Number()))
-	}
-	if s.write != ByOwner {
-		b = pack.AppendUint(pack.AppendString(b, "write"), uint64(s.write.Number()))
-	}
-	return pack.AppendString(pack.AppendString(b, "value"), s.value)
-}
-
-// decode reads a storage object from its database document, skipping unknown fields.
-func (s *stored) decode(doc []byte) error {
-	*s = stored{}
-	in := pack.NewCursor(doc)
-	for range in.Map() {
-		switch string(in.String()) {
-		case "value":
-			s.value = in.String()
-		case "version":
-			s.version = in.String()
-		case "created":
-			s.created = in.Int()
-		case "updated":
-			s.updated = in.Int()
-		case "read":
-			s.read = AccessOf(in.Int())
-		case "write":
-			s.write = AccessOf(in.Int())
-		default:
-			in.Skip()
-		}
-	}
-	if err := in.Done(); err != nil {
-		return fault.New(fault.Internal, "a stored object cannot be read: %v", err)
-	}
-	return nil
-}
+// The format text encodes bytes as a string, and decodes them without copying.
+func appendText(b, text []byte) []byte { return pack.AppendString(b, text) }
+func readText(in *pack.Cursor) []byte  { return in.String() }
 
 // object builds an Object from the decoded document and its row key.
 func (s *stored) object(key []record.Value) Object {
@@ -115,9 +74,8 @@ func DeleteUser(ctx context.Context, store record.Store, user grid.ID) error {
 	return tables.Drain(ctx, store, Objects, owned, func(tx record.Tx, page record.Page) error {
 		all := make([]change, len(page.Rows))
 		for i, row := range page.Rows {
-			all[i] = change{key: row.Key, was: new(stored)}
-			// ignore errors, so that corrupt objects are deleted too
-			_ = all[i].was.decode(row.Doc)
+			was, _ := parseStored(row) // ignore errors, so that corrupt objects are deleted too
+			all[i] = change{key: row.Key, was: &was}
 			if err := tx.Delete(Objects, row.Key...); err != nil {
 				return err
 			}

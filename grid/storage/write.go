@@ -1,9 +1,8 @@
 package storage
 
 import (
-	"slices"
+	"cmp"
 
-	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/event"
 	"github.com/thronggrid/throng/grid/pack"
 	"github.com/thronggrid/throng/grid/record"
@@ -13,7 +12,7 @@ import (
 type change struct {
 	key    []record.Value
 	wanted []byte // the expected version
-	to     stored // the new object; zero for a delete
+	to     stored // the new object; it has no value in a delete
 
 	was *stored // the existing object, or nil
 }
@@ -29,26 +28,29 @@ func (c *change) replaces() bool {
 	return c.was != nil && string(c.wanted) == string(c.was.version)
 }
 
-// readKey reads an object's owner, collection and key from a command body.
-func readKey(in *pack.Cursor) []record.Value {
-	var owner grid.ID
-	copy(owner[:], in.Bytes())
-	return keyOf(owner, string(in.String()), string(in.String()))
-}
-
 // changed reports which objects a write or delete command will read, so that they can be
 // prefetched. It implements grid.Op.Reads.
 func changed(body []byte, want func(*record.Table, ...record.Value)) {
-	in := pack.NewCursor(body)
-	in.Fields(2)
-	in.Skip()
-	for range in.Array() {
-		more := in.Fields(3)
-		key := readKey(&in)
-		if in.End(more) == nil {
-			want(Objects, key...)
+	for _, n, in := openCommand(body); n > 0; n-- {
+		if t, err := decodeTarget(&in); err == nil {
+			want(Objects, t.rowKey()...)
 		}
 	}
+}
+
+// changesOf decodes a write or delete command, and loads the existing objects.
+func changesOf(tx record.Reader, now int64, body []byte) (server bool, all []change, _ error) {
+	server, n, in := openCommand(body)
+	all = make([]change, n)
+	for i := range all {
+		t, err := decodeTarget(&in)
+		if err != nil {
+			return false, nil, err
+		}
+		all[i] = change{key: t.rowKey(), wanted: t.wanted,
+			to: stored{t.version, now, now, t.read, t.write, t.value}}
+	}
+	return server, all, cmp.Or(in.Err(), load(tx, all))
 }
 
 // load reads the existing objects that a request writes or deletes. It fails if they total more
@@ -74,11 +76,10 @@ func load(tx record.Reader, all []change) error {
 			if size += len(row.Doc); size > ReplacedBytesMax {
 				return errReplaced
 			}
-			was := &found[from+i]
-			if err := was.decode(row.Doc); err != nil {
+			if found[from+i], err = parseStored(row); err != nil {
 				return err
 			}
-			some[i].was = was
+			some[i].was = &found[from+i]
 		}
 	}
 	return nil
@@ -103,23 +104,10 @@ func sameKey(a, b []record.Value) bool {
 	return true
 }
 
-// write stores a batch of objects in a transaction. The body comes from prepareWrite.
+// write stores a batch of objects in a transaction.
 func write(tx record.Tx, now int64, body, out []byte) ([]byte, error) {
-	in := pack.NewCursor(body)
-	in.Fields(2)
-	server := in.Bool()
-	all := make([]change, in.Array())
-	for i := range all {
-		c := &all[i]
-		in.Fields(wantedFields)
-		c.key, c.wanted = readKey(&in), in.String()
-		c.to = stored{value: in.String(), version: in.String(), created: now, updated: now}
-		c.to.read, c.to.write = Access(in.Uint()), Access(in.Uint())
-	}
-	if err := in.Err(); err != nil {
-		return out, err
-	}
-	if err := load(tx, all); err != nil {
+	server, all, err := changesOf(tx, now, body)
+	if err != nil {
 		return out, err
 	}
 	for i := range all {
@@ -140,7 +128,7 @@ func write(tx record.Tx, now int64, body, out []byte) ([]byte, error) {
 	out = pack.AppendArray(pack.AppendArray(out, 1), len(all))
 	for i := range all {
 		c := &all[i]
-		doc = c.to.append(slices.Grow(doc[:0], len(c.to.value)+128))
+		doc = c.to.appendDocument(doc[:0])
 		if err := tx.Put(Objects, &record.Row{Key: c.key, Doc: doc}); err != nil {
 			return out, err
 		}
@@ -164,20 +152,10 @@ func (c *change) publish(tx record.Tx, public bool) error {
 	return nil
 }
 
-// remove deletes a batch of objects in a transaction. The body comes from prepareDelete.
+// remove deletes a batch of objects in a transaction.
 func remove(tx record.Tx, now int64, body, out []byte) ([]byte, error) {
-	in := pack.NewCursor(body)
-	in.Fields(2)
-	server := in.Bool()
-	all := make([]change, in.Array())
-	for i := range all {
-		in.Fields(nameFields)
-		all[i].key, all[i].wanted = readKey(&in), in.String()
-	}
-	if err := in.Err(); err != nil {
-		return out, err
-	}
-	if err := load(tx, all); err != nil {
+	server, all, err := changesOf(tx, now, body)
+	if err != nil {
 		return out, err
 	}
 	for i := range all {
