@@ -84,7 +84,7 @@ func replace(tx *outbox.Tx, s *side, was State, whose string) error {
 	if err != nil {
 		return err
 	}
-	if s.state == Received && n[Received] > RelationsMax {
+	if s.state == Received && n.in[Received] > RelationsMax {
 		err = dropOldest(tx, s.user)
 	} else {
 		err = n.check(s.state, whose)
@@ -102,7 +102,7 @@ func dropOldest(tx record.Tx, user grid.ID) error {
 	if err != nil || len(page.Rows) == 0 {
 		return err
 	}
-	return end(tx, user, page.Rows[0].Key[1].UUID())
+	return end(tx, user, sideOf(page.Rows[0]).other)
 }
 
 // end deletes both rows of the relationship between two users.
@@ -144,13 +144,13 @@ func DeleteUser(ctx context.Context, store record.Store, user grid.ID) error {
 	return tables.Drain(ctx, store, Table, owned, func(tx record.Tx, page record.Page) error {
 		var p record.Plan
 		for _, row := range page.Rows {
-			planPair(&p, user, row.Key[1].UUID())
+			planPair(&p, user, sideOf(row).other)
 		}
 		if err := tables.Prefetch(tx, &p); err != nil {
 			return err
 		}
 		for _, row := range page.Rows {
-			if err := end(tx, user, row.Key[1].UUID()); err != nil {
+			if err := end(tx, user, sideOf(row).other); err != nil {
 				return err
 			}
 		}

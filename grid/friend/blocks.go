@@ -47,7 +47,7 @@ func Unblocked(r record.Reader, who grid.ID, others ...grid.ID) (fine []grid.ID,
 			return nil, err
 		}
 		for i, row := range rows {
-			if row == nil || State(row.Columns[0].Uint()) < Blocked {
+			if row == nil || sideOf(row).state < Blocked {
 				fine = append(fine, some[i])
 			}
 		}
@@ -119,7 +119,7 @@ func Apart(
 				return err
 			}
 			for i, row := range rows {
-				if row != nil && State(row.Columns[0].Uint()) >= Blocked {
+				if row != nil && sideOf(row).state >= Blocked {
 					apart[some[i]] = true
 				}
 			}

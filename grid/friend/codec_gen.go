@@ -3,8 +3,13 @@
 package friend
 
 import (
+	"bytes"
+	"slices"
+
 	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/pack"
+	"github.com/thronggrid/throng/grid/record"
 )
 
 // Fields returns the number of fields that Append appends.
@@ -56,6 +61,49 @@ func decodeCountReply(in *pack.Cursor) (r CountReply, err error) {
 	r.Counts = list
 	err = in.End(more)
 	return r, err
+}
+
+// table returns t with the key and the columns of counters.
+func (r counters) table(t record.Table) *record.Table {
+	t.Key = append(t.Key, record.Column{Name: "user_id", Type: record.TypeUUID})
+	t.Columns = append(t.Columns, record.Column{Name: "friends", Type: record.TypeUint})
+	t.Columns = append(t.Columns, record.Column{Name: "sent", Type: record.TypeUint})
+	t.Columns = append(t.Columns, record.Column{Name: "received", Type: record.TypeUint})
+	t.Columns = append(t.Columns, record.Column{Name: "blocked", Type: record.TypeUint})
+	return &t
+}
+
+// key returns the key of the row that stores r.
+func (r *counters) key() []record.Value {
+	return []record.Value{
+		record.UUID(r.user),
+	}
+}
+
+// row returns the row that stores r.
+func (r *counters) row() *record.Row {
+	return &record.Row{
+		Key: r.key(),
+		Columns: []record.Value{
+			record.Uint(r.in[0]),
+			record.Uint(r.in[1]),
+			record.Uint(r.in[2]),
+			record.Uint(r.in[3]),
+		},
+	}
+}
+
+// countersOf decodes a row's key and columns. A nil row gives the zero value.
+func countersOf(row *record.Row) (r counters) {
+	if row == nil {
+		return r
+	}
+	r.user = row.Key[0].UUID()
+	r.in[0] = row.Columns[0].Uint()
+	r.in[1] = row.Columns[1].Uint()
+	r.in[2] = row.Columns[2].Uint()
+	r.in[3] = row.Columns[3].Uint()
+	return r
 }
 
 // Fields returns the number of fields that Append appends.
@@ -228,6 +276,28 @@ func decodeOfFriendsReply(in *pack.Cursor) (r OfFriendsReply, err error) {
 	return r, err
 }
 
+// append appends r to b as a msgpack array.
+func (r *place) append(b []byte) []byte {
+	b = pack.AppendArray(b, 3)
+	b = pack.AppendBytes(b, r.before)
+	b = pack.AppendBytes(b, r.friend[:])
+	b = pack.AppendBytes(b, r.after)
+	return b
+}
+
+// decode decodes one place, skipping any fields that a later version added.
+func (r *place) decode(in *pack.Cursor) (err error) {
+	*r = place{}
+	more := in.Fields(3)
+	r.before = bytes.Clone(in.Bytes())
+	if r.friend, err = grid.ReadID(in); err != nil {
+		return err
+	}
+	r.after = bytes.Clone(in.Bytes())
+	err = in.End(more)
+	return err
+}
+
 // Fields returns the number of fields that Append appends.
 func (r *ChangeRequest) Fields() int {
 	n := 4
@@ -275,5 +345,101 @@ func appendChangeReply(b []byte, r ChangeReply) []byte {
 func decodeChangeReply(in *pack.Cursor) (r ChangeReply, err error) {
 	more := in.Fields(0)
 	err = in.End(more)
+	return r, err
+}
+
+// table returns t with the key and the columns of side.
+func (r side) table(t record.Table) *record.Table {
+	t.Key = append(t.Key, record.Column{Name: "user_id", Type: record.TypeUUID})
+	t.Key = append(t.Key, record.Column{Name: "friend_id", Type: record.TypeUUID})
+	t.Columns = append(t.Columns, record.Column{Name: "state", Type: record.TypeUint})
+	t.Columns = append(t.Columns, record.Column{Name: "updated", Type: record.TypeInt})
+	return &t
+}
+
+// key returns the key of the row that stores r.
+func (r *side) key() []record.Value {
+	return []record.Value{
+		record.UUID(r.user),
+		record.UUID(r.other),
+	}
+}
+
+// row returns the row that stores r.
+func (r *side) row() *record.Row {
+	return &record.Row{
+		Key: r.key(),
+		Columns: []record.Value{
+			record.Uint(uint64(r.state)),
+			record.Int(r.updated),
+		},
+		Doc: r.appendDocument(nil),
+	}
+}
+
+// sideOf decodes a row's key and columns. A nil row gives the zero value.
+func sideOf(row *record.Row) (r side) {
+	if row == nil {
+		return r
+	}
+	r.user = row.Key[0].UUID()
+	r.other = row.Key[1].UUID()
+	r.state = State(row.Columns[0].Uint())
+	r.updated = row.Columns[1].Int()
+	return r
+}
+
+// appendDocument appends the document of the row that stores r.
+func (r *side) appendDocument(b []byte) []byte {
+	n := 2
+	if !(len(r.metadata) > 0) {
+		n--
+	}
+	if !(r.changed != 0) {
+		n--
+	}
+	if n == 0 {
+		return b
+	}
+	b = pack.AppendMap(slices.Grow(b, 35+len(r.metadata)), n)
+	if len(r.metadata) > 0 {
+		b = pack.AppendString(b, "metadata")
+		b = pack.AppendString(b, r.metadata)
+	}
+	if r.changed != 0 {
+		b = pack.AppendString(b, "changed")
+		b = pack.AppendInt(b, r.changed)
+	}
+	return b
+}
+
+// decodeDocument sets the fields that a document holds, and skips unknown ones.
+func (r *side) decodeDocument(doc []byte) (err error) {
+	if len(doc) == 0 {
+		return nil
+	}
+	in := new(pack.NewCursor(doc))
+	for range in.Map() {
+		switch string(in.String()) {
+		case "metadata":
+			r.metadata = string(in.String())
+		case "changed":
+			r.changed = in.Int()
+		default:
+			in.Skip()
+		}
+	}
+	return in.Done()
+}
+
+// parseSide decodes a row with its document. A nil row gives the zero value.
+func parseSide(row *record.Row) (r side, err error) {
+	if row == nil {
+		return r, nil
+	}
+	r = sideOf(row)
+	if err = r.decodeDocument(row.Doc); err != nil {
+		err = fault.New(fault.Internal, "decode the friend row %v: %v", row.Key, err)
+	}
 	return r, err
 }

@@ -29,7 +29,7 @@ func (s reader) count(
 	rows, err := tables.OfUsers(ctx, s.records, Counts, r.Users...)
 	reply.Counts = make([]int, len(r.Users))
 	for i, row := range rows {
-		for _, n := range readCounters(row) {
+		for _, n := range countersOf(row).in {
 			reply.Counts[i] += int(n)
 		}
 	}
@@ -37,34 +37,20 @@ func (s reader) count(
 }
 
 // counters holds how many of a user's relationships are in each State.
-type counters [Blocked + 1]uint64
-
-func readCounters(row *record.Row) (n counters) {
-	if row != nil {
-		for i := range n {
-			n[i] = row.Columns[i].Uint()
-		}
-	}
-	return n
-}
-
-func (n *counters) put(tx record.Tx, user grid.ID) error { return tx.Put(Counts, n.row(user)) }
-
-func (n *counters) row(user grid.ID) *record.Row {
-	row := &record.Row{Key: []record.Value{record.UUID(user)}}
-	for _, count := range n {
-		row.Columns = append(row.Columns, record.Uint(count))
-	}
-	return row
+//
+//codec:generate row
+type counters struct {
+	user grid.ID             `key:"user_id"`
+	in   [Blocked + 1]uint64 `column:"friends sent received blocked"`
 }
 
 // move counts a relationship under its new state instead of its old one. It checks no limits.
 func (n *counters) move(from, to State) {
-	if from <= Blocked && n[from] > 0 {
-		n[from]--
+	if from <= Blocked && n.in[from] > 0 {
+		n.in[from]--
 	}
 	if to <= Blocked {
-		n[to]++
+		n.in[to]++
 	}
 }
 
@@ -74,15 +60,15 @@ func recount(tx record.Tx, user grid.ID, from, to State) (n counters, err error)
 	if err != nil {
 		return n, err
 	}
-	n = readCounters(row)
+	n = counters{user, countersOf(row).in}
 	n.move(from, to)
-	return n, n.put(tx, user)
+	return n, tx.Put(Counts, n.row())
 }
 
 // check returns an error if the user has more than RelationsMax relationships in the given state.
 // The whose argument, such as "you have", starts the error message.
 func (n *counters) check(state State, whose string) error {
-	if state > Blocked || n[state] <= RelationsMax {
+	if state > Blocked || n.in[state] <= RelationsMax {
 		return nil
 	}
 	what := [...]string{"friends", "sent requests", "received requests", "blocked players"}

@@ -33,5 +33,5 @@ func (l *ImportedList) BlockedRow(e Entry) *record.Row {
 
 // CountRow returns the user's row of Counts, and reports whether a count exceeds RelationsMax.
 func (l *ImportedList) CountRow() (row *record.Row, overLimit bool) {
-	return l.counts.row(l.User), slices.Max(l.counts[:]) > RelationsMax
+	return (&counters{l.User, l.counts.in}).row(), slices.Max(l.counts.in[:]) > RelationsMax
 }

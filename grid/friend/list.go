@@ -98,8 +98,8 @@ func (r *ListRequest) entries(rows []*record.Row) (all []Entry, _ error) {
 		if row == nil {
 			continue
 		}
-		var x side
-		if err := x.read(row); err != nil {
+		x, err := parseSide(row)
+		if err != nil {
 			return nil, err
 		}
 		if x.state <= Blocked && (r.State == nil || *r.State == x.state) {

@@ -51,8 +51,10 @@ func (s reader) ofFriends(
 	}
 	err = s.records.View(ctx, func(v record.Reader) error {
 		w := walk{Reader: v, user: user, limit: r.Limit}
-		if err := w.resume(from); err != nil {
-			return err
+		if from != nil {
+			if err := w.place.decode(new(pack.NewCursor(from))); err != nil {
+				return err
+			}
 		}
 		err := w.run()
 		reply = OfFriendsReply{w.found, grid.CursorOf(list, w.next)}
@@ -67,29 +69,20 @@ type walk struct {
 	record.Reader
 	user  grid.ID
 	limit int
-
-	before []byte  // position in the user's list just before the current friend, or nil
-	friend grid.ID // the current friend, or zero if not known yet
-	after  []byte  // position in the current friend's own list; nil at the start
+	place
 
 	looked int
 	found  []Acquaintance
 	next   []byte
 }
 
-// resume restores the iterator's position from the previous page's cursor (see walk.stop).
-func (w *walk) resume(position []byte) (err error) {
-	if position == nil {
-		return nil
-	}
-	in := pack.NewCursor(position)
-	more := in.Fields(3)
-	w.before = in.Bytes()
-	if w.friend, err = grid.ReadID(&in); err != nil {
-		return err
-	}
-	w.after = in.Bytes()
-	return in.End(more)
+// place is the position of a walk, as a cursor holds it.
+//
+//codec:generate append=.append decode=.decode
+type place struct {
+	before []byte  // position in the user's list just before the current friend, or nil
+	friend grid.ID // the current friend, or zero if not known yet
+	after  []byte  // position in the current friend's own list; nil at the start
 }
 
 // friendsOf returns the index range to scan for a user's friends, starting after a cursor position.
@@ -105,7 +98,7 @@ func (w *walk) run() error {
 			return err
 		}
 		for i, row := range friends.Rows {
-			friend := grid.ID(row.Key[1].UUID())
+			friend := sideOf(row).other
 			if friend != w.friend {
 				w.friend, w.after = friend, nil
 			}
@@ -131,7 +124,7 @@ func (w *walk) preload(friends []*record.Row) {
 		{Table: Table, Prefix: []record.Value{record.UUID(w.user)}, Columns: []int{1}}}
 	for i, row := range friends {
 		reads[i] = record.Read{Table: Table, Joins: between,
-			Range: friendsOf(row.Key[1].UUID(), nil, OfFriendsMax)}
+			Range: friendsOf(sideOf(row).other, nil, OfFriendsMax)}
 	}
 	reads[0].Range.After = w.after
 	record.Preload(w.Reader, reads...)
@@ -154,15 +147,15 @@ func (w *walk) friends() (full bool, err error) {
 		for i, row := range page.Rows {
 			if w.looked++; !known[i] {
 				if len(w.found) == w.limit {
-					w.stop()
+					w.next = w.place.append(nil)
 					return true, nil
 				}
-				w.found = append(w.found, Acquaintance{w.friend, row.Key[1].UUID()})
+				w.found = append(w.found, Acquaintance{w.friend, sideOf(row).other})
 			}
 			w.after = positionOf(row)
 		}
 		if w.looked >= examinedMax {
-			w.stop()
+			w.next = w.place.append(nil)
 			return true, nil
 		}
 		if page.Next == nil {
@@ -177,20 +170,14 @@ func (w *walk) excluded(rows []*record.Row) ([]bool, error) {
 	known, keys := make([]bool, len(rows)), make([][]record.Value, len(rows))
 	for i, row := range rows {
 		keys[i] = []record.Value{record.UUID(w.user), row.Key[1]}
-		known[i] = row.Key[1].UUID() == w.user
+		known[i] = sideOf(row).other == w.user
 	}
 	between, err := w.GetMany(Table, keys...)
 	for i, row := range between {
 		if row != nil {
-			state := State(row.Columns[0].Uint())
+			state := sideOf(row).state
 			known[i] = state == Friend || state >= Blocked
 		}
 	}
 	return known, err
-}
-
-// stop ends the current page, and stores the cursor position of the next page in w.next.
-func (w *walk) stop() {
-	b := pack.AppendBytes(pack.AppendArray(nil, 3), w.before)
-	w.next = pack.AppendBytes(pack.AppendBytes(b, w.friend[:]), w.after)
 }

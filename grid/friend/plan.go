@@ -49,7 +49,7 @@ func planPair(p *record.Plan, user, other grid.ID) {
 // The plan may already cover earlier requests of the same batch.
 func planDropOldest(r record.Reader, p *record.Plan, user grid.ID) error {
 	row, err := r.Get(Counts, record.UUID(user))
-	if readCounters(row)[Received] < RelationsMax {
+	if countersOf(row).in[Received] < RelationsMax {
 		return err
 	}
 	n := 0
@@ -61,7 +61,7 @@ func planDropOldest(r record.Reader, p *record.Plan, user grid.ID) error {
 	// Doubling the limit lets most requests reuse the previous scan.
 	page, err := r.Scan(Table, requestsTo(user, min(2<<bits.Len(uint(n)), record.RowsMax)))
 	if n < len(page.Rows) {
-		planPair(p, user, page.Rows[n].Key[1].UUID())
+		planPair(p, user, sideOf(page.Rows[n]).other)
 	}
 	return err
 }

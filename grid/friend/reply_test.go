@@ -44,8 +44,7 @@ func FuzzDocument(f *testing.F) {
 	f.Fuzz(func(t *testing.T, doc []byte) {
 		row := &record.Row{Key: []record.Value{record.UUID(grid.ID{1}), record.UUID(grid.ID{2})},
 			Columns: []record.Value{record.Uint(uint64(Received)), record.Int(5)}, Doc: doc}
-		var s side
-		if err := s.read(row); err == nil && (s.state != Received || s.other != grid.ID{2}) {
+		if s, err := parseSide(row); err == nil && (s.state != Received || s.other != grid.ID{2}) {
 			t.Errorf("read as %+v", s)
 		}
 	})
