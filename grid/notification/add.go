@@ -78,7 +78,7 @@ func (n *Notification) store(tx record.Tx, users []grid.ID) (fresh []grid.ID, er
 				return nil, err
 			}
 		}
-		if err := c.put(tx); err != nil {
+		if err := tx.Put(Counts, c.row()); err != nil {
 			return nil, err
 		}
 		if err := tx.Put(Table, n.row(user, c.last)); err != nil {
@@ -105,15 +105,15 @@ func deletePersonal(tx record.Tx, user grid.ID, ids []grid.ID) (int, error) {
 		return 0, err
 	}
 	c := &counts[0]
-	deleted := map[[16]byte]bool{} // the request may list an id twice
+	deleted := map[grid.ID]bool{} // the request may list an id twice
 	for _, row := range rows {
-		if row == nil || deleted[row.Key[1].UUID()] {
+		p := personalOf(row)
+		if row == nil || deleted[p.id] {
 			continue
 		}
-		deleted[row.Key[1].UUID()] = true
-		event.Of(tx).Add(notificationDeleted, event.ID(user), event.ID(row.Key[1].UUID()))
-		from := row.Columns[1].Uint()
-		c.kept[from] -= min(c.kept[from], 1)
+		deleted[p.id] = true
+		event.Of(tx).Add(notificationDeleted, event.ID(user), event.ID(p.id))
+		c.kept[p.from] -= min(c.kept[p.from], 1)
 		if err := tx.Delete(Table, row.Key...); err != nil {
 			return 0, err
 		}
@@ -121,5 +121,5 @@ func deletePersonal(tx record.Tx, user grid.ID, ids []grid.ID) (int, error) {
 	if len(deleted) == 0 {
 		return 0, nil
 	}
-	return len(deleted), c.put(tx)
+	return len(deleted), tx.Put(Counts, c.row())
 }

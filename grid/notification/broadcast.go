@@ -18,14 +18,16 @@ import (
 // broadcastLevel is the feature level from which a persistent broadcast is stored only once.
 const broadcastLevel = account.ExactCreationLevel
 
-// broadcastsTable has one row per persistent broadcast. Online users are notified slot by slot, and
-// the "pushed" column records how many slots are done.
-var broadcastsTable = &record.Table{
-	Name: "notification_broadcasts",
-	Key:  []record.Column{{Name: "id", Type: record.TypeUUID}},
-	Columns: []record.Column{
-		{Name: "number", Type: record.TypeUint}, {Name: "pushed", Type: record.TypeUint}},
-	Indexes: []record.Index{{Name: byNumber, Columns: []string{"number"}}},
+// broadcastsTable has one row per persistent broadcast.
+var broadcastsTable = broadcast{}.table(record.Table{Name: "notification_broadcasts",
+	Indexes: []record.Index{{Name: byNumber, Columns: []string{"number"}}}})
+
+//codec:generate row
+type broadcast struct {
+	id     grid.ID `key:"id"`
+	number uint64  `column:"number"`
+	pushed int     `column:"pushed,uint"` // the number of slots whose online users were notified
+	Notification
 }
 
 // errPersonal means that a broadcast's id is already in use by a notification that is stored
@@ -89,12 +91,11 @@ func (n *Notification) storeOnce(tx record.Tx) error {
 	}
 	number := r.number(len(r.entries))
 	r.entries = append(r.entries, rosterEntry{n.ID, n.Created})
-	if err := r.put(tx); err != nil {
+	if err := tx.Put(rosterTable, r.row()); err != nil {
 		return err
 	}
 	n.addEvents(event.Of(tx), grid.ID{})
-	return tx.Put(broadcastsTable, &record.Row{Key: key, Doc: n.document(),
-		Columns: []record.Value{record.Uint(number), record.Uint(0)}})
+	return tx.Put(broadcastsTable, (&broadcast{n.ID, number, 0, *n}).row())
 }
 
 // announce pushes a stored broadcast to online users, slot by slot, starting at slot next. The
@@ -165,12 +166,12 @@ func (s sender) pushOnce(
 	err := s.services.Records.Update(ctx, func(tx record.Tx) error {
 		row, err := tx.Get(broadcastsTable, record.UUID(n.ID))
 		if pushed = end; row != nil {
-			pushed = int(row.Columns[1].Uint())
+			pushed = broadcastOf(row).pushed
 		}
 		if pushed >= end {
 			return err
 		}
-		row.Columns[1] = record.Uint(uint64(end))
+		row.Columns[1] = record.Uint(uint64(end)) // keeps the document, with any unknown entries
 		return tx.Put(broadcastsTable, row)
 	})
 	if err != nil {
@@ -191,7 +192,7 @@ func Broadcasts(
 	page, err := tables.Scan(ctx, store, broadcastsTable,
 		record.Range{Index: byNumber, Backward: true, Limit: limit, After: cursor})
 	for _, row := range page.Rows {
-		n, err := stored(row.Key[0].UUID(), row)
+		n, err := stored(broadcastOf(row).id, row)
 		if err != nil {
 			return nil, nil, err
 		}

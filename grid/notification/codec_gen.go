@@ -3,9 +3,110 @@
 package notification
 
 import (
+	"slices"
+
 	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/pack"
+	"github.com/thronggrid/throng/grid/record"
 )
+
+// table returns t with the key and the columns of broadcast.
+func (r broadcast) table(t record.Table) *record.Table {
+	t.Key = append(t.Key, record.Column{Name: "id", Type: record.TypeUUID})
+	t.Columns = append(t.Columns, record.Column{Name: "number", Type: record.TypeUint})
+	t.Columns = append(t.Columns, record.Column{Name: "pushed", Type: record.TypeUint})
+	return &t
+}
+
+// key returns the key of the row that stores r.
+func (r *broadcast) key() []record.Value {
+	return []record.Value{
+		record.UUID(r.id),
+	}
+}
+
+// row returns the row that stores r.
+func (r *broadcast) row() *record.Row {
+	return &record.Row{
+		Key: r.key(),
+		Columns: []record.Value{
+			record.Uint(r.number),
+			record.Uint(uint64(r.pushed)),
+		},
+		Doc: r.appendDocument(nil),
+	}
+}
+
+// broadcastOf decodes a row's key and columns. A nil row gives the zero value.
+func broadcastOf(row *record.Row) (r broadcast) {
+	if row == nil {
+		return r
+	}
+	r.id = row.Key[0].UUID()
+	r.number = row.Columns[0].Uint()
+	r.pushed = int(row.Columns[1].Uint())
+	return r
+}
+
+// appendDocument appends the document of the row that stores r.
+func (r *broadcast) appendDocument(b []byte) []byte {
+	n := 5
+	b = pack.AppendMap(slices.Grow(b, 81+len(r.Notification.Subject)+len(r.Notification.Content)), n)
+	b = pack.AppendString(b, "subject")
+	b = pack.AppendString(b, r.Notification.Subject)
+	b = pack.AppendString(b, "content")
+	b = pack.AppendString(b, r.Notification.Content)
+	b = pack.AppendString(b, "code")
+	b = pack.AppendInt(b, int64(r.Notification.Code))
+	b = pack.AppendString(b, "sender")
+	if r.Notification.Sender != (grid.ID{}) {
+		b = pack.AppendBytes(b, r.Notification.Sender[:])
+	} else {
+		b = pack.AppendNil(b)
+	}
+	b = pack.AppendString(b, "created")
+	b = pack.AppendInt(b, r.Notification.Created)
+	return b
+}
+
+// decodeDocument sets the fields that a document holds, and skips unknown ones.
+func (r *broadcast) decodeDocument(doc []byte) (err error) {
+	in := new(pack.NewCursor(doc))
+	for range in.Map() {
+		switch string(in.String()) {
+		case "subject":
+			r.Notification.Subject = string(in.String())
+		case "content":
+			r.Notification.Content = string(in.String())
+		case "code":
+			r.Notification.Code = int(in.Int())
+		case "sender":
+			if !in.Nil() {
+				if r.Notification.Sender, err = grid.ReadUser(in); err != nil {
+					return err
+				}
+			}
+		case "created":
+			r.Notification.Created = in.Int()
+		default:
+			in.Skip()
+		}
+	}
+	return in.Done()
+}
+
+// parseBroadcast decodes a row with its document. A nil row gives the zero value.
+func parseBroadcast(row *record.Row) (r broadcast, err error) {
+	if row == nil {
+		return r, nil
+	}
+	r = broadcastOf(row)
+	if err = r.decodeDocument(row.Doc); err != nil {
+		err = fault.New(fault.Internal, "decode the notification row %v: %v", row.Key, err)
+	}
+	return r, err
+}
 
 // Fields returns the number of fields that Append appends.
 func (r *DeleteRequest) Fields() int {
@@ -26,11 +127,76 @@ func (r *DeleteRequest) Append(b []byte) []byte {
 	return b
 }
 
+// appendDeleteRequest appends r to b as a msgpack array.
+func appendDeleteRequest(b []byte, r DeleteRequest) []byte {
+	b = pack.AppendArray(b, 2)
+	if r.User != (grid.ID{}) {
+		b = pack.AppendBytes(b, r.User[:])
+	} else {
+		b = pack.AppendNil(b)
+	}
+	b = pack.AppendArray(b, len(r.IDs))
+	for i := range r.IDs {
+		b = pack.AppendBytes(b, r.IDs[i][:])
+	}
+	return b
+}
+
+// decodeDeleteRequest decodes one DeleteRequest, skipping any fields that a later version added.
+func decodeDeleteRequest(in *pack.Cursor) (r DeleteRequest, err error) {
+	more := in.Fields(2)
+	if !in.Nil() {
+		if r.User, err = grid.ReadUser(in); err != nil {
+			return r, err
+		}
+	}
+	count := in.Array()
+	var list []grid.ID
+	for range count {
+		var e grid.ID
+		if e, err = grid.ReadID(in); err != nil {
+			return r, err
+		}
+		list = append(list, e)
+	}
+	r.IDs = list
+	err = in.End(more)
+	return r, err
+}
+
+// Codec returns the type's encoder and decoders; see pack.CodecOf.
+func (DeleteRequest) Codec() pack.Codec[DeleteRequest] {
+	return pack.Codec[DeleteRequest]{
+		Append: appendDeleteRequest,
+		Parse: func(b []byte) (r DeleteRequest, err error) {
+			in := pack.NewCursor(b)
+			return decodeDeleteRequest(&in)
+		},
+	}
+}
+
+// appendDeleteReply appends r to b as a msgpack array.
+func appendDeleteReply(b []byte, r DeleteReply) []byte {
+	b = pack.AppendArray(b, 0)
+	return b
+}
+
 // decodeDeleteReply decodes one DeleteReply, skipping any fields that a later version added.
 func decodeDeleteReply(in *pack.Cursor) (r DeleteReply, err error) {
 	more := in.Fields(0)
 	err = in.End(more)
 	return r, err
+}
+
+// Codec returns the type's encoder and decoders; see pack.CodecOf.
+func (DeleteReply) Codec() pack.Codec[DeleteReply] {
+	return pack.Codec[DeleteReply]{
+		Append: appendDeleteReply,
+		Parse: func(b []byte) (r DeleteReply, err error) {
+			in := pack.NewCursor(b)
+			return decodeDeleteReply(&in)
+		},
+	}
 }
 
 // Fields returns the number of fields that Append appends.
@@ -60,27 +226,124 @@ func (r *EditRequest) Append(b []byte) []byte {
 	return b
 }
 
-// decode decodes one Change, skipping any fields that a later version added.
-func (r *Change) decode(in *pack.Cursor) (err error) {
-	*r = Change{}
-	more := in.Fields(5)
-	if !in.Nil() {
-		if r.User, err = grid.ReadUser(in); err != nil {
-			return err
-		}
-	}
-	if r.ID, err = grid.ReadID(in); err != nil {
+// read decodes a request of n fields whose array header has already been read.
+func (r *EditRequest) read(in *pack.Cursor, n int) (err error) {
+	*r = EditRequest{}
+	if err = grid.CheckFields(n, 1); err != nil {
 		return err
 	}
-	r.Subject = string(in.String())
-	r.Content = string(in.String())
-	if !in.Nil() {
-		if r.Sender, err = grid.ReadUser(in); err != nil {
+	count := in.Array()
+	if count > PageMax {
+		return fault.New(fault.InvalidArgument,
+			"%d notifications in one request: use up to %d", count, PageMax)
+	}
+	list := make([]Change, 0, count)
+	for range count {
+		var e Change
+		more := in.Fields(5)
+		if !in.Nil() {
+			if e.User, err = grid.ReadUser(in); err != nil {
+				return err
+			}
+		}
+		if e.ID, err = grid.ReadID(in); err != nil {
 			return err
 		}
+		e.Subject = string(in.String())
+		e.Content = string(in.String())
+		if !in.Nil() {
+			if e.Sender, err = grid.ReadUser(in); err != nil {
+				return err
+			}
+		}
+		if err = in.End(more); err != nil {
+			return err
+		}
+		list = append(list, e)
 	}
+	r.Changes = list
+	return in.Err()
+}
+
+// appendEditRequest appends r to b as a msgpack array.
+func appendEditRequest(b []byte, r EditRequest) []byte {
+	b = pack.AppendArray(b, 1)
+	b = pack.AppendArray(b, len(r.Changes))
+	for i := range r.Changes {
+		b = pack.AppendArray(b, 5)
+		if r.Changes[i].User != (grid.ID{}) {
+			b = pack.AppendBytes(b, r.Changes[i].User[:])
+		} else {
+			b = pack.AppendNil(b)
+		}
+		b = pack.AppendBytes(b, r.Changes[i].ID[:])
+		b = pack.AppendString(b, r.Changes[i].Subject)
+		b = pack.AppendString(b, r.Changes[i].Content)
+		if r.Changes[i].Sender != (grid.ID{}) {
+			b = pack.AppendBytes(b, r.Changes[i].Sender[:])
+		} else {
+			b = pack.AppendNil(b)
+		}
+	}
+	return b
+}
+
+// decodeEditRequest decodes one EditRequest, skipping any fields that a later version added.
+func decodeEditRequest(in *pack.Cursor) (r EditRequest, err error) {
+	more := in.Fields(1)
+	count := in.Array()
+	if count > PageMax {
+		return r, fault.New(fault.InvalidArgument,
+			"%d notifications in one request: use up to %d", count, PageMax)
+	}
+	list := make([]Change, 0, count)
+	for range count {
+		var e Change
+		more2 := in.Fields(5)
+		if !in.Nil() {
+			if e.User, err = grid.ReadUser(in); err != nil {
+				return r, err
+			}
+		}
+		if e.ID, err = grid.ReadID(in); err != nil {
+			return r, err
+		}
+		e.Subject = string(in.String())
+		e.Content = string(in.String())
+		if !in.Nil() {
+			if e.Sender, err = grid.ReadUser(in); err != nil {
+				return r, err
+			}
+		}
+		if err = in.End(more2); err != nil {
+			return r, err
+		}
+		list = append(list, e)
+	}
+	r.Changes = list
 	err = in.End(more)
-	return err
+	return r, err
+}
+
+// Codec returns the type's encoder and decoders; see pack.CodecOf.
+func (EditRequest) Codec() pack.Codec[EditRequest] {
+	return pack.Codec[EditRequest]{
+		Append: appendEditRequest,
+		Parse: func(b []byte) (r EditRequest, err error) {
+			in := pack.NewCursor(b)
+			return decodeEditRequest(&in)
+		},
+		Read: func(in *pack.Cursor, n int) (r EditRequest, err error) {
+			err = r.read(in, n)
+			return r, err
+		},
+	}
+}
+
+// appendEditReply appends r to b as a msgpack array.
+func appendEditReply(b []byte, r EditReply) []byte {
+	b = pack.AppendArray(b, 0)
+	return b
 }
 
 // decodeEditReply decodes one EditReply, skipping any fields that a later version added.
@@ -88,6 +351,17 @@ func decodeEditReply(in *pack.Cursor) (r EditReply, err error) {
 	more := in.Fields(0)
 	err = in.End(more)
 	return r, err
+}
+
+// Codec returns the type's encoder and decoders; see pack.CodecOf.
+func (EditReply) Codec() pack.Codec[EditReply] {
+	return pack.Codec[EditReply]{
+		Append: appendEditReply,
+		Parse: func(b []byte) (r EditReply, err error) {
+			in := pack.NewCursor(b)
+			return decodeEditReply(&in)
+		},
+	}
 }
 
 // Fields returns the number of fields that Append appends.
@@ -159,6 +433,46 @@ func decodeGetReply(in *pack.Cursor) (r GetReply, err error) {
 	return r, err
 }
 
+// table returns t with the key and the columns of marks.
+func (r marks) table(t record.Table) *record.Table {
+	t.Key = append(t.Key, record.Column{Name: "user_id", Type: record.TypeUUID})
+	t.Columns = append(t.Columns, record.Column{Name: "evicted", Type: record.TypeUint})
+	t.Columns = append(t.Columns, record.Column{Name: "deleted", Type: record.TypeBytes})
+	t.Columns = append(t.Columns, record.Column{Name: "edited", Type: record.TypeBytes})
+	return &t
+}
+
+// key returns the key of the row that stores r.
+func (r *marks) key() []record.Value {
+	return []record.Value{
+		record.UUID(r.user),
+	}
+}
+
+// row returns the row that stores r.
+func (r *marks) row() *record.Row {
+	return &record.Row{
+		Key: r.key(),
+		Columns: []record.Value{
+			record.Uint(r.evicted),
+			record.Bytes(r.deleted),
+			record.Bytes(r.edited),
+		},
+	}
+}
+
+// marksOf decodes a row's key and columns. A nil row gives the zero value.
+func marksOf(row *record.Row) (r marks) {
+	if row == nil {
+		return r
+	}
+	r.user = row.Key[0].UUID()
+	r.evicted = row.Columns[0].Uint()
+	r.deleted = row.Columns[1].Bytes()
+	r.edited = row.Columns[2].Bytes()
+	return r
+}
+
 // Fields returns the number of fields that Append appends.
 func (r *ListRequest) Fields() int {
 	return 3
@@ -221,6 +535,64 @@ func decodeListReply(in *pack.Cursor) (r ListReply, err error) {
 	return r, err
 }
 
+// appendDocument appends the document of the row that stores r.
+func (r *Notification) appendDocument(b []byte) []byte {
+	n := 5
+	b = pack.AppendMap(slices.Grow(b, 81+len(r.Subject)+len(r.Content)), n)
+	b = pack.AppendString(b, "subject")
+	b = pack.AppendString(b, r.Subject)
+	b = pack.AppendString(b, "content")
+	b = pack.AppendString(b, r.Content)
+	b = pack.AppendString(b, "code")
+	b = pack.AppendInt(b, int64(r.Code))
+	b = pack.AppendString(b, "sender")
+	if r.Sender != (grid.ID{}) {
+		b = pack.AppendBytes(b, r.Sender[:])
+	} else {
+		b = pack.AppendNil(b)
+	}
+	b = pack.AppendString(b, "created")
+	b = pack.AppendInt(b, r.Created)
+	return b
+}
+
+// decodeDocument sets the fields that a document holds, and skips unknown ones.
+func (r *Notification) decodeDocument(doc []byte) (err error) {
+	in := new(pack.NewCursor(doc))
+	for range in.Map() {
+		switch string(in.String()) {
+		case "subject":
+			r.Subject = string(in.String())
+		case "content":
+			r.Content = string(in.String())
+		case "code":
+			r.Code = int(in.Int())
+		case "sender":
+			if !in.Nil() {
+				if r.Sender, err = grid.ReadUser(in); err != nil {
+					return err
+				}
+			}
+		case "created":
+			r.Created = in.Int()
+		default:
+			in.Skip()
+		}
+	}
+	return in.Done()
+}
+
+// parseNotification decodes a row with its document. A nil row gives the zero value.
+func parseNotification(row *record.Row) (r Notification, err error) {
+	if row == nil {
+		return r, nil
+	}
+	if err = r.decodeDocument(row.Doc); err != nil {
+		err = fault.New(fault.Internal, "decode the notification row %v: %v", row.Key, err)
+	}
+	return r, err
+}
+
 // append appends r to b as a msgpack array.
 func (r *Notification) append(b []byte) []byte {
 	b = pack.AppendArray(b, 7)
@@ -263,6 +635,105 @@ func (r *Notification) decode(in *pack.Cursor) (err error) {
 	r.Persistent = in.Bool()
 	err = in.End(more)
 	return err
+}
+
+// appendNotified appends r to b as a msgpack array.
+func appendNotified(b []byte, r notified) []byte {
+	b = pack.AppendArray(b, 1)
+	b = pack.AppendArray(b, len(r.all))
+	for i := range r.all {
+		b = r.all[i].append(b)
+	}
+	return b
+}
+
+// decodeNotified decodes one notified, skipping any fields that a later version added.
+func decodeNotified(in *pack.Cursor) (r notified, err error) {
+	more := in.Fields(1)
+	count := in.Array()
+	var list []Notification
+	for range count {
+		var e Notification
+		if err = e.decode(in); err != nil {
+			return r, err
+		}
+		list = append(list, e)
+	}
+	r.all = list
+	err = in.End(more)
+	return r, err
+}
+
+// table returns t with the key and the columns of roster.
+func (r roster) table(t record.Table) *record.Table {
+	t.Key = append(t.Key, record.Column{Name: "id", Type: record.TypeUint})
+	t.Columns = append(t.Columns, record.Column{Name: "evicted", Type: record.TypeUint})
+	return &t
+}
+
+// key returns the key of the row that stores r.
+func (r *roster) key() []record.Value {
+	return []record.Value{
+		record.Uint(r.id),
+	}
+}
+
+// row returns the row that stores r.
+func (r *roster) row() *record.Row {
+	return &record.Row{
+		Key: r.key(),
+		Columns: []record.Value{
+			record.Uint(r.evicted),
+		},
+		Doc: r.appendDocument(nil),
+	}
+}
+
+// rosterOf decodes a row's key and columns. A nil row gives the zero value.
+func rosterOf(row *record.Row) (r roster) {
+	if row == nil {
+		return r
+	}
+	r.id = row.Key[0].Uint()
+	r.evicted = row.Columns[0].Uint()
+	return r
+}
+
+// appendDocument appends the document of the row that stores r.
+func (r *roster) appendDocument(b []byte) []byte {
+	n := 1
+	b = pack.AppendMap(slices.Grow(b, 17), n)
+	b = pack.AppendString(b, "entries")
+	b = appendEntries(b, r.entries)
+	return b
+}
+
+// decodeDocument sets the fields that a document holds, and skips unknown ones.
+func (r *roster) decodeDocument(doc []byte) (err error) {
+	in := new(pack.NewCursor(doc))
+	for range in.Map() {
+		switch string(in.String()) {
+		case "entries":
+			if r.entries, err = readEntries(in); err != nil {
+				return err
+			}
+		default:
+			in.Skip()
+		}
+	}
+	return in.Done()
+}
+
+// parseRoster decodes a row with its document. A nil row gives the zero value.
+func parseRoster(row *record.Row) (r roster, err error) {
+	if row == nil {
+		return r, nil
+	}
+	r = rosterOf(row)
+	if err = r.decodeDocument(row.Doc); err != nil {
+		err = fault.New(fault.Internal, "decode the notification row %v: %v", row.Key, err)
+	}
+	return r, err
 }
 
 // Fields returns the number of fields that Append appends.
@@ -348,6 +819,146 @@ func decodeSendReply(in *pack.Cursor) (r SendReply, err error) {
 	return r, err
 }
 
+// table returns t with the key and the columns of personal.
+func (r personal) table(t record.Table) *record.Table {
+	t.Key = append(t.Key, record.Column{Name: "user_id", Type: record.TypeUUID})
+	t.Key = append(t.Key, record.Column{Name: "id", Type: record.TypeUUID})
+	t.Columns = append(t.Columns, record.Column{Name: "number", Type: record.TypeUint})
+	t.Columns = append(t.Columns, record.Column{Name: "origin", Type: record.TypeUint})
+	return &t
+}
+
+// key returns the key of the row that stores r.
+func (r *personal) key() []record.Value {
+	return []record.Value{
+		record.UUID(r.user),
+		record.UUID(r.id),
+	}
+}
+
+// row returns the row that stores r.
+func (r *personal) row() *record.Row {
+	return &record.Row{
+		Key: r.key(),
+		Columns: []record.Value{
+			record.Uint(r.number),
+			record.Uint(uint64(r.from)),
+		},
+		Doc: r.appendDocument(nil),
+	}
+}
+
+// personalOf decodes a row's key and columns. A nil row gives the zero value.
+func personalOf(row *record.Row) (r personal) {
+	if row == nil {
+		return r
+	}
+	r.user = row.Key[0].UUID()
+	r.id = row.Key[1].UUID()
+	r.number = row.Columns[0].Uint()
+	r.from = origin(row.Columns[1].Uint())
+	return r
+}
+
+// appendDocument appends the document of the row that stores r.
+func (r *personal) appendDocument(b []byte) []byte {
+	n := 5
+	b = pack.AppendMap(slices.Grow(b, 81+len(r.Notification.Subject)+len(r.Notification.Content)), n)
+	b = pack.AppendString(b, "subject")
+	b = pack.AppendString(b, r.Notification.Subject)
+	b = pack.AppendString(b, "content")
+	b = pack.AppendString(b, r.Notification.Content)
+	b = pack.AppendString(b, "code")
+	b = pack.AppendInt(b, int64(r.Notification.Code))
+	b = pack.AppendString(b, "sender")
+	if r.Notification.Sender != (grid.ID{}) {
+		b = pack.AppendBytes(b, r.Notification.Sender[:])
+	} else {
+		b = pack.AppendNil(b)
+	}
+	b = pack.AppendString(b, "created")
+	b = pack.AppendInt(b, r.Notification.Created)
+	return b
+}
+
+// decodeDocument sets the fields that a document holds, and skips unknown ones.
+func (r *personal) decodeDocument(doc []byte) (err error) {
+	in := new(pack.NewCursor(doc))
+	for range in.Map() {
+		switch string(in.String()) {
+		case "subject":
+			r.Notification.Subject = string(in.String())
+		case "content":
+			r.Notification.Content = string(in.String())
+		case "code":
+			r.Notification.Code = int(in.Int())
+		case "sender":
+			if !in.Nil() {
+				if r.Notification.Sender, err = grid.ReadUser(in); err != nil {
+					return err
+				}
+			}
+		case "created":
+			r.Notification.Created = in.Int()
+		default:
+			in.Skip()
+		}
+	}
+	return in.Done()
+}
+
+// parsePersonal decodes a row with its document. A nil row gives the zero value.
+func parsePersonal(row *record.Row) (r personal, err error) {
+	if row == nil {
+		return r, nil
+	}
+	r = personalOf(row)
+	if err = r.decodeDocument(row.Doc); err != nil {
+		err = fault.New(fault.Internal, "decode the notification row %v: %v", row.Key, err)
+	}
+	return r, err
+}
+
+// table returns t with the key and the columns of count.
+func (r count) table(t record.Table) *record.Table {
+	t.Key = append(t.Key, record.Column{Name: "user_id", Type: record.TypeUUID})
+	t.Columns = append(t.Columns, record.Column{Name: "last", Type: record.TypeUint})
+	t.Columns = append(t.Columns, record.Column{Name: "kept_studio", Type: record.TypeUint})
+	t.Columns = append(t.Columns, record.Column{Name: "kept_players", Type: record.TypeUint})
+	return &t
+}
+
+// key returns the key of the row that stores r.
+func (r *count) key() []record.Value {
+	return []record.Value{
+		record.UUID(r.user),
+	}
+}
+
+// row returns the row that stores r.
+func (r *count) row() *record.Row {
+	return &record.Row{
+		Key: r.key(),
+		Columns: []record.Value{
+			record.Uint(r.last),
+			record.Uint(r.kept[0]),
+			record.Uint(r.kept[1]),
+		},
+	}
+}
+
+// countOf decodes a row's key and columns. A nil row gives the zero value.
+func countOf(row *record.Row) (r count) {
+	if row == nil {
+		return r
+	}
+	r.user = row.Key[0].UUID()
+	r.last = row.Columns[0].Uint()
+	r.kept[0] = row.Columns[1].Uint()
+	r.kept[1] = row.Columns[2].Uint()
+	return r
+}
+
 // Fields returns the number of fields that Append appends.
 func (r *WithdrawRequest) Fields() int {
 	return 1
@@ -359,16 +970,48 @@ func (r *WithdrawRequest) Append(b []byte) []byte {
 	return b
 }
 
-// readWithdraw decodes a request of n fields whose array header has already been read.
-func readWithdraw(in *pack.Cursor, n int) (r *WithdrawRequest, err error) {
-	r = new(WithdrawRequest)
+// read decodes a request of n fields whose array header has already been read.
+func (r *WithdrawRequest) read(in *pack.Cursor, n int) (err error) {
+	*r = WithdrawRequest{}
 	if err = grid.CheckFields(n, 1); err != nil {
-		return r, err
+		return err
 	}
+	if r.ID, err = grid.ReadID(in); err != nil {
+		return err
+	}
+	return in.Err()
+}
+
+// appendWithdrawRequest appends r to b as a msgpack array.
+func appendWithdrawRequest(b []byte, r WithdrawRequest) []byte {
+	b = pack.AppendArray(b, 1)
+	b = pack.AppendBytes(b, r.ID[:])
+	return b
+}
+
+// decodeWithdrawRequest decodes one WithdrawRequest, skipping any fields that a later version added.
+func decodeWithdrawRequest(in *pack.Cursor) (r WithdrawRequest, err error) {
+	more := in.Fields(1)
 	if r.ID, err = grid.ReadID(in); err != nil {
 		return r, err
 	}
-	return r, in.Err()
+	err = in.End(more)
+	return r, err
+}
+
+// Codec returns the type's encoder and decoders; see pack.CodecOf.
+func (WithdrawRequest) Codec() pack.Codec[WithdrawRequest] {
+	return pack.Codec[WithdrawRequest]{
+		Append: appendWithdrawRequest,
+		Parse: func(b []byte) (r WithdrawRequest, err error) {
+			in := pack.NewCursor(b)
+			return decodeWithdrawRequest(&in)
+		},
+		Read: func(in *pack.Cursor, n int) (r WithdrawRequest, err error) {
+			err = r.read(in, n)
+			return r, err
+		},
+	}
 }
 
 // appendWithdrawReply appends r to b as a msgpack array.
@@ -384,4 +1027,15 @@ func decodeWithdrawReply(in *pack.Cursor) (r WithdrawReply, err error) {
 	r.Found = in.Bool()
 	err = in.End(more)
 	return r, err
+}
+
+// Codec returns the type's encoder and decoders; see pack.CodecOf.
+func (WithdrawReply) Codec() pack.Codec[WithdrawReply] {
+	return pack.Codec[WithdrawReply]{
+		Append: appendWithdrawReply,
+		Parse: func(b []byte) (r WithdrawReply, err error) {
+			in := pack.NewCursor(b)
+			return decodeWithdrawReply(&in)
+		},
+	}
 }

@@ -8,7 +8,7 @@ import (
 
 // DeleteRequest deletes stored notifications of a user. Encoding: [user or nil, [id, …]].
 //
-//codec:generate request
+//codec:generate request command
 type DeleteRequest struct {
 	User grid.ID `codec:"user,nil"` // defaults to the caller; only a backend may name another user
 	IDs  []grid.ID
@@ -16,10 +16,10 @@ type DeleteRequest struct {
 
 // DeleteReply is the empty reply to a DeleteRequest. Encoding: [].
 //
-//codec:generate decode=decodeDeleteReply
+//codec:generate reply
 type DeleteReply struct{}
 
-// prepareDelete validates a DeleteRequest and encodes the command's body: [user, [id, …]].
+// prepareDelete reads a DeleteRequest by hand, to check the user before the list of ids.
 func prepareDelete(
 	c *grid.Caller, in *pack.Cursor, n int, out []byte,
 ) (key, body []byte, err error) {
@@ -37,33 +37,22 @@ func prepareDelete(
 	if err != nil {
 		return nil, out, err
 	}
-	return c.User[:], grid.AppendIDs(pack.AppendBytes(pack.AppendArray(out, 2), user[:]), ids), nil
+	return c.User[:], appendDeleteRequest(out, DeleteRequest{user, ids}), nil
 }
 
-func readDeleted(body []byte) (user grid.ID, ids []grid.ID, err error) {
-	in := pack.NewCursor(body)
-	in.Fields(2)
-	if user, err = grid.ReadUser(&in); err == nil {
-		ids, err = grid.ReadIDs(&in, DeletedMax)
-	}
-	return user, ids, err
-}
-
-// removeReads implements grid.Op.Reads.
-func removeReads(body []byte, want func(*record.Table, ...record.Value)) {
-	user, ids, _ := readDeleted(body)
-	personalReads(want, user, ids)
-	want(marksTable, record.UUID(user))
+func removeReads(r DeleteRequest, want func(*record.Table, ...record.Value)) {
+	personalReads(want, r.User, r.IDs)
+	want(marksTable, record.UUID(r.User))
 }
 
 func remove(tx record.Tx, _ int64, body, out []byte) ([]byte, error) {
-	user, ids, err := readDeleted(body)
+	r, err := decodeDeleteRequest(new(pack.NewCursor(body)))
 	if err != nil {
 		return out, err
 	}
-	deleted, err := deletePersonal(tx, user, ids)
-	if err == nil && deleted < len(ids) {
-		err = deleteBroadcasts(tx, user, ids)
+	deleted, err := deletePersonal(tx, r.User, r.IDs)
+	if err == nil && deleted < len(r.IDs) {
+		err = deleteBroadcasts(tx, r.User, r.IDs)
 	}
-	return pack.AppendArray(out, 0), err
+	return appendDeleteReply(out, DeleteReply{}), err
 }

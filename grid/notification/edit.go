@@ -4,46 +4,24 @@ import (
 	"cmp"
 
 	"github.com/thronggrid/throng/grid"
-	"github.com/thronggrid/throng/grid/fault"
-	"github.com/thronggrid/throng/grid/pack"
 	"github.com/thronggrid/throng/grid/record"
 )
 
 // EditRequest atomically changes stored notifications, without notifying their users. Encoding:
 // [[[user or nil, id, subject, content, sender or nil], …]]. Unknown ids are ignored.
 //
-//codec:generate request
+//codec:generate request command read=.read
 type EditRequest struct {
-	Changes []Change // the edits, at most PageMax
+	Changes []Change `codec:"max=PageMax,of=notifications"` // the edits, at most PageMax
 }
 
 // Change is an edit to one notification. Empty fields are left unchanged.
-//
-//codec:generate decode=.decode
 type Change struct {
 	// the recipient; needed only if several users have this id
 	User             grid.ID `codec:"user,nil"`
 	ID               grid.ID
 	Subject, Content string
 	Sender           grid.ID `codec:"user,nil"`
-}
-
-func readEdit(in *pack.Cursor, n int) (r EditRequest, err error) {
-	if err := grid.CheckFields(n, 1); err != nil {
-		return r, err
-	}
-	count := in.Array()
-	if count > PageMax {
-		return r, fault.New(fault.InvalidArgument,
-			"%d notifications in one request: use up to %d", count, PageMax)
-	}
-	r.Changes = make([]Change, count)
-	for i := range r.Changes {
-		if err := r.Changes[i].decode(in); err != nil {
-			return r, err
-		}
-	}
-	return r, in.Err()
 }
 
 func (c *Change) apply(n *Notification) {
@@ -53,27 +31,19 @@ func (c *Change) apply(n *Notification) {
 
 // EditReply is the empty reply to an EditRequest. Encoding: [].
 //
-//codec:generate decode=decodeEditReply
+//codec:generate reply
 type EditReply struct{}
 
-// prepareEdit validates an EditRequest and encodes it as the command's body.
-func prepareEdit(c *grid.Caller, in *pack.Cursor, n int, out []byte) (key, body []byte, err error) {
-	r, err := readEdit(in, n)
-	for i := 0; err == nil && i < len(r.Changes); i++ {
+func prepareEdit(_ *grid.Caller, r EditRequest) (_ EditRequest, err error) {
+	for _, c := range r.Changes {
 		valid := Notification{Subject: "any", Content: "{}", Code: 1}
-		r.Changes[i].apply(&valid)
-		err = valid.check()
+		c.apply(&valid)
+		err = cmp.Or(err, valid.check())
 	}
-	if err != nil {
-		return nil, out, err
-	}
-	return c.User[:], r.Append(pack.AppendArray(out, 1)), nil
+	return r, err
 }
 
-// editReads implements grid.Op.Reads.
-func editReads(body []byte, want func(*record.Table, ...record.Value)) {
-	in := pack.NewCursor(body)
-	r, _ := readEdit(&in, in.Array())
+func editReads(r EditRequest, want func(*record.Table, ...record.Value)) {
 	for _, c := range r.Changes {
 		if c.User != (grid.ID{}) {
 			want(Table, record.UUID(c.User), record.UUID(c.ID))
@@ -81,24 +51,20 @@ func editReads(body []byte, want func(*record.Table, ...record.Value)) {
 	}
 }
 
-func edit(tx record.Tx, _ int64, body, out []byte) ([]byte, error) {
-	in := pack.NewCursor(body)
-	r, err := readEdit(&in, in.Array())
-	if err != nil {
-		return out, err
-	}
+func edit(tx record.Tx, _ int64, r EditRequest) (EditReply, error) {
 	for i := range r.Changes {
 		c := &r.Changes[i]
 		row, n, err := find(tx, c.User, c.ID)
 		if row != nil {
 			c.apply(&n)
-			err = tx.Put(Table, &record.Row{Key: row.Key, Columns: row.Columns, Doc: n.document()})
+			p := personalOf(row)
+			err = tx.Put(Table, n.row(p.user, p.number))
 		} else if err == nil {
 			err = editBroadcast(tx, c)
 		}
 		if err != nil {
-			return out, err
+			return EditReply{}, err
 		}
 	}
-	return pack.AppendArray(out, 0), nil
+	return EditReply{}, nil
 }

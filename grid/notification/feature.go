@@ -44,16 +44,16 @@ var Feature = grid.Feature{
 	Since:  2,
 	Ops: func(s grid.Services) []grid.Op {
 		drop := Delete.CommittedBy(prepareDelete, remove)
-		change := Edit.CommittedBy(prepareEdit, edit)
-		drop.Reads, drop.SharedReads = removeReads, rosterReads
-		change.Reads = editReads
+		change := grid.Committed(Edit, prepareEdit, edit)
+		drop.Reads, drop.SharedReads = grid.Reading(removeReads), rosterReads
+		change.Reads = grid.Reading(editReads)
 		return []grid.Op{
 			List.ServedBy(readList, reader{s.Records, s.Calls}.list, appendListReply),
 			drop,
 			Send.ServedBy(readSend, sender{&s}.send, appendSendReply),
 			Get.ServedBy(readGet, reader{s.Records, s.Calls}.get, appendGetReply),
 			change,
-			Withdraw.CommittedBy(prepareWithdraw, withdraw),
+			grid.Committed(Withdraw, prepareWithdraw, withdraw),
 		}
 	},
 	Tables: []*record.Table{

@@ -49,7 +49,7 @@ func (s reader) get(
 				return err
 			}
 			if row != nil {
-				found[i] = []Kept{{row.Key[0].UUID(), n}}
+				found[i] = []Kept{{personalOf(row).user, n}}
 			}
 		}
 		broadcasts, err = v.GetMany(broadcastsTable, reads[0].Keys...)

@@ -46,10 +46,10 @@ func (s reader) lastSeen(
 		for {
 			page, err := tables.Scan(ctx, s.records, Table, r)
 			for _, row := range page.Rows {
-				n, err := stored(row.Key[1].UUID(), row)
+				n, err := stored(personalOf(row).id, row)
 				seen := cmp.Or(cmp.Compare(n.Created, created), bytes.Compare(n.ID[:], id[:])) <= 0
 				if seen {
-					number = row.Columns[0].Uint()
+					number = personalOf(row).number
 				}
 				if err != nil || seen == r.Backward {
 					return err

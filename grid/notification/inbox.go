@@ -15,11 +15,14 @@ import (
 // marksTable records which broadcasts were deleted or edited for each user, as two bit sets indexed
 // by position in the roster. Positions shift when old broadcasts are evicted, so each row also
 // stores the roster's eviction count at the time of writing.
-var marksTable = &record.Table{
-	Name: "notification_marks",
-	Key:  []record.Column{userColumn},
-	Columns: []record.Column{{Name: "evicted", Type: record.TypeUint},
-		{Name: "deleted", Type: record.TypeBytes}, {Name: "edited", Type: record.TypeBytes}},
+var marksTable = marks{}.table(record.Table{Name: "notification_marks"})
+
+//codec:generate row
+type marks struct {
+	user    grid.ID `key:"user_id"`
+	evicted uint64  `column:"evicted"`
+	deleted []byte  `column:"deleted"`
+	edited  []byte  `column:"edited"`
 }
 
 // copiesTable stores a user's own copy of each broadcast that was edited for that user. The key
@@ -27,7 +30,7 @@ var marksTable = &record.Table{
 // obsolete ones. A copy is valid only while marksTable marks the broadcast as edited for the user.
 var copiesTable = &record.Table{
 	Name: "notification_copies",
-	Key:  []record.Column{userColumn, {Name: "place", Type: record.TypeUint}},
+	Key:  []record.Column{marksTable.Key[0], {Name: "place", Type: record.TypeUint}},
 }
 
 // inbox is one user's view of the stored broadcasts, within one transaction.
@@ -51,18 +54,15 @@ func (r *roster) inboxOf(from record.Reader, user grid.ID) (*inbox, error) {
 		return x, nil
 	}
 	row, err := from.Get(marksTable, record.UUID(user))
-	if row != nil {
-		evictedSince := uint(r.evicted - row.Columns[0].Uint())
-		x.deleted.Rsh(x.deleted.SetBytes(row.Columns[1].Bytes()), evictedSince)
-		x.edited.Rsh(x.edited.SetBytes(row.Columns[2].Bytes()), evictedSince)
-	}
+	m := marksOf(row)
+	x.deleted.Rsh(x.deleted.SetBytes(m.deleted), uint(r.evicted-m.evicted))
+	x.edited.Rsh(x.edited.SetBytes(m.edited), uint(r.evicted-m.evicted))
 	return x, err
 }
 
 func (x *inbox) putMarks(tx record.Tx) error {
-	return tx.Put(marksTable, &record.Row{Key: []record.Value{record.UUID(x.user)},
-		Columns: []record.Value{record.Uint(x.evicted),
-			record.Bytes(x.deleted.Bytes()), record.Bytes(x.edited.Bytes())}})
+	m := marks{x.user, x.evicted, x.deleted.Bytes(), x.edited.Bytes()}
+	return tx.Put(marksTable, m.row())
 }
 
 // accountCreated returns when a user's account was created, in Unix microseconds. If there is no
@@ -163,7 +163,8 @@ func editBroadcast(tx record.Tx, c *Change) error {
 	}
 	n := found[i]
 	c.apply(&n)
-	if err := tx.Put(copiesTable, &record.Row{Key: x.copyKey(i), Doc: n.document()}); err != nil {
+	row := &record.Row{Key: x.copyKey(i), Doc: n.appendDocument(nil)}
+	if err := tx.Put(copiesTable, row); err != nil {
 		return err
 	}
 	x.edited.SetBit(&x.edited, i, 1)

@@ -169,11 +169,12 @@ func (l *listing) personal(v record.Reader) (all []numbered, _ error) {
 			return nil, err
 		}
 		for _, row := range page.Rows {
-			n, err := stored(row.Key[1].UUID(), row)
+			p := personalOf(row)
+			n, err := stored(p.id, row)
 			if err != nil {
 				return nil, err
 			}
-			all = append(all, numbered{n, row.Columns[0].Uint()})
+			all = append(all, numbered{n, p.number})
 		}
 		rows.After = page.Next
 	}

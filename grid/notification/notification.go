@@ -9,39 +9,34 @@ import (
 // Notification is a message to a user. It is encoded as [id or nil, subject, content, code, sender
 // or nil, created, persistent].
 //
-//codec:generate append=.append decode=.decode
+//codec:generate row append=.append decode=.decode
 type Notification struct {
-	ID      grid.ID `codec:"nil"` // generated if zero
-	Subject string  // a sentence for the player
-	Content string  // a JSON object, for the game
+	ID      grid.ID `codec:"nil"`   // generated if zero
+	Subject string  `doc:"subject"` // a sentence for the player
+	Content string  `doc:"content"` // a JSON object, for the game
 	// Code is the notification's type. Games use positive codes. Negative codes, such as CodeChat,
 	// are built in.
-	Code       int
-	Sender     grid.ID `codec:"user,nil"` // zero if sent by the server
-	Created    int64   // µs since 1970; set by Add if zero
-	Persistent bool    // stored until deleted; otherwise only online users receive it
+	Code    int     `doc:"code"`
+	Sender  grid.ID `codec:"user,nil" doc:"sender,user,nil"` // zero if sent by the server
+	Created int64   `doc:"created"`                          // µs since 1970; set by Add if zero
+	// stored until deleted; otherwise only online users receive it
+	Persistent bool
 }
 
 // KindNotified is the push that delivers notifications to all sessions of a user. DecodeEvent
 // decodes its body.
 const KindNotified grid.Kind = 0x09E1
 
+//codec:generate append=appendNotified decode=decodeNotified
+type notified struct{ all []Notification }
+
 // Event encodes n as the body of the push that delivers it.
-func (n *Notification) Event() []byte {
-	return n.append(pack.AppendArray(pack.AppendArray(nil, 1), 1))
-}
+func (n *Notification) Event() []byte { return appendNotified(nil, notified{[]Notification{*n}}) }
 
 // DecodeEvent returns the notifications in a KindNotified push. Encoding: [[notification, …]].
 func DecodeEvent(in *pack.Cursor) (all []Notification, err error) {
-	more := in.Fields(1)
-	for range in.Array() {
-		var n Notification
-		if err := n.decode(in); err != nil {
-			return nil, err
-		}
-		all = append(all, n)
-	}
-	return all, in.End(more)
+	push, err := decodeNotified(in)
+	return push.all, err
 }
 
 // check validates a notification from a backend.

@@ -5,23 +5,21 @@ import (
 	"fmt"
 
 	"github.com/thronggrid/throng/grid"
-	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/pack"
 	"github.com/thronggrid/throng/grid/record"
 )
 
 // rosterTable has a single row, which lists the stored broadcasts; see roster.
-var rosterTable = &record.Table{
-	Name:    "notification_roster",
-	Key:     []record.Column{{Name: "id", Type: record.TypeUint}},
-	Columns: []record.Column{{Name: "evicted", Type: record.TypeUint}},
-}
+var rosterTable = roster{}.table(record.Table{Name: "notification_roster"})
 
 // roster lists the newest KeptMax broadcasts, oldest first, without their content. It lets a
 // request select a user's broadcasts without reading the ones that the user does not have.
+//
+//codec:generate row
 type roster struct {
-	evicted uint64 // number of older broadcasts that were dropped from the list
-	entries []rosterEntry
+	id      uint64        `key:"id"`         // always 0
+	evicted uint64        `column:"evicted"` // number of older broadcasts that were dropped
+	entries []rosterEntry `doc:"entries,entries"`
 }
 
 // rosterEntry describes one broadcast. It is stored as the id followed by the big-endian time.
@@ -63,28 +61,16 @@ func rosterReads(_ int64, _ []byte, want func(*record.Table, ...record.Value)) {
 	want(rosterTable, record.Uint(0))
 }
 
-func loadRoster(from record.Reader) (r roster, err error) {
+func loadRoster(from record.Reader) (roster, error) {
 	row, err := from.Get(rosterTable, record.Uint(0))
-	if row == nil {
-		return r, err
+	if err != nil {
+		return roster{}, err
 	}
-	r.evicted = row.Columns[0].Uint()
-	if r.entries, err = decodeRoster(row.Doc); err != nil {
-		return r, fault.New(fault.Internal, "decode the list of broadcasts: %v", err)
-	}
-	return r, nil
+	return parseRoster(row)
 }
 
-func decodeRoster(doc []byte) ([]rosterEntry, error) {
-	var b []byte
-	in := pack.NewCursor(doc)
-	for range in.Map() {
-		if string(in.String()) == "entries" {
-			b = in.Bytes()
-		} else {
-			in.Skip()
-		}
-	}
+func readEntries(in *pack.Cursor) ([]rosterEntry, error) {
+	b := in.Bytes()
 	if len(b)%rosterEntryBytes != 0 {
 		return nil, fmt.Errorf("%d bytes end in a partial entry", len(b))
 	}
@@ -93,18 +79,13 @@ func decodeRoster(doc []byte) ([]rosterEntry, error) {
 		n := copy(entries[i].id[:], b)
 		entries[i].sent, b = int64(binary.BigEndian.Uint64(b[n:])), b[rosterEntryBytes:]
 	}
-	return entries, in.Done()
+	return entries, nil
 }
 
-func (r *roster) document() []byte {
-	b := make([]byte, 0, len(r.entries)*rosterEntryBytes)
-	for _, e := range r.entries {
+func appendEntries(out []byte, entries []rosterEntry) []byte {
+	b := make([]byte, 0, len(entries)*rosterEntryBytes)
+	for _, e := range entries {
 		b = binary.BigEndian.AppendUint64(append(b, e.id[:]...), uint64(e.sent))
 	}
-	return pack.AppendBytes(pack.AppendString(pack.AppendMap(nil, 1), "entries"), b)
-}
-
-func (r *roster) put(tx record.Tx) error {
-	return tx.Put(rosterTable, &record.Row{Key: []record.Value{record.Uint(0)},
-		Columns: []record.Value{record.Uint(r.evicted)}, Doc: r.document()})
+	return pack.AppendBytes(out, b)
 }

@@ -6,11 +6,8 @@ import (
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/internal/tables"
-	"github.com/thronggrid/throng/grid/pack"
 	"github.com/thronggrid/throng/grid/record"
 )
-
-var userColumn = record.Column{Name: "user_id", Type: record.TypeUUID}
 
 // byNumber indexes a user's notifications by sequence number. byOrigin does the same, but
 // separately for notifications from the backend and from players.
@@ -39,106 +36,58 @@ func (n *Notification) origin() origin {
 }
 
 // Table stores personal notifications: the persistent ones that have a row per recipient.
-var Table = &record.Table{
+var Table = personal{}.table(record.Table{
 	Name: "notifications",
-	Key:  []record.Column{userColumn, {Name: "id", Type: record.TypeUUID}},
-	Columns: []record.Column{
-		{Name: "number", Type: record.TypeUint}, {Name: "origin", Type: record.TypeUint}},
 	Indexes: []record.Index{
 		{Name: byNumber, Columns: []string{"user_id", "number"}},
 		{Name: byOrigin, Columns: []string{"user_id", "origin", "number"}},
 		{Name: byID, Columns: []string{"id"}}},
+})
+
+// personal is a notification in one user's list.
+//
+//codec:generate row
+type personal struct {
+	user   grid.ID `key:"user_id"`
+	id     grid.ID `key:"id"`
+	number uint64  `column:"number"`
+	from   origin  `column:"origin"`
+	Notification
 }
 
 // Counts stores each user's latest notification sequence number, and how many notifications the
 // user has from the backend and from players.
-var Counts = &record.Table{
-	Name: "notification_counts",
-	Key:  []record.Column{userColumn},
-	Columns: []record.Column{
-		{Name: "last", Type: record.TypeUint}, {Name: "kept_studio", Type: record.TypeUint},
-		{Name: "kept_players", Type: record.TypeUint}},
-}
+var Counts = count{}.table(record.Table{Name: "notification_counts"})
 
-// count holds one user's notification counters, as stored in the Counts table.
+//codec:generate row
 type count struct {
-	user grid.ID
-	last uint64
-	kept [fromPlayers + 1]uint64
+	user grid.ID                 `key:"user_id"`
+	last uint64                  `column:"last"`
+	kept [fromPlayers + 1]uint64 `column:"kept_studio kept_players"`
 }
 
 func loadCounts(r record.Reader, users []grid.ID) ([]count, error) {
 	all := make([]count, len(users))
 	rows, err := r.GetMany(Counts, tables.Keys(users)...)
 	for i, row := range rows {
+		all[i] = countOf(row)
 		all[i].user = users[i]
-		if row != nil {
-			all[i].last = row.Columns[0].Uint()
-			all[i].kept = [...]uint64{row.Columns[1].Uint(), row.Columns[2].Uint()}
-		}
 	}
 	return all, err
 }
 
-func (c *count) put(tx record.Tx) error { return tx.Put(Counts, c.row()) }
-
-func (c *count) row() *record.Row {
-	return &record.Row{
-		Key: []record.Value{record.UUID(c.user)}, Columns: []record.Value{record.Uint(c.last),
-			record.Uint(c.kept[fromBackend]), record.Uint(c.kept[fromPlayers])}}
-}
-
 // row returns the row of Table that stores the notification for a user under a sequence number.
 func (n *Notification) row(user grid.ID, number uint64) *record.Row {
-	return &record.Row{Key: []record.Value{record.UUID(user), record.UUID(n.ID)}, Doc: n.document(),
-		Columns: []record.Value{record.Uint(number), record.Uint(uint64(n.origin()))}}
+	return (&personal{user, n.ID, number, n.origin(), *n}).row()
 }
 
-// document encodes the notification's unindexed fields for its row in Table.
-func (n *Notification) document() []byte {
-	b := pack.AppendMap(nil, 5)
-	b = pack.AppendString(pack.AppendString(b, "subject"), n.Subject)
-	b = pack.AppendString(pack.AppendString(b, "content"), n.Content)
-	b = pack.AppendInt(pack.AppendString(b, "code"), int64(n.Code))
-	b = grid.AppendWhom(pack.AppendString(b, "sender"), n.Sender)
-	return pack.AppendInt(pack.AppendString(b, "created"), n.Created)
-}
-
-// stored decodes the notification in a row.
+// stored decodes the notification in a row of any table.
 func stored(id grid.ID, row *record.Row) (Notification, error) {
-	n := Notification{ID: id, Persistent: true}
-	if row == nil {
-		return n, fault.New(fault.Internal, "the content of notification %v is missing", id)
+	n, err := parseNotification(row)
+	if n.ID, n.Persistent = id, true; row == nil {
+		err = fault.New(fault.Internal, "the content of notification %v is missing", id)
 	}
-	if err := n.read(row.Doc); err != nil {
-		return n, fault.New(fault.Internal, "decode notification %v: %v", id, err)
-	}
-	return n, nil
-}
-
-// read decodes a stored notification's unindexed fields into n. It skips unknown fields, which a
-// later version may add.
-func (n *Notification) read(doc []byte) (err error) {
-	in := pack.NewCursor(doc)
-	for range in.Map() {
-		switch string(in.String()) {
-		case "subject":
-			n.Subject = string(in.String())
-		case "content":
-			n.Content = string(in.String())
-		case "code":
-			n.Code = int(in.Int())
-		case "sender":
-			if n.Sender, err = grid.ReadWhom(&in); err != nil {
-				return err
-			}
-		case "created":
-			n.Created = in.Int()
-		default:
-			in.Skip()
-		}
-	}
-	return in.Done()
+	return n, err
 }
 
 // DeleteUser deletes all of a user's notifications, in batches. It is safe to retry.
