@@ -3,9 +3,13 @@
 package profile
 
 import (
+	"slices"
+
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/account"
+	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/pack"
+	"github.com/thronggrid/throng/grid/record"
 )
 
 // Fields returns the number of fields that Append appends.
@@ -99,6 +103,85 @@ func decodeGetReply(in *pack.Cursor) (r GetReply, err error) {
 	}
 	r.Users = list
 	err = in.End(more)
+	return r, err
+}
+
+// appendDocument appends the document of the row that stores r.
+func (r *Profile) appendDocument(b []byte) []byte {
+	n := 6
+	if !(len(r.AvatarURL) > 0) {
+		n--
+	}
+	if !(len(r.Language) > 0) {
+		n--
+	}
+	if !(len(r.Location) > 0) {
+		n--
+	}
+	if !(len(r.Timezone) > 0) {
+		n--
+	}
+	if !(len(r.Metadata) > 0) {
+		n--
+	}
+	b = pack.AppendMap(slices.Grow(b, 109+len(r.AvatarURL)+len(r.Language)+len(r.Location)+len(r.Timezone)+len(r.Metadata)), n)
+	if len(r.AvatarURL) > 0 {
+		b = pack.AppendString(b, "avatar_url")
+		b = pack.AppendString(b, r.AvatarURL)
+	}
+	if len(r.Language) > 0 {
+		b = pack.AppendString(b, "lang_tag")
+		b = pack.AppendString(b, r.Language)
+	}
+	if len(r.Location) > 0 {
+		b = pack.AppendString(b, "location")
+		b = pack.AppendString(b, r.Location)
+	}
+	if len(r.Timezone) > 0 {
+		b = pack.AppendString(b, "timezone")
+		b = pack.AppendString(b, r.Timezone)
+	}
+	if len(r.Metadata) > 0 {
+		b = pack.AppendString(b, "metadata")
+		b = pack.AppendString(b, r.Metadata)
+	}
+	b = pack.AppendString(b, "updated")
+	b = pack.AppendInt(b, r.Updated)
+	return b
+}
+
+// decodeDocument sets the fields that a document holds, and skips unknown ones.
+func (r *Profile) decodeDocument(doc []byte) (err error) {
+	in := new(pack.NewCursor(doc))
+	for range in.Map() {
+		switch string(in.String()) {
+		case "avatar_url":
+			r.AvatarURL = string(in.String())
+		case "lang_tag":
+			r.Language = string(in.String())
+		case "location":
+			r.Location = string(in.String())
+		case "timezone":
+			r.Timezone = string(in.String())
+		case "metadata":
+			r.Metadata = string(in.String())
+		case "updated":
+			r.Updated = in.Int()
+		default:
+			in.Skip()
+		}
+	}
+	return in.Done()
+}
+
+// parseProfile decodes a row with its document. A nil row gives the zero value.
+func parseProfile(row *record.Row) (r Profile, err error) {
+	if row == nil {
+		return r, nil
+	}
+	if err = r.decodeDocument(row.Doc); err != nil {
+		err = fault.New(fault.Internal, "decode the profile row %v: %v", row.Key, err)
+	}
 	return r, err
 }
 

@@ -52,14 +52,14 @@ func FuzzRequests(f *testing.F) {
 // FuzzDocument checks that decoding an arbitrary stored profile never panics. Valid profiles must survive an encoding
 // round trip.
 func FuzzDocument(f *testing.F) {
-	f.Add(sample.append(nil))
+	f.Add(sample.appendDocument(nil))
 	f.Add([]byte{0x81, 0xa1, 'x', 0xc0})
 	f.Fuzz(func(t *testing.T, doc []byte) {
 		var p, again Profile
-		if p.decode(doc) != nil {
+		if p.decodeDocument(doc) != nil {
 			return
 		}
-		if err := again.decode(p.append(nil)); err != nil || again != p {
+		if err := again.decodeDocument(p.appendDocument(nil)); err != nil || again != p {
 			t.Fatalf("%+v comes back as %+v, %v", p, again, err)
 		}
 	})

@@ -91,7 +91,7 @@ func (s reader) get(
 	}
 	reply.Users = slices.Grow(reply.Users, len(accounts))
 	for i, x := range accounts {
-		p, err := parse(rows[i])
+		p, err := parseProfile(rows[i])
 		if err != nil {
 			return GetReply{}, err
 		}

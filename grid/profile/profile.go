@@ -9,13 +9,16 @@ import (
 )
 
 // Profile holds a player's public details, apart from the username and display name.
+//
+//codec:generate row
 type Profile struct {
-	AvatarURL string
-	Language  string // language tag, such as "de"; defaults to "en"
-	Location  string
-	Timezone  string
-	Metadata  string // a JSON object defined by the game
-	Updated   int64  // last change of the profile or a name, in Unix microseconds; 0 if never
+	AvatarURL string `doc:"avatar_url,omitempty"`
+	Language  string `doc:"lang_tag,omitempty"` // language tag, such as "de"; defaults to "en"
+	Location  string `doc:"location,omitempty"`
+	Timezone  string `doc:"timezone,omitempty"`
+	Metadata  string `doc:"metadata,omitempty"` // a JSON object defined by the game
+	// last change of the profile or a name, in Unix microseconds; 0 if never
+	Updated int64 `doc:"updated"`
 }
 
 // User is a player's public identity and profile.
@@ -47,10 +50,8 @@ const texts = 5
 // metadata is the index of the Metadata field among a Profile's string fields.
 const metadata = texts - 1
 
-// names holds the names of a Profile's string fields, as used in the database and in error
-// messages.
-var names = [texts]string{
-	"avatar_url", "lang_tag", "location", "timezone", "metadata"}
+// names holds the names of a Profile's string fields, for error messages.
+var names = [texts]string{"avatar_url", "lang_tag", "location", "timezone", "metadata"}
 
 func (p *Profile) texts() [texts]*string {
 	return [texts]*string{&p.AvatarURL, &p.Language, &p.Location, &p.Timezone, &p.Metadata}

@@ -103,7 +103,7 @@ func update(tx record.Tx, now int64, body, out []byte) ([]byte, error) {
 	if err != nil {
 		return out, err
 	}
-	p, err := parse(row)
+	p, err := parseProfile(row)
 	if err != nil {
 		return out, err
 	}
