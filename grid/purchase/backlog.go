@@ -11,19 +11,16 @@ import (
 )
 
 // unacknowledged holds one row for each Acknowledgement in the Backlog.
-var unacknowledged = &record.Table{
-	Name: "iap_unacknowledged",
-	Key:  []record.Column{{Name: "token", Type: record.TypeString}},
-	Columns: []record.Column{{Name: "app", Type: record.TypeString},
-		{Name: "resource", Type: record.TypeString}, {Name: "product_id", Type: record.TypeString}},
-}
+var unacknowledged = Acknowledgement{}.table(record.Table{Name: "iap_unacknowledged"})
 
 // Acknowledgement identifies a recorded purchase that must be confirmed to Google.
+//
+//codec:generate row
 type Acknowledgement struct {
-	Token    string
-	App      string // the package name; empty if it is not known
-	Resource string // "products" or "subscriptions"
-	Product  string
+	Token    string `key:"token"`
+	App      string `column:"app"`      // the package name; empty if it is not known
+	Resource string `column:"resource"` // "products" or "subscriptions"
+	Product  string `column:"product_id"`
 }
 
 // Backlog stores unfinished work, so that it outlives the node that does it: the acknowledgements
@@ -33,9 +30,7 @@ type Backlog struct{ Services *grid.Services }
 // Add stores an acknowledgement.
 func (b *Backlog) Add(ctx context.Context, a Acknowledgement) error {
 	return b.Services.Records.Update(ctx, func(tx record.Tx) error {
-		return tx.Put(unacknowledged, &record.Row{Key: []record.Value{record.String(a.Token)},
-			Columns: []record.Value{
-				record.String(a.App), record.String(a.Resource), record.String(a.Product)}})
+		return tx.Put(unacknowledged, a.row())
 	})
 }
 
@@ -49,8 +44,7 @@ func (b *Backlog) Remove(ctx context.Context, a Acknowledgement) error {
 // Each calls f for each stored acknowledgement, outside any transaction.
 func (b *Backlog) Each(ctx context.Context, f func(Acknowledgement)) error {
 	return b.each(ctx, unacknowledged, record.Range{}, func(row *record.Row) error {
-		c := row.Columns
-		f(Acknowledgement{row.Key[0].Text(), c[0].Text(), c[1].Text(), c[2].Text()})
+		f(acknowledgementOf(row))
 		return nil
 	})
 }

@@ -4,10 +4,53 @@ package purchase
 
 import (
 	"math"
+	"slices"
 
 	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/pack"
+	"github.com/thronggrid/throng/grid/record"
 )
+
+// table returns t with the key and the columns of Acknowledgement.
+func (r Acknowledgement) table(t record.Table) *record.Table {
+	t.Key = append(t.Key, record.Column{Name: "token", Type: record.TypeString})
+	t.Columns = append(t.Columns, record.Column{Name: "app", Type: record.TypeString})
+	t.Columns = append(t.Columns, record.Column{Name: "resource", Type: record.TypeString})
+	t.Columns = append(t.Columns, record.Column{Name: "product_id", Type: record.TypeString})
+	return &t
+}
+
+// key returns the key of the row that stores r.
+func (r *Acknowledgement) key() []record.Value {
+	return []record.Value{
+		record.String(r.Token),
+	}
+}
+
+// row returns the row that stores r.
+func (r *Acknowledgement) row() *record.Row {
+	return &record.Row{
+		Key: r.key(),
+		Columns: []record.Value{
+			record.String(r.App),
+			record.String(r.Resource),
+			record.String(r.Product),
+		},
+	}
+}
+
+// acknowledgementOf decodes a row's key and columns. A nil row gives the zero value.
+func acknowledgementOf(row *record.Row) (r Acknowledgement) {
+	if row == nil {
+		return r
+	}
+	r.Token = row.Key[0].Text()
+	r.App = row.Columns[0].Text()
+	r.Resource = row.Columns[1].Text()
+	r.Product = row.Columns[2].Text()
+	return r
+}
 
 // Fields returns the number of fields that Append appends.
 func (r *DeliverRequest) Fields() int {
@@ -21,20 +64,57 @@ func (r *DeliverRequest) Append(b []byte) []byte {
 	return b
 }
 
-// readDeliver decodes a request of n fields whose array header has already been read.
-func readDeliver(in *pack.Cursor, n int) (r *DeliverRequest, err error) {
-	r = new(DeliverRequest)
+// read decodes a request of n fields whose array header has already been read.
+func (r *DeliverRequest) read(in *pack.Cursor, n int) (err error) {
+	*r = DeliverRequest{}
 	if err = grid.CheckFields(n, 2); err != nil {
-		return r, err
+		return err
 	}
+	if r.Notification, err = grid.ReadID(in); err != nil {
+		return err
+	}
+	r.Step = Step(min(in.Uint(), math.MaxUint8))
+	if err = in.Err(); err != nil {
+		return err
+	}
+	return r.validate()
+}
+
+// appendDeliverRequest appends r to b as a msgpack array.
+func appendDeliverRequest(b []byte, r DeliverRequest) []byte {
+	b = pack.AppendArray(b, 2)
+	b = pack.AppendBytes(b, r.Notification[:])
+	b = pack.AppendUint(b, uint64(r.Step))
+	return b
+}
+
+// decodeDeliverRequest decodes one DeliverRequest, skipping any fields that a later version added.
+func decodeDeliverRequest(in *pack.Cursor) (r DeliverRequest, err error) {
+	more := in.Fields(2)
 	if r.Notification, err = grid.ReadID(in); err != nil {
 		return r, err
 	}
 	r.Step = Step(min(in.Uint(), math.MaxUint8))
-	if err = in.Err(); err != nil {
+	if err = in.End(more); err != nil {
 		return r, err
 	}
-	return r, r.validate()
+	err = r.validate()
+	return r, err
+}
+
+// Codec returns the type's encoder and decoders; see pack.CodecOf.
+func (DeliverRequest) Codec() pack.Codec[DeliverRequest] {
+	return pack.Codec[DeliverRequest]{
+		Append: appendDeliverRequest,
+		Parse: func(b []byte) (r DeliverRequest, err error) {
+			in := pack.NewCursor(b)
+			return decodeDeliverRequest(&in)
+		},
+		Read: func(in *pack.Cursor, n int) (r DeliverRequest, err error) {
+			err = r.read(in, n)
+			return r, err
+		},
+	}
 }
 
 // Fields returns the number of fields that Append appends.
@@ -110,6 +190,113 @@ func decodeListReply(in *pack.Cursor) (r ListReply, err error) {
 	return r, err
 }
 
+// table returns t with the key and the columns of Purchase.
+func (r Purchase) table(t record.Table) *record.Table {
+	t.Key = append(t.Key, record.Column{Name: "transaction_id", Type: record.TypeString})
+	t.Columns = append(t.Columns, record.Column{Name: "user_id", Type: record.TypeUUID})
+	t.Columns = append(t.Columns, record.Column{Name: "product_id", Type: record.TypeString})
+	t.Columns = append(t.Columns, record.Column{Name: "store", Type: record.TypeUint})
+	t.Columns = append(t.Columns, record.Column{Name: "environment", Type: record.TypeUint})
+	t.Columns = append(t.Columns, record.Column{Name: "purchased", Type: record.TypeInt})
+	t.Columns = append(t.Columns, record.Column{Name: "created", Type: record.TypeInt})
+	t.Columns = append(t.Columns, record.Column{Name: "updated", Type: record.TypeInt})
+	t.Columns = append(t.Columns, record.Column{Name: "refunded", Type: record.TypeInt})
+	t.Columns = append(t.Columns, record.Column{Name: "reversed", Type: record.TypeInt})
+	t.Columns = append(t.Columns, record.Column{Name: "expires", Type: record.TypeInt})
+	t.Columns = append(t.Columns, record.Column{Name: "period", Type: record.TypeInt})
+	t.Columns = append(t.Columns, record.Column{Name: "as_of", Type: record.TypeInt})
+	return &t
+}
+
+// key returns the key of the row that stores r.
+func (r *Purchase) key() []record.Value {
+	return []record.Value{
+		record.String(r.Transaction),
+	}
+}
+
+// row returns the row that stores r.
+func (r *Purchase) row() *record.Row {
+	return &record.Row{
+		Key: r.key(),
+		Columns: []record.Value{
+			record.UUID(r.User),
+			record.String(r.Product),
+			record.Uint(uint64(r.Store)),
+			record.Uint(uint64(r.Environment)),
+			record.Int(r.Purchased),
+			record.Int(r.Created),
+			record.Int(r.Updated),
+			record.Int(r.Refunded),
+			record.Int(r.Reversed),
+			record.Int(r.Expires),
+			record.Int(r.Period),
+			record.Int(r.AsOf),
+		},
+		Doc: r.appendDocument(nil),
+	}
+}
+
+// purchaseOf decodes a row's key and columns. A nil row gives the zero value.
+func purchaseOf(row *record.Row) (r Purchase) {
+	if row == nil {
+		return r
+	}
+	r.Transaction = row.Key[0].Text()
+	r.User = row.Columns[0].UUID()
+	r.Product = row.Columns[1].Text()
+	r.Store = Store(row.Columns[2].Uint())
+	r.Environment = Environment(row.Columns[3].Uint())
+	r.Purchased = row.Columns[4].Int()
+	r.Created = row.Columns[5].Int()
+	r.Updated = row.Columns[6].Int()
+	r.Refunded = row.Columns[7].Int()
+	r.Reversed = row.Columns[8].Int()
+	r.Expires = row.Columns[9].Int()
+	r.Period = row.Columns[10].Int()
+	r.AsOf = row.Columns[11].Int()
+	return r
+}
+
+// appendDocument appends the document of the row that stores r.
+func (r *Purchase) appendDocument(b []byte) []byte {
+	n := 2
+	b = pack.AppendMap(slices.Grow(b, 40+len(r.Response)+len(r.Notification)), n)
+	b = pack.AppendString(b, "response")
+	b = pack.AppendString(b, r.Response)
+	b = pack.AppendString(b, "notification")
+	b = pack.AppendString(b, r.Notification)
+	return b
+}
+
+// decodeDocument sets the fields that a document holds, and skips unknown ones.
+func (r *Purchase) decodeDocument(doc []byte) (err error) {
+	in := new(pack.NewCursor(doc))
+	for range in.Map() {
+		switch string(in.String()) {
+		case "response":
+			r.Response = string(in.String())
+		case "notification":
+			r.Notification = string(in.String())
+		default:
+			in.Skip()
+		}
+	}
+	return in.Done()
+}
+
+// parsePurchase decodes a row with its document. A nil row gives the zero value.
+func parsePurchase(row *record.Row) (r Purchase, err error) {
+	if row == nil {
+		return r, nil
+	}
+	r = purchaseOf(row)
+	if err = r.decodeDocument(row.Doc); err != nil {
+		err = fault.New(fault.Internal, "decode the purchase row %v: %v", row.Key, err)
+	}
+	return r, err
+}
+
 // append appends r to b as a msgpack array.
 func (r *Purchase) append(b []byte) []byte {
 	b = pack.AppendArray(b, 17)
@@ -165,6 +352,46 @@ func readPurchase(in *pack.Cursor) (r Purchase, err error) {
 	return r, err
 }
 
+// table returns t with the key and the columns of Task.
+func (r Task) table(t record.Table) *record.Table {
+	t.Key = append(t.Key, record.Column{Name: "subject", Type: record.TypeUUID})
+	t.Key = append(t.Key, record.Column{Name: "number", Type: record.TypeInt})
+	t.Columns = append(t.Columns, record.Column{Name: "due", Type: record.TypeInt})
+	t.Columns = append(t.Columns, record.Column{Name: "lease", Type: record.TypeInt})
+	return &t
+}
+
+// key returns the key of the row that stores r.
+func (r *Task) key() []record.Value {
+	return []record.Value{
+		record.UUID(r.subject),
+		record.Int(r.number),
+	}
+}
+
+// row returns the row that stores r.
+func (r *Task) row() *record.Row {
+	return &record.Row{
+		Key: r.key(),
+		Columns: []record.Value{
+			record.Int(r.due),
+			record.Int(r.lease),
+		},
+	}
+}
+
+// taskOf decodes a row's key and columns. A nil row gives the zero value.
+func taskOf(row *record.Row) (r Task) {
+	if row == nil {
+		return r
+	}
+	r.subject = row.Key[0].UUID()
+	r.number = row.Key[1].Int()
+	r.due = row.Columns[0].Int()
+	r.lease = row.Columns[1].Int()
+	return r
+}
+
 // Fields returns the number of fields that Append appends.
 func (r *RecordRequest) Fields() int {
 	return 2
@@ -180,19 +407,81 @@ func (r *RecordRequest) Append(b []byte) []byte {
 	return b
 }
 
-// readRecord decodes a request of n fields whose array header has already been read.
-func readRecord(in *pack.Cursor, n int) (r *RecordRequest, err error) {
-	r = new(RecordRequest)
+// read decodes a request of n fields whose array header has already been read.
+func (r *RecordRequest) read(in *pack.Cursor, n int) (err error) {
+	*r = RecordRequest{}
 	if err = grid.CheckFields(n, 1); err != nil {
-		return r, err
+		return err
 	}
-	if r.Purchases, err = readBatch(in); err != nil {
-		return r, err
+	count := in.Array()
+	if count > BatchMax {
+		return fault.New(fault.InvalidArgument,
+			"%d purchases in one request: use up to %d", count, BatchMax)
 	}
+	list := make([]Purchase, 0, count)
+	for range count {
+		var e Purchase
+		if e, err = readChecked(in); err != nil {
+			return err
+		}
+		list = append(list, e)
+	}
+	r.Purchases = list
 	if n >= 2 {
 		r.OnlyNew = in.Bool()
 	}
-	return r, in.Err()
+	return in.Err()
+}
+
+// appendRecordRequest appends r to b as a msgpack array.
+func appendRecordRequest(b []byte, r RecordRequest) []byte {
+	b = pack.AppendArray(b, 2)
+	b = pack.AppendArray(b, len(r.Purchases))
+	for i := range r.Purchases {
+		b = r.Purchases[i].append(b)
+	}
+	b = pack.AppendBool(b, r.OnlyNew)
+	return b
+}
+
+// decodeRecordRequest decodes one RecordRequest, skipping any fields that a later version added.
+func decodeRecordRequest(in *pack.Cursor) (r RecordRequest, err error) {
+	more := in.Fields(1)
+	count := in.Array()
+	if count > BatchMax {
+		return r, fault.New(fault.InvalidArgument,
+			"%d purchases in one request: use up to %d", count, BatchMax)
+	}
+	list := make([]Purchase, 0, count)
+	for range count {
+		var e Purchase
+		if e, err = readChecked(in); err != nil {
+			return r, err
+		}
+		list = append(list, e)
+	}
+	r.Purchases = list
+	if more >= 1 {
+		more -= 1
+		r.OnlyNew = in.Bool()
+	}
+	err = in.End(more)
+	return r, err
+}
+
+// Codec returns the type's encoder and decoders; see pack.CodecOf.
+func (RecordRequest) Codec() pack.Codec[RecordRequest] {
+	return pack.Codec[RecordRequest]{
+		Append: appendRecordRequest,
+		Parse: func(b []byte) (r RecordRequest, err error) {
+			in := pack.NewCursor(b)
+			return decodeRecordRequest(&in)
+		},
+		Read: func(in *pack.Cursor, n int) (r RecordRequest, err error) {
+			err = r.read(in, n)
+			return r, err
+		},
+	}
 }
 
 // appendRecordReply appends r to b as a msgpack array.
@@ -220,4 +509,15 @@ func decodeRecordReply(in *pack.Cursor) (r RecordReply, err error) {
 	r.Purchases = list
 	err = in.End(more)
 	return r, err
+}
+
+// Codec returns the type's encoder and decoders; see pack.CodecOf.
+func (RecordReply) Codec() pack.Codec[RecordReply] {
+	return pack.Codec[RecordReply]{
+		Append: appendRecordReply,
+		Parse: func(b []byte) (r RecordReply, err error) {
+			in := pack.NewCursor(b)
+			return decodeRecordReply(&in)
+		},
+	}
 }

@@ -6,7 +6,6 @@ import (
 
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/fault"
-	"github.com/thronggrid/throng/grid/pack"
 	"github.com/thronggrid/throng/grid/record"
 )
 
@@ -39,7 +38,7 @@ func (Step) Words() []string { return []string{"begin", "done", "failed"} }
 
 // DeliverRequest records the progress of a store's notification, so that duplicates are ignored.
 //
-//codec:generate request read=readDeliver
+//codec:generate request command read=.read
 type DeliverRequest struct {
 	Notification grid.ID
 	Step         Step
@@ -52,21 +51,12 @@ func (r *DeliverRequest) validate() error {
 	return nil
 }
 
-// deliverReads implements grid.Op.Reads.
-func deliverReads(body []byte, want func(*record.Table, ...record.Value)) {
-	in := pack.NewCursor(body)
-	if r, err := readDeliver(&in, in.Array()); err == nil {
-		want(deliveries, record.UUID(r.Notification))
-	}
+func deliverReads(r DeliverRequest, want func(*record.Table, ...record.Value)) {
+	want(deliveries, record.UUID(r.Notification))
 }
 
-func commitDeliver(tx record.Tx, now int64, body, out []byte) ([]byte, error) {
-	in := pack.NewCursor(body)
-	r, err := readDeliver(&in, in.Array())
-	if err != nil {
-		return out, err
-	}
-	return pack.AppendArray(out, 0), deliver(tx, now, r.Notification, r.Step)
+func commitDeliver(tx record.Tx, now int64, r DeliverRequest) (struct{}, error) {
+	return struct{}{}, deliver(tx, now, r.Notification, r.Step)
 }
 
 func deliver(tx record.Tx, now int64, id grid.ID, step Step) error {

@@ -37,9 +37,9 @@ var Feature = grid.Feature{
 	Since:  level,
 	Events: []*event.Type{purchaseChanged, subscriptionChanged},
 	Ops: func(s grid.Services) []grid.Op {
-		save := Record.CommittedBy(prepare(&s, readRecord), commitRecord)
-		mark := Deliver.CommittedBy(prepare(&s, readDeliver), commitDeliver)
-		save.Reads, mark.Reads = recordReads, deliverReads
+		save := atLevel(&s, grid.Committed(Record, unchanged, commitRecord))
+		mark := atLevel(&s, grid.Committed(Deliver, unchanged, commitDeliver))
+		save.Reads, mark.Reads = grid.Reading(recordReads), grid.Reading(deliverReads)
 		list := List.ServedBy(readList, reader{s.Records}.list, appendListReply)
 		return []grid.Op{save, list, mark}
 	},
@@ -51,18 +51,17 @@ var Feature = grid.Feature{
 var errLevel = fault.New(fault.FailedPrecondition,
 	"purchases need feature level %d: run 'throng admin finalise'", level)
 
-// prepare returns the Prepare function of a write whose command body is the request itself.
-func prepare[Q grid.Request](
-	s *grid.Services, read func(*pack.Cursor, int) (Q, error),
-) grid.Prepare {
-	return func(c *grid.Caller, in *pack.Cursor, n int, out []byte) (key, body []byte, err error) {
+// unchanged prepares a write whose command is the request itself.
+func unchanged[T any](_ *grid.Caller, request T) (T, error) { return request, nil }
+
+// atLevel makes a write fail with errLevel, before its request is read, below the feature's level.
+func atLevel(s *grid.Services, op grid.Op) grid.Op {
+	prepare := op.Prepare
+	op.Prepare = func(c *grid.Caller, in *pack.Cursor, n int, out []byte) (_, _ []byte, _ error) {
 		if !s.AtLevel(level) {
 			return nil, out, errLevel
 		}
-		q, err := read(in, n)
-		if err != nil {
-			return nil, out, err
-		}
-		return c.User[:], q.Append(pack.AppendArray(out, q.Fields())), nil
+		return prepare(c, in, n, out)
 	}
+	return op
 }

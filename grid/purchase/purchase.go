@@ -63,29 +63,31 @@ func (Environment) Words() []string { return []string{"unknown", "sandbox", "pro
 
 // Purchase is a one-time purchase or a subscription. Times are Unix microseconds, or 0 if unset.
 //
-//codec:generate append=.append decode=readPurchase
+//codec:generate row append=.append decode=readPurchase
 type Purchase struct {
 	Subscription bool
 	// Transaction is the store's ID of the purchase. A subscription keeps it across renewals.
-	Transaction string
-	User        grid.ID `codec:"user,nil"` // zero if the owner is unknown or was deleted
-	Product     string
-	Store       Store
-	Environment Environment
-	Purchased   int64
-	Created     int64 // when the purchase was first recorded; set by the server
-	Updated     int64 // when the record last changed; set by the server
-	Refunded    int64
-	Reversed    int64 // when the store last reversed a refund
-	Expires     int64 // when a subscription ends unless it is renewed
+	Transaction string `key:"transaction_id"`
+	// zero if the owner is unknown or was deleted
+	User        grid.ID     `codec:"user,nil" column:"user_id"`
+	Product     string      `column:"product_id"`
+	Store       Store       `column:"store"`
+	Environment Environment `column:"environment"`
+
+	Purchased int64 `column:"purchased"`
+	Created   int64 `column:"created"` // when the purchase was first recorded; set by the server
+	Updated   int64 `column:"updated"` // when the record last changed; set by the server
+	Refunded  int64 `column:"refunded"`
+	Reversed  int64 `column:"reversed"` // when the store last reversed a refund
+	Expires   int64 `column:"expires"`  // when a subscription ends unless it is renewed
 	// Period is the start of the billing period (Apple) or plan (Google) that Expires refers to.
-	Period int64
+	Period int64 `column:"period"`
 	// AsOf is when the store reported this state. It is 0 for an unchanged import from Nakama.
-	AsOf int64
+	AsOf int64 `column:"as_of"`
 	// Response is the store's JSON response to the validation. It is empty if the purchase is known
 	// only from notifications.
-	Response     string
-	Notification string // the body of the store's latest notification
+	Response     string `doc:"response"`
+	Notification string `doc:"notification"` // the body of the store's latest notification
 	SeenBefore   bool   // in the reply to a write: the transaction was already recorded
 }
 
@@ -104,9 +106,11 @@ func (p *Purchase) Check() error {
 	case !isText(p.Response, ResponseBytesMax) || !isText(p.Notification, ResponseBytesMax):
 		return invalid("a store's response must be text of at most %d bytes", ResponseBytesMax)
 	}
-	for _, t := range p.times() {
-		if year10000 := int64(253402300800e6); *t < 0 || *t >= year10000 {
-			return invalid("the time %d of a purchase must be between the years 1970 and 9999", *t)
+	for _, t := range []int64{
+		p.Purchased, p.Created, p.Updated, p.Refunded, p.Reversed, p.Expires, p.Period, p.AsOf,
+	} {
+		if year10000 := int64(253402300800e6); t < 0 || t >= year10000 {
+			return invalid("the time %d of a purchase must be between the years 1970 and 9999", t)
 		}
 	}
 	return nil

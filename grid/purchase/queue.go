@@ -29,16 +29,12 @@ const (
 
 // tasks holds a queue for each subject, which is a purchase or an unverified message. Only the
 // first task of a queue is ever due. While its lease is nonzero, due is the end of that lease.
-var tasks = &record.Table{
-	Name: "iap_tasks",
-	Key: []record.Column{
-		{Name: "subject", Type: record.TypeUUID}, {Name: "number", Type: record.TypeInt}},
-	Columns: []record.Column{
-		{Name: "due", Type: record.TypeInt}, {Name: "lease", Type: record.TypeInt}},
-	Indexes: []record.Index{{Name: byDue, Columns: []string{"due"}}},
-}
+var tasks = Task{}.table(record.Table{Name: "iap_tasks",
+	Indexes: []record.Index{{Name: byDue, Columns: []string{"due"}}}})
 
 // Task is a store's message that must be verified and recorded, or a callback that must run.
+//
+//codec:generate row
 type Task struct {
 	Store        Store
 	Since        int64         // when the task was added, in Unix microseconds
@@ -46,8 +42,10 @@ type Task struct {
 	Message      string        `json:",omitempty"`
 	Notification *Notification `json:",omitempty"` // nil for a message
 
-	subject            grid.ID
-	number, due, lease int64
+	subject grid.ID `key:"subject"`
+	number  int64   `key:"number"`
+	due     int64   `column:"due"`
+	lease   int64   `column:"lease"`
 }
 
 // Subject identifies the queue that holds the callbacks for p.
@@ -57,15 +55,13 @@ func (p *Purchase) Subject() grid.ID {
 
 func (t *Task) put(tx record.Tx) error {
 	text, _ := json.Marshal(t) // strings and numbers always encode
-	return tx.Put(tasks, &record.Row{
-		Key:     []record.Value{record.UUID(t.subject), record.Int(t.number)},
-		Columns: []record.Value{record.Int(t.due), record.Int(t.lease)},
-		Doc:     pack.AppendBytes(pack.AppendString(pack.AppendMap(nil, 1), "task"), text)})
+	row := t.row()
+	row.Doc = pack.AppendBytes(pack.AppendString(pack.AppendMap(nil, 1), "task"), text)
+	return tx.Put(tasks, row)
 }
 
 func parseTask(row *record.Row) (*Task, error) {
-	t := &Task{subject: row.Key[0].UUID(), number: row.Key[1].Int(),
-		due: row.Columns[0].Int(), lease: row.Columns[1].Int()}
+	t := new(taskOf(row))
 	in := pack.NewCursor(row.Doc)
 	in.Map()
 	in.Skip()
@@ -110,7 +106,7 @@ func pop(tx record.Tx, t *Task) (*Task, error) {
 	lane := laneOf(t.Store, t.subject[0])
 	count, err := getNumber(tx, marks, lane)
 	if err := cmp.Or(err, putNumber(tx, marks, lane, count-1),
-		tx.Delete(tasks, record.UUID(t.subject), record.Int(t.number))); err != nil {
+		tx.Delete(tasks, t.key()...)); err != nil {
 		return nil, err
 	}
 	next, err := firstTask(tx, queueOf(t.subject))
@@ -157,7 +153,7 @@ func (b *Backlog) Due(ctx context.Context) (subjects []grid.ID, _ error) {
 	page, err := tables.Scan(ctx, b.Services.Records, tasks, record.Range{Index: byDue,
 		To: []record.Value{record.Int(b.Services.Clock.Micros())}, Limit: PageMax})
 	for _, row := range page.Rows {
-		subjects = append(subjects, row.Key[0].UUID())
+		subjects = append(subjects, taskOf(row).subject)
 	}
 	return subjects, err
 }

@@ -15,41 +15,26 @@ var ErrSeen = fault.Define(fault.AlreadyExists, "purchase.seen", "the purchase i
 
 // RecordRequest stores purchases that the caller has verified, or updates their stored state.
 //
-//codec:generate request read=readRecord required=1
+//codec:generate request command read=.read required=1
 type RecordRequest struct {
-	Purchases []Purchase `codec:"batch"`
+	Purchases []Purchase `codec:"checked,max=BatchMax"`
 	// OnlyNew makes the request, and a bundle that contains it, fail for a recorded transaction.
 	OnlyNew bool
 }
 
-func readBatch(in *pack.Cursor) ([]Purchase, error) {
-	n := in.Array()
-	if n > BatchMax {
-		return nil, invalid("%d purchases in one request: use up to %d", n, BatchMax)
-	}
-	all := make([]Purchase, n)
-	for i := range all {
-		p, err := readPurchase(in)
-		if err := cmp.Or(err, p.Check()); err != nil {
-			return nil, err
-		}
-		all[i] = p
-	}
-	return all, in.Err()
+func readChecked(in *pack.Cursor) (Purchase, error) {
+	p, err := readPurchase(in)
+	return p, cmp.Or(err, p.Check())
 }
 
 // RecordReply holds the stored state of each purchase in the request. Response is shortened to
 // "{}", so that the reply is small enough to be kept for retries.
 //
-//codec:generate append=appendRecordReply decode=decodeRecordReply
+//codec:generate reply
 type RecordReply struct{ Purchases []Purchase }
 
-// recordReads implements grid.Op.Reads.
-func recordReads(body []byte, want func(*record.Table, ...record.Value)) {
-	in := pack.NewCursor(body)
-	r, err := readRecord(&in, in.Array())
-	for i := 0; err == nil && i < len(r.Purchases); i++ {
-		p := &r.Purchases[i]
+func recordReads(r RecordRequest, want func(*record.Table, ...record.Value)) {
+	for _, p := range r.Purchases {
 		want(tableOf(p.Subscription), record.String(p.Transaction))
 		if other := p.otherID(); p.Store == Google {
 			want(tableOf(p.Subscription), record.String(other))
@@ -57,22 +42,17 @@ func recordReads(body []byte, want func(*record.Table, ...record.Value)) {
 	}
 }
 
-func commitRecord(tx record.Tx, now int64, body, out []byte) ([]byte, error) {
-	in := pack.NewCursor(body)
-	r, err := readRecord(&in, in.Array())
-	if err != nil {
-		return out, err
-	}
+func commitRecord(tx record.Tx, now int64, r RecordRequest) (RecordReply, error) {
 	for i := range r.Purchases {
 		p := &r.Purchases[i]
 		if err := p.save(tx, now, r.OnlyNew); err != nil {
-			return out, err
+			return RecordReply{}, err
 		}
 		if p.Response != "" {
 			p.Response = "{}"
 		}
 	}
-	return appendRecordReply(out, RecordReply{r.Purchases}), nil
+	return RecordReply{r.Purchases}, nil
 }
 
 // save merges p into its row, and replaces p with the result.

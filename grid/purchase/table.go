@@ -3,11 +3,9 @@ package purchase
 import (
 	"cmp"
 	"context"
-	"fmt"
 
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/internal/tables"
-	"github.com/thronggrid/throng/grid/pack"
 	"github.com/thronggrid/throng/grid/record"
 )
 
@@ -21,28 +19,9 @@ var (
 )
 
 func newTable(name string, indexes ...record.Index) *record.Table {
-	t := &record.Table{
-		Name: name,
-		Key:  []record.Column{{Name: "transaction_id", Type: record.TypeString}},
-		Columns: []record.Column{
-			{Name: "user_id", Type: record.TypeUUID}, {Name: "product_id", Type: record.TypeString},
-			{Name: "store", Type: record.TypeUint}, {Name: "environment", Type: record.TypeUint}},
-		Indexes: append(indexes,
-			record.Index{Name: byUser, Columns: []string{"user_id", "purchased"}},
-			record.Index{Name: byTime, Columns: []string{"purchased"}}),
-	}
-	for _, name := range []string{
-		"purchased", "created", "updated", "refunded", "reversed", "expires", "period", "as_of",
-	} {
-		t.Columns = append(t.Columns, record.Column{Name: name, Type: record.TypeInt})
-	}
-	return t
-}
-
-// times returns the time fields in the order of their columns.
-func (p *Purchase) times() []*int64 {
-	return []*int64{&p.Purchased, &p.Created, &p.Updated, &p.Refunded, &p.Reversed, &p.Expires,
-		&p.Period, &p.AsOf}
+	return Purchase{}.table(record.Table{Name: name, Indexes: append(indexes,
+		record.Index{Name: byUser, Columns: []string{"user_id", "purchased"}},
+		record.Index{Name: byTime, Columns: []string{"purchased"}})})
 }
 
 func tableOf(subscriptions bool) *record.Table {
@@ -53,47 +32,19 @@ func tableOf(subscriptions bool) *record.Table {
 }
 
 // Row returns p as a row of Purchases or Subscriptions.
-func (p *Purchase) Row() *record.Row {
-	row := &record.Row{Key: []record.Value{record.String(p.Transaction)},
-		Columns: []record.Value{record.UUID(p.User), record.String(p.Product),
-			record.Uint(uint64(p.Store)), record.Uint(uint64(p.Environment))},
-		Doc: pack.AppendMap(nil, 2)}
-	for _, t := range p.times() {
-		row.Columns = append(row.Columns, record.Int(*t))
-	}
-	for _, text := range []string{"response", p.Response, "notification", p.Notification} {
-		row.Doc = pack.AppendString(row.Doc, text)
-	}
-	return row
-}
+func (p *Purchase) Row() *record.Row { return p.row() }
 
 // parse decodes a row of table t. It returns nil for a nil row.
 func parse(t *record.Table, row *record.Row) (*Purchase, error) {
 	if row == nil {
 		return nil, nil
 	}
-	c := row.Columns
-	p := &Purchase{Subscription: t == Subscriptions, Transaction: row.Key[0].Text(),
-		User: c[0].UUID(), Product: c[1].Text(),
-		Store: Store(c[2].Uint()), Environment: Environment(c[3].Uint())}
-	for i, t := range p.times() {
-		*t = c[4+i].Int()
+	p, err := parsePurchase(row)
+	if err != nil {
+		return nil, err
 	}
-	in := pack.NewCursor(row.Doc)
-	for range in.Map() {
-		switch string(in.String()) {
-		case "response":
-			p.Response = string(in.String())
-		case "notification":
-			p.Notification = string(in.String())
-		default:
-			in.Skip()
-		}
-	}
-	if err := in.Done(); err != nil {
-		return nil, fmt.Errorf("decode a row of %s (user %v): %w", t.Name, p.User, err)
-	}
-	return p, nil
+	p.Subscription = t == Subscriptions
+	return &p, nil
 }
 
 // get reads a purchase or a subscription. It returns nil if there is none.

@@ -58,7 +58,7 @@ func (b *Backlog) Items(
 	err := b.each(ctx, t, record.Range{From: []record.Value{record.String(transaction)},
 		To: []record.Value{record.String(transaction + "$")}}, func(row *record.Row) error {
 		p, err := parse(t, row)
-		if id, _ := SplitItemID(row.Key[0].Text()); err == nil && id == transaction {
+		if id, _ := SplitItemID(purchaseOf(row).Transaction); err == nil && id == transaction {
 			all = append(all, *p)
 		}
 		return err
