@@ -20,6 +20,8 @@ const (
 )
 
 // Query selects entries. Empty fields match every entry.
+//
+//codec:generate command order=Limit
 type Query struct {
 	Text   string // words that must all occur in the entry, in any letter case
 	Actor  string
@@ -27,22 +29,15 @@ type Query struct {
 	Result string
 	From   string // the lowest id to return
 	Before string // only lower ids are returned
-	Limit  int
-}
-
-func (q *Query) texts() []*string {
-	return []*string{&q.Text, &q.Actor, &q.Action, &q.Result, &q.From, &q.Before}
+	Limit  int    `codec:"uint=foundMax"`
 }
 
 // Search returns up to q.Limit entries, newest first. If next is not empty, passing it as q.Before
 // continues the search.
 func Search(ctx context.Context, calls grid.Calls, q Query) (all []Entry, next string, err error) {
-	for {
-		b := pack.AppendInt(pack.AppendArray(nil, 1+len(q.texts())), int64(q.Limit-len(all)))
-		for _, text := range q.texts() {
-			b = pack.AppendString(b, *text)
-		}
-		if b, err = calls.Query(ctx, staff.Home(), kindSearch, b); err != nil {
+	for limit := q.Limit; ; q.Limit = limit - len(all) {
+		b, err := calls.Query(ctx, staff.Home(), kindSearch, appendQuery(nil, q))
+		if err != nil {
 			return nil, "", err
 		}
 		in := pack.NewCursor(b)
@@ -55,7 +50,7 @@ func Search(ctx context.Context, calls grid.Calls, q Query) (all []Entry, next s
 			}
 			all = append(all, e)
 		}
-		if q.Before == "" || len(all) >= q.Limit {
+		if q.Before == "" || len(all) >= limit {
 			return all, q.Before, in.Done()
 		}
 	}
@@ -65,14 +60,8 @@ func (l *log) Query(kind grid.Kind, body, out []byte) ([]byte, error) {
 	if kind != kindSearch {
 		return out, fault.New(fault.Unimplemented, "the audit log has no query %#04x", uint16(kind))
 	}
-	var q Query
-	in := pack.NewCursor(body)
-	more := in.Fields(1 + len(q.texts()))
-	q.Limit = int(min(in.Uint(), foundMax))
-	for _, text := range q.texts() {
-		*text = string(in.String())
-	}
-	if err := in.End(more); err != nil {
+	q, err := decodeQuery(new(pack.NewCursor(body)))
+	if err != nil {
 		return out, fault.Of(err)
 	}
 	found, next := l.search(&q)

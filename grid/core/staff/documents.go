@@ -1,7 +1,6 @@
 package staff
 
 import (
-	"cmp"
 	"strings"
 
 	"github.com/tidwall/btree"
@@ -17,31 +16,27 @@ type documents struct {
 	bytes int64
 }
 
+var commands = grid.Handlers[*documents]{kindSwap: grid.Action((*documents).swap)}
+
 func (s *documents) Apply(t *grid.Turn, kind grid.Kind, body, out []byte) ([]byte, error) {
-	if kind != kindSwap {
-		return out, grid.NoCommand(unknownCommand, kind)
-	}
-	in := pack.NewCursor(body)
-	more := in.Fields(2)
-	old := in.String()
-	d, err := decodeDocument(&in)
-	if err = cmp.Or(err, in.End(more)); err != nil {
-		return out, fault.Of(err)
-	}
-	current, found := s.byKey.Get(d.Key)
+	return commands.Run(s, unknownCommand, t, kind, body, out)
+}
+
+func (s *documents) swap(t *grid.Turn, c swapCommand) error {
+	current, found := s.byKey.Get(c.Key)
 	switch {
-	case len(d.Key)+len(d.Value) > documentBytesMax:
-		return out, fault.New(fault.InvalidArgument, "the staff account or key is too large")
-	case current.Value != string(old):
-		return out, fault.New(fault.Aborted, "the staff account or key changed meanwhile: retry")
+	case len(c.Key)+len(c.Value) > documentBytesMax:
+		return fault.New(fault.InvalidArgument, "the staff account or key is too large")
+	case current.Value != c.old:
+		return fault.New(fault.Aborted, "the staff account or key changed meanwhile: retry")
 	case !found:
 		if s.deleteExpired(t.Stamp); s.byKey.Len() >= DocumentsMax {
-			return out, fault.New(fault.ResourceExhausted,
+			return fault.New(fault.ResourceExhausted,
 				"there are %d staff accounts, login links and keys: remove some", DocumentsMax)
 		}
 	}
-	s.set(d)
-	return pack.AppendArray(out, 0), nil
+	s.set(c.Document)
+	return nil
 }
 
 // set stores a document, or deletes it if its value is empty.
@@ -63,19 +58,16 @@ func (s *documents) deleteExpired(now int64) {
 
 func (s *documents) Query(kind grid.Kind, body, out []byte) ([]byte, error) {
 	if kind != kindList {
-		return out, fault.New(fault.Unimplemented,
-			"staff accounts have no query %#04x", uint16(kind))
+		return out, grid.NoCommand("staff accounts have no query", kind)
 	}
-	in := pack.NewCursor(body)
-	more := in.Fields(3)
-	prefix, from, limit := string(in.String()), string(in.String()), int(min(in.Uint(), listMax))
-	if err := in.End(more); err != nil {
+	q, err := decodeListQuery(new(pack.NewCursor(body)))
+	if err != nil {
 		return out, fault.Of(err)
 	}
 	var found []byte
 	count := 0
-	s.byKey.Ascend(from, func(key string, d Document) bool {
-		if count == limit || !strings.HasPrefix(key, prefix) {
+	s.byKey.Ascend(q.from, func(key string, d Document) bool {
+		if count == q.limit || !strings.HasPrefix(key, q.prefix) {
 			return false
 		}
 		found, count = d.append(found), count+1

@@ -23,8 +23,8 @@ const (
 )
 
 const (
-	kindSwap grid.Kind = 0x3281 // [old value, document] → []
-	kindList grid.Kind = 0x3291 // [prefix, first key, limit] → [documents...]
+	kindSwap grid.Kind = 0x3281 // swapCommand → []
+	kindList grid.Kind = 0x3291 // listQuery → [documents...]
 
 	unknownCommand = "staff accounts have no command"
 )
@@ -45,6 +45,8 @@ var Feature = grid.Feature{
 func Home() grid.Slot { return grid.SlotOf("throng/staff") }
 
 // Document is a value with its key.
+//
+//codec:generate append=.append decode=decodeDocument
 type Document struct {
 	Key, Value string
 	// Expires, if not zero, is the time in Unix microseconds after which the document may be
@@ -52,22 +54,22 @@ type Document struct {
 	Expires int64
 }
 
-func (d *Document) append(b []byte) []byte {
-	b = pack.AppendString(pack.AppendString(pack.AppendArray(b, 3), d.Key), d.Value)
-	return pack.AppendInt(b, d.Expires)
+//codec:generate command
+type swapCommand struct {
+	old string
+	Document
 }
 
-func decodeDocument(in *pack.Cursor) (Document, error) {
-	more := in.Fields(3)
-	d := Document{string(in.String()), string(in.String()), in.Int()}
-	return d, in.End(more)
+//codec:generate command
+type listQuery struct {
+	prefix, from string
+	limit        int `codec:"uint=listMax"`
 }
 
 // Swap stores d if the current value is old, and otherwise fails with fault.Aborted. An empty value
 // stands for a missing document, so Swap also creates and deletes.
 func Swap(ctx context.Context, calls grid.Calls, old string, d Document) error {
-	body := d.append(pack.AppendString(pack.AppendArray(nil, 2), old))
-	_, err := calls.Command(ctx, Home(), kindSwap, body)
+	_, err := calls.Command(ctx, Home(), kindSwap, appendSwapCommand(nil, swapCommand{old, d}))
 	return err
 }
 
@@ -85,8 +87,8 @@ func Get(ctx context.Context, calls grid.Calls, key string) (string, error) {
 func List(
 	ctx context.Context, calls grid.Calls, prefix, from string, limit int,
 ) ([]Document, error) {
-	b := pack.AppendString(pack.AppendString(pack.AppendArray(nil, 3), prefix), prefix+from)
-	b, err := calls.Query(ctx, Home(), kindList, pack.AppendInt(b, int64(limit)))
+	query := appendListQuery(nil, listQuery{prefix, prefix + from, limit})
+	b, err := calls.Query(ctx, Home(), kindList, query)
 	if err != nil {
 		return nil, err
 	}
