@@ -44,10 +44,8 @@ type Stats struct {
 	HTTPIdle     int64  // HTTP connections between requests
 	HTTPRequests int    // HTTP requests in flight; a large request counts as several
 	HTTPBytes    int    // memory used by incomplete HTTP requests and unsent responses
-	HTTPEvicted  uint64 // HTTP connections closed to make room for new connections
 	HTTPShed     uint64 // HTTP requests refused for lack of quota or CPU time
 
-	Saturated  uint64        // ticks in which an event loop limited joins for lack of CPU time
 	LoopsStuck int           // unresponsive event loops
 	Jobs       int           // jobs waiting for a worker
 	Broadcasts meter.Reading // duration of each broadcast in µs
@@ -101,8 +99,6 @@ func (s *Server) Stats() Stats {
 		t.WebSockets += conns.WebSockets.Load()
 		t.Unread += conns.Unread.Load()
 		t.HTTPIdle += conns.HTTPIdle.Load()
-		t.HTTPEvicted += conns.HTTPEvicted.Load()
-		t.Saturated += conns.Saturated.Load()
 		t.HTTPShed += conns.HTTPShed.Load()
 		t.FramesIn += conns.FramesIn.Load()
 		t.BytesIn += conns.BytesIn.Load()

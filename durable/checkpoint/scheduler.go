@@ -11,6 +11,7 @@ import (
 
 	"github.com/thronggrid/throng/durable/backup"
 	"github.com/thronggrid/throng/grid/core/clock"
+	"github.com/thronggrid/throng/grid/core/metrics"
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/record"
 )
@@ -125,6 +126,15 @@ func (s *Scheduler) Age() time.Duration {
 		return s.since(made)
 	}
 	return 0
+}
+
+// Metrics adds the scheduler's metrics to r.
+func (s *Scheduler) Metrics(r *metrics.Registry) {
+	if s == nil {
+		s = new(Scheduler)
+	}
+	r.Gauge("throng_checkpoint_age_seconds",
+		"Age of the state in the latest database checkpoint; 0 if there is none.", s.Age())
 }
 
 func (s *Scheduler) since(micros int64) time.Duration {

@@ -10,6 +10,7 @@ import (
 
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/core/clock"
+	"github.com/thronggrid/throng/grid/core/metrics"
 	"github.com/thronggrid/throng/grid/pack"
 	"github.com/thronggrid/throng/grid/record"
 )
@@ -50,8 +51,16 @@ func NewWriter(store record.Store, c clock.Clock) *Writer {
 		slots: map[grid.Slot]*written{}}
 }
 
-// Totals returns how many bytes the writer has encoded, and how many it has stored.
-func (w *Writer) Totals() (encoded, stored int64) { return w.encoded.Load(), w.stored.Load() }
+// Metrics adds the writer's metrics to r.
+func (w *Writer) Metrics(r *metrics.Registry) {
+	if w == nil {
+		w = new(Writer)
+	}
+	r.Counter("throng_checkpoint_encoded_bytes_total", "Bytes of state that this node encoded for "+
+		"checkpoints, from feature level 3.", w.encoded.Load())
+	r.Counter("throng_checkpoint_written_bytes_total", "Bytes of changed state that this node "+
+		"wrote to checkpoints, from feature level 3.", w.stored.Load())
+}
 
 // Write stores the changed chunks of the given slots. Each slot must be passed to exactly one node
 // per job, with a nil state if it is unused. Node numbers start at 1. Write removes finished slots

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/thronggrid/throng/grid/core/gate"
+	"github.com/thronggrid/throng/grid/core/metrics"
 	"github.com/thronggrid/throng/grid/fault"
 )
 
@@ -99,4 +100,15 @@ func (s *Space) Stats() SpaceStats {
 		st.LowFor = time.Duration(s.o.Clock.Micros()-s.mu.since) * time.Microsecond
 	}
 	return st
+}
+
+// Metrics adds the disk's metrics to r.
+func (s *Space) Metrics(r *metrics.Registry) {
+	st := s.Stats()
+	r.Gauge("throng_disk_free_bytes", "Free space on the data directory's disk.", st.FreeBytes)
+	r.Gauge("throng_disk_size_bytes", "Size of the data disk.", st.TotalBytes)
+	r.Gauge("throng_disk_low", "1 while writes that add data are rejected, else 0.", st.Low)
+	r.Gauge("throng_disk_full", "1 while every write is refused, else 0.", st.Full)
+	r.Gauge("throng_disk_ballast", "1 while the ballast file exists, else 0. It is deleted when "+
+		"the disk fills up.", st.Ballast)
 }

@@ -6,6 +6,7 @@ import (
 	"github.com/cockroachdb/pebble/v2"
 
 	"github.com/thronggrid/throng/grid/core/clock"
+	"github.com/thronggrid/throng/grid/core/metrics"
 )
 
 // Stats holds the gauges and counters of a Pebble instance.
@@ -69,4 +70,18 @@ func (s *Stalls) Read(db *pebble.DB) Stats {
 		t.StallMicros += uint64(max(0, s.clock.Micros()-since))
 	}
 	return t
+}
+
+// Metrics adds the statistics to r, for the Pebble instance with the given name.
+func (s Stats) Metrics(r *metrics.Registry, engine string) {
+	r = r.With("engine", engine)
+	r.Gauge("throng_engine_disk_bytes", "Bytes of all files of a Pebble instance: log or records.",
+		s.DiskBytes)
+	r.Gauge("throng_engine_memtable_bytes", "Size of Pebble's memtables.", s.MemTableBytes)
+	r.Gauge("throng_engine_debt_bytes", "Estimated compaction backlog.", s.DebtBytes)
+	r.Counter("throng_engine_compactions_total", "Compactions.", s.Compactions)
+	r.Counter("throng_engine_stalls_total",
+		"How often writes had to wait for a flush or a compaction.", s.Stalls)
+	r.Counter("throng_engine_stall_seconds_total", "Time spent in write stalls.",
+		metrics.Seconds(s.StallMicros))
 }

@@ -86,10 +86,10 @@ func (s *Store) view(ctx context.Context, f func(record.Reader) error) error {
 // Update implements record.Store.
 func (s *Store) Update(ctx context.Context, f func(record.Tx) error) error {
 	began := s.clock.Micros()
-	return s.end(&s.count.updates, began, s.update(ctx, began, f))
+	return s.end(&s.count.updates, began, s.update(ctx, f))
 }
 
-func (s *Store) update(ctx context.Context, began int64, f func(record.Tx) error) error {
+func (s *Store) update(ctx context.Context, f func(record.Tx) error) error {
 	if err := s.enter(); err != nil {
 		return err
 	}
@@ -99,7 +99,6 @@ func (s *Store) update(ctx context.Context, began int64, f func(record.Tx) error
 	case <-ctx.Done():
 		return record.Interrupted(ctx)
 	}
-	s.count.turns.Record(uint64(max(0, s.clock.Micros()-began)))
 	seen, wrote, err := s.write(ctx, f)
 	if !wrote {
 		if failed := s.syncs.wait(seen); failed != nil {
@@ -140,7 +139,6 @@ func (s *Store) write(
 		return seen, false, err
 	}
 	s.count.written.Add(1)
-	s.count.bytes.Add(uint64(x.batch.Len()))
 	seen, err = s.syncs.apply(x.batch)
 	if x.hid {
 		s.rowCache.applied(x.batch)

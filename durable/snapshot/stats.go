@@ -4,6 +4,7 @@ import (
 	"sync/atomic"
 
 	"github.com/thronggrid/throng/grid/core/meter"
+	"github.com/thronggrid/throng/grid/core/metrics"
 )
 
 // Stats holds a Store's gauges and counters.
@@ -34,6 +35,21 @@ func (s *Store) Stats() Stats {
 	return Stats{Index: newest.index, Bytes: c.bytes.Load(), At: c.at.Load(),
 		Taken: c.taken.Load(), Failed: c.failed.Load(), Running: int(c.under.Load()),
 		Micros: c.micros.Read(), Sizes: c.sizes.Read()}
+}
+
+// Metrics adds the store's counters to shard, and its histograms to r, which all shards share.
+func (s *Store) Metrics(r, shard *metrics.Registry) {
+	c := new(counters)
+	if s != nil {
+		c = &s.count
+	}
+	shard.Counter("throng_snapshots_total", "Snapshots finished.", c.taken.Load())
+	shard.Counter("throng_snapshots_failed_total", "Snapshots that failed.", c.failed.Load())
+	shard.Gauge("throng_snapshots_running", "Snapshots that are being written.", c.under.Load())
+	r.Histogram("throng_snapshot_seconds", "How long a snapshot took until it was durable.",
+		metrics.Buckets{From: 10, To: 30, Scale: 1e-6}, c.micros.Read())
+	r.Histogram("throng_snapshot_size_bytes", "Size of snapshot files.",
+		metrics.Buckets{From: 10, To: 34, Scale: 1}, c.sizes.Read())
 }
 
 // begun updates the statistics when a snapshot starts.

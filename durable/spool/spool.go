@@ -13,6 +13,7 @@ import (
 
 	"github.com/thronggrid/throng/durable/disk"
 	"github.com/thronggrid/throng/grid/core/clock"
+	"github.com/thronggrid/throng/grid/core/metrics"
 )
 
 const (
@@ -138,6 +139,27 @@ func (s *Spool) Stats() Stats {
 		st.Age = time.Duration(max(0, s.o.Clock.Micros()-since)) * time.Microsecond
 	}
 	return st
+}
+
+// Metrics adds the spool's metrics to r.
+func (s *Spool) Metrics(r *metrics.Registry) {
+	var st Stats
+	if s != nil {
+		st = s.Stats()
+	}
+	r.Counter("throng_events_emitted_total", "Events emitted for the webhook or file.", st.Emitted)
+	r.Counter("throng_events_delivered_total",
+		"Events delivered, including events buffered before the node started.", st.Delivered)
+	r.Counter("throng_events_dropped_total", "Events dropped because the buffer was full or the "+
+		"disk was full, slow or failing.", st.Dropped)
+	r.Counter("throng_events_rejected_total", "Events that the receiver kept rejecting, and that "+
+		"were moved to rejected.jsonl.", st.Rejected)
+	r.Counter("throng_events_failures_total", "Failed attempts to deliver a batch of events.",
+		st.Failures)
+	r.Gauge("throng_events_backlog_bytes",
+		"Size of the events that wait in the buffer, up to events_buffer_bytes.", st.BacklogBytes)
+	r.Gauge("throng_events_age_seconds", "Age of the oldest undelivered event; 0 if there is none.",
+		st.Age)
 }
 
 func (s *Spool) backlog() int64 {

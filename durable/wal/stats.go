@@ -6,6 +6,7 @@ import (
 
 	"github.com/thronggrid/throng/durable/disk"
 	"github.com/thronggrid/throng/grid/core/meter"
+	"github.com/thronggrid/throng/grid/core/metrics"
 )
 
 // Stats holds the log's gauges and counters.
@@ -74,4 +75,22 @@ func (l *Log) stats() LogStats {
 	defer l.mu.RUnlock()
 	return LogStats{Group: l.group, First: l.first, Last: l.last,
 		Bytes: l.sizes.kept(), Truncations: l.truncations}
+}
+
+// Metrics adds the log's metrics to r.
+func (db *DB) Metrics(r *metrics.Registry) {
+	s, engine := Stats{}, r.DeclareOnly()
+	if db != nil {
+		s, engine = db.Stats(), r
+	}
+	s.Engine.Metrics(engine, "log")
+	r.Histogram("throng_log_sync_seconds", "How long each commit of the log took, fsync included.",
+		metrics.Times, s.Sync)
+	r.Histogram("throng_log_commit_groups", "Number of shards with entries in each log commit.",
+		metrics.Counts, s.Groups)
+	r.Histogram("throng_log_commit_size_bytes", "Size of each log commit.",
+		metrics.Bytes, s.CommitBytes)
+	r.Counter("throng_log_entries_total", "Entries stored.", s.Entries)
+	r.Counter("throng_log_commits_total", "Log commits, each with one fsync.", s.Commits)
+	r.Counter("throng_log_written_bytes_total", "Bytes committed to the log.", s.Bytes)
 }

@@ -1,5 +1,7 @@
 package index
 
+import "github.com/thronggrid/throng/grid/core/metrics"
+
 // Stats describes one index as of its latest update. The values are zero until the first update.
 type Stats struct {
 	Name    string
@@ -31,4 +33,20 @@ func (f *follower) count(failed bool) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	f.stats = s
+}
+
+// Metrics adds the metrics of all indexes to r.
+func (x *Indexes) Metrics(r *metrics.Registry) {
+	if x == nil {
+		x = new(Indexes)
+	}
+	for r, s := range metrics.Each(r, x.Stats()) {
+		r = r.With("index", s.Name)
+		r.Gauge("throng_storage_index_entries", "Objects in a storage index. The oldest are "+
+			"evicted at its registered limit.", s.Entries)
+		r.Gauge("throng_storage_index_memory_bytes", "Estimated memory used by a storage index. "+
+			"The oldest objects are evicted at 1 GiB.", s.Bytes)
+		r.Gauge("throng_storage_index_current", "1 if the index's last refresh succeeded; 0 if it "+
+			"failed or the index is still loading.", s.Current)
+	}
 }

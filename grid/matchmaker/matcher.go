@@ -14,6 +14,7 @@ import (
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/core/call"
 	"github.com/thronggrid/throng/grid/core/clock"
+	"github.com/thronggrid/throng/grid/core/metrics"
 	"github.com/thronggrid/throng/grid/record"
 )
 
@@ -269,4 +270,22 @@ func (m *Matcher) Work() Work {
 	t := &m.totals
 	return Work{t.searches.Load(), t.cutOff.Load(), t.groups.Load(), int(t.backlog.Load()),
 		t.busy.Load()}
+}
+
+// Metrics adds the matcher's metrics to r. They change only while this node leads the pool's slot.
+func (m *Matcher) Metrics(r *metrics.Registry) {
+	if m == nil {
+		m = new(Matcher)
+	}
+	t := &m.totals
+	r.Counter("throng_matchmaker_searches_total", "Searches for compatible tickets.",
+		t.searches.Load())
+	r.Counter("throng_matchmaker_searches_cut_total",
+		"Searches paused for a second because their queries were too expensive.", t.cutOff.Load())
+	r.Counter("throng_matchmaker_groups_total", "Groups that were found: each becomes a match, "+
+		"unless one of its tickets has ended.", t.groups.Load())
+	r.Counter("throng_matchmaker_busy_seconds_total", "Time spent matching tickets. The "+
+		"matchmaker is saturated when the rate nears 1.", metrics.Seconds(t.busy.Load()))
+	r.Gauge("throng_matchmaker_backlog", "Tickets that have waited for over a second for their "+
+		"first search on this node.", t.backlog.Load())
 }

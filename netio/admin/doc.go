@@ -7,16 +7,10 @@
 // that uses this port by mistake is directed to the client port instead. Errors are JSON with a
 // grid/fault code and a message.
 //
-// # Metrics
-//
-// The table_*.go files define each metric and take its value from a Sample, which the node fills
-// in. Both /metrics and docs/reference/metrics.md come from these tables, so they cannot disagree.
-//
 // # Concurrency
 //
-// Handlers share only the immutable Options and the collector's mutex-guarded Sample. Node's
-// functions are called concurrently. They must not block on components that may be broken, because
-// operators need them most during a failure.
+// Handlers share only the immutable Options. Node's functions are called concurrently. They must
+// not block on components that may be broken, because operators need them most during a failure.
 //
 // # Invariants
 //
@@ -25,8 +19,6 @@
 //	I2  Resource use is bounded by ConnectionsMax, HeadBytesMax, BodyBytesMax and
 //	    WriteTimeout. A backup runs until its client stalls for BackupStall. Idle
 //	    connections cannot lock others out.
-//	I3  A serving node exports exactly the throng_ metrics in Table. Label values come
-//	    from fixed sets, never from clients.
 //
 // # Failures
 //

@@ -3,13 +3,13 @@ package admin
 import (
 	"fmt"
 	"net/http"
-	"sync"
 
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/prometheus/client_golang/prometheus/collectors"
 	"github.com/prometheus/client_golang/prometheus/promhttp"
 
 	"github.com/thronggrid/throng/grid/core/meter"
+	"github.com/thronggrid/throng/grid/core/metrics"
 )
 
 // scrapesMax is how many requests for /metrics may be served at a time.
@@ -20,12 +20,12 @@ const scrapesMax = 4
 func newMetrics(n *Node) (http.Handler, error) {
 	registry := prometheus.NewRegistry()
 	all := []prometheus.Collector{
-		newCollector(n.Sample),
+		collector(n.Metrics),
 		collectors.NewGoCollector(),
 		collectors.NewProcessCollector(collectors.ProcessCollectorOpts{}),
 	}
-	if n.Metrics != nil {
-		all = append(all, n.Metrics)
+	if n.CustomMetrics != nil {
+		all = append(all, n.CustomMetrics)
 	}
 	for _, c := range all {
 		if err := registry.Register(c); err != nil {
@@ -35,66 +35,37 @@ func newMetrics(n *Node) (http.Handler, error) {
 	return promhttp.HandlerFor(registry, promhttp.HandlerOpts{MaxRequestsInFlight: scrapesMax}), nil
 }
 
-// collector is a prometheus.Collector for Throng's built-in metrics, which Table defines.
-type collector struct {
-	descs  []*prometheus.Desc // in the order of Table
-	sample func(*Sample)
+// collector is a prometheus.Collector for Throng's built-in metrics.
+type collector func(*metrics.Registry)
 
-	mu struct {
-		sync.Mutex
-		sample Sample // reused across scrapes
+// Describe sends nothing, because the metrics are declared during each scrape.
+func (collector) Describe(chan<- *prometheus.Desc) {}
+
+// Collect sends the value of every metric. Prometheus calls it for each scrape, possibly
+// concurrently.
+func (c collector) Collect(out chan<- prometheus.Metric) {
+	for _, m := range metrics.Read(c).All() {
+		desc := prometheus.NewDesc(m.Name, m.Help, m.Labels, nil)
+		for _, s := range m.Series {
+			out <- convert(desc, m, s)
+		}
 	}
 }
 
-func newCollector(sample func(*Sample)) *collector {
-	c := &collector{sample: sample}
-	for _, m := range Table() {
-		c.descs = append(c.descs, prometheus.NewDesc(m.Name, m.Help, m.Labels, nil))
+func convert(desc *prometheus.Desc, m *metrics.Metric, s *metrics.Series) prometheus.Metric {
+	switch m.Type {
+	case metrics.Counter:
+		return prometheus.MustNewConstMetric(desc, prometheus.CounterValue, s.Value, s.Labels...)
+	case metrics.Gauge:
+		return prometheus.MustNewConstMetric(desc, prometheus.GaugeValue, s.Value, s.Labels...)
 	}
-	return c
-}
-
-// Describe sends the descriptor of every metric. Prometheus calls it when the collector is
-// registered.
-func (c *collector) Describe(out chan<- *prometheus.Desc) {
-	for _, desc := range c.descs {
-		out <- desc
-	}
-}
-
-// Collect samples the node and sends the value of every metric. Prometheus calls it for each
-// scrape, possibly concurrently.
-func (c *collector) Collect(out chan<- prometheus.Metric) {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	c.mu.sample = Sample{}
-	c.sample(&c.mu.sample)
-	for i, m := range metricsOf(&c.mu.sample) {
-		m.collect(c.descs[i], out)
-	}
-}
-
-// collect sends the metric's values to out.
-func (m *Metric) collect(desc *prometheus.Desc, out chan<- prometheus.Metric) {
-	kind := prometheus.CounterValue
-	if m.Type == Gauge {
-		kind = prometheus.GaugeValue
-	}
-	m.emit(&emitter{
-		value: func(v float64, labels []string) {
-			out <- prometheus.MustNewConstMetric(desc, kind, v, labels...)
-		},
-		histogram: func(r *meter.Reading, labels []string) {
-			below := m.Buckets.below(r)
-			out <- prometheus.MustNewConstHistogram(desc, r.Count(),
-				float64(r.Sum)*m.Buckets.Scale, below, labels...)
-		},
-	})
+	return prometheus.MustNewConstHistogram(desc, s.Reading.Count(),
+		float64(s.Reading.Sum)*m.Buckets.Scale, below(m.Buckets, &s.Reading), s.Labels...)
 }
 
 // below converts a histogram reading to Prometheus buckets: the cumulative count for each upper
 // bound.
-func (b *Buckets) below(r *meter.Reading) map[float64]uint64 {
+func below(b metrics.Buckets, r *meter.Reading) map[float64]uint64 {
 	out := make(map[float64]uint64, b.To-b.From+1)
 	n, bound := uint64(0), b.From
 	for i := range meter.Bounds {

@@ -12,6 +12,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/core/metrics"
 )
 
 // Limits of the admin HTTP server. They are not configurable.
@@ -45,15 +46,15 @@ const (
 	tokenBytesMin = 16
 )
 
-// Node holds the callbacks into the node, which must be safe for concurrent use. Health and Sample
+// Node holds the callbacks into the node, which must be safe for concurrent use. Health and Metrics
 // are required; leaving another field nil disables its feature. Errors are sent to the client.
 type Node struct {
 	// Health returns the node's health.
 	Health func() Health
-	// Sample fills a zeroed Sample with the node's metrics.
-	Sample func(*Sample)
-	// Metrics collects additional metrics, such as ones defined by scripts.
-	Metrics prometheus.Collector
+	// Metrics adds the node's built-in metrics to a registry.
+	Metrics func(*metrics.Registry)
+	// CustomMetrics collects the metrics that scripts define.
+	CustomMetrics prometheus.Collector
 	// Checked, if set, is called when the node passes a load balancer's readiness check.
 	Checked func()
 	// Survey queries the state of every node in the cluster.
@@ -105,8 +106,8 @@ func (o *Options) validate() error {
 		return fmt.Errorf("the admin token has %d bytes: want at least %d random bytes",
 			len(o.Token), tokenBytesMin)
 	}
-	if o.Node.Health == nil || o.Node.Sample == nil || o.Guard == nil {
-		return errors.New("missing Node.Health, Node.Sample or Guard")
+	if o.Node.Health == nil || o.Node.Metrics == nil || o.Guard == nil {
+		return errors.New("missing Node.Health, Node.Metrics or Guard")
 	}
 	return nil
 }

@@ -17,6 +17,7 @@ import (
 
 	"go.uber.org/goleak"
 
+	"github.com/thronggrid/throng/grid/core/metrics"
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/netio/admin/route"
 )
@@ -40,7 +41,7 @@ func started(t *testing.T, change func(*Options)) *Server {
 	o := Options{
 		Addr: "127.0.0.1:0", Token: token, TokenFile: "/var/lib/throng/admin.token",
 		Level: new(slog.LevelVar), Guard: guardOf(route.Env{NotReady: fault.New(fault.Unavailable, "starting")}),
-		Node: Node{Health: func() Health { return Health{} }, Sample: func(*Sample) {}},
+		Node: Node{Health: func() Health { return Health{} }, Metrics: func(*metrics.Registry) {}},
 	}
 	if change != nil {
 		change(&o)
@@ -344,7 +345,7 @@ func TestBadRequests(t *testing.T) {
 // Start rejects invalid options before it opens the port.
 func TestStartRefuses(t *testing.T) {
 	good := Options{Addr: "127.0.0.1:0", Token: token, TokenFile: "x", Guard: guardOf(route.Env{}),
-		Node: Node{Health: func() Health { return Health{} }, Sample: func(*Sample) {}}}
+		Node: Node{Health: func() Health { return Health{} }, Metrics: func(*metrics.Registry) {}}}
 	for what, change := range map[string]func(*Options){
 		"host:port":   func(o *Options) { o.Addr = "7401" },
 		"admin token": func(o *Options) { o.Token = "short" },

@@ -2,12 +2,12 @@ package social
 
 import (
 	"slices"
-	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
 
 	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/core/metrics"
 	"github.com/thronggrid/throng/grid/fault"
 )
 
@@ -17,15 +17,6 @@ const (
 	rejectedClients = 5
 	rejectedWithin  = time.Hour
 )
-
-// Stats holds one provider's counters.
-type Stats struct {
-	Provider                  string
-	Verified, Refused, Failed uint64 // credentials that were valid, invalid, or not checkable
-	Replayed                  uint64 // valid credentials that had been used before
-	Skipped                   uint64 // optional steps that failed
-	Rejecting                 bool   // all recent logins have failed
-}
 
 type report struct {
 	verified, refused, failed, replayed, skipped atomic.Uint64
@@ -106,14 +97,29 @@ func (v *Verifier) Skipped(provider, step string, err error) {
 	}
 }
 
-// Stats returns the counters of the built-in providers and of each OpenID Connect issuer that has
-// been used, sorted by name.
-func (v *Verifier) Stats() (all []Stats) {
-	for provider, value := range v.reports.Range {
-		r := value.(*report)
-		all = append(all, Stats{provider.(string), r.verified.Load(), r.refused.Load(),
-			r.failed.Load(), r.replayed.Load(), r.skipped.Load(), r.rejecting(v.options.Now())})
+// Metrics adds to r the counters of the built-in providers, and of each OpenID Connect issuer that
+// has been used.
+func (v *Verifier) Metrics(r *metrics.Registry) {
+	new(report).metrics(r.DeclareOnly(), "", time.Time{})
+	if v != nil {
+		for provider, p := range v.reports.Range {
+			p.(*report).metrics(r, provider.(string), v.options.Now())
+		}
 	}
-	slices.SortFunc(all, func(a, b Stats) int { return strings.Compare(a.Provider, b.Provider) })
-	return all
+}
+
+func (r *report) metrics(to *metrics.Registry, provider string, now time.Time) {
+	to = to.With("provider", provider)
+	to.Counter("throng_social_verified_total",
+		"Valid credentials of a login provider, including replayed ones.", r.verified.Load())
+	to.Counter("throng_social_refused_total",
+		"Credentials that were forged, expired or issued to another app.", r.refused.Load())
+	to.Counter("throng_social_replayed_total", "Valid credentials that were refused because they "+
+		"had already been used.", r.replayed.Load())
+	to.Counter("throng_social_failed_total", "Credentials that could not be verified, because the "+
+		"provider was unavailable or rejected the server's key.", r.failed.Load())
+	to.Gauge("throng_social_rejecting", "1 if five different clients failed to log in with the "+
+		"provider in the last hour, and none has succeeded since.", r.rejecting(now))
+	to.Counter("throng_social_skipped_total", "Optional steps of logins that failed, such as a "+
+		"friend import or a key refresh.", r.skipped.Load())
 }

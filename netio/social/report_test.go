@@ -10,11 +10,13 @@ import (
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/account/signin"
 	"github.com/thronggrid/throng/grid/core/budget"
+	"github.com/thronggrid/throng/grid/core/metrics"
 	mock "github.com/thronggrid/throng/netio/social/socialtest"
 )
 
 func (w *world) rejecting(provider string) bool {
-	return slices.ContainsFunc(w.v.Stats(), func(s Stats) bool { return s.Provider == provider && s.Rejecting })
+	s := metrics.Read(w.v.Metrics).Get("throng_social_rejecting", provider)
+	return s != nil && s.Value == 1
 }
 
 // tryAs sends a credential from each of the clients.

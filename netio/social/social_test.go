@@ -17,6 +17,7 @@ import (
 	"github.com/thronggrid/throng/grid/account/signin"
 	"github.com/thronggrid/throng/grid/core/budget"
 	"github.com/thronggrid/throng/grid/core/clock"
+	"github.com/thronggrid/throng/grid/core/metrics"
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/netio/provider"
 	mock "github.com/thronggrid/throng/netio/social/socialtest"
@@ -194,8 +195,14 @@ func TestOutagesAreRetryable(t *testing.T) {
 			w.Override("*", nil)
 			w.accept(c)
 		}
-		if got := w.v.Stats()[0]; got != (Stats{Provider: "apple", Verified: 1, Failed: 1}) {
-			t.Errorf("got %+v", got)
+		r := metrics.Read(w.v.Metrics)
+		for name, want := range map[string]float64{
+			"verified_total": 1, "failed_total": 1, "refused_total": 0, "replayed_total": 0, "skipped_total": 0,
+			"rejecting": 0,
+		} {
+			if got := r.Get("throng_social_"+name, "apple").Value; got != want {
+				t.Errorf("%s is %v, want %v", name, got, want)
+			}
 		}
 	}
 }

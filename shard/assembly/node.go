@@ -9,6 +9,7 @@ import (
 
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/authoritative"
+	"github.com/thronggrid/throng/grid/core/metrics"
 	"github.com/thronggrid/throng/shard"
 	"github.com/thronggrid/throng/shard/cluster"
 	"github.com/thronggrid/throng/shard/forward"
@@ -104,13 +105,13 @@ func (n *Node) Join(ctx context.Context, o cluster.Options) (err error) {
 	return nil
 }
 
-// LongestFreeze returns the longest time, in µs, that a slot was unavailable while this node
-// migrated it.
-func (n *Node) LongestFreeze() int64 {
-	if m := n.mover.Load(); m != nil {
-		return m.LongestFreeze()
+// Metrics adds the metrics of the node's shards and migrations to r.
+func (n *Node) Metrics(r *metrics.Registry) {
+	if n == nil {
+		n = new(Node)
 	}
-	return 0
+	n.Shards.Metrics(r)
+	n.mover.Load().Metrics(r)
 }
 
 // Close stops all of the node's components. Every pending command receives a result.

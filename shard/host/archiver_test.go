@@ -234,9 +234,11 @@ func TestAnArchiveThatFailsIsTriedAgain(t *testing.T) {
 		for _, z := range h.Sizes() {
 			waiting += z.Unarchived.Count
 		}
-		if a := h.Stats().Archive; !a.Failing || a.Failed != uint64(len(calls)) || a.Rows != 0 || waiting != 60 {
-			t.Errorf("%d messages wait, and the archiver says %+v", waiting, a)
+		if waiting != 60 {
+			t.Errorf("%d messages wait", waiting)
 		}
+		expectMetrics(t, h, map[string]int{
+			"archive_failing": 1, "archive_failed_total": len(calls), "archive_stored_total": 0})
 		if n := len(calls); n < 8 || n > 15 {
 			t.Errorf("within a minute it was tried %d times: %v", n, calls)
 		}
@@ -249,8 +251,9 @@ func TestAnArchiveThatFailsIsTriedAgain(t *testing.T) {
 		time.Sleep(archivePauseMax)
 		synctest.Wait()
 		archived(t, h, s, rooms)
-		if a := h.Stats().Archive; a.Failing || a.Rows != 60 || a.Stores.Count() <= a.Failed {
-			t.Errorf("it works again, and the archiver says %+v", a)
+		expectMetrics(t, h, map[string]int{"archive_failing": 0, "archive_stored_total": 60})
+		if stores, failed := new(h.count.stores.Read()).Count(), h.count.storesFailed.Load(); stores <= failed {
+			t.Errorf("it works again, and %d of %d stores have failed", failed, stores)
 		}
 		if err := h.Close(); err != nil {
 			t.Error(err)

@@ -30,8 +30,8 @@ func TestAtRest(t *testing.T) {
 					t.Errorf("user %d has the sessions %+v, want the one that was connected", u, s)
 				}
 			}
-			if s := h.Stats(); s.Shards[0].Entries != 0 || !h.leads() {
-				t.Errorf("%+v, leads %v", s.Shards[0], h.leads())
+			if n := h.Groups()[0].inFlight.Load(); n != 0 || !h.leads() {
+				t.Errorf("%d entries wait, leads %v", n, h.leads())
 			}
 			fs = fs.CrashClone(vfs.CrashCloneCfg{})
 		}

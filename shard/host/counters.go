@@ -6,10 +6,11 @@ import (
 
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/core/meter"
+	"github.com/thronggrid/throng/grid/core/metrics"
 	"github.com/thronggrid/throng/grid/fault"
 )
 
-// counters backs Stats and is safe for concurrent use. Most counters are updated once per log
+// counters backs Metrics and is safe for concurrent use. Most counters are updated once per log
 // entry, while rejections are counted as they occur. Updates happen before clients receive their
 // results.
 type counters struct {
@@ -26,6 +27,55 @@ type counters struct {
 	stores             meter.Histogram // duration of archive writes, in µs
 	rows, storesFailed atomic.Uint64
 	archiveFails       atomic.Bool // the archiver's last operation failed
+}
+
+// metrics adds the counters to r. Commands, including internal ones, are counted on the node that
+// proposed them, not on followers or during replay.
+func (c *counters) metrics(r *metrics.Registry) {
+	for step, h := range map[string]*meter.Histogram{
+		"queue": &c.queued, "commit": &c.committed, "apply": &c.applying, "total": &c.total,
+	} {
+		r.With("step", step).Histogram("throng_command_seconds",
+			"How long commands took in each step: queue (until proposed), commit (until "+
+				"replicated and synced), apply (until executed), and total. All commands of an "+
+				"entry count as its first.", metrics.Times, h.Read())
+	}
+	for outcome, n := range map[string]*atomic.Uint64{
+		"done": &c.done, "error": &c.errors, "elsewhere": &c.redirected,
+		"unknown": &c.unknown, "refused": &c.refused, "full": &c.full,
+	} {
+		r.With("outcome", outcome).Counter("throng_commands_total",
+			"Commands by outcome: done, error (returned by a slot), elsewhere (redirected to "+
+				"another slot), unknown, refused (no leader) or full (queue full).", n.Load())
+	}
+	r.Histogram("throng_entry_commands", "Commands in each entry that was proposed.",
+		metrics.Counts, c.entryCommands.Read())
+	r.Histogram("throng_entry_size_bytes", "Bytes of each entry that was proposed.",
+		metrics.Bytes, c.entryBytes.Read())
+	r.Counter("throng_elections_total", "Shard and meta group elections won by this node.",
+		c.elections.Load())
+	r.Counter("throng_snapshots_installed_total", "Snapshots received from leaders that no longer "+
+		"had the required log entries.", c.installed.Load())
+
+	resting := c.backingOff.Load()
+	for state, n := range map[string]int64{
+		"under_way": max(0, c.deliveries.Load()-resting), "resting": resting,
+	} {
+		r.With("state", state).Gauge("throng_deliveries",
+			"Outbox deliveries by state: under_way, or resting (waiting to retry).", n)
+	}
+	r.Gauge("throng_deliveries_size_bytes", "Bytes of the deliveries under way.",
+		c.deliveryBytes.Load())
+	r.Counter("throng_deliveries_failed_total", "Deliveries that failed and are tried again.",
+		c.failedDeliveries.Load())
+
+	r.Histogram("throng_archive_seconds", "How long each batch of the archiver took to store.",
+		metrics.Times, c.stores.Read())
+	r.Counter("throng_archive_stored_total", "Chat messages and edits archived.", c.rows.Load())
+	r.Counter("throng_archive_failed_total", "Archive batches that failed and will be retried.",
+		c.storesFailed.Load())
+	r.Gauge("throng_archive_failing", "1 while the archiver's last batch has failed, and messages "+
+		"wait on the disk, else 0.", c.archiveFails.Load())
 }
 
 // delivering updates the gauges for outbox deliveries in progress.

@@ -158,8 +158,9 @@ func testFailures(t *testing.T, executed bool) {
 	if len(e.active) != 0 || e.bytes != 0 || len(e.backingOff) != 0 {
 		t.Errorf("something is left: %v, %d bytes", e.active, e.bytes)
 	}
-	if s := h.Stats().Outbox; s.Failed == 0 || s != (OutboxStats{Failed: s.Failed}) {
-		t.Errorf("nothing is left, and the dispatcher says %+v", s)
+	expectMetrics(t, h, map[string]int{"deliveries under_way": 0, "deliveries resting": 0, "deliveries_size_bytes": 0})
+	if h.count.failedDeliveries.Load() == 0 {
+		t.Error("no failed delivery was counted")
 	}
 }
 
@@ -421,7 +422,7 @@ func TestAcknowledgementsShareEntries(t *testing.T) {
 		user, room := apart(h)
 		s := newCaller(t, h).open(h, user, 1, false)
 		synctest.Wait()
-		entries := func() uint64 { return new(h.Stats().EntryCommands).Count() }
+		entries := func() uint64 { return new(h.count.entryCommands.Read()).Count() }
 		began, before := time.Now(), entries()
 		for i := range 10 {
 			s.track(room, fmt.Sprint(i))

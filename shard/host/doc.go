@@ -3,7 +3,7 @@
 //
 // Start opens a replica, Drop stops and erases it, and SetMembers sets the configuration that its
 // leader works toward. Package cluster supplies the slot table, the dead node incarnations and the
-// feature level. Stats, Health and Watch are for monitoring.
+// feature level. Metrics, Health and Watch are for monitoring.
 //
 // # Writes and reads
 //

@@ -7,6 +7,7 @@ import (
 
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/core/clock"
+	"github.com/thronggrid/throng/grid/core/metrics"
 	"github.com/thronggrid/throng/grid/core/slot"
 	"github.com/thronggrid/throng/grid/pack"
 )
@@ -31,26 +32,23 @@ type evictor struct {
 	bytes   atomic.Int64  // memory used by the commands that wait for loads
 	failing atomic.Bool   // the latest read of the archive failed
 
-	evicted, loaded, failed atomic.Uint64 // see EvictionStats
-}
-
-// EvictionStats counts the evictions and loads of the shards that this node has led.
-type EvictionStats struct {
-	Evicted uint64 // objects removed from memory
-	Loaded  uint64 // successful reads of the archive on behalf of commands
-	Failed  uint64 // commands rejected because their object could not be loaded
+	evicted, loaded, failed atomic.Uint64
 }
 
 func newEvictor(h *Host, l grid.Loader) *evictor {
 	return &evictor{host: h, loader: l, readers: make(chan struct{}, loadReaders)}
 }
 
-// stats returns the counters, which are zero if e is nil.
-func (e *evictor) stats() EvictionStats {
-	if e != nil {
-		return EvictionStats{e.evicted.Load(), e.loaded.Load(), e.failed.Load()}
+func (e *evictor) metrics(r *metrics.Registry) {
+	if e == nil {
+		e = new(evictor)
 	}
-	return EvictionStats{}
+	r.Counter("throng_archive_evictions_total",
+		"Idle chat channels that this node removed from memory as a leader.", e.evicted.Load())
+	r.Counter("throng_archive_loads_total", "Chat channels that this node looked up in the "+
+		"archive because a write needed them.", e.loaded.Load())
+	r.Counter("throng_archive_load_failures_total", "Chat writes rejected because their channel "+
+		"could not be read from the archive.", e.failed.Load())
 }
 
 // run evicts idle objects until the stop channel is closed.

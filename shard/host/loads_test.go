@@ -69,7 +69,7 @@ func TestNoEvictionBeforeItsLevel(t *testing.T) {
 			t.Error("the room has left memory")
 		}
 		h.SetLevel(grid.EvictionLevel) // no write follows, so the shard has not seen the new level
-		if time.Sleep(time.Second); h.evictor.stats().Evicted != 1 {
+		if time.Sleep(time.Second); h.evictor.evicted.Load() != 1 {
 			t.Error("the room stays in memory after the upgrade")
 		}
 	})
@@ -90,9 +90,10 @@ func TestLoadsKeepTheOrder(t *testing.T) {
 				t.Fatalf("message %d: %+v, %+v, %v", r.ref.ID, r, sent, err)
 			}
 		}
-		want := EvictionStats{Evicted: rooms, Loaded: rooms}
-		if got := h.evictor.stats(); got != want || h.evictor.bytes.Load() != 0 {
-			t.Errorf("%+v, want %+v; %d bytes are parked", got, want, h.evictor.bytes.Load())
+		e := h.evictor
+		if e.evicted.Load() != rooms || e.loaded.Load() != rooms || e.failed.Load() != 0 || e.bytes.Load() != 0 {
+			t.Errorf("of %d rooms, %d were evicted, %d loaded and %d failed; %d bytes are parked",
+				rooms, e.evicted.Load(), e.loaded.Load(), e.failed.Load(), e.bytes.Load())
 		}
 	})
 }

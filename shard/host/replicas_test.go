@@ -16,6 +16,7 @@ import (
 
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/core/clock"
+	"github.com/thronggrid/throng/grid/core/metrics"
 	"github.com/thronggrid/throng/grid/core/slot"
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/shard"
@@ -351,7 +352,8 @@ func TestTheMetaGroup(t *testing.T) {
 	if o := propose(h, 0xcc, 200); fault.CodeOf(o.err) != fault.InvalidArgument {
 		t.Errorf("%+v", o)
 	}
-	if len(h.Groups()) != 1 || len(h.Stats().Shards) != 1 || len(h.Health().Shards) != 1 {
+	served := metrics.Read(h.Metrics).Get("throng_shard_served", fmt.Sprint(MetaGroup))
+	if len(h.Groups()) != 1 || served != nil || len(h.Health().Shards) != 1 {
 		t.Error("the meta group is counted among the shards")
 	}
 	if !h.Serving(MetaGroup) || !h.Confirmed(MetaGroup) || h.Leader(MetaGroup) != 1 {

@@ -3,6 +3,7 @@ package host
 import (
 	"fmt"
 	"log/slog"
+	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -11,17 +12,29 @@ import (
 
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/core/clock"
-	"github.com/thronggrid/throng/grid/core/meter"
+	"github.com/thronggrid/throng/grid/core/metrics"
 	"github.com/thronggrid/throng/grid/core/slot"
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/leaderboard"
 	"github.com/thronggrid/throng/shard"
 )
 
+// expectMetrics checks the host's series. A key is a metric's name without the prefix, and then its label values.
+func expectMetrics(t *testing.T, h *Host, want map[string]int) {
+	t.Helper()
+	r := metrics.Read(h.Metrics)
+	for key, value := range want {
+		words := strings.Fields(key)
+		if got := r.Get("throng_"+words[0], words[1:]...).Value; got != float64(value) {
+			t.Errorf("%s is %v, want %d", key, got, value)
+		}
+	}
+}
+
 // A command is counted and timed before its outcome is delivered.
 func TestWhatIsAnsweredIsCounted(t *testing.T) {
 	h := open(t, vfs.NewMem(), nil)
-	before := h.Stats()
+	before := metrics.Read(h.Metrics)
 	c := newCaller(t, h)
 	c.write("b", leaderboard.KindCreate, createBody("b"))
 	for i := range 5 {
@@ -30,29 +43,52 @@ func TestWhatIsAnsweredIsCounted(t *testing.T) {
 	if r := c.write("none", leaderboard.KindSubmit, submitBody("none", 1, 1)); r.status != fault.NotFound {
 		t.Fatalf("%+v", r)
 	}
-	s := h.Stats()
-	if done, failed := s.Done-before.Done, s.Errors-before.Errors; done != 6 || failed != 1 {
-		t.Errorf("%d done, %d failed", done, failed)
+	r := metrics.Read(h.Metrics)
+	grown := func(name string, labels ...string) float64 {
+		return r.Get(name, labels...).Value - before.Get(name, labels...).Value
 	}
-	all := s.Done + s.Errors
-	for step, r := range map[string]*meter.Reading{
-		"queue": &s.Queue, "commit": &s.Commit, "apply": &s.Apply, "total": &s.Total,
-	} {
-		if r.Count() != all {
-			t.Errorf("%d of %d commands are counted in the step %q", r.Count(), all, step)
+	const commands = "throng_commands_total"
+	if done, failed := grown(commands, "done"), grown(commands, "error"); done != 6 || failed != 1 {
+		t.Errorf("%v done, %v failed", done, failed)
+	}
+	all := uint64(r.Get(commands, "done").Value + r.Get(commands, "error").Value)
+	took := map[string]uint64{}
+	for _, step := range []string{"queue", "commit", "apply", "total"} {
+		s := r.Get("throng_command_seconds", step).Reading
+		if took[step] = s.Sum; s.Count() != all {
+			t.Errorf("%d of %d commands are counted in the step %q", s.Count(), all, step)
 		}
 	}
-	if steps := s.Queue.Sum + s.Commit.Sum + s.Apply.Sum; steps != s.Total.Sum {
-		t.Errorf("the steps take %d µs, and all of them %d", steps, s.Total.Sum)
+	if took["queue"]+took["commit"]+took["apply"] != took["total"] {
+		t.Errorf("the steps do not add up: %v", took)
 	}
-	if s.EntryCommands.Sum != all || s.EntryBytes.Count() != s.EntryCommands.Count() {
-		t.Errorf("%d commands in entries, of %d", s.EntryCommands.Sum, all)
+	entries := r.Get("throng_entry_commands").Reading
+	if entries.Sum != all || r.Get("throng_entry_size_bytes").Reading.Count() != entries.Count() {
+		t.Errorf("%d commands in entries, of %d", entries.Sum, all)
 	}
-	if n := s.Log.Commits - before.Log.Commits; n == 0 || s.Log.Sync.Count() != s.Log.Commits {
-		t.Errorf("%d commits, %d of %d of them timed", n, s.Log.Sync.Count(), s.Log.Commits)
+	commits, timed := r.Get("throng_log_commits_total").Value, r.Get("throng_log_sync_seconds").Reading.Count()
+	if n := grown("throng_log_commits_total"); n == 0 || float64(timed) != commits {
+		t.Errorf("%v commits, %d of %v of them timed", n, timed, commits)
 	}
-	if len(s.Shards) != 2 || len(s.Log.Logs) != 2 || s.Log.Engine.WALBytes == 0 {
-		t.Errorf("%+v, %+v, %+v", s.Shards, s.Log.Logs, s.Log.Engine)
+	for _, shard := range []string{"0", "1"} {
+		if r.Get("throng_shard_served", shard).Value != 1 || r.Get("throng_shard_log_bytes", shard).Value == 0 {
+			t.Errorf("shard %s is not served, or has no log", shard)
+		}
+	}
+	if log := h.db.Stats(); len(log.Logs) != 2 || log.Engine.WALBytes == 0 {
+		t.Errorf("%+v, %+v", log.Logs, log.Engine)
+	}
+}
+
+// Deliveries that wait for a retry do not count as under way.
+func TestDeliveryMetrics(t *testing.T) {
+	var c counters
+	c.deliveries.Store(7)
+	c.backingOff.Store(2)
+	r := metrics.Read(c.metrics)
+	sent, resting := r.Get("throng_deliveries", "under_way").Value, r.Get("throng_deliveries", "resting").Value
+	if sent != 5 || resting != 2 {
+		t.Errorf("%v are under way and %v resting", sent, resting)
 	}
 }
 
@@ -65,16 +101,18 @@ func TestWhatIsNotAcceptedIsCounted(t *testing.T) {
 			submitBody("b", 1, 1), grid.Ref{})
 	}
 	g.queue.bytes.Add(QueueBytesMax + 1)
-	if err := write(); err != errQueueFull || h.Stats().Full != 1 {
-		t.Errorf("%v, %d", err, h.Stats().Full)
+	if err := write(); err != errQueueFull {
+		t.Error(err)
 	}
+	expectMetrics(t, h, map[string]int{"commands_total full": 1})
 	g.queue.bytes.Add(-QueueBytesMax - 1)
 	if err := h.Close(); err != nil {
 		t.Fatal(err)
 	}
-	if err := write(); err != errNotServing || h.Stats().Refused != 1 {
-		t.Errorf("%v, %d", err, h.Stats().Refused)
+	if err := write(); err != errNotServing {
+		t.Error(err)
 	}
+	expectMetrics(t, h, map[string]int{"commands_total refused": 1})
 }
 
 // The queue reports its command count, its size and the arrival time of its oldest batch.

@@ -11,6 +11,7 @@ import (
 
 	"github.com/thronggrid/throng/grid/core/clock"
 	"github.com/thronggrid/throng/grid/core/gate"
+	"github.com/thronggrid/throng/grid/core/metrics"
 	"github.com/thronggrid/throng/grid/fault"
 )
 
@@ -173,6 +174,16 @@ func (w *Watcher) Stats() Stats {
 		s.HighFor = time.Duration(w.o.Clock.Micros()-w.mu.since) * time.Microsecond
 	}
 	return s
+}
+
+// Metrics adds the last measurement to r.
+func (w *Watcher) Metrics(r *metrics.Registry) {
+	s := w.Stats()
+	r.Gauge("throng_memory_used_bytes",
+		"Memory in use, excluding garbage. This is compared with memory_limit.", s.UsedBytes)
+	r.Gauge("throng_memory_limit_bytes", "The value of memory_limit.", s.LimitBytes)
+	r.Gauge("throng_memory_high",
+		"1 while new data and sessions are rejected because memory is low, else 0.", s.High)
 }
 
 // size formats a byte count for display.

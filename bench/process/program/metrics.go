@@ -8,32 +8,44 @@ import (
 	"strconv"
 	"strings"
 	"testing"
-
-	"github.com/thronggrid/throng/netio/admin"
 )
+
+// Metric is a row of docs/reference/metrics.md, which is generated from the declarations.
+type Metric struct {
+	Type   string
+	Labels []string
+}
+
+// DocumentedMetrics returns the metrics that a node can export, by name.
+func DocumentedMetrics(t testing.TB) map[string]*Metric {
+	t.Helper()
+	page, err := os.ReadFile(filepath.Join(Root(t), "docs/reference/metrics.md"))
+	Must(t, err)
+	all := map[string]*Metric{}
+	for line := range strings.Lines(string(page)) {
+		if cells := strings.Split(line, " | "); strings.HasPrefix(line, "| `throng_") {
+			all[strings.Trim(cells[0], "| `")] = &Metric{cells[1], strings.Split(cells[2], ", ")}
+		}
+	}
+	return all
+}
 
 // Documented checks that the exported metrics match the documented ones. Pass true for alone if the
 // metrics come from a single node, which has no per-peer metrics.
 func (s Metrics) Documented(t testing.TB, alone bool) {
 	t.Helper()
-	page, err := os.ReadFile(filepath.Join(Root(t), "docs/reference/metrics.md"))
-	Must(t, err)
-	documented := map[string]bool{}
-	for _, m := range admin.Table() {
-		documented[m.Name] = true
+	documented := DocumentedMetrics(t)
+	for name, m := range documented {
 		missing := alone && slices.Contains(m.Labels, "node") ||
-			strings.HasPrefix(m.Name, "throng_certificate_") || // only with TLS
+			strings.HasPrefix(name, "throng_certificate_") || // only with TLS
 			slices.Contains(m.Labels, "index") // only Lua modules create indexes
-		if s.Types[m.Name] != m.Type.String() && !missing {
-			t.Errorf("%s is exported as %q, want a %s", m.Name, s.Types[m.Name], m.Type)
-		}
-		if !strings.Contains(string(page), "| `"+m.Name+"` | "+m.Type.String()+" |") {
-			t.Errorf("%s is not in docs/reference/metrics.md: run make generate", m.Name)
+		if s.Types[name] != m.Type && !missing {
+			t.Errorf("%s is exported as %q, want a %s", name, s.Types[name], m.Type)
 		}
 	}
 	for name := range s.Types {
-		if strings.HasPrefix(name, "throng_") && !documented[name] {
-			t.Errorf("%s is exported and not in the table", name)
+		if strings.HasPrefix(name, "throng_") && documented[name] == nil {
+			t.Errorf("%s is not in docs/reference/metrics.md: run make generate", name)
 		}
 	}
 	if s.Types["go_goroutines"] == "" || s.Types["process_open_fds"] == "" {

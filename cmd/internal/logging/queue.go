@@ -8,6 +8,8 @@ import (
 	"sync/atomic"
 	"syscall"
 	"time"
+
+	"github.com/thronggrid/throng/grid/core/metrics"
 )
 
 const (
@@ -65,6 +67,15 @@ func NewQueue(out io.Writer) *Queue {
 
 // Lost returns how many lines were lost.
 func (q *Queue) Lost() uint64 { return q.lost.Load() }
+
+// Metrics adds the queue's metrics to r.
+func (q *Queue) Metrics(r *metrics.Registry) {
+	if q == nil {
+		q = new(Queue)
+	}
+	r.Counter("throng_logging_lines_lost_total",
+		"Log lines dropped because the output was blocked or the disk was full.", q.Lost())
+}
 
 // Write implements io.Writer.
 func (q *Queue) Write(text []byte) (int, error) {

@@ -47,12 +47,3 @@ func (n *Node) openBackups(ctx context.Context) error {
 	_, _ = n.backups.Refresh(ctx) // Run tries again at once, and logs a failure
 	return nil
 }
-
-func (n *Node) sampleBackups() admin.Backups {
-	if n.backups == nil {
-		return admin.Backups{}
-	}
-	s := n.backups.Stats()
-	return admin.Backups{Missing: s.Missing, AgeMicros: uint64(s.Age.Microseconds()),
-		IntervalMicros: uint64(n.config.Backups.Interval.Microseconds()), Failures: s.Failures}
-}

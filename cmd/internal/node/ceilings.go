@@ -4,6 +4,7 @@ import (
 	"github.com/thronggrid/throng/grid/account"
 	"github.com/thronggrid/throng/grid/authoritative"
 	"github.com/thronggrid/throng/grid/chat"
+	"github.com/thronggrid/throng/grid/core/metrics"
 	"github.com/thronggrid/throng/grid/core/slot"
 	"github.com/thronggrid/throng/grid/directory"
 	"github.com/thronggrid/throng/grid/index"
@@ -16,20 +17,42 @@ import (
 	"github.com/thronggrid/throng/grid/session"
 	"github.com/thronggrid/throng/grid/tournament/catalog"
 	"github.com/thronggrid/throng/grid/turn"
-	"github.com/thronggrid/throng/netio/admin"
+	"github.com/thronggrid/throng/netio"
 	"github.com/thronggrid/throng/netio/nakama/envelope"
 	"github.com/thronggrid/throng/shard"
 	"github.com/thronggrid/throng/shard/forward"
 	"github.com/thronggrid/throng/shard/meta"
 )
 
-// ceilingsOf declares the fixed limits that a growing game can reach, and reports how much of each
-// is used. It reads only the node's other metrics and the combined sizes of its slots. Each ceiling
-// needs a row in docs/operate/ceilings.md.
-func ceilingsOf(s *admin.Sample, z *slot.Sizes) (all []admin.Ceiling) {
-	add := func(name string, limit, used int64) {
-		all = append(all, admin.Ceiling{Name: name, Limit: limit, Used: used})
+// ceiling is a fixed limit that a growing game can reach, and how much of it is used.
+type ceiling struct {
+	name        string
+	limit, used int64
+}
+
+func ceilingMetrics(r *metrics.Registry, all []ceiling) {
+	for r, c := range metrics.Each(r, all) {
+		r.With("ceiling", c.name).Gauge("throng_ceiling_used_ratio", "Used share of a fixed "+
+			"limit, where 1 is full; docs/operate/ceilings.md lists them. A per-slot limit "+
+			"reports the fullest slot on this node.", float64(c.used)/float64(c.limit))
 	}
+}
+
+// usage holds the statistics of the node's components that have ceilings.
+type usage struct {
+	edge    netio.Stats
+	matches authoritative.Stats
+	indexes []index.Stats
+}
+
+func (n *Node) usage() *usage {
+	return &usage{n.edge.Stats(), n.matches.Stats(), n.indexes.Stats()}
+}
+
+// ceilingsOf declares the ceilings, given the node's usage and the combined sizes of its slots.
+// Each ceiling needs a row in docs/operate/ceilings.md.
+func ceilingsOf(u *usage, z *slot.Sizes) (all []ceiling) {
+	add := func(name string, limit, used int64) { all = append(all, ceiling{name, limit, used}) }
 	fullest := func(category string) int64 { return z.FullestOf(category).Count }
 
 	add("matchmaker_tickets", matchmaker.TicketsMax, fullest("tickets"))
@@ -44,9 +67,9 @@ func ceilingsOf(s *admin.Sample, z *slot.Sizes) (all []admin.Ceiling) {
 	add("outbox_bytes", slot.OutboxBytesMax, z.FullestOutbox.Bytes)
 	add("board_records", leaderboard.BoardRecordsMax, fullest("records"))
 	add("stream_presences", presence.MembersMax, fullest("presences"))
-	add("nakama_room", envelope.PresencesMax, int64(s.Edge.Crowd))
-	add("status_changes", follow.RatedChanges, int64(s.Edge.Follows.Rate))
-	add("node_followers", follow.FollowersMax, int64(s.Edge.Follows.Followers))
+	add("nakama_room", envelope.PresencesMax, int64(u.edge.Crowd))
+	add("status_changes", follow.RatedChanges, int64(u.edge.Follows.Rate))
+	add("node_followers", follow.FollowersMax, int64(u.edge.Follows.Followers))
 
 	add("accounts", account.RowsMax, max(fullest("accounts"), fullest("names")))
 	add("sessions", session.SessionsPerSlotMax, fullest("sessions"))
@@ -58,9 +81,9 @@ func ceilingsOf(s *admin.Sample, z *slot.Sizes) (all []admin.Ceiling) {
 	add("turn_matches", turn.SlotMatchesMax, fullest("turn_matches"))
 	add("authoritative_matches", authoritative.MatchesPerSlotMax, fullest("authoritative_matches"))
 
-	add("node_matches", authoritative.MatchesPerNodeMax, int64(s.Matches.Running))
+	add("node_matches", authoritative.MatchesPerNodeMax, int64(u.matches.Running))
 	largestIndex := 0
-	for _, x := range s.Indexes {
+	for _, x := range u.indexes {
 		largestIndex = max(largestIndex, x.Bytes)
 	}
 	add("storage_index_bytes", index.BytesMax, int64(largestIndex))
@@ -69,12 +92,12 @@ func ceilingsOf(s *admin.Sample, z *slot.Sizes) (all []admin.Ceiling) {
 
 // clusterCeilings is like ceilingsOf, for the limits of the topology and of forwarding between
 // nodes.
-func clusterCeilings(t *meta.Topology, f forward.Stats) []admin.Ceiling {
-	return []admin.Ceiling{
-		{Name: "nodes", Limit: meta.NodesMax, Used: int64(len(t.Nodes))},
-		{Name: "node_numbers", Limit: meta.NumberMax, Used: int64(t.Numbers)},
-		{Name: "shard_numbers", Limit: shard.ShardsMax, Used: int64(len(t.Shards))},
-		{Name: "node_streams", Limit: forward.SetsMax, Used: int64(f.Sets)},
+func clusterCeilings(t *meta.Topology, f forward.Stats) []ceiling {
+	return []ceiling{
+		{"nodes", meta.NodesMax, int64(len(t.Nodes))},
+		{"node_numbers", meta.NumberMax, int64(t.Numbers)},
+		{"shard_numbers", shard.ShardsMax, int64(len(t.Shards))},
+		{"node_streams", forward.SetsMax, int64(f.Sets)},
 	}
 }
 

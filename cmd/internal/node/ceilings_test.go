@@ -9,7 +9,6 @@ import (
 
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/core/slot"
-	"github.com/thronggrid/throng/netio/admin"
 	"github.com/thronggrid/throng/shard/forward"
 	"github.com/thronggrid/throng/shard/meta"
 )
@@ -28,14 +27,14 @@ func TestCeilingsAreDocumented(t *testing.T) {
 		n, _ := strconv.ParseInt(strings.ReplaceAll(m[2], ",", ""), 10, 64)
 		documented[m[1]] = n << shifts[m[3]]
 	}
-	declared := ceilingsOf(new(admin.Sample), new(slot.Sizes))
+	declared := ceilingsOf(new(usage), new(slot.Sizes))
 	for _, c := range append(declared, clusterCeilings(new(meta.Topology), forward.Stats{})...) {
-		if limit, found := documented[c.Name]; !found {
-			t.Errorf("ceiling %s has no row on the page, or is declared twice", c.Name)
-		} else if limit != c.Limit {
-			t.Errorf("ceiling %s is %d, but the page gives %d", c.Name, c.Limit, limit)
+		if limit, found := documented[c.name]; !found {
+			t.Errorf("ceiling %s has no row on the page, or is declared twice", c.name)
+		} else if limit != c.limit {
+			t.Errorf("ceiling %s is %d, but the page gives %d", c.name, c.limit, limit)
 		}
-		delete(documented, c.Name)
+		delete(documented, c.name)
 	}
 	for name := range documented {
 		t.Errorf("the page lists ceiling %s, which is not declared", name)
@@ -54,8 +53,8 @@ func TestCeilingsReportFullestSlot(t *testing.T) {
 		all.Add(&shard)
 	}
 	used := map[string]int64{}
-	for _, c := range ceilingsOf(new(admin.Sample), &all) {
-		used[c.Name] = c.Used
+	for _, c := range ceilingsOf(new(usage), &all) {
+		used[c.name] = c.used
 	}
 	for name := range strings.FieldsSeq(`matchmaker_tickets matchmaker_bytes tournaments jobs request_ids outbox_bytes
 		board_records stream_presences accounts sessions refresh_tokens streams channels boards parties turn_matches

@@ -6,12 +6,13 @@ import (
 	"sync/atomic"
 	"time"
 
+	records "github.com/thronggrid/throng/durable/record"
 	"github.com/thronggrid/throng/durable/sql"
 	"github.com/thronggrid/throng/grid/core/clock"
 	"github.com/thronggrid/throng/grid/core/meter"
+	"github.com/thronggrid/throng/grid/core/metrics"
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/record"
-	"github.com/thronggrid/throng/netio/admin"
 )
 
 // database wraps the SQL store with metrics and a health check.
@@ -111,11 +112,24 @@ func (d *database) heartbeat(ctx context.Context) {
 	}
 }
 
-// sample fills in the database metrics.
-func (d *database) sample(s *admin.Sample) {
-	s.Records = admin.Records{Views: d.count.views.Read(), Updates: d.count.updates.Read(),
-		Failed: d.count.failed.Load()}
-	s.Database = admin.Database{Down: !d.available(),
-		Retries: d.count.retried.Load(), Failed: d.count.broken.Load()}
-	s.Database.Connections, s.Database.ConnectionsMax = d.Connections()
+// Metrics adds the database's metrics to r.
+func (d *database) Metrics(r *metrics.Registry) {
+	var down bool
+	var used, limit int
+	if d == nil {
+		d = new(database)
+	} else {
+		down = !d.available()
+		used, limit = d.Connections()
+	}
+	records.CallMetrics(r, &d.count.views, &d.count.updates, d.count.failed.Load())
+	r.Gauge("throng_database_down", "1 while the database that database_url names does not answer "+
+		"within a second, else 0.", down)
+	r.Gauge("throng_database_connections", "Database connections in use by a transaction.", used)
+	r.Gauge("throng_database_connections_limit",
+		"Maximum database connections, by default set by the latency; 0 without a database.", limit)
+	r.Counter("throng_database_retries_total",
+		"Transactions retried after a conflict or a lost connection.", d.count.retried.Load())
+	r.Counter("throng_database_failed_total",
+		"Database transactions that failed or were not confirmed.", d.count.broken.Load())
 }

@@ -14,9 +14,9 @@ import (
 	"github.com/thronggrid/throng/cmd/internal/secret"
 	"github.com/thronggrid/throng/durable/linefile"
 	"github.com/thronggrid/throng/durable/spool"
+	"github.com/thronggrid/throng/grid/core/metrics"
 	"github.com/thronggrid/throng/grid/core/slot"
 	"github.com/thronggrid/throng/grid/event"
-	"github.com/thronggrid/throng/netio/admin"
 	"github.com/thronggrid/throng/netio/webhook"
 )
 
@@ -141,20 +141,11 @@ func (e *events) take(lines []byte) {
 	}
 }
 
-// sample fills in the event metrics. Unconfigured destinations report zeros, so that one dashboard
-// fits all nodes.
-func (e *events) sample(s *admin.Sample) {
-	for _, name := range []string{toWebhook, toFile} {
-		var st spool.Stats
-		for _, to := range e.outlets {
-			if to.name == name {
-				st = to.Stats()
-			}
-		}
-		s.Events = append(s.Events, admin.Events{To: name,
-			Emitted: st.Emitted, Delivered: st.Delivered, Dropped: st.Dropped,
-			Rejected: st.Rejected, Failures: st.Failures,
-			BacklogBytes: st.BacklogBytes, Age: st.Age})
+// metrics adds the metrics of the destinations to r. Unconfigured ones report zeros, so that one
+// dashboard fits all nodes.
+func (e *events) metrics(r *metrics.Registry) {
+	for _, to := range append([]outlet{{name: toWebhook}, {name: toFile}}, e.outlets...) {
+		to.Metrics(r.With("to", to.name))
 	}
 }
 

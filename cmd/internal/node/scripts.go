@@ -114,9 +114,3 @@ func (n *Node) modules(ctx context.Context, reload bool) (m admin.Modules, err e
 	}
 	return m, err
 }
-
-func sampleScripts(s deploy.Stats) admin.Scripts {
-	return admin.Scripts{Version: s.Version, Calls: s.Calls, Failed: s.Failed, Stopped: s.Stopped,
-		Micros: s.Micros, Idle: s.Idle, Busy: s.Busy,
-		JobsDone: s.JobsDone, JobsFailed: s.JobsFailed, JobsDropped: s.JobsDropped}
-}

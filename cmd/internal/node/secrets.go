@@ -11,7 +11,6 @@ import (
 
 	"github.com/thronggrid/throng/cmd/internal/config"
 	"github.com/thronggrid/throng/cmd/internal/secret"
-	"github.com/thronggrid/throng/netio/admin"
 	"github.com/thronggrid/throng/netio/credential"
 	"github.com/thronggrid/throng/netio/purchase"
 	"github.com/thronggrid/throng/shard/cluster"
@@ -34,9 +33,9 @@ type secrets struct {
 	social map[string][]string // the login providers' secrets, by configuration key
 
 	nakamaKeys atomic.Pointer[credential.NakamaKeys]
-	published  atomic.Pointer[cluster.Secrets]     // nil until the node serves clients
-	expiry     atomic.Pointer[[]admin.Certificate] // likewise
-	stale      atomic.Bool                         // the last reload kept an old value
+	published  atomic.Pointer[cluster.Secrets] // nil until the node serves clients
+	expiry     atomic.Pointer[[]certificate]   // likewise
+	stale      atomic.Bool                     // the last reload kept an old value
 }
 
 // readSecrets reads the secrets that are needed before the data directory is opened.

@@ -14,7 +14,7 @@ import (
 
 	"github.com/thronggrid/throng/cmd/internal/config"
 	"github.com/thronggrid/throng/cmd/internal/spelling"
-	"github.com/thronggrid/throng/netio/admin"
+	"github.com/thronggrid/throng/grid/core/metrics"
 )
 
 // clientTLS holds the client port's reloadable certificate.
@@ -120,10 +120,29 @@ func parseCertificates(all []string) (parsed []*x509.Certificate) {
 	return parsed
 }
 
+// certificate describes the certificate that expires first among those loaded from one file.
+type certificate struct {
+	key     string // the configuration key that names the file
+	expires time.Time
+	life    time.Duration
+}
+
+func (s *secrets) metrics(r *metrics.Registry) {
+	for r, c := range metrics.Each(r, *cmp.Or(s.expiry.Load(), new([]certificate))) {
+		r = r.With("key", c.key)
+		r.Gauge("throng_certificate_expiry_timestamp_seconds", "Unix time at which the first of "+
+			"the certificates loaded from this key's file expires.", c.expires.Unix())
+		r.Gauge("throng_certificate_lifetime_seconds",
+			"Total validity period of the certificate that expires first.", c.life)
+	}
+	r.Gauge("throng_secrets_stale", "1 if a key or certificate file could not be reloaded, so its "+
+		"old value is in use.", s.stale.Load())
+}
+
 // noteExpiry publishes when the certificates in use expire, and warns of those that are overdue for
 // renewal. The alert ThrongCertificateExpires has the same rule.
 func (n *Node) noteExpiry() {
-	var all []admin.Certificate
+	var all []certificate
 	note := func(key string, file []string) {
 		certs := parseCertificates(file)
 		if certs == nil {
@@ -132,7 +151,7 @@ func (n *Node) noteExpiry() {
 		first := slices.MinFunc(certs,
 			func(a, b *x509.Certificate) int { return a.NotAfter.Compare(b.NotAfter) })
 		life, left := first.NotAfter.Sub(first.NotBefore), time.Until(first.NotAfter)
-		all = append(all, admin.Certificate{Key: key, Expires: first.NotAfter, Life: life})
+		all = append(all, certificate{key, first.NotAfter, life})
 		if left < min(14*24*time.Hour, life/4) {
 			n.log.Warn("a certificate has expired or expires soon: renew it", "key", key,
 				"subject", first.Subject.String(), "expires", first.NotAfter)

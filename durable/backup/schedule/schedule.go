@@ -16,6 +16,7 @@ import (
 	"errors"
 	"io"
 	"log/slog"
+	"math"
 	"slices"
 	"sync/atomic"
 	"time"
@@ -23,6 +24,7 @@ import (
 	"github.com/thronggrid/throng/durable/backup/store"
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/core/clock"
+	"github.com/thronggrid/throng/grid/core/metrics"
 )
 
 const (
@@ -75,6 +77,24 @@ type Stats struct {
 func (s *Scheduler) Stats() Stats {
 	last := s.last.Load()
 	return Stats{last == 0, max(0, s.now().Sub(time.UnixMicro(last))), s.failures.Load()}
+}
+
+// Metrics adds the scheduler's metrics to r.
+func (s *Scheduler) Metrics(r *metrics.Registry) {
+	var age float64
+	if s == nil {
+		s = new(Scheduler)
+	} else if st := s.Stats(); st.Missing {
+		age = math.Inf(1)
+	} else {
+		age = st.Age.Seconds()
+	}
+	r.Gauge("throng_backup_age_seconds", "Age of the cluster's latest verified scheduled backup; "+
+		"+Inf if this node knows of none, 0 without backup_url.", age)
+	r.Gauge("throng_backup_interval_seconds",
+		"Time between scheduled backups (backup_interval); 0 without backup_url.", s.o.Interval)
+	r.Counter("throng_backup_failures_total",
+		"Failed attempts to take, list or prune scheduled backups.", s.failures.Load())
 }
 
 func (s *Scheduler) now() time.Time { return time.UnixMicro(s.o.Clock.Micros()) }

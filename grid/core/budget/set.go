@@ -6,6 +6,7 @@ import (
 	"sync"
 
 	"github.com/thronggrid/throng/grid/core/clock"
+	"github.com/thronggrid/throng/grid/core/metrics"
 )
 
 // Set holds a node's budgets by name.
@@ -61,4 +62,24 @@ func (s *Set) Stats() []Stats {
 	}
 	slices.SortFunc(all, func(a, b Stats) int { return strings.Compare(a.Name, b.Name) })
 	return all
+}
+
+// Metrics adds the metrics of all budgets to r.
+func (s *Set) Metrics(r *metrics.Registry) {
+	if s == nil {
+		s = new(Set)
+	}
+	for r, b := range metrics.Each(r, s.Stats()) {
+		r = r.With("budget", b.Name)
+		r.Gauge("throng_budget_limit", "Calls to a dependency that may run at once. It drops "+
+			"while the dependency is saturated.", b.Limit)
+		r.Gauge("throng_budget_running", "Calls to a dependency that are in progress.", b.Running)
+		r.Gauge("throng_budget_waiting", "Calls that are queued for a dependency.", b.Waiting)
+		r.Counter("throng_budget_admitted_total", "Calls to a dependency that were started.",
+			b.Admitted)
+		r.Counter("throng_budget_refused_total",
+			"Calls refused because a dependency was overloaded or hung.", b.Refused)
+		r.Counter("throng_budget_seconds_total", "Total duration of calls to a dependency. Its "+
+			"rate divided by the limit is the budget's utilisation.", metrics.Seconds(b.Micros))
+	}
 }

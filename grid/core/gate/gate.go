@@ -4,6 +4,7 @@ import (
 	"sync"
 	"sync/atomic"
 
+	"github.com/thronggrid/throng/grid/core/metrics"
 	"github.com/thronggrid/throng/grid/fault"
 )
 
@@ -108,3 +109,12 @@ func (g *Gate) Check(d Demand) error {
 
 // Refused returns the number of commands rejected so far.
 func (g *Gate) Refused() uint64 { return g.refused.Load() }
+
+// Metrics adds the gate's metrics to r.
+func (g *Gate) Metrics(r *metrics.Registry) {
+	if g == nil {
+		g = new(Gate)
+	}
+	r.Counter("throng_commands_short_total", "Commands refused for lack of disk or memory.",
+		g.Refused())
+}

@@ -18,6 +18,7 @@ import (
 
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/core/meter"
+	"github.com/thronggrid/throng/grid/core/metrics"
 	"github.com/thronggrid/throng/grid/fault"
 )
 
@@ -133,4 +134,30 @@ func (r *Registry) Totals() (t Totals) {
 		}
 	}
 	return t
+}
+
+// Metrics adds the totals to r.
+func (t *Totals) Metrics(r *metrics.Registry) {
+	for class, n := range map[string]uint64{"read": t.Reads, "write": t.Writes, "relay": t.Relays} {
+		r.With("class", class).Counter("throng_requests_total",
+			"Requests received, by class: read, write or relay (not logged). An HTTP request "+
+				"counts once per operation that it runs.", n)
+	}
+	r.Counter("throng_requests_failed_total", "Requests rejected by the edge, plus failed reads.",
+		t.Failures)
+	r.Counter("throng_requests_slow_total",
+		"Requests that took at least slow_request; see the log for details.", t.Slow)
+	r.Counter("throng_requests_throttled_total",
+		"Requests rejected by a session or user rate limit.", t.Throttled)
+	for r, c := range metrics.Each(r, t.Replies) {
+		r.With("request", c.Name).With("code", c.Code.String()).Counter("throng_replies_total",
+			"Replies by request name and status code. HTTP logins have the name login.", c.Count)
+	}
+	for r, c := range metrics.Each(r, t.Took) {
+		r.With("class", c.Class).Histogram("throng_request_seconds",
+			"Time from starting a request to writing its reply, by class: read (from memory), "+
+				"linearizable, remote (read from another node), archive (read from disk), write, "+
+				"relay (not logged), blocking (server function), hello (including HTTP logins) or "+
+				"other.", metrics.Times, c.Micros)
+	}
 }

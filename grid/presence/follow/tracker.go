@@ -8,6 +8,7 @@ import (
 
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/core/clock"
+	"github.com/thronggrid/throng/grid/core/metrics"
 	"github.com/thronggrid/throng/grid/presence"
 )
 
@@ -96,6 +97,18 @@ type Stats struct {
 	Users     int    // cached users
 	Rate      int    // pushes received in the last full second, even about unfollowed users
 	Skipped   uint64 // pushes dropped under load; the affected statuses are fetched again
+}
+
+// Metrics adds the sizes and counters to r.
+func (s *Stats) Metrics(r *metrics.Registry) {
+	r.Gauge("throng_status_change_rate",
+		"Status changes of the whole cluster in the last second; 0 until a socket follows.", s.Rate)
+	r.Gauge("throng_following_sockets", "Realtime sockets that follow at least one user.",
+		s.Followers)
+	r.Gauge("throng_follows", "Follows that this node holds for realtime sockets.", s.Follows)
+	r.Gauge("throng_followed_users", "Users whose status this node caches for followers.", s.Users)
+	r.Counter("throng_status_pushes_skipped_total", "Pushes to followers skipped in a burst or "+
+		"overload; the last status still arrives.", s.Skipped)
 }
 
 // rate counts pushes in the current second and the one before.

@@ -7,6 +7,7 @@ import (
 
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/core/clock"
+	"github.com/thronggrid/throng/grid/core/metrics"
 	"github.com/thronggrid/throng/grid/core/slot/slottest"
 	"github.com/thronggrid/throng/grid/script"
 	"github.com/thronggrid/throng/grid/script/job"
@@ -50,7 +51,9 @@ func TestDroppedResets(t *testing.T) {
 	}
 	n.runJob(t.Context())
 	n.runJob(t.Context())
-	if s := n.Stats(); s.JobsDone != 2 || s.JobsDropped != 3 {
-		t.Errorf("%d jobs are done and %d dropped, want 2 and 3", s.JobsDone, s.JobsDropped)
+	r := metrics.Read(n.Metrics)
+	done, dropped := r.Get("throng_lua_jobs_done_total").Value, r.Get("throng_lua_jobs_dropped_total").Value
+	if done != 2 || dropped != 3 {
+		t.Errorf("%v jobs are done and %v dropped, want 2 and 3", done, dropped)
 	}
 }

@@ -15,6 +15,7 @@ import (
 	"github.com/thronggrid/throng/grid/authoritative"
 	"github.com/thronggrid/throng/grid/core/call"
 	"github.com/thronggrid/throng/grid/core/clock"
+	"github.com/thronggrid/throng/grid/core/metrics"
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/index"
 	"github.com/thronggrid/throng/grid/matchmaker"
@@ -329,24 +330,24 @@ func (n *Node) Close() {
 	n.stop = nil
 }
 
-// Stats holds a node's script and job statistics.
-type Stats struct {
-	script.Stats
-	Version              uint64
-	JobsDone, JobsFailed uint64 // jobs that finished on this node
-	// JobsDropped counts leaderboard reset jobs that were dropped because the job queue was full.
-	// Each dropped job is counted on only one node.
-	JobsDropped uint64
-}
-
-// Stats returns the node's script and job statistics.
-func (n *Node) Stats() Stats {
-	s := Stats{JobsDone: n.jobs.done.Load(), JobsFailed: n.jobs.failed.Load(),
-		JobsDropped: n.jobs.dropped.Load()}
-	if v := n.current.Load(); v != nil {
-		s.Stats, s.Version = v.runtime.Stats(), v.number
+// Metrics adds the metrics of the node's scripts and jobs to r.
+func (n *Node) Metrics(r *metrics.Registry) {
+	if n == nil {
+		n = new(Node)
 	}
-	return s
+	var runtime *script.Runtime
+	var version uint64
+	if v := n.current.Load(); v != nil {
+		runtime, version = v.runtime, v.number
+	}
+	runtime.Metrics(r)
+	r.Gauge("throng_lua_version", "Version of the running modules; 0 if none are deployed.",
+		version)
+	r.Counter("throng_lua_jobs_done_total", "Jobs completed on this node.", n.jobs.done.Load())
+	r.Counter("throng_lua_jobs_failed_total", "Jobs that raised an error or exceeded a limit. "+
+		"They are not retried.", n.jobs.failed.Load())
+	r.Counter("throng_lua_jobs_dropped_total", "Board reset jobs dropped because the queue was "+
+		"full. They are counted by the node that finishes the next job.", n.jobs.dropped.Load())
 }
 
 // Matchmaker returns the matchmaker hooks of the current modules.

@@ -1,6 +1,10 @@
 package conns
 
-import "sync/atomic"
+import (
+	"sync/atomic"
+
+	"github.com/thronggrid/throng/grid/core/metrics"
+)
 
 // LoopCounts holds one loop's statistics. Any goroutine may read them.
 type LoopCounts struct {
@@ -26,6 +30,37 @@ type LoopCounts struct {
 	FramesIn, BytesIn, FramesOut, BytesOut atomic.Uint64
 }
 
+// Metrics adds the loop's counters to r. Package netio declares the metrics that also include
+// counters of other packages.
+func (c *LoopCounts) Metrics(r *metrics.Registry) {
+	r.Gauge("throng_connections_websocket", "Open WebSocket connections.", c.WebSockets.Load())
+	r.Gauge("throng_connections_http_idle", "HTTP connections that are between requests.",
+		c.HTTPIdle.Load())
+	r.Gauge("throng_connections_unread", "Connections whose client reads too slowly, so its "+
+		"pushes are dropped and its requests are paused.", c.Unread.Load())
+	r.Counter("throng_connections_upgraded_total", "Connections upgraded to WebSocket.",
+		c.Upgraded.Load())
+	r.Counter("throng_connections_http_evicted_total",
+		"HTTP connections closed to make room at connections_max.", c.HTTPEvicted.Load())
+	r.Counter("throng_http_requests_shed_total", "HTTP requests refused because of a limit on "+
+		"requests in flight or on buffered bytes, or for lack of CPU time.", c.HTTPShed.Load())
+	r.Counter("throng_saturated_ticks_total", "Ticks in which an event loop limited joins for "+
+		"lack of CPU time. Each loop has 100 ticks per hello_timeout.", c.Saturated.Load())
+	r.Counter("throng_hellos_refused_total", "Rejected handshakes and HTTP requests.",
+		c.Refused.Load())
+	r.Counter("throng_frames_received_total", "Frames received and processed.", c.FramesIn.Load())
+	r.Counter("throng_received_bytes_total",
+		"Bytes received and processed, including WebSocket framing.", c.BytesIn.Load())
+	r.Counter("throng_frames_sent_total", "Frames written: replies, pushes, goodbyes.",
+		c.FramesOut.Load())
+	r.Counter("throng_sent_bytes_total", "Bytes sent, including WebSocket framing.",
+		c.BytesOut.Load())
+	r.Counter("throng_socket_writes_total", "Socket writes; one may carry many frames.",
+		c.Flushes.Load())
+	r.Counter("throng_pushes_total",
+		"Pushes written, counted once per stream, batch and connection.", c.Pushes.Load())
+}
+
 // ServerCounts holds connection statistics across all loops.
 type ServerCounts struct {
 	Open        atomic.Int64
@@ -36,6 +71,20 @@ type ServerCounts struct {
 	OverLimit   atomic.Uint64 // connections rejected by ConnectionsMax
 	Panics      atomic.Uint64 // panics recovered in workers
 	crowd       atomic.Uint64 // the last network to exceed its limit
+}
+
+// Metrics adds the counters to r.
+func (c *ServerCounts) Metrics(r *metrics.Registry) {
+	r.Gauge("throng_connections", "Connections that are open.", c.Open.Load())
+	r.Counter("throng_connections_accepted_total", "Connections accepted.", c.Accepted.Load())
+	r.Counter("throng_connections_refused_total",
+		"Connections rejected by a limit or while the node is cut off.", c.Rejected.Load())
+	r.Counter("throng_connections_crowded_total",
+		"Connections rejected because of connections_per_ip_max.", c.OverIPLimit.Load())
+	r.Counter("throng_connections_full_total", "Connections rejected because of connections_max.",
+		c.OverLimit.Load())
+	r.Gauge("throng_detaches_waiting", "Disconnects that the user's slot has not acknowledged yet.",
+		c.Unsettled.Load())
 }
 
 // LastLimitedIP returns the last network to exceed its connection limit, or "".

@@ -11,6 +11,7 @@ import (
 
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/core/clock"
+	"github.com/thronggrid/throng/grid/core/metrics"
 	"github.com/thronggrid/throng/grid/core/slot"
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/shard"
@@ -83,12 +84,15 @@ func Start(o Options) *Mover {
 // Kick wakes the mover after the table or this node's leaderships change.
 func (m *Mover) Kick() { chans.Wake(m.wake) }
 
-// LongestFreeze returns the longest time, in µs, that a slot was unavailable while this node
-// migrated it.
-func (m *Mover) LongestFreeze() int64 {
+// Metrics adds the mover's metrics to r.
+func (m *Mover) Metrics(r *metrics.Registry) {
+	if m == nil {
+		m = new(Mover)
+	}
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	return m.freeze
+	r.Gauge("throng_slots_longest_freeze_seconds", "Longest unavailability of slots migrating "+
+		"from this node since it started.", metrics.Seconds(m.freeze))
 }
 
 // Close stops the mover, interrupting any migrations in progress.

@@ -2,8 +2,10 @@ package mesh
 
 import (
 	"slices"
+	"strconv"
 	"sync/atomic"
 
+	"github.com/thronggrid/throng/grid/core/metrics"
 	"github.com/thronggrid/throng/shard/peer"
 )
 
@@ -74,4 +76,28 @@ func (n *node) stats() PeerStats {
 		}
 	}
 	return out
+}
+
+// Metrics adds the mesh's metrics to r.
+func (m *Mesh) Metrics(r *metrics.Registry) {
+	var s Stats
+	if m != nil {
+		s = m.Stats()
+	}
+	r.Counter("throng_peer_handshakes_total", "Incoming peer handshakes.", s.Handshakes)
+	r.Counter("throng_peer_handshakes_failed_total",
+		"Incoming peer handshakes that were rejected or did not complete.", s.Failed)
+	for r, p := range metrics.Each(r, s.Peers) {
+		r = r.With("node", strconv.Itoa(int(p.Node)))
+		r.Gauge("throng_peer_up", "1 while messages reach the node, else 0.", p.State == peer.Up)
+		r.Gauge("throng_peer_round_trip_seconds", "Latest round-trip time to the node.",
+			metrics.Seconds(p.RoundTripMicros))
+		r.Gauge("throng_peer_clock_ahead_seconds", "How far the peer's clock is ahead of this "+
+			"node's, within half a round trip.", metrics.Seconds(p.ClockOffsetMicros))
+		r.Gauge("throng_peer_queue_bytes", "Bytes that wait to be sent to the node.", p.QueueBytes)
+		r.Counter("throng_peer_messages_received_total", "Messages from the node.", p.MessagesIn)
+		r.Counter("throng_peer_messages_sent_total", "Messages to the node.", p.MessagesOut)
+		r.Counter("throng_peer_received_bytes_total", "Bytes from the node.", p.BytesIn)
+		r.Counter("throng_peer_sent_bytes_total", "Bytes to the node.", p.BytesOut)
+	}
 }

@@ -19,7 +19,6 @@ import (
 
 	"github.com/thronggrid/throng/bench/process/program"
 	"github.com/thronggrid/throng/cmd/internal/e2e/page"
-	"github.com/thronggrid/throng/netio/admin"
 )
 
 // checkBlock validates a documentation code block without running it.
@@ -122,8 +121,12 @@ func checkYAML(b *page.Block, file string) error {
 		if err := yaml.Unmarshal([]byte(b.Text), &map[string]any{}); err != nil {
 			return err
 		}
+		reference, err := os.ReadFile(filepath.Join(root, "docs/reference/metrics.md"))
+		if err != nil {
+			return err
+		}
 		for _, name := range regexp.MustCompile(`throng_[a-z_]+`).FindAllString(b.Text, -1) {
-			if !strings.Contains(admin.Document(), "`"+name+"`") {
+			if !strings.Contains(string(reference), "| `"+name+"` |") {
 				return fmt.Errorf("there is no metric %s", name)
 			}
 		}

@@ -10,7 +10,6 @@ import (
 
 	"github.com/thronggrid/throng/bench/process/program"
 	"github.com/thronggrid/throng/grid/leaderboard"
-	"github.com/thronggrid/throng/netio/admin"
 	"github.com/thronggrid/throng/netio/client"
 )
 
@@ -91,13 +90,13 @@ func TestIndexMetrics(t *testing.T) {
 }
 
 // names returns the names of all Prometheus series that a node exports, including the three series of each histogram.
-func names() map[string]bool {
+func names(t *testing.T) map[string]bool {
 	all := map[string]bool{}
-	for _, m := range admin.Table() {
-		all[m.Name] = true
-		if m.Type == admin.Histogram {
-			delete(all, m.Name) // a histogram exports only the suffixed series
-			all[m.Name+"_bucket"], all[m.Name+"_sum"], all[m.Name+"_count"] = true, true, true
+	for name, m := range program.DocumentedMetrics(t) {
+		all[name] = true
+		if m.Type == "histogram" {
+			delete(all, name) // a histogram exports only the suffixed series
+			all[name+"_bucket"], all[name+"_sum"], all[name+"_count"] = true, true, true
 		}
 	}
 	return all
@@ -105,7 +104,7 @@ func names() map[string]bool {
 
 // TestDashboards checks that the dashboard and alerts use only existing metrics.
 func TestDashboards(t *testing.T) {
-	known := names()
+	known := names(t)
 	for _, file := range []string{"throng.json", "alerts.yaml"} {
 		text, err := os.ReadFile(filepath.Join(repo, "docs/deploy/grafana", file))
 		if err != nil {

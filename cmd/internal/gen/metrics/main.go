@@ -4,8 +4,11 @@
 package main
 
 import (
+	"fmt"
+	"strings"
+
 	"github.com/thronggrid/throng/cmd/internal/gen/generated"
-	"github.com/thronggrid/throng/netio/admin"
+	"github.com/thronggrid/throng/cmd/internal/node"
 )
 
 //go:generate go run .
@@ -13,7 +16,13 @@ import (
 func main() { generated.Main("metrics", files) }
 
 func files() ([]generated.File, error) {
+	var table strings.Builder
+	table.WriteString("| metric | type | labels | description |\n| --- | --- | --- | --- |\n")
+	for _, m := range node.Metrics() {
+		labels := strings.Join(m.Labels, ", ")
+		fmt.Fprintf(&table, "| `%s` | %s | %s | %s |\n", m.Name, m.Type, labels, m.Help)
+	}
 	page, err := generated.Page("docs/reference/metrics.md",
-		generated.Part{What: "metrics", Text: admin.Document()})
+		generated.Part{What: "metrics", Text: table.String()})
 	return []generated.File{page}, err
 }
