@@ -89,13 +89,15 @@ func (b *bench) connect(ctx context.Context) error {
 		return err
 	}
 	b.reader = clients[0]
+	rooms := newRooms()
 	for i, c := range clients[1:] {
-		t := newTalker(i, b.options.Seed)
+		t := &talker{number: i, models: rooms,
+			random: rand.New(rand.NewPCG(b.options.Seed, uint64(i)<<32))}
 		if err := t.join(ctx, b.Players); err != nil {
 			return err
 		}
-		for _, e := range t.receivers {
-			b.Go(func() { e.listen(ctx) })
+		for _, m := range t.rooms {
+			b.Go(func() { m.Listen(ctx) })
 		}
 		b.talkers = append(b.talkers, t)
 		b.workers = append(b.workers, newWorker(c, i+1, b.options.Seed))

@@ -1,12 +1,11 @@
 package nemesis
 
 import (
-	"fmt"
-	"strings"
 	"testing"
 	"time"
 
-	"github.com/thronggrid/throng/grid/chat"
+	"github.com/thronggrid/throng/bench/internal/transcript"
+	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/leaderboard"
 )
 
@@ -105,96 +104,12 @@ func TestHistoryTooLongToCheckIsUnknown(t *testing.T) {
 	}
 }
 
-// talk returns a room in which the messages "a", "b" and "c" were acknowledged and delivered.
-func talk() *transcript {
-	r := newTranscript("room")
-	for i, content := range []string{"a", "b", "c"} {
-		r.ack(uint64(i+1), content)
-		r.given("ada", uint64(i), uint64(i+1), content)
-	}
-	return r
-}
-
-func messages(text string) (all []message) {
-	for i, c := range strings.Split(text, "") {
-		all = append(all, message{uint64(i + 1), c})
-	}
-	return all
-}
-
-func TestRightTranscriptsPass(t *testing.T) {
-	r := talk()
-	r.noteUnknown("d")
-	r.read("node 1", messages("abc"), 3)
-	r.read("node 2", messages("abcd"), 4)
-	if v := r.take(); v.bad() {
+func TestEveryChatViolationCounts(t *testing.T) {
+	r := transcript.New("room")
+	r.Acked(grid.ID{}, 1, "a")
+	r.Acked(grid.ID{}, 2, "a") // a duplicate
+	r.Acked(grid.ID{}, 1, "b") // overwrites a message, and acknowledges its number twice
+	if v := verdictOf(r); v.lost != 1 || v.doubled != 2 || len(v.texts) != 3 {
 		t.Errorf("%+v", v)
-	}
-}
-
-// Without an archive, a room must keep its newest chat.TailMessages messages, but may drop older ones.
-func TestARoomKeepsItsTail(t *testing.T) {
-	const sent = chat.TailMessages + 10
-	r := newTranscript("room")
-	var all []message
-	for i := range uint64(sent) {
-		all = append(all, message{i + 1, fmt.Sprint(i)})
-		r.ack(i+1, all[i].content)
-	}
-	r.read("", all[10:], sent)
-	r.read("", all[4:], sent)
-	if v := r.take(); v.bad() {
-		t.Errorf("%+v", v)
-	}
-	r.read("", all[11:], sent)
-	if v := r.take(); v.lost == 0 {
-		t.Errorf("one less: %+v", v)
-	}
-	r.archive = true
-	r.read("", all[4:], sent)
-	if v := r.take(); v.lost == 0 {
-		t.Errorf("some are not in the archive: %+v", v)
-	}
-}
-
-func TestWrongTranscriptsAreFound(t *testing.T) {
-	lost := func(v verdict) bool { return v.lost > 0 }
-	doubled := func(v verdict) bool { return v.doubled > 0 }
-	for name, c := range map[string]struct {
-		do    func(*transcript)
-		found func(verdict) bool
-	}{
-		"an acknowledged message is not there": {func(r *transcript) { r.read("", messages("ab"), 2) }, lost},
-		"the end is missing":                   {func(r *transcript) { r.read("", messages("abc"), 4) }, lost},
-		"a number is missing": {
-			func(r *transcript) { r.read("", append(messages("ab"), message{4, "c"}), 4) }, lost,
-		},
-		"two have changed places":        {func(r *transcript) { r.read("", messages("acb"), 3) }, lost},
-		"one is there twice":             {func(r *transcript) { r.read("", messages("abcc"), 4) }, doubled},
-		"one is of nobody":               {func(r *transcript) { r.read("", messages("abcx"), 4) }, doubled},
-		"a member is given one twice":    {func(r *transcript) { r.given("bob", 2, 2, "b") }, doubled},
-		"a member misses one":            {func(r *transcript) { r.given("bob", 1, 3, "c") }, lost},
-		"a member is told so":            {func(r *transcript) { r.gone("bob", 1) }, lost},
-		"two members are told different": {func(r *transcript) { r.given("bob", 2, 3, "z") }, lost},
-		"one is acknowledged twice":      {func(r *transcript) { r.ack(4, "a") }, doubled},
-	} {
-		r := talk()
-		c.do(r)
-		if v := r.take(); !c.found(v) || len(v.texts) == 0 {
-			t.Errorf("%s: %+v", name, v)
-		}
-	}
-}
-
-func TestOnlySomeFaultsAreDescribed(t *testing.T) {
-	r := talk()
-	for range 100 {
-		r.gone("bob", 1)
-	}
-	if v := r.take(); v.lost != 100 || len(v.texts) != textsMax {
-		t.Errorf("%d lost, %d texts", v.lost, len(v.texts))
-	}
-	if r.end() != 3 {
-		t.Error(fmt.Sprint(r.end()))
 	}
 }

@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"github.com/thronggrid/throng/bench/internal/player"
-	"github.com/thronggrid/throng/bench/internal/readback"
-	"github.com/thronggrid/throng/grid/chat"
+	"github.com/thronggrid/throng/bench/internal/transcript"
+	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/netio/client"
 )
 
@@ -31,8 +31,7 @@ const (
 type diary struct {
 	room  *client.Room
 	sends int
-	said  map[uint64]string // the acknowledged messages, by number
-	found verdict
+	model *transcript.Room
 }
 
 func newDiary(ctx context.Context, w *world) (*diary, error) {
@@ -40,7 +39,7 @@ func newDiary(ctx context.Context, w *world) (*diary, error) {
 	if err != nil {
 		return nil, err
 	}
-	return &diary{room: c.Room(diaryName), said: map[uint64]string{}}, nil
+	return &diary{room: c.Room(diaryName), model: transcript.New(diaryName)}, nil
 }
 
 // write sends one message.
@@ -50,14 +49,12 @@ func (d *diary) write(ctx context.Context, _ *rand.Rand) error {
 	d.sends++
 	text := fmt.Sprint("entry ", d.sends)
 	reply, err := d.room.Send(ctx, text)
-	if err != nil {
-		return err
+	if err == nil {
+		d.model.Acked(grid.ID{}, reply.Seq, text)
+	} else {
+		d.model.Unknown(grid.ID{}, text)
 	}
-	if d.said[reply.Seq] != "" {
-		d.found.double("%s: number %d was given to two messages", diaryName, reply.Seq)
-	}
-	d.said[reply.Seq] = text
-	return nil
+	return err
 }
 
 // check sends one more message, reads the history, and returns the violations found since the
@@ -65,24 +62,13 @@ func (d *diary) write(ctx context.Context, _ *rand.Rand) error {
 func (d *diary) check(ctx context.Context) verdict {
 	ctx, cancel := context.WithTimeout(ctx, callTimeout)
 	defer cancel()
-	stored := map[string]uint64{}
 	err := d.write(ctx, nil)
 	if err == nil {
-		_, err = readback.Messages(ctx, d.room, func(m chat.Message) {
-			if stored[m.Content] != 0 {
-				d.found.double("%s: %q is stored twice", diaryName, m.Content)
-			}
-			stored[m.Content] = m.Seq
-		})
+		_, err = d.model.Read(ctx, "the backend", d.room)
 	}
+	v := verdictOf(d.model)
 	if err != nil {
-		d.found.lose("%s is unavailable: %v", diaryName, err)
-		return d.found.take()
+		v.lose("%s is unavailable: %v", diaryName, err)
 	}
-	for seq, text := range d.said {
-		if stored[text] != seq {
-			d.found.lose("%s: message %d, %q, is missing", diaryName, seq, text)
-		}
-	}
-	return d.found.take()
+	return v
 }

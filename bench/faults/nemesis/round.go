@@ -12,6 +12,7 @@ import (
 
 	"github.com/thronggrid/throng/bench/internal/player"
 	"github.com/thronggrid/throng/bench/internal/readback"
+	"github.com/thronggrid/throng/bench/internal/transcript"
 	"github.com/thronggrid/throng/bench/process"
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/leaderboard"
@@ -32,15 +33,15 @@ type round struct {
 	begin     time.Time // start of the benchmark; operation times are relative to it
 	boards    []*history
 	owners    [ownersEach]grid.ID
-	rooms     []*transcript
+	rooms     []*transcript.Room
 	objectSet *objectSet
 	follows   followLoad
-	records   bool            // there is a database for objects and the chat archive
-	blockLoad *blockLoad      // nil without a database
-	news      *broadcastLoad  // nil without a database
-	matchLoad *matchLoad      // nil if the servers have a planted bug
-	guests    *player.Crowd   // the players of the block and match workloads
-	members   [][]*roomMember // indexed by chat client, then by room
+	records   bool                   // there is a database for objects and the chat archive
+	blockLoad *blockLoad             // nil without a database
+	news      *broadcastLoad         // nil without a database
+	matchLoad *matchLoad             // nil if the servers have a planted bug
+	guests    *player.Crowd          // the players of the block and match workloads
+	members   [][]*transcript.Member // indexed by room, then by chat client
 
 	stop          atomic.Bool
 	work          sync.WaitGroup
@@ -64,8 +65,8 @@ func newRound(number int, begin time.Time, records bool) *round {
 		}
 	}
 	for i := range roomsEach {
-		t := newTranscript(fmt.Sprintf("nemesis/%d/%d", number, i))
-		t.archive = records
+		t := transcript.New(fmt.Sprintf("nemesis/%d/%d", number, i))
+		t.OnlyTail = !records
 		r.rooms = append(r.rooms, t)
 	}
 	return r
@@ -78,7 +79,7 @@ func (r *round) keys() (all []string) {
 		all = append(all, h.name)
 	}
 	for _, t := range r.rooms {
-		all = append(all, t.name)
+		all = append(all, t.Name)
 	}
 	return all
 }
@@ -114,10 +115,10 @@ func (r *round) open(ctx context.Context, w *world, c *crowd) (err error) {
 			return fmt.Errorf("create board %s: %w", h.name, err)
 		}
 	}
-	for _, t := range c.talkers {
-		var members []*roomMember
-		for _, text := range r.rooms {
-			s, err := t.join(ctx, text)
+	for _, room := range r.rooms {
+		var members []*transcript.Member
+		for _, t := range c.talkers {
+			s, err := t.join(ctx, room)
 			if err != nil {
 				return err
 			}
@@ -137,7 +138,11 @@ func (r *round) start(ctx context.Context, c *crowd, w *watch, seed uint64) {
 	listening, stop := context.WithCancel(ctx)
 	r.stopReceivers = stop
 	for _, s := range slices.Concat(r.members...) {
-		r.receivers.Go(func() { s.listen(listening, w) })
+		r.receivers.Go(func() {
+			if err := readback.Follow(listening, s.Room, s.Receive); err != nil {
+				w.noteUnexpected("%s stopped receiving: %v", s.Name, err)
+			}
+		})
 	}
 	for i, a := range r.actors(c, w) {
 		random := rand.New(rand.NewPCG(seed, uint64(r.number)<<32|uint64(i)))
@@ -166,7 +171,7 @@ func (r *round) leave(ctx context.Context) {
 	ctx, cancel := context.WithTimeout(ctx, callTimeout)
 	defer cancel()
 	for _, s := range slices.Concat(r.members...) {
-		_ = s.room.Leave(ctx) // on an error, the presence ends with its session
+		_ = s.Leave(ctx) // on an error, the presence ends with its session
 	}
 	r.follows.close()
 	r.guests.Close()
@@ -177,41 +182,30 @@ func (r *round) leave(ctx context.Context) {
 // checkRooms checks that each room's acknowledged messages, pushed messages and stored history
 // agree.
 func (r *round) checkRooms(ctx context.Context) (v verdict, err error) {
-	for at, text := range r.rooms {
-		r.awaitDelivery(ctx, at)
+	for at, room := range r.rooms {
+		members := r.members[at]
+		transcript.Await(ctx, deliveryTimeout, members)
 		// Read through two clients that prefer different nodes.
-		for _, members := range r.members[:min(2, len(r.members))] {
-			if err := text.ask(ctx, members[at].who, members[at].room); err != nil {
+		for _, m := range members[:min(2, len(members))] {
+			if err := readHistory(ctx, room, m.Name, m.Room); err != nil {
 				return v, err
 			}
 		}
-		for _, members := range r.members {
-			if had, want := members[at].last.Load(), text.end(); had < want {
-				text.short(members[at].who, had, want)
-			}
-		}
-		v.add(text.take())
+		room.CheckReceived(members)
+		v.add(verdictOf(room))
 	}
 	return v, nil
 }
 
 // recheckRooms reads all rooms at the end of the run, after they have been archived.
 func (r *round) recheckRooms(ctx context.Context, c *client.Client) (v verdict, err error) {
-	for _, text := range r.rooms {
-		if err := text.ask(ctx, "the backend", c.Room(text.name)); err != nil {
+	for _, room := range r.rooms {
+		if err := readHistory(ctx, room, "the backend", c.Room(room.Name)); err != nil {
 			return v, err
 		}
-		v.add(text.take())
+		v.add(verdictOf(room))
 	}
 	return v, nil
-}
-
-func (r *round) awaitDelivery(ctx context.Context, at int) {
-	process.Await(ctx, deliveryTimeout, func() bool {
-		last := r.rooms[at].end()
-		behind := func(s []*roomMember) bool { return s[at].last.Load() < last }
-		return !slices.ContainsFunc(r.members, behind)
-	})
 }
 
 // checkBoards reads all leaderboards through c, and checks each against its recorded operations.

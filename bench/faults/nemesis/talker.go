@@ -4,11 +4,9 @@ import (
 	"context"
 	"fmt"
 	"math/rand/v2"
-	"sync/atomic"
 	"time"
 
-	"github.com/thronggrid/throng/bench/internal/readback"
-	"github.com/thronggrid/throng/grid/chat"
+	"github.com/thronggrid/throng/bench/internal/transcript"
 	"github.com/thronggrid/throng/netio/client"
 )
 
@@ -28,59 +26,30 @@ func (t *talker) speak(ctx context.Context, random *rand.Rand) error {
 	at, begin := random.IntN(len(t.round.rooms)), time.Now()
 	t.said++
 	room, content := t.round.rooms[at], fmt.Sprintf("talker %d, message %d", t.number, t.said)
-	if reply, err := t.round.members[t.number][at].room.Send(ctx, content); err == nil {
-		room.ack(reply.Seq, content)
-		t.watch.ack(room.name, begin)
-	} else if t.watch.failed(room.name, err) {
-		room.noteUnknown(content)
+	if reply, err := t.round.members[at][t.number].Send(ctx, content); err == nil {
+		room.Acked(t.client.User(), reply.Seq, content)
+		t.watch.ack(room.Name, begin)
+	} else if t.watch.failed(room.Name, err) {
+		room.Unknown(t.client.User(), content)
 	}
 	return nil
 }
 
-// roomMember is a chat client's membership of one room. It tracks the messages pushed to the
-// client.
-type roomMember struct {
-	who  string
-	room *client.Room
-	text *transcript
-	last atomic.Uint64 // the number of the last message received
-}
-
-func (t *talker) join(ctx context.Context, text *transcript) (*roomMember, error) {
+func (t *talker) join(ctx context.Context, room *transcript.Room) (*transcript.Member, error) {
 	ctx, cancel := context.WithTimeout(ctx, callTimeout)
 	defer cancel()
-	room, err := t.client.Join(ctx, text.name, client.JoinOptions{FromStart: true})
-	if err != nil {
-		return nil, fmt.Errorf("talker %d: join %s: %w", t.number, text.name, err)
-	}
-	return &roomMember{who: fmt.Sprintf("talker %d", t.number), room: room, text: text}, nil
+	return room.Join(ctx, t.client, fmt.Sprint("talker ", t.number))
 }
 
-func (s *roomMember) listen(ctx context.Context, w *watch) {
-	err := readback.Follow(ctx, s.room, func(e client.Event) {
-		switch e.Kind {
-		case client.MessagesGone:
-			s.text.gone(s.who, e.Gone)
-		case client.MessageSent:
-			s.text.given(s.who, s.last.Load(), e.Message.Seq, e.Message.Content)
-			s.last.Store(e.Message.Seq)
-		}
-	})
-	if err != nil {
-		w.noteUnexpected("%s stopped receiving in %s: %v", s.who, s.text.name, err)
-	}
-}
-
-func (t *transcript) ask(ctx context.Context, who string, room *client.Room) error {
+func readHistory(ctx context.Context, room *transcript.Room, who string, from *client.Room) error {
 	ctx, cancel := context.WithTimeout(ctx, callTimeout)
 	defer cancel()
-	var all []message
-	last, err := readback.Messages(ctx, room, func(m chat.Message) {
-		all = append(all, message{m.Seq, m.Content})
-	})
-	if err != nil {
-		return fmt.Errorf("%s: read %s: %w", who, t.name, err)
-	}
-	t.read("the history read by "+who, all, last)
-	return nil
+	_, err := room.Read(ctx, who, from)
+	return err
+}
+
+// verdictOf returns the violations that were found in a room since the previous call.
+func verdictOf(room *transcript.Room) verdict {
+	v := room.Take()
+	return verdict{lost: v.Lost, doubled: v.Doubled + v.Impossible, texts: v.Examples}
 }

@@ -5,25 +5,21 @@ import (
 	"fmt"
 	"net"
 	"sync"
-	"sync/atomic"
 
 	"github.com/thronggrid/throng/bench/internal/player"
-	"github.com/thronggrid/throng/bench/internal/readback"
+	"github.com/thronggrid/throng/bench/internal/transcript"
 	"github.com/thronggrid/throng/netio/client"
 )
 
 type member struct {
 	socket socket
-	room   *room
+	room   *transcript.Room
 	number int
 	client *client.Client
-	joined *client.Room
-	before int           // the client's connect count at the last disconnect, or 0
-	left   string        // the node that the client last lost, until noteReconnect clears it
-	moved  int           // reconnects to a different node
-	at     atomic.Uint64 // the number of the last message received
-	gone   atomic.Int64  // messages that the server said were gone
-	leaves atomic.Int64  // leave events received
+	joined *transcript.Member
+	before int    // the client's connect count at the last disconnect, or 0
+	left   string // the node that the client last lost, until noteReconnect clears it
+	moved  int    // reconnects to a different node
 }
 
 func (m *member) join(ctx context.Context, crowd *player.Crowd) (err error) {
@@ -32,36 +28,11 @@ func (m *member) join(ctx context.Context, crowd *player.Crowd) (err error) {
 	if err != nil {
 		return fmt.Errorf("session %d: %w", m.number, err)
 	}
-	m.joined, err = m.client.Join(ctx, m.room.name, client.JoinOptions{FromStart: true})
-	if err != nil {
-		return fmt.Errorf("session %d: join: %w", m.number, err)
-	}
-	return nil
+	m.joined, err = m.room.Join(ctx, m.client, fmt.Sprint("session ", m.number))
+	return err
 }
 
-func (m *member) listen(ctx context.Context) {
-	if err := readback.Follow(ctx, m.joined, m.receive); err != nil {
-		m.room.problem("session %d stopped receiving: %v", m.number, err)
-	}
-}
-
-func (m *member) receive(e client.Event) {
-	switch e.Kind {
-	case client.PresenceChanged:
-		m.leaves.Add(int64(e.Presence.Leaves))
-	case client.MessagesGone:
-		m.gone.Add(int64(e.Gone))
-		m.room.problem("session %d was told that %d messages are gone", m.number, e.Gone)
-	case client.MessageSent:
-		if want := m.at.Load() + 1; e.Message.Seq != want {
-			m.room.problem("session %d received number %d, not %d", m.number, e.Message.Seq, want)
-		}
-		m.room.delivered(e.Message.Seq, e.Message.Content)
-		m.at.Store(e.Message.Seq)
-	}
-}
-
-func (m *member) behind() bool { return m.at.Load() < m.room.last() }
+func (m *member) behind() bool { return m.joined.Behind() }
 
 // cut resets the member's connection and reports whether the connection was open.
 func (m *member) cut() bool {
@@ -98,15 +69,14 @@ func (m *member) noteReconnect() {
 
 func (m *member) disconnected() bool { return m.client.Stats().Connects <= m.before }
 
-func (m *member) send(ctx context.Context, n int64) bool {
+func (m *member) send(ctx context.Context, n int64) error {
 	content := fmt.Sprintf("message %d of session %d", n, m.number)
 	reply, err := m.joined.Send(ctx, content)
 	if err != nil {
-		m.room.problem("session %d could not send: %v", m.number, err)
-		return false
+		return fmt.Errorf("session %d could not send: %w", m.number, err)
 	}
-	m.room.ack(reply.Seq, content)
-	return true
+	m.room.Acked(m.client.User(), reply.Seq, content)
+	return nil
 }
 
 type socket struct {

@@ -8,6 +8,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/thronggrid/throng/bench/internal/transcript"
 	"github.com/thronggrid/throng/bench/load"
 	"github.com/thronggrid/throng/bench/process"
 	"github.com/thronggrid/throng/bench/runner"
@@ -47,11 +48,12 @@ const (
 type bench struct {
 	*runner.Runner
 	options *Options
-	rooms   []*room
+	rooms   []*transcript.Room
 	members []*member
 	said    atomic.Int64  // messages generated
 	sent    atomic.Int64  // messages acknowledged
 	failed  atomic.Int64  // sends that were rejected or had an unknown outcome
+	failure string        // describes the first failed send
 	lost    int           // connections lost to cuts and node kills
 	back    time.Duration // longest time for a killed node's sessions to reconnect
 }
@@ -66,7 +68,7 @@ func (o *Options) Run(ctx context.Context, r *runner.Runner) error {
 		return err
 	}
 	for _, m := range b.members {
-		r.Go(func() { m.listen(ctx) })
+		r.Go(func() { m.joined.Listen(ctx) })
 	}
 	begin := time.Now()
 	if err := b.chat(ctx); err != nil {
@@ -85,7 +87,8 @@ func (b *bench) join(ctx context.Context) error {
 	tag := rand.Uint32() // avoids reusing the rooms of an earlier run on the same server
 	for i := range b.options.Sessions {
 		if i%roomSize == 0 {
-			b.rooms = append(b.rooms, newRoom(fmt.Sprintf("resume-%08x-%d", tag, i/roomSize)))
+			name := fmt.Sprintf("resume-%08x-%d", tag, i/roomSize)
+			b.rooms = append(b.rooms, transcript.New(name))
 		}
 		b.members = append(b.members, &member{room: b.rooms[i/roomSize], number: i})
 	}
@@ -144,10 +147,10 @@ func (b *bench) talk(sending, ctx context.Context, part int) {
 	due := time.Now()
 	for n := 0; sending.Err() == nil; n++ {
 		m := b.members[(n*senders+part)%len(b.members)]
-		if m.send(ctx, b.said.Add(1)) {
+		if err := m.send(ctx, b.said.Add(1)); err == nil {
 			b.sent.Add(1)
-		} else {
-			b.failed.Add(1)
+		} else if b.failed.Add(1) == 1 {
+			b.failure = "; " + err.Error()
 		}
 		due = due.Add(time.Duration(rand.ExpFloat64() * float64(gap)))
 		process.Pause(sending, time.Until(due))

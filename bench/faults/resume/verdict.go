@@ -21,6 +21,7 @@ type outcome struct {
 	took         time.Duration // time spent sending
 	rate         float64       // requested messages per second
 	sent, failed int64         // acknowledged and failed messages
+	failure      string        // describes the first failed send
 	given        uint64        // deliveries to all members
 	behind       int           // members with missing messages
 	gone         int64         // messages that the server said are gone
@@ -41,14 +42,15 @@ func (b *bench) outcome(took time.Duration) outcome {
 	o := outcome{
 		took: took, rate: b.options.Rate, sent: b.sent.Load(), failed: b.failed.Load(),
 		lost: b.lost, behind: b.count((*member).behind), nodes: b.options.Nodes, back: b.back,
+		failure: b.failure,
 	}
 	for _, r := range b.rooms {
-		o.wrong = append(o.wrong, r.problems()...)
+		o.wrong = append(o.wrong, r.Take().Examples...)
 	}
 	for _, m := range b.members {
-		o.given += m.at.Load()
-		o.gone += m.gone.Load()
-		o.leaves += m.leaves.Load()
+		o.given += m.joined.Last.Load()
+		o.gone += int64(m.joined.Gone.Load())
+		o.leaves += m.joined.Leaves.Load()
 		m.noteReconnect()
 		o.moved += m.moved
 		s := m.client.Stats()
@@ -64,7 +66,7 @@ func (b *bench) checkPresences(ctx context.Context, o *outcome) error {
 		members := b.members[i*roomSize : min((i+1)*roomSize, len(b.members))]
 		there, err := readback.Sessions(ctx, members[0].joined.Stream)
 		if err != nil {
-			return fmt.Errorf("room %s: %w", r.name, err)
+			return fmt.Errorf("room %s: %w", r.Name, err)
 		}
 		found := 0
 		for _, m := range members {
@@ -84,8 +86,8 @@ func (o *outcome) note(r *report.Report) {
 		o.behind, o.gone, o.given)
 	r.Check("once, in order, and the same to all", len(o.wrong) == 0, "%d violations%s",
 		len(o.wrong), report.Examples(o.wrong))
-	r.Check("every message was acknowledged", o.failed == 0, "%d acknowledged, %d failed",
-		o.sent, o.failed)
+	r.Check("every message was acknowledged", o.failed == 0, "%d acknowledged, %d failed%s",
+		o.sent, o.failed, o.failure)
 	want := sentMin * o.rate * o.took.Seconds()
 	r.Check("there was load", o.sent > 0 && float64(o.sent) >= want, "%d messages, want %.0f",
 		o.sent, want)
