@@ -24,68 +24,26 @@ var (
 		"this is the party's leader, who can leave it, or end it: party.leave, party.close")
 )
 
+var commands = grid.Handlers[*Parties]{
+	KindCreate:  grid.Action((*Parties).create),
+	KindUpdate:  grid.Action((*Parties).update),
+	KindTake:    grid.Command((*Parties).take),
+	KindLetIn:   grid.Action((*Parties).letIn),
+	KindRemove:  grid.Action((*Parties).reject),
+	KindPromote: grid.Action((*Parties).promote),
+	KindLeave:   grid.Action((*Parties).leave),
+	KindClose:   grid.Action((*Parties).close),
+
+	session.KindRequesterRenamed: grid.Action((*Parties).renameRequester),
+}
+
 // Apply executes a command and appends its reply, one array, to out. On error it returns a
 // *fault.Error and leaves the state and out unchanged. It does not retain body.
 func (s *Parties) Apply(t *grid.Turn, kind grid.Kind, body, out []byte) ([]byte, error) {
-	in := pack.NewCursor(body)
-	n := in.Array()
-	reply, err := out, in.Err()
-	if err == nil {
-		reply, err = s.apply(t, kind, &in, n, out)
-	}
-	if err != nil {
-		return out, fault.Of(err)
-	}
-	return reply, nil
+	return commands.Run(s, unknownCommandPrefix, t, kind, body, out)
 }
 
-func (s *Parties) apply(
-	t *grid.Turn, kind grid.Kind, in *pack.Cursor, n int, out []byte,
-) (_ []byte, err error) {
-	var r command
-	switch kind {
-	case KindCreate, KindUpdate:
-		var to Settings
-		if err = r.decode(in, n, settingsFields); err == nil {
-			err = to.read(in)
-		}
-		if err == nil && kind == KindCreate {
-			err = s.create(t, &r, to)
-		} else if err == nil {
-			err = s.update(t, &r, to)
-		}
-	case KindLetIn, KindRemove, KindPromote:
-		var target grid.SessionID
-		if err = r.decode(in, n, 1); err == nil {
-			target, err = grid.ReadSession(in)
-		}
-		if err == nil {
-			err = s.decide(t, kind, &r, target)
-		}
-	case KindTake:
-		if err = r.decode(in, n, 0); err == nil {
-			return s.take(t, &r, out)
-		}
-	case KindLeave:
-		if err = r.decode(in, n, 0); err == nil {
-			s.leave(t, &r)
-		}
-	case KindClose:
-		if err = r.decode(in, n, 0); err == nil {
-			err = s.close(t, &r)
-		}
-	case session.KindRequesterRenamed:
-		err = s.renameRequester(t, in)
-	default:
-		err = grid.NoCommand(unknownCommandPrefix, kind)
-	}
-	if err != nil {
-		return out, err
-	}
-	return pack.AppendArray(out, 0), nil
-}
-
-func (s *Parties) create(t *grid.Turn, r *command, to Settings) error {
+func (s *Parties) create(t *grid.Turn, r settingsCommand) error {
 	switch _, found := s.byKey.Get(pack.View(r.key)); {
 	case found:
 		return fault.New(fault.AlreadyExists, "there is a party with this id: draw another one")
@@ -93,7 +51,7 @@ func (s *Parties) create(t *grid.Turn, r *command, to Settings) error {
 		return fault.New(fault.ResourceExhausted,
 			"this party's slot has %d parties, the most it may: draw another id", PartiesPerSlotMax)
 	}
-	s.admit(t, r, &party{Settings: to, leader: r.by.at.Session}, r.by)
+	s.admit(t, &r.command, &party{Settings: r.to, leader: r.by.at.Session}, r.by)
 	return nil
 }
 
@@ -118,28 +76,26 @@ func sendAdmitted(t *grid.Turn, key []byte, m *member, streams int) {
 }
 
 // take adds the caller to an open party, or creates a join request for a closed one.
-func (s *Parties) take(t *grid.Turn, r *command, out []byte) ([]byte, error) {
+func (s *Parties) take(t *grid.Turn, r command) (reply JoinReply, _ error) {
 	p, found := s.byKey.Get(pack.View(r.key))
 	switch {
 	case !found:
-		return out, errNotFound
+		return reply, errNotFound
 	case find(p.members, r.by.at.Session) >= 0:
-		return appendJoinReply(out, JoinReply{In: true}), nil
+		return JoinReply{In: true}, nil
 	case !p.Open && find(p.requests, r.by.at.Session) >= 0:
-		return appendJoinReply(out, JoinReply{Before: true}), nil
-	case len(p.members) >= p.Size, len(p.leaving) >= LeavingMax:
-		return out, errFull
+		return JoinReply{Before: true}, nil
+	case p.isFull():
+		return reply, errFull
 	case p.Open:
 		// Drop the join request that the session made while the party was closed.
 		if i := find(p.requests, r.by.at.Session); i >= 0 {
-			next := *p
-			next.requests = without(p.requests, i)
-			p = &next
+			p = p.withoutRequest(i)
 		}
-		s.admit(t, r, p, r.by)
-		return appendJoinReply(out, JoinReply{In: true}), nil
+		s.admit(t, &r, p, r.by)
+		return JoinReply{In: true}, nil
 	case len(p.requests) >= RequestsMax:
-		return out, fault.New(fault.ResourceExhausted,
+		return reply, fault.New(fault.ResourceExhausted,
 			"%d sessions ask to join the party, the most that may", RequestsMax)
 	}
 	next, m := *p, r.by
@@ -152,7 +108,16 @@ func (s *Parties) take(t *grid.Turn, r *command, out []byte) ([]byte, error) {
 	if t.FeatureLevel >= 3 {
 		sendSeek(t, r.key, &m)
 	}
-	return appendJoinReply(out, JoinReply{}), nil
+	return JoinReply{}, nil
+}
+
+func (p *party) isFull() bool { return len(p.members) >= p.Size || len(p.leaving) >= LeavingMax }
+
+// withoutRequest returns a copy of p without the join request at the given index.
+func (p *party) withoutRequest(at int) *party {
+	next := *p
+	next.requests = without(p.requests, at)
+	return &next
 }
 
 // asLeader returns the party that r addresses. It fails unless the caller is the party's leader or
@@ -168,41 +133,56 @@ func (s *Parties) asLeader(r *command) (*party, error) {
 	return p, nil
 }
 
-// decide executes a leader's command to accept, remove or promote a session.
-func (s *Parties) decide(
-	t *grid.Turn, kind grid.Kind, r *command, target grid.SessionID,
-) error {
-	p, err := s.asLeader(r)
+// letIn approves a join request.
+func (s *Parties) letIn(t *grid.Turn, r memberCommand) error {
+	p, err := s.asLeader(&r.command)
 	if err != nil {
 		return err
 	}
-	at, asks := find(p.members, target), find(p.requests, target)
-	next := *p
-	if asks >= 0 {
-		next.requests = without(p.requests, asks)
-	}
-	switch {
-	case kind == KindLetIn && (len(p.members) >= p.Size || len(p.leaving) >= LeavingMax):
+	switch asks := find(p.requests, r.target); {
+	case p.isFull():
 		return errFull
-	case kind == KindLetIn && asks < 0:
+	case asks < 0:
 		return errNoRequest
-	case kind == KindLetIn:
-		s.admit(t, r, &next, p.requests[asks])
-	case kind == KindRemove && asks >= 0:
-		s.put(t, r.key, &next)
+	default:
+		s.admit(t, &r.command, p.withoutRequest(asks), p.requests[asks])
+	}
+	return nil
+}
+
+// reject declines a join request, or removes a member.
+func (s *Parties) reject(t *grid.Turn, r memberCommand) error {
+	p, err := s.asLeader(&r.command)
+	if err != nil {
+		return err
+	}
+	switch at, asks := find(p.members, r.target), find(p.requests, r.target); {
+	case asks >= 0:
+		s.put(t, r.key, p.withoutRequest(asks))
 		pushEnded(t, r.key, &p.requests[asks], Declined)
 	case at < 0:
 		return errNoMember
-	case kind == KindPromote:
-		next.leader = target
-		s.put(t, r.key, &next)
-		next.pushLeader(t, r.key)
-	case target == p.leader:
+	case r.target == p.leader:
 		return errSelf
 	default:
 		s.dismiss(t, r.key, p, at)
 		pushEnded(t, r.key, &p.members[at], Removed)
 	}
+	return nil
+}
+
+func (s *Parties) promote(t *grid.Turn, r memberCommand) error {
+	p, err := s.asLeader(&r.command)
+	if err != nil {
+		return err
+	}
+	if find(p.members, r.target) < 0 {
+		return errNoMember
+	}
+	next := *p
+	next.leader = r.target
+	s.put(t, r.key, &next)
+	next.pushLeader(t, r.key)
 	return nil
 }
 
@@ -244,35 +224,34 @@ func (s *Parties) remove(t *grid.Turn, key []byte, p *party, at int) {
 }
 
 // leave removes the caller's membership or join request, if any.
-func (s *Parties) leave(t *grid.Turn, r *command) {
+func (s *Parties) leave(t *grid.Turn, r command) error {
 	p, found := s.byKey.Get(pack.View(r.key))
 	if !found {
-		return
+		return nil
 	}
 	if at := find(p.members, r.by.at.Session); at >= 0 {
 		s.dismiss(t, r.key, p, at)
 	} else if at = find(p.requests, r.by.at.Session); at >= 0 {
-		next := *p
-		next.requests = without(p.requests, at)
-		s.put(t, r.key, &next)
+		s.put(t, r.key, p.withoutRequest(at))
 	}
+	return nil
 }
 
-func (s *Parties) update(t *grid.Turn, r *command, to Settings) error {
-	p, err := s.asLeader(r)
+func (s *Parties) update(t *grid.Turn, r settingsCommand) error {
+	p, err := s.asLeader(&r.command)
 	if err != nil {
 		return err
 	}
 	next := *p
-	to.Size = p.Size
-	next.Settings = to
+	next.Settings = r.to
+	next.Size = p.Size
 	s.put(t, r.key, &next)
 	next.pushUpdated(t, r.key)
 	return nil
 }
 
-func (s *Parties) close(t *grid.Turn, r *command) error {
-	p, err := s.asLeader(r)
+func (s *Parties) close(t *grid.Turn, r command) error {
+	p, err := s.asLeader(&r)
 	if err != nil {
 		return err
 	}

@@ -7,6 +7,7 @@ import (
 
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/pack"
+	"github.com/thronggrid/throng/grid/session"
 )
 
 // AppendMember appends r to b as a msgpack array.
@@ -39,6 +40,26 @@ func ReadMember(in *pack.Cursor) (r Member, err error) {
 	}
 	err = in.End(more)
 	return r, err
+}
+
+// appendParty appends r to b as a msgpack array.
+func appendParty(b []byte, r Party) []byte {
+	b = pack.AppendArray(b, 8)
+	b = appendID(b, r.ID)
+	b = pack.AppendBool(b, r.Settings.Open)
+	b = pack.AppendBool(b, r.Settings.Hidden)
+	b = pack.AppendUint(b, uint64(r.Settings.Size))
+	b = pack.AppendString(b, r.Settings.Label)
+	b = grid.AppendSession(b, r.Leader)
+	b = pack.AppendArray(b, len(r.Members))
+	for i := range r.Members {
+		b = AppendMember(b, r.Members[i])
+	}
+	b = pack.AppendArray(b, len(r.Requests))
+	for i2 := range r.Requests {
+		b = AppendMember(b, r.Requests[i2])
+	}
+	return b
 }
 
 // Decode decodes one Party, skipping any fields that a later version added.
@@ -84,6 +105,256 @@ func Decode(in *pack.Cursor) (r Party, err error) {
 	return r, err
 }
 
+// Codec returns the type's encoder and decoders; see pack.CodecOf.
+func (Party) Codec() pack.Codec[Party] {
+	return pack.Codec[Party]{
+		Append: appendParty,
+		Parse: func(b []byte) (r Party, err error) {
+			in := pack.NewCursor(b)
+			return Decode(&in)
+		},
+	}
+}
+
+// appendCommand appends r to b as a msgpack array.
+func appendCommand(b []byte, r command) []byte {
+	b = pack.AppendArray(b, 8)
+	b = pack.AppendBytes(b, r.key)
+	b = grid.AppendSession(b, r.by.at.Session)
+	b = pack.AppendBytes(b, r.by.user[:])
+	b = pack.AppendUint(b, uint64(r.by.at.Origin))
+	b = pack.AppendUint(b, r.by.at.Conn)
+	if r.by.names != (grid.Names{}) {
+		b = r.by.names.Append(b)
+	} else {
+		b = pack.AppendNil(b)
+	}
+	b = pack.AppendBool(b, r.server)
+	b = pack.AppendUint(b, uint64(r.streams))
+	return b
+}
+
+// decodeCommand decodes one command, skipping any fields that a later version added.
+func decodeCommand(in *pack.Cursor) (r command, err error) {
+	more := in.Fields(8)
+	if r.key, err = readRawKey(in); err != nil {
+		return r, err
+	}
+	if r.by.at.Session, err = grid.ReadSession(in); err != nil {
+		return r, err
+	}
+	if r.by.user, err = grid.ReadUser(in); err != nil {
+		return r, err
+	}
+	r.by.at.Origin = grid.Origin(in.Uint())
+	r.by.at.Conn = in.Uint()
+	if !in.Nil() {
+		r.by.names = grid.ReadNames(in)
+	}
+	if err = in.Err(); err != nil {
+		return r, err
+	}
+	if err = r.by.validate(); err != nil {
+		return r, err
+	}
+	r.server = in.Bool()
+	r.streams = int(min(in.Uint(), uint64(session.StreamsMax)))
+	err = in.End(more)
+	return r, err
+}
+
+// Codec returns the type's encoder and decoders; see pack.CodecOf.
+func (command) Codec() pack.Codec[command] {
+	return pack.Codec[command]{
+		Append: appendCommand,
+		Parse: func(b []byte) (r command, err error) {
+			in := pack.NewCursor(b)
+			return decodeCommand(&in)
+		},
+	}
+}
+
+// appendMemberCommand appends r to b as a msgpack array.
+func appendMemberCommand(b []byte, r memberCommand) []byte {
+	b = pack.AppendArray(b, 9)
+	b = pack.AppendBytes(b, r.command.key)
+	b = grid.AppendSession(b, r.command.by.at.Session)
+	b = pack.AppendBytes(b, r.command.by.user[:])
+	b = pack.AppendUint(b, uint64(r.command.by.at.Origin))
+	b = pack.AppendUint(b, r.command.by.at.Conn)
+	if r.command.by.names != (grid.Names{}) {
+		b = r.command.by.names.Append(b)
+	} else {
+		b = pack.AppendNil(b)
+	}
+	b = pack.AppendBool(b, r.command.server)
+	b = pack.AppendUint(b, uint64(r.command.streams))
+	b = grid.AppendSession(b, r.target)
+	return b
+}
+
+// decodeMemberCommand decodes one memberCommand, skipping any fields that a later version added.
+func decodeMemberCommand(in *pack.Cursor) (r memberCommand, err error) {
+	more := in.Fields(9)
+	if r.command.key, err = readRawKey(in); err != nil {
+		return r, err
+	}
+	if r.command.by.at.Session, err = grid.ReadSession(in); err != nil {
+		return r, err
+	}
+	if r.command.by.user, err = grid.ReadUser(in); err != nil {
+		return r, err
+	}
+	r.command.by.at.Origin = grid.Origin(in.Uint())
+	r.command.by.at.Conn = in.Uint()
+	if !in.Nil() {
+		r.command.by.names = grid.ReadNames(in)
+	}
+	if err = in.Err(); err != nil {
+		return r, err
+	}
+	if err = r.command.by.validate(); err != nil {
+		return r, err
+	}
+	r.command.server = in.Bool()
+	r.command.streams = int(min(in.Uint(), uint64(session.StreamsMax)))
+	if r.target, err = grid.ReadSession(in); err != nil {
+		return r, err
+	}
+	err = in.End(more)
+	return r, err
+}
+
+// Codec returns the type's encoder and decoders; see pack.CodecOf.
+func (memberCommand) Codec() pack.Codec[memberCommand] {
+	return pack.Codec[memberCommand]{
+		Append: appendMemberCommand,
+		Parse: func(b []byte) (r memberCommand, err error) {
+			in := pack.NewCursor(b)
+			return decodeMemberCommand(&in)
+		},
+	}
+}
+
+// appendSettingsCommand appends r to b as a msgpack array.
+func appendSettingsCommand(b []byte, r settingsCommand) []byte {
+	b = pack.AppendArray(b, 12)
+	b = pack.AppendBytes(b, r.command.key)
+	b = grid.AppendSession(b, r.command.by.at.Session)
+	b = pack.AppendBytes(b, r.command.by.user[:])
+	b = pack.AppendUint(b, uint64(r.command.by.at.Origin))
+	b = pack.AppendUint(b, r.command.by.at.Conn)
+	if r.command.by.names != (grid.Names{}) {
+		b = r.command.by.names.Append(b)
+	} else {
+		b = pack.AppendNil(b)
+	}
+	b = pack.AppendBool(b, r.command.server)
+	b = pack.AppendUint(b, uint64(r.command.streams))
+	b = pack.AppendBool(b, r.to.Open)
+	b = pack.AppendBool(b, r.to.Hidden)
+	b = pack.AppendUint(b, uint64(r.to.Size))
+	b = pack.AppendString(b, r.to.Label)
+	return b
+}
+
+// decodeSettingsCommand decodes one settingsCommand, skipping any fields that a later version added.
+func decodeSettingsCommand(in *pack.Cursor) (r settingsCommand, err error) {
+	more := in.Fields(12)
+	if r.command.key, err = readRawKey(in); err != nil {
+		return r, err
+	}
+	if r.command.by.at.Session, err = grid.ReadSession(in); err != nil {
+		return r, err
+	}
+	if r.command.by.user, err = grid.ReadUser(in); err != nil {
+		return r, err
+	}
+	r.command.by.at.Origin = grid.Origin(in.Uint())
+	r.command.by.at.Conn = in.Uint()
+	if !in.Nil() {
+		r.command.by.names = grid.ReadNames(in)
+	}
+	if err = in.Err(); err != nil {
+		return r, err
+	}
+	if err = r.command.by.validate(); err != nil {
+		return r, err
+	}
+	r.command.server = in.Bool()
+	r.command.streams = int(min(in.Uint(), uint64(session.StreamsMax)))
+	r.to.Open = in.Bool()
+	r.to.Hidden = in.Bool()
+	r.to.Size = int(min(in.Uint(), uint64(math.MaxInt32)))
+	r.to.Label = string(in.String())
+	if err = in.Err(); err != nil {
+		return r, err
+	}
+	if err = r.to.validate(); err != nil {
+		return r, err
+	}
+	err = in.End(more)
+	return r, err
+}
+
+// Codec returns the type's encoder and decoders; see pack.CodecOf.
+func (settingsCommand) Codec() pack.Codec[settingsCommand] {
+	return pack.Codec[settingsCommand]{
+		Append: appendSettingsCommand,
+		Parse: func(b []byte) (r settingsCommand, err error) {
+			in := pack.NewCursor(b)
+			return decodeSettingsCommand(&in)
+		},
+	}
+}
+
+// appendStoredMember appends r to b as a msgpack array.
+func appendStoredMember(b []byte, r member) []byte {
+	b = pack.AppendArray(b, 5)
+	b = grid.AppendSession(b, r.at.Session)
+	b = pack.AppendBytes(b, r.user[:])
+	b = pack.AppendUint(b, uint64(r.at.Origin))
+	b = pack.AppendUint(b, r.at.Conn)
+	if r.names != (grid.Names{}) {
+		b = r.names.Append(b)
+	} else {
+		b = pack.AppendNil(b)
+	}
+	return b
+}
+
+// decodeStoredMember decodes one member, skipping any fields that a later version added.
+func decodeStoredMember(in *pack.Cursor) (r member, err error) {
+	more := in.Fields(5)
+	if r.at.Session, err = grid.ReadSession(in); err != nil {
+		return r, err
+	}
+	if r.user, err = grid.ReadUser(in); err != nil {
+		return r, err
+	}
+	r.at.Origin = grid.Origin(in.Uint())
+	r.at.Conn = in.Uint()
+	if !in.Nil() {
+		r.names = grid.ReadNames(in)
+	}
+	if err = in.End(more); err != nil {
+		return r, err
+	}
+	err = r.validate()
+	return r, err
+}
+
+// appendUpdatedEvent appends r to b as a msgpack array.
+func appendUpdatedEvent(b []byte, r UpdatedEvent) []byte {
+	b = pack.AppendArray(b, 5)
+	b = appendID(b, r.Party)
+	b = pack.AppendBool(b, r.Settings.Open)
+	b = pack.AppendBool(b, r.Settings.Hidden)
+	b = pack.AppendUint(b, uint64(r.Settings.Size))
+	b = pack.AppendString(b, r.Settings.Label)
+	return b
+}
+
 // DecodeUpdatedEvent decodes one UpdatedEvent, skipping any fields that a later version added.
 func DecodeUpdatedEvent(in *pack.Cursor) (r UpdatedEvent, err error) {
 	more := in.Fields(5)
@@ -104,6 +375,14 @@ func DecodeUpdatedEvent(in *pack.Cursor) (r UpdatedEvent, err error) {
 	return r, err
 }
 
+// appendMemberEvent appends r to b as a msgpack array.
+func appendMemberEvent(b []byte, r MemberEvent) []byte {
+	b = pack.AppendArray(b, 2)
+	b = appendID(b, r.Party)
+	b = AppendMember(b, r.Member)
+	return b
+}
+
 // DecodeMemberEvent decodes one MemberEvent, skipping any fields that a later version added.
 func DecodeMemberEvent(in *pack.Cursor) (r MemberEvent, err error) {
 	more := in.Fields(2)
@@ -115,6 +394,14 @@ func DecodeMemberEvent(in *pack.Cursor) (r MemberEvent, err error) {
 	}
 	err = in.End(more)
 	return r, err
+}
+
+// appendEndedEvent appends r to b as a msgpack array.
+func appendEndedEvent(b []byte, r EndedEvent) []byte {
+	b = pack.AppendArray(b, 2)
+	b = appendID(b, r.Party)
+	b = pack.AppendUint(b, uint64(r.Why))
+	return b
 }
 
 // DecodeEndedEvent decodes one EndedEvent, skipping any fields that a later version added.
@@ -143,26 +430,36 @@ func (r *SettingsRequest) Append(b []byte) []byte {
 	return b
 }
 
-// readSettingsRequest decodes a request of n fields whose array header has already been read.
-func readSettingsRequest(in *pack.Cursor, n int) (r *SettingsRequest, err error) {
-	r = new(SettingsRequest)
+// decode decodes a request of n fields whose array header has already been read.
+func (r *SettingsRequest) decode(in *pack.Cursor, n int) (err error) {
+	*r = SettingsRequest{}
 	if err = grid.CheckFields(n, 5); err != nil {
-		return r, err
+		return err
 	}
 	if r.Party, err = readID(in); err != nil {
-		return r, err
+		return err
 	}
 	r.Settings.Open = in.Bool()
 	r.Settings.Hidden = in.Bool()
 	r.Settings.Size = int(min(in.Uint(), uint64(math.MaxInt32)))
 	r.Settings.Label = string(in.String())
 	if err = in.Err(); err != nil {
-		return r, err
+		return err
 	}
 	if err = r.Settings.validate(); err != nil {
-		return r, err
+		return err
 	}
-	return r, in.Err()
+	return in.Err()
+}
+
+// Codec returns the type's encoder and decoders; see pack.CodecOf.
+func (SettingsRequest) Codec() pack.Codec[SettingsRequest] {
+	return pack.Codec[SettingsRequest]{
+		Read: func(in *pack.Cursor, n int) (r SettingsRequest, err error) {
+			err = r.decode(in, n)
+			return r, err
+		},
+	}
 }
 
 // Fields returns the number of fields that Append appends.
@@ -176,16 +473,26 @@ func (r *Request) Append(b []byte) []byte {
 	return b
 }
 
-// readRequest decodes a request of n fields whose array header has already been read.
-func readRequest(in *pack.Cursor, n int) (r *Request, err error) {
-	r = new(Request)
+// decode decodes a request of n fields whose array header has already been read.
+func (r *Request) decode(in *pack.Cursor, n int) (err error) {
+	*r = Request{}
 	if err = grid.CheckFields(n, 1); err != nil {
-		return r, err
+		return err
 	}
 	if r.Party, err = readID(in); err != nil {
-		return r, err
+		return err
 	}
-	return r, in.Err()
+	return in.Err()
+}
+
+// Codec returns the type's encoder and decoders; see pack.CodecOf.
+func (Request) Codec() pack.Codec[Request] {
+	return pack.Codec[Request]{
+		Read: func(in *pack.Cursor, n int) (r Request, err error) {
+			err = r.decode(in, n)
+			return r, err
+		},
+	}
 }
 
 // Fields returns the number of fields that Append appends.
@@ -200,19 +507,29 @@ func (r *MemberRequest) Append(b []byte) []byte {
 	return b
 }
 
-// readMemberRequest decodes a request of n fields whose array header has already been read.
-func readMemberRequest(in *pack.Cursor, n int) (r *MemberRequest, err error) {
-	r = new(MemberRequest)
+// decode decodes a request of n fields whose array header has already been read.
+func (r *MemberRequest) decode(in *pack.Cursor, n int) (err error) {
+	*r = MemberRequest{}
 	if err = grid.CheckFields(n, 2); err != nil {
-		return r, err
+		return err
 	}
 	if r.Party, err = readID(in); err != nil {
-		return r, err
+		return err
 	}
 	if r.Session, err = grid.ReadSession(in); err != nil {
-		return r, err
+		return err
 	}
-	return r, in.Err()
+	return in.Err()
+}
+
+// Codec returns the type's encoder and decoders; see pack.CodecOf.
+func (MemberRequest) Codec() pack.Codec[MemberRequest] {
+	return pack.Codec[MemberRequest]{
+		Read: func(in *pack.Cursor, n int) (r MemberRequest, err error) {
+			err = r.decode(in, n)
+			return r, err
+		},
+	}
 }
 
 // appendJoinReply appends r to b as a msgpack array.
@@ -239,4 +556,15 @@ func decodeJoinReply(in *pack.Cursor) (r JoinReply, err error) {
 	}
 	err = in.End(more)
 	return r, err
+}
+
+// Codec returns the type's encoder and decoders; see pack.CodecOf.
+func (JoinReply) Codec() pack.Codec[JoinReply] {
+	return pack.Codec[JoinReply]{
+		Append: appendJoinReply,
+		Parse: func(b []byte) (r JoinReply, err error) {
+			in := pack.NewCursor(b)
+			return decodeJoinReply(&in)
+		},
+	}
 }

@@ -76,13 +76,18 @@ func (r raw) Append(b []byte) []byte { return append(b, r.b...) }
 
 // FuzzApply applies arbitrary commands.
 func FuzzApply(f *testing.F) {
+	by := commandOf(caller(0), partyID(0))
 	for kind, r := range requests() {
-		_, body := appendCommand(caller(0), partyID(0), r.Fields()-1, nil)
-		in := pack.NewCursor(r.Append(nil))
-		in.Skip()
-		f.Add(uint16(kind), append(body, in.Rest()...))
+		switch r := r.(type) {
+		case *SettingsRequest:
+			f.Add(uint16(kind), appendSettingsCommand(nil, settingsCommand{by, r.Settings}))
+		case *MemberRequest:
+			f.Add(uint16(kind), appendMemberCommand(nil, memberCommand{by, r.Session}))
+		default:
+			f.Add(uint16(kind), appendCommand(nil, by))
+		}
 	}
-	f.Add(uint16(KindTake), bodyOfTake())
+	f.Add(uint16(KindTake), appendCommand(nil, commandOf(caller(5), partyID(0))))
 	f.Fuzz(func(t *testing.T, kind uint16, body []byte) {
 		w := sample()
 		before := gridtest.Encode(w.Parties)
@@ -95,11 +100,6 @@ func FuzzApply(f *testing.F) {
 		out, err = w.Query(grid.Kind(kind), body, []byte(gridtest.Before))
 		gridtest.CheckReply(t, out, err, func(in *pack.Cursor) error { _, err := Decode(in); return err })
 	})
-}
-
-func bodyOfTake() []byte {
-	_, body := appendCommand(caller(5), partyID(0), 0, nil)
-	return body
 }
 
 // FuzzEvents decodes arbitrary pushes.

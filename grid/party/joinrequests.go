@@ -1,7 +1,6 @@
 package party
 
 import (
-	"cmp"
 	"encoding/binary"
 	"math"
 	"slices"
@@ -58,19 +57,16 @@ func sendSeek(t *grid.Turn, key []byte, m *member) {
 }
 
 // renameRequester updates the username and display name on a pending join request.
-func (s *Parties) renameRequester(t *grid.Turn, in *pack.Cursor) error {
-	key := in.Bytes()
-	id, err := grid.ReadSession(in)
-	names := grid.ReadNames(in)
-	p, found := s.byKey.Get(pack.View(key))
-	if err = cmp.Or(err, in.Err(), names.Check()); err != nil || !found {
+func (s *Parties) renameRequester(t *grid.Turn, r session.RequesterRenamed) error {
+	p, found := s.byKey.Get(pack.View(r.Key))
+	if err := r.Names.Check(); err != nil || !found {
 		return err
 	}
-	if i := find(p.requests, id); i >= 0 && p.requests[i].names != names {
+	if i := find(p.requests, r.Session); i >= 0 && p.requests[i].names != r.Names {
 		next := *p
 		next.requests = slices.Clone(p.requests)
-		next.requests[i].names = names.Clone()
-		s.put(t, key, &next)
+		next.requests[i].names = r.Names.Clone()
+		s.put(t, r.Key, &next)
 	}
 	return nil
 }

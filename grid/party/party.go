@@ -2,7 +2,6 @@ package party
 
 import (
 	"cmp"
-	"math"
 	"unicode/utf8"
 
 	"github.com/thronggrid/throng/grid"
@@ -18,22 +17,6 @@ type Settings struct {
 	// creator.
 	Size  int    `codec:"size" nakama:"max_size"`
 	Label string // searchable text set by the game; up to LabelBytesMax of UTF-8
-}
-
-// settingsFields is the number of fields in encoded Settings.
-const settingsFields = 4
-
-func (s *Settings) append(b []byte) []byte {
-	b = pack.AppendBool(pack.AppendBool(b, s.Open), s.Hidden)
-	return pack.AppendString(pack.AppendUint(b, uint64(s.Size)), s.Label)
-}
-
-// read decodes and validates the settings.
-func (s *Settings) read(in *pack.Cursor) error {
-	s.Open, s.Hidden = in.Bool(), in.Bool()
-	s.Size = int(min(in.Uint(), math.MaxInt32))
-	s.Label = string(in.String())
-	return cmp.Or(in.Err(), s.validate())
 }
 
 func (s *Settings) validate() error {
@@ -64,7 +47,7 @@ type Member struct {
 // session, [member, …], [requester, …]]. It is the body of the KindJoined push and the reply to
 // Get.
 //
-//codec:generate decode=Decode
+//codec:generate reply decode=Decode
 type Party struct {
 	ID       grid.ID `codec:"id"`
 	Settings `codec:"inline"`
@@ -78,7 +61,10 @@ type Party struct {
 func Key(party grid.ID) string { return string(grid.AppendKey(nil, grid.StreamParty, party[:])) }
 
 // appendID appends a party id, encoded as the party's stream.
-func appendID(b []byte, party grid.ID) []byte { return grid.AppendStream(b, Key(party)) }
+func appendID(b []byte, party grid.ID) []byte {
+	var room [1 + len(party)]byte
+	return grid.AppendStream(b, grid.AppendKey(room[:0], grid.StreamParty, party[:]))
+}
 
 // readID reads a party id, which is encoded as the party's stream.
 func readID(in *pack.Cursor) (party grid.ID, err error) {
@@ -90,8 +76,8 @@ func readID(in *pack.Cursor) (party grid.ID, err error) {
 	return idOf(key)
 }
 
-// readKey reads and validates the raw key of a party's stream. The result aliases the input.
-func readKey(in *pack.Cursor) (key []byte, err error) {
+// readRawKey reads and validates the raw key of a party's stream. The result aliases the input.
+func readRawKey(in *pack.Cursor) (key []byte, err error) {
 	key = in.Bytes()
 	if err = cmp.Or(in.Err(), grid.CheckKey(key)); err == nil {
 		_, err = idOf(key)

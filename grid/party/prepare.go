@@ -35,13 +35,9 @@ func (s service) join(
 	if err != nil {
 		return reply, err
 	}
-	key, body := appendCommand(c, r.Party, 0, nil)
-	out, err := s.Calls.Repeat(ctx, grid.SlotOf(key), KindTake, body)
-	if err != nil {
-		return reply, err
-	}
-	in := pack.NewCursor(out)
-	return decodeJoinReply(&in)
+	take := commandOf(c, r.Party)
+	return call.Reply[JoinReply](
+		s.Calls.Repeat(ctx, grid.SlotOf(take.key), KindTake, appendCommand(nil, take)))
 }
 
 // leavePoll is the polling interval while a reconnected player waits for the previous session to
@@ -76,8 +72,9 @@ func (s service) accept(
 	} else if err != nil {
 		return struct{}{}, err
 	}
-	key, body := appendMemberCommand(c, r, nil)
-	_, err = s.Calls.Command(ctx, grid.SlotOf(key), kind, body)
+	decision := memberCommand{commandOf(c, r.Party), r.Session}
+	_, err = s.Calls.Command(ctx, grid.SlotOf(decision.key), kind,
+		appendMemberCommand(nil, decision))
 	return struct{}{}, cmp.Or(err, refusal)
 }
 
@@ -101,127 +98,67 @@ func (s service) list(
 	return directory.Find(ctx, s.Calls, grid.StreamParty, q)
 }
 
-// prepare converts a Request to a command or query for the party's slot.
-func prepare(c *grid.Caller, in *pack.Cursor, n int, out []byte) (key, body []byte, err error) {
-	r, err := readRequest(in, n)
-	if err == nil {
-		err = c.CheckSession()
-	}
-	if err != nil {
-		return nil, out, err
-	}
-	key, body = appendCommand(c, r.Party, 0, out)
-	return key, body, nil
+// readRequest adapts a request's generated decoder to Operation.ServedBy.
+func readRequest[T interface{ Codec() pack.Codec[T] }](in *pack.Cursor, n int) (_ *T, err error) {
+	var r T
+	r, err = r.Codec().Read(in, n)
+	return &r, err
 }
 
-// prepareMember converts a MemberRequest to a command for the party's slot.
-func prepareMember(
-	c *grid.Caller, in *pack.Cursor, n int, out []byte,
-) (key, body []byte, err error) {
-	r, err := readMemberRequest(in, n)
-	if err == nil {
-		err = c.CheckSession()
-	}
-	if err != nil {
-		return nil, out, err
-	}
-	key, body = appendMemberCommand(c, r, out)
-	return key, body, nil
+func prepare(c *grid.Caller, r Request) (command, error) {
+	return commandOf(c, r.Party), c.CheckSession()
 }
 
-func appendMemberCommand(c *grid.Caller, r *MemberRequest, b []byte) (key, body []byte) {
-	key, body = appendCommand(c, r.Party, 1, b)
-	return key, grid.AppendSession(body, r.Session)
+func prepareMember(c *grid.Caller, r MemberRequest) (memberCommand, error) {
+	return memberCommand{commandOf(c, r.Party), r.Session}, c.CheckSession()
 }
 
-// prepareSettings converts a SettingsRequest to a command for the party's slot.
-func prepareSettings(
-	c *grid.Caller, in *pack.Cursor, n int, out []byte,
-) (key, body []byte, err error) {
-	r, err := readSettingsRequest(in, n)
-	if err == nil {
-		err = c.CheckSession()
-	}
-	if err != nil {
-		return nil, out, err
-	}
-	key, body = appendCommand(c, r.Party, settingsFields, out)
-	return key, r.Settings.append(body), nil
+func prepareSettings(c *grid.Caller, r SettingsRequest) (settingsCommand, error) {
+	return settingsCommand{commandOf(c, r.Party), r.Settings}, c.CheckSession()
 }
 
 // command identifies the party and the caller at the start of every party command and query.
-// Encoding: [key, the caller's session, user, gateway, connection number and names (or nil),
-// server, streams]. Settings or a target session may follow.
+// Decoded values alias the body.
+//
+//codec:generate command
 type command struct {
-	key     []byte // the party's stream key; aliases the input
-	by      member // the caller; the names alias the input
+	key     []byte `codec:"rawKey"` // the party's stream key
+	by      member `codec:"inline"` // the caller
 	server  bool   // the caller is a backend, which has the leader's permissions
-	streams int    // maximum number of streams per session
+	streams int    `codec:"uint=session.StreamsMax"` // maximum number of streams per session
 }
 
-const commandFields = 8
-
-// appendCommand appends the header that identifies a command's party and caller. The more argument
-// is the number of fields that will follow the header.
-func appendCommand(c *grid.Caller, party grid.ID, more int, b []byte) (key, body []byte) {
-	b = pack.AppendBytes(pack.AppendArray(b, commandFields+more), []byte(Key(party)))
-	key = b[len(b)-1-len(party):]
-	by := member{c.User, c.Address, c.Names}
-	b = pack.AppendBool(by.append(b), c.Server)
-	return key, pack.AppendUint(b, uint64(session.StreamsOf(c.Limits)))
+func commandOf(c *grid.Caller, party grid.ID) command {
+	return command{grid.AppendKey(make([]byte, 0, 1+len(party)), grid.StreamParty, party[:]),
+		member{c.User, c.Address, c.Names}, c.Server, session.StreamsOf(c.Limits)}
 }
 
-// decode reads a command's party and caller from an array of n fields. The more argument is the
-// number of fields that must follow them.
-func (r *command) decode(in *pack.Cursor, n, more int) (err error) {
-	if err = grid.CheckFields(n, commandFields+more); err != nil {
-		return err
-	}
-	if r.key, err = readKey(in); err != nil {
-		return err
-	}
-	if r.by, err = readStoredMember(in); err != nil {
-		return err
-	}
-	r.server = in.Bool()
-	r.streams = int(min(in.Uint(), session.StreamsMax))
-	return in.Err()
+// memberCommand accepts, removes or promotes a session.
+//
+//codec:generate command
+type memberCommand struct {
+	command `codec:"inline"`
+	target  grid.SessionID
+}
+
+// settingsCommand creates or updates a party.
+//
+//codec:generate command
+type settingsCommand struct {
+	command `codec:"inline"`
+	to      Settings `codec:"inline"`
 }
 
 // member is the stored form of a party member or join request. It is immutable.
+//
+//codec:generate append=appendStoredMember decode=decodeStoredMember order=Session,user
 type member struct {
-	user  grid.ID
-	at    grid.Address // destination for pushes
-	names grid.Names
+	user  grid.ID      `codec:"user"`
+	at    grid.Address `codec:"inline"` // destination for pushes
+	names grid.Names   `codec:"nil,view"`
 }
 
-// memberFields is the number of fields in an encoded member.
-const memberFields = 5
-
-func (m *member) append(b []byte) []byte {
-	b = pack.AppendBytes(grid.AppendSession(b, m.at.Session), m.user[:])
-	b = pack.AppendUint(pack.AppendUint(b, uint64(m.at.Origin)), m.at.Conn)
-	if m.names.Fields() == 0 {
-		return pack.AppendNil(b)
-	}
-	return m.names.Append(b)
-}
-
-// readStoredMember decodes a member from a command or snapshot. The username and display name alias
-// the input.
-func readStoredMember(in *pack.Cursor) (m member, err error) {
-	if m.at.Session, err = grid.ReadSession(in); err != nil {
-		return m, err
-	}
-	if m.user, err = grid.ReadUser(in); err != nil {
-		return m, err
-	}
-	m.at.Origin, m.at.Conn = grid.Origin(in.Uint()), in.Uint()
-	if !in.Nil() {
-		m.names = grid.ReadNames(in)
-	}
-	return m, cmp.Or(in.Err(), m.names.Check())
-}
+func (m *member) validate() error { return m.names.Check() }
 
 // public returns the member's public fields.
 func (m *member) public() Member { return Member{m.at.Session, m.user, m.names} }

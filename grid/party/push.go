@@ -1,36 +1,33 @@
 package party
 
-import (
-	"github.com/thronggrid/throng/grid"
-	"github.com/thronggrid/throng/grid/pack"
-)
+import "github.com/thronggrid/throng/grid"
 
 // Membership pushes go to each member individually. A broadcast on the stream would also reach
 // sessions that have just left the party, because they stay on the stream briefly.
 
-// append encodes the party as clients receive it. It includes the join requests if asked is set.
-func (p *party) append(b, key []byte, asked bool) []byte {
-	b = p.Settings.append(grid.AppendStream(pack.AppendArray(b, 4+settingsFields), key))
-	b = appendMembers(grid.AppendSession(b, p.leader), p.members)
-	if !asked {
-		return pack.AppendArray(b, 0)
+// public returns the party as clients receive it. It includes the join requests if asked is set.
+func (p *party) public(key []byte, asked bool) Party {
+	r := Party{grid.ID(key[1:]), p.Settings, p.leader, publicMembers(p.members), nil}
+	if asked {
+		r.Requests = publicMembers(p.requests)
 	}
-	return appendMembers(b, p.requests)
+	return r
 }
 
-func appendMembers(b []byte, all []member) []byte {
-	b = pack.AppendArray(b, len(all))
+func publicMembers(all []member) []Member {
+	out := make([]Member, len(all))
 	for i := range all {
-		b = AppendMember(b, all[i].public())
+		out[i] = all[i].public()
 	}
-	return b
+	return out
 }
 
 // pushJoined pushes the party's settings and member list to the member at the given index.
 func (p *party) pushJoined(t *grid.Turn, key []byte, to int) {
 	if t.Effects != nil {
 		at := p.members[to].at
-		t.Effects.Push(at, KindJoined, p.append(t.Effects.Begin(), key, at.Session == p.leader))
+		r := p.public(key, at.Session == p.leader)
+		t.Effects.Push(at, KindJoined, appendParty(t.Effects.Begin(), r))
 	}
 }
 
@@ -45,17 +42,16 @@ func (p *party) pushLeader(t *grid.Turn, key []byte) {
 // pushMember notifies one session of a new leader or a join request, depending on kind.
 func pushMember(t *grid.Turn, key []byte, to *member, kind grid.Kind, about *member) {
 	if t.Effects != nil {
-		m := about.public()
-		b := grid.AppendStream(pack.AppendArray(t.Effects.Begin(), 2), key)
-		t.Effects.Push(to.at, kind, AppendMember(b, m))
+		e := MemberEvent{grid.ID(key[1:]), about.public()}
+		t.Effects.Push(to.at, kind, appendMemberEvent(t.Effects.Begin(), e))
 	}
 }
 
 // pushEnded notifies one session that its membership or join request has ended.
 func pushEnded(t *grid.Turn, key []byte, to *member, why Why) {
 	if t.Effects != nil {
-		b := grid.AppendStream(pack.AppendArray(t.Effects.Begin(), 2), key)
-		t.Effects.Push(to.at, KindEnded, pack.AppendUint(b, uint64(why)))
+		e := EndedEvent{grid.ID(key[1:]), why}
+		t.Effects.Push(to.at, KindEnded, appendEndedEvent(t.Effects.Begin(), e))
 	}
 }
 
@@ -70,8 +66,8 @@ func (p *party) pushOver(t *grid.Turn, key []byte) {
 // pushUpdated broadcasts the settings on the party's stream.
 func (p *party) pushUpdated(t *grid.Turn, key []byte) {
 	if t.Effects != nil {
-		b := grid.AppendStream(pack.AppendArray(t.Effects.Begin(), 1+settingsFields), key)
-		t.Effects.Broadcast(t, key, KindUpdated, p.Settings.append(b))
+		e := UpdatedEvent{grid.ID(key[1:]), p.Settings}
+		t.Effects.Broadcast(t, key, KindUpdated, appendUpdatedEvent(t.Effects.Begin(), e))
 	}
 }
 
@@ -86,7 +82,7 @@ const (
 
 // UpdatedEvent announces a party's new settings. Encoding: [party, open, hidden, size, label].
 //
-//codec:generate decode=DecodeUpdatedEvent
+//codec:generate append=appendUpdatedEvent decode=DecodeUpdatedEvent
 type UpdatedEvent struct {
 	Party    grid.ID `codec:"id"`
 	Settings `codec:"inline"`
@@ -94,7 +90,7 @@ type UpdatedEvent struct {
 
 // MemberEvent announces a new leader or a join request. Encoding: [party, member].
 //
-//codec:generate decode=DecodeMemberEvent
+//codec:generate append=appendMemberEvent decode=DecodeMemberEvent
 type MemberEvent struct {
 	Party  grid.ID `codec:"id"`
 	Member Member
@@ -113,7 +109,7 @@ const (
 // EndedEvent notifies a session that its membership or join request has ended. Encoding: [party,
 // why].
 //
-//codec:generate decode=DecodeEndedEvent
+//codec:generate append=appendEndedEvent decode=DecodeEndedEvent
 type EndedEvent struct {
 	Party grid.ID `codec:"id"`
 	Why   Why

@@ -27,7 +27,7 @@ const (
 // messages, the party is encoded as its stream. The creator chooses a random id. Update ignores the
 // size.
 //
-//codec:generate request read=readSettingsRequest
+//codec:generate request read=.decode
 type SettingsRequest struct {
 	Party    grid.ID `codec:"id"`
 	Settings `codec:"inline"`
@@ -35,14 +35,14 @@ type SettingsRequest struct {
 
 // Request identifies the party to join, leave, close or get. Encoding: [party].
 //
-//codec:generate request read=readRequest
+//codec:generate request read=.decode
 type Request struct {
 	Party grid.ID `codec:"id"`
 }
 
 // MemberRequest identifies a party's member or join request. Encoding: [party, session].
 //
-//codec:generate request read=readMemberRequest
+//codec:generate request read=.decode
 type MemberRequest struct {
 	Party   grid.ID        `codec:"id"`
 	Session grid.SessionID `nakama:"presence"`
@@ -51,7 +51,7 @@ type MemberRequest struct {
 // JoinReply reports whether the caller has joined the party or must wait for approval. Encoding:
 // [in] or [in, before]. Before is sent only if it is true.
 //
-//codec:generate append=appendJoinReply decode=decodeJoinReply
+//codec:generate reply
 type JoinReply struct {
 	In     bool // the session is a member; otherwise it awaits approval
 	Before bool `codec:"omitempty"` // an earlier join request is still pending

@@ -1,6 +1,7 @@
 package party
 
 import (
+	"cmp"
 	"fmt"
 	"math"
 
@@ -28,7 +29,7 @@ func (s *Parties) Encode(e *pack.Encoder) {
 		e.End(pack.AppendInt(pack.AppendUint(b, uint64(len(p.leaving))), p.due))
 		for _, all := range [][]member{p.members, p.requests} {
 			for i := range all {
-				e.End(all[i].append(pack.AppendArray(e.Begin(), memberFields)))
+				e.End(appendStoredMember(e.Begin(), all[i]))
 			}
 		}
 		for _, l := range p.leaving {
@@ -72,7 +73,7 @@ func DecodeState(d *pack.Decoder) (*Parties, error) {
 func decodeParty(d *pack.Decoder) (key string, p *party, err error) {
 	in := d.Next()
 	more := in.Fields(partyFields)
-	raw, err := readKey(in)
+	raw, err := readRawKey(in)
 	if err != nil {
 		return key, nil, err
 	}
@@ -129,20 +130,31 @@ func (p *party) decodeLeaving(d *pack.Decoder, count uint64) error {
 // that also appears in others.
 func decodeMembers(d *pack.Decoder, count uint64, others []member) (all []member, err error) {
 	for range count {
-		in := d.Next()
-		more := in.Fields(memberFields)
-		m, err := readStoredMember(in)
+		m, err := decodeStoredMember(d.Next())
 		if err != nil {
 			return nil, err
 		}
 		m.names = m.names.Clone()
-		if err := in.End(more); err != nil {
-			return nil, err
-		}
 		if find(all, m.at.Session) >= 0 || find(others, m.at.Session) >= 0 {
 			return nil, fmt.Errorf("duplicate session %d", m.at.Session)
 		}
 		all = append(all, m)
 	}
 	return all, nil
+}
+
+// settingsFields is the number of fields in encoded Settings.
+const settingsFields = 4
+
+func (s *Settings) append(b []byte) []byte {
+	b = pack.AppendBool(pack.AppendBool(b, s.Open), s.Hidden)
+	return pack.AppendString(pack.AppendUint(b, uint64(s.Size)), s.Label)
+}
+
+// read decodes and validates the settings.
+func (s *Settings) read(in *pack.Cursor) error {
+	s.Open, s.Hidden = in.Bool(), in.Bool()
+	s.Size = int(min(in.Uint(), math.MaxInt32))
+	s.Label = string(in.String())
+	return cmp.Or(in.Err(), s.validate())
 }

@@ -56,9 +56,7 @@ func (s *Parties) Gone(t *grid.Turn, key []byte, session grid.SessionID) bool {
 	if at >= 0 {
 		s.remove(t, key, p, at)
 	} else if i = find(p.requests, session); i >= 0 {
-		next := *p
-		next.requests = without(p.requests, i)
-		s.put(t, key, &next)
+		s.put(t, key, p.withoutRequest(i))
 	}
 	return at < 0 || len(p.members) > 1
 }

@@ -166,19 +166,19 @@ func (w *world) do(by *grid.Caller, kind grid.Kind, r grid.Request) (reply []byt
 	n := r.Fields()
 	var body []byte
 	if kind == KindJoin {
-		q, err := readRequest(&in, n)
+		q, err := readRequest[Request](&in, n)
 		if err != nil {
 			return nil, err
 		}
 		kind = KindTake
-		_, body = appendCommand(by, q.Party, 0, nil)
+		body = appendCommand(nil, commandOf(by, q.Party))
 	} else if kind == KindAccept {
-		q, err := readMemberRequest(&in, n)
+		q, err := readRequest[MemberRequest](&in, n)
 		if err != nil {
 			return nil, err
 		}
 		kind = KindLetIn
-		_, body = appendMemberCommand(by, q, nil)
+		body = appendMemberCommand(nil, memberCommand{commandOf(by, q.Party), q.Session})
 	} else {
 		for _, op := range Feature.Ops(grid.Services{}) {
 			if op.Kind == kind {

@@ -119,6 +119,38 @@ func (r *joinBody) append(b []byte) []byte {
 	return b
 }
 
+// appendRequesterRenamed appends r to b as a msgpack array.
+func appendRequesterRenamed(b []byte, r RequesterRenamed) []byte {
+	b = pack.AppendArray(b, 3)
+	b = pack.AppendBytes(b, r.Key)
+	b = grid.AppendSession(b, r.Session)
+	b = r.Names.Append(b)
+	return b
+}
+
+// decodeRequesterRenamed decodes one RequesterRenamed, skipping any fields that a later version added.
+func decodeRequesterRenamed(in *pack.Cursor) (r RequesterRenamed, err error) {
+	more := in.Fields(3)
+	r.Key = in.Bytes()
+	if r.Session, err = grid.ReadSession(in); err != nil {
+		return r, err
+	}
+	r.Names = grid.ReadNames(in)
+	err = in.End(more)
+	return r, err
+}
+
+// Codec returns the type's encoder and decoders; see pack.CodecOf.
+func (RequesterRenamed) Codec() pack.Codec[RequesterRenamed] {
+	return pack.Codec[RequesterRenamed]{
+		Append: appendRequesterRenamed,
+		Parse: func(b []byte) (r RequesterRenamed, err error) {
+			in := pack.NewCursor(b)
+			return decodeRequesterRenamed(&in)
+		},
+	}
+}
+
 // DecodeMoved decodes one Moved, skipping any fields that a later version added.
 func DecodeMoved(in *pack.Cursor) (r Moved, err error) {
 	more := in.Fields(2)

@@ -13,8 +13,17 @@ import (
 // renamed.
 
 // KindRequesterRenamed tells a party's slot the new username and display name of a user who is
-// waiting to join. The body is [stream key, session, names].
+// waiting to join. Its body is a RequesterRenamed.
 const KindRequesterRenamed grid.Kind = 0x0D83
+
+// RequesterRenamed is the body of KindRequesterRenamed. Decoded values alias the body.
+//
+//codec:generate command
+type RequesterRenamed struct {
+	Key     []byte `codec:"view"` // the party's stream key
+	Session grid.SessionID
+	Names   grid.Names `codec:"view"`
+}
 
 func (s *Sessions) seek(t *grid.Turn, in *pack.Cursor, n int, out []byte) ([]byte, error) {
 	var r leaveBody
@@ -35,8 +44,8 @@ func sendRequesterNames(t *grid.Turn, l link) {
 	if t.Users == nil || t.Users.Names(l.user) == (grid.Names{}) {
 		return
 	}
-	b := grid.AppendSession(pack.AppendBytes(pack.AppendArray(nil, 3), []byte(l.key)), l.session)
-	t.Outbox.Send(grid.SlotOf(l.key), KindRequesterRenamed, t.Users.Names(l.user).Append(b))
+	r := RequesterRenamed{[]byte(l.key), l.session, t.Users.Names(l.user)}
+	t.Outbox.Send(grid.SlotOf(l.key), KindRequesterRenamed, appendRequesterRenamed(nil, r))
 }
 
 // withdrawRequests cancels a session's pending requests to join parties, and notifies those
