@@ -13,7 +13,7 @@ import (
 // encoded as a value of type body.
 const (
 	// KindHold reserves a username or login identity for a user. The command goes to the slot that
-	// the username or identity hashes to. The reply is [expiry of the reservation].
+	// the username or identity hashes to. The reply is a holdReply.
 	KindHold grid.Kind = 0x0581
 	// KindSettle reports whether a user now owns a username or identity; body.flag is true if so.
 	// It is sent to the slot that the username or identity hashes to.
@@ -37,9 +37,9 @@ const (
 	KindEndOthers grid.Kind = 0x058b
 
 	// KindFind queries the account that owns a username or identity. It is sent to the slot that
-	// the username or identity hashes to. The body is [username or identity], encoded as a handle.
+	// the username or identity hashes to. The body is a findQuery.
 	KindFind grid.Kind = 0x058c
-	KindGet  grid.Kind = 0x058d // queries an account; the body is [user id]
+	KindGet  grid.Kind = 0x058d // queries an account; the body is a call.UserQuery
 
 	KindSetDisplayName grid.Kind = 0x058e // sets the display name to body.text
 	KindSetShadowed    grid.Kind = 0x058f // shadow-bans if body.flag is set, otherwise unbans
@@ -64,48 +64,39 @@ var (
 		"there is no room for more", RowsMax)
 )
 
+var commands = grid.Handlers[*Accounts]{
+	KindHold:           grid.Command((*Accounts).hold),
+	KindSettle:         grid.Action((*Accounts).settle),
+	KindAsk:            grid.Action((*Accounts).answer),
+	KindCreate:         (*Accounts).create,
+	KindEndOthers:      (*Accounts).endOthers,
+	KindSetName:        changing((*Accounts).setName),
+	KindSetDisplayName: changing((*Accounts).setDisplayName),
+	KindAddIdentity:    changing((*Accounts).link),
+	KindRemoveIdentity: changing((*Accounts).removeIdentity),
+	KindEndLogins:      changing((*Accounts).logout),
+	KindSetBanned:      changing((*Accounts).setBanned),
+	KindSetShadowed:    changing((*Accounts).setShadowed),
+	KindRemove:         changing((*Accounts).delete),
+	KindSpend:          grid.Action((*Accounts).spend),
+	kindImport:         (*Accounts).applyImport,
+	kindDisplace:       grid.Action((*Accounts).displace),
+	kindRehash:         grid.Action((*Accounts).rehash),
+}
+
 // Apply executes one account command. It implements grid.State.
 func (a *Accounts) Apply(t *grid.Turn, kind grid.Kind, b, out []byte) ([]byte, error) {
-	switch kind {
-	case kindImport:
-		return a.applyImport(t, b, out)
-	case kindDisplace:
-		return a.displace(t, b, out)
-	case kindRehash:
-		return a.rehash(b, out)
-	case KindSpend:
-		return a.spend(t, b, out)
-	}
-	if kind < KindHold || kind > KindEndOthers && kind < KindSetDisplayName ||
-		kind > KindSetShadowed {
-		return out, grid.NoCommand(unknownCommandPrefix, kind)
-	}
-	var r body
-	err := r.decode(b)
-	if err == nil && r.handle == "" && kind <= KindSetName {
-		err = fault.New(fault.InvalidArgument, "the command %#04x names no handle", uint16(kind))
-	}
-	if err != nil {
-		return out, fault.Of(err)
-	}
-	switch kind {
-	case KindHold:
-		return a.hold(t, &r, out)
-	case KindSettle:
-		a.settle(t, &r)
-	case KindAsk:
-		a.answer(t, &r)
-	case KindCreate:
-		return a.create(t, &r, out)
-	case KindEndOthers:
-		return a.endOthers(t, &r, out)
-	default:
-		err = a.change(t, kind, &r)
-	}
-	if err != nil {
-		return out, err
-	}
-	return pack.AppendArray(out, 0), nil
+	return commands.Run(a, unknownCommandPrefix, t, kind, b, out)
+}
+
+// changing returns the Handler of a command that modifies an existing account.
+func changing(change func(*Accounts, *grid.Turn, *Account, body) error) grid.Handler[*Accounts] {
+	return grid.Action(func(a *Accounts, t *grid.Turn, r body) error {
+		if x := a.account(r.user); x != nil {
+			return change(a, t, x, r)
+		}
+		return errNone
+	})
 }
 
 // create creates an account for a login identity, such as a device id, that is not linked to one.
@@ -115,7 +106,11 @@ func (a *Accounts) Apply(t *grid.Turn, kind grid.Kind, b, out []byte) ([]byte, e
 // r.user is the new account's user id, which is normally derived from the identity. User ids are
 // never reused, so if the identity once belonged to another account, the caller must instead choose
 // an unused id that hashes to this slot.
-func (a *Accounts) create(t *grid.Turn, r *body, out []byte) ([]byte, error) {
+func (a *Accounts) create(t *grid.Turn, b, out []byte) ([]byte, error) {
+	r, err := decodeClaim(new(pack.NewCursor(b)))
+	if err != nil {
+		return out, err
+	}
 	own := r.identity.User()
 	id := idHandle(own)
 	owner, isNew := a.owner(id)
@@ -140,14 +135,18 @@ func (a *Accounts) create(t *grid.Turn, r *body, out []byte) ([]byte, error) {
 	}
 	a.setAccount(x)
 	a.setOwner(id, r.user)
-	x.emitEvent(t, KindCreate, r, false)
+	t.Events().Add(accountCreated, event.ID(x.User), event.Text(x.Username),
+		event.Text(r.identity.Provider))
 	return x.appendReply(out), nil
 }
 
 // endOthers ends all of a user's sessions and revokes all logins except the one in progress.
-func (a *Accounts) endOthers(t *grid.Turn, r *body, out []byte) ([]byte, error) {
+func (a *Accounts) endOthers(t *grid.Turn, b, out []byte) ([]byte, error) {
+	r, err := decodeBody(new(pack.NewCursor(b)))
 	x := a.account(r.user)
 	switch {
+	case err != nil:
+		return out, err
 	case x == nil:
 		return out, errNone
 	case x.Banned:
@@ -159,70 +158,50 @@ func (a *Accounts) endOthers(t *grid.Turn, r *body, out []byte) ([]byte, error) 
 	return x.appendReply(out), nil
 }
 
-// change applies a command that modifies an existing account.
-func (a *Accounts) change(t *grid.Turn, kind grid.Kind, r *body) error {
-	x := a.account(r.user)
-	if x == nil {
-		return errNone
+func (a *Accounts) setName(t *grid.Turn, x *Account, r body) error {
+	if r.handle == "" || r.handle[0] != aName {
+		return fault.New(fault.InvalidArgument, "%q is no name", r.handle)
 	}
-	wasBanned := x.Banned
-	switch kind {
-	case KindSetName:
-		if r.handle[0] != aName {
-			return fault.New(fault.InvalidArgument, "%q is no name", r.handle)
-		}
-		if err := a.take(t, x.User, r.handle, r.until); err != nil || x.has(r.handle) {
-			return err
-		}
-		release(t, x.User, nameHandle(x.Username), Identity{})
-		x.Username = string(r.handle[1:])
-	case KindSetDisplayName:
-		if err := (grid.Names{DisplayName: r.text}).Check(); err != nil || x.DisplayName == r.text {
-			return err
-		}
-		x.DisplayName = r.text
-	case KindAddIdentity:
-		if err := a.link(t, x, r); err != nil {
-			return err
-		}
-	case KindRemoveIdentity:
-		at := x.identity(r.identity)
-		if at < 0 || len(x.Identities) == 1 {
-			return errLast
-		}
-		unlink(t, x, at)
-	case KindEndLogins:
-		x.logout(t, r)
-	case KindSetBanned:
-		if err := x.setBanned(t, r); err != nil {
-			return err
-		}
-	case KindSetShadowed:
-		if x.Shadowed == r.flag {
-			return nil
-		}
-		x.Shadowed = r.flag
-	case KindRemove:
-		a.remove(t, x)
-		t.Events().Add(accountDeleted, event.ID(x.User))
-		return nil
+	if err := a.take(t, x.User, r.handle, r.until); err != nil || x.has(r.handle) {
+		return err
 	}
-	renamed := kind == KindSetName || kind == KindSetDisplayName
-	if renamed {
-		x.Renamed = t.Stamp / 1_000_000
+	release(t, x.User, nameHandle(x.Username), Identity{})
+	x.Username = string(r.handle[1:])
+	a.storeRenamed(t, x)
+	return nil
+}
+
+func (a *Accounts) setDisplayName(t *grid.Turn, x *Account, r body) error {
+	if err := (grid.Names{DisplayName: r.text}).Check(); err != nil || x.DisplayName == r.text {
+		return err
 	}
+	x.DisplayName = r.text
+	a.storeRenamed(t, x)
+	return nil
+}
+
+// storeRenamed stores an account whose username or display name has changed, and announces it.
+func (a *Accounts) storeRenamed(t *grid.Turn, x *Account) {
+	x.Renamed = t.Stamp / 1_000_000
 	a.setAccount(x)
-	x.emitEvent(t, kind, r, wasBanned)
-	if renamed || kind == KindSetShadowed {
-		// Despite its name, Sessions.Renamed also propagates the shadow ban flag.
-		t.Sessions.Renamed(t, x.User)
+	t.Events().Add(accountRenamed, event.ID(x.User), event.Text(x.Username),
+		event.Text(x.DisplayName))
+	t.Sessions.Renamed(t, x.User)
+}
+
+func (a *Accounts) setShadowed(t *grid.Turn, x *Account, r body) error {
+	if x.Shadowed != r.flag {
+		x.Shadowed = r.flag
+		a.setAccount(x)
+		t.Events().Add(accountShadowed, event.ID(x.User), event.Bool(x.Shadowed))
+		t.Sessions.Renamed(t, x.User) // also propagates the shadow ban flag
 	}
 	return nil
 }
 
 // link adds a login identity to an account. The new identity replaces any earlier one from the same
 // provider, except that an account can have several devices.
-func (a *Accounts) link(t *grid.Turn, x *Account, r *body) error {
+func (a *Accounts) link(t *grid.Turn, x *Account, r body) error {
 	if r.identity.Provider == "" {
 		return fault.New(fault.InvalidArgument, "an account cannot have an identity of no provider")
 	}
@@ -249,6 +228,19 @@ func (a *Accounts) link(t *grid.Turn, x *Account, r *body) error {
 	if len(r.secret) > 0 {
 		x.Secret = r.secret
 	}
+	a.setAccount(x)
+	t.Events().Add(accountLinked, event.ID(x.User), event.Text(r.identity.Provider))
+	return nil
+}
+
+func (a *Accounts) removeIdentity(t *grid.Turn, x *Account, r body) error {
+	at := x.identity(r.identity)
+	if at < 0 || len(x.Identities) == 1 {
+		return errLast
+	}
+	unlink(t, x, at)
+	a.setAccount(x)
+	t.Events().Add(accountUnlinked, event.ID(x.User), event.Text(r.identity.Provider))
 	return nil
 }
 
@@ -262,7 +254,7 @@ func unlink(t *grid.Turn, x *Account, at int) {
 
 // logout revokes the tokens of one login, identified by r.secret. If r.flag is set, it revokes only
 // that login's refresh tokens. If r.secret is empty, it revokes all of the account's tokens.
-func (x *Account) logout(t *grid.Turn, r *body) {
+func (a *Accounts) logout(t *grid.Turn, x *Account, r body) error {
 	over := revocation{refresh: r.flag, until: r.until}
 	copy(over.login[:], r.secret)
 	x.revoked = slices.DeleteFunc(x.revoked, func(was revocation) bool {
@@ -271,9 +263,17 @@ func (x *Account) logout(t *grid.Turn, r *body) {
 	})
 	if len(r.secret) == 0 || len(x.revoked) == revokedMax {
 		x.endLogins(t.Stamp)
-		return
+	} else {
+		x.revoked = append(x.revoked, over)
 	}
-	x.revoked = append(x.revoked, over)
+	a.setAccount(x)
+	return nil
+}
+
+func (a *Accounts) delete(t *grid.Turn, x *Account, _ body) error {
+	a.remove(t, x)
+	t.Events().Add(accountDeleted, event.ID(x.User))
+	return nil
 }
 
 // remove deletes an account. Its user id is never reused.

@@ -6,6 +6,7 @@ import (
 	"unsafe"
 
 	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/event"
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/pack"
 )
@@ -41,9 +42,9 @@ func (k handlers) ban(ctx context.Context, c *grid.Caller, r *BanRequest) (done 
 }
 
 // setBanned applies a KindSetBanned command. Nodes send a reason or an end only from banLevel.
-func (x *Account) setBanned(t *grid.Turn, r *body) error {
+func (a *Accounts) setBanned(t *grid.Turn, x *Account, r body) error {
 	const longest = BanYearsMax * 366 * 24 * time.Hour
-	why := grid.LoggedOut
+	why, wasBanned := grid.LoggedOut, x.Banned
 	if x.Banned, x.BanReason, x.BanUntil = r.flag, "", 0; x.Banned {
 		if r.until != 0 && (r.until <= t.Stamp || r.until-t.Stamp > longest.Microseconds()) {
 			return errBanEnd
@@ -52,6 +53,10 @@ func (x *Account) setBanned(t *grid.Turn, r *body) error {
 	}
 	x.endLogins(t.Stamp)
 	t.Sessions.EndAll(t, x.User, why)
+	a.setAccount(x)
+	if x.Banned != wasBanned {
+		t.Events().Add(accountBanned, event.ID(x.User), event.Bool(x.Banned))
+	}
 	return nil
 }
 
@@ -89,6 +94,6 @@ func (a *Accounts) liftExpiredBans(t *grid.Turn) {
 		x := a.account(grid.ID([]byte(key[8:])))
 		x.Banned, x.BanReason, x.BanUntil = false, "", 0
 		a.setAccount(x)
-		x.emitEvent(t, KindSetBanned, nil, true)
+		t.Events().Add(accountBanned, event.ID(x.User), event.Bool(false))
 	}
 }

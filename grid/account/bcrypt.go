@@ -10,8 +10,6 @@ import (
 	"golang.org/x/crypto/bcrypt"
 
 	"github.com/thronggrid/throng/grid"
-	"github.com/thronggrid/throng/grid/fault"
-	"github.com/thronggrid/throng/grid/pack"
 )
 
 // This file handles the bcrypt password hashes of accounts imported from Nakama.
@@ -94,14 +92,10 @@ func (c *Client) Authenticate(ctx context.Context, x *Account, password string) 
 }
 
 // rehash applies kindRehash.
-func (a *Accounts) rehash(b, out []byte) ([]byte, error) {
-	var r body
-	if err := r.decode(b); err != nil {
-		return out, fault.Of(err)
-	}
+func (a *Accounts) rehash(_ *grid.Turn, r body) error {
 	if x := a.account(r.user); x != nil && bytes.Equal(passwordID(x.Secret), passwordID(r.secret)) {
 		x.Secret = r.secret
 		a.setAccount(x)
 	}
-	return pack.AppendArray(out, 0), nil
+	return nil
 }

@@ -1,12 +1,10 @@
 package account
 
 import (
-	"cmp"
 	"context"
 
 	"github.com/thronggrid/throng/grid"
-	"github.com/thronggrid/throng/grid/fault"
-	"github.com/thronggrid/throng/grid/pack"
+	"github.com/thronggrid/throng/grid/core/call"
 )
 
 // kindCensus queries a slot with a censusRequest. The reply is a Census.
@@ -39,7 +37,7 @@ func (x *Account) setCreation(stored int64) {
 // censusRequest asks which of the listed users have an account that was created no later than a
 // given time.
 //
-//codec:generate append=appendCensusRequest decode=decodeCensusRequest
+//codec:generate command
 type censusRequest struct {
 	users []grid.ID `codec:"users=someMax"`
 	by    int64     // latest creation time to include, in Unix microseconds
@@ -47,7 +45,7 @@ type censusRequest struct {
 
 // Census describes the accounts of one slot.
 //
-//codec:generate append=appendCensus decode=decodeCensus
+//codec:generate reply
 type Census struct {
 	Accounts int // how many accounts the slot has now
 	// Existed lists the requested users whose account was created by the requested time.
@@ -60,25 +58,16 @@ func (c *Client) Census(
 	ctx context.Context, slot grid.Slot, users []grid.ID, by int64,
 ) (Census, error) {
 	body := appendCensusRequest(nil, censusRequest{users, by})
-	reply, err := c.Calls.Query(ctx, slot, kindCensus, body)
-	if err != nil {
-		return Census{}, err
-	}
-	return decodeCensus(new(pack.NewCursor(reply)))
+	return call.Reply[Census](c.Calls.Query(ctx, slot, kindCensus, body))
 }
 
 // census answers a kindCensus query.
-func (a *Accounts) census(body, out []byte) ([]byte, error) {
-	in := pack.NewCursor(body)
-	r, err := decodeCensusRequest(&in)
-	if err = cmp.Or(err, in.Done()); err != nil {
-		return out, fault.Of(err)
-	}
+func (a *Accounts) census(r censusRequest) (Census, error) {
 	reply := Census{Accounts: a.users.rows.Len()}
 	for _, user := range r.users {
 		if x := a.account(user); x != nil && x.CreatedMicros() <= r.by {
 			reply.Existed = append(reply.Existed, user)
 		}
 	}
-	return appendCensus(out, reply), nil
+	return reply, nil
 }

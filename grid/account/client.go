@@ -20,7 +20,7 @@ type Client struct {
 // Get returns a user's account. The error is NOT_FOUND if there is none.
 func (c *Client) Get(ctx context.Context, user grid.ID) (*Account, error) {
 	return accountIn(c.Calls.Query(ctx, grid.SlotOf(user[:]), KindGet,
-		pack.AppendBytes(pack.AppendArray(make([]byte, 0, 24), 1), user[:])))
+		call.AppendUserQuery(make([]byte, 0, 24), call.UserQuery{User: user})))
 }
 
 // accountIn decodes the account in a slot's reply. If err is not nil, it returns err instead.
@@ -70,8 +70,7 @@ func (c *Client) Never(ctx context.Context, user grid.ID) (bool, error) {
 // find returns the account that owns a username or identity. isNew is true if there is no record of
 // any owner, past or present.
 func (c *Client) find(ctx context.Context, h handle) (x *Account, isNew bool, err error) {
-	reply, err := c.Calls.Query(ctx, h.slot(), KindFind,
-		pack.AppendBytes(pack.AppendArray(nil, 1), []byte(h)))
+	reply, err := c.Calls.Query(ctx, h.slot(), KindFind, appendFindQuery(nil, findQuery{h}))
 	if err != nil {
 		return nil, false, err
 	}
@@ -182,16 +181,12 @@ func (c *Client) Delete(ctx context.Context, user grid.ID) error {
 // r.handle. Then it sends the user's slot a command of the given kind, which uses the reservation.
 // It returns the reply to that command.
 func (c *Client) reserve(ctx context.Context, kind grid.Kind, r *body) ([]byte, error) {
-	reply, err := c.Calls.Command(ctx, r.handle.slot(), KindHold, r.append(nil))
+	held, err := call.Reply[holdReply](
+		c.Calls.Command(ctx, r.handle.slot(), KindHold, r.append(nil)))
 	if err != nil {
 		return nil, err
 	}
-	in := pack.NewCursor(reply)
-	more := in.Fields(1)
-	r.until = in.Int()
-	if err := in.End(more); err != nil {
-		return nil, err
-	}
+	r.until = held.until
 	return c.command(ctx, kind, r)
 }
 
@@ -224,7 +219,7 @@ func (c *Client) Many(
 	}
 	err := call.QueryMany(ctx, c.Calls, call.Queries{Kind: KindGet, Count: len(users),
 		Body: func(i int, b []byte) (grid.Slot, []byte) {
-			return grid.SlotOf(users[i][:]), pack.AppendBytes(pack.AppendArray(b, 1), users[i][:])
+			return grid.SlotOf(users[i][:]), call.AppendUserQuery(b, call.UserQuery{User: users[i]})
 		},
 		Result: func(i int, reply []byte, err error) error {
 			x, err := accountIn(reply, err)

@@ -3,6 +3,7 @@
 package account
 
 import (
+	"bytes"
 	"math"
 
 	"github.com/thronggrid/throng/grid"
@@ -29,6 +30,104 @@ func (r *body) append(b []byte) []byte {
 	return b
 }
 
+// decodeBody decodes one body, skipping any fields that a later version added.
+func decodeBody(in *pack.Cursor) (r body, err error) {
+	more := in.Fields(7)
+	if r.user, err = grid.ReadUser(in); err != nil {
+		return r, err
+	}
+	if r.handle, err = readHandle(in); err != nil {
+		return r, err
+	}
+	r.until = in.Int()
+	r.flag = in.Bool()
+	r.identity.Provider = string(in.String())
+	r.identity.ID = string(in.String())
+	r.secret = bytes.Clone(in.Bytes())
+	if more >= 1 {
+		more -= 1
+		r.text = string(in.String())
+	}
+	if err = in.End(more); err != nil {
+		return r, err
+	}
+	err = r.validate()
+	return r, err
+}
+
+// Codec returns the type's encoder and decoders; see pack.CodecOf.
+func (body) Codec() pack.Codec[body] {
+	return pack.Codec[body]{
+		Append: func(b []byte, r body) []byte { return r.append(b) },
+		Parse: func(b []byte) (r body, err error) {
+			in := pack.NewCursor(b)
+			return decodeBody(&in)
+		},
+	}
+}
+
+// appendClaim appends r to b as a msgpack array.
+func appendClaim(b []byte, r claim) []byte {
+	n := 7
+	if len(r.body.text) > 0 {
+		n = 8
+	}
+	b = pack.AppendArray(b, n)
+	b = pack.AppendBytes(b, r.body.user[:])
+	b = pack.AppendBytes(b, []byte(r.body.handle))
+	b = pack.AppendInt(b, r.body.until)
+	b = pack.AppendBool(b, r.body.flag)
+	b = pack.AppendString(b, r.body.identity.Provider)
+	b = pack.AppendString(b, r.body.identity.ID)
+	b = pack.AppendBytes(b, r.body.secret)
+	if n > 7 {
+		b = pack.AppendString(b, r.body.text)
+	}
+	return b
+}
+
+// decodeClaim decodes one claim, skipping any fields that a later version added.
+func decodeClaim(in *pack.Cursor) (r claim, err error) {
+	more := in.Fields(7)
+	if r.body.user, err = grid.ReadUser(in); err != nil {
+		return r, err
+	}
+	if r.body.handle, err = readHandle(in); err != nil {
+		return r, err
+	}
+	r.body.until = in.Int()
+	r.body.flag = in.Bool()
+	r.body.identity.Provider = string(in.String())
+	r.body.identity.ID = string(in.String())
+	r.body.secret = bytes.Clone(in.Bytes())
+	if more >= 1 {
+		more -= 1
+		r.body.text = string(in.String())
+		if err = in.Err(); err != nil {
+			return r, err
+		}
+		if err = r.body.validate(); err != nil {
+			return r, err
+		}
+	}
+	if err = in.End(more); err != nil {
+		return r, err
+	}
+	err = r.validate()
+	return r, err
+}
+
+// Codec returns the type's encoder and decoders; see pack.CodecOf.
+func (claim) Codec() pack.Codec[claim] {
+	return pack.Codec[claim]{
+		Append: appendClaim,
+		Parse: func(b []byte) (r claim, err error) {
+			in := pack.NewCursor(b)
+			return decodeClaim(&in)
+		},
+	}
+}
+
 // appendCensusRequest appends r to b as a msgpack array.
 func appendCensusRequest(b []byte, r censusRequest) []byte {
 	b = pack.AppendArray(b, 2)
@@ -49,6 +148,17 @@ func decodeCensusRequest(in *pack.Cursor) (r censusRequest, err error) {
 	r.by = in.Int()
 	err = in.End(more)
 	return r, err
+}
+
+// Codec returns the type's encoder and decoders; see pack.CodecOf.
+func (censusRequest) Codec() pack.Codec[censusRequest] {
+	return pack.Codec[censusRequest]{
+		Append: appendCensusRequest,
+		Parse: func(b []byte) (r censusRequest, err error) {
+			in := pack.NewCursor(b)
+			return decodeCensusRequest(&in)
+		},
+	}
 }
 
 // appendCensus appends r to b as a msgpack array.
@@ -73,6 +183,17 @@ func decodeCensus(in *pack.Cursor) (r Census, err error) {
 	return r, err
 }
 
+// Codec returns the type's encoder and decoders; see pack.CodecOf.
+func (Census) Codec() pack.Codec[Census] {
+	return pack.Codec[Census]{
+		Append: appendCensus,
+		Parse: func(b []byte) (r Census, err error) {
+			in := pack.NewCursor(b)
+			return decodeCensus(&in)
+		},
+	}
+}
+
 // Fields returns the number of fields that Append appends.
 func (r *LinkRequest) Fields() int {
 	return 4
@@ -93,6 +214,65 @@ func (r *LinkRequest) Append(b []byte) []byte {
 		b = pack.AppendNil(b)
 	}
 	return b
+}
+
+// appendSomeReply appends r to b as a msgpack array.
+func appendSomeReply(b []byte, r someReply) []byte {
+	b = pack.AppendArray(b, 1)
+	b = pack.AppendArray(b, len(r.users))
+	for i := range r.users {
+		b = pack.AppendBytes(b, r.users[i][:])
+	}
+	return b
+}
+
+// decodeSomeReply decodes one someReply, skipping any fields that a later version added.
+func decodeSomeReply(in *pack.Cursor) (r someReply, err error) {
+	more := in.Fields(1)
+	if r.users, err = grid.ReadUsers(in, someMax); err != nil {
+		return r, err
+	}
+	err = in.End(more)
+	return r, err
+}
+
+// Codec returns the type's encoder and decoders; see pack.CodecOf.
+func (someReply) Codec() pack.Codec[someReply] {
+	return pack.Codec[someReply]{
+		Append: appendSomeReply,
+		Parse: func(b []byte) (r someReply, err error) {
+			in := pack.NewCursor(b)
+			return decodeSomeReply(&in)
+		},
+	}
+}
+
+// appendFindQuery appends r to b as a msgpack array.
+func appendFindQuery(b []byte, r findQuery) []byte {
+	b = pack.AppendArray(b, 1)
+	b = pack.AppendBytes(b, []byte(r.handle))
+	return b
+}
+
+// decodeFindQuery decodes one findQuery, skipping any fields that a later version added.
+func decodeFindQuery(in *pack.Cursor) (r findQuery, err error) {
+	more := in.Fields(1)
+	if r.handle, err = readHandle(in); err != nil {
+		return r, err
+	}
+	err = in.End(more)
+	return r, err
+}
+
+// Codec returns the type's encoder and decoders; see pack.CodecOf.
+func (findQuery) Codec() pack.Codec[findQuery] {
+	return pack.Codec[findQuery]{
+		Append: appendFindQuery,
+		Parse: func(b []byte) (r findQuery, err error) {
+			in := pack.NewCursor(b)
+			return decodeFindQuery(&in)
+		},
+	}
 }
 
 // Fields returns the number of fields that Append appends.
@@ -374,6 +554,32 @@ func decodeDone(in *pack.Cursor) (r Done, err error) {
 	return r, err
 }
 
+// appendHoldReply appends r to b as a msgpack array.
+func appendHoldReply(b []byte, r holdReply) []byte {
+	b = pack.AppendArray(b, 1)
+	b = pack.AppendInt(b, r.until)
+	return b
+}
+
+// decodeHoldReply decodes one holdReply, skipping any fields that a later version added.
+func decodeHoldReply(in *pack.Cursor) (r holdReply, err error) {
+	more := in.Fields(1)
+	r.until = in.Int()
+	err = in.End(more)
+	return r, err
+}
+
+// Codec returns the type's encoder and decoders; see pack.CodecOf.
+func (holdReply) Codec() pack.Codec[holdReply] {
+	return pack.Codec[holdReply]{
+		Append: appendHoldReply,
+		Parse: func(b []byte) (r holdReply, err error) {
+			in := pack.NewCursor(b)
+			return decodeHoldReply(&in)
+		},
+	}
+}
+
 // Fields returns the number of fields that Append appends.
 func (r *SearchRequest) Fields() int {
 	return 4
@@ -465,6 +671,17 @@ func decodeSlotSearch(in *pack.Cursor) (r slotSearch, err error) {
 	return r, err
 }
 
+// Codec returns the type's encoder and decoders; see pack.CodecOf.
+func (slotSearch) Codec() pack.Codec[slotSearch] {
+	return pack.Codec[slotSearch]{
+		Append: appendSlotSearch,
+		Parse: func(b []byte) (r slotSearch, err error) {
+			in := pack.NewCursor(b)
+			return decodeSlotSearch(&in)
+		},
+	}
+}
+
 // appendSlotHits appends r to b as a msgpack array.
 func appendSlotHits(b []byte, r slotHits) []byte {
 	b = pack.AppendArray(b, 1)
@@ -508,6 +725,17 @@ func decodeSlotHits(in *pack.Cursor) (r slotHits, err error) {
 	return r, err
 }
 
+// Codec returns the type's encoder and decoders; see pack.CodecOf.
+func (slotHits) Codec() pack.Codec[slotHits] {
+	return pack.Codec[slotHits]{
+		Append: appendSlotHits,
+		Parse: func(b []byte) (r slotHits, err error) {
+			in := pack.NewCursor(b)
+			return decodeSlotHits(&in)
+		},
+	}
+}
+
 // append appends r to b as a msgpack array.
 func (r *spendCommand) append(b []byte) []byte {
 	b = pack.AppendArray(b, 3)
@@ -517,15 +745,25 @@ func (r *spendCommand) append(b []byte) []byte {
 	return b
 }
 
-// decode decodes one spendCommand, skipping any fields that a later version added.
-func (r *spendCommand) decode(in *pack.Cursor) (err error) {
-	*r = spendCommand{}
+// decodeSpendCommand decodes one spendCommand, skipping any fields that a later version added.
+func decodeSpendCommand(in *pack.Cursor) (r spendCommand, err error) {
 	more := in.Fields(3)
 	if r.digest, err = grid.ReadID(in); err != nil {
-		return err
+		return r, err
 	}
 	r.life = in.Int()
 	r.window = in.Int()
 	err = in.End(more)
-	return err
+	return r, err
+}
+
+// Codec returns the type's encoder and decoders; see pack.CodecOf.
+func (spendCommand) Codec() pack.Codec[spendCommand] {
+	return pack.Codec[spendCommand]{
+		Append: func(b []byte, r spendCommand) []byte { return r.append(b) },
+		Parse: func(b []byte) (r spendCommand, err error) {
+			in := pack.NewCursor(b)
+			return decodeSpendCommand(&in)
+		},
+	}
 }

@@ -1,9 +1,6 @@
 package account
 
-import (
-	"github.com/thronggrid/throng/grid"
-	"github.com/thronggrid/throng/grid/event"
-)
+import "github.com/thronggrid/throng/grid/event"
 
 // The account event types. Events never include a device id, custom id or e-mail address, because
 // players log in with these.
@@ -25,25 +22,3 @@ var (
 	events = []*event.Type{accountCreated, accountRenamed, accountLinked, accountUnlinked,
 		accountBanned, accountShadowed, accountDeleted}
 )
-
-// emitEvent emits the event for a command that changed the account. wasBanned is the previous value
-// of x.Banned.
-func (x *Account) emitEvent(t *grid.Turn, kind grid.Kind, r *body, wasBanned bool) {
-	to, user := t.Events(), event.ID(x.User)
-	switch kind {
-	case KindCreate:
-		to.Add(accountCreated, user, event.Text(x.Username), event.Text(r.identity.Provider))
-	case KindSetName, KindSetDisplayName:
-		to.Add(accountRenamed, user, event.Text(x.Username), event.Text(x.DisplayName))
-	case KindAddIdentity:
-		to.Add(accountLinked, user, event.Text(r.identity.Provider))
-	case KindRemoveIdentity:
-		to.Add(accountUnlinked, user, event.Text(r.identity.Provider))
-	case KindSetBanned:
-		if x.Banned != wasBanned {
-			to.Add(accountBanned, user, event.Bool(x.Banned))
-		}
-	case KindSetShadowed:
-		to.Add(accountShadowed, user, event.Bool(x.Shadowed))
-	}
-}

@@ -117,8 +117,6 @@ func (k handlers) shadow(
 	if err := k.Shadow(ctx, user, r.Shadowed); err != nil {
 		return done, err
 	}
-	if err := k.awaitGateways(ctx, user); err != nil {
-		return done, err
-	}
+	k.awaitGateways(ctx, user)
 	return done, k.services.ShadowUser(ctx, user, r.Shadowed)
 }

@@ -99,11 +99,7 @@ func (a *Accounts) applyImport(t *grid.Turn, b, out []byte) ([]byte, error) {
 }
 
 // displace applies kindDisplace. An account that loses its username gets a generated one.
-func (a *Accounts) displace(t *grid.Turn, b, out []byte) ([]byte, error) {
-	var r body
-	if r.decode(b) != nil || r.handle == "" {
-		return out, errItem
-	}
+func (a *Accounts) displace(t *grid.Turn, r claim) error {
 	switch x := a.account(r.user); {
 	case x == nil || !x.has(r.handle):
 	case r.handle[0] == anID:
@@ -115,7 +111,7 @@ func (a *Accounts) displace(t *grid.Turn, b, out []byte) ([]byte, error) {
 		a.setAccount(x)
 		t.Sessions.Renamed(t, x.User)
 	}
-	return pack.AppendArray(out, 0), nil
+	return nil
 }
 
 // unusedName derives from seed a free username that hashes to this slot.
@@ -167,7 +163,7 @@ func (a *Accounts) replace(t *grid.Turn, was, x *Account) {
 }
 
 // readImport answers kindReadImport.
-func (a *Accounts) readImport(b, out []byte) ([]byte, error) {
+func (a *Accounts) readImport(_ *grid.Turn, b, out []byte) ([]byte, error) {
 	in := pack.NewCursor(b)
 	n := min(in.Array(), bulk.BatchItemsMax)
 	reply := pack.AppendArray(out, n)

@@ -1,19 +1,21 @@
 package account
 
 import (
-	"cmp"
 	"context"
 	"slices"
 
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/core/call"
-	"github.com/thronggrid/throng/grid/fault"
-	"github.com/thronggrid/throng/grid/pack"
 )
 
-// KindSome queries a page of a slot's account ids in ascending order, starting after the given
-// user. Encoding: [user or nil] → [[user, …]].
+// KindSome queries a page of a slot's account ids in ascending order. Its body is a
+// call.PageQuery.
 const KindSome grid.Kind = 0x0590
+
+//codec:generate reply
+type someReply struct {
+	users []grid.ID `codec:"users=someMax"`
+}
 
 const (
 	// someMax is the maximum number of account ids that a slot returns per query.
@@ -34,8 +36,10 @@ func (c *Client) After(ctx context.Context, user grid.ID, most int) (all []grid.
 	for n := 1; slot < grid.Slots && len(all) < most; {
 		pages, behind := make([][]grid.ID, min(n, grid.Slots-slot)), make([]grid.ID, n)
 		behind[0] = user
-		err := call.Each(len(pages), func(i int) (err error) {
-			pages[i], err = c.someOf(ctx, grid.Slot(slot+i), behind[i])
+		err := call.Each(len(pages), func(i int) error {
+			body := call.AppendPageQuery(nil, call.PageQuery{After: behind[i]})
+			r, err := call.Reply[someReply](c.Calls.Query(ctx, grid.Slot(slot+i), KindSome, body))
+			pages[i] = r.users
 			return err
 		})
 		if err != nil {
@@ -69,29 +73,11 @@ func (c *Client) Some(ctx context.Context, most int) ([]grid.ID, error) {
 	return append(all, first...), err
 }
 
-func (c *Client) someOf(ctx context.Context, at grid.Slot, last grid.ID) ([]grid.ID, error) {
-	reply, err := c.Calls.Query(ctx, at, KindSome, grid.AppendWhom(pack.AppendArray(nil, 1), last))
-	if err != nil {
-		return nil, err
-	}
-	in := pack.NewCursor(reply)
-	more := in.Fields(1)
-	users, err := grid.ReadUsers(&in, someMax)
-	return users, cmp.Or(err, in.End(more))
-}
-
 // some answers a KindSome query with a page of this slot's account ids.
-func (a *Accounts) some(b, out []byte) ([]byte, error) {
-	in := pack.NewCursor(b)
-	more := in.Fields(1)
-	last, err := grid.ReadWhom(&in)
-	if err = cmp.Or(err, in.End(more)); err != nil {
-		return out, fault.Of(err)
-	}
-	var users []grid.ID
-	a.users.from(string(last[:])+afterAll, func(row string) bool {
-		users = append(users, grid.ID([]byte(row[:len(last)])))
-		return len(users) < someMax
+func (a *Accounts) some(q call.PageQuery) (r someReply, _ error) {
+	a.users.from(string(q.After[:])+afterAll, func(row string) bool {
+		r.users = append(r.users, grid.ID([]byte(row[:len(q.After)])))
+		return len(r.users) < someMax
 	})
-	return grid.AppendIDs(pack.AppendArray(out, 1), users), nil
+	return r, nil
 }

@@ -6,6 +6,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/core/call"
 	"github.com/thronggrid/throng/grid/core/clock"
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/pack"
@@ -56,7 +57,8 @@ func (k handlers) rename(
 	if err := k.Rename(ctx, user, r.Name); err != nil {
 		return done, err
 	}
-	return done, k.awaitGateways(ctx, user)
+	k.awaitGateways(ctx, user)
+	return done, nil
 }
 
 func (k handlers) setDisplayName(
@@ -69,7 +71,8 @@ func (k handlers) setDisplayName(
 	if err := k.SetDisplayName(ctx, user, r.Name); err != nil {
 		return done, err
 	}
-	return done, k.awaitGateways(ctx, user)
+	k.awaitGateways(ctx, user)
+	return done, nil
 }
 
 // namedWithin is roughly how long a rename waits for the user's gateways to acknowledge the new
@@ -79,24 +82,17 @@ const namedWithin = time.Second
 // awaitGateways waits until the gateways that the user is connected to have acknowledged the user's
 // current name. This ensures that messages sent after a rename carry the new name. It gives up
 // after about namedWithin.
-func (k handlers) awaitGateways(ctx context.Context, user grid.ID) error {
+func (k handlers) awaitGateways(ctx context.Context, user grid.ID) {
 	if k.services.Clock == nil {
-		return nil
+		return
 	}
-	body := pack.AppendBytes(pack.AppendArray(nil, 1), user[:])
+	body := call.AppendUserQuery(nil, call.UserQuery{User: user})
 	for pause := time.Millisecond; pause < namedWithin; pause *= 2 {
-		reply, err := k.Calls.Query(ctx, grid.SlotOf(user[:]), session.KindNaming, body)
-		if err != nil {
-			return nil // ignore the error, because the rename itself succeeded
-		}
-		in := pack.NewCursor(reply)
-		in.Fields(1)
-		if !in.Bool() {
-			return in.Err()
-		}
-		if clock.Sleep(ctx, k.services.Clock, pause) != nil {
-			return nil
+		waiting, err := call.Reply[call.BoolReply](
+			k.Calls.Query(ctx, grid.SlotOf(user[:]), session.KindNaming, body))
+		// Ignore an error, because the rename itself succeeded.
+		if err != nil || !waiting.Yes || clock.Sleep(ctx, k.services.Clock, pause) != nil {
+			return
 		}
 	}
-	return nil
 }

@@ -3,15 +3,19 @@ package account
 import (
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/core/invariant"
-	"github.com/thronggrid/throng/grid/pack"
 	"github.com/thronggrid/throng/grid/session"
 )
 
+// holdReply holds the logical time at which a new reservation expires.
+//
+//codec:generate reply
+type holdReply struct{ until int64 }
+
 // hold reserves a username or identity for a user. It succeeds even if this user is already the
 // owner or already has a reservation.
-func (a *Accounts) hold(t *grid.Turn, r *body, out []byte) ([]byte, error) {
-	if err := a.checkFree(r); err != nil {
-		return out, err
+func (a *Accounts) hold(t *grid.Turn, r claim) (holdReply, error) {
+	if err := a.checkFree(&r.body); err != nil {
+		return holdReply{}, err
 	}
 	until := t.Stamp + ReservedFor.Microseconds()
 	ends := until
@@ -23,7 +27,7 @@ func (a *Accounts) hold(t *grid.Turn, r *body, out []byte) ([]byte, error) {
 		ends++
 	}
 	a.reserve(r.handle, reservation{ends, ends, r.user})
-	return pack.AppendInt(pack.AppendArray(out, 1), until), nil
+	return holdReply{until}, nil
 }
 
 // checkFree returns an error if another user owns or has reserved the username or identity. A
@@ -82,7 +86,7 @@ const free = -1
 
 // settle applies KindSettle: it records whether the user now owns a username or identity. It also
 // removes the reservation whose expiry equals r.until, if there is one.
-func (a *Accounts) settle(t *grid.Turn, r *body) {
+func (a *Accounts) settle(t *grid.Turn, r claim) error {
 	owner, _ := a.owner(r.handle)
 	own, _ := r.handle.user()
 	switch {
@@ -105,19 +109,21 @@ func (a *Accounts) settle(t *grid.Turn, r *body) {
 	if was, found := a.reservation(r.handle); found && was.until == r.until {
 		a.reserve(r.handle, reservation{})
 	}
+	return nil
 }
 
 // answer tells another slot whether the user has claimed a reserved username or identity. If this
 // slot's clock lags, the user may still have time to claim it. In that case nothing is sent, and
 // the other slot asks again later.
-func (a *Accounts) answer(t *grid.Turn, r *body) {
+func (a *Accounts) answer(t *grid.Turn, r claim) error {
 	x := a.account(r.user)
 	r.flag = x != nil && x.has(r.handle)
 	switch {
 	case !r.flag && t.Stamp < r.until:
 	case r.flag || r.handle[0] != aName:
-		send(t, r.handle.slot(), KindSettle, r)
+		send(t, r.handle.slot(), KindSettle, &r.body)
 	default: // free the username only after all of the user's gateways have stopped using it
 		session.SendOnceKnown(t, r.user, r.handle.slot(), KindSettle, r.append(nil))
 	}
+	return nil
 }

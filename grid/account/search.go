@@ -11,7 +11,6 @@ import (
 	"github.com/thronggrid/throng/grid/core/budget"
 	"github.com/thronggrid/throng/grid/core/call"
 	"github.com/thronggrid/throng/grid/fault"
-	"github.com/thronggrid/throng/grid/pack"
 )
 
 const (
@@ -125,11 +124,7 @@ func (c *Client) searchSlots(ctx context.Context, q slotSearch) (hits []searchHi
 		mu.Lock()
 		body := latest
 		mu.Unlock()
-		reply, err := c.Calls.Query(ctx, slot, kindSearch, body)
-		if err != nil {
-			return err
-		}
-		found, err := decodeSlotHits(new(pack.NewCursor(reply)))
+		found, err := call.Reply[slotHits](c.Calls.Query(ctx, slot, kindSearch, body))
 		if err == nil && len(found.hits) > 0 {
 			mu.Lock()
 			defer mu.Unlock()

@@ -6,8 +6,6 @@ import (
 	"strings"
 
 	"github.com/thronggrid/throng/grid"
-	"github.com/thronggrid/throng/grid/fault"
-	"github.com/thronggrid/throng/grid/pack"
 )
 
 // kindSearch queries a slot with a slotSearch. The reply is a slotHits.
@@ -15,7 +13,7 @@ const kindSearch grid.Kind = 0x0599
 
 // slotSearch asks one slot for a page of users whose case-folded name starts with a prefix.
 //
-//codec:generate append=appendSlotSearch decode=decodeSlotSearch
+//codec:generate command
 type slotSearch struct {
 	prefix string
 	field  string
@@ -26,7 +24,7 @@ type slotSearch struct {
 
 // slotHits holds a slot's search results in order.
 //
-//codec:generate append=appendSlotHits decode=decodeSlotHits
+//codec:generate reply
 type slotHits struct{ hits []searchHit }
 
 type searchHit struct {
@@ -68,12 +66,7 @@ func (q *slotSearch) positionOf(user grid.ID, names grid.Names) (position string
 }
 
 // search answers a kindSearch query.
-func (a *Accounts) search(body, out []byte) ([]byte, error) {
-	in := pack.NewCursor(body)
-	q, err := decodeSlotSearch(&in)
-	if err = cmp.Or(err, in.Done()); err != nil {
-		return out, fault.Of(err)
-	}
+func (a *Accounts) search(q slotSearch) (slotHits, error) {
 	afterEntry := q.after[:max(0, len(q.after)-len(nobody)+tagBytes)]
 	start := max(nameEntry(q.prefix, nobody), afterEntry)
 	var hits []searchHit
@@ -92,5 +85,5 @@ func (a *Accounts) search(body, out []byte) ([]byte, error) {
 			}
 		}
 	}
-	return appendSlotHits(out, slotHits{hits}), nil
+	return slotHits{hits}, nil
 }

@@ -6,7 +6,6 @@ import (
 
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/fault"
-	"github.com/thronggrid/throng/grid/pack"
 )
 
 // SocialLevel is the feature level that introduced social logins.
@@ -40,7 +39,7 @@ type SingleUse struct {
 
 // spendCommand is the body of KindSpend. Its durations are in microseconds.
 //
-//codec:generate append=.append decode=.decode
+//codec:generate command append=.append
 type spendCommand struct {
 	digest grid.ID
 	life   int64 // 0 checks the credential without recording a use
@@ -55,22 +54,18 @@ func (c *Client) Spend(ctx context.Context, u SingleUse) error {
 	return err
 }
 
-func (a *Accounts) spend(t *grid.Turn, b, out []byte) ([]byte, error) {
-	var r spendCommand
-	if err := r.decode(new(pack.NewCursor(b))); err != nil {
-		return out, fault.Of(err)
-	}
+func (a *Accounts) spend(t *grid.Turn, r spendCommand) error {
 	digest := string(r.digest[:])
 	first, used := a.spent.get(byDigest + digest)
 	if used && t.Stamp-timeOf(first) >= r.window {
-		return out, errSpent
+		return errSpent
 	}
 	if !used && r.life > 0 {
 		a.pruneSpent(t.Stamp)
 		a.spent.set(byDigest+digest, textOf(t.Stamp))
 		a.spent.set(byExpiry+textOf(t.Stamp+r.life)+digest, "-")
 	}
-	return pack.AppendArray(out, 0), nil
+	return nil
 }
 
 // pruneSpent deletes some expired credentials, and makes room for one more.
