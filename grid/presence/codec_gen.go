@@ -7,6 +7,7 @@ import (
 	"math"
 
 	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/pack"
 )
 
@@ -120,6 +121,49 @@ func (r *DroppedRequest) Append(b []byte) []byte {
 	b = pack.AppendUint(b, uint64(r.Code))
 	b = pack.AppendString(b, r.Message)
 	return b
+}
+
+// appendDroppedRequest appends r to b as a msgpack array.
+func appendDroppedRequest(b []byte, r DroppedRequest) []byte {
+	b = pack.AppendArray(b, 5)
+	b = pack.AppendBytes(b, r.User[:])
+	b = grid.AppendSession(b, r.Session)
+	b = pack.AppendBytes(b, r.Key)
+	b = pack.AppendUint(b, uint64(r.Code))
+	b = pack.AppendString(b, r.Message)
+	return b
+}
+
+// decodeDroppedRequest decodes one DroppedRequest, skipping any fields that a later version added.
+func decodeDroppedRequest(in *pack.Cursor) (r DroppedRequest, err error) {
+	more := in.Fields(5)
+	if r.User, err = grid.ReadUser(in); err != nil {
+		return r, err
+	}
+	if r.Session, err = grid.ReadSession(in); err != nil {
+		return r, err
+	}
+	if r.Key, err = readRawKey(in); err != nil {
+		return r, err
+	}
+	r.Code = fault.Code(min(in.Uint(), math.MaxUint8))
+	r.Message = string(in.String())
+	if err = in.End(more); err != nil {
+		return r, err
+	}
+	err = r.validate()
+	return r, err
+}
+
+// Codec returns the type's encoder and decoders; see pack.CodecOf.
+func (DroppedRequest) Codec() pack.Codec[DroppedRequest] {
+	return pack.Codec[DroppedRequest]{
+		Append: appendDroppedRequest,
+		Parse: func(b []byte) (r DroppedRequest, err error) {
+			in := pack.NewCursor(b)
+			return decodeDroppedRequest(&in)
+		},
+	}
 }
 
 // DecodeListReply decodes one ListReply, skipping any fields that a later version added.

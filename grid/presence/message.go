@@ -63,7 +63,7 @@ func (r *EnterRequest) Decode(in *pack.Cursor, n int) (err error) {
 	if err = grid.CheckFields(n, 6); err != nil {
 		return err
 	}
-	if r.Key, err = readKey(in); err != nil {
+	if r.Key, err = readRawKey(in); err != nil {
 		return err
 	}
 	if r.Session, err = grid.ReadSession(in); err != nil {
@@ -99,7 +99,7 @@ func (r *LeaveRequest) Decode(in *pack.Cursor, n int) (err error) {
 	if err = grid.CheckFields(n, 2); err != nil {
 		return err
 	}
-	if r.Key, err = readKey(in); err != nil {
+	if r.Key, err = readRawKey(in); err != nil {
 		return err
 	}
 	r.Session, err = grid.ReadSession(in)
@@ -113,13 +113,21 @@ func (r *LeaveRequest) Decode(in *pack.Cursor, n int) (err error) {
 // succeeded while this message was in flight, and that presence would otherwise leak. If there is
 // no such presence, the LeaveRequest has no effect.
 //
-//codec:generate request
+//codec:generate request command
 type DroppedRequest struct {
-	User    grid.ID
+	User    grid.ID `codec:"user"`
 	Session grid.SessionID
-	Key     []byte // the stream key
+	Key     []byte `codec:"rawKey"` // the stream key
 	Code    fault.Code
 	Message string // error message to pass on to the client
+}
+
+func (r *DroppedRequest) validate() error {
+	if r.Code == 0 || r.Code > fault.Unauthenticated {
+		return fault.New(fault.InvalidArgument, "there is no error code %d: use 1 to %d",
+			r.Code, fault.Unauthenticated)
+	}
+	return nil
 }
 
 // Decode reads the request from its n encoded fields.
@@ -134,7 +142,7 @@ func (r *DroppedRequest) Decode(in *pack.Cursor, n int) (err error) {
 	if r.Session, err = grid.ReadSession(in); err != nil {
 		return err
 	}
-	if r.Key, err = readKey(in); err != nil {
+	if r.Key, err = readRawKey(in); err != nil {
 		return err
 	}
 	code := in.Uint()
@@ -200,8 +208,8 @@ func readText(in *pack.Cursor) ([]byte, error) {
 	return status, nil
 }
 
-// readKey reads and validates a raw stream key.
-func readKey(in *pack.Cursor) ([]byte, error) {
+// readRawKey reads and validates a raw stream key.
+func readRawKey(in *pack.Cursor) ([]byte, error) {
 	key := in.Bytes()
 	return key, cmp.Or(in.Err(), grid.CheckKey(key))
 }

@@ -57,7 +57,7 @@ func readQueryKey(in *pack.Cursor, n, want int) ([]byte, error) {
 	if err := grid.CheckFields(n, want); err != nil {
 		return nil, err
 	}
-	return readKey(in)
+	return readRawKey(in)
 }
 
 // list appends a ListReply with a page of the presences in one part of a stream.

@@ -66,7 +66,7 @@ func Decode(d *pack.Decoder) (*Streams, error) {
 func (s *Streams) decodeStream(d *pack.Decoder, after string) (string, error) {
 	in := d.Next()
 	more := in.Fields(2)
-	raw, err := readKey(in)
+	raw, err := readRawKey(in)
 	if err != nil {
 		return "", err
 	}

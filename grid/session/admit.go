@@ -17,17 +17,11 @@ const PartiesMax = 8
 // The streams argument is the maximum number of streams per session. If the command fails, the
 // stream receives a presence.LeaveRequest and the session receives the error.
 func AdmitCommand(user grid.ID, session grid.SessionID, key string, streams int) []byte {
-	r := joinBody{leaveBody: leaveBody{user, session, []byte(key)},
-		most: streams, removals: uncounted}
-	return r.append(nil)
+	return appendJoinBody(nil, joinBody{leaveBody: leaveBody{user, session, []byte(key)},
+		most: streams, hasRemovals: true, removals: uncounted})
 }
 
-func (s *Sessions) admit(t *grid.Turn, in *pack.Cursor, n int, out []byte) ([]byte, error) {
-	var r joinBody
-	err := r.decode(in, n)
-	if err != nil {
-		return out, err
-	}
+func (s *Sessions) admit(t *grid.Turn, r joinBody) (err error) {
 	e, found := s.find(&r.user, r.session)
 	if found {
 		err = e.mayEnter(t, r.key, r.hidden, r.most)
@@ -44,7 +38,7 @@ func (s *Sessions) admit(t *grid.Turn, in *pack.Cursor, n int, out []byte) ([]by
 	if err != nil {
 		pushRefused(t, e, r.key, fault.Of(err))
 	}
-	return pack.AppendArray(out, 0), nil
+	return nil
 }
 
 // mayJoinParty returns an error if joining would put the session in more than PartiesMax parties.
@@ -65,13 +59,8 @@ func (e entry) mayJoinParty(key []byte) error {
 
 // pushRefused tells a session that it is not on a stream, and why.
 func pushRefused(t *grid.Turn, e entry, key []byte, why *fault.Error) {
-	if t.Effects == nil {
-		return
+	if t.Effects != nil {
+		b := appendRefused(t.Effects.Begin(), Refused{pack.View(key), why.Code, why.Message})
+		t.Effects.Push(e.address(), KindRefused, b)
 	}
-	t.Effects.Push(e.address(), KindRefused, appendRefused(t.Effects.Begin(), key, why))
-}
-
-func appendRefused(b, key []byte, why *fault.Error) []byte {
-	b = grid.AppendStream(pack.AppendArray(b, 3), key)
-	return pack.AppendString(pack.AppendUint(b, uint64(why.Code)), why.Message)
 }

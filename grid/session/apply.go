@@ -1,6 +1,8 @@
 package session
 
 import (
+	"cmp"
+
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/event"
 	"github.com/thronggrid/throng/grid/fault"
@@ -15,92 +17,29 @@ var (
 		"is ended: throng admin finalise")
 )
 
+var commands = grid.Handlers[*Sessions]{
+	KindOpen:      (*Sessions).open,
+	KindResume:    (*Sessions).resume,
+	KindConfirm:   grid.Action((*Sessions).confirm),
+	KindDetach:    grid.Command((*Sessions).detachOne),
+	KindEnd:       grid.Command((*Sessions).endOne),
+	KindRelease:   grid.Action((*Sessions).release),
+	KindTrack:     grid.Command((*Sessions).track),
+	KindUntrack:   grid.Command((*Sessions).untrack),
+	KindJoin:      grid.Command((*Sessions).join),
+	KindLeave:     grid.Command((*Sessions).leaveFor),
+	KindAdmit:     grid.Action((*Sessions).admit),
+	KindSeek:      grid.Action((*Sessions).seek),
+	KindKnows:     grid.Action((*Sessions).knows),
+	KindOnceKnown: grid.Action((*Sessions).onceKnown),
+
+	presence.KindDropped: grid.Action((*Sessions).dropped),
+}
+
 // Apply executes one session command. On failure it returns the out buffer unchanged. It does not
 // retain body and needs exclusive access to s. It implements grid.State.
 func (s *Sessions) Apply(t *grid.Turn, kind grid.Kind, body, out []byte) ([]byte, error) {
-	in := pack.NewCursor(body)
-	n := in.Array()
-	reply, err := out, in.Err()
-	if err == nil {
-		reply, err = s.apply(t, kind, &in, n, out)
-	}
-	if err != nil {
-		return out, fault.Of(err)
-	}
-	return reply, nil
-}
-
-func (s *Sessions) apply(
-	t *grid.Turn, kind grid.Kind, in *pack.Cursor, n int, out []byte,
-) (_ []byte, err error) {
-	switch kind {
-	case KindTrack:
-		return s.track(t, in, n, out)
-	case KindUntrack:
-		var r untrackBody
-		if err = r.decode(in, n); err == nil {
-			err = t.CheckStream(r.key)
-		}
-		if err == nil {
-			return s.untrack(t, &r, out)
-		}
-	case KindEnd:
-		var r endBody
-		if err = r.decode(in, n); err == nil {
-			return s.endOne(t, &r, out)
-		}
-	case KindJoin:
-		var r joinBody
-		if err = r.decode(in, n); err == nil {
-			return s.join(t, &r, out)
-		}
-	case KindLeave:
-		var r leaveBody
-		if err = r.decode(in, n); err == nil {
-			return s.leaveFor(t, &r, out)
-		}
-	case KindOpen:
-		var r OpenRequest
-		if err = r.decode(in, n); err == nil {
-			return s.open(t, &r, out)
-		}
-	case KindResume:
-		var r ResumeRequest
-		if err = r.decode(in, n); err == nil {
-			return s.resume(t, &r, out)
-		}
-	case KindConfirm:
-		var r ConfirmRequest
-		if err = r.decode(in, n); err == nil {
-			return s.confirm(&r, out)
-		}
-	case KindDetach:
-		var r DetachRequest
-		if err = r.decode(in, n); err == nil {
-			return s.detachOne(t, &r, out), nil
-		}
-	case KindKnows:
-		var r KnowsRequest
-		if err = r.decode(in, n); err == nil {
-			return s.knows(t, &r, out)
-		}
-	case KindOnceKnown:
-		return s.onceKnown(t, in, n, out)
-	case KindAdmit:
-		return s.admit(t, in, n, out)
-	case KindRelease:
-		return s.release(t, in, n, out)
-	case KindSeek:
-		return s.seek(t, in, n, out)
-	case presence.KindDropped:
-		var r presence.DroppedRequest
-		if err = r.Decode(in, n); err == nil {
-			return s.dropped(t, &r, out), nil
-		}
-	default:
-		err = grid.NoCommand(unknownCommandPrefix, kind)
-	}
-	return out, err
+	return commands.Run(s, unknownCommandPrefix, t, kind, body, out)
 }
 
 // bound returns the caller's session. It fails if the session has ended or is no longer attached to
@@ -113,35 +52,25 @@ func (s *Sessions) bound(by *ConfirmRequest) (entry, error) {
 	return e, nil
 }
 
-func (s *Sessions) track(t *grid.Turn, in *pack.Cursor, n int, out []byte) ([]byte, error) {
-	var r trackBody
-	if err := r.decode(in, n); err != nil {
-		return out, err
-	}
-	if err := t.CheckStream(r.key); err != nil {
-		return out, err
-	}
-	if err := presence.CheckStatus(t, r.status); err != nil {
-		return out, err
-	}
+func (s *Sessions) track(t *grid.Turn, r trackBody) (reply TrackReply, _ error) {
 	e, err := s.bound(&r.ConfirmRequest)
-	if err != nil {
-		return out, err
+	if err = cmp.Or(t.CheckStream(r.key), presence.CheckStatus(t, r.status), err); err != nil {
+		return reply, err
 	}
-	if err := e.mayEnter(t, r.key, r.hidden, r.most); err != nil {
-		return out, err
+	if err := e.mayEnter(t, r.key, r.hidden, cmp.Or(r.most, StreamsMax)); err != nil {
+		return reply, err
 	}
 	s.addStream(t, e, r.key, r.status, r.hidden)
-	return grid.AppendStream(pack.AppendArray(out, 1), r.key), nil
+	return TrackReply{pack.View(r.key)}, nil
 }
 
-func (s *Sessions) untrack(t *grid.Turn, r *untrackBody, out []byte) ([]byte, error) {
+func (s *Sessions) untrack(t *grid.Turn, r untrackBody) (reply TrackReply, _ error) {
 	e, err := s.bound(&r.ConfirmRequest)
-	if err != nil {
-		return out, err
+	if err = cmp.Or(t.CheckStream(r.key), err); err != nil {
+		return reply, err
 	}
 	s.removeStream(t, e, r.key)
-	return grid.AppendStream(pack.AppendArray(out, 1), r.key), nil
+	return TrackReply{pack.View(r.key)}, nil
 }
 
 // mayEnter enforces the session's stream limit, and rejects hidden presences below feature level 2.
@@ -208,28 +137,28 @@ func (s *Sessions) removeStream(t *grid.Turn, e entry, key []byte) bool {
 
 // dropped handles a stream's rejection of a join, by taking the session off that stream. It also
 // sends the stream a LeaveRequest, in case the session has joined successfully since the rejection.
-func (s *Sessions) dropped(t *grid.Turn, r *presence.DroppedRequest, out []byte) []byte {
+func (s *Sessions) dropped(t *grid.Turn, r presence.DroppedRequest) error {
 	e, ok := s.find(&r.User, r.Session)
 	if ok && s.removeStream(t, e, r.Key) {
 		pushRefused(t, e, r.Key, &fault.Error{Code: r.Code, Message: r.Message})
 	}
-	return pack.AppendArray(out, 0)
+	return nil
 }
 
-func (s *Sessions) endOne(t *grid.Turn, r *endBody, out []byte) ([]byte, error) {
+func (s *Sessions) endOne(t *grid.Turn, r endBody) (EndReply, error) {
 	if r.by != 0 {
 		by, ok := s.find(&r.user, r.by)
 		// If a session ends itself and then retries the request, the calling session no longer
 		// exists. Do not treat that as an error.
 		if gone := !ok && r.by == r.session; !gone && (!ok || !by.isBound(r.origin, r.conn)) {
-			return out, errNotBound
+			return EndReply{}, errNotBound
 		}
 	}
 	e, ok := s.find(&r.user, r.session)
 	if ok {
 		s.end(t, e, Ended)
 	}
-	return pack.AppendBool(pack.AppendArray(out, 1), ok), nil
+	return EndReply{ok}, nil
 }
 
 // end deletes a session, removes it from all its streams, and tells its gateway to close the
@@ -268,11 +197,9 @@ func (s *Sessions) leave(t *grid.Turn, e entry, key []byte) {
 
 // pushEnded asks a gateway to close the connection of a session.
 func pushEnded(t *grid.Turn, e entry, why Reason) {
-	if t.Effects == nil {
-		return
+	if t.Effects != nil {
+		t.Effects.Push(e.address(), KindEnded, appendClosing(t.Effects.Begin(), closing{why}))
 	}
-	b := pack.AppendUint(pack.AppendArray(t.Effects.Begin(), 1), uint64(why))
-	t.Effects.Push(e.address(), KindEnded, b)
 }
 
 // endings maps each cause of ending a user's sessions to the close reason sent to their gateways.

@@ -57,7 +57,7 @@ func TestFollowedBound(t *testing.T) {
 			t.Errorf("a room besides %d users: %v", want, err)
 		}
 		w.Sessions = gridtest.Recode(t, Decode, w.Sessions)
-		w.detachOne(w.turn(), &DetachRequest{User: alice, Origin: gateway, Conn: 1, Grace: 1}, nil)
+		_, _ = w.detachOne(w.turn(), DetachRequest{User: alice, Origin: gateway, Conn: 1, Grace: 1})
 		w.stamp++
 		if w.Tick(w.turn()); w.rows.Len() != 0 {
 			t.Errorf("a session that follows %d users outlives its grace", want)

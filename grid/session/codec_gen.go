@@ -11,101 +11,254 @@ import (
 	"github.com/thronggrid/throng/grid/presence"
 )
 
-// decode decodes a request of n fields whose array header has already been read.
-func (r *untrackBody) decode(in *pack.Cursor, n int) (err error) {
-	*r = untrackBody{}
-	if err = grid.CheckFields(n, 5); err != nil {
-		return err
+// appendTrackBody appends r to b as a msgpack array.
+func appendTrackBody(b []byte, r trackBody) []byte {
+	n := 6
+	if r.most != 0 {
+		n = 7
 	}
+	b = pack.AppendArray(b, n)
+	b = pack.AppendBytes(b, r.untrackBody.ConfirmRequest.User[:])
+	b = grid.AppendSession(b, r.untrackBody.ConfirmRequest.Session)
+	b = pack.AppendUint(b, uint64(r.untrackBody.ConfirmRequest.Origin))
+	b = pack.AppendUint(b, r.untrackBody.ConfirmRequest.Conn)
+	b = pack.AppendBytes(b, r.untrackBody.key)
+	b = presence.AppendStatus(b, r.status, r.hidden)
+	if n > 6 {
+		b = pack.AppendUint(b, uint64(r.most))
+	}
+	return b
+}
+
+// decodeTrackBody decodes one trackBody, skipping any fields that a later version added.
+func decodeTrackBody(in *pack.Cursor) (r trackBody, err error) {
+	more := in.Fields(6)
+	if r.untrackBody.ConfirmRequest.User, err = grid.ReadUser(in); err != nil {
+		return r, err
+	}
+	if r.untrackBody.ConfirmRequest.Session, err = grid.ReadSession(in); err != nil {
+		return r, err
+	}
+	r.untrackBody.ConfirmRequest.Origin = grid.Origin(in.Uint())
+	r.untrackBody.ConfirmRequest.Conn = in.Uint()
+	if r.untrackBody.key, err = readRawKey(in); err != nil {
+		return r, err
+	}
+	if r.status, r.hidden, err = presence.ReadStatus(in); err != nil {
+		return r, err
+	}
+	if more >= 1 {
+		more -= 1
+		r.most = int(min(in.Uint(), uint64(StreamsMax)))
+	}
+	err = in.End(more)
+	return r, err
+}
+
+// Codec returns the type's encoder and decoders; see pack.CodecOf.
+func (trackBody) Codec() pack.Codec[trackBody] {
+	return pack.Codec[trackBody]{
+		Append: appendTrackBody,
+		Parse: func(b []byte) (r trackBody, err error) {
+			in := pack.NewCursor(b)
+			return decodeTrackBody(&in)
+		},
+	}
+}
+
+// appendUntrackBody appends r to b as a msgpack array.
+func appendUntrackBody(b []byte, r untrackBody) []byte {
+	b = pack.AppendArray(b, 5)
+	b = pack.AppendBytes(b, r.ConfirmRequest.User[:])
+	b = grid.AppendSession(b, r.ConfirmRequest.Session)
+	b = pack.AppendUint(b, uint64(r.ConfirmRequest.Origin))
+	b = pack.AppendUint(b, r.ConfirmRequest.Conn)
+	b = pack.AppendBytes(b, r.key)
+	return b
+}
+
+// decodeUntrackBody decodes one untrackBody, skipping any fields that a later version added.
+func decodeUntrackBody(in *pack.Cursor) (r untrackBody, err error) {
+	more := in.Fields(5)
 	if r.ConfirmRequest.User, err = grid.ReadUser(in); err != nil {
-		return err
+		return r, err
 	}
 	if r.ConfirmRequest.Session, err = grid.ReadSession(in); err != nil {
-		return err
+		return r, err
 	}
 	r.ConfirmRequest.Origin = grid.Origin(in.Uint())
 	r.ConfirmRequest.Conn = in.Uint()
 	if r.key, err = readRawKey(in); err != nil {
-		return err
+		return r, err
 	}
-	return in.Err()
+	err = in.End(more)
+	return r, err
 }
 
 // Codec returns the type's encoder and decoders; see pack.CodecOf.
 func (untrackBody) Codec() pack.Codec[untrackBody] {
 	return pack.Codec[untrackBody]{
-		Read: func(in *pack.Cursor, n int) (r untrackBody, err error) {
-			err = r.decode(in, n)
-			return r, err
+		Append: appendUntrackBody,
+		Parse: func(b []byte) (r untrackBody, err error) {
+			in := pack.NewCursor(b)
+			return decodeUntrackBody(&in)
 		},
 	}
 }
 
-// decode decodes a request of n fields whose array header has already been read.
-func (r *endBody) decode(in *pack.Cursor, n int) (err error) {
-	*r = endBody{}
-	if err = grid.CheckFields(n, 5); err != nil {
-		return err
+// appendEndBody appends r to b as a msgpack array.
+func appendEndBody(b []byte, r endBody) []byte {
+	b = pack.AppendArray(b, 5)
+	b = pack.AppendBytes(b, r.user[:])
+	b = grid.AppendSession(b, r.session)
+	if r.by != 0 {
+		b = grid.AppendSession(b, r.by)
+	} else {
+		b = pack.AppendNil(b)
 	}
+	b = pack.AppendUint(b, uint64(r.origin))
+	b = pack.AppendUint(b, r.conn)
+	return b
+}
+
+// decodeEndBody decodes one endBody, skipping any fields that a later version added.
+func decodeEndBody(in *pack.Cursor) (r endBody, err error) {
+	more := in.Fields(5)
 	if r.user, err = grid.ReadUser(in); err != nil {
-		return err
+		return r, err
 	}
 	if r.session, err = grid.ReadSession(in); err != nil {
-		return err
+		return r, err
 	}
 	if !in.Nil() {
 		if r.by, err = grid.ReadSession(in); err != nil {
-			return err
+			return r, err
 		}
 	}
 	r.origin = grid.Origin(in.Uint())
 	r.conn = in.Uint()
-	return in.Err()
+	err = in.End(more)
+	return r, err
 }
 
 // Codec returns the type's encoder and decoders; see pack.CodecOf.
 func (endBody) Codec() pack.Codec[endBody] {
 	return pack.Codec[endBody]{
-		Read: func(in *pack.Cursor, n int) (r endBody, err error) {
-			err = r.decode(in, n)
-			return r, err
+		Append: appendEndBody,
+		Parse: func(b []byte) (r endBody, err error) {
+			in := pack.NewCursor(b)
+			return decodeEndBody(&in)
 		},
 	}
 }
 
-// decode decodes a request of n fields whose array header has already been read.
-func (r *leaveBody) decode(in *pack.Cursor, n int) (err error) {
-	*r = leaveBody{}
-	if err = grid.CheckFields(n, 3); err != nil {
-		return err
-	}
+// appendRemovalsQuery appends r to b as a msgpack array.
+func appendRemovalsQuery(b []byte, r removalsQuery) []byte {
+	b = pack.AppendArray(b, 2)
+	b = pack.AppendBytes(b, r.user[:])
+	b = grid.AppendSession(b, r.session)
+	return b
+}
+
+// decodeRemovalsQuery decodes one removalsQuery, skipping any fields that a later version added.
+func decodeRemovalsQuery(in *pack.Cursor) (r removalsQuery, err error) {
+	more := in.Fields(2)
 	if r.user, err = grid.ReadUser(in); err != nil {
-		return err
+		return r, err
+	}
+	if r.session, err = grid.ReadSession(in); err != nil {
+		return r, err
+	}
+	err = in.End(more)
+	return r, err
+}
+
+// Codec returns the type's encoder and decoders; see pack.CodecOf.
+func (removalsQuery) Codec() pack.Codec[removalsQuery] {
+	return pack.Codec[removalsQuery]{
+		Append: appendRemovalsQuery,
+		Parse: func(b []byte) (r removalsQuery, err error) {
+			in := pack.NewCursor(b)
+			return decodeRemovalsQuery(&in)
+		},
+	}
+}
+
+// appendRemovalsReply appends r to b as a msgpack array.
+func appendRemovalsReply(b []byte, r removalsReply) []byte {
+	b = pack.AppendArray(b, 1)
+	b = pack.AppendUint(b, r.count)
+	return b
+}
+
+// decodeRemovalsReply decodes one removalsReply, skipping any fields that a later version added.
+func decodeRemovalsReply(in *pack.Cursor) (r removalsReply, err error) {
+	more := in.Fields(1)
+	r.count = in.Uint()
+	err = in.End(more)
+	return r, err
+}
+
+// Codec returns the type's encoder and decoders; see pack.CodecOf.
+func (removalsReply) Codec() pack.Codec[removalsReply] {
+	return pack.Codec[removalsReply]{
+		Append: appendRemovalsReply,
+		Parse: func(b []byte) (r removalsReply, err error) {
+			in := pack.NewCursor(b)
+			return decodeRemovalsReply(&in)
+		},
+	}
+}
+
+// appendLeaveBody appends r to b as a msgpack array.
+func appendLeaveBody(b []byte, r leaveBody) []byte {
+	b = pack.AppendArray(b, 3)
+	b = pack.AppendBytes(b, r.user[:])
+	if r.session != 0 {
+		b = grid.AppendSession(b, r.session)
+	} else {
+		b = pack.AppendNil(b)
+	}
+	b = pack.AppendBytes(b, r.key)
+	return b
+}
+
+// decodeLeaveBody decodes one leaveBody, skipping any fields that a later version added.
+func decodeLeaveBody(in *pack.Cursor) (r leaveBody, err error) {
+	more := in.Fields(3)
+	if r.user, err = grid.ReadUser(in); err != nil {
+		return r, err
 	}
 	if !in.Nil() {
 		if r.session, err = grid.ReadSession(in); err != nil {
-			return err
+			return r, err
 		}
 	}
 	if r.key, err = readRawKey(in); err != nil {
-		return err
+		return r, err
 	}
-	return in.Err()
+	err = in.End(more)
+	return r, err
 }
 
 // Codec returns the type's encoder and decoders; see pack.CodecOf.
 func (leaveBody) Codec() pack.Codec[leaveBody] {
 	return pack.Codec[leaveBody]{
-		Read: func(in *pack.Cursor, n int) (r leaveBody, err error) {
-			err = r.decode(in, n)
-			return r, err
+		Append: appendLeaveBody,
+		Parse: func(b []byte) (r leaveBody, err error) {
+			in := pack.NewCursor(b)
+			return decodeLeaveBody(&in)
 		},
 	}
 }
 
-// append appends r to b as a msgpack array.
-func (r *joinBody) append(b []byte) []byte {
-	b = pack.AppendArray(b, 6)
+// appendJoinBody appends r to b as a msgpack array.
+func appendJoinBody(b []byte, r joinBody) []byte {
+	n := 5
+	if r.hasRemovals {
+		n = 6
+	}
+	b = pack.AppendArray(b, n)
 	b = pack.AppendBytes(b, r.leaveBody.user[:])
 	if r.leaveBody.session != 0 {
 		b = grid.AppendSession(b, r.leaveBody.session)
@@ -115,8 +268,72 @@ func (r *joinBody) append(b []byte) []byte {
 	b = pack.AppendBytes(b, r.leaveBody.key)
 	b = presence.AppendStatus(b, r.status, r.hidden)
 	b = pack.AppendUint(b, uint64(r.most))
-	b = pack.AppendUint(b, r.removals)
+	if n > 5 {
+		b = appendRemovals(b, r.hasRemovals, r.removals)
+	}
 	return b
+}
+
+// decodeJoinBody decodes one joinBody, skipping any fields that a later version added.
+func decodeJoinBody(in *pack.Cursor) (r joinBody, err error) {
+	more := in.Fields(5)
+	if r.leaveBody.user, err = grid.ReadUser(in); err != nil {
+		return r, err
+	}
+	if !in.Nil() {
+		if r.leaveBody.session, err = grid.ReadSession(in); err != nil {
+			return r, err
+		}
+	}
+	if r.leaveBody.key, err = readRawKey(in); err != nil {
+		return r, err
+	}
+	if r.status, r.hidden, err = presence.ReadStatus(in); err != nil {
+		return r, err
+	}
+	r.most = int(min(in.Uint(), uint64(StreamsMax)))
+	if more >= 1 {
+		more -= 1
+		r.hasRemovals, r.removals = readRemovals(in)
+	}
+	if err = in.End(more); err != nil {
+		return r, err
+	}
+	err = r.validate()
+	return r, err
+}
+
+// Codec returns the type's encoder and decoders; see pack.CodecOf.
+func (joinBody) Codec() pack.Codec[joinBody] {
+	return pack.Codec[joinBody]{
+		Append: appendJoinBody,
+		Parse: func(b []byte) (r joinBody, err error) {
+			in := pack.NewCursor(b)
+			return decodeJoinBody(&in)
+		},
+	}
+}
+
+// decodeStoredLink decodes one storedLink, skipping any fields that a later version added.
+func decodeStoredLink(in *pack.Cursor) (r storedLink, err error) {
+	more := in.Fields(3)
+	if r.leaveBody.user, err = grid.ReadUser(in); err != nil {
+		return r, err
+	}
+	if !in.Nil() {
+		if r.leaveBody.session, err = grid.ReadSession(in); err != nil {
+			return r, err
+		}
+	}
+	if r.leaveBody.key, err = readRawKey(in); err != nil {
+		return r, err
+	}
+	if more >= 1 {
+		more -= 1
+		r.until = in.Int()
+	}
+	err = in.End(more)
+	return r, err
 }
 
 // appendRequesterRenamed appends r to b as a msgpack array.
@@ -151,6 +368,14 @@ func (RequesterRenamed) Codec() pack.Codec[RequesterRenamed] {
 	}
 }
 
+// appendMoved appends r to b as a msgpack array.
+func appendMoved(b []byte, r Moved) []byte {
+	b = pack.AppendArray(b, 2)
+	b = grid.AppendStream(b, r.Key)
+	b = pack.AppendBool(b, r.On)
+	return b
+}
+
 // DecodeMoved decodes one Moved, skipping any fields that a later version added.
 func DecodeMoved(in *pack.Cursor) (r Moved, err error) {
 	more := in.Fields(2)
@@ -160,6 +385,15 @@ func DecodeMoved(in *pack.Cursor) (r Moved, err error) {
 	r.On = in.Bool()
 	err = in.End(more)
 	return r, err
+}
+
+// appendRefused appends r to b as a msgpack array.
+func appendRefused(b []byte, r Refused) []byte {
+	b = pack.AppendArray(b, 3)
+	b = grid.AppendStream(b, r.Key)
+	b = pack.AppendUint(b, uint64(r.Code))
+	b = pack.AppendString(b, r.Message)
+	return b
 }
 
 // DecodeRefused decodes one Refused, skipping any fields that a later version added.
@@ -172,6 +406,108 @@ func DecodeRefused(in *pack.Cursor) (r Refused, err error) {
 	r.Message = string(in.String())
 	err = in.End(more)
 	return r, err
+}
+
+// appendClosing appends r to b as a msgpack array.
+func appendClosing(b []byte, r closing) []byte {
+	b = pack.AppendArray(b, 1)
+	b = pack.AppendUint(b, uint64(r.why))
+	return b
+}
+
+// decodeClosing decodes one closing, skipping any fields that a later version added.
+func decodeClosing(in *pack.Cursor) (r closing, err error) {
+	more := in.Fields(1)
+	r.why = Reason(min(in.Uint(), math.MaxUint8))
+	err = in.End(more)
+	return r, err
+}
+
+// Fields returns the number of fields that Append appends.
+func (r *ReleaseRequest) Fields() int {
+	return 5
+}
+
+// Append appends the fields of the request to b, without an array header.
+func (r *ReleaseRequest) Append(b []byte) []byte {
+	b = pack.AppendBytes(b, r.User[:])
+	b = pack.AppendUint(b, uint64(r.Origin))
+	b = pack.AppendUint(b, r.Conn)
+	b = pack.AppendInt(b, r.Sent)
+	b = r.Exited.Append(b)
+	return b
+}
+
+// appendReleaseRequest appends r to b as a msgpack array.
+func appendReleaseRequest(b []byte, r ReleaseRequest) []byte {
+	b = pack.AppendArray(b, 5)
+	b = pack.AppendBytes(b, r.User[:])
+	b = pack.AppendUint(b, uint64(r.Origin))
+	b = pack.AppendUint(b, r.Conn)
+	b = pack.AppendInt(b, r.Sent)
+	b = r.Exited.Append(b)
+	return b
+}
+
+// decodeReleaseRequest decodes one ReleaseRequest, skipping any fields that a later version added.
+func decodeReleaseRequest(in *pack.Cursor) (r ReleaseRequest, err error) {
+	more := in.Fields(5)
+	if r.User, err = grid.ReadUser(in); err != nil {
+		return r, err
+	}
+	r.Origin = grid.Origin(in.Uint())
+	r.Conn = in.Uint()
+	r.Sent = in.Int()
+	if r.Exited, err = readExited(in); err != nil {
+		return r, err
+	}
+	err = in.End(more)
+	return r, err
+}
+
+// Codec returns the type's encoder and decoders; see pack.CodecOf.
+func (ReleaseRequest) Codec() pack.Codec[ReleaseRequest] {
+	return pack.Codec[ReleaseRequest]{
+		Append: appendReleaseRequest,
+		Parse: func(b []byte) (r ReleaseRequest, err error) {
+			in := pack.NewCursor(b)
+			return decodeReleaseRequest(&in)
+		},
+	}
+}
+
+// appendForward appends r to b as a msgpack array.
+func appendForward(b []byte, r forward) []byte {
+	b = pack.AppendArray(b, 4)
+	b = pack.AppendBytes(b, r.user[:])
+	b = pack.AppendUint(b, uint64(r.to))
+	b = pack.AppendUint(b, uint64(r.kind))
+	b = pack.AppendBytes(b, r.body)
+	return b
+}
+
+// decodeForward decodes one forward, skipping any fields that a later version added.
+func decodeForward(in *pack.Cursor) (r forward, err error) {
+	more := in.Fields(4)
+	if r.user, err = grid.ReadUser(in); err != nil {
+		return r, err
+	}
+	r.to = grid.Slot(min(in.Uint(), math.MaxUint16))
+	r.kind = grid.Kind(min(in.Uint(), math.MaxUint16))
+	r.body = in.Bytes()
+	err = in.End(more)
+	return r, err
+}
+
+// Codec returns the type's encoder and decoders; see pack.CodecOf.
+func (forward) Codec() pack.Codec[forward] {
+	return pack.Codec[forward]{
+		Append: appendForward,
+		Parse: func(b []byte) (r forward, err error) {
+			in := pack.NewCursor(b)
+			return decodeForward(&in)
+		},
+	}
 }
 
 // Fields returns the number of fields that Append appends.
@@ -196,35 +532,70 @@ func (r *KnowsRequest) Append(b []byte) []byte {
 	return b
 }
 
-// decode decodes a request of n fields whose array header has already been read.
-func (r *KnowsRequest) decode(in *pack.Cursor, n int) (err error) {
-	*r = KnowsRequest{}
-	if err = grid.CheckFields(n, 5); err != nil {
-		return err
+// appendKnowsRequest appends r to b as a msgpack array.
+func appendKnowsRequest(b []byte, r KnowsRequest) []byte {
+	n := 5
+	if r.Shadowed {
+		n = 6
 	}
+	b = pack.AppendArray(b, n)
+	b = pack.AppendBytes(b, r.ConfirmRequest.User[:])
+	b = grid.AppendSession(b, r.ConfirmRequest.Session)
+	b = pack.AppendUint(b, uint64(r.ConfirmRequest.Origin))
+	b = pack.AppendUint(b, r.ConfirmRequest.Conn)
+	b = pack.AppendString(b, r.Name)
+	if n > 5 {
+		b = pack.AppendBool(b, r.Shadowed)
+	}
+	return b
+}
+
+// decodeKnowsRequest decodes one KnowsRequest, skipping any fields that a later version added.
+func decodeKnowsRequest(in *pack.Cursor) (r KnowsRequest, err error) {
+	more := in.Fields(5)
 	if r.ConfirmRequest.User, err = grid.ReadUser(in); err != nil {
-		return err
+		return r, err
 	}
 	if r.ConfirmRequest.Session, err = grid.ReadSession(in); err != nil {
-		return err
+		return r, err
 	}
 	r.ConfirmRequest.Origin = grid.Origin(in.Uint())
 	r.ConfirmRequest.Conn = in.Uint()
 	r.Name = string(in.String())
-	if n >= 6 {
+	if more >= 1 {
+		more -= 1
 		r.Shadowed = in.Bool()
 	}
-	return in.Err()
+	err = in.End(more)
+	return r, err
 }
 
 // Codec returns the type's encoder and decoders; see pack.CodecOf.
 func (KnowsRequest) Codec() pack.Codec[KnowsRequest] {
 	return pack.Codec[KnowsRequest]{
-		Read: func(in *pack.Cursor, n int) (r KnowsRequest, err error) {
-			err = r.decode(in, n)
-			return r, err
+		Append: appendKnowsRequest,
+		Parse: func(b []byte) (r KnowsRequest, err error) {
+			in := pack.NewCursor(b)
+			return decodeKnowsRequest(&in)
 		},
 	}
+}
+
+// appendListReply appends r to b as a msgpack array.
+func appendListReply(b []byte, r ListReply) []byte {
+	b = pack.AppendArray(b, 1)
+	b = pack.AppendArray(b, len(r.Sessions))
+	for i := range r.Sessions {
+		b = pack.AppendArray(b, 4)
+		b = grid.AppendSession(b, r.Sessions[i].ID)
+		b = pack.AppendUint(b, uint64(r.Sessions[i].Opened))
+		b = pack.AppendBool(b, r.Sessions[i].Attached)
+		b = pack.AppendArray(b, len(r.Sessions[i].Keys))
+		for i2 := range r.Sessions[i].Keys {
+			b = grid.AppendStream(b, r.Sessions[i].Keys[i2])
+		}
+	}
+	return b
 }
 
 // DecodeListReply decodes one ListReply, skipping any fields that a later version added.
@@ -242,6 +613,17 @@ func DecodeListReply(in *pack.Cursor) (r ListReply, err error) {
 	r.Sessions = list
 	err = in.End(more)
 	return r, err
+}
+
+// Codec returns the type's encoder and decoders; see pack.CodecOf.
+func (ListReply) Codec() pack.Codec[ListReply] {
+	return pack.Codec[ListReply]{
+		Append: appendListReply,
+		Parse: func(b []byte) (r ListReply, err error) {
+			in := pack.NewCursor(b)
+			return DecodeListReply(&in)
+		},
+	}
 }
 
 // decodeSession decodes one Session, skipping any fields that a later version added.
@@ -266,8 +648,8 @@ func decodeSession(in *pack.Cursor) (r Session, err error) {
 	return r, err
 }
 
-// appendEntered appends r to b as a msgpack array.
-func appendEntered(b []byte, r TrackReply) []byte {
+// appendTrackReply appends r to b as a msgpack array.
+func appendTrackReply(b []byte, r TrackReply) []byte {
 	b = pack.AppendArray(b, 1)
 	b = grid.AppendStream(b, r.Key)
 	return b
@@ -283,6 +665,24 @@ func DecodeTrackReply(in *pack.Cursor) (r TrackReply, err error) {
 	return r, err
 }
 
+// Codec returns the type's encoder and decoders; see pack.CodecOf.
+func (TrackReply) Codec() pack.Codec[TrackReply] {
+	return pack.Codec[TrackReply]{
+		Append: appendTrackReply,
+		Parse: func(b []byte) (r TrackReply, err error) {
+			in := pack.NewCursor(b)
+			return DecodeTrackReply(&in)
+		},
+	}
+}
+
+// appendEndReply appends r to b as a msgpack array.
+func appendEndReply(b []byte, r EndReply) []byte {
+	b = pack.AppendArray(b, 1)
+	b = pack.AppendBool(b, r.Ended)
+	return b
+}
+
 // DecodeEndReply decodes one EndReply, skipping any fields that a later version added.
 func DecodeEndReply(in *pack.Cursor) (r EndReply, err error) {
 	more := in.Fields(1)
@@ -291,12 +691,41 @@ func DecodeEndReply(in *pack.Cursor) (r EndReply, err error) {
 	return r, err
 }
 
+// Codec returns the type's encoder and decoders; see pack.CodecOf.
+func (EndReply) Codec() pack.Codec[EndReply] {
+	return pack.Codec[EndReply]{
+		Append: appendEndReply,
+		Parse: func(b []byte) (r EndReply, err error) {
+			in := pack.NewCursor(b)
+			return DecodeEndReply(&in)
+		},
+	}
+}
+
+// appendJoinReply appends r to b as a msgpack array.
+func appendJoinReply(b []byte, r JoinReply) []byte {
+	b = pack.AppendArray(b, 1)
+	b = pack.AppendUint(b, uint64(r.Sessions))
+	return b
+}
+
 // DecodeJoinReply decodes one JoinReply, skipping any fields that a later version added.
 func DecodeJoinReply(in *pack.Cursor) (r JoinReply, err error) {
 	more := in.Fields(1)
 	r.Sessions = int(min(in.Uint(), uint64(math.MaxInt32)))
 	err = in.End(more)
 	return r, err
+}
+
+// Codec returns the type's encoder and decoders; see pack.CodecOf.
+func (JoinReply) Codec() pack.Codec[JoinReply] {
+	return pack.Codec[JoinReply]{
+		Append: appendJoinReply,
+		Parse: func(b []byte) (r JoinReply, err error) {
+			in := pack.NewCursor(b)
+			return DecodeJoinReply(&in)
+		},
+	}
 }
 
 // appendOnline appends r to b as a msgpack array.
@@ -448,6 +877,103 @@ func decodeAddressList(in *pack.Cursor) (r addressList, err error) {
 	return r, err
 }
 
+// Codec returns the type's encoder and decoders; see pack.CodecOf.
+func (addressList) Codec() pack.Codec[addressList] {
+	return pack.Codec[addressList]{
+		Append: appendAddressList,
+		Parse: func(b []byte) (r addressList, err error) {
+			in := pack.NewCursor(b)
+			return decodeAddressList(&in)
+		},
+	}
+}
+
+// appendResumed appends r to b as a msgpack array.
+func appendResumed(b []byte, r resumed) []byte {
+	n := 1
+	if r.calledAs.Names != (grid.Names{}) {
+		n = 2
+	}
+	if r.calledAs.shadowed {
+		n = 3
+	}
+	b = pack.AppendArray(b, n)
+	b = r.streams.append(b)
+	if n > 1 {
+		b = r.calledAs.Names.Append(b)
+	}
+	if n > 2 {
+		b = pack.AppendBool(b, r.calledAs.shadowed)
+	}
+	return b
+}
+
+// appendStillBound appends r to b as a msgpack array.
+func appendStillBound(b []byte, r stillBound) []byte {
+	n := 2
+	if r.untold {
+		n = 3
+	}
+	if r.calledAs.Names != (grid.Names{}) {
+		n = 4
+	}
+	if r.calledAs.shadowed {
+		n = 5
+	}
+	b = pack.AppendArray(b, n)
+	b = pack.AppendUint(b, uint64(r.why))
+	b = r.streams.append(b)
+	if n > 2 {
+		b = pack.AppendBool(b, r.untold)
+	}
+	if n > 3 {
+		b = r.calledAs.Names.Append(b)
+	}
+	if n > 4 {
+		b = pack.AppendBool(b, r.calledAs.shadowed)
+	}
+	return b
+}
+
+// appendOpenedAs appends r to b as a msgpack array.
+func appendOpenedAs(b []byte, r opened) []byte {
+	n := 2
+	if r.calledAs.Names != (grid.Names{}) {
+		n = 3
+	}
+	if r.calledAs.shadowed {
+		n = 4
+	}
+	b = pack.AppendArray(b, n)
+	if r.session != 0 {
+		b = grid.AppendSession(b, r.session)
+	} else {
+		b = pack.AppendNil(b)
+	}
+	if r.user != (grid.ID{}) {
+		b = pack.AppendBytes(b, r.user[:])
+	} else {
+		b = pack.AppendNil(b)
+	}
+	if n > 2 {
+		b = r.calledAs.Names.Append(b)
+	}
+	if n > 3 {
+		b = pack.AppendBool(b, r.calledAs.shadowed)
+	}
+	return b
+}
+
+// appendListed appends r to b as a msgpack array.
+func appendListed(b []byte, r listed) []byte {
+	b = pack.AppendArray(b, 4)
+	b = grid.AppendSession(b, r.id)
+	b = pack.AppendInt(b, r.opened)
+	b = pack.AppendBool(b, r.attached)
+	b = r.streams.append(b)
+	return b
+}
+
 // Fields returns the number of fields that Append appends.
 func (r *ListRequest) Fields() int {
 	return 2
@@ -488,9 +1014,53 @@ func (r *ListRequest) decode(in *pack.Cursor, n int) (err error) {
 	return in.Err()
 }
 
+// appendListRequest appends r to b as a msgpack array.
+func appendListRequest(b []byte, r ListRequest) []byte {
+	b = pack.AppendArray(b, 2)
+	if r.User != (grid.ID{}) {
+		b = pack.AppendBytes(b, r.User[:])
+	} else {
+		b = pack.AppendNil(b)
+	}
+	if r.After != 0 {
+		b = grid.AppendSession(b, r.After)
+	} else {
+		b = pack.AppendNil(b)
+	}
+	return b
+}
+
+// decodeListRequest decodes one ListRequest, skipping any fields that a later version added.
+func decodeListRequest(in *pack.Cursor) (r ListRequest, err error) {
+	more := in.Fields(0)
+	if more >= 1 {
+		more -= 1
+		if !in.Nil() {
+			if r.User, err = grid.ReadUser(in); err != nil {
+				return r, err
+			}
+		}
+		if more >= 1 {
+			more -= 1
+			if !in.Nil() {
+				if r.After, err = grid.ReadSession(in); err != nil {
+					return r, err
+				}
+			}
+		}
+	}
+	err = in.End(more)
+	return r, err
+}
+
 // Codec returns the type's encoder and decoders; see pack.CodecOf.
 func (ListRequest) Codec() pack.Codec[ListRequest] {
 	return pack.Codec[ListRequest]{
+		Append: appendListRequest,
+		Parse: func(b []byte) (r ListRequest, err error) {
+			in := pack.NewCursor(b)
+			return decodeListRequest(&in)
+		},
 		Read: func(in *pack.Cursor, n int) (r ListRequest, err error) {
 			err = r.decode(in, n)
 			return r, err
@@ -654,43 +1224,61 @@ func (r *ResumeRequest) Append(b []byte) []byte {
 	return b
 }
 
-// decode decodes a request of n fields whose array header has already been read.
-func (r *ResumeRequest) decode(in *pack.Cursor, n int) (err error) {
-	*r = ResumeRequest{}
-	if err = grid.CheckFields(n, 6); err != nil {
-		return err
+// appendResumeRequest appends r to b as a msgpack array.
+func appendResumeRequest(b []byte, r ResumeRequest) []byte {
+	b = pack.AppendArray(b, 8)
+	b = pack.AppendBytes(b, r.User[:])
+	b = grid.AppendSession(b, r.Session)
+	b = pack.AppendUint(b, uint64(r.Origin))
+	b = pack.AppendUint(b, r.Conn)
+	b = pack.AppendBytes(b, r.Secret[:])
+	b = pack.AppendBytes(b, r.Next[:])
+	if r.Refresh != (grid.ID{}) {
+		b = pack.AppendBytes(b, r.Refresh[:])
+	} else {
+		b = pack.AppendNil(b)
 	}
+	b = pack.AppendInt(b, r.RefreshUntil)
+	return b
+}
+
+// decodeResumeRequest decodes one ResumeRequest, skipping any fields that a later version added.
+func decodeResumeRequest(in *pack.Cursor) (r ResumeRequest, err error) {
+	more := in.Fields(6)
 	if r.User, err = grid.ReadUser(in); err != nil {
-		return err
+		return r, err
 	}
 	if r.Session, err = grid.ReadSession(in); err != nil {
-		return err
+		return r, err
 	}
 	r.Origin = grid.Origin(in.Uint())
 	r.Conn = in.Uint()
 	if r.Secret, err = readSecret(in); err != nil {
-		return err
+		return r, err
 	}
 	if r.Next, err = readSecret(in); err != nil {
-		return err
+		return r, err
 	}
-	if n >= 8 {
+	if more >= 2 {
+		more -= 2
 		if !in.Nil() {
 			if r.Refresh, err = grid.ReadUser(in); err != nil {
-				return err
+				return r, err
 			}
 		}
 		r.RefreshUntil = in.Int()
 	}
-	return in.Err()
+	err = in.End(more)
+	return r, err
 }
 
 // Codec returns the type's encoder and decoders; see pack.CodecOf.
 func (ResumeRequest) Codec() pack.Codec[ResumeRequest] {
 	return pack.Codec[ResumeRequest]{
-		Read: func(in *pack.Cursor, n int) (r ResumeRequest, err error) {
-			err = r.decode(in, n)
-			return r, err
+		Append: appendResumeRequest,
+		Parse: func(b []byte) (r ResumeRequest, err error) {
+			in := pack.NewCursor(b)
+			return decodeResumeRequest(&in)
 		},
 	}
 }
@@ -709,29 +1297,38 @@ func (r *ConfirmRequest) Append(b []byte) []byte {
 	return b
 }
 
-// decode decodes a request of n fields whose array header has already been read.
-func (r *ConfirmRequest) decode(in *pack.Cursor, n int) (err error) {
-	*r = ConfirmRequest{}
-	if err = grid.CheckFields(n, 4); err != nil {
-		return err
-	}
+// appendConfirmRequest appends r to b as a msgpack array.
+func appendConfirmRequest(b []byte, r ConfirmRequest) []byte {
+	b = pack.AppendArray(b, 4)
+	b = pack.AppendBytes(b, r.User[:])
+	b = grid.AppendSession(b, r.Session)
+	b = pack.AppendUint(b, uint64(r.Origin))
+	b = pack.AppendUint(b, r.Conn)
+	return b
+}
+
+// decodeConfirmRequest decodes one ConfirmRequest, skipping any fields that a later version added.
+func decodeConfirmRequest(in *pack.Cursor) (r ConfirmRequest, err error) {
+	more := in.Fields(4)
 	if r.User, err = grid.ReadUser(in); err != nil {
-		return err
+		return r, err
 	}
 	if r.Session, err = grid.ReadSession(in); err != nil {
-		return err
+		return r, err
 	}
 	r.Origin = grid.Origin(in.Uint())
 	r.Conn = in.Uint()
-	return in.Err()
+	err = in.End(more)
+	return r, err
 }
 
 // Codec returns the type's encoder and decoders; see pack.CodecOf.
 func (ConfirmRequest) Codec() pack.Codec[ConfirmRequest] {
 	return pack.Codec[ConfirmRequest]{
-		Read: func(in *pack.Cursor, n int) (r ConfirmRequest, err error) {
-			err = r.decode(in, n)
-			return r, err
+		Append: appendConfirmRequest,
+		Parse: func(b []byte) (r ConfirmRequest, err error) {
+			in := pack.NewCursor(b)
+			return decodeConfirmRequest(&in)
 		},
 	}
 }
@@ -750,27 +1347,36 @@ func (r *DetachRequest) Append(b []byte) []byte {
 	return b
 }
 
-// decode decodes a request of n fields whose array header has already been read.
-func (r *DetachRequest) decode(in *pack.Cursor, n int) (err error) {
-	*r = DetachRequest{}
-	if err = grid.CheckFields(n, 4); err != nil {
-		return err
-	}
+// appendDetachRequest appends r to b as a msgpack array.
+func appendDetachRequest(b []byte, r DetachRequest) []byte {
+	b = pack.AppendArray(b, 4)
+	b = pack.AppendBytes(b, r.User[:])
+	b = pack.AppendUint(b, uint64(r.Origin))
+	b = pack.AppendUint(b, r.Conn)
+	b = pack.AppendInt(b, r.Grace)
+	return b
+}
+
+// decodeDetachRequest decodes one DetachRequest, skipping any fields that a later version added.
+func decodeDetachRequest(in *pack.Cursor) (r DetachRequest, err error) {
+	more := in.Fields(4)
 	if r.User, err = grid.ReadUser(in); err != nil {
-		return err
+		return r, err
 	}
 	r.Origin = grid.Origin(in.Uint())
 	r.Conn = in.Uint()
 	r.Grace = in.Int()
-	return in.Err()
+	err = in.End(more)
+	return r, err
 }
 
 // Codec returns the type's encoder and decoders; see pack.CodecOf.
 func (DetachRequest) Codec() pack.Codec[DetachRequest] {
 	return pack.Codec[DetachRequest]{
-		Read: func(in *pack.Cursor, n int) (r DetachRequest, err error) {
-			err = r.decode(in, n)
-			return r, err
+		Append: appendDetachRequest,
+		Parse: func(b []byte) (r DetachRequest, err error) {
+			in := pack.NewCursor(b)
+			return decodeDetachRequest(&in)
 		},
 	}
 }
@@ -828,4 +1434,15 @@ func decodeUsersPage(in *pack.Cursor) (r usersPage, err error) {
 	r.users = list
 	err = in.End(more)
 	return r, err
+}
+
+// Codec returns the type's encoder and decoders; see pack.CodecOf.
+func (usersPage) Codec() pack.Codec[usersPage] {
+	return pack.Codec[usersPage]{
+		Append: appendUsersPage,
+		Parse: func(b []byte) (r usersPage, err error) {
+			in := pack.NewCursor(b)
+			return decodeUsersPage(&in)
+		},
+	}
 }

@@ -7,63 +7,45 @@ import (
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/pack"
-	"github.com/thronggrid/throng/grid/presence"
 )
 
 // Command bodies may come from an old log or another node, so they are validated like client input.
 // Decoded stream keys and statuses alias the body.
 
-// trackBody is the command that puts the caller's session on a stream (KindTrack). It holds the
-// caller, the stream key, the status, and the per-session stream limit if one is configured.
+// trackBody is the command that puts the caller's session on a stream (KindTrack).
+//
+//codec:generate command
 type trackBody struct {
-	untrackBody
-	status []byte
-	hidden bool
-	most   int
+	untrackBody `codec:"inline"`
+	status      []byte `codec:"presence.status,with=hidden"`
+	hidden      bool
+	most        int `codec:"uint=StreamsMax,omitempty"` // the session's stream limit, if configured
 }
 
-// untrackBody is the command that takes the caller's session off a stream (KindUntrack). Encoding:
-// [user, session, origin, conn, key]. The first four fields are the caller's user, session, gateway
-// and connection number.
+// untrackBody is the command that takes the caller's session off a stream (KindUntrack).
 //
-//codec:generate read=.decode
+//codec:generate command
 type untrackBody struct {
 	ConfirmRequest `codec:"inline"`
 	key            []byte `codec:"rawKey"`
 }
 
-// endBody is the command that ends a session (KindEnd). Encoding: [user, session, by or nil,
-// origin, conn]. The last two fields are the caller's gateway and connection number.
+// endBody is the command that ends a session (KindEnd).
 //
-//codec:generate read=.decode
+//codec:generate command
 type endBody struct {
 	user    grid.ID        `codec:"user"`
 	session grid.SessionID // the session to end
 	// by is the calling session. It has the same user as the session being ended. It is 0 if the
 	// caller is a backend, because a backend's session is stored in another slot.
 	by     grid.SessionID `codec:"nil"`
-	origin grid.Origin
-	conn   uint64
+	origin grid.Origin    // the caller's gateway
+	conn   uint64         // the connection number on that gateway
 }
 
-func (r *trackBody) decode(in *pack.Cursor, n int) (err error) {
-	if err = grid.CheckFields(n, 6); err != nil {
-		return err
-	}
-	if err = r.untrackBody.decode(in, n); err != nil {
-		return err
-	}
-	if r.status, r.hidden, err = presence.ReadStatus(in); err != nil {
-		return err
-	}
-	r.most = StreamsMax
-	if n > 6 {
-		r.most = int(min(max(in.Uint(), 1), StreamsMax))
-	}
-	return in.Err()
-}
-
-func (r *OpenRequest) decode(in *pack.Cursor, n int) (err error) {
+func (r *OpenRequest) decode(body []byte) (err error) {
+	in := new(pack.NewCursor(body))
+	n := in.Array()
 	if err = grid.CheckFields(n, 7); err != nil {
 		return err
 	}
@@ -119,13 +101,4 @@ func readSecret(in *pack.Cursor) (secret Secret, err error) {
 func readRawKey(in *pack.Cursor) ([]byte, error) {
 	key := in.Bytes()
 	return key, cmp.Or(in.Err(), grid.CheckKey(key))
-}
-
-// readUserOf reads the user id at the start of a command or query body. It fails if the body's
-// field count, n, is less than the fields argument.
-func readUserOf(in *pack.Cursor, n, fields int) (user grid.ID, err error) {
-	if err := grid.CheckFields(n, fields); err != nil {
-		return user, err
-	}
-	return grid.ReadUser(in)
 }

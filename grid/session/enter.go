@@ -5,6 +5,7 @@ import (
 	"math"
 
 	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/core/call"
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/pack"
 	"github.com/thronggrid/throng/grid/presence"
@@ -47,7 +48,8 @@ func (d enterHandler) enter(
 	}
 	slot := grid.SlotOf(c.User[:])
 	for range entersMax {
-		removals, err := d.removals(ctx, c)
+		before, err := call.Reply[removalsReply](d.Calls.Query(ctx, slot, KindRemovals,
+			appendRemovalsQuery(nil, removalsQuery{c.User, c.Session})))
 		if err != nil {
 			return reply, err
 		}
@@ -55,8 +57,8 @@ func (d enterHandler) enter(
 			return reply, err
 		}
 		body := joinBody{leaveBody{c.User, c.Session, []byte(r.Key)}, []byte(r.Status), r.Hidden,
-			StreamsOf(c.Limits), removals}
-		_, err = d.Calls.Repeat(ctx, slot, KindJoin, body.append(nil))
+			StreamsOf(c.Limits), true, before.count}
+		_, err = d.Calls.Repeat(ctx, slot, KindJoin, appendJoinBody(nil, body))
 		if err == nil && d.Entered != nil {
 			d.Entered(ctx, c, []byte(r.Key))
 		}
@@ -67,33 +69,21 @@ func (d enterHandler) enter(
 	return reply, errRemoved
 }
 
-// removals queries how often the session has been removed from streams that require permission.
-func (d enterHandler) removals(ctx context.Context, c *grid.Caller) (uint64, error) {
-	body := grid.AppendSession(pack.AppendBytes(pack.AppendArray(nil, 2), c.User[:]), c.Session)
-	reply, err := d.Calls.Query(ctx, grid.SlotOf(c.User[:]), KindRemovals, body)
-	if err != nil {
-		return 0, err
-	}
-	in := pack.NewCursor(reply)
-	more := in.Fields(1)
-	count := in.Uint()
-	return count, in.End(more)
+//codec:generate command
+type removalsQuery struct {
+	user    grid.ID `codec:"user"`
+	session grid.SessionID
 }
 
-func (s *Sessions) queryRemovals(in *pack.Cursor, n int, out []byte) ([]byte, error) {
-	user, err := readUserOf(in, n, 2)
-	if err != nil {
-		return out, fault.Of(err)
-	}
-	id, err := grid.ReadSession(in)
-	if err != nil {
-		return out, fault.Of(err)
-	}
-	e, ok := s.find(&user, id)
+//codec:generate reply
+type removalsReply struct{ count uint64 }
+
+func (s *Sessions) queryRemovals(q removalsQuery) (removalsReply, error) {
+	e, ok := s.find(&q.user, q.session)
 	if !ok {
-		return out, errNotBound
+		return removalsReply{}, errNotBound
 	}
-	return pack.AppendUint(pack.AppendArray(out, 1), uint64(e.removals)), nil
+	return removalsReply{uint64(e.removals)}, nil
 }
 
 // countRemoval records an attempt to remove the session from a stream that requires permission.

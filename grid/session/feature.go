@@ -17,7 +17,7 @@ var Feature = grid.Feature{
 	Ops: func(s grid.Services) []grid.Op {
 		return append(Ops(),
 			Online.ServedDirectlyBy(readOnline, onlineHandler{s.Calls}.online, appendOnline),
-			Enter.ServedBy(readEnter, enterHandler{s}.enter, appendEntered))
+			Enter.ServedBy(readEnter, enterHandler{s}.enter, appendTrackReply))
 	},
 	Internal: []grid.Op{
 		// Only opening a session uses more memory. Resume and detach set the Frees flag, so that a

@@ -14,25 +14,24 @@ import (
 // notified with a KindMoved push. If the push is lost, the gateway learns of the change when it
 // next queries the session with KindBound.
 
-// leaveBody is the command that removes a user's sessions from a stream (KindLeave). Encoding:
-// [user, session or nil, key].
+// leaveBody is the command that removes a user's sessions from a stream (KindLeave).
 //
-//codec:generate read=.decode
+//codec:generate command
 type leaveBody struct {
 	user    grid.ID        `codec:"user"`
 	session grid.SessionID `codec:"nil"` // 0 means all sessions of the user
 	key     []byte         `codec:"rawKey"`
 }
 
-// joinBody is the command that adds a user's sessions to a stream (KindJoin). It holds the user,
-// the session, the stream key, the status and the per-session stream limit.
+// joinBody is the command that adds a user's sessions to a stream (KindJoin).
 //
-//codec:generate append=.append
+//codec:generate command
 type joinBody struct {
-	leaveBody `codec:"inline"`
-	status    []byte `codec:"presence.status,with=hidden"`
-	hidden    bool
-	most      int `codec:"uint"`
+	leaveBody   `codec:"inline"`
+	status      []byte `codec:"presence.status,with=hidden"`
+	hidden      bool
+	most        int  `codec:"uint=StreamsMax"`                  // the session's stream limit
+	hasRemovals bool `codec:"removals,with=removals,omitempty"` // false in a backend's command
 	// removals is the number of times that the session had been removed from streams when the
 	// permission check began. The join fails if the count has changed since; see enter.go. Set it
 	// to the constant named uncounted to skip this test.
@@ -43,40 +42,29 @@ type joinBody struct {
 // just removed from a stream.
 const uncounted = math.MaxUint64
 
-func (r *joinBody) decode(in *pack.Cursor, n int) (err error) {
-	if err = grid.CheckFields(n, 5); err != nil {
-		return err
+func appendRemovals(b []byte, _ bool, count uint64) []byte { return pack.AppendUint(b, count) }
+
+func readRemovals(in *pack.Cursor) (has bool, count uint64) { return true, in.Uint() }
+
+// validate fills in the defaults.
+func (r *joinBody) validate() error {
+	if r.most = max(r.most, 1); !r.hasRemovals {
+		r.removals = uncounted
 	}
-	if err = r.leaveBody.decode(in, n); err != nil {
-		return err
-	}
-	if r.status, r.hidden, err = presence.ReadStatus(in); err != nil {
-		return err
-	}
-	r.most = int(min(max(in.Uint(), 1), StreamsMax))
-	if r.removals = uncounted; n > 5 {
-		r.removals = in.Uint()
-	}
-	return in.Err()
+	return nil
 }
 
 func prepareJoin(
 	c *grid.Caller, in *pack.Cursor, n int, out []byte,
 ) (key, body []byte, err error) {
-	body, err = prepareLeaving(in, n, 4, 5, out)
-	if err != nil {
+	r := joinBody{most: StreamsOf(c.Limits)}
+	if r.leaveBody, err = readLeave(in, n, 4, new(keyRoom)); err == nil {
+		r.status, r.hidden, err = presence.ReadStatus(in)
+	}
+	if err = cmp.Or(err, c.Limits.Check(grid.StatusBytesBound, len(r.status))); err != nil {
 		return nil, out, err
 	}
-	status, hidden, err := presence.ReadStatus(in)
-	if err == nil {
-		err = c.Limits.Check(grid.StatusBytesBound, len(status))
-	}
-	if err != nil {
-		return nil, out, err
-	}
-	body = pack.AppendUint(presence.AppendStatus(body, status, hidden),
-		uint64(StreamsOf(c.Limits)))
-	return userOf(body, len(out)), body, nil
+	return routed(out, appendJoinBody(out, r))
 }
 
 // StreamsOf returns the maximum number of streams per session under the given limits.
@@ -87,40 +75,27 @@ func StreamsOf(l *grid.Limits) int {
 func prepareLeave(
 	_ *grid.Caller, in *pack.Cursor, n int, out []byte,
 ) (key, body []byte, err error) {
-	body, err = prepareLeaving(in, n, 3, 3, out)
+	r, err := readLeave(in, n, 3, new(keyRoom))
 	if err != nil {
 		return nil, out, err
 	}
-	return userOf(body, len(out)), body, nil
+	return routed(out, appendLeaveBody(out, r))
 }
 
-// prepareLeaving starts the body of a join or leave command with the request's user, session and
-// stream. The want argument is the request's minimum field count, and fields is the body's count.
-func prepareLeaving(
-	in *pack.Cursor, n, want, fields int, out []byte,
-) ([]byte, error) {
-	user, err := readUserOf(in, n, want)
-	if err != nil {
-		return nil, err
-	}
-	session, err := sessionOrNil(in)
-	if err != nil {
-		return nil, err
-	}
-	var room [1 + grid.StreamNameBytesMax]byte
+// readLeave reads the user, session and stream that start a JoinRequest or LeaveRequest. The
+// request has n fields and needs at least want.
+func readLeave(in *pack.Cursor, n, want int, room *keyRoom) (leaveBody, error) {
+	user, errUser := grid.ReadUser(in)
+	session, errSession := sessionOrNil(in)
 	key, err := grid.ReadStream(in, room[:0])
-	if err != nil {
-		return nil, err
-	}
-	body := pack.AppendBytes(pack.AppendArray(out, fields), user[:])
-	return pack.AppendBytes(appendSession(body, session), key), nil
+	return leaveBody{user, session, key},
+		cmp.Or(grid.CheckFields(n, want), errUser, errSession, err)
 }
 
 // LeaveCommand returns a KindLeave body that asks the user's slot to remove a session from a
 // stream. Session 0 means all of the user's sessions.
 func LeaveCommand(user grid.ID, session grid.SessionID, key string) []byte {
-	b := pack.AppendBytes(pack.AppendArray(nil, 3), user[:])
-	return pack.AppendBytes(appendSession(b, session), []byte(key))
+	return appendLeaveBody(nil, leaveBody{user, session, []byte(key)})
 }
 
 // named returns the session given in r, or all of the user's sessions if r.session is 0.
@@ -135,7 +110,7 @@ func (s *Sessions) named(r *leaveBody) (all []entry, err error) {
 	return s.ofUser(r.user), nil
 }
 
-func (s *Sessions) join(t *grid.Turn, r *joinBody, out []byte) ([]byte, error) {
+func (s *Sessions) join(t *grid.Turn, r joinBody) (JoinReply, error) {
 	all, err := s.named(&r.leaveBody)
 	for _, e := range all {
 		if err == nil && r.removals != uncounted && r.removals != uint64(e.removals) {
@@ -146,23 +121,23 @@ func (s *Sessions) join(t *grid.Turn, r *joinBody, out []byte) ([]byte, error) {
 		}
 	}
 	if err != nil {
-		return out, err
+		return JoinReply{}, err
 	}
 	for _, e := range all {
 		if s.addStream(t, e, r.key, r.status, r.hidden) {
 			pushMoved(t, e, r.key, true)
 		}
 	}
-	return pack.AppendUint(pack.AppendArray(out, 1), uint64(len(all))), nil
+	return JoinReply{len(all)}, nil
 }
 
 var errLeft = fault.New(fault.PermissionDenied,
 	"the session was taken off the stream: the player may not be there any more")
 
-func (s *Sessions) leaveFor(t *grid.Turn, r *leaveBody, out []byte) ([]byte, error) {
-	all, err := s.named(r)
+func (s *Sessions) leaveFor(t *grid.Turn, r leaveBody) (JoinReply, error) {
+	all, err := s.named(&r)
 	if err != nil {
-		return out, err
+		return JoinReply{}, err
 	}
 	left := 0
 	for _, e := range all {
@@ -179,17 +154,16 @@ func (s *Sessions) leaveFor(t *grid.Turn, r *leaveBody, out []byte) ([]byte, err
 			pushMoved(t, e, r.key, false) // the follow may exist only in the gateway's memory
 		}
 	}
-	return pack.AppendUint(pack.AppendArray(out, 1), uint64(left)), nil
+	return JoinReply{left}, nil
 }
 
 // pushMoved tells a session's gateway that the session joined or left a stream. A disconnected
 // session learns of the change when it resumes.
 func pushMoved(t *grid.Turn, e entry, key []byte, on bool) {
-	if t.Effects == nil || e.ends != 0 {
-		return
+	if t.Effects != nil && e.ends == 0 {
+		b := appendMoved(t.Effects.Begin(), Moved{pack.View(key), on})
+		t.Effects.Push(e.address(), KindMoved, b)
 	}
-	b := grid.AppendStream(pack.AppendArray(t.Effects.Begin(), 2), key)
-	t.Effects.Push(e.address(), KindMoved, pack.AppendBool(b, on))
 }
 
 // ReportsRemoval reports whether a session that is removed from this stream is notified with a
@@ -201,4 +175,6 @@ func ReportsRemoval(key []byte) bool {
 
 // AppendRemoval appends the body of a KindRefused push, which tells a session that it was removed
 // from a stream.
-func AppendRemoval(b, key []byte) []byte { return appendRefused(b, key, errLeft) }
+func AppendRemoval(b, key []byte) []byte {
+	return appendRefused(b, Refused{pack.View(key), errLeft.Code, errLeft.Message})
+}

@@ -1,7 +1,6 @@
 package session
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 
@@ -61,22 +60,23 @@ func (all links) append(b []byte) []byte {
 	return b
 }
 
+//codec:generate decode=decodeStoredLink required=3
+type storedLink struct {
+	leaveBody `codec:"inline"`
+	until     int64
+}
+
 func readLinks(in *pack.Cursor) (all links, _ error) {
 	n := in.Array()
 	if n > LinksPerSlotMax {
 		return nil, fmt.Errorf("%d links to matches and parties: at most %d", n, LinksPerSlotMax)
 	}
 	for range n {
-		var r leaveBody
-		more := in.Fields(3)
-		err, until := r.decode(in, 3), int64(0)
-		if more > 0 {
-			until, more = in.Int(), more-1
-		}
-		if err := cmp.Or(err, in.End(more)); err != nil {
+		r, err := decodeStoredLink(in)
+		if err != nil {
 			return nil, err
 		}
-		all = append(all, link{r.user, r.session, string(r.key), until})
+		all = append(all, link{r.user, r.session, string(r.key), r.until})
 	}
 	return all, in.Err()
 }

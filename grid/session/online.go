@@ -52,14 +52,10 @@ func haveStatus(users []grid.ID, online []bool) call.Queries {
 func haveSession(users []grid.ID, online []bool) call.Queries {
 	return call.Queries{Kind: KindList, Count: len(users),
 		Body: func(i int, b []byte) (grid.Slot, []byte) {
-			r := ListRequest{User: users[i]}
-			return grid.SlotOf(users[i][:]), r.Append(pack.AppendArray(b, r.Fields()))
+			return grid.SlotOf(users[i][:]), appendListRequest(b, ListRequest{User: users[i]})
 		},
 		Result: func(i int, reply []byte, err error) error {
-			if err != nil {
-				return err
-			}
-			r, err := List.Decode(new(pack.NewCursor(reply)))
+			r, err := call.Reply[ListReply](reply, err)
 			online[i] = len(r.Sessions) > 0
 			return err
 		}}

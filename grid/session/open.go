@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/core/call"
 	"github.com/thronggrid/throng/grid/event"
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/pack"
@@ -24,7 +25,11 @@ var (
 		"the resume token is not, or no longer, that of a session: open another one")
 )
 
-func (s *Sessions) open(t *grid.Turn, r *OpenRequest, out []byte) ([]byte, error) {
+func (s *Sessions) open(t *grid.Turn, body, out []byte) ([]byte, error) {
+	r := new(OpenRequest)
+	if err := r.decode(body); err != nil {
+		return out, err
+	}
 	if t.Fences.Dead(r.Origin) {
 		return out, errDead
 	}
@@ -89,11 +94,10 @@ func (s *Sessions) open(t *grid.Turn, r *OpenRequest, out []byte) ([]byte, error
 // appendOpened appends the reply to a request to open a session. Gateways running an older release
 // read only its first field, the session id.
 func appendOpened(out []byte, id grid.SessionID, user grid.ID, n calledAs) []byte {
-	if n.fields() == 0 && id != 0 {
+	if n == (calledAs{}) && id != 0 {
 		return grid.AppendSession(pack.AppendArray(out, 1), id)
 	}
-	out = grid.AppendWhom(appendSession(pack.AppendArray(out, 2+n.fields()), id), user)
-	return n.append(out)
+	return appendOpenedAs(out, opened{id, user, n})
 }
 
 // checkToken returns an error if a refresh token has expired or been consumed. The token can be
@@ -134,7 +138,11 @@ func (s *Sessions) survey(r *OpenRequest) (own, oldest entry, count int) {
 	return own, oldest, count
 }
 
-func (s *Sessions) resume(t *grid.Turn, r *ResumeRequest, out []byte) ([]byte, error) {
+func (s *Sessions) resume(t *grid.Turn, body, out []byte) ([]byte, error) {
+	r, err := decodeResumeRequest(new(pack.NewCursor(body)))
+	if err != nil {
+		return out, err
+	}
 	if t.Fences.Dead(r.Origin) {
 		return out, errDead
 	}
@@ -146,7 +154,6 @@ func (s *Sessions) resume(t *grid.Turn, r *ResumeRequest, out []byte) ([]byte, e
 	}
 	var called calledAs
 	if t.Users != nil {
-		var err error
 		if _, called.Names, err = t.Users.Enter(r.User, false); err != nil {
 			return out, err
 		}
@@ -163,13 +170,11 @@ func (s *Sessions) resume(t *grid.Turn, r *ResumeRequest, out []byte) ([]byte, e
 			}
 			s.spent.confirm(&r.User, issuedIn(&r.Refresh))
 		}
-		s.bind(t, e, r)
+		s.bind(t, e, &r)
 	default:
 		return out, errUnknown
 	}
-	out = pack.AppendArray(out, 1+called.fields())
-	out = called.append(e.streams.append(pack.AppendArray(out, e.streams.count())))
-	return out, nil
+	return appendResumed(out, resumed{e.streams, called}), nil
 }
 
 // bind binds a session to another connection.
@@ -193,17 +198,17 @@ func (s *Sessions) bind(t *grid.Turn, e entry, r *ResumeRequest) {
 	}
 }
 
-func (s *Sessions) confirm(r *ConfirmRequest, out []byte) ([]byte, error) {
-	e, err := s.bound(r)
+func (s *Sessions) confirm(_ *grid.Turn, r ConfirmRequest) error {
+	e, err := s.bound(&r)
 	if err != nil {
-		return out, err
+		return err
 	}
 	s.spent.confirm(&e.user, e.id)
 	if e.hasPrior {
 		e.hasPrior = false
 		s.put(e)
 	}
-	return pack.AppendArray(out, 0), nil
+	return nil
 }
 
 // onConnection returns the user's session on a connection. Its id is 0 if there is none.
@@ -217,12 +222,12 @@ func (s *Sessions) onConnection(user *grid.ID, origin grid.Origin, conn uint64) 
 	return found
 }
 
-func (s *Sessions) detachOne(t *grid.Turn, r *DetachRequest, out []byte) []byte {
+func (s *Sessions) detachOne(t *grid.Turn, r DetachRequest) (call.BoolReply, error) {
 	found := s.onConnection(&r.User, r.Origin, r.Conn)
 	if found.id != 0 {
 		s.detach(t, found, r.Grace)
 	}
-	return pack.AppendBool(pack.AppendArray(out, 1), found.id != 0)
+	return call.BoolReply{Yes: found.id != 0}, nil
 }
 
 // Tick ends sessions whose grace period is over, in deadline order. It also drops expired refresh

@@ -4,7 +4,6 @@ import (
 	"slices"
 
 	"github.com/thronggrid/throng/grid"
-	"github.com/thronggrid/throng/grid/pack"
 )
 
 // A session that asks to join a closed party is not on the party's stream yet, so the party would
@@ -25,11 +24,7 @@ type RequesterRenamed struct {
 	Names   grid.Names `codec:"view"`
 }
 
-func (s *Sessions) seek(t *grid.Turn, in *pack.Cursor, n int, out []byte) ([]byte, error) {
-	var r leaveBody
-	if err := r.decode(in, n); err != nil {
-		return out, err
-	}
+func (s *Sessions) seek(t *grid.Turn, r leaveBody) error {
 	l := link{user: r.user, session: r.session, key: string(r.key)}
 	if _, found := s.find(&r.user, r.session); !found {
 		s.leave(t, entry{id: r.session}, r.key)
@@ -37,7 +32,7 @@ func (s *Sessions) seek(t *grid.Turn, in *pack.Cursor, n int, out []byte) ([]byt
 		s.requests = s.requests.with(l)
 		sendRequesterNames(t, l) // the user may have been renamed since asking to join
 	}
-	return pack.AppendArray(out, 0), nil
+	return nil
 }
 
 func sendRequesterNames(t *grid.Turn, l link) {

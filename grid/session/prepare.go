@@ -1,6 +1,8 @@
 package session
 
 import (
+	"cmp"
+
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/pack"
@@ -13,8 +15,8 @@ var errClosed = fault.New(fault.PermissionDenied,
 // Ops returns the client operations that are executed directly by a user's slot.
 func Ops() []grid.Op {
 	return []grid.Op{
-		List.PreparedBy(prepareList),
-		End.PreparedBy(prepareEnd),
+		grid.Prepared(List, prepareList),
+		grid.Prepared(End, prepareEnd),
 		Track.PreparedBy(prepareTrack),
 		Untrack.PreparedBy(prepareUntrack),
 		Join.PreparedBy(prepareJoin),
@@ -22,50 +24,33 @@ func Ops() []grid.Op {
 	}
 }
 
-func prepareList(
-	c *grid.Caller, in *pack.Cursor, n int, out []byte,
-) (key, body []byte, err error) {
-	var r ListRequest
-	if err = r.decode(in, n); err == nil {
-		err = onlyOwn(c, &r.User, "list")
-	}
-	if err != nil {
-		return nil, out, err
-	}
-	body = r.Append(pack.AppendArray(out, r.Fields()))
-	return userOf(body, len(out)), body, nil
+func prepareList(c *grid.Caller, r ListRequest) (ListRequest, error) {
+	err := onlyOwn(c, &r.User, "list")
+	return r, err
 }
+
+// keyRoom is a stack buffer for a stream key. The requests that join and leave streams are read by
+// hand, because a generated decoder would allocate the key.
+type keyRoom [1 + grid.StreamNameBytesMax]byte
 
 func prepareTrack(
 	c *grid.Caller, in *pack.Cursor, n int, out []byte,
 ) (key, body []byte, err error) {
-	fields, most := 6, c.Limits.Of(grid.StreamsPerSessionBound)
-	if most > 0 {
-		fields = 7
+	r := trackBody{most: c.Limits.Of(grid.StreamsPerSessionBound)}
+	r.untrackBody, err = readUntrack(c, in, n, new(keyRoom))
+	if err == nil && !c.Server && grid.StreamKind(r.key[0]).Closed() {
+		err = errClosed
 	}
-	stream, body, err := prepareStream(c, in, n, out, fields)
-	if err != nil {
-		return nil, out, err
-	}
-	if !c.Server && grid.StreamKind(stream[0]).Closed() {
-		return nil, out, errClosed
-	}
-	var status []byte
-	hidden := false
-	if n > 1 {
-		status, hidden, err = presence.ReadStatus(in)
+	if err == nil && n > 1 {
+		r.status, r.hidden, err = presence.ReadStatus(in)
 	}
 	if err == nil {
-		err = checkTrack(c, stream, status, hidden)
+		err = checkTrack(c, r.key, r.status, r.hidden)
 	}
 	if err != nil {
 		return nil, out, err
 	}
-	body = presence.AppendStatus(body, status, hidden)
-	if most > 0 {
-		body = pack.AppendUint(body, uint64(most))
-	}
-	return userOf(body, len(out)), body, nil
+	return routed(out, appendTrackBody(out, r))
 }
 
 // checkTrack validates a join to any stream. A player must be hidden on another user's status
@@ -86,70 +71,42 @@ func checkTrack(c *grid.Caller, key, status []byte, hidden bool) error {
 func prepareUntrack(
 	c *grid.Caller, in *pack.Cursor, n int, out []byte,
 ) (key, body []byte, err error) {
-	_, body, err = prepareStream(c, in, n, out, 5)
+	r, err := readUntrack(c, in, n, new(keyRoom))
 	if err != nil {
 		return nil, out, err
 	}
-	return userOf(body, len(out)), body, nil
+	return routed(out, appendUntrackBody(out, r))
 }
 
-// prepareStream starts the body of a track or untrack command with the five fields that identify
-// the caller and the stream. It also returns the stream key.
-func prepareStream(
-	c *grid.Caller, in *pack.Cursor, n int, out []byte, fields int,
-) (key, body []byte, err error) {
-	if err := grid.CheckFields(n, 1); err != nil {
-		return nil, nil, err
-	}
-	var room [1 + grid.StreamNameBytesMax]byte
-	key, err = grid.ReadStream(in, room[:0])
-	if err != nil {
-		return nil, nil, err
-	}
-	if err := c.CheckSession(); err != nil {
-		return nil, nil, err
-	}
-	by := ConfirmRequest{c.User, c.Session, c.Origin, c.Conn}
-	body = pack.AppendBytes(by.Append(pack.AppendArray(out, fields)), key)
-	return body[len(body)-len(key):], body, nil
+// readUntrack reads the stream that starts a TrackRequest or UntrackRequest, and adds the caller.
+func readUntrack(c *grid.Caller, in *pack.Cursor, n int, room *keyRoom) (untrackBody, error) {
+	key, err := grid.ReadStream(in, room[:0])
+	return untrackBody{ConfirmRequest{c.User, c.Session, c.Origin, c.Conn}, key},
+		cmp.Or(grid.CheckFields(n, 1), err, c.CheckSession())
 }
 
-func prepareEnd(
-	c *grid.Caller, in *pack.Cursor, n int, out []byte,
-) (key, body []byte, err error) {
-	var r EndRequest
-	err = r.decode(in, n)
-	if others := c.Server && r.User != (grid.ID{}) && r.User != c.User; err == nil && !others {
+func prepareEnd(c *grid.Caller, r EndRequest) (b endBody, err error) {
+	if others := c.Server && r.User != (grid.ID{}) && r.User != c.User; !others {
 		err = c.CheckSession()
 	}
-	if err == nil {
-		err = onlyOwn(c, &r.User, "end")
-	}
-	if err != nil {
-		return nil, out, err
-	}
-	by := c.Session
-	switch {
-	case r.User != c.User && r.Session == 0:
-		return nil, out, fault.New(fault.InvalidArgument,
-			"specify which of the user's sessions to end: see session.list")
-	case r.User != c.User:
-		by = 0
+	switch err = cmp.Or(err, onlyOwn(c, &r.User, "end")); {
+	case err != nil:
+		return b, err
+	case r.User == c.User:
+		return endBody{r.User, cmp.Or(r.Session, c.Session), c.Session, c.Origin, c.Conn}, nil
 	case r.Session == 0:
-		r.Session = c.Session
+		return b, fault.New(fault.InvalidArgument,
+			"specify which of the user's sessions to end: see session.list")
 	}
-	body = pack.AppendBytes(pack.AppendArray(out, 5), r.User[:])
-	body = appendSession(grid.AppendSession(body, r.Session), by)
-	body = pack.AppendUint(body, uint64(c.Origin))
-	body = pack.AppendUint(body, c.Conn)
-	return userOf(body, len(out)), body, nil
+	return endBody{r.User, r.Session, 0, c.Origin, c.Conn}, nil
 }
 
-// userOf returns the user id that starts the command body at b[from:]. The id is the routing key.
-func userOf(b []byte, from int) []byte {
-	in := pack.NewCursor(b[from:])
+// routed returns the results of a grid.Prepare that has appended a command to out, giving body. The
+// routing key is the user id that starts the command.
+func routed(out, body []byte) (key, _ []byte, _ error) {
+	in := pack.NewCursor(body[len(out):])
 	in.Array()
-	return in.Bytes()
+	return in.Bytes(), body, nil
 }
 
 // onlyOwn sets *user to the caller if it is zero. It returns an error if a player names another

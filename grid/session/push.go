@@ -1,8 +1,6 @@
 package session
 
 import (
-	"math"
-
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/pack"
@@ -24,7 +22,7 @@ const (
 // Moved reports that a session was added to or removed from a stream. Encoding: [stream, on]. On is
 // true if the session was added.
 //
-//codec:generate decode=DecodeMoved
+//codec:generate append=appendMoved decode=DecodeMoved
 type Moved struct {
 	Key string `codec:"stream"` // the stream key
 	On  bool
@@ -32,7 +30,7 @@ type Moved struct {
 
 // Refused tells a session that a stream rejected or removed it. Encoding: [stream, code, message].
 //
-//codec:generate decode=DecodeRefused
+//codec:generate append=appendRefused decode=DecodeRefused
 type Refused struct {
 	Key     string `codec:"stream"` // the stream key
 	Code    fault.Code
@@ -54,9 +52,13 @@ const (
 	Banned    Reason = 6 // the player was banned
 )
 
+// closing is the body of a KindEnded push.
+//
+//codec:generate append=appendClosing decode=decodeClosing
+type closing struct{ why Reason }
+
 // DecodeEnded reads the close reason from a KindEnded push. An unknown reason is returned as it is.
 func DecodeEnded(in *pack.Cursor) (Reason, error) {
-	more := in.Fields(1)
-	r := Reason(min(in.Uint(), math.MaxUint8))
-	return r, in.End(more)
+	r, err := decodeClosing(in)
+	return r.why, err
 }

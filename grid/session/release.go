@@ -1,7 +1,6 @@
 package session
 
 import (
-	"cmp"
 	"context"
 
 	"github.com/thronggrid/throng/grid"
@@ -17,36 +16,30 @@ import (
 // An isolated gateway may report a healthy one, and its request may arrive after the player has
 // moved there. The request therefore has no effect unless the new session is still on its
 // connection, and it spares sessions that were opened after it was sent.
+//
+//codec:generate request command
 type ReleaseRequest struct {
-	User   grid.ID
+	User   grid.ID     `codec:"user"`
 	Origin grid.Origin // the new session's gateway
 	Conn   uint64      // the connection number on that gateway
 	Sent   int64       // Unix time in microseconds
-	Exited grid.Fences // gateways that have exited or gone silent, but are not yet declared dead
+	// gateways that have exited or gone silent, but are not yet declared dead
+	Exited grid.Fences `codec:"exited"`
 }
 
-const releaseFields = 5
-
-// Fields is the number of fields that Append appends.
-func (r *ReleaseRequest) Fields() int { return releaseFields }
-
-// Append appends the fields of the request.
-func (r *ReleaseRequest) Append(b []byte) []byte {
-	b = pack.AppendUint(pack.AppendBytes(b, r.User[:]), uint64(r.Origin))
-	return r.Exited.Append(pack.AppendInt(pack.AppendUint(b, r.Conn), r.Sent))
+func readExited(in *pack.Cursor) (grid.Fences, error) {
+	exited, err := grid.ReadFences(in)
+	if err != nil {
+		return nil, fault.New(fault.InvalidArgument, "decode session.release: %v", err)
+	}
+	return exited, nil
 }
 
-func (s *Sessions) release(t *grid.Turn, in *pack.Cursor, n int, out []byte) ([]byte, error) {
-	user, err := readUserOf(in, n, releaseFields)
-	origin, conn, sent := grid.Origin(in.Uint()), in.Uint(), in.Int()
-	exited, wrong := grid.ReadFences(in)
-	if err = cmp.Or(err, wrong); err != nil {
-		return out, fault.New(fault.InvalidArgument, "decode session.release: %v", err)
+func (s *Sessions) release(t *grid.Turn, r ReleaseRequest) error {
+	if own := s.onConnection(&r.User, r.Origin, r.Conn); own.id != 0 {
+		s.releaseAt(t, r.User, r.Exited, min(r.Sent, own.id.Opened()))
 	}
-	if own := s.onConnection(&user, origin, conn); own.id != 0 {
-		s.releaseAt(t, user, exited, min(sent, own.id.Opened()))
-	}
-	return pack.AppendArray(out, 0), nil
+	return nil
 }
 
 // releaseAt removes a user's sessions on failed gateways from their matches, parties and
@@ -70,7 +63,7 @@ func (s *Sessions) giveUpSeats(t *grid.Turn, e entry) {
 	for key := range e.streams.all {
 		if hasSeats(key) {
 			// leaveFor cannot fail here, because the session exists.
-			_, _ = s.leaveFor(t, &leaveBody{user: e.user, session: e.id, key: key}, nil)
+			_, _ = s.leaveFor(t, leaveBody{e.user, e.id, key})
 			s.keepSeat(t, e.user, key)
 		}
 	}

@@ -1,9 +1,8 @@
 package session
 
 import (
-	"cmp"
-
 	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/core/call"
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/pack"
 	"github.com/thronggrid/throng/grid/presence"
@@ -19,16 +18,24 @@ import (
 // acknowledged the user's latest rename. Otherwise it notifies the gateways again and drops the
 // message, so the caller must retry. It must be called from a command in the user's slot.
 func SendOnceKnown(t *grid.Turn, user grid.ID, to grid.Slot, kind grid.Kind, body []byte) {
-	b := pack.AppendBytes(pack.AppendArray(nil, 4), user[:])
-	b = pack.AppendUint(pack.AppendUint(b, uint64(to)), uint64(kind))
-	t.Outbox.Send(t.Slot, KindOnceKnown, pack.AppendBytes(b, body))
+	t.Outbox.Send(t.Slot, KindOnceKnown, appendForward(nil, forward{user, to, kind, body}))
+}
+
+// forward is the body of KindOnceKnown.
+//
+//codec:generate command
+type forward struct {
+	user grid.ID `codec:"user"`
+	to   grid.Slot
+	kind grid.Kind
+	body []byte `codec:"view"`
 }
 
 // KnowsRequest is a gateway's acknowledgement of a rename or shadow ban. It is encoded as the
 // fields of a ConfirmRequest, which identify the session and its connection, followed by Name and,
 // if true, Shadowed. Its reply is empty.
 //
-//codec:generate request read=.decode
+//codec:generate request command
 type KnowsRequest struct {
 	ConfirmRequest `codec:"inline"`
 	// Name is the username that the gateway has cached. The display name is not checked, because it
@@ -59,17 +66,12 @@ func (s *Sessions) Renamed(t *grid.Turn, user grid.ID) {
 }
 
 // queryNaming reports whether any gateway has yet to acknowledge the user's rename.
-func (s *Sessions) queryNaming(in *pack.Cursor, n int, out []byte) ([]byte, error) {
-	user, err := readUserOf(in, n, 1)
-	if err != nil {
-		return out, fault.Of(err)
-	}
-	untold := false
-	s.untold.Ascend(entry{user: user}, func(e entry) bool {
-		untold = e.user == user
+func (s *Sessions) queryNaming(q call.UserQuery) (untold call.BoolReply, _ error) {
+	s.untold.Ascend(entry{user: q.User}, func(e entry) bool {
+		untold.Yes = e.user == q.User
 		return false
 	})
-	return pack.AppendBool(pack.AppendArray(out, 1), untold), nil
+	return untold, nil
 }
 
 func pushNamed(t *grid.Turn, e entry) {
@@ -78,39 +80,34 @@ func pushNamed(t *grid.Turn, e entry) {
 	}
 }
 
-func (s *Sessions) knows(t *grid.Turn, r *KnowsRequest, out []byte) ([]byte, error) {
+func (s *Sessions) knows(t *grid.Turn, r KnowsRequest) error {
 	e, err := s.bound(&r.ConfirmRequest)
 	if err != nil {
-		return out, err
+		return err
 	}
 	if t.Users != nil && t.Users.Names(e.user).Username == r.Name &&
 		t.Users.Shadowed(e.user) == r.Shadowed {
 		s.untold.Delete(entry{user: e.user, id: e.id})
 	}
-	return pack.AppendArray(out, 0), nil
+	return nil
 }
 
-func (s *Sessions) onceKnown(t *grid.Turn, in *pack.Cursor, n int, out []byte) ([]byte, error) {
-	user, err := readUserOf(in, n, 4)
-	to, kind, body := in.Uint(), in.Uint(), in.Bytes()
-	switch err = cmp.Or(err, in.Err()); {
-	case err != nil:
-		return out, err
-	case to >= grid.Slots:
-		return out, fault.New(fault.InvalidArgument, "there is no slot %d", to)
+func (s *Sessions) onceKnown(t *grid.Turn, r forward) error {
+	if r.to >= grid.Slots {
+		return fault.New(fault.InvalidArgument, "there is no slot %d", r.to)
 	}
 	known := true
-	s.untold.Ascend(entry{user: user}, func(e entry) bool {
-		if e.user != user {
+	s.untold.Ascend(entry{user: r.user}, func(e entry) bool {
+		if e.user != r.user {
 			return false
 		}
 		known = false
-		e, _ = s.find(&user, e.id)
+		e, _ = s.find(&r.user, e.id)
 		pushNamed(t, e)
 		return true
 	})
 	if known {
-		t.Outbox.Send(grid.Slot(to), grid.Kind(kind), body)
+		t.Outbox.Send(r.to, r.kind, r.body)
 	}
-	return pack.AppendArray(out, 0), nil
+	return nil
 }

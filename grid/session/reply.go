@@ -10,7 +10,7 @@ import (
 // ListReply is a page of sessions. Encoding: [[session, …]], each [id, opened, attached, [stream,
 // …]]. A page with fewer than ListMax sessions is the last.
 //
-//codec:generate decode=DecodeListReply
+//codec:generate reply decode=DecodeListReply
 type ListReply struct {
 	Sessions []Session `codec:"cap=ListMax"`
 }
@@ -27,21 +27,21 @@ type Session struct {
 
 // TrackReply answers a TrackRequest or an UntrackRequest. Encoding: [stream].
 //
-//codec:generate append=appendEntered decode=DecodeTrackReply
+//codec:generate reply decode=DecodeTrackReply
 type TrackReply struct {
 	Key string `is:"stream"` // the stream key
 }
 
 // EndReply answers an EndRequest. Encoding: [ended].
 //
-//codec:generate decode=DecodeEndReply
+//codec:generate reply decode=DecodeEndReply
 type EndReply struct {
 	Ended bool // false if the session did not exist
 }
 
 // JoinReply answers a JoinRequest or a LeaveRequest. Encoding: [sessions].
 //
-//codec:generate decode=DecodeJoinReply
+//codec:generate reply decode=DecodeJoinReply
 type JoinReply struct {
 	Sessions int `codec:"size"` // number of sessions that are now on the stream, or that left it
 }
@@ -101,29 +101,53 @@ func DecodeAddresses(in *pack.Cursor) (all []grid.Address, err error) {
 	return r.all, nil
 }
 
-//codec:generate append=appendAddressList decode=decodeAddressList
+//codec:generate reply
 type addressList struct {
 	all []grid.Address `codec:"cap=SessionsPerUserMax"`
 }
 
-// calledAs holds a user's username, display name and shadow ban flag. They are encoded as optional
-// fields at the end of replies to gateways.
+// The following types encode replies of the same formats as their exported counterparts, but
+// without allocating.
+
+// resumed encodes a ResumeReply.
+//
+//codec:generate append=appendResumed
+type resumed struct {
+	streams  streams
+	calledAs `codec:"inline"`
+}
+
+// stillBound encodes the BoundReply of a connection that can stay open.
+//
+//codec:generate append=appendStillBound
+type stillBound struct {
+	why      Reason
+	streams  streams
+	untold   bool `codec:"omitempty"`
+	calledAs `codec:"inline"`
+}
+
+// opened encodes an OpenReply that has more than the session id.
+//
+//codec:generate append=appendOpenedAs
+type opened struct {
+	session  grid.SessionID `codec:"nil"`
+	user     grid.ID        `codec:"nil"`
+	calledAs `codec:"inline"`
+}
+
+// listed encodes a Session.
+//
+//codec:generate append=appendListed
+type listed struct {
+	id       grid.SessionID
+	opened   int64
+	attached bool
+	streams  streams
+}
+
+// calledAs holds the optional fields at the end of replies to gateways.
 type calledAs struct {
-	grid.Names
-	shadowed bool
-}
-
-// fields returns the number of fields in the encoding of c.
-func (c calledAs) fields() int {
-	if c.shadowed {
-		return 2
-	}
-	return c.Names.Fields()
-}
-
-func (c calledAs) append(b []byte) []byte {
-	if c.shadowed {
-		return pack.AppendBool(c.Names.Append(b), true)
-	}
-	return c.Names.AppendLast(b)
+	grid.Names `codec:"omitempty"`
+	shadowed   bool `codec:"omitempty"`
 }

@@ -30,13 +30,13 @@ const (
 	// reply is a BoundReply.
 	KindBound grid.Kind = 0x0285
 	// KindAddresses queries the gateway and connection of each of a user's connected sessions. The
-	// body is [user]. DecodeAddresses decodes the reply.
+	// body is a call.UserQuery. DecodeAddresses decodes the reply.
 	KindAddresses grid.Kind = 0x0286
 	// KindRemovals queries how often a session has been removed from streams that require
-	// permission. Encoding: [user, session] → [count].
+	// permission. The body is a removalsQuery.
 	KindRemovals grid.Kind = 0x0287
-	// KindNaming queries whether any gateway has yet to acknowledge a rename. Encoding: [user] →
-	// [bool].
+	// KindNaming queries whether any gateway has yet to acknowledge a rename. The body is a
+	// call.UserQuery, and the reply a call.BoolReply.
 	KindNaming grid.Kind = 0x0288
 	// KindKnows acknowledges a rename. Its body is a KnowsRequest.
 	KindKnows grid.Kind = 0x0289
@@ -47,14 +47,12 @@ const (
 	// matchmaking. Its body is a ReleaseRequest.
 	KindRelease grid.Kind = 0x028d
 	// kindHasSeat queries whether a user is in a match or party, or was in it when one of the
-	// user's sessions ended. The body is [user, nil, stream key], where nil stands for any session.
-	// The reply is [bool].
+	// user's sessions ended. The body is a leaveBody, and the reply a call.BoolReply.
 	kindHasSeat grid.Kind = 0x028c
 	// KindAdmit is sent by another slot to put a session on a stream; see AdmitCommand.
 	KindAdmit grid.Kind = 0x028e
 	// KindSeek tells a user's slot that a session is waiting to join a party. If the session has
-	// ended, the party's slot receives a presence.LeaveRequest. The body is [user, session, stream
-	// key].
+	// ended, the party's slot receives a presence.LeaveRequest. The body is a leaveBody.
 	KindSeek grid.Kind = 0x028f
 )
 
@@ -63,7 +61,7 @@ const (
 
 // ListRequest lists a user's sessions, oldest first. Encoding: [user or nil, after or nil].
 //
-//codec:generate request read=.decode required=0
+//codec:generate request command read=.decode required=0
 type ListRequest struct {
 	// defaults to the caller; only a backend may name another user
 	User grid.ID `codec:"user,nil"`
@@ -234,7 +232,7 @@ func (r *OpenRequest) Append(b []byte) []byte {
 // [user, session, origin, conn, secret, next, refresh or nil, refresh until]. The last
 // two may be missing.
 //
-//codec:generate request read=.decode required=6
+//codec:generate request command required=6
 type ResumeRequest struct {
 	User    grid.ID `codec:"user"`
 	Session grid.SessionID
@@ -252,7 +250,7 @@ type ResumeRequest struct {
 // session. Encoding: [user, session, origin, conn]. It invalidates the previous resume secret and
 // the refresh token that opened the session. Its reply is empty.
 //
-//codec:generate request read=.decode
+//codec:generate request command
 type ConfirmRequest struct {
 	User    grid.ID `codec:"user"`
 	Session grid.SessionID
@@ -263,7 +261,7 @@ type ConfirmRequest struct {
 // DetachRequest reports that a connection has closed. Encoding: [user, origin, conn, grace]. Its
 // session can be resumed during the grace period. The reply is [whether it had a session].
 //
-//codec:generate request read=.decode
+//codec:generate request command
 type DetachRequest struct {
 	User   grid.ID     `codec:"user"`
 	Origin grid.Origin // the gateway that the client was connected to

@@ -6,8 +6,7 @@ import (
 	"time"
 
 	"github.com/thronggrid/throng/grid"
-	"github.com/thronggrid/throng/grid/fault"
-	"github.com/thronggrid/throng/grid/pack"
+	"github.com/thronggrid/throng/grid/core/call"
 )
 
 // A user's slot remembers the matches and parties that a session was in when it ended. These
@@ -21,28 +20,19 @@ const seatLife = 10 * time.Minute
 // hasSeat reports whether a user is in a match or party, or was in it when one of the user's
 // sessions ended. It implements grid.Feature.HasSeat.
 func hasSeat(ctx context.Context, calls grid.Calls, user grid.ID, key []byte) (bool, error) {
-	reply, err := calls.Query(ctx, grid.SlotOf(user[:]), kindHasSeat,
-		LeaveCommand(user, 0, string(key)))
-	if err != nil {
-		return false, err
-	}
-	in := pack.NewCursor(reply)
-	more := in.Fields(1)
-	return in.Bool(), in.End(more)
+	has, err := call.Reply[call.BoolReply](
+		calls.Query(ctx, grid.SlotOf(user[:]), kindHasSeat, LeaveCommand(user, 0, string(key))))
+	return has.Yes, err
 }
 
-func (s *Sessions) queryHasSeat(in *pack.Cursor, n int, out []byte) ([]byte, error) {
-	var r leaveBody
-	if err := r.decode(in, n); err != nil {
-		return out, fault.Of(err)
-	}
+func (s *Sessions) queryHasSeat(r leaveBody) (call.BoolReply, error) {
 	has := slices.ContainsFunc(s.lostSeats,
 		func(l link) bool { return l.user == r.user && l.key == string(r.key) })
 	s.each(&r.user, 0, func(e entry) bool {
 		has = has || e.streams.find(r.key) >= 0
 		return !has
 	})
-	return pack.AppendBool(pack.AppendArray(out, 1), has), nil
+	return call.BoolReply{Yes: has}, nil
 }
 
 func hasSeats(key []byte) bool {

@@ -1,17 +1,15 @@
 package session
 
 import (
-	"cmp"
 	"context"
 	"math"
 
 	"github.com/thronggrid/throng/grid"
-	"github.com/thronggrid/throng/grid/fault"
-	"github.com/thronggrid/throng/grid/pack"
+	"github.com/thronggrid/throng/grid/core/call"
 )
 
-// KindUsers queries a page of the users who have sessions in a slot. The body is [last user of the
-// previous page, or nil], and the reply is a usersPage.
+// KindUsers queries a page of the users who have sessions in a slot. The body is a call.PageQuery,
+// and the reply is a usersPage.
 const KindUsers grid.Kind = 0x028b
 
 // usersMax is the maximum number of users in one KindUsers reply. A shorter page is the last.
@@ -25,25 +23,20 @@ type User struct {
 
 // usersPage is the reply to KindUsers.
 //
-//codec:generate append=appendUsersPage decode=decodeUsersPage
+//codec:generate reply
 type usersPage struct{ users []User }
 
 // EachUsers lists the users who have sessions in a slot, and calls f with each page of users.
 func EachUsers(
 	ctx context.Context, calls grid.Calls, slot grid.Slot, f func([]User) error,
 ) error {
-	var last grid.ID
+	var q call.PageQuery
 	for {
-		reply, err := calls.Query(ctx, slot, KindUsers,
-			grid.AppendWhom(pack.AppendArray(nil, 1), last))
-		if err != nil {
-			return err
-		}
-		in := pack.NewCursor(reply)
-		page, err := decodeUsersPage(&in)
+		body := call.AppendPageQuery(nil, q)
+		page, err := call.Reply[usersPage](calls.Query(ctx, slot, KindUsers, body))
 		users := page.users
 		if err == nil && len(users) > 0 {
-			last = users[len(users)-1].ID
+			q.After = users[len(users)-1].ID
 			err = f(users)
 		}
 		if err != nil || len(users) < usersMax {
@@ -52,13 +45,9 @@ func EachUsers(
 	}
 }
 
-func (s *Sessions) queryUsers(in *pack.Cursor, n int, out []byte) ([]byte, error) {
-	last, err := grid.ReadWhom(in)
-	if err = cmp.Or(grid.CheckFields(n, 1), err); err != nil {
-		return out, fault.Of(err)
-	}
+func (s *Sessions) queryUsers(q call.PageQuery) (usersPage, error) {
 	var users []User
-	s.ascend(&last, math.MaxUint64, func(e entry) bool {
+	s.ascend(&q.After, math.MaxUint64, func(e entry) bool {
 		if len(users) == 0 || e.user != users[len(users)-1].ID {
 			if len(users) == usersMax {
 				return false
@@ -70,5 +59,5 @@ func (s *Sessions) queryUsers(in *pack.Cursor, n int, out []byte) ([]byte, error
 		}
 		return true
 	})
-	return appendUsersPage(out, usersPage{users}), nil
+	return usersPage{users}, nil
 }
