@@ -57,7 +57,7 @@
 //	max=N       reject a slice of more than N elements; of=NOUN names them in the error
 //	stream      the field is a stream key; the tag is:"stream" implies this option
 //	page=MAX    the field is a page limit, followed by the field Cursor (see grid.ReadPage)
-//	with=F      the format's functions also take and return field F, in the same element
+//	with=F      the format's functions also take and return field F (or F+G), in one element
 //	-           do not encode the field
 //
 // On int and int64, uint without MAX decodes values of 1<<63 and above as negative numbers, so use

@@ -88,8 +88,8 @@ func (w *writer) fields(d *decl, value string) (all []field) {
 				continue
 			}
 			w.checkApplies(f)
-			if other := f.tag["with"]; other != "" {
-				f.with, paired[other] = ", "+value+"."+other, true
+			for _, other := range strings.Fields(strings.ReplaceAll(f.tag["with"], "+", " ")) {
+				f.with, paired[other] = f.with+", "+value+"."+other, true
 			}
 			inner := w.declOf(f.typ)
 			if inner == nil || !f.tag.has("inline") {
