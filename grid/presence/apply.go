@@ -4,51 +4,27 @@ import (
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/directory"
 	"github.com/thronggrid/throng/grid/fault"
-	"github.com/thronggrid/throng/grid/pack"
 )
+
+var commands = grid.Handlers[*Streams]{
+	KindEnter: grid.Action((*Streams).enter),
+	KindLeave: grid.Action((*Streams).leave),
+}
 
 // Apply executes a join or leave sent by a user's slot, and replies with an empty array. It does
 // not retain body and needs exclusive access to s. It implements grid.State.
 func (s *Streams) Apply(t *grid.Turn, kind grid.Kind, body, out []byte) ([]byte, error) {
-	in := pack.NewCursor(body)
-	n := in.Array()
-	err := in.Err()
-	if err == nil {
-		err = s.apply(t, kind, &in, n)
-	}
-	if err != nil {
-		return out, fault.Of(err)
-	}
-	return pack.AppendArray(out, 0), nil
+	return commands.Run(s, unknownCommandPrefix, t, kind, body, out)
 }
 
-func (s *Streams) apply(t *grid.Turn, kind grid.Kind, in *pack.Cursor, n int) error {
-	switch kind {
-	case KindEnter:
-		var r EnterRequest
-		if err := r.Decode(in, n); err != nil {
-			return err
-		}
-		if t.FeatureLevel < 2 {
-			r.Names = grid.Names{} // older replicas store no usernames or display names
-		}
-		return s.enter(t, &r)
-	case KindLeave:
-		var r LeaveRequest
-		if err := r.Decode(in, n); err != nil {
-			return err
-		}
-		s.leave(t, &r)
-		return nil
+func (s *Streams) enter(t *grid.Turn, r EnterRequest) error {
+	if t.FeatureLevel < 2 {
+		r.Names = grid.Names{} // older replicas store no usernames or display names
 	}
-	return grid.NoCommand(unknownCommandPrefix, kind)
-}
-
-func (s *Streams) enter(t *grid.Turn, r *EnterRequest) error {
 	x := s.get(r.Key)
 	old := s.find(r.Key, x, r.Session)
 	if old.session == 0 {
-		s.join(t, x, r)
+		s.join(t, x, &r)
 		return nil
 	}
 	if old.user != r.User {
@@ -57,14 +33,14 @@ func (s *Streams) enter(t *grid.Turn, r *EnterRequest) error {
 	}
 	// Ignore the error. A party rejects an existing member only after removing that member, who is
 	// then about to leave the stream anyway.
-	_ = came(t, r)
+	_ = came(t, &r)
 	var room [valueRoom]byte
-	text := old.text.after(room[:0], t, r)
+	text := old.text.after(room[:0], t, &r)
 	count := x.seen - old.text.seen() + text.seen()
 	if r.HasStatus || old.origin != r.Origin {
 		// Confirm the join again. The session may have missed the first confirmation, or may have
 		// moved to another gateway and missed the pushes sent to the old one.
-		pushEntered(t, r, count)
+		pushEntered(t, &r, count)
 	}
 	if text == old.text && old.origin == r.Origin {
 		return nil
@@ -103,8 +79,7 @@ func (s *Streams) join(t *grid.Turn, x stream, r *EnterRequest) {
 	}
 	if err != nil {
 		d := DroppedRequest{r.User, r.Session, r.Key, err.Code, err.Message}
-		body := d.Append(pack.AppendArray(nil, d.Fields()))
-		t.Outbox.Send(grid.SlotOf(r.User[:]), KindDropped, body)
+		t.Outbox.Send(grid.SlotOf(r.User[:]), KindDropped, appendDroppedRequest(nil, d))
 		return
 	}
 	var room [valueRoom]byte
@@ -168,14 +143,14 @@ func (s *Streams) full(x stream) *fault.Error {
 	return nil
 }
 
-func (s *Streams) leave(t *grid.Turn, r *LeaveRequest) {
+func (s *Streams) leave(t *grid.Turn, r LeaveRequest) error {
 	x := s.get(r.Key)
 	m := s.find(r.Key, x, r.Session)
 	// When a party has ended, all members leave and need no notifications about each other.
 	tell := t.Parties == nil || grid.StreamKind(r.Key[0]) != grid.StreamParty ||
 		t.Parties.Gone(t, r.Key, r.Session)
 	if m.session == 0 {
-		return
+		return nil
 	}
 	count := x.seen - m.text.seen()
 	m.emitEvent(t, r.Key, matchLeft)
@@ -186,6 +161,7 @@ func (s *Streams) leave(t *grid.Turn, r *LeaveRequest) {
 	if x.len > 1 && !s.get(r.Key).on(m.origin) {
 		s.pushNodes(t, r.Key, m.origin)
 	}
+	return nil
 }
 
 // pushNews broadcasts a member's join, leave or update, if the change is visible to other members.
@@ -219,41 +195,9 @@ func pushNews(t *grid.Turn, key []byte, had text, m *member, count int) {
 // pushChange broadcasts one presence change to the stream's gateways, along with the new member
 // count and the member's previous status.
 func pushChange(t *grid.Turn, key []byte, what what, count int, m *member, was string) {
-	if t.Effects == nil {
-		return
+	if t.Effects != nil {
+		c := change{what, uint64(count), m.public()}
+		c.Was = was
+		t.Effects.Broadcast(t, key, KindChange, appendChange(t.Effects.Begin(), c))
 	}
-	names, status := m.text.cut()
-	b := pack.AppendArray(t.Effects.Begin(), 5+endFields(names, was))
-	b = pack.AppendUint(b, uint64(what))
-	b = pack.AppendUint(b, uint64(count))
-	b = m.append(b, names, status, was)
-	t.Effects.Broadcast(t, key, KindChange, b)
-}
-
-// endFields returns how many optional fields are needed to encode a member's names (n) and previous
-// status (was).
-func endFields(n grid.Names, was string) int {
-	if was != "" {
-		return 2
-	}
-	return n.Fields()
-}
-
-// appendEnd appends a member's optional fields: the username and display name, then the previous
-// status.
-func appendEnd(b []byte, n grid.Names, was string) []byte {
-	if was == "" {
-		return n.AppendLast(b)
-	}
-	return pack.AppendString(n.Append(b), was)
-}
-
-// readEnd reads a member's optional username, display name and previous status. The results alias
-// the input. The more argument is the number of unread fields, and the last result is how many
-// remain afterwards.
-func readEnd(in *pack.Cursor, more int) (n grid.Names, was []byte, left int) {
-	if n, left = grid.ReadLastNames(in, more); left > 0 {
-		was, left = in.String(), left-1
-	}
-	return n, was, left
 }

@@ -23,7 +23,7 @@ func (r *EnteredEvent) append(b []byte) []byte {
 	b = pack.AppendArray(b, n)
 	b = grid.AppendStream(b, r.Key)
 	b = pack.AppendUint(b, uint64(r.Count))
-	b = pack.AppendUint(b, r.Last)
+	b = appendLast(b, r.Last, r.HasLast)
 	if n > 3 {
 		b = pack.AppendUint(b, r.Change)
 	}
@@ -31,6 +31,29 @@ func (r *EnteredEvent) append(b []byte) []byte {
 		b = pack.AppendInt(b, r.Since)
 	}
 	return b
+}
+
+// DecodeEnteredEvent decodes one EnteredEvent, skipping any fields that a later version added.
+func DecodeEnteredEvent(in *pack.Cursor) (r EnteredEvent, err error) {
+	more := in.Fields(2)
+	if r.Key, err = grid.ReadStream(in, nil); err != nil {
+		return r, err
+	}
+	r.Count = int(min(in.Uint(), uint64(math.MaxInt32)))
+	if more >= 1 {
+		more -= 1
+		r.Last, r.HasLast = readLast(in)
+		if more >= 1 {
+			more -= 1
+			r.Change = in.Uint()
+			if more >= 1 {
+				more -= 1
+				r.Since = in.Int()
+			}
+		}
+	}
+	err = in.End(more)
+	return r, err
 }
 
 // DecodeChangedEvent decodes one ChangedEvent, skipping any fields that a later version added.
@@ -77,6 +100,89 @@ func DecodeChangedEvent(in *pack.Cursor) (r ChangedEvent, err error) {
 	return r, err
 }
 
+// appendChange appends r to b as a msgpack array.
+func appendChange(b []byte, r change) []byte {
+	n := 5
+	if r.Member.Names != (grid.Names{}) {
+		n = 6
+	}
+	if len(r.Member.Was) > 0 {
+		n = 7
+	}
+	b = pack.AppendArray(b, n)
+	b = pack.AppendUint(b, uint64(r.what))
+	b = pack.AppendUint(b, r.count)
+	b = grid.AppendSession(b, r.Member.Session)
+	b = pack.AppendBytes(b, r.Member.User[:])
+	b = pack.AppendString(b, r.Member.Status)
+	if n > 5 {
+		b = r.Member.Names.Append(b)
+	}
+	if n > 6 {
+		b = pack.AppendString(b, r.Member.Was)
+	}
+	return b
+}
+
+// decodeChange decodes one change, skipping any fields that a later version added.
+func decodeChange(in *pack.Cursor) (r change, err error) {
+	more := in.Fields(5)
+	r.what = what(min(in.Uint(), math.MaxUint8))
+	r.count = in.Uint()
+	if r.Member.Session, err = grid.ReadSession(in); err != nil {
+		return r, err
+	}
+	if r.Member.User, err = grid.ReadUser(in); err != nil {
+		return r, err
+	}
+	r.Member.Status = pack.View(in.String())
+	if more >= 1 {
+		more -= 1
+		r.Member.Names = grid.ReadNames(in)
+		if more >= 1 {
+			more -= 1
+			r.Member.Was = pack.View(in.String())
+		}
+	}
+	if err = in.End(more); err != nil {
+		return r, err
+	}
+	err = r.validate()
+	return r, err
+}
+
+// appendLookupQuery appends r to b as a msgpack array.
+func appendLookupQuery(b []byte, r lookupQuery) []byte {
+	b = pack.AppendArray(b, 2)
+	b = pack.AppendBytes(b, r.key)
+	b = grid.AppendSession(b, r.session)
+	return b
+}
+
+// decodeLookupQuery decodes one lookupQuery, skipping any fields that a later version added.
+func decodeLookupQuery(in *pack.Cursor) (r lookupQuery, err error) {
+	more := in.Fields(2)
+	if r.key, err = readRawKey(in); err != nil {
+		return r, err
+	}
+	if r.session, err = grid.ReadSession(in); err != nil {
+		return r, err
+	}
+	err = in.End(more)
+	return r, err
+}
+
+// Codec returns the type's encoder and decoders; see pack.CodecOf.
+func (lookupQuery) Codec() pack.Codec[lookupQuery] {
+	return pack.Codec[lookupQuery]{
+		Append: appendLookupQuery,
+		Parse: func(b []byte) (r lookupQuery, err error) {
+			in := pack.NewCursor(b)
+			return decodeLookupQuery(&in)
+		},
+	}
+}
+
 // appendStanding appends r to b as a msgpack array.
 func appendStanding(b []byte, r Standing) []byte {
 	b = pack.AppendArray(b, 3)
@@ -96,6 +202,100 @@ func decodeStanding(in *pack.Cursor) (r Standing, err error) {
 	return r, err
 }
 
+// Codec returns the type's encoder and decoders; see pack.CodecOf.
+func (Standing) Codec() pack.Codec[Standing] {
+	return pack.Codec[Standing]{
+		Append: appendStanding,
+		Parse: func(b []byte) (r Standing, err error) {
+			in := pack.NewCursor(b)
+			return decodeStanding(&in)
+		},
+	}
+}
+
+// Fields returns the number of fields that Append appends.
+func (r *EnterRequest) Fields() int {
+	n := 6
+	if r.Names != (grid.Names{}) {
+		n = 7
+	}
+	return n
+}
+
+// Append appends the fields of the request to b, without an array header.
+func (r *EnterRequest) Append(b []byte) []byte {
+	b = pack.AppendBytes(b, r.Key)
+	b = grid.AppendSession(b, r.Session)
+	b = pack.AppendBytes(b, r.User[:])
+	b = pack.AppendUint(b, uint64(r.Origin))
+	b = pack.AppendUint(b, r.Conn)
+	b = appendNewStatus(b, r.Status, r.HasStatus, r.Hidden)
+	if r.Fields() > 6 {
+		b = r.Names.Append(b)
+	}
+	return b
+}
+
+// appendEnterRequest appends r to b as a msgpack array.
+func appendEnterRequest(b []byte, r EnterRequest) []byte {
+	n := 6
+	if r.Names != (grid.Names{}) {
+		n = 7
+	}
+	b = pack.AppendArray(b, n)
+	b = pack.AppendBytes(b, r.Key)
+	b = grid.AppendSession(b, r.Session)
+	b = pack.AppendBytes(b, r.User[:])
+	b = pack.AppendUint(b, uint64(r.Origin))
+	b = pack.AppendUint(b, r.Conn)
+	b = appendNewStatus(b, r.Status, r.HasStatus, r.Hidden)
+	if n > 6 {
+		b = r.Names.Append(b)
+	}
+	return b
+}
+
+// Decode decodes one EnterRequest, skipping any fields that a later version added.
+func (r *EnterRequest) Decode(in *pack.Cursor) (err error) {
+	*r = EnterRequest{}
+	more := in.Fields(6)
+	if r.Key, err = readRawKey(in); err != nil {
+		return err
+	}
+	if r.Session, err = grid.ReadSession(in); err != nil {
+		return err
+	}
+	if r.User, err = grid.ReadUser(in); err != nil {
+		return err
+	}
+	r.Origin = grid.Origin(in.Uint())
+	r.Conn = in.Uint()
+	if r.Status, r.HasStatus, r.Hidden, err = readNewStatus(in); err != nil {
+		return err
+	}
+	if more >= 1 {
+		more -= 1
+		r.Names = grid.ReadNames(in)
+	}
+	if err = in.End(more); err != nil {
+		return err
+	}
+	err = r.validate()
+	return err
+}
+
+// Codec returns the type's encoder and decoders; see pack.CodecOf.
+func (EnterRequest) Codec() pack.Codec[EnterRequest] {
+	return pack.Codec[EnterRequest]{
+		Append: appendEnterRequest,
+		Parse: func(b []byte) (r EnterRequest, err error) {
+			in := pack.NewCursor(b)
+			err = r.Decode(&in)
+			return r, err
+		},
+	}
+}
+
 // Fields returns the number of fields that Append appends.
 func (r *LeaveRequest) Fields() int {
 	return 2
@@ -106,6 +306,40 @@ func (r *LeaveRequest) Append(b []byte) []byte {
 	b = pack.AppendBytes(b, r.Key)
 	b = grid.AppendSession(b, r.Session)
 	return b
+}
+
+// appendLeaveRequest appends r to b as a msgpack array.
+func appendLeaveRequest(b []byte, r LeaveRequest) []byte {
+	b = pack.AppendArray(b, 2)
+	b = pack.AppendBytes(b, r.Key)
+	b = grid.AppendSession(b, r.Session)
+	return b
+}
+
+// Decode decodes one LeaveRequest, skipping any fields that a later version added.
+func (r *LeaveRequest) Decode(in *pack.Cursor) (err error) {
+	*r = LeaveRequest{}
+	more := in.Fields(2)
+	if r.Key, err = readRawKey(in); err != nil {
+		return err
+	}
+	if r.Session, err = grid.ReadSession(in); err != nil {
+		return err
+	}
+	err = in.End(more)
+	return err
+}
+
+// Codec returns the type's encoder and decoders; see pack.CodecOf.
+func (LeaveRequest) Codec() pack.Codec[LeaveRequest] {
+	return pack.Codec[LeaveRequest]{
+		Append: appendLeaveRequest,
+		Parse: func(b []byte) (r LeaveRequest, err error) {
+			in := pack.NewCursor(b)
+			err = r.Decode(&in)
+			return r, err
+		},
+	}
 }
 
 // Fields returns the number of fields that Append appends.
@@ -134,25 +368,26 @@ func appendDroppedRequest(b []byte, r DroppedRequest) []byte {
 	return b
 }
 
-// decodeDroppedRequest decodes one DroppedRequest, skipping any fields that a later version added.
-func decodeDroppedRequest(in *pack.Cursor) (r DroppedRequest, err error) {
+// Decode decodes one DroppedRequest, skipping any fields that a later version added.
+func (r *DroppedRequest) Decode(in *pack.Cursor) (err error) {
+	*r = DroppedRequest{}
 	more := in.Fields(5)
 	if r.User, err = grid.ReadUser(in); err != nil {
-		return r, err
+		return err
 	}
 	if r.Session, err = grid.ReadSession(in); err != nil {
-		return r, err
+		return err
 	}
 	if r.Key, err = readRawKey(in); err != nil {
-		return r, err
+		return err
 	}
 	r.Code = fault.Code(min(in.Uint(), math.MaxUint8))
 	r.Message = string(in.String())
 	if err = in.End(more); err != nil {
-		return r, err
+		return err
 	}
 	err = r.validate()
-	return r, err
+	return err
 }
 
 // Codec returns the type's encoder and decoders; see pack.CodecOf.
@@ -161,9 +396,182 @@ func (DroppedRequest) Codec() pack.Codec[DroppedRequest] {
 		Append: appendDroppedRequest,
 		Parse: func(b []byte) (r DroppedRequest, err error) {
 			in := pack.NewCursor(b)
-			return decodeDroppedRequest(&in)
+			err = r.Decode(&in)
+			return r, err
 		},
 	}
+}
+
+// appendCountQuery appends r to b as a msgpack array.
+func appendCountQuery(b []byte, r countQuery) []byte {
+	b = pack.AppendArray(b, 1)
+	b = pack.AppendBytes(b, r.key)
+	return b
+}
+
+// decodeCountQuery decodes one countQuery, skipping any fields that a later version added.
+func decodeCountQuery(in *pack.Cursor) (r countQuery, err error) {
+	more := in.Fields(1)
+	if r.key, err = readRawKey(in); err != nil {
+		return r, err
+	}
+	err = in.End(more)
+	return r, err
+}
+
+// Codec returns the type's encoder and decoders; see pack.CodecOf.
+func (countQuery) Codec() pack.Codec[countQuery] {
+	return pack.Codec[countQuery]{
+		Append: appendCountQuery,
+		Parse: func(b []byte) (r countQuery, err error) {
+			in := pack.NewCursor(b)
+			return decodeCountQuery(&in)
+		},
+	}
+}
+
+// appendListQuery appends r to b as a msgpack array.
+func appendListQuery(b []byte, r listQuery) []byte {
+	b = pack.AppendArray(b, 3)
+	b = pack.AppendBytes(b, r.key)
+	if r.after != 0 {
+		b = grid.AppendSession(b, r.after)
+	} else {
+		b = pack.AppendNil(b)
+	}
+	b = pack.AppendInt(b, int64(r.limit))
+	return b
+}
+
+// decodeListQuery decodes one listQuery, skipping any fields that a later version added.
+func decodeListQuery(in *pack.Cursor) (r listQuery, err error) {
+	more := in.Fields(3)
+	if r.key, err = readRawKey(in); err != nil {
+		return r, err
+	}
+	if !in.Nil() {
+		if r.after, err = grid.ReadSession(in); err != nil {
+			return r, err
+		}
+	}
+	if r.limit, err = readLimit(in); err != nil {
+		return r, err
+	}
+	err = in.End(more)
+	return r, err
+}
+
+// Codec returns the type's encoder and decoders; see pack.CodecOf.
+func (listQuery) Codec() pack.Codec[listQuery] {
+	return pack.Codec[listQuery]{
+		Append: appendListQuery,
+		Parse: func(b []byte) (r listQuery, err error) {
+			in := pack.NewCursor(b)
+			return decodeListQuery(&in)
+		},
+	}
+}
+
+// appendMember appends r to b as a msgpack array.
+func appendMember(b []byte, r Member) []byte {
+	n := 3
+	if r.Names != (grid.Names{}) {
+		n = 4
+	}
+	if len(r.Was) > 0 {
+		n = 5
+	}
+	b = pack.AppendArray(b, n)
+	b = grid.AppendSession(b, r.Session)
+	b = pack.AppendBytes(b, r.User[:])
+	b = pack.AppendString(b, r.Status)
+	if n > 3 {
+		b = r.Names.Append(b)
+	}
+	if n > 4 {
+		b = pack.AppendString(b, r.Was)
+	}
+	return b
+}
+
+// viewMember decodes one Member, skipping any fields that a later version added.
+func viewMember(in *pack.Cursor) (r Member, err error) {
+	more := in.Fields(3)
+	if r.Session, err = grid.ReadSession(in); err != nil {
+		return r, err
+	}
+	if r.User, err = grid.ReadUser(in); err != nil {
+		return r, err
+	}
+	r.Status = pack.View(in.String())
+	if more >= 1 {
+		more -= 1
+		r.Names = grid.ReadNames(in)
+		if more >= 1 {
+			more -= 1
+			r.Was = pack.View(in.String())
+		}
+	}
+	err = in.End(more)
+	return r, err
+}
+
+// appendLeaver appends r to b as a msgpack array.
+func appendLeaver(b []byte, r leaver) []byte {
+	n := 2
+	if r.names != (grid.Names{}) {
+		n = 3
+	}
+	if len(r.was) > 0 {
+		n = 4
+	}
+	b = pack.AppendArray(b, n)
+	b = grid.AppendSession(b, r.session)
+	b = pack.AppendBytes(b, r.user[:])
+	if n > 2 {
+		b = r.names.Append(b)
+	}
+	if n > 3 {
+		b = pack.AppendString(b, r.was)
+	}
+	return b
+}
+
+// decodeLeaver decodes one leaver, skipping any fields that a later version added.
+func decodeLeaver(in *pack.Cursor) (r leaver, err error) {
+	more := in.Fields(2)
+	if r.session, err = grid.ReadSession(in); err != nil {
+		return r, err
+	}
+	if r.user, err = grid.ReadUser(in); err != nil {
+		return r, err
+	}
+	if more >= 1 {
+		more -= 1
+		r.names = grid.ReadNames(in)
+		if more >= 1 {
+			more -= 1
+			r.was = pack.View(in.String())
+		}
+	}
+	err = in.End(more)
+	return r, err
+}
+
+// appendListReply appends r to b as a msgpack array.
+func appendListReply(b []byte, r ListReply) []byte {
+	b = pack.AppendArray(b, 3)
+	b = pack.AppendUint(b, uint64(r.Count))
+	b = pack.AppendArray(b, len(r.Members))
+	for i := range r.Members {
+		b = appendMember(b, r.Members[i])
+	}
+	if r.Next != 0 {
+		b = grid.AppendSession(b, r.Next)
+	} else {
+		b = pack.AppendNil(b)
+	}
+	return b
 }
 
 // DecodeListReply decodes one ListReply, skipping any fields that a later version added.
@@ -189,12 +597,41 @@ func DecodeListReply(in *pack.Cursor) (r ListReply, err error) {
 	return r, err
 }
 
+// Codec returns the type's encoder and decoders; see pack.CodecOf.
+func (ListReply) Codec() pack.Codec[ListReply] {
+	return pack.Codec[ListReply]{
+		Append: appendListReply,
+		Parse: func(b []byte) (r ListReply, err error) {
+			in := pack.NewCursor(b)
+			return DecodeListReply(&in)
+		},
+	}
+}
+
+// appendCountReply appends r to b as a msgpack array.
+func appendCountReply(b []byte, r CountReply) []byte {
+	b = pack.AppendArray(b, 1)
+	b = pack.AppendUint(b, uint64(r.Count))
+	return b
+}
+
 // DecodeCountReply decodes one CountReply, skipping any fields that a later version added.
 func DecodeCountReply(in *pack.Cursor) (r CountReply, err error) {
 	more := in.Fields(1)
 	r.Count = int(min(in.Uint(), uint64(math.MaxInt32)))
 	err = in.End(more)
 	return r, err
+}
+
+// Codec returns the type's encoder and decoders; see pack.CodecOf.
+func (CountReply) Codec() pack.Codec[CountReply] {
+	return pack.Codec[CountReply]{
+		Append: appendCountReply,
+		Parse: func(b []byte) (r CountReply, err error) {
+			in := pack.NewCursor(b)
+			return DecodeCountReply(&in)
+		},
+	}
 }
 
 // Fields returns the number of fields that Append appends.
@@ -223,4 +660,25 @@ func (r *CountRequest) Fields() int {
 func (r *CountRequest) Append(b []byte) []byte {
 	b = grid.AppendStream(b, r.Key)
 	return b
+}
+
+// appendStatusChange appends r to b as a msgpack array.
+func appendStatusChange(b []byte, r StatusChange) []byte {
+	b = pack.AppendArray(b, 3)
+	b = pack.AppendInt(b, r.Stamp)
+	b = pack.AppendBool(b, r.Visible)
+	b = appendMember(b, r.Member)
+	return b
+}
+
+// DecodeStatusChange decodes one StatusChange, skipping any fields that a later version added.
+func DecodeStatusChange(in *pack.Cursor) (r StatusChange, err error) {
+	more := in.Fields(3)
+	r.Stamp = in.Int()
+	r.Visible = in.Bool()
+	if r.Member, err = readMember(in, 3); err != nil {
+		return r, err
+	}
+	err = in.End(more)
+	return r, err
 }

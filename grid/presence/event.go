@@ -21,13 +21,13 @@ const (
 // [stream, Count, Last, Change, Since]. Trailing zeros after Last are omitted. Chat messages
 // numbered above Last will be pushed to the session, but it may have missed earlier ones.
 //
-//codec:generate append=.append
+//codec:generate append=.append decode=DecodeEnteredEvent required=2
 type EnteredEvent struct {
-	Key   []byte `codec:"stream"` // the stream key
-	Count int    `codec:"size"`   // number of visible presences after the join
-	Last  uint64 // number of the channel's latest message, or 0
+	Key   []byte `codec:"stream"`            // the stream key
+	Count int    `codec:"size"`              // number of visible presences after the join
+	Last  uint64 `codec:"last,with=HasLast"` // the channel's latest message number, or 0
 	// HasLast is false if the server is too old to report the latest message number (Last).
-	HasLast bool `codec:"-"`
+	HasLast bool
 	// Change is the number of the chat channel's latest message edit or removal, or 0.
 	Change uint64 `codec:"omitempty"`
 	// Since is the time of the join in Unix microseconds. It is set only if the channel is not in
@@ -35,27 +35,9 @@ type EnteredEvent struct {
 	Since int64 `codec:"omitempty"`
 }
 
-// DecodeEnteredEvent reads an EnteredEvent.
-func DecodeEnteredEvent(in *pack.Cursor) (e EnteredEvent, err error) {
-	more := in.Fields(2)
-	if e.Key, err = grid.ReadStream(in, nil); err != nil {
-		return e, err
-	}
-	e.Count = size(in)
-	if e.HasLast = more > 0; e.HasLast {
-		e.Last = in.Uint()
-		more--
-	}
-	if more > 0 {
-		e.Change = in.Uint()
-		more--
-	}
-	if more > 0 {
-		e.Since = in.Int()
-		more--
-	}
-	return e, in.End(more)
-}
+func appendLast(b []byte, last uint64, _ bool) []byte { return pack.AppendUint(b, last) }
+
+func readLast(in *pack.Cursor) (last uint64, has bool) { return in.Uint(), true }
 
 // ChangedEvent reports the presence changes on a stream since the previous event. Encoding:
 // [stream, count, [member, …] joined, [[session, user], …] left, [member, …] updated, joins,
@@ -88,42 +70,18 @@ const (
 	updated what = 2
 )
 
-// change is one join, leave or status update, as pushed to gateways. Encoding: [what, count,
-// session, user, status]. The user's names and previous status may follow. Its strings alias the
-// input.
+// change is one join, leave or status update, as pushed to gateways. Its strings alias the input.
+//
+//codec:generate append=appendChange decode=decodeChange
 type change struct {
-	what    what
-	count   uint64 // number of presences after the change
-	session grid.SessionID
-	user    grid.ID
-	status  []byte // the new status; empty if the member left
-	grid.Names
-	was []byte // previous status; empty for a join
+	what   what
+	count  uint64           // number of presences after the change
+	Member `codec:"inline"` // the status is empty if the member left
 }
 
-// decode reads one presence change from the body of a KindChange push.
-func (c *change) decode(body []byte) (err error) {
-	in := pack.NewCursor(body)
-	n := in.Array()
-	kind := in.Uint()
-	c.count = in.Uint()
-	if err = cmp.Or(in.Err(), grid.CheckFields(n, 5)); err != nil {
-		return err
+func (c *change) validate() error {
+	if c.what > updated {
+		return fault.New(fault.InvalidArgument, "unknown presence change type %d", c.what)
 	}
-	if kind > uint64(updated) {
-		return fault.New(fault.InvalidArgument, "unknown presence change type %d", kind)
-	}
-	c.what = what(kind)
-	if c.session, err = grid.ReadSession(&in); err != nil {
-		return err
-	}
-	if c.user, err = grid.ReadUser(&in); err != nil {
-		return err
-	}
-	more := n - 5
-	if c.status, err = readText(&in); err == nil {
-		c.Names, c.was, more = readEnd(&in, more)
-		err = c.Names.Check()
-	}
-	return cmp.Or(in.End(more), err)
+	return cmp.Or(checkText(c.Status), c.Names.Check())
 }

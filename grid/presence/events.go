@@ -56,12 +56,12 @@ func (m *named) what() what {
 // does not retain it. Changes must be added in the order in which they were pushed. A malformed
 // body returns an error and changes nothing.
 func (e *Events) Add(body []byte) error {
-	var c change
-	if err := c.decode(body); err != nil {
+	c, err := decodeChange(new(pack.NewCursor(body)))
+	if err != nil {
 		return fault.Of(err)
 	}
 	e.count = c.count
-	switch i := e.find(c.session); {
+	switch i := e.find(c.Session); {
 	case i >= 0:
 		e.update(i, &c)
 	case len(e.named) < namedMax && e.names(c.what) < EventNamesMax:
@@ -75,8 +75,11 @@ func (e *Events) Add(body []byte) error {
 // Merges reports whether Add would combine this presence change with an earlier change of the same
 // session, as when a leave cancels a join.
 func (e *Events) Merges(body []byte) bool {
-	var c change
-	return len(e.named) > 0 && c.decode(body) == nil && e.find(c.session) >= 0
+	if len(e.named) == 0 {
+		return false
+	}
+	c, err := decodeChange(new(pack.NewCursor(body)))
+	return err == nil && e.find(c.Session) >= 0
 }
 
 // Count returns the number of visible presences on the stream after the last change.
@@ -115,17 +118,17 @@ func (e *Events) name(c *change) {
 	e.named = slices.Grow(e.named, 1)[:len(e.named)+1]
 	m := &e.named[len(e.named)-1]
 	*m = named{
-		session: c.session, user: c.user,
+		session: c.Session, user: c.User,
 		was: c.what != joined, is: c.what != left,
 		status: m.status, username: m.username, displayName: m.displayName,
-		before: append(m.before[:0], c.was...),
+		before: append(m.before[:0], c.Was...),
 	}
 	m.set(c)
 }
 
 // set copies the status, username and display name from c into m's buffers.
 func (m *named) set(c *change) {
-	m.status = append(m.status[:0], c.status...)
+	m.status = append(m.status[:0], c.Status...)
 	m.username = append(m.username[:0], c.Username...)
 	m.displayName = append(m.displayName[:0], c.DisplayName...)
 }
@@ -133,7 +136,7 @@ func (m *named) set(c *change) {
 // update merges c into the same session's earlier change, which is stored at index i.
 func (e *Events) update(i int, c *change) {
 	m := &e.named[i]
-	m.user, m.is = c.user, c.what != left
+	m.user, m.is = c.User, c.what != left
 	m.set(c)
 	if m.was || m.is {
 		return
@@ -174,22 +177,16 @@ func (e *Events) list(b []byte, what what, n int) []byte {
 			continue
 		}
 		n--
-		fields := 3
-		if what == left {
-			fields = 2
-		}
 		names := grid.Names{Username: pack.View(m.username), DisplayName: pack.View(m.displayName)}
 		was := ""
 		if what != joined {
 			was = pack.View(m.before)
 		}
-		b = pack.AppendArray(b, fields+endFields(names, was))
-		b = grid.AppendSession(b, m.session)
-		b = pack.AppendBytes(b, m.user[:])
-		if what != left {
-			b = pack.AppendString(b, m.status)
+		if what == left {
+			b = appendLeaver(b, leaver{m.session, m.user, names, was})
+		} else {
+			b = appendMember(b, Member{m.session, m.user, pack.View(m.status), names, was})
 		}
-		b = appendEnd(b, names, was)
 	}
 	return b
 }

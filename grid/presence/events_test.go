@@ -19,7 +19,7 @@ import (
 func changeOf(w what, count, who int, text string) []byte {
 	m := member1(who, text)
 	b := pack.AppendUint(pack.AppendArray(nil, 5+m.Names.Fields()), uint64(w))
-	return appendMember(pack.AppendUint(b, uint64(count)), m)
+	return encodeMember(pack.AppendUint(b, uint64(count)), m)
 }
 
 // push encodes the changes collected in e, and decodes the event as a client would.

@@ -44,8 +44,8 @@ func messages() map[grid.Kind][]message {
 	}
 }
 
-// queries returns requests of every kind.
-func queries() map[grid.Kind][]request {
+// requests returns requests of every kind.
+func requests() map[grid.Kind][]request {
 	return map[grid.Kind][]request{
 		KindList: {
 			&ListRequest{room("hall"), 0, 100}, &ListRequest{room("größe"), session(2), 1},
@@ -94,13 +94,12 @@ func FuzzApply(f *testing.F) {
 func decodeMessage(t *testing.T, body []byte) {
 	for _, r := range []message{&EnterRequest{}, &LeaveRequest{}, &DroppedRequest{}} {
 		in := pack.NewCursor(body)
-		n := in.Array()
-		if in.Err() != nil || r.Decode(&in, n) != nil {
+		if r.Decode(&in) != nil {
 			continue
 		}
 		again := reflect.New(reflect.TypeOf(r).Elem()).Interface().(message)
 		in = pack.NewCursor(bodyOf(r))
-		if err := again.Decode(&in, in.Array()); err != nil || !bytes.Equal(bodyOf(again), bodyOf(r)) {
+		if err := again.Decode(&in); err != nil || !bytes.Equal(bodyOf(again), bodyOf(r)) {
 			t.Fatalf("%+v became %+v, %v", r, again, err)
 		}
 	}
@@ -147,7 +146,7 @@ func checkError(t *testing.T, out []byte, err error) {
 }
 
 func FuzzQuery(f *testing.F) {
-	for kind, list := range queries() {
+	for kind, list := range requests() {
 		for _, r := range list {
 			_, body, err := prepare(kind, r)
 			if err != nil {
@@ -178,7 +177,7 @@ func FuzzQuery(f *testing.F) {
 // FuzzPrepare fuzzes the conversion of client requests to query bodies. Each body must start with the stream key, and
 // Query must accept it.
 func FuzzPrepare(f *testing.F) {
-	for kind, list := range queries() {
+	for kind, list := range requests() {
 		for _, r := range list {
 			f.Add(uint16(kind), bodyOf(r))
 			f.Add(uint16(kind), bodyOf(r)[:5])
@@ -228,7 +227,7 @@ func decodeReply(kind grid.Kind, in *pack.Cursor) (err error) {
 // FuzzReplies decodes replies and events as clients do.
 func FuzzReplies(f *testing.F) {
 	s := sample()
-	for kind, list := range queries() {
+	for kind, list := range requests() {
 		for _, r := range list {
 			_, body, err := prepare(kind, r)
 			if err != nil {
@@ -300,7 +299,7 @@ func FuzzDecode(f *testing.F) {
 				}
 			}
 		}
-		for _, r := range queries()[KindList] {
+		for _, r := range requests()[KindList] {
 			if _, err := ask(s, KindList, r, DecodeListReply); err != nil {
 				t.Fatal(err)
 			}

@@ -4,7 +4,7 @@ import (
 	"context"
 
 	"github.com/thronggrid/throng/grid"
-	"github.com/thronggrid/throng/grid/pack"
+	"github.com/thronggrid/throng/grid/core/call"
 )
 
 // kindListHidden is like KindList for a stream's hidden presences. Clients cannot send it.
@@ -15,11 +15,6 @@ const ListHiddenLevel = 3
 
 // ListHidden returns a page of a stream's hidden presences, which have no names and no status.
 func ListHidden(ctx context.Context, calls grid.Calls, r ListRequest) (ListReply, error) {
-	body := appendNext(pack.AppendBytes(pack.AppendArray(nil, 3), r.Key), r.After)
-	body = pack.AppendInt(body, int64(r.Limit))
-	reply, err := calls.Query(ctx, grid.SlotOf(r.Key), kindListHidden, body)
-	if err != nil {
-		return ListReply{}, err
-	}
-	return List.Decode(new(pack.NewCursor(reply)))
+	body := appendListQuery(nil, listQuery{r.Key, r.After, r.Limit})
+	return call.Reply[ListReply](calls.Query(ctx, grid.SlotOf(r.Key), kindListHidden, body))
 }

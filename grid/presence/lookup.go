@@ -4,16 +4,22 @@ import (
 	"context"
 
 	"github.com/thronggrid/throng/grid"
-	"github.com/thronggrid/throng/grid/pack"
+	"github.com/thronggrid/throng/grid/core/call"
 )
 
-// kindLookup queries one session's presence on a stream. The body is [stream key, session], and the
+// kindLookup queries one session's presence on a stream. The body is a lookupQuery, and the
 // reply is a Standing. Clients cannot send it, because it reveals hidden presences.
 const kindLookup grid.Kind = 0x0390
 
+//codec:generate command
+type lookupQuery struct {
+	key     []byte `codec:"rawKey"`
+	session grid.SessionID
+}
+
 // Standing describes one session's presence on a stream, as returned by Lookup.
 //
-//codec:generate append=appendStanding decode=decodeStanding
+//codec:generate reply
 type Standing struct {
 	Present, Hidden bool
 	Status          string // empty if the presence is hidden
@@ -25,28 +31,14 @@ type Standing struct {
 func Lookup(
 	ctx context.Context, calls grid.Calls, key []byte, session grid.SessionID,
 ) (Standing, error) {
-	body := grid.AppendSession(pack.AppendBytes(pack.AppendArray(nil, 2), key), session)
-	reply, err := calls.Query(ctx, grid.SlotOf(key), kindLookup, body)
-	if err != nil {
-		return Standing{}, err
-	}
-	in := pack.NewCursor(reply)
-	return decodeStanding(&in)
+	body := appendLookupQuery(nil, lookupQuery{key, session})
+	return call.Reply[Standing](calls.Query(ctx, grid.SlotOf(key), kindLookup, body))
 }
 
-func (s *Streams) lookup(in *pack.Cursor, n int, out []byte) ([]byte, error) {
-	key, err := readQueryKey(in, n, 2)
-	if err != nil {
-		return out, err
-	}
-	session, err := grid.ReadSession(in)
-	if err != nil {
-		return out, err
-	}
-	var reply Standing
-	if m := s.find(key, s.get(key), session); m.session != 0 {
+func (s *Streams) lookup(q lookupQuery) (reply Standing, _ error) {
+	if m := s.find(q.key, s.get(q.key), q.session); m.session != 0 {
 		_, status := m.text.cut()
 		reply = Standing{Present: true, Hidden: m.text == unseen, Status: status}
 	}
-	return appendStanding(out, reply), nil
+	return reply, nil
 }

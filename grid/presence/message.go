@@ -23,87 +23,47 @@ const (
 // EnterRequest adds or updates a session's presence on a stream: [key, session, user, origin, conn,
 // status]. The username and display name may follow. The status is encoded as nil if HasStatus is
 // false, and as the boolean true if the presence is hidden.
+//
+//codec:generate request command decode=.Decode
 type EnterRequest struct {
-	Key     []byte // the stream key
+	Key     []byte `codec:"rawKey"` // the stream key
 	Session grid.SessionID
-	User    grid.ID
+	User    grid.ID     `codec:"user"`
 	Origin  grid.Origin // the gateway that the session is connected to
 	Conn    uint64      // the connection to which the join confirmation is pushed
-	Status  []byte
+	Status  []byte      `codec:"newStatus,with=HasStatus+Hidden"`
 	// HasStatus is false if the session only moved to another gateway. The presence must then
 	// already exist. It keeps its status, and other members are not notified.
 	HasStatus bool
 	// Hidden hides the presence from other members. If it is set, HasStatus must be true and Status
 	// is ignored.
 	Hidden     bool
-	grid.Names // the user's current username and display name
+	grid.Names `codec:"omitempty,view"` // the user's current username and display name
 }
 
-// Fields is the number of fields that Append appends.
-func (r *EnterRequest) Fields() int { return 6 + r.Names.Fields() }
+func (r *EnterRequest) validate() error { return r.Names.Check() }
 
-// Append appends the fields of the request.
-func (r *EnterRequest) Append(b []byte) []byte {
-	b = pack.AppendBytes(b, r.Key)
-	b = grid.AppendSession(b, r.Session)
-	b = pack.AppendBytes(b, r.User[:])
-	b = pack.AppendUint(b, uint64(r.Origin))
-	b = pack.AppendUint(b, r.Conn)
-	if r.HasStatus {
-		b = AppendStatus(b, r.Status, r.Hidden)
-	} else {
-		b = pack.AppendNil(b)
+func appendNewStatus(b, status []byte, has, hidden bool) []byte {
+	if !has {
+		return pack.AppendNil(b)
 	}
-	return r.Names.AppendLast(b)
+	return AppendStatus(b, status, hidden)
 }
 
-// Decode reads the request from its n encoded fields.
-func (r *EnterRequest) Decode(in *pack.Cursor, n int) (err error) {
-	*r = EnterRequest{}
-	if err = grid.CheckFields(n, 6); err != nil {
-		return err
+func readNewStatus(in *pack.Cursor) (status []byte, has, hidden bool, err error) {
+	if has = !in.Nil(); has {
+		status, hidden, err = ReadStatus(in)
 	}
-	if r.Key, err = readRawKey(in); err != nil {
-		return err
-	}
-	if r.Session, err = grid.ReadSession(in); err != nil {
-		return err
-	}
-	if r.User, err = grid.ReadUser(in); err != nil {
-		return err
-	}
-	r.Origin, r.Conn = grid.Origin(in.Uint()), in.Uint()
-	if r.HasStatus = !in.Nil(); r.HasStatus {
-		r.Status, r.Hidden, err = ReadStatus(in)
-	}
-	more := n - 6
-	if err == nil {
-		r.Names, more = grid.ReadLastNames(in, more)
-		err = r.Names.Check()
-	}
-	return cmp.Or(in.End(more), err)
+	return status, has, hidden, err
 }
 
 // LeaveRequest ends a session's presence on a stream, if it has one:
 // [key, session].
 //
-//codec:generate request
+//codec:generate request command decode=.Decode
 type LeaveRequest struct {
-	Key     []byte // the stream key
+	Key     []byte `codec:"rawKey"` // the stream key
 	Session grid.SessionID
-}
-
-// Decode reads the request from its n encoded fields.
-func (r *LeaveRequest) Decode(in *pack.Cursor, n int) (err error) {
-	*r = LeaveRequest{}
-	if err = grid.CheckFields(n, 2); err != nil {
-		return err
-	}
-	if r.Key, err = readRawKey(in); err != nil {
-		return err
-	}
-	r.Session, err = grid.ReadSession(in)
-	return cmp.Or(in.End(n-2), err)
 }
 
 // DroppedRequest reports that a stream rejected a session. Encoding: [user, session, key, code,
@@ -113,7 +73,7 @@ func (r *LeaveRequest) Decode(in *pack.Cursor, n int) (err error) {
 // succeeded while this message was in flight, and that presence would otherwise leak. If there is
 // no such presence, the LeaveRequest has no effect.
 //
-//codec:generate request command
+//codec:generate request command decode=.Decode
 type DroppedRequest struct {
 	User    grid.ID `codec:"user"`
 	Session grid.SessionID
@@ -128,30 +88,6 @@ func (r *DroppedRequest) validate() error {
 			r.Code, fault.Unauthenticated)
 	}
 	return nil
-}
-
-// Decode reads the request from its n encoded fields.
-func (r *DroppedRequest) Decode(in *pack.Cursor, n int) (err error) {
-	*r = DroppedRequest{}
-	if err = grid.CheckFields(n, 5); err != nil {
-		return err
-	}
-	if r.User, err = grid.ReadUser(in); err != nil {
-		return err
-	}
-	if r.Session, err = grid.ReadSession(in); err != nil {
-		return err
-	}
-	if r.Key, err = readRawKey(in); err != nil {
-		return err
-	}
-	code := in.Uint()
-	if code == 0 || code > uint64(fault.Unauthenticated) {
-		err = fault.New(fault.InvalidArgument, "there is no error code %d: use 1 to %d",
-			code, fault.Unauthenticated)
-	}
-	r.Code, r.Message = fault.Code(code), string(in.String())
-	return cmp.Or(in.End(n-5), err)
 }
 
 // AppendStatus appends a presence's status string. For a hidden presence it appends the boolean
@@ -173,8 +109,11 @@ func ReadStatus(in *pack.Cursor) (status []byte, hidden bool, err error) {
 		}
 		return nil, hidden, err
 	}
-	status, err = readText(in)
-	return status, false, err
+	status = in.String()
+	if err = cmp.Or(in.Err(), checkText(pack.View(status))); err != nil {
+		return nil, false, err
+	}
+	return status, false, nil
 }
 
 // errStatus returns the error for a status that is too long. The error text must never change,
@@ -193,19 +132,15 @@ func CheckStatus(t *grid.Turn, status []byte) error {
 	return nil
 }
 
-// readText reads and validates the status of a visible presence.
-func readText(in *pack.Cursor) ([]byte, error) {
-	status := in.String()
+// checkText validates the status of a visible presence.
+func checkText(status string) error {
 	switch {
-	case in.Err() != nil:
-		return nil, in.Err()
 	case len(status) > StatusBytesMax:
-		return nil, errStatus(len(status), StatusBytesMax)
-	case !utf8.Valid(status):
-		return nil, fault.New(fault.InvalidArgument,
-			"the status %q is not UTF-8: send text", status)
+		return errStatus(len(status), StatusBytesMax)
+	case !utf8.ValidString(status):
+		return fault.New(fault.InvalidArgument, "the status %q is not UTF-8: send text", status)
 	}
-	return status, nil
+	return nil
 }
 
 // readRawKey reads and validates a raw stream key.

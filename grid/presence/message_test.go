@@ -32,7 +32,7 @@ const (
 // message is implemented by all outbox messages.
 type message interface {
 	request
-	Decode(in *pack.Cursor, n int) error
+	Decode(in *pack.Cursor) error
 }
 
 // TestRequestBytes pins the encoding of client requests and outbox messages.
@@ -62,12 +62,12 @@ func TestRequestBytes(t *testing.T) {
 		if !ok {
 			continue
 		}
-		n := r.Fields()
 		if r != &enter { // add an unknown trailing field, unless it would be read as a username
-			body, n = append(body, 0x81, 1, 2), n+1
+			body = append(body, 0x81, 1, 2)
+			body[0]++
 		}
-		later := pack.NewCursor(body[1:])
-		err := again.Decode(&later, n)
+		later := pack.NewCursor(body)
+		err := again.Decode(&later)
 		if err != nil || later.Done() != nil || !reflect.DeepEqual(again, r) {
 			t.Errorf("%+v became %+v: %v, %v", r, again, err, later.Done())
 		}
@@ -184,7 +184,7 @@ func TestRefusals(t *testing.T) {
 		{KindList, "93" + hexStream, "got the end"},
 		{KindCount, "90", "needs at least 1"},
 		{KindCount, "919207a26562", "no kind of stream 7"},
-		{KindEnter, "92" + hexKey + hexSession, "needs at least 6"},
+		{KindEnter, "92" + hexKey + hexSession, "at least 6 elements"},
 		{KindEnter, "96c400" + hexSession + hexUser + "0101c0", "without a kind"},
 		{KindEnter, "96" + hexKey + "c40101" + hexUser + "0101c0", "session id"},
 		{KindEnter, "96" + hexKey + hexSession + "c40101" + "0101c0", "user id"},
@@ -192,7 +192,7 @@ func TestRefusals(t *testing.T) {
 		{KindEnter, "96" + hexKey + hexSession + hexUser + "0101" + status, "use up to 2048"},
 		{KindEnter, "96" + hexKey + hexSession + hexUser + "0101" + "a1ff", "not UTF-8"},
 		{KindEnter, "96" + hexKey + hexSession + hexUser[:len(hexUser)-2] + "0b" + "0101c0", "cannot be so as"},
-		{KindLeave, "91" + hexKey, "needs at least 2"},
+		{KindLeave, "91" + hexKey, "at least 2 elements"},
 		{KindLeave, "92c40102" + hexSession, "use 1 to 128"},
 		{KindLeave, "92" + hexKey + "c0", "want bytes"},
 		{KindLeave, "c0", "want an array"},
@@ -251,20 +251,21 @@ func TestDroppedRefuses(t *testing.T) {
 		hexUser + hexSession + hexKey + "11" + "a0": "no error code 17",
 		hexUser + hexSession + "c400" + "08" + "a0": "without a kind",
 		hexUser + "c0": "want bytes",
-		"c0":           "want bytes",
+		"c0c0c0c0c0":   "want bytes",
 	} {
-		b, err := hex.DecodeString(data)
+		b, err := hex.DecodeString("95" + data)
 		if err != nil {
 			t.Fatal(err)
 		}
 		in := pack.NewCursor(b)
 		var r DroppedRequest
-		if err := r.Decode(&in, 5); err == nil || !strings.Contains(err.Error(), want) {
+		if err := r.Decode(&in); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%s: %v, want %q", data, err, want)
 		}
 	}
 	var r DroppedRequest
-	if err := r.Decode(&pack.Cursor{}, 4); fault.CodeOf(err) != fault.InvalidArgument {
+	short, _ := hex.DecodeString("94" + hexUser + hexSession + hexKey + "08" + "a0")
+	if err := r.Decode(new(pack.NewCursor(short))); fault.CodeOf(err) != fault.InvalidArgument {
 		t.Error(err)
 	}
 }

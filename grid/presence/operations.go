@@ -1,6 +1,8 @@
 package presence
 
 import (
+	"cmp"
+
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/pack"
 )
@@ -21,37 +23,36 @@ func Ops() []grid.Op {
 	return []grid.Op{List.PreparedBy(prepareList), Count.PreparedBy(prepareCount)}
 }
 
+// The requests are read by hand, because a generated decoder would allocate the stream key.
+
 func prepareList(
 	_ *grid.Caller, in *pack.Cursor, n int, out []byte,
 ) (key, body []byte, err error) {
-	key, body, err = prepareKey(in, n, 3, out)
-	if err != nil {
+	var q listQuery
+	q.key, err = grid.ReadStream(in, make([]byte, 0, keyRoom))
+	if err == nil && !in.Nil() {
+		q.after, err = grid.ReadSession(in)
+	}
+	if err == nil {
+		q.limit, err = readLimit(in)
+	}
+	if err = cmp.Or(grid.CheckFields(n, 3), err); err != nil {
 		return nil, out, err
 	}
-	var r ListRequest
-	if err := r.decode(in); err != nil {
-		return nil, out, err
-	}
-	return key, pack.AppendInt(appendNext(body, r.After), int64(r.Limit)), nil
+	body = appendListQuery(out, q)
+	return body[len(out)+keyAt:][:len(q.key)], body, nil
 }
 
 func prepareCount(
 	_ *grid.Caller, in *pack.Cursor, n int, out []byte,
 ) (key, body []byte, err error) {
-	return prepareKey(in, n, 1, out)
+	stream, err := grid.ReadStream(in, make([]byte, 0, keyRoom))
+	if err = cmp.Or(grid.CheckFields(n, 1), err); err != nil {
+		return nil, out, err
+	}
+	body = appendCountQuery(out, countQuery{stream})
+	return body[len(out)+keyAt:], body, nil
 }
 
-// prepareKey reads the stream from a request's first field, and starts a query body with the
-// stream's key. The n argument is the request's field count, and want is the body's field count.
-func prepareKey(in *pack.Cursor, n, want int, out []byte) (key, body []byte, err error) {
-	if err := grid.CheckFields(n, want); err != nil {
-		return nil, out, err
-	}
-	var buf [1 + grid.StreamNameBytesMax]byte
-	stream, err := grid.ReadStream(in, buf[:0])
-	if err != nil {
-		return nil, out, err
-	}
-	body = pack.AppendBytes(pack.AppendArray(out, want), stream)
-	return body[len(body)-len(stream):], body, nil
-}
+// keyAt is the offset of the stream key in a query, after the array header and the key's own.
+const keyAt = 1 + 2

@@ -1,7 +1,6 @@
 package presence
 
 import (
-	"math"
 	"strings"
 
 	"github.com/thronggrid/throng/grid"
@@ -10,18 +9,30 @@ import (
 
 // Member is one presence on a stream. Encoding: [session, user, status], and the user's names if
 // there are any.
+//
+//codec:generate append=appendMember decode=viewMember
 type Member struct {
 	Session    grid.SessionID
-	User       grid.ID
-	Status     string
-	grid.Names // the user's current names
+	User       grid.ID                  `codec:"user"`
+	Status     string                   `codec:"view"`
+	grid.Names `codec:"omitempty,view"` // the user's current names
 	// Was is the previous status. It is set only in leave and update events.
-	Was string
+	Was string `codec:"omitempty,view"`
+}
+
+// leaver is a Member in the list of those who left, which has no current status.
+//
+//codec:generate append=appendLeaver decode=decodeLeaver
+type leaver struct {
+	session grid.SessionID
+	user    grid.ID    `codec:"user"`
+	names   grid.Names `codec:"omitempty,view"`
+	was     string     `codec:"omitempty,view"`
 }
 
 // ListReply answers a ListRequest. Encoding: [count, [member, …], next or nil].
 //
-//codec:generate decode=DecodeListReply
+//codec:generate reply decode=DecodeListReply
 type ListReply struct {
 	Count   int      `codec:"size"` // presences on the stream
 	Members []Member `codec:"member=3,cap=PageMembersMax"`
@@ -31,7 +42,7 @@ type ListReply struct {
 
 // CountReply answers a CountRequest. Encoding: [count].
 //
-//codec:generate decode=DecodeCountReply
+//codec:generate reply decode=DecodeCountReply
 type CountReply struct {
 	Count int `codec:"size"`
 }
@@ -45,21 +56,10 @@ func readMember(in *pack.Cursor, known int) (Member, error) {
 
 // ViewMember reads one member of a stream, whose strings alias the input. The known argument is the
 // number of required fields: 3 if a status is included, otherwise 2.
-func ViewMember(in *pack.Cursor, known int) (m Member, err error) {
-	more := in.Fields(known)
-	if m.Session, err = grid.ReadSession(in); err != nil {
-		return m, err
-	}
-	if m.User, err = grid.ReadUser(in); err != nil {
-		return m, err
-	}
+func ViewMember(in *pack.Cursor, known int) (Member, error) {
 	if known > 2 {
-		m.Status = pack.View(in.String())
+		return viewMember(in)
 	}
-	names, was, more := readEnd(in, more)
-	m.Names, m.Was = names, pack.View(was)
-	return m, in.End(more)
+	l, err := decodeLeaver(in)
+	return Member{Session: l.session, User: l.user, Names: l.names, Was: l.was}, err
 }
-
-// size reads a presence count and caps it at math.MaxInt32.
-func size(in *pack.Cursor) int { return int(min(in.Uint(), math.MaxInt32)) }

@@ -1,8 +1,6 @@
 package presence
 
 import (
-	"cmp"
-
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/pack"
 )
@@ -14,7 +12,7 @@ const (
 	// [the slot's logical time, ListReply].
 	KindStampedList grid.Kind = 0x0391
 	// KindStatusPending asks a user's slot whether a change may still be on its way to the user's
-	// status stream. The body is [user], and the reply is [bool].
+	// status stream. The body is a call.UserQuery, and the reply a call.BoolReply.
 	KindStatusPending grid.Kind = 0x0392
 	// KindStatusChange is a push to every gateway. Its body is a StatusChange.
 	KindStatusChange grid.Kind = 0x03F3
@@ -31,28 +29,19 @@ func IsPending(reply []byte) bool {
 
 // StatusChange is the new state of one session on a status stream. Encoding: [stamp, visible,
 // member].
+//
+//codec:generate append=appendStatusChange decode=DecodeStatusChange
 type StatusChange struct {
 	Stamp   int64 // logical time of the stream's slot
 	Visible bool  // false if the session has left or is now hidden
-	Member
-}
-
-// DecodeStatusChange reads a StatusChange.
-func DecodeStatusChange(in *pack.Cursor) (c StatusChange, err error) {
-	more := in.Fields(3)
-	c.Stamp, c.Visible = in.Int(), in.Bool()
-	c.Member, err = readMember(in, 3)
-	return c, cmp.Or(err, in.End(more))
+	Member  `codec:"member=3"`
 }
 
 // pushStatusChange reports a member's new state to all gateways. The push lists no nodes, because
 // package forward chooses them.
 func pushStatusChange(t *grid.Turn, key []byte, m *member) {
-	if t.Effects == nil {
-		return
+	if t.Effects != nil {
+		c := StatusChange{t.Stamp, m.text != unseen, m.public()}
+		t.Effects.PushNodes(t, nil, key, KindStatusChange, appendStatusChange(t.Effects.Begin(), c))
 	}
-	names, status := m.text.cut()
-	b := pack.AppendInt(pack.AppendArray(t.Effects.Begin(), 3), t.Stamp)
-	b = pack.AppendArray(pack.AppendBool(b, m.text != unseen), 3+names.Fields())
-	t.Effects.PushNodes(t, nil, key, KindStatusChange, m.append(b, names, status, ""))
 }

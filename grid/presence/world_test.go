@@ -273,7 +273,7 @@ func (m model) change(key string, what byte, x Member, was string) string {
 		fields = 7
 	}
 	b := pack.AppendUint(append(pack.AppendArray(nil, fields), what), uint64(len(m.seen(key))))
-	b = appendMember(b, x)
+	b = encodeMember(b, x)
 	if was != "" && x.Names.Fields() == 0 {
 		b = pack.AppendString(b, "")
 	}
@@ -284,7 +284,7 @@ func (m model) change(key string, what byte, x Member, was string) string {
 		grid.Address{}, key, b, m.nodes([]byte(key)))
 }
 
-func appendMember(b []byte, x Member) []byte {
+func encodeMember(b []byte, x Member) []byte {
 	b = grid.AppendSession(b, x.Session)
 	b = pack.AppendBytes(b, x.User[:])
 	return x.Names.AppendLast(pack.AppendString(b, x.Status))

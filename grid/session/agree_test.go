@@ -34,17 +34,16 @@ func (s *stream) deliver(t *rapid.T) (back []outgoing) {
 	next := s.queue[0]
 	s.queue = s.queue[1:]
 	in := pack.NewCursor(next.body)
-	n := in.Array()
 	if next.kind == presence.KindLeave {
 		var r presence.LeaveRequest
-		if err := r.Decode(&in, n); err != nil {
+		if err := r.Decode(&in); err != nil {
 			t.Fatal(err)
 		}
 		delete(s.members, r.Session)
 		return nil
 	}
 	var r presence.EnterRequest
-	if err := r.Decode(&in, n); err != nil {
+	if err := r.Decode(&in); err != nil {
 		t.Fatal(err)
 	}
 	_, known := s.members[r.Session]

@@ -107,12 +107,11 @@ func checkReply(t *testing.T, kind grid.Kind, out []byte, err error) {
 func checkMessages(t *testing.T, kind grid.Kind, body []byte) {
 	t.Helper()
 	in := pack.NewCursor(body)
-	n := in.Array()
 	var err error
 	if kind == presence.KindEnter {
-		err = new(presence.EnterRequest).Decode(&in, n)
+		err = new(presence.EnterRequest).Decode(&in)
 	} else {
-		err = new(presence.LeaveRequest).Decode(&in, n)
+		err = new(presence.LeaveRequest).Decode(&in)
 	}
 	if err != nil || in.Done() != nil {
 		t.Fatalf("%#x: %v, %v in %x", kind, err, in.Done(), body)

@@ -39,10 +39,7 @@ func haveStatus(users []grid.ID, online []bool) call.Queries {
 			return grid.SlotOf(key), pack.AppendBytes(pack.AppendArray(b, 1), key)
 		},
 		Result: func(i int, reply []byte, err error) error {
-			if err != nil {
-				return err
-			}
-			r, err := presence.DecodeCountReply(new(pack.NewCursor(reply)))
+			r, err := call.Reply[presence.CountReply](reply, err)
 			online[i] = r.Count > 0
 			return err
 		}}

@@ -28,14 +28,10 @@ const (
 )
 
 // Request names 1 to RequestUsersMax users to follow or unfollow. Encoding: [[user, …]].
-type Request struct{ Users Users }
-
-// Fields is the number of fields that Append appends.
-func (*Request) Fields() int { return 1 }
-
-// Append appends the request's fields.
-func (r *Request) Append(b []byte) []byte {
-	return r.Users.Append(pack.AppendArray(b, len(r.Users)))
+//
+//codec:generate request
+type Request struct {
+	Users Users `codec:"ids"`
 }
 
 // DecodeRequest reads a Request, and returns its users without duplicates.
