@@ -65,6 +65,17 @@ func DecodePage(in *pack.Cursor) (r Page, err error) {
 	return r, err
 }
 
+// Codec returns the type's encoder and decoders; see pack.CodecOf.
+func (Page) Codec() pack.Codec[Page] {
+	return pack.Codec[Page]{
+		Append: AppendPage,
+		Parse: func(b []byte) (r Page, err error) {
+			in := pack.NewCursor(b)
+			return DecodePage(&in)
+		},
+	}
+}
+
 // Fields returns the number of fields that Append appends.
 func (r *Search) Fields() int {
 	return 9
@@ -130,4 +141,84 @@ func ReadSearch(in *pack.Cursor, n int) (r *Search, err error) {
 		return r, err
 	}
 	return r, r.validate()
+}
+
+// appendSearchQuery appends r to b as a msgpack array.
+func appendSearchQuery(b []byte, r searchQuery) []byte {
+	b = pack.AppendArray(b, 10)
+	b = pack.AppendUint(b, uint64(r.sort))
+	b = pack.AppendString(b, r.Search.Query)
+	if r.Search.Open != nil {
+		b = pack.AppendBool(b, (*r.Search.Open))
+	} else {
+		b = pack.AppendNil(b)
+	}
+	b = pack.AppendUint(b, uint64(r.Search.Min))
+	b = pack.AppendUint(b, uint64(r.Search.Max))
+	b = pack.AppendUint(b, uint64(r.Search.Limit))
+	b = grid.AppendCursor(b, r.Search.Cursor)
+	if r.Search.Label != nil {
+		b = pack.AppendString(b, (*r.Search.Label))
+	} else {
+		b = pack.AppendNil(b)
+	}
+	if r.Search.Authoritative != nil {
+		b = pack.AppendBool(b, (*r.Search.Authoritative))
+	} else {
+		b = pack.AppendNil(b)
+	}
+	b = pack.AppendBool(b, r.Search.Empty)
+	return b
+}
+
+// decodeSearchQuery decodes one searchQuery, skipping any fields that a later version added.
+func decodeSearchQuery(in *pack.Cursor) (r searchQuery, err error) {
+	more := in.Fields(7)
+	r.sort = grid.StreamKind(min(in.Uint(), math.MaxUint8))
+	r.Search.Query = string(in.String())
+	if !in.Nil() {
+		r.Search.Open = new(bool)
+		(*r.Search.Open) = in.Bool()
+	}
+	r.Search.Min = int(min(in.Uint(), uint64(math.MaxInt32)))
+	r.Search.Max = int(min(in.Uint(), uint64(math.MaxInt32)))
+	r.Search.Limit = int(min(in.Uint(), uint64(math.MaxInt32)))
+	r.Search.Cursor = grid.ReadCursor(in)
+	if more >= 1 {
+		more -= 1
+		if !in.Nil() {
+			r.Search.Label = new(string)
+			(*r.Search.Label) = string(in.String())
+		}
+		if more >= 1 {
+			more -= 1
+			if !in.Nil() {
+				r.Search.Authoritative = new(bool)
+				(*r.Search.Authoritative) = in.Bool()
+			}
+			if more >= 1 {
+				more -= 1
+				r.Search.Empty = in.Bool()
+				if err = in.Err(); err != nil {
+					return r, err
+				}
+				if err = r.Search.validate(); err != nil {
+					return r, err
+				}
+			}
+		}
+	}
+	err = in.End(more)
+	return r, err
+}
+
+// Codec returns the type's encoder and decoders; see pack.CodecOf.
+func (searchQuery) Codec() pack.Codec[searchQuery] {
+	return pack.Codec[searchQuery]{
+		Append: appendSearchQuery,
+		Parse: func(b []byte) (r searchQuery, err error) {
+			in := pack.NewCursor(b)
+			return decodeSearchQuery(&in)
+		},
+	}
 }

@@ -40,7 +40,7 @@ func (e *Entry) readRest(in *pack.Cursor) {
 // or empty page is not the last one if Next is set. Such pages occur when a search has to skip many
 // entries, or when labels are long.
 //
-//codec:generate append=AppendPage decode=DecodePage
+//codec:generate reply append=AppendPage decode=DecodePage
 type Page struct {
 	Entries []Entry
 	Next    []byte `codec:"cursor"` // cursor of the next page, or nil on the last page

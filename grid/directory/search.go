@@ -46,34 +46,33 @@ func (s *Search) validate() error {
 	return err
 }
 
-// Query searches this slot. The body holds the stream kind followed by the fields of a Search. The
-// reply is a Page whose Next is the last id examined. Query may run concurrently with other
-// queries, but not with Apply.
-func (d *Directory) Query(kind grid.Kind, body, out []byte) ([]byte, error) {
-	if kind != kindSearch {
-		return out, fault.New(fault.Unimplemented, "unknown directory query %#04x", uint16(kind))
-	}
-	in := pack.NewCursor(body)
-	n := in.Array()
-	sort := grid.StreamKind(min(in.Uint(), math.MaxUint8))
-	s, err := ReadSearch(&in, n-1)
-	if err != nil {
-		return out, fault.Of(err)
-	}
-	q, err := query.Parse(s.Query)
-	if err != nil {
-		return out, err
-	}
-	return AppendPage(out, d.search(sort, s, q)), nil
+// searchQuery is the body of kindSearch.
+//
+//codec:generate command required=7
+type searchQuery struct {
+	sort   grid.StreamKind
+	Search `codec:"inline"`
 }
 
-// search returns the first page of this slot's entries that match s and q. It collects one entry
+var queries = grid.Handlers[*Directory]{kindSearch: grid.Query((*Directory).search)}
+
+// Query searches this slot. The reply is a Page whose Next is the last id examined. Query may run
+// concurrently with other queries, but not with Apply.
+func (d *Directory) Query(kind grid.Kind, body, out []byte) ([]byte, error) {
+	return queries.Run(d, "unknown directory query", nil, kind, body, out)
+}
+
+// search returns the first page of this slot's entries that match s. It collects one entry
 // more than the page size, to detect whether there is another page.
-func (d *Directory) search(sort grid.StreamKind, s *Search, q *query.Query) (p Page) {
-	after := string(grid.AppendKey(nil, sort, s.Cursor))
+func (d *Directory) search(s searchQuery) (p Page, _ error) {
+	q, err := query.Parse(s.Query)
+	if err != nil {
+		return p, err
+	}
+	after := string(grid.AppendKey(nil, s.sort, s.Cursor))
 	steps, bytes := 0, 0
 	d.byKey.Ascend(after, func(key string, e *entry) bool {
-		if grid.StreamKind(key[0]) != sort {
+		if grid.StreamKind(key[0]) != s.sort {
 			return false
 		}
 		if key == after {
@@ -97,7 +96,7 @@ func (d *Directory) search(sort grid.StreamKind, s *Search, q *query.Query) (p P
 		}
 		return p.Next == nil
 	})
-	return p
+	return p, nil
 }
 
 func (s *Search) limit() int { return cmp.Or(s.Limit, PageMax) }
@@ -112,16 +111,11 @@ func (s *Search) matches(e *Entry) bool {
 // Find searches all directory slots and returns one page of matches (StreamMatch) or parties
 // (StreamParty).
 func Find(ctx context.Context, c grid.Calls, sort grid.StreamKind, s *Search) (Page, error) {
-	body := s.Append(pack.AppendUint(pack.AppendArray(nil, 1+s.Fields()), uint64(sort)))
+	body := appendSearchQuery(nil, searchQuery{sort, *s})
 	var parts [Homes]Page
-	err := call.Each(Homes, func(i int) error {
+	err := call.Each(Homes, func(i int) (err error) {
 		at := grid.Slot(i * grid.Slots / Homes)
-		reply, err := c.Query(ctx, at, kindSearch, body)
-		if err != nil {
-			return err
-		}
-		in := pack.NewCursor(reply)
-		parts[i], err = DecodePage(&in)
+		parts[i], err = call.Reply[Page](c.Query(ctx, at, kindSearch, body))
 		return err
 	})
 	if err != nil {
