@@ -18,102 +18,59 @@ var errNote = fault.New(fault.PermissionDenied,
 var errArchiveBehind = &fault.Error{Code: fault.ResourceExhausted, Retry: retryArchive,
 	Message: "the room waits for its archive, which lags behind: do it again in a moment"}
 
+var commands = grid.Handlers[*Channels]{
+	KindSend:     grid.Command((*Channels).send),
+	KindUpdate:   changing(KindUpdate),
+	KindRemove:   changing(KindRemove),
+	KindArchived: grid.Action((*Channels).archived),
+	kindEvict:    (*Channels).evict,
+	kindLoad:     (*Channels).load,
+	kindRecall:   grid.Action((*Channels).recall),
+	kindRelease:  grid.Command((*Channels).release),
+}
+
 // Apply executes one chat command deterministically, and appends the reply to the out buffer. On
 // failure it changes nothing, and returns the buffer unmodified with a *fault.Error. It does not
 // retain body. The caller must have exclusive access to c.
 func (c *Channels) Apply(t *grid.Turn, kind grid.Kind, body, out []byte) ([]byte, error) {
-	in := pack.NewCursor(body)
-	n := in.Array()
-	reply, err := out, in.Err()
-	if err == nil {
-		reply, err = c.apply(t, kind, &in, n, out)
-	}
-	if err != nil {
-		return out, fault.Of(err)
-	}
-	return reply, nil
+	return commands.Run(c, unknownCommand, t, kind, body, out)
 }
 
-func (c *Channels) apply(
-	t *grid.Turn, kind grid.Kind, in *pack.Cursor, n int, out []byte,
-) ([]byte, error) {
-	switch kind {
-	case KindSend:
-		var r sendCommand
-		if err := r.decode(in, n); err != nil {
-			return out, err
-		}
-		if err := checkAtLevel(t, r.key, r.content); err != nil {
-			return out, err
-		}
-		if t.FeatureLevel < 2 {
-			// Replicas at feature level 1 do not store the sender's username, display name or
-			// shadow ban flag.
-			r.names, r.shadowed = grid.Names{}, false
-		}
-		return c.send(t, &r, out)
-	case KindUpdate, KindRemove:
-		var r changeCommand
-		if err := r.decode(in, n); err != nil {
-			return out, err
-		}
-		if err := checkAtLevel(t, r.key, r.content); err != nil {
-			return out, err
-		}
-		r.shadowed = r.shadowed && t.FeatureLevel >= 2
-		if r.removed != (kind == KindRemove) {
-			return out, fault.New(fault.InvalidArgument,
-				"an update has a content, and a removal has none")
-		}
-		return c.change(t, &r, out)
-	case KindArchived:
-		var r ArchivedRequest
-		if err := r.decode(in, n); err != nil {
-			return out, err
-		}
-		return c.archived(t, &r, out)
-	case kindEvict:
-		return c.evict(t, in, n, out)
-	case kindRecall:
-		return c.recall(t, in, out)
-	case kindLoad:
-		return c.load(t, in, out)
-	case kindRelease:
-		var r releaseCommand
-		if err := r.decode(in, n); err != nil {
-			return out, err
-		}
-		return c.release(&r, out), nil
+func (c *Channels) send(t *grid.Turn, r sendCommand) (reply SendReply, _ error) {
+	if err := checkAtLevel(t, r.key, r.content); err != nil {
+		return reply, err
 	}
-	return out, grid.NoCommand(unknownCommand, kind)
-}
-
-func (c *Channels) send(t *grid.Turn, r *sendCommand, out []byte) ([]byte, error) {
+	if t.FeatureLevel < 2 {
+		// Replicas at feature level 1 do not store the sender's username, display name or shadow
+		// ban flag.
+		r.names, r.shadowed = grid.Names{}, false
+	}
+	keep := cmp.Or(r.keep, TailBytes)
 	if !r.server && !t.Members.Present(r.key, r.session) {
-		return out, fault.New(fault.FailedPrecondition,
+		return reply, fault.New(fault.FailedPrecondition,
 			"this session is not in the room: join it, with presence.track, and then send")
 	}
 	x, found := c.byKey.Get(pack.View(r.key))
 	switch {
 	case !found && c.MayBeEvicted(r.key) && c.byKey.Len() < ChannelsPerSlotMax:
 		r.server = true // the retry skips the membership check, as the sender may leave meanwhile
-		return out, c.miss(t, loadRequest{key: r.key, keep: r.keep}, r.append(nil))
+		return reply, c.miss(t, loadRequest{key: r.key, keep: keep}, r.append(nil))
 	case !found && r.channelLimit > 0:
-		return out, grid.ChannelsBound.Exceeded(fault.ResourceExhausted,
+		return reply, grid.ChannelsBound.Exceeded(fault.ResourceExhausted,
 			r.channelLimit+1, r.channelLimit)
 	case !found:
 		if err := c.checkNewKey(r.key); err != nil {
-			return out, err
+			return reply, err
 		}
 		x = &channel{gen: c.gen, tail: tail{gen: c.gen}, key: string(r.key)}
 		c.byKey.Set(x.key, x)
 	case r.archive &&
 		x.tail.bytes+headBytesMax+len(r.content)+namesBytes(r.names) > tailBytesMax(t):
-		return out, errArchiveBehind
+		return reply, errArchiveBehind
 	default:
 		x = c.writable(x)
 	}
-	x.keep = r.keep
+	x.keep = keep
 	m := Message{Seq: x.last + 1, Time: t.Stamp,
 		Sender: r.user, Session: r.session, Content: pack.View(r.content),
 		Note: r.note, Names: r.names, Shadowed: r.shadowed}
@@ -128,7 +85,7 @@ func (c *Channels) send(t *grid.Turn, r *sendCommand, out []byte) ([]byte, error
 	} else {
 		pushMessage(t, r.key, KindMessage, message)
 	}
-	return pack.AppendInt(pack.AppendUint(pack.AppendArray(out, 2), m.Seq), m.Time), nil
+	return SendReply{m.Seq, m.Time}, nil
 }
 
 // tailBytesMax returns the size to which a channel's tail (its recent messages) may grow while the
@@ -175,34 +132,49 @@ func pushMessage(t *grid.Turn, key []byte, kind grid.Kind, message []byte) {
 	t.Effects.Broadcast(t, key, kind, append(b, message...))
 }
 
-func (c *Channels) change(t *grid.Turn, r *changeCommand, out []byte) ([]byte, error) {
+// changing returns the Handler of KindUpdate or KindRemove.
+func changing(kind grid.Kind) grid.Handler[*Channels] {
+	return grid.Command(func(c *Channels, t *grid.Turn, r changeCommand) (ChangeReply, error) {
+		if err := checkAtLevel(t, r.key, r.content); err != nil {
+			return ChangeReply{}, err
+		}
+		if r.removed != (kind == KindRemove) {
+			return ChangeReply{}, fault.New(fault.InvalidArgument,
+				"an update has a content, and a removal has none")
+		}
+		r.shadowed = r.shadowed && t.FeatureLevel >= 2
+		return c.change(t, &r)
+	})
+}
+
+func (c *Channels) change(t *grid.Turn, r *changeCommand) (reply ChangeReply, _ error) {
 	x, found := c.byKey.Get(pack.View(r.key))
 	if r.archive && (c.MayBeEvicted(r.key) || found && x.dropped(r.seq)) {
 		need := loadRequest{key: r.key, keep: cmp.Or(r.keep, TailBytes), whole: true}
-		return out, c.miss(t, need, r.append(nil))
+		return reply, c.miss(t, need, r.append(nil))
 	}
 	if !found || r.seq == 0 || r.seq > x.last {
-		return out, fault.New(fault.NotFound, "the room has no message %d: was it sent?", r.seq)
+		return reply, fault.New(fault.NotFound, "the room has no message %d: was it sent?", r.seq)
 	}
 	if r.seq < x.first() {
-		return c.amend(t, x, r, out)
+		return c.amend(t, x, r)
 	}
 	i := int(r.seq - x.first())
 	was := x.tail.at(i)
 	m, err := parse(was)
 	if err != nil {
-		return out, err
+		return reply, err
 	}
 	switch {
 	case m.Sender != r.user && !r.server:
-		return out, fault.New(fault.PermissionDenied,
+		return reply, fault.New(fault.PermissionDenied,
 			"players may change only their own messages: let your server do it, with a server key")
 	case m.Removed && !r.removed:
-		return out, errRemoved(r.seq)
+		return reply, errRemoved(r.seq)
 	case m.Note > 0 && !r.server:
-		return out, errNote
+		return reply, errNote
 	case m.Removed:
-		return appendRevision(out, m.Revision), nil
+		return ChangeReply{m.Revision}, nil
 	}
 	m.Note = 0
 	m.Revision, m.Content, m.Removed = x.changes+1, pack.View(r.content), r.removed
@@ -212,7 +184,7 @@ func (c *Channels) change(t *grid.Turn, r *changeCommand, out []byte) ([]byte, e
 	message := m.encode()
 	grown := len(message) - len(was)
 	if r.archive && grown > 0 && x.tail.bytes+grown > tailBytesMax(t) {
-		return out, errArchiveBehind
+		return reply, errArchiveBehind
 	}
 	x = c.writable(x)
 	x.tail.set(c.gen, i, message, t.Swap)
@@ -224,7 +196,7 @@ func (c *Channels) change(t *grid.Turn, r *changeCommand, out []byte) ([]byte, e
 	} else {
 		pushMessage(t, r.key, KindChanged, message)
 	}
-	return appendRevision(out, m.Revision), nil
+	return ChangeReply{m.Revision}, nil
 }
 
 // changedAt returns the edit time to store in Message.Changed. It returns 0 at feature level 1,
@@ -238,15 +210,13 @@ func changedAt(t *grid.Turn, r *changeCommand) int64 {
 }
 
 // amend updates or removes a message that is no longer in memory and exists only in the archive.
-func (c *Channels) amend(
-	t *grid.Turn, x *channel, r *changeCommand, out []byte,
-) ([]byte, error) {
+func (c *Channels) amend(t *grid.Turn, x *channel, r *changeCommand) (reply ChangeReply, _ error) {
 	switch {
 	case !r.archive || x.oldest == 0 || r.seq < x.oldest || r.seq > x.messages.done:
-		return out, fault.New(fault.NotFound,
+		return reply, fault.New(fault.NotFound,
 			"message %d is gone: the room has only newer ones", r.seq)
 	case !r.server:
-		return out, fault.New(fault.FailedPrecondition,
+		return reply, fault.New(fault.FailedPrecondition,
 			"message %d is too old for a player to change: let your server do it",
 			r.seq)
 	}
@@ -255,20 +225,20 @@ func (c *Channels) amend(
 		old, err := parse(a)
 		switch {
 		case err != nil:
-			return out, err
+			return reply, err
 		case old.Seq != r.seq:
 			amended, size = append(amended, a), size+len(a)
 		case old.Removed && r.removed:
-			return appendRevision(out, old.Revision), nil
+			return ChangeReply{old.Revision}, nil
 		case old.Removed:
-			return out, errRemoved(r.seq)
+			return reply, errRemoved(r.seq)
 		}
 	}
 	m := Message{Seq: r.seq, Revision: x.changes + 1, Content: pack.View(r.content),
 		Removed: r.removed, Changed: changedAt(t, r)}
 	message := m.encode()
 	if size+len(message) > AmendmentsBytesMax {
-		return out, errArchiveBehind
+		return reply, errArchiveBehind
 	}
 	x = c.writable(x)
 	x.amended = append(amended, message)
@@ -277,7 +247,7 @@ func (c *Channels) amend(
 	c.finish(t, x, true)
 	m.ImportedID = r.importedID
 	pushMessage(t, r.key, KindChanged, m.encode())
-	return appendRevision(out, m.Revision), nil
+	return ChangeReply{m.Revision}, nil
 }
 
 // archived records how far a channel has been archived, and drops old messages from memory.
@@ -285,15 +255,13 @@ func (c *Channels) amend(
 // Two archivers can overlap, so an acknowledgement may be stale. If its message number or its
 // change number is below the recorded one, it is ignored entirely. A stale archiver may have stored
 // old versions of messages whose edits already count as archived.
-func (c *Channels) archived(
-	t *grid.Turn, r *ArchivedRequest, out []byte,
-) ([]byte, error) {
+func (c *Channels) archived(t *grid.Turn, r ArchivedRequest) error {
 	x, found := c.byKey.Get(r.Key)
 	if !found && c.MayBeEvicted([]byte(r.Key)) {
-		return pack.AppendArray(out, 0), nil // a late duplicate of an earlier acknowledgement
+		return nil // a late duplicate of an earlier acknowledgement
 	}
 	if !found || r.Seq > x.last || r.Change > x.changes {
-		return out, fault.New(fault.InvalidArgument,
+		return fault.New(fault.InvalidArgument,
 			"message %d and change %d cannot be archived: the channel has not given them out",
 			r.Seq, r.Change)
 	}
@@ -309,7 +277,7 @@ func (c *Channels) archived(
 		c.trim(t, x, false)
 		c.updateIndexes(x)
 	}
-	return pack.AppendArray(out, 0), nil
+	return nil
 }
 
 // amendmentsAfter returns the pending message edits whose revision is higher than the given
@@ -322,10 +290,6 @@ func amendmentsAfter(amended [][]byte, revision uint64) [][]byte {
 		return nil
 	}
 	return amended
-}
-
-func appendRevision(out []byte, revision uint64) []byte {
-	return pack.AppendUint(pack.AppendArray(out, 1), revision)
 }
 
 func errRemoved(seq uint64) error {

@@ -12,24 +12,16 @@ import (
 	"github.com/thronggrid/throng/grid/pack"
 )
 
-// partialPage is a slot's reply when a history page also needs older messages from the archive. Its
-// fields are encoded in order, with below as two numbers. The first and last fields are the numbers
-// of the channel's oldest and newest message. A message leaves memory only after it is archived, so
-// the later read from the archive finds all missing messages.
+// partialPage is a slot's reply when a history page also needs older messages from the archive. A
+// message leaves memory only after it is archived, so the later read from the archive finds all
+// missing messages.
+//
+//codec:generate append=appendPartialPage decode=decodePartialPage
 type partialPage struct {
-	first, last uint64
-	below       grid.ArchiveRange // the message numbers to read from the archive
-	amended     [][]byte          // pending edits to apply to the archived messages
-	rows        [][]byte          // the page's newer messages, which were in memory
-}
-
-func (p *partialPage) decode(b []byte) error {
-	in := pack.NewCursor(b)
-	more := in.Fields(6)
-	p.first, p.last = in.Uint(), in.Uint()
-	p.below = grid.ArchiveRange{From: in.Uint(), To: in.Uint()}
-	p.amended, p.rows = readRows(&in), readRows(&in)
-	return in.End(more)
+	first, last uint64   // the numbers of the channel's oldest and newest message
+	from, to    uint64   // the message numbers to read from the archive
+	amended     [][]byte `codec:"rows"` // pending edits to apply to the archived messages
+	rows        [][]byte `codec:"rows"` // the page's newer messages, which were in memory
 }
 
 // readRows reads an array of encoded messages, without copying or validating them.
@@ -51,18 +43,16 @@ type completer struct {
 // history completes a chat.history reply with messages from the archive. It implements
 // grid.Op.Complete.
 func (c completer) history(body, partial, out []byte) ([]byte, error) {
-	in := pack.NewCursor(body)
-	var q historyQuery
-	if err := q.decode(&in, in.Array()); err != nil {
+	q, err := decodeHistoryQuery(new(pack.NewCursor(body)))
+	if err != nil {
 		return out, fault.Of(err)
 	}
 	var p partialPage
 	if string(partial) == evictedReply {
-		var err error
 		if p, err = c.evictedPage(&q); err != nil {
 			return out, err
 		}
-	} else if err := p.decode(partial); err != nil {
+	} else if p, err = decodePartialPage(new(pack.NewCursor(partial))); err != nil {
 		return out, fault.New(fault.Internal, "decode partial history page: %v", err)
 	}
 	rows, err := c.page(&q, &p)
@@ -74,9 +64,8 @@ func (c completer) history(body, partial, out []byte) ([]byte, error) {
 
 // page returns the messages of a page: the archived ones, followed by the in-memory ones.
 func (c completer) page(q *historyQuery, p *partialPage) ([][]byte, error) {
-	g := pageBuilder{viewer: q.viewer, amended: p.amended, ArchiveRange: p.below,
-		left: HistoryBytesMax}
-	g.Limit, g.Backward = q.limit, q.backward
+	g := pageBuilder{viewer: q.viewer, amended: p.amended, left: HistoryBytesMax}
+	g.From, g.To, g.Limit, g.Backward = p.from, p.to, q.limit, q.backward
 	if q.backward {
 		g.takeAll(p.rows)
 	}

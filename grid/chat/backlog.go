@@ -5,7 +5,6 @@ import (
 	"slices"
 
 	"github.com/thronggrid/throng/grid"
-	"github.com/thronggrid/throng/grid/pack"
 )
 
 // Pending reports whether any messages, edits or removals are waiting to be archived. It is O(1).
@@ -15,10 +14,8 @@ func (c *Channels) Pending() bool { return c.unarchived.Len() > 0 }
 // acknowledgement commands to commit once the archive has stored them. See Backlog.
 func (c *Channels) ToArchive(bytesMax int) (rows []grid.ArchiveRow, done []grid.Done) {
 	rows, requests := c.Backlog(bytesMax)
-	for i := range requests {
-		r := &requests[i]
-		done = append(done, grid.Done{
-			Kind: KindArchived, Body: r.Append(pack.AppendArray(nil, r.Fields()))})
+	for _, r := range requests {
+		done = append(done, grid.Done{Kind: KindArchived, Body: appendArchivedRequest(nil, r)})
 	}
 	return rows, done
 }

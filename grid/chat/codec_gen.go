@@ -9,6 +9,115 @@ import (
 	"github.com/thronggrid/throng/grid/pack"
 )
 
+// appendPartialPage appends r to b as a msgpack array.
+func appendPartialPage(b []byte, r partialPage) []byte {
+	b = pack.AppendArray(b, 6)
+	b = pack.AppendUint(b, r.first)
+	b = pack.AppendUint(b, r.last)
+	b = pack.AppendUint(b, r.from)
+	b = pack.AppendUint(b, r.to)
+	b = appendRows(b, r.amended)
+	b = appendRows(b, r.rows)
+	return b
+}
+
+// decodePartialPage decodes one partialPage, skipping any fields that a later version added.
+func decodePartialPage(in *pack.Cursor) (r partialPage, err error) {
+	more := in.Fields(6)
+	r.first = in.Uint()
+	r.last = in.Uint()
+	r.from = in.Uint()
+	r.to = in.Uint()
+	r.amended = readRows(in)
+	r.rows = readRows(in)
+	err = in.End(more)
+	return r, err
+}
+
+// append appends r to b as a msgpack array.
+func (r *sendCommand) append(b []byte) []byte {
+	n := 6
+	if r.channelLimit != 0 {
+		n = 7
+	}
+	if r.keep != 0 {
+		n = 8
+	}
+	if r.names != (grid.Names{}) {
+		n = 9
+	}
+	if r.shadowed {
+		n = 10
+	}
+	b = pack.AppendArray(b, n)
+	b = pack.AppendBytes(b, r.key)
+	b = appendText(b, r.content, r.note)
+	b = pack.AppendBytes(b, r.user[:])
+	b = grid.AppendSession(b, r.session)
+	b = pack.AppendBool(b, r.server)
+	b = pack.AppendBool(b, r.archive)
+	if n > 6 {
+		b = pack.AppendUint(b, uint64(r.channelLimit))
+	}
+	if n > 7 {
+		b = appendKeep(b, r.keep)
+	}
+	if n > 8 {
+		b = r.names.Append(b)
+	}
+	if n > 9 {
+		b = pack.AppendBool(b, r.shadowed)
+	}
+	return b
+}
+
+// decodeSendCommand decodes one sendCommand, skipping any fields that a later version added.
+func decodeSendCommand(in *pack.Cursor) (r sendCommand, err error) {
+	more := in.Fields(6)
+	r.key = in.Bytes()
+	r.content, r.note = readText(in)
+	if r.user, err = grid.ReadUser(in); err != nil {
+		return r, err
+	}
+	if r.session, err = grid.ReadSession(in); err != nil {
+		return r, err
+	}
+	r.server = in.Bool()
+	r.archive = in.Bool()
+	if more >= 1 {
+		more -= 1
+		r.channelLimit = int(in.Uint())
+		if more >= 1 {
+			more -= 1
+			r.keep = int(in.Uint())
+			if more >= 1 {
+				more -= 1
+				r.names = grid.ReadNames(in)
+				if more >= 1 {
+					more -= 1
+					r.shadowed = in.Bool()
+				}
+			}
+		}
+	}
+	if err = in.End(more); err != nil {
+		return r, err
+	}
+	err = r.validate()
+	return r, err
+}
+
+// Codec returns the type's encoder and decoders; see pack.CodecOf.
+func (sendCommand) Codec() pack.Codec[sendCommand] {
+	return pack.Codec[sendCommand]{
+		Append: func(b []byte, r sendCommand) []byte { return r.append(b) },
+		Parse: func(b []byte) (r sendCommand, err error) {
+			in := pack.NewCursor(b)
+			return decodeSendCommand(&in)
+		},
+	}
+}
+
 // append appends r to b as a msgpack array.
 func (r *changeCommand) append(b []byte) []byte {
 	n := 6
@@ -40,15 +149,90 @@ func (r *changeCommand) append(b []byte) []byte {
 	return b
 }
 
-// decode decodes a request of n fields whose array header has already been read.
-func (r *infoQuery) decode(in *pack.Cursor, n int) (err error) {
-	*r = infoQuery{}
-	if err = grid.CheckFields(n, 2); err != nil {
-		return err
-	}
+// decodeChangeCommand decodes one changeCommand, skipping any fields that a later version added.
+func decodeChangeCommand(in *pack.Cursor) (r changeCommand, err error) {
+	more := in.Fields(6)
 	r.key = in.Bytes()
+	r.seq = in.Uint()
+	r.content, r.removed = readEdit(in)
+	if r.user, err = grid.ReadUser(in); err != nil {
+		return r, err
+	}
+	r.server = in.Bool()
 	r.archive = in.Bool()
-	return in.Err()
+	if more >= 1 {
+		more -= 1
+		r.shadowed = in.Bool()
+		if more >= 1 {
+			more -= 1
+			r.keep = int(in.Int())
+			if more >= 1 {
+				more -= 1
+				if r.importedID, err = grid.ReadID(in); err != nil {
+					return r, err
+				}
+			}
+		}
+	}
+	if err = in.End(more); err != nil {
+		return r, err
+	}
+	err = r.validate()
+	return r, err
+}
+
+// Codec returns the type's encoder and decoders; see pack.CodecOf.
+func (changeCommand) Codec() pack.Codec[changeCommand] {
+	return pack.Codec[changeCommand]{
+		Append: func(b []byte, r changeCommand) []byte { return r.append(b) },
+		Parse: func(b []byte) (r changeCommand, err error) {
+			in := pack.NewCursor(b)
+			return decodeChangeCommand(&in)
+		},
+	}
+}
+
+// append appends r to b as a msgpack array.
+func (r *historyQuery) append(b []byte) []byte {
+	b = pack.AppendArray(b, 6)
+	b = pack.AppendBytes(b, r.key)
+	b = pack.AppendUint(b, r.from)
+	b = pack.AppendInt(b, int64(r.limit))
+	b = pack.AppendBool(b, r.backward)
+	b = pack.AppendBool(b, r.archive)
+	b = appendViewer(b, r.viewer)
+	return b
+}
+
+// decodeHistoryQuery decodes one historyQuery, skipping any fields that a later version added.
+func decodeHistoryQuery(in *pack.Cursor) (r historyQuery, err error) {
+	more := in.Fields(5)
+	r.key = in.Bytes()
+	r.from = in.Uint()
+	if r.limit, err = readLimit(in); err != nil {
+		return r, err
+	}
+	r.backward = in.Bool()
+	r.archive = in.Bool()
+	if more >= 1 {
+		more -= 1
+		if r.viewer, err = readViewer(in); err != nil {
+			return r, err
+		}
+	}
+	err = in.End(more)
+	return r, err
+}
+
+// Codec returns the type's encoder and decoders; see pack.CodecOf.
+func (historyQuery) Codec() pack.Codec[historyQuery] {
+	return pack.Codec[historyQuery]{
+		Append: func(b []byte, r historyQuery) []byte { return r.append(b) },
+		Parse: func(b []byte) (r historyQuery, err error) {
+			in := pack.NewCursor(b)
+			return decodeHistoryQuery(&in)
+		},
+	}
 }
 
 // append appends r to b as a msgpack array.
@@ -59,12 +243,22 @@ func (r *infoQuery) append(b []byte) []byte {
 	return b
 }
 
+// decodeInfoQuery decodes one infoQuery, skipping any fields that a later version added.
+func decodeInfoQuery(in *pack.Cursor) (r infoQuery, err error) {
+	more := in.Fields(2)
+	r.key = in.Bytes()
+	r.archive = in.Bool()
+	err = in.End(more)
+	return r, err
+}
+
 // Codec returns the type's encoder and decoders; see pack.CodecOf.
 func (infoQuery) Codec() pack.Codec[infoQuery] {
 	return pack.Codec[infoQuery]{
-		Read: func(in *pack.Cursor, n int) (r infoQuery, err error) {
-			err = r.decode(in, n)
-			return r, err
+		Append: func(b []byte, r infoQuery) []byte { return r.append(b) },
+		Parse: func(b []byte) (r infoQuery, err error) {
+			in := pack.NewCursor(b)
+			return decodeInfoQuery(&in)
 		},
 	}
 }
@@ -82,24 +276,32 @@ func (r *ArchivedRequest) Append(b []byte) []byte {
 	return b
 }
 
-// decode decodes a request of n fields whose array header has already been read.
-func (r *ArchivedRequest) decode(in *pack.Cursor, n int) (err error) {
-	*r = ArchivedRequest{}
-	if err = grid.CheckFields(n, 3); err != nil {
-		return err
-	}
+// appendArchivedRequest appends r to b as a msgpack array.
+func appendArchivedRequest(b []byte, r ArchivedRequest) []byte {
+	b = pack.AppendArray(b, 3)
+	b = pack.AppendBytes(b, []byte(r.Key))
+	b = pack.AppendUint(b, r.Seq)
+	b = pack.AppendUint(b, r.Change)
+	return b
+}
+
+// decodeArchivedRequest decodes one ArchivedRequest, skipping any fields that a later version added.
+func decodeArchivedRequest(in *pack.Cursor) (r ArchivedRequest, err error) {
+	more := in.Fields(3)
 	r.Key = pack.View(in.Bytes())
 	r.Seq = in.Uint()
 	r.Change = in.Uint()
-	return in.Err()
+	err = in.End(more)
+	return r, err
 }
 
 // Codec returns the type's encoder and decoders; see pack.CodecOf.
 func (ArchivedRequest) Codec() pack.Codec[ArchivedRequest] {
 	return pack.Codec[ArchivedRequest]{
-		Read: func(in *pack.Cursor, n int) (r ArchivedRequest, err error) {
-			err = r.decode(in, n)
-			return r, err
+		Append: appendArchivedRequest,
+		Parse: func(b []byte) (r ArchivedRequest, err error) {
+			in := pack.NewCursor(b)
+			return decodeArchivedRequest(&in)
 		},
 	}
 }
@@ -146,29 +348,8 @@ func decodeFindReply(in *pack.Cursor) (r FindReply, err error) {
 	return r, err
 }
 
-// decode decodes a request of n fields whose array header has already been read.
-func (r *releaseCommand) decode(in *pack.Cursor, n int) (err error) {
-	*r = releaseCommand{}
-	if err = grid.CheckFields(n, 1); err != nil {
-		return err
-	}
-	count := in.Array()
-	var list []releasedChannel
-	for range count {
-		var e releasedChannel
-		more := in.Fields(1)
-		e.key = in.Bytes()
-		if err = in.End(more); err != nil {
-			return err
-		}
-		list = append(list, e)
-	}
-	r.channels = list
-	return in.Err()
-}
-
-// append appends r to b as a msgpack array.
-func (r *releaseCommand) append(b []byte) []byte {
+// appendReleaseCommand appends r to b as a msgpack array.
+func appendReleaseCommand(b []byte, r releaseCommand) []byte {
 	b = pack.AppendArray(b, 1)
 	b = pack.AppendArray(b, len(r.channels))
 	for i := range r.channels {
@@ -178,27 +359,34 @@ func (r *releaseCommand) append(b []byte) []byte {
 	return b
 }
 
+// decodeReleaseCommand decodes one releaseCommand, skipping any fields that a later version added.
+func decodeReleaseCommand(in *pack.Cursor) (r releaseCommand, err error) {
+	more := in.Fields(1)
+	count := in.Array()
+	var list []releasedChannel
+	for range count {
+		var e releasedChannel
+		more2 := in.Fields(1)
+		e.key = in.Bytes()
+		if err = in.End(more2); err != nil {
+			return r, err
+		}
+		list = append(list, e)
+	}
+	r.channels = list
+	err = in.End(more)
+	return r, err
+}
+
 // Codec returns the type's encoder and decoders; see pack.CodecOf.
 func (releaseCommand) Codec() pack.Codec[releaseCommand] {
 	return pack.Codec[releaseCommand]{
-		Read: func(in *pack.Cursor, n int) (r releaseCommand, err error) {
-			err = r.decode(in, n)
-			return r, err
+		Append: appendReleaseCommand,
+		Parse: func(b []byte) (r releaseCommand, err error) {
+			in := pack.NewCursor(b)
+			return decodeReleaseCommand(&in)
 		},
 	}
-}
-
-// decode decodes a request of n fields whose array header has already been read.
-func (r *loadRequest) decode(in *pack.Cursor, n int) (err error) {
-	*r = loadRequest{}
-	if err = grid.CheckFields(n, 4); err != nil {
-		return err
-	}
-	r.key = in.Bytes()
-	r.epoch = in.Uint()
-	r.keep = int(in.Int())
-	r.whole = in.Bool()
-	return in.Err()
 }
 
 // append appends r to b as a msgpack array.
@@ -211,12 +399,40 @@ func (r *loadRequest) append(b []byte) []byte {
 	return b
 }
 
+// decode decodes one loadRequest, skipping any fields that a later version added.
+func (r *loadRequest) decode(in *pack.Cursor) (err error) {
+	*r = loadRequest{}
+	more := in.Fields(4)
+	r.key = in.Bytes()
+	r.epoch = in.Uint()
+	r.keep = int(in.Int())
+	r.whole = in.Bool()
+	err = in.End(more)
+	return err
+}
+
+// appendRecallCommand appends r to b as a msgpack array.
+func appendRecallCommand(b []byte, r recallCommand) []byte {
+	b = pack.AppendArray(b, 1)
+	b = pack.AppendBytes(b, r.key)
+	return b
+}
+
+// decodeRecallCommand decodes one recallCommand, skipping any fields that a later version added.
+func decodeRecallCommand(in *pack.Cursor) (r recallCommand, err error) {
+	more := in.Fields(1)
+	r.key = in.Bytes()
+	err = in.End(more)
+	return r, err
+}
+
 // Codec returns the type's encoder and decoders; see pack.CodecOf.
-func (loadRequest) Codec() pack.Codec[loadRequest] {
-	return pack.Codec[loadRequest]{
-		Read: func(in *pack.Cursor, n int) (r loadRequest, err error) {
-			err = r.decode(in, n)
-			return r, err
+func (recallCommand) Codec() pack.Codec[recallCommand] {
+	return pack.Codec[recallCommand]{
+		Append: appendRecallCommand,
+		Parse: func(b []byte) (r recallCommand, err error) {
+			in := pack.NewCursor(b)
+			return decodeRecallCommand(&in)
 		},
 	}
 }
@@ -361,6 +577,14 @@ func DecodeEnvelopeEvent(in *pack.Cursor) (r EnvelopeEvent, err error) {
 	return r, err
 }
 
+// appendSendReply appends r to b as a msgpack array.
+func appendSendReply(b []byte, r SendReply) []byte {
+	b = pack.AppendArray(b, 2)
+	b = pack.AppendUint(b, r.Seq)
+	b = pack.AppendInt(b, r.Time)
+	return b
+}
+
 // DecodeSendReply decodes one SendReply, skipping any fields that a later version added.
 func DecodeSendReply(in *pack.Cursor) (r SendReply, err error) {
 	more := in.Fields(2)
@@ -370,12 +594,41 @@ func DecodeSendReply(in *pack.Cursor) (r SendReply, err error) {
 	return r, err
 }
 
+// Codec returns the type's encoder and decoders; see pack.CodecOf.
+func (SendReply) Codec() pack.Codec[SendReply] {
+	return pack.Codec[SendReply]{
+		Append: appendSendReply,
+		Parse: func(b []byte) (r SendReply, err error) {
+			in := pack.NewCursor(b)
+			return DecodeSendReply(&in)
+		},
+	}
+}
+
+// appendChangeReply appends r to b as a msgpack array.
+func appendChangeReply(b []byte, r ChangeReply) []byte {
+	b = pack.AppendArray(b, 1)
+	b = pack.AppendUint(b, r.Revision)
+	return b
+}
+
 // DecodeChangeReply decodes one ChangeReply, skipping any fields that a later version added.
 func DecodeChangeReply(in *pack.Cursor) (r ChangeReply, err error) {
 	more := in.Fields(1)
 	r.Revision = in.Uint()
 	err = in.End(more)
 	return r, err
+}
+
+// Codec returns the type's encoder and decoders; see pack.CodecOf.
+func (ChangeReply) Codec() pack.Codec[ChangeReply] {
+	return pack.Codec[ChangeReply]{
+		Append: appendChangeReply,
+		Parse: func(b []byte) (r ChangeReply, err error) {
+			in := pack.NewCursor(b)
+			return DecodeChangeReply(&in)
+		},
+	}
 }
 
 // DecodeHistoryReply decodes one HistoryReply, skipping any fields that a later version added.
@@ -395,6 +648,14 @@ func DecodeHistoryReply(in *pack.Cursor) (r HistoryReply, err error) {
 	r.Messages = list
 	err = in.End(more)
 	return r, err
+}
+
+// appendInfoReply appends r to b as a msgpack array.
+func appendInfoReply(b []byte, r InfoReply) []byte {
+	b = pack.AppendArray(b, 2)
+	b = pack.AppendUint(b, r.First)
+	b = pack.AppendUint(b, r.Last)
+	return b
 }
 
 // DecodeInfoReply decodes one InfoReply, skipping any fields that a later version added.
@@ -506,4 +767,29 @@ func (r *InfoRequest) Fields() int {
 func (r *InfoRequest) Append(b []byte) []byte {
 	b = grid.AppendStream(b, r.Key)
 	return b
+}
+
+// decodeSentReply decodes one SentReply, skipping any fields that a later version added.
+func decodeSentReply(in *pack.Cursor) (r SentReply, err error) {
+	more := in.Fields(2)
+	count := in.Array()
+	var list []SentMessage
+	for range count {
+		var e SentMessage
+		more2 := in.Fields(2)
+		if e.Key, err = grid.ReadStreamKey(in); err != nil {
+			return r, err
+		}
+		if e.Message, err = decodeMessage(in); err != nil {
+			return r, err
+		}
+		if err = in.End(more2); err != nil {
+			return r, err
+		}
+		list = append(list, e)
+	}
+	r.Messages = list
+	r.Next = grid.ReadCursor(in)
+	err = in.End(more)
+	return r, err
 }

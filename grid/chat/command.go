@@ -12,89 +12,31 @@ import (
 // caller's identity, and whether the cluster has an archive, so the state machine needs no other
 // input. Decoded values alias the body.
 
-// sendCommand is the command that adds a message to a channel. Encoding: [key, content, user,
-// session, server, archive, channelLimit, keep, names, shadowed]. The server flag is set if a
-// backend is the sender, and the archive flag if the cluster has an archive. The last four fields
-// are optional, and trailing ones are omitted if they have their defaults.
+// sendCommand is the command that adds a message to a channel.
+//
+//codec:generate command append=.append
 type sendCommand struct {
-	key          []byte
-	content      []byte
-	user         grid.ID
-	session      grid.SessionID
-	server       bool
-	archive      bool
-	channelLimit int // the node's channel limit if that limit is reached, otherwise 0
-	keep         int // bytes of recent messages to keep in memory; 0 means TailBytes
-	names        grid.Names
-	note         Note // if not 0, a group event to store instead of text content
-	// shadowed is set if the sender is shadow-banned.
-	shadowed bool
+	key     []byte  `codec:"view"`
+	content []byte  `codec:"text,with=note"`
+	user    grid.ID `codec:"user"`
+	session grid.SessionID
+	server  bool // a backend is the sender
+	archive bool // the cluster has an archive
+	// channelLimit is the node's channel limit if that limit is reached, otherwise 0.
+	channelLimit int        `codec:"uint,omitempty"`
+	keep         int        `codec:"keep,uint,omitempty"` // see keepOf
+	names        grid.Names `codec:"view,omitempty"`
+	note         Note       // if not 0, a group event to store instead of text content
+	shadowed     bool       `codec:"omitempty"` // the sender is shadow-banned
 }
 
-func (c *sendCommand) append(b []byte) []byte {
-	n := 6
-	switch {
-	case c.shadowed:
-		n = 10
-	case c.names.Fields() > 0:
-		n = 8 + c.names.Fields()
-	case c.keep != 0 && c.keep != TailBytes:
-		n = 8
-	case c.channelLimit > 0:
-		n = 7
-	}
-	b = pack.AppendBytes(pack.AppendArray(b, n), c.key)
-	if c.note > 0 {
-		b = pack.AppendUint(b, uint64(c.note))
-	} else {
-		b = pack.AppendString(b, c.content)
-	}
-	b = pack.AppendBytes(b, c.user[:])
-	b = grid.AppendSession(b, c.session)
-	b = pack.AppendBool(b, c.server)
-	b = pack.AppendBool(b, c.archive)
-	if n > 6 {
-		b = pack.AppendUint(b, uint64(c.channelLimit))
-	}
-	if n > 7 {
-		b = pack.AppendUint(b, uint64(cmp.Or(c.keep, TailBytes)))
-	}
-	if c.shadowed {
-		return pack.AppendBool(c.names.Append(b), true)
-	}
-	return c.names.AppendLast(b)
+func appendKeep(b []byte, keep int) []byte {
+	return pack.AppendUint(b, uint64(cmp.Or(keep, TailBytes)))
 }
 
-func (c *sendCommand) decode(in *pack.Cursor, n int) (err error) {
-	if err = grid.CheckFields(n, 6); err != nil {
-		return err
-	}
-	c.key = in.Bytes()
-	c.content, c.note = readText(in)
-	if c.user, err = grid.ReadUser(in); err != nil {
-		return err
-	}
-	if c.session, err = grid.ReadSession(in); err != nil {
-		return err
-	}
-	c.server, c.archive = in.Bool(), in.Bool()
-	if n > 6 {
-		c.channelLimit = int(in.Uint())
-	}
-	if c.keep = TailBytes; n > 7 {
-		c.keep = int(in.Uint())
-	}
-	var more int
-	if c.names, more = grid.ReadLastNames(in, max(0, n-8)); more > 0 {
-		c.shadowed = in.Bool()
-	}
-	if in.Err() != nil {
-		return in.Err()
-	}
-	if err = c.names.Check(); err != nil {
-		return err
-	}
-	if err = checkKeep(c.keep); err != nil || c.note > 0 {
+func (c *sendCommand) validate() error {
+	err := cmp.Or(c.names.Check(), checkKeep(cmp.Or(c.keep, TailBytes)))
+	if err != nil || c.note > 0 {
 		return err
 	}
 	return checkContent(pack.View(c.content))
@@ -109,21 +51,19 @@ func checkKeep(bytes int) error {
 	return nil
 }
 
-// changeCommand updates or removes a message. Encoding: [key, seq, content or nil, user, server,
-// archive, shadowed, keep, imported id]. The server flag is set if a backend makes the change, and
-// the archive flag if the cluster has an archive. The last three fields are omitted if zero.
+// changeCommand updates or removes a message.
 //
-//codec:generate append=.append
+//codec:generate command append=.append
 type changeCommand struct {
-	key      []byte
+	key      []byte `codec:"view"`
 	seq      uint64
-	content  []byte `codec:"edit,with=removed"`
-	removed  bool   // true for a removal, which is encoded as nil content
-	user     grid.ID
-	server   bool
-	archive  bool
-	shadowed bool `codec:"omitempty"` // the user is shadow-banned
-	keep     int  `codec:"omitempty"` // bytes to load for an evicted channel; 0 means TailBytes
+	content  []byte  `codec:"edit,with=removed"`
+	removed  bool    // true for a removal, which is encoded as nil content
+	user     grid.ID `codec:"user"`
+	server   bool    // a backend makes the change
+	archive  bool    // the cluster has an archive
+	shadowed bool    `codec:"omitempty"` // the user is shadow-banned
+	keep     int     `codec:"omitempty"` // bytes to load for an evicted channel; 0 means TailBytes
 
 	importedID grid.ID `codec:"omitempty"` // see UpdateRequest.ImportedID
 }
@@ -135,89 +75,46 @@ func appendEdit(b, content []byte, removed bool) []byte {
 	return pack.AppendString(b, content)
 }
 
-func (c *changeCommand) decode(in *pack.Cursor, n int) (err error) {
-	if err = grid.CheckFields(n, 6); err != nil {
-		return err
+func readEdit(in *pack.Cursor) (content []byte, removed bool) {
+	if in.Nil() {
+		return nil, true
 	}
-	c.key, c.seq = in.Bytes(), in.Uint()
-	if c.removed = in.Nil(); !c.removed {
-		c.content = in.String()
-	}
-	if c.user, err = grid.ReadUser(in); err != nil {
-		return err
-	}
-	c.server, c.archive = in.Bool(), in.Bool()
-	c.shadowed = n > 6 && in.Bool()
-	if n > 7 {
-		c.keep = int(in.Int())
-	}
-	if n > 8 && in.Kind() == pack.KindBytes {
-		copy(c.importedID[:], in.Bytes())
-	}
-	if in.Err() != nil || c.removed {
-		return in.Err()
+	return in.String(), false
+}
+
+func (c *changeCommand) validate() error {
+	if c.removed {
+		return nil
 	}
 	return checkContent(pack.View(c.content))
 }
 
-// historyQuery asks a slot for a page of a channel's messages. Encoding: [stream key, first message
-// number, limit, backward, whether the cluster has an archive, reader's user id]. The user id is
-// nil if the reader is a backend.
-type historyQuery struct {
-	key      []byte
-	from     uint64
-	limit    int
-	backward bool
-	archive  bool
-	viewer
-}
-
-func (q *historyQuery) append(b []byte) []byte {
-	b = pack.AppendBytes(pack.AppendArray(b, 6), q.key)
-	b = pack.AppendUint(b, q.from)
-	b = pack.AppendUint(b, uint64(q.limit))
-	b = pack.AppendBool(b, q.backward)
-	b = pack.AppendBool(b, q.archive)
-	if q.all {
-		return pack.AppendNil(b)
-	}
-	return pack.AppendBytes(b, q.user[:])
-}
-
-func (q *historyQuery) decode(in *pack.Cursor, n int) (err error) {
-	if err = grid.CheckFields(n, 5); err != nil {
-		return err
-	}
-	q.key, q.from = in.Bytes(), in.Uint()
-	if q.limit, err = readLimit(in); err != nil {
-		return err
-	}
-	q.backward, q.archive = in.Bool(), in.Bool()
-	// Nodes at feature level 1 omit the reader's user id. The id is needed only for shadow bans,
-	// which do not exist at that level.
-	if n == 5 {
-		return in.Err()
-	}
-	if q.all = in.Nil(); !q.all {
-		q.user, err = grid.ReadUser(in)
-	}
-	return cmp.Or(in.Err(), err)
-}
-
-// infoQuery asks a slot for a channel's oldest and latest message numbers. Encoding: [stream key,
-// whether the cluster has an archive].
+// historyQuery asks a slot for a page of a channel's messages.
 //
-//codec:generate append=.append read=.decode
+//codec:generate command append=.append required=5
+type historyQuery struct {
+	key      []byte `codec:"view"`
+	from     uint64
+	limit    int `codec:"limit"`
+	backward bool
+	archive  bool // the cluster has an archive
+	// Nodes at feature level 1 omit the viewer, because that level has no shadow bans.
+	viewer `codec:"viewer"`
+}
+
+// infoQuery asks a slot for a channel's oldest and latest message numbers.
+//
+//codec:generate command append=.append
 type infoQuery struct {
 	key     []byte `codec:"view"`
-	archive bool
+	archive bool   // the cluster has an archive
 }
 
 // ArchivedRequest tells a slot how many of a channel's messages and edits are durable in the
 // archive. Encoding: [key, seq, change]. The archiver sends it after storing a batch. The reply is
 // empty.
 //
-//codec:generate request read=.decode
+//codec:generate request command
 type ArchivedRequest struct {
 	Key    string `codec:"bytes,view"` // the stream's key
 	Seq    uint64 // all messages up to this number are stored

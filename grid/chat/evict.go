@@ -93,8 +93,9 @@ func (x *channel) isShort() bool {
 
 // evict applies an eviction command: [key, last, changes, key, …]. A channel without members is
 // removed from memory. A channel with members keeps only its newest few messages.
-func (c *Channels) evict(t *grid.Turn, in *pack.Cursor, n int, out []byte) ([]byte, error) {
-	idle := make([]idleChannel, min(n/3, evictChannels))
+func (c *Channels) evict(t *grid.Turn, body, out []byte) ([]byte, error) {
+	in := pack.NewCursor(body)
+	idle := make([]idleChannel, min(in.Array()/3, evictChannels))
 	for i := range idle {
 		idle[i] = idleChannel{in.Bytes(), in.Uint(), in.Uint()}
 	}

@@ -17,26 +17,25 @@ const evictedReply = "\x90"
 
 // info answers chat.info for an evicted channel. It implements grid.Op.Complete.
 func (c completer) info(body, _, out []byte) ([]byte, error) {
-	in := pack.NewCursor(body)
-	var q infoQuery
-	if err := q.decode(&in, in.Array()); err != nil {
+	q, err := decodeInfoQuery(new(pack.NewCursor(body)))
+	if err != nil {
 		return out, fault.Of(err)
 	}
 	first, last, err := c.bounds(q.key)
 	if err != nil {
 		return out, err
 	}
-	return appendInfo(out, first, last), nil
+	return appendInfoReply(out, InfoReply{first, last}), nil
 }
 
 // evictedPage returns the range of an evicted channel's messages that a history query asks for.
 func (c completer) evictedPage(q *historyQuery) (p partialPage, err error) {
 	p.first, p.last, err = c.bounds(q.key)
-	p.below = grid.ArchiveRange{From: max(p.first, 1), To: p.last}
+	p.from, p.to = max(p.first, 1), p.last
 	if !q.backward {
-		p.below.From = max(p.below.From, q.from)
+		p.from = max(p.from, q.from)
 	} else if q.from != 0 {
-		p.below.To = min(p.last, q.from)
+		p.to = min(p.last, q.from)
 	}
 	return p, err
 }

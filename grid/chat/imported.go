@@ -8,6 +8,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/core/call"
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/pack"
 )
@@ -85,7 +86,7 @@ func (m *Message) check() error {
 
 // releaseCommand lists channels whose messages an import changes in the archive.
 //
-//codec:generate append=.append read=.decode
+//codec:generate command
 type releaseCommand struct{ channels []releasedChannel }
 
 type releasedChannel struct {
@@ -100,33 +101,27 @@ func Release(ctx context.Context, calls grid.Calls, slot grid.Slot, keys []strin
 	for _, key := range keys {
 		r.channels = append(r.channels, releasedChannel{[]byte(key)})
 	}
-	body := r.append(nil)
-	reply, err := calls.Query(ctx, slot, kindReleased, body)
-	if err == nil && !isReleased(reply) {
-		reply, err = calls.Repeat(ctx, slot, kindRelease, body)
+	body := appendReleaseCommand(nil, r)
+	released, err := call.Reply[call.BoolReply](calls.Query(ctx, slot, kindReleased, body))
+	if err == nil && !released.Yes {
+		released, err = call.Reply[call.BoolReply](calls.Repeat(ctx, slot, kindRelease, body))
 	}
-	if err == nil && !isReleased(reply) {
+	if err == nil && !released.Yes {
 		return &fault.Error{Code: fault.Unavailable, Retry: retryArchive,
 			Message: "a chat channel is in use: disconnect players from Throng during the import"}
 	}
 	return err
 }
 
-// isReleased decodes the reply to kindRelease or kindReleased: [all channels are evicted].
-func isReleased(reply []byte) bool {
-	in := pack.NewCursor(reply)
-	return in.Array() > 0 && in.Bool()
-}
-
-// released appends the reply to kindRelease or kindReleased.
-func (c *Channels) released(r *releaseCommand, out []byte) []byte {
+// released reports whether all the listed channels are evicted.
+func (c *Channels) released(r releaseCommand) (call.BoolReply, error) {
 	held := func(x releasedChannel) bool { return !c.MayBeEvicted(x.key) }
-	return pack.AppendBool(pack.AppendArray(out, 1), !slices.ContainsFunc(r.channels, held))
+	return call.BoolReply{Yes: !slices.ContainsFunc(r.channels, held)}, nil
 }
 
 // release applies kindRelease. It evicts the channels that are fully archived, even if they have
 // members, and schedules the others for archiving.
-func (c *Channels) release(r *releaseCommand, out []byte) []byte {
+func (c *Channels) release(_ *grid.Turn, r releaseCommand) (call.BoolReply, error) {
 	c.evictions.epoch++
 	for _, named := range r.channels {
 		switch x, found := c.byKey.Get(pack.View(named.key)); {
@@ -137,5 +132,5 @@ func (c *Channels) release(r *releaseCommand, out []byte) []byte {
 			c.evictions.add(string(named.key))
 		}
 	}
-	return c.released(r, out)
+	return c.released(r)
 }

@@ -26,7 +26,7 @@ type ChannelReader interface {
 
 // loadRequest describes the messages that a slot needs from the archive.
 //
-//codec:generate append=.append read=.decode
+//codec:generate append=.append decode=.decode
 type loadRequest struct {
 	key   []byte `codec:"view"`
 	epoch uint64 // the slot's evictions.epoch
@@ -45,8 +45,7 @@ func (c *Channels) miss(t *grid.Turn, r loadRequest, body []byte) error {
 // command that it returns is [request, oldest, changes, messages in ascending order].
 func Load(ctx context.Context, from ChannelReader, request []byte) (grid.Done, error) {
 	var r loadRequest
-	in := pack.NewCursor(request)
-	if err := r.decode(&in, in.Array()); err != nil {
+	if err := r.decode(new(pack.NewCursor(request))); err != nil {
 		return grid.Done{}, fmt.Errorf("decode a request to load a channel: %w", err)
 	}
 	count, left := shortMessages, shortBytes
@@ -75,7 +74,8 @@ func Load(ctx context.Context, from ChannelReader, request []byte) (grid.Done, e
 // decodeLoad reads and validates the command that Load returns. The channel is nil if the archive
 // has none of its messages.
 func decodeLoad(in *pack.Cursor, gen uint64) (r loadRequest, x *channel, err error) {
-	if err := r.decode(in, in.Array()); err != nil {
+	in.Array()
+	if err := r.decode(in); err != nil {
 		return r, nil, err
 	}
 	x = &channel{gen: gen, tail: tail{gen: gen}, key: string(r.key), keep: r.keep,
@@ -97,8 +97,8 @@ func decodeLoad(in *pack.Cursor, gen uint64) (r loadRequest, x *channel, err err
 }
 
 // load puts archived messages back into memory, by applying a command that Load has built.
-func (c *Channels) load(t *grid.Turn, in *pack.Cursor, out []byte) ([]byte, error) {
-	r, loaded, err := decodeLoad(in, c.gen)
+func (c *Channels) load(t *grid.Turn, body, out []byte) ([]byte, error) {
+	r, loaded, err := decodeLoad(new(pack.NewCursor(body)), c.gen)
 	if err != nil {
 		return out, fault.New(fault.InvalidArgument, "cannot load a channel: %v", err)
 	}
@@ -155,24 +155,28 @@ func (x *channel) dropped(seq uint64) bool {
 // Recall loads an idle channel's recent messages back into memory, if the channel has members. Call
 // it before deleting a user, so that the members are notified when the user's messages are removed.
 func Recall(ctx context.Context, calls grid.Calls, key string) error {
-	_, err := calls.Repeat(ctx, grid.SlotOf(key), kindRecall, recallBody([]byte(key)))
+	body := appendRecallCommand(nil, recallCommand{[]byte(key)})
+	_, err := calls.Repeat(ctx, grid.SlotOf(key), kindRecall, body)
 	return err
 }
 
-func recallBody(key []byte) []byte { return pack.AppendBytes(pack.AppendArray(nil, 1), key) }
+//codec:generate command
+type recallCommand struct {
+	key []byte `codec:"view"`
+}
 
 // recall applies kindRecall. If the channel has members and has dropped messages while idle, it
 // makes the leader load them from the archive.
-func (c *Channels) recall(t *grid.Turn, in *pack.Cursor, out []byte) ([]byte, error) {
-	r := loadRequest{key: in.Bytes(), keep: TailBytes, whole: true}
+func (c *Channels) recall(t *grid.Turn, command recallCommand) error {
+	r := loadRequest{key: command.key, keep: TailBytes, whole: true}
 	x, found := c.byKey.Get(pack.View(r.key))
 	if found {
 		r.keep = x.keep
 	}
 	if (found && x.shrunk || c.MayBeEvicted(r.key)) && hasMembers(t.Members, string(r.key)) {
-		return out, c.miss(t, r, recallBody(r.key))
+		return c.miss(t, r, appendRecallCommand(nil, command))
 	}
-	return pack.AppendArray(out, 0), in.Err()
+	return nil
 }
 
 // pushLoaded sends a channel's latest message and edit numbers to its members. They joined while

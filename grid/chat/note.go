@@ -57,3 +57,10 @@ func readText(in *pack.Cursor) (text []byte, n Note) {
 	}
 	return in.String(), 0
 }
+
+func appendText(b, text []byte, n Note) []byte {
+	if n > 0 {
+		return pack.AppendUint(b, uint64(n))
+	}
+	return pack.AppendString(b, text)
+}

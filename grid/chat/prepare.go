@@ -33,7 +33,8 @@ func timedOps(archive grid.Archive, c clock.Clock) []grid.Op {
 	}
 }
 
-// preparer validates requests and encodes the bodies of commands and queries.
+// preparer validates requests and encodes the bodies of commands and queries. It reads requests by
+// hand, because a generated decoder would allocate the stream key.
 type preparer struct {
 	archive bool // the cluster has an archive
 }
@@ -81,10 +82,7 @@ func (p preparer) change(
 	}
 	var buf [keyBytesMax]byte
 	r := changeCommand{removed: removed, user: c.User, server: c.Server, archive: p.archive,
-		shadowed: c.Shadowed}
-	if keep := keepOf(c.Limits); keep != TailBytes {
-		r.keep = keep
-	}
+		shadowed: c.Shadowed, keep: keepOf(c.Limits)}
 	if r.key, err = readKeyAsSender(c, in, n, want, buf[:0]); err == nil {
 		r.seq, err = in.Uint(), in.Err()
 	}
@@ -198,12 +196,12 @@ func keyIn(body []byte, from, n int) []byte {
 }
 
 // keepOf returns how many bytes of messages a channel should keep in memory: the configured value,
-// clamped to the valid range.
+// clamped to the valid range. It returns 0 for the default, TailBytes, which commands can omit.
 func keepOf(l *grid.Limits) int {
-	if keep := l.Of(grid.TailBytesBound); keep > 0 {
+	if keep := l.Of(grid.TailBytesBound); keep > 0 && keep != TailBytes {
 		return min(max(keep, KeepBytesMin), KeepBytesMax)
 	}
-	return TailBytes
+	return 0
 }
 
 func readContent(c *grid.Caller, in *pack.Cursor) ([]byte, error) {

@@ -1,7 +1,6 @@
 package chat
 
 import (
-	"errors"
 	"slices"
 
 	"github.com/thronggrid/throng/grid"
@@ -10,54 +9,31 @@ import (
 	"github.com/thronggrid/throng/grid/pack"
 )
 
+var queries = grid.Handlers[*Channels]{
+	kindReleased: grid.Query((*Channels).released),
+	kindSentHere: func(c *Channels, _ *grid.Turn, body, out []byte) ([]byte, error) {
+		return c.sent(body, true, out)
+	},
+	kindSentUnarchived: func(c *Channels, _ *grid.Turn, body, out []byte) ([]byte, error) {
+		return c.sent(body, false, out)
+	},
+	KindKeys: func(c *Channels, _ *grid.Turn, body, out []byte) ([]byte, error) {
+		return walk.AppendKeys(out, body, &c.byKey)
+	},
+}
+
 // Query executes one chat query and appends the reply to the out buffer. If it returns
 // grid.ErrPartial, the reply holds only the in-memory messages, and Op.Complete must add the
 // archived ones. Any other error is a *fault.Error, and leaves the buffer unmodified. Queries may
 // run concurrently with each other, but not with Apply.
 func (c *Channels) Query(kind grid.Kind, body, out []byte) ([]byte, error) {
-	if kind == KindKeys {
-		return walk.AppendKeys(out, body, &c.byKey)
-	}
-	in := pack.NewCursor(body)
-	n := in.Array()
-	reply, err := out, in.Err()
-	if err == nil {
-		reply, err = c.query(kind, &in, n, out)
-	}
-	switch {
-	case errors.Is(err, grid.ErrPartial):
-		return reply, err
-	case err != nil:
-		return out, fault.Of(err)
-	}
-	return reply, nil
-}
-
-func (c *Channels) query(kind grid.Kind, in *pack.Cursor, n int, out []byte) ([]byte, error) {
-	switch kind {
+	switch kind { // these return a reply together with grid.ErrPartial, which a Handler cannot
 	case KindHistory:
-		var q historyQuery
-		if err := q.decode(in, n); err != nil {
-			return out, err
-		}
-		return c.history(&q, out)
+		return c.history(body, out)
 	case KindInfo:
-		var q infoQuery
-		if err := q.decode(in, n); err != nil {
-			return out, err
-		}
-		if q.archive && c.MayBeEvicted(q.key) {
-			return append(out, evictedReply...), grid.ErrPartial
-		}
-		return c.info(&q, out), nil
-	case kindReleased:
-		var r releaseCommand
-		err := r.decode(in, n)
-		return c.released(&r, out), err
-	case kindSentHere, kindSentUnarchived:
-		return c.sent(in, n, kind == kindSentHere, out)
+		return c.info(body, out)
 	}
-	return out, fault.New(fault.Unimplemented, "chat has no query %#04x", uint16(kind))
+	return queries.Run(c, "chat has no query", nil, kind, body, out)
 }
 
 // Last returns the sequence numbers of a channel's latest message and of its latest edit or
@@ -69,17 +45,19 @@ func (c *Channels) Last(key []byte) (message, change uint64) {
 	return 0, 0
 }
 
-func (c *Channels) info(q *infoQuery, out []byte) []byte {
-	var first, last uint64
-	if x, ok := c.byKey.Get(pack.View(q.key)); ok {
-		first, last = x.oldestOf(q.archive), x.last
+func (c *Channels) info(body, out []byte) ([]byte, error) {
+	q, err := decodeInfoQuery(new(pack.NewCursor(body)))
+	if err != nil {
+		return out, fault.Of(err)
 	}
-	return appendInfo(out, first, last)
-}
-
-// appendInfo appends an InfoReply.
-func appendInfo(out []byte, first, last uint64) []byte {
-	return pack.AppendUint(pack.AppendUint(pack.AppendArray(out, 2), first), last)
+	if q.archive && c.MayBeEvicted(q.key) {
+		return append(out, evictedReply...), grid.ErrPartial
+	}
+	var r InfoReply
+	if x, ok := c.byKey.Get(pack.View(q.key)); ok {
+		r = InfoReply{x.oldestOf(q.archive), x.last}
+	}
+	return appendInfoReply(out, r), nil
 }
 
 // oldestOf returns the number of the channel's oldest readable message. Archived messages count
@@ -93,7 +71,11 @@ func (x *channel) oldestOf(archive bool) uint64 {
 
 // history reads a page of a channel's in-memory messages. It returns grid.ErrPartial if the page
 // also needs archived messages.
-func (c *Channels) history(q *historyQuery, out []byte) ([]byte, error) {
+func (c *Channels) history(body, out []byte) ([]byte, error) {
+	q, err := decodeHistoryQuery(new(pack.NewCursor(body)))
+	if err != nil {
+		return out, fault.Of(err)
+	}
 	x, ok := c.byKey.Get(pack.View(q.key))
 	if !ok && q.archive && c.MayBeEvicted(q.key) {
 		return append(out, evictedReply...), grid.ErrPartial
@@ -118,14 +100,14 @@ func (c *Channels) history(q *historyQuery, out []byte) ([]byte, error) {
 		rows = x.from(max(from, first), q.limit)
 		below = grid.ArchiveRange{From: from, To: first - 1}
 	}
-	rows, err := q.seeAll(rows)
-	if err != nil {
-		return out, err
+	if rows, err = q.seeAll(rows); err != nil {
+		return out, fault.Of(err)
 	}
 	if below.From == 0 || below.From > below.To {
 		return appendPage(out, oldest, x.last, rows), nil
 	}
-	return x.appendPartialPage(out, oldest, below, rows), grid.ErrPartial
+	p := partialPage{oldest, x.last, below.From, below.To, x.amendedIn(below), rows}
+	return appendPartialPage(out, p), grid.ErrPartial
 }
 
 // from returns the channel's recent messages, starting at number seq. It returns at most limit
@@ -179,18 +161,12 @@ func appendRows(out []byte, rows [][]byte) []byte {
 	return out
 }
 
-// appendPartialPage encodes the in-memory part of a history page, together with the range of
-// messages that must still be read from the archive.
-func (x *channel) appendPartialPage(
-	out []byte, first uint64, below grid.ArchiveRange, rows [][]byte,
-) []byte {
-	out = pack.AppendUint(pack.AppendUint(pack.AppendArray(out, 6), first), x.last)
-	out = pack.AppendUint(pack.AppendUint(out, below.From), below.To)
-	var amended [][]byte
+// amendedIn returns the pending edits of the archived messages in a range.
+func (x *channel) amendedIn(r grid.ArchiveRange) (amended [][]byte) {
 	for _, a := range x.amended {
-		if m, err := parse(a); err == nil && below.From <= m.Seq && m.Seq <= below.To {
+		if m, err := parse(a); err == nil && r.From <= m.Seq && m.Seq <= r.To {
 			amended = append(amended, a)
 		}
 	}
-	return appendRows(appendRows(out, amended), rows)
+	return amended
 }

@@ -2,7 +2,7 @@ package chat
 
 // SendReply is the reply to a SendRequest. Encoding: [seq, time].
 //
-//codec:generate decode=DecodeSendReply
+//codec:generate reply decode=DecodeSendReply
 type SendReply struct {
 	Seq  uint64 // the message's number
 	Time int64  // when the message was sent, in Unix microseconds
@@ -10,7 +10,7 @@ type SendReply struct {
 
 // ChangeReply is the reply to an UpdateRequest or a RemoveRequest. Encoding: [revision].
 //
-//codec:generate decode=DecodeChangeReply
+//codec:generate reply decode=DecodeChangeReply
 type ChangeReply struct {
 	Revision uint64 // the message's current revision
 }
@@ -29,7 +29,7 @@ type HistoryReply struct {
 // InfoReply has the numbers of a channel's oldest stored message and latest message. Encoding:
 // [first, last].
 //
-//codec:generate decode=DecodeInfoReply
+//codec:generate append=appendInfoReply decode=DecodeInfoReply
 type InfoReply struct {
 	First, Last uint64
 }

@@ -18,28 +18,17 @@ var Sent = grid.Operation[*walk.Request, SentReply]{
 
 // SentReply is a page of a user's messages. A message that changes during pagination may appear
 // twice.
+//
+//codec:generate decode=decodeSentReply
 type SentReply struct {
 	Messages []SentMessage
-	Next     []byte // the cursor for the next page, or nil on the last page
+	Next     []byte `codec:"cursor"` // the cursor for the next page, or nil on the last page
 }
 
 // SentMessage is a message together with its channel. Encoding: [stream, message].
 type SentMessage struct {
-	Key string `is:"stream"` // the channel's stream
-	Message
-}
-
-func decodeSentReply(in *pack.Cursor) (r SentReply, err error) {
-	r.Messages, r.Next, err = walk.Decode(in, 2, func(in *pack.Cursor) (m SentMessage, err error) {
-		key, err := grid.ReadStream(in, nil)
-		if err != nil {
-			return m, err
-		}
-		m.Key = string(key)
-		m.Message, err = decodeMessage(in)
-		return m, err
-	})
-	return r, err
+	Key     string `is:"stream"` // the channel's stream
+	Message `codec:"message"`
 }
 
 func appendSent(items [][]byte, key string, message []byte) [][]byte {
@@ -110,8 +99,9 @@ func (s *sentReader) page(
 // sent lists a user's in-memory messages in this slot. Messages that are already archived are
 // included only if the all argument is true. The pagination cursor is a message number followed by
 // a channel key.
-func (c *Channels) sent(in *pack.Cursor, n int, all bool, out []byte) ([]byte, error) {
-	r, err := walk.ReadRequest(in, n)
+func (c *Channels) sent(body []byte, all bool, out []byte) ([]byte, error) {
+	in := pack.NewCursor(body)
+	r, err := walk.ReadRequest(&in, in.Array())
 	if err != nil {
 		return out, err
 	}

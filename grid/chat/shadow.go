@@ -22,6 +22,21 @@ type viewer struct {
 	all  bool // the caller is a backend, which also sees shadow-banned players' messages
 }
 
+// appendViewer appends the viewer's user id, or nil for a backend.
+func appendViewer(b []byte, v viewer) []byte {
+	if v.all {
+		return pack.AppendNil(b)
+	}
+	return pack.AppendBytes(b, v.user[:])
+}
+
+func readViewer(in *pack.Cursor) (v viewer, err error) {
+	if v.all = in.Nil(); !v.all {
+		v.user, err = grid.ReadUser(in)
+	}
+	return v, err
+}
+
 // see returns a stored message as this viewer should see it, taking shadow bans into account.
 func (v viewer) see(stored []byte) ([]byte, error) {
 	if v.all || !mayBeShadowed(stored) {
