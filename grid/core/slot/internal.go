@@ -1,6 +1,7 @@
 package slot
 
 import (
+	"cmp"
 	"fmt"
 	"time"
 
@@ -9,25 +10,28 @@ import (
 	"github.com/thronggrid/throng/grid/pack"
 )
 
-// Internal commands, which only nodes can propose. Each body's fields are shown in brackets.
-// "Source" and "destination" are the slots that send and receive outbox messages, and "number" is a
-// message's sequence number.
+// Internal commands, which only nodes can propose. "Source" is the slot that sent the outbox
+// messages, and "number" is a message's sequence number.
 const (
 	KindDeliver      grid.Kind = 0x00F1 // applies outbox messages: [source, number, kind, body, …]
-	KindAcknowledged grid.Kind = 0x00F2 // drops delivered messages: [destination, last number]
+	KindAcknowledged grid.Kind = 0x00F2 // drops delivered messages; see AppendAcknowledged
 	KindDue          grid.Kind = 0x00F3 // runs scheduled work; the body is empty
 	KindSweep        grid.Kind = 0x00F4 // cleans up after a dead gateway; the body is a Sweep
-	KindDeleteUser   grid.Kind = 0x00F5 // deletes a user's data, except the account: [user]
+	KindDeleteUser   grid.Kind = 0x00F5 // deletes a user's data, except the account
 )
 
 const retryFull = time.Second
 
+//codec:generate command
+type acknowledgement struct {
+	to   grid.Slot
+	last uint64
+}
+
 // AppendAcknowledged appends the body of a KindAcknowledged command, which confirms that the given
 // slot has applied all outbox messages numbered up to last.
 func AppendAcknowledged(b []byte, to grid.Slot, last uint64) []byte {
-	b = pack.AppendArray(b, 2)
-	b = pack.AppendUint(b, uint64(to))
-	return pack.AppendUint(b, last)
+	return appendAcknowledgement(b, acknowledgement{to, last})
 }
 
 // AppendDue appends the empty body of a KindDue command, which runs a slot's scheduled work.
@@ -35,86 +39,65 @@ func AppendDue(b []byte) []byte { return pack.AppendArray(b, 0) }
 
 // Sweep is the body of KindSweep, which declares a node's earlier incarnations dead. shard.Machine
 // records this in its grid.Fences and then applies the command to every slot of the shard.
+//
+//codec:generate command append=.Append
 type Sweep struct {
 	Origin grid.Origin // the node's lowest live incarnation
 	Grace  int64       // how long the dead incarnations' sessions can be resumed, in microseconds
 }
 
-// Append appends w, encoded as the body of KindSweep.
-func (w *Sweep) Append(b []byte) []byte {
-	b = pack.AppendArray(b, 2)
-	b = pack.AppendUint(b, uint64(w.Origin))
-	return pack.AppendInt(b, w.Grace)
-}
-
 // Decode decodes the body of KindSweep into w.
-func (w *Sweep) Decode(body []byte) error {
+func (w *Sweep) Decode(body []byte) (err error) {
+	*w, err = w.Codec().Parse(body)
+	return cmp.Or(err, checkEnd(body))
+}
+
+// checkEnd returns an error if any bytes follow the array in a command's body.
+func checkEnd(body []byte) error {
 	in := pack.NewCursor(body)
-	n := in.Array()
-	w.Origin, w.Grace = grid.Origin(in.Uint()), in.Int()
-	return checkBody(&in, n, 2)
+	in.Skip()
+	return in.Done()
 }
 
-// checkBody finishes decoding a command body of n fields: it skips unknown trailing fields and
-// returns any decoding error. The want argument is the number of required fields, which the caller
-// has already read.
-func checkBody(in *pack.Cursor, n, want int) error {
-	for range n - want {
-		in.Skip()
+// strict adds checkEnd to a Handler.
+func strict(h grid.Handler[*Slot]) grid.Handler[*Slot] {
+	return func(s *Slot, t *grid.Turn, body, out []byte) ([]byte, error) {
+		if err := checkEnd(body); err != nil {
+			return out, err
+		}
+		return h(s, t, body, out)
 	}
-	if err := in.Done(); err != nil {
-		return fmt.Errorf("decode an internal command: %w", err)
-	}
-	if n < want {
-		return fault.New(fault.InvalidArgument, "a command of %d fields: want %d", n, want)
-	}
-	return nil
 }
 
-// applyInternal executes an internal command.
-func (s *Slot) applyInternal(t *grid.Turn, kind grid.Kind, body, out []byte) ([]byte, error) {
-	var err error
-	switch kind {
-	case KindDeliver:
-		err = s.deliver(t, body)
-	case KindAcknowledged:
-		err = s.acknowledged(body)
-	case KindSettle:
-		return s.settle(t, body, out)
-	case KindDue:
+var internalCommands = grid.Handlers[*Slot]{
+	KindDeliver:      (*Slot).deliver,
+	KindAcknowledged: strict(grid.Action((*Slot).acknowledged)),
+	KindSettle:       strict(grid.Command((*Slot).settle)),
+	KindDeleteUser:   grid.Action((*Slot).deleteUser),
+	KindDue: grid.Action(func(s *Slot, t *grid.Turn, _ struct{}) error {
 		if !s.outbox.full() {
 			s.tick(t)
 		}
-	case KindSweep:
-		var w Sweep
-		if err = w.Decode(body); err == nil {
-			s.sweep(t, w.Grace)
-		}
-	case KindDeleteUser:
-		if t.Users == nil { // releases without accounts do not know this command
-			return out, unknownKind(kind)
-		}
-		err = s.deleteUser(t, body)
-	default:
-		return out, unknownKind(kind)
-	}
-	if err != nil {
-		return out, err
-	}
-	return pack.AppendArray(out, 0), nil
+		return nil
+	}),
+	KindSweep: strict(grid.Action(func(s *Slot, t *grid.Turn, w Sweep) error {
+		s.sweep(t, w.Grace)
+		return nil
+	})),
 }
 
 // deliver applies outbox messages from another slot, skipping duplicates. Their replies are
 // discarded; a destination responds with messages of its own.
-func (s *Slot) deliver(t *grid.Turn, body []byte) error {
+func (s *Slot) deliver(t *grid.Turn, body, out []byte) ([]byte, error) {
 	in := pack.NewCursor(body)
 	n := in.Array()
 	source := in.Uint()
 	if in.Err() == nil && (n < 1 || n%3 != 1 || source >= grid.Slots) {
-		return fault.New(fault.InvalidArgument, "a delivery of %d fields from slot %d", n, source)
+		return out, fault.New(fault.InvalidArgument,
+			"a delivery of %d fields from slot %d", n, source)
 	}
 	if err := checkMessages(in, n/3); err != nil {
-		return err
+		return out, err
 	}
 	applied := s.outbox.receipt(uint16(source))
 	for len(in.Rest()) > 0 {
@@ -133,7 +116,7 @@ func (s *Slot) deliver(t *grid.Turn, body []byte) error {
 		}
 	}
 	s.outbox.applied.Set(uint16(source), applied)
-	return nil
+	return pack.AppendArray(out, 0), nil
 }
 
 // checkMessages checks that all n messages can be decoded, so that a malformed batch is not partly
@@ -149,16 +132,10 @@ func checkMessages(in pack.Cursor, n int) error {
 	return nil
 }
 
-func (s *Slot) acknowledged(body []byte) error {
-	in := pack.NewCursor(body)
-	n := in.Array()
-	to, last := in.Uint(), in.Uint()
-	if err := checkBody(&in, n, 2); err != nil {
-		return err
+func (s *Slot) acknowledged(_ *grid.Turn, a acknowledgement) error {
+	if a.to >= grid.Slots {
+		return fault.New(fault.InvalidArgument, "slot %d: there are %d", a.to, grid.Slots)
 	}
-	if to >= grid.Slots {
-		return fault.New(fault.InvalidArgument, "slot %d: there are %d", to, grid.Slots)
-	}
-	s.outbox.acknowledge(grid.Slot(to), last)
+	s.outbox.acknowledge(a.to, a.last)
 	return nil
 }

@@ -1,8 +1,9 @@
 package slot
 
 import (
+	"cmp"
+
 	"github.com/thronggrid/throng/grid"
-	"github.com/thronggrid/throng/grid/pack"
 )
 
 // The commands that migrate a slot between shards. Package shard executes them and documents their
@@ -44,30 +45,18 @@ func ForDestination(kind grid.Kind) bool {
 //   - KindMoveInstall: Number is the part count, and Sum is the hash of the parts.
 //   - KindMoveActivate: Grace is how long to keep the sessions of dead gateways. For a restored
 //     slot, Number is the current time in µs.
+//
+//codec:generate command append=.Append
 type Move struct {
 	Epoch  uint64 // assigned by the meta group; increases with each migration
 	Number uint64
 	Sum    uint64
 	Grace  int64
-	Data   []byte // payload of KindMovePart
-}
-
-const moveFields = 5
-
-// Append appends m, encoded as a command body.
-func (m *Move) Append(b []byte) []byte {
-	b = pack.AppendUint(pack.AppendArray(b, moveFields), m.Epoch)
-	b = pack.AppendUint(b, m.Number)
-	b = pack.AppendUint(b, m.Sum)
-	b = pack.AppendInt(b, m.Grace)
-	return pack.AppendBytes(b, m.Data)
+	Data   []byte `codec:"view"` // payload of KindMovePart
 }
 
 // Decode decodes a command body into m. Data aliases the body.
-func (m *Move) Decode(body []byte) error {
-	in := pack.NewCursor(body)
-	n := in.Array()
-	*m = Move{Epoch: in.Uint(), Number: in.Uint(), Sum: in.Uint(), Grace: in.Int(),
-		Data: in.Bytes()}
-	return checkBody(&in, n, moveFields)
+func (m *Move) Decode(body []byte) (err error) {
+	*m, err = m.Codec().Parse(body)
+	return cmp.Or(err, checkEnd(body))
 }

@@ -1,10 +1,11 @@
 package slot
 
 import (
+	"cmp"
+
 	"github.com/tidwall/btree"
 
 	"github.com/thronggrid/throng/grid"
-	"github.com/thronggrid/throng/grid/pack"
 )
 
 // To detect duplicate outbox messages, a slot keeps a receipt for each source slot: the highest
@@ -26,34 +27,32 @@ const KindSettle grid.Kind = 0x00FD
 // without an entry of its own.
 const anySource = grid.Slots
 
+// settlement is the body and the reply of KindSettle.
+//
+//codec:generate command
+type settlement struct{ number uint64 }
+
 // AppendSettle appends the body of a KindSettle command.
-func AppendSettle(b []byte, floor uint64) []byte {
-	return pack.AppendUint(pack.AppendArray(b, 1), floor)
-}
+func AppendSettle(b []byte, floor uint64) []byte { return appendSettlement(b, settlement{floor}) }
 
 // ReadSettle decodes the body or the reply of a KindSettle command.
 func ReadSettle(b []byte) (uint64, error) {
-	in := pack.NewCursor(b)
-	n, number := in.Array(), in.Uint()
-	return number, checkBody(&in, n, 1)
+	r, err := settlement{}.Codec().Parse(b)
+	return r.number, cmp.Or(err, checkEnd(b))
 }
 
 // settle applies KindSettle.
-func (s *Slot) settle(t *grid.Turn, body, out []byte) ([]byte, error) {
+func (s *Slot) settle(t *grid.Turn, floor settlement) (settlement, error) {
 	if t.FeatureLevel < 3 {
-		return out, unknownKind(KindSettle)
+		return settlement{}, unknownKind(KindSettle)
 	}
-	floor, err := ReadSettle(body)
-	if err != nil {
-		return out, err
-	}
-	s.outbox.raiseFloor(floor)
+	s.outbox.raiseFloor(floor.number)
 	settled := uint64(s.stamp)
 	s.outbox.queues.Scan(func(_ uint16, q *queue) bool {
 		settled = min(settled, q.messages[0].number-1)
 		return true
 	})
-	return AppendSettle(out, settled), nil
+	return settlement{settled}, nil
 }
 
 func (b *outbox) raiseFloor(floor uint64) {

@@ -85,7 +85,7 @@ func (s *Slot) execute(t *grid.Turn, c *Command, out []byte) (_ []byte, final bo
 func (s *Slot) dispatch(t *grid.Turn, c *Command, out []byte) ([]byte, error) {
 	s.touch(c.Kind)
 	if c.Kind>>8 == 0 {
-		return s.applyInternal(t, c.Kind, c.Body, out)
+		return internalCommands.Run(s, lacks, t, c.Kind, c.Body, out)
 	}
 	if t.FeatureLevel < newest {
 		if err := s.refuse(t.FeatureLevel, c.Kind); err != nil {
@@ -116,12 +116,8 @@ func (s *Slot) Query(kind grid.Kind, body, out []byte) ([]byte, error) {
 	switch {
 	case kind == presence.KindStampedList:
 		return s.stampedList(body, out)
-	case kind == presence.KindStatusPending:
-		return s.statusPending(body, out)
-	case kind == kindHasUser:
-		return s.hasUser(body, out)
-	case f == nil:
-		return out, unknownKind(kind)
+	case kind == presence.KindStatusPending, f == nil:
+		return internalQueries.Run(s, lacks, nil, kind, body, out)
 	}
 	if f, ok := f.(grid.NamedState); ok {
 		return f.QueryNamed(s.at(usersAt).(grid.Users), kind, body, out)
@@ -129,10 +125,15 @@ func (s *Slot) Query(kind grid.Kind, body, out []byte) ([]byte, error) {
 	return f.Query(kind, body, out)
 }
 
-func unknownKind(kind grid.Kind) error {
-	return fault.New(fault.Unimplemented,
-		"this server does not know requests of kind %#04x", uint16(kind))
+var internalQueries = grid.Handlers[*Slot]{
+	presence.KindStatusPending: grid.Query((*Slot).statusPending),
+	kindHasUser:                grid.Query((*Slot).hasUser),
 }
+
+// lacks is the prefix of the error for an unknown kind.
+const lacks = "this server does not know requests of kind"
+
+func unknownKind(kind grid.Kind) error { return grid.NoCommand(lacks, kind) }
 
 func appendError(t *grid.Turn, out []byte, err error) []byte {
 	e := fault.Of(err).AtLevel(t.FeatureLevel)

@@ -1,10 +1,8 @@
 package slot
 
 import (
-	"cmp"
-
 	"github.com/thronggrid/throng/grid"
-	"github.com/thronggrid/throng/grid/fault"
+	"github.com/thronggrid/throng/grid/core/call"
 	"github.com/thronggrid/throng/grid/pack"
 	"github.com/thronggrid/throng/grid/presence"
 	"github.com/thronggrid/throng/grid/session"
@@ -23,17 +21,11 @@ func (s *Slot) stampedList(body, out []byte) ([]byte, error) {
 
 // statusPending answers presence.KindStatusPending: whether a change to a user's status may still
 // be on its way to the status stream.
-func (s *Slot) statusPending(body, out []byte) ([]byte, error) {
-	in := pack.NewCursor(body)
-	more := in.Fields(1)
-	user, err := grid.ReadUser(&in)
-	if err = cmp.Or(err, in.End(more)); err != nil {
-		return out, fault.Of(err)
-	}
-	var key [1 + len(user)]byte
-	_, pending := s.outbox.queues.Get(uint16(grid.SlotOf(grid.StatusKey(key[:0], user))))
-	pending = pending || s.at(sessionsAt).(*session.Sessions).IsOpening(user)
-	return pack.AppendBool(pack.AppendArray(out, 1), pending), nil
+func (s *Slot) statusPending(q call.UserQuery) (call.BoolReply, error) {
+	var key [1 + len(q.User)]byte
+	_, pending := s.outbox.queues.Get(uint16(grid.SlotOf(grid.StatusKey(key[:0], q.User))))
+	pending = pending || s.at(sessionsAt).(*session.Sessions).IsOpening(q.User)
+	return call.BoolReply{Yes: pending}, nil
 }
 
 // Stranded lists the sessions on dead gateways; see session.Sessions.Stranded.

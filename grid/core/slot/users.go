@@ -8,26 +8,19 @@ import (
 	"github.com/thronggrid/throng/grid/chat"
 	"github.com/thronggrid/throng/grid/core/call"
 	"github.com/thronggrid/throng/grid/internal/features"
-	"github.com/thronggrid/throng/grid/pack"
 	"github.com/thronggrid/throng/grid/record"
 )
 
-// kindHasUser queries whether the slot has any data that KindDeleteUser would remove. The body is
-// [user id] and the reply is [bool].
+// kindHasUser queries whether the slot has any data that KindDeleteUser would remove. The body of
+// both is a call.UserQuery, and the reply is a call.BoolReply.
 const kindHasUser grid.Kind = 0x00F6
 
 // deleteUser deletes a user's data from all slots, the archive and the record tables.
 func deleteUser(ctx context.Context, s *grid.Services, user grid.ID) error {
-	body := pack.AppendBytes(pack.AppendArray(nil, 1), user[:])
+	body := call.AppendUserQuery(nil, call.UserQuery{User: user})
 	err := call.EachSlot(func(slot grid.Slot) error {
-		reply, err := s.Calls.Query(ctx, slot, kindHasUser, body)
-		if err != nil {
-			return err
-		}
-		in := pack.NewCursor(reply)
-		more := in.Fields(1)
-		has := in.Bool()
-		if err := in.End(more); err != nil || !has {
+		has, err := call.Reply[call.BoolReply](s.Calls.Query(ctx, slot, kindHasUser, body))
+		if err != nil || !has.Yes {
 			return err
 		}
 		_, err = s.Calls.Repeat(ctx, slot, KindDeleteUser, body)
@@ -107,38 +100,23 @@ func shadowUser(ctx context.Context, calls grid.Calls, user grid.ID, shadowed bo
 }
 
 // deleteUser applies KindDeleteUser. The user may belong to any slot.
-func (s *Slot) deleteUser(t *grid.Turn, body []byte) error {
-	user, err := readBodyUser(body)
-	if err != nil {
-		return err
+func (s *Slot) deleteUser(t *grid.Turn, q call.UserQuery) error {
+	if t.Users == nil { // releases without accounts do not know this command
+		return unknownKind(KindDeleteUser)
 	}
 	for _, f := range s.states {
 		if f, ok := f.(grid.PersonalState); ok {
-			f.DeleteUser(t, user)
+			f.DeleteUser(t, q.User)
 		}
 	}
 	return nil
 }
 
-func (s *Slot) hasUser(body, out []byte) ([]byte, error) {
-	user, err := readBodyUser(body)
-	if err != nil {
-		return out, err
-	}
-	has := false
+func (s *Slot) hasUser(q call.UserQuery) (has call.BoolReply, _ error) {
 	for _, f := range s.states {
-		if f, ok := f.(grid.PersonalState); ok && !has {
-			has = f.HasUser(user)
+		if f, ok := f.(grid.PersonalState); ok && !has.Yes {
+			has.Yes = f.HasUser(q.User)
 		}
 	}
-	return pack.AppendBool(pack.AppendArray(out, 1), has), nil
-}
-
-func readBodyUser(body []byte) (user grid.ID, err error) {
-	in := pack.NewCursor(body)
-	more := in.Fields(1)
-	if user, err = grid.ReadUser(&in); err != nil {
-		return user, err
-	}
-	return user, in.End(more)
+	return has, nil
 }
