@@ -12,8 +12,9 @@ import (
 // retryArchive is the retry delay suggested to clients when the archive lags or fails.
 const retryArchive = time.Second
 
-var errNote = fault.New(fault.PermissionDenied,
-	"this says what happened in the group: players cannot change it")
+var errNote = fault.Define(fault.PermissionDenied, "chat.system_message",
+	"players cannot change a group's system messages").
+	Formerly("this says what happened in the group: players cannot change it")
 
 var errArchiveBehind = &fault.Error{Code: fault.ResourceExhausted, Retry: retryArchive,
 	Message: "the room waits for its archive, which lags behind: do it again in a moment"}

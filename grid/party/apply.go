@@ -10,18 +10,25 @@ import (
 )
 
 var (
-	errNotFound = fault.New(fault.NotFound,
-		"there is no such party: it has ended, or its id is another one")
+	errExists = fault.Define(fault.AlreadyExists, "party.exists",
+		"a party with this id already exists: choose another id").
+		Formerly("there is a party with this id: draw another one")
+	errNotFound = fault.Define(fault.NotFound, "party.not_found",
+		"the party does not exist or has ended").
+		Formerly("there is no such party: it has ended, or its id is another one")
 	errNotLeader = fault.New(fault.PermissionDenied, "only the party's leader may do that")
 	errFull      = fault.Define(fault.ResourceExhausted, "party.full",
 		"the party is full").
 		Formerly("the party is full: the most members are what it was made with")
-	errNoMember = fault.New(fault.FailedPrecondition,
-		"this session is not in the party, and does not ask to be: see party.get")
+	errNoMember = fault.Define(fault.FailedPrecondition, "party.not_member",
+		"this session is not in the party and has not asked to join: see party.get").
+		Formerly("this session is not in the party, and does not ask to be: see party.get")
 	errNoRequest = fault.New(fault.FailedPrecondition,
 		"this session does not ask to join the party: see party.get")
-	errSelf = fault.New(fault.InvalidArgument,
-		"this is the party's leader, who can leave it, or end it: party.leave, party.close")
+	errSelf = fault.Define(fault.InvalidArgument, "party.removes_leader",
+		"the party's leader cannot be removed: use party.leave or party.close").
+		Formerly("this is the party's leader, who can leave it, or end it: party.leave, " +
+			"party.close")
 )
 
 var commands = grid.Handlers[*Parties]{
@@ -46,7 +53,7 @@ func (s *Parties) Apply(t *grid.Turn, kind grid.Kind, body, out []byte) ([]byte,
 func (s *Parties) create(t *grid.Turn, r settingsCommand) error {
 	switch _, found := s.byKey.Get(pack.View(r.key)); {
 	case found:
-		return fault.New(fault.AlreadyExists, "there is a party with this id: draw another one")
+		return errExists
 	case s.byKey.Len() >= PartiesPerSlotMax:
 		return fault.New(fault.ResourceExhausted,
 			"this party's slot has %d parties, the most it may: draw another id", PartiesPerSlotMax)

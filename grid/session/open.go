@@ -12,17 +12,25 @@ import (
 )
 
 var (
-	errDead = fault.New(fault.Aborted, "the server that this connection was made to has "+
-		"been given up since: connect again")
-	errUserFull = fault.New(fault.ResourceExhausted, "the user has as many connections "+
-		"as one may: close one of them, or end its session with session.end")
+	errDead = fault.Define(fault.Aborted, "session.gateway_dead",
+		"the cluster has declared this connection's server dead: reconnect").
+		Formerly("the server that this connection was made to has been given up since: connect " +
+			"again")
+	errUserFull = fault.Define(fault.ResourceExhausted, "session.too_many",
+		"the user has too many connections: close one of them, or end its session with "+
+			"session.end").
+		Formerly("the user has as many connections as one may: close one of them, or end its " +
+			"session with session.end")
 	errSlotFull = &fault.Error{Code: fault.ResourceExhausted, Retry: time.Minute,
 		Message: "too many sessions share this user's slot: connect again in a minute"}
-	errRevoked = fault.New(fault.Unauthenticated,
-		"the token is of a login that is over, because the "+
-			"player has logged out, or in elsewhere: log in again")
-	errUnknown = fault.New(fault.NotFound,
-		"the resume token is not, or no longer, that of a session: open another one")
+	errRevoked = fault.Define(fault.Unauthenticated, "session.revoked",
+		"the token was revoked because the player logged out, or logged in elsewhere: log in "+
+			"again").
+		Formerly("the token is of a login that is over, because the player has logged out, or " +
+			"in elsewhere: log in again")
+	errUnknown = fault.Define(fault.NotFound, "session.not_found",
+		"the resume token is invalid or has expired: open a new session").
+		Formerly("the resume token is not, or no longer, that of a session: open another one")
 )
 
 func (s *Sessions) open(t *grid.Turn, body, out []byte) ([]byte, error) {

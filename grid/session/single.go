@@ -9,8 +9,10 @@ import (
 // does not count as a login, so a device that was offline cannot displace the one that the player
 // has switched to.
 
-var errElsewhere = fault.New(fault.FailedPrecondition, "the player has logged in elsewhere since, "+
-	"or was logged out: log in again if the player is to go on here")
+var errElsewhere = fault.Define(fault.FailedPrecondition, "session.elsewhere",
+	"the player has logged in elsewhere, or was logged out: log in again to continue here").
+	Formerly("the player has logged in elsewhere since, or was logged out: log in again if the " +
+		"player is to go on here")
 
 // checkLogin rejects a client whose login was revoked.
 //

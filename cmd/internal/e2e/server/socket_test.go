@@ -363,7 +363,7 @@ func TestRealtimeSocketRefuses(t *testing.T) {
 		"token=garbage":                        {401, "Missing or invalid token"},
 		"format=xml&token=" + token:            {400, "Invalid format parameter"},
 		"token=" + url.QueryEscape(token+"xx"): {401, "Missing or invalid token"},
-		"token=" + void: {401, "the token is of a login that is over, because the player has logged out, or in " +
+		"token=" + void: {401, "the token was revoked because the player logged out, or logged in " +
 			"elsewhere: log in again"},
 	} {
 		r, err := http.NewRequestWithContext(t.Context(), http.MethodGet, "http://"+addr+"/ws?"+query, nil)
