@@ -8,6 +8,7 @@ import (
 
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/bundle"
+	"github.com/thronggrid/throng/grid/core/jsonform"
 	"github.com/thronggrid/throng/grid/pack"
 )
 
@@ -32,46 +33,41 @@ func deriveBundle(all map[string]*operation) {
 		return
 	}
 	one := object{"type": "object", "minProperties": 1, "maxProperties": 1}
-	write, reply := &form{schema: one}, &form{schema: one}
+	write, reply := &jsonform.Form{Schema: one}, &jsonform.Form{Schema: one}
 	byKind := make(map[grid.Kind]*operation)
 	for _, name := range slices.Sorted(maps.Keys(all)) {
 		if part := all[name]; part.Commit != nil && bundle.Takes(part.Kind) {
 			byKind[part.Kind] = part
-			write.members = append(write.members, member{form: part.request, name: name})
-			reply.members = append(reply.members, member{form: part.reply, name: name})
+			write.Members = append(write.Members,
+				jsonform.Member{Form: part.request, Name: name})
+			reply.Members = append(reply.Members,
+				jsonform.Member{Form: part.reply, Name: name})
 		}
 	}
-	write.read = func(to reflect.Value, tree any) *fieldError {
+	write.Read = func(to reflect.Value, tree any) *jsonform.FieldError {
 		members, _ := tree.(object)
 		names := slices.Collect(maps.Keys(members))
-		if len(names) != 1 || write.member(names[0]) == nil {
-			return want("an object with one member, named as an operation: %s", write.known())
+		if len(names) != 1 || write.Member(names[0]) == nil {
+			return jsonform.Want("an object with one member, named as an operation: %s",
+				write.Known())
 		}
 		part := all[names[0]]
 		q, wrong := part.read(members[part.Name])
 		if wrong != nil {
-			return wrong.in("." + part.Name)
+			return wrong.In("." + part.Name)
 		}
 		to.Set(reflect.ValueOf(bundle.Of(grid.Operation[grid.Request, any]{Op: part.Op}, q)))
 		return nil
 	}
-	reply.append = func(b []byte, v reflect.Value) []byte {
+	reply.Append = func(b []byte, v reflect.Value) []byte {
 		r := v.Interface().(partReply)
-		b = append(appendText(append(b, '{'), r.op.Name), ':')
-		return append(r.op.reply.append(b, reflect.ValueOf(r.reply)), '}')
+		b = fmt.Appendf(b, "{%q:", r.op.Name)
+		return append(r.op.reply.Append(b, reflect.ValueOf(r.reply)), '}')
 	}
-	o.request, o.reply = listOf("writes", write), listOf("replies", reply)
+	o.request, o.reply = jsonform.ListOf("writes", write), jsonform.ListOf("replies", reply)
 	o.decode = func(q grid.Request, in *pack.Cursor) (any, error) {
 		return decodeBundle(byKind, q.(*bundle.Request), in)
 	}
-}
-
-// listOf returns the JSON codec for a struct whose only field is a slice.
-func listOf(name string, item *form) *form {
-	f := &form{schema: object{"type": "object"},
-		members: []member{{form: sliceForm(item), name: name, index: []int{0}}}}
-	f.read, f.append = f.readStruct, f.appendStruct
-	return f
 }
 
 func decodeBundle(

@@ -6,25 +6,25 @@ import (
 	_ "embed"
 	"encoding/json"
 	"fmt"
-	"maps"
 	"strings"
+	"sync"
 
 	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/core/jsonform"
 )
-
-// Comments maps operation names, and field names such as "wallet.Change.User", to their source
-// comments. cmd/internal/gen/openapi extracts them.
-type Comments map[string]string
 
 //go:embed comments.json
 var comments []byte
 
-// builtIn returns the descriptions of operations and fields from the embedded comments.json, which
-// is generated.
-func builtIn() (c Comments) {
-	_ = json.Unmarshal(comments, &c) // on failure, the OpenAPI document just has no descriptions
+// Comments returns the descriptions of operations and fields from the generated comments.json. The
+// caller must not modify them.
+var Comments = sync.OnceValue(func() (c jsonform.Comments) {
+	_ = json.Unmarshal(comments, &c) // on failure, there are just no descriptions
 	return c
-}
+})
+
+// object is a JSON object.
+type object = map[string]any
 
 // frame is the hand-written part of the OpenAPI document.
 //
@@ -32,7 +32,7 @@ func builtIn() (c Comments) {
 var frame []byte
 
 // Document returns an OpenAPI document that describes ops, with descriptions taken from c.
-func Document(ops []grid.Op, c Comments) ([]byte, error) {
+func Document(ops []grid.Op, c jsonform.Comments) ([]byte, error) {
 	all, err := derive(ops)
 	if err != nil {
 		return nil, err
@@ -40,7 +40,7 @@ func Document(ops []grid.Op, c Comments) ([]byte, error) {
 	return describe(all, c), nil
 }
 
-func describe(all map[string]*operation, c Comments) []byte {
+func describe(all map[string]*operation, c jsonform.Comments) []byte {
 	var d object
 	if err := json.Unmarshal(frame, &d); err != nil {
 		panic(fmt.Sprintf("frame.json: %v", err)) // the embedded file is known to be valid
@@ -58,17 +58,16 @@ func describe(all map[string]*operation, c Comments) []byte {
 	return text.Bytes()
 }
 
-func (o *operation) describe(c Comments) object {
-	content := func(f *form, request bool) object {
-		return object{"application/json": object{"schema": f.describe(c, request)}}
+func (o *operation) describe(c jsonform.Comments) object {
+	content := func(f *jsonform.Form, request bool) object {
+		return object{"application/json": object{"schema": f.Describe(c, request)}}
 	}
 	feature, _, _ := strings.Cut(o.Name, ".")
-	comment := o.request.withPreferredNames(c[o.Name])
-	summary, _, _ := strings.Cut(comment, ". ")
+	comment := o.request.WithPreferredNames(c[o.Name])
 	d := object{
 		"operationId": strings.ReplaceAll(o.Name, ".", "_"),
 		"tags":        []string{feature},
-		"summary":     cmp.Or(strings.TrimSuffix(summary, "."), o.Name),
+		"summary":     Summary(o.Name, comment),
 		"description": strings.TrimSpace(comment + " " + o.effect()),
 		"requestBody": object{"content": content(o.request, true)},
 		"responses": object{
@@ -97,32 +96,9 @@ func (o *operation) effect() string {
 	return "This operation is read-only."
 }
 
-// describe returns the JSON schema. Request schemas forbid unknown fields. Reply schemas allow
-// them, because later releases may add fields.
-func (f *form) describe(c Comments, request bool) object {
-	d := maps.Clone(f.schema)
-	switch {
-	case f.items != nil:
-		d["items"] = f.items.describe(c, request)
-	case f.values != nil:
-		d["additionalProperties"] = f.values.describe(c, request)
-	case f.members != nil:
-		properties, names := object{}, []string{}
-		for _, m := range f.members {
-			p := m.describe(c, request)
-			if m.aliasOf != "" {
-				p["deprecated"], p["description"] = true, "Deprecated alias of `"+m.aliasOf+"`."
-			} else if text := c[m.field]; text != "" && p["description"] == nil {
-				p["description"] = f.withPreferredNames(text)
-			}
-			properties[m.name], names = p, append(names, m.name)
-		}
-		d["properties"] = properties
-		if request {
-			d["additionalProperties"] = false
-		} else if len(names) > 0 && d["maxProperties"] == nil {
-			d["required"] = names
-		}
-	}
-	return d
+// Summary returns the first sentence of an operation's comment without its full stop, or else the
+// operation's name.
+func Summary(name, comment string) string {
+	first, _, _ := strings.Cut(comment, ". ")
+	return cmp.Or(strings.TrimSuffix(first, "."), name)
 }

@@ -3,12 +3,12 @@ package operations
 import (
 	"encoding/json"
 	"os"
-	"reflect"
 	"slices"
 	"strings"
 	"testing"
 
 	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/core/jsonform"
 	"github.com/thronggrid/throng/grid/fault"
 )
 
@@ -16,7 +16,7 @@ type document struct{ paths object }
 
 func treeOf(t testing.TB, text string) any {
 	t.Helper()
-	tree, err := parse([]byte(text))
+	tree, err := jsonform.Parse([]byte(text))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -134,31 +134,8 @@ func TestServedIsCommitted(t *testing.T) {
 	}
 }
 
-func TestTypesWithoutForm(t *testing.T) {
-	type colour uint8
-	for why, of := range map[string]any{
-		"no JSON encoding for float64":   struct{ A []float64 }{},
-		"no JSON encoding for map[int]":  struct{ A map[int]int }{},
-		"no JSON encoding for interface": struct{ A any }{},
-		"make it a uint8 with":           struct{ A *colour }{},
-		"a is not exported":              struct{ a int }{},
-		"second field called id":         struct{ ID, Id int }{},
-	} {
-		if _, err := formOf(reflect.TypeOf(of), false); err == nil || !strings.Contains(err.Error(), why) {
-			t.Errorf("%T: %v, want %s", of, err, why)
-		}
-	}
+func TestOperationWithoutTypes(t *testing.T) {
 	if _, err := Document([]grid.Op{{Name: "a.b"}}, nil); err == nil {
 		t.Error("an operation without types was accepted")
-	}
-}
-
-func TestName(t *testing.T) {
-	for field, want := range map[string]string{
-		"ID": "id", "IDs": "ids", "AvatarURL": "avatar_url", "OpCode": "op_code", "HTTPKey": "http_key",
-	} {
-		if got := Name(field); got != want {
-			t.Errorf("%s is %s, want %s", field, got, want)
-		}
 	}
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/chat"
 	"github.com/thronggrid/throng/grid/core/call"
+	"github.com/thronggrid/throng/grid/core/jsonform"
 	"github.com/thronggrid/throng/grid/core/push"
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/pack"
@@ -36,7 +37,7 @@ type Server struct {
 // operation needs a session, which HTTP callers do not have.
 type operation struct {
 	grid.Op
-	request, reply *form
+	request, reply *jsonform.Form
 	// decode converts the binary reply to q into a Go value that can be encoded as JSON.
 	decode func(q grid.Request, in *pack.Cursor) (any, error)
 }
@@ -49,7 +50,7 @@ func New(calls *call.Client, gateways grid.Gateways) (*Server, error) {
 		return nil, err
 	}
 	return &Server{calls: calls, gateways: gateways, byName: all,
-		document: sync.OnceValue(func() []byte { return describe(all, builtIn()) })}, nil
+		document: sync.OnceValue(func() []byte { return describe(all, Comments()) })}, nil
 }
 
 // derive builds the JSON codecs for ops, keyed by operation name.
@@ -62,8 +63,8 @@ func derive(ops []grid.Op) (map[string]*operation, error) {
 			continue
 		}
 		if err := o.derive(); err != nil {
-			return nil, fmt.Errorf("operation %s has no JSON: %w; see go doc ./netio/operations",
-				op.Name, err)
+			return nil, fmt.Errorf(
+				"operation %s has no JSON: %w; see go doc ./grid/core/jsonform", op.Name, err)
 		}
 	}
 	deriveBundle(all)
@@ -79,14 +80,14 @@ func (o *operation) derive() (err error) {
 		t.Reply.Kind() != reflect.Struct:
 		return errors.New("its request must be a pointer to a struct, and its reply a struct")
 	}
-	if o.request, err = formOf(t.Request.Elem(), false); err != nil {
+	if o.request, err = jsonform.Of(t.Request.Elem()); err != nil {
 		return err
 	}
-	if o.OfStream && o.request.member("stream") == nil {
+	if o.OfStream && o.request.Member("stream") == nil {
 		return errors.New("the key in its request is missing the tag `is:\"stream\"`")
 	}
 	o.decode = func(_ grid.Request, in *pack.Cursor) (any, error) { return t.Decode(in) }
-	o.reply, err = formOf(t.Reply, false)
+	o.reply, err = jsonform.Of(t.Reply)
 	return err
 }
 
@@ -119,13 +120,13 @@ func (s *Server) CallIf(
 		return nil, fault.New(fault.InvalidArgument,
 			"%s does not deduplicate requests: omit the Idempotency-Key", name)
 	}
-	tree, err := parse(body)
+	tree, err := jsonform.Parse(body)
 	if err != nil {
 		return nil, err
 	}
 	q, wrong := o.read(tree)
 	if wrong != nil {
-		return nil, wrong.fault()
+		return nil, wrong.Fault()
 	}
 	if err := allow(&o.Op, q); err != nil {
 		return nil, err
@@ -140,15 +141,15 @@ func (s *Server) CallIf(
 		return nil, &fault.Error{Code: fault.Internal, Unknown: o.Write || o.Changes,
 			Message: fmt.Sprintf("decode the reply to %s: %v", name, err)}
 	}
-	return o.reply.append(nil, reflect.ValueOf(reply)), nil
+	return o.reply.Append(nil, reflect.ValueOf(reply)), nil
 }
 
 // takesKey reports whether an idempotency key makes retrying o safe.
 func (o *operation) takesKey() bool { return !o.Changes && o.Relay == 0 }
 
-func (o *operation) read(tree any) (grid.Request, *fieldError) {
+func (o *operation) read(tree any) (grid.Request, *jsonform.FieldError) {
 	q := reflect.New(o.Types.Request.Elem())
-	return q.Interface().(grid.Request), o.request.set(q.Elem(), tree)
+	return q.Interface().(grid.Request), o.request.Set(q.Elem(), tree)
 }
 
 func (s *Server) ask(

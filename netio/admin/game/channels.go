@@ -6,9 +6,9 @@ import (
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/chat"
 	"github.com/thronggrid/throng/grid/chat/history"
+	"github.com/thronggrid/throng/grid/core/jsonform"
 	"github.com/thronggrid/throng/grid/core/walk"
 	"github.com/thronggrid/throng/netio/admin/route"
-	"github.com/thronggrid/throng/netio/operations"
 )
 
 // The routes for chat channels.
@@ -28,7 +28,7 @@ type ChannelRequest struct {
 
 // key returns the channel's stream key.
 func (q *ChannelRequest) key() (string, error) {
-	key, ok := operations.ParseStream(q.Channel)
+	key, ok := jsonform.ParseStream(q.Channel)
 	if !ok {
 		return "", invalid("channel must be room:NAME, group:ID or direct:ID:ID")
 	}

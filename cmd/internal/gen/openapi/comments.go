@@ -8,13 +8,13 @@ import (
 	"strings"
 
 	"github.com/thronggrid/throng/grid"
-	"github.com/thronggrid/throng/netio/operations"
+	"github.com/thronggrid/throng/grid/core/jsonform"
 )
 
 // comments returns the descriptions of ops and of their request and reply fields.
-func (s *source) comments(ops []grid.Op) operations.Comments {
+func (s *source) comments(ops []grid.Op) jsonform.Comments {
 	s.addJSONNames(ops)
-	c := operations.Comments{}
+	c := jsonform.Comments{}
 	for _, op := range ops {
 		if op.Types == nil || op.OfSession {
 			continue
@@ -64,7 +64,7 @@ func capitalize(text string) string {
 
 func packageOf(t reflect.Type) string { return strings.TrimSuffix(t.String(), t.Name()) }
 
-func (s *source) addComments(c operations.Comments, t reflect.Type) {
+func (s *source) addComments(c jsonform.Comments, t reflect.Type) {
 	switch t.Kind() {
 	case reflect.Pointer, reflect.Slice, reflect.Map:
 		s.addComments(c, t.Elem())
@@ -121,7 +121,7 @@ func (s *source) inWords(pkg, comment string) string {
 		}
 		field := name[strings.LastIndex(name, ".")+1:]
 		if s.isField[pkg+field] || field == "Next" { // a reply type may be in another package
-			return "`" + operations.Name(field) + "`"
+			return "`" + jsonform.Name(field) + "`"
 		}
 		return cmp.Or(s.jsonNames[pkg+name], name)
 	})

@@ -1,4 +1,4 @@
-package operations
+package jsonform
 
 import (
 	"reflect"
@@ -11,7 +11,7 @@ const streamsWanted = "a stream: room:NAME, custom:NAME, status:USER, direct:USE
 	"group:ID, match:ID or party:ID"
 
 // streamForm returns the JSON codec for stream keys, which are strings or byte slices.
-func streamForm() *form {
+func streamForm() *Form {
 	schema := object{"description": "It is " + streamsWanted + ".", "example": "room:lobby"}
 	return stringForm(schema, streamsWanted,
 		func(to reflect.Value, text string) bool {

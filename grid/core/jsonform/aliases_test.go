@@ -1,4 +1,4 @@
-package operations
+package jsonform
 
 import (
 	"os"
@@ -6,32 +6,38 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/core/slot"
 	"github.com/thronggrid/throng/grid/group"
 )
 
 // TestPreferredNames checks that each entry of preferredNames refers to a field of some operation, and is listed in the
-// manual. If a preferred name collides with another field, the test's setup fails.
+// manual.
 func TestPreferredNames(t *testing.T) {
 	deprecated := map[string]string{}
-	var visit func(*form)
-	visit = func(f *form) {
+	var visit func(*Form)
+	visit = func(f *Form) {
 		if f == nil {
 			return
 		}
-		visit(f.items)
-		visit(f.values)
-		for _, m := range f.members {
-			if m.aliasOf != "" {
-				deprecated[m.field] = m.name
+		visit(f.Items)
+		visit(f.Values)
+		for _, m := range f.Members {
+			if m.AliasOf != "" {
+				deprecated[m.Field] = m.Name
 			}
-			visit(m.form)
+			visit(m.Form)
 		}
 	}
-	for _, o := range newWorld(t).byName {
-		visit(o.request)
-		visit(o.reply)
+	for _, op := range slot.Ops(new(grid.Services)) {
+		if op.Types != nil {
+			for _, typ := range []reflect.Type{op.Types.Request, op.Types.Reply} {
+				f, _ := Of(typ) // package operations checks which operations need a form
+				visit(f)
+			}
+		}
 	}
-	page, err := os.ReadFile("../../docs/reference/compatibility.md")
+	page, err := os.ReadFile("../../../docs/reference/compatibility.md")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -46,11 +52,11 @@ func TestPreferredNames(t *testing.T) {
 
 func TestPreferredNameCollision(t *testing.T) {
 	type three struct{ A, B, C int }
-	const field = "operations.three.B"
+	const field = "jsonform.three.B"
 	defer delete(preferredNames, field)
 	for _, name := range []string{"a", "b", "c"} {
 		preferredNames[field] = name
-		_, err := structForm(reflect.TypeFor[three]())
+		_, err := Of(reflect.TypeFor[three]())
 		if err == nil || !strings.Contains(err.Error(), "second field called "+name) {
 			t.Errorf("naming B %q: got %v, want a collision", name, err)
 		}
@@ -58,21 +64,22 @@ func TestPreferredNameCollision(t *testing.T) {
 }
 
 func TestAliasRoundTripAndSchema(t *testing.T) {
-	f, err := structForm(reflect.TypeFor[group.Group]())
+	f, err := Of(reflect.TypeFor[group.Group]())
 	if err != nil {
 		t.Fatal(err)
 	}
 	var got group.Group
-	reply := string(f.append(nil, reflect.ValueOf(group.Group{Most: 7})))
-	if wrong := f.set(reflect.ValueOf(&got).Elem(), treeOf(t, reply)); wrong != nil || got.Most != 7 {
+	reply := string(f.Append(nil, reflect.ValueOf(group.Group{Most: 7})))
+	tree, _ := Parse([]byte(reply))
+	if wrong := f.Set(reflect.ValueOf(&got).Elem(), tree); wrong != nil || got.Most != 7 {
 		t.Errorf("reading %s: got %+v, %v", reply, got, wrong)
 	}
-	schema := f.describe(Comments{"group.Group.Most": "`most` is the limit"}, false)
-	if p := at(schema, "properties", "max_members"); p["deprecated"] != nil ||
+	properties := f.Describe(Comments{"group.Group.Most": "`most` is the limit"}, false)["properties"].(object)
+	if p := properties["max_members"].(object); p["deprecated"] != nil ||
 		p["description"] != "`max_members` is the limit" {
 		t.Errorf("max_members: %v", p)
 	}
-	if p := at(schema, "properties", "most"); p["deprecated"] != true {
+	if p := properties["most"].(object); p["deprecated"] != true {
 		t.Errorf("most: %v", p)
 	}
 }

@@ -1,4 +1,4 @@
-package operations
+package jsonform
 
 import (
 	"fmt"
@@ -30,29 +30,29 @@ var preferredNames = map[string]string{
 // deprecated names. It takes the request in two forms: the decoded struct and the JSON object.
 // Values are compared after decoding, so that differences such as a UUID's letter case do not
 // matter.
-func (f *form) checkAliases(decoded reflect.Value, request object) *fieldError {
-	for _, m := range f.members {
-		if m.aliasOf == "" || request[m.name] == nil || request[m.aliasOf] == nil {
+func (f *Form) checkAliases(decoded reflect.Value, request object) *FieldError {
+	for _, m := range f.Members {
+		if m.AliasOf == "" || request[m.Name] == nil || request[m.AliasOf] == nil {
 			continue
 		}
 		valueOf := func(name string) any {
-			v := reflect.New(decoded.FieldByIndex(m.index).Type()).Elem()
-			_ = m.read(v, request[name]) // the caller has already validated this value
+			v := reflect.New(decoded.FieldByIndex(m.Index).Type()).Elem()
+			_ = m.Read(v, request[name]) // the caller has already validated this value
 			return v.Interface()
 		}
-		if !reflect.DeepEqual(valueOf(m.name), valueOf(m.aliasOf)) {
-			return &fieldError{"." + m.aliasOf, fmt.Sprintf(
-				"conflicts with its deprecated alias %q: send only %q", m.name, m.aliasOf)}
+		if !reflect.DeepEqual(valueOf(m.Name), valueOf(m.AliasOf)) {
+			return &FieldError{"." + m.AliasOf, fmt.Sprintf(
+				"conflicts with its deprecated alias %q: send only %q", m.Name, m.AliasOf)}
 		}
 	}
 	return nil
 }
 
-// withPreferredNames replaces each deprecated field name in a description with the preferred name.
-func (f *form) withPreferredNames(text string) string {
-	for _, m := range f.members {
-		if m.aliasOf != "" {
-			text = strings.ReplaceAll(text, "`"+m.name+"`", "`"+m.aliasOf+"`")
+// WithPreferredNames replaces each deprecated field name in a description with the preferred name.
+func (f *Form) WithPreferredNames(text string) string {
+	for _, m := range f.Members {
+		if m.AliasOf != "" {
+			text = strings.ReplaceAll(text, "`"+m.Name+"`", "`"+m.AliasOf+"`")
 		}
 	}
 	return text

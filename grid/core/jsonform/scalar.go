@@ -1,4 +1,4 @@
-package operations
+package jsonform
 
 import (
 	"encoding/base64"
@@ -26,17 +26,17 @@ func appendText(b []byte, text string) []byte {
 func stringForm(
 	schema object, wanted string,
 	parse func(to reflect.Value, text string) bool, text func(reflect.Value) string,
-) *form {
+) *Form {
 	schema["type"] = "string"
 	nullable := schema["nullable"] == true
-	return &form{schema: schema,
-		read: func(to reflect.Value, tree any) *fieldError {
+	return &Form{Schema: schema,
+		Read: func(to reflect.Value, tree any) *FieldError {
 			if text, is := tree.(string); !is || !parse(to, text) {
-				return want("%s", wanted)
+				return Want("%s", wanted)
 			}
 			return nil
 		},
-		append: func(b []byte, v reflect.Value) []byte {
+		Append: func(b []byte, v reflect.Value) []byte {
 			if nullable && v.IsZero() {
 				return append(b, "null"...)
 			}
@@ -44,14 +44,14 @@ func stringForm(
 		}}
 }
 
-func textForm() *form {
+func textForm() *Form {
 	return stringForm(object{}, "a string", func(to reflect.Value, text string) bool {
 		to.SetString(text)
 		return true
 	}, reflect.Value.String)
 }
 
-func bytesForm() *form {
+func bytesForm() *Form {
 	return stringForm(object{"format": "byte", "nullable": true}, "a string of base64",
 		func(to reflect.Value, text string) bool {
 			b, err := base64.StdEncoding.DecodeString(text)
@@ -68,7 +68,7 @@ func parseID(text string) (grid.ID, bool) {
 	return id, err == nil
 }
 
-func idForm() *form {
+func idForm() *Form {
 	return stringForm(object{"format": "uuid"}, "a UUID", func(to reflect.Value, text string) bool {
 		id, is := parseID(text)
 		to.Set(reflect.ValueOf(id))
@@ -76,7 +76,7 @@ func idForm() *form {
 	}, func(v reflect.Value) string { return v.Interface().(grid.ID).String() })
 }
 
-func sessionForm() *form {
+func sessionForm() *Form {
 	return stringForm(object{"format": "uuid", "nullable": true}, "the UUID of a session",
 		func(to reflect.Value, text string) bool {
 			// Reject UUIDs that map to session 0, which means "all sessions" in some requests.
@@ -90,7 +90,7 @@ func sessionForm() *form {
 
 // wordForm returns the JSON codec for an enum, which encodes the value n as words[n]. Empty strings
 // in words mark unused values.
-func wordForm(words []string) *form {
+func wordForm(words []string) *Form {
 	used := slices.DeleteFunc(slices.Clone(words), func(w string) bool { return w == "" })
 	var enum []any
 	for _, w := range used {
@@ -109,64 +109,72 @@ func wordForm(words []string) *form {
 		})
 }
 
-func boolForm() *form {
-	return &form{schema: object{"type": "boolean"},
-		read: func(to reflect.Value, tree any) *fieldError {
+func boolForm() *Form {
+	return &Form{Schema: object{"type": "boolean"},
+		Read: func(to reflect.Value, tree any) *FieldError {
 			b, is := tree.(bool)
 			if !is {
-				return want("true or false")
+				return Want("true or false")
 			}
 			to.SetBool(b)
 			return nil
 		},
-		append: func(b []byte, v reflect.Value) []byte { return strconv.AppendBool(b, v.Bool()) }}
+		Append: func(b []byte, v reflect.Value) []byte { return strconv.AppendBool(b, v.Bool()) }}
 }
 
-func numberForm(t reflect.Type) *form {
+func numberForm(t reflect.Type) *Form {
 	bits := t.Bits()
 	if t.Kind() >= reflect.Uint {
-		return &form{schema: object{"type": "integer", "format": "int64", "minimum": 0},
-			read: func(to reflect.Value, tree any) *fieldError {
+		return &Form{Schema: object{"type": "integer", "format": "int64", "minimum": 0},
+			Read: func(to reflect.Value, tree any) *FieldError {
 				text, _ := tree.(json.Number)
 				n, err := strconv.ParseUint(string(text), 10, bits)
 				if err != nil {
-					return want("a non-negative %d-bit integer", bits)
+					return Want("a non-negative %d-bit integer", bits)
 				}
 				to.SetUint(n)
 				return nil
 			},
-			append: func(b []byte, v reflect.Value) []byte {
+			Append: func(b []byte, v reflect.Value) []byte {
 				return strconv.AppendUint(b, v.Uint(), 10)
 			}}
 	}
-	return &form{schema: object{"type": "integer", "format": "int64"},
-		read: func(to reflect.Value, tree any) *fieldError {
+	return &Form{Schema: object{"type": "integer", "format": "int64"},
+		Read: func(to reflect.Value, tree any) *FieldError {
 			text, _ := tree.(json.Number)
 			n, err := strconv.ParseInt(string(text), 10, bits)
 			if err != nil {
-				return want("a signed %d-bit integer", bits)
+				return Want("a signed %d-bit integer", bits)
 			}
 			to.SetInt(n)
 			return nil
 		},
-		append: func(b []byte, v reflect.Value) []byte {
+		Append: func(b []byte, v reflect.Value) []byte {
 			return strconv.AppendInt(b, v.Int(), 10)
 		}}
 }
 
-func secondsForm() *form {
+func secondsForm() *Form {
 	const most = math.MaxInt64 / int64(time.Second)
-	return &form{schema: object{"type": "integer", "format": "int64", "minimum": 0},
-		read: func(to reflect.Value, tree any) *fieldError {
+	return &Form{Schema: object{"type": "integer", "format": "int64", "minimum": 0},
+		Read: func(to reflect.Value, tree any) *FieldError {
 			text, _ := tree.(json.Number)
 			n, err := text.Int64()
 			if err != nil || n < 0 || n > most {
-				return want("whole seconds, from 0 to %d", most)
+				return Want("whole seconds, from 0 to %d", most)
 			}
 			to.SetInt(n * int64(time.Second))
 			return nil
 		},
-		append: func(b []byte, v reflect.Value) []byte {
+		Append: func(b []byte, v reflect.Value) []byte {
 			return strconv.AppendInt(b, v.Int()/int64(time.Second), 10)
 		}}
+}
+
+// quotedForm returns the form of an integer that is written as a string.
+func quotedForm(number *Form) *Form {
+	return stringForm(object{"format": "int64"}, "a 64-bit integer in a string",
+		func(to reflect.Value, text string) bool {
+			return number.Read(to, json.Number(text)) == nil
+		}, func(v reflect.Value) string { return string(number.Append(nil, v)) })
 }

@@ -1,0 +1,151 @@
+package jsonform
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"reflect"
+	"slices"
+	"strings"
+	"time"
+	"unicode"
+)
+
+// Member is a named value in a JSON object. A struct field that has both a preferred and a
+// deprecated JSON name becomes two members.
+type Member struct {
+	*Form
+	Name    string
+	Index   []int
+	Field   string // the qualified Go field name, used as the key in Comments and preferredNames
+	Tag     reflect.StructTag
+	AliasOf string // the preferred name, if Name is deprecated
+}
+
+// Member returns the member with the given name, or nil.
+func (f *Form) Member(name string) *Member {
+	if i := slices.IndexFunc(f.Members, func(m Member) bool { return m.Name == name }); i >= 0 {
+		return &f.Members[i]
+	}
+	return nil
+}
+
+func structForm(t reflect.Type, o options) (*Form, error) {
+	f := &Form{Schema: object{"type": "object"}, Members: []Member{}}
+	f.Read, f.Append = f.readStruct, f.appendStruct
+	return f, f.addFields(t, nil, o)
+}
+
+func (f *Form) addFields(t reflect.Type, at []int, o options) (err error) {
+	for field := range t.Fields() {
+		m := Member{Name: nameOf(field), Index: slices.Concat(at, field.Index),
+			Field: t.String() + "." + field.Name, Tag: field.Tag}
+		switch {
+		case field.Anonymous && field.Type.Kind() == reflect.Struct:
+			err = f.addFields(field.Type, m.Index, o)
+		case !field.IsExported():
+			err = fmt.Errorf("%s is not exported", m.Field)
+		default:
+			o.stream = field.Tag.Get("is") == "stream"
+			if m.Form, err = formOf(field.Type, o); err == nil {
+				err = f.addMember(m)
+			}
+		}
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// addMember adds m to the JSON object, under the name derived from its Go field. If the field has a
+// preferred name, m is added under that name too.
+func (f *Form) addMember(m Member) error {
+	members := []Member{m}
+	if name := preferredNames[m.Field]; name != "" {
+		preferred, alias := m, m
+		preferred.Name, alias.AliasOf = name, name
+		members = []Member{preferred, alias}
+	}
+	for _, m := range members {
+		if f.Member(m.Name) != nil {
+			return fmt.Errorf("%s is the second field called %s", m.Field, m.Name)
+		}
+		f.Members = append(f.Members, m)
+	}
+	return nil
+}
+
+func nameOf(field reflect.StructField) string {
+	switch {
+	case field.Tag.Get("is") == "stream":
+		return strings.Replace(Name(field.Name), "key", "stream", 1)
+	case field.Type == reflect.TypeFor[time.Duration]():
+		return Name(field.Name) + "_seconds"
+	}
+	return Name(field.Name)
+}
+
+// Name converts a Go field name to snake case: AvatarURL becomes avatar_url, and IDs becomes ids.
+func Name(field string) string {
+	var b strings.Builder
+	for i, r := range field {
+		if i > 0 && unicode.IsUpper(r) {
+			rest := field[i+1:]
+			word := rest != "" && rest != "s" && unicode.IsLower(rune(rest[0]))
+			if word || !unicode.IsUpper(rune(field[i-1])) {
+				b.WriteByte('_')
+			}
+		}
+		b.WriteRune(unicode.ToLower(r))
+	}
+	return b.String()
+}
+
+func (f *Form) readStruct(to reflect.Value, tree any) *FieldError {
+	all, is := tree.(object)
+	if !is {
+		return Want("an object")
+	}
+	for _, name := range slices.Sorted(maps.Keys(all)) {
+		m := f.Member(name)
+		if m == nil {
+			return &FieldError{fmt.Sprintf(".%.64s", name), "there is no such field: " + f.Known()}
+		}
+		if wrong := m.Set(to.FieldByIndex(m.Index), all[name]); wrong != nil {
+			return wrong.In("." + name)
+		}
+	}
+	return f.checkAliases(to, all)
+}
+
+// Known lists the object's valid field names for an error message, leaving out deprecated ones.
+func (f *Form) Known() string {
+	var names []string
+	for _, m := range f.Fields() {
+		names = append(names, m.Name)
+	}
+	return "use " + cmp.Or(strings.Join(names, ", "), "none")
+}
+
+func (f *Form) appendStruct(b []byte, v reflect.Value) []byte {
+	b = append(b, '{')
+	for i, m := range f.Members {
+		b = append(append(append(comma(b, i), '"'), m.name...), '"', ':')
+		b = m.Append(b, v.FieldByIndex(m.Index))
+	}
+	return append(b, '}')
+}
+
+// ListOf returns the form of a struct whose only field is a slice.
+func ListOf(name string, item *Form) *Form {
+	f := &Form{Schema: object{"type": "object"},
+		Members: []Member{{Form: sliceForm(item), Name: name, Index: []int{0}}}}
+	f.Read, f.Append = f.readStruct, f.appendStruct
+	return f
+}
+
+// Fields returns the members of a struct without their deprecated aliases.
+func (f *Form) Fields() []Member {
+	return slices.DeleteFunc(slices.Clone(f.Members), func(m Member) bool { return m.AliasOf != "" })
+}
