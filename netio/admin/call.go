@@ -1,9 +1,7 @@
 package admin
 
 import (
-	"errors"
 	"io"
-	"net/http"
 	"slices"
 
 	"github.com/thronggrid/throng/grid"
@@ -51,14 +49,9 @@ func (q *request) Append(b []byte) []byte { return append(b, q.fields...) }
 // readRequest reads an operation's request from an HTTP body, which must be exactly one msgpack
 // array.
 func readRequest(body io.Reader) (*request, error) {
-	b, err := io.ReadAll(body)
-	var large *http.MaxBytesError
-	switch {
-	case errors.As(err, &large):
-		return nil, fault.New(fault.InvalidArgument,
-			"the request has more than %d bytes", large.Limit)
-	case err != nil:
-		return nil, fault.New(fault.InvalidArgument, "read the body: %v", err)
+	b, err := route.ReadBody(body)
+	if err != nil {
+		return nil, err
 	}
 	in := pack.NewCursor(b)
 	q := &request{count: in.Array()}

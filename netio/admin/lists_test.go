@@ -79,6 +79,9 @@ func TestListsAreBounded(t *testing.T) {
 		}
 	}
 	for _, r := range Routes {
+		if r.Operation != nil { // an operation bounds its own reply
+			continue
+		}
 		_, takesLimit := r.Request.FieldByName("Limit")
 		_, takesCursor := r.Request.FieldByName("Cursor")
 		_, returnsCursor := r.Reply.FieldByName("Cursor")

@@ -39,9 +39,9 @@ func deriveBundle(all map[string]*operation) {
 		if part := all[name]; part.Commit != nil && bundle.Takes(part.Kind) {
 			byKind[part.Kind] = part
 			write.Members = append(write.Members,
-				jsonform.Member{Form: part.request, Name: name})
+				jsonform.Member{Form: part.Request, Name: name})
 			reply.Members = append(reply.Members,
-				jsonform.Member{Form: part.reply, Name: name})
+				jsonform.Member{Form: part.Reply, Name: name})
 		}
 	}
 	write.Read = func(to reflect.Value, tree any) *jsonform.FieldError {
@@ -52,19 +52,19 @@ func deriveBundle(all map[string]*operation) {
 				write.Known())
 		}
 		part := all[names[0]]
-		q, wrong := part.read(members[part.Name])
+		q, wrong := part.NewRequest(members[part.Name])
 		if wrong != nil {
 			return wrong.In("." + part.Name)
 		}
-		to.Set(reflect.ValueOf(bundle.Of(grid.Operation[grid.Request, any]{Op: part.Op}, q)))
+		to.Set(reflect.ValueOf(bundle.Of(part.Operation.Operation, q)))
 		return nil
 	}
 	reply.Append = func(b []byte, v reflect.Value) []byte {
 		r := v.Interface().(partReply)
 		b = fmt.Appendf(b, "{%q:", r.op.Name)
-		return append(r.op.reply.Append(b, reflect.ValueOf(r.reply)), '}')
+		return append(r.op.Reply.Append(b, reflect.ValueOf(r.reply)), '}')
 	}
-	o.request, o.reply = jsonform.ListOf("writes", write), jsonform.ListOf("replies", reply)
+	o.Request, o.Reply = jsonform.ListOf("writes", write), jsonform.ListOf("replies", reply)
 	o.decode = func(q grid.Request, in *pack.Cursor) (any, error) {
 		return decodeBundle(byKind, q.(*bundle.Request), in)
 	}

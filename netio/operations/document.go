@@ -63,15 +63,15 @@ func (o *operation) describe(c jsonform.Comments) object {
 		return object{"application/json": object{"schema": f.Describe(c, request)}}
 	}
 	feature, _, _ := strings.Cut(o.Name, ".")
-	comment := o.request.WithPreferredNames(c[o.Name])
+	comment := o.Request.WithPreferredNames(c[o.Name])
 	d := object{
 		"operationId": strings.ReplaceAll(o.Name, ".", "_"),
 		"tags":        []string{feature},
 		"summary":     Summary(o.Name, comment),
 		"description": strings.TrimSpace(comment + " " + o.effect()),
-		"requestBody": object{"content": content(o.request, true)},
+		"requestBody": object{"content": content(o.Request, true)},
 		"responses": object{
-			"200":     object{"description": "The reply.", "content": content(o.reply, false)},
+			"200":     object{"description": "The reply.", "content": content(o.Reply, false)},
 			"default": object{"$ref": "#/components/responses/error"},
 		},
 	}

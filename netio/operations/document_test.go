@@ -4,7 +4,6 @@ import (
 	"encoding/json"
 	"os"
 	"slices"
-	"strings"
 	"testing"
 
 	"github.com/thronggrid/throng/grid"
@@ -112,8 +111,8 @@ func TestAllOfTheDocument(t *testing.T) {
 			continue
 		}
 		full := sample(d.request(name))
-		if _, wrong := o.read(full); wrong != nil {
-			t.Errorf("%s: %v", name, wrong.fault())
+		if _, wrong := o.NewRequest(full); wrong != nil {
+			t.Errorf("%s: %v", name, wrong.Fault())
 		}
 		text, _ := json.Marshal(full)
 		for _, body := range [][]byte{text, nil} {

@@ -36,8 +36,7 @@ type Server struct {
 // operation is a grid.Op with the JSON codecs for its request and reply. The codecs are nil if the
 // operation needs a session, which HTTP callers do not have.
 type operation struct {
-	grid.Op
-	request, reply *jsonform.Form
+	jsonform.Operation
 	// decode converts the binary reply to q into a Go value that can be encoded as JSON.
 	decode func(q grid.Request, in *pack.Cursor) (any, error)
 }
@@ -57,38 +56,20 @@ func New(calls *call.Client, gateways grid.Gateways) (*Server, error) {
 func derive(ops []grid.Op) (map[string]*operation, error) {
 	all := make(map[string]*operation)
 	for _, op := range ops {
-		o := &operation{Op: op}
-		all[op.Name] = o
+		o := new(operation)
+		o.Op, all[op.Name] = op, o
 		if op.OfSession || isBundle(&op) {
 			continue
 		}
-		if err := o.derive(); err != nil {
-			return nil, fmt.Errorf(
-				"operation %s has no JSON: %w; see go doc ./grid/core/jsonform", op.Name, err)
+		derived, err := jsonform.OfOperation(op, jsonform.Of)
+		if err != nil {
+			return nil, err
 		}
+		o.Operation = *derived
+		o.decode = func(_ grid.Request, in *pack.Cursor) (any, error) { return o.Decode(in) }
 	}
 	deriveBundle(all)
 	return all, nil
-}
-
-func (o *operation) derive() (err error) {
-	t := o.Types
-	switch {
-	case t == nil:
-		return errors.New("its types are unknown: serve it by a method of its grid.Operation")
-	case t.Request.Kind() != reflect.Pointer || t.Request.Elem().Kind() != reflect.Struct ||
-		t.Reply.Kind() != reflect.Struct:
-		return errors.New("its request must be a pointer to a struct, and its reply a struct")
-	}
-	if o.request, err = jsonform.Of(t.Request.Elem()); err != nil {
-		return err
-	}
-	if o.OfStream && o.request.Member("stream") == nil {
-		return errors.New("the key in its request is missing the tag `is:\"stream\"`")
-	}
-	o.decode = func(_ grid.Request, in *pack.Cursor) (any, error) { return t.Decode(in) }
-	o.reply, err = jsonform.Of(t.Reply)
-	return err
 }
 
 // Document returns the OpenAPI document. The caller must not modify it.
@@ -124,7 +105,7 @@ func (s *Server) CallIf(
 	if err != nil {
 		return nil, err
 	}
-	q, wrong := o.read(tree)
+	q, wrong := o.NewRequest(tree)
 	if wrong != nil {
 		return nil, wrong.Fault()
 	}
@@ -141,16 +122,11 @@ func (s *Server) CallIf(
 		return nil, &fault.Error{Code: fault.Internal, Unknown: o.Write || o.Changes,
 			Message: fmt.Sprintf("decode the reply to %s: %v", name, err)}
 	}
-	return o.reply.Append(nil, reflect.ValueOf(reply)), nil
+	return o.Reply.Append(nil, reflect.ValueOf(reply)), nil
 }
 
 // takesKey reports whether an idempotency key makes retrying o safe.
 func (o *operation) takesKey() bool { return !o.Changes && o.Relay == 0 }
-
-func (o *operation) read(tree any) (grid.Request, *jsonform.FieldError) {
-	q := reflect.New(o.Types.Request.Elem())
-	return q.Interface().(grid.Request), o.request.Set(q.Elem(), tree)
-}
 
 func (s *Server) ask(
 	ctx context.Context, o *operation, q grid.Request, key string,

@@ -131,7 +131,7 @@ func (f *Form) Known() string {
 func (f *Form) appendStruct(b []byte, v reflect.Value) []byte {
 	b = append(b, '{')
 	for i, m := range f.Members {
-		b = append(append(append(comma(b, i), '"'), m.name...), '"', ':')
+		b = append(append(append(comma(b, i), '"'), m.Name...), '"', ':')
 		b = m.Append(b, v.FieldByIndex(m.Index))
 	}
 	return append(b, '}')

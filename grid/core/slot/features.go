@@ -42,7 +42,15 @@ func Ops(s *grid.Services) (all []grid.Op) {
 		}
 	}
 	for i := range features.All {
-		all = append(all, features.All[i].Ops(*s)...)
+		f := &features.All[i]
+		for _, op := range f.Ops(*s) {
+			if op.Scope == "" && f.Scopes != "" {
+				if op.Scope = f.Scopes + ".read"; op.Mutates() {
+					op.Scope = f.Scopes + ".write"
+				}
+			}
+			all = append(all, op)
+		}
 	}
 	return all
 }

@@ -3,12 +3,28 @@
 // after package route has checked the caller's scope.
 package game
 
-import "slices"
+import (
+	"slices"
+
+	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/core/jsonform"
+	"github.com/thronggrid/throng/grid/core/slot"
+	"github.com/thronggrid/throng/netio/admin/route"
+	"github.com/thronggrid/throng/netio/operations"
+)
 
 // Routes lists the routes of all areas.
 var Routes = slices.Concat(
 	playerRoutes, banRoutes, privacyRoutes, sessionRoutes, walletRoutes, storageRoutes,
 	friendRoutes, notificationRoutes, purchaseRoutes,
 	groupRoutes, memberRoutes, boardRoutes, scoreRoutes, channelRoutes, messageRoutes,
-	matchRoutes, partyRoutes, matchmakerRoutes,
+	matchRoutes, partyRoutes, matchmakerRoutes, exposedRoutes(),
 )
+
+// exposedRoutes derives the routes of the operations that are declared with grid.Admin.
+func exposedRoutes() (all []*route.Route) {
+	for _, o := range jsonform.Exposed(slot.Ops(new(grid.Services)), grid.Admin, jsonform.Quoted) {
+		all = append(all, route.Of(o, operations.Summary(o.Name, operations.Comments()[o.Name])))
+	}
+	return all
+}

@@ -64,17 +64,17 @@ func textOf(value any) (text string) {
 func (c *Call) describe(request reflect.Value) {
 	for _, f := range FieldsOf(request.Type()) {
 		if v := request.FieldByIndex(f.index); !f.Optional || !v.IsZero() {
-			c.describeField(&f, v.Interface())
+			c.describeTagged(f.audit, f.Name, v.Interface())
 		}
 	}
 }
 
-func (c *Call) describeField(f *Field, value any) {
-	switch f.audit {
+func (c *Call) describeTagged(tag, name string, value any) {
+	switch tag {
 	case "target":
 		c.Target(textOf(value))
 	case "detail":
-		c.Detail(f.Name, value)
+		c.Detail(name, value)
 	}
 }
 

@@ -53,16 +53,22 @@ func decodeRequest(r *http.Request, inQuery bool, q any) (err error) {
 	return nil
 }
 
-func decodeBody(body io.Reader, q any) error {
+// ReadBody reads a request's body. Its errors are suitable for the caller.
+func ReadBody(body io.Reader) ([]byte, error) {
 	b, err := io.ReadAll(body)
 	if large, ok := errors.AsType[*http.MaxBytesError](err); ok {
-		return invalid("the request has more than %d bytes", large.Limit)
+		return nil, invalid("the request has more than %d bytes", large.Limit)
+	} else if err != nil {
+		return nil, invalid("read the body: %v", err)
 	}
+	return b, nil
+}
+
+func decodeBody(body io.Reader, q any) error {
+	b, err := ReadBody(body)
 	switch {
-	case err != nil:
-		return invalid("read the body: %v", err)
 	case len(b) == 0:
-		return nil
+		return err
 	case !utf8.Valid(b) || !json.Valid(b):
 		return invalid("the body is not valid JSON")
 	}

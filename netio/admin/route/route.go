@@ -27,6 +27,7 @@ import (
 	"strings"
 
 	"github.com/thronggrid/throng/grid/core/audit"
+	"github.com/thronggrid/throng/grid/core/jsonform"
 )
 
 // Spec describes a route.
@@ -58,6 +59,8 @@ type Route struct {
 	Spec
 	Request, Reply reflect.Type
 	Raw            bool // the route was declared with the function Raw
+	// Operation is set if the route was derived from it; see Of.
+	Operation *jsonform.Operation
 
 	decode func(*Call) (request any, err error)
 	handle func(c *Call, request any) (reply any, err error)
@@ -113,7 +116,7 @@ func Raw[Q, R any](spec Spec, handle func(*Call) (any, error)) Typed[Q, R] {
 			query := c.Request.URL.Query()
 			for _, f := range FieldsOf(reflect.TypeFor[Q]()) {
 				if query.Has(f.Name) {
-					c.describeField(&f, query.Get(f.Name))
+					c.describeTagged(f.audit, f.Name, query.Get(f.Name))
 				}
 			}
 			return nil, nil

@@ -18,6 +18,7 @@ import (
 	"github.com/thronggrid/throng/grid/core/audit"
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/pack"
+	"github.com/thronggrid/throng/grid/wallet"
 )
 
 type sample struct {
@@ -75,7 +76,7 @@ func TestRequestsArriveExactly(t *testing.T) {
 func TestReadsCannotEvictChanges(t *testing.T) {
 	l := &trail{}
 	c := &Call{Recorder: l, Actor: Actor{Kind: ByPassword, Scopes: Viewer.Scopes()}, Request: &http.Request{}}
-	c.Finish(c.AllowOperation(&grid.Op{Name: "board.info"}, ""))
+	c.Finish(c.AllowRequest(&grid.Op{Name: "wallet.get", Scope: "wallets.read"}, &wallet.GetRequest{}))
 	if l.class == audit.Changes || l.class == audit.Backend {
 		t.Errorf("a read is recorded in class %d", l.class)
 	}
@@ -158,7 +159,8 @@ func FuzzRequest(f *testing.F) {
 	f.Add(`name=a&open=true`)
 	f.Add("\x91\x92\xa1a\xc4\x01b")
 	f.Fuzz(func(t *testing.T, text string) {
-		new(Call).addTargets(pack.NewCursor([]byte(text)), 3, 2, 0)
+		of := reflect.StructField{Type: reflect.TypeFor[wallet.UpdateRequest]()}
+		new(Call).describeArray(pack.NewCursor([]byte(text)), 3, of, 0)
 		for _, method := range []string{"GET", "POST"} {
 			_, err := serve(&trail{}, Admin, method, text, text)
 			if err != nil && fault.CodeOf(err) != fault.InvalidArgument {

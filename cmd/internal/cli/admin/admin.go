@@ -15,6 +15,7 @@ import (
 
 	"github.com/thronggrid/throng/cmd/internal/cli"
 	"github.com/thronggrid/throng/cmd/internal/cli/admin/board"
+	"github.com/thronggrid/throng/cmd/internal/cli/admin/exposed"
 	"github.com/thronggrid/throng/cmd/internal/cli/admin/match"
 	"github.com/thronggrid/throng/cmd/internal/cli/admin/score"
 	"github.com/thronggrid/throng/cmd/internal/cli/admin/staff"
@@ -46,6 +47,7 @@ func New() *cobra.Command {
 		board.New(), score.New(), match.New(), user.New())
 	group.AddCommand(storage.New(), wallet.New())
 	group.AddCommand(staff.Commands()...)
+	exposed.AddCommands(group, admin.Routes)
 	return group
 }
 

@@ -17,6 +17,17 @@ import (
 func Send[Q, R any](
 	ctx context.Context, t *Client, to route.Typed[Q, R], q *Q,
 ) (reply R, err error) {
+	path, request, err := to.Encode(q)
+	if err != nil {
+		return reply, fmt.Errorf("encode the request for %s: %w", to.Name, err)
+	}
+	return SendEncoded[R](ctx, t, to.Route, path, request)
+}
+
+// SendEncoded is like Send, for a request whose path, query and body are already encoded.
+func SendEncoded[R any](
+	ctx context.Context, t *Client, to *route.Route, path string, request []byte,
+) (reply R, err error) {
 	if to.Changes {
 		var stop func()
 		ctx, stop = cli.UntilSignal(ctx)
@@ -29,7 +40,7 @@ func Send[Q, R any](
 	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
 	defer t.explainDelay(ctx)()
-	body, err := Open(ctx, t, to, q)
+	body, err := t.open(ctx, to, path, request)
 	if err != nil {
 		return reply, err
 	}
@@ -48,6 +59,12 @@ func Open[Q, R any](
 	if err != nil {
 		return nil, fmt.Errorf("encode the request for %s: %w", to.Name, err)
 	}
+	return t.open(ctx, to.Route, path, request)
+}
+
+func (t *Client) open(
+	ctx context.Context, to *route.Route, path string, request []byte,
+) (io.ReadCloser, error) {
 	if limit := cmp.Or(to.BodyBytes, admin.BodyBytesMax); int64(len(request)) > limit {
 		return nil, exit.Usagef("the request is %d bytes, and the limit is %d", len(request), limit)
 	}

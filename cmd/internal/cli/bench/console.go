@@ -32,10 +32,12 @@ func newConsole() *cobra.Command {
 	return c.Command
 }
 
-// readRoutes describes the admin API's GET routes that reply with JSON, except for exports.
+// readRoutes describes the admin API's GET routes that reply with JSON, except for exports and
+// derived routes.
 func readRoutes() (all []console.Route) {
 	for _, r := range admin.Routes {
-		if r.Method() != http.MethodGet || r.Export || r.Reply == reflect.TypeFor[route.File]() {
+		if r.Method() != http.MethodGet || r.Export || r.Operation != nil ||
+			r.Reply == reflect.TypeFor[route.File]() {
 			continue
 		}
 		x := console.Route{Name: r.Name, Path: r.Path()}

@@ -31,6 +31,12 @@ func read[Q grid.Request, R any](s Source, op grid.Operation[Q, R], q Q) (reply 
 // Callbacks returns the stores' notifications about a purchase that have yet to reach the game.
 type Callbacks func(*purchase.Purchase) ([]*purchase.Notification, error)
 
+// list is a member of the export whose items are read page by page.
+type list struct {
+	name string
+	page func(cursor []byte) (items []any, next []byte, err error)
+}
+
 // Write writes a player's export. For a user without an account, only who.User needs to be set.
 func Write(to io.Writer, source Source, waiting Callbacks, who *account.FindReply) error {
 	v := NewAccount(who)
@@ -44,15 +50,16 @@ func Write(to io.Writer, source Source, waiting Callbacks, who *account.FindRepl
 	w := &document{to: to}
 	w.write(head[:len(head)-1])
 	e := exporter{source, who.User, backend.ListedMessages{}}
-	for _, list := range []struct {
-		name string
-		page func(cursor []byte) (items []any, next []byte, err error)
-	}{
+	lists := []list{
 		{"ledger", e.ledger}, {"objects", e.objects},
 		{"friends", e.friends}, {"groups", e.groups}, {"notifications", e.notifications},
 		{"records", e.records}, {"messages", e.messages}, {"matches", e.matches},
 		{"purchases", e.purchases(false, waiting)}, {"subscriptions", e.purchases(true, waiting)},
-	} {
+	}
+	for _, op := range exposed {
+		lists = append(lists, e.listOf(op))
+	}
+	for _, list := range lists {
 		w.begin(list.name)
 		for cursor, more := []byte(nil), true; more && w.err == nil; more = cursor != nil {
 			var items []any

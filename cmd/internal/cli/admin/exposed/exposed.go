@@ -1,0 +1,131 @@
+// Package exposed derives the commands of operations that are declared with grid.Admin.
+package exposed
+
+import (
+	"cmp"
+	"encoding/json"
+	"fmt"
+	"io"
+	"net/url"
+	"reflect"
+	"slices"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"github.com/thronggrid/throng/cmd/internal/cli"
+	"github.com/thronggrid/throng/cmd/internal/cli/admin/user"
+	"github.com/thronggrid/throng/cmd/internal/cli/adminclient"
+	"github.com/thronggrid/throng/cmd/internal/cli/exit"
+	"github.com/thronggrid/throng/grid/core/jsonform"
+	"github.com/thronggrid/throng/grid/fault"
+	"github.com/thronggrid/throng/netio/admin/route"
+	"github.com/thronggrid/throng/netio/operations"
+)
+
+// AddCommands adds a command for each derived route to the group that is named after its feature.
+// It creates the group if there is none.
+func AddCommands(admin *cobra.Command, routes []*route.Route) {
+	for _, r := range routes {
+		if r.Operation == nil {
+			continue
+		}
+		feature, verb, _ := strings.Cut(dashed(r.Name), ".")
+		cmd := newCommand(r, feature, verb)
+		named := func(c *cobra.Command) bool { return c.Name() == feature }
+		if !slices.ContainsFunc(admin.Commands(), named) {
+			short := "Call the " + feature + " operations"
+			admin.AddCommand(cli.Group(feature, short, short+"."))
+		}
+		group := admin.Commands()[slices.IndexFunc(admin.Commands(), named)]
+		group.Example = cmp.Or(group.Example, cmd.Example)
+		group.AddCommand(cmd)
+	}
+}
+
+func dashed(name string) string { return strings.ReplaceAll(name, "_", "-") }
+
+func newCommand(r *route.Route, feature, verb string) *cobra.Command {
+	comments := operations.Comments()
+	cmd := &cobra.Command{Use: verb, Short: r.Doc, Long: cmp.Or(comments[r.Name], r.Doc),
+		Example: "  throng admin " + feature + " " + verb}
+	for _, m := range r.Operation.Request.Fields() {
+		what := strings.NewReplacer("string", "text", "object", "JSON", "array", "JSON").
+			Replace(m.Schema["type"].(string))
+		if m.Name == "user" {
+			what, cmd.Example = "player", cmd.Example+" --user ann"
+		}
+		comment := strings.ReplaceAll(cmp.Or(comments[m.Field], m.Name), "`", "")
+		cmd.Flags().String(dashed(m.Name), "", comment+" (`"+what+"`)")
+	}
+	return adminclient.NewCommand(cmd,
+		func(cmd *cobra.Command, t *adminclient.Client, _ []string) (json.RawMessage, error) {
+			return send(cmd, t, r)
+		}, func(w io.Writer, reply json.RawMessage) { printReply(w, r.Operation.Reply, reply) })
+}
+
+// send calls a route with the request that the command's flags describe.
+func send(cmd *cobra.Command, t *adminclient.Client, r *route.Route) (json.RawMessage, error) {
+	tree, query := map[string]any{}, url.Values{}
+	for _, m := range r.Operation.Request.Fields() {
+		flag := cmd.Flags().Lookup(dashed(m.Name))
+		if !flag.Changed {
+			continue
+		}
+		text := flag.Value.String()
+		if m.Name == "user" {
+			id, err := user.ID(cmd, t, text)
+			if err != nil {
+				return nil, err
+			}
+			text = id.String()
+		}
+		value, err := m.ParseText(text)
+		if err != nil {
+			return nil, exit.Usagef("--%s: %s is not valid JSON", flag.Name, cli.Quote(text))
+		}
+		tree[m.Name], query[m.Name] = value, []string{text}
+	}
+	q, wrong := r.Operation.NewRequest(tree)
+	if wrong != nil {
+		return nil, exit.Usagef("%s", fault.Of(wrong.Fault()).Message)
+	}
+	path, body := r.Path(), r.Operation.Request.Append(nil, reflect.ValueOf(q).Elem())
+	if r.InQuery() {
+		path, body = path+"?"+query.Encode(), nil
+	}
+	return adminclient.SendEncoded[json.RawMessage](cmd.Context(), t, r, path, body)
+}
+
+// printReply prints a list of objects as a table, and any other member as a name and a value.
+func printReply(w io.Writer, f *jsonform.Form, reply json.RawMessage) {
+	var values map[string]json.RawMessage
+	_ = json.Unmarshal(reply, &values) // a member that is missing is printed as "-"
+	for _, m := range f.Fields() {
+		if m.Items == nil || m.Items.Members == nil {
+			fmt.Fprintf(w, "%s\t%s\n", m.Name, cell(values[m.Name]))
+			continue
+		}
+		var rows []map[string]json.RawMessage
+		_ = json.Unmarshal(values[m.Name], &rows)
+		printRow(w, m.Items, strings.ToUpper)
+		for _, row := range rows {
+			printRow(w, m.Items, func(name string) string { return cell(row[name]) })
+		}
+	}
+}
+
+func printRow(w io.Writer, f *jsonform.Form, cellOf func(name string) string) {
+	var cells []string
+	for _, m := range f.Fields() {
+		cells = append(cells, cellOf(m.Name))
+	}
+	fmt.Fprintln(w, strings.Join(cells, "\t"))
+}
+
+func cell(value json.RawMessage) (text string) {
+	if json.Unmarshal(value, &text) != nil {
+		text = string(value)
+	}
+	return cli.Cell(text)
+}

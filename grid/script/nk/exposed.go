@@ -1,0 +1,108 @@
+package nk
+
+import (
+	"encoding/json"
+	"reflect"
+	"strconv"
+	"strings"
+
+	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/core/jsonform"
+	"github.com/thronggrid/throng/grid/core/slot"
+	"github.com/thronggrid/throng/grid/fault"
+)
+
+// Exposed lists the operations that have a derived script function; see grid.Script.
+var Exposed = jsonform.Exposed(slot.Ops(new(grid.Services)), grid.Script, jsonform.Of)
+
+// NameOf returns the Lua name of the function for an exposed operation.
+func NameOf(o *jsonform.Operation) string { return strings.ReplaceAll(o.Name, ".", "_") }
+
+// functionOf derives a script function from an operation. Its arguments are the request's fields in
+// order, and each may be nil. It returns the reply as one table, and its errors keep their code.
+func functionOf(o *jsonform.Operation) Function {
+	fields := o.Request.Fields()
+	return Function{Name: NameOf(o), Run: func(c Call) {
+		q := reflect.New(o.Types.Request.Elem())
+		for i, m := range fields {
+			tree := c.treeOf(m.Form, c.Arg(i+1))
+			if wrong := m.Set(q.Elem().FieldByIndex(m.Index), tree); wrong != nil {
+				c.ArgError(i+1, fault.Of(wrong.In(m.Name).Fault()).Message)
+			}
+		}
+		reply, err := try(c, o.Operation, q.Interface().(grid.Request))
+		if err != nil {
+			c.Throw(fault.Of(err))
+		}
+		if reply != nil && len(o.Reply.Members) > 0 { // a job's reply may have been dropped
+			c.Return(resultOf(o.Reply, reflect.ValueOf(reply)))
+		}
+	}}
+}
+
+// treeOf converts a script's value to the generic JSON values that a form reads. It follows the
+// form, which bounds the depth. A value of the wrong type is left for the form to report.
+func (c Call) treeOf(f *jsonform.Form, v Value) any {
+	c.Spend(1 + len(v.Text())/16)
+	switch {
+	case v.Kind == KindNil:
+		return nil
+	case v.Kind == KindBool:
+		return v.Truthy
+	case v.Kind == KindString:
+		return v.Text()
+	case v.Kind == KindNumber:
+		return json.Number(strconv.FormatFloat(v.Number, 'f', -1, 64))
+	case v.Kind == KindTable && f.Items != nil && (v.IsArray() || v.isEmpty()):
+		items := make([]any, 0, min(v.Table.Len(), 100))
+		for i := range v.Table.Len() {
+			items = append(items, c.treeOf(f.Items, v.Table.Index(i)))
+		}
+		return items
+	case v.Kind == KindTable && !v.IsArray() && (f.Values != nil || f.Members != nil):
+		return c.objectOf(f, v)
+	}
+	return v
+}
+
+func (c Call) objectOf(f *jsonform.Form, v Value) map[string]any {
+	object := map[string]any{}
+	for key, value := range v.entries {
+		name, inner := key.Text(), f.Values
+		if f.Members != nil {
+			if name = jsonform.Name(name); f.Member(name) == nil {
+				return map[string]any{key.Text(): nil} // the form reports the unknown field
+			}
+			inner = f.Member(name).Form
+		}
+		object[name] = c.treeOf(inner, value)
+	}
+	return object
+}
+
+// resultOf converts a value of a reply for VM.Convert.
+func resultOf(f *jsonform.Form, v reflect.Value) any {
+	switch v := reflect.Indirect(v); {
+	case !v.IsValid():
+		return Null
+	case f.Items != nil:
+		items := make([]any, v.Len())
+		for i := range items {
+			items[i] = resultOf(f.Items, v.Index(i))
+		}
+		return items
+	case f.Values != nil:
+		values := make(map[string]any, v.Len())
+		for key, value := range v.Seq2() {
+			values[key.String()] = resultOf(f.Values, value)
+		}
+		return NewDictionary(values)
+	case f.Members != nil:
+		var r Record
+		for _, m := range f.Fields() {
+			r = append(r, Field{m.Name, resultOf(m.Form, v.FieldByIndex(m.Index))})
+		}
+		return r
+	}
+	return JSON(f.Append(nil, v))
+}

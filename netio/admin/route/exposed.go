@@ -1,0 +1,73 @@
+package route
+
+import (
+	"encoding/json"
+	"net/url"
+	"reflect"
+	"strings"
+	"unicode/utf8"
+
+	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/core/jsonform"
+)
+
+// Of derives the route of an operation that is exposed with grid.Admin. Its request and reply have
+// the operation's JSON form, so the route package's rules for tags and required fields do not apply.
+func Of(o *jsonform.Operation, doc string) *Route {
+	scopes := OperationScopes(&o.Op)
+	if len(scopes) != 1 {
+		panic(o.Name + " must have one scope to be exposed as a route")
+	}
+	spec := Spec{Name: o.Name, Doc: doc, Scope: scopes[0], Changes: o.Mutates(),
+		Pattern: "GET /admin/" + strings.ReplaceAll(o.Name, ".", "/")}
+	if spec.Changes {
+		spec.Pattern = strings.Replace(spec.Pattern, "GET", "POST", 1)
+	}
+	return &Route{Spec: spec, Request: o.Types.Request.Elem(), Reply: o.Types.Reply, Operation: o,
+		decode: func(c *Call) (any, error) {
+			tree, err := c.parse(o.Request, spec.InQuery())
+			if err != nil {
+				return nil, err
+			}
+			q, wrong := o.NewRequest(tree)
+			if c.describeRequest(&o.Op, q); wrong != nil {
+				return nil, wrong.Fault()
+			}
+			return q, nil
+		},
+		handle: func(c *Call, q any) (any, error) {
+			reply, err := Do(c, o.Operation, q.(grid.Request))
+			if err != nil {
+				return nil, err
+			}
+			return json.RawMessage(o.Reply.Append(nil, reflect.ValueOf(reply))), nil
+		}}
+}
+
+// parse returns the request's query or body as generic JSON values.
+func (c *Call) parse(f *jsonform.Form, inQuery bool) (any, error) {
+	if !inQuery {
+		body, err := ReadBody(c.Request.Body)
+		if err != nil {
+			return nil, err
+		}
+		return jsonform.Parse(body)
+	}
+	query, err := url.ParseQuery(c.Request.URL.RawQuery)
+	if err != nil {
+		return nil, invalid("invalid query: %v", err)
+	}
+	tree := map[string]any{}
+	for name, texts := range query {
+		m := f.Member(name)
+		if m == nil {
+			return nil, invalid("unknown parameter %.64q", name)
+		} else if len(texts) > 1 || !utf8.ValidString(texts[0]) {
+			return nil, invalid("%s must be given once, in UTF-8", name)
+		}
+		if tree[name], err = m.ParseText(texts[0]); err != nil {
+			return nil, invalid("%.64q is not a valid value for %s", texts[0], name)
+		}
+	}
+	return tree, nil
+}
