@@ -1,6 +1,7 @@
 package jsonform
 
 import (
+	"cmp"
 	"fmt"
 	"reflect"
 	"strings"
@@ -24,6 +25,11 @@ var preferredNames = map[string]string{
 	"leaderboard.Record.Stamp":              "score_time",
 	"matchmaker.Stats.Last":                 "completions",
 	"presence.Member.Was":                   "previous_status",
+}
+
+// PreferredName returns the JSON name of a field of the struct t.
+func PreferredName(t reflect.Type, field reflect.StructField) string {
+	return cmp.Or(preferredNames[t.String()+"."+field.Name], nameOf(field))
 }
 
 // checkAliases returns an error if a request gives a field different values under its preferred and

@@ -7,7 +7,7 @@ import (
 )
 
 // Comments maps operation names, and field names such as "wallet.Change.User", to their source
-// comments. cmd/internal/gen/openapi extracts them.
+// comments. cmd/internal/gen/api extracts them.
 type Comments map[string]string
 
 // Describe returns the JSON schema. Request schemas forbid unknown fields. Reply schemas allow

@@ -112,6 +112,14 @@ func Events() (all []*event.Type) {
 	return all
 }
 
+// Pushes lists the pushes of all features.
+func Pushes() (all []grid.PushType) {
+	for i := range features.All {
+		all = append(all, features.All[i].Pushes...)
+	}
+	return all
+}
+
 // Tables returns the record tables of all features and of packages commit and outbox.
 func Tables() []*record.Table {
 	all := append(slices.Clip(commit.Tables), recordoutbox.Table)

@@ -86,22 +86,9 @@ func elementOf(of reflect.StructField, i int) reflect.StructField {
 		of.Type = of.Type.Elem()
 		return of
 	case of.Type.Kind() == reflect.Struct:
-		if fields := wireFields(of.Type); i < len(fields) {
-			return fields[i]
+		if fields := grid.Elements(of.Type); i < len(fields) {
+			return fields[i].StructField
 		}
 	}
 	return reflect.StructField{}
-}
-
-// wireFields returns the fields of a request struct in the order of its encoding.
-func wireFields(t reflect.Type) (all []reflect.StructField) {
-	for f := range t.Fields() {
-		switch tag := f.Tag.Get("codec"); {
-		case tag == "inline":
-			all = append(all, wireFields(f.Type)...)
-		case tag != "-":
-			all = append(all, f)
-		}
-	}
-	return all
 }

@@ -20,15 +20,21 @@ type source struct {
 	ops       map[string]string // the doc comment of each operation, keyed by its name
 	jsonNames map[string]string // JSON API names of request types and enum values
 	constants map[string]ast.Expr
+	variables map[string]string // the variable that declares each operation, keyed by its name
+	// funcs holds the doc comment of each hand-written function and method, keyed in lower case.
+	funcs      map[string]string
+	directives map[string]map[string]string // the options of each type's codec:generate line
 }
 
 func readSource(root string) (*source, error) {
 	s := &source{types: map[string]string{}, fields: map[string]string{}, ops: map[string]string{},
 		isField: map[string]bool{}, constants: map[string]ast.Expr{},
-		jsonNames: map[string]string{}}
+		jsonNames: map[string]string{}, variables: map[string]string{}, funcs: map[string]string{},
+		directives: map[string]map[string]string{}}
 	root = filepath.Join(root, "grid")
 	err := filepath.WalkDir(root, func(p string, _ fs.DirEntry, err error) error {
-		if err != nil || !strings.HasSuffix(p, ".go") || strings.HasSuffix(p, "_test.go") {
+		if err != nil || !strings.HasSuffix(p, ".go") || strings.HasSuffix(p, "_test.go") ||
+			strings.HasSuffix(p, "codec_gen.go") {
 			return err
 		}
 		f, err := parser.ParseFile(token.NewFileSet(), p, nil, parser.ParseComments)
@@ -36,8 +42,11 @@ func readSource(root string) (*source, error) {
 			return err
 		}
 		for _, d := range f.Decls {
-			if d, is := d.(*ast.GenDecl); is {
+			switch d := d.(type) {
+			case *ast.GenDecl:
 				s.add(f.Name.Name+".", d)
+			case *ast.FuncDecl:
+				s.addFunc(f.Name.Name+".", d)
 			}
 		}
 		return nil
@@ -56,14 +65,38 @@ func (s *source) add(pkg string, d *ast.GenDecl) {
 			s.types[pkg+spec.Name.Name] = cmp.Or(spec.Doc.Text(), alone)
 			if t, is := spec.Type.(*ast.StructType); is {
 				s.addFields(pkg, spec.Name.Name, t)
+				s.addDirective(pkg+spec.Name.Name, cmp.Or(spec.Doc, d.Doc, new(ast.CommentGroup)))
 			}
 		case *ast.ValueSpec:
 			for i, value := range spec.Values {
 				if d.Tok == token.CONST {
 					s.constants[pkg+spec.Names[i].Name] = value
-				} else if text := cmp.Or(spec.Doc.Text(), alone); text != "" {
-					s.addOp(value, spec.Names[i].Name, text)
+				} else {
+					s.addOp(value, pkg, spec.Names[i].Name, cmp.Or(spec.Doc.Text(), alone))
 				}
+			}
+		}
+	}
+}
+
+// undocumented stands for a function's missing doc comment.
+const undocumented = "undocumented"
+
+func (s *source) addFunc(pkg string, d *ast.FuncDecl) {
+	if d.Recv != nil {
+		pkg += strings.TrimPrefix(types.ExprString(d.Recv.List[0].Type), "*") + "."
+	}
+	text := strings.Join(strings.Fields(strings.TrimPrefix(d.Doc.Text(), d.Name.Name)), " ")
+	s.funcs[strings.ToLower(pkg+d.Name.Name)] = cmp.Or(capitalize(text), undocumented)
+}
+
+func (s *source) addDirective(name string, doc *ast.CommentGroup) {
+	s.directives[name] = map[string]string{}
+	for _, c := range doc.List {
+		if options, is := strings.CutPrefix(c.Text, "//codec:generate "); is {
+			for option := range strings.FieldsSeq(options) {
+				key, value, _ := strings.Cut(option, "=")
+				s.directives[name][key] = value
 			}
 		}
 	}
@@ -81,10 +114,14 @@ func (s *source) addFields(pkg, of string, t *ast.StructType) {
 // addOp records the doc comment of a variable that may declare an operation. The operation's name
 // is one of the string literals in the variable's value, so the comment is stored under each of
 // them.
-func (s *source) addOp(value ast.Expr, variable, comment string) {
+func (s *source) addOp(value ast.Expr, pkg, variable, comment string) {
+	if !strings.HasPrefix(types.ExprString(value), "grid.Operation[") {
+		return
+	}
 	ast.Inspect(value, func(n ast.Node) bool {
 		if text, is := n.(*ast.BasicLit); is && text.Kind == token.STRING {
 			name, _ := strconv.Unquote(text.Value)
+			s.variables[name] = pkg + variable
 			if rest, begins := strings.CutPrefix(comment, variable+" "); begins {
 				s.ops[name] = rest
 			}

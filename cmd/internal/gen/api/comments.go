@@ -19,21 +19,30 @@ func (s *source) comments(ops []grid.Op) jsonform.Comments {
 		if op.Types == nil || op.OfSession {
 			continue
 		}
-		request := op.Types.Request
-		if request.Kind() == reflect.Pointer {
-			request = request.Elem()
+		if text := s.describeOp(&op); text != "" {
+			c[op.Name] = text
 		}
-		text := s.ops[op.Name]
-		if text == "" {
-			text = strings.TrimPrefix(s.types[request.String()], request.Name()+" ")
-		}
-		if text != "" {
-			c[op.Name] = capitalize(s.inWords(packageOf(request), text))
-		}
-		s.addComments(c, request)
+		s.addComments(c, op.Types.Request)
 		s.addComments(c, op.Types.Reply)
 	}
 	return c
+}
+
+// commentOf returns the comment of an operation, or else of its request, without the leading name.
+func (s *source) commentOf(op *grid.Op) string {
+	request := requestOf(op)
+	return cmp.Or(s.ops[op.Name], strings.TrimPrefix(s.types[request.String()], request.Name()+" "))
+}
+
+func (s *source) describeOp(op *grid.Op) string {
+	return capitalize(s.inWords(packageOf(requestOf(op)), s.commentOf(op)))
+}
+
+func requestOf(op *grid.Op) reflect.Type {
+	if t := op.Types.Request; t.Kind() == reflect.Pointer {
+		return t.Elem()
+	}
+	return op.Types.Request
 }
 
 // addJSONNames maps the Go names of request types and their enum values to the names used in the

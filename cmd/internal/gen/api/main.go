@@ -1,0 +1,52 @@
+// Command api generates what is derived from the declarations of operations and pushes, and from
+// their comments:
+//
+//   - docs/reference/openapi.json, and the comments that a node needs to serve that document
+//   - docs/reference/protocol.json, and the tables of messages in docs/protocol.md
+//   - the Go client's methods for operations that are declared with grid.SDK
+//
+// `make generate` runs it.
+package main
+
+import (
+	"bytes"
+	"encoding/json"
+	"errors"
+
+	"github.com/thronggrid/throng/cmd/internal/gen/generated"
+	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/core/slot"
+	"github.com/thronggrid/throng/netio/operations"
+)
+
+//go:generate go run .
+
+func main() { generated.Main("api", files) }
+
+func files() ([]generated.File, error) {
+	ops := slot.Ops(new(grid.Services))
+	all, err := readSource(generated.Root)
+	if err != nil {
+		return nil, err
+	}
+	comments := all.comments(ops)
+	document, err := operations.Document(ops, comments)
+	if err != nil {
+		return nil, err
+	}
+	text, err := json.MarshalIndent(comments, "", " ")
+	binary := all.protocol(ops, slot.Pushes())
+	page, pageErr := generated.Page("docs/protocol.md", binary.tables()...)
+	sdk, sdkErr := all.sdk(ops)
+	var description bytes.Buffer
+	out := json.NewEncoder(&description)
+	out.SetEscapeHTML(false)
+	out.SetIndent("", " ")
+	err = errors.Join(err, pageErr, sdkErr, out.Encode(binary))
+	return []generated.File{page,
+		{Path: "docs/reference/openapi.json", Text: document},
+		{Path: "docs/reference/protocol.json", Text: description.Bytes()},
+		{Path: "netio/operations/comments.json", Text: append(text, '\n')},
+		{Path: "netio/client/operations_gen.go", Text: sdk},
+	}, err
+}

@@ -1,0 +1,70 @@
+package main
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/thronggrid/throng/cmd/internal/gen/generated"
+)
+
+// tables returns the generated parts of docs/protocol.md.
+func (p *protocol) tables() []generated.Part {
+	nested := map[string]string{}
+	var requests, pushes, structs strings.Builder
+	requests.WriteString("| kind | name | request | reply |\n| --- | --- | --- | --- |\n")
+	for _, o := range p.Operations {
+		mark := ""
+		if o.Idempotent {
+			mark = "A "
+		} else if o.Write {
+			mark = "W "
+		}
+		fmt.Fprintf(&requests, "| 0x%04X | %s | %s%s | %s |\n",
+			uint16(o.Kind), o.Name, mark, p.array(o.Request, nested), p.array(o.Reply, nested))
+	}
+	pushes.WriteString("| kind | name | array | recipients |\n| --- | --- | --- | --- |\n")
+	for _, x := range p.Pushes {
+		fmt.Fprintf(&pushes, "| 0x%04X | %s | %s | %s |\n",
+			uint16(x.Kind), x.Name, p.array(x.Body, nested), x.Recipients)
+	}
+	structs.WriteString("| structure | array |\n| --- | --- |\n")
+	for _, name := range slices.Sorted(maps.Keys(nested)) {
+		fmt.Fprintf(&structs, "| %s | %s |\n", name, nested[name])
+	}
+	return []generated.Part{{What: "requests", Text: requests.String()},
+		{What: "pushes", Text: pushes.String()}, {What: "structures", Text: structs.String()}}
+}
+
+// array shows the elements of a struct. It adds those of the structs inside it to nested.
+func (p *protocol) array(name string, nested map[string]string) string {
+	s := p.Structs[name]
+	if s == nil {
+		return "[]"
+	}
+	var elements []string
+	for _, f := range s.Fields {
+		text := strings.ReplaceAll(f.Name, "_", " ")
+		inner, list := strings.CutSuffix(f.Type, "[]")
+		if p.Structs[inner] != nil && nested[inner] == "" {
+			nested[inner] = p.array(inner, nested)
+		}
+		switch {
+		case list:
+			text += ": [" + inner + ", …]"
+		case p.Structs[inner] != nil:
+			text += ": " + inner
+		case f.Type == "stream":
+			text = "S"
+		}
+		if f.Nullable {
+			text += " or nil"
+		}
+		elements = append(elements, text)
+	}
+	if s.Layout != "" {
+		return s.Layout
+	}
+	return "[" + strings.Join(elements, ", ") + "]"
+}
