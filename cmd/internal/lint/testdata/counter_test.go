@@ -1,4 +1,4 @@
-package slottest_test
+package admintest_test
 
 import (
 	"context"
@@ -28,8 +28,8 @@ import (
 	"github.com/thronggrid/throng/netio/operations"
 )
 
-// TestCounter calls the features in CONTRIBUTING.md from the SDK, from within a node and as JSON.
-// It checks that their state survives a restore and is deleted with the account.
+// TestCounter calls the counter in CONTRIBUTING.md from the SDK, from within a node and as JSON.
+// It checks that its state survives a restore and is deleted with the account.
 // TestContributing runs it.
 func TestCounter(t *testing.T) {
 	shards := slottest.New()
@@ -48,7 +48,7 @@ func TestCounter(t *testing.T) {
 	defer player.Close()
 	add := func(by, want int64) {
 		t.Helper()
-		r, err := player.Count(t.Context(), counter.AddRequest{By: by})
+		r, err := player.CounterAdd(t.Context(), counter.AddRequest{By: by})
 		if err != nil || r.Total != want {
 			t.Errorf("add %d: %+v, %v, want %d", by, r, err, want)
 		}
@@ -67,29 +67,24 @@ func TestCounter(t *testing.T) {
 		t.Fatal(err)
 	}
 	add(1, 4)
-	within(counter.Save, 4, 4)
-	within(counter.Save, 1, 5)
 	_, err = call.Do(t.Context(), calls, grid.Caller{Server: true}, account.Delete,
 		&account.DeleteRequest{User: player.User()})
 	if err != nil {
 		t.Fatal(err)
 	}
 	within(counter.Add, 1, 1)
-	within(counter.Save, 1, 1)
 
 	others, err := operations.New(calls, nil)
 	if err != nil {
 		t.Fatal(err)
 	}
-	for _, name := range []string{"counter.add", "counter.save"} {
-		if got, err := others.Call(t.Context(), name, []byte(`{"by":2}`), ""); string(got) != `{"total":2}` {
-			t.Errorf("%s as JSON: %s, %v", name, got, err)
-		}
+	if got, err := others.Call(t.Context(), "counter.add", []byte(`{"by":2}`), ""); string(got) != `{"total":2}` {
+		t.Errorf("as JSON: %s, %v", got, err)
 	}
 }
 
 // TestCounterAPI tests the example API call from CONTRIBUTING.md over REST, over gRPC and in hooks. TestContributing
-// supplies counterModules, which holds that page's Lua and JavaScript files.
+// supplies modules, which holds that page's Lua and JavaScript files.
 func TestCounterAPI(t *testing.T) {
 	for _, file := range []string{"counter.lua", "index.js"} {
 		t.Run(file, func(t *testing.T) { testCounterAPI(t, file) })
@@ -103,7 +98,7 @@ func testCounterAPI(t *testing.T, file string) {
 			t.Fatal(err)
 		}
 	}
-	w := scripttest.New(t, script.Languages{lua.Read, js.Read}, map[string]string{file: counterModules[file]})
+	w := scripttest.New(t, script.Languages{lua.Read, js.Read}, map[string]string{file: modules[file]})
 	hooks, err := w.Runtime.Hooks()
 	check(err)
 	check(w.Calls.SetHooks(hooks))
