@@ -5,6 +5,7 @@ import "github.com/thronggrid/throng/grid"
 // Feature declares the account feature.
 var Feature = grid.Feature{
 	Kinds:  0x0500,
+	Scopes: "players",
 	Events: events,
 	Since:  2,
 	Lacks:  unknownCommandPrefix,

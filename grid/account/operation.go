@@ -20,7 +20,9 @@ const (
 // on their own account.
 var (
 	Find = grid.Operation[*FindRequest, FindReply]{
-		Op: grid.Op{Kind: KindFindAccount, Name: "account.find"}, Decode: decodeFindReply}
+		Op: grid.Op{Kind: KindFindAccount, Name: "account.find",
+			// The reply has device and custom ids, which are enough to log in as the player.
+			Scope: "players.read players.export"}, Decode: decodeFindReply}
 	Search = grid.Operation[*SearchRequest, SearchReply]{
 		Op:     grid.Op{Kind: KindSearchAccounts, Name: "account.search", ServerOnly: true},
 		Decode: decodeSearchReply}
@@ -32,7 +34,8 @@ var (
 			ServerOnly: true},
 		Decode: decodeDone}
 	Delete = grid.Operation[*DeleteRequest, Done]{
-		Op:     grid.Op{Kind: KindDeleteAccount, Name: "account.delete", Changes: true},
+		Op: grid.Op{Kind: KindDeleteAccount, Name: "account.delete", Changes: true,
+			Scope: "players.delete"},
 		Decode: decodeDone}
 	LogoutAll = grid.Operation[*LogoutRequest, Done]{
 		Op:     grid.Op{Kind: KindLogoutAll, Name: "account.logout", Changes: true},
@@ -46,7 +49,8 @@ var (
 		Op:     grid.Op{Kind: KindDisplayName, Name: "account.display_name", Changes: true},
 		Decode: decodeDone}
 	Link = grid.Operation[*LinkRequest, Done]{
-		Op:     grid.Op{Kind: KindLinkAccount, Name: "account.link", Changes: true},
+		Op: grid.Op{Kind: KindLinkAccount, Name: "account.link", Changes: true,
+			Scope: "players.link"},
 		Decode: decodeDone}
 	Unlink = grid.Operation[*UnlinkRequest, Done]{
 		Op:     grid.Op{Kind: KindUnlinkAccount, Name: "account.unlink", Changes: true},

@@ -59,6 +59,7 @@ var (
 // Feature registers authoritative matches with a node.
 var Feature = grid.Feature{
 	Kinds:  0x2000,
+	Scopes: "matches",
 	Events: []*event.Type{matchCreated, matchMoved, matchEnded},
 	Since:  2,
 	Lacks:  unknownCommandPrefix,

@@ -11,7 +11,15 @@ const unknownCommand = "chat has no command"
 
 // Feature registers chat with a node. Package history provides the archive.
 var Feature = grid.Feature{
-	Kinds:  0x0400,
+	Kinds: 0x0400,
+	Pushes: []grid.PushType{
+		grid.PushOf[MessageEvent](KindMessage, "chat.message", "all on S"),
+		grid.PushOf[MessageEvent](KindChanged, "chat.changed", "all on S"),
+		grid.PushOf[SignalEvent](KindSignaled, "chat.signal", "all on S"),
+		grid.PushOf[AtEvent](KindAt, "chat.at", "all on S who may have lost pushes"),
+		grid.PushOf[EnvelopeEvent](KindEnvelope, "chat.envelope", "all on S, or some of them"),
+	},
+	Scopes: "social",
 	Events: events,
 	Lacks:  unknownCommand,
 	Ops: func(s grid.Services) []grid.Op {

@@ -41,6 +41,7 @@ func changing(kind grid.Kind, name string) grid.Operation[*ChangeRequest, Change
 // Feature registers friends with a node.
 var Feature = grid.Feature{
 	Kinds:  0x0A00,
+	Scopes: "social",
 	Events: []*event.Type{friendChanged},
 	Since:  2,
 	Ops: func(s grid.Services) []grid.Op {

@@ -67,6 +67,7 @@ var (
 // Feature registers groups with a node.
 var Feature = grid.Feature{
 	Kinds:      0x0B00,
+	Scopes:     "social",
 	Events:     events,
 	Since:      2,
 	Ops:        ops,

@@ -20,8 +20,9 @@ var Find = grid.Operation[*FindRequest, storage.ListReply]{
 
 // Feature declares the storage index feature.
 var Feature = grid.Feature{
-	Kinds: 0x1600,
-	Since: 2,
+	Kinds:  0x1600,
+	Scopes: "storage",
+	Since:  2,
 	Ops: func(s grid.Services) []grid.Op {
 		op := Find.Typed()
 		if op.Serve = s.Indexes; op.Serve == nil {
@@ -51,7 +52,7 @@ func (x *Indexes) Serve(
 //
 //codec:generate request read=readFind
 type FindRequest struct {
-	Index string
+	Index string `audit:"target"`
 	// Query is a query string over the fields value.FIELD, collection, key, user_id, version, read,
 	// write, create_time and update_time.
 	Query string

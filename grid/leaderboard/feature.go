@@ -12,6 +12,7 @@ const unknownCommand = "boards have no command"
 // Feature registers leaderboards with a node.
 var Feature = grid.Feature{
 	Kinds:  0x0100,
+	Scopes: "boards",
 	Events: events,
 	Lacks:  unknownCommand,
 	Ops: func(s grid.Services) []grid.Op {

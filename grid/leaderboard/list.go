@@ -27,7 +27,7 @@ var List = grid.Operation[*ListRequest, ListReply]{
 //
 //codec:generate request read=readList
 type ListRequest struct {
-	Prefix string // list only names with this prefix
+	Prefix string `audit:"target"` // list only names with this prefix
 	After  string // the previous page's Next, or empty for the first page
 	Limit  int    `codec:"default=boardsListed"` // up to BoardsListedMax; the default is 100
 }

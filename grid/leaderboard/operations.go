@@ -5,11 +5,13 @@ import "github.com/thronggrid/throng/grid"
 // The operations on boards.
 var (
 	Create = grid.Operation[*CreateRequest, CreateReply]{
-		Op:     grid.Op{Kind: KindCreate, Name: "board.create", Write: true, ServerOnly: true},
+		Op: grid.Op{Kind: KindCreate, Name: "board.create", Write: true, ServerOnly: true,
+			Scope: "boards.manage"},
 		Decode: DecodeCreateReply}
 	Delete = grid.Operation[*DeleteRequest, DeleteReply]{
 		Op: grid.Op{Kind: KindDelete, Name: "board.delete", Write: true, Frees: true,
-			ServerOnly: true},
+			ServerOnly: true,
+			Scope:      "boards.manage"},
 		Decode: DecodeDeleteReply}
 	Submit = grid.Operation[*SubmitRequest, SubmitReply]{
 		Op:     grid.Op{Kind: KindSubmit, Name: "board.submit", Write: true},

@@ -11,13 +11,13 @@ import (
 //
 //codec:generate request
 type InfoRequest struct {
-	Board string
+	Board string `audit:"target"`
 }
 
 // PageRequest reads a page of records, starting at a rank or a cursor. Encoding: [board, rank,
 // limit, period, cursor or nil].
 type PageRequest struct {
-	Board  string `nakama:"leaderboard_id"`
+	Board  string `nakama:"leaderboard_id" audit:"target"`
 	Rank   int    // the rank of the first record; the default is 1
 	Limit  int    // up to PageRecordsMax; the default is 10
 	Period int64  `nakama:"expiry"` // the period's end in Unix seconds, or 0 for the current period
@@ -68,7 +68,7 @@ func appendLimit(b []byte, limit int) []byte {
 // period, false, ExtraBehind]. Clients always send false in the fifth field. It asks for the board
 // as the owner sees it, and only a gateway may set it.
 type AroundRequest struct {
-	Board string  `nakama:"leaderboard_id"`
+	Board string  `nakama:"leaderboard_id" audit:"target"`
 	Owner grid.ID // defaults to the caller
 	Limit int     // up to PageRecordsMax, including the owner's record; the default is 10
 	// the period's end in Unix seconds, or 0 for the current period
@@ -116,7 +116,7 @@ func (r *AroundRequest) Append(b []byte) []byte {
 //
 //codec:generate request
 type OwnersRequest struct {
-	Board  string    `nakama:"leaderboard_id"`
+	Board  string    `nakama:"leaderboard_id" audit:"target"`
 	Owners []grid.ID // 1 to OwnersMax user ids
 	// the period's end in Unix seconds; 0 means current
 	Period int64 `codec:"omitempty" nakama:"expiry"`

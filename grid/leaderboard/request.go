@@ -54,7 +54,7 @@ const (
 // metadata, stripes, options]. The options field is [Unranked, Tournament]. The request requires
 // the server key.
 type CreateRequest struct {
-	Board         string
+	Board         string `audit:"target"`
 	Sort          Sort
 	Operator      Operator
 	Authoritative bool // only backends may submit and remove records
@@ -133,7 +133,7 @@ func (r *CreateRequest) append(b []byte, n int) []byte {
 //
 //codec:generate request command read=.read
 type DeleteRequest struct {
-	Board string `codec:"boardName"`
+	Board string `codec:"boardName" audit:"target"`
 }
 
 // SubmitRequest submits a score. Encoding: [board, owner or nil, score, subscore,
@@ -141,7 +141,7 @@ type DeleteRequest struct {
 //
 //codec:generate request
 type SubmitRequest struct {
-	Board           string  `nakama:"leaderboard_id"`
+	Board           string  `nakama:"leaderboard_id" audit:"target"`
 	Owner           grid.ID `codec:"nil"` // defaults to the caller; only a backend may name another
 	Score, Subscore int64   // any value except math.MinInt64
 	// Metadata is game-defined text, such as JSON. If it is empty, the record keeps its metadata.
@@ -172,7 +172,7 @@ func (r *SubmitRequest) rename(key string) { r.Board = key }
 //
 //codec:generate request
 type RemoveRequest struct {
-	Board string  `nakama:"leaderboard_id,tournament_id"`
+	Board string  `nakama:"leaderboard_id,tournament_id" audit:"target"`
 	Owner grid.ID `codec:"nil"` // defaults to the caller; only a backend may name another
 }
 

@@ -36,7 +36,7 @@ var (
 //
 //codec:generate request
 type JoinRequest struct {
-	Board string `nakama:"tournament_id"`
+	Board string `nakama:"tournament_id" audit:"target"`
 	// defaults to the caller; only a backend may name another
 	Owner      grid.ID       `codec:"nil"`
 	grid.Names `codec:"nil"` // the owner's names; see WriteRequest
@@ -54,7 +54,7 @@ type JoinReply struct {
 //
 //codec:generate request
 type AttemptsRequest struct {
-	Board string
+	Board string  `audit:"target"`
 	Owner grid.ID `codec:"nil"`
 	Count int64   // attempts to add; a negative count removes attempts
 }

@@ -21,7 +21,7 @@ import (
 //
 //codec:generate request
 type WriteRequest struct {
-	Board           string  `nakama:"leaderboard_id,tournament_id"`
+	Board           string  `nakama:"leaderboard_id,tournament_id" audit:"target"`
 	Owner           grid.ID `codec:"nil"` // defaults to the caller; only a backend may name another
 	Score, Subscore int64   // any value except math.MinInt64
 	// Metadata is game-defined text, such as JSON. If it is empty, the record keeps its metadata.

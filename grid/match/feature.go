@@ -28,7 +28,11 @@ var Send = grid.Operation[*SendRequest, struct{}]{
 // Feature registers relayed matches with a node.
 var Feature = grid.Feature{
 	Kinds: 0x0C00,
-	Since: 2, // nodes at feature level 1 do not support match streams
+	Pushes: []grid.PushType{
+		grid.PushOf[DataEvent](KindData, "match.data", "the addressed sessions on S"),
+	},
+	Scopes: "matches",
+	Since:  2, // nodes at feature level 1 do not support match streams
 	Ops: func(s grid.Services) []grid.Op {
 		return []grid.Op{
 			Send.PreparedBy(prepareSend),

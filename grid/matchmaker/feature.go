@@ -80,7 +80,13 @@ var playerMatched = event.NewType("matchmaker.matched", "match ticket user sessi
 
 // Feature registers the matchmaker with a node.
 var Feature = grid.Feature{
-	Kinds:  0x2200,
+	Kinds: 0x2200,
+	Pushes: []grid.PushType{
+		grid.PushOf[Matched](KindMatched, "matchmaker.matched",
+			"each matched player, until confirmed"),
+		grid.PushOf[Queued](KindQueued, "matchmaker.queued", "all party members except the leader"),
+	},
+	Scopes: "matches",
 	Since:  2,
 	Lacks:  unknownCommandPrefix,
 	Events: []*event.Type{playerMatched},

@@ -106,7 +106,8 @@ func deleteTournamentRecord(c *Call, q *tournamentRequest) (Empty, error) {
 	switch {
 	case isMissing(err):
 		err = errNoTournament
-	case fault.CodeOf(err) == fault.PermissionDenied && !errors.Is(err, leaderboard.ErrAttemptsUsed):
+	case fault.CodeOf(err) == fault.PermissionDenied &&
+		!errors.Is(err, leaderboard.ErrAttemptsUsed):
 		err = fault.New(fault.PermissionDenied,
 			"Tournament only allows authoritative score deletions.")
 	}

@@ -39,7 +39,11 @@ var (
 
 // Feature registers notifications with a node.
 var Feature = grid.Feature{
-	Kinds:  0x0900,
+	Kinds: 0x0900,
+	Pushes: []grid.PushType{
+		grid.PushOf[notified](KindNotified, "notification.notified", "all sessions of a user"),
+	},
+	Scopes: "social",
 	Events: events,
 	Since:  2,
 	Ops: func(s grid.Services) []grid.Op {

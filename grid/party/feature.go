@@ -12,7 +12,15 @@ const unknownCommandPrefix = "parties have no command"
 
 // Feature registers parties with a node.
 var Feature = grid.Feature{
-	Kinds:  0x0D00,
+	Kinds: 0x0D00,
+	Pushes: []grid.PushType{
+		grid.PushOf[Party](KindJoined, "party.joined", "the session that joined"),
+		grid.PushOf[UpdatedEvent](KindUpdated, "party.updated", "all on S"),
+		grid.PushOf[MemberEvent](KindLed, "party.led", "all members"),
+		grid.PushOf[MemberEvent](KindAsked, "party.asked", "the leader"),
+		grid.PushOf[EndedEvent](KindEnded, "party.ended", "all members, or the affected session"),
+	},
+	Scopes: "matches",
 	Events: events,
 	Since:  2,
 	Lacks:  unknownCommandPrefix,

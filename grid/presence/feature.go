@@ -7,7 +7,12 @@ const unknownCommandPrefix = "presences have no command"
 
 // Feature declares the presence feature.
 var Feature = grid.Feature{
-	Kinds:  0x0300,
+	Kinds: 0x0300,
+	Pushes: []grid.PushType{
+		grid.PushOf[ChangedEvent](KindChanged, "presence.changed", "all on S"),
+		grid.PushOf[EnteredEvent](KindEntered, "presence.entered", "the session that entered S"),
+	},
+	Scopes: "players",
 	Events: eventTypes,
 	Lacks:  unknownCommandPrefix,
 	Ops:    func(grid.Services) []grid.Op { return Ops() },

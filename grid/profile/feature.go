@@ -25,6 +25,7 @@ var (
 // Feature declares the profile feature.
 var Feature = grid.Feature{
 	Kinds:  0x0700,
+	Scopes: "players",
 	Events: []*event.Type{profileUpdated},
 	Ops: func(s grid.Services) []grid.Op {
 		from := reader{s.Records, &account.Client{Calls: s.Calls}}

@@ -34,6 +34,7 @@ const level = 3
 // Feature declares the purchase feature.
 var Feature = grid.Feature{
 	Kinds:  0x3100,
+	Scopes: "wallets",
 	Since:  level,
 	Events: []*event.Type{purchaseChanged, subscriptionChanged},
 	Ops: func(s grid.Services) []grid.Op {

@@ -11,7 +11,12 @@ const unknownCommandPrefix = "sessions have no command"
 
 // Feature declares the session feature.
 var Feature = grid.Feature{
-	Kinds:  0x0200,
+	Kinds: 0x0200,
+	Pushes: []grid.PushType{
+		grid.PushOf[Refused](KindRefused, "presence.refused",
+			"a session that could not enter S, or was removed"),
+	},
+	Scopes: "players",
 	Events: events,
 	Lacks:  unknownCommandPrefix,
 	Ops: func(s grid.Services) []grid.Op {

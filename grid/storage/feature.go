@@ -8,6 +8,7 @@ import (
 // Feature declares the storage feature.
 var Feature = grid.Feature{
 	Kinds:  0x0600,
+	Scopes: "storage",
 	Events: events,
 	Ops: func(s grid.Services) []grid.Op {
 		from := reader{s.Records, s.AtLevel}

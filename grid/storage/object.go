@@ -22,7 +22,7 @@ const AnyNew = "*"
 
 // Object is a storage object, as read or to be written.
 type Object struct {
-	Collection, Key string // 1 to NameCharactersMax characters each
+	Collection, Key string `audit:"target"` // 1 to NameCharactersMax characters each
 	// Owner is the owning user, or zero for a global object, which only a backend can write. In a
 	// player's write, zero means that player.
 	Owner grid.ID `codec:"owner"`
@@ -37,7 +37,7 @@ type Object struct {
 
 // ObjectID names an object.
 type ObjectID struct {
-	Collection, Key string
+	Collection, Key string `audit:"target"`
 	// zero for a global object; to read their own objects, players must pass their user id
 	Owner   grid.ID `codec:"owner" nakama:"user_id"`
 	Version string  // if set, a delete succeeds only for this version

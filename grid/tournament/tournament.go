@@ -19,9 +19,10 @@ const (
 
 // Feature registers tournament listings with a node.
 var Feature = grid.Feature{
-	Kinds: 0x2300,
-	Since: 2,
-	Lacks: catalog.UnknownCommandPrefix,
+	Kinds:  0x2300,
+	Scopes: "boards",
+	Since:  2,
+	Lacks:  catalog.UnknownCommandPrefix,
 	Ops: func(s grid.Services) []grid.Op {
 		return []grid.Op{Get.ServedBy(readGet, server{s}.get, appendTournament),
 			List.ServedBy(readList, server{s}.list, appendPage)}
@@ -40,7 +41,7 @@ var Get = grid.Operation[*GetRequest, Tournament]{
 //
 //codec:generate request read=readGet
 type GetRequest struct {
-	Board string
+	Board string `audit:"target"`
 }
 
 // Tournament is a tournament's status at a point in time. Encoding: [board, info, now, opens,

@@ -74,7 +74,12 @@ var (
 
 // Feature registers turn-based matches with a node.
 var Feature = grid.Feature{
-	Kinds:  0x2100,
+	Kinds: 0x2100,
+	Pushes: []grid.PushType{
+		grid.PushOf[View](KindChanged, "turn.changed",
+			"one player's sessions on the match's stream"),
+	},
+	Scopes: "matches",
 	Since:  2,
 	Lacks:  unknownCommandPrefix,
 	Events: []*event.Type{turnCreated, turnPlayed, turnMissed, turnLeft, turnEnded},

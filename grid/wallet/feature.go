@@ -33,6 +33,7 @@ var (
 // Feature declares the wallet feature.
 var Feature = grid.Feature{
 	Kinds:  0x0800,
+	Scopes: "wallets",
 	Events: []*event.Type{walletChanged},
 	Ops: func(s grid.Services) []grid.Op {
 		from := reader{s.Records}

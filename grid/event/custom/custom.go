@@ -31,7 +31,8 @@ const KindPublish grid.Kind = 0x1501
 // Publish adds an event to the event stream. It replies without waiting for the disk or the
 // receiver.
 var Publish = grid.Operation[*Request, Reply]{
-	Op:     grid.Op{Kind: KindPublish, Name: "event.publish", Changes: true},
+	Op: grid.Op{Kind: KindPublish, Name: "event.publish", Changes: true,
+		Scope: "events.write"},
 	Decode: func(in *pack.Cursor) (Reply, error) { return Reply{}, in.End(in.Fields(0)) },
 }
 
@@ -62,7 +63,7 @@ var Feature = grid.Feature{
 //
 //codec:generate request read=read
 type Request struct {
-	Name       string
+	Name       string            `audit:"target"`
 	Properties map[string]string `codec:"properties"`
 	// event time according to the sender, in Unix microseconds; optional
 	Timestamp int64

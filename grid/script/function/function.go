@@ -23,13 +23,14 @@ const KindCall grid.Kind = 0x0F01
 
 // Call calls an RPC function. The function may have had effects even if no reply arrives.
 var Call = grid.Operation[*Request, Reply]{
-	Op: grid.Op{Kind: KindCall, Name: "function.call", Changes: true}, Decode: decodeReply}
+	Op: grid.Op{Kind: KindCall, Name: "function.call", Changes: true,
+		Scope: "functions.call"}, Decode: decodeReply}
 
 // Request is a call to an RPC function, encoded as [name, payload, query].
 //
 //codec:generate request read=read required=1
 type Request struct {
-	Name    string `nakama:"id"` // the function's name, case-insensitive
+	Name    string `nakama:"id" audit:"target"` // the function's name, case-insensitive
 	Payload string // passed to the function unchanged
 	Query   string // the URL query string, for calls over HTTP
 }

@@ -18,6 +18,18 @@ var Exposed = jsonform.Exposed(slot.Ops(new(grid.Services)), grid.Script, jsonfo
 // NameOf returns the Lua name of the function for an exposed operation.
 func NameOf(o *jsonform.Operation) string { return strings.ReplaceAll(o.Name, ".", "_") }
 
+// derived returns the family of derived functions, if there are any.
+func derived() (families []Family) {
+	var all []Function
+	for _, o := range Exposed {
+		all = append(all, functionOf(o))
+	}
+	if all != nil {
+		families = []Family{{"Other operations", all}}
+	}
+	return families
+}
+
 // functionOf derives a script function from an operation. Its arguments are the request's fields in
 // order, and each may be nil. It returns the reply as one table, and its errors keep their code.
 func functionOf(o *jsonform.Operation) Function {

@@ -42,7 +42,7 @@ func indexFunctions(families []Family, nameOf func(string) string) map[string]Fu
 }
 
 // Families lists the functions in the order of the references. It must not be modified.
-var Families = []Family{
+var Families = append([]Family{
 	{"Registration", []Function{
 		whileLoading("register_rpc", registerRPC),
 		whileLoading("register_req_before", registerHook(Before, false)),
@@ -284,4 +284,4 @@ var Families = []Family{
 		registerNotification(purchase.Apple, true),
 		registerNotification(purchase.Google, true),
 	}},
-}
+}, derived()...)

@@ -40,7 +40,7 @@ func TestDescriptionsAreForBackends(t *testing.T) {
 		t.Fatal(err)
 	}
 	unwanted := regexp.MustCompile(`"description": .*(\w(Request|Reply)\b|Superadmin|[Dd]efault(s to)? the call).*`)
-	for _, line := range unwanted.FindAll(made[0].Text, -1) {
+	for _, line := range unwanted.FindAll(made[1].Text, -1) {
 		t.Errorf("reword the Go comment, or translate it in inWords: %s", line)
 	}
 }

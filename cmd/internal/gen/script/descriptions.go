@@ -8,7 +8,10 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/thronggrid/throng/grid/core/jsonform"
+	"github.com/thronggrid/throng/grid/nakama"
 	"github.com/thronggrid/throng/grid/script/nk"
+	"github.com/thronggrid/throng/netio/operations"
 )
 
 // function describes a script function for the references and the declarations.
@@ -69,6 +72,9 @@ func describe(declared []nk.Family, source string) (all []family, _ error) {
 	if err != nil {
 		return nil, err
 	}
+	for _, o := range nk.Exposed {
+		found[nk.NameOf(o)] = derive(o)
+	}
 	var wrong []error
 	for _, d := range declared {
 		functions := make([]function, len(d.Functions))
@@ -93,4 +99,21 @@ func describe(declared []nk.Family, source string) (all []family, _ error) {
 		wrong = append(wrong, fmt.Errorf("%s is described but not implemented in Families", name))
 	}
 	return all, errors.Join(wrong...)
+}
+
+// derive describes the function of an exposed operation.
+func derive(o *jsonform.Operation) *function {
+	var parameters []string
+	for _, m := range o.Request.Fields() {
+		parameters = append(parameters,
+			nakama.CamelCase(m.Name)+"?: "+m.TypeScript(nakama.CamelCase, true))
+	}
+	result := "void"
+	if len(o.Reply.Members) > 0 {
+		result = o.Reply.TypeScript(nakama.CamelCase, false)
+	}
+	const note = "only in Throng"
+	return &function{Signature: "(" + strings.Join(parameters, ", ") + "): " + result,
+		Doc:     operations.Summary(o.Name, operations.Comments()[o.Name]) + ".",
+		LuaNote: note, JavaScriptNote: note}
 }
