@@ -73,6 +73,7 @@ func readJoin(in *pack.Cursor, n int) (r *JoinRequest, err error) {
 	return r, texts.Err()
 }
 
+// appendTexts encodes a msgpack map of strings, sorted by name.
 func appendTexts(b []byte, all map[string]string) []byte {
 	b = pack.AppendMap(b, len(all))
 	for _, name := range slices.Sorted(maps.Keys(all)) {

@@ -42,6 +42,7 @@ func (r *RankRequest) users() *UsersRequest { return &UsersRequest{r.Group, r.Us
 var errRank = fault.New(fault.InvalidArgument, "a member's rank must be one of the "+
 	"states %d to %d", Superadmin.Number(), Member.Number())
 
+// appendRankState encodes a member's rank as Nakama's number for it, or as nil for no rank.
 func appendRankState(b []byte, s State) []byte { return appendState(b, s) }
 
 func readRankState(in *pack.Cursor) (State, error) {

@@ -70,6 +70,7 @@ type InfoReply struct {
 // AppendInfoReply appends the encoding of r to b.
 func AppendInfoReply(b []byte, r *InfoReply) []byte { return r.append(b) }
 
+// appendKeep encodes a number of seconds.
 func appendKeep(b []byte, d time.Duration) []byte { return pack.AppendInt(b, int64(d/time.Second)) }
 
 func readKeep(in *pack.Cursor) time.Duration {

@@ -37,6 +37,7 @@ type WriteRequest struct {
 // writeFields is the number of fields in an encoded WriteRequest.
 const writeFields = 7
 
+// appendOverride encodes the operator's number, or nil to use the board's operator.
 func appendOverride(b []byte, override bool, o Operator) []byte {
 	if !override {
 		return pack.AppendNil(b)

@@ -77,7 +77,7 @@ func DecodeChangedEvent(in *pack.Cursor) (r ChangedEvent, err error) {
 	list2 := make([]Member, 0, min(count2, PageMembersMax))
 	for range count2 {
 		var e2 Member
-		if e2, err = readMember(in, 2); err != nil {
+		if e2, err = readLeft(in); err != nil {
 			return r, err
 		}
 		list2 = append(list2, e2)
@@ -236,6 +236,35 @@ func (r *EnterRequest) Append(b []byte) []byte {
 	return b
 }
 
+// Decode decodes a request of n fields whose array header has already been read.
+func (r *EnterRequest) Decode(in *pack.Cursor, n int) (err error) {
+	*r = EnterRequest{}
+	if err = grid.CheckFields(n, 6); err != nil {
+		return err
+	}
+	if r.Key, err = readRawKey(in); err != nil {
+		return err
+	}
+	if r.Session, err = grid.ReadSession(in); err != nil {
+		return err
+	}
+	if r.User, err = grid.ReadUser(in); err != nil {
+		return err
+	}
+	r.Origin = grid.Origin(in.Uint())
+	r.Conn = in.Uint()
+	if r.Status, r.HasStatus, r.Hidden, err = readNewStatus(in); err != nil {
+		return err
+	}
+	if n >= 7 {
+		r.Names = grid.ReadNames(in)
+	}
+	if err = in.Err(); err != nil {
+		return err
+	}
+	return r.validate()
+}
+
 // appendEnterRequest appends r to b as a msgpack array.
 func appendEnterRequest(b []byte, r EnterRequest) []byte {
 	n := 6
@@ -255,8 +284,8 @@ func appendEnterRequest(b []byte, r EnterRequest) []byte {
 	return b
 }
 
-// Decode decodes one EnterRequest, skipping any fields that a later version added.
-func (r *EnterRequest) Decode(in *pack.Cursor) (err error) {
+// decode decodes one EnterRequest, skipping any fields that a later version added.
+func (r *EnterRequest) decode(in *pack.Cursor) (err error) {
 	*r = EnterRequest{}
 	more := in.Fields(6)
 	if r.Key, err = readRawKey(in); err != nil {
@@ -290,7 +319,11 @@ func (EnterRequest) Codec() pack.Codec[EnterRequest] {
 		Append: appendEnterRequest,
 		Parse: func(b []byte) (r EnterRequest, err error) {
 			in := pack.NewCursor(b)
-			err = r.Decode(&in)
+			err = r.decode(&in)
+			return r, err
+		},
+		Read: func(in *pack.Cursor, n int) (r EnterRequest, err error) {
+			err = r.Decode(in, n)
 			return r, err
 		},
 	}
@@ -308,6 +341,21 @@ func (r *LeaveRequest) Append(b []byte) []byte {
 	return b
 }
 
+// Decode decodes a request of n fields whose array header has already been read.
+func (r *LeaveRequest) Decode(in *pack.Cursor, n int) (err error) {
+	*r = LeaveRequest{}
+	if err = grid.CheckFields(n, 2); err != nil {
+		return err
+	}
+	if r.Key, err = readRawKey(in); err != nil {
+		return err
+	}
+	if r.Session, err = grid.ReadSession(in); err != nil {
+		return err
+	}
+	return in.Err()
+}
+
 // appendLeaveRequest appends r to b as a msgpack array.
 func appendLeaveRequest(b []byte, r LeaveRequest) []byte {
 	b = pack.AppendArray(b, 2)
@@ -316,8 +364,8 @@ func appendLeaveRequest(b []byte, r LeaveRequest) []byte {
 	return b
 }
 
-// Decode decodes one LeaveRequest, skipping any fields that a later version added.
-func (r *LeaveRequest) Decode(in *pack.Cursor) (err error) {
+// decode decodes one LeaveRequest, skipping any fields that a later version added.
+func (r *LeaveRequest) decode(in *pack.Cursor) (err error) {
 	*r = LeaveRequest{}
 	more := in.Fields(2)
 	if r.Key, err = readRawKey(in); err != nil {
@@ -336,7 +384,11 @@ func (LeaveRequest) Codec() pack.Codec[LeaveRequest] {
 		Append: appendLeaveRequest,
 		Parse: func(b []byte) (r LeaveRequest, err error) {
 			in := pack.NewCursor(b)
-			err = r.Decode(&in)
+			err = r.decode(&in)
+			return r, err
+		},
+		Read: func(in *pack.Cursor, n int) (r LeaveRequest, err error) {
+			err = r.Decode(in, n)
 			return r, err
 		},
 	}
@@ -357,6 +409,29 @@ func (r *DroppedRequest) Append(b []byte) []byte {
 	return b
 }
 
+// Decode decodes a request of n fields whose array header has already been read.
+func (r *DroppedRequest) Decode(in *pack.Cursor, n int) (err error) {
+	*r = DroppedRequest{}
+	if err = grid.CheckFields(n, 5); err != nil {
+		return err
+	}
+	if r.User, err = grid.ReadUser(in); err != nil {
+		return err
+	}
+	if r.Session, err = grid.ReadSession(in); err != nil {
+		return err
+	}
+	if r.Key, err = readRawKey(in); err != nil {
+		return err
+	}
+	r.Code = fault.Code(min(in.Uint(), math.MaxUint8))
+	r.Message = string(in.String())
+	if err = in.Err(); err != nil {
+		return err
+	}
+	return r.validate()
+}
+
 // appendDroppedRequest appends r to b as a msgpack array.
 func appendDroppedRequest(b []byte, r DroppedRequest) []byte {
 	b = pack.AppendArray(b, 5)
@@ -368,8 +443,8 @@ func appendDroppedRequest(b []byte, r DroppedRequest) []byte {
 	return b
 }
 
-// Decode decodes one DroppedRequest, skipping any fields that a later version added.
-func (r *DroppedRequest) Decode(in *pack.Cursor) (err error) {
+// decode decodes one DroppedRequest, skipping any fields that a later version added.
+func (r *DroppedRequest) decode(in *pack.Cursor) (err error) {
 	*r = DroppedRequest{}
 	more := in.Fields(5)
 	if r.User, err = grid.ReadUser(in); err != nil {
@@ -396,7 +471,11 @@ func (DroppedRequest) Codec() pack.Codec[DroppedRequest] {
 		Append: appendDroppedRequest,
 		Parse: func(b []byte) (r DroppedRequest, err error) {
 			in := pack.NewCursor(b)
-			err = r.Decode(&in)
+			err = r.decode(&in)
+			return r, err
+		},
+		Read: func(in *pack.Cursor, n int) (r DroppedRequest, err error) {
+			err = r.Decode(in, n)
 			return r, err
 		},
 	}

@@ -35,6 +35,7 @@ type EnteredEvent struct {
 	Since int64 `codec:"omitempty"`
 }
 
+// appendLast encodes a number, which servers that are too old omit.
 func appendLast(b []byte, last uint64, _ bool) []byte { return pack.AppendUint(b, last) }
 
 func readLast(in *pack.Cursor) (last uint64, has bool) { return in.Uint(), true }
@@ -55,7 +56,7 @@ type ChangedEvent struct {
 	Count  int      `codec:"size"`   // number of visible presences
 	Joined []Member `codec:"member=3,cap=PageMembersMax"`
 	// members who left; Was holds their last status
-	Left []Member `codec:"member=2,cap=PageMembersMax"`
+	Left []Member `codec:"left,cap=PageMembersMax"`
 	// members who changed, with their new status
 	Updated                []Member `codec:"member=3,cap=PageMembersMax"`
 	Joins, Leaves, Updates int      `codec:"size"`

@@ -94,12 +94,12 @@ func FuzzApply(f *testing.F) {
 func decodeMessage(t *testing.T, body []byte) {
 	for _, r := range []message{&EnterRequest{}, &LeaveRequest{}, &DroppedRequest{}} {
 		in := pack.NewCursor(body)
-		if r.Decode(&in) != nil {
+		if r.decode(&in) != nil {
 			continue
 		}
 		again := reflect.New(reflect.TypeOf(r).Elem()).Interface().(message)
 		in = pack.NewCursor(bodyOf(r))
-		if err := again.Decode(&in); err != nil || !bytes.Equal(bodyOf(again), bodyOf(r)) {
+		if err := again.decode(&in); err != nil || !bytes.Equal(bodyOf(again), bodyOf(r)) {
 			t.Fatalf("%+v became %+v, %v", r, again, err)
 		}
 	}

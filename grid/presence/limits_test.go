@@ -81,7 +81,7 @@ func checkDropped(t *testing.T, turn *turn, r *EnterRequest, say string) {
 	t.Helper()
 	in := pack.NewCursor(turn.sent[0].body)
 	var d DroppedRequest
-	err := d.Decode(&in)
+	err := d.decode(&in)
 	if err != nil || in.Done() != nil || d.User != r.User || d.Session != r.Session ||
 		string(d.Key) != string(r.Key) || d.Code != fault.ResourceExhausted ||
 		!strings.Contains(d.Message, say) {

@@ -24,7 +24,7 @@ const (
 // status]. The username and display name may follow. The status is encoded as nil if HasStatus is
 // false, and as the boolean true if the presence is hidden.
 //
-//codec:generate request command decode=.Decode
+//codec:generate request command decode=.decode read=.Decode
 type EnterRequest struct {
 	Key     []byte `codec:"rawKey"` // the stream key
 	Session grid.SessionID
@@ -60,7 +60,7 @@ func readNewStatus(in *pack.Cursor) (status []byte, has, hidden bool, err error)
 // LeaveRequest ends a session's presence on a stream, if it has one:
 // [key, session].
 //
-//codec:generate request command decode=.Decode
+//codec:generate request command decode=.decode read=.Decode
 type LeaveRequest struct {
 	Key     []byte `codec:"rawKey"` // the stream key
 	Session grid.SessionID
@@ -73,7 +73,7 @@ type LeaveRequest struct {
 // succeeded while this message was in flight, and that presence would otherwise leak. If there is
 // no such presence, the LeaveRequest has no effect.
 //
-//codec:generate request command decode=.Decode
+//codec:generate request command decode=.decode read=.Decode
 type DroppedRequest struct {
 	User    grid.ID `codec:"user"`
 	Session grid.SessionID

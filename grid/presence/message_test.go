@@ -32,7 +32,7 @@ const (
 // message is implemented by all outbox messages.
 type message interface {
 	request
-	Decode(in *pack.Cursor) error
+	decode(in *pack.Cursor) error
 }
 
 // TestRequestBytes pins the encoding of client requests and outbox messages.
@@ -67,7 +67,7 @@ func TestRequestBytes(t *testing.T) {
 			body[0]++
 		}
 		later := pack.NewCursor(body)
-		err := again.Decode(&later)
+		err := again.decode(&later)
 		if err != nil || later.Done() != nil || !reflect.DeepEqual(again, r) {
 			t.Errorf("%+v became %+v: %v, %v", r, again, err, later.Done())
 		}
@@ -259,13 +259,13 @@ func TestDroppedRefuses(t *testing.T) {
 		}
 		in := pack.NewCursor(b)
 		var r DroppedRequest
-		if err := r.Decode(&in); err == nil || !strings.Contains(err.Error(), want) {
+		if err := r.decode(&in); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%s: %v, want %q", data, err, want)
 		}
 	}
 	var r DroppedRequest
 	short, _ := hex.DecodeString("94" + hexUser + hexSession + hexKey + "08" + "a0")
-	if err := r.Decode(new(pack.NewCursor(short))); fault.CodeOf(err) != fault.InvalidArgument {
+	if err := r.decode(new(pack.NewCursor(short))); fault.CodeOf(err) != fault.InvalidArgument {
 		t.Error(err)
 	}
 }

@@ -54,6 +54,9 @@ func readMember(in *pack.Cursor, known int) (Member, error) {
 	return m, err
 }
 
+// readLeft reads [session, user], which may continue with the user's names and last status.
+func readLeft(in *pack.Cursor) (Member, error) { return readMember(in, 2) }
+
 // ViewMember reads one member of a stream, whose strings alias the input. The known argument is the
 // number of required fields: 3 if a status is included, otherwise 2.
 func ViewMember(in *pack.Cursor, known int) (Member, error) {

@@ -36,14 +36,14 @@ func (s *stream) deliver(t *rapid.T) (back []outgoing) {
 	in := pack.NewCursor(next.body)
 	if next.kind == presence.KindLeave {
 		var r presence.LeaveRequest
-		if err := r.Decode(&in); err != nil {
+		if err := r.Decode(&in, in.Array()); err != nil {
 			t.Fatal(err)
 		}
 		delete(s.members, r.Session)
 		return nil
 	}
 	var r presence.EnterRequest
-	if err := r.Decode(&in); err != nil {
+	if err := r.Decode(&in, in.Array()); err != nil {
 		t.Fatal(err)
 	}
 	_, known := s.members[r.Session]

@@ -109,9 +109,9 @@ func checkMessages(t *testing.T, kind grid.Kind, body []byte) {
 	in := pack.NewCursor(body)
 	var err error
 	if kind == presence.KindEnter {
-		err = new(presence.EnterRequest).Decode(&in)
+		err = new(presence.EnterRequest).Decode(&in, in.Array())
 	} else {
-		err = new(presence.LeaveRequest).Decode(&in)
+		err = new(presence.LeaveRequest).Decode(&in, in.Array())
 	}
 	if err != nil || in.Done() != nil {
 		t.Fatalf("%#x: %v, %v in %x", kind, err, in.Done(), body)

@@ -21,6 +21,7 @@ type WriteRequest struct {
 	Objects []Object `codec:"written"`
 }
 
+// appendWritten encodes [collection, key, owner or nil, value, version, read, write].
 func appendWritten(b []byte, o Object) []byte {
 	b = pack.AppendString(pack.AppendString(pack.AppendArray(b, 7), o.Collection), o.Key)
 	b = pack.AppendString(pack.AppendString(appendOwner(b, o.Owner), o.Value), o.Version)
@@ -64,6 +65,7 @@ func AccessOf(n int64) Access {
 	return invalidAccess
 }
 
+// appendAccess encodes a permission as Nakama's number: 0 for nobody, 1 for the owner, 2 for all.
 func appendAccess(b []byte, a Access) []byte { return pack.AppendUint(b, uint64(a.Number())) }
 
 func readAccess(in *pack.Cursor) Access { return AccessOf(in.Int()) }

@@ -96,6 +96,7 @@ func (t *Tournament) LastReset() (at int64) {
 	return at
 }
 
+// appendInfo encodes the array of a leaderboard.InfoReply.
 func appendInfo(b []byte, info leaderboard.InfoReply) []byte {
 	return leaderboard.AppendInfoReply(b, &info)
 }

@@ -8,11 +8,17 @@ import (
 	"github.com/thronggrid/throng/grid/fault"
 )
 
+// ErrNoRoute is the response to a path that the node does not serve.
+var ErrNoRoute = fault.Define(fault.NotFound, "admin.no_route",
+	"nothing is served under this path: there are /livez, /readyz, /metrics, /console/ and the "+
+		"routes in docs/reference/roles.md")
+
 // failure is the JSON body of an error response.
 type failure struct {
 	Error struct {
 		Code      string `json:"code"`
 		Message   string `json:"message"`
+		Reason    string `json:"reason,omitempty"`     // identifies some errors, whatever their message
 		TokenFile string `json:"token_file,omitempty"` // the file containing the admin token
 	} `json:"error"`
 }
@@ -25,7 +31,7 @@ func fail(w http.ResponseWriter, err error) {
 
 func failAs(w http.ResponseWriter, status int, f *fault.Error) {
 	var out failure
-	out.Error.Code, out.Error.Message = f.Code.String(), f.Message
+	out.Error.Code, out.Error.Message, out.Error.Reason = f.Code.String(), f.Message, f.Reason
 	answer(w, status, out)
 }
 

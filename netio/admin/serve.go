@@ -169,8 +169,7 @@ func (s *Server) serveUnrouted(w http.ResponseWriter, r *http.Request, methods [
 	case unidentified != nil:
 		s.fail(w, unidentified)
 	case methods == nil:
-		fail(w, fault.New(fault.NotFound, "nothing is served under this path: there are /livez, "+
-			"/readyz, /metrics, /console/ and the routes in docs/reference/roles.md"))
+		fail(w, ErrNoRoute)
 	default:
 		w.Header().Set("Allow", allowed)
 		failAs(w, http.StatusMethodNotAllowed,

@@ -105,6 +105,7 @@ func readProperties(in *pack.Cursor) (map[string]string, error) {
 	return all, in.Err()
 }
 
+// appendProperties encodes [name, value, name, value, …], sorted by name.
 func appendProperties(b []byte, all map[string]string) []byte {
 	b = pack.AppendArray(b, 2*len(all))
 	for _, name := range slices.Sorted(maps.Keys(all)) {

@@ -23,9 +23,6 @@ const replyBytesMax = 64 << 20
 // slowCallDelay is how long a call may take before the user is shown the reason for the delay.
 const slowCallDelay = time.Second
 
-// errNoRoute means that the node runs an older release, which does not have the requested route.
-var errNoRoute = fault.New(fault.NotFound, "nothing is served under this path")
-
 // Call runs an operation through the admin API, with the same rights as the backend.
 func Call[Q grid.Request, R any](
 	ctx context.Context, t *Client, op grid.Operation[Q, R], q Q,
@@ -77,7 +74,7 @@ func (t *Client) explainDelay(ctx context.Context) (stop func() bool) {
 // explain adds a cause or a remedy to the error of a request. It returns nil for nil.
 func (t *Client) explain(ctx context.Context, err error, write bool) error {
 	switch {
-	case errors.Is(err, errNoRoute):
+	case errors.Is(err, admin.ErrNoRoute): // the node runs an older release
 		return errors.New("the node's version is too old for this command: upgrade it, or " +
 			"choose another node with --http-addr")
 	case fault.CodeOf(err) == fault.InvalidArgument:

@@ -83,6 +83,8 @@ func TestCallThatFails(t *testing.T) {
 		{`{"error": {"code": "NOT_FOUND", "message": "no board"}}`, "NOT_FOUND: no board", fault.NotFound, exit.Failed},
 		{`{"error": {"code": "NOT_FOUND", "message": "nothing is served under this path: there are"}}`,
 			"upgrade it", fault.Internal, exit.Failed},
+		{`{"error": {"code": "NOT_FOUND", "message": "reworded", "reason": "admin.no_route"}}`,
+			"upgrade it", fault.Internal, exit.Failed},
 		{`{"error": {"code": "INVALID_ARGUMENT", "message": "odd"}}`, "odd", fault.InvalidArgument, exit.Usage},
 		{`{"error": {"code": "OF_LATER", "message": "new"}}`, "OF_LATER: new", fault.Internal, exit.Failed},
 	} {

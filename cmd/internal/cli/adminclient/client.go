@@ -28,6 +28,7 @@ import (
 	"github.com/thronggrid/throng/cmd/internal/secret"
 	"github.com/thronggrid/throng/cmd/internal/spelling"
 	"github.com/thronggrid/throng/grid/fault"
+	"github.com/thronggrid/throng/netio/admin"
 	"github.com/thronggrid/throng/netio/admin/access"
 	"github.com/thronggrid/throng/netio/credential"
 )
@@ -287,19 +288,20 @@ func tokenError(err error) error {
 
 // refusal is an error response from the admin API. An empty Message means success.
 type refusal struct {
-	Code, Message string
-	TokenFile     string `json:"token_file"` // path of the node's admin token
+	Code, Message, Reason string
+	TokenFile             string `json:"token_file"` // path of the node's admin token
 }
 
 // err converts the error response to a Go error, which is a *fault.Error if the response has a
 // known error code.
 func (r *refusal) err() error {
-	if strings.HasPrefix(r.Message, errNoRoute.Message) { // each release lists its own routes
-		return errNoRoute
+	// Releases up to d3e51e44 send no reason, and each lists its own routes.
+	if r.Reason == "" && strings.HasPrefix(r.Message, "nothing is served under this path") {
+		return admin.ErrNoRoute
 	}
 	for code := fault.OK; code <= fault.Unauthenticated; code++ {
 		if code.String() == r.Code {
-			return fault.New(code, "%s", r.Message)
+			return fault.Define(code, r.Reason, "%s", r.Message)
 		}
 	}
 	return errors.New(strings.TrimPrefix(r.Code+": "+r.Message, ": "))

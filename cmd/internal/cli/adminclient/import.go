@@ -15,7 +15,7 @@ func (t *Client) Import(ctx context.Context, request []byte) ([]byte, error) {
 	ctx, cancel := context.WithTimeout(ctx, admin.WriteTimeout)
 	defer cancel()
 	body, err := t.order(ctx, http.MethodPost, "/admin/import", request)
-	if errors.Is(err, errNoRoute) {
+	if errors.Is(err, admin.ErrNoRoute) {
 		return nil, errors.New("the node's version is too old to import: upgrade it")
 	}
 	if err != nil {

@@ -85,6 +85,9 @@ func (p *protocol) typeOf(t reflect.Type) string {
 		return p.typeOf(t.Elem())
 	case kind == reflect.Slice:
 		return p.typeOf(t.Elem()) + "[]"
+	case kind == reflect.Map && p.source.funcs[strings.ToLower(name)+".append"] != "":
+		p.Formats[name] = p.source.funcs[strings.ToLower(name)+".append"]
+		return name
 	case kind == reflect.Map:
 		return p.typeOf(t.Elem()) + "{}"
 	case kind >= reflect.Int && kind <= reflect.Uint64:
@@ -103,10 +106,11 @@ func (p *protocol) addStruct(t reflect.Type) {
 	name, comment := t.String(), p.source.types[t.String()]
 	s := &structure{Description: p.source.inWords(packageOf(t), comment), Fields: []field{}}
 	p.Structs[name] = s
-	if p.source.funcs[strings.ToLower(name)+".append"] != "" {
+	directive, elements := p.source.directives[name], grid.Elements(t)
+	if p.source.funcs[strings.ToLower(name)+".append"] != "" ||
+		len(directive) == 0 && p.source.funcs[packageOf(t)+"decode"+strings.ToLower(t.Name())] != "" {
 		s.Layout = layoutIn(comment)
 	}
-	directive, elements := p.source.directives[name], grid.Elements(t)
 	for _, first := range slices.Backward(strings.Split(directive["order"], ",")) {
 		i := slices.IndexFunc(elements, func(e grid.Element) bool { return e.Name == first })
 		if i > 0 {
@@ -146,11 +150,17 @@ func (p *protocol) fieldOf(e grid.Element) field {
 
 // formatOf returns the name of the hand-written encoding of a field, if it has one.
 func (p *protocol) formatOf(pkg string, e grid.Element) string {
-	for option := range e.Options {
+	directive := p.source.directives[e.Of.String()]
+	decodedOnly := len(directive) == 1 && directive["decode"] != ""
+	for option, argument := range e.Options {
 		if other, name, qualified := strings.Cut(option, "."); qualified {
 			pkg, option = other+".", name
 		}
-		if doc := p.source.funcs[pkg+"append"+strings.ToLower(option)]; doc != "" {
+		doc := p.source.funcs[pkg+"append"+strings.ToLower(option)]
+		if doc == "" && decodedOnly && argument == "" {
+			doc = p.source.funcs[pkg+"read"+strings.ToLower(option)]
+		}
+		if doc != "" {
 			p.Formats[pkg+option] = doc
 			return pkg + option
 		}

@@ -22,7 +22,10 @@ func TestDescriptionFitsTheGoldenVectors(t *testing.T) {
 	files, _ := filepath.Glob(filepath.Join(generated.Root, "netio/wire/testdata/*.json"))
 	checked := 0
 	for _, file := range files {
-		var vector struct{ Hex string }
+		var vector struct {
+			Hex    string
+			Fields []struct{ Name string }
+		}
 		readJSON(t, file, &vector)
 		b, _ := hex.DecodeString(vector.Hex)
 		f, _, err := wire.Next(b, wire.FrameBytesMax)
@@ -31,7 +34,12 @@ func TestDescriptionFitsTheGoldenVectors(t *testing.T) {
 		}
 		if name, skip := p.bodyOf(f); name != "" {
 			checked++
-			if err := p.check(new(pack.NewCursor(f.Body)), name, skip); err != nil {
+			in := pack.NewCursor(f.Body)
+			if len(vector.Fields) > 0 && vector.Fields[0].Name == "age" { // a replica's reply is [age, reply]
+				in.Array()
+				in.Uint()
+			}
+			if err := p.check(&in, name, skip); err != nil {
 				t.Errorf("%s: %v", filepath.Base(file), err)
 			}
 		}
@@ -89,7 +97,7 @@ func (p *protocol) check(in *pack.Cursor, name string, skip int) error {
 		}
 		return in.Err()
 	} else if s == nil || s.Layout != "" {
-		if kind := in.Kind(); s == nil && !slices.Contains(kinds[name], kind) {
+		if kind := in.Kind(); s == nil && p.Formats[name] == "" && !slices.Contains(kinds[name], kind) {
 			return fmt.Errorf("%x is not a %s", in.Raw(), name)
 		}
 		in.Skip()
