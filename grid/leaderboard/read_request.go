@@ -65,7 +65,7 @@ func appendLimit(b []byte, limit int) []byte {
 }
 
 // AroundRequest reads a page centred on an owner's record. Encoding: [board, owner or nil, limit,
-// period, false, ExtraBehind]. Clients always send false in the fifth field. It asks for the board
+// period, false, extra behind]. Clients always send false in the fifth field. It asks for the board
 // as the owner sees it, and only a gateway may set it.
 type AroundRequest struct {
 	Board string  `nakama:"leaderboard_id" audit:"target"`

@@ -7,8 +7,8 @@ import (
 )
 
 // DataEvent is the push that delivers match or party data. Encoding: [stream, session id, user id,
-// op code, data, reliable], followed by the username if the sender has an account. Both ids are nil
-// in messages from the server.
+// op code, data, reliable, username]. The username is omitted if the sender has no account. Both
+// ids are nil in messages from the server.
 type DataEvent struct {
 	Kind     grid.StreamKind // StreamMatch or StreamParty
 	ID       grid.ID         // the match or party id

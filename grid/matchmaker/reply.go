@@ -41,7 +41,7 @@ type Queued struct {
 	Ticket grid.ID `codec:"id"`
 }
 
-// appendParty encodes a party ID as the party's stream.
+// appendParty encodes a party ID as the party's stream, S.
 func appendParty(b []byte, id grid.ID) []byte { return grid.AppendStream(b, party.Key(id)) }
 
 func readParty(in *pack.Cursor) (id grid.ID, _ error) {

@@ -48,8 +48,8 @@ type Stage struct {
 
 const ticketFields = 8
 
-// appendWait appends d in milliseconds. It rounds up, so that a very short Patience does not become
-// zero, which means PatienceDefault.
+// appendWait encodes a number of milliseconds. It is rounded up, because a patience of zero means
+// the default.
 func appendWait(b []byte, d time.Duration) []byte {
 	if d%time.Millisecond > 0 {
 		return pack.AppendInt(b, d.Milliseconds()+1)

@@ -60,7 +60,7 @@ type Party struct {
 // Key returns the key of a party's stream.
 func Key(party grid.ID) string { return string(grid.AppendKey(nil, grid.StreamParty, party[:])) }
 
-// appendID appends a party id, encoded as the party's stream.
+// appendID encodes a party ID as the party's stream, S.
 func appendID(b []byte, party grid.ID) []byte {
 	var room [1 + len(party)]byte
 	return grid.AppendStream(b, grid.AppendKey(room[:0], grid.StreamParty, party[:]))

@@ -35,7 +35,7 @@ type EnteredEvent struct {
 	Since int64 `codec:"omitempty"`
 }
 
-// appendLast encodes a number, which servers that are too old omit.
+// appendLast encodes a number. Early servers end the array before it.
 func appendLast(b []byte, last uint64, _ bool) []byte { return pack.AppendUint(b, last) }
 
 func readLast(in *pack.Cursor) (last uint64, has bool) { return in.Uint(), true }

@@ -90,8 +90,8 @@ func (r *DroppedRequest) validate() error {
 	return nil
 }
 
-// AppendStatus appends a presence's status string. For a hidden presence it appends the boolean
-// true instead.
+// AppendStatus encodes a presence's status string, or the boolean true if the presence is
+// hidden.
 func AppendStatus[T []byte | string](b []byte, status T, hidden bool) []byte {
 	if hidden {
 		return pack.AppendBool(b, true)

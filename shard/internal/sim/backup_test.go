@@ -24,7 +24,7 @@ import (
 func TestABackupOfAClusterIsOneMoment(t *testing.T) {
 	for seed := range uint64(2) {
 		synctest.Test(t, func(t *testing.T) {
-			w := newWorld(seed, size{3, 3})
+			w := newWorld(t, seed, size{3, 3})
 			go w.net.run()
 			for _, n := range w.nodes {
 				n.start()
@@ -42,7 +42,7 @@ func TestABackupOfAClusterIsOneMoment(t *testing.T) {
 				t.Error(err)
 			}
 			for _, b := range files {
-				if err := restored(w, b); err != nil {
+				if err := restored(t, w, b); err != nil {
 					t.Errorf("seed %d: %v", seed, err)
 				}
 			}
@@ -89,8 +89,8 @@ func (w *world) backUp() []byte {
 }
 
 // restored restores a backup and checks the node after its old sessions have expired.
-func restored(was *world, file []byte) error {
-	w := newWorld(was.seed, size{1, 1})
+func restored(t *testing.T, was *world, file []byte) error {
+	w := newWorld(t, was.seed, size{1, 1})
 	w.archive = was.archive
 	r, err := backup.NewReader(bytes.NewReader(file), "backup")
 	if err == nil {
@@ -130,7 +130,7 @@ func (w *world) checkRestoredRooms() {
 // TestABackupHoldsUpNobody checks that neither a slow backup client nor a hung node blocks writes.
 func TestABackupHoldsUpNobody(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		w := newWorld(1, size{3, 3})
+		w := newWorld(t, 1, size{3, 3})
 		go w.net.run()
 		for _, n := range w.nodes {
 			n.start()

@@ -11,7 +11,7 @@ import (
 func TestANewLeaderHasAll(t *testing.T) {
 	for seed := range uint64(3) {
 		synctest.Test(t, func(t *testing.T) {
-			w := newWorld(seed, size{3, 1})
+			w := newWorld(t, seed, size{3, 1})
 			go w.net.run()
 			for _, n := range w.nodes {
 				n.start()

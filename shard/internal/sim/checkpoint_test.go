@@ -120,7 +120,7 @@ func TestCheckpointsUnderFaults(t *testing.T) {
 	taken := 0
 	for seed, of := range []size{{1, 2}, {3, 3}} {
 		synctest.Test(t, func(t *testing.T) {
-			w := newWorld(*first+uint64(seed), of)
+			w := newWorld(t, *first+uint64(seed), of)
 			w.checkpoints = newCheckpoints(w)
 			w.background.Go(func() {
 				var before map[grid.Slot]uint64

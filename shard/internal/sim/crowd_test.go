@@ -24,7 +24,7 @@ func TestCrowdOfClients(t *testing.T) {
 		t.Skip("applies a quarter of a million commands on three nodes")
 	}
 	synctest.Test(t, func(t *testing.T) {
-		w := newWorld(1, size{3, 1})
+		w := newWorld(t, 1, size{3, 1})
 		go w.net.run()
 		for _, n := range w.nodes {
 			n.start()

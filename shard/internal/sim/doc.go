@@ -37,6 +37,7 @@
 // A run with too little activity fails (stats_test.go), and so does a suite that misses a planted
 // bug (bench/mutant).
 //
-// Raft uses global randomness, so a seed reproduces faults and requests exactly but elections only
-// roughly. The log of a failed run is therefore kept.
+// A seed does not replay exactly. Raft draws its timeouts from a global generator, and Go chooses
+// the order of runnable goroutines, select cases and map entries. A failed run therefore saves its
+// log, replica states and stacks (log_test.go).
 package sim

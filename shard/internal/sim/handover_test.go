@@ -13,7 +13,7 @@ import (
 // term must start for reads to work again.
 func TestALostHandOver(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		w := newWorld(1, size{3, 1})
+		w := newWorld(t, 1, size{3, 1})
 		go w.net.run()
 		for _, n := range w.nodes {
 			n.start()

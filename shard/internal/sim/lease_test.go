@@ -40,7 +40,7 @@ func TestALeaderThatSlept(t *testing.T) {
 func withLeader(t *testing.T, try func(w *world, old *node)) {
 	for seed := range uint64(16) { // use many seeds, because election timing is random
 		synctest.Test(t, func(t *testing.T) {
-			w := newWorld(seed, size{3, 1})
+			w := newWorld(t, seed, size{3, 1})
 			go w.net.run()
 			for _, n := range w.nodes {
 				n.start()

@@ -26,8 +26,8 @@ func TestRestoreIsSpreadOverTheNodes(t *testing.T) {
 		t.Skip("takes several seconds")
 	}
 	synctest.Test(t, func(t *testing.T) {
-		was := checkpointedWorld()
-		w := newWorld(was.seed, size{5, 5})
+		was := checkpointedWorld(t)
+		w := newWorld(t, was.seed, size{5, 5})
 		w.checkpoints = was.checkpoints
 		r, err := checkpoint.Open(t.Context(), w.checkpoints)
 		if err = cmp.Or(was.failed(), err); err != nil {
@@ -55,8 +55,8 @@ func TestRestoreIsSpreadOverTheNodes(t *testing.T) {
 }
 
 // checkpointedWorld runs and closes a cluster whose nodes have each written a part of a checkpoint.
-func checkpointedWorld() *world {
-	w := newWorld(*first, size{3, 3})
+func checkpointedWorld(t *testing.T) *world {
+	w := newWorld(t, *first, size{3, 3})
 	w.checkpoints = newCheckpoints(w)
 	go w.net.run()
 	defer w.close()

@@ -13,7 +13,7 @@ import (
 // time it retries it has been declared dead, so it must restart itself.
 func TestDeclaredDeadWhileItStarts(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		w := newWorld(1, size{3, 1})
+		w := newWorld(t, 1, size{3, 1})
 		go w.net.run()
 		for _, n := range w.nodes {
 			n.start()
@@ -52,7 +52,7 @@ func TestDeclaredDeadWhileItStarts(t *testing.T) {
 func TestANodeAloneBecomesTheFirstOfMany(t *testing.T) {
 	for seed := range uint64(2) {
 		synctest.Test(t, func(t *testing.T) {
-			w := newWorld(seed, size{3, 2})
+			w := newWorld(t, seed, size{3, 2})
 			w.alone.Store(true)
 			go w.net.run()
 			first := w.nodes[0]

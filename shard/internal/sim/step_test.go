@@ -82,7 +82,7 @@ func whenMoving(t *testing.T, name string, of size, step string, try func(w *wor
 		t.Parallel()
 		var w *world
 		synctest.Test(t, func(*testing.T) {
-			w = newWorld(*first, of)
+			w = newWorld(t, *first, of)
 			go w.net.run()
 			for _, n := range w.nodes {
 				n.start()
@@ -96,7 +96,6 @@ func whenMoving(t *testing.T, name string, of size, step string, try func(w *wor
 		})
 		w.linearizable()
 		if err := w.failed(); err != nil {
-			w.keepLog(t)
 			t.Error(err)
 		}
 	})

@@ -11,7 +11,7 @@ import (
 // TestQuickSurvey checks that a quick survey reports every node's replicas, but not their sizes.
 func TestQuickSurvey(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		w := newWorld(1, size{3, 3})
+		w := newWorld(t, 1, size{3, 3})
 		go w.net.run()
 		for _, n := range w.nodes {
 			n.start()

@@ -1,18 +1,15 @@
 package sim
 
 import (
-	"bytes"
 	"cmp"
 	"flag"
 	"fmt"
 	"log/slog"
-	"math"
 	"math/rand/v2"
 	"os"
 	"path/filepath"
 	"regexp"
 	"slices"
-	"strings"
 	"sync"
 	"sync/atomic"
 	"testing"
@@ -41,13 +38,13 @@ const (
 
 // world is the state of one simulation run.
 type world struct {
-	seed   uint64
-	began  time.Time
-	shards int
-	log    *slog.Logger
-	said   bytes.Buffer // the run's log output
-	net    *network
-	nodes  []*node
+	seed    uint64
+	began   time.Time
+	shards  int
+	log     *slog.Logger
+	logFile string
+	net     *network
+	nodes   []*node
 	// background tracks the goroutines that restart nodes, end faults and shut down old processes.
 	background *tasks
 	pushes     *pushDelivery
@@ -64,7 +61,8 @@ type world struct {
 	mu           sync.Mutex
 	until        time.Time // end of the fault period
 	rand         *rand.Rand
-	failure      error // the first violation found
+	failure      error  // the first violation found
+	stacks       string // the goroutines at that moment
 	events       int64
 	names        int
 	conns        uint64
@@ -118,7 +116,7 @@ func TestSim(t *testing.T) {
 				t.Logf("passed over: %v", err)
 			default:
 				total.failed = true
-				t.Fatalf("%v; run it again with -sim.first=%d -sim.seeds=1", err, seed)
+				t.Fatalf("%v; try to repeat it with -sim.first=%d -sim.seeds=1 -count=50", err, seed)
 			}
 		})
 	}
@@ -129,39 +127,11 @@ func TestSim(t *testing.T) {
 func simulate(t *testing.T, seed uint64) (stats, error) {
 	var w *world
 	synctest.Test(t, func(*testing.T) {
-		w = newWorld(seed, sizes[seed%uint64(len(sizes))])
+		w = newWorld(t, seed, sizes[seed%uint64(len(sizes))])
 		w.run()
 	})
 	w.linearizable()
-	if w.failed() != nil || *keepLogs {
-		w.keepLog(t)
-	}
 	return w.stats, w.failed()
-}
-
-// keepLog saves the node logs, faults and client operations to a file, ordered by simulated time. The file is needed
-// because rerunning a seed may not reproduce a failure.
-func (w *world) keepLog(t *testing.T) {
-	const format = "2006-01-02T15:04:05.000Z07:00" // the time format of package slog
-	lines := strings.SplitAfter(w.said.String(), "\n")
-	for _, o := range w.history {
-		until := "never" // an operation with an unknown outcome has no end time
-		if o.Return < math.MaxInt64 {
-			until = time.Unix(0, o.Return).UTC().Format(format)
-		}
-		lines = append(lines, fmt.Sprintf("time=%s msg=operation client=%d until=%s %s\n",
-			time.Unix(0, o.Call).UTC().Format(format), o.ClientId, until, describe(o.Input, o.Output)))
-	}
-	at := len("time=2006-01-02T15:04:05.000")
-	slices.SortStableFunc(lines, func(a, b string) int {
-		return cmp.Compare(a[:min(at, len(a))], b[:min(at, len(b))])
-	})
-	file := filepath.Join(os.TempDir(), fmt.Sprintf("throng-sim-%d.log", w.seed))
-	if err := os.WriteFile(file, []byte(strings.Join(lines, "")), 0o644); err != nil {
-		t.Logf("the log of the run is lost: %v", err)
-		return
-	}
-	t.Logf("the log of the run is in %s", file)
 }
 
 // say logs a line and, where possible, also writes it to the go command's stderr, so that it is visible without -v.
@@ -185,11 +155,11 @@ type size struct{ nodes, shards int }
 // nodes than replicas.
 var sizes = []size{{1, 2}, {3, 1}, {3, 3}, {5, 3}}
 
-func newWorld(seed uint64, of size) *world {
+func newWorld(t *testing.T, seed uint64, of size) *world {
 	w := &world{seed: seed, began: time.Now(), shards: of.shards, net: newNetwork(seed),
 		rand: rand.New(rand.NewPCG(seed, 0)), written: make(written), background: newTasks(),
 		stats: make(stats)}
-	w.log = slog.New(slog.NewTextHandler(&w.said, &slog.HandlerOptions{Level: slog.LevelDebug}))
+	w.openLog(t)
 	for i := range of.nodes {
 		w.nodes = append(w.nodes, &node{w: w, index: i, disk: newDisk(),
 			addr: fmt.Sprintf("machine-%d", i)})
@@ -236,6 +206,9 @@ func (w *world) run() {
 
 // close closes all nodes, including starting ones, which synctest requires before the test ends.
 func (w *world) close() {
+	if w.failed() != nil {
+		w.logReplicas()
+	}
 	w.mu.Lock()
 	w.over = true
 	w.mu.Unlock()
@@ -436,6 +409,8 @@ func (w *world) failIf(bad bool, format string, args ...any) {
 	defer w.mu.Unlock()
 	if w.failure == nil {
 		w.failure = fmt.Errorf("seed %d: %s", w.seed, fmt.Sprintf(format, args...))
+		w.log.Error("violation", "error", w.failure)
+		w.stacks = bubbleStacks()
 	}
 }
 

@@ -132,6 +132,9 @@ func (p *protocol) fieldOf(e grid.Element) field {
 	f := field{Name: jsonform.PreferredName(e.Of, e.StructField), Type: p.typeOf(e.Type),
 		Description: p.source.inWords(pkg, p.source.fields[e.Of.String()+"."+e.Name]),
 		Nullable:    e.Has("nil") || e.Type.Kind() == reflect.Pointer}
+	if f.Type == "duration" { // only JSON always counts in seconds
+		f.Name = strings.TrimSuffix(f.Name, "_seconds")
+	}
 	if enum, is := reflect.New(e.Type).Interface().(interface{ Words() []string }); is {
 		f.Words = enum.Words()
 	}
@@ -143,13 +146,17 @@ func (p *protocol) fieldOf(e grid.Element) field {
 	case f.Name == "cursor" || e.Has("cursor"):
 		f.Nullable = true
 	default:
-		f.Format = p.formatOf(pkg, e)
+		f.Format = p.formatOf(pkg, e, strings.TrimSuffix(f.Type, "[]"))
+	}
+	if f.Format != "" {
+		f.Words = nil // the format decides which number stands for each word
 	}
 	return f
 }
 
-// formatOf returns the name of the hand-written encoding of a field, if it has one.
-func (p *protocol) formatOf(pkg string, e grid.Element) string {
+// formatOf returns the name of the hand-written encoding of a field, if it has one that is not
+// the layout of its type.
+func (p *protocol) formatOf(pkg string, e grid.Element, of string) string {
 	directive := p.source.directives[e.Of.String()]
 	decodedOnly := len(directive) == 1 && directive["decode"] != ""
 	for option, argument := range e.Options {
@@ -160,7 +167,7 @@ func (p *protocol) formatOf(pkg string, e grid.Element) string {
 		if doc == "" && decodedOnly && argument == "" {
 			doc = p.source.funcs[pkg+"read"+strings.ToLower(option)]
 		}
-		if doc != "" {
+		if doc != "" && !strings.EqualFold(pkg+option, of) {
 			p.Formats[pkg+option] = doc
 			return pkg + option
 		}

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"slices"
@@ -29,7 +30,7 @@ func (p *protocol) tables() []generated.Part {
 		fmt.Fprintf(&pushes, "| 0x%04X | %s | %s | %s |\n",
 			uint16(x.Kind), x.Name, p.array(x.Body, nested), x.Recipients)
 	}
-	structs.WriteString("| structure | array |\n| --- | --- |\n")
+	structs.WriteString("| name | encoding |\n| --- | --- |\n")
 	for _, name := range slices.Sorted(maps.Keys(nested)) {
 		fmt.Fprintf(&structs, "| %s | %s |\n", name, nested[name])
 	}
@@ -37,23 +38,29 @@ func (p *protocol) tables() []generated.Part {
 		{What: "pushes", Text: pushes.String()}, {What: "structures", Text: structs.String()}}
 }
 
-// array shows the elements of a struct. It adds those of the structs inside it to nested.
+// array shows the elements of a struct. It adds the structs and formats inside it to nested.
 func (p *protocol) array(name string, nested map[string]string) string {
 	s := p.Structs[name]
 	if s == nil {
 		return "[]"
 	}
+	if s.Layout != "" {
+		return s.Layout
+	}
 	var elements []string
 	for _, f := range s.Fields {
 		text := strings.ReplaceAll(f.Name, "_", " ")
 		inner, list := strings.CutSuffix(f.Type, "[]")
-		if p.Structs[inner] != nil && nested[inner] == "" {
+		inner = cmp.Or(f.Format, inner)
+		if doc := p.Formats[inner]; doc != "" {
+			_, nested[inner], _ = strings.Cut(doc, " ") // without the verb
+		} else if p.Structs[inner] != nil && nested[inner] == "" {
 			nested[inner] = p.array(inner, nested)
 		}
 		switch {
 		case list:
 			text += ": [" + inner + ", …]"
-		case p.Structs[inner] != nil:
+		case nested[inner] != "":
 			text += ": " + inner
 		case f.Type == "stream":
 			text = "S"
@@ -62,9 +69,6 @@ func (p *protocol) array(name string, nested map[string]string) string {
 			text += " or nil"
 		}
 		elements = append(elements, text)
-	}
-	if s.Layout != "" {
-		return s.Layout
 	}
 	return "[" + strings.Join(elements, ", ") + "]"
 }
