@@ -11,9 +11,9 @@ import (
 var errNoPassword = fault.New(fault.InvalidArgument,
 	"only an e-mail address has a password: leave it out")
 
-// LinkRequest adds a login identity to an account. Encoding: [user or nil, provider, id, password
-// or nil]. Except for devices, it replaces any existing identity from the same provider. An e-mail
-// address requires a password; linking the same address again changes the password.
+// LinkRequest adds a login identity to an account. Except for devices, it replaces any existing
+// identity from the same provider. An e-mail address requires a password; linking the same address
+// again changes the password.
 //
 //codec:generate request
 type LinkRequest struct {

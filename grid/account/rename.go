@@ -13,7 +13,7 @@ import (
 	"github.com/thronggrid/throng/grid/session"
 )
 
-// RenameRequest changes a username or display name. Encoding: [user or nil, name].
+// RenameRequest changes a username or display name.
 //
 //codec:generate request
 type RenameRequest struct {

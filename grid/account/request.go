@@ -5,8 +5,8 @@ import (
 	"github.com/thronggrid/throng/grid/fault"
 )
 
-// FindRequest looks up an account by user id, username or identity. Encoding: [user or nil, name,
-// provider, id]. Players can look up only their own account, which is the default.
+// FindRequest looks up an account by user id, username or identity. Players can look up only their
+// own account, which is the default.
 //
 //codec:generate request read=readFind required=0
 type FindRequest struct {
@@ -63,8 +63,8 @@ type BanRequest struct {
 	Until  int64  `codec:"omitempty"` // when the ban ends, in Unix microseconds; 0 for never
 }
 
-// ShadowRequest sets or lifts a shadow ban. Encoding: [user, shadowed]. A shadow ban hides a user's
-// messages and scores from others without the user's knowledge.
+// ShadowRequest sets or lifts a shadow ban. A shadow ban hides a user's messages and scores from
+// others without the user's knowledge.
 //
 //codec:generate request read=readShadow
 type ShadowRequest struct {
@@ -72,23 +72,22 @@ type ShadowRequest struct {
 	Shadowed bool
 }
 
-// DeleteRequest deletes an account with all of the user's data and ends its sessions. Encoding:
-// [user or nil]. It succeeds if the account does not exist.
+// DeleteRequest deletes an account with all of the user's data and ends its sessions. It succeeds
+// if the account does not exist.
 //
 //codec:generate request read=readDelete required=0
 type DeleteRequest struct {
 	User grid.ID `codec:"user,nil"` // defaults to the caller; only a backend may name another user
 }
 
-// LogoutRequest revokes all tokens from a user's HTTP logins. Encoding: [user or nil]. Open
-// sessions continue.
+// LogoutRequest revokes all tokens from a user's HTTP logins. Open sessions continue.
 //
 //codec:generate request read=readLogout required=0
 type LogoutRequest struct {
 	User grid.ID `codec:"user,nil"` // defaults to the caller; only a backend may name another user
 }
 
-// Done is the empty reply of a successful operation. Encoding: [].
+// Done is the empty reply of a successful operation.
 //
 //codec:generate append=appendDone decode=decodeDone
 type Done struct{}

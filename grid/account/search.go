@@ -32,7 +32,7 @@ const (
 )
 
 // SearchRequest finds users by the beginning of a name, or by a whole e-mail address, ignoring
-// case. Encoding: [text, field, limit, cursor].
+// case.
 //
 //codec:generate request read=readSearch
 type SearchRequest struct {
@@ -50,8 +50,7 @@ func (r *SearchRequest) validate() error {
 	return grid.CheckText("search text", r.Text)
 }
 
-// SearchReply is a page of users, ordered by the name that matched and then by user id. Encoding:
-// [[[user, username, display name], …], next].
+// SearchReply is a page of users, ordered by the name that matched and then by user id.
 //
 //codec:generate append=appendSearchReply decode=decodeSearchReply
 type SearchReply struct {

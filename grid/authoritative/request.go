@@ -30,7 +30,7 @@ func checkSize(what string, bytes, limit int) error {
 	return nil
 }
 
-// CreateRequest starts a match. Encoding: [module, params].
+// CreateRequest starts a match.
 //
 //codec:generate request read=readCreate
 type CreateRequest struct {
@@ -43,12 +43,12 @@ func (r *CreateRequest) validate() error {
 		checkSize("params", len(r.Params), ParamsBytesMax))
 }
 
-// CreateReply holds the id of the new match. Encoding: [id].
+// CreateReply holds the id of the new match.
 //
 //codec:generate append=appendCreateReply decode=decodeCreateReply
 type CreateReply struct{ ID grid.ID }
 
-// JoinRequest joins a match. Encoding: [id, {name: value, …}].
+// JoinRequest joins a match.
 //
 //codec:generate request
 type JoinRequest struct {
@@ -91,8 +91,7 @@ func readTexts(in *pack.Cursor) map[string]string {
 	return all
 }
 
-// JoinReply describes the joined match. Encoding: [stream, label, [[session id, user id, username],
-// …]].
+// JoinReply describes the joined match.
 //
 //codec:generate append=appendJoinReply decode=decodeJoinReply
 type JoinReply struct {
@@ -101,7 +100,7 @@ type JoinReply struct {
 	Players []Player // players already in the match; includes the caller on a repeated join
 }
 
-// SignalRequest passes a string to a match's handler. Encoding: [id, data].
+// SignalRequest passes a string to a match's handler.
 //
 //codec:generate request read=readSignal
 type SignalRequest struct {
@@ -113,12 +112,12 @@ func (r *SignalRequest) validate() error {
 	return checkSize("a signal", len(r.Data), ParamsBytesMax)
 }
 
-// SignalReply holds the match handler's answer to a signal. Encoding: [data].
+// SignalReply holds the match handler's answer to a signal.
 //
 //codec:generate append=appendSignalReply decode=decodeSignalReply
 type SignalReply struct{ Data string }
 
-// GetRequest asks for the directory entry of an authoritative match. Encoding: [id].
+// GetRequest asks for the directory entry of an authoritative match.
 //
 //codec:generate request read=.decode
 type GetRequest struct {

@@ -111,8 +111,7 @@ type infoQuery struct {
 }
 
 // ArchivedRequest tells a slot how many of a channel's messages and edits are durable in the
-// archive. Encoding: [key, seq, change]. The archiver sends it after storing a batch. The reply is
-// empty.
+// archive. The archiver sends it after storing a batch. The reply is empty.
 //
 //codec:generate request command
 type ArchivedRequest struct {

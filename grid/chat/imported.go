@@ -17,7 +17,7 @@ import (
 var Find = grid.Operation[*FindRequest, FindReply]{
 	Op: grid.Op{Kind: KindFind, Name: "chat.find"}, Decode: decodeFindReply}
 
-// FindRequest identifies an imported message. Encoding: [stream, id].
+// FindRequest identifies an imported message.
 //
 //codec:generate request read=readFind
 type FindRequest struct {
@@ -25,7 +25,7 @@ type FindRequest struct {
 	ImportedID grid.ID
 }
 
-// FindReply is the reply to a FindRequest. Encoding: [seq].
+// FindReply is the reply to a FindRequest.
 //
 //codec:generate append=appendFindReply decode=decodeFindReply
 type FindReply struct {

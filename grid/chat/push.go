@@ -5,8 +5,8 @@ import (
 	"github.com/thronggrid/throng/grid/pack"
 )
 
-// MessageEvent announces a new or changed message. Encoding: [stream, message]. If a changed
-// message is no longer in the server's memory, its Time, Sender and Session are zero.
+// MessageEvent announces a new or changed message. If a changed message is no longer in the
+// server's memory, its Time, Sender and Session are zero.
 //
 //codec:generate append=.Append decode=DecodeMessageEvent
 type MessageEvent struct {
@@ -14,9 +14,8 @@ type MessageEvent struct {
 	Message Message `codec:"message"`
 }
 
-// SignalEvent is a message that is pushed but never stored. Encoding: [stream, session, sender,
-// content, names, time, edits, removes]. Trailing fields after content are omitted if empty.
-// SignalRequest explains Time, Edits and Removes.
+// SignalEvent is a message that is pushed but never stored. Trailing fields after content are
+// omitted if empty. SignalRequest explains Time, Edits and Removes.
 //
 //codec:generate append=.Append decode=DecodeSignalEvent
 type SignalEvent struct {
@@ -32,8 +31,8 @@ type SignalEvent struct {
 }
 
 // AtEvent announces the numbers of a channel's latest message and of its latest edit or removal. A
-// client that has received only lower numbers has missed a push. Encoding: [stream, Last, Change,
-// Loaded]. Trailing fields after Last are omitted if they are zero.
+// client that has received only lower numbers has missed a push. Trailing fields after Last are
+// omitted if they are zero.
 //
 //codec:generate append=.Append decode=DecodeAtEvent
 type AtEvent struct {

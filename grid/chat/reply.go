@@ -1,6 +1,6 @@
 package chat
 
-// SendReply is the reply to a SendRequest. Encoding: [seq, time].
+// SendReply is the reply to a SendRequest.
 //
 //codec:generate reply decode=DecodeSendReply
 type SendReply struct {
@@ -8,7 +8,7 @@ type SendReply struct {
 	Time int64  // when the message was sent, in Unix microseconds
 }
 
-// ChangeReply is the reply to an UpdateRequest or a RemoveRequest. Encoding: [revision].
+// ChangeReply is the reply to an UpdateRequest or a RemoveRequest.
 //
 //codec:generate reply decode=DecodeChangeReply
 type ChangeReply struct {
@@ -26,8 +26,7 @@ type HistoryReply struct {
 	Messages []Message `codec:"message,cap=HistoryMessagesMax"`
 }
 
-// InfoReply has the numbers of a channel's oldest stored message and latest message. Encoding:
-// [first, last].
+// InfoReply has the numbers of a channel's oldest stored message and latest message.
 //
 //codec:generate append=appendInfoReply decode=DecodeInfoReply
 type InfoReply struct {

@@ -40,8 +40,7 @@ const (
 // The caller writes the array header, because it may add other fields. Key is the key of the
 // channel's stream (grid.AppendKey), encoded on the wire as [kind, name].
 
-// SendRequest sends a message to a channel. Encoding: [stream, content]. A player's session
-// must be present on the stream.
+// SendRequest sends a message to a channel. A player's session must be present on the stream.
 //
 //codec:generate request
 type SendRequest struct {
@@ -49,9 +48,8 @@ type SendRequest struct {
 	Content string // 1 to ContentBytesMax bytes of UTF-8
 }
 
-// UpdateRequest replaces a message's content. Encoding: [stream, seq, content, imported id].
-// Players may update their own messages while these are in memory. A backend may update any stored
-// message.
+// UpdateRequest replaces a message's content. Players may update their own messages while these are
+// in memory. A backend may update any stored message.
 //
 //codec:generate request
 type UpdateRequest struct {
@@ -63,8 +61,8 @@ type UpdateRequest struct {
 	ImportedID grid.ID `codec:"omitempty"`
 }
 
-// RemoveRequest permanently erases a message's content. Encoding: [stream, seq, imported id]. It
-// has the same permissions as an update. Removing a message again has no effect.
+// RemoveRequest permanently erases a message's content. It has the same permissions as an update.
+// Removing a message again has no effect.
 //
 //codec:generate request
 type RemoveRequest struct {
@@ -73,8 +71,8 @@ type RemoveRequest struct {
 	ImportedID grid.ID `codec:"omitempty"` // see UpdateRequest
 }
 
-// SignalRequest pushes a message to the sessions on a stream without storing it. Encoding: [stream,
-// content, time, edits, removes]. The sender's session must be present on the stream.
+// SignalRequest pushes a message to the sessions on a stream without storing it. The sender's
+// session must be present on the stream.
 //
 //codec:generate request
 type SignalRequest struct {
@@ -88,7 +86,7 @@ type SignalRequest struct {
 	Removes bool  `codec:"grouped"` // withdraws the earlier signal identified by Edits
 }
 
-// HistoryRequest reads a page of a channel's messages. Encoding: [stream, from, limit, backward].
+// HistoryRequest reads a page of a channel's messages.
 //
 //codec:generate request
 type HistoryRequest struct {
@@ -101,7 +99,7 @@ type HistoryRequest struct {
 	Backward bool
 }
 
-// InfoRequest asks for the range of message numbers that a channel stores. Encoding: [stream].
+// InfoRequest asks for the range of message numbers that a channel stores.
 //
 //codec:generate request
 type InfoRequest struct {

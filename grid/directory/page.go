@@ -8,7 +8,7 @@ import (
 	"github.com/thronggrid/throng/grid/pack"
 )
 
-// Entry describes a match or party in a listing. Encoding: [id, open, size, label, module, rate].
+// Entry describes a match or party in a listing.
 //
 //codec:generate append=.Append decode=DecodeEntry
 type Entry struct {
@@ -36,9 +36,8 @@ func (e *Entry) readRest(in *pack.Cursor) {
 	e.Module, e.Rate = string(in.String()), readSize(in)
 }
 
-// Page is a page of search results, ordered by id. Encoding: [[entry, …], cursor or nil]. A short
-// or empty page is not the last one if Next is set. Such pages occur when a search has to skip many
-// entries, or when labels are long.
+// Page is a page of search results, ordered by id. A short or empty page is not the last one if
+// Next is set. Such pages occur when a search has to skip many entries, or when labels are long.
 //
 //codec:generate reply append=AppendPage decode=DecodePage
 type Page struct {

@@ -12,8 +12,7 @@ import (
 	"github.com/thronggrid/throng/grid/pack"
 )
 
-// Search requests a page of matches or parties. Encoding: [query, open or nil, min, max, limit,
-// cursor or nil, label or nil, authoritative or nil, empty].
+// Search requests a page of matches or parties.
 //
 //codec:generate request read=ReadSearch required=6
 type Search struct {

@@ -9,14 +9,14 @@ import (
 	"github.com/thronggrid/throng/grid/record"
 )
 
-// CountRequest asks how many relationships each user has, in any State. Encoding: [[user id, …]].
+// CountRequest asks how many relationships each user has, in any State.
 //
 //codec:generate request read=readCount
 type CountRequest struct {
 	Users []grid.ID `codec:"users=UsersMax"`
 }
 
-// CountReply holds each user's number of relationships, in request order. Encoding: [[count, …]].
+// CountReply holds each user's number of relationships, in request order.
 //
 //codec:generate append=appendCountReply decode=decodeCountReply
 type CountReply struct {

@@ -45,8 +45,7 @@ type Entry struct {
 	Metadata string  // the metadata passed to Add, if any
 }
 
-// ListReply is a page of a friend list. Encoding: [[[user id, state, updated, metadata], …], next
-// or nil]. A short page is not necessarily the last.
+// ListReply is a page of a friend list. A short page is not necessarily the last.
 //
 //codec:generate append=appendListReply decode=decodeListReply
 type ListReply struct {

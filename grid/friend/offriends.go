@@ -9,8 +9,7 @@ import (
 	"github.com/thronggrid/throng/grid/record"
 )
 
-// OfFriendsRequest asks for the friends of a user's friends. Encoding: [user or nil, limit,
-// cursor].
+// OfFriendsRequest asks for the friends of a user's friends.
 //
 //codec:generate request read=readOfFriends
 type OfFriendsRequest struct {
@@ -26,9 +25,9 @@ type Acquaintance struct {
 	User     grid.ID `codec:"user"`
 }
 
-// OfFriendsReply is a page of friends of friends. Encoding: [[[referrer, user id], …], next or
-// nil]. It excludes the user's own friends, and players who block or are blocked by the user. A
-// player appears once per mutual friend. A short page is not necessarily the last.
+// OfFriendsReply is a page of friends of friends. It excludes the user's own friends, and players
+// who block or are blocked by the user. A player appears once per mutual friend. A short page is
+// not necessarily the last.
 //
 //codec:generate append=appendOfFriendsReply decode=decodeOfFriendsReply
 type OfFriendsReply struct {

@@ -66,7 +66,7 @@ func readChange(in *pack.Cursor, n int) (r *ChangeRequest, err error) {
 	return r, nil
 }
 
-// ChangeReply is the empty reply to a ChangeRequest. Encoding: [].
+// ChangeReply is the empty reply to a ChangeRequest.
 //
 //codec:generate append=appendChangeReply decode=decodeChangeReply
 type ChangeReply struct{}

@@ -87,14 +87,14 @@ func (r *ListRequest) rows(after []byte) record.Range {
 	return in
 }
 
-// GetRequest fetches up to PageMax groups by id. Encoding: [[group, …]].
+// GetRequest fetches up to PageMax groups by id.
 //
 //codec:generate request read=readGet
 type GetRequest struct {
 	Groups []grid.ID `codec:"ids=PageMax"`
 }
 
-// ListReply is a page of groups. Encoding: [[group, …], cursor or nil].
+// ListReply is a page of groups.
 //
 //codec:generate append=appendListReply decode=decodeListReply
 type ListReply struct {

@@ -6,7 +6,7 @@ import (
 	"github.com/thronggrid/throng/grid/pack"
 )
 
-// OneRequest is one user's request to join or leave a group. Encoding: [group, user or nil].
+// OneRequest is one user's request to join or leave a group.
 //
 //codec:generate request read=readOne required=1
 type OneRequest struct {
@@ -14,8 +14,8 @@ type OneRequest struct {
 	User  grid.ID `codec:"user,nil"` // defaults to the caller; only a backend may name another user
 }
 
-// UsersRequest names the users to add, kick or ban. Encoding: [group, [user, …]]. The caller is
-// skipped, as are users that the action does not apply to.
+// UsersRequest names the users to add, kick or ban. The caller is skipped, as are users that the
+// action does not apply to.
 //
 //codec:generate request read=readUsers
 type UsersRequest struct {
@@ -23,8 +23,8 @@ type UsersRequest struct {
 	Users []grid.ID `codec:"users=UsersMax"`
 }
 
-// RankRequest promotes or demotes members. Encoding: [group, [user, …], new rank or nil, whether to
-// promote]. If neither State nor Up is set, each member is demoted by one rank.
+// RankRequest promotes or demotes members. If neither State nor Up is set, each member is demoted
+// by one rank.
 //
 //codec:generate request read=readRank required=3
 type RankRequest struct {

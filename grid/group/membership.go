@@ -17,7 +17,6 @@ type Place struct {
 }
 
 // MembersRequest lists a group's members and join requests, ordered by State and then by join time.
-// Encoding: [group, state or nil, limit, cursor].
 //
 //codec:generate request read=readMembers
 type MembersRequest struct {
@@ -27,8 +26,7 @@ type MembersRequest struct {
 	Cursor []byte // Next from the previous page, or nil
 }
 
-// PlacesRequest lists a user's groups, ordered by the user's State and then by join time. Encoding:
-// [user or nil, state or nil, limit, cursor].
+// PlacesRequest lists a user's groups, ordered by the user's State and then by join time.
 //
 //codec:generate request read=readPlaces
 type PlacesRequest struct {
@@ -39,8 +37,7 @@ type PlacesRequest struct {
 	Cursor []byte // Next from the previous page, or nil
 }
 
-// MembersReply is a page of a group's members. Encoding: [[[user, state, join time], …], cursor or
-// nil].
+// MembersReply is a page of a group's members.
 //
 //codec:generate append=appendMembersReply decode=decodeMembersReply
 type MembersReply struct {
@@ -48,8 +45,7 @@ type MembersReply struct {
 	Next    []byte `codec:"cursor"` // cursor of the next page, or nil on the last page
 }
 
-// PlacesReply is a page of a user's groups. Encoding: [[[group, state, join time], …], cursor or
-// nil].
+// PlacesReply is a page of a user's groups.
 //
 //codec:generate append=appendPlacesReply decode=decodePlacesReply
 type PlacesReply struct {

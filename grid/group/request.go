@@ -7,8 +7,7 @@ import (
 	"github.com/thronggrid/throng/grid/fault"
 )
 
-// CreateRequest creates a group with a player as its superadmin. Encoding: [id or nil, user or nil,
-// name, description, language, avatar URL, metadata, open, member limit].
+// CreateRequest creates a group with a player as its superadmin.
 //
 //codec:generate request read=readCreate
 type CreateRequest struct {
@@ -35,8 +34,7 @@ func (r *CreateRequest) validate() error { return r.group(r.User, 0).check() }
 // CreatorLevel is the feature level from which UpdateRequest.Creator is available.
 const CreatorLevel = 3
 
-// UpdateRequest changes a group. Encoding: [group, name, description, language, avatar URL,
-// metadata, open, member limit, optional creator]. Nil fields are unchanged, and "" clears a field.
+// UpdateRequest changes a group. Nil fields are unchanged, and "" clears a field.
 //
 //codec:generate request read=readUpdate
 type UpdateRequest struct {
@@ -73,22 +71,22 @@ func (r *UpdateRequest) validate() error {
 	return valid.check()
 }
 
-// DeleteRequest deletes a group. Encoding: [group].
+// DeleteRequest deletes a group.
 //
 //codec:generate request read=readDelete
 type DeleteRequest struct{ Group grid.ID }
 
-// CreateReply has the group that was created. Encoding: [group].
+// CreateReply has the group that was created.
 //
 //codec:generate reply
 type CreateReply struct{ Group Group }
 
-// DeleteReply reports whether the group existed. Encoding: [deleted].
+// DeleteReply reports whether the group existed.
 //
 //codec:generate reply
 type DeleteReply struct{ Deleted bool }
 
-// Done is the empty reply to a successful request. Encoding: [].
+// Done is the empty reply to a successful request.
 //
 //codec:generate reply
 type Done struct{}

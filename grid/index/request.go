@@ -47,8 +47,7 @@ func (x *Indexes) Serve(
 	return storage.AppendListReply(out, reply), nil
 }
 
-// FindRequest searches an index. Encoding: [index, query, order, limit, reader or nil, cursor or
-// nil].
+// FindRequest searches an index.
 //
 //codec:generate request read=readFind
 type FindRequest struct {

@@ -23,7 +23,7 @@ const boardsListed = 100
 var List = grid.Operation[*ListRequest, ListReply]{
 	Op: grid.Op{Kind: KindList, Name: "board.list", ServerOnly: true}, Decode: DecodeListReply}
 
-// ListRequest asks for boards in order of their names. Encoding: [prefix, after, limit].
+// ListRequest asks for boards in order of their names.
 //
 //codec:generate request read=readList
 type ListRequest struct {
@@ -45,7 +45,7 @@ func (r *ListRequest) validate() error {
 	return nil
 }
 
-// ListReply is a page of boards. Encoding: [[listed, …], next or nil].
+// ListReply is a page of boards.
 //
 //codec:generate append=appendList decode=DecodeListReply
 type ListReply struct {
@@ -53,8 +53,7 @@ type ListReply struct {
 	Next   string   `codec:"nil"` // pass as After to get the next page; empty on the last page
 }
 
-// Listed summarises one board. Encoding: [board, sort, operator, authoritative, schedule, stripes,
-// records].
+// Listed summarises one board.
 //
 //codec:generate append=.append decode=decodeListed
 type Listed struct {

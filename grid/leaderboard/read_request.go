@@ -7,7 +7,7 @@ import (
 	"github.com/thronggrid/throng/grid/pack"
 )
 
-// InfoRequest asks for a board's settings and size. Encoding: [board].
+// InfoRequest asks for a board's settings and size.
 //
 //codec:generate request
 type InfoRequest struct {
@@ -112,7 +112,7 @@ func (r *AroundRequest) Append(b []byte) []byte {
 	return appendPeriod(appendLimit(b, r.Limit), r.Period)
 }
 
-// OwnersRequest reads the records of the given owners. Encoding: [board, [owner, …], period].
+// OwnersRequest reads the records of the given owners.
 //
 //codec:generate request
 type OwnersRequest struct {

@@ -10,14 +10,14 @@ import (
 	"github.com/thronggrid/throng/grid/pack"
 )
 
-// CreateReply is the reply to a CreateRequest. Encoding: [created].
+// CreateReply is the reply to a CreateRequest.
 //
 //codec:generate reply decode=DecodeCreateReply
 type CreateReply struct {
 	Created bool // false if the board already existed with the same settings
 }
 
-// DeleteReply is the reply to a DeleteRequest. Encoding: [deleted, records].
+// DeleteReply is the reply to a DeleteRequest.
 //
 //codec:generate reply decode=DecodeDeleteReply
 type DeleteReply struct {
@@ -33,17 +33,15 @@ type SubmitReply struct {
 	Changed         bool
 }
 
-// RemoveReply is the reply to a RemoveRequest. Encoding: [removed].
+// RemoveReply is the reply to a RemoveRequest.
 //
 //codec:generate reply decode=DecodeRemoveReply
 type RemoveReply struct {
 	Removed bool // false if the owner had no record
 }
 
-// InfoReply has a board's settings and size. Encoding: [sort, operator, records, authoritative,
-// schedule, keep, metadata, stripes, end, [[end, records], …], unranked, tournament rules,
-// created, entrants]. Decoding preserves Sort and Operator values that this version does not
-// know.
+// InfoReply has a board's settings and size. Decoding preserves Sort and Operator values that this
+// version does not know.
 //
 //codec:generate append=.append decode=DecodeInfoReply
 type InfoReply struct {

@@ -129,15 +129,14 @@ func (r *CreateRequest) append(b []byte, n int) []byte {
 	return b
 }
 
-// DeleteRequest deletes a board with its records. Encoding: [board]. It requires the server key.
+// DeleteRequest deletes a board with its records. It requires the server key.
 //
 //codec:generate request command read=.read
 type DeleteRequest struct {
 	Board string `codec:"boardName" audit:"target"`
 }
 
-// SubmitRequest submits a score. Encoding: [board, owner or nil, score, subscore,
-// metadata].
+// SubmitRequest submits a score.
 //
 //codec:generate request
 type SubmitRequest struct {
@@ -168,7 +167,7 @@ func (r *SubmitRequest) appendBody(b []byte, by sender) []byte {
 func (r *SubmitRequest) board() string     { return r.Board }
 func (r *SubmitRequest) rename(key string) { r.Board = key }
 
-// RemoveRequest removes an owner's record from a board. Encoding: [board, owner or nil].
+// RemoveRequest removes an owner's record from a board.
 //
 //codec:generate request
 type RemoveRequest struct {

@@ -17,8 +17,7 @@ const (
 	AttemptsMax         = math.MaxInt32 // attempts per owner in one round
 )
 
-// Rules configures a tournament. Encoding: [start, end, duration, size, attempts, join, category,
-// title, description, created]. Times are in Unix seconds.
+// Rules configures a tournament. Times are in Unix seconds.
 //
 //codec:generate append=.append decode=decodeRules
 type Rules struct {

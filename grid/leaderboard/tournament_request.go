@@ -30,9 +30,8 @@ var (
 		Decode: DecodeRemoveReply}
 )
 
-// JoinRequest joins a tournament's current round, or its first round if it has not started.
-// Encoding: [board, owner or nil, names or nil]. It creates a record without a score. It has no
-// effect unless the tournament requires joining.
+// JoinRequest joins a tournament's current round, or its first round if it has not started. It
+// creates a record without a score. It has no effect unless the tournament requires joining.
 //
 //codec:generate request
 type JoinRequest struct {
@@ -42,15 +41,15 @@ type JoinRequest struct {
 	grid.Names `codec:"nil"` // the owner's names; see WriteRequest
 }
 
-// JoinReply is the reply to a JoinRequest. Encoding: [joined].
+// JoinReply is the reply to a JoinRequest.
 //
 //codec:generate reply
 type JoinReply struct {
 	Joined bool // false if the owner already had a record, or joining is not required
 }
 
-// AttemptsRequest grants an owner extra attempts in a tournament's current round. Encoding: [board,
-// owner, count]. The owner must have a record. It requires the server key.
+// AttemptsRequest grants an owner extra attempts in a tournament's current round. The owner must
+// have a record. It requires the server key.
 //
 //codec:generate request
 type AttemptsRequest struct {
@@ -59,7 +58,7 @@ type AttemptsRequest struct {
 	Count int64   // attempts to add; a negative count removes attempts
 }
 
-// AttemptsReply is the reply to an AttemptsRequest. Encoding: [added].
+// AttemptsReply is the reply to an AttemptsRequest.
 //
 //codec:generate reply
 type AttemptsReply struct {

@@ -9,8 +9,7 @@ import (
 	"github.com/thronggrid/throng/grid/pack"
 )
 
-// WriteRequest writes a score with Nakama's semantics and returns the record. Encoding: [board,
-// owner or nil, score, subscore, metadata or nil, operator or nil, names or nil]. It differs from a
+// WriteRequest writes a score with Nakama's semantics and returns the record. It differs from a
 // SubmitRequest as follows:
 //
 //   - Best keeps the better score and the better subscore independently.

@@ -9,9 +9,8 @@ import (
 // DataBytesMax is how much data one message may have.
 const DataBytesMax = 16 << 10
 
-// SendRequest sends data to the players of a match or party. Encoding: [stream, op code, data,
-// [session id, …], reliable]. The caller's session must be on the stream, unless the caller is a
-// backend.
+// SendRequest sends data to the players of a match or party. The caller's session must be on the
+// stream, unless the caller is a backend.
 //
 //codec:generate request
 type SendRequest struct {

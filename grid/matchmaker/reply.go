@@ -9,8 +9,7 @@ import (
 // Member is one player on a ticket: a session, with its user's id, username and display name.
 type Member = party.Member
 
-// Entrant is the part of a ticket that matched players and hooks can see. Encoding: [ticket, party,
-// properties, [member, …]].
+// Entrant is the part of a ticket that matched players and hooks can see.
 //
 //codec:generate append=appendEntrant decode=readEntrant
 type Entrant struct {
@@ -20,7 +19,7 @@ type Entrant struct {
 	Members    []Member // the member who added the ticket comes first
 }
 
-// Matched notifies a player of a match. Encoding: [ticket, match, named, time, [entrant, …]].
+// Matched notifies a player of a match.
 //
 //codec:generate reply decode=DecodeMatched
 type Matched struct {
@@ -32,8 +31,7 @@ type Matched struct {
 	Entrants []Entrant
 }
 
-// Queued notifies a party member that the leader has added a ticket. Encoding: [party's stream,
-// ticket].
+// Queued notifies a party member that the leader has added a ticket.
 //
 //codec:generate reply decode=DecodeQueued
 type Queued struct {
@@ -53,7 +51,7 @@ func readParty(in *pack.Cursor) (id grid.ID, _ error) {
 }
 
 // Status lists a session's waiting tickets, and the match found for the session, if any. It is the
-// reply to Get. Encoding: [[ticket, …], deciding, matched or nil].
+// reply to Get.
 //
 //codec:generate reply
 type Status struct {
@@ -62,8 +60,7 @@ type Status struct {
 	Matched  *Matched  // the unconfirmed match, if any
 }
 
-// Stats reports how many tickets are waiting, and how long recent ones waited. Encoding: [tickets,
-// oldest, [[added, matched], …]].
+// Stats reports how many tickets are waiting, and how long recent ones waited.
 //
 //codec:generate reply
 type Stats struct {

@@ -30,14 +30,14 @@ type PartyRequest struct {
 // unchanged.
 const neverAlone = `{"throng.never_alone":1}`
 
-// TicketRequest identifies one of the caller's tickets. Encoding: [ticket].
+// TicketRequest identifies one of the caller's tickets.
 //
 //codec:generate request read=.read
 type TicketRequest struct {
 	Ticket grid.ID `codec:"id"`
 }
 
-// Request is the empty request of Get and GetStats. Encoding: [].
+// Request is the empty request of Get and GetStats.
 //
 //codec:generate request
 type Request struct{}

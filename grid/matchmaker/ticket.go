@@ -16,8 +16,7 @@ import (
 	"github.com/thronggrid/throng/grid/pack"
 )
 
-// Ticket describes a player or party and the match that it is looking for. Encoding: [id, query,
-// properties, min, max, multiple, patience ms, [[after ms, query], …]].
+// Ticket describes a player or party and the match that it is looking for.
 //
 //codec:generate request read=.read
 type Ticket struct {

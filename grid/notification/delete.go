@@ -6,7 +6,7 @@ import (
 	"github.com/thronggrid/throng/grid/record"
 )
 
-// DeleteRequest deletes stored notifications of a user. Encoding: [user or nil, [id, …]].
+// DeleteRequest deletes stored notifications of a user.
 //
 //codec:generate request command
 type DeleteRequest struct {
@@ -14,7 +14,7 @@ type DeleteRequest struct {
 	IDs  []grid.ID
 }
 
-// DeleteReply is the empty reply to a DeleteRequest. Encoding: [].
+// DeleteReply is the empty reply to a DeleteRequest.
 //
 //codec:generate reply
 type DeleteReply struct{}

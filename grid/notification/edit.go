@@ -7,8 +7,8 @@ import (
 	"github.com/thronggrid/throng/grid/record"
 )
 
-// EditRequest atomically changes stored notifications, without notifying their users. Encoding:
-// [[[user or nil, id, subject, content, sender or nil], …]]. Unknown ids are ignored.
+// EditRequest atomically changes stored notifications, without notifying their users. Unknown ids
+// are ignored.
 //
 //codec:generate request command read=.read
 type EditRequest struct {
@@ -29,7 +29,7 @@ func (c *Change) apply(n *Notification) {
 	n.Sender = cmp.Or(c.Sender, n.Sender)
 }
 
-// EditReply is the empty reply to an EditRequest. Encoding: [].
+// EditReply is the empty reply to an EditRequest.
 //
 //codec:generate reply
 type EditReply struct{}

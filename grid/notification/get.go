@@ -9,7 +9,7 @@ import (
 	"github.com/thronggrid/throng/grid/record"
 )
 
-// GetRequest looks up stored notifications by id. Encoding: [user or nil, [id, …]].
+// GetRequest looks up stored notifications by id.
 //
 //codec:generate request read=readGet
 type GetRequest struct {
@@ -25,8 +25,7 @@ type Kept struct {
 	Notification
 }
 
-// GetReply holds the notifications that exist, in request order. Encoding: [[[user, notification],
-// …]].
+// GetReply holds the notifications that exist, in request order.
 //
 //codec:generate append=appendGetReply decode=decodeGetReply
 type GetReply struct{ Notifications []Kept }

@@ -10,8 +10,7 @@ import (
 	"github.com/thronggrid/throng/grid/record"
 )
 
-// ListRequest lists a user's stored notifications, oldest first. Encoding: [user or nil, limit,
-// cursor].
+// ListRequest lists a user's stored notifications, oldest first.
 //
 //codec:generate request read=readList
 type ListRequest struct {
@@ -21,7 +20,7 @@ type ListRequest struct {
 	Cursor []byte  `nakama:"cacheable_cursor"` // Next from the previous page, or nil
 }
 
-// ListReply is a page of stored notifications. Encoding: [[notification, …], next].
+// ListReply is a page of stored notifications.
 //
 //codec:generate append=appendListReply decode=decodeListReply
 type ListReply struct {

@@ -53,7 +53,7 @@ func (r *SendRequest) validate() error {
 	return err
 }
 
-// SendReply holds the number of users notified. Encoding: [user count, next cursor or nil].
+// SendReply holds the number of users notified.
 //
 //codec:generate append=appendSendReply decode=decodeSendReply
 type SendReply struct {

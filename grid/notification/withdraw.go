@@ -6,14 +6,14 @@ import (
 	"github.com/thronggrid/throng/grid/record"
 )
 
-// WithdrawRequest deletes a persistent broadcast for all users. Encoding: [id].
+// WithdrawRequest deletes a persistent broadcast for all users.
 //
 //codec:generate request command read=.read
 type WithdrawRequest struct {
 	ID grid.ID // the notification's id
 }
 
-// WithdrawReply is the reply to a WithdrawRequest. Encoding: [found].
+// WithdrawReply is the reply to a WithdrawRequest.
 //
 //codec:generate reply
 type WithdrawReply struct {

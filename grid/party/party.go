@@ -43,8 +43,7 @@ type Member struct {
 	grid.Names `codec:"omitempty"` // username and display name
 }
 
-// Party is a party as its members see it. Encoding: [stream, open, hidden, size, label, leader's
-// session, [member, …], [requester, …]]. It is the body of the KindJoined push and the reply to
+// Party is a party as its members see it. It is the body of the KindJoined push and the reply to
 // Get.
 //
 //codec:generate reply decode=Decode

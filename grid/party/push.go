@@ -80,7 +80,7 @@ const (
 	KindEnded   grid.Kind = 0x0DE5 // a membership or join request has ended (EndedEvent)
 )
 
-// UpdatedEvent announces a party's new settings. Encoding: [party, open, hidden, size, label].
+// UpdatedEvent announces a party's new settings.
 //
 //codec:generate append=appendUpdatedEvent decode=DecodeUpdatedEvent
 type UpdatedEvent struct {
@@ -88,7 +88,7 @@ type UpdatedEvent struct {
 	Settings `codec:"inline"`
 }
 
-// MemberEvent announces a new leader or a join request. Encoding: [party, member].
+// MemberEvent announces a new leader or a join request.
 //
 //codec:generate append=appendMemberEvent decode=DecodeMemberEvent
 type MemberEvent struct {
@@ -106,8 +106,7 @@ const (
 	Declined Why = 2 // the leader has declined the join request
 )
 
-// EndedEvent notifies a session that its membership or join request has ended. Encoding: [party,
-// why].
+// EndedEvent notifies a session that its membership or join request has ended.
 //
 //codec:generate append=appendEndedEvent decode=DecodeEndedEvent
 type EndedEvent struct {

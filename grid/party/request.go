@@ -33,14 +33,14 @@ type SettingsRequest struct {
 	Settings `codec:"inline"`
 }
 
-// Request identifies the party to join, leave, close or get. Encoding: [party].
+// Request identifies the party to join, leave, close or get.
 //
 //codec:generate request read=.decode
 type Request struct {
 	Party grid.ID `codec:"id"`
 }
 
-// MemberRequest identifies a party's member or join request. Encoding: [party, session].
+// MemberRequest identifies a party's member or join request.
 //
 //codec:generate request read=.decode
 type MemberRequest struct {

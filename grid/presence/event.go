@@ -17,9 +17,9 @@ const (
 	KindChange grid.Kind = 0x03F1
 )
 
-// EnteredEvent confirms that a session has joined a stream or moved to another gateway. Encoding:
-// [stream, Count, Last, Change, Since]. Trailing zeros after Last are omitted. Chat messages
-// numbered above Last will be pushed to the session, but it may have missed earlier ones.
+// EnteredEvent confirms that a session has joined a stream or moved to another gateway. Trailing
+// zeros after Last are omitted. Chat messages numbered above Last will be pushed to the session,
+// but it may have missed earlier ones.
 //
 //codec:generate append=.append decode=DecodeEnteredEvent required=2
 type EnteredEvent struct {

@@ -66,8 +66,7 @@ type LeaveRequest struct {
 	Session grid.SessionID
 }
 
-// DroppedRequest reports that a stream rejected a session. Encoding: [user, session, key, code,
-// message].
+// DroppedRequest reports that a stream rejected a session.
 //
 // The user's slot must respond with a LeaveRequest. A second join by the same session may have
 // succeeded while this message was in flight, and that presence would otherwise leak. If there is

@@ -30,7 +30,7 @@ type leaver struct {
 	was     string     `codec:"omitempty,view"`
 }
 
-// ListReply answers a ListRequest. Encoding: [count, [member, …], next or nil].
+// ListReply answers a ListRequest.
 //
 //codec:generate reply decode=DecodeListReply
 type ListReply struct {
@@ -40,7 +40,7 @@ type ListReply struct {
 	Next grid.SessionID `codec:"nil"`
 }
 
-// CountReply answers a CountRequest. Encoding: [count].
+// CountReply answers a CountRequest.
 //
 //codec:generate reply decode=DecodeCountReply
 type CountReply struct {

@@ -34,7 +34,7 @@ func readLimit(in *pack.Cursor) (int, error) {
 	return int(limit), in.Err()
 }
 
-// CountRequest asks how many presences are on a stream. Encoding: [stream].
+// CountRequest asks how many presences are on a stream.
 //
 //codec:generate request
 type CountRequest struct {

@@ -27,8 +27,7 @@ func IsPending(reply []byte) bool {
 	return reply != nil && in.Array() > 0 && in.Bool()
 }
 
-// StatusChange is the new state of one session on a status stream. Encoding: [stamp, visible,
-// member].
+// StatusChange is the new state of one session on a status stream.
 //
 //codec:generate append=appendStatusChange decode=DecodeStatusChange
 type StatusChange struct {

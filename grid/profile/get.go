@@ -12,7 +12,7 @@ import (
 	"github.com/thronggrid/throng/grid/record"
 )
 
-// GetRequest asks for players, by user ids and by names. Encoding: [[user, …], [name, …]].
+// GetRequest asks for players, by user ids and by names.
 //
 //codec:generate request
 type GetRequest struct {

@@ -8,8 +8,7 @@ import (
 	"github.com/thronggrid/throng/grid/record"
 )
 
-// UpdateRequest changes a profile. Encoding: [user or nil, avatar URL, language, location, time
-// zone, metadata]. A nil field is left unchanged, and "" clears it.
+// UpdateRequest changes a profile. A nil field is left unchanged, and "" clears it.
 //
 //codec:generate request
 type UpdateRequest struct {

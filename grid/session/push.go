@@ -19,8 +19,8 @@ const (
 	KindNamed grid.Kind = 0x02F3
 )
 
-// Moved reports that a session was added to or removed from a stream. Encoding: [stream, on]. On is
-// true if the session was added.
+// Moved reports that a session was added to or removed from a stream. On is true if the session was
+// added.
 //
 //codec:generate append=appendMoved decode=DecodeMoved
 type Moved struct {
@@ -28,7 +28,7 @@ type Moved struct {
 	On  bool
 }
 
-// Refused tells a session that a stream rejected or removed it. Encoding: [stream, code, message].
+// Refused tells a session that a stream rejected or removed it.
 //
 //codec:generate append=appendRefused decode=DecodeRefused
 type Refused struct {

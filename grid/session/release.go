@@ -9,9 +9,8 @@ import (
 	"github.com/thronggrid/throng/grid/pack"
 )
 
-// ReleaseRequest is the body of KindRelease. Encoding: [user, origin, conn, sent, [gateway, …]]. A
-// gateway sends it when a player opens a new session, to remove the player's older sessions on
-// failed gateways from matches, parties and matchmaking.
+// ReleaseRequest is the body of KindRelease. A gateway sends it when a player opens a new session,
+// to remove the player's older sessions on failed gateways from matches, parties and matchmaking.
 //
 // An isolated gateway may report a healthy one, and its request may arrive after the player has
 // moved there. The request therefore has no effect unless the new session is still on its

@@ -25,28 +25,28 @@ type Session struct {
 	Keys     []string `is:"stream" codec:"cap=StreamsMax"`
 }
 
-// TrackReply answers a TrackRequest or an UntrackRequest. Encoding: [stream].
+// TrackReply answers a TrackRequest or an UntrackRequest.
 //
 //codec:generate reply decode=DecodeTrackReply
 type TrackReply struct {
 	Key string `is:"stream"` // the stream key
 }
 
-// EndReply answers an EndRequest. Encoding: [ended].
+// EndReply answers an EndRequest.
 //
 //codec:generate reply decode=DecodeEndReply
 type EndReply struct {
 	Ended bool // false if the session did not exist
 }
 
-// JoinReply answers a JoinRequest or a LeaveRequest. Encoding: [sessions].
+// JoinReply answers a JoinRequest or a LeaveRequest.
 //
 //codec:generate reply decode=DecodeJoinReply
 type JoinReply struct {
 	Sessions int `codec:"size"` // number of sessions that are now on the stream, or that left it
 }
 
-// OnlineReply answers an OnlineRequest. Encoding: [[user, …]].
+// OnlineReply answers an OnlineRequest.
 //
 //codec:generate append=appendOnline decode=DecodeOnlineReply
 type OnlineReply struct {

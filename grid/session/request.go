@@ -59,7 +59,7 @@ const (
 // Requests that a gateway creates are sent to the user's slot unchanged. Requests from clients are
 // first validated and converted to command bodies; see prepare.go.
 
-// ListRequest lists a user's sessions, oldest first. Encoding: [user or nil, after or nil].
+// ListRequest lists a user's sessions, oldest first.
 //
 //codec:generate request command read=.decode required=0
 type ListRequest struct {
@@ -81,15 +81,15 @@ type TrackRequest struct {
 	Hidden bool   // receive the stream's pushes without being visible to others
 }
 
-// UntrackRequest ends the session's presence on a stream, if it has one. Encoding: [stream].
+// UntrackRequest ends the session's presence on a stream, if it has one.
 //
 //codec:generate request
 type UntrackRequest struct {
 	Key string `is:"stream"` // the stream key
 }
 
-// JoinRequest adds one or all of a user's sessions to a stream, or updates their status. Encoding:
-// [user, session or nil, stream, status]. Only a backend may send it.
+// JoinRequest adds one or all of a user's sessions to a stream, or updates their status. Only a
+// backend may send it.
 //
 //codec:generate request
 type JoinRequest struct {
@@ -101,8 +101,7 @@ type JoinRequest struct {
 	Hidden bool   // receive the stream's pushes without being visible to others
 }
 
-// LeaveRequest removes one or all of a user's sessions from a stream. Encoding: [user, session or
-// nil, stream]. Only a backend may send it.
+// LeaveRequest removes one or all of a user's sessions from a stream. Only a backend may send it.
 //
 //codec:generate request
 type LeaveRequest struct {
@@ -111,7 +110,7 @@ type LeaveRequest struct {
 	Key     string         `is:"stream"` // the stream key
 }
 
-// EndRequest ends a session. Encoding: [session or nil, user or nil].
+// EndRequest ends a session.
 //
 //codec:generate request read=.decode required=0
 type EndRequest struct {
@@ -120,8 +119,8 @@ type EndRequest struct {
 	User grid.ID `codec:"user,nil"`
 }
 
-// OnlineRequest asks which of the given users are online. Encoding: [[user, …]]. A backend sees
-// every user with a session. Players see only users who are on their own status stream.
+// OnlineRequest asks which of the given users are online. A backend sees every user with a session.
+// Players see only users who are on their own status stream.
 //
 //codec:generate request read=readOnline
 type OnlineRequest struct {
@@ -247,8 +246,8 @@ type ResumeRequest struct {
 }
 
 // ConfirmRequest reports that the client received the welcome message after opening or resuming a
-// session. Encoding: [user, session, origin, conn]. It invalidates the previous resume secret and
-// the refresh token that opened the session. Its reply is empty.
+// session. It invalidates the previous resume secret and the refresh token that opened the session.
+// Its reply is empty.
 //
 //codec:generate request command
 type ConfirmRequest struct {
@@ -258,8 +257,8 @@ type ConfirmRequest struct {
 	Conn    uint64      // the connection number on that gateway
 }
 
-// DetachRequest reports that a connection has closed. Encoding: [user, origin, conn, grace]. Its
-// session can be resumed during the grace period. The reply is [whether it had a session].
+// DetachRequest reports that a connection has closed. Its session can be resumed during the grace
+// period. The reply is [whether it had a session].
 //
 //codec:generate request command
 type DetachRequest struct {

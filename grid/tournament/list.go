@@ -26,8 +26,7 @@ const NoEnd = -1
 var List = grid.Operation[*ListRequest, Page]{
 	Op: grid.Op{Kind: KindList, Name: "tournament.list"}, Decode: decodePage}
 
-// ListRequest asks for tournaments. Encoding: [first category, last category or nil, start, end,
-// limit, cursor or nil]. Times are seconds since 1970.
+// ListRequest asks for tournaments. Times are seconds since 1970.
 //
 //codec:generate request read=readList
 type ListRequest struct {
@@ -73,7 +72,7 @@ func (r *ListRequest) search(now int64) (s catalog.Search, err error) {
 	return s, nil
 }
 
-// Page is one page of a tournament listing. Encoding: [[tournament, …], next or nil].
+// Page is one page of a tournament listing.
 //
 //codec:generate append=appendPage decode=decodePage
 type Page struct {

@@ -37,15 +37,14 @@ var Feature = grid.Feature{
 var Get = grid.Operation[*GetRequest, Tournament]{
 	Op: grid.Op{Kind: KindGet, Name: "tournament.get"}, Decode: decodeTournament}
 
-// GetRequest asks for a tournament's status, by the name of its leaderboard. Encoding: [board].
+// GetRequest asks for a tournament's status, by the name of its leaderboard.
 //
 //codec:generate request read=readGet
 type GetRequest struct {
 	Board string `audit:"target"`
 }
 
-// Tournament is a tournament's status at a point in time. Encoding: [board, info, now, opens,
-// closes, reset].
+// Tournament is a tournament's status at a point in time.
 //
 //codec:generate append=appendTournament decode=decodeTournament
 type Tournament struct {

@@ -9,8 +9,7 @@ import (
 	"github.com/thronggrid/throng/grid/fault"
 )
 
-// ListRequest asks for the matches of a player, the newest first. Encoding: [user or nil, limit,
-// cursor or nil].
+// ListRequest asks for the matches of a player, the newest first.
 //
 //codec:generate request read=readList
 type ListRequest struct {
@@ -27,7 +26,7 @@ func (r *ListRequest) validate() error {
 	return nil
 }
 
-// ListReply is a page of matches. Encoding: [[view, …], next or nil].
+// ListReply is a page of matches.
 //
 //codec:generate append=appendListReply decode=decodeListReply
 type ListReply struct {

@@ -7,7 +7,7 @@ import (
 	"github.com/thronggrid/throng/grid/pack"
 )
 
-// Request identifies a player in a match. Encoding: [match, user or nil].
+// Request identifies a player in a match.
 //
 //codec:generate request command read=readRequest
 type Request struct {
@@ -26,7 +26,7 @@ func prepareGet(c *grid.Caller, in *pack.Cursor, n int, out []byte) (key, body [
 	return match.Key(r.Match), appendRequest(out, *r), nil
 }
 
-// CreateRequest begins a match. Encoding: [key, game, [user, …], params].
+// CreateRequest begins a match.
 //
 //codec:generate request read=readCreate
 type CreateRequest struct {
@@ -54,12 +54,12 @@ func checkData(data string) error {
 	return nil
 }
 
-// CreateReply holds the id of the new match. Encoding: [match].
+// CreateReply holds the id of the new match.
 //
 //codec:generate append=appendCreateReply decode=decodeCreateReply
 type CreateReply struct{ Match grid.ID }
 
-// PlayRequest makes a move. Encoding: [match, user or nil, turn, data].
+// PlayRequest makes a move.
 //
 //codec:generate request read=readPlay
 type PlayRequest struct {

@@ -5,9 +5,8 @@ import (
 	"github.com/thronggrid/throng/grid/match"
 )
 
-// View is one player's view of a match. Encoding: [match, game, turn, [player, …], [player to move,
-// …], deadline, data]. A higher turn means a newer view. It is sent in replies and in the
-// KindChanged push.
+// View is one player's view of a match. A higher turn means a newer view. It is sent in replies and
+// in the KindChanged push.
 //
 //codec:generate reply decode=DecodeView
 type View struct {

@@ -8,14 +8,14 @@ import (
 	"github.com/thronggrid/throng/grid/record"
 )
 
-// GetRequest asks for a user's balances. Encoding: [user or nil].
+// GetRequest asks for a user's balances.
 //
 //codec:generate request read=readGet required=0
 type GetRequest struct {
 	User grid.ID `codec:"user,nil"` // defaults to the caller; only a backend may name another user
 }
 
-// GetReply holds a wallet's balances. Encoding: [[[currency, amount], …]].
+// GetReply holds a wallet's balances.
 //
 //codec:generate append=appendGetReply decode=decodeGetReply
 type GetReply struct {

@@ -25,8 +25,7 @@ type Entry struct {
 	Updated int64 `codec:"grouped" doc:"updated,grouped"`
 }
 
-// LedgerRequest asks for the changes of a user's wallet, the latest first. Encoding: [user, limit,
-// cursor].
+// LedgerRequest asks for the changes of a user's wallet, the latest first.
 //
 //codec:generate request read=readLedger required=1
 type LedgerRequest struct {

@@ -16,7 +16,7 @@ import (
 // PageBytes is the approximate size of a page, and of one slot's reply.
 const PageBytes = 64 << 10
 
-// Request asks for a page of a user's data from all slots. Encoding: [user, cursor or nil].
+// Request asks for a page of a user's data from all slots.
 //
 //codec:generate request command read=ReadRequest
 type Request struct {
@@ -24,8 +24,7 @@ type Request struct {
 	Cursor []byte  `codec:"cursor"` // Next from the previous page; nil for the first page
 }
 
-// Page is the reply to a Request. Encoding: [[item, …], next or nil]. A short or empty page need
-// not be the last.
+// Page is the reply to a Request. A short or empty page need not be the last.
 //
 //codec:generate reply append=AppendPage decode=DecodePage
 type Page struct {

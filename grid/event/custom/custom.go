@@ -59,7 +59,7 @@ var Feature = grid.Feature{
 	Events: []*event.Type{byPlayer, byStudio},
 }
 
-// Request is an event. Encoding: [name, [property, value, …], timestamp, id or nil].
+// Request is an event.
 //
 //codec:generate request read=read
 type Request struct {

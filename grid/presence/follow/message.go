@@ -27,7 +27,7 @@ const (
 	KindClientUnfollow grid.Kind = 0x0304
 )
 
-// Request names 1 to RequestUsersMax users to follow or unfollow. Encoding: [[user, …]].
+// Request names 1 to RequestUsersMax users to follow or unfollow.
 //
 //codec:generate request
 type Request struct {

@@ -53,7 +53,7 @@ const UnknownCommandPrefix = "the catalog of tournaments has no command"
 // home returns the slot that stores the catalog.
 func home() grid.Slot { return grid.SlotOf([]byte("\x00tournaments")) }
 
-// Entry holds a tournament's indexed fields. Encoding: [name, start, end, category].
+// Entry holds a tournament's indexed fields.
 //
 //codec:generate append=.Append decode=ReadEntry
 type Entry struct {
