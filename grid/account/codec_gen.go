@@ -103,12 +103,12 @@ func decodeClaim(in *pack.Cursor) (r claim, err error) {
 	if more >= 1 {
 		more -= 1
 		r.body.text = string(in.String())
-		if err = in.Err(); err != nil {
-			return r, err
-		}
-		if err = r.body.validate(); err != nil {
-			return r, err
-		}
+	}
+	if err = in.Err(); err != nil {
+		return r, err
+	}
+	if err = r.body.validate(); err != nil {
+		return r, err
 	}
 	if err = in.End(more); err != nil {
 		return r, err

@@ -199,14 +199,14 @@ func decodeSearchQuery(in *pack.Cursor) (r searchQuery, err error) {
 			if more >= 1 {
 				more -= 1
 				r.Search.Empty = in.Bool()
-				if err = in.Err(); err != nil {
-					return r, err
-				}
-				if err = r.Search.validate(); err != nil {
-					return r, err
-				}
 			}
 		}
+	}
+	if err = in.Err(); err != nil {
+		return r, err
+	}
+	if err = r.Search.validate(); err != nil {
+		return r, err
 	}
 	err = in.End(more)
 	return r, err

@@ -17,12 +17,13 @@ func (w *writer) readFunc(d *decl, name string) {
 	if groups[0].end > 0 {
 		w.try("err = grid.CheckFields(n, %d)", groups[0].end)
 	}
-	w.readFields(groups[0])
+	w.readFields(groups[0], true)
 	for _, g := range groups[1:] {
 		w.line("if n >= %d {", g.end)
-		w.readFields(g)
+		w.readFields(g, false)
 		w.line("}")
 	}
+	w.validateOptional(groups)
 	w.line("return %s%s\n}", w.result, w.validated(d, "r", "in.Err()"))
 }
 
@@ -68,20 +69,21 @@ func (w *writer) validated(d *decl, value, err string) string {
 func (w *writer) readStruct(d *decl, value string) string {
 	groups, more := w.layout(d, value), w.local("more")
 	if d.directive.has("bare") {
-		w.readFields(groups[0])
+		w.readFields(groups[0], true)
 		return w.validated(d, value, "in.Err()")
 	}
 	w.line("%s := in.Fields(%d)", more, groups[0].end)
-	w.readFields(groups[0])
+	w.readFields(groups[0], true)
 	for _, g := range groups[1:] {
 		w.line("if %s >= %d {\n%[1]s -= %[2]d", more, g.end-g.start)
-		w.readFields(g)
+		w.readFields(g, false)
 	}
 	w.body.WriteString(strings.Repeat("}\n", len(groups)-1))
+	w.validateOptional(groups)
 	return w.validated(d, value, "in.End("+more+")")
 }
 
-func (w *writer) readFields(g group) {
+func (w *writer) readFields(g group, required bool) {
 	for _, f := range g.fields {
 		if f.tag.has("nil") {
 			w.line("if !in.Nil() {")
@@ -90,10 +92,27 @@ func (w *writer) readFields(g group) {
 		} else {
 			w.readValue(f)
 		}
-		for _, method := range f.validate {
-			w.try("err = in.Err()")
-			w.try("err = %s()", method)
+		if required {
+			w.validateInlined(f)
 		}
+	}
+}
+
+// validateOptional validates the inlined structs that end in an optional field, even if a message
+// omits that field.
+func (w *writer) validateOptional(groups []group) {
+	for _, g := range groups[1:] {
+		for _, f := range g.fields {
+			w.validateInlined(f)
+		}
+	}
+}
+
+// validateInlined validates the inlined structs whose last field is f.
+func (w *writer) validateInlined(f field) {
+	for _, method := range f.validate {
+		w.try("err = in.Err()")
+		w.try("err = %s()", method)
 	}
 }
 

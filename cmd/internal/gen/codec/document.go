@@ -74,7 +74,7 @@ func (w *writer) decodeDocumentMethod(d *decl, doc []field) {
 		w.line("for range in.Map() {\nswitch string(in.String()) {")
 		for _, f := range doc {
 			w.line("case %q:", f.name)
-			w.readFields(group{fields: []field{f}})
+			w.readFields(group{fields: []field{f}}, true)
 		}
 		w.line("default:\nin.Skip()\n}\n}")
 	}
