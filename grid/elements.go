@@ -10,31 +10,42 @@ import (
 type Element struct {
 	reflect.StructField
 	Of reflect.Type // the struct that declares the field
-	// Options holds the options of the codec tag; see cmd/internal/gen/codec.
-	Options map[string]string
+}
+
+// Options yields each option of the codec tag and its argument; see cmd/internal/gen/codec.
+func (e Element) Options(yield func(name, argument string) bool) {
+	for option := range strings.SplitSeq(e.Tag.Get("codec"), ",") {
+		if name, argument, _ := strings.Cut(option, "="); name != "" && !yield(name, argument) {
+			return
+		}
+	}
 }
 
 // Has reports whether the codec tag has an option.
 func (e Element) Has(option string) bool {
-	_, has := e.Options[option]
-	return has
+	for name := range e.Options {
+		if name == option {
+			return true
+		}
+	}
+	return false
 }
 
 // Elements returns the encoded fields of a struct in declaration order. That is their order on the
 // wire in every request, and in every other message without an order directive.
-func Elements(t reflect.Type) (all []Element) {
+func Elements(t reflect.Type) []Element {
+	all := make([]Element, 0, t.NumField())
 	var merged []string // the fields that share an earlier field's element
-	for f := range t.Fields() {
-		e := Element{f, t, map[string]string{}}
-		for option := range strings.SplitSeq(f.Tag.Get("codec"), ",") {
-			if key, value, _ := strings.Cut(option, "="); key != "" {
-				e.Options[key] = value
+	for i := range t.NumField() {
+		e := Element{t.Field(i), t}
+		for name, argument := range e.Options {
+			if name == "with" {
+				merged = append(merged, strings.Split(argument, "+")...)
 			}
 		}
-		merged = append(merged, strings.Split(e.Options["with"], "+")...)
 		if e.Has("inline") {
-			all = append(all, Elements(f.Type)...)
-		} else if !e.Has("-") && !slices.Contains(merged, f.Name) {
+			all = append(all, Elements(e.Type)...)
+		} else if !e.Has("-") && !slices.Contains(merged, e.Name) {
 			all = append(all, e)
 		}
 	}

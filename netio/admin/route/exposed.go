@@ -12,7 +12,7 @@ import (
 )
 
 // Of derives the route of an operation that is exposed with grid.Admin. Its request and reply have
-// the operation's JSON form, so the route package's rules for tags and required fields do not apply.
+// the operation's JSON form, so this package's rules for tags and required fields do not apply.
 func Of(o *jsonform.Operation, doc string) *Route {
 	scopes := OperationScopes(&o.Op)
 	if len(scopes) != 1 {

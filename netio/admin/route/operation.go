@@ -40,7 +40,7 @@ func (c *Call) AllowRequest(op *grid.Op, q grid.Request) error {
 // entry. Other fields are contents, which may be secret. It reads the encoded request, because that
 // is all that /admin/call has.
 func (c *Call) describeRequest(op *grid.Op, q grid.Request) {
-	var of reflect.StructField
+	of := reflect.StructField{Type: reflect.TypeOf(q)}
 	if op.Types != nil {
 		of.Type = op.Types.Request
 	}
@@ -50,45 +50,46 @@ func (c *Call) describeRequest(op *grid.Op, q grid.Request) {
 // describeArray describes the count elements that encode the value of a field.
 func (c *Call) describeArray(in pack.Cursor, count int, of reflect.StructField, depth int) {
 	const depthMax = 5
+	fields, others := elementsOf(of)
 	for i := 0; i < count && in.Err() == nil && len(c.entry.Target) < audit.FieldBytesMax; i++ {
-		value, f := pack.NewCursor(in.Raw()), elementOf(of, i)
-		switch kind := value.Kind(); {
-		case f.Tag.Get("is") == "stream":
-			if key, err := grid.ReadStreamKey(&value); err == nil {
-				c.Target(grid.ChannelName(key))
-			}
+		value, f := pack.NewCursor(in.Raw()), others
+		if i < len(fields) {
+			f = fields[i].StructField
+		}
+		switch kind, tag := value.Kind(), f.Tag.Get("audit"); {
 		case kind == pack.KindArray && depth < depthMax:
-			n := value.Array()
-			c.describeArray(value, n, f, depth+1)
+			if n := value.Array(); n > 0 {
+				c.describeArray(value, n, f, depth+1)
+			}
 		case kind == pack.KindBytes && f.Type != reflect.TypeFor[[]byte]():
 			if id, err := grid.ReadID(&value); err == nil && id != (grid.ID{}) {
 				c.Target(id.String())
 			}
-		case kind == pack.KindBool && depth == 0 && f.Name != "":
+		case kind == pack.KindBool && depth == 0 && f.Type == reflect.TypeFor[bool]():
 			c.Detail(strings.ToLower(f.Name), value.Bool())
-		case kind == pack.KindString:
-			c.describeTagged(f.Tag.Get("audit"), strings.ToLower(f.Name), string(value.String()))
-		case kind == pack.KindNumber:
-			c.describeTagged(f.Tag.Get("audit"), strings.ToLower(f.Name), value.Int())
+		case kind == pack.KindString && tag != "":
+			c.describeTagged(tag, strings.ToLower(f.Name), string(value.String()))
+		case kind == pack.KindNumber && tag != "" && f.Type != reflect.TypeFor[string]():
+			c.describeTagged(tag, strings.ToLower(f.Name), value.Int())
 		}
 	}
 }
 
-// elementOf returns the field that element i of an encoded struct or slice holds. It returns the
-// zero value if the type does not say, as for the parts of a bundle.
-func elementOf(of reflect.StructField, i int) reflect.StructField {
+// elementsOf returns the fields that the first elements of an encoded value hold, and what its
+// other elements hold. That is the zero value if the type does not say, as in a bundle's parts.
+func elementsOf(of reflect.StructField) (fields []grid.Element, others reflect.StructField) {
 	for of.Type != nil && of.Type.Kind() == reflect.Pointer {
 		of.Type = of.Type.Elem()
 	}
 	switch {
 	case of.Type == nil:
+	case of.Tag.Get("is") == "stream": // its kind, followed by a name or ids
+		return nil, reflect.StructField{Type: reflect.TypeFor[string](), Tag: `audit:"target"`}
 	case of.Type.Kind() == reflect.Slice:
 		of.Type = of.Type.Elem()
-		return of
+		return nil, of
 	case of.Type.Kind() == reflect.Struct:
-		if fields := grid.Elements(of.Type); i < len(fields) {
-			return fields[i].StructField
-		}
+		return grid.Elements(of.Type), others
 	}
-	return reflect.StructField{}
+	return nil, others
 }
