@@ -16,7 +16,8 @@ const (
 	// SDK adds the method InventoryGrant to the Go client.
 	SDK
 	// Export adds the list "inventory" to a player's data export. The request has a field User, and
-	// the reply's first field is the list. A paged list also has the fields Cursor and Next.
+	// the reply's first field is the list. A paged list also has the []byte fields Cursor and Next.
+	// A feature can export one operation.
 	Export
 )
 

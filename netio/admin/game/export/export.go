@@ -37,6 +37,16 @@ type list struct {
 	page func(cursor []byte) (items []any, next []byte, err error)
 }
 
+// lists returns the lists that have hand-written readers.
+func (e exporter) lists(waiting Callbacks) []list {
+	return []list{
+		{"ledger", e.ledger}, {"objects", e.objects},
+		{"friends", e.friends}, {"groups", e.groups}, {"notifications", e.notifications},
+		{"records", e.records}, {"messages", e.messages}, {"matches", e.matches},
+		{"purchases", e.purchases(false, waiting)}, {"subscriptions", e.purchases(true, waiting)},
+	}
+}
+
 // Write writes a player's export. For a user without an account, only who.User needs to be set.
 func Write(to io.Writer, source Source, waiting Callbacks, who *account.FindReply) error {
 	v := NewAccount(who)
@@ -50,12 +60,7 @@ func Write(to io.Writer, source Source, waiting Callbacks, who *account.FindRepl
 	w := &document{to: to}
 	w.write(head[:len(head)-1])
 	e := exporter{source, who.User, backend.ListedMessages{}}
-	lists := []list{
-		{"ledger", e.ledger}, {"objects", e.objects},
-		{"friends", e.friends}, {"groups", e.groups}, {"notifications", e.notifications},
-		{"records", e.records}, {"messages", e.messages}, {"matches", e.matches},
-		{"purchases", e.purchases(false, waiting)}, {"subscriptions", e.purchases(true, waiting)},
-	}
+	lists := e.lists(waiting)
 	for _, op := range exposed {
 		lists = append(lists, e.listOf(op))
 	}
