@@ -236,8 +236,8 @@ func (r *EnterRequest) Append(b []byte) []byte {
 	return b
 }
 
-// Decode decodes a request of n fields whose array header has already been read.
-func (r *EnterRequest) Decode(in *pack.Cursor, n int) (err error) {
+// read decodes a request of n fields whose array header has already been read.
+func (r *EnterRequest) read(in *pack.Cursor, n int) (err error) {
 	*r = EnterRequest{}
 	if err = grid.CheckFields(n, 6); err != nil {
 		return err
@@ -323,7 +323,7 @@ func (EnterRequest) Codec() pack.Codec[EnterRequest] {
 			return r, err
 		},
 		Read: func(in *pack.Cursor, n int) (r EnterRequest, err error) {
-			err = r.Decode(in, n)
+			err = r.read(in, n)
 			return r, err
 		},
 	}
@@ -341,8 +341,8 @@ func (r *LeaveRequest) Append(b []byte) []byte {
 	return b
 }
 
-// Decode decodes a request of n fields whose array header has already been read.
-func (r *LeaveRequest) Decode(in *pack.Cursor, n int) (err error) {
+// read decodes a request of n fields whose array header has already been read.
+func (r *LeaveRequest) read(in *pack.Cursor, n int) (err error) {
 	*r = LeaveRequest{}
 	if err = grid.CheckFields(n, 2); err != nil {
 		return err
@@ -388,7 +388,7 @@ func (LeaveRequest) Codec() pack.Codec[LeaveRequest] {
 			return r, err
 		},
 		Read: func(in *pack.Cursor, n int) (r LeaveRequest, err error) {
-			err = r.Decode(in, n)
+			err = r.read(in, n)
 			return r, err
 		},
 	}
@@ -409,8 +409,8 @@ func (r *DroppedRequest) Append(b []byte) []byte {
 	return b
 }
 
-// Decode decodes a request of n fields whose array header has already been read.
-func (r *DroppedRequest) Decode(in *pack.Cursor, n int) (err error) {
+// read decodes a request of n fields whose array header has already been read.
+func (r *DroppedRequest) read(in *pack.Cursor, n int) (err error) {
 	*r = DroppedRequest{}
 	if err = grid.CheckFields(n, 5); err != nil {
 		return err
@@ -475,7 +475,7 @@ func (DroppedRequest) Codec() pack.Codec[DroppedRequest] {
 			return r, err
 		},
 		Read: func(in *pack.Cursor, n int) (r DroppedRequest, err error) {
-			err = r.Decode(in, n)
+			err = r.read(in, n)
 			return r, err
 		},
 	}

@@ -24,7 +24,7 @@ const (
 // status]. The username and display name may follow. The status is encoded as nil if HasStatus is
 // false, and as the boolean true if the presence is hidden.
 //
-//codec:generate request command decode=.decode read=.Decode
+//codec:generate request command decode=.decode read=.read
 type EnterRequest struct {
 	Key     []byte `codec:"rawKey"` // the stream key
 	Session grid.SessionID
@@ -39,6 +39,11 @@ type EnterRequest struct {
 	// is ignored.
 	Hidden     bool
 	grid.Names `codec:"omitempty,view"` // the user's current username and display name
+}
+
+// Decode reads the request from its n encoded fields.
+func (r *EnterRequest) Decode(in *pack.Cursor, n int) error {
+	return cmp.Or(r.read(in, n), in.End(max(0, n-7)))
 }
 
 func (r *EnterRequest) validate() error { return r.Names.Check() }
@@ -60,10 +65,15 @@ func readNewStatus(in *pack.Cursor) (status []byte, has, hidden bool, err error)
 // LeaveRequest ends a session's presence on a stream, if it has one:
 // [key, session].
 //
-//codec:generate request command decode=.decode read=.Decode
+//codec:generate request command decode=.decode read=.read
 type LeaveRequest struct {
 	Key     []byte `codec:"rawKey"` // the stream key
 	Session grid.SessionID
+}
+
+// Decode reads the request from its n encoded fields.
+func (r *LeaveRequest) Decode(in *pack.Cursor, n int) error {
+	return cmp.Or(r.read(in, n), in.End(max(0, n-2)))
 }
 
 // DroppedRequest reports that a stream rejected a session.
@@ -72,13 +82,18 @@ type LeaveRequest struct {
 // succeeded while this message was in flight, and that presence would otherwise leak. If there is
 // no such presence, the LeaveRequest has no effect.
 //
-//codec:generate request command decode=.decode read=.Decode
+//codec:generate request command decode=.decode read=.read
 type DroppedRequest struct {
 	User    grid.ID `codec:"user"`
 	Session grid.SessionID
 	Key     []byte `codec:"rawKey"` // the stream key
 	Code    fault.Code
 	Message string // error message to pass on to the client
+}
+
+// Decode reads the request from its n encoded fields.
+func (r *DroppedRequest) Decode(in *pack.Cursor, n int) error {
+	return cmp.Or(r.read(in, n), in.End(max(0, n-5)))
 }
 
 func (r *DroppedRequest) validate() error {

@@ -33,6 +33,7 @@ const (
 type message interface {
 	request
 	decode(in *pack.Cursor) error
+	Decode(in *pack.Cursor, n int) error
 }
 
 // TestRequestBytes pins the encoding of client requests and outbox messages.
@@ -66,10 +67,12 @@ func TestRequestBytes(t *testing.T) {
 			body = append(body, 0x81, 1, 2)
 			body[0]++
 		}
-		later := pack.NewCursor(body)
-		err := again.decode(&later)
-		if err != nil || later.Done() != nil || !reflect.DeepEqual(again, r) {
-			t.Errorf("%+v became %+v: %v, %v", r, again, err, later.Done())
+		released := func(in *pack.Cursor) error { return again.Decode(in, in.Array()) }
+		for _, decode := range []func(*pack.Cursor) error{again.decode, released} {
+			later := pack.NewCursor(body)
+			if err := decode(&later); err != nil || later.Done() != nil || !reflect.DeepEqual(again, r) {
+				t.Errorf("%+v became %+v: %v, %v", r, again, err, later.Done())
+			}
 		}
 	}
 }
