@@ -166,6 +166,7 @@ func (m *pendingMatch) matchedFor(user grid.ID, entrants []Entrant) Matched {
 
 // entrants appends the visible parts of the match's tickets to all.
 func (m *pendingMatch) entrants(all []Entrant) []Entrant {
+	all = slices.Grow(all, len(m.tickets))
 	for _, e := range m.tickets {
 		all = append(all, e.entrant())
 	}

@@ -1,32 +1,34 @@
 package party
 
-import "github.com/thronggrid/throng/grid"
+import (
+	"slices"
+
+	"github.com/thronggrid/throng/grid"
+)
 
 // Membership pushes go to each member individually. A broadcast on the stream would also reach
 // sessions that have just left the party, because they stay on the stream briefly.
 
 // public returns the party as clients receive it. It includes the join requests if asked is set.
-func (p *party) public(key []byte, asked bool) Party {
-	r := Party{grid.ID(key[1:]), p.Settings, p.leader, publicMembers(p.members), nil}
-	if asked {
-		r.Requests = publicMembers(p.requests)
+// The lists use the empty buffer room if they fit.
+func (p *party) public(key []byte, asked bool, room []Member) Party {
+	room = slices.Grow(room, len(p.members)+len(p.requests))
+	for i := range p.members {
+		room = append(room, p.members[i].public())
 	}
-	return r
-}
-
-func publicMembers(all []member) []Member {
-	out := make([]Member, len(all))
-	for i := range all {
-		out[i] = all[i].public()
+	for i := 0; asked && i < len(p.requests); i++ {
+		room = append(room, p.requests[i].public())
 	}
-	return out
+	n := len(p.members)
+	return Party{grid.ID(key[1:]), p.Settings, p.leader, room[:n], room[n:]}
 }
 
 // pushJoined pushes the party's settings and member list to the member at the given index.
 func (p *party) pushJoined(t *grid.Turn, key []byte, to int) {
 	if t.Effects != nil {
 		at := p.members[to].at
-		r := p.public(key, at.Session == p.leader)
+		var room [16]Member // a typical party needs no allocation
+		r := p.public(key, at.Session == p.leader, room[:0])
 		t.Effects.Push(at, KindJoined, appendParty(t.Effects.Begin(), r))
 	}
 }

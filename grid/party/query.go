@@ -31,5 +31,5 @@ func (s *Parties) get(r command) (Party, error) {
 	case !r.server && find(p.members, r.by.at.Session) < 0:
 		return Party{}, errOutside
 	}
-	return p.public(r.key, r.server || r.by.at.Session == p.leader), nil
+	return p.public(r.key, r.server || r.by.at.Session == p.leader, nil), nil
 }
