@@ -138,7 +138,7 @@ func exchange(b *testing.B, kind grid.Kind, body []byte, limits *Limits, hooked 
 	syscall.Getrusage(syscall.RUSAGE_SELF, &after)
 	cpu := after.Utime.Nano() + after.Stime.Nano() - before.Utime.Nano() - before.Stime.Nano()
 	b.ReportMetric(float64(cpu)/float64(b.N), "cpu-ns/op") // includes the client's CPU time
-	b.ReportMetric(float64(s.Stats().Flushes)/float64(b.N), "writes/op")
+	b.ReportMetric(float64(s.metric("throng_socket_writes_total"))/float64(b.N), "writes/op")
 	for _, p := range peers {
 		p.Close()
 	}

@@ -26,7 +26,7 @@ func benchmarkRoom(b *testing.B, members, publishers, depth int) {
 		server[i] = s.loginServer()
 		server[i].SetDeadline(time.Time{})
 	}
-	before := s.Stats()
+	before := s.metric("throng_socket_writes_total")
 	b.ReportAllocs()
 	b.ResetTimer()
 	begin := time.Now()
@@ -51,7 +51,7 @@ func benchmarkRoom(b *testing.B, members, publishers, depth int) {
 	v := s.Stats()
 	delivered := float64(b.N) * float64(members)
 	b.ReportMetric(delivered/time.Since(begin).Seconds(), "deliveries/s")
-	b.ReportMetric(float64(v.Flushes-before.Flushes)/delivered, "writes/delivery")
+	b.ReportMetric(float64(s.metric("throng_socket_writes_total")-before)/delivered, "writes/delivery")
 	if v.PushesLost != 0 {
 		b.Errorf("%d pushes were lost", v.PushesLost)
 	}

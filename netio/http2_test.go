@@ -189,7 +189,7 @@ func TestGRPCInputQuota(t *testing.T) {
 		}
 		all = append(all, c)
 	}
-	s.until("calls are refused", func() bool { return s.Stats().HTTPShed > 0 })
+	s.until("calls are refused", func() bool { return s.metric("throng_http_requests_shed_total") > 0 })
 	other := s.dialGRPC(s.Addr())
 	s.expectCode(other, "2", "Echo", codes.OK)
 	other.Close()

@@ -50,7 +50,7 @@ func TestHTTPInputQuota(t *testing.T) {
 	for range 40 {
 		s.send(proxyLine("1") + partial)
 	}
-	s.until("requests are refused", func() bool { return s.Stats().HTTPShed > 0 })
+	s.until("requests are refused", func() bool { return s.metric("throng_http_requests_shed_total") > 0 })
 	if n := s.Stats().HTTPBytes; n > conns.HTTPInputBytesMax/4+2*len(partial) {
 		t.Errorf("one address holds %d bytes", n)
 	}

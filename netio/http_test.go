@@ -174,7 +174,7 @@ func TestWebSocketAfterHTTP(t *testing.T) {
 				p.welcomed()
 				p.works()
 				s.until("the first loop has let go", func() bool { return s.Stats().Connections == 1 })
-				if v := s.Stats(); v.Accepted != 1 || v.Upgraded != 1 {
+				if v := s.Stats(); v.Accepted != 1 || s.metric("throng_connections_upgraded_total") != 1 {
 					t.Errorf("%+v", v)
 				}
 				if !secured { // this check can read only a plaintext rejection

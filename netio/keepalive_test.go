@@ -44,7 +44,7 @@ func (s *serving) loginPinging(provider, credential string) *peer {
 // areDetached checks that the sessions still exist but have no connection.
 func (s *serving) areDetached() {
 	s.t.Helper()
-	s.until("all is stored", func() bool { return s.Stats().Connections == 0 && s.Stats().Detaching == 0 })
+	s.until("all is stored", func() bool { return s.Stats().Connections == 0 && s.metric("throng_detaches_waiting") == 0 })
 	if all, detached := s.shards.detached(); all == 0 || all != detached {
 		s.t.Errorf("%d of %d sessions are detached", detached, all)
 	}
@@ -127,7 +127,7 @@ func TestHealthySilence(t *testing.T) {
 	web.welcomed()
 	go io.Copy(io.Discard, w) // reading answers pings automatically, like a browser
 	for range 100 {
-		before := s.Stats().BytesIn
+		before := s.metric("throng_received_bytes_total")
 		s.laps(lapsUntilPing)
 		bare.push(wire.KindPing)
 		id := bare.send(wire.KindPing, 0, emptyBody)
@@ -136,7 +136,7 @@ func TestHealthySilence(t *testing.T) {
 		}
 		const pong = 2 + 4 // size of a WebSocket pong: header and mask
 		s.until("the pongs have come", func() bool {
-			return s.Stats().BytesIn == before+wire.FrameBytesMin+pong
+			return s.metric("throng_received_bytes_total") == before+wire.FrameBytesMin+pong
 		})
 	}
 	id := old.send(wire.KindPing, 0, emptyBody)

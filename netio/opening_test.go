@@ -40,7 +40,7 @@ func (s *serving) sessionsAre(all, detached int) {
 	s.t.Helper()
 	s.until("sessions", func() bool {
 		a, d := s.shards.detached()
-		return a == all && d == detached && s.Stats().Detaching == 0
+		return a == all && d == detached && s.metric("throng_detaches_waiting") == 0
 	})
 }
 
@@ -224,8 +224,8 @@ func TestDetachIsRepeated(t *testing.T) {
 	p.Close()
 	s.until("it is gone", func() bool { return s.Stats().Connections == 0 })
 	s.until("detaches have failed", func() bool { return s.shards.received(session.KindDetach) >= 3 })
-	if v := s.Stats(); v.Detaching != 1 {
-		t.Errorf("%d ends not stored", v.Detaching)
+	if n := s.metric("throng_detaches_waiting"); n != 1 {
+		t.Errorf("%d ends not stored", n)
 	}
 	s.shards.fail(nil)
 	s.sessionsAre(1, 1)
@@ -474,7 +474,7 @@ func (s *serving) sendHellos(n int) (crowd []*peer) {
 		p, h := s.dial(), aHello()
 		h.Credential = fmt.Sprint(h.Credential, i)
 		p.send(wire.KindHello, 0, h.Append(nil))
-		s.until("the hello has arrived", func() bool { return s.Stats().FramesIn > uint64(i) })
+		s.until("the hello has arrived", func() bool { return s.metric("throng_frames_received_total") > uint64(i) })
 		crowd = append(crowd, p)
 	}
 	return crowd

@@ -125,13 +125,13 @@ func TestCutKeepsUnstoredDetaches(t *testing.T) {
 	s.until("detaches are repeated", func() bool {
 		return s.shards.received(session.KindDetach) > asked+2*sessions
 	})
-	if n := s.Stats().Detaching; n != sessions {
+	if n := s.metric("throng_detaches_waiting"); n != sessions {
 		t.Errorf("%d ends are kept, want %d", n, sessions)
 	}
 	s.shards.fail(nil)
 	s.Isolate(false)
 	s.login().works()
-	s.until("all are stored", func() bool { return s.Stats().Detaching == 0 })
+	s.until("all are stored", func() bool { return s.metric("throng_detaches_waiting") == 0 })
 	if all, detached := s.shards.detached(); all != sessions+1 || detached != sessions {
 		t.Errorf("%d of %d sessions are detached", detached, all)
 	}

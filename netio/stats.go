@@ -12,11 +12,8 @@ type Stats struct {
 	telemetry.Totals // request and reply counts for all protocols
 
 	Connections   int64
-	WebSockets    int64  // open WebSocket connections
-	Unread        int64  // slow readers whose pushes are being dropped
 	Limit         int    // the connection limit
 	Accepted      uint64 // connections accepted
-	Upgraded      uint64 // connections upgraded to WebSocket
 	Rejected      uint64 // connections rejected by a limit or while the node is isolated
 	OverIPLimit   uint64 // connections rejected by the per-address limit
 	LastLimitedIP string // the last address to hit the per-address limit, if any
@@ -28,23 +25,16 @@ type Stats struct {
 	HelloLate     uint64 // connections closed because the handshake timed out
 	Pushes        uint64 // pushes written, once per stream, batch and connection
 	PushesLost    uint64 // pushes dropped for a connection or a whole stream
-	Detaching     int64  // disconnects not yet acknowledged by the user's slot
 	Floods        uint64 // connections closed for far too many requests
-	Flushes       uint64 // writes to sockets
-	FramesIn      uint64 // frames received
-	BytesIn       uint64 // bytes received, including WebSocket headers
-	FramesOut     uint64 // frames written: replies, pushes, goodbyes
-	BytesOut      uint64 // bytes sent, including WebSocket headers
 	Dropped       uint64 // replies and pushes dropped because the connection had closed
 	BadFrames     uint64 // connections closed for malformed input
 	SlowReaders   uint64 // connections closed for not reading
 	Silent        uint64 // connections closed after a ping timeout
 	Panics        uint64 // recovered panics
 
-	HTTPIdle     int64  // HTTP connections between requests
-	HTTPRequests int    // HTTP requests in flight; a large request counts as several
-	HTTPBytes    int    // memory used by incomplete HTTP requests and unsent responses
-	HTTPShed     uint64 // HTTP requests refused for lack of quota or CPU time
+	HTTPIdle     int64 // HTTP connections between requests
+	HTTPRequests int   // HTTP requests in flight; a large request counts as several
+	HTTPBytes    int   // memory used by incomplete HTTP requests and unsent responses
 
 	LoopsStuck int           // unresponsive event loops
 	Jobs       int           // jobs waiting for a worker
@@ -65,8 +55,8 @@ func (s *Server) Stats() Stats {
 		Connections: all.Open.Load(), Limit: s.connections, Accepted: all.Accepted.Load(),
 		Rejected: all.Rejected.Load(), OverIPLimit: all.OverIPLimit.Load(),
 		LastLimitedIP: all.LastLimitedIP(),
-		OverLimit:     all.OverLimit.Load(), Detaching: all.Unsettled.Load(),
-		Panics: all.Panics.Load(),
+		OverLimit:     all.OverLimit.Load(),
+		Panics:        all.Panics.Load(),
 	}
 	t.Totals = s.calls.Telemetry.Totals()
 	t.HTTPRequests, t.HTTPBytes = s.conns.HTTPUsage()
@@ -83,10 +73,8 @@ func (s *Server) Stats() Stats {
 		conns := &l.Counts
 		t.Hellos += l.Hellos.Load()
 		t.Refused += conns.Refused.Load()
-		t.Upgraded += conns.Upgraded.Load()
 		t.HelloLate += conns.HelloLate.Load()
 		t.Floods += l.Floods.Load()
-		t.Flushes += conns.Flushes.Load()
 		t.Dropped += l.Dropped.Load() + l.Late.Load()
 		t.BadFrames += conns.BadFrames.Load()
 		t.SlowReaders += conns.SlowReaders.Load()
@@ -96,14 +84,7 @@ func (s *Server) Stats() Stats {
 		t.Displaced += conns.Displaced.Load()
 		t.Pushes += conns.Pushes.Load()
 		t.PushesLost += conns.PushesLost.Load()
-		t.WebSockets += conns.WebSockets.Load()
-		t.Unread += conns.Unread.Load()
 		t.HTTPIdle += conns.HTTPIdle.Load()
-		t.HTTPShed += conns.HTTPShed.Load()
-		t.FramesIn += conns.FramesIn.Load()
-		t.BytesIn += conns.BytesIn.Load()
-		t.FramesOut += conns.FramesOut.Load()
-		t.BytesOut += conns.BytesOut.Load()
 	}
 	return t
 }

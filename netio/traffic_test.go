@@ -6,6 +6,7 @@ import (
 	"sync/atomic"
 	"testing"
 
+	"github.com/thronggrid/throng/grid/core/metrics"
 	"github.com/thronggrid/throng/grid/presence"
 	"github.com/thronggrid/throng/netio/wire"
 )
@@ -36,8 +37,10 @@ func TestTraffic(t *testing.T) {
 	bare.Conn = counted{bare.Conn, &in, &out}
 	web, w := s.dialWeb(7)
 	w.Conn = counted{w.Conn, &in, &out}
-	s.until("the upgrade is counted", func() bool { return s.Stats().WebSockets == 1 && s.Stats().BytesOut > 0 })
-	before := s.Stats()
+	s.until("the upgrade is counted", func() bool {
+		return s.metric("throng_connections_websocket") == 1 && s.metric("throng_sent_bytes_total") > 0
+	})
+	before := metrics.Read(s.Metrics)
 	h := aHello()
 	for _, p := range []*peer{bare, web} {
 		p.send(wire.KindHello, 0, h.Append(nil))
@@ -65,13 +68,17 @@ func TestTraffic(t *testing.T) {
 		t.Fatalf("%d frames came, want at least %d", read, want)
 	}
 	s.until("all is counted", func() bool {
-		v := s.Stats()
-		return v.BytesIn-before.BytesIn == out.Load() && v.BytesOut-before.BytesOut == in.Load() &&
-			v.FramesIn-before.FramesIn == asked && v.FramesOut-before.FramesOut == read
+		added := func(name string) uint64 { return s.metric(name) - uint64(before.Get(name).Value) }
+		return added("throng_received_bytes_total") == out.Load() && added("throng_sent_bytes_total") == in.Load() &&
+			added("throng_frames_received_total") == asked && added("throng_frames_sent_total") == read
 	})
-	if v := s.Stats(); v.Broadcasts.Count() < broadcasts || v.WebSockets != 1 || v.Unread != 0 {
-		t.Errorf("%d broadcasts, %d speak WebSocket, %d do not read", v.Broadcasts.Count(), v.WebSockets, v.Unread)
+	sockets, unread := s.metric("throng_connections_websocket"), s.metric("throng_connections_unread")
+	if v := s.Stats(); v.Broadcasts.Count() < broadcasts || sockets != 1 || unread != 0 {
+		t.Errorf("%d broadcasts, %d speak WebSocket, %d do not read", v.Broadcasts.Count(), sockets, unread)
 	}
 	web.Close()
-	s.until("its end is counted", func() bool { return s.Stats().WebSockets == 0 })
+	s.until("its end is counted", func() bool { return s.metric("throng_connections_websocket") == 0 })
 }
+
+// metric returns the value that the server exports for a metric without labels.
+func (s *Server) metric(name string) uint64 { return uint64(metrics.Read(s.Metrics).Get(name).Value) }

@@ -46,7 +46,7 @@ func TestWebSocket(t *testing.T) {
 			t.Error("no ping was answered")
 		}
 	}
-	if v := s.Stats(); v.Upgraded != 20 || v.Hellos != 20 {
+	if v := s.Stats(); s.metric("throng_connections_upgraded_total") != 20 || v.Hellos != 20 {
 		t.Errorf("%+v", v)
 	}
 }

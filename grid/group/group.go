@@ -8,8 +8,7 @@ import (
 	"github.com/thronggrid/throng/grid/pack"
 )
 
-// Group holds a group's public fields. It is encoded as [id, creator, name, description, language,
-// avatar URL, metadata, open, member count, member limit, creation time, update time].
+// Group holds a group's public fields.
 //
 //codec:generate append=.append decode=.decode
 type Group struct {

@@ -89,7 +89,8 @@ type DeleteRequest struct{ Objects []ObjectID }
 //
 //codec:generate request
 type ListRequest struct {
-	Collection string  `audit:"target"`                             // if empty, lists all of the owner's collections in order
+	// Collection may be empty, which lists all of the owner's collections in order.
+	Collection string  `audit:"target"`
 	Owner      grid.ID `codec:"scope,with=Public" nakama:"user_id"` // zero for global objects
 	// Public lists the publicly readable objects of all owners, sorted by key and then owner.
 	Public bool

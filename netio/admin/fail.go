@@ -18,7 +18,7 @@ type failure struct {
 	Error struct {
 		Code      string `json:"code"`
 		Message   string `json:"message"`
-		Reason    string `json:"reason,omitempty"`     // identifies some errors, whatever their message
+		Reason    string `json:"reason,omitempty"`     // see fault.Define
 		TokenFile string `json:"token_file,omitempty"` // the file containing the admin token
 	} `json:"error"`
 }

@@ -7,7 +7,6 @@ import (
 	"encoding/json"
 	"fmt"
 	"strings"
-	"sync"
 
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/core/jsonform"
@@ -16,12 +15,11 @@ import (
 //go:embed comments.json
 var comments []byte
 
-// Comments returns the descriptions of operations and fields from the generated comments.json. The
-// caller must not modify them.
-var Comments = sync.OnceValue(func() (c jsonform.Comments) {
+// Comments returns the descriptions of operations and fields from the generated comments.json.
+func Comments() (c jsonform.Comments) {
 	_ = json.Unmarshal(comments, &c) // on failure, there are just no descriptions
 	return c
-})
+}
 
 // object is a JSON object.
 type object = map[string]any

@@ -32,8 +32,8 @@ var derived = map[string]string{
 	"docs/reference/roles.md":      "| `GET /admin/inventory/list` | `inventory.list` |",
 }
 
-// TestContributing adds the code in CONTRIBUTING.md to the source tree through a build overlay, and runs the generators.
-// It then runs the tests in testdata and those of grid/core/slot against that tree.
+// TestContributing adds the code in CONTRIBUTING.md to the source tree through a build overlay, and runs the
+// generators. It then runs the tests in testdata and in grid/core/slot against that tree.
 func TestContributing(t *testing.T) {
 	if testing.Short() {
 		t.Skip("recompiles much of the server")

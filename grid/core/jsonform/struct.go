@@ -147,5 +147,6 @@ func ListOf(name string, item *Form) *Form {
 
 // Fields returns the members of a struct without their deprecated aliases.
 func (f *Form) Fields() []Member {
-	return slices.DeleteFunc(slices.Clone(f.Members), func(m Member) bool { return m.AliasOf != "" })
+	isAlias := func(m Member) bool { return m.AliasOf != "" }
+	return slices.DeleteFunc(slices.Clone(f.Members), isAlias)
 }

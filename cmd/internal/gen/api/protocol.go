@@ -107,8 +107,9 @@ func (p *protocol) addStruct(t reflect.Type) {
 	s := &structure{Description: p.source.inWords(packageOf(t), comment), Fields: []field{}}
 	p.Structs[name] = s
 	directive, elements := p.source.directives[name], grid.Elements(t)
+	decoder := p.source.funcs[packageOf(t)+"decode"+strings.ToLower(t.Name())]
 	if p.source.funcs[strings.ToLower(name)+".append"] != "" ||
-		len(directive) == 0 && p.source.funcs[packageOf(t)+"decode"+strings.ToLower(t.Name())] != "" {
+		len(directive) == 0 && decoder != "" {
 		s.Layout = layoutIn(comment)
 	}
 	for _, first := range slices.Backward(strings.Split(directive["order"], ",")) {
