@@ -128,8 +128,9 @@ func TestBudgetOfReads(t *testing.T) {
 // unaffected.
 func TestReaderThatNeverReads(t *testing.T) {
 	const most = 64 << 10
-	s := serve(t, func(o *Options) { o.Loops, o.OutBytesMax = 1, most; o.HelloTimeout = time.Second })
+	s := servePaused(t, func(o *Options) { o.Loops, o.OutBytesMax = 1, most })
 	p, q := s.login(), s.login()
+	s.runClock()
 	p.Conn.(*net.TCPConn).SetReadBuffer(4096)
 	go func() {
 		one := request(kindFill, 0, 1, get("x"))
@@ -145,8 +146,9 @@ func TestReaderThatNeverReads(t *testing.T) {
 
 // A client that goes silent with many unread replies times out.
 func TestReaderThatStalls(t *testing.T) {
-	s := serve(t, func(o *Options) { o.HelloTimeout = time.Second })
+	s := servePaused(t, nil)
 	p := s.login()
+	s.runClock()
 	p.Conn.(*net.TCPConn).SetReadBuffer(4096)
 	for i := range uint32(300) { // 18 MB, more than the sockets hold
 		p.write(request(kindFill, 0, 500+i, get("x")))
@@ -198,12 +200,15 @@ func TestSlowReader(t *testing.T) {
 }
 
 func TestHelloDeadline(t *testing.T) {
-	s := serve(t, func(o *Options) { o.HelloTimeout = time.Second })
+	s := servePaused(t, nil)
 	p, q := s.dial(), s.dial()
 	q.write(request(wire.KindHello, 0, 1, []byte{0x90})[:9]) // send only part of a hello
+	pause := s.runClock()
 	p.goodbye(wire.HelloLate)
 	q.goodbye(wire.HelloLate)
+	pause()
 	r := s.login()
+	s.runClock()
 	s.dial().goodbye(wire.HelloLate) // after this, r is also older than the hello timeout
 	r.works()                        // an authenticated client stays connected
 }
@@ -221,8 +226,9 @@ func TestConnectionsMax(t *testing.T) {
 
 // After a protocol error, further input is discarded only for a limited time.
 func TestGoodbyeIsNotWaitedForLong(t *testing.T) {
-	s := serve(t, func(o *Options) { o.HelloTimeout = time.Second })
+	s := servePaused(t, nil)
 	p := s.login()
+	s.runClock()
 	p.write([]byte{0xff, 0xff, 0xff, 0xff})
 	go func() {
 		junk := make([]byte, 1024)

@@ -218,8 +218,9 @@ func TestSessionEnd(t *testing.T) {
 
 // The gateway retries the detach command, which reports a closed connection, until the user's slot acknowledges it.
 func TestDetachIsRepeated(t *testing.T) {
-	s := serve(t, func(o *Options) { o.HelloTimeout = time.Second })
+	s := servePaused(t, nil)
 	p := s.login()
+	pause := s.runClock()
 	s.shards.fail(fault.New(fault.Unavailable, "no leader"))
 	p.Close()
 	s.until("it is gone", func() bool { return s.Stats().Connections == 0 })
@@ -230,7 +231,9 @@ func TestDetachIsRepeated(t *testing.T) {
 	s.shards.fail(nil)
 	s.sessionsAre(1, 1)
 
+	pause()
 	q := s.login()
+	s.runClock()
 	s.shards.refuseWith(fault.New(fault.Unavailable, "no leader"))
 	q.Close()
 	s.until("it is gone", func() bool { return s.Stats().Connections == 0 })
@@ -298,11 +301,13 @@ func TestHelloInVain(t *testing.T) {
 
 // A hello times out if the shards never answer.
 func TestOpeningDeadline(t *testing.T) {
-	s := serve(t, func(o *Options) { o.HelloTimeout = time.Second })
+	s := servePaused(t, nil)
 	s.shards.freeze()
 	p := s.dial()
 	h := aHello()
 	p.send(wire.KindHello, 0, h.Append(nil))
+	s.until("the session is being opened", func() bool { return s.shards.waiting() == 1 })
+	s.runClock()
 	says(t, p.goodbye(wire.Overloaded), "hello_timeout")
 	s.shards.release()
 	s.sessionsAre(1, 1)
@@ -378,8 +383,9 @@ func TestShutdownDetaches(t *testing.T) {
 		t.Errorf("%d of %d sessions are detached", detached, all)
 	}
 
-	s = serve(t, func(o *Options) { o.HelloTimeout = time.Second })
+	s = servePaused(t, nil)
 	s.login()
+	s.runClock()
 	s.shards.freeze()
 	if err := s.Shutdown(context.Background()); err != nil {
 		t.Error(err)

@@ -11,10 +11,9 @@ import (
 // TestLimitsAreNamed checks that each limit error names its configuration key near the start, because a WebSocket close
 // frame truncates the text.
 func TestLimitsAreNamed(t *testing.T) {
-	s := serve(t, func(o *Options) {
-		o.ConnectionsMax, o.HelloTimeout, o.FrameBytesMax = 1, time.Second, 5000
-	})
+	s := servePaused(t, func(o *Options) { o.ConnectionsMax, o.FrameBytesMax = 1, 5000 })
 	p := s.login() // log in, because an unauthenticated connection could be evicted
+	s.runClock()
 	says(t, s.dial().goodbye(wire.Overloaded), "connections_max")
 	p.write([]byte{0, 1, 0, 0})
 	says(t, p.goodbye(wire.BadFrame), "frame_bytes_max", "5000")

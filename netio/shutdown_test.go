@@ -73,8 +73,9 @@ func TestShutdownCutsOff(t *testing.T) {
 
 // Shutdown closes a connection after a timeout if the client does not close it.
 func TestShutdownDoesNotWaitForClients(t *testing.T) {
-	s := serve(t, func(o *Options) { o.HelloTimeout = time.Second })
+	s := servePaused(t, nil)
 	s.login()
+	s.runClock()
 	if err := s.Shutdown(context.Background()); err != nil {
 		t.Error(err)
 	}
@@ -106,12 +107,13 @@ func TestCut(t *testing.T) {
 // TestCutKeepsUnstoredDetaches checks that an isolated node keeps retrying the detach command of each closed session,
 // and succeeds once it recovers. Rejected connections must not add to that backlog.
 func TestCutKeepsUnstoredDetaches(t *testing.T) {
-	s := serve(t, func(o *Options) { o.HelloTimeout = time.Second })
+	s := servePaused(t, nil)
 	const sessions = 20
 	peers := make([]*peer, sessions)
 	for i := range peers {
 		peers[i] = s.login()
 	}
+	pause := s.runClock()
 	s.shards.fail(&fault.Error{Code: fault.Unavailable, Retry: 1, Message: "planted"})
 	s.Isolate(true)
 	for _, p := range peers {
@@ -130,7 +132,9 @@ func TestCutKeepsUnstoredDetaches(t *testing.T) {
 	}
 	s.shards.fail(nil)
 	s.Isolate(false)
+	pause()
 	s.login().works()
+	s.runClock()
 	s.until("all are stored", func() bool { return s.metric("throng_detaches_waiting") == 0 })
 	if all, detached := s.shards.detached(); all != sessions+1 || detached != sessions {
 		t.Errorf("%d of %d sessions are detached", detached, all)

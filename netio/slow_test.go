@@ -47,12 +47,13 @@ func TestMemberThatDoesNotRead(t *testing.T) {
 
 // A member that reads extremely slowly times out.
 func TestMemberThatReadsAByteAtATime(t *testing.T) {
-	s := serve(t, func(o *Options) { o.HelloTimeout = time.Second })
+	s := servePaused(t, nil)
 	p, q := s.loginAs(playerHello(1)), s.loginAs(playerHello(2))
 	lobby, text := roomKey("lobby"), string(make([]byte, 16_000))
 	p.readSlowly()
 	p.track(lobby)
 	q.track(lobby)
+	s.runClock()
 	stop, stopped := make(chan struct{}), make(chan struct{})
 	go func() {
 		defer close(stopped)

@@ -113,7 +113,7 @@ func TestHTTPS(t *testing.T) {
 // TestHandshakeThatStops: a stalled or nested TLS handshake times out without blocking the loop.
 func TestHandshakeThatStops(t *testing.T) {
 	server, config := withTLS(t)
-	s := serve(t, func(o *Options) { o.TLS, o.Loops, o.HelloTimeout = server, 1, 500*time.Millisecond })
+	s := servePaused(t, func(o *Options) { o.TLS, o.Loops = server, 1 })
 	config.ServerName = "127.0.0.1"
 	begin := "\x16\x03\x01\x00\x05"
 	for range 3 {
@@ -125,9 +125,11 @@ func TestHandshakeThatStops(t *testing.T) {
 	if _, err := io.WriteString(inner, begin); err != nil {
 		t.Fatal(err)
 	}
+	pause := s.runClock()
 	s.until("all are ended", func() bool {
 		return s.Stats().Connections == 0
 	})
+	pause()
 	p := s.peerOn(tls.Client(s.dial(), config))
 	h := aHello()
 	p.send(wire.KindHello, 0, h.Append(nil))

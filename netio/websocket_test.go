@@ -326,9 +326,10 @@ func TestWebReaderThatNeverReads(t *testing.T) {
 		"pongs":   bytes.Repeat(webFrame(ws.OpPing, true, make([]byte, 125)), 100),
 	} {
 		t.Run(name, func(t *testing.T) {
-			s := serve(t, func(o *Options) { o.Loops, o.OutBytesMax = 1, 64<<10; o.HelloTimeout = time.Second })
+			s := servePaused(t, func(o *Options) { o.Loops, o.OutBytesMax = 1, 64<<10 })
 			_, w := s.loginWeb(0)
 			q := s.login()
+			s.runClock()
 			w.Conn.(*net.TCPConn).SetReadBuffer(4096)
 			go func() {
 				for {
@@ -346,11 +347,10 @@ func TestWebReaderThatNeverReads(t *testing.T) {
 // TestWebReaderIsClosedBetweenTurns checks that closing a slow reader while serving its buffered requests does not
 // panic.
 func TestWebReaderIsClosedBetweenTurns(t *testing.T) {
-	s := serve(t, func(o *Options) {
-		o.Loops, o.ReadsPerTurn, o.OutBytesMax, o.HelloTimeout = 1, 100, 4096, time.Second
-	})
+	s := servePaused(t, func(o *Options) { o.Loops, o.ReadsPerTurn, o.OutBytesMax = 1, 100, 4096 })
 	p, w := s.loginWeb(0)
 	q := s.login()
+	s.runClock()
 	w.Conn.(*net.TCPConn).SetReadBuffer(4096)
 	p.write(bytes.Repeat(request(kindFill, 0, 1, get("x")), 500)) // Request 30 MB of replies in one message.
 	s.until("the reader is gone", func() bool { q.works(); return s.Stats().Connections == 1 })
@@ -361,9 +361,10 @@ func TestWebReaderIsClosedBetweenTurns(t *testing.T) {
 
 // TestUnauthenticatedWebSocketsMakeRoom: an evicted WebSocket still gets a close frame.
 func TestUnauthenticatedWebSocketsMakeRoom(t *testing.T) {
-	s := serve(t, func(o *Options) { o.Loops, o.UnauthenticatedMax, o.HelloTimeout = 1, 1, time.Second })
+	s := servePaused(t, func(o *Options) { o.Loops, o.UnauthenticatedMax = 1, 1 })
 	p, w := s.dialWeb(0)
-	s.dial()
+	s.dialWeb(0) // unlike dial, this returns only after the server has accepted the connection
+	s.runClock()
 	var g wire.Goodbye
 	in := pack.NewCursor(p.push(wire.KindGoodbye))
 	if err := g.Decode(&in); err != nil || g.Reason != wire.Overloaded {
@@ -377,8 +378,9 @@ func TestUnauthenticatedWebSocketsMakeRoom(t *testing.T) {
 
 // TestCloseCannotWait: a client that ignores the close frame times out.
 func TestCloseCannotWait(t *testing.T) {
-	s := serve(t, func(o *Options) { o.HelloTimeout = time.Second })
+	s := servePaused(t, nil)
 	p, w := s.loginWeb(0)
+	s.runClock()
 	p.write([]byte{0xff, 0xff, 0xff, 0xff})
 	b, err := io.ReadAll(w.Conn) // read the raw socket, so the close frame is not answered
 	if err != nil || !bytes.Contains(b, []byte("frame_bytes_max")) {
