@@ -1,6 +1,8 @@
 package client
 
 import (
+	"context"
+	"net"
 	"testing"
 	"time"
 
@@ -41,12 +43,16 @@ func TestSessionTakenByALateHello(t *testing.T) {
 			}
 		},
 	}
-	c := connectWith(t, startScript(t, s), Options{Credential: Custom("player-x"), PingEvery: time.Hour})
-	c.mu.Lock()
-	// Shorten the handshake timeout only now. Dial does not retry, so a short timeout could make it fail on a busy
-	// machine.
-	c.options.HelloIn = 100 * time.Millisecond
-	c.mu.Unlock()
+	dials := 0
+	dial := func(ctx context.Context, addr string) (net.Conn, error) {
+		conn, err := new(net.Dialer).DialContext(ctx, "tcp", addr)
+		if dials++; err == nil && dials == given {
+			err = conn.SetReadDeadline(time.Unix(1, 0)) // a short HelloIn would also apply to the other connections
+		}
+		return conn, err
+	}
+	c := connectWith(t, startScript(t, s),
+		Options{Credential: Custom("player-x"), Dial: dial, HelloIn: patience, PingEvery: time.Hour})
 	if err := submit(within(t), c); err != nil {
 		t.Errorf("replaced by its own: %v", err)
 	}
