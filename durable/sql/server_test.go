@@ -245,8 +245,14 @@ func testTimeouts(t *testing.T, server *postgres.Server) {
 	other, err := pgx.Connect(t.Context(), url)
 	must(t, err)
 	defer other.Close(t.Context())
+	// Opening tolerates a timeout and leaves the table layouts unread, but a transaction that reads them does not.
+	openWith := func(timeout string) *Store {
+		s := mustOpen(t, url+"&"+timeout+"=100", 1, hot)
+		await(t, "the store has read the layouts", func() bool { _, err := s.shapes(t.Context()); return err == nil })
+		return s
+	}
 	for _, timeout := range []string{"lock_timeout", "statement_timeout"} {
-		s, attempts := mustOpen(t, url+"&"+timeout+"=100", 1, hot), 0
+		s, attempts := openWith(timeout), 0
 		_, err = other.Exec(t.Context(), "BEGIN; LOCK hot")
 		must(t, err)
 		must(t, s.Update(t.Context(), func(tx record.Tx) error {
@@ -257,7 +263,7 @@ func testTimeouts(t *testing.T, server *postgres.Server) {
 			return tx.Put(hot, hotRow(1))
 		}))
 	}
-	s, ended := mustOpen(t, url+"&idle_in_transaction_session_timeout=100", 1, hot), false
+	s, ended := openWith("idle_in_transaction_session_timeout"), false
 	must(t, s.run(t.Context(), new(needs), func(x *tx) error {
 		_, err := x.Get(hot, key(2)...)
 		if err == nil && !ended {
