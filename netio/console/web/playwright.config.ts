@@ -3,6 +3,9 @@ import { execFileSync } from "node:child_process";
 
 const chromium = execFileSync("which", [process.env.CHROME_BIN ?? "chromium"], { encoding: "utf8" });
 
+/** How long a step may take on a busy machine, like program.Patience in the Go tests. */
+const patience = 120_000;
+
 export default defineConfig({
   testDir: "test",
   outputDir: "build/test-results",
@@ -10,10 +13,10 @@ export default defineConfig({
   workers: 1, // all tests share one server
   reporter: "list",
   timeout: 360_000,
-  expect: { timeout: 30_000 },
+  expect: { timeout: patience },
   use: {
     viewport: { width: 1366, height: 768 },
-    actionTimeout: 30_000,
+    actionTimeout: patience,
     timezoneId: "UTC",
     screenshot: "only-on-failure",
     contextOptions: { reducedMotion: "reduce" },

@@ -4,7 +4,6 @@ import { admin, expect, nodes, screenshot, submit, test } from "./harness";
 import { addresses, dataFile, keyFile, start, startBots } from "./server";
 
 const heading = (page: Page, node: number) => page.getByRole("columnheader", { name: `Node ${node}` });
-const patiently = expect.configure({ timeout: 120_000 });
 
 async function choose(page: Page, subject: string, action: string) {
   await page.getByRole("button", { name: `Actions for ${subject}` }).click();
@@ -20,7 +19,7 @@ test("add a shard and watch slots move", async ({ page, open }) => {
     await expect(page.getByRole("row", { name: "Shard 3 New" })).toContainText("0 → 1,024");
     await screenshot(page, "cluster-plan");
     await submit(page);
-    await patiently(page.getByText(/Moving: \d{3} of 1,024 slots/)).toBeVisible();
+    await expect(page.getByText(/Moving: \d{3} of 1,024 slots/)).toBeVisible();
     await expect(page.locator("[data-moving=true]").first()).toContainText("moving to shard 3");
     await screenshot(page, "readme");
   } finally {
@@ -29,7 +28,7 @@ test("add a shard and watch slots move", async ({ page, open }) => {
   await page.getByRole("button", { name: "Set speed" }).click();
   await page.getByLabel("KiB per second").fill("0");
   await submit(page);
-  await patiently(page.getByRole("rowheader", { name: "Shard 3" })).toContainText("1,024 slots");
+  await expect(page.getByRole("rowheader", { name: "Shard 3" })).toContainText("1,024 slots");
   await expect(page.getByText("No slots are moving")).toBeVisible();
 
   await open("/audit?search=reshard.start");
@@ -47,7 +46,7 @@ test("pause and resume the removal of a shard", async ({ page, open }) => {
   await admin("/admin/moves?rate=0", {});
   await page.getByRole("button", { name: "Resume" }).click();
   await submit(page);
-  await patiently(page.getByRole("rowheader", { name: "Shard 0" })).toBeHidden();
+  await expect(page.getByRole("rowheader", { name: "Shard 0" })).toBeHidden();
 });
 
 test("stop moving slots, rebalance and change a leader", async ({ page, open }) => {
@@ -58,12 +57,12 @@ test("stop moving slots, rebalance and change a leader", async ({ page, open }) 
     await submit(page);
   }
   await admin("/admin/moves?rate=0", {});
-  await patiently(page.getByText("No slots are moving")).toBeVisible();
-  await patiently(page.getByText("no leader")).toHaveCount(0);
+  await expect(page.getByText("No slots are moving")).toBeVisible();
+  await expect(page.getByText("no leader")).toHaveCount(0);
   await page.getByRole("button", { name: "Rebalance" }).click();
   await expect(page.getByRole("dialog")).toContainText("will move");
   await submit(page);
-  await patiently(page.getByRole("rowheader", { name: "1,024 slots" })).toHaveCount(4);
+  await expect(page.getByRole("rowheader", { name: "1,024 slots" })).toHaveCount(4);
   if (nodes === 1) return;
   await choose(page, "shard 1", "Change leader");
   await submit(page);
@@ -95,18 +94,18 @@ test("preview a drain and watch it finish", async ({ page, open, allowStatus }) 
   ]);
   try {
     // Wait until the new node's column has a replica.
-    await patiently(
+    await expect(
       page.locator(".node-map td:last-child[data-down=false]:nth-child(5)", { hasText: /Follower|Leader/ }),
     ).not.toHaveCount(0);
     await choose(page, "node 4", "Drain");
     await expect(page.getByRole("table", { name: "Plan" })).toContainText(/Node [123]/);
     await screenshot(page, "cluster-drain");
     await submit(page);
-    await patiently(heading(page, 4)).toContainText("Drained");
+    await expect(heading(page, 4)).toContainText("Drained");
   } finally {
     await spare.stop();
   }
-  await patiently(heading(page, 4)).toContainText("Dead");
+  await expect(heading(page, 4)).toContainText("Dead");
   await choose(page, "node 4", "Forget");
   await submit(page);
   await expect(heading(page, 4)).toBeHidden();
@@ -118,7 +117,7 @@ test("kill a node and see it on the map", async ({ page, open, allowStatus }) =>
   await open("/cluster");
   await expect(heading(page, 3)).toContainText("Live");
   process.kill(Number(readFileSync(dataFile("node-3.pid"), "utf8")), "SIGKILL");
-  await patiently(heading(page, 3)).toContainText("Dead");
+  await expect(heading(page, 3)).toContainText("Dead");
   for (const row of await page.locator(".node-map tbody tr").all()) await expect(row).toContainText("Leader");
   await expect(page.getByText("Degraded")).toBeVisible();
   await screenshot(page, "cluster-dead-node");
@@ -128,5 +127,5 @@ test("kill a node and see it on the map", async ({ page, open, allowStatus }) =>
   await expect(async () => {
     await open("/audit?search=node.dead");
     await expect(page.getByRole("row", { name: /node\.dead\D*3/ })).toBeVisible({ timeout: 5000 });
-  }).toPass({ timeout: 60_000 });
+  }).toPass();
 });

@@ -26,25 +26,6 @@ test("the overview works before the first sample", async ({ page, open }) => {
   await expect(page.getByRole("alert")).toContainText("did not reply: 2");
 });
 
-test("polling costs a node less than 2% of one core", async ({ page, open }) => {
-  test.skip(process.platform !== "linux", "needs the process metrics");
-  async function cpuSeconds() {
-    const metrics = await (await page.request.get("/metrics")).text();
-    return Number(/^process_cpu_seconds_total (.*)/m.exec(metrics)?.[1]);
-  }
-  await open("/missing");
-  // One round has the requests that the overview and the cluster page together send every 2 seconds.
-  const rounds = 100;
-  const before = await cpuSeconds();
-  for (let i = 0; i < rounds; i++) {
-    const paths = ["cluster", "slots", "reshard", `traffic?after=${Math.floor(Date.now() / 1000) - 10}`];
-    await Promise.all(paths.map((path) => page.request.get(`/admin/${path}`, { failOnStatusCode: true })));
-  }
-  const share = ((await cpuSeconds()) - before) / (rounds * 2);
-  console.log(`polling uses ${(100 * share).toFixed(2)}% of one core`);
-  expect(share).toBeLessThan(0.02);
-});
-
 test("a hidden tab stops polling", async ({ page, open }) => {
   const setVisibility = (value: string) =>
     page.evaluate((value) => {

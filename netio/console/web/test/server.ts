@@ -23,7 +23,7 @@ const bearer = (name: string) => `Bearer ${readFileSync(keyFile(name), "utf8").t
 
 /** Finds the first of 40 consecutive free ports, which is enough for four nodes. */
 export async function freePorts(): Promise<number> {
-  const first = randomInt(10_000, 20_000);
+  const first = randomInt(10_000, 18_000 - 40); // the Go tests reserve ports from 18,000
   const servers = Array.from({ length: 40 }, (_, i) => createServer().listen(first + i, "127.0.0.1"));
   const results = await Promise.allSettled(servers.map((s) => once(s, "listening")));
   await Promise.all(servers.map((s) => new Promise((closed) => s.close(closed))));
@@ -94,11 +94,11 @@ export async function player(name: string) {
 
 export type Player = Awaited<ReturnType<typeof player>>;
 
-/** Starts simulated players, spread over all nodes. The caller must stop them. */
+/** Starts simulated players, spread over all nodes. They last as long as a test may, so the caller must stop them. */
 export function startBots(count: number) {
   const all = Array.from({ length: nodes }, (_, i) => addresses(i + 1).client);
   return start(
-    ["demo", `--bots=${count}`, "--seconds=180", `--addr=${all.join()}`, `--server-key-file=${keyFile("server.key")}`],
+    ["demo", `--bots=${count}`, "--seconds=360", `--addr=${all.join()}`, `--server-key-file=${keyFile("server.key")}`],
     /./,
   );
 }
