@@ -3,6 +3,7 @@ package program
 import (
 	"bufio"
 	"bytes"
+	"cmp"
 	"context"
 	"io"
 	"net"
@@ -29,12 +30,19 @@ func Run(t testing.TB, args ...string) []byte {
 	return stdout.Bytes()
 }
 
+// Dial is like client.Dial, but HelloIn defaults to Patience, because a busy machine can exceed the
+// SDK's default. Do not use it for a client that must fail over from an unresponsive node.
+func Dial(ctx context.Context, addr string, o client.Options) (*client.Client, error) {
+	o.HelloIn = cmp.Or(o.HelloIn, Patience)
+	return client.Dial(ctx, addr, o)
+}
+
 // DialBackend connects as a backend, with the server key in the data directory dir.
 func DialBackend(t testing.TB, addr, dir string) *client.Client {
 	t.Helper()
 	server, err := process.Running(addr, filepath.Join(dir, "server.key"))
 	Must(t, err)
-	c, err := client.Dial(t.Context(), addr, client.Options{Credential: client.ServerKey(server.Key)})
+	c, err := Dial(t.Context(), addr, client.Options{Credential: client.ServerKey(server.Key)})
 	Must(t, err)
 	t.Cleanup(func() { _ = c.Close() })
 	return c

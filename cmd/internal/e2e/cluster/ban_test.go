@@ -43,5 +43,5 @@ func (o *testCluster) bans() {
 
 // enter logs a player in on a node.
 func (o *testCluster) enter(node int, id string) (*client.Client, error) {
-	return client.Dial(o.Context(), o.Nodes[node].Place.Client, client.Options{Credential: client.Custom(id)})
+	return program.Dial(o.Context(), o.Nodes[node].Place.Client, client.Options{Credential: client.Custom(id)})
 }

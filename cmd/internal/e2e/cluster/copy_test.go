@@ -31,7 +31,7 @@ func TestACopyThatIsInterrupted(t *testing.T) {
 	t.Run("alone", func(t *testing.T) {
 		addr, http := program.ServeHTTP(t, dir, "--user-requests-per-second", "0", "--session-requests-per-second", "0")
 		program.Must(t, load.Each(ctx, *accounts, 32, func(i int) error {
-			c, err := client.Dial(ctx, addr, client.Options{Credential: client.Custom(id(i))})
+			c, err := program.Dial(ctx, addr, client.Options{Credential: client.Custom(id(i))})
 			if err != nil {
 				return err
 			}
@@ -67,7 +67,7 @@ func TestACopyThatIsInterrupted(t *testing.T) {
 			"--cluster-secret-file", filepath.Join(dir, secret.Cluster.Base), "--database-url", url))
 	}
 	for i := 0; i < *accounts; i += max(*accounts/100, 1) {
-		c, err := client.Dial(ctx, addrs[i%3], client.Options{Credential: client.Custom(id(i))})
+		c, err := program.Dial(ctx, addrs[i%3], client.Options{Credential: client.Custom(id(i))})
 		program.Must(t, err)
 		all, err := c.ReadObjects(ctx, storage.ObjectID{Collection: "saves", Key: "hero", Owner: c.User()})
 		if err != nil || len(all) != 1 || all[0].Value != fmt.Sprintf(`{"level":%d}`, i) {

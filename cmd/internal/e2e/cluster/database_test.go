@@ -103,7 +103,7 @@ func TestRecordsMoveIntoADatabase(t *testing.T) {
 	const messages = 12
 	enter := func(t *testing.T, addr string) *client.Client {
 		t.Helper()
-		c, err := client.Dial(ctx, addr, client.Options{Credential: client.Custom("player-ada")})
+		c, err := program.Dial(ctx, addr, client.Options{Credential: client.Custom("player-ada")})
 		program.Must(t, err)
 		t.Cleanup(func() { _ = c.Close() })
 		return c

@@ -169,7 +169,7 @@ func readReplies(c net.Conn, replies chan<- error) {
 }
 
 func (b *buyers) overSDK(token string) func(string) error {
-	c, err := client.Dial(b.t.Context(), b.proxy.http, client.Options{Credential: client.LoginToken(token),
+	c, err := program.Dial(b.t.Context(), b.proxy.http, client.Options{Credential: client.LoginToken(token),
 		Dial: func(ctx context.Context, addr string) (net.Conn, error) {
 			c, err := program.DialWebSocket(ctx, "ws://"+addr+"/")
 			return &framesOverWebSocket{Conn: c}, err

@@ -62,7 +62,7 @@ func (l *rotationLoad) round(from, to *rotatingNode, s secretSet, token string, 
 		jwt.MapClaims{"sub": rand.Text(), "exp": time.Now().Add(time.Hour).Unix()}).SignedString([]byte(s["jwt.key"]))
 	for name, credential := range map[string]client.Credential{"login": client.LoginToken(token + "\n"),
 		"server key": client.ServerKey("\ufeff" + s["server.key"] + "\r\n"), "JWT": client.JWT(signed)} {
-		c, err := client.Dial(l.t.Context(), to.client, client.Options{Credential: credential})
+		c, err := program.Dial(l.t.Context(), to.client, client.Options{Credential: credential})
 		if err == nil {
 			_ = c.Close()
 		}

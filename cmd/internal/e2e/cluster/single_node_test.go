@@ -26,7 +26,7 @@ func TestSingleNodeBecomesCluster(t *testing.T) {
 	dir, ctx := t.TempDir(), t.Context()
 	dial := func(t *testing.T, addr string, o client.Options) *client.Client {
 		t.Helper()
-		c, err := client.Dial(ctx, addr, o)
+		c, err := program.Dial(ctx, addr, o)
 		program.Must(t, err)
 		return c
 	}

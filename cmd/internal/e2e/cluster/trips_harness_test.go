@@ -285,7 +285,7 @@ func (n *tripNode) measure(t *testing.T, index int, c tripCase) []trip {
 	}
 	if request == "" {
 		var err error
-		f.player, err = client.Dial(f.ctx, n.addr, client.Options{Credential: client.Custom(f.vars["name"] + "-a")})
+		f.player, err = program.Dial(f.ctx, n.addr, client.Options{Credential: client.Custom(f.vars["name"] + "-a")})
 		program.Must(t, err)
 		defer f.player.Close()
 	}

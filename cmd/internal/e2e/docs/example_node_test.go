@@ -89,7 +89,7 @@ func nodeListens(t *testing.T, addr string) func(*testing.T, ...string) {
 // greet sends "hello" to exampleRoom the given number of times.
 func greet(t *testing.T, addr string, times int) {
 	t.Helper()
-	c, err := client.Dial(t.Context(), addr, client.Options{Credential: client.Custom("player-go")})
+	c, err := program.Dial(t.Context(), addr, client.Options{Credential: client.Custom("player-go")})
 	program.Must(t, err)
 	defer c.Close()
 	r, err := c.Join(t.Context(), exampleRoom, client.JoinOptions{})

@@ -72,7 +72,7 @@ type story struct {
 }
 
 func (s *story) player(name string) *client.Client {
-	c := must(client.Dial(s.Context(), s.addr, client.Options{Credential: client.Custom("hush-" + name)}))
+	c := must(program.Dial(s.Context(), s.addr, client.Options{Credential: client.Custom("hush-" + name)}))
 	s.Cleanup(func() { c.Close() })
 	s.names = append(s.names, c.User().String(), name)
 	return c

@@ -29,7 +29,7 @@ type scenario struct {
 
 func (s *scenario) dial(name string, resume []byte) *client.Client {
 	s.Helper()
-	c, err := client.Dial(s.ctx, s.addr,
+	c, err := program.Dial(s.ctx, s.addr,
 		client.Options{Credential: client.Custom(s.mode + "-player-" + name), Resume: resume})
 	program.Must(s, err)
 	s.Cleanup(func() { c.Close() })

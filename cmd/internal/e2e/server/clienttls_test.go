@@ -36,7 +36,7 @@ func TestClientTLS(t *testing.T) {
 		"--tls-cert-file", cert, "--tls-key-file", key)
 	dial := func(o client.Options) error {
 		o.Credential = client.Custom("somebody")
-		c, err := client.Dial(t.Context(), addr, o)
+		c, err := program.Dial(t.Context(), addr, o)
 		if err == nil {
 			c.Close()
 		}

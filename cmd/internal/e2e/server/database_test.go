@@ -21,7 +21,7 @@ func TestDatabaseIsWatched(t *testing.T) {
 	p.Up(t)
 	dir := t.TempDir()
 	addr, http := program.ServeHTTP(t, dir, "--database-url", url)
-	c, err := client.Dial(t.Context(), addr, client.Options{Credential: client.Custom("player-ada")})
+	c, err := program.Dial(t.Context(), addr, client.Options{Credential: client.Custom("player-ada")})
 	program.Must(t, err)
 	t.Cleanup(func() { _ = c.Close() })
 	write := func() error {

@@ -41,7 +41,7 @@ func TestAStopOnAFullDisk(t *testing.T) {
 				}
 			})
 			briefly(t, func(ctx context.Context) { // logins still cause disk writes when scores are rejected
-				guest, err := client.Dial(ctx, addr, client.Options{Credential: client.Custom("one-guest")})
+				guest, err := program.Dial(ctx, addr, client.Options{Credential: client.Custom("one-guest")})
 				if err == nil {
 					_ = guest.Close()
 				}

@@ -254,7 +254,7 @@ nk.register_rpc(function(context) return nk.json_encode(context) end, "context")
 func TestLoginHooks(t *testing.T) {
 	addr, studio := startModule(t, tickets, "--lua-env", "REGION=eu,KEY=a=b")
 	dial := func(id string) (*client.Client, error) {
-		return client.Dial(t.Context(), addr, client.Options{Credential: client.Custom(id)})
+		return program.Dial(t.Context(), addr, client.Options{Credential: client.Custom(id)})
 	}
 	if _, err := dial("player-ann"); err == nil || !strings.Contains(err.Error(), "No ticket.") {
 		t.Errorf("a hello without a ticket: %v", err)
@@ -312,7 +312,7 @@ end, "MatchDataSend")
 func TestHooksOfData(t *testing.T) {
 	for _, after := range []string{"", `nk.register_rt_after(function() end, "MatchDataSend")`} {
 		addr, _ := startModule(t, referee+after)
-		bob, err := client.Dial(t.Context(), addr, client.Options{Credential: client.Custom("custom-bob")})
+		bob, err := program.Dial(t.Context(), addr, client.Options{Credential: client.Custom("custom-bob")})
 		program.Must(t, err)
 		defer bob.Close()
 		game, err := bob.CreateMatch(t.Context())

@@ -73,7 +73,7 @@ func TestFollowingLogsNothing(t *testing.T) {
 }
 
 func dialFollower(t *testing.T, addr string) *client.Client {
-	c, err := client.Dial(t.Context(), addr, client.Options{Credential: client.Custom("custom-bob")})
+	c, err := program.Dial(t.Context(), addr, client.Options{Credential: client.Custom("custom-bob")})
 	program.Must(t, err)
 	t.Cleanup(func() { c.Close() })
 	return c

@@ -42,7 +42,7 @@ func TestHooks(t *testing.T) {
 	addr, _ := program.Start(t, dir, "--lua-dir", modules)
 	studio := program.DialBackend(t, addr, dir)
 
-	bob, err := client.Dial(t.Context(), addr, client.Options{Credential: client.Custom("custom-bob")})
+	bob, err := program.Dial(t.Context(), addr, client.Options{Credential: client.Custom("custom-bob")})
 	program.Must(t, err)
 	defer bob.Close()
 	room, err := bob.Join(t.Context(), "lobby", client.JoinOptions{})

@@ -23,10 +23,10 @@ func TestStudioTokenOverHTTP(t *testing.T) {
 	token, err := jwt.NewWithClaims(jwt.SigningMethodHS256, jwt.RegisteredClaims{
 		Subject: "ann", ExpiresAt: jwt.NewNumericDate(time.Now().Add(time.Hour))}).SignedString([]byte(secret))
 	program.Must(t, err)
-	first, err := client.Dial(t.Context(), addr, client.Options{Credential: client.JWT(token)})
+	first, err := program.Dial(t.Context(), addr, client.Options{Credential: client.JWT(token)})
 	program.Must(t, err)
 	defer first.Close()
-	again, err := client.Dial(t.Context(), addr, client.Options{
+	again, err := program.Dial(t.Context(), addr, client.Options{
 		Credential: client.LoginToken(login(t, addr, token))})
 	program.Must(t, err)
 	defer again.Close()

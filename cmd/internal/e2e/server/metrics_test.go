@@ -25,7 +25,7 @@ func TestMetrics(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	c, err := client.Dial(ctx, serves, client.Options{Credential: client.ServerKey(strings.TrimSpace(string(key)))})
+	c, err := program.Dial(ctx, serves, client.Options{Credential: client.ServerKey(strings.TrimSpace(string(key)))})
 	if err != nil {
 		t.Fatal(err)
 	}

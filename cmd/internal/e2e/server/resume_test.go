@@ -17,7 +17,7 @@ import (
 // without sending the password again.
 func TestResumeAfterLogin(t *testing.T) {
 	addr, _ := program.Start(t, t.TempDir(), "--single-session=true")
-	ann, err := client.Dial(t.Context(), addr, client.Options{Credential: client.Device("anns-old-phone")})
+	ann, err := program.Dial(t.Context(), addr, client.Options{Credential: client.Device("anns-old-phone")})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -32,7 +32,7 @@ func TestResumeAfterLogin(t *testing.T) {
 		var dials atomic.Int32
 		var conn atomic.Pointer[net.Conn]
 		back := make(chan bool, 1)
-		c, err := client.Dial(t.Context(), addr, client.Options{
+		c, err := program.Dial(t.Context(), addr, client.Options{
 			Credential: shown,
 			Dial: func(ctx context.Context, addr string) (net.Conn, error) {
 				dials.Add(1)
@@ -59,7 +59,7 @@ func TestResumeAfterLogin(t *testing.T) {
 		client.Email(email.ID, "correct house", defaultAPIKey),
 		client.Email(email.ID, "correct horse", "another-key"),
 	} {
-		_, err := client.Dial(t.Context(), addr, client.Options{Credential: wrong})
+		_, err := program.Dial(t.Context(), addr, client.Options{Credential: wrong})
 		if fault.CodeOf(err) != fault.Unauthenticated {
 			t.Errorf("%v: %v", wrong, err)
 		}

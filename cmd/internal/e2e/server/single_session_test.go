@@ -21,7 +21,7 @@ func play(t *testing.T, addr string) *player {
 	t.Helper()
 	p := &player{left: make(chan error, 1)}
 	var err error
-	p.Client, err = client.Dial(t.Context(), addr, client.Options{Credential: client.Custom("custom-ann"),
+	p.Client, err = program.Dial(t.Context(), addr, client.Options{Credential: client.Custom("custom-ann"),
 		Disconnected: func(_ *client.Client, why error) { p.left <- why }})
 	if err != nil {
 		t.Fatal(err)

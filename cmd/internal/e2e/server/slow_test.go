@@ -32,7 +32,7 @@ func TestSlowRequest(t *testing.T) {
 	addr, process := program.StartTo(t, w, filepath.Join(dir, "data"), "--config", n.file)
 	w.Close()
 	n.log, n.process = bufio.NewScanner(r), process
-	c, err := client.Dial(t.Context(), addr, client.Options{Credential: client.Custom("player-0001")})
+	c, err := program.Dial(t.Context(), addr, client.Options{Credential: client.Custom("player-0001")})
 	if err != nil {
 		t.Fatal(err)
 	}

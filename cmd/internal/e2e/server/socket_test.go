@@ -143,7 +143,7 @@ func TestRealtimeSocket(t *testing.T) {
 		t.Fatal(r, err)
 	}
 	s.wants(`"channel_presence_event"`, `"room_name":"lobby"`, `"joins"`, ann.String())
-	bob, err := client.Dial(t.Context(), addr, client.Options{Credential: client.Custom("custom-bob")})
+	bob, err := program.Dial(t.Context(), addr, client.Options{Credential: client.Custom("custom-bob")})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -207,7 +207,7 @@ func TestChatOverTheRealtimeSocket(t *testing.T) {
 	ann.hears(`{"cid":"1","channel_message_send":{"channel_id":"2...lobby","content":"{}"}}`,
 		`{"cid":"1","error":{"code":3,"message":"Must join channel before sending messages"}}`)
 	ann.hears(join, `"channel":{"id":"2...lobby","self":{`, `"persistence":true},"room_name":"lobby"}`)
-	bob, err := client.Dial(t.Context(), addr, client.Options{Credential: client.Custom("custom-bob")})
+	bob, err := program.Dial(t.Context(), addr, client.Options{Credential: client.Custom("custom-bob")})
 	program.Must(t, err)
 	defer bob.Close()
 	room, err := bob.Join(t.Context(), "lobby", client.JoinOptions{})
@@ -312,7 +312,7 @@ func TestStatusOverTheRealtimeSocket(t *testing.T) {
 			}
 		}
 	}
-	robert, err := client.Dial(t.Context(), addr, client.Options{Credential: client.Custom("custom-bob")})
+	robert, err := program.Dial(t.Context(), addr, client.Options{Credential: client.Custom("custom-bob")})
 	program.Must(t, err)
 	defer robert.Close()
 	program.Must(t, robert.Rename(t.Context(), robert.User(), "robert"))
@@ -333,7 +333,7 @@ func TestRealtimeSocketShows(t *testing.T) {
 	s := openSocket(t, addr, "status=True&token="+login(t, addr, "custom-ann"))
 	ann := grid.UserID(wire.ProviderCustom, "custom-ann")
 	s.wants(`"status_presence_event"`, `"joins"`, ann.String(), `"status":""`)
-	bob, err := client.Dial(t.Context(), addr, client.Options{Credential: client.Custom("custom-bob")})
+	bob, err := program.Dial(t.Context(), addr, client.Options{Credential: client.Custom("custom-bob")})
 	if err != nil {
 		t.Fatal(err)
 	}

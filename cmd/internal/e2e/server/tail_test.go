@@ -65,7 +65,7 @@ func enterTalk(t *testing.T, sent *int, data string, flags ...string) (*talk, *o
 	t.Helper()
 	both, process := program.Start(t, data, append(flags, "--http-addr", "127.0.0.1:0")...)
 	addr, http, _ := strings.Cut(both, " http=")
-	c, err := client.Dial(t.Context(), addr, client.Options{Credential: client.Custom("talker")})
+	c, err := program.Dial(t.Context(), addr, client.Options{Credential: client.Custom("talker")})
 	if err != nil {
 		t.Fatal(err)
 	}

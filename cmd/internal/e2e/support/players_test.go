@@ -48,7 +48,7 @@ func TestSupport(t *testing.T) {
 }
 
 func logIn(t *testing.T, n *admintest.Node, name string) error {
-	c, err := client.Dial(t.Context(), n.ClientAddr, client.Options{Credential: client.Custom("custom-" + name)})
+	c, err := program.Dial(t.Context(), n.ClientAddr, client.Options{Credential: client.Custom("custom-" + name)})
 	if err == nil {
 		t.Cleanup(func() { c.Close() })
 	}

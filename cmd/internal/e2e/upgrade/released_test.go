@@ -235,7 +235,7 @@ func fillReleased(t *testing.T, addr string, studio *client.Client) (wire.Tokens
 	var rooms []*client.Room
 	var last *client.Client
 	for i := range 5 {
-		c, err := client.Dial(context.Background(), addr, client.Options{
+		c, err := program.Dial(context.Background(), addr, client.Options{
 			Credential: client.Custom(fmt.Sprintf("player-%04d", i))})
 		if err != nil {
 			t.Fatal(err)
