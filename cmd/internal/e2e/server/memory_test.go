@@ -18,8 +18,8 @@ import (
 	"github.com/thronggrid/throng/netio/client"
 )
 
-// At memory_limit, a server rejects new data and sessions, stops growing and keeps serving reads. It accepts writes
-// again once boards are deleted.
+// At memory_limit, a server rejects new data, stops growing and keeps serving reads. It accepts writes again once
+// boards are deleted.
 func TestMemoryLimitRefusesBeforeTheServerDies(t *testing.T) {
 	t.Parallel()
 	const limit = 64 << 20
@@ -34,13 +34,13 @@ func TestMemoryLimitRefusesBeforeTheServerDies(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	c, err := throng.Dial(ctx, client.Options{})
+	c, err := throng.Dial(ctx, client.Options{HelloIn: program.Patience})
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer c.Close()
 
-	boards := fillMemory(ctx, t, c, 0)
+	boards := fillMemory(ctx, t, throng)
 	if boards < 2 { // usually 6 boards fit, but the Raft log uses a varying share of the limit
 		t.Errorf("refused after %d boards", boards)
 	}
@@ -51,19 +51,6 @@ func TestMemoryLimitRefusesBeforeTheServerDies(t *testing.T) {
 	if err != nil || info.Records != recordsEach {
 		t.Errorf("a read gives %+v, %v", info, err)
 	}
-	late, err := throng.Dial(ctx, client.Options{Credential: client.Custom("late-comer")})
-	// Temporary buffers count too, so the server may have fallen below the limit again.
-	for tries := 0; err == nil && tries < 3; tries++ {
-		late.Close()
-		boards = fillMemory(ctx, t, c, boards-1)
-		late, err = throng.Dial(ctx, client.Options{Credential: client.Custom("late-comer")})
-	}
-	if err == nil {
-		late.Close()
-	}
-	if !strings.Contains(fmt.Sprint(err), "memory_limit") {
-		t.Errorf("who is new: %v", err)
-	}
 	for i := range boards {
 		if _, err := c.DeleteBoard(ctx, leaderboard.DeleteRequest{Board: boardName(i)}); err != nil {
 			t.Fatal(err)
@@ -72,6 +59,37 @@ func TestMemoryLimitRefusesBeforeTheServerDies(t *testing.T) {
 	// The client retries until the write is accepted.
 	if err := fillBoard(ctx, c, boards); err != nil {
 		t.Errorf("after the boards were deleted: %v", err)
+	}
+}
+
+// A server above memory_limit rejects new sessions. The stored records alone exceed the limit, because a server that
+// has only just reached it may accept sessions again after a garbage collection.
+func TestMemoryLimitRefusesSessions(t *testing.T) {
+	t.Parallel()
+	dir := t.TempDir()
+	serve := func(t *testing.T, flags ...string) string { // without the race detector, as above
+		addr, _ := program.StartCommand(t, exec.Command(program.Path(t), program.ServeArgs(dir, flags...)...))
+		return addr
+	}
+	if !t.Run("store 36 MiB", func(t *testing.T) {
+		c := program.DialBackend(t, serve(t), dir)
+		for i := range 9 {
+			program.Must(t, fillBoard(t.Context(), c, i))
+		}
+	}) {
+		return
+	}
+	addr, admin, _ := strings.Cut(serve(t, "--memory-limit", "32MiB", "--http-addr", "127.0.0.1:0"), " http=")
+	program.Eventually(t, "the server reports that its memory is full", func() bool {
+		_, body := program.Fetch(t, admin, "/readyz", "")
+		return strings.Contains(body, "memory_limit")
+	})
+	late, err := program.Dial(t.Context(), addr, client.Options{Credential: client.Custom("late-comer")})
+	if err == nil {
+		late.Close()
+	}
+	if !strings.Contains(fmt.Sprint(err), "memory_limit") {
+		t.Errorf("a new login gives %v", err)
 	}
 }
 
@@ -85,28 +103,20 @@ const (
 func boardName(i int) string { return fmt.Sprintf("full/%d", i) }
 
 // fillMemory creates and fills boards until the server reaches its memory limit, and returns the number of boards.
-func fillMemory(ctx context.Context, t *testing.T, c *client.Client, first int) (boards int) {
+func fillMemory(ctx context.Context, t *testing.T, throng *process.Throng) (boards int) {
 	t.Helper()
-	for boards = first; ctx.Err() == nil; boards++ {
-		short, cancel := context.WithTimeout(ctx, 2*time.Second)
-		err := fillBoard(short, c, boards)
-		late := short.Err() != nil
-		cancel()
-		if err == nil {
-			continue
-		}
-		if late && !strings.Contains(err.Error(), "memory_limit") { // only a timeout under load, so retry this board
-			boards--
-			continue
-		}
-		if !strings.Contains(err.Error(), "RESOURCE_EXHAUSTED") ||
-			!strings.Contains(err.Error(), "memory_limit") {
-			t.Fatalf("board %d: %v", boards, err)
-		}
-		return boards + 1
+	// Unlike a deadline, Patience ends only calls that are rejected, not calls that are slow.
+	c, err := program.Dial(ctx, throng.Addr, client.Options{
+		Credential: client.ServerKey(throng.Key), Patience: 2 * time.Second, PingEvery: program.Patience})
+	program.Must(t, err)
+	defer c.Close()
+	for ; err == nil; boards++ {
+		err = fillBoard(ctx, c, boards)
 	}
-	t.Fatal("never refused")
-	return 0
+	if !strings.Contains(err.Error(), "RESOURCE_EXHAUSTED") || !strings.Contains(err.Error(), "memory_limit") {
+		t.Fatalf("board %d: %v", boards-1, err)
+	}
+	return boards
 }
 
 // fillBoard creates a board and fills it with records of large metadata.
