@@ -29,9 +29,6 @@ import (
 	"github.com/thronggrid/throng/netio/wire"
 )
 
-// hangMax is the longest acceptable latency for the well-behaved client.
-const hangMax = 20 * time.Second
-
 // victim is the server process under test.
 type victim struct {
 	t        *testing.T
@@ -61,8 +58,9 @@ const largeRoom = "quarry"
 func (v *victim) startGoodClient() {
 	v.t.Helper()
 	ctx, stop := context.WithCancel(context.Background())
-	c, err := client.Dial(ctx, v.addr, client.Options{
-		Credential: client.Custom("well-behaved"), TLS: v.tls})
+	// With the default PingEvery, the client would reconnect when a busy machine stalls the server.
+	c, err := program.Dial(ctx, v.addr, client.Options{
+		Credential: client.Custom("well-behaved"), TLS: v.tls, PingEvery: program.Patience, Patience: program.Patience})
 	if err != nil {
 		v.t.Fatal(err)
 	}
@@ -108,7 +106,7 @@ func (v *victim) startGoodClient() {
 		n := len(took)
 		v.t.Logf("well-behaved client: %d replies, p50 %v, p99 %v, max %v",
 			n, took[n/2], took[n*99/100], took[n-1])
-		if took[n-1] > hangMax {
+		if took[n-1] > program.Patience {
 			v.t.Errorf("the well-behaved client waited for %v", took[n-1])
 		}
 	})

@@ -7,6 +7,7 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/thronggrid/throng/bench/process/program"
 	"github.com/thronggrid/throng/grid"
@@ -18,19 +19,25 @@ import (
 	"github.com/thronggrid/throng/netio/wire"
 )
 
-// TestLimitsOfClients exceeds each limit of a server configured with low limits. The client must get an error that
-// names the configuration key, or the right close reason, and the server must recover afterwards.
-func TestLimitsOfClients(t *testing.T) {
-	t.Parallel()
+// startLimited starts a server with low limits.
+func startLimited(t *testing.T, helloTimeout string) *victim {
 	v := &victim{t: t, dir: t.TempDir()}
 	v.addr, v.process = program.Start(t, v.dir,
 		"--connections-max=24", "--connections-per-ip-max=10", "--connections-per-ip-exempt=none",
-		"--unauthenticated-max=16", "--hello-timeout=4s", "--frame-bytes-max=4KiB",
+		"--unauthenticated-max=16", "--hello-timeout="+helloTimeout, "--frame-bytes-max=4KiB",
 		"--session-requests-per-second=1", "--session-requests-burst=50",
 		"--user-requests-per-second=1", "--user-requests-burst=70",
 		"--chat-content-bytes-max=8", "--status-bytes-max=8", "--board-metadata-bytes-max=8",
 		"--record-metadata-bytes-max=8", "--page-records-max=2", "--stripes-max=2",
 		"--streams-per-session-max=2")
+	return v
+}
+
+// TestLimitsOfClients exceeds each limit of a server configured with low limits. The client must get an error that
+// names the configuration key, or the right close reason, and the server must recover afterwards.
+func TestLimitsOfClients(t *testing.T) {
+	t.Parallel()
+	v := startLimited(t, "20s") // longer than a stall, but a silent client is rejected only after a twentieth of it
 	inside := (&abuser{T: t, victim: v}).login()
 	for i, c := range []struct {
 		name string
@@ -38,7 +45,6 @@ func TestLimitsOfClients(t *testing.T) {
 	}{
 		{"connections of an address", crowd},
 		{"connections", fill},
-		{"no session in time", strangers},
 		{"requests of a session", askTooFast},
 		{"requests of a user", askTooFastTogether},
 		{"writes that wait", writeTooMany},
@@ -82,7 +88,12 @@ func fill(a *abuser) {
 	a.awaitLogin().ping()
 }
 
-func strangers(a *abuser) {
+// TestNoSessionInTime has its own server, so that other tests' logins do not have to beat its short hello timeout.
+func TestNoSessionInTime(t *testing.T) {
+	t.Parallel()
+	v := startLimited(t, "4s")
+	inside := (&abuser{T: t, victim: v}).awaitLogin()
+	a := &abuser{T: t, victim: v, from: net.IPv4(127, 1, 0, 1)}
 	other := &abuser{T: a.T, victim: a.victim, from: net.IPv4(127, 4, 0, 1)}
 	var all []*guest
 	for range 9 {
@@ -92,6 +103,10 @@ func strangers(a *abuser) {
 		g.goodbye(wire.HelloLate, wire.Overloaded)
 	}
 	a.awaitLogin().ping()
+	inside.ping()
+	if m := v.memory(t); m > memoryMax {
+		t.Errorf("the server used %d MB, want at most %d", m, memoryMax)
+	}
 }
 
 // refusals sends n requests and returns how many were rejected. Each rejection must contain the given text.
@@ -111,9 +126,13 @@ func (a *abuser) refusals(g *guest, kind grid.Kind, body []byte, n int, says str
 	return refused
 }
 
+// refilled returns how many requests a rate limit of one per second has allowed again since the given time.
+func refilled(since time.Time) int { return int(time.Since(since).Seconds()) }
+
 func askTooFast(a *abuser) {
-	g := a.login()
-	if n := a.refusals(g, wire.KindPing, []byte{0x90}, 60, "session_requests_per_second"); n < 5 || n > 10 {
+	g, began := a.login(), time.Now()
+	n := a.refusals(g, wire.KindPing, []byte{0x90}, 60, "session_requests_per_second")
+	if n < 5-refilled(began) || n > 10 {
 		a.Errorf("%d of 60 requests were refused, of a burst of 50", n)
 	}
 	if _, err := g.Write(bytes.Repeat(frameOf(wire.KindPing, 7, []byte{0x90}), 2000)); err != nil {
@@ -125,11 +144,12 @@ func askTooFast(a *abuser) {
 
 func askTooFastTogether(a *abuser) {
 	h := aHello(a.user())
-	one, two := a.loginAs(h), a.loginAs(h)
+	one, two, began := a.loginAs(h), a.loginAs(h), time.Now()
 	if n := a.refusals(one, wire.KindPing, []byte{0x90}, 45, "requests_per_second"); n > 0 {
 		a.Errorf("%d of 45 requests were refused", n)
 	}
-	if n := a.refusals(two, wire.KindPing, []byte{0x90}, 45, "user_requests_per_second"); n < 10 || n > 20 {
+	n := a.refusals(two, wire.KindPing, []byte{0x90}, 45, "user_requests_per_second")
+	if n < 10-refilled(began) || n > 20 {
 		a.Errorf("%d of 90 requests were refused, of a burst of 70", n)
 	}
 	a.awaitLogin().ping()
