@@ -36,18 +36,21 @@ type pod struct {
 		}
 	}
 
-	process *process.Process
-	status  string    // last reported phase and readiness
-	passed  time.Time // when the probes last passed
-	reason  string    // why the last probe failed
+	process  *process.Process
+	status   string    // last reported phase and readiness
+	passed   bool      // the process has passed its probes at least once
+	failures int       // consecutive failed probes
+	failing  time.Time // when the first of these failures ended
+	reason   string    // why the last probe failed
 }
 
 const (
 	nodes = 3
 	// brokenImage never starts. Every other name stands for the image that the test builds.
 	brokenImage = "throng:broken"
-	// probeGrace is how long probes may fail before a pod is not ready, as in the chart.
-	probeGrace = 15 * time.Second
+	// A pod is not ready once probeFailures probes in a row have failed for probeGrace, as in the chart.
+	probeFailures, probeGrace = 3, 15 * time.Second
+	requeueEvery              = 5 * time.Second
 )
 
 // A kubelet runs the pods of the release "game" as processes, each on its own loopback address. It acts only while the
@@ -75,8 +78,24 @@ func (k *kubelet) ip(name string) string { return k.network + "1" + strings.Trim
 
 func (k *kubelet) until(what string, done func() bool) {
 	k.Helper()
-	ticks := time.Tick(100 * time.Millisecond)
-	program.Eventually(k, what, func() bool { <-ticks; k.sync(); return done() })
+	ticks, requeues := time.Tick(100*time.Millisecond), time.Tick(requeueEvery)
+	program.Eventually(k, what, func() bool {
+		select {
+		case <-ticks:
+		case <-requeues:
+			k.requeue()
+		}
+		k.sync()
+		return done()
+	})
+}
+
+// requeue makes the StatefulSet controller act now. Each refused deletion doubles its backoff, which can exceed
+// program.Patience.
+func (k *kubelet) requeue() {
+	// The StatefulSet may not exist at this moment.
+	_ = k.call("PATCH", "/apis/apps/v1/namespaces/default/statefulsets/game",
+		fmt.Sprintf(`{"metadata": {"annotations": {"requeued": "%d"}}}`, time.Now().UnixNano()), nil)
 }
 
 func (k *kubelet) sync() {
@@ -123,10 +142,7 @@ func (k *kubelet) run(p *pod) {
 		k.launch(p)
 		k.report(p, "Running", false)
 	case !p.process.Exited():
-		if !job && k.probe(p) {
-			p.passed = time.Now()
-		}
-		k.report(p, "Running", time.Since(p.passed) < probeGrace && p.Metadata.Name != k.slow)
+		k.report(p, "Running", !job && p.recordProbe(k.probe(p)) && p.Metadata.Name != k.slow)
 	case !job:
 		k.Logf("restarting %s: %v", p.Metadata.Name, p.process.Ended())
 		p.process = nil
@@ -163,6 +179,17 @@ func (k *kubelet) probe(p *pod) bool {
 		}
 	}
 	return true
+}
+
+// recordProbe reports whether the pod counts as ready after a probe. The grace period starts at the first failure,
+// because nothing is probed between calls of until.
+func (p *pod) recordProbe(passed bool) bool {
+	if passed {
+		p.passed, p.failures = true, 0
+	} else if p.failures++; p.failures == 1 {
+		p.failing = time.Now()
+	}
+	return p.passed && (p.failures < probeFailures || time.Since(p.failing) < probeGrace)
 }
 
 func (p *pod) ready() bool { return p.status == "Running True" && p.Metadata.DeletionTimestamp == "" }
@@ -218,7 +245,7 @@ func (k *kubelet) launch(p *pod) {
 	started, err := process.Launch(cmd, nil, nil)
 	program.Must(k, err)
 	k.Cleanup(started.Kill)
-	p.process, p.passed = started, time.Time{}
+	p.process, p.passed = started, false
 }
 
 // files returns the contents of a ConfigMap or a Secret, whichever is named.
