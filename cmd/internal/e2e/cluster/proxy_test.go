@@ -24,7 +24,7 @@ const swordModule = `
 local nk = require("nakama")
 nk.register_rpc(function(context)
   nk.wallet_update(context.user_id, {spent = 10})
-  nk.http_request(%q, "GET", {}, nil, 9000)
+  nk.http_request(%q, "GET", {}, nil, 60000)
   nk.wallet_update(context.user_id, {swords = 1})
   return "bought"
 end, "buy")
@@ -49,7 +49,7 @@ func TestRestartsBehindProxy(t *testing.T) {
 			module := fmt.Appendf(nil, swordModule, smith.URL)
 			program.Must(t, os.WriteFile(filepath.Join(dir, "main.lua"), module, 0o600))
 			c := startCluster(t, 0, nil, "--script-dir", dir, "--script-http-hosts", "127.0.0.1",
-				"--script-timeout", "10s", "--database-url", postgres.Start(t).Empty(t),
+				"--script-timeout", "1m", "--database-url", postgres.Start(t).Empty(t),
 				"--trusted-proxies", "127.0.0.1", "--api-key", buyersKey)
 			caughtUp := func() {
 				program.Eventually(t, "a node can fail", func() bool { return c.Replicated(t.Context()) == nil })

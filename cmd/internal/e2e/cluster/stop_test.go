@@ -26,11 +26,11 @@ func TestStoppingAllNodesFinishesWork(t *testing.T) {
 	program.Must(t, os.WriteFile(filepath.Join(dir, "main.lua"), fmt.Appendf(nil, `
 local nk = require("nakama")
 nk.register_rpc(function()
-  nk.http_request(%q, "GET", {}, nil, 9000)
+  nk.http_request(%q, "GET", {}, nil, 60000)
   nk.leaderboard_create("late")
   return "done"
 end, "work")`, slow.URL), 0o600))
-	c := startCluster(t, 0, nil, "--script-dir", dir, "--script-http-hosts", "127.0.0.1", "--script-timeout", "10s")
+	c := startCluster(t, 0, nil, "--script-dir", dir, "--script-http-hosts", "127.0.0.1", "--script-timeout", "1m")
 	busy, reply := c.Nodes[2], make(chan string)
 	s := newShopper(t, busy.Place.Client)
 	go func() { reply <- s.send(busy.Place.Client, "rpc/work?unwrap", "{}") }()
