@@ -27,7 +27,7 @@ import (
 // second-placed guild, the module blocks on an HTTP request to the test, so that the test can kill the node in the
 // middle of the payout.
 const briefCup = `local nk, cup = require("nakama"), require("cup")
-nk.register_rpc(function() cup.open("brief", 12) end, "open")
+nk.register_rpc(function(_, seconds) cup.open("brief", tonumber(seconds)) end, "open")
 local update = nk.wallet_update
 nk.wallet_update = function(user, changes, ...)
   update(user, changes, ...)
@@ -63,6 +63,7 @@ func TestGuildCup(t *testing.T) {
 	for _, n := range o.Nodes {
 		nodes = append(nodes, "http://"+n.Place.Client)
 	}
+	began := time.Now()
 	botsSay, botsEnd := startBots(ctx, t, nodes)
 	page, err := b.Page(b.URL("guilds/guilds.html?" + url.Values{"node": nodes, "cup": {"brief"}}.Encode()))
 	program.Must(t, err)
@@ -75,7 +76,8 @@ func TestGuildCup(t *testing.T) {
 	backend, err := o.Dial(ctx, 0, client.Options{})
 	program.Must(t, err)
 	defer backend.Close()
-	_, err = backend.CallFunction(ctx, "open", "")
+	// A tournament cannot be closed early, so its length follows how fast this machine has just been.
+	_, err = backend.CallFunction(ctx, "open", strconv.Itoa(max(12, int(2*time.Since(began).Seconds()))))
 	cup, err2 := backend.Tournament(ctx, tournament.GetRequest{Board: "brief"})
 	program.Must(t, err, err2)
 	eve.presses("#enter", "Your guild takes part")
