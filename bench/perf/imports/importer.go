@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"io"
 	"os/exec"
+	"slices"
 	"sync/atomic"
 	"time"
 
@@ -43,8 +44,17 @@ func (p *progress) Write(b []byte) (int, error) {
 func (b *bench) runImport(ctx context.Context, victim string) (result, error) {
 	var report bytes.Buffer
 	var p progress
+	flags, release := b.Server.AdminFlags(), func() {}
+	if victim != "none" {
+		addr := &flags[slices.Index(flags, "--http-addr")+1]
+		g, err := b.openGate(*addr)
+		if err != nil {
+			return result{}, err
+		}
+		*addr, release = g.addr, func() { close(g.killed) }
+	}
 	args := append([]string{"import", "nakama", "--from", b.from, "-o", "json",
-		"--temp-dir", b.Config.Dir}, b.Server.AdminFlags()...)
+		"--temp-dir", b.Config.Dir}, flags...)
 	cmd := exec.Command(b.Config.Program, args...)
 	cmd.Stdout, cmd.Stderr = &report, io.MultiWriter(&p, b.Config.Progress)
 	child, err := process.Launch(cmd, nil, nil)
@@ -70,6 +80,7 @@ func (b *bench) runImport(ctx context.Context, victim string) (result, error) {
 			return result{}, err
 		}
 		victim = "none"
+		release()
 	}
 	switch {
 	case ctx.Err() != nil:
@@ -77,7 +88,7 @@ func (b *bench) runImport(ctx context.Context, victim string) (result, error) {
 	case child.Wait() != nil:
 		return result{}, child.Ended()
 	case victim != "none":
-		return result{}, errors.New("the import ended before the kill: use more --players")
+		return result{}, errors.New("the import ended before the kill, because it wrote nothing")
 	}
 	return process.Decode[result](report.Bytes(), nil)
 }

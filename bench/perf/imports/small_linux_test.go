@@ -16,7 +16,7 @@ func TestSmallRun(t *testing.T) {
 		t.Run(fmt.Sprint(o.Kill, o.Nodes), func(t *testing.T) {
 			t.Parallel()
 			o.Players = 3000
-			if _, m := small.Run(t, o.Run, "resumed"); m["importer peak memory"] == 0 || m["second import"] == 0 {
+			if _, m := small.Run(t, o.Run); m["importer peak memory"] == 0 || m["second import"] == 0 {
 				t.Errorf("metrics: %+v", m)
 			}
 		})
