@@ -17,8 +17,12 @@ func TestSmallRun(t *testing.T) {
 	t.Parallel()
 	for _, running := range []bool{false, true} {
 		o := demo.Defaults()
+		ctx, quit := context.WithCancel(t.Context())
+		defer quit()
 		frames := 0
-		o.Bots, o.Seconds, o.Every, o.Server.Own = 25, 1.2, 300*time.Millisecond, small.Config(t).Own
+		var drawn time.Duration
+		var messages, scores, pushes float64
+		o.Bots, o.Seconds, o.Every, o.Server.Own = 25, 60, 100*time.Millisecond, small.Config(t).Own
 		if running {
 			dir := t.TempDir()
 			o.Server.Addr, o.Server.ServerKeyFile = program.Serve(t, dir), dir+"/server.key"
@@ -27,8 +31,14 @@ func TestSmallRun(t *testing.T) {
 			if frames++; f.Sessions != o.Bots || f.SDKs != o.Bots/3 || f.Addr == "" || (f.KeyFile == "") != running {
 				t.Errorf("frame %d: %+v", frames, f)
 			}
+			seconds := (f.Elapsed - drawn).Seconds()
+			messages, scores, pushes = messages+f.Messages*seconds, scores+f.Scores*seconds, pushes+f.Pushes*seconds
+			// Each bot may still send one message whose pushes arrive too late to be counted.
+			if drawn = f.Elapsed; frames >= 2 && messages > 0 && scores > 0 && pushes > messages+float64(o.Bots) {
+				quit()
+			}
 		}
-		s, err := demo.Run(context.Background(), o)
+		s, err := demo.Run(ctx, o)
 		if err != nil || len(s.Wrong) > 0 || s.Unknown > 0 {
 			t.Fatalf("%+v, %v", s, err)
 		}
