@@ -108,25 +108,44 @@ func isLocal(ip net.IP) bool {
 // CPUOf returns the CPU time of any process.
 func CPUOf(pid int) (time.Duration, error) { return cpu(pid) }
 
-// CPUWithChildren returns the CPU time of a process and its direct children, including children
-// that have exited. The kernel rounds the total of exited children down, by up to 20 ms.
-func CPUWithChildren(pid int) (time.Duration, error) {
+// Family measures the CPU time of a process and its direct children. It is not safe for concurrent
+// use.
+type Family struct {
+	PID int
+
+	children map[int]time.Duration // the last reading of each running child, by PID
+	exited   time.Duration         // a lower bound on the total of the children that have exited
+}
+
+// CPU returns the CPU time so far, including children that have exited. The kernel rounds their
+// total down by up to 20 ms. CPU therefore remembers each child's last reading, so that an exit
+// never lowers the result.
+func (f *Family) CPU() (time.Duration, error) {
 	for {
-		before, err := Inspect(pid)
+		before, err := Inspect(f.PID)
 		if err != nil {
 			return 0, err
 		}
-		sum, err := cpu(pid)
+		sum, err := cpu(f.PID)
 		if err != nil {
 			return 0, err
 		}
-		for _, child := range Find(func(p Info) bool { return p.Parent == pid }) {
+		children := map[int]time.Duration{}
+		for _, child := range Find(func(p Info) bool { return p.Parent == f.PID }) {
 			used, _ := cpu(child.PID) // fails if the child has just exited
-			sum += used
+			children[child.PID], sum = used, sum+used
 		}
-		// A child that exited meanwhile may have been missed, so count again.
-		if after, err := Inspect(pid); err != nil || after.reaped == before.reaped {
-			return sum + before.reaped, err
+		if after, err := Inspect(f.PID); err != nil {
+			return 0, err
+		} else if after.reaped != before.reaped {
+			continue // a child that exited meanwhile may have been missed
 		}
+		for pid, last := range f.children {
+			if children[pid] < last {
+				f.exited += last
+			}
+		}
+		f.children, f.exited = children, max(f.exited, before.reaped)
+		return sum + f.exited, nil
 	}
 }

@@ -20,7 +20,7 @@ func TestListener(t *testing.T) {
 	}
 }
 
-func TestCPUWithChildrenCountsExitedChild(t *testing.T) {
+func TestFamilyCountsExitedChild(t *testing.T) {
 	// The subshell spins until its input has data.
 	cmd := exec.CommandContext(t.Context(), "bash", "-c", "(until read -t 0; do :; done); echo; read; read")
 	in, err := cmd.StdinPipe()
@@ -29,19 +29,25 @@ func TestCPUWithChildrenCountsExitedChild(t *testing.T) {
 	noError(t, err)
 	noError(t, cmd.Start())
 	defer func() { in.Close(); _ = cmd.Wait() }()
+	family := process.Family{PID: cmd.Process.Pid}
 	used := func() time.Duration {
-		d, err := process.CPUWithChildren(cmd.Process.Pid)
+		d, err := family.CPU()
 		noError(t, err)
 		return d
 	}
 	if !process.Await(t.Context(), time.Minute, func() bool { return used() > 100*time.Millisecond }) {
 		t.Fatal("a running child is not counted")
 	}
+	running := used()
 	_, err = in.Write([]byte("\n"))
 	noError(t, err)
 	_, err = bufio.NewReader(out).ReadString('\n')
-	if noError(t, err); used() < 70*time.Millisecond {
-		t.Errorf("only %v after the child exited", used())
+	if noError(t, err); used() < running {
+		t.Errorf("%v before the child exited, and %v after", running, used())
+	}
+	family = process.Family{PID: family.PID}
+	if used() < 70*time.Millisecond {
+		t.Errorf("only %v for a child that exited before the first reading", used())
 	}
 }
 

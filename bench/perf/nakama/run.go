@@ -143,7 +143,7 @@ func (b *run) prepare(ctx context.Context, s *server, selected []workload) error
 	least := time.Duration(b.Accounts) * 5 * time.Microsecond
 	if s.name == Nakama && min(used.database, used.total-used.database) < least {
 		return fmt.Errorf("process %d or database process %d stayed idle; "+
-			"correct --pid and --database-pid", s.pids[0], s.databasePID)
+			"correct --pid and --database-pid", s.pids[0], s.databaseCPU.PID)
 	}
 	_, err = s.checkpoint(ctx)
 	s.retried = b.databaseRetries(ctx, s)

@@ -34,7 +34,7 @@ type server struct {
 	metric   func(name string, value float64, unit string)
 
 	pids        []int             // one per node
-	databasePID int               // 0 for the embedded store
+	databaseCPU process.Family    // its PID is 0 for the embedded store
 	nodes       []*process.Throng // nil for Nakama
 	database    *postgres.Server  // nil except for Throng on PostgreSQL
 
@@ -129,7 +129,7 @@ func (b *run) startThrong(ctx context.Context, name, modules string) error {
 		if err != nil {
 			return err
 		}
-		s.database, s.databasePID = db, db.PID()
+		s.database, s.databaseCPU.PID = db, db.PID()
 		// A median would hide periodic checkpoints, so the run takes and counts them itself.
 		own.Args = append(own.Args, "--checkpoint-interval", "24h")
 		own.Env = append(slices.Clip(own.Env), "THRONG_DATABASE_URL="+url.String())
@@ -202,7 +202,7 @@ func (b *run) attach(ctx context.Context) error {
 		return fmt.Errorf("find its PostgreSQL: %w; run it on this machine and pass "+
 			"its main process as --database-pid", err)
 	}
-	s.pids, s.databasePID = []int{self.PID}, database.PID
+	s.pids, s.databaseCPU.PID = []int{self.PID}, database.PID
 	shown := map[string]string{"process": fmt.Sprintf("%d (%s)", self.PID, self.Name),
 		"database process": strconv.Itoa(database.PID), "database": config["server_version"],
 		"accounts before the run": config["accounts"]}
@@ -286,8 +286,8 @@ func findDatabase(backend string, pid int) (process.Info, error) {
 type usage struct{ total, database time.Duration }
 
 func (s *server) usage() (u usage, err error) {
-	if s.databasePID != 0 {
-		if u.database, err = process.CPUWithChildren(s.databasePID); err != nil {
+	if s.databaseCPU.PID != 0 {
+		if u.database, err = s.databaseCPU.CPU(); err != nil {
 			return u, err
 		}
 	}

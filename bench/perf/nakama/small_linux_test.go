@@ -55,6 +55,14 @@ func withStandIn(t *testing.T, test func(o Options, pid int), edits ...string) {
 	program.Must(t, err)
 }
 
+// patient returns the benchmark with a script timeout that a starved machine does not reach.
+func patient(o *Options) runner.Func {
+	return func(ctx context.Context, r *runner.Runner) error {
+		r.Config.Args = append(r.Config.Args, "--script-timeout", "1m")
+		return o.Run(ctx, r)
+	}
+}
+
 func wantFailure(t *testing.T, o Options, workload, want string) {
 	t.Helper()
 	o.Servers, o.Only, o.Accounts = []string{Nakama}, []string{workload}, o.InFlight
@@ -68,7 +76,7 @@ func TestSmallRun(t *testing.T) {
 	t.Parallel()
 	withStandIn(t, func(o Options, _ int) {
 		o.Report, o.InFlight = t.TempDir(), 7
-		r, m := small.Run(t, o.Run)
+		r, m := small.Run(t, patient(&o))
 		if n := len(workloads()); len(r.Checks) != n || len(r.Targets) != 2*(n+4)+6 || len(r.Peers) != 1 {
 			t.Errorf("checks %+v, targets %+v", r.Checks, r.Targets)
 		}
@@ -77,7 +85,7 @@ func TestSmallRun(t *testing.T) {
 			t.Errorf("metrics %v", m)
 		}
 		o.Servers, o.Only, o.Profile = []string{Nakama, Embedded}, []string{"signup"}, true
-		small.Run(t, o.Run) // against the same Nakama
+		small.Run(t, patient(&o)) // against the same Nakama
 		for _, name := range []string{"cpu.svg", "nakama.json", "signup-embedded.pprof"} {
 			if data, err := os.ReadFile(filepath.Join(o.Report, name)); len(data) == 0 {
 				t.Errorf("%s is empty: %v", name, err)
@@ -108,7 +116,7 @@ func TestDelayedCluster(t *testing.T) {
 	program.Must(t, os.WriteFile(o.Program, []byte(strings.Replace(standIn, "$STAND_IN", config.Program, 1)), 0o700))
 	o.Servers, o.Only, o.Accounts, o.Rounds, o.Seconds = []string{Nakama, Postgres}, []string{"new-group"}, 16, 1, 0.02
 	o.DatabaseDelay, o.NodeDelay, o.Nodes, o.InFlight = 4*time.Millisecond, time.Millisecond, 3, 3
-	r, err := runner.Do(t.Context(), "delayed", config, o.Run)
+	r, err := runner.Do(t.Context(), "delayed", config, patient(&o))
 	if errors.Is(err, postgres.ErrMissing) {
 		needs.Met(t, err)
 	}
