@@ -71,7 +71,7 @@ func (b *bench) beginFault(ctx context.Context, h *plannedFault, beside bool) er
 
 // noteSilence records a stall if a board or room went too long without a write.
 func (b *bench) noteSilence(faults []plannedFault, x *window) {
-	most := silentMax
+	most := silentMax + b.options.Slack
 	if len(faults) > 1 && !slices.ContainsFunc(faults, hitsDatabase) {
 		most += faults[0].lasts
 	}
@@ -122,7 +122,8 @@ func (b *bench) endFaults(ctx context.Context, faults []plannedFault) error {
 func (b *bench) awaitRecovery(ctx context.Context, keys []string) {
 	x := b.watch.open(keys)
 	defer b.watch.close(x)
-	ctx, cancel := context.WithTimeout(ctx, recoveryTimeout)
+	timeout := recoveryTimeout + b.options.Slack
+	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
 	for ctx.Err() == nil && b.watch.missing(x) != "" && len(b.world.ended()) == 0 {
 		process.Pause(ctx, 5*time.Millisecond)
@@ -132,7 +133,7 @@ func (b *bench) awaitRecovery(ctx context.Context, keys []string) {
 	}
 	if what := b.watch.missing(x); what != "" {
 		b.stalled = append(b.stalled, fmt.Sprintf("%s for %v after fault %d",
-			what, recoveryTimeout, len(b.faults)+1))
+			what, timeout, len(b.faults)+1))
 		return
 	}
 	if err := b.Cluster.Ready(ctx); err != nil {

@@ -1,6 +1,9 @@
 package nemesis
 
-import "math"
+import (
+	"math"
+	"time"
+)
 
 // Options configures the benchmark.
 type Options struct {
@@ -10,6 +13,9 @@ type Options struct {
 	Seed    uint64  // random seed for operations and faults
 	Break   string  // optional bug to plant in the servers; see Bugs
 	Keep    string  // optional directory for node logs and failure evidence
+
+	// Slack extends the time that a board or room may go without a write, for a busy machine.
+	Slack time.Duration `json:"-"`
 
 	ReadCheckpoint ReadCheckpoint `json:"-"` // if nil, checkpoints are not checked
 }

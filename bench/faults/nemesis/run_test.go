@@ -187,7 +187,7 @@ func TestSilenceIsBounded(t *testing.T) {
 		{append(one, one...), 19 * time.Second, true}, {append(one, one...), 21 * time.Second, false},
 		{[]plannedFault{database, one[0]}, 16 * time.Second, false},
 	} {
-		b := &bench{}
+		b := &bench{options: &Options{}}
 		if b.noteSilence(c.hits, &window{silent: c.silent}); c.ok != (len(b.stalled) == 0) {
 			t.Errorf("%d faults, silent for %v: %q", len(c.hits), c.silent, b.stalled)
 		}

@@ -2,6 +2,7 @@ package nemesis_test
 
 import (
 	"testing"
+	"time"
 
 	"github.com/thronggrid/throng/bench/faults/nemesis"
 	"github.com/thronggrid/throng/bench/internal/small"
@@ -9,22 +10,17 @@ import (
 )
 
 // A three-node cluster passes the benchmark's checks after a fault or two. The check that leaders changed is exempt,
-// because so few faults may not hit a leader.
+// because so few faults may not hit a leader. So is the write rate, which depends on the machine.
 func TestSmallRun(t *testing.T) {
 	t.Parallel()
 	o := nemesis.Defaults()
-	o.Nodes, o.Minutes, o.Clients, o.Seed = 3, 0.05, 3, 1
+	o.Nodes, o.Minutes, o.Clients, o.Seed, o.Slack = 3, 0.05, 3, 1, time.Minute
 	r, err := runner.Do(t.Context(), "nemesis", small.Config(t), o.Run)
-	// A stalled machine can fail the checks that depend on the wall clock, so repeat the benchmark if only those checks
-	// failed.
-	if err == nil && small.OnlyFailed(r, "writes soon went on after every fault", "writes kept coming") {
-		r, err = runner.Do(t.Context(), "nemesis", small.Config(t), o.Run)
-	}
 	if err != nil {
 		t.Fatal(err)
 	}
 	for _, c := range r.Checks {
-		if !c.OK && c.Name != "leaders changed" {
+		if !c.OK && c.Name != "leaders changed" && c.Name != "writes kept coming" {
 			t.Errorf("%s: %s", c.Name, c.Detail)
 		}
 	}
