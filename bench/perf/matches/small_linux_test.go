@@ -35,7 +35,7 @@ func TestAuthoritative(t *testing.T) {
 	o := matches.Defaults()
 	o.Authoritative, o.Matches, o.Rate, o.Seconds, o.Warm = true, 5, 10, 0.5, 0
 	r, m := small.Run(t, o.Run, "there were as many ticks as are due")
-	if m["ticks"] == 0 || m["lateness, p99 at most"] == 0 || len(r.Checks) != 3 || len(r.Targets) != 2 {
+	if m["ticks"] == 0 || m["lateness, p99 at most"] == 0 || len(r.Checks) != 4 || len(r.Targets) != 2 {
 		t.Errorf("%+v, targets %+v", m, r.Targets)
 	}
 }

@@ -10,6 +10,7 @@ import (
 
 	"github.com/thronggrid/throng/bench/load"
 	"github.com/thronggrid/throng/bench/process"
+	"github.com/thronggrid/throng/bench/report"
 )
 
 // tally sums the match metrics of all nodes.
@@ -78,9 +79,13 @@ func (b *ticking) watch(ctx context.Context) error {
 		return err
 	}
 	begin, meter := time.Now(), process.NewMeter(b.Processes()...)
-	process.Pause(ctx, load.Seconds(o.Seconds))
-	cpu, least := meter.PerOp(1), time.Since(begin).Seconds()
-	after, err := b.tally(ctx)
+	var after tally
+	var cpu, least float64
+	load.Window(ctx, load.Seconds(o.Seconds), func() bool {
+		cpu, least = meter.PerOp(1), time.Since(begin).Seconds()
+		after, err = b.tally(ctx)
+		return err != nil || after.ticks > before.ticks
+	})
 	if err != nil {
 		return err
 	}
@@ -107,10 +112,18 @@ func (b *ticking) watch(ctx context.Context) error {
 		r.AtMost("T22", cores, n*o.Rate/ticksPerCoreMin, "cores")
 	}
 	r.AtMost("T22, p99", after.lateness(&before, 99), latenessMax, "ms")
-	low, high := n*max(o.Rate*least-ticksSlack, 0), n*(o.Rate*most+ticksSlack)
-	r.Check("there were as many ticks as are due", low <= ticks && ticks <= high,
-		"%.0f, want %.0f to %.0f", ticks, low, high)
+	o.checkTicks(r, ticks, least, most)
 	r.Check("all matches run, and none has failed", running == n && after.failed == 0,
 		"%.0f of %.0f running, %.0f failed", running, n, after.failed)
 	return nil
+}
+
+// checkTicks checks the number of ticks in an interval of between least and most seconds. A slow
+// machine can only lower that number, because a match skips the ticks that it has missed.
+func (o *Options) checkTicks(r *report.Report, ticks, least, most float64) {
+	n := float64(o.Matches)
+	low, high := n*max(o.Rate*least-ticksSlack, 0), n*(o.Rate*most+ticksSlack)
+	r.Check("there were as many ticks as are due", low <= ticks && ticks <= high,
+		"%.0f, want %.0f to %.0f", ticks, low, high)
+	r.Check("matches did not tick too often", ticks <= high, "%.0f, at most %.0f", ticks, high)
 }

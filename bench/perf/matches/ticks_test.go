@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"math"
 	"testing"
+
+	"github.com/thronggrid/throng/bench/report"
 )
 
 // Percentiles of tick lateness cover all nodes' ticks between two readings of the metrics. They are never
@@ -26,5 +28,17 @@ func TestLateness(t *testing.T) {
 	}
 	if got := after.lateness(after, 99); got <= latenessMax {
 		t.Errorf("no ticks meet the target, with %g", got)
+	}
+}
+
+func TestTickCount(t *testing.T) {
+	o := Options{Matches: 2, Rate: 10}
+	for ticks, want := range map[float64][2]bool{
+		13: {false, true}, 14: {true, true}, 46: {true, true}, 47: {false, false},
+	} {
+		r := report.New("")
+		if o.checkTicks(r, ticks, 1, 2); [2]bool{r.Checks[0].OK, r.Checks[1].OK} != want {
+			t.Errorf("%g ticks: %+v", ticks, r.Checks)
+		}
 	}
 }
