@@ -48,6 +48,10 @@ func (t *tally) add(o outcome) {
 // goodput returns the successful requests per second.
 func (t *tally) goodput() float64 { return float64(len(t.served)) / t.elapsed.Seconds() }
 
+func (t *tally) percentServed() float64 {
+	return 100 * float64(len(t.served)) / float64(len(t.served)+len(t.refused)+len(t.failed))
+}
+
 // firstError returns the error of a request that was not served, or nil if all were.
 func (t *tally) firstError() error {
 	if all := slices.Concat(t.failed, t.refused); len(all) > 0 {

@@ -45,8 +45,9 @@ func (b *bench) overload(ctx context.Context, w workload) error {
 	greedy.Go(func() {
 		offer(ctx, factor*peak, b.long/4, func(int) outcome { return b.send(ctx, w, 0) })
 	})
-	b.checkServed(w.name+": a modest player is served beside a greedy one",
-		offer(ctx, modestRate, b.long/4, func(int) outcome { return b.send(ctx, w, 1) }))
+	modest := offer(ctx, modestRate, b.long/4, func(int) outcome { return b.send(ctx, w, 1) })
+	b.checkServed(w.name+": a modest player is served beside a greedy one", modest)
+	b.Metric(w.name+", modest player's requests served", modest.percentServed(), "%")
 	greedy.Wait()
 	return b.checkRefusals(ctx, w.name, w, t)
 }
@@ -68,7 +69,10 @@ func (b *bench) hang(ctx context.Context) error {
 		})
 		hung, stop := context.WithTimeout(ctx, b.long)
 		defer stop()
-		joined = b.newcomer(hung)
+		// The database stays hung until the newcomer is done, even if that takes longer.
+		joining, cancel := context.WithTimeout(ctx, max(b.long, replyTimeout))
+		defer cancel()
+		joined = b.newcomer(joining)
 		<-hung.Done()
 		b.database.wire.Unlock()
 		resumed = time.Now()

@@ -110,11 +110,27 @@ func (b *bench) probe(ctx context.Context, long time.Duration) *tally {
 	})
 }
 
+// only returns the outcomes of the i-th kind of probe request.
+func (b *bench) only(i int, all []outcome) []outcome {
+	return slices.DeleteFunc(slices.Clone(all),
+		func(o outcome) bool { return int(o.serial)%len(b.probes) != i })
+}
+
+// leastServed returns the lowest percentage of served requests among the kinds of probe request.
+func (b *bench) leastServed(t *tally) float64 {
+	least := 100.0
+	for i := range b.probes {
+		own := tally{served: b.only(i, t.served), refused: b.only(i, t.refused),
+			failed: b.only(i, t.failed)}
+		least = min(least, own.percentServed())
+	}
+	return least
+}
+
 // byProbe formats the p50 and p99 latency of each kind of probe request.
 func (b *bench) byProbe(t *tally) (text string) {
 	for i, p := range b.probes {
-		own := slices.DeleteFunc(slices.Clone(t.served),
-			func(o outcome) bool { return int(o.serial)%len(b.probes) != i })
+		own := b.only(i, t.served)
 		text += fmt.Sprintf(" %s %.1f/%.1f", p.name, millis(own, 50), millis(own, 99))
 	}
 	return text
@@ -148,4 +164,6 @@ func (b *bench) beside(ctx context.Context, phase string, run func()) {
 	b.AtMost("T28 "+phase, p99/baseline, slowdownMax, "× the p99 of unrelated requests when idle")
 	b.checkServed(phase+": pings and unrelated requests are served", during)
 	b.checkServed(phase+": /livez and the admin port answer", admin)
+	b.Metric(phase+", unrelated requests served, worst kind", b.leastServed(during), "%")
+	b.Metric(phase+", admin requests served", admin.percentServed(), "%")
 }

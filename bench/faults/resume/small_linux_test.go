@@ -15,7 +15,7 @@ func TestSmallRun(t *testing.T) {
 	_, m := small.Run(t, o.Run, "there was load")
 	const roomSize = 10
 	if m["messages given"] != roomSize*m["messages acknowledged"] || m["connections lost"] != 8 ||
-		m["sessions resumed"] < 8 {
+		m["sessions resumed"] < 8 || m["messages acknowledged"] == 0 {
 		t.Errorf("%+v", m)
 	}
 }
@@ -27,7 +27,7 @@ func TestSmallCluster(t *testing.T) {
 	o.Nodes, o.Sessions, o.Drops, o.Every = 3, 30, 2, 200*time.Millisecond
 	o.Rate = 100
 	_, m := small.Run(t, o.Run, "there was load")
-	if m["connections lost"] <= 6 || m["sessions resumed on another node"] <= 6 {
+	if m["connections lost"] <= 6 || m["sessions resumed on another node"] <= 6 || m["messages acknowledged"] == 0 {
 		t.Errorf("%+v", m)
 	}
 }

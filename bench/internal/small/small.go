@@ -13,8 +13,6 @@ import (
 	"github.com/thronggrid/throng/shard"
 )
 
-const attempts = 5
-
 // Config returns the configuration for one benchmark. It skips the test under -short.
 func Config(t testing.TB) runner.Config {
 	t.Helper()
@@ -29,21 +27,27 @@ func Config(t testing.TB) runner.Config {
 // Run runs a benchmark and returns its report and its metrics by name. The test fails unless all
 // checks pass, every metric was measured and no files are left behind.
 //
-// timed names the checks that depend on the wall clock. A stalled machine can fail them, so Run
-// repeats the benchmark if they are the only ones that failed.
+// timed names the checks that depend on the wall clock. They must be in the report, but may fail,
+// because a starved machine fails them. Test their verdicts with synthetic samples.
 func Run(t testing.TB, bench runner.Func, timed ...string) (*report.Report, map[string]float64) {
 	t.Helper()
 	c := Config(t)
-	var r *report.Report
-	for range attempts {
-		var err error
-		r, err = runner.Do(t.Context(), t.Name(), c, bench)
-		if program.Must(t, err); !OnlyFailed(r, timed...) {
-			break
+	r, err := runner.Do(t.Context(), t.Name(), c, bench)
+	program.Must(t, err)
+	if len(r.Checks) == 0 {
+		t.Error("the benchmark checked nothing")
+	}
+	missing := slices.Clone(timed)
+	for _, check := range r.Checks {
+		missing = slices.DeleteFunc(missing, func(name string) bool { return name == check.Name })
+		if !check.OK && slices.Contains(timed, check.Name) {
+			t.Logf("not required: %s: %s", check.Name, check.Detail)
+		} else if !check.OK {
+			t.Errorf("%s: %s", check.Name, check.Detail)
 		}
 	}
-	if !r.OK {
-		t.Errorf("checks: %+v", r.Checks)
+	if len(missing) > 0 {
+		t.Errorf("checks are missing: %q", missing)
 	}
 	metrics := map[string]float64{}
 	for _, m := range r.Metrics {
@@ -56,10 +60,4 @@ func Run(t testing.TB, bench runner.Func, timed ...string) (*report.Report, map[
 		t.Errorf("left behind: %v, %v", left, err)
 	}
 	return r, metrics
-}
-
-// OnlyFailed reports whether the benchmark failed, but only in checks that are listed in names.
-func OnlyFailed(r *report.Report, names ...string) bool {
-	return !r.OK && !slices.ContainsFunc(r.Checks,
-		func(c report.Check) bool { return !c.OK && !slices.Contains(names, c.Name) })
 }

@@ -51,6 +51,7 @@ func (b *bench) killNode(ctx context.Context) error {
 	if b.Binary {
 		b.Check("they resumed their sessions", s.Resumed == len(s.Restored), "%s of %s",
 			count(s.Resumed), count(len(s.Restored)))
+		b.Metric("after the kill: sessions resumed", float64(s.Resumed), "")
 	}
 	return err
 }

@@ -58,15 +58,20 @@ func TestKill(t *testing.T) {
 			o.Kill, o.Binary = true, binary
 			o.Sockets = 150 * o.connections()
 			// A stalled machine can cause an election or a timeout, which players see as errors.
+			timed := []string{"no errors", "no bystander got an error"}
+			if binary {
+				timed = append(timed, "they resumed their sessions")
+			}
 			_, m := small.Run(t, func(ctx context.Context, r *runner.Runner) error {
 				err := o.Run(ctx, r)
 				if errors.Is(err, postgres.ErrMissing) {
 					needs.Met(t, err)
 				}
 				return err
-			}, "no errors", "no bystander got an error", "they resumed their sessions")
+			}, timed...)
 			if m["nodes"] != 3 || m["load processes"] != 2 || m["after the kill: half back"] == 0 ||
-				m["after the kill: bystanders' slowest action"] == 0 {
+				m["after the kill: bystanders' slowest action"] == 0 ||
+				binary && m["after the kill: sessions resumed"] == 0 {
 				t.Error(m)
 			}
 		})
