@@ -18,7 +18,7 @@ try {
   await main();
   process.exit(0);
 } catch (e) {
-  end(1, e.message);
+  end(1, e.message ?? e.statusText ?? e); // Nakama's client also throws Responses and strings
 }
 
 function end(code, sentence) {

@@ -20,7 +20,7 @@ import (
 // cheating bot must be kicked. When the match's node is killed, players on other nodes must be notified once and keep
 // playing.
 func TestArena(t *testing.T) {
-	t.Parallel()
+	// Not parallel: beside seven other clusters, the browser misses the example's three-second ping timeout.
 	program.Run(t, "lua", "test", example+"/arena/modules")
 	ctx, stop := context.WithTimeout(t.Context(), 3*program.Patience) // covers all the steps together
 	defer stop()

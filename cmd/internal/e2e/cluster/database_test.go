@@ -275,7 +275,7 @@ func TestAClusterIsRestored(t *testing.T) {
 	file := filepath.Join(t.TempDir(), "today.throng")
 	slow := make(chan error, 1)
 	go func() {
-		_, err := o.Nodes[0].Admin(ctx, "checkpoint", "now", "--rate", "100")
+		_, err := o.Nodes[0].Admin(ctx, "checkpoint", "now", "--rate", "1") // byte a second, so it cannot finish
 		slow <- err
 	}()
 	program.Eventually(t, "a slow checkpoint", func() bool {

@@ -39,7 +39,7 @@ end
 // tournament ends, the test kills the node that leads the tournament's shard. It then kills the node that is paying the
 // prizes.
 func TestGuildCup(t *testing.T) {
-	t.Parallel()
+	// Not parallel: beside seven other clusters, the browser misses the example's three-second ping timeout.
 	ctx, stop := context.WithTimeout(t.Context(), 3*program.Patience)
 	defer stop()
 	b, err := browser.Open(ctx, example, "")

@@ -53,6 +53,14 @@ func startKubernetes(t *testing.T) *kubernetes {
 		k.write(user+".yaml", fmt.Sprintf(kubeconfig, k.addr, cert, user))
 	}
 
+	t.Cleanup(func() { // the pods' logs do not say why Kubernetes failed to act
+		for _, name := range []string{"helm.log", "kube-controller-manager.log"} {
+			if text, _ := os.ReadFile(filepath.Join(k.dir, name)); t.Failed() {
+				t.Logf("%s ends with:\n%s", name, text[max(0, len(text)-4000):])
+			}
+		}
+	})
+
 	etcd, peer := "http://"+program.FreeAddr(t), "http://"+program.FreeAddr(t)
 	k.start("etcd", "--data-dir=etcd", "--unsafe-no-fsync", "--listen-client-urls="+etcd,
 		"--advertise-client-urls="+etcd, "--listen-peer-urls="+peer, "--initial-advertise-peer-urls="+peer,

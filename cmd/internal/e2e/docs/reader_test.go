@@ -21,8 +21,8 @@ import (
 )
 
 const (
-	// blockTimeout is how long one code block from the documentation may run.
-	blockTimeout = 5 * time.Minute
+	// blockTimeout is how long one code block from the documentation may run. Some compile the SDK.
+	blockTimeout = 10 * time.Minute
 	// firstPort is the lowest port in the docs. The first node uses 7400 to 7402, the second 7410 to 7412, and so on.
 	firstPort = 7400
 )
