@@ -44,7 +44,9 @@ func (s *serving) loginPinging(provider, credential string) *peer {
 // areDetached checks that the sessions still exist but have no connection.
 func (s *serving) areDetached() {
 	s.t.Helper()
-	s.until("all is stored", func() bool { return s.Stats().Connections == 0 && s.metric("throng_detaches_waiting") == 0 })
+	s.until("all is stored", func() bool {
+		return s.Stats().Connections == 0 && s.metric("throng_detaches_waiting") == 0
+	})
 	if all, detached := s.shards.detached(); all == 0 || all != detached {
 		s.t.Errorf("%d of %d sessions are detached", detached, all)
 	}

@@ -134,8 +134,8 @@ func generate(t *testing.T, texts map[string]string, generators ...string) {
 	t.Helper()
 	tree := t.TempDir()
 	var failed []error
-	for _, dir := range []string{"grid", "docs/reference", "cmd/internal/gen", "netio/operations", "netio/client",
-		"netio/console/web/src"} {
+	for _, dir := range []string{"grid", "shard", "durable", "docs/reference", "cmd/internal/gen",
+		"netio/operations", "netio/client", "netio/console/web/src"} {
 		failed = append(failed, os.CopyFS(filepath.Join(tree, dir), os.DirFS(dir)))
 	}
 	texts["docs/protocol.md"] = readFile(t, "docs/protocol.md")

@@ -13,13 +13,14 @@ func TestSizesMetrics(t *testing.T) {
 	const now = 50_000_000
 	size := func(n int64) grid.Size { return grid.Size{Count: n, Bytes: 100 * n} }
 	one := New().Sizes()
-	n := int64(0)
-	for i := range one.Categories {
-		if one.Categories[i].Name != "" { // skip game features that keep no state in slots
+	n, counts := int64(0), map[string]int64{}
+	for i, c := range one.Categories {
+		if c.Name != "" { // skip game features that keep no state in slots
 			n++
-			one.Categories[i].Size = size(n)
+			one.Categories[i].Size, counts[c.Name] = size(n), n
 		}
 	}
+	counts["requests"], counts["duties"] = n+1, n+2
 	one.Requests, one.Outbox, one.Unarchived = size(n+1), size(n+2), size(11)
 	one.OldestOutbox, one.OldestUnarchived = now-7e6, now-3e6
 	other := one
@@ -30,18 +31,23 @@ func TestSizesMetrics(t *testing.T) {
 	}
 	var r, late metrics.Registry
 	all.Metrics(&r, now)
-	kinds := strings.Fields(`boards records sessions tokens streams presences channels messages accounts names
+	released := strings.Fields(`boards records sessions tokens streams presences channels messages accounts names
 		parties party_members listed_matches listed_parties jobs schedules module_versions
 		authoritative_matches match_checkpoints tournaments turn_matches turn_seats tickets matchmaker_players
 		staff_and_keys audit_entries requests duties`)
 	for _, m := range r.All() {
-		if len(m.Labels) > 0 && len(m.Series) != len(kinds) {
-			t.Fatalf("%s has %d kinds, want %d", m.Name, len(m.Series), len(kinds))
+		if len(m.Labels) > 0 && len(m.Series) != len(counts) {
+			t.Fatalf("%s has %d kinds, want %d", m.Name, len(m.Series), len(counts))
 		}
 	}
-	for i, kind := range kinds {
+	for _, kind := range released {
+		if counts[kind] == 0 {
+			t.Errorf("the released kind %s is missing", kind)
+		}
+	}
+	for kind, n := range counts {
 		count, bytes := r.Get("throng_state_things", kind).Value, r.Get("throng_state_memory_bytes", kind).Value
-		if want := float64(2 * (i + 1)); count != want || bytes != 100*want {
+		if want := float64(2 * n); count != want || bytes != 100*want {
 			t.Errorf("%v %s take %v bytes, want %v of 100 bytes", count, kind, bytes, want)
 		}
 	}

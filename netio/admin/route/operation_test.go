@@ -16,13 +16,13 @@ import (
 func TestAuditEntriesOfOperations(t *testing.T) {
 	user, room := grid.ID{1}, string(grid.AppendKey(nil, grid.StreamRoom, "lobby"))
 	guild := string(grid.AppendKey(nil, grid.StreamGroup, string(user[:])))
+	sword := storage.Object{Collection: "items", Key: "sword", Owner: user, Value: "{}"}
 	for _, tc := range []struct {
 		request        grid.Request
 		target, detail string
 	}{
 		{&function.Request{Name: "reward", Payload: "secret"}, "reward", ""},
-		{&storage.WriteRequest{Objects: []storage.Object{{Collection: "items", Key: "sword", Owner: user, Value: "{}"}}},
-			"items/sword/" + user.String(), ""},
+		{&storage.WriteRequest{Objects: []storage.Object{sword}}, "items/sword/" + user.String(), ""},
 		{&chat.SendRequest{Key: room, Content: "secret"}, "lobby", ""},
 		{&chat.SendRequest{Key: guild, Content: "secret"}, user.String(), ""},
 		{&session.JoinRequest{User: user, Key: room, Hidden: true}, user.String() + "/lobby", ""},

@@ -104,7 +104,8 @@ func TestFailedRunLeavesEvidence(t *testing.T) {
 		w.close()
 	})
 	excerpt, err := w.completeLog()
-	if err != nil || !strings.HasSuffix(excerpt, "planted failure\"\n") || strings.Count(excerpt, "\n") != excerptLines {
+	if err != nil || !strings.HasSuffix(excerpt, "planted failure\"\n") ||
+		strings.Count(excerpt, "\n") != excerptLines {
 		t.Errorf("the excerpt does not lead up to the failure (%v):\n%s", err, excerpt)
 	}
 	text, _ := os.ReadFile(w.logFile)

@@ -82,13 +82,16 @@ func TestInventory(t *testing.T) {
 	}
 	exported := func() []inventory.Item {
 		var export struct{ Inventory []inventory.Item }
-		program.Must(t, json.Unmarshal([]byte(n.Token.Do(t, "GET", "/admin/players/export?user="+user, "").Body), &export))
+		reply := n.Token.Do(t, "GET", "/admin/players/export?user_id="+user, "")
+		if err := json.Unmarshal([]byte(reply.Body), &export); err != nil || reply.Status != 200 {
+			t.Fatal(err, reply.Body)
+		}
 		return export.Inventory
 	}
 	if all := exported(); len(all) != 103 || all[102] != (inventory.Item{Name: "sword", Count: 1<<53 + 1}) {
 		t.Errorf("the export has %v", all)
 	}
-	n.Token.Do(t, "POST", "/admin/players/delete", `{"user": "`+user+`"}`)
+	expect("the deletion", "200", n.Token.Do(t, "POST", "/admin/players/delete", `{"user_id": "`+user+`"}`).Status)
 	if all := exported(); len(all) > 0 {
 		t.Errorf("a deleted player still has %v", all)
 	}
