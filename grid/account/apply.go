@@ -54,8 +54,9 @@ var ErrBanned = fault.New(fault.PermissionDenied, "User account banned.")
 var (
 	errNone      = fault.New(fault.NotFound, "User account not found.")
 	errTaken     = fault.New(fault.AlreadyExists, "It is already in use.")
-	errNameTaken = fault.New(fault.AlreadyExists, "Username is already in use.")
-	errLast      = fault.New(fault.PermissionDenied,
+	errNameTaken = fault.Define(fault.AlreadyExists, "account.name_taken",
+		"Username is already in use.")
+	errLast = fault.New(fault.PermissionDenied,
 		"Cannot unlink last account identifier. Check profile exists and is not last link.")
 	errLate = fault.Define(fault.Aborted, "account.reservation_expired",
 		"the reservation of the username or identity expired: retry").

@@ -28,8 +28,10 @@ func readLink(in *pack.Cursor, n int) (*LinkRequest, error) {
 	return r, readUserTexts(in, n, 3, &r.User, &r.Identity.Provider, &r.Identity.ID, &r.Password)
 }
 
-// UnlinkRequest removes a login identity from an account. Encoding: [user or nil, provider, id or
-// nil]. The id is optional except for devices. The last identity cannot be removed.
+// UnlinkRequest removes a login identity from an account. The id is optional except for devices.
+// The last identity cannot be removed.
+//
+//protocol:wire user:id? provider:string id:string?
 type UnlinkRequest struct {
 	User     grid.ID  // defaults to the caller; only a backend may name another user
 	Identity Identity `codec:"inline"`

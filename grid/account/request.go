@@ -52,8 +52,8 @@ type FindReply struct {
 	BanUntil int64 `codec:"grouped"`
 }
 
-// BanRequest bans or unbans a user. Encoding: [user, banned], optionally followed by Reason and
-// Until. It ends the user's sessions and revokes all tokens. A ban replaces any earlier ban.
+// BanRequest bans or unbans a user. It ends the user's sessions and revokes all tokens. A ban
+// replaces any earlier ban.
 //
 //codec:generate request read=readBan
 type BanRequest struct {

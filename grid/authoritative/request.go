@@ -74,6 +74,8 @@ func readJoin(in *pack.Cursor, n int) (r *JoinRequest, err error) {
 }
 
 // appendTexts encodes a msgpack map of strings, sorted by name.
+//
+//protocol:wire string{}
 func appendTexts(b []byte, all map[string]string) []byte {
 	b = pack.AppendMap(b, len(all))
 	for _, name := range slices.Sorted(maps.Keys(all)) {

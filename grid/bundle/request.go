@@ -7,11 +7,15 @@ import (
 	"github.com/thronggrid/throng/grid/pack"
 )
 
-// Request lists writes to execute atomically. Encoding: [[[message kind, [request field, …]], …]].
-// Build each write with the Of function.
+// Request lists writes to execute atomically. Each is a storage, profile, wallet or purchase write,
+// without a request id. Build each write with the Of function.
+//
+//protocol:wire writes:bundle.Part[] |
 type Request struct{ Writes []Part }
 
 // Part is one write of a bundle.
+//
+//protocol:wire kind:number request:any[]
 type Part struct {
 	kind    grid.Kind
 	request grid.Request
@@ -36,8 +40,9 @@ func (r *Request) Append(b []byte) []byte {
 	return b
 }
 
-// Reply holds the encoded reply to each write, in order: [[reply, …]]. Decode each reply with
-// ReplyTo.
+// Reply holds the encoded reply to each write, in order. Decode each reply with ReplyTo.
+//
+//protocol:wire replies:any[] |
 type Reply struct{ Replies [][]byte }
 
 func decodeReply(in *pack.Cursor) (r Reply, err error) {

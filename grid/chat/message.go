@@ -13,9 +13,11 @@ import (
 	"github.com/thronggrid/throng/grid/pack"
 )
 
-// Message is a chat message: [seq, time, revision, sender, session, content or nil, names, changed,
-// shadowed, imported id]. Trailing fields after content are omitted if empty. A Note is encoded as
-// a number in place of the content.
+// Message is a chat message. Its content is encoded as a string, as nil if it was removed, or as a
+// number if the message is a Note.
+//
+//protocol:wire seq:number time:number revision:number sender:id session:session content:any
+//protocol:wire | names:names changed:number shadowed:bool imported_id:id
 type Message struct {
 	Seq uint64 // the message's number in its channel, from 1 and without gaps
 	// Time is when the message was sent, in Unix microseconds by the slot's clock. Time, Sender and

@@ -6,8 +6,7 @@ import (
 	"github.com/thronggrid/throng/grid/pack"
 )
 
-// ChangeRequest names the players to add, remove or block. Encoding: [user or nil, [user id, …],
-// [name, …], metadata], optionally followed by Note and Provider. Unknown players are skipped.
+// ChangeRequest names the players to add, remove or block. Unknown players are skipped.
 //
 //codec:generate request
 type ChangeRequest struct {

@@ -105,7 +105,7 @@ func (x *change) move(s membership, to State, n chat.Note, called grid.Names) er
 }
 
 var (
-	errFull     = fault.New(fault.InvalidArgument, "Group is full.")
+	errFull     = fault.Define(fault.InvalidArgument, "group.full", "Group is full.")
 	errRequests = fault.New(fault.ResourceExhausted, "the group has %d pending join requests; "+
 		"an admin must accept or decline some first", RequestsMax)
 	errBanned = fault.New(fault.ResourceExhausted,

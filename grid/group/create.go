@@ -11,7 +11,7 @@ import (
 )
 
 var (
-	errTaken    = fault.New(fault.AlreadyExists, "Group name is in use.")
+	errTaken    = fault.Define(fault.AlreadyExists, "group.name_taken", "Group name is in use.")
 	errID       = fault.New(fault.AlreadyExists, "another group has this id; use a random id")
 	errMetadata = fault.New(fault.PermissionDenied, "players cannot change the metadata of a "+
 		"group; use the server key")

@@ -43,6 +43,8 @@ var errRank = fault.New(fault.InvalidArgument, "a member's rank must be one of t
 	"states %d to %d", Superadmin.Number(), Member.Number())
 
 // appendRankState encodes a member's rank as Nakama's number for it, or as nil for no rank.
+//
+//protocol:wire number?
 func appendRankState(b []byte, s State) []byte { return appendState(b, s) }
 
 func readRankState(in *pack.Cursor) (State, error) {

@@ -41,6 +41,8 @@ func StateOf(n int64) (State, error) {
 }
 
 // appendState encodes a membership state as Nakama's number for it, or as nil for None.
+//
+//protocol:wire number?
 func appendState(b []byte, s State) []byte {
 	if s == None {
 		return pack.AppendNil(b)

@@ -71,7 +71,7 @@ func (b *Boards) get(key string) (*board, bool) {
 
 // noBoard returns the error for a board that does not exist.
 func noBoard(key string) error {
-	return fault.New(fault.NotFound,
+	return fault.Define(fault.NotFound, "board.not_found",
 		"there is no board %q: create it first, with board.create and a server key",
 		displayName(key))
 }

@@ -14,8 +14,10 @@ type InfoRequest struct {
 	Board string `audit:"target"`
 }
 
-// PageRequest reads a page of records, starting at a rank or a cursor. Encoding: [board, rank,
-// limit, period, cursor or nil].
+// PageRequest reads a page of records, starting at a rank or a cursor. On the wire, the rank and
+// the limit are required.
+//
+//protocol:wire board:string rank:number limit:number | period:number cursor:bytes?
 type PageRequest struct {
 	Board  string `nakama:"leaderboard_id" audit:"target"`
 	Rank   int    // the rank of the first record; the default is 1
@@ -64,9 +66,11 @@ func appendLimit(b []byte, limit int) []byte {
 	return pack.AppendInt(b, int64(cmp.Or(limit, limitDefault)))
 }
 
-// AroundRequest reads a page centred on an owner's record. Encoding: [board, owner or nil, limit,
-// period, false, extra behind]. Clients always send false in the fifth field. It asks for the board
-// as the owner sees it, and only a gateway may set it.
+// AroundRequest reads a page centred on an owner's record. On the wire, the limit is required, and
+// only a gateway may set the flag own_view.
+//
+//protocol:wire board:string owner:id? limit:number | period:number
+//protocol:wire own_view:bool extra_behind:bool
 type AroundRequest struct {
 	Board string  `nakama:"leaderboard_id" audit:"target"`
 	Owner grid.ID // defaults to the caller

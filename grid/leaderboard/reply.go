@@ -69,6 +69,8 @@ type InfoReply struct {
 func AppendInfoReply(b []byte, r *InfoReply) []byte { return r.append(b) }
 
 // appendKeep encodes a number of seconds.
+//
+//protocol:wire number
 func appendKeep(b []byte, d time.Duration) []byte { return pack.AppendInt(b, int64(d/time.Second)) }
 
 func readKeep(in *pack.Cursor) time.Duration {
@@ -103,8 +105,10 @@ type PageReply struct {
 	Next, Previous []byte `codec:"nil"`
 }
 
-// Record is one owner's entry on a board. Encoding: [owner, score, subscore, stamp, rank, metadata,
-// names, created, writes, extra attempts].
+// Record is one owner's entry on a board.
+//
+//protocol:wire owner:id score:number subscore:number stamp:number rank:number
+//protocol:wire | metadata:string? names:names created:number writes:number extra_attempts:number
 type Record struct {
 	Owner           grid.ID
 	Score, Subscore int64

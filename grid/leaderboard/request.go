@@ -50,9 +50,10 @@ const (
 // The caller writes the array header, because it may add other fields. The body of a command or
 // query has the same fields, with the owner always filled in.
 
-// CreateRequest creates a board. Encoding: [board, sort, operator, authoritative, schedule, keep,
-// metadata, stripes, options]. The options field is [Unranked, Tournament]. The request requires
-// the server key.
+// CreateRequest creates a board. It requires the server key.
+//
+//protocol:wire board:string sort:number operator:number | authoritative:bool schedule:string
+//protocol:wire keep:number metadata:string stripes:number options:leaderboard.options
 type CreateRequest struct {
 	Board         string `audit:"target"`
 	Sort          Sort

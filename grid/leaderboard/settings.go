@@ -49,6 +49,7 @@ type settings struct {
 // options holds the settings that require feature level 2.
 //
 //codec:generate append=appendOptions
+//protocol:wire unranked:bool | tournament:leaderboard.Rules?
 type options struct {
 	unranked bool
 	rules    *Rules `codec:"omitempty"` // nil unless the board is a tournament

@@ -37,6 +37,8 @@ type WriteRequest struct {
 const writeFields = 7
 
 // appendOverride encodes the operator's number, or nil to use the board's operator.
+//
+//protocol:wire operator:number?
 func appendOverride(b []byte, override bool, o Operator) []byte {
 	if !override {
 		return pack.AppendNil(b)

@@ -6,9 +6,11 @@ import (
 	"github.com/thronggrid/throng/grid/pack"
 )
 
-// DataEvent is the push that delivers match or party data. Encoding: [stream, session id, user id,
-// op code, data, reliable, username]. The username is omitted if the sender has no account. Both
-// ids are nil in messages from the server.
+// DataEvent is the push that delivers match or party data. The username is omitted if the sender
+// has no account. The session and the sender are nil in messages from the server.
+//
+//protocol:wire stream:stream session:session? sender:id? op_code:number data:bytes reliable:bool
+//protocol:wire | username:string
 type DataEvent struct {
 	Kind     grid.StreamKind // StreamMatch or StreamParty
 	ID       grid.ID         // the match or party id

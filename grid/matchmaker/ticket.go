@@ -49,6 +49,8 @@ const ticketFields = 8
 
 // appendWait encodes a number of milliseconds. It is rounded up, because a patience of zero means
 // the default.
+//
+//protocol:wire number
 func appendWait(b []byte, d time.Duration) []byte {
 	if d%time.Millisecond > 0 {
 		return pack.AppendInt(b, d.Milliseconds()+1)

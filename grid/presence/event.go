@@ -36,6 +36,8 @@ type EnteredEvent struct {
 }
 
 // appendLast encodes a number. Early servers end the array before it.
+//
+//protocol:wire number
 func appendLast(b []byte, last uint64, _ bool) []byte { return pack.AppendUint(b, last) }
 
 func readLast(in *pack.Cursor) (last uint64, has bool) { return in.Uint(), true }

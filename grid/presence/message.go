@@ -106,6 +106,8 @@ func (r *DroppedRequest) validate() error {
 
 // AppendStatus encodes a presence's status string, or the boolean true if the presence is
 // hidden.
+//
+//protocol:wire any
 func AppendStatus[T []byte | string](b []byte, status T, hidden bool) []byte {
 	if hidden {
 		return pack.AppendBool(b, true)

@@ -55,6 +55,8 @@ func readMember(in *pack.Cursor, known int) (Member, error) {
 }
 
 // readLeft reads [session, user], which may continue with the user's names and last status.
+//
+//protocol:wire session:session user:id | names:names previous_status:string
 func readLeft(in *pack.Cursor) (Member, error) { return readMember(in, 2) }
 
 // ViewMember reads one member of a stream, whose strings alias the input. The known argument is the

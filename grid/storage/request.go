@@ -21,7 +21,10 @@ type WriteRequest struct {
 	Objects []Object `codec:"written"`
 }
 
-// appendWritten encodes [collection, key, owner or nil, value, version, read, write].
+// appendWritten encodes an object without the fields that the server sets.
+//
+//protocol:wire collection:string key:string owner:id? value:string version:string
+//protocol:wire read:number write:number
 func appendWritten(b []byte, o Object) []byte {
 	b = pack.AppendString(pack.AppendString(pack.AppendArray(b, 7), o.Collection), o.Key)
 	b = pack.AppendString(pack.AppendString(appendOwner(b, o.Owner), o.Value), o.Version)
@@ -29,6 +32,8 @@ func appendWritten(b []byte, o Object) []byte {
 }
 
 // appendOwner appends an owner's user id, or msgpack nil if there is no owner.
+//
+//protocol:wire id?
 func appendOwner(b []byte, id grid.ID) []byte { return grid.AppendWhom(b, id) }
 
 // The numbers that Nakama uses for storage permissions.
@@ -66,6 +71,8 @@ func AccessOf(n int64) Access {
 }
 
 // appendAccess encodes a permission as Nakama's number: 0 for nobody, 1 for the owner, 2 for all.
+//
+//protocol:wire number
 func appendAccess(b []byte, a Access) []byte { return pack.AppendUint(b, uint64(a.Number())) }
 
 func readAccess(in *pack.Cursor) Access { return AccessOf(in.Int()) }
@@ -106,6 +113,8 @@ type ListRequest struct {
 }
 
 // appendScope appends the owner whose objects are listed, or nil for a public listing.
+//
+//protocol:wire id?
 func appendScope(b []byte, owner grid.ID, public bool) []byte {
 	if public {
 		return pack.AppendNil(b)

@@ -96,6 +96,8 @@ func (t *Tournament) LastReset() (at int64) {
 }
 
 // appendInfo encodes the array of a leaderboard.InfoReply.
+//
+//protocol:wire leaderboard.InfoReply
 func appendInfo(b []byte, info leaderboard.InfoReply) []byte {
 	return leaderboard.AppendInfoReply(b, &info)
 }

@@ -11,6 +11,8 @@ import (
 )
 
 // Amounts maps currency names to integer amounts.
+//
+//protocol:wire currency:string amount:number
 type Amounts map[string]int64
 
 // currencies returns the sorted currency names, in the given empty buffer if they fit.
@@ -96,8 +98,9 @@ func (a Amounts) add(change Amounts, l limits) error {
 			return fault.New(fault.OutOfRange, "%d of %q and %d more: a wallet has up to %d",
 				has, currency, by, l.amount)
 		case has+by < 0 || has < 0 && by < 0: // the sum of two negative numbers can overflow
-			return fault.New(fault.FailedPrecondition, "wallet update rejected negative value at "+
-				"path '%s': there are %d, and the change is %d", currency, has, by)
+			return fault.Define(fault.FailedPrecondition, "wallet.insufficient",
+				"wallet update rejected negative value at path '%s': there are %d, and the "+
+					"change is %d", currency, has, by)
 		}
 		a[currency] = has + by
 	}

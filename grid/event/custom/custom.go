@@ -106,6 +106,8 @@ func readProperties(in *pack.Cursor) (map[string]string, error) {
 }
 
 // appendProperties encodes [name, value, name, value, …], sorted by name.
+//
+//protocol:wire string[]
 func appendProperties(b []byte, all map[string]string) []byte {
 	b = pack.AppendArray(b, 2*len(all))
 	for _, name := range slices.Sorted(maps.Keys(all)) {

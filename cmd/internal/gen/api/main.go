@@ -6,6 +6,14 @@
 //   - the Go client's methods for operations that are declared with grid.SDK
 //
 // `make generate` runs it.
+//
+// A message or a format with a hand-written encoder describes its wire form in its doc comment:
+//
+//	//protocol:wire board:string owner:id? | limit:number
+//
+// The words are an array's fields, and may continue on further lines. A type with a ? can be nil,
+// and the fields after a | are optional. A format for a single value has one word: its type, which
+// may also rename the field. A map lists the fields of each entry. docs/protocol.md has the types.
 package main
 
 import (
@@ -42,7 +50,7 @@ func files() ([]generated.File, error) {
 	out := json.NewEncoder(&description)
 	out.SetEscapeHTML(false)
 	out.SetIndent("", " ")
-	err = errors.Join(err, pageErr, sdkErr, out.Encode(binary))
+	err = errors.Join(err, binary.err, pageErr, sdkErr, out.Encode(binary))
 	return []generated.File{page,
 		{Path: "docs/reference/openapi.json", Text: document},
 		{Path: "docs/reference/protocol.json", Text: description.Bytes()},

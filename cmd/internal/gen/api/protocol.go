@@ -2,10 +2,12 @@ package main
 
 import (
 	"cmp"
+	"fmt"
 	"reflect"
 	"slices"
 	"strconv"
 	"strings"
+	"time"
 
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/core/jsonform"
@@ -17,9 +19,9 @@ type protocol struct {
 	Operations []operation           `json:"operations"`
 	Pushes     []push                `json:"pushes"`
 	Structs    map[string]*structure `json:"structs"`
-	Formats    map[string]string     `json:"formats"`
 
 	source *source
+	err    error // the last encoding that could not be described
 }
 
 type operation struct {
@@ -41,10 +43,8 @@ type push struct {
 }
 
 type structure struct {
-	Description string `json:"description,omitempty"`
-	// Layout is set if the struct has a hand-written codec, whose array differs from its fields.
-	Layout string  `json:"layout,omitempty"`
-	Fields []field `json:"fields"`
+	Description string  `json:"description,omitempty"`
+	Fields      []field `json:"fields"`
 }
 
 type field struct {
@@ -54,12 +54,12 @@ type field struct {
 	Words       []string `json:"words,omitempty"`
 	Nullable    bool     `json:"nullable,omitempty"`
 	Optional    bool     `json:"optional,omitempty"`
-	Format      string   `json:"format,omitempty"`
+	Encoding    string   `json:"encoding,omitempty"` // the comment of a hand-written format
 }
 
 // protocol describes the operations and pushes, in the order of their kinds.
 func (s *source) protocol(ops []grid.Op, pushes []grid.PushType) *protocol {
-	p := &protocol{Structs: map[string]*structure{}, Formats: map[string]string{}, source: s}
+	p := &protocol{Structs: map[string]*structure{}, source: s}
 	for _, op := range ops {
 		p.Operations = append(p.Operations, operation{op.Name, op.Kind, s.describeOp(&op), op.Write,
 			op.Idempotent, op.ServerOnly, p.typeOf(op.Types.Request), p.typeOf(op.Types.Reply)})
@@ -74,7 +74,7 @@ func (s *source) protocol(ops []grid.Op, pushes []grid.PushType) *protocol {
 
 // builtIn names the Go types that have an encoding of their own in docs/protocol.md.
 var builtIn = map[string]string{"grid.ID": "id", "grid.SessionID": "session", "grid.Names": "names",
-	"[]uint8": "bytes", "struct {}": "empty", "time.Duration": "duration"}
+	"[]uint8": "bytes", "struct {}": "empty", "time.Duration": "number"}
 
 // typeOf returns the name of a type in the description, and adds the structs that it uses.
 func (p *protocol) typeOf(t reflect.Type) string {
@@ -85,9 +85,10 @@ func (p *protocol) typeOf(t reflect.Type) string {
 		return p.typeOf(t.Elem())
 	case kind == reflect.Slice:
 		return p.typeOf(t.Elem()) + "[]"
-	case kind == reflect.Map && p.source.funcs[strings.ToLower(name)+".append"] != "":
-		p.Formats[name] = p.source.funcs[strings.ToLower(name)+".append"]
-		return name
+	case kind == reflect.Map && p.source.wires[name] != nil:
+		entry := strings.TrimSuffix(name, "s")
+		p.addWired(entry, p.source.wires[name], nil)
+		return entry + "[]"
 	case kind == reflect.Map:
 		return p.typeOf(t.Elem()) + "{}"
 	case kind >= reflect.Int && kind <= reflect.Uint64:
@@ -106,12 +107,13 @@ func (p *protocol) addStruct(t reflect.Type) {
 	name, comment := t.String(), p.source.types[t.String()]
 	s := &structure{Description: p.source.inWords(packageOf(t), comment), Fields: []field{}}
 	p.Structs[name] = s
-	directive, elements := p.source.directives[name], grid.Elements(t)
-	decoder := p.source.funcs[packageOf(t)+"decode"+strings.ToLower(t.Name())]
-	if p.source.funcs[strings.ToLower(name)+".append"] != "" ||
-		len(directive) == 0 && decoder != "" {
-		s.Layout = layoutIn(comment)
+	if words := p.source.wires[name]; words != nil {
+		s.Fields = p.wireFields(words, t)
+		return
+	} else if p.source.funcs[strings.ToLower(name)+".append"] != "" {
+		p.err = fmt.Errorf("%s has its own encoder, so it needs a %sline", name, wireDirective)
 	}
+	directive, elements := p.source.directives[name], grid.Elements(t)
 	for _, first := range slices.Backward(strings.Split(directive["order"], ",")) {
 		i := slices.IndexFunc(elements, func(e grid.Element) bool { return e.Name == first })
 		if i > 0 {
@@ -129,65 +131,36 @@ func (p *protocol) addStruct(t reflect.Type) {
 }
 
 func (p *protocol) fieldOf(e grid.Element) field {
-	pkg := packageOf(e.Of)
 	f := field{Name: jsonform.PreferredName(e.Of, e.StructField), Type: p.typeOf(e.Type),
-		Description: p.source.inWords(pkg, p.source.fields[e.Of.String()+"."+e.Name]),
-		Nullable:    e.Has("nil") || e.Type.Kind() == reflect.Pointer}
-	if f.Type == "duration" { // only JSON always counts in seconds
+		Description: p.commentOf(e), Words: wordsOf(e),
+		Nullable: e.Has("nil") || e.Type.Kind() == reflect.Pointer}
+	if e.Type == reflect.TypeFor[time.Duration]() { // only JSON always counts in seconds
 		f.Name = strings.TrimSuffix(f.Name, "_seconds")
-	}
-	if enum, is := reflect.New(e.Type).Interface().(interface{ Words() []string }); is {
-		f.Words = enum.Words()
 	}
 	switch {
 	case e.Has("stream") || e.Tag.Get("is") == "stream":
 		f.Type = "stream" + f.Type[strings.IndexAny(f.Type+"[", "["):]
+		if f.Name == "key" {
+			f.Name = "stream"
+		}
 	case e.Has("bytes"):
 		f.Type = "bytes"
 	case f.Name == "cursor" || e.Has("cursor"):
 		f.Nullable = true
 	default:
-		f.Format = p.formatOf(pkg, e, strings.TrimSuffix(f.Type, "[]"))
-	}
-	if f.Format != "" {
-		f.Words = nil // the format decides which number stands for each word
+		p.applyFormat(&f, e)
 	}
 	return f
 }
 
-// formatOf returns the name of the hand-written encoding of a field, if it has one that is not
-// the layout of its type.
-func (p *protocol) formatOf(pkg string, e grid.Element, of string) string {
-	directive := p.source.directives[e.Of.String()]
-	decodedOnly := len(directive) == 1 && directive["decode"] != ""
-	for option, argument := range e.Options {
-		if other, name, qualified := strings.Cut(option, "."); qualified {
-			pkg, option = other+".", name
-		}
-		doc := p.source.funcs[pkg+"append"+strings.ToLower(option)]
-		if doc == "" && decodedOnly && argument == "" {
-			doc = p.source.funcs[pkg+"read"+strings.ToLower(option)]
-		}
-		if doc != "" && !strings.EqualFold(pkg+option, of) {
-			p.Formats[pkg+option] = doc
-			return pkg + option
-		}
-	}
-	return ""
+func (p *protocol) commentOf(e grid.Element) string {
+	return p.source.inWords(packageOf(e.Of), p.source.fields[e.Of.String()+"."+e.Name])
 }
 
-// layoutIn returns the first array, such as "[board, owner or nil]", in a type's comment.
-func layoutIn(comment string) string {
-	text, depth := strings.Join(strings.Fields(comment), " "), 0
-	start := strings.Index(text, "[")
-	for i := start; i >= 0 && i < len(text); i++ {
-		if text[i] == '[' {
-			depth++
-		} else if text[i] == ']' {
-			if depth--; depth == 0 {
-				return text[start : i+1]
-			}
-		}
+// wordsOf returns the names of an enum's values, or nil.
+func wordsOf(e grid.Element) []string {
+	if enum, is := reflect.New(e.Type).Interface().(interface{ Words() []string }); is {
+		return enum.Words()
 	}
-	return ""
+	return nil
 }

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"encoding/hex"
 	"encoding/json"
 	"fmt"
@@ -47,9 +48,11 @@ func TestDescriptionFitsTheGoldenVectors(t *testing.T) {
 	if want := 2*len(p.Operations) + len(p.Pushes); checked < want {
 		t.Errorf("checked %d frames, want at least %d", checked, want)
 	}
-	for name, doc := range p.Formats {
-		if doc == undocumented {
-			t.Errorf("the encoder of the format %s needs a comment that gives its encoding", name)
+	for name, s := range p.Structs {
+		for _, f := range s.Fields {
+			if of := strings.TrimRight(f.Type, "[]{}"); p.Structs[of] == nil && kinds[of] == nil && of != "any" {
+				t.Errorf("%s.%s has the undefined type %s", name, f.Name, f.Type)
+			}
 		}
 	}
 }
@@ -96,8 +99,15 @@ func (p *protocol) check(in *pack.Cursor, name string, skip int) error {
 			}
 		}
 		return in.Err()
-	} else if s == nil || s.Layout != "" {
-		if kind := in.Kind(); s == nil && p.Formats[name] == "" && !slices.Contains(kinds[name], kind) {
+	} else if element, isMap := strings.CutSuffix(name, "{}"); isMap {
+		for range in.Map() {
+			if err := cmp.Or(p.check(in, "string", 0), p.check(in, element, 0)); err != nil {
+				return err
+			}
+		}
+		return in.Err()
+	} else if s == nil {
+		if name != "any" && !slices.Contains(kinds[name], in.Kind()) {
 			return fmt.Errorf("%x is not a %s", in.Raw(), name)
 		}
 		in.Skip()
@@ -108,9 +118,7 @@ func (p *protocol) check(in *pack.Cursor, name string, skip int) error {
 		return fmt.Errorf("%s has %d elements (%v)", name, n, in.Err())
 	}
 	for _, f := range s.Fields[:n] {
-		if f.Format != "" {
-			in.Skip()
-		} else if !f.Nullable || !in.Nil() {
+		if !f.Nullable || !in.Nil() {
 			if err := p.check(in, f.Type, 0); err != nil {
 				return fmt.Errorf("%s.%s: %w", name, f.Name, err)
 			}

@@ -8,6 +8,7 @@ import (
 	"go/types"
 	"io/fs"
 	"path/filepath"
+	"regexp"
 	"strconv"
 	"strings"
 )
@@ -24,13 +25,15 @@ type source struct {
 	// funcs holds the doc comment of each hand-written function and method, keyed in lower case.
 	funcs      map[string]string
 	directives map[string]map[string]string // the options of each type's codec:generate line
+	// wires holds the words of each wire directive, keyed by its type, or by formatKey.
+	wires map[string][]string
 }
 
 func readSource(root string) (*source, error) {
 	s := &source{types: map[string]string{}, fields: map[string]string{}, ops: map[string]string{},
 		isField: map[string]bool{}, constants: map[string]ast.Expr{},
 		jsonNames: map[string]string{}, variables: map[string]string{}, funcs: map[string]string{},
-		directives: map[string]map[string]string{}}
+		directives: map[string]map[string]string{}, wires: map[string][]string{}}
 	root = filepath.Join(root, "grid")
 	err := filepath.WalkDir(root, func(p string, _ fs.DirEntry, err error) error {
 		if err != nil || !strings.HasSuffix(p, ".go") || strings.HasSuffix(p, "_test.go") ||
@@ -63,6 +66,7 @@ func (s *source) add(pkg string, d *ast.GenDecl) {
 		switch spec := spec.(type) {
 		case *ast.TypeSpec:
 			s.types[pkg+spec.Name.Name] = cmp.Or(spec.Doc.Text(), alone)
+			s.addWire(pkg+spec.Name.Name, cmp.Or(spec.Doc, d.Doc))
 			if t, is := spec.Type.(*ast.StructType); is {
 				s.addFields(pkg, spec.Name.Name, t)
 				s.addDirective(pkg+spec.Name.Name, cmp.Or(spec.Doc, d.Doc, new(ast.CommentGroup)))
@@ -83,11 +87,24 @@ func (s *source) add(pkg string, d *ast.GenDecl) {
 const undocumented = "undocumented"
 
 func (s *source) addFunc(pkg string, d *ast.FuncDecl) {
+	s.addWire(formatKey(pkg+formatPrefix.ReplaceAllString(d.Name.Name, "")), d.Doc)
 	if d.Recv != nil {
 		pkg += strings.TrimPrefix(types.ExprString(d.Recv.List[0].Type), "*") + "."
 	}
 	text := strings.Join(strings.Fields(strings.TrimPrefix(d.Doc.Text(), d.Name.Name)), " ")
 	s.funcs[strings.ToLower(pkg+d.Name.Name)] = cmp.Or(capitalize(text), undocumented)
+}
+
+var formatPrefix = regexp.MustCompile(`^([aA]ppend|read)`)
+
+func formatKey(name string) string { return "format " + strings.ToLower(name) }
+
+func (s *source) addWire(name string, doc *ast.CommentGroup) {
+	for _, c := range cmp.Or(doc, new(ast.CommentGroup)).List {
+		if words, is := strings.CutPrefix(c.Text, wireDirective); is {
+			s.wires[name] = append(s.wires[name], strings.Fields(words)...)
+		}
+	}
 }
 
 func (s *source) addDirective(name string, doc *ast.CommentGroup) {

@@ -1,7 +1,6 @@
 package main
 
 import (
-	"cmp"
 	"fmt"
 	"maps"
 	"slices"
@@ -30,7 +29,7 @@ func (p *protocol) tables() []generated.Part {
 		fmt.Fprintf(&pushes, "| 0x%04X | %s | %s | %s |\n",
 			uint16(x.Kind), x.Name, p.array(x.Body, nested), x.Recipients)
 	}
-	structs.WriteString("| name | encoding |\n| --- | --- |\n")
+	structs.WriteString("| structure | array |\n| --- | --- |\n")
 	for _, name := range slices.Sorted(maps.Keys(nested)) {
 		fmt.Fprintf(&structs, "| %s | %s |\n", name, nested[name])
 	}
@@ -38,28 +37,22 @@ func (p *protocol) tables() []generated.Part {
 		{What: "pushes", Text: pushes.String()}, {What: "structures", Text: structs.String()}}
 }
 
-// array shows the elements of a struct. It adds the structs and formats inside it to nested.
+// array shows the elements of a struct. It adds the structs inside it to nested.
 func (p *protocol) array(name string, nested map[string]string) string {
 	s := p.Structs[name]
 	if s == nil {
 		return "[]"
 	}
-	if s.Layout != "" {
-		return s.Layout
-	}
 	var elements []string
 	for _, f := range s.Fields {
 		text := strings.ReplaceAll(f.Name, "_", " ")
-		inner, list := strings.CutSuffix(f.Type, "[]")
-		inner = cmp.Or(f.Format, inner)
-		if doc := p.Formats[inner]; doc != "" {
-			_, nested[inner], _ = strings.Cut(doc, " ") // without the verb
-		} else if p.Structs[inner] != nil && nested[inner] == "" {
+		inner, lists := strings.TrimRight(f.Type, "[]"), strings.Count(f.Type, "[]")
+		if p.Structs[inner] != nil && nested[inner] == "" {
 			nested[inner] = p.array(inner, nested)
 		}
 		switch {
-		case list:
-			text += ": [" + inner + ", …]"
+		case lists > 0:
+			text += ": " + strings.Repeat("[", lists) + inner + strings.Repeat(", …]", lists)
 		case nested[inner] != "":
 			text += ": " + inner
 		case f.Type == "stream":

@@ -31,6 +31,9 @@ func files() ([]generated.File, error) {
 	if err != nil {
 		return nil, fmt.Errorf("table.yaml: %w", err)
 	}
+	if t.Defined, err = readDefined(); err != nil {
+		return nil, err
+	}
 	pages, err := pages(t)
 	if err != nil {
 		return nil, err
@@ -56,6 +59,7 @@ func files() ([]generated.File, error) {
 func pages(t *table) ([]generated.File, error) {
 	errors, err := generated.Page("docs/reference/errors.md",
 		generated.Part{What: "codes", Text: t.codesPart()},
+		generated.Part{What: "error reasons", Text: t.definedPart()},
 		generated.Part{What: "reasons", Text: t.reasonsPart()})
 	if err != nil {
 		return nil, err

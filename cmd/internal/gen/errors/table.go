@@ -38,8 +38,9 @@ type reason struct {
 }
 
 type table struct {
-	Codes   []code   `yaml:"codes" json:"codes"`
-	Reasons []reason `yaml:"reasons" json:"reasons"`
+	Codes   []code    `yaml:"codes" json:"codes"`
+	Reasons []reason  `yaml:"reasons" json:"reasons"`
+	Defined []defined `yaml:"-" json:"error_reasons"`
 }
 
 // A client may reconnect only if the close reason's number is less than reconnectBelow.

@@ -1,0 +1,99 @@
+package main
+
+import (
+	"fmt"
+	"reflect"
+	"slices"
+	"strings"
+
+	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/core/jsonform"
+)
+
+// wireDirective starts the comment lines that describe a hand-written encoding; see the package
+// comment.
+const wireDirective = "//protocol:wire "
+
+// wireFields returns the fields that a directive lists. They get the comments of the fields of t
+// with the same names. t may be nil.
+func (p *protocol) wireFields(words []string, t reflect.Type) (all []field) {
+	var declared []grid.Element
+	if t != nil && t.Kind() == reflect.Struct {
+		declared = grid.Elements(t)
+	}
+	optional := false
+	for _, word := range words {
+		if word == "|" {
+			optional = true
+			continue
+		}
+		f := field{Optional: optional}
+		name, _, _ := strings.Cut(word, ":")
+		named := func(e grid.Element) bool { return jsonform.Name(e.Name) == name }
+		if i := slices.IndexFunc(declared, named); i >= 0 {
+			f.Description, f.Words = p.commentOf(declared[i]), wordsOf(declared[i])
+		}
+		p.setWire(&f, word)
+		all = append(all, f)
+	}
+	return all
+}
+
+// setWire applies a word of the form [NAME:]TYPE[?] to a field.
+func (p *protocol) setWire(f *field, word string) {
+	if name, rest, named := strings.Cut(word, ":"); named {
+		f.Name, word = name, rest
+	}
+	f.Type, f.Nullable = strings.CutSuffix(word, "?")
+	if name := strings.TrimSuffix(f.Type, "[]"); p.source.wires[name] != nil {
+		p.addWired(name, p.source.wires[name], nil)
+	}
+}
+
+// addWired adds a struct with the fields that a directive lists; see wireFields.
+func (p *protocol) addWired(name string, words []string, t reflect.Type) {
+	if p.Structs[name] == nil {
+		p.Structs[name] = &structure{Fields: p.wireFields(words, t)}
+	}
+}
+
+// applyFormat gives a field the wire type of its hand-written format, if it has one.
+func (p *protocol) applyFormat(f *field, e grid.Element) {
+	name, doc := p.formatOf(e)
+	words := p.source.wires[formatKey(name)]
+	switch {
+	case name == "" || strings.EqualFold(name, strings.TrimSuffix(f.Type, "[]")):
+		return
+	case words == nil:
+		p.err = fmt.Errorf("the format %s needs a %sline on its encoder", name, wireDirective)
+	case len(words) > 1 && e.Type.Kind() == reflect.Slice:
+		p.addWired(name, words, e.Type.Elem())
+		f.Type = name + "[]"
+	case len(words) > 1:
+		p.addWired(name, words, nil)
+		f.Type = name
+	default:
+		p.setWire(f, words[0])
+		f.Encoding = doc
+	}
+	f.Words = nil // the format decides which number stands for each word
+}
+
+// formatOf returns the name and the comment of a field's hand-written format.
+func (p *protocol) formatOf(e grid.Element) (name, doc string) {
+	pkg, directive := packageOf(e.Of), p.source.directives[e.Of.String()]
+	decodedOnly := len(directive) == 1 && directive["decode"] != ""
+	for option, argument := range e.Options {
+		if other, name, qualified := strings.Cut(option, "."); qualified {
+			pkg, option = other+".", name
+		}
+		doc := p.source.funcs[pkg+"append"+strings.ToLower(option)]
+		if doc == "" && decodedOnly && argument == "" {
+			doc = p.source.funcs[pkg+"read"+strings.ToLower(option)]
+		}
+		if doc != "" {
+			return pkg + option, doc
+		}
+	}
+	return "", ""
+}
