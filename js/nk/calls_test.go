@@ -12,12 +12,14 @@ import (
 	"net/http"
 	"net/http/httptest"
 	"os"
+	"slices"
 	"strings"
 	"testing"
 	"time"
 
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/account/signin"
+	"github.com/thronggrid/throng/grid/core/jsonform"
 	"github.com/thronggrid/throng/grid/nakama/alias"
 	"github.com/thronggrid/throng/grid/script"
 	"github.com/thronggrid/throng/grid/script/gamesql"
@@ -94,7 +96,9 @@ func TestCalls(t *testing.T) {
 func TestEveryFunctionIsCalled(t *testing.T) {
 	recorded := readFile(t, "testdata/calls.txt")
 	for name, f := range nk.JavaScriptFunctions {
-		if !nk.Unsupported(f.Name) && !strings.Contains(recorded, "\n"+name+" = ") {
+		// Derived functions share one implementation, which TestContributing calls.
+		derived := slices.ContainsFunc(nk.Exposed, func(o *jsonform.Operation) bool { return nk.NameOf(o) == f.Name })
+		if !derived && !nk.Unsupported(f.Name) && !strings.Contains(recorded, "\n"+name+" = ") {
 			t.Errorf("no call of nk.%s succeeds: add one to testdata/calls.js, and run the tests with -rewrite", name)
 		}
 	}

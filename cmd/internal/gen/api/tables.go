@@ -43,8 +43,11 @@ func (p *protocol) array(name string, nested map[string]string) string {
 	if s == nil {
 		return "[]"
 	}
-	var elements []string
-	for _, f := range s.Fields {
+	elements, separator := "", ""
+	for i, f := range s.Fields {
+		if f.Optional && (i == 0 || !s.Fields[i-1].Optional) {
+			separator = "; "
+		}
 		text := strings.ReplaceAll(f.Name, "_", " ")
 		inner, lists := strings.TrimRight(f.Type, "[]"), strings.Count(f.Type, "[]")
 		if p.Structs[inner] != nil && nested[inner] == "" {
@@ -61,7 +64,7 @@ func (p *protocol) array(name string, nested map[string]string) string {
 		if f.Nullable {
 			text += " or nil"
 		}
-		elements = append(elements, text)
+		elements, separator = elements+separator+text, ", "
 	}
-	return "[" + strings.Join(elements, ", ") + "]"
+	return "[" + elements + "]"
 }

@@ -105,8 +105,9 @@ func describe(declared []nk.Family, source string) (all []family, _ error) {
 func derive(o *jsonform.Operation) *function {
 	var parameters []string
 	for _, m := range o.Request.Fields() {
-		parameters = append(parameters,
-			nakama.CamelCase(m.Name)+"?: "+m.TypeScript(nakama.CamelCase, true))
+		// Every optional parameter accepts null anyway.
+		of := strings.TrimSuffix(m.TypeScript(nakama.CamelCase, true), " | null")
+		parameters = append(parameters, nakama.CamelCase(m.Name)+"?: "+of)
 	}
 	result := "void"
 	if len(o.Reply.Members) > 0 {
