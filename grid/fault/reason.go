@@ -2,8 +2,8 @@ package fault
 
 import "cmp"
 
-// reasonLevel is the feature level from which replicas store an error's reason.
-const reasonLevel = 4
+// ReasonLevel is the feature level from which replicas store an error's reason.
+const ReasonLevel = 4
 
 // Define returns an error that code can recognise with errors.Is, even after it has crossed the
 // network. The reason identifies it and must never change.
@@ -36,7 +36,7 @@ func (e *Error) Is(target error) bool {
 // AtLevel returns the error as every replica must store it at the given feature level, whichever
 // release the replica runs.
 func (e *Error) AtLevel(level uint64) *Error {
-	if level >= reasonLevel || e.Reason == "" {
+	if level >= ReasonLevel || e.Reason == "" {
 		return e
 	}
 	old := *e

@@ -235,7 +235,7 @@ func (n *Node) edgeOptions(s *grid.Services) netio.Options {
 	var accounts account.Client
 	queue := commit.Options{Ops: slot.Ops(new(*s)), Records: s.Records, Clock: n.clock,
 		Gate: &n.gate, Logger: n.log, FindAccount: accounts.Check, Budgets: n.budgets,
-		Linger: commit.DefaultLinger}
+		Linger: commit.DefaultLinger, FeatureLevel: n.level}
 	if n.database != nil {
 		queue.Groups = n.database.WriteBatches
 	}

@@ -95,7 +95,7 @@ func (g *group) do(tx record.Tx) error {
 	x := trackedTx{Tx: tx, read: &g.read, accounts: &g.accounts}
 	for i, r := range g.requests {
 		if prior, err := g.rows.admit(i, r, g.out); err != nil {
-			g.out = appendError(g.out, err)
+			g.out = g.appendError(g.out, err)
 		} else if prior != nil {
 			g.out = append(g.out, prior...)
 		} else if err := g.execute(&x, i); err != nil {
@@ -150,7 +150,7 @@ func (g *group) execute(x *trackedTx, i int) error {
 		if x.touched {
 			return err
 		}
-		out = appendError(g.out, err)
+		out = g.appendError(g.out, err)
 	}
 	g.out = out
 	// Store the write's result for retries. Do not store a retryable error, or every retry would
@@ -179,8 +179,12 @@ func (g *group) call(x *trackedTx, r *request, out []byte) (_ []byte, err error)
 	return r.op.Commit(x, g.now, r.body, out)
 }
 
-func appendError(out []byte, err error) []byte {
+// appendError encodes a write's error in the form that every node of the cluster would store.
+func (g *group) appendError(out []byte, err error) []byte {
 	e := fault.Of(err)
+	if level := g.committer.options.FeatureLevel; level != nil {
+		e = e.AtLevel(level())
+	}
 	return e.Append(append(out, byte(e.Code)))
 }
 

@@ -32,6 +32,8 @@ type Options struct {
 	Linger time.Duration
 	// Groups returns how many groups may run at once. If it is nil, the answer is one.
 	Groups func() int
+	// FeatureLevel returns the feature level in force. If it is nil, every level is.
+	FeatureLevel func() uint64
 	// FindAccount returns NOT_FOUND if a user has no account. If FindAccount is nil, every user is
 	// assumed to have an account.
 	FindAccount func(context.Context, grid.ID) error

@@ -134,7 +134,11 @@ func (j *history) noteAnswer(what, key uint64, reply []byte, err error) {
 // records temporary errors.
 func (j *history) buffer(what, key uint64, reply []byte, err error) {
 	if err != nil {
-		reply = fault.Of(err).Append(nil)
+		e := fault.Of(err)
+		if !j.Calls.AtLevel(fault.ReasonLevel) { // an older node may replay the job
+			e = e.AtLevel(0)
+		}
+		reply = e.Append(nil)
 	}
 	if j.full = j.full || len(j.fresh)+len(reply) > HistoryBytesMax; j.full {
 		j.fresh = nil // the job can no longer write, so the buffer will never be sent

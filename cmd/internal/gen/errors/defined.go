@@ -53,7 +53,7 @@ func readDefined() (all []defined, err error) {
 	slices.SortFunc(all, func(a, b defined) int { return cmp.Compare(a.Reason, b.Reason) })
 	for i, d := range all {
 		if d.Reason == "" || i > 0 && d.Reason == all[i-1].Reason {
-			return nil, fmt.Errorf("the error %q needs a string literal as its own reason", d.Message)
+			return nil, fmt.Errorf("the error %q needs a unique literal reason", d.Message)
 		}
 	}
 	return all, err
