@@ -166,6 +166,8 @@ func TestMessagesAreArchivedInBatches(t *testing.T) {
 		s := newFakeArchive()
 		h := open(t, vfs.NewMem(), func(o *Options) { o.Archive = s })
 		c := newCaller(t, h)
+		// If a shard was elected before the dispatcher started, the archiver has just scanned its slots and now waits.
+		time.Sleep(archiveEvery)
 		const rooms, each = 20, 5
 		for i := range rooms * each {
 			c.say(i%rooms, fmt.Sprint(i))
