@@ -98,7 +98,9 @@ func TestFailedRunLeavesEvidence(t *testing.T) {
 		c := w.newClient(1, newNumbers(1))
 		c.create()
 		w.await(settleWithin, w.unsettled)
-		c.submit(w.leader(w.chance()))
+		for range 2 * excerptLines {
+			c.operate()
+		}
 		time.Sleep(time.Second)
 		w.failIf(true, "planted failure")
 		w.close()
