@@ -68,12 +68,8 @@ func (a *announcer) Query(ctx context.Context, s grid.Slot, kind grid.Kind, body
 
 // retry calls f until it succeeds or the run has failed.
 func (a *announcer) retry(f func() error) {
-	deadline := time.Now().Add(2 * healWithin)
 	for err := f(); err != nil && a.w.failed() == nil; err = f() {
-		if a.w.faulty() {
-			deadline = time.Now().Add(2 * healWithin)
-		}
-		a.w.failIf(!transient(err) || time.Now().After(deadline), "notifications: %v", err)
+		a.w.failIf(!transient(err) || a.w.sinceHealed() > 2*healWithin, "notifications: %v", err)
 		time.Sleep(200 * time.Millisecond)
 	}
 }

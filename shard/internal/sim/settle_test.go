@@ -43,6 +43,20 @@ func (w *world) heal() {
 		}
 		n.start()
 	}
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	w.healed = time.Now()
+}
+
+// sinceHealed returns how long the world has been free of faults, or 0. Time limits count from then, not from the end
+// of the fault period, because the last burst of faults outlasts the period.
+func (w *world) sinceHealed() time.Duration {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	if w.healed.IsZero() {
+		return 0
+	}
+	return time.Since(w.healed)
 }
 
 // recovers fails unless all boards accept writes within healWithin of the faults ending.

@@ -60,6 +60,7 @@ type world struct {
 
 	mu           sync.Mutex
 	until        time.Time // end of the fault period
+	healed       time.Time // when the last fault was removed
 	rand         *rand.Rand
 	failure      error  // the first violation found
 	stacks       string // the goroutines at that moment
