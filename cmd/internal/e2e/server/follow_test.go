@@ -15,15 +15,20 @@ import (
 // over a Nakama socket and with the Go SDK.
 func TestFollowingLogsNothing(t *testing.T) {
 	addr, admin := program.ServeHTTP(t, t.TempDir())
-	// commandsAt returns the number of commands applied so far. It first waits until the node has the given number of
-	// presences and an empty outbox.
-	commandsAt := func(presences float64) float64 {
+	// loggedAt returns the size of the shards' logs, once the node has the given number of presences and an empty
+	// outbox. The count of commands would include the reports that the meta group logs a second after the start.
+	loggedAt := func(presences float64) (bytes float64) {
 		program.Eventually(t, "the presences settle", func() bool {
 			v := program.Scrape(t, admin).Values
 			return v[`throng_state_things{kind="presences"}`] == presences &&
 				v[`throng_state_things{kind="duties"}`] == 0
 		})
-		return program.Scrape(t, admin).Values[`throng_commands_total{outcome="done"}`]
+		for name, value := range program.Scrape(t, admin).Values {
+			if strings.HasPrefix(name, "throng_shard_since_snapshot_bytes") {
+				bytes += value
+			}
+		}
+		return bytes
 	}
 	var ids []string
 	var users []grid.ID
@@ -35,14 +40,14 @@ func TestFollowingLogsNothing(t *testing.T) {
 		}
 	}
 	ann := openSocket(t, addr, "token="+login(t, addr, "custom-ann"))
-	before := commandsAt(4)
+	before := loggedAt(4)
 	ann.send(`{"cid":"1","status_follow":{"user_ids":[` + strings.Join(ids, ",") + `]}}`)
 	if got := ann.until(`{"cid":"1"`); strings.Count(got, "session_id") != 3 {
 		t.Errorf("want 3 presences in %s", got)
 	}
 	ann.hears(`{"cid":"2","status_unfollow":{"user_ids":[`+ids[0]+`]}}`, `{"cid":"2"}`)
-	if n := commandsAt(4) - before; n != 0 {
-		t.Errorf("following logged %v commands", n)
+	if n := loggedAt(4) - before; n != 0 {
+		t.Errorf("following logged %v bytes", n)
 	}
 	holds := func(n float64) {
 		program.Eventually(t, fmt.Sprint(n, " follows"), func() bool {
@@ -53,20 +58,20 @@ func TestFollowingLogsNothing(t *testing.T) {
 	holds(49)
 	program.Must(t, ann.Close())
 	holds(0)
-	if n := commandsAt(3) - before; n > 5 {
-		t.Errorf("closing logged %v commands", n)
+	if n := loggedAt(3) - before; n == 0 || n > 400 { // ending the session takes four commands of about 75 bytes
+		t.Errorf("closing logged %v bytes", n)
 	}
 
 	bob := dialFollower(t, addr)
 	_, err := bob.TrackStatus(t.Context(), "") // ensures that the login's own commands have been logged
 	program.Must(t, err)
-	before = commandsAt(4)
+	before = loggedAt(4)
 	streams, err := bob.FollowAll(t.Context(), users)
 	program.Must(t, err)
 	program.Must(t, streams[0].Leave(t.Context()))
 	holds(49)
-	if n := commandsAt(4) - before; n != 0 {
-		t.Errorf("following with the Go SDK logged %v commands", n)
+	if n := loggedAt(4) - before; n != 0 {
+		t.Errorf("following with the Go SDK logged %v bytes", n)
 	}
 	bob.Close()
 	holds(0)
