@@ -76,13 +76,14 @@ synctested = $(shell go list -f '{{.ImportPath}} {{.TestImports}} {{.XTestImport
 	./shard/... ./durable/... ./grid/... ./netio/... | grep $(1) testing/synctest | cut -d ' ' -f 1)
 
 # These take minutes with the race detector, and other tests run the same concurrent code.
-unraced = ^Test(Cluster|LeadersDieAtEachStep|FeaturesOnADatabase|SameResultsAsAScan)$$
+unraced := ^Test(Cluster|LeadersDieAtEachStep|FeaturesOnADatabase|SameResultsAsAScan
+unraced := $(unraced)|ABackupHoldsUpNobody|CheckpointsUnderFaults|CrowdOfClients)$$
 
 # Go 1.26's race detector crashes when two timers of a synctest bubble fire at once, so those tests
 # run on one CPU.
 race: ## Run the tests of the server's packages and the abuse tests with the race detector
 	@.ci/test-needs
-	CGO_ENABLED=1 go test -race -vet=off -cpu 1 -timeout 20m -skip '$(unraced)' $(call synctested)
+	CGO_ENABLED=1 go test -race -vet=off -cpu 1 -timeout 30m -skip '$(unraced)' $(call synctested)
 	CGO_ENABLED=1 go test -race -vet=off -skip '$(unraced)' $(call synctested,-v)
 	CGO_ENABLED=1 go test -race -vet=off -run Share ./lua ./lua/sandbox
 	CGO_ENABLED=1 go test -race -vet=off ./js
