@@ -60,6 +60,9 @@ type Op struct {
 	// Changes marks an operation whose Serve function modifies state, so it may take effect even if
 	// no reply arrives. Write stays false, because the function writes through other operations.
 	Changes bool
+	// Once marks an operation without a request id whose effect a retry would repeat. If its reply
+	// is lost, a client reports an unknown outcome instead of resending it.
+	Once bool
 	// Idempotent marks a write that is safe to repeat, so its request id is not stored.
 	Idempotent bool
 	// Frees marks a write that releases resources. A node low on disk or memory keeps accepting it

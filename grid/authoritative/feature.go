@@ -34,13 +34,15 @@ const unknownCommandPrefix = "authoritative matches have no command"
 // The client operations on authoritative matches.
 var (
 	Create = grid.Operation[*CreateRequest, CreateReply]{
-		Op:     grid.Op{Kind: KindCreate, Name: "match.create", Changes: true, ServerOnly: true},
+		Op: grid.Op{Kind: KindCreate, Name: "match.create", Changes: true, Once: true,
+			ServerOnly: true},
 		Decode: decodeCreateReply}
 	Join = grid.Operation[*JoinRequest, JoinReply]{
 		Op:     grid.Op{Kind: KindJoin, Name: "match.join", Changes: true, OfSession: true},
 		Decode: decodeJoinReply}
 	Signal = grid.Operation[*SignalRequest, SignalReply]{
-		Op:     grid.Op{Kind: KindSignal, Name: "match.signal", Changes: true, ServerOnly: true},
+		Op: grid.Op{Kind: KindSignal, Name: "match.signal", Changes: true, Once: true,
+			ServerOnly: true},
 		Decode: decodeSignalReply}
 	Get = grid.Operation[*GetRequest, directory.Entry]{
 		Op: grid.Op{Kind: KindGet, Name: "match.get"}, Decode: directory.DecodeEntry}

@@ -17,7 +17,7 @@ var (
 			Frees: true},
 		Decode: DecodeChangeReply}
 	Signal = grid.Operation[*SignalRequest, struct{}]{
-		Op:     grid.Op{Kind: KindSignal, Name: "chat.signal", Relay: KindSignaled},
+		Op:     grid.Op{Kind: KindSignal, Name: "chat.signal", Relay: KindSignaled, Once: true},
 		Decode: grid.DecodeNothing}
 	History = grid.Operation[*HistoryRequest, HistoryReply]{
 		Op:     grid.Op{Kind: KindHistory, Name: "chat.history", OfStream: true},

@@ -49,7 +49,8 @@ var (
 	Ban = grid.Operation[*UsersRequest, Done]{
 		Op: grid.Op{Kind: KindBan, Name: "group.ban", Changes: true}, Decode: decodeDone}
 	Rank = grid.Operation[*RankRequest, Done]{
-		Op: grid.Op{Kind: KindRank, Name: "group.rank", Changes: true}, Decode: decodeDone}
+		Op:     grid.Op{Kind: KindRank, Name: "group.rank", Changes: true, Once: true},
+		Decode: decodeDone}
 )
 
 // The operations that read groups.

@@ -44,7 +44,7 @@ var errRank = fault.New(fault.InvalidArgument, "a member's rank must be one of t
 
 // appendRankState encodes a member's rank as Nakama's number for it, or as nil for no rank.
 //
-//protocol:wire number?
+//protocol:wire number?=superadmin,admin,member
 func appendRankState(b []byte, s State) []byte { return appendState(b, s) }
 
 func readRankState(in *pack.Cursor) (State, error) {

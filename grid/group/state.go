@@ -42,7 +42,7 @@ func StateOf(n int64) (State, error) {
 
 // appendState encodes a membership state as Nakama's number for it, or as nil for None.
 //
-//protocol:wire number?
+//protocol:wire number?=superadmin,admin,member,request,banned
 func appendState(b []byte, s State) []byte {
 	if s == None {
 		return pack.AppendNil(b)

@@ -38,7 +38,7 @@ const writeFields = 7
 
 // appendOverride encodes the operator's number, or nil to use the board's operator.
 //
-//protocol:wire operator:number?
+//protocol:wire operator:number?=best,set,incr,decr
 func appendOverride(b []byte, override bool, o Operator) []byte {
 	if !override {
 		return pack.AppendNil(b)

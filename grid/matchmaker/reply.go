@@ -41,7 +41,7 @@ type Queued struct {
 
 // appendParty encodes a party ID as the party's stream, S.
 //
-//protocol:wire stream
+//protocol:wire party
 func appendParty(b []byte, id grid.ID) []byte { return grid.AppendStream(b, party.Key(id)) }
 
 func readParty(in *pack.Cursor) (id grid.ID, _ error) {

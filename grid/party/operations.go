@@ -7,12 +7,15 @@ import (
 
 // The operations on parties.
 var (
+	// Create creates a party that the caller leads.
 	Create = grid.Operation[*SettingsRequest, struct{}]{
 		Op:     grid.Op{Kind: KindCreate, Name: "party.create", Write: true, OfSession: true},
 		Decode: grid.DecodeNothing}
+	// Join joins an open party, or asks the leader of a closed one.
 	Join = grid.Operation[*Request, JoinReply]{
 		Op:     grid.Op{Kind: KindJoin, Name: "party.join", Changes: true, OfSession: true},
 		Decode: decodeJoinReply}
+	// Leave leaves a party, or withdraws a join request.
 	Leave = grid.Operation[*Request, struct{}]{
 		Op: grid.Op{Kind: KindLeave, Name: "party.leave", Write: true, Idempotent: true,
 			OfSession: true, Frees: true}, Decode: grid.DecodeNothing}

@@ -61,7 +61,7 @@ func Key(party grid.ID) string { return string(grid.AppendKey(nil, grid.StreamPa
 
 // appendID encodes a party ID as the party's stream, S.
 //
-//protocol:wire stream
+//protocol:wire party
 func appendID(b []byte, party grid.ID) []byte {
 	var room [1 + len(party)]byte
 	return grid.AppendStream(b, grid.AppendKey(room[:0], grid.StreamParty, party[:]))

@@ -108,6 +108,9 @@ const (
 	Declined Why = 2 // the leader has declined the join request
 )
 
+// Words returns the names of the reasons, indexed by value.
+func (Why) Words() []string { return []string{"ended", "removed", "declined"} }
+
 // EndedEvent notifies a session that its membership or join request has ended.
 //
 //codec:generate append=appendEndedEvent decode=DecodeEndedEvent

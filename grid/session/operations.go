@@ -12,6 +12,7 @@ var (
 	Track = grid.Operation[*TrackRequest, TrackReply]{
 		Op: grid.Op{Kind: KindTrack, Name: "presence.track", Write: true, Idempotent: true,
 			OfSession: true}, Decode: DecodeTrackReply}
+	// Enter is like `presence.track`, but also works on streams that are only for members.
 	Enter = grid.Operation[*TrackRequest, TrackReply]{
 		Op: grid.Op{Kind: KindEnter, Name: "presence.enter", Changes: true, Since: 2,
 			OfSession: true}, Decode: DecodeTrackReply}

@@ -24,7 +24,7 @@ type WriteRequest struct {
 // appendWritten encodes an object without the fields that the server sets.
 //
 //protocol:wire collection:string key:string owner:id? value:string version:string
-//protocol:wire read:number write:number
+//protocol:wire read:number=none,owner,all write:number=none,owner,all
 func appendWritten(b []byte, o Object) []byte {
 	b = pack.AppendString(pack.AppendString(pack.AppendArray(b, 7), o.Collection), o.Key)
 	b = pack.AppendString(pack.AppendString(appendOwner(b, o.Owner), o.Value), o.Version)
@@ -72,7 +72,7 @@ func AccessOf(n int64) Access {
 
 // appendAccess encodes a permission as Nakama's number: 0 for nobody, 1 for the owner, 2 for all.
 //
-//protocol:wire number
+//protocol:wire number=none,owner,all
 func appendAccess(b []byte, a Access) []byte { return pack.AppendUint(b, uint64(a.Number())) }
 
 func readAccess(in *pack.Cursor) Access { return AccessOf(in.Int()) }

@@ -1,25 +1,20 @@
 package client
 
 import (
-	"github.com/thronggrid/throng/grid/authoritative"
 	"github.com/thronggrid/throng/grid/chat"
 	"github.com/thronggrid/throng/grid/fault"
-	"github.com/thronggrid/throng/grid/match"
 	"github.com/thronggrid/throng/netio/wire"
 )
 
 // noRetryError returns an error if call k was sent on this closed connection and must not be
-// retried. Signals, match data and match creation have no request id, so a retry could duplicate
-// them.
+// retried, because a retry could repeat its effect; see grid.Op.Once.
 //
 // As an exception, room signals are retried after a graceful shutdown. A stopping server answers
 // every request that it has read, so an unanswered signal was not delivered. A duplicate is
 // possible only if the server is killed while stopping. That risk is acceptable for signals but not
 // for match data.
 func (l *link) noRetryError(k *call) *fault.Error {
-	once := k.kind == chat.KindSignal || k.kind == match.KindSend ||
-		k.kind == authoritative.KindSignal || k.kind == authoritative.KindCreate
-	if !once || !k.maybeDone {
+	if !k.once || !k.maybeDone {
 		return nil
 	}
 	if k.kind == chat.KindSignal && l.goodbye != nil && l.goodbye.Reason == wire.Shutdown {

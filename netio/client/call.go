@@ -17,6 +17,7 @@ type call struct {
 	write      bool
 	idempotent bool // a write that needs no request id; queued with the reads
 	changes    bool // changes server state indirectly, although it is not a write
+	once       bool // is not resent if its outcome is unknown
 	silent     bool // an idempotent write that expects no reply
 	fields     int
 	body       []byte // the encoded fields, without the array header

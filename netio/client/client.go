@@ -165,7 +165,8 @@ func (c *Client) begin(op *grid.Op, fields int, o ...ReadOption) *call {
 	k := c.pool.Get().(*call)
 	*k = call{
 		kind: op.Kind, write: op.Write, idempotent: op.Write && op.Idempotent,
-		changes: op.Changes, fields: fields, body: k.body[:0], done: k.done, reply: k.reply[:0],
+		changes: op.Changes, once: op.Once, fields: fields,
+		body: k.body[:0], done: k.done, reply: k.reply[:0],
 	}
 	k.ask(o)
 	return k
@@ -359,6 +360,8 @@ func (c *Client) refused(w *window, k *call, f wire.Frame, now time.Time) {
 		e.Unknown = true // the request id has expired on the server
 	case !k.write && e.Code == fault.FailedPrecondition && c.mu.rejoining > 0:
 		again = c.options.BackoffMin // the call may succeed once streams are rejoined
+	case k.once && k.changes && e.Unknown:
+		again = 0
 	case k.write && e.Unknown:
 		again = max(again, c.options.BackoffMin) // retry with the same id to learn the outcome
 	}

@@ -60,7 +60,10 @@ func (c *Client) BanFromGroup(ctx context.Context, id grid.ID, users ...grid.ID)
 func (c *Client) RankInGroup(
 	ctx context.Context, id grid.ID, users []grid.ID, to group.State,
 ) error {
-	return exec(ctx, c, &group.Rank, &group.RankRequest{Group: id, Users: users, State: to})
+	k := c.request(&group.Rank.Op, &group.RankRequest{Group: id, Users: users, State: to})
+	k.once = to == group.None // only a move by one rank is unsafe to repeat
+	_, err := finish(ctx, c, k, group.Rank.Decode)
+	return err
 }
 
 // ListGroups searches groups, and returns a page of them.

@@ -35,7 +35,7 @@ func (s *source) commentOf(op *grid.Op) string {
 }
 
 func (s *source) describeOp(op *grid.Op) string {
-	return capitalize(s.inWords(packageOf(requestOf(op)), s.commentOf(op)))
+	return capitalize(s.forBackends(packageOf(requestOf(op)), s.commentOf(op)))
 }
 
 func requestOf(op *grid.Op) reflect.Type {
@@ -81,7 +81,7 @@ func (s *source) addComments(c jsonform.Comments, t reflect.Type) {
 		for f := range t.Fields() {
 			name := t.String() + "." + f.Name
 			if text := s.fields[name]; text != "" && f.IsExported() {
-				c[name] = s.inWords(packageOf(t), text)
+				c[name] = s.forBackends(packageOf(t), text)
 			}
 			s.addComments(c, f.Type)
 		}
@@ -102,11 +102,14 @@ var (
 		`(zero:|defaults to) the caller('s)?` +
 			`([.;] [Oo]nly a (server|backend) may name (others|another( user)?)` +
 			`|; anyone may name any user)?`)
-	// goPhrases rewrites the phrases that apply only to the Go SDK or the binary protocol.
-	goPhrases = strings.NewReplacer(
+	// playerPhrases rewrites the other phrases that apply only to players.
+	playerPhrases = strings.NewReplacer(
 		", by default the caller. Only a backend may name another user", " (required)",
 		"defaults to the calling session", "a session's id",
 		" Players can look up only their own account, which is the default.", "",
+	)
+	// goPhrases rewrites the phrases that apply only to the Go SDK.
+	goPhrases = strings.NewReplacer(
 		" A nil owner encodes Public.", "", "; aliases the buffer that was decoded", "",
 		" Build each write with the Of function.", "", " Decode each reply with ReplyTo.", "",
 		", by the slot's clock", "", " by the slot's clock", "",
@@ -118,12 +121,17 @@ var (
 	)
 )
 
-// inWords adapts a Go comment for JSON API users. It replaces limit constants with their values and
-// field names with their JSON names.
+// forBackends is inWords for the JSON API, whose callers always act for a player.
+func (s *source) forBackends(pkg, comment string) string {
+	text := playerPhrases.Replace(s.inWords(pkg, comment))
+	return ownOrOthers.ReplaceAllString(text, "the id of the player to act for")
+}
+
+// inWords adapts a Go comment for users of other languages. It replaces limit constants with their
+// values and field names with their JSON names.
 func (s *source) inWords(pkg, comment string) string {
 	text := onTheWire.ReplaceAllString(strings.Join(strings.Fields(comment), " "), "")
-	text = ownOrOthers.ReplaceAllString(goPhrases.Replace(text), "the id of the player to act for")
-	text = nilWord.ReplaceAllString(text, "null")
+	text = nilWord.ReplaceAllString(goPhrases.Replace(text), "null")
 	text = bareSize.ReplaceAllString(text, "$1 bytes$2")
 	return goName.ReplaceAllStringFunc(text, func(name string) string {
 		if value, is := s.number(pkg, name); is && showsValue(name) {

@@ -13,7 +13,8 @@
 //
 // The words are an array's fields, and may continue on further lines. A type with a ? can be nil,
 // and the fields after a | are optional. A format for a single value has one word: its type, which
-// may also rename the field. A map lists the fields of each entry. docs/protocol.md has the types.
+// may also rename the field. A map lists the fields of each entry. number=a,b names the values 0
+// and 1. docs/protocol.md has the types.
 package main
 
 import (

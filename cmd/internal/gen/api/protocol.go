@@ -30,6 +30,8 @@ type operation struct {
 	Description string    `json:"description,omitempty"`
 	Write       bool      `json:"write,omitempty"`
 	Idempotent  bool      `json:"idempotent,omitempty"`
+	Changes     bool      `json:"changes,omitempty"`
+	Once        bool      `json:"once,omitempty"`
 	ServerOnly  bool      `json:"server_only,omitempty"`
 	Request     string    `json:"request"`
 	Reply       string    `json:"reply"`
@@ -61,8 +63,10 @@ type field struct {
 func (s *source) protocol(ops []grid.Op, pushes []grid.PushType) *protocol {
 	p := &protocol{Structs: map[string]*structure{}, source: s}
 	for _, op := range ops {
-		p.Operations = append(p.Operations, operation{op.Name, op.Kind, s.describeOp(&op), op.Write,
-			op.Idempotent, op.ServerOnly, p.typeOf(op.Types.Request), p.typeOf(op.Types.Reply)})
+		p.Operations = append(p.Operations, operation{op.Name, op.Kind,
+			capitalize(p.inWords(requestOf(&op), s.commentOf(&op))), op.Write, op.Idempotent,
+			op.Changes || op.Relay != 0, op.Once, op.ServerOnly,
+			p.typeOf(op.Types.Request), p.typeOf(op.Types.Reply)})
 	}
 	for _, x := range pushes {
 		p.Pushes = append(p.Pushes, push{x.Name, x.Kind, x.To, p.typeOf(x.Body)})
@@ -104,8 +108,9 @@ func (p *protocol) typeOf(t reflect.Type) string {
 }
 
 func (p *protocol) addStruct(t reflect.Type) {
-	name, comment := t.String(), p.source.types[t.String()]
-	s := &structure{Description: p.source.inWords(packageOf(t), comment), Fields: []field{}}
+	name := t.String()
+	comment := strings.TrimPrefix(p.source.types[name], t.Name()+" ")
+	s := &structure{Description: capitalize(p.inWords(t, comment)), Fields: []field{}}
 	p.Structs[name] = s
 	if words := p.source.wires[name]; words != nil {
 		s.Fields = p.wireFields(words, t)
@@ -154,12 +159,26 @@ func (p *protocol) fieldOf(e grid.Element) field {
 }
 
 func (p *protocol) commentOf(e grid.Element) string {
-	return p.source.inWords(packageOf(e.Of), p.source.fields[e.Of.String()+"."+e.Name])
+	return p.inWords(e.Of, p.source.fields[e.Of.String()+"."+e.Name])
+}
+
+// inWords adapts a comment about the struct t, or one of its fields, for authors of clients.
+func (p *protocol) inWords(t reflect.Type, comment string) string {
+	text := p.source.inWords(packageOf(t), comment)
+	for _, f := range reflect.VisibleFields(t) {
+		text = strings.ReplaceAll(text,
+			"`"+jsonform.Name(f.Name)+"`", "`"+jsonform.PreferredName(t, f)+"`")
+	}
+	return text
 }
 
 // wordsOf returns the names of an enum's values, or nil.
 func wordsOf(e grid.Element) []string {
-	if enum, is := reflect.New(e.Type).Interface().(interface{ Words() []string }); is {
+	t := e.Type
+	if t.Kind() == reflect.Pointer {
+		t = t.Elem()
+	}
+	if enum, is := reflect.New(t).Interface().(interface{ Words() []string }); is {
 		return enum.Words()
 	}
 	return nil

@@ -87,7 +87,8 @@ func (p *protocol) bodyOf(f wire.Frame) (name string, skip int) {
 
 var kinds = map[string][]pack.Kind{"bool": {pack.KindBool}, "number": {pack.KindNumber}, "string": {pack.KindString},
 	"bytes": {pack.KindBytes}, "id": {pack.KindBytes}, "session": {pack.KindBytes}, "stream": {pack.KindArray},
-	"names": {pack.KindNil, pack.KindString, pack.KindArray}, "empty": {pack.KindArray}}
+	"party": {pack.KindArray}, "names": {pack.KindNil, pack.KindString, pack.KindArray},
+	"empty": {pack.KindArray}}
 
 // check consumes a value, and returns an error if it does not have the named type.
 func (p *protocol) check(in *pack.Cursor, name string, skip int) error {

@@ -128,11 +128,14 @@ func (s *source) addFields(pkg, of string, t *ast.StructType) {
 	}
 }
 
+// declaresOp matches an operation's literal, or a call that builds one from its kind and name.
+var declaresOp = regexp.MustCompile(`^(grid\.Operation\[|\w+\(Kind\w+, ")`)
+
 // addOp records the doc comment of a variable that may declare an operation. The operation's name
 // is one of the string literals in the variable's value, so the comment is stored under each of
 // them.
 func (s *source) addOp(value ast.Expr, pkg, variable, comment string) {
-	if !strings.HasPrefix(types.ExprString(value), "grid.Operation[") {
+	if !declaresOp.MatchString(types.ExprString(value)) {
 		return
 	}
 	ast.Inspect(value, func(n ast.Node) bool {

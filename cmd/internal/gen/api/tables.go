@@ -58,7 +58,7 @@ func (p *protocol) array(name string, nested map[string]string) string {
 			text += ": " + strings.Repeat("[", lists) + inner + strings.Repeat(", …]", lists)
 		case nested[inner] != "":
 			text += ": " + inner
-		case f.Type == "stream":
+		case f.Type == "stream" || f.Type == "party":
 			text = "S"
 		}
 		if f.Nullable {

@@ -31,7 +31,10 @@ func (p *protocol) wireFields(words []string, t reflect.Type) (all []field) {
 		name, _, _ := strings.Cut(word, ":")
 		named := func(e grid.Element) bool { return jsonform.Name(e.Name) == name }
 		if i := slices.IndexFunc(declared, named); i >= 0 {
-			f.Description, f.Words = p.commentOf(declared[i]), wordsOf(declared[i])
+			f.Description = p.commentOf(declared[i])
+			if format, _ := p.formatOf(declared[i]); format == "" {
+				f.Words = wordsOf(declared[i])
+			}
 		}
 		p.setWire(&f, word)
 		all = append(all, f)
@@ -39,10 +42,13 @@ func (p *protocol) wireFields(words []string, t reflect.Type) (all []field) {
 	return all
 }
 
-// setWire applies a word of the form [NAME:]TYPE[?] to a field.
+// setWire applies a word of the form [NAME:]TYPE[?][=WORDS] to a field.
 func (p *protocol) setWire(f *field, word string) {
 	if name, rest, named := strings.Cut(word, ":"); named {
 		f.Name, word = name, rest
+	}
+	if rest, words, enum := strings.Cut(word, "="); enum {
+		f.Words, word = strings.Split(words, ","), rest
 	}
 	f.Type, f.Nullable = strings.CutSuffix(word, "?")
 	if name := strings.TrimSuffix(f.Type, "[]"); p.source.wires[name] != nil {
@@ -73,10 +79,9 @@ func (p *protocol) applyFormat(f *field, e grid.Element) {
 		p.addWired(name, words, nil)
 		f.Type = name
 	default:
+		f.Words, f.Encoding = nil, doc // the format decides which number stands for each word
 		p.setWire(f, words[0])
-		f.Encoding = doc
 	}
-	f.Words = nil // the format decides which number stands for each word
 }
 
 // formatOf returns the name and the comment of a field's hand-written format.
