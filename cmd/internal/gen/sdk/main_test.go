@@ -1,0 +1,29 @@
+package main
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/thronggrid/throng/cmd/internal/gen/generated"
+)
+
+func TestFilesAreUpToDate(t *testing.T) {
+	all, err := files()
+	if err != nil {
+		t.Fatal(err)
+	}
+	if stale := generated.Stale(generated.Root, all); len(stale) > 0 {
+		t.Errorf("out of date, run make generate: %v", stale)
+	}
+}
+
+func TestUnknownTypeAndUnusedHintAreErrors(t *testing.T) {
+	m := &model{Operations: []operation{{Name: "a.b", Request: "a.Request", Reply: "empty"}},
+		Structs: map[string]*structure{"a.Request": {Fields: []*field{{Name: "x", Type: "any"}}}}}
+	err := m.resolve()
+	for _, want := range []string{"a.Request.x has the type any", "no field is named storage.written.read"} {
+		if err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("got %v, want %q", err, want)
+		}
+	}
+}

@@ -1,0 +1,192 @@
+package main
+
+import (
+	"cmp"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"maps"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/thronggrid/throng/cmd/internal/gen/generated"
+)
+
+// model is the protocol as a player uses it. docs/protocol.md explains the exported fields.
+type model struct {
+	Operations []operation
+	Pushes     []push
+	Structs    map[string]*structure
+	Codes      []struct{ Name, Means string }
+	Reasons    []struct {
+		Number int
+		Code   string
+	}
+	ErrorReasons []struct{ Reason, Message string } `json:"error_reasons"`
+
+	used  []*structure        // sorted by name
+	enums map[string][]string // the words of each enum, by its name
+	hints map[string]bool     // the keys of hints.go that matched a field
+	err   error
+}
+
+type operation struct {
+	Name, Description, Request, Reply string
+	Kind                              int
+	Write, Idempotent, Changes, Once  bool
+	ServerOnly                        bool `json:"server_only"`
+}
+
+type push struct {
+	Name, Recipients, Body string
+	Kind                   int
+}
+
+type structure struct {
+	Description string
+	Fields      []*field
+
+	name                  string // in the SDKs
+	input, output, nested bool
+}
+
+type field struct {
+	Name, Type, Description, Encoding string
+	Words                             []string
+	Nullable, Optional                bool
+
+	required bool
+	fallback string // the entry in defaults
+}
+
+func (m *model) read(path string) error {
+	text, err := os.ReadFile(filepath.Join(generated.Root, path))
+	if err != nil {
+		return err
+	}
+	return json.Unmarshal(text, m)
+}
+
+// resolve drops what players cannot use, and applies the hints to the rest.
+func (m *model) resolve() error {
+	m.enums, m.hints = map[string][]string{}, map[string]bool{}
+	m.Operations = slices.DeleteFunc(m.Operations, func(o operation) bool { return o.ServerOnly })
+	for _, o := range m.Operations {
+		m.use(o.Request, true)
+		m.use(o.Reply, false)
+	}
+	for _, p := range m.Pushes {
+		m.use(p.Body, false)
+	}
+	slices.SortFunc(m.used, func(a, b *structure) int { return cmp.Compare(a.name, b.name) })
+	for _, key := range slices.Concat(required, jsonFields,
+		slices.Sorted(maps.Keys(defaults)), slices.Sorted(maps.Keys(types))) {
+		if !m.hints[key] {
+			m.err = errors.Join(m.err, fmt.Errorf("hints.go: no field is named %s", key))
+		}
+	}
+	return m.err
+}
+
+// use adds a struct and the structs inside it, as part of a request or else of a reply or push.
+func (m *model) use(name string, input bool) *structure {
+	s := m.Structs[name]
+	switch {
+	case s == nil:
+		return nil
+	case s.input && !input || s.output && input:
+		m.err = errors.Join(m.err, fmt.Errorf("%s is sent in both directions: split it", name))
+	case s.name == "":
+		pkg, rest, _ := strings.Cut(name, ".")
+		if strings.EqualFold(pkg, rest) {
+			pkg = ""
+		}
+		s.name = cmp.Or(typeNames[name], pascal(pkg)+pascal(strings.ReplaceAll(rest, "ID", "Id")))
+		s.input, s.output, m.used = input, !input, append(m.used, s)
+		for _, f := range s.Fields {
+			m.resolveField(name, s, f)
+		}
+	}
+	return s
+}
+
+func (m *model) resolveField(of string, s *structure, f *field) {
+	own := of + "." + f.Name
+	m.hints[own], m.hints[f.Name] = true, true
+	f.Type = cmp.Or(types[own], types[f.Name], f.Type)
+	if s.input && f.Type == "string" && slices.Contains(jsonFields, f.Name) {
+		f.Type = "json"
+	}
+	if f.Words != nil {
+		f.Type = cmp.Or(typeNames[strings.Join(f.Words, ",")], s.name+pascal(f.Name))
+		m.enums[f.Type] = f.Words
+	}
+	element := strings.TrimRight(f.Type, "[]")
+	_, known := scalars[element]
+	if inner := m.use(element, s.input); inner != nil {
+		inner.nested = true
+	} else if !known && f.Words == nil {
+		m.err = errors.Join(m.err, fmt.Errorf("%s has the type %s: add it to hints.go", own, f.Type))
+	}
+	fallback, has := defaults[own]
+	f.fallback = fallback
+	f.required = !has && !f.Nullable && !f.Optional && (m.Structs[f.Type] != nil ||
+		slices.Contains([]string{"id", "session", "stream", "party"}, f.Type) ||
+		slices.Contains(required, f.Name) || slices.Contains(required, own))
+	if s.output && f.Optional && (f.Type == "id" || m.Structs[f.Type] != nil) {
+		f.Nullable = true
+	}
+}
+
+// fieldsOf returns the fields of a struct. The type "empty" has none.
+func (m *model) fieldsOf(name string) []*field { return cmp.Or(m.Structs[name], &structure{}).Fields }
+
+// least returns the number of fields that an array always has.
+func least(fields []*field) int {
+	if i := slices.IndexFunc(fields, func(f *field) bool { return f.Optional }); i >= 0 {
+		return i
+	}
+	return len(fields)
+}
+
+// features groups the operations by the first part of their names, in the order of their kinds.
+func (m *model) features() (names []string, of map[string][]operation) {
+	of = map[string][]operation{}
+	for _, o := range m.Operations {
+		name, _, _ := strings.Cut(o.Name, ".")
+		if of[name] = append(of[name], o); len(of[name]) == 1 {
+			names = append(names, name)
+		}
+	}
+	return names, of
+}
+
+func (o *operation) method() string { return o.Name[strings.Index(o.Name, ".")+1:] }
+
+// mode returns the way in which the SDKs send and resend an operation.
+func (o *operation) mode() string {
+	switch {
+	case o.Write && o.Idempotent:
+		return "unnumbered"
+	case o.Write:
+		return "numbered"
+	case o.Once:
+		return "once"
+	case o.Changes:
+		return "repeatable"
+	}
+	return "read"
+}
+
+// target returns the field that names the board, room or party that a write changes, or nil. The
+// SDKs send one write at a time for each target, or else for each feature, so that a retry cannot
+// overtake a later write.
+func (m *model) target(o *operation) *field {
+	if f := m.fieldsOf(o.Request); len(f) > 0 && f[0].required &&
+		(f[0].Name == "board" || f[0].Type == "stream" || f[0].Type == "party") {
+		return f[0]
+	}
+	return nil
+}

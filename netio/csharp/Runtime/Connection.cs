@@ -1,0 +1,178 @@
+#nullable enable
+using System;
+using System.Collections.Generic;
+using System.Linq;
+using System.Security.Cryptography;
+using System.Threading;
+using System.Threading.Tasks;
+
+namespace Throng
+{
+    /// <summary>While a client is reconnecting, requests wait. Closed is final.</summary>
+    public enum ConnectionState { Connected, Reconnecting, Closed }
+
+    /// <summary>Keeps a session connected to one of a cluster's nodes.</summary>
+    internal sealed class Connection
+    {
+        private const double BackoffMin = 100, BackoffMax = 5000, WakePatience = 3000, KeepAliveEvery = 600_000;
+        /// <summary>A connection that lasts this long resets the backoff.</summary>
+        private const double StableAfter = 2000;
+        private const int LateHellosMax = 8;
+
+        private readonly List<Uri> _addresses; // the current one is first
+        private readonly Options _options;
+        private readonly double _patience;
+        private readonly byte[] _nonce = new byte[16];
+        private readonly CancellationTokenSource _closed = new();
+        private readonly Alarm _backoff = new();
+        private Link? _link;
+        private byte[]? _resume, _lateResume;
+        private int _lateHellos;
+
+        public Connection(string addresses, Login login, Options options)
+        {
+            // The server keeps the result of a write for twice the longest timeout.
+            if (options.Timeout <= TimeSpan.Zero || options.Timeout.TotalMinutes > 5) throw ThrongException.Invalid("Timeout must be positive and at most five minutes");
+            if (options.Patience <= TimeSpan.Zero) throw ThrongException.Invalid("Patience must be positive");
+            _addresses = addresses.Split(',').Select(text => ParseAddress(text.Trim())).ToList();
+            (_options, _patience, Address) = (options, options.Patience.TotalMilliseconds, _addresses[0]);
+            RandomNumberGenerator.Fill(_nonce);
+            Loop = new Loop(options.Context ?? SynchronizationContext.Current);
+            Requests = new Requests(Loop, options.Timeout.TotalMilliseconds);
+            Credentials = new Credentials(this, login, options);
+        }
+
+        public Loop Loop { get; }
+        public Requests Requests { get; }
+        public Credentials Credentials { get; }
+        public Client Client { get; set; } = null!;
+        public ConnectionState State { get; private set; } = ConnectionState.Reconnecting;
+        /// <summary>The latest welcome.</summary>
+        public Welcome? Welcome { get; private set; }
+        public Uri Address { get; private set; }
+        public CancellationToken Closed => _closed.Token;
+
+        private static Uri ParseAddress(string text)
+        {
+            var full = text.StartsWith("http://", StringComparison.Ordinal) || text.StartsWith("https://", StringComparison.Ordinal) ? $"ws{text[4..]}" : text;
+            if (Uri.TryCreate(full.Contains("://") ? full : $"tcp://{full}", UriKind.Absolute, out var uri) &&
+                uri is { Scheme: "tcp" or "tls" or "ws" or "wss", Port: > 0 }) return uri;
+            throw ThrongException.Invalid($"\"{text}\" is not a server's address, such as \"tcp://127.0.0.1:7400\"");
+        }
+
+        /// <summary>Connects, and reconnects until the connection is closed. At first it tries each address only once.</summary>
+        public async Task Run()
+        {
+            _ = Watch();
+            var failures = new List<string>();
+            for (var attempts = 0; State != ConnectionState.Closed; attempts++)
+            {
+                Address = _addresses[0];
+                var (began, error) = (Loop.Now, await Attempt());
+                if (State == ConnectionState.Connected && Loop.Now - began > StableAfter) attempts = 0;
+                Requests.Detach();
+                if (Welcome == null) failures.Add($"{Address.Authority}: {error.Message}");
+                if (!error.Transient && !ReplacedByLateHello(error)) Close(error);
+                else if (Welcome != null) await Pause(error, attempts);
+                else if (failures.Count == _addresses.Count) Close(error.With($"cannot connect to {string.Join("; ", failures)}", false));
+                _addresses.Add(_addresses[0]);
+                _addresses.RemoveAt(0);
+            }
+        }
+
+        /// <summary>Fails all requests with the reason.</summary>
+        public void Close(ThrongException reason)
+        {
+            if (State == ConnectionState.Closed) return;
+            State = ConnectionState.Closed;
+            _closed.Cancel();
+            Requests.Close(reason);
+            _link?.End(reason);
+            _backoff.Ring();
+            Client.Changed(State, reason);
+        }
+
+        /// <summary>Checks the connection now, or ends the wait for the next attempt.</summary>
+        public void Wake()
+        {
+            if (State == ConnectionState.Connected) _link?.Ping(Math.Min(WakePatience, _patience));
+            else _backoff.Ring();
+        }
+
+        private async Task Watch()
+        {
+            for (var keptAlive = Loop.Now; State != ConnectionState.Closed; await Task.Delay((int)Math.Clamp(_patience / 4, 1, 1000)))
+            {
+                _link?.Tick();
+                Requests.Flush();
+                if (State != ConnectionState.Connected || Loop.Now - keptAlive < KeepAliveEvery) continue;
+                keptAlive = Loop.Now;
+                _ = Client.Background(Credentials.KeepAlive());
+            }
+        }
+
+        private Task<bool> Pause(ThrongException error, int attempts)
+        {
+            if (State == ConnectionState.Connected) Client.Changed(State = ConnectionState.Reconnecting, error);
+            // A node's delay concerns only that node, so it applies once no untried address is left.
+            var asked = attempts + 1 >= _addresses.Count ? error.RetryAfter.TotalMilliseconds : 0;
+            return _backoff.Wait(asked + Loop.Jitter(Math.Min(BackoffMin * Math.Pow(2, attempts / _addresses.Count), BackoffMax)));
+        }
+
+        /// <summary>Runs one connection to the current address, and returns the reason for its end.</summary>
+        private async Task<ThrongException> Attempt()
+        {
+            try
+            {
+                var error = await Dial();
+                var rejected = error.Code == ErrorCode.Unauthenticated && _link?.Stage == Stage.Rejected;
+                return rejected && await Credentials.Renew() ? await Dial() : error;
+            }
+            catch (Exception e) { return e as ThrongException ?? new(ErrorCode.Internal, e.Message, e); }
+        }
+
+        private async Task<ThrongException> Dial()
+        {
+            var ((provider, credential), resume) = (await Credentials.Current(), _resume);
+            Closed.ThrowIfCancellationRequested();
+            var link = _link = new Link(this, _patience);
+            var error = await link.Run(Address, _options, Frames.HelloFrame(provider, credential, _nonce, resume));
+            if (link.Stage == Stage.SentHello && resume != null) (_lateHellos, _lateResume) = (Math.Min(_lateHellos + 1, LateHellosMax), resume);
+            return error;
+        }
+
+        /// <summary>
+        /// A slow node can process a hello after the client has given up on it, which takes the session from the live
+        /// connection. The client takes it back once for each such hello, so two clients cannot take it in turn forever.
+        /// </summary>
+        private bool ReplacedByLateHello(ThrongException error)
+        {
+            if (error.Goodbye != Frames.SessionReplaced || _lateHellos == 0) return false;
+            (_lateHellos, _resume) = (_lateHellos - 1, _lateResume);
+            return true;
+        }
+
+        public void Welcomed(Link link, Welcome welcome)
+        {
+            if (welcome.User != (Welcome ?? welcome).User) throw new ThrongException(ErrorCode.PermissionDenied, "the new credential belongs to another player");
+            // Shuffle the other addresses, or all players of a failed node would move to the same node.
+            for (var i = _addresses.Count - 1; Welcome == null && i > 1; i--)
+            {
+                var j = 1 + Loop.Pick(i);
+                (_addresses[i], _addresses[j]) = (_addresses[j], _addresses[i]);
+            }
+            (Welcome, _resume, State) = (welcome, welcome.Resume, ConnectionState.Connected);
+            Requests.Attach(link, welcome);
+            link.Ping(_patience); // confirms that the new resume token has arrived
+            Client.Connected(welcome);
+            Requests.Flush();
+        }
+
+        public void Frame(int kind, int flags, uint id, Reader body)
+        {
+            if ((flags & Frames.Reply) == 0) Client.Receive(kind, body);
+            else if (Requests.Answer(kind, flags, id, body) is { } error) Client.Report(error);
+            if (_link!.Goodbye != null && Requests.InFlight == 0) _link.End(_link.Goodbye);
+        }
+    }
+}

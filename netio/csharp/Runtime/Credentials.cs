@@ -1,0 +1,114 @@
+#nullable enable
+using System;
+using System.Net.Http;
+using System.Text;
+using System.Threading;
+using System.Threading.Tasks;
+
+namespace Throng
+{
+    /// <summary>Supplies the credential for each hello, keeps the HTTP API's tokens fresh, and calls that API.</summary>
+    internal sealed class Credentials
+    {
+        private const int ReplyBytesMax = 4 << 20;
+
+        private readonly Connection _connection;
+        private readonly Login _login;
+        private readonly Options _options;
+        private string? _direct;
+
+        public Credentials(Connection connection, Login login, Options options) =>
+            (_connection, _login, _options, Tokens) = (connection, login, options, login.Stored);
+
+        public Tokens? Tokens { get; private set; }
+        /// <summary>True if the login created the account.</summary>
+        public bool Created { get; private set; }
+
+        /// <summary>Reports whether more than half of a token's life is over.</summary>
+        private static bool Aging(string? token)
+        {
+            var payload = token?.Split('.') is { Length: 3 } parts ? parts[1].Replace('-', '+').Replace('_', '/') : "";
+            var bytes = new byte[payload.Length];
+            if (!Convert.TryFromBase64String(payload.PadRight((payload.Length + 3) / 4 * 4, '='), bytes, out var length)) return false;
+            var claims = Json.Parse(Encoding.UTF8.GetString(bytes, 0, length));
+            if (!long.TryParse(claims["exp"].Text, out var expires)) return false; // the server will report what is wrong
+            return 2 * DateTimeOffset.UtcNow.ToUnixTimeSeconds() > expires + (long.TryParse(claims["iat"].Text, out var issued) ? issued : expires);
+        }
+
+        public async Task<(string Provider, string Credential)> Current()
+        {
+            if (Tokens == null && _direct == null) await LogIn();
+            else if (Aging(Tokens?.Token)) await Renew();
+            return Tokens != null ? ("login", Tokens.Token) : (_login.Direct!, _direct!);
+        }
+
+        /// <summary>Replaces a credential that the server has rejected, and reports whether that was possible.</summary>
+        public async Task<bool> Renew()
+        {
+            if (Tokens?.RefreshToken is { } token) await Authenticate("session/refresh", Json.Object(("token", Json.Quote(token))));
+            else if (_direct != null && _login.Source != null) await LogIn();
+            else return false;
+            return true;
+        }
+
+        /// <summary>Renews the refresh token before it expires, for a client that stays connected for days.</summary>
+        public Task KeepAlive() => Aging(Tokens?.RefreshToken) ? Renew() : Task.CompletedTask;
+
+        private async Task LogIn()
+        {
+            if (_login.Direct != null && _options is { ApiKey: null, Username: null, Create: null, Vars: null })
+            {
+                _direct = (await _login.Fields(_connection.Loop))[0].Value;
+                return;
+            }
+            var query = $"create={(_options.Create == false ? "false" : "true")}&username={Uri.EscapeDataString(_options.Username ?? "")}";
+            await Authenticate($"authenticate/{_login.Provider}?{query}", await _login.Body(_connection.Loop, _options.Vars));
+        }
+
+        private async Task Authenticate(string path, string body)
+        {
+            var key = Convert.ToBase64String(Encoding.UTF8.GetBytes($"{_options.ApiKey ?? "defaultkey"}:"));
+            var reply = await Post($"account/{path}", $"Basic {key}", body, _options.Patience, default);
+            Tokens = new(reply["token"].Text ?? throw new ThrongException(ErrorCode.Internal, "the server's reply has no token"), reply["refresh_token"].Text);
+            Created |= reply["created"].Text == "true";
+            _connection.Client.Renewed(Tokens);
+        }
+
+        /// <summary>Calls the HTTP API as the player.</summary>
+        public Task<Json> Call(string path, string body, CancellationToken cancel) => _connection.Loop.Run(async () =>
+        {
+            if (Tokens == null) throw new ThrongException(ErrorCode.FailedPrecondition, "this call uses the HTTP API: connect with the ApiKey option");
+            Task<Json> Attempt() => Post(path, $"Bearer {Tokens.Token}", body, _options.Timeout, cancel);
+            try { return await Attempt(); }
+            catch (ThrongException e) when (e.Code == ErrorCode.Unauthenticated) { if (!await Renew()) throw; }
+            return await Attempt();
+        });
+
+        private async Task<Json> Post(string path, string authorization, string body, TimeSpan patience, CancellationToken cancel)
+        {
+            var address = _connection.Address;
+            var url = $"{(address.Scheme is "tls" or "wss" ? "https" : "http")}://{address.Authority}{address.AbsolutePath.TrimEnd('/')}/v2/{path}";
+            var handler = new HttpClientHandler { AllowAutoRedirect = false };
+            if (_options.ValidateCertificate is { } validate) handler.ServerCertificateCustomValidationCallback = validate.Invoke;
+            using var http = new HttpClient(handler) { Timeout = patience, MaxResponseContentBufferSize = ReplyBytesMax };
+            using var request = new HttpRequestMessage(HttpMethod.Post, url) { Content = new StringContent(body, Encoding.UTF8, "application/json") };
+            using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancel, _connection.Closed);
+            request.Headers.TryAddWithoutValidation("Authorization", authorization);
+            try
+            {
+                using var response = await http.SendAsync(request, stop.Token);
+                var (status, text) = ((int)response.StatusCode, await response.Content.ReadAsStringAsync());
+                var reply = Json.Parse(text);
+                if (response.IsSuccessStatusCode && text.StartsWith('{')) return reply;
+                var code = int.TryParse(reply["code"].Text, out var n) ? (ErrorCode)n : status == 401 ? ErrorCode.Unauthenticated : ErrorCode.Unavailable;
+                throw new ThrongException(code, reply["message"].Text ?? $"HTTP {status}: {text[..Math.Min(text.Length, 200)]}")
+                { RetryAfter = response.Headers.RetryAfter?.Delta ?? TimeSpan.Zero, OutcomeUnknown = status >= 500 };
+            }
+            catch (Exception e) when (e is not ThrongException)
+            {
+                if (cancel.IsCancellationRequested) throw new RequestCanceledException(true, cancel);
+                throw ThrongException.Unavailable("", e).With($"the HTTP request failed: {e.GetBaseException().Message}", true);
+            }
+        }
+    }
+}

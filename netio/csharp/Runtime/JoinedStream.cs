@@ -1,0 +1,263 @@
+#nullable enable
+using System;
+using System.Collections.Generic;
+using System.Linq;
+using System.Threading;
+using System.Threading.Tasks;
+
+namespace Throng
+{
+    /// <summary>Options for joining a room, match or other stream.</summary>
+    public sealed class JoinOptions
+    {
+        /// <summary>Game-defined text that the other members see.</summary>
+        public string Status { get; set; } = "";
+        /// <summary>Receive events without appearing as a member.</summary>
+        public bool Hidden { get; set; }
+        /// <summary>In a room, start with up to this many earlier messages. By default, only new ones are delivered.</summary>
+        public int History { get; set; }
+        /// <summary>In a room, start after this position, from an earlier <see cref="Room.Position"/>.</summary>
+        public (long Seq, long Time)? After { get; set; }
+        /// <summary>Passed to the handler of an authoritative match.</summary>
+        public IReadOnlyDictionary<string, string>? Metadata { get; set; }
+    }
+
+    /// <summary>A set of sessions that this player has joined. It stays joined across reconnects, and keeps its member list.</summary>
+    public class JoinedStream
+    {
+        /// <summary>Above this size, listing the members would cost the server too much, because every member does it.</summary>
+        private const int MembersMax = 1000;
+        /// <summary>The server does not report lost presence changes, so the list is also read at this interval.</summary>
+        private const double RefreshEvery = 60_000;
+        private const double RetryEvery = 1000;
+
+        private protected readonly Client Client;
+        private protected readonly Loop Loop;
+        private protected readonly JoinOptions Options;
+        private protected bool Present, Opened;
+
+        private readonly Alarm _alarm = new();
+        private readonly CancellationTokenSource _stop = new();
+        private readonly TaskCompletionSource<ThrongException?> _opened = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        private readonly KeptEvent<ThrongException?> _closed;
+        private Dictionary<ulong, PresenceMember> _list = new();
+        private Dictionary<ulong, PresenceMember?>? _changes; // the changes that arrived while the list was being read
+        private ThrongException? _reason;
+        private string _status;
+        private bool _stale = true;
+
+        internal JoinedStream(Client client, StreamId stream, JoinOptions? options) =>
+            (Client, Loop, Stream, Options, _status, _closed) = (client, client.Loop, stream, options ?? new(), options?.Status ?? "", new(client.Loop));
+
+        public event Action<PresenceMember>? Joined;
+        public event Action<PresenceMember>? Left;
+        /// <summary>A member's status or name has changed.</summary>
+        public event Action<PresenceMember>? Updated;
+        /// <summary>This player is no longer a member. The reason is null if the game left or closed the client.</summary>
+        public event Action<ThrongException?>? Closed { add => _closed.Add(value); remove => _closed.Remove(value); }
+
+        public StreamId Stream { get; }
+        /// <summary>The number of members.</summary>
+        public long Count { get; private set; }
+        /// <summary>A copy of the member list, including this player. It is empty while there are more than 1,000 members.</summary>
+        public IReadOnlyList<PresenceMember> Members => Loop.Run(() => _list.Values.ToArray());
+        /// <summary>True once this player has left or was removed.</summary>
+        public bool IsClosed => _reason != null;
+
+        internal bool Rejoining => Opened && !Present;
+        /// <summary>Cancels the stream's own requests when it ends.</summary>
+        private protected CancellationToken Stop => _stop.Token;
+
+        /// <summary>Changes the status that the other members see.</summary>
+        public Task SetStatusAsync(string status, CancellationToken cancel = default) => Loop.Run(async () =>
+        {
+            CheckOpen();
+            await Client.Presence.EnterAsync(Stream, status, Options.Hidden, cancel);
+            _status = status;
+        });
+
+        public Task LeaveAsync() => Loop.Run(() =>
+        {
+            if (IsClosed) return Task.CompletedTask;
+            var sent = SendLeave();
+            End(new ThrongException(ErrorCode.Cancelled, $"the player has left {Stream}"), true);
+            return sent;
+        });
+
+        private protected void CheckOpen()
+        {
+            if (_reason != null) throw new ThrongException(ErrorCode.FailedPrecondition, _reason.Message);
+        }
+
+        /// <summary>Joins the stream, and returns when the member list is complete.</summary>
+        internal async Task<JoinedStream> Open(CancellationToken cancel)
+        {
+            cancel.ThrowIfCancellationRequested();
+            if (!Client.Streams.TryAdd(Stream, this)) throw new ThrongException(ErrorCode.AlreadyExists, $"this client has already joined {Stream}");
+            using var registration = Loop.OnCancel(() => { if (!Opened) Abandon(new(ErrorCode.Cancelled, "joining was cancelled")); }, cancel);
+            _ = Maintain();
+            if (await _opened.Task is not { } error) return this;
+            cancel.ThrowIfCancellationRequested();
+            throw error;
+        }
+
+        /// <summary>Enters the stream whenever the session is not on it, and reads its state whenever that may be out of date.</summary>
+        private async Task Maintain()
+        {
+            if (Client.Leaving.TryGetValue(Stream, out var leaving)) await leaving; // or it could overtake this join
+            for (double readAt = 0; !IsClosed;)
+            {
+                var epoch = Client.Epoch;
+                try
+                {
+                    if (!Present)
+                    {
+                        await Enter();
+                        if (!Present) await _alarm.Wait(RetryEvery); // the confirming push may be lost
+                    }
+                    else if (!_stale) _stale = !await _alarm.Wait(Loop.Jitter(RefreshEvery)) || _stale;
+                    else if (Loop.Now < readAt) await _alarm.Wait(readAt - Loop.Now);
+                    else
+                    {
+                        _stale = false;
+                        await Refresh();
+                        (readAt, Opened) = (Loop.Now + Loop.Jitter(100 + 5 * Math.Min(Count, MembersMax)), true);
+                        _opened.TrySetResult(null);
+                    }
+                }
+                catch (Exception e)
+                {
+                    _stale = true;
+                    if (epoch != Client.Epoch) continue; // the session may have changed under the request
+                    if (Opened && ThrongException.Of(e).Transient) await _alarm.Wait(RetryEvery);
+                    else Abandon(ThrongException.Of(e));
+                }
+            }
+        }
+
+        private protected virtual Task Enter() => Stream.Kind is StreamKind.Room or StreamKind.Custom or StreamKind.Status
+            ? Client.Own.Presence.TrackAsync(Stream, _status, Options.Hidden, Stop)
+            : Client.Own.Presence.EnterAsync(Stream, _status, Options.Hidden, Stop);
+
+        private protected virtual Task Exit() => Client.Own.Presence.UntrackAsync(Stream);
+
+        private protected virtual async Task Refresh()
+        {
+            var changes = _changes = new();
+            var members = new Dictionary<ulong, PresenceMember>();
+            long count;
+            try { count = await ReadMembers(members); }
+            finally { _changes = null; }
+            var before = _list;
+            if (count > MembersMax)
+            {
+                (_list, Count) = (new(), count);
+                return;
+            }
+            foreach (var (session, member) in changes)
+            {
+                if (member != null) members[session] = member;
+                else members.Remove(session);
+            }
+            _stale |= changes.Count > 0 && Count != members.Count; // a large stream's pushes name only some of its changes
+            (_list, Count) = (members, members.Count);
+            foreach (var member in before.Values.Where(member => !members.ContainsKey(member.Session))) Loop.Raise(Left, member);
+            foreach (var member in members.Values) Announce(member, before.GetValueOrDefault(member.Session));
+        }
+
+        /// <summary>Adds the members to the dictionary, and returns their number. It may stop early if there are too many.</summary>
+        private protected virtual async Task<long> ReadMembers(Dictionary<ulong, PresenceMember> members)
+        {
+            for (ulong? after = null; ;)
+            {
+                var page = await Client.Own.Presence.ListAsync(Stream, after, cancel: Stop);
+                foreach (var member in page.Members) members[member.Session] = member;
+                var count = Math.Max(page.Count, members.Count);
+                if (count > MembersMax || (after = page.Next) == null || page.Members.Count == 0) return count;
+            }
+        }
+
+        private void Announce(PresenceMember member, PresenceMember? before)
+        {
+            if (before == null) Loop.Raise(Joined, member);
+            else if ((before.Status, before.Username, before.DisplayName) != (member.Status, member.Username, member.DisplayName)) Loop.Raise(Updated, member);
+        }
+
+        private void Change(PresenceChangedEvent e)
+        {
+            var large = (Count = e.Count) > MembersMax;
+            if (large) _list.Clear();
+            foreach (var left in e.Left)
+            {
+                if (_changes != null) _changes[left.Session] = null;
+                if (_list.Remove(left.Session, out var member) || large)
+                    Loop.Raise(Left, member ?? new() { Session = left.Session, User = left.User, Username = left.Username, DisplayName = left.DisplayName });
+            }
+            foreach (var member in large ? e.Joined : e.Joined.Concat(e.Updated))
+            {
+                var before = _list.GetValueOrDefault(member.Session);
+                if (!large) _list[member.Session] = member;
+                if (_changes != null) _changes[member.Session] = member;
+                Announce(member, before);
+            }
+            var partial = e.Joins > e.Joined.Count || e.Leaves > e.Left.Count || e.Updates > e.Updated.Count;
+            if (!large && (partial || e.Count != _list.Count)) Outdate();
+        }
+
+        private protected void Outdate()
+        {
+            _stale = true;
+            _alarm.Ring();
+        }
+
+        private protected void Entered()
+        {
+            Present = true;
+            Outdate();
+            Client.Connection.Requests.Flush();
+        }
+
+        internal virtual void Receive(PushKind kind, object body)
+        {
+            if (body is PresenceEnteredEvent) Entered();
+            else if (body is PresenceChangedEvent changed) Change(changed);
+            else if (body is SessionRefused refused) End(new ThrongException((ErrorCode)refused.Code, refused.Message));
+        }
+
+        internal virtual void Reconnected(bool present, bool resumed)
+        {
+            Present &= present;
+            Missed();
+        }
+
+        internal virtual void Missed() => Outdate();
+
+        internal void End(ThrongException reason, bool requested = false)
+        {
+            if (IsClosed) return;
+            (_reason, Present) = (reason, false);
+            Client.Streams.Remove(Stream);
+            _stop.Cancel();
+            _alarm.Ring();
+            _opened.TrySetResult(reason);
+            if (Opened) _closed.Raise(requested ? null : reason);
+        }
+
+        /// <summary>Ends the stream, and leaves it in case the server has the session on it.</summary>
+        private void Abandon(ThrongException reason)
+        {
+            if (IsClosed) return;
+            _ = SendLeave(); // if this fails too, the caller needs only the first error
+            End(reason);
+        }
+
+        private async Task SendLeave()
+        {
+            var sent = Exit();
+            var done = Client.Background(Task.WhenAll(Client.Leaving.GetValueOrDefault(Stream) ?? sent, sent), mayFail: true);
+            await (Client.Leaving[Stream] = done);
+            if (Client.Leaving.GetValueOrDefault(Stream) == done) Client.Leaving.Remove(Stream);
+            await sent;
+        }
+    }
+}

@@ -1,0 +1,108 @@
+#nullable enable
+using System;
+using System.Collections.Generic;
+using System.Text;
+using System.Threading;
+using System.Threading.Tasks;
+
+namespace Throng
+{
+    public sealed partial class MatchDataEvent
+    {
+        /// <summary>The data as UTF-8 text.</summary>
+        public string Text => Encoding.UTF8.GetString(Data);
+    }
+
+    /// <summary>A stream whose members exchange game data.</summary>
+    public abstract class DataStream : JoinedStream
+    {
+        private readonly KeptEvent<MatchDataEvent> _received;
+
+        private protected DataStream(Client client, StreamId stream, JoinOptions? options) : base(client, stream, options) => _received = new(Loop);
+
+        /// <summary>Data arrives at most once, in order for each sender. Up to 1,024 messages wait for the first handler.</summary>
+        public event Action<MatchDataEvent>? Received { add => _received.Add(value); remove => _received.Remove(value); }
+
+        /// <summary>The id by which others join.</summary>
+        public Guid Id => Stream.Id;
+
+        /// <summary>
+        /// Sends data to the other members, or to the listed sessions. In an authoritative match, it goes to the handler. Old
+        /// game data is useless, so none is queued or resent: the result is false if the data was dropped because the client is
+        /// offline, the connection is congested or the server has throttled it.
+        /// </summary>
+        public bool Send(long opCode, ReadOnlySpan<byte> data = default, IReadOnlyList<ulong>? to = null)
+        {
+            using (Loop.Enter()) return Present && Client.Connection.Requests.Post(Stream, opCode, data, to ?? Array.Empty<ulong>());
+        }
+
+        /// <summary>Sends text as UTF-8.</summary>
+        public bool Send(long opCode, string text, IReadOnlyList<ulong>? to = null) => Send(opCode, Encoding.UTF8.GetBytes(text), to);
+
+        internal override void Receive(PushKind kind, object body)
+        {
+            if (body is MatchDataEvent data) _received.Raise(data);
+            else base.Receive(kind, body);
+        }
+    }
+
+    /// <summary>A relayed or authoritative match.</summary>
+    public sealed class Match : DataStream
+    {
+        internal Match(Client client, Guid id, JoinOptions? options) : base(client, StreamId.Match(id), options) { }
+
+        /// <summary>An authoritative match's label when this player joined.</summary>
+        public string Label { get; private set; } = "";
+
+        private protected override async Task Enter()
+        {
+            var mark = Id.ToString()[14..23]; // the server marks the type of a match in the ids that it assigns
+            if (mark == "8a7c-b002") throw ThrongException.Invalid("this match is turn-based: use JoinTurnMatchAsync");
+            if (mark == "8a7c-b001") Label = (await Client.Own.Match.JoinAsync(Id, Options.Metadata, Stop)).Label;
+            else await base.Enter();
+        }
+    }
+
+    /// <summary>A turn-based match. Its members are the players who are watching it now. Leaving does not resign.</summary>
+    public sealed class TurnMatch : JoinedStream
+    {
+        private TurnView? _view;
+
+        internal TurnMatch(Client client, Guid id, JoinOptions? options) : base(client, StreamId.Match(id), options) { }
+
+        /// <summary>The match has reached a later turn. Turns that passed while the client was offline are skipped.</summary>
+        public event Action<TurnView>? TurnChanged;
+
+        public Guid Id => Stream.Id;
+        /// <summary>This player's latest view of the match.</summary>
+        public TurnView View => _view!;
+
+        /// <summary>Makes a move in the current turn. It is applied once, even if the SDK has to resend it.</summary>
+        public Task<TurnView> PlayAsync(byte[] data, CancellationToken cancel = default) =>
+            Loop.Run(async () => See(await Client.Turn.PlayAsync(Id, View.Turn, data, cancel: cancel)));
+
+        public Task<TurnView> PlayAsync(string text, CancellationToken cancel = default) => PlayAsync(Encoding.UTF8.GetBytes(text), cancel);
+
+        /// <summary>Resigns if the match is running, and removes it from the player's list.</summary>
+        public Task ResignAsync(CancellationToken cancel = default) => Task.WhenAll(LeaveAsync(), Client.Turn.LeaveAsync(Id, cancel: cancel));
+
+        private TurnView See(TurnView view)
+        {
+            if (_view == null || view.Turn > _view.Turn) Loop.Raise(TurnChanged, _view = view);
+            return View;
+        }
+
+        private protected override async Task Refresh()
+        {
+            var view = Client.Own.Turn.GetAsync(Id, cancel: Stop);
+            await Task.WhenAll(view, base.Refresh());
+            See(await view);
+        }
+
+        internal override void Receive(PushKind kind, object body)
+        {
+            if (body is TurnView view) See(view);
+            else base.Receive(kind, body);
+        }
+    }
+}

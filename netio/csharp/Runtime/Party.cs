@@ -1,0 +1,132 @@
+#nullable enable
+using System;
+using System.Collections.Generic;
+using System.Linq;
+using System.Threading;
+using System.Threading.Tasks;
+
+namespace Throng
+{
+    /// <summary>A group of players who stay together between matches. It closes if the session is lost.</summary>
+    public sealed class Party : DataStream
+    {
+        private readonly Func<Guid, CancellationToken, Task> _ask; // creates or joins the party
+        private readonly KeptEvent<PartyMember> _requested;
+        private bool _asked;
+        private int _version; // counts the pushes that make a running read out of date
+
+        internal Party(Client client, Guid id, Func<Guid, CancellationToken, Task> ask) : base(client, StreamId.Party(id), null) =>
+            (_ask, _requested) = (ask, new(Loop));
+
+        /// <summary>The member with this session has become the leader.</summary>
+        public event Action<ulong>? LeaderChanged;
+        /// <summary>A player asks to join. Only the leader gets this event, and answers with AcceptAsync or RemoveAsync.</summary>
+        public event Action<PartyMember>? Requested { add => _requested.Add(value); remove => _requested.Remove(value); }
+        public event Action? SettingsChanged;
+        /// <summary>The leader has added this ticket to the matchmaker. The result is the client's Matched event.</summary>
+        public event Action<Guid>? Queued;
+
+        /// <summary>The leader's session.</summary>
+        public ulong Leader { get; private set; }
+        /// <summary>True if this player leads the party.</summary>
+        public bool Leading => Leader == Client.SessionId;
+        public (bool Open, bool Hidden, long Size, string Label) Settings { get; private set; }
+        /// <summary>The players who wait for the leader's answer. Only the leader sees them.</summary>
+        public IReadOnlyList<PartyMember> Requests { get; private set; } = Array.Empty<PartyMember>();
+
+        /// <summary>Accepts a join request. Only the leader may call this method and the following ones.</summary>
+        public Task AcceptAsync(ulong session, CancellationToken cancel = default) => Answer(session, Client.Party.AcceptAsync(Id, session, cancel));
+
+        /// <summary>Removes a member, or declines a join request.</summary>
+        public Task RemoveAsync(ulong session, CancellationToken cancel = default) => Answer(session, Client.Party.RemoveAsync(Id, session, cancel));
+
+        /// <summary>Makes another member the leader.</summary>
+        public Task PromoteAsync(ulong session, CancellationToken cancel = default) => Client.Party.PromoteAsync(Id, session, cancel);
+
+        /// <summary>Changes some of the settings.</summary>
+        public Task UpdateAsync(bool? open = null, bool? hidden = null, string? label = null, CancellationToken cancel = default) =>
+            Loop.Run(() => Client.Party.UpdateAsync(Id, open ?? Settings.Open, hidden ?? Settings.Hidden, Settings.Size, label ?? Settings.Label, cancel));
+
+        /// <summary>Ends the party for all members.</summary>
+        public Task DisbandAsync(CancellationToken cancel = default) => Client.Party.CloseAsync(Id, cancel);
+
+        /// <summary>Finds a match for the whole party. The other members get the client's Matched event.</summary>
+        public Task<MatchmakerMatched> MatchmakeAsync(Ticket? ticket = null, CancellationToken cancel = default) => Client.Searches.Find(ticket, Id, cancel);
+
+        private Task Answer(ulong session, Task request) => Loop.Run(async () =>
+        {
+            await request;
+            (Requests, _version) = (Requests.Where(player => player.Session != session).ToArray(), _version + 1);
+        });
+
+        private protected override async Task Enter()
+        {
+            try
+            {
+                await (_asked ? Client.Own.Party.GetAsync(Id, Stop) : _ask(Id, Stop));
+                if (_asked) Entered(); // only a member can read the party
+            }
+            // Both errors mean that the leader has yet to answer.
+            catch (ThrongException e) when (e.Code == (_asked ? ErrorCode.PermissionDenied : ErrorCode.AlreadyExists)) { }
+            _asked = true;
+        }
+
+        private protected override Task Exit() => Client.Own.Party.LeaveAsync(Id);
+
+        private protected override async Task<long> ReadMembers(Dictionary<ulong, PresenceMember> members)
+        {
+            var (version, state) = (_version, await Client.Own.Party.GetAsync(Id, Stop));
+            if (version != _version) Outdate();
+            if (version == _version || !Opened)
+            {
+                SetSettings((state.Open, state.Hidden, state.Size, state.Label));
+                SetLeader(state.Leader);
+                foreach (var player in state.Requests) AddRequest(player);
+                Requests = state.Requests;
+            }
+            foreach (var m in state.Members) members[m.Session] = new() { Session = m.Session, User = m.User, Username = m.Username, DisplayName = m.DisplayName };
+            return members.Count;
+        }
+
+        private void SetSettings((bool, bool, long, string) settings)
+        {
+            if (settings == Settings) return;
+            Settings = settings;
+            Loop.Raise(SettingsChanged);
+        }
+
+        private void SetLeader(ulong session)
+        {
+            if (session != Leader) Loop.Raise(LeaderChanged, Leader = session);
+        }
+
+        private void AddRequest(PartyMember player)
+        {
+            if (Requests.Any(other => other.Session == player.Session)) return;
+            Requests = Requests.Append(player).ToArray();
+            _requested.Raise(player);
+        }
+
+        internal override void Receive(PushKind kind, object body)
+        {
+            if (body is PartyState) Entered();
+            else if (body is PartyEndedEvent { Why: PartyEnding.Ended }) End(new(ErrorCode.NotFound, "the party has ended"));
+            else if (body is PartyEndedEvent { Why: PartyEnding.Declined }) End(new(ErrorCode.PermissionDenied, "the party's leader has declined the request"));
+            else if (body is PartyEndedEvent) End(new(ErrorCode.PermissionDenied, "the party's leader has removed this player"));
+            else if (body is MatchmakerQueued queued) Loop.Raise(Queued, queued.Ticket);
+            else if (body is PartyUpdatedEvent e) SetSettings((e.Open, e.Hidden, e.Size, e.Label));
+            else if (body is PartyMemberEvent led && kind == PushKind.PartyLed) SetLeader(led.Member.Session);
+            else if (body is PartyMemberEvent asked) AddRequest(asked.Member);
+            else base.Receive(kind, body);
+            if (body is not (PartyUpdatedEvent or PartyMemberEvent)) return;
+            _version++;
+            Outdate(); // pushes may be reordered, and a new leader needs the join requests
+        }
+
+        internal override void Reconnected(bool present, bool resumed)
+        {
+            if (resumed) Missed();
+            else if (_asked) End(new(ErrorCode.Aborted, "the session was lost, which took this player out of the party"));
+        }
+    }
+}

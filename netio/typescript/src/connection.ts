@@ -1,0 +1,215 @@
+import { invalid, ThrongError, toError, transient } from "./errors.ts";
+import * as frames from "./frames.ts";
+import { Link, webSocketClass } from "./link.ts";
+import { Login, type Identity, type LoginOptions, type Tokens } from "./login.ts";
+import type { Reader } from "./reader.ts";
+import { Requests } from "./requests.ts";
+import { Alarm, jitter, now } from "./time.ts";
+import { randomBytes } from "./values.ts";
+
+/** A login, with the client's settings. */
+export type Options = (Identity | Tokens) &
+  LoginOptions & {
+    /** Aborts the first connection. It has no effect once connect has resolved. */
+    signal?: AbortSignal;
+    /** The milliseconds for which a request is retried, up to 300,000. The default is 60,000. */
+    timeout?: number;
+    /** The milliseconds of silence before a ping, and the time limit for its reply or a login. The default is 10,000. */
+    patience?: number;
+  };
+
+/** While a client is "reconnecting", requests wait. "closed" is final. */
+export type State = "connected" | "reconnecting" | "closed";
+
+/** Receives the events of a connection. */
+export interface ConnectionHandler {
+  connected(welcome: frames.Welcome): void;
+  changed(state: State, reason?: ThrongError): void;
+  push(kind: number, body: Reader): void;
+  tokens(tokens: Tokens): void;
+  error(error: ThrongError): void;
+}
+
+const BACKOFF_MIN = 100;
+const BACKOFF_MAX = 5000;
+/** A connection that lasts this long resets the backoff. */
+const STABLE_AFTER = 2000;
+/** The server keeps the result of a write for twice this long. */
+const TIMEOUT_MAX = 300_000;
+const WAKE_PATIENCE = 3000;
+const KEEP_ALIVE_EVERY = 600_000;
+const LATE_HELLOS_MAX = 8;
+
+function parseAddress(text: string): URL {
+  try {
+    const url = new URL(text.includes("://") ? text.replace(/^http/, "ws") : `ws://${text}`);
+    if (/^wss?:$/.test(url.protocol) && !url.hash) return url;
+  } catch {
+    // reported below
+  }
+  throw invalid(`${JSON.stringify(text)} is not a server's address, such as "ws://127.0.0.1:7400"`);
+}
+
+/** Keeps a session connected to one of a cluster's nodes. */
+export class Connection {
+  readonly requests: Requests;
+  readonly login: Login;
+  state: State = "reconnecting";
+  /** The latest welcome. */
+  welcome?: frames.Welcome;
+
+  private readonly addresses: URL[]; // the current one is first
+  private readonly nonce = randomBytes(16);
+  private readonly patience: number;
+  private readonly closed = new AbortController();
+  private readonly backoff = new Alarm();
+  private link?: Link;
+  private resume?: Uint8Array;
+  private lateHellos = 0;
+  private lateResume?: Uint8Array;
+  private keptAlive = now();
+
+  constructor(
+    addresses: string | readonly string[],
+    options: Options,
+    private readonly handler: ConnectionHandler,
+  ) {
+    const { timeout = 60_000, patience = 10_000 } = options;
+    if (!(timeout > 0 && timeout <= TIMEOUT_MAX)) throw invalid(`timeout must be 1 to ${TIMEOUT_MAX} milliseconds`);
+    if (!(patience > 0)) throw invalid("patience must be a positive number of milliseconds");
+    this.addresses = (typeof addresses === "string" ? addresses.split(",") : addresses).map((a) =>
+      parseAddress(a.trim()),
+    );
+    if (this.addresses.length === 0) throw invalid("the list of addresses is empty");
+    this.patience = patience;
+    this.requests = new Requests(timeout, (error) => handler.error(error));
+    this.login = new Login(options, patience, this.closed.signal, (tokens) => handler.tokens(tokens));
+  }
+
+  get address(): URL {
+    return this.addresses[0]!;
+  }
+
+  /** Connects, and reconnects until the connection is closed. At first it tries each address only once. */
+  async run(): Promise<void> {
+    const stop = this.watch();
+    const failures: string[] = [];
+    for (let attempts = 0; !this.closed.signal.aborted; attempts++) {
+      const began = now();
+      const error = await this.attempt().catch(toError);
+      if (this.state === "connected" && now() - began > STABLE_AFTER) attempts = 0;
+      this.requests.detach();
+      if (!transient(error) && !this.replacedByLateHello(error)) this.close(error, error);
+      else if (this.welcome) await this.pause(error, attempts);
+      else if (failures.push(`${this.address.host}: ${error.message}`) === this.addresses.length) {
+        const all = new ThrongError(error.code, `cannot connect to ${failures.join("; ")}`, { ...error });
+        this.close(all, all);
+      }
+      this.addresses.push(this.addresses.shift()!);
+    }
+    stop();
+  }
+
+  /** Fails all requests with the error. The reason is unset if the game closed the client. */
+  close(error: ThrongError, reason?: ThrongError): void {
+    if (this.closed.signal.aborted) return;
+    this.closed.abort(error);
+    this.requests.close(error);
+    this.link?.end(error);
+    this.backoff.ring();
+    this.handler.changed((this.state = "closed"), reason);
+  }
+
+  /** Checks the connection now, or ends the wait for the next attempt. */
+  readonly wake = (): void => {
+    if (this.state === "connected") this.link?.ping(Math.min(WAKE_PATIENCE, this.patience));
+    else this.backoff.ring();
+  };
+
+  /** Starts the timer and the browser's listeners, and returns a function that stops them. */
+  private watch(): () => void {
+    const timer = setInterval(() => this.tick(), Math.min(1000, this.patience / 4));
+    globalThis.addEventListener?.("online", this.wake);
+    globalThis.document?.addEventListener("visibilitychange", this.wake);
+    return () => {
+      clearInterval(timer);
+      globalThis.removeEventListener?.("online", this.wake);
+      globalThis.document?.removeEventListener("visibilitychange", this.wake);
+    };
+  }
+
+  private tick(): void {
+    this.link?.tick();
+    this.requests.flush();
+    if (this.state !== "connected" || now() - this.keptAlive < KEEP_ALIVE_EVERY) return;
+    this.keptAlive = now();
+    this.login.keepAlive(this.address).catch((error) => this.handler.error(toError(error)));
+  }
+
+  private async pause(error: ThrongError, attempts: number): Promise<void> {
+    if (this.state === "connected") this.handler.changed((this.state = "reconnecting"), error);
+    const rounds = Math.floor(attempts / this.addresses.length);
+    // A node's delay concerns only that node, so it applies once no untried address is left.
+    const asked = attempts + 1 >= this.addresses.length ? error.retryAfter : 0;
+    await this.backoff.wait(asked + jitter(Math.min(BACKOFF_MIN * 2 ** rounds, BACKOFF_MAX)));
+  }
+
+  /** Runs one connection to the current address, and returns the reason for its end. */
+  private async attempt(): Promise<ThrongError> {
+    const error = await this.dial();
+    const rejected = error.code === "UNAUTHENTICATED" && this.link?.stage === "rejected";
+    return rejected && (await this.login.renew(this.address)) ? this.dial() : error;
+  }
+
+  private async dial(): Promise<ThrongError> {
+    const [provider, credential] = await this.login.credential(this.address);
+    const resume = this.resume;
+    const hello = frames.helloFrame({ provider, credential, nonce: this.nonce, resume });
+    const Socket = await webSocketClass();
+    if (this.closed.signal.aborted) throw this.closed.signal.reason;
+    const link = new Link(new Socket(this.address.href, "throng.v1"), hello, this, this.patience);
+    const error = await (this.link = link).ended;
+    if (link.stage === "sent hello" && resume) {
+      this.lateHellos = Math.min(this.lateHellos + 1, LATE_HELLOS_MAX);
+      this.lateResume = resume;
+    }
+    return error;
+  }
+
+  /**
+   * A slow node can process a hello after the client has given up on it, which takes the session from the live
+   * connection. The client takes it back once for each such hello, so two clients cannot take it in turn forever.
+   */
+  private replacedByLateHello(error: ThrongError): boolean {
+    if (error.goodbye !== frames.SESSION_REPLACED || this.lateHellos === 0) return false;
+    this.lateHellos--;
+    this.resume = this.lateResume;
+    return true;
+  }
+
+  /** @internal */
+  welcomed(link: Link, welcome: frames.Welcome): void {
+    if (welcome.userId !== (this.welcome ?? welcome).userId) {
+      return link.end(new ThrongError("PERMISSION_DENIED", "the new credential belongs to another player"));
+    }
+    if (!this.welcome) {
+      // Otherwise all players of a failed node would move to the same node.
+      const others = this.addresses.splice(1);
+      while (others.length > 0) this.addresses.push(...others.splice(Math.random() * others.length, 1));
+    }
+    this.welcome = welcome;
+    this.resume = welcome.resume;
+    this.requests.attach(link, welcome);
+    link.ping(); // confirms that the new resume token has arrived
+    this.state = "connected";
+    this.handler.connected(welcome);
+    this.requests.flush();
+  }
+
+  /** @internal */
+  frame(kind: number, flags: number, id: number, body: Reader): void {
+    if (flags & frames.REPLY) this.requests.answer(kind, flags, id, body);
+    else if (kind !== frames.GOODBYE) this.handler.push(kind, body);
+    if (this.link?.goodbye && this.requests.inFlight === 0) this.link.end(this.link.goodbye);
+  }
+}

@@ -1,0 +1,17 @@
+export { connect, type Client } from "./client.ts";
+export type { Options, State } from "./connection.ts";
+export { ThrongError } from "./errors.ts";
+export type { Position } from "./history.ts";
+export type { GameCenterProof, Identity, LoginOptions, Tokens } from "./login.ts";
+export type { Match, MatchEvents, MatchOptions, TurnEvents, TurnMatch } from "./match.ts";
+export type { Ticket } from "./matchmaker.ts";
+export type { CallOptions } from "./operation.ts";
+export type { Party, PartyEvents, PartySettings } from "./party.ts";
+export type * from "./protocol.gen.ts";
+export type { Purchase, Purchases, ReceiptOptions } from "./purchases.ts";
+export type { Note } from "./reader.ts";
+export type { Room, RoomEvents, RoomOptions } from "./room.ts";
+export type { ClientEvents } from "./session.ts";
+export type { Status } from "./statuses.ts";
+export type { JoinOptions, Member, Stream, StreamEvents } from "./stream.ts";
+export { newId, type Int64, type Json, type StreamId } from "./values.ts";

@@ -1,0 +1,137 @@
+import { ThrongError, toError, unavailable } from "./errors.ts";
+import * as frames from "./frames.ts";
+import { Reader } from "./reader.ts";
+import { now } from "./time.ts";
+
+/** The unsent bytes above which match data is dropped, because it would arrive too late to be of use. */
+const BACKLOG_BYTES_MAX = 256 << 10;
+
+/** Receives a link's frames. It is called synchronously, so no frame overtakes the welcome. */
+export interface LinkHandler {
+  welcomed(link: Link, welcome: frames.Welcome): void;
+  frame(kind: number, flags: number, id: number, body: Reader): void;
+}
+
+/** Returns the platform's WebSocket class. Node.js has its own from version 22. */
+export async function webSocketClass(): Promise<typeof WebSocket> {
+  return globalThis.WebSocket ?? ((await import("ws")).default as unknown as typeof WebSocket);
+}
+
+/** One WebSocket, from its hello to its end. */
+export class Link {
+  /** Resolves with the reason when the link has ended. */
+  readonly ended: Promise<ThrongError>;
+  /** How far the handshake got. */
+  stage: "opening" | "sent hello" | "rejected" | "welcomed" = "opening";
+  /** Set when the server has said goodbye. It still answers requests, but reads no more. */
+  goodbye?: ThrongError;
+
+  private finish?: (reason: ThrongError) => void;
+  private received = now(); // when data last arrived
+  private heard = false; // data has arrived since the last tick
+  private deadline: number; // when to give up unless data arrives, or Infinity
+  private ticks = 0; // since the deadline was set
+
+  constructor(
+    private readonly socket: WebSocket,
+    hello: Uint8Array<ArrayBuffer>,
+    private readonly handler: LinkHandler,
+    private readonly patience: number,
+  ) {
+    this.deadline = now() + patience;
+    this.ended = new Promise((resolve) => (this.finish = resolve));
+    socket.binaryType = "arraybuffer";
+    socket.onopen = () => {
+      this.stage = "sent hello";
+      socket.send(hello);
+    };
+    socket.onmessage = (event) => this.receive(event.data);
+    socket.onerror = (event) => this.end(unavailable((event as ErrorEvent).message || "the connection failed"));
+    socket.onclose = () => this.end(unavailable("the connection was closed"));
+  }
+
+  /** True while requests can be sent. */
+  get open(): boolean {
+    return this.stage === "welcomed" && !!this.finish && !this.goodbye;
+  }
+
+  get congested(): boolean {
+    return this.socket.bufferedAmount > BACKLOG_BYTES_MAX;
+  }
+
+  send(frame: Uint8Array<ArrayBuffer>): void {
+    if (this.open) this.socket.send(frame);
+  }
+
+  /** Sends a ping, and gives up if nothing arrives in time. */
+  ping(patience = this.patience): void {
+    if (!this.open) return;
+    this.send(frames.frame(frames.PING, 0, 0, (w) => w.array(0)));
+    if (this.deadline === Infinity) this.ticks = 0;
+    this.deadline = Math.min(this.deadline, now() + patience);
+  }
+
+  /** Detects a dead connection. Call it about once a second. */
+  tick(): void {
+    if (this.heard) this.received = now();
+    this.heard = false;
+    // After a sleep, a timer can fire before waiting data is read. So one late tick proves nothing.
+    if (++this.ticks > 1 && now() > this.deadline) this.end(unavailable("the server does not answer"));
+    else if (this.deadline === Infinity && now() - this.received >= this.patience) this.ping();
+  }
+
+  end(reason: ThrongError): void {
+    const finish = this.finish;
+    if (!finish) return;
+    this.finish = undefined;
+    this.socket.onmessage = this.socket.onopen = null;
+    // In Node.js, a graceful close of a dead connection would keep the process alive.
+    const socket = this.socket as WebSocket & { terminate?: () => void };
+    if (socket.terminate) socket.terminate();
+    else socket.close();
+    finish(this.goodbye ?? reason);
+  }
+
+  private receive(message: unknown): void {
+    try {
+      if (typeof message === "string") throw new ThrongError("INTERNAL", "the server sent text instead of frames");
+      const bytes = new Uint8Array(message as ArrayBuffer);
+      for (let at = 0; at < bytes.length && this.finish;) {
+        const length = new Reader(bytes, at).uint(4);
+        const end = at + 4 + length;
+        if (end <= at + frames.HEADER_BYTES || length > frames.FRAME_BYTES_MAX || end > bytes.length) {
+          throw new ThrongError("INTERNAL", `the server sent a frame with the wrong length ${length}`);
+        }
+        const r = new Reader(bytes, at + 4, end);
+        this.dispatch(r.uint(2), r.uint(2), r.uint(4), r);
+        at = end;
+      }
+    } catch (error) {
+      this.end(toError(error));
+    }
+  }
+
+  private dispatch(kind: number, flags: number, id: number, body: Reader): void {
+    if (kind === frames.GOODBYE) {
+      this.goodbye = frames.readGoodbye(body);
+      this.deadline = now() + this.patience;
+      if (this.stage !== "welcomed") {
+        this.stage = "rejected";
+        return this.end(this.goodbye);
+      }
+    } else if (this.stage !== "welcomed") {
+      if (kind !== frames.HELLO) return;
+      this.stage = "rejected";
+      if (flags & frames.ERROR) return this.end(frames.readError(body));
+      const welcome = frames.readWelcome(body);
+      this.stage = "welcomed";
+      this.deadline = Infinity;
+      this.heard = true;
+      return this.handler.welcomed(this, welcome);
+    } else if (!this.goodbye) {
+      this.deadline = Infinity;
+      this.heard = true;
+    }
+    this.handler.frame(kind, flags, id, body);
+  }
+}

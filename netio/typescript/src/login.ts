@@ -1,0 +1,196 @@
+import { invalid, ThrongError, unavailable } from "./errors.ts";
+import { CODES } from "./protocol.gen.ts";
+import { onAbort } from "./time.ts";
+import { toJson } from "./values.ts";
+
+/** The proof of identity that GameKit's fetchItems returns. */
+export interface GameCenterProof {
+  playerId: string;
+  bundleId: string;
+  timestampSeconds: number | string;
+  salt: string;
+  signature: string;
+  publicKeyUrl: string;
+}
+
+/** A way to identify a player. */
+export type Identity =
+  /** A secret id of 10 to 128 bytes, which the device generates and stores. */
+  | { device: string }
+  /** A secret id of 6 to 128 bytes that the game chooses. */
+  | { custom: string }
+  /** A token from your account service. A function is called again when the server rejects its token. */
+  | { jwt: string | (() => Promise<string>) }
+  | { email: string; password: string }
+  | { apple: string }
+  | { google: string }
+  | { facebook: string }
+  | { facebookInstant: string }
+  | { steam: string }
+  | { gameCenter: GameCenterProof }
+  /** An OpenID Connect ID token. */
+  | { oidc: string };
+
+/** The tokens of a login over HTTP. Store them to connect later without the player's password. */
+export interface Tokens {
+  token: string;
+  refreshToken?: string;
+}
+
+/** With any of these options, device, custom and JWT logins use the HTTP API too, as all other logins do. */
+export interface LoginOptions {
+  /** The server's api_key. The default, "defaultkey", works only with a server on a loopback address. */
+  apiKey?: string;
+  /** The username of a new account. */
+  username?: string;
+  /** Whether to create an account that does not exist. The default is true. */
+  create?: boolean;
+  /** Session variables, which server code can read. */
+  vars?: Record<string, string>;
+}
+
+/** Returns the HTTP API's name for an identity's provider, and its credential. */
+export async function credentialOf(i: Identity): Promise<[provider: string, body: Record<string, unknown>]> {
+  if ("device" in i) return ["device", { id: i.device }];
+  if ("custom" in i) return ["custom", { id: i.custom }];
+  if ("oidc" in i) return ["custom", { id: i.oidc }];
+  if ("jwt" in i) return ["custom", { id: typeof i.jwt === "function" ? await i.jwt() : i.jwt }];
+  if ("email" in i) return ["email", { email: i.email, password: i.password }];
+  if ("apple" in i) return ["apple", { token: i.apple }];
+  if ("google" in i) return ["google", { token: i.google }];
+  if ("facebook" in i) return ["facebook", { token: i.facebook }];
+  if ("steam" in i) return ["steam", { token: i.steam }];
+  if ("facebookInstant" in i) return ["facebookinstantgame", { signedPlayerInfo: i.facebookInstant }];
+  if ("gameCenter" in i) return ["gamecenter", { ...i.gameCenter }];
+  throw invalid('the options have no login: add one, such as { device: "…" }');
+}
+
+/** Reports whether more than half of a token's life is over. */
+function aging(token: string): boolean {
+  try {
+    const payload = atob(token.split(".")[1]!.replaceAll("-", "+").replaceAll("_", "/"));
+    const { iat, exp } = JSON.parse(payload) as { iat?: number; exp: number };
+    return Date.now() > 500 * ((iat ?? exp) + exp);
+  } catch {
+    return false; // the server will report what is wrong with it
+  }
+}
+
+/** Supplies the credential for each hello, and keeps the HTTP API's tokens fresh. */
+export class Login {
+  tokens?: Tokens;
+  /** True if the login created the account. */
+  created = false;
+  private direct?: [provider: string, credential: string];
+
+  constructor(
+    private readonly options: (Identity | Tokens) & LoginOptions,
+    private readonly patience: number,
+    private readonly closed: AbortSignal,
+    private readonly renewed: (tokens: Tokens) => void,
+  ) {
+    if ("token" in options) this.tokens = { token: options.token, refreshToken: options.refreshToken };
+  }
+
+  async credential(address: URL): Promise<[provider: string, credential: string]> {
+    if (!this.tokens && !this.direct) await this.logIn(address, this.options as Identity);
+    else if (this.tokens && aging(this.tokens.token)) await this.renew(address);
+    return this.direct ?? ["login", this.tokens!.token];
+  }
+
+  /** Replaces a credential that the server has rejected, and reports whether that was possible. */
+  async renew(address: URL): Promise<boolean> {
+    if (this.tokens?.refreshToken) {
+      await this.authenticate(address, "session/refresh", { token: this.tokens.refreshToken });
+      return true;
+    }
+    if (!this.direct || !("jwt" in this.options) || typeof this.options.jwt !== "function") return false;
+    await this.logIn(address, this.options);
+    return true;
+  }
+
+  /** Renews the refresh token before it expires, for a client that stays connected for days. */
+  async keepAlive(address: URL): Promise<void> {
+    if (aging(this.tokens?.refreshToken ?? "")) await this.renew(address);
+  }
+
+  private async logIn(address: URL, identity: Identity): Promise<void> {
+    const { apiKey, username, create, vars } = this.options;
+    const [provider, body] = await credentialOf(identity);
+    const direct = ["device", "custom", "jwt"].find((name) => name in identity);
+    if (direct && (apiKey ?? username ?? create ?? vars) === undefined) {
+      this.direct = [direct, body.id as string];
+      return;
+    }
+    const query = new URLSearchParams({ create: String(create ?? true), username: username ?? "" }).toString();
+    await this.authenticate(address, `authenticate/${provider}?${query}`, { ...body, vars });
+  }
+
+  private async authenticate(address: URL, path: string, body: object): Promise<void> {
+    const key = `Basic ${btoa(`${this.options.apiKey ?? "defaultkey"}:`)}`;
+    const reply = await this.post(address, `account/${path}`, key, body);
+    if (typeof reply.token !== "string") throw new ThrongError("INTERNAL", "the server's reply has no token");
+    this.created ||= reply.created === true;
+    this.renewed((this.tokens = { token: reply.token, refreshToken: reply.refreshToken as string }));
+  }
+
+  /** Calls the HTTP API as the player. */
+  async call(address: URL, path: string, body: object, signal?: AbortSignal): Promise<Record<string, unknown>> {
+    if (!this.tokens) {
+      throw new ThrongError("FAILED_PRECONDITION", "this call uses the HTTP API: connect with the apiKey option");
+    }
+    const attempt = (): Promise<Record<string, unknown>> =>
+      this.post(address, path, `Bearer ${this.tokens!.token}`, body, signal, 60_000);
+    return attempt().catch(async (error: ThrongError) => {
+      if (error.code !== "UNAUTHENTICATED" || !(await this.renew(address))) throw error;
+      return attempt();
+    });
+  }
+
+  private async post(
+    address: URL,
+    path: string,
+    authorization: string,
+    body: object,
+    signal?: AbortSignal,
+    patience = this.patience,
+  ): Promise<Record<string, unknown>> {
+    const url = `${address.origin.replace("ws", "http")}${address.pathname.replace(/\/$/, "")}/v2/${path}`;
+    const stop = new AbortController();
+    const timer = setTimeout(() => stop.abort(unavailable("the server does not answer")), patience);
+    const subscriptions = [signal, this.closed].map((source) => onAbort(source, (error) => stop.abort(error)));
+    const request = { method: "POST", headers: { authorization }, body: toJson(body), signal: stop.signal };
+    let response: Response, text: string;
+    try {
+      response = await fetch(url, request);
+      text = await response.text();
+    } catch (cause) {
+      const why = cause instanceof ThrongError ? cause : unavailable(`the HTTP request failed: ${String(cause)}`);
+      throw new ThrongError(why.code, why.message, { ...why, cause, outcomeUnknown: true });
+    } finally {
+      clearTimeout(timer);
+      for (const unsubscribe of subscriptions) unsubscribe();
+    }
+    const reply = parseReply(text);
+    if (response.ok && reply) return reply;
+    const retryAfter = 1000 * Number(response.headers.get("retry-after")) || 0;
+    const code = CODES[reply?.code as number] ?? (response.status === 401 ? "UNAUTHENTICATED" : "UNAVAILABLE");
+    const message =
+      typeof reply?.message === "string" ? reply.message : `HTTP ${response.status}: ${text.slice(0, 200)}`;
+    throw new ThrongError(code, message, { retryAfter, outcomeUnknown: response.status >= 500 });
+  }
+}
+
+/** Parses a JSON object, and converts its names to camel case. */
+function parseReply(text: string): Record<string, unknown> | undefined {
+  const camel = (name: string): string => name.replace(/_(.)/g, (_, letter: string) => letter.toUpperCase());
+  try {
+    return JSON.parse(text, (_, value: unknown) =>
+      value && typeof value === "object" && !Array.isArray(value)
+        ? Object.fromEntries(Object.entries(value).map(([name, v]) => [camel(name), v]))
+        : value,
+    ) as Record<string, unknown>;
+  } catch {
+    return undefined;
+  }
+}

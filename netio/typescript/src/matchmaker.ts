@@ -1,0 +1,91 @@
+import { aborted, ThrongError, toError, transient } from "./errors.ts";
+import type { CallOptions } from "./operation.ts";
+import type { MatchmakerMatched, MatchmakerTicket } from "./protocol.gen.ts";
+import type { Session } from "./session.ts";
+import { Alarm, jitter, onAbort } from "./time.ts";
+import { newId } from "./values.ts";
+
+/** Describes the match that a player wants. By default, it is a match with any one other player. */
+export type Ticket = Omit<MatchmakerTicket, "id">;
+
+/** The server does not report a lost ticket, so its tickets are read at this interval. */
+const CHECK_EVERY = 5000;
+
+interface Search {
+  alarm: Alarm;
+  result?: MatchmakerMatched;
+}
+
+/** Waits for the matchmaker's results, and delivers each of them once. */
+export class Matchmaker {
+  private readonly searches = new Set<Search>();
+  private lastTime = 0;
+  private confirmed: Promise<unknown> = Promise.resolve();
+
+  constructor(private readonly session: Session) {}
+
+  /** Adds a ticket, and waits until any ticket of this player is matched. */
+  async find(ticket: Ticket, { signal }: CallOptions = {}, party?: string): Promise<MatchmakerMatched> {
+    const { api, internal } = this.session;
+    const search: Search = { alarm: new Alarm() };
+    const request = { ...ticket, id: newId(), max: ticket.max ?? ticket.min };
+    const unsubscribe = onAbort(signal, () => search.alarm.ring());
+    this.searches.add(search);
+    try {
+      for (let addedIn: string | undefined; ;) {
+        if (search.result) return search.result;
+        if (signal?.aborted) throw aborted(signal);
+        const current = this.session.connection.welcome!.sessionId;
+        if (addedIn && !(await this.lost(request.id, signal))) {
+          if (!search.result) await search.alarm.wait(jitter(CHECK_EVERY));
+        } else if (addedIn && (party || addedIn === current)) {
+          if (!search.result)
+            throw new ThrongError("ABORTED", "the ticket was removed, or its party's members changed");
+        } else {
+          await this.confirmed; // until then, the server rejects new tickets
+          await (party
+            ? api.matchmaker.addParty({ ...request, party }, { signal })
+            : api.matchmaker.add(request, { signal }));
+          addedIn = this.session.connection.welcome!.sessionId;
+          await search.alarm.wait(jitter(CHECK_EVERY));
+        }
+      }
+    } catch (error) {
+      // This fails if the ticket was never added, or was matched. A match then arrives as an event.
+      internal.matchmaker.remove({ ticket: request.id }).catch(() => {});
+      throw error;
+    } finally {
+      unsubscribe();
+      this.searches.delete(search);
+    }
+  }
+
+  private async lost(ticket: string, signal?: AbortSignal): Promise<boolean> {
+    try {
+      const { tickets, deciding, matched } = await this.session.internal.matchmaker.get({}, { signal });
+      if (matched) this.matched(matched);
+      return !tickets.includes(ticket) && !deciding && !matched;
+    } catch (error) {
+      if (signal?.aborted || this.session.connection.state === "closed" || !transient(toError(error))) throw error;
+      return false;
+    }
+  }
+
+  /** Makes the searches check their tickets now. */
+  check(): void {
+    for (const search of this.searches) search.alarm.ring();
+  }
+
+  matched(matched: MatchmakerMatched): void {
+    const { events, internal } = this.session;
+    const duplicate = matched.time <= this.lastTime;
+    if (!duplicate && this.searches.size === 0 && !events.hasListener("matched")) return; // the server repeats it
+    // If this fails, the server pushes the match again.
+    this.confirmed = internal.matchmaker.confirm({ ticket: matched.ticket }).catch(() => {});
+    if (duplicate) return;
+    this.lastTime = matched.time;
+    for (const search of this.searches) search.result ??= matched;
+    this.check();
+    events.emit("matched", matched);
+  }
+}

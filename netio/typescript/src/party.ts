@@ -1,0 +1,163 @@
+import { ThrongError, toError } from "./errors.ts";
+import { DataStream, type MatchEvents } from "./match.ts";
+import type { Ticket } from "./matchmaker.ts";
+import type { CallOptions } from "./operation.ts";
+import type { MatchmakerMatched, PartyMember, PartyState, Push } from "./protocol.gen.ts";
+import type { Session } from "./session.ts";
+import type { Member } from "./stream.ts";
+
+/** A party's settings. */
+export type PartySettings = Pick<PartyState, "open" | "hidden" | "size" | "label">;
+
+/** The events of a party. */
+export interface PartyEvents extends MatchEvents {
+  /** Another member has become the leader. */
+  leader: [session: string];
+  /** A player asks to join. Only the leader gets this event, and answers with accept or remove. */
+  request: [player: PartyMember];
+  settings: [settings: PartySettings];
+  /** The leader has entered the party into matchmaking. The result is the client's "matched" event. */
+  queued: [ticket: string];
+}
+
+const ENDINGS = {
+  ended: () => new ThrongError("NOT_FOUND", "the party has ended"),
+  removed: () => new ThrongError("PERMISSION_DENIED", "the party's leader has removed this player"),
+  declined: () => new ThrongError("PERMISSION_DENIED", "the party's leader has declined the request"),
+  unknown: () => new ThrongError("UNKNOWN", "this player is no longer in the party"),
+};
+
+/** A group of players who stay together between matches. It closes if the session is lost. */
+export class Party extends DataStream<PartyEvents> {
+  /** The leader's session. */
+  leader = "";
+  settings: PartySettings = { open: false, hidden: false, size: 0, label: "" };
+  /** The players who wait for the leader's answer. Only the leader sees them. */
+  requests: PartyMember[] = [];
+  private asked = false;
+  private version = 0; // counts the pushes that make a running read out of date
+
+  /** @internal */
+  constructor(
+    session: Session,
+    id: string,
+    options: CallOptions,
+    private readonly create?: Partial<PartySettings>,
+  ) {
+    super(session, `party:${id}`, options);
+  }
+
+  /** True if this player leads the party. */
+  get leading(): boolean {
+    return this.leader === this.session.connection.welcome?.sessionId;
+  }
+
+  /** Accepts a join request. Only the leader may call this method and the following ones. */
+  async accept({ session }: { session: string }, options?: CallOptions): Promise<void> {
+    await this.session.api.party.accept({ party: this.id, session }, options);
+    this.answered(session);
+  }
+
+  /** Removes a member, or declines a join request. */
+  async remove({ session }: { session: string }, options?: CallOptions): Promise<void> {
+    await this.session.api.party.remove({ party: this.id, session }, options);
+    this.answered(session);
+  }
+
+  /** Makes another member the leader. */
+  promote({ session }: { session: string }, options?: CallOptions): Promise<void> {
+    return this.session.api.party.promote({ party: this.id, session }, options);
+  }
+
+  /** Changes some of the settings. */
+  update(changes: Partial<Omit<PartySettings, "size">>, options?: CallOptions): Promise<void> {
+    return this.session.api.party.update({ ...this.settings, ...changes, party: this.id }, options);
+  }
+
+  /** Ends the party for all members. */
+  disband(options?: CallOptions): Promise<void> {
+    return this.session.api.party.close({ party: this.id }, options);
+  }
+
+  /** Finds a match for the whole party. The other members get the client's "matched" event. */
+  matchmake(ticket: Ticket = {}, options?: CallOptions): Promise<MatchmakerMatched> {
+    return this.session.matchmaker.find(ticket, options, this.id);
+  }
+
+  private answered(session: string): void {
+    this.requests = this.requests.filter((player) => player.session !== session);
+    this.version++;
+  }
+
+  /** @internal */
+  protected override async enter(): Promise<void> {
+    const { party } = this.session.internal;
+    const request = { party: this.id };
+    try {
+      if (this.asked) {
+        await party.get(request, this.own); // succeeds only for a member
+        return this.entered();
+      }
+      await (this.create ? party.create({ ...this.create, ...request }, this.own) : party.join(request, this.own));
+    } catch (error) {
+      // Both errors mean that the leader has yet to answer.
+      if (toError(error).code !== (this.asked ? "PERMISSION_DENIED" : "ALREADY_EXISTS")) throw error;
+    }
+    this.asked = true;
+  }
+
+  /** @internal */
+  protected override exit(): Promise<void> {
+    return this.session.internal.party.leave({ party: this.id });
+  }
+
+  /** @internal */
+  protected override async readMembers(): Promise<{ members: Member[]; count: number }> {
+    const version = this.version;
+    const state = await this.session.internal.party.get({ party: this.id }, this.own);
+    if (version !== this.version) this.outdate();
+    if (version === this.version || !this.opened) {
+      this.setSettings(state);
+      this.setLeader(state.leader);
+      for (const player of state.requests) this.addRequest(player);
+      this.requests = state.requests;
+    }
+    return { members: state.members.map((member) => ({ ...member, status: "" })), count: state.members.length };
+  }
+
+  private setSettings({ open, hidden, size, label }: PartySettings): void {
+    const old = this.settings;
+    if (open === old.open && hidden === old.hidden && size === old.size && label === old.label) return;
+    this.emit("settings", (this.settings = { open, hidden, size, label }));
+  }
+
+  private setLeader(session: string): void {
+    if (session !== this.leader) this.emit("leader", (this.leader = session));
+  }
+
+  private addRequest(player: PartyMember): void {
+    if (this.requests.some(({ session }) => session === player.session)) return;
+    this.requests = [...this.requests, player];
+    this.deliver("request", player);
+  }
+
+  /** @internal */
+  override receive(push: Push): void {
+    if (push.name === "party.joined") return this.entered();
+    if (push.name === "party.ended") return this.end(ENDINGS[push.body.why]());
+    if (push.name === "matchmaker.queued") return this.emit("queued", push.body.ticket);
+    if (push.name === "party.updated") this.setSettings(push.body);
+    else if (push.name === "party.led") this.setLeader(push.body.member.session);
+    else if (push.name === "party.asked") this.addRequest(push.body.member);
+    else return super.receive(push);
+    this.version++;
+    this.outdate(); // pushes may be reordered, and a new leader needs the join requests
+  }
+
+  /** @internal */
+  override reconnected(_present: boolean, resumed: boolean): void {
+    if (resumed) this.missed();
+    else if (this.asked)
+      this.end(new ThrongError("ABORTED", "the session was lost, which took this player out of the party"));
+  }
+}

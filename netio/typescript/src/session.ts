@@ -1,0 +1,145 @@
+import { Connection, type Options, type State } from "./connection.ts";
+import { Emitter } from "./emitter.ts";
+import { ThrongError, toError } from "./errors.ts";
+import { MISSED, type Welcome } from "./frames.ts";
+import type { Tokens } from "./login.ts";
+import { Matchmaker } from "./matchmaker.ts";
+import { Operations, PUSHES, type MatchmakerMatched, type Notification, type Push } from "./protocol.gen.ts";
+import type { Reader } from "./reader.ts";
+import { Statuses, type Status } from "./statuses.ts";
+import { now } from "./time.ts";
+import type { StreamId } from "./values.ts";
+
+/** The events of a client. */
+export interface ClientEvents {
+  /** The connection's state has changed. The reason is unset on "connected", and if the game closed the client. */
+  state: [state: State, reason?: ThrongError];
+  /** The session could not be resumed, so a new one was opened. Rooms and matches are joined again; parties close. */
+  sessionLost: [];
+  /** The server was restored to an earlier state, and has lost later writes. */
+  rollback: [];
+  /** Notifications may have been lost. Stored ones are in `notification.list`. */
+  missed: [];
+  notification: [notification: Notification];
+  /** The matchmaker has found a match for this player, or for the player's party. */
+  matched: [matched: MatchmakerMatched];
+  /** A followed user's status has changed. */
+  status: [status: Status];
+  /** The HTTP API has issued new tokens. */
+  tokens: [tokens: Tokens];
+  /** Any push from the server, as it arrived. */
+  push: [push: Push];
+  /** Something failed that no promise reports, such as sending match data. */
+  error: [error: ThrongError];
+}
+
+/** A stream, as its session sees it. */
+export interface Subscriber {
+  readonly rejoining: boolean;
+  receive(push: Push): void;
+  reconnected(present: boolean, resumed: boolean): void;
+  missed(): void;
+  end(reason: ThrongError, requested?: boolean): void;
+}
+
+/** The longest time for which the game's requests wait for streams to be entered again. */
+const HOLD_MAX = 5000;
+
+function streamOf({ name, body }: Push): StreamId | undefined {
+  if ("stream" in body) return body.stream;
+  if ("party" in body) return `party:${body.party}`;
+  if (name === "party.joined") return `party:${body.id}`;
+  return name === "turn.changed" ? `match:${body.match}` : undefined;
+}
+
+/** Holds a client's state on the server, restores it after a reconnect, and routes pushes. */
+export class Session {
+  readonly events = new Emitter<ClientEvents>();
+  readonly connection: Connection;
+  /** Sends the game's requests. */
+  readonly api = new Operations((op, q, options, lane) => this.connection.requests.send(op, q, options, lane));
+  /** Sends the SDK's own requests. */
+  readonly internal = new Operations((op, q, options, lane) =>
+    this.connection.requests.send(op, q, options, lane, true),
+  );
+  readonly streams = new Map<StreamId, Subscriber>();
+  /** The requests to leave streams that are still unanswered. */
+  readonly leaving = new Map<StreamId, Promise<unknown>>();
+  readonly matchmaker = new Matchmaker(this);
+  readonly statuses = new Statuses(this);
+  /** Counts the connections. */
+  epoch = 0;
+  /** The time of the server's last rollback, or 0. */
+  setBackAt = 0;
+  /** Set when the game has begun to close the client. */
+  closing = false;
+  private holdUntil = 0;
+
+  constructor(addresses: string | readonly string[], options: Options) {
+    this.connection = new Connection(addresses, options, this);
+    this.connection.requests.held = () => now() < this.holdUntil && [...this.streams.values()].some((s) => s.rejoining);
+  }
+
+  connected(welcome: Welcome): void {
+    const first = ++this.epoch === 1;
+    const rolledBack = !first && welcome.setBackAt !== 0 && welcome.setBackAt !== this.setBackAt;
+    this.setBackAt = welcome.setBackAt || this.setBackAt;
+    const resumed = welcome.resumed && !rolledBack;
+    if (!first) this.holdUntil = now() + HOLD_MAX;
+    for (const [id, stream] of this.streams) stream.reconnected(resumed && welcome.streams.includes(id), resumed);
+    for (const stream of rolledBack ? welcome.streams : []) {
+      if (!this.streams.has(stream)) this.internal.presence.untrack({ stream }).catch((e) => this.error(toError(e)));
+    }
+    this.statuses.reconnected();
+    this.matchmaker.check();
+    this.events.emit("state", "connected");
+    if (rolledBack) this.events.emit("rollback");
+    if (!first && !welcome.resumed) this.events.emit("sessionLost");
+    if (!first) this.events.emit("missed");
+  }
+
+  changed(state: State, reason?: ThrongError): void {
+    if (state === "closed") {
+      const why = reason ?? new ThrongError("CANCELLED", "the client was closed");
+      for (const stream of this.streams.values()) stream.end(why, this.closing);
+      this.matchmaker.check();
+      this.statuses.reconnected();
+    }
+    this.events.emit("state", state, this.closing ? undefined : reason);
+  }
+
+  push(kind: number, body: Reader): void {
+    if (kind === MISSED) return this.missed();
+    let push: Push | undefined;
+    try {
+      push = PUSHES[kind]?.(body);
+    } catch (error) {
+      this.error(toError(error));
+      return this.missed();
+    }
+    if (!push) return; // from a newer server
+    const stream = streamOf(push);
+    if (stream) this.streams.get(stream)?.receive(push);
+    if (push.name === "presence.changed") this.statuses.changed(push.body);
+    else if (push.name === "matchmaker.matched") this.matchmaker.matched(push.body);
+    else if (push.name === "notification.notified")
+      for (const n of push.body.all) this.events.deliver("notification", n);
+    this.events.emit("push", push);
+  }
+
+  private missed(): void {
+    for (const stream of this.streams.values()) stream.missed();
+    this.statuses.reconnected();
+    this.events.emit("missed");
+  }
+
+  tokens(tokens: Tokens): void {
+    this.events.emit("tokens", tokens);
+  }
+
+  error(error: ThrongError): void {
+    if (this.connection.state === "closed" || this.closing) return;
+    if (this.events.hasListener("error")) this.events.emit("error", error);
+    else console.warn(error);
+  }
+}

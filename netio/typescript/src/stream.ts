@@ -1,0 +1,297 @@
+import { Emitter } from "./emitter.ts";
+import { ThrongError, toError, transient } from "./errors.ts";
+import type { CallOptions } from "./operation.ts";
+import { CODES, type PresenceChangedEvent, type Push } from "./protocol.gen.ts";
+import type { Session } from "./session.ts";
+import { Alarm, jitter, now, onAbort } from "./time.ts";
+import type { StreamId } from "./values.ts";
+
+/** One session on a stream. A user who is connected twice appears twice. */
+export interface Member {
+  session: string;
+  user: string;
+  username: string;
+  displayName: string;
+  status: string;
+}
+
+/** The events of every room, match and party. */
+export interface StreamEvents {
+  join: [member: Member];
+  leave: [member: Member];
+  /** A member's status or name has changed. */
+  update: [member: Member];
+  /** This player is no longer a member. The reason is unset if the game left or closed the client. */
+  close: [reason?: ThrongError];
+}
+
+/** Options for joining a stream. */
+export interface JoinOptions extends Pick<CallOptions, "signal"> {
+  /** Game-defined text that the other members see. */
+  status?: string;
+  /** Receive events without appearing as a member. */
+  hidden?: boolean;
+}
+
+/** Above this size, listing the members would cost the server too much, because every member does it. */
+const MEMBERS_MAX = 1000;
+/** The server does not report lost presence changes, so the list is also read at this interval. */
+const REFRESH_EVERY = 60_000;
+const RETRY_EVERY = 1000;
+
+/** A set of sessions that this player has joined. It stays joined across reconnects, and keeps its member list. */
+export class Stream<E extends StreamEvents & Record<keyof E, unknown[]> = StreamEvents> extends Emitter<E> {
+  /** The number of members. */
+  count = 0;
+  /** True once this player has left or was removed. */
+  closed = false;
+
+  /** @internal */
+  protected present = false;
+  /** @internal */
+  protected opened = false;
+  private stale = true;
+  private list = new Map<string, Member>();
+  private changes?: Map<string, Member | undefined>; // the changes that arrived while the list was being read
+  private readonly alarm = new Alarm();
+  private readonly stop = new AbortController();
+  private settle?: (error?: ThrongError) => void;
+
+  /** @internal */
+  constructor(
+    /** @internal */
+    protected readonly session: Session,
+    readonly stream: StreamId,
+    /** @internal */
+    protected readonly options: JoinOptions,
+  ) {
+    super();
+  }
+
+  /** The members, including this player. The list is empty while there are more than 1,000. */
+  get members(): Member[] {
+    return [...this.list.values()];
+  }
+
+  /** Changes the status that the other members see. */
+  async setStatus(status: string, options?: CallOptions): Promise<void> {
+    this.checkOpen();
+    await this.session.api.presence.enter({ stream: this.stream, status, hidden: this.options.hidden }, options);
+    this.options.status = status;
+  }
+
+  /** Leaves the stream. */
+  async leave(): Promise<void> {
+    if (this.closed) return;
+    this.end(new ThrongError("CANCELLED", `the player has left ${this.stream}`), true);
+    await this.sendLeave();
+  }
+
+  /** @internal */
+  protected checkOpen(): void {
+    if (this.closed) throw new ThrongError("FAILED_PRECONDITION", (this.stop.signal.reason as Error).message);
+  }
+
+  /**
+   * The options for the stream's own requests, which end with it.
+   * @internal
+   */
+  protected get own(): CallOptions {
+    return { signal: this.stop.signal };
+  }
+
+  /** @internal */
+  protected get events(): Emitter<StreamEvents> {
+    return this as Emitter<StreamEvents>;
+  }
+
+  /**
+   * Joins the stream, and resolves when the member list is complete.
+   * @internal
+   */
+  async open(): Promise<this> {
+    const { streams } = this.session;
+    if (streams.has(this.stream))
+      throw new ThrongError("ALREADY_EXISTS", `this client has already joined ${this.stream}`);
+    streams.set(this.stream, this);
+    const opened = new Promise<ThrongError | undefined>((resolve) => (this.settle = resolve));
+    const unsubscribe = onAbort(this.options.signal, (error) => this.abandon(error));
+    void this.maintain();
+    const error = await opened;
+    unsubscribe();
+    if (error) throw error;
+    return this;
+  }
+
+  /** Enters the stream whenever the session is not on it, and reads its state whenever that may be out of date. */
+  private async maintain(): Promise<void> {
+    await this.session.leaving.get(this.stream); // or the earlier leave could overtake this join
+    for (let readAt = 0; !this.closed;) {
+      const epoch = this.session.epoch;
+      try {
+        if (!this.present) {
+          await this.enter();
+          if (!this.present) await this.alarm.wait(RETRY_EVERY); // the confirming push may be lost
+        } else if (!this.stale) {
+          if (!(await this.alarm.wait(jitter(REFRESH_EVERY)))) this.stale = true;
+        } else if (now() < readAt) {
+          await this.alarm.wait(readAt - now());
+        } else {
+          this.stale = false;
+          await this.refresh();
+          readAt = now() + jitter(100 + 5 * Math.min(this.count, MEMBERS_MAX));
+          this.opened = true;
+          this.settle?.();
+        }
+      } catch (cause) {
+        const error = toError(cause);
+        this.stale = true;
+        if (epoch !== this.session.epoch) continue; // the session may have changed under the request
+        if (this.opened && transient(error)) await this.alarm.wait(RETRY_EVERY);
+        else this.abandon(error);
+      }
+    }
+  }
+
+  /** @internal */
+  protected async enter(): Promise<unknown> {
+    const { presence } = this.session.internal;
+    const { status, hidden } = this.options;
+    const open = /^(room|custom|status):/.test(this.stream);
+    return (open ? presence.track : presence.enter)({ stream: this.stream, status, hidden }, this.own);
+  }
+
+  /** @internal */
+  protected exit(): Promise<unknown> {
+    return this.session.internal.presence.untrack({ stream: this.stream });
+  }
+
+  /** @internal */
+  protected async refresh(): Promise<void> {
+    const changes = (this.changes = new Map<string, Member | undefined>());
+    const { members, count } = await this.readMembers().finally(() => (this.changes = undefined));
+    const before = this.list;
+    this.list = new Map(members.map((member) => [member.session, member]));
+    if (count > MEMBERS_MAX) {
+      this.count = count;
+      return this.list.clear();
+    }
+    for (const [session, member] of changes) {
+      if (member) this.list.set(session, member);
+      else this.list.delete(session);
+    }
+    // A large stream's pushes name only some of its changes.
+    if (changes.size > 0 && this.count !== this.list.size) this.stale = true;
+    this.count = this.list.size;
+    for (const member of before.values()) if (!this.list.has(member.session)) this.events.emit("leave", member);
+    for (const member of this.members) this.announce(member, before.get(member.session));
+  }
+
+  /** @internal */
+  protected async readMembers(): Promise<{ members: Member[]; count: number }> {
+    const members: Member[] = [];
+    for (let after: string | null = null; ;) {
+      const request = { stream: this.stream, after };
+      const page: { members: Member[]; count: number; next: string | null } = await this.session.internal.presence.list(
+        request,
+        this.own,
+      );
+      members.push(...page.members);
+      if (Math.max(page.count, members.length) > MEMBERS_MAX)
+        return { members, count: Math.max(page.count, members.length) };
+      if (!(after = page.next) || page.members.length === 0) return { members, count: page.count };
+    }
+  }
+
+  private announce(member: Member, before?: Member): void {
+    if (!before) this.events.emit("join", member);
+    else if ((["status", "username", "displayName"] as const).some((key) => before[key] !== member[key])) {
+      this.events.emit("update", member);
+    }
+  }
+
+  private change(e: PresenceChangedEvent): void {
+    const large = (this.count = e.count) > MEMBERS_MAX;
+    if (large) this.list.clear();
+    for (const left of e.left) {
+      const member = this.list.get(left.session);
+      this.list.delete(left.session);
+      this.changes?.set(left.session, undefined);
+      if (member ?? large) this.events.emit("leave", member ?? { ...left, status: "" });
+    }
+    for (const member of large ? e.joined : [...e.joined, ...e.updated]) {
+      const before = this.list.get(member.session);
+      if (!large) this.list.set(member.session, member);
+      this.changes?.set(member.session, member);
+      this.announce(member, before);
+    }
+    const partial = e.joins > e.joined.length || e.leaves > e.left.length || e.updates > e.updated.length;
+    if (!large && (partial || e.count !== this.list.size)) this.outdate();
+  }
+
+  /** @internal */
+  protected outdate(): void {
+    this.stale = true;
+    this.alarm.ring();
+  }
+
+  /** @internal */
+  protected entered(): void {
+    this.present = true;
+    this.outdate();
+    this.session.connection.requests.flush();
+  }
+
+  /** @internal */
+  get rejoining(): boolean {
+    return this.opened && !this.present;
+  }
+
+  /** @internal */
+  receive(push: Push): void {
+    if (push.name === "presence.entered") this.entered();
+    else if (push.name === "presence.changed") this.change(push.body);
+    else if (push.name === "presence.refused")
+      this.end(new ThrongError(CODES[push.body.code] ?? "UNKNOWN", push.body.message));
+  }
+
+  /** @internal */
+  reconnected(present: boolean, _resumed: boolean): void {
+    this.present &&= present;
+    this.missed();
+  }
+
+  /** @internal */
+  missed(): void {
+    this.outdate();
+  }
+
+  /** @internal */
+  end(reason: ThrongError, requested = false): void {
+    if (this.closed) return;
+    this.closed = true;
+    this.present = false;
+    this.session.streams.delete(this.stream);
+    this.stop.abort(reason);
+    this.alarm.ring();
+    this.settle?.(reason);
+    if (this.opened) this.events.deliver("close", requested ? undefined : reason);
+  }
+
+  /** Ends the stream, and leaves it in case the server has the session on it. */
+  private abandon(reason: ThrongError): void {
+    if (this.closed) return;
+    this.end(reason);
+    this.sendLeave().catch(() => {}); // the caller gets the first error
+  }
+
+  private sendLeave(): Promise<unknown> {
+    const { leaving } = this.session;
+    const sent = this.exit();
+    const done = Promise.allSettled([leaving.get(this.stream), sent]).then(() => {
+      if (leaving.get(this.stream) === done) leaving.delete(this.stream);
+    });
+    leaving.set(this.stream, done);
+    return sent;
+  }
+}

@@ -1,0 +1,68 @@
+import { invalid } from "./errors.ts";
+
+/** An exact 64-bit integer. The SDK returns a number if the value fits one, and a bigint otherwise. */
+export type Int64 = number | bigint;
+
+/** JSON text, or an object that the SDK converts to JSON. */
+export type Json = string | object;
+
+/** The kinds of stream, indexed by their numbers in the protocol. */
+export const STREAM_KINDS = Object.assign([], {
+  1: "status",
+  2: "room",
+  3: "direct",
+  4: "group",
+  5: "match",
+  6: "party",
+  16: "custom",
+}) as (string | undefined)[];
+
+/**
+ * Names a set of sessions that receive the same pushes, such as "room:lobby" or "match:" and a match id. A direct chat
+ * has both user ids, the lower first, with a colon between them.
+ */
+export type StreamId = `${"status" | "room" | "direct" | "group" | "match" | "party" | "custom"}:${string}`;
+
+const HEX = Array.from({ length: 256 }, (_, byte) => byte.toString(16).padStart(2, "0"));
+
+export function toHex(bytes: Uint8Array, from = 0, to = bytes.length): string {
+  let text = "";
+  for (let i = from; i < to; i++) text += HEX[bytes[i]!]!;
+  return text;
+}
+
+export function toUuid(b: Uint8Array, at = 0): string {
+  const part = (from: number, to: number): string => toHex(b, at + from, at + to);
+  return `${part(0, 4)}-${part(4, 6)}-${part(6, 8)}-${part(8, 10)}-${part(10, 16)}`;
+}
+
+export const randomBytes = (length: number): Uint8Array => crypto.getRandomValues(new Uint8Array(length));
+
+/** Returns a random UUID. Unlike crypto.randomUUID, it also works on pages that are not served over HTTPS. */
+export function newId(): string {
+  const bytes = randomBytes(16);
+  bytes[6] = (bytes[6]! & 0x0f) | 0x40;
+  bytes[8] = (bytes[8]! & 0x3f) | 0x80;
+  return toUuid(bytes);
+}
+
+/** Returns a UUID in lower case, or undefined. It drops the ".node" that Nakama and server code add to some ids. */
+export const findId = (text: unknown): string | undefined =>
+  /^([\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12})(\.\w*)?$/i.exec(String(text))?.[1]?.toLowerCase();
+
+export function parseId(text: string): string {
+  const id = findId(text);
+  if (!id) throw invalid(`${JSON.stringify(text)} is not a UUID`);
+  return id;
+}
+
+export const encoder = new TextEncoder();
+export const decoder = new TextDecoder("utf-8", { ignoreBOM: true });
+
+export function toJson(value: unknown): string {
+  try {
+    return JSON.stringify(value) ?? "";
+  } catch (cause) {
+    throw invalid(`the value cannot be converted to JSON: ${String(cause)}`);
+  }
+}
