@@ -92,11 +92,17 @@ namespace Throng
 
         /// <summary>Joins a match by an id from server code or from Nakama's SDKs, which ends in a dot and a node's name.</summary>
         public Task<Match> JoinMatchAsync(string id, JoinOptions? options = null, CancellationToken cancel = default) =>
-            JoinMatchAsync(Guid.TryParse(id.Split('.')[0], out var uuid) ? uuid : throw ThrongException.Invalid($"\"{id}\" is not a UUID"), options, cancel);
+            JoinMatchAsync(ParseId(id), options, cancel);
 
         /// <summary>Watches one of the player's turn-based matches.</summary>
         public Task<TurnMatch> JoinTurnMatchAsync(Guid id, JoinOptions? options = null, CancellationToken cancel = default) =>
             Open(new TurnMatch(this, id, options), cancel);
+
+        public Task<TurnMatch> JoinTurnMatchAsync(string id, JoinOptions? options = null, CancellationToken cancel = default) =>
+            JoinTurnMatchAsync(ParseId(id), options, cancel);
+
+        private static Guid ParseId(string id) =>
+            Guid.TryParse(id.Split('.')[0], out var uuid) ? uuid : throw ThrongException.Invalid($"\"{id}\" is not a UUID");
 
         /// <summary>Waits until the matchmaker finds other players. Cancelling removes the ticket.</summary>
         public Task<MatchmakerMatched> MatchmakeAsync(Ticket? ticket = null, CancellationToken cancel = default) => Searches.Find(ticket, null, cancel);

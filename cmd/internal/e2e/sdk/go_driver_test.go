@@ -1,0 +1,301 @@
+package sdk_test
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+	"sync"
+	"testing"
+	"time"
+
+	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/fault"
+	"github.com/thronggrid/throng/grid/leaderboard"
+	"github.com/thronggrid/throng/grid/matchmaker"
+	"github.com/thronggrid/throng/grid/notification"
+	"github.com/thronggrid/throng/grid/party"
+	"github.com/thronggrid/throng/grid/storage"
+	"github.com/thronggrid/throng/grid/turn"
+	"github.com/thronggrid/throng/netio/client"
+)
+
+// goPlayer runs one player's commands with the Go SDK.
+type goPlayer struct {
+	*client.Client
+	emit func(format string, args ...any)
+	ctx  context.Context
+	// calls is the context of the commands that "abort" cancels.
+	calls context.Context
+	abort context.CancelFunc
+
+	mu      sync.Mutex
+	streams map[string]*client.Stream
+	room    *client.Room
+	match   *client.Match
+	party   *client.Party
+	view    turn.View
+}
+
+func newGoDriver(t *testing.T, receive func(answer)) func(request) {
+	var players sync.Map
+	t.Cleanup(func() {
+		for _, p := range players.Range {
+			go p.(*goPlayer).Close() // this waits if the server is gone
+		}
+	})
+	return func(r request) {
+		go func() {
+			a := answer{ID: r.ID}
+			var err error
+			if p, connected := players.Load(r.Player); connected {
+				a.Value, err = p.(*goPlayer).run(r.Do, append(r.Args, "", "", ""))
+			} else {
+				p := &goPlayer{ctx: t.Context(), streams: map[string]*client.Stream{}, emit: func(f string, args ...any) {
+					receive(answer{Player: r.Player, Value: fmt.Sprintf(f, args...)})
+				}}
+				if a.Value, err = p.connect(r.Args); err == nil {
+					players.Store(r.Player, p)
+				}
+			}
+			if err != nil {
+				e := fault.Of(err)
+				a.Error = &failure{e.Code.String(), e.Message, e.Reason, e.Unknown}
+			}
+			receive(a)
+		}()
+	}
+}
+
+func number(text string) int64 {
+	n, _ := strconv.ParseInt(text, 10, 64)
+	return n
+}
+
+func id(text string) grid.ID {
+	id, _ := grid.ParseID(strings.Split(text, ".")[0])
+	return id
+}
+
+func (p *goPlayer) connect(a []string) (_ string, err error) {
+	patience := time.Duration(number(a[5])) * time.Millisecond
+	p.calls, p.abort = context.WithCancel(p.ctx)
+	p.Client, err = client.Dial(p.ctx, a[0], client.Options{
+		Credential: map[string]client.Credential{"device": client.Device(a[2]), "custom": client.Custom(a[2]),
+			"jwt": client.JWT(a[2]), "email": client.Email(a[2], a[3], "defaultkey")}[a[1]],
+		HelloIn: patience, PingEvery: patience, Patience: time.Duration(number(a[6])) * time.Millisecond,
+		Disconnected: func(_ *client.Client, why error) {
+			if client.Retryable(why) {
+				p.emit("state reconnecting")
+			} else {
+				p.emit("state closed")
+			}
+		},
+		Reconnected: func(_ *client.Client, resumed bool) {
+			if p.emit("state connected"); !resumed {
+				p.emit("sessionLost")
+			}
+		},
+		Notified: func(_ *client.Client, all []notification.Notification) {
+			for _, n := range all {
+				p.emit("notification %s", n.Subject)
+			}
+		},
+	})
+	if err != nil {
+		return "", err
+	}
+	return p.User().String(), nil
+}
+
+// watch reports a stream's events.
+func (p *goPlayer) watch(kind string, s *client.Stream) {
+	for {
+		e, err := s.Next(p.ctx)
+		switch {
+		case err != nil:
+			p.emit("%s close", kind)
+			return
+		case e.Kind == client.MessageSent:
+			p.emit("message %d %s", e.Message.Seq, e.Message.Content)
+		case e.Kind == client.MessageChanged:
+			p.emit("change %d %s", e.Message.Seq, e.Message.Content)
+		case e.Kind == client.MessagesGone:
+			p.emit("gone %d", e.Gone)
+		case e.Kind == client.NumbersReset:
+			p.emit("reset %d", e.After)
+		case e.Kind == client.Signaled:
+			p.emit("signal %s", e.Signal.Content)
+		case e.Kind == client.DataReceived:
+			p.emit("%s data %d %s", kind, e.Data.OpCode, e.Data.Data)
+		case e.Kind == client.JoinAsked:
+			p.emit("request %016x", uint64(e.Member.Session))
+		case e.Kind == client.TurnChanged:
+			p.see(e.View)
+		}
+	}
+}
+
+func (p *goPlayer) see(v turn.View) turn.View {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if v.Turn > p.view.Turn {
+		p.view = v
+	}
+	return p.view
+}
+
+// join joins a stream, or creates one if the name is empty, and returns its id.
+func (p *goPlayer) join(kind, name, option string) (_ string, err error) {
+	var s *client.Stream
+	var room *client.Room
+	switch ctx := p.ctx; {
+	case kind == "room":
+		room, err = p.Join(ctx, name, client.JoinOptions{FromStart: option != ""})
+	case kind == "direct":
+		kind = "room"
+		room, err = p.JoinDirect(ctx, id(name), client.JoinOptions{})
+	case kind == "match" && name == "":
+		p.match, err = p.CreateMatch(ctx)
+	case kind == "match":
+		p.match, err = p.JoinMatchWith(ctx, id(name), map[string]string{"pass": option})
+	case kind == "party" && name == "":
+		p.party, err = p.CreateParty(ctx, party.Settings{Open: option == "open", Size: 4})
+	case kind == "party":
+		p.party, err = p.JoinParty(ctx, id(name))
+	case kind == "turn":
+		s, err = p.WatchTurnMatch(ctx, id(name))
+	}
+	switch {
+	case err != nil:
+		return "", err
+	case kind == "room":
+		s, p.room = room.Stream, room
+	case kind == "match":
+		s, name = p.match.Stream, p.match.ID().String()
+	case kind == "party":
+		s, name = p.party.Stream, p.party.ID().String()
+	}
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.streams[kind] = s
+	go p.watch(kind, s)
+	return name, nil
+}
+
+func (p *goPlayer) stream(kind string) *client.Stream {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	return p.streams[kind]
+}
+
+func (p *goPlayer) run(do string, a []string) (string, error) {
+	ctx := p.ctx
+	switch do {
+	case "session":
+		return fmt.Sprintf("%016x", uint64(p.Session())), nil
+	case "close":
+		return "", p.Close()
+	case "abort":
+		p.abort()
+		return "", nil
+	case "submit":
+		r, err := p.Submit(p.calls, leaderboard.SubmitRequest{Board: a[0], Score: number(a[1])})
+		return fmt.Sprint(r.Score), err
+	case "call":
+		if a[2] == "idempotent" {
+			return p.CallFunction(p.calls, a[0], a[1])
+		}
+		return p.CallFunctionOnce(p.calls, a[0], a[1])
+	case "save":
+		acks, err := p.WriteObjects(ctx, storage.Object{Collection: "saves", Key: a[0], Value: a[1], Version: a[2]})
+		return append(acks, storage.Ack{})[0].Version, err
+	case "load":
+		all, err := p.ReadObjects(ctx, storage.ObjectID{Collection: "saves", Key: a[0], Owner: p.User()})
+		return append(all, storage.Object{})[0].Value, err
+	case "matchmake", "matched":
+		return p.matchmake(do == "matchmake", a[0], int(number(a[1])))
+	case "setStatus":
+		if s := p.stream("status"); s != nil {
+			return "", s.SetStatus(ctx, a[0])
+		}
+		s, err := p.TrackStatus(ctx, a[0])
+		p.streams["status"] = s
+		return "", err
+	case "follow":
+		s, err := p.FollowAll(ctx, []grid.ID{id(a[0])})
+		p.streams["followed"] = append(s, nil)[0]
+		return "", err
+	case "status":
+		page, err := p.stream("followed").Presences(ctx, 0, 1)
+		if len(page.Members) == 0 {
+			return "offline", err
+		}
+		return page.Members[0].Status, err
+	}
+	return p.runOnStream(do, a)
+}
+
+func (p *goPlayer) runOnStream(do string, a []string) (string, error) {
+	switch ctx := p.ctx; do {
+	case "join":
+		return p.join(a[0], a[1], a[2])
+	case "leave":
+		if a[0] == "party" {
+			return "", p.party.Leave(ctx)
+		}
+		return "", p.stream(a[0]).Leave(ctx)
+	case "members":
+		page, err := p.stream(a[0]).Presences(ctx, 0, 100)
+		var users []string
+		for _, m := range page.Members {
+			users = append(users, m.User.String())
+		}
+		return strings.Join(slices.Sorted(slices.Values(users)), " "), err
+	case "say":
+		r, err := p.room.Send(ctx, a[0])
+		return fmt.Sprint(r.Seq), err
+	case "edit":
+		_, err := p.room.Update(ctx, uint64(number(a[0])), a[1])
+		return "", err
+	case "signal":
+		return "", p.room.Signal(ctx, a[0])
+	case "send":
+		if a[0] == "party" {
+			return "true", p.party.Send(ctx, number(a[1]), []byte(a[2]))
+		}
+		return "true", p.match.Send(ctx, number(a[1]), []byte(a[2]))
+	case "accept", "decline":
+		session, _ := strconv.ParseUint(a[0], 16, 64)
+		if do == "accept" {
+			return "", p.party.Accept(ctx, grid.SessionID(session))
+		}
+		return "", p.party.Remove(ctx, grid.SessionID(session))
+	case "leading":
+		state, err := p.party.Get(ctx)
+		return fmt.Sprint(state.Leader == p.Session()), err
+	case "view":
+		return p.see(turn.View{}).Data, nil
+	case "play":
+		last := p.see(turn.View{})
+		v, err := p.PlayTurn(ctx, turn.PlayRequest{Match: last.Match, Turn: last.Turn, Data: []byte(a[0])})
+		return p.see(v).Data, err
+	}
+	return "", fault.New(fault.Unimplemented, "the driver has no command %s", do)
+}
+
+func (p *goPlayer) matchmake(add bool, pool string, size int) (_ string, err error) {
+	ticket := matchmaker.Ticket{Query: "+properties.pool:" + pool, Properties: `{"pool":"` + pool + `"}`,
+		Min: size, Max: size}
+	if add && p.stream("party") != nil {
+		_, err = p.party.AddTicket(p.calls, ticket)
+	} else if add {
+		_, err = p.AddTicket(p.calls, ticket)
+	}
+	if err != nil {
+		return "", err
+	}
+	m, err := p.Matched(p.calls)
+	return m.Match.String(), err
+}

@@ -1,0 +1,98 @@
+package sdk_test
+
+import (
+	"net"
+	"sync"
+	"sync/atomic"
+	"testing"
+
+	"github.com/thronggrid/throng/bench/process/program"
+)
+
+// relay forwards connections to a server, and can break them.
+type relay struct {
+	addr string
+	down atomic.Bool // new connections are closed
+
+	mu    sync.Mutex
+	pairs map[*pair]bool
+}
+
+type pair struct {
+	client, server net.Conn
+	muted          atomic.Bool // the server's bytes are dropped
+}
+
+func listen(t *testing.T, serve func(net.Conn)) string {
+	l, err := net.Listen("tcp", "127.0.0.1:0")
+	program.Must(t, err)
+	t.Cleanup(func() { l.Close() })
+	go func() {
+		for c, err := l.Accept(); err == nil; c, err = l.Accept() {
+			go serve(c)
+		}
+	}()
+	return l.Addr().String()
+}
+
+func newRelay(t *testing.T, to string) *relay {
+	r := &relay{pairs: map[*pair]bool{}}
+	t.Cleanup(r.cut)
+	r.addr = listen(t, func(client net.Conn) {
+		defer client.Close()
+		server, err := net.Dial("tcp", to)
+		if err != nil {
+			return
+		}
+		p := &pair{client: client, server: server}
+		r.mu.Lock()
+		r.pairs[p] = true
+		r.mu.Unlock()
+		if !r.down.Load() {
+			go forward(server, client, new(atomic.Bool))
+			forward(client, server, &p.muted)
+		}
+		server.Close()
+		r.mu.Lock()
+		defer r.mu.Unlock()
+		delete(r.pairs, p)
+	})
+	return r
+}
+
+func forward(to, from net.Conn, muted *atomic.Bool) {
+	defer to.Close()
+	for b := make([]byte, 16<<10); ; {
+		n, err := from.Read(b)
+		if err == nil && !muted.Load() {
+			_, err = to.Write(b[:n])
+		}
+		if err != nil {
+			return
+		}
+	}
+}
+
+func (r *relay) eachPair(do func(*pair)) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	for p := range r.pairs {
+		do(p)
+	}
+}
+
+func (r *relay) cut() { r.eachPair(func(p *pair) { p.client.Close() }) }
+
+// mute drops everything that the server sends on the present connections.
+func (r *relay) mute() { r.eachPair(func(p *pair) { p.muted.Store(true) }) }
+
+// offline cuts the player's connection, and keeps it cut while the function runs.
+func (r *relay) offline(p *player, during func()) {
+	p.t.Helper()
+	before := len(p.events("state reconnecting"))
+	r.down.Store(true)
+	r.cut()
+	p.await(func() bool { return len(p.events("state reconnecting")) > before }, func() string { return "still online" })
+	during()
+	r.down.Store(false)
+}

@@ -1,0 +1,169 @@
+using System.Collections.Concurrent;
+using System.Globalization;
+using System.Security.Cryptography.X509Certificates;
+using System.Text.Json;
+using System.Threading.Channels;
+
+namespace Throng.Conformance;
+
+/// <summary>Runs one player's commands.</summary>
+internal sealed class Player(Action<string> print, Action checkThread)
+{
+    private readonly ConcurrentDictionary<string, (JoinedStream Stream, ConcurrentDictionary<ulong, Guid> Announced)> _joined = [];
+    private readonly Channel<Guid> _matches = Channel.CreateUnbounded<Guid>();
+    private readonly CancellationTokenSource _calls = new();
+    private Client _client = null!;
+    private UserStatus? _followed;
+
+    private Room Room => (Room)_joined["room"].Stream;
+    private Party Party => (Party)_joined["party"].Stream;
+    private TurnMatch Turns => (TurnMatch)_joined["turn"].Stream;
+
+    private void Emit(string text)
+    {
+        checkThread();
+        print(text);
+    }
+
+    private static async Task<string> Done(Task task)
+    {
+        await task;
+        return "";
+    }
+
+    private static ulong Session(string hex) => ulong.Parse(hex, NumberStyles.HexNumber);
+
+    public async Task<string> Run(string command, string[] a) => command switch
+    {
+        "connect" => await Connect(a),
+        "session" => $"{_client.SessionId:x16}",
+        "tokens" => $"{_client.Tokens!.Token} {_client.Tokens.RefreshToken}",
+        "close" => await Done(_client.CloseAsync()),
+        "abort" => await Done(_calls.CancelAsync()),
+        "link" => await Done(_client.LinkAsync(Identity(a[0], a[1], ""))),
+        "save" => await _client.SaveAsync("saves", a[0], a[1], a[2]),
+        "load" => await _client.LoadAsync("saves", a[0]) ?? "",
+        "setStatus" => await Done(_client.SetStatusAsync(a[0])),
+        "follow" => (_followed = (await _client.FollowAsync(Guid.Parse(a[0])))[0]).Status,
+        "status" => _followed is { Online: true } ? _followed.Status : "offline",
+        "pushes" => ReportPushes(),
+        "submit" => $"{(await _client.Board.SubmitAsync(a[0], long.Parse(a[1]), cancel: _calls.Token)).Score}",
+        "call" => await _client.CallAsync(a[0], a[1], a[2] != "", _calls.Token),
+        "op" => await ByName.Call(_client, a[0], a[1]),
+        "purchase" => await _client.Purchases.ValidateAsync(Enum.Parse<Store>(a[0], true), a[1], a[2] == "" ? null : a[2]) is [var p]
+            ? $"{p.ProductId} {Lower(p.SeenBefore)}" : "none",
+        "subscribe" => await Subscribe(a[0]),
+        "matchmake" => await Matchmake(a[0], int.Parse(a[1])),
+        "matched" => $"{await _matches.Reader.ReadAsync()}",
+        "join" => await Join(a[0], a[1], a[2]),
+        "members" => Members(a[0]),
+        "leave" => await Done(_joined[a[0]].Stream.LeaveAsync()),
+        "say" => $"{(await Room.SendAsync(a[0])).Seq}",
+        "edit" => await Done(Room.UpdateAsync(long.Parse(a[0]), a[1])),
+        "signal" => await Done(Room.SignalAsync(a[0])),
+        "send" => Lower(((DataStream)_joined[a[0]].Stream).Send(long.Parse(a[1]), a[2])),
+        "accept" => await Done(Party.AcceptAsync(Session(a[0]))),
+        "decline" => await Done(Party.RemoveAsync(Session(a[0]))),
+        "leading" => Lower(Party.Leading),
+        "view" => Turns.View.Data,
+        "play" => (await Turns.PlayAsync(a[0])).Data,
+        _ => throw new ArgumentException($"the driver has no command {command}"),
+    };
+
+    private static string Lower(object value) => value.ToString()!.ToLowerInvariant();
+
+    private static Login Identity(string provider, string secret, string second)
+    {
+        var tokens = new Queue<string>([secret, second]);
+        return provider switch
+        {
+            "device" => Login.Device(secret),
+            "custom" => Login.Custom(secret),
+            "jwt" => Login.Jwt(secret),
+            "jwtSource" => Login.Jwt(() => Task.FromResult(tokens.Dequeue())),
+            "email" => Login.Email(secret, second),
+            "token" => Login.Token(secret, second == "" ? null : second),
+            _ => Login.FacebookInstant(secret),
+        };
+    }
+
+    private async Task<string> Connect(string[] a)
+    {
+        var options = new Options
+        {
+            ApiKey = a[4] == "" ? null : a[4],
+            Patience = TimeSpan.FromMilliseconds(long.Parse(a[5])),
+            Timeout = TimeSpan.FromMilliseconds(long.Parse(a[6])),
+        };
+        if (Environment.GetEnvironmentVariable("TRUSTED_CERTIFICATE") is { } file)
+            options.ValidateCertificate = (_, shown, _, _) => shown!.GetCertHashString() == new X509Certificate2(file).GetCertHashString();
+        _client = await Client.ConnectAsync(a[0], Identity(a[1], a[2], a[3]), options);
+        _client.StateChanged += (state, _) => Emit($"state {Lower(state)}");
+        _client.SessionLost += () => Emit("sessionLost");
+        _client.Notified += n => Emit($"notification {n.Subject}");
+        _client.Matched += m => _matches.Writer.TryWrite(m.Match);
+        _client.StatusChanged += status => _followed = status;
+        _client.Error += e => Emit($"error {e.Message}");
+        return $"{_client.UserId}";
+    }
+
+    private string ReportPushes()
+    {
+        _client.Pushed += (kind, body) => Emit($"push {Lower(kind)} {JsonSerializer.Serialize(ByName.ToJson(body))}");
+        return "";
+    }
+
+    private async Task<string> Subscribe(string receipt)
+    {
+        var bought = await _client.Purchases.ValidateSubscriptionAsync(Store.Apple, receipt);
+        var all = await _client.Purchases.SubscriptionsAsync();
+        return $"{bought.ProductId} {Lower(bought.Active && bought.ExpiryTime > bought.PurchaseTime)}; {all.Single().ProductId}";
+    }
+
+    private async Task<string> Matchmake(string pool, int size)
+    {
+        var ticket = new Ticket { Query = $"+properties.pool:{pool}", Properties = $"{{\"pool\":\"{pool}\"}}", Min = size };
+        var search = _joined.ContainsKey("party") ? Party.MatchmakeAsync(ticket, _calls.Token) : _client.MatchmakeAsync(ticket, _calls.Token);
+        return $"{(await search).Match}";
+    }
+
+    private async Task<string> Join(string kind, string name, string option)
+    {
+        JoinedStream stream = (kind, name) switch
+        {
+            ("room", _) => await _client.JoinRoomAsync(name, new() { History = int.Parse("0" + option) }),
+            ("direct", _) => await _client.JoinDirectAsync(Guid.Parse(name)),
+            ("match", "") => await _client.CreateMatchAsync(),
+            ("match", _) => await _client.JoinMatchAsync(name, new() { Metadata = new Dictionary<string, string> { ["pass"] = option } }),
+            ("party", "") => await _client.CreatePartyAsync(open: option == "open"),
+            ("party", _) => await _client.JoinPartyAsync(Guid.Parse(name)),
+            _ => await _client.JoinTurnMatchAsync(name),
+        };
+        if (kind == "direct") kind = "room";
+        // The members come from the events, so that the suite checks those too.
+        var members = new ConcurrentDictionary<ulong, Guid>();
+        stream.Joined += m => members[m.Session] = m.User;
+        stream.Left += m => members.TryRemove(m.Session, out _);
+        foreach (var m in stream.Members) members[m.Session] = m.User;
+        stream.Closed += _ => Emit($"{kind} close");
+        if (stream is DataStream match) match.Received += d => Emit($"{kind} data {d.OpCode} {d.Text}");
+        if (stream is Party party) party.Requested += player => Emit($"request {player.Session:x16}");
+        if (stream is Room room)
+        {
+            room.Changed += m => Emit($"change {m.Seq} {m.Content}");
+            room.Signaled += s => Emit($"signal {s.Content}");
+            room.Gone += count => Emit($"gone {count}");
+            room.Reset += after => Emit($"reset {after}");
+            room.Received += m => Emit($"message {m.Seq} {m.Content}");
+        }
+        _joined[kind] = (stream, members);
+        return $"{stream.Stream.Id}";
+    }
+
+    private string Members(string kind)
+    {
+        static string Sorted(IEnumerable<Guid> users) => string.Join(" ", users.Select(u => $"{u}").Order(StringComparer.Ordinal));
+        var (fromEvents, listed) = (Sorted(_joined[kind].Announced.Values), Sorted(_joined[kind].Stream.Members.Select(m => m.User)));
+        return fromEvents == listed ? listed : $"the events gave {fromEvents}, but the list has {listed}";
+    }
+}

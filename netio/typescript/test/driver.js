@@ -1,0 +1,152 @@
+// Runs the commands of the conformance suite in cmd/internal/e2e/sdk, which describes them.
+
+import { createInterface } from "node:readline";
+import { connect, ThrongError } from "../dist/index.js";
+
+const print = (line) => process.stdout.write(`${JSON.stringify(line)}\n`);
+const camel = (name) => name.replace(/_(.)/g, (_, letter) => letter.toUpperCase());
+
+const toJson = (value) =>
+  JSON.stringify(value ?? {}, (_, v) => {
+    if (typeof v === "bigint") return { $int: String(v) };
+    return v instanceof Uint8Array ? { $bytes: Buffer.from(v).toString("hex") } : v;
+  });
+
+const fromJson = (text) =>
+  JSON.parse(text, (_, v) => (v?.$int ? BigInt(v.$int) : v?.$bytes !== undefined ? Buffer.from(v.$bytes, "hex") : v));
+
+function identity(provider, secret, second) {
+  if (provider === "email") return { email: secret, password: second };
+  if (provider === "token") return { token: secret, refreshToken: second || undefined };
+  const tokens = [secret, second];
+  return provider === "jwtSource" ? { jwt: async () => tokens.shift() } : { [provider]: secret };
+}
+
+class Player {
+  joined = {};
+  calls = new AbortController();
+  matches = [];
+  signalled = { signal: this.calls.signal };
+
+  constructor(emit) {
+    this.emit = emit;
+  }
+
+  async connect(addresses, provider, secret, second, apiKey, patience, timeout) {
+    const settings = { apiKey: apiKey || undefined, patience: Number(patience), timeout: Number(timeout) };
+    const client = (this.client = await connect(addresses, { ...identity(provider, secret, second), ...settings }));
+    client.on("state", (state) => this.emit(`state ${state}`));
+    client.on("sessionLost", () => this.emit("sessionLost"));
+    client.on("notification", (n) => this.emit(`notification ${n.subject}`));
+    client.on("matched", ({ match }) => this.matches.push(match));
+    client.on("status", (status) => (this.followed = status));
+    client.on("error", (error) => this.emit(`error ${error.message}`));
+    return client.userId;
+  }
+
+  session = () => this.client.sessionId;
+  tokens = () => `${this.client.tokens.token} ${this.client.tokens.refreshToken}`;
+  close = () => this.client.close();
+  abort = () => this.calls.abort();
+  link = (provider, secret) => this.client.link(identity(provider, secret));
+  save = (key, value, version) => this.client.save("saves", key, JSON.parse(value), { version });
+  load = async (key) => JSON.stringify(await this.client.load("saves", key));
+  setStatus = (status) => this.client.setStatus(status);
+  follow = async (user) => void ([this.followed] = await this.client.follow([user]));
+  status = () => (this.followed.online ? this.followed.status : "offline");
+  pushes = () => void this.client.on("push", (p) => this.emit(`push ${p.name.replace(/[._]/g, "")} ${toJson(p.body)}`));
+
+  async submit(board, score) {
+    return (await this.client.board.submit({ board, score: BigInt(score) }, this.signalled)).score;
+  }
+
+  async call(name, payload, idempotent) {
+    const options = { ...this.signalled, idempotent: !!idempotent };
+    return JSON.stringify(await this.client.call(name, JSON.parse(payload), options));
+  }
+
+  async op(name, request) {
+    const [feature, method] = camel(name).split(".");
+    if (!this.client[feature]?.[method]) throw new ThrongError("UNIMPLEMENTED", `the SDK has no method for ${name}`);
+    return toJson(await this.client[feature][method](fromJson(request)));
+  }
+
+  async purchase(store, receipt, signature) {
+    const [purchase] = await this.client.purchases.validate(store, receipt, { signature: signature || undefined });
+    return `${purchase.productId} ${purchase.seenBefore}`;
+  }
+
+  async subscribe(receipt) {
+    const { productId, active } = await this.client.purchases.validateSubscription("apple", receipt);
+    return `${productId} ${active}; ${(await this.client.purchases.subscriptions()).map((s) => s.productId)}`;
+  }
+
+  async matchmake(pool, size) {
+    const ticket = { query: `+properties.pool:${pool}`, properties: { pool }, min: Number(size) };
+    return (await (this.joined.party ?? this.client).matchmake(ticket, this.signalled)).match;
+  }
+
+  async matched() {
+    while (this.matches.length === 0) await new Promise((resolve) => setTimeout(resolve, 10));
+    return this.matches.shift();
+  }
+
+  async join(kind, name, option) {
+    const { client, emit } = this;
+    const stream = await {
+      room: () => client.joinRoom(name, { history: Number(option) }),
+      direct: () => client.joinDirect(name),
+      match: () => (name ? client.joinMatch(name, { metadata: { pass: option } }) : client.createMatch()),
+      party: () => (name ? client.joinParty(name) : client.createParty({ open: option === "open" })),
+      turn: () => client.joinTurnMatch(name),
+    }[kind]();
+    if (kind === "direct") kind = "room";
+    // The members come from the events, so that the suite checks those too.
+    const members = new Map(stream.members.map((m) => [m.session, m.user]));
+    stream.on("join", (m) => members.set(m.session, m.user));
+    stream.on("leave", (m) => members.delete(m.session));
+    stream.on("close", () => emit(`${kind} close`));
+    stream.on("message", (m) => emit(`message ${m.seq} ${m.content}`));
+    stream.on("change", (m) => emit(`change ${m.seq} ${m.content}`));
+    stream.on("signal", (s) => emit(`signal ${s.content}`));
+    stream.on("gone", (count) => emit(`gone ${count}`));
+    stream.on("reset", (after) => emit(`reset ${after}`));
+    stream.on("data", (d) => emit(`${kind} data ${d.opCode} ${Buffer.from(d.data)}`));
+    stream.on("request", (player) => emit(`request ${player.session}`));
+    this.joined[kind] = Object.assign(stream, { announced: members });
+    return stream.id;
+  }
+
+  members(kind) {
+    const { announced, members } = this.joined[kind];
+    const [fromEvents, listed] = [[...announced.values()], members.map((m) => m.user)].map((u) => u.sort().join(" "));
+    return fromEvents === listed ? listed : `the events gave ${fromEvents}, but the list has ${listed}`;
+  }
+
+  leave = (kind) => this.joined[kind].leave();
+  say = async (text) => (await this.joined.room.send(text)).seq;
+  edit = (seq, text) => this.joined.room.update(Number(seq), text);
+  signal = (text) => this.joined.room.signal(text);
+  send = (kind, opCode, text) => this.joined[kind].send(BigInt(opCode), text);
+  accept = (session) => this.joined.party.accept({ session });
+  decline = (session) => this.joined.party.remove({ session });
+  leading = () => this.joined.party.leading;
+  view = () => this.joined.turn.view.data;
+  play = async (move) => (await this.joined.turn.play(move)).data;
+}
+
+const players = new Map();
+
+async function run({ id, player, do: command, args }) {
+  if (command === "connect") players.set(player, new Player((value) => print({ player, value })));
+  try {
+    print({ id, value: String((await players.get(player)[command](...args)) ?? "") });
+  } catch (error) {
+    if (!(error instanceof ThrongError)) throw error;
+    const { code, message, reason, outcomeUnknown } = error;
+    print({ id, error: { code, message, reason, unknown: outcomeUnknown } });
+  }
+}
+
+for await (const line of createInterface({ input: process.stdin })) void run(JSON.parse(line));
+process.exit();
