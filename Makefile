@@ -17,8 +17,8 @@ check test test-long race: export CGO_ENABLED = 0
 # By default, a program built with the race detector sleeps for a second before it exits.
 race: export GORACE = atexit_sleep_ms=0
 check test test-long race: export GOFLAGS := -trimpath -tags=pebblegozstd $(GOFLAGS)
-# Without root, .ci/test-needs links valkey-server here.
-test test-long race: export PATH := $(PATH):$(HOME)/.local/bin
+# Without root, .ci/test-needs links valkey-server and dotnet here.
+check test test-long race: export PATH := $(PATH):$(HOME)/.local/bin
 
 help: ## Show this list
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / {printf "make %-11s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
@@ -89,7 +89,7 @@ race: ## Run the tests of the server's packages and the abuse tests with the rac
 	CGO_ENABLED=1 go test -race -vet=off ./js
 	CGO_ENABLED=1 go test -count=1 -race -vet=off -parallel 1 -run '^TestAbuse' ./cmd/internal/e2e/abuse
 
-check: ## Check formatting, vet, other systems, staticcheck, the house rules, go.mod, generated files, the console
+check: ## Check formatting, vet, other systems, staticcheck, the house rules, go.mod, generated files, the console, the SDKs
 	@out=$$(gofmt -l . | grep -v node_modules/); [ -z "$$out" ] || { echo "not formatted, run make fmt:"; echo "$$out"; exit 1; }
 	@big=$$(git ls-files -z | xargs -0 -r stat -c '%s %n' | awk '$$1 > 1048576 { print $$2 }'); \
 		[ -z "$$big" ] || { echo "files over 1 MiB do not belong in Git:"; echo "$$big"; exit 1; }
@@ -100,6 +100,7 @@ check: ## Check formatting, vet, other systems, staticcheck, the house rules, go
 	go mod tidy -diff
 	@.ci/fresh
 	.ci/console
+	.ci/sdks
 
 .PHONY: console screenshots
 console: ## Rebuild the web console's embedded files; needs Node

@@ -101,7 +101,7 @@ func TestTidy(t *testing.T) {
 	}
 }
 
-// load reads all text files under root, except the console's build and files that git ignores.
+// load reads all text files under root, except build outputs and files that git ignores.
 func load(t *testing.T, root fs.FS) *tree {
 	t.Helper()
 	texts := map[string]string{}
@@ -112,6 +112,7 @@ func load(t *testing.T, root fs.FS) *tree {
 		if d.IsDir() {
 			if name == ".git" || name == "bin" || name == "dist" || name == "data" || d.Name() == "node_modules" ||
 				name == "netio/console/dist" || name == "netio/console/web/build" ||
+				name == "netio/typescript/dist" || name == "netio/csharp/.build" ||
 				strings.HasSuffix(name, "testdata/fuzz") || strings.HasSuffix(name, "testdata/rapid") {
 				return fs.SkipDir
 			}

@@ -36,15 +36,15 @@ var defaults = map[string]string{
 // types lists the fields that the SDKs present in a friendlier form than the wire has. Each form is
 // an entry of scalars, and a method of the SDKs' readers or writers.
 var types = map[string]string{
-	"score":                              "int64",
-	"subscore":                           "int64",
-	"op_code":                            "int64",
-	"amounts":                            "amounts",
+	"wallet.GetReply.amounts":            "amounts",
 	"chat.Message.content":               "content",
 	"session.TrackRequest.status":        "status",
 	"custom.Request.properties":          "pairs",
 	"authoritative.JoinRequest.metadata": "map",
 }
+
+// wideFields lists the numbers that may need more than the 53 bits of a JavaScript number.
+var wideFields = []string{"score", "subscore", "op_code"}
 
 // jsonFields lists the strings in requests that usually hold JSON.
 var jsonFields = []string{"value", "metadata", "properties", "content"}

@@ -7,7 +7,12 @@
 package main
 
 import (
+	"crypto/sha256"
 	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"strings"
 
 	"github.com/thronggrid/throng/cmd/internal/gen/generated"
 )
@@ -25,8 +30,29 @@ func files() ([]generated.File, error) {
 	if err != nil {
 		return nil, err
 	}
-	return []generated.File{
-		{Path: "netio/typescript/src/protocol.gen.ts", Text: m.typeScript()},
-		{Path: "netio/csharp/Runtime/Protocol.gen.cs", Text: m.cSharp()},
-	}, nil
+	metas, err := unityMetas("netio/csharp")
+	return append(metas,
+		generated.File{Path: "netio/typescript/src/protocol.gen.ts", Text: m.typeScript()},
+		generated.File{Path: "netio/csharp/Runtime/Protocol.gen.cs", Text: m.cSharp()}), err
+}
+
+// unityMetas returns a .meta file for each file and folder that Unity sees in a package. Unity
+// ignores assets that have none, because it cannot write to a package that it has downloaded.
+func unityMetas(dir string) (all []generated.File, err error) {
+	entries, err := os.ReadDir(filepath.Join(generated.Root, dir))
+	for _, e := range entries {
+		name, path := e.Name(), dir+"/"+e.Name()
+		if name[0] == '.' || strings.HasSuffix(name, "~") || strings.HasSuffix(name, ".meta") {
+			continue
+		}
+		sum := sha256.Sum256([]byte("throng/" + path))
+		text := fmt.Appendf(nil, "fileFormatVersion: 2\nguid: %x\n", sum[:16])
+		if e.IsDir() {
+			inner, innerErr := unityMetas(path)
+			all, err = append(all, inner...), errors.Join(err, innerErr)
+			text = append(text, "folderAsset: yes\n"...)
+		}
+		all = append(all, generated.File{Path: path + ".meta", Text: text})
+	}
+	return all, err
 }

@@ -27,3 +27,18 @@ func TestUnknownTypeAndUnusedHintAreErrors(t *testing.T) {
 		}
 	}
 }
+
+func TestStructInBothDirections(t *testing.T) {
+	m := &model{Operations: []operation{{Name: "a.b", Request: "a.Request", Reply: "a.Item"}},
+		Structs: map[string]*structure{
+			"a.Request": {Fields: []*field{{Name: "items", Type: "a.Item[]"}}},
+			"a.Item":    {Fields: []*field{{Name: "metadata", Type: "string"}}}}}
+	_ = m.resolve() // reports the unused hints
+	text := string(m.typeScript())
+	for _, want := range []string{"interface AItem {\n  metadata: string;", "interface AItemInput {\n  metadata?: Json;",
+		"items?: readonly AItemInput[];"} {
+		if !strings.Contains(text, want) {
+			t.Errorf("%q is missing from\n%s", want, text)
+		}
+	}
+}

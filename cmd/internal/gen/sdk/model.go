@@ -48,7 +48,8 @@ type structure struct {
 	Description string
 	Fields      []*field
 
-	name                  string // in the SDKs
+	described             []*field // Fields without the hints
+	name                  string   // in the SDKs
 	input, output, nested bool
 }
 
@@ -74,14 +75,16 @@ func (m *model) resolve() error {
 	m.enums, m.hints = map[string][]string{}, map[string]bool{}
 	m.Operations = slices.DeleteFunc(m.Operations, func(o operation) bool { return o.ServerOnly })
 	for _, o := range m.Operations {
-		m.use(o.Request, true)
 		m.use(o.Reply, false)
 	}
 	for _, p := range m.Pushes {
 		m.use(p.Body, false)
 	}
+	for i, o := range m.Operations {
+		m.Operations[i].Request = m.use(o.Request, true)
+	}
 	slices.SortFunc(m.used, func(a, b *structure) int { return cmp.Compare(a.name, b.name) })
-	for _, key := range slices.Concat(required, jsonFields,
+	for _, key := range slices.Concat(required, jsonFields, wideFields,
 		slices.Sorted(maps.Keys(defaults)), slices.Sorted(maps.Keys(types))) {
 		if !m.hints[key] {
 			m.err = errors.Join(m.err, fmt.Errorf("hints.go: no field is named %s", key))
@@ -90,32 +93,42 @@ func (m *model) resolve() error {
 	return m.err
 }
 
-// use adds a struct and the structs inside it, as part of a request or else of a reply or push.
-func (m *model) use(name string, input bool) *structure {
-	s := m.Structs[name]
-	switch {
-	case s == nil:
-		return nil
-	case s.input && !input || s.output && input:
-		m.err = errors.Join(m.err, fmt.Errorf("%s is sent in both directions: split it", name))
-	case s.name == "":
-		pkg, rest, _ := strings.Cut(name, ".")
-		if strings.EqualFold(pkg, rest) {
-			pkg = ""
+// use adds a struct and the structs inside it, as part of a request or else of a reply or push. It
+// returns the struct's key in m.Structs. One that is sent in both directions gets a copy for
+// requests, because their fields can be omitted.
+func (m *model) use(name string, input bool) (key string) {
+	s, key, suffix := m.Structs[name], name, ""
+	if s != nil && input && s.output {
+		if key, suffix = name+"Input", "Input"; m.Structs[key] == nil {
+			m.Structs[key] = &structure{Description: s.Description, Fields: s.described}
 		}
-		s.name = cmp.Or(typeNames[name], pascal(pkg)+pascal(strings.ReplaceAll(rest, "ID", "Id")))
-		s.input, s.output, m.used = input, !input, append(m.used, s)
-		for _, f := range s.Fields {
-			m.resolveField(name, s, f)
-		}
+		s = m.Structs[key]
 	}
-	return s
+	if s == nil || s.name != "" {
+		return key
+	}
+	pkg, rest, _ := strings.Cut(strings.ReplaceAll(name, "ID", "Id"), ".")
+	if strings.EqualFold(pkg, rest) {
+		pkg = ""
+	}
+	s.name = cmp.Or(typeNames[name], pascal(pkg)+pascal(rest)) + suffix
+	s.input, s.output, m.used = input, !input, append(m.used, s)
+	s.described, s.Fields = s.Fields, nil
+	for _, described := range s.described {
+		f := *described
+		m.resolveField(name, s, &f)
+		s.Fields = append(s.Fields, &f)
+	}
+	return key
 }
 
 func (m *model) resolveField(of string, s *structure, f *field) {
 	own := of + "." + f.Name
 	m.hints[own], m.hints[f.Name] = true, true
-	f.Type = cmp.Or(types[own], types[f.Name], f.Type)
+	f.Type = cmp.Or(types[own], f.Type)
+	if f.Type == "number" && slices.Contains(wideFields, f.Name) {
+		f.Type = "int64"
+	}
 	if s.input && f.Type == "string" && slices.Contains(jsonFields, f.Name) {
 		f.Type = "json"
 	}
@@ -125,8 +138,8 @@ func (m *model) resolveField(of string, s *structure, f *field) {
 	}
 	element := strings.TrimRight(f.Type, "[]")
 	_, known := scalars[element]
-	if inner := m.use(element, s.input); inner != nil {
-		inner.nested = true
+	if key := m.use(element, s.input); m.Structs[key] != nil {
+		m.Structs[key].nested, f.Type = true, key+f.Type[len(element):]
 	} else if !known && f.Words == nil {
 		m.err = errors.Join(m.err, fmt.Errorf("%s has the type %s: add it to hints.go", own, f.Type))
 	}
