@@ -123,7 +123,7 @@ func (l *entryList) name(kind grid.Kind) string {
 			l.names[op.Kind] = op.Name
 		}
 	}
-	if name := l.names[kind]; name != "" {
+	if name := l.names[kind]; name != "" && l.group != shard.ShardsMax { // meta has its own kinds
 		return name
 	}
 	return fmt.Sprintf("%#04x", uint16(kind))
