@@ -52,6 +52,10 @@ internal sealed class Player(Action<string> print, Action checkThread)
         "op" => await ByName.Call(_client, a[0], a[1]),
         "purchase" => await _client.Purchases.ValidateAsync(Enum.Parse<Store>(a[0], true), a[1], a[2] == "" ? null : a[2]) is [var p]
             ? $"{p.ProductId} {Lower(p.SeenBefore)}" : "none",
+        "importFriends" => await Done(_client.ImportFriendsAsync(Login.Steam(a[0]))),
+        "profile" => await Profile(a[0], Guid.Parse(a[1])),
+        "configure" => await Done(Task.WhenAll(Party.UpdateAsync(open: true), Party.UpdateAsync(label: "x"))) +
+            $"{Lower(Party.Settings.Open)} {Party.Settings.Label}",
         "subscribe" => await Subscribe(a[0]),
         "matchmake" => await Matchmake(a[0], int.Parse(a[1])),
         "matched" => $"{await _matches.Reader.ReadAsync()}",
@@ -100,7 +104,13 @@ internal sealed class Player(Action<string> print, Action checkThread)
         _client = await Client.ConnectAsync(a[0], Identity(a[1], a[2], a[3]), options);
         _client.StateChanged += (state, _) => Emit($"state {Lower(state)}");
         _client.SessionLost += () => Emit("sessionLost");
-        _client.Notified += n => Emit($"notification {n.Subject}");
+        _client.Notified += n =>
+        {
+            var other = new Thread(_client.Wake); // deadlocks if the SDK holds its lock while it calls a handler
+            other.Start();
+            other.Join();
+            Emit($"notification {n.Subject}");
+        };
         _client.Matched += m => _matches.Writer.TryWrite(m.Match);
         _client.StatusChanged += status => _followed = status;
         _client.Error += e => Emit($"error {e.Message}");
@@ -111,6 +121,15 @@ internal sealed class Player(Action<string> print, Action checkThread)
     {
         _client.Pushed += (kind, body) => Emit($"push {Lower(kind)} {JsonSerializer.Serialize(ByName.ToJson(body))}");
         return "";
+    }
+
+    private async Task<string> Profile(string username, Guid group)
+    {
+        await _client.UpdateProfileAsync(username, "Zoë", location: "Oslo");
+        var (me, wallet, identities) = await _client.MeAsync();
+        var (friends, members) = (await _client.FriendsAsync(), await _client.GroupMembersAsync(group));
+        return $"{me.DisplayName} {me.Location} {wallet["coins"]} {identities[0].Provider} " +
+            $"{friends.Single().Profile.Username} {members.Single().Profile.Username}";
     }
 
     private async Task<string> Subscribe(string receipt)
@@ -135,11 +154,12 @@ internal sealed class Player(Action<string> print, Action checkThread)
             ("direct", _) => await _client.JoinDirectAsync(Guid.Parse(name)),
             ("match", "") => await _client.CreateMatchAsync(),
             ("match", _) => await _client.JoinMatchAsync(name, new() { Metadata = new Dictionary<string, string> { ["pass"] = option } }),
+            ("named", _) => await _client.CreateMatchAsync(name),
             ("party", "") => await _client.CreatePartyAsync(open: option == "open"),
             ("party", _) => await _client.JoinPartyAsync(Guid.Parse(name)),
             _ => await _client.JoinTurnMatchAsync(name),
         };
-        if (kind == "direct") kind = "room";
+        kind = kind switch { "direct" => "room", "named" => "match", _ => kind };
         // The members come from the events, so that the suite checks those too.
         var members = new ConcurrentDictionary<ulong, Guid>();
         stream.Joined += m => members[m.Session] = m.User;

@@ -44,8 +44,8 @@ namespace Throng
         /// <summary>Notifications may have been lost. Notification.ListAsync returns the stored ones.</summary>
         public event Action? Missed;
         public event Action<Notification>? Notified { add => _notified.Add(value); remove => _notified.Remove(value); }
-        /// <summary>The matchmaker has found a match for this player, or for the player's party.</summary>
-        public event Action<MatchmakerMatched>? Matched;
+        /// <summary>The matchmaker has found a match that no call is waiting for, as when the party's leader has searched.</summary>
+        public event Action<MatchmakerMatched>? Matched { add => Searches.Unclaimed.Add(value); remove => Searches.Unclaimed.Remove(value); }
         /// <summary>A followed user's status has changed.</summary>
         public event Action<UserStatus>? StatusChanged;
         /// <summary>The HTTP API has issued new tokens.</summary>
@@ -54,8 +54,6 @@ namespace Throng
         public event Action<PushKind, object>? Pushed;
         /// <summary>Something failed that no task reports, such as sending match data.</summary>
         public event Action<ThrongException>? Error;
-
-        internal bool WantsMatches => Matched != null;
 
         internal void Connected(Welcome welcome)
         {
@@ -101,7 +99,6 @@ namespace Throng
         }
 
         internal void Renewed(Tokens tokens) => Loop.Raise(TokensRenewed, tokens);
-        internal void Announce(MatchmakerMatched matched) => Loop.Raise(Matched, matched);
         internal void Announce(UserStatus status) => Loop.Raise(StatusChanged, status);
 
         /// <summary>Raises the Error event, and returns false if the client is closing.</summary>

@@ -87,6 +87,10 @@ namespace Throng
         /// <summary>Creates a relayed match, in which the server only forwards the players' data.</summary>
         public Task<Match> CreateMatchAsync(JoinOptions? options = null, CancellationToken cancel = default) => JoinMatchAsync(Guid.NewGuid(), options, cancel);
 
+        /// <summary>Creates or joins the relayed match with this name.</summary>
+        public Task<Match> CreateMatchAsync(string name, JoinOptions? options = null, CancellationToken cancel = default) =>
+            JoinMatchAsync(global::Throng.Match.NamedId(name), options, cancel);
+
         /// <summary>Joins a relayed or authoritative match.</summary>
         public Task<Match> JoinMatchAsync(Guid id, JoinOptions? options = null, CancellationToken cancel = default) => Open(new Match(this, id, options), cancel);
 
@@ -118,6 +122,8 @@ namespace Throng
         /// <summary>Joins a party. If it is not open, this waits for the leader's answer.</summary>
         public Task<Party> JoinPartyAsync(Guid id, CancellationToken cancel = default) => Open(new Party(this, id, Own.Party.JoinAsync), cancel);
 
+        public Task<Party> JoinPartyAsync(string id, CancellationToken cancel = default) => JoinPartyAsync(ParseId(id), cancel);
+
         /// <summary>Sets the status that followers see. With null, which is the initial status, the player appears offline.</summary>
         public Task SetStatusAsync(string? status) => Loop.Run(() =>
         {
@@ -147,13 +153,17 @@ namespace Throng
         /// <summary>Adds another way to log in to this account. It uses the HTTP API, so it needs the ApiKey option.</summary>
         public Task LinkAsync(Login login, CancellationToken cancel = default) => Loop.Run(async () =>
         {
-            var body = await login.Body(Loop);
+            var body = await login.Body(Connection);
             await Connection.Credentials.Call($"account/link/{login.Provider}", login.Provider == "steam" ? Json.Object(("account", body)) : body, cancel);
         });
 
         /// <summary>Removes a way to log in. It uses the HTTP API, so it needs the ApiKey option.</summary>
         public Task UnlinkAsync(Login login, CancellationToken cancel = default) =>
-            Loop.Run(async () => await Connection.Credentials.Call($"account/unlink/{login.Provider}", await login.Body(Loop), cancel));
+            Loop.Run(async () => await Connection.Credentials.Call($"account/unlink/{login.Provider}", await login.Body(Connection), cancel));
+
+        /// <summary>Adds the player's friends on Facebook or Steam. It uses the HTTP API, so it needs the ApiKey option.</summary>
+        public Task ImportFriendsAsync(Login from, CancellationToken cancel = default) =>
+            Loop.Run(async () => await Connection.Credentials.Call($"friend/{from.Provider}", await from.Body(Connection), cancel));
 
         /// <summary>Checks the connection now. Call it when the game returns to the foreground.</summary>
         public void Wake()
@@ -166,8 +176,14 @@ namespace Throng
 
         public ValueTask DisposeAsync() => new(CloseAsync());
 
-        /// <summary>Starts to close the client, without waiting.</summary>
-        public void Dispose() => _ = CloseAsync();
+        /// <summary>Closes the client at once, as a game must when it quits. Unanswered writes fail.</summary>
+        public void Dispose()
+        {
+            using var scope = Loop.Enter();
+            _closing = true;
+            _ = Background(Own.Session.EndAsync());
+            Connection.Close(new ThrongException(ErrorCode.Cancelled, "the client was closed"));
+        }
 
         private async Task End()
         {

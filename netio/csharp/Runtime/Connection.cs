@@ -20,7 +20,6 @@ namespace Throng
         private const int LateHellosMax = 8;
 
         private readonly List<Uri> _addresses; // the current one is first
-        private readonly Options _options;
         private readonly double _patience;
         private readonly byte[] _nonce = new byte[16];
         private readonly CancellationTokenSource _closed = new();
@@ -28,6 +27,7 @@ namespace Throng
         private Link? _link;
         private byte[]? _resume, _lateResume;
         private int _lateHellos;
+        private double _welcomedAt;
 
         public Connection(string addresses, Login login, Options options)
         {
@@ -35,13 +35,14 @@ namespace Throng
             if (options.Timeout <= TimeSpan.Zero || options.Timeout.TotalMinutes > 5) throw ThrongException.Invalid("Timeout must be positive and at most five minutes");
             if (options.Patience <= TimeSpan.Zero) throw ThrongException.Invalid("Patience must be positive");
             _addresses = addresses.Split(',').Select(text => ParseAddress(text.Trim())).ToList();
-            (_options, _patience, Address) = (options, options.Patience.TotalMilliseconds, _addresses[0]);
+            (Options, _patience, Address) = (options, options.Patience.TotalMilliseconds, _addresses[0]);
             RandomNumberGenerator.Fill(_nonce);
             Loop = new Loop(options.Context ?? SynchronizationContext.Current);
             Requests = new Requests(Loop, options.Timeout.TotalMilliseconds);
             Credentials = new Credentials(this, login, options);
         }
 
+        public Options Options { get; }
         public Loop Loop { get; }
         public Requests Requests { get; }
         public Credentials Credentials { get; }
@@ -68,8 +69,8 @@ namespace Throng
             for (var attempts = 0; State != ConnectionState.Closed; attempts++)
             {
                 Address = _addresses[0];
-                var (began, error) = (Loop.Now, await Attempt());
-                if (State == ConnectionState.Connected && Loop.Now - began > StableAfter) attempts = 0;
+                var error = await Attempt();
+                if (State == ConnectionState.Connected && Loop.Now - _welcomedAt > StableAfter) attempts = 0;
                 Requests.Detach();
                 if (Welcome == null) failures.Add($"{Address.Authority}: {error.Message}");
                 if (!error.Transient && !ReplacedByLateHello(error)) Close(error);
@@ -136,7 +137,7 @@ namespace Throng
             var ((provider, credential), resume) = (await Credentials.Current(), _resume);
             Closed.ThrowIfCancellationRequested();
             var link = _link = new Link(this, _patience);
-            var error = await link.Run(Address, _options, Frames.HelloFrame(provider, credential, _nonce, resume));
+            var error = await link.Run(Address, Options, Frames.HelloFrame(provider, credential, _nonce, resume));
             if (link.Stage == Stage.SentHello && resume != null) (_lateHellos, _lateResume) = (Math.Min(_lateHellos + 1, LateHellosMax), resume);
             return error;
         }
@@ -161,7 +162,7 @@ namespace Throng
                 var j = 1 + Loop.Pick(i);
                 (_addresses[i], _addresses[j]) = (_addresses[j], _addresses[i]);
             }
-            (Welcome, _resume, State) = (welcome, welcome.Resume, ConnectionState.Connected);
+            (Welcome, _welcomedAt, _resume, State) = (welcome, Loop.Now, welcome.Resume, ConnectionState.Connected);
             Requests.Attach(link, welcome);
             link.Ping(_patience); // confirms that the new resume token has arrived
             Client.Connected(welcome);

@@ -24,45 +24,46 @@ namespace Throng
         /// <summary>True if the login created the account.</summary>
         public bool Created { get; private set; }
 
-        /// <summary>Reports whether more than half of a token's life is over.</summary>
-        private static bool Aging(string? token)
+        /// <summary>Returns the fraction of a token's life that is over, or 0 for a malformed token.</summary>
+        private static double Age(string? token)
         {
             var payload = token?.Split('.') is { Length: 3 } parts ? parts[1].Replace('-', '+').Replace('_', '/') : "";
-            var bytes = new byte[payload.Length];
-            if (!Convert.TryFromBase64String(payload.PadRight((payload.Length + 3) / 4 * 4, '='), bytes, out var length)) return false;
+            var (padded, bytes) = (payload.PadRight((payload.Length + 3) / 4 * 4, '='), new byte[payload.Length]);
+            if (!Convert.TryFromBase64String(padded, bytes, out var length)) return 0;
             var claims = Json.Parse(Encoding.UTF8.GetString(bytes, 0, length));
-            if (!long.TryParse(claims["exp"].Text, out var expires)) return false; // the server will report what is wrong
-            return 2 * DateTimeOffset.UtcNow.ToUnixTimeSeconds() > expires + (long.TryParse(claims["iat"].Text, out var issued) ? issued : expires);
+            if (!long.TryParse(claims["iat"].Text, out var from) || !long.TryParse(claims["exp"].Text, out var to)) return 0;
+            return (DateTimeOffset.UtcNow.ToUnixTimeSeconds() - from) / (double)(to - from);
         }
 
         public async Task<(string Provider, string Credential)> Current()
         {
             if (Tokens == null && _direct == null) await LogIn();
-            else if (Aging(Tokens?.Token)) await Renew();
             return Tokens != null ? ("login", Tokens.Token) : (_login.Direct!, _direct!);
         }
 
         /// <summary>Replaces a credential that the server has rejected, and reports whether that was possible.</summary>
         public async Task<bool> Renew()
         {
-            if (Tokens?.RefreshToken is { } token) await Authenticate("session/refresh", Json.Object(("token", Json.Quote(token))));
-            else if (_direct != null && _login.Source != null) await LogIn();
+            // A revoked refresh token is final. Logging in again would undo a logout, or end a newer login elsewhere.
+            var expired = Age(Tokens?.RefreshToken) > 1 && _login.Stored == null;
+            if (Tokens?.RefreshToken is { } token && !expired) await Authenticate("session/refresh", Json.Object(("token", Json.Quote(token))));
+            else if (expired || _direct != null && _login.Source != null) await LogIn();
             else return false;
             return true;
         }
 
-        /// <summary>Renews the refresh token before it expires, for a client that stays connected for days.</summary>
-        public Task KeepAlive() => Aging(Tokens?.RefreshToken) ? Renew() : Task.CompletedTask;
+        /// <summary>Renews the tokens before they expire, so that a reconnect need not wait for that.</summary>
+        public Task KeepAlive() => Age(Tokens?.Token) > 0.5 ? Renew() : Task.CompletedTask;
 
         private async Task LogIn()
         {
             if (_login.Direct != null && _options is { ApiKey: null, Username: null, Create: null, Vars: null })
             {
-                _direct = (await _login.Fields(_connection.Loop))[0].Value;
+                _direct = (await _login.Fields(_connection))[0].Value;
                 return;
             }
             var query = $"create={(_options.Create == false ? "false" : "true")}&username={Uri.EscapeDataString(_options.Username ?? "")}";
-            await Authenticate($"authenticate/{_login.Provider}?{query}", await _login.Body(_connection.Loop, _options.Vars));
+            await Authenticate($"authenticate/{_login.Provider}?{query}", await _login.Body(_connection, _options.Vars));
         }
 
         private async Task Authenticate(string path, string body)

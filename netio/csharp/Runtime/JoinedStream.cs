@@ -27,8 +27,8 @@ namespace Throng
     {
         /// <summary>Above this size, listing the members would cost the server too much, because every member does it.</summary>
         private const int MembersMax = 1000;
-        /// <summary>The server does not report lost presence changes, so the list is also read at this interval.</summary>
-        private const double RefreshEvery = 60_000;
+        /// <summary>The server does not report lost presence changes, so the list is also read at this interval for each of its pages.</summary>
+        private const double RefreshEvery = 120_000;
         private const double RetryEvery = 1000;
 
         private protected readonly Client Client;
@@ -45,6 +45,7 @@ namespace Throng
         private ThrongException? _reason;
         private string _status;
         private bool _stale = true;
+        private double _readAt; // the earliest time for the next read of the list
 
         internal JoinedStream(Client client, StreamId stream, JoinOptions? options) =>
             (Client, Loop, Stream, Options, _status, _closed) = (client, client.Loop, stream, options ?? new(), options?.Status ?? "", new(client.Loop));
@@ -64,6 +65,7 @@ namespace Throng
         /// <summary>True once this player has left or was removed.</summary>
         public bool IsClosed => _reason != null;
 
+        private long Pages => 1 + Math.Min(Count, MembersMax) / 100;
         internal bool Rejoining => Opened && !Present;
         /// <summary>Cancels the stream's own requests when it ends.</summary>
         private protected CancellationToken Stop => _stop.Token;
@@ -76,6 +78,7 @@ namespace Throng
             _status = status;
         });
 
+        /// <summary>Leaves the stream, after the messages that are still being sent.</summary>
         public Task LeaveAsync() => Loop.Run(() =>
         {
             if (IsClosed) return Task.CompletedTask;
@@ -105,7 +108,7 @@ namespace Throng
         private async Task Maintain()
         {
             if (Client.Leaving.TryGetValue(Stream, out var leaving)) await leaving; // or it could overtake this join
-            for (double readAt = 0; !IsClosed;)
+            while (!IsClosed)
             {
                 var epoch = Client.Epoch;
                 try
@@ -115,13 +118,13 @@ namespace Throng
                         await Enter();
                         if (!Present) await _alarm.Wait(RetryEvery); // the confirming push may be lost
                     }
-                    else if (!_stale) _stale = !await _alarm.Wait(Loop.Jitter(RefreshEvery)) || _stale;
-                    else if (Loop.Now < readAt) await _alarm.Wait(readAt - Loop.Now);
+                    else if (!_stale) _stale = !await _alarm.Wait(Loop.Jitter(RefreshEvery * Pages)) || _stale;
+                    else if (Loop.Now < _readAt) await _alarm.Wait(_readAt - Loop.Now);
                     else
                     {
                         _stale = false;
                         await Refresh();
-                        (readAt, Opened) = (Loop.Now + Loop.Jitter(100 + 5 * Math.Min(Count, MembersMax)), true);
+                        (_readAt, Opened) = (Loop.Now + Loop.Jitter(500 * Pages - 400), true);
                         _opened.TrySetResult(null);
                     }
                 }
@@ -139,7 +142,7 @@ namespace Throng
             ? Client.Own.Presence.TrackAsync(Stream, _status, Options.Hidden, Stop)
             : Client.Own.Presence.EnterAsync(Stream, _status, Options.Hidden, Stop);
 
-        private protected virtual Task Exit() => Client.Own.Presence.UntrackAsync(Stream);
+        private protected virtual Task Exit() => Client.Presence.UntrackAsync(Stream);
 
         private protected virtual async Task Refresh()
         {
@@ -226,7 +229,9 @@ namespace Throng
 
         internal virtual void Reconnected(bool present, bool resumed)
         {
+            if (resumed && Present && !present) End(new(ErrorCode.PermissionDenied, $"the player was removed from {Stream} while offline"));
             Present &= present;
+            _readAt = Loop.Now + Loop.Jitter(500 * (Pages - 1)); // a failed node's players all return at once
             Missed();
         }
 

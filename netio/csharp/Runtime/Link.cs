@@ -12,7 +12,7 @@ namespace Throng
     /// <summary>One socket, from its hello to its end.</summary>
     internal sealed class Link
     {
-        /// <summary>The unsent bytes above which match data is dropped. It is also the size of the largest write.</summary>
+        /// <summary>The unsent bytes above which match data is dropped. It also limits a write, and reading ahead.</summary>
         private const int BacklogBytesMax = 256 << 10;
         private const int ReadBytes = 16 << 10;
 
@@ -22,7 +22,10 @@ namespace Throng
         private readonly CancellationTokenSource _stop = new();
         private readonly TaskCompletionSource<ThrongException> _ended = new(TaskCreationOptions.RunContinuationsAsynchronously);
         private readonly Reader _reader = new();
-        private readonly Writer _ping = new();
+        private readonly Writer _ping = new(), _input = new();
+        private readonly object _readLock = new(); // guards the next two fields
+        private readonly Writer _arrived = new();
+        private TaskCompletionSource<bool>? _room; // completes when the loop has taken what has arrived
         private readonly object _writeLock = new(); // guards the next three fields, so that writes need not wait for the loop
         private Writer _pending = new(), _sending = new();
         private bool _writing;
@@ -58,36 +61,55 @@ namespace Throng
                     : TcpTransport.Dial(address, options.ValidateCertificate, _stop.Token));
                 Stage = Stage.SentHello;
                 Send(hello);
-                var buffer = new byte[ReadBytes];
-                for (int filled = 0, reads = 1; !Ended; reads++)
-                {
-                    var count = await transport.Read(buffer.AsMemory(filled));
-                    if (count == 0) throw ThrongException.Unavailable("the connection was closed");
-                    if (count >= 1024 && Open) Heard(); // part of a large frame
-                    filled = Consume(buffer, filled + count);
-                    if (filled == buffer.Length) Array.Resize(ref buffer, 2 * filled);
-                    else if (filled == 0 && buffer.Length > BacklogBytesMax) buffer = new byte[ReadBytes];
-                    if (reads % 16 == 0) await Task.Yield(); // reads that never wait would keep the game's thread
-                }
+                await Task.Run(() => ReadAhead(transport));
+                End(ThrongException.Unavailable("the connection was closed"));
             }
-            catch (Exception e) { End(e as ThrongException ?? ThrongException.Unavailable(e.GetBaseException().Message, e)); }
+            catch (Exception e) { End(ThrongException.Unavailable(e.GetBaseException().Message, e)); }
         }
 
-        /// <summary>Handles the whole frames in the buffer, moves the rest to its start, and returns the rest's length.</summary>
-        private int Consume(byte[] buffer, int filled)
+        /// <summary>Reads outside the loop, where each read would have to wait for the game's next frame.</summary>
+        private async Task ReadAhead(ITransport transport)
         {
-            var at = 0;
-            while (filled - at >= 4 && !Ended)
+            var chunk = new byte[ReadBytes];
+            for (int count; (count = await transport.Read(chunk).ConfigureAwait(false)) > 0 && !Ended;)
             {
-                var length = BinaryPrimitives.ReadUInt32BigEndian(buffer.AsSpan(at));
-                if (length is <= Frames.HeaderBytes - 4 or > Frames.BytesMax)
-                    throw new ThrongException(ErrorCode.Internal, $"the server sent a frame with the wrong length {length}");
-                if (filled - at - 4 < length) break;
-                var r = _reader.Reset(buffer, at + 4, at += 4 + (int)length);
-                Dispatch((int)r.Fixed(2), (int)r.Fixed(2), (uint)r.Fixed(4), r);
+                TaskCompletionSource<bool>? room = null;
+                lock (_readLock)
+                {
+                    if (_arrived.Length == 0) _loop.Post(static link => ((Link)link!).Consume(), this);
+                    if (_arrived.Raw(chunk.AsSpan(0, count)).Length > BacklogBytesMax)
+                        room = _room = new(TaskCreationOptions.RunContinuationsAsynchronously);
+                }
+                if (room != null) await room.Task.ConfigureAwait(false);
             }
-            buffer.AsSpan(at, filled - at).CopyTo(buffer);
-            return filled - at;
+        }
+
+        /// <summary>Handles the whole frames that have arrived.</summary>
+        private void Consume()
+        {
+            lock (_readLock)
+            {
+                if (_arrived.Length >= 1024 && Open) Heard(); // it may be part of a large frame
+                _input.Raw(_arrived.Written);
+                _arrived.Length = 0;
+                _room?.TrySetResult(true);
+            }
+            var at = 0;
+            try
+            {
+                while (_input.Length - at >= 4 && !Ended)
+                {
+                    var length = BinaryPrimitives.ReadUInt32BigEndian(_input.Written[at..]);
+                    if (length is <= Frames.HeaderBytes - 4 or > Frames.BytesMax)
+                        throw new ThrongException(ErrorCode.Internal, $"the server sent a frame with the wrong length {length}");
+                    if (_input.Length - at - 4 < length) break;
+                    var r = _reader.Reset(_input.Buffer, at + 4, at += 4 + (int)length);
+                    Dispatch((int)r.Fixed(2), (int)r.Fixed(2), (uint)r.Fixed(4), r);
+                }
+            }
+            catch (Exception e) { End(ThrongException.Of(e)); }
+            if (at > 0) _input.Written[at..].CopyTo(_input.Buffer);
+            _input.Length -= at;
         }
 
         private void Dispatch(int kind, int flags, uint id, Reader body)

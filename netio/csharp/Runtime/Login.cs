@@ -46,18 +46,20 @@ namespace Throng
         /// <summary>The tokens of an earlier login over HTTP; see <see cref="Client.Tokens"/>.</summary>
         public static Login Token(string token, string? refreshToken = null) => new("") { Stored = new Tokens(token, refreshToken) };
 
-        internal async Task<(string Name, string Value)[]> Fields(Loop loop)
+        internal async Task<(string Name, string Value)[]> Fields(Connection connection)
         {
             if (Source == null) return _fields;
             // The game's function must run in the game's context, like an event handler.
             var started = new TaskCompletionSource<Task<string>>(TaskCreationOptions.RunContinuationsAsynchronously);
             async Task<string> Call() => await Source();
-            loop.Raise(() => started.SetResult(Call()));
-            return new[] { ("id", await await started.Task) };
+            connection.Loop.Raise(() => started.SetResult(Call()));
+            var token = started.Task.Unwrap();
+            if (await Task.WhenAny(token, Task.Delay(connection.Options.Patience)) == token) return new[] { ("id", await token) };
+            throw ThrongException.Unavailable("the function that fetches the JWT has not returned");
         }
 
-        internal async Task<string> Body(Loop loop, IReadOnlyDictionary<string, string>? vars = null) => Json.Object(
-            (await Fields(loop)).Select(f => (f.Name, Json.Quote(f.Value)))
+        internal async Task<string> Body(Connection connection, IReadOnlyDictionary<string, string>? vars = null) => Json.Object(
+            (await Fields(connection)).Select(f => (f.Name, Json.Quote(f.Value)))
             .Append(("vars", vars == null ? null : Json.Object(vars.Select(v => (v.Key, Json.Quote(v.Value)))))));
     }
 

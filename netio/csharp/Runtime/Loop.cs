@@ -23,6 +23,7 @@ namespace Throng
         private readonly Stopwatch _steady = Stopwatch.StartNew();
         private readonly Random _random = new(Guid.NewGuid().GetHashCode());
         private bool _scheduled, _draining;
+        private int _depth; // how often the gate's owner has entered it
         private DateTime _lastWall = DateTime.UtcNow;
         private double _lastSteady, _elapsed;
 
@@ -93,7 +94,10 @@ namespace Throng
             OnGameThread(static loop => ((Loop)loop!).Drain(), this);
         }
 
-        /// <summary>Calls the game's event handlers, on its own thread and in its own context.</summary>
+        /// <summary>
+        /// Calls the game's event handlers, on its own thread and in its own context. The gate is open meanwhile, so
+        /// that they can take the game's locks. Any state may have changed when this returns.
+        /// </summary>
         public void Raise<T>(Action<T>? handlers, T value)
         {
             if (handlers == null) return;
@@ -102,11 +106,16 @@ namespace Throng
                 RaiseLater(handlers, value);
                 return;
             }
+            var depth = _depth;
+            (_depth, _draining) = (0, false);
+            for (var i = 0; i < depth; i++) Monitor.Exit(_gate);
             SetSynchronizationContext(_game);
             try { handlers(value); }
             // Report the game's error as unhandled, without leaving the SDK halfway through a frame.
             catch (Exception e) { OnGameThread(static error => ((ExceptionDispatchInfo)error!).Throw(), ExceptionDispatchInfo.Capture(e)); }
             SetSynchronizationContext(this);
+            for (var i = 0; i < depth; i++) Monitor.Enter(_gate);
+            (_depth, _draining) = (depth, true);
         }
 
         public void Raise(Action? handlers) => Raise(static call => call?.Invoke(), handlers);
@@ -121,6 +130,7 @@ namespace Throng
             public Scope(Loop loop)
             {
                 Monitor.Enter((_loop = loop)._gate);
+                loop._depth++;
                 _outer = Current;
                 SetSynchronizationContext(loop);
             }
@@ -128,6 +138,7 @@ namespace Throng
             public void Dispose()
             {
                 SetSynchronizationContext(_outer);
+                _loop._depth--;
                 Monitor.Exit(_loop._gate);
             }
         }

@@ -54,6 +54,19 @@ namespace Throng
         /// <summary>An authoritative match's label when this player joined.</summary>
         public string Label { get; private set; } = "";
 
+        /// <summary>Returns the version 5 UUID that the server derives when one of Nakama's clients names a match.</summary>
+        internal static Guid NamedId(string name)
+        {
+            var input = new Writer().Id(new Guid("521be736-0d8c-4c41-9a7e-145f83c26bd0")).Raw(Encoding.UTF8.GetBytes(name));
+#pragma warning disable CA5350 // the hash protects nothing
+            using var sha1 = System.Security.Cryptography.SHA1.Create();
+#pragma warning restore CA5350
+            var id = sha1.ComputeHash(input.Buffer, 2, input.Length - 2).AsSpan(0, 16); // without the msgpack header
+            (id[6], id[8]) = ((byte)(id[6] & 0x0f | 0x50), (byte)(id[8] & 0x3f | 0x80));
+            StreamId.SwapOrder(id);
+            return new Guid(id);
+        }
+
         private protected override async Task Enter()
         {
             var mark = Id.ToString()[14..23]; // the server marks the type of a match in the ids that it assigns

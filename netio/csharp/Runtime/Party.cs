@@ -12,6 +12,8 @@ namespace Throng
     {
         private readonly Func<Guid, CancellationToken, Task> _ask; // creates or joins the party
         private readonly KeptEvent<PartyMember> _requested;
+        private (bool Open, bool Hidden, long Size, string Label) _wanted; // the settings of the last update
+        private int _updates; // counts the unanswered ones
         private bool _asked;
         private int _version; // counts the pushes that make a running read out of date
 
@@ -45,7 +47,14 @@ namespace Throng
 
         /// <summary>Changes some of the settings.</summary>
         public Task UpdateAsync(bool? open = null, bool? hidden = null, string? label = null, CancellationToken cancel = default) =>
-            Loop.Run(() => Client.Party.UpdateAsync(Id, open ?? Settings.Open, hidden ?? Settings.Hidden, Settings.Size, label ?? Settings.Label, cancel));
+            Loop.Run(async () =>
+        {
+            var old = _updates++ > 0 ? _wanted : Settings;
+            var wanted = _wanted = (open ?? old.Open, hidden ?? old.Hidden, old.Size, label ?? old.Label);
+            try { await Client.Party.UpdateAsync(Id, wanted.Open, wanted.Hidden, wanted.Size, wanted.Label, cancel); }
+            finally { _updates--; }
+            SetSettings(wanted);
+        });
 
         /// <summary>Ends the party for all members.</summary>
         public Task DisbandAsync(CancellationToken cancel = default) => Client.Party.CloseAsync(Id, cancel);
@@ -61,17 +70,18 @@ namespace Throng
 
         private protected override async Task Enter()
         {
+            var polls = _asked;
             try
             {
-                await (_asked ? Client.Own.Party.GetAsync(Id, Stop) : _ask(Id, Stop));
-                if (_asked) Entered(); // only a member can read the party
+                await (polls ? Client.Own.Party.GetAsync(Id, Stop) : _ask(Id, Stop));
+                if (polls) Entered(); // only a member can read the party
             }
             // Both errors mean that the leader has yet to answer.
-            catch (ThrongException e) when (e.Code == (_asked ? ErrorCode.PermissionDenied : ErrorCode.AlreadyExists)) { }
-            _asked = true;
+            catch (ThrongException e) when (e.Code == (polls ? ErrorCode.PermissionDenied : ErrorCode.AlreadyExists)) { }
+            _asked |= !polls;
         }
 
-        private protected override Task Exit() => Client.Own.Party.LeaveAsync(Id);
+        private protected override Task Exit() => Client.Party.LeaveAsync(Id);
 
         private protected override async Task<long> ReadMembers(Dictionary<ulong, PresenceMember> members)
         {
@@ -123,10 +133,17 @@ namespace Throng
             Outdate(); // pushes may be reordered, and a new leader needs the join requests
         }
 
+        internal override void Missed()
+        {
+            // The server cannot tell a declined request from a pending one, so one whose answer may be lost is repeated.
+            _asked &= Present;
+            base.Missed();
+        }
+
         internal override void Reconnected(bool present, bool resumed)
         {
             if (resumed) Missed();
-            else if (_asked) End(new(ErrorCode.Aborted, "the session was lost, which took this player out of the party"));
+            else if (_asked || Present) End(new(ErrorCode.Aborted, "the session was lost, which took this player out of the party"));
         }
     }
 }

@@ -1271,7 +1271,7 @@ namespace Throng
     }
 
 /// <summary>Is a replacement query for a ticket. It takes effect once the ticket has waited for the
-    /// duration <c>afterSeconds</c>.</summary>
+    /// duration <c>after</c>.</summary>
     public sealed class MatchmakerStage
     {
 /// <summary>A number of milliseconds.</summary>
@@ -1367,7 +1367,7 @@ namespace Throng
         public long Code { get; internal set; } = 0;
 /// <summary>Zero if sent by the server.</summary>
         public Guid? Sender { get; internal set; } = null;
-/// <summary>ï¿½µs since 1970; set by the server if zero.</summary>
+/// <summary>Âµs since 1970; set by the server if zero.</summary>
         public long Created { get; internal set; } = 0;
 /// <summary>Stored until deleted; otherwise only online users receive it.</summary>
         public bool Persistent { get; internal set; } = false;
@@ -1786,7 +1786,7 @@ namespace Throng
     public sealed partial class Session
     {
         public ulong Id { get; internal set; } = 0;
-/// <summary>ï¿½µs since 1970.</summary>
+/// <summary>Âµs since 1970.</summary>
         public long Opened { get; internal set; } = 0;
 /// <summary>False while the session is disconnected and can be resumed.</summary>
         public bool Attached { get; internal set; } = false;
@@ -2222,7 +2222,7 @@ namespace Throng
 
     internal static class Pushes
     {
-        /// <summary>Returns a push's body, which is null for an unknown kind, and its stream.</summary>
+        // Returns a push's body, which is null for an unknown kind, and its stream.
         internal static (object? Body, StreamId? Stream) Read(PushKind kind, Reader r)
         {
             switch (kind)
@@ -2368,8 +2368,8 @@ namespace Throng
 
 /// <summary>Reads a page of records, starting at a rank or a cursor. On the wire, the rank and the
         /// limit are required.</summary>
-/// <param name="rank">The rank of the first record; the default is 1. The default is 1.</param>
-/// <param name="limit">Up to 1000; the default is 10. The default is 100.</param>
+/// <param name="rank">The rank of the first record; the default is 1.</param>
+/// <param name="limit">Up to 1000; the default is 10.</param>
 /// <param name="period">The period's end in Unix seconds, or 0 for the current period.</param>
 /// <param name="cursor"><c>cursor</c> continues from an earlier page of the same board: pass that
         /// reply's <c>next</c> or <c>previous</c> value. If <c>cursor</c> is set, <c>rank</c> and
@@ -2381,15 +2381,14 @@ namespace Throng
                 w.Array(n);
                 w.Field("board").String(board);
                 w.Field("rank").Number(rank ?? 1);
-                w.Field("limit").Number(limit ?? 100);
+                w.Field("limit").Number(limit ?? 10);
                 if (n > 3) w.Field("period").Number(period ?? 0);
                 if (n > 4) _ = cursor is { } v4 ? w.Field("cursor").Bytes(v4) : w.Nil();
             }, LeaderboardPageReply.Decode, null, cancel);
 
 /// <summary>Reads a page centred on an owner's record. On the wire, the limit is required, and only
         /// a gateway may set the flag own_view.</summary>
-/// <param name="limit">Up to 1000, including the owner's record; the default is 10. The default is
-        /// 11.</param>
+/// <param name="limit">Up to 1000, including the owner's record; the default is 10.</param>
 /// <param name="period">The period's end in Unix seconds, or 0 for the current period.</param>
 /// <param name="extraBehind"><c>extraAfter</c> decides where the extra record goes if <c>limit</c>
         /// is even. With a <c>limit</c> of 10, the page has five records before the owner's and
@@ -2403,7 +2402,7 @@ namespace Throng
                 w.Array(n);
                 w.Field("board").String(board);
                 _ = owner is { } v1 ? w.Field("owner").Id(v1) : w.Nil();
-                w.Field("limit").Number(limit ?? 11);
+                w.Field("limit").Number(limit ?? 10);
                 if (n > 3) w.Field("period").Number(period ?? 0);
                 if (n > 4) w.Field("ownView").Bool(ownView ?? false);
                 if (n > 5) w.Field("extraBehind").Bool(extraBehind ?? false);
@@ -2538,7 +2537,7 @@ namespace Throng
                 w.Array(n);
                 if (n > 0) _ = session is { } v0 ? w.Field("session").Session(v0) : w.Nil();
                 if (n > 1) _ = user is { } v1 ? w.Field("user").Id(v1) : w.Nil();
-            }, SessionEndReply.Decode, null, cancel);
+            }, SessionEndReply.Decode, "session", cancel);
 
 /// <summary>Asks which of the given users are online. A backend sees every user with a session.
         /// Players see only users who are on their own status stream.</summary>
@@ -2571,7 +2570,7 @@ namespace Throng
                 w.Array(n);
                 w.Field("stream").Stream(stream);
                 w.Field("status").Status(status, hidden);
-            }, SessionTrackReply.Decode, null, cancel);
+            }, SessionTrackReply.Decode, stream, cancel);
 
 /// <summary>Ends the session's presence on a stream, if it has one.</summary>
 /// <param name="stream">The stream key.</param>
@@ -2581,7 +2580,7 @@ namespace Throng
                 var n = 1;
                 w.Array(n);
                 w.Field("stream").Stream(stream);
-            }, SessionTrackReply.Decode, null, cancel);
+            }, SessionTrackReply.Decode, stream, cancel);
 
 /// <summary>Is like <c>presence.track</c>, but also works on streams that are only for
         /// members.</summary>
@@ -2595,7 +2594,7 @@ namespace Throng
                 w.Array(n);
                 w.Field("stream").Stream(stream);
                 w.Field("status").Status(status, hidden);
-            }, SessionTrackReply.Decode, null, cancel);
+            }, SessionTrackReply.Decode, stream, cancel);
 
 /// <summary>Asks for the presences on a stream, in order of sessions.</summary>
 /// <param name="stream">The stream key.</param>
@@ -2695,8 +2694,7 @@ namespace Throng
 /// <summary>Reads a page of a channel's messages.</summary>
 /// <param name="from"><c>from</c> is the message number to start at, inclusive. 0 means the oldest
         /// message, or the newest one if <c>backward</c> is set.</param>
-/// <param name="limit"><c>limit</c> is the page size. The default and maximum is 100. The default
-        /// is 100.</param>
+/// <param name="limit"><c>limit</c> is the page size. The default and maximum is 100.</param>
         public Task<ChatHistoryReply> HistoryAsync(StreamId stream, long? from = null, long? limit = null, bool? backward = null, CancellationToken cancel = default) =>
             _sender.Send("chat.history", 0x0411, Mode.Read, w =>
             {
@@ -2757,7 +2755,7 @@ namespace Throng
                 var n = user != null ? 1 : 0;
                 w.Array(n);
                 if (n > 0) _ = user is { } v0 ? w.Field("user").Id(v0) : w.Nil();
-            }, static _ => true, null, cancel);
+            }, static _ => true, "account", cancel);
 
 /// <summary>Revokes all tokens from a user's HTTP logins. Open sessions continue.</summary>
 /// <param name="user">Defaults to the caller; only a backend may name another user.</param>
@@ -2767,7 +2765,7 @@ namespace Throng
                 var n = user != null ? 1 : 0;
                 w.Array(n);
                 if (n > 0) _ = user is { } v0 ? w.Field("user").Id(v0) : w.Nil();
-            }, static _ => true, null, cancel);
+            }, static _ => true, "account", cancel);
 
 /// <summary>Changes a user's username.</summary>
 /// <param name="user">Defaults to the caller; only a backend may name another user.</param>
@@ -2778,7 +2776,7 @@ namespace Throng
                 w.Array(n);
                 _ = user is { } v0 ? w.Field("user").Id(v0) : w.Nil();
                 w.Field("name").String(name);
-            }, static _ => true, null, cancel);
+            }, static _ => true, "account", cancel);
 
 /// <summary>Adds a login identity to an account. Except for devices, it replaces any existing
         /// identity from the same provider. An e-mail address requires a password; linking the same
@@ -2793,7 +2791,7 @@ namespace Throng
                 w.Field("provider").String(provider);
                 w.Field("id").String(id);
                 _ = password is { } v3 ? w.Field("password").String(v3) : w.Nil();
-            }, static _ => true, null, cancel);
+            }, static _ => true, "account", cancel);
 
 /// <summary>Removes a login identity from an account. The id is optional except for devices. The
         /// last identity cannot be removed.</summary>
@@ -2806,7 +2804,7 @@ namespace Throng
                 _ = user is { } v0 ? w.Field("user").Id(v0) : w.Nil();
                 w.Field("provider").String(provider);
                 _ = id is { } v2 ? w.Field("id").String(v2) : w.Nil();
-            }, static _ => true, null, cancel);
+            }, static _ => true, "account", cancel);
 
 /// <summary>Changes a user's display name.</summary>
 /// <param name="user">Defaults to the caller; only a backend may name another user.</param>
@@ -2817,7 +2815,7 @@ namespace Throng
                 w.Array(n);
                 _ = user is { } v0 ? w.Field("user").Id(v0) : w.Nil();
                 w.Field("name").String(name);
-            }, static _ => true, null, cancel);
+            }, static _ => true, "account", cancel);
     }
 
     public sealed class StorageOperations
@@ -2995,7 +2993,7 @@ namespace Throng
                 w.Field("metadata").String(metadata ?? "");
                 if (n > 4) w.Field("metadataOnly").Bool(metadataOnly ?? false);
                 if (n > 5) w.Field("provider").String(provider ?? "");
-            }, static _ => true, null, cancel);
+            }, static _ => true, "friend", cancel);
 
 /// <summary>Ends friendships, declines or withdraws invitations, and lifts blocks.</summary>
 /// <param name="names">Usernames; at most 100 together with <c>users</c>.</param>
@@ -3021,7 +3019,7 @@ namespace Throng
                 w.Field("metadata").String(metadata ?? "");
                 if (n > 4) w.Field("metadataOnly").Bool(metadataOnly ?? false);
                 if (n > 5) w.Field("provider").String(provider ?? "");
-            }, static _ => true, null, cancel);
+            }, static _ => true, "friend", cancel);
 
 /// <summary>Blocks players.</summary>
 /// <param name="names">Usernames; at most 100 together with <c>users</c>.</param>
@@ -3047,7 +3045,7 @@ namespace Throng
                 w.Field("metadata").String(metadata ?? "");
                 if (n > 4) w.Field("metadataOnly").Bool(metadataOnly ?? false);
                 if (n > 5) w.Field("provider").String(provider ?? "");
-            }, static _ => true, null, cancel);
+            }, static _ => true, "friend", cancel);
 
 /// <summary>Lists a user's relationships, ordered by <c>state</c> and then by age.</summary>
 /// <param name="state">Optional filter by relationship state.</param>
@@ -3120,7 +3118,7 @@ namespace Throng
                 w.Field("metadata").String(metadata ?? "");
                 w.Field("open").Bool(open ?? false);
                 w.Field("maxMembers").Number(maxMembers ?? 0);
-            }, GroupCreateReply.Decode, null, cancel);
+            }, GroupCreateReply.Decode, "group", cancel);
 
 /// <summary>Changes a group. null fields are unchanged, and "" clears a field.</summary>
 /// <param name="metadata">Backend only.</param>
@@ -3141,7 +3139,7 @@ namespace Throng
                 _ = open is { } v6 ? w.Field("open").Bool(v6) : w.Nil();
                 w.Field("maxMembers").Number(maxMembers ?? 0);
                 if (n > 8) _ = creator is { } v8 ? w.Field("creator").Id(v8) : w.Nil();
-            }, static _ => true, null, cancel);
+            }, static _ => true, "group", cancel);
 
 /// <summary>Deletes a group.</summary>
         public Task<GroupDeleteReply> DeleteAsync(Guid group, CancellationToken cancel = default) =>
@@ -3150,7 +3148,7 @@ namespace Throng
                 var n = 1;
                 w.Array(n);
                 w.Field("group").Id(group);
-            }, GroupDeleteReply.Decode, null, cancel);
+            }, GroupDeleteReply.Decode, "group", cancel);
 
 /// <summary>Joins an open group, or requests to join a closed one.</summary>
 /// <param name="user">Defaults to the caller; only a backend may name another user.</param>
@@ -3161,7 +3159,7 @@ namespace Throng
                 w.Array(n);
                 w.Field("group").Id(group);
                 if (n > 1) _ = user is { } v1 ? w.Field("user").Id(v1) : w.Nil();
-            }, static _ => true, null, cancel);
+            }, static _ => true, "group", cancel);
 
 /// <summary>Lets a user leave a group.</summary>
 /// <param name="user">Defaults to the caller; only a backend may name another user.</param>
@@ -3172,7 +3170,7 @@ namespace Throng
                 w.Array(n);
                 w.Field("group").Id(group);
                 if (n > 1) _ = user is { } v1 ? w.Field("user").Id(v1) : w.Nil();
-            }, static _ => true, null, cancel);
+            }, static _ => true, "group", cancel);
 
 /// <summary>Adds users to a group, whether or not they have asked to join.</summary>
         public Task AddAsync(Guid group, IReadOnlyList<Guid> users, CancellationToken cancel = default) =>
@@ -3182,7 +3180,7 @@ namespace Throng
                 w.Array(n);
                 w.Field("group").Id(group);
                 w.Field("users").List(users, static (w, x) => w.Id(x));
-            }, static _ => true, null, cancel);
+            }, static _ => true, "group", cancel);
 
 /// <summary>Removes users from a group. It also declines join requests and lifts bans.</summary>
         public Task KickAsync(Guid group, IReadOnlyList<Guid> users, CancellationToken cancel = default) =>
@@ -3192,7 +3190,7 @@ namespace Throng
                 w.Array(n);
                 w.Field("group").Id(group);
                 w.Field("users").List(users, static (w, x) => w.Id(x));
-            }, static _ => true, null, cancel);
+            }, static _ => true, "group", cancel);
 
 /// <summary>Removes users from a group and prevents them from rejoining.</summary>
         public Task BanAsync(Guid group, IReadOnlyList<Guid> users, CancellationToken cancel = default) =>
@@ -3202,7 +3200,7 @@ namespace Throng
                 w.Array(n);
                 w.Field("group").Id(group);
                 w.Field("users").List(users, static (w, x) => w.Id(x));
-            }, static _ => true, null, cancel);
+            }, static _ => true, "group", cancel);
 
 /// <summary>Promotes or demotes members. If neither <c>state</c> nor <c>promote</c> is set, each
         /// member is demoted by one rank.</summary>
@@ -3221,7 +3219,7 @@ namespace Throng
                 w.Field("users").List(users, static (w, x) => w.Id(x));
                 _ = state is { } v2 ? w.Field("state").Number((long)(v2)) : w.Nil();
                 if (n > 3) w.Field("promote").Bool(promote ?? false);
-            }, static _ => true, null, cancel);
+            }, static _ => true, "group", cancel);
 
 /// <summary>Searches for groups. A search by name is ordered by name. Other searches return the
         /// largest groups first.</summary>
@@ -3354,7 +3352,7 @@ namespace Throng
                 w.Array(n);
                 w.Field("id").Id(id);
                 w.Field("metadata").Map(metadata ?? null);
-            }, AuthoritativeJoinReply.Decode, null, cancel);
+            }, AuthoritativeJoinReply.Decode, StreamId.Match(id), cancel);
 
 /// <summary>Asks for the directory entry of an authoritative match.</summary>
         public Task<DirectoryEntry> GetAsync(Guid id, CancellationToken cancel = default) =>
@@ -3388,7 +3386,7 @@ namespace Throng
                 w.Field("hidden").Bool(hidden ?? false);
                 w.Field("size").Number(size ?? 4);
                 w.Field("label").String(label ?? "");
-            }, static _ => true, party, cancel);
+            }, static _ => true, StreamId.Party(party), cancel);
 
 /// <summary>Joins an open party, or asks the leader of a closed one.</summary>
         public Task<PartyJoinReply> JoinAsync(Guid party, CancellationToken cancel = default) =>
@@ -3397,7 +3395,7 @@ namespace Throng
                 var n = 1;
                 w.Array(n);
                 w.Field("party").Party(party);
-            }, PartyJoinReply.Decode, null, cancel);
+            }, PartyJoinReply.Decode, StreamId.Party(party), cancel);
 
 /// <summary>Leaves a party, or withdraws a join request.</summary>
         public Task LeaveAsync(Guid party, CancellationToken cancel = default) =>
@@ -3406,7 +3404,7 @@ namespace Throng
                 var n = 1;
                 w.Array(n);
                 w.Field("party").Party(party);
-            }, static _ => true, null, cancel);
+            }, static _ => true, StreamId.Party(party), cancel);
 
 /// <summary>Approves a join request.</summary>
         public Task AcceptAsync(Guid party, ulong session, CancellationToken cancel = default) =>
@@ -3416,7 +3414,7 @@ namespace Throng
                 w.Array(n);
                 w.Field("party").Party(party);
                 w.Field("session").Session(session);
-            }, static _ => true, null, cancel);
+            }, static _ => true, StreamId.Party(party), cancel);
 
 /// <summary>Takes a member out, or declines a request to join.</summary>
         public Task RemoveAsync(Guid party, ulong session, CancellationToken cancel = default) =>
@@ -3426,7 +3424,7 @@ namespace Throng
                 w.Array(n);
                 w.Field("party").Party(party);
                 w.Field("session").Session(session);
-            }, static _ => true, party, cancel);
+            }, static _ => true, StreamId.Party(party), cancel);
 
 /// <summary>Makes a member the leader.</summary>
         public Task PromoteAsync(Guid party, ulong session, CancellationToken cancel = default) =>
@@ -3436,7 +3434,7 @@ namespace Throng
                 w.Array(n);
                 w.Field("party").Party(party);
                 w.Field("session").Session(session);
-            }, static _ => true, party, cancel);
+            }, static _ => true, StreamId.Party(party), cancel);
 
 /// <summary>Changes a party's settings, except for its size.</summary>
 /// <param name="open">Players can join without the leader's approval.</param>
@@ -3454,7 +3452,7 @@ namespace Throng
                 w.Field("hidden").Bool(hidden ?? false);
                 w.Field("size").Number(size ?? 4);
                 w.Field("label").String(label ?? "");
-            }, static _ => true, party, cancel);
+            }, static _ => true, StreamId.Party(party), cancel);
 
 /// <summary>Ends a party.</summary>
         public Task CloseAsync(Guid party, CancellationToken cancel = default) =>
@@ -3463,7 +3461,7 @@ namespace Throng
                 var n = 1;
                 w.Array(n);
                 w.Field("party").Party(party);
-            }, static _ => true, party, cancel);
+            }, static _ => true, StreamId.Party(party), cancel);
 
 /// <summary>Asks for a party, with its members.</summary>
         public Task<PartyState> GetAsync(Guid party, CancellationToken cancel = default) =>
@@ -3570,7 +3568,7 @@ namespace Throng
                 _ = user is { } v1 ? w.Field("user").Id(v1) : w.Nil();
                 w.Field("turn").Number(turn);
                 w.Field("data").Bytes(data);
-            }, TurnView.Decode, null, cancel);
+            }, TurnView.Decode, StreamId.Match(match), cancel);
 
 /// <summary>Removes a player from a match.</summary>
 /// <param name="user">Defaults to the caller; only a backend may name another user.</param>
@@ -3581,7 +3579,7 @@ namespace Throng
                 w.Array(n);
                 w.Field("match").Id(match);
                 _ = user is { } v1 ? w.Field("user").Id(v1) : w.Nil();
-            }, static _ => true, null, cancel);
+            }, static _ => true, StreamId.Match(match), cancel);
 
 /// <summary>Returns a player's view of a match.</summary>
 /// <param name="user">Defaults to the caller; only a backend may name another user.</param>
@@ -3626,9 +3624,8 @@ namespace Throng
 /// <param name="max">The default is 2.</param>
 /// <param name="multiple">If <c>multiple</c> is set, the player count, <c>min</c> and <c>max</c>
         /// must be multiples of it.</param>
-/// <param name="patience"><c>patienceSeconds</c> is how long the ticket waits for <c>max</c>
-        /// players before it accepts fewer. Zero means PatienceDefault. A number of
-        /// milliseconds.</param>
+/// <param name="patience"><c>patience</c> is how long the ticket waits for <c>max</c> players
+        /// before it accepts fewer. Zero means 15 seconds. A number of milliseconds.</param>
 /// <param name="wider"><c>wider</c> lists the queries that replace <c>query</c> over time, ordered
         /// by <c>after</c>.</param>
         public Task AddAsync(Guid id, string? query = null, string? properties = null, long? min = null, long? max = null, long? multiple = null, long? patience = null, IReadOnlyList<MatchmakerStage>? wider = null, CancellationToken cancel = default) =>
@@ -3657,9 +3654,8 @@ namespace Throng
 /// <param name="max">The default is 2.</param>
 /// <param name="multiple">If <c>multiple</c> is set, the player count, <c>min</c> and <c>max</c>
         /// must be multiples of it.</param>
-/// <param name="patience"><c>patienceSeconds</c> is how long the ticket waits for <c>max</c>
-        /// players before it accepts fewer. Zero means PatienceDefault. A number of
-        /// milliseconds.</param>
+/// <param name="patience"><c>patience</c> is how long the ticket waits for <c>max</c> players
+        /// before it accepts fewer. Zero means 15 seconds. A number of milliseconds.</param>
 /// <param name="wider"><c>wider</c> lists the queries that replace <c>query</c> over time, ordered
         /// by <c>after</c>.</param>
 /// <param name="neverAlone"><c>neverAlone</c> prevents a party that has <c>max</c> members from
@@ -3679,7 +3675,7 @@ namespace Throng
                 w.Field("wider").List(wider ?? Array.Empty<MatchmakerStage>(), static (w, x) => x.Encode(w));
                 w.Field("party").Id(party);
                 if (n > 9) w.Field("neverAlone").Bool(neverAlone ?? false);
-            }, static _ => true, null, cancel);
+            }, static _ => true, "matchmaker", cancel);
 
 /// <summary>Cancels one of the caller's tickets. If it succeeds, the ticket will not be
         /// matched.</summary>
@@ -3706,7 +3702,7 @@ namespace Throng
                 var n = 1;
                 w.Array(n);
                 w.Field("ticket").Id(ticket);
-            }, static _ => true, null, cancel);
+            }, static _ => true, "matchmaker", cancel);
 
 /// <summary>Returns the number of waiting tickets and recent wait times.</summary>
         public Task<MatchmakerStats> StatsAsync(CancellationToken cancel = default) =>

@@ -17,7 +17,7 @@ namespace Throng
         Once, // has an effect that a retry would repeat, so it is not resent
     }
 
-    /// <summary>Sends the game's requests, or the SDK's own, which are neither limited nor held back.</summary>
+    /// <summary>Sends the game's requests, or the SDK's own, which are not limited and wait neither for lanes nor for streams.</summary>
     internal sealed class Sender
     {
         private readonly Requests _requests;
@@ -45,7 +45,7 @@ namespace Throng
     {
         public readonly Writer Body = new();
         public string Name = "";
-        public int Kind;
+        public int Kind, Retries;
         public Mode Mode;
         public object? Lane;
         public bool Own;
@@ -168,8 +168,10 @@ namespace Throng
                     GiveUp(call, new ThrongException(ErrorCode.DeadlineExceeded, $"no reply in {_timeout} ms"));
                     if (call.Id == 0) i--; // it has left the list
                 }
-                if (call.Fail == null || call.Lane != null && !_lanes.Add(call.Lane)) continue;
-                if (_link?.Open == true && call.Id == 0 && now >= call.NotBefore && (call.Own || !held) && Admit(call)) Transmit(call, _link);
+                if (call.Fail == null && call.Id == 0) continue;
+                var behind = call.Lane != null && !_lanes.Add(call.Lane);
+                if (call.Id != 0 || now < call.NotBefore || !call.Own && (held || behind)) continue;
+                if (_link?.Open == true && Admit(call)) Transmit(call, _link);
             }
         }
 
@@ -212,9 +214,8 @@ namespace Throng
             else if (MayRetry(call, error)) _ = Retry(call, error);
             else
             {
-                // The server stores a numbered write's result, so its error also covers the earlier attempts.
-                var maybeDone = call.MaybeDone && (call.Mode != Mode.Numbered || error.RetryAfter > TimeSpan.Zero);
-                error.OutcomeUnknown = call.Mode != Mode.Read && (error.OutcomeUnknown || maybeDone);
+                // A hook can reject the retry of a write that was applied, so an error does not cover earlier attempts.
+                error.OutcomeUnknown = call.Mode != Mode.Read && (error.OutcomeUnknown || call.MaybeDone);
                 Finish(call, error);
             }
             Flush();
@@ -238,7 +239,8 @@ namespace Throng
 
         private async Task Retry(Call call, ThrongException error)
         {
-            var delay = Math.Max(error.RetryAfter.TotalMilliseconds, 20) * (0.75 + _loop.Jitter(0.5));
+            var backoff = Math.Min(20 * Math.Pow(2, call.Retries++), 2000);
+            var delay = Math.Max(error.RetryAfter.TotalMilliseconds, backoff) * (0.75 + _loop.Jitter(0.5));
             call.MaybeDone |= error.OutcomeUnknown;
             (call.LastError, call.NotBefore) = (error, _loop.Now + delay);
             await Task.Delay((int)Math.Min(delay + 5, 1000)); // the connection's tick covers longer delays

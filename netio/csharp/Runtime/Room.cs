@@ -63,7 +63,6 @@ namespace Throng
         private protected override async Task Refresh()
         {
             await Task.WhenAll(base.Refresh(), _log == null ? Start() : Task.CompletedTask);
-            _log!.Stale = true; // finds a last message whose push was lost unnoticed
             _ = Pump();
         }
 

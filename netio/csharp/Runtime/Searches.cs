@@ -36,7 +36,10 @@ namespace Throng
         private MatchmakerMatched? _last;
         private Task _confirmed = Task.CompletedTask;
 
-        public Searches(Client client) => _client = client;
+        public Searches(Client client) => (_client, Unclaimed) = (client, new(client.Loop));
+
+        /// <summary>The matches that no search was waiting for.</summary>
+        public KeptEvent<MatchmakerMatched> Unclaimed { get; }
 
         /// <summary>Adds a ticket, and waits until any ticket of this player is matched.</summary>
         public Task<MatchmakerMatched> Find(Ticket? ticket, Guid? party, CancellationToken cancel) => _client.Loop.Run(async () =>
@@ -90,13 +93,12 @@ namespace Throng
 
         public void Matched(MatchmakerMatched matched)
         {
-            var duplicate = matched.Time <= _last?.Time;
-            if (!duplicate && _waiting.Count == 0 && !_client.WantsMatches) return; // the server repeats it
             // If this fails, the server pushes the match again.
             _confirmed = _client.Background(_client.Own.Matchmaker.ConfirmAsync(matched.Ticket), mayFail: true);
-            if (duplicate) return;
+            if (matched.Time <= _last?.Time) return;
+            _last = matched;
+            if (_waiting.Count == 0) Unclaimed.Raise(matched);
             Check();
-            _client.Announce(_last = matched);
         }
     }
 }

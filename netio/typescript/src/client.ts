@@ -1,11 +1,13 @@
 import type { Options, State } from "./connection.ts";
 import { invalid, ThrongError } from "./errors.ts";
 import { credentialOf, type Identity, type Tokens } from "./login.ts";
-import { Match, matchType, TurnMatch, type MatchOptions } from "./match.ts";
+import { Match, matchType, namedMatchId, TurnMatch, type MatchOptions } from "./match.ts";
 import type { Ticket } from "./matchmaker.ts";
 import type { CallOptions } from "./operation.ts";
 import { Party, type PartySettings } from "./party.ts";
-import { Operations, type MatchmakerMatched, type StorageWritten } from "./protocol.gen.ts";
+import { readMe, updateProfile, withProfiles, type Me, type ProfileChanges, type WithProfile } from "./profiles.ts";
+import { Operations } from "./protocol.gen.ts";
+import type { FriendEntry, FriendState, GroupStanding, MatchmakerMatched, StorageWritten } from "./protocol.gen.ts";
 import { Purchases } from "./purchases.ts";
 import { Room, type RoomOptions } from "./room.ts";
 import { Session, type ClientEvents } from "./session.ts";
@@ -119,6 +121,28 @@ export class Client extends Operations {
     return objects[0] && (JSON.parse(objects[0].value) as T);
   }
 
+  /** Returns the player's profile, wallet and ways to log in. */
+  me(options?: CallOptions): Promise<Me> {
+    return readMe(this, this.userId, options);
+  }
+
+  /** Changes the username, then the display name, then the rest of the profile. It stops at the first error. */
+  updateProfile(changes: ProfileChanges, options?: CallOptions): Promise<void> {
+    return updateProfile(this, changes, options);
+  }
+
+  /** Returns all of the player's friends, invitations and blocks, or those in one state, with their profiles. */
+  friends(state?: FriendState, options?: CallOptions): Promise<WithProfile<FriendEntry>[]> {
+    const read = (page: object) => this.friend.list({ ...page, state }, options);
+    return withProfiles(this, (page) => read(page).then(({ entries, next }) => [entries, next]), options);
+  }
+
+  /** Returns all of a group's members and join requests, with their profiles. */
+  groupMembers(group: string, options?: CallOptions): Promise<WithProfile<GroupStanding>[]> {
+    const read = (page: object) => this.group.members({ ...page, group }, options);
+    return withProfiles(this, (page) => read(page).then(({ members, next }) => [members, next]), options);
+  }
+
   /** Joins a chat room. Anyone who knows its name can. */
   async joinRoom(name: string, options?: RoomOptions): Promise<Room> {
     if (typeof name !== "string") throw invalid("the name of a room must be a string");
@@ -140,9 +164,9 @@ export class Client extends Operations {
     return new Stream(this.core, `custom:${name}`, { ...options }).open();
   }
 
-  /** Creates a relayed match, in which the server only forwards the players' data. */
-  createMatch(options?: MatchOptions): Promise<Match> {
-    return this.joinMatch(newId(), options);
+  /** Creates a relayed match, in which the server only forwards data. Players who give the same name share a match. */
+  async createMatch(options?: MatchOptions & { name?: string }): Promise<Match> {
+    return this.joinMatch(options?.name ? await namedMatchId(options.name) : newId(), options);
   }
 
   /** Joins a relayed or authoritative match. */
@@ -209,6 +233,12 @@ export class Client extends Operations {
   async unlink(identity: Identity, options?: CallOptions): Promise<void> {
     const [provider, account] = await credentialOf(identity);
     await this.http(`account/unlink/${provider}`, account, options?.signal);
+  }
+
+  /** Adds the player's friends on Facebook or Steam. It uses the HTTP API, so it needs the apiKey option. */
+  async importFriends(from: { facebook: string } | { steam: string }, options?: CallOptions): Promise<void> {
+    const [provider, account] = await credentialOf(from);
+    await this.http(`friend/${provider}`, account, options?.signal);
   }
 
   private http(path: string, body: object, signal?: AbortSignal): Promise<Record<string, unknown>> {

@@ -67,6 +67,7 @@ export class Connection {
   private resume?: Uint8Array;
   private lateHellos = 0;
   private lateResume?: Uint8Array;
+  private welcomedAt = 0;
   private keptAlive = now();
 
   constructor(
@@ -95,9 +96,8 @@ export class Connection {
     const stop = this.watch();
     const failures: string[] = [];
     for (let attempts = 0; !this.closed.signal.aborted; attempts++) {
-      const began = now();
       const error = await this.attempt().catch(toError);
-      if (this.state === "connected" && now() - began > STABLE_AFTER) attempts = 0;
+      if (this.state === "connected" && now() - this.welcomedAt > STABLE_AFTER) attempts = 0;
       this.requests.detach();
       if (!transient(error) && !this.replacedByLateHello(error)) this.close(error, error);
       else if (this.welcome) await this.pause(error, attempts);
@@ -198,6 +198,7 @@ export class Connection {
       while (others.length > 0) this.addresses.push(...others.splice(Math.random() * others.length, 1));
     }
     this.welcome = welcome;
+    this.welcomedAt = now();
     this.resume = welcome.resume;
     this.requests.attach(link, welcome);
     link.ping(); // confirms that the new resume token has arrived

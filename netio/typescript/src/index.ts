@@ -7,6 +7,7 @@ export type { Match, MatchEvents, MatchOptions, TurnEvents, TurnMatch } from "./
 export type { Ticket } from "./matchmaker.ts";
 export type { CallOptions } from "./operation.ts";
 export type { Party, PartyEvents, PartySettings } from "./party.ts";
+export type { Me, ProfileChanges, WithProfile } from "./profiles.ts";
 export type * from "./protocol.gen.ts";
 export type { Purchase, Purchases, ReceiptOptions } from "./purchases.ts";
 export type { Note } from "./reader.ts";

@@ -1,6 +1,6 @@
 import { invalid, ThrongError, unavailable } from "./errors.ts";
 import { CODES } from "./protocol.gen.ts";
-import { onAbort } from "./time.ts";
+import { Alarm, onAbort } from "./time.ts";
 import { toJson } from "./values.ts";
 
 /** The proof of identity that GameKit's fetchItems returns. */
@@ -65,14 +65,14 @@ export async function credentialOf(i: Identity): Promise<[provider: string, body
   throw invalid('the options have no login: add one, such as { device: "…" }');
 }
 
-/** Reports whether more than half of a token's life is over. */
-function aging(token: string): boolean {
+/** Returns the fraction of a token's life that is over. */
+function age(token = ""): number {
   try {
     const payload = atob(token.split(".")[1]!.replaceAll("-", "+").replaceAll("_", "/"));
-    const { iat, exp } = JSON.parse(payload) as { iat?: number; exp: number };
-    return Date.now() > 500 * ((iat ?? exp) + exp);
+    const { iat, exp } = JSON.parse(payload) as { iat: number; exp: number };
+    return (Date.now() / 1000 - iat) / (exp - iat);
   } catch {
-    return false; // the server will report what is wrong with it
+    return 0; // the server will report what is wrong with it
   }
 }
 
@@ -94,29 +94,36 @@ export class Login {
 
   async credential(address: URL): Promise<[provider: string, credential: string]> {
     if (!this.tokens && !this.direct) await this.logIn(address, this.options as Identity);
-    else if (this.tokens && aging(this.tokens.token)) await this.renew(address);
     return this.direct ?? ["login", this.tokens!.token];
   }
 
   /** Replaces a credential that the server has rejected, and reports whether that was possible. */
   async renew(address: URL): Promise<boolean> {
-    if (this.tokens?.refreshToken) {
-      await this.authenticate(address, "session/refresh", { token: this.tokens.refreshToken });
-      return true;
-    }
-    if (!this.direct || !("jwt" in this.options) || typeof this.options.jwt !== "function") return false;
-    await this.logIn(address, this.options);
+    const { options, tokens } = this;
+    // A revoked refresh token is final. Logging in again would undo a logout, or end a newer login elsewhere.
+    const expired = age(tokens?.refreshToken) > 1 && !("token" in options);
+    if (tokens?.refreshToken && !expired) {
+      await this.authenticate(address, "session/refresh", { token: tokens.refreshToken });
+    } else if (expired || (this.direct && "jwt" in options && typeof options.jwt === "function")) {
+      await this.logIn(address, options as Identity);
+    } else return false;
     return true;
   }
 
-  /** Renews the refresh token before it expires, for a client that stays connected for days. */
+  /** Renews the tokens before they expire, so that a reconnect need not wait for that. */
   async keepAlive(address: URL): Promise<void> {
-    if (aging(this.tokens?.refreshToken ?? "")) await this.renew(address);
+    if (age(this.tokens?.token) > 0.5) await this.renew(address);
   }
 
   private async logIn(address: URL, identity: Identity): Promise<void> {
     const { apiKey, username, create, vars } = this.options;
-    const [provider, body] = await credentialOf(identity);
+    const alarm = new Alarm();
+    const fetched = credentialOf(identity).finally(() => alarm.ring());
+    const late = alarm.wait(this.patience).then((rung) => {
+      if (!rung) throw unavailable("the function that fetches the JWT has not returned");
+      return fetched;
+    });
+    const [provider, body] = await Promise.race([fetched, late]);
     const direct = ["device", "custom", "jwt"].find((name) => name in identity);
     if (direct && (apiKey ?? username ?? create ?? vars) === undefined) {
       this.direct = [direct, body.id as string];

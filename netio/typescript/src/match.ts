@@ -2,7 +2,7 @@ import { invalid } from "./errors.ts";
 import type { CallOptions } from "./operation.ts";
 import { MATCH_SEND, type MatchDataEvent, type Push, type TurnView } from "./protocol.gen.ts";
 import { Stream, type JoinOptions, type StreamEvents } from "./stream.ts";
-import { decoder, encoder, toJson, type Int64, type Json } from "./values.ts";
+import { decoder, encoder, toJson, versionedId, type Int64, type Json } from "./values.ts";
 
 /** The events of a match. */
 export interface MatchEvents extends StreamEvents {
@@ -64,6 +64,15 @@ export class DataStream<E extends MatchEvents & Record<keyof E, unknown[]>> exte
 export function matchType(id: string): "relayed" | "authoritative" | "turn-based" {
   const mark = id.slice(14, 23);
   return mark === "8a7c-b001" ? "authoritative" : mark === "8a7c-b002" ? "turn-based" : "relayed";
+}
+
+/** The UUID namespace in which the server derives the ids of the matches that Nakama's clients name. */
+const MATCH_NAMES = [0x52, 0x1b, 0xe7, 0x36, 0x0d, 0x8c, 0x4c, 0x41, 0x9a, 0x7e, 0x14, 0x5f, 0x83, 0xc2, 0x6b, 0xd0];
+
+export async function namedMatchId(name: string): Promise<string> {
+  if (!crypto.subtle) throw invalid("a match with a name needs a page that is served over HTTPS");
+  const hash = await crypto.subtle.digest("SHA-1", new Uint8Array([...MATCH_NAMES, ...encoder.encode(name)]));
+  return versionedId(new Uint8Array(hash), 5);
 }
 
 /** A relayed or authoritative match. */

@@ -78,14 +78,12 @@ export class Matchmaker {
 
   matched(matched: MatchmakerMatched): void {
     const { events, internal } = this.session;
-    const duplicate = matched.time <= this.lastTime;
-    if (!duplicate && this.searches.size === 0 && !events.hasListener("matched")) return; // the server repeats it
     // If this fails, the server pushes the match again.
     this.confirmed = internal.matchmaker.confirm({ ticket: matched.ticket }).catch(() => {});
-    if (duplicate) return;
+    if (matched.time <= this.lastTime) return;
     this.lastTime = matched.time;
+    if (this.searches.size === 0) events.deliver("matched", matched);
     for (const search of this.searches) search.result ??= matched;
     this.check();
-    events.emit("matched", matched);
   }
 }

@@ -34,6 +34,7 @@ export class Party extends DataStream<PartyEvents> {
   settings: PartySettings = { open: false, hidden: false, size: 0, label: "" };
   /** The players who wait for the leader's answer. Only the leader sees them. */
   requests: PartyMember[] = [];
+  private wanted?: PartySettings; // the settings of the last unanswered update
   private asked = false;
   private version = 0; // counts the pushes that make a running read out of date
 
@@ -70,8 +71,14 @@ export class Party extends DataStream<PartyEvents> {
   }
 
   /** Changes some of the settings. */
-  update(changes: Partial<Omit<PartySettings, "size">>, options?: CallOptions): Promise<void> {
-    return this.session.api.party.update({ ...this.settings, ...changes, party: this.id }, options);
+  async update(changes: Partial<Omit<PartySettings, "size">>, options?: CallOptions): Promise<void> {
+    const settings = (this.wanted = { ...(this.wanted ?? this.settings), ...changes });
+    try {
+      await this.session.api.party.update({ ...settings, party: this.id }, options);
+      this.setSettings(settings);
+    } finally {
+      if (this.wanted === settings) this.wanted = undefined;
+    }
   }
 
   /** Ends the party for all members. */
@@ -93,22 +100,23 @@ export class Party extends DataStream<PartyEvents> {
   protected override async enter(): Promise<void> {
     const { party } = this.session.internal;
     const request = { party: this.id };
+    const polls = this.asked;
     try {
-      if (this.asked) {
+      if (polls) {
         await party.get(request, this.own); // succeeds only for a member
         return this.entered();
       }
       await (this.create ? party.create({ ...this.create, ...request }, this.own) : party.join(request, this.own));
     } catch (error) {
       // Both errors mean that the leader has yet to answer.
-      if (toError(error).code !== (this.asked ? "PERMISSION_DENIED" : "ALREADY_EXISTS")) throw error;
+      if (toError(error).code !== (polls ? "PERMISSION_DENIED" : "ALREADY_EXISTS")) throw error;
     }
-    this.asked = true;
+    this.asked ||= !polls;
   }
 
   /** @internal */
   protected override exit(): Promise<void> {
-    return this.session.internal.party.leave({ party: this.id });
+    return this.session.api.party.leave({ party: this.id });
   }
 
   /** @internal */
@@ -155,9 +163,16 @@ export class Party extends DataStream<PartyEvents> {
   }
 
   /** @internal */
+  override missed(): void {
+    // The server cannot tell a declined request from a pending one, so one whose answer may be lost is repeated.
+    this.asked &&= this.present;
+    super.missed();
+  }
+
+  /** @internal */
   override reconnected(_present: boolean, resumed: boolean): void {
     if (resumed) this.missed();
-    else if (this.asked)
+    else if (this.asked || this.present)
       this.end(new ThrongError("ABORTED", "the session was lost, which took this player out of the party"));
   }
 }

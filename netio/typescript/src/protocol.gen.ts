@@ -546,7 +546,7 @@ export interface ChatHistoryRequest {
    * if `backward` is set.
    */
   from?: number;
-  /** `limit` is the page size. The default and maximum is 100. The default is 100. */
+  /** `limit` is the page size. The default and maximum is 100. */
   limit?: number;
   backward?: boolean;
 }
@@ -1529,7 +1529,7 @@ export interface LeaderboardAroundRequest {
   board: string;
   /** Defaults to the caller. */
   owner?: string | null;
-  /** Up to 1000, including the owner's record; the default is 10. The default is 11. */
+  /** Up to 1000, including the owner's record; the default is 10. */
   limit?: number;
   /** The period's end in Unix seconds, or 0 for the current period. */
   period?: number;
@@ -1547,7 +1547,7 @@ function writeLeaderboardAroundRequest(w: Writer, v: LeaderboardAroundRequest): 
   w.array(n);
   w.field("board").string(v.board);
   v.owner == null ? w.nil() : w.field("owner").id(v.owner);
-  w.field("limit").number(v.limit ?? 11);
+  w.field("limit").number(v.limit ?? 10);
   if (n > 3) w.field("period").number(v.period ?? 0);
   if (n > 4) w.field("ownView").bool(v.ownView ?? false);
   if (n > 5) w.field("extraBehind").bool(v.extraBehind ?? false);
@@ -1706,9 +1706,9 @@ function readLeaderboardPageReply(r: Reader): LeaderboardPageReply {
  */
 export interface LeaderboardPageRequest {
   board: string;
-  /** The rank of the first record; the default is 1. The default is 1. */
+  /** The rank of the first record; the default is 1. */
   rank?: number;
-  /** Up to 1000; the default is 10. The default is 100. */
+  /** Up to 1000; the default is 10. */
   limit?: number;
   /** The period's end in Unix seconds, or 0 for the current period. */
   period?: number;
@@ -1724,7 +1724,7 @@ function writeLeaderboardPageRequest(w: Writer, v: LeaderboardPageRequest): void
   w.array(n);
   w.field("board").string(v.board);
   w.field("rank").number(v.rank ?? 1);
-  w.field("limit").number(v.limit ?? 100);
+  w.field("limit").number(v.limit ?? 10);
   if (n > 3) w.field("period").number(v.period ?? 0);
   if (n > 4) v.cursor == null ? w.nil() : w.field("cursor").bytes(v.cursor);
 }
@@ -2093,8 +2093,8 @@ export interface MatchmakerPartyRequest {
   /** If `multiple` is set, the player count, `min` and `max` must be multiples of it. */
   multiple?: number;
   /**
-* `patienceSeconds` is how long the ticket waits for `max` players before it accepts fewer. Zero
-   * means PatienceDefault. A number of milliseconds.
+* `patience` is how long the ticket waits for `max` players before it accepts fewer. Zero means 15
+   * seconds. A number of milliseconds.
    */
   patience?: number;
   /** `wider` lists the queries that replace `query` over time, ordered by `after`. */
@@ -2140,7 +2140,7 @@ function readMatchmakerQueued(r: Reader): MatchmakerQueued {
 
 /**
 * Is a replacement query for a ticket. It takes effect once the ticket has waited for the duration
- * `afterSeconds`.
+ * `after`.
  */
 export interface MatchmakerStage {
   /** A number of milliseconds. */
@@ -2220,8 +2220,8 @@ export interface MatchmakerTicket {
   /** If `multiple` is set, the player count, `min` and `max` must be multiples of it. */
   multiple?: number;
   /**
-* `patienceSeconds` is how long the ticket waits for `max` players before it accepts fewer. Zero
-   * means PatienceDefault. A number of milliseconds.
+* `patience` is how long the ticket waits for `max` players before it accepts fewer. Zero means 15
+   * seconds. A number of milliseconds.
    */
   patience?: number;
   /** `wider` lists the queries that replace `query` over time, ordered by `after`. */
@@ -2286,7 +2286,7 @@ export interface Notification {
   code: number;
   /** Zero if sent by the server. */
   sender: string | null;
-  /** ï¿½µs since 1970; set by the server if zero. */
+  /** Âµs since 1970; set by the server if zero. */
   created: number;
   /** Stored until deleted; otherwise only online users receive it. */
   persistent: boolean;
@@ -2849,7 +2849,7 @@ function readProfileUser(r: Reader): ProfileUser {
 /** Is one session of a ListReply. */
 export interface Session {
   id: string;
-  /** ï¿½µs since 1970. */
+  /** Âµs since 1970. */
   opened: number;
   /** False while the session is disconnected and can be resumed. */
   attached: boolean;
@@ -3517,25 +3517,25 @@ export type Push =
   | { name: "matchmaker.queued"; body: MatchmakerQueued }
 
 /** @internal */
-export const PUSHES: Record<number, (r: Reader) => Push> = {
-  0x02e2: (r) => ({ name: "presence.refused", body: readSessionRefused(r) }),
-  0x03e1: (r) => ({ name: "presence.changed", body: readPresenceChangedEvent(r) }),
-  0x03e2: (r) => ({ name: "presence.entered", body: readPresenceEnteredEvent(r) }),
-  0x04e1: (r) => ({ name: "chat.message", body: readChatMessageEvent(r) }),
-  0x04e2: (r) => ({ name: "chat.changed", body: readChatMessageEvent(r) }),
-  0x04e3: (r) => ({ name: "chat.signal", body: readChatSignalEvent(r) }),
-  0x04e4: (r) => ({ name: "chat.at", body: readChatAtEvent(r) }),
-  0x04e5: (r) => ({ name: "chat.envelope", body: readChatEnvelopeEvent(r) }),
-  0x09e1: (r) => ({ name: "notification.notified", body: readNotificationNotified(r) }),
-  0x0ce1: (r) => ({ name: "match.data", body: readMatchDataEvent(r) }),
-  0x0de1: (r) => ({ name: "party.joined", body: readPartyState(r) }),
-  0x0de2: (r) => ({ name: "party.updated", body: readPartyUpdatedEvent(r) }),
-  0x0de3: (r) => ({ name: "party.led", body: readPartyMemberEvent(r) }),
-  0x0de4: (r) => ({ name: "party.asked", body: readPartyMemberEvent(r) }),
-  0x0de5: (r) => ({ name: "party.ended", body: readPartyEndedEvent(r) }),
-  0x21e1: (r) => ({ name: "turn.changed", body: readTurnView(r) }),
-  0x22e1: (r) => ({ name: "matchmaker.matched", body: readMatchmakerMatched(r) }),
-  0x22e2: (r) => ({ name: "matchmaker.queued", body: readMatchmakerQueued(r) }),
+export const PUSHES: Record<number, (r: Reader) => [Push, StreamId?]> = {
+  0x02e2: (r) => { const body = readSessionRefused(r); return [{ name: "presence.refused", body }, body.stream]; },
+  0x03e1: (r) => { const body = readPresenceChangedEvent(r); return [{ name: "presence.changed", body }, body.stream]; },
+  0x03e2: (r) => { const body = readPresenceEnteredEvent(r); return [{ name: "presence.entered", body }, body.stream]; },
+  0x04e1: (r) => { const body = readChatMessageEvent(r); return [{ name: "chat.message", body }, body.stream]; },
+  0x04e2: (r) => { const body = readChatMessageEvent(r); return [{ name: "chat.changed", body }, body.stream]; },
+  0x04e3: (r) => { const body = readChatSignalEvent(r); return [{ name: "chat.signal", body }, body.stream]; },
+  0x04e4: (r) => { const body = readChatAtEvent(r); return [{ name: "chat.at", body }, body.stream]; },
+  0x04e5: (r) => { const body = readChatEnvelopeEvent(r); return [{ name: "chat.envelope", body }, body.stream]; },
+  0x09e1: (r) => { const body = readNotificationNotified(r); return [{ name: "notification.notified", body }]; },
+  0x0ce1: (r) => { const body = readMatchDataEvent(r); return [{ name: "match.data", body }, body.stream]; },
+  0x0de1: (r) => { const body = readPartyState(r); return [{ name: "party.joined", body }, `party:${body.id}`]; },
+  0x0de2: (r) => { const body = readPartyUpdatedEvent(r); return [{ name: "party.updated", body }, `party:${body.party}`]; },
+  0x0de3: (r) => { const body = readPartyMemberEvent(r); return [{ name: "party.led", body }, `party:${body.party}`]; },
+  0x0de4: (r) => { const body = readPartyMemberEvent(r); return [{ name: "party.asked", body }, `party:${body.party}`]; },
+  0x0de5: (r) => { const body = readPartyEndedEvent(r); return [{ name: "party.ended", body }, `party:${body.party}`]; },
+  0x21e1: (r) => { const body = readTurnView(r); return [{ name: "turn.changed", body }, `match:${body.match}`]; },
+  0x22e1: (r) => { const body = readMatchmakerMatched(r); return [{ name: "matchmaker.matched", body }]; },
+  0x22e2: (r) => { const body = readMatchmakerQueued(r); return [{ name: "matchmaker.queued", body }, `party:${body.party}`]; },
 };
 
 /** @internal */
@@ -4059,7 +4059,7 @@ export class Operations {
       this.#send(SESSION_LIST, request, options),
     /** Ends a session. */
     end: (request: SessionEndRequest = {}, options?: CallOptions): Promise<SessionEndReply> =>
-      this.#send(SESSION_END, request, options),
+      this.#send(SESSION_END, request, options, "session"),
     /**
 * Asks which of the given users are online. A backend sees every user with a session. Players see
      * only users who are on their own status stream.
@@ -4075,13 +4075,13 @@ export class Operations {
      * operation is slower and accepts any stream.
      */
     track: (request: SessionTrackRequest, options?: CallOptions): Promise<SessionTrackReply> =>
-      this.#send(PRESENCE_TRACK, request, options),
+      this.#send(PRESENCE_TRACK, request, options, request?.stream),
     /** Ends the session's presence on a stream, if it has one. */
     untrack: (request: SessionUntrackRequest, options?: CallOptions): Promise<SessionTrackReply> =>
-      this.#send(PRESENCE_UNTRACK, request, options),
+      this.#send(PRESENCE_UNTRACK, request, options, request?.stream),
     /** Is like `presence.track`, but also works on streams that are only for members. */
     enter: (request: SessionTrackRequest, options?: CallOptions): Promise<SessionTrackReply> =>
-      this.#send(PRESENCE_ENTER, request, options),
+      this.#send(PRESENCE_ENTER, request, options, request?.stream),
     /** Asks for the presences on a stream, in order of sessions. */
     list: (request: PresenceListRequest, options?: CallOptions): Promise<PresenceListReply> =>
       this.#send(PRESENCE_LIST, request, options),
@@ -4135,29 +4135,29 @@ export class Operations {
      * does not exist.
      */
     delete: (request: AccountDeleteRequest = {}, options?: CallOptions): Promise<void> =>
-      this.#send(ACCOUNT_DELETE, request, options),
+      this.#send(ACCOUNT_DELETE, request, options, "account"),
     /** Revokes all tokens from a user's HTTP logins. Open sessions continue. */
     logout: (request: AccountLogoutRequest = {}, options?: CallOptions): Promise<void> =>
-      this.#send(ACCOUNT_LOGOUT, request, options),
+      this.#send(ACCOUNT_LOGOUT, request, options, "account"),
     /** Changes a user's username. */
     rename: (request: AccountRenameRequest, options?: CallOptions): Promise<void> =>
-      this.#send(ACCOUNT_RENAME, request, options),
+      this.#send(ACCOUNT_RENAME, request, options, "account"),
     /**
 * Adds a login identity to an account. Except for devices, it replaces any existing identity from
      * the same provider. An e-mail address requires a password; linking the same address again
      * changes the password.
      */
     link: (request: AccountLinkRequest, options?: CallOptions): Promise<void> =>
-      this.#send(ACCOUNT_LINK, request, options),
+      this.#send(ACCOUNT_LINK, request, options, "account"),
     /**
 * Removes a login identity from an account. The id is optional except for devices. The last identity
      * cannot be removed.
      */
     unlink: (request: AccountUnlinkRequest, options?: CallOptions): Promise<void> =>
-      this.#send(ACCOUNT_UNLINK, request, options),
+      this.#send(ACCOUNT_UNLINK, request, options, "account"),
     /** Changes a user's display name. */
     displayName: (request: AccountRenameRequest, options?: CallOptions): Promise<void> =>
-      this.#send(ACCOUNT_DISPLAY_NAME, request, options),
+      this.#send(ACCOUNT_DISPLAY_NAME, request, options, "account"),
   };
 
   readonly storage = {
@@ -4205,13 +4205,13 @@ export class Operations {
   readonly friend = {
     /** Invites players, or accepts their invitations. */
     add: (request: FriendChangeRequest = {}, options?: CallOptions): Promise<void> =>
-      this.#send(FRIEND_ADD, request, options),
+      this.#send(FRIEND_ADD, request, options, "friend"),
     /** Ends friendships, declines or withdraws invitations, and lifts blocks. */
     remove: (request: FriendChangeRequest = {}, options?: CallOptions): Promise<void> =>
-      this.#send(FRIEND_REMOVE, request, options),
+      this.#send(FRIEND_REMOVE, request, options, "friend"),
     /** Blocks players. */
     block: (request: FriendChangeRequest = {}, options?: CallOptions): Promise<void> =>
-      this.#send(FRIEND_BLOCK, request, options),
+      this.#send(FRIEND_BLOCK, request, options, "friend"),
     /** Lists a user's relationships, ordered by `state` and then by age. */
     list: (request: FriendListRequest = {}, options?: CallOptions): Promise<FriendListReply> =>
       this.#send(FRIEND_LIST, request, options),
@@ -4226,34 +4226,34 @@ export class Operations {
   readonly group = {
     /** Creates a group with a player as its superadmin. */
     create: (request: GroupCreateRequest, options?: CallOptions): Promise<GroupCreateReply> =>
-      this.#send(GROUP_CREATE, request, options),
+      this.#send(GROUP_CREATE, request, options, "group"),
     /** Changes a group. null fields are unchanged, and "" clears a field. */
     update: (request: GroupUpdateRequest, options?: CallOptions): Promise<void> =>
-      this.#send(GROUP_UPDATE, request, options),
+      this.#send(GROUP_UPDATE, request, options, "group"),
     /** Deletes a group. */
     delete: (request: GroupDeleteRequest, options?: CallOptions): Promise<GroupDeleteReply> =>
-      this.#send(GROUP_DELETE, request, options),
+      this.#send(GROUP_DELETE, request, options, "group"),
     /** Joins an open group, or requests to join a closed one. */
     join: (request: GroupOneRequest, options?: CallOptions): Promise<void> =>
-      this.#send(GROUP_JOIN, request, options),
+      this.#send(GROUP_JOIN, request, options, "group"),
     /** Lets a user leave a group. */
     leave: (request: GroupOneRequest, options?: CallOptions): Promise<void> =>
-      this.#send(GROUP_LEAVE, request, options),
+      this.#send(GROUP_LEAVE, request, options, "group"),
     /** Adds users to a group, whether or not they have asked to join. */
     add: (request: GroupUsersRequest, options?: CallOptions): Promise<void> =>
-      this.#send(GROUP_ADD, request, options),
+      this.#send(GROUP_ADD, request, options, "group"),
     /** Removes users from a group. It also declines join requests and lifts bans. */
     kick: (request: GroupUsersRequest, options?: CallOptions): Promise<void> =>
-      this.#send(GROUP_KICK, request, options),
+      this.#send(GROUP_KICK, request, options, "group"),
     /** Removes users from a group and prevents them from rejoining. */
     ban: (request: GroupUsersRequest, options?: CallOptions): Promise<void> =>
-      this.#send(GROUP_BAN, request, options),
+      this.#send(GROUP_BAN, request, options, "group"),
     /**
 * Promotes or demotes members. If neither `state` nor `promote` is set, each member is demoted by
      * one rank.
      */
     rank: (request: GroupRankRequest, options?: CallOptions): Promise<void> =>
-      this.#send(GROUP_RANK, request, options),
+      this.#send(GROUP_RANK, request, options, "group"),
     /**
 * Searches for groups. A search by name is ordered by name. Other searches return the largest groups
      * first.
@@ -4280,7 +4280,7 @@ export class Operations {
       this.#send(MATCH_LIST, request, options),
     /** Joins a match. */
     join: (request: AuthoritativeJoinRequest, options?: CallOptions): Promise<AuthoritativeJoinReply> =>
-      this.#send(MATCH_JOIN, request, options),
+      this.#send(MATCH_JOIN, request, options, `match:${request?.id}`),
     /** Asks for the directory entry of an authoritative match. */
     get: (request: AuthoritativeGetRequest, options?: CallOptions): Promise<DirectoryEntry> =>
       this.#send(MATCH_GET, request, options),
@@ -4289,28 +4289,28 @@ export class Operations {
   readonly party = {
     /** Creates a party that the caller leads. */
     create: (request: PartySettingsRequest, options?: CallOptions): Promise<void> =>
-      this.#send(PARTY_CREATE, request, options, request?.party),
+      this.#send(PARTY_CREATE, request, options, `party:${request?.party}`),
     /** Joins an open party, or asks the leader of a closed one. */
     join: (request: PartyRequest, options?: CallOptions): Promise<PartyJoinReply> =>
-      this.#send(PARTY_JOIN, request, options),
+      this.#send(PARTY_JOIN, request, options, `party:${request?.party}`),
     /** Leaves a party, or withdraws a join request. */
     leave: (request: PartyRequest, options?: CallOptions): Promise<void> =>
-      this.#send(PARTY_LEAVE, request, options),
+      this.#send(PARTY_LEAVE, request, options, `party:${request?.party}`),
     /** Approves a join request. */
     accept: (request: PartyMemberRequest, options?: CallOptions): Promise<void> =>
-      this.#send(PARTY_ACCEPT, request, options),
+      this.#send(PARTY_ACCEPT, request, options, `party:${request?.party}`),
     /** Takes a member out, or declines a request to join. */
     remove: (request: PartyMemberRequest, options?: CallOptions): Promise<void> =>
-      this.#send(PARTY_REMOVE, request, options, request?.party),
+      this.#send(PARTY_REMOVE, request, options, `party:${request?.party}`),
     /** Makes a member the leader. */
     promote: (request: PartyMemberRequest, options?: CallOptions): Promise<void> =>
-      this.#send(PARTY_PROMOTE, request, options, request?.party),
+      this.#send(PARTY_PROMOTE, request, options, `party:${request?.party}`),
     /** Changes a party's settings, except for its size. */
     update: (request: PartySettingsRequest, options?: CallOptions): Promise<void> =>
-      this.#send(PARTY_UPDATE, request, options, request?.party),
+      this.#send(PARTY_UPDATE, request, options, `party:${request?.party}`),
     /** Ends a party. */
     close: (request: PartyRequest, options?: CallOptions): Promise<void> =>
-      this.#send(PARTY_CLOSE, request, options, request?.party),
+      this.#send(PARTY_CLOSE, request, options, `party:${request?.party}`),
     /** Asks for a party, with its members. */
     get: (request: PartyRequest, options?: CallOptions): Promise<PartyState> =>
       this.#send(PARTY_GET, request, options),
@@ -4336,10 +4336,10 @@ export class Operations {
   readonly turn = {
     /** Makes a move. */
     play: (request: TurnPlayRequest, options?: CallOptions): Promise<TurnView> =>
-      this.#send(TURN_PLAY, request, options),
+      this.#send(TURN_PLAY, request, options, `match:${request?.match}`),
     /** Removes a player from a match. */
     leave: (request: TurnRequest, options?: CallOptions): Promise<void> =>
-      this.#send(TURN_LEAVE, request, options),
+      this.#send(TURN_LEAVE, request, options, `match:${request?.match}`),
     /** Returns a player's view of a match. */
     get: (request: TurnRequest, options?: CallOptions): Promise<TurnView> =>
       this.#send(TURN_GET, request, options),
@@ -4354,7 +4354,7 @@ export class Operations {
       this.#send(MATCHMAKER_ADD, request, options, "matchmaker"),
     /** Adds one ticket for all members of a party that the caller leads. */
     addParty: (request: MatchmakerPartyRequest, options?: CallOptions): Promise<void> =>
-      this.#send(MATCHMAKER_ADD_PARTY, request, options),
+      this.#send(MATCHMAKER_ADD_PARTY, request, options, "matchmaker"),
     /** Cancels one of the caller's tickets. If it succeeds, the ticket will not be matched. */
     remove: (request: MatchmakerTicketRequest, options?: CallOptions): Promise<void> =>
       this.#send(MATCHMAKER_REMOVE, request, options, "matchmaker"),
@@ -4363,7 +4363,7 @@ export class Operations {
       this.#send(MATCHMAKER_GET, request, options),
     /** Acknowledges that the caller has received the match found for a ticket. */
     confirm: (request: MatchmakerTicketRequest, options?: CallOptions): Promise<void> =>
-      this.#send(MATCHMAKER_CONFIRM, request, options),
+      this.#send(MATCHMAKER_CONFIRM, request, options, "matchmaker"),
     /** Returns the number of waiting tickets and recent wait times. */
     stats: (request: object = {}, options?: CallOptions): Promise<MatchmakerStats> =>
       this.#send(MATCHMAKER_STATS, request, options),

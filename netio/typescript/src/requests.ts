@@ -20,7 +20,7 @@ interface Call {
   mode: Mode;
   body: Uint8Array;
   lane: string | undefined;
-  /** The SDK's own request. It is neither limited nor held back. */
+  /** The SDK's own request. It is not limited, and waits neither for its lane nor for streams. */
   internal: boolean;
   deadline: number;
   /** Has a place in its window, which it keeps while it waits for a retry. */
@@ -28,6 +28,7 @@ interface Call {
   seq: number;
   /** The frame id while a reply is awaited, or 0. */
   id: number;
+  retries: number;
   notBefore: number;
   /** An earlier attempt may have taken effect. */
   maybeDone: boolean;
@@ -81,7 +82,7 @@ export class Requests {
       }
       const mode = op.mode === "once" && options.idempotent ? "repeatable" : op.mode;
       const deadline = now() + this.timeout;
-      const progress = { admitted: false, seq: 0, id: 0, notBefore: 0, maybeDone: false };
+      const progress = { admitted: false, seq: 0, id: 0, retries: 0, notBefore: 0, maybeDone: false };
       const call: Call = { name: op.name, kind: op.kind, mode, body, lane, internal, deadline, ...progress };
       let unsubscribe = (): void => {};
       call.settle = (result) => {
@@ -153,11 +154,10 @@ export class Requests {
       // This precedes sending, because after a long sleep the server may have forgotten a request id.
       if (time > call.deadline)
         this.giveUp(call, new ThrongError("DEADLINE_EXCEEDED", `no reply in ${this.timeout} ms`));
-      if (!call.settle) continue;
-      if (call.lane !== undefined && lanes.size === lanes.add(call.lane).size) continue;
-      if (this.link?.open && !call.id && time >= call.notBefore && (call.internal || !held) && this.admit(call)) {
-        this.transmit(call, this.link);
-      }
+      if (!call.settle && !call.id) continue;
+      const behind = call.lane !== undefined && lanes.size === lanes.add(call.lane).size;
+      if (call.id || time < call.notBefore || (!call.internal && (held || behind))) continue;
+      if (this.link?.open && this.admit(call)) this.transmit(call, this.link);
     }
   }
 
@@ -203,15 +203,14 @@ export class Requests {
     call.id = 0;
     if (!error) this.finish(call, body);
     else if (this.mayRetry(call, error)) {
-      const delay = Math.max(error.retryAfter, 20) * (1 + Math.random() / 2);
+      const delay = Math.max(error.retryAfter, Math.min(20 * 2 ** call.retries++, 2000)) * (1 + Math.random() / 2);
       call.maybeDone ||= error.outcomeUnknown;
       call.lastError = error;
       call.notBefore = now() + delay;
       setTimeout(() => this.flush(), Math.min(delay + 2, 1000)); // the connection's tick covers longer delays
     } else {
-      // The server stores a numbered write's result, so its error also covers the earlier attempts.
-      const maybeDone = call.mode === "numbered" ? error.retryAfter > 0 && call.maybeDone : call.maybeDone;
-      const outcomeUnknown = call.mode !== "read" && (error.outcomeUnknown || maybeDone);
+      // A hook can reject the retry of a write that was applied, so an error does not cover earlier attempts.
+      const outcomeUnknown = call.mode !== "read" && (error.outcomeUnknown || call.maybeDone);
       this.finish(call, new ThrongError(error.code, error.message, { ...error, outcomeUnknown }));
     }
     this.flush();

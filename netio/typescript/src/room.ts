@@ -79,7 +79,6 @@ export class Room extends Stream<RoomEvents> {
   /** @internal */
   protected override async refresh(): Promise<void> {
     await Promise.all([super.refresh(), this.log ?? this.start()]);
-    this.log!.stale = true; // finds a last message whose push was lost unnoticed
     void this.pump();
   }
 

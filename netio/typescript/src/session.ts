@@ -21,7 +21,7 @@ export interface ClientEvents {
   /** Notifications may have been lost. Stored ones are in `notification.list`. */
   missed: [];
   notification: [notification: Notification];
-  /** The matchmaker has found a match for this player, or for the player's party. */
+  /** The matchmaker has found a match that no call is waiting for, as when the party's leader has searched. */
   matched: [matched: MatchmakerMatched];
   /** A followed user's status has changed. */
   status: [status: Status];
@@ -44,13 +44,6 @@ export interface Subscriber {
 
 /** The longest time for which the game's requests wait for streams to be entered again. */
 const HOLD_MAX = 5000;
-
-function streamOf({ name, body }: Push): StreamId | undefined {
-  if ("stream" in body) return body.stream;
-  if ("party" in body) return `party:${body.party}`;
-  if (name === "party.joined") return `party:${body.id}`;
-  return name === "turn.changed" ? `match:${body.match}` : undefined;
-}
 
 /** Holds a client's state on the server, restores it after a reconnect, and routes pushes. */
 export class Session {
@@ -110,15 +103,15 @@ export class Session {
 
   push(kind: number, body: Reader): void {
     if (kind === MISSED) return this.missed();
-    let push: Push | undefined;
+    let decoded: [Push, StreamId?] | undefined;
     try {
-      push = PUSHES[kind]?.(body);
+      decoded = PUSHES[kind]?.(body);
     } catch (error) {
       this.error(toError(error));
       return this.missed();
     }
-    if (!push) return; // from a newer server
-    const stream = streamOf(push);
+    if (!decoded) return; // from a newer server
+    const [push, stream] = decoded;
     if (stream) this.streams.get(stream)?.receive(push);
     if (push.name === "presence.changed") this.statuses.changed(push.body);
     else if (push.name === "matchmaker.matched") this.matchmaker.matched(push.body);

@@ -35,8 +35,8 @@ export interface JoinOptions extends Pick<CallOptions, "signal"> {
 
 /** Above this size, listing the members would cost the server too much, because every member does it. */
 const MEMBERS_MAX = 1000;
-/** The server does not report lost presence changes, so the list is also read at this interval. */
-const REFRESH_EVERY = 60_000;
+/** The server does not report lost presence changes, so the list is also read at this interval for each of its pages. */
+const REFRESH_EVERY = 120_000;
 const RETRY_EVERY = 1000;
 
 /** A set of sessions that this player has joined. It stays joined across reconnects, and keeps its member list. */
@@ -51,6 +51,7 @@ export class Stream<E extends StreamEvents & Record<keyof E, unknown[]> = Stream
   /** @internal */
   protected opened = false;
   private stale = true;
+  private readAt = 0; // the earliest time for the next read of the list
   private list = new Map<string, Member>();
   private changes?: Map<string, Member | undefined>; // the changes that arrived while the list was being read
   private readonly alarm = new Alarm();
@@ -73,6 +74,10 @@ export class Stream<E extends StreamEvents & Record<keyof E, unknown[]> = Stream
     return [...this.list.values()];
   }
 
+  private get pages(): number {
+    return 1 + Math.floor(Math.min(this.count, MEMBERS_MAX) / 100);
+  }
+
   /** Changes the status that the other members see. */
   async setStatus(status: string, options?: CallOptions): Promise<void> {
     this.checkOpen();
@@ -80,7 +85,7 @@ export class Stream<E extends StreamEvents & Record<keyof E, unknown[]> = Stream
     this.options.status = status;
   }
 
-  /** Leaves the stream. */
+  /** Leaves the stream, after the messages that are still being sent. */
   async leave(): Promise<void> {
     if (this.closed) return;
     this.end(new ThrongError("CANCELLED", `the player has left ${this.stream}`), true);
@@ -126,20 +131,20 @@ export class Stream<E extends StreamEvents & Record<keyof E, unknown[]> = Stream
   /** Enters the stream whenever the session is not on it, and reads its state whenever that may be out of date. */
   private async maintain(): Promise<void> {
     await this.session.leaving.get(this.stream); // or the earlier leave could overtake this join
-    for (let readAt = 0; !this.closed;) {
+    while (!this.closed) {
       const epoch = this.session.epoch;
       try {
         if (!this.present) {
           await this.enter();
           if (!this.present) await this.alarm.wait(RETRY_EVERY); // the confirming push may be lost
         } else if (!this.stale) {
-          if (!(await this.alarm.wait(jitter(REFRESH_EVERY)))) this.stale = true;
-        } else if (now() < readAt) {
-          await this.alarm.wait(readAt - now());
+          if (!(await this.alarm.wait(jitter(REFRESH_EVERY * this.pages)))) this.stale = true;
+        } else if (now() < this.readAt) {
+          await this.alarm.wait(this.readAt - now());
         } else {
           this.stale = false;
           await this.refresh();
-          readAt = now() + jitter(100 + 5 * Math.min(this.count, MEMBERS_MAX));
+          this.readAt = now() + jitter(500 * this.pages - 400);
           this.opened = true;
           this.settle?.();
         }
@@ -163,7 +168,7 @@ export class Stream<E extends StreamEvents & Record<keyof E, unknown[]> = Stream
 
   /** @internal */
   protected exit(): Promise<unknown> {
-    return this.session.internal.presence.untrack({ stream: this.stream });
+    return this.session.api.presence.untrack({ stream: this.stream });
   }
 
   /** @internal */
@@ -256,8 +261,12 @@ export class Stream<E extends StreamEvents & Record<keyof E, unknown[]> = Stream
   }
 
   /** @internal */
-  reconnected(present: boolean, _resumed: boolean): void {
+  reconnected(present: boolean, resumed: boolean): void {
+    if (resumed && this.present && !present) {
+      return this.end(new ThrongError("PERMISSION_DENIED", `the player was removed from ${this.stream} while offline`));
+    }
     this.present &&= present;
+    this.readAt = now() + jitter(500 * (this.pages - 1)); // a failed node's players all return at once
     this.missed();
   }
 

@@ -38,13 +38,15 @@ export function toUuid(b: Uint8Array, at = 0): string {
 
 export const randomBytes = (length: number): Uint8Array => crypto.getRandomValues(new Uint8Array(length));
 
-/** Returns a random UUID. Unlike crypto.randomUUID, it also works on pages that are not served over HTTPS. */
-export function newId(): string {
-  const bytes = randomBytes(16);
-  bytes[6] = (bytes[6]! & 0x0f) | 0x40;
+/** Returns the first 16 bytes as a UUID with the given version. */
+export function versionedId(bytes: Uint8Array, version: number): string {
+  bytes[6] = (bytes[6]! & 0x0f) | (version << 4);
   bytes[8] = (bytes[8]! & 0x3f) | 0x80;
   return toUuid(bytes);
 }
+
+/** Returns a random UUID. Unlike crypto.randomUUID, it also works on pages that are not served over HTTPS. */
+export const newId = (): string => versionedId(randomBytes(16), 4);
 
 /** Returns a UUID in lower case, or undefined. It drops the ".node" that Nakama and server code add to some ids. */
 export const findId = (text: unknown): string | undefined =>

@@ -49,6 +49,7 @@ class Player {
   close = () => this.client.close();
   abort = () => this.calls.abort();
   link = (provider, secret) => this.client.link(identity(provider, secret));
+  importFriends = (steam) => this.client.importFriends({ steam });
   save = (key, value, version) => this.client.save("saves", key, JSON.parse(value), { version });
   load = async (key) => JSON.stringify(await this.client.load("saves", key));
   setStatus = (status) => this.client.setStatus(status);
@@ -69,6 +70,21 @@ class Player {
     const [feature, method] = camel(name).split(".");
     if (!this.client[feature]?.[method]) throw new ThrongError("UNIMPLEMENTED", `the SDK has no method for ${name}`);
     return toJson(await this.client[feature][method](fromJson(request)));
+  }
+
+  async profile(username, group) {
+    await this.client.updateProfile({ username, displayName: "Zoë", location: "Oslo" });
+    const { displayName, location, wallet, identities } = await this.client.me();
+    const lists = [await this.client.friends(), await this.client.groupMembers(group)];
+    return [displayName, location, wallet.coins, identities[0].provider, ...lists.flat().map((u) => u.username)].join(
+      " ",
+    );
+  }
+
+  async configure() {
+    const { party } = this.joined;
+    await Promise.all([party.update({ open: true }), party.update({ label: "x" })]);
+    return `${party.settings.open} ${party.settings.label}`;
   }
 
   async purchase(store, receipt, signature) {
@@ -97,10 +113,11 @@ class Player {
       room: () => client.joinRoom(name, { history: Number(option) }),
       direct: () => client.joinDirect(name),
       match: () => (name ? client.joinMatch(name, { metadata: { pass: option } }) : client.createMatch()),
+      named: () => client.createMatch({ name }),
       party: () => (name ? client.joinParty(name) : client.createParty({ open: option === "open" })),
       turn: () => client.joinTurnMatch(name),
     }[kind]();
-    if (kind === "direct") kind = "room";
+    kind = { direct: "room", named: "match" }[kind] ?? kind;
     // The members come from the events, so that the suite checks those too.
     const members = new Map(stream.members.map((m) => [m.session, m.user]));
     stream.on("join", (m) => members.set(m.session, m.user));

@@ -35,8 +35,8 @@ func (b *Block) Parsed() bool { return b.Why != "" || b.Word == "parsed" }
 // server". A nil list allows any word. The documentation tests have a rule for each language.
 var languages = map[string][]string{
 	"sh": {"server", "another", "checkout", "beside", "parsed"}, "console": nil, "output": {},
-	"go": {}, "lua": {}, "yaml": {"prometheus"}, "json": {}, "ini": {}, "text": {}, "mermaid": {},
-	"js": {}, "tsx": {}, "nginx": {}, "haproxy": {},
+	"go": {}, "lua": {}, "yaml": {"prometheus"}, "json": {}, "ini": {}, "text": {"output"}, "mermaid": {},
+	"js": {}, "ts": {}, "tsx": {}, "csharp": {}, "nginx": {}, "haproxy": {},
 }
 
 // A Page is one file of the docs.

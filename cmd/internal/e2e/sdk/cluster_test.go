@@ -29,10 +29,12 @@ const groupSize = 4
 // outcomes holds the ids of a player's writes of one kind.
 type outcomes struct{ acknowledged, unknown, failed []string }
 
-func (o *outcomes) add(id string, a answer) {
-	switch {
+func (o *outcomes) add(id string, c *call) {
+	switch a := c.wait(); {
 	case a.Error == nil:
 		o.acknowledged = append(o.acknowledged, id)
+	case a.Error.Code == hangs:
+		c.t.Errorf("%s %s hangs", c.what.Do, id)
 	case a.Error.Unknown:
 		o.unknown = append(o.unknown, id)
 	default:
@@ -64,10 +66,11 @@ func (g *gamer) play(stop <-chan struct{}) {
 		case <-time.After(rand.N(2 * time.Second)):
 		}
 		id := fmt.Sprintf("%s/%d", g.user, n)
-		message, score, payment := g.start("say", id), g.start("submit", "sum", "1"), g.start("call", "pay", `"`+id+`"`, "")
-		g.messages.add(id, message.wait())
-		g.scores.add(id, score.wait())
-		g.payments.add(id, payment.wait())
+		message, score := g.start("say", id), g.start("submit", "sum", "1")
+		payment := g.start("call", "pay", `"`+id+`"`, "")
+		g.messages.add(id, message)
+		g.scores.add(id, score)
+		g.payments.add(id, payment)
 	}
 }
 
@@ -217,7 +220,8 @@ func (g *gamer) check(backend *client.Client, room []string) {
 		}
 	}
 	g.payments.check(g.t, "payments", payments)
-	if extra := int(scoreOf(backend, g.player)) - len(g.scores.acknowledged); extra < 0 || extra > len(g.scores.unknown) {
+	extra := int(scoreOf(backend, g.player)) - len(g.scores.acknowledged)
+	if extra < 0 || extra > len(g.scores.unknown) || len(g.scores.acknowledged) == 0 {
 		g.t.Errorf("the score is off by %d; the player was told %+v", extra, g.scores)
 	}
 }

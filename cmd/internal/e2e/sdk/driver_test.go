@@ -247,12 +247,15 @@ func (p *player) start(do string, args ...string) *call {
 	return c
 }
 
+// hangs is the error code of a command that the driver has not answered.
+const hangs = "HANGS"
+
 func (c *call) wait() answer {
 	select {
 	case a := <-c.answer:
 		return a
 	case <-time.After(2 * program.Patience):
-		return answer{Error: &failure{Code: "HANGS", Message: "the driver has not answered"}}
+		return answer{Error: &failure{Code: hangs, Message: "the driver has not answered"}}
 	}
 }
 

@@ -23,6 +23,7 @@ func TestFailures(t *testing.T) {
 		{"lost replies", sdks, lostReplies},
 		{"lost session", sdks, lostSession},
 		{"lost ticket", gameSDKs, lostTicket},
+		{"changes while offline", gameSDKs, changesWhileOffline},
 		{"ended session", sdks, endedSession},
 		{"silent connection", sdks, silentConnection},
 	})
@@ -162,6 +163,33 @@ func lostTicket(t *testing.T, d *driver, s *server) {
 	if match := d.connect(t, s.addr).do("matchmake", pool, "2"); search.value() != match {
 		t.Error("the players are in different matches")
 	}
+}
+
+func changesWhileOffline(t *testing.T, d *driver, s *server) {
+	r := newRelay(t, s.addr)
+	leader, p := d.connect(t, s.addr), d.connect(t, r.addr)
+	room, party, asker := unique(), leader.do("join", "party", "", ""), p.do("session")
+	match := p.do("join", "match", "", "")
+	leader.do("join", "room", room, "")
+	p.do("join", "room", room, "")
+	joining := p.start("join", "party", party, "")
+	leader.sees("request ", asker)
+	r.offline(p, func() {
+		p.start("say", "one")
+		p.start("say", "two")
+		p.start("leave", "room") // must not overtake the messages
+		leader.do("decline", asker)
+		matchID := id(match)
+		_, err := s.backend.LeaveFor(t.Context(),
+			session.LeaveRequest{User: id(p.user), Key: string(grid.AppendKey(nil, grid.StreamMatch, matchID[:]))})
+		program.Must(t, err)
+	})
+	leader.sees("message ", "1 one", "2 two")
+	leader.hasMembers("room", leader)
+	p.sees("match close", "") // a kick is not undone
+	leader.sees("request ", asker, asker)
+	leader.do("decline", asker)
+	joining.fails("PERMISSION_DENIED", false)
 }
 
 func endedSession(t *testing.T, d *driver, s *server) {

@@ -1,6 +1,7 @@
 package sdk_test
 
 import (
+	"encoding/json"
 	"fmt"
 	"net"
 	"strings"
@@ -64,6 +65,7 @@ func TestFeatures(t *testing.T) {
 		{"cancelled search", gameSDKs, cancelledSearch},
 		{"with Nakama's clients", sdks, withNakama},
 		{"purchases", gameSDKs, purchases},
+		{"profiles", gameSDKs, profiles},
 		{"default fields", gameSDKs, defaultFields},
 	})
 }
@@ -285,16 +287,20 @@ func (s nakamaSocket) exchange(send, want string) {
 	}
 }
 
+func openNakama(t *testing.T, addr string) nakamaSocket {
+	conn, err := program.DialWebSocket(t.Context(), "ws://"+addr+"/ws?token="+nakamaToken(t, addr))
+	program.Must(t, err)
+	program.Must(t, conn.SetDeadline(time.Now().Add(program.Patience)))
+	t.Cleanup(func() { conn.Close() })
+	return nakamaSocket{t, conn}
+}
+
 func withNakama(t *testing.T, d *driver, s *server) {
-	token := nakamaToken(t, s.addr)
-	conn, err := program.DialWebSocket(t.Context(), "ws://"+s.addr+"/ws?token="+token)
-	program.Must(t, err, conn.SetDeadline(time.Now().Add(program.Patience)))
-	defer conn.Close()
-	socket, p, room := nakamaSocket{t, conn}, d.connect(t, s.addr), unique()
+	socket, p, room := openNakama(t, s.addr), d.connect(t, s.addr), unique()
 
 	p.do("join", "room", room, "")
 	socket.exchange(`{"cid":"1","channel_join":{"target":"`+room+`","type":1,"persistence":true}}`, p.user)
-	socket.exchange(`{"cid":"2","channel_message_send":{"channel_id":"2...`+room+`","content":"{\"a\":1}"}}`, `"cid":"2"`)
+	socket.exchange(`{"channel_message_send":{"channel_id":"2...`+room+`","content":"{\"a\":1}"}}`, "")
 	p.sees("message ", `1 {"a":1}`)
 	p.do("say", `{"b":2}`)
 	socket.exchange("", `{\"b\":2}`)
@@ -325,6 +331,24 @@ func purchases(t *testing.T, d *driver, s *server) {
 	month := s.stores.Transaction(unique(), storetest.Object{"productId": "month",
 		"type": "Auto-Renewable Subscription", "expiresDate": time.Now().Add(time.Hour).UnixMilli()})
 	p.gets("month true; month", "subscribe", month)
+}
+
+func profiles(t *testing.T, d *driver, s *server) {
+	p, friend, name := d.logIn(t, login{apiKey: "defaultkey"}, s.addr), d.connect(t, s.addr), unique()
+	giveCoins(s.backend, p, 7)
+	friend.do("op", "account.rename", `{"name":"friend-`+name+`"}`)
+	p.do("op", "friend.add", `{"users":["`+friend.user+`"]}`)
+	var created struct{ Group struct{ ID string } }
+	program.Must(t, json.Unmarshal([]byte(p.do("op", "group.create", `{"name":"`+name+`"}`)), &created))
+	p.gets("Zoë Oslo 7 device friend-"+name+" "+name, "profile", name, created.Group.ID)
+	if a := p.start("importFriends", "ticket").wait(); a.Error == nil || !strings.Contains(a.Error.Message, "Steam") {
+		t.Errorf("a server without Steam gave %+v", a.Error)
+	}
+	p.do("join", "party", "", "")
+	p.gets("true x", "configure")
+	match := p.do("join", "named", "ü "+name, "")
+	socket := openNakama(t, s.addr)
+	socket.exchange(`{"cid":"1","match_create":{"name":"ü `+name+`"}}`, match)
 }
 
 // defaultFields checks that the server accepts requests that set only their required fields.

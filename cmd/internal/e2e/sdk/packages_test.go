@@ -26,7 +26,7 @@ func runExample(t *testing.T, from, language, project, file string, args ...stri
 	addr := program.Serve(t, t.TempDir(), "--log-level", "error")
 	writeFile(t, project, file, strings.ReplaceAll(block(t, from, language), "127.0.0.1:7400", addr))
 	out, err := command(project, args...).CombinedOutput()
-	if want := block(t, from, "output"); err != nil || string(out) != want {
+	if want := block(t, from, "text output"); err != nil || string(out) != want {
 		t.Errorf("the example printed\n%s(%v), want\n%s", out, err, want)
 	}
 }
@@ -35,16 +35,19 @@ func TestTypeScriptPackage(t *testing.T) {
 	t.Parallel()
 	sdks[1].ready(t)
 	project := t.TempDir()
-	program.Must(t, run(typeScriptDir, "npm", "pack", "--ignore-scripts", "--pack-destination", project))
+	source, err := filepath.Abs(typeScriptDir)
+	checkout := t.TempDir() // without the build that other tests are using
+	program.Must(t, err, run(source, "cp", "-R", "src", "package.json", "tsconfig.json", ".npmrc", checkout),
+		os.Symlink(source+"/node_modules", checkout+"/node_modules"),
+		run(checkout, "npm", "pack", "--pack-destination", project))
 	archives, _ := filepath.Glob(project + "/*.tgz")
 	writeFile(t, project, "package.json", `{"type": "module"}`)
 	program.Must(t, run(project, "npm", "install", "--prefer-offline", "--no-audit", "--no-fund", archives[0]))
-	runExample(t, typeScriptDir, "js", project, "example.js", "node", "example.js")
+	runExample(t, typeScriptDir, "ts", project, "example.js", "node", "example.js")
 
 	// The declarations must be complete, although they omit the internal parts.
-	tsc, err := filepath.Abs(typeScriptDir + "/node_modules/.bin/tsc")
-	program.Must(t, err, run(project, tsc, "--noEmit", "--strict", "--checkJs", "--skipDefaultLibCheck",
-		"--module", "nodenext", "--target", "es2022", "example.js"))
+	program.Must(t, run(project, source+"/node_modules/.bin/tsc", "--noEmit", "--strict", "--checkJs",
+		"--skipDefaultLibCheck", "--module", "nodenext", "--target", "es2022", "example.js"))
 }
 
 func TestCSharpPackage(t *testing.T) {

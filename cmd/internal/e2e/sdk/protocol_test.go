@@ -28,6 +28,7 @@ func TestMockServer(t *testing.T) {
 		for name, run := range map[string]func(*testing.T, *driver){
 			"newer server": newerServer, "bad frames": badFrames, "random frames": randomFrames,
 			"flow control": flowControl, "goodbyes": goodbyes, "gaps in chat": gapsInChat,
+			"late hello": lateHello, "rejected retry": rejectedRetry,
 		} {
 			t.Run(name, func(t *testing.T) { run(t, d) })
 		}
@@ -52,8 +53,8 @@ func newerServer(t *testing.T, d *driver) {
 	c.push(0x7fe1, "a push of a later release")
 	c.write(frame(0x7f01, wire.Reply, 12345, list{}))
 	score := p.start("submit", "b", "1")
-	c.reply(c.expect(leaderboard.KindSubmit), 7, 0, true,
-		list{list{nil}, map[string]any{"a": []byte{1}}}, raw{0xcb, 1, 2, 3, 4, 5, 6, 7, 8}, strings.Repeat("s", 70_000))
+	c.reply(c.expect(leaderboard.KindSubmit), 7, 0, true, list{list{nil}, map[string]any{"a": []byte{1}}},
+		raw{0xcb, 1, 2, 3, 4, 5, 6, 7, 8}, strings.Repeat("s", 700_000))
 	if got := score.value(); got != "7" {
 		t.Errorf("got the score %s", got)
 	}
@@ -94,11 +95,8 @@ func badFrames(t *testing.T, d *driver) {
 func randomFrames(t *testing.T, d *driver) {
 	p, c := newMock(t).connect(d, login{})
 	r := rand.New(rand.NewPCG(1, 2))
-	go func() { // some pushes make the client send requests
-		for f := range c.frames {
-			c.reply(f, 1, 0, true)
-		}
-	}()
+	go new(mockRoom).serve(c)
+	p.do("join", "room", "lobby", "")
 	for _, v := range vectors(t) {
 		for range 200 {
 			if body := slices.Clone(v.Body); v.Kind&0xe0 == 0xe0 {
@@ -163,6 +161,34 @@ func goodbyes(t *testing.T, d *driver) {
 	p.sees("state ", "reconnecting", "connected", "closed")
 }
 
+// lateHello has a node take the session with a hello that the client has given up on.
+func lateHello(t *testing.T, d *driver) {
+	m := newMock(t)
+	p, c := m.connect(d, login{})
+	c.Close()
+	c, _ = receive(t, m.conns)
+	c.expect(wire.KindHello)
+	c.Close()
+	for range 2 { // the second time, another client has the session
+		c = m.accept()
+		c.push(wire.KindGoodbye, int(wire.SessionReplaced), "", 0)
+		c.Close()
+	}
+	p.sees("state closed", "")
+}
+
+// rejectedRetry has a hook reject the retry of a write whose first attempt may have been applied.
+func rejectedRetry(t *testing.T, d *driver) {
+	m := newMock(t)
+	p, c := m.connect(d, login{})
+	score := p.start("submit", "b", "1")
+	c.expect(leaderboard.KindSubmit)
+	c.Close()
+	c = m.accept()
+	c.refuse(c.expect(leaderboard.KindSubmit), int(fault.AlreadyExists), "once a day", 0, false, true)
+	score.fails("ALREADY_EXISTS", true)
+}
+
 // mockRoom answers the requests about a room.
 type mockRoom struct {
 	sync.Mutex
@@ -170,7 +196,7 @@ type mockRoom struct {
 	messages []list
 }
 
-var roomStream = list{2, "r"}
+var roomStream = list{2, "lobby"} // as in the golden vectors
 
 func (r *mockRoom) add(content string, time int) list {
 	r.Lock()
@@ -201,6 +227,8 @@ func (r *mockRoom) serve(c *mockConn) {
 				}
 			}
 			c.reply(f, r.first, last, page)
+		default:
+			c.reply(f, 1, 0, true)
 		}
 		r.Unlock()
 	}
@@ -210,7 +238,7 @@ func gapsInChat(t *testing.T, d *driver) {
 	m, room := newMock(t), &mockRoom{first: 1}
 	p, c := m.connect(d, login{})
 	go room.serve(c)
-	p.do("join", "room", "r", "")
+	p.do("join", "room", "lobby", "")
 	one, _, three, four := room.add("a", 10), room.add("b", 20), room.add("c", 30), room.add("d", 40)
 	for _, message := range []list{four, one, one, three} { // reordered, duplicated and lost
 		c.push(chat.KindMessage, roomStream, message)

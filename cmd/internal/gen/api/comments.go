@@ -113,6 +113,7 @@ var (
 		" A nil owner encodes Public.", "", "; aliases the buffer that was decoded", "",
 		" Build each write with the Of function.", "", " Decode each reply with ReplyTo.", "",
 		", by the slot's clock", "", " by the slot's clock", "",
+		"PatienceDefault", "15 seconds",
 		"math.MinInt64", "-2^63", "Handler.Init", "the handler's `match_init`",
 		"Info.Tournament", "`info.tournament`", "; see package query", "",
 		"PageReply", "reply", "last View", "last view", "set by Add", "set by the server",

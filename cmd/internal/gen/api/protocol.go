@@ -135,13 +135,19 @@ func (p *protocol) addStruct(t reflect.Type) {
 	}
 }
 
+// wireName returns the name of a field of the struct t.
+func wireName(t reflect.Type, f reflect.StructField) string {
+	name := jsonform.PreferredName(t, f)
+	if f.Type == reflect.TypeFor[time.Duration]() { // only JSON always counts in seconds
+		return strings.TrimSuffix(name, "_seconds")
+	}
+	return name
+}
+
 func (p *protocol) fieldOf(e grid.Element) field {
-	f := field{Name: jsonform.PreferredName(e.Of, e.StructField), Type: p.typeOf(e.Type),
+	f := field{Name: wireName(e.Of, e.StructField), Type: p.typeOf(e.Type),
 		Description: p.commentOf(e), Words: wordsOf(e),
 		Nullable: e.Has("nil") || e.Type.Kind() == reflect.Pointer}
-	if e.Type == reflect.TypeFor[time.Duration]() { // only JSON always counts in seconds
-		f.Name = strings.TrimSuffix(f.Name, "_seconds")
-	}
 	switch {
 	case e.Has("stream") || e.Tag.Get("is") == "stream":
 		f.Type = "stream" + f.Type[strings.IndexAny(f.Type+"[", "["):]
@@ -166,8 +172,7 @@ func (p *protocol) commentOf(e grid.Element) string {
 func (p *protocol) inWords(t reflect.Type, comment string) string {
 	text := p.source.inWords(packageOf(t), comment)
 	for _, f := range reflect.VisibleFields(t) {
-		text = strings.ReplaceAll(text,
-			"`"+jsonform.Name(f.Name)+"`", "`"+jsonform.PreferredName(t, f)+"`")
+		text = strings.ReplaceAll(text, "`"+jsonform.Name(f.Name)+"`", "`"+wireName(t, f)+"`")
 	}
 	return text
 }

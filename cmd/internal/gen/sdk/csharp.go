@@ -268,21 +268,21 @@ func (g *cSharp) pushes() {
 		g.doc(in2, "summary", fmt.Sprintf("A `%s` for %s.",
 			g.typeOf(p.Body), strings.ReplaceAll(p.Recipients, " S", " the stream")))
 		g.line("        %s = 0x%04X,", pascal(p.Name), p.Kind)
-		stream := "null"
-		if f := g.fieldsOf(p.Body)[0]; f.Type == "stream" {
-			stream = "v." + pascal(f.Name)
-		} else if f.Type == "party" || f.Name == "match" {
-			stream = fmt.Sprintf("StreamId.%s(v.%s)",
-				map[bool]string{true: "Party", false: "Match"}[f.Type == "party"], pascal(f.Name))
+		body, stream := "new object()", "null"
+		if g.Structs[p.Body] != nil {
+			body = g.read(p.Body)
+		}
+		if f, kind := g.streamOf(p.Body); f != nil {
+			stream = g.stream("v."+pascal(f.Name), kind)
 		}
 		read.line(in3+"case PushKind.%s: { var v = %s; return (v, %s); }",
-			pascal(p.Name), g.read(p.Body), stream)
+			pascal(p.Name), body, stream)
 	}
 	g.line(`    }
 
     internal static class Pushes
     {
-        /// <summary>Returns a push's body, which is null for an unknown kind, and its stream.</summary>
+        // Returns a push's body, which is null for an unknown kind, and its stream.
         internal static (object? Body, StreamId? Stream) Read(PushKind kind, Reader r)
         {
             switch (kind)
@@ -291,6 +291,14 @@ func (g *cSharp) pushes() {
             }
         }
     }`, &read)
+}
+
+// stream returns the expression for the stream that a value names.
+func (g *cSharp) stream(value, kind string) string {
+	if kind == "" {
+		return value
+	}
+	return fmt.Sprintf("StreamId.%s(%s)", pascal(kind), value)
 }
 
 func (g *cSharp) operations() {
@@ -314,13 +322,13 @@ func (g *cSharp) operations() {
 
         internal %[1]sOperations(Sender sender) => _sender = sender;`, pascal(name))
 		for _, o := range of[name] {
-			g.method(&o, name)
+			g.method(&o)
 		}
 		g.line("    }")
 	}
 }
 
-func (g *cSharp) method(o *operation, feature string) {
+func (g *cSharp) method(o *operation) {
 	g.line("")
 	g.doc(in2, "summary", sentence(o.Description))
 	fields, mode := g.fieldsOf(o.Request), "Mode."+pascal(o.mode())
@@ -342,9 +350,9 @@ func (g *cSharp) method(o *operation, feature string) {
 	if s := g.Structs[o.Reply]; s != nil {
 		result, read = "Task<"+s.name+">", s.name+".Decode"
 	}
-	if f := g.target(o); o.mode() == "numbered" && f != nil {
-		lane = argument(f.Name)
-	} else if o.mode() == "numbered" {
+	if f, kind, feature := g.lane(o); f != nil {
+		lane = g.stream(argument(f.Name), kind)
+	} else if feature != "" {
 		lane = strconv.Quote(feature)
 	}
 	g.line("        public %s %sAsync(%sCancellationToken cancel = default) =>",

@@ -16,8 +16,8 @@ const random = "random"
 // surprise. A field with a default is not required.
 var defaults = map[string]string{
 	"leaderboard.PageRequest.rank":    "1",
-	"leaderboard.PageRequest.limit":   "100",
-	"leaderboard.AroundRequest.limit": "11",
+	"leaderboard.PageRequest.limit":   "10",
+	"leaderboard.AroundRequest.limit": "10",
 	"presence.ListRequest.limit":      "100",
 	"chat.HistoryRequest.limit":       "100",
 	"storage.written.read":            "owner",
@@ -48,6 +48,9 @@ var wideFields = []string{"score", "subscore", "op_code"}
 
 // jsonFields lists the strings in requests that usually hold JSON.
 var jsonFields = []string{"value", "metadata", "properties", "content"}
+
+// unordered lists the operations that have an effect, but need not wait for earlier ones.
+var unordered = []string{"function.call", "chat.signal", "match.send", "event.publish"}
 
 // typeNames lists the structs and enums whose derived names would be unclear or taken. An enum is
 // identified by its words.
@@ -81,6 +84,7 @@ var scalars = map[string]scalar{
 	"int64":   {"Int64", "0", "long", "0", nil},
 	"string":  {"string", `""`, "string", `""`, nil},
 	"json":    {"Json", `""`, "string", `""`, nil},
+	"empty":   {"object", "{}", "object", "null", nil},
 	"bytes":   {"Uint8Array", "new Uint8Array()", "byte[]", "Array.Empty<byte>()", nil},
 	"id":      {"string", zeroID, "Guid", "Guid.Empty", nil},
 	"party":   {"string", zeroID, "Guid", "Guid.Empty", nil},

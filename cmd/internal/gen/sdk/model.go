@@ -125,11 +125,14 @@ func (m *model) use(name string, input bool) (key string) {
 func (m *model) resolveField(of string, s *structure, f *field) {
 	own := of + "." + f.Name
 	m.hints[own], m.hints[f.Name] = true, true
+	listed := func(hint []string) bool {
+		return slices.Contains(hint, own) || slices.Contains(hint, f.Name)
+	}
 	f.Type = cmp.Or(types[own], f.Type)
-	if f.Type == "number" && slices.Contains(wideFields, f.Name) {
+	if f.Type == "number" && listed(wideFields) {
 		f.Type = "int64"
 	}
-	if s.input && f.Type == "string" && slices.Contains(jsonFields, f.Name) {
+	if s.input && f.Type == "string" && listed(jsonFields) {
 		f.Type = "json"
 	}
 	if f.Words != nil {
@@ -141,20 +144,21 @@ func (m *model) resolveField(of string, s *structure, f *field) {
 	if key := m.use(element, s.input); m.Structs[key] != nil {
 		m.Structs[key].nested, f.Type = true, key+f.Type[len(element):]
 	} else if !known && f.Words == nil {
-		m.err = errors.Join(m.err, fmt.Errorf("%s has the type %s: add it to hints.go", own, f.Type))
+		m.err = errors.Join(m.err, fmt.Errorf("%s has the type %s: see hints.go", own, f.Type))
 	}
 	fallback, has := defaults[own]
 	f.fallback = fallback
 	f.required = !has && !f.Nullable && !f.Optional && (m.Structs[f.Type] != nil ||
-		slices.Contains([]string{"id", "session", "stream", "party"}, f.Type) ||
-		slices.Contains(required, f.Name) || slices.Contains(required, own))
+		slices.Contains([]string{"id", "session", "stream", "party"}, f.Type) || listed(required))
 	if s.output && f.Optional && (f.Type == "id" || m.Structs[f.Type] != nil) {
 		f.Nullable = true
 	}
 }
 
 // fieldsOf returns the fields of a struct. The type "empty" has none.
-func (m *model) fieldsOf(name string) []*field { return cmp.Or(m.Structs[name], &structure{}).Fields }
+func (m *model) fieldsOf(name string) []*field {
+	return cmp.Or(m.Structs[name], &structure{}).Fields
+}
 
 // least returns the number of fields that an array always has.
 func least(fields []*field) int {
@@ -193,13 +197,36 @@ func (o *operation) mode() string {
 	return "read"
 }
 
-// target returns the field that names the board, room or party that a write changes, or nil. The
-// SDKs send one write at a time for each target, or else for each feature, so that a retry cannot
-// overtake a later write.
-func (m *model) target(o *operation) *field {
-	if f := m.fieldsOf(o.Request); len(f) > 0 && f[0].required &&
-		(f[0].Name == "board" || f[0].Type == "stream" || f[0].Type == "party") {
-		return f[0]
+// lane returns what an operation changes: the stream or board that a field names, or else the whole
+// feature. The SDKs send one change at a time in each lane, so that a retry cannot overtake a later
+// change. Reads have no lane.
+func (m *model) lane(o *operation) (field *field, streamKind, feature string) {
+	feature, _, _ = strings.Cut(o.Name, ".")
+	switch f := m.fieldsOf(o.Request); {
+	case o.mode() == "read" || slices.Contains(unordered, o.Name):
+		return nil, "", ""
+	case len(f) > 0 && f[0].Name == "board":
+		return f[0], "", ""
+	case feature == "match":
+		return f[0], "match", ""
 	}
-	return nil
+	if field, streamKind = m.streamOf(o.Request); field != nil {
+		feature = ""
+	}
+	return field, streamKind, feature
+}
+
+// streamOf returns a message's first field if it names a stream. If the field holds only an id, it
+// also returns the stream's kind. The SDKs pass a push to the room, match or party that it names.
+func (m *model) streamOf(message string) (_ *field, streamKind string) {
+	switch f := m.fieldsOf(message); {
+	case len(f) == 0:
+	case f[0].Type == "stream":
+		return f[0], ""
+	case f[0].Type == "party":
+		return f[0], "party"
+	case f[0].Name == "match":
+		return f[0], "match"
+	}
+	return nil, ""
 }

@@ -17,7 +17,9 @@ type source struct{ bytes.Buffer }
 func (s *source) line(format string, args ...any) { fmt.Fprintf(s, format+"\n", args...) }
 
 // wrapped writes text as lines that start with the prefix.
-func (s *source) wrapped(prefix, text string) { s.line("%s", generated.Wrap(prefix+text, prefix)) }
+func (s *source) wrapped(prefix, text string) {
+	s.line("%s", generated.Wrap(prefix+text, prefix))
+}
 
 var (
 	wordStart = regexp.MustCompile(`(^|[_.])[a-z]`)
@@ -47,17 +49,20 @@ func sentence(text string) string {
 		return ""
 	}
 	text = quotedName.ReplaceAllStringFunc(text, camel)
-	return strings.ToUpper(text[:1]) + strings.TrimSuffix(text[1:], ".") + "."
+	if 'a' <= text[0] && text[0] <= 'z' {
+		text = strings.ToUpper(text[:1]) + text[1:]
+	}
+	return strings.TrimSuffix(text, ".") + "."
 }
 
 // comment returns a field's description, with its unit and its default.
 func (f *field) comment() string {
 	text := sentence(f.Description)
-	if unit, _, _ := strings.Cut(strings.TrimPrefix(f.Encoding, "Encodes "), "."); strings.HasPrefix(
-		unit, "a number of ") {
+	unit, _, _ := strings.Cut(strings.TrimPrefix(f.Encoding, "Encodes "), ".")
+	if strings.HasPrefix(unit, "a number of ") {
 		text += " " + sentence(unit)
 	}
-	if f.fallback != "" {
+	if f.fallback != "" && !strings.Contains(text, "default") {
 		text += " The default is " + f.fallback + "."
 	}
 	return strings.TrimSpace(text)

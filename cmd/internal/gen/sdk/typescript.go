@@ -214,44 +214,38 @@ func (g *typeScript) pushes() {
 		g.doc("  ", "Sent to "+strings.ReplaceAll(p.Recipients, " S", " the stream")+".")
 		g.line("  | { name: %q; body: %s }", p.Name, g.typeOf(p.Body, false))
 	}
-	g.line("\n/** @internal */\nexport const PUSHES: Record<number, (r: Reader) => Push> = {")
+	g.line("\n/** @internal */")
+	g.line("export const PUSHES: Record<number, (r: Reader) => [Push, StreamId?]> = {")
 	for _, p := range g.Pushes {
-		g.line("  0x%04x: (r) => ({ name: %q, body: %s }),", p.Kind, p.Name, g.read(p.Body))
+		body, stream := "(r.array(), {})", ""
+		if g.Structs[p.Body] != nil {
+			body = g.read(p.Body)
+		}
+		if f, kind := g.streamOf(p.Body); f != nil {
+			stream = ", " + g.stream("body.", f, kind)
+		}
+		g.line("  0x%04x: (r) => { const body = %s; return [{ name: %q, body }%s]; },",
+			p.Kind, body, p.Name, stream)
 	}
 	g.line("};")
 }
 
+// stream returns the expression for the stream that a field names.
+func (g *typeScript) stream(of string, f *field, kind string) string {
+	if kind == "" {
+		return of + camel(f.Name)
+	}
+	return fmt.Sprintf("`%s:${%s%s}`", kind, of, camel(f.Name))
+}
+
 func (g *typeScript) operations() {
-	var methods source
+	var methods typeScript
 	names, of := g.features()
 	for _, name := range names {
 		methods.line("\n  readonly %s = {", camel(name))
 		for _, o := range of[name] {
-			request, reply, write, read := "object", "void", "(w) => w.array(0)", "() => {}"
-			if s := g.Structs[o.Request]; s != nil {
-				request, write = s.name, "write"+s.name
-			}
-			if s := g.Structs[o.Reply]; s != nil {
-				reply, read = s.name, "read"+s.name
-			}
-			constant := strings.ToUpper(strings.ReplaceAll(o.Name, ".", "_"))
-			g.line("\n/** @internal */\nexport const %s: Operation<%s, %s> = {", constant, request, reply)
-			g.line("  name: %q, kind: 0x%04x, mode: %q, write: %s, read: %s,\n};",
-				o.Name, o.Kind, o.mode(), write, read)
-			if !slices.ContainsFunc(g.fieldsOf(o.Request), func(f *field) bool { return f.required }) {
-				request += " = {}"
-			}
-			lane := ""
-			if f := g.target(&o); o.mode() == "numbered" && f != nil {
-				lane = ", request?." + camel(f.Name)
-			} else if o.mode() == "numbered" {
-				lane = ", " + strconv.Quote(name)
-			}
-			m := &typeScript{}
-			m.doc("    ", sentence(o.Description))
-			methods.line("%s    %s: (request: %s, options?: CallOptions): Promise<%s> =>\n"+
-				"      this.#send(%s, request, options%s),",
-				m, camel(o.method()), request, reply, constant, lane)
+			methods.doc("    ", sentence(o.Description))
+			methods.line("    %s,", g.operation(&o))
 		}
 		methods.line("  };")
 	}
@@ -265,4 +259,30 @@ export class Operations {
     this.#send = send;
   }
 %s}`, &methods)
+}
+
+// operation declares an operation, and returns its method.
+func (g *typeScript) operation(o *operation) string {
+	request, reply, write, read := "object", "void", "(w) => w.array(0)", "() => {}"
+	if s := g.Structs[o.Request]; s != nil {
+		request, write = s.name, "write"+s.name
+	}
+	if s := g.Structs[o.Reply]; s != nil {
+		reply, read = s.name, "read"+s.name
+	}
+	constant := strings.ToUpper(strings.ReplaceAll(o.Name, ".", "_"))
+	g.line("\n/** @internal */\nexport const %s: Operation<%s, %s> = {", constant, request, reply)
+	g.line("  name: %q, kind: 0x%04x, mode: %q, write: %s, read: %s,\n};",
+		o.Name, o.Kind, o.mode(), write, read)
+	if !slices.ContainsFunc(g.fieldsOf(o.Request), func(f *field) bool { return f.required }) {
+		request += " = {}"
+	}
+	lane := ""
+	if f, kind, feature := g.lane(o); f != nil {
+		lane = ", " + g.stream("request?.", f, kind)
+	} else if feature != "" {
+		lane = ", " + strconv.Quote(feature)
+	}
+	return fmt.Sprintf("%s: (request: %s, options?: CallOptions): Promise<%s> =>\n"+
+		"      this.#send(%s, request, options%s)", camel(o.method()), request, reply, constant, lane)
 }
