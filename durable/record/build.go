@@ -25,8 +25,8 @@ func (s *Store) build(t *record.Table) error {
 	for _, x := range t.Indexes[at.built:at.kept] {
 		names = append(names, x.Name)
 	}
-	s.log.Info("waiting for record table indexes to be built", "table", t.Name,
-		"indexes", names)
+	log := s.migrationLog(at)
+	log.Info("waiting for record table indexes to be built", "table", t.Name, "indexes", names)
 	rows := 0
 	for steps := 1; s.shapes.Load().of[t].built < at.kept; steps++ {
 		if s.closing() {
@@ -43,10 +43,10 @@ func (s *Store) build(t *record.Table) error {
 			return err
 		}
 		if steps%buildLogEvery == 0 {
-			s.log.Info("building record table indexes", "table", t.Name, "rows", rows)
+			log.Info("building record table indexes", "table", t.Name, "rows", rows)
 		}
 	}
-	s.log.Info("finished building record table indexes", "table", t.Name, "rows", rows)
+	log.Info("finished building record table indexes", "table", t.Name, "rows", rows)
 	return nil
 }
 

@@ -3,9 +3,11 @@ package record
 import (
 	"errors"
 	"fmt"
+	"log/slog"
 
 	"github.com/cockroachdb/pebble/v2"
 
+	"github.com/thronggrid/throng/durable/disk"
 	"github.com/thronggrid/throng/durable/internal/schema"
 	"github.com/thronggrid/throng/grid/record"
 )
@@ -55,7 +57,7 @@ func (s *Store) migrate(t *record.Table, level uint64) error {
 // columns when they are read. Later writes update the new indexes, and Store.build backfills those
 // indexes with the existing rows.
 func (s *Store) upgrade(to *shape) error {
-	s.log.Info("migrating a record table to a new schema version", "table", to.Name,
+	s.migrationLog(to).Info("migrating a record table to a new schema version", "table", to.Name,
 		"version", to.version)
 	return s.step(func(b *pebble.Batch) (*shape, error) {
 		entry := catalogEntry{to.id, schema.Encode(to.At(to.version))}
@@ -66,6 +68,21 @@ func (s *Store) upgrade(to *shape) error {
 		key := buildKey(to.id)
 		return to.building(), errors.Join(err, b.Set(key, encodeBuild(key, nil), nil))
 	})
+}
+
+// migrationLog returns the logger for the progress of a table's migration. It discards the messages
+// about an empty table, which takes no time, so that a new node starts quietly.
+func (s *Store) migrationLog(at *shape) *slog.Logger {
+	low, high := at.bounds(record.Bounds{Index: record.ByKey})
+	empty := true
+	err := disk.Scan(s.pebble, low, high, func(_, _ []byte) error {
+		empty = false
+		return disk.ErrStop
+	})
+	if empty && err == nil {
+		return slog.New(slog.DiscardHandler)
+	}
+	return s.log
 }
 
 // step runs one migration transaction. The callback fills the batch and returns the table's new

@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"log/slog"
 	"math/rand/v2"
 	"strings"
 	"sync"
@@ -59,6 +60,19 @@ func filled(t *testing.T) *vfs.MemFS {
 	}
 	must(t, s.Close())
 	return fs
+}
+
+func TestOnlyTablesWithRowsLogTheirMigration(t *testing.T) {
+	for fs, lines := range map[*vfs.MemFS]int{vfs.NewMem(): 0, filled(t): 4} {
+		var log strings.Builder
+		o := testOptions(t, fs, grown())
+		o.Logger = slog.New(slog.NewTextHandler(&log, nil))
+		s := mustOpen(t, o)
+		must(t, errors.Join(s.Raise(3), s.Close()))
+		if got := strings.Count(log.String(), " table="); got != lines {
+			t.Errorf("got %d lines about the table, want %d:\n%s", got, lines, &log)
+		}
+	}
 }
 
 // A schema upgrade that runs during other writes resumes after a crash at any point. Afterwards each index has exactly
