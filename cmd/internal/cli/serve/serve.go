@@ -48,7 +48,8 @@ change at runtime, and logs the changes.
 
 Development: With --watch, the node reloads the modules in script_dir whenever
 you save a file. A broken edit prints its error and leaves the previous version
-running. --watch also makes ./throng.yaml the default configuration file.
+running. --watch also makes ./throng.yaml the default configuration file, and
+prints a link that logs in to the web console.
 
 Secrets: The first start generates these files. Protect them like passwords.
 
@@ -98,6 +99,9 @@ func WithTransport(t netio.Transport) *cobra.Command {
 		Example: serveExample,
 		Args:    cli.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
+			if !cmd.Flags().Changed("console-link") {
+				link = watch
+			}
 			return run(cmd, flags, restore, watch, link, t)
 		},
 	}
@@ -105,7 +109,8 @@ func WithTransport(t netio.Transport) *cobra.Command {
 	cmd.Flags().BoolVar(&watch, "watch", false,
 		"reload the modules when their files change, and read ./throng.yaml by default")
 	cmd.Flags().BoolVar(&link, "console-link", false,
-		"print a link that logs in to the console as admin; for development only")
+		"print a link that logs in to the console as admin; for development only, and on by "+
+			"default with --watch")
 	cmd.Flags().BoolVar(&restore.on, "restore", false,
 		"restore a lost cluster from the last checkpoint in database_url")
 	cmd.Flags().IntVar(&restore.nodes, "restore-nodes", 1,

@@ -1,6 +1,7 @@
 package server_test
 
 import (
+	"io"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -10,6 +11,7 @@ import (
 	"time"
 
 	"github.com/thronggrid/throng/bench/process/program"
+	"github.com/thronggrid/throng/cmd/internal/cli/terminaltest"
 	"github.com/thronggrid/throng/grid/core/clock"
 )
 
@@ -48,6 +50,32 @@ func TestWatch(t *testing.T) {
 			program.Must(t, os.WriteFile(file, []byte(strings.Replace(string(good), "Hello", "Ahoy", 1)), 0o600))
 			program.Eventually(t, "the change is served", func() bool { return greets("Ahoy") })
 		})
+	}
+}
+
+// TestWatchOnATerminal checks what a new project's server prints before it watches the modules.
+func TestWatchOnATerminal(t *testing.T) {
+	t.Parallel()
+	for _, x := range []struct{ flags, want, not string }{
+		{"", `(?s)\nconsole http://127\.0\.0\.1:\d+/console/.*level=INFO msg=stopping`, `"level"|record table`},
+		{"--console-link=false --log-format json", `"level":"INFO"`, `/console/|level=`},
+	} {
+		person, screen := terminaltest.Open(t, 24, 80)
+		cmd := exec.Command("throng",
+			program.ServeArgs("data", strings.Fields("--watch --http-addr 127.0.0.1:0 "+x.flags)...)...)
+		cmd.Dir, cmd.Stdout, cmd.Stderr = t.TempDir(), screen, screen
+		program.Run(t, "init", cmd.Dir)
+		wait, err := program.StartChild(cmd)
+		program.Must(t, err)
+		screen.Close() // so that reading fails if the server exits
+		shown := terminaltest.ReadUntil(t, person, "watching modules")
+		program.Must(t, cmd.Process.Signal(os.Interrupt))
+		rest, _ := io.ReadAll(person) // ends with an error when the server has exited
+		program.Must(t, wait())
+		shown += string(rest)
+		if !regexp.MustCompile(x.want).MatchString(shown) || regexp.MustCompile(x.not).MatchString(shown) {
+			t.Errorf("with the flags %q, want %s but not %s in\n%s", x.flags, x.want, x.not, shown)
+		}
 	}
 }
 
