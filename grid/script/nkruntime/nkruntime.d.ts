@@ -1570,3 +1570,13 @@ declare namespace nkruntime {
     registerSubscriptionNotificationGoogle(fn: SubscriptionNotificationGoogleFunction): void;
   }
 }
+
+/** The global console writes to the server's log. */
+interface Console extends nkruntime.Logger {
+  log(...args: any[]): void;
+  debug(...args: any[]): void;
+  info(...args: any[]): void;
+  warn(...args: any[]): void;
+  error(...args: any[]): void;
+}
+declare var console: Console;

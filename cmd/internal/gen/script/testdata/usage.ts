@@ -17,6 +17,8 @@ const InitModule: nkruntime.InitModule = (ctx, logger, nk, initializer) => {
   nk.storageWrite(nk.storageRead([{collection: "c", key: "k", userId: ctx.userId}]));
   nk.turnMatchGet("id", ctx.userId)?.view;
   nk.turnMatchGet("id")?.state;
+  console.log("a line", {n: 1});
+  console.withField("n", 1).warn("a line");
 
   // @ts-expect-error: an RPC returns a string
   initializer.registerRpc("a", () => ({}));
