@@ -17,15 +17,25 @@ import (
 	"github.com/thronggrid/throng/cmd/internal/cli/exit"
 )
 
-const initHelp = `Create the server code of a small game in DIR, by default the current directory.
+const initHelp = `Create a small browser game in DIR, by default the current directory.
 
-The game has an RPC that uses storage, a request hook, a matchmade match with a
-leaderboard, and tests. Node.js is not needed. No file is ever overwritten: if
-one is in the way, nothing is created. An existing .gitignore is kept.`
+The server code has an RPC that uses storage, a request hook, a matchmade race
+with a leaderboard, and tests. The page web/index.html plays the race through
+Throng's TypeScript SDK, and needs no web server. Node.js is not needed either.
+
+No file is ever overwritten: if one is in the way, nothing is created. There are
+two exceptions. An existing .gitignore is kept, and if web already exists, the
+server code is created without the page.`
 
 const nextSteps = `  throng script test      runs the tests
-  throng serve --watch    starts a server that reloads the code when you save
+  throng serve --watch    starts a server that reloads the code when you save,
+                          and prints a link to its web console
 `
+
+// webDir is the directory of the game's page.
+const webDir = "web"
+
+const playStep = "\nThen open %s in two browser tabs, and race.\n"
 
 //go:embed all:templates
 var templates embed.FS
@@ -33,7 +43,7 @@ var templates embed.FS
 // NewInit returns the init command.
 func NewInit() *cobra.Command {
 	var language, output string
-	cmd := &cobra.Command{Use: "init [DIR]", Short: "Create a small game with tests",
+	cmd := &cobra.Command{Use: "init [DIR]", Short: "Create a small browser game with tests",
 		Long: initHelp, Example: "  throng init mygame\n  throng init --lang lua",
 		Args: optionalArg("want one directory")}
 	cmd.Flags().StringVar(&language, "lang", "typescript", "the `language`: typescript or lua")
@@ -48,6 +58,10 @@ func NewInit() *cobra.Command {
 		if keepsIgnore {
 			delete(files, ".gitignore")
 		}
+		keepsWeb := exists(dir, webDir)
+		maps.DeleteFunc(files, func(name, _ string) bool {
+			return keepsWeb && strings.HasPrefix(name, webDir+"/")
+		})
 		paths, err := create(dir, files)
 		if err != nil {
 			return err
@@ -56,11 +70,17 @@ func NewInit() *cobra.Command {
 			fmt.Fprintln(cmd.ErrOrStderr(),
 				"Add /data/ to your .gitignore: the server keeps its data and secrets there.")
 		}
+		play := fmt.Sprintf(playStep, filepath.Join(dir, webDir, "index.html"))
+		if keepsWeb {
+			play = ""
+			fmt.Fprintf(cmd.ErrOrStderr(), "%s already exists, so the page was not created.\n",
+				filepath.Join(dir, webDir))
+		}
 		if output == "json" {
 			return cli.PrintJSON(cmd.OutOrStdout(), written{paths})
 		}
-		_, err = fmt.Fprintf(cmd.OutOrStdout(), "Created:\n  %s\n\nNext steps:\n%s%s",
-			strings.Join(paths, "\n  "), changeTo(dir), nextSteps)
+		_, err = fmt.Fprintf(cmd.OutOrStdout(), "Created:\n  %s\n\nNext steps:\n%s%s%s",
+			strings.Join(paths, "\n  "), changeTo(dir), nextSteps, play)
 		return err
 	}
 	return cmd
@@ -86,6 +106,9 @@ func projectFiles(language string) (files map[string]string, err error) {
 		language, files = "lua", make(map[string]string)
 	default:
 		return nil, exit.Usagef("--lang %q: want typescript or lua", language)
+	}
+	if files[webDir+"/throng.js"], err = bundleSDK(); err != nil {
+		return nil, err
 	}
 	return files, fs.WalkDir(templates, ".", func(path string, d fs.DirEntry, err error) error {
 		part, name, _ := strings.Cut(strings.TrimPrefix(path, "templates/"), "/")

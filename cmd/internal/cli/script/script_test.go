@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
@@ -44,15 +45,40 @@ func TestInit(t *testing.T) {
 		enter(t, nil)
 		expect(t, "script test", false, "throng init")
 		expect(t, "init a/game "+flags, true, "cd "+filepath.Join("a", "game"))
+		sdk, err := os.ReadFile("a/game/web/throng.js")
+		if program.Must(t, err); !strings.Contains(string(sdk), "\nvar Throng = ") {
+			t.Errorf("the SDK does not define its global: %.200s", sdk)
+		}
 		expect(t, "script check a/game --strict", true, "0 warnings")
 		t.Chdir("a/game")
 		expect(t, "script check --strict", true, "0 warnings")
-		expect(t, "script test", true, "6 passed")
+		expect(t, "script test", true, "8 passed")
 		expect(t, "script test --run others modules/"+file, true, "1 passed")
 		expect(t, "script check modules/"+file, false, "is a test")
 		expect(t, "lua test", false, "want one directory")
 	}
 	expect(t, "init --lang go", false, "want typescript or lua")
+}
+
+func TestInitNamesThePageAndTheConsole(t *testing.T) {
+	enter(t, nil)
+	expect(t, "init a", true, "open "+filepath.Join("a", "web", "index.html"))
+	expect(t, "init b", true, "console")
+	var w written
+	out, _, _ := run(t, "init c -o json")
+	program.Must(t, json.Unmarshal([]byte(out), &w))
+	if !slices.Contains(w.Files, filepath.Join("c", "web", "game.js")) {
+		t.Errorf("the page is not listed: %s", out)
+	}
+}
+
+func TestInitKeepsAnExistingPage(t *testing.T) {
+	enter(t, map[string]string{"web/index.html": "mine"})
+	expect(t, "init", true, "the page was not created")
+	if text, _ := os.ReadFile("web/index.html"); string(text) != "mine" || exists("web", "game.js") {
+		t.Errorf("init changed the directory web; its page is %q", text)
+	}
+	expect(t, "script check --strict", true, "0 warnings")
 }
 
 func TestInitKeepsFiles(t *testing.T) {

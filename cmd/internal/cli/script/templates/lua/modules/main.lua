@@ -3,8 +3,8 @@ local players = require("players")
 local race = require("race")
 
 nk.run_once(function()
-  -- Only server code can write to this leaderboard. It adds up scores, and shows ranks.
-  nk.leaderboard_create(race.LEADERBOARD, true, "desc", "incr", nil, nil, true)
+  -- Only server code can write to this leaderboard. It keeps the best scores, and shows ranks.
+  nk.leaderboard_create(players.LEADERBOARD, true, "desc", "best", nil, nil, true)
 end)
 
 nk.register_rpc(players.greet, "greet")

@@ -1,4 +1,5 @@
 local nk, test = require("nakama"), require("throng.test")
+local players = require("players")
 
 local ada = test.player("ada")
 
@@ -11,4 +12,11 @@ test.case("reserved names are rejected", function()
   test.equal(test.before("UpdateAccount", {display_name = "Ada"}, ada), {display_name = "Ada"})
   local _, err = pcall(test.before, "UpdateAccount", {display_name = "Admin"}, ada)
   test.equal(err, {"That name is reserved.", 3})
+end)
+
+test.case("a race is rewarded once", function()
+  for _, player in ipairs({ada, ada, test.player("bo")}) do
+    test.equal(players.reward("a race", player), ada)
+  end
+  test.equal(nk.account_get_id(ada).wallet, {trophies = 1})
 end)

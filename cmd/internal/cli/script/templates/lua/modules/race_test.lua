@@ -1,5 +1,5 @@
 local nk, test = require("nakama"), require("throng.test")
-local race = require("race")
+local players, race = require("players"), require("race")
 
 -- This code runs before each case, on an empty server.
 local ada, bo = test.player("ada"), test.player("bo")
@@ -9,22 +9,42 @@ local match = test.matched(ada).match_id
 test.join(match, ada)
 test.join(match, bo)
 
-test.case("the first to reach the goal wins", function()
-  for _ = 1, race.GOAL do
-    test.send(match, ada, race.STEP)
+-- Runs ticks until the light has this colour, and will keep it for the next tick.
+local function wait_for(light)
+  while true do
+    local state = test.state(match)
+    if state.light == light and test.match(match).tick + 1 < state.change_at then return end
     test.tick(match)
   end
-  local last = table.remove(test.messages(match, bo))
-  test.equal(last, {op_code = race.FINISH, data = nk.json_encode({winner = ada})})
-  local records = nk.leaderboard_records_list(race.LEADERBOARD, {}, 10)
+end
+
+local function run(player, light, steps)
+  for _ = 1, steps do
+    wait_for(light)
+    test.send(match, player, race.STEP)
+    test.tick(match)
+  end
+end
+
+test.case("the first to reach the goal wins", function()
+  run(ada, "green", race.GOAL)
+  test.equal(nk.json_decode(table.remove(test.messages(match, bo)).data).winner, ada)
+  local records = nk.leaderboard_records_list(players.LEADERBOARD, {}, 10)
   test.equal({#records, records[1].username, records[1].score}, {1, "ada", 1})
 end)
 
 test.case("a player gets one step per tick", function()
+  wait_for("green")
   test.send(match, ada, race.STEP)
   test.send(match, ada, race.STEP)
   test.tick(match)
   test.equal(test.state(match).steps[ada], 1)
+end)
+
+test.case("a red light sets a player back once", function()
+  run(ada, "green", 2 * race.PENALTY)
+  run(ada, "red", 2)
+  test.equal(test.state(match).steps[ada], race.PENALTY)
 end)
 
 test.case("others cannot join", function()
@@ -33,6 +53,6 @@ test.case("others cannot join", function()
 end)
 
 test.case("an idle race ends", function()
-  test.tick(match, 1000)
+  test.tick(match, 2000)
   assert(test.match(match).ended)
 end)

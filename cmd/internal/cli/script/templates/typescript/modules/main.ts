@@ -1,11 +1,11 @@
-import { checkDisplayName, greet } from "./players";
-import { LEADERBOARD, race, startRace } from "./race";
+import { checkDisplayName, greet, LEADERBOARD } from "./players";
+import { race, startRace } from "./race";
 
 // The server calls InitModule each time it loads this code.
 export const InitModule: nkruntime.InitModule = (ctx, logger, nk, initializer) => {
-  // Only server code can write to this leaderboard. It adds up scores, and shows ranks.
+  // Only server code can write to this leaderboard. It keeps the best scores, and shows ranks.
   nk.leaderboardCreate(LEADERBOARD, true, nkruntime.SortOrder.DESCENDING,
-    nkruntime.Operator.INCREMENTAL, null, null, true);
+    nkruntime.Operator.BEST, null, null, true);
 
   initializer.registerRpc("greet", greet);
   initializer.registerBeforeUpdateAccount(checkDisplayName);

@@ -1,4 +1,5 @@
 import test from "throng/test";
+import { reward } from "./players";
 
 const ada = test.player("ada");
 
@@ -11,4 +12,11 @@ test.case("reserved names are rejected", () => {
   test.equal(test.before("UpdateAccount", { displayName: "Ada" }, ada), { displayName: "Ada" });
   const error = test.throws(() => test.before("UpdateAccount", { displayName: "Admin" }, ada));
   test.equal(error.message, "That name is reserved.");
+});
+
+test.case("a race is rewarded once", () => {
+  for (const player of [ada, ada, test.player("bo")]) {
+    test.equal(reward(test.nk, "a race", player), ada);
+  }
+  test.equal(test.nk.accountGetId(ada).wallet, { trophies: 1 });
 });

@@ -1,5 +1,6 @@
 import test from "throng/test";
-import { GOAL, LEADERBOARD, Op } from "./race";
+import { LEADERBOARD } from "./players";
+import { GOAL, Op, PENALTY } from "./race";
 
 // This code runs before each case, on an empty server.
 const ada = test.player("ada");
@@ -10,22 +11,42 @@ const match = test.matched(ada)!.matchId;
 test.join(match, ada);
 test.join(match, bo);
 
-test.case("the first to reach the goal wins", () => {
-  for (let i = 0; i < GOAL; i++) {
-    test.send(match, ada, Op.Step);
+// Runs ticks until the light has this colour, and will keep it for the next tick.
+function waitFor(light: string) {
+  for (;;) {
+    const state = test.state(match);
+    if (state.light === light && test.match(match).tick + 1 < state.changeAt) return;
     test.tick(match);
   }
-  const last = test.messages(match, bo).pop();
-  test.equal(last, { opCode: Op.Finish, data: JSON.stringify({ winner: ada }) });
+}
+
+function run(player: string, light: string, steps: number) {
+  for (let i = 0; i < steps; i++) {
+    waitFor(light);
+    test.send(match, player, Op.Step);
+    test.tick(match);
+  }
+}
+
+test.case("the first to reach the goal wins", () => {
+  run(ada, "green", GOAL);
+  test.equal(JSON.parse(test.messages(match, bo).pop()!.data).winner, ada);
   const { records } = test.nk.leaderboardRecordsList(LEADERBOARD, [], 10);
   test.equal(records.map((record) => [record.username, record.score]), [["ada", 1]]);
 });
 
 test.case("a player gets one step per tick", () => {
+  waitFor("green");
   test.send(match, ada, Op.Step);
   test.send(match, ada, Op.Step);
   test.tick(match);
   test.equal(test.state(match).steps[ada], 1);
+});
+
+test.case("a red light sets a player back once", () => {
+  run(ada, "green", 2 * PENALTY);
+  run(ada, "red", 2);
+  test.equal(test.state(match).steps[ada], PENALTY);
 });
 
 test.case("others cannot join", () => {
@@ -34,6 +55,6 @@ test.case("others cannot join", () => {
 });
 
 test.case("an idle race ends", () => {
-  test.tick(match, 1000);
+  test.tick(match, 2000);
   test.ok(test.match(match).ended);
 });
