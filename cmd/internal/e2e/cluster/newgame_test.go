@@ -1,0 +1,167 @@
+package cluster_test
+
+import (
+	"context"
+	"fmt"
+	"net/url"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/thronggrid/throng/bench/needs"
+	"github.com/thronggrid/throng/bench/process/program"
+	"github.com/thronggrid/throng/docs/examples/nakama-js/browser"
+	"github.com/thronggrid/throng/durable/recordtest/postgres"
+)
+
+// TestNewGameSurvivesItsNode plays the game from "throng init" in Chromium, opened as a file. In the middle of the
+// race, the node that runs the match and holds both players' connections is killed.
+func TestNewGameSurvivesItsNode(t *testing.T) {
+	t.Parallel()
+	for _, language := range []string{"typescript", "lua"} {
+		t.Run(language, func(t *testing.T) {
+			t.Parallel()
+			playNewGame(t, language)
+		})
+	}
+}
+
+func playNewGame(t *testing.T, language string) {
+	b, err := browser.Open(context.WithoutCancel(t.Context()), example, "")
+	needs.Met(t, err)
+	t.Cleanup(b.Close)
+	project := t.TempDir()
+	program.Run(t, "init", "--lang", language, project)
+	o := startCluster(t, 0, nil, "--database-url", postgres.Start(t).Empty(t),
+		"--script-dir", filepath.Join(project, "modules"))
+	// The page connects to the first address, and uses the others when that node fails.
+	pageAt := func(node int) string {
+		addrs := o.Addrs()
+		page := url.URL{Scheme: "file", Path: filepath.Join(project, "web", "index.html"),
+			RawQuery: "nodes=" + strings.Join(slices.Concat(addrs[node:], addrs[:node]), ",")}
+		return page.String()
+	}
+
+	const name = "<b>Ada</b>" // must not be shown as markup
+	ada, bo := openRacer(t, b, pageAt(0)), openRacer(t, b, pageAt(0))
+	both := racers{ada, bo}
+	ada.findRace("Admin")
+	ada.until(`$("error").innerText === "That name is reserved."`)
+	ada.findRace(name)
+	bo.findRace("Bo")
+	both.until(fmt.Sprintf(`$("lanes").innerText.includes(%q) && $("lanes").innerText.includes("Bo")`, name))
+	both.runTo(0.3)
+
+	// The match can start on any node, so the players reload the page to move there. The light's changes show that the
+	// match has run for long enough to save their progress.
+	var host int
+	for together := false; !together; {
+		host = o.runsTheMatch()
+		both.do(fmt.Sprintf(`window.stale = true; location.href = %q`, pageAt(host)))
+		both.until(`!window.stale && $("lanes").children.length === 2`)
+		ada.until(`$("light").className === "red"`)
+		ada.until(`$("light").className === "green"`)
+		there := "connected to ws://" + o.Nodes[host].Place.Client
+		together = o.runsTheMatch() == host && ada.connection() == there && bo.connection() == there
+	}
+	both.do(`window.states = []; client.on("state", () => states.push($("connection").innerText))`)
+	o.Nodes[host].Kill()
+	t.Logf("killed node %d at %s, which ran the match and held both connections", host+1, o.Nodes[host].Place.Client)
+
+	both.until(`states.includes("reconnecting") && $("connection").className === "connected"`)
+	both.do(`$("lanes").replaceChildren()`) // only a view from the resumed match draws the lanes again
+	both.until(`$("lanes").children.length === 2`)
+	for _, r := range both {
+		t.Log(r.do(`states.join(", then ") + "; progress " + ` + progress))
+		if r.do(`String(`+progress+` > 0)`) != "true" {
+			t.Error("the race has started again")
+		}
+	}
+	both.runTo(0.6)
+	racers{ada}.runTo(1)
+	ada.until(`$("status").innerText === "You win!"`)
+	bo.until(`$("status").innerText === "You lose."`)
+	both.until(`!$("play").hidden && $("error").innerText === ""`)
+	// The page reads the leaderboard once, and the reward may have needed a retry by then.
+	both.until(fmt.Sprintf(`showLeaders().then(() => $("leaders").innerText === %q)`, name+": 1"))
+	t.Log("both pages show the result, and the leaderboard", ada.do(`$("leaders").innerText`))
+}
+
+// progress is a JavaScript expression for the player's position in the page's own lane, from 0 to 1.
+const progress = `Number(document.querySelector(".mine").style.getPropertyValue("--progress"))`
+
+// A racer is a page with the game from "throng init". Its scripts can use the globals of game.js.
+type racer struct {
+	t    *testing.T
+	page *browser.Page
+}
+
+func openRacer(t *testing.T, b *browser.Browser, url string) racer {
+	page, err := b.Page(url)
+	program.Must(t, err)
+	t.Cleanup(func() {
+		if t.Failed() {
+			shown, _ := page.Eval("document.body.innerText")
+			t.Logf("a page shows:\n%s", shown)
+		}
+	})
+	return racer{t, page}
+}
+
+// do runs a script, and returns its value as text.
+func (r racer) do(script string) string {
+	r.t.Helper()
+	text, err := r.page.Eval(fmt.Sprintf("String(eval(%q))", script))
+	program.Must(r.t, err)
+	return text
+}
+
+// until waits for a condition. It ignores errors, because the page may be loading.
+func (r racer) until(condition string) {
+	r.t.Helper()
+	program.Eventually(r.t, condition, func() bool {
+		text, _ := r.page.Eval("Promise.resolve(" + condition + ").then(String)")
+		return text == "true"
+	})
+}
+
+func (r racer) connection() string { return r.do(`$("connection").innerText`) }
+
+func (r racer) findRace(name string) {
+	r.t.Helper()
+	r.until(`!$("play").hidden`)
+	r.do(fmt.Sprintf(`$("name").value = %q; $("play").requestSubmit()`, name))
+}
+
+type racers []racer
+
+func (all racers) do(script string) {
+	for _, r := range all {
+		r.t.Helper()
+		r.do(script)
+	}
+}
+
+func (all racers) until(condition string) {
+	for _, r := range all {
+		r.t.Helper()
+		r.until(condition)
+	}
+}
+
+// runTo makes each player press the space bar on green, until the player is at least this far. A press waits for the
+// previous step to show, or for the light to change. So a slow machine cannot queue enough steps to finish early.
+func (all racers) runTo(goal float64) {
+	all.do(fmt.Sprintf(`{
+		let last;
+		const watch = new MutationObserver(() => {
+			const now = $("light").className + %[1]s;
+			if (%[1]s >= %[2]v) return watch.disconnect();
+			if (now !== last && now.startsWith("green")) dispatchEvent(new KeyboardEvent("keydown", {code: "Space"}));
+			last = now;
+		});
+		watch.observe($("lanes"), {subtree: true, childList: true});
+	}`, progress, goal))
+	all.until(fmt.Sprintf("%s >= %v", progress, goal))
+}
