@@ -3,9 +3,11 @@ package harness
 import (
 	"context"
 	"encoding/json"
+	"fmt"
 	"time"
 
 	"github.com/thronggrid/throng/grid/fault"
+	"github.com/thronggrid/throng/grid/script/function"
 	"github.com/thronggrid/throng/grid/script/nk"
 )
 
@@ -61,6 +63,9 @@ func (w *World) rpc(c nk.Call) {
 	var reply string
 	wait(c, func(ctx context.Context) (err error) {
 		reply, err = w.Runtime.Call(ctx, by, name, data, "")
+		if err == function.ErrNone {
+			return fmt.Errorf("%s: no module registers %q", function.ErrNone.Message, name)
+		}
 		return err
 	})
 	c.ReturnString(reply)

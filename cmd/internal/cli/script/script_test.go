@@ -81,6 +81,16 @@ func TestInitKeepsAnExistingPage(t *testing.T) {
 	expect(t, "script check --strict", true, "0 warnings")
 }
 
+func TestMissingRPCIsNamed(t *testing.T) {
+	for file, test := range map[string]string{
+		"a.test.ts":  `import t from "throng/test"; t.rpc("claim_daily")`,
+		"a_test.lua": `require("throng.test").rpc("claim_daily")`,
+	} {
+		enter(t, map[string]string{"main.ts": "export function InitModule() {}", file: test})
+		expect(t, "script test .", false, `RPC function not found: no module registers "claim_daily"`)
+	}
+}
+
 func TestInitKeepsFiles(t *testing.T) {
 	enter(t, map[string]string{"a/tsconfig.json": "mine", "b/.gitignore": "mine", "c/types": "mine"})
 	expect(t, "init a", false, "tsconfig.json already exists")
