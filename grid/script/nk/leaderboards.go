@@ -48,7 +48,9 @@ func boardCreate(c Call) {
 		Operator: c.operator(4, c.OptString(4, "best")), Schedule: c.schedule(5),
 		Metadata: c.tableJSON(6), Unranked: !c.OptBool(7, false), Sort: c.sortOrder(3)}
 	r.Keep = leaderboard.DefaultKeep(r.Schedule, seconds(c.Clock.Micros()))
-	if _, err := try(c, leaderboard.Create, &r); fault.CodeOf(err) != fault.AlreadyExists {
+	if _, err := try(c, leaderboard.Create, &r); fault.CodeOf(err) == fault.AlreadyExists {
+		c.warnOfIgnoredSettings(&r)
+	} else {
 		c.check("error creating leaderboard", err)
 	}
 }

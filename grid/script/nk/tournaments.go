@@ -40,6 +40,7 @@ func tournamentCreate(c Call) {
 	_, err := try(c, leaderboard.Create, &r)
 	if fault.CodeOf(err) == fault.AlreadyExists {
 		if _, ok := c.findTournament(r.Board); ok {
+			c.warnOfIgnoredSettings(&r)
 			return
 		}
 	}

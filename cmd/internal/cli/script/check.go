@@ -124,10 +124,11 @@ type loggedWarnings []string
 
 // Write implements io.Writer for one line of the log.
 func (all *loggedWarnings) Write(line []byte) (int, error) {
-	var x struct{ Level, Msg, For, Name, Where, Error string }
+	var x struct{ Level, Msg, For, Name, Where, Board, Settings, Error string }
 	if json.Unmarshal(line, &x) == nil && x.Level == "WARN" &&
 		strings.HasPrefix(x.Msg, "a module") {
-		about := strings.Fields(x.Where + " " + x.For + " " + x.Name + " " + x.Error)
+		about := strings.Fields(strings.Join(
+			[]string{x.Where, x.For, x.Name, x.Board, x.Settings, x.Error}, " "))
 		text := fmt.Sprintf("%s (%s)", x.Msg, strings.Join(about, " "))
 		if !slices.Contains(*all, text) {
 			*all = append(*all, text)

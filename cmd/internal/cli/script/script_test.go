@@ -178,6 +178,27 @@ func TestLuaCreatesJavaScriptMatch(t *testing.T) {
 	expect(t, "script check", true, "module rcae not found")
 }
 
+// TestChangedBoardSettingsAreReported creates each board twice, as a reload of an edited module does.
+func TestChangedBoardSettingsAreReported(t *testing.T) {
+	const (
+		board = `nk.leaderboardCreate("ladder", true, "desc", "best"`
+		cup   = `nk.tournamentCreate("ladder", true, "desc", "best"`
+	)
+	for _, x := range []struct{ first, second, want string }{
+		{board + `)`, board + `, "0 0 * * 1")`, "ladder reset schedule)"},
+		{board + `)`, `nk.leaderboardCreate("ladder", true, "asc", "set")`, "ladder operator, sort order)"},
+		{board + `, "", {a: 1})`, board + `, "", {a: 2})`, "ladder metadata)"},
+		{cup + `, 60)`, cup + `, 90)`, "ladder tournament rules)"},
+		{cup + `, 60)`, board + `)`, "ladder tournament rules)"},
+		{board + `, "@weekly")`, board + `, "@weekly")`, "0 warnings"},
+		{board + `)`, board + `, "", {})`, "0 warnings"},
+		{cup + `, 60)`, cup + `, 60, "", {})`, "0 warnings"},
+	} {
+		enter(t, map[string]string{"main.js": "function InitModule(c, l, nk) {" + x.first + ";" + x.second + "}"})
+		expect(t, "script check .", true, x.want)
+	}
+}
+
 func TestConfigInUTF16(t *testing.T) {
 	enter(t, map[string]string{"main.ts": "export function InitModule() {}", "tsconfig.json": "\xff\xfe{\x00}\x00"})
 	expect(t, "script check .", false, "save it as UTF-8")
