@@ -1,16 +1,15 @@
 // Runs the game in Node against a running server. See README.md. Exits with 0 only if all checks
 // pass.
 import { randomBytes } from 'node:crypto';
+import { readFile } from 'node:fs/promises';
 import { parseArgs } from 'node:util';
 
-let kinds, serverKey, Studio, must, play;
+let must, play;
 try {
-  ({ kinds, serverKey, Client: Studio } = await import('../node/throng.mjs'));
   ({ must, play } = await import('./game.mjs'));
 } catch (e) {
   if (e.code !== 'ERR_MODULE_NOT_FOUND') throw e;
   end(2, 'the packages that this needs are not installed yet. In the repository\'s root, run:\n\n'
-    + '  npm ci --prefix docs/examples/node\n'
     + '  npm ci --ignore-scripts --prefix docs/examples/nakama-js');
 }
 
@@ -36,21 +35,36 @@ async function main() {
   });
   const url = positionals[0] ?? 'http://127.0.0.1:7400';
 
-  // Act as the backend: create a board, and check it over the binary protocol.
-  const key = await serverKey(options['server-key-file']);
-  const studio = await Studio.connect(url.replace(/^http/, 'ws'), 'server', key);
+  // Act as the backend: create a board, and check it with Throng's own operations.
+  const call = await backend(url, options['server-key-file']);
   const board = `weekly-${randomBytes(4).toString('hex')}`; // unique to this run
-  const descending = 0, best = 0;
-  await studio.write(kinds.boardCreate, [board, descending, best]);
+  await call('board.create', { board });
   try {
     const [{ player, score }] = await play(url, options['api-key'], board, console.log);
 
-    const id = Buffer.from(player.replaceAll('-', ''), 'hex');
-    const [total, [[, points, , , rank]]] = await studio.request(kinds.boardAround, [board, id, 1]);
-    must(total === 2 && points === score && rank === 1, 'the binary protocol shows another board');
-    console.log('The backend sees the same ranks over the binary protocol.');
+    const { total, records: [first] } = await call('board.around', { board, owner: player, limit: 1 });
+    must(total === 2 && first.score === score && first.rank === 1, 'the backend sees another board');
+    console.log('The backend sees the same ranks.');
   } finally {
-    await studio.write(kinds.boardDelete, [board]);
-    await studio.close();
+    await call('board.delete', { board });
   }
+}
+
+// Returns a function that calls an operation with the server key. See docs/howto/servers.md.
+async function backend(url, keyFile) {
+  const key = await readFile(keyFile, 'utf8').catch((e) => {
+    throw new Error(`the server key cannot be read: ${e.message}\n`
+      + 'Run this where "make run" was run, or name the file with --server-key-file.');
+  });
+  return async (operation, request) => {
+    const response = await fetch(new URL(`/v2/op/${operation}`, url), {
+      method: 'POST',
+      headers: { authorization: `Bearer ${key.trim()}` },
+      body: JSON.stringify(request),
+    }).catch((e) => {
+      throw new Error(`cannot reach ${url}: ${e.cause?.message ?? e.message}`);
+    });
+    if (!response.ok) throw new Error(`${operation}: ${response.status} ${await response.text()}`);
+    return response.json();
+  };
 }

@@ -2,11 +2,11 @@
 // kill nodes meanwhile. Exits with 0 only if all checks pass.
 import { deepStrictEqual as same } from 'node:assert/strict';
 import { randomBytes } from 'node:crypto';
-import { createRequire } from 'node:module';
 import { setTimeout as pause } from 'node:timers/promises';
 import { Client } from '@heroiclabs/nakama-js';
+import WebSocket from 'ws';
 
-globalThis.WebSocket ??= createRequire(new URL('../node/', import.meta.url))('ws');
+globalThis.WebSocket ??= WebSocket; // for Node before 22
 globalThis.window ??= {};
 
 const nodes = process.argv.slice(2).map((address) => {

@@ -1,4 +1,4 @@
-// Package docs runs the commands and example clients in the documentation, and checks its statements against the code.
+// Package docs runs the commands and examples in the documentation, and checks its statements against the code.
 package docs
 
 import (
@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"os"
 	"os/exec"
+	"path/filepath"
 	"slices"
 	"testing"
 
@@ -89,4 +90,17 @@ func has(t *testing.T, what string) (is bool) {
 		is = true
 	})
 	return is
+}
+
+// needsNode skips the test if Node.js or the examples' packages are missing. In CI it fails the test instead, because
+// .ci/test-needs should have installed them.
+func needsNode(t *testing.T) {
+	t.Helper()
+	_, err := exec.LookPath("node")
+	if err == nil {
+		_, err = os.Stat(filepath.Join(root, "docs/examples/nakama-js/node_modules/ws"))
+	}
+	if err != nil {
+		needs.Met(t, fmt.Errorf("%w: run .ci/test-needs", err))
+	}
 }

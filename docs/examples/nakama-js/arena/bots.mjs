@@ -1,10 +1,10 @@
 // Runs one honest bot per node, and one that moves five times too fast, until interrupted. See
 // README.md.
-import { createRequire } from 'node:module';
 import { parseArgs } from 'node:util';
+import WebSocket from 'ws';
 import { run } from './runner.mjs';
 
-globalThis.WebSocket ??= createRequire(new URL('../../node/', import.meta.url))('ws'); // for Node before 22
+globalThis.WebSocket ??= WebSocket; // for Node before 22
 globalThis.window ??= {};
 
 const { values, positionals: nodes } = parseArgs({ options: { match: { type: 'string' } }, allowPositionals: true });
