@@ -12,4 +12,6 @@ export default defineConfig(
     languageOptions: { parserOptions: { projectService: true } },
   },
   { files: ["test/**"], languageOptions: { globals: globals.node } },
+  // The page that `throng init` creates; see .ci/sdks.
+  { files: ["game.js"], languageOptions: { sourceType: "script", globals: globals.browser } },
 );

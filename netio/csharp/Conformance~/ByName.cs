@@ -8,7 +8,8 @@ namespace Throng.Conformance;
 /// <summary>Calls the generated methods by name, with the suite's JSON form of their values.</summary>
 internal static class ByName
 {
-    private static string Pascal(string name) => string.Concat(name.Split('_').Select(w => char.ToUpperInvariant(w[0]) + w[1..]));
+    private static string Pascal(string name) =>
+        string.Concat(name.Split('_').Select(w => char.ToUpperInvariant(w[0]) + w[1..]));
 
     public static async Task<string> Call(Client client, string operation, string request)
     {
@@ -16,7 +17,8 @@ internal static class ByName
         var feature = typeof(Operations).GetProperty(Pascal(names[0]))?.GetValue(client);
         var method = feature?.GetType().GetMethod(Pascal(names[1]) + "Async")
             ?? throw new ThrongException(ErrorCode.Unimplemented, $"the SDK has no method for {operation}");
-        var task = (Task)method.Invoke(feature, method.GetParameters().Select(p => FromJson(fields[p.Name!], p.ParameterType)).ToArray())!;
+        var task = (Task)method.Invoke(feature, method.GetParameters().Select(p =>
+            FromJson(fields[p.Name!], p.ParameterType)).ToArray())!;
         await task;
         return method.ReturnType == typeof(Task) ? "{}" : JsonSerializer.Serialize(ToJson(((dynamic)task).Result));
     }
@@ -68,6 +70,7 @@ internal static class ByName
         StreamId => $"{value}",
         IReadOnlyDictionary<string, long> amounts => amounts.ToDictionary(a => a.Key, a => ToJson(a.Value)),
         IEnumerable list => list.Cast<object>().Select(ToJson).ToList(),
-        _ => value.GetType().GetProperties().ToDictionary(p => JsonNamingPolicy.CamelCase.ConvertName(p.Name), p => ToJson(p.GetValue(value))),
+        _ => value.GetType().GetProperties().ToDictionary(p => JsonNamingPolicy.CamelCase.ConvertName(p.Name), p =>
+            ToJson(p.GetValue(value))),
     };
 }

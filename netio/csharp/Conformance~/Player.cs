@@ -9,7 +9,8 @@ namespace Throng.Conformance;
 /// <summary>Runs one player's commands.</summary>
 internal sealed class Player(Action<string> print, Action checkThread)
 {
-    private readonly ConcurrentDictionary<string, (JoinedStream Stream, ConcurrentDictionary<ulong, Guid> Announced)> _joined = [];
+    private readonly ConcurrentDictionary<string,
+        (JoinedStream Stream, ConcurrentDictionary<ulong, Guid> Announced)> _joined = [];
     private readonly Channel<Guid> _matches = Channel.CreateUnbounded<Guid>();
     private readonly CancellationTokenSource _calls = new();
     private Client _client = null!;
@@ -50,7 +51,8 @@ internal sealed class Player(Action<string> print, Action checkThread)
         "submit" => $"{(await _client.Board.SubmitAsync(a[0], long.Parse(a[1]), cancel: _calls.Token)).Score}",
         "call" => await _client.CallAsync(a[0], a[1], a[2] != "", _calls.Token),
         "op" => await ByName.Call(_client, a[0], a[1]),
-        "purchase" => await _client.Purchases.ValidateAsync(Enum.Parse<Store>(a[0], true), a[1], a[2] == "" ? null : a[2]) is [var p]
+        "purchase" => await _client.Purchases.ValidateAsync(Enum.Parse<Store>(a[0], true), a[1], a[2] == "" ? null
+            : a[2]) is [var p]
             ? $"{p.ProductId} {Lower(p.SeenBefore)}" : "none",
         "importFriends" => await Done(_client.ImportFriendsAsync(Login.Steam(a[0]))),
         "profile" => await Profile(a[0], Guid.Parse(a[1])),
@@ -100,7 +102,8 @@ internal sealed class Player(Action<string> print, Action checkThread)
             Timeout = TimeSpan.FromMilliseconds(long.Parse(a[6])),
         };
         if (Environment.GetEnvironmentVariable("TRUSTED_CERTIFICATE") is { } file)
-            options.ValidateCertificate = (_, shown, _, _) => shown!.GetCertHashString() == new X509Certificate2(file).GetCertHashString();
+            options.ValidateCertificate = (_, shown, _, _) =>
+                shown!.GetCertHashString() == new X509Certificate2(file).GetCertHashString();
         _client = await Client.ConnectAsync(a[0], Identity(a[1], a[2], a[3]), options);
         _client.StateChanged += (state, _) => Emit($"state {Lower(state)}");
         _client.SessionLost += () => Emit("sessionLost");
@@ -126,9 +129,9 @@ internal sealed class Player(Action<string> print, Action checkThread)
     private async Task<string> Profile(string username, Guid group)
     {
         await _client.UpdateProfileAsync(username, "Zoë", location: "Oslo");
-        var (me, wallet, identities) = await _client.MeAsync();
+        var me = await _client.MeAsync();
         var (friends, members) = (await _client.FriendsAsync(), await _client.GroupMembersAsync(group));
-        return $"{me.DisplayName} {me.Location} {wallet["coins"]} {identities[0].Provider} " +
+        return $"{me.Profile.DisplayName} {me.Profile.Location} {me.Wallet["coins"]} {me.Identities[0].Provider} " +
             $"{friends.Single().Profile.Username} {members.Single().Profile.Username}";
     }
 
@@ -136,13 +139,16 @@ internal sealed class Player(Action<string> print, Action checkThread)
     {
         var bought = await _client.Purchases.ValidateSubscriptionAsync(Store.Apple, receipt);
         var all = await _client.Purchases.SubscriptionsAsync();
-        return $"{bought.ProductId} {Lower(bought.Active && bought.ExpiryTime > bought.PurchaseTime)}; {all.Single().ProductId}";
+        var active = bought.Active && bought.ExpiryTime > bought.PurchaseTime;
+        return $"{bought.ProductId} {Lower(active)}; {all.Single().ProductId}";
     }
 
     private async Task<string> Matchmake(string pool, int size)
     {
-        var ticket = new Ticket { Query = $"+properties.pool:{pool}", Properties = $"{{\"pool\":\"{pool}\"}}", Min = size };
-        var search = _joined.ContainsKey("party") ? Party.MatchmakeAsync(ticket, _calls.Token) : _client.MatchmakeAsync(ticket, _calls.Token);
+        var ticket =
+            new Ticket { Query = $"+properties.pool:{pool}", Properties = $"{{\"pool\":\"{pool}\"}}", Min = size };
+        var search = _joined.ContainsKey("party") ? Party.MatchmakeAsync(ticket, _calls.Token)
+            : _client.MatchmakeAsync(ticket, _calls.Token);
         return $"{(await search).Match}";
     }
 
@@ -153,7 +159,9 @@ internal sealed class Player(Action<string> print, Action checkThread)
             ("room", _) => await _client.JoinRoomAsync(name, new() { History = int.Parse("0" + option) }),
             ("direct", _) => await _client.JoinDirectAsync(Guid.Parse(name)),
             ("match", "") => await _client.CreateMatchAsync(),
-            ("match", _) => await _client.JoinMatchAsync(name, new() { Metadata = new Dictionary<string, string> { ["pass"] = option } }),
+            ("match", _) =>
+                await _client.JoinMatchAsync(name,
+                    new() { Metadata = new Dictionary<string, string> { ["pass"] = option } }),
             ("named", _) => await _client.CreateMatchAsync(name),
             ("party", "") => await _client.CreatePartyAsync(open: option == "open"),
             ("party", _) => await _client.JoinPartyAsync(Guid.Parse(name)),
@@ -182,8 +190,10 @@ internal sealed class Player(Action<string> print, Action checkThread)
 
     private string Members(string kind)
     {
-        static string Sorted(IEnumerable<Guid> users) => string.Join(" ", users.Select(u => $"{u}").Order(StringComparer.Ordinal));
-        var (fromEvents, listed) = (Sorted(_joined[kind].Announced.Values), Sorted(_joined[kind].Stream.Members.Select(m => m.User)));
+        static string Sorted(IEnumerable<Guid> users) =>
+            string.Join(" ", users.Select(u => $"{u}").Order(StringComparer.Ordinal));
+        var (fromEvents, listed) =
+            (Sorted(_joined[kind].Announced.Values), Sorted(_joined[kind].Stream.Members.Select(m => m.User)));
         return fromEvents == listed ? listed : $"the events gave {fromEvents}, but the list has {listed}";
     }
 }

@@ -41,7 +41,11 @@ async Task Run(string line)
     }
     catch (OperationCanceledException e)
     {
-        Print(new { id, error = new { code = "CANCELLED", unknown = e is RequestCanceledException { OutcomeUnknown: true } } });
+        Print(new
+        {
+            id,
+            error = new { code = "CANCELLED", unknown = e is RequestCanceledException { OutcomeUnknown: true } }
+        });
     }
     catch (Exception e) { Environment.FailFast(e.ToString()); }
 }

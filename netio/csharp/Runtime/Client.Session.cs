@@ -23,7 +23,8 @@ namespace Throng
 
         private readonly Statuses _statuses;
         private readonly KeptEvent<Notification> _notified;
-        private readonly TaskCompletionSource<ThrongException?> _opened = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        private readonly TaskCompletionSource<ThrongException?> _opened =
+            new(TaskCreationOptions.RunContinuationsAsynchronously);
         private double _holdUntil;
         private bool _closing;
 
@@ -31,26 +32,40 @@ namespace Throng
         {
             (Connection, Loop, connection.Client) = (connection, connection.Loop, this);
             Own = new Operations(new Sender(connection.Requests, true));
-            (Searches, _statuses, _notified, Purchases) = (new(this), new(this), new(Loop), new(connection.Credentials));
+            (Searches, _statuses, _notified, Purchases) =
+                (new(this), new(this), new(Loop), new(connection.Credentials));
             connection.Requests.Held = () => Loop.Now < _holdUntil && Streams.Values.Any(stream => stream.Rejoining);
         }
 
-        /// <summary>The connection's state has changed. The reason is null when connected, and if the game closed the client.</summary>
+        /// <summary>
+        /// The connection's state has changed. The reason is null when connected, and if the game closed the client.
+        /// </summary>
         public event Action<ConnectionState, ThrongException?>? StateChanged;
-        /// <summary>The session could not be resumed, so a new one was opened. Rooms and matches are joined again; parties close.</summary>
+        /// <summary>
+        /// The session could not be resumed, so a new one was opened. Rooms and matches are joined again; parties
+        /// close.
+        /// </summary>
         public event Action? SessionLost;
         /// <summary>The server was restored to an earlier state, and has lost later writes.</summary>
         public event Action? RolledBack;
         /// <summary>Notifications may have been lost. Notification.ListAsync returns the stored ones.</summary>
         public event Action? Missed;
         public event Action<Notification>? Notified { add => _notified.Add(value); remove => _notified.Remove(value); }
-        /// <summary>The matchmaker has found a match that no call is waiting for, as when the party's leader has searched.</summary>
-        public event Action<MatchmakerMatched>? Matched { add => Searches.Unclaimed.Add(value); remove => Searches.Unclaimed.Remove(value); }
+        /// <summary>
+        /// The matchmaker has found a match that no call is waiting for, as when the party's leader has searched.
+        /// </summary>
+        public event Action<MatchmakerMatched>? Matched
+        {
+            add => Searches.Unclaimed.Add(value);
+            remove => Searches.Unclaimed.Remove(value);
+        }
         /// <summary>A followed user's status has changed.</summary>
         public event Action<UserStatus>? StatusChanged;
         /// <summary>The HTTP API has issued new tokens.</summary>
         public event Action<Tokens>? TokensRenewed;
-        /// <summary>Any push from the server, as it arrived. <see cref="PushKind"/> names the type of each body.</summary>
+        /// <summary>
+        /// Any push from the server, as it arrived. <see cref="PushKind"/> names the type of each body.
+        /// </summary>
         public event Action<PushKind, object>? Pushed;
         /// <summary>Something failed that no task reports, such as sending match data.</summary>
         public event Action<ThrongException>? Error;
@@ -62,8 +77,10 @@ namespace Throng
             var resumed = welcome.Resumed && !rolledBack;
             if (welcome.SetBackAt != 0) SetBackAt = welcome.SetBackAt;
             if (!first) _holdUntil = Loop.Now + HoldMax;
-            foreach (var stream in Streams.Values.ToArray()) stream.Reconnected(resumed && welcome.Streams.Contains(stream.Stream), resumed);
-            foreach (var stream in welcome.Streams.Where(id => rolledBack && !Streams.ContainsKey(id))) _ = Background(Own.Presence.UntrackAsync(stream));
+            foreach (var stream in Streams.Values.ToArray())
+                stream.Reconnected(resumed && welcome.Streams.Contains(stream.Stream), resumed);
+            foreach (var stream in welcome.Streams.Where(id => rolledBack && !Streams.ContainsKey(id)))
+                _ = Background(Own.Presence.UntrackAsync(stream));
             _statuses.Reconnected();
             Changed(ConnectionState.Connected, null);
             if (rolledBack) Loop.Raise(RolledBack);
@@ -73,7 +90,8 @@ namespace Throng
 
         internal void Changed(ConnectionState state, ThrongException? reason)
         {
-            if (state == ConnectionState.Closed) foreach (var stream in Streams.Values.ToArray()) stream.End(reason!, _closing);
+            if (state == ConnectionState.Closed)
+                foreach (var stream in Streams.Values.ToArray()) stream.End(reason!, _closing);
             Searches.Check();
             _opened.TrySetResult(reason);
             Loop.Raise(() => StateChanged?.Invoke(state, _closing ? null : reason));
@@ -94,8 +112,9 @@ namespace Throng
             if (stream is { } id && Streams.TryGetValue(id, out var target)) target.Receive((PushKind)kind, body);
             if (body is PresenceChangedEvent changed) _statuses.Changed(changed);
             else if (body is MatchmakerMatched matched) Searches.Matched(matched);
-            else if (body is NotificationNotified notified) foreach (var notification in notified.All) _notified.Raise(notification);
-            if (Pushed != null) Loop.Raise(static e => e.Handlers(e.Kind, e.Body), (Handlers: Pushed, Kind: (PushKind)kind, Body: body));
+            else if (body is NotificationNotified notified)
+                foreach (var notification in notified.All) _notified.Raise(notification);
+            if (Pushed is { } pushed) Loop.Raise(static e => e.pushed((PushKind)e.kind, e.body), (pushed, kind, body));
         }
 
         internal void Renewed(Tokens tokens) => Loop.Raise(TokensRenewed, tokens);

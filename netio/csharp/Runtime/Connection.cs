@@ -32,7 +32,8 @@ namespace Throng
         public Connection(string addresses, Login login, Options options)
         {
             // The server keeps the result of a write for twice the longest timeout.
-            if (options.Timeout <= TimeSpan.Zero || options.Timeout.TotalMinutes > 5) throw ThrongException.Invalid("Timeout must be positive and at most five minutes");
+            if (options.Timeout <= TimeSpan.Zero || options.Timeout.TotalMinutes > 5)
+                throw ThrongException.Invalid("Timeout must be positive and at most five minutes");
             if (options.Patience <= TimeSpan.Zero) throw ThrongException.Invalid("Patience must be positive");
             _addresses = addresses.Split(',').Select(text => ParseAddress(text.Trim())).ToList();
             (Options, _patience, Address) = (options, options.Patience.TotalMilliseconds, _addresses[0]);
@@ -55,13 +56,15 @@ namespace Throng
 
         private static Uri ParseAddress(string text)
         {
-            var full = text.StartsWith("http://", StringComparison.Ordinal) || text.StartsWith("https://", StringComparison.Ordinal) ? $"ws{text[4..]}" : text;
+            var full = text.Split("://")[0] is "http" or "https" ? $"ws{text[4..]}" : text;
             if (Uri.TryCreate(full.Contains("://") ? full : $"tcp://{full}", UriKind.Absolute, out var uri) &&
                 uri is { Scheme: "tcp" or "tls" or "ws" or "wss", Port: > 0 }) return uri;
             throw ThrongException.Invalid($"\"{text}\" is not a server's address, such as \"tcp://127.0.0.1:7400\"");
         }
 
-        /// <summary>Connects, and reconnects until the connection is closed. At first it tries each address only once.</summary>
+        /// <summary>
+        /// Connects, and reconnects until the connection is closed. At first it tries each address only once.
+        /// </summary>
         public async Task Run()
         {
             _ = Watch();
@@ -75,7 +78,8 @@ namespace Throng
                 if (Welcome == null) failures.Add($"{Address.Authority}: {error.Message}");
                 if (!error.Transient && !ReplacedByLateHello(error)) Close(error);
                 else if (Welcome != null) await Pause(error, attempts);
-                else if (failures.Count == _addresses.Count) Close(error.With($"cannot connect to {string.Join("; ", failures)}", false));
+                else if (failures.Count == _addresses.Count)
+                    Close(error.With($"cannot connect to {string.Join("; ", failures)}", false));
                 _addresses.Add(_addresses[0]);
                 _addresses.RemoveAt(0);
             }
@@ -102,8 +106,9 @@ namespace Throng
 
         private async Task Watch()
         {
-            for (var keptAlive = Loop.Now; State != ConnectionState.Closed; await Task.Delay((int)Math.Clamp(_patience / 4, 1, 1000)))
+            for (var keptAlive = Loop.Now; State != ConnectionState.Closed;)
             {
+                await Task.Delay((int)Math.Clamp(_patience / 4, 1, 1000));
                 _link?.Tick();
                 Requests.Flush();
                 if (State != ConnectionState.Connected || Loop.Now - keptAlive < KeepAliveEvery) continue;
@@ -117,7 +122,8 @@ namespace Throng
             if (State == ConnectionState.Connected) Client.Changed(State = ConnectionState.Reconnecting, error);
             // A node's delay concerns only that node, so it applies once no untried address is left.
             var asked = attempts + 1 >= _addresses.Count ? error.RetryAfter.TotalMilliseconds : 0;
-            return _backoff.Wait(asked + Loop.Jitter(Math.Min(BackoffMin * Math.Pow(2, attempts / _addresses.Count), BackoffMax)));
+            var backoff = Math.Min(BackoffMin * Math.Pow(2, attempts / _addresses.Count), BackoffMax);
+            return _backoff.Wait(asked + Loop.Jitter(backoff));
         }
 
         /// <summary>Runs one connection to the current address, and returns the reason for its end.</summary>
@@ -138,13 +144,15 @@ namespace Throng
             Closed.ThrowIfCancellationRequested();
             var link = _link = new Link(this, _patience);
             var error = await link.Run(Address, Options, Frames.HelloFrame(provider, credential, _nonce, resume));
-            if (link.Stage == Stage.SentHello && resume != null) (_lateHellos, _lateResume) = (Math.Min(_lateHellos + 1, LateHellosMax), resume);
+            if (link.Stage == Stage.SentHello && resume != null)
+                (_lateHellos, _lateResume) = (Math.Min(_lateHellos + 1, LateHellosMax), resume);
             return error;
         }
 
         /// <summary>
         /// A slow node can process a hello after the client has given up on it, which takes the session from the live
-        /// connection. The client takes it back once for each such hello, so two clients cannot take it in turn forever.
+        /// connection. The client takes it back once for each such hello, so two clients cannot take it in turn
+        /// forever.
         /// </summary>
         private bool ReplacedByLateHello(ThrongException error)
         {
@@ -155,7 +163,8 @@ namespace Throng
 
         public void Welcomed(Link link, Welcome welcome)
         {
-            if (welcome.User != (Welcome ?? welcome).User) throw new ThrongException(ErrorCode.PermissionDenied, "the new credential belongs to another player");
+            if (welcome.User != (Welcome ?? welcome).User)
+                throw new ThrongException(ErrorCode.PermissionDenied, "the new credential belongs to another player");
             // Shuffle the other addresses, or all players of a failed node would move to the same node.
             for (var i = _addresses.Count - 1; Welcome == null && i > 1; i--)
             {

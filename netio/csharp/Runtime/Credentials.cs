@@ -7,7 +7,9 @@ using System.Threading.Tasks;
 
 namespace Throng
 {
-    /// <summary>Supplies the credential for each hello, keeps the HTTP API's tokens fresh, and calls that API.</summary>
+    /// <summary>
+    /// Supplies the credential for each hello, keeps the HTTP API's tokens fresh, and calls that API.
+    /// </summary>
     internal sealed class Credentials
     {
         private const int ReplyBytesMax = 4 << 20;
@@ -31,7 +33,8 @@ namespace Throng
             var (padded, bytes) = (payload.PadRight((payload.Length + 3) / 4 * 4, '='), new byte[payload.Length]);
             if (!Convert.TryFromBase64String(padded, bytes, out var length)) return 0;
             var claims = Json.Parse(Encoding.UTF8.GetString(bytes, 0, length));
-            if (!long.TryParse(claims["iat"].Text, out var from) || !long.TryParse(claims["exp"].Text, out var to)) return 0;
+            if (!long.TryParse(claims["iat"].Text, out var from) || !long.TryParse(claims["exp"].Text, out var to))
+                return 0;
             return (DateTimeOffset.UtcNow.ToUnixTimeSeconds() - from) / (double)(to - from);
         }
 
@@ -41,12 +44,15 @@ namespace Throng
             return Tokens != null ? ("login", Tokens.Token) : (_login.Direct!, _direct!);
         }
 
-        /// <summary>Replaces a credential that the server has rejected, and reports whether that was possible.</summary>
+        /// <summary>
+        /// Replaces a credential that the server has rejected, and reports whether that was possible.
+        /// </summary>
         public async Task<bool> Renew()
         {
             // A revoked refresh token is final. Logging in again would undo a logout, or end a newer login elsewhere.
             var expired = Age(Tokens?.RefreshToken) > 1 && _login.Stored == null;
-            if (Tokens?.RefreshToken is { } token && !expired) await Authenticate("session/refresh", Json.Object(("token", Json.Quote(token))));
+            if (Tokens?.RefreshToken is { } token && !expired)
+                await Authenticate("session/refresh", Json.Object(("token", Json.Quote(token))));
             else if (expired || _direct != null && _login.Source != null) await LogIn();
             else return false;
             return true;
@@ -62,15 +68,19 @@ namespace Throng
                 _direct = (await _login.Fields(_connection))[0].Value;
                 return;
             }
-            var query = $"create={(_options.Create == false ? "false" : "true")}&username={Uri.EscapeDataString(_options.Username ?? "")}";
-            await Authenticate($"authenticate/{_login.Provider}?{query}", await _login.Body(_connection, _options.Vars));
+            var create = _options.Create == false ? "false" : "true";
+            var query = $"create={create}&username={Uri.EscapeDataString(_options.Username ?? "")}";
+            await Authenticate($"authenticate/{_login.Provider}?{query}",
+                await _login.Body(_connection, _options.Vars));
         }
 
         private async Task Authenticate(string path, string body)
         {
             var key = Convert.ToBase64String(Encoding.UTF8.GetBytes($"{_options.ApiKey ?? "defaultkey"}:"));
             var reply = await Post($"account/{path}", $"Basic {key}", body, _options.Patience, default);
-            Tokens = new(reply["token"].Text ?? throw new ThrongException(ErrorCode.Internal, "the server's reply has no token"), reply["refresh_token"].Text);
+            if (reply["token"].Text is not { } token)
+                throw new ThrongException(ErrorCode.Internal, "the server's reply has no token");
+            Tokens = new(token, reply["refresh_token"].Text);
             Created |= reply["created"].Text == "true";
             _connection.Client.Renewed(Tokens);
         }
@@ -78,21 +88,28 @@ namespace Throng
         /// <summary>Calls the HTTP API as the player.</summary>
         public Task<Json> Call(string path, string body, CancellationToken cancel) => _connection.Loop.Run(async () =>
         {
-            if (Tokens == null) throw new ThrongException(ErrorCode.FailedPrecondition, "this call uses the HTTP API: connect with the ApiKey option");
+            if (Tokens == null)
+                throw new ThrongException(ErrorCode.FailedPrecondition,
+                    "this call uses the HTTP API: connect with the ApiKey option");
             Task<Json> Attempt() => Post(path, $"Bearer {Tokens.Token}", body, _options.Timeout, cancel);
             try { return await Attempt(); }
             catch (ThrongException e) when (e.Code == ErrorCode.Unauthenticated) { if (!await Renew()) throw; }
             return await Attempt();
         });
 
-        private async Task<Json> Post(string path, string authorization, string body, TimeSpan patience, CancellationToken cancel)
+        private async Task<Json> Post(string path, string authorization, string body, TimeSpan patience,
+            CancellationToken cancel)
         {
             var address = _connection.Address;
-            var url = $"{(address.Scheme is "tls" or "wss" ? "https" : "http")}://{address.Authority}{address.AbsolutePath.TrimEnd('/')}/v2/{path}";
+            var scheme = address.Scheme is "tls" or "wss" ? "https" : "http";
+            var url = $"{scheme}://{address.Authority}{address.AbsolutePath.TrimEnd('/')}/v2/{path}";
             var handler = new HttpClientHandler { AllowAutoRedirect = false };
-            if (_options.ValidateCertificate is { } validate) handler.ServerCertificateCustomValidationCallback = validate.Invoke;
-            using var http = new HttpClient(handler) { Timeout = patience, MaxResponseContentBufferSize = ReplyBytesMax };
-            using var request = new HttpRequestMessage(HttpMethod.Post, url) { Content = new StringContent(body, Encoding.UTF8, "application/json") };
+            if (_options.ValidateCertificate is { } validate)
+                handler.ServerCertificateCustomValidationCallback = validate.Invoke;
+            using var http =
+                new HttpClient(handler) { Timeout = patience, MaxResponseContentBufferSize = ReplyBytesMax };
+            using var request = new HttpRequestMessage(HttpMethod.Post, url);
+            request.Content = new StringContent(body, Encoding.UTF8, "application/json");
             using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancel, _connection.Closed);
             request.Headers.TryAddWithoutValidation("Authorization", authorization);
             try
@@ -101,14 +118,16 @@ namespace Throng
                 var (status, text) = ((int)response.StatusCode, await response.Content.ReadAsStringAsync());
                 var reply = Json.Parse(text);
                 if (response.IsSuccessStatusCode && text.StartsWith('{')) return reply;
-                var code = int.TryParse(reply["code"].Text, out var n) ? (ErrorCode)n : status == 401 ? ErrorCode.Unauthenticated : ErrorCode.Unavailable;
-                throw new ThrongException(code, reply["message"].Text ?? $"HTTP {status}: {text[..Math.Min(text.Length, 200)]}")
+                var code = status == 401 ? ErrorCode.Unauthenticated : ErrorCode.Unavailable;
+                var message = reply["message"].Text ?? $"HTTP {status}: {text[..Math.Min(text.Length, 200)]}";
+                throw new ThrongException(int.TryParse(reply["code"].Text, out var n) ? (ErrorCode)n : code, message)
                 { RetryAfter = response.Headers.RetryAfter?.Delta ?? TimeSpan.Zero, OutcomeUnknown = status >= 500 };
             }
             catch (Exception e) when (e is not ThrongException)
             {
                 if (cancel.IsCancellationRequested) throw new RequestCanceledException(true, cancel);
-                throw ThrongException.Unavailable("", e).With($"the HTTP request failed: {e.GetBaseException().Message}", true);
+                var message = $"the HTTP request failed: {e.GetBaseException().Message}";
+                throw ThrongException.Unavailable(message, e).With(message, outcomeUnknown: true);
             }
         }
     }

@@ -6,14 +6,19 @@ namespace Throng
     /// <summary>The error of every failed call, except one that the game has cancelled.</summary>
     public sealed class ThrongException : Exception
     {
-        public ThrongException(ErrorCode code, string message, Exception? cause = null) : base(message, cause) => Code = code;
+        public ThrongException(ErrorCode code, string message, Exception? cause = null) : base(message, cause) =>
+            Code = code;
 
         public ErrorCode Code { get; }
-        /// <summary>A stable name for the cause, from <see cref="Reasons"/>, or null. Compare it instead of the message.</summary>
+        /// <summary>
+        /// A stable name for the cause, from <see cref="Reasons"/>, or null. Compare it instead of the message.
+        /// </summary>
         public string? Reason { get; internal set; }
         /// <summary>How long to wait before a retry, or zero if retrying will not help.</summary>
         public TimeSpan RetryAfter { get; internal set; }
-        /// <summary>True if the request may have taken effect. If false, it had none, unless a script failed halfway.</summary>
+        /// <summary>
+        /// True if the request may have taken effect. If false, it had none, unless a script failed halfway.
+        /// </summary>
         public bool OutcomeUnknown { get; internal set; }
         /// <summary>True if the game's server code raised the error.</summary>
         public bool FromScript { get; internal set; }

@@ -4,7 +4,9 @@ using System.Buffers.Binary;
 
 namespace Throng
 {
-    /// <summary>The frame header, and the messages that concern the connection. docs/protocol.md specifies them.</summary>
+    /// <summary>
+    /// The frame header, and the messages that concern the connection. docs/protocol.md specifies them.
+    /// </summary>
     internal static class Frames
     {
         public const int Hello = 0x0001, Goodbye = 0x0002, Ping = 0x0003, Missed = 0x0004;
@@ -39,14 +41,21 @@ namespace Throng
         {
             var n = r.Array(4);
             return new((ErrorCode)r.Number(), r.String())
-            { RetryAfter = Delay(r), OutcomeUnknown = r.Bool(), FromScript = n > 4 && r.Bool(), Reason = n > 5 ? r.String() : null, Trace = trace };
+            {
+                RetryAfter = Delay(r),
+                OutcomeUnknown = r.Bool(),
+                FromScript = n > 4 && r.Bool(),
+                Reason = n > 5 ? r.String() : null,
+                Trace = trace,
+            };
         }
 
         public static ThrongException ReadGoodbye(Reader r)
         {
             r.Array(3);
             var number = (int)r.Number();
-            var code = Reasons.OfGoodbye(number) ?? (number < 2000 ? ErrorCode.Unavailable : ErrorCode.FailedPrecondition);
+            var code = Reasons.OfGoodbye(number) ??
+                (number < 2000 ? ErrorCode.Unavailable : ErrorCode.FailedPrecondition);
             return new(code, r.String()) { Goodbye = number, RetryAfter = Delay(r) };
         }
     }

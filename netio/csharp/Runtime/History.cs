@@ -5,7 +5,9 @@ using System.Linq;
 
 namespace Throng
 {
-    /// <summary>Orders a room's messages and finds the gaps, as "Each message once, and in order" in docs/protocol.md specifies.</summary>
+    /// <summary>
+    /// Orders a room's messages and finds the gaps, as "Each message once, and in order" in docs/protocol.md specifies.
+    /// </summary>
     internal sealed class History
     {
         /// <summary>The most messages that wait behind a gap. Later ones are fetched again.</summary>
@@ -15,7 +17,8 @@ namespace Throng
         private long _known; // the highest seq that is known to exist
         private long _complete; // up to this seq, a message that is not buffered is gone
 
-        public History((long Seq, long Time) position, bool stored) => (Position, Unchecked) = (position, stored && position.Seq > 0);
+        public History((long Seq, long Time) position, bool stored) =>
+            (Position, Unchecked) = (position, stored && position.Seq > 0);
 
         /// <summary>The last delivered message. Its time is 0 if unknown.</summary>
         public (long Seq, long Time) Position { get; set; }
@@ -46,12 +49,16 @@ namespace Throng
             }
             else if (message.Revision <= buffered.Revision) return;
             else if (message.Time != 0) _ahead[message.Seq] = message;
-            else (buffered.Revision, buffered.Content, buffered.Removed) = (message.Revision, message.Content, message.Removed);
+            else (buffered.Revision, buffered.Content, buffered.Removed) =
+                (message.Revision, message.Content, message.Removed);
         }
 
-        /// <summary>Reports whether a page that starts at the position shows that the server has lost the delivered messages.</summary>
+        /// <summary>
+        /// Reports whether a page that starts at the position shows that the server has lost the delivered messages.
+        /// </summary>
         public bool RolledBack(ChatHistoryReply page) => page.Last < Position.Seq ||
-            page.Messages.Count > 0 && page.Messages[0].Seq == Position.Seq && Position.Time != 0 && page.Messages[0].Time != Position.Time;
+            page.Messages.Count > 0 && page.Messages[0].Seq == Position.Seq && Position.Time != 0 &&
+                page.Messages[0].Time != Position.Time;
 
         /// <summary>Adds a page that starts no later than the next message.</summary>
         public void AddPage(ChatHistoryReply page)
@@ -61,7 +68,9 @@ namespace Throng
             (Unchecked, _complete) = (false, page.Messages.Count > 0 ? page.Messages[^1].Seq : page.Last);
         }
 
-        /// <summary>Returns the next message, or the number of messages to skip because they are gone, or neither.</summary>
+        /// <summary>
+        /// Returns the next message, or the number of messages to skip because they are gone, or neither.
+        /// </summary>
         public (ChatMessage? Message, long Gone) Take()
         {
             var next = Position.Seq + 1;

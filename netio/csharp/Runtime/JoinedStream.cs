@@ -14,7 +14,9 @@ namespace Throng
         public string Status { get; set; } = "";
         /// <summary>Receive events without appearing as a member.</summary>
         public bool Hidden { get; set; }
-        /// <summary>In a room, start with up to this many earlier messages. By default, only new ones are delivered.</summary>
+        /// <summary>
+        /// In a room, start with up to this many earlier messages. By default, only new ones are delivered.
+        /// </summary>
         public int History { get; set; }
         /// <summary>In a room, start after this position, from an earlier <see cref="Room.Position"/>.</summary>
         public (long Seq, long Time)? After { get; set; }
@@ -22,12 +24,19 @@ namespace Throng
         public IReadOnlyDictionary<string, string>? Metadata { get; set; }
     }
 
-    /// <summary>A set of sessions that this player has joined. It stays joined across reconnects, and keeps its member list.</summary>
+    /// <summary>
+    /// A set of sessions that this player has joined. It stays joined across reconnects, and keeps its member list.
+    /// </summary>
     public class JoinedStream
     {
-        /// <summary>Above this size, listing the members would cost the server too much, because every member does it.</summary>
+        /// <summary>
+        /// Above this size, listing the members would cost the server too much, because every member does it.
+        /// </summary>
         private const int MembersMax = 1000;
-        /// <summary>The server does not report lost presence changes, so the list is also read at this interval for each of its pages.</summary>
+        /// <summary>
+        /// The server does not report lost presence changes, so the list is also read at this interval for each of its
+        /// pages.
+        /// </summary>
         private const double RefreshEvery = 120_000;
         private const double RetryEvery = 1000;
 
@@ -38,7 +47,8 @@ namespace Throng
 
         private readonly Alarm _alarm = new();
         private readonly CancellationTokenSource _stop = new();
-        private readonly TaskCompletionSource<ThrongException?> _opened = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        private readonly TaskCompletionSource<ThrongException?> _opened =
+            new(TaskCreationOptions.RunContinuationsAsynchronously);
         private readonly KeptEvent<ThrongException?> _closed;
         private Dictionary<ulong, PresenceMember> _list = new();
         private Dictionary<ulong, PresenceMember?>? _changes; // the changes that arrived while the list was being read
@@ -48,19 +58,24 @@ namespace Throng
         private double _readAt; // the earliest time for the next read of the list
 
         internal JoinedStream(Client client, StreamId stream, JoinOptions? options) =>
-            (Client, Loop, Stream, Options, _status, _closed) = (client, client.Loop, stream, options ?? new(), options?.Status ?? "", new(client.Loop));
+            (Client, Loop, Stream, Options, _status, _closed) =
+                (client, client.Loop, stream, options ?? new(), options?.Status ?? "", new(client.Loop));
 
         public event Action<PresenceMember>? Joined;
         public event Action<PresenceMember>? Left;
         /// <summary>A member's status or name has changed.</summary>
         public event Action<PresenceMember>? Updated;
-        /// <summary>This player is no longer a member. The reason is null if the game left or closed the client.</summary>
+        /// <summary>
+        /// This player is no longer a member. The reason is null if the game left or closed the client.
+        /// </summary>
         public event Action<ThrongException?>? Closed { add => _closed.Add(value); remove => _closed.Remove(value); }
 
         public StreamId Stream { get; }
         /// <summary>The number of members.</summary>
         public long Count { get; private set; }
-        /// <summary>A copy of the member list, including this player. It is empty while there are more than 1,000 members.</summary>
+        /// <summary>
+        /// A copy of the member list, including this player. It is empty while there are more than 1,000 members.
+        /// </summary>
         public IReadOnlyList<PresenceMember> Members => Loop.Run(() => _list.Values.ToArray());
         /// <summary>True once this player has left or was removed.</summary>
         public bool IsClosed => _reason != null;
@@ -96,15 +111,21 @@ namespace Throng
         internal async Task<JoinedStream> Open(CancellationToken cancel)
         {
             cancel.ThrowIfCancellationRequested();
-            if (!Client.Streams.TryAdd(Stream, this)) throw new ThrongException(ErrorCode.AlreadyExists, $"this client has already joined {Stream}");
-            using var registration = Loop.OnCancel(() => { if (!Opened) Abandon(new(ErrorCode.Cancelled, "joining was cancelled")); }, cancel);
+            if (!Client.Streams.TryAdd(Stream, this))
+                throw new ThrongException(ErrorCode.AlreadyExists, $"this client has already joined {Stream}");
+            using var registration = Loop.OnCancel(() =>
+            {
+                if (!Opened) Abandon(new(ErrorCode.Cancelled, "joining was cancelled"));
+            }, cancel);
             _ = Maintain();
             if (await _opened.Task is not { } error) return this;
             cancel.ThrowIfCancellationRequested();
             throw error;
         }
 
-        /// <summary>Enters the stream whenever the session is not on it, and reads its state whenever that may be out of date.</summary>
+        /// <summary>
+        /// Enters the stream whenever the session is not on it, and reads its state whenever that may be out of date.
+        /// </summary>
         private async Task Maintain()
         {
             if (Client.Leaving.TryGetValue(Stream, out var leaving)) await leaving; // or it could overtake this join
@@ -138,7 +159,8 @@ namespace Throng
             }
         }
 
-        private protected virtual Task Enter() => Stream.Kind is StreamKind.Room or StreamKind.Custom or StreamKind.Status
+        private protected virtual Task Enter() =>
+            Stream.Kind is StreamKind.Room or StreamKind.Custom or StreamKind.Status
             ? Client.Own.Presence.TrackAsync(Stream, _status, Options.Hidden, Stop)
             : Client.Own.Presence.EnterAsync(Stream, _status, Options.Hidden, Stop);
 
@@ -162,13 +184,17 @@ namespace Throng
                 if (member != null) members[session] = member;
                 else members.Remove(session);
             }
-            _stale |= changes.Count > 0 && Count != members.Count; // a large stream's pushes name only some of its changes
+            // A large stream's pushes name only some of its changes.
+            _stale |= changes.Count > 0 && Count != members.Count;
             (_list, Count) = (members, members.Count);
-            foreach (var member in before.Values.Where(member => !members.ContainsKey(member.Session))) Loop.Raise(Left, member);
+            foreach (var member in before.Values.Where(member => !members.ContainsKey(member.Session)))
+                Loop.Raise(Left, member);
             foreach (var member in members.Values) Announce(member, before.GetValueOrDefault(member.Session));
         }
 
-        /// <summary>Adds the members to the dictionary, and returns their number. It may stop early if there are too many.</summary>
+        /// <summary>
+        /// Adds the members to the dictionary, and returns their number. It may stop early if there are too many.
+        /// </summary>
         private protected virtual async Task<long> ReadMembers(Dictionary<ulong, PresenceMember> members)
         {
             for (ulong? after = null; ;)
@@ -183,8 +209,13 @@ namespace Throng
         private void Announce(PresenceMember member, PresenceMember? before)
         {
             if (before == null) Loop.Raise(Joined, member);
-            else if ((before.Status, before.Username, before.DisplayName) != (member.Status, member.Username, member.DisplayName)) Loop.Raise(Updated, member);
+            else if (Shown(before) != Shown(member)) Loop.Raise(Updated, member);
         }
+
+        private static (string, string, string) Shown(PresenceMember m) => (m.Status, m.Username, m.DisplayName);
+
+        private protected static PresenceMember Member(ulong session, Guid user, string username, string displayName) =>
+            new() { Session = session, User = user, Username = username, DisplayName = displayName };
 
         private void Change(PresenceChangedEvent e)
         {
@@ -194,7 +225,7 @@ namespace Throng
             {
                 if (_changes != null) _changes[left.Session] = null;
                 if (_list.Remove(left.Session, out var member) || large)
-                    Loop.Raise(Left, member ?? new() { Session = left.Session, User = left.User, Username = left.Username, DisplayName = left.DisplayName });
+                    Loop.Raise(Left, member ?? Member(left.Session, left.User, left.Username, left.DisplayName));
             }
             foreach (var member in large ? e.Joined : e.Joined.Concat(e.Updated))
             {
@@ -229,7 +260,8 @@ namespace Throng
 
         internal virtual void Reconnected(bool present, bool resumed)
         {
-            if (resumed && Present && !present) End(new(ErrorCode.PermissionDenied, $"the player was removed from {Stream} while offline"));
+            if (resumed && Present && !present)
+                End(new(ErrorCode.PermissionDenied, $"the player was removed from {Stream} while offline"));
             Present &= present;
             _readAt = Loop.Now + Loop.Jitter(500 * (Pages - 1)); // a failed node's players all return at once
             Missed();
@@ -259,7 +291,8 @@ namespace Throng
         private async Task SendLeave()
         {
             var sent = Exit();
-            var done = Client.Background(Task.WhenAll(Client.Leaving.GetValueOrDefault(Stream) ?? sent, sent), mayFail: true);
+            var done =
+                Client.Background(Task.WhenAll(Client.Leaving.GetValueOrDefault(Stream) ?? sent, sent), mayFail: true);
             await (Client.Leaving[Stream] = done);
             if (Client.Leaving.GetValueOrDefault(Stream) == done) Client.Leaving.Remove(Stream);
             await sent;

@@ -7,7 +7,9 @@ using System.Text.RegularExpressions;
 
 namespace Throng
 {
-    /// <summary>The little JSON that the HTTP API needs. .NET Standard has none, and Unity's needs reflection.</summary>
+    /// <summary>
+    /// The little JSON that the HTTP API needs. .NET Standard has none, and Unity's needs reflection.
+    /// </summary>
     internal sealed class Json
     {
         private const int DepthMax = 16;
@@ -16,7 +18,9 @@ namespace Throng
 
         private readonly Dictionary<string, Json> _fields = new();
 
-        /// <summary>A string's content, or the text of a number or boolean. It is null for other and missing values.</summary>
+        /// <summary>
+        /// A string's content, or the text of a number or boolean. It is null for other and missing values.
+        /// </summary>
         public string? Text { get; private set; }
         public List<Json> Items { get; } = new();
 
@@ -32,9 +36,11 @@ namespace Throng
 
         private static Json Parse(ref System.Text.RegularExpressions.Match token, int depth)
         {
-            var (json, first) = (new Json(), token.Success && depth < DepthMax ? token.Groups[1].Value : throw new FormatException());
+            if (!token.Success || depth == DepthMax) throw new FormatException();
+            var (json, first) = (new Json(), token.Groups[1].Value);
             token = token.NextMatch();
-            if (first is not ("[" or "{")) return new() { Text = first[0] == '"' ? Regex.Unescape(first[1..^1]) : first == "null" ? null : first };
+            if (first is not ("[" or "{"))
+                return new() { Text = first[0] == '"' ? Regex.Unescape(first[1..^1]) : first == "null" ? null : first };
             while (token.Groups[1].Value is not ("]" or "}"))
             {
                 if (first == "[") json.Items.Add(Parse(ref token, depth + 1));
@@ -44,8 +50,10 @@ namespace Throng
             return json;
         }
 
-        public static string? Quote(string? text) => text == null ? null :
-            $"\"{string.Concat(text.Select(c => c is '"' or '\\' or < ' ' ? "\\u" + ((int)c).ToString("x4", CultureInfo.InvariantCulture) : c.ToString()))}\"";
+        public static string? Quote(string? text) => text == null ? null : $"\"{string.Concat(text.Select(Escape))}\"";
+
+        private static string Escape(char c) =>
+            c is '"' or '\\' or < ' ' ? "\\u" + ((int)c).ToString("x4", CultureInfo.InvariantCulture) : c.ToString();
 
         /// <summary>Returns an object whose values are already JSON. It omits those that are null.</summary>
         public static string Object(IEnumerable<(string Name, string? Value)> fields) =>

@@ -12,7 +12,9 @@ namespace Throng
     /// <summary>One socket, from its hello to its end.</summary>
     internal sealed class Link
     {
-        /// <summary>The unsent bytes above which match data is dropped. It also limits a write, and reading ahead.</summary>
+        /// <summary>
+        /// The unsent bytes above which match data is dropped. It also limits a write, and reading ahead.
+        /// </summary>
         private const int BacklogBytesMax = 256 << 10;
         private const int ReadBytes = 16 << 10;
 
@@ -20,13 +22,15 @@ namespace Throng
         private readonly Loop _loop;
         private readonly double _patience;
         private readonly CancellationTokenSource _stop = new();
-        private readonly TaskCompletionSource<ThrongException> _ended = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        private readonly TaskCompletionSource<ThrongException> _ended =
+            new(TaskCreationOptions.RunContinuationsAsynchronously);
         private readonly Reader _reader = new();
         private readonly Writer _ping = new(), _input = new();
         private readonly object _readLock = new(); // guards the next two fields
         private readonly Writer _arrived = new();
         private TaskCompletionSource<bool>? _room; // completes when the loop has taken what has arrived
-        private readonly object _writeLock = new(); // guards the next three fields, so that writes need not wait for the loop
+        // This lock guards the next three fields, so that writes need not wait for the loop.
+        private readonly object _writeLock = new();
         private Writer _pending = new(), _sending = new();
         private bool _writing;
         private ITransport? _transport;
@@ -35,7 +39,8 @@ namespace Throng
         private int _ticks; // since the deadline was set
 
         public Link(Connection connection, double patience) =>
-            (_connection, _loop, _patience, _deadline) = (connection, connection.Loop, patience, connection.Loop.Now + patience);
+            (_connection, _loop, _patience, _deadline) =
+                (connection, connection.Loop, patience, connection.Loop.Now + patience);
 
         public Stage Stage { get; private set; }
         /// <summary>Set when the server has said goodbye. It still answers requests, but reads no more.</summary>
@@ -101,7 +106,8 @@ namespace Throng
                 {
                     var length = BinaryPrimitives.ReadUInt32BigEndian(_input.Written[at..]);
                     if (length is <= Frames.HeaderBytes - 4 or > Frames.BytesMax)
-                        throw new ThrongException(ErrorCode.Internal, $"the server sent a frame with the wrong length {length}");
+                        throw new ThrongException(ErrorCode.Internal,
+                            $"the server sent a frame with the wrong length {length}");
                     if (_input.Length - at - 4 < length) break;
                     var r = _reader.Reset(_input.Buffer, at + 4, at += 4 + (int)length);
                     Dispatch((int)r.Fixed(2), (int)r.Fixed(2), (uint)r.Fixed(4), r);
@@ -158,7 +164,10 @@ namespace Throng
                         _pending.Length = 0;
                     }
                     for (var at = 0; at < _sending.Length; at += BacklogBytesMax)
-                        await _transport!.Write(_sending.Buffer.AsMemory(at, Math.Min(_sending.Length - at, BacklogBytesMax))).ConfigureAwait(false);
+                    {
+                        var part = _sending.Buffer.AsMemory(at, Math.Min(_sending.Length - at, BacklogBytesMax));
+                        await _transport!.Write(part).ConfigureAwait(false);
+                    }
                 }
             }
             // The read fails too, but only after it has returned the goodbye that may explain why.

@@ -29,22 +29,29 @@ namespace Throng
         public static Login Custom(string id) => new("custom", ("id", id)) { Direct = "custom" };
         /// <summary>A token from your account service.</summary>
         public static Login Jwt(string token) => new("custom", ("id", token)) { Direct = "jwt" };
-        /// <summary>Tokens from your account service. The function is called again when the server rejects its token.</summary>
+        /// <summary>
+        /// Tokens from your account service. The function is called again when the server rejects its token.
+        /// </summary>
         public static Login Jwt(Func<Task<string>> token) => new("custom") { Direct = "jwt", Source = token };
-        public static Login Email(string address, string password) => new("email", ("email", address), ("password", password));
+        public static Login Email(string address, string password) =>
+            new("email", ("email", address), ("password", password));
         public static Login Apple(string token) => new("apple", ("token", token));
         public static Login Google(string token) => new("google", ("token", token));
         public static Login Facebook(string token) => new("facebook", ("token", token));
-        public static Login FacebookInstant(string signedPlayerInfo) => new("facebookinstantgame", ("signed_player_info", signedPlayerInfo));
+        public static Login FacebookInstant(string signedPlayerInfo) =>
+            new("facebookinstantgame", ("signed_player_info", signedPlayerInfo));
         public static Login Steam(string ticket) => new("steam", ("token", ticket));
         /// <summary>An OpenID Connect ID token.</summary>
         public static Login Oidc(string token) => new("custom", ("id", token));
         /// <summary>The proof of identity that GameKit's fetchItems returns.</summary>
-        public static Login GameCenter(string playerId, string bundleId, long timestamp, string salt, string signature, string publicKeyUrl) =>
-            new("gamecenter", ("player_id", playerId), ("bundle_id", bundleId), ("salt", salt), ("signature", signature),
-                ("timestamp_seconds", timestamp.ToString(CultureInfo.InvariantCulture)), ("public_key_url", publicKeyUrl));
+        public static Login GameCenter(string playerId, string bundleId, long timestamp, string salt, string signature,
+            string publicKeyUrl) =>
+            new("gamecenter", ("player_id", playerId), ("bundle_id", bundleId), ("public_key_url", publicKeyUrl),
+                ("timestamp_seconds", timestamp.ToString(CultureInfo.InvariantCulture)), ("salt", salt),
+                ("signature", signature));
         /// <summary>The tokens of an earlier login over HTTP; see <see cref="Client.Tokens"/>.</summary>
-        public static Login Token(string token, string? refreshToken = null) => new("") { Stored = new Tokens(token, refreshToken) };
+        public static Login Token(string token, string? refreshToken = null) =>
+            new("") { Stored = new Tokens(token, refreshToken) };
 
         internal async Task<(string Name, string Value)[]> Fields(Connection connection)
         {
@@ -54,13 +61,17 @@ namespace Throng
             async Task<string> Call() => await Source();
             connection.Loop.Raise(() => started.SetResult(Call()));
             var token = started.Task.Unwrap();
-            if (await Task.WhenAny(token, Task.Delay(connection.Options.Patience)) == token) return new[] { ("id", await token) };
+            if (await Task.WhenAny(token, Task.Delay(connection.Options.Patience)) == token)
+                return new[] { ("id", await token) };
             throw ThrongException.Unavailable("the function that fetches the JWT has not returned");
         }
 
-        internal async Task<string> Body(Connection connection, IReadOnlyDictionary<string, string>? vars = null) => Json.Object(
-            (await Fields(connection)).Select(f => (f.Name, Json.Quote(f.Value)))
-            .Append(("vars", vars == null ? null : Json.Object(vars.Select(v => (v.Key, Json.Quote(v.Value)))))));
+        internal async Task<string> Body(Connection connection, IReadOnlyDictionary<string, string>? vars = null)
+        {
+            var fields = (await Fields(connection)).Select(f => (f.Name, Json.Quote(f.Value)));
+            var variables = vars == null ? null : Json.Object(vars.Select(v => (v.Key, Json.Quote(v.Value))));
+            return Json.Object(fields.Append(("vars", variables)));
+        }
     }
 
     /// <summary>The tokens of a login over HTTP. Store them to connect later without the player's password.</summary>
@@ -72,10 +83,15 @@ namespace Throng
         public string? RefreshToken { get; }
     }
 
-    /// <summary>A client's settings. With any of the first four, device, custom and JWT logins use the HTTP API, as all others do.</summary>
+    /// <summary>
+    /// A client's settings. With any of the first four, device, custom and JWT logins use the HTTP API, as all others
+    /// do.
+    /// </summary>
     public sealed class Options
     {
-        /// <summary>The server's api_key. The default, "defaultkey", works only with a server on a loopback address.</summary>
+        /// <summary>
+        /// The server's api_key. The default, "defaultkey", works only with a server on a loopback address.
+        /// </summary>
         public string? ApiKey { get; set; }
         /// <summary>The username of a new account.</summary>
         public string? Username { get; set; }
@@ -87,7 +103,9 @@ namespace Throng
         public TimeSpan Timeout { get; set; } = TimeSpan.FromSeconds(60);
         /// <summary>The silence before a ping, and the time limit for its reply or a login.</summary>
         public TimeSpan Patience { get; set; } = TimeSpan.FromSeconds(10);
-        /// <summary>Where events are raised. By default, it is the context that calls ConnectAsync, or else the thread pool.</summary>
+        /// <summary>
+        /// Where events are raised. By default, it is the context that calls ConnectAsync, or else the thread pool.
+        /// </summary>
         public SynchronizationContext? Context { get; set; }
         /// <summary>Replaces the system's check of the server's TLS certificate.</summary>
         public RemoteCertificateValidationCallback? ValidateCertificate { get; set; }

@@ -9,12 +9,15 @@ using System.Threading.Tasks;
 namespace Throng
 {
     /// <summary>
-    /// Runs one client's code, one piece at a time, on the game's main thread or else on the thread pool. All of the client's
+    /// Runs one client's code, one piece at a time, on the game's main thread or else on the thread pool. All of the
+    /// client's
     /// state is guarded by it. A public method calls Enter or Run, so the game may call it from any thread.
     /// </summary>
     internal sealed class Loop : SynchronizationContext
     {
-        /// <summary>After this many milliseconds, the game gets its thread back, however much the server sends.</summary>
+        /// <summary>
+        /// After this many milliseconds, the game gets its thread back, however much the server sends.
+        /// </summary>
         private const int SliceMax = 8;
 
         private readonly SynchronizationContext? _game;
@@ -29,7 +32,9 @@ namespace Throng
 
         public Loop(SynchronizationContext? game) => _game = game;
 
-        /// <summary>Milliseconds on a clock that never goes back and, unlike Stopwatch, runs while the device sleeps.</summary>
+        /// <summary>
+        /// Milliseconds on a clock that never goes back and, unlike Stopwatch, runs while the device sleeps.
+        /// </summary>
         public double Now
         {
             get
@@ -43,7 +48,9 @@ namespace Throng
 
         public int Pick(int count) => _random.Next(count);
 
-        /// <summary>Returns between half and one and a half times the delay, so that many clients do not act at once.</summary>
+        /// <summary>
+        /// Returns between half and one and a half times the delay, so that many clients do not act at once.
+        /// </summary>
         public double Jitter(double ms) => ms * (0.5 + _random.NextDouble());
 
         public Scope Enter() => new(this);
@@ -112,7 +119,10 @@ namespace Throng
             SetSynchronizationContext(_game);
             try { handlers(value); }
             // Report the game's error as unhandled, without leaving the SDK halfway through a frame.
-            catch (Exception e) { OnGameThread(static error => ((ExceptionDispatchInfo)error!).Throw(), ExceptionDispatchInfo.Capture(e)); }
+            catch (Exception e)
+            {
+                OnGameThread(static error => ((ExceptionDispatchInfo)error!).Throw(), ExceptionDispatchInfo.Capture(e));
+            }
             SetSynchronizationContext(this);
             for (var i = 0; i < depth; i++) Monitor.Enter(_gate);
             (_depth, _draining) = (depth, true);
@@ -162,7 +172,8 @@ namespace Throng
             if (!_rung)
             {
                 var wake = _wake = new(TaskCreationOptions.RunContinuationsAsynchronously);
-                using var timer = new Timer(_ => wake.TrySetResult(true), null, (int)Math.Clamp(ms, 1, int.MaxValue), -1);
+                var delay = (int)Math.Clamp(ms, 1, int.MaxValue);
+                using var timer = new Timer(_ => wake.TrySetResult(true), null, delay, Timeout.Infinite);
                 await wake.Task;
             }
             var rung = _rung;

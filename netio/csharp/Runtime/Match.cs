@@ -18,26 +18,37 @@ namespace Throng
     {
         private readonly KeptEvent<MatchDataEvent> _received;
 
-        private protected DataStream(Client client, StreamId stream, JoinOptions? options) : base(client, stream, options) => _received = new(Loop);
+        private protected DataStream(Client client, StreamId stream, JoinOptions? options)
+            : base(client, stream, options) => _received = new(Loop);
 
-        /// <summary>Data arrives at most once, in order for each sender. Up to 1,024 messages wait for the first handler.</summary>
-        public event Action<MatchDataEvent>? Received { add => _received.Add(value); remove => _received.Remove(value); }
+        /// <summary>
+        /// Data arrives at most once, in order for each sender. Up to 1,024 messages wait for the first handler.
+        /// </summary>
+        public event Action<MatchDataEvent>? Received
+        {
+            add => _received.Add(value);
+            remove => _received.Remove(value);
+        }
 
         /// <summary>The id by which others join.</summary>
         public Guid Id => Stream.Id;
 
         /// <summary>
-        /// Sends data to the other members, or to the listed sessions. In an authoritative match, it goes to the handler. Old
-        /// game data is useless, so none is queued or resent: the result is false if the data was dropped because the client is
+        /// Sends data to the other members, or to the listed sessions. In an authoritative match, it goes to the
+        /// handler. Old
+        /// game data is useless, so none is queued or resent: the result is false if the data was dropped because the
+        /// client is
         /// offline, the connection is congested or the server has throttled it.
         /// </summary>
         public bool Send(long opCode, ReadOnlySpan<byte> data = default, IReadOnlyList<ulong>? to = null)
         {
-            using (Loop.Enter()) return Present && Client.Connection.Requests.Post(Stream, opCode, data, to ?? Array.Empty<ulong>());
+            using var scope = Loop.Enter();
+            return Present && Client.Connection.Requests.Post(Stream, opCode, data, to ?? Array.Empty<ulong>());
         }
 
         /// <summary>Sends text as UTF-8.</summary>
-        public bool Send(long opCode, string text, IReadOnlyList<ulong>? to = null) => Send(opCode, Encoding.UTF8.GetBytes(text), to);
+        public bool Send(long opCode, string text, IReadOnlyList<ulong>? to = null) =>
+            Send(opCode, Encoding.UTF8.GetBytes(text), to);
 
         internal override void Receive(PushKind kind, object body)
         {
@@ -54,10 +65,13 @@ namespace Throng
         /// <summary>An authoritative match's label when this player joined.</summary>
         public string Label { get; private set; } = "";
 
-        /// <summary>Returns the version 5 UUID that the server derives when one of Nakama's clients names a match.</summary>
+        /// <summary>
+        /// Returns the version 5 UUID that the server derives when one of Nakama's clients names a match.
+        /// </summary>
         internal static Guid NamedId(string name)
         {
-            var input = new Writer().Id(new Guid("521be736-0d8c-4c41-9a7e-145f83c26bd0")).Raw(Encoding.UTF8.GetBytes(name));
+            var input =
+                new Writer().Id(new Guid("521be736-0d8c-4c41-9a7e-145f83c26bd0")).Raw(Encoding.UTF8.GetBytes(name));
 #pragma warning disable CA5350 // the hash protects nothing
             using var sha1 = System.Security.Cryptography.SHA1.Create();
 #pragma warning restore CA5350
@@ -76,14 +90,18 @@ namespace Throng
         }
     }
 
-    /// <summary>A turn-based match. Its members are the players who are watching it now. Leaving does not resign.</summary>
+    /// <summary>
+    /// A turn-based match. Its members are the players who are watching it now. Leaving does not resign.
+    /// </summary>
     public sealed class TurnMatch : JoinedStream
     {
         private TurnView? _view;
 
         internal TurnMatch(Client client, Guid id, JoinOptions? options) : base(client, StreamId.Match(id), options) { }
 
-        /// <summary>The match has reached a later turn. Turns that passed while the client was offline are skipped.</summary>
+        /// <summary>
+        /// The match has reached a later turn. Turns that passed while the client was offline are skipped.
+        /// </summary>
         public event Action<TurnView>? TurnChanged;
 
         public Guid Id => Stream.Id;
@@ -94,10 +112,12 @@ namespace Throng
         public Task<TurnView> PlayAsync(byte[] data, CancellationToken cancel = default) =>
             Loop.Run(async () => See(await Client.Turn.PlayAsync(Id, View.Turn, data, cancel: cancel)));
 
-        public Task<TurnView> PlayAsync(string text, CancellationToken cancel = default) => PlayAsync(Encoding.UTF8.GetBytes(text), cancel);
+        public Task<TurnView> PlayAsync(string text, CancellationToken cancel = default) =>
+            PlayAsync(Encoding.UTF8.GetBytes(text), cancel);
 
         /// <summary>Resigns if the match is running, and removes it from the player's list.</summary>
-        public Task ResignAsync(CancellationToken cancel = default) => Task.WhenAll(LeaveAsync(), Client.Turn.LeaveAsync(Id, cancel: cancel));
+        public Task ResignAsync(CancellationToken cancel = default) =>
+            Task.WhenAll(LeaveAsync(), Client.Turn.LeaveAsync(Id, cancel: cancel));
 
         private TurnView See(TurnView view)
         {

@@ -17,15 +17,24 @@ namespace Throng
         private bool _asked;
         private int _version; // counts the pushes that make a running read out of date
 
-        internal Party(Client client, Guid id, Func<Guid, CancellationToken, Task> ask) : base(client, StreamId.Party(id), null) =>
+        internal Party(Client client, Guid id, Func<Guid, CancellationToken, Task> ask)
+            : base(client, StreamId.Party(id), null) =>
             (_ask, _requested) = (ask, new(Loop));
 
         /// <summary>The member with this session has become the leader.</summary>
         public event Action<ulong>? LeaderChanged;
-        /// <summary>A player asks to join. Only the leader gets this event, and answers with AcceptAsync or RemoveAsync.</summary>
-        public event Action<PartyMember>? Requested { add => _requested.Add(value); remove => _requested.Remove(value); }
+        /// <summary>
+        /// A player asks to join. Only the leader gets this event, and answers with AcceptAsync or RemoveAsync.
+        /// </summary>
+        public event Action<PartyMember>? Requested
+        {
+            add => _requested.Add(value);
+            remove => _requested.Remove(value);
+        }
         public event Action? SettingsChanged;
-        /// <summary>The leader has added this ticket to the matchmaker. The result is the client's Matched event.</summary>
+        /// <summary>
+        /// The leader has added this ticket to the matchmaker. The result is the client's Matched event.
+        /// </summary>
         public event Action<Guid>? Queued;
 
         /// <summary>The leader's session.</summary>
@@ -37,16 +46,20 @@ namespace Throng
         public IReadOnlyList<PartyMember> Requests { get; private set; } = Array.Empty<PartyMember>();
 
         /// <summary>Accepts a join request. Only the leader may call this method and the following ones.</summary>
-        public Task AcceptAsync(ulong session, CancellationToken cancel = default) => Answer(session, Client.Party.AcceptAsync(Id, session, cancel));
+        public Task AcceptAsync(ulong session, CancellationToken cancel = default) =>
+            Answer(session, Client.Party.AcceptAsync(Id, session, cancel));
 
         /// <summary>Removes a member, or declines a join request.</summary>
-        public Task RemoveAsync(ulong session, CancellationToken cancel = default) => Answer(session, Client.Party.RemoveAsync(Id, session, cancel));
+        public Task RemoveAsync(ulong session, CancellationToken cancel = default) =>
+            Answer(session, Client.Party.RemoveAsync(Id, session, cancel));
 
         /// <summary>Makes another member the leader.</summary>
-        public Task PromoteAsync(ulong session, CancellationToken cancel = default) => Client.Party.PromoteAsync(Id, session, cancel);
+        public Task PromoteAsync(ulong session, CancellationToken cancel = default) =>
+            Client.Party.PromoteAsync(Id, session, cancel);
 
         /// <summary>Changes some of the settings.</summary>
-        public Task UpdateAsync(bool? open = null, bool? hidden = null, string? label = null, CancellationToken cancel = default) =>
+        public Task UpdateAsync(bool? open = null, bool? hidden = null, string? label = null,
+            CancellationToken cancel = default) =>
             Loop.Run(async () =>
         {
             var old = _updates++ > 0 ? _wanted : Settings;
@@ -60,7 +73,8 @@ namespace Throng
         public Task DisbandAsync(CancellationToken cancel = default) => Client.Party.CloseAsync(Id, cancel);
 
         /// <summary>Finds a match for the whole party. The other members get the client's Matched event.</summary>
-        public Task<MatchmakerMatched> MatchmakeAsync(Ticket? ticket = null, CancellationToken cancel = default) => Client.Searches.Find(ticket, Id, cancel);
+        public Task<MatchmakerMatched> MatchmakeAsync(Ticket? ticket = null, CancellationToken cancel = default) =>
+            Client.Searches.Find(ticket, Id, cancel);
 
         private Task Answer(ulong session, Task request) => Loop.Run(async () =>
         {
@@ -77,7 +91,9 @@ namespace Throng
                 if (polls) Entered(); // only a member can read the party
             }
             // Both errors mean that the leader has yet to answer.
-            catch (ThrongException e) when (e.Code == (polls ? ErrorCode.PermissionDenied : ErrorCode.AlreadyExists)) { }
+            catch (ThrongException e)
+                when (e.Code == (polls ? ErrorCode.PermissionDenied : ErrorCode.AlreadyExists))
+            { }
             _asked |= !polls;
         }
 
@@ -94,7 +110,7 @@ namespace Throng
                 foreach (var player in state.Requests) AddRequest(player);
                 Requests = state.Requests;
             }
-            foreach (var m in state.Members) members[m.Session] = new() { Session = m.Session, User = m.User, Username = m.Username, DisplayName = m.DisplayName };
+            foreach (var m in state.Members) members[m.Session] = Member(m.Session, m.User, m.Username, m.DisplayName);
             return members.Count;
         }
 
@@ -120,9 +136,12 @@ namespace Throng
         internal override void Receive(PushKind kind, object body)
         {
             if (body is PartyState) Entered();
-            else if (body is PartyEndedEvent { Why: PartyEnding.Ended }) End(new(ErrorCode.NotFound, "the party has ended"));
-            else if (body is PartyEndedEvent { Why: PartyEnding.Declined }) End(new(ErrorCode.PermissionDenied, "the party's leader has declined the request"));
-            else if (body is PartyEndedEvent) End(new(ErrorCode.PermissionDenied, "the party's leader has removed this player"));
+            else if (body is PartyEndedEvent { Why: PartyEnding.Ended })
+                End(new(ErrorCode.NotFound, "the party has ended"));
+            else if (body is PartyEndedEvent { Why: PartyEnding.Declined })
+                End(new(ErrorCode.PermissionDenied, "the party's leader has declined the request"));
+            else if (body is PartyEndedEvent)
+                End(new(ErrorCode.PermissionDenied, "the party's leader has removed this player"));
             else if (body is MatchmakerQueued queued) Loop.Raise(Queued, queued.Ticket);
             else if (body is PartyUpdatedEvent e) SetSettings((e.Open, e.Hidden, e.Size, e.Label));
             else if (body is PartyMemberEvent led && kind == PushKind.PartyLed) SetLeader(led.Member.Session);
@@ -135,7 +154,7 @@ namespace Throng
 
         internal override void Missed()
         {
-            // The server cannot tell a declined request from a pending one, so one whose answer may be lost is repeated.
+            // A declined request looks like a pending one, so it is repeated if its answer may be lost.
             _asked &= Present;
             base.Missed();
         }
@@ -143,7 +162,8 @@ namespace Throng
         internal override void Reconnected(bool present, bool resumed)
         {
             if (resumed) Missed();
-            else if (_asked || Present) End(new(ErrorCode.Aborted, "the session was lost, which took this player out of the party"));
+            else if (_asked || Present)
+                End(new(ErrorCode.Aborted, "the session was lost, which took this player out of the party"));
         }
     }
 }

@@ -138,7 +138,7 @@ namespace Throng
         /// ….</summary>
         public const string WalletInsufficient = "wallet.insufficient";
 
-        internal static ErrorCode? OfGoodbye(long number) => number switch
+        internal static ErrorCode? OfGoodbye(long n) => n switch
         {
             1000 => ErrorCode.Unavailable,
             1001 => ErrorCode.Unavailable,

@@ -32,31 +32,49 @@ namespace Throng
         public bool Sandbox => _json["environment"].Text == "1";
 
         private DateTimeOffset? Time(string name) =>
-            DateTimeOffset.TryParse(_json[name].Text, CultureInfo.InvariantCulture, DateTimeStyles.None, out var time) && time.Year > 1970 ? time : null;
+            DateTimeOffset.TryParse(_json[name].Text, CultureInfo.InvariantCulture, DateTimeStyles.None, out var time)
+            && time.Year > 1970 ? time : null;
     }
 
-    /// <summary>Validates in-app purchases. These calls use the HTTP API, so they need the ApiKey option, and are not retried.</summary>
+    /// <summary>
+    /// Validates in-app purchases. These calls use the HTTP API, so they need the ApiKey option, and are not retried.
+    /// </summary>
     public sealed class Purchases
     {
         private readonly Credentials _http;
 
         internal Purchases(Credentials http) => _http = http;
 
-        private Task<Json> Post(string path, Store store, string field, string receipt, string? signature, bool persist, CancellationToken cancel) =>
+        private Task<Json> Post(string path, Store store, string field, string receipt, string? signature, bool persist,
+            CancellationToken cancel) =>
             _http.Call($"iap/{path}/{store.ToString().ToLowerInvariant()}",
-                Json.Object((field, Json.Quote(receipt)), ("signature", Json.Quote(signature)), ("persist", persist ? null : "false")), cancel);
+                Json.Object((field, Json.Quote(receipt)), ("signature", Json.Quote(signature)),
+                    ("persist", persist ? null : "false")), cancel);
 
-        /// <summary>Has the store confirm a receipt, and returns its purchases. Only Huawei's receipts have a signature.</summary>
-        public async Task<Purchase[]> ValidateAsync(Store store, string receipt, string? signature = null, bool persist = true, CancellationToken cancel = default)
+        /// <summary>
+        /// Has the store confirm a receipt, and returns its purchases. Only Huawei's receipts have a signature.
+        /// </summary>
+        public async Task<Purchase[]> ValidateAsync(Store store, string receipt, string? signature = null,
+            bool persist = true, CancellationToken cancel = default)
         {
-            var field = store switch { Store.Apple => "receipt", Store.FacebookInstant => "signed_request", Store.Samsung => "purchase_id", _ => "purchase" };
+            var field = store switch
+            {
+                Store.Apple => "receipt",
+                Store.FacebookInstant => "signed_request",
+                Store.Samsung => "purchase_id",
+                _ => "purchase",
+            };
             var reply = await Post("purchase", store, field, receipt, signature, persist, cancel).ConfigureAwait(false);
             return reply["validated_purchases"].Items.Select(json => new Purchase(json)).ToArray();
         }
 
         /// <summary>Has Apple or Google confirm a subscription's receipt.</summary>
-        public async Task<Purchase> ValidateSubscriptionAsync(Store store, string receipt, bool persist = true, CancellationToken cancel = default) =>
-            new((await Post("subscription", store, "receipt", receipt, null, persist, cancel).ConfigureAwait(false))["validated_subscription"]);
+        public async Task<Purchase> ValidateSubscriptionAsync(Store store, string receipt, bool persist = true,
+            CancellationToken cancel = default)
+        {
+            var post = Post("subscription", store, "receipt", receipt, null, persist, cancel);
+            return new((await post.ConfigureAwait(false))["validated_subscription"]);
+        }
 
         /// <summary>Returns all of the player's subscriptions.</summary>
         public async Task<Purchase[]> SubscriptionsAsync(CancellationToken cancel = default)
@@ -64,7 +82,8 @@ namespace Throng
             var (all, cursor) = (new List<Json>(), default(string));
             do
             {
-                var page = await _http.Call("iap/subscription", Json.Object(("limit", "100"), ("cursor", Json.Quote(cursor))), cancel).ConfigureAwait(false);
+                var page = await _http.Call("iap/subscription",
+                    Json.Object(("limit", "100"), ("cursor", Json.Quote(cursor))), cancel).ConfigureAwait(false);
                 all.AddRange(page["validated_subscriptions"].Items);
                 cursor = page["cursor"].Text;
             } while (cursor != null);

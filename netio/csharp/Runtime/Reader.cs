@@ -86,11 +86,14 @@ namespace Throng
 
         public ulong Session() => System.Buffers.Binary.BinaryPrimitives.ReadUInt64BigEndian(Binary(8));
 
-        /// <summary>Reads the header of an array that must have at least this many elements, and returns its length.</summary>
+        /// <summary>
+        /// Reads the header of an array that must have at least this many elements, and returns its length.
+        /// </summary>
         public int Array(int least = 0)
         {
             var tag = Tag();
-            var length = tag >> 4 == 9 ? tag & 15 : tag is 0xdc or 0xdd ? Fixed(2 << (tag & 1)) : throw Malformed("an array");
+            var length = tag >> 4 == 9 ? tag & 15 : tag is 0xdc or 0xdd ? Fixed(2 << (tag & 1))
+                : throw Malformed("an array");
             return length >= least && length <= _end - At ? (int)length : throw Malformed("another number of elements");
         }
 

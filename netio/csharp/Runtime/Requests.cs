@@ -17,7 +17,9 @@ namespace Throng
         Once, // has an effect that a retry would repeat, so it is not resent
     }
 
-    /// <summary>Sends the game's requests, or the SDK's own, which are not limited and wait neither for lanes nor for streams.</summary>
+    /// <summary>
+    /// Sends the game's requests, or the SDK's own, which are not limited and wait neither for lanes nor for streams.
+    /// </summary>
     internal sealed class Sender
     {
         private readonly Requests _requests;
@@ -26,10 +28,12 @@ namespace Throng
         public Sender(Requests requests, bool own) => (_requests, _own) = (requests, own);
 
         /// <summary>Sends a request. Requests in the same lane are applied in the order of the calls.</summary>
-        public Task<T> Send<T>(string name, int kind, Mode mode, Action<Writer> write, Func<Reader, T> read, object? lane, CancellationToken cancel)
+        public Task<T> Send<T>(string name, int kind, Mode mode, Action<Writer> write, Func<Reader, T> read,
+            object? lane, CancellationToken cancel)
         {
             var result = new TaskCompletionSource<T>(TaskCreationOptions.RunContinuationsAsynchronously);
-            var call = new Call { Name = name, Kind = kind, Mode = mode, Lane = lane, Own = _own, Fail = result.SetException };
+            var call =
+                new Call { Name = name, Kind = kind, Mode = mode, Lane = lane, Own = _own, Fail = result.SetException };
             call.Succeed = r => result.SetResult(read(r));
             try
             {
@@ -62,12 +66,16 @@ namespace Throng
         public bool Uncertain => Mode != Mode.Read && (MaybeDone || Id != 0);
     }
 
-    /// <summary>Queues requests, sends them within the server's limits, and retries them until they are answered or time out.</summary>
+    /// <summary>
+    /// Queues requests, sends them within the server's limits, and retries them until they are answered or time out.
+    /// </summary>
     internal sealed class Requests
     {
         /// <summary>Limits on the game's unanswered requests, which pile up while the client is offline.</summary>
         private const int CallsMax = 4096, CallsBytesMax = 16 << 20;
-        /// <summary>The widest range of write numbers that the server accepts, and the most bytes that they add to a body.</summary>
+        /// <summary>
+        /// The widest range of write numbers that the server accepts, and the most bytes that they add to a body.
+        /// </summary>
         private const int WindowMax = 64, IdBytes = 20;
 
         private readonly Loop _loop;
@@ -87,7 +95,9 @@ namespace Throng
 
         public Requests(Loop loop, double timeout) => (_loop, _timeout) = (loop, timeout);
 
-        /// <summary>Returns true while the game's requests must wait, because streams are being entered again.</summary>
+        /// <summary>
+        /// Returns true while the game's requests must wait, because streams are being entered again.
+        /// </summary>
         public Func<bool> Held { get; set; } = () => false;
         public int InFlight => _sent.Count;
         /// <summary>True if a write is unanswered.</summary>
@@ -101,7 +111,8 @@ namespace Throng
             if (_closed != null) throw _closed.With(_closed.Message, false);
             CheckSize(call.Name, Frames.HeaderBytes + IdBytes + call.Body.Length);
             if (!call.Own && (_calls.Count >= CallsMax || _bytes + call.Body.Length > CallsBytesMax))
-                throw new ThrongException(ErrorCode.ResourceExhausted, "too many requests are waiting for the server") { RetryAfter = TimeSpan.FromSeconds(1) };
+                throw new ThrongException(ErrorCode.ResourceExhausted, "too many requests are waiting for the server")
+                { RetryAfter = TimeSpan.FromSeconds(1) };
             call.Deadline = _loop.Now + _timeout;
             _calls.Add(call);
             _bytes += call.Body.Length;
@@ -113,12 +124,15 @@ namespace Throng
             Flush();
         }
 
-        /// <summary>Sends match data without a reply and without allocating. Returns false if it was dropped instead.</summary>
+        /// <summary>
+        /// Sends match data without a reply and without allocating. Returns false if it was dropped instead.
+        /// </summary>
         public bool Post(StreamId stream, long opCode, ReadOnlySpan<byte> data, IReadOnlyList<ulong> to)
         {
             _frame.Begin(Frames.MatchSend, Frames.NoReply, 0).Array(5).Stream(stream).Number(opCode).Bytes(data);
             CheckSize("match.send", _frame.List(to, static (w, session) => w.Session(session)).Bool(true).Length);
-            if (_link is not { Open: true, Congested: false } || _throttledUntil > 0 && _loop.Now < _throttledUntil) return false;
+            if (_link is not { Open: true, Congested: false } || _throttledUntil > 0 && _loop.Now < _throttledUntil)
+                return false;
             _throttledUntil = 0;
             _link.Send(_frame.End());
             return true;
@@ -127,7 +141,8 @@ namespace Throng
         private void CheckSize(string name, int bytes)
         {
             if (bytes > _limits.FrameBytesMax)
-                throw ThrongException.Invalid($"{name} has {bytes} bytes, but the server's frame_bytes_max is {_limits.FrameBytesMax}");
+                throw ThrongException.Invalid(
+                    $"{name} has {bytes} bytes, but the server's frame_bytes_max is {_limits.FrameBytesMax}");
         }
 
         public void Attach(Link link, Welcome welcome) => (_link, _limits) = (link, welcome);
@@ -195,7 +210,8 @@ namespace Throng
             _sent[call.Id = _lastId = _lastId % uint.MaxValue + 1] = call;
             _frame.Begin(call.Kind, 0, call.Id);
             _body.Reset(call.Body.Buffer, 0, call.Body.Length);
-            if (call.Mode is Mode.Numbered or Mode.Unnumbered) _frame.Array(_body.Array() + 2).Number(call.Seq).Number(call.Seq == 0 ? 0 : Low);
+            if (call.Mode is Mode.Numbered or Mode.Unnumbered)
+                _frame.Array(_body.Array() + 2).Number(call.Seq).Number(call.Seq == 0 ? 0 : Low);
             link.Send(_frame.Raw(call.Body.Written[_body.At..]).End());
         }
 
@@ -205,7 +221,8 @@ namespace Throng
             var error = (flags & Frames.Error) != 0 ? Frames.ReadError(body, $"{_limits.Trace:x16}-{id}") : null;
             if (!_sent.TryGetValue(id, out var call) || call.Kind != kind)
             {
-                if (error?.Code == ErrorCode.ResourceExhausted) _throttledUntil = _loop.Now + error.RetryAfter.TotalMilliseconds;
+                if (error?.Code == ErrorCode.ResourceExhausted)
+                    _throttledUntil = _loop.Now + error.RetryAfter.TotalMilliseconds;
                 return error;
             }
             _sent.Remove(id);
@@ -232,9 +249,11 @@ namespace Throng
 
         private bool MayRetry(Call call, ThrongException error)
         {
-            if (call.Fail == null || error.FromScript || _loop.Now + error.RetryAfter.TotalMilliseconds > call.Deadline) return false;
+            if (call.Fail == null || error.FromScript || _loop.Now + error.RetryAfter.TotalMilliseconds > call.Deadline)
+                return false;
             if (error.OutcomeUnknown && call.Mode == Mode.Once) return false;
-            return error.RetryAfter > TimeSpan.Zero || error.OutcomeUnknown && call.Mode == Mode.Numbered && error.Code != ErrorCode.Aborted;
+            return error.RetryAfter > TimeSpan.Zero ||
+                error.OutcomeUnknown && call.Mode == Mode.Numbered && error.Code != ErrorCode.Aborted;
         }
 
         private async Task Retry(Call call, ThrongException error)

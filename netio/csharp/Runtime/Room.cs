@@ -21,24 +21,34 @@ namespace Throng
 
         internal Room(Client client, StreamId stream, JoinOptions? options) : base(client, stream, options) { }
 
-        /// <summary>Each message arrives once and in order, including this player's own. Messages wait until there is a handler.</summary>
+        /// <summary>
+        /// Each message arrives once and in order, including this player's own. Messages wait until there is a handler.
+        /// </summary>
         public event Action<ChatMessage>? Received
         {
             add => Loop.Run(() => { PumpLater(); return _received += value; });
             remove => Loop.Run(() => _received -= value);
         }
-        /// <summary>A delivered message was edited or removed. If its Time is 0, only Seq, Content and Removed are set.</summary>
+        /// <summary>
+        /// A delivered message was edited or removed. If its Time is 0, only Seq, Content and Removed are set.
+        /// </summary>
         public event Action<ChatMessage>? Changed;
         public event Action<ChatSignalEvent>? Signaled;
         /// <summary>This many messages were skipped, because the server no longer stores them.</summary>
         public event Action<long>? Gone;
-        /// <summary>The server was rolled back. Discard the messages after this seq, because their numbers will be used again.</summary>
+        /// <summary>
+        /// The server was rolled back. Discard the messages after this seq, because their numbers will be used again.
+        /// </summary>
         public event Action<long>? Reset;
 
-        /// <summary>The last message that was delivered. Store it to continue from there in a later run of the game.</summary>
+        /// <summary>
+        /// The last message that was delivered. Store it to continue from there in a later run of the game.
+        /// </summary>
         public (long Seq, long Time) Position => Loop.Run(() => _log!.Position);
 
-        /// <summary>Stores a message and delivers it to all members. Messages from one client keep their order.</summary>
+        /// <summary>
+        /// Stores a message and delivers it to all members. Messages from one client keep their order.
+        /// </summary>
         public async Task<ChatSendReply> SendAsync(string content, CancellationToken cancel = default)
         {
             CheckOpen();
@@ -46,19 +56,29 @@ namespace Throng
         }
 
         /// <summary>Replaces the content of one of this player's recent messages.</summary>
-        public Task UpdateAsync(long seq, string content, CancellationToken cancel = default) => Client.Chat.UpdateAsync(Stream, seq, content, cancel: cancel);
+        public Task UpdateAsync(long seq, string content, CancellationToken cancel = default) =>
+            Client.Chat.UpdateAsync(Stream, seq, content, cancel: cancel);
 
         /// <summary>Removes the content of one of this player's recent messages.</summary>
-        public Task RemoveAsync(long seq, CancellationToken cancel = default) => Client.Chat.RemoveAsync(Stream, seq, cancel: cancel);
+        public Task RemoveAsync(long seq, CancellationToken cancel = default) =>
+            Client.Chat.RemoveAsync(Stream, seq, cancel: cancel);
 
-        /// <summary>Sends something that is not stored, such as "is typing", to the members who are connected.</summary>
-        public Task SignalAsync(string content, CancellationToken cancel = default) => Client.Chat.SignalAsync(Stream, content, cancel: cancel);
+        /// <summary>
+        /// Sends something that is not stored, such as "is typing", to the members who are connected.
+        /// </summary>
+        public Task SignalAsync(string content, CancellationToken cancel = default) =>
+            Client.Chat.SignalAsync(Stream, content, cancel: cancel);
 
-        /// <summary>Returns up to 100 stored messages, oldest first. They are the newest ones, or the last ones before a seq.</summary>
-        public async Task<IReadOnlyList<ChatMessage>> HistoryAsync(long? before = null, int limit = 100, CancellationToken cancel = default) =>
-            before <= 1 ? Array.Empty<ChatMessage>() : (await Client.Chat.HistoryAsync(Stream, before - 1, limit, true, cancel).ConfigureAwait(false)).Messages;
+        /// <summary>
+        /// Returns up to 100 stored messages, oldest first. They are the newest ones, or the last ones before a seq.
+        /// </summary>
+        public async Task<IReadOnlyList<ChatMessage>> HistoryAsync(long? before = null, int limit = 100,
+            CancellationToken cancel = default) => before <= 1
+            ? Array.Empty<ChatMessage>()
+            : (await Client.Chat.HistoryAsync(Stream, before - 1, limit, true, cancel).ConfigureAwait(false)).Messages;
 
-        private Task<ChatHistoryReply> Read(long from, bool backward = false, long? limit = null) => Client.Own.Chat.HistoryAsync(Stream, from, limit, backward, Stop);
+        private Task<ChatHistoryReply> Read(long from, bool backward = false, long? limit = null) =>
+            Client.Own.Chat.HistoryAsync(Stream, from, limit, backward, Stop);
 
         private protected override async Task Refresh()
         {
@@ -99,7 +119,8 @@ namespace Throng
                 catch (Exception e)
                 {
                     log.Stale = true;
-                    if (!IsClosed && !ThrongException.Of(e).Transient && epoch == Client.Epoch) Client.Report(ThrongException.Of(e));
+                    if (!IsClosed && !ThrongException.Of(e).Transient && epoch == Client.Epoch)
+                        Client.Report(ThrongException.Of(e));
                 }
                 if (!IsClosed) await _retry.Wait(500); // the fetch made no progress
             }
@@ -126,7 +147,8 @@ namespace Throng
         /// <summary>Moves the position back to the last message that survived a rollback.</summary>
         private async Task Rewind(History log, long last)
         {
-            var newest = log.Position.Time != 0 ? log.Position.Time : Client.SetBackAt != 0 ? Client.SetBackAt - 1 : long.MaxValue;
+            var newest = log.Position.Time != 0 ? log.Position.Time : Client.SetBackAt != 0 ? Client.SetBackAt - 1
+                : long.MaxValue;
             ChatMessage? kept = null;
             for (var from = Math.Min(last, log.Position.Seq); from > 0 && kept == null;)
             {
@@ -145,7 +167,8 @@ namespace Throng
         {
             if (message.Revision <= _revisions.GetValueOrDefault(message.Seq)) return false;
             _revisions[message.Seq] = message.Revision;
-            if (_revisions.Count > RevisionsMax) _revisions.Remove(_revisions.OrderBy(entry => entry.Value).First().Key);
+            if (_revisions.Count > RevisionsMax)
+                _revisions.Remove(_revisions.OrderBy(entry => entry.Value).First().Key);
             return true;
         }
 

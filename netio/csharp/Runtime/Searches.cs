@@ -42,7 +42,8 @@ namespace Throng
         public KeptEvent<MatchmakerMatched> Unclaimed { get; }
 
         /// <summary>Adds a ticket, and waits until any ticket of this player is matched.</summary>
-        public Task<MatchmakerMatched> Find(Ticket? ticket, Guid? party, CancellationToken cancel) => _client.Loop.Run(async () =>
+        public Task<MatchmakerMatched> Find(Ticket? ticket, Guid? party, CancellationToken cancel) =>
+            _client.Loop.Run(async () =>
         {
             var (alarm, id, before) = (new Alarm(), Guid.NewGuid(), _last);
             using var registration = _client.Loop.OnCancel(alarm.Ring, cancel);
@@ -55,7 +56,8 @@ namespace Throng
                     if (addedIn == null || await Lost(id, cancel) && _last == before)
                     {
                         if (addedIn != null && (party != null || addedIn == _client.SessionId))
-                            throw new ThrongException(ErrorCode.Aborted, "the ticket was removed, or its party's members changed");
+                            throw new ThrongException(ErrorCode.Aborted,
+                                "the ticket was removed, or its party's members changed");
                         await _confirmed; // until then, the server rejects new tickets
                         await Add(id, ticket ?? new Ticket(), party, cancel);
                         addedIn = _client.SessionId;
@@ -74,8 +76,10 @@ namespace Throng
         });
 
         private Task Add(Guid id, Ticket t, Guid? party, CancellationToken cancel) => party is { } of
-            ? _client.Matchmaker.AddPartyAsync(id, of, t.Query, t.Properties, t.Min, t.Max ?? t.Min, t.Multiple, (long)t.Patience.TotalMilliseconds, t.Wider, null, cancel)
-            : _client.Matchmaker.AddAsync(id, t.Query, t.Properties, t.Min, t.Max ?? t.Min, t.Multiple, (long)t.Patience.TotalMilliseconds, t.Wider, cancel);
+            ? _client.Matchmaker.AddPartyAsync(id, of, t.Query, t.Properties, t.Min, t.Max ?? t.Min, t.Multiple,
+                (long)t.Patience.TotalMilliseconds, t.Wider, null, cancel)
+            : _client.Matchmaker.AddAsync(id, t.Query, t.Properties, t.Min, t.Max ?? t.Min, t.Multiple,
+                (long)t.Patience.TotalMilliseconds, t.Wider, cancel);
 
         private async Task<bool> Lost(Guid ticket, CancellationToken cancel)
         {

@@ -34,10 +34,12 @@ namespace Throng
         public Statuses(Client client) => _client = client;
 
         private static IEnumerable<Guid[]> Chunks(Guid[] users) =>
-            Enumerable.Range(0, (users.Length + UsersMax - 1) / UsersMax).Select(i => users.Skip(i * UsersMax).Take(UsersMax).ToArray());
+            Enumerable.Range(0, (users.Length + UsersMax - 1) / UsersMax)
+                .Select(i => users.Skip(i * UsersMax).Take(UsersMax).ToArray());
 
-        private Task<bool> Send(string name, int kind, Guid[] users) => new Sender(_client.Connection.Requests, true)
-            .Send(name, kind, Mode.Read, w => w.Array(1).List(users, static (w, user) => w.Id(user)), static _ => true, this, default);
+        private Task<bool> Send(string name, int kind, Guid[] users) =>
+            new Sender(_client.Connection.Requests, own: true).Send(name, kind, Mode.Read,
+                w => w.Array(1).List(users, static (w, user) => w.Id(user)), static _ => true, null, default);
 
         public async Task<UserStatus[]> Follow(Guid[] users)
         {
@@ -63,7 +65,9 @@ namespace Throng
         {
             try { if (!_tracks) await Send("presence.follow", Frames.Follow, users); }
             catch (ThrongException e) when (e.Code == ErrorCode.Unimplemented) { _tracks = true; }
-            if (_tracks) await Task.WhenAll(users.Select(user => _client.Own.Presence.TrackAsync(StreamId.Status(user), hidden: true)));
+            if (_tracks)
+                await Task.WhenAll(users.Select(user =>
+                    _client.Own.Presence.TrackAsync(StreamId.Status(user), hidden: true)));
             var versions = users.Select(user => _users.GetValueOrDefault(user).Version).ToArray();
             var online = (await _client.Own.Session.OnlineAsync(users)).Users;
             await Task.WhenAll(users.Select(async (user, i) =>
@@ -104,7 +108,7 @@ namespace Throng
             if (_running) return;
             for (_running = true; _stale.Count > 0 && _client.State != ConnectionState.Closed;)
             {
-                var users = _stale.Take(UsersMax).ToArray().Where(user => _stale.Remove(user) && _users.ContainsKey(user)).ToArray();
+                var users = _stale.Take(UsersMax).ToArray().Where(_stale.Remove).Where(_users.ContainsKey).ToArray();
                 try { if (users.Length > 0) await Subscribe(users); }
                 catch (ThrongException e)
                 {

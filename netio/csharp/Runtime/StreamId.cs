@@ -27,18 +27,23 @@ namespace Throng
         public static StreamId Party(Guid party) => new(StreamKind.Party, id: party);
         public static StreamId Custom(string name) => new(StreamKind.Custom, name);
         public static StreamId Direct(Guid a, Guid b) =>
-            string.CompareOrdinal(a.ToString(), b.ToString()) < 0 ? new(StreamKind.Direct, null, a, b) : new(StreamKind.Direct, null, b, a);
+            string.CompareOrdinal(a.ToString(), b.ToString()) < 0 ? new(StreamKind.Direct, null, a, b)
+                : new(StreamKind.Direct, null, b, a);
 
-        public bool Equals(StreamId other) => Kind == other.Kind && Name == other.Name && Id == other.Id && Other == other.Other;
+        public bool Equals(StreamId other) =>
+            Kind == other.Kind && Name == other.Name && Id == other.Id && Other == other.Other;
         public override bool Equals(object? obj) => obj is StreamId other && Equals(other);
-        public override int GetHashCode() => Name?.GetHashCode(StringComparison.Ordinal) ?? Id.GetHashCode() ^ Other.GetHashCode();
+        public override int GetHashCode() =>
+            Name?.GetHashCode(StringComparison.Ordinal) ?? Id.GetHashCode() ^ Other.GetHashCode();
         public static bool operator ==(StreamId a, StreamId b) => a.Equals(b);
         public static bool operator !=(StreamId a, StreamId b) => !a.Equals(b);
 
-        public override string ToString() =>
-            $"{Kind.ToString().ToLowerInvariant()}:{Name ?? (Kind == StreamKind.Direct ? $"{Id}:{Other}" : Id.ToString())}";
+        public override string ToString() => Kind.ToString().ToLowerInvariant() +
+            (Name != null ? $":{Name}" : Kind == StreamKind.Direct ? $":{Id}:{Other}" : $":{Id}");
 
-        /// <summary>Converts between a UUID's byte order and Guid's, whose first three fields are little-endian.</summary>
+        /// <summary>
+        /// Converts between a UUID's byte order and Guid's, whose first three fields are little-endian.
+        /// </summary>
         internal static void SwapOrder(Span<byte> id)
         {
             id[..4].Reverse();

@@ -24,7 +24,8 @@ namespace Throng
         private TcpTransport(Stream stream) => _stream = stream;
 
         /// <summary>Connects. The token closes the connection, even after this method has returned.</summary>
-        public static async Task<ITransport> Dial(Uri address, RemoteCertificateValidationCallback? validate, CancellationToken stop)
+        public static async Task<ITransport> Dial(Uri address, RemoteCertificateValidationCallback? validate,
+            CancellationToken stop)
         {
             var socket = new Socket(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
             stop.Register(socket.Dispose);
@@ -46,7 +47,8 @@ namespace Throng
         private readonly ClientWebSocket _socket = new();
 
         /// <summary>Connects. The token closes the connection, even after this method has returned.</summary>
-        public static async Task<ITransport> Dial(Uri address, RemoteCertificateValidationCallback? validate, CancellationToken stop)
+        public static async Task<ITransport> Dial(Uri address, RemoteCertificateValidationCallback? validate,
+            CancellationToken stop)
         {
             var transport = new WebSocketTransport();
             var options = transport._socket.Options;
@@ -68,7 +70,8 @@ namespace Throng
             }
         }
 
-        public ValueTask Write(ReadOnlyMemory<byte> bytes) => _socket.SendAsync(bytes, WebSocketMessageType.Binary, true, default);
+        public ValueTask Write(ReadOnlyMemory<byte> bytes) =>
+            _socket.SendAsync(bytes, WebSocketMessageType.Binary, true, default);
         public void Dispose() => _socket.Dispose();
     }
 }

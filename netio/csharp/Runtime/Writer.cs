@@ -22,7 +22,8 @@ namespace Throng
             return this;
         }
 
-        private T NotNull<T>(T? value) where T : class => value ?? throw ThrongException.Invalid($"{_field} must not be null");
+        private T NotNull<T>(T? value) where T : class =>
+            value ?? throw ThrongException.Invalid($"{_field} must not be null");
 
         private Span<byte> Grow(int count)
         {
@@ -52,7 +53,8 @@ namespace Throng
         /// <summary>Writes a tag and a number. The tags that follow it have numbers of twice the size.</summary>
         private Writer Sized(int tag, int doublings, long n) => Fixed(1, tag + doublings).Fixed(1 << doublings, n);
 
-        private Writer Header(int tag, long n) => Sized(tag, n < 1 << 8 ? 0 : n < 1 << 16 ? 1 : n < 1L << 32 ? 2 : 3, n);
+        private Writer Header(int tag, long n) =>
+            Sized(tag, n < 1 << 8 ? 0 : n < 1 << 16 ? 1 : n < 1L << 32 ? 2 : 3, n);
 
         public Writer Nil() => Fixed(1, 0xc0);
 
@@ -64,7 +66,8 @@ namespace Throng
         public Writer String(string? value)
         {
             var length = Encoding.UTF8.GetByteCount(NotNull(value));
-            Encoding.UTF8.GetBytes(value.AsSpan(), (length < 32 ? Fixed(1, 0xa0 | length) : Header(0xd9, length)).Grow(length));
+            Encoding.UTF8.GetBytes(value.AsSpan(),
+                (length < 32 ? Fixed(1, 0xa0 | length) : Header(0xd9, length)).Grow(length));
             return this;
         }
 
@@ -82,12 +85,14 @@ namespace Throng
 
         public Writer Session(ulong session) => Header(0xc4, 8).Fixed(8, unchecked((long)session));
 
-        public Writer Array(int n) => n < 16 ? Fixed(1, 0x90 | n) : n < 1 << 16 ? Fixed(1, 0xdc).Fixed(2, n) : Fixed(1, 0xdd).Fixed(4, n);
+        public Writer Array(int n) =>
+            n < 16 ? Fixed(1, 0x90 | n) : n < 1 << 16 ? Fixed(1, 0xdc).Fixed(2, n) : Fixed(1, 0xdd).Fixed(4, n);
 
         public Writer List<T>(IReadOnlyList<T> values, Func<Writer, T, Writer> element)
         {
             Array(NotNull(values).Count);
-            for (var i = 0; i < values.Count; i++) element(this, values[i] ?? throw ThrongException.Invalid("a list contains null"));
+            for (var i = 0; i < values.Count; i++)
+                element(this, values[i] ?? throw ThrongException.Invalid("a list contains null"));
             return this;
         }
 
@@ -95,7 +100,8 @@ namespace Throng
         {
             Array(2).Number((long)stream.Kind);
             if (stream.Kind is StreamKind.Room or StreamKind.Custom) return String(stream.Name);
-            return stream.Kind == StreamKind.Direct ? Header(0xc4, 32).Uuid(stream.Id).Uuid(stream.Other) : Id(stream.Id);
+            return stream.Kind == StreamKind.Direct ? Header(0xc4, 32).Uuid(stream.Id).Uuid(stream.Other)
+                : Id(stream.Id);
         }
 
         public Writer Party(Guid id) => Stream(StreamId.Party(id));
@@ -104,12 +110,18 @@ namespace Throng
 
         /// <summary>Writes a msgpack map.</summary>
         public Writer Map(IReadOnlyDictionary<string, string>? values) =>
-            (values?.Count >= 16 ? Fixed(1, 0xdf).Fixed(4, values.Count) : Fixed(1, 0x80 | (values?.Count ?? 0))).Entries(values);
+            (values?.Count >= 16 ? Fixed(1, 0xdf).Fixed(4, values.Count)
+                : Fixed(1, 0x80 | (values?.Count ?? 0))).Entries(values);
 
         /// <summary>Writes an array of names and values in turn.</summary>
-        public Writer Pairs(IReadOnlyDictionary<string, string>? values) => Array(2 * (values?.Count ?? 0)).Entries(values);
+        public Writer Pairs(IReadOnlyDictionary<string, string>? values) =>
+            Array(2 * (values?.Count ?? 0)).Entries(values);
 
-        private Writer Entries(IReadOnlyDictionary<string, string>? values) =>
-            values?.OrderBy(e => e.Key, StringComparer.Ordinal).Aggregate(this, (w, e) => w.String(e.Key).String(e.Value)) ?? this;
+        private Writer Entries(IReadOnlyDictionary<string, string>? values)
+        {
+            if (values == null) return this;
+            foreach (var (key, value) in values.OrderBy(e => e.Key, StringComparer.Ordinal)) String(key).String(value);
+            return this;
+        }
     }
 }

@@ -105,7 +105,7 @@ export class Login {
     if (tokens?.refreshToken && !expired) {
       await this.authenticate(address, "session/refresh", { token: tokens.refreshToken });
     } else if (expired || (this.direct && "jwt" in options && typeof options.jwt === "function")) {
-      await this.logIn(address, options as Identity);
+      await this.logIn(address, options);
     } else return false;
     return true;
   }

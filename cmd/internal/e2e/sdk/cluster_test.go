@@ -177,7 +177,8 @@ func strike(t *testing.T, cluster *process.Cluster, relays []*relay, stop chan s
 func checkGroup(group []*player) {
 	last := group[0].do("say", "end") + " end"
 	for _, p := range group {
-		p.await(func() bool { return slices.Contains(p.events("message "), last) }, func() string { return "no " + last })
+		p.await(func() bool { return slices.Contains(p.events("message "), last) },
+			func() string { return "no " + last })
 	}
 	for i, p := range group {
 		p.sees("message ", group[0].events("message ")...)

@@ -52,9 +52,10 @@ func newGoDriver(t *testing.T, receive func(answer)) func(request) {
 			if p, connected := players.Load(r.Player); connected {
 				a.Value, err = p.(*goPlayer).run(r.Do, append(r.Args, "", "", ""))
 			} else {
-				p := &goPlayer{ctx: t.Context(), streams: map[string]*client.Stream{}, emit: func(f string, args ...any) {
-					receive(answer{Player: r.Player, Value: fmt.Sprintf(f, args...)})
-				}}
+				p := &goPlayer{ctx: t.Context(), streams: map[string]*client.Stream{}}
+				p.emit = func(format string, args ...any) {
+					receive(answer{Player: r.Player, Value: fmt.Sprintf(format, args...)})
+				}
 				if a.Value, err = p.connect(r.Args); err == nil {
 					players.Store(r.Player, p)
 				}

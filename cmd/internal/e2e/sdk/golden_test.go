@@ -45,13 +45,15 @@ func vectors(t *testing.T) (all []wire.Frame) {
 
 // description is docs/reference/protocol.json.
 type description struct {
-	Operations []struct{ Name, Request, Reply string }
+	Operations []describedOperation
 	Pushes     []struct {
 		Name, Body string
 		Kind       grid.Kind
 	}
 	Structs map[string]struct{ Fields []describedField }
 }
+
+type describedOperation struct{ Name, Request, Reply string }
 
 type describedField struct {
 	Name, Type string
@@ -183,7 +185,7 @@ func TestGoldenVectors(t *testing.T) {
 	each(t, gameSDKs[:2], func(t *testing.T, d *driver) {
 		player, c := newMock(t).connect(d, login{})
 		for _, op := range slot.Ops(new(grid.Services)) {
-			i := slices.IndexFunc(p.Operations, func(o struct{ Name, Request, Reply string }) bool { return o.Name == op.Name })
+			i := slices.IndexFunc(p.Operations, func(o describedOperation) bool { return o.Name == op.Name })
 			requests, replies := of(op.Kind, 0), of(op.Kind, wire.Reply)
 			if op.ServerOnly {
 				continue

@@ -54,7 +54,8 @@ func TestCSharpPackage(t *testing.T) {
 	t.Parallel()
 	sdks[2].ready(t)
 	project, feed := t.TempDir(), t.TempDir()
-	program.Must(t, run(cSharpDir, "dotnet", "pack", "Throng.csproj", "--no-build", "-o", feed, "--disable-build-servers"))
+	program.Must(t, run(cSharpDir, "dotnet", "pack", "Throng.csproj", "--no-build", "-o", feed,
+		"--disable-build-servers"))
 	writeFile(t, project, "Game.csproj", `<Project Sdk="Microsoft.NET.Sdk">
   <PropertyGroup>
     <OutputType>Exe</OutputType>

@@ -92,7 +92,8 @@ func (r *relay) offline(p *player, during func()) {
 	before := len(p.events("state reconnecting"))
 	r.down.Store(true)
 	r.cut()
-	p.await(func() bool { return len(p.events("state reconnecting")) > before }, func() string { return "still online" })
+	p.await(func() bool { return len(p.events("state reconnecting")) > before },
+		func() string { return "still online" })
 	during()
 	r.down.Store(false)
 }

@@ -78,7 +78,7 @@ func (g *cSharp) errors() {
 		g.doc(in2, "summary", sentence(r.Message))
 		g.line("        public const string %s = %q;", pascal(r.Reason), r.Reason)
 	}
-	g.line("\n        internal static ErrorCode? OfGoodbye(long number) => number switch\n        {")
+	g.line("\n        internal static ErrorCode? OfGoodbye(long n) => n switch\n        {")
 	for _, r := range g.Reasons {
 		g.line("            %d => ErrorCode.%s,", r.Number, code(r.Code))
 	}
@@ -125,12 +125,13 @@ func (g *cSharp) output(s *structure) {
 	g.line("")
 	g.doc(in1, "summary", sentence(s.Description))
 	g.line("    public sealed partial class %s\n    {", s.name)
+	const property = in2 + "public %s %s { get; internal set; } = %s;"
 	var read source
 	for i, f := range s.Fields {
 		var names []string
 		for _, p := range f.parts() {
 			g.doc(in2, "summary", sentence(p.description))
-			g.line("        public %s %s { get; internal set; } = %s;", p.cs, pascal(p.name), p.tsZero)
+			g.line(property, p.cs, pascal(p.name), p.tsZero)
 			names = append(names, "v."+pascal(p.name))
 		}
 		assign := fmt.Sprintf("(%s) = %s;", strings.Join(names, ", "), g.read(f.Type))
@@ -141,7 +142,7 @@ func (g *cSharp) output(s *structure) {
 				kind, zero, assign = kind+"?", "null", "if (!r.Nil()) "+assign
 			}
 			g.doc(in2, "summary", f.comment())
-			g.line("        public %s %s { get; internal set; } = %s;", kind, pascal(f.Name), zero)
+			g.line(property, kind, pascal(f.Name), zero)
 		}
 		if f.Optional {
 			assign = fmt.Sprintf("if (n > %d) %s", i, assign)
@@ -305,7 +306,8 @@ func (g *cSharp) operations() {
 	names, of := g.features()
 	g.line("")
 	g.doc(in1, "summary", "The operations that players can call, grouped by feature.")
-	g.line("    public class Operations\n    {\n        internal Operations(Sender sender)\n        {")
+	g.line("    public class Operations\n    {")
+	g.line("        internal Operations(Sender sender)\n        {")
 	for _, name := range names {
 		g.line("            %[1]s = new %[1]sOperations(sender);", pascal(name))
 	}

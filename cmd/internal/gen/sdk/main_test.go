@@ -35,7 +35,8 @@ func TestStructInBothDirections(t *testing.T) {
 			"a.Item":    {Fields: []*field{{Name: "metadata", Type: "string"}}}}}
 	_ = m.resolve() // reports the unused hints
 	text := string(m.typeScript())
-	for _, want := range []string{"interface AItem {\n  metadata: string;", "interface AItemInput {\n  metadata?: Json;",
+	for _, want := range []string{"interface AItem {\n  metadata: string;",
+		"interface AItemInput {\n  metadata?: Json;",
 		"items?: readonly AItemInput[];"} {
 		if !strings.Contains(text, want) {
 			t.Errorf("%q is missing from\n%s", want, text)

@@ -284,5 +284,6 @@ func (g *typeScript) operation(o *operation) string {
 		lane = ", " + strconv.Quote(feature)
 	}
 	return fmt.Sprintf("%s: (request: %s, options?: CallOptions): Promise<%s> =>\n"+
-		"      this.#send(%s, request, options%s)", camel(o.method()), request, reply, constant, lane)
+		"      this.#send(%s, request, options%s)",
+		camel(o.method()), request, reply, constant, lane)
 }
