@@ -8,9 +8,9 @@ using System.Threading.Tasks;
 namespace Throng
 {
     /// <summary>A player's own profile, with the wallet and the ways to log in.</summary>
-    public sealed class Me
+    public sealed class OwnAccount
     {
-        internal Me(ProfileUser profile, IReadOnlyDictionary<string, long> wallet,
+        internal OwnAccount(ProfileUser profile, IReadOnlyDictionary<string, long> wallet,
             IReadOnlyList<AccountIdentity> identities) => (Profile, Wallet, Identities) = (profile, wallet, identities);
 
         public ProfileUser Profile { get; }
@@ -25,11 +25,11 @@ namespace Throng
         private const int UsersMax = 100;
 
         /// <summary>Returns the player's profile, wallet and ways to log in.</summary>
-        public Task<Me> MeAsync(CancellationToken cancel = default) => Loop.Run(async () =>
+        public Task<OwnAccount> MeAsync(CancellationToken cancel = default) => Loop.Run(async () =>
         {
             var (wallet, account) = (Wallet.GetAsync(cancel: cancel), Account.FindAsync(cancel: cancel));
             var profile = await Profile.GetAsync(new[] { UserId }, cancel: cancel);
-            return new Me(profile.Users[0], (await wallet).Amounts, (await account).Identities);
+            return new OwnAccount(profile.Users[0], (await wallet).Amounts, (await account).Identities);
         });
 
         /// <summary>

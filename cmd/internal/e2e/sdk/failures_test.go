@@ -29,8 +29,6 @@ func TestFailures(t *testing.T) {
 	})
 }
 
-func sessionsOf(p *player) session.ListRequest { return session.ListRequest{User: id(p.user)} }
-
 func (s *server) endSession(p *player) {
 	n, _ := strconv.ParseUint(p.do("session"), 16, 64)
 	_, err := s.backend.EndSession(p.t.Context(), session.EndRequest{User: id(p.user), Session: grid.SessionID(n)})

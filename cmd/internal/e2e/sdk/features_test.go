@@ -12,6 +12,7 @@ import (
 	"github.com/golang-jwt/jwt/v5"
 
 	"github.com/thronggrid/throng/bench/process/program"
+	"github.com/thronggrid/throng/grid/session"
 	"github.com/thronggrid/throng/netio/client"
 	"github.com/thronggrid/throng/netio/purchase/storetest"
 	"github.com/thronggrid/throng/netio/social/socialtest"
@@ -39,6 +40,7 @@ type scenario struct {
 func runScenarios(t *testing.T, all []scenario) {
 	s, dir := &server{stores: storetest.New(t)}, t.TempDir()
 	s.addr = program.Serve(t, dir, append(s.stores.Flags(t), "--script-dir", modules, "--log-level", "error",
+		"--session-grace", "10m",
 		"--jwt-key-file", writeFile(t, t.TempDir(), "jwt", jwtSecret),
 		"--facebook-instant-secret-file", writeFile(t, t.TempDir(), "instant", socialtest.Secret))...)
 	s.backend = program.DialBackend(t, s.addr, dir)
@@ -78,19 +80,20 @@ func signedJWT(t *testing.T, subject string, life time.Duration) string {
 }
 
 func logins(t *testing.T, d *driver, s *server) {
+	nobody := program.FreeAddr(t)
 	for _, l := range []login{
 		{provider: "device", secret: unique()},
 		{provider: "custom", secret: unique()},
 		{provider: "jwt", secret: signedJWT(t, unique(), time.Hour)},
 		{provider: "email", secret: unique() + "@example.com", second: `pass "word" ü`},
 	} {
-		if a, b := d.logIn(t, l, s.addr), d.logIn(t, l, "127.0.0.1:1", s.addr); a.user != b.user {
+		if a, b := d.logIn(t, l, s.addr), d.logIn(t, l, nobody, s.addr); a.user != b.user {
 			t.Errorf("two %s logins gave the users %s and %s", l.provider, a.user, b.user)
 		}
 	}
 	_, c := d.dial(t, login{provider: "jwt", secret: signedJWT(t, unique(), -time.Hour)}, s.addr)
 	c.fails("UNAUTHENTICATED", false)
-	_, c = d.dial(t, login{}, "127.0.0.1:1")
+	_, c = d.dial(t, login{}, nobody)
 	c.fails("UNAVAILABLE", false)
 	_, c = d.dial(t, login{}, "ftp://127.0.0.1")
 	c.fails("INVALID_ARGUMENT", false)
@@ -147,9 +150,10 @@ func functions(t *testing.T, d *driver, s *server) {
 	p.sees("notification ", "gift")
 	p.do("close")
 	p.start("call", "notify", `"late"`, "").fails("CANCELLED", false)
-	if online, err := s.backend.Sessions(t.Context(), sessionsOf(p)); err != nil || len(online.Sessions) > 0 {
-		t.Errorf("after close, the player has the sessions %v (%v)", online.Sessions, err)
-	}
+	program.Eventually(t, "close has ended the session", func() bool {
+		online, err := s.backend.Sessions(t.Context(), session.ListRequest{User: id(p.user)})
+		return err == nil && len(online.Sessions) == 0
+	})
 }
 
 func rooms(t *testing.T, d *driver, s *server) {
