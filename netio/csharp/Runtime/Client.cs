@@ -114,7 +114,9 @@ namespace Throng
             CancellationToken cancel = default) =>
             JoinMatchAsync(global::Throng.Match.NamedId(name), options, cancel);
 
-        /// <summary>Joins a relayed or authoritative match.</summary>
+        /// <summary>
+        /// Joins a relayed or authoritative match. A relayed match begins with its first player, so any new id works.
+        /// </summary>
         public Task<Match> JoinMatchAsync(Guid id, JoinOptions? options = null, CancellationToken cancel = default) =>
             Open(new Match(this, id, options), cancel);
 

@@ -18,6 +18,8 @@ namespace Throng
         /// <summary>A connection that lasts this long resets the backoff.</summary>
         private const double StableAfter = 2000;
         private const int LateHellosMax = 8;
+        private const string Hint =
+            " (is the server running, is this its client port, and is tls:// or wss:// used only if it has TLS?)";
 
         private readonly List<Uri> _addresses; // the current one is first
         private readonly double _patience;
@@ -79,7 +81,10 @@ namespace Throng
                 if (!error.Transient && !ReplacedByLateHello(error)) Close(error);
                 else if (Welcome != null) await Pause(error, attempts);
                 else if (failures.Count == _addresses.Count)
-                    Close(error.With($"cannot connect to {string.Join("; ", failures)}", false));
+                {
+                    var hint = _link?.Stage == Stage.Rejected ? "" : Hint;
+                    Close(error.With($"cannot connect to {string.Join("; ", failures)}{hint}", false));
+                }
                 _addresses.Add(_addresses[0]);
                 _addresses.RemoveAt(0);
             }

@@ -120,6 +120,8 @@ namespace Throng
                 if (response.IsSuccessStatusCode && text.StartsWith('{')) return reply;
                 var code = status == 401 ? ErrorCode.Unauthenticated : ErrorCode.Unavailable;
                 var message = reply["message"].Text ?? $"HTTP {status}: {text[..Math.Min(text.Length, 200)]}";
+                // Nakama's term for the API key is Throng's term for the backend's secret, which a game must not have.
+                message = message.Replace("Server key invalid", "Options.ApiKey does not match the server's api_key");
                 throw new ThrongException(int.TryParse(reply["code"].Text, out var n) ? (ErrorCode)n : code, message)
                 { RetryAfter = response.Headers.RetryAfter?.Delta ?? TimeSpan.Zero, OutcomeUnknown = status >= 500 };
             }

@@ -180,7 +180,8 @@ namespace Throng
                 // This precedes sending, because after a long sleep the server may have forgotten a request id.
                 if (now > call.Deadline && call.Fail != null)
                 {
-                    GiveUp(call, new ThrongException(ErrorCode.DeadlineExceeded, $"no reply in {_timeout} ms"));
+                    var why = _link != null ? "no reply in" : "the client is offline, and has waited for";
+                    GiveUp(call, new ThrongException(ErrorCode.DeadlineExceeded, $"{why} {_timeout} ms"));
                     if (call.Id == 0) i--; // it has left the list
                 }
                 if (call.Fail == null && call.Id == 0) continue;

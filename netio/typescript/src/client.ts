@@ -12,9 +12,13 @@ import { Purchases } from "./purchases.ts";
 import { Room, type RoomOptions } from "./room.ts";
 import { Session, type ClientEvents } from "./session.ts";
 import type { Status } from "./statuses.ts";
-import { Stream, type JoinOptions } from "./stream.ts";
+import { JOIN_OPTIONS, Stream, type JoinOptions } from "./stream.ts";
 import { Alarm, now, onAbort } from "./time.ts";
-import { newId, parseId, toJson } from "./values.ts";
+import { checkNames, newId, parseId, toJson } from "./values.ts";
+
+const OPTIONS =
+  "device custom jwt email password apple google facebook facebookInstant steam gameCenter oidc token refreshToken " +
+  "apiKey username create vars signal timeout patience";
 
 /** How long close waits for unanswered writes and for the end of the session. */
 const CLOSE_WITHIN = 5000;
@@ -24,7 +28,8 @@ const CLOSE_WITHIN = 5000;
  * works. From then on, the client reconnects by itself until it is closed.
  */
 export async function connect(addresses: string | readonly string[], options: Options): Promise<Client> {
-  if (!options) throw invalid('connect needs a login, such as { device: "…" }');
+  if (!addresses || !options) throw invalid('connect needs an address and a login, such as { device: "…" }');
+  checkNames(options, OPTIONS);
   const session = new Session(addresses, options);
   await new Promise<void>((resolve, reject) => {
     const stop = session.events.on("state", (state, reason) => {
@@ -104,7 +109,8 @@ export class Client extends Operations {
     value: object,
     options: Pick<StorageWritten, "version" | "read" | "write"> & CallOptions = {},
   ): Promise<string> {
-    const { acks } = await this.storage.write({ objects: [{ ...options, collection, key, value }] }, options);
+    const { version, read, write } = options;
+    const { acks } = await this.storage.write({ objects: [{ collection, key, value, version, read, write }] }, options);
     return acks[0]!.version;
   }
 
@@ -145,7 +151,7 @@ export class Client extends Operations {
 
   /** Joins a chat room. Anyone who knows its name can. */
   async joinRoom(name: string, options?: RoomOptions): Promise<Room> {
-    if (typeof name !== "string") throw invalid("the name of a room must be a string");
+    if (typeof name !== "string" || !name) throw invalid("a room needs a name");
     return new Room(this.core, `room:${name}`, { ...options }).open();
   }
 
@@ -166,10 +172,12 @@ export class Client extends Operations {
 
   /** Creates a relayed match, in which the server only forwards data. Players who give the same name share a match. */
   async createMatch(options?: MatchOptions & { name?: string }): Promise<Match> {
-    return this.joinMatch(options?.name ? await namedMatchId(options.name) : newId(), options);
+    checkNames(options ?? {}, `name ${JOIN_OPTIONS}`);
+    const { name, ...rest } = options ?? {};
+    return this.joinMatch(name ? await namedMatchId(name) : newId(), rest);
   }
 
-  /** Joins a relayed or authoritative match. */
+  /** Joins a relayed or authoritative match. A relayed match begins with its first player, so any new id works. */
   async joinMatch(id: string, options?: MatchOptions): Promise<Match> {
     if (matchType(parseId(id)) === "turn-based") throw invalid("this match is turn-based: use joinTurnMatch");
     return new Match(this.core, `match:${parseId(id)}`, { ...options }).open();
@@ -191,12 +199,12 @@ export class Client extends Operations {
   }
 
   /** Creates a party that this player leads. By default, it has up to four members and the leader must accept them. */
-  createParty(settings: Partial<PartySettings> = {}, options?: CallOptions): Promise<Party> {
+  createParty(settings: Partial<PartySettings> = {}, options?: Pick<CallOptions, "signal">): Promise<Party> {
     return new Party(this.core, newId(), { ...options }, settings).open();
   }
 
   /** Joins a party. If it is not open, this waits for the leader's answer. */
-  async joinParty(id: string, options?: CallOptions): Promise<Party> {
+  async joinParty(id: string, options?: Pick<CallOptions, "signal">): Promise<Party> {
     return new Party(this.core, parseId(id), { ...options }).open();
   }
 

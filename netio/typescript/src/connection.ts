@@ -30,6 +30,7 @@ export interface ConnectionHandler {
   error(error: ThrongError): void;
 }
 
+const HINT = " (is the server running, is this its client port, and is wss:// used if and only if it has TLS?)";
 const BACKOFF_MIN = 100;
 const BACKOFF_MAX = 5000;
 /** A connection that lasts this long resets the backoff. */
@@ -102,7 +103,8 @@ export class Connection {
       if (!transient(error) && !this.replacedByLateHello(error)) this.close(error, error);
       else if (this.welcome) await this.pause(error, attempts);
       else if (failures.push(`${this.address.host}: ${error.message}`) === this.addresses.length) {
-        const all = new ThrongError(error.code, `cannot connect to ${failures.join("; ")}`, { ...error });
+        const message = `cannot connect to ${failures.join("; ")}${this.link?.stage === "rejected" ? "" : HINT}`;
+        const all = new ThrongError(error.code, message, { ...error, outcomeUnknown: false });
         this.close(all, all);
       }
       this.addresses.push(this.addresses.shift()!);

@@ -172,7 +172,8 @@ export class Login {
       response = await fetch(url, request);
       text = await response.text();
     } catch (cause) {
-      const why = cause instanceof ThrongError ? cause : unavailable(`the HTTP request failed: ${String(cause)}`);
+      const detail = String((cause as { cause?: Error }).cause ?? cause);
+      const why = cause instanceof ThrongError ? cause : unavailable(`the HTTP request failed: ${detail}`);
       throw new ThrongError(why.code, why.message, { ...why, cause, outcomeUnknown: true });
     } finally {
       clearTimeout(timer);
@@ -184,7 +185,9 @@ export class Login {
     const code = CODES[reply?.code as number] ?? (response.status === 401 ? "UNAUTHENTICATED" : "UNAVAILABLE");
     const message =
       typeof reply?.message === "string" ? reply.message : `HTTP ${response.status}: ${text.slice(0, 200)}`;
-    throw new ThrongError(code, message, { retryAfter, outcomeUnknown: response.status >= 500 });
+    // Nakama's term for the API key is Throng's term for the backend's secret, which must not go into a game.
+    const clear = message.replace("Server key invalid", "the option apiKey does not match the server's api_key");
+    throw new ThrongError(code, clear, { retryAfter, outcomeUnknown: response.status >= 500 });
   }
 }
 

@@ -2,7 +2,7 @@
 
 import type { CallOptions, Operation, Send } from "./operation.ts";
 import type { Note, Reader } from "./reader.ts";
-import { newId, type Int64, type Json, type StreamId } from "./values.ts";
+import { checkNames, newId, type Int64, type Json, type StreamId } from "./values.ts";
 import type { Writer } from "./writer.ts";
 
 /** The category of an error. */
@@ -184,6 +184,7 @@ export interface AccountDeleteRequest {
 }
 
 function writeAccountDeleteRequest(w: Writer, v: AccountDeleteRequest): void {
+  checkNames(v, "user");
   const n = v.user !== undefined ? 1 : 0;
   w.array(n);
   if (n > 0) v.user == null ? w.nil() : w.field("user").id(v.user);
@@ -241,6 +242,7 @@ export interface AccountFindRequest {
 }
 
 function writeAccountFindRequest(w: Writer, v: AccountFindRequest): void {
+  checkNames(v, "user name provider id");
   const n = v.id !== undefined ? 4 : v.provider !== undefined ? 3 : v.name !== undefined ? 2 : v.user !== undefined ? 1 : 0;
   w.array(n);
   if (n > 0) v.user == null ? w.nil() : w.field("user").id(v.user);
@@ -282,6 +284,7 @@ export interface AccountLinkRequest {
 }
 
 function writeAccountLinkRequest(w: Writer, v: AccountLinkRequest): void {
+  checkNames(v, "user provider id password");
   const n = 4;
   w.array(n);
   v.user == null ? w.nil() : w.field("user").id(v.user);
@@ -297,6 +300,7 @@ export interface AccountLogoutRequest {
 }
 
 function writeAccountLogoutRequest(w: Writer, v: AccountLogoutRequest): void {
+  checkNames(v, "user");
   const n = v.user !== undefined ? 1 : 0;
   w.array(n);
   if (n > 0) v.user == null ? w.nil() : w.field("user").id(v.user);
@@ -310,6 +314,7 @@ export interface AccountRenameRequest {
 }
 
 function writeAccountRenameRequest(w: Writer, v: AccountRenameRequest): void {
+  checkNames(v, "user name");
   const n = 2;
   w.array(n);
   v.user == null ? w.nil() : w.field("user").id(v.user);
@@ -355,6 +360,7 @@ export interface AccountUnlinkRequest {
 }
 
 function writeAccountUnlinkRequest(w: Writer, v: AccountUnlinkRequest): void {
+  checkNames(v, "user provider id");
   const n = 3;
   w.array(n);
   v.user == null ? w.nil() : w.field("user").id(v.user);
@@ -368,6 +374,7 @@ export interface AuthoritativeGetRequest {
 }
 
 function writeAuthoritativeGetRequest(w: Writer, v: AuthoritativeGetRequest): void {
+  checkNames(v, "id");
   const n = 1;
   w.array(n);
   w.field("id").id(v.id);
@@ -400,6 +407,7 @@ export interface AuthoritativeJoinRequest {
 }
 
 function writeAuthoritativeJoinRequest(w: Writer, v: AuthoritativeJoinRequest): void {
+  checkNames(v, "id metadata");
   const n = 2;
   w.array(n);
   w.field("id").id(v.id);
@@ -511,6 +519,7 @@ export interface ChatFindRequest {
 }
 
 function writeChatFindRequest(w: Writer, v: ChatFindRequest): void {
+  checkNames(v, "stream importedId");
   const n = 2;
   w.array(n);
   w.field("stream").stream(v.stream);
@@ -552,6 +561,7 @@ export interface ChatHistoryRequest {
 }
 
 function writeChatHistoryRequest(w: Writer, v: ChatHistoryRequest): void {
+  checkNames(v, "stream from limit backward");
   const n = 4;
   w.array(n);
   w.field("stream").stream(v.stream);
@@ -582,6 +592,7 @@ export interface ChatInfoRequest {
 }
 
 function writeChatInfoRequest(w: Writer, v: ChatInfoRequest): void {
+  checkNames(v, "stream");
   const n = 1;
   w.array(n);
   w.field("stream").stream(v.stream);
@@ -679,6 +690,7 @@ export interface ChatRemoveRequest {
 }
 
 function writeChatRemoveRequest(w: Writer, v: ChatRemoveRequest): void {
+  checkNames(v, "stream seq importedId");
   const n = v.importedId !== undefined ? 3 : 2;
   w.array(n);
   w.field("stream").stream(v.stream);
@@ -712,6 +724,7 @@ export interface ChatSendRequest {
 }
 
 function writeChatSendRequest(w: Writer, v: ChatSendRequest): void {
+  checkNames(v, "stream content");
   const n = 2;
   w.array(n);
   w.field("stream").stream(v.stream);
@@ -774,6 +787,7 @@ export interface ChatSignalRequest {
 }
 
 function writeChatSignalRequest(w: Writer, v: ChatSignalRequest): void {
+  checkNames(v, "stream content time edits removes");
   const n = v.removes !== undefined ? 5 : v.edits !== undefined ? 4 : v.time !== undefined ? 3 : 2;
   w.array(n);
   w.field("stream").stream(v.stream);
@@ -800,6 +814,7 @@ export interface ChatUpdateRequest {
 }
 
 function writeChatUpdateRequest(w: Writer, v: ChatUpdateRequest): void {
+  checkNames(v, "stream seq content importedId");
   const n = v.importedId !== undefined ? 4 : 3;
   w.array(n);
   w.field("stream").stream(v.stream);
@@ -881,6 +896,7 @@ export interface DirectorySearch {
 }
 
 function writeDirectorySearch(w: Writer, v: DirectorySearch): void {
+  checkNames(v, "query open min max limit cursor label authoritative empty");
   const n = v.empty !== undefined ? 9 : v.authoritative !== undefined ? 8 : v.label !== undefined ? 7 : 6;
   w.array(n);
   w.field("query").string(v.query ?? "");
@@ -908,6 +924,7 @@ export interface EventRequest {
 }
 
 function writeEventRequest(w: Writer, v: EventRequest): void {
+  checkNames(v, "name properties timestamp id");
   const n = 4;
   w.array(n);
   w.field("name").string(v.name);
@@ -962,6 +979,7 @@ export interface FriendChangeRequest {
 }
 
 function writeFriendChangeRequest(w: Writer, v: FriendChangeRequest): void {
+  checkNames(v, "user users names metadata metadataOnly provider");
   const n = v.provider !== undefined ? 6 : v.metadataOnly !== undefined ? 5 : 4;
   w.array(n);
   v.user == null ? w.nil() : w.field("user").id(v.user);
@@ -992,6 +1010,7 @@ export interface FriendCountRequest {
 }
 
 function writeFriendCountRequest(w: Writer, v: FriendCountRequest): void {
+  checkNames(v, "users");
   const n = 1;
   w.array(n);
   w.field("users").list(v.users, (x) => w.id(x));
@@ -1054,6 +1073,7 @@ export interface FriendListRequest {
 }
 
 function writeFriendListRequest(w: Writer, v: FriendListRequest): void {
+  checkNames(v, "user state limit cursor users");
   const n = v.users !== undefined ? 5 : 4;
   w.array(n);
   v.user == null ? w.nil() : w.field("user").id(v.user);
@@ -1095,6 +1115,7 @@ export interface FriendOfFriendsRequest {
 }
 
 function writeFriendOfFriendsRequest(w: Writer, v: FriendOfFriendsRequest): void {
+  checkNames(v, "user limit cursor");
   const n = 3;
   w.array(n);
   v.user == null ? w.nil() : w.field("user").id(v.user);
@@ -1127,6 +1148,7 @@ export interface FunctionRequest {
 }
 
 function writeFunctionRequest(w: Writer, v: FunctionRequest): void {
+  checkNames(v, "name payload query");
   const n = v.query !== undefined ? 3 : v.payload !== undefined ? 2 : 1;
   w.array(n);
   w.field("name").string(v.name);
@@ -1216,6 +1238,7 @@ export interface GroupCreateRequest {
 }
 
 function writeGroupCreateRequest(w: Writer, v: GroupCreateRequest): void {
+  checkNames(v, "id user name description language avatarUrl metadata open maxMembers");
   const n = 9;
   w.array(n);
   w.field("id").id(v.id ?? newId());
@@ -1249,6 +1272,7 @@ export interface GroupDeleteRequest {
 }
 
 function writeGroupDeleteRequest(w: Writer, v: GroupDeleteRequest): void {
+  checkNames(v, "group");
   const n = 1;
   w.array(n);
   w.field("group").id(v.group);
@@ -1260,6 +1284,7 @@ export interface GroupGetRequest {
 }
 
 function writeGroupGetRequest(w: Writer, v: GroupGetRequest): void {
+  checkNames(v, "groups");
   const n = 1;
   w.array(n);
   w.field("groups").list(v.groups, (x) => w.id(x));
@@ -1310,6 +1335,7 @@ export interface GroupListRequest {
 }
 
 function writeGroupListRequest(w: Writer, v: GroupListRequest): void {
+  checkNames(v, "name language open members limit cursor from");
   const n = v.from !== undefined ? 7 : 6;
   w.array(n);
   w.field("name").string(v.name ?? "");
@@ -1350,6 +1376,7 @@ export interface GroupMembersRequest {
 }
 
 function writeGroupMembersRequest(w: Writer, v: GroupMembersRequest): void {
+  checkNames(v, "group state limit cursor");
   const n = 4;
   w.array(n);
   w.field("group").id(v.group);
@@ -1366,6 +1393,7 @@ export interface GroupOneRequest {
 }
 
 function writeGroupOneRequest(w: Writer, v: GroupOneRequest): void {
+  checkNames(v, "group user");
   const n = v.user !== undefined ? 2 : 1;
   w.array(n);
   w.field("group").id(v.group);
@@ -1421,6 +1449,7 @@ export interface GroupPlacesRequest {
 }
 
 function writeGroupPlacesRequest(w: Writer, v: GroupPlacesRequest): void {
+  checkNames(v, "user state limit cursor");
   const n = 4;
   w.array(n);
   v.user == null ? w.nil() : w.field("user").id(v.user);
@@ -1448,6 +1477,7 @@ export interface GroupRankRequest {
 }
 
 function writeGroupRankRequest(w: Writer, v: GroupRankRequest): void {
+  checkNames(v, "group users state promote");
   const n = v.promote !== undefined ? 4 : 3;
   w.array(n);
   w.field("group").id(v.group);
@@ -1492,6 +1522,7 @@ export interface GroupUpdateRequest {
 }
 
 function writeGroupUpdateRequest(w: Writer, v: GroupUpdateRequest): void {
+  checkNames(v, "group name description language avatarUrl metadata open maxMembers creator");
   const n = v.creator !== undefined ? 9 : 8;
   w.array(n);
   w.field("group").id(v.group);
@@ -1515,6 +1546,7 @@ export interface GroupUsersRequest {
 }
 
 function writeGroupUsersRequest(w: Writer, v: GroupUsersRequest): void {
+  checkNames(v, "group users");
   const n = 2;
   w.array(n);
   w.field("group").id(v.group);
@@ -1543,6 +1575,7 @@ export interface LeaderboardAroundRequest {
 }
 
 function writeLeaderboardAroundRequest(w: Writer, v: LeaderboardAroundRequest): void {
+  checkNames(v, "board owner limit period ownView extraBehind");
   const n = v.extraBehind !== undefined ? 6 : v.ownView !== undefined ? 5 : v.period !== undefined ? 4 : 3;
   w.array(n);
   w.field("board").string(v.board);
@@ -1614,6 +1647,7 @@ export interface LeaderboardInfoRequest {
 }
 
 function writeLeaderboardInfoRequest(w: Writer, v: LeaderboardInfoRequest): void {
+  checkNames(v, "board");
   const n = 1;
   w.array(n);
   w.field("board").string(v.board);
@@ -1645,6 +1679,7 @@ export interface LeaderboardJoinRequest {
 }
 
 function writeLeaderboardJoinRequest(w: Writer, v: LeaderboardJoinRequest): void {
+  checkNames(v, "board owner username displayName");
   const n = 3;
   w.array(n);
   w.field("board").string(v.board);
@@ -1662,6 +1697,7 @@ export interface LeaderboardOwnersRequest {
 }
 
 function writeLeaderboardOwnersRequest(w: Writer, v: LeaderboardOwnersRequest): void {
+  checkNames(v, "board owners period");
   const n = v.period !== undefined ? 3 : 2;
   w.array(n);
   w.field("board").string(v.board);
@@ -1720,6 +1756,7 @@ export interface LeaderboardPageRequest {
 }
 
 function writeLeaderboardPageRequest(w: Writer, v: LeaderboardPageRequest): void {
+  checkNames(v, "board rank limit period cursor");
   const n = v.cursor !== undefined ? 5 : v.period !== undefined ? 4 : 3;
   w.array(n);
   w.field("board").string(v.board);
@@ -1814,6 +1851,7 @@ export interface LeaderboardRemoveRequest {
 }
 
 function writeLeaderboardRemoveRequest(w: Writer, v: LeaderboardRemoveRequest): void {
+  checkNames(v, "board owner");
   const n = 2;
   w.array(n);
   w.field("board").string(v.board);
@@ -1899,6 +1937,7 @@ export interface LeaderboardSubmitRequest {
 }
 
 function writeLeaderboardSubmitRequest(w: Writer, v: LeaderboardSubmitRequest): void {
+  checkNames(v, "board owner score subscore metadata");
   const n = v.metadata !== undefined ? 5 : 4;
   w.array(n);
   w.field("board").string(v.board);
@@ -1952,6 +1991,7 @@ export interface LeaderboardWriteRequest {
 }
 
 function writeLeaderboardWriteRequest(w: Writer, v: LeaderboardWriteRequest): void {
+  checkNames(v, "board owner score subscore metadata operator username displayName");
   const n = 7;
   w.array(n);
   w.field("board").string(v.board);
@@ -2014,6 +2054,7 @@ export interface MatchSendRequest {
 }
 
 function writeMatchSendRequest(w: Writer, v: MatchSendRequest): void {
+  checkNames(v, "stream opCode data to reliable");
   const n = 5;
   w.array(n);
   w.field("stream").stream(v.stream);
@@ -2108,6 +2149,7 @@ export interface MatchmakerPartyRequest {
 }
 
 function writeMatchmakerPartyRequest(w: Writer, v: MatchmakerPartyRequest): void {
+  checkNames(v, "id query properties min max multiple patience wider party neverAlone");
   const n = v.neverAlone !== undefined ? 10 : 9;
   w.array(n);
   w.field("id").id(v.id);
@@ -2149,6 +2191,7 @@ export interface MatchmakerStage {
 }
 
 function writeMatchmakerStage(w: Writer, v: MatchmakerStage): void {
+  checkNames(v, "after query");
   const n = 2;
   w.array(n);
   w.field("after").number(v.after ?? 0);
@@ -2229,6 +2272,7 @@ export interface MatchmakerTicket {
 }
 
 function writeMatchmakerTicket(w: Writer, v: MatchmakerTicket): void {
+  checkNames(v, "id query properties min max multiple patience wider");
   const n = 8;
   w.array(n);
   w.field("id").id(v.id);
@@ -2247,6 +2291,7 @@ export interface MatchmakerTicketRequest {
 }
 
 function writeMatchmakerTicketRequest(w: Writer, v: MatchmakerTicketRequest): void {
+  checkNames(v, "ticket");
   const n = 1;
   w.array(n);
   w.field("ticket").id(v.ticket);
@@ -2315,6 +2360,7 @@ export interface NotificationDeleteRequest {
 }
 
 function writeNotificationDeleteRequest(w: Writer, v: NotificationDeleteRequest): void {
+  checkNames(v, "user ids");
   const n = 2;
   w.array(n);
   v.user == null ? w.nil() : w.field("user").id(v.user);
@@ -2353,6 +2399,7 @@ export interface NotificationListRequest {
 }
 
 function writeNotificationListRequest(w: Writer, v: NotificationListRequest): void {
+  checkNames(v, "user limit cursor");
   const n = 3;
   w.array(n);
   v.user == null ? w.nil() : w.field("user").id(v.user);
@@ -2454,6 +2501,7 @@ export interface PartyMemberRequest {
 }
 
 function writePartyMemberRequest(w: Writer, v: PartyMemberRequest): void {
+  checkNames(v, "party session");
   const n = 2;
   w.array(n);
   w.field("party").party(v.party);
@@ -2466,6 +2514,7 @@ export interface PartyRequest {
 }
 
 function writePartyRequest(w: Writer, v: PartyRequest): void {
+  checkNames(v, "party");
   const n = 1;
   w.array(n);
   w.field("party").party(v.party);
@@ -2491,6 +2540,7 @@ export interface PartySettingsRequest {
 }
 
 function writePartySettingsRequest(w: Writer, v: PartySettingsRequest): void {
+  checkNames(v, "party open hidden size label");
   const n = 5;
   w.array(n);
   w.field("party").party(v.party);
@@ -2625,6 +2675,7 @@ export interface PresenceCountRequest {
 }
 
 function writePresenceCountRequest(w: Writer, v: PresenceCountRequest): void {
+  checkNames(v, "stream");
   const n = 1;
   w.array(n);
   w.field("stream").stream(v.stream);
@@ -2718,6 +2769,7 @@ export interface PresenceListRequest {
 }
 
 function writePresenceListRequest(w: Writer, v: PresenceListRequest): void {
+  checkNames(v, "stream after limit");
   const n = 3;
   w.array(n);
   w.field("stream").stream(v.stream);
@@ -2776,6 +2828,7 @@ export interface ProfileGetRequest {
 }
 
 function writeProfileGetRequest(w: Writer, v: ProfileGetRequest): void {
+  checkNames(v, "users names");
   const n = 2;
   w.array(n);
   w.field("users").list(v.users ?? [], (x) => w.id(x));
@@ -2795,6 +2848,7 @@ export interface ProfileUpdateRequest {
 }
 
 function writeProfileUpdateRequest(w: Writer, v: ProfileUpdateRequest): void {
+  checkNames(v, "user avatarUrl language location timezone metadata");
   const n = 6;
   w.array(n);
   v.user == null ? w.nil() : w.field("user").id(v.user);
@@ -2892,6 +2946,7 @@ export interface SessionEndRequest {
 }
 
 function writeSessionEndRequest(w: Writer, v: SessionEndRequest): void {
+  checkNames(v, "session user");
   const n = v.user !== undefined ? 2 : v.session !== undefined ? 1 : 0;
   w.array(n);
   if (n > 0) v.session == null ? w.nil() : w.field("session").session(v.session);
@@ -2921,6 +2976,7 @@ export interface SessionListRequest {
 }
 
 function writeSessionListRequest(w: Writer, v: SessionListRequest): void {
+  checkNames(v, "user after");
   const n = v.after !== undefined ? 2 : v.user !== undefined ? 1 : 0;
   w.array(n);
   if (n > 0) v.user == null ? w.nil() : w.field("user").id(v.user);
@@ -2952,6 +3008,7 @@ export interface SessionOnlineRequest {
 }
 
 function writeSessionOnlineRequest(w: Writer, v: SessionOnlineRequest): void {
+  checkNames(v, "users");
   const n = 1;
   w.array(n);
   w.field("users").list(v.users, (x) => w.id(x));
@@ -3007,6 +3064,7 @@ export interface SessionTrackRequest {
 }
 
 function writeSessionTrackRequest(w: Writer, v: SessionTrackRequest): void {
+  checkNames(v, "stream status hidden");
   const n = 2;
   w.array(n);
   w.field("stream").stream(v.stream);
@@ -3020,6 +3078,7 @@ export interface SessionUntrackRequest {
 }
 
 function writeSessionUntrackRequest(w: Writer, v: SessionUntrackRequest): void {
+  checkNames(v, "stream");
   const n = 1;
   w.array(n);
   w.field("stream").stream(v.stream);
@@ -3051,6 +3110,7 @@ export interface StorageDeleteRequest {
 }
 
 function writeStorageDeleteRequest(w: Writer, v: StorageDeleteRequest): void {
+  checkNames(v, "objects");
   const n = 1;
   w.array(n);
   w.field("objects").list(v.objects, (x) => writeStorageObjectId(w, x));
@@ -3099,6 +3159,7 @@ export interface StorageListRequest {
 }
 
 function writeStorageListRequest(w: Writer, v: StorageListRequest): void {
+  checkNames(v, "collection owner limit cursor hidden byPermission");
   const n = v.byPermission !== undefined ? 6 : v.hidden !== undefined ? 5 : 4;
   w.array(n);
   w.field("collection").string(v.collection ?? "");
@@ -3163,6 +3224,7 @@ export interface StorageObjectId {
 }
 
 function writeStorageObjectId(w: Writer, v: StorageObjectId): void {
+  checkNames(v, "collection key owner version");
   const n = 4;
   w.array(n);
   w.field("collection").string(v.collection);
@@ -3191,6 +3253,7 @@ export interface StorageReadRequest {
 }
 
 function writeStorageReadRequest(w: Writer, v: StorageReadRequest): void {
+  checkNames(v, "objects");
   const n = 1;
   w.array(n);
   w.field("objects").list(v.objects, (x) => writeStorageObjectId(w, x));
@@ -3216,6 +3279,7 @@ export interface StorageWriteRequest {
 }
 
 function writeStorageWriteRequest(w: Writer, v: StorageWriteRequest): void {
+  checkNames(v, "objects");
   const n = 1;
   w.array(n);
   w.field("objects").list(v.objects, (x) => writeStorageWritten(w, x));
@@ -3245,6 +3309,7 @@ export interface StorageWritten {
 }
 
 function writeStorageWritten(w: Writer, v: StorageWritten): void {
+  checkNames(v, "collection key owner value version read write");
   const n = 7;
   w.array(n);
   w.field("collection").string(v.collection);
@@ -3294,6 +3359,7 @@ export interface TournamentGetRequest {
 }
 
 function writeTournamentGetRequest(w: Writer, v: TournamentGetRequest): void {
+  checkNames(v, "board");
   const n = 1;
   w.array(n);
   w.field("board").string(v.board);
@@ -3319,6 +3385,7 @@ export interface TournamentListRequest {
 }
 
 function writeTournamentListRequest(w: Writer, v: TournamentListRequest): void {
+  checkNames(v, "firstCategory lastCategory startsFrom endsBy limit cursor");
   const n = 6;
   w.array(n);
   w.field("firstCategory").number(v.firstCategory ?? 0);
@@ -3374,6 +3441,7 @@ export interface TurnListRequest {
 }
 
 function writeTurnListRequest(w: Writer, v: TurnListRequest): void {
+  checkNames(v, "user limit cursor");
   const n = 3;
   w.array(n);
   v.user == null ? w.nil() : w.field("user").id(v.user);
@@ -3395,6 +3463,7 @@ export interface TurnPlayRequest {
 }
 
 function writeTurnPlayRequest(w: Writer, v: TurnPlayRequest): void {
+  checkNames(v, "match user turn data");
   const n = 4;
   w.array(n);
   w.field("match").id(v.match);
@@ -3411,6 +3480,7 @@ export interface TurnRequest {
 }
 
 function writeTurnRequest(w: Writer, v: TurnRequest): void {
+  checkNames(v, "match user");
   const n = 2;
   w.array(n);
   w.field("match").id(v.match);
@@ -3472,6 +3542,7 @@ export interface WalletGetRequest {
 }
 
 function writeWalletGetRequest(w: Writer, v: WalletGetRequest): void {
+  checkNames(v, "user");
   const n = v.user !== undefined ? 1 : 0;
   w.array(n);
   if (n > 0) v.user == null ? w.nil() : w.field("user").id(v.user);

@@ -152,8 +152,10 @@ export class Requests {
     const lanes = new Set<string>();
     for (const call of this.calls) {
       // This precedes sending, because after a long sleep the server may have forgotten a request id.
-      if (time > call.deadline)
-        this.giveUp(call, new ThrongError("DEADLINE_EXCEEDED", `no reply in ${this.timeout} ms`));
+      if (time > call.deadline) {
+        const why = this.link ? "no reply in" : "the client is offline, and has waited for";
+        this.giveUp(call, new ThrongError("DEADLINE_EXCEEDED", `${why} ${this.timeout} ms`));
+      }
       if (!call.settle && !call.id) continue;
       const behind = call.lane !== undefined && lanes.size === lanes.add(call.lane).size;
       if (call.id || time < call.notBefore || (!call.internal && (held || behind))) continue;

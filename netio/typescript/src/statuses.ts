@@ -1,4 +1,4 @@
-import { toError, transient } from "./errors.ts";
+import { invalid, toError, transient } from "./errors.ts";
 import { FOLLOW, UNFOLLOW } from "./frames.ts";
 import type { PresenceChangedEvent } from "./protocol.gen.ts";
 import type { Session } from "./session.ts";
@@ -16,6 +16,11 @@ export interface Status {
 /** The most users in one request. */
 const USERS_MAX = 100;
 
+function parseIds(ids: readonly string[]): string[] {
+  if (typeof ids !== "object") throw invalid("expected an array of user ids");
+  return ids.map(parseId);
+}
+
 interface Followed extends Status {
   version: number; // counts the pushes, to detect a read that one has overtaken
 }
@@ -31,7 +36,7 @@ export class Statuses {
   constructor(private readonly session: Session) {}
 
   async follow(ids: readonly string[]): Promise<Status[]> {
-    const users = ids.map(parseId);
+    const users = parseIds(ids);
     const added = users.filter((user) => !this.users.has(user));
     for (const user of added) this.users.set(user, { user, online: false, status: "", version: 0 });
     try {
@@ -48,7 +53,7 @@ export class Statuses {
   }
 
   async unfollow(ids: readonly string[]): Promise<void> {
-    const users = ids.map(parseId).filter((user) => this.users.delete(user));
+    const users = parseIds(ids).filter((user) => this.users.delete(user));
     const { internal, connection } = this.session;
     if (this.tracks) await Promise.all(users.map((user) => internal.presence.untrack({ stream: `status:${user}` })));
     for (let i = 0; i < users.length && !this.tracks; i += USERS_MAX) {

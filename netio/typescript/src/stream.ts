@@ -4,7 +4,7 @@ import type { CallOptions } from "./operation.ts";
 import { CODES, type PresenceChangedEvent, type Push } from "./protocol.gen.ts";
 import type { Session } from "./session.ts";
 import { Alarm, jitter, now, onAbort } from "./time.ts";
-import type { StreamId } from "./values.ts";
+import { checkNames, type StreamId } from "./values.ts";
 
 /** One session on a stream. A user who is connected twice appears twice. */
 export interface Member {
@@ -32,6 +32,8 @@ export interface JoinOptions extends Pick<CallOptions, "signal"> {
   /** Receive events without appearing as a member. */
   hidden?: boolean;
 }
+
+export const JOIN_OPTIONS = "signal status hidden history after metadata";
 
 /** Above this size, listing the members would cost the server too much, because every member does it. */
 const MEMBERS_MAX = 1000;
@@ -116,6 +118,7 @@ export class Stream<E extends StreamEvents & Record<keyof E, unknown[]> = Stream
    */
   async open(): Promise<this> {
     const { streams } = this.session;
+    checkNames(this.options, JOIN_OPTIONS);
     if (streams.has(this.stream))
       throw new ThrongError("ALREADY_EXISTS", `this client has already joined ${this.stream}`);
     streams.set(this.stream, this);

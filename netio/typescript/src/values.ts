@@ -61,9 +61,26 @@ export function parseId(text: string): string {
 export const encoder = new TextEncoder();
 export const decoder = new TextDecoder("utf-8", { ignoreBOM: true });
 
+/** Rejects the values that JSON.stringify would turn into {}, which could overwrite a save. */
+function checkJson(_: string, value: unknown): unknown {
+  if (value instanceof Promise) throw new TypeError("it has a promise; is an await missing?");
+  if (value instanceof Map || value instanceof Set) throw new TypeError("it has a Map or a Set");
+  return value;
+}
+
+/** Rejects an object that has a misspelt property, which only TypeScript would notice. */
+export function checkNames(value: unknown, known: string): void {
+  if (typeof value !== "object" || !value || value instanceof Promise) {
+    throw invalid(`expected an object with some of: ${known}`);
+  }
+  for (const name in value) {
+    if (!` ${known} `.includes(` ${name} `)) throw invalid(`${name} is unknown; expected some of: ${known}`);
+  }
+}
+
 export function toJson(value: unknown): string {
   try {
-    return JSON.stringify(value) ?? "";
+    return JSON.stringify(value, checkJson) ?? "";
   } catch (cause) {
     throw invalid(`the value cannot be converted to JSON: ${String(cause)}`);
   }

@@ -117,7 +117,9 @@ func httpLogins(t *testing.T, d *driver, s *server) {
 		}
 	}
 	_, c := d.dial(t, login{provider: "device", secret: device, apiKey: "wrong"}, s.addr)
-	c.fails("UNAUTHENTICATED", false)
+	if e := c.fails("UNAUTHENTICATED", false); !strings.Contains(e.Message, "api_key") {
+		t.Errorf("a wrong API key gave %q", e.Message)
+	}
 	_, c = d.dial(t, login{provider: "token", secret: token + "x", second: refresh + "x"}, s.addr)
 	c.fails("UNAUTHENTICATED", false)
 }

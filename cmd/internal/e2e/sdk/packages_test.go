@@ -50,6 +50,13 @@ func TestTypeScriptPackage(t *testing.T) {
 		"--skipDefaultLibCheck", "--module", "nodenext", "--target", "es2022", "example.js"))
 }
 
+func TestJavaScriptMistakes(t *testing.T) {
+	t.Parallel()
+	sdks[1].ready(t)
+	addr := program.Serve(t, t.TempDir(), "--log-level", "error")
+	program.Must(t, run(typeScriptDir, "node", "test/mistakes.js", addr))
+}
+
 func TestCSharpPackage(t *testing.T) {
 	t.Parallel()
 	sdks[2].ready(t)

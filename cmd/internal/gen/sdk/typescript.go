@@ -20,7 +20,7 @@ func (m *model) typeScript() []byte {
 
 import type { CallOptions, Operation, Send } from "./operation.ts";
 import type { Note, Reader } from "./reader.ts";
-import { newId, type Int64, type Json, type StreamId } from "./values.ts";
+import { checkNames, newId, type Int64, type Json, type StreamId } from "./values.ts";
 import type { Writer } from "./writer.ts";`)
 	g.errors()
 	for _, name := range slices.Sorted(maps.Keys(m.enums)) {
@@ -178,13 +178,19 @@ func (g *typeScript) write(w, name, value string) string {
 // writer encodes the optional fields up to the last one that is set.
 func (g *typeScript) writer(s *structure) {
 	g.line("\nfunction write%[1]s(w: Writer, v: %[1]s): void {", s.name)
-	count := strconv.Itoa(least(s.Fields))
+	count, names := strconv.Itoa(least(s.Fields)), ""
 	for i, f := range s.Fields {
+		for _, p := range f.parts() {
+			names += " " + camel(p.name)
+		}
+		if f.parts() == nil {
+			names += " " + camel(f.Name)
+		}
 		if f.Optional {
 			count = fmt.Sprintf("v.%s !== undefined ? %d : %s", camel(f.Name), i+1, count)
 		}
 	}
-	g.line("  const n = %s;\n  w.array(n);", count)
+	g.line("  checkNames(v, %q);\n  const n = %s;\n  w.array(n);", names[1:], count)
 	for i, f := range s.Fields {
 		w, value := fmt.Sprintf("w.field(%q)", camel(f.Name)), "v."+camel(f.Name)
 		var call string
