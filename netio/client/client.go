@@ -11,6 +11,7 @@ import (
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/pack"
+	"github.com/thronggrid/throng/grid/script/function"
 	"github.com/thronggrid/throng/netio/wire"
 )
 
@@ -360,7 +361,7 @@ func (c *Client) refused(w *window, k *call, f wire.Frame, now time.Time) {
 		e.Unknown = true // the request id has expired on the server
 	case !k.write && e.Code == fault.FailedPrecondition && c.mu.rejoining > 0:
 		again = c.options.BackoffMin // the call may succeed once streams are rejoined
-	case k.once && k.changes && e.Unknown:
+	case k.once && k.kind == function.KindCall && e.Unknown:
 		again = 0
 	case k.write && e.Unknown:
 		again = max(again, c.options.BackoffMin) // retry with the same id to learn the outcome

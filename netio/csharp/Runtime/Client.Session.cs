@@ -93,7 +93,7 @@ namespace Throng
             if (state == ConnectionState.Closed)
                 foreach (var stream in Streams.Values.ToArray()) stream.End(reason!, _closing);
             Searches.Check();
-            _opened.TrySetResult(reason);
+            if (_opened.TrySetResult(reason)) return; // ConnectAsync reports the first state
             Loop.Raise(() => StateChanged?.Invoke(state, _closing ? null : reason));
         }
 
