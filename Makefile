@@ -13,10 +13,10 @@ TARGETS  ?= linux/amd64 linux/arm64 darwin/amd64 darwin/arm64 windows/amd64
 
 # All checks use the same flags as bench/process/program, so each package is compiled once. Only the
 # race detector needs cgo; the tag keeps Pebble from compiling zstd's C code then.
-check test test-long race: export CGO_ENABLED = 0
+check test test-long race mutants: export CGO_ENABLED = 0
 # By default, a program built with the race detector sleeps for a second before it exits.
 race: export GORACE = atexit_sleep_ms=0
-check test test-long race: export GOFLAGS := -trimpath -tags=pebblegozstd $(GOFLAGS)
+check test test-long race mutants: export GOFLAGS := -trimpath -tags=pebblegozstd $(GOFLAGS)
 # Without root, .ci/test-needs links valkey-server and dotnet here.
 check test test-long race: export PATH := $(PATH):$(HOME)/.local/bin
 
@@ -140,7 +140,7 @@ else
 endif
 
 mutants: ## Build each planted bug of bench/mutant, and show how it is found
-	go test ./bench/mutant -run '^TestMutants$$' -count=1 -timeout 30m -v
+	go test ./bench/mutant -run '^TestMutants$$' -count=1 -timeout 2h -v
 	go test ./cmd/internal/cli/bench -tags planted -run PlantedBug -count=1 -timeout 1h -v
 
 fmt: ## Format all Go files

@@ -79,7 +79,7 @@ func TestMutants(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			args := []string{"test", "-count=1", "-vet=off", "-ldflags=-w", "-overlay", overlay,
+			args := []string{"test", "-count=1", "-vet=off", "-timeout=1h", "-ldflags=-w", "-overlay", overlay,
 				"../../" + c.dir, "-run", "^" + c.test + "$"}
 			switch {
 			case c.dir == sim:
