@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Globalization;
+using System.Reflection;
 using System.Security.Cryptography.X509Certificates;
 using System.Text.Json;
 using System.Threading.Channels;
@@ -42,6 +43,9 @@ internal sealed class Player(Action<string> print, Action checkThread)
         "close" => await Done(_client.CloseAsync()),
         "abort" => await Done(_calls.CancelAsync()),
         "link" => await Done(_client.LinkAsync(Identity(a[0], a[1], ""))),
+        "unlink" => await Done(_client.UnlinkAsync(Identity(a[0], a[1], ""))),
+        "wake" => await Done(Task.Run(_client.Wake)),
+        "moveClock" => MoveClock(long.Parse(a[0])),
         "save" => await _client.SaveAsync("saves", a[0], a[1], a[2]),
         "load" => await _client.LoadAsync("saves", a[0]) ?? "",
         "setStatus" => await Done(_client.SetStatusAsync(a[0])),
@@ -54,7 +58,7 @@ internal sealed class Player(Action<string> print, Action checkThread)
         "purchase" => await _client.Purchases.ValidateAsync(Enum.Parse<Store>(a[0], true), a[1], a[2] == "" ? null
             : a[2]) is [var p]
             ? $"{p.ProductId} {Lower(p.SeenBefore)}" : "none",
-        "importFriends" => await Done(_client.ImportFriendsAsync(Login.Steam(a[0]))),
+        "importFriends" => await Done(_client.ImportFriendsAsync(Identity(a[0], a[1], ""))),
         "profile" => await Profile(a[0], Guid.Parse(a[1])),
         "configure" => await Done(Task.WhenAll(Party.UpdateAsync(open: true), Party.UpdateAsync(label: "x"))) +
             $"{Lower(Party.Settings.Open)} {Party.Settings.Label}",
@@ -89,8 +93,28 @@ internal sealed class Player(Action<string> print, Action checkThread)
             "jwtSource" => Login.Jwt(() => Task.FromResult(tokens.Dequeue())),
             "email" => Login.Email(secret, second),
             "token" => Login.Token(secret, second == "" ? null : second),
-            _ => Login.FacebookInstant(secret),
+            "apple" => Login.Apple(secret),
+            "google" => Login.Google(secret),
+            "facebook" => Login.Facebook(secret),
+            "facebookInstant" => Login.FacebookInstant(secret),
+            "steam" => Login.Steam(secret),
+            "oidc" => Login.Oidc(secret),
+            "gameCenter" when secret.Split(' ') is var f =>
+                Login.GameCenter(f[0], f[1], long.Parse(f[2]), f[3], f[4], f[5]),
+            _ => throw new ArgumentException($"the driver has no login {provider}"),
         };
+    }
+
+    /// <summary>A process cannot set its own clock, so this moves the client's last reading the other way.</summary>
+    private string MoveClock(long ms)
+    {
+        static FieldInfo Field(object of, string name) =>
+            of.GetType().GetField(name, BindingFlags.Instance | BindingFlags.NonPublic)!;
+        var loop = Field(_client, "Loop").GetValue(_client)!;
+        var last = Field(loop, "_lastWall");
+        lock (Field(loop, "_gate").GetValue(loop)!)
+            last.SetValue(loop, ((DateTime)last.GetValue(loop)!).AddMilliseconds(-ms));
+        return "";
     }
 
     private async Task<string> Connect(string[] a)
@@ -114,6 +138,7 @@ internal sealed class Player(Action<string> print, Action checkThread)
             other.Join();
             Emit($"notification {n.Subject}");
         };
+        _client.TokensRenewed += tokens => Emit($"token {tokens.Token}");
         _client.Matched += m => _matches.Writer.TryWrite(m.Match);
         _client.StatusChanged += status => _followed = status;
         _client.Error += e => Emit($"error {e.Message}");
@@ -158,6 +183,7 @@ internal sealed class Player(Action<string> print, Action checkThread)
         {
             ("room", _) => await _client.JoinRoomAsync(name, new() { History = int.Parse("0" + option) }),
             ("direct", _) => await _client.JoinDirectAsync(Guid.Parse(name)),
+            ("group", _) => await _client.JoinGroupChatAsync(Guid.Parse(name)),
             ("match", "") => await _client.CreateMatchAsync(),
             ("match", _) =>
                 await _client.JoinMatchAsync(name,
@@ -167,7 +193,7 @@ internal sealed class Player(Action<string> print, Action checkThread)
             ("party", _) => await _client.JoinPartyAsync(Guid.Parse(name)),
             _ => await _client.JoinTurnMatchAsync(name),
         };
-        kind = kind switch { "direct" => "room", "named" => "match", _ => kind };
+        kind = kind switch { "direct" or "group" => "room", "named" => "match", _ => kind };
         // The members come from the events, so that the suite checks those too.
         var members = new ConcurrentDictionary<ulong, Guid>();
         stream.Joined += m => members[m.Session] = m.User;

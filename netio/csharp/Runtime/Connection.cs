@@ -14,7 +14,7 @@ namespace Throng
     /// <summary>Keeps a session connected to one of a cluster's nodes.</summary>
     internal sealed class Connection
     {
-        private const double BackoffMin = 100, BackoffMax = 5000, WakePatience = 3000, KeepAliveEvery = 600_000;
+        private const double BackoffMin = 100, BackoffMax = 5000, WakePatience = 3000;
         /// <summary>A connection that lasts this long resets the backoff.</summary>
         private const double StableAfter = 2000;
         private const int LateHellosMax = 8;
@@ -111,14 +111,12 @@ namespace Throng
 
         private async Task Watch()
         {
-            for (var keptAlive = Loop.Now; State != ConnectionState.Closed;)
+            while (State != ConnectionState.Closed)
             {
                 await Task.Delay((int)Math.Clamp(_patience / 4, 1, 1000));
                 _link?.Tick();
                 Requests.Flush();
-                if (State != ConnectionState.Connected || Loop.Now - keptAlive < KeepAliveEvery) continue;
-                keptAlive = Loop.Now;
-                _ = Client.Background(Credentials.KeepAlive());
+                if (State == ConnectionState.Connected) _ = Client.Background(Credentials.KeepAlive());
             }
         }
 

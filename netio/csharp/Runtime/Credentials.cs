@@ -18,24 +18,28 @@ namespace Throng
         private readonly Login _login;
         private readonly Options _options;
         private string? _direct;
+        private double _renewAt;
 
-        public Credentials(Connection connection, Login login, Options options) =>
+        public Credentials(Connection connection, Login login, Options options)
+        {
             (_connection, _login, _options, Tokens) = (connection, login, options, login.Stored);
+            RenewAfter(0.5 - LifeOf(Tokens?.Token).Age);
+        }
 
         public Tokens? Tokens { get; private set; }
         /// <summary>True if the login created the account.</summary>
         public bool Created { get; private set; }
 
-        /// <summary>Returns the fraction of a token's life that is over, or 0 for a malformed token.</summary>
-        private static double Age(string? token)
+        /// <summary>Returns a token's life in milliseconds, and the fraction of it that is over.</summary>
+        private static (double Life, double Age) LifeOf(string? token)
         {
             var payload = token?.Split('.') is { Length: 3 } parts ? parts[1].Replace('-', '+').Replace('_', '/') : "";
             var (padded, bytes) = (payload.PadRight((payload.Length + 3) / 4 * 4, '='), new byte[payload.Length]);
-            if (!Convert.TryFromBase64String(padded, bytes, out var length)) return 0;
+            if (!Convert.TryFromBase64String(padded, bytes, out var length)) return (double.MaxValue, 0);
             var claims = Json.Parse(Encoding.UTF8.GetString(bytes, 0, length));
             if (!long.TryParse(claims["iat"].Text, out var from) || !long.TryParse(claims["exp"].Text, out var to))
-                return 0;
-            return (DateTimeOffset.UtcNow.ToUnixTimeSeconds() - from) / (double)(to - from);
+                return (double.MaxValue, 0);
+            return (1000.0 * (to - from), (DateTimeOffset.UtcNow.ToUnixTimeSeconds() - from) / (double)(to - from));
         }
 
         public async Task<(string Provider, string Credential)> Current()
@@ -50,7 +54,7 @@ namespace Throng
         public async Task<bool> Renew()
         {
             // A revoked refresh token is final. Logging in again would undo a logout, or end a newer login elsewhere.
-            var expired = Age(Tokens?.RefreshToken) > 1 && _login.Stored == null;
+            var expired = LifeOf(Tokens?.RefreshToken).Age > 1 && _login.Stored == null;
             if (Tokens?.RefreshToken is { } token && !expired)
                 await Authenticate("session/refresh", Json.Object(("token", Json.Quote(token))));
             else if (expired || _direct != null && _login.Source != null) await LogIn();
@@ -58,8 +62,17 @@ namespace Throng
             return true;
         }
 
-        /// <summary>Renews the tokens before they expire, so that a reconnect need not wait for that.</summary>
-        public Task KeepAlive() => Age(Tokens?.Token) > 0.5 ? Renew() : Task.CompletedTask;
+        /// <summary>Renews the tokens halfway through their life, so that a reconnect need not wait for that.</summary>
+        public Task KeepAlive()
+        {
+            if (_connection.Loop.Now < _renewAt) return Task.CompletedTask;
+            RenewAfter(0.2); // in case this attempt fails
+            return Renew();
+        }
+
+        /// <summary>Schedules the next renewal by elapsed time, because the device's clock may be wrong.</summary>
+        private void RenewAfter(double fractionOfLife) =>
+            _renewAt = _connection.Loop.Now + fractionOfLife * LifeOf(Tokens?.Token).Life;
 
         private async Task LogIn()
         {
@@ -81,6 +94,7 @@ namespace Throng
             if (reply["token"].Text is not { } token)
                 throw new ThrongException(ErrorCode.Internal, "the server's reply has no token");
             Tokens = new(token, reply["refresh_token"].Text);
+            RenewAfter(0.5);
             Created |= reply["created"].Text == "true";
             _connection.Client.Renewed(Tokens);
         }

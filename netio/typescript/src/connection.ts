@@ -38,7 +38,6 @@ const STABLE_AFTER = 2000;
 /** The server keeps the result of a write for twice this long. */
 const TIMEOUT_MAX = 300_000;
 const WAKE_PATIENCE = 3000;
-const KEEP_ALIVE_EVERY = 600_000;
 const LATE_HELLOS_MAX = 8;
 
 function parseAddress(text: string): URL {
@@ -69,7 +68,6 @@ export class Connection {
   private lateHellos = 0;
   private lateResume?: Uint8Array;
   private welcomedAt = 0;
-  private keptAlive = now();
 
   constructor(
     addresses: string | readonly string[],
@@ -143,9 +141,8 @@ export class Connection {
   private tick(): void {
     this.link?.tick();
     this.requests.flush();
-    if (this.state !== "connected" || now() - this.keptAlive < KEEP_ALIVE_EVERY) return;
-    this.keptAlive = now();
-    this.login.keepAlive(this.address).catch((error) => this.handler.error(toError(error)));
+    if (this.state === "connected")
+      this.login.keepAlive(this.address).catch((error) => this.handler.error(toError(error)));
   }
 
   private async pause(error: ThrongError, attempts: number): Promise<void> {

@@ -1,6 +1,6 @@
 import { invalid, ThrongError, unavailable } from "./errors.ts";
 import { CODES } from "./protocol.gen.ts";
-import { Alarm, onAbort } from "./time.ts";
+import { Alarm, now, onAbort } from "./time.ts";
 import { toJson } from "./values.ts";
 
 /** The proof of identity that GameKit's fetchItems returns. */
@@ -65,14 +65,14 @@ export async function credentialOf(i: Identity): Promise<[provider: string, body
   throw invalid('the options have no login: add one, such as { device: "…" }');
 }
 
-/** Returns the fraction of a token's life that is over. */
-function age(token = ""): number {
+/** Returns a token's life in milliseconds, and the fraction of it that is over by the device's clock. */
+function lifeOf(token = ""): { life: number; age: number } {
   try {
     const payload = atob(token.split(".")[1]!.replaceAll("-", "+").replaceAll("_", "/"));
     const { iat, exp } = JSON.parse(payload) as { iat: number; exp: number };
-    return (Date.now() / 1000 - iat) / (exp - iat);
+    return { life: 1000 * (exp - iat), age: (Date.now() / 1000 - iat) / (exp - iat) };
   } catch {
-    return 0; // the server will report what is wrong with it
+    return { life: Infinity, age: 0 }; // the server will report what is wrong with it
   }
 }
 
@@ -82,6 +82,7 @@ export class Login {
   /** True if the login created the account. */
   created = false;
   private direct?: [provider: string, credential: string];
+  private renewAt = Infinity;
 
   constructor(
     private readonly options: (Identity | Tokens) & LoginOptions,
@@ -89,7 +90,9 @@ export class Login {
     private readonly closed: AbortSignal,
     private readonly renewed: (tokens: Tokens) => void,
   ) {
-    if ("token" in options) this.tokens = { token: options.token, refreshToken: options.refreshToken };
+    if (!("token" in options)) return;
+    this.tokens = { token: options.token, refreshToken: options.refreshToken };
+    this.renewAfter(0.5 - lifeOf(options.token).age);
   }
 
   async credential(address: URL): Promise<[provider: string, credential: string]> {
@@ -101,7 +104,7 @@ export class Login {
   async renew(address: URL): Promise<boolean> {
     const { options, tokens } = this;
     // A revoked refresh token is final. Logging in again would undo a logout, or end a newer login elsewhere.
-    const expired = age(tokens?.refreshToken) > 1 && !("token" in options);
+    const expired = lifeOf(tokens?.refreshToken).age > 1 && !("token" in options);
     if (tokens?.refreshToken && !expired) {
       await this.authenticate(address, "session/refresh", { token: tokens.refreshToken });
     } else if (expired || (this.direct && "jwt" in options && typeof options.jwt === "function")) {
@@ -110,9 +113,16 @@ export class Login {
     return true;
   }
 
-  /** Renews the tokens before they expire, so that a reconnect need not wait for that. */
+  /** Renews the tokens halfway through their life, so that a reconnect need not wait for that. */
   async keepAlive(address: URL): Promise<void> {
-    if (age(this.tokens?.token) > 0.5) await this.renew(address);
+    if (!(now() >= this.renewAt)) return;
+    this.renewAfter(0.2); // in case this attempt fails
+    await this.renew(address);
+  }
+
+  /** Schedules the next renewal by elapsed time, because the device's clock may be wrong. */
+  private renewAfter(fractionOfLife: number): void {
+    this.renewAt = now() + fractionOfLife * lifeOf(this.tokens?.token).life;
   }
 
   private async logIn(address: URL, identity: Identity): Promise<void> {
@@ -138,7 +148,9 @@ export class Login {
     const reply = await this.post(address, `account/${path}`, key, body);
     if (typeof reply.token !== "string") throw new ThrongError("INTERNAL", "the server's reply has no token");
     this.created ||= reply.created === true;
-    this.renewed((this.tokens = { token: reply.token, refreshToken: reply.refreshToken as string }));
+    this.tokens = { token: reply.token, refreshToken: reply.refreshToken as string };
+    this.renewAfter(0.5);
+    this.renewed(this.tokens);
   }
 
   /** Calls the HTTP API as the player. */

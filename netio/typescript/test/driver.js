@@ -1,5 +1,6 @@
 // Runs the commands of the conformance suite in cmd/internal/e2e/sdk, which describes them.
 
+import { setMaxListeners } from "node:events";
 import { createInterface } from "node:readline";
 import { connect, ThrongError } from "../dist/index.js";
 
@@ -15,7 +16,19 @@ const toJson = (value) =>
 const fromJson = (text) =>
   JSON.parse(text, (_, v) => (v?.$int ? BigInt(v.$int) : v?.$bytes !== undefined ? Buffer.from(v.$bytes, "hex") : v));
 
+// Stand-ins for a browser's window and document, and for a wall clock that can be set.
+const [page, wallClock] = [new EventTarget(), Date.now];
+setMaxListeners(0, page);
+globalThis.document = page;
+globalThis.addEventListener = page.addEventListener.bind(page);
+let clockOffset = 0;
+Date.now = () => wallClock() + clockOffset;
+
 function identity(provider, secret, second) {
+  if (provider === "gameCenter") {
+    const [playerId, bundleId, timestampSeconds, salt, signature, publicKeyUrl] = secret.split(" ");
+    return { gameCenter: { playerId, bundleId, timestampSeconds, salt, signature, publicKeyUrl } };
+  }
   if (provider === "email") return { email: secret, password: second };
   if (provider === "token") return { token: secret, refreshToken: second || undefined };
   const tokens = [secret, second];
@@ -38,6 +51,7 @@ class Player {
     client.on("state", (state) => this.emit(`state ${state}`));
     client.on("sessionLost", () => this.emit("sessionLost"));
     client.on("notification", (n) => this.emit(`notification ${n.subject}`));
+    client.on("tokens", ({ token }) => this.emit(`token ${token}`));
     client.on("matched", ({ match }) => this.matches.push(match));
     client.on("status", (status) => (this.followed = status));
     client.on("error", (error) => this.emit(`error ${error.message}`));
@@ -49,7 +63,10 @@ class Player {
   close = () => this.client.close();
   abort = () => this.calls.abort();
   link = (provider, secret) => this.client.link(identity(provider, secret));
-  importFriends = (steam) => this.client.importFriends({ steam });
+  unlink = (provider, secret) => this.client.unlink(identity(provider, secret));
+  importFriends = (provider, secret) => this.client.importFriends(identity(provider, secret));
+  wake = (event) => void (event ? page.dispatchEvent(new Event(event)) : this.client.wake());
+  moveClock = (ms) => void (clockOffset += Number(ms));
   save = (key, value, version) => this.client.save("saves", key, JSON.parse(value), { version });
   load = async (key) => JSON.stringify(await this.client.load("saves", key));
   setStatus = (status) => this.client.setStatus(status);
@@ -112,12 +129,13 @@ class Player {
     const stream = await {
       room: () => client.joinRoom(name, { history: Number(option) }),
       direct: () => client.joinDirect(name),
+      group: () => client.joinGroupChat(name),
       match: () => (name ? client.joinMatch(name, { metadata: { pass: option } }) : client.createMatch()),
       named: () => client.createMatch({ name }),
       party: () => (name ? client.joinParty(name) : client.createParty({ open: option === "open" })),
       turn: () => client.joinTurnMatch(name),
     }[kind]();
-    kind = { direct: "room", named: "match" }[kind] ?? kind;
+    kind = { direct: "room", group: "room", named: "match" }[kind] ?? kind;
     // The members come from the events, so that the suite checks those too.
     const members = new Map(stream.members.map((m) => [m.session, m.user]));
     stream.on("join", (m) => members.set(m.session, m.user));

@@ -16,7 +16,8 @@ import (
 )
 
 // TestNewGameSurvivesItsNode plays the game from "throng init" in Chromium, opened as a file. In the middle of the
-// race, the node that runs the match and holds both players' connections is killed.
+// race, one page is frozen for a moment and stays in the background. Then the node that runs the match and holds both
+// players' connections is killed.
 func TestNewGameSurvivesItsNode(t *testing.T) {
 	t.Parallel()
 	for _, language := range []string{"typescript", "lua"} {
@@ -65,6 +66,8 @@ func playNewGame(t *testing.T, language string) {
 		there := "connected to ws://" + o.Nodes[host].Place.Client
 		together = o.runsTheMatch() == host && ada.connection() == there && bo.connection() == there
 	}
+	program.Must(t, bo.page.Freeze(func() { ada.until(`$("light").className === "red"`) }))
+	bo.until(`document.hidden`)
 	both.do(`window.states = []; client.on("state", () => states.push($("connection").innerText))`)
 	o.Nodes[host].Kill()
 	t.Logf("killed node %d at %s, which ran the match and held both connections", host+1, o.Nodes[host].Place.Client)

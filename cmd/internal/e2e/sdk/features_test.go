@@ -12,6 +12,7 @@ import (
 	"github.com/golang-jwt/jwt/v5"
 
 	"github.com/thronggrid/throng/bench/process/program"
+	"github.com/thronggrid/throng/grid/group"
 	"github.com/thronggrid/throng/grid/session"
 	"github.com/thronggrid/throng/netio/client"
 	"github.com/thronggrid/throng/netio/purchase/storetest"
@@ -60,6 +61,8 @@ func TestFeatures(t *testing.T) {
 		{"storage and scores", sdks, storageAndScores},
 		{"functions", sdks, functions},
 		{"rooms", sdks, rooms},
+		{"group chat", sdks, groupChat},
+		{"tournament", gameSDKs, tournament},
 		{"statuses", sdks, statuses},
 		{"authoritative match", sdks, authoritativeMatch},
 		{"turn-based match", sdks, turnBasedMatch},
@@ -183,6 +186,39 @@ func rooms(t *testing.T, d *driver, s *server) {
 	b.do("join", "direct", a.user, "")
 	a.do("say", "psst")
 	b.sees("message ", "2 \ufefftwo 🎮", "1 psst")
+}
+
+func groupChat(t *testing.T, d *driver, s *server) {
+	owner, p := d.connect(t, s.addr), d.connect(t, s.addr)
+	created, err := s.backend.CreateGroup(t.Context(),
+		group.CreateRequest{User: id(owner.user), Name: unique(), Open: true})
+	program.Must(t, err)
+	owner.do("join", "group", created.ID.String(), "")
+	p.start("join", "group", created.ID.String(), "").fails("INVALID_ARGUMENT", false) // Nakama's code
+	program.Must(t, s.backend.JoinGroup(t.Context(), created.ID, id(p.user)))
+	p.do("join", "group", created.ID.String(), "")
+	owner.hasMembers("room", owner, p)
+	owner.sees("message "+p.do("say", "hello")+" ", "hello")
+	program.Must(t, s.backend.LeaveGroup(t.Context(), created.ID, id(p.user)))
+	p.sees("room close", "")
+}
+
+func tournament(t *testing.T, d *driver, s *server) {
+	p := d.connect(t, s.addr)
+	cup := p.do("call", "tournament", `"`+unique()+`"`, "")
+	write := func() *call { return p.start("op", "tournament.write", `{"board":`+cup+`,"score":7}`) }
+	refused := func(reason string) {
+		t.Helper()
+		if a := write().wait(); a.Error == nil || a.Error.Reason != reason {
+			t.Errorf("got %q and %+v, want %s", a.Value, a.Error, reason)
+		}
+	}
+	refused("tournament.not_joined")
+	p.do("op", "tournament.join", `{"board":`+cup+`}`)
+	if got := write().value(); !strings.Contains(got, `"rank":1`) || !strings.Contains(got, p.user) {
+		t.Errorf("the record is %s", got)
+	}
+	refused("tournament.no_attempts")
 }
 
 func statuses(t *testing.T, d *driver, s *server) {
@@ -347,7 +383,7 @@ func profiles(t *testing.T, d *driver, s *server) {
 	var created struct{ Group struct{ ID string } }
 	program.Must(t, json.Unmarshal([]byte(p.do("op", "group.create", `{"name":"`+name+`"}`)), &created))
 	p.gets("Zoë Oslo 7 device friend-"+name+" "+name, "profile", name, created.Group.ID)
-	if a := p.start("importFriends", "ticket").wait(); a.Error == nil || !strings.Contains(a.Error.Message, "Steam") {
+	if a := p.start("importFriends", "steam", "ticket").wait(); a.Error == nil || !strings.Contains(a.Error.Message, "Steam") {
 		t.Errorf("a server without Steam gave %+v", a.Error)
 	}
 	p.do("join", "party", "", "")
@@ -376,7 +412,7 @@ func defaultFields(t *testing.T, d *driver, s *server) {
 		{"chat.history", `{"stream":"room:none"}`, `"last":0`},
 		{"event.publish", `{"name":"level_up"}`, ""},
 		{"notification.list", `{}`, `"notifications":[`},
-		{"tournament.list", `{}`, `"tournaments":[]`},
+		{"tournament.list", `{}`, `"tournaments":[`},
 		{"turn.list", `{}`, `"matches":[]`},
 		{"match.list", `{}`, `"entries":[`},
 		{"party.list", `{}`, `"entries":[`},

@@ -157,6 +157,9 @@ func (p *goPlayer) join(kind, name, option string) (_ string, err error) {
 	case kind == "direct":
 		kind = "room"
 		room, err = p.JoinDirect(ctx, id(name), client.JoinOptions{})
+	case kind == "group":
+		kind = "room"
+		room, err = p.JoinGroupRoom(ctx, id(name), client.JoinOptions{})
 	case kind == "match" && name == "":
 		p.match, err = p.CreateMatch(ctx)
 	case kind == "match":

@@ -36,6 +36,8 @@ func TestMockServer(t *testing.T) {
 			t.Run("order of writes", func(t *testing.T) { orderOfWrites(t, d) })
 			t.Run("bounded queue", func(t *testing.T) { boundedQueue(t, d) })
 			t.Run("sleep", func(t *testing.T) { sleep(t, d) })
+			t.Run("wall clock", func(t *testing.T) { wallClock(t, d) })
+			t.Run("wake", func(t *testing.T) { wake(t, d.sdk) })
 		}
 	})
 }
@@ -318,4 +320,50 @@ func sleep(t *testing.T, d *driver) {
 	p.sees("state ", "reconnecting", "connected")
 	p.start("close")
 	c.expect(session.KindEnd)
+}
+
+// wallClock sets the clock back, as a user can, and then forward, which is all that a device's sleep shows to a program.
+func wallClock(t *testing.T, d *driver) {
+	m, hour := newMock(t), time.Hour.Milliseconds()
+	p, c := m.connect(d, login{timeout: time.Second})
+	score := p.start("submit", "b", "1")
+	c.expect(leaderboard.KindSubmit)
+	p.do("moveClock", fmt.Sprint(-hour))
+	score.fails("DEADLINE_EXCEEDED", true)
+
+	p, c = m.connect(d, login{})
+	score = p.start("submit", "b", "1")
+	c.expect(leaderboard.KindSubmit)
+	p.do("moveClock", fmt.Sprint(hour))
+	c.Close()
+	c = m.accept()
+	score.fails("DEADLINE_EXCEEDED", true)
+	p.await(func() bool { return len(p.events("state connected")) > 0 }, func() string { return "still offline" })
+	p.start("close")
+	c.expect(session.KindEnd) // and not the write again
+}
+
+// wake needs a new driver, because a browser's events wake all clients.
+func wake(t *testing.T, s sdk) {
+	d, m, events := s.start(t), newMock(t), []string{""}
+	if s.name == "typescript" {
+		events = append(events, "online", "visibilitychange")
+	}
+	r := newRelay(t, m.addr)
+	p, connecting := d.dial(t, login{patience: time.Hour}, r.addr)
+	c := m.accept()
+	connecting.value()
+	for _, event := range events {
+		c.push(wire.KindGoodbye, 1999, "come back in an hour", time.Hour.Milliseconds())
+		c.Close()
+		p.await(func() bool { return len(p.events("state "))%2 == 1 }, func() string { return "still connected" })
+		p.do("wake", event)
+		c = m.accept()
+		works(p, c)
+
+		r.mute() // the connection has died while the game was in the background
+		p.do("wake", event)
+		c = m.accept()
+		works(p, c)
+	}
 }

@@ -88,3 +88,15 @@ func (p *Page) Screenshot(file string) error {
 	}
 	return os.WriteFile(file, picture.Data, 0o600)
 }
+
+// Freeze hides the page, and suspends it while the function runs. The page then runs on as a background tab.
+func (p *Page) Freeze(during func()) error {
+	set := func(state string) error {
+		return p.b.do(p.session, "Page.setWebLifecycleState", map[string]any{"state": state}, nil)
+	}
+	if err := set("frozen"); err != nil {
+		return err
+	}
+	during()
+	return set("active")
+}

@@ -30,3 +30,9 @@ nk.register_turn_based(rules, "add")
 nk.register_rpc(function(context, payload)
   return nk.json_encode(nk.turn_match_create("add", {context.user_id, nk.json_decode(payload)}, {}))
 end, "challenge")
+
+-- A player must join this tournament, and has one attempt.
+nk.register_rpc(function(_, payload)
+  nk.tournament_create(nk.json_decode(payload), false, "desc", "best", 3600, "", {}, "", "", 0, 0, 0, 10, 1, true, true)
+  return payload
+end, "tournament")
