@@ -52,6 +52,7 @@ func playNewGame(t *testing.T, language string) {
 	ada.findRace(name)
 	bo.findRace("Bo")
 	both.until(fmt.Sprintf(`$("lanes").innerText.includes(%q) && $("lanes").innerText.includes("Bo")`, name))
+	program.Must(t, bo.page.Freeze(func() { racers{ada}.runTo(0.1) }))
 	both.runTo(0.3)
 
 	// The match can start on any node, so the players reload the page to move there. The light's changes show that the
@@ -66,7 +67,6 @@ func playNewGame(t *testing.T, language string) {
 		there := "connected to ws://" + o.Nodes[host].Place.Client
 		together = o.runsTheMatch() == host && ada.connection() == there && bo.connection() == there
 	}
-	program.Must(t, bo.page.Freeze(func() { ada.until(`$("light").className === "red"`) }))
 	bo.until(`document.hidden`)
 	both.do(`window.states = []; client.on("state", () => states.push($("connection").innerText))`)
 	o.Nodes[host].Kill()
