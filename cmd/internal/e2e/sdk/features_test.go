@@ -383,7 +383,8 @@ func profiles(t *testing.T, d *driver, s *server) {
 	var created struct{ Group struct{ ID string } }
 	program.Must(t, json.Unmarshal([]byte(p.do("op", "group.create", `{"name":"`+name+`"}`)), &created))
 	p.gets("Zoë Oslo 7 device friend-"+name+" "+name, "profile", name, created.Group.ID)
-	if a := p.start("importFriends", "steam", "ticket").wait(); a.Error == nil || !strings.Contains(a.Error.Message, "Steam") {
+	if a := p.start("importFriends", "steam", "ticket").wait(); a.Error == nil ||
+		!strings.Contains(a.Error.Message, "Steam") {
 		t.Errorf("a server without Steam gave %+v", a.Error)
 	}
 	p.do("join", "party", "", "")

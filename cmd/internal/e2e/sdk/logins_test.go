@@ -39,7 +39,9 @@ func TestSocialLogins(t *testing.T) {
 		for provider, credential := range credentials {
 			t.Run(provider, func(t *testing.T) {
 				p, name := d.logIn(t, login{apiKey: "defaultkey"}, addr), unique()
-				user := func() string { return d.logIn(t, login{provider: provider, secret: credential(name)}, addr).user }
+				user := func() string {
+					return d.logIn(t, login{provider: provider, secret: credential(name)}, addr).user
+				}
 				p.do("link", provider, credential(name))
 				if got := user(); got != p.user {
 					t.Errorf("the linked login gave the user %s, want %s", got, p.user)

@@ -322,7 +322,7 @@ func sleep(t *testing.T, d *driver) {
 	c.expect(session.KindEnd)
 }
 
-// wallClock sets the clock back, as a user can, and then forward, which is all that a device's sleep shows to a program.
+// wallClock sets the clock back, as a user can, and then forward, which is how a program sees a device's sleep.
 func wallClock(t *testing.T, d *driver) {
 	m, hour := newMock(t), time.Hour.Milliseconds()
 	p, c := m.connect(d, login{timeout: time.Second})

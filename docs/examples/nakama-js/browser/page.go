@@ -89,7 +89,8 @@ func (p *Page) Screenshot(file string) error {
 	return os.WriteFile(file, picture.Data, 0o600)
 }
 
-// Freeze hides the page, and suspends it while the function runs. The page then runs on as a background tab.
+// Freeze hides the page, and suspends it while the function runs. The page then runs on as a
+// background tab.
 func (p *Page) Freeze(during func()) error {
 	set := func(state string) error {
 		return p.b.do(p.session, "Page.setWebLifecycleState", map[string]any{"state": state}, nil)
